@@ -453,14 +453,16 @@ static bool open_lockspace(struct clu_dlm *dlm)
 /* Everything that can be done now, and how long to sleep then. Returns whether to go on. */
 static bool work(struct clu_dlm *dlm, int *timeout_ms)
 {
-	bool is_wanted, is_used, is_dropping, is_stopping, is_any_used = false;
+	bool is_wanted, is_used = false, is_dropping, is_stopping, is_any_used = false;
 	uint64_t wish;
 	uint32_t i;
 
 	*timeout_ms = TICK_MS;
 	for (i = 0; i < CLU_DLM_LOCKS_MAX; i++) {
 		pthread_mutex_lock(&dlm->mutex);
-		dlm->round_ms = cm_clock_ms();
+		/* Time goes by only over a lock in use; most places are empty. */
+		if (!i || is_used)
+			dlm->round_ms = cm_clock_ms();
 		is_stopping = dlm->is_stopping;
 		is_dropping = dlm->is_dropping;
 		is_used = dlm->lock[i].is_used;
