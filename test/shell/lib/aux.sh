@@ -109,11 +109,13 @@ planted() {
 
 # Everybody who is there writes to $1 (device) at once, $2 seconds, in areas of $3 blocks each:
 # node N has area [(N-1)*$3, N*$3). Journals are log/bg-writeN. $4: writes per second of each. $5:
-# these nodes only.
+# these nodes only. Each has a seed of its own: else what an earlier writer has left in a block
+# would stand in for a write that is lost.
 writers_start() {
 	local dev=$1 secs=$2 blocks=$3 rate=${4:-100} n
 	for n in ${5-$(rig_live)}; do
-		bg "$n" "write$n" verify write --dev "$dev" --seed "$n" \
+		writers_seed[n]=$SRANDOM
+		bg "$n" "write$n" verify write --dev "$dev" --seed "${writers_seed[n]}" \
 			--area "$(((n - 1) * blocks)):$((n * blocks))" \
 			--seconds "$secs" --rate "$rate"
 		echo "$n" >> "$RIG_DIR/writers"
@@ -139,7 +141,8 @@ throttle() {
 writers_check() {
 	local node=$1 dev=$2 n
 	for n in $(sort -u "$RIG_DIR/writers"); do
-		on "$node" verify check --dev "$dev" --seed "$n" --from "/host/log/bg-write$n" \
+		on "$node" verify check --dev "$dev" --seed "${writers_seed[n]}" \
+			--from "/host/log/bg-write$n" \
 			--area "$(((n - 1) * writers_blocks)):$((n * writers_blocks))"
 	done
 }

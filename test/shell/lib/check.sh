@@ -12,7 +12,7 @@ check_synced() {
 	local node=${2:-$(first_node)} counts percent
 	counts=$(get_synced "$node" "$1") || true
 	[ -n "$counts" ] && [ "${counts%/*}" = "${counts#*/}" ] ||
-		check_say "$1 on node $node: $counts regions in sync"
+		check_say "$1 on node $node: $counts regions in sync" || return 1
 	percent=$(get_lv "$node" "$1" copy_percent)
 	[ "$percent" = 100.00 ] ||
 		check_say "$1 on node $node: lvs says $percent, the kernel $counts"

@@ -49,9 +49,12 @@ check_log_on() { # check_log_on VG/LV PV
 
 # written DEV, then kept DEV [NODE]: a pattern on its first 6 MiB that is still there.
 written() {
-	bg 1 pattern verify write --dev "$1" --seed 77 --area 0:1500 --seconds 2 --rate 300
+	pattern_seed=$SRANDOM
+	bg 1 pattern verify write --dev "$1" --seed $pattern_seed --area 0:1500 \
+		--seconds 2 --rate 300
 	bg_wait pattern 60 > /dev/null
 }
 kept() {
-	on "${2:-2}" verify check --dev "$1" --seed 77 --from /host/log/bg-pattern --area 0:1500
+	on "${2:-2}" verify check --dev "$1" --seed $pattern_seed --area 0:1500 \
+		--from /host/log/bg-pattern
 }
