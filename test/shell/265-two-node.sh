@@ -1,10 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # rig: --vg --nodes 2 --two-node
-# Two nodes, cut apart under load: both have quorum, and only fencing decides.
+# Two nodes, cut apart under load: both have quorum, and only fencing decides. The same while
+# either is being activated.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M
 wait_sync vg/data
 episode two_node_partition
+for episode_joiner in 1 2; do episode two_node_partition; done
