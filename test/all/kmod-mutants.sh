@@ -53,7 +53,7 @@ good_build() {
 		module_build "$work/good"
 }
 
-kdir=$("$top/scripts/kernel-tree" uml) && good_build > "$work/log" 2>&1 || {
+kdir=$("$top/scripts/kernel-tree" "${CM_KERNEL:-uml}") && good_build > "$work/log" 2>&1 || {
 	cat "$work/log"
 	echo "Bail out! the module does not build"
 	exit 1

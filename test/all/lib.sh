@@ -4,6 +4,9 @@
 #
 # CM_ALL_STATE, a folder: what has passed is noted there, one file for each all_one and each shell
 # test, and is not run again. Who gives it answers for its being of this commit only.
+#
+# Nodes have the quick kernel; Debian's own is in `make check`, the demo, and qemu.sh.
+export CM_KERNEL=${CM_KERNEL-quick}
 all_count=0 all_status=0 all_child=
 all_shell_run=$(dirname "$(realpath "${BASH_SOURCE[0]}")")/../shell/run
 all_out=$(mktemp "${TMPDIR:-/tmp}/all.XXXXXX")

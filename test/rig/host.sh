@@ -89,8 +89,8 @@ engine_uml_check() {
 	RIG_UML=$(command -v linux.uml) RIG_EMULATED=1
 	RIG_CPUS=$(cpus_allowed "$RIG_CPU")
 	[ -n "$RIG_KERNEL" ] || return 0
-	if [ "$RIG_KERNEL" = debug ]; then
-		RIG_KERNEL=$("$RIG_BASE/../../scripts/kernel-tree" debug) || exit
+	if [[ $RIG_KERNEL =~ ^(quick|debug)$ ]]; then
+		RIG_KERNEL=$("$RIG_BASE/../../scripts/kernel-tree" "$RIG_KERNEL") || exit
 	fi
 	RIG_KERNEL=$(realpath "$RIG_KERNEL")
 	RIG_UML=$RIG_KERNEL/linux

@@ -5,6 +5,7 @@
 # least 0.9 of it, reads 0.95; the medians of the ratios.
 # long
 # alone
+# packaged kernel
 . "$RIG_SRC/test/shell/lib/aux.sh"
 rounds=11 size=64M sectors=131072
 command -v fio > /dev/null || skip "no fio: apt-get install --no-install-recommends fio"

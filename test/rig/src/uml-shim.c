@@ -30,13 +30,18 @@
 /*
  * What the process @pid has in its registers, or will have before it runs on: UML reads them after
  * and writes them before every system call and page fault, mostly what it has just read, and a
- * write is dear. Of one process, the last: from one to the other is a switch of the kernel's.
+ * write is dear.
  */
-static struct {
+static struct fp {
 	pid_t pid;	/* 0: nothing is known */
 	bool waiting;	/* to be written */
 	unsigned char bytes[UML_FP_BYTES];
-} fp;
+} fp_by_pid[256];
+
+static struct fp *fp_of(pid_t pid)
+{
+	return &fp_by_pid[(size_t)pid % (sizeof(fp_by_pid) / sizeof(fp_by_pid[0]))];
+}
 
 static void die(const char *why)
 {
@@ -53,63 +58,71 @@ static long regset(enum __ptrace_request req, pid_t pid, void *bytes, size_t *le
 	return r;
 }
 
-static long write_waiting(void)
+static long write_waiting(struct fp *fp)
 {
 	static unsigned char all[32768] __attribute__((aligned(64)));
 	size_t len_bytes = sizeof(all);
 
-	if (!fp.waiting)
+	if (!fp->waiting)
 		return 0;
-	fp.waiting = false;
-	if (regset(PTRACE_GETREGSET, fp.pid, all, &len_bytes) < 0)
+	fp->waiting = false;
+	if (regset(PTRACE_GETREGSET, fp->pid, all, &len_bytes) < 0)
 		return -1;
-	memcpy(all, fp.bytes, sizeof(fp.bytes));
-	return regset(PTRACE_SETREGSET, fp.pid, all, &len_bytes);
+	memcpy(all, fp->bytes, sizeof(fp->bytes));
+	return regset(PTRACE_SETREGSET, fp->pid, all, &len_bytes);
 }
 
-/* Another process than the last. That one may have been killed: nobody waits for its registers. */
-static void turn_to(pid_t pid)
+/* The process that had this place may have been killed: nobody waits for its registers. */
+static void turn_to(struct fp *fp, pid_t pid)
 {
-	if (pid != fp.pid)
-		(void)write_waiting();
-	fp.pid = pid;
+	if (pid != fp->pid)
+		(void)write_waiting(fp);
+	fp->pid = pid;
 }
 
 static long read_fp(pid_t pid, struct iovec *uml)
 {
-	size_t len_bytes = sizeof(fp.bytes);
+	struct fp *fp = fp_of(pid);
+	size_t len_bytes = sizeof(fp->bytes);
 
-	if (pid != fp.pid) {
-		turn_to(0);
-		if (regset(PTRACE_GETREGSET, pid, fp.bytes, &len_bytes) < 0)
+	if (pid != fp->pid) {
+		turn_to(fp, 0);
+		if (regset(PTRACE_GETREGSET, pid, fp->bytes, &len_bytes) < 0)
 			return -1;
-		fp.pid = pid;
+		fp->pid = pid;
 	}
-	memcpy(uml->iov_base, fp.bytes, uml->iov_len);
+	memcpy(uml->iov_base, fp->bytes, uml->iov_len);
 	return 0;
 }
 
 static long write_fp(pid_t pid, const struct iovec *uml)
 {
-	if (pid == fp.pid && !memcmp(fp.bytes, uml->iov_base, uml->iov_len))
+	struct fp *fp = fp_of(pid);
+
+	if (pid == fp->pid && !memcmp(fp->bytes, uml->iov_base, uml->iov_len))
 		return 0;
-	turn_to(pid);
-	memcpy(fp.bytes, uml->iov_base, uml->iov_len);
-	fp.waiting = true;
+	turn_to(fp, pid);
+	memcpy(fp->bytes, uml->iov_base, uml->iov_len);
+	fp->waiting = true;
 	return 0;
 }
 
-/* With PTRACE_CONT it is UML's own code that runs in the process: it gets back what it had. */
-static long run(enum __ptrace_request req, pid_t pid, void *data)
+/*
+ * With PTRACE_CONT it is UML's own code that runs in the process, which leaves these registers
+ * alone; but a handler of a signal gets fresh ones.
+ */
+static long run(enum __ptrace_request req, pid_t pid, void *signal_nr)
 {
-	if (pid == fp.pid && req == PTRACE_CONT) {
-		fp.waiting = true;
-	} else if (pid == fp.pid) {
-		if (write_waiting() < 0)
+	struct fp *fp = fp_of(pid);
+
+	if (pid == fp->pid && req == PTRACE_CONT) {
+		fp->waiting |= signal_nr != NULL;
+	} else if (pid == fp->pid) {
+		if (write_waiting(fp) < 0)
 			return -1;
-		fp.pid = 0;
+		fp->pid = 0;
 	}
-	return syscall(SYS_ptrace, req, pid, NULL, data);
+	return syscall(SYS_ptrace, req, pid, NULL, signal_nr);
 }
 
 long ptrace(enum __ptrace_request req, ...)
@@ -137,9 +150,9 @@ long ptrace(enum __ptrace_request req, ...)
 	case PTRACE_SYSEMU_SINGLESTEP:
 		return run(req, pid, data);
 	case PTRACE_KILL: /* its number may come again */
-		if (pid == fp.pid) {
-			fp.pid = 0;
-			fp.waiting = false;
+		if (pid == fp_of(pid)->pid) {
+			fp_of(pid)->pid = 0;
+			fp_of(pid)->waiting = false;
 		}
 		return syscall(SYS_ptrace, req, pid, NULL, NULL);
 	case PTRACE_PEEKTEXT:

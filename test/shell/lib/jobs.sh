@@ -55,6 +55,8 @@ job_add() {
 	local key=$1 pieces=1 size
 	shift
 	[ "$at_once" = 1 ] || [ "$key" = here ] || pieces=$((1 + ($# - 1) / jobs_scripts_max))
+	# Beside a script that asks for half an hour and more, a boot is nothing.
+	[[ ! $key =~ --script-time\ ([0-9]+) ]] || [ "${BASH_REMATCH[1]}" -lt 1800 ] || pieces=$#
 	size=$((($# + pieces - 1) / pieces))
 	while [ $# -gt 0 ]; do
 		printf '%s\t%s\n' "$key" "${*:1:size}" >> "$work/jobs"

@@ -9,6 +9,7 @@ kernel_of() {
 	case "$engine $1" in
 	qemu*) echo 6.1 ;;
 	uml*"--kernel debug"*) echo debug ;;
+	uml*"--kernel quick"*) echo quick ;;
 	uml*) echo uml ;;
 	*) die "CM_ENGINE: uml or qemu, not '$engine'" ;;
 	esac
@@ -21,7 +22,7 @@ find_kernel() {
 	kdir=$("$top/scripts/kernel-tree" "$1") || return
 	kernel_make=(ARCH=um) node_modules=/usr/lib/uml/modules kernel_modules=/usr/lib/uml/modules
 	case $1 in
-	debug) kernel_modules=$kdir/root$node_modules ;;
+	quick | debug) kernel_modules=$kdir/root$node_modules ;;
 	6.1)
 		image=$("$top/scripts/kernel-tree" 6.1-image) || return
 		kernel_make=() node_modules=/usr/lib/modules
