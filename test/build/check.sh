@@ -92,6 +92,10 @@ out=$(check --all)
 is 'or what is tested' "$(grep -c good ran)" 4
 out=$(check --all --fresh)
 is 'and with --fresh' "$(grep -c good ran)" 5
+out=$(check --all --fresh b-bad)
+is 'one item alone, without the ladder' "$(last)" '1 passed, 0 failed, 0 skipped'
+out=$(check --all b)
+like 'an item that there is not' "$out" "^check: no 'b', but: a-good b-bad$"
 
 # A run that is told to stop tells its tests, and waits for them.
 printf '%s\n' 'all tests:' 'check:' "	@exec $dir/slow" > tree/Makefile.in
