@@ -104,10 +104,31 @@ static bool in_sync_answer(const struct cml *log, const struct cml_inst *inst, u
 	return !bits_test(&log->oos, region_nr) || inst->bound > region_nr;
 }
 
+/*
+ * A write that is told 0 is not marked, so the out-of-sync bit has to stand for its mark (L27).
+ * t0: R goes out of sync, and the coordinator's write of that is slow; t1: R is written, on one
+ * leg; t2: the power fails, and R is clean on disk. To hold the write instead would hold the
+ * suspend that replaces a dead log device. A read needs no mark, and 0 keeps it from an old leg.
+ */
+static bool write_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
+{
+	if (!log->cfg.is_core && !cml_oos_is_mark(log))
+		return true;
+	return in_sync_answer(log, inst, region_nr);
+}
+
+/* Where 0 may be told a write has a token, as long as there was room for one. */
+static bool tokenless_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
+{
+	if (inst->tokens_overflow)
+		return write_answer(log, inst, region_nr);
+	return in_sync_answer(log, inst, region_nr);
+}
+
 static void req_in_sync(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
 {
 	const struct cml_token *token = cml_token_find(inst, req->region_nr[0]);
-	bool answer = token ? token->in_sync : in_sync_answer(log, inst, req->region_nr[0]);
+	bool answer = token ? token->in_sync : tokenless_answer(log, inst, req->region_nr[0]);
 	uint64_t v = answer;
 
 	if (!token && inst->bound > req->region_nr[0])
@@ -140,7 +161,7 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 	v[1] = cml_hint(log);
 	inst->bound = v[1];
 	if (!v[0])
-		cml_token_open(inst, region_nr, in_sync_answer(log, inst, region_nr));
+		cml_token_open(inst, region_nr, write_answer(log, inst, region_nr));
 	cml_reply_u64(log, req, v, 2);
 }
 

@@ -38,6 +38,60 @@ static const char one_pass[] =
 	"reload 2\n"
 	"> 2 needs another table\n";
 
+/* As LEG_FAILS, of two nodes in sync: both know, and the out-of-sync bit is not on disk yet. */
+#define BIT_UNDER_WAY \
+	"nosync\n" ACTIVE_2 \
+	"setsync 1 5 0 ...\n" \
+	"disk 1 ...\n" \
+	"deliver\n" \
+	"> 1 write oos\n" \
+	"deliver ...\n"
+
+/* A write that is told 0 is not marked: the bit has to stand for the mark (L27). */
+static const char bit_under_way[] =
+	BIT_UNDER_WAY
+	"# a read is kept from the other leg at once\n"
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 0\n"
+	"remote 2 5\n"
+	"> 2 reply IS_REMOTE_RECOVERING 0 0 5\n"
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 1\n"
+	"flow ...\n"
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 1\n"
+	"# the next pass\n"
+	"work 2 ...\n"
+	"remote 2 5 ...\n"
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 0\n";
+
+/* Nor does a bit that the other half of a cluster of two may clear (L3). */
+static const char bit_is_orphan[] =
+	ACTIVE_2
+	"setsync 2 5 0 ...\n"
+	"flow ...\n"
+	"view 2 2 ...\n"
+	"flow ...\n"
+	"remote 2 3\n"
+	"> 2 reply IS_REMOTE_RECOVERING 0 0 0\n"
+	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 1\n";
+
+#define ASKS_5(a, b, c, d, e) \
+	"remote 2 " #a " ...\nremote 2 " #b " ...\nremote 2 " #c " ...\n" \
+	"remote 2 " #d " ...\nremote 2 " #e " ...\n"
+#define ASKS_10(n) ASKS_5(n##0, n##1, n##2, n##3, n##4) ASKS_5(n##5, n##6, n##7, n##8, n##9)
+
+/* More writes in one pass than there are tokens: any question may be of one. */
+static const char bit_and_many[] =
+	"regions 80\n"
+	BIT_UNDER_WAY
+	ASKS_10(1) ASKS_10(2) ASKS_10(3) ASKS_10(4) ASKS_10(5) ASKS_10(6) ASKS_10(7)
+	"remote 2 5 ...\n"
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 1\n";
+
 /* What it has copied is written to both legs, though nobody has heard that it is in sync (L1). */
 static const char copied[] =
 	START_1 ACTIVATE(1)
@@ -149,6 +203,9 @@ int main(void)
 {
 	trace_play("while all legs are good everything is in sync", good_legs);
 	trace_play("an answer holds for a pass", one_pass);
+	trace_play("a write is marked until its region is out of sync on disk", bit_under_way);
+	trace_play("and while a lost coordinator may call it in sync", bit_is_orphan);
+	trace_play("also as one of very many", bit_and_many);
 	trace_play("what was copied and not released is in sync", copied);
 	trace_play("under its hint a kernel is told that all is in sync", hinted);
 	trace_play("a hint of a former daemon's time counts as the highest", replayed);
