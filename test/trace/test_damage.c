@@ -366,6 +366,30 @@ static const char damaged[] =
 static const char runs_on_blank[] = RUNS_ON("", "blank\n");
 static const char runs_on_core[] = RUNS_ON("core\n", "");
 
+/* Nothing of it is in /run, so its "nosync" looks new: only the module says that it runs. */
+#define MODULE_RUNS_ON(before, log) \
+	before \
+	"nosync\n" START_1 \
+	"kctr 1 100 ...\n" \
+	"klook 1 100 2 2 0 ...\n" \
+	"flow ...\n" \
+	"count 1 100\n" \
+	"> 1 reply GET_SYNC_COUNT 0 16\n" \
+	DAEMON_1_DIES \
+	"forget 1\n" \
+	log \
+	"start 1\n" \
+	"view 2 1 ...\n" \
+	"flow ...\n" \
+	"kctr 1 100 ...\n" \
+	"klook 1 100 3 0 0 ...\n" \
+	"flow ...\n" \
+	"count 1 100\n" \
+	"> 1 reply GET_SYNC_COUNT 0 0\n"
+
+static const char module_on_blank[] = MODULE_RUNS_ON("", "blank\n");
+static const char module_on_core[] = MODULE_RUNS_ON("core\n", "");
+
 /*
  * A founder has imported anew, and dies when the poison is written; then the copy of the superblock
  * that it had written is lost. The other one is of the life before (L15).
@@ -463,6 +487,8 @@ int main(void)
 	trace_play("a log of which nothing good is left is not a new one", damaged);
 	trace_play("nor is a blank one under a kernel that runs", runs_on_blank);
 	trace_play("nor is a core log", runs_on_core);
+	trace_play("nor a blank one under a module of which nothing is in /run", module_on_blank);
+	trace_play("nor a core log under it", module_on_core);
 	trace_play("a superblock of a former life does not count", former_life);
 	trace_play("of two good superblocks the newer one counts", newest);
 	trace_play("a table that was told of a failed log is replaced", log_failed);

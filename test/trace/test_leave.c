@@ -115,6 +115,22 @@ static const char gone[] =
 	"flushed 1\n"
 	"> 1 write slot0\n";
 
+/* A core log, and the module hands nothing back: any of its writes may have failed (L27). */
+static const char core_gone[] =
+	"core\n"
+	"nosync\n"
+	START_2 ACTIVATE(2)
+	"kctr 1 100 ...\n"
+	"legs 1 ...\n"
+	"klook 1 100 2 2 0 ...\n"
+	"flow ...\n"
+	"count 2\n"
+	"> 2 reply GET_SYNC_COUNT 0 16\n"
+	"dtr 1 100 ...\n"
+	"flow ...\n"
+	"count 2\n"
+	"> 2 reply GET_SYNC_COUNT 0 0\n";
+
 /* ---- who exports ---- */
 
 /* What is out of sync cannot be told in time: the mark stays, and the classic area is poisoned. */
@@ -219,6 +235,7 @@ int main(void)
 	trace_play("a flush that never ends is not waited for", hangs);
 	trace_play("so it is with the marks of the module", handed_back);
 	trace_play("a table that is gone has nothing under way", gone);
+	trace_play("of a core log the others hear that all is out of sync then", core_gone);
 	trace_play("nobody exports with a mark", marked);
 	trace_play("nobody exports without the lock", no_lock);
 	trace_play("who leaves alone signs off its slot", signed_off);
