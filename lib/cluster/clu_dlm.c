@@ -89,6 +89,7 @@ struct clu_dlm {
 	dlm_lshandle_t ls;
 	char *config_text;
 	uint64_t alone_since_ms;	/* no former process; 0 = not known */
+	bool has_had_first;	/* lock[0], which a former process holds as long as it is there */
 };
 
 static void *thread_main(void *arg);
@@ -423,9 +424,13 @@ static void *thread_main(void *arg)
 	pthread_mutex_lock(&dlm->mutex);
 	is_leaving = dlm->is_stopping && dlm->is_dropping && !dlm->is_lost;
 	pthread_mutex_unlock(&dlm->mutex);
-	/* Refused by the kernel while there are locks, ours or another process's. */
+	/*
+	 * Without force the kernel refuses while it knows of any lock, also of another node's of
+	 * which it is only the master (fs/dlm/lockspace.c, lockspace_busy()). But a former process
+	 * that cannot end has to keep its own.
+	 */
 	if (is_leaving)
-		dlm_release_lockspace(dlm->lockspace, dlm->ls, 0);
+		dlm_release_lockspace(dlm->lockspace, dlm->ls, dlm->has_had_first);
 	else
 		dlm_close_lockspace(dlm->ls);
 out:
@@ -501,8 +506,10 @@ static void fulfil(struct clu_dlm *dlm, struct lock *lock, uint64_t wish)
 		(void)adopt(dlm, lock, orphan);	/* else we wait on */
 	if (queued->state == LK_ASKED && orphan->state == LK_HELD)
 		let_go(dlm, queued, LKF_FORCEUNLOCK);
-	if (queued->state == LK_HELD || orphan->state == LK_HELD)
-		answer(dlm, lock, wish);
+	if (queued->state != LK_HELD && orphan->state != LK_HELD)
+		return;
+	dlm->has_had_first |= lock == &dlm->lock[0];
+	answer(dlm, lock, wish);
 }
 
 /*

@@ -58,7 +58,8 @@ int clu_dlm_create(const char *lockspace, bool need_fencing, struct clu_dlm **ou
 
 /*
  * Stop. KEPT locks stay held in the kernel, unless @drop: then they are given up first, and the
- * lockspace is left if nobody else uses it (else dlm_controld could not be stopped).
+ * lockspace is left (else dlm_controld could not be stopped), with all orphans of this node; not
+ * while a former process still has the lock that was wanted first.
  * Waits up to @wait_ms; a thread that is blocked in the kernel is left behind, with its memory.
  */
 void clu_dlm_destroy(struct clu_dlm *dlm, bool drop, int wait_ms);

@@ -81,3 +81,23 @@ sleep 2
 ct_said 3 'owned x' && die "node 3 got what node 2 holds"
 ct 2 disown x
 ct_wait 3 10 'owned x ok'
+
+# who has asked first is the DLM's master of that lock: he can leave all the same, and it stays held
+ct 2 own m
+ct_wait 2 10 'owned m ok'
+ct 3 own m
+sleep 1
+ct 2 disown m
+ct_wait 3 10 'owned m ok'
+ct_kill 3
+ct_settle 1 2
+ct 1 own m
+ct 2 clean
+ct_wait 2 10 ' end$'
+on 2 test ! -e /sys/kernel/dlm/clutool
+sleep 3
+ct_said 1 'owned m' && die "node 3 has lost its lock when the master left"
+ct_start 3 -l
+ct_settle 1 3
+ct 3 disown m
+ct_wait 1 10 'owned m ok'
