@@ -3,6 +3,7 @@
 # Stock commands on other LVs of the VG work beside a clustered mirror; ours pass everything else
 # on unchanged.
 # long
+# packaged kernel
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 24M
 on 2 lvcreate -qq -y -L 8M -n lin vg

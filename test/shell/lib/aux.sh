@@ -48,12 +48,11 @@ aux_vg_clean() {
 }
 aux_vg_clean
 
-# The other VGs, for those that make their own.
+# For scripts that make their own VGs.
 aux_vgs_remove() {
 	local first n vg
 	first=$(first_node)
 	for vg in $(on "$first" vgs --noheadings -o vg_name 2> /dev/null); do
-		[ "$vg" != vg ] || continue
 		on_all vgchange -q -q --lock-start "$vg"
 		on "$first" lvremove -qq -ff "$vg"
 		for n in $(rig_live); do
