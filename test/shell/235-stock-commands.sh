@@ -3,6 +3,7 @@
 # Stock commands by their full path, while all nodes write to the mirror: refused by a lock, or
 # harmless.
 # long
+# packaged kernel
 # rig: --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"

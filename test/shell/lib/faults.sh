@@ -194,9 +194,12 @@ join_begin() {
 	sleep 1
 	! alive "$episode_joiner" || bg "$episode_joiner" join lvchange -aly vg/data
 }
+# It succeeds, unless its node dies or is left without quorum: then that is said.
 join_end() {
 	[ -e "$RIG_DIR/bg/join.pid" ] || return 0
-	bg_wait join 120 || [[ " $dead " == *" $episode_joiner "* ]] || die "the joiner failed"
+	bg_wait join 120 || [[ " $dead " == *" $episode_joiner "* ]] ||
+		{ [ $had_quorum = 0 ] && has 'no quorum' "$RIG_DIR/log/bg-join"; } ||
+		die "the joiner failed"
 }
 
 # Fencings of each node before the fault; whoever was fenced since is dead, whatever was meant.
@@ -238,7 +241,7 @@ episode_mend() {
 episode() {
 	local kind=$1 n start_ms
 	shift
-	dead='' fencing_ms=0
+	dead='' fencing_ms=0 had_quorum=1
 	for n in $(rig_ids); do fencings_before[n]=$(fencings "$n"); done
 	rm -f "$RIG_DIR/writers"
 	[ -z "$episode_joiner" ] || on "$episode_joiner" lvchange -aln vg/data
@@ -249,6 +252,7 @@ episode() {
 	"fault_$kind" "$@"
 	dead_note
 	if [ $(($(rig_live | wc -l) * 2)) -le "$RIG_NODES" ] && [ "${RIG_TWO_NODE:-0}" = 0 ]; then
+		had_quorum=0
 		episode_mend
 		fencing_ms=$(($(now_ms) - start_ms))
 	fi
