@@ -70,6 +70,7 @@ void cml_coordinator_set(struct cml *log, uint32_t nodeid)
 {
 	log->coordinator = nodeid;
 	log->oos_is_orphan = true;
+	cml_oos_all_fresh(log);
 	log->handover_seq = 0;
 	log->take.step = CML_TAKE_NONE;
 	if (nodeid && nodeid == log->cmn->cfg.nodeid)

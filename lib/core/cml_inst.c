@@ -280,8 +280,8 @@ static void resume_answer(struct cml *log, struct cml_inst *inst)
 	cml_token_close_all(inst);
 	if (is_kmod)
 		cml_km_lend(log, inst);
-	else if (inst->is_replay)
-		inst->tokens_overflow = true; /* what the former process told is not known */
+	else if (inst->is_replay) /* what the former process told is not known */
+		inst->tokens_overflow = inst->has_tokenless_write = true;
 	else
 		kept->assigned = 0;
 	kept->is_running = 1; /* before the answer: the next process must know */

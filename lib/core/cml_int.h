@@ -115,6 +115,7 @@ struct cml_inst {
 	struct cml_token token[CML_TOKENS_MAX];
 	uint32_t token_count;
 	bool tokens_overflow;
+	bool has_tokenless_write; /* reads overflow the tokens, too */
 	struct cml_pending pending[CML_PENDING_MAX];
 };
 
@@ -415,6 +416,8 @@ struct cml {
 	bool oos_ready; /* the disk's OOS is in ours: pages may be written (L6) */
 	struct cml_page *oos_page;
 	uint64_t oos_durable_sent;
+	/* All bits that were set since cml_oos_is_mark() last held lie in [lo, hi). */
+	uint64_t oos_fresh_lo, oos_fresh_hi;
 	uint64_t sb_seq;
 	uint32_t sb_state;
 	bool sb_inflight;
@@ -685,6 +688,8 @@ bool cml_oos_is_durable(const struct cml *log);
 bool cml_oos_is_mark(const struct cml *log); /* what is out of sync needs no other one */
 void cml_oos_all_wanted(struct cml *log);
 void cml_oos_set_deliver(struct cml *log, const struct wire_msg *msg);
+bool cml_oos_bit_is_mark(const struct cml *log, uint64_t region_nr); /* of a bit that is set */
+void cml_oos_all_fresh(struct cml *log); /* it is not known which bits are on disk */
 void cml_oos_durable_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_sb_changed(struct cml *log);
 void cml_sb_pump(struct cml *log);

@@ -203,6 +203,7 @@ void cml_became_whole(struct cml *log)
 	log->slot = cml_slot_of(log, log->cmn->cfg.nodeid);
 	CM_ASSERT(log->slot != CML_NO_SLOT);
 	log->left_core_oos = log->oos_is_orphan = false;
+	cml_oos_all_fresh(log);
 	cml_sync_said_over(log);
 	if (is_founder) {
 		if (log->cfg.is_core)

@@ -26,6 +26,10 @@ bool cml_oos_set(struct cml *log, uint64_t region_nr)
 		return false;
 	cml_km_oos_note(log, region_nr);
 	log->oos_count++;
+	if (region_nr < log->oos_fresh_lo)
+		log->oos_fresh_lo = region_nr;
+	if (region_nr >= log->oos_fresh_hi)
+		log->oos_fresh_hi = region_nr + 1;
 	return true;
 }
 
@@ -85,6 +89,18 @@ bool cml_oos_is_mark(const struct cml *log)
 	return cml_oos_is_durable(log) && !log->oos_is_orphan;
 }
 
+bool cml_oos_bit_is_mark(const struct cml *log, uint64_t region_nr)
+{
+	return cml_oos_is_mark(log) || region_nr < log->oos_fresh_lo ||
+	       region_nr >= log->oos_fresh_hi;
+}
+
+void cml_oos_all_fresh(struct cml *log)
+{
+	log->oos_fresh_lo = 0;
+	log->oos_fresh_hi = log->region_count;
+}
+
 static bool page_submit(struct cml *log, uint32_t page_nr)
 {
 	struct cml_page *page = &log->oos_page[page_nr];
@@ -131,6 +147,10 @@ void cml_oos_pump(struct cml *log)
 {
 	uint32_t i;
 
+	if (cml_oos_is_mark(log)) {
+		log->oos_fresh_lo = log->region_count;
+		log->oos_fresh_hi = 0;
+	}
 	if (log->cfg.is_core || !log->oos_ready || !log->owns_oos || !cml_is_coordinator(log) ||
 	    !cml_is_whole(log))
 		return;

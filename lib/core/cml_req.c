@@ -74,6 +74,7 @@ void cml_token_close_all(struct cml_inst *inst)
 {
 	inst->token_count = 0;
 	inst->tokens_overflow = false;
+	inst->has_tokenless_write = false;
 }
 
 /* ---- sync questions ---- */
@@ -108,11 +109,12 @@ static bool in_sync_answer(const struct cml *log, const struct cml_inst *inst, u
  * A write that is told 0 is not marked, so the out-of-sync bit has to stand for its mark (L27).
  * t0: R goes out of sync, and the coordinator's write of that is slow; t1: R is written, on one
  * leg; t2: the power fails, and R is clean on disk. To hold the write instead would hold the
- * suspend that replaces a dead log device. A read needs no mark, and 0 keeps it from an old leg.
+ * suspend that replaces a dead log device. A read needs no mark, and 0 keeps it from an old leg;
+ * but not while a write that was told 1 is under way there. So old bits are not held back by new.
  */
 static bool write_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
 {
-	if (!log->cfg.is_core && !cml_oos_is_mark(log))
+	if (!log->cfg.is_core && !cml_oos_bit_is_mark(log, region_nr))
 		return true;
 	return in_sync_answer(log, inst, region_nr);
 }
@@ -120,7 +122,7 @@ static bool write_answer(const struct cml *log, const struct cml_inst *inst, uin
 /* Where 0 may be told a write has a token, as long as there was room for one. */
 static bool tokenless_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
 {
-	if (inst->tokens_overflow)
+	if (inst->has_tokenless_write)
 		return write_answer(log, inst, region_nr);
 	return in_sync_answer(log, inst, region_nr);
 }
@@ -160,8 +162,10 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 	v[0] = inst->state != CML_INST_REFUSED && is_recovering(log, region_nr);
 	v[1] = cml_hint(log);
 	inst->bound = v[1];
-	if (!v[0])
+	if (!v[0]) {
 		cml_token_open(inst, region_nr, write_answer(log, inst, region_nr));
+		inst->has_tokenless_write |= inst->tokens_overflow;
+	}
 	cml_reply_u64(log, req, v, 2);
 }
 

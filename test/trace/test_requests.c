@@ -39,9 +39,9 @@ static const char one_pass[] =
 	"> 2 needs another table\n";
 
 /* As LEG_FAILS, of two nodes in sync: both know, and the out-of-sync bit is not on disk yet. */
-#define BIT_UNDER_WAY \
+#define BIT_UNDER_WAY(region) \
 	"nosync\n" ACTIVE_2 \
-	"setsync 1 5 0 ...\n" \
+	"setsync 1 " #region " 0 ...\n" \
 	"disk 1 ...\n" \
 	"deliver\n" \
 	"> 1 write oos\n" \
@@ -49,7 +49,7 @@ static const char one_pass[] =
 
 /* A write that is told 0 is not marked: the bit has to stand for the mark (L27). */
 static const char bit_under_way[] =
-	BIT_UNDER_WAY
+	BIT_UNDER_WAY(5)
 	"# a read is kept from the other leg at once\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 0\n"
@@ -78,16 +78,40 @@ static const char bit_is_orphan[] =
 	"insync 2 3\n"
 	"> 2 reply IN_SYNC 0 1\n";
 
-#define ASKS_5(a, b, c, d, e) \
-	"remote 2 " #a " ...\nremote 2 " #b " ...\nremote 2 " #c " ...\n" \
-	"remote 2 " #d " ...\nremote 2 " #e " ...\n"
-#define ASKS_10(n) ASKS_5(n##0, n##1, n##2, n##3, n##4) ASKS_5(n##5, n##6, n##7, n##8, n##9)
+/* A region that was never copied: with a write told 1, its reads could go to the other leg. */
+static const char old_bit[] =
+	ACTIVE_2
+	"setsync 1 5 0 ...\n"
+	"disk 1 ...\n"
+	"deliver\n"
+	"> 1 write oos\n"
+	"deliver ...\n"
+	"remote 2 3 ...\n"
+	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 0\n";
+
+#define ASKS_5(what, a, b, c, d, e) \
+	what #a " ...\n" what #b " ...\n" what #c " ...\n" what #d " ...\n" what #e " ...\n"
+#define ASKS_10(what, n) \
+	ASKS_5(what, n##0, n##1, n##2, n##3, n##4) ASKS_5(what, n##5, n##6, n##7, n##8, n##9)
+#define ASKS_70(what) \
+	ASKS_10(what, 1) ASKS_10(what, 2) ASKS_10(what, 3) ASKS_10(what, 4) ASKS_10(what, 5) \
+	ASKS_10(what, 6) ASKS_10(what, 7)
+
+/* Reads below the hint use up the tokens, too: the next one is a read all the same. */
+static const char bit_and_reads[] =
+	"regions 90\n"
+	BIT_UNDER_WAY(85)
+	"remote 2 0 ...\n"
+	ASKS_70("insync 2 ")
+	"insync 2 85\n"
+	"> 2 reply IN_SYNC 0 0\n";
 
 /* More writes in one pass than there are tokens: any question may be of one. */
 static const char bit_and_many[] =
 	"regions 80\n"
-	BIT_UNDER_WAY
-	ASKS_10(1) ASKS_10(2) ASKS_10(3) ASKS_10(4) ASKS_10(5) ASKS_10(6) ASKS_10(7)
+	BIT_UNDER_WAY(5)
+	ASKS_70("remote 2 ")
 	"remote 2 5 ...\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 1\n";
@@ -206,6 +230,8 @@ int main(void)
 	trace_play("a write is marked until its region is out of sync on disk", bit_under_way);
 	trace_play("and while a lost coordinator may call it in sync", bit_is_orphan);
 	trace_play("also as one of very many", bit_and_many);
+	trace_play("a read is none, however many there are", bit_and_reads);
+	trace_play("what is long out of sync waits for no other bit", old_bit);
 	trace_play("what was copied and not released is in sync", copied);
 	trace_play("under its hint a kernel is told that all is in sync", hinted);
 	trace_play("a hint of a former daemon's time counts as the highest", replayed);
