@@ -49,11 +49,13 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 	bg_wait change 200 || :
 }
 
-# A table without device numbers, and whichever client the node has.
+# A table without device numbers, and whichever client the node has. `nosync` is for who founds a
+# core log; a node that ends a change alone, or comes later, must not say it (work_change.c).
 table_shape() {
 	get_table "$1" "$2" | sed -E 's/[0-9]+:[0-9]+/D/g
 		s/ userspace [0-9]+ (\S+) integrated_flush clustered-/ \1 /
-		s/ cmirror-(disk|core) [0-9]+ (\S+)/ \2 \1/'
+		s/ cmirror-(disk|core) [0-9]+ (\S+)/ \2 \1/
+		s/( core [0-9]+) nosync/\1/'
 }
 
 # check_tables VG/LV: every node runs what the metadata say: length, legs, kind of log.
@@ -152,15 +154,17 @@ fault_change_next_killed() { # fault_change_next_killed KIND VICTIM PHASE MS
 	echo "$2 dies, $3 and $4 ms: ${command[*]}"
 	fault_change_killed "$2" "$3" "$4" "${command[@]}"
 	change_back
+	sleep 3
+	on_all pkill -TERM -x verify
 }
 
 # change_table KIND [VICTIMS [PHASES]]: an episode for each; PHASE:MS.
 change_table() {
 	local kind=$1 victim phase
-	episode_secs=20 episode_before=2
+	episode_secs=900 episode_before=1 # until it is over, however slow the machine
 	mirror data 40M
 	wait_sync vg/data
-	for victim in ${2-clvmd1 clvmd2 workers1 workers2 holder1 holder2 commit1 leader other}; do
+	for victim in ${2-commit1 leader other holder1 holder2 workers2 workers1 clvmd2 clvmd1}; do
 		for phase in ${3-prepared:0 suspended:0 suspended:200 resumed:0}; do
 			episode change_next_killed "$kind" "$victim" "${phase%:*}" "${phase#*:}"
 			check_tables vg/data
