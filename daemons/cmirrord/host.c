@@ -26,6 +26,27 @@ static void core_timer(void *ctx, uint64_t now_ms);
 static void late_run(struct host *host);
 static const struct clu_callbacks cluster_callbacks;
 
+static int kernel_open(struct host *host, int channel, struct cm_errmsg *err)
+{
+	void *inbox;
+	int r;
+
+	if (host->kch_ops->open(channel, &host->kch)) {
+		cm_err_set(err, "no memory");
+		return -ENOMEM;
+	}
+	if (host->kch_ops->take_over) {
+		r = persist_inbox(host->run_dir, KCH_INBOX_BYTES, &inbox);
+		if (r)
+			lg_warn("%s/inbox: %s: if this process dies, a write may wait 15 s longer",
+				host->run_dir, cm_strerror(r));
+		else
+			host->kch_ops->take_over(host->kch, inbox);
+	}
+	return loop_fd_add(host->loop, host->kch_ops->fd(host->kch), EPOLLIN, host_kernel_ready,
+			   host);
+}
+
 int host_create(const struct host_config *config, struct host **out, struct cm_errmsg *err)
 {
 	struct identity id;
@@ -73,13 +94,8 @@ int host_create(const struct host_config *config, struct host **out, struct cm_e
 		r = cluster_open(host, config, err);
 	if (!r)
 		orphan_scan(host);
-	if (!r && host->kch_ops->open(config->channel, &host->kch)) {
-		cm_err_set(err, "no memory");
-		r = -ENOMEM;
-	}
 	if (!r)
-		r = loop_fd_add(host->loop, host->kch_ops->fd(host->kch), EPOLLIN,
-				host_kernel_ready, host);
+		r = kernel_open(host, config->channel, err);
 	if (!r)
 		r = ctl_server_create(host->loop, config->ctl_path, host_ctl, host, &host->ctl,
 				      err);

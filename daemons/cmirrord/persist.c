@@ -61,6 +61,19 @@ int persist_open(const char *dir, const char *uuid, const char *args, size_t cor
 	return 0;
 }
 
+int persist_inbox(const char *dir, size_t bytes, void **out)
+{
+	struct persist file = {.bytes = bytes};
+	bool is_new;
+	int r;
+
+	(void)snprintf(file.path, sizeof(file.path), "%s/inbox", dir);
+	r = file_map(&file, &is_new);
+	if (!r)
+		*out = file.head;
+	return r;
+}
+
 /* Lines that cannot be read say nothing against it. */
 static bool is_of(const struct persist_head *head, const char *args)
 {

@@ -48,6 +48,12 @@ struct persist {
 int persist_open(const char *dir, const char *uuid, const char *args, size_t core_bytes,
 		 struct persist *persist, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * The one file in @dir that is of no log: @bytes for the requests that the daemon has in hand
+ * (kch.h, take_over). Mapped and locked until the process ends. Returns 0 or negative errno.
+ */
+int persist_inbox(const char *dir, size_t bytes, void **out) CM_MUST_CHECK;
+
 /* Unmap. @keep: leave the file for the next process. */
 void persist_close(struct persist *persist, bool keep);
 

@@ -116,6 +116,13 @@ size_t kabi_req_encode(const struct kabi_req *req, void *buf);
 /* Encode a reply into @buf (KABI_REPLY_MAX bytes); returns its length. */
 size_t kabi_reply_encode(const struct kabi_reply *reply, void *buf);
 
+/*
+ * "Ask that again": the kernel repeats request @seq at once, as it would after 15 s, and ignores
+ * this if none of that number waits (dm-log-userspace-transfer.c, fill_pkg()). No reply: the caller
+ * need not know what was asked. @buf: KABI_REPLY_MAX bytes. Returns the length.
+ */
+size_t kabi_again_encode(uint32_t seq, void *buf);
+
 /* Decode a reply (tests, simulator). Returns 0 or one of the CM_E_KABI codes above. */
 int kabi_reply_decode(const void *buf, size_t len_bytes, struct kabi_reply *reply) CM_MUST_CHECK;
 

@@ -60,6 +60,16 @@ size_t kabi_reply_encode(const struct kabi_reply *reply, void *buf)
 	return kabi_hdr_encode(&hdr, data_bytes, false, bytes);
 }
 
+size_t kabi_again_encode(uint32_t seq, void *buf)
+{
+	struct kabi_hdr hdr;
+
+	memset(&hdr, 0, sizeof(hdr));
+	hdr.cn.seq = seq;
+	hdr.cn.ack = EAGAIN;
+	return kabi_hdr_encode(&hdr, 0, true, buf);
+}
+
 int kabi_reply_decode(const void *buf, size_t len_bytes, struct kabi_reply *reply)
 {
 	const uint8_t *bytes = buf;

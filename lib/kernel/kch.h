@@ -16,6 +16,9 @@
 #include "base/err.h"
 #include "lib/format/kabi.h"
 
+#define KCH_INBOX_BYTES	16384u
+#define KCH_AGAIN_COUNT	2048u
+
 struct kch;
 
 struct kch_stats {
@@ -36,6 +39,13 @@ struct kch_ops {
 	bool (*channel_ok)(int fd) CM_MUST_CHECK;
 	/* Over @channel, which it takes over. Returns 0 or -ENOMEM (then it stays the caller's). */
 	int (*open)(int channel, struct kch **out) CM_MUST_CHECK;
+	/*
+	 * Before the first next(), or never: requests are received into @inbox, KCH_INBOX_BYTES
+	 * that outlive the process; zeroes, or as a former one has left them. Of the last
+	 * KCH_AGAIN_COUNT requests which that one took, the kernel repeats the unanswered at once.
+	 * NULL where the channel cannot do that.
+	 */
+	void (*take_over)(struct kch *kch, void *inbox);
 	void (*close)(struct kch *kch);
 	int (*fd)(const struct kch *kch);
 	/* Next request, if one is there: 1 = *req filled, 0 = none now; bad ones are counted and

@@ -28,6 +28,7 @@
 #define RCVBUF_BYTES	(8 << 20)	/* some thousands of requests */
 
 CM_STATIC_ASSERT(KABI_DGRAM_MAX < DGRAM_BYTES);
+CM_STATIC_ASSERT(BATCH * DGRAM_BYTES == KCH_INBOX_BYTES);
 
 struct kch {
 	int fd;
@@ -38,13 +39,15 @@ struct kch {
 	struct mmsghdr msg[BATCH];
 	struct iovec iov[BATCH];
 	struct sockaddr_nl from[BATCH];
-	uint8_t buf[BATCH][DGRAM_BYTES];
+	uint8_t (*buf)[DGRAM_BYTES];	/* own_buf, or the inbox */
+	uint8_t own_buf[BATCH][DGRAM_BYTES];
 	uint8_t out[KABI_REPLY_MAX];
 };
 
 static int connector_channel_open(struct cm_errmsg *err);
 static bool connector_channel_ok(int fd);
 static int connector_open(int channel, struct kch **out);
+static void connector_take_over(struct kch *kch, void *inbox);
 static void connector_close(struct kch *kch);
 static int connector_fd(const struct kch *kch);
 static int connector_next(struct kch *kch, struct kabi_req *req);
@@ -61,6 +64,7 @@ const struct kch_ops kch_connector = {
 	.channel_open = connector_channel_open,
 	.channel_ok = connector_channel_ok,
 	.open = connector_open,
+	.take_over = connector_take_over,
 	.close = connector_close,
 	.fd = connector_fd,
 	.next = connector_next,
@@ -112,9 +116,44 @@ int kch_connector_over(int fd, bool is_netlink, struct kch **out)
 	if (!kch)
 		return -ENOMEM;
 	kch->fd = fd;
+	kch->buf = kch->own_buf;
 	kch->is_netlink = is_netlink;
 	*out = kch;
 	return 0;
+}
+
+/* The kernel counts its requests as it sends them. Behind the last batch lie older ones. */
+static bool last_taken(const struct kch *kch, uint32_t *seq)
+{
+	struct nlmsghdr hdr;
+	struct kabi_req req;
+	uint32_t i;
+
+	for (i = 0; i < BATCH; i++) {
+		memcpy(&hdr, kch->buf[i], sizeof(hdr));
+		if (hdr.nlmsg_len > DGRAM_BYTES ||
+		    kabi_req_decode(kch->buf[i], hdr.nlmsg_len, &req) || (i && req.seq != *seq + 1))
+			break;
+		*seq = req.seq;
+	}
+	return i > 0;
+}
+
+/*
+ * It is recvmmsg() that fills the inbox: there is no moment at which a request is neither there nor
+ * in the socket. Those in the socket have higher numbers, and are not asked twice.
+ */
+static void connector_take_over(struct kch *kch, void *inbox)
+{
+	uint32_t seq = 0, back;
+
+	kch->buf = inbox;
+	if (!last_taken(kch, &seq))
+		return;
+	for (back = 0; back < KCH_AGAIN_COUNT; back++)
+		(void)send(kch->fd, kch->out, kabi_again_encode(seq - back, kch->out),
+			   MSG_DONTWAIT | MSG_NOSIGNAL); /* if not, after 15 s */
+	memset(inbox, 0, KCH_INBOX_BYTES);
 }
 
 static void connector_close(struct kch *kch)

@@ -55,4 +55,5 @@ void kch_socket_ops(struct kch_ops *ops)
 	ops->channel_open = socket_channel_open;
 	ops->channel_ok = socket_channel_ok;
 	ops->open = socket_open;
+	ops->take_over = NULL;
 }
