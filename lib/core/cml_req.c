@@ -162,10 +162,10 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 	v[0] = inst->state != CML_INST_REFUSED && is_recovering(log, region_nr);
 	v[1] = cml_hint(log);
 	inst->bound = v[1];
-	if (!v[0]) {
+	if (!v[0])
 		cml_token_open(inst, region_nr, write_answer(log, inst, region_nr));
-		inst->has_tokenless_write |= inst->tokens_overflow;
-	}
+	/* Also if this one has to wait: others of its pass, below the former hint, have not. */
+	inst->has_tokenless_write |= inst->tokens_overflow;
 	cml_reply_u64(log, req, v, 2);
 }
 

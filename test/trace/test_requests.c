@@ -105,7 +105,13 @@ static const char bit_and_reads[] =
 	"remote 2 0 ...\n"
 	ASKS_70("insync 2 ")
 	"insync 2 85\n"
-	"> 2 reply IN_SYNC 0 0\n";
+	"> 2 reply IN_SYNC 0 0\n"
+	"# until there are writes in this pass, even if the one that asks has to wait\n"
+	"view 2 1 2 unusable ...\n"
+	"remote 2 85\n"
+	"> 2 reply IS_REMOTE_RECOVERING 0 1 85\n"
+	"insync 2 85\n"
+	"> 2 reply IN_SYNC 0 1\n";
 
 /* More writes in one pass than there are tokens: any question may be of one. */
 static const char bit_and_many[] =
