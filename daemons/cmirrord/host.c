@@ -28,7 +28,6 @@ static const struct clu_callbacks cluster_callbacks;
 
 static int kernel_open(struct host *host, int channel, struct cm_errmsg *err)
 {
-	void *inbox;
 	int r;
 
 	if (host->kch_ops->open(channel, &host->kch)) {
@@ -36,12 +35,12 @@ static int kernel_open(struct host *host, int channel, struct cm_errmsg *err)
 		return -ENOMEM;
 	}
 	if (host->kch_ops->take_over) {
-		r = persist_inbox(host->run_dir, KCH_INBOX_BYTES, &inbox);
+		r = persist_inbox(host->run_dir, KCH_INBOX_BYTES, &host->inbox);
 		if (r)
 			lg_warn("%s/inbox: %s: if this process dies, a write may wait 15 s longer",
 				host->run_dir, cm_strerror(r));
 		else
-			host->kch_ops->take_over(host->kch, inbox);
+			host->kch_ops->take_over(host->kch, host->inbox.core);
 	}
 	return loop_fd_add(host->loop, host->kch_ops->fd(host->kch), EPOLLIN, host_kernel_ready,
 			   host);
@@ -121,6 +120,7 @@ void host_destroy(struct host *host)
 	ctl_server_destroy(host->ctl);
 	loop_fd_del(host->loop, host->kch_ops->fd(host->kch));
 	host->kch_ops->close(host->kch);
+	persist_close(&host->inbox, registry_count(host->registry));
 	host_kmod_close(host);
 	/* A table that is loaded may be resumed at any moment, perhaps as a replay (holder.h). */
 	hold_destroy(host->hold, !registry_count(host->registry));

@@ -83,6 +83,7 @@ struct host {
 	bool may_reboot;		/* provider corosync; else a self-fence is a journal line */
 	const struct kch_ops *kch_ops;
 	struct kch *kch;
+	struct persist inbox;
 	struct kmc *kmc;		/* to the module; NULL: not loaded, or not wanted */
 	struct reg_inst *kmod[REGISTRY_INSTS_MAX];	/* its instances */
 	uint32_t kmod_count;

@@ -61,7 +61,7 @@ int persist_open(const char *dir, const char *uuid, const char *args, size_t cor
 	return 0;
 }
 
-int persist_inbox(const char *dir, size_t bytes, void **out)
+int persist_inbox(const char *dir, size_t bytes, struct persist *inbox)
 {
 	struct persist file = {.bytes = bytes};
 	bool is_new;
@@ -69,8 +69,9 @@ int persist_inbox(const char *dir, size_t bytes, void **out)
 
 	(void)snprintf(file.path, sizeof(file.path), "%s/inbox", dir);
 	r = file_map(&file, &is_new);
+	file.core = file.head;
 	if (!r)
-		*out = file.head;
+		*inbox = file;
 	return r;
 }
 

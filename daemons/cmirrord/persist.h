@@ -50,9 +50,9 @@ int persist_open(const char *dir, const char *uuid, const char *args, size_t cor
 
 /*
  * The one file in @dir that is of no log: @bytes for the requests that the daemon has in hand
- * (kch.h, take_over). Mapped and locked until the process ends. Returns 0 or negative errno.
+ * (kch.h, take_over). They are @inbox->core, all of the file. Returns 0 or negative errno.
  */
-int persist_inbox(const char *dir, size_t bytes, void **out) CM_MUST_CHECK;
+int persist_inbox(const char *dir, size_t bytes, struct persist *inbox) CM_MUST_CHECK;
 
 /* Unmap. @keep: leave the file for the next process. */
 void persist_close(struct persist *persist, bool keep);

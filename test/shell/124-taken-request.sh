@@ -25,3 +25,5 @@ wait $writer || die "the write failed"
 ! dmesg | grep 'cmt-124.*Request timed out' || die "the kernel has waited for its own timer"
 mirror_remove cmt
 legs_equal $leg0 $leg1
+daemon_stop
+[ ! -e /run/cmirror/inbox ] || die "nothing is active, and a file is left"

@@ -46,6 +46,7 @@ static struct host *host_start(void)
 	config.conf = &conf;
 	fake_ops = kch_connector;
 	fake_ops.open = fake_open;
+	fake_ops.take_over = NULL;
 	config.offside_fd = offside_fork(-1, NULL);
 	if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, pair) || loop_create(&loop))
 		return NULL;
