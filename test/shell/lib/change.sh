@@ -16,8 +16,17 @@ fault_change() {
 	on 1 "$@"
 }
 
-# The end of a node: at once, from inside.
-victim_command() {
+# The end of a node: at once, from inside. The worker with the VG's lock is started only when all
+# are prepared; and late in a change a worker may have ended by itself, which is said.
+victim_command() { # victim_command VICTIM PHASE:MS
+	case $1,$2 in
+	commit*,prepared:*)
+		echo "until $(victim_command "$1" -); do :; done"
+		return ;;
+	commit*,suspended:[1-9]* | commit*,resumed:* | holder*,resumed:*)
+		echo "$(victim_command "$1" -) || echo 'it had ended by then'"
+		return ;;
+	esac
 	case $1 in
 	leader | other) echo 'echo 1 > /proc/sys/kernel/sysrq; echo o > /proc/sysrq-trigger' ;;
 	clvmd*) echo 'pkill -KILL -o -x clvmd; sleep 3; clvmd' ;;
@@ -34,7 +43,8 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 	local victim=$1 phase=$2 ms=$3 node before start_ms
 	shift 3
 	node=$(victim_node "$victim") before=$(fencings "$node") start_ms=$(now_ms)
-	bg "$node" victim atphase vg-data "$phase" "$ms" sh -c "$(victim_command "$victim")"
+	bg "$node" victim atphase vg-data "$phase" "$ms" \
+		sh -c "$(victim_command "$victim" "$phase:$ms")"
 	bg 1 change "$@"
 	case $victim in
 	leader | other)
