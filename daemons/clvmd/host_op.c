@@ -268,7 +268,12 @@ void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	node = node_find(op, from);
 	if (!node)
 		return;
-	if (msg->type == CVW_READY && node->state == NODE_PREPARING) {
+	/*
+	 * t0: a node is READY; t1: its worker dies, and it says so by a second READY, its last
+	 * word; t2: that arrives, before or after we have sent GO or UNDO.
+	 */
+	if (msg->type == CVW_READY &&
+	    (node->state == NODE_PREPARING || (msg->code && node->state != NODE_OVER))) {
 		node_result(node, NODE_READY, msg->code, msg->text);
 		if (msg->code == -EHOSTDOWN)
 			absent_text(h, node);
