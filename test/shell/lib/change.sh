@@ -10,6 +10,7 @@
 #         clvmd1, clvmd2	clvmd there, with its workers going on
 #         workers1, workers2	clvmd there, and every worker
 #         holder1, holder2	the worker there that holds the mirror, alone
+#         cmirrord1, cmirrord2	cmirrord there
 #         commit1	the one with the VG's lock
 
 fault_change() {
@@ -30,6 +31,7 @@ victim_command() { # victim_command VICTIM PHASE:MS
 	case $1 in
 	leader | other) echo 'echo 1 > /proc/sys/kernel/sysrq; echo o > /proc/sysrq-trigger' ;;
 	clvmd*) echo 'pkill -KILL -o -x clvmd; sleep 3; clvmd' ;;
+	cmirrord*) echo 'kill -KILL $(cat /run/cmirrord.pid); sleep 1; cmirrord' ;;
 	workers*) echo 'pkill -KILL clvmd; sleep 3; clvmd' ;;
 	holder*) echo 'pkill -KILL -f "^clvmd --worker change"' ;;
 	commit*) echo 'pkill -KILL -f "^clvmd --worker commit"' ;;
@@ -174,7 +176,7 @@ change_table() {
 	episode_secs=900 episode_before=1 # until it is over, however slow the machine
 	mirror data 40M
 	wait_sync vg/data
-	for victim in ${2-commit1 leader other holder1 holder2 workers2 workers1 clvmd2 clvmd1}; do
+	for victim in ${2-$(echo {cmirrord,holder,workers,clvmd}{2,1} commit1 leader other)}; do
 		for phase in ${3-prepared:0 suspended:0 suspended:200 resumed:0}; do
 			episode change_next_killed "$kind" "$victim" "${phase%:*}" "${phase#*:}"
 			check_tables vg/data
