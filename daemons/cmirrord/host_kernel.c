@@ -17,7 +17,7 @@ static void ctr_handle(struct host *host, const struct kabi_req *req);
 static void ctr_again(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
 static void dtr_handle(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
 static void region_size_reply(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
-static int unknown_error(uint32_t type);
+static int unknown_error(const struct kabi_req *req);
 static bool is_served(uint32_t type);
 
 void host_kernel_ready(void *ctx, int fd, uint32_t events)
@@ -53,7 +53,7 @@ void host_request(struct host *host, const struct kabi_req *req)
 			orphan_dtr(host, req->uuid, req->luid);
 		if (req->type == KABI_POSTSUSPEND)
 			orphan_suspended(host, req->uuid, req->luid);
-		host_reply(host, req, unknown_error(req->type));
+		host_reply(host, req, unknown_error(req));
 	} else if (req->type == KABI_DTR) {
 		dtr_handle(host, inst, req);
 	} else if (req->type == KABI_GET_REGION_SIZE) {
@@ -86,10 +86,16 @@ static bool is_served(uint32_t type)
  * Nothing to do is success; a replay is asked for where the kernel has one. It has none for RESUME:
  * an error would make it take the answer that it replays for as -ESRCH, and IN_SYNC for 0, and
  * write one leg without a mark. After 0 its next request is answered -ESRCH, and all is told again.
+ *
+ * Nor for a FLUSH without regions (a MARK is durable when it is answered). It comes from a worker
+ * for which no suspend waits. t0: -ESRCH, and that sleeps for 2 s; t1: the mirror is suspended for
+ * a change; t2: the worker replays RESUME, and the log runs with no POSTSUSPEND to come (retire.c).
  */
-static int unknown_error(uint32_t type)
+static int unknown_error(const struct kabi_req *req)
 {
-	switch (type) {
+	switch (req->type) {
+	case KABI_FLUSH:
+		return req->region_count ? -ESRCH : 0;
 	case KABI_DTR:
 	case KABI_PRESUSPEND:
 	case KABI_POSTSUSPEND:

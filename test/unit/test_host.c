@@ -120,7 +120,7 @@ static int ctr_replay(uint64_t luid, const char *args)
 static void test_unknown(void)
 {
 	static const uint32_t replayed[] = {
-		KABI_IN_SYNC, KABI_FLUSH, KABI_MARK_REGION, KABI_CLEAR_REGION, KABI_GET_RESYNC_WORK,
+		KABI_IN_SYNC, KABI_MARK_REGION, KABI_CLEAR_REGION, KABI_GET_RESYNC_WORK,
 		KABI_SET_REGION_SYNC, KABI_GET_SYNC_COUNT, KABI_STATUS_INFO,
 		KABI_IS_REMOTE_RECOVERING,
 	};
@@ -129,6 +129,9 @@ static void test_unknown(void)
 	for (i = 0; i < CM_ARRAY_COUNT(replayed); i++)
 		IS_INT(ask_error(replayed[i]), -ESRCH, "%s of an unknown log: replay it",
 		       kabi_type_name(replayed[i]));
+	IS_INT(ask(&(struct kabi_req){.type = KABI_FLUSH, .region_count = 1}).error, -ESRCH,
+	       "a FLUSH that marks: replay it");
+	IS_INT(ask_error(KABI_FLUSH), 0, "one that does not: its replay could follow a suspend");
 	IS_INT(ask_error(KABI_DTR), 0, "nothing to destroy");
 	IS_INT(ask_error(KABI_PRESUSPEND), 0, "nothing to stop");
 	IS_INT(ask_error(KABI_POSTSUSPEND), 0, "nothing to stop");
