@@ -7,9 +7,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+
+#define SETTLE_STEPS 50u	/* 100 ms apart */
 
 static int call(const char *request, ctl_line_fn *line, void *ctx, struct cm_errmsg *err)
 {
@@ -231,6 +234,19 @@ static void client_line(void *ctx, const char *key, const char *value)
 		*client = MIR_CLIENT_MODULE;
 }
 
+/* Whenever a daemon comes or goes the members need a moment to agree: no reason to refuse. */
+static int preflight_call(const char *request, enum mir_client *client, struct cm_errmsg *err)
+{
+	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
+	int r = call(request, client_line, client, err);
+
+	for (uint32_t i = 0; r == -EAGAIN && i < SETTLE_STEPS; i++) {
+		(void)nanosleep(&step, NULL);
+		r = call(request, client_line, client, err);
+	}
+	return r;
+}
+
 int cmq_preflight(const struct mir *mir, struct mir_dev log_dev, uint32_t gen,
 		  enum mir_client *client, struct cm_errmsg *err)
 {
@@ -261,7 +277,7 @@ int cmq_preflight(const struct mir *mir, struct mir_dev log_dev, uint32_t gen,
 	if (r)
 		return r;
 	*client = MIR_CLIENT_STOCK;
-	r = call(request, client_line, client, &why);
+	r = preflight_call(request, client, &why);
 	if (needs_new_log(r))
 		cm_err_set(err, "%.300s: a wrong or damaged device? If it is the right one: "
 			   "lvchange --resync %s/%s (copies everything anew)", why.text,
