@@ -298,8 +298,10 @@ void cmk_wake_forbid(struct cmk_log *log);
 /* ---- cmk_mirror.c ---- */
 /* Has the table "handle_errors"? Or a negative errno. May sleep. */
 int cmk_mirror_handles_errors(struct cmk_log *log);
-/* Has a leg, or the first one, had an error of any kind since the table was loaded? In kmirrord
- * only. */
+/*
+ * Has a leg, or the first one, had an error of any kind since the table was loaded? In kmirrord
+ * only.
+ */
 bool cmk_mirror_has_failed(struct cmk_log *log, bool first_only);
 
 /* ---- cmk_nl.c, cmk_tell.c ---- */

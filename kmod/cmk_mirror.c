@@ -37,8 +37,10 @@ static const char *health_of(const char *info)
 	return at ? at + 1 : "";
 }
 
-/* 'A': no error. 'R': of a read, 'S' of a copy, 'D' of a write or a flush, 'F' of dm-mirror's own
- * flush. */
+/*
+ * 'A': no error. 'R': of a read, 'S' of a copy, 'D' of a write or a flush, 'F' of dm-mirror's own
+ * flush.
+ */
 bool cmk_mirror_has_failed(struct cmk_log *log, bool first_only)
 {
 	char info[INFO_BYTES] = "";
