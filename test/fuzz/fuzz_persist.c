@@ -11,6 +11,7 @@
 
 #define MAGIC		0x3167656c6d6d43ull
 #define CORE_BYTES	4096u
+#define ARGS		"64 clustered-core 2"
 
 static struct persist_head found;
 static unsigned int found_count;
@@ -33,6 +34,17 @@ static bool look(const char *dir)
 	return found_count;
 }
 
+/* Of another shape, and nothing of it runs. */
+static bool is_outgrown(void)
+{
+	struct kabi_ctr former, now;
+	struct cm_errmsg err;
+
+	CM_ASSERT(!kabi_ctr_parse(ARGS, &now, &err));
+	return !persist_running_count(&found) && !kabi_ctr_parse(found.args, &former, &err) &&
+	       !kabi_ctr_same_shape(&former, &now);
+}
+
 /* The next process takes it over; then its instances end, one by one. */
 static void take(const char *dir, const char *uuid)
 {
@@ -40,8 +52,8 @@ static void take(const char *dir, const char *uuid)
 	struct cm_errmsg err;
 	uint64_t luid;
 
-	CM_ASSERT(!persist_open(dir, uuid, "64 clustered-core 2", CORE_BYTES, &persist, &err));
-	CM_ASSERT(persist.is_old == (found.core_bytes == CORE_BYTES));
+	CM_ASSERT(!persist_open(dir, uuid, ARGS, CORE_BYTES, &persist, &err));
+	CM_ASSERT(persist.is_old == (found.core_bytes == CORE_BYTES && !is_outgrown()));
 	persist_close(&persist, true);
 	while (look(dir)) {
 		luid = 0;
