@@ -8,11 +8,13 @@ wait_sync vg/data
 on 3 lvchange -aln vg/data
 check_inactive vg/data 3
 check_active vg/data "1 2"
-on 1 verify write --dev /dev/vg/data --area 0:1024 --seconds 3 --rate 200 > "$RIG_DIR/journal"
+seed=$SRANDOM
+on 1 verify write --dev /dev/vg/data --seed $seed --area 0:1024 --seconds 3 --rate 200 \
+	> "$RIG_DIR/journal"
 on 3 lvchange -aly vg/data
 check_active vg/data "1 2 3"
 check_synced vg/data 3
-on 3 verify check --dev /dev/vg/data --area 0:1024 --from /host/journal
+on 3 verify check --dev /dev/vg/data --seed $seed --area 0:1024 --from /host/journal
 # deactivated everywhere by any node, and back
 on 3 lvchange -an vg/data
 check_inactive vg/data "1 2 3"

@@ -28,13 +28,15 @@ split_off() {
 	step lvconvert --splitmirrors 1 --name part vg/data
 	in_sync "a leg split off"
 	on 2 lvchange -aey vg/part
-	on 2 verify check --dev /dev/vg/part --seed 9 --from /host/log/bg-before --area 8000:9000
+	on 2 verify check --dev /dev/vg/part --seed $seed --from /host/log/bg-before \
+		--area 8000:9000
 	on 2 lvremove -y vg/part
 }
 
 mirror data 40M
 wait_sync vg/data
-bg 3 before verify write --dev /dev/vg/data --seed 9 --area 8000:9000 --seconds 2 --rate 200
+seed=$SRANDOM
+bg 3 before verify write --dev /dev/vg/data --seed $seed --area 8000:9000 --seconds 2 --rate 200
 bg_wait before 60
 writers_start /dev/vg/data 1200 2048 100
 sleep 1

@@ -5,7 +5,7 @@
 # what they write when it is in sync, nothing lost, and the sync ends.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
-window_s=3 after=8
+window_s=3 after=8 seed=$SRANDOM
 
 # In windows: the share in sync before, writes, their slowest, the share after.
 writer() {
@@ -13,7 +13,7 @@ writer() {
 	now=\$(percent)
 	while [ ! -e /host/stop ]; do
 		before=\$now
-		verify write --dev /dev/vg/data --seed $1 --area $((1023 + $1)):$blocks:3 \
+		verify write --dev /dev/vg/data --seed $seed --area $((1023 + $1)):$blocks:3 \
 			--seconds $window_s --from /tmp/journal > /tmp/window || exit 1
 		grep '^a' /tmp/window >> /tmp/journal
 		now=\$(percent)
@@ -43,7 +43,7 @@ on 1 touch /host/stop
 bg_wait create 10
 for n in 1 2 3; do bg_wait "w$n" 60 > /dev/null || die "node $n: a writer failed"; done
 for n in 1 2 3; do
-	on "$n" verify check --dev /dev/vg/data --seed "$n" --area $((1023 + n)):$blocks:3 \
+	on "$n" verify check --dev /dev/vg/data --seed $seed --area $((1023 + n)):$blocks:3 \
 		--from /tmp/journal
 done
 check_legs vg/data

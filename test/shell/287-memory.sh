@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # No memory is left on a node while dirty pages wait to be written through the mirror: a hog is
-# killed, cmirrord is not, and everything gets written.
+# killed, cmirrord is not, and everything gets written. Then the same within the limit of a
+# cgroup that cmirrord shares with the writer.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
@@ -28,8 +29,29 @@ fault_memory_short() { # fault_memory_short NODE
 		die "cmirrord was killed"
 }
 
+# From now on, whatever the kernel takes for cmirrord's sake competes with the dirty pages that only
+# cmirrord can get written.
+fault_cgroup_full() { # fault_cgroup_full NODE
+	local pid root=/run/cgroup
+	local group=$root/short
+	fencing_ms=30000
+	pid=$(on "$1" cat /run/cmirrord.pid)
+	on "$1" "mkdir -p $root && mount -t cgroup2 none $root &&
+		echo +memory +io > $root/cgroup.subtree_control && mkdir $group &&
+		echo 16M > $group/memory.max && echo $pid > $group/cgroup.procs"
+	bg "$1" pages "echo \$BASHPID > $group/cgroup.procs &&
+		head -c 96M /dev/urandom | dd of=/dev/vg/data bs=1M seek=32 conv=notrunc,fsync"
+	bg_wait pages 120
+	on "$1" "grep '^max [1-9]' $group/memory.events" || die "the limit was never reached"
+	on "$1" "echo $pid > $root/cgroup.procs" || die "cmirrord was killed"
+	on "$1" "rmdir $group && umount $root"
+}
+
 mirror data 128M
 wait_sync vg/data
 episode_secs=40
 episode memory_short 2
 episode memory_short 1
+episode_secs=20
+episode cgroup_full 2
+episode cgroup_full 1
