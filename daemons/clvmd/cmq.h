@@ -50,7 +50,7 @@ struct cmq_status {
 int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Would a table with this log be served? @log_dev: its device (ignored with a core log). *client:
- * what it shall be loaded with. */
+ * what it shall be loaded with. Waits up to 5 s for a membership that is settling. */
 int cmq_preflight(const struct mir *mir, struct mir_dev log_dev, uint32_t gen,
 		  enum mir_client *client, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The legs to flush before marks are cleared. */

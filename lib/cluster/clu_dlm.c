@@ -458,7 +458,7 @@ static bool open_lockspace(struct clu_dlm *dlm)
 /* Everything that can be done now, and how long to sleep then. Returns whether to go on. */
 static bool work(struct clu_dlm *dlm, int *timeout_ms)
 {
-	bool is_wanted, is_used = false, is_dropping, is_stopping, is_any_used = false;
+	bool is_wanted, is_used, was_busy = true, is_dropping, is_stopping, is_any_used = false;
 	uint64_t wish;
 	uint32_t i;
 
@@ -466,7 +466,7 @@ static bool work(struct clu_dlm *dlm, int *timeout_ms)
 	for (i = 0; i < CLU_DLM_LOCKS_MAX; i++) {
 		pthread_mutex_lock(&dlm->mutex);
 		/* Time goes by only over a lock in use; most places are empty. */
-		if (!i || is_used)
+		if (was_busy)
 			dlm->round_ms = cm_clock_ms();
 		is_stopping = dlm->is_stopping;
 		is_dropping = dlm->is_dropping;
@@ -476,6 +476,7 @@ static bool work(struct clu_dlm *dlm, int *timeout_ms)
 		pthread_mutex_unlock(&dlm->mutex);
 		if (is_stopping && !is_dropping)
 			return false;
+		was_busy = is_used;
 		if (!is_used)
 			continue;
 		if (is_wanted)
