@@ -29,10 +29,12 @@ caught() {
 	[ "$status" != 0 ] && grep -q 'fail\|ERR\|err' "$work/seen"
 }
 
+declare -A count	# by fuzzer: what has passed is known by its name
 mutant() { # mutant NAME FILE SED
 	[[ " ${CM_MUTANTS:-$1} " == *" $1 "* ]] || return 0
 	: > "$work/seen"
-	all_one "fuzz mutant $1" caught "$@"
+	count[$1]=$((${count[$1]:-0} + 1))
+	all_one "fuzz mutant ${count[$1]} of $1" caught "$@"
 	cut -c 1-100 "$work/seen" | sed 's/^/# /'
 }
 
