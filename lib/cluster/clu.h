@@ -53,7 +53,7 @@ enum clu_cap {
  * So whoever is a member before and after a view event has missed nothing in between.
  */
 struct clu_view {
-	uint64_t nr;		/* grows with every view; the same on all members; never 0 */
+	uint64_t nr;		/* another in every view, in no order; the same on all; never 0 */
 	uint32_t member_count;
 	uint32_t member[CLU_NODES_MAX];	/* node ids, ascending; the own id is among them */
 	bool usable;	/* quorate, quorum's ring is this ring, own node lock held */

@@ -7,6 +7,8 @@
 #include <string.h>
 
 #define NUMBER_STEP	2u
+#define NR_LOW_BITS	20
+#define NR_HIGH_SHIFT	(64 - (CLV_NUMBER_BITS - NR_LOW_BITS))
 #define NUMBER_END	(1u << CLV_NUMBER_BITS)
 
 static int addr_cmp(struct clv_addr a, struct clv_addr b);
@@ -328,7 +330,8 @@ static void view_fill(const struct clv *clv, uint32_t number, const struct clv_p
 {
 	uint32_t i;
 
-	out->nr = clv->ring.seq << CLV_NUMBER_BITS | number;
+	out->nr = (uint64_t)(number >> NR_LOW_BITS) << NR_HIGH_SHIFT |
+		  clv->ring.seq << NR_LOW_BITS | number % (1u << NR_LOW_BITS);
 	out->member_count = procs->count;
 	for (i = 0; i < procs->count; i++)
 		out->member[i] = procs->addr[i].nodeid;

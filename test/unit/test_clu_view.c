@@ -699,7 +699,7 @@ static void test_first_and_second(void)
 	uint32_t count;
 
 	start_alone(&clv, out);
-	IS_U64(out[0].nr, 8ull << CLV_NUMBER_BITS | 2, "number: ring seq and 2");
+	IS_U64(out[0].nr, 8ull << 20 | 2, "number: ring seq and 2");
 	OK(clv_is_deliverable(&clv, A) && !clv_is_deliverable(&clv, B), "only A is heard");
 
 	clv_confchg(&clv, both, 2, NULL, 0, &B, 1);
@@ -709,7 +709,7 @@ static void test_first_and_second(void)
 	clv_confchg(&clv, &A, 1, &B, 1, NULL, 0);
 	OK(clv_deliver(&clv, A, &prop, out, &count) == CLV_IGNORED, "overtaken by B's death");
 	IS_U64(propose_to_self(&clv, out), 1, "the next one counts");
-	IS_U64(out[0].nr, 8ull << CLV_NUMBER_BITS | 4, "and the number was not used up");
+	IS_U64(out[0].nr, 8ull << 20 | 4, "and the number was not used up");
 	OK(clv_deliver(&clv, B, &prop, out, &count) == CLV_IGNORED, "not from outside the group");
 }
 
@@ -733,7 +733,7 @@ static void test_left_and_back(void)
 	clv_totem(&clv, R2, ring_nodes, 2);
 	OK(!clv_is_current(&clv), "the last view is of another ring");
 	IS_U64(propose_to_self(&clv, out), 2, "the same process, cut off and back: two views");
-	IS_U64(out[1].nr, 12ull << CLV_NUMBER_BITS | 2, "a new ring counts anew");
+	IS_U64(out[1].nr, 12ull << 20 | 2, "a new ring counts anew");
 }
 
 static void test_ghost_and_ring(void)
@@ -773,7 +773,14 @@ static void test_newcomer(void)
 	OK(clv_deliver(&clv, A, &prop, out, &count) == CLV_IGNORED, "a list without it");
 	prop.count = 3;
 	OK(clv_deliver(&clv, A, &prop, out, &count) == CLV_ANNOUNCE, "takes any number");
-	IS_U64(out[0].nr, 8ull << CLV_NUMBER_BITS | 40, "that one");
+	IS_U64(out[0].nr, 8ull << 20 | 40, "that one, as the first release counts");
+
+	clv_init(&clv, C);
+	clv_confchg(&clv, three, 3, NULL, 0, &C, 1);
+	clv_totem(&clv, R1, ring_nodes, 3);
+	prop.number = (1u << CLV_NUMBER_BITS) - 2;
+	OK(clv_deliver(&clv, A, &prop, out, &count) == CLV_ANNOUNCE, "and the last number");
+	IS_U64(out[0].nr, 0xffc00000008ffffeull, "which leaves the ring's bits alone");
 
 	clv_init(&clv, C);
 	clv_confchg(&clv, three, 3, NULL, 0, &C, 1);
