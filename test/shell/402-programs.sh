@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Every program of test/kmod against the module, on the node's three disks. Each is a test of its
 # own ("part:", see test/rig/rig). Runs in a node; with the debug kernel it looks for leaks, too.
-# CM_PROGRAMS: only those, names with a space between.
+# CM_PROGRAMS: only those, names with a space between; then the first check that fails is the end.
 set -u
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh
@@ -11,6 +11,14 @@ failed=0 count=0
 # Of those that find the more the longer they run: 411 and 422 give them minutes.
 export KT_STRESS_S=8 KT_SECS=5
 
+# A program that has found something wrong tends to hang behind it, until its limit.
+end_at_first_failure() { # end_at_first_failure NAME PID
+	while kill -0 "$2" 2> /dev/null; do
+		! grep '^not ok' /tmp/out || { echo "part: FAILED $1"; exit 1; }
+		sleep 1
+	done
+}
+
 modprobe -a dm-mirror dm-log-cmirror || exit
 kernel_leaks > /dev/null	# of the boot
 dmesg -C
@@ -18,7 +26,10 @@ for program in /usr/local/lib/cmirror-kmod/test_*; do
 	name=${program##*/} began=$SECONDS
 	[[ " ${CM_PROGRAMS:-$name} " == *" $name "* ]] || continue
 	echo "--- $name"
-	timeout -k 5 $((120 * RIG_SLOW)) "$program" > /tmp/out 2>&1
+	: > /tmp/out
+	timeout -k 5 $((120 * RIG_SLOW)) "$program" >> /tmp/out 2>&1 &
+	[ -z "${CM_PROGRAMS:-}" ] || end_at_first_failure "$name" $!
+	wait $!
 	status=$?
 	grep -v '^ok ' /tmp/out
 	kernel_refuses=$([ "$name" != test_refused ] || echo 1)
