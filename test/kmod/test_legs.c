@@ -87,13 +87,14 @@ static void test_nosync_stays(struct kt *kt)
 	kt_oos(kt, CMIRROR_OP_CLEAR, 9);
 	kt_asked_reset(kt);
 	OK(kt_write(kt, 10, 1), "another node has copied it; a write elsewhere");
-	again = kt_write_start(9, 0x92);
+	/* The same as the held one: of two writes at once, each leg may take another last. */
+	again = kt_write_start(9, 0x90);
 	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 2000), "a write there counts as failed again");
 	OK(kt_wait(kt, again, 300) == -1 || legs_equal(9), "it is on all legs, or not done");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
 	IS_INT(kt_wait(kt, pid, 5000), 0, "does the held writes");
 	(void)kt_wait(kt, again, 5000);
-	OK(legs_equal(9), "on all legs");
+	OK(legs_equal(9) && kt_byte(kt_dev("LEG1"), 9) == 0x90, "on all legs");
 }
 
 /* A flush that fails makes dm-mirror's hash NOSYNC everywhere, and the log hears of nothing. */
