@@ -29,9 +29,11 @@ static void test_write_fails(struct kt *kt)
 	IS_INT(kt_disk_mark(5), 1, "and marked");
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
 
+	/* With one more: alone it would be missed in the count for its NOSYNC entry anyway. */
+	kt_oos(kt, CMIRROR_OP_SET, 6);
 	kt_oos(kt, CMIRROR_OP_CLEAR, 5);
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "all is durable");
-	IS_INT(kt_sync_count(), KT_REGIONS - 1, "what has failed stays out of sync");
+	IS_INT(kt_sync_count(), KT_REGIONS - 2, "what has failed stays out of sync");
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 5, 6, out), 0, "a claim of it");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 1000), "ends at once");
@@ -97,6 +99,23 @@ static void test_nosync_stays(struct kt *kt)
 	OK(legs_equal(9) && kt_byte(kt_dev("LEG1"), 9) == 0x90, "on all legs");
 }
 
+/* A suspend with a flush ends the held write, so that none is left to fail again and tell. */
+static void test_failure_outlasts_suspend(struct kt *kt)
+{
+	pid_t pid;
+
+	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
+	kt_asked_reset(kt);
+	pid = kt_write_start(11, 0xb0);
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 5000), "a leg fails a write");
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	IS_INT(kt_dmsetup(kt, "suspend", "--nolockfs", "kt"), 0, "suspend");
+	OK(kt_wait(kt, pid, 5000) > 0, "the write ends with an error");
+	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "resume");
+	OK(kt_look(kt)->ask & CMIRROR_ASK_FAILED, "and the daemon hears of it again");
+	IS_INT(kt_reload(kt, false), 0, "a new table");
+}
+
 /* A flush that fails makes dm-mirror's hash NOSYNC everywhere, and the log hears of nothing. */
 static void test_flush_fails(struct kt *kt)
 {
@@ -128,6 +147,7 @@ int main(void)
 	test_write_fails(&kt);
 	test_read_fails(&kt);
 	test_nosync_stays(&kt);
+	test_failure_outlasts_suspend(&kt);
 	test_flush_fails(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	IS_INT(kt_uncover(&kt, "LEG1"), 0, "the leg is free at once");
