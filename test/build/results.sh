@@ -169,13 +169,13 @@ is 'nothing of it is noted' "$(find two/build/check/all/late-* -name 'late,*' -o
 # A shell test is its own script, and what that sources.
 # shellcheck disable=SC2016
 item rig << 'E2'
-# uses: shell
+# uses: shell kmod
 . "$(dirname "$0")/lib.sh"
 for name in 301-few 302-none; do all_one "$name, long" note $name; done
 E2
-mkdir -p one/test/shell/lib
-echo '. lib/few.sh' > one/test/shell/301-few.sh
-touch one/test/shell/{302-none.sh,run} one/test/shell/lib/few.sh
+mkdir -p one/test/{shell/lib,kmod}
+echo '. lib/few.sh; test_a' > one/test/shell/301-few.sh
+touch one/test/shell/{302-none.sh,run} one/test/shell/lib/few.sh one/test/kmod/{test_a,kt}.c
 commit one
 out=$(ran one)
 out=$(results one)
@@ -195,6 +195,10 @@ git clone -q four five
 is 'and then all of them have passed' "$(rig five)" ''
 change test/shell/lib/few.sh
 is 'what a script sources is its own' "$(rig four)" '301-few '
+change test/kmod/test_a.c
+is 'and a program of the module that it names' "$(rig four)" '301-few '
+change test/kmod/kt.c
+is 'what such programs share is of all' "$(rig four)" '301-few 302-none '
 change test/shell/run
 is 'what runs them is of all' "$(rig four)" '301-few 302-none '
 change daemons/b.c
