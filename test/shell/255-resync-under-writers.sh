@@ -4,6 +4,7 @@
 # A new mirror while every node writes to all of it at random, as fast as it can: at least half of
 # what they write when it is in sync, nothing lost, and the sync ends.
 # long
+# alone
 . "$RIG_SRC/test/shell/lib/aux.sh"
 window_s=3 after=8 seed=$SRANDOM
 
