@@ -69,16 +69,25 @@ static void test_read_fails(struct kt *kt)
 	OK(legs_equal(21), "on all legs");
 }
 
+/* The second leg fails this write and is well again. Returns the writer, who is held. */
+static pid_t write_fails_once(struct kt *kt, uint32_t region, uint8_t byte)
+{
+	pid_t pid;
+
+	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
+	kt_asked_reset(kt);
+	pid = kt_write_start(region, byte);
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 5000), "a leg fails a write");
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	return pid;
+}
+
 /* L1, with our client: the copy of another node, and NOSYNC in our hash. */
 static void test_nosync_stays(struct kt *kt)
 {
 	pid_t pid, again;
 
-	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
-	kt_asked_reset(kt);
-	pid = kt_write_start(9, 0x90);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 5000), "a leg fails a write");
-	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	pid = write_fails_once(kt, 9, 0x90);
 	IS_INT(kt_dmsetup(kt, "suspend", "--noflush", "kt"), 0, "suspend");
 	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "resume");
 	OK(kt_look(kt)->ask & CMIRROR_ASK_FAILED, "what failed is told again");
@@ -104,11 +113,7 @@ static void test_failure_outlasts_suspend(struct kt *kt)
 {
 	pid_t pid;
 
-	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
-	kt_asked_reset(kt);
-	pid = kt_write_start(11, 0xb0);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 5000), "a leg fails a write");
-	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	pid = write_fails_once(kt, 11, 0xb0);
 	IS_INT(kt_dmsetup(kt, "suspend", "--nolockfs", "kt"), 0, "suspend");
 	OK(kt_wait(kt, pid, 5000) > 0, "the write ends with an error");
 	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "resume");
