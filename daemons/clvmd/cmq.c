@@ -301,12 +301,22 @@ int cmq_legs(const char *uuid, const struct mir_dev *leg, uint32_t leg_count, st
 	return r ? r : call(request, NULL, NULL, err);
 }
 
+static int call_on_off(const char *verb, const char *uuid, bool is_on, struct cm_errmsg *err)
+{
+	char request[CTL_REQ_MAX];
+	int r;
+
+	(void)snprintf(request, sizeof(request), "%s on=%d", verb, is_on);
+	r = ctl_req_add(request, sizeof(request), "uuid", uuid);
+	return r ? r : call(request, NULL, NULL, err);
+}
+
 int cmq_quiesce(const char *uuid, bool is_on, struct cm_errmsg *err)
 {
-	char request[CTL_REQ_MAX] = "quiesce";
-	int r = ctl_req_add(request, sizeof(request), "uuid", uuid);
+	return call_on_off("quiesce", uuid, is_on, err);
+}
 
-	if (!r)
-		r = ctl_req_add(request, sizeof(request), "on", is_on ? "1" : "0");
-	return r ? r : call(request, NULL, NULL, err);
+int cmq_rest(const char *uuid, bool is_on, struct cm_errmsg *err)
+{
+	return call_on_off("rest", uuid, is_on, err);
 }

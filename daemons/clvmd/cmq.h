@@ -58,6 +58,9 @@ int cmq_legs(const char *uuid, const struct mir_dev *leg, uint32_t leg_count,
 	     struct cm_errmsg *err) CM_MUST_CHECK;
 /* @is_on: no wake-up reads of the mirror from now on. */
 int cmq_quiesce(const char *uuid, bool is_on, struct cm_errmsg *err) CM_MUST_CHECK;
+/* @is_on: the suspended table of the stock client will not be resumed, whatever the kernel says
+ * (cmirrord/rest.c). -EBUSY: too late, its log runs again. */
+int cmq_rest(const char *uuid, bool is_on, struct cm_errmsg *err) CM_MUST_CHECK;
 
 struct cmq_watch {
 	/* A mirror wants a refresh on this node: it needs a resume, was refused one, or has lost a

@@ -163,6 +163,14 @@ static void quiesce(const char *log_uuid, bool is_on)
 		work_say("log cmirrord does not answer");
 }
 
+/* 0 or -EBUSY. A cmirrord that is away, or new, sees for itself that the mirror is suspended. */
+static int log_rest(bool is_on, struct cm_errmsg *err)
+{
+	if (change.was_plain || change.before.client == MIR_CLIENT_MODULE)
+		return 0;
+	return cmq_rest(change.before.log_uuid, is_on, err) == -EBUSY ? -EBUSY : 0;
+}
+
 /* Should this process be killed now: a scan finds it, and does as in resume_alone(). */
 static int note_changing(struct work *w, struct cm_errmsg *err)
 {
@@ -208,10 +216,25 @@ static void log_note(struct work *w)
 		(void)nanosleep(&step, NULL);
 		r = cmq_status(change.before.log_uuid, &s, &ignored);
 	}
-	if (!change.before.has_log && (r || s.has_failed_leg || s.needs_reload))
+	if (!change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_DOUBT);
 	else if (!r && s.log_io_count)
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
+}
+
+static void undo(struct work *w)
+{
+	struct cm_errmsg ignored;
+	struct cmq_status s;
+	bool with_reload = !change.was_plain &&
+			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
+			    s.has_failed_leg || s.needs_reload);
+
+	(void)log_rest(false, &ignored);
+	refresh_resume(w->dm_uuid, with_reload, &change.cookie);
+	note_over(w);
+	quiesce(change.before.log_uuid, false);
+	dmdev_udev_wait(&change.cookie);
 }
 
 static int suspend(struct work *w, struct cm_errmsg *err)
@@ -228,22 +251,12 @@ static int suspend(struct work *w, struct cm_errmsg *err)
 		note_over(w);
 		return r;
 	}
-	log_note(w);
-	return 0;
-}
-
-static void undo(struct work *w)
-{
-	struct cm_errmsg ignored;
-	struct cmq_status s;
-	bool with_reload = !change.was_plain &&
-			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
-			    s.has_failed_leg || s.needs_reload);
-
-	refresh_resume(w->dm_uuid, with_reload, &change.cookie);
-	note_over(w);
-	quiesce(change.before.log_uuid, false);
-	dmdev_udev_wait(&change.cookie);
+	r = log_rest(true, err);
+	if (r)
+		undo(w);
+	else
+		log_note(w);
+	return r;
 }
 
 /* ---- what the metadata say ---- */

@@ -34,6 +34,7 @@ int dmtab_parse(const char *params, struct dmtab *tab)
 	    !number_next(&words, 64, &arg_count) || !arg_count ||
 	    !word_next(&words, got.uuid, sizeof(got.uuid)))
 		return -EINVAL;
+	got.is_stock = !strcmp(word, "userspace");
 	for (i = 1; i < arg_count; i++)
 		if (!word_next(&words, NULL, 0))
 			return -EINVAL;
@@ -127,6 +128,7 @@ static int device_match(const struct dm_names *name, const char *uuid, struct dm
 	char *type = NULL, *params = NULL;
 	uint64_t start, length;
 	struct dm_task *task;
+	struct dm_info info;
 	struct dmtab got = {.leg_count = 0};
 	void *next = NULL;
 	int r = 0;
@@ -141,6 +143,7 @@ static int device_match(const struct dm_names *name, const char *uuid, struct dm
 		r = dm_task_get_errno(task) == ENXIO ? 0 : -EIO;
 		goto out;
 	}
+	got.is_suspended = dm_task_get_info(task, &info) && info.suspended;
 	do {
 		next = dm_get_next_target(task, next, &start, &length, &type, &params);
 		if (type && params && !strcmp(type, "mirror") && !dmtab_parse(params, &got) &&

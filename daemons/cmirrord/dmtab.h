@@ -23,6 +23,8 @@ struct dmtab {
 	char name[DMTAB_NAME_MAX];		/* of the mirror's device, e.g. "vg-data" */
 	char dev[24];				/* "major:minor" of it */
 	char uuid[KABI_UUID_BYTES];		/* of the log */
+	bool is_stock;				/* its client is not the module */
+	bool is_suspended;			/* all its I/O has ended, too */
 	uint32_t leg_count;
 	char leg[DMTAB_LEGS_MAX][24];		/* "major:minor" */
 	uint32_t device_count; /* devices with such a live table; the rest is of the first */
@@ -30,8 +32,8 @@ struct dmtab {
 
 /*
  * Take apart the arguments of a `mirror` target: "userspace|cmirror-disk|cmirror-core <n> <uuid>
- * ... <legs> <dev> <offset> ...". Sets uuid, leg_count and leg. Returns 0, -EINVAL (not of this
- * form), or -E2BIG (more than DMTAB_LEGS_MAX legs).
+ * ... <legs> <dev> <offset> ...". Sets uuid, is_stock, leg_count and leg. Returns 0, -EINVAL (not
+ * of this form), or -E2BIG (more than DMTAB_LEGS_MAX legs).
  */
 int dmtab_parse(const char *params, struct dmtab *tab) CM_MUST_CHECK;
 

@@ -9,6 +9,7 @@
  *	host_kmod.c	instances of the module dm-log-cmirror
  *	host_ctl.c	control socket; host_show.c what status, stats and dump print
  *	mlog.c		the log types clustered-disk and clustered-core: CTR to DTR
+ *	rest.c		a log stays at rest while its mirror is changed
  *	retire.c	suspended tables that nobody may need any more
  *	orphan.c	instances that a former process of this boot left running
  *	preflight.c	would an activation be served?
@@ -227,6 +228,17 @@ void mlog_instances_forget(struct mlog *mlog);
 /* Free a log that is in host->mlog[] no more, or was made in part. Its file in /run stays while the
  * kernel has a table of it: an orphan's, a suspended one, or at our end. */
 void mlog_free(struct mlog *mlog);
+
+/* ---- rest.c; of the stock client only ---- */
+/* No RESUME of the tables that are suspended now counts any more. Returns 0, or -EBUSY and nothing
+ * is changed: the log runs, or is about to. */
+int rest_begin(struct mlog *mlog) CM_MUST_CHECK;
+/* The next RESUME counts again. */
+void rest_end(struct mlog *mlog);
+/* Sees each request that is meant for the core. True: it has been answered here instead. */
+bool rest_answers(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
+/* Does only a mirror that is not suspended ask @req? */
+bool rest_is_disproved_by(const struct kabi_req *req);
 
 /* ---- retire.c ---- */
 void retire_type_init(struct host *host);

@@ -13,6 +13,7 @@ static struct mlog *mlog_named(struct host *host, struct ctl_conn *conn,
 			       const struct ctl_req *req);
 static void verb_legs(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
+static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_log(struct ctl_conn *conn);
 
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
@@ -28,6 +29,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		verb_legs(host, conn, req);
 	} else if (!strcmp(req->verb, "quiesce")) {
 		verb_quiesce(host, conn, req);
+	} else if (!strcmp(req->verb, "rest")) {
+		verb_rest(host, conn, req);
 	} else if (!strcmp(req->verb, "log")) {
 		verb_log(conn);
 	} else if (uuid && !mlog_named(host, conn, req)) {
@@ -42,7 +45,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		host_show_dump(host, conn, uuid);
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
-			  "dump, log, preflight, legs, quiesce", req->verb);
+			  "dump, log, preflight, legs, quiesce, rest", req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);
@@ -78,20 +81,43 @@ static void verb_legs(struct host *host, struct ctl_conn *conn, const struct ctl
 		ctl_ok(conn);
 }
 
-static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+/* 0 or 1 of on=; -EINVAL when it is neither: then the error has been answered. */
+static int on_get(struct ctl_conn *conn, const struct ctl_req *req)
 {
-	struct mlog *mlog = mlog_named(host, conn, req);
 	struct cm_errmsg err;
 	uint64_t on;
 
-	if (!mlog)
+	if (!ctl_req_get_u64(req, "on", 1, &on, &err))
+		return (int)on;
+	ctl_error(conn, -EINVAL, "%s", err.text);
+	return -EINVAL;
+}
+
+static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	struct mlog *mlog = mlog_named(host, conn, req);
+	int on = mlog ? on_get(conn, req) : -ENOENT;
+
+	if (on < 0)
 		return;
-	if (ctl_req_get_u64(req, "on", 1, &on, &err)) {
-		ctl_error(conn, -EINVAL, "%s", err.text);
-		return;
-	}
-	outside_quiet(mlog->outside, on == 1);
+	outside_quiet(mlog->outside, on);
 	ctl_ok(conn);
+}
+
+static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	struct mlog *mlog = mlog_named(host, conn, req);
+	int on = mlog ? on_get(conn, req) : -ENOENT;
+
+	if (on < 0)
+		return;
+	if (!on)
+		rest_end(mlog);
+	if (on && rest_begin(mlog))
+		ctl_error(conn, -EBUSY, "the log of %s has not come to rest here: try again",
+			  mlog->subject);
+	else
+		ctl_ok(conn);
 }
 
 static void line_put(void *ctx, const char *line)

@@ -212,7 +212,8 @@ static void mlog_request(void *ctx, struct reg_inst *inst, const struct kabi_req
 	struct mlog *mlog = inst->log;
 	struct cmn_event ev = {.type = CMN_EV_KERNEL, .log = mlog->cml, .req = req};
 
-	host_step(ctx, &ev);
+	if (!rest_answers(ctx, inst, req))
+		host_step(ctx, &ev);
 }
 
 static uint32_t mlog_region_size_sect(void *ctx, const struct reg_inst *inst)

@@ -57,13 +57,36 @@ void orphan_scan(struct host *host)
 			host->orphan_left);
 }
 
+/*
+ * t0: cmirrord and its holder are dead; t1: the mirror is suspended for a change, and its
+ * POSTSUSPEND is lost; t2: we start, and somebody asks for its status; t3: by the replay we would
+ * open a log whose extents may be another LV's by now. So the device is believed, not the file:
+ * __dm_suspend() calls it suspended before that POSTSUSPEND. If it is just being resumed, retire.c
+ * finds out.
+ */
+static void suspended_retire(struct host *host, const struct persist_head *head,
+			     const struct dmtab *tab)
+{
+	bool is_stopped = tab->device_count == 1 && tab->is_stock && tab->is_suspended;
+
+	for (uint32_t i = 0; i < CML_LUIDS_MAX; i++) {
+		bool was_missed = head->is_running[i] && is_stopped;
+
+		if (!head->luid[i])
+			continue;
+		if (was_missed)
+			persist_suspended(host->run_dir, head->uuid, head->luid[i]);
+		if (was_missed || head->is_suspended[i])
+			retire_add(host, head->uuid, head->luid[i]);
+	}
+}
+
 static void orphan_found(void *ctx, const struct persist_head *head)
 {
 	struct host *host = ctx;
 	char own_name[HOST_OWN_NAME_BYTES];
 	struct orphan *orphan;
-	struct dmtab tab;
-	uint32_t i;
+	struct dmtab tab = { .device_count = 0 };
 
 	/*
 	 * The former process may have been coordinator, and its lock has outlived it: who took over
@@ -77,9 +100,7 @@ static void orphan_found(void *ctx, const struct persist_head *head)
 		persist_remove(host->run_dir, head->uuid);
 		return;
 	}
-	for (i = 0; i < CML_LUIDS_MAX; i++)
-		if (head->luid[i] && head->is_suspended[i])
-			retire_add(host, head->uuid, head->luid[i]);
+	suspended_retire(host, head, &tab);
 	if (!persist_running_count(head))
 		return;		/* loaded only, or suspended: nothing of it is written */
 	orphan = calloc(1, sizeof(*orphan));

@@ -22,6 +22,16 @@
 #define REGISTRY_INSTS_MAX	(CML_LOGS_MAX * CML_LUIDS_MAX)
 #define REGISTRY_TYPES_MAX	8u
 
+/* By the requests of the stock client, answered or not (rest.c). */
+enum reg_state {
+	REG_LOADED,
+	REG_RESUMED,
+	REG_SUSPENDED,
+	REG_AT_REST,		/* suspended, and clvmd will not resume it */
+	REG_WITHHELD,		/* the same, and a RESUME was kept from the core */
+	REG_OWES_RESUME,	/* that one may have been the table's own: the next counts */
+};
+
 /* A kernel instance: one loaded table. */
 struct reg_inst {
 	bool is_used;
@@ -29,6 +39,7 @@ struct reg_inst {
 	uint64_t luid;
 	const struct log_type *type;
 	void *log;			/* the type's */
+	enum reg_state state;
 	uint32_t next;			/* in its hash chain, + 1; 0 = last */
 };
 

@@ -38,24 +38,11 @@ static void retired_dtr(void *ctx, struct reg_inst *inst)
 	orphan_dtr(ctx, inst->uuid, inst->luid);
 }
 
-/* -ESRCH: no suspended mirror asks this. A pass of kmirrord may end behind the POSTSUSPEND, and
- * clear what the last writes had marked. */
 static int retired_error(const struct kabi_req *req)
 {
-	switch (req->type) {
-	case KABI_RESUME:
-	case KABI_PRESUSPEND:
-	case KABI_POSTSUSPEND:
-	case KABI_CLEAR_REGION:
-		return 0;
-	case KABI_FLUSH:
-		return req->region_count ? -ESRCH : 0;	/* with regions it marks them */
-	case KABI_STATUS_INFO:
-	case KABI_GET_SYNC_COUNT:
+	if (req->type == KABI_STATUS_INFO || req->type == KABI_GET_SYNC_COUNT)
 		return -EINVAL;
-	default:
-		return -ESRCH;
-	}
+	return rest_is_disproved_by(req) ? -ESRCH : 0;
 }
 
 static void retired_request(void *ctx, struct reg_inst *inst, const struct kabi_req *req)

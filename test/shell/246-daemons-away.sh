@@ -5,8 +5,6 @@
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-said() { [ "$(grep -c "$2" "$RIG_DIR/log/syslog-$1")" -gt "$3" ]; }	# NODE TEXT TIMES
-count() { grep -c "$2" "$RIG_DIR/log/syslog-$1" || true; }
 running() { on_all dmsetup info -c --noheadings -o suspended vg-data; }
 none_suspended() { ! running | has Suspended; }
 
@@ -23,14 +21,14 @@ wait_for 60 "a shorter mirror" on 1 lvreduce -y -L-4M vg/data
 check_tables vg/data
 
 # The leader's clvmd dies, and is back before node 2 has done what it was told to.
-ready=$(count 2 'change vg/data: ready') suspended=$(count 1 'change vg/data: done')
-views=$(count 1 'clvmd.*view .*: 3 nodes')
+ready=$(said_count 2 'change vg/data: ready') suspended=$(said_count 1 'change vg/data: done')
+views=$(said_count 1 'clvmd.*view .*: 3 nodes')
 bg 1 change lvconvert --mirrorlog core vg/data
-wait_for 60 "node 2 to be ready" said 2 'change vg/data: ready' "$ready"
+wait_for 60 "node 2 to be ready" said_more 2 'change vg/data: ready' "$ready"
 on 2 'pkill -STOP -f "^clvmd --worker change"'
-wait_for 60 "node 1 to suspend it" said 1 'change vg/data: done' "$suspended"
+wait_for 60 "node 1 to suspend it" said_more 1 'change vg/data: done' "$suspended"
 on 1 'pkill -KILL -o -x clvmd; sleep 1; clvmd'
-wait_for 30 "clvmd in the cluster again" said 1 'clvmd.*view .*: 3 nodes' "$views"
+wait_for 30 "clvmd in the cluster again" said_more 1 'clvmd.*view .*: 3 nodes' "$views"
 on 2 'pkill -CONT -f "^clvmd --worker change"'
 fails bg_wait change 60
 wait_for 60 "an end of it on all nodes" none_suspended

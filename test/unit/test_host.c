@@ -307,14 +307,22 @@ static int ask_until(uint64_t luid, uint32_t type, const char *args)
 	return error;
 }
 
+static struct host *host_suspended(const char *args)
+{
+	struct host *host = host_start();
+
+	if (host)
+		IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME) |
+			       ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0,
+		       "a mirror, suspended");
+	return host;
+}
+
 /* A mirror that is suspended for a change, and a cmirrord that has been killed since. */
 static struct host *host_between(const char *args)
 {
-	if (!host_start())
+	if (!host_suspended(args))
 		return NULL;
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME) |
-		       ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0,
-	       "a mirror, suspended");
 	close(kernel);
 	return host_start();
 }
@@ -378,6 +386,56 @@ static void test_back_after_restart(void)
 	IS_INT(ask_error(KABI_GET_RESYNC_WORK), -ESRCH, "its kernel wants work: so it runs");
 	IS_INT(ask_until(LUID, KABI_MARK_REGION, args), 0, "a write");
 	OK(host_has_live(host), "is one of a member");
+	all_end(host, LUID);
+}
+
+/* A thread of the kernel that had found no daemon wakes when the mirror has been suspended. */
+static void test_late_replay(bool is_taken_back)
+{
+	const uint64_t next = is_taken_back ? LUID : LUID + 64;
+	char args[256], other[256];
+	struct host *host;
+
+	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
+	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
+	host = host_suspended(args);
+	if (!host)
+		return;
+	IS_INT(rest_begin(host->mlog[0]), 0, "for a change");
+	IS_INT(ctr_replay(LUID, args), 0, "a late replay");
+	IS_INT(ask_error(KABI_RESUME), 0, "with its RESUME");
+	IS_INT(ask_error(KABI_RESUME), 0, "one that is repeated after 15 s");
+	IS_INT(ask_error(KABI_FLUSH), 0, "and what the worker wanted");
+	OK(!host_has_live(host), "makes nothing run");
+	IS_INT(ask_error(KABI_STATUS_INFO), 0, "the core knows the table as before");
+	if (is_taken_back)
+		rest_end(host->mlog[0]);
+	else
+		IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "a longer table is taken");
+	IS_INT(ask_of(next, KABI_RESUME), 0, "the next RESUME");
+	OK(host_has_live(host), "counts at once");
+	if (!is_taken_back)
+		IS_INT(ask_of(LUID, KABI_DTR), 0, "the old table goes");
+	all_end(host, next);
+}
+
+/* `dmsetup resume` in the middle of a change. */
+static void test_resumed_by_hand(void)
+{
+	struct host *host;
+	char args[256];
+
+	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
+	host = host_suspended(args);
+	if (!host)
+		return;
+	IS_INT(rest_begin(host->mlog[0]), 0, "for a change");
+	IS_INT(ask_error(KABI_RESUME), 0, "but it is resumed");
+	IS_INT(ask_error(KABI_GET_RESYNC_WORK), -ESRCH, "its kernel wants work: so it runs");
+	IS_INT(ask_error(KABI_IN_SYNC), -ESRCH, "no other thread is told anything meanwhile");
+	IS_INT(ask_until(LUID, KABI_MARK_REGION, args), 0, "a write");
+	OK(host_has_live(host), "is one of a member");
+	IS_INT(rest_begin(host->mlog[0]), -EBUSY, "a log that runs is not called at rest");
 	all_end(host, LUID);
 }
 
@@ -540,6 +598,9 @@ int main(void)
 		test_life(host);
 		test_successor();
 		test_reshape();
+		test_late_replay(false);
+		test_late_replay(true);
+		test_resumed_by_hand();
 		test_reshape_restart("131072");
 		test_reshape_restart("64512");	/* its file in /run has the same length */
 		test_reshape_restart("65536");	/* only other extents, say */

@@ -61,6 +61,10 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 	bg_wait change 200 || :
 }
 
+# said_count NODE TEXT: how often it is in the journal. said_more NODE TEXT COUNT: more often now?
+said_count() { grep -c "$2" "$RIG_DIR/log/syslog-$1" || true; }
+said_more() { [ "$(said_count "$1" "$2")" -gt "$3" ]; }
+
 # A table without device numbers, and whichever client the node has. `nosync` is for who founds a
 # core log; a node that ends a change alone, or comes later, must not say it (work_change.c).
 table_shape() {

@@ -1,0 +1,65 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# While the metadata of a mirror change, its former log runs nowhere: not where cmirrord has missed
+# the suspend, and where it does run the change is taken back.
+# stock client
+# long
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/change.sh"
+worker() { on 2 "pkill -$1 -f '^clvmd --worker change'"; }
+replays() { cat "$RIG_DIR"/log/console-? | grep -c 'Userspace log server not found' || true; }
+
+written() {
+	writers_start /dev/vg/data 2 1024 50
+	writers_wait
+}
+
+all_good() {
+	local node
+	check_tables vg/data
+	for node in 1 2 3; do writers_check $node /dev/vg/data; done
+	written
+	wait_sync vg/data 120
+	check_legs vg/data
+}
+
+# suspend_missed COMMAND...: neither cmirrord nor its holder hears of the suspend on node 2. The
+# next one is asked for the mirror's status before the new table is there.
+suspend_missed() {
+	local ready suspended waiting
+	ready=$(said_count 2 'change vg/data: ready')
+	suspended=$(said_count 1 'change vg/data: done')
+	waiting=$(said_count 2 'stays suspended here')
+	sleep 8 # a kernel that has something left to ask would not suspend without an answer
+	bg 1 hold 'renice -n -20 $$
+		until pkill -STOP -f "^clvmd --worker commit"; do sleep 0.01; done'
+	bg 1 change "$@"
+	bg_wait hold
+	wait_for 60 "node 2 to be ready" said_more 2 'change vg/data: ready' "$ready"
+	worker STOP
+	on 1 'pkill -CONT -f "^clvmd --worker commit"'
+	wait_for 60 "node 1 to suspend it" said_more 1 'change vg/data: done' "$suspended"
+	on 2 'pid=$(cat /run/cmirrord.pid); kill -STOP $pid; kill -KILL $(pgrep -x cm-holder) $pid'
+	worker CONT
+	wait_for 60 "other metadata" said_more 2 'stays suspended here' "$waiting"
+	worker STOP
+	on 2 'cmirrord; dmsetup status vg-data'
+	worker CONT
+	bg_wait change 60
+	all_good
+}
+
+mirror data 24M
+wait_sync vg/data
+written
+
+# A second device keeps the log running on node 2, as a late replay of the kernel would.
+on 2 'dmsetup table vg-data | dmsetup create twin'
+before=$(replays)
+check_refusal 1 'n2: .*has not come to rest' lvextend -L+4M vg/data
+on 2 dmsetup remove --retry twin
+all_good
+[ "$(replays)" = "$before" ] || die "a table that was taken back had to tell so twice"
+
+suspend_missed lvextend -L+4M vg/data
+suspend_missed lvconvert --mirrorlog core vg/data
