@@ -110,7 +110,7 @@ static bool is_at_rest(const struct mlog *mlog)
 	static struct cml_status status;	/* some KiB; one thread */
 
 	cml_status(mlog->cml, &status);
-	return mlog->has_run && status.state == CML_ST_IDLE &&
+	return mlog->has_run && (status.state == CML_ST_IDLE || status.state == CML_ST_REFUSED) &&
 	       !persist_running_count(mlog->persist.head);
 }
 

@@ -563,12 +563,11 @@ static void test_elsewhere(void)
 	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "CTR");
 	(void)ask_error(KABI_RESUME);
 	IS_INT(ask_error(KABI_MARK_REGION), -EIO, "of another machine: refused");
-	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND) | ask(&dtr).error, 0,
-	       "it goes");
-	loop_once(loop, 10);
-	host_destroy(host);
-	loop_destroy(loop);
-	close(kernel);
+	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0, "suspended");
+	snprintf(args, sizeof(args), "131072 clustered-disk %s 1024", log_path);
+	IS_INT(ctr_of("LVM-test", LUID + 64, 3, args).error, 0, "it is in no longer table's way");
+	IS_INT(ask(&dtr).error, 0, "the old one goes");
+	all_end(host, LUID + 64);
 }
 
 int main(void)
