@@ -38,7 +38,7 @@
 
 /* A node's note behind "done 0": what a core log said before may not hold any more. */
 #define WORK_NOTE_DOUBT	"a leg has failed there"
-/* The same of a log on disk: a write to it is still under way. */
+/* The same of a log on disk: a write to it is under way, or yet to come. */
 #define WORK_NOTE_HANGING "the disk with the log does not answer there"
 /* Behind "ready 0" of a change: */
 #define WORK_NOTE_ABSENT "not active there"

@@ -192,6 +192,13 @@ static void note_over(const struct work *w)
 		work_say("log %s", err.text);
 }
 
+/* One that was suspended while it joined the log goes on with that, and writes when it leaves. */
+static bool may_write_log(const struct cmq_status *s)
+{
+	return s->log_io_count || (change.before.has_log && s->has_log &&
+				   strcmp(s->state, "idle") && strcmp(s->state, "refused"));
+}
+
 /*
  * What only this node's cmirrord knows, for the leader.
  *
@@ -212,13 +219,13 @@ static void log_note(struct work *w)
 	if (change.was_plain)
 		return;
 	r = cmq_status(change.before.log_uuid, &s, &ignored);
-	for (uint32_t i = 0; !r && s.log_io_count && i < LOG_IO_WAIT_STEPS; i++) {
+	for (uint32_t i = 0; !r && may_write_log(&s) && i < LOG_IO_WAIT_STEPS; i++) {
 		(void)nanosleep(&step, NULL);
 		r = cmq_status(change.before.log_uuid, &s, &ignored);
 	}
 	if (!change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_DOUBT);
-	else if (!r && s.log_io_count)
+	else if (!r && may_write_log(&s))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
 }
 
