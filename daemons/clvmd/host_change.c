@@ -173,7 +173,7 @@ void change_try(struct host *h, struct op *op)
 
 /*
  * A write that hangs may land on the old log's extents later (work_change.c): they must not become
- * somebody else's. A repair is for disks that are lost, where nobody gets any.
+ * somebody else's. On a disk that is lost nobody gets any: of a repair, commit_go() decides.
  */
 static bool is_safe_to_commit(const struct host *h, struct op *op)
 {
@@ -209,7 +209,8 @@ void change_commit(struct host *h, struct op *op)
 	op_stage(h, op, OP_COMMIT, 0);
 	op->deadline_ms = LOOP_NEVER;
 	for (uint32_t i = 0; i < op->node_count; i++)
-		has_doubt |= !strcmp(op->node[i].text, WORK_NOTE_DOUBT);
+		has_doubt |= !strcmp(op->node[i].text, WORK_NOTE_DOUBT) ||
+			     !strcmp(op->node[i].text, WORK_NOTE_HANGING);
 	child_order(&op->change->commit, has_doubt ? "go 1" : "go");
 }
 

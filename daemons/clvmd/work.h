@@ -58,7 +58,7 @@ struct work {
 	const char *lost;	/* parts that no node can read, the only ones to go; NULL: any */
 	uint32_t region_sect;	/* that the mirror is to have; 0 = as it is */
 	bool has_new_legs, wants_sync, is_test;
-	bool has_doubt;		/* a node has lost a leg since all was in sync */
+	bool has_doubt;		/* a node has said WORK_NOTE_DOUBT or WORK_NOTE_HANGING */
 	bool was_whole;		/* all was in sync until a part was lost */
 	uint32_t view_count;			/* nodes with a clvmd; 0 = not told */
 	uint32_t view[CMQ_NODES_MAX];

@@ -651,6 +651,18 @@ static int change_metadata(struct work *w, struct before *before, struct cm_errm
 	return 0;
 }
 
+/* A late write to a log on a disk that is there lands in another LV, or undoes log_doubt(). */
+static int check_log_left(const struct work *w, struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+
+	if (!w->has_doubt || mir->is_plain || !mir->has_log || !mir_sub_is_complete(&mir->log))
+		return 0;
+	cm_err_set(err, "a node has not left the log of %s/%s: see that all reach its disk, and "
+		   "try again", w->vg, w->lv);
+	return -EAGAIN;
+}
+
 static int commit_go(struct work *w, struct cm_errmsg *err)
 {
 	struct before before;
@@ -658,7 +670,9 @@ static int commit_go(struct work *w, struct cm_errmsg *err)
 	int r;
 
 	commit.was_synced &= !w->has_doubt;
-	r = log_before(w, &before.oos, err);
+	r = check_log_left(w, err);
+	if (!r)
+		r = log_before(w, &before.oos, err);
 	if (r)
 		goto out;
 	before_fill(w->mir, &before);

@@ -6,7 +6,6 @@
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-worker() { on 2 "pkill -$1 -f '^clvmd --worker change'"; }
 replays() { cat "$RIG_DIR"/log/console-? | grep -c 'Userspace log server not found' || true; }
 
 written() {
@@ -26,25 +25,16 @@ all_good() {
 # suspend_missed COMMAND...: neither cmirrord nor its holder hears of the suspend on node 2. The
 # next one is asked for the mirror's status before the new table is there.
 suspend_missed() {
-	local ready suspended waiting
-	ready=$(said_count 2 'change vg/data: ready')
-	suspended=$(said_count 1 'change vg/data: done')
+	local waiting
 	waiting=$(said_count 2 'stays suspended here')
 	sleep 8 # a kernel that has something left to ask would not suspend without an answer
-	bg 1 hold 'renice -n -20 $$
-		until pkill -STOP -f "^clvmd --worker commit"; do sleep 0.01; done'
-	bg 1 change "$@"
-	bg_wait hold
-	wait_for 60 "node 2 to be ready" said_more 2 'change vg/data: ready' "$ready"
-	worker STOP
-	on 1 'pkill -CONT -f "^clvmd --worker commit"'
-	wait_for 60 "node 1 to suspend it" said_more 1 'change vg/data: done' "$suspended"
+	change_held "$@"
 	on 2 'pid=$(cat /run/cmirrord.pid); kill -STOP $pid; kill -KILL $(pgrep -x cm-holder) $pid'
-	worker CONT
+	worker2_signal CONT
 	wait_for 60 "other metadata" said_more 2 'stays suspended here' "$waiting"
-	worker STOP
+	worker2_signal STOP
 	on 2 'cmirrord; dmsetup status vg-data'
-	worker CONT
+	worker2_signal CONT
 	bg_wait change 60
 	all_good
 }

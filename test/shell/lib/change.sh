@@ -65,6 +65,24 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 said_count() { grep -c "$2" "$RIG_DIR/log/syslog-$1" || true; }
 said_more() { [ "$(said_count "$1" "$2")" -gt "$3" ]; }
 
+worker2_signal() { on 2 "pkill -$1 -f '^clvmd --worker change'"; }
+
+# change_held COMMAND...: begun by node 1 as the job `change`, until it has suspended the mirror.
+# Node 2 is ready, and follows after `worker2_signal CONT`.
+change_held() {
+	local ready suspended
+	ready=$(said_count 2 'change vg/data: ready')
+	suspended=$(said_count 1 'change vg/data: done')
+	bg 1 hold 'renice -n -20 $$
+		until pkill -STOP -f "^clvmd --worker commit"; do sleep 0.01; done'
+	bg 1 change "$@"
+	bg_wait hold
+	wait_for 60 "node 2 to be ready" said_more 2 'change vg/data: ready' "$ready"
+	worker2_signal STOP
+	on 1 'pkill -CONT -f "^clvmd --worker commit"'
+	wait_for 60 "node 1 to suspend it" said_more 1 'change vg/data: done' "$suspended"
+}
+
 # A table without device numbers, and whichever client the node has. `nosync` is for who founds a
 # core log; a node that ends a change alone, or comes later, must not say it (work_change.c).
 table_shape() {
