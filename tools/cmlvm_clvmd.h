@@ -61,7 +61,7 @@ struct clvmd_change {
 	const char *config; /* what the user gave with --config, or NULL */
 	const struct args *adopt; /* inactive LVs of its length that become legs, or NULL */
 	const char *log; /* an inactive LV that becomes its log, in place of any that it has */
-	const struct args *leave; /* legs that are taken out while all is in sync, or NULL */
+	const struct args *leave; /* legs (the first: with @needs_sync) or the log, or NULL */
 	uint32_t region_sect; /* regions of so many sectors from now on; 0: as they are */
 	const char *split; /* the LV that the only one of them becomes, or NULL */
 	bool brings_new_legs; /* ones without data: every region goes out of sync */

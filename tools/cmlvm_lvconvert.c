@@ -205,11 +205,14 @@ static int leave_run(struct convert *c)
 	struct args leaving = ARGS_EMPTY;
 	struct clvmd_change change = {
 		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .split = c->plan.split,
-		.is_test = opts_has(c->opts, "test"),
+		.is_test = opts_has(c->opts, "test"), .needs_sync = c->plan.needs_sync,
 	};
 	int rc;
 
-	legs_leaving(&c->legs, c->plan.leaving_count, &leaving);
+	if (c->plan.leaving_count)
+		legs_leaving(&c->legs, c->plan.leaving_count, &leaving);
+	else
+		args_addf(&leaving, "%s_mlog", c->lv.lv);
 	rc = clvmd_change(&change);
 	args_free(&leaving);
 	if (rc)

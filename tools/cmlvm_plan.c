@@ -257,7 +257,8 @@ static int plan_split(const struct vg_lv *lv, const struct legs *legs, const str
 
 /*
  * Stock lvm takes out others when it finds none where it was told, and never the first: it wants
- * to see that all is in sync, and sees only devices of its own.
+ * to see that all is in sync, and sees only devices of its own. It needs two commits, so it is
+ * asked only where no edit is possible.
  */
 static int plan_fewer(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 		      unsigned int count, struct plan *plan)
@@ -271,7 +272,7 @@ static int plan_fewer(const struct vg_lv *lv, const struct legs *legs, const str
 	is_first = args_hold(&leaving, legs->leg_lv.word[0]);
 	args_free(&leaving);
 	plan->needs_sync = opts->positional_count > 1;
-	if (!is_first)
+	if (!is_first && legs->is_vg_partial)
 		return STOCK_OK;
 	plan->step = PLAN_LEAVE;
 	plan->leaving_count = count;
@@ -322,6 +323,8 @@ static int plan_shape(const struct vg_lv *lv, const struct legs *legs, const str
 	plan->new_leg_count = wanted - now;
 	if (plan->new_leg_count)
 		plan_more(lv, opts, plan);
+	else if (changes_log(lv, opts) && !legs->is_vg_partial && !legs->unknown)
+		plan->step = PLAN_LEAVE;
 	return STOCK_OK;
 }
 

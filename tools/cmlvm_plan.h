@@ -15,7 +15,7 @@
 enum plan_step {
 	PLAN_WORDS, /* clvmd runs the stock command */
 	PLAN_ADOPT, /* LVs are made first and become legs, or the log */
-	PLAN_LEAVE, /* clvmd takes legs out, which stock lvm would not */
+	PLAN_LEAVE, /* clvmd takes legs out, or the log, in one commit */
 	PLAN_REGIONS, /* their size is changed */
 	PLAN_LEGS_THEN_LOG, /* two changes: each with its own options gives a plan */
 	PLAN_WATCH, /* nothing to change: show how far the copy is */
@@ -24,7 +24,7 @@ enum plan_step {
 struct plan {
 	enum plan_step step;
 	unsigned int new_leg_count;
-	unsigned int leaving_count;
+	unsigned int leaving_count; /* of legs; 0: the log leaves */
 	const char *split; /* what those that leave become; NULL: their extents are free */
 	bool brings_new_log; /* an LV is made first and becomes the log last of all */
 	bool brings_new_legs; /* ones without data, by the stock command itself */

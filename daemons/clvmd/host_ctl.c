@@ -151,7 +151,7 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 		return NULL;
 	}
 	change->has_new_legs = *change->adopt || is_set(req, "newlegs");
-	change->wants_sync = *change->leave || change->region_sect || is_set(req, "insync");
+	change->wants_sync = *change->split || change->region_sect || is_set(req, "insync");
 	change->is_test = is_set(req, "test");
 	change->is_unasked = is_set(req, "unasked");
 	return change;

@@ -164,6 +164,15 @@ static const char *given(const char *arg)
 	return arg && *arg ? arg : NULL;
 }
 
+/* It may be the only good one: who has asked without `insync` has meant another. */
+static bool has_first_leg(const struct mir *mir, const char *const *leg, uint32_t count)
+{
+	for (uint32_t i = 0; i < count && mir->leg_count; i++)
+		if (!strcmp(leg[i], mir->leg[0].lv_name))
+			return true;
+	return false;
+}
+
 static int text_edit(const struct work *w, const char *text, char **edited, struct cm_errmsg *err)
 {
 	const char *leaving = given(w->leave), *adopted = given(w->adopt), *leg[MIR_LEGS_MAX];
@@ -176,6 +185,11 @@ static int text_edit(const struct work *w, const char *text, char **edited, stru
 	for (char *name = strtok_r(names, "\t", &at); name && count < MIR_LEGS_MAX;
 	     name = strtok_r(NULL, "\t", &at))
 		leg[count++] = name;
+	if (leaving && !w->wants_sync && has_first_leg(w->mir, leg, count)) {
+		cm_err_set(err, "%s/%s has other legs than a moment ago: try again", w->vg, w->lv);
+		free(names);
+		return -EAGAIN;
+	}
 	if (w->region_sect)
 		r = mir_edit_regions(text, w->vg, w->lv, w->region_sect, edited, err);
 	else if (leaving)

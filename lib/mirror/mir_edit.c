@@ -36,6 +36,16 @@ void mir_edit_unlink(struct mir_edit *e, const struct dm_config_node *lv)
 	*at = lv->sib;
 }
 
+void mir_edit_value_drop(struct dm_config_node *from, const char *key)
+{
+	struct dm_config_node **at = &from->child;
+
+	while (*at && (!(*at)->v || strcmp((*at)->key, key)))
+		at = &(*at)->sib;
+	if (*at)
+		*at = (*at)->sib;
+}
+
 int mir_edit_filter(struct mir_edit *e, struct dm_config_node *lv, const char *const *list,
 		    bool are_kept)
 {

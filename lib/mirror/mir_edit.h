@@ -72,9 +72,12 @@ int mir_edit_adopt(const char *text, const char *vg_name, const char *lv_name,
  * Legs leave the mirror @lv_name. When one is left, @lv_name is linear, or whatever that leg was.
  *
  * Why not `lvconvert -m-N PV`, nor `--splitmirrors`: both want to see first that all is in sync,
- * and see only a mirror that they have activated themselves. Here the caller sees to that.
+ * and see only a mirror that they have activated themselves. Here the caller sees to that. And
+ * stock lvm takes a part out in one commit and removes it in another: who dies between the two
+ * leaves an LV with a name that the mirror needs again.
  *
- * @leg_lv        1 or more names of legs, fewer than there are
+ * @leg_lv        1 or more names of legs, fewer than there are. Or, without @new_lv, that of the
+ *                log alone: the mirror has a core log then
  * @new_lv        NULL: the extents are free. Else the LV that they become: one leg an ordinary
  *                one, with the id that it has; several a mirror with a core log, in the order of
  *                @leg_lv

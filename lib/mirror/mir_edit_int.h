@@ -33,6 +33,8 @@ struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const c
 bool mir_edit_is_among(const char *word, const char *const *list);
 /* LV @lv is none any more. */
 void mir_edit_unlink(struct mir_edit *e, const struct dm_config_node *lv);
+/* Section @from has no value @key any more, if it had one. */
+void mir_edit_value_drop(struct dm_config_node *from, const char *key);
 /* Of the words of @lv only those in @list are kept, or just they are dropped. 0 or -ENOMEM. */
 int mir_edit_filter(struct mir_edit *e, struct dm_config_node *lv, const char *const *list,
 		    bool are_kept) CM_MUST_CHECK;

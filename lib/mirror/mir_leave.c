@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* mir_leave.c - legs leave a mirror: they are gone, or an LV (mir_split.c). With one left it is no
- * mirror. */
+ * mirror. Or its log leaves it. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,6 +74,12 @@ static int become_linear(struct mir_edit *e)
 	return 0;
 }
 
+static bool is_the_log(const struct mir_edit *e, const struct leaving *leaving)
+{
+	return leaving->leg_lv_count == 1 && !leaving->new_lv && e->mir->has_log &&
+	       !strcmp(leaving->leg_lv[0], e->mir->log.lv_name);
+}
+
 static int leave(struct mir_edit *e, const void *arg)
 {
 	struct dm_config_node *mirror = mir_edit_child(e->lvs, e->mir->lv_name, false);
@@ -81,6 +87,11 @@ static int leave(struct mir_edit *e, const void *arg)
 	const struct leaving *leaving = arg;
 	int r = 0;
 
+	if (is_the_log(e, leaving)) {
+		mir_edit_value_drop(e->count->parent, "mirror_log");
+		mir_edit_unlink(e, mir_edit_child(e->lvs, e->mir->log.lv_name, false));
+		return 0;
+	}
 	if (leaving->new_lv) {
 		copy = dm_config_clone_node(e->tree, mirror, 0);
 		r = copy ? 0 : -ENOMEM;

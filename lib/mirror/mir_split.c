@@ -119,16 +119,6 @@ static int id_new(char id[MIR_UUID_BYTES])
 	return 0;
 }
 
-static void value_drop(struct dm_config_node *from, const char *key)
-{
-	struct dm_config_node **at = &from->child;
-
-	while (*at && (!(*at)->v || strcmp((*at)->key, key)))
-		at = &(*at)->sib;
-	if (*at)
-		*at = (*at)->sib;
-}
-
 /* The leg @lv_name is image @nr of mirror @new_lv. NULL: there can be none of that name. */
 static const char *image_rename(struct mir_edit *e, const char *lv_name, const char *new_lv,
 				uint32_t nr)
@@ -153,7 +143,7 @@ static int images_list(struct mir_edit *e, struct dm_config_node *seg, const cha
 {
 	struct dm_config_value *at = mir_edit_child(seg, "mirrors", true)->v;
 
-	value_drop(seg, "mirror_log");
+	mir_edit_value_drop(seg, "mirror_log");
 	mir_edit_child(seg, "mirror_count", true)->v->v.i = count;
 	for (uint32_t i = 0; i < count; i++, at = at->next->next) {
 		at->v.str = image_rename(e, leg_lv[i], new_lv, i);
@@ -180,7 +170,7 @@ static int mirror_dress(struct mir_edit *e, struct dm_config_node *copy, const c
 		if (from && to)
 			to->v = from->v;
 	}
-	value_drop(copy, "tags");
+	mir_edit_value_drop(copy, "tags");
 	return make_visible(e, copy);
 }
 

@@ -7,6 +7,14 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 
+# Who died between two commits would leave what was taken out behind, as an LV.
+step_at_once() {
+	local seqno
+	seqno=$(get_lv 1 vg/data vg_seqno)
+	step "$@"
+	[ "$(get_lv 1 vg/data vg_seqno)" = $((seqno + 1)) ] || die "$*: more than one commit"
+}
+
 mirror data 40M
 wait_sync vg/data
 # LUKS or a partition on it: nothing that lvm may read while the mirror is suspended.
@@ -15,7 +23,7 @@ writers_start /dev/vg/data 1200 2048 100
 sleep 1
 # Somebody looks meanwhile, as monitoring does: lvm's global lock, then the VG's.
 bg 1 looks 'while [ ! -e /tmp/seen ]; do lvs -a; pvs; sleep 0.5; done > /tmp/looks 2>&1'
-step lvconvert --mirrorlog core vg/data
+step_at_once lvconvert --mirrorlog core vg/data
 in_sync "another log"
 step lvconvert --mirrorlog disk vg/data
 in_sync "another log"
@@ -24,7 +32,7 @@ wait_sync vg/data
 step lvreduce -y -L-4M vg/data
 in_sync "a shorter mirror"
 step lvconvert -m+1 vg/data
-step lvconvert -m-1 vg/data
+step_at_once lvconvert -m-1 vg/data
 on 1 'touch /tmp/seen; dmsetup remove --retry on_top'
 bg_wait looks
 writers_good /dev/vg/data

@@ -206,13 +206,13 @@ static void test_plan_mirror(void)
 	IS_INT(plan("-m+1 v/a", true, true, 2, &p), STOCK_OK, "one more with a core log");
 	OK(p.step == PLAN_WORDS && p.brings_new_legs && p.copies, "by the stock command");
 	IS_INT(plan("-m-1 v/a", true, false, 3, &p), STOCK_OK, "one less");
-	OK(p.step == PLAN_WORDS && !p.needs_sync && !p.copies && !p.brings_new_legs, "the last");
+	OK(p.step == PLAN_LEAVE && !p.needs_sync && !p.copies && !p.brings_new_legs, "the last");
 	IS_INT(plan("-m1 v/a /dev/x", true, false, 3, &p), STOCK_OK, "a named one less");
 	OK(p.needs_sync, "in sync only");
 	IS_INT(plan("--type linear v/a /dev/x", true, false, 2, &p), STOCK_OK, "to linear");
 	OK(p.needs_sync, "by a named PV");
 	IS_INT(plan("--mirrorlog core v/a", true, false, 2, &p), STOCK_OK, "another log");
-	OK(p.step == PLAN_WORDS && !p.copies && !p.needs_sync, "by the stock command");
+	OK(p.step == PLAN_LEAVE && !p.leaving_count && !p.copies && !p.needs_sync, "by an edit");
 	IS_INT(plan("--mirrorlog disk v/a", true, false, 2, &p), STOCK_OK, "a log as it has");
 	OK(p.step == PLAN_WORDS, "for stock lvm to say so");
 	IS_INT(plan("--mirrorlog disk v/a /dev/log", true, false, 2, &p), STOCK_OK, "its disk");
@@ -238,10 +238,11 @@ static void test_plan_leaving(void)
 
 	IS_INT(plan("-m0 v/a /dev/first:0-9", true, false, 2, &p), STOCK_OK, "the second is kept");
 	OK(p.step == PLAN_LEAVE && p.leaving_count == 1 && !p.split && !p.copies, "by an edit");
+	OK(p.needs_sync, "in sync only");
 	IS_INT(plan("-m0 v/a /dev/x", true, false, 2, &p), STOCK_OK, "the first is kept");
-	OK(p.step == PLAN_WORDS && p.needs_sync, "by the stock command");
+	OK(p.step == PLAN_LEAVE && p.needs_sync, "by an edit, too");
 	IS_INT(plan("-m-1 v/a /dev/first /dev/x", true, false, 3, &p), STOCK_OK, "one of two");
-	OK(p.step == PLAN_WORDS, "is the last one of them");
+	OK(p.step == PLAN_LEAVE && p.leaving_count == 1, "is one");
 	IS_INT(plan("-m-2 v/a /dev/first /dev/x", true, false, 3, &p), STOCK_OK, "two of two");
 	OK(p.step == PLAN_LEAVE && p.leaving_count == 2, "are both");
 	IS_INT(plan("-R 1M v/a", true, false, 2, &p), STOCK_OK, "regions of another size");

@@ -313,6 +313,16 @@ static struct mir *read_any(const char *text, const char *lv)
 	return m;
 }
 
+static void log_leaves(const char *text)
+{
+	char *out = left_by(text, "three", "three_mlog", NULL);
+	struct mir *m = read_any(out, "three");
+
+	OK(m && m->leg_count == 3 && !m->has_log && !strstr(out, "three_mlog"), "a core log");
+	mir_free(m);
+	free(out);
+}
+
 static void leg_leaves(const char *text)
 {
 	static struct shape got, want;
@@ -529,6 +539,7 @@ int main(void)
 	other_log(text);
 	log_refusals(text);
 	leg_leaves(text);
+	log_leaves(text);
 	becomes_linear(text);
 	is_split_off(text);
 	are_split_off(text);
