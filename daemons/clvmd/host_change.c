@@ -29,7 +29,7 @@ static void failed(struct change *c, int code, const char *text)
 {
 	if (c->code)
 		return;
-	c->code = code;
+	c->code = code == -ECONNREFUSED ? -ESRCH : code;	/* as answer() in host_part.c */
 	(void)snprintf(c->text, sizeof(c->text), "%.479s", text);
 }
 

@@ -142,6 +142,9 @@ static void orphan_message(struct host *h, struct part *part, uint8_t type)
 	static const char text[] = "the worker died; clvmd resumes the mirror by what the metadata "
 				   "say";
 
+	/* The leader's node takes part, too: its answers are no orders. */
+	if (type != CVW_UNDO && type != CVW_RESUME && type != CVW_END)
+		return;
 	if (type == CVW_UNDO)
 		answer(h, part->op, CVW_UNDONE, -EIO, text);
 	else if (type == CVW_RESUME)	/* the change is made, and will be here, too */
@@ -290,6 +293,8 @@ static void on_end(void *ctx)
 		answer(h, part->op, CVW_UNDONE, -EIO, "the worker died");
 	else if (part->state == PART_PREPARING || part->state == PART_READY)
 		answer(h, part->op, CVW_READY, -EIO, "the worker died");
+	else if (part->state == PART_GOING && part->is_resuming)
+		orphan_message(h, part, CVW_RESUME);
 	else if (part->state == PART_GOING)
 		answer(h, part->op, CVW_DONE, -EIO, "the worker died");
 	part->state = PART_FREE;

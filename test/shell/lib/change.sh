@@ -67,19 +67,27 @@ said_more() { [ "$(said_count "$1" "$2")" -gt "$3" ]; }
 
 worker2_signal() { on 2 "pkill -$1 -f '^clvmd --worker change'"; }
 
-# change_held COMMAND...: begun by node 1 as the job `change`, until it has suspended the mirror.
+# ready_held COMMAND...: begun by node 1 as the job `change`, until nodes 1 and 2 are ready for it.
+# Node 3 follows after `ready_release`.
+ready_held() {
+	local n ready=()
+	for n in 1 2; do ready[n]=$(said_count $n 'change vg/data: ready'); done
+	on 3 pkill -STOP -o -x clvmd
+	bg 1 change "$@"
+	for n in 1 2; do
+		wait_for 60 "node $n to be ready" said_more $n 'change vg/data: ready' "${ready[n]}"
+	done
+}
+ready_release() { on 3 pkill -CONT -o -x clvmd; }
+
+# change_held COMMAND...: the same, until node 1 has suspended the mirror.
 # Node 2 is ready, and follows after `worker2_signal CONT`.
 change_held() {
-	local ready suspended
-	ready=$(said_count 2 'change vg/data: ready')
+	local suspended
 	suspended=$(said_count 1 'change vg/data: done')
-	bg 1 hold 'renice -n -20 $$
-		until pkill -STOP -f "^clvmd --worker commit"; do sleep 0.01; done'
-	bg 1 change "$@"
-	bg_wait hold
-	wait_for 60 "node 2 to be ready" said_more 2 'change vg/data: ready' "$ready"
+	ready_held "$@"
 	worker2_signal STOP
-	on 1 'pkill -CONT -f "^clvmd --worker commit"'
+	ready_release
 	wait_for 60 "node 1 to suspend it" said_more 1 'change vg/data: done' "$suspended"
 }
 
