@@ -206,6 +206,7 @@ static int leave_run(struct convert *c)
 	struct clvmd_change change = {
 		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .split = c->plan.split,
 		.is_test = opts_has(c->opts, "test"), .needs_sync = c->plan.needs_sync,
+		.config = opts_value(c->opts, "config"),
 	};
 	int rc;
 
@@ -325,6 +326,32 @@ static int legs_then_log_run(struct convert *c)
 	return code;
 }
 
+/* vgcfgrestore writes no backup, and the last one may name a leg that is old from now on. */
+static void backup_renew(const struct convert *c)
+{
+	const char *wanted = opts_value(c->opts, "autobackup");
+	struct args words = ARGS_EMPTY;
+	char value[8] = "1";
+
+	if (!wanted)
+		(void)convert_config_get(c->opts, "backup/backup", value, sizeof(value));
+	if (opts_has(c->opts, "test") || (wanted ? *wanted == 'n' : *value == '0'))
+		return;
+	args_add(&words, "vgcfgbackup");
+	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
+	args_add(&words, c->lv.vg);
+	if (stock_run(&words, NULL, NULL) != STOCK_OK)
+		fprintf(stderr, "  WARNING: This change is not backed up: vgcfgbackup %s\n",
+			c->lv.vg);
+	args_free(&words);
+}
+
+static bool is_by_edit(const struct plan *plan)
+{
+	return plan->step == PLAN_ADOPT || plan->step == PLAN_REGIONS ||
+	       plan->step == PLAN_LEAVE || plan->brings_new_log;
+}
+
 static int carry_out(struct convert *c)
 {
 	int code = STOCK_OK;
@@ -342,6 +369,8 @@ static int carry_out(struct convert *c)
 		code = c->lv.is_mirror ? convert_words_run(c, c->opts) : linear_run(c);
 	else if (c->plan.step == PLAN_LEGS_THEN_LOG)
 		code = legs_then_log_run(c);
+	if (code == STOCK_OK && is_by_edit(&c->plan))
+		backup_renew(c);
 	return code;
 }
 

@@ -13,6 +13,7 @@ step_at_once() {
 	seqno=$(get_lv 1 vg/data vg_seqno)
 	step "$@"
 	[ "$(get_lv 1 vg/data vg_seqno)" = $((seqno + 1)) ] || die "$*: more than one commit"
+	on 1 grep -qw "seqno.=.$((seqno + 1))" /etc/lvm/backup/vg || die "$*: the backup is old"
 }
 
 mirror data 40M
