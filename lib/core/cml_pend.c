@@ -10,12 +10,25 @@
 
 #include <string.h>
 
+#define RETRY_MIN_MS 14000u /* DM_ULOG_RETRY_TIMEOUT, less what the first try may have been late */
+
 static bool is_same(const struct cml_pending *pend, const struct kabi_req *req)
 {
 	return pend->is_used && pend->type == req->type &&
 	       pend->region_count == req->region_count &&
 	       !memcmp(pend->region_nr, req->region_nr,
 		       req->region_count * sizeof(req->region_nr[0]));
+}
+
+/*
+ * t0: two threads of the stock client replay at once; t1: the second RESUME is taken for a retry;
+ * t2: the first thread waits for 15 s, and a suspend with it. An answer too many is ignored.
+ */
+static bool is_of_another_thread(const struct cml_inst *inst, const struct cml_pending *pend,
+				 uint64_t now_ms)
+{
+	return pend->type == KABI_RESUME && inst->client == WIRE_CLIENT_CONNECTOR &&
+	       now_ms < pend->since_ms + RETRY_MIN_MS;
 }
 
 struct cml_pending *cml_pend_add(struct cml_inst *inst, const struct kabi_req *req, uint64_t now_ms,
@@ -27,7 +40,7 @@ struct cml_pending *cml_pend_add(struct cml_inst *inst, const struct kabi_req *r
 	for (i = 0; i < CML_PENDING_MAX; i++) {
 		struct cml_pending *pend = &inst->pending[i];
 
-		if (is_same(pend, req)) {
+		if (is_same(pend, req) && !is_of_another_thread(inst, pend, now_ms)) {
 			pend->seq = req->seq;
 			*is_new = false;
 			return pend;

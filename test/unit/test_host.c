@@ -439,6 +439,31 @@ static void test_resumed_by_hand(void)
 	all_end(host, LUID);
 }
 
+/* Two threads replay at once, while the log opens. Who got no answer would wait for 15 s. */
+static void test_two_resumes(void)
+{
+	struct kabi_req req = {.type = KABI_RESUME, .luid = LUID, .version = 3, .uuid = "LVM-test"};
+	uint32_t i, answer_count = 0;
+	struct host *host;
+	uint8_t buf[2048];
+	char args[256];
+
+	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
+	host = host_suspended(args);
+	if (!host)
+		return;
+	for (i = 0; i < 2; i++) {
+		req.seq = ++seq;
+		OK(send(kernel, buf, kabi_req_encode(&req, buf), 0) > 0, "a RESUME waits");
+	}
+	for (i = 0; i < 300 && answer_count < 2; i++) {
+		loop_once(loop, 10);
+		answer_count += recv(kernel, buf, sizeof(buf), MSG_DONTWAIT) > 0;
+	}
+	IS_U64(answer_count, 2, "each is answered");
+	all_end(host, LUID);
+}
+
 /* A file that is damaged must not end each cmirrord that finds it. */
 static void test_damaged(void)
 {
@@ -600,6 +625,7 @@ int main(void)
 		test_late_replay(false);
 		test_late_replay(true);
 		test_resumed_by_hand();
+		test_two_resumes();
 		test_reshape_restart("131072");
 		test_reshape_restart("64512");	/* its file in /run has the same length */
 		test_reshape_restart("65536");	/* only other extents, say */
