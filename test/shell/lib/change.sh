@@ -207,7 +207,7 @@ change_table() {
 	mirror data 40M
 	wait_sync vg/data
 	for victim in ${2-$(echo {cmirrord,holder,workers,clvmd}{2,1} commit1 leader other)}; do
-		for phase in ${3-prepared:0 suspended:0 suspended:200 resumed:0}; do
+		for phase in ${3-prepared:0 suspended:0 suspended:50 resumed:0}; do
 			episode change_next_killed "$kind" "$victim" "${phase%:*}" "${phase#*:}"
 			check_tables vg/data
 			check_stock
