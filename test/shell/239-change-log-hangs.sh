@@ -38,11 +38,10 @@ wait_for 90 "writes on all nodes" write
 wait_sync vg/data
 
 # It begins when all are ready: the last write to the log may land later, where nobody may be then.
-ready_count() { grep -c 'clvmd.*: change vg/data: ready' "$RIG_DIR/log/syslog-2"; }
-is_ready() { [ "$(ready_count)" -gt "$ready" ]; }
-ready=$(ready_count) log=$(get_lv 1 vg/data_mlog lv_uuid)
+line='clvmd.*: change vg/data: ready'
+ready=$(said_count 2 "$line") log=$(get_lv 1 vg/data_mlog lv_uuid)
 bg 1 change lvconvert --mirrorlog disk vg/data /dev/ubda
-wait_for 60 "node 2 to be ready" is_ready
+wait_for 60 "node 2 to be ready" said_more 2 "$line" "$ready"
 on 2 "dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=direct status=none
 	dmsetup suspend vg-data_mlog"
 ! bg_wait change 120 || die "a change while the log hangs"

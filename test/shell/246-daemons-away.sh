@@ -21,15 +21,11 @@ wait_for 60 "a shorter mirror" on 1 lvreduce -y -L-4M vg/data
 check_tables vg/data
 
 # The leader's clvmd dies, and is back before node 2 has done what it was told to.
-ready=$(said_count 2 'change vg/data: ready') suspended=$(said_count 1 'change vg/data: done')
 views=$(said_count 1 'clvmd.*view .*: 3 nodes')
-bg 1 change lvconvert --mirrorlog core vg/data
-wait_for 60 "node 2 to be ready" said_more 2 'change vg/data: ready' "$ready"
-on 2 'pkill -STOP -f "^clvmd --worker change"'
-wait_for 60 "node 1 to suspend it" said_more 1 'change vg/data: done' "$suspended"
+change_held lvconvert --mirrorlog core vg/data
 on 1 'pkill -KILL -o -x clvmd; sleep 1; clvmd'
 wait_for 30 "clvmd in the cluster again" said_more 1 'clvmd.*view .*: 3 nodes' "$views"
-on 2 'pkill -CONT -f "^clvmd --worker change"'
+worker2_signal CONT
 fails bg_wait change 60
 wait_for 60 "an end of it on all nodes" none_suspended
 check_tables vg/data
