@@ -16,7 +16,9 @@
 #include "tools/cmlvm_lvrename.h"
 #include "tools/cmlvm_resize.h"
 #include "tools/cmlvm_stock.h"
+#include "tools/cmlvm_vgcfgrestore.h"
 #include "tools/cmlvm_vgchange.h"
+#include "tools/cmlvm_vgreduce.h"
 
 static const struct command {
 	const char *name;
@@ -30,14 +32,16 @@ static const struct command {
 	{ "lvremove", cmd_lvremove },
 	{ "lvrename", cmd_lvrename },
 	{ "lvresize", cmd_resize },
+	{ "vgcfgrestore", cmd_vgcfgrestore },
 	{ "vgchange", cmd_vgchange },
+	{ "vgreduce", cmd_vgreduce },
 };
 
 static void usage_print(FILE *out)
 {
 	fputs("usage: cmlvm COMMAND ARGUMENTS, or COMMAND ARGUMENTS by a link of that name\n"
 	      "  lvcreate lvremove lvchange vgchange lvextend lvreduce lvresize lvconvert "
-	      "lvrename\n"
+	      "lvrename\n  vgreduce vgcfgrestore\n"
 	      "What does not concern a clustered mirror, and any other command, is run by the "
 	      "stock lvm:\n"
 	      "  " LVM_PATH "\n"

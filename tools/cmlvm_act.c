@@ -184,6 +184,25 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 	return STOCK_INVALID;
 }
 
+int act_monitor(const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *word = opts_value(opts, "monitor");
+	enum vg_lv_mode mode = word ? vg_lv_mode_here(lv) : VG_LV_INACTIVE;
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	if (mode == VG_LV_INACTIVE || opts_has(opts, "test"))
+		return STOCK_OK;
+	if (mode == VG_LV_CLUSTERED)
+		return clvmd_monitor(lv->vg, lv->lv, *word != 'n') ? STOCK_FAILED : STOCK_OK;
+	args_add(&words, "lvchange");
+	opts_emit_only(opts, "monitor " OPTS_EVERYWHERE, &words);
+	args_addf(&words, "%s/%s", lv->vg, lv->lv);
+	code = stock_spawn(&words);
+	args_free(&words);
+	return code;
+}
+
 int act_refresh(const struct vg_lv *lv, const struct opts *opts)
 {
 	if (opts_has(opts, "test"))

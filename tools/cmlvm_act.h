@@ -23,6 +23,9 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 /* Suspend and resume with the tables of the metadata, wherever it is active. As act_change(). */
 int act_refresh(const struct vg_lv *lv, const struct opts *opts);
 
+/* --monitor y|n of @opts, if it is active here. As act_change(). */
+int act_monitor(const struct vg_lv *lv, const struct opts *opts);
+
 /* Run stock `@command OPTIONS VG/LV` for one LV; prints its messages when it fails. Returns the
  * exit code. */
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,

@@ -10,6 +10,7 @@
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "tools/cmlvm_interrupt.h"
 
 /* An activation may wait for a joiner's transfer or for fencing on each node in turn. */
 #define CALL_TIMEOUT_S 180
@@ -121,6 +122,17 @@ static int request_send(const char *request, struct reply *reply, struct cm_errm
 	return rc;
 }
 
+/* All nodes fail when one has it exclusively; only that one can say where. NULL: none does. */
+static const char *owner_line(const struct reply *reply, const char *first)
+{
+	static const char words[] = "active exclusively here";
+
+	for (unsigned int i = 0; i < reply->other_count; i++)
+		if (strstr(reply->other[i], words))
+			return reply->other[i];
+	return strstr(first, words) ? first : NULL;
+}
+
 static int call(const char *verb, const char *vg, const char *lv, const char *more)
 {
 	struct reply reply = { 0 };
@@ -134,7 +146,9 @@ static int call(const char *verb, const char *vg, const char *lv, const char *mo
 		snprintf(request + used, sizeof(request) - used, "%s", more);
 		rc = request_send(request, &reply, &err);
 	}
-	if (rc) {
+	if (rc && owner_line(&reply, err.text)) {
+		fprintf(stderr, "  %s\n", owner_line(&reply, err.text));
+	} else if (rc) {
 		error_print(rc, &err);
 		others_print(&reply);
 	}
@@ -234,6 +248,11 @@ int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
 	return call("deactivate", vg, lv, scope_arg(scope));
 }
 
+int clvmd_monitor(const char *vg, const char *lv, bool is_on)
+{
+	return call("monitor", vg, lv, is_on ? " on=1" : " on=0");
+}
+
 int clvmd_refresh(const char *vg, const char *lv)
 {
 	return call("refresh", vg, lv, "");
@@ -281,9 +300,13 @@ static int words_add(char *request, const char *key, const struct args *words)
 	return rc;
 }
 
-static int flag_add(char *request, const char *key, bool is_on)
+/* 0 is not said. */
+static int number_add(char *request, const char *key, uint32_t value)
 {
-	return is_on ? ctl_req_add(request, CTL_REQ_MAX, key, "1") : 0;
+	char text[16];
+
+	snprintf(text, sizeof(text), "%u", value);
+	return value ? ctl_req_add(request, CTL_REQ_MAX, key, text) : 0;
 }
 
 static int change_request(const struct clvmd_change *change, char *request)
@@ -298,12 +321,12 @@ static int change_request(const struct clvmd_change *change, char *request)
 		rc = ctl_req_add(request, CTL_REQ_MAX, "log", change->log);
 	if (!rc && change->leave)
 		rc = words_add(request, "leave", change->leave);
-	if (!rc && change->region_sect) {
-		char text[16];
-
-		snprintf(text, sizeof(text), "%u", change->region_sect);
-		rc = ctl_req_add(request, CTL_REQ_MAX, "regions", text);
-	}
+	if (!rc && change->make)
+		rc = words_add(request, "make", change->make);
+	if (!rc)
+		rc = number_add(request, "regions", change->region_sect);
+	if (!rc)
+		rc = number_add(request, "wrap", change->wrap_region_sect);
 	if (!rc && change->split)
 		rc = ctl_req_add(request, CTL_REQ_MAX, "split", change->split);
 	if (!rc && change->config) {
@@ -312,12 +335,12 @@ static int change_request(const struct clvmd_change *change, char *request)
 		rc = words_add(request, "config", &config);
 	}
 	if (!rc)
-		rc = flag_add(request, "newlegs", change->brings_new_legs);
+		rc = number_add(request, "newlegs", change->brings_new_legs);
 	if (!rc)
-		rc = flag_add(request, "insync", change->needs_sync);
+		rc = number_add(request, "insync", change->needs_sync);
 	if (!rc)
-		rc = flag_add(request, "unasked", change->is_unasked);
-	return rc ? rc : flag_add(request, "test", change->is_test);
+		rc = number_add(request, "unasked", change->is_unasked);
+	return rc ? rc : number_add(request, "test", change->is_test);
 }
 
 /* What the stock command says only because clvmd keeps it from the devices and locks, and because
@@ -390,6 +413,8 @@ int clvmd_change(const struct clvmd_change *change)
 
 	if (rc)
 		return rc;
+	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
+		interrupts_defer();
 	rc = request_send(request, &reply, &err);
 	if (rc && change->room && reply.room.len_sect) {
 		*change->room = reply.room;

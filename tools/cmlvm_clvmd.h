@@ -40,6 +40,8 @@ bool clvmd_is_active(const char *vg, const char *lv);
  */
 int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
+/* While it is off on any node, the mirror is not repaired by policy. */
+int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;
 /* Suspend and resume, node by node. */
 int clvmd_refresh(const char *vg, const char *lv) CM_MUST_CHECK;
 /* A fresh log on the hidden, inactive log LV; @is_synced: every region counts as in sync
@@ -61,6 +63,8 @@ struct clvmd_change {
 	const char *config; /* what the user gave with --config, or NULL */
 	const struct args *adopt; /* inactive LVs of its length that become legs, or NULL */
 	const char *log; /* an inactive LV that becomes its log, in place of any that it has */
+	const struct args *make; /* the stock commands that make these, a word ";" between two */
+	uint32_t wrap_region_sect; /* with @adopt: a linear LV becomes a mirror with such regions */
 	const struct args *leave; /* legs (the first: with @needs_sync) or the log, or NULL */
 	uint32_t region_sect; /* regions of so many sectors from now on; 0: as they are */
 	const char *split; /* the LV that the only one of them becomes, or NULL */
@@ -78,6 +82,7 @@ struct clvmd_change {
 };
 
 /*
+ * Unless it is a trial, ^C is only noted from then on (cmlvm_interrupt.h).
  * Returns 0; -EINVAL for a word with a tab or newline; -ENOSPC for a command too long for one
  * request; the daemon's negative number; all after one line, or the stock command's, on stderr.
  */

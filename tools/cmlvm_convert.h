@@ -16,7 +16,6 @@ struct convert {
 	struct legs legs;
 	struct plan plan;
 	struct change_edit edit;
-	struct args new_leg, new_log; /* LVs that are made to become these */
 	/* --repair: what is to be as before, and the only PV that the stock command may use. */
 	bool restores_legs, restores_log, is_whole;
 	struct args only_pv;
@@ -29,7 +28,7 @@ bool convert_config_get(const struct opts *opts, const char *setting, char *valu
 
 /* The stock command as typed and edited, by clvmd. */
 int convert_words_run(const struct convert *c, const struct opts *opts);
-/* Make the new parts that the plan has, and have them adopted. */
+/* The new parts that the plan has are made and adopted. */
 int convert_adopt_run(struct convert *c);
 
 /* Give live mirror @lv a log with @room, on any PV, whatever @opts name; for a command that found

@@ -135,11 +135,10 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 		code = resync(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "refresh"))
 		code = act_refresh(lv, opts);
-	if (code != STOCK_OK || !opts_has(opts, "activate"))
-		return code;
-	if (opts_activation(opts_value(opts, "activate"), &activation))
-		return STOCK_INVALID;
-	return act_change(lv, activation, opts);
+	if (code == STOCK_OK && opts_has(opts, "activate"))
+		code = opts_activation(opts_value(opts, "activate"), &activation) ?
+			       STOCK_INVALID : act_change(lv, activation, opts);
+	return code == STOCK_OK ? act_monitor(lv, opts) : code;
 }
 
 static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
@@ -166,6 +165,7 @@ static bool is_stock(const struct opts *opts)
 /*
  * -asy of a mirror whose VG has other locks: stock lvm would speak of its lock manager only. One
  * with snapshots it refuses by itself, among others that it activates, and speaks of its type only.
+ * Without locks it would activate it, with a log that knows of no other node.
  */
 static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
 {
@@ -176,11 +176,20 @@ static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
 	for (size_t i = 0; i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 
-		if (lv->is_mirror && lv->has_snapshots && lv->lock != VG_LOCK_NONE)
+		if (lv->is_mirror && lv->has_snapshots && lv->lock != VG_LOCK_NONE) {
 			fprintf(stderr,
 				"  %s/%s has snapshots, which are of one node: remove them, or "
 				"activate it there only (-aey).\n",
 				lv->vg, lv->lv);
+			if (lvs->count == 1)
+				return true;
+		}
+		if (lv->is_mirror && lv->lock == VG_LOCK_NONE) {
+			fprintf(stderr, "  VG %s is not shared, so %s/%s is for one node (-ay); "
+				"for several: vgchange --lock-type dlm %s\n", lv->vg, lv->vg,
+				lv->lv, lv->vg);
+			return true;
+		}
 		if (!lv->is_mirror || lv->lock != VG_LOCK_OTHER)
 			continue;
 		vg_lock_refusal_print(lv->vg, lv->lock_name, "on one node it can be had with -aey");
@@ -189,7 +198,7 @@ static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
 	return false;
 }
 
-/* Stock lvm monitors and polls what is active by itself; clustered mirrors have nothing of that. */
+/* Stock lvm monitors and polls what is active by itself; clustered mirrors are clvmd's. */
 static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *opts)
 {
 	if (!opts_has_any(opts, "monitor poll") ||

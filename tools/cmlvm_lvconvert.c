@@ -22,6 +22,7 @@
 #include "tools/cmlvm_unread.h"
 
 #define CONFIG_TIMEOUT_S 20
+#define REGION_MIN_BYTES 4096u
 #define POLLING_INTERVAL_S 15 /* lvm.conf(5) */
 
 bool convert_config_get(const struct opts *opts, const char *setting, char *value, size_t size)
@@ -60,8 +61,7 @@ static unsigned int interval_s(const struct opts *opts)
 	return interval < 1 ? 1 : interval > 86400 ? 86400 : (unsigned int)interval;
 }
 
-/* The regions that stock lvm will give a mirror made of a linear LV: -R, in MiB unless it has a
- * unit, or the configuration's, in KiB. It may take larger ones, never smaller. */
+/* -R, in MiB unless it has a unit, or the configuration's, in KiB. */
 static uint64_t region_bytes(const struct opts *opts)
 {
 	static const char units[] = "bskmgt";
@@ -116,62 +116,67 @@ static int interrupted(const struct convert *c)
 	return STOCK_FAILED;
 }
 
-static void parts_remove(struct convert *c)
-{
-	newlegs_remove(&c->lv, &c->new_leg, c->opts);
-	newlegs_remove(&c->lv, &c->new_log, c->opts);
-}
-
-/* New parts are made first, so that what can fail has failed before any node stops writing. */
-static int parts_make(struct convert *c)
-{
-	int code = STOCK_OK;
-
-	if (c->plan.brings_new_log)
-		code = newlegs_log_make(&c->lv, &c->legs, c->plan.new_leg_count, c->opts,
-				     &c->new_log);
-	if (code == STOCK_OK && c->plan.step == PLAN_ADOPT && c->plan.new_leg_count)
-		code = newlegs_make(&c->lv, &c->legs, c->plan.new_leg_count, c->opts, &c->new_leg);
-	if (interrupted(c) != STOCK_OK)
-		code = STOCK_FAILED;
-	if (code != STOCK_OK)
-		parts_remove(c);
-	return code;
-}
-
-/* With --test there are none. */
-static int parts_adopt(struct convert *c)
+static int parts_adopt(const struct convert *c, const struct newlegs *new)
 {
 	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv,
-		.adopt = c->new_leg.count ? &c->new_leg : NULL,
-		.log = c->new_log.count ? c->new_log.word[0] : NULL,
+		.vg = c->lv.vg, .lv = c->lv.lv, .make = &new->make,
+		.adopt = new->leg.count ? &new->leg : NULL,
+		.log = new->log.count ? new->log.word[0] : NULL,
+		.wrap_region_sect = c->lv.is_mirror ? 0 : (uint32_t)(c->legs.region_bytes / 512),
+		.config = opts_value(c->opts, "config"),
 	};
 
-	int rc = change.adopt || change.log ? clvmd_change(&change) : 0;
-
-	if (!rc)
-		return STOCK_OK;
-	if (rc != -ETIMEDOUT) {
-		parts_remove(c);
+	if (clvmd_change(&change))
 		return STOCK_FAILED;
+	printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
+	return STOCK_OK;
+}
+
+/* All who knew of them may have died, and their extents may be the only room. Any change removes
+ * them, also one that does nothing. */
+static int strays_remove(const struct convert *c)
+{
+	struct args words = ARGS_EMPTY;
+	struct clvmd_change change = { .vg = c->lv.vg, .lv = c->lv.lv, .words = &words };
+	size_t len = strlen(c->lv.lv);
+	bool has_any = false;
+	int rc;
+
+	for (size_t i = 0; i < c->legs.lv.count; i++) {
+		const char *name = c->legs.lv.word[i];
+
+		has_any |= !strncmp(name, c->lv.lv, len) &&
+			   (strstr(name, MIR_NEW_LEG) || strstr(name, MIR_NEW_LOG));
 	}
-	for (size_t i = 0; i < c->new_leg.count + c->new_log.count; i++)
-		fprintf(stderr,
-			"  %s/%s becomes a part of it then; if the change fails, lvremove it.\n",
-			c->lv.vg, i < c->new_leg.count ? c->new_leg.word[i] :
-							 c->new_log.word[i - c->new_leg.count]);
-	return STOCK_FAILED;
+	if (!has_any || opts_has(c->opts, "test"))
+		return STOCK_OK;
+	args_add(&words, "vgck");
+	args_add(&words, c->lv.vg);
+	rc = clvmd_change(&change);
+	args_free(&words);
+	return rc ? STOCK_FAILED : STOCK_OK;
 }
 
 int convert_adopt_run(struct convert *c)
 {
-	int code = parts_make(c);
+	struct newlegs new;
+	int code;
 
-	if (code == STOCK_OK)
-		code = parts_adopt(c);
+	if (c->legs.is_vg_partial) {
+		fprintf(stderr, "  Cannot add to %s/%s while PVs are missing: bring them back, or "
+			"vgreduce --removemissing %s\n", c->lv.vg, c->lv.lv, c->lv.vg);
+		return STOCK_FAILED;
+	}
+	if (strays_remove(c) != STOCK_OK)
+		return STOCK_FAILED;
+	code = newlegs_plan(&c->lv, &c->legs, c->plan.new_leg_count, c->plan.brings_new_log,
+			    c->opts, &new);
+	if (interrupted(c) != STOCK_OK)
+		code = STOCK_FAILED;
+	/* Nothing can be tried with parts that are not made. */
 	if (code == STOCK_OK && !opts_has(c->opts, "test"))
-		printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
+		code = parts_adopt(c, &new);
+	newlegs_free(&new);
 	return code;
 }
 
@@ -196,7 +201,6 @@ int convert_log_enlarge(const struct vg_lv *lv, const struct opts *opts,
 	if (code == STOCK_OK)
 		code = convert_adopt_run(&c);
 	legs_free(&c.legs);
-	args_free(&c.new_log);
 	return code;
 }
 
@@ -261,38 +265,27 @@ static int regions_run(struct convert *c)
 	return STOCK_OK;
 }
 
-/* Linear to mirror: the stock command makes one with a core log, which gets its log LV then. */
+/* As with stock lvm, the regions are made smaller until the LV has whole ones only. */
 static int linear_run(struct convert *c)
 {
-	uint64_t region_count = c->legs.region_bytes ? c->legs.lv_bytes / c->legs.region_bytes : 0;
-	struct opts core;
-	int code;
+	uint64_t bytes = region_bytes(c->opts), lv_bytes = c->legs.lv_bytes;
 
-	if (region_count > DISK_REGIONS_MAX) {
+	if (bytes < REGION_MIN_BYTES || bytes & (bytes - 1) || bytes / 512 > UINT32_MAX) {
+		fputs("  The size of a region is a power of two, 4 KiB or more.\n", stderr);
+		return STOCK_INVALID;
+	}
+	while (bytes > REGION_MIN_BYTES && lv_bytes % bytes &&
+	       lv_bytes / bytes < DISK_REGIONS_MAX / 2)
+		bytes /= 2;
+	if (lv_bytes / bytes > DISK_REGIONS_MAX) {
 		fprintf(stderr,
 			"  %s/%s would have %" PRIu64 " regions, and %u are the most there can be: "
 			"larger ones, with -R.\n",
-			c->lv.vg, c->lv.lv, region_count, DISK_REGIONS_MAX);
+			c->lv.vg, c->lv.lv, lv_bytes / bytes, DISK_REGIONS_MAX);
 		return STOCK_FAILED;
 	}
-	code = parts_make(c);
-
-	if (code != STOCK_OK)
-		return code;
-	plan_core_opts(c->opts, &core);
-	code = convert_words_run(c, &core);
-	free(core.given);
-	if (code != STOCK_OK) {
-		parts_remove(c);
-		return code;
-	}
-	code = parts_adopt(c);
-	if (code != STOCK_OK)
-		fprintf(stderr,
-			"  %s/%s is a mirror now, with its log in memory; for one on disk: "
-			"lvconvert --mirrorlog disk %s/%s\n",
-			c->lv.vg, c->lv.lv, c->lv.vg, c->lv.lv);
-	return code;
+	c->legs.region_bytes = bytes;
+	return convert_adopt_run(c);
 }
 
 /* ---- all of it ---- */
@@ -348,8 +341,7 @@ static void backup_renew(const struct convert *c)
 
 static bool is_by_edit(const struct plan *plan)
 {
-	return plan->step == PLAN_ADOPT || plan->step == PLAN_REGIONS ||
-	       plan->step == PLAN_LEAVE || plan->brings_new_log;
+	return plan->step == PLAN_ADOPT || plan->step == PLAN_REGIONS || plan->step == PLAN_LEAVE;
 }
 
 static int carry_out(struct convert *c)
@@ -360,13 +352,13 @@ static int carry_out(struct convert *c)
 	if (opts_has(c->opts, "repair"))
 		code = repair_run(c);
 	else if (c->plan.step == PLAN_ADOPT)
-		code = convert_adopt_run(c);
+		code = c->lv.is_mirror ? convert_adopt_run(c) : linear_run(c);
 	else if (c->plan.step == PLAN_REGIONS)
 		code = regions_run(c);
 	else if (c->plan.step == PLAN_LEAVE)
 		code = leave_run(c);
 	else if (c->plan.step == PLAN_WORDS)
-		code = c->lv.is_mirror ? convert_words_run(c, c->opts) : linear_run(c);
+		code = convert_words_run(c, c->opts);
 	else if (c->plan.step == PLAN_LEGS_THEN_LOG)
 		code = legs_then_log_run(c);
 	if (code == STOCK_OK && is_by_edit(&c->plan))
@@ -379,21 +371,13 @@ static int convert(struct convert *c)
 {
 	int code = legs_read(&c->lv, c->opts, &c->legs);
 
-	if (code == STOCK_OK && !c->lv.is_mirror)
-		c->legs.region_bytes = region_bytes(c->opts);
 	if (code == STOCK_OK)
 		code = plan_make(&c->lv, &c->legs, c->opts, &c->plan);
-	if (code == STOCK_OK) {
-		if (opts_has(c->opts, "repair"))
-			code = repair_plan(c);
-		if (c->plan.adds_type)
-			c->edit.word = "--type=mirror";
-	}
+	if (code == STOCK_OK && opts_has(c->opts, "repair"))
+		code = repair_plan(c);
 	if (code == STOCK_OK)
 		code = carry_out(c);
 	legs_free(&c->legs);
-	args_free(&c->new_leg);
-	args_free(&c->new_log);
 	args_free(&c->only_pv);
 	return code;
 }

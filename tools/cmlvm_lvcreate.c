@@ -274,7 +274,8 @@ static int activate_rest(const struct create *create)
 				       clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL_AUTO) ?
 			       STOCK_FAILED :
 			       STOCK_OK;
-	return clvmd_activate(lv->vg, lv->lv, CLVMD_ALL) ? STOCK_FAILED : STOCK_OK;
+	return clvmd_activate(lv->vg, lv->lv, CLVMD_ALL) ? STOCK_FAILED :
+							   act_monitor(lv, &create->opts);
 }
 
 /*

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lib/format/disk.h"
-#include "tools/cmlvm_interrupt.h"
+#include "lib/mirror/mir.h"
 #include "tools/cmlvm_stock.h"
 
 /* ---- where they can be ---- */
@@ -18,21 +18,49 @@ struct pvs {
 	const struct opts *opts; /* PVs are its arguments after the first */
 	bool uses_any; /* --alloc anywhere */
 	bool *found; /* each of those arguments */
+	struct args words; /* of word_for() */
 };
 
-/* The argument that means PV @name; @name itself when none are given; NULL: it is not meant. */
+/*
+ * What the arguments say of PV @name, as one word: with all their ranges of extents, or without if
+ * one of them has none. NULL: it is not meant. Without arguments all are.
+ */
 static const char *word_for(struct pvs *pvs, const char *name, const char *tags)
 {
 	const struct opts *opts = pvs->opts;
-	const char *word = opts->positional_count > 1 ? NULL : name;
+	bool is_whole = opts->positional_count < 2;
+	const char *word = NULL;
 
 	for (size_t i = 1; i < opts->positional_count; i++) {
-		if (!legs_pv_is_meant(opts->positional[i], name, tags))
+		const char *given = opts->positional[i], *ranges = strchr(given, ':');
+
+		if (!legs_pv_is_meant(given, name, tags))
 			continue;
 		pvs->found[i] = true;
-		word = *opts->positional[i] == '@' ? name : opts->positional[i];
+		is_whole |= *given == '@' || !ranges;
+		if (is_whole)
+			continue;
+		args_addf(&pvs->words, "%s%s", word ? word : name, ranges);
+		word = pvs->words.word[pvs->words.count - 1];
 	}
-	return word;
+	return is_whole ? name : word;
+}
+
+/* How many extents ":0-9:20+5:31" are; all, when one is open. Stock lvm judges the form. */
+static uint64_t ranges_count(const char *ranges)
+{
+	uint64_t count = *ranges ? 0 : UINT64_MAX;
+	unsigned int first, second;
+	char sign;
+
+	for (; ranges && *ranges; ranges = strchr(ranges + 1, ':')) {
+		int n = sscanf(ranges, ":%u%c%u", &first, &sign, &second);
+
+		if (ranges[1] == '-' || n < 1 || (n == 2 && sign != ':'))
+			return UINT64_MAX;
+		count += n == 1 || sign == ':' ? 1 : sign == '+' ? second : second - first + 1;
+	}
+	return count;
 }
 
 enum pv_field { F_NAME, F_SIZE, F_USED, F_ATTR, F_TAGS, F_COUNT };
@@ -59,8 +87,10 @@ static void pv_row(void *ctx, const char *line)
 	snprintf(pv->name, sizeof(pv->name), "%s", field[F_NAME]);
 	pv->word = word == field[F_NAME] ? NULL : word; /* @pv may move yet */
 	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
+	if (ranges_count(word + strlen(pv->name)) < pv->free_count)
+		pv->free_count = ranges_count(word + strlen(pv->name));
 	pv->holds_log = args_hold(&pvs->legs->log_pv, pv->name);
-	pv->is_used = !pvs->uses_any && args_hold(&pvs->legs->leg_pv, pv->name);
+	pv->is_used = args_hold(&pvs->legs->leg_pv, pv->name);
 out:
 	free(copy);
 }
@@ -85,10 +115,15 @@ static int pvs_read(const struct vg_lv *lv, struct pvs *pvs)
 	return code;
 }
 
-static void pv_take(struct newlegs_pv *pv, struct args *words)
+/* Up to @extent_count; returns how many. */
+static uint64_t pv_take(struct newlegs_pv *pv, uint64_t extent_count, struct args *words)
 {
+	uint64_t count = pv->free_count < extent_count ? pv->free_count : extent_count;
+
 	pv->is_used = true;
+	pv->free_count -= count;
 	args_add(words, pv->word);
+	return count;
 }
 
 uint64_t newlegs_pvs_choose(struct newlegs_pv *pv, size_t pv_count, uint64_t extent_count,
@@ -103,7 +138,7 @@ uint64_t newlegs_pvs_choose(struct newlegs_pv *pv, size_t pv_count, uint64_t ext
 			free_count += pv[i].free_count;
 			if (pv[i].free_count < extent_count)
 				continue;
-			pv_take(&pv[i], words);
+			pv_take(&pv[i], extent_count, words);
 			return 0;
 		}
 	}
@@ -113,9 +148,7 @@ uint64_t newlegs_pvs_choose(struct newlegs_pv *pv, size_t pv_count, uint64_t ext
 		for (size_t i = 0; i < pv_count && extent_count; i++) {
 			if (pv[i].is_used || pv[i].holds_log != with_log || !pv[i].free_count)
 				continue;
-			pv_take(&pv[i], words);
-			extent_count -= pv[i].free_count < extent_count ? pv[i].free_count :
-									  extent_count;
+			extent_count -= pv_take(&pv[i], extent_count, words);
 		}
 	}
 	return 0;
@@ -134,11 +167,11 @@ unsigned int newlegs_pvs_choose_striped(struct newlegs_pv *pv, size_t pv_count,
 			    pv[i].free_count >= extent_count)
 				chosen[count++] = &pv[i];
 	for (unsigned int i = 0; count == stripe_count && i < count; i++)
-		pv_take(chosen[i], words);
+		pv_take(chosen[i], extent_count, words);
 	return stripe_count - count;
 }
 
-/* ---- making them ---- */
+/* ---- how they are made ---- */
 
 /* 1 for a linear one; 0 after one line. */
 static unsigned int stripe_count(const struct vg_lv *lv, const struct legs *legs,
@@ -171,112 +204,83 @@ static void layout_add(const struct opts *opts, unsigned int stripes, struct arg
 	opts_emit_only(opts, "stripesize", words);
 }
 
-static int part_make(const struct vg_lv *lv, uint64_t extent_count, unsigned int stripes,
-		     const struct opts *opts, const char *name, const struct args *on)
-{
-	static const char *const noise[] = {
-		" not zeroed.", "\" created.", "Using default stripesize ",
-	};
-	struct args words = ARGS_EMPTY;
-	int code;
-
-	args_add(&words, "lvcreate");
-	opts_emit_only(opts, "alloc autobackup noudevsync " OPTS_EVERYWHERE, &words);
-	layout_add(opts, stripes, &words);
-	args_add(&words, "--activate=n");
-	args_add(&words, "--setactivationskip=y");	/* nor by vgchange -ay, on any node */
-	args_add(&words, "--zero=n");
-	args_add(&words, "--wipesignatures=n");
-	args_add(&words, "--yes");
-	args_addf(&words, "--addtag=%s", VG_TAG_HALF_MADE);
-	args_addf(&words, "--extents=%llu", (unsigned long long)extent_count);
-	args_addf(&words, "--name=%s", name);
-	args_add(&words, lv->vg);
-	for (size_t i = 0; i < on->count; i++)
-		args_add(&words, on->word[i]);
-	code = stock_run(&words, NULL, NULL);
-	args_free(&words);
-	if (code != STOCK_OK)
-		stock_messages_print(STOCK_SHOW_ALL);
-	else
-		stock_messages_print_except(noise, CM_ARRAY_COUNT(noise));
-	return code;
-}
-
-/* A name that no LV has: an earlier command may have died here. */
-static void name_add(const struct vg_lv *lv, const struct legs *legs, const char *kind,
-		     struct args *made)
+/* A name that no LV has. */
+static const char *name_add(const struct vg_lv *lv, const struct legs *legs, const char *kind,
+			    struct args *names)
 {
 	char name[VG_NAME_MAX + 32];
 	unsigned int nr = 0;
 
 	do
-		snprintf(name, sizeof(name), "%s_%s_%u", lv->lv, kind, nr++);
-	while (args_hold(&legs->lv, name) || args_hold(made, name));
-	args_add(made, name);
+		snprintf(name, sizeof(name), "%s%s%u", lv->lv, kind, nr++);
+	while (args_hold(&legs->lv, name) || args_hold(names, name));
+	args_add(names, name);
+	return names->word[names->count - 1];
 }
 
-static void name_drop(struct args *made)
+/* All of one more command but its PVs. */
+static void command_add(const struct vg_lv *lv, uint64_t extent_count, unsigned int stripes,
+			const struct opts *opts, const char *name, struct args *words)
 {
-	free(made->word[--made->count]);
-	made->word[made->count] = NULL;
+	if (words->count)
+		args_add(words, ";");
+	args_add(words, "lvcreate");
+	opts_emit_only(opts, "alloc autobackup " OPTS_BUT_CONFIG, words);
+	layout_add(opts, stripes, words);
+	args_add(words, "--activate=n");
+	args_add(words, "--setactivationskip=y");	/* nor by vgchange -ay, on any node */
+	args_add(words, "--zero=n");
+	args_add(words, "--wipesignatures=n");
+	args_add(words, "--addtag=" MIR_TAG_NEW);
+	args_addf(words, "--extents=%llu", (unsigned long long)extent_count);
+	args_addf(words, "--name=%s", name);
+	args_add(words, lv->vg);
 }
 
-/* One LV on the PVs @on. */
-static int name_and_make(const struct vg_lv *lv, const struct legs *legs, const char *kind,
-			 uint64_t extent_count, unsigned int stripes, const struct opts *opts,
-			 const struct args *on, struct args *made)
+/* Returns what is lacking: extents, or with stripes PVs. */
+static uint64_t room_take(struct pvs *pvs, unsigned int stripes, uint64_t each, struct args *on)
 {
-	int code;
-
-	if (opts_has(opts, "test"))
-		return STOCK_OK; /* lvm has no test mode for VGs with dlm locks */
-	if (interrupts_seen())
-		return STOCK_FAILED;
-	name_add(lv, legs, kind, made);
-	code = part_make(lv, extent_count, stripes, opts, made->word[made->count - 1], on);
-	if (code != STOCK_OK)
-		name_drop(made);
-	return code;
+	return stripes > 1 ? newlegs_pvs_choose_striped(pvs->pv, pvs->count, stripes, each, on) :
+			     newlegs_pvs_choose(pvs->pv, pvs->count, each, on);
 }
 
-/* False after one line. */
+/* False after one line. --alloc anywhere: beside another leg, but only when nothing else helps. */
 static bool room_find(const struct vg_lv *lv, const struct legs *legs, unsigned int stripes,
 		      struct pvs *pvs, struct args *on)
 {
-	uint64_t each = legs->extent_count / stripes, lacking;
-	unsigned int pvs_lacking;
+	unsigned long long each = legs->extent_count / stripes;
+	unsigned long long lacking = room_take(pvs, stripes, each, on);
 
-	if (stripes > 1) {
-		pvs_lacking = newlegs_pvs_choose_striped(pvs->pv, pvs->count, stripes, each, on);
-		if (pvs_lacking)
-			fprintf(stderr,
-				"  Insufficient suitable allocatable extents for logical volume "
-				"%s: %u more physical volumes with %llu free extents required "
-				"(each leg needs PVs of its own)\n",
-				lv->lv, pvs_lacking, (unsigned long long)each);
-		return !pvs_lacking;
+	if (lacking && pvs->uses_any) {
+		for (size_t i = 0; i < pvs->count; i++)
+			pvs->pv[i].is_used = false;
+		lacking = room_take(pvs, stripes, each, on);
 	}
-	lacking = newlegs_pvs_choose(pvs->pv, pvs->count, each, on);
-	if (lacking)
-		fprintf(stderr,
-			"  Insufficient suitable allocatable extents for logical volume %s: %llu "
-			"more required (each leg needs PVs of its own)\n",
-			lv->lv, (unsigned long long)lacking);
-	return !lacking;
+	if (!lacking)
+		return true;
+	fprintf(stderr, "  Insufficient suitable allocatable extents for logical volume %s: %llu "
+		"more ", lv->lv, lacking);
+	if (stripes > 1)
+		fprintf(stderr, "physical volumes with %llu free extents ", each);
+	fputs("required (each leg needs PVs of its own)\n", stderr);
+	return false;
 }
 
-static int one_more(const struct vg_lv *lv, const struct legs *legs, unsigned int stripes,
-		    struct pvs *pvs, struct args *made)
+static int legs_plan(const struct vg_lv *lv, unsigned int count, struct pvs *pvs,
+		     struct newlegs *new)
 {
-	struct args on = ARGS_EMPTY;
-	int code = STOCK_FAILED;
+	const struct legs *legs = pvs->legs;
+	unsigned int stripes = stripe_count(lv, legs, pvs->opts);
 
-	if (room_find(lv, legs, stripes, pvs, &on))
-		code = name_and_make(lv, legs, "newleg", legs->extent_count, stripes, pvs->opts,
-				     &on, made);
-	args_free(&on);
-	return code;
+	if (!stripes)
+		return STOCK_INVALID;
+	while (count--) {
+		command_add(lv, legs->extent_count, stripes, pvs->opts,
+			    name_add(lv, legs, MIR_NEW_LEG, &new->leg), &new->make);
+		if (!room_find(lv, legs, stripes, pvs, &new->make))
+			return STOCK_FAILED;
+	}
+	return STOCK_OK;
 }
 
 static int pvs_open(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
@@ -294,24 +298,7 @@ static void pvs_close(struct pvs *pvs)
 {
 	free(pvs->pv);
 	free(pvs->found);
-}
-
-int newlegs_make(const struct vg_lv *lv, const struct legs *legs, unsigned int count,
-	      const struct opts *opts, struct args *made)
-{
-	unsigned int stripes = stripe_count(lv, legs, opts);
-	struct pvs pvs;
-	int code;
-
-	if (!stripes)
-		return STOCK_INVALID;
-	code = pvs_open(lv, legs, opts, &pvs);
-	for (unsigned int i = 0; i < count && code == STOCK_OK; i++)
-		code = one_more(lv, legs, stripes, &pvs, made);
-	pvs_close(&pvs);
-	if (code != STOCK_OK)
-		newlegs_remove(lv, made, opts);
-	return code;
+	args_free(&pvs->words);
 }
 
 int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
@@ -369,57 +356,55 @@ const struct newlegs_pv *newlegs_log_pv_choose(const struct newlegs_pv *pv, size
 	return best[0];
 }
 
-int newlegs_log_make(const struct vg_lv *lv, const struct legs *legs, unsigned int new_leg_count,
-		  const struct opts *opts, struct args *made)
+static int log_plan(const struct vg_lv *lv, unsigned int new_leg_count, struct pvs *pvs,
+		    struct newlegs *new)
 {
+	const struct legs *legs = pvs->legs;
 	struct cm_errmsg err = { "" };
 	uint64_t count = newlegs_log_extents(legs->extent_bytes, legs->lv_bytes, legs->region_bytes,
 					  &err);
 	const struct newlegs_pv *pv;
-	struct args on = ARGS_EMPTY;
-	struct pvs pvs;
-	int code;
 
 	if (!count) {
 		fprintf(stderr, "  No log for %s/%s: %s\n", lv->vg, lv->lv, err.text);
 		return STOCK_FAILED;
 	}
-	code = pvs_open(lv, legs, opts, &pvs);
-	pv = newlegs_log_pv_choose(pvs.pv, pvs.count, count, new_leg_count);
-	if (code == STOCK_OK && !pv) {
+	pv = newlegs_log_pv_choose(pvs->pv, pvs->count, count, new_leg_count);
+	if (!pv) {
 		fprintf(stderr,
 			"  Insufficient free space for the log of %s/%s: no physical volume has "
 			"%llu free extents\n",
 			lv->vg, lv->lv, (unsigned long long)count);
-		code = STOCK_FAILED;
+		return STOCK_FAILED;
 	}
-	if (code == STOCK_OK) {
-		args_add(&on, pv->word);
-		code = name_and_make(lv, legs, "newlog", count, 1, opts, &on, made);
-		args_free(&on);
-	}
+	command_add(lv, count, 1, pvs->opts, name_add(lv, legs, MIR_NEW_LOG, &new->log),
+		    &new->make);
+	args_add(&new->make, pv->word);
+	pvs->pv[pv - pvs->pv].free_count -= count;
+	pvs->pv[pv - pvs->pv].holds_log = true;
+	return STOCK_OK;
+}
+
+/* ---- all of them ---- */
+
+int newlegs_plan(const struct vg_lv *lv, const struct legs *legs, unsigned int leg_count,
+		 bool with_log, const struct opts *opts, struct newlegs *new)
+{
+	struct pvs pvs;
+	int code = pvs_open(lv, legs, opts, &pvs);
+
+	memset(new, 0, sizeof(*new));
+	if (code == STOCK_OK && with_log)
+		code = log_plan(lv, leg_count, &pvs, new);
+	if (code == STOCK_OK && leg_count)
+		code = legs_plan(lv, leg_count, &pvs, new);
 	pvs_close(&pvs);
 	return code;
 }
 
-void newlegs_remove(const struct vg_lv *lv, struct args *made, const struct opts *opts)
+void newlegs_free(struct newlegs *new)
 {
-	for (size_t i = 0; i < made->count; i++) {
-		struct args words = ARGS_EMPTY;
-
-		args_add(&words, "lvremove");
-		args_add(&words, "--force");
-		args_add(&words, "--yes");
-		opts_emit_only(opts, OPTS_EVERYWHERE, &words);
-		args_addf(&words, "%s/%s", lv->vg, made->word[i]);
-		if (stock_run(&words, NULL, NULL) != STOCK_OK &&
-		    !stock_messages_hold("Failed to find logical volume")) {
-			stock_messages_print(STOCK_SHOW_ERRORS);
-			fprintf(stderr, "  %s/%s, made for %s, is still there; remove it: "
-					"lvremove %s/%s\n",
-				lv->vg, made->word[i], lv->lv, lv->vg, made->word[i]);
-		}
-		args_free(&words);
-	}
-	args_free(made);
+	args_free(&new->leg);
+	args_free(&new->log);
+	args_free(&new->make);
 }

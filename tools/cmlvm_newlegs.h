@@ -2,8 +2,8 @@
 /*
  * cmlvm_newlegs.h - new legs, and a log, for a live mirror.
  *
- * They are ordinary LVs that stock lvcreate has made beforehand, inactive and tagged as half made:
- * allocation takes its time and may fail while nobody waits.
+ * They are ordinary LVs first, inactive and tagged as half made. Here it is decided where; clvmd
+ * has stock lvcreate make them, before anybody stops writing.
  */
 #ifndef CMLVM_NEWLEGS_H
 #define CMLVM_NEWLEGS_H
@@ -14,33 +14,31 @@
 #include "base/err.h"
 #include "tools/cmlvm_legs.h"
 
+struct newlegs {
+	struct args leg, log; /* names of the LVs */
+	struct args make; /* as in struct clvmd_change */
+};
+
 /*
- * Make @count LVs of the mirror's length, each on PVs of its own: those that the arguments of @opts
- * name, else any that no leg is on, and rather not the log's. Linear, or with as many stripes as
- * --stripes says. Their names go to @made.
+ * Plan @leg_count LVs of the mirror's length, each on PVs of its own: those that the arguments of
+ * @opts name, else any that no leg is on, and rather not the log's. Linear, or with as many stripes
+ * as --stripes says. @with_log: and one with room for the log of a mirror so long, with regions of
+ * @legs->region_bytes. Changes nothing.
  *
- * Returns STOCK_OK, or an exit code after one line; then there are none, and @made is empty. With
- * --test it only looks whether there is room.
+ * Returns STOCK_OK, or an exit code after one line; newlegs_free() in any case.
  */
-int newlegs_make(const struct vg_lv *lv, const struct legs *legs, unsigned int count,
-	      const struct opts *opts, struct args *made);
-/*
- * Make an LV with room for the log of a mirror so long, with regions of @legs->region_bytes, on a
- * PV that the arguments of @opts name, if any. @new_leg_count legs will yet be made, by whomever:
- * they need PVs of their own. Its name goes to @made. Returns as above.
- */
-int newlegs_log_make(const struct vg_lv *lv, const struct legs *legs, unsigned int new_leg_count,
-		  const struct opts *opts, struct args *made);
+int newlegs_plan(const struct vg_lv *lv, const struct legs *legs, unsigned int leg_count,
+		 bool with_log, const struct opts *opts, struct newlegs *new);
+void newlegs_free(struct newlegs *new);
+
 /*
  * The one PV, of those that the arguments of @opts name or else of all without a leg, that has room
  * for a whole leg: its word goes to @on, or nothing. STOCK_OK, or an exit code after one line.
  */
 int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 		struct args *on);
-/* Remove those that are still ordinary LVs, and empty the list. */
-void newlegs_remove(const struct vg_lv *lv, struct args *made, const struct opts *opts);
 
-/* ---- for newlegs_make() and tests ---- */
+/* ---- for newlegs_plan() and tests ---- */
 
 struct newlegs_pv {
 	char name[256];

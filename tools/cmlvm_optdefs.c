@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * The option lists of lvcreate(8), lvchange(8), vgchange(8), lvremove(8), lvextend(8), lvreduce(8),
- * lvresize(8), lvconvert(8) and lvrename(8), version 2.03, with the synonyms that lvm takes and
- * does not list.
+ * lvresize(8), lvconvert(8), lvrename(8), vgreduce(8) and vgcfgrestore(8), version 2.03, with the
+ * synonyms that lvm takes and does not list.
  */
 #include "tools/cmlvm_opts.h"
 
@@ -182,5 +182,19 @@ const struct opt_def opt_defs_lvconvert[] = {
 
 const struct opt_def opt_defs_lvrename[] = {
 	OPT_DEFS_COMMON,
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_vgreduce[] = {
+	OPT_DEFS_COMMON,
+	{ "all", 'a', false },		{ "force", 'f', false },
+	{ "mirrorsonly", 0, false },	{ "removemissing", 0, false },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_vgcfgrestore[] = {
+	OPT_DEFS_COMMON,
+	{ "file", 'f', true },		{ "force", 0, false },
+	{ "list", 'l', false },		{ "metadatatype", 'M', true },
 	{ NULL, 0, false },
 };

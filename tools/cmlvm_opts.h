@@ -30,6 +30,8 @@ extern const struct opt_def opt_defs_lvreduce[];
 extern const struct opt_def opt_defs_lvresize[];
 extern const struct opt_def opt_defs_lvconvert[];
 extern const struct opt_def opt_defs_lvrename[];
+extern const struct opt_def opt_defs_vgreduce[];
+extern const struct opt_def opt_defs_vgcfgrestore[];
 
 struct opt_given {
 	const char *name; /* canonical long name */

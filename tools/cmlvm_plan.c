@@ -191,12 +191,6 @@ static bool wants_core_log(const struct opts *opts)
 	return opts_has(opts, "corelog") || (log && !strcmp(log, "core"));
 }
 
-void plan_core_opts(const struct opts *opts, struct opts *core)
-{
-	opts_without(opts, "mirrorlog corelog", core);
-	core->given[core->given_count++] = (struct opt_given){ "mirrorlog", "core" };
-}
-
 /* Are at least @count legs on the disks that are named? Prints what is not so. */
 static int named_check(const struct vg_lv *lv, const struct legs *legs, unsigned int count)
 {
@@ -290,11 +284,10 @@ static int plan_linear(const struct vg_lv *lv, const struct opts *opts, struct p
 		plan->step = PLAN_WATCH;
 		return code;
 	}
+	plan->step = PLAN_ADOPT;
 	plan->new_leg_count = wanted - 1;
-	plan->brings_new_legs = true;
 	plan->brings_new_log = !wants_core_log(opts);
 	plan->copies = true;
-	plan->adds_type = !opts_has(opts, "type");
 	return code;
 }
 

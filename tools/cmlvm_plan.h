@@ -26,11 +26,10 @@ struct plan {
 	unsigned int new_leg_count;
 	unsigned int leaving_count; /* of legs; 0: the log leaves */
 	const char *split; /* what those that leave become; NULL: their extents are free */
-	bool brings_new_log; /* an LV is made first and becomes the log last of all */
+	bool brings_new_log; /* an LV is made first and becomes the log */
 	bool brings_new_legs; /* ones without data, by the stock command itself */
 	bool needs_sync;
 	bool copies; /* there is something to wait for afterwards */
-	bool adds_type; /* "--type mirror" was not said; stock lvm would make a raid1 */
 };
 
 /*
@@ -40,12 +39,5 @@ struct plan {
  */
 int plan_make(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 	      struct plan *plan);
-
-/*
- * The options @opts as the stock command gets them that makes a mirror of a linear LV: always with
- * a core log. A log LV of its own making would be believed before anybody has written it (hazard
- * L17). free(core->given); all else in @core belongs to @opts.
- */
-void plan_core_opts(const struct opts *opts, struct opts *core);
 
 #endif

@@ -77,24 +77,6 @@ int repair_plan(struct convert *c)
 	return code;
 }
 
-static void missing_row(void *ctx, const char *line)
-{
-	char copy[VG_NAME_MAX + 64], *field[2];
-
-	snprintf(copy, sizeof(copy), "%s", line);
-	if (vg_row_split(copy, field, 2))
-		*(bool *)ctx = strcmp(field[1], "0") != 0;
-}
-
-/* Stock lvcreate refuses then. */
-static bool vg_lacks_pv(const struct convert *c)
-{
-	bool lacks = false;
-
-	return vg_report("vgs", "vg_name,vg_missing_pv_count", c->lv.vg, c->opts, missing_row,
-			 &lacks) == STOCK_OK && lacks;
-}
-
 /* What is not as it was, and what to type. */
 static void later_print(const struct convert *c, unsigned int leg_count, bool lacks_pv)
 {
@@ -132,7 +114,7 @@ static void restore(struct convert *c)
 	c->plan.brings_new_log = c->restores_log && c->lv.is_mirror && c->lv.is_core_log;
 	if (!c->plan.new_leg_count && !c->plan.brings_new_log)
 		return;
-	lacks_pv = vg_lacks_pv(c);
+	lacks_pv = c->legs.is_vg_partial;
 	if (lacks_pv || !c->lv.is_mirror || convert_adopt_run(c) != STOCK_OK)
 		later_print(c, leg_count, lacks_pv);
 	else

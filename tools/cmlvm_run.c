@@ -11,8 +11,11 @@
 /* Stock lvm has words for an activation given twice, or one that does not exist. */
 static bool is_bad_activation(const struct opts *opts)
 {
+	const char *monitor = opts_value(opts, "monitor");
 	enum opt_activation activation;
 
+	if (monitor && strcmp(monitor, "y") && strcmp(monitor, "n"))
+		return true;
 	return opts_count(opts, "activate") > 1 ||
 	       (opts_has(opts, "activate") &&
 		opts_activation(opts_value(opts, "activate"), &activation));
@@ -27,7 +30,8 @@ static int run_found(const struct run_command *command, const struct opts *opts,
 
 	if (command->is_refused && command->is_refused(&lvs, opts)) {
 		code = STOCK_FAILED;
-	} else if (!vg_lvs_hold_ours(&lvs) || (command->leaves && command->leaves(&lvs, opts))) {
+	} else if (!command->run || !vg_lvs_hold_ours(&lvs) ||
+		   (command->leaves && command->leaves(&lvs, opts))) {
 		code = stock_exec(argv);
 	} else {
 		if (missing != STOCK_OK)

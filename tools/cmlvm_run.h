@@ -19,7 +19,7 @@ struct run_command {
 	bool (*is_refused)(const struct vg_lvs *lvs, const struct opts *opts);
 	/* Is it all for stock lvm, though some are ours? NULL: never. */
 	bool (*leaves)(const struct vg_lvs *lvs, const struct opts *opts);
-	/* Do it. At least one LV is ours. Returns the exit code. */
+	/* Do it. At least one LV is ours. Returns the exit code. NULL: stock lvm does. */
 	int (*run)(const struct vg_lvs *lvs, const struct opts *opts);
 };
 

@@ -62,10 +62,14 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 			continue;
 		if (opts_has(opts, "refresh"))
 			one = act_refresh(lv, opts);
+		else if (!opts_has(opts, "activate"))
+			one = STOCK_OK;
 		else if (!opts_activation(opts_value(opts, "activate"), &activation))
 			one = act_change(lv, activation, opts);
 		else
 			one = STOCK_INVALID;
+		if (one == STOCK_OK)
+			one = act_monitor(lv, opts);
 		if (one > code)
 			code = one;
 	}
@@ -128,7 +132,7 @@ static bool names_lv(const struct opts *opts)
 
 static bool is_stock(const struct opts *opts)
 {
-	return !opts_has_any(opts, "activate refresh") || names_lv(opts);
+	return !opts_has_any(opts, "activate refresh monitor") || names_lv(opts);
 }
 
 int cmd_vgchange(int argc, char **argv)

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
 
 #define SEND_ROOM_BYTES	16384u	/* left in the queue for operations while we announce */
@@ -158,6 +159,8 @@ void host_scan_line(void *ctx, char *line)
 		lg_warn("looking at what is active here: %s", line + at);
 	else if (!strncmp(line, "later ", 6))
 		scan_later(h, line + 6);
+	else if (sscanf(line, WORK_LINE_STRAYS " %127s %127s", vg, lv) == 2)
+		sweep_want(h, vg, lv, "");
 	else if (sscanf(line, "mirror %d %127s %127s %68s", &all, vg, lv, dm_uuid) == 4 &&
 		 cvw_dm_uuid_is_valid(dm_uuid))
 		host_mirror_update(h, dm_uuid);
@@ -398,5 +401,6 @@ void host_tick(void *ctx, uint64_t now_ms)
 	alone_tick(h, now_ms);
 	auto_tick(h, now_ms);
 	repair_tick(h, now_ms);
+	sweep_tick(h, now_ms);
 	loop_timer_set(h->loop, &h->tick, now_ms + HOST_TICK_MS);
 }

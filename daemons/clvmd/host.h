@@ -8,6 +8,7 @@
  *	host_part.c  this node's part in an operation, led here or elsewhere
  *	host_auto.c  what this node should have active and has not; what needs a resume
  *	host_repair.c what has lost a leg or its log for good
+ *	host_sweep.c what a change has left that was cut short
  *	host_lock.c  locks of the whole cluster on one mirror
  *	host_alone.c a mirror taken down here while there is no quorum
  *	host_ctl.c   the control socket
@@ -39,6 +40,7 @@
 #define HOST_OPS_MAX		32u	/* led at a time */
 #define HOST_PARTS_MAX		64u	/* worked on at a time */
 #define HOST_ALONE_MAX		8u	/* taken down without quorum at a time */
+#define HOST_SWEEPS_MAX		32u	/* wanted at a time */
 #define HOST_MIRRORS_MAX	512u	/* known in the cluster */
 #define HOST_NODES_MAX		32u	/* of one mirror, of one operation */
 #define HOST_TIMEOUT_S 90u /* of one stage of an operation, when the caller names none */
@@ -67,12 +69,15 @@ struct op_node {
 struct change {
 	char words[CTL_REQ_MAX], config[1024], adopt[1024], log[CVW_NAME_BYTES];
 	char leave[1024], split[CVW_NAME_BYTES];
+	char make[CTL_REQ_MAX];		/* the commands that make what is adopted */
 	uint32_t region_sect;		/* 0 = as they are */
+	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes */
 	bool has_new_legs, wants_sync, is_test;
 	bool is_unasked;		/* by policy: of what all nodes have lost, and no more */
 	char lost[CVW_TEXT_BYTES];	/* these parts */
 	bool was_whole;			/* and the others have all that they had */
 	char missing[4096];		/* disks that nodes do not see: "NODE UUID UUID;" */
+	bool has_made;			/* new parts are there */
 	struct child commit;
 	struct op *op;
 	struct host *host;
@@ -165,6 +170,12 @@ struct repair {			/* of this node: one at a time */
 	uint64_t deadline_ms;		/* to get the lock, to end */
 };
 
+struct sweep {			/* free when it has no vg */
+	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
+	uint32_t try_count;
+	uint64_t at_ms;			/* 0 = not fixed yet */
+};
+
 struct host {
 	struct loop *loop;
 	struct clu *clu;
@@ -184,7 +195,8 @@ struct host {
 	struct alone alone[HOST_ALONE_MAX];
 	struct mirror mirror[HOST_MIRRORS_MAX];
 	struct repair repair;
-	struct child watch, scan;
+	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
+	struct child watch, scan, sweeper;
 	bool was_cmirrord_up;
 	bool has_scanned;
 	bool is_scan_due;		/* another one when the running one ends */
@@ -305,6 +317,11 @@ bool repair_is_on(const struct host *h, const char *dm_uuid);
 /* Is it a lock for a repair of this node? */
 bool repair_owned(struct host *h, const char *name, int result);
 void repair_tick(struct host *h, uint64_t now_ms);
+
+/* ---- host_sweep.c ---- */
+/* Soon, and again until it has been done. @dm_uuid: "" = not known. */
+void sweep_want(struct host *h, const char *vg, const char *lv, const char *dm_uuid);
+void sweep_tick(struct host *h, uint64_t now_ms);
 
 /* ---- host_alone.c ---- */
 /* Is it a deactivation here alone, and nobody to ask? */

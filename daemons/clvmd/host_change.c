@@ -29,7 +29,7 @@ static void failed(struct change *c, int code, const char *text)
 {
 	if (c->code)
 		return;
-	c->code = code == -ECONNREFUSED ? -ESRCH : code;	/* as answer() in host_part.c */
+	c->code = code;
 	(void)snprintf(c->text, sizeof(c->text), "%.479s", text);
 }
 
@@ -66,7 +66,8 @@ static int worker_start(struct host *h, struct op *op)
 	char provider[64], config[sizeof(c->config) + 8], adopt[sizeof(c->adopt) + 8];
 	char log[sizeof(c->log) + 8], leave[sizeof(c->leave) + 8], split[sizeof(c->split) + 8];
 	static char words[sizeof(c->words) + 8], missing[sizeof(c->missing) + 16];
-	char regions[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
+	static char make[sizeof(c->make) + 8];
+	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
 	const char *const args[] = {
 		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
 		arg_build(lv, sizeof(lv), "lv", op->lv),
@@ -74,6 +75,7 @@ static int worker_start(struct host *h, struct op *op)
 		arg_build(provider, sizeof(provider), "provider", h->provider),
 		arg_build(words, sizeof(words), "words", c->words),
 		arg_build(config, sizeof(config), "config", c->config),
+		arg_build(make, sizeof(make), "make", c->make),
 		arg_build(adopt, sizeof(adopt), "adopt", c->adopt),
 		arg_build(log, sizeof(log), "log", c->log),
 		arg_build(leave, sizeof(leave), "leave", c->leave),
@@ -81,6 +83,7 @@ static int worker_start(struct host *h, struct op *op)
 		arg_build(lost, sizeof(lost), "lost", c->lost),
 		arg_build(missing, sizeof(missing), "missing", c->missing),
 		number_build(regions, sizeof(regions), "regions", c->region_sect),
+		number_build(wrap, sizeof(wrap), "wrap", c->wrap_region_sect),
 		view_build(view, sizeof(view), op),
 		c->has_new_legs ? "newlegs=1" : "newlegs=0",
 		c->wants_sync ? "insync=1" : "insync=0", c->is_test ? "test=1" : "test=0",
@@ -216,8 +219,13 @@ void change_commit(struct host *h, struct op *op)
 
 void change_undo(struct op *op)
 {
-	if (op->change)
-		child_order(&op->change->commit, "undo");
+	struct change *c = op->change;
+
+	if (!c)
+		return;
+	child_order(&c->commit, "undo");
+	if (c->has_made)
+		sweep_want(c->host, op->vg, op->lv, op->dm_uuid);
 }
 
 /* ---- what the worker says ---- */
@@ -240,6 +248,7 @@ static void on_ready(struct change *c, int code, const char *text)
 		return;
 	if (code)
 		failed(c, code, text);
+	c->has_made = !code && *c->make;
 	if (code || c->is_test) {
 		op_undo(c->host, op);
 		return;
@@ -286,6 +295,8 @@ static void on_line(void *ctx, char *line)
 		lg_info("%s", line + 4);
 	} else if (!strncmp(line, "line ", 5)) {
 		line_keep(c, line + 5);
+	} else if (!strcmp(line, WORK_LINE_STRAYS)) {
+		sweep_want(c->host, c->op->vg, c->op->lv, c->op->dm_uuid);
 	} else if (sscanf(line, "room %" SCNu64 " %" SCNu32, &c->room_sect,
 			  &c->room_region_sect) == 2) {
 		return;
@@ -307,6 +318,8 @@ static void on_end(void *ctx)
 {
 	struct change *c = ctx;
 
+	if (c->op->state != OP_UNDO && c->op->state != OP_RESUME)
+		sweep_want(c->host, c->op->vg, c->op->lv, c->op->dm_uuid);
 	if (c->op->state == OP_TRY) {
 		failed(c, -EIO, "the worker died");
 		op_undo(c->host, c->op);

@@ -98,11 +98,11 @@ static bool is_set(const struct ctl_req *req, const char *key)
 	return value && !strcmp(value, "1");
 }
 
-static int regions_get(const struct ctl_req *req, uint32_t *region_sect, struct cm_errmsg *err)
+static int regions_get(const struct ctl_req *req, const char *key, uint32_t *region_sect,
+		       struct cm_errmsg *err)
 {
 	uint64_t value = 0;
-	int r = ctl_req_get(req, "regions") ?
-			ctl_req_get_u64(req, "regions", UINT32_MAX, &value, err) : 0;
+	int r = ctl_req_get(req, key) ? ctl_req_get_u64(req, key, UINT32_MAX, &value, err) : 0;
 
 	*region_sect = (uint32_t)value;
 	return r;
@@ -110,7 +110,8 @@ static int regions_get(const struct ctl_req *req, uint32_t *region_sect, struct 
 
 static bool is_one_change(const struct change *c)
 {
-	if (*c->split && !*c->leave)
+	if ((*c->split && !*c->leave) || (c->wrap_region_sect && !*c->adopt) ||
+	    (*c->make && !*c->adopt && !*c->log))
 		return false;
 	return !!*c->words + (*c->adopt || *c->log) + !!*c->leave + !!c->region_sect == 1;
 }
@@ -128,6 +129,8 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	if (!r)
 		r = text_get(req, "config", change->config, sizeof(change->config), err);
 	if (!r)
+		r = text_get(req, "make", change->make, sizeof(change->make), err);
+	if (!r)
 		r = text_get(req, "adopt", change->adopt, sizeof(change->adopt), err);
 	if (!r)
 		r = text_get(req, "log", change->log, sizeof(change->log), err);
@@ -136,7 +139,9 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	if (!r)
 		r = text_get(req, "split", change->split, sizeof(change->split), err);
 	if (!r)
-		r = regions_get(req, &change->region_sect, err);
+		r = regions_get(req, "regions", &change->region_sect, err);
+	if (!r)
+		r = regions_get(req, "wrap", &change->wrap_region_sect, err);
 	if (!r && !is_one_change(change)) {
 		cm_err_set(err, "change needs words=; or adopt= or log=, or both; or leave=, with "
 			   "split= or not; or regions=");
@@ -271,6 +276,22 @@ static void on_status(struct host *h, struct ctl_conn *conn)
 	ctl_end(conn);
 }
 
+static void on_monitor(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	const char *vg = ctl_req_get(req, "vg"), *lv = ctl_req_get(req, "lv");
+	const struct mirror *m = vg && lv ? host_mirror_by_name(h, vg, lv) : NULL;
+	bool is_on = is_set(req, "on");
+
+	if (!m || !m->is_mine) {
+		refuse(conn, -ENODEV, "no such mirror is active on this node");
+	} else if (record_monitor(m->dm_uuid, is_on)) {
+		refuse(conn, -EIO, "cannot write to " RECORD_DIR);
+	} else {
+		ctl_ok(conn);
+		ctl_end(conn);
+	}
+}
+
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	static const struct {
@@ -287,6 +308,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		on_status(h, conn);
 		return;
 	}
+	if (!strcmp(req->verb, "monitor")) {
+		on_monitor(h, conn, req);
+		return;
+	}
 	for (size_t i = 0; i < CM_ARRAY_COUNT(table); i++) {
 		if (!strcmp(req->verb, table[i].verb)) {
 			on_op(h, conn, req, table[i].op);
@@ -294,5 +319,5 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		}
 	}
 	refuse(conn, -EOPNOTSUPP,
-	       "unknown request: activate, deactivate, refresh, initlog, change, status");
+	       "unknown request: activate, deactivate, refresh, initlog, change, monitor, status");
 }

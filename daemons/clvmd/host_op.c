@@ -491,8 +491,8 @@ static void reply(struct host *h, const struct op *op, int code, const char *tex
 {
 	if (!op->conn)
 		return;
-	if (code)
-		ctl_error(op->conn, code, "%s", text);
+	if (code)	/* to those who ask us, that one says that clvmd itself is not there */
+		ctl_error(op->conn, code == -ECONNREFUSED ? -ESRCH : code, "%s", text);
 	else
 		ctl_ok(op->conn);
 	change_reply(op);

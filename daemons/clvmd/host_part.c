@@ -32,9 +32,6 @@ static void answer(struct host *h, uint64_t op, uint8_t type, int code, const ch
 {
 	struct cvw_msg msg = { .type = type, .op = op, .code = code > 0 ? -EIO : code };
 
-	/* To those who ask us, this one says that clvmd itself is not there. */
-	if (code == -ECONNREFUSED)
-		msg.code = -ESRCH;
 	(void)snprintf(msg.text, sizeof(msg.text), "%.479s", text);
 	for (char *c = msg.text; *c; c++)
 		if ((unsigned char)*c < ' ' || *c == 127)
@@ -48,6 +45,12 @@ static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errms
 	if (*h->refused && !msg->target) {
 		cm_err_set(err, "%s", h->refused);
 		return CM_E_CLU_VERSION;
+	}
+	if (msg->verb == CVW_CHANGE && msg->flags & CVW_F_AUTO &&
+	    !record_is_monitored(msg->dm_uuid)) {
+		cm_err_set(err, "%s/%s is not monitored: lvchange --monitor y there, or lvconvert "
+			   "--repair without --use-policies", msg->vg, msg->lv);
+		return -EPERM;
 	}
 	if (msg->verb != CVW_ACTIVATE)
 		return 0;
@@ -217,6 +220,8 @@ void part_view(struct host *h)
 		if (part->state == PART_FREE || host_in_view(h, part->leader))
 			continue;
 		part->is_left = true;
+		if (part->verb == CVW_CHANGE)
+			sweep_want(h, part->vg, part->lv, part->dm_uuid);
 		if (is_orphan(part))
 			part->state = PART_FREE;
 		else if (part->state == PART_DONE)
@@ -271,6 +276,10 @@ static void on_line(void *ctx, char *line)
 
 	if (!strncmp(line, "log ", 4))
 		lg_info("%s", line + 4);
+	else if (!strncmp(line, "later ", 6))
+		host_scan_line(part->host, line);
+	else if (!strcmp(line, WORK_LINE_STRAYS))
+		sweep_want(part->host, part->vg, part->lv, part->dm_uuid);
 	else if (sscanf(line, "%15s %d%n", stage, &code, &at) == 2)
 		on_result(part, stage, code, line + at + (line[at] == ' '));
 }

@@ -156,6 +156,25 @@ void record_remove(const char *dm_uuid)
 
 	path_of(dm_uuid, "", path);
 	(void)unlink(path);
+	(void)record_monitor(dm_uuid, true);
+}
+
+int record_monitor(const char *dm_uuid, bool is_on)
+{
+	char path[PATH_BYTES];
+
+	path_of(dm_uuid, ".unmonitored", path);
+	if (!is_on)
+		return file_write(path, "");
+	return unlink(path) && errno != ENOENT ? -errno : 0;
+}
+
+bool record_is_monitored(const char *dm_uuid)
+{
+	char path[PATH_BYTES];
+
+	path_of(dm_uuid, ".unmonitored", path);
+	return access(path, F_OK) != 0;
 }
 
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)

@@ -52,6 +52,11 @@ int record_write(const struct record *record, struct cm_errmsg *err) CM_MUST_CHE
 int record_read(const char *dm_uuid, struct record *record) CM_MUST_CHECK;
 void record_remove(const char *dm_uuid);
 
+/* May it be repaired by policy? Yes, unless there is a file DM_UUID.unmonitored, which needs no
+ * lock, and goes with a deactivation. 0 or negative errno. */
+int record_monitor(const char *dm_uuid, bool is_on);
+bool record_is_monitored(const char *dm_uuid);
+
 /* Call @fn for each readable record. */
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx);
 

@@ -21,7 +21,7 @@
 static const struct work_ops *const ops_table[] = {
 	&work_up_ops, &work_down_ops, &work_refresh_ops, &work_initlog_ops,
 	&work_resolve_ops, &work_scan_ops, &work_watch_ops, &work_change_ops, &work_commit_ops,
-	&work_repair_ops,
+	&work_repair_ops, &work_sweep_ops,
 };
 
 void work_say(const char *fmt, ...)
@@ -86,7 +86,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		const char **text;
 	} text[] = { { "words", &w->words }, { "config", &w->config }, { "adopt", &w->adopt },
 		     { "log", &w->log }, { "leave", &w->leave }, { "split", &w->split },
-		     { "lost", &w->lost }, { "missing", &w->missing } };
+		     { "lost", &w->lost }, { "missing", &w->missing }, { "make", &w->make } };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(flag); i++) {
 		if (strcmp(key, flag[i].key))
@@ -115,6 +115,8 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 		w->is_local_provider = !strcmp(value, "local");
 	else if (!strcmp(key, "regions"))
 		w->region_sect = (uint32_t)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "wrap"))
+		w->wrap_region_sect = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "view"))
 		nodes_take(w, value);
 	else
@@ -445,6 +447,7 @@ void work_forget(const struct record *record, bool stays_down)
 	struct cm_errmsg err;
 
 	down.phase = RECORD_DOWN;
+	(void)record_monitor(record->dm_uuid, true);
 	/* Without the word it would only be activated again by itself. */
 	if (!stays_down || record_write(&down, &err))
 		record_remove(record->dm_uuid);

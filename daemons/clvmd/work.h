@@ -14,7 +14,7 @@
  *	"undone CODE TEXT"       ->     after "undo"
  *
  * A failed step has taken its own traces away before it says so; the worker ends there.
- * resolve, scan, watch and repair have one stage: lines, then "done".
+ * resolve, scan, watch, repair and sweep have one stage: lines, then "done".
  */
 #ifndef CM_CLVMD_WORK_H
 #define CM_CLVMD_WORK_H
@@ -27,6 +27,7 @@
 #include "daemons/clvmd/cmq.h"
 #include "daemons/clvmd/cvw.h"
 #include "daemons/clvmd/record.h"
+#include "lib/mirror/lvm_said.h"
 #include "lib/mirror/vgtext.h"
 
 #define WORK_TEXT_WAIT_S 40 /* vgcfgbackup: another command may hold the VG lock for a while */
@@ -46,6 +47,9 @@
 /* Behind "done 0" of a refresh, first: */
 #define WORK_NOTE_RELOAD "with a new table"
 
+/* A line at any time: the mirror needs a sweep. A scan adds " VG LV". */
+#define WORK_LINE_STRAYS "strays"
+
 struct work {
 	const char *verb;
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
@@ -53,10 +57,11 @@ struct work {
 	bool is_alone;		/* no quorum, or not known: do not wait for the lock manager */
 	bool is_first;		/* scan: since clvmd was started */
 	/* of a commit (work_commit.c); the strings are arguments of the process */
-	const char *words, *config, *adopt, *log, *leave, *split;
+	const char *words, *config, *make, *adopt, *log, *leave, *split;
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */
 	const char *lost;	/* parts that no node can read, the only ones to go; NULL: any */
 	uint32_t region_sect;	/* that the mirror is to have; 0 = as it is */
+	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes; 0 = it is one */
 	bool has_new_legs, wants_sync, is_test;
 	bool has_doubt;		/* a node has said WORK_NOTE_DOUBT or WORK_NOTE_HANGING */
 	bool was_whole;		/* all was in sync until a part was lost */
@@ -81,7 +86,7 @@ struct work_ops {
 
 extern const struct work_ops work_up_ops, work_down_ops, work_refresh_ops, work_initlog_ops;
 extern const struct work_ops work_resolve_ops, work_scan_ops, work_watch_ops;
-extern const struct work_ops work_change_ops, work_commit_ops, work_repair_ops;
+extern const struct work_ops work_change_ops, work_commit_ops, work_repair_ops, work_sweep_ops;
 
 /* The process. @argv: VERB key=value ... Returns the exit status. */
 int work_main(int argc, char **argv);
@@ -105,6 +110,32 @@ int work_read_any(struct work *w, bool has_lock, struct cm_errmsg *err) CM_MUST_
 /* Once more, straight from the disks, while writers wait: metadata of @seqno or later. Errors as
  * above, those of vgtext.h, -EAGAIN (only older ones are there). */
 int work_read_disks(struct work *w, uint64_t seqno, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* ---- work_vg.c ---- */
+/* Take the lock of w->mir's VG in `ex`, and read w->mir again. Errors of lvmlockd_vg_hold() and
+ * work_read_any(); work_vg_unlock() in any case. */
+int work_vg_lock(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+void work_vg_unlock(void);
+
+struct work_command {
+	const char *words;		/* a tab between two */
+	const char *config;		/* or NULL */
+	void (*line)(void *ctx, const char *text);	/* for what it prints, or NULL */
+	struct lvm_size *trial;		/* not NULL: with --test, and this is filled */
+};
+/* A stock command that touches neither devices nor locks. In this process: what a trial has read
+ * and linked is there when writers wait for the command itself. -E2BIG, or as lvm_here_run(). */
+int work_vg_run(const struct work_command *command, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* ---- work_sweep.c ---- */
+/* Remove the strays of w->mir, which is old afterwards, under work_vg_lock(). 0; -ENODEV: not by
+ * this node; -EBUSY: one is open here; errors of vgtext_survey() and work_vg_run(). */
+int work_sweep(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* ---- work_table.c ---- */
+/* Is the live table one of w->mir? 0: it is, or with *@is_behind: but for parts that have been
+ * taken out. -EUCLEAN with @err: no. Or errors of dmdev.h. */
+int work_table_check(const struct work *w, bool *is_behind, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* ---- work_disks.c ---- */
 /* lvm commands of this process read no more than the VG's physical volumes from now on, and nothing

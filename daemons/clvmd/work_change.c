@@ -31,6 +31,8 @@
 #define OWN_DISKS_TRIES	3u	/* then any disk that udev takes for a physical volume */
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
+#define WITHOUT_FIRST_LEG \
+	"stays suspended until its first leg is back, or: lvconvert --repair %s/%s"
 
 static struct {
 	bool is_active;
@@ -40,19 +42,35 @@ static struct {
 	uint32_t by_lvm_count;		/* how often lvm has read the metadata since the suspend */
 	bool is_scan;			/* which comes again, and has others to look after */
 	struct mir_live before;
+	uint64_t before_sect;
 	enum mir_client client;
 	struct record record;		/* phase 0: there was none */
 	char vg_lock_args[128];		/* "": the VG has no locks */
 	uint32_t cookie;
 } change;
 
+/*
+ * Then the mirror stays suspended when a change fails, and is the scan's, until that disk is back
+ * or a repair takes it over. A new table would not know that the leg fails, and give its errors to
+ * whoever reads or writes a region that is not in sync.
+ */
+static bool lacks_first_leg(const struct work *w)
+{
+	return w->mir && !w->mir->is_plain && !mir_sub_is_complete(&w->mir->leg[0]);
+}
+
+static void leave_to_scan(const struct work *w)
+{
+	work_say("later %s/%s " WITHOUT_FIRST_LEG, w->vg, w->lv, w->vg, w->lv);
+	dmdev_udev_wait(&change.cookie);
+}
+
 /* ---- prepare ---- */
 
 static int check_table(struct work *w, struct cm_errmsg *err)
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
-	uint64_t len_sect;
-	int r = dmdev_table(w->dm_uuid, type, params, &len_sect, err);
+	int r = dmdev_table(w->dm_uuid, type, params, &change.before_sect, err);
 
 	if (r)
 		return r;
@@ -80,7 +98,8 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 		r = work_check_view(w, &s, err);
 	if (r)
 		return r;
-	change.has_passed_by = s.has_passed_by;
+	/* A log at rest does not say. */
+	change.has_passed_by = s.has_passed_by || change.record.phase == RECORD_CHANGING;
 	change.client = change.was_plain ? s.client : change.before.client;
 	/* A cmirrord that was started anew meanwhile learns of it from the new table. */
 	if (change.was_plain || s.has_log || change.record.phase == RECORD_CHANGING)
@@ -110,6 +129,15 @@ static int parts_look(struct work *w)
 	return r;
 }
 
+static int check_record(const struct work *w, struct cm_errmsg *err)
+{
+	if (change.record.phase != RECORD_CHANGING || lacks_first_leg(w))
+		return 0;
+	cm_err_set(err, "%s/%s is in the middle of another change here, which clvmd ends by itself",
+		   w->vg, w->lv);
+	return -EBUSY;
+}
+
 static int change_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct dmdev_info info;
@@ -127,18 +155,17 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 	}
 	if (record_read(w->dm_uuid, &change.record))
 		change.record.phase = 0;
-	if (change.record.phase == RECORD_CHANGING) {
-		cm_err_set(err, "%s/%s is in the middle of another change here, which clvmd ends "
-			   "by itself", w->vg, w->lv);
-		return -EBUSY;
-	}
 	r = check_table(w, err);
 	if (!r)
 		r = check_cmirrord(w, err);
 	if (!r)
 		r = dmdev_udev_has_room(err);
+	if (change.record.phase == RECORD_CHANGING)
+		work_disks_only(w, true);
 	if (!r)
 		r = work_read_any(w, false, err);
+	if (!r)
+		r = check_record(w, err);
 	if (r)
 		return r;
 	if (strcmp(w->mir->lock_type, "none"))
@@ -223,7 +250,8 @@ static void log_note(struct work *w)
 		(void)nanosleep(&step, NULL);
 		r = cmq_status(change.before.log_uuid, &s, &ignored);
 	}
-	if (!change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload))
+	if (!change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload ||
+				       change.record.phase == RECORD_CHANGING))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_DOUBT);
 	else if (!r && may_write_log(&s))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
@@ -237,6 +265,10 @@ static void undo(struct work *w)
 			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
 			    s.has_failed_leg || s.needs_reload);
 
+	if (lacks_first_leg(w)) {
+		leave_to_scan(w);
+		return;
+	}
 	(void)log_rest(false, &ignored);
 	refresh_resume(w->dm_uuid, with_reload, &change.cookie);
 	note_over(w);
@@ -338,6 +370,9 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, uint64_t seqno, 
 	w->mir->is_read_only |= change.is_read_only;
 	act_init(&act, w->mir);
 	act.cookie = change.cookie;
+	/* t0: all have suspended for a repair; t1: its leader dies; t2: the metadata name a disk
+	 * that will never be back, and no other repair begins while we wait for it. */
+	act.keeps_lost = !seqno && w->mir->len_sect == change.before_sect && !lacks_first_leg(w);
 	r = act_reshape(&act, MIR_GEN_FIRST, change.client, err);
 	if (!r)
 		r = dmdev_resume(w->dm_uuid, &act.cookie, err);
@@ -361,6 +396,10 @@ static void resume_new(struct work *w, bool is_synced, uint64_t seqno)
 	uint64_t until_ms = is_synced ? cm_clock_ms() + SYNC_FOR_MS : 0;
 
 	for (unsigned int n = 0; try_resume(w, until_ms, seqno, n % 2, &err); n++) {
+		if (!seqno && lacks_first_leg(w)) {
+			leave_to_scan(w);
+			return;
+		}
 		if (strcmp(err.text, last.text))
 			work_say("log %s/%s stays suspended here, trying again: %s", w->vg, w->lv,
 				 err.text);
@@ -420,6 +459,8 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	r = suspend_alone(&w, err);
 	if (!r && try_resume(&w, 0, 0, true, err))
 		r = -EAGAIN;	/* whatever it was, the device is there */
+	if (r && lacks_first_leg(&w))
+		cm_err_set(err, "it " WITHOUT_FIRST_LEG, w.vg, w.lv);
 	mir_free(w.mir);
 	vgtext_pvs_free(w.pvs);
 	return r;

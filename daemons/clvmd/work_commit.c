@@ -3,7 +3,7 @@
  * work_commit.c - the leader's own part in a change: the VG's lock, the stock command that changes
  * the metadata, and what the log says is in sync.
  *
- *	prepare		VG lock ex; the command once with --test		"ready 0"
+ *	prepare		VG lock ex; new parts; the command with --test		"ready 0"
  *	"go"		every node has suspended the mirror: the command	"done 0"
  *	anything else	the lock goes back, nothing has happened
  *
@@ -22,28 +22,25 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/work.h"
-#include "lib/locking/lvmlockd.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/log_init.h"
 #include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/lvm_here.h"
 #include "lib/mirror/mir_edit.h"
 
-#define VG_WAIT_S	30u	/* for another command that has the VG */
 #define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
-#define WORDS_MAX	64
+#define MAKE_NEXT	"\t;\t"	/* between two commands */
 
 static struct {
 	struct mir_live live;
-	char vg[CVW_NAME_BYTES], vg_lock_args[128];
-	int vg_fd;			/* the VG's lock; -1 */
+	bool has_made;			/* new parts */
+	bool is_behind;			/* the tables have parts that the metadata have not */
 	bool was_synced;		/* of a core log, which cannot be asked later */
 	char path[64];			/* of an edited text; "" = none */
 	char words[256];
 	struct mir *next;		/* by that text, when it brings a new log */
 	struct act act;			/* with the log's device, made here; it stays */
 	struct lvm_size size;		/* that the trial has said; zero = nothing */
-} commit = { .vg_fd = -1 };
+} commit;
 
 /* ---- the stock command ---- */
 
@@ -53,66 +50,55 @@ static void say_line(void *ctx, const char *text)
 	work_say("line %s", text);
 }
 
-/*
- * The VG's lock is ours, so the global one, which comes first in lvm's own order, must not be asked
- * for any more. t0: this has the VG; t1: somebody types `lvs` here, which takes the global lock and
- * waits for the VG; t2: all have suspended the mirror, and vgcfgrestore waits for the global lock,
- * and with it for t1. The half of that lock that is a file cannot be left out: it gets a folder of
- * its own.
- */
-static int config_build(const struct work *w, char *config, size_t size, struct cm_errmsg *err)
-{
-	const char *own = w->config ? w->config : "";
-	char q = strchr(own, '\'') ? '\'' : '"', locks[64] = "";
-
-	if (commit.vg_fd >= 0)
-		(void)snprintf(locks, sizeof(locks), "\nglobal/locking_dir=%c%s%c", q,
-			       RECORD_DIR "/lvm", q);
-	/* Of two values for one setting the last counts, and a comment ends with its line. */
-	if (snprintf(config, size, "--config=%s\nglobal/activation=0%s", own, locks) < (int)size)
-		return 0;
-	cm_err_set(err, "--config is too long");
-	return -E2BIG;
-}
-
-/*
- * @copy is cut into its words. In this process: what the trial has read and linked is there when
- * writers wait for the command itself.
- */
-static int command_run(const struct work *w, char *copy, bool is_test, struct cm_errmsg *err)
-{
-	const char *word[WORDS_MAX + 4];
-	char config[1024];
-	size_t n = 0;
-	int r = config_build(w, config, sizeof(config), err);
-
-	if (r)
-		return r;
-	while (copy && n < WORDS_MAX) {	/* an empty word is for lvm to refuse */
-		word[n] = strsep(&copy, "\t");
-		n += strncmp(word[n], "--devices", 9) != 0;	/* work_disks_only() */
-	}
-	if (copy) {
-		cm_err_set(err, "more than %d words", WORDS_MAX);
-		return -E2BIG;
-	}
-	word[n++] = "--yes";
-	word[n++] = config;
-	word[n++] = "--lockopt=skiplv,skipvg,skipgl";
-	if (is_test)
-		word[n++] = "--test";
-	/* What vgcfgrestore says of active volumes is not for those who know what they do. */
-	return lvm_here_run(word, n, (is_test && !w->is_test) || *commit.path ? NULL : say_line,
-			    NULL, is_test ? &commit.size : NULL, err);
-}
-
 static int words_run(const struct work *w, bool is_test, struct cm_errmsg *err)
 {
-	char *copy = strdup(w->words);
-	int r = copy ? command_run(w, copy, is_test, err) : -ENOMEM;
+	/* What vgcfgrestore says of active volumes is not for those who know what they do. */
+	bool is_quiet = (is_test && !w->is_test) || *commit.path;
+	struct work_command command = {
+		.words = w->words, .config = w->config, .line = is_quiet ? NULL : say_line,
+		.trial = is_test ? &commit.size : NULL,
+	};
 
+	return work_vg_run(&command, err);
+}
+
+/*
+ * New parts are ordinary LVs for a while, and only while the VG's lock is ours. So whoever else has
+ * it, and sees one, knows that it is of no use any more (work_sweep.c).
+ */
+static int parts_make(struct work *w, struct cm_errmsg *err)
+{
+	struct work_command command = { .config = w->config };
+	char *copy, *next;
+	int r = 0;
+
+	if (!w->make || !*w->make)
+		return 0;
+	copy = next = strdup(w->make);
+	if (!copy)
+		return -ENOMEM;
+	commit.has_made = true;
+	while (!r && next) {
+		command.words = next;
+		next = strstr(next, MAKE_NEXT);
+		if (next) {
+			*next = '\0';
+			next += strlen(MAKE_NEXT);
+		}
+		r = work_vg_run(&command, err);
+	}
 	free(copy);
-	return r;
+	return r ? r : work_read_any(w, true, err);
+}
+
+/* Their names and extents may be wanted. If they stay, the change may succeed all the same. */
+static int strays_remove(struct work *w, struct cm_errmsg *err)
+{
+	if (!w->mir->stray_count || w->is_test)
+		return 0;
+	if (work_sweep(w, err))
+		work_say("log %s", err->text);
+	return work_read_any(w, true, err);
 }
 
 /* ---- legs and logs that an edited text makes part of the mirror, or takes out of it ---- */
@@ -259,14 +245,16 @@ static int disks_check(const struct work *w, const char *text, struct cm_errmsg 
 /* The command is then to restore that text. */
 static int edit_prepare(struct work *w, struct cm_errmsg *err)
 {
-	char *text = NULL, *edited = NULL;
+	char *text = NULL, *wrapped = NULL, *edited = NULL;
 	int r;
 
 	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect)
 		return 0;
 	r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
+	if (!r && w->wrap_region_sect)
+		r = mir_edit_wrap(text, w->vg, w->lv, w->wrap_region_sect, &wrapped, err);
 	if (!r)
-		r = text_edit(w, text, &edited, err);
+		r = text_edit(w, wrapped ? wrapped : text, &edited, err);
 	if (!r)
 		r = disks_check(w, edited, err);
 	if (!r && w->region_sect)
@@ -282,33 +270,15 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 		w->words = commit.words;
 	}
 	free(edited);
+	free(wrapped);
 	free(text);
 	return r;
 }
 
 /* ---- prepare ---- */
 
-static int lock_vg(struct work *w, struct cm_errmsg *err)
-{
-	int r;
-
-	if (!strcmp(w->mir->lock_type, "none"))
-		return 0;
-	(void)snprintf(commit.vg, sizeof(commit.vg), "%s", w->vg);
-	(void)snprintf(commit.vg_lock_args, sizeof(commit.vg_lock_args), "%s",
-		       w->mir->vg_lock_args);
-	r = lvmlockd_vg_hold(w->vg, commit.vg_lock_args, LVMLOCKD_EX, VG_WAIT_S, &commit.vg_fd,
-			     err);
-	/* What was read without the lock may be old. */
-	if (!r)
-		r = work_read_any(w, true, err);
-	if (!r)
-		work_disks_only(w, false);
-	return r;
-}
-
 /* A second time does nothing. */
-static void release(bool is_committed)
+static void edit_drop(bool is_committed)
 {
 	struct cm_errmsg err;
 
@@ -319,9 +289,23 @@ static void release(bool is_committed)
 		work_say("log %s", err.text);
 	mir_free(commit.next);
 	commit.next = NULL;
-	if (commit.vg_fd >= 0)
-		lvmlockd_vg_release(commit.vg, commit.vg_lock_args, commit.vg_fd);
-	commit.vg_fd = -1;
+}
+
+static void release(bool is_committed)
+{
+	edit_drop(is_committed);
+	work_vg_unlock();
+}
+
+/* Later writers may be waiting for the VG's lock, and new parts are left to change_undo(). */
+static void refuse(struct work *w)
+{
+	struct cm_errmsg err;
+
+	edit_drop(false);
+	if (commit.has_made && work_sweep(w, &err))
+		work_say(WORK_LINE_STRAYS);
+	work_vg_unlock();
 }
 
 /* Does our cmirrord know of everybody who runs it? While its log opens it knows of nobody. */
@@ -341,7 +325,7 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 {
 	static const struct timespec second = { .tv_sec = 1 };
 	const char *uuid = commit.live.log_uuid;
-	bool is_repair = strstr(w->words, "\t--repair");
+	bool is_repair = commit.is_behind || strstr(w->words, "\t--repair");
 	int r = cmq_status(uuid, s, err);
 
 	for (uint32_t i = 0; !r && !is_repair && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
@@ -374,15 +358,16 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 			   w->lv);
 		return -ENODEV;
 	}
-	if (w->mir->is_plain)
-		return 0;
+	r = work_table_check(w, &commit.is_behind, err);
+	if (r || (w->mir->is_plain && !commit.is_behind))
+		return r;
 	r = act_probe(w->dm_uuid, &info, &commit.live, err);
 	if (!r)
 		r = check_members(w, &s, err);
 	if (r)
 		return r;
 	commit.was_synced = s.region_count && s.in_sync_count == s.region_count &&
-			    !s.unproven_count;
+			    !s.unproven_count && !commit.is_behind;
 	if (!w->wants_sync || commit.was_synced)
 		return 0;
 	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
@@ -403,7 +388,7 @@ static int find_by_name(struct work *w, struct cm_errmsg *err)
 	memcpy(typed, w->lv, sizeof(typed));
 	r = work_read_any(w, false, err);
 	if (!r)
-		r = lock_vg(w, err);
+		r = work_vg_lock(w, err);
 	if (r || !strcmp(typed, w->lv))
 		return r;
 	cm_err_set(err, "%s/%s has been renamed to %s meanwhile", w->vg, typed, w->lv);
@@ -470,6 +455,10 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = check_lost(w, err);
 	if (!r)
+		r = strays_remove(w, err);
+	if (!r)
+		r = parts_make(w, err);
+	if (!r)
 		r = edit_prepare(w, err);
 	if (!r)
 		r = words_run(w, true, err);
@@ -481,7 +470,7 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = work_protect(err);
 	if (r)
-		release(false);
+		refuse(w);
 	return r;
 }
 
@@ -656,10 +645,12 @@ static int change_metadata(struct work *w, struct before *before, struct cm_errm
 		insist(w, &why);
 	if (w->mir->seqno == before->seqno) {
 		log_restore(w, &before->oos);
-		return r ? r : -ECANCELED;	/* nothing was to be done */
+		return r || commit.is_behind ? r : -ECANCELED;	/* nothing was to be done */
 	}
 	if (r)
 		work_say("line %s", err->text);
+	if (w->mir->stray_count)
+		work_say(WORK_LINE_STRAYS);
 	while (!w->mir->is_plain && log_after(w, before, &why))
 		insist(w, &why);
 	return 0;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
+#include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/mirror/lvm_cmd.h"
 
@@ -40,13 +41,12 @@ static int check_active(const struct work *w, struct cm_errmsg *err)
 }
 
 /* A disk that lvm still finds it does not replace. */
-static int check_lost(struct work *w, struct cm_errmsg *err)
+static int check_lost(const struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg missing;
-	int r = work_read_any(w, false, err);
 
-	if (r || mir_check_complete(w->mir, &missing))
-		return r;
+	if (mir_check_complete(w->mir, &missing))
+		return 0;
 	cm_err_set(err, "lvm finds all its disks, and one of them fails: hide that one from lvm on "
 		   "all nodes (devices/global_filter in lvm.conf, or lvmdevices --deldev), then "
 		   "lvconvert --repair %s/%s", w->vg, w->lv);
@@ -60,7 +60,7 @@ static void say_lines(char *out)
 			work_say("log %s", line + strspn(line, " "));
 }
 
-static int repair_prepare(struct work *w, struct cm_errmsg *err)
+static int repair_by_policy(const struct work *w, struct cm_errmsg *err)
 {
 	char name[2 * CVW_NAME_BYTES + 1], *out = NULL;
 	char *const argv[] = { (char *)"lvconvert", (char *)"--repair", (char *)"--use-policies",
@@ -69,8 +69,6 @@ static int repair_prepare(struct work *w, struct cm_errmsg *err)
 
 	if (!r)
 		r = check_lost(w, err);
-	if (!r)
-		r = check_active(w, err);
 	(void)snprintf(name, sizeof(name), "%s/%s", w->vg, w->lv);
 	if (!r)
 		r = lvm_cmd_run_at(CMLVM_PATH, argv, REPAIR_TIMEOUT_S, &out, err);
@@ -78,6 +76,36 @@ static int repair_prepare(struct work *w, struct cm_errmsg *err)
 		say_lines(out);
 	free(out);
 	return r;
+}
+
+static void reply_ignore(void *ctx, const char *key, const char *value)
+{
+	(void)ctx;
+	(void)key;
+	(void)value;
+}
+
+/* A change whose command changes nothing. */
+static int tables_catch_up(const struct work *w, struct cm_errmsg *err)
+{
+	char request[4 * CVW_NAME_BYTES];
+
+	work_say("log stock lvm has taken out what is lost: the tables follow");
+	(void)snprintf(request, sizeof(request), "change vg=%s lv=%s words=\"vgck\t%s\"", w->vg,
+		       w->lv, w->vg);
+	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, reply_ignore, NULL, err);
+}
+
+static int repair_prepare(struct work *w, struct cm_errmsg *err)
+{
+	bool is_behind;
+	int r = work_read_any(w, false, err);
+
+	if (!r)
+		r = check_active(w, err);
+	if (!r)
+		r = work_table_check(w, &is_behind, err);
+	return r ? r : is_behind ? tables_catch_up(w, err) : repair_by_policy(w, err);
 }
 
 const struct work_ops work_repair_ops = { .verb = "repair", .prepare = repair_prepare };

@@ -40,11 +40,26 @@ static bool is_mirror_of_ours(const char *uuid, struct mir_live *live)
 	       !mir_line_parse(params, live) && live->is_ours;
 }
 
+/* "VG-LV_mlog-new" (work_commit.c). Its LV may be linear yet, and have no record. */
+static void new_log_say(const char *name)
+{
+	const char *end = strstr(name, "_mlog-new");
+	struct dm_pool *mem = end && !strcmp(end, "_mlog-new") ? dm_pool_create("scan", 512) : NULL;
+	char *vg, *lv, *layer;
+
+	if (!mem)
+		return;
+	if (dm_split_lvm_name(mem, name, &vg, &lv, &layer) && !strcmp(layer, "new"))
+		work_say(WORK_LINE_STRAYS " %s %.*s", vg, (int)(strlen(lv) - strlen("_mlog")), lv);
+	dm_pool_destroy(mem);
+}
+
 static void collect(void *ctx, const char *name, const char *uuid)
 {
 	struct found_list *list = ctx;
 	struct mir_live live;
 
+	new_log_say(name);
 	if (!cvw_dm_uuid_is_valid(uuid) || !is_mirror_of_ours(uuid, &live))
 		return;
 	if (list->count == FOUND_MAX) {
@@ -179,13 +194,13 @@ static void scan_record(void *ctx, const struct record *rec)
 	int lock_fd = record_lock(rec->dm_uuid, 0);
 
 	if (lock_fd < 0 || (rec->phase == RECORD_CHANGING && w->is_alone)) {
-		/* A worker is at it; or it has to wait for the lock manager, which a start must
-		 * not. */
-		if (lock_fd >= 0) {
+		/* A worker is at it, and may leave it to us; or it has to wait for the lock
+		 * manager, which a start must not. */
+		if (rec->phase == RECORD_CHANGING)
 			work_say("later %s/%s is suspended in the middle of a change", rec->vg,
 				 rec->lv);
+		if (lock_fd >= 0)
 			(void)close(lock_fd);
-		}
 		return;
 	}
 	if (rec->phase == RECORD_CHANGING && !is_without_device(rec))

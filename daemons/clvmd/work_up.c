@@ -237,6 +237,8 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 		r = check_metadata(w, up.mir, err);
 	if (!r)
 		r = check_lists(w, up.mir, err);
+	if (!r && up.mir->stray_count)	/* all who knew have died */
+		work_say(WORK_LINE_STRAYS);
 	return r;
 }
 

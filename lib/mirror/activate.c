@@ -191,6 +191,18 @@ static int part_up(struct act *act, const struct mir_sub *sub, struct mir_dev *d
 	return r;
 }
 
+bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub)
+{
+	char uuid[DMDEV_UUID_BYTES], type[32], has[DMDEV_PARAMS_BYTES], wants[SEG_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+	uint64_t len_sect;
+
+	return !dmdev_info_by_dev(dev, &info, uuid, &ignored) && info.exists &&
+	       !dmdev_table(uuid, type, has, &len_sect, &ignored) &&
+	       !seg_resolve(&sub->seg[0], wants, &ignored) && !strcmp(has, wants);
+}
+
 /* ---- another shape ---- */
 
 static void device_rename(struct act *act, const struct dmdev_info *info, const char *dm_name,
@@ -207,10 +219,15 @@ static int part_reshape(struct act *act, const struct mir_sub *sub, struct mir_d
 {
 	struct tables t = { NULL, NULL };
 	struct dmdev_info info;
-	int r = tables_build(sub, &t, err);
+	int r = dmdev_info(sub->dm_uuid, &info, err);
 
+	if (!r && act->keeps_lost && !mir_sub_is_complete(sub) && info.exists &&
+	    info.has_live_table && !info.is_suspended) {
+		*dev = info.dev;
+		return 0;
+	}
 	if (!r)
-		r = dmdev_info(sub->dm_uuid, &info, err);
+		r = tables_build(sub, &t, err);
 	if (!r && info.exists) {
 		device_rename(act, &info, sub->dm_name, sub->dm_uuid, true);
 		*dev = info.dev;

@@ -19,6 +19,7 @@ struct act { /* zeroed by act_init(); what is up belongs to it until act_undo() 
 	bool is_log_up, is_mirror_up;
 	uint32_t legs_up;
 	uint32_t cookie;
+	bool keeps_lost;	/* act_reshape(): a part without its disk keeps its device */
 	struct cm_errmsg old_name;	/* why a device is called as before; "": none is */
 };
 
@@ -47,6 +48,9 @@ int act_log_reshape(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The new table runs: remove the parts that only @before, its former table, had. 0, or the first
  * failure with @err (and goes on). */
 int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Does the live table of @dev begin on the same extents as @sub? False when that is not known. */
+bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub);
 
 /* Wait for udev: links are there when it returns. */
 void act_settle(struct act *act);

@@ -25,6 +25,9 @@
 #define MIR_UUID_BYTES		39u	/* "8uPrff-qdQz-QTUm-14hr-fAUG-Wxdk-E5oCov" with the NUL */
 #define MIR_LEG_LAYER		"cm"	/* in the dm uuids of legs: "LVM-...-cm" */
 #define MIR_TAG_NEW		"cmirror_new"	/* being made: nobody activates it */
+#define MIR_NEW_LEG		"_newleg_"	/* LV_newleg_N, so tagged, is to become a leg */
+#define MIR_NEW_LOG		"_newlog_"
+#define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
 #define MIR_GEN_FIRST 1u /* generation of the leg set until something changes legs online */
 
 struct mir_area {
@@ -77,6 +80,10 @@ struct mir {
 	struct mir_sub log;
 	bool is_plain;			/* no mirror, but linear or striped itself: `self` */
 	struct mir_sub self;
+	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
+	 * are they wanted. */
+	uint32_t stray_count;
+	const char *stray[MIR_STRAYS_MAX];
 	/* Not of the text: what is loaded is in sync, says who loads it. Of a core log alone, which
 	 * has no other place for it. */
 	bool is_synced;

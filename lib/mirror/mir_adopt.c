@@ -15,33 +15,6 @@ static int refuse(struct mir_edit *e, int r, const char *part, const char *why)
 	return r;
 }
 
-static bool names(const struct mir_edit *e, const struct dm_config_node *node, const char *lv_name)
-{
-	const struct dm_config_value *v;
-
-	/* In stripes, LVM takes a name for a physical volume's first. */
-	if (!strcmp(node->key, "type") || !strcmp(node->key, "tags") ||
-	    (!strcmp(node->key, "stripes") && mir_src_child(e->src.pvs, lv_name)))
-		return false;
-	for (v = node->v; v; v = v->next)
-		if (v->type == DM_CFG_STRING && !strcmp(v->v.str, lv_name))
-			return true;
-	return false;
-}
-
-/* Does a segment of any LV name @lv_name: as its origin, its store, a part? */
-static bool is_in_use(const struct mir_edit *e, const char *lv_name)
-{
-	const struct dm_config_node *lv, *seg, *node;
-
-	for (lv = e->lvs->child; lv; lv = lv->sib)
-		for (seg = lv->child; seg; seg = seg->sib)
-			for (node = seg->v ? NULL : seg->child; node; node = node->sib)
-				if (names(e, node, lv_name))
-					return true;
-	return false;
-}
-
 /* PVMOVE, LOCKED, FIXED_MINOR and what later versions think of: not for us to undo. */
 static bool is_ordinary(const struct dm_config_node *lv)
 {
@@ -76,7 +49,9 @@ static int check_part(struct mir_edit *e, const char *name, const struct dm_conf
 		return r;
 	if (!mir_src_has_word(lv, "tags", MIR_TAG_NEW))
 		return refuse(e, -EPERM, name, "it has no tag " MIR_TAG_NEW);
-	return is_in_use(e, name) ? refuse(e, -EBUSY, name, "another logical volume uses it") : 0;
+	if (mir_src_is_in_use(&e->src, name))
+		return refuse(e, -EBUSY, name, "another logical volume uses it");
+	return 0;
 }
 
 static int check_leg(struct mir_edit *e, const char *name, const struct dm_config_node *lv)
@@ -103,28 +78,12 @@ static int check_log(struct mir_edit *e, const char *name, const struct dm_confi
 	return !r && sub.is_read_only ? refuse(e, -ENOTSUP, name, "it is read-only") : r;
 }
 
-/* Gone are tags, lock_args, read_ahead, allocation_policy, profile ... */
-static void strip(struct dm_config_node *lv)
-{
-	static const char *const kept[] = {
-		"id", "status", "flags", "creation_time", "creation_host", "segment_count", NULL
-	};
-	struct dm_config_node **at = &lv->child;
-
-	while (*at) {
-		if (!(*at)->v || mir_edit_is_among((*at)->key, kept))
-			at = &(*at)->sib;
-		else
-			*at = (*at)->sib;
-	}
-}
-
 /* As the leg before it. */
 static int dress_leg(struct mir_edit *e, struct dm_config_node *lv)
 {
 	struct dm_config_node *from, *to;
 
-	strip(lv);
+	mir_edit_strip(lv);
 	for (unsigned int i = 0; i < 2; i++) {
 		from = mir_edit_child(e->leg, mir_edit_words[i], true);
 		to = mir_edit_child(lv, mir_edit_words[i], true);
@@ -136,15 +95,6 @@ static int dress_leg(struct mir_edit *e, struct dm_config_node *lv)
 		to->v = from->v;
 	}
 	return 0;
-}
-
-/* Not as a leg: those of a read-only mirror are read-only, its log is not. */
-static int dress_log(struct mir_edit *e, struct dm_config_node *lv)
-{
-	static const char *const kept[] = { "READ", "WRITE", "WRITE_LOCKED", NULL };
-
-	strip(lv);
-	return mir_edit_filter(e, lv, kept, true);
 }
 
 /* The lowest number that is free and not below those of a mirror made with so many legs. */
@@ -247,8 +197,8 @@ static int adopt_log(struct mir_edit *e, const char *name)
 	if (other && !e->mir->has_log)
 		return refuse(e, -EEXIST, name, "another logical volume has the name of its log");
 	r = check_log(e, name, lv);
-	if (!r)
-		r = dress_log(e, lv);
+	if (!r)	/* not as a leg: those of a read-only mirror are read-only, its log is not */
+		r = mir_edit_hide(e, lv);
 	if (r)
 		return r;
 	if (other)

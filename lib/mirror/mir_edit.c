@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 
 #include "lib/mirror/mir_edit_int.h"
 
@@ -70,12 +71,68 @@ int mir_edit_filter(struct mir_edit *e, struct dm_config_node *lv, const char *c
 	return 0;
 }
 
+void mir_edit_strip(struct dm_config_node *lv)
+{
+	static const char *const kept[] = {
+		"id", "status", "flags", "creation_time", "creation_host", "segment_count", NULL
+	};
+	struct dm_config_node **at = &lv->child;
+
+	while (*at) {
+		if (!(*at)->v || mir_edit_is_among((*at)->key, kept))
+			at = &(*at)->sib;
+		else
+			*at = (*at)->sib;
+	}
+}
+
+int mir_edit_hide(struct mir_edit *e, struct dm_config_node *lv)
+{
+	static const char *const kept[] = { "READ", "WRITE", "WRITE_LOCKED", NULL };
+
+	mir_edit_strip(lv);
+	return mir_edit_filter(e, lv, kept, true);
+}
+
+/* As lvm makes ids: 32 characters in groups of 6-4-4-4-4-4-6. */
+static int id_new(char id[MIR_UUID_BYTES])
+{
+	static const char chars[] =
+		"0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+	unsigned char random[38];
+
+	CM_ASSERT(sizeof(random) < MIR_UUID_BYTES);
+	if (getrandom(random, sizeof(random), 0) != sizeof(random))
+		return -EAGAIN;
+	for (size_t i = 0; i < sizeof(random); i++)
+		id[i] = i % 5 == 1 && i > 1 && i < 32 ? '-' :
+							chars[random[i] % (sizeof(chars) - 1)];
+	id[sizeof(random)] = '\0';
+	return 0;
+}
+
+int mir_edit_id_renew(struct mir_edit *e, struct dm_config_node *lv)
+{
+	char *id = dm_pool_alloc(e->src.mem, MIR_UUID_BYTES);
+
+	if (!id)
+		return -ENOMEM;
+	if (id_new(id)) {
+		cm_err_set(e->src.err, "no random numbers for the id of a new logical volume");
+		return -EAGAIN;
+	}
+	mir_edit_child(lv, "id", true)->v->v.str = id;
+	return 0;
+}
+
 /* mir_from_text() has found all of this in the same text. */
 static void find_mirror(struct mir_edit *e)
 {
 	const struct dm_config_node *mirror, *seg;
 
 	e->lvs = mir_edit_child(e->src.vg, "logical_volumes", false);
+	if (e->mir->is_plain)
+		return;
 	mirror = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	seg = mir_edit_child(mirror, "segment1", false);
 	e->leg = mir_edit_child(e->lvs, e->mir->leg[e->mir->leg_count - 1].lv_name, false);
@@ -179,19 +236,13 @@ static int edit_text(struct mir_edit *e, mir_edit_fn *fn, const void *arg, char 
 	return r;
 }
 
-int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
-		 const void *arg, char **out, struct cm_errmsg *err)
+int mir_edit_run_on(const char *text, const struct mir *mir, mir_edit_fn *fn, const void *arg,
+		    char **out, struct cm_errmsg *err)
 {
-	struct mir_edit e = { .src = { .vg_name = vg_name, .err = err } };
-	struct mir *mir;
-	int r;
+	struct mir_edit e = { .src = { .vg_name = mir->vg_name, .err = err }, .mir = mir };
+	int r = -ENOMEM;
 
-	r = mir_from_text(text, vg_name, lv_name, &mir, err);
-	if (r)
-		return r;
 	cm_err_set(err, "out of memory");
-	r = -ENOMEM;
-	e.mir = mir;
 	e.src.mem = dm_pool_create("edit", 4096);
 	e.tree = dm_config_from_string(text);
 	if (e.src.mem && e.tree)
@@ -200,6 +251,18 @@ int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir
 		dm_config_destroy(e.tree);
 	if (e.src.mem)
 		dm_pool_destroy(e.src.mem);
+	return r;
+}
+
+int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
+		 const void *arg, char **out, struct cm_errmsg *err)
+{
+	struct mir *mir;
+	int r = mir_from_text(text, vg_name, lv_name, &mir, err);
+
+	if (r)
+		return r;
+	r = mir_edit_run_on(text, mir, fn, arg, out, err);
 	mir_free(mir);
 	return r;
 }

@@ -19,7 +19,7 @@
  * that is undone, and the seqno of the VG becomes that of the text + 1, even if it was higher. So
  * the VG lock must be held from vgcfgbackup to vgcfgrestore.
  *
- * Pure but for malloc, and the id of a new mirror, by getrandom(2). Any thread.
+ * Pure but for malloc, and the id of a new LV, by getrandom(2). Any thread.
  */
 #ifndef CM_MIRROR_MIR_EDIT_H
 #define CM_MIRROR_MIR_EDIT_H
@@ -67,6 +67,20 @@
 int mir_edit_adopt(const char *text, const char *vg_name, const char *lv_name,
 		   const char *const *leg_lv, uint32_t leg_lv_count, const char *log_lv,
 		   char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * The linear or striped LV @lv_name becomes a mirror with regions of @region_sect sectors, a core
+ * log, and one leg: its extents. *@out is for mir_edit_adopt(), so that one commit does it all.
+ *
+ * Returns 0, or with one line in @err:
+ *   -ENOENT, -EBADMSG, -ENOTSUP, -ENODEV, -ENOMEM   as above
+ *   -EBUSY     it is a mirror, or hidden, or another LV uses it
+ *   -EEXIST    an LV has the name of that leg
+ *   -EINVAL    as mir_edit_regions()
+ *   -EAGAIN    the kernel has no random numbers yet
+ */
+int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, uint32_t region_sect,
+		  char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * Legs leave the mirror @lv_name. When one is left, @lv_name is linear, or whatever that leg was.

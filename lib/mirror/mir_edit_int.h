@@ -25,6 +25,9 @@ typedef int mir_edit_fn(struct mir_edit *e, const void *arg);
 /* Read @text, have @fn change it, write it, and see that it can be read again. */
 int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
 		 const void *arg, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same of @mir, which was made of @text. Of a plain one there are no leg, count, list_end. */
+int mir_edit_run_on(const char *text, const struct mir *mir, mir_edit_fn *fn, const void *arg,
+		    char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* A section, or with @is_value a value, directly under @node; NULL when there is none. */
 struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const char *key,
@@ -38,6 +41,14 @@ void mir_edit_value_drop(struct dm_config_node *from, const char *key);
 /* Of the words of @lv only those in @list are kept, or just they are dropped. 0 or -ENOMEM. */
 int mir_edit_filter(struct mir_edit *e, struct dm_config_node *lv, const char *const *list,
 		    bool are_kept) CM_MUST_CHECK;
+/* Gone from @lv are tags, lock_args, read_ahead, allocation_policy, profile ... */
+void mir_edit_strip(struct dm_config_node *lv);
+/* That, and all words but its permission. 0 or -ENOMEM. */
+int mir_edit_hide(struct mir_edit *e, struct dm_config_node *lv) CM_MUST_CHECK;
+/* @lv, a copy, gets an id of its own. 0, -EAGAIN (no random numbers yet), -ENOMEM. */
+int mir_edit_id_renew(struct mir_edit *e, struct dm_config_node *lv) CM_MUST_CHECK;
+/* mir_regions.c: may the LV have such regions? 0 or -EINVAL. */
+int mir_edit_regions_check(struct mir_edit *e, uint32_t region_sect) CM_MUST_CHECK;
 /*
  * mir_split.c: the legs @leg_lv, which the mirror does not name any more, become the LV @new_lv.
  * @copy is the mirror as it was, and may become a part of the tree. 0 or as mir_edit_leave().

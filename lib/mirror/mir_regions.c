@@ -7,6 +7,24 @@
 
 #define REGION_MIN_SECT 8u	/* a page: stock lvm makes no smaller ones */
 
+int mir_edit_regions_check(struct mir_edit *e, uint32_t region_sect)
+{
+	const struct mir *mir = e->mir;
+
+	if (region_sect < REGION_MIN_SECT || region_sect & (region_sect - 1) ||
+	    region_sect > mir->len_sect) {
+		cm_err_set(e->src.err, "the size of a region is a power of two, 4 KiB or more and "
+			   "not above that of the mirror");
+		return -EINVAL;
+	}
+	if ((mir->len_sect - 1) / region_sect >= DISK_REGIONS_MAX) {
+		cm_err_set(e->src.err, "%s/%s would have more than %u regions: use larger ones",
+			   mir->vg_name, mir->lv_name, DISK_REGIONS_MAX);
+		return -EINVAL;
+	}
+	return 0;
+}
+
 static int resize(struct mir_edit *e, const void *arg)
 {
 	const uint32_t *region_sect = arg;
@@ -17,17 +35,8 @@ static int resize(struct mir_edit *e, const void *arg)
 			   mir->lv_name, *region_sect / 2);
 		return -EALREADY;
 	}
-	if (*region_sect < REGION_MIN_SECT || *region_sect & (*region_sect - 1) ||
-	    *region_sect > mir->len_sect) {
-		cm_err_set(e->src.err, "the size of a region is a power of two, 4 KiB or more and "
-			   "not above that of the mirror");
+	if (mir_edit_regions_check(e, *region_sect))
 		return -EINVAL;
-	}
-	if ((mir->len_sect - 1) / *region_sect >= DISK_REGIONS_MAX) {
-		cm_err_set(e->src.err, "%s/%s would have more than %u regions: use larger ones",
-			   mir->vg_name, mir->lv_name, DISK_REGIONS_MAX);
-		return -EINVAL;
-	}
 	mir_edit_child(e->count->parent, "region_size", true)->v->v.i = *region_sect;
 	return 0;
 }

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include "lib/mirror/mir_edit_int.h"
 
@@ -102,23 +101,6 @@ static int split_leg(struct mir_edit *e, const char *leg_lv, const char *new_lv)
 
 /* ---- several legs ---- */
 
-/* As lvm makes ids: 32 characters in groups of 6-4-4-4-4-4-6. */
-static int id_new(char id[MIR_UUID_BYTES])
-{
-	static const char chars[] =
-		"0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-	unsigned char random[38];
-
-	CM_ASSERT(sizeof(random) < MIR_UUID_BYTES);
-	if (getrandom(random, sizeof(random), 0) != sizeof(random))
-		return -EAGAIN;
-	for (size_t i = 0; i < sizeof(random); i++)
-		id[i] = i % 5 == 1 && i > 1 && i < 32 ? '-' :
-							chars[random[i] % (sizeof(chars) - 1)];
-	id[sizeof(random)] = '\0';
-	return 0;
-}
-
 /* The leg @lv_name is image @nr of mirror @new_lv. NULL: there can be none of that name. */
 static const char *image_rename(struct mir_edit *e, const char *lv_name, const char *new_lv,
 				uint32_t nr)
@@ -178,12 +160,8 @@ static int mirror_dress(struct mir_edit *e, struct dm_config_node *copy, const c
 static int split_mirror(struct mir_edit *e, struct dm_config_node *copy, const char *const *leg_lv,
 			uint32_t count, const char *new_lv)
 {
-	struct dm_config_node *id = mir_edit_child(copy, "id", true);
-	char text[MIR_UUID_BYTES];
-	int r = id_new(text);
+	int r = mir_edit_id_renew(e, copy);
 
-	if (r)
-		cm_err_set(e->src.err, "no random numbers for the id of %s", new_lv);
 	if (!r)
 		r = mirror_dress(e, copy, leg_lv[0]);
 	if (!r)
@@ -191,11 +169,10 @@ static int split_mirror(struct mir_edit *e, struct dm_config_node *copy, const c
 	if (r)
 		return r;
 	copy->key = dm_pool_strdup(e->src.mem, new_lv);
-	id->v->v.str = dm_pool_strdup(e->src.mem, text);
 	copy->parent = e->lvs;
 	copy->sib = e->leg->sib;
 	e->leg->sib = copy;
-	return copy->key && id->v->v.str ? 0 : -ENOMEM;
+	return copy->key ? 0 : -ENOMEM;
 }
 
 int mir_edit_split(struct mir_edit *e, struct dm_config_node *copy, const char *const *leg_lv,

@@ -156,3 +156,29 @@ int mir_src_dm_names(struct mir_src *src, const char *lv_name, const char *lv_uu
 	*dm_uuid = dm_build_dm_uuid(src->mem, "LVM-", lvid, NULL);
 	return *dm_name && *dm_uuid ? 0 : -ENOMEM;
 }
+
+static bool names(const struct mir_src *src, const struct dm_config_node *node, const char *lv_name)
+{
+	const struct dm_config_value *v;
+
+	/* In stripes, LVM takes a name for a physical volume's first. */
+	if (!strcmp(node->key, "type") || !strcmp(node->key, "tags") ||
+	    (!strcmp(node->key, "stripes") && mir_src_child(src->pvs, lv_name)))
+		return false;
+	for (v = node->v; v; v = v->next)
+		if (v->type == DM_CFG_STRING && !strcmp(v->v.str, lv_name))
+			return true;
+	return false;
+}
+
+bool mir_src_is_in_use(const struct mir_src *src, const char *lv_name)
+{
+	const struct dm_config_node *lv, *seg, *node;
+
+	for (lv = src->lvs->child; lv; lv = lv->sib)
+		for (seg = lv->child; seg; seg = seg->sib)
+			for (node = seg->v ? NULL : seg->child; node; node = node->sib)
+				if (names(src, node, lv_name))
+					return true;
+	return false;
+}

@@ -38,6 +38,8 @@ bool mir_src_has_word(const struct dm_config_node *node, const char *key, const 
 /* WRITE in status; in a shared VG LVM writes WRITE_LOCKED in flags instead, to keep old versions
  * out. */
 bool mir_src_is_writable(const struct dm_config_node *lv);
+/* Does a segment of any LV name @lv_name: as its origin, its store, a part? */
+bool mir_src_is_in_use(const struct mir_src *src, const char *lv_name);
 
 /* A number >= 0 that must be there. 0 or -EBADMSG with src->err. */
 int mir_src_u64(struct mir_src *src, const struct dm_config_node *node, const char *key,
@@ -52,5 +54,8 @@ int mir_src_dm_names(struct mir_src *src, const char *lv_name, const char *lv_uu
 /* Read hidden LV @lv_name. 0, -EBADMSG, -ENOTSUP (its segments are not linear or striped), -ENOMEM.
  */
 int mir_src_sub(struct mir_src *src, const char *lv_name, struct mir_sub *sub) CM_MUST_CHECK;
+
+/* mir_stray.c: fill mir->stray by mir->lv_name. 0 or -ENOMEM. */
+int mir_src_strays(struct mir_src *src, struct mir *mir) CM_MUST_CHECK;
 
 #endif

@@ -36,7 +36,7 @@ static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 		r = fill_segment(src, lv, mir);
 	if (!r)
 		r = refuse_origin(src, lv_name);
-	return r;
+	return r ? r : mir_src_strays(src, mir);
 }
 
 static int from_text(const char *text, const char *vg_name, const char *lv_name, bool may_be_plain,

@@ -27,6 +27,7 @@ struct search {
 	uint64_t seqno;
 	uint64_t text_bytes;	/* as its header says */
 	uint32_t text_crc;
+	bool has_older;		/* one was seen that is not the best */
 };
 
 struct device {
@@ -48,27 +49,56 @@ static int mda_decode(const uint8_t *header, const struct device *dev, struct md
 static int text_read(const struct device *dev, const struct mda *mda, char **out);
 static int text_check(const char *text, const struct search *search, uint64_t *seqno);
 
-int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid, char **text,
-		uint64_t *seqno, struct cm_errmsg *err)
+static int pvs_search(const struct vgtext_pvs *pvs, struct search *search, struct cm_errmsg *err)
 {
 	struct cm_errmsg one_err;
-	struct search search = { .vg_name = vg_name, .vg_uuid = vg_uuid };
 	int r = CM_E_LVM_NO_TEXT, one;
 
-	cm_err_set(err, "volume group %s: no physical volume with metadata", vg_name);
+	cm_err_set(err, "volume group %s: no physical volume with metadata", search->vg_name);
 	for (uint32_t i = 0; i < pvs->count; i++) {
 		if (pvs->pv[i].path[0] != '/')
 			continue;
-		one = device_search(&pvs->pv[i], &search, &one_err);
+		one = device_search(&pvs->pv[i], search, &one_err);
 		if (one && r == CM_E_LVM_NO_TEXT) {
 			r = one;
-			cm_err_set(err, "volume group %s: %s", vg_name, one_err.text);
+			cm_err_set(err, "volume group %s: %s", search->vg_name, one_err.text);
 		}
 	}
-	if (!search.text)
+	return search->text ? 0 : r;
+}
+
+int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid, char **text,
+		uint64_t *seqno, struct cm_errmsg *err)
+{
+	struct search search = { .vg_name = vg_name, .vg_uuid = vg_uuid };
+	int r = pvs_search(pvs, &search, err);
+
+	if (r)
 		return r;
 	*text = search.text;
 	*seqno = search.seqno;
+	return 0;
+}
+
+int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid,
+		  struct vgtext_survey *survey, struct cm_errmsg *err)
+{
+	struct search search = { .vg_name = vg_name, .vg_uuid = vg_uuid };
+	struct vgtext_pvs *committed;
+	int r = pvs_search(pvs, &search, err);
+
+	if (!r)
+		r = vgtext_pvs_from_text(search.text, vg_name, &committed, err);
+	free(search.text);
+	if (r)
+		return r;
+	*survey = (struct vgtext_survey){ .has_older = search.has_older };
+	for (uint32_t i = 0; i < committed->count; i++) {
+		const char *path = vgtext_pvs_path(pvs, committed->pv[i].uuid);
+
+		survey->lacks_path |= !committed->pv[i].is_flagged && (!path || *path != '/');
+	}
+	vgtext_pvs_free(committed);
 	return 0;
 }
 
@@ -159,6 +189,7 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 	if (r)
 		return r;
 	r = text_check(text, search, &seqno);
+	search->has_older |= !r && search->text && seqno != search->seqno;
 	if (r || (search->text && seqno <= search->seqno)) {
 		free(text);
 		return r;

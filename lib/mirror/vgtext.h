@@ -34,6 +34,7 @@
 struct vgtext_pv {
 	const char *uuid;	/* dashed */
 	const char *path;	/* "[unknown]" or the like: missing here */
+	bool is_flagged;	/* MISSING, says the text */
 };
 struct vgtext_pvs {
 	uint32_t count;
@@ -51,6 +52,8 @@ struct vgtext_pvs {
 int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pvs **out,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
 void vgtext_pvs_free(struct vgtext_pvs *pvs);
+/* The path of one of them, which lives as long as @pvs; NULL: there is none with @uuid. */
+const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid);
 
 /*
  * Read the text with the highest seqno that is whole and belongs to VG @vg_name with the id
@@ -75,6 +78,15 @@ void vgtext_pvs_free(struct vgtext_pvs *pvs);
  */
 int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid, char **text,
 		uint64_t *seqno, struct cm_errmsg *err) CM_MUST_CHECK;
+
+struct vgtext_survey {
+	bool has_older;		/* some area: lvm commits disk by disk, and may die in between */
+	bool lacks_path;	/* to a physical volume that the newest text does not miss */
+};
+
+/* Read the same, and say how the disks stand to that text. Errors of both functions above. */
+int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid,
+		  struct vgtext_survey *survey, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * Give every area of @mir, made from a text of vgtext_read(), this node's path by the uuid of its

@@ -29,6 +29,7 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 			return r;
 		pv->uuid = dm_pool_strdup(src->mem, uuid);
 		pv->path = dm_pool_strdup(src->mem, dm_config_find_str(node->child, "device", ""));
+		pv->is_flagged = mir_src_has_word(node, "flags", "MISSING");
 		if (!pv->uuid || !pv->path)
 			return -ENOMEM;
 	}
@@ -87,19 +88,25 @@ void vgtext_pvs_free(struct vgtext_pvs *pvs)
 		dm_pool_destroy(pvs->mem);
 }
 
+const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid)
+{
+	for (uint32_t i = 0; i < pvs->count; i++)
+		if (!strcmp(pvs->pv[i].uuid, uuid))
+			return pvs->pv[i].path;
+	return NULL;
+}
+
 static int area_place(const struct mir *mir, struct mir_area *area, const struct vgtext_pvs *pvs,
 		      struct cm_errmsg *err)
 {
-	uint32_t i = 0;
+	const char *path = vgtext_pvs_path(pvs, area->pv_uuid);
 
-	while (i < pvs->count && strcmp(pvs->pv[i].uuid, area->pv_uuid))
-		i++;
-	if (i == pvs->count) {
+	if (!path) {
 		cm_err_set(err, "physical volume %s of %s/%s is not known on this node",
 			   area->pv_uuid, mir->vg_name, mir->lv_name);
 		return -ENODEV;
 	}
-	area->pv_device = dm_pool_strdup(mir->mem, pvs->pv[i].path);
+	area->pv_device = dm_pool_strdup(mir->mem, path);
 	if (!area->pv_device) {
 		cm_err_set(err, "out of memory");
 		return -ENOMEM;

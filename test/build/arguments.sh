@@ -12,7 +12,8 @@ export LVM_SUPPRESS_FD_WARNINGS=1
 for p in tools/cmlvm tools/cmirrorctl daemons/clvmd/clvmd daemons/cmirrord/cmirrord; do
 	ln -s "$(realpath "$CM_TOP_BUILDDIR/$p")" "$dir/"
 done
-commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename'
+commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename
+	vgreduce vgcfgrestore'
 for p in $commands lvm; do
 	ln -s cmlvm "$dir/$p"
 done

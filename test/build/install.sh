@@ -19,7 +19,8 @@ show:
 	@echo $(sbindir)
 END
 )
-links='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvresize vgchange'
+links='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresize
+	vgcfgrestore vgchange vgreduce'
 
 # What is still to be built says so in more lines than one.
 do_make all > /dev/null

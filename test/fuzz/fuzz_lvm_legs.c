@@ -40,6 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	CM_ASSERT(legs.lv.count == rows.count);
 	pvs_check(&pvs, 1 + legs.extent_count / 2);
 	free(pvs.pv);
+	args_free(&pvs.words);
 	rows_free(&rows);
 	legs_free(&legs);
 	free(text);

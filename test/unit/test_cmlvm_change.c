@@ -289,9 +289,9 @@ static void test_plan_linear(void)
 	struct plan p;
 
 	IS_INT(plan("-m1 -R 1M v/a", false, true, 0, &p), STOCK_OK, "linear to mirror");
-	OK(p.step == PLAN_WORDS && p.brings_new_legs && p.copies && p.adds_type, "not raid1");
+	OK(p.step == PLAN_ADOPT && p.new_leg_count == 1 && p.copies, "not raid1");
 	IS_INT(plan("-m1 --type mirror v/a", false, true, 0, &p), STOCK_OK, "the same said");
-	OK(!p.adds_type, "as typed");
+	OK(p.step == PLAN_ADOPT, "is the same");
 }
 
 static void test_pvs(void)

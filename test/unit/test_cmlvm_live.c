@@ -152,6 +152,11 @@ int clvmd_refresh(const char *vg, const char *lv)
 	return clvmd_activate(vg, lv, CLVMD_ALL);
 }
 
+int clvmd_monitor(const char *vg, const char *lv, bool is_on)
+{
+	return clvmd_initlog(vg, lv, is_on);
+}
+
 int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 {
 	(void)is_synced;

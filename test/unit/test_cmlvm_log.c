@@ -84,7 +84,7 @@ static void test_plan(void)
 	OK(p.step == PLAN_ADOPT && p.brings_new_log && p.new_leg_count == 1, "at once");
 	IS_INT(planned("--mirrorlog disk --stripes 2 v/a", &core, 2, &p), STOCK_INVALID, "striped");
 	IS_INT(planned("-m2 v/a", &linear, 1, &p), STOCK_OK, "linear to mirror");
-	OK(p.step == PLAN_WORDS && p.brings_new_log && p.new_leg_count == 2, "and a log then");
+	OK(p.step == PLAN_ADOPT && p.brings_new_log && p.new_leg_count == 2, "with a log");
 	IS_INT(planned("-m1 --mirrorlog core v/a", &linear, 1, &p), STOCK_OK, "with a core log");
 	OK(!p.brings_new_log, "none");
 	IS_INT(planned("-m1 --corelog v/a", &linear, 1, &p), STOCK_OK, "said in the old way");
@@ -112,23 +112,13 @@ static void test_no_command(void)
 	}
 }
 
-static void test_core_words(void)
+static void test_region_units(void)
 {
-	struct args words = ARGS_EMPTY;
-	struct opts opts, core;
+	struct opts opts;
 
-	if (!opts_of("-m1 --mirrorlog disk -R 1M v/a /dev/x", &opts))
+	if (!opts_of("-m1 -R 1M v/a", &opts))
 		return;
-	plan_core_opts(&opts, &core);
-	opts_emit_without(&core, "", &words);
-	IS_U64(words.count, 3, "words");
-	IS_STR(words.word[0], "--mirrors=1", "legs");
-	IS_STR(words.word[1], "--regionsize=1M", "regions");
-	IS_STR(words.word[2], "--mirrorlog=core", "and no log, whatever was said");
-	IS_U64(core.positional_count, 2, "and the PV");
 	IS_U64(region_bytes(&opts), 1 << 20, "-R in units");
-	args_free(&words);
-	free(core.given);
 	opts_free(&opts);
 }
 
@@ -211,7 +201,7 @@ int main(void)
 	test_request();
 	test_plan();
 	test_no_command();
-	test_core_words();
+	test_region_units();
 	test_repair();
 	test_place();
 	return tap_done();

@@ -360,6 +360,70 @@ static void becomes_linear(const char *text)
 	free(out);
 }
 
+static void becomes_mirror(const char *text)
+{
+	static const char *const leg[] = { "leg" };
+	static struct shape got, want;
+	char *linear = left_by(text, LV, LV "_mimage_1", NULL), *one = NULL, *two, *none;
+	char *core = left_by(text, LV, LV "_mlog", NULL);
+	struct mir *before = read_any(text, LV), *m;
+	struct cm_errmsg err;
+
+	CM_ASSERT(linear && before);
+	IS_INT(mir_edit_wrap(text, VG, LV, 8, &none, &err), -EBUSY, "a mirror is one already");
+	IS_INT(mir_edit_wrap(text, VG, LV "_mlog", 8, &none, &err), -EBUSY, "its log becomes none");
+	IS_INT(mir_edit_wrap(linear, VG, LV, 24, &none, &err), -EINVAL, "odd regions");
+	IS_INT(mir_edit_wrap(linear, VG, LV, before->region_size_sect, &one, &err), 0, "linear");
+	two = one ? adopted_by(one, leg, 1, NULL) : NULL;
+	m = read_any(two, LV);
+	if (m) {
+		const struct mir_area *area = m->leg[0].seg->area, *was = before->leg[0].seg->area;
+
+		same_lines(shape(&got, two, LV), shape(&want, core, LV), "as lvcreate makes it");
+		IS_STR(m->lv_uuid, before->lv_uuid, "it keeps its id");
+		OK(strcmp(m->leg[0].uuid, m->lv_uuid), "which is not that of its leg");
+		OK(!strcmp(area->pv_uuid, was->pv_uuid) && area->off_sect == was->off_sect,
+		   "the data are in the first leg");
+	}
+	mir_free(before);
+	mir_free(m);
+	free(linear);
+	free(core);
+	free(one);
+	free(two);
+}
+
+static void strays(const char *text)
+{
+	static const struct {
+		const char *lv, *called;
+		bool is_tagged;
+		uint32_t count;
+	} row[] = {
+		{ "\tleg {", "\t" LV "_newleg_0 {", true, 1 },
+		{ "\tleg {", "\t" LV "_newlog_12 {", true, 1 },
+		{ "\tleg {", "\t" LV "_mimage_7 {", false, 1 },
+		{ "\tleg {", "\t" LV "_newleg_0 {", false, 0 },
+		{ "\tleg {", "\t" LV "_newleg_ {", true, 0 },
+		{ "\tleg {", "\t" LV "_newleg_0x {", true, 0 },
+		{ "\tleg {", "\t" LV "2_newleg_0 {", true, 0 },
+		{ "\tthree {", "\t" LV "_mimage_7 {", true, 0 },	/* a mirror */
+		{ "\tthree_mlog {", "\t" LV "_mimage_7 {", true, 0 },	/* hidden */
+	};
+	char *untagged = metadata_replaced(text, MIR_TAG_NEW, "mine");
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(row); i++) {
+		char *with = metadata_replaced(row[i].is_tagged ? text : untagged, row[i].lv,
+					       row[i].called);
+		struct mir *m = read_any(with, LV);
+
+		OK(m && m->stray_count == row[i].count, "row %zu: %u strays", i, row[i].count);
+		mir_free(m);
+		free(with);
+	}
+	free(untagged);
+}
+
 static void is_split_off(const char *text)
 {
 	char *out = left_by(text, "three", "three_mimage_1", "part");
@@ -541,6 +605,8 @@ int main(void)
 	leg_leaves(text);
 	log_leaves(text);
 	becomes_linear(text);
+	becomes_mirror(text);
+	strays(text);
 	is_split_off(text);
 	are_split_off(text);
 	regions_change(text);

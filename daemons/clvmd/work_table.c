@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_table.c - have the metadata been changed behind our back? Two stock commands ask for no lock
+ * of the LV.
+ *
+ * `vgreduce --removemissing --force` takes lost parts out, and writers go on waiting for them: the
+ * tables have to follow.
+ *
+ * `vgcfgrestore`: they must not. t0: a leg is taken out; t1: an older text is restored, which names
+ * it; t2: any change loads what that says, and by the log this leg is in sync.
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "daemons/clvmd/work.h"
+#include "lib/mirror/activate.h"
+#include "lib/mirror/dmdev.h"
+
+/* Whatever the layer: legs of an older release have none. */
+static bool is_among(const struct mir_sub *sub, const struct mir_dev *dev, uint32_t count)
+{
+	char uuid[DMDEV_UUID_BYTES];
+	struct dmdev_info info;
+	struct cm_errmsg ignored;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (!dmdev_info_by_dev(dev[i], &info, uuid, &ignored) && info.exists &&
+		    !strncmp(uuid, sub->dm_uuid, CVW_DM_UUID_BYTES - 1))
+			return true;
+	return false;
+}
+
+static bool has_all_parts(const struct mir_live *live, const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir->leg_count; i++)
+		if (!is_among(&mir->leg[i], live->leg, live->leg_count))
+			return false;
+	return !mir->has_log || is_among(&mir->log, &live->log, live->has_log);
+}
+
+static bool has_as_leg(const struct mir_live *live, const struct mir_sub *plain)
+{
+	for (uint32_t i = 0; i < live->leg_count; i++)
+		if (act_begins_as(live->leg[i], plain))
+			return true;
+	return false;
+}
+
+/* Without cmirrord nothing is changed anyway. */
+static bool has_other_regions(const struct mir_live *live, const struct mir *mir)
+{
+	struct cm_errmsg ignored;
+	struct cmq_status s;
+
+	return !cmq_status(live->log_uuid, &s, &ignored) && s.region_count &&
+	       s.region_count != mir_region_count(mir);
+}
+
+static int refuse(const struct work *w, struct cm_errmsg *err)
+{
+	cm_err_set(err, "%s/%s runs otherwise than its metadata say, as after a stock "
+		   "vgcfgrestore: restore those that it was active with", w->vg, w->lv);
+	return -EUCLEAN;
+}
+
+int work_table_check(const struct work *w, bool *is_behind, struct cm_errmsg *err)
+{
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	const struct mir *mir = w->mir;
+	struct mir_live live;
+	uint64_t len_sect;
+	int r = dmdev_table(w->dm_uuid, type, params, &len_sect, err);
+
+	*is_behind = false;
+	if (r)
+		return r;
+	if (strcmp(type, "mirror"))
+		return mir->is_plain ? 0 : refuse(w, err);
+	if (mir_line_parse(params, &live) || len_sect != mir->len_sect)
+		return refuse(w, err);
+	if (mir->is_plain ? !has_as_leg(&live, &mir->self) :
+			    !has_all_parts(&live, mir) || has_other_regions(&live, mir))
+		return refuse(w, err);
+	*is_behind = live.leg_count != mir->leg_count || live.has_log != mir->has_log;
+	return 0;
+}

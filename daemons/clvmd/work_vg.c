@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* work_vg.c - the VG's lock in a worker's hands, and stock commands that change metadata only. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/work.h"
+#include "lib/locking/lvmlockd.h"
+#include "lib/mirror/lvm_here.h"
+
+#define VG_WAIT_S	30u	/* for another command that has the VG */
+#define WORDS_MAX	64
+
+static struct {
+	char vg[CVW_NAME_BYTES], lock_args[128];
+	int fd;		/* -1: nothing */
+} held = { .fd = -1 };
+
+int work_vg_lock(struct work *w, struct cm_errmsg *err)
+{
+	int r;
+
+	if (!strcmp(w->mir->lock_type, "none"))
+		return 0;
+	(void)snprintf(held.vg, sizeof(held.vg), "%s", w->vg);
+	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", w->mir->vg_lock_args);
+	r = lvmlockd_vg_hold(held.vg, held.lock_args, LVMLOCKD_EX, VG_WAIT_S, &held.fd, err);
+	/* What was read without the lock may be old. */
+	if (!r)
+		r = work_read_any(w, true, err);
+	if (!r)
+		work_disks_only(w, false);
+	return r;
+}
+
+void work_vg_unlock(void)
+{
+	if (held.fd >= 0)
+		lvmlockd_vg_release(held.vg, held.lock_args, held.fd);
+	held.fd = -1;
+}
+
+/*
+ * The VG's lock is ours, so the global one, which comes first in lvm's own order, must not be asked
+ * for any more. t0: this has the VG; t1: somebody types `lvs` here, which takes the global lock and
+ * waits for the VG; t2: all have suspended the mirror, and vgcfgrestore waits for the global lock,
+ * and with it for t1. The half of that lock that is a file cannot be left out: it gets a folder of
+ * its own.
+ */
+static int config_build(const char *own, char *config, size_t size, struct cm_errmsg *err)
+{
+	char q = strchr(own, '\'') ? '\'' : '"', locks[64] = "";
+
+	if (held.fd >= 0)
+		(void)snprintf(locks, sizeof(locks), "\nglobal/locking_dir=%c%s%c", q,
+			       RECORD_DIR "/lvm", q);
+	/* Of two values for one setting the last counts, and a comment ends with its line. */
+	if (snprintf(config, size, "--config=%s\nglobal/activation=0%s", own, locks) < (int)size)
+		return 0;
+	cm_err_set(err, "--config is too long");
+	return -E2BIG;
+}
+
+/* @copy is cut into its words. */
+static int words_run(const struct work_command *command, char *copy, struct cm_errmsg *err)
+{
+	const char *word[WORDS_MAX + 4];
+	char config[1024];
+	size_t n = 0;
+	int r = config_build(command->config ? command->config : "", config, sizeof(config), err);
+
+	if (r)
+		return r;
+	while (copy && n < WORDS_MAX) {	/* an empty word is for lvm to refuse */
+		word[n] = strsep(&copy, "\t");
+		n += strncmp(word[n], "--devices", 9) != 0;	/* work_disks_only() */
+	}
+	if (copy) {
+		cm_err_set(err, "more than %d words", WORDS_MAX);
+		return -E2BIG;
+	}
+	word[n++] = "--yes";
+	word[n++] = config;
+	word[n++] = "--lockopt=skiplv,skipvg,skipgl";
+	if (command->trial)
+		word[n++] = "--test";
+	return lvm_here_run(word, n, command->line, NULL, command->trial, err);
+}
+
+int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
+{
+	char *copy = strdup(command->words);
+	int r = copy ? words_run(command, copy, err) : -ENOMEM;
+
+	free(copy);
+	return r;
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm_vgcfgrestore.h"
+
+#include <stdio.h>
+
+#include "tools/cmlvm_change.h"
+#include "tools/cmlvm_run.h"
+
+static bool is_stock(const struct opts *opts)
+{
+	return opts_has(opts, "list") || opts->positional_count != 1;
+}
+
+/* Stock lvm asks for no lock of an LV, and sees what is active on this node only. */
+static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	(void)opts;
+	for (size_t i = 0; i < lvs->count; i++) {
+		const struct vg_lv *lv = &lvs->lv[i];
+
+		if (!change_is_live(lv))
+			continue;
+		fprintf(stderr, "  %s/%s is active in shared mode, and would go on writing where "
+			"it does now: lvchange -an %s/%s first.\n", lv->vg, lv->lv, lv->vg, lv->lv);
+		return true;
+	}
+	return false;
+}
+
+int cmd_vgcfgrestore(int argc, char **argv)
+{
+	static const struct run_command command = {
+		.defs = opt_defs_vgcfgrestore, .takes_vgs = true, .is_stock = is_stock,
+		.is_refused = holds_live,
+	};
+
+	return run_command(&command, argc, argv);
+}
