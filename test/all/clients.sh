@@ -10,7 +10,7 @@ for client in stock module mixed; do
 	all_one "demo, $client" "$top/scripts/demo" --client $client
 done
 CM_CLIENT=module all_shell module
-CM_CLIENT=module S='5* 29?-killed-*' all_shell 'module, long' -l
+CM_CLIENT=module S='5* 6*' all_shell 'module, long' -l
 CM_CLIENT=mixed S='1*' all_shell mixed
-CM_CLIENT=mixed S='1* 29?-killed-*' all_shell 'mixed, long' -l
+CM_CLIENT=mixed S='1* 6*' all_shell 'mixed, long' -l
 all_finish

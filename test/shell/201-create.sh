@@ -26,6 +26,8 @@ check_stock
 	die "the start of the LV is not zeroed"
 
 # not without a question
+check_handover
+on 1 lvchange -asy vg
 fails on 2 "lvremove vg/data < /dev/null"
 check_active vg/data "1 2 3"
 on 2 lvremove -y vg/data

@@ -11,5 +11,7 @@ done
 writers_start /dev/vg/m4 4 256 100
 writers_wait
 writers_check 1 /dev/vg/m4
+check_handover
+on 1 lvchange -asy vg
 on 3 lvremove -f vg
 check_gone vg/m0

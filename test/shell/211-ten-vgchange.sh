@@ -10,5 +10,7 @@ on 2 vgchange -ay vg | has '10 logical volume(s) in volume group "vg" now active
 	die "vgchange does not count ten"
 check_active vg/m9 "1 2 3"
 check_synced vg/m9 3
+check_handover
+on 1 lvchange -asy vg
 on 3 lvremove -f vg
 check_gone vg/m0

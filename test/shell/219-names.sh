@@ -17,6 +17,8 @@ on 3 lvcreate -y -m1 --mirrorlog core -L 8M -n pvs /dev/my-vg.x /dev/ubda /dev/u
 ! on 1 "lvs -a --noheadings -o devices my-vg.x | grep pvs | grep -q ubdc"
 wait_sync my-vg.x/a-b.c
 check_legs my-vg.x/a-b.c
+check_handover my-vg.x
+on 1 lvchange -asy my-vg.x/a-b.c
 on 1 lvremove -y my-vg.x/a-b.c
 check_gone my-vg.x/a-b.c
 on 1 lvremove -f @t1

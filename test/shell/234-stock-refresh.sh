@@ -43,6 +43,7 @@ for log in core disk; do
 	on 1 lvchange -aey vg/data
 	check_legs vg/data 1
 	on 1 lvchange -an vg/data
+	check_handover
 	on 1 lvremove -y vg/data
 done
 check_stock

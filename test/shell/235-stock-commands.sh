@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Stock commands by their full path, while all nodes write to the mirror: refused by a lock, or
-# harmless.
+# harmless. The two that ask for no lock are in 295.
 # long
 # packaged kernel
 # rig: --disks 4 --script-time 1500
@@ -39,20 +39,26 @@ table() {
 	harmless vgmknodes vg
 	harmless vgreduce --removemissing vg
 	harmless vgrename vg other
+	has -E "$busy" <<< "$stock_said"
+	refused "$busy" vgexport vg
+	refused . vgsplit -n data vg other
+	check_refusal 1 "$locked" /usr/sbin/lvremove -f vg/data
+	harmless "<<< 'lvremove -f vg/data' 2>&1; :"	# lvm's shell, as lvmdbusd has it
+	has -E "$locked" <<< "$stock_said"
+	check_refusal 1 'active in shared mode' vgcfgrestore -y vg
 	harmless vgchange -aey vg
 }
 
 mirror data 24M
 wait_sync vg/data
-writers_start /dev/vg/data 240 1000 20
+writers_start /dev/vg/data 1200 1000 20
 table
-refused "$busy" vgexport vg
 refused "$busy" vgsplit -n data vg other
 refused "$busy" vgchange --lockstop vg
 refused "$busy" vgchange --locktype none vg
 refused "$busy" vgreduce vg /dev/ubda
-refused 'Restore aborted' "vgcfgbackup -f /tmp/vg vg && lvm vgcfgrestore -f /tmp/vg vg"
-writers_wait 300
+on_all pkill -TERM -x verify
+writers_wait
 writers_check 2 /dev/vg/data
 
 # stock lvm may end it here: in order, and the others go on
@@ -61,6 +67,8 @@ on 1 lvm lvchange -an vg/data
 check_inactive vg/data 1
 check_active vg/data "2 3"
 table
+harmless vgchange --lockstop vg
+on 1 vgchange --lockstart vg
 on 1 lvchange -asy vg/data
 check_active vg/data "1 2 3"
 writers_wait 60 "2 3"

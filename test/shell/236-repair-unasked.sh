@@ -53,8 +53,11 @@ check_stock
 on 1 lvconvert --type mirror -m1 vg/data
 wait_sync vg/data
 writers_start /dev/vg/data 20 2048 100
+on 2 lvchange --monitor n vg/data
 disk_dies data_mlog
-wait_for 60 "the repair" has_no_log
+journal_says 'is not repaired: .*n2: vg/data is not monitored'
+on 2 vgchange --monitor y vg
+wait_for 120 "the repair" has_no_log
 writers_end
 [ "$(repairs)" = 2 ] || die "$(repairs) repairs of two disks"
 wait_sync vg/data
@@ -69,7 +72,8 @@ throttle 1
 mirror data 160M --mirrorlog core -R 128k
 disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
 on 1 "dd if=$disk of=/host/head bs=4k count=1 iflag=direct status=none"
-writers_start /dev/vg/data 20 2048 100
+# While it is away nothing has the data for a read.
+writers_blind=1 writers_start /dev/vg/data 20 2048 100
 disk_dies data_mimage_0
 journal_says 'is not repaired: .*has lost its first leg, and the others may lack data'
 [ "$(get_lv 1 vg/data stripes)" = 2 ] || die "the only complete leg is gone"

@@ -74,8 +74,6 @@ in_sync "another permission"
 
 late_refusal 'Insufficient' lvextend -L+4G vg/data
 check_tables vg/data
-on 1 lvchange -an vg/data
-on 1 lvchange -aey vg/data
-on 1 lvchange -an vg/data
+check_handover
 on 1 lvremove -y vg/data
 check_gone vg/data

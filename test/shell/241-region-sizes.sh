@@ -23,6 +23,7 @@ for size in ${CM_REGION_SIZES:-16k 4m}; do
 	wait_sync vg/data 180
 	writers_check 3 /dev/vg/data
 	[ "$(kib "$size")" -gt 16384 ] || check_legs vg/data
+	check_handover
 	on 2 lvremove -qq -f vg/data
 	rm -f "$RIG_DIR/writers"
 done

@@ -46,5 +46,7 @@ check_refusal 1 'Insufficient' lvextend -L+4G vg/data
 check_refusal 1 'raid1' lvconvert --type raid1 vg/data
 check_refusal 1 'file system' lvextend -r -L+4M vg/data
 check_tables vg/data
+check_handover
+on 1 lvchange -asy vg
 on 1 lvremove -y vg/data
 check_gone vg/data

@@ -11,4 +11,5 @@ check_refusal 1 'too small|space' lvcreate -y -m1 -L 16M -n x small
 check_gone small/x
 on 2 lvcreate -qq -y -m1 -L 16M --corelog -n x small
 check_active small/x "1 2 3"
+check_handover small
 on 2 lvremove -qq -f small

@@ -25,6 +25,7 @@ lose() { # lose DISK LEGS LOG
 	wait_sync vg/data
 	check_legs vg/data
 	check_stock
+	check_handover
 	on 1 lvremove -qq -f vg/data
 	on 1 "pvcreate -qq -ff -y $1 && vgextend -qq vg $1"
 }

@@ -9,27 +9,31 @@
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
 
-repaired() { # repaired PART POLICY LEGS LOG
-	local disk
-	on 1 lvcreate -y -l2 -m2 -n data vg
+spare_pvs() { printf '/dev/ubd%s\n' {a..f} | grep -vxF "$(leg_pvs vg/data)"; }
+
+repaired() { # repaired PART POLICY LEGS LOG [full]
+	on 1 lvcreate -y -l6 -m2 -n data vg
+	[ -z "${5-}" ] || on 1 lvcreate -qq -an -Zn -l100%FREE -n full vg $(spare_pvs)
 	wait_sync vg/data
-	written /dev/vg/data
-	disk=$(get_lv 1 "vg/$1" devices | sed 's/(.*//')
+	writers_start /dev/vg/data 600 2048 100
+	sleep 1
 	disk_dies "$1"
 	sleep 2
 	on 1 lvconvert -y --repair --use-policies --config "activation { $2 }" vg/data 2>&1 |
 		tee "$RIG_DIR/said"
-	kept /dev/vg/data 3
-	on 1 "$(sed -n 's/.* until you type: //p' "$RIG_DIR/said")"
+	on 1 "$(sed -n 's/.* until you type: //p' "$RIG_DIR/said")" || [ -n "${5-}" ]
 	on 1 vgreduce --removemissing vg
 	check_shape vg/data "$3" "$4"
-	check_stock
+	writers_stop /dev/vg/data
 	wait_sync vg/data
 	check_legs vg/data
-	on 1 lvremove -qq -f vg/data
-	on 1 "pvcreate -qq -ff -y $disk && vgextend -qq vg $disk"
+	check_handover
+	on 1 lvremove -qq -f vg
+	disks_renew
 }
 
 repaired data_mimage_1 'mirror_image_fault_policy="remove"' 2 disk
 repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 3 disk
 repaired data_mlog 'mirror_log_fault_policy="remove"' 3 core
+repaired data_mlog 'mirror_log_fault_policy="allocate"' 3 disk
+repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 2 disk full

@@ -4,7 +4,8 @@
  *
  *	atphase DM_NAME PHASE [MS] COMMAND...
  *
- * PHASE: prepared   a worker of clvmd has it in hand (and its lock file), and it runs
+ * PHASE: prepared   a change has it in hand (and its lock file), and it runs
+ *        committed  the first disk has other metadata than at first
  *        suspended  it is suspended
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again
@@ -12,6 +13,7 @@
  * moment does not come; else it becomes the command.
  */
 #include <fcntl.h>
+#include <glob.h>
 #include <libdevmapper.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -57,6 +59,40 @@ static bool is_in_hand(const char *uuid)
 	return !is_free;
 }
 
+/* And not a refresh, which clvmd tries again and again while a part is lost. */
+static bool change_runs(void)
+{
+	static const char words[] = "clvmd\0--worker\0change";
+	char got[sizeof(words)];
+	bool runs = false;
+	glob_t all;
+
+	if (glob("/proc/[0-9]*/cmdline", 0, NULL, &all))
+		return false;
+	for (size_t i = 0; i < all.gl_pathc && !runs; i++) {
+		int fd = open(all.gl_pathv[i], O_RDONLY);
+
+		runs = read(fd, got, sizeof(got)) == sizeof(got) &&
+		       !memcmp(got, words, sizeof(got));
+		close(fd);
+	}
+	globfree(&all);
+	return runs;
+}
+
+/* The checksum of the committed text on the first disk (lib/mirror/vgtext.h). */
+static uint32_t text_crc(void)
+{
+	static uint32_t header[1024] __attribute__((aligned(4096)));
+	static int fd = -1;
+
+	if (fd < 0)
+		fd = open("/dev/ubda", O_RDONLY | O_DIRECT | O_CLOEXEC);
+	if (pread(fd, header, sizeof(header), 4096) != sizeof(header))
+		exit(126);
+	return header[56 / 4];
+}
+
 int main(int argc, char **argv)
 {
 	const char *phase = argc > 3 ? argv[2] : "";
@@ -64,6 +100,7 @@ int main(int argc, char **argv)
 	bool was_suspended = false;
 	int at = 3;
 	long later_ms = 0;
+	uint32_t first_crc = strcmp(phase, "committed") ? 0 : text_crc();
 
 	if (argc < 4)
 		return 2;
@@ -73,7 +110,9 @@ int main(int argc, char **argv)
 		struct dm_info info = look(argv[1], uuid);
 
 		was_suspended |= info.suspended;
-		if ((!strcmp(phase, "prepared") && !info.suspended && is_in_hand(uuid)) ||
+		if ((!strcmp(phase, "prepared") && !info.suspended && is_in_hand(uuid) &&
+		     change_runs()) ||
+		    (!strcmp(phase, "committed") && text_crc() != first_crc) ||
 		    (!strcmp(phase, "suspended") && info.suspended) ||
 		    (!strcmp(phase, "loaded") && info.suspended && info.inactive_table) ||
 		    (!strcmp(phase, "resumed") && was_suspended && !info.suspended)) {

@@ -3,7 +3,7 @@
  * verify - write to a mirror so that every lie shows, and compare its legs.
  *
  *	verify write --dev DEV --area LO:HI[:STEP] [--seconds N] [--seed S] [--rate PER_S]
- *	             [--from FILE]
+ *	             [--from FILE] [--blind]
  *	verify check --dev DEV --area LO:HI[:STEP] [--seed S] --from FILE
  *	verify compare DEV DEV...
  *
@@ -12,7 +12,7 @@
  * number, seed, version, and a pattern made of the three, all under a checksum. What was
  * acknowledged is printed as "a BLOCK VERSION" lines; whoever keeps them knows what must be there
  * after the node's death. A lost line only weakens the check: the block must hold its last known
- * version or a later one. One write in eight is read back at once.
+ * version or a later one. One write in eight is read back at once; none with --blind.
  *
  * SIGTERM ends a writer before its time, and well.
  *
@@ -56,6 +56,7 @@ struct job {
 	uint64_t seed;
 	unsigned int seconds;
 	unsigned int rate;
+	bool is_blind;
 	int fd;
 	uint32_t *version;	/* last acknowledged, per block of the area; 0 = never */
 	struct block *buf;
@@ -176,7 +177,7 @@ static int do_write(struct job *job)
 			return 1;
 		printf("a %llu %u\n", (unsigned long long)block_nr, ++job->version[index]);
 		write_count++;
-		if ((random >> 40) % 8 == 0 &&
+		if ((random >> 40) % 8 == 0 && !job->is_blind &&
 		    !block_read_check(job, block_nr, job->version[index]))
 			return 1;
 		at_ms = now_ms();
@@ -309,7 +310,7 @@ static bool options_read(struct job *job, int argc, char **argv)
 	static const struct option longs[] = {
 		{ "dev", 1, NULL, 'd' },  { "area", 1, NULL, 'a' }, { "seconds", 1, NULL, 's' },
 		{ "seed", 1, NULL, 'e' }, { "rate", 1, NULL, 'r' }, { "from", 1, NULL, 'f' },
-		{ NULL, 0, NULL, 0 },
+		{ "blind", 0, NULL, 'b' }, { NULL, 0, NULL, 0 },
 	};
 	unsigned long long lo = 0, hi = 0, step = 1;
 	int got;
@@ -325,6 +326,7 @@ static bool options_read(struct job *job, int argc, char **argv)
 		case 's': job->seconds = (unsigned int)strtoul(optarg, NULL, 10); break;
 		case 'e': job->seed = strtoull(optarg, NULL, 10); break;
 		case 'r': job->rate = (unsigned int)strtoul(optarg, NULL, 10); break;
+		case 'b': job->is_blind = true; break;
 		case 'f': job->from = optarg; break;
 		default: return false;
 		}

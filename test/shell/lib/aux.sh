@@ -8,11 +8,19 @@
 die() { rig_say "$*"; exit 1; }
 skip() { echo "$*"; exit 77; }
 
+# Whatever a script has done, stock lvm can go on with what it leaves.
+aux_handover() {
+	local vgs vg
+	vgs=$(on "$(first_node)" vgs --noheadings -o vg_name) || return 1
+	for vg in $vgs; do check_handover "$vg" || return 1; done
+}
+
 # A script that failed may leave nodes that can only be switched off; the next one gets fresh ones.
 aux_cleanup() {
 	local status=$? n
 	trap - EXIT ERR
 	set +e
+	[ $status != 0 ] || aux_handover || status=1
 	if [ $status != 0 ] && [ $status != 77 ]; then
 		collect_logs
 		for n in $(rig_live); do crash "$n"; done
@@ -33,6 +41,12 @@ aux_clients_check() {
 }
 [ "$RIG_CLUSTER" = 0 ] || aux_clients_check
 
+# disks_renew: the VG has all disks of the rig again.
+disks_renew() {
+	on "$(first_node)" 'for disk in /dev/ubd[a-z]; do
+		pvs -qq $disk > /dev/null 2>&1 || vgextend -qq -y vg $disk; done'
+}
+
 # What an earlier script left in the VG, or took out of it (disk_dies).
 aux_vg_clean() {
 	local first pvs lvs
@@ -41,10 +55,8 @@ aux_vg_clean() {
 	# A linear LV may be active on several nodes, which stock lvm takes down one by one.
 	[ "${lvs:-0}" = 0 ] || on "$first" lvremove -ff vg ||
 		{ on_all vgchange -qq -an vg && on "$first" lvremove -ff vg; }
-	[ "${pvs:-$RIG_DISKS}" = "$RIG_DISKS" ] || on "$first" "vgreduce -qq --removemissing vg
-		for disk in /dev/ubd[a-z]; do
-			pvs -qq \$disk > /dev/null 2>&1 || vgextend -qq -y vg \$disk
-		done"
+	[ "${pvs:-$RIG_DISKS}" = "$RIG_DISKS" ] ||
+		{ on "$first" vgreduce -qq --removemissing vg && disks_renew; }
 }
 aux_vg_clean
 
@@ -109,14 +121,14 @@ planted() {
 # Everybody who is there writes to $1 (device) at once, $2 seconds, in areas of $3 blocks each:
 # node N has area [(N-1)*$3, N*$3). Journals are log/bg-writeN. $4: writes per second of each. $5:
 # these nodes only. Each has a seed of its own: else what an earlier writer has left in a block
-# would stand in for a write that is lost.
+# would stand in for a write that is lost. With writers_blind=1 they read nothing back.
 writers_start() {
 	local dev=$1 secs=$2 blocks=$3 rate=${4:-100} n
 	for n in ${5-$(rig_live)}; do
 		writers_seed[n]=$SRANDOM
 		bg "$n" "write$n" verify write --dev "$dev" --seed "${writers_seed[n]}" \
 			--area "$(((n - 1) * blocks)):$((n * blocks))" \
-			--seconds "$secs" --rate "$rate"
+			--seconds "$secs" --rate "$rate" ${writers_blind:+--blind}
 		echo "$n" >> "$RIG_DIR/writers"
 	done
 	writers_blocks=$blocks

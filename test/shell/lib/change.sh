@@ -24,7 +24,7 @@ victim_command() { # victim_command VICTIM PHASE:MS
 	commit*,prepared:*)
 		echo "until $(victim_command "$1" -); do :; done"
 		return ;;
-	commit*,suspended:[1-9]* | commit*,resumed:* | holder*,resumed:*)
+	commit*,suspended:[1-9]* | commit*,committed:* | commit*,resumed:* | holder*,resumed:*)
 		echo "$(victim_command "$1" -) || echo 'it had ended by then'"
 		return ;;
 	esac
@@ -102,12 +102,15 @@ table_shape() {
 
 # check_tables VG/LV: every node runs what the metadata say: length, legs, kind of log.
 check_tables() {
-	local n want table
-	want=$(on "$(first_node)" lvs --noheadings --nosuffix --units s -o lv_size "$1" | tr -d ' ')
+	local n sectors type legs log want table
+	read -r sectors type legs log <<< "$(on "$(first_node)" lvs --noheadings --nosuffix \
+		--units s -o lv_size,segtype,stripes,mirror_log "$1")"
+	log=${log:+disk}
+	want="^0 $sectors mirror .* ${log:-core} .* $legs( D 0){$legs} "
+	[ "$type" = mirror ] || want="^0 $sectors $type "
 	for n in $(rig_live); do
-		table=$(get_table "$n" "$1")
-		[ "$(cut -d' ' -f2 <<< "$table")" = "$want" ] ||
-			check_say "$1 on node $n is not of $want sectors: $table" || return 1
+		table=$(table_shape "$n" "$1")
+		[[ $table =~ $want ]] || check_say "$1 on node $n is not $want: $table" || return 1
 	done
 	[ "$(for n in $(rig_live); do table_shape "$n" "$1"; done | sort -u | wc -l)" = 1 ] ||
 		check_say "the nodes have different tables of $1"
@@ -120,6 +123,16 @@ step() {
 	check_tables vg/data
 }
 in_sync() { check_synced vg/data || die "$1 has cost a copy"; }
+
+# writers_stop DEV: they have waited for a lost disk; they go on, end now, and nothing is lost.
+writers_stop() {
+	local n
+	sleep 2
+	on_each "$(sort -u "$RIG_DIR/writers")" pkill -TERM -x verify
+	writers_wait 120
+	for n in $(sort -u "$RIG_DIR/writers"); do writers_check "$n" "$1"; done
+	rm "$RIG_DIR/writers"
+}
 
 # writers_good DEV: the writers, which have gone on over all changes, end now; none was kept waiting
 # for a change, and nothing is lost.
@@ -139,8 +152,6 @@ writers_good() {
 	done
 }
 
-# --- every phase, every victim ------------------------------------------------------------------
-
 # first_pv NODE VG/LV: where the first leg of a mirror begins.
 first_pv() {
 	local leg
@@ -148,69 +159,11 @@ first_pv() {
 	get_lv "$1" "${2%/*}/${leg%%(*}" devices | sed 's/(.*//'
 }
 
-# change_next KIND: the command that changes the mirror from what it is now, there and back.
-change_next() {
-	local node legs log
-	node=$(first_node)
-	legs=$(get_lv "$node" vg/data stripes)
-	log=$(get_lv "$node" vg/data mirror_log)
-	case $1 in
-	size) [ $((change_count % 2)) = 1 ] && echo lvextend -L+4M vg/data ||
-		echo lvrename vg/data other ;;
-	legs) [ "$legs" = 2 ] && echo lvconvert -b -m+1 vg/data || echo lvconvert -b -m1 vg/data ;;
-	log) # core, disk, another disk
-		if [ -z "$log" ]; then
-			echo lvconvert --mirrorlog disk vg/data
-		elif get_lv "$node" vg/data_mlog devices | has /dev/ubda; then
-			echo lvconvert --mirrorlog core vg/data
-		else
-			echo lvconvert --mirrorlog disk vg/data /dev/ubda
-		fi ;;
-	linear) echo lvconvert -m0 vg/data ;;
-	first) [ "$legs" = 2 ] && echo lvconvert -b -m+1 vg/data ||
-		echo lvconvert -m1 vg/data "$(first_pv "$node" vg/data)" ;;
-	split) [ "$legs" = 2 ] && echo lvconvert -b -m+1 vg/data ||
-		echo lvconvert --splitmirrors 1 --name part vg/data ;;
-	regions) get_table "$node" vg/data | has ' 1024 ' && echo lvconvert -R 1m vg/data ||
-		echo lvconvert -R 512k vg/data ;;
-	esac
-}
-
-# One that has become linear is made a mirror again; what was split off has no use. A node that was
-# left alone with the change may not have ended it yet, and refuses another one.
-change_back() {
-	local node
-	node=$(first_node)
-	[ -z "$(get_lv "$node" vg/part lv_name)" ] || on "$node" lvremove -y vg/part
-	[ -z "$(get_lv "$node" vg/other lv_name)" ] ||
-		wait_for 60 "the old name" on "$node" lvrename vg/other data
-	[ "$(get_lv "$node" vg/data segtype)" = mirror ] ||
-		wait_for 60 "a mirror" on "$node" lvconvert -b --type mirror -m1 vg/data
-}
-
-change_count=0
-fault_change_next_killed() { # fault_change_next_killed KIND VICTIM PHASE MS
-	local command
-	change_count=$((change_count + 1))
-	read -ra command <<< "$(change_next "$1")"
-	echo "$2 dies, $3 and $4 ms: ${command[*]}"
-	fault_change_killed "$2" "$3" "$4" "${command[@]}"
-	change_back
-	sleep 3
-	on_all pkill -TERM -x verify
-}
-
-# change_table KIND [VICTIMS [PHASES]]: an episode for each; PHASE:MS.
-change_table() {
-	local kind=$1 victim phase
-	episode_secs=900 episode_before=1 # until it is over, however slow the machine
-	mirror data 40M
-	wait_sync vg/data
-	for victim in ${2-$(echo {cmirrord,holder,workers,clvmd}{2,1} commit1 leader other)}; do
-		for phase in ${3-prepared:0 suspended:0 suspended:50 resumed:0}; do
-			episode change_next_killed "$kind" "$victim" "${phase%:*}" "${phase#*:}"
-			check_tables vg/data
-			check_stock
-		done
-	done
+# check_swept: no LV and no device is left that is called like a part of a mirror, and is none.
+check_swept() {
+	local left
+	left=$(on "$(first_node)" lvs --noheadings -o lv_name vg 2>&1
+		on_all dmsetup info -c --noheadings -o name -S open=0)
+	left=$(grep -E '_(newl[eo]g|mimage|mlog)|Inconsistent' <<< "$left") || return 0
+	check_say "left behind:" $left
 }

@@ -55,8 +55,27 @@ check_legs() {
 	on "$node" "verify compare /dev/mapper/${dm}_mimage_*"
 }
 
-# check_stock: stock lvm finds nothing to complain about.
-check_stock() { on "$(first_node)" vgck "${1:-vg}"; }
+# check_stock [VG]: stock lvm finds nothing to complain about, and warns of nothing.
+check_stock() {
+	local vg=${1:-vg} said
+	said=$(on "$(first_node)" "/usr/sbin/vgck $vg && /usr/sbin/lvs -a $vg > /dev/null" 2>&1) &&
+		[ -z "$said" ] || check_say "stock lvm about $vg: $said"
+}
+
+# check_handover [VG]: that; and each mirror, taken down on all nodes, is activated by stock lvm
+# with the kernel's own log and no failed part, read, and taken down again.
+check_handover() {
+	local vg=${1:-vg} node lv
+	node=$(first_node)
+	check_stock "$vg" || return 1
+	for lv in $(on "$node" lvs --noheadings -o lv_full_name -S segtype=mirror "$vg"); do
+		on "$node" "lvchange -an $lv && /usr/sbin/lvchange -K -aey $lv &&
+			dd if=/dev/$lv of=/dev/null bs=4k count=1 iflag=direct status=none &&
+			dmsetup status $(get_dm "$lv") | grep -E ' A+ (3 disk \S+ A|1 core) *\$' &&
+			/usr/sbin/lvchange -an $lv" ||
+			check_say "stock lvm cannot take over $lv" || return 1
+	done
+}
 
 # check_refusal NODE TEXT COMMAND...: fails with exit status 1..127 and says TEXT (a regular
 # expression).

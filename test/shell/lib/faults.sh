@@ -58,6 +58,10 @@ part_is() {
 		echo '$3' | dmsetup load vg-$2; dmsetup resume vg-$2"
 }
 part_table() { on "$(first_node)" dmsetup table "vg-$1"; }
+part_nodes() {
+	local n
+	for n in $(rig_live); do [ -z "$(get_table "$n" "vg/$1")" ] || echo "$n"; done
+}
 
 # part_fails NODES LV SECS: it answers with errors for so long; not on the joiner, who has it not.
 part_fails() {
@@ -80,7 +84,7 @@ disk_dies() {
 	on "$(first_node)" \
 		"dd if=/dev/zero of=$disk bs=4k count=1 oflag=direct conv=notrunc status=none"
 	on_all 'pkill -STOP -x verify; sleep 0.5' || :
-	for part; do part_is "$(rig_live)" "$part" "0 $(part_sectors "$part") error"; done
+	for part; do part_is "$(part_nodes "$part")" "$part" "0 $(part_sectors "$part") error"; done
 	on_all 'pkill -CONT -x verify' || :
 }
 

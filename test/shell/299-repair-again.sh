@@ -1,0 +1,42 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A repair dies before its commit: no writer sees an error, and clvmd begins another one. Of the
+# first leg it says what to type.
+# long
+# rig: --disks 4
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/faults.sh"
+. "$RIG_SRC/test/shell/lib/change.sh"
+
+monitoring() { on_all "sed -i 's/monitoring = ./monitoring = $1/' /etc/lvm/lvm.conf"; }
+has_legs() { [ "$(get_lv 1 vg/data stripes)" = "$1" ]; }
+repair_dies() { # repair_dies PART VICTIM
+	wait_sync vg/data
+	writers_start /dev/vg/data 600 2048 100
+	sleep 1
+	disk_dies "$1"
+	change_held lvconvert -f --repair vg/data
+	on 1 "$(victim_command "$2" -)"
+	worker2_signal CONT
+	! bg_wait change 100 || die "the repair has come through"
+}
+is_repaired() {
+	writers_stop /dev/vg/data
+	check_tables vg/data
+	on 1 vgreduce --removemissing vg
+}
+
+mirror data 24M -m2
+repair_dies data_mimage_2 workers1
+monitoring 1
+wait_for 100 "the next repair" has_legs 2
+monitoring 0
+is_repaired
+
+advice='until its first leg is back, or: lvconvert --repair vg/data'
+before=$(said_count 2 "$advice")
+repair_dies data_mimage_0 commit1
+wait_for 30 "a line in the journal" said_more 2 "$advice" "$before"
+on 2 lvconvert -f --repair vg/data
+has_legs 1
+is_repaired

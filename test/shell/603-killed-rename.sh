@@ -1,0 +1,8 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A mirror gets another name.
+# long
+# rig: --disks 4 --script-time 3000
+. "$RIG_SRC/test/shell/lib/table.sh"
+change_command() { echo lvrename vg/data other; }
+change_table

@@ -1,0 +1,9 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A leg comes.
+# long
+# rig: --disks 4 --script-time 3000
+. "$RIG_SRC/test/shell/lib/table.sh"
+change_from() { legs_are 2; }
+change_command() { echo lvconvert -b -m+1 vg/data; }
+change_table

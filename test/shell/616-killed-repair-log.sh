@@ -1,0 +1,10 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A lost log is taken out.
+# long
+# rig: --disks 4 --script-time 3000
+. "$RIG_SRC/test/shell/lib/table.sh"
+table_lost=3
+change_from() { log_is disk; }
+change_command() { echo lvconvert -b -y --repair vg/data; }
+change_table

@@ -1,0 +1,95 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# One change of vg/data, with every victim in every phase: whoever dies, and whenever, metadata,
+# tables and data agree afterwards, and nothing is left over. For the 6xx scripts; sourced first.
+#
+# A script has `change_command`, which prints the command. It may have `change_from`, which gives
+# the mirror the shape that the command is for, whatever came of the last one; and `table_lost`, the
+# part whose disk dies first: 1 and 2 are the legs, 3 is the log.
+# CM_VICTIMS and CM_PHASES (PHASE:MS, atphase.c): these only.
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/faults.sh"
+. "$RIG_SRC/test/shell/lib/change.sh"
+
+table_lost=
+change_from() { :; }
+
+data_has() { get_lv "$(first_node)" vg/data "$1"; }
+# A node that was left alone with a change may not have ended it yet, and refuses another one.
+insist() { wait_for 60 "$*" on "$(first_node)" "$@"; }
+
+legs_are() {
+	[ "$(data_has stripes)" != "$1" ] || return 0
+	insist lvconvert -b -m$(($1 - 1)) vg/data
+	[ "$1" = 1 ] || wait_sync vg/data
+}
+log_is() {
+	case $1,$(data_has mirror_log) in
+	disk, | core,?*) insist lvconvert --mirrorlog "$1" vg/data ;;
+	esac
+}
+
+# Before anybody types anything.
+has_settled() {
+	local lv=vg/data
+	[ -n "$(data_has lv_name)" ] || lv=vg/other
+	# Without its first leg it waits for the next repair.
+	[ "$table_lost,$(data_has lv_health_status)" = 1,partial ] ||
+		! on_all dmsetup info -c --noheadings -o suspended | has Suspended || return 1
+	check_tables $lv && check_swept
+}
+
+# The end of an episode wants a mirror vg/data.
+mirror_back() {
+	[ -n "$(data_has lv_name)" ] || insist lvrename vg/other data
+	[ "$(data_has segtype)" = mirror ] || insist lvconvert -b -m1 vg/data
+}
+
+# Writers wait until a repair has come through. No --force: nothing is left on that disk.
+disk_replace() { # disk_replace LOST_AT_MS COMMAND...
+	[ "$(data_has lv_health_status)" != partial ] || insist "${@:2}"
+	fencing_ms=$(($(now_ms) - $1))
+	insist vgreduce --removemissing vg
+	disks_renew
+}
+
+fault_table_cell() { # fault_table_cell VICTIM PHASE MS
+	local command part start_ms
+	read -ra command <<< "$(change_command)"
+	echo "$1 dies, $2 and $3 ms: ${command[*]}"
+	if [ -n "$table_lost" ]; then
+		part=$(data_has devices,mirror_log | grep -oE 'data_\w+' | sed -n "${table_lost}p")
+		start_ms=$(now_ms)
+		disk_dies "$part"
+	fi
+	fault_change_killed "$@" "${command[@]}"
+	wait_for 60 "the change to settle" has_settled
+	[ -z "$table_lost" ] || disk_replace "$start_ms" "${command[@]}"
+	mirror_back
+	sleep 3
+	on_all pkill -TERM -x verify
+}
+
+# Only the leader's node can cut a commit short.
+phases_of() {
+	echo prepared:0 suspended:0 suspended:50 resumed:0
+	case $1 in commit1 | workers1 | clvmd1 | leader) echo committed:0 ;; esac
+}
+
+change_table() {
+	local victim phase count=0 all
+	all=$(echo {cmirrord,holder,workers,clvmd}{2,1} commit1 leader other)
+	episode_secs=900 episode_before=1 # until it is over, however slow the machine
+	mirror data 40M
+	wait_sync vg/data
+	for victim in ${CM_VICTIMS-$all}; do
+		for phase in ${CM_PHASES-$(phases_of "$victim")}; do
+			change_from
+			episode table_cell "$victim" "${phase%:*}" "${phase#*:}"
+			check_tables vg/data
+			check_stock
+			count=$((count + 1))
+		done
+	done
+	echo "$count kills; swept: $(cat "$RIG_DIR"/log/syslog-* | grep -c 'finished: removed') LVs"
+}
