@@ -203,7 +203,9 @@ static void scan_record(void *ctx, const struct record *rec)
 			(void)close(lock_fd);
 		return;
 	}
-	if (rec->phase == RECORD_CHANGING && !is_without_device(rec))
+	/* @rec was read without the lock: its worker may have ended the change since. */
+	if (rec->phase == RECORD_CHANGING &&
+	    (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
 		goto out;
 	if (rec->phase == RECORD_DOWN || dmdev_info(rec->dm_uuid, &info, &err) ||
 	    info.has_live_table)
