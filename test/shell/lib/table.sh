@@ -65,9 +65,9 @@ fault_table_cell() { # fault_table_cell VICTIM PHASE MS
 	fault_change_killed "$@" "${command[@]}"
 	wait_for 60 "the change to settle" has_settled
 	[ -z "$table_lost" ] || disk_replace "$start_ms" "${command[@]}"
-	mirror_back
-	sleep 3
+	sleep 1
 	on_all pkill -TERM -x verify
+	mirror_back
 }
 
 # Only the leader's node can cut a commit short.
