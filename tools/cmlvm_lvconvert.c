@@ -361,7 +361,8 @@ static int carry_out(struct convert *c)
 		code = convert_words_run(c, c->opts);
 	else if (c->plan.step == PLAN_LEGS_THEN_LOG)
 		code = legs_then_log_run(c);
-	if (code == STOCK_OK && is_by_edit(&c->plan))
+	/* Without all disks nothing is edited, whatever a repair has planned. */
+	if (code == STOCK_OK && is_by_edit(&c->plan) && !c->legs.is_vg_partial)
 		backup_renew(c);
 	return code;
 }

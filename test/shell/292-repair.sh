@@ -54,10 +54,13 @@ part_is "$(rig_live)" data_mimage_1 \
 wait_for 30 "the failure" check_refusal 1 'one of them fails on n[123]: hide that one' \
 	lvconvert -y --repair vg/data
 hide() { on_all "echo 'devices { global_filter = [ $1 ] }' > /etc/lvm/lvmlocal.conf"; }
-hide "\"r|^$(disk_of data_mimage_1)\$|\""
+bad=$(disk_of data_mimage_1)
+hide "\"r|^$bad\$|\""
 on 1 lvconvert -y --repair vg/data
 writers_wait 120
 wait_sync vg/data
 writers_check 2 /dev/vg/data
 check_legs vg/data
+on 1 vgreduce --removemissing vg
+on 1 dd if=/dev/zero "of=$bad" bs=4k count=1 oflag=direct status=none
 on_all rm /etc/lvm/lvmlocal.conf
