@@ -26,8 +26,8 @@ check_refusal 1 'in use' lvchange -y --resync vg/data
 [ "$(get_lv 3 vg/data lv_tags)" = some ]
 
 step lvconvert -m0 vg/data
-step lvconvert -m1 --alloc anywhere vg/data
-check_shape vg/data 2 disk
+step lvconvert -m1 --corelog --alloc anywhere vg/data
+check_shape vg/data 2 core
 step lvconvert -m0 vg/data
 step lvconvert -m1 --corelog vg/data /dev/ubdb:10-11 /dev/ubdb:20 /dev/ubdd:30+3
 [ "$(get_lv 1 vg/data_mimage_1 seg_pe_ranges | sort | xargs)" = \
