@@ -345,7 +345,8 @@ static int start(struct host *host, const struct cmn_effect *fx)
 
 	if (fx->reply->error)
 		return kmc_start(host->kmc, fx->luid, NULL, HOST_STICKY_MS, fx->reply->error);
-	cml_slot_where(fx->log, &where);
+	if (!cml_slot_where(fx->log, &where))
+		return -EALREADY;
 	slot = (struct kmc_slot){.slot = where.slot, .sect = where.off / 512,
 				 .epoch = where.epoch, .uuid_hash = where.uuid_hash};
 	return kmc_start(host->kmc, fx->luid, cml_is_core(fx->log) ? NULL : &slot, HOST_STICKY_MS,

@@ -465,10 +465,13 @@ void cml_km_look(struct cml *log, const struct kmod_look *look)
 		look_log_failed(log, &log->persist->inst[inst - log->inst]);
 }
 
-void cml_slot_where(const struct cml *log, struct cml_slot_where *out)
+bool cml_slot_where(const struct cml *log, struct cml_slot_where *out)
 {
+	if (!log->cfg.is_core && log->slot == CML_NO_SLOT)
+		return false;
 	out->slot = log->slot;
 	out->off = log->cfg.is_core ? 0 : disk_slot_off(&log->geom, log->slot, 0);
 	out->epoch = log->epoch;
 	out->uuid_hash = log->uuid_hash;
+	return true;
 }

@@ -297,13 +297,14 @@ struct cml_status {
 void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
 
-/* Where this node's slot is, for the module. During a REPLY to RESUME it is there. */
+/* Where this node's slot is, for the module. During a REPLY to RESUME it is there, unless that goes
+ * to an instance that ran before we did and ends before we have joined: false, and no START. */
 struct cml_slot_where {
 	uint32_t slot;
 	uint64_t off; /* byte of its first page on the log device; 0 of a core log */
 	uint64_t epoch, uuid_hash;
 };
-void cml_slot_where(const struct cml *log, struct cml_slot_where *out);
+bool cml_slot_where(const struct cml *log, struct cml_slot_where *out);
 bool cml_is_core(const struct cml *log);
 
 /*

@@ -14,6 +14,7 @@ repair_dies() { # repair_dies PART VICTIM
 	wait_sync vg/data
 	writers_start /dev/vg/data 600 2048 100
 	sleep 1
+	on 3 pkill -STOP -o -x clvmd	# before a refresh there has the operation lock
 	disk_dies "$1"
 	change_held lvconvert -f --repair vg/data
 	on 1 "$(victim_command "$2" -)"

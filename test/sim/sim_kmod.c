@@ -708,11 +708,15 @@ static void answered(struct sim_mirror *m, uint32_t what, int error)
 void sim_km_start(struct sim_node *nd, uint64_t luid, int error)
 {
 	struct sim_mirror *m = find(nd, luid);
+	struct cml_slot_where where;
+	/* As the daemon, which does not know whether the instance has asked. */
+	bool has_slot = !error && nd->log && cml_slot_where(nd->log, &where);
 
 	if (!m || m->km.state != CMIRROR_RESUMING)
 		return;
-	if (!error)
-		cml_slot_where(nd->log, &m->km.where);
+	CM_ASSERT(error || has_slot);
+	if (has_slot)
+		m->km.where = where;
 	m->km.state = error ? CMIRROR_REFUSED : CMIRROR_RUNNING;
 	batch_next(m);
 	m->km.recent = m->km.marks;
