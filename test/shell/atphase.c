@@ -5,7 +5,7 @@
  *	atphase DM_NAME PHASE [MS] COMMAND...
  *
  * PHASE: prepared   a change has it in hand (and its lock file), and it runs
- *        committed  the first disk has other metadata than at first
+ *        committed  the VG has other metadata than at first
  *        suspended  it is suspended
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again
@@ -80,17 +80,22 @@ static bool change_runs(void)
 	return runs;
 }
 
-/* The checksum of the committed text on the first disk (lib/mirror/vgtext.h). */
+/* Of the committed texts on the first two disks (lib/mirror/vgtext.h): one may be lost. */
 static uint32_t text_crc(void)
 {
 	static uint32_t header[1024] __attribute__((aligned(4096)));
-	static int fd = -1;
+	static const char *const disk[2] = { "/dev/ubda", "/dev/ubdb" };
+	static int fd[2] = { -1, -1 };
+	uint32_t sum = 0;
 
-	if (fd < 0)
-		fd = open("/dev/ubda", O_RDONLY | O_DIRECT | O_CLOEXEC);
-	if (pread(fd, header, sizeof(header), 4096) != sizeof(header))
-		exit(126);
-	return header[56 / 4];
+	for (int i = 0; i < 2; i++) {
+		if (fd[i] < 0)
+			fd[i] = open(disk[i], O_RDONLY | O_DIRECT | O_CLOEXEC);
+		if (pread(fd[i], header, sizeof(header), 4096) != sizeof(header))
+			exit(126);
+		sum += header[56 / 4];
+	}
+	return sum;
 }
 
 int main(int argc, char **argv)
