@@ -305,11 +305,6 @@ static void record_renew(const struct mir *mir)
 	struct cm_errmsg err;
 	struct record rec;
 
-	/* Stock lvm's from now on, and so is the LV's lock, which this host keeps in `sh`. */
-	if (mir->is_plain) {
-		record_remove(mir->dm_uuid);
-		return;
-	}
 	work_record_fill(mir, change.record.phase && change.record.is_all, &rec);
 	rec.phase = RECORD_ACTIVE;
 	if (record_write(&rec, &err))
@@ -326,12 +321,17 @@ static void tidy(struct act *act)
 		work_say("log %s", act->old_name.text);
 	if (!mir->is_plain && cmq_legs(mir->log_uuid, act->devs.leg, mir->leg_count, &err))
 		work_say("log legs of %s/%s: %s", mir->vg_name, mir->lv_name, err.text);
-	record_renew(mir);
-	if (!mir->is_plain)
+	if (!mir->is_plain) {
+		record_renew(mir);
 		quiesce(mir->log_uuid, false);
+	}
 	if (act_tidy(act, &change.before, &err) ||
 	    leftover_remove(mir->dm_name, mir->dm_uuid, 0, &err))
 		work_say("log %s", err.text);
+	/* Stock lvm's from now on, and so is the LV's lock, which this host keeps in `sh`. Last:
+	 * without the record no scan would find the former parts. */
+	if (mir->is_plain)
+		record_remove(mir->dm_uuid);
 }
 
 /*
