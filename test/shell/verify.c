@@ -35,6 +35,7 @@
 
 #define BLOCK_BYTES 4096u
 #define COMPARE_BYTES (1u << 20)
+#define CHECK_BLOCKS 64u	/* in one read: a system call is dear in a node */
 #define MAGIC 0x56657269u
 #define FLUSH_MS 50
 
@@ -93,10 +94,9 @@ static void block_fill(struct block *b, uint64_t seed, uint64_t block_nr, uint32
 }
 
 /* Is this our block in version @at_least or later? Says what is wrong, if anything. */
-static bool block_is_good(const struct job *job, uint64_t block_nr, uint32_t at_least)
+static bool block_is_good(const struct job *job, const struct block *b, uint64_t block_nr,
+			  uint32_t at_least)
 {
-	const struct block *b = job->buf;
-
 	if (b->magic == MAGIC && b->seed == job->seed && b->block_nr == block_nr &&
 	    b->version >= at_least && b->sum == block_sum(b))
 		return true;
@@ -109,12 +109,13 @@ static bool block_is_good(const struct job *job, uint64_t block_nr, uint32_t at_
 	return false;
 }
 
-static bool block_read_check(const struct job *job, uint64_t block_nr, uint32_t at_least)
+static bool blocks_read(const struct job *job, uint64_t block_nr, size_t count)
 {
-	ssize_t got = pread(job->fd, job->buf, BLOCK_BYTES, (off_t)(block_nr * BLOCK_BYTES));
+	size_t bytes = count * BLOCK_BYTES;
+	ssize_t got = pread(job->fd, job->buf, bytes, (off_t)(block_nr * BLOCK_BYTES));
 
-	if (got == BLOCK_BYTES)
-		return block_is_good(job, block_nr, at_least);
+	if (got == (ssize_t)bytes)
+		return true;
 	fprintf(stderr, "verify: %s block %llu: read: %s\n", job->dev, (unsigned long long)block_nr,
 		got < 0 ? strerror(errno) : "short");
 	return false;
@@ -178,7 +179,8 @@ static int do_write(struct job *job)
 		printf("a %llu %u\n", (unsigned long long)block_nr, ++job->version[index]);
 		write_count++;
 		if ((random >> 40) % 8 == 0 && !job->is_blind &&
-		    !block_read_check(job, block_nr, job->version[index]))
+		    !(blocks_read(job, block_nr, 1) &&
+		      block_is_good(job, job->buf, block_nr, job->version[index])))
 			return 1;
 		at_ms = now_ms();
 		if (at_ms - before_ms > worst_ms)
@@ -194,18 +196,33 @@ static int do_write(struct job *job)
 	return 0;
 }
 
+/* From block @first of the area to the last written one that is near it: how many. */
+static size_t run_count(const struct job *job, uint64_t first)
+{
+	size_t count = job->step == 1 ? CHECK_BLOCKS : 1;
+
+	while (first + count > job->count || !job->version[first + count - 1])
+		count--;
+	return count;
+}
+
 static int do_check(struct job *job)
 {
-	uint64_t bad_count = 0, checked_count = 0;
+	uint64_t bad_count = 0, checked_count = 0, first = 0, end = 0;	/* in job->buf */
 
-	for (uint64_t i = 0; i < job->count; i++) {
+	for (uint64_t i = 0; i < job->count && bad_count < 10; i++) {
 		uint64_t block_nr = job->lo + i * job->step;
 
 		if (!job->version[i])
 			continue;
+		if (i >= end) {
+			first = i;
+			end = i + run_count(job, i);
+			if (!blocks_read(job, block_nr, end - first))
+				return 1;
+		}
 		checked_count++;
-		if (!block_read_check(job, block_nr, job->version[i]) && ++bad_count == 10)
-			break;
+		bad_count += !block_is_good(job, &job->buf[i - first], block_nr, job->version[i]);
 	}
 	printf("# %llu blocks checked, %llu wrong\n", (unsigned long long)checked_count,
 	       (unsigned long long)bad_count);
@@ -355,7 +372,7 @@ int main(int argc, char **argv)
 	if (!writes && (strcmp(argv[1], "check") != 0 || !job.from))
 		return usage();
 	job.version = calloc(job.count, sizeof(*job.version));
-	job.buf = buffer(BLOCK_BYTES);
+	job.buf = buffer((size_t)CHECK_BLOCKS * BLOCK_BYTES);
 	if (!job.version || (job.from && versions_load(&job)))
 		return 1;
 	job.fd = open(job.dev, (writes ? O_RDWR : O_RDONLY) | O_DIRECT);
