@@ -122,17 +122,6 @@ static int request_send(const char *request, struct reply *reply, struct cm_errm
 	return rc;
 }
 
-/* All nodes fail when one has it exclusively; only that one can say where. NULL: none does. */
-static const char *owner_line(const struct reply *reply, const char *first)
-{
-	static const char words[] = "active exclusively here";
-
-	for (unsigned int i = 0; i < reply->other_count; i++)
-		if (strstr(reply->other[i], words))
-			return reply->other[i];
-	return strstr(first, words) ? first : NULL;
-}
-
 static int call(const char *verb, const char *vg, const char *lv, const char *more)
 {
 	struct reply reply = { 0 };
@@ -146,12 +135,10 @@ static int call(const char *verb, const char *vg, const char *lv, const char *mo
 		snprintf(request + used, sizeof(request) - used, "%s", more);
 		rc = request_send(request, &reply, &err);
 	}
-	if (rc && owner_line(&reply, err.text)) {
-		fprintf(stderr, "  %s\n", owner_line(&reply, err.text));
-	} else if (rc) {
+	if (rc)
 		error_print(rc, &err);
+	if (rc && rc != -ETXTBSY)	/* a node has it exclusively, and so all others fail */
 		others_print(&reply);
-	}
 	args_free(&reply.line);
 	return rc;
 }
@@ -335,6 +322,8 @@ static int change_request(const struct clvmd_change *change, char *request)
 		rc = words_add(request, "config", &config);
 	}
 	if (!rc)
+		rc = number_add(request, "empty", change->is_empty);
+	if (!rc)
 		rc = number_add(request, "newlegs", change->brings_new_legs);
 	if (!rc)
 		rc = number_add(request, "insync", change->needs_sync);
@@ -387,21 +376,19 @@ static void lines_print(const struct clvmd_change *change, const struct args *li
 
 /*
  * A change may wait for a path or for fencing longer than anybody here. clvmd's own words say when
- * it is over; without an answer, which is when the socket is named, it is not. Returns what
- * clvmd_change() does: -ETIMEDOUT only then.
+ * it is over; without an answer, which is when the socket is named, it is not.
  */
-static int change_error_print(const struct clvmd_change *change, int rc,
-			      const struct cm_errmsg *err)
+static void change_error_print(const struct clvmd_change *change, int rc,
+			       const struct cm_errmsg *err)
 {
 	if (rc != -ETIMEDOUT || change->is_test || !strstr(err->text, CLVMD_SOCKET)) {
 		error_print(rc, err);
-		return rc == -ETIMEDOUT ? -EAGAIN : rc;
+		return;
 	}
 	fprintf(stderr,
 		"  The change of %s/%s is not finished and goes on: do not repeat it; `cmirrorctl "
 		"status` and clvmd's journal say what it waits for.\n",
 		change->vg, change->lv);
-	return rc;
 }
 
 int clvmd_change(const struct clvmd_change *change)
@@ -422,7 +409,7 @@ int clvmd_change(const struct clvmd_change *change)
 	}
 	lines_print(change, &reply.line, rc, err.text);
 	if (rc) {
-		rc = change_error_print(change, rc, &err);
+		change_error_print(change, rc, &err);
 		others_print(&reply);
 	}
 out:

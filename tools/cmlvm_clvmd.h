@@ -79,6 +79,7 @@ struct clvmd_change {
 	/* NULL: that the log has no room for the mirror as it would be is a failure like others.
 	 * Else it is said here, zeroed before, and nowhere else. */
 	struct clvmd_room *room;
+	bool is_empty; /* in place of all that: what earlier changes have left is removed */
 };
 
 /*

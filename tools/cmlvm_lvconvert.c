@@ -132,29 +132,20 @@ static int parts_adopt(const struct convert *c, const struct newlegs *new)
 	return STOCK_OK;
 }
 
-/* All who knew of them may have died, and their extents may be the only room. Any change removes
- * them, also one that does nothing. */
+/* All who knew of them may have died, and their extents may be the only room. Which of the LVs
+ * with such a name are strays clvmd decides. */
 static int strays_remove(const struct convert *c)
 {
-	struct args words = ARGS_EMPTY;
-	struct clvmd_change change = { .vg = c->lv.vg, .lv = c->lv.lv, .words = &words };
-	size_t len = strlen(c->lv.lv);
-	bool has_any = false;
-	int rc;
+	struct clvmd_change change = { .vg = c->lv.vg, .lv = c->lv.lv, .is_empty = true };
 
-	for (size_t i = 0; i < c->legs.lv.count; i++) {
+	for (size_t i = 0; i < c->legs.lv.count && !opts_has(c->opts, "test"); i++) {
 		const char *name = c->legs.lv.word[i];
 
-		has_any |= !strncmp(name, c->lv.lv, len) &&
-			   (strstr(name, MIR_NEW_LEG) || strstr(name, MIR_NEW_LOG));
+		if (!strncmp(name, c->lv.lv, strlen(c->lv.lv)) &&
+		    (strstr(name, MIR_NEW_LEG) || strstr(name, MIR_NEW_LOG)))
+			return clvmd_change(&change) ? STOCK_FAILED : STOCK_OK;
 	}
-	if (!has_any || opts_has(c->opts, "test"))
-		return STOCK_OK;
-	args_add(&words, "vgck");
-	args_add(&words, c->lv.vg);
-	rc = clvmd_change(&change);
-	args_free(&words);
-	return rc ? STOCK_FAILED : STOCK_OK;
+	return STOCK_OK;
 }
 
 int convert_adopt_run(struct convert *c)

@@ -77,7 +77,7 @@ struct change {
 	char lost[CVW_TEXT_BYTES];	/* these parts */
 	bool was_whole;			/* and the others have all that they had */
 	char missing[4096];		/* disks that nodes do not see: "NODE UUID UUID;" */
-	bool has_made;			/* new parts are there */
+	bool has_made;			/* new parts are there, or may be */
 	struct child commit;
 	struct op *op;
 	struct host *host;

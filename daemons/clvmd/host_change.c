@@ -92,6 +92,7 @@ static int worker_start(struct host *h, struct op *op)
 
 	c->op = op;
 	c->host = h;
+	c->has_made = *c->make;
 	return child_start(&c->commit, h->loop, args, on_line, on_end, c);
 }
 
@@ -248,7 +249,7 @@ static void on_ready(struct change *c, int code, const char *text)
 		return;
 	if (code)
 		failed(c, code, text);
-	c->has_made = !code && *c->make;
+	c->has_made &= !code;		/* then it has removed them, or said so */
 	if (code || c->is_test) {
 		op_undo(c->host, op);
 		return;

@@ -142,9 +142,13 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 		r = regions_get(req, "regions", &change->region_sect, err);
 	if (!r)
 		r = regions_get(req, "wrap", &change->wrap_region_sect, err);
+	/* For what every change does besides: it sweeps, and tables follow the metadata. */
+	if (!r && !*change->words && is_set(req, "empty"))
+		(void)snprintf(change->words, sizeof(change->words), "vgck\t%s",
+			       ctl_req_get(req, "vg"));
 	if (!r && !is_one_change(change)) {
 		cm_err_set(err, "change needs words=; or adopt= or log=, or both; or leave=, with "
-			   "split= or not; or regions=");
+			   "split= or not; or regions=; or empty=1");
 		r = -EINVAL;
 	}
 	if (!r && *h->no_change) {

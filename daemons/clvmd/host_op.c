@@ -7,6 +7,7 @@
 #include <sys/random.h>
 
 #include "daemons/clvmd/host.h"
+#include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
 
 #define FAILED_NAMES_BYTES 320u	/* of nodes that failed for the same reason; cut when longer */
@@ -349,9 +350,18 @@ static void failed_text(struct host *h, const struct op *op, const struct op_nod
 	(void)snprintf(text, size, "%s: %s", names, failed->text);
 }
 
+/* All nodes fail when one has it exclusively; only that one can say where. */
+static const struct op_node *failed_to_tell(const struct op *op)
+{
+	for (uint32_t i = 0; i < op->node_count; i++)
+		if (op->node[i].code == WORK_E_EXCLUSIVE)
+			return &op->node[i];
+	return first_failed(op);
+}
+
 static void op_over(struct host *h, struct op *op)
 {
-	const struct op_node *failed = first_failed(op);
+	const struct op_node *failed = failed_to_tell(op);
 	char text[CVW_TEXT_BYTES + FAILED_NAMES_BYTES + 8];
 
 	send_simple(h, op, CVW_END);

@@ -3,6 +3,7 @@
 #include "daemons/clvmd/work.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -171,6 +172,11 @@ struct work_order work_order_read(void)
 	order.number[0] = number[0];
 	order.number[1] = number[1];
 	return order;
+}
+
+bool work_order_waits(void)
+{
+	return poll(&(struct pollfd){ .fd = STDIN_FILENO, .events = POLLIN }, 1, 0) > 0;
 }
 
 void work_say_result(const char *stage, int r, const struct work *w, const struct cm_errmsg *err)

@@ -35,6 +35,7 @@
 /* READY codes that clvmd acts on; everything else is only shown. */
 #define WORK_E_NOT_YET		(-11)	/* -EAGAIN: automatic activation: try again later */
 #define WORK_E_LOST	(-121)	/* -EREMOTEIO: a leg or the log does not answer here */
+#define WORK_E_EXCLUSIVE (-26)	/* -ETXTBSY: activate: stock lvm has it active here */
 #define WORK_E_ABSENT (-112) /* -EHOSTDOWN: text "node N": N has a cmirrord but no clvmd */
 
 /* A node's note behind "done 0": what a core log said before may not hold any more. */
@@ -101,6 +102,8 @@ struct work_order {
 	uint64_t number[2];
 };
 struct work_order work_order_read(void);
+/* Is there one, or the end of file? Does not wait, and reads nothing. */
+bool work_order_waits(void);
 
 /* Read the metadata text and find the mirror: w->mir. Checks w->dm_uuid when that is set.
  * Errors of mir.h and lvm_cmd.h, -ESTALE. */
@@ -134,8 +137,9 @@ int work_sweep(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* ---- work_table.c ---- */
 /* Is the live table one of w->mir? 0: it is, or with *@is_behind: but for parts that have been
- * taken out. -EUCLEAN with @err: no. Or errors of dmdev.h. */
-int work_table_check(const struct work *w, bool *is_behind, struct cm_errmsg *err) CM_MUST_CHECK;
+ * taken out. -EUCLEAN with @err: no. Or errors of dmdev.h. @live gets a mirror's table. */
+int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* ---- work_disks.c ---- */
 /* lvm commands of this process read no more than the VG's physical volumes from now on, and nothing

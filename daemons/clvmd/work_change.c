@@ -31,8 +31,7 @@
 #define OWN_DISKS_TRIES	3u	/* then any disk that udev takes for a physical volume */
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
-#define WITHOUT_FIRST_LEG \
-	"stays suspended until its first leg is back, or: lvconvert --repair %s/%s"
+#define WITHOUT_A_DISK	"stays suspended until its disks are back, or: lvconvert --repair %s/%s"
 
 static struct {
 	bool is_active;
@@ -49,20 +48,34 @@ static struct {
 	uint32_t cookie;
 } change;
 
-/*
- * Then the mirror stays suspended when a change fails, and is the scan's, until that disk is back
- * or a repair takes it over. A new table would not know that the leg fails, and give its errors to
- * whoever reads or writes a region that is not in sync.
- */
-static bool lacks_first_leg(const struct work *w)
+static bool lacks_disk(const struct work *w)
 {
-	return w->mir && !w->mir->is_plain && !mir_sub_is_complete(&w->mir->leg[0]);
+	struct cm_errmsg ignored;
+
+	return w->mir && !w->mir->is_plain && mir_check_complete(w->mir, &ignored);
 }
 
-static void leave_to_scan(const struct work *w)
+/* A new table would not know that it fails, and give its errors to whoever reads or writes a region
+ * that is not in sync. */
+static bool lacks_first_leg(const struct work *w)
 {
-	work_say("later %s/%s " WITHOUT_FIRST_LEG, w->vg, w->lv, w->vg, w->lv);
+	return lacks_disk(w) && !mir_sub_is_complete(&w->mir->leg[0]);
+}
+
+/*
+ * No table can be had for want of a disk. The mirror stays suspended, and is the scan's, until that
+ * is back or another change takes the mirror over: which none could while this worker waited.
+ */
+static void park(const struct work *w)
+{
+	work_say("later %s/%s " WITHOUT_A_DISK, w->vg, w->lv, w->vg, w->lv);
 	dmdev_udev_wait(&change.cookie);
+}
+
+/* Its table may be that of older metadata. */
+static bool was_parked(void)
+{
+	return change.record.phase == RECORD_CHANGING;
 }
 
 /* ---- prepare ---- */
@@ -99,10 +112,10 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 	if (r)
 		return r;
 	/* A log at rest does not say. */
-	change.has_passed_by = s.has_passed_by || change.record.phase == RECORD_CHANGING;
+	change.has_passed_by = s.has_passed_by || was_parked();
 	change.client = change.was_plain ? s.client : change.before.client;
 	/* A cmirrord that was started anew meanwhile learns of it from the new table. */
-	if (change.was_plain || s.has_log || change.record.phase == RECORD_CHANGING)
+	if (change.was_plain || s.has_log || was_parked())
 		return 0;
 	cm_err_set(err, "cmirrord does not know the log of %s/%s: lvchange --refresh %s/%s", w->vg,
 		   w->lv, w->vg, w->lv);
@@ -131,7 +144,7 @@ static int parts_look(struct work *w)
 
 static int check_record(const struct work *w, struct cm_errmsg *err)
 {
-	if (change.record.phase != RECORD_CHANGING || lacks_first_leg(w))
+	if (!was_parked() || lacks_disk(w))
 		return 0;
 	cm_err_set(err, "%s/%s is in the middle of another change here, which clvmd ends by itself",
 		   w->vg, w->lv);
@@ -160,7 +173,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 		r = check_cmirrord(w, err);
 	if (!r)
 		r = dmdev_udev_has_room(err);
-	if (change.record.phase == RECORD_CHANGING)
+	if (was_parked())
 		work_disks_only(w, true);
 	if (!r)
 		r = work_read_any(w, false, err);
@@ -250,11 +263,20 @@ static void log_note(struct work *w)
 		(void)nanosleep(&step, NULL);
 		r = cmq_status(change.before.log_uuid, &s, &ignored);
 	}
-	if (!change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload ||
-				       change.record.phase == RECORD_CHANGING))
+	if (was_parked() ? !w->mir->has_log :
+	    !change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_DOUBT);
 	else if (!r && may_write_log(&s))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
+}
+
+/* Since the metadata were read, maybe. */
+static bool first_leg_fails(void)
+{
+	struct mir_live first = { .leg_count = 1, .leg = { change.before.leg[0] } };
+	char name[CVW_TEXT_BYTES];
+
+	return !work_parts_lost(&first, name) && *name;
 }
 
 static void undo(struct work *w)
@@ -265,8 +287,8 @@ static void undo(struct work *w)
 			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
 			    s.has_failed_leg || s.needs_reload);
 
-	if (lacks_first_leg(w)) {
-		leave_to_scan(w);
+	if (was_parked() || lacks_first_leg(w) || (with_reload && first_leg_fails())) {
+		park(w);
 		return;
 	}
 	(void)log_rest(false, &ignored);
@@ -388,17 +410,19 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, uint64_t seqno, 
  *
  * That a core log is in sync holds for a moment: others write meanwhile, and when the last of them
  * has died, nobody else knows where. While one lives it tells.
+ *
+ * Returns 0, or -ENODEV when it is parked.
  */
-static void resume_new(struct work *w, bool is_synced, uint64_t seqno)
+static int resume_new(struct work *w, bool is_synced, uint64_t seqno)
 {
 	static const struct timespec second = { .tv_sec = 1 };
 	struct cm_errmsg err = { .text = "" }, last = { .text = "" };
 	uint64_t until_ms = is_synced ? cm_clock_ms() + SYNC_FOR_MS : 0;
 
 	for (unsigned int n = 0; try_resume(w, until_ms, seqno, n % 2, &err); n++) {
-		if (!seqno && lacks_first_leg(w)) {
-			leave_to_scan(w);
-			return;
+		if (lacks_disk(w) && (!seqno || n % 2)) {	/* and lvm has looked for it */
+			park(w);
+			return -ENODEV;
 		}
 		if (strcmp(err.text, last.text))
 			work_say("log %s/%s stays suspended here, trying again: %s", w->vg, w->lv,
@@ -406,13 +430,14 @@ static void resume_new(struct work *w, bool is_synced, uint64_t seqno)
 		last = err;
 		(void)nanosleep(&second, NULL);
 	}
+	return 0;
 }
 
-static void resume_alone(struct work *w)
+static int resume_alone(struct work *w)
 {
 	work_say("log %s/%s is suspended, and who led the change is gone: the metadata will tell",
 		 w->vg, w->lv);
-	resume_new(w, false, 0);
+	return resume_new(w, false, 0);
 }
 
 /* Its worker may have died before it had suspended the mirror, and a resume would do that with a
@@ -459,8 +484,8 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	r = suspend_alone(&w, err);
 	if (!r && try_resume(&w, 0, 0, true, err))
 		r = -EAGAIN;	/* whatever it was, the device is there */
-	if (r && lacks_first_leg(&w))
-		cm_err_set(err, "it " WITHOUT_FIRST_LEG, w.vg, w.lv);
+	if (r && lacks_disk(&w))
+		cm_err_set(err, "it " WITHOUT_A_DISK, w.vg, w.lv);
 	mir_free(w.mir);
 	vgtext_pvs_free(w.pvs);
 	return r;
@@ -492,11 +517,14 @@ static int change_run(struct work *w)
 		return 0;
 	}
 	if (change.is_active && !strcmp(order.word, "resume"))
-		resume_new(w, order.number[0], order.number[1]);
+		r = resume_new(w, order.number[0], order.number[1]);
 	else if (change.is_active)
-		resume_alone(w);
-	work_say_result("done", 0, w, &err);
-	return 0;
+		r = resume_alone(w);
+	if (r)
+		cm_err_set(&err, "%s/%s %s" WITHOUT_A_DISK, w->vg, w->lv,
+			   order.number[1] ? "is changed, and " : "", w->vg, w->lv);
+	work_say_result("done", r, w, &err);
+	return r;
 }
 
 const struct work_ops work_change_ops = {

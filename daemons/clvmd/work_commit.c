@@ -42,6 +42,12 @@ static struct {
 	struct lvm_size size;		/* that the trial has said; zero = nothing */
 } commit;
 
+/* NULL for "", too: an argument that was not given. */
+static const char *given(const char *arg)
+{
+	return arg && *arg ? arg : NULL;
+}
+
 /* ---- the stock command ---- */
 
 static void say_line(void *ctx, const char *text)
@@ -72,8 +78,13 @@ static int parts_make(struct work *w, struct cm_errmsg *err)
 	char *copy, *next;
 	int r = 0;
 
-	if (!w->make || !*w->make)
+	if (!given(w->make))
 		return 0;
+	/* t0: the change is taken back; t1: the sweep finds nothing; t2: we get the lock. */
+	if (work_order_waits()) {
+		cm_err_set(err, "the change has been taken back");
+		return -ECANCELED;
+	}
 	copy = next = strdup(w->make);
 	if (!copy)
 		return -ENOMEM;
@@ -142,12 +153,6 @@ static int new_log_prepare(const struct work *w, const char *text, struct cm_err
 	}
 	bits_free(&oos);
 	return r;
-}
-
-/* NULL for "", too: an argument that was not given. */
-static const char *given(const char *arg)
-{
-	return arg && *arg ? arg : NULL;
 }
 
 /* It may be the only good one: who has asked without `insync` has meant another. */
@@ -345,10 +350,51 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 	return -EAGAIN;
 }
 
+/* 0 or as work_table_check() and check_members(). */
+static int running_look(struct work *w, struct cm_errmsg *err)
+{
+	struct cmq_status s;
+	int r = work_table_check(w, &commit.live, &commit.is_behind, err);
+
+	if (r || (w->mir->is_plain && !commit.is_behind))
+		return r;
+	r = check_members(w, &s, err);
+	commit.was_synced = !r && s.region_count && s.in_sync_count == s.region_count &&
+			    !s.unproven_count && !commit.is_behind;
+	return r;
+}
+
+/*
+ * t0: a change is committed; t1: a disk dies, and the mirror is parked (work_change.c) with the
+ * table of before; t2: this repair. The log of that table may be somebody else's extents by now.
+ */
+static int parked_look(struct work *w, struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+	struct cmq_status s;
+	struct act act;
+	int r;
+
+	if (!strstr(w->words, "\t--repair")) {
+		cm_err_set(err, "%s/%s lacks a disk here: lvconvert --repair %s/%s first", w->vg,
+			   w->lv, w->vg, w->lv);
+		return -ENODEV;
+	}
+	(void)snprintf(commit.live.log_uuid, sizeof(commit.live.log_uuid), "%s", mir->log_uuid);
+	r = check_members(w, &s, err);
+	if (r || !mir->has_log || !mir_sub_is_complete(&mir->log))
+		return r;
+	act_init(&act, mir);
+	r = act_log_reshape(&act, err);
+	act_settle(&act);
+	commit.live.log = act.devs.log;
+	return r;
+}
+
 static int check_here(struct work *w, struct cm_errmsg *err)
 {
 	struct dmdev_info info;
-	struct cmq_status s;
+	struct record rec;
 	int r = dmdev_info(w->dm_uuid, &info, err);
 
 	if (r)
@@ -358,16 +404,10 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 			   w->lv);
 		return -ENODEV;
 	}
-	r = work_table_check(w, &commit.is_behind, err);
+	r = !record_read(w->dm_uuid, &rec) && rec.phase == RECORD_CHANGING ? parked_look(w, err) :
+									     running_look(w, err);
 	if (r || (w->mir->is_plain && !commit.is_behind))
 		return r;
-	r = act_probe(w->dm_uuid, &info, &commit.live, err);
-	if (!r)
-		r = check_members(w, &s, err);
-	if (r)
-		return r;
-	commit.was_synced = s.region_count && s.in_sync_count == s.region_count &&
-			    !s.unproven_count && !commit.is_behind;
 	if (!w->wants_sync || commit.was_synced)
 		return 0;
 	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
@@ -504,7 +544,8 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 	const struct mir *mir = w->mir;
 	int r;
 
-	if (!mir->is_plain && mir->has_log && !log_look(mir, commit.live.log, oos, err))
+	if (!mir->is_plain && mir->has_log && commit.live.log.major &&
+	    !log_look(mir, commit.live.log, oos, err))
 		return 0;
 	r = bits_alloc(oos, mir->is_plain ? 1 : mir_region_count(mir));
 	if (!r)
@@ -617,7 +658,8 @@ static int log_after(const struct work *w, struct before *before, struct cm_errm
 	if (!r)
 		r = log_tell(mir, commit.act.devs.log, &oos, is_new, err);
 	bits_free(&oos);
-	return r;
+	/* One that is only cut anew says that nothing is in sync; and its disk may be dead. */
+	return is_new || has_news ? r : 0;
 }
 
 /*

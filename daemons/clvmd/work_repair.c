@@ -85,26 +85,28 @@ static void reply_ignore(void *ctx, const char *key, const char *value)
 	(void)value;
 }
 
-/* A change whose command changes nothing. */
 static int tables_catch_up(const struct work *w, struct cm_errmsg *err)
 {
-	char request[4 * CVW_NAME_BYTES];
+	char request[CTL_REQ_MAX] = "change empty=1";
+	int r = ctl_req_add(request, sizeof(request), "vg", w->vg);
 
+	if (!r)
+		r = ctl_req_add(request, sizeof(request), "lv", w->lv);
+	CM_ASSERT(!r);
 	work_say("log stock lvm has taken out what is lost: the tables follow");
-	(void)snprintf(request, sizeof(request), "change vg=%s lv=%s words=\"vgck\t%s\"", w->vg,
-		       w->lv, w->vg);
 	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, reply_ignore, NULL, err);
 }
 
 static int repair_prepare(struct work *w, struct cm_errmsg *err)
 {
+	struct mir_live live;
 	bool is_behind;
 	int r = work_read_any(w, false, err);
 
 	if (!r)
 		r = check_active(w, err);
 	if (!r)
-		r = work_table_check(w, &is_behind, err);
+		r = work_table_check(w, &live, &is_behind, err);
 	return r ? r : is_behind ? tables_catch_up(w, err) : repair_by_policy(w, err);
 }
 

@@ -63,11 +63,11 @@ static int refuse(const struct work *w, struct cm_errmsg *err)
 	return -EUCLEAN;
 }
 
-int work_table_check(const struct work *w, bool *is_behind, struct cm_errmsg *err)
+int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
+		     struct cm_errmsg *err)
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
 	const struct mir *mir = w->mir;
-	struct mir_live live;
 	uint64_t len_sect;
 	int r = dmdev_table(w->dm_uuid, type, params, &len_sect, err);
 
@@ -76,11 +76,11 @@ int work_table_check(const struct work *w, bool *is_behind, struct cm_errmsg *er
 		return r;
 	if (strcmp(type, "mirror"))
 		return mir->is_plain ? 0 : refuse(w, err);
-	if (mir_line_parse(params, &live) || len_sect != mir->len_sect)
+	if (mir_line_parse(params, live) || len_sect != mir->len_sect)
 		return refuse(w, err);
-	if (mir->is_plain ? !has_as_leg(&live, &mir->self) :
-			    !has_all_parts(&live, mir) || has_other_regions(&live, mir))
+	if (mir->is_plain ? !has_as_leg(live, &mir->self) :
+			    !has_all_parts(live, mir) || has_other_regions(live, mir))
 		return refuse(w, err);
-	*is_behind = live.leg_count != mir->leg_count || live.has_log != mir->has_log;
+	*is_behind = live->leg_count != mir->leg_count || live->has_log != mir->has_log;
 	return 0;
 }

@@ -97,7 +97,7 @@ static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg 
 	if (!live.is_ours) {
 		cm_err_set(err, "%s/%s is active exclusively here: lvchange -an %s/%s first", w->vg,
 			   w->lv, w->vg, w->lv);
-		return -EBUSY;
+		return WORK_E_EXCLUSIVE;
 	}
 	up.was_active = true;
 	return 0;

@@ -27,6 +27,22 @@ for victim in commit1 workers1 clvmd1; do
 	cut_short $victim
 done
 
+echo "taken back while the parts are being made, and before"
+for moment in 'dmsetup info vg-data_mlog-new' "pgrep -f '^clvmd --worker commit'"; do
+	ready_held lvconvert -m1 vg/data
+	bg 1 stop "until $moment; do :; done > /dev/null 2>&1
+		pkill -STOP -f '^clvmd --worker commit'"
+	worker2_signal STOP
+	ready_release
+	bg_wait stop
+	worker2_signal KILL
+	! bg_wait change 100 || die "the change has come through"
+	sleep 4
+	on 1 "pkill -CONT -f '^clvmd --worker commit'"
+	wait_for 60 "its end" on 1 "! pgrep -f '^clvmd --worker commit'"
+	wait_for 60 "the sweep" check_swept
+done
+
 echo "the command itself is not needed for the end"
 change_held lvconvert -m1 vg/data
 on 1 pkill -KILL -x lvconvert

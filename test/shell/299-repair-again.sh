@@ -34,7 +34,7 @@ wait_for 100 "the next repair" has_legs 2
 monitoring 0
 is_repaired
 
-advice='until its first leg is back, or: lvconvert --repair vg/data'
+advice='until its disks are back, or: lvconvert --repair vg/data'
 before=$(said_count 2 "$advice")
 repair_dies data_mimage_0 commit1
 wait_for 30 "a line in the journal" said_more 2 "$advice" "$before"

@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A disk dies for good in the middle of a change that is no repair. `lvconvert --repair` is all that
+# it takes: no writer sees an error, and nothing is lost. Sourced first.
+. "$RIG_SRC/test/shell/lib/table.sh"
+
+holders() { on_each "$2" "pkill -$1 -f '^clvmd --worker change'"; }
+committer() { on 1 "pkill -$1 -f '^clvmd --worker commit'"; }
+seqno() { on 1 lvm vgs --nolocking --noheadings -o vg_seqno vg; }
+has_committed() { [ "$(seqno)" -gt "$1" ]; }
+
+# The disk of PART, which need not have a device yet, nor the VG be free: 1, 2, ... the legs, then
+# the log.
+part_dies() {
+	local lvs='lvm lvs -a --nolocking --noheadings' part disk
+	part=$(on 1 "$lvs -o devices,mirror_log vg/data" | grep -oE 'data_\w+' | sed -n "$1p")
+	disk=$(on 1 "$lvs -o devices vg/$part" | grep -om1 '/dev/ubd.')
+	on 1 "dd if=/dev/zero of=$disk bs=4k count=1 oflag=direct conv=notrunc status=none"
+	[ -z "$(get_table 2 "vg/$part")" ] ||
+		part_is "1 2 3" "$part" "0 $(part_sectors "$part") error"
+}
+
+# lost_when_PHASE PART COMMAND...: the job `change` is left to end.
+lost_when_ready() { # node 2 writes yet
+	change_held "${@:2}"
+	part_dies "$1"
+	sleep 1
+	worker2_signal CONT
+}
+lost_when_committed() {
+	local n seqno before=()
+	for n in 2 3; do before[n]=$(said_count $n 'change vg/data: done'); done
+	change_held "${@:2}"
+	committer STOP
+	worker2_signal CONT
+	for n in 2 3; do
+		wait_for 30 "a suspend on $n" said_more $n 'change vg/data: done' "${before[n]}"
+	done
+	holders STOP "1 2 3"
+	seqno=$(seqno)
+	committer CONT
+	wait_for 30 "the commit" has_committed "$seqno"
+	on 1 lvm vgck vg	# waits for the lock
+	part_dies "$1"
+	holders CONT "1 2 3"
+}
+
+# lost_in PHASE PART COMMAND...: of vg/data, which is removed afterwards.
+lost_in() {
+	echo "part $2 dies, $1: ${*:3}"
+	[ "$(data_has segtype)" != mirror ] || wait_sync vg/data
+	writers_start /dev/vg/data 600 2048 100
+	sleep 1
+	"lost_when_$1" "${@:2}"
+	bg_wait change 60 || :
+	on 2 lvconvert -f --repair vg/data
+	writers_stop /dev/vg/data
+	check_tables vg/data
+	on 1 vgreduce --removemissing vg
+	[ "$(data_has segtype)" != mirror ] || { wait_sync vg/data; check_legs vg/data; }
+	wait_for 60 "the sweep" check_swept
+	check_stock
+	aux_vg_clean
+}
