@@ -127,14 +127,15 @@ static void rows_read(const struct rows *rows, const struct vg_lv *lv, struct le
 	args_free(&log);
 }
 
-/* "0 4194304 41943040 2097152": an LV without regions has no last number, or 0. */
+/* "inherit normal 0 4194304 41943040 2097152": without regions there is no last number, or 0. */
 static void sizes_row(void *ctx, const char *line)
 {
 	struct legs *legs = ctx;
 	unsigned long long size[3] = { 0 };
 	unsigned int missing_count;
 
-	if (sscanf(line, " %u %llu %llu %llu", &missing_count, &size[0], &size[1], &size[2]) < 3)
+	if (sscanf(line, " %15s %15s %u %llu %llu %llu", legs->lv_alloc, legs->vg_alloc,
+		   &missing_count, &size[0], &size[1], &size[2]) < 5)
 		return;
 	legs->is_vg_partial = missing_count != 0;
 	legs->extent_bytes = size[0];
@@ -155,7 +156,8 @@ static void sizes_read(const struct vg_lv *lv, const struct opts *opts, struct l
 		args_add(&words, "--units=b");
 		args_add(&words, "--nosuffix");
 		args_add(&words, "--separator= ");
-		args_add(&words, "--options=vg_missing_pv_count,vg_extent_size,lv_size,regionsize");
+		args_add(&words, "--options=lv_allocation_policy,vg_allocation_policy,"
+				 "vg_missing_pv_count,vg_extent_size,lv_size,regionsize");
 		vg_report_words(opts, &words);
 		opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
 		args_addf(&words, "%s/%s", lv->vg, lv->lv);

@@ -28,6 +28,7 @@ struct legs {
 	const char *unknown; /* the last argument that means none, or NULL */
 	uint64_t extent_bytes, lv_bytes;
 	uint64_t region_bytes; /* 0 for a linear LV */
+	char lv_alloc[16], vg_alloc[16]; /* allocation policies, as lvm(8) calls them */
 	struct args lv; /* all LVs of the VG, hidden ones too */
 };
 

@@ -274,8 +274,7 @@ static int activate_rest(const struct create *create)
 				       clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL_AUTO) ?
 			       STOCK_FAILED :
 			       STOCK_OK;
-	return clvmd_activate(lv->vg, lv->lv, CLVMD_ALL) ? STOCK_FAILED :
-							   act_monitor(lv, &create->opts);
+	return clvmd_activate(lv->vg, lv->lv, CLVMD_ALL) ? STOCK_FAILED : STOCK_OK;
 }
 
 /*
@@ -300,6 +299,8 @@ static int activate_and_wipe(const struct create *create)
 	code = interrupted(create);
 	if (code == STOCK_OK)
 		code = activate_rest(create);
+	if (code == STOCK_OK)
+		code = act_monitor(lv, &create->opts);
 	return code == STOCK_OK ? interrupted(create) : code;
 }
 

@@ -16,7 +16,8 @@ struct pvs {
 	size_t count;
 	const struct legs *legs;
 	const struct opts *opts; /* PVs are its arguments after the first */
-	bool uses_any; /* --alloc anywhere */
+	const char *alloc; /* as typed, or the mirror's own policy */
+	bool uses_any; /* that is, or inherits, `anywhere` */
 	bool *found; /* each of those arguments */
 	struct args words; /* of word_for() */
 };
@@ -220,12 +221,15 @@ static const char *name_add(const struct vg_lv *lv, const struct legs *legs, con
 
 /* All of one more command but its PVs. */
 static void command_add(const struct vg_lv *lv, uint64_t extent_count, unsigned int stripes,
-			const struct opts *opts, const char *name, struct args *words)
+			const struct pvs *pvs, const char *name, struct args *words)
 {
+	const struct opts *opts = pvs->opts;
+
 	if (words->count)
 		args_add(words, ";");
 	args_add(words, "lvcreate");
-	opts_emit_only(opts, "alloc autobackup " OPTS_BUT_CONFIG, words);
+	args_addf(words, "--alloc=%s", pvs->alloc);
+	opts_emit_only(opts, "autobackup " OPTS_BUT_CONFIG, words);
 	layout_add(opts, stripes, words);
 	args_add(words, "--activate=n");
 	args_add(words, "--setactivationskip=y");	/* nor by vgchange -ay, on any node */
@@ -275,7 +279,7 @@ static int legs_plan(const struct vg_lv *lv, unsigned int count, struct pvs *pvs
 	if (!stripes)
 		return STOCK_INVALID;
 	while (count--) {
-		command_add(lv, legs->extent_count, stripes, pvs->opts,
+		command_add(lv, legs->extent_count, stripes, pvs,
 			    name_add(lv, legs, MIR_NEW_LEG, &new->leg), &new->make);
 		if (!room_find(lv, legs, stripes, pvs, &new->make))
 			return STOCK_FAILED;
@@ -286,11 +290,11 @@ static int legs_plan(const struct vg_lv *lv, unsigned int count, struct pvs *pvs
 static int pvs_open(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 		    struct pvs *pvs)
 {
-	const char *alloc = opts_value(opts, "alloc");
+	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
 
-	*pvs = (struct pvs){ .legs = legs, .opts = opts };
+	*pvs = (struct pvs){ .legs = legs, .opts = opts, .alloc = alloc };
 	pvs->found = cmlvm_alloc(opts->positional_count + 1, sizeof(*pvs->found));
-	pvs->uses_any = alloc && !strcmp(alloc, "anywhere");
+	pvs->uses_any = !strcmp(strcmp(alloc, "inherit") ? alloc : legs->vg_alloc, "anywhere");
 	return pvs_read(lv, pvs);
 }
 
@@ -377,8 +381,7 @@ static int log_plan(const struct vg_lv *lv, unsigned int new_leg_count, struct p
 			lv->vg, lv->lv, (unsigned long long)count);
 		return STOCK_FAILED;
 	}
-	command_add(lv, count, 1, pvs->opts, name_add(lv, legs, MIR_NEW_LOG, &new->log),
-		    &new->make);
+	command_add(lv, count, 1, pvs, name_add(lv, legs, MIR_NEW_LOG, &new->log), &new->make);
 	args_add(&new->make, pv->word);
 	pvs->pv[pv - pvs->pv].free_count -= count;
 	pvs->pv[pv - pvs->pv].holds_log = true;

@@ -197,7 +197,7 @@ bool opts_has_any(const struct opts *opts, const char *names)
 void opts_without(const struct opts *opts, const char *without, struct opts *out)
 {
 	*out = *opts;
-	out->given = cmlvm_alloc(opts->given_count + 1, sizeof(*out->given));
+	out->given = cmlvm_alloc(opts->given_count, sizeof(*out->given));
 	out->given_count = 0;
 	for (size_t i = 0; i < opts->given_count; i++)
 		if (!words_hold(without, opts->given[i].name))

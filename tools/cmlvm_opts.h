@@ -74,7 +74,7 @@ bool opts_has_any(const struct opts *opts, const char *names);
 /* Append to @args every option that was given, in order, but those in the space-separated @without.
  */
 void opts_emit_without(const struct opts *opts, const char *without, struct args *args);
-/* @out is @opts but these, with room for one more. free(out->given); all else belongs to @opts. */
+/* @out is @opts but these. free(out->given); all else belongs to @opts. */
 void opts_without(const struct opts *opts, const char *without, struct opts *out);
 /* Append only those in @with. */
 void opts_emit_only(const struct opts *opts, const char *with, struct args *args);

@@ -18,6 +18,9 @@ static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
 	for (size_t i = 0; i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 
+		/* Nobody else here knows of other nodes. */
+		if (vg_lv_is_ours(lv) && lv->lock == VG_LOCK_DLM && clvmd_ping())
+			return true;
 		if (!change_is_live(lv))
 			continue;
 		fprintf(stderr, "  %s/%s is active in shared mode, and would go on writing where "

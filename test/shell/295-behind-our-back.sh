@@ -57,6 +57,9 @@ again
 
 echo "stock lvm: where it is active, and where it is not"
 on 3 lvchange -aln vg/data
+on 3 'vgcfgbackup -f /tmp/now vg; pkill -KILL -o -x clvmd'
+check_refusal 3 'clvmd does not run' vgcfgrestore -y -f /tmp/now vg
+on 3 clvmd
 lose data_mimage_1 "1 2"
 stock_harmless vg/data vgreduce --removemissing --force vg
 on 3 lvm vgreduce --removemissing --force vg

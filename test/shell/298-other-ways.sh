@@ -34,3 +34,9 @@ step lvconvert -m1 --corelog vg/data /dev/ubdb:10-11 /dev/ubdb:20 /dev/ubdd:30+3
 	"/dev/ubdb:10-11 /dev/ubdb:20-20 /dev/ubdd:30-32" ]
 writers_good /dev/vg/data
 check_legs vg/data
+
+for how in sy ly ay; do
+	on 1 lvcreate -y -m1 -l1 -a$how --monitor n -n quiet vg
+	on 1 'ls /run/cmirror/clvmd/*.unmonitored'
+	on 1 lvremove -y vg/quiet
+done

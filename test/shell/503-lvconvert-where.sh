@@ -34,6 +34,13 @@ check_refusal 1 'multiple' lvconvert -m+1 --stripes 3 vg/data
 check_refusal 1 '1 to 8' lvconvert -m8 vg/data
 check_shape vg/data 2 disk
 
+# the mirror's own policy counts as --alloc does
+on 1 lvchange --alloc anywhere vg/data
+on 1 lvconvert -m+1 vg/data /dev/ubdb
+on 1 lvconvert -m-1 vg/data
+on 1 lvchange --alloc inherit vg/data
+check_legs_on vg/data /dev/ubdb /dev/ubde
+
 # every extent in use: legs can go all the same
 on 1 lvcreate -qq -an -Zn -Wn -y -n full -l 100%FREE vg
 check_refusal 1 'nsufficient' lvconvert -m+1 vg/data
