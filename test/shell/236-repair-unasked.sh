@@ -19,12 +19,6 @@ journal_says() { wait_for 60 "a line in the journal" is_said "$1"; }
 repairs() { journals_have 'repair vg/data: done'; }
 is_linear() { [ "$(get_lv 1 vg/data segtype)" = linear ]; }
 has_no_log() { [ -z "$(get_lv 1 vg/data mirror_log)" ]; }
-writers_end() {
-	local n
-	writers_wait 120
-	for n in 1 2 3; do writers_check "$n" /dev/vg/data; done
-	rm -f "$RIG_DIR/writers"
-}
 
 configure 1 'repair_delay = 5'
 mirror data 40M
@@ -37,13 +31,13 @@ journal_says 'is not repaired: .* n2 vg-data_mimage_0: '
 part_is 2 data_mimage_0 "$table"
 on 2 mv /run/lvm.conf /etc/lvm/lvm.conf
 [ "$(get_lv 1 vg/data stripes)" = 2 ] || die "a leg is gone that only one node had lost"
-writers_end
+writers_end /dev/vg/data
 wait_sync vg/data
 sleep 5		# until every clvmd has seen it
 writers_start /dev/vg/data 20 2048 100
 disk_dies data_mimage_0
 wait_for 60 "the repair" is_linear
-writers_end
+writers_end /dev/vg/data
 check_tables vg/data
 [ "$(repairs)" = 1 ] || die "$(repairs) repairs of one disk"
 
@@ -58,7 +52,7 @@ disk_dies data_mlog
 journal_says 'is not repaired: .*n2: vg/data is not monitored'
 on 2 vgchange --monitor y vg
 wait_for 120 "the repair" has_no_log
-writers_end
+writers_end /dev/vg/data
 [ "$(repairs)" = 2 ] || die "$(repairs) repairs of two disks"
 wait_sync vg/data
 check_legs vg/data
@@ -80,7 +74,7 @@ journal_says 'is not repaired: .*has lost its first leg, and the others may lack
 on 1 "dd if=/host/head of=$disk bs=4k count=1 oflag=direct conv=notrunc status=none"
 part_is "$(rig_live)" data_mimage_0 "$table"
 throttle 100
-writers_end
+writers_end /dev/vg/data
 wait_sync vg/data
 check_legs vg/data
 configure 0 ''

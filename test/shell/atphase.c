@@ -10,7 +10,7 @@
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again
  * and MS milliseconds later. Looks every millisecond, for 60 s at most. Exit status: 124 when that
- * moment does not come; else it becomes the command.
+ * moment does not come; else it becomes the command. ATPHASE_VERB: another operation of clvmd.
  */
 #include <fcntl.h>
 #include <glob.h>
@@ -62,8 +62,9 @@ static bool is_in_hand(const char *uuid)
 /* And not a refresh, which clvmd tries again and again while a part is lost. */
 static bool change_runs(void)
 {
-	static const char words[] = "clvmd\0--worker\0change";
-	char got[sizeof(words)];
+	static const char words[] = "clvmd\0--worker";
+	const char *verb = getenv("ATPHASE_VERB");
+	char got[sizeof(words) + 16];
 	bool runs = false;
 	glob_t all;
 
@@ -73,7 +74,8 @@ static bool change_runs(void)
 		int fd = open(all.gl_pathv[i], O_RDONLY);
 
 		runs = read(fd, got, sizeof(got)) == sizeof(got) &&
-		       !memcmp(got, words, sizeof(got));
+		       !memcmp(got, words, sizeof(words)) &&
+		       !strncmp(got + sizeof(words), verb ? verb : "change", 16);
 		close(fd);
 	}
 	globfree(&all);

@@ -13,6 +13,8 @@
 #         cmirrord1, cmirrord2	cmirrord there
 #         commit1	the one with the VG's lock
 
+change_verb=change # of clvmd's workers
+
 fault_change() {
 	on 1 "$@"
 }
@@ -20,6 +22,7 @@ fault_change() {
 # The end of a node: at once, from inside. The worker with the VG's lock is started only when all
 # are prepared; and late in a change a worker may have ended by itself, which is said.
 victim_command() { # victim_command VICTIM PHASE:MS
+	local kill='chrt -f 1 pkill -KILL' # the victim does not go on while it is looked for
 	case $1,$2 in
 	commit*,prepared:*)
 		echo "until $(victim_command "$1" -); do :; done"
@@ -30,11 +33,11 @@ victim_command() { # victim_command VICTIM PHASE:MS
 	esac
 	case $1 in
 	leader | other) echo 'echo 1 > /proc/sys/kernel/sysrq; echo o > /proc/sysrq-trigger' ;;
-	clvmd*) echo 'pkill -KILL -o -x clvmd; sleep 3; clvmd' ;;
+	clvmd*) echo "$kill -o -x clvmd; sleep 3; clvmd" ;;
 	cmirrord*) echo 'kill -KILL $(cat /run/cmirrord.pid); sleep 1; cmirrord' ;;
-	workers*) echo 'pkill -KILL clvmd; sleep 3; clvmd' ;;
-	holder*) echo 'pkill -KILL -f "^clvmd --worker change"' ;;
-	commit*) echo 'pkill -KILL -f "^clvmd --worker commit"' ;;
+	workers*) echo "$kill clvmd; sleep 3; clvmd" ;;
+	holder*) echo "$kill -f '^clvmd --worker $change_verb'" ;;
+	commit*) echo "$kill -f '^clvmd --worker commit'" ;;
 	esac
 }
 victim_node() {
@@ -45,7 +48,7 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 	local victim=$1 phase=$2 ms=$3 node before start_ms
 	shift 3
 	node=$(victim_node "$victim") before=$(fencings "$node") start_ms=$(now_ms)
-	bg "$node" victim atphase vg-data "$phase" "$ms" \
+	bg "$node" victim env ATPHASE_VERB=$change_verb atphase vg-data "$phase" "$ms" \
 		sh -c "$(victim_command "$victim" "$phase:$ms")"
 	bg 1 change "$@"
 	case $victim in
@@ -124,14 +127,19 @@ step() {
 }
 in_sync() { check_synced vg/data || die "$1 has cost a copy"; }
 
-# writers_stop DEV: they have waited for a lost disk; they go on, end now, and nothing is lost.
-writers_stop() {
+# writers_end DEV: when they have ended, nothing is lost.
+writers_end() {
 	local n
-	sleep 2
-	on_each "$(sort -u "$RIG_DIR/writers")" pkill -TERM -x verify
 	writers_wait 120
 	for n in $(sort -u "$RIG_DIR/writers"); do writers_check "$n" "$1"; done
 	rm "$RIG_DIR/writers"
+}
+
+# writers_stop DEV: they have waited for a lost disk; they go on, end now, and nothing is lost.
+writers_stop() {
+	sleep 2
+	on_each "$(sort -u "$RIG_DIR/writers")" pkill -TERM -x verify
+	writers_end "$1"
 }
 
 # writers_good DEV: the writers, which have gone on over all changes, end now; none was kept waiting

@@ -11,6 +11,7 @@
 # waited: until the last fencing, or until a disk was well again.
 
 episode_secs=25		# the writers write for that long
+episode_unaided=	# not empty: nothing is started or activated afterwards, unless a node has died
 episode_rate=100	# so many writes a second and node
 episode_before=3	# seconds of writing before the fault
 episode_joiner=
@@ -266,7 +267,7 @@ episode() {
 	done
 	join_end
 	stalls_check
-	episode_mend
+	[[ $episode_unaided && -z $dead ]] || episode_mend
 	for n in $(rig_live); do wait_sync vg/data 120 "$n"; done
 	for n in $(rig_live); do writers_check "$n" /dev/vg/data; done
 	check_legs vg/data

@@ -80,12 +80,14 @@ change_table() {
 	local victim phase count=0 all
 	all=$(echo {cmirrord,holder,workers,clvmd}{2,1} commit1 leader other)
 	episode_secs=900 episode_before=1 # until it is over, however slow the machine
+	episode_unaided=1
 	mirror data 40M
 	wait_sync vg/data
 	for victim in ${CM_VICTIMS-$all}; do
 		for phase in ${CM_PHASES-$(phases_of "$victim")}; do
 			change_from
 			episode table_cell "$victim" "${phase%:*}" "${phase#*:}"
+			check_active vg/data "1 2 3"
 			check_tables vg/data
 			check_stock
 			count=$((count + 1))
