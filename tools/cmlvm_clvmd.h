@@ -79,7 +79,8 @@ struct clvmd_change {
 	/* NULL: that the log has no room for the mirror as it would be is a failure like others.
 	 * Else it is said here, zeroed before, and nowhere else. */
 	struct clvmd_room *room;
-	bool is_empty; /* in place of all that: what earlier changes have left is removed */
+	/* No command and no edit: strays are removed; with @brings_new_legs all is copied anew. */
+	bool is_empty;
 };
 
 /*

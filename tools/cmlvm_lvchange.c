@@ -48,6 +48,22 @@ static int tag_half_made(const struct vg_lv *lv, bool is_on, const struct opts *
 			 opts);
 }
 
+/* A change like others, and so whoever dies in it, the mirror runs on. */
+static int resync_live(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct clvmd_change change = {
+		.vg = lv->vg, .lv = lv->lv, .is_empty = true, .brings_new_legs = true,
+		.config = opts_value(opts, "config"),
+	};
+
+	if (opts_has(opts, "yes") ||
+	    ask_yes("Do you really want to copy all of %s/%s anew from its first leg", lv->vg,
+		    lv->lv))
+		return clvmd_change(&change) ? STOCK_FAILED : STOCK_OK;
+	fprintf(stderr, "  Logical volume %s/%s not resynced.\n", lv->vg, lv->lv);
+	return STOCK_FAILED;
+}
+
 /* All regions out of sync: a fresh log while nobody has it open. A core log starts that way by
  * itself. */
 static int resync(const struct vg_lv *lv, const struct opts *opts)
@@ -59,6 +75,8 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_OK;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--resync", lv, opts);
+	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made)
+		return resync_live(lv, opts);
 	was_active = clvmd_is_active(lv->vg, lv->lv);
 	if (was_active && !opts_has(opts, "yes") &&
 	    !ask_yes("Do you really want to deactivate logical volume %s/%s on all nodes to resync "

@@ -681,11 +681,12 @@ static void insist(const struct work *w, const struct cm_errmsg *err)
 static int change_metadata(struct work *w, struct before *before, struct cm_errmsg *err)
 {
 	int r = words_run(w, false, err);
+	bool is_resync = !r && w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
 	struct cm_errmsg why;
 
 	while (work_read_disks(w, before->seqno, &why) && work_read_any(w, true, &why))
 		insist(w, &why);
-	if (w->mir->seqno == before->seqno) {
+	if (w->mir->seqno == before->seqno && !is_resync) {
 		log_restore(w, &before->oos);
 		return r || commit.is_behind ? r : -ECANCELED;	/* nothing was to be done */
 	}

@@ -13,11 +13,20 @@ check_synced vg/data 1
 check_refusal 2 'raid' lvchange --syncaction check vg/data
 fails on 2 "lvchange --resync vg/data < /dev/null"
 check_synced vg/data 1
-on 2 lvchange -y --resync vg/data
-check_active vg/data "1 2 3"
-wait_sync vg/data
-writers_check 3 /dev/vg/data
-check_legs vg/data
+resync() {
+	plant 1 vg/data_mimage_1 3
+	on 2 lvchange -y --resync vg/data
+	check_active vg/data "1 2 3"
+	wait_sync vg/data
+	writers_check 3 /dev/vg/data
+	check_legs vg/data
+}
+for log in core disk; do
+	on 1 lvconvert --mirrorlog $log vg/data
+	resync
+	on 2 lvchange -aln vg/data
+	resync
+done
 # one node has it for itself: nobody else makes its log anew
 on 1 lvchange -aey vg/data
 check_refusal 2 'exclusively on another node' lvchange -y --resync vg/data

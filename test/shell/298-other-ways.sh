@@ -22,8 +22,8 @@ step lvresize -y -l6 vg/data
 step lvchange --addtag some -r 512 vg/data
 [ "$(get_lv 3 vg/data lv_tags)" = some ]
 step lvchange --refresh vg/data
-check_refusal 1 'in use' lvchange -y --resync vg/data
-[ "$(get_lv 3 vg/data lv_tags)" = some ]
+step lvchange -y --resync vg/data
+wait_sync vg/data
 
 step lvconvert -m0 vg/data
 step lvconvert -m1 --corelog --alloc anywhere vg/data

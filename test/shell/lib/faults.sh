@@ -11,7 +11,7 @@
 # waited: until the last fencing, or until a disk was well again.
 
 episode_secs=25		# the writers write for that long
-episode_unaided=	# not empty: nothing is started or activated afterwards, unless a node has died
+episode_unaided=	# not empty: nothing is started or activated again unless a node has died
 episode_rate=100	# so many writes a second and node
 episode_before=3	# seconds of writing before the fault
 episode_joiner=
