@@ -142,16 +142,17 @@ static int lost_agree(struct host *h, struct op *op)
 	return -EAGAIN;
 }
 
-/* A repair goes on without one node's path: all writers may be waiting for it. */
+/* For a repair also the nodes that miss none. */
 static void missing_collect(struct host *h, struct op *op)
 {
 	struct change *c = op->change;
+	bool is_repair = strstr(c->words, "\t--repair");
 	size_t len = 0;
 
-	for (uint32_t i = 0; i < op->node_count && !strstr(c->words, "\t--repair"); i++) {
+	for (uint32_t i = 0; i < op->node_count; i++) {
 		const struct op_node *node = &op->node[i];
 
-		if (!*node->text || !strcmp(node->text, WORK_NOTE_ABSENT) ||
+		if ((!*node->text && !is_repair) || !strcmp(node->text, WORK_NOTE_ABSENT) ||
 		    len + CVW_TEXT_BYTES + 128 > sizeof(c->missing))
 			continue;
 		len += (size_t)snprintf(c->missing + len, sizeof(c->missing) - len, "%.99s %s;",

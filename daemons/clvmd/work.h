@@ -152,6 +152,8 @@ void work_disks_note(struct work *w);
  * -ENODEV with @err: a node does not see a disk of it. */
 int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* Of a repair. -ENODEV with @err: the first leg is missing here, and another node sees it. */
+int work_disks_check_first(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * One operation at a time on one mirror of this node: take its lock file, which this process has

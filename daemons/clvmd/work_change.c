@@ -31,7 +31,6 @@
 #define OWN_DISKS_TRIES	3u	/* then any disk that udev takes for a physical volume */
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
-#define WITHOUT_A_DISK	"stays suspended until its disks are back, or: lvconvert --repair %s/%s"
 
 static struct {
 	bool is_active;
@@ -52,14 +51,28 @@ static bool lacks_disk(const struct work *w)
 {
 	struct cm_errmsg ignored;
 
-	return w->mir && !w->mir->is_plain && mir_check_complete(w->mir, &ignored);
+	if (w->mir && w->mir->is_plain)
+		return !mir_sub_is_complete(&w->mir->self);
+	return w->mir && mir_check_complete(w->mir, &ignored);
 }
 
 /* A new table would not know that it fails, and give its errors to whoever reads or writes a region
  * that is not in sync. */
 static bool lacks_first_leg(const struct work *w)
 {
-	return lacks_disk(w) && !mir_sub_is_complete(&w->mir->leg[0]);
+	return w->mir && !w->mir->is_plain && !mir_sub_is_complete(&w->mir->leg[0]);
+}
+
+/* Until the next call. */
+static const char *parked_text(const struct work *w)
+{
+	static struct cm_errmsg said;
+
+	if (w->mir->is_plain)
+		return "stays suspended until its disks are back: it is no mirror";
+	cm_err_set(&said, "stays suspended until its disks are back, or: lvconvert --repair %s/%s",
+		   w->vg, w->lv);
+	return said.text;
 }
 
 /*
@@ -68,7 +81,7 @@ static bool lacks_first_leg(const struct work *w)
  */
 static void park(const struct work *w)
 {
-	work_say("later %s/%s " WITHOUT_A_DISK, w->vg, w->lv, w->vg, w->lv);
+	work_say("later %s/%s %s", w->vg, w->lv, parked_text(w));
 	dmdev_udev_wait(&change.cookie);
 }
 
@@ -420,7 +433,8 @@ static int resume_new(struct work *w, bool is_synced, uint64_t seqno)
 	uint64_t until_ms = is_synced ? cm_clock_ms() + SYNC_FOR_MS : 0;
 
 	for (unsigned int n = 0; try_resume(w, until_ms, seqno, n % 2, &err); n++) {
-		if (lacks_disk(w) && (!seqno || n % 2)) {	/* and lvm has looked for it */
+		/* When lvm has looked for it; and a scan would take older metadata for final. */
+		if (lacks_disk(w) && (!seqno || n % 2) && w->mir->seqno >= seqno) {
 			park(w);
 			return -ENODEV;
 		}
@@ -485,7 +499,7 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	if (!r && try_resume(&w, 0, 0, true, err))
 		r = -EAGAIN;	/* whatever it was, the device is there */
 	if (r && lacks_disk(&w))
-		cm_err_set(err, "it " WITHOUT_A_DISK, w.vg, w.lv);
+		cm_err_set(err, "it %s", parked_text(&w));
 	mir_free(w.mir);
 	vgtext_pvs_free(w.pvs);
 	return r;
@@ -521,8 +535,8 @@ static int change_run(struct work *w)
 	else if (change.is_active)
 		r = resume_alone(w);
 	if (r)
-		cm_err_set(&err, "%s/%s %s" WITHOUT_A_DISK, w->vg, w->lv,
-			   order.number[1] ? "is changed, and " : "", w->vg, w->lv);
+		cm_err_set(&err, "%s/%s %s%s", w->vg, w->lv,
+			   order.number[1] ? "is changed, and " : "", parked_text(w));
 	work_say_result("done", r, w, &err);
 	return r;
 }

@@ -48,6 +48,11 @@ static const char *given(const char *arg)
 	return arg && *arg ? arg : NULL;
 }
 
+static bool is_repair(const struct work *w)
+{
+	return strstr(w->words, "\t--repair");
+}
+
 /* ---- the stock command ---- */
 
 static void say_line(void *ctx, const char *text)
@@ -330,10 +335,10 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 {
 	static const struct timespec second = { .tv_sec = 1 };
 	const char *uuid = commit.live.log_uuid;
-	bool is_repair = commit.is_behind || strstr(w->words, "\t--repair");
+	bool is_urgent = commit.is_behind || is_repair(w);
 	int r = cmq_status(uuid, s, err);
 
-	for (uint32_t i = 0; !r && !is_repair && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
+	for (uint32_t i = 0; !r && !is_urgent && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
 		(void)nanosleep(&second, NULL);
 		r = cmq_status(uuid, s, err);
 	}
@@ -343,7 +348,7 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 		cm_err_wrap(err, "%s/%s is active where no clvmd takes part", w->vg, w->lv);
 		return -EAGAIN;
 	}
-	if (is_repair || is_accounted(s))
+	if (is_urgent || is_accounted(s))
 		return 0;
 	cm_err_set(err, "%s/%s runs, maybe, on a node that is gone and not proven dead: start "
 		   "cmirrord and clvmd there, or have it fenced", w->vg, w->lv);
@@ -375,13 +380,15 @@ static int parked_look(struct work *w, struct cm_errmsg *err)
 	struct act act;
 	int r;
 
-	if (!strstr(w->words, "\t--repair")) {
+	if (!is_repair(w)) {
 		cm_err_set(err, "%s/%s lacks a disk here: lvconvert --repair %s/%s first", w->vg,
 			   w->lv, w->vg, w->lv);
 		return -ENODEV;
 	}
 	(void)snprintf(commit.live.log_uuid, sizeof(commit.live.log_uuid), "%s", mir->log_uuid);
-	r = check_members(w, &s, err);
+	r = work_disks_check_first(w, err);
+	if (!r)
+		r = check_members(w, &s, err);
 	if (r || !mir->has_log || !mir_sub_is_complete(&mir->log))
 		return r;
 	act_init(&act, mir);
@@ -475,13 +482,13 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 }
 
 /* Of a stock command: where new extents come to lie only lvm knows, and what lvconvert takes out is
- * no matter. */
+ * no matter. A repair goes on without one node's path: all writers may be waiting for it. */
 static int result_check(const struct work *w, struct cm_errmsg *err)
 {
 	bool has_new_extents = w->has_new_legs ||
 			       commit.size.after_extents > commit.size.before_extents;
 
-	if (!has_new_extents && !strncmp(w->words, "lvconvert", 9))
+	if (is_repair(w) || (!has_new_extents && !strncmp(w->words, "lvconvert", 9)))
 		return 0;
 	return work_disks_check(w, w->mir, has_new_extents, err);
 }

@@ -90,3 +90,33 @@ int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
 		r = sub_check(w, &next->leg[i], err);
 	return r || !next->has_log ? r : sub_check(w, &next->log, err);
 }
+
+static bool misses_any(const char *entry, size_t len, const struct mir_sub *sub)
+{
+	for (uint32_t i = 0; i < sub->seg_count; i++)
+		for (uint32_t k = 0; k < sub->seg[i].area_count; k++) {
+			const char *uuid = sub->seg[i].area[k].pv_uuid;
+
+			if (memmem(entry, len, uuid, strlen(uuid)))
+				return true;
+		}
+	return false;
+}
+
+int work_disks_check_first(const struct work *w, struct cm_errmsg *err)
+{
+	const struct mir_sub *first = &w->mir->leg[0];
+	const char *end;
+
+	if (!w->missing || w->mir->is_plain || mir_sub_is_complete(first))
+		return 0;
+	for (const char *at = w->missing; (end = strchr(at, ';')); at = end + 1) {
+		if (misses_any(at, (size_t)(end - at), first))
+			continue;
+		cm_err_set(err, "%.*s sees the first leg of %s/%s, which may be the only good one: "
+			   "bring its disk back here, or hide it from lvm there, too",
+			   (int)strcspn(at, " "), at, w->vg, w->lv);
+		return -ENODEV;
+	}
+	return 0;
+}

@@ -154,7 +154,8 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 			record_remove(w->dm_uuid);
 		return 0;
 	}
-	if (down.is_active && down.has_record) {
+	/* If we die, a scan must not resume a parked one as it is. */
+	if (down.is_active && down.has_record && former.phase != RECORD_CHANGING) {
 		down.record.phase = RECORD_STOPPING;
 		r = record_write(&down.record, err);
 	}
