@@ -75,7 +75,8 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_OK;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--resync", lv, opts);
-	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made)
+	/* cmirrord remembers a core log for as long as it has a table of that shape. */
+	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made && !lv->is_core_log)
 		return resync_live(lv, opts);
 	was_active = clvmd_is_active(lv->vg, lv->lv);
 	if (was_active && !opts_has(opts, "yes") &&

@@ -183,6 +183,8 @@ int work_parts_read(const struct mir_live *live,
 		    void *ctx) CM_MUST_CHECK;
 /* Their device-mapper names, legs first, with a blank between two. */
 int work_parts_lost(const struct mir_live *live, char names[CVW_TEXT_BYTES]) CM_MUST_CHECK;
+/* The same of the first leg alone. False without legs. */
+bool work_parts_first_fails(const struct mir_live *live);
 
 /* The record of an active mirror, as its metadata say; phase is the caller's. */
 void work_record_fill(const struct mir *mir, bool is_all, struct record *record);

@@ -283,15 +283,6 @@ static void log_note(struct work *w)
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
 }
 
-/* Since the metadata were read, maybe. */
-static bool first_leg_fails(void)
-{
-	struct mir_live first = { .leg_count = 1, .leg = { change.before.leg[0] } };
-	char name[CVW_TEXT_BYTES];
-
-	return !work_parts_lost(&first, name) && *name;
-}
-
 static void undo(struct work *w)
 {
 	struct cm_errmsg ignored;
@@ -300,7 +291,8 @@ static void undo(struct work *w)
 			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
 			    s.has_failed_leg || s.needs_reload);
 
-	if (was_parked() || lacks_first_leg(w) || (with_reload && first_leg_fails())) {
+	if (was_parked() || lacks_first_leg(w) ||
+	    (with_reload && work_parts_first_fails(&change.before))) {
 		park(w);
 		return;
 	}

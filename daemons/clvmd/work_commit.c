@@ -493,6 +493,16 @@ static int result_check(const struct work *w, struct cm_errmsg *err)
 	return work_disks_check(w, w->mir, has_new_extents, err);
 }
 
+/* With nothing in sync no other leg would be read any more. */
+static int check_source(const struct work *w, struct cm_errmsg *err)
+{
+	if (!w->has_new_legs || is_repair(w) || !work_parts_first_fails(&commit.live))
+		return 0;
+	cm_err_set(err, "the first leg of %s/%s fails, and all would be copied from it: lvconvert "
+		   "--repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
+	return -EIO;
+}
+
 static int commit_prepare(struct work *w, struct cm_errmsg *err)
 {
 	int r = find_by_name(w, err);
@@ -501,6 +511,8 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 		r = check_here(w, err);
 	if (!r)
 		r = check_lost(w, err);
+	if (!r)
+		r = check_source(w, err);
 	if (!r)
 		r = strays_remove(w, err);
 	if (!r)

@@ -114,7 +114,8 @@ int work_disks_check_first(const struct work *w, struct cm_errmsg *err)
 		if (misses_any(at, (size_t)(end - at), first))
 			continue;
 		cm_err_set(err, "%.*s sees the first leg of %s/%s, which may be the only good one: "
-			   "bring its disk back here, or hide it from lvm there, too",
+			   "bring its disk back here (if pvs still calls it missing: vgextend "
+			   "--restoremissing), or hide it from lvm there, too",
 			   (int)strcspn(at, " "), at, w->vg, w->lv);
 		return -ENODEV;
 	}

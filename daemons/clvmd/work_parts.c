@@ -74,3 +74,11 @@ int work_parts_lost(const struct mir_live *live, char names[CVW_TEXT_BYTES])
 	names[0] = '\0';
 	return work_parts_read(live, name_add, names);
 }
+
+bool work_parts_first_fails(const struct mir_live *live)
+{
+	struct mir_live first = { .leg_count = 1, .leg = { live->leg[0] } };
+	char name[CVW_TEXT_BYTES];
+
+	return live->leg_count && !work_parts_lost(&first, name) && *name;
+}

@@ -3,6 +3,7 @@
 # lvchange --refresh and --resync.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 24M
 wait_sync vg/data
 writers_start /dev/vg/data 8 1024 60
@@ -13,9 +14,10 @@ check_synced vg/data 1
 check_refusal 2 'raid' lvchange --syncaction check vg/data
 fails on 2 "lvchange --resync vg/data < /dev/null"
 check_synced vg/data 1
-resync() {
+resync() { # resync [NODES]: that join afterwards
 	plant 1 vg/data_mimage_1 3
 	on 2 lvchange -y --resync vg/data
+	[ -z "${1-}" ] || on_each "$1" lvchange -aly vg/data
 	check_active vg/data "1 2 3"
 	wait_sync vg/data
 	writers_check 3 /dev/vg/data
@@ -26,7 +28,14 @@ for log in core disk; do
 	resync
 	on 2 lvchange -aln vg/data
 	resync
+	on_each "1 3" lvchange -aln vg/data
+	resync "1 3"
 done
+table=$(part_table data_mimage_0)
+part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
+check_refusal 2 'first leg of vg/data fails' lvchange -y --resync vg/data
+check_refusal 2 'first leg of vg/data fails' lvconvert -m+1 vg/data
+part_is 2 data_mimage_0 "$table"
 # one node has it for itself: nobody else makes its log anew
 on 1 lvchange -aey vg/data
 check_refusal 2 'exclusively on another node' lvchange -y --resync vg/data
