@@ -143,8 +143,8 @@ int work_table_check(const struct work *w, struct mir_live *live, bool *is_behin
 
 /* ---- work_disks.c ---- */
 /* lvm commands of this process read no more than the VG's physical volumes from now on, and nothing
- * that lies on the mirror, which is to be suspended, or is. @by_label: as pvlist.h has it. */
-void work_disks_only(const struct work *w, bool by_label);
+ * that lies on the mirror, which is to be suspended, or is. @anywhere: as pvlist.h has it. */
+void work_disks_only(const struct work *w, bool anywhere);
 /* A part's note: the uuids of the physical volumes that this node misses, of those that
  * work_read_any() has found in the VG. */
 void work_disks_note(struct work *w);

@@ -28,7 +28,7 @@
 
 #define LOCK_WAIT_S	3600u	/* a dead node may be fenced by hand */
 #define SCAN_LOCK_WAIT_S 10u
-#define OWN_DISKS_TRIES	3u	/* then any disk that udev takes for a physical volume */
+#define OWN_DISKS_TRIES	3u	/* then any disk */
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
 

@@ -17,11 +17,11 @@
 #include "lib/mirror/lvm_here.h"
 #include "lib/mirror/pvlist.h"
 
-void work_disks_only(const struct work *w, bool by_label)
+void work_disks_only(const struct work *w, bool anywhere)
 {
 	static char list[PVLIST_BYTES];
 
-	pvlist_build(w->pvs, w->dm_uuid, by_label, list, sizeof(list));
+	pvlist_build(w->pvs, w->dm_uuid, anywhere, list, sizeof(list));
 	lvm_here_disks(list);
 }
 

@@ -69,7 +69,8 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 
 void lvm_here_disks(const char *list)
 {
-	(void)snprintf(here.disks, sizeof(here.disks), "%s%s", *list ? "--devices=" : "", list);
+	(void)snprintf(here.disks, sizeof(here.disks), "%s%s",
+		       *list ? "--devices=" : "--config=devices/ignore_suspended_devices=1", list);
 }
 
 int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),

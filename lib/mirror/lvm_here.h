@@ -31,8 +31,8 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 
 /*
  * From now on commands of this process may read these disks only. @list: of pvlist_build(), copied;
- * "" = all, as lvm.conf says. lvm refuses commands then that say --devices or --devicesfile
- * themselves.
+ * "" = all that lvm.conf allows and that are not suspended. lvm refuses commands then that say
+ * --devices or --devicesfile themselves; with "", --config.
  */
 void lvm_here_disks(const char *list);
 

@@ -33,7 +33,24 @@ static void attr_read(const char *name, const char *attr, char *out, size_t size
 	out[strcspn(out, "\n")] = '\0';
 }
 
-static bool would_wait(const char *name, const char *dm_uuid, unsigned int level)
+static bool is_empty(const char *name)
+{
+	char text[2];
+
+	attr_read(name, "size", text, sizeof(text));
+	return *text == '0';
+}
+
+static bool is_suspended(const char *name)
+{
+	char text[2];
+
+	attr_read(name, "dm/suspended", text, sizeof(text));
+	return *text == '1';
+}
+
+/* @files_too: sysfs does not say what the file behind a device lies on; take it for the mirror. */
+static bool would_wait(const char *name, const char *dm_uuid, bool files_too, unsigned int level)
 {
 	char path[PATH_MAX], text[256];
 	struct dirent *entry;
@@ -41,13 +58,14 @@ static bool would_wait(const char *name, const char *dm_uuid, unsigned int level
 	DIR *dir;
 
 	attr_read(name, "dm/uuid", text, sizeof(text));
-	is_it = *text && !strcmp(text, dm_uuid);
-	attr_read(name, "dm/suspended", text, sizeof(text));
-	is_it |= *text == '1';
-	(void)snprintf(path, sizeof(path), SYSFS "%.255s/slaves", name);
+	is_it = (*text && !strcmp(text, dm_uuid)) || is_suspended(name) ||
+		(files_too && (!strncmp(name, "loop", 4) || !strncmp(name, "nbd", 3)));
+	attr_read(name, "partition", text, sizeof(text));
+	(void)snprintf(path, sizeof(path), SYSFS "%.255s/%sslaves", name, *text ? "../" : "");
 	dir = is_it || level == LEVELS_MAX ? NULL : opendir(path);
 	while (dir && !is_it && (entry = readdir(dir)))
-		is_it = *entry->d_name != '.' && would_wait(entry->d_name, dm_uuid, level + 1);
+		is_it = *entry->d_name != '.' &&
+			would_wait(entry->d_name, dm_uuid, files_too, level + 1);
 	if (dir)
 		(void)closedir(dir);
 	return is_it;
@@ -69,23 +87,61 @@ static void add(const char *path, const char *dm_uuid, char *out, size_t size)
 	size_t len = strlen(out);
 
 	if (!realpath(path, real) || strncmp(real, "/dev/", 5) != 0 || holds(out, real) ||
-	    would_wait(strrchr(real, '/') + 1, dm_uuid, 0) || len + strlen(real) + 2 > size)
+	    would_wait(strrchr(real, '/') + 1, dm_uuid, false, 0) || len + strlen(real) + 2 > size)
 		return;
 	(void)snprintf(out + len, size - len, "%s%s", len ? "," : "", real);
 }
 
-void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool by_label, char *out,
-		  size_t size)
+/*
+ * Not by udev's links alone. t0: another node makes a disk a physical volume, which is no event
+ * here; t1: the mirror gets a leg on it; t2: this node misses that disk until it boots again.
+ * Returns whether a device had to be left out that lvm would read.
+ */
+static bool add_all(const char *dm_uuid, char *out, size_t size)
+{
+	DIR *dir = opendir(SYSFS);
+	bool has_left_out = !dir;
+	char path[PATH_MAX];
+	struct dirent *entry;
+
+	while (dir && (entry = readdir(dir))) {
+		const char *name = entry->d_name;
+
+		if (*name == '.' || is_empty(name) || is_suspended(name))
+			continue;
+		if (would_wait(name, dm_uuid, true, 0)) {
+			has_left_out = true;
+			continue;
+		}
+		(void)snprintf(path, sizeof(path), "/dev/%.255s", name);
+		add(path, dm_uuid, out, size);
+	}
+	if (dir)
+		(void)closedir(dir);
+	return has_left_out;
+}
+
+static void add_labelled(const char *dm_uuid, char *out, size_t size)
 {
 	glob_t found;
 
-	*out = '\0';
-	for (uint32_t i = 0; pvs && i < pvs->count; i++)
-		if (*pvs->pv[i].path == '/')
-			add(pvs->pv[i].path, dm_uuid, out, size);
-	if (!by_label || glob(BY_LABEL, 0, NULL, &found))
+	if (glob(BY_LABEL, 0, NULL, &found))
 		return;
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		add(found.gl_pathv[i], dm_uuid, out, size);
 	globfree(&found);
+}
+
+void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhere, char *out,
+		  size_t size)
+{
+	*out = '\0';
+	for (uint32_t i = 0; pvs && i < pvs->count; i++)
+		if (*pvs->pv[i].path == '/')
+			add(pvs->pv[i].path, dm_uuid, out, size);
+	if (!anywhere)
+		return;
+	add_labelled(dm_uuid, out, size);	/* they may be files */
+	if (!add_all(dm_uuid, out, size))
+		*out = '\0';
 }

@@ -24,11 +24,11 @@
  * are known), but none that lies on the device @dm_uuid or on one that is suspended now. "" if
  * there are none: then nothing is known. Cut off when it is longer than @size.
  *
- * @by_label  also those that udev knows by their label: disks that are back under another name. But
- *            with --devices lvm asks no filter, so one that somebody has hidden from it is there,
- *            too, a copy of another disk, maybe.
+ * @anywhere  also disks that are new, or back under another name. That is "", lvm's own choice,
+ *            where no device may lie on a suspended one; else every other disk. With --devices lvm
+ *            asks no filter, so one that somebody has hidden from it is there then, too.
  */
-void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool by_label, char *out,
+void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhere, char *out,
 		  size_t size);
 
 #endif

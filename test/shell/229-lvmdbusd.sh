@@ -1,0 +1,49 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# lvmdbusd runs stock lvm behind our back, while all nodes write to the mirror: refused by a lock.
+# long
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/change.sh"
+. "$RIG_SRC/test/shell/lib/stock.sh"
+
+name=com.redhat.lvmdbus1
+bus="env LVMDBUSD_USE_SESSION=1 DBUS_SESSION_BUS_ADDRESS=unix:path=/run/bus"
+
+call() { # call OBJECT INTERFACE METHOD SIGNATURE ARGUMENT...
+	on 1 "$bus busctl --user --timeout=100 call -- $name $1 $name.$2 $3 '$4' ${*:5} 2>&1"
+}
+object() { call /com/redhat/lvmdbus1/Manager Manager LookUpByLvmId s "$1" | grep -o '/com[^"]*'; }
+
+refused() { # refused OBJECT INTERFACE METHOD SIGNATURE ARGUMENT...: without time-out and options
+	local before said
+	before=$(stock_state vg/data)
+	for _ in {1..5}; do	# lvmdbusd 2.03.16 loses lvm's last words now and then
+		! said=$(call "$1" "$2" "$3" "$4ia{sv}" "${@:5}" -1 0) || die "$3 was done"
+		! has locked <<< "$said" || break
+	done
+	echo "$2.$3: $said"
+	has -E 'locked (by other host|with incompatible mode)' <<< "$said" || die "$3: not by a lock"
+	[ "$(stock_state vg/data)" = "$before" ] || die "$3 has changed the mirror"
+}
+table() {
+	refused "$lv" Lv Remove ''
+	refused "$lv" Lv Rename s other
+	refused "$lv" Lv Resize 'ta(ott)' $((32 << 20)) 0
+	refused "$lv" Lv Resize 'ta(ott)' $((16 << 20)) 0
+	refused "$lv" Lv Snapshot st snap $((4 << 20))
+	refused "$lv" Lv Activate t 2	# exclusively
+	refused "$vg" Vg Remove ''
+}
+
+mirror data 24M
+wait_sync vg/data
+bus_pid=$(on 1 dbus-daemon --session --address=unix:path=/run/bus --fork --print-pid)
+bg 1 lvmdbusd "$bus lvmdbusd"
+wait_for 100 "lvmdbusd (package lvm2-dbusd)" object vg/data
+lv=$(object vg/data) vg=$(object vg)
+writers_start /dev/vg/data 600 1000 20 "2 3"
+table
+on 1 lvchange -aln vg/data
+table
+writers_stop /dev/vg/data
+on 1 "pkill -KILL -x lvmdbusd; kill $bus_pid"
