@@ -12,6 +12,7 @@
 #include "lib/daemon/paths.h"
 
 #define NAME "cmirrorctl"
+#define TIMEOUT_S 30
 #define OPT_JSON 1	/* no letter: it has no short form */
 
 enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
@@ -94,7 +95,7 @@ static void help_print(void)
 	printf("Usage: " NAME " [--json] COMMAND [VG/LV|UUID ...]\n"
 	       "Shows what cmirrord knows of the clustered mirrors that are active on this "
 	       "node.\n\n"
-	       "  status   state, sync and members of each mirror\n"
+	       "  status   state, sync and members of each mirror; what befell it lately\n"
 	       "  stats    counters since cmirrord started\n"
 	       "  dump     everything, for developers\n"
 	       "  log      the newest journal lines of cmirrord, also those below its log level\n\n"
@@ -118,9 +119,10 @@ static int run(const struct verb *verb, bool as_json, char **names)
 {
 	struct reply reply = {.count = 0};
 	struct cm_errmsg err = {.text = ""};
+	bool has_names = *names;
 	int r = 0;
 
-	if (!*names)
+	if (!has_names)
 		r = ask_one(verb->name, NULL, &reply, &err);
 	for (; *names && !r; names++)
 		r = ask_one(verb->name, *names, &reply, &err);
@@ -129,6 +131,8 @@ static int run(const struct verb *verb, bool as_json, char **names)
 			print_json(stdout, &reply);
 		else
 			verb->print(stdout, &reply);
+		if (!as_json && verb->print == print_status)
+			print_events(stdout, has_names ? &reply : NULL);
 		if (fflush(stdout) || ferror(stdout)) {
 			cm_err_set(&err, "writing the answer: %s", cm_strerror(-errno));
 			r = -EIO;
@@ -160,5 +164,5 @@ static int ask_one(const char *verb, const char *name, struct reply *reply, stru
 		if (r)
 			return r;
 	}
-	return reply_ask(reply, request, err);
+	return reply_ask(reply, CMIRRORD_SOCKET, request, TIMEOUT_S, err);
 }

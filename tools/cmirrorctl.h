@@ -31,9 +31,9 @@ struct reply {
 
 /* ---- cmirrorctl_reply.c ---- */
 
-/* Ask cmirrord and append its objects to @reply. 0, or negative as of ctl_client_call() with @err.
- * */
-int reply_ask(struct reply *reply, const char *request, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Ask a daemon and append its objects to @reply. Arguments and errors of ctl_client_call(). */
+int reply_ask(struct reply *reply, const char *path, const char *request, int timeout_s,
+	      struct cm_errmsg *err) CM_MUST_CHECK;
 void reply_free(struct reply *reply);
 /* First value of @key, or "". */
 const char *object_get(const struct object *object, const char *key);
@@ -49,6 +49,12 @@ bool object_is(const struct object *object, const char *kind);
 int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *err) CM_MUST_CHECK;
 /* What to show for a log: VG/LV when the device's name is LVM's. Static buffer. */
 const char *name_show(const char *dm_name, const char *uuid);
+
+/* ---- cmirrorctl_events.c ---- */
+
+/* Below status: what clvmd and lvmlockd know, of the mirrors in cmirrord's reply @only, or with
+ * NULL of all. Blocks for 4 s at most; prints nothing when there is nothing, or nobody answers. */
+void print_events(FILE *out, const struct reply *only);
 
 /* ---- cmirrorctl_print.c, cmirrorctl_json.c ---- */
 void print_status(FILE *out, const struct reply *reply);

@@ -6,9 +6,6 @@
 #include <string.h>
 
 #include "lib/daemon/ctl.h"
-#include "lib/daemon/paths.h"
-
-#define TIMEOUT_S	30
 
 /* Memory only grows with what the daemon says; a tool without memory ends. */
 static void *grown(void *array, size_t count, size_t element_bytes)
@@ -49,10 +46,11 @@ static void line_add(void *ctx, const char *key, const char *value)
 	object->pair[object->count++] = (struct pair){copied(key), copied(value)};
 }
 
-int reply_ask(struct reply *reply, const char *request, struct cm_errmsg *err)
+int reply_ask(struct reply *reply, const char *path, const char *request, int timeout_s,
+	      struct cm_errmsg *err)
 {
 	reply->is_open = false;
-	return ctl_client_call(CMIRRORD_SOCKET, request, TIMEOUT_S, line_add, reply, err);
+	return ctl_client_call(path, request, timeout_s, line_add, reply, err);
 }
 
 void reply_free(struct reply *reply)
