@@ -329,6 +329,8 @@ static int change_request(const struct clvmd_change *change, char *request)
 		rc = number_add(request, "insync", change->needs_sync);
 	if (!rc)
 		rc = number_add(request, "unasked", change->is_unasked);
+	if (!rc)
+		rc = number_add(request, "firstlost", change->drops_first_leg);
 	return rc ? rc : number_add(request, "test", change->is_test);
 }
 

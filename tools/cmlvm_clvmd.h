@@ -71,6 +71,7 @@ struct clvmd_change {
 	bool brings_new_legs; /* ones without data: every region goes out of sync */
 	bool needs_sync; /* refuse unless all is in sync at that moment */
 	bool is_unasked; /* by policy: only about what every node has lost */
+	bool drops_first_leg; /* a repair, and that leg's disk is missing here */
 	bool is_test; /* the dry run only */
 	/* Called with each line that the stock command printed, in order, when all went well.
 	 * NULL: they are printed as stock lvm does. Of a failure they are printed always. */

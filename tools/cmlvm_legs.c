@@ -118,6 +118,7 @@ static void rows_read(const struct rows *rows, const struct vg_lv *lv, struct le
 		linear_read(rows, lv, legs);
 	for (size_t i = 0; i < leg->count && i < MIR_LEGS_MAX; i++) {
 		legs->lost_count += pvs_add(rows, leg->word[i], &legs->leg_pv);
+		legs->lacks_first_leg |= !i && legs->lost_count;
 		legs->pv_end[i] = legs->leg_pv.count;
 	}
 	if (!lv->is_core_log) {

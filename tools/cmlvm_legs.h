@@ -18,7 +18,7 @@ struct legs {
 	unsigned int leg_count;
 	uint64_t extent_count; /* of the mirror, and so of each leg */
 	unsigned int lost_count; /* legs on PVs that are missing */
-	bool lacks_log;
+	bool lacks_first_leg, lacks_log;
 	bool is_vg_partial; /* any PV is missing: no edited text can be restored */
 	struct args leg_lv; /* names, in order; a linear LV is its own */
 	struct args leg_pv; /* device names; a PV that holds parts of two legs is there twice */

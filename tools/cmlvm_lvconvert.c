@@ -101,6 +101,7 @@ int convert_words_run(const struct convert *c, const struct opts *opts)
 	struct clvmd_change how = {
 		.brings_new_legs = c->plan.brings_new_legs, .needs_sync = c->plan.needs_sync,
 		.is_unasked = opts_has(opts, "usepolicies"),
+		.drops_first_leg = opts_has(opts, "repair") && c->legs.lacks_first_leg,
 		.line = c->only_pv.count ? line_print : NULL,
 	};
 

@@ -56,7 +56,9 @@ enum cvw_verb { CVW_ACTIVATE = 1, CVW_DEACTIVATE, CVW_REFRESH, CVW_INITLOG, CVW_
  * there */
 #define CVW_F_AUTO	1u
 #define CVW_F_ALL	2u	/* OP: all nodes take part. ACTIVE: joiners shall activate it too */
-/* OP INITLOG, RESUME: regions are in sync from the start (RESUME: of a core log) */
+/* OP INITLOG, RESUME: regions are in sync from the start (RESUME: of a core log). OP CHANGE: a
+ * repair whose leader misses the first leg; with its GO the other legs count as having all data.
+ * ACTIVE: it has begun to run just now, and that does not hold any more */
 #define CVW_F_SYNC	4u
 #define CVW_F_ON	8u	/* ACTIVE: is active */
 #define CVW_F_KNOWN	15u

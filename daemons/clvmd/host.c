@@ -3,10 +3,12 @@
 #include "daemons/clvmd/host.h"
 
 #include <errno.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <time.h>
 
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
@@ -35,11 +37,11 @@ static void send_hello(struct host *h)
 	h->is_hello_due = false;
 }
 
-static void send_active(struct host *h, const struct mirror *m)
+static void send_active(struct host *h, const struct mirror *m, bool has_resumed)
 {
 	struct cvw_msg msg = { .type = CVW_ACTIVE };
 
-	msg.flags = (uint8_t)((m->is_mine ? CVW_F_ON : 0) |
+	msg.flags = (uint8_t)((m->is_mine ? CVW_F_ON : 0) | (has_resumed ? CVW_F_SYNC : 0) |
 			      (m->is_mine && m->is_mine_all ? CVW_F_ALL : 0));
 	memcpy(msg.vg, m->vg, sizeof(msg.vg));
 	memcpy(msg.lv, m->lv, sizeof(msg.lv));
@@ -58,7 +60,7 @@ static void announce(struct host *h)
 		const struct mirror *m = &h->mirror[h->announced++];
 
 		if (*m->dm_uuid && m->is_mine)
-			send_active(h, m);
+			send_active(h, m, false);
 	}
 }
 
@@ -93,6 +95,8 @@ struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, c
 		       HOST_MIRRORS_MAX, vg, lv);
 		return NULL;
 	}
+	if (!*m->dm_uuid)
+		m->since_s = time(NULL);
 	/* The names may have changed since: a renamed LV keeps its uuid. */
 	(void)snprintf(m->vg, sizeof(m->vg), "%s", vg);
 	(void)snprintf(m->lv, sizeof(m->lv), "%s", lv);
@@ -111,7 +115,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	struct mirror *m = host_mirror_find(h, dm_uuid);
 	struct record rec;
 	bool is_mine = false, was_mine = m && m->is_mine, was_all = m && m->is_mine_all;
-	bool is_renamed = false;
+	bool is_renamed = false, was_running = m && m->is_running, has_resumed;
 
 	if (!record_read(dm_uuid, &rec)) {
 		is_mine = rec.phase == RECORD_ACTIVE || rec.phase == RECORD_STOPPING ||
@@ -126,15 +130,46 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	if (!m)
 		return;
 	m->is_mine = is_mine;
+	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
+	m->is_parked &= is_mine && !m->is_running;
+	has_resumed = m->is_running && !was_running;
 	m->is_mine_all = is_mine && rec.is_all;
 	if (is_mine) {
 		memcpy(m->log_uuid, rec.log_uuid, sizeof(m->log_uuid));
 		m->retry_at_ms = 0;
 		m->is_declined = false;
 	}
-	if (h->has_view && (is_mine != was_mine || m->is_mine_all != was_all || is_renamed))
-		send_active(h, m);
+	if (h->has_view &&
+	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed))
+		send_active(h, m, has_resumed);
 	mirror_drop_if_unused(m);
+}
+
+void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...)
+{
+	struct mirror *m = host_mirror_find(h, dm_uuid);
+	va_list args;
+
+	if (!m)
+		return;
+	va_start(args, fmt);
+	(void)vsnprintf(m->note, sizeof(m->note), fmt, args);
+	va_end(args);
+	m->note_s = time(NULL);
+}
+
+static void scan_parked(struct host *h, const char *dm_uuid)
+{
+	struct mirror *m;
+
+	host_mirror_update(h, dm_uuid);		/* a new clvmd does not know it yet */
+	m = host_mirror_find(h, dm_uuid);
+	if (!m || !m->is_mine)
+		return;
+	if (!m->is_parked)
+		m->lost_seen_ms = 0;	/* repair_delay counts from now */
+	m->is_parked = true;
+	repair_lost(h, m);
 }
 
 /* Asked for again and again: the same reason is told once. */
@@ -161,6 +196,9 @@ void host_scan_line(void *ctx, char *line)
 		scan_later(h, line + 6);
 	else if (sscanf(line, WORK_LINE_STRAYS " %127s %127s", vg, lv) == 2)
 		sweep_want(h, vg, lv, "");
+	else if (sscanf(line, WORK_LINE_PARKED " %68s", dm_uuid) == 1 &&
+		 cvw_dm_uuid_is_valid(dm_uuid))
+		scan_parked(h, dm_uuid);
 	else if (sscanf(line, "mirror %d %127s %127s %68s", &all, vg, lv, dm_uuid) == 4 &&
 		 cvw_dm_uuid_is_valid(dm_uuid))
 		host_mirror_update(h, dm_uuid);
@@ -192,6 +230,9 @@ static void on_active(struct host *h, uint32_t from, const struct cvw_msg *msg)
 
 	if (from == clu_nodeid(h->clu))
 		return;
+	/* Its disk is back there, and may get writes that no other leg gets. */
+	if (msg->flags & CVW_F_SYNC)
+		record_give_up(msg->dm_uuid, NULL);
 	m = is_on ? host_mirror_get(h, msg->vg, msg->lv, msg->dm_uuid)
 		  : host_mirror_find(h, msg->dm_uuid);
 	if (!m)

@@ -155,6 +155,11 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 	uint64_t lost_seen_ms;		/* and when one was refused for a lost part; 0 = none */
 	uint64_t repair_at_ms;
 	uint64_t told_hash;		/* of the last reason why it was not repaired */
+	int64_t since_s;		/* known since then, by the epoch */
+	bool is_running;		/* here, and not suspended for a change */
+	bool is_parked;			/* suspended here, for want of a disk */
+	char note[CVW_TEXT_BYTES];	/* for status: the last thing that befell it here, or "" */
+	int64_t note_s;			/* when, since the epoch */
 	uint32_t synced_looks;	/* how often in a row all was in sync, until a part failed */
 };
 
@@ -220,6 +225,8 @@ struct mirror *host_mirror_by_name(struct host *h, const char *vg, const char *l
 struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, const char *dm_uuid);
 /* Read the record of a mirror again; tells the others when something changed. */
 void host_mirror_update(struct host *h, const char *dm_uuid);
+/* For status, in place of the note before. Nothing for a mirror that is not known. */
+void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...) CM_PRINTF(3, 4);
 bool host_in_view(const struct host *h, uint32_t nodeid);
 /* Is there a view yet, and has it quorum? */
 bool host_is_quorate(const struct host *h);
@@ -303,11 +310,12 @@ void auto_op_ended(struct host *h, const struct op *op, int code, const char *te
 void auto_watch_start(struct host *h);
 
 /* ---- host_repair.c ---- */
-/* A refresh was refused here: a leg or the log does not answer. */
+/* A refresh was refused here, or the mirror is parked: a leg or the log does not answer. */
 void repair_lost(struct host *h, struct mirror *m);
 /* The watcher: is the mirror with this log all in sync? Not said while a part has failed. */
 void repair_level(struct host *h, const char *log_uuid, bool is_synced);
-/* It has another table here now: what was in sync before says nothing any more. */
+/* It has another table here now: what was in sync before says nothing any more. The next
+ * host_mirror_update() tells the others. */
 void repair_forget_level(struct host *h, const char *dm_uuid);
 /* The view is another one. */
 void repair_view(struct host *h);

@@ -12,6 +12,7 @@
 #define FIRST_TRY_MS 2000u /* the operation that made it active may still be on its way to us */
 #define RETRY_MS	5000u
 #define SLOW_RETRY_MS	20000u
+#define SCAN_REST_MS	500u /* however long one takes: a worker may wait for a lock file of it */
 #define OWN_OPS_MAX	4u
 #define WATCH_RETRY_MS	2000u
 #define REFRESH_WAIT_MS	2000u /* between refreshes of one mirror that did not help; doubles */
@@ -202,7 +203,10 @@ static void refresh_wanted(struct host *h, const char *log_uuid, bool is_urgent)
 static void on_scan_end(void *ctx)
 {
 	struct host *h = ctx;
+	uint64_t rest_ms = loop_now_ms(h->loop) + SCAN_REST_MS;
 
+	if (h->rescan_at_ms < rest_ms)
+		h->rescan_at_ms = rest_ms;
 	if (!h->is_rescan_due)
 		h->later[0] = '\0';
 	if (h->is_scan_due)
@@ -264,7 +268,8 @@ void auto_tick(struct host *h, uint64_t now_ms)
 {
 	if (h->watch_at_ms <= now_ms)
 		auto_watch_start(h);
-	if (h->is_rescan_due && h->rescan_at_ms <= now_ms && h->has_view && h->view.usable) {
+	if (h->is_rescan_due && h->rescan_at_ms <= now_ms && h->has_view && h->view.usable &&
+	    !child_is_running(&h->scan)) {
 		h->is_rescan_due = false;
 		h->rescan_at_ms = now_ms + RETRY_MS;
 		host_scan(h);

@@ -250,6 +250,8 @@ static void on_ready(struct change *c, int code, const char *text)
 		return;
 	if (code)
 		failed(c, code, text);
+	if (code == WORK_E_FOREIGN)
+		host_mirror_note(c->host, op->dm_uuid, "not changed: %s", text);
 	c->has_made &= !code;		/* then it has removed them, or said so */
 	if (code || c->is_test) {
 		op_undo(c->host, op);

@@ -174,7 +174,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	int r = ask_fill(req, &ask, &err);
 
 	if (!r && verb == CVW_CHANGE) {
-		ask.flags = CVW_F_ALL;
+		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_SYNC : 0);
 		ask.change = change_read(h, req, &err);
 		r = ask.change ? 0 : -EINVAL;
 		if (!r && ask.change->is_unasked) {
@@ -235,6 +235,11 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 					m->node[i].nodeid);
 	ctl_put(conn, "nodes", "%s", nodes);
 	ctl_put(conn, "waiting", "%d", m->retry_at_ms != 0);
+	ctl_put(conn, "log", "%s", m->log_uuid);
+	ctl_put(conn, "since", "%lld", (long long)m->since_s);
+	ctl_put(conn, "parked", "%d", m->is_parked);
+	if (*m->note)
+		ctl_put(conn, "note", "%lld %s", (long long)m->note_s, m->note);
 }
 
 static void put_op(struct ctl_conn *conn, const struct op *op)

@@ -7,6 +7,9 @@
  *	repair_delay	the cluster's lock for repairs of this mirror is asked for
  *	granted		at the next refusal, so it is lost yet: `lvconvert --repair --use-policies`
  *
+ * A mirror that a change has left suspended for want of a disk has no refreshes: there it is the
+ * scan that says so, every 5 s.
+ *
  * So there is one repair, whoever has lost the part: who gets the lock later has nothing refused
  * any more. One at a time on each node, for all need the VG's lock. What may be taken out is for
  * the change itself to decide (host_change.c, work_commit.c).
@@ -79,11 +82,13 @@ static void on_result(struct host *h, int code, const char *text)
 	uint64_t hash = code ? cm_hash64(1, text, strlen(text)) : 0;
 
 	if (!code)
-		lg_info("repair %s/%s: done", repair->vg, repair->lv);
+		lg_info("repair %s/%s: done%s%s", repair->vg, repair->lv, *text ? ": " : "", text);
 	else if (!m || m->told_hash != hash)	/* the same every minute: once */
 		lg_warn("%s/%s is not repaired: %s", repair->vg, repair->lv, text);
 	if (m)
 		m->told_hash = hash;
+	host_mirror_note(h, repair->dm_uuid, "%s%s%s", code ? "not repaired" : "repaired",
+			 *text ? ": " : "", text);
 }
 
 static void on_line(void *ctx, char *line)
@@ -148,7 +153,8 @@ void repair_tick(struct host *h, uint64_t now_ms)
 	struct repair *repair = &h->repair;
 	const struct mirror *m = host_mirror_find(h, repair->dm_uuid);
 	/* Somebody else has repaired it, or it is back, or not active here any more. */
-	bool is_over = !m || (now_ms > m->lost_seen_ms + QUIET_MS && !op_is_on(h, m->dm_uuid));
+	bool is_over = !m || (now_ms > m->lost_seen_ms + QUIET_MS && !m->is_parked &&
+			      !op_is_on(h, m->dm_uuid));
 
 	if (repair->state == REPAIR_NONE ||
 	    (now_ms < repair->deadline_ms && (repair->state == REPAIR_RUNNING || !is_over)))
@@ -188,8 +194,10 @@ void repair_forget_level(struct host *h, const char *dm_uuid)
 {
 	struct mirror *m = host_mirror_find(h, dm_uuid);
 
-	if (m)
-		m->synced_looks = 0;
+	if (!m)
+		return;
+	m->synced_looks = 0;
+	m->is_running = false;
 }
 
 bool repair_was_whole(struct host *h, const char *dm_uuid)

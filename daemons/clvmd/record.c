@@ -157,6 +157,7 @@ void record_remove(const char *dm_uuid)
 	path_of(dm_uuid, "", path);
 	(void)unlink(path);
 	(void)record_monitor(dm_uuid, true);
+	record_give_up(dm_uuid, NULL);
 }
 
 int record_monitor(const char *dm_uuid, bool is_on)
@@ -175,6 +176,23 @@ bool record_is_monitored(const char *dm_uuid)
 
 	path_of(dm_uuid, ".unmonitored", path);
 	return access(path, F_OK) != 0;
+}
+
+void record_give_up(const char *dm_uuid, const char *leg_uuid)
+{
+	char path[PATH_BYTES];
+
+	path_of(dm_uuid, ".given_up", path);
+	if (!leg_uuid || file_write(path, leg_uuid))
+		(void)unlink(path);
+}
+
+bool record_is_given_up(const char *dm_uuid, const char *leg_uuid)
+{
+	char path[PATH_BYTES], text[TEXT_BYTES];
+
+	path_of(dm_uuid, ".given_up", path);
+	return !text_read(path, text) && !strcmp(text, leg_uuid);
 }
 
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)

@@ -57,6 +57,14 @@ void record_remove(const char *dm_uuid);
 int record_monitor(const char *dm_uuid, bool is_on);
 bool record_is_monitored(const char *dm_uuid);
 
+/*
+ * The first leg that a repair was about to take out when the mirror was suspended here, by its LV
+ * uuid: a file DM_UUID.given_up, which needs no lock. @leg_uuid NULL: none. What cannot be written
+ * is not given up.
+ */
+void record_give_up(const char *dm_uuid, const char *leg_uuid);
+bool record_is_given_up(const char *dm_uuid, const char *leg_uuid);
+
 /* Call @fn for each readable record. */
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx);
 

@@ -36,6 +36,7 @@
 #define WORK_E_NOT_YET		(-11)	/* -EAGAIN: automatic activation: try again later */
 #define WORK_E_LOST	(-121)	/* -EREMOTEIO: a leg or the log does not answer here */
 #define WORK_E_EXCLUSIVE (-26)	/* -ETXTBSY: activate: stock lvm has it active here */
+#define WORK_E_FOREIGN	(-77)	/* -EBADFD: the metadata are not those of the table that runs */
 #define WORK_E_ABSENT (-112) /* -EHOSTDOWN: text "node N": N has a cmirrord but no clvmd */
 
 /* A node's note behind "done 0": what a core log said before may not hold any more. */
@@ -50,6 +51,8 @@
 
 /* A line at any time: the mirror needs a sweep. A scan adds " VG LV". */
 #define WORK_LINE_STRAYS "strays"
+/* Of a scan, with " DM_UUID": that mirror stays suspended for want of a disk. */
+#define WORK_LINE_PARKED "parked"
 
 struct work {
 	const char *verb;
@@ -137,7 +140,7 @@ int work_sweep(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* ---- work_table.c ---- */
 /* Is the live table one of w->mir? 0: it is, or with *@is_behind: but for parts that have been
- * taken out. -EUCLEAN with @err: no. Or errors of dmdev.h. @live gets a mirror's table. */
+ * taken out. WORK_E_FOREIGN with @err: no. Or errors of dmdev.h. @live gets a mirror's table. */
 int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
@@ -183,7 +186,9 @@ int work_parts_read(const struct mir_live *live,
 		    void *ctx) CM_MUST_CHECK;
 /* Their device-mapper names, legs first, with a blank between two. */
 int work_parts_lost(const struct mir_live *live, char names[CVW_TEXT_BYTES]) CM_MUST_CHECK;
-/* The same of the first leg alone. False without legs. */
+/* The same of the parts whose disks lvm misses; nothing is read. */
+void work_parts_missing(const struct mir *mir, char names[CVW_TEXT_BYTES]);
+/* Does the first leg not answer? False without legs. */
 bool work_parts_first_fails(const struct mir_live *live);
 
 /* The record of an active mirror, as its metadata say; phase is the caller's. */

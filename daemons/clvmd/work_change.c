@@ -91,6 +91,18 @@ static bool was_parked(void)
 	return change.record.phase == RECORD_CHANGING;
 }
 
+/*
+ * t0: a repair may take out the first leg, for somebody has typed it, or all knew that the others
+ * have all data; t1: all suspend, and no log knows that any more; t2: its leader dies; t3: the next
+ * repair, which nobody has asked for. t0 holds until the mirror runs anywhere (host.c hears of it).
+ * By uuid: had the first repair been committed, another leg would be the first now.
+ */
+static bool is_given_up(const struct work *w)
+{
+	return was_parked() && lacks_first_leg(w) &&
+	       record_is_given_up(w->dm_uuid, w->mir->leg[0].uuid);
+}
+
 /* ---- prepare ---- */
 
 static int check_table(struct work *w, struct cm_errmsg *err)
@@ -142,16 +154,20 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
  */
 static int parts_look(struct work *w)
 {
+	bool is_whole = (w->was_whole && !change.has_passed_by) || is_given_up(w);
 	struct mir_live live = change.before;
-	char names[CVW_TEXT_BYTES];
-	int r;
+	char names[CVW_TEXT_BYTES] = "";
+	int r = 0;
 
 	if (!w->is_auto)
 		live.leg_count = 0;	/* a dead one may take a minute to say so */
-	r = work_parts_lost(&live, names);
+	if (was_parked() && w->is_auto)	/* a new part has no device to be read */
+		work_parts_missing(w->mir, names);
+	else if (!change.was_plain)
+		r = work_parts_lost(&live, names);
 	if (!r && *names && w->is_auto)
 		(void)snprintf(w->note, sizeof(w->note), "%.400s%s", names,
-			       w->was_whole && !change.has_passed_by ? WORK_NOTE_WHOLE : "");
+			       is_whole ? WORK_NOTE_WHOLE : "");
 	return r;
 }
 
@@ -200,8 +216,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 	change.is_read_only = info.is_read_only && !w->mir->is_read_only;
 	if (!w->is_auto)
 		work_disks_note(w);
-	if (!change.was_plain)
-		r = parts_look(w);
+	r = parts_look(w);
 	/* Takes its time, and the others wait for the last one to be suspended. */
 	return r ? r : work_protect(err);
 }
@@ -232,6 +247,10 @@ static int note_changing(struct work *w, struct cm_errmsg *err)
 	if (!rec.phase)
 		work_record_fill(w->mir, false, &rec);
 	rec.phase = RECORD_CHANGING;
+	if (w->is_sync && lacks_first_leg(w))
+		record_give_up(w->dm_uuid, w->mir->leg[0].uuid);
+	else if (!was_parked())
+		record_give_up(w->dm_uuid, NULL);
 	return record_write(&rec, err);
 }
 
@@ -490,8 +509,11 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	r = suspend_alone(&w, err);
 	if (!r && try_resume(&w, 0, 0, true, err))
 		r = -EAGAIN;	/* whatever it was, the device is there */
-	if (r && lacks_disk(&w))
+	if (r && lacks_disk(&w)) {
 		cm_err_set(err, "it %s", parked_text(&w));
+		if (!w.mir->is_plain)
+			work_say(WORK_LINE_PARKED " %s", w.dm_uuid);
+	}
 	mir_free(w.mir);
 	vgtext_pvs_free(w.pvs);
 	return r;

@@ -442,15 +442,6 @@ static int find_by_name(struct work *w, struct cm_errmsg *err)
 	return -ESTALE;
 }
 
-static void missing_add(const struct mir_sub *sub, char names[CVW_TEXT_BYTES])
-{
-	size_t len = strlen(names);
-
-	if (!mir_sub_is_complete(sub))
-		(void)snprintf(names + len, CVW_TEXT_BYTES - len, "%s%s", len ? " " : "",
-			       sub->dm_name);
-}
-
 /*
  * Nobody has asked for this repair. It may take out what no node can read, and nothing else: what
  * lvm misses here may be a path of this node. And the first leg only if the others have all that it
@@ -459,14 +450,11 @@ static void missing_add(const struct mir_sub *sub, char names[CVW_TEXT_BYTES])
 static int check_lost(const struct work *w, struct cm_errmsg *err)
 {
 	const struct mir *mir = w->mir;
-	char missing[CVW_TEXT_BYTES] = "";
+	char missing[CVW_TEXT_BYTES];
 
 	if (!given(w->lost))
 		return 0;
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		missing_add(&mir->leg[i], missing);
-	if (mir->has_log)
-		missing_add(&mir->log, missing);
+	work_parts_missing(mir, missing);
 	if (strcmp(missing, w->lost)) {
 		cm_err_set(err, "the nodes cannot read %s, and lvm misses the disks of %s", w->lost,
 			   *missing ? missing : "nothing");

@@ -75,6 +75,17 @@ int work_parts_lost(const struct mir_live *live, char names[CVW_TEXT_BYTES])
 	return work_parts_read(live, name_add, names);
 }
 
+void work_parts_missing(const struct mir *mir, char names[CVW_TEXT_BYTES])
+{
+	names[0] = '\0';
+	for (uint32_t i = 0; i < mir->leg_count + mir->has_log; i++) {
+		const struct mir_sub *sub = i < mir->leg_count ? &mir->leg[i] : &mir->log;
+
+		if (!mir_sub_is_complete(sub))
+			name_add(names, (struct mir_dev){ 0 }, sub->dm_name, 0);
+	}
+}
+
 bool work_parts_first_fails(const struct mir_live *live)
 {
 	struct mir_live first = { .leg_count = 1, .leg = { live->leg[0] } };

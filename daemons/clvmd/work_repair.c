@@ -30,12 +30,15 @@ static int check_monitoring(struct cm_errmsg *err)
 }
 
 /* What is not active any more is not ours to repair, and nobody waits for it. */
-static int check_active(const struct work *w, struct cm_errmsg *err)
+static int check_active(const struct work *w, bool *is_parked, struct cm_errmsg *err)
 {
 	struct record rec;
 
-	if (!record_read(w->dm_uuid, &rec) && rec.phase == RECORD_ACTIVE)
+	if (!record_read(w->dm_uuid, &rec) &&
+	    (rec.phase == RECORD_ACTIVE || rec.phase == RECORD_CHANGING)) {
+		*is_parked = rec.phase == RECORD_CHANGING;
 		return 0;
+	}
 	cm_err_set(err, "it is not active any more");
 	return -ENODEV;
 }
@@ -85,7 +88,7 @@ static void reply_ignore(void *ctx, const char *key, const char *value)
 	(void)value;
 }
 
-static int tables_catch_up(const struct work *w, struct cm_errmsg *err)
+static int tables_catch_up(struct work *w, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX] = "change empty=1";
 	int r = ctl_req_add(request, sizeof(request), "vg", w->vg);
@@ -93,19 +96,20 @@ static int tables_catch_up(const struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = ctl_req_add(request, sizeof(request), "lv", w->lv);
 	CM_ASSERT(!r);
-	work_say("log stock lvm has taken out what is lost: the tables follow");
+	(void)snprintf(w->note, sizeof(w->note), "stock lvm had taken out what is lost, and the "
+		       "tables have followed");
 	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, reply_ignore, NULL, err);
 }
 
 static int repair_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct mir_live live;
-	bool is_behind;
+	bool is_behind = false, is_parked = false;
 	int r = work_read_any(w, false, err);
 
 	if (!r)
-		r = check_active(w, err);
-	if (!r)
+		r = check_active(w, &is_parked, err);
+	if (!r && !is_parked)	/* its table may be that of before a commit */
 		r = work_table_check(w, &live, &is_behind, err);
 	return r ? r : is_behind ? tables_catch_up(w, err) : repair_by_policy(w, err);
 }

@@ -9,7 +9,6 @@
  * `vgcfgrestore`: they must not. t0: a leg is taken out; t1: an older text is restored, which names
  * it; t2: any change loads what that says, and by the log this leg is in sync.
  */
-#include <errno.h>
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
@@ -60,7 +59,7 @@ static int refuse(const struct work *w, struct cm_errmsg *err)
 {
 	cm_err_set(err, "%s/%s runs otherwise than its metadata say, as after a stock "
 		   "vgcfgrestore: restore those that it was active with", w->vg, w->lv);
-	return -EUCLEAN;
+	return WORK_E_FOREIGN;
 }
 
 int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,

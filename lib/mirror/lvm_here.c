@@ -45,6 +45,7 @@ static void on_message(int level, const char *file, int line, int dm_errno, cons
 static char *quote(const char *const *word, size_t count, const char **bad)
 {
 	size_t size = strlen(here.disks) + 2;
+	bool adds_disks = *here.disks;
 	char *all, *at;
 
 	*bad = NULL;
@@ -54,6 +55,8 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 			return NULL;
 		}
 		size += strlen(word[i]) + 3;
+		if (!strncmp(word[i], "--config", 8) && !strncmp(here.disks, "--config", 8))
+			adds_disks = false;	/* lvm takes one only */
 	}
 	all = at = malloc(size);
 	for (size_t i = 0; all && i < count; i++) {
@@ -62,7 +65,7 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 		at += snprintf(at, size - (size_t)(at - all), "%s%c%s%c", i ? " " : "", q, word[i],
 			       q);
 	}
-	if (all && *here.disks)
+	if (all && adds_disks)
 		(void)snprintf(at, size - (size_t)(at - all), " %s", here.disks);
 	return all;
 }

@@ -31,8 +31,8 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 
 /*
  * From now on commands of this process may read these disks only. @list: of pvlist_build(), copied;
- * "" = all that lvm.conf allows and that are not suspended. lvm refuses commands then that say
- * --devices or --devicesfile themselves; with "", --config.
+ * "" = all that lvm.conf allows and, unless the command has a --config, that are not suspended.
+ * With a list lvm refuses commands that say --devices or --devicesfile themselves.
  */
 void lvm_here_disks(const char *list);
 

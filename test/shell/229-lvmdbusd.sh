@@ -17,12 +17,9 @@ object() { call /com/redhat/lvmdbus1/Manager Manager LookUpByLvmId s "$1" | grep
 refused() { # refused OBJECT INTERFACE METHOD SIGNATURE ARGUMENT...: without time-out and options
 	local before said
 	before=$(stock_state vg/data)
-	for _ in {1..5}; do	# lvmdbusd 2.03.16 loses lvm's last words now and then
-		! said=$(call "$1" "$2" "$3" "$4ia{sv}" "${@:5}" -1 0) || die "$3 was done"
-		! has locked <<< "$said" || break
-	done
+	! said=$(call "$1" "$2" "$3" "$4ia{sv}" "${@:5}" -1 0) || die "$3 was done"
 	echo "$2.$3: $said"
-	has -E 'locked (by other host|with incompatible mode)' <<< "$said" || die "$3: not by a lock"
+	has -E 'locked (by other host|with incompatible mode)' <<< "$said" || die "$3: by no lock"
 	[ "$(stock_state vg/data)" = "$before" ] || die "$3 has changed the mirror"
 }
 table() {
@@ -38,7 +35,10 @@ table() {
 mirror data 24M
 wait_sync vg/data
 bus_pid=$(on 1 dbus-daemon --session --address=unix:path=/run/bus --fork --print-pid)
-bg 1 lvmdbusd "$bus lvmdbusd"
+# lvmdbusd 2.03.16 loses what lvm writes just before its end, and dies of half a report.
+on 1 'printf "#!/bin/sh\n/sbin/lvm \"\$@\"; s=\$?; sleep 1; exit \$s\n" > /run/lvm-slow
+	chmod +x /run/lvm-slow'
+bg 1 lvmdbusd "$bus LVM_BINARY=/run/lvm-slow lvmdbusd"
 wait_for 100 "lvmdbusd (package lvm2-dbusd)" object vg/data
 lv=$(object vg/data) vg=$(object vg)
 writers_start /dev/vg/data 600 1000 20 "2 3"

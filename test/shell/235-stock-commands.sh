@@ -12,23 +12,27 @@ locked='LV( is)? (already )?locked (by other host|with incompatible mode)'
 busy='active logical volumes|must be inactive|must first be deactivated|with active LVs|in use'
 
 refused() { stock_refused vg/data "$@"; }
+lock_refuses() {
+	refused "$locked" "$@"
+	stock_noted 1 "vg/data: stock $1\[[0-9]+\] was refused its lock"
+}
 harmless() { stock_harmless vg/data "$@"; }
 
 # Where it is active, and where it is not: only then stock lvm might take it.
 table() {
-	refused "$locked" lvremove -f vg/data
-	refused "$locked" lvconvert -y -m2 vg/data
-	refused "$locked" lvconvert -y -m0 vg/data
-	refused "$locked" lvconvert -y --mirrorlog core vg/data
-	refused "$locked" lvconvert -y --splitmirrors 1 -n part vg/data
-	refused "$locked" lvconvert -y --type raid1 vg/data
-	refused "$locked" lvrename vg data other
-	refused "$locked" lvextend -L+4M vg/data
-	refused "$locked" lvreduce -f -L-4M vg/data
-	refused "$locked" lvcreate -s -L4M -n snap vg/data
-	refused "$locked" lvchange -y --resync vg/data
-	refused "$locked" lvchange -aey vg/data
-	refused "$locked" vgremove -f vg
+	lock_refuses lvremove -f vg/data
+	lock_refuses lvconvert -y -m2 vg/data
+	lock_refuses lvconvert -y -m0 vg/data
+	lock_refuses lvconvert -y --mirrorlog core vg/data
+	lock_refuses lvconvert -y --splitmirrors 1 -n part vg/data
+	lock_refuses lvconvert -y --type raid1 vg/data
+	lock_refuses lvrename vg data other
+	lock_refuses lvextend -L+4M vg/data
+	lock_refuses lvreduce -f -L-4M vg/data
+	lock_refuses lvcreate -s -L4M -n snap vg/data
+	lock_refuses lvchange -y --resync vg/data
+	lock_refuses lvchange -aey vg/data
+	lock_refuses vgremove -f vg
 	harmless lvconvert -y --repair vg/data
 	harmless lvchange --addtag some vg/data
 	harmless lvchange --deltag some vg/data
@@ -55,6 +59,12 @@ writers_start /dev/vg/data 1200 1000 20
 table
 refused "$busy" vgsplit -n data vg other
 refused "$busy" vgchange --lockstop vg
+stock_noted 1 'vg: stock vgchange.* was refused to stop'
+# Where any cluster file system is mounted, lvextend is content with the shared lock (hazard L13).
+on 1 'mv /etc/mtab /etc/mtab.was; echo "/dev/vg/data /mnt gfs2 rw 0 0" > /etc/mtab' || :
+refused 'Failed to suspend' lvextend -L+4M vg/data
+has 'with a shared lock' <<< "$stock_said"
+on 1 'rm /etc/mtab; mv /etc/mtab.was /etc/mtab' || :
 refused "$busy" vgchange --locktype none vg
 refused "$busy" vgreduce vg /dev/ubda
 on_all pkill -TERM -x verify
@@ -65,6 +75,8 @@ writers_check 2 /dev/vg/data
 writers_start /dev/vg/data 20 1000 20 "2 3"
 on 1 lvm lvchange -an vg/data
 check_inactive vg/data 1
+stock_noted 1 'vg/data: stock lvchange.* has deactivated it here'
+! on 2 cmirrorctl status | has Lately || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"
 check_active vg/data "2 3"
 table
 harmless vgchange --lockstop vg

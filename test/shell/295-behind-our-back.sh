@@ -39,6 +39,8 @@ on 1 vgcfgrestore --list -f /tmp/older vg
 for text in linear regions older; do
 	on 1 lvm vgcfgrestore -y -f /tmp/$text vg
 	check_refusal 2 'otherwise than its metadata say' lvconvert -m+1 vg/data
+	stock_noted 1 'vg: stock vgcfgrestore.* has replaced the metadata'
+	stock_noted 2 'vg/data: not changed: .*otherwise than its metadata say'
 done
 on 1 lvm vgcfgrestore -y -f /tmp/newer vg
 step lvextend -l+1 vg/data
@@ -64,6 +66,7 @@ lose data_mimage_1 "1 2"
 stock_harmless vg/data vgreduce --removemissing --force vg
 on 3 lvm vgreduce --removemissing --force vg
 writers_stop /dev/vg/data
+cat "$RIG_DIR"/log/syslog-[12] | has 'done: stock lvm had taken out what is lost'
 on 3 lvchange -asy vg/data
 check_shape vg/data 1 -
 again

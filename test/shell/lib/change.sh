@@ -64,6 +64,9 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 	bg_wait change 200 || :
 }
 
+# monitoring 0|1: repairs that nobody asks for, by lvm.conf.
+monitoring() { on_all "sed -i 's/monitoring = ./monitoring = $1/' /etc/lvm/lvm.conf"; }
+
 # said_count NODE TEXT: how often it is in the journal. said_more NODE TEXT COUNT: more often now?
 said_count() { grep -c "$2" "$RIG_DIR/log/syslog-$1" || true; }
 said_more() { [ "$(said_count "$1" "$2")" -gt "$3" ]; }

@@ -45,6 +45,8 @@ lost_when_committed() {
 	holders CONT "1 2 3"
 }
 
+lost_repair() { on 2 lvconvert -f --repair vg/data; }
+
 # lost_in PHASE PART COMMAND...: of vg/data, which is removed afterwards.
 lost_in() {
 	echo "part $2 dies, $1: ${*:3}"
@@ -53,7 +55,7 @@ lost_in() {
 	sleep 1
 	"lost_when_$1" "${@:2}"
 	bg_wait change 60 || :
-	on 2 lvconvert -f --repair vg/data
+	lost_repair
 	writers_stop /dev/vg/data
 	check_tables vg/data
 	on 1 vgreduce --removemissing vg

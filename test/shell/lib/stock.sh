@@ -35,3 +35,10 @@ stock_refused() {
 	[[ $stock_said != *"status 0" ]] && has -E "$text" <<< "$stock_said" ||
 		die "lvm $* should be refused with '$text'"
 }
+
+# stock_noted NODE TEXT: it is the last line of the status there.
+stock_noted() {
+	local said
+	said=$(on "$1" cmirrorctl status)
+	has -E "$2" <<< "${said##*$'\n'}" || die "status should end in '$2': $said"
+}

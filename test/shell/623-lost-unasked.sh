@@ -1,0 +1,61 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A disk dies when a change is committed, and nobody types anything: the parked mirror is repaired
+# by policy. Not of its first leg, which no repair has given up, and may be the only good one.
+# long
+# rig: --disks 4 --script-time 3000
+. "$RIG_SRC/test/shell/lib/lost.sh"
+
+status_says() { on_all cmirrorctl status | has -E "$1"; }
+
+repairs() { cat "$RIG_DIR"/log/syslog-* | grep -c 'repair vg/data: done' || :; }
+more_repairs() { [ "$(repairs)" -gt "$1" ]; }
+
+by_policy() { # by_policy COMMAND...: until it succeeds
+	monitoring 1
+	wait_for 150 "a repair by policy" "$@"
+	monitoring 0
+}
+
+lost_repair() {
+	by_policy more_repairs "$(repairs)"
+	[ "$(data_has segtype)" != mirror ] || status_says 'vg/data: repaired'
+}
+for part in 2 3; do
+	mirror data 24M
+	lost_in committed $part lvextend -L+4M vg/data
+done
+mirror data 24M
+lost_in committed 3 lvconvert -b -m2 vg/data
+on 1 lvcreate -y -L24M -asy -n data vg
+on_all lvchange -asy vg/data
+lost_in committed 2 lvconvert -b -m1 vg/data
+
+lost_repair() {
+	by_policy status_says 'vg/data: not repaired: .*the others may lack data'
+	[ "$(data_has stripes)" = 2 ] || die "the first leg is gone"
+	on 2 lvconvert -f --repair vg/data
+}
+mirror data 24M
+lost_in committed 1 lvextend -L+4M vg/data
+
+echo "given up, and then back for node 3 alone, which writes to it and leaves"
+mirror data 24M
+wait_sync vg/data
+disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
+on_all "mv $disk /dev/.lost"
+part_is "1 2 3" data_mimage_0 "0 $(part_sectors data_mimage_0) error"
+change_held lvconvert -f --repair vg/data
+committer KILL
+worker2_signal CONT
+! bg_wait change 100 || die "the repair has come through"
+wait_for 30 "a parked mirror" on 3 'cmirrorctl status | grep -q "stays suspended"'
+part_is 3 data_mimage_0 "$table"
+on 3 mv /dev/.lost "$disk"
+wait_for 60 "node 3 to go on" on 3 '! cmirrorctl status | grep -q "stays suspended"'
+on 3 lvchange -aln vg/data
+by_policy status_says 'vg/data: not repaired: .*the others may lack data'
+part_is "1 2" data_mimage_0 "$table"
+on_each "1 2" mv /dev/.lost "$disk"
+on 3 lvchange -aly vg/data
+wait_for 60 "all to go on" has_settled
