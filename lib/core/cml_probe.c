@@ -11,13 +11,14 @@
 
 #define PROBE_MIN_MS 5000u
 #define PROBE_MAX_MS 60000u	/* a device that answers, and fails again at once */
+#define AT_ONCE_MS   15000u	/* for a new table, a mark, and the tries of its write */
 
 void cml_log_failed(struct cml *log)
 {
 	uint64_t now_ms = log->cmn->now_ms;
 
 	log->log_failed = true;
-	if (!log->probe_wait_ms || now_ms >= log->back_ms + PROBE_MAX_MS)
+	if (!log->probe_wait_ms || now_ms >= log->back_ms + AT_ONCE_MS)
 		log->probe_wait_ms = PROBE_MIN_MS;
 	else if (log->probe_wait_ms < PROBE_MAX_MS)
 		log->probe_wait_ms *= 2;

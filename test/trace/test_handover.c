@@ -66,6 +66,27 @@ static const char log_is_back[] =
 	"disk 1\n"
 	"> 1 reply MARK_REGION 0\n";
 
+#define FAILS_AGAIN(region) "mark 1 " #region " ...\n" FAILS_IN_VAIN "fail 1 ...\n" "flow ...\n"
+
+/* Writers wait for the next look: only a device that has not served at all is looked at later. */
+static const char log_fails_again[] =
+	"nosync\n"
+	ACTIVE_2
+	FAILS_AGAIN(3)
+	"wait 5000\n"
+	"> 1 read classic\n"
+	"flow ...\n"
+	FAILS_AGAIN(5)
+	"wait 5000\n"
+	"wait 5000\n"
+	"> 1 read classic\n"
+	"flow ...\n"
+	"wait 15000 ...\n"
+	"flow ...\n"
+	FAILS_AGAIN(7)
+	"wait 5000\n"
+	"> 1 read classic\n";
+
 /* A superblock that was not written whole is written again before the other copy is touched. */
 static const char superblock_again[] =
 	"nosync\n"
@@ -206,6 +227,7 @@ int main(void)
 {
 	trace_play("a coordinator whose log fails hands over", log_fails);
 	trace_play("a log device that answers again is taken up", log_is_back);
+	trace_play("one that fails again after a while is looked at as soon", log_fails_again);
 	trace_play("a superblock that failed is written again first", superblock_again);
 	trace_play("a hand-over of a view that is over is void", in_vain);
 	trace_play("a lower member takes over", lower);
