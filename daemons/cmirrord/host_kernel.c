@@ -15,7 +15,7 @@
 
 static void ctr_handle(struct host *host, const struct kabi_req *req);
 static void ctr_again(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
-static void dtr_handle(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
+static void inst_drop(struct host *host, struct reg_inst *inst);
 static void region_size_reply(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
 static int unknown_error(const struct kabi_req *req);
 static bool is_served(uint32_t type);
@@ -55,7 +55,8 @@ void host_request(struct host *host, const struct kabi_req *req)
 			orphan_suspended(host, req->uuid, req->luid);
 		host_reply(host, req, unknown_error(req));
 	} else if (req->type == KABI_DTR) {
-		dtr_handle(host, inst, req);
+		inst_drop(host, inst);
+		host_reply(host, req, 0);
 	} else if (req->type == KABI_GET_REGION_SIZE) {
 		region_size_reply(host, inst, req);
 	} else {
@@ -141,15 +142,25 @@ out:
 	host_reply(host, req, r);
 }
 
-/* Without is_replay it is the first once more, which nobody answered for 15 s. */
+/*
+ * Without is_replay it is the first once more, which nobody answered for 15 s; or another table's.
+ * t0: we answer a CTR; t1: its loader is killed, and userspace_ctr() gives up without a DTR; t2: a
+ * table of another shape gets that address, which is its luid. One that has never run is made anew.
+ */
 static void ctr_again(struct host *host, struct reg_inst *inst, const struct kabi_req *req)
 {
+	if (!req->is_replay && inst->state == REG_LOADED && !retire_is_of(inst) &&
+	    !host_kmod_knows(host, req->luid)) {
+		inst_drop(host, inst);
+		ctr_handle(host, req);
+		return;
+	}
 	if (req->is_replay && inst->type->ctr_again)
 		inst->type->ctr_again(inst);
 	host_reply(host, req, 0);
 }
 
-static void dtr_handle(struct host *host, struct reg_inst *inst, const struct kabi_req *req)
+static void inst_drop(struct host *host, struct reg_inst *inst)
 {
 	inst->type->dtr(inst->type->ctx, inst);
 	registry_del(host->registry, inst);
@@ -157,7 +168,6 @@ static void dtr_handle(struct host *host, struct reg_inst *inst, const struct ka
 	 * */
 	if (host->has_chores)
 		mlog_chores(host);
-	host_reply(host, req, 0);
 }
 
 /*

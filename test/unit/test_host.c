@@ -371,6 +371,27 @@ static void test_reshape_restart(const char *len)
 	all_end(host, next);
 }
 
+/* A table that the kernel has given up behind its CTR gets no DTR, and its address is used anew. */
+static void test_stillborn(void)
+{
+	const uint64_t next = LUID + 64;
+	struct host *host = host_start();
+	char args[256], other[256];
+
+	if (!host)
+		return;
+	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
+	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
+	IS_INT(ctr_of("LVM-test", next, 3, args).error, 0, "a table whose loader is killed");
+	IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME), 0, "the next");
+	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0, "suspended");
+	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "a longer one, where the first was");
+	IS_U64(host->mlog[0]->ctr.region_count, 128, "the log has its shape");
+	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "its CTR is repeated");
+	IS_INT(ask_of(next, KABI_RESUME) | ask_of(LUID, KABI_DTR), 0, "it runs");
+	all_end(host, next);
+}
+
 /* The change is called off: the old table is resumed, and that is no replay. */
 static void test_back_after_restart(void)
 {
@@ -622,6 +643,7 @@ int main(void)
 		test_life(host);
 		test_successor();
 		test_reshape();
+	test_stillborn();
 		test_late_replay(false);
 		test_late_replay(true);
 		test_resumed_by_hand();
