@@ -56,10 +56,14 @@ enum cvw_verb { CVW_ACTIVATE = 1, CVW_DEACTIVATE, CVW_REFRESH, CVW_INITLOG, CVW_
  * there */
 #define CVW_F_AUTO	1u
 #define CVW_F_ALL	2u	/* OP: all nodes take part. ACTIVE: joiners shall activate it too */
-/* OP INITLOG, RESUME: regions are in sync from the start (RESUME: of a core log). OP CHANGE: a
- * repair whose leader misses the first leg; with its GO the other legs count as having all data.
- * ACTIVE: it has begun to run just now, and that does not hold any more */
+/* The next three are one bit: no message has more than one of them. */
+/* OP INITLOG, RESUME: regions are in sync from the start (RESUME: of a core log) */
 #define CVW_F_SYNC	4u
+/* OP CHANGE: a repair whose leader misses the first leg; with its GO the other legs count as
+ * having all data */
+#define CVW_F_FIRST_LOST 4u
+/* ACTIVE: it has begun to run just now, so no first leg is given up any more */
+#define CVW_F_RESUMED	4u
 #define CVW_F_ON	8u	/* ACTIVE: is active */
 #define CVW_F_KNOWN	15u
 

@@ -41,7 +41,7 @@ static void send_active(struct host *h, const struct mirror *m, bool has_resumed
 {
 	struct cvw_msg msg = { .type = CVW_ACTIVE };
 
-	msg.flags = (uint8_t)((m->is_mine ? CVW_F_ON : 0) | (has_resumed ? CVW_F_SYNC : 0) |
+	msg.flags = (uint8_t)((m->is_mine ? CVW_F_ON : 0) | (has_resumed ? CVW_F_RESUMED : 0) |
 			      (m->is_mine && m->is_mine_all ? CVW_F_ALL : 0));
 	memcpy(msg.vg, m->vg, sizeof(msg.vg));
 	memcpy(msg.lv, m->lv, sizeof(msg.lv));
@@ -231,7 +231,7 @@ static void on_active(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	if (from == clu_nodeid(h->clu))
 		return;
 	/* Its disk is back there, and may get writes that no other leg gets. */
-	if (msg->flags & CVW_F_SYNC)
+	if (msg->flags & CVW_F_RESUMED)
 		record_give_up(msg->dm_uuid, NULL);
 	m = is_on ? host_mirror_get(h, msg->vg, msg->lv, msg->dm_uuid)
 		  : host_mirror_find(h, msg->dm_uuid);

@@ -174,7 +174,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	int r = ask_fill(req, &ask, &err);
 
 	if (!r && verb == CVW_CHANGE) {
-		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_SYNC : 0);
+		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_FIRST_LOST : 0);
 		ask.change = change_read(h, req, &err);
 		r = ask.change ? 0 : -EINVAL;
 		if (!r && ask.change->is_unasked) {

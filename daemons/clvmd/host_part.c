@@ -75,7 +75,7 @@ static int worker_start(struct host *h, struct part *part, const struct cvw_msg 
 		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider,
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
-		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0",
+		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0",	/* or CVW_F_FIRST_LOST */
 		repair_was_whole(h, msg->dm_uuid) ? "whole=1" : "whole=0", NULL,
 	};
 

@@ -20,6 +20,7 @@ static struct {
 	struct lvm_size *size;
 	char complaint[256];		/* the first */
 	char disks[PVLIST_BYTES + 16];	/* a word; "" = all */
+	bool is_disks_config;		/* that word is a --config */
 } here;
 
 static void on_message(int level, const char *file, int line, int dm_errno, const char *text)
@@ -55,7 +56,7 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 			return NULL;
 		}
 		size += strlen(word[i]) + 3;
-		if (!strncmp(word[i], "--config", 8) && !strncmp(here.disks, "--config", 8))
+		if (!strncmp(word[i], "--config", 8) && here.is_disks_config)
 			adds_disks = false;	/* lvm takes one only */
 	}
 	all = at = malloc(size);
@@ -72,6 +73,7 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 
 void lvm_here_disks(const char *list)
 {
+	here.is_disks_config = !*list;
 	(void)snprintf(here.disks, sizeof(here.disks), "%s%s",
 		       *list ? "--devices=" : "--config=devices/ignore_suspended_devices=1", list);
 }
