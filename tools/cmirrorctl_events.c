@@ -88,8 +88,8 @@ static void on_stock(void *ctx, const struct lvmlockd_event *event)
 		[LVMLOCKD_LV_REFUSED] = "was refused its lock",
 		[LVMLOCKD_LV_UNLOCKED] = "has deactivated it here",
 		[LVMLOCKD_STOP_REFUSED] = "was refused to stop the VG's locking",
-		[LVMLOCKD_VG_RESTORED] = "has replaced the metadata: unless they are those that "
-					 "its mirrors run with, restore these at once",
+		[LVMLOCKD_VG_RESTORED] = ("has replaced the metadata: unless they are those that "
+					  "its mirrors run with, restore these at once"),
 	};
 	struct events *events = ctx;
 	char text[256];
