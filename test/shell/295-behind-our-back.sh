@@ -66,7 +66,9 @@ lose data_mimage_1 "1 2"
 stock_harmless vg/data vgreduce --removemissing --force vg
 on 3 lvm vgreduce --removemissing --force vg
 writers_stop /dev/vg/data
-cat "$RIG_DIR"/log/syslog-[12] | has 'done: stock lvm had taken out what is lost'
+# Writes go on before the repair has ended and says so.
+wait_for 30 "the repair's last word" grep -q 'done: stock lvm had taken out what is lost' \
+	"$RIG_DIR"/log/syslog-[12]
 on 3 lvchange -asy vg/data
 check_shape vg/data 1 -
 again
