@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# For the scripts of the rigs that hold the contenders: rig-*.sh. $1 is the file that says where the
-# rig is when all is ready, and that is there as long as it is wanted.
+# For the scripts of the rigs that hold the contenders: rig-*.sh. Each makes its devices, has a
+# function `devices_up NODE` for a node that has booted again, and ends with `serve "$1"`.
 # shellcheck disable=SC2034 # of those scripts
-region_sect=1024 size=256M size_sect=524288
+region_sect=1024 size_mib=1024 size_sect=$((1024 * 2048))
+. "$RIG_SRC/test/bench/measure.sh"
 
 # Two legs and a log disk of the VG; what is left of the disks is for others.
 vg_of_three() {
@@ -12,17 +13,25 @@ vg_of_three() {
 }
 
 ours() {
-	on 1 lvcreate -qq -y -m1 --nosync -R 512k -L $size -n data vg /dev/ubda /dev/ubdb /dev/ubdc
+	on 1 lvcreate -qq -y -m1 --nosync -R 512k -L $size_mib -n data vg /dev/ubd{a,b,c}
 }
 
-# plain NAME DISK [SIZE]: an LV that all nodes have.
+# plain NAME DISK [MIB]: an LV that all nodes have.
 plain() {
-	on 1 lvcreate -qq -y -an -Zn -Wn -L "${3:-$size}" -n "$1" vg "$2"
+	on 1 lvcreate -qq -y -an -Zn -Wn -L "${3:-$size_mib}" -n "$1" vg "$2"
 	on_all lvchange -qq -asy "vg/$1"
 }
 
-# hold FILE: until the file is gone.
-hold() {
-	echo "$RIG_DIR" > "$1.new" && mv "$1.new" "$1"
-	while [ -e "$1" ]; do sleep 1; done
+# serve NAME: says "ready" to the pipe NAME.answers, and does the lines of the pipe NAME.orders
+# until it is closed. Each is "SECS DEVICE COPY NODES HOW ARGUMENTS": measure_HOW, whose rows are
+# the answer, and then "done".
+serve() {
+	local secs device copy nodes how args
+	exec 3> "$1.answers"
+	echo ready >&3
+	while read -r secs device copy nodes how args <&4; do
+		# shellcheck disable=SC2086 # words
+		"measure_$how" $args
+		echo 'done' >&3
+	done 4< "$1.orders"
 }

@@ -2,13 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 . "$RIG_SRC/test/bench/lib.sh"
 
-# Cluster MD, in sync from the start, on every node.
+# Cluster MD, in sync from the start.
 cluster_md() { # cluster_md NAME DISKS [OPTIONS...]
 	local name=$1 disks=$2
 	shift 2
 	on 1 "mdadm --create /dev/md/$name --run --quiet --level=1 --raid-devices=2 --nodes=4 \
 		--bitmap=clustered --assume-clean --size=$((size_sect / 2)) $* $disks"
-	for node in 2 3; do on $node "mdadm --assemble --quiet /dev/md/$name $disks"; done
 }
 
 # mirror NAME LOG: dm-mirror by hand, on the legs NAME0 and NAME1.
@@ -17,14 +16,25 @@ mirror() {
 		1 handle_errors'"
 }
 
+# The local log on disk stays with node 1.
+devices_up() {
+	vg_of_three
+	on "$1" "vgchange -qq -asy vg && modprobe md-cluster &&
+		$(mirror core "core 2 $region_sect nosync") &&
+		mdadm --assemble --quiet /dev/md/equal /dev/ubdd /dev/ubde &&
+		mdadm --assemble --quiet /dev/md/usual /dev/ubdf /dev/ubdg"
+}
+
 vg_of_three
 ours
 plain leg /dev/ubda
 for leg in core disk; do plain ${leg}0 /dev/ubda; plain ${leg}1 /dev/ubdb; done
-plain log /dev/ubdc 4M
-on_all "$(mirror core "core 2 $region_sect nosync")"
+plain log /dev/ubdc 4
+on 1 "$(mirror core "core 2 $region_sect nosync")"
 on 1 "$(mirror disk "disk 3 /dev/vg/log $region_sect nosync")"
-on_all modprobe md-cluster
+on 1 modprobe md-cluster
 cluster_md equal "/dev/ubdd /dev/ubde" --bitmap-chunk=$((region_sect / 2))
 cluster_md usual "/dev/ubdf /dev/ubdg"
-hold "$1"
+devices_up 2
+devices_up 3
+serve "$1"

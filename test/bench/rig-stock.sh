@@ -1,7 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 . "$RIG_SRC/test/bench/lib.sh"
+
+devices_up() {
+	vg_of_three
+	on "$1" vgchange -qq -asy vg
+}
+
 vg_of_three
 ours
 plain leg /dev/ubda
-hold "$1"
+serve "$1"
