@@ -61,7 +61,7 @@ struct mlog {
 	struct persist persist;
 	char own_name[HOST_OWN_NAME_BYTES];
 	uint32_t inst_count;
-	bool has_run;			/* a RESUME of it was answered */
+	bool has_run;			/* a RESUME of it was answered, by us or before */
 	bool must_rescan;		/* a RESUME was answered: the legs may be others */
 };
 

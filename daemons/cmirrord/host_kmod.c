@@ -253,6 +253,7 @@ static void look(struct host *host, uint64_t luid)
 	static struct kmod_look now;	/* some KiB; one thread */
 	const struct reg_inst *inst = inst_of(host, luid);
 	struct cmn_event ev = {.type = CMN_EV_KMOD, .look = &now};
+	struct mlog *mlog;
 	int r;
 
 	if (!inst)
@@ -271,9 +272,16 @@ static void look(struct host *host, uint64_t luid)
 			instance_again(host, luid);
 		return;
 	}
-	if (now.ask & CMIRROR_ASK_STOP)
+	mlog = inst->log;
+	if (now.ask & CMIRROR_ASK_STOP) {
+		/*
+		 * t0: a suspend for a change waits for cmirrord, which dies; t1: we end it, and
+		 * have answered no RESUME; t2: the new shape's table would be refused for ever.
+		 */
+		mlog->has_run = true;
 		marks_take(host, inst);
-	ev.log = ((struct mlog *)inst->log)->cml;
+	}
+	ev.log = mlog->cml;
 	host_step(host, &ev);
 }
 
