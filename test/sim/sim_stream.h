@@ -92,6 +92,8 @@ bool io_is_possible(const struct sim_mirror *m);
 bool io_is_waiting(const struct sim_mirror *m, uint32_t region);
 /* These return false if it cannot have been so. */
 bool io_new(struct sim_mirror *m, uint64_t region, bool is_write);
+bool io_first(struct sim_mirror *m, uint64_t region);
+bool io_end_of_work(struct sim_mirror *m);
 bool io_silent(struct sim_mirror *m, uint64_t region);
 bool io_fail(struct sim_mirror *m, uint32_t region);
 /* What has ended before the pass that begins; all that is under way. */

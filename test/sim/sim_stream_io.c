@@ -168,6 +168,23 @@ bool io_new(struct sim_mirror *m, uint64_t region, bool is_write)
 	return true;
 }
 
+/*
+ * Writes that kmirrord puts back go behind those that have come during its pass. So one that nobody
+ * has seen may be in front of all that wait, until the next pass begins to judge them.
+ */
+bool io_first(struct sim_mirror *m, uint64_t region)
+{
+	struct sim_bl *waiting = m->is_in_pass ? &m->pass.writes : &m->writes;
+	uint8_t bio;
+
+	if (!waiting->n || (m->is_in_pass && m->pass.has_read) || !io_new(m, region, true))
+		return false;
+	bio = waiting->v[waiting->n - 1];
+	memmove(waiting->v + 1, waiting->v, waiting->n - 1u);
+	waiting->v[0] = bio;
+	return true;
+}
+
 bool io_is_waiting(const struct sim_mirror *m, uint32_t region)
 {
 	uint32_t i;
@@ -248,6 +265,24 @@ void io_quiesce(struct sim_mirror *m)
 	for (i = 0; i < sr.s->region_count; i++)
 		if (m->rh[i].state == RH_RECOVERING && m->rh[i].list == RL_NONE)
 			io_end(m, i, false);
+}
+
+/* Or while kmirrord waits for the answer that gives it their region: the copy begins at once. */
+bool io_end_of_work(struct sim_mirror *m)
+{
+	const struct entry *answer = &sr.rec.entry[sr.at - 1];
+	uint32_t at = sr.at - 1, region = (uint32_t)answer->word[1];
+
+	if (!answer->is_answer)
+		return false;
+	while (sr.rec.entry[at].is_answer || sr.rec.entry[at].seq != answer->seq)
+		at--;
+	if (sr.rec.entry[at].req.type != KABI_GET_RESYNC_WORK ||
+	    sr.rec.entry[at].req.luid != m->luid || !answer->word[0] ||
+	    io_event(m, region, false) < 0)
+		return false;
+	io_end(m, region, false);
+	return true;
 }
 
 /* What has ended since the last pass: the next CLEAR has the regions in the order of it. */

@@ -160,7 +160,10 @@ enum way {
 	WAY_FAIL,			/* a write that has failed */
 	WAY_SILENT,			/* writes that ask nothing, and are marked */
 	WAY_WRITE, WAY_SILENT_WRITE,	/* one that asks what comes next; behind silent ones */
-	WAY_READ,			/* the same */
+	WAY_FIRST_WRITE,		/* in front of those that wait */
+	WAY_READ,			/* the same as WAY_WRITE */
+	WAY_QUIESCED,			/* the writes of the region that it is given have ended */
+	WAY_COPIED,			/* the next pass follows at once, and finds its copy done */
 	WAY_END
 };
 
@@ -169,6 +172,11 @@ static bool is_way(const struct sim_mirror *m, enum way way, const struct kabi_r
 {
 	if (way == WAY_ON)
 		return true;
+	if (way == WAY_QUIESCED)
+		return m->is_in_pass;
+	if (way == WAY_COPIED)
+		return m->is_in_pass && m->is_queued && req && req->type == KABI_SET_REGION_SYNC &&
+		       m->rh[req->region_nr[0]].is_copying;
 	if (!req || !io_is_possible(m))
 		return false;
 	if (way == WAY_FAIL)
@@ -197,6 +205,13 @@ static bool way_prepare(struct sim_mirror *m, enum way way, const struct kabi_re
 		return io_silent(m, UINT64_MAX);
 	case WAY_SILENT_WRITE:
 		return io_silent(m, req->region_nr[0]) && io_new(m, req->region_nr[0], true);
+	case WAY_FIRST_WRITE:
+		return io_first(m, req->region_nr[0]);
+	case WAY_QUIESCED:
+		return io_end_of_work(m);
+	case WAY_COPIED:
+		io_ends_make(m);
+		return true;
 	default:
 		return io_new(m, req->region_nr[0], way == WAY_WRITE);
 	}
@@ -233,8 +248,10 @@ static bool kmirrord_go(struct sim_mirror *m, enum way way)
 		sr.s->stream->remote = req->region_nr[0] + 1;
 	sim_th_late(m->kmirrord);
 	thread_run(m->kmirrord);
-	if (way == WAY_ON || way == WAY_SILENT)
+	if (way == WAY_ON || way == WAY_SILENT || way == WAY_QUIESCED)
 		return true;
+	if (way == WAY_FIRST_WRITE || way == WAY_COPIED)
+		return wants(m->kmirrord, req);
 	/* What was made for this request must have led to it. */
 	return wants(m->kmirrord, req) &&
 	       (way == WAY_FAIL || !(way == WAY_READ ? &m->pass.reads : &m->pass.writes)->n);
