@@ -189,11 +189,27 @@ static uint64_t piece_load(const struct piece *p, const uint8_t *src)
 	return le64toh(value) << p->shift & p->mask;
 }
 
+/* How many of these bytes lie in the words as they are outside. A page before each cold write. */
+static size_t same_bytes(const struct bits *b, uint64_t first, size_t len_bytes)
+{
+	CM_ASSERT(first % 8 == 0);
+	if (__BYTE_ORDER != __LITTLE_ENDIAN || first >= b->count)
+		return 0;
+	return (b->count - first) / 8 < len_bytes ? (size_t)((b->count - first) / 8) : len_bytes;
+}
+
 void bits_get_bytes(const struct bits *b, uint64_t first, void *dst, size_t len_bytes)
 {
+	size_t whole_bytes = same_bytes(b, first, len_bytes);
 	uint8_t *at = dst;
 	struct piece p;
 
+	if (whole_bytes) {
+		memcpy(at, (const uint8_t *)b->words + first / 8, whole_bytes);
+		at += whole_bytes;
+		first += 8 * whole_bytes;
+		len_bytes -= whole_bytes;
+	}
 	while (piece_at(b, first, len_bytes, &p)) {
 		uint64_t value = htole64((*p.word & p.mask) >> p.shift);
 

@@ -48,7 +48,7 @@ static int persist_init(struct cml *log, struct cm_errmsg *err)
 
 static int memory_init(struct cml *log)
 {
-	uint32_t pages = log->geom.map_pages, i;
+	uint32_t i;
 	int r;
 
 	r = bits_alloc(&log->marks, log->region_count);
@@ -66,12 +66,14 @@ static int memory_init(struct cml *log)
 		r = bits_alloc(&log->keep.kept, log->region_count);
 	if (!r && log->cfg.is_core)
 		r = bits_alloc(&log->keep.left, log->region_count);
+	if (!r)
+		r = cml_pages_alloc(&log->slot_pages, log->geom.map_pages);
+	if (!r)
+		r = cml_pages_alloc(&log->oos_pages, log->geom.map_pages);
 	if (r)
 		return r;
-	log->slot_page = calloc(pages, sizeof(*log->slot_page));
-	log->oos_page = calloc(pages, sizeof(*log->oos_page));
 	log->io_mem = aligned_alloc(DISK_PAGE_BYTES, CML_IO_MAX * DISK_PAGE_BYTES);
-	if (!log->slot_page || !log->oos_page || !log->io_mem)
+	if (!log->io_mem)
 		return -ENOMEM;
 	memset(log->io_mem, 0, CML_IO_MAX * DISK_PAGE_BYTES);
 	for (i = 0; i < CML_IO_MAX; i++)
@@ -89,8 +91,8 @@ static void memory_free(struct cml *log)
 	bits_free(&log->keep.told);
 	bits_free(&log->keep.kept);
 	bits_free(&log->keep.left);
-	free(log->slot_page);
-	free(log->oos_page);
+	cml_pages_free(&log->slot_pages);
+	cml_pages_free(&log->oos_pages);
 	free(log->io_mem);
 	free(log);
 }
@@ -142,8 +144,7 @@ void cml_destroy(struct cml *log)
 
 void cml_reset_shared(struct cml *log)
 {
-	bits_fill(&log->oos, false);
-	log->oos_count = 0;
+	cml_oos_fill(log, false);
 	log->oos_gen = log->oos_durable = log->oos_durable_sent = 0;
 	log->merge_epoch = 0;
 	log->epoch = 0;
@@ -156,7 +157,7 @@ void cml_reset_shared(struct cml *log)
 	memset(log->keep.of_slot, 0, sizeof(log->keep.of_slot));
 	memset(log->mem, 0, sizeof(log->mem));
 	memset(log->claim, 0, sizeof(log->claim));
-	memset(log->oos_page, 0, log->geom.map_pages * sizeof(*log->oos_page));
+	cml_pages_reset(&log->oos_pages);
 	log->oos_ready = false;
 	log->sb_seq = 0;
 	log->sb_state = 0;

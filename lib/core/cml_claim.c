@@ -271,10 +271,9 @@ static bool is_worth_waiting(const struct cml *log, const struct cml_claim *clai
 {
 	uint64_t r;
 
-	for (r = bits_next_set(&log->dirty, claim->lo); r < claim->hi;
-	     r = bits_next_set(&log->dirty, r + 1))
-		if (bits_test(&log->oos, r) && !cml_bit_get(claim->out, r - claim->lo) &&
-		    comes_to_rest(log, r))
+	for (r = claim->lo; r < claim->hi; r++)
+		if (bits_test(&log->dirty, r) && bits_test(&log->oos, r) &&
+		    !cml_bit_get(claim->out, r - claim->lo) && comes_to_rest(log, r))
 			return true;
 	return false;
 }

@@ -32,12 +32,6 @@
 /* An epoch that no former life had, when none of them can be asked. */
 #define EPOCH_SALTED (1ull << 62)
 
-static void all_oos(struct cml *log)
-{
-	bits_fill(&log->oos, true);
-	log->oos_count = log->region_count;
-}
-
 /* Of this log, maybe when it had another size. */
 static bool is_ours(const struct cml *log, uint32_t copy)
 {
@@ -257,21 +251,20 @@ static enum cml_open_step take_new(struct cml *log, const struct disk_sb *former
 	log->sb_seq = seq_new(log);
 	memset(log->slots, 0, sizeof(log->slots));
 	if (is_valid) {
-		all_oos(log); /* less its clean bits */
+		cml_oos_fill(log, true); /* less its clean bits */
 		return CML_OPEN_READ_CLASSIC;
 	}
 	if (is_new && cml_is_sync_said(log)) {
 		cmn_journal(log->cmn, log, CMN_LG_WARN, "log device: no header; taken as new");
 		log->sb_flags = DISK_SB_F_NOSYNC;
-		bits_fill(&log->oos, false);
-		log->oos_count = 0;
+		cml_oos_fill(log, false);
 		return CML_OPEN_WRITE_OOS;
 	}
 	cmn_journal(log->cmn, log, CMN_LG_WARN, "log device: %s; all regions out of sync",
 		    why	     ? why :
 		    is_blank ? "no valid header" :
 			       "header and superblock do not tell who is right");
-	all_oos(log);
+	cml_oos_fill(log, true);
 	for (i = 0; former && i < log->geom.slot_count; i++)
 		log->slots[i] = former->slot[i];
 	if (!former && !is_new)

@@ -147,12 +147,7 @@ static void oos_pump(struct cml *log)
 
 static bool slot_is_written(const struct cml *log)
 {
-	uint32_t i;
-
-	for (i = 0; !log->cfg.is_core && i < log->geom.map_pages; i++)
-		if (log->slot_page[i].is_wanted || log->slot_page[i].is_inflight)
-			return false;
-	return true;
+	return log->cfg.is_core || cml_pages_are_written(&log->slot_pages);
 }
 
 static bool is_alone(const struct cml *log)

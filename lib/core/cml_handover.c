@@ -88,9 +88,8 @@ static bool is_at_rest(const struct cml *log)
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		if (log->merge[i].state != CML_MERGE_NONE)
 			return false;
-	for (i = 0; !log->cfg.is_core && i < log->geom.map_pages; i++)
-		if (log->oos_page[i].is_wanted || log->oos_page[i].is_inflight)
-			return false;
+	if (!log->cfg.is_core && !cml_pages_are_written(&log->oos_pages))
+		return false;
 	return !log->oos_count && log->take.step == CML_TAKE_DONE && !cml_transfer_open(log) &&
 	       !cml_unproven_count(log) && cml_sb_is_durable(log);
 }

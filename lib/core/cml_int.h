@@ -10,6 +10,7 @@
  *	cml_slot.c	the own slot: marks, group commit, lazy clears
  *	cml_keep.c	core logs, which have no slots on a disk: other members keep the marks
  *	cml_oos.c	the out-of-sync bitmap, replicated, and its pages
+ *	cml_pages.c	which pages of these two bitmaps are on disk (a header of its own)
  *	cml_sb.c	the superblock
  *	cml_io.c	pages under way; cml_probe.c the log device has failed here: is it back?
  *	cml_open.c	the founder reads and imports; cml_decide.c who is right
@@ -28,6 +29,7 @@
 #include "base/bits.h"
 #include "base/buf.h"
 #include "lib/core/cml_pace.h"
+#include "lib/core/cml_pages.h"
 #include "lib/core/cmn.h"
 #include "lib/format/wire_tables.h"
 
@@ -145,17 +147,6 @@ struct cml_io {
 	uint64_t off;
 	uint32_t len_bytes;
 	uint8_t *page; /* DISK_PAGE_BYTES, aligned */
-};
-
-/*
- * One page of a bitmap that we write. gen counts bits newly set (mark_gen or oos_gen of the log).
- */
-struct cml_page {
-	uint64_t set_gen; /* gen of the newest set bit */
-	uint64_t inflight_gen;
-	uint64_t durable_gen;
-	bool is_wanted; /* memory differs from what was last submitted */
-	bool is_inflight;
 };
 
 /* ---- replicated state ---- */
@@ -384,8 +375,8 @@ struct cml {
 	struct bits marks;  /* image of the own slot */
 	struct bits dirty;  /* truly dirty; in persist memory */
 	struct bits recent; /* touched since the last batch of clears */
-	struct cml_page *slot_page;
-	uint64_t mark_gen;
+	struct cml_pages slot_pages;
+	uint64_t mark_gen; /* + 1 with each new mark */
 	bool legs_known;
 	bool batch_flushing;
 	uint64_t batch_flush_id, batch_due_ms;
@@ -394,6 +385,7 @@ struct cml {
 	/* replicated */
 	struct bits oos;
 	uint64_t oos_count; /* weight of oos */
+	uint64_t oos_first; /* its lowest bit; the region count when there is none */
 	uint64_t oos_gen;   /* + 1 with each delivered change that sets bits */
 	uint64_t oos_durable;
 	/* Its coordinator is gone, and the next one has not said what is on disk; not in tables. */
@@ -414,7 +406,7 @@ struct cml {
 	uint64_t handover_seq; /* of our HANDOVER under way; 0 = none */
 	bool owns_oos, own_asked, own_drop;
 	bool oos_ready; /* the disk's OOS is in ours: pages may be written (L6) */
-	struct cml_page *oos_page;
+	struct cml_pages oos_pages;
 	uint64_t oos_durable_sent;
 	/* All bits that were set since cml_oos_is_mark() last held lie in [lo, hi). */
 	uint64_t oos_fresh_lo, oos_fresh_hi;
@@ -578,6 +570,12 @@ void cml_io_put(struct cml_io *io);
 void cml_io_done(struct cml *log, uint64_t id, int result);
 void cml_io_timer(struct cml *log);
 uint32_t cml_io_busy(const struct cml *log);
+
+static inline uint32_t cml_page_of(uint64_t region_nr)
+{
+	return (uint32_t)(region_nr / DISK_PAGE_REGIONS);
+}
+
 /* A page of this log in its epoch. @area: a slot, or DISK_AREA_OOS. Returns as disk_page_check()
  * does. */
 int cml_page_check(const struct cml *log, uint32_t area, uint32_t page_nr,
@@ -681,6 +679,8 @@ void cml_merge_kept_deliver(struct cml *log, const struct wire_msg *msg);
 bool cml_oos_set(struct cml *log, uint64_t region_nr);
 void cml_oos_clear(struct cml *log, uint64_t region_nr);
 uint64_t cml_oos_or(struct cml *log, uint64_t first, const uint8_t *bytes, uint32_t len_bytes);
+void cml_oos_recount(struct cml *log); /* bits were changed by other means than these three */
+void cml_oos_fill(struct cml *log, bool is_oos); /* all regions; no page is wanted for it */
 void cml_oos_changed(struct cml *log); /* a delivered change has set bits */
 void cml_oos_pump(struct cml *log);
 void cml_oos_done(struct cml *log, struct cml_io *io);

@@ -67,7 +67,7 @@ void cml_keep_term(struct cml *log, uint64_t term)
 	bits_fill(&keep->told, false);
 	keep->seq = 0;
 	for (i = 0; i < log->geom.map_pages; i++)
-		log->slot_page[i].is_wanted = true;
+		cml_pages_want(&log->slot_pages, i);
 }
 
 static bool keeps_dead(const struct cml *log)
@@ -178,16 +178,19 @@ static bool differs(const struct cml *log, uint32_t page_nr, uint64_t *lo, uint6
 	return from < to;
 }
 
-static uint32_t next_changed(struct cml *log, uint32_t page_nr)
+static uint32_t next_changed(struct cml *log, uint32_t from)
 {
+	struct cml_pages *pages = &log->slot_pages;
 	uint64_t lo, hi;
+	uint32_t nr;
 
-	for (; page_nr < log->geom.map_pages; page_nr++) {
-		if (log->slot_page[page_nr].is_wanted && differs(log, page_nr, &lo, &hi))
-			break;
-		log->slot_page[page_nr].is_wanted = false;
-	}
-	return page_nr;
+	if (from >= pages->count)
+		return from;
+	for (nr = cml_pages_next(&pages->wanted, from);
+	     nr < pages->count && !differs(log, nr, &lo, &hi);
+	     nr = cml_pages_next(&pages->wanted, nr + 1))
+		cml_pages_unwant(pages, nr);
+	return nr;
 }
 
 /* @page_nr behind the last one: nothing has changed, but the keeper has not said so yet. */
@@ -204,7 +207,7 @@ static void marks_send(struct cml *log, uint32_t page_nr, bool is_all)
 		msg.blob = log->cmn->blob_buf;
 		bits_get_bytes(&log->marks, lo, log->cmn->blob_buf, msg.blob_bytes);
 		bits_put_bytes(&log->keep.told, lo, msg.blob, msg.blob_bytes);
-		log->slot_page[page_nr].is_wanted = false;
+		cml_pages_unwant(&log->slot_pages, page_nr);
 	}
 	log->keep.seq = cmn_send(log->cmn, log, &msg);
 }

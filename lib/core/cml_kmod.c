@@ -210,18 +210,22 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 /* All of them, in chunks from region 0 on. What the disk has beyond them is written over. */
 void cml_km_marks(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes)
 {
+	uint64_t end = first + (uint64_t)len_bytes * 8;
 	uint32_t i;
 
 	if (!cml_km_writes(log) || log->cfg.is_core || first >= log->region_count)
 		return;
-	if (!first)
+	if (end > log->region_count)
+		end = log->region_count;
+	if (!first) {
 		bits_fill(&log->marks, false);
-	bits_put_bytes(&log->marks, first, bits, (uint32_t)len_bytes);
-	log->mark_count = bits_weight(&log->marks);
-	for (i = 0; i < log->geom.map_pages; i++) {
-		log->slot_page[i].set_gen = ++log->mark_gen;
-		log->slot_page[i].is_wanted = true;
+		log->mark_count = 0;
 	}
+	log->mark_count -= bits_weight_range(&log->marks, first, end);
+	bits_put_bytes(&log->marks, first, bits, (uint32_t)len_bytes);
+	log->mark_count += bits_weight_range(&log->marks, first, end);
+	for (i = 0; i < log->geom.map_pages; i++)
+		cml_pages_set(&log->slot_pages, i, ++log->mark_gen);
 }
 
 /* ---- what it says ---- */

@@ -11,21 +11,17 @@
 
 #include <string.h>
 
-static struct cml_page *page_of(const struct cml *log, uint64_t region_nr)
-{
-	return &log->oos_page[region_nr / DISK_PAGE_REGIONS];
-}
-
 bool cml_oos_set(struct cml *log, uint64_t region_nr)
 {
 	cml_claim_redirty(
 		log, region_nr); /* also if it was set: a copy under way is worth nothing (L3) */
-	page_of(log, region_nr)->set_gen = log->oos_gen + 1;
-	page_of(log, region_nr)->is_wanted = true;
+	cml_pages_set(&log->oos_pages, cml_page_of(region_nr), log->oos_gen + 1);
 	if (bits_test_and_set(&log->oos, region_nr))
 		return false;
 	cml_km_oos_note(log, region_nr);
 	log->oos_count++;
+	if (region_nr < log->oos_first)
+		log->oos_first = region_nr;
 	if (region_nr < log->oos_fresh_lo)
 		log->oos_fresh_lo = region_nr;
 	if (region_nr >= log->oos_fresh_hi)
@@ -39,7 +35,11 @@ void cml_oos_clear(struct cml *log, uint64_t region_nr)
 		return;
 	cml_km_oos_note(log, region_nr);
 	log->oos_count--;
-	page_of(log, region_nr)->is_wanted = true;
+	if (!log->oos_count)
+		log->oos_first = log->region_count;
+	else if (region_nr == log->oos_first)
+		log->oos_first = bits_next_set(&log->oos, region_nr);
+	cml_pages_want(&log->oos_pages, cml_page_of(region_nr));
 }
 
 uint64_t cml_oos_or(struct cml *log, uint64_t first, const uint8_t *bytes, uint32_t len_bytes)
@@ -57,6 +57,19 @@ uint64_t cml_oos_or(struct cml *log, uint64_t first, const uint8_t *bytes, uint3
 	return set;
 }
 
+void cml_oos_recount(struct cml *log)
+{
+	log->oos_count = bits_weight(&log->oos);
+	log->oos_first = bits_next_set(&log->oos, 0);
+}
+
+void cml_oos_fill(struct cml *log, bool is_oos)
+{
+	bits_fill(&log->oos, is_oos);
+	log->oos_count = is_oos ? log->region_count : 0;
+	log->oos_first = is_oos ? 0 : log->region_count;
+}
+
 void cml_oos_changed(struct cml *log)
 {
 	log->oos_gen++;
@@ -66,10 +79,8 @@ void cml_oos_all_wanted(struct cml *log)
 {
 	uint32_t i;
 
-	for (i = 0; i < log->geom.map_pages; i++) {
-		log->oos_page[i].is_wanted = true;
-		log->oos_page[i].set_gen = log->oos_gen;
-	}
+	for (i = 0; i < log->geom.map_pages; i++)
+		cml_pages_set(&log->oos_pages, i, log->oos_gen);
 }
 
 bool cml_oos_is_durable(const struct cml *log)
@@ -103,40 +114,22 @@ void cml_oos_all_fresh(struct cml *log)
 
 static bool page_submit(struct cml *log, uint32_t page_nr)
 {
-	struct cml_page *page = &log->oos_page[page_nr];
 	struct cml_io *io = cml_io_get(log, CML_IO_OOS, page_nr);
 
 	if (!io)
 		return false;
 	cml_page_encode(log, DISK_AREA_OOS, page_nr, &log->oos, io->page);
-	page->is_wanted = false;
-	page->is_inflight = true;
-	page->inflight_gen = log->oos_gen;
+	cml_pages_submitted(&log->oos_pages, page_nr, log->oos_gen);
 	log->stats.oos_writes++;
 	cml_io_write(log, io, disk_oos_off(&log->geom, page_nr));
 	return true;
-}
-
-/* Everything set up to the returned count is on disk: no page has an older unwritten set. */
-static uint64_t durable_upto(const struct cml *log)
-{
-	uint64_t upto = log->oos_gen;
-	uint32_t i;
-
-	for (i = 0; i < log->geom.map_pages; i++) {
-		const struct cml_page *page = &log->oos_page[i];
-
-		if (page->set_gen > page->durable_gen && page->durable_gen < upto)
-			upto = page->durable_gen;
-	}
-	return upto;
 }
 
 static void durable_send(struct cml *log)
 {
 	struct wire_msg msg = { .type = WIRE_OOS_DURABLE };
 
-	msg.u.oos_durable.upto = durable_upto(log);
+	msg.u.oos_durable.upto = cml_pages_durable_upto(&log->oos_pages, log->oos_gen);
 	if (msg.u.oos_durable.upto <= log->oos_durable_sent)
 		return;
 	log->oos_durable_sent = msg.u.oos_durable.upto;
@@ -145,7 +138,7 @@ static void durable_send(struct cml *log)
 
 void cml_oos_pump(struct cml *log)
 {
-	uint32_t i;
+	uint32_t nr;
 
 	if (cml_oos_is_mark(log)) {
 		log->oos_fresh_lo = log->region_count;
@@ -154,19 +147,15 @@ void cml_oos_pump(struct cml *log)
 	if (log->cfg.is_core || !log->oos_ready || !log->owns_oos || !cml_is_coordinator(log) ||
 	    !cml_is_whole(log))
 		return;
-	for (i = 0; i < log->geom.map_pages; i++)
-		if (log->oos_page[i].is_wanted && !log->oos_page[i].is_inflight &&
-		    !page_submit(log, i))
-			break;
+	nr = cml_pages_next_due(&log->oos_pages, 0);
+	while (nr < log->geom.map_pages && page_submit(log, nr))
+		nr = cml_pages_next_due(&log->oos_pages, nr + 1);
 	durable_send(log);
 }
 
 void cml_oos_done(struct cml *log, struct cml_io *io)
 {
-	struct cml_page *page = &log->oos_page[io->arg];
-
-	page->is_inflight = false;
-	page->durable_gen = page->inflight_gen;
+	cml_pages_written(&log->oos_pages, io->arg);
 }
 
 /* ---- messages ---- */

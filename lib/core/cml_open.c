@@ -38,8 +38,7 @@ void cml_open_again(struct cml *log)
 	if (log->open.step == CML_OPEN_NONE || log->open.step == CML_OPEN_ANNOUNCE ||
 	    log->leave.step != CML_LEAVE_NONE) /* it would keep the oos lock, and be no member */
 		return;
-	bits_fill(&log->oos, false);
-	log->oos_count = 0;
+	cml_oos_fill(log, false);
 	cml_open_start(log);
 }
 
@@ -124,7 +123,7 @@ static void read_classic_done(struct cml *log, struct cml_io *io, int result)
 		disk_classic_import(io->page, io->arg, open->classic.region_count, &log->oos);
 	if (open->busy || open->page_nr < log->geom.classic_pages)
 		return;
-	log->oos_count = bits_weight(&log->oos);
+	cml_oos_recount(log);
 	step_set(log, CML_OPEN_WRITE_OOS);
 }
 
@@ -145,7 +144,7 @@ static void read_oos_done(struct cml *log, struct cml_io *io, int result)
 	}
 	if (log->open.busy || log->open.page_nr < log->geom.map_pages)
 		return;
-	log->oos_count = bits_weight(&log->oos);
+	cml_oos_recount(log);
 	step_set(log, CML_OPEN_SLOT);
 }
 
@@ -288,9 +287,8 @@ static bool slot_prepare(struct cml *log)
 static void core_found(struct cml *log)
 {
 	/* A table that runs was told more than anybody knows now (hazard L25). */
-	bits_fill(&log->oos, !cml_is_sync_said(log) || cml_is_replayed(log) ||
-				     log->unswept_failed || log->left_core_oos);
-	log->oos_count = bits_weight(&log->oos);
+	cml_oos_fill(log, !cml_is_sync_said(log) || cml_is_replayed(log) || log->unswept_failed ||
+				  log->left_core_oos);
 	log->epoch = 1;
 	if (slot_prepare(log))
 		step_set(log, CML_OPEN_SETTLE);

@@ -51,16 +51,14 @@ static bool is_under_way(const struct cml *log, enum cml_io_kind kind, uint32_t 
 	return false;
 }
 
-static void pages_take_up(const struct cml *log, struct cml_page *pages, enum cml_io_kind kind)
+static void pages_take_up(const struct cml *log, struct cml_pages *pages, enum cml_io_kind kind)
 {
-	uint32_t i;
+	uint32_t nr;
 
-	for (i = 0; i < log->geom.map_pages; i++) {
-		if (!pages[i].is_inflight || is_under_way(log, kind, i))
-			continue;
-		pages[i].is_inflight = false;
-		pages[i].is_wanted = true;
-	}
+	for (nr = cml_pages_next(&pages->inflight, 0); nr < pages->count;
+	     nr = cml_pages_next(&pages->inflight, nr + 1))
+		if (!is_under_way(log, kind, nr))
+			cml_pages_lost(pages, nr);
 }
 
 /* The copy that was written may be torn: it is written again before the other one is touched. */
@@ -84,8 +82,8 @@ void cml_probe_done(struct cml *log, int result)
 	cmn_journal(log->cmn, log, CMN_LG_INFO, "log device: it answers again");
 	log->log_failed = false;
 	log->back_ms = log->cmn->now_ms;
-	pages_take_up(log, log->slot_page, CML_IO_SLOT);
-	pages_take_up(log, log->oos_page, CML_IO_OOS);
+	pages_take_up(log, &log->slot_pages, CML_IO_SLOT);
+	pages_take_up(log, &log->oos_pages, CML_IO_OOS);
 	sb_take_up(log);
 	cml_merge_again(log);
 	cml_open_again(log);

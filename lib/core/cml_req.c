@@ -85,11 +85,7 @@ void cml_token_close_all(struct cml_inst *inst)
  */
 uint64_t cml_hint(const struct cml *log)
 {
-	if (!cml_is_whole(log))
-		return 0;
-	if (!log->oos_count)
-		return log->region_count;
-	return bits_next_set(&log->oos, 0);
+	return cml_is_whole(log) ? log->oos_first : 0;
 }
 
 /*

@@ -16,9 +16,9 @@
 
 #include <string.h>
 
-static struct cml_page *page_of(const struct cml *log, uint64_t region_nr)
+static const struct cml_page *page_of(const struct cml *log, uint64_t region_nr)
 {
-	return &log->slot_page[region_nr / DISK_PAGE_REGIONS];
+	return &log->slot_pages.page[cml_page_of(region_nr)];
 }
 
 static bool page_is_durable(const struct cml *log, const struct cml_page *page)
@@ -28,12 +28,9 @@ static bool page_is_durable(const struct cml *log, const struct cml_page *page)
 
 bool cml_slot_is_durable(const struct cml *log)
 {
-	uint32_t i;
-
-	for (i = 0; i < log->geom.map_pages; i++)
-		if (!page_is_durable(log, &log->slot_page[i]))
-			return false;
-	return true;
+	if (log->cfg.is_core)
+		return log->slot_pages.newest_gen <= log->keep.done_gen;
+	return !log->slot_pages.behind.count;
 }
 
 bool cml_region_is_durable(const struct cml *log, uint64_t region_nr)
@@ -51,15 +48,12 @@ bool cml_region_reached(const struct cml *log, uint64_t region_nr, uint64_t need
 
 void cml_mark(struct cml *log, uint64_t region_nr)
 {
-	struct cml_page *page = page_of(log, region_nr);
-
 	bits_set(&log->dirty, region_nr);
 	bits_set(&log->recent, region_nr);
 	if (bits_test_and_set(&log->marks, region_nr))
 		return;
 	log->mark_count++;
-	page->set_gen = ++log->mark_gen;
-	page->is_wanted = true;
+	cml_pages_set(&log->slot_pages, cml_page_of(region_nr), ++log->mark_gen);
 }
 
 void cml_clear(struct cml *log, uint64_t region_nr)
@@ -72,15 +66,12 @@ void cml_clear(struct cml *log, uint64_t region_nr)
 
 static bool page_submit(struct cml *log, uint32_t page_nr)
 {
-	struct cml_page *page = &log->slot_page[page_nr];
 	struct cml_io *io = cml_io_get(log, CML_IO_SLOT, page_nr);
 
 	if (!io)
 		return false;
 	cml_page_encode(log, log->slot, page_nr, &log->marks, io->page);
-	page->is_wanted = false;
-	page->is_inflight = true;
-	page->inflight_gen = page->set_gen;
+	cml_pages_submitted(&log->slot_pages, page_nr, log->slot_pages.page[page_nr].set_gen);
 	log->stats.slot_writes++;
 	cml_io_write(log, io, disk_slot_off(&log->geom, log->slot, page_nr));
 	return true;
@@ -88,36 +79,25 @@ static bool page_submit(struct cml *log, uint32_t page_nr)
 
 void cml_slot_pump(struct cml *log)
 {
-	uint32_t i;
+	uint32_t nr;
 
 	cml_keep_pump(log);
 	if (log->cfg.is_core || log->slot == CML_NO_SLOT || !log->slot_ready ||
 	    cml_km_writes(log) || log->leave.step == CML_LEAVE_SENT)
 		return;
-	for (i = 0; i < log->geom.map_pages; i++)
-		if (log->slot_page[i].is_wanted && !log->slot_page[i].is_inflight &&
-		    !page_submit(log, i))
-			return;
+	nr = cml_pages_next_due(&log->slot_pages, 0);
+	while (nr < log->geom.map_pages && page_submit(log, nr))
+		nr = cml_pages_next_due(&log->slot_pages, nr + 1);
 }
 
 void cml_slot_done(struct cml *log, struct cml_io *io)
 {
-	struct cml_page *page = &log->slot_page[io->arg];
-
-	page->is_inflight = false;
-	page->durable_gen = page->inflight_gen;
+	cml_pages_written(&log->slot_pages, io->arg);
 }
 
 bool cml_slot_is_empty_on_disk(const struct cml *log)
 {
-	uint32_t i;
-
-	if (log->cfg.is_core)
-		return true;
-	for (i = 0; i < log->geom.map_pages; i++)
-		if (log->slot_page[i].is_wanted || log->slot_page[i].is_inflight)
-			return false;
-	return !log->mark_count;
+	return log->cfg.is_core || (cml_pages_are_written(&log->slot_pages) && !log->mark_count);
 }
 
 /* ---- reading our slot when we come (back) to it ---- */
@@ -186,10 +166,10 @@ static void slot_read_end(struct cml *log)
 	log->slot_ready = true;
 	whose_marks(log);
 	log->knows_past = true;
-	for (i = 0; i < log->geom.map_pages;
-	     i++) /* marks of memory only: none yet, but a retry may have come */
-		if (log->slot_page[i].set_gen > log->slot_page[i].durable_gen)
-			log->slot_page[i].is_wanted = true;
+	/* marks of memory only: none yet, but a retry may have come */
+	for (i = 0; i < log->geom.map_pages; i++)
+		if (!page_is_durable(log, &log->slot_pages.page[i]))
+			cml_pages_want(&log->slot_pages, i);
 }
 
 void cml_slot_read_pump(struct cml *log)
@@ -225,6 +205,7 @@ void cml_slot_read_done(struct cml *log, struct cml_io *io, int result)
 		return;
 	}
 	log->slot_read_busy--;
+	log->mark_count -= bits_weight_range(&log->marks, first, end);
 	if (!r) {
 		disk_page_or(&log->geom, io->arg, io->page, &log->marks);
 		if (!log->knows_past)
@@ -238,14 +219,14 @@ void cml_slot_read_done(struct cml *log, struct cml_io *io, int result)
 		bits_set_range(&log->marks, first, end);
 		if (!log->knows_past)
 			bits_set_range(&log->dirty, first, end);
-		log->slot_page[io->arg].set_gen = ++log->mark_gen;
-		log->slot_page[io->arg].is_wanted = true;
+		cml_pages_set(&log->slot_pages, io->arg, ++log->mark_gen);
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
 			    "page %u of the own slot %u: %s; all its regions count as marked",
 			    io->arg, log->slot, cm_strerror(r));
 	}
-	log->mark_count = bits_weight(&log->marks);
-	bits_set_range(&log->recent, first, end);
+	log->mark_count += bits_weight_range(&log->marks, first, end);
+	if (bits_any_range(&log->marks, first, end))
+		bits_set_range(&log->recent, first, end);
 	slot_read_end(log);
 }
 
@@ -274,7 +255,7 @@ static void unmark(struct cml *log, uint64_t region_nr)
 {
 	bits_clear(&log->marks, region_nr);
 	log->mark_count--;
-	page_of(log, region_nr)->is_wanted = true;
+	cml_pages_want(&log->slot_pages, cml_page_of(region_nr));
 }
 
 /* The slot is somebody else's business from now on. */
@@ -283,7 +264,7 @@ void cml_marks_forget(struct cml *log)
 	bits_fill(&log->marks, false);
 	bits_fill(&log->recent, false);
 	log->mark_count = 0;
-	memset(log->slot_page, 0, log->geom.map_pages * sizeof(*log->slot_page));
+	cml_pages_reset(&log->slot_pages);
 }
 
 /* Clears what may go. Returns how many marks stay. */

@@ -58,7 +58,7 @@ static struct cml_work *work_free(struct cml *log)
 
 static uint64_t first_unclaimed(const struct cml *log, uint64_t from)
 {
-	uint64_t r = bits_next_set(&log->oos, from);
+	uint64_t r = bits_next_set(&log->oos, from > log->oos_first ? from : log->oos_first);
 	uint32_t i;
 
 	for (i = 0; r < log->region_count && i < CML_CLAIMS_MAX; i++) {
@@ -138,11 +138,28 @@ static bool may_propose(struct cml *log)
 	       cml_pace_allows(&log->pace, log->cmn->now_ms, has_work(log));
 }
 
+/* Towards the end of a resync, at every event: that must not cost a walk through the bitmap. */
+static bool is_all_claimed(const struct cml *log)
+{
+	uint64_t count = 0;
+	uint32_t i;
+
+	for (i = 0; i < CML_CLAIMS_MAX; i++)
+		if (log->claim[i].id)
+			count += bits_weight_range(&log->oos, log->claim[i].lo, log->claim[i].hi);
+	return count == log->oos_count;
+}
+
 static void propose(struct cml *log)
 {
 	struct wire_msg msg = { .type = WIRE_PROPOSE };
-	uint64_t lo = first_unclaimed(log, log->claim_from);
+	uint64_t lo;
 
+	if (is_all_claimed(log)) {
+		log->claim_from = 0;
+		return;
+	}
+	lo = first_unclaimed(log, log->claim_from);
 	if (lo == log->region_count && log->claim_from) {
 		log->claim_from = 0;
 		lo = first_unclaimed(log, 0);

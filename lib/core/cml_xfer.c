@@ -271,6 +271,6 @@ void cml_state_done_deliver(struct cml *log, const struct wire_msg *msg)
 	cml_keep_term(log, cmn_msg_id(msg->sender, msg->seq));
 	if (done->nodeid != log->cmn->cfg.nodeid)
 		return;
-	log->oos_count = bits_weight(&log->oos);
+	cml_oos_recount(log);
 	cml_became_whole(log);
 }

@@ -20,8 +20,8 @@ static uint64_t of_io(const struct cml_io *io)
 
 static uint64_t of_log(uint64_t hash, const struct cml *log)
 {
-	uint32_t i, pages = log->geom.map_pages ? log->geom.map_pages : 1;
 	uint64_t ios = 0;
+	uint32_t i;
 
 	hash = cm_digest64(hash, &log->state, sizeof(log->state));
 	hash = cm_digest64(hash, &log->inst, offsetof(struct cml, io) - offsetof(struct cml, inst));
@@ -34,8 +34,8 @@ static uint64_t of_log(uint64_t hash, const struct cml *log)
 	hash = of_bits(hash, &log->keep.told, log->keep.told.count);
 	hash = of_bits(hash, &log->keep.kept, log->keep.kept.count);
 	hash = of_bits(hash, &log->keep.left, log->keep.left.count);
-	hash = cm_digest64(hash, log->slot_page, pages * sizeof(*log->slot_page));
-	hash = cm_digest64(hash, log->oos_page, pages * sizeof(*log->oos_page));
+	hash = cml_pages_digest(&log->slot_pages, hash);
+	hash = cml_pages_digest(&log->oos_pages, hash);
 	for (i = 0; i < CML_IO_MAX; i++)
 		ios += log->io[i].is_used ? of_io(&log->io[i]) : 0;
 	return cm_digest64(hash, &ios, sizeof(ios));
