@@ -3,7 +3,8 @@
  * cml_int.h - the inside of lib/core. Nothing outside lib/core includes it.
  *
  * Who writes what:
- *	cmn.c		step, views, peers (HELLO), the directory of logs
+ *	cmn.c		step, sending, proofs of death; cmn_pump.c which logs go on after an event
+ *	cmn_view.c	views, peers (HELLO), the directory of logs; cmn_index.c finds a uuid
  *	cml.c		create, destroy, status, hash
  *	cml_inst.c	kernel instances: RESUME, PRESUSPEND, POSTSUSPEND
  *	cml_req.c	the other kernel requests; cml_pend.c those that wait
@@ -31,6 +32,7 @@
 #include "lib/core/cml_pace.h"
 #include "lib/core/cml_pages.h"
 #include "lib/core/cmn.h"
+#include "lib/core/cmn_index.h"
 #include "lib/format/wire_tables.h"
 
 #define CML_NO_SLOT       0xffffffffu
@@ -486,6 +488,15 @@ struct cmn_proof {       /* a node whose death is asked for or proven */
 	uint8_t boot_id[16]; /* zero = not known */
 };
 
+/* What the logs have said when they were pumped last. */
+struct cmn_due {
+	const struct cml *log; /* the last one */
+	uint64_t log_ms;       /* its deadline */
+	uint64_t others_ms;    /* no other one has an earlier one */
+	bool was_crowded;      /* one may wait for room */
+};
+#define CMN_DUE_NEVER ((struct cmn_due){ .log_ms = UINT64_MAX, .others_ms = UINT64_MAX })
+
 struct cmn {
 	struct cmn_config cfg;
 	uint64_t now_ms;
@@ -508,6 +519,8 @@ struct cmn {
 	struct cmn_proof proof[CMN_NODES_MAX];
 	struct cml *log[CML_LOGS_MAX];
 	uint32_t log_count;
+	struct cmn_index dir_index, log_index;
+	struct cmn_due due;
 	uint8_t *send_buf; /* WIRE_MSG_MAX */
 	uint8_t *blob_buf; /* WIRE_BLOB_MAX */
 	struct wire_tables *tables; /* of the STATE being sent or delivered */
@@ -554,6 +567,12 @@ bool cmn_is_crowded(const struct cmn *cmn);
 /* A number for a message that no other message of these times has. Node ids use all of 32 bits. */
 uint64_t cmn_msg_id(uint32_t sender, uint64_t seq);
 void cmn_self_fence(struct cmn *cmn, const char *why);
+
+/* ---- cmn_pump.c ---- */
+void cmn_pump_log(struct cmn *cmn, struct cml *log);
+void cmn_pump_all(struct cmn *cmn, bool is_timer);
+void cmn_pump_forget(struct cmn *cmn, const struct cml *log); /* it is being detached */
+bool cmn_is_room_back(const struct cmn *cmn); /* for a log that has found it crowded */
 
 /* ---- cml.c ---- */
 void cml_state_set(struct cml *log, enum cml_state state, const char *why);

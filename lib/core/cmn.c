@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cmn.c - the node: create, step, sending, timers, the directory of logs. */
+/* cmn.c - the node: create, its logs, sending, proofs of death, step. */
 #include "lib/core/cml_int.h"
 
 #include <stdarg.h>
@@ -37,6 +37,7 @@ int cmn_create(const struct cmn_config *config, struct cmn **out)
 	if (!cmn)
 		return -ENOMEM;
 	cmn->cfg = *config;
+	cmn->due = CMN_DUE_NEVER;
 	cmn->send_buf = malloc(WIRE_MSG_MAX);
 	cmn->blob_buf = malloc(WIRE_BLOB_MAX);
 	cmn->tables = malloc(sizeof(*cmn->tables));
@@ -67,6 +68,7 @@ int cmn_attach(struct cmn *cmn, struct cml *log)
 		return -ENOSPC;
 	cmn->log[i] = log;
 	cmn->log_count++;
+	cmn_index_add(&cmn->log_index, log->cfg.uuid, i);
 	log->cmn = cmn;
 	/*
 	 * Peers remember our highest seq of a former process only as ids of transfers and claims;
@@ -87,6 +89,8 @@ void cmn_detach(struct cmn *cmn, struct cml *log)
 			continue;
 		cmn->log[i] = NULL;
 		cmn->log_count--;
+		cmn_index_del(&cmn->log_index, log->cfg.uuid, i);
+		cmn_pump_forget(cmn, log);
 		log->cmn = NULL;
 		return;
 	}
@@ -97,8 +101,9 @@ struct cml *cmn_find(const struct cmn *cmn, const char *uuid)
 {
 	uint32_t i;
 
-	for (i = 0; i < CML_LOGS_MAX; i++)
-		if (cmn->log[i] && !strcmp(cmn->log[i]->cfg.uuid, uuid))
+	for (i = cmn_index_first(&cmn->log_index, uuid); i != CMN_INDEX_END;
+	     i = cmn_index_next(&cmn->log_index, i))
+		if (!strcmp(cmn->log[i]->cfg.uuid, uuid))
 			return cmn->log[i];
 	return NULL;
 }
@@ -256,36 +261,59 @@ static void dead(struct cmn *cmn, uint32_t nodeid, int result)
 
 /* ---- messages ---- */
 
-static void msg_deliver(struct cmn *cmn, const struct cmn_event *ev)
+static bool msg_decode(struct cmn *cmn, const struct cmn_event *ev, struct wire_msg *msg)
 {
-	struct wire_msg msg;
-	struct cml *log;
-	int r = wire_decode(ev->buf, ev->len_bytes, &msg);
+	int r = wire_decode(ev->buf, ev->len_bytes, msg);
 
-	if (r || msg.sender != ev->nodeid) {
-		cmn_journal(cmn, NULL, CMN_LG_WARN, "message of node %u dropped: %s", ev->nodeid,
-			    r ? cm_strerror(r) : "it names another sender");
-		return;
-	}
-	if (msg.type == WIRE_HELLO) {
-		cmn_hello_deliver(cmn, &msg);
+	if (!r && msg->sender == ev->nodeid)
+		return true;
+	cmn_journal(cmn, NULL, CMN_LG_WARN, "message of node %u dropped: %s", ev->nodeid,
+		    r ? cm_strerror(r) : "it names another sender");
+	return false;
+}
+
+/* @log: that of its uuid, if we have it. */
+static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg *msg)
+{
+	if (msg->type == WIRE_HELLO) {
+		cmn_hello_deliver(cmn, msg);
 		return;
 	}
 	/* The members of another view than its own need not know what came after the first version;
 	 * all have to do the same. */
-	if (!cmn_is_understood(cmn, msg.sender) ||
-	    (msg.version > WIRE_VERSION_MIN && msg.view != cmn->view_nr))
+	if (!cmn_is_understood(cmn, msg->sender) ||
+	    (msg->version > WIRE_VERSION_MIN && msg->view != cmn->view_nr))
 		return;
-	if (msg.type == WIRE_JOIN) {
-		cmn_join_deliver(cmn, &msg);
+	if (msg->type == WIRE_JOIN) {
+		cmn_join_deliver(cmn, msg);
 		return;
 	}
-	log = cmn_find(cmn, msg.uuid);
 	if (log)
-		cml_msg(log, &msg);
-	cmn_whole_deliver(cmn, &msg);
-	if (msg.type == WIRE_LEAVE)
-		cmn_leave_deliver(cmn, &msg);
+		cml_msg(log, msg);
+	cmn_whole_deliver(cmn, msg);
+	if (msg->type == WIRE_LEAVE)
+		cmn_leave_deliver(cmn, msg);
+}
+
+static void msg_event(struct cmn *cmn, const struct cmn_event *ev)
+{
+	bool was_settled = cmn->is_settled, is_for_all;
+	struct wire_msg msg;
+	struct cml *log;
+
+	if (!msg_decode(cmn, ev, &msg))
+		return;
+	log = cmn_find(cmn, msg.uuid);
+	msg_deliver(cmn, log, &msg);
+	is_for_all = msg.type == WIRE_HELLO || cmn->is_settled != was_settled ||
+		     cmn_is_room_back(cmn);
+	if (is_for_all)
+		cmn_pump_all(cmn, false);
+	else if (log)
+		cmn_pump_log(cmn, log);
+	/* An own JOIN may have made orphans members, or the other way round. */
+	if (is_for_all || cmn->hello_has_orphans || (log && cml_runs_unjoined(log)))
+		cmn_hello_update(cmn);
 }
 
 /* ---- step ---- */
@@ -318,20 +346,7 @@ static void log_event(struct cmn *cmn, const struct cmn_event *ev)
 	default:
 		CM_UNREACHABLE();
 	}
-	cml_pump(ev->log);
-}
-
-static void pump_all(struct cmn *cmn, bool is_timer)
-{
-	uint32_t i;
-
-	for (i = 0; i < CML_LOGS_MAX; i++) {
-		if (!cmn->log[i])
-			continue;
-		if (is_timer)
-			cml_timer(cmn->log[i]);
-		cml_pump(cmn->log[i]);
-	}
+	cmn_pump_log(cmn, ev->log);
 }
 
 static void step(struct cmn *cmn, const struct cmn_event *ev)
@@ -339,23 +354,21 @@ static void step(struct cmn *cmn, const struct cmn_event *ev)
 	switch (ev->type) {
 	case CMN_EV_VIEW:
 		cmn_view(cmn, ev);
-		pump_all(cmn, false);
+		cmn_pump_all(cmn, false);
 		break;
 	case CMN_EV_MSG:
-		msg_deliver(cmn, ev);
-		pump_all(cmn, false);
-		cmn_hello_update(cmn); /* an own JOIN may have made orphans members */
+		msg_event(cmn, ev);
 		break;
 	case CMN_EV_DEAD:
 		dead(cmn, ev->nodeid, ev->result);
-		pump_all(cmn, false);
+		cmn_pump_all(cmn, false);
 		break;
 	case CMN_EV_ORPHANS:
 		cmn->orphan_count = ev->id;
 		cmn_hello_update(cmn);
 		break;
 	case CMN_EV_TIMER:
-		pump_all(cmn, true);
+		cmn_pump_all(cmn, true);
 		break;
 	default:
 		log_event(cmn, ev);
@@ -386,21 +399,6 @@ void cmn_instance_del(struct cmn *cmn, struct cml *log, uint64_t luid, uint64_t 
 
 	step_begin(cmn, now_ms, emit, host);
 	cml_req(log, &req);
-	cml_pump(log);
+	cmn_pump_log(cmn, log);
 	cmn->is_stepping = false;
-}
-
-uint64_t cmn_deadline_ms(const struct cmn *cmn)
-{
-	uint64_t due, min = UINT64_MAX;
-	uint32_t i;
-
-	for (i = 0; i < CML_LOGS_MAX; i++) {
-		if (!cmn->log[i])
-			continue;
-		due = cml_deadline_ms(cmn->log[i]);
-		if (due < min)
-			min = due;
-	}
-	return min;
 }

@@ -223,7 +223,10 @@ typedef void cmn_emit_fn(void *host, const struct cmn_effect *fx);
 /* One event. Effects come out through @emit before it returns. */
 void cmn_step(struct cmn *cmn, const struct cmn_event *ev, cmn_emit_fn *emit, void *host);
 
-/* When CMN_EV_TIMER is due, in ms of now_ms; UINT64_MAX = never. Ask after each step. */
+/*
+ * When CMN_EV_TIMER is due, in ms of now_ms; UINT64_MAX = never. Ask after each step, and keep the
+ * soonest answer until the timer has come: some count from the last event. It may come in vain.
+ */
 uint64_t cmn_deadline_ms(const struct cmn *cmn);
 
 /*

@@ -89,8 +89,9 @@ struct cmn_dir *cmn_dir_find(struct cmn *cmn, const char *uuid)
 {
 	uint32_t i;
 
-	for (i = 0; i < CML_LOGS_MAX; i++)
-		if (cmn->dir[i].is_used && !strcmp(cmn->dir[i].uuid, uuid))
+	for (i = cmn_index_first(&cmn->dir_index, uuid); i != CMN_INDEX_END;
+	     i = cmn_index_next(&cmn->dir_index, i))
+		if (!strcmp(cmn->dir[i].uuid, uuid))
 			return &cmn->dir[i];
 	return NULL;
 }
@@ -128,6 +129,7 @@ static bool dir_add(struct cmn *cmn, const char *uuid, uint32_t nodeid)
 		memset(dir, 0, sizeof(*dir));
 		dir->is_used = true;
 		memcpy(dir->uuid, uuid, sizeof(dir->uuid));
+		cmn_index_add(&cmn->dir_index, uuid, i);
 	}
 	if (!dir || dir_has(dir, nodeid) || dir->node_count == CMN_NODES_MAX)
 		return false;
@@ -150,7 +152,7 @@ bool cmn_is_log_run(struct cmn *cmn, const char *uuid)
 	return dir && cmn_dir_has_state(dir, 0);
 }
 
-static void dir_del(struct cmn_dir *dir, uint32_t nodeid)
+static void dir_del(struct cmn *cmn, struct cmn_dir *dir, uint32_t nodeid)
 {
 	uint32_t i;
 
@@ -161,8 +163,10 @@ static void dir_del(struct cmn_dir *dir, uint32_t nodeid)
 	memmove(&dir->node[i], &dir->node[i + 1], (dir->node_count - i - 1) * sizeof(dir->node[0]));
 	memmove(&dir->has_state[i], &dir->has_state[i + 1],
 		(dir->node_count - i - 1) * sizeof(dir->has_state[0]));
-	if (!--dir->node_count)
-		dir->is_used = false;
+	if (--dir->node_count)
+		return;
+	dir->is_used = false;
+	cmn_index_del(&cmn->dir_index, dir->uuid, (uint32_t)(dir - cmn->dir));
 }
 
 static void dir_state_set(struct cmn *cmn, const char *uuid, uint32_t nodeid, bool has_state)
@@ -185,7 +189,7 @@ static void node_gone(struct cmn *cmn, uint32_t nodeid)
 			cml_node_gone(cmn->log[i], nodeid);
 	for (i = 0; i < CML_LOGS_MAX; i++)
 		if (cmn->dir[i].is_used)
-			dir_del(&cmn->dir[i], nodeid);
+			dir_del(cmn, &cmn->dir[i], nodeid);
 }
 
 /* ---- views ---- */
@@ -292,6 +296,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 	}
 	/* Rebuilt from this view's JOINs: its order is then the same for two sides that met. */
 	memset(cmn->dir, 0, sizeof(cmn->dir));
+	memset(&cmn->dir_index, 0, sizeof(cmn->dir_index));
 	for (i = 0; i < CML_LOGS_MAX; i++)
 		if (cmn->log[i])
 			cml_view_changed(cmn->log[i], gone_count);
@@ -470,7 +475,7 @@ void cmn_leave_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	struct cml *log = cmn_find(cmn, msg->uuid);
 
 	if (dir)
-		dir_del(dir, msg->sender);
+		dir_del(cmn, dir, msg->sender);
 	if (log && msg->sender != cmn->cfg.nodeid)
 		cml_founder_check(log);
 }
