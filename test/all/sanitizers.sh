@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: unit abi trace fuzz sim hub kmod
+# uses: unit abi trace fleet fuzz sim hub kmod
 # Everything that runs without a node, once more with the sanitizers: address, leaks and undefined
 # behaviour; then threads, where there are any. Builds in folders of its own. The real daemons run
 # for CM_HUB_S seconds each time, with faults by chance.
@@ -37,7 +37,7 @@ programs() {
 all_one 'build with address, leak and undefined' built address --enable-asan --enable-ubsan
 if cd "$build/sanitize-address/test"; then
 	programs address unit abi
-	ASAN_OPTIONS+=:detect_leaks=0 programs address trace
+	ASAN_OPTIONS+=:detect_leaks=0 programs address trace fleet
 	all_one 'inputs of the fuzzers, address' ./fuzz/replay
 	for class in steady crash daemon power partition legs mix rare; do
 		ASAN_OPTIONS+=:detect_leaks=0 all_one "simulator, $class, 20 seeds, address" \

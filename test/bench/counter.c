@@ -18,7 +18,7 @@
 #include <valgrind/callgrind.h>
 
 #include "lib/core/cmn.h"
-#include "test/bench/fleet.h"
+#include "test/fleet/fleet.h"
 
 #define HEAD "# what\trequests\tmsgs\tmsg_bytes\tpage_writes\tpage_reads\tleg_flushes\tcopied"
 #define REGION_SIZE_SECT 1024u

@@ -58,7 +58,7 @@ scripts_of() {
 built_from() {
 	case $1 in
 	sim) read_by_compiler "$build/test/sim/sim" ;;
-	unit | abi | trace | hub)
+	unit | abi | trace | fleet | hub)
 		mapfile -t programs < <(find "$build/test/$1" -name 'test_*' ! -name '*.*')
 		read_by_compiler "${programs[@]}"
 		;;

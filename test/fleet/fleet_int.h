@@ -3,8 +3,7 @@
 #ifndef CM_TEST_FLEET_INT_H
 #define CM_TEST_FLEET_INT_H
 
-#include "lib/core/cmn.h"
-#include "test/bench/fleet.h"
+#include "test/fleet/fleet.h"
 
 /* A mirror on one node. */
 struct fleet_table {
@@ -33,6 +32,7 @@ struct fleet {
 	struct fleet_shape shape;
 	struct fleet_counts counts;
 	uint64_t now_ms, view_nr, dev_bytes;
+	bool is_timer;		/* the step under way */
 	struct fleet_node node[CMN_NODES_MAX + 1];	/* by node id */
 	struct fleet_mirror *mirror;
 	struct fleet_job *first, *last;

@@ -3,7 +3,7 @@
  * fleet_kernel.c - what dm-mirror asks through the stock client with integrated_flush, and in which
  * order (drivers/md/dm-raid1.c, dm-log-userspace-base.c).
  */
-#include "test/bench/fleet_int.h"
+#include "test/fleet/fleet_int.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -82,15 +82,14 @@ void fleet_activate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
 {
 	struct fleet_node *node = &fleet->node[nodeid];
 	struct cmn_event ev = { .type = CMN_EV_LEGS_KNOWN };
-	struct cml_status status;
 
 	table_load(node, mirror);
 	(void)ask_plain(node, mirror, KABI_RESUME);
 	ev.log = node->table[mirror].log;
 	fleet_step(node, &ev);
 	fleet_settle(fleet);
-	cml_status(ev.log, &status);
-	CM_ASSERT(status.state == CML_ST_ACTIVE);	/* a RESUME that is refused says 0, too */
+	/* A RESUME that is refused says 0, too. */
+	CM_ASSERT(fleet_status(fleet, nodeid, mirror).state == CML_ST_ACTIVE);
 }
 
 void fleet_deactivate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
@@ -128,9 +127,8 @@ static bool has_table(const struct fleet_node *node, uint32_t mirror)
 /* Hazard L1: after a merge a stock table has to forget that all was in sync. clvmd sees to that. */
 static void resume_if_needed(struct fleet_node *node, uint32_t mirror)
 {
-	struct cml_status status;
+	struct cml_status status = fleet_status(node->fleet, node->nodeid, mirror);
 
-	cml_status(node->table[mirror].log, &status);
 	for (uint32_t i = 0; i < status.member_count; i++) {
 		if (status.member[i].nodeid != node->nodeid || !status.member[i].needs_resume)
 			continue;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* fleet.c - the world around the cores: each effect becomes a job, and jobs end in their order. */
-#include "test/bench/fleet_int.h"
+#include "test/fleet/fleet_int.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,6 @@
 #include <sys/mman.h>
 
 #define DEV_BYTES_MIN	(4u << 20)
-#define FENCING_MS	1000u
 
 struct fleet_job {
 	struct fleet_job *next;
@@ -68,6 +67,7 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 {
 	struct fleet_node *node = host;
 
+	node->fleet->counts.late_effects += node->fleet->is_timer && fx->type != CMN_FX_JOURNAL;
 	switch (fx->type) {
 	case CMN_FX_REPLY:
 		CM_ASSERT(fx->reply->seq == node->seq);
@@ -99,13 +99,19 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 	}
 }
 
-/* As cmirrord does it: the deadline is asked for after every step. */
+/* As cmirrord does it: the deadline is asked for after every step, and only ever comes closer. */
 void fleet_step(struct fleet_node *node, struct cmn_event *ev)
 {
+	uint64_t due_ms;
+
 	ev->now_ms = node->fleet->now_ms;
 	ev->queued_bytes = node->fleet->queued_bytes[node->nodeid];
+	node->fleet->is_timer = ev->type == CMN_EV_TIMER;
 	cmn_step(node->cmn, ev, fleet_emit, node);
-	node->deadline_ms = cmn_deadline_ms(node->cmn);
+	due_ms = cmn_deadline_ms(node->cmn);
+	if (node->fleet->is_timer || due_ms < node->deadline_ms)
+		node->deadline_ms = due_ms;
+	node->fleet->is_timer = false;
 }
 
 static void step_all(struct fleet *fleet, struct cmn_event *ev)
@@ -206,7 +212,7 @@ void fleet_wait(struct fleet *fleet, uint64_t wait_ms)
 	fleet->now_ms = until_ms;
 }
 
-static void view_install(struct fleet *fleet)
+void fleet_view_begin(struct fleet *fleet)
 {
 	uint32_t member[CMN_NODES_MAX];
 	struct cmn_event ev = {
@@ -219,7 +225,6 @@ static void view_install(struct fleet *fleet)
 		if (fleet->node[id].cmn)
 			member[ev.view.member_count++] = id;
 	step_all(fleet, &ev);
-	fleet_settle(fleet);
 }
 
 /* Its memory stays taken: a core that runs cannot be destroyed. */
@@ -228,8 +233,8 @@ void fleet_kill(struct fleet *fleet, uint32_t nodeid)
 	fleet->node[nodeid].cmn = NULL;
 	for (uint32_t mirror = 0; mirror < fleet->shape.mirror_count; mirror++)
 		lock_want(&fleet->node[nodeid], mirror, false);
-	view_install(fleet);
-	fleet_wait(fleet, FENCING_MS);
+	fleet_view_begin(fleet);
+	fleet_settle(fleet);
 }
 
 static void node_start(struct fleet *fleet, uint32_t nodeid)
@@ -240,7 +245,7 @@ static void node_start(struct fleet *fleet, uint32_t nodeid)
 	cmn_config_defaults(&config);
 	config.nodeid = nodeid;
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)nodeid;
-	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid };
+	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid, .deadline_ms = UINT64_MAX };
 	node->table = calloc(fleet->shape.mirror_count, sizeof(*node->table));
 	CM_ASSERT(node->table && !cmn_create(&config, &node->cmn));
 }
@@ -277,8 +282,17 @@ struct fleet *fleet_create(const struct fleet_shape *shape)
 	}
 	for (uint32_t id = 1; id <= shape->node_count; id++)
 		node_start(fleet, id);
-	view_install(fleet);
+	fleet_view_begin(fleet);
+	fleet_settle(fleet);
 	return fleet;
+}
+
+struct cml_status fleet_status(const struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
+{
+	struct cml_status status;
+
+	cml_status(fleet->node[nodeid].table[mirror].log, &status);
+	return status;
 }
 
 struct fleet_counts fleet_take_counts(struct fleet *fleet)

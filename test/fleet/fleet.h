@@ -16,7 +16,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lib/format/disk.h"
+#include "lib/core/cmn.h"
 
 #define FLEET_NODES_MAX (DISK_SLOTS_MAX - 1)	/* the last slot is nobody's: cml_xfer.c */
 
@@ -35,6 +35,7 @@ struct fleet_counts {
 	uint64_t page_writes, page_reads;	/* of log devices, 4 KiB each */
 	uint64_t leg_flushes;
 	uint64_t copied_regions;
+	uint64_t late_effects;		/* of those above and of answers: brought by a timer */
 };
 
 struct fleet;
@@ -51,8 +52,12 @@ void fleet_mark(struct fleet *fleet, uint32_t nodeid, uint32_t mirror, uint64_t 
 void fleet_clear(struct fleet *fleet, uint32_t nodeid, uint32_t mirror, uint64_t region_nr);
 /* Every kernel that has the mirror copies a region each millisecond, until all is in sync. */
 void fleet_resync(struct fleet *fleet, uint32_t mirror);
-/* The node loses its power and is fenced; the others have merged its slots. */
+/* The only call that leaves something under way: a new view of the same nodes, not settled. */
+void fleet_view_begin(struct fleet *fleet);
+/* The node loses its power and is fenced at once; the others merge its slots. */
 void fleet_kill(struct fleet *fleet, uint32_t nodeid);
 void fleet_wait(struct fleet *fleet, uint64_t wait_ms);
+/* What the node says of a mirror that it has. */
+struct cml_status fleet_status(const struct fleet *fleet, uint32_t nodeid, uint32_t mirror);
 
 #endif
