@@ -117,6 +117,7 @@ struct cmk_log {
 	u64 region_count;
 	u32 page_count;
 	struct cmk_page *page;		/* page_count; NULL: core */
+	unsigned long *unsettled;	/* of these: wanted, under way, or with new marks */
 
 	spinlock_t lock;		/* of all that follows, see above */
 	wait_queue_head_t wait;		/* pages written, answers of the daemon */

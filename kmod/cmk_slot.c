@@ -9,7 +9,11 @@
  * is under way go with the next. One write of a page is under way at a time, and it carries the
  * bits as they were when it was submitted. A mark that was cleared counts as new when it is set
  * again, even if the disk has not heard of the clear: its write comes after that of the clear.
+ *
+ * A large mirror has 500 pages, and a cold write concerns one: only those that are unsettled are
+ * looked at.
  */
+#include <linux/bitmap.h>
 #include <linux/crc32c.h>
 #include <linux/mm.h>
 
@@ -31,13 +35,17 @@ static_assert(sizeof(struct cmk_page_disk) == CMK_PAGE_BYTES);
 static_assert(offsetof(struct cmk_page_disk, bits) == CMK_PAGE_HDR_BYTES);
 static_assert(PAGE_SIZE % CMK_PAGE_BYTES == 0 && CMK_PAGE_REGIONS % 64 == 0);
 
+/* Under the lock. */
+#define for_each_unsettled(nr, log) for_each_set_bit(nr, (log)->unsettled, (log)->page_count)
+
 int cmk_pages_create(struct cmk_log *log)
 {
 	u32 i;
 
 	log->page_count = DIV_ROUND_UP_ULL(log->region_count, CMK_PAGE_REGIONS);
 	log->page = kvcalloc(log->page_count, sizeof(*log->page), GFP_KERNEL);
-	if (!log->page)
+	log->unsettled = bitmap_zalloc(log->page_count, GFP_KERNEL);
+	if (!log->page || !log->unsettled)
 		return -ENOMEM;
 	for (i = 0; i < log->page_count; i++) {
 		log->page[i].log = log;
@@ -57,6 +65,7 @@ void cmk_pages_destroy(struct cmk_log *log)
 		if (log->page[i].buf)
 			__free_page(log->page[i].buf);
 	kvfree(log->page);
+	bitmap_free(log->unsettled);
 }
 
 /* ---- marks ---- */
@@ -84,10 +93,19 @@ bool cmk_is_durable(const struct cmk_log *log, u64 region)
 	return !has_new_marks(page);
 }
 
+/* After each change of a page. */
+static void page_note(struct cmk_page *page)
+{
+	__assign_bit(page->nr, page->log->unsettled,
+		     page->is_wanted || page->is_inflight || has_new_marks(page));
+}
+
 static void page_changed(struct cmk_log *log, u64 region)
 {
-	if (log->page)
+	if (log->page) {
 		page_of(log, region)->is_wanted = true;
+		page_note(page_of(log, region));
+	}
 }
 
 void cmk_mark(struct cmk_log *log, u64 region)
@@ -126,11 +144,14 @@ static void bits_encode(const struct cmk_log *log, const struct cmk_page *page, 
 	u64 first = (u64)page->nr * CMK_PAGE_REGIONS;
 	u64 count = min_t(u64, log->region_count - first, CMK_PAGE_REGIONS);
 	u64 bytes = DIV_ROUND_UP(count, 8);
+	const unsigned long *words = log->marks + first / BITS_PER_LONG;
 	u64 i;
 
-	for (i = 0; i < bytes; i++)
-		bits[i] = log->marks[(first + i * 8) / BITS_PER_LONG] >>
-			  (first + i * 8) % BITS_PER_LONG;
+	if (!IS_ENABLED(CONFIG_CPU_BIG_ENDIAN))
+		memcpy(bits, words, bytes);
+	else
+		for (i = 0; i < bytes; i++)
+			bits[i] = words[i / sizeof(long)] >> i % sizeof(long) * 8;
 	memset(bits + bytes, 0, CMK_PAGE_BYTES - CMK_PAGE_HDR_BYTES - bytes);
 }
 
@@ -167,30 +188,40 @@ static void page_write_end(struct bio *bio)
 			cmk_ask(log, CMIRROR_ASK_LOG_FAILED);
 		}
 	}
+	page_note(page);
 	/* Under the lock: who waits for the last page in dtr frees the log when it has it. */
 	cmk_clerk_wake(log);
 	wake_up(&log->wait);
 	spin_unlock_irqrestore(&log->lock, flags);
 }
 
-/* Takes the page for a write, if it is wanted and its last failure is long enough ago. */
-static bool page_take(struct cmk_log *log, struct cmk_page *page, bool is_flush)
+/* It is wanted, and its last failure is long enough ago. */
+static bool is_due(const struct cmk_log *log, const struct cmk_page *page, bool is_flush)
 {
-	bool is_taken;
+	return page->is_wanted && !page->is_inflight && !log->log_failed && cmk_is_live(log) &&
+	       (is_flush || !has_new_marks(page)) &&
+	       (!page->tries || time_after_eq(jiffies, page->retry_at));
+}
+
+/* Takes the first page from @nr on that is due, for a write. NULL: there is none. */
+static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is_flush)
+{
+	struct cmk_page *page = NULL;
 
 	spin_lock_irq(&log->lock);
-	is_taken = page->is_wanted && !page->is_inflight && !log->log_failed && cmk_is_live(log) &&
-		   (is_flush || !has_new_marks(page)) &&
-		   (!page->tries || time_after_eq(jiffies, page->retry_at));
-	if (is_taken) {
+	for_each_set_bit_from(nr, log->unsettled, log->page_count) {
+		if (!is_due(log, &log->page[nr], is_flush))
+			continue;
+		page = &log->page[nr];
 		page->is_wanted = false;
 		page->is_inflight = true;
 		page->inflight_gen = page->set_gen;
 		page_encode(log, page);
 		log->stats.slot_writes++;
+		break;
 	}
 	spin_unlock_irq(&log->lock);
-	return is_taken;
+	return page;
 }
 
 static void page_submit(struct cmk_log *log, struct cmk_page *page)
@@ -207,11 +238,11 @@ static void page_submit(struct cmk_log *log, struct cmk_page *page)
 
 static void pages_write(struct cmk_log *log, bool is_flush)
 {
-	u32 i;
+	struct cmk_page *page;
 
-	for (i = 0; log->page && i < log->page_count; i++)
-		if (page_take(log, &log->page[i], is_flush))
-			page_submit(log, &log->page[i]);
+	for (page = page_take(log, 0, is_flush); page;
+	     page = page_take(log, page->nr + 1, is_flush))
+		page_submit(log, page);
 }
 
 /* For the clerk: what clears have changed. */
@@ -234,6 +265,7 @@ void cmk_pages_forget(struct cmk_log *log)
 		log->page[i].durable_gen = log->page[i].set_gen;
 		log->page[i].is_wanted = false;
 		log->page[i].tries = 0;
+		page_note(&log->page[i]);
 	}
 	log->flushed_gen = log->set_gen;
 }
@@ -241,12 +273,12 @@ void cmk_pages_forget(struct cmk_log *log)
 bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when)
 {
 	bool is_any = false;
-	u32 i;
+	unsigned long nr;
 
 	if (!cmk_is_live(log) || log->log_failed)
 		return false;
-	for (i = 0; log->page && i < log->page_count; i++) {
-		const struct cmk_page *page = &log->page[i];
+	for_each_unsettled(nr, log) {
+		const struct cmk_page *page = &log->page[nr];
 
 		if (!page->tries || !page->is_wanted || page->is_inflight || has_new_marks(page))
 			continue;
@@ -280,11 +312,12 @@ static enum wait_for page_waits(const struct cmk_log *log, const struct cmk_page
 static enum wait_for pages_wait(struct cmk_log *log)
 {
 	enum wait_for all = WAIT_OVER;
-	u32 i;
+	unsigned long nr;
 
 	spin_lock_irq(&log->lock);
-	for (i = 0; !log->log_failed && i < log->page_count; i++)
-		all = max(all, page_waits(log, &log->page[i]));
+	if (!log->log_failed)
+		for_each_unsettled(nr, log)
+			all = max(all, page_waits(log, &log->page[nr]));
 	spin_unlock_irq(&log->lock);
 	return all;
 }
@@ -330,11 +363,11 @@ int cmk_flush(struct cmk_log *log)
 bool cmk_pages_are_idle(struct cmk_log *log)
 {
 	bool is_idle = true;
-	u32 i;
+	unsigned long nr;
 
 	spin_lock_irq(&log->lock);
-	for (i = 0; log->page && i < log->page_count; i++)
-		is_idle &= !log->page[i].is_inflight;
+	for_each_unsettled(nr, log)
+		is_idle &= !log->page[nr].is_inflight;
 	spin_unlock_irq(&log->lock);
 	return is_idle;
 }
