@@ -57,8 +57,6 @@ static int memory_init(struct cml *log)
 	if (!r)
 		r = bits_alloc(&log->oos, log->region_count);
 	if (!r)
-		r = bits_alloc(&log->km.voided, log->region_count);
-	if (!r)
 		r = bits_alloc(&log->km.failed, log->region_count);
 	if (!r && log->cfg.is_core)
 		r = bits_alloc(&log->keep.told, log->region_count);
@@ -86,7 +84,6 @@ static void memory_free(struct cml *log)
 	bits_free(&log->marks);
 	bits_free(&log->recent);
 	bits_free(&log->oos);
-	bits_free(&log->km.voided);
 	bits_free(&log->km.failed);
 	bits_free(&log->keep.told);
 	bits_free(&log->keep.kept);

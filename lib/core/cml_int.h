@@ -182,6 +182,7 @@ struct cml_claim {
 	/* Our ACK is due when our kernel has frozen it (the module), or writes nothing there any
 	 * more (stock); not replicated. */
 	bool waits_kernel, waits_idle;
+	uint8_t voided[CML_CLAIM_BYTES]; /* for our module: VOID was sent; not replicated */
 	uint32_t ack_count; /* who must acknowledge, and has not */
 	uint32_t ack_from[CMN_NODES_MAX];
 	uint8_t out[CML_CLAIM_BYTES]; /* left the claim: truly dirty, voided, redirtied */
@@ -347,7 +348,6 @@ struct cml_km {
 	bool oos_durable;
 	bool copies_lost; /* it is copying for a claim that nobody knows any more */
 	uint64_t oos_lo, oos_hi; /* changed since */
-	struct bits voided; /* VOID was sent, and has not come back */
 	struct bits failed; /* OOS_SET was sent, and has not come back */
 };
 

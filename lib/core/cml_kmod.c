@@ -115,13 +115,9 @@ void cml_km_claim(struct cml *log, const struct cml_claim *claim)
 void cml_km_claim_over(struct cml *log, const struct cml_claim *claim)
 {
 	struct kmod_push what = { .claim_id = claim->id };
-	uint64_t r;
 
 	if (!log->km.luid)
 		return;
-	/* A VOID that is still on its way finds no claim: the next claim wants one of its own. */
-	for (r = claim->lo; r < claim->hi; r++)
-		bits_clear(&log->km.voided, r);
 	what.type = claim->nodeid == log->cmn->cfg.nodeid ? KMOD_PUSH_CLAIM_END : KMOD_PUSH_THAW;
 	push(log, &what);
 }
@@ -140,7 +136,6 @@ void cml_km_region_out(struct cml *log, const struct cml_claim *claim, uint64_t 
 
 	if (!log->km.luid)
 		return;
-	bits_clear(&log->km.voided, region_nr);
 	push(log, &what);
 }
 
@@ -169,10 +164,11 @@ static void claims_push(struct cml *log)
 	uint32_t i;
 
 	for (i = 0; i < CML_CLAIMS_MAX; i++) {
-		const struct cml_claim *claim = &log->claim[i];
+		struct cml_claim *claim = &log->claim[i];
 
 		if (!claim->id)
 			continue;
+		memset(claim->voided, 0, sizeof(claim->voided));
 		if (claim->nodeid != log->cmn->cfg.nodeid)
 			cml_km_freeze(log, claim);
 		else if (claim->is_granted)
@@ -199,7 +195,6 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 		marks_push(log);
 	mode_push(log);
 	claims_push(log);
-	bits_fill(&log->km.voided, false);
 	bits_fill(&log->km.failed, false);
 	bits_fill(&log->dirty, false);
 	log->batch_flushing = false;
@@ -402,14 +397,16 @@ static bool copies_lost(const struct cml *log, const struct kmod_look *look)
 	return false;
 }
 
-/* Once per region and claim: km.voided is taken back when the region has left it. */
+/* Once per region and claim: a VOID that finds its claim no more says nothing to the next one. */
 static void look_void(struct cml *log, uint64_t region_nr)
 {
 	struct wire_msg msg = { .type = WIRE_VOID, .u.void_.region_nr = region_nr };
+	struct cml_claim *claim = cml_claim_at(log, region_nr);
 
-	if (region_nr >= log->region_count || !cml_claim_by_other(log, region_nr) ||
-	    bits_test_and_set(&log->km.voided, region_nr))
+	if (!claim || claim->nodeid == log->cmn->cfg.nodeid ||
+	    cml_bit_get(claim->voided, region_nr - claim->lo))
 		return;
+	cml_bit_set(claim->voided, region_nr - claim->lo);
 	log->stats.voids++;
 	cmn_send(log->cmn, log, &msg);
 }

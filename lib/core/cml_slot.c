@@ -319,8 +319,9 @@ void cml_batch_timer(struct cml *log)
 		log->batch_due_ms = log->cmn->now_ms + log->cmn->cfg.sticky_ms;
 	if (log->cmn->now_ms < log->batch_due_ms)
 		return;
-	if (!log->legs_known || !batch_has_candidate(log)) {
-		bits_fill(&log->recent, false);
+	if (!log->mark_count || !log->legs_known || !batch_has_candidate(log)) {
+		if (log->mark_count) /* else no walk through the bitmaps for another log's timer */
+			bits_fill(&log->recent, false);
 		log->batch_due_ms = log->cmn->now_ms + log->cmn->cfg.sticky_ms;
 		return;
 	}

@@ -29,7 +29,6 @@ static uint64_t of_log(uint64_t hash, const struct cml *log)
 	hash = of_bits(hash, &log->dirty, log->region_count);
 	hash = of_bits(hash, &log->recent, log->region_count);
 	hash = of_bits(hash, &log->oos, log->region_count);
-	hash = of_bits(hash, &log->km.voided, log->region_count);
 	hash = of_bits(hash, &log->km.failed, log->region_count);
 	hash = of_bits(hash, &log->keep.told, log->keep.told.count);
 	hash = of_bits(hash, &log->keep.kept, log->keep.kept.count);
