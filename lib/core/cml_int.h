@@ -294,7 +294,7 @@ enum cml_takeover_step {
 struct cml_takeover {
 	enum cml_takeover_step step;
 	uint32_t page_nr, busy;
-	uint32_t unheard; /* mask of slots */
+	bool is_unheard[DISK_SLOTS_MAX];
 	bool has_sb;
 	uint64_t newest_sb; /* seq of the newest good copy; 0 = none */
 	bool is_checked; /* the device answers: what cannot be read is damaged */
@@ -422,7 +422,7 @@ struct cml {
 	struct cml_xfer xfer;
 	uint32_t merge_gen;
 	struct cml_merge merge[DISK_SLOTS_MAX];
-	uint32_t gone_kmod; /* mask of slots: whose node was of the module when it went */
+	bool gone_kmod[DISK_SLOTS_MAX]; /* its node was of the module when it went */
 
 	/* claimant */
 	struct cml_work work[CML_WORKS];

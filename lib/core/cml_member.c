@@ -391,11 +391,8 @@ void cml_leave_deliver(struct cml *log, const struct wire_msg *msg)
 /* Its claims stay closed (hazard L5): its kernel may be copying, whatever became of its daemon. */
 static void client_note(struct cml *log, uint32_t nodeid)
 {
-	uint32_t bit = 1u << cml_slot_of(log, nodeid);
-
-	log->gone_kmod &= ~bit;
-	if (cml_mem_find(log, nodeid)->client == WIRE_CLIENT_KMOD)
-		log->gone_kmod |= bit;
+	log->gone_kmod[cml_slot_of(log, nodeid)] =
+		cml_mem_find(log, nodeid)->client == WIRE_CLIENT_KMOD;
 }
 
 void cml_node_gone(struct cml *log, uint32_t nodeid)

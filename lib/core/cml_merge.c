@@ -421,7 +421,7 @@ static void slot_pump(struct cml *log, uint32_t slot)
 		merge->nodeid = log->slots[slot].nodeid;
 		merge->gen = ++log->merge_gen;
 		merge->gone_since_ms = log->cmn->now_ms;
-		merge->is_kmod = log->gone_kmod >> slot & 1;
+		merge->is_kmod = log->gone_kmod[slot];
 		state_set(log, slot, CML_MERGE_UNPROVEN);
 	}
 	/* It came back, and goes on with this slot; maybe it had said that nothing ran. */

@@ -61,7 +61,7 @@ static uint32_t step_size(const struct cml *log)
 static bool is_skipped(const struct cml *log, uint32_t nr)
 {
 	return log->take.step == CML_TAKE_READ_SLOTS &&
-	       !(log->take.unheard >> nr / log->geom.map_pages & 1);
+	       !log->take.is_unheard[nr / log->geom.map_pages];
 }
 
 static uint64_t off_of(const struct cml *log, uint32_t nr)
@@ -173,7 +173,7 @@ static void sb_done(struct cml *log, struct cml_io *io, int result)
 			take->has_sb = true;
 			for (i = 0; i < log->geom.slot_count; i++)
 				if (is_unheard(&sb.slot[i], &log->slots[i]))
-					take->unheard |= 1u << i;
+					take->is_unheard[i] = true;
 		}
 	}
 	if (!take->busy && take->newest_sb)
@@ -181,7 +181,7 @@ static void sb_done(struct cml *log, struct cml_io *io, int result)
 	/* Neither copy is left: each slot may be such a one. */
 	for (i = 0; !take->busy && !take->has_sb && i < log->geom.slot_count; i++)
 		if (log->slots[i].state != DISK_SLOT_RUNNING)
-			take->unheard |= 1u << i;
+			take->is_unheard[i] = true;
 }
 
 /* An unreadable or foreign page says nothing, so it says "all out of sync" (hazard L26). */
@@ -217,7 +217,7 @@ static bool is_doubtful(struct cml *log, const struct cml_io *io, int result)
 	}
 	if (!result || take->is_checked || !is_reading(log))
 		return false;
-	take->unheard = 0;
+	memset(take->is_unheard, 0, sizeof(take->is_unheard));
 	take->has_sb = false;
 	step_set(log, CML_TAKE_CHECK);
 	return true;

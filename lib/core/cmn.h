@@ -36,7 +36,9 @@
 #include "lib/format/kmod.h"
 #include "lib/format/wire.h"
 
+#ifndef CML_LOGS_MAX /* as DISK_SLOTS_MAX */
 #define CML_LOGS_MAX    256u
+#endif
 #define CML_LUIDS_MAX   4u
 #define CML_PENDING_MAX 8u /* requests of one luid without an answer */
 #define CMN_NODES_MAX   WIRE_NODES_MAX

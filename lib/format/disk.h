@@ -36,7 +36,9 @@
 #define DISK_PAGE_HDR_BYTES	32u
 #define DISK_PAGE_REGIONS	((DISK_PAGE_BYTES - DISK_PAGE_HDR_BYTES) * 8u)	/* 32512 */
 #define DISK_SB_VERSION		1u
+#ifndef DISK_SLOTS_MAX	/* given only to count what a larger cluster would cost: another format */
 #define DISK_SLOTS_MAX		32u
+#endif
 #define DISK_UUID_BYTES		129u
 #define DISK_REGIONS_MAX	(1u << 24)
 #define DISK_CLASSIC_BITS_OFF	1024u	/* byte offset of the classic bitmap */

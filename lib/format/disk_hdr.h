@@ -53,7 +53,7 @@ struct disk_sb_le {
 	char uuid[DISK_UUID_BYTES];	/* zero from its NUL on */
 	uint8_t zero1[55];
 	struct disk_slot_le slot[DISK_SLOTS_MAX];
-	uint8_t zero2[2560];
+	uint8_t zero2[DISK_PAGE_BYTES - 256 - DISK_SLOTS_MAX * sizeof(struct disk_slot_le)];
 };
 
 CM_STATIC_ASSERT(sizeof(struct disk_sb_le) == DISK_PAGE_BYTES);
@@ -72,7 +72,7 @@ CM_STATIC_ASSERT(offsetof(struct disk_sb_le, flags) == 68);
 CM_STATIC_ASSERT(offsetof(struct disk_sb_le, uuid) == 72);
 CM_STATIC_ASSERT(offsetof(struct disk_sb_le, zero1) == 201);
 CM_STATIC_ASSERT(offsetof(struct disk_sb_le, slot) == 256);
-CM_STATIC_ASSERT(offsetof(struct disk_sb_le, zero2) == 1536);
+CM_STATIC_ASSERT(offsetof(struct disk_sb_le, zero2) == 256 + DISK_SLOTS_MAX * 40);
 
 struct disk_page_le {
 	struct le32 magic;

@@ -42,7 +42,9 @@
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */
 #define WIRE_MSG_MAX		65536u		/* header, uuid, body */
 #define WIRE_BLOB_MAX		61440u		/* 15 x 4096 */
+#ifndef WIRE_NODES_MAX	/* as DISK_SLOTS_MAX */
 #define WIRE_NODES_MAX		32u
+#endif
 #define WIRE_CLAIM_REGIONS_MAX	256u
 #define WIRE_PATIENCE_MAX_MS	60000u
 
