@@ -48,7 +48,6 @@ static int persist_init(struct cml *log, struct cm_errmsg *err)
 
 static int memory_init(struct cml *log)
 {
-	uint32_t i;
 	int r;
 
 	r = bits_alloc(&log->marks, log->region_count);
@@ -68,15 +67,7 @@ static int memory_init(struct cml *log)
 		r = cml_pages_alloc(&log->slot_pages, log->geom.map_pages);
 	if (!r)
 		r = cml_pages_alloc(&log->oos_pages, log->geom.map_pages);
-	if (r)
-		return r;
-	log->io_mem = aligned_alloc(DISK_PAGE_BYTES, CML_IO_MAX * DISK_PAGE_BYTES);
-	if (!log->io_mem)
-		return -ENOMEM;
-	memset(log->io_mem, 0, CML_IO_MAX * DISK_PAGE_BYTES);
-	for (i = 0; i < CML_IO_MAX; i++)
-		log->io[i].page = log->io_mem + i * DISK_PAGE_BYTES;
-	return 0;
+	return r ? r : cml_io_alloc(log);
 }
 
 static void memory_free(struct cml *log)

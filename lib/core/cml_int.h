@@ -37,6 +37,7 @@
 
 #define CML_NO_SLOT       0xffffffffu
 #define CML_IO_MAX        32u /* page requests under way per log */
+#define CML_IO_OWN        4u  /* of these with a buffer of its own; the rest borrow one */
 #define CML_CLAIMS_MAX    (2u * CMN_NODES_MAX)
 #define CML_TOKENS_MAX    64u /* per luid; more = "every region" */
 #define CML_CLAIM_BYTES   (WIRE_CLAIM_REGIONS_MAX / 8u)
@@ -148,7 +149,7 @@ struct cml_io {
 	uint64_t retry_ms; /* 0 = under way; else when to submit again */
 	uint64_t off;
 	uint32_t len_bytes;
-	uint8_t *page; /* DISK_PAGE_BYTES, aligned */
+	uint8_t *page; /* DISK_PAGE_BYTES, aligned; a borrowed one only while is_used */
 };
 
 /* ---- replicated state ---- */
@@ -457,7 +458,8 @@ struct cml {
 	bool log_health_said;
 
 	struct cml_io io[CML_IO_MAX];
-	uint8_t *io_mem;
+	uint32_t io_busy; /* of these in use */
+	uint8_t *io_mem; /* CML_IO_OWN pages */
 	struct cml_stats stats;
 };
 
@@ -497,6 +499,13 @@ struct cmn_due {
 };
 #define CMN_DUE_NEVER ((struct cmn_due){ .log_ms = UINT64_MAX, .others_ms = UINT64_MAX })
 
+/* Buffers for pages under way, for whichever log has many at a time. */
+struct cmn_pool {
+	uint8_t *mem;	/* cfg.pool_pages */
+	uint8_t **free; /* a stack */
+	uint32_t free_count;
+};
+
 struct cmn {
 	struct cmn_config cfg;
 	uint64_t now_ms;
@@ -521,6 +530,7 @@ struct cmn {
 	uint32_t log_count;
 	struct cmn_index dir_index, log_index;
 	struct cmn_due due;
+	struct cmn_pool pool;
 	uint8_t *send_buf; /* WIRE_MSG_MAX */
 	uint8_t *blob_buf; /* WIRE_BLOB_MAX */
 	struct wire_tables *tables; /* of the STATE being sent or delivered */
@@ -581,14 +591,17 @@ bool cml_has_running(const struct cml *log); /* an instance whose kernel may wri
 void cml_reset_shared(struct cml *log);      /* forget the replicated state */
 
 /* ---- cml_io.c ---- */
+int cml_io_alloc(struct cml *log) CM_MUST_CHECK; /* 0 or -ENOMEM; free io_mem in either case */
+int cmn_pool_alloc(struct cmn_pool *pool, uint32_t page_count) CM_MUST_CHECK; /* likewise */
+void cmn_pool_free(struct cmn_pool *pool);
 struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind,
 			  uint32_t arg); /* NULL = none free */
 void cml_io_read(struct cml *log, struct cml_io *io, uint64_t off);
 void cml_io_write(struct cml *log, struct cml_io *io, uint64_t off);
-void cml_io_put(struct cml_io *io);
 void cml_io_done(struct cml *log, uint64_t id, int result);
 void cml_io_timer(struct cml *log);
 uint32_t cml_io_busy(const struct cml *log);
+uint32_t cml_io_room(const struct cml *log); /* so many cml_io_get() would succeed now */
 
 static inline uint32_t cml_page_of(uint64_t region_nr)
 {

@@ -5,42 +5,114 @@
  * A write that fails is tried again a few times: a FLUSH error is final for a table (the kernel
  * then holds its writes until the mirror is changed), so a path that comes back in seconds must
  * not cause one. After that the log is failed on this node, until cml_probe.c finds it well.
+ *
+ * A log has many pages under way only now and then, when it is opened or a slot is merged. So it
+ * owns few buffers, and borrows more from the node. One whose device hangs may keep what it has
+ * borrowed for ever; the others go on with their own, and whoever finds no buffer has a request
+ * under way whose end brings one (hazard D11). Nobody gets more than he leaves, so it takes eight
+ * large logs that hang to empty the pool.
  */
 #include "lib/core/cml_int.h"
 
-struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
+#include <stdlib.h>
+#include <string.h>
+
+static uint8_t *pages_alloc(uint32_t count)
+{
+	size_t bytes = (size_t)count * DISK_PAGE_BYTES;
+	uint8_t *mem = aligned_alloc(DISK_PAGE_BYTES, bytes);
+
+	return mem ? memset(mem, 0, bytes) : NULL;
+}
+
+int cml_io_alloc(struct cml *log)
 {
 	uint32_t i;
 
-	for (i = 0; i < CML_IO_MAX; i++) {
-		struct cml_io *io = &log->io[i];
-
-		if (io->is_used)
-			continue;
-		io->is_used = true;
-		io->kind = kind;
-		io->arg = arg;
-		io->tries = 0;
-		io->retry_ms = 0;
-		io->len_bytes = DISK_PAGE_BYTES;
-		return io;
-	}
-	return NULL;
+	log->io_mem = pages_alloc(CML_IO_OWN);
+	if (!log->io_mem)
+		return -ENOMEM;
+	for (i = 0; i < CML_IO_OWN; i++)
+		log->io[i].page = log->io_mem + i * DISK_PAGE_BYTES;
+	return 0;
 }
 
-void cml_io_put(struct cml_io *io)
+int cmn_pool_alloc(struct cmn_pool *pool, uint32_t page_count)
 {
+	if (!page_count)
+		return 0;
+	pool->mem = pages_alloc(page_count);
+	pool->free = calloc(page_count, sizeof(*pool->free));
+	if (!pool->mem || !pool->free)
+		return -ENOMEM;
+	for (; pool->free_count < page_count; pool->free_count++)
+		pool->free[pool->free_count] = pool->mem + pool->free_count * DISK_PAGE_BYTES;
+	return 0;
+}
+
+void cmn_pool_free(struct cmn_pool *pool)
+{
+	free(pool->mem);
+	free(pool->free);
+}
+
+static uint32_t own_free_count(const struct cml *log)
+{
+	uint32_t i, count = 0;
+
+	for (i = 0; i < CML_IO_OWN; i++)
+		count += !log->io[i].is_used;
+	return count;
+}
+
+uint32_t cml_io_room(const struct cml *log)
+{
+	uint32_t own = own_free_count(log), left = log->cmn->pool.free_count;
+	uint32_t borrowed = log->io_busy - (CML_IO_OWN - own);
+	uint32_t room = own + (left > borrowed ? (left - borrowed + 1) / 2 : 0);
+
+	return room < CML_IO_MAX - log->io_busy ? room : CML_IO_MAX - log->io_busy;
+}
+
+struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
+{
+	struct cmn_pool *pool = &log->cmn->pool;
+	struct cml_io *io;
+	uint32_t i;
+
+	if (!cml_io_room(log))
+		return NULL;
+	for (i = 0; log->io[i].is_used; i++)
+		;
+	io = &log->io[i];
+	if (i >= CML_IO_OWN)
+		io->page = pool->free[--pool->free_count];
+	io->is_used = true;
+	io->kind = kind;
+	io->arg = arg;
+	io->tries = 0;
+	io->retry_ms = 0;
+	io->len_bytes = DISK_PAGE_BYTES;
+	log->io_busy++;
+	return io;
+}
+
+static void io_put(struct cml *log, struct cml_io *io)
+{
+	struct cmn_pool *pool = &log->cmn->pool;
+
 	CM_ASSERT(io->is_used);
 	io->is_used = false;
+	log->io_busy--;
+	if (io < &log->io[CML_IO_OWN])
+		return;
+	pool->free[pool->free_count++] = io->page;
+	io->page = NULL;
 }
 
 uint32_t cml_io_busy(const struct cml *log)
 {
-	uint32_t i, n = 0;
-
-	for (i = 0; i < CML_IO_MAX; i++)
-		n += log->io[i].is_used;
-	return n;
+	return log->io_busy;
 }
 
 static struct disk_page_id page_id(const struct cml *log, uint32_t area, uint32_t page_nr)
@@ -187,7 +259,7 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 	io = &log->io[id];
 	CM_ASSERT(io->is_used && !io->retry_ms);
 	if (io->kind == CML_IO_PROBE) {
-		cml_io_put(io);
+		io_put(log, io);
 		cml_probe_done(log, result);
 		return;
 	}
@@ -200,7 +272,7 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 	else if (!result)
 		write_done(log, io);
 	/* else: what it should have made durable never is; its page stays marked as under way */
-	cml_io_put(io);
+	io_put(log, io);
 }
 
 void cml_io_timer(struct cml *log)

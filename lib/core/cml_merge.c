@@ -266,8 +266,8 @@ static void read_pump(struct cml *log, uint32_t slot)
 			    "nobody has all marks of node %u: all regions out of sync",
 			    merge->nodeid);
 	while (merge->page_nr < log->geom.map_pages) {
-		/* One place stays free, for device_check(). */
-		if (cmn_is_crowded(log->cmn) || cml_io_busy(log) + 1 >= CML_IO_MAX)
+		/* One place is left for device_check(); another log may take it, rarely. */
+		if (cmn_is_crowded(log->cmn) || cml_io_room(log) < 2)
 			return;
 		if (log->cfg.is_core) {
 			all_dirty_send(log, slot, merge->page_nr++);

@@ -20,6 +20,7 @@ void cmn_config_defaults(struct cmn_config *config)
 	config->leg_flush_ms = 5000;
 	config->daemon_return_ms = 60000;
 	config->daemon_return_kmod_ms = 300000;
+	config->pool_pages = 128;
 }
 
 static void cmn_free(struct cmn *cmn)
@@ -27,6 +28,7 @@ static void cmn_free(struct cmn *cmn)
 	free(cmn->send_buf);
 	free(cmn->blob_buf);
 	free(cmn->tables);
+	cmn_pool_free(&cmn->pool);
 	free(cmn);
 }
 
@@ -41,7 +43,8 @@ int cmn_create(const struct cmn_config *config, struct cmn **out)
 	cmn->send_buf = malloc(WIRE_MSG_MAX);
 	cmn->blob_buf = malloc(WIRE_BLOB_MAX);
 	cmn->tables = malloc(sizeof(*cmn->tables));
-	if (!cmn->send_buf || !cmn->blob_buf || !cmn->tables) {
+	if (!cmn->send_buf || !cmn->blob_buf || !cmn->tables ||
+	    cmn_pool_alloc(&cmn->pool, config->pool_pages)) {
 		cmn_free(cmn);
 		return -ENOMEM;
 	}

@@ -67,9 +67,11 @@ struct cmn_config {
 	/* A node without its daemon is killed after; 0 = never. I/O waits for it so long (60000),
 	 * or none does: its kernel has the module, and all is in sync (300000). */
 	uint32_t daemon_return_ms, daemon_return_kmod_ms;
+	/* Buffers of 4 KiB that its logs share, to have more than a few pages under way; 128 */
+	uint32_t pool_pages;
 };
 
-void cmn_config_defaults(struct cmn_config *config); /* timers as decided; the rest zero */
+void cmn_config_defaults(struct cmn_config *config); /* as said above; the rest zero */
 
 /* Returns 0 or -ENOMEM. */
 int cmn_create(const struct cmn_config *config, struct cmn **out) CM_MUST_CHECK;

@@ -244,6 +244,8 @@ static void node_start(struct fleet *fleet, uint32_t nodeid)
 
 	cmn_config_defaults(&config);
 	config.nodeid = nodeid;
+	if (fleet->shape.has_no_pool)
+		config.pool_pages = 0;
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)nodeid;
 	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid, .deadline_ms = UINT64_MAX };
 	node->table = calloc(fleet->shape.mirror_count, sizeof(*node->table));

@@ -26,6 +26,7 @@ struct fleet_shape {
 	uint64_t region_count;		/* of each mirror: 1..DISK_REGIONS_MAX */
 	uint32_t region_size_sect;
 	bool is_in_sync;		/* from the start: "nosync" */
+	bool has_no_pool;		/* as if a log that hangs had borrowed all buffers */
 };
 
 /* Of all nodes together. */

@@ -10,11 +10,13 @@
 #define NODES		3u
 #define STICKY_MS	5000u
 
+static bool has_no_pool;
+
 static struct fleet *all_active(uint32_t mirror_count, uint64_t region_count)
 {
 	struct fleet *fleet = fleet_create(&(struct fleet_shape){
 		.node_count = NODES, .mirror_count = mirror_count, .region_count = region_count,
-		.region_size_sect = 1024, .is_in_sync = true });
+		.region_size_sect = 1024, .is_in_sync = true, .has_no_pool = has_no_pool });
 
 	for (uint32_t id = 1; id <= NODES; id++)
 		for (uint32_t mirror = 0; mirror < mirror_count; mirror++)
@@ -114,5 +116,7 @@ int main(void)
 	test_settling();
 	test_crowd();
 	test_all_places();
+	has_no_pool = true;
+	test_crowd();
 	return tap_done();
 }

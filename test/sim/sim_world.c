@@ -204,6 +204,8 @@ static void config_draw(struct sim *s)
 	s->cfg.resend_ms = (uint32_t)sim_between(s, 300, 2000);
 	s->cfg.daemon_return_ms = sim_chance(s, 3) ? 5000 : 60000;
 	s->cfg.daemon_return_kmod_ms = s->cfg.daemon_return_ms;
+	/* All that one log can use, or none: another one that hangs has borrowed them. */
+	s->cfg.pool_pages = s->opts.seed % 8 == 2 ? 0 : 56;
 	s->is_integrated = sim_chance(s, 2);
 }
 
