@@ -5,6 +5,7 @@
  *
  * usage: counter STORY NODES MIRRORS REGIONS
  *   life     activation node by node, a node's death with 100 marks, resync, deactivation
+ *   scale    for very many: activation, memory, a new view, a death with 100 marks side by side
  *   marks    writes of node 1 to the first mirror: cold ones, hot ones, the clears long after.
  *            Under callgrind the first two get a profile each
  *   resync   of the first mirror, from the start
@@ -15,6 +16,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 #include <valgrind/callgrind.h>
 
 #include "lib/core/cmn.h"
@@ -124,12 +127,66 @@ static size_t taken_bytes(void)
 	return info.uordblks + info.hblkhd;
 }
 
+static void say_memory(size_t before_bytes)
+{
+	printf("# what\tbytes\nmemory\t%zu\n", (taken_bytes() - before_bytes) / shape.node_count);
+}
+
 static void story_memory(void)
 {
 	size_t before_bytes = taken_bytes();
 
 	begin(shape.node_count);
-	printf("# what\tbytes\nmemory\t%zu\n", (taken_bytes() - before_bytes) / shape.node_count);
+	say_memory(before_bytes);
+}
+
+/*
+ * The bitmaps of 64 nodes with 1000 mirrors are 40 GB of zeros. Pages of the heap from @at on that
+ * are all zero go back to the kernel, which changes nothing in them. Returns the end of the heap.
+ */
+static uint8_t *zeros_give_back(uint8_t *at)
+{
+	size_t page_bytes = (size_t)getpagesize();
+	uint8_t *end = sbrk(0), *run;
+
+	at += -(uintptr_t)at % page_bytes;
+	while (at + page_bytes <= end) {
+		run = at;
+		while (at + page_bytes <= end && !*at && !memcmp(at, at + 1, page_bytes - 1))
+			at += page_bytes;
+		CM_ASSERT(at == run || !madvise(run, (size_t)(at - run), MADV_DONTNEED));
+		at += page_bytes;
+	}
+	return end;
+}
+
+static void story_scale(void)
+{
+	size_t before_bytes = taken_bytes();
+	uint8_t *heap = sbrk(0);
+
+	CM_ASSERT(mallopt(M_MMAP_MAX, 0));
+	puts(HEAD);
+	begin(0);
+	for (uint32_t mirror = 0; mirror < shape.mirror_count; mirror++) {
+		for (uint32_t id = 1; id <= shape.node_count; id++)
+			fleet_activate(fleet, id, mirror);
+		heap = zeros_give_back(heap);
+	}
+	say("activation", (uint64_t)shape.mirror_count * shape.node_count);
+	fleet_view_begin(fleet);
+	fleet_wait(fleet, 0);
+	say("new-view", shape.mirror_count);
+	for (uint32_t mirror = 0; mirror < shape.mirror_count; mirror++)
+		for (uint64_t region_nr = 0; region_nr < DEAD_MARKS; region_nr++)
+			fleet_mark(fleet, 1, mirror, region_nr);
+	(void)fleet_take_counts(fleet);
+	fleet_kill(fleet, 1);
+	say("death", shape.mirror_count);
+	for (uint32_t mirror = 0; mirror < shape.mirror_count; mirror++)
+		CM_ASSERT(fleet_status(fleet, shape.node_count, mirror).in_sync_count ==
+			  shape.region_count - DEAD_MARKS);
+	say_memory(before_bytes);
 }
 
 static uint64_t number(const char *text, const char *what, uint64_t least, uint64_t most)
@@ -152,6 +209,7 @@ int main(int argc, char **argv)
 		uint32_t nodes_min;
 	} story[] = {
 		{ "life", story_life, 2 },
+		{ "scale", story_scale, 2 },
 		{ "marks", story_marks, 1 },
 		{ "resync", story_resync, 1 },
 		{ "memory", story_memory, 1 },
@@ -167,6 +225,6 @@ int main(int argc, char **argv)
 		story[i].play();
 		return fflush(stdout) ? 1 : 0;
 	}
-	fprintf(stderr, "usage: counter life|marks|resync|memory NODES MIRRORS REGIONS\n");
+	fprintf(stderr, "usage: counter life|scale|marks|resync|memory NODES MIRRORS REGIONS\n");
 	return 2;
 }

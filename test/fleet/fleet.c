@@ -203,6 +203,7 @@ void fleet_wait(struct fleet *fleet, uint64_t wait_ms)
 	uint64_t until_ms = fleet->now_ms + wait_ms;
 	struct fleet_node *node;
 
+	fleet_settle(fleet);
 	while ((node = first_due(fleet, until_ms))) {
 		if (node->deadline_ms > fleet->now_ms)
 			fleet->now_ms = node->deadline_ms;

@@ -18,7 +18,8 @@
 
 #include "lib/core/cmn.h"
 
-#define FLEET_NODES_MAX (DISK_SLOTS_MAX - 1)	/* the last slot is nobody's: cml_xfer.c */
+/* The last slot is nobody's: cml_xfer.c. */
+#define FLEET_NODES_MAX (DISK_SLOTS_MAX - 1)
 
 struct fleet_shape {
 	uint32_t node_count;		/* 1..FLEET_NODES_MAX */

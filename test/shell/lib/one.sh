@@ -110,6 +110,12 @@ as_rebooted_undo() {
 # daemon_stat KEY: a counter, or the sum of a counter over all logs.
 daemon_stat() { cmirrorctl stats | awk -F= -v k="$1" '$1 == k { s += $2 } END { print s + 0 }'; }
 
+# daemon_kib: the memory that it has allocated, and its files in /run. daemon_code_kib: program and
+# libraries, which it locks, too, but shares with others.
+daemon_kib() { echo $(($(daemon_rss_kib Anon) + $(daemon_rss_kib Shmem))); }
+daemon_code_kib() { daemon_rss_kib File; }
+daemon_rss_kib() { awk -v key="Rss$1:" '$1 == key { print $2 }' "/proc/$daemon_pid/status"; }
+
 # --- devices ---------------------------------------------------------------------------------
 
 # disk NAME SIZE: a loop device; its path in $NAME.

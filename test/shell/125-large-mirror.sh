@@ -1,0 +1,43 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A mirror of as many regions as there may be, whose slot has 517 pages: a cold write writes one of
+# them, a crash costs what was marked, and cmirrord allocates 3 bits a region and 16 MiB at most.
+# long
+. "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
+regions=$((1 << 24)) region_sect=8 page_regions=32512
+written="0 $((page_regions - 1)) $page_regions $((64 * page_regions + 63)) $((regions - 1))"
+
+disk log 80M
+for leg in 0 1; do dmsetup create cmt-leg$leg --table "0 $((regions * region_sect)) zero"; done
+dmsetup mknodes
+table=$(table_ours cmt-125 $log $region_sect /dev/mapper/cmt-leg{0,1} -- nosync)
+daemon_start
+empty_kib=$(daemon_kib)
+mirror_make cmt "$table"
+wait_synced cmt
+
+full_kib=$(daemon_kib) bound_kib=$((regions * 3 / 8 / 1024 + 16 * 1024))
+say "cmirrord: $empty_kib KiB without a mirror, $full_kib KiB with it; at most $bound_kib"
+say "program and libraries: $(daemon_code_kib) KiB more"
+[ "$full_kib" -le $bound_kib ] || die "too much memory"
+
+before=$(daemon_stat slot_writes)
+for region in $written; do
+	dd if=/dev/zero of=/dev/mapper/cmt bs=4k count=1 seek="$region" oflag=direct status=none
+done
+slot_writes=$(($(daemon_stat slot_writes) - before))
+cp --sparse=always $T/log.img $T/crash.img
+[ $slot_writes = 5 ] || die "5 cold writes: $slot_writes pages of the log"
+mirror_remove cmt
+
+dd if=$T/crash.img of=$log bs=1M oflag=direct status=none
+rm $T/crash.img
+as_after_reboot
+mirror_make cmt "$table"
+until_true 60 "the merge" eval 'cmirrorctl dump | grep -x unproven=0 > /dev/null'
+# As clvmd would: the stock client may have heard that all is in sync (hazard L1).
+dmsetup suspend --noflush --nolockfs cmt
+dmsetup resume cmt
+wait_synced cmt
+copied=$(daemon_stat regions_resynced)
+[ "$copied" = 5 ] || die "5 regions were marked, $copied have been copied"
