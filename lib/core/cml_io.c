@@ -85,8 +85,10 @@ struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
 	for (i = 0; log->io[i].is_used; i++)
 		;
 	io = &log->io[i];
-	if (i >= CML_IO_OWN)
+	if (i >= CML_IO_OWN) {
+		CM_ASSERT(pool->free_count);
 		io->page = pool->free[--pool->free_count];
+	}
 	io->is_used = true;
 	io->kind = kind;
 	io->arg = arg;

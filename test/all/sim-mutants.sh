@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: sim trace
+# uses: sim trace fleet
 # sources: base lib/core lib/format kmod/cmirror.h test/fuzz/fuzz.mk
 # The simulator and the screenplays are awake: each mutant of test/sim/mutants fails the run that it
 # names, by a rule, a difference or an assertion, and lib/core as it is passes that run. And the
@@ -17,14 +17,14 @@ declare -A rule_of run_of file_of
 
 program_of() { # program_of RUN
 	case $1 in
-	trace/*) echo "${1#trace/}" ;;
+	*/test_*) echo "${1#*/}" ;;
 	*) echo sim ;;
 	esac
 }
 
 run_in() { # run_in FOLDER RUN
 	local arguments=$2
-	[[ $2 != trace/* ]] || arguments=
+	[[ $2 != */test_* ]] || arguments=
 	# shellcheck disable=SC2086 # words
 	timeout "$run_max_s" "$1/$(program_of "$2")" $arguments
 }
@@ -34,7 +34,7 @@ good() {
 	local passed folder=$build/test/sim
 	passed=$work/passed.$(cksum <<< "$1" | tr ' ' .)
 	[ -e "$passed" ] && return
-	[[ $1 != trace/* ]] || folder=$build/test/trace
+	[[ $1 != */test_* ]] || folder=$build/test/${1%/*}
 	run_in "$folder" "$1" || { echo "the core as it is fails $1"; return 1; }
 	: > "$passed"
 }
@@ -48,7 +48,7 @@ caught() {
 	run_in "$folder" "${run_of[$1]}" > "$work/out" 2>&1 || status=$?
 	cat "$work/out"
 	[ "$status" != 0 ] && [ "$status" != 124 ] &&
-		grep -Eq '^# (I[0-9]+|format|kernel) at |^# test/trace/|assertion failed' \
+		grep -Eq '^# ((I[0-9]+|format|kernel) at |test/(trace|fleet)/)|assertion failed' \
 			"$work/out"
 }
 

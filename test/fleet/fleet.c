@@ -105,7 +105,7 @@ void fleet_step(struct fleet_node *node, struct cmn_event *ev)
 	uint64_t due_ms;
 
 	ev->now_ms = node->fleet->now_ms;
-	ev->queued_bytes = node->fleet->queued_bytes[node->nodeid];
+	ev->queued_bytes = node->fleet->queued_bytes[node->nodeid] + node->crowd_bytes;
 	node->fleet->is_timer = ev->type == CMN_EV_TIMER;
 	cmn_step(node->cmn, ev, fleet_emit, node);
 	due_ms = cmn_deadline_ms(node->cmn);
@@ -226,6 +226,11 @@ void fleet_view_begin(struct fleet *fleet)
 		if (fleet->node[id].cmn)
 			member[ev.view.member_count++] = id;
 	step_all(fleet, &ev);
+}
+
+void fleet_crowd(struct fleet *fleet, uint32_t nodeid, size_t more_bytes)
+{
+	fleet->node[nodeid].crowd_bytes = more_bytes;
 }
 
 /* Its memory stays taken: a core that runs cannot be destroyed. */

@@ -56,6 +56,8 @@ void fleet_clear(struct fleet *fleet, uint32_t nodeid, uint32_t mirror, uint64_t
 void fleet_resync(struct fleet *fleet, uint32_t mirror);
 /* The only call that leaves something under way: a new view of the same nodes, not settled. */
 void fleet_view_begin(struct fleet *fleet);
+/* From now on the node finds so much more in its queue of messages than it has sent. */
+void fleet_crowd(struct fleet *fleet, uint32_t nodeid, size_t more_bytes);
 /* The node loses its power and is fenced at once; the others merge its slots. */
 void fleet_kill(struct fleet *fleet, uint32_t nodeid);
 void fleet_wait(struct fleet *fleet, uint64_t wait_ms);

@@ -18,6 +18,7 @@ struct fleet_node {
 	struct cmn *cmn;	/* NULL: dead */
 	struct fleet_table *table;	/* by mirror */
 	uint64_t deadline_ms;
+	size_t crowd_bytes;
 	uint32_t seq;		/* of its kernel's last request */
 	bool has_reply;
 	struct kabi_reply reply;

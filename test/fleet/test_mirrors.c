@@ -63,8 +63,21 @@ static void test_settling(void)
 	       "a mark is answered when the JOIN of another mirror settles the view");
 }
 
-/* The marks of each are more than may be queued at a time. */
-static void test_crowd(void)
+static void test_room(void)
+{
+	struct fleet *fleet = all_active(2, 1000);
+
+	for (uint32_t id = 1; id <= NODES; id++)
+		fleet_deactivate(fleet, id, 1);
+	fleet_crowd(fleet, 2, 4u << 20);
+	fleet_kill(fleet, 1);
+	IS_U64(fleet_status(fleet, 2, 0).unproven_count, 1, "a merge waits for room in the queue");
+	fleet_crowd(fleet, 2, 0);
+	fleet_activate(fleet, 3, 1);
+	IS_U64(fleet_status(fleet, 2, 0).unproven_count, 0, "and goes on with any message");
+}
+
+static void test_many_pages(void)
 {
 	const uint32_t mirror_count = 3;
 	const uint64_t page_count = DISK_REGIONS_MAX / DISK_PAGE_REGIONS;
@@ -114,9 +127,10 @@ int main(void)
 {
 	test_deadlines();
 	test_settling();
-	test_crowd();
+	test_room();
+	test_many_pages();
 	test_all_places();
 	has_no_pool = true;
-	test_crowd();
+	test_many_pages();
 	return tap_done();
 }
