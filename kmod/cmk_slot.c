@@ -35,9 +35,6 @@ static_assert(sizeof(struct cmk_page_disk) == CMK_PAGE_BYTES);
 static_assert(offsetof(struct cmk_page_disk, bits) == CMK_PAGE_HDR_BYTES);
 static_assert(PAGE_SIZE % CMK_PAGE_BYTES == 0 && CMK_PAGE_REGIONS % 64 == 0);
 
-/* Under the lock. */
-#define for_each_unsettled(nr, log) for_each_set_bit(nr, (log)->unsettled, (log)->page_count)
-
 int cmk_pages_create(struct cmk_log *log)
 {
 	u32 i;
@@ -277,7 +274,7 @@ bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when)
 
 	if (!cmk_is_live(log) || log->log_failed)
 		return false;
-	for_each_unsettled(nr, log) {
+	for_each_set_bit(nr, log->unsettled, log->page_count) {
 		const struct cmk_page *page = &log->page[nr];
 
 		if (!page->tries || !page->is_wanted || page->is_inflight || has_new_marks(page))
@@ -316,7 +313,7 @@ static enum wait_for pages_wait(struct cmk_log *log)
 
 	spin_lock_irq(&log->lock);
 	if (!log->log_failed)
-		for_each_unsettled(nr, log)
+		for_each_set_bit(nr, log->unsettled, log->page_count)
 			all = max(all, page_waits(log, &log->page[nr]));
 	spin_unlock_irq(&log->lock);
 	return all;
@@ -366,7 +363,7 @@ bool cmk_pages_are_idle(struct cmk_log *log)
 	unsigned long nr;
 
 	spin_lock_irq(&log->lock);
-	for_each_unsettled(nr, log)
+	for_each_set_bit(nr, log->unsettled, log->page_count)
 		is_idle &= !log->page[nr].is_inflight;
 	spin_unlock_irq(&log->lock);
 	return is_idle;
