@@ -76,6 +76,8 @@ static const char unreadable[] = "the log device cannot be read; repair it";
  */
 static enum cml_open_step give_up(struct cml *log, const char *why)
 {
+	if (!cml_is_resuming(log)) /* suspended meanwhile: no refusal would make us leave */
+		return CML_OPEN_STUCK;
 	if (!cml_is_replayed(log)) {
 		cml_refuse(log, why);
 		return CML_OPEN_NONE;

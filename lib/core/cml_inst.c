@@ -201,6 +201,11 @@ static bool any_in(const struct cml *log, enum cml_inst_state state)
 	return false;
 }
 
+bool cml_is_resuming(const struct cml *log)
+{
+	return any_in(log, CML_INST_RESUMING);
+}
+
 /* CML_NOSYNC_* of all tables here. */
 static uint32_t nosync(const struct cml *log)
 {
@@ -390,6 +395,26 @@ static void resume_timeouts(struct cml *log)
 		cml_leave_start(log);
 }
 
+/*
+ * t0: the log device dies; t1: cmirrord is restarted under a table of the stock client, and nobody
+ * else has the state; t2: the threads of that table wait for their RESUME, and the suspend that is
+ * to replace the device waits for them (hazard D5). So they are answered. For us and for the others
+ * it stays a table that runs and has not been started: no mark of it is granted, and it starts if
+ * the device comes back.
+ */
+static void replays_let_go(struct cml *log)
+{
+	uint32_t i;
+
+	for (i = 0; cml_open_has_failed(log) && i < CML_LUIDS_MAX; i++) {
+		struct cml_inst *inst = &log->inst[i];
+
+		if (inst->is_used && inst->state == CML_INST_RESUMING && inst->is_replay &&
+		    inst->client == WIRE_CLIENT_CONNECTOR)
+			cml_pend_answer_type(log, inst, KABI_RESUME, 0);
+	}
+}
+
 /* ---- suspend ---- */
 
 static uint64_t simple_send(struct cml *log, uint8_t type)
@@ -457,7 +482,8 @@ void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct k
  */
 static void leave_if_unused(struct cml *log)
 {
-	bool is_stuck = log->open.step == CML_OPEN_STUCK; /* it never will be whole */
+	/* It never will be whole. */
+	bool is_stuck = log->open.step == CML_OPEN_STUCK || cml_open_has_failed(log);
 
 	if (log->leave.step != CML_LEAVE_NONE ||
 	    (!is_stuck && (!cml_is_whole(log) || !log->slot_ready)))
@@ -471,6 +497,7 @@ static void leave_if_unused(struct cml *log)
 void cml_inst_pump(struct cml *log)
 {
 	resume_timeouts(log);
+	replays_let_go(log);
 	leave_if_unused(log);
 	if ((log->state == CML_ST_ACTIVE || log->state == CML_ST_FAILED) &&
 	    log->leave.step == CML_LEAVE_NONE && cmn_can_serve(log->cmn))

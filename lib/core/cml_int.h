@@ -647,6 +647,7 @@ uint8_t cml_client(const struct cml *log); /* of its instances; one of the stock
 bool cml_is_sync_said(const struct cml *log);
 void cml_sync_said_over(struct cml *log);
 bool cml_may_go_on(const struct cml *log); /* by cmn_is_last(), with regions in sync */
+bool cml_is_resuming(const struct cml *log); /* a table waits to be started */
 bool cml_is_replayed(const struct cml *log); /* a RESUME waits whose kernel runs already */
 bool cml_runs_unjoined(const struct cml *log); /* its kernel runs, and nobody was told (JOIN) */
 void cml_inst_pump(struct cml *log);
@@ -740,6 +741,7 @@ void cml_open_start(struct cml *log);
 void cml_open_pump(struct cml *log);
 void cml_open_done(struct cml *log, struct cml_io *io, int result);
 void cml_open_abort(struct cml *log);
+bool cml_open_has_failed(const struct cml *log); /* we found it, and its device does not answer */
 void cml_open_again(struct cml *log); /* a request of it has come to nothing */
 void cml_own_ask(struct cml *log);
 void cml_own_drop_pump(struct cml *log);

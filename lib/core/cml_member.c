@@ -245,16 +245,6 @@ static void join_send(struct cml *log)
 	log->join_view = log->cmn->view_nr;
 }
 
-static bool any_resuming(const struct cml *log)
-{
-	uint32_t i;
-
-	for (i = 0; i < CML_LUIDS_MAX; i++)
-		if (log->inst[i].is_used && log->inst[i].state == CML_INST_RESUMING)
-			return true;
-	return false;
-}
-
 void cml_join_pump(struct cml *log)
 {
 	struct cm_errmsg err = { .text = "" };
@@ -263,7 +253,7 @@ void cml_join_pump(struct cml *log)
 	    (log->state == CML_ST_OPENING || log->state == CML_ST_JOINING))
 		cml_state_set(log, log->log_failed ? CML_ST_FAILED : CML_ST_ACTIVE, "");
 	if (log->join_sent || cml_mem_find(log, log->cmn->cfg.nodeid) ||
-	    log->leave.step != CML_LEAVE_NONE || !any_resuming(log) || cml_io_busy(log))
+	    log->leave.step != CML_LEAVE_NONE || !cml_is_resuming(log) || cml_io_busy(log))
 		return;
 	if (cmn_check(log->cmn, &err)) {
 		if (log->state == CML_ST_IDLE)

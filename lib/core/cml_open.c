@@ -33,6 +33,11 @@ void cml_open_abort(struct cml *log)
 	log->open.step = CML_OPEN_NONE;
 }
 
+bool cml_open_has_failed(const struct cml *log)
+{
+	return log->open.step != CML_OPEN_NONE && log->log_failed;
+}
+
 void cml_open_again(struct cml *log)
 {
 	if (log->open.step == CML_OPEN_NONE || log->open.step == CML_OPEN_ANNOUNCE ||

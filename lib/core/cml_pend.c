@@ -209,7 +209,8 @@ static void log_failure_told(struct cml *log, struct cml_inst *inst, const struc
 
 static void pend_pump(struct cml *log, struct cml_inst *inst, struct cml_pending *pend)
 {
-	if (inst->state == CML_INST_REFUSED || (log->log_failed && !all_durable(log, pend))) {
+	if (inst->state == CML_INST_REFUSED || cml_open_has_failed(log) ||
+	    (log->log_failed && !all_durable(log, pend))) {
 		pend->is_used = false;
 		/* The kernel never forgets: until another table is loaded it holds all writes. */
 		if (inst->state == CML_INST_REFUSED)

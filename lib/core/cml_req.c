@@ -154,8 +154,9 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 		cml_token_close_all(inst);
 		inst->pass_has_marked = false;
 	}
-	/* A refused instance gets -EIO for its marks: a write held here would hold its suspend. */
-	v[0] = inst->state != CML_INST_REFUSED && is_recovering(log, region_nr);
+	/* These get -EIO for their marks: a write held here would hold the suspend. */
+	v[0] = inst->state != CML_INST_REFUSED && !cml_open_has_failed(log) &&
+	       is_recovering(log, region_nr);
 	v[1] = cml_hint(log);
 	inst->bound = v[1];
 	if (!v[0])

@@ -401,6 +401,53 @@ static const char torn_twice[] =
 	"> 1 write sb0\n"
 	"> 1 prove 2\n";
 
+/* Node 1 is alone, its daemon is restarted under a table that runs, and reads in vain. */
+#define REPLAY_READS \
+	"nosync\n" \
+	"start 1\n" \
+	"view 1 1 ...\n" \
+	"flow ...\n" \
+	ACTIVATE(1) \
+	DAEMON_1_DIES \
+	"start 1\n" \
+	"view 2 1 ...\n" \
+	"flow ...\n" \
+	JOIN(1) \
+	"own 1 ...\n" \
+	FAIL_IN_VAIN(1, 3)
+#define REPLAY_FAILS \
+	REPLAY_READS \
+	"fail 1 3\n" \
+	"> 1 reply RESUME 0\n"
+
+static const char replay_suspends[] =
+	REPLAY_FAILS
+	"remote 1 3\n"
+	"> 1 reply IS_REMOTE_RECOVERING 0 0 0\n"
+	"mark 1 3\n"
+	"> 1 reply MARK_REGION -5\n"
+	"presuspend 1 ...\n"
+	"postsuspend 1\n"
+	"> 1 reply POSTSUSPEND 0\n"
+	"> 1 disown\n"
+	"> 1 send LEAVE\n";
+
+static const char replay_goes_on[] =
+	REPLAY_FAILS
+	"wait 10000 ...\n"
+	"flow ...\n"
+	"mark 1 3\n"
+	"> 1 write slot0\n";
+
+static const char replay_suspended_before[] =
+	REPLAY_READS
+	"presuspend 1 ...\n"
+	"postsuspend 1 ...\n"
+	"fail 1 2\n"
+	"disk 1\n"
+	"> 1 disown\n"
+	"> 1 send LEAVE\n";
+
 int main(void)
 {
 	trace_play("a slot is free when nothing can land there any more", late_clear);
@@ -417,5 +464,10 @@ int main(void)
 	trace_play("who leaves does not begin to open again", given_up);
 	trace_play("who leaves keeps his slot while a write of it may land", slot_hangs);
 	trace_play("a superblock is never written over the only good one", torn_twice);
+	trace_play("a table that runs can be suspended when its log cannot be opened",
+		   replay_suspends);
+	trace_play("or goes on when the device is back", replay_goes_on);
+	trace_play("who gives up opening for a table that has ended leaves",
+		   replay_suspended_before);
 	return tap_done();
 }
