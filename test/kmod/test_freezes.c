@@ -6,6 +6,9 @@
 #include <stdlib.h>
 
 #define CLAIM 0x300000001ull
+/* To see that the slow leg has a write takes three programs: a second, on an emulated processor. */
+#define SLOW_MS 4000
+#define END_MS	(SLOW_MS + 3500)
 
 /* The result of a freeze: its bits, or -1. */
 static int result(struct kt *kt, uint64_t claim)
@@ -27,14 +30,14 @@ static void test_in_flight(struct kt *kt)
 {
 	pid_t pid;
 
-	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, 1500);
+	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, SLOW_MS);
 	kt_asked_reset(kt);
 	pid = kt_write_start(12, 1);
 	kt_cover_await_write(kt, "LEG1");
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 12, 14, 10000, 0), 0, "a freeze");
 	OK(!kt_pump(kt, CMIRROR_ASK_FROZEN, 700), "has no result while a write is under way");
 	IS_INT(kt_disk_mark(12), 1, "whose mark has outlived its time");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, 5000), "has one later");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, END_MS), "has one later");
 	IS_INT(kt_byte(kt_dev("LEG1"), 12), 1, "when it is on the slow leg, too");
 	IS_INT(kt_wait(kt, pid, 1000), 0, "and has ended");
 	IS_INT(result(kt, CLAIM), 0, "all is quiet");
@@ -52,13 +55,13 @@ static void test_told_as_written(struct kt *kt)
 	IS_INT(kt_wait(kt, pid, 0), -1, "before the write has ended");
 	IS_INT(result(kt, CLAIM), 1, "which is told");
 	next = kt_write_start(12, 3);
-	IS_INT(kt_wait(kt, pid, 5000), 0, "it ends");
-	IS_INT(kt_wait(kt, next, 5000), 0, "and the next there goes on");
+	IS_INT(kt_wait(kt, pid, END_MS), 0, "it ends");
+	IS_INT(kt_wait(kt, next, END_MS), 0, "and the next there goes on");
 	OK(!(kt->asked & CMIRROR_ASK_VOID), "and asks for nothing");
 	next = kt_write_start(13, 3);
 	OK(kt_pump(kt, CMIRROR_ASK_VOID, 2000), "but not beside it");
 	thaw(kt, CLAIM);
-	IS_INT(kt_wait(kt, next, 5000), 0, "until it is thawed");
+	IS_INT(kt_wait(kt, next, END_MS), 0, "until it is thawed");
 }
 
 /* The end of one claim does not take the region from the next that has it. */
