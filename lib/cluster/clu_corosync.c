@@ -236,6 +236,17 @@ static uint32_t coro_fds(const struct clu *clu, int fds[CLU_FDS_MAX])
 	return n;
 }
 
+/* Asked after each request of the stock client, and the clock may be a system call. */
+int coro_wait_ms(uint64_t at_ms)
+{
+	uint64_t now_ms;
+
+	if (at_ms == UINT64_MAX)
+		return -1;
+	now_ms = cm_clock_ms();
+	return at_ms <= now_ms ? 0 : (int)(at_ms - now_ms);
+}
+
 static int coro_timeout_ms(const struct clu *clu)
 {
 	const struct coro *coro = coro_of(clu);

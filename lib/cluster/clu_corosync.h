@@ -85,6 +85,8 @@ struct coro {
 		coro_pause(); \
 	result_; })
 void coro_pause(void);
+/* From now to @at_ms of cm_clock_ms(), as clu_timeout_ms() returns it; UINT64_MAX = never. */
+int coro_wait_ms(uint64_t at_ms);
 
 /* The entry of a node; made when missing. NULL when there is no room (more ids than ever sane). */
 struct coro_node *coro_node(struct coro *coro, uint32_t nodeid);

@@ -314,7 +314,6 @@ static bool send_bytes(struct coro *coro, const uint8_t *buf, size_t len_bytes)
 
 int coro_cpg_timeout_ms(const struct coro *coro)
 {
-	uint64_t now = cm_clock_ms();
 	uint64_t at = UINT64_MAX;
 
 	if (coro->send_blocked_ms)
@@ -323,7 +322,5 @@ int coro_cpg_timeout_ms(const struct coro *coro)
 		return 0;
 	if (clv_is_pending(&coro->clv) && coro->retry_ms < at)
 		at = coro->retry_ms;
-	if (at == UINT64_MAX)
-		return -1;
-	return at <= now ? 0 : (int)(at - now);
+	return coro_wait_ms(at);
 }

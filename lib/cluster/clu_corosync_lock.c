@@ -190,7 +190,7 @@ static void check_waiting(struct coro *coro)
 
 int coro_lock_timeout_ms(const struct coro *coro)
 {
-	uint64_t now = cm_clock_ms(), at = UINT64_MAX, end;
+	uint64_t at = UINT64_MAX, end;
 	size_t i;
 
 	if (coro->first_view_ms == 0 || clv_is_pending(&coro->clv))
@@ -202,7 +202,5 @@ int coro_lock_timeout_ms(const struct coro *coro)
 			gone_since_ms(coro, &coro->node[i]) + UNFENCED_MS;
 		at = end < at ? end : at;
 	}
-	if (at == UINT64_MAX)
-		return -1;
-	return at <= now ? 0 : (int)(at - now);
+	return coro_wait_ms(at);
 }

@@ -4,6 +4,10 @@
  *
  * A handler may remove a fd whose event waits later in the same round, and the number may be in use
  * again by then: every event carries slot and generation, and a stale one is dropped.
+ *
+ * A request of the stock client is a round of three system calls. The clock would be a fourth where
+ * there is no vDSO, and a wait with a timeout starts and cancels a timer of the kernel. So while
+ * rounds follow each other closely the time is held: one timerfd stands for both, until it fires.
  */
 #include "lib/daemon/loop.h"
 #include "base/clock.h"
@@ -13,9 +17,12 @@
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/signalfd.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #define ROUND_EVENTS	64
+#define HOLD_ROUNDS	4u		/* within LOOP_HOLD_MS: then holding the time pays */
+#define HOLD_TAG	UINT64_MAX	/* of the timerfd's event; no watch has it */
 
 struct watch {
 	int fd;			/* -1 = free */
@@ -30,6 +37,10 @@ struct loop {
 	loop_signal_fn *signal_fn;
 	void *signal_ctx;
 	uint64_t now_ms;
+	int hold_fd;
+	bool is_held;		/* now_ms counts until hold_fd fires */
+	uint64_t count_ms;	/* since then there were */
+	uint32_t round_count;
 	bool must_stop;
 	int result;
 	uint32_t watch_count;	/* slots ever used */
@@ -44,6 +55,22 @@ static void event_dispatch(struct loop *loop, const struct epoll_event *ev);
 static void signal_read(void *ctx, int fd, uint32_t events);
 static void timers_fire(struct loop *loop);
 static int wait_for(const struct loop *loop, int wait_ms);
+static bool time_holds(const struct loop *loop, const struct epoll_event *events, int count);
+static void time_read(struct loop *loop);
+
+/* Edge triggered: it need not be read, and setting it anew takes back that it has fired. */
+static int fds_open(struct loop *loop)
+{
+	struct epoll_event ev = {.events = EPOLLIN | EPOLLET, .data.u64 = HOLD_TAG};
+
+	loop->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+	if (loop->epoll_fd < 0)
+		return -errno;
+	loop->hold_fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
+	if (loop->hold_fd < 0 || epoll_ctl(loop->epoll_fd, EPOLL_CTL_ADD, loop->hold_fd, &ev))
+		return -errno;
+	return 0;
+}
 
 int loop_create(struct loop **out)
 {
@@ -54,13 +81,12 @@ int loop_create(struct loop **out)
 	loop = calloc(1, sizeof(*loop));
 	if (!loop)
 		return -ENOMEM;
-	loop->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-	if (loop->epoll_fd < 0) {
-		r = -errno;
-		free(loop);
+	loop->signal_fd = loop->hold_fd = -1;
+	r = fds_open(loop);
+	if (r) {
+		loop_destroy(loop);
 		return r;
 	}
-	loop->signal_fd = -1;
 	for (i = 0; i < LOOP_FDS_MAX; i++)
 		loop->watch[i].fd = -1;
 	loop->now_ms = cm_clock_ms();
@@ -72,7 +98,10 @@ void loop_destroy(struct loop *loop)
 {
 	if (loop->signal_fd >= 0)
 		close(loop->signal_fd);
-	close(loop->epoll_fd);
+	if (loop->hold_fd >= 0)
+		close(loop->hold_fd);
+	if (loop->epoll_fd >= 0)
+		close(loop->epoll_fd);
 	free(loop);
 }
 
@@ -196,14 +225,43 @@ void loop_once(struct loop *loop, int wait_ms)
 	struct epoll_event events[ROUND_EVENTS];
 	int count, i;
 
-	/* The clock is read once a round, behind the wait: for a request it would be a third of its
-	 * system calls where there is no vDSO. A timer may so be late by what a round's handlers
-	 * take. */
+	/* The time is that behind the wait: a timer may be late by what a round's handlers take. */
 	count = epoll_wait(loop->epoll_fd, events, ROUND_EVENTS, wait_for(loop, wait_ms));
-	loop->now_ms = cm_clock_ms();
+	loop->round_count++;
+	if (!time_holds(loop, events, count))
+		time_read(loop);
 	for (i = 0; i < count; i++)
-		event_dispatch(loop, &events[i]);
+		if (events[i].data.u64 != HOLD_TAG)
+			event_dispatch(loop, &events[i]);
 	timers_fire(loop);
+}
+
+/* A wait that was interrupted, or has not told all, says nothing of the timerfd. */
+static bool time_holds(const struct loop *loop, const struct epoll_event *events, int count)
+{
+	int i;
+
+	for (i = 0; i < count; i++)
+		if (events[i].data.u64 == HOLD_TAG)
+			return false;
+	return loop->is_held && count > 0 && count < ROUND_EVENTS;
+}
+
+static void time_read(struct loop *loop)
+{
+	struct itimerspec end = {.it_interval = {0, 0}};
+	uint64_t end_ms;
+	bool is_busy = loop->round_count >= HOLD_ROUNDS;
+
+	loop->now_ms = cm_clock_ms();
+	end_ms = loop->now_ms + LOOP_HOLD_MS;
+	end.it_value.tv_sec = (time_t)(end_ms / 1000);
+	end.it_value.tv_nsec = (long)(end_ms % 1000 * 1000000);
+	loop->is_held = is_busy && !timerfd_settime(loop->hold_fd, TFD_TIMER_ABSTIME, &end, NULL);
+	if (is_busy || loop->now_ms >= loop->count_ms + LOOP_HOLD_MS) {
+		loop->count_ms = loop->now_ms;
+		loop->round_count = 0;
+	}
 }
 
 static void event_dispatch(struct loop *loop, const struct epoll_event *ev)
@@ -267,7 +325,7 @@ static int wait_for(const struct loop *loop, int wait_ms)
 	for (i = 0; i < loop->timer_count; i++)
 		if (loop->timer[i]->at_ms < next_ms)
 			next_ms = loop->timer[i]->at_ms;
-	if (next_ms == LOOP_NEVER)
+	if (next_ms == LOOP_NEVER || (loop->is_held && next_ms > loop->now_ms))
 		return wait_ms;
 	left_ms = next_ms > loop->now_ms ? next_ms - loop->now_ms : 0;
 	if (wait_ms >= 0 && left_ms > (uint64_t)wait_ms)

@@ -18,6 +18,7 @@
 #define LOOP_FDS_MAX	1024u
 #define LOOP_TIMERS_MAX	64u
 #define LOOP_NEVER	UINT64_MAX
+#define LOOP_HOLD_MS	4u
 
 struct loop;
 
@@ -61,7 +62,8 @@ void loop_timer_del(struct loop *loop, struct loop_timer *timer);
  */
 int loop_signals(struct loop *loop, const int *signos, loop_signal_fn *fn, void *ctx) CM_MUST_CHECK;
 
-/* CLOCK_MONOTONIC in ms as read at the start of this round: no system call. */
+/* CLOCK_MONOTONIC in ms at the start of this round: no system call. In a busy loop it may be up to
+ * LOOP_HOLD_MS behind, and timers early or late by as much. */
 uint64_t loop_now_ms(const struct loop *loop);
 
 /* Run until loop_stop(); returns its @result. */

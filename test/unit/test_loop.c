@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_loop.c - lib/daemon/loop.h and helper.h: fds, timers, signals, helper threads. */
 #include <errno.h>
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <string.h>
@@ -8,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/daemon/helper.h"
 #include "lib/daemon/loop.h"
 #include "test/lib/tap.h"
@@ -23,6 +25,18 @@ struct seen {
 	int new_fd;
 	unsigned int new_count;
 };
+
+static unsigned int clock_count;
+
+/* In the place of base/clock.c. */
+uint64_t cm_clock_ms(void)
+{
+	struct timespec now;
+
+	clock_count++;
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
 
 static void fd_new(void *ctx, int fd, uint32_t events)
 {
@@ -119,6 +133,43 @@ static void timer_note_again(void *ctx, uint64_t now_ms)
 
 	(void)now_ms;
 	seen->count++;
+}
+
+static void rounds(struct loop *loop, unsigned int count)
+{
+	while (count--)
+		loop_once(loop, -1);
+}
+
+static void test_busy(void)
+{
+	struct seen seen = {.other_fd = -1}, fired = seen;
+	struct loop_timer timer = {.fn = timer_note, .ctx = &fired};
+	uint64_t before_ms;
+
+	if (!OK(!loop_create(&seen.loop) && !pipe(seen.fds) && write(seen.fds[1], "x", 1) == 1 &&
+		!loop_fd_add(seen.loop, seen.fds[0], EPOLLIN, fd_count, &seen), "a busy loop"))
+		return;
+	clock_count = 0;
+	rounds(seen.loop, 10000);
+	OK(clock_count < 1000, "reads the clock %u times in 10000 rounds", clock_count);
+	(void)poll(NULL, 0, 20);
+	before_ms = cm_clock_ms();
+	rounds(seen.loop, 1);
+	OK(loop_now_ms(seen.loop) >= before_ms, "but at once after a pause");
+	loop_timer_set(seen.loop, &timer, loop_now_ms(seen.loop) + 10);
+	while (!fired.count)
+		rounds(seen.loop, 1);
+	OK(true, "a timer fires while it is busy");
+	rounds(seen.loop, 100);
+	loop_fd_del(seen.loop, seen.fds[0]);
+	loop_timer_set(seen.loop, &timer, loop_now_ms(seen.loop) + 50);
+	for (int left = 5; left && fired.count == 1; left--)
+		rounds(seen.loop, 1);
+	IS_U64(fired.count, 2, "and in a few rounds when it is not any more");
+	close(seen.fds[0]);
+	close(seen.fds[1]);
+	loop_destroy(seen.loop);
 }
 
 static void test_timers(void)
@@ -237,6 +288,7 @@ int main(void)
 	alarm(30);
 	test_fds();
 	test_timers();
+	test_busy();
 	test_signals();
 	test_helpers();
 	return tap_done();
