@@ -18,8 +18,6 @@ struct words {
 
 static bool word_next(struct words *words, char *word, size_t size);
 static bool number_next(struct words *words, uint32_t max, uint32_t *number);
-static int file_find(const char *uuid, struct dmtab *tab);
-static int device_match(const struct dm_names *name, const char *uuid, struct dmtab *tab);
 
 int dmtab_parse(const char *params, struct dmtab *tab)
 {
@@ -82,118 +80,146 @@ static bool number_next(struct words *words, uint32_t max, uint32_t *number)
 	return true;
 }
 
-int dmtab_find(const char *uuid, struct dmtab *tab)
+static struct dmtab *tab_of(const struct dmtabs *tabs, const char *uuid)
 {
-	struct dm_names *names;
-	struct dm_task *task;
-	struct dmtab got = {.device_count = 0};
-	unsigned int next = 0;
-	int r = -EIO, matched;
+	uint32_t i;
 
-	if (tables_file)
-		return file_find(uuid, tab);
-	task = dm_task_create(DM_DEVICE_LIST);
-	if (!task)
-		return -EIO;
-	if (!dm_task_run(task))
-		goto out;
-	names = dm_task_get_names(task);
-	if (!names)
-		goto out;
-	r = -ENOENT;
-	if (!names->dev)
-		goto out;	/* no devices at all */
-	do {
-		names = (struct dm_names *)(void *)((char *)names + next);
-		matched = device_match(names, uuid, got.device_count ? NULL : &got);
-		if (matched < 0) {
-			r = matched;
-			goto out;
-		}
-		got.device_count += (uint32_t)matched;
-		next = names->next;
-	} while (next);
-	if (got.device_count) {
-		*tab = got;
-		r = 0;
-	}
-out:
-	dm_task_destroy(task);
-	return r;
+	for (i = 0; i < tabs->count; i++)
+		if (!strcmp(tabs->tab[i].uuid, uuid))
+			return &tabs->tab[i];
+	return NULL;
 }
 
-/* 1 = it has such a table, and *tab (if not NULL) says which; 0 = no; or -EIO. */
-static int device_match(const struct dm_names *name, const char *uuid, struct dmtab *tab)
+/* Several targets of the first device count once. False: no memory. */
+static bool tab_add(struct dmtabs *tabs, const struct dmtab *tab)
+{
+	struct dmtab *known = tab_of(tabs, tab->uuid), *more;
+
+	if (known) {
+		known->device_count += strcmp(known->dev, tab->dev) != 0;
+		return true;
+	}
+	more = reallocarray(tabs->tab, tabs->count + 1, sizeof(*more));
+	if (!more)
+		return false;
+	tabs->tab = more;
+	more[tabs->count] = *tab;
+	more[tabs->count++].device_count = 1;
+	return true;
+}
+
+static bool targets_add(struct dmtabs *tabs, struct dm_task *task, struct dmtab *tab)
 {
 	char *type = NULL, *params = NULL;
 	uint64_t start, length;
-	struct dm_task *task;
-	struct dm_info info;
-	struct dmtab got = {.leg_count = 0};
 	void *next = NULL;
-	int r = 0;
 
-	task = dm_task_create(DM_DEVICE_TABLE);
-	if (!task)
-		return -EIO;
-	if (!dm_task_set_major(task, (int)(name->dev >> 8 & 0xfff)) ||
-	    !dm_task_set_minor(task, (int)((name->dev & 0xff) | (name->dev >> 12 & 0xfff00))) ||
-	    !dm_task_no_open_count(task) || !dm_task_run(task)) {
-		/* Gone since the list was made? */
-		r = dm_task_get_errno(task) == ENXIO ? 0 : -EIO;
-		goto out;
-	}
-	got.is_suspended = dm_task_get_info(task, &info) && info.suspended;
 	do {
 		next = dm_get_next_target(task, next, &start, &length, &type, &params);
-		if (type && params && !strcmp(type, "mirror") && !dmtab_parse(params, &got) &&
-		    !strcmp(got.uuid, uuid)) {
-			(void)snprintf(got.name, sizeof(got.name), "%s", name->name);
-			(void)snprintf(
-				got.dev, sizeof(got.dev), "%u:%u",
-				(unsigned int)(name->dev >> 8 & 0xfff),
-				(unsigned int)((name->dev & 0xff) | (name->dev >> 12 & 0xfff00)));
-			if (tab)
-				*tab = got;
-			r = 1;
-		}
-	} while (next && !r);
-out:
+		if (type && params && !strcmp(type, "mirror") && !dmtab_parse(params, tab) &&
+		    !tab_add(tabs, tab))
+			return false;
+	} while (next);
+	return true;
+}
+
+static bool device_read(struct dmtabs *tabs, const struct dm_names *name)
+{
+	int major = (int)(name->dev >> 8 & 0xfff);
+	int minor = (int)((name->dev & 0xff) | (name->dev >> 12 & 0xfff00));
+	struct dm_task *task = dm_task_create(DM_DEVICE_TABLE);
+	struct dmtab tab = {.leg_count = 0};
+	struct dm_info info;
+	bool is_read;
+
+	if (!task)
+		return false;
+	if (dm_task_set_major(task, major) && dm_task_set_minor(task, minor) &&
+	    dm_task_no_open_count(task) && dm_task_run(task)) {
+		(void)snprintf(tab.name, sizeof(tab.name), "%s", name->name);
+		(void)snprintf(tab.dev, sizeof(tab.dev), "%d:%d", major, minor);
+		tab.is_suspended = dm_task_get_info(task, &info) && info.suspended;
+		is_read = targets_add(tabs, task, &tab);
+	} else {
+		is_read = dm_task_get_errno(task) == ENXIO;	/* gone since the list was made */
+	}
 	dm_task_destroy(task);
-	return r;
+	return is_read;
+}
+
+static bool devices_read(struct dmtabs *tabs, const struct dm_names *names)
+{
+	if (!names->dev)
+		return true;	/* there are none */
+	while (device_read(tabs, names)) {
+		if (!names->next)
+			return true;
+		names = (const void *)((const char *)names + names->next);
+	}
+	return false;
+}
+
+static bool kernel_read(struct dmtabs *tabs)
+{
+	struct dm_task *task = dm_task_create(DM_DEVICE_LIST);
+	const struct dm_names *names;
+	bool is_read;
+
+	if (!task)
+		return false;
+	names = dm_task_run(task) ? dm_task_get_names(task) : NULL;
+	is_read = names && devices_read(tabs, names);
+	dm_task_destroy(task);
+	return is_read;
+}
+
+static bool file_read(struct dmtabs *tabs)
+{
+	FILE *file = fopen(tables_file, "re");
+	struct dmtab tab = {.leg_count = 0};
+	bool is_read = true;
+	char line[512];
+
+	if (!file)
+		return false;
+	while (is_read && fgets(line, sizeof(line), file)) {
+		struct words words = {line};
+
+		line[strcspn(line, "\n")] = 0;
+		if (word_next(&words, tab.name, sizeof(tab.name)) &&
+		    word_next(&words, tab.dev, sizeof(tab.dev)) && !dmtab_parse(words.pos, &tab))
+			is_read = tab_add(tabs, &tab);
+	}
+	fclose(file);
+	return is_read;
+}
+
+void dmtabs_read(struct dmtabs *tabs)
+{
+	*tabs = (struct dmtabs){.tab = NULL};
+	tabs->is_whole = tables_file ? file_read(tabs) : kernel_read(tabs);
+}
+
+void dmtabs_free(struct dmtabs *tabs)
+{
+	free(tabs->tab);
+}
+
+int dmtabs_find(const struct dmtabs *tabs, const char *uuid, struct dmtab *tab)
+{
+	const struct dmtab *found = tab_of(tabs, uuid);
+
+	if (!tabs->is_whole)
+		return -EIO;
+	if (!found)
+		return -ENOENT;
+	*tab = *found;
+	return 0;
 }
 
 void dmtab_from(const char *file)
 {
 	tables_file = file;
-}
-
-static int file_find(const char *uuid, struct dmtab *tab)
-{
-	struct dmtab got = {.device_count = 0}, found = got;
-	char line[512];
-	FILE *file;
-
-	file = fopen(tables_file, "re");
-	if (!file)
-		return -EIO;
-	while (fgets(line, sizeof(line), file)) {
-		struct words words = {line};
-
-		line[strcspn(line, "\n")] = 0;
-		if (!word_next(&words, got.name, sizeof(got.name)) ||
-		    !word_next(&words, got.dev, sizeof(got.dev)))
-			continue;
-		if (dmtab_parse(words.pos, &got) || strcmp(got.uuid, uuid))
-			continue;
-		got.device_count = found.device_count + 1;
-		found = got;
-	}
-	fclose(file);
-	if (!found.device_count)
-		return -ENOENT;
-	*tab = found;
-	return 0;
 }
 
 static void dm_log(int level, const char *file, int line, int dm_errno, const char *fmt, ...)

@@ -2,8 +2,8 @@
 /*
  * dmtab.h - mirror tables in the kernel, found by the uuid of their log.
  *
- * libdevmapper has global state and is not safe in two threads: dmtab_find() is called in one
- * thread at a time (at start the main one, then one helper). dmtab_parse() is pure.
+ * libdevmapper has global state and is not safe in two threads: dmtabs_read() is called in one
+ * thread at a time (at start the main one, then one helper). The others may be called in any.
  */
 #ifndef CM_CMIRRORD_DMTAB_H
 #define CM_CMIRRORD_DMTAB_H
@@ -37,12 +37,23 @@ struct dmtab {
  */
 int dmtab_parse(const char *params, struct dmtab *tab) CM_MUST_CHECK;
 
+/* The live tables of all clustered mirrors, at one time. */
+struct dmtabs {
+	struct dmtab *tab;	/* one for each log */
+	uint32_t count;
+	bool is_whole;		/* else the kernel's list, a table, or memory was not to be had */
+};
+
+/* Fills @tabs, for dmtabs_free() in any case. Blocks for as many ioctls as there are devices: who
+ * looks for many logs reads once. */
+void dmtabs_read(struct dmtabs *tabs);
+void dmtabs_free(struct dmtabs *tabs);
+
 /*
- * The live table whose log is @uuid; one device should have one.
- * Returns 0, -ENOENT (no such table, for sure), -EIO (the kernel's list or a table of it could not
- * be read). Blocks for as many ioctls as there are devices.
+ * The table whose log is @uuid; one device should have one. Returns 0, or, and @tab is untouched,
+ * -ENOENT (no such table, for sure) or -EIO (nobody knows: @tabs is not whole).
  */
-int dmtab_find(const char *uuid, struct dmtab *tab) CM_MUST_CHECK;
+int dmtabs_find(const struct dmtabs *tabs, const char *uuid, struct dmtab *tab) CM_MUST_CHECK;
 
 /*
  * For tests: tables are not the kernel's, but the lines "NAME DEVICE ARGUMENTS" of @file (static

@@ -33,6 +33,12 @@ struct orphan {
 	uint32_t known_before;		/* running instances that we knew when the look began */
 };
 
+struct scan {
+	struct host *host;
+	struct dmtabs tabs;
+	bool has_tabs;			/* they are read for the first file */
+};
+
 static void orphan_found(void *ctx, const struct persist_head *head);
 static void any_found(void *ctx, const struct persist_head *head);
 static void look(struct host *host, struct orphan *orphan);
@@ -49,9 +55,12 @@ static const struct outside_callbacks callbacks = {
 
 void orphan_scan(struct host *host)
 {
+	struct scan scan = {.host = host};
+
 	host->orphan = NULL;
 	host->orphan_left = 0;
-	persist_scan(host->run_dir, orphan_found, host);
+	persist_scan(host->run_dir, orphan_found, &scan);
+	dmtabs_free(&scan.tabs);
 	if (host->orphan_left)
 		lg_warn("a former cmirrord left %u active mirrors: taking them over",
 			host->orphan_left);
@@ -83,7 +92,8 @@ static void suspended_retire(struct host *host, const struct persist_head *head,
 
 static void orphan_found(void *ctx, const struct persist_head *head)
 {
-	struct host *host = ctx;
+	struct scan *scan = ctx;
+	struct host *host = scan->host;
 	char own_name[HOST_OWN_NAME_BYTES];
 	struct orphan *orphan;
 	struct dmtab tab = { .device_count = 0 };
@@ -95,7 +105,10 @@ static void orphan_found(void *ctx, const struct persist_head *head)
 	 */
 	mlog_own_name(head->uuid, own_name);
 	clu_disown(host->clu, own_name);
-	if (dmtab_find(head->uuid, &tab) == -ENOENT) {
+	if (!scan->has_tabs)
+		dmtabs_read(&scan->tabs);
+	scan->has_tabs = true;
+	if (dmtabs_find(&scan->tabs, head->uuid, &tab) == -ENOENT) {
 		lg_line(LG_INFO, head->uuid, "its mirror went while no cmirrord ran");
 		persist_remove(host->run_dir, head->uuid);
 		return;

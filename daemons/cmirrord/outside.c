@@ -2,8 +2,8 @@
 /*
  * outside.c - legs, flushes, wake-ups.
  *
- * A find is memory of its own: when the log goes while the helper looks, the job forgets the log
- * and is freed by its done().
+ * A find reads the tables once for all logs that want them when it begins. It is memory of its own,
+ * freed by its done(): logs may go while the helper reads, and so may the hub.
  */
 #include "daemons/cmirrord/outside.h"
 
@@ -22,10 +22,8 @@
 #define TICK_MS		500u
 
 struct find_job {
-	struct outside *out;		/* NULL: nobody waits */
-	char uuid[KABI_UUID_BYTES];
-	struct dmtab tab;
-	int result;
+	struct outside_hub *hub;	/* NULL: it is gone */
+	struct dmtabs tabs;
 };
 
 struct outside_hub {
@@ -47,6 +45,7 @@ struct outside {
 
 	struct dmtab tab;		/* dev "" = not known */
 	bool legs_known, legs_are_told;	/* told: by clvmd */
+	bool is_sought;			/* by the find under way */
 	uint32_t find_left;		/* tries */
 	int find_result;		/* of the last */
 	uint64_t find_ms;		/* the next */
@@ -60,7 +59,6 @@ struct outside {
 
 static void tick_run(void *ctx, uint64_t now_ms);
 static void find_next(struct outside_hub *hub);
-static void find_forget(struct outside *out);
 static void find_run(void *job);
 static void find_done(void *job);
 static void flush_start(struct outside *out);
@@ -100,7 +98,9 @@ void outside_hub_destroy(struct outside_hub *hub)
 	CM_ASSERT(list_empty(&hub->all));
 	loop_timer_del(hub->loop, &hub->tick);
 	helper_destroy(hub->finder);
-	free(hub);	/* a find under way has no `out` any more and does not look at us */
+	if (hub->find)
+		hub->find->hub = NULL;
+	free(hub);
 }
 
 static void tick_want(struct outside_hub *hub)
@@ -149,7 +149,6 @@ int outside_create(struct outside_hub *hub, const char *uuid,
 
 void outside_destroy(struct outside *out)
 {
-	find_forget(out);
 	offside_forget(out->hub->off, out->flush_job);
 	offside_forget(out->hub->off, out->wake_job);
 	list_del(&out->link);
@@ -183,17 +182,6 @@ uint32_t outside_device_count(const struct outside *out)
 
 /* ---- finding the table ---- */
 
-/* A find under way for this log ends by itself, and nobody looks at it again: it frees its job. */
-static void find_forget(struct outside *out)
-{
-	struct find_job *job = out->hub->find;
-
-	if (!job || job->out != out)
-		return;
-	job->out = NULL;
-	out->hub->find = NULL;
-}
-
 void outside_resumed(struct outside *out)
 {
 	out->legs_are_told = false;
@@ -201,15 +189,14 @@ void outside_resumed(struct outside *out)
 	out->tab.dev[0] = 0;
 	out->find_left = FIND_TRIES;
 	out->find_ms = 0;
-	/* A find that runs may have seen the table before this one. */
-	find_forget(out);
+	out->is_sought = false;	/* a find that runs may have seen the table before this one */
 	find_next(out->hub);
 	tick_want(out->hub);
 }
 
 void outside_stopped(struct outside *out)
 {
-	find_forget(out);
+	out->is_sought = false;
 	out->find_left = 0;
 	out->wake_wanted = false;
 	out->legs_are_told = false;
@@ -247,27 +234,31 @@ int outside_legs_set(struct outside *out, const char *devs, struct cm_errmsg *er
 	return 0;
 }
 
-static void find_next(struct outside_hub *hub)
+/* Returns whether any is. */
+static bool due_are_sought(struct outside_hub *hub)
 {
-	uint64_t now_ms = loop_now_ms(hub->loop);
-	struct outside *out = NULL;
-	struct find_job *job;
+	bool is_any = false;
+	struct outside *out;
 	struct list *at;
 
-	if (helper_is_busy(hub->finder))
-		return;
-	for (at = hub->all.next; at != &hub->all; at = at->next) {
-		out = CM_CONTAINER_OF(at, struct outside, link);
-		if (out->find_left && out->find_ms <= now_ms)
-			break;
+	list_for_each(at, &hub->all) {
+		out = list_entry(at, struct outside, link);
+		out->is_sought = out->find_left && out->find_ms <= loop_now_ms(hub->loop);
+		is_any |= out->is_sought;
 	}
-	if (at == &hub->all)
+	return is_any;
+}
+
+static void find_next(struct outside_hub *hub)
+{
+	struct find_job *job;
+
+	if (hub->find || !due_are_sought(hub))
 		return;
 	job = calloc(1, sizeof(*job));
 	if (!job)
 		return;		/* the tick tries again */
-	job->out = out;
-	memcpy(job->uuid, out->uuid, sizeof(job->uuid));
+	job->hub = hub;
 	if (helper_start(hub->finder, find_run, find_done, job)) {
 		free(job);
 		return;
@@ -279,21 +270,16 @@ static void find_run(void *arg)
 {
 	struct find_job *job = arg;
 
-	job->result = dmtab_find(job->uuid, &job->tab);
+	dmtabs_read(&job->tabs);
 }
 
-static void find_done(void *arg)
+static void find_ended(struct outside *out, const struct dmtabs *tabs)
 {
-	struct find_job *job = arg;
-	struct outside *out = job->out;
+	struct dmtab tab;
 
-	if (!out) {
-		free(job);
-		return;		/* the tick starts whoever waits; the hub may be gone */
-	}
-	out->hub->find = NULL;
-	out->find_result = job->result;
-	if (job->result) {
+	out->is_sought = false;
+	out->find_result = dmtabs_find(tabs, out->uuid, &tab);
+	if (out->find_result) {
 		out->find_left--;
 		out->find_ms = loop_now_ms(out->hub->loop) + FIND_EVERY_MS;
 		if (!out->find_left)
@@ -301,17 +287,35 @@ static void find_done(void *arg)
 				"its mirror is not among the device-mapper tables: "
 				"marks stay set, recovery is not woken");
 		tick_want(out->hub);
-	} else {
-		out->find_left = 0;
-		if (out->legs_are_told) {
-			job->tab.leg_count = out->tab.leg_count;
-			memcpy(job->tab.leg, out->tab.leg, sizeof(out->tab.leg));
-		}
-		out->tab = job->tab;
-		legs_set_known(out, true);
+		return;
 	}
+	out->find_left = 0;
+	if (out->legs_are_told) {
+		tab.leg_count = out->tab.leg_count;
+		memcpy(tab.leg, out->tab.leg, sizeof(tab.leg));
+	}
+	out->tab = tab;
+	legs_set_known(out, true);
+}
+
+static void find_done(void *arg)
+{
+	struct find_job *job = arg;
+	struct outside_hub *hub = job->hub;
+	struct outside *out;
+	struct list *at;
+
+	if (hub) {
+		list_for_each(at, &hub->all) {
+			out = list_entry(at, struct outside, link);
+			if (out->is_sought)
+				find_ended(out, &job->tabs);
+		}
+		hub->find = NULL;
+		find_next(hub);
+	}
+	dmtabs_free(&job->tabs);
 	free(job);
-	find_next(out->hub);
 }
 
 /* ---- flushing ---- */
