@@ -22,6 +22,14 @@ plain() {
 	on_all lvchange -qq -asy "vg/$1"
 }
 
+# fill DEVICE...: the disks are sparse files, whose holes are quick to read and slow to write.
+fill() {
+	local device
+	for device; do
+		on 1 dd if=/dev/zero of="$device" bs=1M count="$area_mib" oflag=direct status=none
+	done
+}
+
 # serve NAME: says "ready" to the pipe NAME.answers, and does the lines of the pipe NAME.orders
 # until it is closed. Each is "SECS DEVICE COPY NODES HOW ARGUMENTS": measure_HOW, whose rows are
 # the answer, and then "done".

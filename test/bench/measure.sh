@@ -12,8 +12,8 @@ row() { printf '%s\t%s\t%s\t%s\t%s\n' "${1:--}" "$2" "$3" "${4:--}" "${5:--}" >&
 
 # ---- I/O ----
 
-fio_begin() { # fio_begin NODE OPTIONS...
-	bg "$1" "fio$1" fio --thread --name=x --filename="$device" --direct=1 --ioengine=libaio \
+fio_begin() { # fio_begin NODE OPTIONS...: of its jobs the last one counts
+	bg "$1" "fio$1" fio --thread --filename="$device" --direct=1 --ioengine=libaio \
 		--lat_percentiles=1 --output-format=json --randrepeat=0 --norandommap "${@:2}"
 }
 
@@ -28,9 +28,15 @@ fio_row() { # fio_row SUFFIX NODE...
 	row "$1" 'I/Os per s' $figures
 }
 
+each_region() { echo "--rw=write:508k --bs=4k --io_size=$(($1 * 8))k"; } # each_region MIB
+
+# Writes find every region marked.
 hot_begin() { # hot_begin NODE FIRST_MIB MIB RW BLOCK DEPTH
-	fio_begin "$1" --offset="$2M" --size="$3M" --rw="$4" --bs="$5" --iodepth="$6" \
-		--time_based --runtime="$secs" --ramp_time=500ms
+	local warm=
+	[[ $4 != *write ]] || warm="--name=warm --iodepth=16 $(each_region "$3")"
+	# shellcheck disable=SC2086 # words
+	fio_begin "$1" --offset="$2M" --size="$3M" $warm --name=x --stonewall --rw="$4" --bs="$5" \
+		--iodepth="$6" --time_based --runtime="$secs" --ramp_time=300ms
 }
 
 # measure_io RW BLOCK DEPTH: as fio has them. Each node has its own part.
@@ -49,11 +55,43 @@ measure_shared() {
 	fio_row '' $(seq "$nodes")
 }
 
-# measure_cold DEPTH: one write to each region. `run` has waited until none is marked.
+# measure_cold DEPTH: one write to each region, none of which is marked.
 measure_cold() {
-	fio_begin 1 --rw=write:508k --bs=4k --iodepth="$1" --size="${size_mib}M" \
-		--io_size=$((size_mib * 8))k
+	on 1 $copying cool "$device"
+	# shellcheck disable=SC2046 # words
+	fio_begin 1 --name=x --iodepth="$1" --size="${size_mib}M" $(each_region "$size_mib")
 	fio_row '' 1
+}
+
+# ---- where the time goes ----
+
+# Of node 1: its time, turns between its threads, and I/Os of the contender.
+counters() {
+	on 1 "echo \$EPOCHREALTIME; awk '/^ctxt/ { print \$2 }' /proc/stat
+		awk '{ print \$1 + \$5 }' /sys/block/\$(basename \$(realpath $device))/stat" | xargs
+}
+
+# measure_profile RW BLOCK DEPTH: node 1 as the machine sees it, whose processes its kernel, disks
+# and programs are. A row for each part that `profile` knows.
+measure_profile() {
+	local secs=$((secs + 3)) dir=$RIG_DIR/profile before after pids part unit value
+	mkdir -p "$dir"
+	on 1 cat /proc/kallsyms > "$dir/kallsyms"
+	hot_begin 1 0 $area_mib "$@"
+	sleep 1.5
+	pids=$(pgrep -d, --nslist pid --ns "$(pgrep -o -f '^[^ ]*linux.uml .* umid=n1 ')")
+	before=$(counters)
+	perf record -q -g -e cpu-clock -F 2000 --synth=no -p "$pids" -o "$dir/data" \
+		-- sleep $((secs - 3))
+	after=$(counters)
+	bg_wait fio1 60 > /dev/null
+	# shellcheck disable=SC2086 # three words each
+	perf script -i "$dir/data" -F period,ip |
+		"$RIG_SRC/test/bench/profile" "$dir/kallsyms" $((secs - 3)) $before $after \
+		> "$dir/rows"
+	while IFS=$'\t' read -r part unit value; do
+		row ".$part" "$unit" "$value"
+	done < "$dir/rows"
 }
 
 # ---- resync ----
@@ -64,53 +102,54 @@ has_it() {
 	on_each '2 3' "lvchange -qq -al$1 ${device#/dev/}"
 }
 
-rate_begin() { bg 1 rate $copying rate "$device" "$1"; } # rate_begin SECS
-
+# rate_row: of what `copying rate` has printed; sets when that began and ended, in ms.
 rate_row() {
-	local rate
-	rate=$(bg_wait rate 700) || { echo "$rate" >&2; return 1; }
+	local said rate
+	said=$(bg_wait rate 700) || { echo "$said" >&2; return 1; }
+	read -r rate first_ms last_ms <<< "$said"
 	row '' 'MiB per s' "$rate"
 }
 
 # measure_resync: all of it, and nobody writes. Watched from before: the command that begins it may
 # take as long as the copy.
 measure_resync() {
+	local first_ms last_ms
 	has_it n
-	rate_begin 600
+	bg 1 rate $copying rate "$device"
 	on 1 $copying begin "$device"
 	rate_row
-	on 1 $copying await "$device"
 	has_it y
 }
 
-writers_begin() { # writers_begin SECS
-	local node
-	for node in 2 3; do
-		fio_begin $node --rw=randwrite --bs=4k --size="${size_mib}M" --time_based \
-			--runtime="$1"
-	done
+# window_row SUFFIX FIRST_MS LAST_MS: of the writes of nodes 2 and 3 that began then.
+window_row() {
+	local figures
+	figures=$("$RIG_SRC/test/bench/report" window "$2" "$3" "$RIG_DIR"/writes[23]_lat.1.log)
+	# shellcheck disable=SC2086 # three words
+	row "$1" 'I/Os per s' $figures
 }
 
-# measure_resync_loaded: nodes 2 and 3 write all over it, one write at a time: ".writes", and
-# ".after" when it is in sync. The writers that are there while it begins keep it from being over
-# at once; they are not measured, for the pause of that command is not one of the resync.
+# measure_resync_loaded: nodes 2 and 3 write all over it, one write at a time: ".writes" in all of
+# the resync, ".after" when it is over. The pause of the command that begins it is in neither.
 measure_resync_loaded() {
-	writers_begin 600
+	local node first_ms last_ms after_ms
+	for node in 2 3; do
+		fio_begin $node --name=x --rw=randwrite --bs=4k --size="${size_mib}M" --time_based \
+			--runtime=900 --disable_clat=1 --disable_slat=1 --log_unix_epoch=1 \
+			--log_entries=1000000 --write_lat_log=/host/writes$node
+	done
+	sleep 1
 	on 1 $copying begin "$device" $md_loaded_mib
-	on_each '2 3' pkill -x fio
-	bg_wait fio2 > /dev/null || true
-	bg_wait fio3 > /dev/null || true
-	writers_begin "$secs"
-	rate_begin "$secs"
-	fio_row .writes 2 3
-	if on 1 $copying is_over "$device"; then
-		echo "the resync of $device was over before the writers: fewer seconds (-s)" >&2
-		return 1
-	fi
+	bg 1 rate $copying rate "$device"
 	rate_row
-	on 1 $copying await "$device"
-	writers_begin "$secs"
-	fio_row .after 2 3
+	sleep 2
+	after_ms=$(date +%s%3N)
+	sleep "$secs"
+	on_each '2 3' pkill -x fio
+	for node in 2 3; do bg_wait fio$node 120 > /dev/null || true; done
+	window_row .writes "$first_ms" "$last_ms"
+	window_row .after "$after_ms" $((after_ms + secs * 1000))
+	rm "$RIG_DIR"/writes[23]_*.log
 }
 
 # written_sect NODE...: by these, to the second leg.
@@ -126,8 +165,9 @@ has_written() { [ $(($(written_sect "${@:3}") - $1)) -ge "$2" ]; } # SINCE_SECT 
 # regions: Cluster MD writes its bitmaps to that disk, too.
 measure_crash() {
 	local before now last
+	on 3 $copying cool "$device"
 	before=$(written_sect 3)
-	fio_begin 3 --rw=randwrite --bs=4k --size=${crash_mib}M --time_based --runtime=600
+	fio_begin 3 --name=x --rw=randwrite --bs=4k --size=${crash_mib}M --time_based --runtime=600
 	wait_for 60 "writes of node 3" has_written "$before" $((crash_mib * 2048)) 3
 	before=$(written_sect 1 2) last=$before
 	crash 3

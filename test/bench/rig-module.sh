@@ -37,4 +37,5 @@ cluster_md equal "/dev/ubdd /dev/ubde" --bitmap-chunk=$((region_sect / 2))
 cluster_md usual "/dev/ubdf /dev/ubdg"
 devices_up 2
 devices_up 3
+fill /dev/vg/{data,leg} /dev/mapper/{core,disk} /dev/md/{equal,usual}
 serve "$1"

@@ -10,4 +10,5 @@ on_all "dmsetup create leg --table '0 $size_sect linear /dev/ubda 2048'
 	dmsetup create null --table '0 $size_sect mirror \
 		userspace 4 null integrated_flush clustered-core $region_sect \
 		2 /dev/mapper/leg0 0 /dev/mapper/leg1 0 1 handle_errors'"
+fill /dev/mapper/{null,leg}
 serve "$1"

@@ -10,4 +10,5 @@ devices_up() {
 vg_of_three
 ours
 plain leg /dev/ubda
+fill /dev/vg/{data,leg}
 serve "$1"
