@@ -93,6 +93,7 @@
  *	was suspended meanwhile, nothing is known.
  * @CMIRROR_CMD_FAILED_DONE: LUID, REGION: it is known to the cluster that a write failed there.
  *	Of a claim of this node that has it, it is not copied any more (COPIED of the next GET).
+ *	While others are left, NEWS come again.
  *	A resume of the same table keeps FAILED; with the table it is gone, so it is to be dealt
  *	with before STOP_DONE: among the MARKS that are left, these must not be cleared.
  * @CMIRROR_CMD_MARKS_GET: LUID, FIRST, COUNT: BITS of the slot as it is wanted. Of a stopped

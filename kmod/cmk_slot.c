@@ -187,7 +187,8 @@ static void page_write_end(struct bio *bio)
 	}
 	page_note(page);
 	/* Under the lock: who waits for the last page in dtr frees the log when it has it. */
-	cmk_clerk_wake(log);
+	if (page->is_wanted)	/* else its run would only delay the write that waits for this */
+		cmk_clerk_wake(log);
 	wake_up(&log->wait);
 	spin_unlock_irqrestore(&log->lock, flags);
 }

@@ -250,25 +250,39 @@ static u64 next_of(const struct cmk_log *log, const struct cmk_claim *claim)
 	return claim->cut;
 }
 
-bool cmk_work_next(struct cmk_log *log, u64 *region)
+static u64 left_of(const struct cmk_log *log, const struct cmk_claim *claim)
 {
+	return claim->id && !claim->is_done ? claim->cut - next_of(log, claim) : 0;
+}
+
+/* The one that is nearest to its end, for which writes of other nodes may wait. */
+static struct cmk_claim *claim_next(struct cmk_log *log)
+{
+	struct cmk_claim *best = NULL;
+	u64 left, best_left = U64_MAX;
 	int i;
 
-	if (log->assigned)
-		return false;
 	for (i = 0; i < CMIRROR_CLAIMS; i++) {
-		struct cmk_claim *claim = &log->claim[i];
-		u64 r = next_of(log, claim);
-
-		if (!claim->id || claim->is_done || r >= claim->cut)
-			continue;
-		claim->next = r + 1;
-		log->assigned = r + 1;
-		log->assigned_claim = claim->id;
-		*region = r;
-		return true;
+		left = left_of(log, &log->claim[i]);
+		if (left && left < best_left) {
+			best = &log->claim[i];
+			best_left = left;
+		}
 	}
-	return false;
+	return best;
+}
+
+bool cmk_work_next(struct cmk_log *log, u64 *region)
+{
+	struct cmk_claim *claim = log->assigned ? NULL : claim_next(log);
+
+	if (!claim)
+		return false;
+	*region = next_of(log, claim);
+	claim->next = *region + 1;
+	log->assigned = *region + 1;
+	log->assigned_claim = claim->id;
+	return true;
 }
 
 bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)

@@ -52,11 +52,9 @@ static int memory_init(struct cml *log)
 
 	r = bits_alloc(&log->marks, log->region_count);
 	if (!r)
-		r = bits_alloc(&log->recent, log->region_count);
+		r = cml_recent_alloc(&log->recent, log->region_count);
 	if (!r)
 		r = bits_alloc(&log->oos, log->region_count);
-	if (!r)
-		r = bits_alloc(&log->km.failed, log->region_count);
 	if (!r && log->cfg.is_core)
 		r = bits_alloc(&log->keep.told, log->region_count);
 	if (!r && log->cfg.is_core)
@@ -73,9 +71,8 @@ static int memory_init(struct cml *log)
 static void memory_free(struct cml *log)
 {
 	bits_free(&log->marks);
-	bits_free(&log->recent);
+	cml_recent_free(&log->recent);
 	bits_free(&log->oos);
-	bits_free(&log->km.failed);
 	bits_free(&log->keep.told);
 	bits_free(&log->keep.kept);
 	bits_free(&log->keep.left);

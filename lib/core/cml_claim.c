@@ -48,6 +48,26 @@ bool cml_claim_by_other(const struct cml *log, uint64_t region_nr)
 	return claim && claim->nodeid != log->cmn->cfg.nodeid;
 }
 
+bool cml_claim_is_long(const struct cml *log, const struct cml_claim *claim)
+{
+	return claim->hi - claim->lo >
+	       cml_pace_short_max(log->cmn->cfg.claim_sect, log->cfg.ctr.region_size_sect);
+}
+
+/* A VOID that finds its claim no more says nothing to the next one. */
+void cml_void_ask(struct cml *log, uint64_t region_nr)
+{
+	struct wire_msg msg = { .type = WIRE_VOID, .u.void_.region_nr = region_nr };
+	struct cml_claim *claim = cml_claim_at(log, region_nr);
+
+	if (!claim || claim->nodeid == log->cmn->cfg.nodeid ||
+	    cml_bit_get(claim->voided, region_nr - claim->lo))
+		return;
+	cml_bit_set(claim->voided, region_nr - claim->lo);
+	log->stats.voids++;
+	cmn_send(log->cmn, log, &msg);
+}
+
 static void region_out(struct cml *log, struct cml_claim *claim, uint64_t region_nr)
 {
 	cml_bit_set(claim->out, region_nr - claim->lo);
@@ -363,20 +383,7 @@ void cml_ack_deliver(struct cml *log, const struct wire_msg *msg)
 		granted(log, claim);
 }
 
-static uint64_t whole_count(const struct cml *log)
-{
-	uint64_t n = 0;
-	uint32_t i;
-
-	for (i = 0; i < CMN_NODES_MAX; i++)
-		n += log->mem[i].is_used && log->mem[i].is_whole;
-	return n ? n : 1;
-}
-
 /*
- * A claim in vain makes others wait for nothing, up to a minute if a write under way has no end (a
- * path to a leg that hangs): they get at least as long before the next one.
- *
  * Hazard L3: while anybody is unproven, his marks of the time of our copy are unknown: nothing
  * turns in sync.
  */
@@ -397,18 +404,8 @@ void cml_release_deliver(struct cml *log, const struct wire_msg *msg)
 		cml_oos_clear(log, r);
 		cleared++;
 	}
-	if (msg->sender == log->cmn->cfg.nodeid) {
-		log->stats.claims++;
-		log->stats.regions_resynced += cleared;
-		cml_pace_released(&log->pace, log->cmn->now_ms, claim->since_ms, whole_count(log),
-				  !cleared);
-		if (!cleared) {
-			log->stats.claims_failed++;
-			log->claim_from = claim->hi; /* look elsewhere first */
-			log->claim_due_ms = log->cmn->now_ms + log->cmn->cfg.claim_retry_ms +
-					    whole_count(log) * cml_work_waited_ms(log, claim);
-		}
-	}
+	if (msg->sender == log->cmn->cfg.nodeid)
+		cml_work_released(log, claim, cleared);
 	claim_free(log, claim);
 }
 

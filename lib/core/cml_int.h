@@ -9,6 +9,7 @@
  *	cml_inst.c	kernel instances: RESUME, PRESUSPEND, POSTSUSPEND
  *	cml_req.c	the other kernel requests; cml_pend.c those that wait
  *	cml_slot.c	the own slot: marks, group commit, lazy clears
+ *	cml_recent.h	which marks are too young to go
  *	cml_keep.c	core logs, which have no slots on a disk: other members keep the marks
  *	cml_oos.c	the out-of-sync bitmap, replicated, and its pages
  *	cml_pages.c	which pages of these two bitmaps are on disk (a header of its own)
@@ -31,6 +32,7 @@
 #include "base/buf.h"
 #include "lib/core/cml_pace.h"
 #include "lib/core/cml_pages.h"
+#include "lib/core/cml_recent.h"
 #include "lib/core/cmn.h"
 #include "lib/core/cmn_index.h"
 #include "lib/format/wire_tables.h"
@@ -183,7 +185,7 @@ struct cml_claim {
 	/* Our ACK is due when our kernel has frozen it (the module), or writes nothing there any
 	 * more (stock); not replicated. */
 	bool waits_kernel, waits_idle;
-	uint8_t voided[CML_CLAIM_BYTES]; /* for our module: VOID was sent; not replicated */
+	uint8_t voided[CML_CLAIM_BYTES]; /* by cml_void_ask(); not replicated */
 	uint32_t ack_count; /* who must acknowledge, and has not */
 	uint32_t ack_from[CMN_NODES_MAX];
 	uint8_t out[CML_CLAIM_BYTES]; /* left the claim: truly dirty, voided, redirtied */
@@ -193,6 +195,7 @@ struct cml_claim {
 struct cml_work {
 	uint64_t claim_id; /* 0 = none */
 	bool is_kernels; /* the module has all of it, and says when it is copied */
+	bool has_yielded; /* it was long, and is given up for a writer */
 	uint64_t granted_ms;
 	uint64_t next;     /* first region not handed out yet */
 	uint64_t assigned; /* + 1, handed to our kernel; 0 = none */
@@ -349,7 +352,8 @@ struct cml_km {
 	bool oos_durable;
 	bool copies_lost; /* it is copying for a claim that nobody knows any more */
 	uint64_t oos_lo, oos_hi; /* changed since */
-	struct bits failed; /* OOS_SET was sent, and has not come back */
+	/* Regions + 1 for which OOS_SET was sent, and has not come back; 0 = a free place */
+	uint64_t failed[CMIRROR_LIST_MAX];
 };
 
 struct cml {
@@ -377,7 +381,7 @@ struct cml {
 	uint64_t mark_count;            /* weight of marks */
 	struct bits marks;  /* image of the own slot */
 	struct bits dirty;  /* truly dirty; in persist memory */
-	struct bits recent; /* touched since the last batch of clears */
+	struct cml_recent recent;
 	struct cml_pages slot_pages;
 	uint64_t mark_gen; /* + 1 with each new mark */
 	bool legs_known;
@@ -433,6 +437,7 @@ struct cml {
 	uint64_t proposed_id; /* own PROPOSE under way; 0 = none */
 	uint64_t claim_count;
 	uint64_t claim_from; /* where the next claim looks first */
+	bool has_turned_back; /* that has, since the last PROPOSE: its grant does not move it */
 	uint64_t claim_due_ms;
 	uint64_t merge_delivered,
 		oos_set_delivered; /* seq of our last MERGE, OOS_SET that came back */
@@ -825,6 +830,10 @@ const struct cml_claim *cml_claim_find_c(const struct cml *log, uint64_t id);
 struct cml_claim *cml_claim_at(const struct cml *log,
 			       uint64_t region_nr); /* proposed or granted, still in it */
 bool cml_claim_by_other(const struct cml *log, uint64_t region_nr);
+/* Of more regions than a writer is kept waiting for (cml_pace.h). */
+bool cml_claim_is_long(const struct cml *log, const struct cml_claim *claim);
+/* A write waits there: another node's claim shall lose the region. Once per region and claim. */
+void cml_void_ask(struct cml *log, uint64_t region_nr);
 void cml_claim_redirty(struct cml *log, uint64_t region_nr);
 /* @bits: what the kernel of the module says is written; NULL = none asked. */
 void cml_ack_send(struct cml *log, const struct cml_claim *claim, const uint8_t *bits,
@@ -844,8 +853,8 @@ void cml_giveback_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_void_deliver(struct cml *log, const struct wire_msg *msg);
 bool cml_claims_allowed(const struct cml *log);
 bool cml_work_next(struct cml *log, struct cml_inst *inst, uint64_t *region_nr);
-uint64_t cml_work_waited_ms(const struct cml *log,
-			    const struct cml_claim *claim); /* for its ACKs */
+/* The RELEASE of an own claim has been delivered: @cleared regions came in sync. */
+void cml_work_released(struct cml *log, const struct cml_claim *claim, uint64_t cleared);
 void cml_work_granted(struct cml *log, struct cml_claim *claim);
 void cml_work_done(struct cml *log, struct cml_inst *inst, uint64_t region_nr, bool in_sync);
 void cml_work_stop(struct cml *log); /* give back what the kernel has not been handed */

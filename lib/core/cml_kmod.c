@@ -195,7 +195,7 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 		marks_push(log);
 	mode_push(log);
 	claims_push(log);
-	bits_fill(&log->km.failed, false);
+	memset(log->km.failed, 0, sizeof(log->km.failed));
 	bits_fill(&log->dirty, false);
 	log->batch_flushing = false;
 	if (!log->cfg.is_core)
@@ -397,24 +397,24 @@ static bool copies_lost(const struct cml *log, const struct kmod_look *look)
 	return false;
 }
 
-/* Once per region and claim: a VOID that finds its claim no more says nothing to the next one. */
-static void look_void(struct cml *log, uint64_t region_nr)
+static uint64_t *failed_place(struct cml *log, uint64_t value)
 {
-	struct wire_msg msg = { .type = WIRE_VOID, .u.void_.region_nr = region_nr };
-	struct cml_claim *claim = cml_claim_at(log, region_nr);
+	uint32_t i;
 
-	if (!claim || claim->nodeid == log->cmn->cfg.nodeid ||
-	    cml_bit_get(claim->voided, region_nr - claim->lo))
-		return;
-	cml_bit_set(claim->voided, region_nr - claim->lo);
-	log->stats.voids++;
-	cmn_send(log->cmn, log, &msg);
+	for (i = 0; i < CMIRROR_LIST_MAX; i++)
+		if (log->km.failed[i] == value)
+			return &log->km.failed[i];
+	return NULL;
 }
 
+/* One for which there is no place is told again after the next FAILED_DONE. */
 static void look_failed(struct cml *log, struct cml_inst *inst, uint64_t region_nr)
 {
-	if (region_nr >= log->region_count || bits_test_and_set(&log->km.failed, region_nr))
+	uint64_t *place = failed_place(log, 0);
+
+	if (region_nr >= log->region_count || !place || failed_place(log, region_nr + 1))
 		return;
+	*place = region_nr + 1;
 	cml_inst_has_nosync(log, inst, CML_NOSYNC_FAILED);
 	if (!cml_failure_send(log, region_nr))
 		cml_km_failed_heard(log, region_nr);
@@ -423,9 +423,11 @@ static void look_failed(struct cml *log, struct cml_inst *inst, uint64_t region_
 void cml_km_failed_heard(struct cml *log, uint64_t region_nr)
 {
 	struct kmod_push what = { .type = KMOD_PUSH_FAILED_DONE, .region_nr = region_nr };
+	uint64_t *place = failed_place(log, region_nr + 1);
 
-	if (!log->km.luid || !bits_test_and_clear(&log->km.failed, region_nr))
+	if (!log->km.luid || !place)
 		return;
+	*place = 0;
 	cml_km_pump(log); /* it is out of sync by our word before it is no longer by its own */
 	push(log, &what);
 	mode_push(log); /* while it had failures it took nothing for durable */
@@ -461,7 +463,7 @@ void cml_km_look(struct cml *log, const struct kmod_look *look)
 	for (i = 0; i < look->copied_count; i++)
 		look_copied(log, &look->copied[i]);
 	for (i = 0; i < look->void_count; i++)
-		look_void(log, look->voids[i]);
+		cml_void_ask(log, look->voids[i]);
 	if (look->ask & CMIRROR_ASK_LOG_FAILED)
 		look_log_failed(log, &log->persist->inst[inst - log->inst]);
 }

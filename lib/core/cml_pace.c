@@ -3,8 +3,7 @@
 
 #include "lib/format/wire.h"
 
-/* A claim spans at most 16 MiB: nobody's write waits longer than that takes. */
-#define CLAIM_SECT     (16u * 2048u)
+#define DOUBLINGS_MAX  5u
 #define COPY_MS        100u
 #define BUSY_MS        2000u /* so long after it was said nobody asks again */
 #define REST_MAX_MS    10000u
@@ -18,20 +17,42 @@ static uint64_t later(uint64_t a_ms, uint64_t b_ms)
 	return a_ms > b_ms ? a_ms : b_ms;
 }
 
-static bool is_busy(const struct cml_pace *pace, uint64_t now_ms)
+bool cml_pace_is_busy(const struct cml_pace *pace, uint64_t now_ms)
 {
 	return now_ms < pace->busy_until_ms;
 }
 
-uint64_t cml_pace_regions(const struct cml_pace *pace, uint32_t region_size_sect)
+static uint64_t nameable(uint64_t regions)
 {
-	uint64_t max = CLAIM_SECT / region_size_sect;
+	return regions < WIRE_CLAIM_REGIONS_MAX ? regions : WIRE_CLAIM_REGIONS_MAX;
+}
 
-	if (max > WIRE_CLAIM_REGIONS_MAX)
-		max = WIRE_CLAIM_REGIONS_MAX;
-	if (!max)
-		max = 1;
-	return pace->regions && pace->regions < max ? pace->regions : max;
+uint64_t cml_pace_short_max(uint32_t claim_sect, uint32_t region_size_sect)
+{
+	return claim_sect > region_size_sect ? nameable(claim_sect / region_size_sect) : 1;
+}
+
+uint64_t cml_pace_regions(const struct cml_pace *pace, uint64_t short_max)
+{
+	return pace->regions && pace->regions < short_max ? pace->regions : short_max;
+}
+
+/* A claim that asks for patience is not to be given up. */
+uint64_t cml_pace_long_regions(const struct cml_pace *pace, uint64_t now_ms, uint64_t short_max)
+{
+	if (!pace->doublings || cml_pace_patience_ms(pace, now_ms))
+		return 0;
+	return nameable(short_max << pace->doublings);
+}
+
+void cml_pace_granted(struct cml_pace *pace)
+{
+	pace->doublings += pace->doublings < DOUBLINGS_MAX;
+}
+
+void cml_pace_disturbed(struct cml_pace *pace)
+{
+	pace->doublings = 0;
 }
 
 /* Fourfold with each claim more that came to nothing. */
@@ -39,9 +60,9 @@ uint32_t cml_pace_patience_ms(const struct cml_pace *pace, uint64_t now_ms)
 {
 	uint32_t ms = PATIENCE_MS, more = pace->fails;
 
-	if (!is_busy(pace, now_ms) && more < SOFT_CLAIMS)
+	if (!cml_pace_is_busy(pace, now_ms) && more < SOFT_CLAIMS)
 		return 0;
-	if (!is_busy(pace, now_ms))
+	if (!cml_pace_is_busy(pace, now_ms))
 		more -= SOFT_CLAIMS;
 	for (; more && ms < WIRE_PATIENCE_MAX_MS; more--)
 		ms *= 4;
@@ -50,7 +71,7 @@ uint32_t cml_pace_patience_ms(const struct cml_pace *pace, uint64_t now_ms)
 
 bool cml_pace_allows(const struct cml_pace *pace, uint64_t now_ms, bool has_work)
 {
-	return !is_busy(pace, now_ms) || (now_ms >= pace->rest_until_ms && !has_work);
+	return !cml_pace_is_busy(pace, now_ms) || (now_ms >= pace->rest_until_ms && !has_work);
 }
 
 uint64_t cml_pace_deadline_ms(const struct cml_pace *pace, uint64_t now_ms)
@@ -100,7 +121,7 @@ void cml_pace_released(struct cml_pace *pace, uint64_t now_ms, uint64_t proposed
 	uint64_t rest_ms = (now_ms - proposed_ms) * (3 * members - 1);
 
 	pace->fails = is_vain ? pace->fails + 1 : 0;
-	if (!is_busy(pace, now_ms)) {
+	if (!cml_pace_is_busy(pace, now_ms)) {
 		pace->regions = 0;
 		return;
 	}

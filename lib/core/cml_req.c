@@ -146,6 +146,19 @@ static bool is_recovering(const struct cml *log, uint64_t region_nr)
 	return cml_claim_by_other(log, region_nr);
 }
 
+/*
+ * For a short claim a write waits: its region is in sync then, and the hint goes beyond it. A long
+ * one is to lose the region; the write still waits until that is delivered, and its kernel asks
+ * again.
+ */
+static void long_claim_void(struct cml *log, uint64_t region_nr)
+{
+	const struct cml_claim *claim = cml_claim_at(log, region_nr);
+
+	if (claim && cml_is_whole(log) && cml_claim_is_long(log, claim))
+		cml_void_ask(log, region_nr);
+}
+
 static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
 {
 	uint64_t region_nr = req->region_nr[0], v[2];
@@ -161,6 +174,8 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 	inst->bound = v[1];
 	if (!v[0])
 		cml_token_open(inst, region_nr, write_answer(log, inst, region_nr));
+	else
+		long_claim_void(log, region_nr);
 	/* Also if this one has to wait: others of its pass, below the former hint, have not. */
 	inst->has_tokenless_write |= inst->tokens_overflow;
 	cml_reply_u64(log, req, v, 2);

@@ -49,7 +49,7 @@ bool cml_region_reached(const struct cml *log, uint64_t region_nr, uint64_t need
 void cml_mark(struct cml *log, uint64_t region_nr)
 {
 	bits_set(&log->dirty, region_nr);
-	bits_set(&log->recent, region_nr);
+	cml_recent_touch(&log->recent, region_nr);
 	if (bits_test_and_set(&log->marks, region_nr))
 		return;
 	log->mark_count++;
@@ -59,7 +59,7 @@ void cml_mark(struct cml *log, uint64_t region_nr)
 void cml_clear(struct cml *log, uint64_t region_nr)
 {
 	bits_clear(&log->dirty, region_nr);
-	bits_set(&log->recent, region_nr); /* its last write may have ended only now */
+	cml_recent_touch(&log->recent, region_nr); /* its last write may have ended only now */
 }
 
 /* ---- writing ---- */
@@ -226,7 +226,7 @@ void cml_slot_read_done(struct cml *log, struct cml_io *io, int result)
 	}
 	log->mark_count += bits_weight_range(&log->marks, first, end);
 	if (bits_any_range(&log->marks, first, end))
-		bits_set_range(&log->recent, first, end);
+		cml_recent_touch_range(&log->recent, first, end);
 	slot_read_end(log);
 }
 
@@ -242,9 +242,16 @@ uint64_t cml_flush_legs(struct cml *log)
 	return fx.id;
 }
 
+/*
+ * The out-of-sync bit stands for a mark, but not one that we are about to clear. t0: R is copied,
+ * and the flush for its RELEASE begins; t1: we write R; t2: another flush fails, and the mark goes;
+ * t3: the RELEASE. Nothing on disk says that the write of t1 may be in a cache.
+ */
 static bool may_drop(const struct cml *log, uint64_t region_nr, bool flushed)
 {
 	if (bits_test(&log->dirty, region_nr))
+		return false;
+	if (!flushed && cml_work_is_copied(log, region_nr))
 		return false;
 	if (bits_test(&log->oos, region_nr))
 		return cml_oos_is_mark(log);
@@ -262,7 +269,7 @@ static void unmark(struct cml *log, uint64_t region_nr)
 void cml_marks_forget(struct cml *log)
 {
 	bits_fill(&log->marks, false);
-	bits_fill(&log->recent, false);
+	cml_recent_forget(&log->recent);
 	log->mark_count = 0;
 	cml_pages_reset(&log->slot_pages);
 }
@@ -290,11 +297,11 @@ static void batch_end(struct cml *log, bool flushed)
 	log->batch_flushing = false;
 	for (r = bits_next_set(&log->marks, 0); r < log->region_count;
 	     r = bits_next_set(&log->marks, r + 1)) {
-		if (bits_test(&log->recent, r) || !may_drop(log, r, flushed))
+		if (cml_recent_has(&log->recent, r) || !may_drop(log, r, flushed))
 			continue;
 		unmark(log, r);
 	}
-	bits_fill(&log->recent, false);
+	cml_recent_forget(&log->recent);
 	log->batch_due_ms = log->cmn->now_ms + log->cmn->cfg.sticky_ms;
 }
 
@@ -304,7 +311,7 @@ static bool batch_has_candidate(const struct cml *log)
 
 	for (r = bits_next_set(&log->marks, 0); r < log->region_count;
 	     r = bits_next_set(&log->marks, r + 1))
-		if (!bits_test(&log->dirty, r) && !bits_test(&log->recent, r))
+		if (!bits_test(&log->dirty, r) && !cml_recent_has(&log->recent, r))
 			return true;
 	return false;
 }
@@ -321,7 +328,7 @@ void cml_batch_timer(struct cml *log)
 		return;
 	if (!log->mark_count || !log->legs_known || !batch_has_candidate(log)) {
 		if (log->mark_count) /* else no walk through the bitmaps for another log's timer */
-			bits_fill(&log->recent, false);
+			cml_recent_forget(&log->recent);
 		log->batch_due_ms = log->cmn->now_ms + log->cmn->cfg.sticky_ms;
 		return;
 	}

@@ -37,11 +37,14 @@ static const struct cml_work *work_find(const struct cml *log, uint64_t claim_id
 	return NULL;
 }
 
-uint64_t cml_work_waited_ms(const struct cml *log, const struct cml_claim *claim)
+static uint64_t whole_count(const struct cml *log)
 {
-	const struct cml_work *work = work_find(log, claim->id);
+	uint64_t n = 0;
+	uint32_t i;
 
-	return work && work->granted_ms > claim->since_ms ? work->granted_ms - claim->since_ms : 0;
+	for (i = 0; i < CMN_NODES_MAX; i++)
+		n += log->mem[i].is_used && log->mem[i].is_whole;
+	return n ? n : 1;
 }
 
 static struct cml_work *work_free(struct cml *log)
@@ -70,13 +73,26 @@ static uint64_t first_unclaimed(const struct cml *log, uint64_t from)
 	return r;
 }
 
-static uint64_t claim_end(const struct cml *log, uint64_t lo)
+/*
+ * A claim is long only by regions that are out of sync, and has no more than its share of the
+ * @left ones that nobody claims: all members come to their end together.
+ */
+static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 {
-	uint64_t hi = lo + cml_pace_regions(&log->pace, log->cfg.ctr.region_size_sect);
+	uint64_t short_max = cml_pace_short_max(log->cmn->cfg.claim_sect,
+						log->cfg.ctr.region_size_sect);
+	uint64_t long_max = cml_pace_long_regions(&log->pace, log->cmn->now_ms, short_max);
+	uint64_t hi = lo + cml_pace_regions(&log->pace, short_max), share = left / whole_count(log);
 	uint32_t i;
 
 	if (hi > log->region_count)
 		hi = log->region_count;
+	/* With protocol 1 the stock client would wait for all of it. */
+	if (log->has_turned_back || cmn_version(log->cmn) < 2)
+		long_max = 0;
+	while (hi - lo < long_max && hi - lo < share && hi < log->region_count &&
+	       bits_test(&log->oos, hi))
+		hi++;
 	for (i = 0; i < CML_CLAIMS_MAX; i++)
 		if (log->claim[i].id && log->claim[i].lo > lo && log->claim[i].lo < hi)
 			hi = log->claim[i].lo;
@@ -128,18 +144,24 @@ static bool has_work(const struct cml *log)
 	return false;
 }
 
+/* The module has two places, too, and a claim of a former daemon may still have one. */
+static bool has_room(struct cml *log)
+{
+	return work_free(log) && !log->km.copies_lost;
+}
+
 static bool may_propose(struct cml *log)
 {
 	return log->state == CML_ST_ACTIVE && cmn_can_serve(log->cmn) && !log->proposed_id &&
 	       log->cmn->now_ms >= log->claim_due_ms && log->oos_count && cml_claims_allowed(log) &&
 	       cml_oos_is_durable(log) && /* with protocol 1 nobody else looks */
 	       log->leave.step == CML_LEAVE_NONE && log->legs_known && wants_work(log) &&
-	       work_free(log) && is_half_done(log) &&
+	       has_room(log) && is_half_done(log) &&
 	       cml_pace_allows(&log->pace, log->cmn->now_ms, has_work(log));
 }
 
 /* Towards the end of a resync, at every event: that must not cost a walk through the bitmap. */
-static bool is_all_claimed(const struct cml *log)
+static uint64_t unclaimed_count(const struct cml *log)
 {
 	uint64_t count = 0;
 	uint32_t i;
@@ -147,15 +169,15 @@ static bool is_all_claimed(const struct cml *log)
 	for (i = 0; i < CML_CLAIMS_MAX; i++)
 		if (log->claim[i].id)
 			count += bits_weight_range(&log->oos, log->claim[i].lo, log->claim[i].hi);
-	return count == log->oos_count;
+	return log->oos_count - count;
 }
 
 static void propose(struct cml *log)
 {
 	struct wire_msg msg = { .type = WIRE_PROPOSE };
-	uint64_t lo;
+	uint64_t lo, left = unclaimed_count(log);
 
-	if (is_all_claimed(log)) {
+	if (!left) {
 		log->claim_from = 0;
 		return;
 	}
@@ -169,8 +191,9 @@ static void propose(struct cml *log)
 	log->proposed_id = cmn_msg_id(log->cmn->cfg.nodeid, log->cmn->seq + 1);
 	msg.u.propose.claim_id = log->proposed_id;
 	msg.u.propose.lo = lo;
-	msg.u.propose.hi = claim_end(log, lo);
+	msg.u.propose.hi = claim_end(log, lo, left);
 	msg.u.propose.patience_ms = cml_pace_patience_ms(&log->pace, log->cmn->now_ms);
+	log->has_turned_back = false;
 	cmn_send(log->cmn, log, &msg);
 }
 
@@ -199,7 +222,9 @@ void cml_work_granted(struct cml *log, struct cml_claim *claim)
 	work->claim_id = claim->id;
 	work->granted_ms = log->cmn->now_ms;
 	work->next = claim->lo;
-	log->claim_from = claim->hi;
+	if (!log->has_turned_back)
+		log->claim_from = claim->hi;
+	cml_pace_granted(&log->pace);
 	if (!wants_work(log)) {
 		work->next = claim->hi; /* our kernel was suspended: release it untouched */
 	} else if (log->km.luid) {
@@ -240,8 +265,30 @@ static void assign(struct cml *log, struct cml_inst *inst, struct cml_work *work
 	kept_of(log, inst)->assigned = region_nr + 1; /* before the answer (hazard D8) */
 }
 
+/*
+ * The one that is nearest to its end, for which writes of other nodes may wait: one that is begun
+ * before the next, a short one before a long one. NULL: none has a region left.
+ */
+static struct cml_work *work_next(struct cml *log)
+{
+	struct cml_work *best = NULL, *work;
+	uint64_t r, left, best_left = UINT64_MAX;
+
+	for (work = log->work; work < log->work + CML_WORKS; work++) {
+		if (work->assigned || !next_in(log, work, &r))
+			continue;
+		left = cml_claim_find(log, work->claim_id)->hi - r;
+		if (left < best_left) {
+			best = work;
+			best_left = left;
+		}
+	}
+	return best;
+}
+
 bool cml_work_next(struct cml *log, struct cml_inst *inst, uint64_t *region_nr)
 {
+	struct cml_work *work;
 	uint32_t i;
 
 	for (i = 0; i < CML_WORKS; i++) { /* asked again: the same one */
@@ -255,13 +302,11 @@ bool cml_work_next(struct cml *log, struct cml_inst *inst, uint64_t *region_nr)
 		log->wake_due = true; /* it will not ask again by itself */
 		return false;
 	}
-	for (i = 0; i < CML_WORKS; i++) {
-		if (log->work[i].assigned || !next_in(log, &log->work[i], region_nr))
-			continue;
-		assign(log, inst, &log->work[i], *region_nr);
-		return true;
-	}
-	return false;
+	work = work_next(log);
+	if (!work || !next_in(log, work, region_nr))
+		return false;
+	assign(log, inst, work, *region_nr);
+	return true;
 }
 
 bool cml_inst_is_assigned(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
@@ -330,24 +375,68 @@ void cml_work_stop(struct cml *log)
 	}
 }
 
+static void giveback(struct cml *log, struct cml_work *work)
+{
+	const struct cml_claim *claim = cml_claim_find(log, work->claim_id);
+	struct wire_msg msg = { .type = WIRE_GIVEBACK };
+
+	if (!claim || work->is_releasing)
+		return;
+	if (work->is_kernels)
+		cml_km_claim_cut(log, claim->id);
+	if (work->next >= claim->hi)
+		return;
+	msg.u.giveback.claim_id = claim->id;
+	msg.u.giveback.hi = work->next;
+	if (work->next > claim->lo)
+		cmn_send(log->cmn, log, &msg);
+	work->next = claim->hi;
+}
+
 void cml_work_giveback(struct cml *log)
 {
-	struct wire_msg msg = { .type = WIRE_GIVEBACK };
+	uint32_t i;
+
+	for (i = 0; i < CML_WORKS; i++)
+		giveback(log, &log->work[i]);
+}
+
+static bool any_bit(const uint8_t bits[CML_CLAIM_BYTES])
+{
+	static const uint8_t none[CML_CLAIM_BYTES];
+
+	return memcmp(bits, none, sizeof(none));
+}
+
+static bool is_disturbed(const struct cml *log)
+{
+	const struct cml_claim *claim;
 	uint32_t i;
 
 	for (i = 0; i < CML_WORKS; i++) {
-		struct cml_work *work = &log->work[i];
-		const struct cml_claim *claim = cml_claim_find(log, work->claim_id);
+		claim = cml_claim_find_c(log, log->work[i].claim_id);
+		if (claim && any_bit(claim->out))
+			return true;
+	}
+	return has_work(log) && cml_pace_is_busy(&log->pace, log->cmn->now_ms);
+}
 
-		if (claim && work->is_kernels && !work->is_releasing)
-			cml_km_claim_cut(log, claim->id);
-		if (!claim || work->is_releasing || work->next >= claim->hi)
+/* Claims are long because nobody seemed to write. Somebody does. */
+static void yield_pump(struct cml *log)
+{
+	const struct cml_claim *claim;
+	struct cml_work *work;
+
+	if (!is_disturbed(log))
+		return;
+	cml_pace_disturbed(&log->pace);
+	for (work = log->work; work < log->work + CML_WORKS; work++) {
+		claim = cml_claim_find(log, work->claim_id);
+		if (!claim || work->has_yielded || !cml_claim_is_long(log, claim) ||
+		    (work->is_kernels && !log->km.luid)) /* adopted: it would not hear it yet */
 			continue;
-		msg.u.giveback.claim_id = claim->id;
-		msg.u.giveback.hi = work->next;
-		if (work->next > claim->lo)
-			cmn_send(log->cmn, log, &msg);
-		work->next = claim->hi;
+		work->has_yielded = true;
+		giveback(log, work);
 	}
 }
 
@@ -424,16 +513,6 @@ static void release_send(struct cml *log, struct cml_work *work, const struct cm
 	cmn_send(log->cmn, log, &msg);
 }
 
-static bool any_done(const struct cml_work *work)
-{
-	uint32_t i;
-
-	for (i = 0; i < CML_CLAIM_BYTES; i++)
-		if (work->done[i])
-			return true;
-	return false;
-}
-
 /* Hazard L28: once per claim every leg is flushed before anything of it is called in sync. */
 static void work_pump(struct cml *log, struct cml_work *work)
 {
@@ -449,7 +528,7 @@ static void work_pump(struct cml *log, struct cml_work *work)
 		cml_pace_copied(&log->pace, log->cmn->now_ms, claim->hi - claim->lo,
 				claim->since_ms, work->granted_ms);
 		work->is_releasing = true;
-		work->is_flushed = !any_done(work);
+		work->is_flushed = !any_bit(work->done);
 		if (!work->is_flushed)
 			work->flush_id = cml_flush_legs(log);
 	}
@@ -457,22 +536,45 @@ static void work_pump(struct cml *log, struct cml_work *work)
 		release_send(log, work, claim);
 }
 
+static uint64_t waited_ms(const struct cml_work *work, const struct cml_claim *claim)
+{
+	return work && work->granted_ms > claim->since_ms ? work->granted_ms - claim->since_ms : 0;
+}
+
+/*
+ * Where a long claim has yielded a short one comes next: the stock client's writes are slow until
+ * all before them is in sync. A claim in vain makes others wait for nothing, up to a minute if a
+ * write under way has no end (a path to a leg that hangs): they get at least as long before the
+ * next one.
+ */
+void cml_work_released(struct cml *log, const struct cml_claim *claim, uint64_t cleared)
+{
+	const struct cml_work *work = work_find(log, claim->id);
+
+	log->stats.claims++;
+	log->stats.claims_failed += !cleared;
+	log->stats.regions_resynced += cleared;
+	cml_pace_released(&log->pace, log->cmn->now_ms, claim->since_ms, whole_count(log),
+			  !cleared);
+	if (work && work->has_yielded) {
+		if (log->claim_from > claim->lo)
+			log->claim_from = claim->lo;
+		log->has_turned_back = true;
+	} else if (!cleared) {
+		log->claim_from = claim->hi; /* look elsewhere first */
+		log->claim_due_ms = log->cmn->now_ms + log->cmn->cfg.claim_retry_ms +
+				    whole_count(log) * waited_ms(work, claim);
+	}
+}
+
 /* A kernel that was told "no work" while a view settled. */
 static void wake_pump(struct cml *log)
 {
-	uint64_t r;
-	uint32_t i;
-
 	if (!log->wake_due || !cmn_can_serve(log->cmn) || log->state != CML_ST_ACTIVE)
 		return;
 	log->wake_due = false;
-	for (i = 0; i < CML_WORKS; i++) {
-		if (!log->work[i].claim_id || log->work[i].assigned ||
-		    !next_in(log, &log->work[i], &r))
-			continue;
+	if (work_next(log))
 		wake(log);
-		return;
-	}
 }
 
 void cml_work_pump(struct cml *log)
@@ -480,7 +582,7 @@ void cml_work_pump(struct cml *log)
 	uint32_t i;
 
 	wake_pump(log);
-
+	yield_pump(log);
 	for (i = 0; i < CML_WORKS; i++)
 		if (log->work[i].claim_id)
 			work_pump(log, &log->work[i]);

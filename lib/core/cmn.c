@@ -15,6 +15,7 @@ void cmn_config_defaults(struct cmn_config *config)
 	config->sticky_ms = 5000;
 	config->clear_batch_ms = 1000;
 	config->claim_retry_ms = 1000;
+	config->claim_sect = 16 * 2048;
 	config->resend_ms = 2000;
 	config->resume_ms = 30000;
 	config->leg_flush_ms = 5000;
@@ -327,6 +328,8 @@ static void log_event(struct cmn *cmn, const struct cmn_event *ev)
 	switch (ev->type) {
 	case CMN_EV_KERNEL:
 		cml_req(ev->log, ev->req);
+		if (ev->req->type == KABI_IN_SYNC)
+			return; /* the most frequent one, and nothing waits for it */
 		break;
 	case CMN_EV_KMOD:
 		cml_km_look(ev->log, ev->look);

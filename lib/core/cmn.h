@@ -61,6 +61,7 @@ struct cmn_config {
 	uint32_t sticky_ms;        /* an idle mark stays this long; 5000 */
 	uint32_t clear_batch_ms;   /* between two batches of clears; 1000 */
 	uint32_t claim_retry_ms;   /* 1000 */
+	uint32_t claim_sect;       /* of a short claim, the same on all nodes; 16 MiB */
 	uint32_t resend_ms;        /* chunk of a transfer; 2000 */
 	uint32_t resume_ms;        /* a held RESUME is answered REFUSED after; 30000 */
 	uint32_t leg_flush_ms;     /* POSTSUSPEND waits at most this for the legs; 5000 */

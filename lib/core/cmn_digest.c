@@ -27,9 +27,8 @@ static uint64_t of_log(uint64_t hash, const struct cml *log)
 	hash = cm_digest64(hash, &log->inst, offsetof(struct cml, io) - offsetof(struct cml, inst));
 	hash = of_bits(hash, &log->marks, log->region_count);
 	hash = of_bits(hash, &log->dirty, log->region_count);
-	hash = of_bits(hash, &log->recent, log->region_count);
+	hash = of_bits(hash, &log->recent.bits, log->recent.bits.count);
 	hash = of_bits(hash, &log->oos, log->region_count);
-	hash = of_bits(hash, &log->km.failed, log->region_count);
 	hash = of_bits(hash, &log->keep.told, log->keep.told.count);
 	hash = of_bits(hash, &log->keep.kept, log->keep.kept.count);
 	hash = of_bits(hash, &log->keep.left, log->keep.left.count);

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # uses: shell rig kmod sim streams
 # All shell tests, also those too long for the ladder, with the stock client and daemons that end at
-# the first undefined behaviour; those that measure times with ordinary ones. (Address and thread
+# the first undefined behaviour; those that measure with ordinary ones. (Address and thread
 # sanitizers do not start in a node: sanitizers.sh.) The tables of changes are in changes.sh.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/ubsan.XXXXXX")
 trap 'rm -rf "$all_out" "$work"' EXIT
-measuring='245 254 255 256'
+measuring='125 245 254 255 256'
 
 build() {
 	cd "$work" && "$top/configure" --enable-ubsan && make -j"$(nproc)"

@@ -99,6 +99,40 @@ static void test_many_pages(void)
 	IS_U64(fleet_take_counts(fleet).copied_regions, 2 * page_count, "that is copied, once");
 }
 
+/* In the largest mirror 16 regions are touched together (cml_recent.h). */
+static void test_neighbours(void)
+{
+	struct fleet *fleet = all_active(1, DISK_REGIONS_MAX);
+	const uint64_t last = DISK_REGIONS_MAX - 1;
+
+	write_region(fleet, 0, last - 16);
+	write_region(fleet, 0, last - 15);
+	for (uint32_t ms = 0; ms < 4 * STICKY_MS; ms += 1000) {
+		write_region(fleet, 0, last);
+		fleet_wait(fleet, 1000);
+	}
+	IS_U64(fleet_status(fleet, 1, 0).mark_count, 2,
+	       "a hot region keeps only its neighbour's mark");
+	IS_U64(fleet_take_counts(fleet).page_writes, 3 + 1, "and its own is never written again");
+}
+
+static void test_resync_messages(void)
+{
+	const uint64_t region_count = 32000;
+	struct fleet *fleet = fleet_create(&(struct fleet_shape){
+		.node_count = NODES, .mirror_count = 1, .region_count = region_count,
+		.region_size_sect = 1024 });
+	struct fleet_counts counts;
+
+	for (uint32_t id = 1; id <= NODES; id++)
+		fleet_activate(fleet, id, 0);
+	fleet_resync(fleet, 0);
+	counts = fleet_take_counts(fleet);
+	IS_U64(counts.copied_regions, region_count, "a resync copies each region once");
+	OK(counts.msgs * 20 <= region_count, "for 0.05 messages each at most: %u",
+	   (unsigned int)counts.msgs);
+}
+
 /* As many as there may be, and some of them anew in the places of others. */
 static void test_all_places(void)
 {
@@ -129,6 +163,8 @@ int main(void)
 	test_settling();
 	test_room();
 	test_many_pages();
+	test_neighbours();
+	test_resync_messages();
 	test_all_places();
 	has_no_pool = true;
 	test_many_pages();

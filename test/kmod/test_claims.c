@@ -60,6 +60,34 @@ static void test_cut(struct kt *kt)
 		kt_oos(kt, CMIRROR_OP_CLEAR, region);
 }
 
+/* Other nodes wait for its end. It has the second place, for a former one had the first. */
+static void test_older_first(struct kt *kt)
+{
+	const uint8_t out[1] = { 0 };
+	uint32_t region;
+
+	for (region = 90; region < 94; region++)
+		kt_oos(kt, CMIRROR_OP_SET, region);
+	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, 1000);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 88, 90, out), 0, "a claim of nothing");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 1, 90, 92, out), 0, "a second one");
+	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "the first ends");
+	kt_cover_await_write(kt, "LEG1");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 2, 92, 94, out), 0, "a third");
+	kt_asked_reset(kt);
+	while (kt_pump(kt, CMIRROR_ASK_COPIED, 8000) && !(kt_look(kt)->ask & CMIRROR_ASK_COPIED))
+		kt_asked_reset(kt);	/* of the first */
+	OK(kt->look.copied[1].claim_id == CLAIM + 1 && kt->look.copied[1].is_done &&
+	   !kt->look.copied[0].is_done, "the older one is done first");
+	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM + 1), 0, "it ends");
+	kt_asked_reset(kt);
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "then the other");
+	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM + 2), 0, "it ends");
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	for (region = 90; region < 94; region++)
+		kt_oos(kt, CMIRROR_OP_CLEAR, region);
+}
+
 /* What has left the claim before it is handed out is not copied. */
 static void test_thawed_alone(struct kt *kt)
 {
@@ -190,6 +218,7 @@ int main(void)
 	test_reads(&kt);
 	test_copy(&kt);
 	test_cut(&kt);
+	test_older_first(&kt);
 	test_thawed_alone(&kt);
 	test_void(&kt);
 	test_patience(&kt);

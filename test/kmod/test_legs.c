@@ -108,6 +108,22 @@ static void test_nosync_stays(struct kt *kt)
 	OK(legs_equal(9) && kt_byte(kt_dev("LEG1"), 9) == 0x90, "on all legs");
 }
 
+/* The daemon may have had no room for all, or the list none. */
+static void test_rest_is_told(struct kt *kt)
+{
+	pid_t pid[2];
+
+	pid[0] = write_fails_once(kt, 30, 0x30);
+	pid[1] = write_fails_once(kt, 31, 0x31);
+	(void)kt_pump(kt, 0, 500);
+	OK(kt_look(kt)->failed_count >= 2, "in two regions");
+	kt_asked_reset(kt);
+	IS_INT(kmc_failed_done(kt->kmc, kt->luid, 30), 0, "one is known");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 2000), "the other is told anew");
+	IS_INT(kt_reload(kt, false), 0, "a new table");
+	OK(!kt_wait(kt, pid[0], 5000) && !kt_wait(kt, pid[1], 5000), "does the held writes");
+}
+
 /* A suspend with a flush ends the held write, so that none is left to fail again and tell. */
 static void test_failure_outlasts_suspend(struct kt *kt)
 {
@@ -152,6 +168,7 @@ int main(void)
 	test_write_fails(&kt);
 	test_read_fails(&kt);
 	test_nosync_stays(&kt);
+	test_rest_is_told(&kt);
 	test_failure_outlasts_suspend(&kt);
 	test_flush_fails(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");

@@ -7,26 +7,16 @@
 regions=$((1 << 24)) region_sect=8 page_regions=32512
 written="0 $((page_regions - 1)) $page_regions $((64 * page_regions + 63)) $((regions - 1))"
 
-# A build with UBSan locks that library's static tables, 6 MiB, with its own memory. They are not
-# cmirrord's; of an ordinary build nothing is taken off.
-own_kib() {
-	local lib bss_bytes=0
-	if lib=$(grep -o -m 1 '/.*/libubsan.*' "/proc/$daemon_pid/maps"); then
-		bss_bytes=$(size "$lib" | awk 'NR == 2 { print $3 }')
-	fi
-	echo $(($(daemon_kib) - bss_bytes / 1024))
-}
-
 disk log 80M
 for leg in 0 1; do dmsetup create cmt-leg$leg --table "0 $((regions * region_sect)) zero"; done
 dmsetup mknodes
 table=$(table_ours cmt-125 $log $region_sect /dev/mapper/cmt-leg{0,1} -- nosync)
 daemon_start
-empty_kib=$(own_kib)
+empty_kib=$(daemon_kib)
 mirror_make cmt "$table"
 wait_synced cmt
 
-full_kib=$(own_kib) bound_kib=$((regions * 3 / 8 / 1024 + 16 * 1024))
+full_kib=$(daemon_kib) bound_kib=$((regions * 3 / 8 / 1024 + 16 * 1024))
 say "cmirrord: $empty_kib KiB without a mirror, $full_kib KiB with it; at most $bound_kib"
 say "program and libraries: $(daemon_code_kib) KiB more"
 [ "$full_kib" -le $bound_kib ] || die "too much memory"

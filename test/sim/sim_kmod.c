@@ -586,21 +586,22 @@ static void claim_end(struct sim_mirror *m, uint64_t id)
 int sim_km_get_work(struct sim_mirror *m, uint64_t *region)
 {
 	struct sim_kmod *km = &m->km;
+	struct sim_claim *best = NULL;
 	uint32_t i;
 
 	for (i = 0; !km->assigned && i < CMIRROR_CLAIMS; i++) {
 		struct sim_claim *claim = &km->claim[i];
-		uint64_t r = next_of(km, claim);
 
-		if (!claim->id || claim->is_done || r >= claim->cut)
-			continue;
-		claim->next = r + 1;
-		km->assigned = r + 1;
-		km->assigned_claim = claim->id;
-		*region = r;
-		return 1;
+		if (claim->id && !claim->is_done && next_of(km, claim) < claim->cut &&
+		    (!best || claim->cut - next_of(km, claim) < best->cut - next_of(km, best)))
+			best = claim;
 	}
-	return 0;
+	if (!best)
+		return 0;
+	*region = next_of(km, best);
+	best->next = km->assigned = *region + 1;
+	km->assigned_claim = best->id;
+	return 1;
 }
 
 void sim_km_set_sync(struct sim_mirror *m, uint64_t region, bool ok)
@@ -691,6 +692,8 @@ void sim_km_push(struct sim_node *nd, const struct kmod_push *push)
 		m->km.failed &= ~bit(push->region_nr);
 		if (!m->km.failed)
 			m->km.ask &= ~CMIRROR_ASK_FAILED;
+		else
+			sim_km_news(m);
 		break;
 	}
 }

@@ -206,6 +206,9 @@ static void config_draw(struct sim *s)
 	s->cfg.daemon_return_kmod_ms = s->cfg.daemon_return_ms;
 	/* All that one log can use, or none: another one that hangs has borrowed them. */
 	s->cfg.pool_pages = s->opts.seed % 8 == 2 ? 0 : 56;
+	/* Else a short claim has all of the mirror, and none is long. */
+	if (s->opts.seed % 3 == 2)
+		s->cfg.claim_sect = (uint32_t)(1 + s->opts.seed / 3 % 3) * SIM_REGION_SECT;
 	s->is_integrated = sim_chance(s, 2);
 }
 

@@ -172,7 +172,7 @@ static const char given_back[] =
 	"> 2 reply IS_REMOTE_RECOVERING 0 1 0\n"
 	"presuspend 2 ...\n"
 	"deliver\n"
-	"> 1 send GIVEBACK\n"
+	"> 1 send GIVEBACK from 1\n"
 	"deliver\n"
 	"remote 2 3\n"
 	"> 2 reply IS_REMOTE_RECOVERING 0 0 0\n";

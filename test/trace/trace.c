@@ -168,6 +168,26 @@ static void start(struct trace_node *n, const struct line *l)
 		    l->word_count > 3 ? (uint8_t)number(l, 3) : (uint8_t)n->nodeid);
 }
 
+/* What holds from now on. False: it is none of these. */
+static bool play_setting(struct trace *t, const struct line *l)
+{
+	const char *cmd = l->word[0];
+
+	if (!strcmp(cmd, "nosync"))
+		t->is_nosync = true;
+	else if (!strcmp(cmd, "core"))
+		t->is_core = true;
+	else if (!strcmp(cmd, "pushes"))
+		t->shows_pushes = true;
+	else if (!strcmp(cmd, "gen"))
+		t->gen = (uint32_t)number(l, 1);
+	else if (!strcmp(cmd, "short"))
+		t->short_regions = (uint32_t)number(l, 1);
+	else
+		return false;
+	return true;
+}
+
 static bool play(struct trace *t, const struct line *l)
 {
 	const char *cmd = l->word[0];
@@ -205,24 +225,16 @@ static bool play(struct trace *t, const struct line *l)
 		return l->word_count == 2 && trace_spoil(t, l->word[1], *cmd == 'l');
 	else if (!strcmp(cmd, "lock"))
 		t->owner = 0;
-	else if (!strcmp(cmd, "nosync"))
-		t->is_nosync = true;
-	else if (!strcmp(cmd, "core"))
-		t->is_core = true;
-	else if (!strcmp(cmd, "pushes"))
-		t->shows_pushes = true;
 	else if (!strcmp(cmd, "blank"))
 		memset(t->dev, 0, sizeof(t->dev));
 	else if (!strcmp(cmd, "forget"))
 		trace_forget(n);
-	else if (!strcmp(cmd, "gen"))
-		t->gen = (uint32_t)number(l, 1);
 	else if (!strcmp(cmd, "own"))
 		return trace_own(n);
 	else if (!strcmp(cmd, "dead"))
 		return trace_dead(n, (uint32_t)number(l, 2));
 	else if (!strcmp(cmd, "flushed") || !strcmp(cmd, "unflushed"))
-		return trace_flushed(n, *cmd == 'f' ? 0 : -EIO);
+		return trace_flushed(n, (uint32_t)number(l, 2), *cmd == 'f' ? 0 : -EIO);
 	else if (!strcmp(cmd, "legs"))
 		trace_legs(n);
 	else if (!strcmp(cmd, "reload"))
@@ -235,7 +247,7 @@ static bool play(struct trace *t, const struct line *l)
 		trace_wait(t, number(l, 1));
 	else if (!strcmp(cmd, "flow"))
 		trace_flow(t);
-	else if (!play_module(n, l))
+	else if (!play_setting(t, l) && !play_module(n, l))
 		return play_request(n, l);
 	return true;
 }

@@ -27,8 +27,10 @@
  *	blank			the log device is another one, all zero
  *	lock free		the oos lock: its owner has been fenced
  *	nosync | gen GEN | core	from now on tables are made so
+ *	short REGIONS		of daemons that start from now on: a longer claim is a long one
  *	forget N		what N's former daemon has left in /run is gone
- *	own N | dead N M | legs N | flushed N | unflushed N	completions; the last one: in vain
+ *	own N | dead N M | legs N	completions
+ *	flushed unflushed N [SKIP]	of the oldest flush but SKIP; the second: in vain
  *	reload N		does its table need to be loaded anew, or to be resumed?
  *	roles N			who is coordinator by N's tables, and whose log has failed
  *	orphans N COUNT		kernel instances of a former daemon that have not come back

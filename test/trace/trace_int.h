@@ -64,6 +64,7 @@ struct trace {
 	uint64_t region_count;
 	bool is_nosync, is_core, shows_pushes;
 	uint32_t gen;			/* 0 = tables do not say */
+	uint32_t short_regions;		/* of a claim; 0 = as cmirrord has it */
 	struct disk_geom geom;
 	uint8_t dev[TRACE_DEV_BYTES];
 	char out[65536];
@@ -92,7 +93,7 @@ bool trace_land(struct trace_node *n);
 bool trace_spoil(struct trace *t, const char *place, bool is_later);
 bool trace_own(struct trace_node *n);
 bool trace_dead(struct trace_node *n, uint32_t nodeid);
-bool trace_flushed(struct trace_node *n, int result);
+bool trace_flushed(struct trace_node *n, uint32_t skip, int result);
 void trace_orphans(struct trace_node *n, uint64_t count);
 void trace_legs(struct trace_node *n);
 void trace_miss(struct trace *t, uint32_t nodeid);

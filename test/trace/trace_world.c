@@ -75,6 +75,8 @@ static void out_send(struct trace_node *n, const struct wire_msg *msg)
 		trace_out(t, " busy");
 	if (msg->type == WIRE_VOID)
 		trace_out(t, " %llu", (unsigned long long)msg->u.void_.region_nr);
+	if (msg->type == WIRE_GIVEBACK)
+		trace_out(t, " from %llu", (unsigned long long)msg->u.giveback.hi);
 	if (msg->type == WIRE_MERGE)
 		trace_out(t, " of %u", msg->u.merge.nodeid);
 	if (msg->type == WIRE_MERGED)
@@ -286,6 +288,8 @@ void trace_start(struct trace_node *n, uint8_t boot, uint8_t machine)
 	cmn_config_defaults(&cfg);
 	cfg.nodeid = n->nodeid;
 	cfg.proto_max = n->proto_max;
+	if (n->t->short_regions)
+		cfg.claim_sect = n->t->short_regions * n->t->geom.region_size_sect;
 	cfg.boot_id[0] = boot;
 	cfg.boot_id[1] = (uint8_t)n->nodeid;
 	cfg.machine_id[0] = machine;
@@ -598,14 +602,15 @@ bool trace_dead(struct trace_node *n, uint32_t nodeid)
 	return true;
 }
 
-bool trace_flushed(struct trace_node *n, int result)
+bool trace_flushed(struct trace_node *n, uint32_t skip, int result)
 {
 	struct cmn_event ev = { .type = CMN_EV_LEGS_FLUSHED, .log = n->log, .result = result };
 
-	if (!n->is_started || !n->flush_count)
+	if (!n->is_started || skip >= n->flush_count)
 		return false;
-	ev.id = n->flushes[0];
-	memmove(n->flushes, n->flushes + 1, --n->flush_count * sizeof(n->flushes[0]));
+	ev.id = n->flushes[skip];
+	memmove(n->flushes + skip, n->flushes + skip + 1,
+		(--n->flush_count - skip) * sizeof(n->flushes[0]));
 	trace_step(n, &ev);
 	return true;
 }
@@ -646,6 +651,6 @@ void trace_flow(struct trace *t)
 		again = trace_deliver(t, 0);
 		for (i = 1; i <= TRACE_NODES && !again; i++)
 			again = trace_disk(&t->node[i], 0) || trace_own(&t->node[i]) ||
-				trace_flushed(&t->node[i], 0);
+				trace_flushed(&t->node[i], 0, 0);
 	}
 }

@@ -10,23 +10,45 @@ static void test_sizes(void)
 {
 	struct cml_pace pace = { .regions = 0 };
 
-	IS_U64(cml_pace_regions(&pace, 1024), 32, "16 MiB in 512 KiB");
-	IS_U64(cml_pace_regions(&pace, 8), 256, "as many as a message can name");
-	IS_U64(cml_pace_regions(&pace, 1u << 30), 1, "at least one");
+	IS_U64(cml_pace_short_max(32768, 1024), 32, "16 MiB in 512 KiB");
+	IS_U64(cml_pace_short_max(32768, 8), 256, "as many as a message can name");
+	IS_U64(cml_pace_short_max(32768, 1u << 30), 1, "at least one");
 	cml_pace_copied(&pace, NOW, 32, NOW - 300, NOW - 101);
-	IS_U64(cml_pace_regions(&pace, 1024), 32, "not longer than agreeing on it");
+	IS_U64(cml_pace_regions(&pace, 32), 32, "not longer than agreeing on it");
 	cml_pace_copied(&pace, NOW, 32, NOW - 101, NOW - 101);
-	IS_U64(cml_pace_regions(&pace, 1024), 16, "longer than it should be: half");
+	IS_U64(cml_pace_regions(&pace, 32), 16, "longer than it should be: half");
 	cml_pace_copied(&pace, NOW, 16, NOW - 50, NOW - 50);
-	IS_U64(cml_pace_regions(&pace, 1024), 16, "half of what it may be");
+	IS_U64(cml_pace_regions(&pace, 32), 16, "half of what it may be");
 	cml_pace_copied(&pace, NOW, 16, NOW - 49, NOW - 49);
-	IS_U64(cml_pace_regions(&pace, 1024), 19, "less: an eighth and one more");
+	IS_U64(cml_pace_regions(&pace, 32), 19, "less: an eighth and one more");
 	cml_pace_copied(&pace, NOW, 16, NOW - 349, NOW - 99);
-	IS_U64(cml_pace_regions(&pace, 1024), 22, "less than half of agreeing on it");
+	IS_U64(cml_pace_regions(&pace, 32), 22, "less than half of agreeing on it");
 	cml_pace_copied(&pace, NOW, 1, NOW - 900, NOW - 900);
-	IS_U64(cml_pace_regions(&pace, 1024), 1, "one is the least");
+	IS_U64(cml_pace_regions(&pace, 32), 1, "one is the least");
 	cml_pace_released(&pace, NOW, NOW - 100, 3, false);
-	IS_U64(cml_pace_regions(&pace, 1024), 32, "nobody writes: all there may be");
+	IS_U64(cml_pace_regions(&pace, 32), 32, "nobody writes: all there may be");
+}
+
+static void test_long(void)
+{
+	static const uint32_t of_32[] = { 0, 64, 128, 256, 256, 256, 256 };
+	struct cml_pace pace = { .regions = 0 };
+	uint32_t i;
+
+	for (i = 0; i < CM_ARRAY_COUNT(of_32); i++) {
+		IS_U64(cml_pace_long_regions(&pace, NOW, 32), of_32[i], "after %u grants", i);
+		cml_pace_granted(&pace);
+	}
+	IS_U64(cml_pace_long_regions(&pace, NOW, 2), 64, "32 short ones at most");
+	cml_pace_busy(&pace, NOW);
+	IS_U64(cml_pace_long_regions(&pace, NOW, 32), 0, "none while somebody writes");
+	for (i = 0; i < 3; i++)
+		cml_pace_released(&pace, NOW + 5000, NOW + 5000, 3, true);
+	IS_U64(cml_pace_long_regions(&pace, NOW + 5000, 32), 0, "nor after three in vain");
+	cml_pace_released(&pace, NOW + 5000, NOW + 5000, 3, false);
+	cml_pace_disturbed(&pace);
+	cml_pace_granted(&pace);
+	IS_U64(cml_pace_long_regions(&pace, NOW + 5000, 32), 64, "disturbed, it begins anew");
 }
 
 static void test_looks(void)
@@ -102,6 +124,7 @@ static void test_patience(void)
 int main(void)
 {
 	test_sizes();
+	test_long();
 	test_looks();
 	test_rest();
 	test_patience();
