@@ -104,10 +104,12 @@ has_it() {
 
 # rate_row: of what `copying rate` has printed; sets when that began and ended, in ms.
 rate_row() {
-	local said rate
+	local said rate msgs mib
 	said=$(bg_wait rate 700) || { echo "$said" >&2; return 1; }
-	read -r rate first_ms last_ms <<< "$said"
+	read -r rate first_ms last_ms msgs mib <<< "$said"
 	row '' 'MiB per s' "$rate"
+	[ "$msgs" != 0 ] || return 0
+	row .msgs 'per region' "$(awk "BEGIN { print $msgs / ($mib * 2048 / $region_sect) }")"
 }
 
 # measure_resync: all of it, and nobody writes. Watched from before: the command that begins it may
@@ -115,9 +117,10 @@ rate_row() {
 measure_resync() {
 	local first_ms last_ms
 	has_it n
-	bg 1 rate $copying rate "$device"
+	bg 1 rate $copying rate "$device" 0.1
 	on 1 $copying begin "$device"
 	rate_row
+	on 1 $copying await "$device"
 	has_it y
 }
 
@@ -140,8 +143,9 @@ measure_resync_loaded() {
 	done
 	sleep 1
 	on 1 $copying begin "$device" $md_loaded_mib
-	bg 1 rate $copying rate "$device"
+	bg 1 rate $copying rate "$device" 0.3
 	rate_row
+	on 1 $copying await "$device"
 	sleep 2
 	after_ms=$(date +%s%3N)
 	sleep "$secs"
