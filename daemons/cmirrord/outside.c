@@ -18,8 +18,8 @@
 
 #define FIND_TRIES	10u
 #define FIND_EVERY_MS	1000u
-#define WAKE_EVERY_MS	1000u
-#define TICK_MS		500u
+#define WAKE_EVERY_MS	50u	/* marks far apart are copied at two for each */
+#define TICK_MS		WAKE_EVERY_MS
 
 struct find_job {
 	struct outside_hub *hub;	/* NULL: it is gone */
@@ -31,7 +31,7 @@ struct outside_hub {
 	struct offside *off;
 	struct helper *finder;
 	struct find_job *find;		/* while the finder is busy */
-	struct loop_timer tick;		/* runs while anybody waits for a second to pass */
+	struct loop_timer tick;		/* runs while anybody waits for time to pass */
 	struct list all;
 };
 
@@ -120,7 +120,7 @@ static void tick_run(void *ctx, uint64_t now_ms)
 		out = CM_CONTAINER_OF(at, struct outside, link);
 		if (out->wake_wanted && out->wake_ms <= now_ms)
 			wake_start(out);
-		again |= out->find_left || out->wake_wanted;
+		again |= out->find_left || (out->wake_wanted && !out->is_quiet);
 	}
 	find_next(hub);
 	if (again)

@@ -58,8 +58,8 @@ int outside_legs_set(struct outside *out, const char *devs, struct cm_errmsg *er
 #define OUTSIDE_FLUSHES_MAX	16u
 void outside_flush(struct outside *out, uint64_t id);
 
-/* One small read of the mirror, so that its kernel thread runs and asks for work. At most one a
- * second; a request in between comes when the second is over. Nothing while quiet. */
+/* One small read of the mirror, so that its kernel thread runs and asks for work. At most one in
+ * 50 ms; a request in between comes when they are over. Nothing while quiet. */
 void outside_wake(struct outside *out);
 void outside_quiet(struct outside *out, bool quiet);
 
