@@ -55,9 +55,11 @@ measure_shared() {
 	fio_row '' $(seq "$nodes")
 }
 
+cool() { [[ $device == /dev/mapper/* ]] || on_all $copying cool "$device"; }
+
 # measure_cold DEPTH: one write to each region, none of which is marked.
 measure_cold() {
-	on 1 $copying cool "$device"
+	cool
 	# shellcheck disable=SC2046 # words
 	fio_begin 1 --name=x --iodepth="$1" --size="${size_mib}M" $(each_region "$size_mib")
 	fio_row '' 1
@@ -169,7 +171,7 @@ has_written() { [ $(($(written_sect "${@:3}") - $1)) -ge "$2" ]; } # SINCE_SECT 
 # regions: Cluster MD writes its bitmaps to that disk, too.
 measure_crash() {
 	local before now last
-	on 3 $copying cool "$device"
+	cool
 	before=$(written_sect 3)
 	fio_begin 3 --name=x --rw=randwrite --bs=4k --size=${crash_mib}M --time_based --runtime=600
 	wait_for 60 "writes of node 3" has_written "$before" $((crash_mib * 2048)) 3
