@@ -126,7 +126,7 @@ measure_resync() {
 	has_it y
 }
 
-# window_row SUFFIX FIRST_MS LAST_MS: of the writes of nodes 2 and 3 that began then.
+# window_row SUFFIX FIRST_MS LAST_MS: of the writes of nodes 2 and 3 in that time.
 window_row() {
 	local figures
 	figures=$("$RIG_SRC/test/bench/report" window "$2" "$3" "$RIG_DIR"/writes[23]_lat.1.log)
