@@ -23,6 +23,8 @@ devices_up() {
 		$(mirror core "core 2 $region_sect nosync") &&
 		mdadm --assemble --quiet /dev/md/equal /dev/ubdd /dev/ubde &&
 		mdadm --assemble --quiet /dev/md/usual /dev/ubdf /dev/ubdg"
+	# Until its first write it would not copy what a dead node has left.
+	on "$1" mdadm --readwrite /dev/md/equal
 }
 
 vg_of_three
