@@ -4,7 +4,7 @@
 #include "lib/format/wire.h"
 
 #define DOUBLINGS_MAX  5u
-#define COPY_MS        100u
+#define COPY_MS        60u
 #define BUSY_MS        2000u /* so long after it was said nobody asks again */
 #define REST_MAX_MS    10000u
 #define SOFT_CLAIMS    3u /* that come to nothing, then writes have to wait (hazard D2) */

@@ -10,7 +10,7 @@
  * start, RFC 5681).
  *
  * While somebody writes (an ACK says so, or our own kernel), writers at random places soon all wait
- * for a claim that is open. So it is made small enough to be copied in 100 ms, or in what agreeing
+ * for a claim that is open. So it is made small enough to be copied in 60 ms, or in what agreeing
  * on it took: halved when it took longer, grown by an eighth when it took less than half. No write
  * ends it before a second: that would cost the write a round trip, too, and the claim its region.
  * And all claimants together leave two thirds of the time to the writers: after a claim that was

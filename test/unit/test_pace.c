@@ -15,11 +15,11 @@ static void test_sizes(void)
 	IS_U64(cml_pace_short_max(32768, 1u << 30), 1, "at least one");
 	cml_pace_copied(&pace, NOW, 32, NOW - 300, NOW - 101);
 	IS_U64(cml_pace_regions(&pace, 32), 32, "not longer than agreeing on it");
-	cml_pace_copied(&pace, NOW, 32, NOW - 101, NOW - 101);
+	cml_pace_copied(&pace, NOW, 32, NOW - 61, NOW - 61);
 	IS_U64(cml_pace_regions(&pace, 32), 16, "longer than it should be: half");
-	cml_pace_copied(&pace, NOW, 16, NOW - 50, NOW - 50);
+	cml_pace_copied(&pace, NOW, 16, NOW - 30, NOW - 30);
 	IS_U64(cml_pace_regions(&pace, 32), 16, "half of what it may be");
-	cml_pace_copied(&pace, NOW, 16, NOW - 49, NOW - 49);
+	cml_pace_copied(&pace, NOW, 16, NOW - 29, NOW - 29);
 	IS_U64(cml_pace_regions(&pace, 32), 19, "less: an eighth and one more");
 	cml_pace_copied(&pace, NOW, 16, NOW - 349, NOW - 99);
 	IS_U64(cml_pace_regions(&pace, 32), 22, "less than half of agreeing on it");
