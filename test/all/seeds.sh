@@ -16,5 +16,6 @@ for client in stock module mixed; do
 	all_one "$client, all classes, 100 seeds with a core log" \
 		"$sim" --client $client --seeds 100 --core
 done
-all_one 'all mutants' "$sim" --all-mutants
+# Each ends with the first seed that shows it; of late-page one in some hundreds does.
+all_one 'all mutants' "$sim" --all-mutants --seeds 1000
 all_finish
