@@ -270,6 +270,8 @@ void cmk_news_again(struct cmk_log *log);
 /* Under log->lock. The daemon shall hear of it; also if it has been told of an older one. */
 void cmk_ask(struct cmk_log *log, u32 ask);
 void cmk_ask_over(struct cmk_log *log, u32 ask);
+/* Some have left @map, of which a message lists CMIRROR_LIST_MAX: what is left is told anew. */
+void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map);
 
 /* ---- cmk_legs.c ---- */
 /* Open the mirror's legs. NULL or ERR_PTR. */

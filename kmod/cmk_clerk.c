@@ -44,6 +44,16 @@ void cmk_ask_over(struct cmk_log *log, u32 ask)
 	log->told &= ~ask;
 }
 
+void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map)
+{
+	if (!(log->ask & ask))
+		return;
+	if (find_first_bit(map, log->region_count) >= log->region_count)
+		cmk_ask_over(log, ask);
+	else
+		cmk_ask(log, ask);
+}
+
 /* ---- lazy clears ---- */
 
 /* Of a word of the maps: the marks that may go. By words, because the lock is held over all. */

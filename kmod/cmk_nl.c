@@ -338,15 +338,6 @@ static int do_flush(struct genl_info *info, struct cmk_log *log)
 	return 0;
 }
 
-/* One message lists CMIRROR_LIST_MAX of them: what is left is told anew. */
-static void failed_look(struct cmk_log *log)
-{
-	if (find_first_bit(log->failed, log->region_count) >= log->region_count)
-		cmk_ask_over(log, CMIRROR_ASK_FAILED);
-	else
-		cmk_ask(log, CMIRROR_ASK_FAILED);
-}
-
 static int do_failed_done(struct genl_info *info, struct cmk_log *log)
 {
 	u64 region;
@@ -356,8 +347,7 @@ static int do_failed_done(struct genl_info *info, struct cmk_log *log)
 		return r;
 	spin_lock_irq(&log->lock);
 	__clear_bit(region, log->failed);
-	if (log->ask & CMIRROR_ASK_FAILED)
-		failed_look(log);
+	cmk_ask_rest(log, CMIRROR_ASK_FAILED, log->failed);
 	spin_unlock_irq(&log->lock);
 	return 0;
 }

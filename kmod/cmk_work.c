@@ -76,17 +76,6 @@ int cmk_freeze(struct cmk_log *log, const struct cmk_freeze *what)
 	return 0;
 }
 
-/* One message lists CMIRROR_LIST_MAX of them: what is left is told anew. */
-static void voids_look(struct cmk_log *log)
-{
-	if (!(log->ask & CMIRROR_ASK_VOID))
-		return;
-	if (find_first_bit(log->voids, log->region_count) >= log->region_count)
-		cmk_ask_over(log, CMIRROR_ASK_VOID);
-	else
-		cmk_ask(log, CMIRROR_ASK_VOID);
-}
-
 /* One claim may follow another before that one is thawed: what both have stays frozen. */
 static void region_thaw(struct cmk_log *log, struct cmk_freeze *freeze, u64 region)
 {
@@ -129,7 +118,7 @@ void cmk_thaw(struct cmk_log *log, u64 id, const u64 *region)
 		if (!any_told(log))
 			cmk_ask_over(log, CMIRROR_ASK_FROZEN);
 	}
-	voids_look(log);
+	cmk_ask_rest(log, CMIRROR_ASK_VOID, log->voids);
 	cmk_changed(log);
 }
 
@@ -147,7 +136,7 @@ static void freeze_tell(struct cmk_log *log, struct cmk_freeze *freeze)
 		cmk_bit_put(freeze->written, r - freeze->lo);
 		region_thaw(log, freeze, r);
 	}
-	voids_look(log);
+	cmk_ask_rest(log, CMIRROR_ASK_VOID, log->voids);
 	cmk_changed(log);
 	freeze->is_told = true;
 	log->freezes_open--;
@@ -250,23 +239,21 @@ static u64 next_of(const struct cmk_log *log, const struct cmk_claim *claim)
 	return claim->cut;
 }
 
-static u64 left_of(const struct cmk_log *log, const struct cmk_claim *claim)
+/* The one nearest to its end, for which writes of other nodes may wait, and its next region. */
+static struct cmk_claim *claim_next(struct cmk_log *log, u64 *region)
 {
-	return claim->id && !claim->is_done ? claim->cut - next_of(log, claim) : 0;
-}
+	struct cmk_claim *best = NULL, *claim;
+	u64 r, left, best_left = U64_MAX;
 
-/* The one that is nearest to its end, for which writes of other nodes may wait. */
-static struct cmk_claim *claim_next(struct cmk_log *log)
-{
-	struct cmk_claim *best = NULL;
-	u64 left, best_left = U64_MAX;
-	int i;
-
-	for (i = 0; i < CMIRROR_CLAIMS; i++) {
-		left = left_of(log, &log->claim[i]);
+	for (claim = log->claim; claim < log->claim + CMIRROR_CLAIMS; claim++) {
+		if (!claim->id || claim->is_done)
+			continue;
+		r = next_of(log, claim);
+		left = claim->cut - r;
 		if (left && left < best_left) {
-			best = &log->claim[i];
+			best = claim;
 			best_left = left;
+			*region = r;
 		}
 	}
 	return best;
@@ -274,11 +261,10 @@ static struct cmk_claim *claim_next(struct cmk_log *log)
 
 bool cmk_work_next(struct cmk_log *log, u64 *region)
 {
-	struct cmk_claim *claim = log->assigned ? NULL : claim_next(log);
+	struct cmk_claim *claim = log->assigned ? NULL : claim_next(log, region);
 
 	if (!claim)
 		return false;
-	*region = next_of(log, claim);
 	claim->next = *region + 1;
 	log->assigned = *region + 1;
 	log->assigned_claim = claim->id;

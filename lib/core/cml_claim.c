@@ -48,24 +48,34 @@ bool cml_claim_by_other(const struct cml *log, uint64_t region_nr)
 	return claim && claim->nodeid != log->cmn->cfg.nodeid;
 }
 
+uint64_t cml_claim_short_max(const struct cml *log)
+{
+	return cml_pace_short_max(log->cmn->cfg.claim_sect, log->cfg.ctr.region_size_sect);
+}
+
 bool cml_claim_is_long(const struct cml *log, const struct cml_claim *claim)
 {
-	return claim->hi - claim->lo >
-	       cml_pace_short_max(log->cmn->cfg.claim_sect, log->cfg.ctr.region_size_sect);
+	return claim->hi - claim->lo > cml_claim_short_max(log);
+}
+
+uint64_t cml_void_send(struct cml *log, uint64_t region_nr)
+{
+	struct wire_msg msg = { .type = WIRE_VOID, .u.void_.region_nr = region_nr };
+
+	log->stats.voids++;
+	return cmn_send(log->cmn, log, &msg);
 }
 
 /* A VOID that finds its claim no more says nothing to the next one. */
 void cml_void_ask(struct cml *log, uint64_t region_nr)
 {
-	struct wire_msg msg = { .type = WIRE_VOID, .u.void_.region_nr = region_nr };
 	struct cml_claim *claim = cml_claim_at(log, region_nr);
 
 	if (!claim || claim->nodeid == log->cmn->cfg.nodeid ||
 	    cml_bit_get(claim->voided, region_nr - claim->lo))
 		return;
 	cml_bit_set(claim->voided, region_nr - claim->lo);
-	log->stats.voids++;
-	cmn_send(log->cmn, log, &msg);
+	(void)cml_void_send(log, region_nr);
 }
 
 static void region_out(struct cml *log, struct cml_claim *claim, uint64_t region_nr)

@@ -830,8 +830,10 @@ const struct cml_claim *cml_claim_find_c(const struct cml *log, uint64_t id);
 struct cml_claim *cml_claim_at(const struct cml *log,
 			       uint64_t region_nr); /* proposed or granted, still in it */
 bool cml_claim_by_other(const struct cml *log, uint64_t region_nr);
-/* Of more regions than a writer is kept waiting for (cml_pace.h). */
+/* The most regions that a writer is kept waiting for (cml_pace.h); a claim of more is long. */
+uint64_t cml_claim_short_max(const struct cml *log);
 bool cml_claim_is_long(const struct cml *log, const struct cml_claim *claim);
+uint64_t cml_void_send(struct cml *log, uint64_t region_nr); /* returns its seq */
 /* A write waits there: another node's claim shall lose the region. Once per region and claim. */
 void cml_void_ask(struct cml *log, uint64_t region_nr);
 void cml_claim_redirty(struct cml *log, uint64_t region_nr);

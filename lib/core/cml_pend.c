@@ -126,13 +126,10 @@ static bool may_mark(const struct cml *log, const struct cml_pending *pend)
  * VOID, and the answer waits until VOID has come back: ordered before the claim's RELEASE, that
  * release skips the region; ordered after it, the copy was complete before the write began.
  */
-static void void_send(struct cml *log, struct cml_pending *pend, uint64_t region_nr)
+static void void_await(struct cml *log, struct cml_pending *pend, uint64_t region_nr)
 {
-	struct wire_msg msg = { .type = WIRE_VOID, .u.void_.region_nr = region_nr };
-
-	pend->void_seq = cmn_send(log->cmn, log, &msg);
+	pend->void_seq = cml_void_send(log, region_nr);
 	pend->needs_void = true;
-	log->stats.voids++;
 }
 
 static void mark_all(struct cml *log, struct cml_pending *pend)
@@ -146,7 +143,7 @@ static void mark_all(struct cml *log, struct cml_pending *pend)
 		log->stats.marks_hot += cml_region_is_durable(log, region_nr);
 		cml_mark(log, region_nr);
 		if (pend->type != KABI_SET_REGION_SYNC && cml_claim_by_other(log, region_nr))
-			void_send(log, pend, region_nr);
+			void_await(log, pend, region_nr);
 	}
 	pend->need_gen = log->mark_gen;
 	pend->is_marked = true;

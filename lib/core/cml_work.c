@@ -79,8 +79,7 @@ static uint64_t first_unclaimed(const struct cml *log, uint64_t from)
  */
 static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 {
-	uint64_t short_max = cml_pace_short_max(log->cmn->cfg.claim_sect,
-						log->cfg.ctr.region_size_sect);
+	uint64_t short_max = cml_claim_short_max(log);
 	uint64_t long_max = cml_pace_long_regions(&log->pace, log->cmn->now_ms, short_max);
 	uint64_t hi = lo + cml_pace_regions(&log->pace, short_max), share = left / whole_count(log);
 	uint32_t i;
@@ -267,9 +266,9 @@ static void assign(struct cml *log, struct cml_inst *inst, struct cml_work *work
 
 /*
  * The one that is nearest to its end, for which writes of other nodes may wait: one that is begun
- * before the next, a short one before a long one. NULL: none has a region left.
+ * before the next, a short one before a long one. *region_nr = its next. NULL: none has one left.
  */
-static struct cml_work *work_next(struct cml *log)
+static struct cml_work *work_next(struct cml *log, uint64_t *region_nr)
 {
 	struct cml_work *best = NULL, *work;
 	uint64_t r, left, best_left = UINT64_MAX;
@@ -281,6 +280,7 @@ static struct cml_work *work_next(struct cml *log)
 		if (left < best_left) {
 			best = work;
 			best_left = left;
+			*region_nr = r;
 		}
 	}
 	return best;
@@ -302,8 +302,8 @@ bool cml_work_next(struct cml *log, struct cml_inst *inst, uint64_t *region_nr)
 		log->wake_due = true; /* it will not ask again by itself */
 		return false;
 	}
-	work = work_next(log);
-	if (!work || !next_in(log, work, region_nr))
+	work = work_next(log, region_nr);
+	if (!work)
 		return false;
 	assign(log, inst, work, *region_nr);
 	return true;
@@ -570,10 +570,12 @@ void cml_work_released(struct cml *log, const struct cml_claim *claim, uint64_t 
 /* A kernel that was told "no work" while a view settled. */
 static void wake_pump(struct cml *log)
 {
+	uint64_t region_nr;
+
 	if (!log->wake_due || !cmn_can_serve(log->cmn) || log->state != CML_ST_ACTIVE)
 		return;
 	log->wake_due = false;
-	if (work_next(log))
+	if (work_next(log, &region_nr))
 		wake(log);
 }
 
