@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_pace.c - the arithmetic of a resync's pace. (What comes of it: test/trace/test_pace.c.) */
 #include "lib/core/cml_pace.h"
+#include "lib/core/cmn.h"
 #include "lib/format/wire.h"
 #include "test/lib/tap.h"
 
@@ -9,8 +10,10 @@
 static void test_sizes(void)
 {
 	struct cml_pace pace = { .regions = 0 };
+	struct cmn_config config;
 
-	IS_U64(cml_pace_short_max(32768, 1024), 32, "16 MiB in 512 KiB");
+	cmn_config_defaults(&config);
+	IS_U64(cml_pace_short_max(config.claim_sect, 1024), 32, "as it comes: 16 MiB, in 512 KiB");
 	IS_U64(cml_pace_short_max(32768, 8), 256, "as many as a message can name");
 	IS_U64(cml_pace_short_max(32768, 1u << 30), 1, "at least one");
 	cml_pace_copied(&pace, NOW, 32, NOW - 300, NOW - 101);
