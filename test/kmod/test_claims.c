@@ -38,14 +38,26 @@ static void test_copy(struct kt *kt)
 }
 
 /* A slow copy of one region: the claim cannot end, and loses what is not begun. */
+/* The regions from @lo to before @hi are out of sync, and the copy of each takes @delay_ms. */
+static void slow_copy_begin(struct kt *kt, uint32_t lo, uint32_t hi, uint32_t delay_ms)
+{
+	while (lo < hi)
+		kt_oos(kt, CMIRROR_OP_SET, lo++);
+	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, delay_ms);
+}
+
+static void slow_copy_end(struct kt *kt, uint32_t lo, uint32_t hi)
+{
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	while (lo < hi)
+		kt_oos(kt, CMIRROR_OP_CLEAR, lo++);
+}
+
 static void test_cut(struct kt *kt)
 {
 	const uint8_t out[1] = { 0x02 };
-	uint32_t region;
 
-	for (region = 90; region < 94; region++)
-		kt_oos(kt, CMIRROR_OP_SET, region);
-	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, 1500);
+	slow_copy_begin(kt, 90, 94, 1500);
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 90, 94, out), 0, "a claim without 91");
 	kt_cover_await_write(kt, "LEG1");
@@ -55,20 +67,15 @@ static void test_cut(struct kt *kt)
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "now it is done");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0x05, "90 and 92 are copied");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "it ends");
-	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
-	for (region = 90; region < 94; region++)
-		kt_oos(kt, CMIRROR_OP_CLEAR, region);
+	slow_copy_end(kt, 90, 94);
 }
 
 /* Other nodes wait for its end. It has the second place, for a former one had the first. */
 static void test_older_first(struct kt *kt)
 {
 	const uint8_t out[1] = { 0 };
-	uint32_t region;
 
-	for (region = 90; region < 94; region++)
-		kt_oos(kt, CMIRROR_OP_SET, region);
-	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, 1000);
+	slow_copy_begin(kt, 90, 94, 1000);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 88, 90, out), 0, "a claim of nothing");
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 1, 90, 92, out), 0, "a second one");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "the first ends");
@@ -83,9 +90,7 @@ static void test_older_first(struct kt *kt)
 	kt_asked_reset(kt);
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "then the other");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM + 2), 0, "it ends");
-	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
-	for (region = 90; region < 94; region++)
-		kt_oos(kt, CMIRROR_OP_CLEAR, region);
+	slow_copy_end(kt, 90, 94);
 }
 
 /* What has left the claim before it is handed out is not copied. */
@@ -94,18 +99,14 @@ static void test_thawed_alone(struct kt *kt)
 	const uint8_t out[1] = { 0 };
 	const uint64_t region = 96;
 
-	kt_oos(kt, CMIRROR_OP_SET, 95);
-	kt_oos(kt, CMIRROR_OP_SET, 96);
-	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, 1000);
+	slow_copy_begin(kt, 95, 97, 1000);
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 95, 97, out), 0, "a claim of two");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "one leaves it");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "it is done");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0x01, "with the other");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "it ends");
-	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
-	kt_oos(kt, CMIRROR_OP_CLEAR, 95);
-	kt_oos(kt, CMIRROR_OP_CLEAR, 96);
+	slow_copy_end(kt, 95, 97);
 }
 
 static void test_void(struct kt *kt)

@@ -30,14 +30,7 @@ cp --sparse=always $T/log.img $T/crash.img
 [ $slot_writes = 5 ] || die "5 cold writes: $slot_writes pages of the log"
 mirror_remove cmt
 
-dd if=$T/crash.img of=$log bs=1M oflag=direct status=none
-rm $T/crash.img
-as_after_reboot
-mirror_make cmt "$table"
-until_true 60 "the merge" eval 'cmirrorctl dump | grep -x unproven=0 > /dev/null'
-# As clvmd would: the stock client may have heard that all is in sync (hazard L1).
-dmsetup suspend --noflush --nolockfs cmt
-dmsetup resume cmt
+mirror_after_crash cmt "$table" $log $T/crash.img
 wait_synced cmt
 copied=$(daemon_stat regions_resynced)
 [ "$copied" = 5 ] || die "5 regions were marked, $copied have been copied"

@@ -5,6 +5,7 @@
 # long
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 count=200 apart=256 region_sect=8
+command -v fio > /dev/null || skip "no fio: apt-get install --no-install-recommends fio"
 
 disk log 4M
 for leg in 0 1; do
@@ -19,13 +20,7 @@ fio --name=x --filename=/dev/mapper/cmt --direct=1 --bs=4k --io_size=$((count * 
 cp $T/log.img $T/crash.img
 mirror_remove cmt
 
-dd if=$T/crash.img of=$log bs=1M oflag=direct status=none
-as_after_reboot
-mirror_make cmt "$table"
-until_true 60 "the merge" eval 'cmirrorctl dump | grep -x unproven=0 > /dev/null'
-# As clvmd would: the stock client may have heard that all is in sync (hazard L1).
-dmsetup suspend --noflush --nolockfs cmt
-dmsetup resume cmt
+mirror_after_crash cmt "$table" $log $T/crash.img
 began=$SECONDS
 # Not by the mirror's status: the question for that might wake it.
 until_true 300 "the copy" eval '[ "$(daemon_stat regions_resynced)" -ge $count ]'

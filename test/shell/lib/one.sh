@@ -174,6 +174,19 @@ mirror_load() {
 	dmsetup resume "$1"
 }
 
+# mirror_after_crash NAME TABLE LOG IMAGE: the mirror again, after a reboot that has found this copy
+# of its log. Returns when what was marked there is out of sync; the image is gone then.
+mirror_after_crash() {
+	dd if="$4" of="$3" bs=1M oflag=direct status=none
+	rm "$4"
+	as_after_reboot
+	mirror_make "$1" "$2"
+	until_true 60 "the merge" eval 'cmirrorctl dump | grep -x unproven=0 > /dev/null'
+	# As clvmd would: the stock client may have heard that all is in sync (hazard L1).
+	dmsetup suspend --noflush --nolockfs "$1"
+	dmsetup resume "$1"
+}
+
 # synced NAME: "in sync / all" of its regions.
 synced() { dmsetup status "$1" | grep -oE '[0-9]+/[0-9]+' | sed -n 1p; }
 is_synced() { local s; s=$(synced "$1"); [ "${s%/*}" = "${s#*/}" ]; }
