@@ -104,6 +104,13 @@ has_it() {
 	on_each '2 3' "lvchange -qq -al$1 ${device#/dev/}"
 }
 
+# A mirror that was written to a moment ago is copied at the pace for writers. One that has been
+# active nowhere does not know of them.
+writes_forget() {
+	[[ $device == /dev/vg/* ]] || return 0
+	on 1 "lvchange -qq -aln ${device#/dev/} && lvchange -qq -aly ${device#/dev/}"
+}
+
 # rate_row: of what `copying rate` has printed; sets when that began and ended, in ms.
 rate_row() {
 	local said rate msgs mib
@@ -119,6 +126,7 @@ rate_row() {
 measure_resync() {
 	local first_ms last_ms
 	has_it n
+	[ "$nodes" != 1 ] || writes_forget
 	bg 1 rate $copying rate "$device" 0.1
 	on 1 $copying begin "$device"
 	rate_row
