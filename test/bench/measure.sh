@@ -73,18 +73,28 @@ counters() {
 		awk '{ print \$1 + \$5 }' /sys/block/\$(basename \$(realpath $device))/stat" | xargs
 }
 
+# node_record FILE SECS: perf does not begin when one of the processes that it is given has ended.
+node_record() {
+	local pids try
+	for try in 1 2 3 4 5; do
+		pids=$(pgrep -d, --nslist pid --ns "$(pgrep -o -f '^[^ ]*linux.uml .* umid=n1 ')")
+		! perf record -q -g -e cpu-clock -F 2000 --synth=no -p "$pids" -o "$1" \
+			-- sleep "$2" || return 0
+	done
+	echo "perf record has failed $try times" >&2
+	return 1
+}
+
 # measure_profile RW BLOCK DEPTH: node 1 as the machine sees it, whose processes its kernel, disks
 # and programs are. A row for each part that `profile` knows.
 measure_profile() {
-	local secs=$((secs + 3)) dir=$RIG_DIR/profile before after pids part unit value
+	local secs=$((secs + 3)) dir=$RIG_DIR/profile before after part unit value
 	mkdir -p "$dir"
 	on 1 cat /proc/kallsyms > "$dir/kallsyms"
 	hot_begin 1 0 $area_mib "$@"
 	sleep 1.5
-	pids=$(pgrep -d, --nslist pid --ns "$(pgrep -o -f '^[^ ]*linux.uml .* umid=n1 ')")
 	before=$(counters)
-	perf record -q -g -e cpu-clock -F 2000 --synth=no -p "$pids" -o "$dir/data" \
-		-- sleep $((secs - 3))
+	node_record "$dir/data" $((secs - 3))
 	after=$(counters)
 	bg_wait fio1 60 > /dev/null
 	# shellcheck disable=SC2086 # three words each
