@@ -145,12 +145,13 @@ out:
 /*
  * Without is_replay it is the first once more, which nobody answered for 15 s; or another table's.
  * t0: we answer a CTR; t1: its loader is killed, and userspace_ctr() gives up without a DTR; t2: a
- * table of another shape gets that address, which is its luid. One that has never run is made anew.
+ * table of another shape gets that address, which is its luid. Or t1: a table that a former process
+ * left suspended (retire.c) goes while nobody is in the kernel's group, so its DTR is lost. What
+ * has never run under this process is made anew.
  */
 static void ctr_again(struct host *host, struct reg_inst *inst, const struct kabi_req *req)
 {
-	if (!req->is_replay && inst->state == REG_LOADED && !retire_is_of(inst) &&
-	    !host_kmod_knows(host, req->luid)) {
+	if (!req->is_replay && inst->state == REG_LOADED && !host_kmod_knows(host, req->luid)) {
 		inst_drop(host, inst);
 		ctr_handle(host, req);
 		return;
@@ -171,10 +172,9 @@ static void inst_drop(struct host *host, struct reg_inst *inst)
 }
 
 /*
- * Asked once, behind the first CTR. t0: a table goes while nobody is in the kernel's group, so its
- * DTR is lost; t1: the next one gets its address, which is its luid, and its CTR is taken for a
- * replay of the old one (retire.c); t2: we know no size, and the kernel would divide by 0. So that
- * table is refused, and the next try finds nothing in its way.
+ * Asked once, behind the first CTR. Should that have looked like the replay of a retired table, we
+ * know no size, and the kernel would divide by 0. So that table is refused, and the next try finds
+ * nothing in its way.
  */
 static void region_size_reply(struct host *host, struct reg_inst *inst, const struct kabi_req *req)
 {

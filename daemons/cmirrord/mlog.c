@@ -145,7 +145,7 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 }
 
 /* Places of tables that were loaded and never resumed, or were suspended, and have not come back
- * are given up when there is no other: at worst their CTR fails once (host_kernel.c). */
+ * are given up when there is no other. */
 static int luid_add(struct mlog *mlog, uint64_t luid)
 {
 	const struct persist_head *head = mlog->persist.head;

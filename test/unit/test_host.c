@@ -392,6 +392,24 @@ static void test_stillborn(void)
 	all_end(host, next);
 }
 
+/* The suspended table went while no cmirrord ran. Writers may be waiting for the next one. */
+static void test_address_of_retired(void)
+{
+	char args[256], other[256];
+	struct host *host;
+
+	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
+	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
+	host = host_between(args);
+	if (!host)
+		return;
+	IS_INT(ctr_of("LVM-test", LUID, 3, other).error, 0, "a longer table, where that one was");
+	IS_INT(ask_error(KABI_GET_REGION_SIZE), 0, "is taken at the first try");
+	IS_INT(ask_error(KABI_RESUME), 0, "it is resumed");
+	OK(host_has_live(host) && host->mlog[0]->ctr.region_count == 128, "and runs as it is");
+	all_end(host, LUID);
+}
+
 /* The change is called off: the old table is resumed, and that is no replay. */
 static void test_back_after_restart(void)
 {
@@ -501,9 +519,8 @@ static void test_damaged(void)
 	host = host_start();
 	if (!host)
 		return;
-	/* Its DTR was lost, and a new table got its address. */
-	IS_INT(ctr_of("LVM-test", LUID, 3, "64 clustered-core 2").error, 0, "CTR, replayed?");
-	IS_INT(ask_error(KABI_GET_REGION_SIZE), -EINVAL, "no: and 0 would be its end");
+	IS_INT(ctr_replay(LUID, "64 clustered-core 2"), 0, "a CTR that looks replayed");
+	IS_INT(ask_error(KABI_GET_REGION_SIZE), -EINVAL, "and was not: 0 would be its end");
 	IS_INT(ctr_of("LVM-test", LUID, 3, "64 clustered-core 2").error, 0, "the next try");
 	IS_INT(ask_error(KABI_GET_REGION_SIZE), 0, "has one");
 	IS_INT(ask(&dtr).error, 0, "DTR");
@@ -644,6 +661,7 @@ int main(void)
 		test_successor();
 		test_reshape();
 	test_stillborn();
+	test_address_of_retired();
 		test_late_replay(false);
 		test_late_replay(true);
 		test_resumed_by_hand();
