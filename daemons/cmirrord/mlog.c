@@ -126,6 +126,8 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 	/* "nosync" was about what the legs held then, and we do not know what has run since. */
 	if (*is_replay || req->is_replay)
 		ctr.sync = KABI_SYNC_DEFAULT;
+	else
+		cml_instance_forget(mlog->cml, req->luid);
 	r = add(mlog->cml, req->luid, &ctr, err);
 	if (!r)
 		r = luid_add(mlog, req->luid);

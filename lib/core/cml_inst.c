@@ -104,6 +104,15 @@ int cml_instance_add(struct cml *log, uint64_t luid, const struct kabi_ctr *ctr,
 	return 0;
 }
 
+void cml_instance_forget(struct cml *log, uint64_t luid)
+{
+	uint32_t i;
+
+	for (i = 0; i < CML_LUIDS_MAX; i++)
+		if (!log->inst[i].is_used && is_kept(log, i, luid))
+			log->persist->inst[i].is_used = 0;
+}
+
 void cml_instance_again(struct cml *log, uint64_t luid)
 {
 	struct cml_inst *inst = cml_inst_find(log, luid);

@@ -124,6 +124,11 @@ int cml_instance_add(struct cml *log, uint64_t luid, const struct kabi_ctr *ctr,
  * nothing in persist memory says so. What is marked in the own slot may then be under way.
  */
 void cml_instance_again(struct cml *log, uint64_t luid);
+/*
+ * Before cml_instance_add() of a table that is known to be new: what persist memory says of this
+ * luid is of a former table at its address, which went without this process having known it.
+ */
+void cml_instance_forget(struct cml *log, uint64_t luid);
 /* The same of an instance of the module dm-log-cmirror. Its requests come by CMN_EV_KMOD. */
 int cml_instance_add_kmod(struct cml *log, uint64_t luid, const struct kabi_ctr *ctr,
 			  struct cm_errmsg *err) CM_MUST_CHECK;

@@ -410,6 +410,35 @@ static void test_address_of_retired(void)
 	all_end(host, LUID);
 }
 
+/* A table in which a write has failed must be replaced. Not so a later one at its address. */
+static void test_nothing_inherited(void)
+{
+	const uint64_t next = LUID + 64;
+	struct host *host = host_start();
+	const char *args = "65536 clustered-core 1024 nosync";
+	static struct cml_status status;
+
+	if (!host)
+		return;
+	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "a table");
+	IS_INT(ask_error(KABI_RESUME) || ask_error(KABI_SET_REGION_SYNC), 0, "a write fails");
+	cml_status(host->mlog[0]->cml, &status);
+	OK(status.needs_reload, "is to be replaced");
+	IS_INT(ask_error(KABI_PRESUSPEND) || ask_error(KABI_POSTSUSPEND), 0, "suspended");
+	close(kernel);
+	host = host_start();
+	if (!host)
+		return;
+	IS_INT(ctr_of("LVM-test", next, 3, args).error, 0, "another, under the next cmirrord");
+	IS_INT(ask_of(next, KABI_RESUME) || ask_error(KABI_DTR), 0, "replaces it");
+	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "a third, where the first was");
+	IS_INT(ask_of(next, KABI_PRESUSPEND) || ask_of(next, KABI_POSTSUSPEND) ||
+		       ask_error(KABI_RESUME) || ask_of(next, KABI_DTR), 0, "replaces that");
+	cml_status(host->mlog[0]->cml, &status);
+	OK(!status.needs_reload, "and may stay");
+	all_end(host, LUID);
+}
+
 /* The change is called off: the old table is resumed, and that is no replay. */
 static void test_back_after_restart(void)
 {
@@ -660,8 +689,9 @@ int main(void)
 		test_life(host);
 		test_successor();
 		test_reshape();
-	test_stillborn();
-	test_address_of_retired();
+		test_stillborn();
+		test_nothing_inherited();
+		test_address_of_retired();
 		test_late_replay(false);
 		test_late_replay(true);
 		test_resumed_by_hand();
