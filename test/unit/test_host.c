@@ -19,6 +19,8 @@
 #define LUID	0xffff888012345600u
 
 static char dir[64], ctl_path[96], log_path[96], small_path[96];
+/* CTR lines on log_path: of the usual table, and of those that may follow it in a change. */
+static char usual[256], longer[256], shorter[256];
 static int kernel;		/* our end */
 static struct loop *loop;
 static uint32_t seq;
@@ -184,24 +186,21 @@ static void test_life(struct host *host)
 {
 	struct kabi_req req = {.type = KABI_GET_REGION_SIZE};
 	struct kabi_reply reply;
-	char args[256], other[256];
 	uint64_t size = 0;
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	reply = ctr_of("LVM-test", LUID, 3, args);
+	reply = ctr_of("LVM-test", LUID, 3, usual);
 	IS_INT(reply.error, 0, "CTR");
 	IS_U64(reply.data_bytes, 0, "no device is named: the log device is ours alone");
-	IS_INT(ctr_replay(LUID, args), 0, "the same again");
-	test_waited(args);
+	IS_INT(ctr_replay(LUID, usual), 0, "the same again");
+	test_waited(usual);
 	reply = ask(&req);
 	memcpy(&size, reply.data, sizeof(size));
 	IS_U64(size, 1024, "region size");
 
-	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
-	IS_INT(ctr_of("LVM-test", LUID + 64, 3, other).error, -EBUSY, "another geometry");
+	IS_INT(ctr_of("LVM-test", LUID + 64, 3, longer).error, -EBUSY, "another geometry");
 	IS_INT(ctr_of("LVM-test", LUID + 64, 3, "65536 clustered-core 1024").error, -EBUSY,
 	       "another type");
-	reply = ctr_of("LVM-test", LUID + 64, 2, args);
+	reply = ctr_of("LVM-test", LUID + 64, 2, usual);
 	IS_INT(reply.error, 0, "a second table, by a kernel of version 2");
 	req = (struct kabi_req){.type = KABI_DTR, .luid = LUID + 64};
 	IS_INT(ask(&req).error, 0, "which goes again");
@@ -218,7 +217,6 @@ static void test_successor(void)
 	struct kabi_req req = {.type = KABI_DTR}, lost = {.type = KABI_DTR, .luid = LUID + 128};
 	struct kabi_req cleared = {.type = KABI_DTR, .luid = LUID + 256, .uuid = "LVM-test"};
 	struct host *host;
-	char args[256];
 
 	close(kernel);
 	host = host_start();
@@ -227,13 +225,12 @@ static void test_successor(void)
 	IS_INT(ask_error(KABI_MARK_REGION), -ESRCH, "a successor asks for a replay");
 	memcpy(lost.uuid, "LVM-other", 10);
 	IS_INT(ask(&lost).error, 0, "DTR of a table that did not come back: nothing stays of it");
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	IS_INT(ctr_of("LVM-test", LUID + 256, 3, args).error, 0, "another table of it is loaded");
+	IS_INT(ctr_of("LVM-test", LUID + 256, 3, usual).error, 0, "another table of it is loaded");
 	IS_INT(ask(&cleared).error, 0, "and cleared");
 	loop_once(loop, 10);
 	IS_U64(host->mlog_count, 0, "the log is closed");
 	OK(host_has_live(host), "the table that is active counts");
-	IS_INT(ctr_replay(LUID, args), 0, "CTR, replayed");
+	IS_INT(ctr_replay(LUID, usual), 0, "CTR, replayed");
 	IS_INT(ask_error(KABI_RESUME), 0, "RESUME, replayed");
 	IS_INT(ask_error(KABI_MARK_REGION), 0, "MARK");
 	IS_INT(ask_error(KABI_CLEAR_REGION), 0, "CLEAR");
@@ -260,32 +257,29 @@ static int ask_of(uint64_t luid, uint32_t type)
 /* A mirror that is suspended is made longer: the kernel loads the new table beside the old one. */
 static void test_reshape(void)
 {
-	const uint64_t longer = LUID + 64;
+	const uint64_t next = LUID + 64;
 	struct host *host = host_start();
-	char args[256], other[256];
 
 	if (!host)
 		return;
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME), 0, "a mirror");
-	IS_INT(ctr_of("LVM-test", longer, 3, other).error, -EBUSY, "not while it runs");
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error | ask_error(KABI_RESUME), 0, "a mirror");
+	IS_INT(ctr_of("LVM-test", next, 3, longer).error, -EBUSY, "not while it runs");
 	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0, "suspended");
-	IS_INT(ctr_of("LVM-test", longer, 3, other).error, 0, "a longer table");
+	IS_INT(ctr_of("LVM-test", next, 3, longer).error, 0, "a longer table");
 	IS_INT(ask_error(KABI_GET_SYNC_COUNT), -EINVAL, "the old one: no replay is asked for");
-	IS_INT(ask_of(longer, KABI_RESUME), 0, "the new one runs");
+	IS_INT(ask_of(next, KABI_RESUME), 0, "the new one runs");
 	IS_INT(ask_of(LUID, KABI_DTR), 0, "the old one goes");
-	IS_INT(ask_of(longer, KABI_MARK_REGION), 0, "MARK");
+	IS_INT(ask_of(next, KABI_MARK_REGION), 0, "MARK");
 	OK(host_has_live(host), "it is live");
-	IS_INT(ask_of(longer, KABI_PRESUSPEND) | ask_of(longer, KABI_POSTSUSPEND), 0, "suspended");
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "a shorter one");
+	IS_INT(ask_of(next, KABI_PRESUSPEND) | ask_of(next, KABI_POSTSUSPEND), 0, "suspended");
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error, 0, "a shorter one");
 	IS_INT(ask_of(LUID, KABI_DTR), 0, "is thrown away");
-	IS_INT(ask_of(longer, KABI_RESUME), 0, "and the long one is taken back:");
-	IS_INT(ask_of(longer, KABI_MARK_REGION), -ESRCH, "it has to tell all anew");
-	IS_INT(ctr_replay(longer, other), 0, "CTR, replayed");
-	IS_INT(ask_of(longer, KABI_RESUME) | ask_of(longer, KABI_MARK_REGION), 0, "it runs");
-	IS_INT(ask_of(longer, KABI_PRESUSPEND) | ask_of(longer, KABI_POSTSUSPEND) |
-		       ask_of(longer, KABI_DTR), 0, "it goes");
+	IS_INT(ask_of(next, KABI_RESUME), 0, "and the long one is taken back:");
+	IS_INT(ask_of(next, KABI_MARK_REGION), -ESRCH, "it has to tell all anew");
+	IS_INT(ctr_replay(next, longer), 0, "CTR, replayed");
+	IS_INT(ask_of(next, KABI_RESUME) | ask_of(next, KABI_MARK_REGION), 0, "it runs");
+	IS_INT(ask_of(next, KABI_PRESUSPEND) | ask_of(next, KABI_POSTSUSPEND) |
+		       ask_of(next, KABI_DTR), 0, "it goes");
 	loop_once(loop, 10);
 	IS_U64(host->mlog_count, 0, "nothing is left");
 	host_destroy(host);
@@ -339,33 +333,29 @@ static void all_end(struct host *host, uint64_t luid)
 }
 
 /* Whoever looks at the mirror now must not make the log run: no POSTSUSPEND would come any more. */
-static void test_reshape_restart(const char *len)
+static void test_reshape_restart(const char *other)
 {
 	const uint64_t next = LUID + 64;
-	char args[256], other[256];
-	struct host *host;
+	struct host *host = host_between(usual);
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	snprintf(other, sizeof(other), "%s clustered-disk %s 1024", len, log_path);
-	host = host_between(args);
 	if (!host)
 		return;
-	IS_INT(ask_until(LUID, KABI_STATUS_INFO, args), -EINVAL, "dmsetup status");
-	IS_INT(ask_until(LUID, KABI_GET_SYNC_COUNT, args), -EINVAL, "all of it");
+	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "dmsetup status");
+	IS_INT(ask_until(LUID, KABI_GET_SYNC_COUNT, usual), -EINVAL, "all of it");
 	/* It may have begun when nobody was there to ask: then the kernel replays by itself. */
-	IS_INT(ctr_replay(LUID, args) | ask_error(KABI_RESUME), 0, "a replay");
+	IS_INT(ctr_replay(LUID, usual) | ask_error(KABI_RESUME), 0, "a replay");
 	OK(!host_has_live(host), "nothing runs for that");
-	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "a table of %s sectors", len);
-	IS_INT(ask_until(LUID, KABI_STATUS_INFO, args), -EINVAL, "status of the old one");
+	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "its next table");
+	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "status of the old one");
 
 	close(kernel);		/* killed once more, before the new table is resumed */
 	host = host_start();
 	if (!host)
 		return;
-	IS_INT(ask_until(LUID, KABI_STATUS_INFO, args), -EINVAL, "it is known to a third one");
+	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "it is known to a third one");
 	IS_INT(ask_of(next, KABI_RESUME), 0, "the new one is resumed");
 	IS_INT(ask_until(next, KABI_MARK_REGION, other), 0, "and written");
-	IS_INT(ask_until(LUID, KABI_STATUS_INFO, args), -EINVAL, "status of the old one");
+	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "status of the old one");
 	IS_INT(ask_of(LUID, KABI_DTR), 0, "which goes");
 	OK(host_has_live(host), "the new one runs");
 	all_end(host, next);
@@ -376,18 +366,15 @@ static void test_stillborn(void)
 {
 	const uint64_t next = LUID + 64;
 	struct host *host = host_start();
-	char args[256], other[256];
 
 	if (!host)
 		return;
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
-	IS_INT(ctr_of("LVM-test", next, 3, args).error, 0, "a table whose loader is killed");
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME), 0, "the next");
+	IS_INT(ctr_of("LVM-test", next, 3, usual).error, 0, "a table whose loader is killed");
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error | ask_error(KABI_RESUME), 0, "the next");
 	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0, "suspended");
-	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "a longer one, where the first was");
+	IS_INT(ctr_of("LVM-test", next, 3, longer).error, 0, "a longer one, where the first was");
 	IS_U64(host->mlog[0]->ctr.region_count, 128, "the log has its shape");
-	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "its CTR is repeated");
+	IS_INT(ctr_of("LVM-test", next, 3, longer).error, 0, "its CTR is repeated");
 	IS_INT(ask_of(next, KABI_RESUME) | ask_of(LUID, KABI_DTR), 0, "it runs");
 	all_end(host, next);
 }
@@ -395,15 +382,11 @@ static void test_stillborn(void)
 /* The suspended table went while no cmirrord ran. Writers may be waiting for the next one. */
 static void test_address_of_retired(void)
 {
-	char args[256], other[256];
-	struct host *host;
+	struct host *host = host_between(usual);
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
-	host = host_between(args);
 	if (!host)
 		return;
-	IS_INT(ctr_of("LVM-test", LUID, 3, other).error, 0, "a longer table, where that one was");
+	IS_INT(ctr_of("LVM-test", LUID, 3, longer).error, 0, "a longer table, where that one was");
 	IS_INT(ask_error(KABI_GET_REGION_SIZE), 0, "is taken at the first try");
 	IS_INT(ask_error(KABI_RESUME), 0, "it is resumed");
 	OK(host_has_live(host) && host->mlog[0]->ctr.region_count == 128, "and runs as it is");
@@ -442,17 +425,14 @@ static void test_nothing_inherited(void)
 /* The change is called off: the old table is resumed, and that is no replay. */
 static void test_back_after_restart(void)
 {
-	struct host *host;
-	char args[256];
+	struct host *host = host_between(usual);
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	host = host_between(args);
 	if (!host)
 		return;
-	IS_INT(ask_until(LUID, KABI_STATUS_INFO, args), -EINVAL, "status");
+	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "status");
 	IS_INT(ask_error(KABI_RESUME), 0, "the old table is taken back");
 	IS_INT(ask_error(KABI_GET_RESYNC_WORK), -ESRCH, "its kernel wants work: so it runs");
-	IS_INT(ask_until(LUID, KABI_MARK_REGION, args), 0, "a write");
+	IS_INT(ask_until(LUID, KABI_MARK_REGION, usual), 0, "a write");
 	OK(host_has_live(host), "is one of a member");
 	all_end(host, LUID);
 }
@@ -461,16 +441,12 @@ static void test_back_after_restart(void)
 static void test_late_replay(bool is_taken_back)
 {
 	const uint64_t next = is_taken_back ? LUID : LUID + 64;
-	char args[256], other[256];
-	struct host *host;
+	struct host *host = host_suspended(usual);
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	snprintf(other, sizeof(other), "131072 clustered-disk %s 1024", log_path);
-	host = host_suspended(args);
 	if (!host)
 		return;
 	IS_INT(rest_begin(host->mlog[0]), 0, "for a change");
-	IS_INT(ctr_replay(LUID, args), 0, "a late replay");
+	IS_INT(ctr_replay(LUID, usual), 0, "a late replay");
 	IS_INT(ask_error(KABI_RESUME), 0, "with its RESUME");
 	IS_INT(ask_error(KABI_RESUME), 0, "one that is repeated after 15 s");
 	IS_INT(ask_error(KABI_FLUSH), 0, "and what the worker wanted");
@@ -479,7 +455,7 @@ static void test_late_replay(bool is_taken_back)
 	if (is_taken_back)
 		rest_end(host->mlog[0]);
 	else
-		IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "a longer table is taken");
+		IS_INT(ctr_of("LVM-test", next, 3, longer).error, 0, "a longer table is taken");
 	IS_INT(ask_of(next, KABI_RESUME), 0, "the next RESUME");
 	OK(host_has_live(host), "counts at once");
 	if (!is_taken_back)
@@ -490,18 +466,15 @@ static void test_late_replay(bool is_taken_back)
 /* `dmsetup resume` in the middle of a change. */
 static void test_resumed_by_hand(void)
 {
-	struct host *host;
-	char args[256];
+	struct host *host = host_suspended(usual);
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	host = host_suspended(args);
 	if (!host)
 		return;
 	IS_INT(rest_begin(host->mlog[0]), 0, "for a change");
 	IS_INT(ask_error(KABI_RESUME), 0, "but it is resumed");
 	IS_INT(ask_error(KABI_GET_RESYNC_WORK), -ESRCH, "its kernel wants work: so it runs");
 	IS_INT(ask_error(KABI_IN_SYNC), -ESRCH, "no other thread is told anything meanwhile");
-	IS_INT(ask_until(LUID, KABI_MARK_REGION, args), 0, "a write");
+	IS_INT(ask_until(LUID, KABI_MARK_REGION, usual), 0, "a write");
 	OK(host_has_live(host), "is one of a member");
 	IS_INT(rest_begin(host->mlog[0]), -EBUSY, "a log that runs is not called at rest");
 	all_end(host, LUID);
@@ -514,10 +487,8 @@ static void test_two_resumes(void)
 	uint32_t i, answer_count = 0;
 	struct host *host;
 	uint8_t buf[2048];
-	char args[256];
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	host = host_suspended(args);
+	host = host_suspended(usual);
 	if (!host)
 		return;
 	for (i = 0; i < 2; i++) {
@@ -563,25 +534,22 @@ static void test_damaged(void)
 static void test_suspend_unknown(void)
 {
 	const uint64_t next = LUID + 64;
-	char args[256], other[256];
 	struct host *host;
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	snprintf(other, sizeof(other), "64512 clustered-disk %s 1024", log_path);
 	if (!host_start())
 		return;
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME) |
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error | ask_error(KABI_RESUME) |
 		       ask_error(KABI_MARK_REGION), 0, "a mirror in use");
 	close(kernel);
 	host = host_start();
 	if (!host)
 		return;
 	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0, "suspended");
-	IS_INT(ask_until(LUID, KABI_STATUS_INFO, args), -EINVAL, "status");
+	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "status");
 	OK(host_has_live(host), "what it has left is not forgotten");
-	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "a table of another shape");
+	IS_INT(ctr_of("LVM-test", next, 3, shorter).error, 0, "a table of another shape");
 	IS_INT(ask_of(next, KABI_RESUME) | ask_of(LUID, KABI_DTR), 0, "takes its place");
-	IS_INT(ask_until(next, KABI_MARK_REGION, other), 0, "and is written");
+	IS_INT(ask_until(next, KABI_MARK_REGION, shorter), 0, "and is written");
 	all_end(host, next);
 }
 
@@ -589,7 +557,7 @@ static void test_suspend_unknown(void)
 static void test_end(bool has_table)
 {
 	struct kabi_req dtr = {.type = KABI_DTR};
-	char args[256], text[16] = "";
+	char text[16] = "";
 	struct host *host;
 	int pair[2];
 
@@ -599,8 +567,7 @@ static void test_end(bool has_table)
 	host = host_start();
 	if (!host)
 		return;
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "a table is loaded, not resumed");
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error, 0, "a table is loaded, not resumed");
 	if (!has_table)
 		IS_INT(ask(&dtr).error, 0, "and cleared");
 	loop_once(loop, 10);
@@ -639,12 +606,10 @@ static void test_elsewhere(void)
 {
 	struct kabi_req dtr = {.type = KABI_DTR};
 	struct host *host = host_start();
-	char args[256];
 
-	snprintf(args, sizeof(args), "65536 clustered-disk %s 1024", log_path);
 	if (!host)
 		return;
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "CTR");
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error, 0, "CTR");
 	IS_INT(ask_error(KABI_RESUME) | ask_error(KABI_MARK_REGION), 0, "a log in use");
 	close(kernel);		/* it crashes */
 	persist_remove(dir, "LVM-test");
@@ -652,12 +617,11 @@ static void test_elsewhere(void)
 	host = host_start();
 	if (!host)
 		return;
-	IS_INT(ctr_of("LVM-test", LUID, 3, args).error, 0, "CTR");
+	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error, 0, "CTR");
 	(void)ask_error(KABI_RESUME);
 	IS_INT(ask_error(KABI_MARK_REGION), -EIO, "of another machine: refused");
 	IS_INT(ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0, "suspended");
-	snprintf(args, sizeof(args), "131072 clustered-disk %s 1024", log_path);
-	IS_INT(ctr_of("LVM-test", LUID + 64, 3, args).error, 0, "it is in no longer table's way");
+	IS_INT(ctr_of("LVM-test", LUID + 64, 3, longer).error, 0, "it is in no longer table's way");
 	IS_INT(ask(&dtr).error, 0, "the old one goes");
 	all_end(host, LUID + 64);
 }
@@ -677,6 +641,9 @@ int main(void)
 	fd = open(file, O_RDWR | O_CREAT, 0600);
 	OK(fd >= 0 && !ftruncate(fd, 4 << 20) && realpath(file, log_path), "a log device");
 	close(fd);
+	snprintf(usual, sizeof(usual), "65536 clustered-disk %s 1024", log_path);
+	snprintf(longer, sizeof(longer), "131072 clustered-disk %s 1024", log_path);
+	snprintf(shorter, sizeof(shorter), "64512 clustered-disk %s 1024", log_path);
 	snprintf(file, sizeof(file), "%s/small", dir);
 	fd = open(file, O_RDWR | O_CREAT, 0600);
 	OK(fd >= 0 && !ftruncate(fd, 65536) && realpath(file, small_path), "a small one");
@@ -696,9 +663,9 @@ int main(void)
 		test_late_replay(true);
 		test_resumed_by_hand();
 		test_two_resumes();
-		test_reshape_restart("131072");
-		test_reshape_restart("64512");	/* its file in /run has the same length */
-		test_reshape_restart("65536");	/* only other extents, say */
+		test_reshape_restart(longer);
+		test_reshape_restart(shorter);	/* its file in /run has the same length */
+		test_reshape_restart(usual);	/* only other extents, say */
 		test_back_after_restart();
 		test_suspend_unknown();
 		test_damaged();
