@@ -9,7 +9,7 @@ set -u
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 export LVM_SUPPRESS_FD_WARNINGS=1
-for p in tools/cmlvm tools/cmirrorctl daemons/clvmd/clvmd daemons/cmirrord/cmirrord; do
+for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cmirrord/cmirrord; do
 	ln -s "$(realpath "$CM_TOP_BUILDDIR/$p")" "$dir/"
 done
 commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename
@@ -37,6 +37,22 @@ says 2 '^cmirrorctl: unknown option: -x$' cmirrorctl status -x
 says 2 '^cmirrorctl: unexpected argument: vg/x$' cmirrorctl log vg/x
 says 0 '^cmirrorctl [0-9]' cmirrorctl --version
 says 0 '^Usage: cmirrorctl' cmirrorctl -h
+
+dump=cmirror-logdump
+echo text > "$dir/short"
+yes | head -c 1M > "$dir/other"
+says 2 "^$dump: which command: show, verify" $dump
+says 2 "^$dump: unknown command: /dev/null\$" $dump /dev/null
+says 2 "^$dump: unrecognized option .*--bogus" $dump --bogus show x
+says 2 "^$dump: show: which device\$" $dump show
+says 2 "^$dump: compare: with which device\$" $dump compare a
+says 2 "^$dump: unexpected argument: b\$" $dump verify a b
+says 2 "^$dump: .*/cm-no-such-device" $dump show /cm-no-such-device
+says 2 "^$dump: .*/dev/null" $dump show /dev/null
+says 2 "^$dump: .*/short: 5 bytes are too few" $dump compare "$dir/other" "$dir/short"
+says 1 '/other: no header of a mirror log' $dump verify "$dir/other"
+says 0 "^$dump [0-9]" $dump --version
+says 0 "^Usage: $dump" $dump -h
 
 for d in clvmd cmirrord; do
 	says 2 "^$d: --log-level loud: must be err, warn, info or debug\$" $d --log-level loud

@@ -115,7 +115,7 @@ plant() {
 }
 planted() {
 	[ "$(on "$1" "dd if=$planted_disk bs=4k skip=$planted_block count=1 iflag=direct \
-		status=none | head -c 7")" = planted ]
+		status=none | head -c 7 | tr -d '\\0'")" = planted ]
 }
 
 # Everybody who is there writes to $1 (device) at once, $2 seconds, in areas of $3 blocks each:

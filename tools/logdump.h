@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * logdump.h - cmirror-logdump: what a log device says, read without a daemon.
+ *
+ * It reads what the next activation would, and judges it by the same rules (doc/disk-format.md,
+ * "Who is right"), but knows no table: whether the log fits its mirror it cannot tell.
+ * Any thread.
+ */
+#ifndef CM_TOOLS_LOGDUMP_H
+#define CM_TOOLS_LOGDUMP_H
+
+#include <stdio.h>
+
+#include "lib/format/disk.h"
+
+enum logdump_kind {
+	LOGDUMP_UNUSABLE,	/* no log, or one that does not tell who is right */
+	LOGDUMP_WIPED,		/* zeros where the header is */
+	LOGDUMP_NEW,		/* the kernel's header as LVM writes it: without a region count */
+	LOGDUMP_CLASSIC,	/* the kernel's header and bitmap */
+	LOGDUMP_CLUSTERED,	/* poisoned: superblock and pages */
+};
+
+/* One for each bitmap, and for the header or a superblock. */
+#define LOGDUMP_FAULTS_MAX	(DISK_SLOTS_MAX + 2)
+
+struct logdump {
+	enum logdump_kind kind;
+	uint64_t dev_bytes;
+	struct disk_sb sb;	/* CLUSTERED: the copy that counts; else zero */
+	/* Of no regions unless CLASSIC or CLUSTERED. A page that is not good has all bits set. */
+	struct bits oos;
+	struct bits marks[DISK_SLOTS_MAX];	/* of no regions unless the slot is running */
+	struct bits to_copy;			/* all of them together */
+	uint32_t page_count;			/* superblocks and bitmap pages that were checked */
+	uint32_t fault_count;
+	struct cm_errmsg fault[LOGDUMP_FAULTS_MAX];	/* what, where, and what comes of it */
+};
+
+struct logdump_dev {
+	uint64_t size_bytes;
+	/* DISK_PAGE_BYTES at byte @off, a multiple of them. Returns 0 or negative errno. */
+	int (*read)(void *ctx, uint64_t off, uint8_t *page);
+	void *ctx;
+};
+
+/*
+ * Read @dev into @dump, which logdump_free() ends. Whatever is wrong behind the first block is no
+ * error, but one of dump->fault.
+ *
+ * Returns 0; or, with @err and nothing to free: CM_E_DISK_SHORT (less than a block), -ENOMEM, the
+ * error of reading the first block.
+ */
+int logdump_read(const struct logdump_dev *dev, struct logdump *dump,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+void logdump_free(struct logdump *dump);
+
+/*
+ * For people; errors of @out are the caller's to ask. Of each set of regions the first @runs_max
+ * runs are named. Each returns whether all is well: no fault; for logdump_compare(), that both
+ * mean the same (not: have the same bytes) and neither has a fault.
+ */
+bool logdump_show(FILE *out, const struct logdump *dump, uint64_t runs_max);
+bool logdump_verify(FILE *out, const char *name, const struct logdump *dump);
+bool logdump_compare(FILE *out, const char *const name[2], const struct logdump dump[2],
+		     uint64_t runs_max);
+
+#endif
