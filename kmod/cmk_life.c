@@ -298,7 +298,7 @@ static int legs_set(struct cmk_log *log)
 
 static void refuse(struct cmk_log *log, int error)
 {
-	DMERR("%s: not started (%d): its writes fail; see cmirrord's messages, deactivate it",
+	DMERR("%s: not started (%d): its writes wait; see cmirrord's messages, deactivate it",
 	      log->uuid, error);
 	spin_lock_irq(&log->lock);
 	log->state = CMIRROR_REFUSED;

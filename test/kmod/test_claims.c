@@ -37,7 +37,6 @@ static void test_copy(struct kt *kt)
 	kt_oos(kt, CMIRROR_OP_CLEAR, 21);
 }
 
-/* A slow copy of one region: the claim cannot end, and loses what is not begun. */
 /* The regions from @lo to before @hi are out of sync, and the copy of each takes @delay_ms. */
 static void slow_copy_begin(struct kt *kt, uint32_t lo, uint32_t hi, uint32_t delay_ms)
 {
@@ -53,6 +52,7 @@ static void slow_copy_end(struct kt *kt, uint32_t lo, uint32_t hi)
 		kt_oos(kt, CMIRROR_OP_CLEAR, lo++);
 }
 
+/* A slow copy of one region: the claim cannot end, and loses what is not begun. */
 static void test_cut(struct kt *kt)
 {
 	const uint8_t out[1] = { 0x02 };
