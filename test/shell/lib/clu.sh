@@ -30,13 +30,14 @@ trap ct_cleanup EXIT
 )
 rm -f "$RIG_DIR"/ct.*
 
-# ct_start NODE OPTIONS...
+# ct_start NODE OPTIONS... Only the node writes to its ct.N: it appends where it last saw the end,
+# over whatever has come from outside since.
 ct_start() {
 	local n=$1
 	shift
 	on "$n" "rm -f /run/ct /run/ct.pid; mkfifo /run/ct"
-	echo "# start $*" >> "$RIG_DIR/ct.$n"
-	on "$n" "setsid /host/clutool -i /run/ct $* >> /host/ct.$n 2>&1 < /dev/null &
+	on "$n" "echo '# start $*' >> /host/ct.$n
+		setsid /host/clutool -i /run/ct $* >> /host/ct.$n 2>&1 < /dev/null &
 		echo \$! > /run/ct.pid"
 }
 
@@ -51,8 +52,8 @@ ct() {
 ct_restart() {
 	local n=$1
 	shift
-	echo "# start $*" >> "$RIG_DIR/ct.$n"
 	on "$n" "kill -9 \$(cat /run/ct.pid)
+		echo '# start $*' >> /host/ct.$n
 		setsid /host/clutool -i /run/ct $* >> /host/ct.$n 2>&1 < /dev/null &
 		echo \$! > /run/ct.pid"
 }
