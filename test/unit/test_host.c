@@ -301,21 +301,21 @@ static int ask_until(uint64_t luid, uint32_t type, const char *args)
 	return error;
 }
 
-static struct host *host_suspended(const char *args)
+static struct host *host_suspended(void)
 {
 	struct host *host = host_start();
 
 	if (host)
-		IS_INT(ctr_of("LVM-test", LUID, 3, args).error | ask_error(KABI_RESUME) |
+		IS_INT(ctr_of("LVM-test", LUID, 3, usual).error | ask_error(KABI_RESUME) |
 			       ask_error(KABI_PRESUSPEND) | ask_error(KABI_POSTSUSPEND), 0,
 		       "a mirror, suspended");
 	return host;
 }
 
 /* A mirror that is suspended for a change, and a cmirrord that has been killed since. */
-static struct host *host_between(const char *args)
+static struct host *host_between(void)
 {
-	if (!host_suspended(args))
+	if (!host_suspended())
 		return NULL;
 	close(kernel);
 	return host_start();
@@ -336,7 +336,7 @@ static void all_end(struct host *host, uint64_t luid)
 static void test_reshape_restart(const char *other)
 {
 	const uint64_t next = LUID + 64;
-	struct host *host = host_between(usual);
+	struct host *host = host_between();
 
 	if (!host)
 		return;
@@ -345,7 +345,7 @@ static void test_reshape_restart(const char *other)
 	/* It may have begun when nobody was there to ask: then the kernel replays by itself. */
 	IS_INT(ctr_replay(LUID, usual) | ask_error(KABI_RESUME), 0, "a replay");
 	OK(!host_has_live(host), "nothing runs for that");
-	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "its next table");
+	IS_INT(ctr_of("LVM-test", next, 3, other).error, 0, "its next table: %s", other);
 	IS_INT(ask_until(LUID, KABI_STATUS_INFO, usual), -EINVAL, "status of the old one");
 
 	close(kernel);		/* killed once more, before the new table is resumed */
@@ -382,7 +382,7 @@ static void test_stillborn(void)
 /* The suspended table went while no cmirrord ran. Writers may be waiting for the next one. */
 static void test_address_of_retired(void)
 {
-	struct host *host = host_between(usual);
+	struct host *host = host_between();
 
 	if (!host)
 		return;
@@ -425,7 +425,7 @@ static void test_nothing_inherited(void)
 /* The change is called off: the old table is resumed, and that is no replay. */
 static void test_back_after_restart(void)
 {
-	struct host *host = host_between(usual);
+	struct host *host = host_between();
 
 	if (!host)
 		return;
@@ -441,7 +441,7 @@ static void test_back_after_restart(void)
 static void test_late_replay(bool is_taken_back)
 {
 	const uint64_t next = is_taken_back ? LUID : LUID + 64;
-	struct host *host = host_suspended(usual);
+	struct host *host = host_suspended();
 
 	if (!host)
 		return;
@@ -466,7 +466,7 @@ static void test_late_replay(bool is_taken_back)
 /* `dmsetup resume` in the middle of a change. */
 static void test_resumed_by_hand(void)
 {
-	struct host *host = host_suspended(usual);
+	struct host *host = host_suspended();
 
 	if (!host)
 		return;
@@ -488,7 +488,7 @@ static void test_two_resumes(void)
 	struct host *host;
 	uint8_t buf[2048];
 
-	host = host_suspended(usual);
+	host = host_suspended();
 	if (!host)
 		return;
 	for (i = 0; i < 2; i++) {
