@@ -17,12 +17,14 @@ enum logdump_kind {
 	LOGDUMP_UNUSABLE,	/* no log, or one that does not tell who is right */
 	LOGDUMP_WIPED,		/* zeros where the header is */
 	LOGDUMP_NEW,		/* the kernel's header as LVM writes it: without a region count */
+	LOGDUMP_NEW_NOSYNC,	/* the same, and its bits say in sync */
 	LOGDUMP_CLASSIC,	/* the kernel's header and bitmap */
+	LOGDUMP_REIMPORT,	/* poisoned, and being written anew under that poison */
 	LOGDUMP_CLUSTERED,	/* poisoned: superblock and pages */
 };
 
-/* One for each bitmap, and for the header or a superblock. */
-#define LOGDUMP_FAULTS_MAX	(DISK_SLOTS_MAX + 2)
+/* One for each bitmap, each superblock, and the header. */
+#define LOGDUMP_FAULTS_MAX	(DISK_SLOTS_MAX + 4)
 
 struct logdump {
 	enum logdump_kind kind;

@@ -27,7 +27,9 @@ struct row {
 static const char *const formats[] = {
 	[LOGDUMP_UNUSABLE] = "none that can be used",
 	[LOGDUMP_WIPED] = "none: wiped, or never a log",
-	[LOGDUMP_NEW] = "the kernel's disk log, as LVM has made it; never activated",
+	[LOGDUMP_NEW] = "the kernel's disk log, new: all will be copied",
+	[LOGDUMP_NEW_NOSYNC] = "the kernel's disk log, new: begins in sync",
+	[LOGDUMP_REIMPORT] = "clustered, half written anew: all will be copied",
 	[LOGDUMP_CLASSIC] = "the kernel's disk log: deactivated cleanly, or used by stock lvm",
 	[LOGDUMP_CLUSTERED] = "clustered: active, or left by a crash",
 };
@@ -52,13 +54,20 @@ static void row_regions(struct row *row, const char *label, const struct bits *r
 }
 
 /* As in /etc/machine-id and `journalctl --list-boots`. */
-static const char *id_text(const uint8_t id[16], char text[33])
+static void id_text(const uint8_t id[16], char text[33])
 {
 	unsigned int i;
 
 	for (i = 0; i < 16; i++)
 		(void)snprintf(text + 2 * i, 3, "%02x", id[i]);
-	return text;
+}
+
+/* Two boot ids are no boot's: cml_member.c and cml_decide.c write them. */
+static const char *running_word(const char *boot)
+{
+	if (!boot[strspn(boot, "0")])
+		return "left with marks";
+	return boot[strspn(boot, "f")] ? "running" : "may be running";
 }
 
 static void row_slot(struct row *row, const struct logdump *dump, uint32_t nr)
@@ -71,9 +80,10 @@ static void row_slot(struct row *row, const struct logdump *dump, uint32_t nr)
 		row_set(row, label, "node %u, left cleanly", slot->nodeid);
 	if (slot->state != DISK_SLOT_RUNNING)
 		return;
-	row_set(row, label, "node %u, running, %" PRIu64 " marked\nmachine %s\nboot    %s",
-		slot->nodeid, bits_weight(&dump->marks[nr]), id_text(slot->machine_id, machine),
-		id_text(slot->boot_id, boot));
+	id_text(slot->machine_id, machine);
+	id_text(slot->boot_id, boot);
+	row_set(row, label, "node %u, %s, %" PRIu64 " marked\nmachine %s\nboot    %s",
+		slot->nodeid, running_word(boot), bits_weight(&dump->marks[nr]), machine, boot);
 	row->regions = &dump->marks[nr];
 }
 
@@ -98,7 +108,7 @@ static void rows_clustered(const struct logdump *dump, struct row *rows)
 		sb->state == DISK_SB_IMPORT ? ", its import has not ended" : "");
 	row_set(&rows[ROW_LEGS], "legs", "generation %u, hash %016" PRIx64, sb->gen, sb->legs_hash);
 	if (sb->flags & DISK_SB_F_NOSYNC)
-		row_set(&rows[ROW_NOSYNC], "nosync", "made with --nosync: never copied wholly");
+		row_set(&rows[ROW_NOSYNC], "nosync", "began without a header, taken as in sync");
 	if (sb->flags & DISK_SB_F_NO_FENCING)
 		row_set(&rows[ROW_FENCING], "fencing", "was off while this was written");
 	for (nr = 0; nr < sb->slot_count; nr++)
@@ -140,7 +150,7 @@ static bool run_next(const struct bits *set, const struct bits *but, uint64_t *l
 	if (!set)
 		return false;
 	for (*lo = bits_next_set(set, *hi); is_in(set, *lo) && is_in(but, *lo);)
-		*lo = bits_next_set(set, bits_next_zero(but, *lo));
+		*lo = bits_next_set(set, *lo + 1);
 	for (*hi = *lo; is_in(set, *hi) && !is_in(but, *hi);)
 		++*hi;
 	return *hi > *lo;
@@ -209,8 +219,8 @@ bool logdump_verify(FILE *out, const char *name, const struct logdump *dump)
 	if (dump->kind == LOGDUMP_CLUSTERED)
 		fprintf(out, "%s: good: the header and %u pages, each by its checksum\n", name,
 			dump->page_count);
-	else if (dump->kind == LOGDUMP_WIPED)
-		fprintf(out, "%s: nothing to verify: wiped, or never a log\n", name);
+	else if (dump->kind == LOGDUMP_WIPED || dump->kind == LOGDUMP_REIMPORT)
+		fprintf(out, "%s: nothing to verify; format: %s\n", name, formats[dump->kind]);
 	else
 		fprintf(out, "%s: good, as far as can be told: the kernel's disk log has no "
 			"checksum\n", name);

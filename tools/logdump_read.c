@@ -12,7 +12,8 @@
 struct front {
 	uint8_t block0[DISK_PAGE_BYTES];
 	uint8_t sb_page[2][DISK_PAGE_BYTES];
-	int sb_result[2];
+	int sb_unread[2];	/* 0, or the error of the device */
+	int sb_result[2];	/* that, or of decoding */
 	struct disk_sb sb[2];
 };
 
@@ -121,16 +122,17 @@ static int map_read(const struct logdump_dev *dev, const struct disk_geom *geom,
 	return 0;
 }
 
+/* The slots first: on a log in use a mark that is merged meanwhile would be found in neither. */
 static int maps_read(const struct logdump_dev *dev, const struct disk_geom *geom,
 		     struct logdump *dump)
 {
-	int r = map_read(dev, geom, DISK_AREA_OOS, &dump->oos, dump);
 	uint32_t slot;
+	int r = 0;
 
 	for (slot = 0; !r && slot < geom->slot_count; slot++)
 		if (dump->sb.slot[slot].state == DISK_SLOT_RUNNING)
 			r = map_read(dev, geom, slot, &dump->marks[slot], dump);
-	return r;
+	return r ? r : map_read(dev, geom, DISK_AREA_OOS, &dump->oos, dump);
 }
 
 /* NULL if @copy is one that the header stands for, else why not. */
@@ -154,6 +156,19 @@ static const char *copy_doubt(const struct front *front, uint32_t copy, uint64_t
 	return NULL;
 }
 
+/* Then every page is of the new epoch already, and none counts under the old poison. */
+static bool is_reimport(const struct front *front, uint32_t copy)
+{
+	const struct disk_sb *sb = &front->sb[copy];
+	struct disk_classic classic;
+
+	if (front->sb_result[copy] || front->sb_result[!copy] == CM_E_DISK_VERSION)
+		return false;
+	disk_classic_decode(front->block0, sb->uuid, &classic);
+	return classic.kind == DISK_CLASSIC_POISONED && sb->state == DISK_SB_IMPORT &&
+	       sb->epoch > classic.epoch;
+}
+
 static int clustered_read(const struct logdump_dev *dev, const struct front *front,
 			  struct logdump *dump)
 {
@@ -164,6 +179,10 @@ static int clustered_read(const struct logdump_dev *dev, const struct front *fro
 	struct disk_geom geom;
 	int r;
 
+	if (is_reimport(front, 0) || is_reimport(front, 1)) {
+		dump->kind = LOGDUMP_REIMPORT;
+		return 0;
+	}
 	/* A later version may have written the newer copy. */
 	if (doubt[best] || front->sb_result[!best] == CM_E_DISK_VERSION) {
 		cm_err_set(fault_add(dump), "no superblock to go by (copy 0: %s; copy 1: %s)",
@@ -171,7 +190,7 @@ static int clustered_read(const struct logdump_dev *dev, const struct front *fro
 		return 0;
 	}
 	/* Between the poison and the end of an import there is but one. */
-	if (doubt[!best] && sb->state != DISK_SB_IMPORT)
+	if (doubt[!best] && !front->sb_unread[!best] && sb->state != DISK_SB_IMPORT)
 		cm_err_set(fault_add(dump), "superblock copy %u: %s; the other one is enough",
 			   !best, doubt[!best]);
 	dump->kind = LOGDUMP_CLUSTERED;
@@ -197,11 +216,27 @@ static int front_read(const struct logdump_dev *dev, struct front *front)
 
 		*result = disk_geom_init(&least, dev->size_bytes, 1, 2, 1, NULL);
 		if (!*result)
-			*result = dev->read(dev->ctx, least.sb_off[i], front->sb_page[i]);
+			*result = front->sb_unread[i] =
+				dev->read(dev->ctx, least.sb_off[i], front->sb_page[i]);
 		if (!*result)
 			*result = disk_sb_decode(front->sb_page[i], &front->sb[i]);
 	}
 	return r;
+}
+
+/* Stock lvm wipes the header for --resync, and leaves what lies behind it. */
+static void wiped_read(const struct front *front, struct logdump *dump)
+{
+	uint32_t best = front->sb_result[0] ||
+			(!front->sb_result[1] && front->sb[1].seq > front->sb[0].seq);
+	const struct disk_slot *slot = front->sb[best].slot;
+	uint32_t i;
+
+	dump->kind = LOGDUMP_WIPED;
+	for (i = 0; !front->sb_result[best] && i < DISK_SLOTS_MAX && !dump->fault_count; i++)
+		if (slot[i].state == DISK_SLOT_RUNNING)
+			cm_err_set(fault_add(dump), "header: wiped while node %u had the mirror "
+				   "active; all will be copied", slot[i].nodeid);
 }
 
 static int body_read(const struct logdump_dev *dev, const struct front *front,
@@ -220,12 +255,25 @@ static int body_read(const struct logdump_dev *dev, const struct front *front,
 	if (r)
 		*fault_add(dump) = why;
 	else if (log.kind == DISK_LOG_NEW)
-		dump->kind = LOGDUMP_WIPED;
-	else if (classic.region_count == LVM_NEW_COUNT)
-		dump->kind = LOGDUMP_NEW;
+		wiped_read(front, dump);
+	else if (classic.region_count == LVM_NEW_COUNT)	/* it makes all bits alike */
+		dump->kind = front->block0[DISK_CLASSIC_BITS_OFF] ? LOGDUMP_NEW_NOSYNC :
+								    LOGDUMP_NEW;
 	else
 		return classic_read(dev, front, classic.region_count, dump);
 	return 0;
+}
+
+/* Whether they count or not: the preflight of an activation reads both. */
+static void unread_tell(const struct front *front, struct logdump *dump)
+{
+	uint32_t i;
+
+	for (i = 0; i < 2; i++)
+		if (front->sb_unread[i])
+			cm_err_set(fault_add(dump), "superblock copy %u: %s; the mirror is not "
+				   "activated until it can be read", i,
+				   cm_strerror(front->sb_unread[i]));
 }
 
 static int sum_make(struct logdump *dump)
@@ -260,6 +308,7 @@ int logdump_read(const struct logdump_dev *dev, struct logdump *dump, struct cm_
 	memset(dump, 0, sizeof(*dump));
 	dump->dev_bytes = dev->size_bytes;
 	r = body_read(dev, &front, dump);
+	unread_tell(&front, dump);
 	if (!r)
 		r = sum_make(dump);
 	if (r) {

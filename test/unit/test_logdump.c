@@ -147,6 +147,7 @@ static bool is_same(void)
 static void test_classic(void)
 {
 	struct disk_classic_le *header = (struct disk_classic_le *)image;
+	struct disk_sb sb = usual();
 
 	crashed();
 	classic_put(false, regions(39990, REGIONS));
@@ -154,13 +155,22 @@ static void test_classic(void)
 	unreadable_off = DISK_PAGE_BYTES;
 	is_read("its second block lost", LOGDUMP_CLASSIC, REGIONS - 24576, "block 1");
 	le64_set(&header->region_count, UINT64_MAX);
-	is_read("as LVM makes it", LOGDUMP_NEW, 0, NULL);
+	is_read("as LVM makes it for --nosync", LOGDUMP_NEW_NOSYNC, 0, NULL);
+	memset(header->bits, 0, sizeof(header->bits));
+	is_read("and otherwise", LOGDUMP_NEW, 0, NULL);
+	unreadable_off = geom.sb_off[1];
+	is_read("a superblock that is not read", LOGDUMP_NEW, 0, "not activated");
+	unreadable_off = NOWHERE;
 	le64_set(&header->region_count, DEV_BYTES * 8);
 	is_read("more bits than the device", LOGDUMP_UNUSABLE, 0, "4194304 regions");
 	le64_set(&header->region_count, UINT64_MAX - 1);
 	is_read("a count that wraps", LOGDUMP_UNUSABLE, 0, "regions");
 	memset(image, 0, DISK_CLASSIC_BITS_OFF);
-	is_read("wiped", LOGDUMP_WIPED, 0, NULL);
+	is_read("wiped under a node", LOGDUMP_WIPED, 0, "while node 11");
+	sb.seq++;
+	sb.slot[0].state = DISK_SLOT_CLEAN;
+	sb_put(1, sb);
+	is_read("wiped after it", LOGDUMP_WIPED, 0, NULL);
 	unreadable_off = 0;
 	IS_INT(read_into(dump), -EIO, "no header to be read");
 }
@@ -193,8 +203,8 @@ static void test_newer_copy(unsigned int copy)
 	sb.uuid[0]++;
 	sb_put(copy, sb);
 	is_read("or of another mirror", LOGDUMP_CLUSTERED, 25, "another mirror");
-	unreadable_off = geom.sb_off[!copy];
-	is_read("and then none", LOGDUMP_UNUSABLE, 0, "Input/output error");
+	image[geom.sb_off[!copy] + 99]++;
+	is_read("and then none", LOGDUMP_UNUSABLE, 0, "wrong checksum");
 }
 
 static void test_other_copy(void)
@@ -211,6 +221,12 @@ static void test_other_copy(void)
 	sb.state = DISK_SB_IMPORT;
 	sb_put(0, sb);
 	is_read("in an import it has not come yet", LOGDUMP_CLUSTERED, 25, NULL);
+	sb.epoch++;
+	sb_put(1, sb);
+	is_read("an import under an older poison", LOGDUMP_REIMPORT, 0, NULL);
+	crashed();
+	unreadable_off = geom.sb_off[0];
+	is_read("one copy cannot be read", LOGDUMP_CLUSTERED, 25, "not activated");
 }
 
 static void test_pages(void)
@@ -260,6 +276,14 @@ static void test_show(void)
 	       "slot 1       node 12, left cleanly\n"
 	       "to copy      25 of 40000 regions\n"
 	       "             32500-32524\n", "show");
+	sb.seq++;
+	sb.slot[0].boot_id[0] = 0;
+	sb_put(1, sb);
+	OK(strstr(shown(9), "node 11, left with marks, 20 marked"), "no boot id");
+	memset(sb.slot[0].boot_id, 0xff, 16);
+	sb_put(1, sb);
+	OK(strstr(shown(9), "node 11, may be running, 20 marked"), "a guess");
+
 	regions(REGIONS - 1, REGIONS);
 	for (i = 0; i < 24; i += 2)
 		bits_set(&map, 10000 + i);
@@ -296,6 +320,8 @@ static void test_compare(void)
 	classic_put(false, regions(32500, 32510));
 	OK(!is_same() && !strstr(text, "out of sync"), "the same regions in the two formats");
 	OK(strstr(text, "node 12, left cleanly\n  >          -\n"), "what only one of them has");
+	le64_set(&((struct disk_classic_le *)image)->region_count, 32505);
+	OK(!is_same() && strstr(text, "  only <     32505-32509\n"), "of two lengths");
 }
 
 int main(void)
