@@ -51,6 +51,12 @@ done
 for p in cmlvm cmirrorctl cmirror-logdump cmirrord clvmd; do
 	ok "$p is installed" test -x "$dest$sbindir/$p"
 done
+is 'no place is left to be filled in' \
+	"$(grep -rIE '@[a-zA-Z_]+@' "$dest" --exclude='*.[1-8]')" ''
+is 'no file knows of DESTDIR' "$(grep -rlF "$dest" "$dest"; find "$dest" -lname "$dest*")" ''
+while read -r program; do
+	ok "$program, which a unit runs, is there" test -x "$dest$program" -o "$program" = /bin/sh
+done < <(grep -rIhoP '^Exec(Start|Stop)\w*=[-+]?\K\S+' "$dest" | sort -u)
 out=$(do_make install)
 is 'installs again over itself' "$?" 0
 do_make uninstall > /dev/null
