@@ -69,10 +69,10 @@ check_handover() {
 	node=$(first_node)
 	check_stock "$vg" || return 1
 	for lv in $(on "$node" lvs --noheadings -o lv_full_name -S segtype=mirror "$vg"); do
-		on "$node" "lvchange -an $lv && /usr/sbin/lvchange -K -aey $lv &&
+		on "$node" "lvchange -an $lv && /usr/sbin/lvm lvchange -K -aey $lv &&
 			dd if=/dev/$lv of=/dev/null bs=4k count=1 iflag=direct status=none &&
 			dmsetup status $(get_dm "$lv") | grep -E ' A+ (3 disk \S+ A|1 core) *\$' &&
-			/usr/sbin/lvchange -an $lv" ||
+			/usr/sbin/lvm lvchange -an $lv" ||
 			check_say "stock lvm cannot take over $lv" || return 1
 	done
 }

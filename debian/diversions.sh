@@ -1,0 +1,47 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: GPL-2.0-only
+# lvm2's lvcreate and its siblings are links to lvm. While ours stand in their places they are kept
+# below $stock, out of everybody's PATH: under another name they would be no commands.
+#
+# dpkg does not know that /sbin is /usr/sbin, and lvm2 has the one in Debian 12 and the other
+# later. So both are diverted, each to a place of its own, and whichever holds a link is put back.
+commands='#COMMANDS#'
+folders='/sbin /usr/sbin'
+stock=/usr/lib/cmirror-diverted
+
+is_diverted() { [ "$(dpkg-divert --listpackage "$1")" = cmirror ]; }
+exists() { [ -e "$DPKG_ROOT$1" ] || [ -L "$DPKG_ROOT$1" ]; }
+
+# Copied, not moved: there is no moment without an lvchange. Harmless when it has been done.
+diversions_add() {
+	lvm2_files=$(dpkg-query -L lvm2 2> /dev/null) || true
+	for folder in $folders; do
+		mkdir -p "$DPKG_ROOT$stock$folder"
+		for command in $commands; do
+			path=$folder/$command
+			! is_diverted "$path" || continue
+			if exists "$path" && echo "$lvm2_files" | grep -qxF "$path"; then
+				cp -PT --remove-destination "$DPKG_ROOT$path" \
+					"$DPKG_ROOT$stock$path"
+			fi
+			dpkg-divert --quiet --package cmirror --no-rename --divert "$stock$path" \
+				--add "$path"
+		done
+	done
+}
+
+# Also of what diversions_add has left half done.
+diversions_remove() {
+	for folder in $folders; do
+		for command in $commands; do
+			path=$folder/$command
+			if exists "$stock$path"; then
+				mv -fT "$DPKG_ROOT$stock$path" "$DPKG_ROOT$path"
+			fi
+			is_diverted "$path" || continue
+			dpkg-divert --quiet --package cmirror --no-rename --divert "$stock$path" \
+				--remove "$path"
+		done
+	done
+	[ ! -d "$DPKG_ROOT$stock" ] || find "$DPKG_ROOT$stock" -depth -type d -empty -delete
+}
