@@ -107,6 +107,21 @@ start() {
 	node_wait "$1"
 }
 
+# With --systemd. shut_down N...: an orderly shutdown of these nodes, all at once; returns when they
+# are off. `start` then boots each with the root that it had. keep_root N: the same for a node that
+# is going to crash, with the root that it has now. booted N: returns when its boot has come to an
+# end; fails, and names them, if units have failed.
+shut_down() {
+	local n
+	# The node may be gone before it has answered.
+	on_each "$*" systemctl --no-block poweroff || true
+	for n; do wait_for 200 "end of node $n" node_gone "$n" || return; done
+}
+keep_root() { on "$1" /host/rig/node/keep-root; }
+booted() {
+	on "$1" systemctl -q is-system-running --wait || { on "$1" systemctl --failed; false; }
+}
+
 # alive N: does it run?
 alive() { node_lives "$1"; }
 

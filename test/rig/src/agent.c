@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * rig-agent ADDRESS SYSLOG: PID 1 of a node. Serves commands on the control link (wire.h), one
- * process per connection, and reaps what daemons leave behind. A command ends with its first
- * process: daemons it started may keep stdout open and live on. A client that goes away takes its
- * command's process group with it. What comes to /dev/log is appended to the file SYSLOG.
+ * rig-agent ADDRESS SYSLOG [SOCKET]: PID 1 of a node, or a service of its systemd.
+ * Serves commands on the control link (wire.h), one process per connection, and reaps what daemons
+ * leave behind. A command ends with its first process: daemons it started may keep stdout open and
+ * live on. A client that goes away takes its command's process group with it. What comes to SOCKET,
+ * /dev/log, is appended to the file SYSLOG.
  */
 #define _GNU_SOURCE
 #include "devlog.h"
@@ -310,13 +311,13 @@ int main(int argc, char **argv)
 {
 	struct pollfd p[3];
 
-	if (argc != 3) {
-		fputs("usage: rig-agent ADDRESS SYSLOG\n", stderr);
+	if (argc != 3 && argc != 4) {
+		fputs("usage: rig-agent ADDRESS SYSLOG [SOCKET]\n", stderr);
 		return 2;
 	}
 	p[0] = (struct pollfd){ .fd = listen_on(argv[1]), .events = POLLIN };
 	p[1] = (struct pollfd){ .fd = sigchld_fd(), .events = POLLIN };
-	p[2] = (struct pollfd){ .fd = devlog_open(), .events = POLLIN };
+	p[2] = (struct pollfd){ .fd = devlog_open(argv[3] ?: "/dev/log"), .events = POLLIN };
 	fprintf(stderr, "rig-agent: ready\n");
 	for (;;) {
 		poll(p, 3, -1);

@@ -14,13 +14,14 @@
 /* "<PRI>Mmm dd hh:mm:ss tag: text", as glibc's syslog(3) writes it. */
 #define PREFIX_BYTES 16
 
-int devlog_open(void)
+int devlog_open(const char *path)
 {
-	struct sockaddr_un a = { .sun_family = AF_UNIX, .sun_path = "/dev/log" };
+	struct sockaddr_un a = { .sun_family = AF_UNIX };
 	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
 	if (fd < 0)
 		return -1;
+	snprintf(a.sun_path, sizeof(a.sun_path), "%s", path);
 	unlink(a.sun_path);
 	if (bind(fd, (struct sockaddr *)&a, sizeof(a)) < 0) {
 		close(fd);
