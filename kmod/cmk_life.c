@@ -330,7 +330,7 @@ int cmk_resume(struct cmk_log *log)
 	if (log->state == CMIRROR_STOPPING) {	/* the suspend was killed */
 		r = cmk_postsuspend(log);
 		if (r)
-			return r;	/* stays so, its writes fail; the next suspend asks again */
+			return r;	/* stays so, its writes wait; the next suspend asks again */
 	}
 	spin_lock_irq(&log->lock);
 	forget(log);
