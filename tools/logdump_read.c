@@ -264,16 +264,21 @@ static int body_read(const struct logdump_dev *dev, const struct front *front,
 	return 0;
 }
 
-/* Whether they count or not: the preflight of an activation reads both. */
+/* Whether they count or not: an activation reads both, and can do without one if it knows who is
+ * right. */
 static void unread_tell(const struct front *front, struct logdump *dump)
 {
+	bool is_fatal = (front->sb_unread[0] && front->sb_unread[1]) ||
+			dump->kind == LOGDUMP_UNUSABLE || dump->kind == LOGDUMP_WIPED ||
+			dump->kind == LOGDUMP_REIMPORT;
 	uint32_t i;
 
 	for (i = 0; i < 2; i++)
 		if (front->sb_unread[i])
-			cm_err_set(fault_add(dump), "superblock copy %u: %s; the mirror is not "
-				   "activated until it can be read", i,
-				   cm_strerror(front->sb_unread[i]));
+			cm_err_set(fault_add(dump), "superblock copy %u: %s; %s", i,
+				   cm_strerror(front->sb_unread[i]),
+				   is_fatal ? "the mirror is not activated until it can be read" :
+					      "the next activation writes it anew");
 }
 
 static int sum_make(struct logdump *dump)

@@ -287,26 +287,53 @@ out:
 	return r;
 }
 
-/* The header before the superblocks, as disk_log_look() wants it. Its errors, or the read's errno.
+/* What cannot be read is zeros, which no superblock is. */
+static int page_read(int fd, uint64_t off, uint8_t *page)
+{
+	ssize_t got = pread(fd, page, DISK_PAGE_BYTES, (off_t)off);
+
+	if (got == DISK_PAGE_BYTES)
+		return 0;
+	memset(page, 0, DISK_PAGE_BYTES);
+	return got < 0 ? -errno : -EIO;
+}
+
+/* Does the founder know who is right without the other copy? As doubt() of cml_decide.c. */
+static bool is_one_copy_enough(const uint8_t *block0, const struct disk_log *log,
+			       const struct disk_geom *geom, const char *uuid)
+{
+	struct disk_classic classic;
+
+	if (log->kind != DISK_LOG_OURS)
+		return log->kind == DISK_LOG_CLASSIC;
+	disk_classic_decode(block0, uuid, &classic);
+	return !disk_sb_match(&log->sb, geom, uuid) && log->sb.epoch == classic.epoch &&
+	       log->sb.state != DISK_SB_CLEAN;
+}
+
+/*
+ * The header before the superblocks, as disk_log_look() wants it. Its errors, or the read's errno.
+ * One bad sector is what the second copy is for, and the activation's write is what mends it.
  */
 static int log_read(int fd, const struct disk_geom *geom, const char *uuid, struct disk_log *log,
 		    struct cm_errmsg *err)
 {
 	static _Thread_local uint8_t page[3][DISK_PAGE_BYTES] __attribute__((aligned(4096)));
-	const uint64_t off[3] = {0, geom->sb_off[0], geom->sb_off[1]};
-	unsigned int i;
-	ssize_t got;
-	int r;
+	const uint8_t *const sb_page[2] = {page[1], page[2]};
+	int unread[2], r = page_read(fd, 0, page[0]);
 
-	for (i = 0; i < 3; i++) {
-		got = pread(fd, page[i], sizeof(page[i]), (off_t)off[i]);
-		if (got == (ssize_t)sizeof(page[i]))
-			continue;
-		r = got < 0 ? -errno : -EIO;
-		cm_err_set(err, "cannot be read: %s", cm_strerror(r));
-		return r;
+	if (!r) {
+		unread[0] = page_read(fd, geom->sb_off[0], page[1]);
+		unread[1] = page_read(fd, geom->sb_off[1], page[2]);
+		r = unread[0] ? unread[0] : unread[1];
+		if (!r)
+			return disk_log_look(page[0], sb_page, uuid, log, err);
+		if (!(unread[0] && unread[1]) && !disk_log_look(page[0], sb_page, uuid, log, err) &&
+		    is_one_copy_enough(page[0], log, geom, uuid))
+			return 0;
 	}
-	return disk_log_look(page[0], (const uint8_t *const[]){page[1], page[2]}, uuid, log, err);
+	cm_err_set(err, "cannot be read: %s", cm_strerror(r));
+	return r;
 }
 
 /* What those who run the log have, this node must have, too. */

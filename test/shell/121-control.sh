@@ -3,21 +3,6 @@
 # The control socket: preflight says before an activation what would be refused, and why; legs,
 # quiesce; bad requests.
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
-ask() { # ask REQUEST: the whole answer
-	python3 - "$1" <<- 'EOF'
-		import socket, sys
-		s = socket.socket(socket.AF_UNIX)
-		s.connect("/run/cmirror/cmirrord.sock")
-		s.sendall(sys.argv[1].encode() + b"\n")
-		while data := s.recv(65536):
-		    sys.stdout.write(data.decode())
-	EOF
-}
-answers() { # answers REQUEST PATTERN: its first line
-	local line
-	line=$(ask "$1" | head -n 1)
-	[[ $line == $2 ]] || die "$1: \"$line\", not \"$2\""
-}
 disk log 4M
 disk small 16K
 disk leg0 16M

@@ -107,6 +107,22 @@ as_rebooted_undo() {
 	! mountpoint -q /proc/sys/kernel/random/boot_id || umount /proc/sys/kernel/random/boot_id
 }
 
+ask() { # ask REQUEST: the whole answer
+	python3 - "$1" <<- 'EOF'
+		import socket, sys
+		s = socket.socket(socket.AF_UNIX)
+		s.connect("/run/cmirror/cmirrord.sock")
+		s.sendall(sys.argv[1].encode() + b"\n")
+		while data := s.recv(65536):
+		    sys.stdout.write(data.decode())
+	EOF
+}
+answers() { # answers REQUEST PATTERN: its first line
+	local line
+	line=$(ask "$1" | head -n 1)
+	[[ $line == $2 ]] || die "$1: \"$line\", not \"$2\""
+}
+
 # daemon_stat KEY: a counter, or the sum of a counter over all logs.
 daemon_stat() { cmirrorctl stats | awk -F= -v k="$1" '$1 == k { s += $2 } END { print s + 0 }'; }
 
