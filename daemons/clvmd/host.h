@@ -46,7 +46,6 @@
 #define HOST_TIMEOUT_S 90u /* of one stage of an operation, when the caller names none */
 #define HOST_LOCK_TIMEOUT_S	60u
 #define HOST_TICK_MS		500u
-#define HOST_REPAIR_DELAY_S	30u	/* when the configuration says nothing */
 #define HOST_LOCK_BYTES		24	/* "op:" and 16 hex digits */
 
 enum op_state {

@@ -15,6 +15,7 @@
 #include "daemons/clvmd/host.h"
 #include "daemons/clvmd/leave.h"
 #include "daemons/clvmd/work.h"
+#include "lib/daemon/conf.h"
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/paths.h"
@@ -111,7 +112,7 @@ static void conf_take(struct host *h)
 	FILE *file = fopen(CM_CONF_FILE, "re");
 	size_t len;
 
-	h->repair_delay_s = HOST_REPAIR_DELAY_S;
+	h->repair_delay_s = CONF_REPAIR_DELAY_S;
 	if (!file)
 		return;
 	len = fread(text, 1, sizeof(text) - 1, file);
@@ -122,7 +123,7 @@ static void conf_take(struct host *h)
 		return;
 	h->allow_no_fencing = dm_config_find_int(tree->root, "allow_no_fencing", 0) == 1;
 	h->repair_delay_s = (uint32_t)dm_config_find_int(tree->root, "repair_delay",
-							 HOST_REPAIR_DELAY_S);
+							 CONF_REPAIR_DELAY_S);
 	dm_config_destroy(tree);
 }
 

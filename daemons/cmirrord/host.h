@@ -27,7 +27,6 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "daemons/cmirrord/conf.h"
 #include "daemons/cmirrord/holder.h"
 #include "daemons/cmirrord/identity.h"
 #include "daemons/cmirrord/outside.h"
@@ -35,6 +34,7 @@
 #include "daemons/cmirrord/registry.h"
 #include "lib/cluster/clu.h"
 #include "lib/core/cmn.h"
+#include "lib/daemon/conf.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/helper.h"
 #include "lib/daemon/loop.h"

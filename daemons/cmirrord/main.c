@@ -17,12 +17,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemons/cmirrord/conf.h"
 #include "daemons/cmirrord/dmtab.h"
-#include "daemons/cmirrord/host.h"
 #include "daemons/cmirrord/holder.h"
+#include "daemons/cmirrord/host.h"
 #include "daemons/cmirrord/places.h"
 #include "lib/cluster/clu_hub.h"
+#include "lib/daemon/conf.h"
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/memlock.h"

@@ -10,7 +10,7 @@ int clvmd_main(int argc, char **argv);
 #include "daemons/clvmd/main.c"
 #undef main
 
-#include "daemons/cmirrord/conf.h"
+#include "lib/daemon/conf.h"
 #include "test/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

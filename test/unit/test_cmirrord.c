@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemons/cmirrord/conf.h"
 #include "daemons/cmirrord/dmtab.h"
 #include "daemons/cmirrord/identity.h"
 #include "daemons/cmirrord/persist.h"
 #include "daemons/cmirrord/registry.h"
+#include "lib/daemon/conf.h"
 #include "test/lib/tap.h"
 
 static const struct log_type type_disk = {.word = "clustered-disk"};
@@ -218,6 +218,7 @@ static void test_conf(void)
 		"daemon_return_timeout = -1\n", "self_fence = \"sleep\"\n", "self_fence\n", "=\n",
 		"client = \"kmod\"\n", "client = 1\n", "repair_delay = \"5\"\n",
 	};
+	char words[CONF_WORDS_BYTES];
 	struct cm_errmsg err;
 	struct conf conf;
 	unsigned int i;
@@ -240,6 +241,12 @@ static void test_conf(void)
 	   !conf.daemon_return_timeout_module_s &&
 	   conf.self_fence == CONF_FENCE_LOG, "as written");
 	IS_INT(conf_try("repair_delay = 8\n", &conf, &err), 0, "clvmd's key is known");
+	conf_words(&conf, words);
+	IS_STR(words, "allow_no_fencing=0 daemon_return_timeout=default self_fence=reboot "
+	       "repair_delay=8", "in words");
+	IS_INT(conf_try("daemon_return_timeout = 60\n", &conf, &err), 0, "60 for the module too");
+	conf_words(&conf, words);
+	OK(strstr(words, "timeout=60 "), "is not the default: %s", words);
 	for (i = 0; i < CM_ARRAY_COUNT(bad); i++) {
 		err.text[0] = 0;
 		IS_INT(conf_try(bad[i], &conf, &err), -EINVAL, "refused: %s", bad[i]);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "daemons/cmirrord/conf.h"
+#include "lib/daemon/conf.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <libdevmapper.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -24,7 +25,21 @@ void conf_defaults(struct conf *conf)
 {
 	*conf = (struct conf){.daemon_return_timeout_s = 60,
 			      .daemon_return_timeout_module_s = 300,
-			      .self_fence = CONF_FENCE_REBOOT};
+			      .self_fence = CONF_FENCE_REBOOT,
+			      .repair_delay_s = CONF_REPAIR_DELAY_S};
+}
+
+void conf_words(const struct conf *conf, char words[CONF_WORDS_BYTES])
+{
+	static const char *const fence[] = {"reboot", "panic", "log"};
+	char timeout[16] = "default";
+
+	if (conf->daemon_return_timeout_s == conf->daemon_return_timeout_module_s)
+		(void)snprintf(timeout, sizeof(timeout), "%u", conf->daemon_return_timeout_s);
+	(void)snprintf(words, CONF_WORDS_BYTES,
+		       "allow_no_fencing=%d daemon_return_timeout=%s self_fence=%s repair_delay=%u",
+		       conf->allow_no_fencing, timeout, fence[conf->self_fence],
+		       conf->repair_delay_s);
 }
 
 int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err)
@@ -125,8 +140,12 @@ static int node_apply(const struct dm_config_node *node, struct conf *conf, stru
 		return fence_apply(node->v, conf, err);
 	if (!strcmp(node->key, "client"))
 		return client_apply(node->v, conf, err);
-	if (!strcmp(node->key, "repair_delay"))	/* clvmd's */
-		return number_apply(node, 86400, &number, err);
+	if (!strcmp(node->key, "repair_delay")) {	/* clvmd's */
+		r = number_apply(node, 86400, &number, err);
+		if (!r)
+			conf->repair_delay_s = (uint32_t)number;
+		return r;
+	}
 	if (!strcmp(node->key, "clvmd"))
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,

@@ -3,14 +3,17 @@
  * conf.h - configuration file: lines `key = value` in LVM's own syntax (libdevmapper parses it).
  * Read once at start; a missing file means the defaults.
  */
-#ifndef CM_CMIRRORD_CONF_H
-#define CM_CMIRRORD_CONF_H
+#ifndef CM_DAEMON_CONF_H
+#define CM_DAEMON_CONF_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
 #include "base/assert.h"
 #include "base/err.h"
+
+#define CONF_REPAIR_DELAY_S	30u
+#define CONF_WORDS_BYTES	128u
 
 /* What this node does when its state is stale while its kernel writes. */
 enum conf_self_fence {
@@ -32,6 +35,7 @@ struct conf {
 	uint32_t daemon_return_timeout_s, daemon_return_timeout_module_s;
 	enum conf_client client;		/* client = "auto" | "module" | "connector" */
 	enum conf_self_fence self_fence;	/* self_fence = "reboot" | "panic" | "log" */
+	uint32_t repair_delay_s;		/* repair_delay = seconds, 0 = never */
 };
 
 void conf_defaults(struct conf *conf);
@@ -43,5 +47,8 @@ void conf_defaults(struct conf *conf);
  * clvmd's keys are known.
  */
 int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* What is to be the same on all nodes, as words key=value with a blank between them. */
+void conf_words(const struct conf *conf, char words[CONF_WORDS_BYTES]);
 
 #endif
