@@ -29,11 +29,12 @@ static void put_name(struct buf_wr *wr, const struct cvw_msg *msg)
 
 size_t cvw_encode(const struct cvw_msg *msg, uint8_t *buf)
 {
+	bool has_about = msg->type == CVW_HELLO && *msg->text;
 	struct buf_wr wr;
 
 	wr_init(&wr, buf, CVW_MSG_MAX);
 	wr_u32(&wr, CVW_MAGIC);
-	wr_u8(&wr, CVW_VERSION);
+	wr_u8(&wr, has_about && CVW_VERSION < CVW_HELLO_ABOUT ? CVW_HELLO_ABOUT : CVW_VERSION);
 	wr_u8(&wr, msg->type);
 	wr_u16(&wr, 0);
 	wr_u64(&wr, msg->op);
@@ -41,6 +42,8 @@ size_t cvw_encode(const struct cvw_msg *msg, uint8_t *buf)
 	case CVW_HELLO:
 		wr_u16(&wr, msg->proto_min);
 		wr_u16(&wr, msg->proto_max);
+		if (has_about)
+			put_str(&wr, msg->text, sizeof(msg->text));
 		break;
 	case CVW_OP:
 		wr_u32(&wr, msg->target);
@@ -170,8 +173,12 @@ int cvw_decode(const uint8_t *buf, size_t len_bytes, struct cvw_msg *msg)
 		return CM_E_WIRE_SHORT;
 	if (!is_valid)
 		return CM_E_WIRE_FIELD;
-	if (rd_left(&rd) && version == CVW_VERSION)
+	if (got.type == CVW_HELLO && version >= CVW_HELLO_ABOUT) {
+		if (!get_str(&rd, got.text, sizeof(got.text), true) || rd_failed(&rd))
+			memset(got.text, 0, sizeof(got.text));
+	} else if (rd_left(&rd)) {
 		return CM_E_WIRE_LEN;
+	}
 	*msg = got;
 	return 0;
 }

@@ -10,6 +10,11 @@
  *and bytes without a NUL. HELLO is decoded whatever the version in the header, so that two nodes
  *can tell each other what they speak.
  *
+ * A HELLO whose header says CVW_HELLO_ABOUT or more goes on with a text about its sender: words
+ * key=value, for people; nothing is decided by them. It is sent so because the first release passes
+ * over what follows the HELLO of a later version, and refuses it in one of its own. What is no such
+ * text is passed over likewise.
+ *
  * Pure: no I/O, no allocation. Any thread.
  */
 #ifndef CM_CLVMD_CVW_H
@@ -29,6 +34,7 @@
  * 1, and the header says 1. */
 #define CVW_PROTO_CHANGE 2u
 #define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_CHANGE ? CVW_VERSION : CVW_PROTO_CHANGE)
+#define CVW_HELLO_ABOUT	2u
 #define CVW_HDR_BYTES	16u
 #define CVW_MSG_MAX	1024u
 #define CVW_NAME_BYTES	128u		/* VG or LV name with its NUL */
@@ -36,7 +42,7 @@
 #define CVW_TEXT_BYTES	480u
 
 enum cvw_type {
-	CVW_HELLO = 1,	/* u16 proto_min, u16 proto_max: every node, first in every view */
+	CVW_HELLO = 1,	/* u16 proto_min, u16 proto_max, text or not: first in every view */
 	CVW_OP,		/* u32 target, u8 verb, u8 flags, u32 timeout_s, vg, lv, dm_uuid: prepare */
 	CVW_READY,	/* i32 code, text: prepared, or cannot */
 	CVW_GO,		/* do it */

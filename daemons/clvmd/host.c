@@ -33,6 +33,7 @@ static void send_hello(struct host *h)
 			       .proto_min = CVW_VERSION,
 			       .proto_max = CVW_PROTO_MAX };
 
+	memcpy(msg.text, h->about, sizeof(msg.text));
 	host_send(h, &msg);
 	h->is_hello_due = false;
 }
@@ -295,7 +296,7 @@ static void on_view(void *ctx, const struct clu_view *view)
 	lg_info("view %llu: %u nodes%s", (unsigned long long)view->nr, view->member_count,
 		view->quorate ? "" : ", no quorum");
 	h->is_hello_due = true;
-	h->announced = 0;
+	h->announced = h->peer_count = 0;
 	h->refused[0] = h->no_change[0] = '\0';
 	repair_view(h);
 	forget_departed(h);
@@ -305,8 +306,24 @@ static void on_view(void *ctx, const struct clu_view *view)
 	child_order(&h->watch, "look");
 }
 
+static void peer_note(struct host *h, uint32_t from, const struct cvw_msg *msg)
+{
+	uint32_t i = 0;
+
+	while (i < h->peer_count && h->peer[i].nodeid != from)
+		i++;
+	if (i == HOST_NODES_MAX)
+		return;
+	h->peer_count += i == h->peer_count;
+	h->peer[i].nodeid = from;
+	h->peer[i].proto_min = msg->proto_min;
+	h->peer[i].proto_max = msg->proto_max;
+	memcpy(h->peer[i].about, msg->text, sizeof(h->peer[i].about));
+}
+
 static void on_hello(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
+	peer_note(h, from, msg);
 	if (msg->proto_max < CVW_PROTO_CHANGE)
 		(void)snprintf(h->no_change, sizeof(h->no_change),
 			       "clvmd on %.100s is of an older release, which cannot change a "

@@ -180,6 +180,12 @@ struct sweep {			/* free when it has no vg */
 	uint64_t at_ms;			/* 0 = not fixed yet */
 };
 
+struct peer {			/* a member that has said HELLO in this view */
+	uint32_t nodeid;
+	uint16_t proto_min, proto_max;
+	char about[CVW_TEXT_BYTES];	/* "" of a release that does not tell */
+};
+
 struct host {
 	struct loop *loop;
 	struct clu *clu;
@@ -192,6 +198,9 @@ struct host {
 	bool has_view;
 	uint32_t announced;		/* mirrors announced in this view; HOST_MIRRORS_MAX = all */
 	bool is_hello_due;
+	char about[CVW_TEXT_BYTES];	/* for our HELLO: about.h */
+	uint32_t peer_count;
+	struct peer peer[HOST_NODES_MAX];
 	char refused[320];	/* why this node can do nothing together with the others; "" */
 	char no_change[320];	/* why no mirror can be changed while it is active; "" */
 	struct op op[HOST_OPS_MAX];

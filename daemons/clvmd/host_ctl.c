@@ -285,6 +285,21 @@ static void on_status(struct host *h, struct ctl_conn *conn)
 	ctl_end(conn);
 }
 
+static void on_peers(struct host *h, struct ctl_conn *conn)
+{
+	ctl_ok(conn);
+	for (const struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++) {
+		if (peer > h->peer)
+			ctl_next_object(conn);
+		ctl_put(conn, "peer", "%u", peer->nodeid);
+		ctl_put(conn, "name", "%s", clu_node_name(h->clu, peer->nodeid));
+		ctl_put(conn, "protocol_min", "%u", peer->proto_min);
+		ctl_put(conn, "protocol_max", "%u", peer->proto_max);
+		ctl_put(conn, "about", "%s", peer->about);
+	}
+	ctl_end(conn);
+}
+
 static void on_monitor(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	const char *vg = ctl_req_get(req, "vg"), *lv = ctl_req_get(req, "lv");
@@ -317,6 +332,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		on_status(h, conn);
 		return;
 	}
+	if (!strcmp(req->verb, "peers")) {
+		on_peers(h, conn);
+		return;
+	}
 	if (!strcmp(req->verb, "monitor")) {
 		on_monitor(h, conn, req);
 		return;
@@ -327,6 +346,6 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 			return;
 		}
 	}
-	refuse(conn, -EOPNOTSUPP,
-	       "unknown request: activate, deactivate, refresh, initlog, change, monitor, status");
+	refuse(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
+	       "change, monitor, peers, status");
 }

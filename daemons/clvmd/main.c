@@ -12,6 +12,7 @@
 
 #include <libdevmapper.h>
 
+#include "daemons/clvmd/about.h"
 #include "daemons/clvmd/host.h"
 #include "daemons/clvmd/leave.h"
 #include "daemons/clvmd/work.h"
@@ -234,6 +235,7 @@ static int daemon_run(struct options *o)
 		goto fail;
 	host.provider = o->provider;
 	conf_take(&host);
+	about_make(CM_CONF_FILE, "/etc/machine-id", host.about);
 	r = start(&host, &err);
 	if (r)
 		goto fail_lg;

@@ -73,6 +73,27 @@ static void golden(void)
 	IS_INT(cvw_decode(buf, sizeof(done), &m), CM_E_WIRE_VERSION, "DONE of a later version");
 }
 
+/* The first 20 bytes are a HELLO of a later version, whose rest the first release passes over. */
+static void hello_about(void)
+{
+	static const uint8_t bytes[] = {
+		'c', 'M', 'c', 'v', 2, CVW_HELLO, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 3, 0,
+		3, 0, 'a', '=', 'b',
+	};
+	struct cvw_msg m = sample(CVW_HELLO), plain = m, got;
+	uint8_t buf[CVW_MSG_MAX] = { 0 };
+
+	text_set(m.text, sizeof(m.text), "a=b");
+	IS_U64(cvw_encode(&m, buf), sizeof(bytes), "length of HELLO with a text");
+	IS_MEM(buf, bytes, sizeof(bytes), "HELLO with a text");
+	OK(!cvw_decode(buf, sizeof(bytes), &got) && !strcmp(got.text, "a=b"), "comes back");
+	OK(!cvw_decode(buf, sizeof(bytes) + 1, &got) && !strcmp(got.text, "a=b"), "also with more");
+	OK(!cvw_decode(buf, sizeof(bytes) - 1, &got) && !*got.text, "half a text is none");
+	buf[sizeof(bytes) - 1] = '\033';
+	IS_INT(cvw_decode(buf, sizeof(bytes), &got), 0, "nor is one with a control character");
+	IS_MEM(&got, &plain, sizeof(got), "and the protocols are heard all the same");
+}
+
 static void round_trips(void)
 {
 	for (uint8_t type = CVW_HELLO; type < CVW_TYPE_END; type++) {
@@ -170,6 +191,7 @@ int main(void)
 	char uuid[39];
 
 	golden();
+	hello_about();
 	round_trips();
 	ranges();
 	sweeps();
