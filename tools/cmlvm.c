@@ -47,7 +47,7 @@ static void usage_print(FILE *out)
 	      "  " LVM_PATH "\n"
 	      "  -h, --help       this text\n"
 	      "  -V, --version    the version\n"
-	      "See cmirror(7).\n",
+	      "See cmlvm(8) and cmirror(7).\n",
 	      out);
 }
 
