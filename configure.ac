@@ -14,6 +14,7 @@ AC_CONFIG_FILES([make.tmpl Makefile
 	lib/daemon/Makefile
 	lib/mirror/Makefile
 	lib/locking/Makefile
+	lib/report/Makefile
 	daemons/cmirrord/Makefile
 	daemons/clvmd/Makefile
 	tools/Makefile

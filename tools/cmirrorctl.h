@@ -10,34 +10,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "base/assert.h"
-#include "base/err.h"
-
-struct pair {
-	char *key, *value;
-};
-
-/* An object of a reply; its kind is the key of its first pair. */
-struct object {
-	size_t count;
-	struct pair *pair;
-};
-
-struct reply {
-	size_t count;
-	struct object *object;
-	bool is_open;		/* the last object takes more pairs */
-};
-
-/* ---- cmirrorctl_reply.c ---- */
-
-/* Ask a daemon and append its objects to @reply. Arguments and errors of ctl_client_call(). */
-int reply_ask(struct reply *reply, const char *path, const char *request, int timeout_s,
-	      struct cm_errmsg *err) CM_MUST_CHECK;
-void reply_free(struct reply *reply);
-/* First value of @key, or "". */
-const char *object_get(const struct object *object, const char *key);
-bool object_is(const struct object *object, const char *kind);
+#include "lib/report/reply.h"
 
 /* ---- cmirrorctl_name.c ---- */
 

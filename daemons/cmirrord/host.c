@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "lib/daemon/lg.h"
@@ -63,6 +64,7 @@ int host_create(const struct host_config *config, struct host **out, struct cm_e
 	host->loop = config->loop;
 	host->conf = *config->conf;
 	host->id = id;
+	host->life = (uint64_t)time(NULL) << 22 | (uint64_t)getpid();
 	host->is_local = !strcmp(config->provider, "local");
 	host->may_reboot = !strcmp(config->provider, "corosync");
 	host->kch_ops = config->kch_ops;
@@ -365,6 +367,8 @@ static void view_came(void *ctx, const struct clu_view *view)
 		lg_info("view %llu: %u members, %s, %s", (unsigned long long)view->nr,
 			view->member_count, view->quorate ? "quorate" : "no quorum",
 			view->usable ? "usable" : "not usable");
+	if (view->nr != host->view.nr)
+		notice_view_ends(&host->notices, host->view.member, host->view.member_count);
 	host->view = *view;
 	host_view_changed(host);
 }

@@ -8,6 +8,7 @@
  *	host_kernel.c	requests of the kernel: which instance, what the host answers itself
  *	host_kmod.c	instances of the module dm-log-cmirror
  *	host_ctl.c	control socket; host_show.c what status, stats and dump print
+ *	host_admin.c	its verbs map, throttle and suspect
  *	mlog.c		the log types clustered-disk and clustered-core: CTR to DTR
  *	rest.c		a log stays at rest while its mirror is changed
  *	retire.c	suspended tables that nobody may need any more
@@ -29,6 +30,7 @@
 #include "base/err.h"
 #include "daemons/cmirrord/holder.h"
 #include "daemons/cmirrord/identity.h"
+#include "daemons/cmirrord/notice.h"
 #include "daemons/cmirrord/outside.h"
 #include "daemons/cmirrord/persist.h"
 #include "daemons/cmirrord/registry.h"
@@ -63,6 +65,7 @@ struct mlog {
 	uint32_t inst_count;
 	bool has_run;			/* a RESUME of it was answered, by us or before */
 	bool must_rescan;		/* a RESUME was answered: the legs may be others */
+	struct notice_resync resync;
 };
 
 /* What came of an effect at once, kept until the step has ended. */
@@ -122,6 +125,8 @@ struct host {
 	uint32_t orphan_left;		/* running instances that have not come back */
 	char run_dir[128];
 	uint32_t preflight_count;
+	uint64_t life;			/* no other process has this number; not 0 */
+	struct notices notices;
 };
 
 struct host_config {
@@ -192,11 +197,14 @@ void host_kmod_look(struct host *host, uint64_t luid);
 void host_kmod_push(struct host *host, const struct cmn_effect *fx);
 void host_kmod_reply(struct host *host, const struct cmn_effect *fx);
 
-/* ---- host_ctl.c, host_show.c ---- */
+/* ---- host_ctl.c, host_admin.c, host_show.c ---- */
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req);
+void host_admin(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req);
 /* Not @asks_kernel: the module is not asked how many marks it has. */
 void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid,
 		      bool asks_kernel);
+/* All that lib/report reads. With life= of this process, the events after number after=. */
+void host_show_report(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 void host_show_stats(struct host *host, struct ctl_conn *conn, const char *uuid);
 void host_show_dump(struct host *host, struct ctl_conn *conn, const char *uuid);
 

@@ -33,6 +33,12 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		verb_rest(host, conn, req);
 	} else if (!strcmp(req->verb, "log")) {
 		verb_log(conn);
+	} else if (!strcmp(req->verb, "map") || !strcmp(req->verb, "throttle") ||
+		   !strcmp(req->verb, "suspect")) {
+		if (mlog_named(host, conn, req))
+			host_admin(mlog_find(host, uuid), conn, req);
+	} else if (!strcmp(req->verb, "report")) {
+		host_show_report(host, conn, req);
 	} else if (uuid && !mlog_named(host, conn, req)) {
 		/* it has answered */
 	} else if (!strcmp(req->verb, "status")) {
@@ -45,7 +51,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		host_show_dump(host, conn, uuid);
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
-			  "dump, log, preflight, legs, quiesce, rest", req->verb);
+			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
+			  "rest", req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);

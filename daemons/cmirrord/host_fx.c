@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/reboot.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "lib/daemon/lg.h"
@@ -22,6 +23,7 @@ static void do_own(struct host *host, const struct cmn_effect *fx);
 static void do_prove_dead(struct host *host, const struct cmn_effect *fx);
 static void do_kill_node(struct host *host, const struct cmn_effect *fx);
 static void do_journal(struct host *host, const struct cmn_effect *fx);
+static void do_notice(struct host *host, const struct cmn_effect *fx);
 
 void host_emit(void *ctx, const struct cmn_effect *fx)
 {
@@ -67,6 +69,9 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		break;
 	case CMN_FX_JOURNAL:
 		do_journal(host, fx);
+		break;
+	case CMN_FX_NOTICE:
+		do_notice(host, fx);
 		break;
 	}
 }
@@ -153,6 +158,14 @@ static void do_journal(struct host *host, const struct cmn_effect *fx)
 {
 	lg_line((enum lg_level)fx->level, fx->log ? mlog_of(host, fx->log)->subject : NULL, "%s",
 		fx->text);
+}
+
+static void do_notice(struct host *host, const struct cmn_effect *fx)
+{
+	struct notice_now now = {loop_now_ms(host->loop), (uint64_t)time(NULL), host->view.nr};
+	struct mlog *mlog = mlog_of(host, fx->log);
+
+	notice_take(&host->notices, &mlog->resync, mlog->uuid, fx, &now);
 }
 
 /* ---- self-fence ---- */

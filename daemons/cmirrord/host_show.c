@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * host_show.c - status, stats and dump. The keys are an interface: cmirrorctl, clvmd and tests read
- * them.
+ * host_show.c - status, report, stats and dump. The keys are an interface: lib/report, clvmd and
+ * tests read them.
  */
 #include "daemons/cmirrord/host.h"
 
@@ -12,6 +12,7 @@
 static struct cml_status show;
 
 static void show_node(struct host *host, struct ctl_conn *conn);
+static void show_peers(struct host *host, struct ctl_conn *conn);
 static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_kernel);
 static void show_member(struct host *host, struct ctl_conn *conn, const struct mlog *mlog,
 			const struct cml_member *member);
@@ -41,6 +42,8 @@ void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid
 
 	ctl_ok(conn);
 	show_node(host, conn);
+	if (asks_kernel)
+		show_peers(host, conn);
 	for (i = 0; i < host->mlog_count; i++) {
 		if (!is_wanted(host->mlog[i], uuid))
 			continue;
@@ -83,9 +86,31 @@ static void show_node(struct host *host, struct ctl_conn *conn)
 		ctl_put(conn, "warning", "%s", err.text);
 }
 
+static void show_peer(struct host *host, struct ctl_conn *conn, uint32_t nodeid, const char *state)
+{
+	const struct wire_hello *hello = cmn_hello_of(host->cmn, nodeid);
+
+	ctl_next_object(conn);
+	put_u64(conn, "peer", nodeid);
+	ctl_put(conn, "name", "%s", clu_node_name(host->clu, nodeid));
+	ctl_put(conn, "state", "%s", state);
+	if (!hello)
+		return;
+	put_u64(conn, "protocol_min", hello->proto_min);
+	put_u64(conn, "protocol_max", hello->proto_max);
+	ctl_put(conn, "client", "%s", client_name(hello->client));
+	ctl_put(conn, "fencing", "%s", hello->fencing == WIRE_FENCING_ON ? "on" : "OFF");
+}
+
+static void show_peers(struct host *host, struct ctl_conn *conn)
+{
+	for (uint32_t i = 0; i < host->view.member_count; i++)
+		show_peer(host, conn, host->view.member[i], "up");
+}
+
 static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_kernel)
 {
-	struct cmirror_stats module;
+	struct cmirror_stats module = {.slot_writes = 0};
 	uint64_t marks = show.mark_count;
 	uint32_t i;
 
@@ -114,6 +139,11 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	put_u64(conn, "dirty", show.dirty_count);
 	put_u64(conn, "instances", mlog->inst_count);
 	put_u64(conn, "requests", show.stats.requests);
+	put_u64(conn, "log_writes", show.stats.slot_writes + module.slot_writes +
+		show.stats.oos_writes + show.stats.sb_writes);
+	put_u64(conn, "paused", cml_throttle(mlog->cml, WIRE_THROTTLE_PAUSE));
+	put_u64(conn, "limit_kib_s", cml_throttle(mlog->cml, WIRE_THROTTLE_RATE));
+	put_u64(conn, "suspect_sent", show.is_suspect_sent);
 	if (mlog->host->conf.allow_no_fencing && !clu_fencing_on(mlog->host->clu))
 		ctl_put(conn, "warning", "fencing is off: data is at risk when a node hangs");
 	else if (show.holds_writes)
@@ -151,6 +181,79 @@ static void show_member(struct host *host, struct ctl_conn *conn, const struct m
 	if (cml_is_core(mlog->cml)) /* when it dies */
 		put_u64(conn, "full_copy", !member->is_kept);
 }
+
+/* ---- report ---- */
+
+static void report_lost(struct host *host, struct ctl_conn *conn, const struct notice_fate *fate)
+{
+	for (uint32_t i = 0; i < host->view.member_count; i++)
+		if (host->view.member[i] == fate->nodeid)
+			return;
+	if (fate->nodeid && !fate->is_back)
+		show_peer(host, conn, fate->nodeid, fate->is_fenced ? "fenced" : "lost");
+}
+
+static void report_log(struct host *host, struct ctl_conn *conn, const struct mlog *mlog)
+{
+	const struct notice_copier *copier;
+	uint64_t region_bytes;
+
+	cml_status(mlog->cml, &show);
+	region_bytes = show.region_size_sect * 512ull;
+	show_log(conn, mlog, true);
+	put_u64(conn, "whole", show.is_whole);
+	put_u64(conn, "sent_msgs", show.stats.sent_msgs);
+	put_u64(conn, "resync_since_s", mlog->resync.since_s);
+	for (uint32_t i = 0; i < show.claim_count; i++)
+		ctl_put(conn, "claim", "%u %d %llu %llu", show.claim[i].nodeid,
+			show.claim[i].is_granted, (unsigned long long)show.claim[i].lo,
+			(unsigned long long)show.claim[i].hi);
+	for (uint32_t i = 0; i < show.member_count; i++) {
+		copier = notice_copier_find(&mlog->resync, show.member[i].nodeid);
+		show_member(host, conn, mlog, &show.member[i]);
+		put_u64(conn, "copied_bytes", copier ? copier->count * region_bytes : 0);
+		put_u64(conn, "copy_bytes_s", notice_bytes_s(&mlog->resync, copier, region_bytes,
+							     loop_now_ms(host->loop)));
+	}
+}
+
+static void report_events(const struct notices *notices, struct ctl_conn *conn, uint64_t after)
+{
+	if (notices->last > NOTICE_EVENTS && after < notices->last - NOTICE_EVENTS)
+		after = notices->last - NOTICE_EVENTS;
+	while (after < notices->last) {
+		const struct notice_event *event = &notices->event[++after % NOTICE_EVENTS];
+
+		ctl_next_object(conn);
+		put_u64(conn, "event", after);
+		put_u64(conn, "time_s", event->time_s);
+		ctl_put(conn, "kind", "%s", event->kind);
+		put_u64(conn, "nodeid", event->nodeid);
+		ctl_put(conn, "uuid", "%s", event->uuid);
+	}
+}
+
+void host_show_report(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	struct cm_errmsg ignored;
+	uint64_t life, after;
+
+	if (ctl_req_get_u64(req, "life", UINT64_MAX, &life, &ignored) || life != host->life ||
+	    ctl_req_get_u64(req, "after", UINT64_MAX, &after, &ignored))
+		after = 0;
+	ctl_ok(conn);
+	show_node(host, conn);
+	put_u64(conn, "life", host->life);
+	put_u64(conn, "event_last", host->notices.last);
+	show_peers(host, conn);
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+		report_lost(host, conn, &host->notices.fate[i]);
+	for (uint32_t i = 0; i < host->mlog_count; i++)
+		report_log(host, conn, host->mlog[i]);
+	report_events(&host->notices, conn, after);
+}
+
+/* ---- stats, dump ---- */
 
 void host_show_stats(struct host *host, struct ctl_conn *conn, const char *uuid)
 {

@@ -231,6 +231,16 @@ bool cml_region_is_claimed(const struct cml *log, uint64_t region_nr)
 	return cml_claim_at(log, region_nr) != NULL;
 }
 
+uint64_t cml_oos_count(const struct cml *log, uint64_t lo, uint64_t hi)
+{
+	return bits_weight_range(&log->oos, lo, hi);
+}
+
+uint64_t cml_mark_count(const struct cml *log, uint64_t lo, uint64_t hi)
+{
+	return bits_weight_range(&log->marks, lo, hi);
+}
+
 static uint64_t hash_claims(const struct cml *log, uint64_t hash)
 {
 	uint32_t i;
@@ -350,8 +360,11 @@ void cml_status(const struct cml *log, struct cml_status *status)
 	for (i = 0; i < CML_CLAIMS_MAX; i++) {
 		const struct cml_claim *claim = &log->claim[i];
 
-		status->claim_count += claim->id != 0;
-		status->own_claim_count += claim->id && claim->is_granted &&
+		if (!claim->id)
+			continue;
+		status->claim[status->claim_count++] = (struct cml_claimed){
+			claim->nodeid, claim->is_granted, claim->lo, claim->hi };
+		status->own_claim_count += claim->is_granted &&
 					   claim->nodeid == log->cmn->cfg.nodeid;
 	}
 	status->unproven_count = cml_unproven_count(log);
@@ -363,6 +376,8 @@ void cml_status(const struct cml *log, struct cml_status *status)
 	status->holds_writes = cml_has_failed_log(log) && !log->log_failed;
 	status->needs_reload = cml_has_nosync(log) || cml_has_failed_log(log);
 	status->has_passed_by = cml_has_passed_by(log);
+	status->is_whole = cml_is_whole(log);
+	status->is_suspect_sent = log->admin.suspect_seq > log->oos_set_delivered;
 	status->stats = log->stats;
 	status_members(log, status);
 }

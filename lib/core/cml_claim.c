@@ -235,6 +235,7 @@ void cml_ack_send(struct cml *log, const struct cml_claim *claim, const uint8_t 
 static void granted(struct cml *log, struct cml_claim *claim)
 {
 	claim->is_granted = true;
+	cml_notice(log, CMN_NOTICE_GRANTED, claim->nodeid, 0);
 	if (claim->nodeid == log->cmn->cfg.nodeid)
 		cml_work_granted(log, claim);
 }
@@ -356,6 +357,7 @@ void cml_propose_deliver(struct cml *log, const struct wire_msg *msg)
 		}
 		return;
 	}
+	cml_throttle_claimed(log, claim);
 	if (!claim->ack_count)
 		granted(log, claim);
 	else if (!is_own)
@@ -414,6 +416,7 @@ void cml_release_deliver(struct cml *log, const struct wire_msg *msg)
 		cml_oos_clear(log, r);
 		cleared++;
 	}
+	cml_notice(log, CMN_NOTICE_COPIED, msg->sender, cleared);
 	if (msg->sender == log->cmn->cfg.nodeid)
 		cml_work_released(log, claim, cleared);
 	claim_free(log, claim);

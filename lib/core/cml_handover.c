@@ -41,6 +41,8 @@ void cml_log_health_deliver(struct cml *log, const struct wire_msg *msg)
 	if (!mem || mem->is_log_failed == !msg->u.log_health.ok)
 		return;
 	mem->is_log_failed = !msg->u.log_health.ok;
+	if (mem->is_log_failed)
+		cml_notice(log, CMN_NOTICE_LOG_FAILED, msg->sender, 0);
 	if (msg->sender != log->cmn->cfg.nodeid)
 		cmn_journal(log->cmn, log, mem->is_log_failed ? CMN_LG_WARN : CMN_LG_INFO,
 			    "node %u reports that its log device %s", msg->sender,

@@ -22,6 +22,7 @@
  *	cml_xfer.c	state transfer to joiners
  *	cml_claim.c	claims: propose, acknowledge, void, release; cml_work.c the claimant's side
  *	cml_pace.c	how much and how often is claimed (a header of its own)
+ *	cml_admin.c	what an administrator asks: pause, limit, another copy
  *	cml_merge.c	slots of the dead
  *	cml_pump.c	after each event: whatever can go on, goes on
  */
@@ -356,6 +357,14 @@ struct cml_km {
 	uint64_t failed[CMIRROR_LIST_MAX];
 };
 
+struct cml_admin {
+	struct wire_throttle said[WIRE_THROTTLE_END]; /* serial 0 = nothing yet */
+	uint32_t serial[WIRE_THROTTLE_END];	      /* the highest heard, or given here */
+	bool is_due;				      /* to be said again */
+	uint64_t next_us;			      /* under a limit: no claim before */
+	uint64_t suspect_seq;			      /* of the last OOS_SET that was asked for */
+};
+
 struct cml {
 	struct cmn *cmn;
 	struct cml_config cfg;
@@ -444,6 +453,7 @@ struct cml {
 	uint64_t void_delivered;   /* seq of our last VOID that came back */
 
 	struct cml_pace pace;
+	struct cml_admin admin;
 
 	struct cml_leave leave;
 	/*
@@ -546,6 +556,7 @@ struct cmn {
 uint64_t cmn_send(struct cmn *cmn, struct cml *log, struct wire_msg *msg); /* returns its seq */
 void cmn_journal(struct cmn *cmn, struct cml *log, enum cmn_level level, const char *fmt, ...)
 	__attribute__((format(printf, 4, 5)));
+void cml_notice(struct cml *log, enum cmn_notice_kind kind, uint32_t nodeid, uint64_t count);
 void cmn_fx(struct cmn *cmn, struct cml *log, enum cmn_fx_type type);
 void cmn_fx_node(struct cmn *cmn, enum cmn_fx_type type, uint32_t nodeid, const char *text);
 struct cmn_peer *cmn_peer(struct cmn *cmn, uint32_t nodeid); /* known or NULL */
@@ -868,6 +879,16 @@ void cml_work_pump(struct cml *log);
 void cml_work_reset(struct cml *log);
 void cml_work_forget(struct cml *log, uint64_t claim_id);
 void cml_work_adopt(struct cml *log); /* after a restart: claims of ours in the transferred state */
+
+/* ---- cml_admin.c ---- */
+void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value);
+void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg);
+void cml_throttle_again(struct cml *log); /* somebody may not have heard it */
+void cml_throttle_pump(struct cml *log);
+bool cml_throttle_allows(const struct cml *log); /* a claim, now */
+uint64_t cml_throttle_regions(const struct cml *log); /* the most to copy in one; 0 = paused */
+void cml_throttle_claimed(struct cml *log, const struct cml_claim *claim); /* by anybody */
+void cml_suspect_ask(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes);
 
 /* ---- cml_merge.c ---- */
 void cml_merge_pump(struct cml *log);

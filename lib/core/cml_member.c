@@ -220,6 +220,7 @@ void cml_became_whole(struct cml *log)
 		cml_slot_read_start(log);
 	}
 	cml_work_adopt(log);
+	cml_notice(log, CMN_NOTICE_WHOLE, log->cmn->cfg.nodeid, 0);
 }
 
 /* In a new view. Not after LEAVE has been sent: it will be delivered before. */
@@ -284,6 +285,7 @@ static void mem_add(struct cml *log, const struct wire_msg *msg)
 	mem->legs_hash = msg->u.join.legs_hash;
 	mem->is_replay = msg->u.join.is_replay;
 	cml_keep_back(log, mem->nodeid);
+	cml_throttle_again(log);
 }
 
 static bool geometry_fits(struct cml *log, const struct wire_msg *msg)
@@ -393,6 +395,7 @@ void cml_node_gone(struct cml *log, uint32_t nodeid)
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
 			    "node %u is gone; recovery waits until it is proven dead or back",
 			    nodeid);
+	cml_notice(log, CMN_NOTICE_GONE, nodeid, 0);
 	if (cml_slot_of(log, nodeid) == CML_NO_SLOT)
 		cml_claims_of_node_drop(log, nodeid);
 	else
@@ -465,11 +468,13 @@ void cml_health_deliver(struct cml *log, const struct wire_msg *msg)
 
 	if (!mem)
 		return;
-	if (!msg->u.health.ok && !mem->is_leg_failed)
+	if (!msg->u.health.ok && !mem->is_leg_failed) {
 		cmn_journal(
 			log->cmn, log, CMN_LG_WARN,
 			"node %u reports a failed leg: recovery stops until the mirror is repaired",
 			msg->sender);
+		cml_notice(log, CMN_NOTICE_LEG_FAILED, msg->sender, 0);
+	}
 	mem->is_leg_failed = !msg->u.health.ok;
 }
 
@@ -652,6 +657,7 @@ void cml_founder_check(struct cml *log)
 void cml_settled(struct cml *log)
 {
 	cml_handover_settled(log);
+	cml_throttle_again(log);
 	cml_keep_term(log, log->cmn->view_nr);
 	if (log->stranger_has_state || (cml_is_whole(log) && others_went_on(log->cmn)))
 		conflict(log);

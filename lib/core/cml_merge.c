@@ -497,6 +497,15 @@ static void ack_send(struct cml *log, const struct wire_msg *msg)
 	cmn_send(log->cmn, log, &ack);
 }
 
+/* Of a slot that is merged. Not when its node has left with marks, or is back in the same boot. */
+static bool is_of_dead(const struct cml *log, const struct disk_slot *entry)
+{
+	static const uint8_t none[sizeof(entry->boot_id)];
+
+	return memcmp(entry->boot_id, none, sizeof(none)) && !cml_slot_is_guess(entry) &&
+	       !(cmn_in_view(log->cmn, entry->nodeid) && cml_slot_is_of(log, entry, entry->nodeid));
+}
+
 void cml_merged_deliver(struct cml *log, const struct wire_msg *msg)
 {
 	struct disk_slot *entry = &log->slots[msg->u.merged.slot];
@@ -508,6 +517,8 @@ void cml_merged_deliver(struct cml *log, const struct wire_msg *msg)
 		acks_want(log, merge);
 	if (entry->state == DISK_SLOT_RUNNING && entry->nodeid == msg->u.merged.nodeid &&
 	    is_unproven(log, msg->u.merged.slot)) {
+		if (is_of_dead(log, entry))
+			cml_notice(log, CMN_NOTICE_DEAD, entry->nodeid, 0);
 		memset(entry, 0, sizeof(*entry));
 		log->keep.of_slot[msg->u.merged.slot] = 0;
 		cml_sb_changed(log);

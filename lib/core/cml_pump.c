@@ -21,6 +21,7 @@ void cml_pump(struct cml *log)
 	cml_oos_pump(log);
 	cml_sb_pump(log);
 	cml_merge_pump(log);
+	cml_throttle_pump(log);
 	cml_xfer_pump(log);
 	cml_work_pump(log);
 	if (log->leave.step != CML_LEAVE_NONE)
@@ -79,13 +80,13 @@ uint64_t cml_deadline_ms(const struct cml *log)
 
 /*
  * ACK and the chunks of a transfer change nothing that a transfer carries. Nor do the marks of a
- * core log: a new term begins when the joiner is whole.
+ * core log: a new term begins when the joiner is whole. Nor a THROTTLE: the joiner hears it.
  */
 static bool is_change(uint8_t type)
 {
 	return type != WIRE_ACK && type != WIRE_STATE && type != WIRE_STATE_DONE &&
 	       type != WIRE_MERGED_ACK && type != WIRE_MARKS && type != WIRE_MARKS_ACK &&
-	       type != WIRE_MERGE_KEPT;
+	       type != WIRE_MERGE_KEPT && type != WIRE_THROTTLE;
 }
 
 static void msg_shared(struct cml *log, const struct wire_msg *msg)
@@ -167,6 +168,8 @@ void cml_msg(struct cml *log, const struct wire_msg *msg)
 		cml_state_deliver(log, msg);
 	else if (msg->type == WIRE_STATE_DONE)
 		cml_state_done_deliver(log, msg);
+	else if (msg->type == WIRE_THROTTLE)
+		cml_throttle_deliver(log, msg);
 	else if (log->has_tables)
 		msg_shared(log, msg);
 	else if (msg->type == WIRE_LEAVE && msg->sender == log->cmn->cfg.nodeid)

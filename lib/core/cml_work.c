@@ -92,6 +92,8 @@ static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 	while (hi - lo < long_max && hi - lo < share && hi < log->region_count &&
 	       bits_test(&log->oos, hi))
 		hi++;
+	if (hi - lo > cml_throttle_regions(log))
+		hi = lo + cml_throttle_regions(log);
 	for (i = 0; i < CML_CLAIMS_MAX; i++)
 		if (log->claim[i].id && log->claim[i].lo > lo && log->claim[i].lo < hi)
 			hi = log->claim[i].lo;
@@ -155,7 +157,7 @@ static bool may_propose(struct cml *log)
 	       log->cmn->now_ms >= log->claim_due_ms && log->oos_count && cml_claims_allowed(log) &&
 	       cml_oos_is_durable(log) && /* with protocol 1 nobody else looks */
 	       log->leave.step == CML_LEAVE_NONE && log->legs_known && wants_work(log) &&
-	       has_room(log) && is_half_done(log) &&
+	       has_room(log) && is_half_done(log) && cml_throttle_allows(log) &&
 	       cml_pace_allows(&log->pace, log->cmn->now_ms, has_work(log));
 }
 
@@ -415,13 +417,14 @@ static bool is_disturbed(const struct cml *log)
 
 	for (i = 0; i < CML_WORKS; i++) {
 		claim = cml_claim_find_c(log, log->work[i].claim_id);
-		if (claim && any_bit(claim->out))
+		if (claim && (any_bit(claim->out) ||
+			      claim->hi - claim->lo > cml_throttle_regions(log)))
 			return true;
 	}
 	return has_work(log) && cml_pace_is_busy(&log->pace, log->cmn->now_ms);
 }
 
-/* Claims are long because nobody seemed to write. Somebody does. */
+/* Claims are long because nobody seemed to write. Somebody does, or wants the disks. */
 static void yield_pump(struct cml *log)
 {
 	const struct cml_claim *claim;

@@ -169,6 +169,15 @@ void cmn_journal(struct cmn *cmn, struct cml *log, enum cmn_level level, const c
 	cmn->emit(cmn->host, &fx);
 }
 
+void cml_notice(struct cml *log, enum cmn_notice_kind kind, uint32_t nodeid, uint64_t count)
+{
+	struct cmn_effect fx = { .type = CMN_FX_NOTICE, .log = log, .nodeid = nodeid,
+				 .notice = { kind, count, log->oos_count } };
+
+	if (cml_is_whole(log))
+		log->cmn->emit(log->cmn->host, &fx);
+}
+
 void cmn_fx(struct cmn *cmn, struct cml *log, enum cmn_fx_type type)
 {
 	struct cmn_effect fx = { .type = type, .log = log };
@@ -348,6 +357,12 @@ static void log_event(struct cmn *cmn, const struct cmn_event *ev)
 		break;
 	case CMN_EV_LEGS_KNOWN:
 		ev->log->legs_known = !ev->result;
+		break;
+	case CMN_EV_THROTTLE:
+		cml_throttle_ask(ev->log, ev->throttle, (uint32_t)ev->id);
+		break;
+	case CMN_EV_SUSPECT:
+		cml_suspect_ask(ev->log, ev->id, ev->buf, ev->len_bytes);
 		break;
 	default:
 		CM_UNREACHABLE();

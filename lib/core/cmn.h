@@ -163,6 +163,12 @@ enum cmn_ev_type {
 	 * the files in /run and the live tables, before the first VIEW and whenever it changes.
 	 * One has come back when cml_instance_add() has been called for it, not before. */
 	CMN_EV_ORPHANS,
+	/* Of an administrator, each only when cml_may_...() has just said 0 (asserted). @throttle
+	 * of @log is to be @id (wire.h) on all nodes. Void when a view overtakes it: ask again. */
+	CMN_EV_THROTTLE,
+	/* The regions in @buf, @len_bytes (1 to WIRE_BLOB_MAX), which begin with region @id (a
+	 * multiple of 8, within @log), are to go out of sync. */
+	CMN_EV_SUSPECT,
 	CMN_EV_TIMER, /* cmn_deadline_ms() has come */
 };
 
@@ -185,6 +191,7 @@ struct cmn_event {
 	size_t len_bytes;
 	uint64_t id;
 	int result;
+	enum wire_throttle_kind throttle;
 	/* Messages that SEND has handed over and the cluster has not taken yet. There must be room
 	 * for some MiB of them: what can wait is sent only while there are less than that. */
 	size_t queued_bytes;
@@ -209,6 +216,24 @@ enum cmn_fx_type {
 	CMN_FX_KILL_NODE,     /* @nodeid, @text: it is without its daemon for too long */
 	CMN_FX_SELF_FENCE,    /* @text: this node's state is stale while its kernel writes */
 	CMN_FX_JOURNAL,       /* @level, @text, @log or NULL: a line for people */
+	CMN_FX_NOTICE,        /* @notice of @log and @nodeid, only for who watches */
+};
+
+enum cmn_notice_kind {
+	CMN_NOTICE_WHOLE,		/* this node has got the state */
+	CMN_NOTICE_GRANTED,	/* that node begins to copy a claim */
+	CMN_NOTICE_COPIED,	/* it has ended one: @count regions came in sync */
+	CMN_NOTICE_THROTTLED,	/* pause or limit have changed, as was asked there */
+	CMN_NOTICE_LEG_FAILED,	/* there */
+	CMN_NOTICE_LOG_FAILED,
+	CMN_NOTICE_GONE,		/* a member went without LEAVE */
+	CMN_NOTICE_DEAD,		/* its slot is merged, and its kernel proven dead */
+};
+
+struct cmn_notice {
+	enum cmn_notice_kind kind;
+	uint64_t count;
+	uint64_t oos_count;	/* now */
 };
 
 enum cmn_level { CMN_LG_ERR, CMN_LG_WARN, CMN_LG_INFO, CMN_LG_DBG };
@@ -224,6 +249,7 @@ struct cmn_effect {
 	uint64_t off;
 	uint64_t luid;
 	uint32_t nodeid;
+	struct cmn_notice notice;
 	enum cmn_level level;
 	const char *text;
 };
@@ -282,6 +308,12 @@ struct cml_member {
 	bool is_kept;
 };
 
+struct cml_claimed {
+	uint32_t nodeid;
+	bool is_granted;
+	uint64_t lo, hi;
+};
+
 struct cml_status {
 	enum cml_state state;
 	const char *why; /* what it waits for, one phrase; "" when nothing */
@@ -292,6 +324,7 @@ struct cml_status {
 	uint32_t member_count;
 	struct cml_member member[CMN_NODES_MAX];
 	uint32_t claim_count, own_claim_count; /* under way; of these granted to this node */
+	struct cml_claimed claim[2 * CMN_NODES_MAX];
 	uint32_t unproven_count; /* dead or daemonless nodes whose slot is not merged yet */
 	uint64_t mark_count, dirty_count; /* bits in the own slot; of these truly dirty */
 	uint32_t gen;
@@ -305,10 +338,23 @@ struct cml_status {
 	/* Of these the first: a table was told that a region is not in sync, and has written it to
 	 * the first leg alone, maybe. */
 	bool has_passed_by;
+	bool is_whole;		/* else in_sync_count is 0 */
+	bool is_suspect_sent;	/* a CMN_EV_SUSPECT has not been delivered yet */
 	struct cml_stats stats;
 };
 void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
+
+/* What holds now (wire.h); 0 while a node of an older release is in the view. */
+uint32_t cml_throttle(const struct cml *log, enum wire_throttle_kind kind);
+/* 0; or with @err -EAGAIN (no quorum, or no whole member now), CM_E_CLU_VERSION; the second also
+ * -EIO (a leg or the log has failed). */
+int cml_may_throttle(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
+int cml_may_suspect(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
+/* How many of the regions lo <= r < hi <= region count are out of sync. */
+uint64_t cml_oos_count(const struct cml *log, uint64_t lo, uint64_t hi);
+/* Likewise, marked by this node; of the module's marks nothing is known. */
+uint64_t cml_mark_count(const struct cml *log, uint64_t lo, uint64_t hi);
 
 /* Where this node's slot is, for the module. During a REPLY to RESUME it is there, unless that goes
  * to an instance that ran before we did and ends before we have joined: false, and no START. */
@@ -358,6 +404,9 @@ int cmn_check(const struct cmn *cmn, struct cm_errmsg *err) CM_MUST_CHECK;
  * one rests.
  */
 uint32_t cmn_version(const struct cmn *cmn);
+
+/* What a node of this view has said of itself; NULL = nothing yet. Until the next step. */
+const struct wire_hello *cmn_hello_of(struct cmn *cmn, uint32_t nodeid);
 
 /* Some log has a running instance here. */
 bool cmn_has_live(const struct cmn *cmn);

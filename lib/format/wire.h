@@ -36,7 +36,7 @@
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
 #define WIRE_VERSION_MIN	1u
-#define WIRE_VERSION		2u	/* 2: the types from LOG_HEALTH on, and HANDOVER; tables */
+#define WIRE_VERSION		3u	/* what each has brought: doc/protocol.md */
 #endif
 #define WIRE_HDR_BYTES		32u
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */
@@ -54,7 +54,7 @@ enum wire_type {
 	WIRE_OOS_SET, WIRE_OOS_DURABLE, WIRE_DISK_OOS,
 	WIRE_MERGE, WIRE_MERGED, WIRE_MERGED_ACK, WIRE_HANDOVER,
 	WIRE_RESUMED, WIRE_PRESUSPENDED, WIRE_POSTSUSPENDED, WIRE_HEALTH,
-	WIRE_LOG_HEALTH, WIRE_MARKS, WIRE_MARKS_ACK, WIRE_MERGE_KEPT,
+	WIRE_LOG_HEALTH, WIRE_MARKS, WIRE_MARKS_ACK, WIRE_MERGE_KEPT, WIRE_THROTTLE,
 	WIRE_TYPE_END
 };
 
@@ -152,6 +152,7 @@ struct wire_oos_set {
 	uint64_t first;			/* multiple of 8 */
 	/* blob: bits */
 };
+/* LEFT_MARKED is said of regions in which `cmirrorctl check` has found the legs to differ, too. */
 enum wire_oos_cause { WIRE_OOS_FAILED = 1, WIRE_OOS_LEFT_MARKED = 2 };
 
 struct wire_oos_durable {
@@ -219,6 +220,16 @@ struct wire_merge_kept {		/* that node is proven dead: its keeper sends MERGE */
 	uint16_t slot;
 };
 
+/* PAUSE: value 1 or 0. RATE: KiB/s of all nodes together, 0 = no limit. */
+enum wire_throttle_kind { WIRE_THROTTLE_PAUSE, WIRE_THROTTLE_RATE, WIRE_THROTTLE_END };
+
+struct wire_throttle {			/* what an administrator has asked of the resync */
+	uint8_t kind;			/* enum wire_throttle_kind */
+	uint32_t value;
+	uint32_t serial;		/* not 0; above any of its kind that its origin had heard */
+	uint32_t origin;		/* the node where it was asked */
+};
+
 struct wire_msg {
 	uint8_t version;		/* as decoded; wire_encode() takes that of the type */
 	uint8_t type;			/* enum wire_type */
@@ -251,6 +262,7 @@ struct wire_msg {
 		struct wire_marks marks;
 		struct wire_marks_ack marks_ack;
 		struct wire_merge_kept merge_kept;
+		struct wire_throttle throttle;
 	} u;
 	const uint8_t *blob;		/* into the caller's buffer; NULL when blob_bytes is 0 */
 	uint32_t blob_bytes;		/* 0..WIRE_BLOB_MAX */

@@ -491,6 +491,30 @@ static bool merge_kept_ok(const struct wire_msg *msg)
 	return msg->u.merge_kept.nodeid && msg->u.merge_kept.slot < DISK_SLOTS_MAX;
 }
 
+static void throttle_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u8(wr, msg->u.throttle.kind);
+	wr_u32(wr, msg->u.throttle.value);
+	wr_u32(wr, msg->u.throttle.serial);
+	wr_u32(wr, msg->u.throttle.origin);
+}
+
+static void throttle_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.throttle.kind = rd_u8(&rd->rd);
+	msg->u.throttle.value = rd_u32(&rd->rd);
+	msg->u.throttle.serial = rd_u32(&rd->rd);
+	msg->u.throttle.origin = rd_u32(&rd->rd);
+}
+
+static bool throttle_ok(const struct wire_msg *msg)
+{
+	const struct wire_throttle *throttle = &msg->u.throttle;
+
+	return throttle->kind < WIRE_THROTTLE_END && throttle->serial && throttle->origin &&
+	       (throttle->kind != WIRE_THROTTLE_PAUSE || throttle->value <= 1);
+}
+
 #define ROW(number, version, word, fixed, blob_min, blob_max, ok_fn) \
 	[WIRE_##number] = { #number, version, fixed, blob_min, blob_max, false, \
 			    word##_put, word##_get, ok_fn }
@@ -525,6 +549,7 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 	ROW(MARKS, 2, marks, 17, 0, WIRE_BLOB_MAX, marks_ok),
 	ROW(MARKS_ACK, 2, marks_ack, 20, 0, 0, marks_ack_ok),
 	ROW(MERGE_KEPT, 2, merge_kept, 6, 0, 0, merge_kept_ok),
+	ROW(THROTTLE, 3, throttle, 13, 0, 0, throttle_ok),
 };
 
 const struct wire_body *wire_body(uint32_t type)

@@ -76,6 +76,8 @@ static const struct sample samples[] = {
 	{ "marks.hex", { .type = WIRE_MARKS, .u.marks = { U64_4, 16, true } }, 3 },
 	{ "marks_ack.hex", { .type = WIRE_MARKS_ACK, .u.marks_ack = { NODE, U64_4, U64_5 } }, 0 },
 	{ "merge_kept.hex", { .type = WIRE_MERGE_KEPT, .u.merge_kept = { NODE, 30 } }, 0 },
+	{ "throttle.hex", { .type = WIRE_THROTTLE,
+			    .u.throttle = { WIRE_THROTTLE_RATE, 10240, 7, NODE } }, 0 },
 };
 
 static struct golden image_read(const struct sample *sample)

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # uses: sim
 # sources: base lib/core lib/format kmod/cmirror.h test/fuzz/fuzz.mk
-# 100,440 seeds of the simulator: 3,720 of each class with each client. Some with a core log; and
-# every mutant of the simulator is caught.
+# 100,440 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
+# with an administrator; and every mutant of the simulator is caught.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 sim=${CM_TOP_BUILDDIR:-.}/test/sim/sim
 for start in 1 621 1241 1861 2481 3101; do
@@ -15,6 +15,8 @@ done
 for client in stock module mixed; do
 	all_one "$client, all classes, 100 seeds with a core log" \
 		"$sim" --client $client --seeds 100 --core
+	all_one "$client, all classes, 300 seeds with an administrator" \
+		"$sim" --client $client --seeds 300 --admin
 done
 # Each ends with the first seed that shows it; of late-page one in some hundreds does.
 all_one 'all mutants' "$sim" --all-mutants --seeds 1000

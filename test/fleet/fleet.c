@@ -89,6 +89,7 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 		if (fx->level == CMN_LG_ERR)
 			fprintf(stderr, "node %u: %s\n", node->nodeid, fx->text);
 		return;
+	case CMN_FX_NOTICE:
 	case CMN_FX_PROOF_RELEASE:
 	case CMN_FX_WAKE_KERNEL:	/* these kernels never sleep */
 		return;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cmirrord's status as cmirrorctl keeps and prints it. The static reader is reached by including
- * its file. */
-#include "tools/cmirrorctl_reply.c"
+/* cmirrord's status as cmirrorctl keeps and prints it. */
+#include <stdlib.h>
 
 #include "test/fuzz/fuzz.h"
+#include "tools/cmirrorctl.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!out)
 		out = fopen("/dev/null", "we");
 	CM_ASSERT(out);
-	fuzz_lines(text, line_add, &reply);
+	fuzz_lines(text, reply_add, &reply);
 	print_status(out, &reply);
 	print_raw(out, &reply);
 	print_json(out, &reply);

@@ -402,7 +402,7 @@ enum sim_mutant {
 	X(propose_patient) X(msg_release) X(msg_giveback) X(msg_void) X(msg_oos_set) \
 	X(msg_oos_durable) X(msg_disk_oos) X(msg_merge) X(msg_merged) X(msg_handover) \
 	X(msg_log_health) X(msg_marks) X(msg_merge_kept) X(merges_kept) X(msg_other) \
-	X(classic_valid) X(events)
+	X(throttles) X(throttles_compared) X(suspects) X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,
 	SIM_MARKS(X)
@@ -427,6 +427,7 @@ struct sim_opts {
 	enum sim_class class;
 	enum sim_mutant mutant;
 	bool is_core, trace;
+	bool has_admin;			/* sim_admin.c */
 	enum sim_client client;
 	uint64_t steps_max;
 	/* of a small world (sim_small.c) */
@@ -672,7 +673,8 @@ void sim_app_node_dead(struct sim_node *nd);
 void sim_app_unlock(struct sim_node *nd);		/* fenced: its locks go to others */
 void sim_app_power_loss(struct sim *s);
 
-/* ---- sim_faults.c, sim_run.c ---- */
+/* ---- sim_faults.c, sim_admin.c, sim_run.c ---- */
+void sim_admin_start(struct sim *s);
 void sim_faults_start(struct sim *s);
 void sim_faults_look(struct sim *s);	/* after every event */
 void sim_faults_stop(struct sim *s);

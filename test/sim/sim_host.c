@@ -255,6 +255,8 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_JOURNAL:
 		sim_trace(s, nd, "%c %s", level_name[fx->level], fx->text);
 		break;
+	case CMN_FX_NOTICE:
+		break;
 	}
 }
 

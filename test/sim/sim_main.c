@@ -79,7 +79,7 @@ static void usage(void)
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
 		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed] [--mutant NAME] "
-		"[--steps N] [--trace] [--all-mutants] [--jobs N]\n"
+		"[--admin] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
 		"       sim --stream FILE [--mutant NAME] [--trace]\nclasses:", SIM_NODES);
@@ -167,7 +167,7 @@ static const struct option longs[] = {
 	{ "seeds", 1, NULL, 's' }, { "start", 1, NULL, 'f' }, { "seed", 1, NULL, 'S' },
 	{ "class", 1, NULL, 'c' }, { "nodes", 1, NULL, 'n' },
 	{ "core", 0, NULL, 'C' }, { "disk", 0, NULL, 'D' }, { "client", 1, NULL, 'k' },
-	{ "mutant", 1, NULL, 'm' },
+	{ "mutant", 1, NULL, 'm' }, { "admin", 0, NULL, 'A' },
 	{ "steps", 1, NULL, 'x' }, { "trace", 0, NULL, 't' },
 	{ "all-mutants", 0, NULL, 'a' }, { "world", 1, NULL, 'w' },
 	{ "path", 1, NULL, 'p' }, { "overtakes", 1, NULL, 'o' },
@@ -216,7 +216,8 @@ static void options(int argc, char **argv, struct plan *plan)
 			plan->opts.trace = true;
 			break;
 		case 'a':
-			plan->all_mutants = true;
+		case 'A':
+			*(c == 'a' ? &plan->all_mutants : &plan->opts.has_admin) = true;
 			break;
 		case 'w':
 			choose_worlds(plan, optarg);
@@ -258,9 +259,10 @@ static void tell_failure(const struct sim_job *job)
 		printf("# the run ended with %s %d\n",
 		       WIFSIGNALED(job->status) ? "signal" : "status",
 		       WIFSIGNALED(job->status) ? WTERMSIG(job->status) : WEXITSTATUS(job->status));
-	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s --client %s%s%s --trace\n",
+	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s --client %s%s%s --trace\n",
 	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
-	       o->is_core ? " --core" : "", client_name[o->client], o->mutant ? " --mutant " : "",
+	       o->is_core ? " --core" : "", o->has_admin ? " --admin" : "",
+	       client_name[o->client], o->mutant ? " --mutant " : "",
 	       o->mutant ? mutant_name[o->mutant] : "");
 }
 
@@ -340,9 +342,9 @@ static void run_client(const struct plan *plan)
 		if (plan->class >= 0 && plan->class != (int)class)
 			continue;
 		failures = run_class(plan, class);
-		tell(!failures, "%s%s, %s: seeds %llu to %llu, %u failed",
+		tell(!failures, "%s%s%s, %s: seeds %llu to %llu, %u failed",
 		     client_name[plan->opts.client], plan->opts.is_core ? ", core log" : "",
-		     sim_class_name(class),
+		     plan->opts.has_admin ? ", an administrator" : "", sim_class_name(class),
 		     (unsigned long long)plan->first,
 		     (unsigned long long)(plan->first + plan->count - 1), failures);
 	}
@@ -502,6 +504,9 @@ static void run_seeds(const struct plan *plan, bool is_default)
 		run_client(&others);
 		others.opts.client = SIM_MIXED;
 		run_client(&others);
+		others.opts.has_admin = true;
+		run_client(&others);
+		others.opts.has_admin = false;
 		others.opts.is_core = true;
 		run_client(&others);
 		run_found_by(plan);

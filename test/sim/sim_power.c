@@ -32,7 +32,7 @@ static void start_later(struct sim_node *nd)
 
 /*
  * Every fourth world is being updated, or taken back: each daemon that starts is of this release or
- * of the one before.
+ * of the first; with an administrator, of the last that knew nothing of him.
  */
 static uint16_t release_of(struct sim_node *nd)
 {
@@ -43,7 +43,7 @@ static uint16_t release_of(struct sim_node *nd)
 		return WIRE_VERSION;
 	sim_mark(nd->s, MARK_older_daemons);
 	check_core_disturbed(nd->s);
-	return WIRE_VERSION - 1;
+	return nd->s->opts.has_admin ? WIRE_VERSION - 1 : 1;
 }
 
 void sim_daemon_start(struct sim_node *nd)

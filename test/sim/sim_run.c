@@ -194,6 +194,7 @@ bool sim_run(const struct sim_opts *opts, struct sim_result *result)
 		  s->is_integrated ? "integrated_flush" : "MARK and FLUSH");
 	sim_operator_start(s);
 	sim_faults_start(s);
+	sim_admin_start(s);
 	ok = run_until(s, sim_between(s, 15, 50) * US_S);
 	ok = ok && calm_down(s);
 	if (ok)

@@ -162,6 +162,41 @@ static bool play_module(struct trace_node *n, const struct line *l)
 	return true;
 }
 
+static void ask(struct trace_node *n, struct cmn_event *ev, int refusal)
+{
+	ev->log = n->log;
+	if (refusal)
+		trace_out(n->t, "%u refuses: %s\n", n->nodeid, refusal == -EAGAIN ? "not now" :
+			  refusal == -EIO ? "failed" : "older release");
+	else
+		trace_step(n, ev);
+}
+
+/* What an administrator asks, and sees. */
+static bool play_admin(struct trace_node *n, const struct line *l)
+{
+	const char *cmd = l->word[0];
+	uint8_t bits = (uint8_t)number(l, 2);
+	struct cmn_event throttle = { .type = CMN_EV_THROTTLE, .id = number(l, 2),
+				      .throttle = *cmd == 'r' };
+	struct cmn_event suspect = { .type = CMN_EV_SUSPECT, .buf = &bits, .len_bytes = 1 };
+	struct cm_errmsg err;
+
+	if (!strcmp(cmd, "pause") || !strcmp(cmd, "rate"))
+		ask(n, &throttle, cml_may_throttle(n->log, &err));
+	else if (!strcmp(cmd, "suspect"))
+		ask(n, &suspect, cml_may_suspect(n->log, &err));
+	else if (!strcmp(cmd, "throttle"))
+		trace_out(n->t, "%u pause %u, rate %u\n", n->nodeid,
+			  cml_throttle(n->log, WIRE_THROTTLE_PAUSE),
+			  cml_throttle(n->log, WIRE_THROTTLE_RATE));
+	else if (!strcmp(cmd, "notices"))
+		n->tells_notices = true;
+	else
+		return false;
+	return true;
+}
+
 static void start(struct trace_node *n, const struct line *l)
 {
 	trace_start(n, l->word_count > 2 ? (uint8_t)number(l, 2) : 1,
@@ -247,7 +282,7 @@ static bool play(struct trace *t, const struct line *l)
 		trace_wait(t, number(l, 1));
 	else if (!strcmp(cmd, "flow"))
 		trace_flow(t);
-	else if (!play_setting(t, l) && !play_module(n, l))
+	else if (!play_setting(t, l) && !play_module(n, l) && !play_admin(n, l))
 		return play_request(n, l);
 	return true;
 }

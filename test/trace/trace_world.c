@@ -87,6 +87,9 @@ static void out_send(struct trace_node *n, const struct wire_msg *msg)
 		trace_out(t, " of %u", msg->u.marks_ack.nodeid);
 	if (msg->type == WIRE_MARKS && msg->u.marks.is_all)
 		trace_out(t, " all");
+	if (msg->type == WIRE_THROTTLE)
+		trace_out(t, " %s %u", msg->u.throttle.kind ? "rate" : "pause",
+			  msg->u.throttle.value);
 	out_bits(t, msg);
 	trace_out(t, "\n");
 }
@@ -186,6 +189,21 @@ static void fx_push(struct trace_node *n, const struct kmod_push *push)
 		trace_out(n->t, "%u push %s\n", n->nodeid, name[push->type]);
 }
 
+static void fx_notice(struct trace_node *n, const struct cmn_effect *fx)
+{
+	static const char *const name[] = {
+		[CMN_NOTICE_WHOLE] = "whole", [CMN_NOTICE_GRANTED] = "granted",
+		[CMN_NOTICE_COPIED] = "copied", [CMN_NOTICE_THROTTLED] = "throttled",
+		[CMN_NOTICE_LEG_FAILED] = "leg failed", [CMN_NOTICE_LOG_FAILED] = "log failed",
+		[CMN_NOTICE_GONE] = "gone", [CMN_NOTICE_DEAD] = "dead",
+	};
+
+	if (n->tells_notices)
+		trace_out(n->t, "%u notice of %u: %s, %llu of %llu\n", n->nodeid, fx->nodeid,
+			  name[fx->notice.kind], (unsigned long long)fx->notice.count,
+			  (unsigned long long)(fx->notice.count + fx->notice.oos_count));
+}
+
 static void emit(void *host, const struct cmn_effect *fx)
 {
 	struct trace_node *n = host;
@@ -236,6 +254,9 @@ static void emit(void *host, const struct cmn_effect *fx)
 		return;
 	case CMN_FX_SELF_FENCE:
 		trace_out(t, "%u fences itself\n", n->nodeid);
+		return;
+	case CMN_FX_NOTICE:
+		fx_notice(n, fx);
 		return;
 	case CMN_FX_JOURNAL:
 		return;

@@ -66,6 +66,9 @@ static struct wire_msg good_of(uint8_t type)
 	case WIRE_MARKS_ACK:
 		msg.u.marks_ack = (struct wire_marks_ack){ 1, 0, 1 };
 		break;
+	case WIRE_THROTTLE:
+		msg.u.throttle = (struct wire_throttle){ .serial = 1, .origin = 1 };
+		break;
 	case WIRE_SLOT:
 	case WIRE_STATE:
 	case WIRE_MERGE_KEPT:
@@ -176,7 +179,11 @@ struct range_case {
 	X(61, WIRE_MARKS_ACK, true, msg->u.marks_ack.nodeid = 0) \
 	X(62, WIRE_MARKS_ACK, true, msg->u.marks_ack.seq = 0) \
 	X(63, WIRE_MERGE_KEPT, true, msg->u.merge_kept.nodeid = 0) \
-	X(64, WIRE_MERGE_KEPT, true, msg->u.merge_kept.slot = 32)
+	X(64, WIRE_MERGE_KEPT, true, msg->u.merge_kept.slot = 32) \
+	X(65, WIRE_THROTTLE, true, msg->u.throttle.kind = WIRE_THROTTLE_END) \
+	X(66, WIRE_THROTTLE, true, msg->u.throttle.value = 2) \
+	X(67, WIRE_THROTTLE, true, msg->u.throttle.serial = 0) \
+	X(68, WIRE_THROTTLE, true, msg->u.throttle.origin = 0)
 CASES(CASE)
 
 #define ROW(nr, type, is_bad, statement) { #statement, type, is_bad, set_##nr },

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * host_admin.c - verbs of the control socket for cmirrorctl map, resync and check. Each is answered
+ * at once: who wants to know that all nodes have heard it asks again.
+ */
+#include "daemons/cmirrord/host.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CELLS_MAX	16384u
+#define SUSPECTS_SPAN	32768u	/* regions: one page of bits */
+
+/* "cell=NR OUT-OF-SYNC MARKED" where either is not 0. Cell NR has step= regions. */
+static int map_put(const struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req,
+		   struct cm_errmsg *err)
+{
+	uint64_t count = mlog->ctr.region_count, first, step, cells, end, oos, marked;
+
+	if (ctl_req_get_u64(req, "first", count - 1, &first, err) ||
+	    ctl_req_get_u64(req, "step", count, &step, err) ||
+	    ctl_req_get_u64(req, "cells", CELLS_MAX, &cells, err))
+		return -EINVAL;
+	ctl_ok(conn);
+	ctl_put(conn, "map", "%llu", (unsigned long long)count);
+	ctl_put(conn, "whole", "%d", cml_is_whole(mlog->cml));
+	for (uint64_t nr = 0; nr < cells && first < count; nr++, first = end) {
+		end = first + step < count ? first + step : count;
+		oos = cml_oos_count(mlog->cml, first, end);
+		marked = cml_mark_count(mlog->cml, first, end);
+		if (oos || marked)
+			ctl_put(conn, "cell", "%llu %llu %llu", (unsigned long long)nr,
+				(unsigned long long)oos, (unsigned long long)marked);
+	}
+	return 0;
+}
+
+/* One of pause=0|1, rate_kib_s=N. "holds=1" when all have been told so, else it is sent. */
+static int throttle_ask(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req,
+			struct cm_errmsg *err)
+{
+	bool is_pause = ctl_req_get(req, "pause");
+	struct cmn_event ev = {.type = CMN_EV_THROTTLE, .log = mlog->cml,
+			       .throttle = is_pause ? WIRE_THROTTLE_PAUSE : WIRE_THROTTLE_RATE};
+	bool holds;
+	int r;
+
+	if (ctl_req_get_u64(req, is_pause ? "pause" : "rate_kib_s", is_pause ? 1 : UINT32_MAX,
+			    &ev.id, err))
+		return -EINVAL;
+	r = cml_may_throttle(mlog->cml, err);
+	if (r)
+		return r;
+	holds = cml_throttle(mlog->cml, ev.throttle) == ev.id;
+	if (!holds)
+		host_step(mlog->host, &ev);
+	ctl_ok(conn);
+	ctl_put(conn, "holds", "%d", holds);
+	return 0;
+}
+
+/* "7,9,20": rising, and within SUSPECTS_SPAN. Returns the bytes of @bits that are used, or 0. */
+static size_t regions_read(const char *text, uint64_t count, uint64_t *first, uint8_t *bits)
+{
+	uint64_t region_nr = 0, next = 0;
+	char *end = NULL;
+
+	for (; !end || *end == ','; text = end + 1, next = region_nr + 1) {
+		if (*text < '0' || *text > '9')
+			return 0;
+		region_nr = strtoull(text, &end, 10);
+		if (!next)
+			*first = region_nr - region_nr % 8;
+		if (region_nr < next || region_nr >= count || region_nr - *first >= SUSPECTS_SPAN)
+			return 0;
+		bits[(region_nr - *first) / 8] |= (uint8_t)(1u << region_nr % 8);
+	}
+	return *end ? 0 : (region_nr - *first) / 8 + 1;
+}
+
+/* regions=, of region_size_sect=: what they were counted in. */
+static int suspect_ask(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req,
+		       struct cm_errmsg *err)
+{
+	const char *regions = ctl_req_get(req, "regions");
+	uint8_t bits[SUSPECTS_SPAN / 8] = {0};
+	struct cmn_event ev = {.type = CMN_EV_SUSPECT, .log = mlog->cml, .buf = bits};
+	uint64_t size_sect;
+	int r;
+
+	if (ctl_req_get_u64(req, "region_size_sect", UINT32_MAX, &size_sect, err))
+		return -EINVAL;
+	ev.len_bytes = regions_read(regions ? regions : "", mlog->ctr.region_count, &ev.id, bits);
+	if (!ev.len_bytes || size_sect != mlog->ctr.region_size_sect) {
+		cm_err_set(err, "regions= must be rising numbers within %u, of its %llu of %u "
+			   "sectors", SUSPECTS_SPAN, (unsigned long long)mlog->ctr.region_count,
+			   mlog->ctr.region_size_sect);
+		return -EINVAL;
+	}
+	r = cml_may_suspect(mlog->cml, err);
+	if (r)
+		return r;
+	host_step(mlog->host, &ev);
+	ctl_ok(conn);
+	return 0;
+}
+
+void host_admin(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	struct cm_errmsg err;
+	int r;
+
+	if (!strcmp(req->verb, "map")) {
+		r = map_put(mlog, conn, req, &err);
+	} else if (mlog->host->is_fenced) {
+		cm_err_set(&err, "this node is stopped: reboot it");
+		r = -ESHUTDOWN;
+	} else if (!strcmp(req->verb, "throttle")) {
+		r = throttle_ask(mlog, conn, req, &err);
+	} else {
+		r = suspect_ask(mlog, conn, req, &err);
+	}
+	if (r)
+		ctl_error(conn, r, "%s", err.text);
+}

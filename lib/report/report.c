@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* report.c - asking cmirrord. */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "lib/daemon/ctl.h"
+#include "lib/report/report_int.h"
+
+#define AGAIN_MS	100
+
+/* After each resume cmirrord looks for the table anew, and of a suspended one it knows no name. */
+static void names_keep(struct report *report, const struct report *last)
+{
+	for (uint32_t i = 0; last && i < report->mirror_count; i++) {
+		struct report_mirror *mirror = &report->mirror[i];
+		const struct report_mirror *was = report_mirror_find(last, mirror->uuid);
+
+		if (*mirror->dm_name || !was)
+			continue;
+		memcpy(mirror->dm_name, was->dm_name, sizeof(mirror->dm_name));
+		memcpy(mirror->name, was->name, sizeof(mirror->name));
+	}
+}
+
+int report_get(const struct report_ask *ask, struct report *report, struct cm_errmsg *err)
+{
+	struct reply reply = {.count = 0};
+	char request[96] = "report";
+	int r;
+
+	if (ask->last)
+		(void)snprintf(request, sizeof(request), "report life=%" PRIu64 " after=%" PRIu64,
+			       ask->last->life, ask->last->event_last);
+	r = reply_ask(&reply, ask->socket, request, ask->timeout_s, err);
+	if (r == -EINVAL) {
+		cm_err_set(err, "cmirrord is of an older release: systemctl restart cmirrord");
+		r = -EPROTO;
+	}
+	if (!r)
+		r = report_parse(&reply, report, err);
+	reply_free(&reply);
+	if (r)
+		return r;
+	names_keep(report, ask->last);
+	report_legs_look(report, ask->last);
+	report_conclude(report);
+	return 0;
+}
+
+void report_free(struct report *report)
+{
+	free(report->mirror);
+	free(report->event);
+	memset(report, 0, sizeof(*report));
+}
+
+/* Until it holds: a view may overtake the message, and then it is void. */
+static int throttle(const struct report_ask *ask, const char *uuid, const char *key, uint64_t value,
+		    struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + (uint64_t)ask->timeout_s * 1000;
+	char request[2 * REPORT_UUID_BYTES + 64];
+	struct reply reply = {.count = 0};
+	bool holds;
+	int r;
+
+	(void)snprintf(request, sizeof(request), "throttle %s=%" PRIu64, key, value);
+	if (ctl_req_add(request, sizeof(request), "uuid", uuid)) {
+		cm_err_set(err, "no uuid of a log");
+		return -EINVAL;
+	}
+	do {
+		r = reply_ask(&reply, ask->socket, request, ask->timeout_s, err);
+		holds = !r && reply.count && object_number(reply.object, "holds");
+		reply_free(&reply);
+		if (r || holds)
+			return r;
+		(void)poll(NULL, 0, AGAIN_MS);
+	} while (cm_clock_ms() < end_ms);
+	cm_err_set(err, "the cluster has not taken it in %d s; it may yet", ask->timeout_s);
+	return -ETIMEDOUT;
+}
+
+int report_pause(const struct report_ask *ask, const char *uuid, bool is_paused,
+		 struct cm_errmsg *err)
+{
+	return throttle(ask, uuid, "pause", is_paused, err);
+}
+
+int report_limit(const struct report_ask *ask, const char *uuid, uint64_t bytes_s,
+		 struct cm_errmsg *err)
+{
+	if (bytes_s > REPORT_RATE_MAX_BYTES_S || (bytes_s && bytes_s < 1024)) {
+		cm_err_set(err, "a rate is from 1 KiB/s to 1 TiB/s, or 0 for no limit");
+		return -EINVAL;
+	}
+	return throttle(ask, uuid, "rate_kib_s", bytes_s / 1024, err);
+}

@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * report.h - how the clustered mirrors of this node are, at one moment: what cmirrord and
+ * device-mapper say, checked and typed. cmirrorctl and cmirror-dbusd show nothing else, so they
+ * cannot disagree.
+ *
+ *	reply.c		an answer of a daemon, as objects of keys and values
+ *	report_parse.c	from these to a struct report (pure)
+ *	report_sense.c	what follows from it, and the words for it (pure)
+ *	report_legs.c	what the kernel says of the legs
+ *	report.c	asking
+ *
+ * Strings end in NUL and are printable ASCII: any other byte has become '?'. No struct but struct
+ * report has a pointer. All that asks needs root, and blocks; one thread at a time.
+ */
+#ifndef CM_REPORT_REPORT_H
+#define CM_REPORT_REPORT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/report/reply.h"
+
+#define REPORT_NODES_MAX	64u	/* those of the view, and those that were lost */
+#define REPORT_MEMBERS_MAX	32u
+#define REPORT_CLAIMS_MAX	64u
+#define REPORT_LEGS_MAX		8u
+#define REPORT_MIRRORS_MAX	256u
+#define REPORT_EVENTS_MAX	1024u
+#define REPORT_UUID_BYTES	129u
+#define REPORT_NAME_BYTES	130u
+#define REPORT_TEXT_BYTES	256u
+#define REPORT_WORD_BYTES	24u
+#define REPORT_RATE_MAX_BYTES_S	(1ull << 40)
+
+/* The word of each value is its name in lower case, with '-' for '_': "in-sync", "log-failed". */
+
+enum report_client { REPORT_CLIENT_UNKNOWN, REPORT_CLIENT_STOCK, REPORT_CLIENT_MODULE };
+
+enum report_node_state {
+	REPORT_NODE_UP,		/* its cmirrord is in the view */
+	REPORT_NODE_LOST,	/* it went while it ran a mirror that runs here, too */
+	REPORT_NODE_FENCED,	/* and is proven dead since */
+};
+
+/* One word for a mirror; the last that applies. */
+enum report_health {
+	REPORT_HEALTH_IN_SYNC,
+	REPORT_HEALTH_RESYNCING,
+	REPORT_HEALTH_PAUSED,		/* not in sync, and nothing is copied: as was asked for */
+	REPORT_HEALTH_STOPPED,		/* suspended, or being activated or deactivated */
+	REPORT_HEALTH_NODE_LOST,	/* nothing is copied until a node is back or fenced */
+	REPORT_HEALTH_LEG_FAILED,	/* on any node */
+	REPORT_HEALTH_LOG_FAILED,	/* on any node */
+	REPORT_HEALTH_NO_QUORUM,
+};
+
+/* The first that applies. */
+enum report_member_state {
+	REPORT_MEMBER_LOST,
+	REPORT_MEMBER_LEG_FAILED,
+	REPORT_MEMBER_LOG_FAILED,
+	REPORT_MEMBER_NEEDS_RESUME,	/* clvmd is about to suspend and resume its table */
+	REPORT_MEMBER_JOINING,
+	REPORT_MEMBER_ACTIVE,
+};
+
+/* As this node's kernel sees a leg: the letters of mirror_status() in drivers/md/dm-raid1.c. */
+enum report_leg_health {
+	REPORT_LEG_UNKNOWN,		/* suspended, or the kernel has not answered in time */
+	REPORT_LEG_OK,			/* A */
+	REPORT_LEG_READ_FAILED,		/* R */
+	REPORT_LEG_SYNC_FAILED,		/* S */
+	REPORT_LEG_WRITE_FAILED,	/* D */
+	REPORT_LEG_FLUSH_FAILED,	/* F */
+};
+
+enum report_event_kind {
+	REPORT_EVENT_LEG_FAILED,	/* of a mirror, on a node */
+	REPORT_EVENT_LOG_FAILED,	/* likewise */
+	REPORT_EVENT_NODE_LOST,		/* of a node: once, however many mirrors it ran */
+	REPORT_EVENT_NODE_FENCED,	/* likewise */
+	REPORT_EVENT_RESYNC_STARTED,	/* of a mirror: the first copy since it was in sync */
+	REPORT_EVENT_RESYNC_FINISHED,	/* of a mirror: it is in sync again */
+};
+
+struct report_node {
+	uint32_t nodeid;
+	char name[REPORT_NAME_BYTES];
+	enum report_node_state state;
+	enum report_client client;		/* of new tables there */
+	uint32_t protocol_min, protocol_max;	/* 0 = not known */
+};
+
+/* A node on which a mirror is active. */
+struct report_member {
+	uint32_t nodeid;
+	char name[REPORT_NAME_BYTES];
+	enum report_member_state state;
+	enum report_client client;
+	bool is_leg_failed, is_log_failed;
+	bool costs_full_copy;	/* core log: all is copied after its death */
+	uint64_t copied_bytes;	/* brought in sync by it, in the present resync or the last */
+	uint64_t copy_bytes_s;	/* lately */
+};
+
+/* Regions first <= r < end, which a node copies, or has asked to. */
+struct report_claim {
+	uint32_t nodeid;
+	bool is_granted;
+	uint64_t first, end;
+};
+
+struct report_leg {
+	char name[REPORT_NAME_BYTES];	/* "data_mimage_0"; of a leg that is no LV, its device */
+	char disks[REPORT_TEXT_BYTES];	/* what it lies on: "/dev/sdb,/dev/sdc"; may be "" */
+	uint32_t major, minor;
+	enum report_leg_health health;
+};
+
+/* Counters of this node. They begin anew with the device (io) or with cmirrord (the others). */
+struct report_counts {
+	uint64_t reads, read_bytes, writes, write_bytes;	/* io: of the mirror's device */
+	uint64_t requests;					/* of the kernel to cmirrord */
+	uint64_t log_writes;					/* pages */
+	uint64_t sent_msgs;
+};
+
+struct report_mirror {
+	char uuid[REPORT_UUID_BYTES];	/* of its log: unique, and the same on all nodes */
+	char name[REPORT_NAME_BYTES];	/* VG/LV; else dm_name; else uuid */
+	char dm_name[REPORT_NAME_BYTES];	/* "" for a moment after each resume */
+	char state[REPORT_WORD_BYTES];	/* of its log here: "active", "idle" ... (cmirrorctl.8) */
+	char why[REPORT_TEXT_BYTES];	/* what that waits for, or "" */
+	char warning[2][REPORT_TEXT_BYTES];	/* or "" */
+	enum report_health health;
+
+	uint64_t size_bytes;		/* 0 while its table is not known */
+	uint64_t region_bytes, region_count;	/* both > 0 */
+	bool is_sync_known;		/* else in_sync_count is 0: this node has not joined */
+	uint64_t in_sync_count;		/* regions */
+	uint32_t coordinator;		/* node id; 0 = none */
+
+	bool is_core;			/* it has no log device; the next two are "" */
+	char log_device[REPORT_NAME_BYTES];	/* as in the table: "253:1" */
+	char log_disks[REPORT_TEXT_BYTES];	/* as report_leg.disks */
+	bool is_log_failed;		/* on any node */
+
+	bool is_paused;
+	uint64_t limit_bytes_s;		/* of all nodes together; 0 = none */
+	uint64_t resync_since_s;	/* time(2) of its RESYNC_STARTED; 0 = none is under way */
+	uint64_t copy_bytes_s;		/* lately, of all nodes together */
+	uint64_t left_s;		/* until it is in sync at that rate; 0 = not known */
+
+	uint32_t major, minor, event_nr;	/* of its device; all 0 while not known */
+	struct report_counts counts;
+
+	uint32_t member_count, claim_count, leg_count;
+	struct report_member member[REPORT_MEMBERS_MAX];	/* by node id */
+	struct report_claim claim[REPORT_CLAIMS_MAX];		/* by first */
+	struct report_leg leg[REPORT_LEGS_MAX];	/* as in the table; none while that is not known */
+};
+
+struct report_event {
+	uint64_t nr;		/* from 1 in each life of cmirrord, without a gap */
+	uint64_t time_s;	/* time(2) */
+	enum report_event_kind kind;
+	uint32_t nodeid;	/* 0 = of no node */
+	char uuid[REPORT_UUID_BYTES];	/* "" = of no mirror; it may not be active any more */
+};
+
+struct report {
+	uint64_t life;		/* another number for each cmirrord that is started; never 0 */
+	char version[REPORT_WORD_BYTES];
+	char provider[REPORT_WORD_BYTES];	/* "corosync", "local" */
+	char warning[REPORT_TEXT_BYTES];	/* why nothing can be activated now, or "" */
+	uint32_t nodeid;
+	char node_name[REPORT_NAME_BYTES];
+	bool is_quorate, is_usable;	/* the second: and it has settled in the cluster */
+	bool has_fencing, has_module;
+	uint32_t protocol, protocol_max;	/* that all nodes speak; that this one could */
+	uint32_t orphan_count;		/* mirrors of a former cmirrord that are not back yet */
+	uint64_t event_last;		/* nr of the newest event; 0 = there was none */
+
+	uint32_t node_count, mirror_count, event_count;
+	struct report_node node[REPORT_NODES_MAX];	/* by node id */
+	struct report_mirror *mirror;			/* by name */
+	struct report_event *event;			/* oldest first */
+};
+
+struct report_ask {
+	const char *socket;	/* of cmirrord: CMIRRORD_SOCKET, but in tests */
+	int timeout_s;		/* > 0: for cmirrord; the kernel takes 2 s more at most */
+	/*
+	 * The report before, or NULL. Events that it had are left out; a mirror keeps its name and
+	 * legs while cmirrord looks for its table; and the kernel is asked about legs only where
+	 * something may have changed: with the stock client that question goes on to cmirrord.
+	 */
+	const struct report *last;
+};
+
+/*
+ * Fill @report, which report_free() ends. Forks, and reaps its child.
+ *
+ * Returns 0; or, with @err and nothing to free: -ECONNREFUSED (cmirrord is not running), -EACCES,
+ * -ETIMEDOUT, -EPROTO (an answer that makes no sense), -ENOMEM, others as ctl_client_call().
+ */
+int report_get(const struct report_ask *ask, struct report *report,
+	       struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same from the answer to "report", without the kernel. 0, -EPROTO or -ENOMEM. */
+int report_parse(const struct reply *reply, struct report *report,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+void report_free(struct report *report);
+
+/*
+ * On all nodes, of the mirror with the log @uuid: pause its resync or let it go on; limit its rate
+ * to @bytes_s (0 = no limit, else 1024 to REPORT_RATE_MAX_BYTES_S, rounded down to KiB). Both last
+ * while it is active anywhere.
+ *
+ * They return when all nodes have been told: 0; or with @err -ENOENT (not active here), -EINVAL,
+ * -EAGAIN (stopped, or no quorum), CM_E_CLU_VERSION (a node has an older release), or as above.
+ */
+int report_pause(const struct report_ask *ask, const char *uuid, bool is_paused,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+int report_limit(const struct report_ask *ask, const char *uuid, uint64_t bytes_s,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* ---- pure ---- */
+
+const struct report_mirror *report_mirror_find(const struct report *report, const char *uuid);
+const struct report_node *report_node_find(const struct report *report, uint32_t nodeid);
+/* 0 to 100, in hundredths, rounded down: 100 only when all is in sync. */
+double report_sync_percent(const struct report_mirror *mirror);
+uint64_t report_left_bytes(const struct report_mirror *mirror);	/* out of sync; 0 if not known */
+
+/* Static texts. */
+const char *report_client_word(enum report_client client);
+const char *report_node_state_word(enum report_node_state state);
+const char *report_health_word(enum report_health health);
+const char *report_member_state_word(enum report_member_state state);
+const char *report_leg_health_word(enum report_leg_health health);
+const char *report_event_word(enum report_event_kind kind);
+
+#endif

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* report_int.h - the inside of lib/report. */
+#ifndef CM_REPORT_REPORT_INT_H
+#define CM_REPORT_REPORT_INT_H
+
+#include "lib/report/report.h"
+
+/* Copy as much as fits, with '?' for what is not printable ASCII. */
+void report_text(char *to, size_t size, const char *from);
+/* Put everything in its order, and fill in what follows from the rest. May be done again. */
+void report_conclude(struct report *report);
+/* Add what device-mapper and sysfs know; what they do not say in time stays unknown. */
+void report_legs_look(struct report *report, const struct report *last);
+
+#endif

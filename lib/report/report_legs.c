@@ -1,0 +1,293 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * report_legs.c - what the kernel says of a mirror: its table, the health of its legs, the disks
+ * below them, its I/O.
+ *
+ * In a child process: with the stock client the kernel hands a question for the status on to
+ * cmirrord, and waits for ever, and beyond any signal, if that has just died. The child works on a
+ * shared copy, and says of each mirror when it is done with it.
+ */
+#include <dirent.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <libdevmapper.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lib/daemon/fds.h"
+#include "lib/mirror/mir_line.h"
+#include "lib/report/report_int.h"
+
+#define WAIT_MS		2000
+
+struct shared {
+	struct {
+		_Atomic bool has_table, has_health;
+		struct report_mirror mirror;
+	} at[REPORT_MIRRORS_MAX];
+};
+
+/* ---- sysfs (Documentation/ABI/stable/sysfs-block, testing/sysfs-block-dm) ---- */
+
+/* The first line of that file, or "". */
+static void sys_line(char *text, size_t size, const char *fmt, ...) CM_PRINTF(3, 4);
+static void sys_line(char *text, size_t size, const char *fmt, ...)
+{
+	char path[512], line[512] = "";
+	va_list args;
+	FILE *file;
+
+	va_start(args, fmt);
+	(void)vsnprintf(path, sizeof(path), fmt, args);
+	va_end(args);
+	file = fopen(path, "re");
+	if (file && fgets(line, sizeof(line), file))
+		line[strcspn(line, "\n")] = 0;
+	if (file)
+		(void)fclose(file);
+	report_text(text, size, line);
+}
+
+static void disk_add(char disks[REPORT_TEXT_BYTES], const char *kernel_name)
+{
+	char dm_name[REPORT_NAME_BYTES], path[2 * REPORT_TEXT_BYTES];
+	size_t len = strlen(disks);
+
+	sys_line(dm_name, sizeof(dm_name), "/sys/class/block/%s/dm/name", kernel_name);
+	(void)snprintf(path, sizeof(path), "%s/dev/%s%s", len ? "," : "", *dm_name ? "mapper/" : "",
+		       *dm_name ? dm_name : kernel_name);
+	if (len + strlen(path) < REPORT_TEXT_BYTES)
+		report_text(disks + len, REPORT_TEXT_BYTES - len, path);
+}
+
+static void disks_read(struct mir_dev dev, char disks[REPORT_TEXT_BYTES])
+{
+	struct dirent **entry;
+	char path[64];
+	int count;
+
+	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/slaves", dev.major, dev.minor);
+	count = scandir(path, &entry, NULL, versionsort);
+	for (int i = 0; i < count; i++) {
+		if (*entry[i]->d_name != '.')
+			disk_add(disks, entry[i]->d_name);
+		free(entry[i]);
+	}
+	if (count >= 0)
+		free(entry);
+}
+
+static void leg_read(struct mir_dev dev, struct report_leg *leg)
+{
+	struct dm_pool *mem = dm_pool_create("leg", 512);
+	char dm_name[REPORT_NAME_BYTES], uuid[8], *vg, *lv, *layer;
+
+	*leg = (struct report_leg){.major = dev.major, .minor = dev.minor};
+	sys_line(dm_name, sizeof(dm_name), "/sys/dev/block/%u:%u/dm/name", dev.major, dev.minor);
+	sys_line(uuid, sizeof(uuid), "/sys/dev/block/%u:%u/dm/uuid", dev.major, dev.minor);
+	if (mem && !strncmp(uuid, "LVM-", 4) && dm_split_lvm_name(mem, dm_name, &vg, &lv, &layer))
+		report_text(leg->name, sizeof(leg->name), lv);
+	else
+		report_text(leg->name, sizeof(leg->name), dm_name);
+	if (!*leg->name)
+		(void)snprintf(leg->name, sizeof(leg->name), "%u:%u", dev.major, dev.minor);
+	disks_read(dev, leg->disks);
+	if (mem)
+		dm_pool_destroy(mem);
+}
+
+static void counts_read(struct report_mirror *mirror)
+{
+	struct report_counts *counts = &mirror->counts;
+	char line[512];
+
+	sys_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", mirror->major, mirror->minor);
+	(void)sscanf(line, "%" SCNu64 " %*s %" SCNu64 " %*s %" SCNu64 " %*s %" SCNu64,
+		     &counts->reads, &counts->read_bytes, &counts->writes, &counts->write_bytes);
+	counts->read_bytes *= 512;
+	counts->write_bytes *= 512;
+}
+
+/* ---- device-mapper ---- */
+
+struct target {
+	struct dm_task *task;
+	struct dm_info info;
+	uint64_t len_sect;
+	char *params;
+};
+
+/* Whether the device is there and a mirror. In any case @target->task is the caller's, or NULL. */
+static bool target_get(int type, const char *dm_name, struct target *target)
+{
+	char *kind = NULL;
+	uint64_t start;
+
+	target->task = dm_task_create(type);
+	if (!target->task || !dm_task_set_name(target->task, dm_name) ||
+	    !dm_task_no_open_count(target->task) || !dm_task_no_flush(target->task) ||
+	    !dm_task_run(target->task) || !dm_task_get_info(target->task, &target->info))
+		return false;
+	(void)dm_get_next_target(target->task, NULL, &start, &target->len_sect, &kind,
+				 &target->params);
+	return kind && target->params && !strcmp(kind, "mirror");
+}
+
+/* Returns whether it runs. The table is the kernel's own memory: nobody is asked. */
+static bool table_read(struct report_mirror *mirror)
+{
+	struct target target;
+	struct mir_live live;
+	bool is_it = target_get(DM_DEVICE_TABLE, mirror->dm_name, &target) &&
+		     !mir_line_parse(target.params, &live) && !strcmp(live.log_uuid, mirror->uuid);
+
+	CM_STATIC_ASSERT(REPORT_LEGS_MAX == MIR_LEGS_MAX);
+	if (target.task)
+		dm_task_destroy(target.task);
+	if (!is_it)
+		return false;
+	mirror->size_bytes = target.len_sect * 512;
+	mirror->major = target.info.major;
+	mirror->minor = target.info.minor;
+	mirror->event_nr = target.info.event_nr;
+	for (mirror->leg_count = 0; mirror->leg_count < live.leg_count; mirror->leg_count++)
+		leg_read(live.leg[mirror->leg_count], &mirror->leg[mirror->leg_count]);
+	if (live.has_log)
+		disks_read(live.log, mirror->log_disks);
+	counts_read(mirror);
+	return !target.info.suspended;
+}
+
+static enum report_leg_health health_of(dm_status_mirror_health_t letter)
+{
+	const char *letters = "ARSDF", *at = strchr(letters, (int)letter);
+
+	return at && *at ? (enum report_leg_health)(REPORT_LEG_OK + (at - letters)) :
+			   REPORT_LEG_UNKNOWN;
+}
+
+static void status_read(struct report_mirror *mirror)
+{
+	struct dm_pool *mem = dm_pool_create("status", 512);
+	struct dm_status_mirror *status;
+	struct target target;
+
+	if (target_get(DM_DEVICE_STATUS, mirror->dm_name, &target) && mem &&
+	    dm_get_status_mirror(mem, target.params, &status))
+		for (uint32_t i = 0; i < status->dev_count && i < mirror->leg_count; i++)
+			if (status->devs[i].major == mirror->leg[i].major &&
+			    status->devs[i].minor == mirror->leg[i].minor)
+				mirror->leg[i].health = health_of(status->devs[i].health);
+	if (target.task)
+		dm_task_destroy(target.task);
+	if (mem)
+		dm_pool_destroy(mem);
+}
+
+/* A leg that fails raises an event (fail_mirror() in dm-raid1.c); a new table, where all are well
+ * again, does not. */
+static bool is_well_still(const struct report_mirror *mirror, const struct report_mirror *was)
+{
+	if (!was || was->major != mirror->major || was->minor != mirror->minor ||
+	    was->event_nr != mirror->event_nr || was->leg_count != mirror->leg_count)
+		return false;
+	for (uint32_t i = 0; i < was->leg_count; i++)
+		if (was->leg[i].health != REPORT_LEG_OK)
+			return false;
+	return true;
+}
+
+static void silent(int level, const char *file, int line, int dm_errno, const char *fmt, ...)
+{
+	(void)level, (void)file, (void)line, (void)dm_errno, (void)fmt;
+}
+
+/* All tables before any status, which may hang. */
+static void child_run(const struct report *report, const struct report *last, struct shared *shared)
+{
+	bool runs[REPORT_MIRRORS_MAX];
+
+	dm_log_with_errno_init(silent);
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		shared->at[i].mirror = report->mirror[i];
+		runs[i] = *report->mirror[i].dm_name && table_read(&shared->at[i].mirror);
+		shared->at[i].has_table = true;
+	}
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		struct report_mirror *mirror = &shared->at[i].mirror;
+
+		if (is_well_still(mirror, last ? report_mirror_find(last, mirror->uuid) : NULL))
+			for (uint32_t leg = 0; leg < mirror->leg_count; leg++)
+				mirror->leg[leg].health = REPORT_LEG_OK;
+		else if (runs[i])
+			status_read(mirror);
+		shared->at[i].has_health = true;
+	}
+}
+
+/* ---- the parent ---- */
+
+static void results_take(struct report *report, const struct shared *shared)
+{
+	for (uint32_t i = 0; i < report->mirror_count && shared->at[i].has_table; i++) {
+		bool has_health = shared->at[i].has_health;
+
+		report->mirror[i] = shared->at[i].mirror;
+		for (uint32_t leg = 0; !has_health && leg < REPORT_LEGS_MAX; leg++)
+			report->mirror[i].leg[leg].health = REPORT_LEG_UNKNOWN;
+	}
+}
+
+/* Returns the child if it hangs, else 0. It has no descriptor of ours: a pipe would stay open. */
+static pid_t child_wait(const struct report *report, const struct report *last,
+			struct shared *shared)
+{
+	struct pollfd end = {.events = POLLIN};
+	bool has_ended;
+	int fds[2];
+	pid_t pid;
+
+	if (pipe2(fds, O_CLOEXEC))
+		return 0;
+	dm_lib_release();
+	pid = fork();
+	if (!pid) {
+		if (!fds_keep(&fds[1], 1))
+			child_run(report, last, shared);
+		_exit(0);
+	}
+	(void)close(fds[1]);
+	end.fd = fds[0];
+	has_ended = pid > 0 && poll(&end, 1, WAIT_MS) > 0;
+	(void)close(fds[0]);
+	if (pid > 0 && !has_ended && !kill(pid, SIGKILL))
+		return pid;
+	if (pid > 0)
+		(void)waitpid(pid, NULL, 0);
+	return 0;
+}
+
+void report_legs_look(struct report *report, const struct report *last)
+{
+	static pid_t hanging;	/* one is enough */
+	struct shared *shared;
+
+	if (hanging && waitpid(hanging, NULL, WNOHANG))
+		hanging = 0;
+	if (hanging || !report->mirror_count)
+		return;
+	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
+		      0);
+	if (shared == MAP_FAILED)
+		return;
+	hanging = child_wait(report, last, shared);
+	results_take(report, shared);
+	(void)munmap(shared, sizeof(*shared));
+}
