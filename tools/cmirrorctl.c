@@ -1,168 +1,212 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * cmirrorctl.c - ask cmirrord: options, requests.
- */
+/* cmirrorctl.c - see and steer the clustered mirrors of this node: its arguments. */
 #include "tools/cmirrorctl.h"
 
 #include <errno.h>
 #include <getopt.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 
-#define NAME "cmirrorctl"
-#define TIMEOUT_S 30
-#define OPT_JSON 1	/* no letter: it has no short form */
+#define NAME		"cmirrorctl"
+#define TIMEOUT_S	30
 
-enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
+/* Of long options: below any letter. */
+enum option_nr {
+	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
+	OPT_INTERVAL, OPT_COUNT, OPT_END
+};
+#define TAKES(name)	(1u << OPT_##name)
 
-struct verb {
-	const char *name;
-	bool takes_names;
-	void (*print)(FILE *out, const struct reply *reply);
+static const struct option longs[] = {
+	{"json", no_argument, NULL, OPT_JSON},
+	{"color", required_argument, NULL, OPT_COLOR},
+	{"openmetrics", no_argument, NULL, OPT_METRICS},
+	{"output", required_argument, NULL, OPT_OUTPUT},
+	{"svg", required_argument, NULL, OPT_SVG},
+	{"repair", no_argument, NULL, OPT_REPAIR},
+	{"rate", required_argument, NULL, OPT_RATE},
+	{"interval", required_argument, NULL, OPT_INTERVAL},
+	{"count", required_argument, NULL, OPT_COUNT},
+	{"help", no_argument, NULL, 'h'},
+	{"version", no_argument, NULL, 'V'},
+	{NULL, 0, NULL, 0},
 };
 
-static const struct verb verbs[] = {
-	{"status", true, print_status},
-	{"stats", true, print_raw},
-	{"dump", true, print_raw},
-	{"log", false, print_raw},
+enum names { NAMES_NONE, NAMES_ANY, NAMES_SOME };
+
+static const struct verb {
+	const char *name, *second;
+	verb_fn *run;
+	enum names names;
+	unsigned int options;	/* besides --color */
+} verbs[] = {
+	{"status", NULL, verb_status, NAMES_ANY, TAKES(JSON)},
+	{"watch", NULL, verb_watch, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
+	{"top", NULL, verb_top, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
+	{"map", NULL, verb_map, NAMES_ANY, TAKES(SVG)},
+	{"resync", "pause", verb_pause, NAMES_ANY, 0},
+	{"resync", "resume", verb_resume, NAMES_ANY, 0},
+	{"resync", "rate", verb_rate, NAMES_ANY, 0},
+	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
+	{"stats", NULL, verb_stats, NAMES_ANY, TAKES(JSON) | TAKES(METRICS) | TAKES(OUTPUT)},
+	{"dump", NULL, verb_raw, NAMES_ANY, TAKES(JSON)},
+	{"log", NULL, verb_raw, NAMES_NONE, TAKES(JSON)},
 };
 
-static int usage_error(const char *what, const char *word);
-static int unknown_option(const char *word);
-static void help_print(void);
-static const struct verb *verb_find(const char *word);
-static int run(const struct verb *verb, bool as_json, char **names);
-static int ask_one(const char *verb, const char *name, struct reply *reply, struct cm_errmsg *err);
+static const char help[] =
+	"Usage: " NAME " COMMAND [OPTIONS] [VG/LV ...]\n"
+	"Shows and steers the clustered mirrors that are active on this node; without a\n"
+	"name, all of them.\n\n"
+	"  status [--json]           health, sync and nodes; what befell them lately\n"
+	"  watch                     the same and their pictures, live\n"
+	"  top                       rates of nodes and mirrors, live\n"
+	"  map [--svg FILE]          regions: in sync, being copied, dirty, and by whom\n"
+	"  resync pause|resume       on all nodes\n"
+	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
+	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
+	"        [--rate RATE]       differ copied from the first leg\n"
+	"  stats [--json]            counters since cmirrord started\n"
+	"  stats --openmetrics [--output FILE]    these and the health, for Prometheus\n"
+	"  log [--json]              the newest journal lines, of any level\n"
+	"  dump [--json]             everything, for developers\n\n"
+	"      --interval SECONDS    between the frames of watch and top (1)\n"
+	"      --count N             so many frames\n"
+	"      --color WHEN          auto, always or never\n"
+	"  -h, --help                this text\n"
+	"  -V, --version             version\n\n"
+	"Exit status: 0; 1 failed; 2 wrong arguments; 3 legs differ. See cmirrorctl(8).\n";
+
+static void __attribute__((noreturn)) usage_error(const char *what, const char *word)
+{
+	fprintf(stderr, NAME ": %s: %s\nTry '" NAME " --help'.\n", what, word);
+	exit(EXIT_USAGE);
+}
+
+static double number_read(const char *text, double least, double most, const char *what)
+{
+	char *end;
+	double value = strtod(text, &end);
+
+	if (end == text || *end || !(value >= least && value <= most))
+		usage_error(what, text);
+	return value;
+}
+
+static void rate_read(const char *text, struct call *call)
+{
+	if (!rate_parse(text, &call->rate_bytes_s))
+		usage_error("a rate is like 50M, from 1K to 1T, or unlimited", text);
+}
+
+static void option_take(int nr, struct call *call)
+{
+	call->as_json |= nr == OPT_JSON;
+	call->as_metrics |= nr == OPT_METRICS;
+	call->repairs |= nr == OPT_REPAIR;
+	if (nr == OPT_COLOR && !screen_open(&call->screen, optarg))
+		usage_error("--color is auto, always or never", optarg);
+	if (nr == OPT_OUTPUT)
+		call->output = optarg;
+	if (nr == OPT_SVG)
+		call->svg = optarg;
+	if (nr == OPT_RATE)
+		rate_read(optarg, call);
+	if (nr == OPT_INTERVAL)
+		call->interval_ms = (unsigned int)(1000 * number_read(optarg, 0.1, 3600,
+					"--interval is from 0.1 to 3600 seconds"));
+	if (nr == OPT_COUNT)
+		call->count = (unsigned int)number_read(optarg, 1, 1e9, "--count is 1 or more");
+}
+
+/* Returns which were given. */
+static unsigned int options_read(int argc, char **argv, struct call *call)
+{
+	unsigned int given = 0;
+	int c;
+
+	while ((c = getopt_long(argc, argv, ":hV", longs, NULL)) != -1) {
+		char letter[] = {'-', (char)optopt, '\0'};
+
+		if (c == 'h' || c == 'V')
+			exit(fputs(c == 'h' ? help : NAME " " CM_VERSION "\n", stdout) < 0);
+		if (c == ':')
+			usage_error("a value is missing", argv[optind - 1]);
+		/* Within a group of letters the word that getopt has left is not the culprit. */
+		if (c == '?')
+			usage_error("unknown option", optopt >= OPT_END ? letter :
+				    argv[optind - 1]);
+		option_take(c, call);
+		given |= 1u << c;
+	}
+	return given;
+}
+
+/* Takes its words from call->names. */
+static const struct verb *verb_read(struct call *call)
+{
+	const char *first = call->names[0], *second;
+	const struct verb *verb;
+
+	if (!first)
+		usage_error("which command", "status, watch, top, map, resync, check, stats ...");
+	second = call->names[1] ? call->names[1] : "";
+	for (verb = verbs; verb < verbs + CM_ARRAY_COUNT(verbs); verb++)
+		if (!strcmp(verb->name, first) && (!verb->second || !strcmp(verb->second, second)))
+			break;
+	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "resync"))
+		usage_error("resync what", "pause, resume or rate");
+	if (verb == verbs + CM_ARRAY_COUNT(verbs))
+		usage_error("unknown command", first);
+	call->verb = verb->name;
+	call->names += verb->second ? 2 : 1;
+	if (verb->run == verb_rate && !*call->names)
+		usage_error("which rate", "50M, 1.5G, unlimited");
+	if (verb->run == verb_rate)
+		rate_read(*call->names++, call);
+	return verb;
+}
+
+static void call_check(const struct verb *verb, const struct call *call, unsigned int given)
+{
+	char what[64];
+
+	for (const struct option *option = longs; option->val < OPT_END; option++) {
+		(void)snprintf(what, sizeof(what), "--%s is no option of", option->name);
+		if (given & ~(verb->options | TAKES(COLOR)) & 1u << option->val)
+			usage_error(what, verb->name);
+	}
+	if (call->as_json && call->as_metrics)
+		usage_error("one of them", "--json, --openmetrics");
+	if (call->output && !call->as_metrics)
+		usage_error("--output needs", "--openmetrics");
+	if (verb->names == NAMES_NONE && *call->names)
+		usage_error("unexpected argument", *call->names);
+	if (verb->names == NAMES_SOME && !*call->names)
+		usage_error("which mirror", "VG/LV");
+}
 
 int main(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{"json", no_argument, NULL, OPT_JSON},
-		{"help", no_argument, NULL, 'h'},
-		{"version", no_argument, NULL, 'V'},
-		{NULL, 0, NULL, 0},
-	};
-	const struct verb *verb;
-	bool as_json = false;
-	int c;
-
-	opterr = 0;
-	while ((c = getopt_long(argc, argv, "hV", longs, NULL)) != -1) {
-		switch (c) {
-		case OPT_JSON:
-			as_json = true;
-			break;
-		case 'h':
-			help_print();
-			return EXIT_OK;
-		case 'V':
-			printf(NAME " %s\n", CM_VERSION);
-			return EXIT_OK;
-		default:
-			return unknown_option(argv[optind - 1]);
-		}
-	}
-	if (optind == argc)
-		return usage_error("which command", "status, stats, dump or log");
-	verb = verb_find(argv[optind]);
-	if (!verb)
-		return usage_error("unknown command", argv[optind]);
-	if (!verb->takes_names && argv[optind + 1])
-		return usage_error("unexpected argument", argv[optind + 1]);
-	return run(verb, as_json, argv + optind + 1);
-}
-
-static int usage_error(const char *what, const char *word)
-{
-	fprintf(stderr, NAME ": %s: %s\nUsage: " NAME " [--json] status|stats|dump|log "
-		"[VG/LV|UUID ...]; more with --help\n", what, word);
-	return EXIT_USAGE;
-}
-
-/* @word: the one getopt has left, which is not the culprit within a group of letters. */
-static int unknown_option(const char *word)
-{
-	char letter[] = {'-', (char)optopt, '\0'};
-
-	return usage_error("unknown option", optopt > OPT_JSON ? letter : word);
-}
-
-static void help_print(void)
-{
-	printf("Usage: " NAME " [--json] COMMAND [VG/LV|UUID ...]\n"
-	       "Shows what cmirrord knows of the clustered mirrors that are active on this "
-	       "node.\n\n"
-	       "  status   state, sync and members of each mirror; what befell it lately\n"
-	       "  stats    counters since cmirrord started\n"
-	       "  dump     everything, for developers\n"
-	       "  log      the newest journal lines of cmirrord, also those below its log level\n\n"
-	       "      --json       for programs\n"
-	       "  -h, --help       this text\n"
-	       "  -V, --version    version\n\n"
-	       "Exit status: 0; 1 failed; 2 wrong arguments. See cmirrorctl(8).\n");
-}
-
-static const struct verb *verb_find(const char *word)
-{
-	size_t i;
-
-	for (i = 0; i < CM_ARRAY_COUNT(verbs); i++)
-		if (!strcmp(verbs[i].name, word))
-			return &verbs[i];
-	return NULL;
-}
-
-static int run(const struct verb *verb, bool as_json, char **names)
-{
-	struct reply reply = {.count = 0};
+	struct call call = {.socket = CMIRRORD_SOCKET, .timeout_s = TIMEOUT_S, .interval_ms = 1000};
 	struct cm_errmsg err = {.text = ""};
-	bool has_names = *names;
-	int r = 0;
-
-	if (!has_names)
-		r = ask_one(verb->name, NULL, &reply, &err);
-	for (; *names && !r; names++)
-		r = ask_one(verb->name, *names, &reply, &err);
-	if (!r) {
-		if (as_json)
-			print_json(stdout, &reply);
-		else
-			verb->print(stdout, &reply);
-		if (!as_json && verb->print == print_status)
-			print_events(stdout, has_names ? &reply : NULL);
-		if (fflush(stdout) || ferror(stdout)) {
-			cm_err_set(&err, "writing the answer: %s", cm_strerror(-errno));
-			r = -EIO;
-		}
-	}
-	reply_free(&reply);
-	if (!r)
-		return EXIT_OK;
-	if (r == -ECONNREFUSED)
-		fprintf(stderr, NAME ": cmirrord is not running on this node: "
-			"systemctl start cmirrord\n");
-	else if (r == -EACCES || r == -EPERM)
-		fprintf(stderr, NAME ": only root may ask cmirrord\n");
-	else
-		fprintf(stderr, NAME ": %s\n", err.text);
-	return EXIT_FAILED;
-}
-
-static int ask_one(const char *verb, const char *name, struct reply *reply, struct cm_errmsg *err)
-{
-	char request[1024], uuid[256];
+	const struct verb *verb;
+	unsigned int given;
 	int r;
 
-	(void)snprintf(request, sizeof(request), "%s", verb);
-	if (name) {
-		r = name_resolve(name, uuid, sizeof(uuid), err);
-		if (!r)
-			r = ctl_req_add(request, sizeof(request), "uuid", uuid);
-		if (r)
-			return r;
+	(void)screen_open(&call.screen, "auto");
+	given = options_read(argc, argv, &call);
+	call.names = argv + optind;
+	verb = verb_read(&call);
+	call_check(verb, &call, given);
+	r = verb->run(&call, &err);
+	if (r >= 0 && (fflush(stdout) || ferror(stdout))) {
+		cm_err_set(&err, "writing the answer: %s", cm_strerror(-errno));
+		r = -EIO;
 	}
-	return reply_ask(reply, CMIRRORD_SOCKET, request, TIMEOUT_S, err);
+	if (r >= 0)
+		return r;
+	fprintf(stderr, NAME ": %s\n", call_error(r, &err));
+	return EXIT_FAILED;
 }

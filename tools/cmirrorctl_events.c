@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmirrorctl_events.c - what has befallen the mirrors on this node, and cmirrord does not know: by
- * clvmd, and by the log of lvmlockd, which alone hears of stock commands. Who does not answer soon
- * is left out: status is asked for when things hang.
+ * cmirrorctl_events.c - what has befallen the mirrors on this node lately: by cmirrord, by clvmd,
+ * and by the log of lvmlockd, which alone hears of stock commands. Who does not answer soon is left
+ * out: status is asked for when things hang.
  */
 #include "tools/cmirrorctl.h"
 
@@ -19,7 +19,7 @@
 
 struct events {
 	const struct reply *known;	/* clvmd's status */
-	const struct reply *only;	/* cmirrord's, of the mirrors that are meant; NULL: all */
+	const struct report *only;	/* of the mirrors that are meant; NULL: all */
 	unsigned int count;
 	struct {
 		int64_t time_s;
@@ -39,13 +39,8 @@ static const char *name_of(const struct object *mirror)
 
 static bool is_meant(const struct events *events, const struct object *mirror)
 {
-	if (!object_is(mirror, "mirror"))
-		return false;
-	for (size_t i = 0; events->only && i < events->only->count; i++)
-		if (object_is(&events->only->object[i], "log") &&
-		    !strcmp(object_get(&events->only->object[i], "log"), object_get(mirror, "log")))
-			return true;
-	return !events->only;
+	return object_is(mirror, "mirror") &&
+	       (!events->only || report_mirror_find(events->only, object_get(mirror, "log")));
 }
 
 static void event_add(struct events *events, int64_t time_s, const char *name, const char *text)
@@ -124,7 +119,7 @@ static void stock_collect(struct events *events)
 }
 
 /* Returns whether there is any mirror. */
-static bool clvmd_collect(FILE *out, struct events *events)
+static bool clvmd_collect(const struct screen *screen, struct events *events)
 {
 	bool has_mirror = false;
 
@@ -139,31 +134,76 @@ static bool clvmd_collect(FILE *out, struct events *events)
 		if (*text)
 			event_add(events, time_s, name_of(mirror), text + 1);
 		if (!strcmp(object_get(mirror, "parked"), "1"))
-			fprintf(out, "WARNING: %s stays suspended until its disks are back, or: "
-				"lvconvert --repair %s\n", name_of(mirror), name_of(mirror));
+			screen_note(screen, 0, INK_BAD, "WARNING: %s stays suspended until its "
+				    "disks are back, or: lvconvert --repair %s", name_of(mirror),
+				    name_of(mirror));
 	}
 	return has_mirror;
 }
 
-void print_events(FILE *out, const struct reply *only)
+static void own_collect(struct events *events, const struct report *report)
 {
-	struct reply known = { .count = 0 };
-	struct events events = { .known = &known, .only = only };
-	struct cm_errmsg ignored;
+	static const char *const what[] = {
+		[REPORT_EVENT_LEG_FAILED] = "a leg failed on ",
+		[REPORT_EVENT_LOG_FAILED] = "the log device failed on ",
+		[REPORT_EVENT_NODE_LOST] = "lost", [REPORT_EVENT_NODE_FENCED] = "fenced",
+		[REPORT_EVENT_RESYNC_STARTED] = "resync started",
+		[REPORT_EVENT_RESYNC_FINISHED] = "in sync",
+	};
+	char who[REPORT_NAME_BYTES], text[REPORT_TEXT_BYTES];
 
-	if (!reply_ask(&known, CLVMD_SOCKET, "status", TIMEOUT_S, &ignored) &&
-	    clvmd_collect(out, &events))
-		stock_collect(&events);
-	if (events.count)
-		fprintf(out, "Lately on this node:\n");
-	for (unsigned int i = 0; i < events.count; i++) {
-		time_t time_s = (time_t)events.at[i].time_s;
+	for (uint32_t i = 0; i < report->event_count; i++) {
+		const struct report_event *event = &report->event[i];
+		const struct report_mirror *mirror = report_mirror_find(report, event->uuid);
+		const struct report_node *node = report_node_find(report, event->nodeid);
+
+		if (node)
+			(void)snprintf(who, sizeof(who), "%s", node->name);
+		else
+			(void)snprintf(who, sizeof(who), "node %u", event->nodeid);
+		(void)snprintf(text, sizeof(text), "%s%s", what[event->kind],
+			       mirror && event->nodeid ? who : "");
+		if (mirror || !*event->uuid)
+			event_add(events, (int64_t)event->time_s, mirror ? mirror->name : who,
+				  text);
+	}
+}
+
+static void events_print(const struct screen *screen, const struct events *events,
+			 unsigned int count)
+{
+	if (events->count)
+		screen_ink(screen, INK_HEAD, "\nLately on this node:\n");
+	for (unsigned int i = events->count > count ? events->count - count : 0; i < events->count;
+	     i++) {
+		time_t time_s = (time_t)events->at[i].time_s;
 		char when[32] = "";
 		struct tm tm;
 
 		if (localtime_r(&time_s, &tm))
 			(void)strftime(when, sizeof(when), "%b %e %T", &tm);
-		fprintf(out, "    %s  %s\n", when, events.at[i].text);
+		screen_note(screen, 4, INK_PLAIN, "%s  %s", when, events->at[i].text);
 	}
+}
+
+void print_events(const struct screen *screen, const struct report *report, unsigned int count)
+{
+	struct events events = { .count = 0 };
+
+	own_collect(&events, report);
+	events_print(screen, &events, count);
+}
+
+void print_lately(const struct screen *screen, const struct report *report, bool is_all)
+{
+	struct reply known = { .count = 0 };
+	struct events events = { .known = &known, .only = is_all ? NULL : report };
+	struct cm_errmsg ignored;
+
+	own_collect(&events, report);
+	if (!reply_ask(&known, CLVMD_SOCKET, "status", TIMEOUT_S, &ignored) &&
+	    clvmd_collect(screen, &events))
+		stock_collect(&events);
+	events_print(screen, &events, EVENTS_MAX);
 	reply_free(&known);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmirrorctl_name.c - VG/LV to the log's uuid and back, through device-mapper's names and tables.
+ * cmirrorctl_name.c - VG/LV to the log's uuid, through device-mapper's names and tables.
  */
 #include "tools/cmirrorctl.h"
 
@@ -103,30 +103,4 @@ static bool params_uuid(const char *params, char *uuid, size_t size)
 		return false;
 	memcpy(uuid, live.log_uuid, strlen(live.log_uuid) + 1);
 	return true;
-}
-
-const char *name_show(const char *dm_name, const char *uuid)
-{
-	static char text[256];
-	bool has_slash = false;
-	size_t at = 0;
-	const char *c;
-
-	if (!*dm_name)
-		return uuid;
-	if (strncmp(uuid, "LVM-", 4))
-		return dm_name;
-	for (c = dm_name; *c && at + 1 < sizeof(text); c++) {
-		if (*c == '-' && c[1] == '-') {
-			text[at++] = '-';
-			c++;
-		} else if (*c == '-' && !has_slash) {
-			text[at++] = '/';
-			has_slash = true;
-		} else {
-			text[at++] = *c;
-		}
-	}
-	text[at] = 0;
-	return text;
 }

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #define CELLS_MAX	16384u
 #define SUSPECTS_SPAN	32768u	/* regions: one page of bits */
@@ -42,6 +43,7 @@ static int throttle_ask(struct mlog *mlog, struct ctl_conn *conn, const struct c
 {
 	bool is_pause = ctl_req_get(req, "pause");
 	struct cmn_event ev = {.type = CMN_EV_THROTTLE, .log = mlog->cml,
+			       .time_s = (uint32_t)time(NULL),
 			       .throttle = is_pause ? WIRE_THROTTLE_PAUSE : WIRE_THROTTLE_RATE};
 	bool holds;
 	int r;
@@ -49,10 +51,10 @@ static int throttle_ask(struct mlog *mlog, struct ctl_conn *conn, const struct c
 	if (ctl_req_get_u64(req, is_pause ? "pause" : "rate_kib_s", is_pause ? 1 : UINT32_MAX,
 			    &ev.id, err))
 		return -EINVAL;
-	r = cml_may_throttle(mlog->cml, err);
-	if (r)
-		return r;
 	holds = cml_throttle(mlog->cml, ev.throttle) == ev.id;
+	r = cml_may_throttle(mlog->cml, err);
+	if (r == -EAGAIN || (r && !holds))	/* what cannot be is easily taken back */
+		return r;
 	if (!holds)
 		host_step(mlog->host, &ev);
 	ctl_ok(conn);

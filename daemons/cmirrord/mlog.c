@@ -104,6 +104,29 @@ int mlog_ctr_kmod(struct host *host, const struct kabi_req *req, struct mlog **o
 	return mlog_ctr(host, req, cml_instance_add_kmod, out, &is_replay, err);
 }
 
+/* The log that is there; or a new one, which has of one of another shape what people know of it. */
+static int mlog_get(struct host *host, const struct kabi_req *req, const struct kabi_ctr *ctr,
+		    struct mlog **out, struct cm_errmsg *err)
+{
+	struct cml_throttles throttles;
+	uint64_t resync_since_s;
+	int r;
+
+	*out = mlog_find(host, req->uuid);
+	if (!*out)
+		return mlog_create(host, req, ctr, out, err);
+	cml_throttles_get((*out)->cml, &throttles);
+	resync_since_s = (*out)->resync.since_s;
+	if (!retire_for(*out, ctr))
+		return mlog_same(*out, ctr, err);
+	r = mlog_create(host, req, ctr, out, err);
+	if (r)
+		return r;
+	cml_throttles_put((*out)->cml, &throttles);
+	(*out)->resync.since_s = resync_since_s;
+	return 0;
+}
+
 static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_fn *add,
 		    struct mlog **out, bool *is_replay, struct cm_errmsg *err)
 {
@@ -113,13 +136,7 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 
 	if (kabi_ctr_parse(req->args, &ctr, err))
 		return -EINVAL;
-	mlog = mlog_find(host, req->uuid);
-	if (mlog && retire_for(mlog, &ctr))
-		mlog = NULL;
-	if (mlog)
-		r = mlog_same(mlog, &ctr, err);
-	else
-		r = mlog_create(host, req, &ctr, &mlog, err);
+	r = mlog_get(host, req, &ctr, &mlog, err);
 	if (r)
 		return r;
 	*is_replay = persist_has_luid(&mlog->persist, req->luid);

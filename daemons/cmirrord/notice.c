@@ -44,15 +44,15 @@ static void node_gone(struct notices *notices, uint32_t nodeid, const struct not
 	event_add(notices, "node-lost", "", nodeid, now);
 }
 
+/* Not of one that went before we came: after a loss of power these are all, and we too. */
 static void node_dead(struct notices *notices, uint32_t nodeid, const struct notice_now *now)
 {
-	struct notice_fate *fate = fate_of(notices, nodeid);
-
-	if (fate->is_fenced)
-		return;
-	fate->is_fenced = true;
-	fate->view_nr += !fate->view_nr;	/* it died before we came */
-	event_add(notices, "node-fenced", "", nodeid, now);
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++) {
+		if (notices->fate[i].nodeid != nodeid || notices->fate[i].is_fenced)
+			continue;
+		notices->fate[i].is_fenced = true;
+		event_add(notices, "node-fenced", "", nodeid, now);
+	}
 }
 
 void notice_view_ends(struct notices *notices, const uint32_t *member, uint32_t member_count)

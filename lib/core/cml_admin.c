@@ -9,6 +9,11 @@
  * comprehensive study of convergent and commutative replicated data types", 2011: LWW-register).
  * Who has a value says it again when somebody may not have it: a joiner, a new view. A node keeps
  * it for as long as it has a table of the log, so over the suspends of a change, too.
+ *
+ * Both end when a member has the stock client, which depends on a resync that goes on. t0: a new
+ * leg is half copied; t1: the first leg fails, and is only read; t2: the kernel asks, is told "in
+ * sync" (cml_req.c), and reads what was never copied, until a copy fails and says so (G5). And all
+ * of its host's writes above the first region out of sync are four a second (hazard D3).
  */
 #include "lib/core/cml_int.h"
 
@@ -20,7 +25,32 @@
 
 uint32_t cml_throttle(const struct cml *log, enum wire_throttle_kind kind)
 {
-	return log->cmn && cmn_version(log->cmn) >= PROTOCOL ? log->admin.said[kind].value : 0;
+	return log->admin.said.of[kind].value;
+}
+
+void cml_throttles_get(const struct cml *log, struct cml_throttles *out)
+{
+	*out = log->admin.said;
+}
+
+void cml_throttles_put(struct cml *log, const struct cml_throttles *throttles)
+{
+	uint32_t kind;
+
+	log->admin.said = *throttles;
+	for (kind = 0; kind < WIRE_THROTTLE_END; kind++)
+		log->admin.serial[kind] = throttles->of[kind].serial;
+}
+
+/* A member that has it, or 0. */
+static uint32_t stock_member(const struct cml *log)
+{
+	uint32_t i;
+
+	for (i = 0; i < CMN_NODES_MAX; i++)
+		if (log->mem[i].is_used && log->mem[i].client == WIRE_CLIENT_CONNECTOR)
+			return log->mem[i].nodeid;
+	return 0;
 }
 
 static int may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
@@ -44,7 +74,13 @@ static int may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *e
 
 int cml_may_throttle(const struct cml *log, struct cm_errmsg *err)
 {
-	return may_ask(log, PROTOCOL, err);
+	int r = may_ask(log, PROTOCOL, err);
+
+	if (r || !stock_member(log))
+		return r;
+	cm_err_set(err, "node %u runs it with the stock kernel client, which needs a resync to go "
+		   "on: load dm-log-cmirror there, and activate it anew", stock_member(log));
+	return -EOPNOTSUPP;
 }
 
 static void throttle_send(struct cml *log, const struct wire_throttle *throttle)
@@ -54,7 +90,9 @@ static void throttle_send(struct cml *log, const struct wire_throttle *throttle)
 	cmn_send(log->cmn, log, &msg);
 }
 
-void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value)
+/* By the clock, too: a node that is suspended may have what all members have forgotten. */
+void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value,
+		      uint32_t time_s)
 {
 	struct wire_throttle throttle = { .kind = (uint8_t)kind, .value = value,
 					  .origin = log->cmn->cfg.nodeid };
@@ -63,6 +101,8 @@ void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t va
 
 	CM_ASSERT(!cml_may_throttle(log, &err));
 	*serial += *serial < UINT32_MAX;
+	if (*serial < time_s)
+		*serial = time_s;
 	throttle.serial = *serial;
 	throttle_send(log, &throttle);
 }
@@ -82,9 +122,10 @@ void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg)
 
 	if (heard->serial > admin->serial[heard->kind])
 		admin->serial[heard->kind] = heard->serial;
-	if (!is_newer(heard, &admin->said[heard->kind]))
+	admin->is_due |= is_newer(&admin->said.of[heard->kind], heard);
+	if (!is_newer(heard, &admin->said.of[heard->kind]))
 		return;
-	admin->said[heard->kind] = *heard;
+	admin->said.of[heard->kind] = *heard;
 	admin->next_us = 0;
 	cml_notice(log, CMN_NOTICE_THROTTLED, heard->origin, 0);
 	if (heard->kind == WIRE_THROTTLE_PAUSE)
@@ -96,23 +137,44 @@ void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg)
 			    heard->value, heard->origin);
 }
 
+/* For good: what would come back some day is a trap. Said as a newer value, for who is away. */
+static void throttles_end(struct cml *log)
+{
+	struct wire_throttle *said;
+	uint32_t *serial;
+
+	for (said = log->admin.said.of; said < log->admin.said.of + WIRE_THROTTLE_END; said++) {
+		if (!said->value || (cmn_version(log->cmn) >= PROTOCOL && !stock_member(log)))
+			continue;
+		cmn_journal(log->cmn, log, CMN_LG_WARN, "the %s of the resync ends: a node has %s",
+			    said->kind == WIRE_THROTTLE_PAUSE ? "pause" : "limit",
+			    stock_member(log) ? "the stock client" : "an older release");
+		serial = &log->admin.serial[said->kind];
+		*serial += *serial < UINT32_MAX;
+		said->serial = *serial;
+		said->value = 0;
+		log->admin.is_due = true;
+	}
+}
+
 /* Before the pump of a transfer: a joiner has heard it when it becomes whole. */
 void cml_throttle_pump(struct cml *log)
 {
 	uint32_t kind;
 
+	throttles_end(log);
 	if (!log->admin.is_due || !log->cmn->is_settled || !cml_mem_find(log, log->cmn->cfg.nodeid))
 		return;
 	log->admin.is_due = false;
 	for (kind = 0; kind < WIRE_THROTTLE_END && cmn_version(log->cmn) >= PROTOCOL; kind++)
-		if (log->admin.said[kind].serial)
-			throttle_send(log, &log->admin.said[kind]);
+		if (log->admin.said.of[kind].serial)
+			throttle_send(log, &log->admin.said.of[kind]);
 }
 
 void cml_throttle_again(struct cml *log)
 {
-	log->admin.is_due = log->admin.said[WIRE_THROTTLE_PAUSE].serial ||
-			    log->admin.said[WIRE_THROTTLE_RATE].serial;
+	log->admin.is_due = log->admin.said.of[WIRE_THROTTLE_PAUSE].serial ||
+			    log->admin.said.of[WIRE_THROTTLE_RATE].serial;
 }
 
 bool cml_throttle_allows(const struct cml *log)
@@ -137,14 +199,17 @@ uint64_t cml_throttle_regions(const struct cml *log)
 void cml_throttle_claimed(struct cml *log, const struct cml_claim *claim)
 {
 	uint64_t kib_s = cml_throttle(log, WIRE_THROTTLE_RATE), now_us = log->cmn->now_ms * 1000;
-	uint64_t *next_us = &log->admin.next_us;
+	uint64_t *next_us = &log->admin.next_us, regions;
 
 	if (!kib_s)
 		return;
+	regions = bits_weight_range(&log->oos, claim->lo, claim->hi);
 	if (*next_us + CREDIT_MS * 1000 < now_us)
 		*next_us = now_us - CREDIT_MS * 1000;
-	*next_us += bits_weight_range(&log->oos, claim->lo, claim->hi) *
-		    log->cfg.ctr.region_size_sect * 500000 / kib_s;
+	/* One that was proposed before the limit was heard yields. */
+	if (regions > cml_throttle_regions(log) && cml_claim_is_long(log, claim))
+		regions = 1;
+	*next_us += regions * log->cfg.ctr.region_size_sect * 500000 / kib_s;
 }
 
 /* ---- regions whose legs differ ---- */

@@ -358,7 +358,7 @@ struct cml_km {
 };
 
 struct cml_admin {
-	struct wire_throttle said[WIRE_THROTTLE_END]; /* serial 0 = nothing yet */
+	struct cml_throttles said;
 	uint32_t serial[WIRE_THROTTLE_END];	      /* the highest heard, or given here */
 	bool is_due;				      /* to be said again */
 	uint64_t next_us;			      /* under a limit: no claim before */
@@ -881,7 +881,8 @@ void cml_work_forget(struct cml *log, uint64_t claim_id);
 void cml_work_adopt(struct cml *log); /* after a restart: claims of ours in the transferred state */
 
 /* ---- cml_admin.c ---- */
-void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value);
+void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value,
+		      uint32_t time_s);
 void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_throttle_again(struct cml *log); /* somebody may not have heard it */
 void cml_throttle_pump(struct cml *log);

@@ -359,7 +359,7 @@ static void log_event(struct cmn *cmn, const struct cmn_event *ev)
 		ev->log->legs_known = !ev->result;
 		break;
 	case CMN_EV_THROTTLE:
-		cml_throttle_ask(ev->log, ev->throttle, (uint32_t)ev->id);
+		cml_throttle_ask(ev->log, ev->throttle, (uint32_t)ev->id, ev->time_s);
 		break;
 	case CMN_EV_SUSPECT:
 		cml_suspect_ask(ev->log, ev->id, ev->buf, ev->len_bytes);

@@ -192,6 +192,7 @@ struct cmn_event {
 	uint64_t id;
 	int result;
 	enum wire_throttle_kind throttle;
+	uint32_t time_s; /* THROTTLE: time(2), or 0; it only orders those of different nodes */
 	/* Messages that SEND has handed over and the cluster has not taken yet. There must be room
 	 * for some MiB of them: what can wait is sent only while there are less than that. */
 	size_t queued_bytes;
@@ -345,10 +346,16 @@ struct cml_status {
 void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
 
-/* What holds now (wire.h); 0 while a node of an older release is in the view. */
+/* What holds now (wire.h). It ends when a node of an older release comes, or a stock client. */
 uint32_t cml_throttle(const struct cml *log, enum wire_throttle_kind kind);
-/* 0; or with @err -EAGAIN (no quorum, or no whole member now), CM_E_CLU_VERSION; the second also
- * -EIO (a leg or the log has failed). */
+/* From a log to the one that is made for its new shape, before that one's first event. */
+struct cml_throttles {
+	struct wire_throttle of[WIRE_THROTTLE_END]; /* serial 0 = nothing yet */
+};
+void cml_throttles_get(const struct cml *log, struct cml_throttles *out);
+void cml_throttles_put(struct cml *log, const struct cml_throttles *throttles);
+/* 0; or with @err -EAGAIN (no quorum, or no whole member now), CM_E_CLU_VERSION; the first also
+ * -EOPNOTSUPP (a member has the stock client), the second -EIO (a leg or the log has failed). */
 int cml_may_throttle(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
 int cml_may_suspect(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
 /* How many of the regions lo <= r < hi <= region count are out of sync. */

@@ -33,7 +33,7 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 	char request[96] = "report";
 	int r;
 
-	if (ask->last)
+	if (ask->last && !ask->wants_all_events)
 		(void)snprintf(request, sizeof(request), "report life=%" PRIu64 " after=%" PRIu64,
 			       ask->last->life, ask->last->event_last);
 	r = reply_ask(&reply, ask->socket, request, ask->timeout_s, err);

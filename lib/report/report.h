@@ -7,7 +7,7 @@
  *	reply.c		an answer of a daemon, as objects of keys and values
  *	report_parse.c	from these to a struct report (pure)
  *	report_sense.c	what follows from it, and the words for it (pure)
- *	report_legs.c	what the kernel says of the legs
+ *	report_legs.c	what the kernel says of the legs; aside.c in a child, for it may hang
  *	report.c	asking
  *
  * Strings end in NUL and are printable ASCII: any other byte has become '?'. No struct but struct
@@ -79,7 +79,7 @@ enum report_event_kind {
 	REPORT_EVENT_LEG_FAILED,	/* of a mirror, on a node */
 	REPORT_EVENT_LOG_FAILED,	/* likewise */
 	REPORT_EVENT_NODE_LOST,		/* of a node: once, however many mirrors it ran */
-	REPORT_EVENT_NODE_FENCED,	/* likewise */
+	REPORT_EVENT_NODE_FENCED,	/* of one that was lost */
 	REPORT_EVENT_RESYNC_STARTED,	/* of a mirror: the first copy since it was in sync */
 	REPORT_EVENT_RESYNC_FINISHED,	/* of a mirror: it is in sync again */
 };
@@ -197,6 +197,7 @@ struct report_ask {
 	 * something may have changed: with the stock client that question goes on to cmirrord.
 	 */
 	const struct report *last;
+	bool wants_all_events;	/* also those that @last had */
 };
 
 /*
@@ -215,10 +216,11 @@ void report_free(struct report *report);
 /*
  * On all nodes, of the mirror with the log @uuid: pause its resync or let it go on; limit its rate
  * to @bytes_s (0 = no limit, else 1024 to REPORT_RATE_MAX_BYTES_S, rounded down to KiB). Both last
- * while it is active anywhere.
+ * while it is active anywhere with this log, and only with the module.
  *
  * They return when all nodes have been told: 0; or with @err -ENOENT (not active here), -EINVAL,
- * -EAGAIN (stopped, or no quorum), CM_E_CLU_VERSION (a node has an older release), or as above.
+ * -EAGAIN (stopped, or no quorum), CM_E_CLU_VERSION (a node has an older release), -EOPNOTSUPP (a
+ * node runs it with the stock client), or as above.
  */
 int report_pause(const struct report_ask *ask, const char *uuid, bool is_paused,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
@@ -232,6 +234,9 @@ const struct report_node *report_node_find(const struct report *report, uint32_t
 /* 0 to 100, in hundredths, rounded down: 100 only when all is in sync. */
 double report_sync_percent(const struct report_mirror *mirror);
 uint64_t report_left_bytes(const struct report_mirror *mirror);	/* out of sync; 0 if not known */
+
+/* LVM's "vg-lv", with the dashes of names doubled, as "vg/lv". @name: as long as @dm_name. */
+void report_lv_name(const char *dm_name, char *name);
 
 /* Static texts. */
 const char *report_client_word(enum report_client client);

@@ -8,26 +8,21 @@
  * shared copy, and says of each mirror when it is done with it.
  */
 #include <dirent.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <libdevmapper.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include "lib/daemon/fds.h"
 #include "lib/mirror/mir_line.h"
+#include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
 #define WAIT_MS		2000
 
 struct shared {
+	const struct report *report, *last;
 	struct {
 		_Atomic bool has_table, has_health;
 		struct report_mirror mirror;
@@ -210,8 +205,10 @@ static void silent(int level, const char *file, int line, int dm_errno, const ch
 }
 
 /* All tables before any status, which may hang. */
-static void child_run(const struct report *report, const struct report *last, struct shared *shared)
+static void child_run(void *ctx)
 {
+	struct shared *shared = ctx;
+	const struct report *report = shared->report, *last = shared->last;
 	bool runs[REPORT_MIRRORS_MAX];
 
 	dm_log_with_errno_init(silent);
@@ -245,49 +242,17 @@ static void results_take(struct report *report, const struct shared *shared)
 	}
 }
 
-/* Returns the child if it hangs, else 0. It has no descriptor of ours: a pipe would stay open. */
-static pid_t child_wait(const struct report *report, const struct report *last,
-			struct shared *shared)
-{
-	struct pollfd end = {.events = POLLIN};
-	bool has_ended;
-	int fds[2];
-	pid_t pid;
-
-	if (pipe2(fds, O_CLOEXEC))
-		return 0;
-	dm_lib_release();
-	pid = fork();
-	if (!pid) {
-		if (!fds_keep(&fds[1], 1))
-			child_run(report, last, shared);
-		_exit(0);
-	}
-	(void)close(fds[1]);
-	end.fd = fds[0];
-	has_ended = pid > 0 && poll(&end, 1, WAIT_MS) > 0;
-	(void)close(fds[0]);
-	if (pid > 0 && !has_ended && !kill(pid, SIGKILL))
-		return pid;
-	if (pid > 0)
-		(void)waitpid(pid, NULL, 0);
-	return 0;
-}
-
 void report_legs_look(struct report *report, const struct report *last)
 {
-	static pid_t hanging;	/* one is enough */
-	struct shared *shared;
+	static struct aside aside;
+	struct shared *shared = report->mirror_count ? aside_alloc(sizeof(*shared)) : NULL;
 
-	if (hanging && waitpid(hanging, NULL, WNOHANG))
-		hanging = 0;
-	if (hanging || !report->mirror_count)
+	if (!shared)
 		return;
-	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
-		      0);
-	if (shared == MAP_FAILED)
-		return;
-	hanging = child_wait(report, last, shared);
+	shared->report = report;
+	shared->last = last;
+	dm_lib_release();	/* its descriptor would be gone in the child */
+	(void)aside_run(&aside, child_run, shared, WAIT_MS);
 	results_take(report, shared);
-	(void)munmap(shared, sizeof(*shared));
+	aside_free(shared, sizeof(*shared));
 }

@@ -78,25 +78,13 @@ static bool node_read(const struct object *object, struct report *report)
 	return true;
 }
 
-/* LVM's "vg-lv", in which each dash of a name is doubled, is vg/lv. */
 static void name_make(struct report_mirror *mirror)
 {
-	const char *c = *mirror->dm_name ? mirror->dm_name : mirror->uuid;
-	bool is_lv = *mirror->dm_name && !strncmp(mirror->uuid, "LVM-", 4), has_slash = false;
-	size_t at = 0;
-
-	for (; *c; c++) {
-		mirror->name[at++] = *c;
-		if (!is_lv || *c != '-')
-			continue;
-		if (c[1] == '-') {
-			c++;
-		} else if (!has_slash) {
-			mirror->name[at - 1] = '/';
-			has_slash = true;
-		}
-	}
-	mirror->name[at] = 0;
+	if (*mirror->dm_name && !strncmp(mirror->uuid, "LVM-", 4))
+		report_lv_name(mirror->dm_name, mirror->name);
+	else
+		report_text(mirror->name, sizeof(mirror->name),
+			    *mirror->dm_name ? mirror->dm_name : mirror->uuid);
 }
 
 static bool claim_read(const char *text, struct report_mirror *mirror)

@@ -118,6 +118,20 @@ void report_conclude(struct report *report)
 
 /* ---- words ---- */
 
+void report_lv_name(const char *dm_name, char *name)
+{
+	bool has_slash = false;
+
+	for (; (*name = *dm_name); name++, dm_name++) {
+		if (*name == '-' && dm_name[1] == '-') {
+			dm_name++;
+		} else if (*name == '-' && !has_slash) {
+			*name = '/';
+			has_slash = true;
+		}
+	}
+}
+
 const char *report_client_word(enum report_client client)
 {
 	static const char *const words[] = {"unknown", "stock", "module"};

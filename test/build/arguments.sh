@@ -28,13 +28,24 @@ says() {
 	like "$*" "$out" "$pattern"
 }
 
-says 2 '^cmirrorctl: which command: status, stats' cmirrorctl
+says 2 '^cmirrorctl: which command: status, watch' cmirrorctl
 says 2 '^cmirrorctl: unknown command: frobnicate' cmirrorctl frobnicate
 says 2 '^cmirrorctl: unknown option: --bogus$' cmirrorctl --bogus status
 says 2 '^cmirrorctl: unknown option: --json=3$' cmirrorctl --json=3 status
 says 2 '^cmirrorctl: unknown option: -j$' cmirrorctl -jx status
 says 2 '^cmirrorctl: unknown option: -x$' cmirrorctl status -x
 says 2 '^cmirrorctl: unexpected argument: vg/x$' cmirrorctl log vg/x
+says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync
+says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync vg/x
+says 2 '^cmirrorctl: which rate' cmirrorctl resync rate
+says 2 '^cmirrorctl: a rate is like 50M.*: vg/x$' cmirrorctl resync rate vg/x
+says 2 '^cmirrorctl: which mirror' cmirrorctl check --repair
+says 2 '^cmirrorctl: --repair is no option of: status$' cmirrorctl status --repair
+says 2 '^cmirrorctl: a value is missing: --svg$' cmirrorctl map --svg
+says 2 '^cmirrorctl: --color is auto, always or never: red$' cmirrorctl --color=red status
+says 2 '^cmirrorctl: --interval is from 0.1 .*: nan$' cmirrorctl watch --interval nan
+says 2 '^cmirrorctl: --output needs' cmirrorctl stats --output x
+says 2 '^cmirrorctl: one of them' cmirrorctl stats --json --openmetrics
 says 0 '^cmirrorctl [0-9]' cmirrorctl --version
 says 0 '^Usage: cmirrorctl' cmirrorctl -h
 

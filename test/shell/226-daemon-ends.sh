@@ -5,8 +5,7 @@
 # it (it fences itself).
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
-members() { on "$1" cmirrorctl --json status | grep -oE '"members":\[[0-9,]*\]' | head -n 1; }
-has_members() { [ "$(members "$1")" = "\"members\":[$2]" ]; }
+has_members() { [ "$(get_status "$1" members)" = "$2" ]; }
 stop() { # stop NODE [DAEMON]
 	on "$1" "kill -TERM \$(cat /run/${2-cmirrord}.pid)
 		while [ -e /run/${2-cmirrord}.pid ]; do sleep 0.1; done"

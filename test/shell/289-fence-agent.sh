@@ -5,7 +5,7 @@
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
-gone() { on "$1" cmirrorctl status | has "$2(gone)"; }
+gone() { on "$1" cmirrorctl status | has "$2(lost)"; }
 
 fault_fence_mode() { # fault_fence_mode NODE SECS MODE: so, for so long
 	local before start_ms

@@ -6,11 +6,13 @@
  */
 #include "test/sim/sim.h"
 
-static bool may_throttle(const struct sim_node *nd)
+#include <errno.h>
+
+static int refusal(const struct sim_node *nd)
 {
 	struct cm_errmsg err;
 
-	return nd->is_up && nd->has_daemon && nd->log && !cml_may_throttle(nd->log, &err);
+	return nd->is_up && nd->has_daemon && nd->log ? cml_may_throttle(nd->log, &err) : -EAGAIN;
 }
 
 static void throttle(struct sim_node *nd, enum wire_throttle_kind kind, uint64_t value)
@@ -18,7 +20,7 @@ static void throttle(struct sim_node *nd, enum wire_throttle_kind kind, uint64_t
 	struct cmn_event ev = { .type = CMN_EV_THROTTLE, .log = nd->log, .throttle = kind,
 				.id = value };
 
-	if (!may_throttle(nd))
+	if (refusal(nd))
 		return;
 	sim_trace(nd->s, nd, "is asked for throttle %d = %llu", kind, (unsigned long long)value);
 	sim_mark(nd->s, MARK_throttles);
@@ -65,8 +67,9 @@ static bool is_agreed(struct sim *s)
 	uint32_t kind;
 
 	for (nd = s->node; nd < s->node + s->node_count; nd++)
-		if (!may_throttle(nd) || nd->view_nr != s->node->view_nr || nd->q_count ||
-		    nd->out_head || nd->is_ctl_busy)
+		if (refusal(nd) == -EAGAIN || nd->view_nr != s->node->view_nr || nd->q_count ||
+		    nd->view_members != (1u << s->node_count) - 1 || nd->out_head ||
+		    nd->is_ctl_busy)
 			return false;
 	for (nd = s->node; nd < s->node + s->node_count; nd++)
 		for (kind = 0; kind < WIRE_THROTTLE_END; kind++)

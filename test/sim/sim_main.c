@@ -502,11 +502,11 @@ static void run_seeds(const struct plan *plan, bool is_default)
 		others.count = SEEDS_OTHERS;
 		others.opts.client = SIM_MODULE;
 		run_client(&others);
-		others.opts.client = SIM_MIXED;
-		run_client(&others);
 		others.opts.has_admin = true;
 		run_client(&others);
 		others.opts.has_admin = false;
+		others.opts.client = SIM_MIXED;
+		run_client(&others);
 		others.opts.is_core = true;
 		run_client(&others);
 		run_found_by(plan);

@@ -4,7 +4,8 @@
 #include "test/trace/prologue.h"
 #include "test/trace/trace.h"
 
-#define PAUSED ACTIVE_2 "pause 2 1\n> 2 send THROTTLE pause 1\nflow\n"
+#define MODULE_2 "poses 1\nposes 2\n" ACTIVE_2
+#define PAUSED MODULE_2 "pause 2 1\n> 2 send THROTTLE pause 1\nflow\n"
 
 /* Node 1 has copied the claim of these two regions, and released it. */
 #define COPY_2(a, b) \
@@ -21,20 +22,20 @@ static const char pauses[] =
 	"> 1 send PROPOSE 0 to 16\n";
 
 static const char joiner[] =
-	START_3 ACTIVATE(1) ACTIVATE(2)
+	"poses 1\nposes 2\nposes 3\n" START_3 ACTIVATE(1) ACTIVATE(2)
 	"pause 2 1 ...\nrate 1 100 ...\nflow ...\n"
 	ACTIVATE(3)
 	"throttle 3\n"
 	"> 3 pause 1, rate 100\n";
 
 static const char both_at_once[] =
-	ACTIVE_2
+	MODULE_2
 	"rate 2 200 ...\nrate 1 100 ...\npause 1 1 ...\nflow ...\n"
 	"throttle 1\n> 1 pause 1, rate 200\n"
 	"throttle 2\n> 2 pause 1, rate 200\n";
 
 static const char second_word[] =
-	ACTIVE_2
+	MODULE_2
 	"rate 1 200 ...\nrate 1 100 ...\nflow ...\n"
 	"throttle 2\n> 2 pause 0, rate 100\n";
 
@@ -50,7 +51,7 @@ static const char all_suspend[] =
 
 /* Node 1 hears it in the old view, node 2 in the new one. */
 static const char overtaken[] =
-	ACTIVE_2
+	MODULE_2
 	"pause 1 1 ...\n"
 	"deliver 1\n"
 	"miss 2\n"
@@ -67,11 +68,44 @@ static const char older[] =
 	"throttle 1\n> 1 pause 0, rate 0\n"
 	"rate 1 100\n> 1 refuses: older release\n"
 	"stop 3\nview 3 1 2 ...\nflow ...\n"
-	"throttle 1\n> 1 pause 1, rate 0\n";
+	"throttle 1\n> 1 pause 0, rate 0\n";
+
+static const char stock[] =
+	"poses 1\nposes 2\n" START_3 ACTIVATE(1) ACTIVATE(2)
+	"pause 2 1 ...\nrate 1 100 ...\nflow ...\n"
+	ACTIVATE(3)
+	"throttle 1\n> 1 pause 0, rate 0\n"
+	"throttle 3\n> 3 pause 0, rate 0\n"
+	"pause 1 1\n> 1 refuses: stock client\n";
+
+/* Node 1 is suspended, and has the pause; node 2 has forgotten it, and is asked later. */
+static const char later_word[] =
+	MODULE_2
+	"pause 1 1 1000 ...\nflow ...\n"
+	"presuspend 1 ...\nflow ...\npostsuspend 1 ...\nflow ...\n"
+	DAEMON_2_RESTARTS ACTIVATE(2)
+	"pause 2 0 2000 ...\nflow ...\n"
+	"resume 1 ...\nflow ...\n"
+	"throttle 2\n> 2 pause 0, rate 0\n";
+
+static const char older_word[] =
+	MODULE_2
+	"pause 1 1 1000 ...\npause 2 0 ...\n"
+	"deliver\ndeliver 1\n"
+	"> 1 send THROTTLE pause 1\n";
+
+static const char crossed[] =
+	"regions 256\nshort 2\n" MODULE_2
+	"legs 1 ...\nwait 1000 ...\nflow ...\n"
+	"rate 2 8 ...\n"
+	"work 1\n> 1 reply GET_RESYNC_WORK 0 1 0\n> 1 send PROPOSE 2 to 6\n"
+	"flow ...\nsetsync 1 0 1 ...\nwork 1 ...\nsetsync 1 1 1 ...\nflow ...\n"
+	"wait 1000\n"
+	"> 1 send PROPOSE 2 to 3\n";
 
 /* Regions of 8 KiB. A claim is worth half a second; a quarter is granted in advance. */
 static const char limit[] =
-	ACTIVE_2
+	MODULE_2
 	"rate 2 32 ...\nflow ...\n"
 	"legs 1\n"
 	"wait 1000\n"
@@ -88,7 +122,7 @@ static const char limit[] =
 	"> 1 send PROPOSE 4 to 6\n";
 
 static const char long_yields[] =
-	"regions 64\nshort 2\n" ACTIVE_2
+	"regions 64\nshort 2\n" MODULE_2
 	"legs 1 ...\nwait 1000 ...\n"
 	COPY_2(0, 1) "flow ...\n"
 	"work 1\n> 1 reply GET_RESYNC_WORK 0 1 2\n"
@@ -144,7 +178,11 @@ int main(void)
 	trace_play("asked twice, before the first is heard", second_word);
 	trace_play("it outlasts a suspend of all", all_suspend);
 	trace_play("said again in a new view", overtaken);
-	trace_play("it rests beside an older release", older);
+	trace_play("it ends beside an older release", older);
+	trace_play("and with a stock client", stock);
+	trace_play("what was asked later holds", later_word);
+	trace_play("who hears an older one says his", older_word);
+	trace_play("a long claim that crosses a limit is not paid for", crossed);
 	trace_play("the limit counts the claims of all", limit);
 	trace_play("a long claim yields to a pause", long_yields);
 	trace_play("suspect regions go out of sync, on disk first", suspect);

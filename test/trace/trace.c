@@ -167,7 +167,8 @@ static void ask(struct trace_node *n, struct cmn_event *ev, int refusal)
 	ev->log = n->log;
 	if (refusal)
 		trace_out(n->t, "%u refuses: %s\n", n->nodeid, refusal == -EAGAIN ? "not now" :
-			  refusal == -EIO ? "failed" : "older release");
+			  refusal == -EIO ? "failed" :
+			  refusal == -EOPNOTSUPP ? "stock client" : "older release");
 	else
 		trace_step(n, ev);
 }
@@ -178,7 +179,7 @@ static bool play_admin(struct trace_node *n, const struct line *l)
 	const char *cmd = l->word[0];
 	uint8_t bits = (uint8_t)number(l, 2);
 	struct cmn_event throttle = { .type = CMN_EV_THROTTLE, .id = number(l, 2),
-				      .throttle = *cmd == 'r' };
+				      .throttle = *cmd == 'r', .time_s = (uint32_t)number(l, 3) };
 	struct cmn_event suspect = { .type = CMN_EV_SUSPECT, .buf = &bits, .len_bytes = 1 };
 	struct cm_errmsg err;
 
@@ -192,6 +193,8 @@ static bool play_admin(struct trace_node *n, const struct line *l)
 			  cml_throttle(n->log, WIRE_THROTTLE_RATE));
 	else if (!strcmp(cmd, "notices"))
 		n->tells_notices = true;
+	else if (!strcmp(cmd, "poses"))
+		n->poses = true;
 	else
 		return false;
 	return true;

@@ -109,6 +109,8 @@ static void fx_send(struct trace_node *n, const struct cmn_effect *fx)
 	CM_ASSERT(m->buf && !wire_decode(fx->buf, fx->len_bytes, &msg));
 	if (msg.type == WIRE_ACK)
 		msg.u.ack.is_busy = n->is_busy;
+	if (msg.type == WIRE_JOIN && n->poses)
+		msg.u.join.client = WIRE_CLIENT_KMOD;
 	CM_ASSERT(wire_encode(&msg, m->buf) == fx->len_bytes);
 	out_send(n, &msg);
 }
