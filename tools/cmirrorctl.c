@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "tools/cmirrorctl_doctor.h"
 
 #define NAME		"cmirrorctl"
 #define TIMEOUT_S	30
@@ -50,6 +51,7 @@ static const struct verb {
 	{"resync", "resume", verb_resume, NAMES_ANY, 0},
 	{"resync", "rate", verb_rate, NAMES_ANY, 0},
 	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
+	{"doctor", NULL, verb_doctor, NAMES_NONE, TAKES(JSON)},
 	{"stats", NULL, verb_stats, NAMES_ANY, TAKES(JSON) | TAKES(METRICS) | TAKES(OUTPUT)},
 	{"dump", NULL, verb_raw, NAMES_ANY, TAKES(JSON)},
 	{"log", NULL, verb_raw, NAMES_NONE, TAKES(JSON)},
@@ -67,6 +69,7 @@ static const char help[] =
 	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
 	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
 	"        [--rate RATE]       differ copied from the first leg\n"
+	"  doctor [--json]           what is amiss on this node, and what to change\n"
 	"  stats [--json]            counters since cmirrord started\n"
 	"  stats --openmetrics [--output FILE]    these and the health, for Prometheus\n"
 	"  log [--json]              the newest journal lines, of any level\n"
@@ -150,7 +153,7 @@ static const struct verb *verb_read(struct call *call)
 	const struct verb *verb;
 
 	if (!first)
-		usage_error("which command", "status, watch, top, map, resync, check, stats ...");
+		usage_error("which command", "status, watch, top, map, resync, check, doctor ...");
 	second = call->names[1] ? call->names[1] : "";
 	for (verb = verbs; verb < verbs + CM_ARRAY_COUNT(verbs); verb++)
 		if (!strcmp(verb->name, first) && (!verb->second || !strcmp(verb->second, second)))

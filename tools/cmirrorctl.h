@@ -4,7 +4,7 @@
  * gets a struct report (lib/report), and hands it to what prints, which asks nobody.
  *
  *	cmirrorctl_show.c	the verbs that show and end; cmirrorctl_live.c watch and top
- *	cmirrorctl_resync.c	resync; cmirrorctl_check.c check
+ *	cmirrorctl_resync.c	resync; cmirrorctl_check.c check; cmirrorctl_doctor.h doctor
  *	cmirrorctl_screen.h	colours, widths, sizes and times in words
  *	cmirrorctl_map.h	the picture of a mirror; cmirrorctl_compare.h its legs, compared
  */

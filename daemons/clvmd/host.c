@@ -310,11 +310,13 @@ static void peer_note(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
 	uint32_t i = 0;
 
-	while (i < h->peer_count && h->peer[i].nodeid != from)
+	while (i < h->peer_count && h->peer[i].nodeid < from)
 		i++;
-	if (i == HOST_NODES_MAX)
-		return;
-	h->peer_count += i == h->peer_count;
+	if (i == h->peer_count || h->peer[i].nodeid != from) {
+		if (h->peer_count == HOST_NODES_MAX)
+			return;
+		memmove(&h->peer[i + 1], &h->peer[i], (h->peer_count++ - i) * sizeof(*h->peer));
+	}
 	h->peer[i].nodeid = from;
 	h->peer[i].proto_min = msg->proto_min;
 	h->peer[i].proto_max = msg->proto_max;

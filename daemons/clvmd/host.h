@@ -200,7 +200,7 @@ struct host {
 	bool is_hello_due;
 	char about[CVW_TEXT_BYTES];	/* for our HELLO: about.h */
 	uint32_t peer_count;
-	struct peer peer[HOST_NODES_MAX];
+	struct peer peer[HOST_NODES_MAX];	/* by node id */
 	char refused[320];	/* why this node can do nothing together with the others; "" */
 	char no_change[320];	/* why no mirror can be changed while it is active; "" */
 	struct op op[HOST_OPS_MAX];

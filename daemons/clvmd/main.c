@@ -24,7 +24,6 @@
 #include "lib/daemon/privs.h"
 #include "lib/mirror/dmdev.h"
 
-#define CLVMD_PIDFILE	CM_PID_DIR "/clvmd.pid"
 #define COROSYNC_CONF	"/etc/corosync/corosync.conf"
 
 struct options {

@@ -23,6 +23,7 @@
 
 #define CMIRRORD_PIDFILE	CM_PID_DIR "/cmirrord.pid"	/* LVM's name: it tests this lock */
 #define CMIRRORD_SOCKET		CM_RUN_DIR "/cmirrord.sock"
+#define CLVMD_PIDFILE		CM_PID_DIR "/clvmd.pid"
 #define CLVMD_SOCKET		CM_RUN_DIR "/clvmd.sock"
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"

@@ -35,6 +35,7 @@ says 2 '^cmirrorctl: unknown option: --json=3$' cmirrorctl --json=3 status
 says 2 '^cmirrorctl: unknown option: -j$' cmirrorctl -jx status
 says 2 '^cmirrorctl: unknown option: -x$' cmirrorctl status -x
 says 2 '^cmirrorctl: unexpected argument: vg/x$' cmirrorctl log vg/x
+says 2 '^cmirrorctl: unexpected argument: vg/x$' cmirrorctl doctor vg/x
 says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync
 says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync vg/x
 says 2 '^cmirrorctl: which rate' cmirrorctl resync rate

@@ -1,0 +1,558 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * The verdicts of cmirrorctl doctor. Each case begins with a node where all is well, changes what
+ * some sources answer, and names every finding that is not "ok" then: nothing else may be blamed.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/paths.h"
+#include "test/lib/tap.h"
+#include "test/unit/doctor_facts.h"
+#include "tools/cmirrorctl_doctor_ask.h"
+#include "tools/cmirrorctl_doctor_judge.h"
+
+static char text[SOURCE_COUNT][8192];
+static int status[SOURCE_COUNT];
+static char printed[1 << 16];
+
+static void well(void)
+{
+	for (size_t i = 0; i < SOURCE_COUNT; i++) {
+		snprintf(text[i], sizeof(text[i]), "%s", doctor_well[i]);
+		status[i] = 0;
+	}
+}
+
+/* The first @from becomes @to. */
+static void edit(enum source source, const char *from, const char *to)
+{
+	char *at = strstr(text[source], from);
+
+	CM_ASSERT(at && strlen(text[source]) + strlen(to) < sizeof(text[source]));
+	memmove(at + strlen(to), at + strlen(from), strlen(at + strlen(from)) + 1);
+	memcpy(at, to, strlen(to));
+}
+
+static void answers(enum source source, int exit_status, const char *words)
+{
+	status[source] = exit_status;
+	snprintf(text[source], sizeof(text[source]), "%s", words);
+}
+
+#define EDIT(source, from, to)		edit(SOURCE_##source, from, to)
+#define ANSWERS(source, status, words)	answers(SOURCE_##source, status, words)
+#define STUCK(source)			answers(SOURCE_##source, ASK_STUCK, "")
+
+static void judged(struct findings *findings)
+{
+	struct facts facts = { .of = { { .state = FACT_STUCK } } };
+
+	for (size_t i = 0; i < SOURCE_COUNT; i++)
+		CM_ASSERT(!facts_take(&facts, i, status[i], text[i]));
+	*findings = (struct findings){ .count = 0 };
+	CM_ASSERT(!doctor_judge(&facts, findings));
+	facts_free(&facts);
+	well();
+}
+
+/* @columns 1: as JSON. */
+static void print(const struct findings *findings, unsigned int columns, bool has_colour)
+{
+	FILE *out = fmemopen(printed, sizeof(printed), "w");
+	const struct screen screen = { out, columns, has_colour, .columns = columns };
+
+	if (columns == 1)
+		findings_print_json(out, findings);
+	else
+		findings_print(&screen, findings);
+	fclose(out);
+}
+
+/* @blamed: checks, each behind ! for a problem, ? for a warning, - for skipped. */
+static void finds(const char *blamed, const char *words)
+{
+	int name_len = (int)strcspn(words, "\n");
+	struct findings findings;
+	char got[512] = "";
+	size_t len = 0;
+
+	judged(&findings);
+	for (const struct finding *f = findings.at; f < findings.at + findings.count; f++)
+		if (f->verdict != VERDICT_OK)
+			len += (size_t)snprintf(got + len, sizeof(got) - len, "%s%c%s",
+						len ? " " : "", " -?!"[f->verdict], f->check);
+	print(&findings, 0, false);
+	IS_STR(got, blamed, "%.*s: verdicts", name_len, words);
+	IS_STR(strstr(printed, words) ? words : printed, words, "%.*s: said", name_len, words);
+	findings_free(&findings);
+}
+
+static void corosync_ends(void)
+{
+	EDIT(PROCESSES, "=corosync", "=x");
+	ANSWERS(CMAP, 1, "Failed to initialize the cmap API. Error CS_ERR_LIBRARY\n");
+	ANSWERS(QUORUM, 1, "Cannot initialize CMAP service\n");
+}
+
+static void test_corosync(void)
+{
+	char node[64];
+
+	finds("", "0 problems, 0 warnings\n");
+	corosync_ends();
+	finds("!corosync -quorum -nodes", "left lockspaces in the kernel -> reboot");
+	corosync_ends();
+	ANSWERS(LOCKSPACES, 0, "");
+	finds("!corosync -quorum -nodes", "corosync does not run -> systemctl start corosync");
+	STUCK(CMAP);
+	finds("!corosync -quorum -nodes", "corosync does not answer ->");
+	EDIT(CMAP, "cluster_name", "x");
+	finds("!corosync", "has no name");
+	EDIT(CMAP, "= 3650", "= 999");
+	finds("?corosync", "pauses for 999 ms");
+	EDIT(CMAP, "sha256", "none");
+	finds("?corosync", "not authenticated");
+	EDIT(CMAP, "crypto_hash", "x");
+	finds("?corosync", "not authenticated");
+	EDIT(CMAP, "10.77.0.1", "127.0.1.1");
+	finds("?corosync", "n1 has a loopback address");
+	for (unsigned int nr = 3; nr < 32; nr++) {
+		snprintf(node, sizeof(node), "nodelist.node.%u.ring0_addr (str) = a%u\nq", nr, nr);
+		EDIT(CMAP, "q", node);
+	}
+	EDIT(QUORUM, "Expected votes:   3", "Expected votes: 32");
+	EDIT(DLM_CONF, "for_all=0", "for_all=1");
+	finds("?corosync ?quorum", "32 nodes, and a mirror can be active on 31");
+}
+
+static void two_nodes(const char *flags)
+{
+	EDIT(CMAP, "node.2.name", "x");
+	EDIT(QUORUM, "Expected votes:   3", "Expected votes: 2");
+	EDIT(QUORUM, "Total votes:      3", "Total votes: 2");
+	EDIT(QUORUM, "Quorate \n", flags);
+}
+
+static void quorum_goes(void)
+{
+	EDIT(CMAP, "2.status (str) = joined", "2.status (str) = left");
+	EDIT(CMAP, "3.status (str) = joined", "3.status (str) = left");
+	EDIT(QUORUM, "Yes", "No");
+	EDIT(QUORUM, "Total votes:      3", "Total votes: 1");
+	status[SOURCE_QUORUM] = 2;
+	EDIT(CMIRRORD, "quorate=1", "quorate=0\nwarning=the cluster has no quorum");
+}
+
+static void test_quorum(void)
+{
+	quorum_goes();
+	finds("!quorum", "no quorum: 1 of 3 votes, 2 needed -> bring back n2, n3,");
+	EDIT(CMAP, "3.status (str) = joined", "3.status (str) = left");
+	EDIT(QUORUM, "Total votes:      3", "Total votes: 2");
+	finds("?quorum", "none to spare -> bring back n3\n");
+	EDIT(QUORUM, "Expected votes:   3", "Expected votes: 4");
+	finds("?quorum", "3 of 4 votes, 2 needed -> bring back the quorum device");
+	EDIT(CMAP, "corosync_votequorum", "");
+	finds("!quorum", "counts no votes");
+	STUCK(QUORUM);
+	finds("?quorum", "cannot look at the votes: no answer in time");
+	two_nodes("Quorate\n");
+	finds("?quorum", "set quorum.two_node: 1");
+	two_nodes("Quorate AutoTieBreaker\n");
+	finds("", "2 of 2 votes");
+	two_nodes("2Node Quorate\n");
+	finds("?quorum", "without wait_for_all");
+	two_nodes("2Node Quorate WaitForAll\n");
+	finds("", "2 of 2 votes");
+	EDIT(CMAP, "quorum.pro", "nodelist.node.1.quorum_votes (u32) = 3\nquorum.pro");
+	finds("?quorum", "3 votes are expected, and the nodes have 5");
+	EDIT(CMAP, "quorum.pro", "nodelist.node.1.quorum_votes (u32) = 3\nquorum.pro");
+	EDIT(QUORUM, "Quorate \n", "LastManStanding\n");
+	finds("", "3 of 3 votes");
+}
+
+static void test_dlm(void)
+{
+	EDIT(PROCESSES, "=dlm_controld", "=x");
+	ANSWERS(DLM_CONFIG, 0, "\n");
+	finds("-fencing !dlm", "dlm_controld has ended, and left lockspaces");
+	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
+	finds("?dlm", "no lock is granted in cmirror while nodes join");
+	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
+	EDIT(DLM_STATUS, "node 1", "fence 2 nodedown\nnode 1");
+	quorum_goes();
+	finds("!quorum !dlm", "they wait for quorum");
+	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
+	EDIT(DLM_STATUS, "node 1", "fence 3 nodedown pid 7 actor 1 fail 9 fence 0 now 11\nnode 1");
+	finds("!fencing !dlm", "dlm_tool fence_ack 3\n");
+	EDIT(DLM_CONFIG, "quorum_fencing=1", "quorum_fencing=0");
+	EDIT(DLM_CONFIG, "quorum_lockspace=1", "quorum_lockspace=0 (dlm.conf)");
+	finds("?dlm ?dlm", "enable_quorum_lockspace is 0");
+	for (unsigned int i = 0; i < 40; i++)
+		EDIT(LOCKSPACES, "", "lockspace=lvm_many\nis_running=1\n\n");
+	finds("", "lvm_many, lvm_many, ...\n");
+}
+
+static void test_fencing(void)
+{
+	finds("", "on, by fence_ipmilan (not tried)");
+	EDIT(DLM_CONFIG, "enable_fencing=1", "enable_fencing=0 (dlm.conf)");
+	finds("!fencing", "enable_fencing is 0: no mirror is activated");
+	EDIT(DLM_CONFIG, "startup_fencing=1", "startup_fencing=0");
+	EDIT(CONF, "fencing=0", "fencing=1");
+	STUCK(PEERS);
+	finds("!fencing ?cmirror.conf -versions", "enable_startup_fencing is 0: a node that hangs");
+	EDIT(DLM_CONF, "is_found=1", "is_found=0");
+	finds("!fencing", "fence_ipmilan is not installed");
+	EDIT(DLM_CONF, "fence_ipmilan", "/bin/true");
+	finds("!fencing", "/bin/true stops no node");
+	EDIT(DLM_CONF, "connect=2", "connect=22");
+	finds("!fencing", "no fence device is connected to n2 ");
+	ANSWERS(DLM_CONF, 0, "agent=dlm_stonith\nis_found=1\nis_for_all=1\n");
+	finds("!fencing", "left to Pacemaker, which does not run");
+	ANSWERS(DLM_CONF, 0, "agent=dlm_stonith\nis_found=1\nis_for_all=1\n");
+	EDIT(PROCESSES, "process=", "process=pacemaker-fence\n\nprocess=");
+	finds("", "on, by dlm_stonith");
+	ANSWERS(DLM_CONF, 1, "/etc/dlm/dlm.conf: Input/output error\n");
+	finds("?fencing", "dlm.conf: Input/output error");
+}
+
+static void test_lvm_conf(void)
+{
+	ANSWERS(LVM_CONF, 4, "  Parse error at byte 9\n  Failed to load config file lvm.conf\n\n");
+	finds("!lvm.conf -vgs", "Failed to load config file lvm.conf -> lvmconfig");
+	EDIT(LVM_CONF, "use_lvmlockd=1", "use_lvmlockd=0");
+	finds("!lvm.conf", "use_lvmlockd is 0");
+	EDIT(LVM_CONF, "test=0", "test=1");
+	EDIT(LVM_CONF, "activation=1", "activation=0");
+	EDIT(LVM_CONF, "read_only=0", "read_only=1");
+	finds("!lvm.conf !lvm.conf !lvm.conf", "global/test is 1");
+	EDIT(LVM_CONF, "locking_type=1", "locking_type=3");
+	finds("?lvm.conf", "of LVM 2.02");
+	EDIT(LVM_CONF, "monitoring=1", "monitoring=0");
+	finds("?lvm.conf", "monitoring is 0");
+	EDIT(LVM_CONF, "scan_lvs=0", "scan_lvs=1");
+	EDIT(LVM_CONF, "mirrors=1", "mirrors=0");
+	finds("?lvm.conf", "ignore_lvm_mirrors to 1");
+	EDIT(LVM_CONF, "scan_lvs=0", "scan_lvs=1\nvolume_list=[\"vg\"]");
+	finds("", "volume_list limits");
+}
+
+static void test_vgs(void)
+{
+	EDIT(PROCESSES, "=lvmlockd", "=x");
+	ANSWERS(LVMLOCKD, 255, "Cannot connect to lvmlockd.\n");
+	finds("!lvmlockd", "lvmlockd does not run");
+	ANSWERS(LVMLOCKD, ASK_ABSENT, "lvmlockctl: No such file or directory\n");
+	finds("!lvmlockd", "cannot be asked: lvmlockctl: No such");
+	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");
+	finds("!lvmlockd", "vgchange --lockstart vg\n");
+	EDIT(LVMLOCKD, "kill_vg=0", "thread_stop=1");
+	finds("!lvmlockd", "vgchange --lockstart vg\n");
+	EDIT(LVMLOCKD, "kill_vg=0", "kill_vg=1");
+	finds("!lvmlockd", "lvmlockctl --drop vg");
+	EDIT(LVMLOCKD, "create_done=1", "create_done=0");
+	finds("?lvmlockd", "still being started");
+	STUCK(VGS);
+	finds("!vgs", "no answer from a disk");
+	ANSWERS(VGS, 5, "  Out of memory.\n");
+	finds("?vgs", "volume groups: Out of memory.");
+	EDIT(VGS, "TYPE= ", "TYPE=sanlock ");
+	finds("?vgs", "VG own has sanlock locks");
+	EDIT(VGS, ":rig", ":rig2");
+	finds("!vgs", "VG vg is of cluster rig2, and this is rig");
+	EDIT(VGS, "COUNT=0", "COUNT=2");
+	finds("!vgs", "does not see 2 of the disks of VG vg");
+	ANSWERS(VGS, 0, "");
+	finds("!vgs", "sees none of the disks of VG vg");
+	ANSWERS(VGS, 0, "");
+	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");
+	finds("?vgs", "sees no shared VG");
+	ANSWERS(HALF_MADE, 0, "  LVM2_LV_FULL_NAME=vg/new\n");
+	finds("?vgs", "vg/new is half made");
+}
+
+static void test_conf(void)
+{
+	ANSWERS(CONF, 1, "cmirror.conf: clinet: unknown\n");
+	finds("!cmirror.conf", "clinet: unknown -> mend it");
+	STUCK(CONF);
+	finds("?cmirror.conf", "no answer in time");
+	ANSWERS(CONF, 0, "words=allow_no_fencing=1 daemon_return_timeout=0 self_fence=log "
+		"repair_delay=0\n");
+	ANSWERS(PEERS, 0, "peer=1\nabout=release=" CM_VERSION " repair_delay=30\n");
+	finds("?cmirror.conf ?cmirror.conf ?cmirror.conf ?cmirror.conf", "self_fence is \"log\"");
+	EDIT(CONF, "client", "is_newer=cmirrord\n\nis_newer=clvmd\n\nclient");
+	finds("?cmirror.conf", "changed after the start of cmirrord, clvmd");
+	EDIT(PEERS, "repair_delay=30", "repair_delay=300");
+	finds("?cmirror.conf", "repair_delay is 300 on n2, and 30 here");
+	EDIT(MACHINE, "=good", "=bad");
+	finds("!machine-id", "holds no id");
+	EDIT(MACHINE, "=good", "=volatile");
+	finds("?machine-id", "is in memory");
+	EDIT(PEERS, "machine=a2", "machine=a3");
+	finds("?machine-id", "n2 and n3 have the same");
+	EDIT(PEERS, "machine=a2", "");
+	EDIT(PEERS, "machine=a3", "");
+	finds("", "no node is known to share it");
+}
+
+static void cmirrord_hangs(const char *state)
+{
+	STUCK(CMIRRORD);
+	EDIT(PROCESSES, "cmirrord\nstate=S", state);
+}
+
+static void test_daemons(void)
+{
+	EDIT(PROCESSES, "=cmirrord", "=x");
+	ANSWERS(CMIRRORD, ASK_ABSENT, "cmirrord.sock: Connection refused\n");
+	EDIT(MACHINE, "module=" CM_VERSION, "module=");
+	finds("!cmirrord -nodes -module -memory !mirrors", "active without cmirrord: vg/data");
+	EDIT(PROCESSES, "locked_kib=41264", "locked_kib=0");
+	ANSWERS(CMIRRORD, ASK_ABSENT, "cmirrord.sock: Connection refused\n");
+	finds("!cmirrord -nodes -memory !mirrors", "if it is not just starting");
+	cmirrord_hangs("cmirrord\nstate=T");
+	finds("!cmirrord -nodes !mirrors", "kill -CONT 131\n");
+	cmirrord_hangs("cmirrord\nstate=D");
+	finds("!cmirrord -nodes !mirrors", "does not answer, and waits in the kernel");
+	cmirrord_hangs("cmirrord\nstate=Z");
+	finds("!cmirrord -nodes !mirrors", "its process is still there");
+	EDIT(CMIRRORD, "=corosync", "=local");
+	finds("!cmirrord -nodes", "cmirrord runs without the cluster");
+	EDIT(CMIRRORD, "members", "warning=this node is stopped: reboot it\nmembers");
+	finds("!cmirrord", "this node is stopped: reboot it");
+	EDIT(CLVMD, "version=", "version=0.0.");
+	finds("?clvmd", "is installed -> systemctl restart clvmd");
+	EDIT(PROCESSES, "clvmd\n", "clvmd\nis_replaced=1\n");
+	finds("?clvmd", "was replaced");
+	EDIT(PROCESSES, "=cm-holder", "=x");
+	finds("?cmirrord", "cm-holder does not run");
+	STUCK(CLVMD);
+	STUCK(PEERS);
+	finds("!clvmd -nodes -versions", "but none of its workers");
+}
+
+static void test_peers(void)
+{
+	EDIT(CMIRRORD, "1,2,3", "1,22,3");
+	finds("!nodes", "cmirrord does not run on n2");
+	EDIT(CLVMD, "1,2,3", "1,2");
+	finds("!nodes", "clvmd does not run on n3");
+	EDIT(CMIRRORD, "1,2,3", "1,3");
+	EDIT(CLVMD, "1,2,3", "1,3");
+	finds("?nodes", "neither cmirrord nor clvmd runs on n2");
+	EDIT(PEERS, "release=", "release=9.\033[2J");
+	finds("?versions", "n2 runs 9.?[2J");
+	EDIT(PEERS, "about=", "about=\nx=");
+	finds("?versions", "n2 runs a release too old");
+	EDIT(CMIRRORD, "n3\nprotocol_max=2", "n3\nprotocol_max=1");
+	finds("?versions", "cmirrord on n3 is of an older release");
+	EDIT(CMIRRORD, "n3\nprotocol_max=2", "n3\nprotocol_max=3");
+	finds("?versions", "cmirrord on n3 is of a newer release");
+}
+
+static void module_goes(void)
+{
+	EDIT(MACHINE, "module=" CM_VERSION, "module=");
+	ANSWERS(MODULE, 1, "modinfo: ERROR: Module dm-log-cmirror not found.\n");
+}
+
+static void test_module(void)
+{
+	EDIT(MACHINE, "module=" CM_VERSION, "module=");
+	finds("?module", "installed, but not loaded");
+	module_goes();
+	finds("?module", "not installed for kernel 6.1.0-9: mirrors ask cmirrord");
+	module_goes();
+	EDIT(CONF, "auto", "module");
+	finds("!module", "not start without it");
+	module_goes();
+	EDIT(CONF, "auto", "connector");
+	finds("", "not used, as cmirror.conf says");
+	module_goes();
+	ANSWERS(STOCK_MODULE, 1, "");
+	finds("!module", "no mirror can be active");
+	ANSWERS(MODULE, 1, "");
+	finds("?module", "the next boot is without it");
+	EDIT(MACHINE, "module=", "module=0.0.");
+	finds("?module", "the programs are of " CM_VERSION " -> reboot");
+	EDIT(MACHINE, "module=", "module=0.0.");
+	EDIT(MODULE, CM_VERSION, "0.0.0");
+	finds("?module", "the programs are of " CM_VERSION " -> install");
+	EDIT(CMIRRORD, "client=kmod", "client=connector");
+	finds("?module", "not used by vg/data");
+}
+
+static void test_machine(void)
+{
+	EDIT(PROCESSES, "locked_kib=41264", "locked_kib=4096");
+	finds("!memory", "cmirrord is not locked");
+	EDIT(PROCESSES, "cmirrord\n", "cmirrord\noom=0\n");
+	finds("?memory", "OOMScoreAdjust");
+	EDIT(PROCESSES, "locked_kib=41200", "locked_kib=0");
+	finds("?memory", "corosync is not locked");
+	EDIT(MACHINE, "=300000", "=9000");
+	finds("?memory", "8 MiB are available");
+	EDIT(MACHINE, "=200000", "=60");
+	finds("!run", "/run is full");
+	EDIT(MACHINE, "inodes=1", "inodes=0");
+	finds("!run", "/run is full");
+	EDIT(MACHINE, "=200000", "=600");
+	finds("?run", "600 KiB free");
+	EDIT(COMMANDS, "lvchange\nis_ours=1", "lvchange\nis_ours=0");
+	finds("?commands", "lvchange in PATH is not ours: /usr/sbin/lvchange ->");
+	ANSWERS(COMMANDS, 0, "command=lvcreate\n\ncommand=lvchange\n");
+	finds("?commands", "lvcreate in PATH is not found; so are more");
+	EDIT(MACHINE, "systemd=1", "systemd=0");
+	finds("-boot", "no systemd");
+	EDIT(UNITS, "=enabled", "=disabled");
+	finds("?boot", "not enabled: corosync.service ->");
+	EDIT(UNITS, "=enabled", "=disabled");
+	EDIT(PROCESSES, "process=", "process=pacemakerd\n\nprocess=");
+	finds("-boot", "Pacemaker runs");
+	EDIT(UNITS, "cmirrord.service\nActiveState=", "cmirrord.service\nActiveState=in");
+	finds("?boot", "started by hand");
+}
+
+static void test_mirrors(void)
+{
+	EDIT(CMIRRORD, "leg_failed=0", "leg_failed=1");
+	finds("!mirrors", "vg/data: a leg has failed on n1");
+	EDIT(CMIRRORD, "log_failed=0", "log_failed=1");
+	finds("!mirrors", "lvconvert --repair vg/data\n");
+	EDIT(CMIRRORD, "n3\ngone=0", "n3\ngone=1");
+	finds("?mirrors", "while n3 is gone");
+	EDIT(CMIRRORD, "resume=0", "resume=1");
+	finds("?mirrors", "waits for clvmd on n1");
+	EDIT(CMIRRORD, "active\nwhy=", "refused\nwhy=no slot");
+	finds("!mirrors", "vg/data is refused, and its writes wait: no slot");
+	EDIT(CMIRRORD, "active\nwhy=", "joining\nwhy=waits");
+	finds("?mirrors", "vg/data is joining: waits");
+	EDIT(CMIRRORD, "why=", "warning=writes are held here until");
+	finds("!mirrors", "lvchange --refresh vg/data");
+	EDIT(CMIRRORD, "in_sync_count=16", "in_sync_count=15");
+	finds("?mirrors", "1 of 16 regions are not in sync");
+	EDIT(CMIRRORD, "in_sync_count=16", "paused=1");
+	finds("?mirrors", "cmirrorctl resync resume");
+	EDIT(DEVICES, "suspended=0", "suspended=1");
+	EDIT(CMIRRORD, "=active", "=idle");
+	finds("?mirrors", "all I/O waits: vg/data");
+	EDIT(DEVICES, "suspended=0", "suspended=1");
+	EDIT(CLVMD, "parked=0", "parked=1");
+	finds("!mirrors", "for want of a disk");
+	EDIT(CLVMD, "active=1", "active=0");
+	finds("?mirrors", "active on other nodes, and not here");
+	EDIT(CMIRRORD, "log=LVM-a1", "x=");
+	finds("", "none is active here");
+	EDIT(CLVMD, "active=1\nscope=all", "active=0\nscope=local");
+	finds("", "1 active here");
+}
+
+static void test_mounts(void)
+{
+	finds("", "on mirrors: /srv\n");
+	EDIT(DEVICES, "/srv", "/var");
+	finds("!mounts", "/var is on vg/data");
+	EDIT(DEVICES, "use=mount\nwhere=/srv\ntype=gfs2", "use=swap\nwhere=/dev/dm-9\ntype=swap");
+	finds("!mounts", "swap /dev/dm-9 is on vg/data");
+	EDIT(DEVICES, "gfs2", "ext4");
+	finds("?mounts", "/srv (ext4) on vg/data locks nothing");
+	EDIT(DEVICES, "=rw", "=rw,lockproto=lock_nolock");
+	finds("?mounts", "/srv (gfs2) on vg/data locks nothing");
+	EDIT(DEVICES, "fstab\ntype=gfs2", "fstab\ntype=xfs");
+	finds("?mounts", "without _netdev");
+	EDIT(DEVICES, "fstab\ntype=gfs2", "fstab\ntype=xfs\noptions=_netdev");
+	finds("", "on mirrors: /srv\n");
+}
+
+static void test_extremes(void)
+{
+	corosync_ends();
+	EDIT(MACHINE, "corosync_conf=1", "corosync_conf=0");
+	EDIT(CMIRRORD, "=corosync", "=local");
+	EDIT(CLVMD, "=corosync", "=local");
+	EDIT(LVM_CONF, "use_lvmlockd=1", "use_lvmlockd=0");
+	EDIT(UNITS, "=enabled", "=disabled");
+	EDIT(DEVICES, "gfs2", "ext4");
+	ANSWERS(LVMLOCKD, 1, "");
+	ANSWERS(VGS, 0, "");
+	finds("?corosync -quorum -fencing -dlm -lvmlockd -nodes -versions", "this node is alone");
+	for (size_t i = 0; i < SOURCE_COUNT; i++)
+		answers(i, ASK_STUCK, doctor_well[i]);
+	finds("!corosync -quorum ?fencing !dlm !lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
+	      "!cmirrord !clvmd -nodes -versions ?module ?memory -run ?commands -boot -mirrors "
+	      "?mounts", "6 problems, 6 warnings; begin with corosync\n");
+}
+
+static void test_print(void)
+{
+	struct findings findings;
+
+	EDIT(CONF, "reboot", "log");
+	STUCK(PEERS);
+	judged(&findings);
+	print(&findings, 80, false);
+	OK(strstr(printed, "ok       vgs           shared: vg\n"
+		  "warning  cmirror.conf  self_fence is \"log\": a node that was cut off stays up\n"
+		  "                       and hangs\n"
+		  "                       -> take it out, unless somebody is always at hand\n"),
+	   "on a terminal");
+	print(&findings, 80, true);
+	OK(strstr(printed, "\n\033[1;35mwarning\033[m  cmirror.conf  self"), "in colours");
+	print(&findings, 1, false);
+	OK(strstr(printed, "{\"format\":1,\"verdict\":\"warning\",\"findings\":["
+		  "{\"check\":\"corosync\","
+		  "\"verdict\":\"ok\",\"text\":\"cluster rig, token 3650 ms, authenticated\","
+		  "\"cure\":\"\"},{") == printed && strstr(printed, "is \\\"log\\\": a") &&
+	   !strcmp(strchr(printed, '\n') - 3, "}]}\n"), "as JSON");
+	findings_free(&findings);
+
+	for (unsigned int i = 0; i < 9; i++)
+		EDIT(HALF_MADE, "", "LVM2_LV_FULL_NAME=vg/new\n");
+	EDIT(VGS, "TYPE= ", "TYPE=sanlock ");
+	EDIT(LVMLOCKD, "vg_name= ", "vg_name=lost ");
+	judged(&findings);
+	print(&findings, 0, false);
+	OK(strstr(printed, "VG lost") && strstr(printed, " and 4 more (--json)\nok ") &&
+	   strstr(printed, "\n1 problem, 10 warnings\n"), "many of one kind hide no other");
+	IS_INT(findings_worst(&findings), VERDICT_PROBLEM, "the worst");
+	findings_free(&findings);
+}
+
+static void test_dlm_conf(const char *name, const char *conf, const char *want)
+{
+	FILE *in = fmemopen((char *)conf, strlen(conf), "r");
+	FILE *out = fmemopen(printed, sizeof(printed), "w");
+
+	look_dlm_conf_in(in, out);
+	fclose(in);
+	fclose(out);
+	OK(!strncmp(printed, want, strlen(want)), "dlm.conf, %s", name);
+}
+
+int main(void)
+{
+	well();
+	test_corosync();
+	test_quorum();
+	test_dlm();
+	test_fencing();
+	test_lvm_conf();
+	test_vgs();
+	test_conf();
+	test_daemons();
+	test_peers();
+	test_module();
+	test_machine();
+	test_mirrors();
+	test_mounts();
+	test_extremes();
+	test_print();
+	test_dlm_conf("the default", "# fence_all x\nlog_debug=1\n", "agent=dlm_stonith\n");
+	test_dlm_conf("one for all", "fence_all sh a=b\n", "agent=sh\nis_found=1\nis_for_all=1\n");
+	test_dlm_conf("devices", "device  d:1 /no/such password=y\nconnect d:1 node=12 port=1\n",
+		      "agent=/no/such\nis_found=0\nis_for_all=0\n\nconnect=12\n\n");
+	return tap_done();
+}
