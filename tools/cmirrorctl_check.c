@@ -209,7 +209,7 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 	struct check check = {
 		.call = call, .mirror = mirror, .begun_ms = cm_clock_ms(),
 		.compare = {mirror->leg_count, mirror->size_bytes, mirror->region_bytes, leg_read,
-			    &check},
+			    .ctx = &check},
 		.shows_bar = call->screen.is_terminal && isatty(STDERR_FILENO),
 	};
 	int r = is_same(mirror, mirror, err);
