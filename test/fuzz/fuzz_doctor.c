@@ -38,8 +38,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	facts_read(&facts, &data, &size);
 	CM_ASSERT(out && !doctor_judge(&facts, &findings));
-	for (size_t i = 0; i < findings.count; i++)
-		CM_ASSERT(!*findings.at[i].cure == (findings.at[i].verdict < VERDICT_WARNING));
+	for (const struct finding *f = findings.at; f < findings.at + findings.count; f++) {
+		CM_ASSERT(memchr(f->text, 0, FINDING_BYTES) && memchr(f->cure, 0, FINDING_BYTES));
+		CM_ASSERT(!*f->cure == (f->verdict < VERDICT_WARNING));
+	}
 	findings_print(&(struct screen){ out, true, .columns = 50 }, &findings);
 	findings_print_json(out, &findings);
 	CM_ASSERT(!fflush(out));
