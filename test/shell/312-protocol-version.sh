@@ -26,7 +26,7 @@ on 3 lvchange -aln vg/data
 replace cmirrord $other/cmirrord
 wait_for 20 "the status of node 1" says 1 'WARNING: node 3 speaks protocol 7 to 7, .* update'
 wait_for 20 "the status of node 3" says 3 'WARNING: node [12] speaks protocol 1 to 3, .* update'
-refused 1 'n1: node 3 speaks protocol 7 to 7, node 1 1 to 2; update' \
+refused 1 'n1: node 3 speaks protocol 7 to 7, node 1 1 to 3; update' \
 	lvcreate -y -m1 -L 16M -n x vg
 refused 3 'n3: node [12] speaks protocol 1 to 3, node 3 7 to 7; update' \
 	lvcreate -y -m1 -L 16M -n x vg
