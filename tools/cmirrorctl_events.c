@@ -162,7 +162,8 @@ static void own_collect(struct events *events, const struct report *report)
 		else
 			(void)snprintf(who, sizeof(who), "node %u", event->nodeid);
 		(void)snprintf(text, sizeof(text), "%s%s", what[event->kind],
-			       mirror && event->nodeid ? who : "");
+			       mirror && event->nodeid ? who :
+			       node && node->state == REPORT_NODE_UP ? " (back since)" : "");
 		if (mirror || !*event->uuid)
 			event_add(events, (int64_t)event->time_s, mirror ? mirror->name : who,
 				  text);

@@ -84,6 +84,16 @@ static void call_badly(int fd, unsigned int *seed)
 		"preflight\n", "preflight uuid=x len_sect=1 region_size_sect=1 logdev=/\n",
 		"preflight uuid=x len_sect=99999999999 region_size_sect=2 logdev=/dev/zero\n",
 		"preflight uuid=LVM-hub-test len_sect=163840 region_size_sect=1024 logdev=logdev\n",
+		"report\n", "report life=1 after=18446744073709551615\n", "map\n",
+		"map uuid=LVM-hub-test first=159 step=0 cells=16384\n",
+		"map uuid=LVM-hub-test first=160 step=1 cells=1\n",
+		"map uuid=LVM-hub-test first=3 step=160 cells=9\n",
+		"throttle uuid=LVM-hub-test\n", "throttle uuid=LVM-hub-test pause=2\n",
+		"throttle uuid=LVM-hub-test pause=1\n",
+		"suspect uuid=LVM-hub-test region_size_sect=1024\n",
+		"suspect uuid=LVM-hub-test region_size_sect=1024 regions=160\n",
+		"suspect uuid=LVM-hub-test region_size_sect=1024 regions=99,3\n",
+		"suspect uuid=LVM-hub-test region_size_sect=1024 regions=3,\n",
 		"status uuid=\"\n", "\n", "=\n", "a b=c b=c\n", "status uuid=\"%s%n%s\"\n",
 	};
 	const char *text = say[(uint32_t)rand_r(seed) % CM_ARRAY_COUNT(say)];

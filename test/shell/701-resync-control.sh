@@ -83,7 +83,7 @@ part_is 2 data_mimage_0 "$table"
 ctl_says 2 0 'not limited' resync rate unlimited vg/data
 ctl_says 2 0 'not paused' resync resume vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
-[ "$(ctl_events 1)" = "node-lost2 node-lost3 resync-started resync-finished" ] ||
+[ "$(ctl_events 1)" = "node-lost2 node-lost3 resync-started leg-failed2 resync-finished" ] ||
 	die "events: $(ctl_events 1)"
 writers_check 3 /dev/vg/data
 check_legs vg/data

@@ -45,6 +45,7 @@ ctl_says 3 3 '^3 marked out of sync' check --repair vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
 ctl_says 1 3 'Take it out: lvconvert -m-1 vg/data /dev/ubd' check vg/data
 found 'region 15: at byte 1000000 data_mimage_0 differs from other legs, which agree'
+advice=$(sed -n 's/.*Take it out: //p' <<< "$ctl_said")
 writers_wait 90
 flip 0 1000000
 
@@ -62,12 +63,12 @@ part_is 2 data_mimage_0 "$table"
 # A leg is taken out under it.
 bg 2 check cmirrorctl check --rate 1M vg/data
 sleep 2
-on 1 lvconvert -y -m1 vg/data
+on 1 "$advice"
 fails bg_wait check 60
 has 'it was changed meanwhile' "$RIG_DIR/log/bg-check" || die "$(cat "$RIG_DIR/log/bg-check")"
 
 # Of two legs the first wins.
-flip 1 4096
+flip "$(ctl_get 1 '.legs[1].name[-1:]')" 4096
 ctl_says 1 0 '^1 marked out of sync' check --repair vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
 ctl_says 3 0 ' 0 of 768 regions differ' check vg/data

@@ -40,7 +40,8 @@ ctl_must 2 '[.legs[] | .name, .disks, .health] + [.log.disks] | join(" ")' \
 	'data_mimage_0 /dev/ubda ok data_mimage_1 /dev/ubdb ok /dev/ubdc'
 ctl_must 2 '[.members[] | .name + ":" + .client] | join(" ")' 'n1:stock n2:stock n3:stock'
 metric_is 2 'mirror_size_bytes{mirror="vg/data"}' 50331648
-metric_is 2 'mirror_requests_total{mirror="vg/data"}' "$(get_stat 2 requests)"
+before=$(get_stat 2 requests) said=$(metric 2 'mirror_requests_total{mirror="vg/data"}')
+[ "$before" -le "$said" ] && [ "$said" -le "$(get_stat 2 requests)" ] || die "requests: $said"
 ctl_says 1 1 'node . runs it with the stock kernel client' resync pause
 ctl_says 1 0 'not paused' resync resume
 ! on 1 cmirrorctl status | has $'\e' || die "colours in a pipe"

@@ -170,6 +170,36 @@ static const char copies_told[] =
 	"deliver 2\n"
 	"> 2 notice of 1: copied, 2 of 2\n";
 
+#define GONE_2 \
+	"nosync\n" ACTIVE_2 "notices 1\n" \
+	"stop 2\n" \
+	"view 2 1\n" \
+	"> 1 notice of 2: gone, 0 of 0\n" \
+	"> 1 send HELLO\n" \
+	"> 1 send JOIN again with state\n" \
+	"flow ...\n"
+
+static const char fenced[] =
+	GONE_2
+	"dead 1 2 ...\n"
+	"disk 1\n"
+	"> 1 send MERGED of 2\n"
+	"deliver\n"
+	"> 1 notice of 2: dead, 0 of 0\n"
+	"> 1 send MERGED_ACK\n"
+	"> 1 write sb1\n";
+
+/* Its daemon is back, in the same boot, and its kernel runs nothing: merged, and not dead. */
+static const char not_fenced[] =
+	GONE_2
+	"start 2\nview 3 1 2 ...\n"
+	"deliver ...\ndeliver ...\ndeliver ...\n"
+	"disk 1\n"
+	"> 1 send MERGED of 2\n"
+	"deliver 1\n"
+	"> 1 send MERGED_ACK\n"
+	"> 1 write sb1\n";
+
 int main(void)
 {
 	trace_play("nobody claims in a pause", pauses);
@@ -189,5 +219,7 @@ int main(void)
 	trace_play("not after a leg has failed", suspect_failed);
 	trace_play("nor the log", log_failed);
 	trace_play("copies are told to all", copies_told);
+	trace_play("a node is gone, and dead", fenced);
+	trace_play("or only its daemon was", not_fenced);
 	return tap_done();
 }

@@ -19,8 +19,8 @@ ctl_says() {
 
 # ctl_screen NODE COLUMNS ROWS COMMAND: what a terminal of that size gets.
 ctl_screen() {
-	on "$1" "LANG=C.UTF-8 TERM=xterm script -qec 'stty cols $2 rows $3; $4' /dev/null \
-		< <(sleep 30 2> /dev/null)"
+	on "$1" "LC_ALL=C.UTF-8 TERM=xterm script -qec 'exec < /dev/null
+		stty -F /dev/tty cols $2 rows $3; $4' /dev/null"
 }
 
 # ctl_picture NAME NODE ARGUMENTS: no line is wider than its terminal. With CM_PICTURES=FOLDER they

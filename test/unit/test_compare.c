@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* test_compare.c - cmirrorctl check's comparison, of legs in memory. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "test/lib/tap.h"
+#include "tools/cmirrorctl_compare.h"
+
+#define SIZE_BYTES	(9u * 1048576 + 512)	/* three chunks, and an odd end */
+#define NONE		UINT64_MAX
+
+static uint8_t legs[3][SIZE_BYTES];
+static struct {
+	uint64_t bad_from[3], bad_to[3];	/* bytes that cannot be read */
+	uint64_t hot;				/* a byte that is always being written */
+	uint8_t version;
+} disks;
+static struct compare compare;
+
+static int leg_read(void *ctx, uint32_t leg, uint64_t off, uint8_t *buf, size_t len_bytes)
+{
+	(void)ctx;
+	CM_ASSERT(off + len_bytes <= SIZE_BYTES && !(off % 512) && !(len_bytes % 512) &&
+		  !((uintptr_t)buf % 512));
+	if (off < disks.bad_to[leg] && disks.bad_from[leg] < off + len_bytes)
+		return -EIO;
+	if (disks.hot != NONE)
+		legs[leg][disks.hot] = ++disks.version;
+	memcpy(buf, legs[leg] + off, len_bytes);
+	return 0;
+}
+
+static void begin(uint32_t leg_count, uint64_t region_bytes)
+{
+	compare_free(&compare);
+	compare = (struct compare){.leg_count = leg_count, .size_bytes = SIZE_BYTES,
+				   .region_bytes = region_bytes, .read = leg_read};
+	memset(legs, 0, sizeof(legs));
+	memset(&disks, 0, sizeof(disks));
+	disks.hot = NONE;
+}
+
+static int pass(uint32_t *leg)
+{
+	int r = 0;
+
+	while (!r && compare.done_bytes < SIZE_BYTES)
+		r = compare_next(&compare, leg);
+	return r;
+}
+
+/* "REGION:VERDICT:LEGS@BYTE[!] ..." after @count rounds. */
+static const char *rounds(unsigned int count)
+{
+	static const char *const name[] = {"open", "equal", "differ", "unread"};
+	static char text[256];
+	int len = 0;
+
+	*text = 0;
+	for (struct compare_suspect *at = compare.suspect; at < compare.suspect + compare.count;
+	     at++) {
+		for (unsigned int i = 0; i < count && at->verdict == COMPARE_OPEN; i++)
+			compare_again(&compare, at);
+		len += snprintf(text + len, sizeof(text) - (size_t)len, "%s%u:%s:%u@%llu%s",
+				len ? " " : "", at->region_nr, name[at->verdict], at->legs,
+				(unsigned long long)at->off, at->is_outvoted ? "!" : "");
+	}
+	return text;
+}
+
+static const char *all(void)
+{
+	uint32_t leg;
+
+	CM_ASSERT(!pass(&leg));
+	return rounds(6);
+}
+
+static void test_bytes(void)
+{
+	begin(3, 65536);
+	IS_STR(all(), "", "equal legs");
+	begin(3, 65536);
+	legs[1][0] = legs[2][SIZE_BYTES - 1] = legs[0][4194304] = 1;
+	legs[1][70000] = 1;
+	legs[2][70000] = 2;
+	IS_STR(all(), "0:differ:2@0 1:differ:6@70000 64:differ:6@4194304! 144:differ:4@9437695",
+	       "one byte of each leg; three that all differ outvote nobody");
+	begin(2, 1024);
+	legs[1][3071] = 1;
+	IS_STR(all(), "2:differ:2@3071", "regions smaller than a block");
+	begin(3, 8 << 20);
+	legs[1][5] = legs[0][5000000] = 1;
+	IS_STR(all(), "0:differ:2@5!", "one larger than a chunk, outvoted in its second");
+}
+
+static void test_writes(void)
+{
+	uint32_t leg;
+
+	begin(2, 65536);
+	legs[0][100] = 1;
+	CM_ASSERT(!pass(&leg));
+	IS_STR(rounds(1), "0:open:2@100", "the same once is not enough");
+	legs[1][100] = 1;
+	IS_STR(rounds(1), "0:equal:0@0", "a write that was under way");
+	begin(2, 65536);
+	disks.hot = 10;
+	IS_STR(all(), "0:open:2@10", "a block that never rests is no difference");
+	begin(2, 65536);
+	disks.hot = 10;
+	legs[1][60000] = 1;
+	IS_STR(all(), "0:differ:2@60000", "and hides none");
+}
+
+static void test_errors(void)
+{
+	uint32_t leg = 0;
+
+	begin(3, 65536);
+	disks.bad_from[1] = 65536 + 512;
+	disks.bad_to[1] = 65536 + 1024;
+	legs[1][200000] = 1;
+	IS_STR(all(), "1:unread:2@0 3:differ:2@200000", "a bad sector costs its region only");
+	begin(2, 8 << 20);
+	legs[1][5] = 1;
+	disks.bad_from[0] = 5000000;
+	disks.bad_to[0] = 5000001;
+	IS_STR(all(), "0:unread:1@5", "that the first leg is unreadable counts before a "
+	       "difference");
+	begin(2, 65536);
+	disks.bad_from[1] = 100;
+	disks.bad_to[1] = SIZE_BYTES;
+	OK(pass(&leg) == -EIO && leg == 1 && compare.count == 64, "a dead leg is given up");
+}
+
+int main(void)
+{
+	test_bytes();
+	test_writes();
+	test_errors();
+	compare_free(&compare);
+	return tap_done();
+}
