@@ -19,6 +19,9 @@ for n in 1 2 3; do
 	on "$n" "test -b /dev/vg/data"
 done
 [ -z "$(get_lv 1 vg/data lv_tags)" ] || die "a tag is left: $(get_lv 1 vg/data lv_tags)"
+on 2 cmirrorctl status | has -E '^vg/data +64 MiB +disk +in-sync +100.00% +[123] +1 2 3$' ||
+	die "$(on 2 cmirrorctl status)"
+on 3 cmirrorctl check vg/data
 check_legs vg/data
 check_stock
 # the start is zero
