@@ -184,7 +184,8 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("one of them", "--json, --openmetrics");
 	if (call->output && !call->as_metrics)
 		usage_error("--output needs", "--openmetrics");
-	if (verb->names == NAMES_NONE && *call->names)
+	/* The file would go on saying that it is well, when that mirror has gone. */
+	if ((verb->names == NAMES_NONE || call->output) && *call->names)
 		usage_error("unexpected argument", *call->names);
 	if (verb->names == NAMES_SOME && !*call->names)
 		usage_error("which mirror", "VG/LV");

@@ -25,12 +25,25 @@
 #define ROUNDS_MAX	20u
 #define WINDOW		16384u	/* regions of which cmirrord is asked at a time */
 
+/* Before @len_bytes more are read of the first leg. */
+static void pace_keep(struct check *check, size_t len_bytes)
+{
+	uint64_t rate = check->call->rate_bytes_s, ms = cm_clock_ms() - check->begun_ms;
+
+	if (rate && check->read_bytes * 1000 / rate > ms)
+		(void)poll(NULL, 0, (int)(check->read_bytes * 1000 / rate - ms));
+	check->read_bytes += len_bytes;
+}
+
 static int leg_read(void *ctx, uint32_t nr, uint64_t off, uint8_t *buf, size_t len_bytes)
 {
-	const struct report_leg *leg = &((const struct check *)ctx)->mirror->leg[nr];
+	struct check *check = ctx;
+	const struct report_leg *leg = &check->mirror->leg[nr];
 	char dev[24];
 	int fd, r;
 
+	if (!nr)
+		pace_keep(check, len_bytes);
 	(void)snprintf(dev, sizeof(dev), "%u:%u", leg->major, leg->minor);
 	r = bdev_open(dev, O_RDONLY | O_DIRECT, &fd, NULL);
 	if (r)
@@ -55,6 +68,9 @@ static int is_same(const struct report_mirror *was, const struct report_mirror *
 	cm_err_set(err, "it is suspended, or being activated: try again");
 	if (!now->leg_count || !now->is_sync_known)
 		return -EAGAIN;
+	cm_err_set(err, "its legs begin at an offset, as none of LVM's do");
+	if (now->has_offsets)
+		return -ESTALE;
 	is_changed = now->leg_count != was->leg_count || now->size_bytes != was->size_bytes ||
 		     now->region_bytes != was->region_bytes;
 	for (uint32_t i = 0; !is_changed && i < now->leg_count; i++)
@@ -84,6 +100,11 @@ int check_look(struct check *check, bool is_strict, struct cm_errmsg *err)
 			return 0;
 		(void)poll(NULL, 0, 200);
 	}
+}
+
+static int look_if_due(struct check *check, struct cm_errmsg *err)
+{
+	return cm_clock_ms() >= check->looked_ms + LOOK_MS ? check_look(check, false, err) : 0;
 }
 
 int check_ask(const struct check *check, const char *request, struct reply *reply,
@@ -116,14 +137,6 @@ static void bar_show(const struct check *check)
 	fputs("\033[K", stderr);
 }
 
-static void pace_keep(const struct check *check)
-{
-	uint64_t rate = check->call->rate_bytes_s, ms = cm_clock_ms() - check->begun_ms;
-
-	if (rate && check->compare.done_bytes * 1000 / rate > ms)
-		(void)poll(NULL, 0, (int)(check->compare.done_bytes * 1000 / rate - ms));
-}
-
 static int pass_run(struct check *check, struct cm_errmsg *err)
 {
 	struct compare *compare = &check->compare;
@@ -136,7 +149,6 @@ static int pass_run(struct check *check, struct cm_errmsg *err)
 			shown_ms = cm_clock_ms();
 			bar_show(check);
 		}
-		pace_keep(check);
 		r = compare_next(compare, &leg);
 		if (r == -EIO && !check_look(check, false, err))
 			cm_err_set(err, "leg %s cannot be read any more, at %s: replace it",
@@ -144,8 +156,8 @@ static int pass_run(struct check *check, struct cm_errmsg *err)
 				   size_text(compare->done_bytes).text);
 		else if (r == -ENOMEM)
 			cm_err_set(err, "no memory");
-		else if (!r && cm_clock_ms() >= check->looked_ms + LOOK_MS)
-			r = check_look(check, false, err);
+		else if (!r)
+			r = look_if_due(check, err);
 	}
 	return r;
 }
@@ -187,20 +199,25 @@ static int excuse(struct check *check, struct cm_errmsg *err)
 	return r;
 }
 
-/* Returns whether any was open. */
-static bool round_run(struct compare *compare)
+static int rounds_run(struct check *check, struct cm_errmsg *err)
 {
-	bool is_any = false;
+	struct compare *compare = &check->compare;
+	bool is_any = true;
+	int r = 0;
 
-	for (size_t i = 0; i < compare->count; i++) {
-		if (compare->suspect[i].verdict != COMPARE_OPEN)
-			continue;
-		if (!is_any)
-			(void)poll(NULL, 0, ROUND_MS);
-		is_any = true;
-		compare_again(compare, &compare->suspect[i]);
+	for (unsigned int round = 0; is_any && round < ROUNDS_MAX; round++) {
+		is_any = false;
+		for (size_t i = 0; !r && i < compare->count; i++) {
+			if (compare->suspect[i].verdict != COMPARE_OPEN)
+				continue;
+			if (!is_any)
+				(void)poll(NULL, 0, ROUND_MS);
+			is_any = true;
+			compare_again(compare, &compare->suspect[i]);
+			r = look_if_due(check, err);
+		}
 	}
-	return is_any;
+	return r;
 }
 
 static int mirror_check(const struct call *call, const struct report_mirror *mirror,
@@ -220,8 +237,8 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 		fputs("\r\033[K", stderr);
 	if (!r)
 		r = excuse(&check, err);
-	for (unsigned int round = 0; !r && round < ROUNDS_MAX && round_run(&check.compare); round++)
-		;
+	if (!r)
+		r = rounds_run(&check, err);
 	if (!r)
 		r = excuse(&check, err);
 	if (!r)

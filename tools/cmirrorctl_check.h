@@ -15,6 +15,7 @@ struct check {
 	struct report now;			/* of the last look */
 	struct compare compare;
 	uint64_t begun_ms, looked_ms;
+	uint64_t read_bytes;			/* of the first leg */
 	bool shows_bar;
 };
 

@@ -44,25 +44,34 @@ static uint64_t block_hash(const struct compare *compare, size_t at, size_t len_
 	return hash;
 }
 
+/* Whether that block is to be noted instead. */
+static bool is_better(const struct finding *found, uint64_t off, bool is_outvoted)
+{
+	if (!found->is.legs || is_outvoted != found->is.is_outvoted)
+		return !found->is.legs || is_outvoted;
+	return found->is.off <= found->after && off > found->after;
+}
+
 static void block_compare(const struct compare *compare, uint64_t off, size_t at, size_t len_bytes,
 			  struct finding *found)
 {
 	uint8_t *const *buf = compare->buf, legs = 0;
+	bool is_outvoted = false;
 	uint32_t other = 0;
 
 	for (uint32_t leg = 1; leg < compare->leg_count; leg++) {
 		if (found->unread >> leg & 1 || !memcmp(buf[0] + at, buf[leg] + at, len_bytes))
 			continue;
 		for (uint32_t before = 1; before < leg; before++)
-			found->is.is_outvoted |= legs >> before & 1 &&
-						 !memcmp(buf[before] + at, buf[leg] + at,
-							 len_bytes);
+			is_outvoted |= legs >> before & 1 &&
+				       !memcmp(buf[before] + at, buf[leg] + at, len_bytes);
 		legs |= (uint8_t)(1u << leg);
 		other = other ? other : leg;
 	}
-	if (!legs || (found->is.legs && (found->is.off > found->after || off <= found->after)))
+	if (!legs || !is_better(found, off, is_outvoted))
 		return;
 	found->is.legs = legs;
+	found->is.is_outvoted = is_outvoted;
 	found->is.hash = block_hash(compare, at, len_bytes);
 	for (found->is.off = off; buf[0][at] == buf[other][at]; at++)
 		found->is.off++;
@@ -81,6 +90,7 @@ static void piece_compare(const struct compare *compare, uint64_t off, size_t at
 static int suspect_note(struct compare *compare, uint64_t region_nr, const struct finding *found)
 {
 	struct compare_suspect *all = compare->suspect, *suspect;
+	uint8_t unread;
 
 	if (!found->is.legs && !found->unread)
 		return 0;
@@ -92,16 +102,15 @@ static int suspect_note(struct compare *compare, uint64_t region_nr, const struc
 			compare->suspect = all;
 			compare->room = 2 * compare->room + 64;
 		}
-		all[compare->count] = found->is;
-		all[compare->count++].region_nr = (uint32_t)region_nr;
+		all[compare->count++] = (struct compare_suspect){.legs = 0};
 	}
 	suspect = &all[compare->count - 1];
-	suspect->is_outvoted |= found->is.is_outvoted;
-	if (found->unread) {
-		suspect->legs = found->unread |
-				(suspect->verdict == COMPARE_UNREADABLE ? suspect->legs : 0);
-		suspect->verdict = COMPARE_UNREADABLE;
-	}
+	unread = suspect->unread | found->unread;
+	if (!suspect->legs || (found->is.is_outvoted && !suspect->is_outvoted))
+		*suspect = found->is;
+	suspect->region_nr = (uint32_t)region_nr;
+	suspect->unread = unread;
+	suspect->verdict = unread ? COMPARE_UNREADABLE : COMPARE_OPEN;
 	return 0;
 }
 
@@ -155,8 +164,11 @@ static void region_compare(struct compare *compare, struct compare_suspect *susp
 		found.unread = legs_read(compare, off, 0, len_bytes, 0xff);
 		piece_compare(compare, off, 0, len_bytes, &found);
 	}
-	if (found.unread)
-		return;		/* it was read before: the next round tries again */
+	if (found.unread) {
+		suspect->unread = found.unread;
+		suspect->verdict = COMPARE_UNREADABLE;
+		return;
+	}
 	*suspect = found.is;
 	suspect->verdict = found.is.legs ? COMPARE_OPEN : COMPARE_EQUAL;
 }

@@ -3,9 +3,10 @@
  * cmirrorctl_compare.h - where the legs of a mirror differ, while any node may write to it.
  *
  * A write does not reach all legs at the same moment, nor are they read so. So a first pass only
- * finds suspects, and notes of each region one block that differs. Later rounds read that block
- * again: if it is the same on every leg as before, ROUNDS_SAME times, no write is under way there
- * and the legs do differ. If it is not, the region is compared anew.
+ * finds suspects, and notes of each region one block that differs: one in which the first leg is
+ * outvoted, if there is any. Later rounds read that block again: if it is the same on every leg as
+ * before, ROUNDS_SAME times, no write is under way there and the legs do differ. If it is not, the
+ * region is compared anew.
  *
  * No clock, no device: the caller reads, and lets time pass between the rounds.
  */
@@ -21,7 +22,7 @@ enum compare_verdict {
 	COMPARE_OPEN,		/* for ever, when writes never rest there */
 	COMPARE_EQUAL,
 	COMPARE_DIFFER,
-	COMPARE_UNREADABLE,
+	COMPARE_UNREADABLE,	/* and it may differ besides */
 	COMPARE_EXCUSED,	/* for the caller to say: out of sync */
 };
 
@@ -31,8 +32,9 @@ struct compare_suspect {
 	uint32_t region_nr;
 	uint8_t verdict;	/* enum compare_verdict */
 	uint8_t same_count;
-	uint8_t legs;		/* bit i: leg i differs from the first there; or cannot be read */
-	bool is_outvoted;	/* somewhere two or more other legs agree, and not with the first */
+	uint8_t legs;		/* bit i: leg i differs from the first in that block */
+	uint8_t unread;		/* bit i: leg i cannot be read, somewhere in the region */
+	bool is_outvoted;	/* in that block two other legs agree, and not with the first */
 };
 
 struct compare {

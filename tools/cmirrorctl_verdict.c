@@ -3,7 +3,8 @@
  * cmirrorctl_verdict.c - what check has found, and --repair.
  *
  * A resync copies from the first leg, whatever is on it. So a region is not given to it where the
- * first leg cannot be read, which would fail the mirror's only whole leg, or is outvoted.
+ * first leg cannot be read, which would fail the mirror's only whole leg, or is outvoted; nor where
+ * it differs from a leg while another, which would have a vote, cannot be read.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -24,7 +25,9 @@ static bool is_bad(const struct compare_suspect *suspect)
 
 static bool is_mendable(const struct compare_suspect *suspect)
 {
-	return is_bad(suspect) && !(suspect->legs & 1) && !suspect->is_outvoted;
+	if (suspect->verdict == COMPARE_UNREADABLE)
+		return !(suspect->unread & 1) && !suspect->legs;
+	return suspect->verdict == COMPARE_DIFFER && !suspect->is_outvoted;
 }
 
 static void suspect_print(const struct check *check, const struct compare_suspect *suspect)
@@ -34,11 +37,12 @@ static void suspect_print(const struct check *check, const struct compare_suspec
 	size_t len = 0;
 
 	for (uint32_t i = 0; i < mirror->leg_count; i++)
-		if (suspect->legs >> i & 1)
+		if ((suspect->unread ? suspect->unread : suspect->legs) >> i & 1)
 			len += (size_t)snprintf(legs + len, sizeof(legs) - len, "%s%s",
 						len ? ", " : "", mirror->leg[i].name);
 	if (suspect->verdict == COMPARE_UNREADABLE)
-		printf("region %u: cannot be read on %s\n", suspect->region_nr, legs);
+		printf("region %u: cannot be read on %s%s\n", suspect->region_nr, legs,
+		       suspect->legs ? ", and what can be read differs" : "");
 	else if (suspect->is_outvoted)
 		printf("region %u: at byte %" PRIu64 " %s differs from other legs, which agree\n",
 		       suspect->region_nr, suspect->off, mirror->leg[0].name);
@@ -121,6 +125,7 @@ static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
 struct sum {
 	size_t of[COMPARE_EXCUSED + 1];
 	size_t bad, mendable;
+	bool are_others_unread;	/* legs but the first */
 };
 
 static struct sum suspects_print(const struct check *check)
@@ -132,6 +137,7 @@ static struct sum suspects_print(const struct check *check)
 		const struct compare_suspect *suspect = &check->compare.suspect[i];
 
 		sum.of[suspect->verdict]++;
+		sum.are_others_unread |= suspect->unread >> 1;
 		sum.mendable += is_mendable(suspect);
 		if (is_bad(suspect) && (sum.bad++ < LINES_MAX || !is_cut))
 			suspect_print(check, suspect);
@@ -139,6 +145,22 @@ static struct sum suspects_print(const struct check *check)
 	if (is_cut && sum.bad > LINES_MAX)
 		printf("and %zu more; a pipe or a file gets all\n", sum.bad - LINES_MAX);
 	return sum;
+}
+
+/*
+ * No command to paste: the terminal may break it before its disks, and lvconvert takes the last leg
+ * out when none is named.
+ */
+static void rest_advise(const struct check *check, const struct sum *sum)
+{
+	const struct report_leg *first = check->mirror->leg;
+
+	screen_note(&check->call->screen, 0, INK_BUSY, "No copy from %s (%s) can mend %zu. %s",
+		    first->name, *first->disks ? first->disks : "the first leg",
+		    sum->bad - sum->mendable,
+		    sum->mendable ? "Take no leg out before the others are mended: check again." :
+		    sum->are_others_unread ? "Other legs are damaged too: take none out." :
+		    "That leg is the bad one: have lvconvert take it out, by naming its disks.");
 }
 
 static void sum_print(const struct check *check, const struct sum *sum)
@@ -150,7 +172,7 @@ static void sum_print(const struct check *check, const struct sum *sum)
 	if (sum->of[COMPARE_UNREADABLE])
 		(void)snprintf(unread, sizeof(unread), ", %zu cannot be read",
 			       sum->of[COMPARE_UNREADABLE]);
-	screen_note(screen, 0, sum->bad ? INK_BAD : INK_GOOD,
+	screen_note(screen, 0, sum->bad ? INK_BAD : sum->of[COMPARE_OPEN] ? INK_BUSY : INK_GOOD,
 		    "%s: %u legs of %s compared: %zu of %" PRIu64 " regions differ%s.",
 		    mirror->name,
 		    mirror->leg_count, size_text(mirror->size_bytes).text, sum->of[COMPARE_DIFFER],
@@ -167,9 +189,7 @@ static void sum_print(const struct check *check, const struct sum *sum)
 			    "--nosync, may differ without harm.", sum->mendable,
 			    mirror->leg[0].name);
 	if (sum->bad > sum->mendable)
-		screen_note(screen, 0, INK_BUSY, "No copy from %s can mend %zu: that leg is the "
-			    "bad one there. Take it out: lvconvert -m-1 %s %s", mirror->leg[0].name,
-			    sum->bad - sum->mendable, mirror->name, mirror->leg[0].disks);
+		rest_advise(check, sum);
 }
 
 int check_conclude(struct check *check, struct cm_errmsg *err)

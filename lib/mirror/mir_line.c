@@ -185,7 +185,7 @@ int mir_line_parse(const char *params, struct mir_live *live)
 {
 	struct mir_live found = { .is_ours = false };
 	char copy[MIR_LINE_BYTES * 2], *at;
-	const char *type;
+	const char *type, *offset;
 
 	if (strlen(params) >= sizeof(copy))
 		return -EBADMSG;
@@ -198,7 +198,8 @@ int mir_line_parse(const char *params, struct mir_live *live)
 	for (uint32_t i = 0; i < found.leg_count; i++) {
 		if (!dev_parse(word_next(&at), &found.leg[i]))
 			return -EBADMSG;
-		(void)word_next(&at);		/* offset */
+		offset = word_next(&at);
+		found.has_offsets |= strcmp(offset, "0") != 0;
 	}
 	*live = found;
 	return 0;

@@ -58,6 +58,7 @@ struct mir_live {
 	struct mir_dev log;
 	uint32_t leg_count;
 	struct mir_dev leg[MIR_LEGS_MAX];
+	bool has_offsets;		/* a leg does not begin where its device does */
 };
 
 /*

@@ -153,6 +153,7 @@ struct report_mirror {
 	uint64_t left_s;		/* until it is in sync at that rate; 0 = not known */
 
 	uint32_t major, minor, event_nr;	/* of its device; all 0 while not known */
+	bool has_offsets;		/* a leg does not begin where its device does */
 	struct report_counts counts;
 
 	uint32_t member_count, claim_count, leg_count;

@@ -151,6 +151,7 @@ static bool table_read(struct report_mirror *mirror)
 	mirror->size_bytes = target.len_sect * 512;
 	mirror->major = target.info.major;
 	mirror->minor = target.info.minor;
+	mirror->has_offsets = live.has_offsets;
 	mirror->event_nr = target.info.event_nr;
 	for (mirror->leg_count = 0; mirror->leg_count < live.leg_count; mirror->leg_count++)
 		leg_read(live.leg[mirror->leg_count], &mirror->leg[mirror->leg_count]);

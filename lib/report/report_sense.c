@@ -108,8 +108,23 @@ static void mirror_conclude(const struct report *report, struct report_mirror *m
 		mirror->left_s = (report_left_bytes(mirror) - 1) / mirror->copy_bytes_s + 1;
 }
 
+/* A node says what it has when a view begins; the module may have been loaded since. */
+static void node_conclude(const struct report *report, struct report_node *node)
+{
+	bool has_module = node->nodeid == report->nodeid && report->has_module;
+
+	for (uint32_t m = 0; m < report->mirror_count; m++)
+		for (uint32_t i = 0; i < report->mirror[m].member_count; i++)
+			has_module |= report->mirror[m].member[i].nodeid == node->nodeid &&
+				      report->mirror[m].member[i].client == REPORT_CLIENT_MODULE;
+	if (has_module)
+		node->client = REPORT_CLIENT_MODULE;
+}
+
 void report_conclude(struct report *report)
 {
+	for (uint32_t i = 0; i < report->node_count; i++)
+		node_conclude(report, &report->node[i]);
 	qsort(report->node, report->node_count, sizeof(*report->node), by_node_id);
 	qsort(report->mirror, report->mirror_count, sizeof(*report->mirror), by_name);
 	for (uint32_t i = 0; i < report->mirror_count; i++)

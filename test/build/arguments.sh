@@ -46,6 +46,7 @@ says 2 '^cmirrorctl: a value is missing: --svg$' cmirrorctl map --svg
 says 2 '^cmirrorctl: --color is auto, always or never: red$' cmirrorctl --color=red status
 says 2 '^cmirrorctl: --interval is from 0.1 .*: nan$' cmirrorctl watch --interval nan
 says 2 '^cmirrorctl: --output needs' cmirrorctl stats --output x
+says 2 '^cmirrorctl: unexpected argument: v/l$' cmirrorctl stats --openmetrics --output x v/l
 says 2 '^cmirrorctl: one of them' cmirrorctl stats --json --openmetrics
 says 0 '^cmirrorctl [0-9]' cmirrorctl --version
 says 0 '^Usage: cmirrorctl' cmirrorctl -h

@@ -39,31 +39,44 @@ found 'region 0: at byte 65535 data_mimage_2 differs from data_mimage_0' \
 	'region 15: at byte 1000000 data_mimage_0 differs from other legs, which agree' \
 	'region 305: at byte 20000001 data_mimage_1 differs from data_mimage_0' \
 	'region 767: at byte 50331647 data_mimage_2 differs from data_mimage_0'
+has 'Take no leg out before' <<< "$ctl_said" || die "$ctl_said"
 ctl_must 1 .sync_percent 100
 ctl_picture check 3 'check vg/data'
 ctl_says 3 3 '^3 marked out of sync' check --repair vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
-ctl_says 1 3 'Take it out: lvconvert -m-1 vg/data /dev/ubd' check vg/data
+ctl_says 1 3 'from data_mimage_0 \(/dev/ubd.\) can mend 1. That leg is the bad one' check vg/data
 found 'region 15: at byte 1000000 data_mimage_0 differs from other legs, which agree'
-advice=$(sed -n 's/.*Take it out: //p' <<< "$ctl_said")
+disk=$(ctl_get 1 '.legs[0].disks')
 writers_wait 90
 flip 0 1000000
 
 # A part of a leg that cannot be read is no difference; and the first leg's is not copied.
-table=$(part_table data_mimage_0)
-read -r _ len _ dev off <<< "$table"
-part_is 2 data_mimage_0 "0 2048 linear $dev $off
-2048 128 error
-2176 $((len - 2176)) linear $dev $((off + 2176))"
+declare -A table
+spoil() { # spoil LEG REGION: on node 2
+	local len dev off at=$(($2 * 128))
+	table[$1]=$(part_table "data_mimage_$1")
+	read -r _ len _ dev off <<< "${table[$1]}"
+	part_is 2 "data_mimage_$1" "0 $at linear $dev $off
+		$at 128 error
+		$((at + 128)) $((len - at - 128)) linear $dev $((off + at + 128))"
+}
+spoil 0 16
 ctl_says 2 3 ' 0 of 768 regions differ, 1 cannot be read' check --repair vg/data
 found 'region 16: cannot be read on data_mimage_0'
-ctl_must 2 .health in-sync
-part_is 2 data_mimage_0 "$table"
+# Nor is it where it has lost only the vote of the third.
+spoil 2 15
+flip 0 1000000
+ctl_says 2 3 'can mend 2. Other legs are damaged too' check --repair vg/data
+found 'region 15: cannot be read on data_mimage_2, and what can be read differs' \
+	'region 16: cannot be read on data_mimage_0'
+flip 0 1000000
+[ "$(ctl_events 2 | grep -o resync-started | wc -l)" = 2 ] || die "copied: $(ctl_events 2)"
+for leg in 0 2; do part_is 2 data_mimage_$leg "${table[$leg]}"; done
 
 # A leg is taken out under it.
 bg 2 check cmirrorctl check --rate 1M vg/data
 sleep 2
-on 1 "$advice"
+on 1 lvconvert -m-1 vg/data "$disk"
 fails bg_wait check 60
 has 'it was changed meanwhile' "$RIG_DIR/log/bg-check" || die "$(cat "$RIG_DIR/log/bg-check")"
 

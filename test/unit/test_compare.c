@@ -50,7 +50,7 @@ static int pass(uint32_t *leg)
 	return r;
 }
 
-/* "REGION:VERDICT:LEGS@BYTE[!] ..." after @count rounds. */
+/* "REGION:VERDICT:LEGS@BYTE[!][?UNREAD] ..." after @count rounds. */
 static const char *rounds(unsigned int count)
 {
 	static const char *const name[] = {"open", "equal", "differ", "unread"};
@@ -65,6 +65,8 @@ static const char *rounds(unsigned int count)
 		len += snprintf(text + len, sizeof(text) - (size_t)len, "%s%u:%s:%u@%llu%s",
 				len ? " " : "", at->region_nr, name[at->verdict], at->legs,
 				(unsigned long long)at->off, at->is_outvoted ? "!" : "");
+		if (at->unread)
+			len += snprintf(text + len, sizeof(text) - (size_t)len, "?%u", at->unread);
 	}
 	return text;
 }
@@ -92,7 +94,7 @@ static void test_bytes(void)
 	IS_STR(all(), "2:differ:2@3071", "regions smaller than a block");
 	begin(3, 8 << 20);
 	legs[1][5] = legs[0][5000000] = 1;
-	IS_STR(all(), "0:differ:2@5!", "one larger than a chunk, outvoted in its second");
+	IS_STR(all(), "0:differ:6@5000000!", "one larger than a chunk, outvoted in its second");
 }
 
 static void test_writes(void)
@@ -112,6 +114,11 @@ static void test_writes(void)
 	disks.hot = 10;
 	legs[1][60000] = 1;
 	IS_STR(all(), "0:differ:2@60000", "and hides none");
+	begin(3, 65536);
+	legs[2][7] = legs[0][9000] = 1;
+	CM_ASSERT(!pass(&leg));
+	legs[1][9000] = legs[2][9000] = 1;
+	IS_STR(rounds(4), "0:differ:4@7", "a write under way outvotes nobody");
 }
 
 static void test_errors(void)
@@ -122,13 +129,23 @@ static void test_errors(void)
 	disks.bad_from[1] = 65536 + 512;
 	disks.bad_to[1] = 65536 + 1024;
 	legs[1][200000] = 1;
-	IS_STR(all(), "1:unread:2@0 3:differ:2@200000", "a bad sector costs its region only");
+	IS_STR(all(), "1:unread:0@0?2 3:differ:2@200000", "a bad sector costs its region only");
 	begin(2, 8 << 20);
 	legs[1][5] = 1;
 	disks.bad_from[0] = 5000000;
 	disks.bad_to[0] = 5000001;
-	IS_STR(all(), "0:unread:1@5", "that the first leg is unreadable counts before a "
+	IS_STR(all(), "0:unread:2@5?1", "that the first leg is unreadable counts before a "
 	       "difference");
+	begin(2, 65536);
+	legs[1][5] = 1;
+	CM_ASSERT(!pass(&leg));
+	disks.bad_to[1] = 512;
+	IS_STR(rounds(1), "0:unread:2@5?2", "what cannot be read any more");
+	begin(3, 65536);
+	legs[0][100] = 1;
+	disks.bad_from[2] = 5000;
+	disks.bad_to[2] = 5001;
+	IS_STR(all(), "0:unread:2@100?4", "a difference is not forgotten for a bad sector");
 	begin(2, 65536);
 	disks.bad_from[1] = 100;
 	disks.bad_to[1] = SIZE_BYTES;

@@ -66,6 +66,9 @@ static void test_sample(void)
 	IS_INT(parse("name=n2", "name=\033[2J\303", &report), 0, "a hostile name");
 	IS_STR(report.node[1].name, "?[2J?", "steers no terminal");
 	report_free(&report);
+	CM_ASSERT(!parse("protocol_min=1", "client=connector", &report));
+	IS_INT(report.node[1].client, REPORT_CLIENT_MODULE, "a module that was loaded later");
+	report_free(&report);
 	IS_INT(parse("kind=node-fenced", "kind=later", &report), 0, "an event of a later release");
 	IS_U64(report.event_count, 1, "is left out");
 	report_free(&report);
