@@ -17,6 +17,7 @@ AC_CONFIG_FILES([make.tmpl Makefile
 	lib/report/Makefile
 	daemons/cmirrord/Makefile
 	daemons/clvmd/Makefile
+	daemons/cmirror-dbusd/Makefile
 	tools/Makefile
 	test/Makefile
 	man/Makefile
@@ -145,6 +146,11 @@ AC_ARG_WITH([systemdsystemunitdir],
 	[], [with_systemdsystemunitdir='${prefix}/lib/systemd/system'])
 systemdunitdir=$with_systemdsystemunitdir
 AC_SUBST([systemdunitdir])
+dnl The system bus and polkit look for their policies nowhere else, whatever our prefix.
+AC_ARG_WITH([busdatadir],
+	[AS_HELP_STRING([--with-busdatadir=DIR], [where dbus-1/ and polkit-1/ are [/usr/share]])],
+	[], [with_busdatadir=/usr/share])
+AC_SUBST([busdatadir], [$with_busdatadir])
 
 dnl The module can always be made by make -C kmod; here whether plain make does it, and for whom.
 AC_ARG_WITH([kernel],
@@ -174,6 +180,10 @@ AC_SUBST([KMOD])
 
 dnl -- libraries -------------------------------------------------------------------------------
 
+dnl Before the two are emptied: it is for cmirror-dbusd alone.
+CM_PKG([DBUS], [dbus-1], [libdbus-1-dev])
+AC_SUBST([DBUS_CFLAGS])
+AC_SUBST([DBUS_LIBS])
 PKG_ALL_CFLAGS=
 PKG_ALL_LIBS=
 CM_PKG([DEVMAPPER], [devmapper], [libdevmapper-dev])

@@ -9,7 +9,8 @@ set -u
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 export LVM_SUPPRESS_FD_WARNINGS=1
-for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cmirrord/cmirrord; do
+for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cmirrord/cmirrord \
+	daemons/cmirror-dbusd/cmirror-dbusd; do
 	ln -s "$(realpath "$CM_TOP_BUILDDIR/$p")" "$dir/"
 done
 commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename
@@ -76,6 +77,14 @@ for d in clvmd cmirrord; do
 	says 0 "^$d .*[0-9]" $d -V
 	says 0 'log-level' $d --help
 done
+
+d=cmirror-dbusd
+says 2 "^$d: --log-level loud: must be err, warn, info or debug\$" $d --log-level loud
+says 2 "^$d: --socket here: must be an absolute path\$" $d --socket here
+says 2 "^$d: unexpected argument \"now\"\$" $d -f now
+says 2 'unrecognized option .*--bogus' $d --bogus
+says 0 "^$d .*[0-9]" $d -V
+says 0 'log-level' $d --help
 
 says 3 '^usage: cmlvm' cmlvm
 says 3 '^cmlvm: unknown option: --bogus$' cmlvm --bogus

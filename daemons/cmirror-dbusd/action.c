@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* action.c - calls that change something or need root: through enum action_stage to their reply. */
+#include "daemons/cmirror-dbusd/service.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/lg.h"
+
+/* Less than the 25 s of most clients: what they have given up is not begun later. */
+#define WAIT_MS		15000u
+#define PERSON_WAIT_MS	300000u	/* for a password */
+#define LOOK_EVERY_MS	500u
+
+static struct action *action_at(struct list *link)
+{
+	return list_entry(link, struct action, link);
+}
+
+static void action_end(struct action *action, DBusMessage *reply)
+{
+	struct service *s = action->service;
+
+	if (reply)
+		bus_reply(&s->bus, &action->caller, reply);
+	if (s->ordered == action)
+		s->ordered = NULL;
+	list_del(&action->link);
+	s->action_count--;
+	free(action);
+}
+
+void action_fail(struct action *action, const char *name, const char *fmt, ...)
+{
+	struct cm_errmsg err;
+	va_list args;
+
+	va_start(args, fmt);
+	cm_err_setv(&err, fmt, args);
+	va_end(args);
+	action_end(action, msg_error(&action->caller, name, "%s of %s: %s", action->method,
+				     action->name, err.text));
+}
+
+void action_enter(struct action *action, enum action_stage stage)
+{
+	uint64_t now_ms = loop_now_ms(action->service->loop);
+
+	if (stage == ACTION_POLKIT && action->is_interactive)
+		action->until_ms = now_ms + PERSON_WAIT_MS;
+	else if (stage == ACTION_DONE)
+		action->until_ms = LOOP_NEVER;	/* a scene comes, if only that of silence */
+	else if (stage == ACTION_USER || (stage == ACTION_QUEUED && action->is_interactive))
+		action->until_ms = now_ms + WAIT_MS;
+	else if (stage == ACTION_ORDERED)
+		action->until_ms = now_ms + SERVICE_FRESH_MS;
+	action->stage = stage;
+}
+
+static void on_timer(void *ctx, uint64_t now_ms)
+{
+	static const char *const why[] = {
+		[ACTION_USER] = "the bus does not say who calls; nothing was done",
+		[ACTION_POLKIT] = "polkit does not answer; nothing was done",
+		[ACTION_QUEUED] = "its turn has not come; nothing was done",
+		[ACTION_ORDERED] = "cmirrord does not answer; it may yet be done",
+	};
+	struct service *s = ctx;
+	struct list *link, *ahead;
+	struct action *action;
+
+	list_for_each_safe(link, ahead, &s->actions) {
+		action = action_at(link);
+		if (action->until_ms > now_ms)
+			continue;
+		if (action->stage == ACTION_POLKIT)
+			auth_cancel(action);
+		action_fail(action, DBUS_ERROR_TIMEOUT, "%s", why[action->stage]);
+	}
+	if (s->action_count)
+		loop_timer_set(s->loop, &s->action_timer, now_ms + LOOK_EVERY_MS);
+}
+
+void actions_open(struct service *s)
+{
+	list_init(&s->actions);
+	s->action_timer = (struct loop_timer){ .fn = on_timer, .ctx = s };
+}
+
+void actions_drop(struct service *s)
+{
+	while (s->action_count)
+		action_end(action_at(s->actions.next), NULL);
+}
+
+/* ---- the call ---- */
+
+/* @iter is at the options. As in UDisks2, those that are not known are ignored. */
+static bool forbids_interaction(DBusMessageIter *iter)
+{
+	DBusMessageIter all, entry, value;
+	dbus_bool_t is_set = FALSE;
+	const char *key;
+
+	for (dbus_message_iter_recurse(iter, &all); dbus_message_iter_get_arg_type(&all);
+	     (void)dbus_message_iter_next(&all)) {
+		dbus_message_iter_recurse(&all, &entry);
+		dbus_message_iter_get_basic(&entry, &key);
+		(void)dbus_message_iter_next(&entry);
+		dbus_message_iter_recurse(&entry, &value);
+		if (!strcmp(key, "auth.no_user_interaction") &&
+		    dbus_message_iter_get_arg_type(&value) == DBUS_TYPE_BOOLEAN)
+			dbus_message_iter_get_basic(&value, &is_set);
+	}
+	return is_set;
+}
+
+static void arguments_take(struct action *action, enum method_id id, DBusMessage *call)
+{
+	static const enum order_kind kinds[METHOD_COUNT] = {
+		[METHOD_PAUSE] = ORDER_PAUSE,
+		[METHOD_RESUME] = ORDER_RESUME,
+		[METHOD_LIMIT] = ORDER_LIMIT,
+		[METHOD_DUMP] = ORDER_DUMP,
+	};
+	DBusMessageIter iter;
+
+	action->order.kind = kinds[id];
+	CM_ASSERT(action->order.kind != ORDER_REPORT);
+	(void)dbus_message_iter_init(call, &iter);
+	if (id == METHOD_LIMIT) {
+		dbus_message_iter_get_basic(&iter, &action->order.bytes_s);
+		(void)dbus_message_iter_next(&iter);
+	}
+	action->is_interactive = dbus_message_get_allow_interactive_authorization(call) &&
+				 !forbids_interaction(&iter);
+}
+
+static unsigned int count_of(struct service *s, const struct caller *caller)
+{
+	unsigned int count = 0;
+	struct list *link;
+
+	list_for_each(link, &s->actions)
+		count += !strcmp(action_at(link)->caller.name, caller->name);
+	return count;
+}
+
+void action_begin(struct service *s, const struct caller *caller, const struct method *method,
+		  const struct report_mirror *mirror, DBusMessage *call)
+{
+	struct action *action = calloc(1, sizeof(*action));
+
+	must(action);
+	action->service = s;
+	action->caller = *caller;
+	action->method = method->name;
+	memcpy(action->name, mirror->name, sizeof(action->name));
+	memcpy(action->order.uuid, mirror->uuid, sizeof(action->order.uuid));
+	arguments_take(action, method->id, call);
+	if (!s->action_count++)
+		loop_timer_set(s->loop, &s->action_timer, loop_now_ms(s->loop) + LOOK_EVERY_MS);
+	list_add_tail(&s->actions, &action->link);
+
+	if (!order_is_rate(action->order.bytes_s))
+		action_fail(action, DBUS_ERROR_INVALID_ARGS, "the rate must be 0 (no limit), or %u "
+			    "to %llu bytes a second", ORDER_RATE_MIN_BYTES_S,
+			    REPORT_RATE_MAX_BYTES_S);
+	else if (s->action_count > SERVICE_WAIT_MAX ||
+		 count_of(s, caller) > SERVICE_WAIT_PER_CALLER)
+		action_fail(action, DBUS_ERROR_LIMITS_EXCEEDED, "too many calls wait already");
+	else
+		auth_begin(action);
+}
+
+/* ---- the reader ---- */
+
+static const char *error_name(int result)
+{
+	switch (result) {
+	case -ENOENT:
+		return DBUS_ERROR_UNKNOWN_OBJECT;
+	case -EINVAL:
+		return DBUS_ERROR_INVALID_ARGS;
+	case -EFBIG:
+		return DBUS_ERROR_LIMITS_EXCEEDED;
+	case -ETIMEDOUT:
+		return DBUS_ERROR_TIMEOUT;
+	case CM_E_CLU_VERSION:
+	case -EOPNOTSUPP:
+		return DBUS_ERROR_NOT_SUPPORTED;
+	case -EAGAIN:
+		return IFACE_ERROR_TRY_AGAIN;
+	case -ECONNREFUSED:
+		return IFACE_ERROR_UNAVAILABLE;
+	default:
+		return DBUS_ERROR_FAILED;
+	}
+}
+
+static void action_answered(struct action *action, const struct answer *answer, char *text)
+{
+	DBusMessageIter iter;
+	DBusMessage *reply;
+
+	if (answer->result) {
+		action_fail(action, error_name(answer->result), "%s", answer->err.text);
+	} else if (action->order.kind == ORDER_DUMP) {
+		reply = msg_return(&action->caller, &iter);
+		text_mend(text);
+		msg_put_text(&iter, text);
+		action_end(action, reply);
+	} else {
+		action_enter(action, ACTION_DONE);
+	}
+}
+
+static void on_answer(void *ctx, const struct answer *answer, void *body)
+{
+	struct service *s = ctx;
+	struct action *action = s->ordered;
+
+	s->ordered = NULL;
+	if (action)
+		action_answered(action, answer, body);
+	free(body);
+	service_pump(s);
+}
+
+void actions_order(struct service *s)
+{
+	struct action *action;
+	struct list *link;
+
+	list_for_each(link, &s->actions) {
+		action = action_at(link);
+		if (action->stage != ACTION_QUEUED)
+			continue;
+		if (action->order.kind == ORDER_LIMIT)
+			lg_info("user %u: %s of %s to %" PRIu64, action->uid, action->method,
+				action->name, action->order.bytes_s);
+		else
+			lg_info("user %u: %s of %s", action->uid, action->method, action->name);
+		action_enter(action, ACTION_ORDERED);
+		s->ordered = action;
+		feed_order(&s->feed, &action->order, on_answer, s);
+		return;
+	}
+}
+
+void actions_shown(struct service *s)
+{
+	struct list *link, *ahead;
+	struct action *action;
+
+	list_for_each_safe(link, ahead, &s->actions) {
+		action = action_at(link);
+		if (action->stage == ACTION_DONE)
+			action_end(action, msg_return(&action->caller, NULL));
+		else if (action->stage == ACTION_QUEUED && s->scene->state != SCENE_RUNNING)
+			action_fail(action, IFACE_ERROR_UNAVAILABLE, "%s", s->scene->why.text);
+	}
+}

@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# The actions: of root, and of others without polkit, with the real one, and with one that hangs.
+. "$CM_TOP_SRCDIR/test/dbus/lib.sh"
+all_start
+act() { call "$1" $mirror ".Mirror.$2" "${@:3}" '{}'; }
+error=org.freedesktop.DBus.Error
+
+is 'root pauses' "$(act 0 PauseResync)" '()'
+ok 'which is to be seen at once' shows "$data ResyncPaused=true"
+is 'sets the rate' "$(act 0 SetResyncRate 5000)" '()'
+ok 'in KiB' shows "$data ResyncRateLimit=4096"
+for rate in 1023 $(((1 << 40) + 1)); do
+	like "not to $rate" "$(act 0 SetResyncRate $rate)" "InvalidArgs: .*: the rate must be 0"
+done
+printf 'log=a\nodd=\xff\n\nmember=1\n' > $fake/dump
+is 'has a dump' "$(act 0 Dump)" "('log=a\\nodd=?\\n\\nmember=1\\n',)"
+is 'cmirrord was asked just that' "$(grep -v ^report $fake/asked)" 'throttle pause=1 uuid="LVM-data"
+throttle rate_kib_s=4 uuid="LVM-data"
+dump uuid="LVM-data"'
+like 'it is logged' "$(cat service.log)" 'user 0: SetResyncRate of vg/data to 5000$'
+for refusal in "-11 $NAME.Error.TryAgain" {-1404,-95}" $error.NotSupported" \
+	"-5 $error.Failed"; do
+	echo "error ${refusal% *} not so" > $fake/refusal
+	like "cmirrord says ${refusal% *}" "$(act 0 ResumeResync)" \
+		"${refusal#* }: ResumeResync of vg/data: not so\$"
+done
+rm $fake/refusal
+yes "key=$(printf %01000d 0)" | head -n 5000 > $fake/dump
+like 'a dump of 5 MB' "$(act 0 Dump)" 'LimitsExceeded: .*use cmirrorctl dump'
+echo log=a > $fake/dump
+kill -STOP "$reader_pid"
+client many $mirror Dump 20 > many &
+within 5 eval '[ "$(grep -c Limits many)" = 12 ]'
+kill -CONT "$reader_pid"
+wait $!
+is 'of 20 at once' "$(uniq -c many | xargs)" "1 sent 12 $error.LimitsExceeded 8 ok"
+
+before=$(asked '^[dt]')
+like 'without polkit nobody else may' "$(act 65534 ResumeResync)" \
+	'AccessDenied: ResumeResync of vg/data: only root may, for polkit cannot be asked'
+like 'not the user of the service' "$(act "$(id -u cmirror)" Dump)" AccessDenied
+
+# Users 1, 2 and 3 are daemon, bin and sys.
+cat > /etc/polkit-1/rules.d/10-test.rules <<-'END'
+	polkit.addRule(function(action, subject) {
+		if (subject.user == "daemon" && action.id == "org.cmirror.resync" &&
+		    action.lookup("mirror") == "vg/data" && action.lookup("uuid") == "LVM-data" &&
+		    action.lookup("method") == "ResumeResync")
+			return polkit.Result.YES;
+		if (subject.user == "bin")
+			return action.id == "org.cmirror.dump" ? "yes" : "no";
+	});
+END
+/usr/lib/polkit-1/polkitd > polkit.log 2>&1 &
+polkit_pid=$!
+soon 'polkitd runs' has_owner org.freedesktop.PolicyKit1
+like 'polkit says no' "$(act 2 ResumeResync)" \
+	'AccessDenied: .*polkit does not allow user 2 org.cmirror.resync'
+like 'by default it wants a password' "$(act 65534 Dump)" \
+	'InteractiveAuthorizationRequired: .*password for org.cmirror.dump'
+like 'which there is no agent to ask for' "$(act 65534 Dump --interactive)" AccessDenied
+like 'the option forbids asking' "$(call 65534 $mirror .Mirror.Dump --interactive \
+	"{'other': <1>, 'auth.no_user_interaction': <true>}")" InteractiveAuthorizationRequired
+like 'a rule for one method allows no other' "$(act 1 PauseResync)" InteractiveAuthorization
+is 'none of these has reached cmirrord' "$(asked '^[dt]')" "$before"
+is 'polkit says yes' "$(act 1 ResumeResync)" '()'
+ok 'and it is done' shows "$data ResyncPaused=false"
+is 'to a dump' "$(act 2 Dump)" "('log=a\\n',)"
+
+kill -STOP $polkit_pid
+before=$(asked ^throttle)
+as 3 "$dest/client" forge $mirror > forger &
+as 1 "$dest/client" many $mirror ResumeResync 8 > waiting &
+within 10 grep -q sent waiting
+like 'polkit hangs: a ninth call of one user' "$(act 1 ResumeResync)" \
+	'LimitsExceeded: .*too many calls wait for polkit'
+is 'root does not wait for it' "$(act 0 Dump)" "('log=a\\n',)"
+within 20 eval '[ "$(cat forger waiting | wc -l)" = 11 ]'
+is 'the others are told in time' "$(uniq -c waiting | xargs)" "1 sent 8 $error.Timeout"
+is 'also who has answered for polkit and the bus' "$(xargs < forger)" "sent $error.Timeout"
+kill -CONT $polkit_pid
+is 'polkit is back' "$(act 2 Dump)" "('log=a\\n',)"
+is 'its late yes has done nothing' "$(asked ^throttle)" "$before"
+tap_done
