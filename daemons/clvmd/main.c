@@ -7,12 +7,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <libdevmapper.h>
 
 #include "daemons/clvmd/about.h"
+#include "daemons/clvmd/await.h"
 #include "daemons/clvmd/host.h"
 #include "daemons/clvmd/leave.h"
 #include "daemons/clvmd/work.h"
@@ -25,10 +27,12 @@
 #include "lib/mirror/dmdev.h"
 
 #define COROSYNC_CONF	"/etc/corosync/corosync.conf"
+#define NAME_LEN_MAX	15	/* of a process: prctl(2) */
 
 struct options {
 	bool is_foreground;
 	const char *provider;
+	const char *name;	/* of the process; NULL: as it is */
 	enum lg_level level;
 };
 
@@ -42,6 +46,8 @@ static void usage(FILE *to)
 		"  -f, --foreground       stay in the foreground, log to stderr\n"
 		"  --cluster PROVIDER     corosync or local; default: corosync when %s exists\n"
 		"  --log-level LEVEL      err, warn, info or debug; default: info\n"
+		"  --name NAME            what ps and pgrep call this process\n"
+		"  --await-quorum         wait until the running clvmd can activate; for the boot\n"
 		"  --deactivate-all       have the running clvmd take down, on this node, every\n"
 		"                         mirror that is active here; for the shutdown\n"
 		"  -h, --help             this text\n"
@@ -61,6 +67,8 @@ static int options_read(int argc, char **argv, struct options *o)
 		{ "foreground", no_argument, NULL, 'f' },
 		{ "cluster", required_argument, NULL, 'c' },
 		{ "log-level", required_argument, NULL, 'l' },
+		{ "name", required_argument, NULL, 'n' },
+		{ "await-quorum", no_argument, NULL, 'q' },
 		{ "deactivate-all", no_argument, NULL, 'd' },
 		{ "help", no_argument, NULL, 'h' },
 		{ "version", no_argument, NULL, 'V' },
@@ -77,6 +85,10 @@ static int options_read(int argc, char **argv, struct options *o)
 			o->provider = optarg;
 		} else if (c == 'l' && !lg_level_parse(optarg, &o->level)) {
 			continue;
+		} else if (c == 'n') {
+			o->name = optarg;
+		} else if (c == 'q') {
+			return await_quorum();
 		} else if (c == 'd') {
 			return leave_all();
 		} else if (c == 'h') {
@@ -99,6 +111,11 @@ static int options_read(int argc, char **argv, struct options *o)
 	if (strcmp(o->provider, "corosync") && strcmp(o->provider, "local")) {
 		(void)fprintf(stderr, "clvmd: --cluster %s: must be corosync or local\n",
 			      o->provider);
+		return try_help();
+	}
+	if (o->name && (!*o->name || strlen(o->name) > NAME_LEN_MAX)) {
+		(void)fprintf(stderr, "clvmd: --name \"%s\": must be 1 to %d characters\n",
+			      o->name, NAME_LEN_MAX);
 		return try_help();
 	}
 	return -1;
@@ -221,6 +238,8 @@ static int daemon_run(struct options *o)
 	int pid_fd, r;
 
 	(void)umask(077);
+	if (o->name)
+		(void)prctl(PR_SET_NAME, o->name);
 	if (!o->is_foreground && daemonise_fork() < 0)
 		return 1;
 	r = privileges_drop(&err);

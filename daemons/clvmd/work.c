@@ -227,7 +227,7 @@ int work_main(int argc, char **argv)
 	static struct work w;
 	int r;
 
-	(void)prctl(PR_SET_NAME, "clvmd-worker");
+	(void)prctl(PR_SET_NAME, "cm-worker");	/* no "clvmd" in it: see --name in clvmd(8) */
 	w.verb = argc ? argv[0] : "";
 	(void)sigaction(SIGPIPE, &(struct sigaction){ .sa_handler = SIG_IGN }, NULL);
 	if (!ops || args_take(&w, argc, argv)) {

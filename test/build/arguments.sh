@@ -85,6 +85,8 @@ says 2 "^$d: unexpected argument \"now\"\$" $d -f now
 says 2 'unrecognized option .*--bogus' $d --bogus
 says 0 "^$d .*[0-9]" $d -V
 says 0 'log-level' $d --help
+says 2 '^clvmd: --name "": must be 1 to 15 characters$' clvmd --name ''
+says 2 '^clvmd: --name "0123456789abcdef": must be 1 to 15' clvmd --name 0123456789abcdef
 
 says 3 '^usage: cmlvm' cmlvm
 says 3 '^cmlvm: unknown option: --bogus$' cmlvm --bogus

@@ -7,7 +7,7 @@
 mirror data 16M -an
 
 workers() { # workers NODE VERB: pids
-	on "$1" "ps -C clvmd-worker -o pid=,args= | awk '\$4 == \"$2\" { print \$1 }'"
+	on "$1" "ps -C cm-worker -o pid=,args= | awk '\$4 == \"$2\" { print \$1 }'"
 }
 no_locks() { ! on_each "$(rig_live)" 'lvmlockctl -i | grep -E "LK LV (sh|ex)"'; }
 
