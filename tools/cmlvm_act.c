@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cmlvm_clvmd.h"
@@ -95,13 +96,47 @@ static void take_back(const struct vg_lv *lv, int rc, const struct opts *opts)
 			lv->vg, lv->lv, lv->vg, lv->lv);
 }
 
+/*
+ * Whom -asy and -an are for. A resource agent runs on each node, for that node, and expects what
+ * stock lvm does: a stop that fails because another node uses the mirror would have this one
+ * fenced. The OCF standard gives every agent this variable.
+ */
+static enum clvmd_scope usual_scope(void)
+{
+	return getenv("OCF_RESOURCE_INSTANCE") ? CLVMD_LOCAL : CLVMD_ALL;
+}
+
+static void health_row(void *ctx, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[2];
+	bool *is_partial = ctx;
+
+	if (vg_row_split(copy, field, 2) && !strcmp(field[1], "partial"))
+		*is_partial = true;
+	free(copy);
+}
+
+/* --partial means nothing to a mirror that has all its parts, whatever else its VG lacks. */
+static bool would_be_partial(const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *mode = opts_value(opts, "activationmode");
+	char name[2 * VG_NAME_MAX + 2];
+	bool is_partial = false;
+
+	if (!opts_has(opts, "partial") && !(mode && !strcmp(mode, "partial")))
+		return false;
+	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	/* If this fails, clvmd still looks for every part. */
+	(void)vg_report("lvs", "lv_name,lv_health_status", name, opts, health_row, &is_partial);
+	return is_partial;
+}
+
 static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
 	bool was_exclusive = vg_lv_mode_here(lv) == VG_LV_STOCK;
 	int code, rc;
 
-	if (opts_has(opts, "partial") || (opts_has(opts, "activationmode") &&
-					  !strcmp(opts_value(opts, "activationmode"), "partial"))) {
+	if (would_be_partial(lv, opts)) {
 		fprintf(stderr,
 			"  %s/%s: a clustered mirror with missing devices is not activated "
 			"partially; "
@@ -124,12 +159,13 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 
 static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
 {
+	enum clvmd_scope scope = usual_scope();
 	int code;
 
-	if (vg_lv_mode_here(lv) != VG_LV_STOCK && clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
+	if (vg_lv_mode_here(lv) != VG_LV_STOCK && clvmd_deactivate(lv->vg, lv->lv, scope))
 		return STOCK_FAILED;
 	code = act_stock("lvchange", "-aey", lv, opts);
-	if (code != STOCK_OK)
+	if (code != STOCK_OK && scope == CLVMD_ALL)
 		fprintf(stderr, "  %s/%s was deactivated on all nodes and is not active now.\n",
 			lv->vg, lv->lv);
 	return code;
@@ -169,7 +205,7 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 		return STOCK_OK;
 	switch (activation) {
 	case OPT_ACT_SHARED:
-		return activate(lv, CLVMD_ALL, opts);
+		return activate(lv, usual_scope(), opts);
 	case OPT_ACT_AUTO:
 		return activate(lv, CLVMD_LOCAL_AUTO, opts);
 	case OPT_ACT_LOCAL:
@@ -177,7 +213,7 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 	case OPT_ACT_EXCLUSIVE:
 		return activate_exclusively(lv, opts);
 	case OPT_ACT_OFF:
-		return deactivate(lv, CLVMD_ALL, opts);
+		return deactivate(lv, usual_scope(), opts);
 	case OPT_ACT_OFF_LOCAL:
 		return deactivate(lv, CLVMD_LOCAL, opts);
 	}

@@ -16,7 +16,8 @@
 /*
  * Bring @lv into the state @activation. @opts: the command's options; those that configure lvm as
  * such, and -K, -P and --activationmode go along. Returns STOCK_OK or an exit code after what went
- * wrong was printed.
+ * wrong was printed. Under a resource agent (OCF_RESOURCE_INSTANCE in the environment) every
+ * @activation concerns this node only.
  */
 int act_change(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts);
 

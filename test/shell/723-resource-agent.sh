@@ -1,0 +1,75 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# The stock agent LVM-activate, called as Pacemaker calls it: each start and stop is for its node
+# alone, whatever the others do with the mirror.
+# long
+# rig: --disks 4
+. "$RIG_SRC/test/shell/lib/aux.sh"
+
+# agent NODE ACTION [PARAMETER=VALUE...]
+agent() {
+	local parameters=(vgname=vg lvname=data vg_access_mode=lvmlockd activation_mode=shared)
+	parameters+=(CRM_meta_interval=0 "${@:3}")
+	on "$1" env OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=data OCF_CHECK_LEVEL=10 \
+		"${parameters[@]/#/OCF_RESKEY_}" /usr/lib/ocf/resource.d/heartbeat/LVM-activate "$2"
+}
+# only_on "NODES" "OTHERS": for the agent, and in truth. 7 is OCF_NOT_RUNNING.
+only_on() {
+	local n status
+	check_active vg/data "$1"
+	check_inactive vg/data "$2"
+	for n in $1; do agent "$n" monitor; done
+	for n in $2; do
+		status=0
+		agent "$n" monitor || status=$?
+		[ $status = 7 ] || die "node $n: monitor says $status"
+	done
+}
+refuses() { # refuses TEXT NODE ACTION...
+	local said
+	! said=$(agent "${@:2}" 2>&1) && has -E "$1" <<< "$said" || die "${*:2}: not '$1': $said"
+}
+clvmd_anew() {
+	on_all "pid=\$(cat /run/clvmd.pid); kill \$pid
+		while [ -e /proc/\$pid ]; do sleep 0.1; done; clvmd $* && clvmd --await-quorum"
+}
+
+on 1 lvcreate -y -m1 -L 16M -n data vg /dev/ubd{a,b,c}
+wait_sync vg/data
+on 1 lvchange --setautoactivation n -an vg/data
+refuses 'clvmd daemon is running unexpectedly' 1 start
+clvmd_anew --name cm-lvmd
+
+echo "one by one"
+agent 1 start
+sleep 4	# who follows the others does so after two
+only_on 1 "2 3"
+agent 2 start
+agent 3 start lvname=
+writers_start /dev/vg/data 600 1000 20 "2 3"
+agent 1 stop
+only_on "2 3" 1
+refuses 'locked by other host' 1 start activation_mode=exclusive
+only_on "2 3" 1
+on_each "2 3" pkill -TERM -x verify
+writers_wait
+agent 3 stop lvname=
+only_on 2 "1 3"
+
+echo "the VG lacks a disk that is none of the mirror's"
+on 2 dd if=/dev/zero of=/dev/ubdd bs=4k count=1 oflag=direct status=none
+refuses 'has devices missing' 3 start
+agent 3 start partial_activation=true
+only_on "2 3" 1
+writers_check 3 /dev/vg/data
+for n in 2 3; do agent $n stop partial_activation=true; done
+only_on "" "1 2 3"
+
+echo "and one that is"
+on 2 dd if=/dev/zero of=/dev/ubdb bs=4k count=1 oflag=direct status=none
+refuses 'not activated partially' 1 start partial_activation=true
+
+on_all vgchange -qq --lock-start vg
+on 1 'lvremove -ff vg/data && vgreduce --removemissing vg'
+disks_renew
+clvmd_anew
