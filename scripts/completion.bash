@@ -1,0 +1,80 @@
+# shellcheck shell=bash disable=SC2207
+# SPDX-License-Identifier: GPL-2.0-only
+# Completion of cmirrorctl and cmirror-logdump, for the package bash-completion.
+
+# VG/LV of the clustered mirrors that are active here. From the kernel's tables, which come without
+# a word of cmirrord or lvm: a key must not wait for either.
+_cmirror_mirrors() {
+	dmsetup table --target mirror 2> /dev/null | command sed -nE '
+		/^[^ ]+: [0-9]+ [0-9]+ mirror (userspace|cmirror-disk|cmirror-core) /!d
+		s/: .*//; s/--/ /g; s,-,/,; s/ /-/g; p'
+}
+
+# Sets the caller's `said` to the words before the cursor that are no option and no option's value.
+_cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE
+	local i
+	said=()
+	for ((i = 1; i < cword; i++)); do
+		if [[ " $1 " == *" ${words[i]} "* ]]; then
+			((++i))
+		elif [[ ${words[i]} != -* ]]; then
+			said+=("${words[i]}")
+		fi
+	done
+}
+
+_cmirror_offer() { COMPREPLY=($(compgen -W "$*" -- "$cur")); }
+
+_cmirrorctl_options() { # _cmirrorctl_options COMMAND
+	case $1 in
+	'') echo --version ;;
+	status | log | dump | doctor) echo --json ;;
+	watch | top) echo --interval --count ;;
+	map) echo --svg ;;
+	check) echo --repair --rate ;;
+	stats) echo --json --openmetrics --output ;;
+	esac
+	echo --color --help
+}
+
+_cmirrorctl() {
+	local cur prev words cword split said rates='10M 100M 1G unlimited'
+	_init_completion -s || return
+
+	case $prev in
+	--color) _cmirror_offer auto always never; return ;;
+	--svg | --output) _filedir; return ;;
+	--rate) _cmirror_offer "$rates"; return ;;
+	--interval | --count) return ;;
+	esac
+	! "$split" || return
+	_cmirror_said '--color --svg --output --rate --interval --count'
+	if [[ $cur == -* ]]; then
+		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}")"
+		return
+	fi
+	case ${said[*]-} in
+	'') _cmirror_offer status watch top map resync check doctor stats log dump ;;
+	resync) _cmirror_offer pause resume rate ;;
+	'resync rate') _cmirror_offer "$rates" ;;
+	log | doctor) ;;
+	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
+	esac
+}
+
+_cmirror_logdump() {
+	local cur prev words cword said
+	_init_completion || return
+
+	_cmirror_said ''
+	if [[ $cur == -* ]]; then
+		_cmirror_offer --all --help --version
+	elif [ ${#said[@]} = 0 ]; then
+		_cmirror_offer show verify compare
+	else
+		_filedir
+	fi
+}
+
+complete -F _cmirrorctl cmirrorctl
+complete -F _cmirror_logdump cmirror-logdump
