@@ -7,7 +7,7 @@
 apt_on() {
 	on_each "$1" "DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends \
 		-o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null \
-		-o Dpkg::Use-Pty=0 ${*:2}"
+		-o Dpkg::Use-Pty=0 ${*:2} > /dev/null"
 }
 deb() { echo "/usr/local/share/debs/$1_*.deb"; }
 
@@ -59,7 +59,7 @@ in_order() {
 # went_down_well N: no unit has failed or had to be waited for, and no daemon has found fault.
 went_down_well() {
 	! journal "$1" | sed -n '/Stopped target multi-user.target/,$p' |
-		grep -E 'Failed with result|timed out|remains running' ||
+		grep -E 'Failed with result|timed out| err: ' ||
 		die "node $1 did not go down well"
 }
 
