@@ -80,6 +80,15 @@ plant 1 vg/data_mimage_1 3
 log_disk=$(get_lv 1 vg/data_mlog seg_pe_ranges)
 writers_run 1 2 3
 
+echo "cmirror-dbus works as it is installed"
+apt_on 3 install "$(deb cmirror-dbus)"
+on_bus() {
+	on 3 busctl call org.cmirror.ClusterMirror1 /org/cmirror/ClusterMirror1 \
+		org.freedesktop.DBus.ObjectManager GetManagedObjects | has -F '"data"'
+}
+units_active 3 cmirror-dbusd
+wait_for 30 "the mirror on the bus" on_bus
+
 echo "upgraded: new daemons, the same holder, the mirror stays"
 pids() { on "$1" 'echo $(pgrep -x cm-holder; cat /run/cmirrord.pid /run/clvmd.pid)'; }
 for n in 1 2; do
@@ -163,7 +172,7 @@ check_legs vg/data
 echo "removed from one node, purged from another"
 on_each "2 3" clvmd --deactivate-all
 apt_on 2 remove cmirror
-apt_on 3 purge cmirror
+apt_on 3 purge cmirror cmirror-dbus
 on_each "2 3" '! ps -eo comm= | grep ^c[lm] && [ "$(readlink /sbin/lvcreate)" = lvm ] &&
 	[ -z "$(dpkg-divert --list cmirror)" ] && ! dlm_tool ls | grep -E "cmirror|clvmd"'
 for n in 2 3; do booted $n; done
