@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# All packages together: what is in which, what is enabled, and that a purge leaves nothing.
+. /mnt/src/test/packages/lib.sh
+enabled() {
+	find /etc/systemd/system -lname '*cmirror*' -o -lname '*clvmd*' | sed 's,.*/,,' | sort
+}
+
+ok 'cmirror is installed' dpkg -i "$(deb cmirror)"
+is 'it has nothing of D-Bus' "$(dpkg -L cmirror | grep -i 'dbus\|polkit\|org\.cmirror')" ''
+is 'nor needs its library' "$(dpkg-query -W -f '${Depends}' cmirror | grep dbus)" ''
+is 'its daemons are enabled, and no more' "$(enabled | xargs)" 'clvmd.service cmirrord.service'
+rm -rf /run/cmirror
+ok 'tmpfiles' systemd-tmpfiles --create cmirror.conf
+is 'makes its folder' "$(stat -c '%a %U' /run/cmirror)" '700 root'
+ok 'bash finds the completion' bash -c '. /usr/share/bash-completion/bash_completion
+	__load_completion cmirrorctl && complete -p cmirrorctl'
+
+ok 'cmirror-dbus is installed' dpkg -i "$(deb cmirror-dbus)"
+ok 'it has its user' getent passwd cmirror
+for path in sbin/cmirror-dbusd dbus-1/system.d/ dbus-1/system-services/ polkit-1/actions/ man8/; do
+	like "and $path" "$(dpkg -L cmirror-dbus)" "/$path"
+done
+for unit in $(dpkg -L cmirror cmirror-dbus | grep -E '/systemd/system/.*\.(service|timer)$'); do
+	is "systemd takes ${unit##*/}" \
+		"$(systemd-analyze verify "$unit" 2>&1 | grep -E 'cmirror|clvmd|cycle')" ''
+done
+
+ok 'both are purged' dpkg -P cmirror-dbus cmirror
+is 'nothing is left' "$(find /etc /usr/{lib,sbin,share} /var/lib/systemd -iname '*cmirror*')" ''
+tap_done
