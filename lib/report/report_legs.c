@@ -221,7 +221,8 @@ static void child_run(void *ctx)
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		struct report_mirror *mirror = &shared->at[i].mirror;
 
-		if (is_well_still(mirror, last ? report_mirror_find(last, mirror->uuid) : NULL))
+		if (runs[i] &&
+		    is_well_still(mirror, last ? report_mirror_find(last, mirror->uuid) : NULL))
 			for (uint32_t leg = 0; leg < mirror->leg_count; leg++)
 				mirror->leg[leg].health = REPORT_LEG_OK;
 		else if (runs[i])

@@ -2,7 +2,7 @@
 /*
  * client tree                     "PATH Property=value" of all objects; PATH without the root
  * client listen                   the same after "= ", then signals as the script replay reads them
- * client deaf                     subscribes, calls, and never reads
+ * client deaf                     subscribes, calls, and never reads; says what its socket holds
  * client flood SECONDS            calls as fast as it can; prints how many were answered
  * client wrong MIRROR SEED COUNT  calls by chance, each of which must be answered
  * client many MIRROR METHOD N     so many at once; prints "sent", then "ok" or the error of each
@@ -11,10 +11,11 @@
 #include "test/dbus/client.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/ioctl.h>
 
 DBusConnection *bus;
 
@@ -202,14 +203,18 @@ static _Noreturn void listen_for_ever(void)
 
 static _Noreturn void be_deaf(void)
 {
+	int fd, unread_bytes;
+
 	subscribe();
 	for (int i = 0; i < 120; i++)	/* their answers fill its socket at once */
 		(void)post(objects_call());
 	dbus_connection_flush(bus);
-	printf("deaf\n");
-	(void)fflush(stdout);
-	for (;;)
-		(void)pause();
+	need(dbus_connection_get_socket(bus, &fd), "no socket");
+	for (;; (void)poll(NULL, 0, 10000)) {
+		need(!ioctl(fd, FIONREAD, &unread_bytes), "FIONREAD");
+		printf("deaf %d\n", unread_bytes);
+		(void)fflush(stdout);
+	}
 }
 
 static int number(const char *text)

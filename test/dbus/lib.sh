@@ -62,7 +62,11 @@ bus_start() {
 	bus_pid=$!
 	within 10 test -S /run/dbus/system_bus_socket
 }
-has_owner() { busctl status "$1" > /dev/null 2>&1; }
+# Not busctl status: that fails where there are no control groups.
+bus_tells() {
+	busctl call org.freedesktop.DBus / org.freedesktop.DBus "$1" s "$2" | xargs | cut -c 3-
+}
+has_owner() { [ "$(bus_tells NameHasOwner "$1")" = true ]; }
 
 service_start() {
 	"$dbusd" -f --socket $fake/socket 2>> service.log &

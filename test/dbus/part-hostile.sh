@@ -4,7 +4,7 @@
 . "$CM_TOP_SRCDIR/test/dbus/lib.sh"
 all_start 's/since_s=0/since_s=1/'
 peak_mib() { echo $(($(status_of $service_pid VmHWM | tr -dc 0-9) / 1024)); }
-owner() { busctl status $NAME 2> /dev/null | sed -n 's/^UniqueName=//p'; }
+owner() { bus_tells GetNameOwner $NAME; }
 fds() { find /proc/$service_pid/fd -type l | wc -l; }
 first=$(owner) fd_count=$(fds) seed=${CM_SEED:-$RANDOM}
 

@@ -25,7 +25,7 @@ is 'the first call starts it, and is answered' \
 	"$(as 65534 busctl get-property $NAME $top/Manager $NAME.Manager State 2>&1)" \
 	's "not-running"'
 refused 'a second one' 'another cmirror-dbusd has the name' "$dbusd"
-kill "$(busctl status $NAME | sed -n 's/^PID=//p')"
+kill "$(bus_tells GetConnectionUnixProcessID $NAME)"
 soon 'none of them has left a process' eval '! pgrep ^cmirror-'
 
 report
@@ -37,9 +37,13 @@ is 'and its group' "$(status_of $service_pid Gid | tr ' ' '\n' | uniq)" "$(id -g
 is 'without capabilities, for good' "$(status_of $service_pid '\(CapPrm\|CapEff\|NoNewPrivs\)')" \
 	"$none $none 1"
 admin=0000000000200000
+kill -STOP $service_pid	# so that the reader is not at work
+sleep 1
 is 'the reader has one' "$(status_of "$reader_pid" '\(CapPrm\|CapBnd\|NoNewPrivs\)')" \
 	"$admin $admin 1"
-ok 'and no connection to the bus' eval "! busctl list --no-legend | grep ' $reader_pid '"
+is 'and no socket but that to the other' "$(find "/proc/$reader_pid/fd" -lname 'socket:*')" \
+	"/proc/$reader_pid/fd/3"
+kill -CONT $service_pid
 like 'without cmirrord nobody knows which mirrors there are' \
 	"$(call 0 $top/Manager .Manager.LookUpByLvmId vg/data)" 'Unavailable: cmirrord is not'
 client listen > heard &
