@@ -37,6 +37,7 @@ int coro_lock_open(struct coro *coro, struct cm_errmsg *err)
 	r = clu_dlm_create(coro->group, !coro->allow_no_fencing, &coro->dlm, err);
 	if (r)
 		return r;
+	clu_dlm_set_quorate(coro->dlm, coro->is_quorate);
 	snprintf(coro->node_lock, sizeof(coro->node_lock), NODE_LOCK "%u", coro->nodeid);
 	return clu_dlm_want(coro->dlm, coro->node_lock, CLU_DLM_KEPT);
 }

@@ -21,6 +21,8 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ri
 	coro->is_quorate = quorate != 0;
 	coro->quorum_ring.nodeid = ring_id.nodeid;
 	coro->quorum_ring.seq = ring_id.seq;
+	if (coro->dlm)
+		clu_dlm_set_quorate(coro->dlm, coro->is_quorate);
 	coro_update(coro);
 }
 

@@ -79,6 +79,7 @@ struct clu_dlm {
 	/* both threads, under the mutex */
 	bool is_stopping, is_dropping, has_ended;
 	bool is_lost, has_lost_event;
+	bool is_quorate;
 	const char *lost_reason;
 	bool fencing_on;
 	uint64_t fencing_off_ms;
@@ -268,6 +269,14 @@ void clu_dlm_hold(struct clu_dlm *dlm, unsigned int ms)
 	pthread_mutex_unlock(&dlm->mutex);
 }
 
+void clu_dlm_set_quorate(struct clu_dlm *dlm, bool is_quorate)
+{
+	pthread_mutex_lock(&dlm->mutex);
+	dlm->is_quorate = is_quorate;
+	signal_fd(dlm->wake_fd);
+	pthread_mutex_unlock(&dlm->mutex);
+}
+
 bool clu_dlm_is_blocked(struct clu_dlm *dlm)
 {
 	bool is_it;
@@ -441,15 +450,38 @@ out:
 	return NULL;
 }
 
+/* False: we are stopped before. */
+static bool await_quorum(struct clu_dlm *dlm)
+{
+	struct pollfd wake = { .fd = dlm->wake_fd, .events = POLLIN };
+	bool is_quorate, is_stopping;
+
+	for (;;) {
+		clear_fd(dlm->wake_fd);
+		pthread_mutex_lock(&dlm->mutex);
+		is_quorate = dlm->is_quorate;
+		is_stopping = dlm->is_stopping;
+		pthread_mutex_unlock(&dlm->mutex);
+		if (is_quorate || is_stopping)
+			return !is_stopping;
+		(void)poll(&wake, 1, TICK_MS);
+	}
+}
+
 /*
  * A lockspace outlives its creator; opened by name it is the one of the former process, with its
- * orphans. Creating it joins it to the other nodes: that waits for dlm_controld and quorum.
+ * orphans. Creating it joins it to the other nodes: that waits for dlm_controld. Never without
+ * quorum, as in a boot before corosync has found the others: dlm_controld cannot merge a join that
+ * was begun alone with their lockspace, which then stands still on all nodes.
  */
 static bool open_lockspace(struct clu_dlm *dlm)
 {
 	dlm->ls = dlm_open_lockspace(dlm->lockspace);
-	if (!dlm->ls)
-		dlm->ls = dlm_new_lockspace(dlm->lockspace, 0600, 0);
+	if (dlm->ls)
+		return true;
+	if (!await_quorum(dlm))
+		return false;
+	dlm->ls = dlm_new_lockspace(dlm->lockspace, 0600, 0);
 	if (!dlm->ls)
 		lose(dlm, "the DLM lockspace cannot be created (see the log of dlm_controld)");
 	return dlm->ls != NULL;

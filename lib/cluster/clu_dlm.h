@@ -77,6 +77,9 @@ bool clu_dlm_next(struct clu_dlm *dlm, struct clu_dlm_event *event);
  */
 void clu_dlm_hold(struct clu_dlm *dlm, unsigned int ms);
 
+/* Until this has been true the lockspace is not created. False at first. */
+void clu_dlm_set_quorate(struct clu_dlm *dlm, bool is_quorate);
+
 /*
  * Is the thread inside the kernel, and for long? So it is from when a node dies until it has been
  * fenced, and so are those of a former process of this node, which cannot end before.
