@@ -1,0 +1,15 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# doc/administration.md, word for word, on nodes that have nothing of ours.
+# long
+# packaged kernel
+# rig: --systemd --packages --bare --disks 9 --size 640M --mem 900M --script-time 3000
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/fs.sh"
+. "$RIG_SRC/test/shell/lib/packages.sh"
+. "$RIG_SRC/test/shell/lib/typed.sh"
+. "$RIG_SRC/test/shell/lib/guide.sh"
+
+typed_tree_make
+guide_machines
+typed_document "$RIG_SRC/doc/administration.md"
