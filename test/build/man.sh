@@ -60,7 +60,7 @@ while read -r program; do
 	ok "$name --help names options" test ${#options[@]} -gt 1
 	is "which are in the page" "$(lacks "$name.8" "${options[@]}")" ''
 	is "and pages that are there" "$(dangling "$dir/help")" ''
-done < <(find "$dir/root" -type f -perm -u+x | sort)
+done < <(find "$dir/root" -type f -perm -u+x ! -path '*/ocf/*' | sort)	# an agent has meta-data
 
 # Their own pages are lvm2's.
 mapfile -t links < <(find "$dir/root" -lname cmlvm -printf '%f\n')

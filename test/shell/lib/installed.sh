@@ -28,6 +28,6 @@ install_installed() {
 packages_layer() {
 	"$top/scripts/debs" "$build/debs" &&
 		cp -al "$1" "$2" &&
-		rm -rf "${2:?}"/{etc,usr/share,usr/local/{sbin,lib,share}} &&
+		rm -rf "${2:?}"/{etc,usr/share,usr/lib/ocf,usr/local/{sbin,lib,share}} &&
 		install -D -m 644 -t "$2/usr/local/share/debs" "$build"/debs/*.deb
 }
