@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "test/fuzz/fuzz.h"
-#include "tools/cmirrorctl_map.h"
+#include "tools/ctl/ctl_map.h"
 
 static void report_print(const struct screen *screen, const struct report *report,
 			 const struct reply *reply)

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/cmirrorctl_doctor_ask.h"
-#include "tools/cmirrorctl_doctor_judge.h"
+#include "tools/doctor/doctor_ask.h"
+#include "tools/doctor/doctor_judge.h"
 
 static void facts_read(struct facts *facts, const uint8_t **data, size_t *size)
 {

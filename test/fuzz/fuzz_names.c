@@ -3,7 +3,7 @@
  * What a person calls a mirror, to device-mapper's name for it and back. The static reader is
  * reached by including its file.
  */
-#include "tools/cmirrorctl_name.c"
+#include "tools/ctl/ctl_name.c"
 
 #include <stdlib.h>
 

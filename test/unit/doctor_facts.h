@@ -3,7 +3,7 @@
 #ifndef CM_TEST_UNIT_DOCTOR_FACTS_H
 #define CM_TEST_UNIT_DOCTOR_FACTS_H
 
-#include "tools/cmirrorctl_doctor_facts.h"
+#include "tools/doctor/doctor_facts.h"
 
 /* Node 1 of three, with the mirror vg/data. The form is that of Debian 12's programs. */
 extern const char *const doctor_well[SOURCE_COUNT];

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "test/lib/tap.h"
-#include "tools/cmirrorctl_compare.h"
+#include "tools/ctl/ctl_compare.h"
 
 #define SIZE_BYTES	(9u * 1048576 + 512)	/* three chunks, and an odd end */
 #define NONE		UINT64_MAX

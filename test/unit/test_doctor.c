@@ -9,8 +9,8 @@
 #include "lib/daemon/paths.h"
 #include "test/lib/tap.h"
 #include "test/unit/doctor_facts.h"
-#include "tools/cmirrorctl_doctor_ask.h"
-#include "tools/cmirrorctl_doctor_judge.h"
+#include "tools/doctor/doctor_ask.h"
+#include "tools/doctor/doctor_judge.h"
 
 static char text[SOURCE_COUNT][8192];
 static int status[SOURCE_COUNT];

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "test/lib/tap.h"
-#include "tools/cmirrorctl_doctor_ask.h"
+#include "tools/doctor/doctor_ask.h"
 
 #define PATIENCE_MS	2000u
 #define SH(script)	{ .argv = (const char *const[]){ "sh", "-c", script, NULL } }

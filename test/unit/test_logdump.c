@@ -3,7 +3,7 @@
  * cmirror-logdump on images in memory: each row of "Who is right" (doc/disk-format.md), and that
  * no wrong byte in what counts is missed, nor makes less to copy.
  */
-#include "tools/logdump.h"
+#include "tools/logdump/logdump.h"
 
 #include <stdlib.h>
 #include <string.h>

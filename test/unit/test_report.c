@@ -7,7 +7,7 @@
 
 #include "lib/report/aside.h"
 #include "test/lib/tap.h"
-#include "tools/cmirrorctl_map.h"
+#include "tools/ctl/ctl_map.h"
 
 static char *file_text(const char *path)
 {

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl.c - see and steer the clustered mirrors of this node: its arguments. */
+#include "tools/ctl/ctl.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/paths.h"
+#include "tools/doctor/doctor.h"
+
+#define NAME		"cmirrorctl"
+#define TIMEOUT_S	30
+
+/* Of long options: below any letter. */
+enum option_nr {
+	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
+	OPT_INTERVAL, OPT_COUNT, OPT_END
+};
+#define TAKES(name)	(1u << OPT_##name)
+
+static const struct option longs[] = {
+	{"json", no_argument, NULL, OPT_JSON},
+	{"color", required_argument, NULL, OPT_COLOR},
+	{"openmetrics", no_argument, NULL, OPT_METRICS},
+	{"output", required_argument, NULL, OPT_OUTPUT},
+	{"svg", required_argument, NULL, OPT_SVG},
+	{"repair", no_argument, NULL, OPT_REPAIR},
+	{"rate", required_argument, NULL, OPT_RATE},
+	{"interval", required_argument, NULL, OPT_INTERVAL},
+	{"count", required_argument, NULL, OPT_COUNT},
+	{"help", no_argument, NULL, 'h'},
+	{"version", no_argument, NULL, 'V'},
+	{NULL, 0, NULL, 0},
+};
+
+enum names { NAMES_NONE, NAMES_ANY, NAMES_SOME };
+
+static const struct verb {
+	const char *name, *second;
+	verb_fn *run;
+	enum names names;
+	unsigned int options;	/* besides --color */
+} verbs[] = {
+	{"status", NULL, verb_status, NAMES_ANY, TAKES(JSON)},
+	{"watch", NULL, verb_watch, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
+	{"top", NULL, verb_top, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
+	{"map", NULL, verb_map, NAMES_ANY, TAKES(SVG)},
+	{"resync", "pause", verb_pause, NAMES_ANY, 0},
+	{"resync", "resume", verb_resume, NAMES_ANY, 0},
+	{"resync", "rate", verb_rate, NAMES_ANY, 0},
+	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
+	{"doctor", NULL, verb_doctor, NAMES_NONE, TAKES(JSON)},
+	{"stats", NULL, verb_stats, NAMES_ANY, TAKES(JSON) | TAKES(METRICS) | TAKES(OUTPUT)},
+	{"dump", NULL, verb_raw, NAMES_ANY, TAKES(JSON)},
+	{"log", NULL, verb_raw, NAMES_NONE, TAKES(JSON)},
+};
+
+static const char help[] =
+	"Usage: " NAME " COMMAND [OPTIONS] [VG/LV ...]\n"
+	"Shows and steers the clustered mirrors that are active on this node; without a\n"
+	"name, all of them.\n\n"
+	"  status [--json]           health, sync and nodes; what befell them lately\n"
+	"  watch                     the same and their pictures, live\n"
+	"  top                       rates of nodes and mirrors, live\n"
+	"  map [--svg FILE]          regions: in sync, being copied, dirty, and by whom\n"
+	"  resync pause|resume       on all nodes\n"
+	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
+	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
+	"        [--rate RATE]       differ copied from the first leg\n"
+	"  doctor [--json]           what is amiss on this node, and what to change\n"
+	"  stats [--json]            counters since cmirrord started\n"
+	"  stats --openmetrics [--output FILE]    these and the health, for Prometheus\n"
+	"  log [--json]              the newest journal lines, of any level\n"
+	"  dump [--json]             everything, for developers\n\n"
+	"      --interval SECONDS    between the frames of watch and top (1)\n"
+	"      --count N             so many frames\n"
+	"      --color WHEN          auto, always or never\n"
+	"  -h, --help                this text\n"
+	"  -V, --version             version\n\n"
+	"Exit status: 0; 1 failed; 2 wrong arguments; 3 legs differ. See cmirrorctl(8).\n";
+
+static void __attribute__((noreturn)) usage_error(const char *what, const char *word)
+{
+	fprintf(stderr, NAME ": %s: %s\nTry '" NAME " --help'.\n", what, word);
+	exit(EXIT_USAGE);
+}
+
+static double number_read(const char *text, double least, double most, const char *what)
+{
+	char *end;
+	double value = strtod(text, &end);
+
+	if (end == text || *end || !(value >= least && value <= most))
+		usage_error(what, text);
+	return value;
+}
+
+static void rate_read(const char *text, struct call *call)
+{
+	if (!rate_parse(text, &call->rate_bytes_s))
+		usage_error("a rate is like 50M, from 1K to 1T, or unlimited", text);
+}
+
+static void option_take(int nr, struct call *call)
+{
+	call->as_json |= nr == OPT_JSON;
+	call->as_metrics |= nr == OPT_METRICS;
+	call->repairs |= nr == OPT_REPAIR;
+	if (nr == OPT_COLOR && !screen_open(&call->screen, optarg))
+		usage_error("--color is auto, always or never", optarg);
+	if (nr == OPT_OUTPUT)
+		call->output = optarg;
+	if (nr == OPT_SVG)
+		call->svg = optarg;
+	if (nr == OPT_RATE)
+		rate_read(optarg, call);
+	if (nr == OPT_INTERVAL)
+		call->interval_ms = (unsigned int)(1000 * number_read(optarg, 0.1, 3600,
+					"--interval is from 0.1 to 3600 seconds"));
+	if (nr == OPT_COUNT)
+		call->count = (unsigned int)number_read(optarg, 1, 1e9, "--count is 1 or more");
+}
+
+/* Returns which were given. */
+static unsigned int options_read(int argc, char **argv, struct call *call)
+{
+	unsigned int given = 0;
+	int c;
+
+	while ((c = getopt_long(argc, argv, ":hV", longs, NULL)) != -1) {
+		char letter[] = {'-', (char)optopt, '\0'};
+
+		if (c == 'h' || c == 'V')
+			exit(fputs(c == 'h' ? help : NAME " " CM_VERSION "\n", stdout) < 0);
+		if (c == ':')
+			usage_error("a value is missing", argv[optind - 1]);
+		/* Within a group of letters the word that getopt has left is not the culprit. */
+		if (c == '?')
+			usage_error("unknown option", optopt >= OPT_END ? letter :
+				    argv[optind - 1]);
+		option_take(c, call);
+		given |= 1u << c;
+	}
+	return given;
+}
+
+/* Takes its words from call->names. */
+static const struct verb *verb_read(struct call *call)
+{
+	const char *first = call->names[0], *second;
+	const struct verb *verb;
+
+	if (!first)
+		usage_error("which command", "status, watch, top, map, resync, check, doctor ...");
+	second = call->names[1] ? call->names[1] : "";
+	for (verb = verbs; verb < verbs + CM_ARRAY_COUNT(verbs); verb++)
+		if (!strcmp(verb->name, first) && (!verb->second || !strcmp(verb->second, second)))
+			break;
+	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "resync"))
+		usage_error("resync what", "pause, resume or rate");
+	if (verb == verbs + CM_ARRAY_COUNT(verbs))
+		usage_error("unknown command", first);
+	call->verb = verb->name;
+	call->names += verb->second ? 2 : 1;
+	if (verb->run == verb_rate && !*call->names)
+		usage_error("which rate", "50M, 1.5G, unlimited");
+	if (verb->run == verb_rate)
+		rate_read(*call->names++, call);
+	return verb;
+}
+
+static void call_check(const struct verb *verb, const struct call *call, unsigned int given)
+{
+	char what[64];
+
+	for (const struct option *option = longs; option->val < OPT_END; option++) {
+		(void)snprintf(what, sizeof(what), "--%s is no option of", option->name);
+		if (given & ~(verb->options | TAKES(COLOR)) & 1u << option->val)
+			usage_error(what, verb->name);
+	}
+	if (call->as_json && call->as_metrics)
+		usage_error("one of them", "--json, --openmetrics");
+	if (call->output && !call->as_metrics)
+		usage_error("--output needs", "--openmetrics");
+	/* The file would go on saying that it is well, when that mirror has gone. */
+	if ((verb->names == NAMES_NONE || call->output) && *call->names)
+		usage_error("unexpected argument", *call->names);
+	if (verb->names == NAMES_SOME && !*call->names)
+		usage_error("which mirror", "VG/LV");
+}
+
+int main(int argc, char **argv)
+{
+	struct call call = {.socket = CMIRRORD_SOCKET, .timeout_s = TIMEOUT_S, .interval_ms = 1000};
+	struct cm_errmsg err = {.text = ""};
+	const struct verb *verb;
+	unsigned int given;
+	int r;
+
+	(void)screen_open(&call.screen, "auto");
+	given = options_read(argc, argv, &call);
+	call.names = argv + optind;
+	verb = verb_read(&call);
+	call_check(verb, &call, given);
+	r = verb->run(&call, &err);
+	if (r >= 0 && (fflush(stdout) || ferror(stdout))) {
+		cm_err_set(&err, "writing the answer: %s", cm_strerror(-errno));
+		r = -EIO;
+	}
+	if (r >= 0)
+		return r;
+	fprintf(stderr, NAME ": %s\n", call_error(r, &err));
+	return EXIT_FAILED;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl.h - the parts of cmirrorctl. ctl.c reads the arguments and calls a verb; a verb
+ * gets a struct report (lib/report), and hands it to what prints, which asks nobody.
+ *
+ *	ctl_show.c	the verbs that show and end; ctl_live.c watch and top
+ *	ctl_resync.c	resync; ctl_check.c check; ../doctor doctor
+ *	ctl_screen.h	colours, widths, sizes and times in words
+ *	ctl_map.h	the picture of a mirror; ctl_compare.h its legs, compared
+ */
+#ifndef CM_TOOLS_CTL_H
+#define CM_TOOLS_CTL_H
+
+#include "lib/report/report.h"
+#include "tools/ctl/ctl_screen.h"
+
+enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3 };
+
+/* The command line. */
+struct call {
+	const char *verb;
+	char **names;		/* of mirrors, then NULL */
+	const char *socket;	/* of cmirrord */
+	int timeout_s;		/* for each of its answers */
+	struct screen screen;
+	bool as_json, as_metrics, repairs;
+	const char *svg, *output;	/* files, or NULL */
+	uint64_t rate_bytes_s;		/* 0 = no limit */
+	unsigned int interval_ms, count;	/* of frames; 0 = without end */
+};
+
+/*
+ * ---- verbs ----
+ * Each returns an exit code that it has explained; or negative errno with @err.
+ */
+typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
+verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top;
+verb_fn verb_pause, verb_resume, verb_rate, verb_check;
+
+/* ---- ctl_name.c ---- */
+
+/*
+ * The log's uuid from what a person types: VG/LV, /dev/VG/LV, the name of a device-mapper device,
+ * or the uuid itself (taken as it is when no device has that name). Returns 0, or -ENOENT, -EINVAL,
+ * -EMEDIUMTYPE with @err.
+ */
+int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* ---- ctl_show.c ---- */
+
+/* report_get() of the mirrors that @call names, or of all; errors of both that and name_resolve().
+ * @last: as there, but all events are in it. */
+int call_report(const struct call *call, const struct report *last, struct report *report,
+		struct cm_errmsg *err) CM_MUST_CHECK;
+/* What to say of error @r. */
+const char *call_error(int r, const struct cm_errmsg *err);
+
+/* ---- what prints; errors of the stream are the caller's to ask ---- */
+
+void print_status(const struct screen *screen, const struct report *report);
+/* "3 GiB to copy: 4 min at 12 MiB/s", pause and limit; "" when there is nothing to say. */
+void resync_text(const struct report_mirror *mirror, char *text, size_t size);
+/* Its word in its colour, in @width columns at least. */
+void print_health(const struct screen *screen, enum report_health health, int width);
+/* What the nodes pay that run mirrors without the module, if any does. */
+void print_stock(const struct screen *screen, const struct report *report);
+/* The newest @count events of @report, 8 at most; nothing when there is none. */
+void print_events(const struct screen *screen, const struct report *report, unsigned int count);
+/* Eight, with what clvmd and lvmlockd know of its mirrors, or with @is_all of any. Asks these: for
+ * 4 s at most. */
+void print_lately(const struct screen *screen, const struct report *report, bool is_all);
+/* Rates since @last, which was @elapsed_ms ago. */
+void print_top(const struct screen *screen, const struct report *report, const struct report *last,
+	       uint64_t elapsed_ms);
+void print_json(FILE *out, const struct report *report);
+/* @report NULL: cmirrord does not answer. @stats: its answer to "stats". */
+void print_metrics(FILE *out, const struct report *report, const struct reply *stats);
+
+/* A reply as it is: key=value, or JSON. */
+void print_raw(FILE *out, const struct reply *reply);
+void print_raw_json(FILE *out, const struct reply *reply);
+void json_string(FILE *out, const char *text);
+
+#endif

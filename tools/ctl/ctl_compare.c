@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/ctl/ctl_compare.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/hash.h"
+
+#define BLOCK_BYTES	4096u
+#define FAILS_MAX	64u	/* each may take a disk half a minute */
+
+/* What one region, or a part of it, is like. */
+struct finding {
+	struct compare_suspect is;	/* legs 0: equal */
+	uint8_t unread;
+	uint64_t after;			/* a block behind this one is to be preferred */
+};
+
+static uint64_t least(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* The legs that could not be read. */
+static uint8_t legs_read(struct compare *compare, uint64_t off, size_t at, size_t len_bytes,
+			 uint8_t legs)
+{
+	uint8_t unread = 0;
+
+	for (uint32_t leg = 0; leg < compare->leg_count; leg++)
+		if (legs >> leg & 1 &&
+		    compare->read(compare->ctx, leg, off, compare->buf[leg] + at, len_bytes))
+			unread |= (uint8_t)(1u << leg);
+	return unread;
+}
+
+static uint64_t block_hash(const struct compare *compare, size_t at, size_t len_bytes)
+{
+	uint64_t hash = 1;
+
+	for (uint32_t leg = 0; leg < compare->leg_count; leg++)
+		hash = cm_hash64(hash, compare->buf[leg] + at, len_bytes);
+	return hash;
+}
+
+/* Whether that block is to be noted instead. */
+static bool is_better(const struct finding *found, uint64_t off, bool is_outvoted)
+{
+	if (!found->is.legs || is_outvoted != found->is.is_outvoted)
+		return !found->is.legs || is_outvoted;
+	return found->is.off <= found->after && off > found->after;
+}
+
+static void block_compare(const struct compare *compare, uint64_t off, size_t at, size_t len_bytes,
+			  struct finding *found)
+{
+	uint8_t *const *buf = compare->buf, legs = 0;
+	bool is_outvoted = false;
+	uint32_t other = 0;
+
+	for (uint32_t leg = 1; leg < compare->leg_count; leg++) {
+		if (found->unread >> leg & 1 || !memcmp(buf[0] + at, buf[leg] + at, len_bytes))
+			continue;
+		for (uint32_t before = 1; before < leg; before++)
+			is_outvoted |= legs >> before & 1 &&
+				       !memcmp(buf[before] + at, buf[leg] + at, len_bytes);
+		legs |= (uint8_t)(1u << leg);
+		other = other ? other : leg;
+	}
+	if (!legs || !is_better(found, off, is_outvoted))
+		return;
+	found->is.legs = legs;
+	found->is.is_outvoted = is_outvoted;
+	found->is.hash = block_hash(compare, at, len_bytes);
+	for (found->is.off = off; buf[0][at] == buf[other][at]; at++)
+		found->is.off++;
+}
+
+/* Of one region, read into the buffers at @at. */
+static void piece_compare(const struct compare *compare, uint64_t off, size_t at, size_t len_bytes,
+			  struct finding *found)
+{
+	for (size_t i = 0; !(found->unread & 1) && i < len_bytes; i += BLOCK_BYTES)
+		block_compare(compare, off + i, at + i, least(BLOCK_BYTES, len_bytes - i), found);
+}
+
+/* ---- the first pass ---- */
+
+static int suspect_note(struct compare *compare, uint64_t region_nr, const struct finding *found)
+{
+	struct compare_suspect *all = compare->suspect, *suspect;
+	uint8_t unread;
+
+	if (!found->is.legs && !found->unread)
+		return 0;
+	if (!compare->count || all[compare->count - 1].region_nr != region_nr) {
+		if (compare->count == compare->room) {
+			all = reallocarray(all, 2 * compare->room + 64, sizeof(*all));
+			if (!all)
+				return -ENOMEM;
+			compare->suspect = all;
+			compare->room = 2 * compare->room + 64;
+		}
+		all[compare->count++] = (struct compare_suspect){.legs = 0};
+	}
+	suspect = &all[compare->count - 1];
+	unread = suspect->unread | found->unread;
+	if (!suspect->legs || (found->is.is_outvoted && !suspect->is_outvoted))
+		*suspect = found->is;
+	suspect->region_nr = (uint32_t)region_nr;
+	suspect->unread = unread;
+	suspect->verdict = unread ? COMPARE_UNREADABLE : COMPARE_OPEN;
+	return 0;
+}
+
+static int fails_count(struct compare *compare, uint8_t unread, uint32_t *leg)
+{
+	for (*leg = 0; *leg < compare->leg_count; ++*leg) {
+		compare->fails[*leg] = unread >> *leg & 1 ? compare->fails[*leg] + 1 : 0;
+		if (compare->fails[*leg] == FAILS_MAX)
+			return -EIO;
+	}
+	return 0;
+}
+
+int compare_next(struct compare *compare, uint32_t *leg)
+{
+	uint64_t off = compare->done_bytes;
+	size_t len_bytes = least(COMPARE_CHUNK_BYTES, compare->size_bytes - off), piece_bytes;
+	uint8_t unread;
+	int r = 0;
+
+	for (uint32_t i = 0; i < compare->leg_count; i++)
+		if (!compare->buf[i] &&
+		    !(compare->buf[i] = aligned_alloc(BLOCK_BYTES, COMPARE_CHUNK_BYTES)))
+			return -ENOMEM;
+	unread = legs_read(compare, off, 0, len_bytes, 0xff);
+	for (size_t at = 0; !r && at < len_bytes; at += piece_bytes) {
+		struct finding found = {.after = UINT64_MAX};
+
+		piece_bytes = least(compare->region_bytes, len_bytes - at);
+		found.unread = legs_read(compare, off + at, at, piece_bytes, unread);
+		piece_compare(compare, off + at, at, piece_bytes, &found);
+		r = suspect_note(compare, (off + at) / compare->region_bytes, &found);
+		if (!r)
+			r = fails_count(compare, found.unread, leg);
+	}
+	compare->done_bytes += len_bytes;
+	return r;
+}
+
+/* ---- later rounds ---- */
+
+/* Another block than last time, if there is one: a busy one must not hide those behind it. */
+static void region_compare(struct compare *compare, struct compare_suspect *suspect)
+{
+	uint64_t off = suspect->region_nr * compare->region_bytes;
+	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
+	struct finding found = {.is.region_nr = suspect->region_nr, .after = suspect->off};
+
+	for (size_t len_bytes; off < end && !found.unread; off += len_bytes) {
+		len_bytes = least(COMPARE_CHUNK_BYTES, end - off);
+		found.unread = legs_read(compare, off, 0, len_bytes, 0xff);
+		piece_compare(compare, off, 0, len_bytes, &found);
+	}
+	if (found.unread) {
+		suspect->unread = found.unread;
+		suspect->verdict = COMPARE_UNREADABLE;
+		return;
+	}
+	*suspect = found.is;
+	suspect->verdict = found.is.legs ? COMPARE_OPEN : COMPARE_EQUAL;
+}
+
+void compare_again(struct compare *compare, struct compare_suspect *suspect)
+{
+	uint64_t block_bytes = least(BLOCK_BYTES, compare->region_bytes);
+	uint64_t off = suspect->off - suspect->off % block_bytes;
+	size_t len_bytes = least(block_bytes, compare->size_bytes - off);
+
+	CM_ASSERT(suspect->verdict == COMPARE_OPEN);
+	if (legs_read(compare, off, 0, len_bytes, 0xff) ||
+	    block_hash(compare, 0, len_bytes) != suspect->hash)
+		region_compare(compare, suspect);
+	else if (++suspect->same_count == COMPARE_ROUNDS_SAME)
+		suspect->verdict = COMPARE_DIFFER;
+}
+
+void compare_free(struct compare *compare)
+{
+	for (uint32_t leg = 0; leg < REPORT_LEGS_MAX; leg++)
+		free(compare->buf[leg]);
+	free(compare->suspect);
+}

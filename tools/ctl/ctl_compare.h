@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl_compare.h - where the legs of a mirror differ, while any node may write to it.
+ *
+ * A write does not reach all legs at the same moment, nor are they read so. So a first pass only
+ * finds suspects, and notes of each region one block that differs: one in which the first leg is
+ * outvoted, if there is any. Later rounds read that block again: if it is the same on every leg as
+ * before, ROUNDS_SAME times, no write is under way there and the legs do differ. If it is not, the
+ * region is compared anew.
+ *
+ * No clock, no device: the caller reads, and lets time pass between the rounds.
+ */
+#ifndef CM_TOOLS_CTL_COMPARE_H
+#define CM_TOOLS_CTL_COMPARE_H
+
+#include "lib/report/report.h"
+
+#define COMPARE_CHUNK_BYTES	(4u << 20)
+#define COMPARE_ROUNDS_SAME	2u
+
+enum compare_verdict {
+	COMPARE_OPEN,		/* for ever, when writes never rest there */
+	COMPARE_EQUAL,
+	COMPARE_DIFFER,
+	COMPARE_UNREADABLE,	/* and it may differ besides */
+	COMPARE_EXCUSED,	/* for the caller to say: out of sync */
+};
+
+struct compare_suspect {
+	uint64_t off;		/* of the first byte that differs in that block */
+	uint64_t hash;		/* of the block, on all legs */
+	uint32_t region_nr;
+	uint8_t verdict;	/* enum compare_verdict */
+	uint8_t same_count;
+	uint8_t legs;		/* bit i: leg i differs from the first in that block */
+	uint8_t unread;		/* bit i: leg i cannot be read, somewhere in the region */
+	bool is_outvoted;	/* in that block two other legs agree, and not with the first */
+};
+
+struct compare {
+	/* the caller's */
+	uint32_t leg_count;			/* 2 to REPORT_LEGS_MAX */
+	uint64_t size_bytes, region_bytes;	/* multiples of 512; the second a power of two */
+	/* @buf is aligned to 4 KiB. Returns 0, or negative errno. */
+	int (*read)(void *ctx, uint32_t leg, uint64_t off, uint8_t *buf, size_t len_bytes);
+	void *ctx;
+
+	/* zero at first */
+	uint64_t done_bytes;			/* by the first pass */
+	struct compare_suspect *suspect;	/* by region */
+	size_t count, room;
+	uint8_t *buf[REPORT_LEGS_MAX];
+	uint32_t fails[REPORT_LEGS_MAX];	/* reads in a row */
+};
+
+/* The next chunk of the first pass. Returns 0, -ENOMEM, or -EIO: leg *@leg is dead. */
+int compare_next(struct compare *compare, uint32_t *leg) CM_MUST_CHECK;
+/* One round of one suspect that is open. */
+void compare_again(struct compare *compare, struct compare_suspect *suspect);
+void compare_free(struct compare *compare);
+
+#endif

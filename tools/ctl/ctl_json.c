@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl_json.c - status --json. An interface: cmirrorctl(8) names each key, and while "format"
+ * is 1 none goes or changes its meaning. What is not known, or does not apply, is null.
+ */
+#include <inttypes.h>
+
+#include "tools/ctl/ctl.h"
+
+#define FORMAT	1
+
+struct json {
+	FILE *out;
+	bool needs_comma;
+};
+
+/* @key NULL: in an array. */
+static void key_put(struct json *json, const char *key)
+{
+	if (json->needs_comma)
+		fputc(',', json->out);
+	if (key)
+		fprintf(json->out, "\"%s\":", key);
+	json->needs_comma = true;
+}
+
+static void begin(struct json *json, const char *key, char bracket)
+{
+	key_put(json, key);
+	fputc(bracket, json->out);
+	json->needs_comma = false;
+}
+
+static void end(struct json *json, char bracket)
+{
+	fputc(bracket, json->out);
+	json->needs_comma = true;
+}
+
+static void flag(struct json *json, const char *key, bool value)
+{
+	key_put(json, key);
+	fputs(value ? "true" : "false", json->out);
+}
+
+static void number_if(struct json *json, const char *key, uint64_t value, bool is_known)
+{
+	key_put(json, key);
+	if (is_known)
+		fprintf(json->out, "%" PRIu64, value);
+	else
+		fputs("null", json->out);
+}
+
+static void number(struct json *json, const char *key, uint64_t value)
+{
+	number_if(json, key, value, true);
+}
+
+static void nonzero(struct json *json, const char *key, uint64_t value)
+{
+	number_if(json, key, value, value);
+}
+
+static void text(struct json *json, const char *key, const char *value)
+{
+	key_put(json, key);
+	if (*value)
+		json_string(json->out, value);
+	else
+		fputs("null", json->out);
+}
+
+static void node_put(struct json *json, const struct report_node *node)
+{
+	begin(json, NULL, '{');
+	number(json, "id", node->nodeid);
+	text(json, "name", node->name);
+	text(json, "state", report_node_state_word(node->state));
+	text(json, "client", report_client_word(node->client));
+	nonzero(json, "protocol_max", node->protocol_max);
+	end(json, '}');
+}
+
+static void leg_put(struct json *json, const struct report_leg *leg)
+{
+	char device[24];
+
+	(void)snprintf(device, sizeof(device), "%u:%u", leg->major, leg->minor);
+	begin(json, NULL, '{');
+	text(json, "name", leg->name);
+	text(json, "device", device);
+	text(json, "disks", leg->disks);
+	text(json, "health", report_leg_health_word(leg->health));
+	end(json, '}');
+}
+
+static void member_put(struct json *json, const struct report_member *member)
+{
+	begin(json, NULL, '{');
+	number(json, "node", member->nodeid);
+	text(json, "name", member->name);
+	text(json, "state", report_member_state_word(member->state));
+	text(json, "client", report_client_word(member->client));
+	flag(json, "leg_failed", member->is_leg_failed);
+	flag(json, "log_failed", member->is_log_failed);
+	number(json, "copied_bytes", member->copied_bytes);
+	number(json, "bytes_per_second", member->copy_bytes_s);
+	end(json, '}');
+}
+
+static void resync_put(struct json *json, const struct report_mirror *mirror)
+{
+	begin(json, "resync", '{');
+	flag(json, "paused", mirror->is_paused);
+	nonzero(json, "limit_bytes_per_second", mirror->limit_bytes_s);
+	nonzero(json, "started", mirror->resync_since_s);
+	number_if(json, "left_bytes", report_left_bytes(mirror), mirror->is_sync_known);
+	number(json, "bytes_per_second", mirror->copy_bytes_s);
+	nonzero(json, "left_seconds", mirror->left_s);
+	begin(json, "claims", '[');
+	for (uint32_t i = 0; i < mirror->claim_count; i++) {
+		begin(json, NULL, '{');
+		number(json, "node", mirror->claim[i].nodeid);
+		number(json, "first_region", mirror->claim[i].first);
+		number(json, "regions", mirror->claim[i].end - mirror->claim[i].first);
+		flag(json, "granted", mirror->claim[i].is_granted);
+		end(json, '}');
+	}
+	end(json, ']');
+	end(json, '}');
+}
+
+static void mirror_put(struct json *json, const struct report_mirror *mirror)
+{
+	begin(json, NULL, '{');
+	text(json, "name", mirror->name);
+	text(json, "uuid", mirror->uuid);
+	text(json, "health", report_health_word(mirror->health));
+	text(json, "state", mirror->state);
+	text(json, "waits_for", mirror->why);
+	nonzero(json, "size_bytes", mirror->size_bytes);
+	number(json, "region_bytes", mirror->region_bytes);
+	number(json, "regions", mirror->region_count);
+	number_if(json, "in_sync_regions", mirror->in_sync_count, mirror->is_sync_known);
+	key_put(json, "sync_percent");
+	if (mirror->is_sync_known)
+		fprintf(json->out, "%.2f", report_sync_percent(mirror));
+	else
+		fputs("null", json->out);
+	nonzero(json, "coordinator", mirror->coordinator);
+	begin(json, "log", '{');
+	text(json, "type", mirror->is_core ? "core" : "disk");
+	text(json, "device", mirror->log_device);
+	text(json, "disks", mirror->log_disks);
+	flag(json, "failed", mirror->is_log_failed);
+	end(json, '}');
+	resync_put(json, mirror);
+	begin(json, "legs", '[');
+	for (uint32_t i = 0; i < mirror->leg_count; i++)
+		leg_put(json, &mirror->leg[i]);
+	end(json, ']');
+	begin(json, "members", '[');
+	for (uint32_t i = 0; i < mirror->member_count; i++)
+		member_put(json, &mirror->member[i]);
+	end(json, ']');
+	begin(json, "warnings", '[');
+	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning) && *mirror->warning[i]; i++)
+		text(json, NULL, mirror->warning[i]);
+	end(json, ']');
+	end(json, '}');
+}
+
+static void event_put(struct json *json, const struct report_event *event)
+{
+	begin(json, NULL, '{');
+	number(json, "time", event->time_s);
+	text(json, "kind", report_event_word(event->kind));
+	nonzero(json, "node", event->nodeid);
+	text(json, "uuid", event->uuid);
+	end(json, '}');
+}
+
+void print_json(FILE *out, const struct report *report)
+{
+	struct json json = {.out = out};
+
+	begin(&json, NULL, '{');
+	number(&json, "format", FORMAT);
+	text(&json, "version", report->version);
+	number(&json, "node", report->nodeid);
+	flag(&json, "quorate", report->is_quorate);
+	flag(&json, "fencing", report->has_fencing);
+	nonzero(&json, "protocol", report->protocol);
+	text(&json, "warning", report->warning);
+	begin(&json, "nodes", '[');
+	for (uint32_t i = 0; i < report->node_count; i++)
+		node_put(&json, &report->node[i]);
+	end(&json, ']');
+	begin(&json, "mirrors", '[');
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		mirror_put(&json, &report->mirror[i]);
+	end(&json, ']');
+	begin(&json, "events", '[');
+	for (uint32_t i = 0; i < report->event_count; i++)
+		event_put(&json, &report->event[i]);
+	end(&json, ']');
+	end(&json, '}');
+	fputc('\n', out);
+}

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl_metrics.c - stats --openmetrics (OpenMetrics 1.0, text format). Only gauges and
+ * counters: node_exporter's textfile collector reads the older format, which has no other types.
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "tools/ctl/ctl.h"
+
+#define each_mirror(mirror, report) \
+	for (const struct report_mirror *mirror = (report)->mirror; \
+	     mirror < (report)->mirror + (report)->mirror_count; mirror++)
+
+/* A key of cmirrord's stats, and what it counts. */
+struct counter {
+	const char *key, *help;
+};
+
+static const struct counter of_daemon[] = {
+	{"kernel_requests", "Requests of the stock kernel client."},
+	{"kernel_bad", "Requests of the kernel that made no sense."},
+	{"kernel_overruns", "Times that requests of the kernel were lost."},
+	{"cluster_sent_msgs", "Messages sent to the cluster."},
+	{"cluster_sent_bytes", "Their size."},
+	{"cluster_received_msgs", "Messages delivered by the cluster."},
+	{"cluster_received_bytes", "Their size."},
+	{"cluster_send_retries", "Times that corosync had no room for a message."},
+	{"cluster_views", "Changes of the cluster's members."},
+};
+
+static const struct counter of_mirror[] = {
+	{"requests", "Requests of the kernel to cmirrord."},
+	{"marks", "Regions marked before a write."},
+	{"marks_hot", "Of these, those that were marked already."},
+	{"slot_writes", "Pages written to this node's slot of the log."},
+	{"oos_writes", "Pages of out-of-sync bits written."},
+	{"sent_msgs", "Messages sent to the cluster."},
+	{"claims", "Claims of this node that have ended."},
+	{"claims_failed", "Claims by which nothing came in sync."},
+	{"regions_resynced", "Regions that this node has brought in sync."},
+	{"leg_flushes", "Flushes of the legs."},
+	{"device_errors", "Reads and writes of the log device by cmirrord that failed."},
+};
+
+static void family(FILE *out, const char *name, const char *type, const char *help)
+{
+	fprintf(out, "# TYPE cmirror_%s %s\n# HELP cmirror_%s %s\n", name, type, name, help);
+}
+
+/* A report has only printable ASCII, which JSON escapes as OpenMetrics does. */
+static void label(FILE *out, char before, const char *key, const char *value)
+{
+	fprintf(out, "%c%s=", before, key);
+	json_string(out, value);
+}
+
+/* @key NULL: no second label. */
+static void sample(FILE *out, const char *name, const struct report_mirror *mirror, const char *key,
+		   const char *word, uint64_t value)
+{
+	fprintf(out, "cmirror_%s", name);
+	label(out, '{', "mirror", mirror->name);
+	if (key)
+		label(out, ',', key, word);
+	fprintf(out, "} %" PRIu64 "\n", value);
+}
+
+static void gauge(FILE *out, const char *name, const char *help, uint64_t value)
+{
+	family(out, name, "gauge", help);
+	fprintf(out, "cmirror_%s %" PRIu64 "\n", name, value);
+}
+
+static void node_print(FILE *out, const struct report *report)
+{
+	family(out, "build", "gauge", "The release of cmirrord.");
+	fputs("cmirror_build", out);
+	label(out, '{', "version", report->version);
+	fputs("} 1\n", out);
+	gauge(out, "quorate", "1 if this node has quorum.", report->is_quorate);
+	gauge(out, "fencing", "1 if dead nodes are fenced.", report->has_fencing);
+	gauge(out, "module", "1 if new tables use dm-log-cmirror.", report->has_module);
+	family(out, "node_up", "gauge", "1 if that node's cmirrord is here, 0 if it was lost.");
+	for (uint32_t i = 0; i < report->node_count; i++) {
+		fputs("cmirror_node_up", out);
+		label(out, '{', "node", report->node[i].name);
+		fprintf(out, "} %d\n", report->node[i].state == REPORT_NODE_UP);
+	}
+}
+
+#define GAUGE(name, help, is_known, value) do { \
+	family(out, name, "gauge", help); \
+	each_mirror(mirror, report) \
+		if (is_known) \
+			sample(out, name, mirror, NULL, NULL, value); \
+} while (0)
+
+static void gauges_print(FILE *out, const struct report *report)
+{
+	GAUGE("mirror_size_bytes", "Size of the mirror.", mirror->size_bytes, mirror->size_bytes);
+	GAUGE("mirror_out_of_sync_bytes", "What is still to be copied.", mirror->is_sync_known,
+	      report_left_bytes(mirror));
+	GAUGE("mirror_members", "Nodes on which it is active.", true, mirror->member_count);
+	GAUGE("mirror_log_failed", "1 if its log device has failed on any node.", true,
+	      mirror->is_log_failed);
+	GAUGE("mirror_resync_paused", "1 if its resync is paused.", true, mirror->is_paused);
+	GAUGE("mirror_resync_limit_bytes_per_second", "Limit of its resync; 0 is none.", true,
+	      mirror->limit_bytes_s);
+	GAUGE("mirror_resync_left_seconds", "Until it is in sync, at the present rate.",
+	      mirror->left_s, mirror->left_s);
+	family(out, "mirror_health", "gauge", "1 for its health, 0 for the others.");
+	each_mirror(mirror, report)
+		for (enum report_health health = 0; health <= REPORT_HEALTH_NO_QUORUM; health++)
+			sample(out, "mirror_health", mirror, "health", report_health_word(health),
+			       mirror->health == health);
+	family(out, "mirror_leg_failed", "gauge", "1 if that leg has failed on this node.");
+	each_mirror(mirror, report)
+		for (uint32_t i = 0; i < mirror->leg_count; i++)
+			if (mirror->leg[i].health != REPORT_LEG_UNKNOWN)
+				sample(out, "mirror_leg_failed", mirror, "leg", mirror->leg[i].name,
+				       mirror->leg[i].health != REPORT_LEG_OK);
+}
+
+static void counter_print(FILE *out, const struct report *report, const struct reply *stats,
+			  const struct counter *counter)
+{
+	const struct report_mirror *mirror;
+	char name[64];
+
+	(void)snprintf(name, sizeof(name), "mirror_%s", counter->key);
+	family(out, name, "counter", counter->help);
+	(void)snprintf(name, sizeof(name), "mirror_%s_total", counter->key);
+	for (const struct object *log = stats->object; log < stats->object + stats->count; log++) {
+		mirror = report_mirror_find(report, object_get(log, "log"));
+		if (mirror)
+			sample(out, name, mirror, NULL, NULL, object_number(log, counter->key));
+	}
+}
+
+void print_metrics(FILE *out, const struct report *report, const struct reply *stats)
+{
+	gauge(out, "up", "1 if cmirrord has answered.", report != NULL);
+	if (report) {
+		node_print(out, report);
+		gauges_print(out, report);
+	}
+	for (size_t i = 0; report && stats->count && i < CM_ARRAY_COUNT(of_daemon); i++) {
+		family(out, of_daemon[i].key, "counter", of_daemon[i].help);
+		fprintf(out, "cmirror_%s_total %" PRIu64 "\n", of_daemon[i].key,
+			object_number(stats->object, of_daemon[i].key));
+	}
+	for (size_t i = 0; report && stats->count && i < CM_ARRAY_COUNT(of_mirror); i++)
+		counter_print(out, report, stats, &of_mirror[i]);
+	fputs("# EOF\n", out);
+}

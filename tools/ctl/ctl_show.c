@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_show.c - the verbs that show something and end: status, stats, dump, log, map. */
+#include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lib/daemon/ctl.h"
+#include "tools/ctl/ctl_map.h"
+
+const char *call_error(int r, const struct cm_errmsg *err)
+{
+	if (r == -ECONNREFUSED)
+		return "cmirrord is not running on this node: systemctl start cmirrord";
+	return (r == -EACCES || r == -EPERM) && geteuid() ? "only root may ask cmirrord" :
+	       err->text;
+}
+
+static int named_keep(char **names, struct report *report, struct cm_errmsg *err)
+{
+	bool is_named[REPORT_MIRRORS_MAX] = {false};
+	const struct report_mirror *mirror;
+	char uuid[REPORT_UUID_BYTES];
+	uint32_t count = 0;
+	int r;
+
+	for (; *names; names++) {
+		r = name_resolve(*names, uuid, sizeof(uuid), err);
+		if (r)
+			return r;
+		mirror = report_mirror_find(report, uuid);
+		if (!mirror) {
+			cm_err_set(err, "%s is not active on this node", *names);
+			return -ENOENT;
+		}
+		is_named[mirror - report->mirror] = true;
+	}
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		if (is_named[i])
+			memmove(&report->mirror[count++], &report->mirror[i], sizeof(*mirror));
+	report->mirror_count = count;
+	count = 0;
+	for (uint32_t i = 0; i < report->event_count; i++)
+		if (!*report->event[i].uuid || report_mirror_find(report, report->event[i].uuid))
+			memmove(&report->event[count++], &report->event[i], sizeof(*report->event));
+	report->event_count = count;
+	return 0;
+}
+
+int call_report(const struct call *call, const struct report *last, struct report *report,
+		struct cm_errmsg *err)
+{
+	struct report_ask ask = {call->socket, call->timeout_s, last, .wants_all_events = true};
+	int r = report_get(&ask, report, err);
+
+	if (r || !*call->names)
+		return r;
+	r = named_keep(call->names, report, err);
+	if (r)
+		report_free(report);
+	return r;
+}
+
+/* ---- a file that is read while it is replaced ---- */
+
+struct sink {
+	FILE *out;
+	const char *path;	/* NULL: stdout */
+	char temp[PATH_MAX];	/* "" = none: it is no regular file */
+};
+
+static int sink_failed(const struct sink *sink, int r, struct cm_errmsg *err)
+{
+	if (*sink->temp)
+		(void)unlink(sink->temp);
+	cm_err_set(err, "%s: %s", sink->path, cm_strerror(r));
+	return r;
+}
+
+static int sink_open(struct sink *sink, const char *path, struct cm_errmsg *err)
+{
+	struct stat st;
+
+	*sink = (struct sink){.out = stdout};
+	if (!path || !strcmp(path, "-"))
+		return 0;
+	sink->path = path;
+	if (!lstat(path, &st) && !S_ISREG(st.st_mode)) {
+		sink->out = fopen(path, "we");
+	} else {
+		(void)snprintf(sink->temp, sizeof(sink->temp), "%s.%d", path, getpid());
+		sink->out = fopen(sink->temp, "wxe");
+	}
+	if (sink->out)
+		return 0;
+	*sink->temp = 0;
+	return sink_failed(sink, -errno, err);
+}
+
+static int sink_close(struct sink *sink, struct cm_errmsg *err)
+{
+	if (!sink->path)
+		return 0;
+	if ((ferror(sink->out) | fclose(sink->out)) ||
+	    (*sink->temp && rename(sink->temp, sink->path)))
+		return sink_failed(sink, errno ? -errno : -EIO, err);
+	return 0;
+}
+
+/* ---- verbs ---- */
+
+int verb_status(const struct call *call, struct cm_errmsg *err)
+{
+	struct report report;
+	int r = call_report(call, NULL, &report, err);
+
+	if (r)
+		return r;
+	if (call->as_json) {
+		print_json(stdout, &report);
+	} else {
+		print_status(&call->screen, &report);
+		print_stock(&call->screen, &report);
+		print_lately(&call->screen, &report, !*call->names);
+	}
+	report_free(&report);
+	return EXIT_OK;
+}
+
+static int raw_ask(const struct call *call, const char *name, struct reply *reply,
+		   struct cm_errmsg *err)
+{
+	char request[1024], uuid[REPORT_UUID_BYTES];
+	int r = name ? name_resolve(name, uuid, sizeof(uuid), err) : 0;
+
+	if (r)
+		return r;
+	(void)snprintf(request, sizeof(request), "%s", call->verb);
+	if (name && ctl_req_add(request, sizeof(request), "uuid", uuid)) {
+		cm_err_set(err, "that is no name of a mirror");
+		return -EINVAL;
+	}
+	return reply_ask(reply, call->socket, request, call->timeout_s, err);
+}
+
+int verb_raw(const struct call *call, struct cm_errmsg *err)
+{
+	struct reply reply = {.count = 0};
+	int r = raw_ask(call, *call->names, &reply, err);
+
+	for (char **name = call->names; !r && *name && name[1]; name++)
+		r = raw_ask(call, name[1], &reply, err);
+	if (!r)
+		(call->as_json ? print_raw_json : print_raw)(stdout, &reply);
+	reply_free(&reply);
+	return r;
+}
+
+/* That cmirrord is dead is the metric that matters most, and no reason to leave old ones lying. */
+int verb_stats(const struct call *call, struct cm_errmsg *err)
+{
+	struct reply stats = {.count = 0};
+	struct report report;
+	struct sink sink;
+	int r, asked;
+
+	if (!call->as_metrics)
+		return verb_raw(call, err);
+	asked = call_report(call, NULL, &report, err);
+	if (asked && asked != -ECONNREFUSED && asked != -ETIMEDOUT && asked != -EPROTO)
+		return asked;
+	if (!asked && raw_ask(call, NULL, &stats, err))
+		reply_free(&stats);
+	r = sink_open(&sink, call->output, err);
+	if (!r) {
+		print_metrics(sink.out, asked ? NULL : &report, &stats);
+		r = sink_close(&sink, err);
+	}
+	if (!asked)
+		report_free(&report);
+	reply_free(&stats);
+	return r;
+}
+
+static int map_show(const struct call *call, const struct report *report,
+		    const struct report_mirror *mirror, struct cm_errmsg *err)
+{
+	static struct map map;
+	struct sink sink;
+	int r;
+
+	map_init(&map, mirror, call->svg ? MAP_SVG_COLUMNS : map_columns(&call->screen),
+		 call->svg ? 2 * MAP_ROWS : MAP_ROWS);
+	r = map_get(&map, call, report, mirror, true, err);
+	if (!r)
+		r = sink_open(&sink, call->svg, err);
+	if (r)
+		return r;
+	if (call->svg)
+		map_print_svg(sink.out, &map, mirror);
+	else
+		map_print(&call->screen, &map, mirror);
+	return sink_close(&sink, err);
+}
+
+int verb_map(const struct call *call, struct cm_errmsg *err)
+{
+	struct report report;
+	int r = call_report(call, NULL, &report, err);
+
+	if (r)
+		return r;
+	if (!report.mirror_count || (call->svg && report.mirror_count > 1)) {
+		cm_err_set(err, report.mirror_count ? "--svg draws one mirror: name it" :
+			   "no clustered mirror is active on this node");
+		r = -ENOENT;
+	}
+	for (uint32_t i = 0; !r && i < report.mirror_count; i++) {
+		fputs(i ? "\n" : "", stdout);
+		r = map_show(call, &report, &report.mirror[i], err);
+	}
+	report_free(&report);
+	return r;
+}

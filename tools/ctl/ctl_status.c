@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_status.c - the table of status: a line for each mirror, and below it what is amiss. */
+#include <string.h>
+
+#include "tools/ctl/ctl.h"
+
+#define INDENT	4u
+
+#define each_member(member, mirror) \
+	for (const struct report_member *member = (mirror)->member; \
+	     member < (mirror)->member + (mirror)->member_count; member++)
+
+static void append(char *text, size_t size, const char *between, const char *word)
+{
+	size_t len = strlen(text);
+
+	(void)snprintf(text + len, size - len, "%s%s", len ? between : "", word);
+}
+
+static void head_print(const struct screen *screen, const struct report *report)
+{
+	char nodes[REPORT_NODES_MAX * 12] = "", id[12];
+
+	for (uint32_t i = 0; i < report->node_count; i++) {
+		(void)snprintf(id, sizeof(id), "%u", report->node[i].nodeid);
+		if (report->node[i].state == REPORT_NODE_UP)
+			append(nodes, sizeof(nodes), ",", id);
+	}
+	screen_note(screen, 0, report->is_quorate && report->has_fencing ? INK_PLAIN : INK_BAD,
+		    "cmirrord %s on %s (node %u): %s, nodes %s, fencing %s, %s", report->version,
+		    report->node_name, report->nodeid,
+		    !strcmp(report->provider, "local") ? "no cluster" :
+		    report->is_usable ? "quorate" :
+		    report->is_quorate ? "quorate, settling" : "NO QUORUM",
+		    nodes, report->has_fencing ? "on" : "OFF",
+		    report->has_module ? "module" : "no module");
+	if (*report->warning)
+		screen_note(screen, 0, INK_BAD, "WARNING: %s", report->warning);
+	if (report->protocol && report->protocol < report->protocol_max)
+		screen_note(screen, 0, INK_BUSY,
+			    "A node has an older release: protocol %u, until it is updated.",
+			    report->protocol);
+	if (report->orphan_count)
+		screen_note(screen, 0, INK_BAD,
+			    "WARNING: %u mirrors of a former cmirrord have not come back yet",
+			    report->orphan_count);
+}
+
+/* ---- below a mirror ---- */
+
+void resync_text(const struct report_mirror *mirror, char *text, size_t size)
+{
+	uint64_t left_bytes = report_left_bytes(mirror);
+	char part[96];
+
+	*text = 0;
+	(void)snprintf(part, sizeof(part), "%s to copy", size_text(left_bytes).text);
+	if (left_bytes)
+		append(text, size, "", part);
+	(void)snprintf(part, sizeof(part), "%s at %s/s", time_text(mirror->left_s).text,
+		       size_text(mirror->copy_bytes_s).text);
+	if (mirror->left_s && !mirror->is_paused)
+		append(text, size, ": ", part);
+	(void)snprintf(part, sizeof(part), "resync is limited to %s/s",
+		       size_text(mirror->limit_bytes_s).text);
+	if (mirror->limit_bytes_s)
+		append(text, size, "; ", part);
+	if (mirror->is_paused)
+		append(text, size, "; ", "paused until: cmirrorctl resync resume");
+}
+
+static void legs_note(const struct screen *screen, const struct report_mirror *mirror)
+{
+	for (const struct report_leg *leg = mirror->leg; leg < mirror->leg + mirror->leg_count;
+	     leg++)
+		if (leg->health > REPORT_LEG_OK)
+			screen_note(screen, INDENT, INK_BAD, "WARNING: leg %s%s%s: %s here",
+				    leg->name, *leg->disks ? " on " : "", leg->disks,
+				    report_leg_health_word(leg->health));
+}
+
+/* Who has the same trouble shares a line. */
+static void members_note(const struct screen *screen, const struct report_mirror *mirror)
+{
+	char lost[1024] = "", leg[1024] = "", log[1024] = "", full[1024] = "";
+
+	each_member(member, mirror) {
+		if (member->state == REPORT_MEMBER_LOST)
+			append(lost, sizeof(lost), ", ", member->name);
+		if (member->is_leg_failed)
+			append(leg, sizeof(leg), ", ", member->name);
+		if (member->is_log_failed)
+			append(log, sizeof(log), ", ", member->name);
+		if (member->costs_full_copy)
+			append(full, sizeof(full), ", ", member->name);
+	}
+	if (*lost)
+		screen_note(screen, INDENT, INK_BAD,
+			    "no word from %s: nothing is copied until it is back or fenced", lost);
+	if (*leg)
+		screen_note(screen, INDENT, INK_BAD, "WARNING: a leg failed on %s: mend its path, "
+			    "or: lvconvert --repair %s", leg, mirror->name);
+	if (*log)
+		screen_note(screen, INDENT, INK_BAD, "WARNING: the log device failed on %s: mend "
+			    "its path, or: lvconvert --repair %s", log, mirror->name);
+	if (*full)
+		screen_note(screen, INDENT, INK_PLAIN, "all is copied after the death of %s", full);
+}
+
+static void notes_print(const struct screen *screen, const struct report_mirror *mirror)
+{
+	char text[256];
+
+	resync_text(mirror, text, sizeof(text));
+	screen_note(screen, INDENT, mirror->is_paused ? INK_BUSY : INK_PLAIN, "%s", text);
+	if (*mirror->why)
+		screen_note(screen, INDENT, INK_BUSY, "%s: %s", mirror->state, mirror->why);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning); i++)
+		if (*mirror->warning[i])
+			screen_note(screen, INDENT, INK_BAD, "WARNING: %s", mirror->warning[i]);
+	legs_note(screen, mirror);
+	members_note(screen, mirror);
+}
+
+/* ---- the table ---- */
+
+static void members_print(const struct screen *screen, const struct report_mirror *mirror)
+{
+	static const char *const mark[] = {
+		[REPORT_MEMBER_LOST] = "(lost)", [REPORT_MEMBER_LEG_FAILED] = "(leg)",
+		[REPORT_MEMBER_LOG_FAILED] = "(log)", [REPORT_MEMBER_NEEDS_RESUME] = "(resume)",
+		[REPORT_MEMBER_JOINING] = "(joining)", [REPORT_MEMBER_ACTIVE] = "",
+	};
+
+	each_member(member, mirror) {
+		fputc(' ', screen->out);
+		screen_ink(screen, member->state <= REPORT_MEMBER_LOG_FAILED ? INK_BAD : INK_PLAIN,
+			   "%u%s", member->nodeid, mark[member->state]);
+	}
+}
+
+void print_health(const struct screen *screen, enum report_health health, int width)
+{
+	screen_ink(screen, health == REPORT_HEALTH_IN_SYNC ? INK_GOOD :
+			   health <= REPORT_HEALTH_STOPPED ? INK_BUSY : INK_BAD,
+		   "%-*s", width, report_health_word(health));
+}
+
+static void row_print(const struct screen *screen, const struct report_mirror *mirror, int width)
+{
+	char sync[16] = "-", coordinator[12] = "-";
+
+	if (mirror->is_sync_known)
+		(void)snprintf(sync, sizeof(sync), "%.2f%%", report_sync_percent(mirror));
+	if (mirror->coordinator)
+		(void)snprintf(coordinator, sizeof(coordinator), "%u", mirror->coordinator);
+	fprintf(screen->out, "%-*s  %8s  %-4s  ", width, mirror->name,
+		mirror->size_bytes ? size_text(mirror->size_bytes).text : "-",
+		mirror->is_core ? "core" : "disk");
+	print_health(screen, mirror->health, 10);
+	fprintf(screen->out, "  %7s  %5s ", sync, coordinator);
+	members_print(screen, mirror);
+	fputc('\n', screen->out);
+}
+
+static bool runs_stock(const struct report *report, uint32_t nodeid)
+{
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		each_member(member, &report->mirror[i])
+			if (member->nodeid == nodeid && member->client == REPORT_CLIENT_STOCK)
+				return true;
+	return false;
+}
+
+void print_stock(const struct screen *screen, const struct report *report)
+{
+	unsigned long long requests = 0;
+	bool is_synced = true;
+	char nodes[1024] = "";
+
+	for (uint32_t i = 0; i < report->node_count; i++)
+		if (runs_stock(report, report->node[i].nodeid))
+			append(nodes, sizeof(nodes), ", ", report->node[i].name);
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		requests += report->mirror[i].counts.requests;
+		is_synced &= !report_left_bytes(&report->mirror[i]);
+	}
+	if (!*nodes)
+		return;
+	fputc('\n', screen->out);
+	screen_note(screen, 0, INK_PLAIN, "Stock client on %s: reads and first writes ask cmirrord "
+		    "(%llu requests here so far)%s; with dm-log-cmirror nothing does.", nodes,
+		    requests, is_synced ? "" : ", and writes wait for what is not in sync");
+}
+
+void print_status(const struct screen *screen, const struct report *report)
+{
+	int width = (int)strlen("MIRROR");
+
+	head_print(screen, report);
+	if (!report->mirror_count) {
+		fprintf(screen->out, "No clustered mirror is active on this node.\n");
+		return;
+	}
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		if ((int)strlen(report->mirror[i].name) > width)
+			width = (int)strlen(report->mirror[i].name);
+	fputc('\n', screen->out);
+	screen_ink(screen, INK_HEAD, "%-*s  %8s  %-4s  %-10s  %7s  %5s  %s", width, "MIRROR",
+		   "SIZE", "LOG", "HEALTH", "SYNC", "COORD", "NODES");
+	fputc('\n', screen->out);
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		row_print(screen, &report->mirror[i], width);
+		notes_print(screen, &report->mirror[i]);
+	}
+}

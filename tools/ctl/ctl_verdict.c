@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl_verdict.c - what check has found, and --repair.
+ *
+ * A resync copies from the first leg, whatever is on it. So a region is not given to it where the
+ * first leg cannot be read, which would fail the mirror's only whole leg, or is outvoted; nor where
+ * it differs from a leg while another, which would have a vote, cannot be read.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "tools/ctl/ctl_check.h"
+
+#define LINES_MAX	20u	/* on a terminal */
+#define BATCH_COUNT	512u	/* regions in one request, */
+#define BATCH_SPAN	32760u	/* and no further apart (daemons/cmirrord/host_admin.c) */
+
+static bool is_bad(const struct compare_suspect *suspect)
+{
+	return suspect->verdict == COMPARE_DIFFER || suspect->verdict == COMPARE_UNREADABLE;
+}
+
+static bool is_mendable(const struct compare_suspect *suspect)
+{
+	if (suspect->verdict == COMPARE_UNREADABLE)
+		return !(suspect->unread & 1) && !suspect->legs;
+	return suspect->verdict == COMPARE_DIFFER && !suspect->is_outvoted;
+}
+
+static void suspect_print(const struct check *check, const struct compare_suspect *suspect)
+{
+	const struct report_mirror *mirror = check->mirror;
+	char legs[REPORT_LEGS_MAX * (REPORT_NAME_BYTES + 2)];
+	size_t len = 0;
+
+	for (uint32_t i = 0; i < mirror->leg_count; i++)
+		if ((suspect->unread ? suspect->unread : suspect->legs) >> i & 1)
+			len += (size_t)snprintf(legs + len, sizeof(legs) - len, "%s%s",
+						len ? ", " : "", mirror->leg[i].name);
+	if (suspect->verdict == COMPARE_UNREADABLE)
+		printf("region %u: cannot be read on %s%s\n", suspect->region_nr, legs,
+		       suspect->legs ? ", and what can be read differs" : "");
+	else if (suspect->is_outvoted)
+		printf("region %u: at byte %" PRIu64 " %s differs from other legs, which agree\n",
+		       suspect->region_nr, suspect->off, mirror->leg[0].name);
+	else
+		printf("region %u: at byte %" PRIu64 " %s differs from %s\n", suspect->region_nr,
+		       suspect->off, legs, mirror->leg[0].name);
+}
+
+/* ---- repair ---- */
+
+/* Until cmirrord has heard its own message: then all members have it. */
+static int batch_send(struct check *check, const char *request, struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + (uint64_t)check->call->timeout_s * 1000;
+	struct reply reply = {.count = 0};
+	int r = check_ask(check, request, &reply, err);
+	bool is_sent = true;
+
+	for (reply_free(&reply); !r && is_sent; reply_free(&reply)) {
+		(void)poll(NULL, 0, 10);
+		r = check_ask(check, "levels", &reply, err);
+		is_sent = !r && reply.count > 1 && object_number(&reply.object[1], "suspect_sent");
+		if (is_sent && cm_clock_ms() > end_ms) {
+			cm_err_set(err, "the cluster has not taken the regions yet: check it "
+				   "again");
+			r = -ETIMEDOUT;
+		}
+	}
+	return r;
+}
+
+/* From suspect *@at on, which is mendable, and then the next one that is, or the count. */
+static int batch_mark(struct check *check, size_t *at, struct cm_errmsg *err)
+{
+	const struct compare_suspect *suspect = check->compare.suspect;
+	uint32_t first = suspect[*at].region_nr, count = 0;
+	char request[BATCH_COUNT * 9 + 64];
+	int len = snprintf(request, sizeof(request), "suspect region_size_sect=%" PRIu64 " regions",
+			   check->mirror->region_bytes / 512);
+
+	for (; *at < check->compare.count; ++*at) {
+		if (!is_mendable(&suspect[*at]))
+			continue;
+		if (count == BATCH_COUNT || suspect[*at].region_nr - first >= BATCH_SPAN)
+			break;
+		len += snprintf(request + len, sizeof(request) - (size_t)len, "%c%u",
+				count++ ? ',' : '=', suspect[*at].region_nr);
+	}
+	return batch_send(check, request, err);
+}
+
+static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
+{
+	const struct report_mirror *now = report_mirror_find(&check->now, check->mirror->uuid);
+	uint64_t life = check->now.life;
+	bool is_paused = now->is_paused;
+	size_t at = 0;
+	int r = 0;
+
+	while (!is_mendable(&check->compare.suspect[at]))
+		at++;
+	while (!r && at < check->compare.count)
+		r = batch_mark(check, &at, err);
+	if (!r)
+		r = check_look(check, false, err);
+	if (!r && check->now.life != life) {
+		cm_err_set(err, "cmirrord was started anew meanwhile: check it again");
+		r = -ESTALE;
+	}
+	if (!r)
+		screen_note(&check->call->screen, 0, INK_PLAIN,
+			    "%zu marked out of sync, to be copied from %s%s.", mendable,
+			    check->mirror->leg[0].name, is_paused ? " when the pause has ended" :
+			    "");
+	return r;
+}
+
+/* ---- the sum ---- */
+
+struct sum {
+	size_t of[COMPARE_EXCUSED + 1];
+	size_t bad, mendable;
+	bool are_others_unread;	/* legs but the first */
+};
+
+static struct sum suspects_print(const struct check *check)
+{
+	bool is_cut = check->call->screen.is_terminal;
+	struct sum sum = {.bad = 0};
+
+	for (size_t i = 0; i < check->compare.count; i++) {
+		const struct compare_suspect *suspect = &check->compare.suspect[i];
+
+		sum.of[suspect->verdict]++;
+		sum.are_others_unread |= suspect->unread >> 1;
+		sum.mendable += is_mendable(suspect);
+		if (is_bad(suspect) && (sum.bad++ < LINES_MAX || !is_cut))
+			suspect_print(check, suspect);
+	}
+	if (is_cut && sum.bad > LINES_MAX)
+		printf("and %zu more; a pipe or a file gets all\n", sum.bad - LINES_MAX);
+	return sum;
+}
+
+/*
+ * No command to paste: the terminal may break it before its disks, and lvconvert takes the last leg
+ * out when none is named.
+ */
+static void rest_advise(const struct check *check, const struct sum *sum)
+{
+	const struct report_leg *first = check->mirror->leg;
+
+	screen_note(&check->call->screen, 0, INK_BUSY, "No copy from %s (%s) can mend %zu. %s",
+		    first->name, *first->disks ? first->disks : "the first leg",
+		    sum->bad - sum->mendable,
+		    sum->mendable ? "Take no leg out before the others are mended: check again." :
+		    sum->are_others_unread ? "Other legs are damaged too: take none out." :
+		    "That leg is the bad one: have lvconvert take it out, by naming its disks.");
+}
+
+static void sum_print(const struct check *check, const struct sum *sum)
+{
+	const struct screen *screen = &check->call->screen;
+	const struct report_mirror *mirror = check->mirror;
+	char unread[64] = "";
+
+	if (sum->of[COMPARE_UNREADABLE])
+		(void)snprintf(unread, sizeof(unread), ", %zu cannot be read",
+			       sum->of[COMPARE_UNREADABLE]);
+	screen_note(screen, 0, sum->bad ? INK_BAD : sum->of[COMPARE_OPEN] ? INK_BUSY : INK_GOOD,
+		    "%s: %u legs of %s compared: %zu of %" PRIu64 " regions differ%s.",
+		    mirror->name,
+		    mirror->leg_count, size_text(mirror->size_bytes).text, sum->of[COMPARE_DIFFER],
+		    mirror->region_count, unread);
+	if (sum->of[COMPARE_EXCUSED])
+		printf("%zu more are out of sync, and will be copied anyway.\n",
+		       sum->of[COMPARE_EXCUSED]);
+	if (sum->of[COMPARE_OPEN])
+		printf("%zu more were written all the time: nothing can be said of them.\n",
+		       sum->of[COMPARE_OPEN]);
+	if (sum->mendable && !check->call->repairs)
+		screen_note(screen, 0, INK_PLAIN, "Nothing was changed. --repair would copy %zu "
+			    "from %s, right or wrong. What was discarded, or never written since "
+			    "--nosync, may differ without harm.", sum->mendable,
+			    mirror->leg[0].name);
+	if (sum->bad > sum->mendable)
+		rest_advise(check, sum);
+}
+
+int check_conclude(struct check *check, struct cm_errmsg *err)
+{
+	struct sum sum = suspects_print(check);
+	int r;
+
+	sum_print(check, &sum);
+	if (!check->call->repairs || !sum.mendable)
+		return sum.bad ? EXIT_DIFFER : EXIT_OK;
+	r = repair(check, sum.mendable, err);
+	return r ? r : sum.bad > sum.mendable ? EXIT_DIFFER : EXIT_OK;
+}

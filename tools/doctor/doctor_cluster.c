@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* doctor_cluster.c - corosync as it runs, and the votes. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/format/disk.h"
+#include "tools/doctor/doctor_judge.h"
+
+#define TOKEN_MIN_MS	1000u
+#define NODES_MAX	(DISK_SLOTS_MAX - 1)
+#define EVERYWHERE	" in corosync.conf on all nodes"
+
+/* The value of "@front@middle.@key". */
+static const char *cmap_get(const struct judge *j, const char *front, const char *middle,
+			    const char *key)
+{
+	char whole[96];
+
+	(void)snprintf(whole, sizeof(whole), "%s%.20s.%s", front, middle, key);
+	return fact_get(j->facts, SOURCE_CMAP, whole);
+}
+
+bool judge_node(const struct judge *j, unsigned int nr, struct node *node)
+{
+	const char *votes;
+	char place[12];
+
+	(void)snprintf(place, sizeof(place), "%u", nr);
+	node->id = cmap_get(j, "nodelist.node.", place, "nodeid");
+	node->name = cmap_get(j, "nodelist.node.", place, "name");
+	if (!*node->name)
+		node->name = cmap_get(j, "nodelist.node.", place, "ring0_addr");
+	node->is_member = !strcmp(cmap_get(j, "runtime.members.", node->id, "status"), "joined");
+	votes = cmap_get(j, "nodelist.node.", place, "quorum_votes");
+	node->votes = *votes ? strtoull(votes, NULL, 10) : 1;
+	return *node->name;
+}
+
+static void nodelist_judge(struct judge *j)
+{
+	unsigned int count;
+	struct node node;
+
+	for (count = 0; judge_node(j, count, &node); count++)
+		if (strstr(cmap_get(j, "runtime.members.", node.id, "ip"), "ip(127."))
+			judge_warning(j, "%s has a loopback address, which no other node reaches\n"
+				      "name all nodes by their addresses" EVERYWHERE ", and look "
+				      "at /etc/hosts", node.name);
+	if (count > NODES_MAX)
+		judge_warning(j, "%u nodes, and a mirror can be active on %u\nkeep the others off "
+			      "it by activation/volume_list in lvm.conf", count, NODES_MAX);
+}
+
+void check_corosync(struct judge *j)
+{
+	static const struct daemon corosync = {
+		"corosync", "corosync", SOURCE_CMAP,
+		"look at its log; the others will have this node fenced", true,
+	};
+	const char *name = fact_get(j->facts, SOURCE_CMAP, "totem.cluster_name");
+	const char *hash = fact_get(j->facts, SOURCE_CMAP, "totem.crypto_hash");
+	uint64_t token_ms = fact_number(j->facts, SOURCE_CMAP, "runtime.config.totem.token");
+
+	if (judge_is_alone(j)) {
+		judge_warning(j, "there is no " DOCTOR_COROSYNC_CONF ": this node is alone\nfor a "
+			      "cluster write one, the same on all nodes; see cmirror(7)");
+		return;
+	}
+	if (!judge_daemon(j, &corosync))
+		return;
+	if (!*name)
+		judge_problem(j, "the cluster has no name, and lvmlockd needs one\nset "
+			      "totem.cluster_name" EVERYWHERE);
+	if (token_ms < TOKEN_MIN_MS)
+		judge_warning(j, "a node that pauses for %" PRIu64 " ms is fenced\nset totem.token "
+			      "to 3000 or more" EVERYWHERE, token_ms);
+	if (!*hash || !strcmp(hash, "none"))
+		judge_warning(j, "messages are not authenticated: who can send to this network can "
+			      "spoil mirrors\ncorosync-keygen; transport knet, crypto_cipher and "
+			      "crypto_hash" EVERYWHERE);
+	nodelist_judge(j);
+	judge_ok(j, "cluster %s, token %" PRIu64 " ms, authenticated", name, token_ms);
+}
+
+/* ---- quorum ---- */
+
+static void rules_judge(struct judge *j, unsigned int node_count, uint64_t listed_votes)
+{
+	const char *flags = fact_get(j->facts, SOURCE_QUORUM, "Flags");
+	uint64_t expected = fact_number(j->facts, SOURCE_QUORUM, "Expected votes");
+
+	if (strstr(flags, "2Node") && !strstr(flags, "WaitForAll"))
+		judge_warning(j, "two_node without wait_for_all: cut apart, the nodes fence each "
+			      "other after every boot\ntake wait_for_all: 0 out" EVERYWHERE);
+	if (node_count == 2 && expected == 2 && !strstr(flags, "2Node") &&
+	    !strstr(flags, "AutoTieBreaker"))
+		judge_warning(j, "when one of the two nodes fails, the other has no quorum\nset "
+			      "quorum.two_node: 1" EVERYWHERE ", or add a quorum device");
+	if (expected < listed_votes && !strstr(flags, "LastManStanding") &&
+	    !strstr(flags, "AllowDownscale"))
+		judge_warning(j, "%" PRIu64 " votes are expected, and the nodes have %" PRIu64
+			      ": two parts of the cluster can both have quorum\ncorosync-"
+			      "quorumtool -e %" PRIu64 ", before the others are started", expected,
+			      listed_votes, listed_votes);
+}
+
+void check_quorum(struct judge *j)
+{
+	uint64_t votes = fact_number(j->facts, SOURCE_QUORUM, "Total votes"), listed_votes = 0;
+	uint64_t expected = fact_number(j->facts, SOURCE_QUORUM, "Expected votes");
+	uint64_t needed = fact_number(j->facts, SOURCE_QUORUM, "Quorum");
+	struct names away = { .count = 0 };
+	unsigned int count;
+	struct node node;
+	char tally[96];
+
+	if (!judge_needs_cluster(j) || !judge_needs(j, SOURCE_CMAP, "corosync"))
+		return;
+	if (!fact_is(j->facts, SOURCE_CMAP, "quorum.provider", "corosync_votequorum")) {
+		judge_problem(j, "corosync counts no votes\nset quorum.provider: "
+			      "corosync_votequorum" EVERYWHERE);
+		return;
+	}
+	if (!judge_wants(j, SOURCE_QUORUM, "the votes"))
+		return;
+	for (count = 0; judge_node(j, count, &node); count++) {
+		listed_votes += node.votes;
+		if (!node.is_member)
+			names_add(&away, node.name);
+	}
+	(void)snprintf(tally, sizeof(tally), "%" PRIu64 " of %" PRIu64 " votes, %" PRIu64 " needed",
+		       votes, expected, needed);
+	if (!fact_is(j->facts, SOURCE_QUORUM, "Quorate", "Yes"))
+		judge_problem(j, "no quorum: %s\nbring back %s, or the network between", tally,
+			      away.count ? away.text : "the quorum device");
+	else if (away.count || votes < expected)
+		judge_warning(j, "%s%s\nbring back %s", tally,
+			      votes <= needed ? ": none to spare" : "",
+			      away.count ? away.text : "the quorum device");
+	rules_judge(j, count, listed_votes);
+	judge_ok(j, "%s", tally);
+}

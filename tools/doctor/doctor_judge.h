@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * doctor_judge.h - from facts to findings, and these in print. No I/O but that.
+ *
+ * A cause is found once: what cannot be told because of it is skipped, and not a problem more.
+ */
+#ifndef CM_TOOLS_DOCTOR_JUDGE_H
+#define CM_TOOLS_DOCTOR_JUDGE_H
+
+#include "tools/doctor/doctor_facts.h"
+#include "tools/ctl/ctl_screen.h"
+
+#define FINDING_BYTES	640u
+
+/* The later the worse. */
+enum verdict {
+	VERDICT_OK,
+	VERDICT_SKIPPED,	/* does not apply, or cannot be told */
+	VERDICT_WARNING,	/* works, but worse than it could, or only until something fails */
+	VERDICT_PROBLEM,	/* something does not work now, or data is at risk */
+	VERDICT_COUNT
+};
+
+struct finding {
+	const char *check;		/* static; its name is an interface: cmirrorctl(8) */
+	enum verdict verdict;
+	char text[FINDING_BYTES];	/* printable ASCII, as is the cure */
+	char cure[FINDING_BYTES];	/* never "" of a warning or problem, else always */
+};
+
+/* Zero at first. Those of a check stand together, and each check has one at least. */
+struct findings {
+	size_t count;
+	struct finding *at;
+	bool is_short;	/* of memory */
+};
+
+/* Returns 0 or -ENOMEM; findings_free() in any case. */
+int doctor_judge(const struct facts *facts, struct findings *findings) CM_MUST_CHECK;
+enum verdict findings_worst(const struct findings *findings);
+void findings_free(struct findings *findings);
+
+/* Unless on a terminal, one line for each finding, however long. */
+void findings_print(const struct screen *screen, const struct findings *findings);
+void findings_print_json(FILE *out, const struct findings *findings);
+
+/* ---- for the checks ---- */
+
+struct judge {
+	const struct facts *facts;
+	struct findings *findings;
+	const char *check;
+	size_t first;	/* of its findings */
+};
+
+/* @fmt of a warning or problem: what is so, a newline, what to do. The other two verdicts are left
+ * unsaid when the check has a finding already. */
+void judge_say(struct judge *j, enum verdict verdict, const char *fmt, ...) CM_PRINTF(3, 4);
+#define judge_ok(j, ...)	judge_say(j, VERDICT_OK, __VA_ARGS__)
+#define judge_skip(j, ...)	judge_say(j, VERDICT_SKIPPED, __VA_ARGS__)
+#define judge_warning(j, ...)	judge_say(j, VERDICT_WARNING, __VA_ARGS__)
+#define judge_problem(j, ...)	judge_say(j, VERDICT_PROBLEM, __VA_ARGS__)
+
+/* Has @source answered? If not, the check is skipped: another one says why. @who: as people say. */
+bool judge_needs(struct judge *j, enum source source, const char *who);
+/* The same where nobody else would say it: a warning. */
+bool judge_wants(struct judge *j, enum source source, const char *what);
+/* Is there no sign of a cluster? */
+bool judge_is_alone(const struct judge *j);
+/* If so, the check is skipped, and this is false. */
+bool judge_needs_cluster(struct judge *j);
+
+struct daemon {
+	const char *name, *unit;
+	enum source source;
+	const char *cure_stuck;
+	bool leaves_lockspaces;	/* its death under lockspaces only a reboot mends */
+};
+
+/* Does it run and answer? If not, that is a problem. */
+bool judge_daemon(struct judge *j, const struct daemon *daemon);
+const struct object *judge_process(const struct judge *j, const char *name);
+
+/* Names with ", " between them; what has no room is left out. Zero at first. */
+struct names {
+	unsigned int count;
+	char text[256];
+};
+
+void names_add(struct names *names, const char *name);
+/* VG/LV of a device-mapper name; of cmirrord's @log, its uuid while it knows no name. */
+struct lv_name {
+	char text[160];
+};
+struct lv_name lv_name(const char *dm_name);
+struct lv_name lv_name_of(const struct object *log);
+/* The value of @key among @words, "key=value key=value", or "". Returns @value. */
+#define WORD_BYTES 64u
+const char *word_get(const char *words, const char *key, char value[WORD_BYTES]);
+
+/* ---- doctor_cluster.c ---- */
+
+struct node {
+	const char *id, *name;
+	bool is_member;	/* of corosync, now */
+	uint64_t votes;
+};
+
+/* Node @nr of corosync's list, from 0; false behind the last one. */
+bool judge_node(const struct judge *j, unsigned int nr, struct node *node);
+
+void check_corosync(struct judge *j);
+void check_quorum(struct judge *j);
+/* ---- doctor_dlm.c ---- */
+void check_dlm(struct judge *j);
+void check_fencing(struct judge *j);
+/* ---- doctor_lvm.c ---- */
+void check_lvmlockd(struct judge *j);
+void check_vgs(struct judge *j);
+void check_lvm_conf(struct judge *j);
+void check_commands(struct judge *j);
+/* ---- doctor_node.c ---- */
+void check_cmirrord(struct judge *j);
+void check_clvmd(struct judge *j);
+void check_module(struct judge *j);
+void check_memory(struct judge *j);
+void check_run(struct judge *j);
+void check_boot(struct judge *j);
+/* ---- doctor_peers.c ---- */
+void check_nodes(struct judge *j);
+void check_versions(struct judge *j);
+void check_conf(struct judge *j);
+void check_machine_id(struct judge *j);
+/* ---- doctor_mirrors.c ---- */
+void check_mirrors(struct judge *j);
+void check_mounts(struct judge *j);
+
+#endif

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * doctor_look.c - facts out of /proc, /sys and files of the configuration. Each function
+ * is all that its process does.
+ */
+#include "tools/doctor/doctor_look.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <limits.h>
+#include <linux/magic.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "lib/daemon/conf.h"
+#include "lib/daemon/paths.h"
+#include "lib/daemon/pidfile.h"
+#include "tools/doctor/doctor_facts.h"
+
+#define DAEMON_PATH	"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+const char *look_text(char *text, size_t size, const char *fmt, ...)
+{
+	char path[PATH_MAX];
+	va_list args;
+	size_t len;
+	FILE *file;
+
+	va_start(args, fmt);
+	(void)vsnprintf(path, sizeof(path), fmt, args);
+	va_end(args);
+	file = fopen(path, "re");
+	len = file ? fread(text, 1, size - 1, file) : 0;
+	text[len - (len && text[len - 1] == '\n')] = '\0';
+	if (file)
+		(void)fclose(file);
+	return text;
+}
+
+/* The first word behind @label in @text, as @key. */
+static void field_print(FILE *out, const char *key, const char *text, const char *label)
+{
+	const char *at = strstr(text, label);
+
+	if (!at)
+		return;
+	at += strlen(label);
+	at += strspn(at, " \t");
+	fprintf(out, "%s=%.*s\n", key, (int)strcspn(at, " \t\n"), at);
+}
+
+/* ---- processes ---- */
+
+/* Neither cmdline nor maps: they wait for a lock that a stuck process may hold. */
+static void process_print(FILE *out, const char *dir, pid_t clvmd)
+{
+	static const char *const names[] = {
+		"corosync", "dlm_controld", "lvmlockd", "cmirrord", "cm-holder", "clvmd",
+		"pacemakerd", "pacemaker-fence",
+	};
+	char name[32], text[4096], exe[PATH_MAX] = "";
+	const char *pid = strrchr(dir, '/') + 1;
+	size_t i = 0;
+
+	look_text(name, sizeof(name), "%s/comm", dir);
+	if (strtol(pid, NULL, 10) == clvmd)	/* it can be given another name */
+		(void)snprintf(name, sizeof(name), "clvmd");
+	while (i < CM_ARRAY_COUNT(names) && strcmp(names[i], name))
+		i++;
+	if (i == CM_ARRAY_COUNT(names))
+		return;
+	fprintf(out, "process=%s\npid=%s\n", name, pid);
+	look_text(text, sizeof(text), "%s/status", dir);
+	field_print(out, "state", text, "\nState:");
+	field_print(out, "size_kib", text, "\nVmSize:");
+	field_print(out, "locked_kib", text, "\nVmLck:");
+	fprintf(out, "oom=%s\n", look_text(text, sizeof(text), "%s/oom_score_adj", dir));
+	(void)snprintf(text, sizeof(text), "%s/exe", dir);
+	fprintf(out, "is_replaced=%d\n\n",
+		readlink(text, exe, sizeof(exe) - 1) > 0 && strstr(exe, " (deleted)"));
+}
+
+int look_processes(FILE *out)
+{
+	pid_t clvmd = pidfile_holder(CLVMD_PIDFILE);
+	glob_t dirs;
+
+	if (glob("/proc/[1-9]*", GLOB_NOSORT, NULL, &dirs)) {
+		fprintf(out, "/proc cannot be read\n");
+		return 1;
+	}
+	for (size_t i = 0; i < dirs.gl_pathc; i++)
+		process_print(out, dirs.gl_pathv[i], clvmd);
+	globfree(&dirs);
+	return 0;
+}
+
+/* ---- the machine ---- */
+
+static const char *machine_id_word(void)
+{
+	struct statfs fs;
+	char id[64];
+
+	look_text(id, sizeof(id), "/etc/machine-id");
+	if (strlen(id) != 32 || strspn(id, "0123456789abcdefABCDEF") != 32)
+		return "bad";
+	/* systemd mounts one from /run over the empty file of an image. */
+	return !statfs("/etc/machine-id", &fs) && fs.f_type == TMPFS_MAGIC ? "volatile" : "good";
+}
+
+int look_machine(FILE *out)
+{
+	struct utsname uts;
+	struct statfs run;
+	char text[4096];
+
+	if (!uname(&uts))
+		fprintf(out, "kernel=%s\n", uts.release);
+	fprintf(out, "has_corosync_conf=%d\n", !access(DOCTOR_COROSYNC_CONF, F_OK));
+	fprintf(out, "has_systemd=%d\n", !access("/run/systemd/system", F_OK));
+	field_print(out, "available_kib", look_text(text, sizeof(text), "/proc/meminfo"),
+		    "MemAvailable:");
+	if (!statfs("/run", &run) && run.f_blocks)
+		fprintf(out, "run_free_kib=%llu\nrun_has_inodes=%d\n",
+			(unsigned long long)run.f_bfree * (unsigned long long)run.f_bsize >> 10,
+			run.f_ffree || !run.f_files);
+	fprintf(out, "machine_id=%s\n", machine_id_word());
+	fprintf(out, "module=%s\n",
+		look_text(text, sizeof(text), "/sys/module/dm_log_cmirror/version"));
+	fprintf(out, "has_stock=%d\n", !access("/sys/module/dm_log_userspace", F_OK));
+	return 0;
+}
+
+/* A lockspace's status is 0 from its stop, and has this bit when it has recovered. */
+#define DLM_RS_DONE	0x40ul
+
+int look_lockspaces(FILE *out)
+{
+	char text[16];
+	glob_t all;
+
+	if (glob("/sys/kernel/dlm/*", 0, NULL, &all))
+		return 0;
+	for (size_t i = 0; i < all.gl_pathc; i++) {
+		look_text(text, sizeof(text), "%s/recover_status", all.gl_pathv[i]);
+		fprintf(out, "lockspace=%s\nis_running=%d\n\n", strrchr(all.gl_pathv[i], '/') + 1,
+			!!(strtoul(text, NULL, 16) & DLM_RS_DONE));
+	}
+	globfree(&all);
+	return 0;
+}
+
+/* ---- cmirror.conf ---- */
+
+/* A daemon writes its pidfile when it starts, and never again. */
+static void newer_print(FILE *out, const char *daemon, const char *pidfile)
+{
+	struct stat conf, start;
+
+	if (!stat(CM_CONF_FILE, &conf) && !stat(pidfile, &start) && conf.st_mtime > start.st_mtime)
+		fprintf(out, "\nis_newer=%s\n", daemon);
+}
+
+int look_conf(FILE *out)
+{
+	static const char *const clients[] = { "auto", "module", "connector" };
+	char words[CONF_WORDS_BYTES];
+	struct cm_errmsg err;
+	struct conf conf;
+
+	conf_defaults(&conf);
+	if (conf_read(CM_CONF_FILE, &conf, &err)) {
+		fprintf(out, "%s\n", err.text);
+		return 1;
+	}
+	conf_words(&conf, words);
+	fprintf(out, "client=%s\nwords=%s\n", clients[conf.client], words);
+	newer_print(out, "cmirrord", CMIRRORD_PIDFILE);
+	newer_print(out, "clvmd", CLVMD_PIDFILE);
+	return 0;
+}
+
+/* ---- programs ---- */
+
+/* As execvp() would with @search for its PATH. */
+static bool program_find(const char *name, const char *search, char path[PATH_MAX])
+{
+	struct stat st;
+	int len;
+
+	if (strchr(name, '/'))
+		search = "";
+	for (;; search += len + 1) {
+		len = (int)strcspn(search, ":");
+		(void)snprintf(path, PATH_MAX, "%.*s%s%s", len, search, len ? "/" : "", name);
+		if (!stat(path, &st) && S_ISREG(st.st_mode) && !access(path, X_OK))
+			return true;
+		if (!search[len])
+			return false;
+	}
+}
+
+int look_commands(FILE *out)
+{
+	static const char *const names[] = {
+		"lvcreate", "lvchange", "vgchange", "lvremove", "lvextend", "lvreduce", "lvresize",
+		"lvconvert", "lvrename", "vgreduce", "vgcfgrestore",
+	};
+	const char *search = getenv("PATH");
+	char path[PATH_MAX], real[PATH_MAX];
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(names); i++) {
+		fprintf(out, "command=%s\n", names[i]);
+		if (program_find(names[i], search ? search : "", path) && realpath(path, real))
+			fprintf(out, "path=%s\nis_ours=%d\n", path,
+				!strcmp(strrchr(real, '/'), "/cmlvm"));
+		fputc('\n', out);
+	}
+	return 0;
+}
+
+/* ---- dlm.conf ---- */
+
+static void agent_print(FILE *out, const char *agent, bool is_for_all)
+{
+	char path[PATH_MAX];
+
+	fprintf(out, "agent=%s\nis_found=%d\nis_for_all=%d\n\n", agent,
+		program_find(agent, DAEMON_PATH, path), is_for_all);
+}
+
+void look_dlm_conf_in(FILE *in, FILE *out)
+{
+	char *line = NULL, agent[256];
+	bool has_agent = false;
+	unsigned int nodeid;
+	const char *node;
+	size_t size = 0;
+
+	while (in && getline(&line, &size, in) > 0) {
+		bool is_for_all = sscanf(line, "fence_all %255s", agent) == 1;
+
+		node = strstr(line, "node=");
+		if (is_for_all || sscanf(line, "device %*s %255s", agent) == 1) {
+			agent_print(out, agent, is_for_all);
+			has_agent = true;
+		} else if (!strncmp(line, "connect", 7) && node &&
+			   sscanf(node, "node=%10u", &nodeid) == 1) {
+			fprintf(out, "connect=%u\n\n", nodeid);
+		}
+	}
+	free(line);
+	if (!has_agent)	/* dlm_controld's default */
+		agent_print(out, "dlm_stonith", true);
+}
+
+int look_dlm_conf(FILE *out)
+{
+	FILE *in = fopen(DOCTOR_DLM_CONF, "re");
+
+	if (!in && errno != ENOENT) {
+		fprintf(out, DOCTOR_DLM_CONF ": %s\n", cm_strerror(-errno));
+		return 1;
+	}
+	look_dlm_conf_in(in, out);
+	if (in)
+		(void)fclose(in);
+	return 0;
+}

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* doctor_lvm.c - stock lvm: its configuration, locks, volume groups and commands. */
+#include <string.h>
+
+#include "lib/daemon/paths.h"
+#include "lib/mirror/mir.h"
+#include "tools/doctor/doctor_judge.h"
+
+static bool conf_is(const struct judge *j, const char *key, const char *value)
+{
+	return fact_is(j->facts, SOURCE_LVM_CONF, key, value);
+}
+
+void check_lvm_conf(struct judge *j)
+{
+	static const struct {
+		const char *key, *bad, *good;
+	} crippling[] = {
+		{ "activation", "0", "1" }, { "test", "1", "0" },
+		{ "metadata_read_only", "1", "0" },
+	};
+	const struct fact *fact = &j->facts->of[SOURCE_LVM_CONF];
+
+	if (fact->state != FACT_GOT) {
+		judge_problem(j, "lvm does not tell its configuration: %s\nlvmconfig --validate",
+			      fact->why);
+		return;
+	}
+	if (conf_is(j, "use_lvmlockd", "0") && !judge_is_alone(j))
+		judge_problem(j, "global/use_lvmlockd is 0: lvm knows no shared VGs\nset it to 1 "
+			      "on every node");
+	for (size_t i = 0; i < CM_ARRAY_COUNT(crippling); i++)
+		if (conf_is(j, crippling[i].key, crippling[i].bad))
+			judge_problem(j, "global/%s is %s: mirrors cannot be made or repaired\nset "
+				      "it to %s", crippling[i].key, crippling[i].bad,
+				      crippling[i].good);
+	if (conf_is(j, "locking_type", "3"))
+		judge_warning(j, "global/locking_type = 3 is of LVM 2.02, and locks nothing in the "
+			      "cluster\ntake it out; lvmlockd does that now");
+	if (conf_is(j, "monitoring", "0"))
+		judge_warning(j, "activation/monitoring is 0: when a disk dies, writes wait for a "
+			      "person\nset it to 1");
+	if (conf_is(j, "scan_lvs", "1") && conf_is(j, "ignore_lvm_mirrors", "0"))
+		judge_warning(j, "lvm reads mirrors for labels, and hangs on one that it is to "
+			      "repair\nset devices/ignore_lvm_mirrors to 1");
+	judge_ok(j, "%s", *fact_get(j->facts, SOURCE_LVM_CONF, "volume_list") ?
+		 "activation/volume_list limits what is active here" : "nothing stands in the way");
+}
+
+/* ---- locks ---- */
+
+static void lockspace_judge(struct judge *j, const char *vg)
+{
+	const struct object *lockspace = fact_find(j->facts, SOURCE_LVMLOCKD, "vg_name", vg);
+
+	/* One that has stopped stays on the list for a while. */
+	if (!lockspace || object_number(lockspace, "create_fail") ||
+	    object_number(lockspace, "thread_stop") || object_number(lockspace, "thread_done"))
+		judge_problem(j, "the locks of VG %s are not started: no mirror of it can be "
+			      "activated on all nodes\nvgchange --lockstart %s", vg, vg);
+	else if (object_number(lockspace, "kill_vg") || object_number(lockspace, "drop_vg"))
+		judge_problem(j, "lvmlockd has given up the locks of VG %s\ndeactivate its LVs "
+			      "here; lvmlockctl --drop %s; vgchange --lockstart %s", vg, vg, vg);
+	else if (!object_number(lockspace, "create_done"))
+		judge_warning(j, "the locks of VG %s are still being started\nthat waits for "
+			      "quorum and fencing", vg);
+}
+
+void check_lvmlockd(struct judge *j)
+{
+	static const struct daemon lvmlockd = {
+		"lvmlockd", "lvmlockd", SOURCE_LVMLOCKD,
+		"it waits for the DLM, if that has a problem; do not kill it while LVs are active",
+		false,
+	};
+	struct names started = { .count = 0 };
+
+	if (!judge_needs_cluster(j) || !judge_daemon(j, &lvmlockd))
+		return;
+	FACT_EACH(vg, j->facts, SOURCE_VGS, "LVM2_VG_NAME")
+		if (!strcmp(object_get(vg, "LVM2_VG_LOCK_TYPE"), "dlm"))
+			lockspace_judge(j, object_get(vg, "LVM2_VG_NAME"));
+	FACT_EACH(info, j->facts, SOURCE_LVMLOCKD, "info")
+		if (*object_get(info, "vg_name"))
+			names_add(&started, object_get(info, "vg_name"));
+	judge_ok(j, "locks started: %s", started.count ? started.text : "none");
+}
+
+/* ---- volume groups ---- */
+
+#define DISKS_CURE	"look at the paths to them, at lvmdevices and at devices/filter in lvm.conf"
+
+/* Returns whether it can have clustered mirrors. */
+static bool vg_judge(struct judge *j, const struct object *vg)
+{
+	const char *name = object_get(vg, "LVM2_VG_NAME");
+	const char *type = object_get(vg, "LVM2_VG_LOCK_TYPE");
+	const char *ours = fact_get(j->facts, SOURCE_CMAP, "totem.cluster_name");
+	const char *its = strchr(object_get(vg, "LVM2_VG_LOCK_ARGS"), ':');	/* "1.0.0:NAME" */
+
+	if (!strcmp(type, "sanlock"))
+		judge_warning(j, "VG %s has sanlock locks, and can have no clustered mirror\nfor "
+			      "these: vgchange --locktype none %s; vgchange --locktype dlm %s",
+			      name, name, name);
+	if (strcmp(type, "dlm"))
+		return false;
+	if (its && *ours && strcmp(its + 1, ours))
+		judge_problem(j, "VG %s is of cluster %s, and this is %s\nif it is to be here: "
+			      "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
+	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT"))
+		judge_problem(j, "this node does not see %s of the disks of VG %s\n" DISKS_CURE
+			      "; if gone for good: lvconvert --repair, vgreduce --removemissing",
+			      object_get(vg, "LVM2_VG_MISSING_PV_COUNT"), name);
+	return true;
+}
+
+void check_vgs(struct judge *j)
+{
+	struct names shared = { .count = 0 };
+	const char *name;
+
+	if (!judge_needs(j, SOURCE_LVM_CONF, "lvm"))
+		return;
+	if (j->facts->of[SOURCE_VGS].state == FACT_STUCK) {
+		judge_problem(j, "lvm gets no answer from a disk\nfind the path that hangs (dmesg, "
+			      "multipath -ll), or a device on one that is suspended (dmsetup info "
+			      "-c)");
+		return;
+	}
+	if (!judge_wants(j, SOURCE_VGS, "the volume groups"))
+		return;
+	FACT_EACH(vg, j->facts, SOURCE_VGS, "LVM2_VG_NAME")
+		if (vg_judge(j, vg))
+			names_add(&shared, object_get(vg, "LVM2_VG_NAME"));
+	FACT_EACH(info, j->facts, SOURCE_LVMLOCKD, "info") {
+		name = object_get(info, "vg_name");
+		if (*name && !fact_find(j->facts, SOURCE_VGS, "LVM2_VG_NAME", name))
+			judge_problem(j, "this node sees none of the disks of VG %s\n" DISKS_CURE,
+				      name);
+	}
+	FACT_EACH(lv, j->facts, SOURCE_HALF_MADE, "LVM2_LV_FULL_NAME")
+		judge_warning(j, "%s is half made (tag " MIR_TAG_NEW "), and is not activated\nif "
+			      "no command is at work on it: repeat lvchange --resync, if it was "
+			      "that; else lvremove", object_get(lv, "LVM2_LV_FULL_NAME"));
+	if (!shared.count && j->findings->count == j->first && !judge_is_alone(j))
+		judge_warning(j, "this node sees no shared VG\nvgcreate --shared; if there are "
+			      "disks with one, " DISKS_CURE);
+	judge_ok(j, "shared: %s", shared.count ? shared.text : "none");
+}
+
+/* ---- commands ---- */
+
+void check_commands(struct judge *j)
+{
+	struct names others = { .count = 0 };
+	const struct object *first = NULL;
+
+	if (!judge_wants(j, SOURCE_COMMANDS, "PATH"))
+		return;
+	FACT_EACH(command, j->facts, SOURCE_COMMANDS, "command") {
+		if (object_number(command, "is_ours"))
+			continue;
+		names_add(&others, object_get(command, "command"));
+		first = first ? first : command;
+	}
+	if (first)
+		judge_warning(j, "%s in PATH is %s%s%s\nput " CM_SBIN_DIR " first in PATH, and "
+			      "type hash -r; if they are not ours there either, install cmirror "
+			      "again", object_get(first, "command"),
+			      *object_get(first, "path") ? "not ours: " : "not found",
+			      object_get(first, "path"),
+			      others.count > 1 ? "; so are more of its kind" : "");
+	judge_ok(j, "%s and its siblings are ours", fact_get(j->facts, SOURCE_COMMANDS, "path"));
+}

@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* doctor_node.c - our daemons and our module on this node, and what they live on. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "lib/daemon/paths.h"
+#include "tools/doctor/doctor_judge.h"
+
+#define AVAILABLE_MIN_KIB	(64u << 10)	/* for a repair: some runs of stock lvm */
+#define RUN_FULL_KIB		64u		/* below it an activation is refused */
+#define RUN_LOW_KIB		4096u
+
+/* ---- daemons ---- */
+
+static void daemon_judge(struct judge *j, const struct daemon *daemon)
+{
+	const struct object *process = judge_process(j, daemon->name);
+	const char *version = fact_get(j->facts, daemon->source, "version");
+	const struct object *node = fact_next(j->facts, daemon->source, daemon->name, NULL);
+	const char *warning = node ? object_get(node, "warning") : "";	/* not a mirror's */
+
+	if (fact_is(j->facts, daemon->source, "provider", "local") && !judge_is_alone(j))
+		judge_problem(j, "%s runs without the cluster\ndeactivate the mirrors here, and "
+			      "start it again, without --cluster local", daemon->name);
+	/* Without quorum that is all it says, and is said above. */
+	if (*warning && (fact_is(j->facts, daemon->source, "quorate", "1") ||
+			 !fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No")))
+		judge_problem(j, "%s\nno mirror is activated meanwhile; more in journalctl -u %s",
+			      warning, daemon->unit);
+	if (strcmp(version, CM_VERSION))
+		judge_warning(j, "%s runs, and " CM_VERSION " is installed\nsystemctl restart %s; "
+			      "mirrors stay active", version, daemon->unit);
+	else if (process && object_number(process, "is_replaced"))
+		judge_warning(j, "its program was replaced after it had started\nsystemctl restart "
+			      "%s; mirrors stay active", daemon->unit);
+}
+
+void check_cmirrord(struct judge *j)
+{
+	static const struct daemon cmirrord = {
+		"cmirrord", "cmirrord", SOURCE_CMIRRORD,
+		"kill -9 it, but not cm-holder, and start it again; mirrors stay active", false,
+	};
+
+	if (!judge_daemon(j, &cmirrord))
+		return;
+	daemon_judge(j, &cmirrord);
+	if (fact_is_got(j->facts, SOURCE_PROCESSES) && !judge_process(j, "cm-holder"))
+		judge_warning(j, "cm-holder does not run: if cmirrord dies now, requests of the "
+			      "stock client fail\nif that lasts: journalctl -u cmirrord");
+	judge_ok(j, "runs as node %s (%s)", fact_get(j->facts, SOURCE_CMIRRORD, "nodeid"),
+		 fact_get(j->facts, SOURCE_CMIRRORD, "node_name"));
+}
+
+void check_clvmd(struct judge *j)
+{
+	static const struct daemon clvmd = {
+		"clvmd", "clvmd", SOURCE_CLVMD,
+		"kill -9 it, but none of its workers, and start it again; mirrors stay active",
+		false,
+	};
+
+	if (!judge_daemon(j, &clvmd))
+		return;
+	daemon_judge(j, &clvmd);
+	judge_ok(j, "runs");
+}
+
+/* ---- module ---- */
+
+#define MODULE_INSTALL	"install cmirror-dkms " CM_VERSION " and the kernel's headers"
+#define STOCK_IS_SLOW	"mirrors ask cmirrord for each read and most writes"
+
+static void unloaded_judge(struct judge *j)
+{
+	bool is_wanted = fact_is(j->facts, SOURCE_CONF, "client", "module");
+	bool has_stock = fact_number(j->facts, SOURCE_MACHINE, "has_stock") ||
+			 j->facts->of[SOURCE_STOCK_MODULE].state != FACT_FAILED;
+	const char *kernel = fact_get(j->facts, SOURCE_MACHINE, "kernel");
+	const char *effect = is_wanted ? "cmirror.conf lets cmirrord not start without it" :
+			     has_stock ? STOCK_IS_SLOW :
+					 "without dm-log-userspace too no mirror can be active";
+	enum verdict verdict = is_wanted || !has_stock ? VERDICT_PROBLEM : VERDICT_WARNING;
+
+	if (fact_is_got(j->facts, SOURCE_MODULE) && !is_wanted && !judge_process(j, "cmirrord"))
+		judge_skip(j, "installed; the start of cmirrord is to load it");
+	else if (fact_is_got(j->facts, SOURCE_MODULE))
+		judge_say(j, verdict, "installed, but not loaded: %s\nmodprobe dm-log-cmirror; "
+			  "look for a blacklist in /etc/modprobe.d", effect);
+	else
+		judge_say(j, verdict, "not installed for kernel %s: %s\n" MODULE_INSTALL, kernel,
+			  effect);
+}
+
+static void users_judge(struct judge *j)
+{
+	const char *nodeid = fact_get(j->facts, SOURCE_CMIRRORD, "nodeid");
+	struct names without = { .count = 0 };
+	const struct object *log;
+
+	FACT_EACH(member, j->facts, SOURCE_CMIRRORD, "member") {
+		log = fact_find(j->facts, SOURCE_CMIRRORD, "log", object_get(member, "log"));
+		if (log && !strcmp(object_get(member, "member"), nodeid) &&
+		    !strcmp(object_get(member, "client"), "connector"))
+			names_add(&without, lv_name_of(log).text);
+	}
+	if (without.count)
+		judge_warning(j, "loaded, but not used by %s\nwhen it suits: lvchange -aln, then "
+			      "lvchange -aly", without.text);
+}
+
+void check_module(struct judge *j)
+{
+	const char *loaded = fact_get(j->facts, SOURCE_MACHINE, "module");
+
+	if (!judge_wants(j, SOURCE_MACHINE, "/sys"))
+		return;
+	if (fact_is(j->facts, SOURCE_CONF, "client", "connector")) {
+		judge_ok(j, "not used, as cmirror.conf says");
+		return;
+	}
+	if (!*loaded) {
+		unloaded_judge(j);
+		return;
+	}
+	if (j->facts->of[SOURCE_MODULE].state == FACT_FAILED)
+		judge_warning(j, "loaded, but not installed: the next boot is without it\n"
+			      MODULE_INSTALL);
+	else if (strcmp(loaded, CM_VERSION))
+		judge_warning(j, "%s is loaded, and the programs are of " CM_VERSION "\n%sreboot, "
+			      "or load it anew while no mirror is active here", loaded,
+			      fact_is(j->facts, SOURCE_MODULE, "version", CM_VERSION) ?
+				      "" : MODULE_INSTALL "; ");
+	users_judge(j);
+	judge_ok(j, "dm-log-cmirror %s is loaded", loaded);
+}
+
+/* ---- memory ---- */
+
+/* Some pages of the kernel's own are never locked. */
+static bool is_locked(const struct object *process)
+{
+	return object_number(process, "locked_kib") >= object_number(process, "size_kib") / 10 * 9;
+}
+
+void check_memory(struct judge *j)
+{
+	/* One that does not listen yet may not have locked anything yet. */
+	const struct object *cmirrord = j->facts->of[SOURCE_CMIRRORD].state == FACT_ABSENT ?
+					NULL : judge_process(j, "cmirrord");
+	const struct object *corosync = judge_process(j, "corosync");
+	uint64_t available_kib = fact_number(j->facts, SOURCE_MACHINE, "available_kib");
+
+	if (!judge_wants(j, SOURCE_PROCESSES, "/proc"))
+		return;
+	if (cmirrord && !is_locked(cmirrord))
+		judge_problem(j, "cmirrord is not locked in memory: it may wait for a write that "
+			      "waits for it\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
+	if (cmirrord && strcmp(object_get(cmirrord, "oom"), "-1000"))
+		judge_warning(j, "cmirrord may be killed for want of memory\nstart it with "
+			      "OOMScoreAdjust=-1000");
+	if (corosync && object_number(corosync, "size_kib") &&
+	    !object_number(corosync, "locked_kib"))
+		judge_warning(j, "corosync is not locked in memory: paging can have this node "
+			      "fenced\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
+	if (*fact_get(j->facts, SOURCE_MACHINE, "available_kib") &&
+	    available_kib < AVAILABLE_MIN_KIB)
+		judge_warning(j, "%" PRIu64 " MiB are available: a repair may find none\nfree some",
+			      available_kib >> 10);
+	if (cmirrord)
+		judge_ok(j, "cmirrord has locked its %" PRIu64 " MiB",
+			 object_number(cmirrord, "locked_kib") >> 10);
+	judge_skip(j, "cannot be told without cmirrord");
+}
+
+void check_run(struct judge *j)
+{
+	uint64_t free_kib = fact_number(j->facts, SOURCE_MACHINE, "run_free_kib");
+
+	if (!*fact_get(j->facts, SOURCE_MACHINE, "run_free_kib"))
+		judge_skip(j, "/run tells no size");
+	else if (free_kib < RUN_FULL_KIB ||
+		 !fact_number(j->facts, SOURCE_MACHINE, "run_has_inodes"))
+		judge_problem(j, "/run is full: nothing is activated\nfree some of it, but leave "
+			      CM_RUN_DIR " alone");
+	else if (free_kib < RUN_LOW_KIB)
+		judge_warning(j, "/run has %" PRIu64 " KiB free, and each activation needs some\n"
+			      "free some of it, but leave " CM_RUN_DIR " alone", free_kib);
+	judge_ok(j, "/run has %" PRIu64 " MiB free", free_kib >> 10);
+}
+
+/* ---- boot ---- */
+
+static bool is_ours(const char *unit)
+{
+	return !strcmp(unit, "cmirrord.service") || !strcmp(unit, "clvmd.service");
+}
+
+void check_boot(struct judge *j)
+{
+	const struct object *unit = fact_find(j->facts, SOURCE_UNITS, "Id", "cmirrord.service");
+	const struct reply *units = &j->facts->of[SOURCE_UNITS].said;
+	struct names off = { .count = 0 };
+	const char *id, *state;
+
+	if (!fact_number(j->facts, SOURCE_MACHINE, "has_systemd")) {
+		judge_skip(j, "no systemd");
+		return;
+	}
+	if (!judge_wants(j, SOURCE_UNITS, "the units"))
+		return;
+	if (unit && fact_is_got(j->facts, SOURCE_CMIRRORD) &&
+	    !strcmp(object_get(unit, "ActiveState"), "inactive"))
+		judge_warning(j, "cmirrord was started by hand: when it dies, nobody starts the "
+			      "next one\nkill it, then systemctl start cmirrord");
+	if (judge_process(j, "pacemakerd")) {
+		judge_skip(j, "Pacemaker runs, and may be what starts the daemons");
+		return;
+	}
+	for (size_t i = 0; i < units->count; i++) {
+		id = object_get(&units->object[i], "Id");
+		state = object_get(&units->object[i], "UnitFileState");
+		if (*id && (is_ours(id) || !judge_is_alone(j)) && strcmp(state, "enabled"))
+			names_add(&off, id);
+	}
+	if (off.count)
+		judge_warning(j, "not enabled: %s\nsystemctl enable each, unless this node is to "
+			      "stay out after a boot", off.text);
+	judge_ok(j, "the daemons are enabled");
+}

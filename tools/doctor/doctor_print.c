@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include <string.h>
+
+#include "tools/ctl/ctl.h"
+#include "tools/doctor/doctor_judge.h"
+
+#define VERDICT_COLUMNS	9
+#define CHECK_COLUMNS	14
+#define INDENT		(VERDICT_COLUMNS + CHECK_COLUMNS)
+#define COLUMNS_MIN	50u
+#define SHOWN_MAX	6u	/* of one verdict of one check: 256 mirrors fail alike */
+#define ARROW		"-> "
+
+static const struct {
+	const char *word;
+	enum ink ink;
+} verdicts[VERDICT_COUNT] = {
+	[VERDICT_OK] = { "ok", INK_GOOD },
+	[VERDICT_SKIPPED] = { "skipped", INK_PLAIN },
+	[VERDICT_WARNING] = { "warning", INK_BUSY },
+	[VERDICT_PROBLEM] = { "problem", INK_BAD },
+};
+
+/* From column @indent on, where the cursor is. A word is never cut: it may be one to type. */
+static void text_print(FILE *out, const char *text, int indent, unsigned int columns)
+{
+	size_t room = columns - 1 - (size_t)indent, len;
+
+	while (strlen(text) > room) {
+		for (len = room; len && text[len] != ' ';)
+			len--;
+		len = len ? len : strcspn(text, " ");
+		if (!text[len])
+			break;
+		fprintf(out, "%.*s\n%*s", (int)len, text, indent, "");
+		text += len + 1;
+	}
+	fprintf(out, "%s\n", text);
+}
+
+static void finding_print(const struct screen *screen, const struct finding *f)
+{
+	const char *word = verdicts[f->verdict].word;
+	unsigned int columns = screen->columns;
+	FILE *out = screen->out;
+
+	screen_ink(screen, verdicts[f->verdict].ink, "%s", word);
+	fprintf(out, "%*s%-*s", VERDICT_COLUMNS - (int)strlen(word), "", CHECK_COLUMNS, f->check);
+	if (!screen->is_terminal || columns < COLUMNS_MIN) {
+		fprintf(out, "%s%s%s\n", f->text, *f->cure ? " " ARROW : "", f->cure);
+		return;
+	}
+	text_print(out, f->text, INDENT, columns);
+	if (!*f->cure)
+		return;
+	fprintf(out, "%*s" ARROW, INDENT, "");
+	text_print(out, f->cure, INDENT + (int)strlen(ARROW), columns);
+}
+
+static void sum_print(FILE *out, const size_t total[VERDICT_COUNT], const char *first)
+{
+	size_t problems = total[VERDICT_PROBLEM], warnings = total[VERDICT_WARNING];
+
+	fprintf(out, "\n%zu problem%s, %zu warning%s%s%s\n", problems, problems == 1 ? "" : "s",
+		warnings, warnings == 1 ? "" : "s", problems > 1 ? "; begin with " : "",
+		problems > 1 ? first : "");
+}
+
+void findings_print(const struct screen *screen, const struct findings *findings)
+{
+	size_t total[VERDICT_COUNT] = { 0 }, of_check[VERDICT_COUNT] = { 0 }, hidden = 0;
+	const struct finding *f, *end = findings->at + findings->count;
+	const char *first = "";
+
+	for (f = findings->at; f < end; f++) {
+		if (!total[f->verdict]++ && f->verdict == VERDICT_PROBLEM)
+			first = f->check;
+		if (of_check[f->verdict]++ < SHOWN_MAX)
+			finding_print(screen, f);
+		else
+			hidden++;
+		if (f + 1 < end && f[1].check == f->check)
+			continue;
+		if (hidden)
+			fprintf(screen->out, "%*sand %zu more (--json)\n", INDENT, "", hidden);
+		memset(of_check, 0, sizeof(of_check));
+		hidden = 0;
+	}
+	sum_print(screen->out, total, first);
+}
+
+/* ---- for programs ---- */
+
+static void member_print(FILE *out, const char *front, const char *key, const char *text)
+{
+	fprintf(out, "%s\"%s\":", front, key);
+	json_string(out, text);
+}
+
+void findings_print_json(FILE *out, const struct findings *findings)
+{
+	enum verdict worst = findings_worst(findings);
+
+	member_print(out, "{\"format\":1,", "verdict",
+		     verdicts[worst == VERDICT_SKIPPED ? VERDICT_OK : worst].word);
+	fprintf(out, ",\"findings\":[");
+	for (size_t i = 0; i < findings->count; i++) {
+		const struct finding *f = &findings->at[i];
+
+		member_print(out, i ? ",{" : "{", "check", f->check);
+		member_print(out, ",", "verdict", verdicts[f->verdict].word);
+		member_print(out, ",", "text", f->text);
+		member_print(out, ",", "cure", f->cure);
+		fputc('}', out);
+	}
+	fprintf(out, "]}\n");
+}
