@@ -206,5 +206,6 @@ scene_ends() {
 	on 1 fsck.gfs2 -n /dev/vg/data > /dev/null
 	check_legs vg/data
 	[ "$(grep -c 'fenced node' "$RIG_DIR/log/fence")" = 1 ] || die "another node was fenced"
-	on_all '! pgrep -l "cmirrord|clvmd|^cm-" && [ "$(readlink /sbin/lvcreate)" = lvm ]'
+	on_all '! ps -eo comm= | grep -E "cmirrord|clvmd|^cm-" &&
+		[ "$(readlink /sbin/lvcreate)" = lvm ]'
 }

@@ -27,7 +27,7 @@ install_installed() {
 # the packages, in /usr/local/share/debs, for the script to install.
 packages_layer() {
 	"$top/scripts/debs" "$build/debs" &&
-		cp -al "$1" "$2" &&
+		rm -rf "$2" && cp -al "$1" "$2" &&
 		rm -rf "${2:?}"/{etc,usr/share,usr/lib/ocf,usr/local/{sbin,lib,share}} &&
 		install -D -m 644 -t "$2/usr/local/share/debs" "$build"/debs/*.deb
 }
