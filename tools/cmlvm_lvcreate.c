@@ -360,8 +360,8 @@ static void success_print(const struct create *create)
 	printf("  Logical volume \"%s\" created.\n", create->lv.lv);
 	if (!create->is_nosync && !opt_activation_is_off(create->activation) &&
 	    vg_lv_asks_daemon(&create->lv))
-		puts("  The first synchronisation crawls while nodes write (stock kernel log "
-		     "client), see cmirror(7).");
+		puts("  Without dm-log-cmirror the first copy crawls while nodes write: "
+		     "cmirror(7).");
 }
 
 /* Stock lvcreate would wait for udev for ever, with the VG locked. */

@@ -155,7 +155,8 @@ static void rest_advise(const struct check *check, const struct sum *sum)
 {
 	const struct report_leg *first = check->mirror->leg;
 
-	screen_note(&check->call->screen, 0, INK_BUSY, "No copy from %s (%s) can mend %zu. %s",
+	screen_note(&check->call->screen, 0, INK_BUSY,
+		    "No copy from %s (%s) can mend %zu of them. %s",
 		    first->name, *first->disks ? first->disks : "the first leg",
 		    sum->bad - sum->mendable,
 		    sum->mendable ? "Take no leg out before the others are mended: check again." :
