@@ -169,13 +169,21 @@ is 'nothing of it is noted' "$(find two/build/check/all/late-* -name 'late,*' -o
 # A shell test is its own script, and what that sources.
 # shellcheck disable=SC2016
 item rig << 'E2'
-# uses: shell kmod
+# uses: shell kmod dbus debian documents
 . "$(dirname "$0")/lib.sh"
 for name in 301-few 302-none; do all_one "$name, long" note $name; done
+all_one demo note 309-demo
 E2
-mkdir -p one/test/{shell/lib,kmod}
-echo '. lib/few.sh; test_a' > one/test/shell/301-few.sh
-touch one/test/shell/{302-none.sh,run} one/test/shell/lib/few.sh one/test/kmod/{test_a,kt}.c
+mkdir -p one/test/{shell/lib,kmod,dbus} one/{man,debian}
+cat > one/test/shell/301-few.sh << 'E2'
+# rig: --packages
+. lib/few.sh; test_a "$RIG_SRC/doc/read.md"
+E2
+cat > one/test/shell/lib/few.sh << 'E2'
+"$RIG_SRC/test/dbus/build" "$RIG_SRC/README" "$RIG_SRC"/man/*.[0-9]
+E2
+touch one/test/shell/{302-none.sh,run} one/test/kmod/{test_a,kt}.c one/test/dbus/client.c
+touch one/{README,doc/read.md,man/a.8,debian/rules}
 commit one
 out=$(ran one)
 out=$(results one)
@@ -194,14 +202,38 @@ commit four
 git clone -q four five
 is 'and then all of them have passed' "$(rig five)" ''
 change test/shell/lib/few.sh
-is 'what a script sources is its own' "$(rig four)" '301-few '
+is 'what a script sources is its own' "$(rig four)" '301-few 309-demo '
 change test/kmod/test_a.c
-is 'and a program of the module that it names' "$(rig four)" '301-few '
+is 'and a program of the module that it names' "$(rig four)" '301-few 309-demo '
 change test/kmod/kt.c
-is 'what such programs share is of all' "$(rig four)" '301-few 302-none '
+is 'what such programs share is of all' "$(rig four)" '301-few 302-none 309-demo '
 change test/shell/run
-is 'what runs them is of all' "$(rig four)" '301-few 302-none '
+is 'what runs them is of all' "$(rig four)" '301-few 302-none 309-demo '
 change daemons/b.c
-is 'so is a source' "$(rig four)" '301-few 302-none '
+is 'so is a source' "$(rig four)" '301-few 302-none 309-demo '
+
+# And the documents that it reads.
+others() { "$1/scripts/results" keys | grep -v '^rig '; }
+for file in doc/read.md README man/a.8 man/new.5; do
+	change $file
+	is "$file: only who reads it is run" "$(rig four)" '301-few '
+done
+is 'other items keep their keys' "$(others four)" "$(others one)"
+change doc/d.md
+is 'one that nobody reads changes no key' "$(four/scripts/results keys)" \
+	"$(one/scripts/results keys)"
+change test/dbus/client.c
+is 'test/dbus is of those who name it' "$(rig four)" '301-few 309-demo '
+change debian/rules
+is 'debian/ of those who have packages' "$(rig four)" '301-few 309-demo '
+is 'and of no other item' "$(others four)" "$(others one)"
+
+# In the real tree.
+cd "$CM_TOP_SRCDIR" || exit 1
+for item in shell clients; do
+	is "$item.sh depends on what its tests read" "$(scripts/results files $item | grep -cxF \
+		"$(printf '%s\n' README doc/{administration,pacemaker}.md man/cmirror.7 \
+			debian/rules test/dbus/replay)")" 6
+done
 
 tap_done
