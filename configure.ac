@@ -151,6 +151,11 @@ AC_ARG_WITH([busdatadir],
 	[AS_HELP_STRING([--with-busdatadir=DIR], [where dbus-1/ and polkit-1/ are [/usr/share]])],
 	[], [with_busdatadir=/usr/share])
 AC_SUBST([busdatadir], [$with_busdatadir])
+dnl Nor does Pacemaker for its agents.
+AC_ARG_WITH([ocfdir],
+	[AS_HELP_STRING([--with-ocfdir=DIR], [where resource.d/ is [/usr/lib/ocf]])],
+	[], [with_ocfdir=/usr/lib/ocf])
+AC_SUBST([ocfdir], [$with_ocfdir])
 
 dnl The module can always be made by make -C kmod; here whether plain make does it, and for whom.
 AC_ARG_WITH([kernel],

@@ -33,7 +33,8 @@ is 'a --with-lvm that is not there' "$?" 1
 
 printf '#!/bin/sh\n' > "$dir/lvm"
 chmod +x "$dir/lvm"
-out=$(configure --with-lvm="$dir/lvm" --prefix=/opt/m --with-run-dir=/tmp/r --enable-ubsan)
+out=$(configure --with-lvm="$dir/lvm" --prefix=/opt/m --with-run-dir=/tmp/r --enable-ubsan \
+	--with-ocfdir=/opt/m/ocf)
 is 'configures out of the tree' "$?" 0
 is 'silently' "$out" ''
 like 'the lvm that was named' "$(cat config.h)" "^#define LVM_PATH \"$dir/lvm\"\$"
@@ -45,4 +46,6 @@ like 'the version is that of VERSION' "$(cat config.h)" \
 	"^#define CM_VERSION \"$(cat "$CM_TOP_SRCDIR/VERSION")\"\$"
 like 'the prefix' "$(cat make.tmpl)" '^prefix = /opt/m$'
 like 'the sanitizer' "$(cat make.tmpl)" '-fsanitize=undefined'
+make -s -C scripts install DESTDIR="$dir/root" > /dev/null
+is 'nothing of scripts/ has to go outside the prefix' "$(echo root/*/*)" root/opt/m
 tap_done
