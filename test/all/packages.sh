@@ -16,7 +16,14 @@ source_is_whole() (
 			<(tr '\0' '\n' < "$debs/files" | grep -v '\(^\|/\)\.gitignore$' | sort)
 )
 
-all_one 'dpkg-buildpackage builds them' "$top/scripts/debs" "$debs" --build=full
+# Never noted as passed: a run that goes on may find no packages here, or those of other sources.
+if all_run "$top/scripts/debs" "$debs" --build=full; then
+	all_result ok 'dpkg-buildpackage builds them'
+else
+	sed 's/^/# /' "$all_out"
+	all_result 'not ok' 'dpkg-buildpackage builds them'
+	all_finish
+fi
 all_one 'the source package has every file' source_is_whole
 all_one 'lintian has no error and no warning' lint
 for name in contents diversions dkms tests; do
