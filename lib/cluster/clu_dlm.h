@@ -82,7 +82,8 @@ void clu_dlm_set_quorate(struct clu_dlm *dlm, bool is_quorate);
 
 /*
  * Is the thread inside the kernel, and for long? So it is from when a node dies until it has been
- * fenced, and so are those of a former process of this node, which cannot end before.
+ * fenced, and so are those of a former process of this node, which cannot end before. Its wait
+ * for a quorum counts as well: nobody is fenced meanwhile.
  */
 bool clu_dlm_is_blocked(struct clu_dlm *dlm);
 
