@@ -3,6 +3,7 @@
 # doc/pacemaker.md word for word: Pacemaker and the stock agents LVM-activate and Filesystem keep a
 # GFS2 on a mirror, through standby, a reboot and a death. No action of theirs fails.
 # long
+# stock client
 # packaged kernel
 # rig: --systemd --packages --bare --size 512M --mem 640M --script-time 2400
 . "$RIG_SRC/test/shell/lib/aux.sh"

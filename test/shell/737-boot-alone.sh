@@ -3,6 +3,7 @@
 # A node boots, and finds the others only when systemd has started all that it can: as with knet,
 # whose links take seconds. It joins and activates the mirror; nobody's lockspace stands still.
 # long
+# stock client
 # rig: --systemd --packages --bare --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
