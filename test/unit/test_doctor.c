@@ -205,6 +205,10 @@ static void test_fencing(void)
 	finds("!fencing ?cmirror.conf -versions", "enable_startup_fencing is 0: a node that hangs");
 	EDIT(DLM_CONF, "is_found=1", "is_found=0");
 	finds("!fencing", "fence_ipmilan is not installed");
+	EDIT(DLM_CONF, "is_found=1", "helper=ipmitool\nhas_helper=0\nis_found=1");
+	finds("!fencing", "fence_ipmilan needs ipmitool");
+	EDIT(DLM_CONF, "is_found=1", "helper=ipmitool\nhas_helper=1\nis_found=1");
+	finds("", "on, by fence_ipmilan");
 	EDIT(DLM_CONF, "fence_ipmilan", "/bin/true");
 	finds("!fencing", "/bin/true stops no node");
 	EDIT(DLM_CONF, "connect=2", "connect=22");
@@ -554,5 +558,9 @@ int main(void)
 	test_dlm_conf("one for all", "fence_all sh a=b\n", "agent=sh\nis_found=1\nis_for_all=1\n");
 	test_dlm_conf("devices", "device  d:1 /no/such password=y\nconnect d:1 node=12 port=1\n",
 		      "agent=/no/such\nis_found=0\nis_for_all=0\n\nconnect=12\n\n");
+	test_dlm_conf("IPMI", "device d /x/fence_idrac password=y\n",
+		      "agent=/x/fence_idrac\nhelper=ipmitool\nhas_helper=");
+	test_dlm_conf("its own ipmitool", "device d /x/fence_ipmilan ipmitool_path=/opt/i\n",
+		      "agent=/x/fence_ipmilan\nis_found=0\n");
 	return tap_done();
 }

@@ -72,11 +72,14 @@ static void pending_judge(struct judge *j)
 static void agent_judge(struct judge *j, const struct object *agent)
 {
 	const char *path = object_get(agent, "agent"), *slash = strrchr(path, '/');
-	const char *name = slash ? slash + 1 : path;
+	const char *name = slash ? slash + 1 : path, *helper = object_get(agent, "helper");
 
 	if (!object_number(agent, "is_found"))
 		judge_problem(j, "the fence agent %s is not installed: when a node dies, all wait "
 			      "for ever\ninstall it, or name another in " DOCTOR_DLM_CONF, path);
+	else if (*helper && !object_number(agent, "has_helper"))
+		judge_problem(j, "the fence agent %s needs %s: when a node dies, all wait for "
+			      "ever\ninstall %s", path, helper, helper);
 	else if (!strcmp(name, "true") || !strcmp(name, "fence_dummy"))
 		judge_problem(j, "the fence agent %s stops no node: one that hangs and wakes up "
 			      "again destroys data\nname a real one in " DOCTOR_DLM_CONF, path);

@@ -96,7 +96,10 @@ int look_machine(FILE *out);
 int look_lockspaces(FILE *out);
 /* client, words (of conf_words()); and is_newer=DAEMON if it has started before the last change */
 int look_conf(FILE *out);
-/* agent=PROGRAM is_found is_for_all; connect=NODEID. Never an argument: they hold passwords. */
+/*
+ * agent=PROGRAM [helper=PROGRAM that it runs, has_helper] is_found is_for_all; connect=NODEID.
+ * Never an argument: they hold passwords.
+ */
 int look_dlm_conf(FILE *out);
 void look_dlm_conf_in(FILE *in, FILE *out);
 /* command=NAME path is_ours: as PATH finds them */

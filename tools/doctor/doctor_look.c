@@ -227,12 +227,31 @@ int look_commands(FILE *out)
 
 /* ---- dlm.conf ---- */
 
-static void agent_print(FILE *out, const char *agent, bool is_for_all)
+/* These fail without it, and Debian's package of them does not bring it along. */
+static bool needs_ipmitool(const char *agent, const char *line)
+{
+	static const char *const names[] = {
+		"fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_imm", "fence_ilo3",
+		"fence_ilo4", "fence_ilo5",
+	};
+	const char *slash = strrchr(agent, '/');
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(names); i++)
+		if (!strcmp(slash ? slash + 1 : agent, names[i]))
+			return !strstr(line, "ipmitool_path=") && !strstr(line, "ipmitool-path=");
+	return false;
+}
+
+static void agent_print(FILE *out, const char *agent, const char *line, bool is_for_all)
 {
 	char path[PATH_MAX];
 
-	fprintf(out, "agent=%s\nis_found=%d\nis_for_all=%d\n\n", agent,
-		program_find(agent, DAEMON_PATH, path), is_for_all);
+	fprintf(out, "agent=%s\n", agent);
+	if (needs_ipmitool(agent, line))
+		fprintf(out, "helper=ipmitool\nhas_helper=%d\n",
+			program_find("ipmitool", DAEMON_PATH, path));
+	fprintf(out, "is_found=%d\nis_for_all=%d\n\n", program_find(agent, DAEMON_PATH, path),
+		is_for_all);
 }
 
 void look_dlm_conf_in(FILE *in, FILE *out)
@@ -248,7 +267,7 @@ void look_dlm_conf_in(FILE *in, FILE *out)
 
 		node = strstr(line, "node=");
 		if (is_for_all || sscanf(line, "device %*s %255s", agent) == 1) {
-			agent_print(out, agent, is_for_all);
+			agent_print(out, agent, line, is_for_all);
 			has_agent = true;
 		} else if (!strncmp(line, "connect", 7) && node &&
 			   sscanf(node, "node=%10u", &nodeid) == 1) {
@@ -257,7 +276,7 @@ void look_dlm_conf_in(FILE *in, FILE *out)
 	}
 	free(line);
 	if (!has_agent)	/* dlm_controld's default */
-		agent_print(out, "dlm_stonith", true);
+		agent_print(out, "dlm_stonith", "", true);
 }
 
 int look_dlm_conf(FILE *out)
