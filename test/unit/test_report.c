@@ -135,6 +135,63 @@ static void printed_has(const char *text, const char *name)
 		fprintf(stderr, "%s", printed);
 }
 
+/* Each key of what was printed, behind those of the objects that it is in: " legs.name ". */
+static void paths_list(FILE *out)
+{
+	char path[256] = "", key[64] = "";
+	size_t outer[8], depth = 0;
+	int end;
+
+	for (const char *at = printed; *at; at++) {
+		end = 0;
+		if (sscanf(at, "\"%63[a-z_]\":%n", key, &end) == 1 && end) {
+			fprintf(out, " %s%s ", path, key);
+			at += end - 1;
+		} else if (*at == '{' || *at == '[') {
+			size_t len = outer[depth++] = strlen(path);
+
+			if (at > printed && at[-1] == ':')
+				snprintf(path + len, sizeof(path) - len, "%s.", key);
+		} else if (*at == '}' || *at == ']') {
+			path[outer[--depth]] = '\0';
+		}
+	}
+}
+
+/* Scripts rely on these. Add to the list; take nothing out while the format is 1. */
+static void test_json_is_stable(void)
+{
+	static const char *const promised[][2] = {
+		{"", "format version node quorate fencing protocol warning"},
+		{"nodes.", "id name state client protocol_max"},
+		{"mirrors.", "name uuid health state waits_for size_bytes region_bytes regions "
+			     "in_sync_regions sync_percent coordinator warnings"},
+		{"mirrors.log.", "type device disks failed"},
+		{"mirrors.resync.", "paused limit_bytes_per_second started left_bytes "
+				    "bytes_per_second left_seconds"},
+		{"mirrors.resync.claims.", "node first_region regions granted"},
+		{"mirrors.legs.", "name device disks health"},
+		{"mirrors.members.", "node name state client leg_failed log_failed copied_bytes "
+				     "bytes_per_second"},
+		{"events.", "time kind node uuid"},
+	};
+	char *paths, key[64], path[128];
+	size_t len;
+	FILE *out = open_memstream(&paths, &len);
+	int end;
+
+	printed_has("{\"format\":1,", "the format is 1");
+	paths_list(out);
+	CM_ASSERT(!fclose(out));
+	for (size_t i = 0; i < CM_ARRAY_COUNT(promised); i++)
+		for (const char *at = promised[i][1]; sscanf(at, "%63s%n", key, &end) == 1;
+		     at += end) {
+			snprintf(path, sizeof(path), " %s%s ", promised[i][0], key);
+			OK(strstr(paths, path) != NULL, "it has%s", path);
+		}
+	free(paths);
+}
+
 /* Each key is a word of its own in that section. */
 static void test_json(struct report *report)
 {
@@ -162,6 +219,7 @@ static void test_json(struct report *report)
 		missing += !word && printf("# not in cmirrorctl(8): %s\n", key);
 	}
 	OK(keys > 100 && !missing, "all %u keys are in the manual", keys);
+	test_json_is_stable();
 	free(page);
 }
 
