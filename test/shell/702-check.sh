@@ -30,6 +30,10 @@ ctl_says 1 0 '3 legs of 48 MiB compared: 0 of 768 regions differ' check vg/data
 # Writers of 4 blocks each: all in region 0, which is never at rest.
 writers_start /dev/vg/data 45 4 400
 ctl_says 2 0 ' 0 of 768 regions differ' check vg/data
+! has % <<< "$ctl_said" || die "a bar in a pipe: $ctl_said"
+bar=$(ctl_screen 1 80 24 'cmirrorctl check --rate 16M vg/data' | tr '\r' '\n')
+[ "$(grep -oE ' [0-9]+%  .*/s, .* left' <<< "$bar" | sed 's,%.*,,' | uniq | wc -l)" -ge 3 ] ||
+	die "no bar that moves on a terminal: $bar"
 flip 0 1000000
 flip 1 20000001
 flip 2 50331647
