@@ -22,9 +22,11 @@ flip() {
 found() { # found LINE...: these, and no other regions
 	[ "$(grep '^region' <<< "$ctl_said")" = "$(printf '%s\n' "$@")" ] || die "found: $ctl_said"
 }
+resyncs() { ctl_get 2 '[$all.events[] | select(.kind == "resync-started")] | length'; }
 
 mirror data 48M -m2 -R 64k
 wait_sync vg/data
+at_first=$(resyncs)	# 0 if the first one was over before node 2 had joined
 ctl_says 1 0 '3 legs of 48 MiB compared: 0 of 768 regions differ' check vg/data
 
 # Writers of 4 blocks each: all in region 0, which is never at rest.
@@ -75,7 +77,7 @@ ctl_says 2 3 'can mend 2 of them. Other legs are damaged too' check --repair vg/
 found 'region 15: cannot be read on data_mimage_2, and what can be read differs' \
 	'region 16: cannot be read on data_mimage_0'
 flip 0 1000000
-[ "$(ctl_events 2 | grep -o resync-started | wc -l)" = 2 ] || die "copied: $(ctl_events 2)"
+[ "$(resyncs)" = $((at_first + 1)) ] || die "copied: $(ctl_events 2)"
 for leg in 0 2; do part_is 2 data_mimage_$leg "${table[$leg]}"; done
 
 # A leg is taken out under it.
