@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemons/cmirrord/runs.h"
+
 /* Static: a struct cml_status is some KiB. One thread. */
 static struct cml_status show;
 
@@ -321,23 +323,15 @@ static void show_log_stats(struct ctl_conn *conn, const struct mlog *mlog)
 }
 
 /* Runs of regions with the same three bits; whole bitmaps would be megabytes. */
-static void show_regions(struct ctl_conn *conn, const struct cml *cml, uint64_t count)
+static void show_regions(struct ctl_conn *conn, const struct cml *cml)
 {
-	uint64_t from, to;
-	unsigned int lines = 0;
-	bool oos, marked, claimed;
+	struct region_run run = {.to = 0};
 
-	for (from = 0; from < count && lines < 10000; from = to, lines++) {
-		oos = cml_region_is_oos(cml, from);
-		marked = cml_region_is_marked(cml, from);
-		claimed = cml_region_is_claimed(cml, from);
-		for (to = from + 1; to < count && cml_region_is_oos(cml, to) == oos &&
-		     cml_region_is_marked(cml, to) == marked &&
-		     cml_region_is_claimed(cml, to) == claimed; to++)
-			;
-		ctl_put(conn, "regions", "%llu-%llu %s%s%s", (unsigned long long)from,
-			(unsigned long long)to - 1, oos ? "out-of-sync" : "in-sync",
-			marked ? " marked" : "", claimed ? " claimed" : "");
+	for (unsigned int lines = 0; run.to < show.region_count && lines < 10000; lines++) {
+		run = runs_at(cml, &show, run.to);
+		ctl_put(conn, "regions", "%llu-%llu %s%s%s", (unsigned long long)run.from,
+			(unsigned long long)run.to - 1, run.is_oos ? "out-of-sync" : "in-sync",
+			run.is_marked ? " marked" : "", run.is_claimed ? " claimed" : "");
 	}
 }
 
@@ -361,7 +355,7 @@ void host_show_dump(struct host *host, struct ctl_conn *conn, const char *uuid)
 				ctl_put(conn, "luid", "%llx%s",
 					(unsigned long long)mlog->persist.head->luid[n],
 					mlog->persist.head->is_running[n] ? " running" : "");
-		show_regions(conn, mlog->cml, show.region_count);
+		show_regions(conn, mlog->cml);
 		for (n = 0; n < show.member_count; n++)
 			show_member(host, conn, mlog, &show.member[n]);
 	}

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A mirror of as many regions as there may be, whose slot has 517 pages: a cold write writes one of
 # them, a crash costs what was marked, and cmirrord allocates 3 bits a region and 16 MiB at most.
+# A dump does not keep it from its requests for long.
 # long
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 regions=$((1 << 24)) region_sect=8 page_regions=32512
@@ -20,6 +21,14 @@ full_kib=$(daemon_kib) bound_kib=$((regions * 3 / 8 / 1024 + 16 * 1024))
 say "cmirrord: $empty_kib KiB without a mirror, $full_kib KiB with it; at most $bound_kib"
 say "program and libraries: $(daemon_code_kib) KiB more"
 [ "$full_kib" -le $bound_kib ] || die "too much memory"
+
+ticks() { awk '{ print $14 + $15 }' "/proc/$daemon_pid/stat"; }
+before=$(ticks)
+for _ in 1 2 3 4 5; do cmirrorctl dump > $T/dump; done
+dump_ms=$((($(ticks) - before) * 1000 / $(getconf CLK_TCK) / 5))
+say "a dump takes cmirrord $dump_ms ms"
+grep -qx "regions=0-$((regions - 1)) in-sync" $T/dump || die "$(grep ^regions= $T/dump)"
+[ $dump_ms -le $((200 * RIG_EMULATED)) ] || die "writes wait for it"
 
 before=$(daemon_stat slot_writes)
 for region in $written; do
