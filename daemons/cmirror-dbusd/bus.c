@@ -9,6 +9,7 @@
 
 #define ADDRESS		"unix:path=/run/dbus/system_bus_socket"
 #define RETRY_MS	1000u
+#define SHUN_LOOK_MS	200u
 #define ROUND_MAX	32u		/* messages, until timers and the reader have a turn */
 #define IDLE_BYTES	(64l << 10)
 #define UNREAD_BYTES	(1l << 20)	/* more are left with the bus */
@@ -18,6 +19,24 @@
 static void work_soon(struct bus *bus)
 {
 	loop_timer_set(bus->loop, &bus->work, 0);
+}
+
+static const char *address(void)
+{
+	const char *other = getenv("DBUS_SYSTEM_BUS_ADDRESS");
+
+	return other && *other ? other : ADDRESS;
+}
+
+static void unread_look(struct bus *bus)
+{
+	shun_look(&bus->shun, bus->fd, loop_now_ms(bus->loop));
+}
+
+static void jammed(struct bus *bus, const char *why)
+{
+	cm_err_set(&bus->trouble, "the system bus does not read what we send%s", why);
+	bus->is_name_left = bus->is_owner;
 }
 
 bool bus_is_idle(const struct bus *bus)
@@ -30,10 +49,12 @@ uint32_t bus_send(struct bus *bus, DBusMessage *msg)
 	dbus_uint32_t serial = 0;
 
 	if (bus->conn && !bus->trouble.text[0]) {
+		unread_look(bus);
 		if (dbus_connection_get_outgoing_size(bus->conn) < BUS_JAMMED_BYTES)
 			must(dbus_connection_send(bus->conn, msg, &serial));
 		else
-			cm_err_set(&bus->trouble, "the system bus does not read what we send");
+			jammed(bus, "");
+		unread_look(bus);
 		work_soon(bus);
 	}
 	dbus_message_unref(msg);
@@ -75,10 +96,12 @@ static void on_fd(void *ctx, int fd, uint32_t events)
 	struct bus *bus = ctx;
 
 	(void)fd;
+	unread_look(bus);
 	if ((events & EPOLLIN) && is_enabled(bus->watch[0]))
 		must(dbus_watch_handle(bus->watch[0], DBUS_WATCH_READABLE));
 	if ((events & EPOLLOUT) && is_enabled(bus->watch[1]))
 		must(dbus_watch_handle(bus->watch[1], DBUS_WATCH_WRITABLE));
+	unread_look(bus);
 	if (events & (EPOLLHUP | EPOLLERR))
 		cm_err_set(&bus->trouble, "the system bus has closed the connection");
 	work_soon(bus);
@@ -88,7 +111,8 @@ static void on_fd(void *ctx, int fd, uint32_t events)
 
 static void name_ask(struct bus *bus)
 {
-	dbus_uint32_t flags = DBUS_NAME_FLAG_DO_NOT_QUEUE;
+	dbus_uint32_t flags = DBUS_NAME_FLAG_DO_NOT_QUEUE | DBUS_NAME_FLAG_ALLOW_REPLACEMENT |
+			      (bus->is_name_left ? DBUS_NAME_FLAG_REPLACE_EXISTING : 0);
 	DBusMessageIter iter;
 	DBusMessage *msg;
 
@@ -115,6 +139,7 @@ static void name_answered(struct bus *bus, DBusMessage *msg)
 		bus->refused_count++;
 	} else {
 		bus->is_owner = true;
+		bus->is_name_left = false;
 		bus->refused_count = 0;
 		if (bus->was_owner)
 			lg_info("on the system bus again");
@@ -132,7 +157,10 @@ static DBusHandlerResult on_message(DBusConnection *conn, DBusMessage *msg, void
 	(void)conn;
 	if (!dbus_message_get_sender(msg))	/* of libdbus itself */
 		return DBUS_HANDLER_RESULT_HANDLED;
-	if (type == DBUS_MESSAGE_TYPE_METHOD_CALL)
+	if (dbus_message_is_signal(msg, DBUS_INTERFACE_DBUS, "NameLost") &&
+	    dbus_message_has_sender(msg, DBUS_SERVICE_DBUS))
+		cm_err_set(&bus->trouble, "another cmirror-dbusd has taken the name " IFACE_NAME);
+	else if (type == DBUS_MESSAGE_TYPE_METHOD_CALL)
 		bus->callbacks->call(bus->ctx, msg);
 	else if (type != DBUS_MESSAGE_TYPE_METHOD_RETURN && type != DBUS_MESSAGE_TYPE_ERROR)
 		return DBUS_HANDLER_RESULT_HANDLED;
@@ -149,10 +177,9 @@ static DBusHandlerResult on_message(DBusConnection *conn, DBusMessage *msg, void
 /* Not dbus_bus_get_private(): that waits for the bus to answer. */
 static void join(struct bus *bus)
 {
-	const char *address = getenv("DBUS_SYSTEM_BUS_ADDRESS");
 	DBusError error = DBUS_ERROR_INIT;
 
-	bus->conn = dbus_connection_open_private(address && *address ? address : ADDRESS, &error);
+	bus->conn = dbus_connection_open_private(address(), &error);
 	if (!bus->conn) {
 		cm_err_set(&bus->trouble, "no system bus: %s", error.message);
 		dbus_error_free(&error);
@@ -173,6 +200,7 @@ static void leave(struct bus *bus)
 {
 	if (!bus->conn)
 		return;
+	shun_forget(&bus->shun);
 	loop_fd_del(bus->loop, bus->fd);
 	dbus_connection_close(bus->conn);
 	dbus_connection_unref(bus->conn);
@@ -211,7 +239,10 @@ static void work(void *ctx, uint64_t now_ms)
 	bus->callbacks->turn(bus->ctx);
 	for (i = 0; i < ROUND_MAX && may_dispatch(bus); i++)
 		must(dbus_connection_dispatch(bus->conn) != DBUS_DISPATCH_NEED_MEMORY);
-	loop_timer_set(bus->loop, &bus->work, may_dispatch(bus) ? now_ms + 1 : LOOP_NEVER);
+	if (!bus->trouble.text[0] && shun_is_proven(&bus->shun, bus->fd, address(), now_ms))
+		jammed(bus, ", for one of its clients does not");
+	loop_timer_set(bus->loop, &bus->work, may_dispatch(bus) ? now_ms + 1 :
+		       bus->shun.unread_bytes ? now_ms + SHUN_LOOK_MS : LOOP_NEVER);
 	if (!bus->trouble.text[0] &&
 	    (!dbus_connection_get_is_connected(bus->conn) ||
 	     loop_fd_mod(bus->loop, bus->fd, (is_enabled(bus->watch[0]) ? EPOLLIN : 0) |

@@ -4,13 +4,14 @@
  *
  * It never waits for an answer, and what it holds is bounded whatever the bus does: calls are left
  * unread while BUS_CALLS_WAIT_BYTES are not sent, and at BUS_JAMMED_BYTES the connection is given
- * up, so that subscribers learn that they have missed something. A bus that was lost is tried again
- * every second.
+ * up, so that subscribers learn that they have missed something. Likewise when the bus serves all
+ * but us (shun.h). A bus that was lost is tried again every second.
  */
 #ifndef CM_DBUSD_BUS_H
 #define CM_DBUSD_BUS_H
 
 #include "daemons/cmirror-dbusd/msg.h"
+#include "daemons/cmirror-dbusd/shun.h"
 #include "lib/daemon/loop.h"
 
 #define BUS_CALLS_WAIT_BYTES	(2l << 20)
@@ -33,6 +34,8 @@ struct bus {
 	int fd;
 	DBusWatch *watch[2];		/* for reading and writing, as libdbus has them */
 	struct loop_timer work;
+	struct shun shun;
+	bool is_name_left;		/* with a connection whose end the bus may not have seen */
 	uint32_t name_serial;		/* of our RequestName */
 	bool is_owner, was_owner;
 	unsigned int refused_count;	/* of the name, in a row */

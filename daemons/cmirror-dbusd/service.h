@@ -18,7 +18,7 @@
 
 #define SERVICE_FRESH_MS	10000u	/* an older report is not shown */
 /* Actions that are under way; likewise calls of GetManagedObjects. A user has 256 connections to
- * the system bus at most, so one alone cannot keep the others out. */
+ * the system bus at most at a time; the calls of those that have gone still count. */
 #define SERVICE_WAIT_PER_CALLER	8u
 #define SERVICE_WAIT_MAX	4096u
 

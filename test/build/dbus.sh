@@ -15,7 +15,7 @@ chmod 755 "$dest"
 
 ok 'installs' make -s -C "$CM_TOP_BUILDDIR/daemons/cmirror-dbusd" install DESTDIR="$dest"
 ok 'the client compiles' "$CM_TOP_SRCDIR/test/dbus/build-client" "$dest/client"
-[ $# != 0 ] || set -- read signals actions life hostile
+[ $# != 0 ] || set -- read signals actions life hostile hoard
 for part; do
 	unshare --mount --pid --mount-proc --kill-child \
 		bash "$CM_TOP_SRCDIR/test/dbus/part-$part.sh" "$dest" > "$dest/$part.tap" 2>&1 &

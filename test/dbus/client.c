@@ -3,6 +3,7 @@
  * client tree                     "PATH Property=value" of all objects; PATH without the root
  * client listen                   the same after "= ", then signals as the script replay reads them
  * client deaf                     subscribes, calls, and never reads; says what its socket holds
+ * client hoard                    calls for ever, and never reads
  * client flood SECONDS            calls as fast as it can; prints how many were answered
  * client wrong MIRROR SEED COUNT  calls by chance, each of which must be answered
  * client many MIRROR METHOD N     so many at once; prints "sent", then "ok" or the error of each
@@ -235,6 +236,8 @@ int main(int argc, char **argv)
 		listen_for_ever();
 	else if (!strcmp(verb, "deaf"))
 		be_deaf();
+	else if (!strcmp(verb, "hoard"))
+		rude_hoard();
 	else if (!strcmp(verb, "flood") && argc == 3)
 		rude_flood(number(argv[2]));
 	else if (!strcmp(verb, "wrong") && argc == 5)

@@ -21,6 +21,7 @@ DBusMessage *reply_next(void);
 
 /* client_rude.c */
 void rude_flood(int seconds);
+_Noreturn void rude_hoard(void);
 void rude_wrong(const char *mirror, unsigned int seed, int count);
 void rude_many(const char *mirror, const char *method, int count);
 void rude_forge(const char *mirror);

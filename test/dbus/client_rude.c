@@ -30,6 +30,12 @@ void rude_flood(int seconds)
 	printf("%lu\n", count);
 }
 
+void rude_hoard(void)
+{
+	for (;; (void)poll(NULL, 0, 10))
+		(void)post(objects_call());	/* writes what it can, and reads nothing */
+}
+
 /* Characters of two bytes, so that a cut leaves half a one. */
 static const char *long_text(size_t len)
 {

@@ -42,7 +42,7 @@ report 's/coordinator=1/coordinator=2/' "$more"
 ok 'beside two that flood and one that never reads it is up to date' \
 	within 20 shows "$data Coordinator=2"
 ok 'a small call does not wait behind theirs' \
-	busctl --timeout=2 get-property $NAME $mirror $NAME.Mirror Name
+	busctl --timeout=2 call $NAME $mirror org.freedesktop.DBus.Properties Get ss "" Name
 is 'and root is served' "$(call 0 $mirror .Mirror.PauseResync '{}')" '()'
 pkill -KILL -x client	# this namespace has only ours
 is 'they are killed; it has kept its connection' "$(owner)" "$first"
