@@ -63,8 +63,6 @@ for n in $all; do
 		[ "$count" = $round ] || die "node $n: $count times $signal"
 	done
 done
-writers_stop /dev/vg/data
-dead='' fencing_ms=0
-stalls_check
+writers_good /dev/vg/data
 dbus_down
 for n in $all; do bg_wait "deaf$n" > /dev/null || :; done
