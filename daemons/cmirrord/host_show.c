@@ -138,7 +138,6 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	if (asks_kernel)
 		marks += host_kmod_stats(mlog->host, mlog, &module);
 	put_u64(conn, "marks", marks);
-	put_u64(conn, "dirty", show.dirty_count);
 	put_u64(conn, "instances", mlog->inst_count);
 	put_u64(conn, "requests", show.stats.requests);
 	put_u64(conn, "log_writes", show.stats.slot_writes + module.slot_writes +

@@ -369,7 +369,6 @@ void cml_status(const struct cml *log, struct cml_status *status)
 	}
 	status->unproven_count = cml_unproven_count(log);
 	status->mark_count = log->mark_count;
-	status->dirty_count = bits_weight(&log->dirty);
 	status->gen = log->gen;
 	status->epoch = log->epoch;
 	status->log_failed = log->log_failed || cml_has_failed_log(log);

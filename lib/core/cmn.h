@@ -327,7 +327,7 @@ struct cml_status {
 	uint32_t claim_count, own_claim_count; /* under way; of these granted to this node */
 	struct cml_claimed claim[2 * CMN_NODES_MAX];
 	uint32_t unproven_count; /* dead or daemonless nodes whose slot is not merged yet */
-	uint64_t mark_count, dirty_count; /* bits in the own slot; of these truly dirty */
+	uint64_t mark_count;		/* bits in the own slot */
 	uint32_t gen;
 	uint64_t epoch;
 	bool log_failed; /* the device, or a table of this node that was told so */
@@ -343,6 +343,7 @@ struct cml_status {
 	bool is_suspect_sent;	/* a CMN_EV_SUSPECT has not been delivered yet */
 	struct cml_stats stats;
 };
+/* Its cost does not grow with the regions: it is asked every second, between requests. */
 void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
 
