@@ -84,7 +84,7 @@ echo "cmirror-dbus works as it is installed"
 apt_on 3 install "$(deb cmirror-dbus)"
 on_bus() {
 	on 3 busctl call org.cmirror.ClusterMirror1 /org/cmirror/ClusterMirror1 \
-		org.freedesktop.DBus.ObjectManager GetManagedObjects | has -F '"data"'
+		org.freedesktop.DBus.ObjectManager GetManagedObjects | has -F '"vg/data"'
 }
 units_active 3 cmirror-dbusd
 wait_for 30 "the mirror on the bus" on_bus
