@@ -92,15 +92,17 @@ vg_up
 ctl_wait 2 '$all.nodes[2].state' up
 
 # watch says that cmirrord is dead, and goes on; q and a signal leave the terminal as it was.
-bg 2 watch cmirrorctl watch --count 12
-sleep 2
+watch_says() { sed -n "$1,\$p" "$RIG_DIR/log/bg-watch" | has "$2"; } # watch_says FROM TEXT
+bg 2 watch cmirrorctl watch
+wait_for 20 "the first picture of watch" watch_says 1 'vg/data .*in-sync'
 daemon_kill 2
-sleep 2
+wait_for 20 "watch to miss cmirrord" watch_says 1 'cmirrord is not running'
 metric_is 2 up 0
 daemon_start 2
-bg_wait watch 60 > "$RIG_DIR/watch"
-sed -n '/cmirrord is not running/,$p' "$RIG_DIR/watch" | has 'vg/data .*in-sync' ||
-	die "watch: $(cat "$RIG_DIR/watch")"
+wait_for 60 "watch to go on" watch_says '/cmirrord is not running/' 'vg/data .*in-sync'
+on 2 pkill -x cmirrorctl
+bg_wait watch > /dev/null || :
+[ "$(on 2 cmirrorctl watch --count 2 | grep -c '^MIRROR')" = 2 ] || die "watch --count 2"
 for how in '(sleep 2; echo q) | script -qec "stty -g; cmirrorctl top; stty -g" /dev/null' \
 	'sleep 5 | script -qc "stty -g; timeout --foreground 2 cmirrorctl watch
 		stty -g" /dev/null'; do
