@@ -72,7 +72,9 @@ ctl_says 1 0 'paused' resync pause
 writers_wait
 
 # Nothing that was not copied is read from the second leg, however long the pause is.
+# Only a read is to fail, which is no event. Marks that are still to be cleared would flush the leg.
 ctl_wait 1 '.resync.claims | length' 0
+wait_for 60 "node 2 without marks" eval '[ "$(get_status 2 marks)" = 0 ]'
 throttle 100
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
@@ -83,7 +85,7 @@ part_is 2 data_mimage_0 "$table"
 ctl_says 2 0 'not limited' resync rate unlimited vg/data
 ctl_says 2 0 'not paused' resync resume vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
-[ "$(ctl_events 1)" = "node-lost2 node-lost3 resync-started leg-failed2 resync-finished" ] ||
+[ "$(ctl_events 1)" = "node-lost2 node-lost3 resync-started resync-finished" ] ||
 	die "events: $(ctl_events 1)"
 writers_check 3 /dev/vg/data
 check_legs vg/data
