@@ -81,6 +81,8 @@ part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
 fails on 2 dd if=/dev/vg/data of=/dev/null bs=1M skip=207 count=1 iflag=direct status=none
 ctl_must 2 '[.health, .legs[].health] | join(" ")' 'leg-failed read-failed ok'
 part_is 2 data_mimage_0 "$table"
+# clvmd gives it a new table now, and while it is suspended for that cmirrorctl is refused.
+ctl_wait 2 '[.health, .legs[].health] | join(" ")' 'paused ok ok' 90
 
 ctl_says 2 0 'not limited' resync rate unlimited vg/data
 ctl_says 2 0 'not paused' resync resume vg/data
