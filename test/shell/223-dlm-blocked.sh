@@ -12,7 +12,7 @@ ct_settle 1 2 3
 fence_mode hold
 crash 3
 ct_settle 1 2
-wait_for 20 'recovery of the DLM' on 1 'dlm_tool ls | grep -q kern_stop'
+wait_for 20 'recovery of the DLM' on 1 'timeout 5 dlm_tool ls | grep -q kern_stop'
 ct 1 prove 3
 ct 1 own y
 sleep 1
@@ -44,7 +44,7 @@ ct 1 own y
 ct_wait 1 10 'owned y ok'
 fence_mode hold
 crash 3
-wait_for 20 'recovery of the DLM' on 1 'dlm_tool ls | grep -q kern_stop'
+wait_for 20 'recovery of the DLM' on 1 'timeout 5 dlm_tool ls | grep -q kern_stop'
 ct 1 own z
 sleep 2
 ct_kill 1

@@ -133,8 +133,11 @@ else
 	answers
 fi
 
+# A fence agent inherits the connection of a dlm_tool that is being answered when dlm_controld 4.2
+# forks it, and that dlm_tool waits until the agent ends.
+dlm_waits() { on 1 timeout 5 dlm_tool ls | has -E 'wait (fencing|quorum)'; }
+
 # Node 3 has marks all over the mirror: their copy takes long enough to be seen.
-dlm_waits() { on 1 dlm_tool ls | has -E 'wait (fencing|quorum)'; }
 throttle 1
 fence_mode hold
 bg 3 marks verify write --dev /dev/vg/data --area 0:40960 --seconds 100 --rate 1000 --blind
