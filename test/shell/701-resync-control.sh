@@ -55,7 +55,7 @@ ctl_must 2 '.resync | .left_seconds == (.left_bytes / .bytes_per_second | ceil)'
 # Nodes 1 and 2 write the first 16 MiB, 8 each; the copies are slow enough to be seen.
 writers_start /dev/vg/data 40 2048 5 "1 2"
 throttle 1
-ctl_says 3 0 'limited to 6 MiB/s' resync rate 6M
+ctl_says 3 0 'limited to 3 MiB/s' resync rate 3M
 sleep 4
 ctl_says 3 0 '^Aa n1.* dirty$' map
 has -E '^ +0 [#.+]*a[#a.+]*b[#b.+]*$' <<< "$ctl_said" || die "not dirty by node: $ctl_said"
@@ -74,6 +74,7 @@ writers_wait
 # Nothing that was not copied is read from the second leg, however long the pause is.
 # Only a read is to fail, which is no event. Marks that are still to be cleared would flush the leg.
 ctl_wait 1 '.resync.claims | length' 0
+[ "$(left)" -gt $((8 * MiB)) ] || die "the pause came too late for this test: $(left)"
 wait_for 60 "node 2 without marks" eval '[ "$(get_status 2 marks)" = 0 ]'
 throttle 100
 table=$(part_table data_mimage_0)
