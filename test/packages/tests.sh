@@ -5,7 +5,7 @@
 . /mnt/src/test/packages/lib.sh
 
 ok 'installed' dpkg -i "$(deb cmirror)" "$(deb cmirror-tests)"
-umount /mnt/src
+ok 'the sources are gone' umount --lazy /mnt/src
 like 'it has tests' "$(cmirror-test -n)" '/201-create.sh$'
 is 'and all that they read' "$(cd /usr/share/cmirror &&
 	grep -rhoP '(\$RIG_SRC|/src)/\Ktest/[\w./-]*\w' test/shell | sort -u |
