@@ -101,8 +101,9 @@ metric_is 2 up 0
 daemon_start 2
 wait_for 60 "watch to go on" watch_says '/cmirrord is not running/' 'vg/data .*in-sync'
 on 2 pkill -x cmirrorctl
-bg_wait watch > /dev/null || :
-[ "$(on 2 cmirrorctl watch --count 2 | grep -c '^MIRROR')" = 2 ] || die "watch --count 2"
+bg_wait watch > /dev/null || [ $? = 143 ] || die "watch has not ended by the signal"
+ctl_says 2 0 ^MIRROR watch --count 2
+[ "$(grep -c ^MIRROR <<< "$ctl_said")" = 2 ] || die "not two pictures: $ctl_said"
 for how in '(sleep 2; echo q) | script -qec "stty -g; cmirrorctl top; stty -g" /dev/null' \
 	'sleep 5 | script -qc "stty -g; timeout --foreground 2 cmirrorctl watch
 		stty -g" /dev/null'; do
