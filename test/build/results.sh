@@ -181,8 +181,9 @@ cat > one/test/shell/301-few.sh << 'E2'
 E2
 cat > one/test/shell/lib/few.sh << 'E2'
 "$RIG_SRC/test/dbus/build" "$RIG_SRC/README" "$RIG_SRC"/man/*.[0-9]
+files write /mnt 1
 E2
-touch one/test/shell/{302-none.sh,run} one/test/kmod/{test_a,kt}.c one/test/dbus/client.c
+touch one/test/shell/{302-none.sh,run,files.c} one/test/kmod/{test_a,kt}.c one/test/dbus/client.c
 touch one/{README,doc/read.md,man/a.8,debian/rules}
 commit one
 out=$(ran one)
@@ -205,6 +206,8 @@ change test/shell/lib/few.sh
 is 'what a script sources is its own' "$(rig four)" '301-few 309-demo '
 change test/kmod/test_a.c
 is 'and a program of the module that it names' "$(rig four)" '301-few 309-demo '
+change test/shell/files.c
+is 'and the writer of files, if it calls that' "$(rig four)" '301-few 309-demo '
 change test/kmod/kt.c
 is 'what such programs share is of all' "$(rig four)" '301-few 302-none 309-demo '
 change test/shell/run
