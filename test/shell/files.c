@@ -16,6 +16,7 @@
  * Exit status: 0; 1 a wrong content or an error, told on stderr; 2 usage.
  */
 #include <err.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -30,6 +31,8 @@
 #define FILES 32u
 #define WORDS_MAX (1u << 14)
 #define PAUSE_MS 50
+#define RENAME_TRIES 3u
+#define RENAME_WAIT_MIN_MS 800	/* twice, 2 locks, 2 * GL_GLOCK_MIN_HOLD at HZ 100 */
 
 struct record {
 	uint64_t seed;
@@ -80,6 +83,34 @@ static void put(const char *name, int flags, const void *bytes, size_t count)
 		err(1, "writing %s", name);
 }
 
+static int64_t now_ms(void)
+{
+	struct timespec t;
+
+	clock_gettime(CLOCK_MONOTONIC, &t);
+	return t.tv_sec * 1000 + t.tv_nsec / 1000000;
+}
+
+/*
+ * GFS2 waits for the locks of a rename only so long, and then says ESTALE for "try again"; the
+ * kernel does so once (fs/gfs2/glock.c, gfs2_glock_async_wait(); fs/namei.c, do_renameat2()). So it
+ * goes on any disk that is slow for another node. A directory block read from a stale leg gives
+ * ESTALE too, but without a wait, and again and again: that stays an error.
+ */
+static void rename_patiently(const char *from, const char *to)
+{
+	for (unsigned int tries = 1;; tries++) {
+		int64_t ms = now_ms();
+
+		if (!rename(from, to))
+			return;
+		ms = now_ms() - ms;
+		if (errno != ESTALE || ms < RENAME_WAIT_MIN_MS || tries == RENAME_TRIES)
+			err(1, "renaming %s, try %u, %" PRId64 " ms", from, tries, ms);
+		printf("# renaming %s: stale after %" PRId64 " ms\n", from, ms);
+	}
+}
+
 static void step_make(int dir, uint64_t step)
 {
 	struct record record = { seed, step };
@@ -87,17 +118,10 @@ static void step_make(int dir, uint64_t step)
 
 	snprintf(draft, sizeof(draft), "%" PRIu64 ".new", seed);
 	put(draft, O_TRUNC, content, content_make(step));
-	if (rename(draft, name_of(step)) || fsync(dir))
-		err(1, "renaming %s", draft);
+	rename_patiently(draft, name_of(step));
+	if (fsync(dir))
+		err(1, "flushing the directory");
 	put("all", O_APPEND, &record, sizeof(record));
-}
-
-static int64_t now_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
 static void end_soon(int signal_nr)
