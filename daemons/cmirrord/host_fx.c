@@ -149,7 +149,10 @@ static void do_kill_node(struct host *host, const struct cmn_effect *fx)
 
 	lg_err("%s: having it fenced: %s", clu_node_name(host->clu, fx->nodeid), fx->text);
 	r = clu_kill_node(host->clu, fx->nodeid, fx->text);
-	if (r)
+	if (r == -ENOENT)
+		lg_err("%s has left the cluster and is not fenced yet: see dlm_tool status",
+		       clu_node_name(host->clu, fx->nodeid));
+	else if (r)
 		lg_err("%s cannot be fenced from here: %s; reset it by hand",
 		       clu_node_name(host->clu, fx->nodeid), cm_strerror(r));
 }

@@ -190,7 +190,7 @@ int clu_prove_dead(struct clu *clu, uint32_t nodeid) CM_MUST_CHECK;
 void clu_proof_release(struct clu *clu, uint32_t nodeid);
 
 /* Have the cluster throw a node out (it is fenced then). @reason: one line for its log.
- * 0, -ENOTSUP, CM_E_CLU_LOST. */
+ * 0, -ENOENT (corosync: it is no member), -ENOTSUP, CM_E_CLU_LOST. */
 int clu_kill_node(struct clu *clu, uint32_t nodeid, const char *reason) CM_MUST_CHECK;
 
 /* Name of a node for messages to people: corosync's nodelist name, else "node <id>". Valid until

@@ -4,6 +4,7 @@
  */
 #include "lib/cluster/clu_corosync.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -88,8 +89,11 @@ void coro_cfg_dispatch(struct coro *coro)
 
 int coro_cfg_kill(struct coro *coro, uint32_t nodeid, const char *reason)
 {
-	return corosync_cfg_kill_node(coro->cfg_handle, nodeid, reason) == CS_OK ? 0 :
-		CM_E_CLU_LOST;
+	cs_error_t r = corosync_cfg_kill_node(coro->cfg_handle, nodeid, reason);
+
+	if (r == CS_ERR_NOT_EXIST)	/* not "joined" (corosync's exec/cfg.c) */
+		return -ENOENT;
+	return r == CS_OK ? 0 : CM_E_CLU_LOST;
 }
 
 /* nodelist.node.N.{nodeid,name}; names are for people, a node without one is no error. */

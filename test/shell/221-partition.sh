@@ -31,3 +31,6 @@ ct_check_cuts
 ct 1 kill 3
 ct_settle 1 2
 ct_wait 3 10 ' lost '
+# who is out cannot be thrown out, and that is not a lost connection
+ct 1 kill 3
+ct_wait 1 10 'kill: ENOENT'
