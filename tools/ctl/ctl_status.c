@@ -42,8 +42,9 @@ static void head_print(const struct screen *screen, const struct report *report)
 			    report->protocol);
 	if (report->orphan_count)
 		screen_note(screen, 0, INK_BAD,
-			    "WARNING: %u mirrors of a former cmirrord have not come back yet",
-			    report->orphan_count);
+			    "WARNING: %u %s of a former cmirrord %s not come back yet",
+			    report->orphan_count, report->orphan_count == 1 ? "mirror" : "mirrors",
+			    report->orphan_count == 1 ? "has" : "have");
 }
 
 /* ---- below a mirror ---- */
