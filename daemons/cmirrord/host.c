@@ -71,6 +71,7 @@ int host_create(const struct host_config *config, struct host **out, struct cm_e
 	host->core_timer = (struct loop_timer){core_timer, host, LOOP_NEVER, false};
 	host->clu_timer = (struct loop_timer){.fn = cluster_timer, .ctx = host};
 	host->orphan_timer = (struct loop_timer){.fn = orphan_tick, .ctx = host};
+	host->doubts.timer = (struct loop_timer){phantom_tick, host, LOOP_NEVER, false};
 	(void)snprintf(host->run_dir, sizeof(host->run_dir), "%s", config->run_dir);
 	mlog_types_init(host);
 
@@ -139,6 +140,7 @@ void host_destroy(struct host *host)
 	loop_timer_del(host->loop, &host->core_timer);
 	loop_timer_del(host->loop, &host->clu_timer);
 	loop_timer_del(host->loop, &host->orphan_timer);
+	loop_timer_del(host->loop, &host->doubts.timer);
 	free(host);
 }
 

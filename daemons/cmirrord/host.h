@@ -12,6 +12,7 @@
  *	mlog.c		the log types clustered-disk and clustered-core: CTR to DTR
  *	rest.c		a log stays at rest while its mirror is changed
  *	retire.c	suspended tables that nobody may need any more
+ *	phantom.c	instances that no table has
  *	orphan.c	instances that a former process of this boot left running
  *	preflight.c	would an activation be served?
  *
@@ -47,6 +48,7 @@
 #define HOST_LATE_MAX		2048u
 #define HOST_OWN_NAME_BYTES	24u
 #define HOST_KMOD_FOUND		REGISTRY_INSTS_MAX
+#define HOST_DOUBTS_MAX		CML_LOGS_MAX
 #define HOST_STICKY_MS		5000u	/* of the module's marks */
 
 struct host;
@@ -75,6 +77,21 @@ struct late {
 	uint32_t nodeid;
 	uint64_t id;
 	int result;
+};
+
+/* An instance of the stock client that may have no table, and its CTR (phantom.c). */
+struct doubt {
+	uint64_t luid;
+	char uuid[KABI_UUID_BYTES];
+	char args[KABI_ARGS_MAX + 1];
+	uint64_t due_ms;		/* when it has been silent for too long */
+	bool is_phantom;		/* it has, and was dropped */
+};
+
+struct doubts {
+	struct doubt doubt[HOST_DOUBTS_MAX];
+	uint32_t count;
+	struct loop_timer timer;	/* the next due_ms, or sooner */
 };
 
 struct orphan;
@@ -121,6 +138,7 @@ struct host {
 	struct late late[HOST_LATE_MAX];
 	uint32_t late_first, late_count;
 
+	struct doubts doubts;
 	struct orphan *orphan;		/* list */
 	uint32_t orphan_left;		/* running instances that have not come back */
 	char run_dir[128];
@@ -174,6 +192,10 @@ void host_self_fence(struct host *host, const char *why);
 void host_kernel_ready(void *ctx, int fd, uint32_t events);
 void host_request(struct host *host, const struct kabi_req *req);
 void host_reply(struct host *host, const struct kabi_req *req, int error);
+/* What the first CTR of an instance of the stock client does, and its DTR; between steps, and with
+ * no reply. Returns 0, or negative errno and has said why. */
+int host_inst_make(struct host *host, const struct kabi_req *ctr);
+void host_inst_drop(struct host *host, struct reg_inst *inst);
 
 /* ---- host_kmod.c ---- */
 /* Bind to the module, if it is there and wanted. Also later: it may have been loaded since.
@@ -260,6 +282,13 @@ bool retire_is_of(const struct reg_inst *inst);
 void retire_add(struct host *host, const char *uuid, uint64_t luid);
 /* Its table is resumed after all: it is forgotten, so that its kernel tells all anew. */
 void retire_undo(struct host *host, struct reg_inst *inst);
+
+/* ---- phantom.c; of the stock client only ---- */
+/* An instance was made by @ctr. With HOST_DOUBTS_MAX others in doubt it is believed. */
+void phantom_doubt(struct host *host, const struct kabi_req *ctr);
+/* Sees each request before its instance is looked for, which it may make again. */
+void phantom_request(struct host *host, const struct kabi_req *req);
+void phantom_tick(void *ctx, uint64_t now_ms);
 
 /* ---- orphan.c ---- */
 /* What a former process of this boot left running, and its locks that nobody needs any more. After

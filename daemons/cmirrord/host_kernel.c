@@ -13,9 +13,7 @@
 
 #include "lib/daemon/lg.h"
 
-static void ctr_handle(struct host *host, const struct kabi_req *req);
 static void ctr_again(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
-static void inst_drop(struct host *host, struct reg_inst *inst);
 static void region_size_reply(struct host *host, struct reg_inst *inst, const struct kabi_req *req);
 static int unknown_error(const struct kabi_req *req);
 static bool is_served(uint32_t type);
@@ -42,12 +40,13 @@ void host_request(struct host *host, const struct kabi_req *req)
 		host_reply(host, req, -ENOSYS);
 		return;
 	}
+	phantom_request(host, req);
 	inst = registry_find(host->registry, req->uuid, req->luid);
 	if (req->type == KABI_CTR) {
 		if (inst)
 			ctr_again(host, inst, req);
 		else
-			ctr_handle(host, req);
+			host_reply(host, req, host_inst_make(host, req));
 	} else if (!inst) {
 		if (req->type == KABI_DTR)
 			orphan_dtr(host, req->uuid, req->luid);
@@ -55,7 +54,7 @@ void host_request(struct host *host, const struct kabi_req *req)
 			orphan_suspended(host, req->uuid, req->luid);
 		host_reply(host, req, unknown_error(req));
 	} else if (req->type == KABI_DTR) {
-		inst_drop(host, inst);
+		host_inst_drop(host, inst);
 		host_reply(host, req, 0);
 	} else if (req->type == KABI_GET_REGION_SIZE) {
 		region_size_reply(host, inst, req);
@@ -113,7 +112,7 @@ static int unknown_error(const struct kabi_req *req)
  * kernel's own log, for this node alone. As it is, the device is ours alone (store.h), and such a
  * table is refused.
  */
-static void ctr_handle(struct host *host, const struct kabi_req *req)
+int host_inst_make(struct host *host, const struct kabi_req *ctr)
 {
 	struct cm_errmsg err = {.text = ""};
 	const struct log_type *type;
@@ -122,7 +121,7 @@ static void ctr_handle(struct host *host, const struct kabi_req *req)
 	char word[32];
 	int r;
 
-	r = kabi_ctr_type_word(req->args, word, &err);
+	r = kabi_ctr_type_word(ctr->args, word, &err);
 	if (r)
 		goto out;
 	type = registry_type_find(host->registry, word, &err);
@@ -130,16 +129,16 @@ static void ctr_handle(struct host *host, const struct kabi_req *req)
 		r = -EINVAL;
 		goto out;
 	}
-	r = type->ctr(type->ctx, req, &log, &err);
+	r = type->ctr(type->ctx, ctr, &log, &err);
 	if (r)
 		goto out;
-	r = registry_add(host->registry, req->uuid, req->luid, type, log, &inst);
+	r = registry_add(host->registry, ctr->uuid, ctr->luid, type, log, &inst);
 	CM_ASSERT(!r); /* the logs and luids of all types together fit: REGISTRY_INSTS_MAX */
-	host_reply(host, req, 0);
-	return;
+	phantom_doubt(host, ctr);
+	return 0;
 out:
-	lg_line(LG_ERR, req->uuid, "table refused: %s", err.text);
-	host_reply(host, req, r);
+	lg_line(LG_ERR, ctr->uuid, "table refused: %s", err.text);
+	return r;
 }
 
 /*
@@ -152,8 +151,8 @@ out:
 static void ctr_again(struct host *host, struct reg_inst *inst, const struct kabi_req *req)
 {
 	if (!req->is_replay && inst->state == REG_LOADED && !host_kmod_knows(host, req->luid)) {
-		inst_drop(host, inst);
-		ctr_handle(host, req);
+		host_inst_drop(host, inst);
+		host_reply(host, req, host_inst_make(host, req));
 		return;
 	}
 	if (req->is_replay && inst->type->ctr_again)
@@ -161,7 +160,7 @@ static void ctr_again(struct host *host, struct reg_inst *inst, const struct kab
 	host_reply(host, req, 0);
 }
 
-static void inst_drop(struct host *host, struct reg_inst *inst)
+void host_inst_drop(struct host *host, struct reg_inst *inst)
 {
 	inst->type->dtr(inst->type->ctx, inst);
 	registry_del(host->registry, inst);

@@ -37,7 +37,7 @@ one_cleanup() {
 	set +e
 	[ ! -e $throttle ] || resync_throttle 100
 	# Without its daemon a mirror answers nothing, neither status nor removal.
-	daemon_up || daemon_start || true
+	daemon_up && kill -CONT "$daemon_pid" || daemon_start || true
 	if [ $status != 0 ] && [ $status != 77 ]; then
 		timeout 5 dmsetup table
 		timeout 5 dmsetup status
