@@ -17,6 +17,12 @@ journals_have() { cat "$RIG_DIR"/log/syslog-* | grep -cE "$1" || :; }
 is_said() { [ "$(journals_have "$1")" != 0 ]; }
 journal_says() { wait_for 60 "a line in the journal" is_said "$1"; }
 repairs() { journals_have 'repair vg/data: done'; }
+has_repairs() { [ "$(repairs)" -ge "$1" ]; }
+# lvs shows a repair before clvmd has ended it and said so.
+check_repairs() { # check_repairs DISKS
+	wait_for 30 "the last word of repair $1" has_repairs "$1"
+	[ "$(repairs)" = "$1" ] || die "$(repairs) repairs of $1 lost disks"
+}
 is_linear() { [ "$(get_lv 1 vg/data segtype)" = linear ]; }
 has_no_log() { [ -z "$(get_lv 1 vg/data mirror_log)" ]; }
 
@@ -39,7 +45,7 @@ disk_dies data_mimage_0
 wait_for 60 "the repair" is_linear
 writers_end /dev/vg/data
 check_tables vg/data
-[ "$(repairs)" = 1 ] || die "$(repairs) repairs of one disk"
+check_repairs 1
 
 # The log: lvm has no disk for another one while one is missing.
 on 1 vgreduce --removemissing vg
@@ -53,7 +59,7 @@ journal_says 'is not repaired: .*n2: vg/data is not monitored'
 on 2 vgchange --monitor y vg
 wait_for 120 "the repair" has_no_log
 writers_end /dev/vg/data
-[ "$(repairs)" = 2 ] || die "$(repairs) repairs of two disks"
+check_repairs 2
 wait_sync vg/data
 check_legs vg/data
 check_tables vg/data
