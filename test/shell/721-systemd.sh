@@ -173,7 +173,8 @@ echo "removed from one node, purged from another"
 on_each "2 3" clvmd --deactivate-all
 apt_on 2 remove cmirror
 apt_on 3 purge cmirror cmirror-dbus
-on_each "2 3" '! ps -eo comm= | grep ^c[lm] && [ "$(readlink /sbin/lvcreate)" = lvm ] &&
+# Not the kernel's threads: the module's is called cmirror, and the rig has loaded that.
+on_each "2 3" '! ps -N --ppid 2 -o comm= | grep ^c[lm] && [ "$(readlink /sbin/lvcreate)" = lvm ] &&
 	[ -z "$(dpkg-divert --list cmirror)" ] && ! dlm_tool ls | grep -E "cmirror|clvmd"'
 for n in 2 3; do booted $n; done
 on 1 "dd if=/dev/zero of=$dev bs=4k count=1 oflag=direct status=none"
