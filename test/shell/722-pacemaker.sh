@@ -9,6 +9,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
+. "$RIG_SRC/test/shell/lib/gfs2.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 fs_dir=/srv/data
@@ -45,10 +46,12 @@ scene_dies_and_boots() {
 	# In its next boot Pacemaker is long up when clvmd comes.
 	on "$1" 'mkdir /etc/systemd/system/clvmd.service.d && cd $_ &&
 		printf "[Service]\nExecStartPre=/bin/sleep %d\n" $((45 * RIG_SLOW)) > late.conf'
+	gfs2_counts_rest
 	keep_root "$1"
 	crash_fenced "$1"
 	bg_wait "files${fs_writer[$1]}" > /dev/null || :
 	fs_goes_on "without node $1"
+	gfs2_replayed
 	wait_sync vg/data 300
 	[ "$(fs_merges "$1")" -gt 0 ] || die "nothing that node $1 had marked was copied"
 	boot "$1"

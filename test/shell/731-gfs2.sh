@@ -8,10 +8,15 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
+. "$RIG_SRC/test/shell/lib/gfs2.sh"
 
 fs_make() { on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 3 -J 8 -r 32 /dev/vg/data; }
-fs_mount() { on "$1" mount -t gfs2 -o noatime /dev/vg/data /mnt; }
-fs_grow() { on 1 gfs2_grow /mnt; }
+fs_mount() { on "$1" mount -t gfs2 -o noatime,statfs_quantum=$gfs2_quantum_s /dev/vg/data /mnt; }
+fs_grow() {
+	gfs2_replayed
+	on 1 gfs2_grow /mnt
+	gfs2_counts_add 1 2 3	# for df
+}
 fs_check() { on 1 fsck.gfs2 -n /dev/vg/data; }
 
 fs_story

@@ -6,6 +6,7 @@
 # rig: --systemd --packages --bare --disks 9 --size 640M --mem 900M --script-time 3000
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
+. "$RIG_SRC/test/shell/lib/gfs2.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 . "$RIG_SRC/test/shell/lib/guide.sh"

@@ -105,12 +105,16 @@ guide_is_back() { # guide_is_back NODE: mounted, and nobody has typed anything
 	fs_goes_on "with node $1 again"
 }
 
-scene_root_outlives_a_crash() { keep_root "$1"; }
+scene_root_outlives_a_crash() {
+	gfs2_counts_rest
+	keep_root "$1"
+}
 
 scene_is_fenced_and_boots() {
 	wait_for 60 "fencing of node $1" fence_killed "$1"
 	bg_wait "files${fs_writer[$1]}" > /dev/null || :
 	fs_goes_on "without node $1"
+	gfs2_replayed
 	boot "$1"
 	guide_is_back "$1"
 	wait_sync vg/data 300
