@@ -6,12 +6,24 @@
 
 #define CLAIM 0x400000001ull
 
-/* A write whose mark takes long to get to the log: its pass goes on until then. */
+/*
+ * A write whose mark does not get to the log before pass_end(): its pass goes on until then. A log
+ * that is only slow would race with us, and on a busy machine end the pass before we have looked.
+ */
 static pid_t pass_start(struct kt *kt, uint32_t region)
 {
-	pid_t pid = kt_write_start(region, 1);
+	uint64_t before = kt_look(kt)->stats.mark_batches;
+	int64_t end_ms;
+	pid_t pid;
 
-	kt_cover_await_write(kt, "LOG");
+	IS_INT(kt_cover_hold(kt, "LOG"), 0, "the log stands still");
+	pid = kt_write_start(region, 1);
+	end_ms = kt_now_ms() + 20000;
+	while (kt_look(kt)->stats.mark_batches <= before) {
+		if (kt_now_ms() > end_ms)
+			kt_die("LOG", "no pass waits for it");
+		(void)kt_pump(kt, 0, 10);
+	}
 	kt_asked_reset(kt);
 	return pid;
 }
@@ -19,7 +31,8 @@ static pid_t pass_start(struct kt *kt, uint32_t region)
 static void pass_end(struct kt *kt, pid_t pid, uint32_t region)
 {
 	IS_INT(kt_byte(kt_dev("LEG1"), region), 0, "and the pass runs still");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "it ends");
+	IS_INT(kt_cover_release(kt, "LOG"), 0, "the log goes on");
+	IS_INT(kt_wait(kt, pid, 5000), 0, "the pass ends");
 }
 
 static void test_freeze(struct kt *kt)
@@ -27,7 +40,7 @@ static void test_freeze(struct kt *kt)
 	pid_t pid = pass_start(kt, 12);
 
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 20, 22, 0, 0), 0, "a freeze in a pass");
-	OK(!kt_pump(kt, CMIRROR_ASK_FROZEN, 500), "has no result");
+	OK(!kt_pump(kt, CMIRROR_ASK_FROZEN, 2000), "has no result");
 	pass_end(kt, pid, 12);
 	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, 1000), "now it has");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw");
@@ -70,10 +83,8 @@ int main(void)
 	for (i = 12; i < 15; i++)
 		kt_fill(kt_dev("LEG1"), i, 0);
 	IS_INT(kt_create(&kt, false), 0, "create");
-	kt_cover_set(&kt, "LOG", KT_SLOW_WRITES, 2500);
 	test_freeze(&kt);
 	test_oos(&kt);
-	kt_cover_set(&kt, "LOG", KT_GOOD, 0);
 	test_idle(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	IS_INT(kt_uncover(&kt, "LOG"), 0, "the log is free");
