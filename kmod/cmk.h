@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * cmk.h - private to dm-log-cmirror. cmirror.h is what it speaks with cmirrord;
- * doc/kernel-module.md says why it is built like this.
+ * doc/internals/kernel-module.md says why it is built like this.
  *
  *	cmk_main.c	load and unload
  *	cmk_log.c	the dirty log types: what dm-mirror calls

@@ -2,8 +2,8 @@
 /*
  * cmk_slot.c - marks, and the pages of this node's slot on the log device.
  *
- * Only this file writes the slot while the instance runs. Format: doc/disk-format.md, "bitmap
- * page"; lib/format/disk_page.c is its other writer and its reader.
+ * Only this file writes the slot while the instance runs. Format: doc/internals/disk-format.md,
+ * "bitmap page"; lib/format/disk_page.c is its other writer and its reader.
  *
  * Group commit: all marks of a pass go out with one write per page; marks that come while a write
  * is under way go with the next. One write of a page is under way at a time, and it carries the

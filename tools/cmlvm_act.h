@@ -5,7 +5,7 @@
  *
  * A mirror is inactive, or active by stock lvm on one node with the kernel's own log, or active in
  * shared mode with ours on any number of nodes. Going from one to another passes through inactive,
- * never through a reload: two kernels must not own the log at once (doc/design.md).
+ * never through a reload: two kernels must not own the log at once (doc/internals/architecture.md).
  */
 #ifndef CMLVM_ACT_H
 #define CMLVM_ACT_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * work_change.c - this node's part in a change of a mirror that all nodes write to
- * (doc/changing.md): suspend it, wait until the metadata are others, run what they say.
+ * (doc/internals/changing.md): suspend it, wait until the metadata are others, run what they say.
  *
  *	"ready 0"  <-  "go"		suspend				->  "done 0"
  *		   <-  "resume SYNC SEQNO"  read, load, resume		->  "done 0"

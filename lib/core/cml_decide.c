@@ -21,7 +21,7 @@
  *
  * If neither copy is left nobody knows who runs. Each node that may is given a slot, so that
  * nothing is copied before it is dead or back; a node without a daemon that has not been seen since
- * this process started is beyond that (doc/invariants.md, G4).
+ * this process started is beyond that (doc/internals/invariants.md, G4).
  */
 #include "lib/core/cml_int.h"
 

@@ -17,7 +17,7 @@
  *
  * The end is that of the last whole 4 KiB of the device. A bitmap page is 4 KiB: a header of 32
  * bytes and 4064 bytes of bits, 32512 regions. All little endian.
- * doc/disk-format.md is the prose; test/abi holds golden images.
+ * doc/internals/disk-format.md is the prose; test/abi holds golden images.
  *
  * Pure: no I/O, no allocation. Any thread.
  */

@@ -5,8 +5,8 @@
  * Source of the format: linux/dm-log-userspace.h, linux/connector.h, and
  * drivers/md/dm-log-userspace-*.c of kernels 6.1 and 6.12 (the two send the same bytes). Host byte
  * order: the peer is our own kernel. A datagram is nlmsghdr (16 bytes), cn_msg (20),
- * dm_ulog_request (160), payload; doc/wire-format.md has the tables. The request starts at offset
- * 36, so its 64-bit fields are unaligned: decoding copies.
+ * dm_ulog_request (160), payload; doc/internals/wire-format.md has the tables. The request starts
+ * at offset 36, so its 64-bit fields are unaligned: decoding copies.
  *
  * Pure: no I/O, no allocation. Any thread.
  */

@@ -12,8 +12,8 @@
  *
  * The body of each type is the members of its struct below in the order given there, each in its
  * own width (bool = u8 0 or 1), followed, where the struct says so, by a blob that reaches to the
- * end. doc/wire-format.md has the tables, doc/protocol.md the meaning; test/abi holds golden
- * messages.
+ * end. doc/internals/wire-format.md has the tables, doc/internals/protocol.md the meaning; test/abi
+ * holds golden messages.
  *
  * Versions. HELLO names the range that its sender speaks; all nodes of a view speak the highest
  * version common to them. The version in a header is that in which the type came into being, or got
@@ -36,7 +36,7 @@
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
 #define WIRE_VERSION_MIN	1u
-#define WIRE_VERSION		3u	/* what each has brought: doc/protocol.md */
+#define WIRE_VERSION		3u	/* what each has brought: doc/internals/protocol.md */
 #endif
 #define WIRE_HDR_BYTES		32u
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */

@@ -10,7 +10,7 @@
  *	u8 count of claims, then each claim as struct wire_claim
  *	from version 2 on, for each slot   u32 keeper
  *
- * doc/wire-format.md has the offsets; test/abi/golden/wire/tables.hex is an example.
+ * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables.hex is an example.
  *
  * Pure: no I/O, no allocation. Any thread.
  */

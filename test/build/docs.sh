@@ -25,7 +25,7 @@ paths_missing() {
 documents_missing() {
 	local name
 	for name in $(grep -oP '(?<![\w/}-])[a-z-]+\.md\b' "$1" | sort -u); do
-		[ -e "doc/$name" ] || echo "$name"
+		[ -e "doc/$name" ] || [ -e "doc/internals/$name" ] || echo "$name"
 	done
 }
 
@@ -37,7 +37,7 @@ sections_missing() {
 		grep -qsE "^\.SH \"?${title# }" "man/${page/(/.}" || echo "$page),$title"
 	done
 	grep -oP '[a-z-]+\.md, "[^"]+"' "$1" | tr -d '"' | while IFS=, read -r page title; do
-		grep -qsE "^#+$title" "doc/$page" || echo "$page,$title"
+		grep -qsE "^#+$title" doc/{,internals/}"$page" || echo "$page,$title"
 	done
 }
 
@@ -48,14 +48,14 @@ commands_of() {
 		grep -Ev '^make (check|fuzz)\b'
 }
 
-for doc in README CONTRIBUTING doc/*.md; do
+for doc in README.md CONTRIBUTING doc/*.md doc/internals/*.md; do
 	is "$doc names files that are there" "$(paths_missing "$doc"; documents_missing "$doc")" ''
 	is "and sections" "$(sections_missing "$doc")" ''
 	if grep -qx '```console' "$doc"; then
 		ok "a test types it" grep -qE "typed_document .*/$doc\"" test/shell/7*.sh
 	fi
 	case $doc in
-	doc/kernel-module.md) # test/packages/by-hand.sh
+	doc/module.md) # test/packages/by-hand.sh
 		left=$(commands_of <(sed '/^## Building and loading/,/^#/d' "$doc"))
 		;;
 	*) left=$(commands_of "$doc") ;;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# doc/kernel-module.md, "Building and loading", word for word, as if Debian's kernel were running.
+# doc/module.md, "Building and loading", word for word, as if Debian's kernel were running.
 # Only the loading itself is left out: test/shell/401 does that.
 . /mnt/src/test/packages/lib.sh
 headers=$(echo /mnt/headers/usr/src/linux-headers-*-amd64)
@@ -31,7 +31,7 @@ cd /tmp/tree || exit 1
 
 quietly() { bash -c "$1" > /tmp/said 2>&1 || { tail /tmp/said; return 1; }; }
 
-mapfile -t commands < <(sed -n '/^## Building and loading/,/^#/s/^    //p' doc/kernel-module.md)
+mapfile -t commands < <(sed -n '/^## Building and loading/,/^#/s/^    //p' doc/module.md)
 ok 'the commands are found' test ${#commands[@]} -ge 5
 for command in "${commands[@]}"; do
 	ok "$command" quietly "$command"

@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Two hundred mirrors of one daemon: all come in sync, take a write, outlive the daemon, take
-# another one, and have equal legs in the end. Says what each costs in memory (doc/scaling.md).
+# another one, and have equal legs in the end. Says what each costs in memory
+# (doc/internals/scaling.md).
 # long
 # rig: --mem 640M --script-time 900
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"

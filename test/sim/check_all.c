@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * check_all.c - the invariants, by their names in doc/invariants.md, after every event.
+ * check_all.c - the invariants, by their names in doc/internals/invariants.md, after every event.
  */
 #include "test/sim/sim.h"
 

@@ -104,8 +104,8 @@ again:
 	/*
 	 * No listener, or its receive buffer is full. A RESUME that meets none would, in a replay,
 	 * make the kernel write one leg without a mark, whatever the daemon does: not played here,
-	 * cmirrord's holder listens (doc/design.md). Nor is a load that fails behind its CTR, of
-	 * which the daemon is not told (invariants.md, G8).
+	 * cmirrord's holder listens (doc/internals/architecture.md). Nor is a load that fails
+	 * behind its CTR, of which the daemon is not told (invariants.md, G8).
 	 */
 	if (req->type != KABI_RESUME &&
 	    (!nd->has_daemon || (req->type != KABI_DTR && req->type != KABI_GET_REGION_SIZE &&

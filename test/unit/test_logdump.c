@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmirror-logdump on images in memory: each row of "Who is right" (doc/disk-format.md), and that
- * no wrong byte in what counts is missed, nor makes less to copy.
+ * cmirror-logdump on images in memory: each row of "Precedence" (doc/internals/disk-format.md), and
+ * that no wrong byte in what counts is missed, nor makes less to copy.
  */
 #include "tools/logdump/logdump.h"
 

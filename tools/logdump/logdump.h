@@ -2,8 +2,9 @@
 /*
  * logdump.h - cmirror-logdump: what a log device says, read without a daemon.
  *
- * It reads what the next activation would, and judges it by the same rules (doc/disk-format.md,
- * "Who is right"), but knows no table: whether the log fits its mirror it cannot tell.
+ * It reads what the next activation would, and judges it by the same rules
+ * (doc/internals/disk-format.md, "Precedence"), but knows no table: whether the log fits its mirror
+ * it cannot tell.
  * Any thread.
  */
 #ifndef CM_TOOLS_LOGDUMP_H

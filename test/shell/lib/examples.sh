@@ -86,7 +86,7 @@ examples_is_run_elsewhere() {
 
 # The picture is of one moment: figures, cells, and who copies may be others.
 examples_session() {
-	sed -n '/^    n[0-9]# /,/^[^ ]/s/^    //p' "$RIG_SRC/README" | LC_ALL=C.UTF-8 sed -E '
+	sed -n '/^    n[0-9]# /,/^[^ ]/s/^    //p' "$RIG_SRC/README.md" | LC_ALL=C.UTF-8 sed -E '
 		/^n[0-9]# /b
 		/ MiB to copy/s/.*/... to copy.../
 		/^[A-C][a-c] n/{s/,.*/.../; b}
@@ -99,7 +99,7 @@ examples_readme() {
 	local command
 	while read -r command _; do
 		examples_is_run_elsewhere "$command" || die "README: nobody runs $command"
-	done < <(sed -n '/^    n[0-9]# /,/^[^ ]/d; /^    [^ ]/p' "$RIG_SRC/README")
+	done < <(sed -n '/^    n[0-9]# /,/^[^ ]/d; /^    [^ ]/p' "$RIG_SRC/README.md")
 	throttle 1
 	typed_block 7< <(examples_session)
 	throttle 100
