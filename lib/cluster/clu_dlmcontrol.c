@@ -16,10 +16,18 @@
 
 CM_STATIC_ASSERT(CLU_DLMCONTROL_BYTES > DLMC_DUMP_SIZE);
 
+/*
+ * dlm 4.3 added the second argument without changing the soname, so the header at build time does
+ * not tell which library is loaded. Always pass it: the older function ignores an extra argument.
+ */
+int clu_dlmcontrol_dump_config(char *buf, int *daemon_result) __asm__("dlmc_dump_config");
+
 int clu_dlmcontrol_fencing(char *buf, bool *is_on)
 {
+	int daemon_result = 0;
+
 	memset(buf, 0, CLU_DLMCONTROL_BYTES);
-	if (dlmc_dump_config(buf) < 0)
+	if (clu_dlmcontrol_dump_config(buf, &daemon_result) < 0 || daemon_result < 0)
 		return CM_E_CLU_LOST;
 	return clu_dlmcontrol_parse(buf, is_on);
 }
