@@ -29,6 +29,7 @@
 #include <libdlm.h>
 
 #include "base/clock.h"
+#include "base/thread_stack.h"
 #include "lib/cluster/clu_dlmcontrol.h"
 
 #define STACK_BYTES	(128u * 1024u)	/* libdlm has path buffers of 4 KiB on its stack */
@@ -186,7 +187,7 @@ static int start_thread(struct clu_dlm *dlm)
 
 	sigfillset(&all);
 	pthread_attr_init(&attr);
-	pthread_attr_setstacksize(&attr, STACK_BYTES);
+	pthread_attr_setstacksize(&attr, cm_thread_stack_bytes(STACK_BYTES));
 	pthread_sigmask(SIG_SETMASK, &all, &old);
 	r = pthread_create(&dlm->thread, &attr, thread_main, dlm);
 	pthread_sigmask(SIG_SETMASK, &old, NULL);

@@ -19,6 +19,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "base/thread_stack.h"
+
 struct helpers {
 	struct loop *loop;
 	pthread_mutex_t lock;
@@ -96,7 +98,7 @@ int helper_create(struct helpers *helpers, const char *name, struct helper **out
 	r = pthread_attr_init(&attr);
 	if (r)
 		goto out_free;
-	r = pthread_attr_setstacksize(&attr, HELPER_STACK_BYTES);
+	r = pthread_attr_setstacksize(&attr, cm_thread_stack_bytes(HELPER_STACK_BYTES));
 	if (!r)
 		r = pthread_create(&helper->thread, &attr, helper_main, helper);
 	pthread_attr_destroy(&attr);

@@ -24,6 +24,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/thread_stack.h"
+
 #define RING_LINES	1024u
 #define CARRIER_STACK	(64u << 10)
 #define CLOSE_WAIT_MS	1000
@@ -84,7 +86,7 @@ int lg_open(const char *name, bool to_stderr, enum lg_level level)
 	r = pthread_attr_init(&attr);
 	if (r)
 		return -r;
-	r = pthread_attr_setstacksize(&attr, CARRIER_STACK);
+	r = pthread_attr_setstacksize(&attr, cm_thread_stack_bytes(CARRIER_STACK));
 	if (!r)
 		r = pthread_create(&lg.thread, &attr, carrier_run, NULL);
 	(void)pthread_attr_destroy(&attr);	/* cannot fail on Linux */

@@ -33,6 +33,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/thread_stack.h"
 #include "lib/store/bdev.h"
 
 #define ALIGN_BYTES		4096u
@@ -160,7 +161,7 @@ static int thread_start(struct store *store)
 	r = pthread_attr_init(&attr);
 	if (r)
 		return -r;
-	r = pthread_attr_setstacksize(&attr, THREAD_STACK_BYTES);
+	r = pthread_attr_setstacksize(&attr, cm_thread_stack_bytes(THREAD_STACK_BYTES));
 	if (!r)
 		r = pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
 	if (!r)
