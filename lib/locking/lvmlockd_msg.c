@@ -14,7 +14,7 @@ struct msg {
 	int error;
 };
 
-static void add(struct msg *m, const char *key, const char *value)
+static void add_field(struct msg *m, const char *key, const char *quote, const char *value)
 {
 	int n;
 
@@ -24,11 +24,16 @@ static void add(struct msg *m, const char *key, const char *value)
 		m->error = -EINVAL;
 		return;
 	}
-	n = snprintf(m->at, (size_t)(m->end - m->at), "%s=\"%s\"\n", key, *value ? value : "none");
+	n = snprintf(m->at, (size_t)(m->end - m->at), "%s=%s%s%s\n", key, quote, value, quote);
 	if (n < 0 || n >= m->end - m->at)
 		m->error = -ENAMETOOLONG;
 	else
 		m->at += n;
+}
+
+static void add(struct msg *m, const char *key, const char *value)
+{
+	add_field(m, key, "\"", *value ? value : "none");
 }
 
 static const char *or_none(const char *value)
@@ -46,7 +51,7 @@ int lvmlockd_request_build(const char *request, const char *mode, const char *op
 	if (lv) {
 		(void)snprintf(number, sizeof(number), "%d", pid);
 		add(&m, "cmd", "clvmd");
-		add(&m, "pid", number);
+		add_field(&m, "pid", "", number);	/* lvmlockd reads an integer */
 		if (mode)
 			add(&m, "mode", mode);
 		add(&m, "opts", or_none(opts));

@@ -22,7 +22,7 @@ static const struct lvmlockd_lv lv = {
 static void requests(void)
 {
 	static const char want[] =
-		"request=\"lock_lv\"\ncmd=\"clvmd\"\npid=\"29\"\nmode=\"sh\"\nopts=\"persistent\"\n"
+		"request=\"lock_lv\"\ncmd=\"clvmd\"\npid=29\nmode=\"sh\"\nopts=\"persistent\"\n"
 		"vg_name=\"v-g\"\nlv_name=\"x\"\n"
 		"lv_uuid=\"FYtMMY-Ysqa-Dvk5-MOOi-MheH-igrw-JfTy3x\"\nlv_lock_args=\"dlm\"\n"
 		"vg_lock_type=\"dlm\"\nvg_lock_args=\"1.0.0:rig\"\n##\n";
