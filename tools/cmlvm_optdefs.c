@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * The option lists of lvcreate(8), lvchange(8), vgchange(8), lvremove(8), lvextend(8), lvreduce(8),
- * lvresize(8), lvconvert(8), lvrename(8), vgreduce(8) and vgcfgrestore(8), version 2.03, with the
- * synonyms that lvm takes and does not list.
+ * lvresize(8), lvconvert(8), lvrename(8), vgreduce(8) and vgcfgrestore(8), versions 2.03.16 to
+ * 2.03.39, with the synonyms that lvm takes and does not list.
  */
 #include "tools/cmlvm_opts.h"
 
@@ -67,6 +67,7 @@ const struct opt_def opt_defs_lvcreate[] = {
 	{ "vdopool", 0, true },		{ "vdosettings", 0, true },
 	{ "virtualoriginsize", 0, true }, { "virtualsize", 'V', true },
 	{ "wipesignatures", 'W', true }, { "zero", 'Z', true },
+	{ "integritysettings", 0, true }, { "pooldatavdo", 0, true },
 	{ NULL, 0, false },
 };
 
@@ -88,6 +89,7 @@ const struct opt_def opt_defs_lvchange[] = {
 	{ "setactivationskip", 'k', true }, { "syncaction", 0, true },
 	{ "vdosettings", 0, true },	{ "writebehind", 0, true },
 	{ "writemostly", 0, true },	{ "zero", 'Z', true },
+	{ "integritysettings", 0, true },
 	{ NULL, 0, false },
 };
 
@@ -103,6 +105,9 @@ const struct opt_def opt_defs_vgchange[] = {
 	{ "pvmetadatacopies", 0, true }, { "resizable", 'x', true },
 	{ "resizeable", 'x', true },	{ "systemid", 0, true },
 	{ "uuid", 'u', false },		{ "vgmetadatacopies", 0, true },
+	{ "majoritypvs", 0, false },	{ "persist", 0, true },
+	{ "removekey", 0, true },	{ "setlockargs", 0, true },
+	{ "setpersist", 0, true },
 	{ NULL, 0, false },
 };
 
@@ -177,6 +182,8 @@ const struct opt_def opt_defs_lvconvert[] = {
 	{ "usepolicies", 0, false },	{ "vdopool", 0, true },
 	{ "vdosettings", 0, true },	{ "virtualsize", 'V', true },
 	{ "zero", 'Z', true },
+	{ "integritysettings", 0, true }, { "pooldatavdo", 0, true },
+	{ "setactivationskip", 'k', true }, { "wipesignatures", 'W', true },
 	{ NULL, 0, false },
 };
 

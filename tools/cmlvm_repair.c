@@ -157,7 +157,7 @@ static int whole_say(const struct convert *c)
 		fprintf(stderr,
 			"  lvm finds all disks of %s/%s, and one of them fails on %s: hide that "
 			"one from lvm on all nodes (devices/global_filter in lvm.conf, or "
-			"lvmdevices --deldev), then type this again.\n",
+			"lvm lvmdevices --deldev), then type this again.\n",
 			c->lv.vg, c->lv.lv, f.node);
 		return STOCK_FAILED;
 	}

@@ -51,8 +51,8 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 	if (mir_check_complete(w->mir, &missing))
 		return 0;
 	cm_err_set(err, "lvm finds all its disks, and one of them fails: hide that one from lvm on "
-		   "all nodes (devices/global_filter in lvm.conf, or lvmdevices --deldev), then "
-		   "lvconvert --repair %s/%s", w->vg, w->lv);
+		   "all nodes (devices/global_filter in lvm.conf, or lvm lvmdevices --deldev), "
+		   "then lvconvert --repair %s/%s", w->vg, w->lv);
 	return -ENODEV;
 }
 

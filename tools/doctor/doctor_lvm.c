@@ -88,7 +88,7 @@ void check_lvmlockd(struct judge *j)
 
 /* ---- volume groups ---- */
 
-#define DISKS_CURE	"look at the paths to them, at lvmdevices and at devices/filter in lvm.conf"
+#define DISKS_CURE	"check their paths, `lvm lvmdevices` and devices/filter in lvm.conf"
 
 /* Returns whether it can have clustered mirrors. */
 static bool vg_judge(struct judge *j, const struct object *vg)
