@@ -32,8 +32,8 @@ checkpatch() {
 		xargs -0 "$source/scripts/checkpatch.pl" --strict --no-tree --no-summary -f
 }
 
-for kernel in 6.1 6.12; do
-	all_one "$kernel: W=1 and sparse are silent" kernel_build $kernel
+for kernel in $("$top/scripts/kernel-tree" series); do
+	all_one "$kernel: W=1 and sparse are silent" kernel_build "$kernel"
 done
 all_one 'checkpatch --strict is silent' checkpatch
 all_finish

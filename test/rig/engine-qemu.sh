@@ -16,7 +16,7 @@ engine_qemu_check() {
 		bad "needs libc.a: apt-get install --no-install-recommends libc6-dev"
 	RIG_QEMU_ACCEL=tcg,thread=multi RIG_EMULATED=4
 	! qemu_has_kvm || RIG_QEMU_ACCEL=kvm RIG_EMULATED=1
-	RIG_IMAGE=$("$RIG_BASE/../../scripts/kernel-tree" 6.1-image) || status=$?
+	RIG_IMAGE=$("$RIG_BASE/../../scripts/kernel-tree" image) || status=$?
 	[ $status = 0 ] || bad "no kernel for --engine qemu"
 }
 

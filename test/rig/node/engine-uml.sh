@@ -10,8 +10,9 @@ engine_layers() {
 	[ -z "${kernel:-}" ] || layer kernel "$kernel"
 }
 
-# engine_mount NAME PATH WHERE [ro]: PATH of the host.
-engine_mount() { mount -t hostfs none "$3" -o "$2${4:+,$4}"; }
+# engine_mount NAME PATH WHERE [ro]: PATH of the host. With the new mount API, newer kernels want
+# hostfs=PATH, which older ones take for a path; mount(2) takes the bare path on all of them.
+engine_mount() { LIBMOUNT_FORCE_MOUNT2=always mount -t hostfs none "$3" -o "$2${4:+,$4}"; }
 
 # Makes modprobe find the kernel's modules.
 engine_modules() {

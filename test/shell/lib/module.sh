@@ -7,7 +7,7 @@ declare -A no_module=()
 # kernel_of OPTIONS (of the rig): what scripts/kernel-tree calls the nodes' kernel.
 kernel_of() {
 	case "$engine $1" in
-	qemu*) echo 6.1 ;;
+	qemu*) echo headers ;;
 	uml*"--kernel debug"*) echo debug ;;
 	uml*"--kernel quick"*) echo quick ;;
 	uml*) echo uml ;;
@@ -23,8 +23,8 @@ find_kernel() {
 	kernel_make=(ARCH=um) node_modules=/usr/lib/uml/modules kernel_modules=/usr/lib/uml/modules
 	case $1 in
 	quick | debug) kernel_modules=$kdir/root$node_modules ;;
-	6.1)
-		image=$("$top/scripts/kernel-tree" 6.1-image) || return
+	headers)
+		image=$("$top/scripts/kernel-tree" image) || return
 		kernel_make=() node_modules=/usr/lib/modules
 		kernel_modules=$image/usr/lib/modules
 		;;
