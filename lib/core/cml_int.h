@@ -351,6 +351,7 @@ struct cml_km {
 	uint64_t luid; /* 0 = none: the slot is ours */
 	uint8_t mode;
 	bool oos_durable;
+	bool may_balance;
 	bool copies_lost; /* it is copying for a claim that nobody knows any more */
 	uint64_t oos_lo, oos_hi; /* changed since */
 	/* Regions + 1 for which OOS_SET was sent, and has not come back; 0 = a free place */
