@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "lib/daemon/alarm.h"
 #include "lib/daemon/memlock.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/dmdev.h"
@@ -454,6 +455,7 @@ void work_forget(const struct record *record, bool stays_down)
 
 	down.phase = RECORD_DOWN;
 	(void)record_monitor(record->dm_uuid, true);
+	(void)alarm_clear(ALARM_TABLE_MISMATCH, record->dm_uuid);
 	/* Without the word it would only be activated again by itself. */
 	if (!stays_down || record_write(&down, &err))
 		record_remove(record->dm_uuid);

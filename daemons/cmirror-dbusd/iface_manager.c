@@ -34,6 +34,18 @@ static void get_jobs(const struct item *item, struct values *values)
 	scene_put_paths(item->scene, &iface_job, NULL, values);
 }
 
+static void get_alarms(const struct item *item, struct values *values)
+{
+	value_number(values, item->scene->report->alarm_count);
+	REPORT_EACH_ALARM(alarm, item->scene->report, NULL) {
+		value_text(values, alarm->lv);
+		value_text(values, alarm->kind);
+		value_text(values, alarm->text);
+		value_text(values, alarm->remedy);
+		value_number(values, alarm->since_s * SCENE_US_PER_S);
+	}
+}
+
 #define OF_MIRROR	{ "o", "mirror" }, { "s", "name" }
 #define OF_NODE		{ "u", "node_id" }, { "s", "node_name" }
 #define WHEN		{ "t", "time" }
@@ -56,6 +68,7 @@ const struct iface iface_manager = {
 		PROP_MEMBER("Protocol", struct report, protocol),
 		PROP_MEMBER("ProtocolMax", struct report, protocol_max),
 		PROP_MEMBER("OrphanCount", struct report, orphan_count),
+		{ "Alarms", "a(sssst)", .get = get_alarms },
 		{ "Mirrors", "ao", .get = get_mirrors },
 		{ "Nodes", "ao", .get = get_nodes },
 		{ "Jobs", "ao", .get = get_jobs },

@@ -14,10 +14,14 @@ static void get_warnings(const struct item *item, struct values *values)
 
 	for (i = 0; i < CM_ARRAY_COUNT(m->warning); i++)
 		count += m->warning[i][0] != '\0';
+	REPORT_EACH_ALARM(alarm, item->scene->report, m->name)
+		count++;
 	value_number(values, count);
 	for (i = 0; i < CM_ARRAY_COUNT(m->warning); i++)
 		if (m->warning[i][0])
 			value_text(values, m->warning[i]);
+	REPORT_EACH_ALARM(alarm, item->scene->report, m->name)
+		value_text(values, alarm->text);
 }
 
 static void get_percent(const struct item *item, struct values *values)

@@ -62,7 +62,7 @@ static void pace(uint64_t *next_ms, unsigned int every_ms)
 
 static void do_report(struct reader *reader, struct answer *answer)
 {
-	size_t mirror_bytes, event_bytes;
+	size_t mirror_bytes, event_bytes, alarm_bytes;
 	struct report report;
 
 	answer->result = report_get(&reader->ask, &report, &answer->err);
@@ -77,12 +77,15 @@ static void do_report(struct reader *reader, struct answer *answer)
 
 	mirror_bytes = report.mirror_count * sizeof(*report.mirror);
 	event_bytes = report.event_count * sizeof(*report.event);
+	alarm_bytes = report.alarm_count * sizeof(*report.alarm);
 	report.mirror = NULL;	/* where root's memory lies is not for the other end */
 	report.event = NULL;
-	put_head(answer, sizeof(report) + mirror_bytes + event_bytes);
+	report.alarm = NULL;
+	put_head(answer, sizeof(report) + mirror_bytes + event_bytes + alarm_bytes);
 	put(&report, sizeof(report));
 	put(reader->last.mirror, mirror_bytes);
 	put(reader->last.event, event_bytes);
+	put(reader->last.alarm, alarm_bytes);
 }
 
 static void dump_line(void *file, const char *key, const char *value)

@@ -97,7 +97,8 @@ static void on_report(void *ctx, const struct answer *answer, void *body)
 	if (report) {
 		report->mirror = (void *)(report + 1);
 		report->event = (void *)(report->mirror + report->mirror_count);
-		CM_ASSERT((char *)(report->event + report->event_count) ==
+		report->alarm = (void *)(report->event + report->event_count);
+		CM_ASSERT((char *)(report->alarm + report->alarm_count) ==
 			  (char *)body + answer->body_bytes);
 	}
 	s->next.is_there = true;

@@ -46,6 +46,11 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 	reply_free(&reply);
 	if (r)
 		return r;
+	if (report_alarms_read(report)) {
+		report_free(report);
+		cm_err_set(err, "no memory for the alarms");
+		return -ENOMEM;
+	}
 	names_keep(report, ask->last);
 	report_legs_look(report, ask->last);
 	report_conclude(report);
@@ -56,6 +61,7 @@ void report_free(struct report *report)
 {
 	free(report->mirror);
 	free(report->event);
+	free(report->alarm);
 	memset(report, 0, sizeof(*report));
 }
 

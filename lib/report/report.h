@@ -8,6 +8,7 @@
  *	report_parse.c	from these to a struct report (pure)
  *	report_sense.c	what follows from it, and the words for it (pure)
  *	report_legs.c	what the kernel says of the legs; aside.c in a child, for it may hang
+ *	report_alarms.c	the alarms that clvmd has raised
  *	report.c	asking
  *
  * Strings end in NUL and are printable ASCII: any other byte has become '?'. No struct but struct
@@ -19,6 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/daemon/alarm.h"
 #include "lib/report/reply.h"
 
 #define REPORT_NODES_MAX	64u	/* those of the view, and those that were lost */
@@ -183,10 +185,11 @@ struct report {
 	uint32_t orphan_count;		/* mirrors of a former cmirrord that are not back yet */
 	uint64_t event_last;		/* nr of the newest event; 0 = there was none */
 
-	uint32_t node_count, mirror_count, event_count;
+	uint32_t node_count, mirror_count, event_count, alarm_count;
 	struct report_node node[REPORT_NODES_MAX];	/* by node id */
 	struct report_mirror *mirror;			/* by name */
 	struct report_event *event;			/* oldest first */
+	struct alarm *alarm;	/* by LV, which need not be an active mirror; NULL if none */
 };
 
 struct report_ask {
@@ -232,6 +235,15 @@ int report_limit(const struct report_ask *ask, const char *uuid, uint64_t bytes_
 
 const struct report_mirror *report_mirror_find(const struct report *report, const char *uuid);
 const struct report_node *report_node_find(const struct report *report, uint32_t nodeid);
+/* The alarm after @after (NULL: the first) of @lv, which is VG/LV, or NULL for any LV. */
+const struct alarm *report_alarm_next(const struct report *report, const char *lv,
+				      const struct alarm *after);
+#define REPORT_EACH_ALARM(alarm_, report, lv) \
+	for (const struct alarm *alarm_ = report_alarm_next(report, lv, NULL); alarm_; \
+	     alarm_ = report_alarm_next(report, lv, alarm_))
+/* NULL if the LV of @alarm is not an active mirror on this node. */
+const struct report_mirror *report_alarm_mirror(const struct report *report,
+						const struct alarm *alarm);
 /* 0 to 100, in hundredths, rounded down: 100 only when all is in sync. */
 double report_sync_percent(const struct report_mirror *mirror);
 uint64_t report_left_bytes(const struct report_mirror *mirror);	/* out of sync; 0 if not known */

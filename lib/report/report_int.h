@@ -11,5 +11,7 @@ void report_text(char *to, size_t size, const char *from);
 void report_conclude(struct report *report);
 /* Add what device-mapper and sysfs know; what they do not say in time stays unknown. */
 void report_legs_look(struct report *report, const struct report *last);
+/* Add the alarms of this node. Returns 0 or -ENOMEM. */
+int report_alarms_read(struct report *report) CM_MUST_CHECK;
 
 #endif

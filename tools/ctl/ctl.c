@@ -163,6 +163,8 @@ static const struct verb *verb_read(struct call *call)
 	if (verb == verbs + CM_ARRAY_COUNT(verbs))
 		usage_error("unknown command", first);
 	call->verb = verb->name;
+	call->shows_alarms = verb->run == verb_status || verb->run == verb_watch ||
+			     verb->run == verb_stats;
 	call->names += verb->second ? 2 : 1;
 	if (verb->run == verb_rate && !*call->names)
 		usage_error("which rate", "50M, 1.5G, unlimited");

@@ -23,7 +23,7 @@ struct call {
 	const char *socket;	/* of cmirrord */
 	int timeout_s;		/* for each of its answers */
 	struct screen screen;
-	bool as_json, as_metrics, repairs;
+	bool as_json, as_metrics, repairs, shows_alarms;
 	const char *svg, *output;	/* files, or NULL */
 	uint64_t rate_bytes_s;		/* 0 = no limit */
 	unsigned int interval_ms, count;	/* of frames; 0 = without end */
@@ -45,6 +45,11 @@ verb_fn verb_pause, verb_resume, verb_rate, verb_check;
  * -EMEDIUMTYPE with @err.
  */
 int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *err) CM_MUST_CHECK;
+/* VG/LV from the same forms of a name, whether or not the LV exists; "" if it is malformed. */
+struct name_lv {
+	char text[256];
+};
+struct name_lv name_as_lv(const char *name);
 
 /* ---- ctl_show.c ---- */
 

@@ -131,7 +131,8 @@ static void resync_put(struct json *json, const struct report_mirror *mirror)
 	end(json, '}');
 }
 
-static void mirror_put(struct json *json, const struct report_mirror *mirror)
+static void mirror_put(struct json *json, const struct report *report,
+		       const struct report_mirror *mirror)
 {
 	begin(json, NULL, '{');
 	text(json, "name", mirror->name);
@@ -167,6 +168,8 @@ static void mirror_put(struct json *json, const struct report_mirror *mirror)
 	begin(json, "warnings", '[');
 	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning) && *mirror->warning[i]; i++)
 		text(json, NULL, mirror->warning[i]);
+	REPORT_EACH_ALARM(alarm, report, mirror->name)
+		text(json, NULL, alarm->text);
 	end(json, ']');
 	end(json, '}');
 }
@@ -178,6 +181,17 @@ static void event_put(struct json *json, const struct report_event *event)
 	text(json, "kind", report_event_word(event->kind));
 	nonzero(json, "node", event->nodeid);
 	text(json, "uuid", event->uuid);
+	end(json, '}');
+}
+
+static void alarm_put(struct json *json, const struct alarm *alarm)
+{
+	begin(json, NULL, '{');
+	text(json, "lv", alarm->lv);
+	text(json, "kind", alarm->kind);
+	number(json, "since", alarm->since_s);
+	text(json, "text", alarm->text);
+	text(json, "remedy", alarm->remedy);
 	end(json, '}');
 }
 
@@ -199,7 +213,11 @@ void print_json(FILE *out, const struct report *report)
 	end(&json, ']');
 	begin(&json, "mirrors", '[');
 	for (uint32_t i = 0; i < report->mirror_count; i++)
-		mirror_put(&json, &report->mirror[i]);
+		mirror_put(&json, report, &report->mirror[i]);
+	end(&json, ']');
+	begin(&json, "alarms", '[');
+	REPORT_EACH_ALARM(alarm, report, NULL)
+		alarm_put(&json, alarm);
 	end(&json, ']');
 	begin(&json, "events", '[');
 	for (uint32_t i = 0; i < report->event_count; i++)

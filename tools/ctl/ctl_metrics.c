@@ -122,6 +122,18 @@ static void gauges_print(FILE *out, const struct report *report)
 				       mirror->leg[i].health != REPORT_LEG_OK);
 }
 
+static void alarms_print(FILE *out, const struct report *report)
+{
+	gauge(out, "alarms", "Number of alarms on this node.", report->alarm_count);
+	family(out, "alarm", "gauge", "1 while the LV has an alarm of that kind.");
+	REPORT_EACH_ALARM(alarm, report, NULL) {
+		fputs("cmirror_alarm", out);
+		label(out, '{', "lv", alarm->lv);
+		label(out, ',', "kind", alarm->kind);
+		fputs("} 1\n", out);
+	}
+}
+
 static void counter_print(FILE *out, const struct report *report, const struct reply *stats,
 			  const struct counter *counter)
 {
@@ -144,6 +156,7 @@ void print_metrics(FILE *out, const struct report *report, const struct reply *s
 	if (report) {
 		node_print(out, report);
 		gauges_print(out, report);
+		alarms_print(out, report);
 	}
 	for (size_t i = 0; report && stats->count && i < CM_ARRAY_COUNT(of_daemon); i++) {
 		family(out, of_daemon[i].key, "counter", of_daemon[i].help);

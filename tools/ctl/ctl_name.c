@@ -44,6 +44,17 @@ int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *er
 	return r;
 }
 
+struct name_lv name_as_lv(const char *name)
+{
+	struct name_lv lv = {""};
+	char dm_name[sizeof(lv.text)];
+	struct cm_errmsg ignored;
+
+	if (!dm_name_from(name, dm_name, sizeof(dm_name), &ignored))
+		report_lv_name(dm_name, lv.text);
+	return lv;
+}
+
 /* "vg/lv" is "vg-lv" with the dashes inside doubled. */
 static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_errmsg *err)
 {

@@ -18,7 +18,26 @@ const char *call_error(int r, const struct cm_errmsg *err)
 	       err->text;
 }
 
-static int named_keep(char **names, struct report *report, struct cm_errmsg *err)
+static bool is_alarm_named(char **names, const struct alarm *alarm)
+{
+	for (; *names; names++)
+		if (!strcmp(name_as_lv(*names).text, alarm->lv))
+			return true;
+	return false;
+}
+
+static void named_alarms_keep(char **names, struct report *report)
+{
+	uint32_t count = 0;
+
+	REPORT_EACH_ALARM(alarm, report, NULL)
+		if (report_alarm_mirror(report, alarm) || is_alarm_named(names, alarm))
+			memmove(&report->alarm[count++], alarm, sizeof(*alarm));
+	report->alarm_count = count;
+}
+
+/* A command that shows alarms also accepts an LV that has one and is not an active mirror. */
+static int named_keep(const struct call *call, struct report *report, struct cm_errmsg *err)
 {
 	bool is_named[REPORT_MIRRORS_MAX] = {false};
 	const struct report_mirror *mirror;
@@ -26,7 +45,12 @@ static int named_keep(char **names, struct report *report, struct cm_errmsg *err
 	uint32_t count = 0;
 	int r;
 
-	for (; *names; names++) {
+	for (char **names = call->names; *names; names++) {
+		const struct alarm *alarm = report_alarm_next(report, name_as_lv(*names).text,
+							      NULL);
+
+		if (call->shows_alarms && alarm && !report_alarm_mirror(report, alarm))
+			continue;
 		r = name_resolve(*names, uuid, sizeof(uuid), err);
 		if (r)
 			return r;
@@ -46,6 +70,7 @@ static int named_keep(char **names, struct report *report, struct cm_errmsg *err
 		if (!*report->event[i].uuid || report_mirror_find(report, report->event[i].uuid))
 			memmove(&report->event[count++], &report->event[i], sizeof(*report->event));
 	report->event_count = count;
+	named_alarms_keep(call->names, report);
 	return 0;
 }
 
@@ -57,7 +82,7 @@ int call_report(const struct call *call, const struct report *last, struct repor
 
 	if (r || !*call->names)
 		return r;
-	r = named_keep(call->names, report, err);
+	r = named_keep(call, report, err);
 	if (r)
 		report_free(report);
 	return r;

@@ -194,13 +194,23 @@ void print_stock(const struct screen *screen, const struct report *report)
 		    requests, is_synced ? "" : ", and writes wait for what is not in sync");
 }
 
+static void alarm_print(const struct screen *screen, unsigned int indent, const struct alarm *alarm)
+{
+	screen_note(screen, indent, INK_BAD, "WARNING: %s: %s", alarm->lv, alarm->text);
+	screen_note(screen, indent + 2, INK_PLAIN, "-> %s", alarm->remedy);
+}
+
 void print_status(const struct screen *screen, const struct report *report)
 {
 	int width = (int)strlen("MIRROR");
 
 	head_print(screen, report);
+	REPORT_EACH_ALARM(alarm, report, NULL)
+		if (!report_alarm_mirror(report, alarm))
+			alarm_print(screen, 0, alarm);
 	if (!report->mirror_count) {
-		fprintf(screen->out, "No clustered mirror is active on this node.\n");
+		if (!report->alarm_count)
+			fprintf(screen->out, "No clustered mirror is active on this node.\n");
 		return;
 	}
 	for (uint32_t i = 0; i < report->mirror_count; i++)
@@ -213,5 +223,7 @@ void print_status(const struct screen *screen, const struct report *report)
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		row_print(screen, &report->mirror[i], width);
 		notes_print(screen, &report->mirror[i]);
+		REPORT_EACH_ALARM(alarm, report, report->mirror[i].name)
+			alarm_print(screen, INDENT, alarm);
 	}
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/daemon/alarm.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/mirror/lvm_cmd.h"
@@ -64,6 +65,18 @@ static int look_peers(FILE *out)
 	return daemon_ask(out, CLVMD_SOCKET, "peers");
 }
 
+static void alarm_print(void *out, const struct alarm *alarm)
+{
+	fprintf(out, "alarm=%s\nlv=%s\ntext=%s\nremedy=%s\n\n", alarm->kind, alarm->lv, alarm->text,
+		alarm->remedy);
+}
+
+static int look_alarms(FILE *out)
+{
+	alarm_each(NULL, alarm_print, out);
+	return 0;
+}
+
 static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_PROCESSES] = { { .look = look_processes }, "=", NULL },
 	[SOURCE_MACHINE] = { { .look = look_machine }, "=", NULL },
@@ -74,6 +87,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_CMIRRORD] = { { .look = look_cmirrord }, "=", NULL },
 	[SOURCE_CLVMD] = { { .look = look_clvmd }, "=", NULL },
 	[SOURCE_PEERS] = { { .look = look_peers }, "=", NULL },
+	[SOURCE_ALARMS] = { { .look = look_alarms }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },
 	[SOURCE_DLM_CONFIG] = { PROGRAM("dlm_tool", "dump_config"), "=", "enable_fencing" },

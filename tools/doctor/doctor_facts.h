@@ -36,6 +36,7 @@ enum source {
 	SOURCE_MODULE,		/* modinfo of ours, for the running kernel */
 	SOURCE_STOCK_MODULE,	/* and of dm-log-userspace */
 	SOURCE_UNITS,		/* systemctl show */
+	SOURCE_ALARMS,		/* alarm=KIND lv text remedy */
 	SOURCE_COUNT
 };
 

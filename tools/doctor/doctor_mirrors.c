@@ -89,6 +89,9 @@ void check_mirrors(struct judge *j)
 	struct names active = { .count = 0 }, suspended = { .count = 0 };
 	unsigned int count = logs_judge(j);
 
+	FACT_EACH(alarm, j->facts, SOURCE_ALARMS, "alarm")
+		judge_problem(j, "%s: %s\n%s", object_get(alarm, "lv"), object_get(alarm, "text"),
+			      object_get(alarm, "remedy"));
 	FACT_EACH(mirror, j->facts, SOURCE_DEVICES, "mirror") {
 		names_add(&active, lv_name(object_get(mirror, "mirror")).text);
 		if (object_number(mirror, "is_suspended"))

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* alarm.c - the file DM_UUID.KIND has one line for each member of struct alarm, in that order. */
+#include "lib/daemon/alarm.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lib/daemon/paths.h"
+
+static const char *alarm_dir = CM_RUN_DIR "/alarms";
+
+void alarm_dir_set(const char *dir)
+{
+	alarm_dir = dir;
+}
+
+static void printable_copy(char *to, size_t size, const char *from)
+{
+	size_t i;
+
+	for (i = 0; i + 1 < size && from[i]; i++)
+		to[i] = (char)(from[i] >= ' ' && from[i] <= '~' ? from[i] : '?');
+	to[i] = '\0';
+}
+
+static bool line_read(FILE *file, char *to, size_t size)
+{
+	char line[ALARM_TEXT_BYTES + 1];
+	char *end = fgets(line, sizeof(line), file) ? strchr(line, '\n') : NULL;
+
+	if (!end)
+		return false;
+	*end = '\0';
+	printable_copy(to, size, line);
+	return true;
+}
+
+static bool file_read(const char *path, struct alarm *alarm)
+{
+	FILE *file = fopen(path, "re");
+	char since[24] = "";
+	bool is_complete;
+
+	if (!file)
+		return false;
+	memset(alarm, 0, sizeof(*alarm));
+	is_complete = line_read(file, alarm->kind, sizeof(alarm->kind)) &&
+		      line_read(file, alarm->dm_uuid, sizeof(alarm->dm_uuid)) &&
+		      line_read(file, alarm->lv, sizeof(alarm->lv)) &&
+		      line_read(file, alarm->text, sizeof(alarm->text)) &&
+		      line_read(file, alarm->remedy, sizeof(alarm->remedy)) &&
+		      line_read(file, since, sizeof(since));
+	alarm->since_s = strtoull(since, NULL, 10);
+	(void)fclose(file);
+	return is_complete;
+}
+
+static int file_write(const char *path, const struct alarm *alarm)
+{
+	char temp[PATH_MAX];
+	FILE *file;
+	int r = 0;
+
+	(void)mkdir(alarm_dir, 0700);
+	(void)snprintf(temp, sizeof(temp), "%s/.new.%d", alarm_dir, getpid());
+	file = fopen(temp, "we");
+	if (!file)
+		return -errno;
+	if (fprintf(file, "%s\n%s\n%s\n%s\n%s\n%" PRIu64 "\n", alarm->kind, alarm->dm_uuid,
+		    alarm->lv, alarm->text, alarm->remedy, alarm->since_s) < 0)
+		r = -EIO;
+	if (fclose(file) || (!r && rename(temp, path)))
+		r = -errno;
+	if (r)
+		(void)unlink(temp);
+	return r;
+}
+
+static bool path_make(char path[PATH_MAX], const char *kind, const char *dm_uuid)
+{
+	return *dm_uuid && *dm_uuid != '.' && !strchr(dm_uuid, '/') &&
+	       snprintf(path, PATH_MAX, "%s/%s.%s", alarm_dir, dm_uuid, kind) < PATH_MAX;
+}
+
+int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const char *lv,
+		const char *text, const char *remedy)
+{
+	struct alarm old, alarm = { .since_s = (uint64_t)time(NULL) };
+	char path[PATH_MAX], name[sizeof(alarm.lv)];
+	int r;
+
+	if (!path_make(path, kind, dm_uuid))
+		return -EINVAL;
+	(void)snprintf(name, sizeof(name), "%s/%s", vg, lv);
+	printable_copy(alarm.kind, sizeof(alarm.kind), kind);
+	printable_copy(alarm.dm_uuid, sizeof(alarm.dm_uuid), dm_uuid);
+	printable_copy(alarm.lv, sizeof(alarm.lv), name);
+	printable_copy(alarm.text, sizeof(alarm.text), text);
+	printable_copy(alarm.remedy, sizeof(alarm.remedy), remedy);
+	if (file_read(path, &old)) {
+		alarm.since_s = old.since_s;
+		if (!memcmp(&alarm, &old, sizeof(alarm)))
+			return 0;
+	}
+	r = file_write(path, &alarm);
+	return r ? r : 1;
+}
+
+bool alarm_clear(const char *kind, const char *dm_uuid)
+{
+	char path[PATH_MAX];
+
+	return path_make(path, kind, dm_uuid) && !unlink(path);
+}
+
+void alarm_each(const char *kind, void (*fn)(void *ctx, const struct alarm *alarm), void *ctx)
+{
+	struct dirent **entry = NULL;
+	int count = scandir(alarm_dir, &entry, NULL, alphasort);
+	char path[PATH_MAX];
+	struct alarm alarm;
+
+	for (int i = 0; i < count; i++) {
+		(void)snprintf(path, sizeof(path), "%s/%s", alarm_dir, entry[i]->d_name);
+		if (*entry[i]->d_name != '.' && file_read(path, &alarm) &&
+		    (!kind || !strcmp(kind, alarm.kind)))
+			fn(ctx, &alarm);
+		free(entry[i]);
+	}
+	free((void *)entry);
+}

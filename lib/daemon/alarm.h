@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * alarm.h - conditions of an LV that need the administrator's attention.
+ *
+ * clvmd and its workers raise and clear alarms; lib/report reads them for cmirrorctl and D-Bus.
+ * Each alarm is one file in a tmpfs, replaced by rename. An alarm therefore survives a restart of
+ * clvmd, and a reader never waits for a daemon or a disk. Any process, one thread in each.
+ */
+#ifndef CM_DAEMON_ALARM_H
+#define CM_DAEMON_ALARM_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Kinds. These words appear in JSON, metrics and D-Bus; cmirrorctl(8) lists them. */
+#define ALARM_TABLE_MISMATCH	"table-mismatch"
+#define ALARM_IO_HUNG		"io-hung"
+#define ALARM_REDUNDANCY_LOST	"redundancy-lost"
+
+#define ALARM_TEXT_BYTES	512U
+
+/* All strings are printable ASCII. */
+struct alarm {
+	char kind[32];
+	char dm_uuid[136];
+	char lv[256];			/* VG/LV */
+	char text[ALARM_TEXT_BYTES];	/* what is wrong, without the name of the LV */
+	char remedy[ALARM_TEXT_BYTES];
+	uint64_t since_s;		/* time(2) when it was first raised on this node */
+};
+
+/*
+ * Raise or update the alarm of @kind for an LV. Longer texts are truncated.
+ * Returns 1 if it is new or has changed, 0 if it is unchanged, or a negative errno.
+ */
+int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const char *lv,
+		const char *text, const char *remedy);
+/* Returns whether the alarm was raised. */
+bool alarm_clear(const char *kind, const char *dm_uuid);
+/* Call @fn for each alarm of @kind, or of any kind if that is NULL. @fn may clear the alarm. */
+void alarm_each(const char *kind, void (*fn)(void *ctx, const struct alarm *alarm), void *ctx);
+
+/* For tests: keep the alarms in @dir, which must stay valid. */
+void alarm_dir_set(const char *dir);
+
+#endif
