@@ -11,8 +11,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <libdevmapper.h>
-
 #include "daemons/clvmd/about.h"
 #include "daemons/clvmd/await.h"
 #include "daemons/clvmd/host.h"
@@ -121,27 +119,16 @@ static int options_read(int argc, char **argv, struct options *o)
 	return -1;
 }
 
-/* The keys of the common configuration that matter here; cmirrord checks the file as a whole. */
-static void conf_take(struct host *h)
+static int conf_take(struct host *h, struct cm_errmsg *err)
 {
-	static char text[65536];
-	struct dm_config_tree *tree;
-	FILE *file = fopen(CM_CONF_FILE, "re");
-	size_t len;
+	struct conf conf;
+	int r;
 
-	h->repair_delay_s = CONF_REPAIR_DELAY_S;
-	if (!file)
-		return;
-	len = fread(text, 1, sizeof(text) - 1, file);
-	(void)fclose(file);
-	text[len] = '\0';
-	tree = dm_config_from_string(text);
-	if (!tree)
-		return;
-	h->allow_no_fencing = dm_config_find_int(tree->root, "allow_no_fencing", 0) == 1;
-	h->repair_delay_s = (uint32_t)dm_config_find_int(tree->root, "repair_delay",
-							 CONF_REPAIR_DELAY_S);
-	dm_config_destroy(tree);
+	conf_defaults(&conf);
+	r = conf_read(CM_CONF_FILE, &conf, err);
+	h->allow_no_fencing = conf.allow_no_fencing;
+	h->repair_delay_s = conf.repair_delay_s;
+	return r;
 }
 
 static void on_signal(void *ctx, int signo)
@@ -252,9 +239,10 @@ static int daemon_run(struct options *o)
 	if (r)
 		goto fail;
 	host.provider = o->provider;
-	conf_take(&host);
 	about_make(CM_CONF_FILE, "/etc/machine-id", host.about);
-	r = start(&host, &err);
+	r = conf_take(&host, &err);
+	if (!r)
+		r = start(&host, &err);
 	if (r)
 		goto fail_lg;
 	daemonise_ready("ready");

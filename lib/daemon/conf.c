@@ -3,22 +3,20 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libdevmapper.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "lib/daemon/conf_syntax.h"
 
 #define FILE_BYTES_MAX	65536u
 
 static int text_read(const char *path, char *text, struct cm_errmsg *err);
-static int text_parse(const char *path, const char *text, struct conf *conf, struct cm_errmsg *err);
-static bool text_is_empty(const char *text);
-static int node_apply(const struct dm_config_node *node, struct conf *conf, struct cm_errmsg *err);
-static int fence_apply(const struct dm_config_value *value, struct conf *conf,
-		       struct cm_errmsg *err);
-static int client_apply(const struct dm_config_value *value, struct conf *conf,
-			struct cm_errmsg *err);
-static int number_apply(const struct dm_config_node *node, int64_t max, int64_t *number,
+static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errmsg *err);
+static int fence_apply(const char *word, struct conf *conf, struct cm_errmsg *err);
+static int client_apply(const char *word, struct conf *conf, struct cm_errmsg *err);
+static int number_apply(const struct conf_setting *node, int64_t max, int64_t *number,
 			struct cm_errmsg *err);
 
 void conf_defaults(struct conf *conf)
@@ -51,9 +49,12 @@ int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err)
 	r = text_read(path, text, err);
 	if (r == -ENOENT)
 		return 0;
-	if (!r)
-		r = text_parse(path, text, &got, err);
-	if (!r)
+	if (r)
+		return r;
+	r = conf_syntax_parse(text, node_apply, &got, err);
+	if (r)
+		cm_err_wrap(err, "%s", path);
+	else
 		*conf = got;
 	return r;
 }
@@ -70,8 +71,11 @@ static int text_read(const char *path, char *text, struct cm_errmsg *err)
 		return r == -ENOENT ? r : -EIO;
 	}
 	got = read(fd, text, FILE_BYTES_MAX + 1);
-	if (got < 0 || (size_t)got > FILE_BYTES_MAX || memchr(text, 0, (size_t)got)) {
+	if (got < 0 || (size_t)got > FILE_BYTES_MAX) {
 		cm_err_set(err, "%s: must be a text of at most %u bytes", path, FILE_BYTES_MAX);
+		r = -EIO;
+	} else if (memchr(text, 0, (size_t)got)) {
+		cm_err_set(err, "%s: contains NUL bytes, as UTF-16 does: save it as UTF-8", path);
 		r = -EIO;
 	} else {
 		text[got] = 0;
@@ -80,86 +84,47 @@ static int text_read(const char *path, char *text, struct cm_errmsg *err)
 	return r;
 }
 
-static int text_parse(const char *path, const char *text, struct conf *conf, struct cm_errmsg *err)
+static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errmsg *err)
 {
-	const struct dm_config_node *node;
-	struct dm_config_tree *tree;
-	int r = 0;
-
-	if (text_is_empty(text))
-		return 0;	/* libdevmapper takes a file of nothing but comments for an error */
-	tree = dm_config_create();
-	if (!tree) {
-		cm_err_set(err, "%s: no memory", path);
-		return -ENOMEM;
-	}
-	if (!dm_config_parse(tree, text, text + strlen(text))) {
-		cm_err_set(err, "%s: not lines of key = value", path);
-		r = -EINVAL;
-	}
-	for (node = r ? NULL : tree->root; node && !r; node = node->sib) {
-		if (!node->key || !*node->key)
-			continue;	/* nothing but comments */
-		r = node_apply(node, conf, err);
-		if (r)
-			cm_err_wrap(err, "%s", path);
-	}
-	dm_config_destroy(tree);
-	return r;
-}
-
-static bool text_is_empty(const char *text)
-{
-	for (;;) {
-		text += strspn(text, " \t\r\n");
-		if (*text != '#')
-			return !*text;
-		text += strcspn(text, "\n");
-	}
-}
-
-static int node_apply(const struct dm_config_node *node, struct conf *conf, struct cm_errmsg *err)
-{
+	const char *key = node->key.text;
+	struct conf *conf = ctx;
 	int64_t number = 0;
 	int r;
 
-	if (!strcmp(node->key, "allow_no_fencing")) {
+	if (!strcmp(key, "allow_no_fencing")) {
 		r = number_apply(node, 1, &number, err);
 		if (!r)
 			conf->allow_no_fencing = number == 1;
 		return r;
 	}
-	if (!strcmp(node->key, "daemon_return_timeout")) {
+	if (!strcmp(key, "daemon_return_timeout")) {
 		r = number_apply(node, 86400, &number, err);
 		if (!r)
 			conf->daemon_return_timeout_s = conf->daemon_return_timeout_module_s =
 				(uint32_t)number;
 		return r;
 	}
-	if (!strcmp(node->key, "self_fence"))
-		return fence_apply(node->v, conf, err);
-	if (!strcmp(node->key, "client"))
-		return client_apply(node->v, conf, err);
-	if (!strcmp(node->key, "repair_delay")) {	/* clvmd's */
+	if (!strcmp(key, "self_fence"))
+		return fence_apply(node->value.text, conf, err);
+	if (!strcmp(key, "client"))
+		return client_apply(node->value.text, conf, err);
+	if (!strcmp(key, "repair_delay")) {	/* clvmd's */
 		r = number_apply(node, 86400, &number, err);
 		if (!r)
 			conf->repair_delay_s = (uint32_t)number;
 		return r;
 	}
-	if (!strcmp(node->key, "clvmd"))
+	if (!strcmp(key, "clvmd") || !strncmp(key, "clvmd/", 6))
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
 		   "repair_delay, self_fence",
-		   node->key);
+		   key);
 	return -EINVAL;
 }
 
-static int fence_apply(const struct dm_config_value *value, struct conf *conf,
-		       struct cm_errmsg *err)
+static int fence_apply(const char *word, struct conf *conf, struct cm_errmsg *err)
 {
-	const char *word = value && value->type == DM_CFG_STRING ? value->v.str : "";
-
 	if (!strcmp(word, "reboot"))
 		conf->self_fence = CONF_FENCE_REBOOT;
 	else if (!strcmp(word, "panic"))
@@ -173,11 +138,8 @@ static int fence_apply(const struct dm_config_value *value, struct conf *conf,
 	return 0;
 }
 
-static int client_apply(const struct dm_config_value *value, struct conf *conf,
-			struct cm_errmsg *err)
+static int client_apply(const char *word, struct conf *conf, struct cm_errmsg *err)
 {
-	const char *word = value && value->type == DM_CFG_STRING ? value->v.str : "";
-
 	if (!strcmp(word, "auto"))
 		conf->client = CONF_CLIENT_AUTO;
 	else if (!strcmp(word, "module"))
@@ -191,16 +153,18 @@ static int client_apply(const struct dm_config_value *value, struct conf *conf,
 	return 0;
 }
 
-static int number_apply(const struct dm_config_node *node, int64_t max, int64_t *number,
+/* Always decimal: 090 is 90. */
+static int number_apply(const struct conf_setting *node, int64_t max, int64_t *number,
 			struct cm_errmsg *err)
 {
-	const struct dm_config_value *value = node->v;
+	char *end;
+	int64_t value = strtoll(node->value.text, &end, 10);
 
-	if (!value || value->type != DM_CFG_INT || value->v.i < 0 || value->v.i > max ||
-	    value->next) {
-		cm_err_set(err, "%s: must be a number from 0 to %lld", node->key, (long long)max);
+	if (node->value.is_quoted || end == node->value.text || *end || value < 0 || value > max) {
+		cm_err_set(err, "%s: must be a number from 0 to %lld, without quotes or a unit",
+			   node->key.text, (long long)max);
 		return -EINVAL;
 	}
-	*number = value->v.i;
+	*number = value;
 	return 0;
 }

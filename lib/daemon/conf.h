@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * conf.h - configuration file: lines `key = value` in LVM's own syntax (libdevmapper parses it).
+ * conf.h - configuration file: lines `key = value` in LVM's own syntax (conf_syntax.h).
  * Read once at start; a missing file means the defaults.
  */
 #ifndef CM_DAEMON_CONF_H
@@ -42,8 +42,8 @@ void conf_defaults(struct conf *conf);
 
 /*
  * Read @path into @conf, which holds the defaults.
- * Returns 0 (also when there is no such file), or -EINVAL, -EIO or -ENOMEM with @err naming file
- * and key. Keys that are not ours are errors too: a misspelt allow_no_fencing must not pass.
+ * Returns 0 (also when there is no such file), or -EINVAL or -EIO with @err naming file, line
+ * and cause. Keys that are not ours are errors too: a misspelt allow_no_fencing must not pass.
  * clvmd's keys are known.
  */
 int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err) CM_MUST_CHECK;

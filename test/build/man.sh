@@ -72,7 +72,7 @@ while read -r unit; do
 done < <(find "$dir/root" -path '*/systemd/*' -type f \( -name '*.service' -o -name '*.timer' -o \
 	-name '*.socket' \) | sort)
 
-mapfile -t keys < <(sed -n 's/.*strcmp(node->key, "\([a-z_]*\)").*/\1/p' \
+mapfile -t keys < <(sed -n 's/.*strcmp(key, "\([a-z_]*\)").*/\1/p' \
 	"$CM_TOP_SRCDIR/lib/daemon/conf.c")
 ok "the keys of cmirror.conf are found" test ${#keys[@]} -ge 5
 is "and are in its page" "$(lacks cmirror.conf.5 "${keys[@]}")" ''

@@ -22,11 +22,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	(void)fuzz_dir(901);
 	fuzz_file("cmirror/cmirror.conf", data, size);
 	host.allow_no_fencing = false;
-	conf_take(&host);
 	conf_defaults(&conf);
 	before = conf;
 	r = conf_read(CM_CONF_FILE, &conf, &err);
 	CM_ASSERT(!r == !*err.text);
+	CM_ASSERT(conf_take(&host, &err) == r);
 	if (r) {
 		CM_ASSERT(!memcmp(&conf, &before, sizeof(conf)));
 		return 0;
