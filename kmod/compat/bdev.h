@@ -40,6 +40,62 @@ static inline struct block_device *cmk_bdev_of(const struct cmk_bdev *bdev)
 	return file_bdev(bdev->file);
 }
 
+#elif defined(CMK_HAVE_BDEV_HANDLE)	/* 6.7 and 6.8 */
+
+struct cmk_bdev {
+	struct bdev_handle *handle;
+};
+
+static inline int cmk_bdev_open(dev_t dev, void *owner, struct cmk_bdev *out)
+{
+	struct bdev_handle *handle;
+
+	handle = bdev_open_by_dev(dev, BLK_OPEN_READ | BLK_OPEN_WRITE, owner, NULL);
+	if (IS_ERR(handle))
+		return PTR_ERR(handle);
+	out->handle = handle;
+	return 0;
+}
+
+static inline void cmk_bdev_close(struct cmk_bdev *bdev)
+{
+	bdev_release(bdev->handle);
+}
+
+static inline struct block_device *cmk_bdev_of(const struct cmk_bdev *bdev)
+{
+	return bdev->handle->bdev;
+}
+
+#elif defined(CMK_HAVE_BLKDEV_HOLDER)	/* 6.5 and 6.6 */
+
+struct cmk_bdev {
+	struct block_device *bdev;
+	void *owner;
+};
+
+static inline int cmk_bdev_open(dev_t dev, void *owner, struct cmk_bdev *out)
+{
+	struct block_device *bdev;
+
+	bdev = blkdev_get_by_dev(dev, BLK_OPEN_READ | BLK_OPEN_WRITE, owner, NULL);
+	if (IS_ERR(bdev))
+		return PTR_ERR(bdev);
+	out->bdev = bdev;
+	out->owner = owner;
+	return 0;
+}
+
+static inline void cmk_bdev_close(struct cmk_bdev *bdev)
+{
+	blkdev_put(bdev->bdev, bdev->owner);
+}
+
+static inline struct block_device *cmk_bdev_of(const struct cmk_bdev *bdev)
+{
+	return bdev->bdev;
+}
+
 #elif defined(CMK_HAVE_BLKDEV_GET)	/* up to 6.4 */
 
 struct cmk_bdev {
@@ -70,6 +126,6 @@ static inline struct block_device *cmk_bdev_of(const struct cmk_bdev *bdev)
 }
 
 #else
-#error "block devices are opened here as in kernels up to 6.4 and from 6.9 on; this one has neither"
+#error "this kernel has none of the known interfaces for opening a block device"
 #endif
 #endif
