@@ -7,6 +7,17 @@
  *	TIME send lvremove[1048] cl 29 lock lv rv -11
  *
  * The second names no client; a lockspace takes its requests in the order in which they came.
+ * From 2.03.25, and from 2.03.31:
+ *
+ *	TIME recv lvremove[1048] cl 29 lock_ex lv "vg" flags 1
+ *	TIME lvm_vg:LV_UUID action lock ex
+ *	TIME send lvremove[1048] cl 29 lock_ex lv rv -11
+ *
+ *	TIME recv lvremove[1048][29] lock_ex_lv vg=vg lv=data:LV_UUID opts=1
+ *	TIME lvm_vg:LV_UUID action lock ex
+ *	TIME send lvremove[1048][29] lock_ex_lv result -11
+ *
+ * The format is recognized by line, since the running lvmlockd may be older than the installed LVM.
  */
 #include "lib/locking/lvmlockd_log.h"
 
@@ -44,14 +55,40 @@ static unsigned int open_find(const struct open *open, unsigned int client)
 	return i;
 }
 
+/* Moves the last two letters of "lock_ex_lv" or "lock_ex" to @suffix. */
+static void suffix_split(char *op, char suffix[4])
+{
+	char *at = strrchr(op, '_');
+
+	if (!at || strlen(at) != 3)
+		return;
+	memcpy(suffix, at + 1, 3);
+	*at = '\0';
+}
+
+static bool recv_parse(const char *line, struct request *rq)
+{
+	struct lvmlockd_event *e = &rq->event;
+
+	if (sscanf(line, "recv %31[a-z][%9u][%9u] %15s vg=%127s", e->command, &e->pid, &rq->client,
+		   rq->op, e->vg) == 5)
+		suffix_split(rq->op, rq->object);
+	else if (sscanf(line, "recv %31[a-z][%9u] cl %9u %15s %3s \"%127[^\"]\" mode %3s",
+			e->command, &e->pid, &rq->client, rq->op, rq->object, e->vg, rq->mode) < 6)
+		return false;
+	if (!strcmp(rq->op, "unlock"))
+		(void)snprintf(rq->op, sizeof(rq->op), "lock_un");
+	if (!strncmp(rq->op, "lock_", 5))
+		suffix_split(rq->op, rq->mode);
+	return true;
+}
+
 static void recv_take(struct open *open, const char *line)
 {
 	struct request rq = { .client = 0 };
 	unsigned int i;
 
-	if (sscanf(line, "recv %31[a-z][%9u] cl %9u %15s %3s \"%127[^\"]\" mode %3s",
-		   rq.event.command, &rq.event.pid, &rq.client, rq.op, rq.object, rq.event.vg,
-		   rq.mode) != 7)
+	if (!recv_parse(line, &rq))
 		return;
 	i = open_find(open, rq.client);
 	if (i < open->count)
@@ -65,7 +102,8 @@ static void action_take(struct open *open, const char *line)
 {
 	char vg[128], uuid[39], op[16], mode[4];
 
-	if (sscanf(line, "S lvm_%127s R %38s action %15s %3s", vg, uuid, op, mode) != 4 ||
+	if ((sscanf(line, "S lvm_%127s R %38s action %15s %3s", vg, uuid, op, mode) != 4 &&
+	     sscanf(line, "lvm_%127[^: ]:%38s action %15s %3s", vg, uuid, op, mode) != 4) ||
 	    strlen(uuid) != sizeof(uuid) - 1)
 		return;
 	for (struct request *rq = open->at; rq < open->at + open->count; rq++) {
@@ -102,7 +140,8 @@ static bool send_take(struct open *open, const char *line, struct lvmlockd_event
 	bool is_event;
 	int result;
 
-	if (sscanf(line, "send %*s cl %9u %*s %*s rv %9d", &client, &result) != 2)
+	if (sscanf(line, "send %*s cl %9u %*s %*s rv %9d", &client, &result) != 2 &&
+	    sscanf(line, "send %*[a-z][%*u][%9u] %*s result %9d", &client, &result) != 2)
 		return false;
 	i = open_find(open, client);
 	if (i == open->count)

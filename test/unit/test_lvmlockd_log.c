@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The log of lvmlockd: lines as 2.03.16 has written them. */
+/* The log of lvmlockd: lines as 2.03.16 and 2.03.31 have written them. */
 #include <stdio.h>
 #include <string.h>
 
@@ -31,8 +31,41 @@ static void check(const char *what, const char *log, const char *want)
 	IS_STR(got, want, "%s", what);
 }
 
+static void test_newer_formats(void)
+{
+	check("2.03.25, from its format strings",
+	      "1 recv lvremove[9] cl 17 lock_ex lv \"vg\" flags 1\n"
+	      "1 lvm_vg:" A " action lock ex\n"
+	      "1 send lvremove[9] cl 17 lock_ex lv rv -11  \n"
+	      "2 recv lvchange[10] cl 19 unlock lv \"vg\" flags 1\n"
+	      "2 lvm_vg:" B " action lock un\n"
+	      "2 send lvchange[10] cl 19 unlock lv rv 0  \n",
+	      "1 lvremove 9 refused vg/uoD;2 lvchange 10 unlocked vg/FYt;");
+	check("2.03.31",
+	      "1 recv lvremove[9][17] lock_ex_vg vg=vg  opts=0\n"
+	      "1 lvm_vg:VGLK action lock ex\n"
+	      "1 send lvremove[9][17] lock_ex_vg result 0  \n"
+	      "1 recv lvremove[9][17] lock_ex_lv vg=vg lv=data:" A " opts=1\n"
+	      "1 lvm_vg:" A " action lock ex\n"
+	      "1 send lvremove[9][17] lock_ex_lv result -11  \n"
+	      "2 recv vgchange[10][18] stop_vg vg=vg  opts=0\n"
+	      "2 send vgchange[10][18] stop_vg result -16  \n"
+	      "3 recv lvchange[11][19] unlock_lv vg=vg lv=data:" A " opts=1\n"
+	      "3 lvm_vg:" A " action lock un\n"
+	      "3 send lvchange[11][19] unlock_lv result 0  \n"
+	      "4 recv vgcfgrestore[12][21] lock_ex_gl   opts=0\n"
+	      "4 lvm_global:GLLK action lock ex\n"
+	      "4 send vgcfgrestore[12][21] lock_ex_gl result 0  \n"
+	      "4 recv vgcfgrestore[12][21] update_vg vg=vg  opts=0\n"
+	      "4 lvm_vg:VGLK action update iv\n"
+	      "4 send vgcfgrestore[12][21] update_vg result -2  \n",
+	      "1 lvremove 9 refused vg/uoD;2 vgchange 10 no stop vg/;"
+	      "3 lvchange 11 unlocked vg/uoD;4 vgcfgrestore 12 restored vg/;");
+}
+
 int main(void)
 {
+	test_newer_formats();
 	check("two at once, answered in the other order",
 	      "1 recv lvchange[10] cl 20 lock lv \"vg\" mode ex flags 1\n"
 	      "1 recv lvextend[11] cl 21 lock lv \"vg\" mode ex flags 0\n"
