@@ -18,6 +18,15 @@ static const struct opt_def *defs_of(const char *command)
 	       !strcmp(command, "lvreduce") ? opt_defs_lvreduce : opt_defs_lvresize;
 }
 
+/* clvmd implements --fs checksize and --fs ignore; any other use is refused. */
+static bool wants_fs_resize(const struct opts *opts)
+{
+	const char *fs = opts_value(opts, "fs");
+
+	return opts_has_any(opts, "resizefs fsmode") || opts_count(opts, "fs") > 1 ||
+	       (fs && strcmp(fs, "checksize") != 0 && strcmp(fs, "ignore") != 0);
+}
+
 /* What cannot be had while other nodes write the mirror. Prints why. */
 static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
@@ -28,10 +37,11 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 			lv->vg, lv->lv);
 		return true;
 	}
-	if (opts_has_any(opts, "resizefs fs fsmode")) {
+	if (wants_fs_resize(opts)) {
 		fprintf(stderr,
-			"  --resizefs, --fs: %s/%s is active on several nodes; leave the option "
-			"out and grow the file system afterwards (gfs2_grow, tunefs.ocfs2 -S).\n",
+			"  --resizefs, --fs: %s/%s is active on several nodes; only --fs "
+			"checksize or --fs ignore is possible, without --fsmode. Resize the file "
+			"system separately (gfs2_grow, tunefs.ocfs2 -S).\n",
 			lv->vg, lv->lv);
 		return true;
 	}

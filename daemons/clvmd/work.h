@@ -128,7 +128,10 @@ struct work_command {
 	const char *config;		/* or NULL */
 	void (*line)(void *ctx, const char *text);	/* for what it prints, or NULL */
 	struct lvm_size *trial;		/* not NULL: with --test, and this is filled */
+	bool checks_fs;			/* a trial in which lvm reads the LV's file system */
 };
+/* Is @words an lvreduce or lvresize command? */
+bool work_vg_may_reduce(const char *words);
 /* A stock command that touches neither devices nor locks. In this process: what a trial has read
  * and linked is there when writers wait for the command itself. -E2BIG, or as lvm_here_run(). */
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err) CM_MUST_CHECK;

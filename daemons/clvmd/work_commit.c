@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/log_init.h"
 #include "lib/mirror/lvm_cmd.h"
@@ -511,6 +512,8 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 		r = words_run(w, true, err);
 	if (!r)
 		r = size_check(w, err);
+	if (!r)
+		r = work_check_file_system(w, &commit.size, err);
 	if (!r && !*commit.path)
 		r = result_check(w, err);
 	/* Memory that the command wants must not wait for writes to the mirror (hazard D10). */

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/autoact.h"
@@ -237,6 +238,8 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 		r = check_metadata(w, up.mir, err);
 	if (!r)
 		r = check_lists(w, up.mir, err);
+	if (!r && !up.is_skipped)
+		r = work_check_reservation(w, err);
 	if (!r && up.mir->stray_count)	/* all who knew have died */
 		work_say(WORK_LINE_STRAYS);
 	return r;

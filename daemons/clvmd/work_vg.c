@@ -6,8 +6,10 @@
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/lvm_here.h"
+#include "lib/mirror/lvm_version.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
 #define WORDS_MAX	64
@@ -29,9 +31,10 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err)
 	/* What was read without the lock may be old. */
 	if (!r)
 		r = work_read_any(w, true, err);
-	if (!r)
-		work_disks_only(w, false);
-	return r;
+	if (r)
+		return r;
+	work_disks_only(w, false);
+	return work_check_reservation(w, err);
 }
 
 void work_vg_unlock(void)
@@ -48,38 +51,56 @@ void work_vg_unlock(void)
  * and with it for t1. The half of that lock that is a file cannot be left out: it gets a folder of
  * its own.
  */
-static int config_build(const char *own, char *config, size_t size, struct cm_errmsg *err)
+static int config_build(const struct work_command *command, char *config, size_t size,
+			struct cm_errmsg *err)
 {
+	const char *own = command->config ? command->config : "";
 	char q = strchr(own, '\'') ? '\'' : '"', locks[64] = "";
 
 	if (held.fd >= 0)
 		(void)snprintf(locks, sizeof(locks), "\nglobal/locking_dir=%c%s%c", q,
 			       RECORD_DIR "/lvm", q);
 	/* Of two values for one setting the last counts, and a comment ends with its line. */
-	if (snprintf(config, size, "--config=%s\nglobal/activation=0%s", own, locks) < (int)size)
+	if (snprintf(config, size, "--config=%s\nglobal/activation=%d%s", own,
+		     command->trial && command->checks_fs, locks) < (int)size)
 		return 0;
 	cm_err_set(err, "--config is too long");
 	return -E2BIG;
 }
 
+bool work_vg_may_reduce(const char *words)
+{
+	return !strncmp(words, "lvreduce\t", 9) || !strncmp(words, "lvresize\t", 9);
+}
+
+/* These options are handled by work_disks_only() and work_check_file_system(). */
+static bool is_handled(const struct work_command *command, const char *word)
+{
+	return !strncmp(word, "--devices", 9) || !strcmp(word, "--fs=ignore") ||
+	       (!command->checks_fs && !strcmp(word, "--fs=checksize"));
+}
+
 /* @copy is cut into its words. */
 static int words_run(const struct work_command *command, char *copy, struct cm_errmsg *err)
 {
-	const char *word[WORDS_MAX + 4];
+	const char *word[WORDS_MAX + 5];
 	char config[1024];
 	size_t n = 0;
-	int r = config_build(command->config ? command->config : "", config, sizeof(config), err);
+	int r = config_build(command, config, sizeof(config), err);
 
 	if (r)
 		return r;
 	while (copy && n < WORDS_MAX) {	/* an empty word is for lvm to refuse */
 		word[n] = strsep(&copy, "\t");
-		n += strncmp(word[n], "--devices", 9) != 0;	/* work_disks_only() */
+		n += !is_handled(command, word[n]);
 	}
 	if (copy) {
 		cm_err_set(err, "more than %d words", WORDS_MAX);
 		return -E2BIG;
 	}
+	/* Without device-mapper, lvm takes the LV for inactive and would refuse to reduce it. */
+	if (work_vg_may_reduce(command->words) && !command->checks_fs && lvm_has(LVM_FS_CHECK))
+		word[n++] = "--fs=ignore";
 	word[n++] = "--yes";
 	word[n++] = config;
 	word[n++] = "--lockopt=skiplv,skipvg,skipgl";

@@ -8,6 +8,7 @@
 #include <libdevmapper.h>
 
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/lvm_version.h"
 #include "lib/mirror/mir.h"
 #include "lib/mirror/mir_line.h"
 
@@ -78,6 +79,12 @@ static bool is_hidden_leg(const char *uuid)
 	return len > layer_len && !strcmp(uuid + len - layer_len, "-" MIR_LEG_LAYER);
 }
 
+/* Our log has no suffix. An LVM whose own sub-LVs have one neither creates nor finds it. */
+static bool is_hidden_log(const char *uuid)
+{
+	return !strchr(uuid + VG_PREFIX_BYTES, '-') && lvm_has(LVM_SUB_LV_SUFFIX);
+}
+
 static int remove_found(const struct search *search, const struct mir_live *live, bool just_legs,
 			uint32_t retry_ms, struct cm_errmsg *err)
 {
@@ -87,7 +94,7 @@ static int remove_found(const struct search *search, const struct mir_live *live
 	int one, r = 0;
 
 	for (uint32_t i = 0; i < search->count; i++) {
-		if (just_legs && !is_hidden_leg(search->uuid[i]))
+		if (just_legs && !is_hidden_leg(search->uuid[i]) && !is_hidden_log(search->uuid[i]))
 			continue;
 		one = dmdev_info(search->uuid[i], &info, r ? &second : err);
 		if (!one && info.exists && !uses(live, info.dev))

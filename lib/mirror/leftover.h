@@ -28,7 +28,7 @@ int leftover_remove(const char *dm_name, const char *dm_uuid, uint32_t retry_ms,
 int leftover_remove_lv(const char *vg, const char *lv, const char *dm_uuid, uint32_t retry_ms,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 /* Of these the legs alone that are ours by their uuid (MIR_LEG_LAYER): stock lvm may be making some
- * of its own, under no lock that the caller has. */
+ * of its own, under no lock that the caller has. With LVM_SUB_LV_SUFFIX, our log as well. */
 int leftover_legs_remove(const char *vg, const char *lv, const char *dm_uuid, uint32_t retry_ms,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
 

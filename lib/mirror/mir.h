@@ -62,6 +62,7 @@ struct mir {
 	const char *vg_lock_args;	/* "" when there are none */
 	const char *lv_lock_args;
 	uint64_t seqno;
+	bool requires_reservation;	/* the VG has vgchange --setpersist require */
 	bool is_new;			/* has the tag MIR_TAG_NEW */
 	bool is_read_only;
 	bool is_visible;

@@ -141,6 +141,7 @@ static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, s
 		dm_pool_strdup(src->mem, dm_config_find_str(lv->child, "lock_args", ""));
 	if (!mir->vg_name || !mir->lock_type || !mir->vg_lock_args || !mir->lv_lock_args)
 		return -ENOMEM;
+	mir->requires_reservation = mir_src_has_word(src->vg, "pr", "require");
 	memcpy(mir->vg_uuid, src->vg_uuid, sizeof(mir->vg_uuid));
 	r = mir_src_u64(src, src->vg, "seqno", &mir->seqno);
 	if (!r)

@@ -22,13 +22,18 @@ written /dev/vg/data
 for state in "active everywhere" inactive; do
 	[ "$state" != inactive ] || on 1 lvchange -an vg/data
 	echo "$state"
+	# Newer LVM reduces no inactive LV unless it is told to skip its file system check.
+	fs=()
+	if [ "$state" = inactive ] && on 1 lvm lvreduce --longhelp | has ' --fs '; then
+		fs=(--fs ignore)
+	fi
 	size 8 lvextend -l+2
 	size 10 lvextend -L40M
 	size 12 lvresize -l12
 	size 15 lvresize -l+20%LV
-	size 10 lvreduce -f -l-5
-	size 8 lvreduce -y -L32M
-	size 6 lvresize -f -L-8M
+	size 10 lvreduce -f -l-5 "${fs[@]}"
+	size 8 lvreduce -y -L32M "${fs[@]}"
+	size 6 lvresize -f -L-8M "${fs[@]}"
 done
 on 1 lvchange -asy vg/data
 wait_sync vg/data

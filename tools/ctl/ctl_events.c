@@ -13,6 +13,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd_log.h"
 #include "lib/mirror/lvm_cmd.h"
+#include "lib/mirror/lvm_version.h"
 
 #define TIMEOUT_S	2
 #define EVENTS_MAX	8u	/* the newest */
@@ -97,6 +98,8 @@ static void on_stock(void *ctx, const struct lvmlockd_event *event)
 
 		if (!is_meant(events, mirror) || !is_about(mirror, event))
 			continue;
+		if (!lvm_has(LVM_KNOWN_LOCKD_LOG))	/* asked late: it starts a process */
+			return;
 		(void)snprintf(text, sizeof(text), "stock %s[%u] %s", event->command, event->pid,
 			       what[event->kind]);
 		event_add(events, event->time_s, *event->lv_uuid ? name_of(mirror) : event->vg,
