@@ -16,6 +16,7 @@ cp "$CM_TOP_SRCDIR/scripts/run-tests" tree/scripts/
 printf '#!/bin/sh\nexit 0\n' > tree/scripts/tidy
 printf '# comment\nmay/*: no machine has it\n' > tree/scripts/skips
 chmod +x tree/scripts/tidy
+cp tree/scripts/{tidy,lint}
 
 # script NAME: a test program from stdin
 script() {
@@ -64,8 +65,8 @@ sum stops '1 passed, 1 failed, 0 skipped' 1
 unset CM_TEST_LIMIT_S
 
 out=$(tree/scripts/run-tests good bad may-skip 2>&1)
-is 'all of them, with tidy' "$(printf '%s\n' "$out" | tail -n 1)" \
-	'5 passed, 1 failed, 1 skipped'
+is 'all of them, with tidy and lint' "$(printf '%s\n' "$out" | tail -n 1)" \
+	'6 passed, 1 failed, 1 skipped'
 is 'a name that nothing has' "$(tree/scripts/run-tests -t other good 2>&1)" \
 	"no test is called other${nl}0 passed, 1 failed, 0 skipped"
 like 'a failure is shown' "$out" '^ +not ok 2 - b$'
