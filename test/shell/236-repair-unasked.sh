@@ -8,9 +8,8 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 
-configure() { # configure MONITORING LINE: of lvm.conf, and all of cmirror.conf
-	on_all "sed -i 's/monitoring = ./monitoring = $1/' /etc/lvm/lvm.conf
-		mkdir -p /etc/cmirror; echo '$2' > /etc/cmirror/cmirror.conf
+configure() { # configure LINE: all of cmirror.conf
+	on_all "mkdir -p /etc/cmirror; echo '$1' > /etc/cmirror/cmirror.conf
 		pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
 }
 journals_have() { cat "$RIG_DIR"/log/syslog-* | grep -cE "$1" || :; }
@@ -26,7 +25,7 @@ check_repairs() { # check_repairs DISKS
 is_linear() { [ "$(get_lv 1 vg/data segtype)" = linear ]; }
 has_no_log() { [ -z "$(get_lv 1 vg/data mirror_log)" ]; }
 
-configure 1 'repair_delay = 5'
+configure 'repair_delay = 5'
 mirror data 40M
 wait_sync vg/data
 writers_start /dev/vg/data 20 2048 100
@@ -83,4 +82,4 @@ throttle 100
 writers_end /dev/vg/data
 wait_sync vg/data
 check_legs vg/data
-configure 0 ''
+configure ''

@@ -28,11 +28,10 @@ is_repaired() {
 
 mirror data 24M -m2
 repair_dies data_mimage_2 workers1
-monitoring 1
 wait_for 100 "the next repair" has_legs 2
-monitoring 0
 is_repaired
 
+monitoring 0
 advice='until its disks are back, or: lvconvert --repair vg/data'
 before=$(said_count 2 "$advice")
 repair_dies data_mimage_0 commit1
@@ -42,22 +41,19 @@ on 2 lvconvert -f --repair vg/data
 has_legs 1
 is_repaired
 ! on_all cmirrorctl status | has "$advice" || die "status calls it suspended yet"
+monitoring 1
 
 echo "the first leg, and nobody types anything"
 disks_renew
 on 1 lvconvert -m2 vg/data
 repair_dies data_mimage_0 workers1
-monitoring 1
 wait_for 150 "the next repair" has_legs 2
-monitoring 0
 is_repaired
 
 echo "the same when the leader's node dies"
 repair_dies "$(get_lv 1 vg/data devices | sed 's/(.*//')" leader
 bg_wait write1 10 > "$RIG_DIR/dead" || :
-monitoring 1
 wait_for 150 "the next repair" has_legs 1
-monitoring 0
 on_each "2 3" pkill -TERM -x verify
 writers_wait 120 "2 3"
 writers_check 2 /dev/vg/data

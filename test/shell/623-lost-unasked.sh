@@ -12,9 +12,7 @@ repairs() { cat "$RIG_DIR"/log/syslog-* | grep -c 'repair vg/data: done' || :; }
 more_repairs() { [ "$(repairs)" -gt "$1" ]; }
 
 by_policy() { # by_policy COMMAND...: until it succeeds
-	monitoring 1
 	wait_for 150 "a repair by policy" "$@"
-	monitoring 0
 }
 
 lost_repair() {
@@ -40,6 +38,7 @@ mirror data 24M
 lost_in committed 1 lvextend -L+4M vg/data
 
 echo "given up, and then back for node 3 alone, which writes to it and leaves"
+monitoring 0 # until node 3 has left: an earlier repair would be allowed
 mirror data 24M
 wait_sync vg/data
 disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
@@ -54,6 +53,7 @@ part_is 3 data_mimage_0 "$table"
 on 3 mv /dev/.lost "$disk"
 wait_for 60 "node 3 to go on" on 3 '! cmirrorctl status | grep -q "stays suspended"'
 on 3 lvchange -aln vg/data
+monitoring 1
 by_policy status_says 'vg/data: not repaired: .*the others may lack data'
 part_is "1 2" data_mimage_0 "$table"
 on_each "1 2" mv /dev/.lost "$disk"

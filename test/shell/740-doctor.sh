@@ -20,11 +20,11 @@ says() { # says VERDICT CHECK REGEX
 	has -E "^$1 +$2 +.*$3" <<< "$said" || die "no line: $*"
 }
 comes_to() { on "$1" 'cmirrorctl doctor || :' | has -E "^$2 +$3 +.*$4"; }
-# The rig itself has corosync without keys, and no monitoring.
+# The rig itself has corosync without keys.
 is_well() { # is_well NODE [CHECK...]: with a warning besides
 	examine "$1" 0
 	[ "$(awk '$1 == "warning" { print $2 }' <<< "$said" | xargs)" = \
-		"$(echo corosync lvm.conf "${@:2}")" ] || die "other warnings than expected"
+		"$(echo corosync "${@:2}")" ] || die "other warnings than expected"
 }
 clvmd_stop() { on "$1" 'pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done'; }
 

@@ -64,7 +64,7 @@ fault_change_killed() { # fault_change_killed VICTIM PHASE MS COMMAND...
 	bg_wait change 200 || :
 }
 
-# monitoring 0|1: repairs that nobody asks for, by lvm.conf.
+# monitoring 0|1: repairs that nobody asks for, by lvm.conf. A script that sets 0 sets 1 again.
 monitoring() { on_all "sed -i 's/monitoring = ./monitoring = $1/' /etc/lvm/lvm.conf"; }
 
 # said_count NODE TEXT: how often it is in the journal. said_more NODE TEXT COUNT: more often now?

@@ -45,9 +45,12 @@ mirror_back() {
 	[ "$(data_has segtype)" = mirror ] || insist lvconvert -b -m1 vg/data
 }
 
+# The automatic repair may finish first, also between two attempts.
+repair_if_partial() { [ "$(data_has lv_health_status)" != partial ] || on "$(first_node)" "$@"; }
+
 # Writers wait until a repair has come through. No --force: nothing is left on that disk.
 disk_replace() { # disk_replace LOST_AT_MS COMMAND...
-	[ "$(data_has lv_health_status)" != partial ] || insist "${@:2}"
+	wait_for 60 "${*:2}" repair_if_partial "${@:2}"
 	fencing_ms=$(($(now_ms) - $1))
 	insist vgreduce --removemissing vg
 	disks_renew
