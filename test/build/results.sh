@@ -235,7 +235,7 @@ is 'and of no other item' "$(others four)" "$(others one)"
 cd "$CM_TOP_SRCDIR" || exit 1
 for item in shell clients; do
 	is "$item.sh depends on what its tests read" "$(scripts/results files $item | grep -cxF \
-		"$(printf '%s\n' README.md doc/{administration,pacemaker}.md man/cmirror.7 \
+		"$(printf '%s\n' README.md doc/{setup,pacemaker}.md man/cmirror.7 \
 			debian/rules test/dbus/replay)")" 6
 done
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# doc/administration.md, word for word, on nodes that have nothing of ours.
+# The guide from installation to removal, word for word, on nodes that have nothing of ours.
 # long
 # packaged kernel
 # rig: --systemd --packages --bare --disks 9 --size 640M --mem 900M --script-time 3000
@@ -13,4 +13,9 @@
 
 typed_tree_make
 guide_machines
-typed_document "$RIG_SRC/doc/administration.md"
+typed_document "$RIG_SRC/doc/install.md"
+typed_document "$RIG_SRC/doc/setup.md"
+typed_document "$RIG_SRC/doc/repair.md"
+typed_document "$RIG_SRC/doc/upgrade.md"
+typed_document "$RIG_SRC/doc/migrate.md"
+typed_document "$RIG_SRC/doc/uninstall.md"

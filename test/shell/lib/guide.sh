@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The world of doc/administration.md: its machines, and its scenes (typed.sh). Sourced after aux.sh,
+# The world of 735-guide.sh: its machines, and its scenes (typed.sh). Sourced after aux.sh,
 # fs.sh and packages.sh.
 
 # By the order of the rig's disks.
