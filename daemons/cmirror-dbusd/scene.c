@@ -251,7 +251,7 @@ struct scene_path scene_mirror_path(const char *uuid)
 
 bool scene_is_in_sync(const struct report_mirror *mirror)
 {
-	return mirror->is_sync_known && mirror->in_sync_count == mirror->region_count;
+	return report_is_in_sync(mirror);
 }
 
 const char *scene_state_word(enum scene_state state)

@@ -9,6 +9,7 @@
  *	host_kmod.c	instances of the module dm-log-cmirror
  *	host_ctl.c	control socket; host_show.c what status, stats and dump print
  *	host_admin.c	its verbs map, throttle and suspect
+ *	host_recovery.c	why recovery waits; the verb confirm-off
  *	mlog.c		the log types clustered-disk and clustered-core: CTR to DTR
  *	rest.c		a log stays at rest while its mirror is changed
  *	retire.c	suspended tables that nobody may need any more
@@ -218,6 +219,12 @@ void host_kmod_look(struct host *host, uint64_t luid);
 /* Effects, of an instance of it: inside a step. */
 void host_kmod_push(struct host *host, const struct cmn_effect *fx);
 void host_kmod_reply(struct host *host, const struct cmn_effect *fx);
+
+/* ---- host_recovery.c ---- */
+/* The keys wait_cause, wait_reason and wait_remedy, if recovery is waiting. */
+void host_show_wait(struct ctl_conn *conn, const struct mlog *mlog);
+/* Takes node=ID. Answers waiting=N: the mirrors with unmerged dirty bits of its old machine. */
+void host_confirm_off(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 
 /* ---- host_ctl.c, host_admin.c, host_show.c ---- */
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req);

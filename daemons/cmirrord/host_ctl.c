@@ -37,6 +37,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		   !strcmp(req->verb, "suspect")) {
 		if (mlog_named(host, conn, req))
 			host_admin(mlog_find(host, uuid), conn, req);
+	} else if (!strcmp(req->verb, "confirm-off")) {
+		host_confirm_off(host, conn, req);
 	} else if (!strcmp(req->verb, "report")) {
 		host_show_report(host, conn, req);
 	} else if (uuid && !mlog_named(host, conn, req)) {
@@ -52,7 +54,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
-			  "rest", req->verb);
+			  "rest, confirm-off", req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);

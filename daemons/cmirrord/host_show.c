@@ -145,6 +145,7 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	put_u64(conn, "paused", cml_throttle(mlog->cml, WIRE_THROTTLE_PAUSE));
 	put_u64(conn, "limit_kib_s", cml_throttle(mlog->cml, WIRE_THROTTLE_RATE));
 	put_u64(conn, "suspect_sent", show.is_suspect_sent);
+	host_show_wait(conn, mlog);
 	if (mlog->host->conf.allow_no_fencing && !clu_fencing_on(mlog->host->clu))
 		ctl_put(conn, "warning", "fencing is off: data is at risk when a node hangs");
 	else if (show.holds_writes)

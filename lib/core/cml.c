@@ -309,6 +309,14 @@ static bool needs_reload_now(const struct cml *log)
 	       (!cml_any_leg_failed(log) && log->oos_count && cml_has_nosync(log));
 }
 
+bool cml_needs_resume(const struct cml *log, const struct cml_mem *mem)
+{
+	if (mem->nodeid == log->cmn->cfg.nodeid && needs_reload_now(log))
+		return true;
+	return mem->is_whole && mem->client == WIRE_CLIENT_CONNECTOR &&
+	       (mem->resume_epoch < log->merge_epoch || mem->is_replay) && log->oos_count;
+}
+
 static void status_members(const struct cml *log, struct cml_status *status)
 {
 	struct cml_member *out;
@@ -322,11 +330,7 @@ static void status_members(const struct cml *log, struct cml_status *status)
 		out = &status->member[status->member_count++];
 		out->nodeid = mem->nodeid;
 		out->is_whole = mem->is_whole;
-		out->needs_resume = mem->is_whole && mem->client == WIRE_CLIENT_CONNECTOR &&
-				    (mem->resume_epoch < log->merge_epoch || mem->is_replay) &&
-				    log->oos_count;
-		if (mem->nodeid == log->cmn->cfg.nodeid)
-			out->needs_resume |= needs_reload_now(log);
+		out->needs_resume = cml_needs_resume(log, mem);
 		out->leg_failed = mem->is_leg_failed;
 		out->log_failed = mem->is_log_failed;
 		out->slot = cml_slot_of(log, mem->nodeid);

@@ -24,6 +24,7 @@
  *	cml_pace.c	how much and how often is claimed (a header of its own)
  *	cml_admin.c	what an administrator asks: pause, limit, another copy
  *	cml_merge.c	slots of the dead
+ *	cml_wait.c	why recovery is waiting
  *	cml_pump.c	after each event: whatever can go on, goes on
  */
 #ifndef CM_CORE_CML_INT_H
@@ -477,6 +478,8 @@ struct cml {
 	uint32_t io_busy; /* of these in use */
 	uint8_t *io_mem; /* CML_IO_OWN pages */
 	struct cml_stats stats;
+	/* Only for status: when recovery last advanced or had a reason not to; oos_count then. */
+	uint64_t progress_ms, progress_count;
 };
 
 struct cmn_peer {
@@ -540,6 +543,9 @@ struct cmn {
 	uint64_t orphan_count;
 	bool hello_has_lock, hello_has_orphans; /* as last sent */
 	struct cmn_peer peer[CMN_NODES_MAX];
+	/* Boot ids that the administrator has confirmed to be off; a ring. */
+	uint8_t confirmed_off[CMN_NODES_MAX][16];
+	uint32_t confirmed_next;
 	struct cmn_dir dir[CML_LOGS_MAX];
 	struct cmn_proof proof[CMN_NODES_MAX];
 	struct cml *log[CML_LOGS_MAX];
@@ -606,6 +612,7 @@ void cml_state_set(struct cml *log, enum cml_state state, const char *why);
 struct cml_inst *cml_inst_find(struct cml *log, uint64_t luid);
 bool cml_has_running(const struct cml *log); /* an instance whose kernel may write */
 void cml_reset_shared(struct cml *log);      /* forget the replicated state */
+bool cml_needs_resume(const struct cml *log, const struct cml_mem *mem);
 
 /* ---- cml_io.c ---- */
 int cml_io_alloc(struct cml *log) CM_MUST_CHECK; /* 0 or -ENOMEM; free io_mem in either case */
@@ -903,6 +910,13 @@ void cml_merged_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_merged_ack_deliver(struct cml *log, const struct wire_msg *msg);
 bool cml_merge_may_clear(const struct cml *log, uint32_t slot); /* a write is under way */
 bool cml_merge_wants_proof(const struct cml *log, uint32_t nodeid);
+/* NONE, REPLACED, FENCING or MERGE. On any member, not only the coordinator. */
+enum cml_wait_cause cml_merge_wait(const struct cml *log, uint32_t slot);
+void cmn_confirm_off(struct cmn *cmn, uint32_t nodeid);
+
+/* ---- cml_wait.c ---- */
+void cml_progress_pump(struct cml *log);
+void cml_progress_timer(struct cml *log);
 
 /* ---- cml_pump.c ---- */
 void cml_pump(struct cml *log);

@@ -3,7 +3,7 @@
  * cml_merge.c - the coordinator turns the marks of a dead node into out-of-sync bits.
  *
  *	UNPROVEN	wait for proof: the node's lock (fencing), its own HELLO from another boot,
- *			its LEAVE
+ *			its LEAVE; if another machine has its id, the administrator's confirmation
  *	PROVEN		read the slot's pages, multicast them (MERGE): all members set the bits
  *	READ		out of sync is durable up to there; then multicast MERGED: the slot is free
  *			in everybody's tables
@@ -119,9 +119,65 @@ static void replaced_tell(struct cml *log, struct cml_merge *merge)
 		return;
 	merge->is_told = true;
 	cmn_journal(log->cmn, log, CMN_LG_ERR,
-		    "node %u was another machine when it last wrote to this mirror, and nobody can "
-		    "prove that one dead; recovery waits. Make sure that it is off, then give the "
-		    "new machine another node id", merge->nodeid);
+		    "recovery waits: node %u was another machine when it last wrote to this "
+		    "mirror. Make sure that the old machine is off, then run: cmirrorctl "
+		    "confirm-off %u", merge->nodeid, merge->nodeid);
+}
+
+enum cml_wait_cause cml_merge_wait(const struct cml *log, uint32_t slot)
+{
+	const struct disk_slot *entry = &log->slots[slot];
+
+	if (!is_unproven(log, slot))
+		return CML_WAIT_NONE;
+	if (log->merge[slot].state > CML_MERGE_UNPROVEN || proven_by_word(log, entry))
+		return CML_WAIT_MERGE;
+	return is_replaced(log, entry) ? CML_WAIT_REPLACED : CML_WAIT_FENCING;
+}
+
+static bool is_replaced_slot_of(const struct cml *log, uint32_t slot, uint32_t nodeid)
+{
+	const struct disk_slot *entry = &log->slots[slot];
+
+	return entry->nodeid == nodeid && is_unproven(log, slot) && !is_zero(entry->boot_id) &&
+	       is_replaced(log, entry);
+}
+
+bool cml_has_replaced(const struct cml *log, uint32_t nodeid)
+{
+	for (uint32_t slot = 0; slot < DISK_SLOTS_MAX; slot++)
+		if (is_replaced_slot_of(log, slot, nodeid))
+			return true;
+	return false;
+}
+
+static bool is_confirmed_off(const struct cmn *cmn, const struct disk_slot *entry)
+{
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+		if (!memcmp(cmn->confirmed_off[i], entry->boot_id, 16))
+			return true;
+	return false;
+}
+
+/*
+ * The confirmation is kept by boot id. A boot that has ended never writes again, so it also holds
+ * for mirrors that are activated later, and it never applies to a later failure of that node id.
+ */
+void cmn_confirm_off(struct cmn *cmn, uint32_t nodeid)
+{
+	for (uint32_t i = 0; i < CML_LOGS_MAX; i++) {
+		const struct cml *log = cmn->log[i];
+
+		for (uint32_t slot = 0; log && slot < DISK_SLOTS_MAX; slot++) {
+			if (!is_replaced_slot_of(log, slot, nodeid) ||
+			    is_confirmed_off(cmn, &log->slots[slot]))
+				continue;
+			memcpy(cmn->confirmed_off[cmn->confirmed_next++ % CMN_NODES_MAX],
+			       log->slots[slot].boot_id, 16);
+			cmn_journal(cmn, NULL, CMN_LG_WARN, "the administrator confirms that the "
+				    "old machine of node %u is off", nodeid);
+		}
+	}
 }
 
 static bool is_back(const struct cml *log, const struct disk_slot *entry)
@@ -175,7 +231,7 @@ static void unproven_pump(struct cml *log, uint32_t slot)
 	const struct disk_slot *entry = &log->slots[slot];
 	struct cmn_proof *proof;
 
-	if (proven_by_word(log, entry)) {
+	if (proven_by_word(log, entry) || is_confirmed_off(log->cmn, entry)) {
 		proof_give_back(log, merge);
 		state_set(log, slot, CML_MERGE_PROVEN);
 		return;

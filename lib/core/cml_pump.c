@@ -24,6 +24,7 @@ void cml_pump(struct cml *log)
 	cml_throttle_pump(log);
 	cml_xfer_pump(log);
 	cml_work_pump(log);
+	cml_progress_pump(log);
 	if (log->leave.step != CML_LEAVE_NONE)
 		cml_leave_pump(log);
 	cml_own_drop_pump(log);
@@ -50,6 +51,7 @@ void cml_timer(struct cml *log)
 	cml_io_timer(log);
 	cml_probe_timer(log);
 	cml_batch_timer(log);
+	cml_progress_timer(log);
 }
 
 static bool has_state(const struct cml *log)

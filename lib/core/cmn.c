@@ -388,6 +388,10 @@ static void step(struct cmn *cmn, const struct cmn_event *ev)
 		cmn->orphan_count = ev->id;
 		cmn_hello_update(cmn);
 		break;
+	case CMN_EV_CONFIRM_OFF:
+		cmn_confirm_off(cmn, ev->nodeid);
+		cmn_pump_all(cmn, false);
+		break;
 	case CMN_EV_TIMER:
 		cmn_pump_all(cmn, true);
 		break;

@@ -169,6 +169,9 @@ enum cmn_ev_type {
 	/* The regions in @buf, @len_bytes (1 to WIRE_BLOB_MAX), which begin with region @id (a
 	 * multiple of 8, within @log), are to go out of sync. */
 	CMN_EV_SUSPECT,
+	/* The administrator confirms that the machines which had @nodeid before its present one
+	 * are off. It takes effect on a log's coordinator; no message is sent. */
+	CMN_EV_CONFIRM_OFF,
 	CMN_EV_TIMER, /* cmn_deadline_ms() has come */
 };
 
@@ -346,6 +349,37 @@ struct cml_status {
 /* Its cost does not grow with the regions: it is asked every second, between requests. */
 void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
+
+/* Why regions that are, or may be, out of sync are not being synchronized. */
+enum cml_wait_cause {
+	CML_WAIT_NONE,
+	CML_WAIT_QUORUM,
+	CML_WAIT_MEMBERSHIP,	/* the membership is changing, or this node lacks its node lock */
+	CML_WAIT_REPLACED,	/* another machine has the id of the node, which was not fenced */
+	CML_WAIT_LOG_FAILED,	/* on the coordinator */
+	CML_WAIT_FENCING,	/* the node left the membership without leaving the log */
+	CML_WAIT_MERGE,		/* the coordinator has yet to merge a stopped node's dirty bits */
+	CML_WAIT_LEG_FAILED,
+	CML_WAIT_LEGS_DIFFER,	/* the node runs a table with other legs than this node */
+	CML_WAIT_JOINING,
+	CML_WAIT_SUSPENDING,
+	CML_WAIT_LOG_WRITE,	/* the coordinator has yet to store the out-of-sync bitmap */
+	CML_WAIT_PAUSED,
+	CML_WAIT_RESUME,	/* the node's table must be suspended and resumed */
+	CML_WAIT_STALLED,	/* none of the above, but no progress for CML_STALL_MS */
+	CML_WAIT_END
+};
+#define CML_STALL_MS 60000u
+
+struct cml_wait {
+	enum cml_wait_cause cause;
+	uint32_t nodeid; /* that recovery waits for; 0 = no particular node */
+};
+/* The first cause that applies; none until this node has fully joined (see cml_status.why). */
+struct cml_wait cml_recovery_wait(const struct cml *log);
+const char *cml_wait_name(enum cml_wait_cause cause);
+/* Are the dirty bits of a former machine with this node id still to be merged? */
+bool cml_has_replaced(const struct cml *log, uint32_t nodeid);
 
 /* What holds now (wire.h). It ends when a node of an older release comes, or a stock client. */
 uint32_t cml_throttle(const struct cml *log, enum wire_throttle_kind kind);

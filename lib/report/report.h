@@ -148,6 +148,12 @@ struct report_mirror {
 	char log_disks[REPORT_TEXT_BYTES];	/* as report_leg.disks */
 	bool is_log_failed;		/* on any node */
 
+	/* The dirty regions of a node that has left are not yet deducted from in_sync_count. */
+	bool has_unmerged;
+	/* Why recovery waits: a word (cmirrorctl.8) and two lines for people; else all "". */
+	char wait_cause[REPORT_WORD_BYTES];
+	char wait_reason[REPORT_TEXT_BYTES], wait_remedy[REPORT_TEXT_BYTES];
+
 	bool is_paused;
 	uint64_t limit_bytes_s;		/* of all nodes together; 0 = none */
 	uint64_t resync_since_s;	/* time(2) of its RESYNC_STARTED; 0 = none is under way */
@@ -244,6 +250,7 @@ const struct alarm *report_alarm_next(const struct report *report, const char *l
 /* NULL if the LV of @alarm is not an active mirror on this node. */
 const struct report_mirror *report_alarm_mirror(const struct report *report,
 						const struct alarm *alarm);
+bool report_is_in_sync(const struct report_mirror *mirror);
 /* 0 to 100, in hundredths, rounded down: 100 only when all is in sync. */
 double report_sync_percent(const struct report_mirror *mirror);
 uint64_t report_left_bytes(const struct report_mirror *mirror);	/* out of sync; 0 if not known */

@@ -133,6 +133,10 @@ static bool mirror_read(const struct object *object, struct report_mirror *mirro
 	if (!mirror->is_core)
 		TEXT(mirror->log_device, object, "device");
 	mirror->is_log_failed = is(object, "log_failed", "1");
+	mirror->has_unmerged = object_number(object, "unproven");
+	TEXT(mirror->wait_cause, object, "wait_cause");
+	TEXT(mirror->wait_reason, object, "wait_reason");
+	TEXT(mirror->wait_remedy, object, "wait_remedy");
 	mirror->is_paused = is(object, "paused", "1");
 	mirror->limit_bytes_s = u32_of(object, "limit_kib_s") * 1024ull;
 	mirror->resync_since_s = object_number(object, "resync_since_s");

@@ -24,8 +24,16 @@ const struct report_node *report_node_find(const struct report *report, uint32_t
 	return NULL;
 }
 
+bool report_is_in_sync(const struct report_mirror *mirror)
+{
+	return mirror->is_sync_known && !mirror->has_unmerged &&
+	       mirror->in_sync_count == mirror->region_count;
+}
+
 double report_sync_percent(const struct report_mirror *mirror)
 {
+	if (mirror->has_unmerged && mirror->in_sync_count == mirror->region_count)
+		return 99.99;
 	return (double)(mirror->in_sync_count * 10000 / mirror->region_count) / 100;
 }
 
@@ -71,7 +79,7 @@ static int by_name(const void *a, const void *b)
 
 static enum report_health health_of(const struct report *report, const struct report_mirror *mirror)
 {
-	bool is_leg_failed = false, is_lost = false;
+	bool is_leg_failed = false, is_lost = mirror->has_unmerged;
 
 	for (uint32_t i = 0; i < mirror->member_count; i++) {
 		is_leg_failed |= mirror->member[i].is_leg_failed;

@@ -49,7 +49,7 @@ healthy() {
 		LogType=disk LogHealth=ok 'Coordinator=[123]' \
 		"Members=$(list "$(member 1)" "$(member 2)" "$(member 3)")" "Claims=$(list)" \
 		"Copiers=\[(\([123] $SOME 0\),?)*\]" ResyncPaused=false ResyncRateLimit=0 \
-		ResyncRate=0 ResyncSecondsLeft=0 Job=/
+		ResyncRate=0 ResyncSecondsLeft=0 Job=/ RecoveryWait{Cause,Reason,Remedy}=
 }
 
 # is_like N: as when it was healthy, but for the lines in $but; "-PATTERN": without such objects.
@@ -119,7 +119,8 @@ copying=("${unsynced[@]}" "${job[@]}" 'M Health=resyncing' "M Claims=$claims"
 	"M Copiers=.*\([123] $SOME $SOME\).*")
 if [ "$RIG_MODULE" = all ]; then
 	throttle 100
-	state paused "$all" "${unsynced[@]}" "${job[@]}" 'M Health=paused' 'M ResyncPaused=true'
+	state paused "$all" "${unsynced[@]}" "${job[@]}" 'M Health=paused' 'M ResyncPaused=true' \
+		'M RecoveryWait'{Cause=paused,Reason=.+,Remedy=.+}
 	part 'the kernel counts the same' eval \
 		'dbus_shows 2 "M InSyncRegions=$(get_synced 2 vg/data | sed "s|/.*||")"'
 	dbus_call 2 "$path" SetResyncRate t $((2 << 20))
@@ -156,7 +157,8 @@ table=$(part_table data_mimage_1)
 on_all pkill -STOP -x clvmd
 part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
 bg 2 leg-write "${write[@]}" seek=1000
-leg=("${unsynced[@]}" 'M Health=leg-failed' "M Members=$(but_2 leg-failed true)")
+leg=("${unsynced[@]}" 'M Health=leg-failed' "M Members=$(but_2 leg-failed true)"
+	'M RecoveryWait'{Cause=leg-failed,Reason=n2.+,Remedy=.+})
 [ "$RIG_MODULE" = all ] || leg+=("M Warnings=$(list 'recovery waits for clvmd on n[123]')")
 state 'leg failed' 2 "${leg[@]}" 'M/Leg/1 Health=write-failed' "M/Leg/1 Disks=$(list)"
 state 'leg failed' '1 3' "${leg[@]}"
@@ -182,6 +184,7 @@ bg_wait log-write 60
 state 'log back' "$all"
 signals 'log back' "$all" "($resync)?"
 
+unmerged=('M InSync=false' 'M SyncPercent=99.99' 'M RecoveryWaitRemedy=.+')
 # lost N: what the others show when its cmirrord has gone.
 lost() {
 	local n members=()
@@ -189,7 +192,8 @@ lost() {
 		members+=("$(member "$n" "$([ "$n" = "$1" ] && echo lost || echo active)")")
 	done
 	lost=('M Health=node-lost' "M Members=$(list "${members[@]}")" "Node/$1 State=lost"
-		"Node/$1 Client=unknown" "Node/$1 Protocol"{Min,Max}=0)
+		"Node/$1 Client=unknown" "Node/$1 Protocol"{Min,Max}=0 "${unmerged[@]}"
+		'M RecoveryWait'{Cause=fencing,"Reason=n$1.+"})
 }
 daemon_kill 2
 lost 2
@@ -210,7 +214,7 @@ lost 3
 state 'node lost' '1 2' "${lost[@]}"
 signals 'node lost' '1 2' 'NodeLost 3 n3'
 state 'no quorum' 3 'M Health=no-quorum' 'Manager '{Quorate,Usable}=false \
-	'Manager Warning=.*quorum.*' \
+	'Manager Warning=.*quorum.*' "${unmerged[@]}" 'M RecoveryWait'{Cause=no-quorum,Reason=.+} \
 	"M Members=$(list "$(member 1 lost)" "$(member 2 lost)" "$(member 3)")" \
 	Node/{1,2}\ {State=lost,Client=unknown,ProtocolMin=0,ProtocolMax=0}
 signals 'no quorum' 3 'NodeLost (1 n1 NodeLost 2 n2|2 n2 NodeLost 1 n1)'
@@ -218,7 +222,7 @@ part 'without quorum an action is refused' no_pause 3 TryAgain
 
 fence_mode ok
 wait_for 40 'fencing of node 3' fenced 3
-state 'node fenced' '1 2' "${lost[@]:3}" 'Node/3 State=fenced' \
+state 'node fenced' '1 2' "${lost[@]:3:3}" 'Node/3 State=fenced' \
 	"M Members=$(list "$(member 1)" "$(member 2)")"
 signals 'node fenced' '1 2' "NodeFenced 3 n3( $resync)?"
 heal 3

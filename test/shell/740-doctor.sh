@@ -145,7 +145,7 @@ wait_for 30 "the wait for fencing" comes_to 1 problem fencing 'node 3 is not fen
 examine 1 1
 says warning quorum '2 of 3 votes.*bring back n3'
 says problem dlm 'no lock is granted in .*lvm_vg.* wait for fencing'
-says warning mirrors 'while n3 is gone'
+says warning mirrors 'recovery waits: n3 has left'
 says ok vgs 'shared: vg'
 examine 3 1
 says problem quorum 'no quorum: 1 of 3 votes.*bring back n1, n2'

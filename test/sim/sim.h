@@ -232,6 +232,7 @@ struct sim_node {
 	uint32_t nr;			/* index; the node id is nr + 1 */
 	bool is_up;
 	uint32_t boot;			/* counts boots */
+	uint32_t machine;		/* counts reinstallations */
 	bool is_fenced;			/* down, and the cluster knows it */
 	uint32_t side;			/* of the partition */
 
@@ -402,7 +403,8 @@ enum sim_mutant {
 	X(propose_patient) X(msg_release) X(msg_giveback) X(msg_void) X(msg_oos_set) \
 	X(msg_oos_durable) X(msg_disk_oos) X(msg_merge) X(msg_merged) X(msg_handover) \
 	X(msg_log_health) X(msg_marks) X(msg_merge_kept) X(merges_kept) X(msg_other) \
-	X(throttles) X(throttles_compared) X(suspects) X(classic_valid) X(events)
+	X(throttles) X(throttles_compared) X(suspects) X(confirmations) \
+	X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,
 	SIM_MARKS(X)

@@ -2,7 +2,7 @@
 /*
  * sim_admin.c - an administrator who never rests (--admin): on any node and at any moment he pauses
  * the resync, limits it, lets it go on, and has regions copied again. When the faults have ended he
- * takes back what he finds.
+ * takes back what he finds. Nodes also come back reinstalled, which he confirms.
  */
 #include "test/sim/sim.h"
 
@@ -80,6 +80,24 @@ static bool is_agreed(struct sim *s)
 	return true;
 }
 
+/* Also for nodes that are alive or cut off: such a confirmation must have no effect. */
+static void confirm_off(struct sim_node *nd)
+{
+	struct cmn_event ev = { .type = CMN_EV_CONFIRM_OFF };
+	static struct cml_status status;
+
+	if (!nd->is_up || !nd->has_daemon || !nd->log)
+		return;
+	cml_status(nd->log, &status);
+	if (status.is_whole && status.unproven_count && !cml_recovery_wait(nd->log).cause)
+		sim_fail(nd->s, "I19", "node %u does not report that recovery waits", nd->nr + 1);
+	for (ev.nodeid = 1; ev.nodeid <= nd->s->node_count && nd->log; ev.nodeid++) {
+		if (cml_has_replaced(nd->log, ev.nodeid))
+			sim_mark(nd->s, MARK_confirmations);
+		sim_host_event(nd, &ev);
+	}
+}
+
 static void admin_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_node *nd = &s->node[sim_rand(s, s->node_count)];
@@ -92,6 +110,7 @@ static void admin_ev(struct sim *s, const struct sim_ev *ev)
 	for (kind = 0; may_take_back && kind < WIRE_THROTTLE_END; kind++)
 		if (cml_throttle(nd->log, kind))
 			throttle(nd, kind, 0);
+	confirm_off(nd);
 	sim_after(s, sim_between(s, 1, sim_chance(s, 3) ? 20 : 3000) * US_MS, admin_ev);
 }
 

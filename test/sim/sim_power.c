@@ -64,6 +64,7 @@ void sim_daemon_start(struct sim_node *nd)
 	cfg.proto_max = release_of(nd);
 	sim_boot_id(nd, cfg.boot_id);
 	cfg.machine_id[0] = (uint8_t)(nd->nr + 1);
+	memcpy(cfg.machine_id + 4, &nd->machine, sizeof(nd->machine));
 	if (cmn_create(&cfg, &nd->cmn))
 		sim_fail(s, "setup", "cmn_create");
 	nd->log = NULL;
@@ -144,6 +145,8 @@ void sim_node_boot(struct sim_node *nd)
 		sim_mark(s, MARK_fast_reboots);
 	nd->is_up = true;
 	nd->boot++;
+	if (s->opts.has_admin && sim_chance(s, 2))	/* reinstalled */
+		nd->machine++;
 	nd->side = 0;
 	nd->kseq = (uint32_t)sim_rand(s, 1000);
 	sim_trace(s, nd, "boots (%u)", nd->boot);

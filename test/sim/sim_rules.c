@@ -55,6 +55,7 @@ static const struct {
 	RULE("G7", "a log lost by one", MARK_log_errors, MARK_msg_log_health),
 	RULE("N-1", "two releases", MARK_older_daemons, MARK_msg_handover),
 	RULE("I19", "an administrator", MARK_throttles, MARK_throttles_compared, MARK_suspects),
+	RULE("I19", "a reinstalled node", MARK_confirmations),
 	RULE("4.8", "partitions", MARK_partitions, MARK_merges, MARK_self_fences),
 };
 

@@ -173,6 +173,15 @@ static void ask(struct trace_node *n, struct cmn_event *ev, int refusal)
 		trace_step(n, ev);
 }
 
+static void wait_show(struct trace_node *n)
+{
+	struct cml_wait wait = cml_recovery_wait(n->log);
+
+	if (wait.cause)
+		trace_out(n->t, "%u waits: %s %u\n", n->nodeid, cml_wait_name(wait.cause),
+			  wait.nodeid);
+}
+
 /* What an administrator asks, and sees. */
 static bool play_admin(struct trace_node *n, const struct line *l)
 {
@@ -191,6 +200,11 @@ static bool play_admin(struct trace_node *n, const struct line *l)
 		trace_out(n->t, "%u pause %u, rate %u\n", n->nodeid,
 			  cml_throttle(n->log, WIRE_THROTTLE_PAUSE),
 			  cml_throttle(n->log, WIRE_THROTTLE_RATE));
+	else if (!strcmp(cmd, "confirm"))
+		trace_step(n, &(struct cmn_event){ .type = CMN_EV_CONFIRM_OFF,
+						   .nodeid = (uint32_t)number(l, 2) });
+	else if (!strcmp(cmd, "waits"))
+		wait_show(n);
 	else if (!strcmp(cmd, "notices"))
 		n->tells_notices = true;
 	else if (!strcmp(cmd, "poses"))

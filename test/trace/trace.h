@@ -46,6 +46,8 @@
  *	poses N			its JOINs say that it has the module, whatever it has
  *	suspect N BITS		and that these of regions 0 to 7 go out of sync
  *	throttle N		what N goes by
+ *	confirm N M		N is told that the old machine of node M is off
+ *	waits N			why recovery waits according to N, and for which node
  *	notices N		from now on they come out: regions copied, of those out of sync
  *	wait MS			time passes; timers run
  *	flow			all of the above that is pending, until nothing is

@@ -438,6 +438,10 @@ static void test_mirrors(void)
 	finds("!mirrors", "lvchange --refresh vg/data");
 	EDIT(CMIRRORD, "in_sync_count=16", "in_sync_count=15");
 	finds("?mirrors", "1 of 16 regions are not in sync");
+	EDIT(CMIRRORD, "why=", "wait_cause=machine-replaced\nwait_reason=n2 was\nwait_remedy=x");
+	finds("!mirrors", "vg/data: recovery waits: n2 was");
+	EDIT(CMIRRORD, "why=", "wait_cause=joining\nwait_reason=n2 is\nwait_remedy=x");
+	finds("?mirrors", "vg/data: recovery waits: n2 is");
 	EDIT(CMIRRORD, "in_sync_count=16", "paused=1");
 	finds("?mirrors", "cmirrorctl resync resume");
 	EDIT(DEVICES, "suspended=0", "suspended=1");

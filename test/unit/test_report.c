@@ -81,6 +81,7 @@ static void test_health(void)
 		{"in_sync_count=29999", "in_sync_count=30000", "in-sync"},
 		{"paused=0", "paused=1", "paused"},
 		{"state=active", "state=leaving", "stopped"},
+		{"paused=0", "unproven=1", "node-lost"},
 		{"gone=0", "gone=1", "node-lost"},
 		{"leg_failed=0", "leg_failed=1", "leg-failed"},
 		{"log_failed=0", "log_failed=1", "log-failed"},

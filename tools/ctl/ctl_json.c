@@ -112,6 +112,9 @@ static void member_put(struct json *json, const struct report_member *member)
 static void resync_put(struct json *json, const struct report_mirror *mirror)
 {
 	begin(json, "resync", '{');
+	text(json, "wait_cause", mirror->wait_cause);
+	text(json, "wait_reason", mirror->wait_reason);
+	text(json, "wait_remedy", mirror->wait_remedy);
 	flag(json, "paused", mirror->is_paused);
 	nonzero(json, "limit_bytes_per_second", mirror->limit_bytes_s);
 	nonzero(json, "started", mirror->resync_since_s);

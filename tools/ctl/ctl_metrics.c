@@ -109,6 +109,13 @@ static void gauges_print(FILE *out, const struct report *report)
 	      mirror->limit_bytes_s);
 	GAUGE("mirror_resync_left_seconds", "Until it is in sync, at the present rate.",
 	      mirror->left_s, mirror->left_s);
+	GAUGE("mirror_recovery_waiting", "1 if its recovery is waiting.", true,
+	      *mirror->wait_cause != 0);
+	family(out, "mirror_recovery_wait_cause", "gauge", "1 for what its recovery waits for.");
+	each_mirror(mirror, report)
+		if (*mirror->wait_cause)
+			sample(out, "mirror_recovery_wait_cause", mirror, "cause",
+			       mirror->wait_cause, 1);
 	family(out, "mirror_health", "gauge", "1 for its health, 0 for the others.");
 	each_mirror(mirror, report)
 		for (enum report_health health = 0; health <= REPORT_HEALTH_NO_QUORUM; health++)

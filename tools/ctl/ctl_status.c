@@ -95,7 +95,7 @@ static void members_note(const struct screen *screen, const struct report_mirror
 		if (member->costs_full_copy)
 			append(full, sizeof(full), ", ", member->name);
 	}
-	if (*lost)
+	if (*lost && !*mirror->wait_cause)
 		screen_note(screen, INDENT, INK_BAD,
 			    "no word from %s: nothing is copied until it is back or fenced", lost);
 	if (*leg)
@@ -121,6 +121,10 @@ static void notes_print(const struct screen *screen, const struct report_mirror 
 			screen_note(screen, INDENT, INK_BAD, "WARNING: %s", mirror->warning[i]);
 	legs_note(screen, mirror);
 	members_note(screen, mirror);
+	if (!*mirror->wait_cause || !strcmp(mirror->wait_cause, "paused"))
+		return;
+	screen_note(screen, INDENT, INK_BAD, "recovery waits: %s", mirror->wait_reason);
+	screen_note(screen, INDENT + 2, INK_PLAIN, "-> %s", mirror->wait_remedy);
 }
 
 /* ---- the table ---- */

@@ -7,7 +7,8 @@
 
 #define REPAIR_CURE	"mend the path to it; if the disk is dead: lvconvert --repair %s"
 
-static void member_judge(struct judge *j, const char *name, const struct object *member)
+static void member_judge(struct judge *j, const char *name, const struct object *member,
+			 bool is_wait_explained)
 {
 	const char *node = object_get(member, "name");
 
@@ -15,6 +16,8 @@ static void member_judge(struct judge *j, const char *name, const struct object 
 		judge_problem(j, "%s: a leg has failed on %s\n" REPAIR_CURE, name, node, name);
 	if (object_number(member, "log_failed"))
 		judge_problem(j, "%s: the log has failed on %s\n" REPAIR_CURE, name, node, name);
+	if (is_wait_explained)
+		return;
 	if (object_number(member, "gone"))
 		judge_warning(j, "%s: nothing is recovered while %s is gone\nstart cmirrord there; "
 			      "if the node is dead, it has to be fenced", name, node);
@@ -50,6 +53,17 @@ static void state_judge(struct judge *j, const char *name, const struct object *
 			      "resume" : "cmirrorctl status shows how the copy goes");
 }
 
+static void wait_judge(struct judge *j, const char *name, const struct object *log)
+{
+	const char *cause = object_get(log, "wait_cause");
+	bool needs_action = !strcmp(cause, "machine-replaced") || !strcmp(cause, "legs-differ");
+
+	if (*cause && strcmp(cause, "paused"))	/* state_judge() reports a pause */
+		judge_say(j, needs_action ? VERDICT_PROBLEM : VERDICT_WARNING,
+			  "%s: recovery waits: %s\n%s", name, object_get(log, "wait_reason"),
+			  object_get(log, "wait_remedy"));
+}
+
 static unsigned int logs_judge(struct judge *j)
 {
 	unsigned int count = 0;
@@ -59,8 +73,9 @@ static unsigned int logs_judge(struct judge *j)
 		name = lv_name_of(log);
 		FACT_EACH(member, j->facts, SOURCE_CMIRRORD, "member")
 			if (!strcmp(object_get(member, "log"), object_get(log, "log")))
-				member_judge(j, name.text, member);
+				member_judge(j, name.text, member, *object_get(log, "wait_cause"));
 		state_judge(j, name.text, log);
+		wait_judge(j, name.text, log);
 		count++;
 	}
 	return count;
