@@ -13,6 +13,8 @@
  * the flush of the log. What the daemon says about regions takes effect between two passes (hazard:
  * a write that is judged by two truths), mostly at once, else when the pass that runs has ended.
  *
+ * The target "cmirror" uses the same logs without dm-mirror. It has no passes.
+ *
  * Everything is a level, not an edge. The daemon says what is to hold, and may say it again; the
  * kernel says by CMIRROR_CMD_NEWS *that* an instance has something to tell (CMIRROR_A_ASK), and
  * CMIRROR_CMD_GET tells what. A NEWS that cannot be sent is sent again after 100 ms. So a daemon
@@ -35,7 +37,7 @@
 
 /* What this header describes. Both sides name a range, the highest common one is spoken. */
 #define CMIRROR_VERSION_MIN	1
-#define CMIRROR_VERSION		1
+#define CMIRROR_VERSION		2	/* adds CMIRROR_A_BALANCE and CMIRROR_CMD_WATCH */
 
 #define CMIRROR_UUID_BYTES	129	/* with the NUL */
 #define CMIRROR_ARGS_BYTES	256	/* with the NUL */
@@ -75,6 +77,8 @@
  * @CMIRROR_CMD_MODE: LUID, MODE, OOS_DURABLE (0 or 1: every out-of-sync bit that was set here is
  *	durable in the log's bitmap). 1 is taken as 0 while there are regions in FAILED: their bits
  *	were set by the kernel; to be said again after the last FAILED_DONE.
+ *	From version 2, optionally BALANCE (0 or 1): regions that are in sync may be read from any
+ *	leg. It is 0 when left out, after a resume and when the socket closes.
  * @CMIRROR_CMD_MARKS: LUID, FIRST, BITS: bits that this node's slot has on disk, before START.
  *	-EBUSY once it runs.
  * @CMIRROR_CMD_FREEZE: LUID, CLAIM, LO, HI, WAIT_MS, PATIENCE_MS: another node wants to copy these.
@@ -98,6 +102,11 @@
  *	with before STOP_DONE: among the MARKS that are left, these must not be cleared.
  * @CMIRROR_CMD_MARKS_GET: LUID, FIRST, COUNT: BITS of the slot as it is wanted. Of a stopped
  *	instance these are what it leaves to the daemon.
+ * @CMIRROR_CMD_WATCH: FD, a Unix socket of the caller that becomes readable when the cluster's
+ *	membership changes; the caller has acted on all that it has read from it. When more arrives,
+ *	no instance balances reads until the next WATCH that finds the socket empty. Meanwhile NEWS
+ *	with LUID 0 and ASK_MEMBERSHIP come every 100 ms. The watch ends with the binding.
+ *	-EBADF, -ENOTSOCK, -EAFNOSUPPORT; -EBUSY another socket is watched.
  */
 enum cmirror_cmd {
 	CMIRROR_CMD_UNSPEC,
@@ -119,6 +128,7 @@ enum cmirror_cmd {
 	CMIRROR_CMD_FLUSH,
 	CMIRROR_CMD_FAILED_DONE,
 	CMIRROR_CMD_MARKS_GET,
+	CMIRROR_CMD_WATCH,
 	__CMIRROR_CMD_END
 };
 
@@ -164,6 +174,8 @@ enum cmirror_attr {
 	CMIRROR_A_VOIDS,	/* binary: u64 each */
 	CMIRROR_A_FAILED,	/* binary: u64 each */
 	CMIRROR_A_STATS,	/* binary: struct cmirror_stats, maybe longer in later versions */
+	CMIRROR_A_BALANCE,	/* u8 */
+	CMIRROR_A_FD,		/* s32 */
 	__CMIRROR_A_END
 };
 
@@ -208,6 +220,7 @@ enum cmirror_op {
 #define CMIRROR_ASK_FAILED	0x100U	/* FAILED: a leg failed there; over with FAILED_DONE */
 #define CMIRROR_ASK_FLUSHED	0x200U	/* FLUSH, ERROR: of the last flush */
 #define CMIRROR_ASK_LOG_FAILED	0x400U	/* a slot page could not be written */
+#define CMIRROR_ASK_MEMBERSHIP	0x800U	/* of no instance; over with WATCH */
 
 /* Since the table was loaded. */
 struct cmirror_stats {

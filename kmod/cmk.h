@@ -14,6 +14,10 @@
  *	cmk_wake.c	waking dm-mirror's thread
  *	cmk_mirror.c	what dm-mirror says of itself
  *	cmk_nl.c	commands of the daemon; cmk_tell.c what it is told
+ *	inflight.c	the target's writes in flight, per CPU
+ *	mark_ahead.c	dirty bits that are set before they are needed
+ *	membership.c	whether cmirrord has acted on the last membership change
+ *	target*.c	the target, which uses the log in place of dm-mirror (target.h)
  *
  * Who runs where. kmirrord, one per mirror: flush, mark, clear, in_sync(1), is_remote_recovering,
  * get_resync_work, set_region_sync. Anybody, also in interrupts: in_sync(0). ioctl: ctr, resume,
@@ -21,7 +25,8 @@
  * clerk and the wake. Interrupts: ends of bios.
  *
  * cmk_log.lock (irqs off) guards all of struct cmk_log but what is said to be constant. It is a
- * leaf: nothing sleeps, allocates or submits under it. cmk_mutex guards the list of instances, and
+ * leaf but for the per-CPU locks of inflight.c: nothing sleeps, allocates or submits under it.
+ * cmk_mutex guards the list of instances, and
  * is held over each command, so that an instance does not go away under it; nobody waits for I/O or
  * for the daemon under it. Order: cmk_mutex, then lock.
  *
@@ -49,6 +54,9 @@
 
 #define DM_MSG_PREFIX "cmirror"
 
+#define CMK_DISK_LOG		"cmirror-disk"
+#define CMK_CORE_LOG		"cmirror-core"
+
 #define CMK_PAGE_BYTES		4096u
 #define CMK_PAGE_HDR_BYTES	32u
 #define CMK_PAGE_REGIONS	((CMK_PAGE_BYTES - CMK_PAGE_HDR_BYTES) * 8u)
@@ -61,6 +69,7 @@
 #define CMK_RESUME_WAIT_S	60	/* cmirrord gives up earlier, with a reason */
 #define CMK_LEGS_WAIT_S		5	/* for a flush of the legs, at the end of a suspend */
 #define CMK_CLAIM_BYTES		(CMIRROR_CLAIM_MAX / 8)
+#define CMK_COPIES_MAX		16	/* regions being copied at a time */
 
 /* A page of the slot. Bits of its regions are in cmk_log.marks. */
 struct cmk_page {
@@ -102,6 +111,30 @@ struct cmk_claim {
 	u8 copied[CMK_CLAIM_BYTES];
 };
 
+/* A region that is being copied, and for which claim: another may have the region, too. */
+struct cmk_assignment {
+	u64 claim_id;		/* 0 = free */
+	u64 region;
+};
+
+/* What maps the I/O of a log: dm-mirror (cmk_log.c) or the target (target.c). */
+struct cmk_frontend {
+	/* The log's arguments are parsed, and the daemon has not seen the instance yet. */
+	int (*init)(struct cmk_log *log);
+	void (*exit)(struct cmk_log *log);	/* also when init failed or did not run */
+	int (*preresume)(struct cmk_log *log);	/* optional; an error refuses the start */
+	/* Under log->lock, in any context. */
+	void (*wake)(struct cmk_log *log);	/* held writes may go on, or a claim has come */
+	void (*page_written)(struct cmk_log *log);	/* optional; also after an error */
+};
+
+/* A write of the target. */
+struct cmk_write {
+	struct list_head list;
+	u32 lo, hi;			/* regions lo <= r < hi */
+	struct cmk_inflight *inflight;	/* of the CPU that started it */
+};
+
 struct cmk_legs;
 
 struct cmk_log {
@@ -109,6 +142,9 @@ struct cmk_log {
 	struct list_head list;
 	u64 luid;			/* ascending in the list */
 	struct dm_target *ti;
+	const struct cmk_frontend *frontend;
+	struct cmk_inflight __percpu *inflight;	/* NULL with dm-mirror */
+	u32 copies_max;
 	struct cmk_bdev dev;		/* disk log */
 	char dev_name[16];		/* "major:minor"; "": core */
 	char uuid[CMIRROR_UUID_BYTES];
@@ -124,6 +160,8 @@ struct cmk_log {
 	u8 state;			/* enum cmirror_state */
 	u8 mode, want_mode;		/* enum cmirror_mode */
 	bool oos_durable;
+	bool may_balance;		/* CMIRROR_A_BALANCE; read without the lock */
+	bool is_clearing;		/* writes must take the lock (inflight.c) */
 	bool log_failed;
 	bool is_answered;		/* CTR_DONE, START or STOP_DONE has come, with: */
 	int answer;
@@ -144,6 +182,8 @@ struct cmk_log {
 	bool has_held;			/* a write waits in dm-mirror for a change of them */
 
 	unsigned long *marks;		/* the slot as wanted */
+	unsigned long *durable;		/* of these: on disk */
+	unsigned long *copying;		/* regions in assigned[] */
 	unsigned long *dirty;		/* dm-mirror writes there, or has not cleared it yet */
 	unsigned long *recent;		/* marked or cleared since the last batch of clears */
 	unsigned long *failed;		/* a write failed there; until FAILED_DONE */
@@ -158,8 +198,7 @@ struct cmk_log {
 	struct cmk_claim claim[CMIRROR_CLAIMS];
 	struct cmk_freeze freeze[CMIRROR_FREEZES];
 	u32 freezes_open;		/* not told yet */
-	u64 assigned;			/* region being copied + 1 */
-	u64 assigned_claim;		/* for this one; another may have the region, too */
+	struct cmk_assignment assigned[CMK_COPIES_MAX];
 
 	/* lazy clears, flushes */
 	unsigned long batch_due;	/* jiffies */
@@ -195,11 +234,49 @@ extern struct genl_family cmk_family;
 /* ---- cmk_log.c ---- */
 int cmk_types_register(void);
 void cmk_types_unregister(void);
+/* The log's words of a status or table line. Returns their length. */
+unsigned int cmk_log_status(const struct cmk_log *log, status_type_t type, char *result,
+			    unsigned int maxlen);
+
+/* ---- target.c ---- */
+int cmk_target_register(void);
+void cmk_target_unregister(void);
+
+/* ---- inflight.c ---- */
+int cmk_inflight_create(struct cmk_log *log);
+void cmk_inflight_destroy(struct cmk_log *log);
+/* Without log->lock. Starts the write if its dirty bits are on disk and nothing holds it. */
+bool cmk_write_try_start(struct cmk_log *log, struct cmk_write *write);
+/* Under log->lock, when the caller has checked the same. */
+void cmk_write_start(struct cmk_log *log, struct cmk_write *write);
+/* Any context. Returns whether a copy on this node waits for it. */
+bool cmk_write_end(struct cmk_log *log, struct cmk_write *write);
+/*
+ * The rest is called under log->lock, and does nothing with dm-mirror.
+ *
+ * Brings log->dirty up to date for lo <= r < hi. A write that is not found sees every change that
+ * the caller made before.
+ */
+void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi);
+/* Between these, all of log->dirty is up to date and no write starts. */
+void cmk_clearing_begin(struct cmk_log *log);
+void cmk_clearing_end(struct cmk_log *log);
+void cmk_stats_refresh(struct cmk_log *log);
+
+/* ---- membership.c ---- */
+int cmk_membership_watch(int fd);	/* under cmk_mutex; see CMIRROR_CMD_WATCH */
+void cmk_membership_unwatch(void);	/* under cmk_mutex */
+bool cmk_membership_is_handled(void);
+
+/* ---- mark_ahead.c ---- */
+/* Under log->lock. Marks lo <= r < hi, and their neighbours if those are likely to be written. */
+void cmk_mark_range(struct cmk_log *log, u64 lo, u64 hi);
 
 /* ---- cmk_life.c ---- */
 void cmk_luids_init(void);
-int cmk_create(struct dm_dirty_log *dl, struct dm_target *ti, unsigned int argc, char **argv,
-	       bool is_core);
+/* The new instance, or ERR_PTR with ti->error set. */
+struct cmk_log *cmk_create(const struct cmk_frontend *frontend, struct dm_target *ti,
+			   unsigned int argc, char **argv, bool is_core);
 void cmk_destroy(struct cmk_log *log);
 int cmk_resume(struct cmk_log *log);
 int cmk_presuspend(struct cmk_log *log);
@@ -218,6 +295,8 @@ void cmk_oos_change(struct cmk_log *log, u8 op, u64 first, const u8 *bits, u32 b
 /* At once: a write has failed on a leg, or may go to one leg only. */
 void cmk_failed(struct cmk_log *log, u64 region);
 void cmk_frozen_change(struct cmk_log *log, u64 lo, u64 hi, bool is_frozen);
+/* Does a freeze or the mode hold a write? The front end is woken when that may have changed. */
+bool cmk_region_is_held(struct cmk_log *log, u64 region);
 /* Must a write wait? Begins a pass. @is_doubtful: it must not be done with this table. */
 bool cmk_write_is_held(struct cmk_log *log, u64 region, bool is_doubtful);
 /* A boundary: what is to hold, holds. */
@@ -236,6 +315,8 @@ void cmk_unmark(struct cmk_log *log, u64 region);		/* under log->lock */
  * to cmk_flush(), which comes at the end of the pass that made them: one write for both.
  */
 void cmk_pages_write_later(struct cmk_log *log);
+/* Start writing every page that is due, with new marks too. Does not wait for the disk. */
+void cmk_pages_write(struct cmk_log *log);
 void cmk_write_work(struct work_struct *work);
 /* Under log->lock, between two lives: the marks are what is on disk. */
 void cmk_pages_forget(struct cmk_log *log);
@@ -265,6 +346,8 @@ void cmk_claims_look(struct cmk_log *log);
 /* ---- cmk_clerk.c ---- */
 void cmk_clerk(struct work_struct *work);
 void cmk_clerk_wake(struct cmk_log *log);	/* any context */
+/* Under log->lock. A leg may have lost its cache: no mark goes any more. */
+void cmk_flush_failed(struct cmk_log *log);
 /* The daemon has heard NEWS, has asked, and could not be answered: it hears them again, soon. */
 void cmk_news_again(struct cmk_log *log);
 /* Under log->lock. The daemon shall hear of it; also if it has been told of an older one. */
@@ -314,6 +397,7 @@ u32 cmk_daemon(void);				/* port of its socket; 0 = none is bound */
 /* Send NEWS. 0, -ENOTCONN, or a reason to try again. */
 int cmk_tell_news(struct cmk_log *log, u32 ask);
 int cmk_tell_gone(u64 luid);
+int cmk_tell_membership(void);
 int cmk_tell_all(struct sk_buff *skb, struct cmk_log *log);	/* the answer to GET */
 int cmk_tell_instance(struct sk_buff *skb, struct cmk_log *log, u32 portid, u32 seq);
 
@@ -325,6 +409,23 @@ static inline bool cmk_bit_get(const u8 *bits, u64 i)
 static inline void cmk_bit_put(u8 *bits, u64 i)
 {
 	bits[i / 8] |= 1 << (i % 8);
+}
+
+static inline bool cmk_any_set(const unsigned long *map, u64 lo, u64 hi)
+{
+	return find_next_bit(map, hi, lo) < hi;
+}
+
+static inline bool cmk_all_set(const unsigned long *map, u64 lo, u64 hi)
+{
+	return find_next_zero_bit(map, hi, lo) >= hi;
+}
+
+/* Ask this before looking at the out-of-sync bits. */
+static inline bool cmk_may_balance(const struct cmk_log *log)
+{
+	/* Pairs with do_mode(). */
+	return cmk_membership_is_handled() && smp_load_acquire(&log->may_balance);
 }
 
 /* Its kernel writes. */

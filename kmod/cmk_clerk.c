@@ -78,21 +78,26 @@ static bool any_idle(const struct cmk_log *log)
 
 static void batch_next(struct cmk_log *log)
 {
-	bitmap_zero(log->recent, log->region_count);
+	/* A write in flight may end after the next flush has begun. */
+	bitmap_copy(log->recent, log->dirty, log->region_count);
 	log->batch_due = jiffies + msecs_to_jiffies(log->sticky_ms);
 }
 
 /* Returns whether the legs are to be flushed for one. */
 static bool batch_begin(struct cmk_log *log)
 {
+	bool is_wanted;
+
 	if (log->batch_flushing || !cmk_is_live(log) || log->log_failed || log->flush_failed ||
 	    !log->mark_count ||
 	    time_before(jiffies, log->batch_due))
 		return false;
-	if (any_idle(log))
-		return true;
-	batch_next(log);
-	return false;
+	cmk_clearing_begin(log);
+	is_wanted = any_idle(log);
+	if (!is_wanted)
+		batch_next(log);
+	cmk_clearing_end(log);
+	return is_wanted;
 }
 
 /*
@@ -101,11 +106,13 @@ static bool batch_begin(struct cmk_log *log)
  */
 static void batch_end(struct cmk_log *log, int error)
 {
-	u64 i, words = error || !cmk_is_live(log) ? 0 : BITS_TO_LONGS(log->region_count);
+	bool may_clear = !error && !log->flush_failed && cmk_is_live(log);
+	u64 i, words = may_clear ? BITS_TO_LONGS(log->region_count) : 0;
 	unsigned long idle;
 	int bit;
 
 	log->batch_flushing = false;
+	cmk_clearing_begin(log);
 	for (i = 0; i < words; i++) {
 		idle = idle_word(log, i);
 		for_each_set_bit(bit, &idle, BITS_PER_LONG)
@@ -113,11 +120,12 @@ static void batch_end(struct cmk_log *log, int error)
 	}
 	log->stats.clear_batches++;
 	batch_next(log);
+	cmk_clearing_end(log);
 }
 
 /* ---- flushes of the legs ---- */
 
-static void flush_failed(struct cmk_log *log)
+void cmk_flush_failed(struct cmk_log *log)
 {
 	u64 region = find_first_bit(log->marks, log->region_count);
 
@@ -130,7 +138,7 @@ static void flush_failed(struct cmk_log *log)
 static void flush_end(struct cmk_log *log, int error)
 {
 	if (error && error != -ENXIO)	/* else there are no legs any more */
-		flush_failed(log);
+		cmk_flush_failed(log);
 	if (log->batch_flushing)
 		batch_end(log, error);
 	if (!log->flushing_id)
@@ -221,8 +229,8 @@ static unsigned long next_run(struct cmk_log *log, bool news_again)
 	if (cmk_pages_retry(log, &when))
 		soonest(&next, when);
 	/* A flush that runs wakes the clerk when it ends; without a log no mark can go. */
-	if (cmk_is_live(log) && log->mark_count && !log->log_failed && !log->batch_flushing &&
-	    !log->flushing_id)
+	if (cmk_is_live(log) && log->mark_count && !log->log_failed && !log->flush_failed &&
+	    !log->batch_flushing && !log->flushing_id)
 		soonest(&next, log->batch_due);
 	spin_unlock_irq(&log->lock);
 	return next;

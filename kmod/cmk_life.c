@@ -128,6 +128,7 @@ static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool 
 	    log->region_sect < 2) {
 		DMERR("arguments: UUID %sREGION_SECTORS [WORD...], a power of two from 2",
 		      is_core ? "" : "DEVICE ");
+		log->ti->error = "Invalid log UUID or region size";
 		return -EINVAL;
 	}
 	strscpy(log->uuid, argv[0], sizeof(log->uuid));
@@ -135,12 +136,14 @@ static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool 
 	if (log->region_count > CMIRROR_REGIONS_MAX) {
 		DMERR("%s: %llu regions, at most %llu: use larger ones", log->uuid,
 		      log->region_count, CMIRROR_REGIONS_MAX);
+		log->ti->error = "Too many regions";
 		return -E2BIG;
 	}
 	if (!is_core) {
 		r = logdev_open(log, argv[1]);
 		if (r) {
 			DMERR("%s: log device %s cannot be opened", log->uuid, argv[1]);
+			log->ti->error = "Cannot open the log device";
 			return r;
 		}
 	}
@@ -150,12 +153,13 @@ static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool 
 	if (len < sizeof(log->args) - 1)
 		return 0;
 	DMERR("%s: arguments of more than %zu bytes", log->uuid, sizeof(log->args) - 2);
+	log->ti->error = "Log arguments are too long";
 	return -E2BIG;
 }
 
 static void log_free(struct cmk_log *log)
 {
-	cmk_wake_destroy(log);
+	log->frontend->exit(log);
 	cmk_pages_destroy(log);
 	cmk_maps_destroy(log);
 	if (*log->dev_name)
@@ -163,15 +167,18 @@ static void log_free(struct cmk_log *log)
 	kvfree(log);
 }
 
-static int log_create(struct dm_target *ti, unsigned int argc, char **argv, bool is_core,
-		      struct cmk_log **out)
+static int log_create(const struct cmk_frontend *frontend, struct dm_target *ti, unsigned int argc,
+		      char **argv, bool is_core, struct cmk_log **out)
 {
 	struct cmk_log *log = kvzalloc(sizeof(*log), GFP_KERNEL);
 	int r;
 
+	ti->error = "Cannot allocate the log";
 	if (!log)
 		return -ENOMEM;
 	log->ti = ti;
+	log->frontend = frontend;
+	log->copies_max = 1;
 	log->state = CMIRROR_NEW;
 	spin_lock_init(&log->lock);
 	init_waitqueue_head(&log->wait);
@@ -184,7 +191,7 @@ static int log_create(struct dm_target *ti, unsigned int argc, char **argv, bool
 	if (!r && !is_core)
 		r = cmk_pages_create(log);
 	if (!r)
-		r = cmk_wake_create(log);
+		r = frontend->init(log);
 	if (r) {
 		log_free(log);
 		return r;
@@ -193,19 +200,20 @@ static int log_create(struct dm_target *ti, unsigned int argc, char **argv, bool
 	return 0;
 }
 
-int cmk_create(struct dm_dirty_log *dl, struct dm_target *ti, unsigned int argc, char **argv,
-	       bool is_core)
+struct cmk_log *cmk_create(const struct cmk_frontend *frontend, struct dm_target *ti,
+			   unsigned int argc, char **argv, bool is_core)
 {
 	struct cmk_log *log;
 	int r;
 
 	if (!cmk_daemon()) {
 		DMERR("cmirrord is not running: start it (systemctl start cmirrord)");
-		return -ENOTCONN;
+		ti->error = "cmirrord is not running";
+		return ERR_PTR(-ENOTCONN);
 	}
-	r = log_create(ti, argc, argv, is_core, &log);
+	r = log_create(frontend, ti, argc, argv, is_core, &log);
 	if (r)
-		return r;
+		return ERR_PTR(r);
 	mutex_lock(&cmk_mutex);
 	log->luid = ++luid_last;	/* the list is in their order: INSTANCES */
 	list_add_tail(&log->list, &cmk_logs);
@@ -214,10 +222,10 @@ int cmk_create(struct dm_dirty_log *dl, struct dm_target *ti, unsigned int argc,
 	if (r) {
 		DMERR("%s: table refused (%d): see cmirrord's messages", log->uuid, r);
 		cmk_destroy(log);
-		return r;
+		ti->error = "cmirrord did not accept the table";
+		return ERR_PTR(r);
 	}
-	dl->context = log;
-	return 0;
+	return log;
 }
 
 void cmk_destroy(struct cmk_log *log)
@@ -226,7 +234,6 @@ void cmk_destroy(struct cmk_log *log)
 	list_del_init(&log->list);
 	mutex_unlock(&cmk_mutex);
 	WRITE_ONCE(log->is_closing, true);
-	cmk_wake_forbid(log);
 	cmk_legs_leave(log);
 	wait_event(log->wait, cmk_pages_are_idle(log));
 	cancel_delayed_work_sync(&log->clerk);
@@ -250,6 +257,8 @@ static void maps_forget(struct cmk_log *log)
 	bitmap_zero(log->frozen, count);
 	bitmap_zero(log->want_frozen, count);
 	bitmap_zero(log->marks, count);
+	bitmap_zero(log->durable, count);
+	bitmap_zero(log->copying, count);
 	bitmap_zero(log->dirty, count);
 	bitmap_zero(log->recent, count);
 	bitmap_zero(log->voids, count);
@@ -264,7 +273,8 @@ static void forget(struct cmk_log *log)
 	memset(log->claim, 0, sizeof(log->claim));
 	memset(log->freeze, 0, sizeof(log->freeze));
 	log->freezes_open = 0;
-	log->assigned = 0;
+	memset(log->assigned, 0, sizeof(log->assigned));
+	log->may_balance = false;
 	log->mode = CMIRROR_MODE_NONE;
 	log->want_mode = CMIRROR_MODE_NONE;
 	log->in_pass = false;
@@ -306,23 +316,6 @@ static void refuse(struct cmk_log *log, int error)
 	cmk_legs_leave(log);
 }
 
-/*
- * Without handle_errors dm-mirror writes to the legs also when the log has failed, takes copies
- * that failed for good, and goes on with one leg alone: another node would hear of nothing.
- */
-static int errors_check(struct cmk_log *log)
-{
-	int r = cmk_mirror_handles_errors(log);
-
-	if (r < 0)
-		return r;
-	log->ignores_errors = !r;
-	if (r)
-		return 0;
-	DMERR("%s: the table lacks \"1 handle_errors\"", log->uuid);
-	return -EINVAL;
-}
-
 int cmk_resume(struct cmk_log *log)
 {
 	int r;
@@ -336,17 +329,14 @@ int cmk_resume(struct cmk_log *log)
 	forget(log);
 	log->state = CMIRROR_RESUMING;
 	spin_unlock_irq(&log->lock);
-	r = errors_check(log);
+	r = log->frontend->preresume ? log->frontend->preresume(log) : 0;
 	if (!r)
 		r = legs_set(log);
 	if (!r)
 		r = ask_and_wait(log, CMIRROR_ASK_RESUME, CMK_RESUME_WAIT_S * HZ, false);
-	if (r) {
+	if (r)
 		refuse(log, r);
-		return r;
-	}
-	cmk_wake_allow(log);
-	return 0;
+	return r;
 }
 
 /* ---- suspend ---- */
@@ -360,7 +350,6 @@ int cmk_presuspend(struct cmk_log *log)
 		cmk_ask(log, CMIRROR_ASK_PRESUSPEND);
 	}
 	spin_unlock_irq(&log->lock);
-	cmk_wake_forbid(log);
 	return 0;
 }
 

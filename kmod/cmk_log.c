@@ -17,24 +17,59 @@ static struct cmk_log *log_of(struct dm_dirty_log *dl)
 	return dl->context;
 }
 
+/*
+ * Without handle_errors dm-mirror writes to the legs also when the log has failed, takes copies
+ * that failed for good, and goes on with one leg alone: another node would hear of nothing.
+ */
+static int errors_check(struct cmk_log *log)
+{
+	int r = cmk_mirror_handles_errors(log);
+
+	if (r < 0)
+		return r;
+	log->ignores_errors = !r;
+	if (r)
+		return 0;
+	DMERR("%s: the table lacks \"1 handle_errors\"", log->uuid);
+	return -EINVAL;
+}
+
+static const struct cmk_frontend dm_mirror_frontend = {
+	.init = cmk_wake_create,
+	.exit = cmk_wake_destroy,
+	.preresume = errors_check,
+	.wake = cmk_wake,
+};
+
+static int log_ctr(struct dm_dirty_log *dl, struct dm_target *ti, unsigned int argc, char **argv,
+		   bool is_core)
+{
+	dl->context = cmk_create(&dm_mirror_frontend, ti, argc, argv, is_core);
+	return PTR_ERR_OR_ZERO(dl->context);
+}
+
 static int disk_ctr(struct dm_dirty_log *dl, struct dm_target *ti, unsigned int argc, char **argv)
 {
-	return cmk_create(dl, ti, argc, argv, false);
+	return log_ctr(dl, ti, argc, argv, false);
 }
 
 static int core_ctr(struct dm_dirty_log *dl, struct dm_target *ti, unsigned int argc, char **argv)
 {
-	return cmk_create(dl, ti, argc, argv, true);
+	return log_ctr(dl, ti, argc, argv, true);
 }
 
 static void cmk_dtr(struct dm_dirty_log *dl)
 {
+	cmk_wake_forbid(log_of(dl));
 	cmk_destroy(log_of(dl));
 }
 
 static int log_presuspend(struct dm_dirty_log *dl)
 {
-	return cmk_presuspend(log_of(dl));
+	int r = cmk_presuspend(log_of(dl));
+
+	cmk_wake_forbid(log_of(dl));
+	return r;
 }
 
 static int log_postsuspend(struct dm_dirty_log *dl)
@@ -44,7 +79,11 @@ static int log_postsuspend(struct dm_dirty_log *dl)
 
 static int log_resume(struct dm_dirty_log *dl)
 {
-	return cmk_resume(log_of(dl));
+	int r = cmk_resume(log_of(dl));
+
+	if (!r)
+		cmk_wake_allow(log_of(dl));
+	return r;
 }
 
 static u32 get_region_size(struct dm_dirty_log *dl)
@@ -219,9 +258,10 @@ static unsigned int word_count(const char *text)
 }
 
 /* INFO is as of the stock client, which lvs knows. */
-static int status(struct dm_dirty_log *dl, status_type_t type, char *result, unsigned int maxlen)
+unsigned int cmk_log_status(const struct cmk_log *log, status_type_t type, char *result,
+			    unsigned int maxlen)
 {
-	const struct cmk_log *log = log_of(dl);
+	const char *name = log->page ? CMK_DISK_LOG : CMK_CORE_LOG;
 	unsigned int sz = 0;
 
 	switch (type) {
@@ -233,14 +273,18 @@ static int status(struct dm_dirty_log *dl, status_type_t type, char *result, uns
 			DMEMIT("1 clustered-core");
 		break;
 	case STATUSTYPE_TABLE:
-		DMEMIT("%s %u %s %s ", dl->type->name, 1 + word_count(log->args), log->uuid,
-		       log->args);
+		DMEMIT("%s %u %s %s ", name, 1 + word_count(log->args), log->uuid, log->args);
 		break;
 	default:
-		DMEMIT("%s", dl->type->name);
+		DMEMIT("%s", name);
 		break;
 	}
 	return sz;
+}
+
+static int status(struct dm_dirty_log *dl, status_type_t type, char *result, unsigned int maxlen)
+{
+	return cmk_log_status(log_of(dl), type, result, maxlen);
 }
 
 #define CMK_LOG_FUNCTIONS \
@@ -262,13 +306,13 @@ static int status(struct dm_dirty_log *dl, status_type_t type, char *result, uns
 	.is_remote_recovering = is_remote_recovering
 
 static struct dm_dirty_log_type cmk_disk_type = {
-	.name = "cmirror-disk",
+	.name = CMK_DISK_LOG,
 	.ctr = disk_ctr,
 	CMK_LOG_FUNCTIONS
 };
 
 static struct dm_dirty_log_type cmk_core_type = {
-	.name = "cmirror-core",
+	.name = CMK_CORE_LOG,
 	.ctr = core_ctr,
 	CMK_LOG_FUNCTIONS
 };

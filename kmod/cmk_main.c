@@ -22,8 +22,13 @@ static int __init cmk_init(void)
 	r = cmk_types_register();
 	if (r)
 		goto err_nl;
+	r = cmk_target_register();
+	if (r)
+		goto err_types;
 	return 0;
 
+err_types:
+	cmk_types_unregister();
 err_nl:
 	cmk_nl_unregister();
 err_wq:
@@ -34,6 +39,7 @@ err_wq:
 /* No instance is left: each holds the module by its type; nor legs that one has left behind. */
 static void __exit cmk_exit(void)
 {
+	cmk_target_unregister();
 	cmk_types_unregister();
 	cmk_nl_unregister();
 	destroy_workqueue(cmk_wq);
@@ -42,10 +48,11 @@ static void __exit cmk_exit(void)
 module_init(cmk_init);
 module_exit(cmk_exit);
 
-MODULE_DESCRIPTION("device-mapper dirty log of clustered mirrors");
+MODULE_DESCRIPTION("device-mapper target and dirty log of clustered mirrors");
 MODULE_AUTHOR("cmirror developers");
 MODULE_LICENSE("GPL");
 MODULE_VERSION(CMK_VERSION);
 MODULE_ALIAS("dm-log-cmirror-disk");
 MODULE_ALIAS("dm-log-cmirror-core");
+MODULE_ALIAS("dm-cmirror");
 MODULE_ALIAS_GENL_FAMILY(CMIRROR_FAMILY);

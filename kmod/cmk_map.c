@@ -22,6 +22,7 @@ int cmk_maps_create(struct cmk_log *log)
 	unsigned long **map[] = {
 		&log->oos, &log->want_oos, &log->frozen, &log->want_frozen, &log->marks,
 		&log->dirty, &log->recent, &log->failed, &log->nosync, &log->voids,
+		&log->durable, &log->copying,
 	};
 	int i;
 
@@ -46,6 +47,8 @@ void cmk_maps_destroy(struct cmk_log *log)
 	kvfree(log->failed);
 	kvfree(log->nosync);
 	kvfree(log->voids);
+	kvfree(log->durable);
+	kvfree(log->copying);
 }
 
 bool cmk_is_oos(const struct cmk_log *log, u64 region)
@@ -123,7 +126,7 @@ static void word_apply(struct cmk_log *log, u64 i)
 		log->oos_count += hweight_long(log->want_oos[i]);
 		WRITE_ONCE(log->oos[i], log->want_oos[i]); /* read without the lock */
 	}
-	log->frozen[i] = log->want_frozen[i];
+	WRITE_ONCE(log->frozen[i], log->want_frozen[i]);
 }
 
 static void freezes_apply(struct cmk_log *log)
@@ -147,7 +150,7 @@ void cmk_apply(struct cmk_log *log)
 	u64 i;
 
 	log->in_pass = false;
-	log->mode = log->want_mode;
+	WRITE_ONCE(log->mode, log->want_mode);
 	for (i = log->changed_lo; i < log->changed_hi; i++)
 		word_apply(log, i);
 	log->changed_lo = U64_MAX;
@@ -155,7 +158,7 @@ void cmk_apply(struct cmk_log *log)
 	freezes_apply(log);
 	if (is_changed && log->has_held) {
 		log->has_held = false;
-		cmk_wake(log);
+		log->frontend->wake(log);
 	}
 }
 
@@ -187,6 +190,15 @@ static bool mode_is_held(const struct cmk_log *log, u64 region)
 	default:
 		return cmk_is_oos(log, region) || !cmk_is_durable(log, region);
 	}
+}
+
+bool cmk_region_is_held(struct cmk_log *log, u64 region)
+{
+	bool is_held = test_bit(region, log->frozen) ? frozen_is_held(log, region)
+						     : mode_is_held(log, region);
+
+	log->has_held |= is_held;
+	return is_held;
 }
 
 /*
@@ -221,8 +233,7 @@ bool cmk_write_is_held(struct cmk_log *log, u64 region, bool is_doubtful)
 	log->in_pass = true;
 	if (!cmk_is_live(log))	/* its mark is refused: held here it would hold the suspend */
 		return log->ignores_errors;
-	is_held = test_bit(region, log->frozen) ? frozen_is_held(log, region)
-						: mode_is_held(log, region);
+	is_held = cmk_region_is_held(log, region);
 	if (!is_held && is_doubtful)
 		is_held = doubtful_is_held(log, region);
 	log->stats.held += is_held;

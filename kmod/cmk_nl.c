@@ -39,6 +39,8 @@ static const struct nla_policy policy[CMIRROR_A_MAX + 1] = {
 	[CMIRROR_A_STICKY_MS] = NLA_POLICY_FULL_RANGE(NLA_U32, &sticky_range),
 	[CMIRROR_A_MODE] = NLA_POLICY_RANGE(NLA_U8, CMIRROR_MODE_NONE, CMIRROR_MODE_ALL),
 	[CMIRROR_A_OOS_DURABLE] = NLA_POLICY_RANGE(NLA_U8, 0, 1),
+	[CMIRROR_A_BALANCE] = NLA_POLICY_RANGE(NLA_U8, 0, 1),
+	[CMIRROR_A_FD] = { .type = NLA_S32 },
 	[CMIRROR_A_OP] = NLA_POLICY_RANGE(NLA_U8, CMIRROR_OP_SET, CMIRROR_OP_LOAD),
 	[CMIRROR_A_FIRST] = { .type = NLA_U64 },
 	[CMIRROR_A_COUNT] = { .type = NLA_U64 },
@@ -199,10 +201,14 @@ static int do_oos(struct genl_info *info, struct cmk_log *log)
 
 static int do_mode(struct genl_info *info, struct cmk_log *log)
 {
+	const struct nlattr *balance = info->attrs[CMIRROR_A_BALANCE];
+
 	if (!has(info, CMIRROR_A_MODE) || !has(info, CMIRROR_A_OOS_DURABLE))
 		return -EINVAL;
 	spin_lock_irq(&log->lock);
 	log->want_mode = nla_get_u8(info->attrs[CMIRROR_A_MODE]);
+	/* A read that sees this also sees the out-of-sync bits pushed before it. */
+	smp_store_release(&log->may_balance, balance && nla_get_u8(balance));
 	/* What has failed here the daemon has not on disk, or has not heard of when it said so. */
 	log->oos_durable = nla_get_u8(info->attrs[CMIRROR_A_OOS_DURABLE]) &&
 			   find_first_bit(log->failed, log->region_count) >= log->region_count;
@@ -221,6 +227,7 @@ static void marks_put(struct cmk_log *log, u64 first, const u8 *bits, u32 bytes)
 			return;
 		if (!cmk_bit_get(bits, i) || __test_and_set_bit(r, log->marks))
 			continue;
+		__set_bit(r, log->durable);
 		__set_bit(r, log->recent);
 		log->mark_count++;
 	}
@@ -446,7 +453,7 @@ static int do_bind(struct genl_info *info)
 	lo = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MIN]);
 	hi = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MAX]);
 	if (lo > CMIRROR_VERSION || hi < CMIRROR_VERSION_MIN) {
-		GENL_SET_ERR_MSG(info, "the module speaks version 1 to 1: update it, or cmirrord");
+		GENL_SET_ERR_MSG(info, "the module speaks version 1 to 2: update it, or cmirrord");
 		return -EPROTONOSUPPORT;
 	}
 	if (daemon_port && daemon_port != info->snd_portid) {
@@ -455,6 +462,13 @@ static int do_bind(struct genl_info *info)
 	}
 	WRITE_ONCE(daemon_port, info->snd_portid);
 	return answer_send(info, NULL, HEAD_BYTES, fill_version, CMIRROR_CMD_BIND);
+}
+
+static int do_watch(struct genl_info *info)
+{
+	if (!has(info, CMIRROR_A_FD))
+		return -EINVAL;
+	return cmk_membership_watch(nla_get_s32(info->attrs[CMIRROR_A_FD]));
 }
 
 typedef int cmk_do_fn(struct genl_info *info, struct cmk_log *log);
@@ -485,6 +499,8 @@ static int bound_do(struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "this socket is not bound");
 		return -ENOTCONN;
 	}
+	if (info->genlhdr->cmd == CMIRROR_CMD_WATCH)
+		return do_watch(info);
 	if (!has(info, CMIRROR_A_LUID))
 		return -EINVAL;
 	log = cmk_find(get_u64(info, CMIRROR_A_LUID));
@@ -550,10 +566,12 @@ static int released(struct notifier_block *nb, unsigned long event, void *data)
 	list_for_each_entry(log, &cmk_logs, list) {
 		spin_lock_irq(&log->lock);
 		log->told = 0;	/* the next one has heard nothing */
+		WRITE_ONCE(log->may_balance, false);
 		log->want_mode = min_t(u8, log->want_mode, CMIRROR_MODE_IN_SYNC);
 		cmk_changed(log);
 		spin_unlock_irq(&log->lock);
 	}
+	cmk_membership_unwatch();
 	mutex_unlock(&cmk_mutex);
 	return NOTIFY_DONE;
 }
@@ -580,6 +598,7 @@ static const struct genl_small_ops ops[] = {
 	CMK_OP(FLUSH),
 	CMK_OP(FAILED_DONE),
 	CMK_OP(MARKS_GET),
+	CMK_OP(WATCH),
 };
 
 struct genl_family cmk_family __ro_after_init = {
@@ -610,4 +629,5 @@ void cmk_nl_unregister(void)
 {
 	genl_unregister_family(&cmk_family);
 	netlink_unregister_notifier(&release_notifier);
+	cmk_membership_unwatch();	/* no command can run any more */
 }

@@ -80,14 +80,7 @@ static bool has_new_marks(const struct cmk_page *page)
 
 bool cmk_is_durable(const struct cmk_log *log, u64 region)
 {
-	const struct cmk_page *page;
-
-	if (!test_bit(region, log->marks))
-		return false;
-	if (!log->page)
-		return true;
-	page = page_of(log, region);
-	return !has_new_marks(page);
+	return test_bit(region, log->durable);
 }
 
 /* After each change of a page. */
@@ -109,7 +102,7 @@ void cmk_mark(struct cmk_log *log, u64 region)
 {
 	log->stats.marks++;
 	__set_bit(region, log->dirty);
-	__set_bit(region, log->recent);
+	set_bit(region, log->recent);	/* hot writes set it without the lock */
 	if (__test_and_set_bit(region, log->marks)) {
 		log->stats.marks_hot++;
 		return;
@@ -120,11 +113,14 @@ void cmk_mark(struct cmk_log *log, u64 region)
 	page_changed(log, region);
 	if (log->page)
 		page_of(log, region)->set_gen = log->set_gen;
+	else
+		__set_bit(region, log->durable);
 }
 
 void cmk_unmark(struct cmk_log *log, u64 region)
 {
 	__clear_bit(region, log->marks);
+	__clear_bit(region, log->durable);
 	log->mark_count--;
 	log->stats.cleared++;
 	page_changed(log, region);
@@ -166,6 +162,24 @@ static void page_encode(const struct cmk_log *log, struct cmk_page *page)
 	disk->csum = cpu_to_le32(~crc32c(~0, disk, CMK_PAGE_BYTES));
 }
 
+static unsigned long word_decode(const void *bits, u32 i)
+{
+	if (BITS_PER_LONG == 64)
+		return le64_to_cpu(((const __le64 *)bits)[i]);
+	return le32_to_cpu(((const __le32 *)bits)[i]);
+}
+
+/* A bit that was written and is still wanted is in every later write of the page, too. */
+static void durable_update(struct cmk_log *log, const struct cmk_page *page)
+{
+	const struct cmk_page_disk *disk = page_address(page->buf);
+	u32 words = CMK_PAGE_REGIONS / BITS_PER_LONG, first = page->nr * words, i;
+	u32 end = min_t(u32, first + words, BITS_TO_LONGS(log->region_count));
+
+	for (i = first; i < end; i++)
+		WRITE_ONCE(log->durable[i], log->marks[i] & word_decode(disk->bits, i - first));
+}
+
 static void page_write_end(struct bio *bio)
 {
 	struct cmk_page *page = bio->bi_private;
@@ -177,6 +191,7 @@ static void page_write_end(struct bio *bio)
 	if (!bio->bi_status) {
 		page->tries = 0;
 		page->durable_gen = page->inflight_gen;
+		durable_update(log, page);
 	} else {
 		page->is_wanted = true;
 		page->retry_at = jiffies + msecs_to_jiffies(CMK_RETRY_MS);
@@ -189,6 +204,8 @@ static void page_write_end(struct bio *bio)
 	/* Under the lock: who waits for the last page in dtr frees the log when it has it. */
 	if (page->is_wanted)	/* else its run would only delay the write that waits for this */
 		cmk_clerk_wake(log);
+	if (log->frontend->page_written)
+		log->frontend->page_written(log);
 	wake_up(&log->wait);
 	spin_unlock_irqrestore(&log->lock, flags);
 }
@@ -234,13 +251,27 @@ static void page_submit(struct cmk_log *log, struct cmk_page *page)
 	submit_bio(bio);
 }
 
-static void pages_write(struct cmk_log *log, bool is_flush)
+/* Returns whether one of them had new marks. */
+static bool pages_write(struct cmk_log *log, bool is_flush)
 {
 	struct cmk_page *page;
+	bool is_batch = false;
 
 	for (page = page_take(log, 0, is_flush); page;
-	     page = page_take(log, page->nr + 1, is_flush))
+	     page = page_take(log, page->nr + 1, is_flush)) {
+		is_batch |= page->inflight_gen > page->durable_gen;	/* fixed until it ends */
 		page_submit(log, page);
+	}
+	return is_batch;
+}
+
+void cmk_pages_write(struct cmk_log *log)
+{
+	if (!pages_write(log, true))
+		return;
+	spin_lock_irq(&log->lock);
+	log->stats.mark_batches++;
+	spin_unlock_irq(&log->lock);
 }
 
 /* For the clerk: what clears have changed. */

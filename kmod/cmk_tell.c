@@ -35,6 +35,11 @@ int cmk_tell_gone(u64 luid)
 	return news_send(luid, CMIRROR_ASK_GONE);
 }
 
+int cmk_tell_membership(void)
+{
+	return news_send(0, CMIRROR_ASK_MEMBERSHIP);
+}
+
 /* ---- INSTANCES ---- */
 
 static int put_instance(struct sk_buff *skb, struct cmk_log *log)
@@ -172,6 +177,7 @@ int cmk_tell_all(struct sk_buff *skb, struct cmk_log *log)
 	int r;
 
 	spin_lock_irq(&log->lock);
+	cmk_stats_refresh(log);
 	r = put_state(skb, log);
 	if (!r)
 		r = put_freezes(skb, log);

@@ -154,6 +154,7 @@ bool cmk_freezes_look(struct cmk_log *log, unsigned long *next)
 
 		if (!freeze->id || !freeze->is_effective || freeze->is_told)
 			continue;
+		cmk_dirty_refresh(log, freeze->lo, freeze->hi);
 		if (is_quiet(log, freeze) || time_after_eq(jiffies, freeze->deadline)) {
 			freeze_tell(log, freeze);
 			continue;
@@ -180,7 +181,7 @@ int cmk_claim(struct cmk_log *log, const struct cmk_claim *what)
 	claim->next = claim->lo;
 	claim->cut = claim->hi;
 	cmk_claims_look(log);	/* maybe there is nothing to do */
-	cmk_wake(log);
+	log->frontend->wake(log);
 	return 0;
 }
 
@@ -196,7 +197,12 @@ void cmk_claim_cut(struct cmk_log *log, u64 id, u64 hi)
 
 static bool is_assigned(const struct cmk_log *log, const struct cmk_claim *claim)
 {
-	return log->assigned && log->assigned_claim == claim->id;
+	u32 i;
+
+	for (i = 0; i < log->copies_max; i++)
+		if (log->assigned[i].claim_id == claim->id)
+			return true;
+	return false;
 }
 
 static bool any_done(const struct cmk_log *log)
@@ -261,31 +267,35 @@ static struct cmk_claim *claim_next(struct cmk_log *log, u64 *region)
 
 bool cmk_work_next(struct cmk_log *log, u64 *region)
 {
-	struct cmk_claim *claim = log->assigned ? NULL : claim_next(log, region);
+	struct cmk_assignment *at = log->assigned, *end = at + log->copies_max;
+	struct cmk_claim *claim;
 
-	if (!claim)
+	while (at < end && at->claim_id)
+		at++;
+	claim = at < end ? claim_next(log, region) : NULL;
+	if (!claim || __test_and_set_bit(*region, log->copying))
 		return false;
 	claim->next = *region + 1;
-	log->assigned = *region + 1;
-	log->assigned_claim = claim->id;
+	at->claim_id = claim->id;
+	at->region = *region;
 	return true;
 }
 
 bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
 {
-	int i;
+	struct cmk_assignment *at = log->assigned;
+	struct cmk_claim *claim;
 
-	if (log->assigned != region + 1)
+	if (!__test_and_clear_bit(region, log->copying))
 		return false;
-	for (i = 0; i < CMIRROR_CLAIMS; i++) {
-		struct cmk_claim *claim = &log->claim[i];
-
-		if (!claim->id || !is_assigned(log, claim) || !ok)
-			continue;
+	while (!at->claim_id || at->region != region)
+		at++;
+	claim = claim_find(log, at->claim_id);	/* it cannot end while it is assigned */
+	if (ok) {
 		cmk_bit_put(claim->copied, region - claim->lo);
 		log->stats.copied++;
 	}
-	log->assigned = 0;
+	at->claim_id = 0;
 	cmk_claims_look(log);
 	return true;
 }

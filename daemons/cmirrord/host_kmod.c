@@ -26,6 +26,17 @@ static void look(struct host *host, uint64_t luid);
 static void marks_take(struct host *host, const struct reg_inst *inst);
 static void all_look(struct host *host);
 
+/* Between two dispatches: the core has seen every membership change that we have read. */
+static void membership_watch(struct host *host)
+{
+	int fd = clu_membership_fd(host->clu);
+	int r = fd < 0 ? 0 : kmc_watch(host->kmc, fd);
+
+	if (r)
+		lg_err("module dm-log-cmirror cannot watch the membership: %s; all reads use the "
+		       "first leg", cm_strerror(r));
+}
+
 int host_kmod_open(struct host *host, struct cm_errmsg *err)
 {
 	struct cm_errmsg why = {.text = ""};
@@ -184,6 +195,7 @@ static void all_look(struct host *host)
 	uint32_t i, k;
 	int r;
 
+	membership_watch(host);	/* before any instance can be told to balance */
 	host->kmod_found_count = 0;
 	r = kmc_instances(host->kmc, instance_found, host);
 	if (r) {
@@ -219,7 +231,9 @@ static void news_take(struct host *host)
 	while ((r = kmc_news(host->kmc, &luid, &ask)) == 1) {
 		if (host->is_fenced)
 			continue;
-		if (ask & CMIRROR_ASK_GONE)
+		if (ask & CMIRROR_ASK_MEMBERSHIP)
+			membership_watch(host);
+		else if (ask & CMIRROR_ASK_GONE)
 			instance_del(host, luid);
 		else if (inst_of(host, luid))
 			look(host, luid);

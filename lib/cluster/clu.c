@@ -119,6 +119,11 @@ uint32_t clu_fds(const struct clu *clu, int fds[CLU_FDS_MAX])
 	return clu->ops->fds(clu, fds);
 }
 
+int clu_membership_fd(const struct clu *clu)
+{
+	return clu->ops->membership_fd ? clu->ops->membership_fd(clu) : -1;
+}
+
 int clu_timeout_ms(const struct clu *clu)
 {
 	return clu->ops->timeout_ms(clu);

@@ -148,6 +148,11 @@ int clu_require(const struct clu *clu, uint32_t caps, struct cm_errmsg *err) CM_
 /* The fds to poll for reading; returns how many (<= CLU_FDS_MAX). They may change: ask again after
  * each dispatch. */
 uint32_t clu_fds(const struct clu *clu, int fds[CLU_FDS_MAX]);
+/*
+ * A Unix socket that becomes readable when a node joins or leaves, before the DLM recovers that
+ * node's locks. The dispatch that reads it reports the change. -1: the provider has none.
+ */
+int clu_membership_fd(const struct clu *clu);
 /* Milliseconds until clu_dispatch() must run even without input; -1 = never. */
 int clu_timeout_ms(const struct clu *clu);
 /* Handle whatever is ready; runs callbacks. Never blocks. */

@@ -261,6 +261,11 @@ static int coro_timeout_ms(const struct clu *clu)
 	return cpg_ms < lock_ms ? cpg_ms : lock_ms;
 }
 
+static int coro_membership_fd(const struct clu *clu)
+{
+	return ((const struct coro *)clu)->quorum_fd;
+}
+
 static void coro_dispatch(struct clu *clu)
 {
 	struct coro *coro = coro_of(clu);
@@ -355,6 +360,7 @@ const struct clu_ops clu_corosync_ops = {
 	.fencing_on = coro_fencing_on,
 	.node_lock_adopted = coro_node_lock_adopted,
 	.fds = coro_fds,
+	.membership_fd = coro_membership_fd,
 	.timeout_ms = coro_timeout_ms,
 	.dispatch = coro_dispatch,
 	.send = coro_send,

@@ -22,6 +22,7 @@ struct clu_ops {
 	bool (*fencing_on)(const struct clu *clu);
 	bool (*node_lock_adopted)(const struct clu *clu);
 	uint32_t (*fds)(const struct clu *clu, int fds[CLU_FDS_MAX]);
+	int (*membership_fd)(const struct clu *clu);	/* NULL: there is none */
 	int (*timeout_ms)(const struct clu *clu);
 	void (*dispatch)(struct clu *clu);
 	int (*send)(struct clu *clu, const void *buf, size_t len_bytes);

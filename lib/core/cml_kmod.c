@@ -64,12 +64,31 @@ static uint8_t mode_now(const struct cml *log)
 								 : CMIRROR_MODE_NONE;
 }
 
+/*
+ * Reads may use any leg only while the out-of-sync bitmap covers every region whose legs differ.
+ * It does not before a failed node's dirty bits are merged, or a new coordinator has read the log.
+ * A member with a failed leg, or without the module, may write one leg before we hear of it.
+ */
+static bool may_balance(const struct cml *log)
+{
+	const struct cml_mem *mem;
+
+	if (mode_now(log) != CMIRROR_MODE_ALL || cml_unproven_count(log) || log->oos_is_orphan)
+		return false;
+	for (mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
+		if (mem->is_used && (mem->client != WIRE_CLIENT_KMOD || mem->is_leg_failed))
+			return false;
+	return true;
+}
+
 static void mode_push(struct cml *log)
 {
 	struct kmod_push what = { .type = KMOD_PUSH_MODE, .mode = mode_now(log),
+				  .may_balance = may_balance(log),
 				  .oos_durable = cml_oos_is_mark(log) };
 
 	log->km.mode = what.mode;
+	log->km.may_balance = what.may_balance;
 	log->km.oos_durable = what.oos_durable;
 	push(log, &what);
 }
@@ -83,6 +102,7 @@ void cml_km_pump(struct cml *log)
 	if (is_changed)
 		oos_push(log, log->km.oos_lo, log->km.oos_hi);
 	if (is_changed || log->km.mode != mode_now(log) ||
+	    log->km.may_balance != may_balance(log) ||
 	    log->km.oos_durable != cml_oos_is_mark(log))
 		mode_push(log);
 }

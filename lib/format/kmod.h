@@ -47,7 +47,7 @@ struct kmod_look {
 enum kmod_push_type {
 	KMOD_PUSH_OOS,		/* op, first, bits, bytes */
 	KMOD_PUSH_MARKS,	/* first, bits, bytes */
-	KMOD_PUSH_MODE,		/* mode, oos_durable */
+	KMOD_PUSH_MODE,		/* mode, oos_durable, may_balance */
 	KMOD_PUSH_FREEZE,	/* claim_id, lo, hi, wait_ms, patience_ms */
 	KMOD_PUSH_THAW,		/* claim_id */
 	KMOD_PUSH_REGION_OUT,	/* claim_id, region_nr: it has left the claim */
@@ -63,6 +63,7 @@ struct kmod_push {
 	uint8_t op;		/* enum cmirror_op */
 	uint8_t mode;
 	bool oos_durable;
+	bool may_balance;
 	uint64_t first;		/* multiple of 64 */
 	const uint8_t *bits;	/* borrowed for the call */
 	uint32_t bytes;

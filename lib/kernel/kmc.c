@@ -22,6 +22,8 @@ struct kmc {
 	struct mnl_socket *sock;
 	uint32_t port;
 	uint16_t family;
+	uint16_t version;		/* agreed with the module */
+	int watch_error;
 	uint32_t seq;
 	char why[256];
 	struct news news[NEWS_MAX];	/* that came while we waited for an answer */
@@ -301,13 +303,23 @@ static int family_find(struct kmc *kmc)
 	return family ? 0 : -ENOENT;
 }
 
+static int version_note(const struct nlmsghdr *nlh, void *ctx)
+{
+	struct kmc *kmc = ctx;
+	struct attrs attrs;
+
+	attrs_get(nlh, &attrs);
+	(void)bytes_of(attrs.at[CMIRROR_A_VERSION], &kmc->version, sizeof(kmc->version));
+	return 0;
+}
+
 static int bind_module(struct kmc *kmc)
 {
 	struct nlmsghdr *nlh = cmd_begin(kmc, kmc->family, CMIRROR_CMD_BIND, NLM_F_ACK);
 
 	mnl_attr_put_u16(nlh, CMIRROR_A_VERSION_MIN, CMIRROR_VERSION_MIN);
 	mnl_attr_put_u16(nlh, CMIRROR_A_VERSION_MAX, CMIRROR_VERSION);
-	return cmd_end(kmc, nlh, NULL, NULL);
+	return cmd_end(kmc, nlh, version_note, kmc);
 }
 
 static void option_set(struct kmc *kmc, int option)
@@ -598,13 +610,32 @@ int kmc_oos(struct kmc *kmc, uint64_t luid, uint8_t op, uint64_t first, const ui
 	return inst_end(kmc, nlh);
 }
 
-int kmc_mode(struct kmc *kmc, uint64_t luid, uint8_t mode, bool oos_durable)
+int kmc_watch(struct kmc *kmc, int fd)
+{
+	struct nlmsghdr *nlh;
+
+	if (kmc->version < 2)
+		return 0;
+	nlh = cmd_begin(kmc, kmc->family, CMIRROR_CMD_WATCH, NLM_F_ACK);
+	mnl_attr_put_u32(nlh, CMIRROR_A_FD, (uint32_t)fd);
+	kmc->watch_error = cmd_end(kmc, nlh, NULL, NULL);
+	return kmc->watch_error;
+}
+
+static int mode_send(struct kmc *kmc, uint64_t luid, uint8_t mode, bool oos_durable, bool balance)
 {
 	struct nlmsghdr *nlh = inst_begin(kmc, CMIRROR_CMD_MODE, luid);
 
 	mnl_attr_put_u8(nlh, CMIRROR_A_MODE, mode);
 	mnl_attr_put_u8(nlh, CMIRROR_A_OOS_DURABLE, oos_durable);
+	if (kmc->version >= 2)	/* an older module refuses attributes that it does not know */
+		mnl_attr_put_u8(nlh, CMIRROR_A_BALANCE, balance && !kmc->watch_error);
 	return inst_end(kmc, nlh);
+}
+
+int kmc_mode(struct kmc *kmc, uint64_t luid, uint8_t mode, bool oos_durable)
+{
+	return mode_send(kmc, luid, mode, oos_durable, false);
 }
 
 int kmc_marks(struct kmc *kmc, uint64_t luid, uint64_t first, const uint8_t *bits, uint32_t bytes)
@@ -696,7 +727,7 @@ int kmc_push(struct kmc *kmc, const struct kmod_push *push)
 	case KMOD_PUSH_MARKS:
 		return kmc_marks(kmc, push->luid, push->first, push->bits, push->bytes);
 	case KMOD_PUSH_MODE:
-		return kmc_mode(kmc, push->luid, push->mode, push->oos_durable);
+		return mode_send(kmc, push->luid, push->mode, push->oos_durable, push->may_balance);
 	case KMOD_PUSH_FREEZE:
 		return kmc_freeze(kmc, push->luid, push->claim_id, push->lo, push->hi,
 				  push->wait_ms, push->patience_ms);

@@ -80,6 +80,12 @@ int kmc_stop_done(struct kmc *kmc, uint64_t luid) CM_MUST_CHECK;
 /* @first a multiple of 64; @bytes at most CMIRROR_BITS_MAX. */
 int kmc_oos(struct kmc *kmc, uint64_t luid, uint8_t op, uint64_t first, const uint8_t *bits,
 	    uint32_t bytes) CM_MUST_CHECK;
+/*
+ * CMIRROR_CMD_WATCH; nothing with a module that lacks it. After an error, and until a call
+ * succeeds, no push turns read balancing on.
+ */
+int kmc_watch(struct kmc *kmc, int fd) CM_MUST_CHECK;
+/* Turns read balancing off; KMOD_PUSH_MODE can turn it on. */
 int kmc_mode(struct kmc *kmc, uint64_t luid, uint8_t mode, bool oos_durable) CM_MUST_CHECK;
 int kmc_marks(struct kmc *kmc, uint64_t luid, uint64_t first, const uint8_t *bits,
 	      uint32_t bytes) CM_MUST_CHECK;

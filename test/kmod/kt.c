@@ -105,6 +105,8 @@ static void stop_answer(struct kt *kt)
 static void news_handle(struct kt *kt, uint64_t luid, uint32_t ask)
 {
 	kt->asked |= ask;
+	if (ask & CMIRROR_ASK_MEMBERSHIP)
+		return;
 	if (ask & CMIRROR_ASK_GONE) {
 		kt->is_gone |= luid == kt->luid;
 		return;
@@ -203,6 +205,17 @@ int kt_dmsetup(struct kt *kt, const char *a, const char *b, const char *c)
 	return kt_wait(kt, kt_run(argv), 20000);
 }
 
+const char *kt_type(void)
+{
+	return getenv("KT_TYPE") ? getenv("KT_TYPE") : "mirror";
+}
+
+void kt_parameter(struct kt *kt, const char *name, unsigned int value)
+{
+	if (kt_sh(kt, "echo %u > /sys/module/dm_log_cmirror/parameters/%s", value, name))
+		kt_die(name, "cannot be set");
+}
+
 static int table_load(struct kt *kt, const char *how, bool is_core)
 {
 	const char *argv[] = { "dmsetup", how, "kt", "--table", NULL, NULL };
@@ -210,8 +223,8 @@ static int table_load(struct kt *kt, const char *how, bool is_core)
 
 	snprintf(log, sizeof(log), is_core ? "cmirror-core 2 %s%s %u" : "cmirror-disk 3 %s %s %u",
 		 KT_UUID, is_core ? "" : kt_dev("LOG"), KT_REGION_SECT);
-	snprintf(table, sizeof(table), "0 %u mirror %s 2 %s 0 %s 0 1 handle_errors",
-		 KT_REGIONS * KT_REGION_SECT, log, kt_dev("LEG0"), kt_dev("LEG1"));
+	snprintf(table, sizeof(table), "0 %u %s %s 2 %s 0 %s 0 1 handle_errors",
+		 KT_REGIONS * KT_REGION_SECT, kt_type(), log, kt_dev("LEG0"), kt_dev("LEG1"));
 	argv[4] = table;
 	kt->is_gone = false;
 	return kt_wait(kt, kt_run(argv), 20000);

@@ -26,6 +26,8 @@
 #define KT_SLOT		5u
 #define KT_EPOCH	77u
 #define KT_UUID		"LVM-kt"
+/* Shell text that prints the running table with the type that loads it again. */
+#define KT_TABLE	"dmsetup table kt | sed \"s/ mirror / ${KT_TYPE:-mirror} /\""
 
 struct kt {
 	struct kmc *kmc;
@@ -74,6 +76,11 @@ void kt_die(const char *what, const char *why) __attribute__((noreturn));
 void kt_oos(struct kt *kt, uint8_t op, uint32_t region);
 /* A fresh look. */
 const struct kmod_look *kt_look(struct kt *kt);
+
+/* The type that tables are loaded with: $KT_TYPE, which is "mirror" (the default) or "cmirror". */
+const char *kt_type(void);
+/* Sets a parameter of the module; dies when it cannot. */
+void kt_parameter(struct kt *kt, const char *name, unsigned int value);
 
 /* dmsetup create kt, suspended or not; remove; 0 when it worked. */
 int kt_create(struct kt *kt, bool is_core);

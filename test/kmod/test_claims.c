@@ -215,7 +215,9 @@ int main(void)
 
 	kt_bind(&kt);
 	kt_cover(&kt, "LEG1");
+	kt_parameter(&kt, "max_copies", 1);	/* the order of single copies is under test */
 	IS_INT(kt_create(&kt, false), 0, "create");
+	kt_parameter(&kt, "max_copies", 16);
 	test_reads(&kt);
 	test_copy(&kt);
 	test_cut(&kt);

@@ -73,7 +73,7 @@ static void test_all_killed(struct kt *kt)
 	IS_INT(kt_create(kt, false), 0, "create");
 	kt_unbind(kt);
 	test_killed(kt, &kt->holds_ctr, CMIRROR_ASK_CTR, "a load",
-		    "dmsetup table kt | dmsetup load kt");
+		    KT_TABLE " | dmsetup load kt");
 	test_killed(kt, &kt->holds_stop, CMIRROR_ASK_STOP, "a suspend",
 		    "dmsetup suspend --noflush kt");
 	test_killed(kt, &kt->holds_start, CMIRROR_ASK_RESUME, "a resume",

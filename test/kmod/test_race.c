@@ -93,7 +93,7 @@ static void test_reload(struct kt *kt)
 static void test_never_run(struct kt *kt)
 {
 	kt_asked_reset(kt);
-	IS_INT(kt_sh(kt, "dmsetup table kt > /run/kt-table && dmsetup load kt < /run/kt-table"), 0,
+	IS_INT(kt_sh(kt, KT_TABLE " > /run/kt-table && dmsetup load kt < /run/kt-table"), 0,
 	       "a second table");
 	IS_INT(kt_dmsetup(kt, "clear", "kt", NULL), 0, "is dropped");
 	OK(kt_pump(kt, CMIRROR_ASK_GONE, 1000), "its instance is gone");

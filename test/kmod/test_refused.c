@@ -133,7 +133,7 @@ static int dm_do(unsigned long request, uint32_t flags, bool has_table)
 	if (has_table) {
 		cmd.io.target_count = 1;
 		cmd.spec.length = KT_REGIONS * KT_REGION_SECT;
-		snprintf(cmd.spec.target_type, sizeof(cmd.spec.target_type), "mirror");
+		snprintf(cmd.spec.target_type, sizeof(cmd.spec.target_type), "%s", kt_type());
 		snprintf(cmd.params, sizeof(cmd.params),
 			 "cmirror-disk 3 %s %s %u 2 %s 0 %s 0 1 handle_errors", KT_UUID,
 			 kt_dev("LOG"), KT_REGION_SECT, kt_dev("LEG0"), kt_dev("LEG1"));

@@ -264,7 +264,7 @@ static void ep_never_run(struct kt *kt)
 {
 	uint64_t luid = kt->luid;
 
-	IS_INT(kt_sh(kt, "dmsetup table kt | dmsetup load kt"), 0, "a second table");
+	IS_INT(kt_sh(kt, KT_TABLE " | dmsetup load kt"), 0, "a second table");
 	IS_INT(kt_dmsetup(kt, "clear", "kt", NULL), 0, "is dropped");
 	(void)kt_pump(kt, CMIRROR_ASK_GONE, 1000);
 	kt->luid = luid;
@@ -302,7 +302,7 @@ static void crowd_ask(struct kt *kt)
 static void ep_crowd(struct kt *kt)
 {
 	static const char *const argv[] = { "sh", "-c", "for i in 1 2 3 4 5 6; do "
-		"dmsetup table kt | dmsetup load kt && dmsetup clear kt || exit; done", NULL };
+		KT_TABLE " | dmsetup load kt && dmsetup clear kt || exit; done", NULL };
 	uint64_t luid = kt->luid;
 	int64_t end_ms = kt_now_ms() + LONG_MS;
 	pid_t pid = kt_run(argv);
@@ -356,7 +356,7 @@ static void repair(struct kt *kt)
 {
 	uint32_t i;
 
-	IS_INT(kt_sh(kt, "dmsetup table kt | dmsetup load kt"), 0, "repair: load");
+	IS_INT(kt_sh(kt, KT_TABLE " | dmsetup load kt"), 0, "repair: load");
 	IS_INT(kt_dmsetup(kt, "suspend", "--noflush", "kt"), 0, "repair: suspend");
 	for (i = 0; i < KT_REGIONS; i++) {
 		region_io(kt_dev("LEG0"), i, leg[0], false);

@@ -25,6 +25,7 @@ dmesg -C
 for program in /usr/local/lib/cmirror-kmod/test_*; do
 	name=${program##*/} began=$SECONDS
 	[[ " ${CM_PROGRAMS:-$name} " == *" $name "* ]] || continue
+	[[ ! $name =~ ${KT_EXCEPT:-^$} ]] || continue
 	echo "--- $name"
 	: > /tmp/out
 	timeout -k 5 $((120 * RIG_SLOW)) "$program" >> /tmp/out 2>&1 &

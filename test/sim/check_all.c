@@ -98,6 +98,9 @@ static uint64_t held(const struct sim *s)
 
 	for (i = 0; i < s->node_count; i++)
 		for (k = 0; k < 2; k++)
+			mask |= sim_target_failed_writes(&s->node[i].mirror[k]);
+	for (i = 0; i < s->node_count; i++)
+		for (k = 0; k < 2; k++)
 			for (r = 0; r < s->region_count && is_live(&s->node[i].mirror[k]); r++)
 				if (s->node[i].mirror[k].rh[r].pending)
 					mask |= 1ull << r;
@@ -144,6 +147,25 @@ static void check_known(struct sim *s, const struct sim_legs_view *v)
 		if (!(oos >> r & 1) || s->now_us > s->unknown_since_us[r] + MOMENT_US)
 			sim_fail(s, "I6", "node %u takes region %u as in sync: its legs differ",
 				 i + 1, r);
+	}
+}
+
+/* I20: where a node may read from any leg, the legs are equal in each block that is not in use. */
+static void check_balanced(struct sim *s, const struct sim_legs_view *v)
+{
+	const struct sim_node *nd;
+	uint64_t regions;
+	uint32_t b;
+
+	for (nd = s->node; nd < s->node + s->node_count; nd++) {
+		if (!nd->is_up || nd->live < 0 || nd->is_suspended)
+			continue;
+		regions = v->differ & sim_target_balanced(&nd->mirror[nd->live]);
+		for (b = 0; regions && b < s->block_count; b++)
+			if (regions >> b / SIM_PER_REGION & 1 && !s->block[b].locked_by &&
+			    s->leg[0].cur[b] != s->leg[1].cur[b])
+				sim_fail(s, "I20", "node %u may read block %u from unequal legs",
+					 nd->nr + 1, b);
 	}
 }
 
@@ -456,6 +478,8 @@ void check_all(struct sim *s)
 	check_disk_truth(s, v);
 	if (!s->failed)
 		check_known(s, v);
+	if (!s->failed)
+		check_balanced(s, v);
 	if (!s->failed)
 		check_kernels(s);
 	if (!s->failed)

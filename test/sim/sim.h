@@ -110,14 +110,14 @@ struct sim_freeze {
 };
 
 struct sim_claim {
-	uint64_t id, lo, hi, cut, next, out, copied;
+	uint64_t id, lo, hi, cut, next, out, copied, assigned;
 	bool is_done;
 };
 
 struct sim_kmod {
 	bool is_on, is_core;
 	uint8_t state, mode, want_mode;
-	bool oos_durable, log_failed, in_pass, has_held;
+	bool oos_durable, log_failed, in_pass, has_held, may_balance;
 	uint32_t ask;
 	bool news_due, wake_due;
 	uint64_t held, writes;
@@ -126,14 +126,13 @@ struct sim_kmod {
 	struct sim_th *waiter;
 	struct cml_slot_where where;
 	uint64_t oos, want_oos, frozen, want_frozen;
-	uint64_t marks, dirty, recent, failed, voids;
+	uint64_t marks, dirty, recent, failed, voids, durable, submitted;
 	uint64_t set_gen, inflight_gen, durable_gen, flushed_gen;
 	bool is_wanted, is_inflight;
 	uint32_t tries;
 	uint64_t retry_us;
 	struct sim_freeze freeze[SIM_FREEZES];
 	struct sim_claim claim[CMIRROR_CLAIMS];
-	uint64_t assigned, assigned_claim;
 	uint64_t batch_due_us;
 	bool is_batching;
 	uint32_t flushes_left;
@@ -174,6 +173,10 @@ struct sim_mirror {			/* dm-raid1.c: struct mirror_set, and its log_c */
 	uint32_t io_count;		/* bios mapped and not ended */
 	struct sim_th *kmirrord, *dmlogd;
 	struct sim_kmod km;
+	bool is_target;			/* sim_target.c maps its I/O, not sim_kern.c */
+	bool may_copy;
+	uint64_t copy_errors;		/* mask */
+	uint8_t copy_blocks_left[SIM_REGIONS_MAX];
 };
 
 struct sim_waiter {			/* a request without its answer */
@@ -377,6 +380,10 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(NO_SELF_FENCE, "no-self-fence") X(ONE_COPY, "one-copy") \
 	/* of the module */ \
 	X(NO_PASS, "no-pass") X(EARLY_FREEZE, "early-freeze") \
+	/* of the target */ \
+	X(ALWAYS_BALANCE, "always-balance") X(COPY_UNDRAINED, "copy-undrained") \
+	X(WRITE_IN_COPY, "write-in-copy") X(MARK_UNWRITTEN, "mark-unwritten") \
+	X(FAILED_WRITE_ACKED, "failed-write-acked") X(NO_WATCH, "no-watch") \
 	/* of what a kernel asks, and when: only a recording knows */ \
 	X(ONE_QUESTION, "one-question") X(CLEARS_TURNED, "clears-turned") \
 	X(WORK_FIRST, "work-first") X(FLUSH_NOW, "flush-now")
@@ -395,7 +402,7 @@ enum sim_mutant {
 	X(merges) X(fences) X(self_fences) X(kills) X(fast_reboots) X(suspends) X(reloads) \
 	X(activations) X(deactivations) X(resumes_for_merge) X(refused) X(esrch_replays) \
 	X(kernel_retries) X(wakes) X(log_errors) X(log_hangs) X(leg_errors) X(held_bios) \
-	X(failed_copies) \
+	X(failed_copies) X(balanced_reads) X(marks_ahead) \
 	X(sb_damaged) X(sb_torn) X(pages_damaged) X(lost_requests) X(late_replies) \
 	X(failed_flushes) X(nosync_tables) X(proofs) X(proof_alarms) X(late_landings) \
 	X(lost_log_writes) X(lost_messages) X(views) X(hash_compared) X(msg_hello) X(msg_join) \
@@ -418,8 +425,8 @@ struct sim_result {			/* shared with the parent process */
 	char text[512];
 };
 
-/* Which log type tables are loaded with; mixed: each by chance. */
-enum sim_client { SIM_STOCK, SIM_MODULE, SIM_MIXED };
+/* What tables are loaded with. Each by chance: mixed, of the first two; any, of all three. */
+enum sim_client { SIM_STOCK, SIM_MODULE, SIM_MIXED, SIM_TARGET, SIM_ANY_CLIENT };
 
 #define SIM_ANY		UINT32_MAX
 
@@ -642,8 +649,32 @@ void sim_km_stop_done(struct sim_node *nd, uint64_t luid);
 void sim_km_released(struct sim_node *nd);
 void sim_km_news(struct sim_mirror *m);
 void sim_km_look(const struct sim_mirror *m, struct kmod_look *look);
+/* For the target, which has no passes. */
+bool sim_km_is_usable(const struct sim_mirror *m);
+bool sim_km_is_held(struct sim_mirror *m, uint64_t region);
+void sim_km_mark(struct sim_mirror *m, uint64_t regions);	/* a mask; writes the page */
+void sim_km_set_dirty(struct sim_mirror *m, uint64_t region, bool is_dirty);
+void sim_km_work_done(struct sim_mirror *m, uint64_t region, bool ok);
+void sim_km_work_stop(struct sim_mirror *m, uint64_t region);
+void sim_km_failed(struct sim_mirror *m, uint64_t region);
+
+/* ---- sim_target.c: the target "cmirror" ---- */
+void sim_target_worker(struct sim_th *th, void *arg);
+void sim_target_map(struct sim_mirror *m, uint32_t bio);
+void sim_target_leg_done(struct sim_mirror *m, const struct sim_legw *w);
+void sim_target_presuspend(struct sim_th *th, struct sim_mirror *m);
+uint64_t sim_target_failed_writes(const struct sim_mirror *m);	/* their regions */
+uint64_t sim_target_balanced(const struct sim_mirror *m);	/* regions read from any leg */
 
 /* ---- sim_kern.c: dm-raid1, dm-region-hash ---- */
+/* What the target does the same way. */
+void sim_bl_add(struct sim_bl *bl, uint32_t bio);
+void sim_kern_wakeup_later(struct sim_mirror *m);
+void sim_kern_read(struct sim_mirror *m, uint32_t bio, uint32_t leg);
+void sim_kern_write(struct sim_mirror *m, uint32_t bio);
+void sim_kern_copy(struct sim_mirror *m, uint32_t region);
+void sim_kern_requeue(struct sim_mirror *m, uint32_t bio);
+void sim_kern_complete(struct sim_mirror *m, uint32_t bio);
 void sim_kern_kmirrord(struct sim_th *th, void *arg);
 void sim_kern_wakeup(struct sim_mirror *m);
 void sim_kern_queue(struct sim_mirror *m, uint32_t bio);

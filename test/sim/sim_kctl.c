@@ -80,11 +80,16 @@ static void threads_stop(struct sim_th *th, struct sim_mirror *m)
 	}
 }
 
-static bool is_module(struct sim *s)
+static enum sim_client client_draw(struct sim *s)
 {
+	/* Few stock tables: one of them turns read balancing off for all. */
+	static const enum sim_client any[] = { SIM_STOCK, SIM_MODULE, SIM_TARGET, SIM_TARGET };
+
 	if (s->opts.client == SIM_MIXED)
-		return sim_chance(s, 2);
-	return s->opts.client == SIM_MODULE;
+		return sim_chance(s, 2) ? SIM_MODULE : SIM_STOCK;
+	if (s->opts.client == SIM_ANY_CLIENT)
+		return any[sim_rand(s, CM_ARRAY_COUNT(any))];
+	return s->opts.client;
 }
 
 /* mirror_ctr(). NULL: no daemon, or it refused. */
@@ -93,6 +98,7 @@ static struct sim_mirror *table_load(struct sim_th *th, struct sim_node *nd)
 	struct sim_mirror *m = &nd->mirror[nd->mirror[0].is_used];
 	struct kabi_req req;
 	uint32_t gen = m->gen + 1, nr = (uint32_t)(m - nd->mirror);
+	enum sim_client client;
 	int r;
 
 	CM_ASSERT(!m->is_used);
@@ -105,13 +111,16 @@ static struct sim_mirror *table_load(struct sim_th *th, struct sim_node *nd)
 	m->says_nosync = sim_rare(nd->s, 4) && check_truth(nd->s)->has_sb;
 	if (m->says_nosync)
 		sim_mark(nd->s, MARK_nosync_tables);
-	if (is_module(nd->s)) {
+	client = client_draw(nd->s);
+	m->is_target = client == SIM_TARGET;
+	if (client != SIM_STOCK) {
 		sim_th_sleep(th, sim_between(nd->s, 10, 500));
 		if (!sim_km_load(m)) {
 			m->is_used = false;
 			return NULL;
 		}
-		m->kmirrord = sim_th_start(nd, sim_kern_kmirrord, m);
+		m->kmirrord =
+			sim_th_start(nd, m->is_target ? sim_target_worker : sim_kern_kmirrord, m);
 		sim_kern_wakeup(m);
 		return m;
 	}
@@ -140,6 +149,7 @@ static void resume(struct sim_th *th, struct sim_node *nd, struct sim_mirror *m)
 	m->is_resumed = true;
 	simple(th, m, KABI_RESUME);
 	m->recovery_count++;
+	m->may_copy = m->is_target;
 	sim_kern_wakeup(m);
 	nd->is_suspended = false;
 	deferred = nd->deferred;
@@ -162,7 +172,7 @@ static void flush_now(struct sim_th *th, struct sim_mirror *m)
 		sim_th_sleep(th, US_MS);
 }
 
-static void suspend(struct sim_th *th, struct sim_node *nd, struct sim_mirror *m)
+static void mirror_presuspend(struct sim_th *th, struct sim_mirror *m)
 {
 	m->has_suspend = true;
 	sim_kern_holds_end(m);
@@ -176,6 +186,14 @@ static void suspend(struct sim_th *th, struct sim_node *nd, struct sim_mirror *m
 	m->passes_awaited = (uint32_t)m->is_queued + m->is_in_pass;
 	while (m->passes_awaited)
 		sim_th_sleep(th, US_MS);
+}
+
+static void suspend(struct sim_th *th, struct sim_node *nd, struct sim_mirror *m)
+{
+	if (m->is_target)
+		sim_target_presuspend(th, m);
+	else
+		mirror_presuspend(th, m);
 	nd->is_suspended = true;
 	while (m->io_count)
 		sim_th_sleep(th, US_MS);

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void bl_add(struct sim_bl *bl, uint32_t bio)
+void sim_bl_add(struct sim_bl *bl, uint32_t bio)
 {
 	CM_ASSERT(bl->n < SIM_BIOS);
 	bl->v[bl->n++] = (uint8_t)bio;
@@ -75,7 +75,7 @@ static void timer_ev(struct sim *s, const struct sim_ev *ev)
 	sim_kern_wakeup(m);
 }
 
-static void delayed_wake(struct sim_mirror *m)
+void sim_kern_wakeup_later(struct sim_mirror *m)
 {
 	struct sim_ev *ev;
 
@@ -93,7 +93,7 @@ void sim_kern_queue(struct sim_mirror *m, uint32_t bio)
 	struct sim_bl *bl = m->nd->bio[bio].is_write || m->nd->bio[bio].is_flush ? &m->writes
 										 : &m->reads;
 
-	bl_add(bl, bio);
+	sim_bl_add(bl, bio);
 	if (bl->n == 1)
 		sim_kern_wakeup(m);
 }
@@ -103,7 +103,7 @@ bool sim_kern_queue_late(struct sim_mirror *m, uint32_t bio)
 {
 	bool is_write = m->nd->bio[bio].is_write;
 
-	bl_add(is_write ? &m->pass.writes : &m->pass.reads, bio);
+	sim_bl_add(is_write ? &m->pass.writes : &m->pass.reads, bio);
 	return !(is_write ? m->pass.has_judged : m->pass.has_read);
 }
 
@@ -112,13 +112,13 @@ void sim_kern_failure_late(struct sim_mirror *m, uint32_t bio)
 {
 	m->rh[region_of(m, bio)].pending++;
 	m->leg_failure = m->nd->bio[bio].has_failed = true;
-	bl_add(m->is_in_pass ? &m->pass.failures : &m->failures, bio);
+	sim_bl_add(m->is_in_pass ? &m->pass.failures : &m->failures, bio);
 }
 
 void sim_kern_failures_late(struct sim_mirror *m)
 {
 	while (m->failures.n)
-		bl_add(&m->pass.failures, bl_pop(&m->failures));
+		sim_bl_add(&m->pass.failures, bl_pop(&m->failures));
 }
 
 /* ---- bios ---- */
@@ -140,11 +140,14 @@ uint32_t sim_bio_new(struct sim_node *nd)
 void sim_kern_map(struct sim_node *nd, uint32_t bio)
 {
 	if (nd->live < 0 || nd->is_suspended) {
-		bl_add(&nd->deferred, bio);
+		sim_bl_add(&nd->deferred, bio);
 		return;
 	}
 	nd->mirror[nd->live].io_count++;
-	sim_kern_queue(&nd->mirror[nd->live], bio);
+	if (nd->mirror[nd->live].is_target)
+		sim_target_map(&nd->mirror[nd->live], bio);
+	else
+		sim_kern_queue(&nd->mirror[nd->live], bio);
 }
 
 /* To another list of the hash, or none. */
@@ -157,7 +160,7 @@ static void rh_list(struct sim_mirror *m, uint32_t region, enum sim_rl list)
 	if (e->list == RL_CLEAN)
 		bl_drop(&m->clean, region);
 	if (list == RL_CLEAN)
-		bl_add(&m->clean, region);
+		sim_bl_add(&m->clean, region);
 	e->list = list;
 }
 
@@ -177,19 +180,24 @@ static void rh_dec(struct sim_mirror *m, uint32_t region)
 	sim_kern_wakeup(m);
 }
 
-static void bio_end(struct sim_mirror *m, uint32_t bio)
+void sim_kern_complete(struct sim_mirror *m, uint32_t bio)
 {
 	struct sim_bio *b = &m->nd->bio[bio];
 	uint32_t app = b->app;
 	uint64_t ver = b->ver;
 
-	if (b->is_write)
-		rh_dec(m, region_of(m, bio));
 	b->is_used = false;
 	CM_ASSERT(m->io_count);
 	m->io_count--;
 	if (app < SIM_APPS)
 		sim_app_done(m->nd, app, ver);
+}
+
+static void bio_end(struct sim_mirror *m, uint32_t bio)
+{
+	if (m->nd->bio[bio].is_write)
+		rh_dec(m, region_of(m, bio));
+	sim_kern_complete(m, bio);
 }
 
 /* ---- the region hash ---- */
@@ -339,7 +347,7 @@ static void copy_read_ev(struct sim *s, const struct sim_ev *ev)
 	next->b = ev->b;
 }
 
-static void recover(struct sim_mirror *m, uint32_t region)
+void sim_kern_copy(struct sim_mirror *m, uint32_t region)
 {
 	struct sim *s = m->nd->s;
 	uint32_t i;
@@ -379,7 +387,7 @@ static void do_recovery(struct sim_th *th, struct sim_mirror *m)
 	m->recovery_in_flight--;
 	for (r = 0; r < s->region_count; r++)
 		if (m->rh[r].state == RH_RECOVERING && m->rh[r].list == RL_QUIESCED)
-			recover(m, r);
+			sim_kern_copy(m, r);
 	if (!m->is_in_sync && sim_log_sync_count(th, m) == s->region_count) {
 		m->is_in_sync = true;
 		m->leg_failure = false;		/* reset_ms_flags() */
@@ -397,27 +405,32 @@ static void read_ev(struct sim *s, const struct sim_ev *ev)
 	if (!m->is_used || m->gen != ev->gen)
 		return;
 	b = &m->nd->bio[bio];
-	b->ver = s->leg[0].cur[b->block];
+	b->ver = s->leg[ev->a].cur[b->block];
 	if (b->app < SIM_APPS && sim_mutant(s, MUT_STALE_READ, 50))
 		b->ver--;
 	bio_end(m, bio);
 }
 
-static void do_reads(struct sim_th *th, struct sim_mirror *m, struct sim_bl *reads)
+void sim_kern_read(struct sim_mirror *m, uint32_t bio, uint32_t leg)
 {
 	struct sim *s = m->nd->s;
+	struct sim_ev *ev = sim_after(s, sim_between(s, 100, 3000), read_ev);
 
+	sim_mark(s, MARK_reads);
+	sim_chan(ev, CHAN_READ, m->nd->nr * SIM_BIOS + bio);
+	ev->node = m->nd->nr;
+	ev->gen = m->gen;
+	ev->a = leg;
+	ev->b = (uint64_t)m->nr << 32 | bio;
+}
+
+static void do_reads(struct sim_th *th, struct sim_mirror *m, struct sim_bl *reads)
+{
 	while (reads->n) {
 		uint32_t bio = bl_pop(reads);
-		struct sim_ev *ev;
 
 		(void)rh_state(th, m, region_of(m, bio));
-		sim_mark(s, MARK_reads);
-		ev = sim_after(s, sim_between(s, 100, 3000), read_ev);
-		sim_chan(ev, CHAN_READ, m->nd->nr * SIM_BIOS + bio);
-		ev->node = m->nd->nr;
-		ev->gen = m->gen;
-		ev->b = (uint64_t)m->nr << 32 | bio;
+		sim_kern_read(m, bio, 0);
 	}
 }
 
@@ -446,7 +459,7 @@ void sim_kern_leg_done(struct sim_mirror *m, const struct sim_legw *w)
 	}
 	sim_mark(m->nd->s, MARK_leg_errors);	/* write_callback(), fail_mirror() */
 	m->leg_failure = true;
-	bl_add(&m->failures, w->bio);
+	sim_bl_add(&m->failures, w->bio);
 	sim_kern_wakeup(m);
 }
 
@@ -458,7 +471,7 @@ static void flushed(struct sim *s, const struct sim_ev *ev)
 		bio_end(m, (uint32_t)ev->a);
 }
 
-static void do_write(struct sim_mirror *m, uint32_t bio)
+void sim_kern_write(struct sim_mirror *m, uint32_t bio)
 {
 	struct sim_bio *b = &m->nd->bio[bio];
 	uint32_t leg;
@@ -509,23 +522,23 @@ static void dispatch(struct sim_th *th, struct sim_mirror *m, struct sim_bl *syn
 		uint32_t bio = bl_pop(sync);
 
 		if (m->log_failure) {
-			bl_add(&m->failures, bio);
+			sim_bl_add(&m->failures, bio);
 			sim_kern_wakeup(m);
 		} else {
-			do_write(m, bio);
+			sim_kern_write(m, bio);
 		}
 	}
 	while (recover_->n) {
 		uint32_t bio = bl_pop(recover_);
 
 		sim_mark(m->nd->s, MARK_delayed_bios);
-		bl_add(&rh_find(th, m, region_of(m, bio))->delayed, bio);
+		sim_bl_add(&rh_find(th, m, region_of(m, bio))->delayed, bio);
 	}
 	while (nosync->n) {
 		uint32_t bio = bl_pop(nosync);
 
 		if (m->leg_failure) {
-			bl_add(&m->failures, bio);
+			sim_bl_add(&m->failures, bio);
 			sim_kern_wakeup(m);
 		} else {
 			do_write_nosync(m, bio);
@@ -543,13 +556,13 @@ static void do_writes(struct sim_th *th, struct sim_mirror *m, struct sim_bl *wr
 	while (writes->n) {
 		uint32_t bio = bl_pop(writes);
 
-		bl_add(classify(th, m, bio, &sync, &nosync, &recover_, &requeue), bio);
+		sim_bl_add(classify(th, m, bio, &sync, &nosync, &recover_, &requeue), bio);
 	}
 	m->pass.has_judged = true;
 	if (requeue.n) {
 		while (requeue.n)
-			bl_add(&m->writes, bl_pop(&requeue));
-		delayed_wake(m);
+			sim_bl_add(&m->writes, bl_pop(&requeue));
+		sim_kern_wakeup_later(m);
 	}
 	sim_km_preempted(th, m);
 	for (i = 0; i < sync.n; i++)
@@ -591,15 +604,20 @@ static void dm_work_ev(struct sim *s, const struct sim_ev *ev)
  */
 static void hold_bio(struct sim_mirror *m, uint32_t bio)
 {
+	if (!m->has_suspend) {
+		sim_bl_add(&m->holds, bio);
+		return;
+	}
+	if (m->nd->bio[bio].is_write)
+		rh_dec(m, region_of(m, bio));
+	sim_kern_requeue(m, bio);
+}
+
+void sim_kern_requeue(struct sim_mirror *m, uint32_t bio)
+{
 	struct sim_node *nd = m->nd;
 	struct sim_ev *ev;
 
-	if (!m->has_suspend) {
-		bl_add(&m->holds, bio);
-		return;
-	}
-	if (nd->bio[bio].is_write)
-		rh_dec(m, region_of(m, bio));
 	m->io_count--;
 	nd->bio[bio].has_failed = false;
 	bl_add_head(&nd->deferred, bio);

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define RETRY_US	(500 * US_MS)
+#define TARGET_COPIES	3
 #define TRIES		6u
 #define TICK_US		(100 * US_MS)
 
@@ -152,6 +153,10 @@ static void wake_ev(struct sim *s, const struct sim_ev *ev)
 
 static void wake(struct sim_mirror *m)
 {
+	if (m->is_target) {
+		sim_kern_wakeup(m);
+		return;
+	}
 	if (m->km.wake_due || m->km.state != CMIRROR_RUNNING)
 		return;
 	m->km.wake_due = true;
@@ -195,7 +200,7 @@ static void changed(struct sim_mirror *m)
 
 static bool is_durable(const struct sim_kmod *km, uint64_t region)
 {
-	return km->marks & bit(region) && (km->is_core || km->durable_gen >= km->set_gen);
+	return (km->is_core ? km->marks : km->durable) & bit(region);
 }
 
 static uint64_t frozen_by(const struct sim_freeze *freeze)
@@ -222,15 +227,17 @@ static bool mode_holds(const struct sim_kmod *km, uint64_t region)
 	return km->oos & bit(region) || !is_durable(km, region);
 }
 
-int sim_km_is_remote(struct sim_mirror *m, uint64_t region)
+bool sim_km_is_usable(const struct sim_mirror *m)
+{
+	return is_live(&m->km) && !m->km.log_failed;
+}
+
+bool sim_km_is_held(struct sim_mirror *m, uint64_t region)
 {
 	struct sim_kmod *km = &m->km;
 	const struct sim_freeze *freeze = freeze_of(km, region);
 	bool is_held;
 
-	km->in_pass = true;
-	if (!is_live(km))
-		return 0;
 	if (km->frozen & bit(region)) {
 		is_held = true;
 		if (freeze && m->nd->s->now_us >= freeze->void_at_us &&
@@ -251,6 +258,12 @@ int sim_km_is_remote(struct sim_mirror *m, uint64_t region)
 		return 0;
 	}
 	return is_held;
+}
+
+int sim_km_is_remote(struct sim_mirror *m, uint64_t region)
+{
+	m->km.in_pass = true;
+	return is_live(&m->km) && sim_km_is_held(m, region);
 }
 
 void sim_km_preempted(struct sim_th *th, struct sim_mirror *m)
@@ -292,6 +305,7 @@ static void page_write(struct sim_mirror *m)
 	km->is_wanted = false;
 	km->is_inflight = true;
 	km->inflight_gen = km->set_gen;
+	km->submitted = km->marks;
 	page_encode(m);
 	sim_trace(m->nd->s, m->nd, "module writes its page: 0x%llx",
 		  (unsigned long long)km->marks);
@@ -306,6 +320,7 @@ void sim_km_written(struct sim_mirror *m, int result)
 	if (!result) {
 		km->tries = 0;
 		km->durable_gen = km->inflight_gen;
+		km->durable = km->marks & km->submitted;
 	} else {
 		km->is_wanted = true;
 		km->retry_us = m->nd->s->now_us + RETRY_US;
@@ -315,6 +330,7 @@ void sim_km_written(struct sim_mirror *m, int result)
 		}
 	}
 	page_write(m);
+	m->is_queued |= m->is_target;
 	sim_th_kick(m->kmirrord);
 	sim_th_kick(km->waiter);
 }
@@ -328,6 +344,27 @@ static void mark(struct sim_kmod *km, uint64_t region)
 	km->marks |= bit(region);
 	km->set_gen++;
 	km->is_wanted = true;
+}
+
+void sim_km_mark(struct sim_mirror *m, uint64_t regions)
+{
+	uint64_t dirty = m->km.dirty;
+
+	for (regions &= ~m->km.marks; regions; regions &= regions - 1)
+		mark(&m->km, (uint64_t)__builtin_ctzll(regions));
+	m->km.dirty = dirty;	/* cmk_dirty_refresh() */
+	page_write(m);
+}
+
+void sim_km_set_dirty(struct sim_mirror *m, uint64_t region, bool is_dirty)
+{
+	if (is_dirty) {
+		m->km.dirty |= bit(region);
+		m->km.recent |= bit(region);
+	} else {
+		m->km.dirty &= ~bit(region);
+		freezes_look(m);
+	}
 }
 
 int sim_km_flush(struct sim_th *th, struct sim_mirror *m)
@@ -379,7 +416,7 @@ static uint64_t idle(const struct sim_kmod *km)
 
 static void batch_next(struct sim_mirror *m)
 {
-	m->km.recent = 0;
+	m->km.recent = m->km.dirty;
 	m->km.batch_due_us = m->nd->s->now_us + m->nd->s->cfg.sticky_ms * US_MS;
 }
 
@@ -396,6 +433,7 @@ static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 	m->km.is_batching = false;
 	if (idle(&m->km)) {
 		m->km.marks &= ~idle(&m->km);
+		m->km.durable &= m->km.marks;
 		m->km.is_wanted = true;
 	}
 	batch_next(m);
@@ -492,11 +530,6 @@ static void thaw(struct sim_mirror *m, uint64_t id, bool is_all, uint64_t region
 	}
 }
 
-static bool is_assigned(const struct sim_kmod *km, const struct sim_claim *claim)
-{
-	return km->assigned && km->assigned_claim == claim->id;
-}
-
 static uint64_t next_of(const struct sim_kmod *km, const struct sim_claim *claim)
 {
 	uint64_t r;
@@ -517,7 +550,7 @@ static void claims_look(struct sim_mirror *m)
 	for (i = 0; i < CMIRROR_CLAIMS; i++) {
 		struct sim_claim *claim = &km->claim[i];
 
-		if (!claim->id || claim->is_done || is_assigned(km, claim) ||
+		if (!claim->id || claim->is_done || claim->assigned ||
 		    next_of(km, claim) < claim->cut)
 			continue;
 		claim->is_done = true;
@@ -576,7 +609,7 @@ static void claim_end(struct sim_mirror *m, uint64_t id)
 	for (i = 0; i < CMIRROR_CLAIMS; i++) {
 		if (m->km.claim[i].id != id)
 			continue;
-		if (is_assigned(&m->km, &m->km.claim[i]))
+		if (m->km.claim[i].assigned)
 			sim_fail(m->nd->s, "kernel", "node %u: a claim ends while it is copied",
 				 m->nd->nr + 1);
 		memset(&m->km.claim[i], 0, sizeof(m->km.claim[i]));
@@ -587,37 +620,60 @@ int sim_km_get_work(struct sim_mirror *m, uint64_t *region)
 {
 	struct sim_kmod *km = &m->km;
 	struct sim_claim *best = NULL;
+	uint64_t copying = 0;
 	uint32_t i;
 
-	for (i = 0; !km->assigned && i < CMIRROR_CLAIMS; i++) {
+	for (i = 0; i < CMIRROR_CLAIMS; i++) {
 		struct sim_claim *claim = &km->claim[i];
 
+		copying |= claim->assigned;
 		if (claim->id && !claim->is_done && next_of(km, claim) < claim->cut &&
 		    (!best || claim->cut - next_of(km, claim) < best->cut - next_of(km, best)))
 			best = claim;
 	}
-	if (!best)
+	if (!best || copying & bit(next_of(km, best)) ||
+	    __builtin_popcountll(copying) >= (m->is_target ? TARGET_COPIES : 1))
 		return 0;
 	*region = next_of(km, best);
-	best->next = km->assigned = *region + 1;
-	km->assigned_claim = best->id;
+	best->next = *region + 1;
+	best->assigned |= bit(*region);
 	return 1;
+}
+
+void sim_km_work_done(struct sim_mirror *m, uint64_t region, bool ok)
+{
+	struct sim_claim *claim;
+
+	for (claim = m->km.claim; claim < m->km.claim + CMIRROR_CLAIMS; claim++) {
+		if (!(claim->assigned & bit(region)))
+			continue;
+		claim->assigned &= ~bit(region);
+		if (ok)
+			claim->copied |= bit(region);
+		claims_look(m);
+	}
+}
+
+void sim_km_work_stop(struct sim_mirror *m, uint64_t region)
+{
+	uint32_t i;
+
+	sim_km_work_done(m, region, false);
+	for (i = 0; i < CMIRROR_CLAIMS; i++)
+		claim_cut(m, m->km.claim[i].id, m->km.claim[i].lo);
 }
 
 void sim_km_set_sync(struct sim_mirror *m, uint64_t region, bool ok)
 {
-	struct sim_kmod *km = &m->km;
-	uint32_t i;
+	sim_km_work_done(m, region, ok);
+	if (!ok)
+		sim_km_failed(m, region);
+}
 
-	if (km->assigned == region + 1) {
-		for (i = 0; i < CMIRROR_CLAIMS; i++)
-			if (km->claim[i].id && is_assigned(km, &km->claim[i]) && ok)
-				km->claim[i].copied |= bit(region);
-		km->assigned = 0;
-		claims_look(m);
-	}
-	if (ok)
-		return;
+void sim_km_failed(struct sim_mirror *m, uint64_t region)
+{
+	struct sim_kmod *km = &m->km;
+
 	km->oos |= bit(region);
 	km->want_oos |= bit(region);
 	km->failed |= bit(region);
@@ -648,6 +704,7 @@ static void marks_put(struct sim_mirror *m, const struct kmod_push *push)
 	CM_ASSERT(m->km.state == CMIRROR_RESUMING && !push->first);
 	memcpy(&bits, push->bits, push->bytes < 8 ? push->bytes : 8);
 	m->km.marks |= bits;
+	m->km.durable |= bits;
 	m->km.recent |= bits;
 }
 
@@ -667,6 +724,7 @@ void sim_km_push(struct sim_node *nd, const struct kmod_push *push)
 	case KMOD_PUSH_MODE:
 		m->km.want_mode = push->mode;
 		m->km.oos_durable = push->oos_durable;
+		m->km.may_balance = m->is_target && push->may_balance;
 		changed(m);
 		break;
 	case KMOD_PUSH_FREEZE:
@@ -746,6 +804,7 @@ void sim_km_released(struct sim_node *nd)
 
 		if (!m->is_used || !m->km.is_on)
 			continue;
+		m->km.may_balance = false;
 		if (m->km.want_mode == CMIRROR_MODE_ALL)
 			m->km.want_mode = CMIRROR_MODE_IN_SYNC;
 		changed(m);

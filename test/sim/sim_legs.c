@@ -59,7 +59,9 @@ static void done_ev(struct sim *s, const struct sim_ev *ev)
 		return;
 	m = writer(s, w);
 	use(s, w, false);
-	if (m)
+	if (m && m->is_target)
+		sim_target_leg_done(m, w);
+	else if (m)
 		sim_kern_leg_done(m, w);
 }
 

@@ -78,7 +78,8 @@ static void usage(void)
 	uint32_t i;
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
-		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed] [--mutant NAME] "
+		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed|target|any] "
+		"[--mutant NAME] "
 		"[--admin] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
@@ -114,6 +115,7 @@ static const char *get_class(uint32_t i)
 
 static const char *const client_name[] = {
 	[SIM_STOCK] = "stock", [SIM_MODULE] = "module", [SIM_MIXED] = "mixed",
+	[SIM_TARGET] = "target", [SIM_ANY_CLIENT] = "any",
 };
 
 static const char *get_client(uint32_t i)
@@ -375,7 +377,7 @@ static void mutant_run(const struct plan *plan, uint32_t mutant, struct caught *
 
 	o.mutant = mutant;
 	if (mutant >= MUT_NO_PASS)
-		o.client = SIM_MODULE;
+		o.client = mutant >= MUT_ALWAYS_BALANCE ? SIM_TARGET : SIM_MODULE;
 	for (o.seed = plan->first; o.seed - plan->first < plan->count; o.seed++) {
 		for (class = 0; class < CLASS_END && !caught->is_it; class++) {
 			o.class = CLASS_END - 1 - class;
@@ -505,6 +507,10 @@ static void run_seeds(const struct plan *plan, bool is_default)
 		others.opts.has_admin = true;
 		run_client(&others);
 		others.opts.has_admin = false;
+		others.opts.client = SIM_TARGET;
+		run_client(&others);
+		others.opts.client = SIM_ANY_CLIENT;
+		run_client(&others);
 		others.opts.client = SIM_MIXED;
 		run_client(&others);
 		others.opts.is_core = true;

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* target_leg.c - I/O to one leg, and the errors that a leg has had. */
+#include "target.h"
+
+static struct bio *clones_of(struct target_io *io)
+{
+	return (struct bio *)(io + 1);
+}
+
+void cmk_leg_submit(struct target_io *io, u32 leg_nr, bio_end_io_t *end)
+{
+	const struct target_leg *leg = &io->target->leg[leg_nr];
+	struct bio *clone = &clones_of(io)[leg_nr];
+	int r = bio_init_clone(leg->dev->bdev, clone, io->bio, GFP_NOIO);
+
+	/* Device-mapper polls only its own bio, and uses REQ_DRV to track that. */
+	clone->bi_opf &= ~(REQ_POLLED | REQ_DRV);
+	clone->bi_iter.bi_sector = bio_sectors(io->bio) ? leg->offset + target_io_sector(io) : 0;
+	clone->bi_end_io = end;
+	clone->bi_private = io;
+	if (r)
+		bio_io_error(clone);
+	else
+		submit_bio_noacct(clone);
+}
+
+u32 cmk_leg_complete(struct bio *clone)
+{
+	struct target_io *io = clone->bi_private;
+	u32 leg_nr = clone - clones_of(io);
+
+	if (unlikely(clone->bi_status)) {
+		WRITE_ONCE(io->error, clone->bi_status);
+		set_bit(leg_nr, &io->failed_legs);
+	}
+	bio_uninit(clone);
+	return leg_nr;
+}
+
+void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state)
+{
+	static const char *const operation[] = {
+		[LEG_READ_FAILED] = "read", [LEG_SYNC_FAILED] = "resync",
+		[LEG_WRITE_FAILED] = "write", [LEG_FLUSH_FAILED] = "flush",
+	};
+	unsigned long nr;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		/* A resync only reads the primary leg. */
+		if (state == LEG_READ_FAILED ||
+		    (state == LEG_SYNC_FAILED && nr == TARGET_PRIMARY)) {
+			leg->read_errors++;
+			WRITE_ONCE(leg->read_error_at, jiffies);
+		} else {
+			leg->write_errors++;
+		}
+		if (state <= leg->state)
+			continue;
+		WRITE_ONCE(leg->state, state);
+		DMERR("%s: %s failed on leg %lu (%s)", dm_table_device_name(target->ti->table),
+		      operation[state], nr, leg->dev->name);
+		queue_work(target->wq, &target->event_work);
+	}
+}
+
+static bool is_known(const struct target_leg *leg, struct sector_range range)
+{
+	const struct sector_range *bad;
+
+	for (bad = leg->bad; bad < leg->bad + leg->bad_count; bad++)
+		if (bad->start <= range.start &&
+		    range.start + range.count <= bad->start + bad->count)
+			return true;
+	return false;
+}
+
+void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct sector_range range)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		if (leg->bad_count < TARGET_BAD_RANGES && !is_known(leg, range))
+			leg->bad[leg->bad_count++] = range;
+	}
+}
+
+int cmk_leg_resolve_bad_range(struct target_leg *leg, sector_t start, enum range_result result)
+{
+	u32 i = 0;
+
+	while (i < leg->bad_count && leg->bad[i].start != start)
+		i++;
+	if (i == leg->bad_count)
+		return -ENOENT;
+	leg->bad_count--;
+	memmove(&leg->bad[i], &leg->bad[i + 1], (leg->bad_count - i) * sizeof(*leg->bad));
+	leg->rewrites += result == RANGE_REWRITTEN;
+	leg->has_lost_range |= result == RANGE_FAILED;
+	if (!leg->bad_count && !leg->has_lost_range && leg->state == LEG_READ_FAILED)
+		WRITE_ONCE(leg->state, LEG_OK);
+	return 0;
+}

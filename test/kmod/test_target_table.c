@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* The target's table line, status line and messages. */
+#include "test/kmod/kt.h"
+
+#include <stdlib.h>
+
+#define LOG	"cmirror-disk 3 LVM-kt $KT_LOG 128 "
+#define LEGS	"2 $KT_LEG0 0 $KT_LEG1 0 "
+#define END	"1 handle_errors"
+
+static const struct {
+	const char *params, *error;
+} bad[] = {
+	{ "", "Log type must be" },
+	{ "core 1 128 " LEGS END, "Log type must be" },
+	{ "cmirror-disk 40 LVM-kt", "Invalid number of log arguments" },
+	{ "cmirror-core 2 LVM-kt 100 " LEGS END, "Invalid log UUID or region size" },
+	{ "cmirror-disk 3 LVM-kt /dev/none 128 " LEGS END, "Cannot open the log device" },
+	{ "cmirror-disk 3 LVM-kt $KT_LEG1 128 " LEGS END, "Log device is also a leg" },
+	{ LOG "1 $KT_LEG0 0 " END, "Number of legs must be" },
+	{ LOG "9 $KT_LEG0 0 " END, "Number of legs must be" },
+	{ LOG "2 $KT_LEG0 0 $KT_LEG1", "Each leg needs a device and an offset" },
+	{ LOG "2 $KT_LEG0 0 $KT_LEG1 -1 " END, "Invalid leg offset" },
+	{ LOG "2 $KT_LEG0 0 /dev/none 0 " END, "Cannot open a leg" },
+	{ LOG "2 $KT_LEG0 0 $KT_LEG1 18446744073709551608 " END, "Leg is shorter than the mirror" },
+	{ LOG "2 $KT_LEG0 0 $KT_LEG0 8 " END, "Legs overlap" },
+	{ LOG LEGS, "Features must be" },
+	{ LOG LEGS "2 handle_errors keep_log", "Features must be" },
+};
+
+static void test_bad_lines(struct kt *kt)
+{
+	kt_asked_reset(kt);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++)
+		IS_INT(kt_sh(kt, "! dmsetup load kt --table \"0 16384 cmirror %s\" && "
+			     "dmesg | grep 'table: ' | tail -n 1 | grep 'cmirror: %s'",
+			     bad[i].params, bad[i].error), 0, "refused: %s", bad[i].error);
+	OK(!(kt->asked & CMIRROR_ASK_CTR), "the daemon has heard of none");
+	IS_INT(kt_sh(kt, "dmsetup info kt | grep 'Tables present: *LIVE$'"), 0, "none is loaded");
+	OK(kt_write(kt, 1, 1), "the mirror still runs");
+}
+
+static void test_messages(struct kt *kt)
+{
+	OK(kt_sh(kt, "dmsetup message kt 0 read_policy preferred") > 0, "too few policies");
+	OK(kt_sh(kt, "dmsetup message kt 0 read_policy preferred far") > 0, "an unknown policy");
+	OK(kt_sh(kt, "dmsetup message kt 0 policy normal normal") > 0, "an unknown message");
+	IS_INT(kt_sh(kt, "[ $(grep -c policy=normal /proc/cmirror) = 2 ]"), 0, "nothing changes");
+}
+
+static void test_same_as_dm_mirror(struct kt *kt)
+{
+	IS_INT(kt_sh(kt, "{ dmsetup table kt && dmsetup status kt; } > /run/kt-lines"), 0, "lines");
+	IS_INT(kt_sh(kt, "dmsetup table kt | dmsetup load kt && dmsetup resume kt"), 0,
+	       "the printed table loads");
+	IS_INT(kt_sh(kt, "grep . /proc/cmirror"), 1, "and dm-mirror runs it");
+	IS_INT(kt_sh(kt, "{ dmsetup table kt && dmsetup status kt; } | cmp - /run/kt-lines"), 0,
+	       "with the same table and status lines");
+}
+
+static void test_three_legs(struct kt *kt)
+{
+	const uint8_t none[1] = { 0 };
+
+	IS_INT(kt_sh(kt, "dmsetup create kt --table \"0 16376 cmirror " LOG
+		     "3 $KT_LEG0 0 $KT_LEG1 0 $KT_LEG1 16384 " END "\""), 0,
+	       "three legs, an offset and a short last region");
+	OK(kt_write(kt, 2, 0x32), "a write");
+	IS_INT(kt_byte(kt_dev("LEG1"), KT_REGIONS + 2), 0x32, "reaches the third leg");
+	kt_fill(kt_dev("LEG0"), 127, 'n');
+	kt_fill(kt_dev("LEG1"), 127, 'o');
+	kt_oos(kt, CMIRROR_OP_SET, 127);
+	kt_asked_reset(kt);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 127, 128, none), 0, "a claim of the last region");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 10000), "is copied");
+	IS_INT(kt_byte(kt_dev("LEG1"), 127), 'n', "to the second leg");
+	IS_INT(kt_byte(kt_dev("LEG1"), KT_REGIONS + 127), 'n', "and the third");
+	IS_INT(kt_sh(kt, "dd if=$KT_LEG1 iflag=direct skip=16376 count=1 | grep ^o"), 0,
+	       "but not beyond the end");
+	IS_INT(kt_remove(kt), 0, "remove");
+}
+
+int main(void)
+{
+	struct kt kt = { .kmc = NULL };
+
+	setenv("KT_TYPE", "cmirror", 1);
+	kt_bind(&kt);
+	IS_INT(kt_create(&kt, false), 0, "create");
+	test_bad_lines(&kt);
+	test_messages(&kt);
+	test_same_as_dm_mirror(&kt);
+	IS_INT(kt_remove(&kt), 0, "remove");
+	test_three_legs(&kt);
+	kt_unbind(&kt);
+	return tap_done();
+}

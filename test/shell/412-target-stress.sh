@@ -1,0 +1,5 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# long
+# 411 with the target in place of dm-mirror.
+KT_TYPE=cmirror exec bash /src/test/shell/411-stress.sh
