@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Switches nodes between two versions: "release" (see release-build.sh) and "current". A node always
+# boots with the current one. Sourced after aux.sh, by scripts with the rig option --bare.
+
+versions=/usr/local/lib/cmirror-versions
+
+# version_copy NODES VERSION: replaces the installed files, as a package manager does. Running
+# daemons and a loaded module stay as they are.
+version_copy() {
+	on_each "$1" "set -e -o pipefail
+		find $versions/* ! -type d -printf '/%P\\0' | xargs -0 rm -f
+		tar -C $versions/$2 -c . | tar -C / --keep-directory-symlink --no-overwrite-dir -x"
+}
+
+daemon_stop() { # daemon_stop NODE NAME
+	on "$1" pkill -o -x "$2"
+	wait_for 30 "the end of $2 on node $1" on "$1" "! pgrep -x $2"
+}
+
+# check_version NODE DAEMONS MODULE: the node runs these versions. MODULE may be "none".
+check_version() {
+	local daemon client=kmod loaded expected
+	for daemon in cmirrord clvmd; do
+		on "$1" "cmp /proc/\$(pgrep -o -x $daemon)/exe $versions/$2/usr/local/sbin/$daemon"
+	done
+	[ "$3" != none ] || client=connector
+	[ "$(get_status "$1" client)" = $client ] || die "node $1 does not use the client $client"
+	[ "$3" != none ] || return 0
+	loaded=$(on "$1" cat /sys/module/dm_log_cmirror/srcversion)
+	expected=$(on "$1" "modinfo -F srcversion \$(find $versions/$3 -name dm-log-cmirror.ko)")
+	[ "$loaded" = "$expected" ] || die "node $1 has module $loaded, not $expected ($3)"
+}
+
+# check_cluster_version VERSION: nodes 1 and 2 have the module, and node 3 has none.
+check_cluster_version() {
+	check_version 1 "$1" "$1"
+	check_version 2 "$1" "$1"
+	check_version 3 "$1" none
+}
+
+power_cycle() {
+	local n
+	for n in $(rig_live); do crash "$n"; done
+	for n in $(rig_ids); do node_boot "$n"; done
+	for n in $(rig_ids); do node_wait "$n"; done
+}
+
+release_cluster_up() {
+	# An earlier script may have left a cluster running.
+	! on 1 pgrep -x corosync > /dev/null || power_cycle
+	version_copy "$(rig_ids)" release
+	cluster_up
+	vg_up
+	check_cluster_version release
+}
