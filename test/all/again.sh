@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig
 # What depends on timing, three times, each time in fresh nodes.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 for time in {1..3}; do

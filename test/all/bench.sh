@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: bench fleet rig shell kmod
 # The benchmarks still work, and the counts, which are the same on every machine, reach their
 # targets. Times are not judged here: that takes a quiet machine and test/bench/run with all rounds.
 . "$(dirname "$(realpath "$0")")/lib.sh"

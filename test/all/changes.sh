@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod
 # Changes of a live mirror: each kind, with every victim in every phase. The kernel module runs on
 # two of three nodes, so that either client is the one that asks, and the one that dies.
 . "$(dirname "$(realpath "$0")")/lib.sh"

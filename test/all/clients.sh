@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod dbus debian documents
 # The demo with each client; and the shell tests, the long ones too, with the kernel module on every
 # node, and on two of three. Those of one node are the same then; and the many commands of 5xx run
 # with both clients in one cluster only, the packages (72x, 735) with one client in a cluster only.

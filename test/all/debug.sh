@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod
 # The module's own tests under the kernel that looks for faults. (421 and 422, which are long, run
 # with shell.sh.)
 . "$(dirname "$(realpath "$0")")/lib.sh"

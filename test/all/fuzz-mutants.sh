@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: fuzz
 # Every fuzzer sees: each mutant of test/fuzz/mutants fails its fuzzer, which begins with the
 # committed inputs, within CM_FUZZ_S seconds. CM_MUTANTS: only those, names with a space between.
 . "$(dirname "$(realpath "$0")")/lib.sh"

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: fuzz
 # Every decoder under libFuzzer for a while: CM_FUZZ_S seconds each. What they find goes to a copy
 # of the corpus, fuzz-corpus in the build folder: a result counts only if the sources have stayed.
 . "$(dirname "$(realpath "$0")")/lib.sh"

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig
 # corosync over IPv6.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 CM_RIG_OPTIONS='--ip 6' all_shell IPv6 '20[1-6]*'

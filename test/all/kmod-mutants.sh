@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod
 # The tests of the module are awake: each mutant of test/kmod/mutants is caught by the one that it
 # names. CM_MUTANTS: only those, names with a space between.
 . "$(dirname "$(realpath "$0")")/lib.sh"

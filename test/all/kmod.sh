@@ -1,7 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: kmod
-# sources: kmod scripts/kernel-tree scripts/kernel-symvers scripts/kernel-uml.patch
 # The module against Debian's kernels, with all warnings and sparse; checkpatch over its sources.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)

@@ -40,12 +40,12 @@ all_result() { # all_result "ok"|"not ok" NAME
 # all_passed NAME: where it is noted that NAME of this script has passed.
 all_passed() { echo "${CM_ALL_STATE:-}/$(basename "$0" .sh), ${1//\//_}"; }
 
-# all_again NAME: says again what passed before; false when nothing did.
+# all_again NAME: reports what passed before as resumed, not as passed; false when nothing did.
 all_again() {
 	local line file
 	file=$(all_passed "$1")
 	[ -n "${CM_ALL_STATE:-}" ] && [ -e "$file" ] || return
-	while IFS= read -r line; do all_result ok "$line"; done < "$file"
+	while IFS= read -r line; do all_result ok "$line # RESUMED"; done < "$file"
 }
 
 # all_note NAME: notes what has passed, one test a line on stdin.

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig
 # 1 to 5 nodes; three are in the ladder.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 for n in 1 2 4 5; do

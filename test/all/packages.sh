@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: packages shell rig debian
 # Debian's packages: built from the source package by dpkg-buildpackage, judged by lintian, and
 # installed and removed in every way (test/packages). With systemd and mirrors: test/shell/72*.
 . "$(dirname "$(realpath "$0")")/lib.sh"

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod
 # Debian's own kernel on two processors: the module's programs, ten minutes of stress, and a cluster
 # of two. CM_STRESS_S: another time.
 . "$(dirname "$(realpath "$0")")/lib.sh"

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: unit abi trace fleet fuzz sim hub kmod
 # Everything that runs without a node, once more with the sanitizers: address, leaks and undefined
 # behaviour; then threads, where there are any. Builds in folders of its own. The real daemons run
 # for CM_HUB_S seconds each time, with faults by chance.

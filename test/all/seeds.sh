@@ -1,7 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: sim
-# sources: base lib/core lib/format kmod/cmirror.h test/fuzz/fuzz.mk
 # 100,440 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
 # with an administrator; and every mutant of the simulator is caught.
 . "$(dirname "$(realpath "$0")")/lib.sh"

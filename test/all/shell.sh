@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod sim streams dbus debian documents
 # All shell tests, also those too long for the ladder, with the stock client and daemons that end at
 # the first undefined behaviour; those that measure with ordinary ones. (Address and thread
 # sanitizers do not start in a node: sanitizers.sh.) The tables of changes are in changes.sh.

@@ -1,7 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: sim trace fleet
-# sources: base lib/core lib/format kmod/cmirror.h test/fuzz/fuzz.mk
 # The simulator and the screenplays are awake: each mutant of test/sim/mutants fails the run that it
 # names, by a rule, a difference or an assertion, and lib/core as it is passes that run. And the
 # hazards of the design notes are all in that file. CM_MUTANTS: only those, names with a space

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod
 # Half an hour of random faults under load, the module on two of three nodes. CM_SEED repeats one.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 run_max_s=4000

@@ -1,6 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: shell rig kmod
 # The rolling update from the last commit that spoke protocol 1, built as it was.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(dirname "$(realpath "$0")")/../..

@@ -1,7 +1,5 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# uses: sim
-# sources: base lib/core lib/format kmod/cmirror.h test/fuzz/fuzz.mk
 # The large small worlds of the simulator once more, with a wider bound than in "make check".
 . "$(dirname "$(realpath "$0")")/lib.sh"
 sim=${CM_TOP_BUILDDIR:-.}/test/sim/sim

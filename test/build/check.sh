@@ -18,7 +18,7 @@ script() {
 # shellcheck disable=SC2016
 script scripts/bootstrap <<< 'exit ${BOOTSTRAP_CODE-0}'
 script scripts/tidy <<< 'exit 0'
-cp "$CM_TOP_SRCDIR"/scripts/{check,run-tests,results} tree/scripts/
+cp "$CM_TOP_SRCDIR"/scripts/{check,run-tests} tree/scripts/
 echo 'AC_INIT([small], [1])
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT' > tree/configure.ac
@@ -69,33 +69,61 @@ is 'exit code of --all with a failure' "$?" 1
 is 'the sum has all of them' "$(last)" '9 passed, 1 failed, 1 skipped'
 out=$(check --all)
 is 'what has passed is not run again' "$(grep -c good ran)" 1
-is 'but counts' "$(last)" '9 passed, 1 failed, 1 skipped'
+is 'and is not in the sum' "$(last)" '7 passed, 1 failed, 1 skipped'
+like 'but counted apart' "$out" '^2 resumed: '
 is 'what has failed is' "$(grep -c bad ran)" 2
 touch mended
 out=$(check --all)
 is 'exit code when all has passed' "$?" 0
-is 'and the sum' "$(last)" '10 passed, 0 failed, 1 skipped'
-script test/sim/s.sh < /dev/null
-script doc/d < /dev/null
-sed -i '1a # uses: shell rig' tree/test/all/a-good.sh
-out=$(check --all)
-is 'an item that says now what it uses is tried anew' "$(grep -c good ran)" 2
-echo >> tree/test/sim/s.sh
-echo >> tree/doc/d
-out=$(check --all)
-is 'not when something else has changed' "$(grep -c good ran)" 2
+is 'and the sum' "$(last)" '8 passed, 0 failed, 1 skipped'
+out=$(check --all a-good)
+is 'a run that only resumes' "$?, $(last)" '0, 0 passed, 0 failed, 0 skipped'
+out=$(CM_BUILD_DIR=$dir/another check --all a-good)
+is 'another build folder resumes nothing' "$(grep -c good ran)" 2
 script test/rig/r < /dev/null
 out=$(check --all)
-is 'but when that has' "$(grep -c good ran)" 3
+is 'all runs again after a file was added' "$(grep -c good ran)" 3
 echo '# changed' >> tree/Makefile.in
 out=$(check --all)
-is 'or what is tested' "$(grep -c good ran)" 4
+is 'or changed' "$(grep -c good ran)" 4
 out=$(check --all --fresh)
 is 'and with --fresh' "$(grep -c good ran)" 5
 out=$(check --all --fresh b-bad)
 is 'one item alone, without the ladder' "$(last)" '1 passed, 0 failed, 0 skipped'
 out=$(check --all b)
 like 'an item that there is not' "$out" "^check: no 'b', but: a-good b-bad$"
+
+# Resuming inside an item.
+cp "$CM_TOP_SRCDIR/test/all/lib.sh" tree/test/all/
+item() { # item NAME LINE...
+	printf '%s\n' '#!/bin/bash' ". $dir/tree/test/all/lib.sh" "${@:2}" all_finish \
+		> "tree/test/all/$1.sh"
+	chmod +x "tree/test/all/$1.sh"
+}
+sums() { check "$@" | grep -E '^[0-9]+ (resumed|passed)' | cut -d: -f1 | xargs; }
+echo 'may: a reason' > tree/scripts/skips
+item parts "all_one 'a/b' mkdir $dir/once" "all_one c test -e $dir/c"
+item skips 'all_one a true' "all_result ok 'may # SKIP no disk'"
+item edits "all_one a eval 'sleep 0.1; touch $dir/tree/edited'"
+is 'an item fails in part' "$(sums --all parts)" '1 passed, 1 failed, 0 skipped'
+touch c
+is 'only that part runs again' "$(sums --all parts)" '1 resumed 1 passed, 0 failed, 0 skipped'
+is 'then none' "$(sums --all parts)" '2 resumed 0 passed, 0 failed, 0 skipped'
+out=$(check --all skips)
+is 'a skip is tried again' "$(sums --all skips)" '1 resumed 0 passed, 0 failed, 1 skipped'
+like 'sources that change during a run' "$(check --all edits)" '^check: edits: the sources have'
+rm tree/edited
+is 'leave nothing to resume' "$(sums --all edits)" '1 passed, 1 failed, 0 skipped'
+
+script test/long/long.sh <<< 'printf "ok 1 - seed $CM_SEED\n1..1\n"'
+out=$(check --long)
+is '--long leaves out make check' "$?, $(last)" '0, 1 passed, 0 failed, 0 skipped'
+like 'and prints its seed' "$out" "ok 1 - seed $(sed -n 's/.*--long --seed //p' <<< "$out")\$"
+like '--seed sets it' "$(check --long --seed 17)" 'ok 1 - seed 17$'
+for words in '--long --all' '--long --seed' '--long --seed x' '--seed 1' '--long a-good' --fresh; do
+	out=$(check $words)
+	is "$words is refused" "$?, ${out%%:*}" '2, usage'
+done
 
 # A run that is told to stop tells its tests, and waits for them.
 printf '%s\n' 'all tests:' 'check:' "	@exec $dir/slow" > tree/Makefile.in

@@ -74,6 +74,28 @@ like 'with its reason' "$out" '^ +# why$'
 like 'a skip is shown with its reason' "$out" '^skipped: may-skip: may/this: no disk$'
 is 'logs are kept' "$(sed -n 3p logs/bad.log)" '# why'
 
+script resumes <<< 'printf "ok 1 - a # RESUMED\nok 2 - b\n1..2\n"'
+is 'a resumed test has not passed in this run' \
+	"$(tree/scripts/run-tests -t resumes resumes | tail -n 2)" \
+	"1 resumed${nl}1 passed, 0 failed, 0 skipped"
+
+# The simulator runs in the background.
+mkdir sim
+mkfifo meeting
+script sim/sim <<< 'nice > meeting'
+script meets <<< 'exec grep -qx 19 meeting'
+ok 'the simulator runs beside other tests, at the lowest priority' \
+	env CM_TEST_LIMIT_S=30 tree/scripts/run-tests meets sim/sim
+for name in bad dies code short hangs; do
+	cp $name sim/sim
+	like "$name in the background" "$(CM_TEST_LIMIT_S=2 tree/scripts/run-tests sim/sim)" \
+		'^FAIL +sim/sim .* 1 failed \(in the background'
+done
+script sim/sim <<< 'flock held sh -c "echo > meeting; sleep 100"'
+script interrupts <<< 'read -r _ < meeting; kill $PPID'
+tree/scripts/run-tests interrupts sim/sim > /dev/null
+ok 'an interrupted run ends its background tests and their children' flock -w 30 held true
+
 mkdir -p tree/test/shell
 script tree/test/shell/run <<< 'echo "ok 1 - shell got: $*"; echo 1..1'
 like 'an unknown name goes to the shell tests' \

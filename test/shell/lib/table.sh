@@ -6,10 +6,12 @@
 # A script has `change_command`, which prints the command. It may have `change_from`, which gives
 # the mirror the shape that the command is for, whatever came of the last one; and `table_lost`, the
 # part whose disk dies first: 1 and 2 are the legs, 3 is the log.
-# CM_VICTIMS and CM_PHASES (PHASE:MS, atphase.c): these only.
+# CM_VICTIMS and CM_PHASES (PHASE:MS, atphase.c): these only. CM_KILLS: only that many cells of the
+# table, chosen by CM_SEED.
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 table_lost=
 change_from() { :; }
@@ -79,22 +81,32 @@ phases_of() {
 	case $1 in commit1 | workers1 | clvmd1 | leader) echo committed:0 ;; esac
 }
 
-change_table() {
-	local victim phase count=0 all
+# One VICTIM:PHASE:MS per line.
+table_cells() {
+	local victim phase all
 	all=$(echo {cmirrord,holder,workers,clvmd}{2,1} commit1 leader other)
+	for victim in ${CM_VICTIMS-$all}; do
+		for phase in ${CM_PHASES-$(phases_of "$victim")}; do echo "$victim:$phase"; done
+	done
+}
+
+change_table() {
+	local cells cell victim phase ms count=0
+	cells=$(table_cells)
+	[ -z "${CM_KILLS-}" ] ||
+		cells=$(sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}" <<< "$cells")
 	episode_secs=900 episode_before=1 # until it is over, however slow the machine
 	episode_unaided=1
 	mirror data 40M
 	wait_sync vg/data
-	for victim in ${CM_VICTIMS-$all}; do
-		for phase in ${CM_PHASES-$(phases_of "$victim")}; do
-			change_from
-			episode table_cell "$victim" "${phase%:*}" "${phase#*:}"
-			check_active vg/data "1 2 3"
-			check_tables vg/data
-			check_stock
-			count=$((count + 1))
-		done
+	for cell in $cells; do
+		IFS=: read -r victim phase ms <<< "$cell"
+		change_from
+		episode table_cell "$victim" "$phase" "$ms"
+		check_active vg/data "1 2 3"
+		check_tables vg/data
+		check_stock
+		count=$((count + 1))
 	done
 	echo "$count kills; swept: $(cat "$RIG_DIR"/log/syslog-* | grep -c 'finished: removed') LVs"
 }
