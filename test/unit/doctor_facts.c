@@ -64,6 +64,7 @@ const char *const doctor_well[SOURCE_COUNT] = {
 	[SOURCE_LVM_CONF] = "global {\n\tuse_lvmlockd=1\n\ttest=0\n\tactivation=1\n"
 		"\tlocking_type=1\n\tmetadata_read_only=0\n}\nactivation {\n\tmonitoring=1\n}\n"
 		"devices {\n\tscan_lvs=0\n\tignore_lvm_mirrors=1\n}\n",
+	[SOURCE_LVM_VERSION] = "  LVM version:     2.03.16(2) (2022-05-18)\n",
 	[SOURCE_VGS] = "  WARNING: a line of stderr.\n"
 		"  LVM2_VG_NAME=vg LVM2_VG_LOCK_TYPE=dlm LVM2_VG_LOCK_ARGS=1.0.0:rig "
 		"LVM2_VG_MISSING_PV_COUNT=0\n"

@@ -243,6 +243,19 @@ static void test_lvm_conf(void)
 	finds("", "volume_list limits");
 }
 
+static void test_lvm_version(void)
+{
+	finds("", "2.03.16 is tested; lvreduce does not check the size of the file system\n");
+	EDIT(LVM_VERSION, ".16", ".31");
+	finds("", "2.03.31 is tested\n");
+	EDIT(LVM_VERSION, ".16", ".36");
+	finds("?lvm-version", "LVM 2.03.36 is untested with this release of cmirror -> run");
+	EDIT(LVM_VERSION, ".16", ".99");
+	finds("?lvm-version", "; cmirrorctl status does not list events of stock LVM commands ->");
+	STUCK(LVM_VERSION);
+	finds("?lvm-version", "no answer in time");
+}
+
 static void test_vgs(void)
 {
 	EDIT(PROCESSES, "=lvmlockd", "=x");
@@ -489,7 +502,8 @@ static void test_extremes(void)
 	finds("?corosync -quorum -fencing -dlm -lvmlockd -nodes -versions", "this node is alone");
 	for (size_t i = 0; i < SOURCE_COUNT; i++)
 		answers(i, ASK_STUCK, doctor_well[i]);
-	finds("!corosync -quorum ?fencing !dlm !lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
+	finds("!corosync -quorum ?fencing !dlm -lvm-version "
+	      "!lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
 	      "!cmirrord !clvmd -nodes -versions ?module ?memory -run ?commands -boot -mirrors "
 	      "?mounts", "6 problems, 6 warnings; begin with corosync\n");
 }
@@ -548,6 +562,7 @@ int main(void)
 	test_dlm();
 	test_fencing();
 	test_lvm_conf();
+	test_lvm_version();
 	test_vgs();
 	test_conf();
 	test_daemons();

@@ -98,6 +98,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_LVMLOCKD] = { PROGRAM("lvmlockctl", "--info", "--dump"), NULL, "info" },
 	[SOURCE_LVM_CONF] = { PROGRAM(LVM_PATH, "lvmconfig", "--typeconfig", "full", "global",
 				      "activation", "devices"), "=", "use_lvmlockd" },
+	[SOURCE_LVM_VERSION] = { PROGRAM(LVM_PATH, "version"), ":", "LVM version" },
 	[SOURCE_VGS] = { LVM_REPORT("vgs", "-o", "vg_name,vg_lock_type,vg_lock_args,"
 				    "vg_missing_pv_count"), NULL, NULL },
 	[SOURCE_HALF_MADE] = { LVM_REPORT("lvs", "-o", "lv_full_name", "--select",

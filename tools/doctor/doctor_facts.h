@@ -37,6 +37,7 @@ enum source {
 	SOURCE_STOCK_MODULE,	/* and of dm-log-userspace */
 	SOURCE_UNITS,		/* systemctl show */
 	SOURCE_ALARMS,		/* alarm=KIND lv text remedy */
+	SOURCE_LVM_VERSION,
 	SOURCE_COUNT
 };
 

@@ -15,6 +15,7 @@ static const struct {
 } checks[] = {
 	{ "corosync", check_corosync },	{ "quorum", check_quorum },
 	{ "fencing", check_fencing },	{ "dlm", check_dlm },
+	{ "lvm-version", check_lvm_version },
 	{ "lvm.conf", check_lvm_conf },	{ "lvmlockd", check_lvmlockd },
 	{ "vgs", check_vgs },		{ "cmirror.conf", check_conf },
 	{ "machine-id", check_machine_id }, { "cmirrord", check_cmirrord },

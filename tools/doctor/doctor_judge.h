@@ -119,6 +119,8 @@ void check_lvmlockd(struct judge *j);
 void check_vgs(struct judge *j);
 void check_lvm_conf(struct judge *j);
 void check_commands(struct judge *j);
+/* ---- doctor_lvm_version.c ---- */
+void check_lvm_version(struct judge *j);
 /* ---- doctor_node.c ---- */
 void check_cmirrord(struct judge *j);
 void check_clvmd(struct judge *j);
