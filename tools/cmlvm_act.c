@@ -6,7 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_clvmd.h"
+#include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
@@ -18,9 +21,13 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	args_add(&words, command);
 	args_add(&words, option);
 	args_add(&words, "--yes");
-	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
+	opts_emit_only(opts, "autobackup noudevsync debug " OPTS_EVERYWHERE, &words);
+	if (!strcmp(command, "lvchange"))
+		opts_emit_only(opts, "ignoremonitoring", &words);
+	if (!strncmp(option, "-a", 2) || !strcmp(option, "--refresh"))
+		opts_emit_only(opts, "partial activationmode poll verbose", &words);
 	if (!strncmp(option, "-a", 2))
-		opts_emit_only(opts, "ignoreactivationskip partial activationmode", &words);
+		opts_emit_only(opts, "ignoreactivationskip sysinit ignorelockingfailure", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	/* Active by stock lvm, it is dmeventd's to watch, and not by liblvm2cmd. */
 	if (!strncmp(option, "-a", 2) || !strcmp(option, "--refresh") ||
@@ -134,6 +141,7 @@ static bool would_be_partial(const struct vg_lv *lv, const struct opts *opts)
 static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
 	bool was_exclusive = vg_lv_mode_here(lv) == VG_LV_STOCK;
+	struct shared_activation plan;
 	int code, rc;
 
 	if (would_be_partial(lv, opts)) {
@@ -146,13 +154,20 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 	}
 	if (was_exclusive && scope == CLVMD_LOCAL_AUTO)
 		return STOCK_OK;	/* as stock lvm: it is active */
-	if (was_exclusive) {
+	if (settings_is_overridden("activation/readahead")) {
+		fprintf(stderr, "  --config activation/readahead: set it in lvm.conf, or with "
+			"lvchange --readahead %s/%s.\n", lv->vg, lv->lv);
+		return STOCK_FAILED;
+	}
+	if (act_shared_plan(lv, scope, opts, &plan))
+		return STOCK_FAILED;
+	if (was_exclusive && !plan.is_excluded) {
 		code = act_stock("lvchange", "-an", lv, opts);
 		if (code != STOCK_OK)
 			return code;
 	}
-	rc = clvmd_activate(lv->vg, lv->lv, scope);
-	if (rc && was_exclusive)
+	rc = act_shared_run(lv, &plan, opts);
+	if (rc && was_exclusive && vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		take_back(lv, rc, opts);
 	return exit_code(rc);
 }
@@ -189,6 +204,17 @@ static bool is_skipped(const struct vg_lv *lv, enum opt_activation activation,
 	return lv->skips_activation && !opts_has(opts, "ignoreactivationskip");
 }
 
+/* Is the command to leave all devices as they are? */
+static bool is_dry_run(const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *cause = precheck_dm_disabled_by(opts);
+
+	if (cause)
+		fprintf(stderr, "  WARNING: %s: activation is disabled; %s/%s stays as it is.\n",
+			cause, lv->vg, lv->lv);
+	return cause || opts_has(opts, "test");
+}
+
 int act_change(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts)
 {
 	if (is_skipped(lv, activation, opts))
@@ -201,7 +227,7 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 			lv->vg, lv->lv, lv->vg, lv->lv, lv->vg, lv->lv);
 		return STOCK_FAILED;
 	}
-	if (opts_has(opts, "test"))
+	if (is_dry_run(lv, opts))
 		return STOCK_OK;
 	switch (activation) {
 	case OPT_ACT_SHARED:
@@ -227,8 +253,12 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 	struct args words = ARGS_EMPTY;
 	int code;
 
-	if (mode == VG_LV_INACTIVE || opts_has(opts, "test"))
+	if (mode == VG_LV_INACTIVE || is_dry_run(lv, opts))
 		return STOCK_OK;
+	if (mode == VG_LV_CLUSTERED && *word != 'n' &&
+	    !settings_bool("activation/monitoring", true))
+		fputs("  WARNING: --monitor y: clvmd repairs no mirror while activation/monitoring "
+		      "is 0 in lvm.conf.\n", stderr);
 	if (mode == VG_LV_CLUSTERED)
 		return clvmd_monitor(lv->vg, lv->lv, *word != 'n') ? STOCK_FAILED : STOCK_OK;
 	args_add(&words, "lvchange");
@@ -241,7 +271,7 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 
 int act_refresh(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (opts_has(opts, "test"))
+	if (is_dry_run(lv, opts))
 		return STOCK_OK;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--refresh", lv, opts);

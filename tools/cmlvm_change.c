@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_stock.h"
 
 /* clvmd says these itself, or runs the command where nobody looks. */
@@ -84,7 +85,8 @@ int change_run(const char *command, const struct opts *opts, const struct change
 bool change_is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
 	if (!opts_has_any(opts, "nolocking lockopt"))
-		return false;
+		return precheck_dm_is_refused(lv, opts) ||
+		       precheck_devices_are_refused(lv, opts, DEVICES_OF_VG);
 	fprintf(stderr,
 		"  --nolocking, --lockopt: %s/%s is active on several nodes and is changed under "
 		"the locks of lvmlockd only; leave the option out.\n",

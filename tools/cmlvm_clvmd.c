@@ -219,15 +219,21 @@ bool clvmd_is_active(const char *vg, const char *lv)
 	return find.is_found;
 }
 
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope)
+int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access)
 {
 	static const char *const more[] = {
 		[CLVMD_LOCAL] = " mode=shared scope=local",
 		[CLVMD_ALL] = " mode=shared scope=all",
 		[CLVMD_LOCAL_AUTO] = " mode=shared scope=local auto=1",
 	};
+	static const char *const access_arg[] = {
+		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",
+		[CLVMD_READ_ONLY] = " access=ro",
+	};
+	char args[64];
 
-	return call("activate", vg, lv, more[scope]);
+	snprintf(args, sizeof(args), "%s%s", more[scope], access_arg[access]);
+	return call("activate", vg, lv, args);
 }
 
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)

@@ -20,6 +20,13 @@ enum clvmd_scope {
 	CLVMD_LOCAL_AUTO, /* activation here, within activation/auto_activation_volume_list */
 };
 
+/* Of an activation, on this node. */
+enum clvmd_access {
+	CLVMD_BY_LISTS, /* clvmd applies the activation lists of lvm.conf */
+	CLVMD_READ_WRITE, /* the caller has applied its own, with this result */
+	CLVMD_READ_ONLY,
+};
+
 /*
  * Does clvmd answer on this node, do all of them speak one protocol, and has the node quorum?
  * Without, stock lvm would wait for a lock for as long. Returns 0; -ECONNREFUSED,
@@ -38,7 +45,8 @@ bool clvmd_is_active(const char *vg, const char *lv);
  * The verbs of the daemon's control protocol, clvmd(8). Each returns 0, or the daemon's negative
  * number after its text went to stderr.
  */
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
+int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope,
+		   enum clvmd_access access) CM_MUST_CHECK;
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
 /* While it is off on any node, the mirror is not repaired by policy. */
 int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;

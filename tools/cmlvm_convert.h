@@ -21,9 +21,6 @@ struct convert {
 	struct args only_pv;
 };
 
-/* What lvm.conf and --config say of @setting, which has the form "activation/x". False: unknown. */
-bool convert_config_get(const struct opts *opts, const char *setting, char *value, size_t size);
-
 /* These carry something out, print what comes of it, and return an exit code. */
 
 /* The stock command as typed and edited, by clvmd. */

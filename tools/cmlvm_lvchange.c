@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "tools/cmlvm_act.h"
+#include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_clvmd.h"
@@ -22,9 +23,6 @@
 /* Here ours is needed; other options touch metadata only, and stock lvm does that. */
 #define CONCERNING \
 	"activate refresh resync monitor poll " OF_RAID " " RELOADING
-#define METADATA_ONLY                                                         \
-	"addtag deltag alloc contiguous setactivationskip setautoactivation " \
-	"metadataprofile detachprofile"
 
 static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
 {
@@ -32,12 +30,15 @@ static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
 	int code;
 
 	args_add(&words, "lvchange");
-	opts_emit_only(opts, METADATA_ONLY " " RELOADING " autobackup yes test " OPTS_EVERYWHERE,
+	opts_emit_only(opts, OPTS_LV_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
 		       &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
 	args_free(&words);
 	stock_messages_print(STOCK_SHOW_ALL);
+	if (code == STOCK_OK && opts_has(opts, "minor"))
+		fprintf(stderr, "  WARNING: --minor: %s/%s gets that device number only when it is "
+			"activated exclusively (-aey).\n", lv->vg, lv->lv);
 	return code;
 }
 
@@ -71,6 +72,8 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	bool was_active, is_done = false;
 	int code = STOCK_OK;
 
+	if (change_is_refused(lv, opts))
+		return STOCK_FAILED;
 	if (opts_has(opts, "test"))
 		return STOCK_OK;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
@@ -99,7 +102,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		is_done = true;
 	if (!lv->is_core_log && tag_half_made(lv, false, opts) != STOCK_OK)
 		code = STOCK_FAILED;
-	else if (was_active && clvmd_activate(lv->vg, lv->lv, CLVMD_ALL))
+	else if (was_active && act_shared(lv, CLVMD_ALL, opts))
 		code = STOCK_FAILED;
 	return is_done ? code : STOCK_FAILED;
 }
@@ -116,8 +119,8 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 	}
 	if (opts_has_any(opts, OF_DEVICE) && change_is_live(lv)) {
 		fprintf(stderr,
-			"  %s/%s is active on several nodes: its device number changes only "
-			"while it is inactive (lvchange -an %s/%s).\n",
+			"  --persistent, --major, --minor: %s/%s is active on several nodes: its "
+			"device number changes only while it is inactive (lvchange -an %s/%s).\n",
 			lv->vg, lv->lv, lv->vg, lv->lv);
 		return true;
 	}
@@ -148,7 +151,7 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
-	if (opts_has_any(opts, METADATA_ONLY " " RELOADING))
+	if (opts_has_any(opts, OPTS_LV_PROPERTIES))
 		code = properties_change(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "resync"))
 		code = resync(lv, opts);
@@ -171,7 +174,7 @@ static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 		if (one > code)
 			code = one;
 	}
-	one = act_stock_rest("lvchange", opts, "select verbose debug", lvs);
+	one = act_stock_rest("lvchange", opts, "select", lvs);
 	return one > code ? one : code;
 }
 

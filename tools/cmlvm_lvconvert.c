@@ -9,55 +9,30 @@
 #include <string.h>
 
 #include "lib/format/disk.h"
-#include "lib/mirror/lvm_cmd.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_convert.h"
+#include "tools/cmlvm_edit.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_newlegs.h"
 #include "tools/cmlvm_plan.h"
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_progress.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
-#define CONFIG_TIMEOUT_S 20
+#define REGION_DEFAULT_KIB 2048
 #define REGION_MIN_BYTES 4096u
 #define POLLING_INTERVAL_S 15 /* lvm.conf(5) */
-
-bool convert_config_get(const struct opts *opts, const char *setting, char *value, size_t size)
-{
-	const char *config = opts_value(opts, "config");
-	struct args words = ARGS_EMPTY;
-	struct cm_errmsg err;
-	char *out = NULL, *at;
-	int r;
-
-	args_add(&words, "lvm");
-	args_add(&words, "lvmconfig");
-	args_add(&words, "--typeconfig=full");
-	if (config)
-		args_addf(&words, "--config=%s", config);
-	args_add(&words, setting);
-	r = lvm_cmd_run(words.word, CONFIG_TIMEOUT_S, &out, &err);
-	args_free(&words);
-	at = r ? NULL : strchr(out, '='); /* polling_interval=15 */
-	if (at)
-		snprintf(value, size, "%.*s", (int)strcspn(at + 1, "\n"), at + 1);
-	free(out);
-	return at != NULL;
-}
 
 static unsigned int interval_s(const struct opts *opts)
 {
 	const char *given = opts_value(opts, "interval");
-	char value[32] = "";
-	long interval;
+	int64_t interval = given ? strtol(given, NULL, 10) :
+				   settings_int("activation/polling_interval", POLLING_INTERVAL_S);
 
-	if (!given &&
-	    !convert_config_get(opts, "activation/polling_interval", value, sizeof(value)))
-		return POLLING_INTERVAL_S;
-	interval = strtol(given ? given : value, NULL, 10);
 	return interval < 1 ? 1 : interval > 86400 ? 86400 : (unsigned int)interval;
 }
 
@@ -67,12 +42,17 @@ static uint64_t region_bytes(const struct opts *opts)
 	static const char units[] = "bskmgt";
 	static const double unit_bytes[] = { 1, 512, 1024, 0x1p20, 0x1p30, 0x1p40 };
 	const char *given = opts_value(opts, "regionsize"), *unit;
-	char value[32] = "2048", *end;
+	char *end;
 	double size;
 
 	if (!given) {
-		(void)convert_config_get(opts, "activation/raid_region_size", value, sizeof(value));
-		return strtoull(value, NULL, 10) * 1024;
+		int64_t kib = settings_int("activation/raid_region_size", REGION_DEFAULT_KIB);
+
+		/* The older name counts if the newer one is not set. */
+		if (kib == REGION_DEFAULT_KIB &&
+		    !settings_is_overridden("activation/raid_region_size"))
+			kib = settings_int("activation/mirror_region_size", kib);
+		return (uint64_t)kib * 1024;
 	}
 	size = strtod(given, &end);
 	unit = *end ? strchr(units, *end | 0x20) : &units[3];
@@ -124,10 +104,9 @@ static int parts_adopt(const struct convert *c, const struct newlegs *new)
 		.adopt = new->leg.count ? &new->leg : NULL,
 		.log = new->log.count ? new->log.word[0] : NULL,
 		.wrap_region_sect = c->lv.is_mirror ? 0 : (uint32_t)(c->legs.region_bytes / 512),
-		.config = opts_value(c->opts, "config"),
 	};
 
-	if (clvmd_change(&change))
+	if (edit_commit(&c->lv, c->opts, change))
 		return STOCK_FAILED;
 	printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
 	return STOCK_OK;
@@ -202,7 +181,6 @@ static int leave_run(struct convert *c)
 	struct clvmd_change change = {
 		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .split = c->plan.split,
 		.is_test = opts_has(c->opts, "test"), .needs_sync = c->plan.needs_sync,
-		.config = opts_value(c->opts, "config"),
 	};
 	int rc;
 
@@ -210,7 +188,7 @@ static int leave_run(struct convert *c)
 		legs_leaving(&c->legs, c->plan.leaving_count, &leaving);
 	else
 		args_addf(&leaving, "%s_mlog", c->lv.lv);
-	rc = clvmd_change(&change);
+	rc = edit_commit(&c->lv, c->opts, change);
 	args_free(&leaving);
 	if (rc)
 		return STOCK_FAILED;
@@ -243,12 +221,12 @@ static int regions_run(struct convert *c)
 			c->lv.lv);
 		return STOCK_OK;
 	}
-	rc = clvmd_change(&change);
+	rc = edit_commit(&c->lv, c->opts, change);
 	if (room.len_sect) {
 		if (convert_log_enlarge(&c->lv, c->opts, &room) != STOCK_OK)
 			return STOCK_FAILED;
 		change.room = NULL;
-		rc = change.is_test ? 0 : clvmd_change(&change);
+		rc = change.is_test ? 0 : edit_commit(&c->lv, c->opts, change);
 	}
 	if (rc)
 		return STOCK_FAILED;
@@ -311,31 +289,6 @@ static int legs_then_log_run(struct convert *c)
 	return code;
 }
 
-/* vgcfgrestore writes no backup, and the last one may name a leg that is old from now on. */
-static void backup_renew(const struct convert *c)
-{
-	const char *wanted = opts_value(c->opts, "autobackup");
-	struct args words = ARGS_EMPTY;
-	char value[8] = "1";
-
-	if (!wanted)
-		(void)convert_config_get(c->opts, "backup/backup", value, sizeof(value));
-	if (opts_has(c->opts, "test") || (wanted ? *wanted == 'n' : *value == '0'))
-		return;
-	args_add(&words, "vgcfgbackup");
-	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
-	args_add(&words, c->lv.vg);
-	if (stock_run(&words, NULL, NULL) != STOCK_OK)
-		fprintf(stderr, "  WARNING: This change is not backed up: vgcfgbackup %s\n",
-			c->lv.vg);
-	args_free(&words);
-}
-
-static bool is_by_edit(const struct plan *plan)
-{
-	return plan->step == PLAN_ADOPT || plan->step == PLAN_REGIONS || plan->step == PLAN_LEAVE;
-}
-
 static int carry_out(struct convert *c)
 {
 	int code = STOCK_OK;
@@ -353,9 +306,6 @@ static int carry_out(struct convert *c)
 		code = convert_words_run(c, c->opts);
 	else if (c->plan.step == PLAN_LEGS_THEN_LOG)
 		code = legs_then_log_run(c);
-	/* Without all disks nothing is edited, whatever a repair has planned. */
-	if (code == STOCK_OK && is_by_edit(&c->plan) && !c->legs.is_vg_partial)
-		backup_renew(c);
 	return code;
 }
 
@@ -375,10 +325,12 @@ static int convert(struct convert *c)
 	return code;
 }
 
-static int convert_and_wait(struct convert *c)
+static int convert_and_wait(struct convert *c, struct opts *opts)
 {
-	int code = convert(c);
+	int code = precheck_command("lvconvert", opts);
 
+	if (code == STOCK_OK)
+		code = convert(c);
 	if (code != STOCK_OK || !c->plan.copies || opts_has_any(c->opts, "background test"))
 		return code;
 	return progress_wait(&c->lv, interval_s(c->opts));
@@ -431,7 +383,7 @@ int cmd_lvconvert(int argc, char **argv)
 	} else {
 		stock_set_verbose(opts_count(&opts, "verbose"));
 		ask_set_quiet(opts_count(&opts, "quiet"));
-		code = find_live(&opts, &c.lv) ? convert_and_wait(&c) : stock_exec(argv);
+		code = find_live(&opts, &c.lv) ? convert_and_wait(&c, &opts) : stock_exec(argv);
 	}
 	opts_free(&opts);
 	free(copy);

@@ -9,10 +9,13 @@
 
 #include "lib/mirror/dmdev.h"
 #include "tools/cmlvm_act.h"
+#include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_opts.h"
+#include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 #include "tools/cmlvm_wipe.h"
@@ -27,6 +30,7 @@ struct create {
 	bool is_nosync;
 	bool zeroes;
 	bool wipes;
+	char unknown[64]; /* the first option that is not in the table, or "" */
 	char uuid[UUID_BYTES]; /* of the LV that was made */
 };
 
@@ -116,12 +120,29 @@ static bool nosync_has_a_place(const struct create *create)
 	return !create->is_core_log || !create->is_nosync;
 }
 
+/* As in stock lvcreate, only an LV that is activated writable can be zeroed. */
+static bool wiping_read(struct create *create)
+{
+	const struct opts *opts = &create->opts;
+	const char *permission = opts_value(opts, "permission");
+	bool is_read_only = permission && *permission == 'r' && strcmp(permission, "rw") != 0;
+
+	if (!is_read_only && !opt_activation_is_off(create->activation)) {
+		create->zeroes = yes_value(opts, "zero", true);
+		create->wipes = yes_value(opts, "wipesignatures", create->zeroes &&
+			settings_bool("allocation/wipe_signatures_when_zeroing_new_lvs", true));
+	} else if (yes_value(opts, "zero", yes_value(opts, "wipesignatures", false))) {
+		fprintf(stderr, "  Cannot zero %s logical volume with option -Zy or -Wy.\n",
+			is_read_only ? "read-only" : "inactive");
+		return false;
+	}
+	return true;
+}
+
 static bool create_read(struct create *create)
 {
 	const struct opts *opts = &create->opts;
-	const char *mirrorlog = opts_value(opts, "mirrorlog"),
-		   *permission = opts_value(opts, "permission");
-	bool is_read_only = permission && *permission == 'r' && strcmp(permission, "rw") != 0;
+	const char *mirrorlog = opts_value(opts, "mirrorlog");
 
 	create->activation = OPT_ACT_SHARED;
 	if (opts_has(opts, "activate") &&
@@ -133,10 +154,6 @@ static bool create_read(struct create *create)
 	create->is_core_log =
 		opts_has(opts, "corelog") || (mirrorlog && !strcmp(mirrorlog, "core"));
 	create->is_nosync = opts_has(opts, "nosync");
-	create->zeroes = yes_value(opts, "zero", !is_read_only) &&
-			 !opt_activation_is_off(create->activation);
-	create->wipes = yes_value(opts, "wipesignatures", create->zeroes) &&
-			!opt_activation_is_off(create->activation);
 	return is_possible(create) && nosync_has_a_place(create);
 }
 
@@ -271,10 +288,10 @@ static int activate_rest(const struct create *create)
 			       act_stock("lvchange", "-aey", lv, &create->opts);
 	if (create->activation == OPT_ACT_AUTO)
 		return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ||
-				       clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL_AUTO) ?
+				       act_shared(lv, CLVMD_LOCAL_AUTO, &create->opts) ?
 			       STOCK_FAILED :
 			       STOCK_OK;
-	return clvmd_activate(lv->vg, lv->lv, CLVMD_ALL) ? STOCK_FAILED : STOCK_OK;
+	return act_shared(lv, CLVMD_ALL, &create->opts) ? STOCK_FAILED : STOCK_OK;
 }
 
 /*
@@ -290,7 +307,7 @@ static int activate_and_wipe(const struct create *create)
 		return STOCK_OK;
 	snprintf(path, sizeof(path), "/dev/mapper/%s", lv->dm_name);
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);
-	if (clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL) || is_kept_off(create))
+	if (act_shared(lv, CLVMD_LOCAL, &create->opts) || is_kept_off(create))
 		return STOCK_FAILED;
 	if (create->wipes && wipe_signatures(path, shown, opts_has(&create->opts, "yes")))
 		return STOCK_FAILED;
@@ -379,8 +396,16 @@ static bool udev_has_room(void)
 
 static int create_run(struct create *create)
 {
-	int code;
+	const struct opts *opts = &create->opts;
+	int code = precheck_command("lvcreate", &create->opts);
 
+	if (code != STOCK_OK)
+		return code;
+	if (precheck_dm_disabled_by(opts) || (yes_value(opts, "setactivationskip", false) &&
+					      !opts_has(opts, "ignoreactivationskip")))
+		create->activation = OPT_ACT_OFF;
+	if (!wiping_read(create))
+		return STOCK_INVALID;
 	if (opts_has(&create->opts, "test")) {
 		code = stock_create(create);
 		if (code == STOCK_OK)
@@ -438,6 +463,11 @@ static int in_vg(struct create *create, int argc, char **argv)
 				      "for an LV of one node give --type raid1");
 		return STOCK_FAILED;
 	}
+	if (*create->unknown) { /* a newer stock lvcreate would make an LV for one node */
+		fprintf(stderr, "  %s: not known to cmirror; leave the option out to create a "
+			"clustered mirror.\n", create->unknown);
+		return STOCK_INVALID;
+	}
 	if (!create_read(create))
 		return STOCK_INVALID;
 	/* With --nosync stock lvm would note that in the metadata for good, and call all in sync at
@@ -455,8 +485,11 @@ int cmd_lvcreate(int argc, char **argv)
 
 	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
 	if (opts_parse(opt_defs_lvcreate, argc, copy, &create.opts)) {
-		free(copy);
-		return stock_exec(argv);
+		memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+		opts_parse_known(opt_defs_lvcreate, argc, copy, &create.opts, create.unknown,
+				 sizeof(create.unknown));
+		if (!*create.unknown) /* a value is missing: stock lvm reports that */
+			opts_free(&create.opts);
 	}
 	stock_set_verbose(opts_count(&create.opts, "verbose"));
 	ask_set_quiet(opts_count(&create.opts, "quiet"));

@@ -7,6 +7,7 @@
 #include "tools/cmlvm_act.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_clvmd.h"
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_run.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
@@ -26,6 +27,9 @@ static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
 
 static bool may_remove_active(const struct vg_lv *lv, const struct opts *opts)
 {
+	if (precheck_dm_is_refused(lv, opts) ||
+	    precheck_devices_are_refused(lv, opts, DEVICES_OF_LV))
+		return false;
 	if (opts_has_any(opts, "yes force") ||
 	    ask_yes("Do you really want to remove active clustered logical volume %s/%s", lv->vg,
 		    lv->lv))
@@ -63,7 +67,7 @@ static int remove_all(const struct vg_lvs *lvs, const struct opts *opts)
 		if (one > code)
 			code = one;
 	}
-	one = act_stock_rest("lvremove", opts, "select verbose debug", lvs);
+	one = act_stock_rest("lvremove", opts, "select", lvs);
 	return one > code ? one : code;
 }
 

@@ -8,6 +8,7 @@
 
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
@@ -38,7 +39,7 @@ static int rename_it(const struct vg_lv *lv, const struct opts *opts)
 }
 
 /* -1: not a mirror that is active in shared mode, so stock lvm's. */
-static int rename_live(const struct opts *opts)
+static int rename_live(struct opts *opts)
 {
 	struct args names = ARGS_EMPTY;
 	struct opts two = *opts;
@@ -49,6 +50,10 @@ static int rename_live(const struct opts *opts)
 		two.positional = (const char **)names.word;
 		two.positional_count = 2;
 		if (change_find(&two, 0, &lv) && change_is_live(&lv))
+			code = precheck_command("lvrename", opts);
+		two.given = opts->given; /* which may have grown */
+		two.given_count = opts->given_count;
+		if (code == STOCK_OK)
 			code = rename_it(&lv, &two);
 	}
 	args_free(&names);

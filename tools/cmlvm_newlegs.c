@@ -7,19 +7,20 @@
 
 #include "lib/format/disk.h"
 #include "lib/mirror/mir.h"
+#include "tools/cmlvm_placement.h"
 #include "tools/cmlvm_stock.h"
 
 /* ---- where they can be ---- */
 
 struct pvs {
-	struct newlegs_pv *pv;
+	struct placement_pv *pv;
 	size_t count;
 	const struct legs *legs;
 	const struct opts *opts; /* PVs are its arguments after the first */
 	const char *alloc; /* as typed, or the mirror's own policy */
 	bool uses_any; /* that is, or inherits, `anywhere` */
 	bool *found; /* each of those arguments */
-	struct args words; /* of word_for() */
+	struct args words; /* the strings of @pv */
 };
 
 /*
@@ -67,17 +68,19 @@ static uint64_t ranges_count(const char *ranges)
 enum pv_field { F_NAME, F_SIZE, F_USED, F_ATTR, F_TAGS, F_COUNT };
 #define PV_FIELDS "pv_name,pv_pe_count,pv_pe_alloc_count,pv_attr,pv_tags"
 
+static const char *string_keep(struct pvs *pvs, const char *text)
+{
+	args_add(&pvs->words, text);
+	return pvs->words.word[pvs->words.count - 1];
+}
+
 static void pv_row(void *ctx, const char *line)
 {
 	struct pvs *pvs = ctx;
 	char *copy = cmlvm_strdup(line), *field[F_COUNT];
-	const char *word;
-	struct newlegs_pv *grown, *pv;
+	struct placement_pv *grown, *pv;
 
-	if (!vg_row_split(copy, field, F_COUNT) || strlen(field[F_NAME]) >= sizeof(pv->name))
-		goto out;
-	word = word_for(pvs, field[F_NAME], field[F_TAGS]);
-	if (!word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm'))
+	if (!vg_row_split(copy, field, F_COUNT))
 		goto out;
 	grown = realloc(pvs->pv, (pvs->count + 1) * sizeof(*grown));
 	if (!grown)
@@ -85,13 +88,16 @@ static void pv_row(void *ctx, const char *line)
 	pvs->pv = grown;
 	pv = &grown[pvs->count++];
 	memset(pv, 0, sizeof(*pv));
-	snprintf(pv->name, sizeof(pv->name), "%s", field[F_NAME]);
-	pv->word = word == field[F_NAME] ? NULL : word; /* @pv may move yet */
-	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
-	if (ranges_count(word + strlen(pv->name)) < pv->free_count)
-		pv->free_count = ranges_count(word + strlen(pv->name));
+	pv->name = string_keep(pvs, field[F_NAME]);
+	pv->tags = string_keep(pvs, field[F_TAGS]);
 	pv->holds_log = args_hold(&pvs->legs->log_pv, pv->name);
-	pv->is_used = args_hold(&pvs->legs->leg_pv, pv->name);
+	pv->holds_leg = args_hold(&pvs->legs->leg_pv, pv->name);
+	pv->word = word_for(pvs, pv->name, pv->tags);
+	if (!pv->word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm'))
+		goto out;
+	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
+	if (ranges_count(pv->word + strlen(pv->name)) < pv->free_count)
+		pv->free_count = ranges_count(pv->word + strlen(pv->name));
 out:
 	free(copy);
 }
@@ -103,9 +109,6 @@ static int pvs_read(const struct vg_lv *lv, struct pvs *pvs)
 
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	for (size_t i = 0; i < pvs->count; i++)
-		if (!pvs->pv[i].word)
-			pvs->pv[i].word = pvs->pv[i].name;
 	for (size_t i = 1; code == STOCK_OK && i < opts->positional_count; i++) {
 		if (pvs->found[i])
 			continue;
@@ -114,62 +117,6 @@ static int pvs_read(const struct vg_lv *lv, struct pvs *pvs)
 		code = STOCK_FAILED;
 	}
 	return code;
-}
-
-/* Up to @extent_count; returns how many. */
-static uint64_t pv_take(struct newlegs_pv *pv, uint64_t extent_count, struct args *words)
-{
-	uint64_t count = pv->free_count < extent_count ? pv->free_count : extent_count;
-
-	pv->is_used = true;
-	pv->free_count -= count;
-	args_add(words, pv->word);
-	return count;
-}
-
-uint64_t newlegs_pvs_choose(struct newlegs_pv *pv, size_t pv_count, uint64_t extent_count,
-			 struct args *words)
-{
-	uint64_t free_count = 0;
-
-	for (int with_log = 0; with_log <= 1; with_log++) {
-		for (size_t i = 0; i < pv_count; i++) {
-			if (pv[i].is_used || pv[i].holds_log != with_log)
-				continue;
-			free_count += pv[i].free_count;
-			if (pv[i].free_count < extent_count)
-				continue;
-			pv_take(&pv[i], extent_count, words);
-			return 0;
-		}
-	}
-	if (free_count < extent_count)
-		return extent_count - free_count;
-	for (int with_log = 0; with_log <= 1; with_log++) {
-		for (size_t i = 0; i < pv_count && extent_count; i++) {
-			if (pv[i].is_used || pv[i].holds_log != with_log || !pv[i].free_count)
-				continue;
-			extent_count -= pv_take(&pv[i], extent_count, words);
-		}
-	}
-	return 0;
-}
-
-unsigned int newlegs_pvs_choose_striped(struct newlegs_pv *pv, size_t pv_count,
-					unsigned int stripe_count, uint64_t extent_count,
-					struct args *words)
-{
-	struct newlegs_pv *chosen[NEWLEGS_STRIPES_MAX];
-	unsigned int count = 0;
-
-	for (int with_log = 0; with_log <= 1; with_log++)
-		for (size_t i = 0; i < pv_count && count < stripe_count; i++)
-			if (!pv[i].is_used && pv[i].holds_log == with_log &&
-			    pv[i].free_count >= extent_count)
-				chosen[count++] = &pv[i];
-	for (unsigned int i = 0; count == stripe_count && i < count; i++)
-		pv_take(chosen[i], extent_count, words);
-	return stripe_count - count;
 }
 
 /* ---- how they are made ---- */
@@ -186,6 +133,8 @@ static unsigned int stripe_count(const struct vg_lv *lv, const struct legs *legs
 		fprintf(stderr, "  Invalid argument for --stripes: %s\n", given);
 		return 0;
 	}
+	if (count == 1 && opts_has(opts, "stripesize"))
+		puts("  Ignoring stripesize argument with single stripe.");
 	if (!(legs->extent_count % count))
 		return (unsigned int)count;
 	fprintf(stderr,
@@ -241,50 +190,29 @@ static void command_add(const struct vg_lv *lv, uint64_t extent_count, unsigned 
 	args_add(words, lv->vg);
 }
 
-/* Returns what is lacking: extents, or with stripes PVs. */
-static uint64_t room_take(struct pvs *pvs, unsigned int stripes, uint64_t each, struct args *on)
+static void commands_add(const struct placement *p, const struct pvs *pvs, struct newlegs *new)
 {
-	return stripes > 1 ? newlegs_pvs_choose_striped(pvs->pv, pvs->count, stripes, each, on) :
-			     newlegs_pvs_choose(pvs->pv, pvs->count, each, on);
+	/* The log first: a leg that spans PVs might leave it no room. */
+	if (p->log_extent_count) {
+		command_add(p->lv, p->log_extent_count, 1, pvs,
+			    name_add(p->lv, p->legs, MIR_NEW_LOG, &new->log), &new->make);
+		args_add(&new->make, p->log.word[0]);
+	}
+	for (const struct args *on = p->leg; on < p->leg + p->leg_count; on++) {
+		command_add(p->lv, p->legs->extent_count, p->stripe_count, pvs,
+			    name_add(p->lv, p->legs, MIR_NEW_LEG, &new->leg), &new->make);
+		for (size_t i = 0; i < on->count; i++)
+			args_add(&new->make, on->word[i]);
+	}
 }
 
-/* False after one line. --alloc anywhere: beside another leg, but only when nothing else helps. */
-static bool room_find(const struct vg_lv *lv, const struct legs *legs, unsigned int stripes,
-		      struct pvs *pvs, struct args *on)
+static struct placement placement_of(const struct vg_lv *lv, const struct pvs *pvs)
 {
-	unsigned long long each = legs->extent_count / stripes;
-	unsigned long long lacking = room_take(pvs, stripes, each, on);
-
-	if (lacking && pvs->uses_any) {
-		for (size_t i = 0; i < pvs->count; i++)
-			pvs->pv[i].is_used = false;
-		lacking = room_take(pvs, stripes, each, on);
-	}
-	if (!lacking)
-		return true;
-	fprintf(stderr, "  Insufficient suitable allocatable extents for logical volume %s: %llu "
-		"more ", lv->lv, lacking);
-	if (stripes > 1)
-		fprintf(stderr, "physical volumes with %llu free extents ", each);
-	fputs("required (each leg needs PVs of its own)\n", stderr);
-	return false;
-}
-
-static int legs_plan(const struct vg_lv *lv, unsigned int count, struct pvs *pvs,
-		     struct newlegs *new)
-{
-	const struct legs *legs = pvs->legs;
-	unsigned int stripes = stripe_count(lv, legs, pvs->opts);
-
-	if (!stripes)
-		return STOCK_INVALID;
-	while (count--) {
-		command_add(lv, legs->extent_count, stripes, pvs,
-			    name_add(lv, legs, MIR_NEW_LEG, &new->leg), &new->make);
-		if (!room_find(lv, legs, stripes, pvs, &new->make))
-			return STOCK_FAILED;
-	}
-	return STOCK_OK;
+	return (struct placement){
+		.lv = lv, .legs = pvs->legs, .opts = pvs->opts, .alloc = pvs->alloc,
+		.is_anywhere = pvs->uses_any, .pv = pvs->pv, .pv_count = pvs->count,
+		.stripe_count = 1,
+	};
 }
 
 static int pvs_open(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
@@ -310,10 +238,11 @@ int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct
 {
 	struct pvs pvs;
 	int code = pvs_open(lv, legs, opts, &pvs);
+	struct placement p = placement_of(lv, &pvs);
 
-	if (code == STOCK_OK &&
-	    (newlegs_pvs_choose(pvs.pv, pvs.count, legs->extent_count, on) || on->count != 1))
-		args_free(on);
+	if (code == STOCK_OK)
+		placement_find_replacement(&p);
+	*on = p.leg[0];
 	pvs_close(&pvs);
 	return code;
 }
@@ -339,53 +268,16 @@ uint64_t newlegs_log_extents(uint64_t extent_bytes, uint64_t lv_bytes, uint64_t 
 	return r ? 0 : count;
 }
 
-const struct newlegs_pv *newlegs_log_pv_choose(const struct newlegs_pv *pv, size_t pv_count,
-					 uint64_t extent_count, unsigned int new_leg_count)
+static int log_size(struct placement *p)
 {
-	const struct newlegs_pv *best[2] = { NULL, NULL }; /* without a leg, with one */
-	size_t without_count = 0;
-
-	for (size_t i = 0; i < pv_count; i++) {
-		const struct newlegs_pv **to = &best[pv[i].is_used];
-
-		if (pv[i].holds_log && pv[i].free_count >= extent_count)
-			return &pv[i];
-		without_count += !pv[i].is_used && pv[i].free_count;
-		if (pv[i].free_count >= extent_count &&
-		    (!*to || pv[i].free_count <= (*to)->free_count))
-			*to = &pv[i];
-	}
-	if (!best[0] || (best[1] && without_count <= new_leg_count))
-		return best[1];
-	return best[0];
-}
-
-static int log_plan(const struct vg_lv *lv, unsigned int new_leg_count, struct pvs *pvs,
-		    struct newlegs *new)
-{
-	const struct legs *legs = pvs->legs;
 	struct cm_errmsg err = { "" };
-	uint64_t count = newlegs_log_extents(legs->extent_bytes, legs->lv_bytes, legs->region_bytes,
-					  &err);
-	const struct newlegs_pv *pv;
 
-	if (!count) {
-		fprintf(stderr, "  No log for %s/%s: %s\n", lv->vg, lv->lv, err.text);
-		return STOCK_FAILED;
-	}
-	pv = newlegs_log_pv_choose(pvs->pv, pvs->count, count, new_leg_count);
-	if (!pv) {
-		fprintf(stderr,
-			"  Insufficient free space for the log of %s/%s: no physical volume has "
-			"%llu free extents\n",
-			lv->vg, lv->lv, (unsigned long long)count);
-		return STOCK_FAILED;
-	}
-	command_add(lv, count, 1, pvs, name_add(lv, legs, MIR_NEW_LOG, &new->log), &new->make);
-	args_add(&new->make, pv->word);
-	pvs->pv[pv - pvs->pv].free_count -= count;
-	pvs->pv[pv - pvs->pv].holds_log = true;
-	return STOCK_OK;
+	p->log_extent_count = newlegs_log_extents(p->legs->extent_bytes, p->legs->lv_bytes,
+						  p->legs->region_bytes, &err);
+	if (p->log_extent_count)
+		return STOCK_OK;
+	fprintf(stderr, "  No log for %s/%s: %s\n", p->lv->vg, p->lv->lv, err.text);
+	return STOCK_FAILED;
 }
 
 /* ---- all of them ---- */
@@ -395,12 +287,21 @@ int newlegs_plan(const struct vg_lv *lv, const struct legs *legs, unsigned int l
 {
 	struct pvs pvs;
 	int code = pvs_open(lv, legs, opts, &pvs);
+	struct placement p = placement_of(lv, &pvs);
 
 	memset(new, 0, sizeof(*new));
+	p.leg_count = leg_count;
 	if (code == STOCK_OK && with_log)
-		code = log_plan(lv, leg_count, &pvs, new);
-	if (code == STOCK_OK && leg_count)
-		code = legs_plan(lv, leg_count, &pvs, new);
+		code = log_size(&p);
+	if (code == STOCK_OK && leg_count) {
+		p.stripe_count = stripe_count(lv, legs, opts);
+		code = p.stripe_count ? STOCK_OK : STOCK_INVALID;
+	}
+	if (code == STOCK_OK)
+		code = placement_find(&p);
+	if (code == STOCK_OK)
+		commands_add(&p, &pvs, new);
+	placement_free(&p);
 	pvs_close(&pvs);
 	return code;
 }

@@ -90,6 +90,17 @@ static void unknown_note(const struct opt_def *defs, size_t count, char **argv, 
 		snprintf(unknown, size, "%.*s", (int)strcspn(word, "="), word);
 }
 
+/* --profile means --commandprofile, except in the commands that take a metadata profile. */
+static const char *name_of(const struct opt_def *defs, const struct opt_def *def)
+{
+	if (strcmp(def->name, "profile") != 0)
+		return def->name;
+	for (; defs->name; defs++)
+		if (!strcmp(defs->name, "metadataprofile"))
+			return def->name;
+	return "commandprofile";
+}
+
 /* Returns how many options were not understood; @unknown NULL: the first one ends it. */
 static unsigned int line_read(const struct opt_def *defs, int argc, char **argv, struct opts *read,
 			      char *unknown, size_t unknown_size)
@@ -111,8 +122,8 @@ static unsigned int line_read(const struct opt_def *defs, int argc, char **argv,
 	       (got = getopt_long(argc, argv, shorts, longs, NULL)) != -1) {
 		def = def_find(defs, count, got);
 		if (def && read->given_count < room) {
-			read->given[read->given_count++] =
-				(struct opt_given){ def->name, def->has_value ? optarg : NULL };
+			read->given[read->given_count++] = (struct opt_given){
+				name_of(defs, def), def->has_value ? optarg : NULL };
 			continue;
 		}
 		bad_count++;
@@ -154,6 +165,16 @@ void opts_free(struct opts *opts)
 	memset(opts, 0, sizeof(*opts));
 }
 
+void opts_add_flag(struct opts *opts, const char *name)
+{
+	struct opt_given *given = cmlvm_alloc(opts->given_count + 1, sizeof(*given));
+
+	memcpy(given, opts->given, opts->given_count * sizeof(*given));
+	given[opts->given_count++] = (struct opt_given){ name, NULL };
+	free(opts->given);
+	opts->given = given;
+}
+
 unsigned int opts_count(const struct opts *opts, const char *name)
 {
 	unsigned int count = 0;
@@ -176,7 +197,7 @@ const char *opts_value(const struct opts *opts, const char *name)
 	return NULL;
 }
 
-static bool words_hold(const char *words, const char *word)
+bool words_hold(const char *words, const char *word)
 {
 	size_t len = strlen(word);
 

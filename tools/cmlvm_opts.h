@@ -62,6 +62,12 @@ void opts_parse_known(const struct opt_def *defs, int argc, char **argv, struct 
 		      char *unknown, size_t unknown_size);
 void opts_free(struct opts *opts);
 
+/* Add an option without a value, as if it had been given last. @name is not copied. */
+void opts_add_flag(struct opts *opts, const char *name);
+
+/* Is @word, which is not empty, one of the space-separated @words? */
+bool words_hold(const char *words, const char *word);
+
 /* Was option @name given? */
 bool opts_has(const struct opts *opts, const char *name);
 /* How often? */
@@ -80,8 +86,13 @@ void opts_without(const struct opts *opts, const char *without, struct opts *out
 void opts_emit_only(const struct opts *opts, const char *with, struct args *args);
 
 /* Options that configure lvm as such and go along with every stock command of ours. */
-#define OPTS_BUT_CONFIG "commandprofile profile devices devicesfile nohints driverloaded journal"
+#define OPTS_BUT_CONFIG "commandprofile devices devicesfile nohints driverloaded journal"
 #define OPTS_EVERYWHERE "config " OPTS_BUT_CONFIG
+
+/* The properties of an LV that lvchange can set for a mirror. */
+#define OPTS_LV_PROPERTIES                                                                    \
+	"addtag deltag alloc contiguous setactivationskip setautoactivation metadataprofile " \
+	"profile detachprofile permission readahead persistent major minor"
 
 /* What -a means. */
 enum opt_activation {

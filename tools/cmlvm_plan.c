@@ -216,7 +216,7 @@ static int plan_regions(const struct vg_lv *lv, const struct opts *opts, struct 
 		return STOCK_OK;
 	fprintf(stderr,
 		"  %s/%s is active on several nodes: give --regionsize in a command of its own, "
-		"not with what changes legs or log.\n",
+		"not with --mirrors, --type, --mirrorlog or --corelog.\n",
 		lv->vg, lv->lv);
 	return STOCK_FAILED;
 }

@@ -8,16 +8,14 @@
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_convert.h"
 #include "tools/cmlvm_newlegs.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 
 #define STATUS_TIMEOUT_S 10
 
-static bool policy_allocates(const struct convert *c, const char *setting)
+static bool policy_allocates(const char *setting)
 {
-	char policy[64] = "";
-
-	return !convert_config_get(c->opts, setting, policy, sizeof(policy)) ||
-	       strstr(policy, "allocate");
+	return strstr(settings_string(setting, "allocate"), "allocate");
 }
 
 /* What is to be replaced? clvmd answers stock lvm's questions with yes, so they are asked here. */
@@ -27,8 +25,8 @@ static void repair_ask(const struct convert *c, bool *leg, bool *log)
 
 	*leg = *log = true;
 	if (opts_has(c->opts, "usepolicies")) {
-		*leg = policy_allocates(c, "activation/mirror_image_fault_policy");
-		*log = policy_allocates(c, "activation/mirror_log_fault_policy");
+		*leg = policy_allocates("activation/mirror_image_fault_policy");
+		*log = policy_allocates("activation/mirror_log_fault_policy");
 	} else if (!opts_has_any(c->opts, "yes test")) {
 		if (c->legs.lacks_log)
 			*log = asks && ask_yes("Attempt to replace failed mirror log");
@@ -55,6 +53,7 @@ static void repair_ask(const struct convert *c, bool *leg, bool *log)
 int repair_plan(struct convert *c)
 {
 	bool leg, log, keeps_log = !c->lv.is_core_log && !c->legs.lacks_log;
+	const char *alloc = opts_value(c->opts, "alloc");
 	int code = STOCK_OK;
 
 	c->is_whole = !c->legs.lost_count && !c->legs.lacks_log;
@@ -70,7 +69,11 @@ int repair_plan(struct convert *c)
 			code = newlegs_one_pv(&c->lv, &c->legs, c->opts, &c->only_pv);
 		leg = c->only_pv.count;
 		c->edit.config = leg ? LEGS_REPLACE LOG_REMOVE LOG_APART : LEGS_REMOVE LOG_REMOVE;
-		c->edit.without = "alloc"; /* anywhere: beside the leg, too */
+		if (alloc && !strcmp(alloc, "anywhere")) {
+			c->edit.without = "alloc"; /* it would make a log beside the leg */
+			fputs("  WARNING: --alloc anywhere: a repair keeps legs apart. If it finds "
+			      "no room, add a leg afterwards with that option.\n", stderr);
+		}
 	}
 	c->plan.brings_new_legs = leg;
 	c->plan.copies = leg;

@@ -9,6 +9,7 @@
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_convert.h"
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
@@ -135,12 +136,14 @@ static int shrink_ask(const char **command, const struct opts *opts, const struc
 }
 
 /* A log has room for a mirror as long as it was when the log was made, and somewhat more. */
-static int resize(const char *command, const struct opts *opts, const struct vg_lv *lv)
+static int resize(const char *command, struct opts *opts, const struct vg_lv *lv)
 {
 	struct clvmd_room room = { 0 };
 	struct clvmd_change how = { .room = &room };
-	int code;
+	int code = precheck_command(command, opts);
 
+	if (code != STOCK_OK)
+		return code;
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
 	code = shrink_ask(&command, opts, lv);

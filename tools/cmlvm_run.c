@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tools/cmlvm_ask.h"
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
@@ -21,7 +22,7 @@ static bool is_bad_activation(const struct opts *opts)
 		opts_activation(opts_value(opts, "activate"), &activation));
 }
 
-static int run_found(const struct run_command *command, const struct opts *opts, char **argv)
+static int run_found(const struct run_command *command, struct opts *opts, char **argv)
 {
 	struct vg_lvs lvs = { NULL, 0 };
 	int missing = command->takes_vgs ? vg_lvs_of_vgs_find(opts, &lvs) :
@@ -36,7 +37,9 @@ static int run_found(const struct run_command *command, const struct opts *opts,
 	} else {
 		if (missing != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ERRORS);
-		code = command->run(&lvs, opts);
+		code = precheck_command(argv[0], opts);
+		if (code == STOCK_OK)
+			code = command->run(&lvs, opts);
 		if (missing > code)
 			code = missing;
 	}

@@ -420,6 +420,17 @@ enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
 	return live_look(lv, &live);
 }
 
+bool vg_lv_is_read_only_here(const struct vg_lv *lv)
+{
+	struct dm_info info;
+	struct dm_task *task = dm_ask(DM_DEVICE_INFO, lv->dm_name, &info);
+
+	if (!task)
+		return false;
+	dm_task_destroy(task);
+	return info.read_only;
+}
+
 bool vg_lv_asks_daemon(const struct vg_lv *lv)
 {
 	struct mir_live live;

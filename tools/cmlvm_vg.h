@@ -104,6 +104,9 @@ enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv);
 /* CLUSTERED here, and its log is the stock kernel client. */
 bool vg_lv_asks_daemon(const struct vg_lv *lv);
 
+/* Is it active here with a read-only table? */
+bool vg_lv_is_read_only_here(const struct vg_lv *lv);
+
 /* By what cmirrord knows its log. False: not CLUSTERED here. */
 bool vg_lv_log_uuid(const struct vg_lv *lv, char *uuid, size_t size);
 

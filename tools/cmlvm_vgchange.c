@@ -8,6 +8,7 @@
 
 #include "tools/cmlvm_act.h"
 #include "tools/cmlvm_run.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 
@@ -73,7 +74,7 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 		if (one > code)
 			code = one;
 	}
-	one = act_stock_rest("lvchange", opts, "select verbose debug autoactivation", of_vg);
+	one = act_stock_rest("lvchange", opts, "select autoactivation", of_vg);
 	if (opts_has(opts, "activate"))
 		active_print(of_vg);
 	return one > code ? one : code;
@@ -87,7 +88,7 @@ static int stock_vgs_change(const struct vg_lvs *lvs, const struct opts *opts)
 	int code = STOCK_OK;
 
 	args_add(&words, "vgchange");
-	opts_emit_without(opts, "select verbose debug", &words);
+	opts_emit_without(opts, "select", &words);
 	for (size_t i = 0; i < lvs->count; i++) {
 		if (!is_first_of_vg(lvs, i) || vg_holds_ours(lvs, lvs->lv[i].vg))
 			continue;
@@ -100,10 +101,25 @@ static int stock_vgs_change(const struct vg_lvs *lvs, const struct opts *opts)
 	return code;
 }
 
+static bool is_event_skipped(const struct opts *opts)
+{
+	const char *trigger = opts_value(opts, "autoactivation");
+
+	if (!trigger ||
+	    (!strcmp(trigger, "event") && settings_bool("global/event_activation", true)))
+		return false;
+	printf("  Skipping vgchange: --autoactivation needs the value event, and "
+	       "global/event_activation=1.\n");
+	return true;
+}
+
 static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	int one, code = stock_vgs_change(lvs, opts);
+	int one, code;
 
+	if (is_event_skipped(opts))
+		return STOCK_OK;
+	code = stock_vgs_change(lvs, opts);
 	for (size_t i = 0; i < lvs->count; i++) {
 		struct vg_lvs of_vg;
 

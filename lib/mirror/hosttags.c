@@ -68,6 +68,21 @@ static int tags_take(const struct dm_config_tree *tree, const char *hostname,
 	return r;
 }
 
+int hosttags_add(const char *text, const char *hostname, struct hosttags *tags,
+		 struct cm_errmsg *err)
+{
+	struct dm_config_tree *tree = dm_config_from_string(text);
+	int r;
+
+	if (!tree) {
+		cm_err_set(err, "--config cannot be parsed");
+		return -EBADMSG;
+	}
+	r = tags_take(tree, hostname, tags, err);
+	dm_config_destroy(tree);
+	return r;
+}
+
 static int file_read(const char *path, char **text, struct cm_errmsg *err)
 {
 	FILE *file = fopen(path, "re");

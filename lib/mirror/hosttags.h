@@ -36,6 +36,10 @@ struct hosttags {
 int hosttags_read(const char *dir, const char *hostname, struct hosttags *tags,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Add the tags that the configuration @text sets, as in --config. Errors as above. */
+int hosttags_add(const char *text, const char *hostname, struct hosttags *tags,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* The folder stock lvm looks in: $LVM_SYSTEM_DIR, or /etc/lvm. "" = it reads no files at all. */
 const char *hosttags_dir(void);
 

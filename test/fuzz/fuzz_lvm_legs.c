@@ -5,20 +5,22 @@
 #include "tools/cmlvm_newlegs.c"
 
 #include "test/fuzz/fuzz.h"
+#include "tools/cmlvm_allocator.h"
 
-static void pvs_check(struct pvs *pvs, uint64_t extent_count)
+static void pvs_check(const struct pvs *pvs)
 {
-	struct args words = ARGS_EMPTY;
-	uint64_t lacking;
+	for (size_t i = 0; i < pvs->count; i++)
+		CM_ASSERT(pvs->pv[i].word || !pvs->pv[i].free_count);
+}
 
-	for (size_t i = 0; i < pvs->count; i++) {
-		CM_ASSERT(memchr(pvs->pv[i].name, 0, sizeof(pvs->pv[i].name)));
-		if (!pvs->pv[i].word)
-			pvs->pv[i].word = pvs->pv[i].name;
-	}
-	lacking = newlegs_pvs_choose(pvs->pv, pvs->count, extent_count, &words);
-	CM_ASSERT(lacking <= extent_count && !lacking == (words.count > 0 || !extent_count));
-	args_free(&words);
+static void allocation_check(const char *text)
+{
+	struct allocation found;
+
+	allocator_log_parse(text, &found);
+	for (size_t i = 0; i < found.count; i++)
+		CM_ASSERT(found.area[i].extent_count && !strchr(found.area[i].pv, '\n'));
+	free(found.area);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -32,13 +34,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct legs legs = { 0 };
 	struct pvs pvs = { .legs = &legs, .opts = &opts, .found = found };
 
+	allocation_check(text);
 	for (line = strtok_r(text, "\n", &at); line; line = strtok_r(NULL, "\n", &at)) {
 		rows_add(&rows, line);
 		pv_row(&pvs, line);
 	}
 	rows_read(&rows, &lv, &legs);
 	CM_ASSERT(legs.lv.count == rows.count);
-	pvs_check(&pvs, 1 + legs.extent_count / 2);
+	pvs_check(&pvs);
 	free(pvs.pv);
 	args_free(&pvs.words);
 	rows_free(&rows);

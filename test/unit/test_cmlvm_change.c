@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * test_cmlvm_change.c - changes of a live mirror: the request to clvmd and what becomes of its
- * reply, what lvconvert's options come to, which PVs new legs get.
+ * reply, what lvconvert's options come to.
  */
 #include "lib/daemon/paths.h"
 
@@ -17,7 +17,6 @@ static char socket_path[64];
 
 #include "test/lib/tap.h"
 #include "tools/cmlvm_legs.h"
-#include "tools/cmlvm_newlegs.h"
 #include "tools/cmlvm_plan.h"
 #include "tools/cmlvm_progress.h"
 #include "tools/cmlvm_resize.h"
@@ -294,39 +293,6 @@ static void test_plan_linear(void)
 	OK(p.step == PLAN_ADOPT, "is the same");
 }
 
-static void test_pvs(void)
-{
-	const struct newlegs_pv all[] = {
-		{ .name = "old", .word = "old", .free_count = 100, .is_used = true },
-		{ .name = "log", .word = "log", .free_count = 100, .holds_log = true },
-		{ .name = "small", .word = "small", .free_count = 5 },
-		{ .name = "large", .word = "large:0-9", .free_count = 10 },
-	};
-	struct newlegs_pv pv[4];
-	struct args words = ARGS_EMPTY;
-
-	memcpy(pv, all, sizeof(pv));
-	IS_U64(newlegs_pvs_choose(pv, 4, 10, &words), 0, "a leg of 10 extents");
-	IS_STR(words.word[0], "large:0-9", "where it fits in whole, as the user said it");
-	IS_U64(newlegs_pvs_choose(pv, 4, 10, &words), 0, "another");
-	IS_STR(words.word[1], "log", "beside the log when there is nothing else");
-	IS_U64(newlegs_pvs_choose(pv, 4, 10, &words), 5, "a third has no room");
-	IS_U64(words.count, 2, "and takes nothing");
-	args_free(&words);
-	memcpy(pv, all, sizeof(pv));
-	IS_INT((int)newlegs_pvs_choose_striped(pv, 4, 3, 6, &words), 1, "three stripes of 6");
-	IS_U64(words.count, 0, "take nothing when there are two PVs");
-	IS_INT((int)newlegs_pvs_choose_striped(pv, 4, 3, 5, &words), 0, "of 5 they fit");
-	IS_STR(words.count == 3 ? words.word[2] : "", "log", "the log's PV last");
-	args_free(&words);
-	memcpy(pv, all, sizeof(pv));
-	pv[1].free_count = 0;
-	IS_U64(newlegs_pvs_choose(pv, 4, 12, &words), 0, "a leg larger than each");
-	IS_U64(words.count, 2, "takes two");
-	IS_U64(newlegs_pvs_choose(pv, 4, 1, &words), 1, "and leaves them to nobody");
-	args_free(&words);
-}
-
 static void test_texts(void)
 {
 	char text[96];
@@ -388,7 +354,6 @@ int main(void)
 	test_plan_leaving();
 	test_plan_refusals();
 	test_plan_linear();
-	test_pvs();
 	test_texts();
 	test_size_line();
 	return tap_done();

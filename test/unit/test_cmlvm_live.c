@@ -13,6 +13,7 @@ enum vg_lv_mode kernel_mode_here(const struct vg_lv *lv);
 #include <errno.h>
 #include <unistd.h>
 
+#include "lib/mirror/lvm_config.h"
 #include "test/lib/tap.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_lvchange.h"
@@ -61,6 +62,13 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 	if (is_known && row)
 		row(ctx, is_vgs ? "v|dlm" : fake.row);
 	return is_known ? STOCK_OK : STOCK_FAILED;
+}
+
+int lvm_config_read(const char *override, struct dm_config_tree **tree, struct cm_errmsg *err)
+{
+	(void)err;
+	*tree = dm_config_from_string(override ? override : "global/test=0");
+	return 0;
 }
 
 int stock_spawn(const struct args *words)
@@ -134,7 +142,7 @@ int clvmd_ping(void)
 	return 0;
 }
 
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope)
+int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
 {
 	(void)vg;
 	(void)lv;
@@ -142,14 +150,15 @@ int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope)
 	return 0;
 }
 
-int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
+int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access)
 {
-	return clvmd_activate(vg, lv, scope);
+	(void)access;
+	return clvmd_deactivate(vg, lv, scope);
 }
 
 int clvmd_refresh(const char *vg, const char *lv)
 {
-	return clvmd_activate(vg, lv, CLVMD_ALL);
+	return clvmd_deactivate(vg, lv, CLVMD_ALL);
 }
 
 int clvmd_monitor(const char *vg, const char *lv, bool is_on)
@@ -160,7 +169,7 @@ int clvmd_monitor(const char *vg, const char *lv, bool is_on)
 int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 {
 	(void)is_synced;
-	return clvmd_activate(vg, lv, CLVMD_ALL);
+	return clvmd_deactivate(vg, lv, CLVMD_ALL);
 }
 
 /* ---- the commands ---- */
@@ -172,7 +181,7 @@ int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 static int run(int (*command)(int argc, char **argv), const char *line, char *said, size_t size)
 {
 	char copy[256], *argv[16] = { NULL }, *at = copy, *word;
-	int argc = 0, code, before = dup(STDERR_FILENO);
+	int argc = 0, code, before = dup(STDERR_FILENO), out = dup(STDOUT_FILENO);
 	FILE *kept = tmpfile();
 
 	snprintf(copy, sizeof(copy), "%s", line);
@@ -183,7 +192,9 @@ static int run(int (*command)(int argc, char **argv), const char *line, char *sa
 	if (!kept || before < 0 || dup2(fileno(kept), STDERR_FILENO) < 0)
 		return -1;
 	code = command(argc, argv);
-	fflush(stderr);
+	fflush(NULL);
+	dup2(out, STDOUT_FILENO); /* -qq has silenced it */
+	close(out);
 	dup2(before, STDERR_FILENO);
 	close(before);
 	rewind(kept);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * test_cmlvm_log.c - no log is ever made by the stock command: what lvconvert plans, passes on and
- * asks clvmd for when a live mirror is to get one, and where its LV goes.
+ * asks clvmd for when a live mirror is to get one, and how large it is.
  */
 #include "tools/cmlvm_clvmd.c" /* for the request alone */
 
@@ -168,25 +168,9 @@ static void test_repair(void)
 
 static void test_place(void)
 {
-	static const struct newlegs_pv pv[] = {
-		{ .name = "old", .free_count = 50, .is_used = true },
-		{ .name = "large", .free_count = 100 },
-		{ .name = "small", .free_count = 10 },
-		{ .name = "full", .free_count = 0 },
-	};
-	static const struct newlegs_pv twins[] = {
-		{ .name = "first", .free_count = 9 }, { .name = "last", .free_count = 9 },
-	};
 	const uint64_t mib = 1 << 20;
 	struct cm_errmsg err = { "" };
 
-	IS_STR(newlegs_log_pv_choose(pv, 4, 1, 0)->name, "small", "where no leg has room");
-	IS_STR(newlegs_log_pv_choose(pv, 4, 11, 0)->name, "large", "and the log has");
-	IS_STR(newlegs_log_pv_choose(pv, 4, 1, 1)->name, "small", "one new leg leaves a PV");
-	IS_STR(newlegs_log_pv_choose(pv, 4, 1, 2)->name, "old", "two leave none");
-	IS_STR(newlegs_log_pv_choose(&pv[1], 1, 1, 1)->name, "large", "there is no other");
-	IS_STR(newlegs_log_pv_choose(twins, 2, 1, 1)->name, "last", "stock lvm takes the first");
-	OK(!newlegs_log_pv_choose(pv, 4, 101, 0), "no room");
 	IS_U64(newlegs_log_extents(4 * mib, 40 * mib, 2 * mib, &err), 1, "a log of one extent");
 	IS_U64(newlegs_log_extents(4 * mib, 910336 * mib, mib, &err), 1, "that is full");
 	IS_U64(newlegs_log_extents(4 * mib, 910337 * mib, mib, &err), 2, "one region more");

@@ -1,0 +1,305 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * No option is dropped. Each wrapped command runs against a fake LVM and clvmd with every option of
+ * its table. The option must be refused by name before anything is done, or change what LVM or
+ * clvmd is asked to do, or have a stated reason why it need not.
+ */
+#include "tools/cmlvm_vg.h"
+
+enum vg_lv_mode kernel_mode_here(const struct vg_lv *lv);
+#define vg_lv_mode_here kernel_mode_here
+#include "tools/cmlvm_vg.c" /* NOLINT(bugprone-suspicious-include): replaces one function */
+#undef vg_lv_mode_here
+
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lib/daemon/ctl.h"
+#include "lib/mirror/lvm_config.h"
+#include "test/lib/tap.h"
+#include "tools/cmlvm_lvchange.h"
+#include "tools/cmlvm_lvconvert.h"
+#include "tools/cmlvm_lvcreate.h"
+#include "tools/cmlvm_lvremove.h"
+#include "tools/cmlvm_lvrename.h"
+#include "tools/cmlvm_option_rules.h"
+#include "tools/cmlvm_resize.h"
+#include "tools/cmlvm_vgchange.h"
+#include "tools/cmlvm_vgreduce.h"
+
+#define TRACE_BYTES 16384
+#define HANDED_OVER 99
+
+struct outcome {
+	int code;
+	char actions[TRACE_BYTES], reports[TRACE_BYTES], messages[TRACE_BYTES];
+};
+
+static struct outcome *seen; /* shared with the process that runs the command */
+static bool is_active;
+
+static void trace_add(char *trace, const char *word)
+{
+	size_t used = strlen(trace);
+
+	(void)snprintf(trace + used, TRACE_BYTES - used, "%s ", word);
+}
+
+/* ---- the fakes ---- */
+
+int stock_exec(char *const *argv)
+{
+	(void)argv;
+	return HANDED_OVER;
+}
+
+int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
+{
+	static const char *const rows[][2] = {
+		{ "lv_layout", "v|a|mirror|dlm|active||enabled|/dev/mapper/v-a||a_mlog|public" },
+		{ "vg_name,vg_lock_type", "v|dlm" },
+		{ "vg_name,vg_uuid", "v|id" },
+		{ "seg_size_pe", "a|2|a_mimage_0(0),a_mimage_1(0),a_mimage_2(0)" },
+		{ "vg_extent_size", "inherit normal 0 4194304 8388608 2097152" },
+	};
+	bool is_report = words_hold("lvs vgs pvs", words->word[0]);
+
+	for (size_t i = 0; i < words->count && !args_hold(words, "--version"); i++) {
+		trace_add(is_report ? seen->reports : seen->actions, words->word[i]);
+		for (size_t k = 0; row && k < CM_ARRAY_COUNT(rows); k++)
+			if (strstr(words->word[i], rows[k][0]))
+				row(ctx, rows[k][1]);
+	}
+	return STOCK_OK;
+}
+
+int stock_spawn(const struct args *words)
+{
+	return stock_run(words, NULL, NULL);
+}
+
+void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
+{
+	(void)row;
+	(void)ctx;
+}
+
+void stock_messages_print(enum stock_show show)
+{
+	(void)show;
+}
+
+void stock_messages_print_except(const char *const *skip, size_t skip_count)
+{
+	(void)skip;
+	(void)skip_count;
+}
+
+bool stock_messages_hold(const char *text)
+{
+	(void)text;
+	return false;
+}
+
+void stock_set_verbose(unsigned int verbose_count)
+{
+	if (verbose_count)
+		trace_add(seen->actions, "--verbose");
+}
+
+int lvm_config_read(const char *override, struct dm_config_tree **tree, struct cm_errmsg *err)
+{
+	(void)err;
+	*tree = dm_config_from_string(override ? override : "global/test=0");
+	return 0;
+}
+
+int ctl_client_call(const char *path, const char *request, int timeout_s,
+		    void (*line)(void *ctx, const char *key, const char *value), void *ctx,
+		    struct cm_errmsg *err)
+{
+	(void)path;
+	(void)timeout_s;
+	(void)line;
+	(void)ctx;
+	(void)err;
+	if (strcmp(request, "status") != 0)
+		trace_add(seen->actions, request);
+	is_active |= !strncmp(request, "activate ", 9);
+	return 0;
+}
+
+enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
+{
+	(void)lv;
+	return is_active ? VG_LV_CLUSTERED : VG_LV_INACTIVE;
+}
+
+/* ---- the commands ---- */
+
+struct form {
+	int (*run)(int argc, char **argv);
+	const struct opt_def *defs;
+	const char *line;
+	bool is_active;
+	const char *moot; /* options about something that this form does not do */
+};
+
+#define NO_QUESTION "yes force "
+#define NO_COMMIT NO_QUESTION "autobackup "
+#define COMPLETE_LV "ignoreactivationskip partial activationmode " /* and not skipped */
+#define NO_ACTIVATION COMPLETE_LV "ignoremonitoring sysinit "
+#define NO_NEW_LEG NO_QUESTION "alloc background interval "
+
+static const struct form forms[] = {
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ay v/a", false, NO_COMMIT COMPLETE_LV },
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange -an v/a", true, NO_COMMIT NO_ACTIVATION },
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange --refresh v/a", true,
+	  NO_COMMIT NO_ACTIVATION },
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange -y --resync v/a", true,
+	  NO_COMMIT NO_ACTIVATION },
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ypr v/a", true, NO_QUESTION NO_ACTIVATION },
+	{ cmd_vgchange, opt_defs_vgchange, "vgchange -ay v", false, NO_COMMIT COMPLETE_LV },
+	{ cmd_vgchange, opt_defs_vgchange, "vgchange --monitor=n v", true,
+	  NO_COMMIT NO_ACTIVATION },
+	{ cmd_lvcreate, opt_defs_lvcreate, "lvcreate -m1 -l1 -Zn -Wn -na v", false,
+	  "yes ignoreactivationskip" },
+	{ cmd_lvremove, opt_defs_lvremove, "lvremove -f v/a", true, "" },
+	{ cmd_lvrename, opt_defs_lvrename, "lvrename v/a b", true, NO_QUESTION },
+	{ cmd_resize, opt_defs_lvextend, "lvextend -l+1 v/a", true, NO_QUESTION },
+	{ cmd_resize, opt_defs_lvreduce, "lvreduce -y -l1 v/a", true, "" },
+	{ cmd_resize, opt_defs_lvresize, "lvresize -y -l1 v/a", true, "" },
+	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert -m-1 v/a", true,
+	  NO_NEW_LEG "stripes stripesize" },
+	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert -R1m v/a", true, NO_NEW_LEG },
+	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert --corelog v/a", true, NO_NEW_LEG },
+	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert --splitmirrors=1 -nb v/a", true,
+	  NO_NEW_LEG },
+	{ cmd_vgreduce, opt_defs_vgreduce, "vgreduce --removemissing -f v", true, "" },
+};
+
+static void words_split(const char *line, struct args *words)
+{
+	for (; *line; line += strspn(line, " ")) {
+		args_addf(words, "%.*s", (int)strcspn(line, " "), line);
+		line += strcspn(line, " ");
+	}
+}
+
+static void run(const struct form *form, const struct args *words)
+{
+	int status = -1, fd = memfd_create("messages", 0);
+	ssize_t got;
+	pid_t pid;
+
+	CM_ASSERT(fd >= 0);
+	memset(seen, 0, sizeof(*seen));
+	(void)fflush(NULL);
+	pid = fork();
+	if (!pid) {
+		(void)dup2(fd, STDOUT_FILENO);
+		(void)dup2(fd, STDERR_FILENO);
+		is_active = form->is_active;
+		seen->code = form->run((int)words->count, words->word);
+		(void)puts("standard output");
+		(void)fflush(NULL);
+		_exit(0);
+	}
+	(void)waitpid(pid, &status, 0);
+	got = pread(fd, seen->messages, TRACE_BYTES - 1, 0);
+	CM_ASSERT(!status && got >= 0);
+	(void)close(fd);
+}
+
+/* With a value that differs from the default. */
+static void option_add(const struct opt_def *def, struct args *words)
+{
+	static const char *const values[][2] = {
+		{ "config", "global/test=1" }, { "reportformat", "json" }, { "mirrorlog", "core" },
+		{ "mirrors", "1" }, { "type", "raid1" },
+	};
+	const char *value = "n";
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(values); i++)
+		if (!strcmp(def->name, values[i][0]))
+			value = values[i][1];
+	if (def->has_value)
+		args_addf(words, "--%s=%s", def->name, value);
+	else if (def->short_name == 'q')
+		args_add(words, "-qq");
+	else
+		args_addf(words, "--%s", def->name);
+}
+
+static bool is_accounted_for(const struct form *form, const char *name,
+			     enum option_handling handling, const char *plain_actions)
+{
+	if (seen->code == HANDED_OVER)
+		return !*seen->actions;
+	if (seen->code != STOCK_OK) /* "raid" begins synonyms */
+		return strstr(seen->messages, name + (strncmp(name, "raid", 4) ? 0 : 4)) &&
+		       !*seen->actions;
+	if (handling == OPTION_SATISFIED || words_hold(form->moot, name))
+		return true;
+	if (words_hold("select " OPTS_BUT_CONFIG, name)) /* these steer the look-up of the LV */
+		return strstr(seen->reports, name);
+	if (handling == OPTION_FORWARDED)
+		return strstr(seen->actions, name);
+	if (!strcmp(name, "quiet"))
+		return !strstr(seen->messages, "standard output");
+	return handling == OPTION_INTERPRETED && strcmp(seen->actions, plain_actions) != 0;
+}
+
+static void test_option(const struct form *form, const struct opt_def *def,
+			const char *plain_actions)
+{
+	struct args words = ARGS_EMPTY;
+	struct opts opts;
+	char *argv[16] = { NULL };
+	const char *name;
+
+	words_split(form->line, &words);
+	option_add(def, &words);
+	memcpy((void *)argv, (void *)words.word, words.count * sizeof(*argv));
+	CM_ASSERT(!opts_parse(form->defs, (int)words.count, argv, &opts));
+	name = opts.given[opts.given_count - 1].name;
+	if (opts_count(&opts, name) == 1 || def->short_name == 'q') { /* else the form has it */
+		run(form, &words);
+		if (!OK(is_accounted_for(form, name, option_handling(argv[0], name, &opts),
+					 plain_actions), "%s --%s", form->line, def->name))
+			(void)fprintf(stderr, "exit %d: %s\n%s", seen->code, seen->actions,
+				      seen->messages);
+	}
+	opts_free(&opts);
+	args_free(&words);
+}
+
+static void test_form(const struct form *form)
+{
+	struct args words = ARGS_EMPTY;
+	char *plain_actions;
+
+	words_split(form->line, &words);
+	run(form, &words);
+	OK(seen->code == STOCK_OK && *seen->actions, "%s works", form->line);
+	plain_actions = cmlvm_strdup(seen->actions);
+	for (const struct opt_def *def = form->defs; def->name; def++)
+		test_option(form, def, plain_actions);
+	free(plain_actions);
+	args_add(&words, "--future");
+	run(form, &words);
+	OK(is_accounted_for(form, "future", OPTION_UNSUPPORTED, "") &&
+	   (form->run != cmd_lvcreate || seen->code == STOCK_INVALID), "an unknown option");
+	args_free(&words);
+}
+
+int main(void)
+{
+	seen = mmap(NULL, sizeof(*seen), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (seen == MAP_FAILED || !freopen("/dev/null", "r", stdin))
+		return 1;
+	for (size_t i = 0; i < CM_ARRAY_COUNT(forms); i++)
+		test_form(&forms[i]);
+	return tap_done();
+}
