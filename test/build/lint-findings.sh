@@ -1,0 +1,58 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# scripts/lint, in a tree without git history: each analyzer reports a fault in a new file, and
+# nothing is reported for exempt or ignored files.
+set -u
+: "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
+. "$CM_TOP_SRCDIR/test/lib/tap.sh"
+dir=$(mktemp -d) || exit 1
+trap 'rm -rf "$dir"' EXIT
+unset CM_TOP_BUILDDIR
+
+# The build system, with a module of one file.
+cd "$CM_TOP_SRCDIR" || exit 1
+cp --parents -t "$dir" .clang-tidy .gitignore VERSION configure ./*.in base/*.h scripts/lint \
+	{base,kmod,man,scripts,test,tools,lib/*,daemons/*}/*.in || exit 1
+cd "$dir" || exit 1
+printf '#!/bin/sh\nexec "%s" "$@"\n' "$CM_TOP_SRCDIR/scripts/kernel-tree" > scripts/kernel-tree
+chmod +x scripts/kernel-tree
+echo 'obj-m := new.o' > kmod/Kbuild
+mkdir -p kmod/compat test/build build
+touch kmod/compat/probe.sh
+printf '#!/bin/sh\ncd /tmp\n' > test/old.sh
+find . -type f -printf '%P\n' > scripts/lint-exempt
+
+cp test/old.sh build/ignored.sh
+echo 'int main(void) { return 0; }' > test/good.c
+out=$(scripts/lint 2>&1)
+is 'only the new file is read, and it passes' "$?, $out" '0, lint: findings in 0 of 1 files'
+
+cp test/old.sh test/build/script
+echo 'int main(void) { int unused; return 0; }' > test/warning.c
+echo '#include <stdlib.h>
+int main(void) { char *leak = malloc(1); return !leak; }' > test/leak.c
+echo '#define TWICE(x) (x * 2)' | tee base/new.h > kmod/new.h
+cat > kmod/new.c << 'END'
+#include <linux/module.h>
+#include "new.h"
+u32 decode(__le32 value, int count);
+u32 decode(__le32 value, int count) { return count > 1 && count > 1 ? value : 0; }
+MODULE_DESCRIPTION("test");
+MODULE_LICENSE("GPL");
+END
+out=$(scripts/lint 2>&1)
+is 'findings fail the run' "$?, ${out##*$'\n'}" '1, lint: findings in 6 of 7 files'
+like 'shellcheck, in a script without a suffix' "$out" '^test/build/script:2:.*SC2164'
+like 'a compiler warning' "$out" '^test/warning.c:1:.*-Werror.*unused-variable'
+like 'the static analyzer' "$out" 'test/leak.c:2:.*unix.Malloc'
+like 'clang-tidy in a header' "$out" 'base/new.h:1:.*macro-parentheses'
+like 'sparse in the module' "$out" 'kmod/.*new.c:4:.*different base types'
+like 'clang-tidy in the module' "$out" 'kmod/.*new.c:4:.*redundant-expression'
+like 'and in its header' "$out" 'kmod/.*new.h:1:.*macro-parentheses'
+
+like 'a named file is read even if exempt' "$(env -C test ../scripts/lint old.sh)" SC2164
+out=$(scripts/lint absent.c 2>&1)
+is 'a missing file' "$?, $out" '2, lint: absent.c: no such file'
+out=$(CLANG_TIDY=absent scripts/lint test/good.c 2>&1)
+is 'a missing analyzer' "$?, $out" '2, lint: absent is not installed: run scripts/bootstrap'
+tap_done
