@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,6 +25,14 @@ static void die(const char *what)
 {
 	perror(what);
 	exit(2);
+}
+
+void sim_limit_cpu(uint32_t limit_s)
+{
+	const struct itimerval timer = { .it_value.tv_sec = limit_s };
+
+	if (setitimer(ITIMER_PROF, &timer, NULL))
+		_exit(3);
 }
 
 void sim_jobs_init(uint32_t at_a_time)
@@ -52,7 +61,7 @@ static void run(const struct place *p, bool is_quiet)
 {
 	int status;
 
-	alarm(SEED_MAX_S);
+	sim_limit_cpu(SEED_MAX_S);
 	if (is_quiet && !freopen("/dev/null", "w", stderr))
 		_exit(3);
 	if (!is_quiet && !p->job.opts.trace && dup2(p->said, STDERR_FILENO) < 0)

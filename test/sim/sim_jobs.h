@@ -31,4 +31,7 @@ void sim_jobs_start(const struct sim_opts *opts, bool is_quiet, sim_job_fn *ende
 
 void sim_jobs_drain(void);			/* until all have ended */
 
+/* Ends this process with SIGPROF after that much processor time, however low its priority is. */
+void sim_limit_cpu(uint32_t limit_s);
+
 #endif

@@ -396,7 +396,7 @@ static bool run_stream(const struct sim_opts *o, const char *path)
 	fflush(stdout);
 	pid = fork();
 	if (!pid) {
-		alarm(STREAM_MAX_S);
+		sim_limit_cpu(STREAM_MAX_S);
 		status = !stream_accept(path, o);
 		fflush(stdout);
 		_exit(status);
