@@ -10,6 +10,12 @@ _cmirror_mirrors() {
 		s/: .*//; s/--/ /g; s,-,/,; s/ /-/g; p'
 }
 
+# VG/LV of the LVs that have lost redundancy.
+_cmirror_dismissable() {
+	timeout 3 cmirrorctl stats --openmetrics 2> /dev/null |
+		command sed -n 's/^cmirror_alarm{lv="\([^"]*\)",kind="redundancy-lost".*/\1/p'
+}
+
 # Sets the caller's `said` to the words before the cursor that are no option and no option's value.
 _cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE
 	local i
@@ -54,10 +60,12 @@ _cmirrorctl() {
 		return
 	fi
 	case ${said[*]-} in
-	'') _cmirror_offer status watch top map resync check doctor stats log dump ;;
+	'') _cmirror_offer status watch top map resync check confirm-off dismiss \
+		doctor stats log dump ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
-	log | doctor) ;;
+	log | doctor | confirm-off*) ;;
+	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
 	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
 	esac
 }

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/wait.h>
@@ -145,6 +146,17 @@ int child_start(struct child *child, struct loop *loop, const char *const *args,
 bool child_is_running(const struct child *child)
 {
 	return child->pid != 0;
+}
+
+bool child_line_is_done(const char *line, int *code, const char **text)
+{
+	char *end;
+
+	if (strncmp(line, "done ", 5))
+		return false;
+	*code = (int)strtol(line + 5, &end, 10);
+	*text = end + (*end == ' ');
+	return true;
 }
 
 void child_order(struct child *child, const char *word)

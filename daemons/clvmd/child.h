@@ -37,6 +37,9 @@ int child_start(struct child *child, struct loop *loop, const char *const *args,
 
 bool child_is_running(const struct child *child);
 
+/* Is @line "done CODE TEXT"? Then *@text points into it. */
+bool child_line_is_done(const char *line, int *code, const char **text);
+
 /* Write a line ("go"); a worker that is gone does not hear it. */
 void child_order(struct child *child, const char *word);
 

@@ -55,7 +55,11 @@ size_t cvw_encode(const struct cvw_msg *msg, uint8_t *buf)
 	case CVW_READY:
 	case CVW_DONE:
 	case CVW_UNDONE:
+	case CVW_REPLY:
 		wr_u32(&wr, (uint32_t)msg->code);
+		put_str(&wr, msg->text, sizeof(msg->text));
+		break;
+	case CVW_REQUEST:
 		put_str(&wr, msg->text, sizeof(msg->text));
 		break;
 	case CVW_ACTIVE:
@@ -132,8 +136,11 @@ static bool get_body(struct buf_rd *rd, struct cvw_msg *msg)
 	case CVW_READY:
 	case CVW_DONE:
 	case CVW_UNDONE:
+	case CVW_REPLY:
 		msg->code = (int32_t)rd_u32(rd);
 		return get_str(rd, msg->text, sizeof(msg->text), true) && msg->op && msg->code <= 0;
+	case CVW_REQUEST:
+		return get_str(rd, msg->text, sizeof(msg->text), true) && msg->op;
 	case CVW_ACTIVE:
 		msg->flags = rd_u8(rd);
 		return get_name(rd, msg) && !msg->op && msg->flags <= CVW_F_KNOWN;
@@ -187,7 +194,7 @@ const char *cvw_type_name(uint8_t type)
 {
 	static const char *const name[CVW_TYPE_END] = {
 		"?", "HELLO", "OP", "READY", "GO", "DONE", "UNDO", "UNDONE", "END", "ACTIVE",
-		"RESUME",
+		"RESUME", "REQUEST", "REPLY",
 	};
 
 	return type < CVW_TYPE_END ? name[type] : "?";

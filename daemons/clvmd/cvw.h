@@ -31,9 +31,10 @@
 #define CVW_VERSION	1u		/* 1: first release */
 #endif
 /* The newest protocol that this daemon speaks, in its HELLO. 2: CHANGE, RESUME; the rest is as in
- * 1, and the header says 1. */
+ * 1, and the header says 1. 3: REQUEST, REPLY. */
 #define CVW_PROTO_CHANGE 2u
-#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_CHANGE ? CVW_VERSION : CVW_PROTO_CHANGE)
+#define CVW_PROTO_REQUEST 3u
+#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_REQUEST ? CVW_VERSION : CVW_PROTO_REQUEST)
 #define CVW_HELLO_ABOUT	2u
 #define CVW_HDR_BYTES	16u
 #define CVW_MSG_MAX	1024u
@@ -52,6 +53,8 @@ enum cvw_type {
 	CVW_END,	/* the operation is over, as it now is */
 	CVW_ACTIVE,	/* u8 flags, vg, lv, dm_uuid: what is (not) active at the sender */
 	CVW_RESUME,	/* u8 flags, u64 seqno: of a CHANGE, behind GO: run what the metadata say */
+	CVW_REQUEST,	/* text: what every node is to do (host_request.h) */
+	CVW_REPLY,	/* i32 code, text: its result on the sender */
 	CVW_TYPE_END
 };
 

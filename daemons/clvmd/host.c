@@ -353,9 +353,14 @@ static void on_message(void *ctx, uint32_t from, const uint8_t *buf, size_t len_
 		lg_warn("message from %s dropped: %s", clu_node_name(h->clu, from), cm_strerror(r));
 		return;
 	}
+	redundancy_message(h, &msg);
 	switch (msg.type) {
 	case CVW_HELLO:
 		on_hello(h, from, &msg);
+		break;
+	case CVW_REQUEST:
+	case CVW_REPLY:
+		request_message(h, from, &msg);
 		break;
 	case CVW_ACTIVE:
 		on_active(h, from, &msg);
@@ -462,5 +467,8 @@ void host_tick(void *ctx, uint64_t now_ms)
 	auto_tick(h, now_ms);
 	repair_tick(h, now_ms);
 	sweep_tick(h, now_ms);
+	hung_tick(h, now_ms);
+	redundancy_tick(h, now_ms);
+	request_tick(h, now_ms);
 	loop_timer_set(h->loop, &h->tick, now_ms + HOST_TICK_MS);
 }

@@ -11,6 +11,9 @@
  *	host_sweep.c what a change has left that was cut short
  *	host_lock.c  locks of the whole cluster on one mirror
  *	host_alone.c a mirror taken down here while there is no quorum
+ *	host_hung.c  legs and logs whose I/O hangs
+ *	host_redundancy.c LVs that have lost legs
+ *	host_request.c requests that every node carries out on its own
  *	host_ctl.c   the control socket
  *
  * An operation, seen from above:
@@ -32,6 +35,9 @@
 #include "base/err.h"
 #include "daemons/clvmd/child.h"
 #include "daemons/clvmd/cvw.h"
+#include "daemons/clvmd/host_hung.h"
+#include "daemons/clvmd/host_redundancy.h"
+#include "daemons/clvmd/host_request.h"
 #include "daemons/clvmd/record.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
@@ -208,6 +214,9 @@ struct host {
 	struct alone alone[HOST_ALONE_MAX];
 	struct mirror mirror[HOST_MIRRORS_MAX];
 	struct repair repair;
+	struct hung_watch hung;
+	struct redundancy_scan redundancy;
+	struct requests requests;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
 	struct child watch, scan, sweeper;
 	bool was_cmirrord_up;

@@ -336,6 +336,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		on_peers(h, conn);
 		return;
 	}
+	if (!strcmp(req->verb, "request")) {
+		request_start(h, conn, ctl_req_get(req, "text"));
+		return;
+	}
 	if (!strcmp(req->verb, "monitor")) {
 		on_monitor(h, conn, req);
 		return;
@@ -347,5 +351,5 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		}
 	}
 	refuse(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
-	       "change, monitor, peers, status");
+	       "change, monitor, peers, request, status");
 }

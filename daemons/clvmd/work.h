@@ -91,6 +91,7 @@ struct work_ops {
 extern const struct work_ops work_up_ops, work_down_ops, work_refresh_ops, work_initlog_ops;
 extern const struct work_ops work_resolve_ops, work_scan_ops, work_watch_ops;
 extern const struct work_ops work_change_ops, work_commit_ops, work_repair_ops, work_sweep_ops;
+extern const struct work_ops work_confirm_ops;
 
 /* The process. @argv: VERB key=value ... Returns the exit status. */
 int work_main(int argc, char **argv);

@@ -21,6 +21,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_redundancy.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/leftover.h"
@@ -363,6 +364,7 @@ static void tidy(struct act *act)
 	const struct mir *mir = act->mir;
 	struct cm_errmsg err;
 
+	work_redundancy_alarm(mir);
 	if (*act->old_name.text)
 		work_say("log %s", act->old_name.text);
 	if (!mir->is_plain && cmq_legs(mir->log_uuid, act->devs.leg, mir->leg_count, &err))

@@ -23,6 +23,7 @@
 
 #include "daemons/clvmd/work.h"
 #include "daemons/clvmd/work_lvm_checks.h"
+#include "daemons/clvmd/work_redundancy.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/log_init.h"
 #include "lib/mirror/lvm_cmd.h"
@@ -688,14 +689,21 @@ static void insist(const struct work *w, const struct cm_errmsg *err)
 	(void)nanosleep(&second, NULL);
 }
 
+static void metadata_reread(struct work *w, uint64_t seqno)
+{
+	struct cm_errmsg why;
+
+	while (work_read_disks(w, seqno, &why) && work_read_any(w, true, &why))
+		insist(w, &why);
+}
+
 static int change_metadata(struct work *w, struct before *before, struct cm_errmsg *err)
 {
 	int r = words_run(w, false, err);
 	bool is_resync = !r && w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
 	struct cm_errmsg why;
 
-	while (work_read_disks(w, before->seqno, &why) && work_read_any(w, true, &why))
-		insist(w, &why);
+	metadata_reread(w, before->seqno);
 	if (w->mir->seqno == before->seqno && !is_resync) {
 		log_restore(w, &before->oos);
 		return r || commit.is_behind ? r : -ECANCELED;	/* nothing was to be done */
@@ -706,6 +714,38 @@ static int change_metadata(struct work *w, struct before *before, struct cm_errm
 		work_say(WORK_LINE_STRAYS);
 	while (!w->mir->is_plain && log_after(w, before, &why))
 		insist(w, &why);
+	return 0;
+}
+
+/* If this change removes lost legs, or follows stock LVM in that: the legs there were. Else 0. */
+static uint32_t legs_before_loss(const struct work *w)
+{
+	if (commit.is_behind && commit.live.leg_count > w->mir->leg_count)
+		return commit.live.leg_count;
+	for (uint32_t i = 0; is_repair(w) && i < w->mir->leg_count; i++)
+		if (!mir_sub_is_complete(&w->mir->leg[i]))
+			return w->mir->leg_count;
+	return 0;
+}
+
+/* The loss is recorded first, so that a crash cannot leave the LV with fewer legs and no record. */
+static int change_recording_loss(struct work *w, struct before *before, struct cm_errmsg *err)
+{
+	uint32_t had = legs_before_loss(w), legs;
+	int r;
+
+	if (work_redundancy_tag(w->mir, had)) {
+		metadata_reread(w, before->seqno);
+		before->seqno = w->mir->seqno;
+	}
+	r = change_metadata(w, before, err);
+	if (r)
+		return r;
+	legs = w->mir->leg_count;
+	if (legs < had)	/* again: an edited text was made before the tag */
+		(void)work_redundancy_tag(w->mir, had);
+	else	/* legs that are removed on purpose are not lost */
+		work_redundancy_untag(w->mir, legs > before->leg_count ? legs : before->leg_count);
 	return 0;
 }
 
@@ -742,7 +782,7 @@ static int commit_go(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = logs_prepare(w, &before.oos, err);
 	if (!r)
-		r = change_metadata(w, &before, err);
+		r = change_recording_loss(w, &before, err);
 	is_synced = !bits_weight(&before.oos) && !w->mir->is_plain &&
 		    w->mir->len_sect <= before.len_sect;
 	bits_free(&before.oos);

@@ -32,7 +32,7 @@ tab() {
 	"$function" 2> /dev/null
 	printf '%s\n' "${COMPREPLY[@]}" | sort | xargs
 }
-commands_of() { "$1" --help | sed -n 's/^  \([a-z][a-z]*\) .*/\1/p' | sort -u | xargs; }
+commands_of() { "$1" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | sort -u | xargs; }
 options_of() { "$1" --help | grep -oE -- '--[a-z]+' | sort -u | xargs; }
 
 for program in cmirrorctl cmirror-logdump; do

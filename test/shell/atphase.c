@@ -6,6 +6,7 @@
  *
  * PHASE: prepared   a change has it in hand (and its lock file), and it runs
  *        committed  the VG has other metadata than at first
+ *        recommitted  likewise a second time: a repair commits a tag first
  *        suspended  it is suspended
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again
@@ -82,22 +83,24 @@ static bool change_runs(void)
 	return runs;
 }
 
-/* Of the committed texts on the first two disks (lib/mirror/vgtext.h): one may be lost. */
-static uint32_t text_crc(void)
+/* Commits seen since the first call, on the first two disks (vgtext.h): one may be lost. */
+static int commit_count(void)
 {
 	static uint32_t header[1024] __attribute__((aligned(4096)));
 	static const char *const disk[2] = { "/dev/ubda", "/dev/ubdb" };
 	static int fd[2] = { -1, -1 };
-	uint32_t sum = 0;
+	static int count[2] = { -1, -1 };
+	static uint32_t crc[2];
 
 	for (int i = 0; i < 2; i++) {
 		if (fd[i] < 0)
 			fd[i] = open(disk[i], O_RDONLY | O_DIRECT | O_CLOEXEC);
 		if (pread(fd[i], header, sizeof(header), 4096) != sizeof(header))
 			exit(126);
-		sum += header[56 / 4];
+		count[i] += count[i] < 0 || crc[i] != header[56 / 4];
+		crc[i] = header[56 / 4];
 	}
-	return sum;
+	return count[0] > count[1] ? count[0] : count[1];
 }
 
 int main(int argc, char **argv)
@@ -107,7 +110,6 @@ int main(int argc, char **argv)
 	bool was_suspended = false;
 	int at = 3;
 	long later_ms = 0;
-	uint32_t first_crc = strcmp(phase, "committed") ? 0 : text_crc();
 
 	if (argc < 4)
 		return 2;
@@ -119,7 +121,8 @@ int main(int argc, char **argv)
 		was_suspended |= info.suspended;
 		if ((!strcmp(phase, "prepared") && !info.suspended && is_in_hand(uuid) &&
 		     change_runs()) ||
-		    (!strcmp(phase, "committed") && text_crc() != first_crc) ||
+		    (!strcmp(phase, "committed") && commit_count() >= 1) ||
+		    (!strcmp(phase, "recommitted") && commit_count() >= 2) ||
 		    (!strcmp(phase, "suspended") && info.suspended) ||
 		    (!strcmp(phase, "loaded") && info.suspended && info.inactive_table) ||
 		    (!strcmp(phase, "resumed") && was_suspended && !info.suspended)) {

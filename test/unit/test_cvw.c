@@ -38,7 +38,9 @@ static struct cvw_msg sample(uint8_t type)
 		text_set(m.lv, sizeof(m.lv), "m");
 		text_set(m.dm_uuid, sizeof(m.dm_uuid), UUID);
 	}
-	if (type == CVW_READY || type == CVW_DONE || type == CVW_UNDONE) {
+	if (type == CVW_REQUEST)
+		text_set(m.text, sizeof(m.text), "confirm-off 2");
+	if (type == CVW_READY || type == CVW_DONE || type == CVW_UNDONE || type == CVW_REPLY) {
 		m.code = -16;
 		text_set(m.text, sizeof(m.text), "in use");
 	}

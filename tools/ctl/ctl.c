@@ -51,6 +51,8 @@ static const struct verb {
 	{"resync", "resume", verb_resume, NAMES_ANY, 0},
 	{"resync", "rate", verb_rate, NAMES_ANY, 0},
 	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
+	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
+	{"dismiss", NULL, verb_dismiss, NAMES_SOME, 0},
 	{"doctor", NULL, verb_doctor, NAMES_NONE, TAKES(JSON)},
 	{"stats", NULL, verb_stats, NAMES_ANY, TAKES(JSON) | TAKES(METRICS) | TAKES(OUTPUT)},
 	{"dump", NULL, verb_raw, NAMES_ANY, TAKES(JSON)},
@@ -69,6 +71,9 @@ static const char help[] =
 	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
 	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
 	"        [--rate RATE]       differ copied from the first leg\n"
+	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
+	"                            off, so that recovery can start\n"
+	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
 	"  doctor [--json]           what is amiss on this node, and what to change\n"
 	"  stats [--json]            counters since cmirrord started\n"
 	"  stats --openmetrics [--output FILE]    these and the health, for Prometheus\n"
@@ -189,6 +194,8 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 	/* The file would go on saying that it is well, when that mirror has gone. */
 	if ((verb->names == NAMES_NONE || call->output) && *call->names)
 		usage_error("unexpected argument", *call->names);
+	if (verb->run == verb_confirm_off && !*call->names)
+		usage_error("which node", "its name or id");
 	if (verb->names == NAMES_SOME && !*call->names)
 		usage_error("which mirror", "VG/LV");
 }

@@ -5,6 +5,7 @@
  *
  *	ctl_show.c	the verbs that show and end; ctl_live.c watch and top
  *	ctl_resync.c	resync; ctl_check.c check; ../doctor doctor
+ *	ctl_acknowledge.c	confirm-off and dismiss
  *	ctl_screen.h	colours, widths, sizes and times in words
  *	ctl_map.h	the picture of a mirror; ctl_compare.h its legs, compared
  */
@@ -35,7 +36,7 @@ struct call {
  */
 typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
 verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top;
-verb_fn verb_pause, verb_resume, verb_rate, verb_check;
+verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 
 /* ---- ctl_name.c ---- */
 

@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * host_hung.c - reads only /proc and /sys (Documentation/admin-guide/iostats.rst), so it cannot
+ * block on the device that hangs, and it works with any mirror target and log.
+ */
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/host.h"
+#include "lib/daemon/alarm.h"
+#include "lib/daemon/lg.h"
+
+enum stat_field { READ_MS = 3, WRITE_MS = 7, IN_FLIGHT = 8, DISCARD_MS = 14, FIELD_COUNT };
+
+struct attribute {
+	char text[160];
+};
+
+static struct attribute attribute_read(const char *device, const char *name)
+{
+	struct attribute value = { "" };
+	char path[128];
+	FILE *file;
+
+	(void)snprintf(path, sizeof(path), "/sys/class/block/%s/%s", device, name);
+	file = fopen(path, "re");
+	if (!file)
+		return value;
+	if (fgets(value.text, sizeof(value.text), file))
+		value.text[strcspn(value.text, "\n")] = '\0';
+	(void)fclose(file);
+	return value;
+}
+
+/* ---- sampling ---- */
+
+static struct busy_device *device_find(struct hung_watch *watch, const char *name)
+{
+	for (size_t i = 0; i < watch->count; i++)
+		if (!strcmp(watch->device[i].name, name))
+			return &watch->device[i];
+	return NULL;
+}
+
+static void numbers_parse(char *text, uint32_t *number, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		number[i] = (uint32_t)strtoull(text, &text, 10);
+}
+
+static void line_sample(struct hung_watch *watch, char *line, uint64_t now_ms)
+{
+	uint32_t field[FIELD_COUNT], in_flight[2];
+	struct busy_device *device, fresh = { .name = "" };
+	struct attribute directions;
+	int at = 0;
+
+	if (sscanf(line, "%*s %*s %15s%n", fresh.name, &at) != 1 ||
+	    strncmp(fresh.name, "dm-", 3) != 0)
+		return;
+	numbers_parse(line + at, field, FIELD_COUNT);
+	if (!field[IN_FLIGHT])
+		return;
+	device = device_find(watch, fresh.name);
+	if (!device && watch->count == HUNG_DEVICES_MAX)
+		return;
+	if (!device) {
+		device = &watch->device[watch->count++];
+		*device = fresh;
+	}
+	directions = attribute_read(device->name, "inflight");
+	numbers_parse(directions.text, in_flight, 2);
+	device->is_seen = true;
+	device->is_hung = io_stall_sample(&device->reads, now_ms, in_flight[0], field[READ_MS]);
+	device->is_hung |= io_stall_sample(&device->writes, now_ms, in_flight[1],
+					   field[WRITE_MS] + field[DISCARD_MS]);
+}
+
+/* Returns whether any device hangs. */
+static bool devices_sample(struct hung_watch *watch, uint64_t now_ms)
+{
+	FILE *file = fopen("/proc/diskstats", "re");
+	bool is_any_hung = false;
+	size_t kept = 0;
+	char line[512];
+
+	while (file && fgets(line, sizeof(line), file))
+		line_sample(watch, line, now_ms);
+	if (file)
+		(void)fclose(file);
+	for (size_t i = 0; i < watch->count; i++) {
+		if (!watch->device[i].is_seen)
+			continue;
+		watch->device[i].is_seen = false;
+		is_any_hung |= watch->device[i].is_hung;
+		watch->device[kept++] = watch->device[i];
+	}
+	watch->count = kept;
+	return is_any_hung;
+}
+
+/* ---- alarms ---- */
+
+struct search {
+	struct host *host;
+	bool has_alarm[HOST_MIRRORS_MAX];
+	bool is_mirror_hung;
+	char sub_lvs[ALARM_TEXT_BYTES - 64];	/* of the mirror at hand, those that hang */
+};
+
+static void devices_each(const char *pattern, void (*fn)(struct search *, const char *device),
+			 struct search *search)
+{
+	glob_t found;
+
+	if (glob(pattern, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		fn(search, strrchr(found.gl_pathv[i], '/') + 1);
+	globfree(&found);
+}
+
+static void slaves_each(const char *device, void (*fn)(struct search *, const char *device),
+			struct search *search)
+{
+	char pattern[128];
+
+	(void)snprintf(pattern, sizeof(pattern), "/sys/class/block/%s/slaves/*", device);
+	devices_each(pattern, fn, search);
+}
+
+static bool is_hung(struct search *search, const char *name)
+{
+	const struct busy_device *device = device_find(&search->host->hung, name);
+
+	return device && device->is_hung;
+}
+
+static void text_append(struct search *search, const char *prefix, const char *name)
+{
+	size_t len = strlen(search->sub_lvs);
+
+	(void)snprintf(search->sub_lvs + len, sizeof(search->sub_lvs) - len, "%s%s", prefix, name);
+}
+
+static void disk_append(struct search *search, const char *device)
+{
+	struct attribute name = attribute_read(device, "dm/name");
+
+	text_append(search, *name.text ? " /dev/mapper/" : " /dev/",
+		    *name.text ? name.text : device);
+}
+
+static void sub_lv_check(struct search *search, const char *device)
+{
+	/* A suspended device does not count the I/O that it holds back. */
+	if (!is_hung(search, device) &&
+	    !(search->is_mirror_hung && *attribute_read(device, "dm/suspended").text == '1'))
+		return;
+	text_append(search, *search->sub_lvs ? ", " : "", attribute_read(device, "dm/name").text);
+	text_append(search, " on", "");
+	slaves_each(device, disk_append, search);
+}
+
+static void mirror_check(struct search *search, const char *device)
+{
+	struct host *h = search->host;
+	const struct mirror *m = host_mirror_find(h, attribute_read(device, "dm/uuid").text);
+	char text[ALARM_TEXT_BYTES];
+
+	if (!m || !m->is_mine)
+		return;
+	search->is_mirror_hung = is_hung(search, device);
+	search->sub_lvs[0] = '\0';
+	slaves_each(device, sub_lv_check, search);
+	if (!*search->sub_lvs)
+		return;
+	search->has_alarm[m - h->mirror] = true;
+	(void)snprintf(text, sizeof(text), "I/O has hung for over %u s: %s", IO_STALL_MS / 1000,
+		       search->sub_lvs);
+	if (alarm_raise(ALARM_IO_HUNG, m->dm_uuid, m->vg, m->lv, text,
+			"restore the path to that disk, or make its I/O fail so that the mirror "
+			"can be repaired (multipath: no_path_retry)") > 0)
+		lg_warn("%s/%s: %s", m->vg, m->lv, text);
+}
+
+static void ended_clear(void *ctx, const struct alarm *alarm)
+{
+	struct search *search = ctx;
+	const struct mirror *m = host_mirror_find(search->host, alarm->dm_uuid);
+
+	if (m && search->has_alarm[m - search->host->mirror])
+		return;
+	if (alarm_clear(alarm->kind, alarm->dm_uuid))
+		lg_info("%s: the alarm for hung I/O is cleared", alarm->lv);
+}
+
+void hung_tick(struct host *h, uint64_t now_ms)
+{
+	bool is_any_hung = devices_sample(&h->hung, now_ms);
+	struct search search = { .host = h };
+
+	if (is_any_hung)
+		devices_each("/sys/class/block/dm-*", mirror_check, &search);
+	if (!h->hung.is_clear)
+		alarm_each(ALARM_IO_HUNG, ended_clear, &search);
+	h->hung.is_clear = !is_any_hung;
+}
