@@ -7,6 +7,9 @@
 
 #define WRITE_REGIONS_MAX 64	/* bounds the time under a lock, and the wait for a resync */
 
+DECLARE_DM_KCOPYD_THROTTLE_WITH_MODULE_PARM(resync_throttle,
+					    "Percentage of time that resync I/O may take");
+
 /*
  * lvs shows the state of a mirror LV only if the kernel calls its target "mirror". Tables are
  * loaded as "cmirror", and the constructor then points ti->type at this unregistered copy, which
@@ -107,7 +110,7 @@ static int workers_create(struct target *target)
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI, 0);
 	if (!target->wq)
 		return -ENOMEM;
-	target->kcopyd = dm_kcopyd_client_create(NULL);
+	target->kcopyd = dm_kcopyd_client_create(&dm_kcopyd_throttle);
 	return PTR_ERR_OR_ZERO(target->kcopyd);
 }
 

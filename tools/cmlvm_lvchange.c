@@ -13,6 +13,7 @@
 #include "tools/cmlvm_run.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
+#include "tools/cmlvm_writemostly.h"
 
 /* Stock lvm would load a new table for these, with the kernel's own log, beside the other nodes'
  * ours. What is in LIVE clvmd changes for all of them. */
@@ -22,7 +23,7 @@
 #define OF_RAID "rebuild raidrebuild syncaction raidsyncaction"
 /* Here ours is needed; other options touch metadata only, and stock lvm does that. */
 #define CONCERNING \
-	"activate refresh resync monitor poll " OF_RAID " " RELOADING
+	"activate refresh resync monitor poll " OF_RAID " " RELOADING " " WRITEMOSTLY_OPTS
 
 static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
 {
@@ -146,16 +147,19 @@ static int properties_change(const struct vg_lv *lv, const struct opts *opts)
 
 static int change_one(const struct vg_lv *lv, const struct opts *opts)
 {
+	bool has_policy = opts_has_any(opts, WRITEMOSTLY_OPTS);
 	enum opt_activation activation;
 	int code = STOCK_OK;
 
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
-	if (opts_has_any(opts, OPTS_LV_PROPERTIES))
+	if (has_policy)
+		code = writemostly_change(lv, opts);
+	if (code == STOCK_OK && opts_has_any(opts, OPTS_LV_PROPERTIES))
 		code = properties_change(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "resync"))
 		code = resync(lv, opts);
-	if (code == STOCK_OK && opts_has(opts, "refresh"))
+	if (code == STOCK_OK && (opts_has(opts, "refresh") || (has_policy && change_is_live(lv))))
 		code = act_refresh(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "activate"))
 		code = opts_activation(opts_value(opts, "activate"), &activation) ?

@@ -61,6 +61,7 @@ static const struct option_rule rules[] = {
 	{ "lvchange", "resync rebuild raidrebuild syncaction raidsyncaction", ALWAYS,
 	  OPTION_INTERPRETED, NULL },
 	{ "lvchange", OPTS_LV_PROPERTIES, ALWAYS, OPTION_FORWARDED, NULL },
+	{ "lvchange", "writemostly raidwritemostly", ALWAYS, OPTION_INTERPRETED, NULL },
 
 	{ "lvconvert", "profile", ALWAYS, OPTION_SATISFIED,
 	  "a metadata profile has no setting for mirrors" },

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/daemon/conf.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -84,6 +85,22 @@ static int text_read(const char *path, char *text, struct cm_errmsg *err)
 	return r;
 }
 
+static int tag_apply(const struct conf_token *value, struct conf *conf, struct cm_errmsg *err)
+{
+	const char *tag = value->text + (*value->text == '@');
+	size_t len = 0;
+
+	while (isalnum((unsigned char)tag[len]) || (tag[len] && strchr("_+.-/=!:#&", tag[len])))
+		len++;
+	if (!len || tag[len] || len > CONF_TAG_MAX || !value->is_quoted) {
+		cm_err_set(err, "preferred_pv_tag: must be one LVM tag of at most %u characters, "
+			   "in quotes", CONF_TAG_MAX);
+		return -EINVAL;
+	}
+	memcpy(conf->preferred_pv_tag, tag, len + 1);
+	return 0;
+}
+
 static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errmsg *err)
 {
 	const char *key = node->key.text;
@@ -114,11 +131,13 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 			conf->repair_delay_s = (uint32_t)number;
 		return r;
 	}
+	if (!strcmp(key, "preferred_pv_tag"))
+		return tag_apply(&node->value, conf, err);
 	if (!strcmp(key, "clvmd") || !strncmp(key, "clvmd/", 6))
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
-		   "repair_delay, self_fence",
+		   "preferred_pv_tag, repair_delay, self_fence",
 		   key);
 	return -EINVAL;
 }

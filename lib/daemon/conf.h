@@ -13,6 +13,7 @@
 #include "base/err.h"
 
 #define CONF_REPAIR_DELAY_S	30u
+#define CONF_TAG_MAX		56u
 #define CONF_WORDS_BYTES	128u
 
 /* What this node does when its state is stale while its kernel writes. */
@@ -36,6 +37,7 @@ struct conf {
 	enum conf_client client;		/* client = "auto" | "module" | "connector" */
 	enum conf_self_fence self_fence;	/* self_fence = "reboot" | "panic" | "log" */
 	uint32_t repair_delay_s;		/* repair_delay = seconds, 0 = never */
+	char preferred_pv_tag[CONF_TAG_MAX + 1];	/* without "@"; "" = none */
 };
 
 void conf_defaults(struct conf *conf);

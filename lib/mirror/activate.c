@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/mirror/pvdev.h"
+#include "lib/mirror/target.h"
 
 #define SEG_PARAMS_BYTES	4096u		/* 128 stripes of at most 30 characters */
 #define PART_RETRY_MS 10000u /* udev's probes, and cmirrord's last flush of a leg */
@@ -56,9 +57,7 @@ int act_legs_up(struct act *act, struct cm_errmsg *err)
 int act_mirror_up(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
 {
 	char params[MIR_LINE_BYTES];
-	struct dmdev_target target = { .len_sect = act->mir->len_sect,
-				       .type = "mirror",
-				       .params = params };
+	struct dmdev_target target = { .len_sect = act->mir->len_sect, .params = params };
 	struct dmdev_create create = {
 		.dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid,
 		.is_hidden = !act->mir->is_visible, .is_read_only = act->mir->is_read_only,
@@ -68,6 +67,7 @@ int act_mirror_up(struct act *act, uint32_t gen, enum mir_client client, struct 
 	int r;
 
 	mir_line_build(act->mir, &act->devs, gen, client, params);
+	target.type = target_type_for(params);
 	r = dmdev_create(&create, &dev, err);
 	act->is_mirror_up = !r;
 	if (!r)
@@ -277,8 +277,7 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm
 {
 	const struct mir *mir = act->mir;
 	char params[MIR_LINE_BYTES];
-	struct dmdev_target target = { .len_sect = mir->len_sect, .type = "mirror",
-				       .params = params };
+	struct dmdev_target target = { .len_sect = mir->len_sect, .params = params };
 	int r = mirror_rename(act, err);
 
 	if (!r && mir->is_plain)
@@ -290,6 +289,7 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm
 	if (r)
 		return r;
 	mir_line_build(mir, &act->devs, gen, client, params);
+	target.type = target_type_for(params);
 	return dmdev_load(mir->dm_uuid, &target, 1, mir->is_read_only, err);
 }
 

@@ -471,6 +471,17 @@ static int simple(int type, const char *what, const char *dm_uuid, struct cm_err
 	return is_done ? 0 : failed(err, what, dm_uuid);
 }
 
+int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TARGET_MSG, dm_uuid);
+	bool is_done = dmt && dm_task_set_sector(dmt, 0) && dm_task_set_message(dmt, text) &&
+		       dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, "send a message to", dm_uuid);
+}
+
 int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err)
 {
 	return simple(DM_DEVICE_CLEAR, "clear the inactive table of", dm_uuid, err);

@@ -151,4 +151,7 @@ int dmdev_resume(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err) C
 int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, const char *uuid),
 	       void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Send @text to the first target of the live table. 0, or -EIO with @err. */
+int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

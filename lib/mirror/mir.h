@@ -34,6 +34,7 @@ struct mir_area {
 	const char *pv_uuid;	/* dashed */
 	const char *pv_device;	/* path on this node; "[unknown]" or the like when is_missing */
 	bool is_missing;
+	const char **pv_tag;	/* ends with NULL */
 	uint64_t off_sect;	/* from the start of the device */
 };
 

@@ -16,6 +16,25 @@ static int seg_areas(struct mir_src *src, const struct dm_config_node *node,
 static int area_fill(struct mir_src *src, const char *pv_key, int64_t extent,
 		     struct mir_area *area);
 
+const char **mir_src_tags(struct mir_src *src, const struct dm_config_node *const *from,
+			  unsigned int count)
+{
+	const struct dm_config_value *v;
+	const char **tags, **at;
+	size_t room = 1;
+
+	for (unsigned int i = 0; i < count; i++)
+		for (v = mir_src_list(from[i], "tags"); v; v = v->next)
+			room++;
+	tags = at = dm_pool_zalloc(src->mem, room * sizeof(*tags));
+	for (unsigned int i = 0; tags && i < count; i++)
+		for (v = mir_src_list(from[i], "tags"); v; v = v->next)
+			if (v->type == DM_CFG_STRING &&
+			    !(*at++ = dm_pool_strdup(src->mem, v->v.str)))
+				return NULL;
+	return tags;
+}
+
 static int sub_segs(struct mir_src *src, const struct dm_config_node *lv, struct mir_sub *sub)
 {
 	const struct dm_config_node *node;
@@ -164,7 +183,8 @@ static int area_fill(struct mir_src *src, const char *pv_key, int64_t extent, st
 	}
 	area->pv_uuid = dm_pool_strdup(src->mem, uuid);
 	area->pv_device = dm_pool_strdup(src->mem, dm_config_find_str(pv->child, "device", ""));
-	if (!area->pv_uuid || !area->pv_device)
+	area->pv_tag = mir_src_tags(src, &pv, 1);
+	if (!area->pv_uuid || !area->pv_device || !area->pv_tag)
 		return -ENOMEM;
 	area->is_missing = mir_src_has_word(pv, "flags", "MISSING") || area->pv_device[0] != '/';
 	area->off_sect = pe_start + (uint64_t)extent * src->extent_sect;

@@ -51,6 +51,10 @@ int mir_src_uuid(struct mir_src *src, const struct dm_config_node *node, char uu
 int mir_src_dm_names(struct mir_src *src, const char *lv_name, const char *lv_uuid,
 		     const char **dm_name, const char **dm_uuid) CM_MUST_CHECK;
 
+/* The tags of @count nodes in one list, which ends with NULL. NULL: no memory. */
+const char **mir_src_tags(struct mir_src *src, const struct dm_config_node *const *from,
+			  unsigned int count);
+
 /* Read hidden LV @lv_name. 0, -EBADMSG, -ENOTSUP (its segments are not linear or striped), -ENOMEM.
  */
 int mir_src_sub(struct mir_src *src, const char *lv_name, struct mir_sub *sub) CM_MUST_CHECK;

@@ -162,24 +162,12 @@ static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, s
 static int fill_tags(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir)
 {
 	const struct dm_config_node *from[2] = { lv, src->vg };
-	const struct dm_config_value *v;
-	uint32_t count = 0;
 
-	for (unsigned int i = 0; i < 2; i++)
-		for (v = mir_src_list(from[i], "tags"); v; v = v->next)
-			count += v->type == DM_CFG_STRING;
-	mir->tag = dm_pool_zalloc(src->mem, (count + 1) * sizeof(*mir->tag));
+	mir->tag = mir_src_tags(src, from, 2);
 	if (!mir->tag)
 		return -ENOMEM;
-	for (unsigned int i = 0; i < 2; i++) {
-		for (v = mir_src_list(from[i], "tags"); v; v = v->next) {
-			if (v->type != DM_CFG_STRING)
-				continue;
-			mir->tag[mir->tag_count] = dm_pool_strdup(src->mem, v->v.str);
-			if (!mir->tag[mir->tag_count++])
-				return -ENOMEM;
-		}
-	}
+	while (mir->tag[mir->tag_count])
+		mir->tag_count++;
 	mir->is_new = mir_src_has_word(lv, "tags", MIR_TAG_NEW);
 	return 0;
 }

@@ -3,9 +3,11 @@
 #include "lib/mirror/refresh.h"
 
 #include <errno.h>
+#include <string.h>
 #include <time.h>
 
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/target.h"
 
 static int reload(const char *dm_uuid, struct cm_errmsg *err)
 {
@@ -16,6 +18,8 @@ static int reload(const char *dm_uuid, struct cm_errmsg *err)
 
 	if (!r)
 		r = dmdev_table(dm_uuid, type, params, &target.len_sect, err);
+	if (!r && !strcmp(type, "mirror"))
+		target.type = target_type_for(params);
 	if (!r)
 		r = dmdev_load(dm_uuid, &target, 1, info.is_read_only, err);
 	return r;
@@ -25,13 +29,17 @@ void refresh_resume(const char *dm_uuid, bool with_reload, uint32_t *cookie)
 {
 	static const struct timespec second = { .tv_sec = 1 };
 	struct cm_errmsg ignored;
+	struct target_status before;
 
+	target_status_by_uuid(dm_uuid, &before);
 	/* A table that cannot be loaded now: the old one goes on all the same. */
 	if (with_reload)
 		(void)!reload(dm_uuid, &ignored);
 	/* Everything that writes to this mirror on this node waits for us: never leave it so. */
 	while (dmdev_resume(dm_uuid, cookie, &ignored))
 		(void)nanosleep(&second, NULL);
+	/* The table line does not carry the read policy. */
+	(void)!target_set_policies(dm_uuid, &before, &ignored);
 }
 
 int refresh_mirror(const char *dm_uuid, bool with_reload, bool (*look_again)(void),

@@ -118,6 +118,10 @@ struct report_leg {
 	char disks[REPORT_TEXT_BYTES];	/* what it lies on: "/dev/sdb,/dev/sdc"; may be "" */
 	uint32_t major, minor;
 	enum report_leg_health health;
+	/* With the module's target, on this node since the table was loaded; else "" and 0. */
+	char read_policy[16];
+	uint64_t reads, read_errors, write_errors, rewrites;
+	uint64_t timed_reads, timed_read_us;	/* a sample of the reads, and their total time */
 };
 
 /* Counters of this node. They begin anew with the device (io) or with cmirrord (the others). */
@@ -167,6 +171,7 @@ struct report_mirror {
 	uint32_t member_count, claim_count, leg_count;
 	struct report_member member[REPORT_MEMBERS_MAX];	/* by node id */
 	struct report_claim claim[REPORT_CLAIMS_MAX];		/* by first */
+	bool is_balancing;		/* reads are spread over the legs */
 	struct report_leg leg[REPORT_LEGS_MAX];	/* as in the table; none while that is not known */
 };
 

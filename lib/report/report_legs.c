@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "lib/mirror/mir_line.h"
+#include "lib/mirror/target.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
@@ -110,6 +111,29 @@ static void counts_read(struct report_mirror *mirror)
 	counts->write_bytes *= 512;
 }
 
+static void leg_counts_read(struct report_mirror *mirror)
+{
+	struct target_status status;
+
+	target_status_read((struct mir_dev){ mirror->major, mirror->minor }, &status);
+	if (status.leg_count != mirror->leg_count)
+		return;
+	mirror->is_balancing = status.is_balancing;
+	for (uint32_t i = 0; i < status.leg_count; i++) {
+		const struct target_leg *from = &status.leg[i];
+		struct report_leg *to = &mirror->leg[i];
+
+		report_text(to->read_policy, sizeof(to->read_policy),
+			    read_policy_name(from->policy));
+		to->reads = from->reads;
+		to->read_errors = from->read_errors;
+		to->write_errors = from->write_errors;
+		to->rewrites = from->rewrites;
+		to->timed_reads = from->timed_reads;
+		to->timed_read_us = from->timed_ns / 1000;
+	}
+}
+
 /* ---- device-mapper ---- */
 
 struct target {
@@ -158,6 +182,7 @@ static bool table_read(struct report_mirror *mirror)
 	if (live.has_log)
 		disks_read(live.log, mirror->log_disks);
 	counts_read(mirror);
+	leg_counts_read(mirror);
 	return !target.info.suspended;
 }
 

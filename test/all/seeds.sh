@@ -1,16 +1,16 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# 100,440 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
+# 167,400 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
 # with an administrator; and every mutant of the simulator is caught.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 sim=${CM_TOP_BUILDDIR:-.}/test/sim/sim
 for start in 1 621 1241 1861 2481 3101; do
-	for client in stock module mixed; do
+	for client in stock module mixed target any; do
 		all_one "$client, all classes, 620 seeds from $start" \
 			"$sim" --client $client --seeds 620 --start $start
 	done
 done
-for client in stock module mixed; do
+for client in stock module mixed target any; do
 	all_one "$client, all classes, 100 seeds with a core log" \
 		"$sim" --client $client --seeds 100 --core
 	all_one "$client, all classes, 300 seeds with an administrator" \

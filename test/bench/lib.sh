@@ -16,6 +16,14 @@ ours() {
 	on 1 lvcreate -qq -y -m1 --nosync -R 512k -L $size_mib -n data vg /dev/ubd{a,b,c}
 }
 
+# Cluster MD, in sync from the start.
+cluster_md() { # cluster_md NAME DISKS [OPTIONS...]
+	local name=$1 disks=$2
+	shift 2
+	on 1 "mdadm --create /dev/md/$name --run --quiet --level=1 --raid-devices=2 --nodes=4 \
+		--bitmap=clustered --assume-clean --size=$((size_sect / 2)) $* $disks"
+}
+
 # plain NAME DISK [MIB]: an LV that all nodes have.
 plain() {
 	on 1 lvcreate -qq -y -an -Zn -Wn -L "${3:-$size_mib}" -n "$1" vg "$2"

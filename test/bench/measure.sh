@@ -65,6 +65,14 @@ measure_cold() {
 	fio_row '' 1
 }
 
+# measure_cold_random DEPTH: as many writes, in random places.
+measure_cold_random() {
+	cool
+	fio_begin 1 --name=x --iodepth="$1" --size="${size_mib}M" --rw=randwrite --bs=4k \
+		--io_size=$((size_mib * 8))k
+	fio_row '' 1
+}
+
 # ---- where the time goes ----
 
 # Of node 1: its time, turns between its threads, and I/Os of the contender.
@@ -110,7 +118,7 @@ measure_profile() {
 
 # has_it y|n: nodes 2 and 3, where they are to be left out. Cluster MD copies on one in any case.
 has_it() {
-	[ "$nodes" = 1 ] && [[ $device == /dev/vg/* ]] || return 0
+	[[ $nodes == 1 && $RIG_NODES != 1 && $device == /dev/vg/* ]] || return 0
 	on_each '2 3' "lvchange -qq -al$1 ${device#/dev/}"
 }
 

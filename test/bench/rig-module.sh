@@ -2,19 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 . "$RIG_SRC/test/bench/lib.sh"
 
-# Cluster MD, in sync from the start.
-cluster_md() { # cluster_md NAME DISKS [OPTIONS...]
-	local name=$1 disks=$2
-	shift 2
-	on 1 "mdadm --create /dev/md/$name --run --quiet --level=1 --raid-devices=2 --nodes=4 \
-		--bitmap=clustered --assume-clean --size=$((size_sect / 2)) $* $disks"
-}
-
 # mirror NAME LOG: dm-mirror by hand, on the legs NAME0 and NAME1.
 mirror() {
 	echo "dmsetup create $1 --table '0 $size_sect mirror $2 2 /dev/vg/${1}0 0 /dev/vg/${1}1 0 \
 		1 handle_errors'"
 }
+
+linear_on_md="dmsetup create md-lv --table '0 $size_sect linear /dev/md/equal 0'"
 
 # The local log on disk stays with node 1.
 devices_up() {
@@ -25,10 +19,12 @@ devices_up() {
 		mdadm --assemble --quiet /dev/md/usual /dev/ubdf /dev/ubdg"
 	# Until its first write it would not copy what a dead node has left.
 	on "$1" mdadm --readwrite /dev/md/equal
+	on "$1" "$linear_on_md"
 }
 
 vg_of_three
 ours
+on 1 lvcreate -qq -y -m1 --nosync -L $size_mib -n usual vg /dev/ubd{a,b,c}
 plain leg /dev/ubda
 for leg in core disk; do plain ${leg}0 /dev/ubda; plain ${leg}1 /dev/ubdb; done
 plain log /dev/ubdc 4
@@ -37,7 +33,8 @@ on 1 "$(mirror disk "disk 3 /dev/vg/log $region_sect nosync")"
 on 1 modprobe md-cluster
 cluster_md equal "/dev/ubdd /dev/ubde" --bitmap-chunk=$((region_sect / 2))
 cluster_md usual "/dev/ubdf /dev/ubdg"
+on 1 "$linear_on_md"
 devices_up 2
 devices_up 3
-fill /dev/vg/{data,leg} /dev/mapper/{core,disk} /dev/md/{equal,usual}
+fill /dev/vg/{data,usual,leg} /dev/mapper/{core,disk} /dev/md/{equal,usual}
 serve "$1"

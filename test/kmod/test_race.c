@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -100,7 +101,10 @@ static void test_never_run(struct kt *kt)
 	kt_asked_reset(kt);
 	OK(kt_sh(kt, "sed 's/handle_errors/nonsense/' /run/kt-table | dmsetup load kt") > 0,
 	   "one with a bad feature is refused");
-	OK(kt_pump(kt, CMIRROR_ASK_GONE, 1000), "its instance is gone too");
+	if (!strcmp(kt_type(), "mirror"))
+		OK(kt_pump(kt, CMIRROR_ASK_GONE, 1000), "its instance is gone too");
+	else
+		OK(!(kt->asked & CMIRROR_ASK_CTR), "before it has an instance");
 	OK(kt_sh(kt, "sed 's/ 2 [0-9:]* 0 / 2 240:77 0 /' /run/kt-table | dmsetup load kt") > 0,
 	   "one without a leg too");
 	OK(kt_write(kt, 3, 3), "the first goes on");

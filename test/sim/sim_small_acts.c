@@ -24,6 +24,8 @@ static const struct world worlds[] = {
 	{ "module-resync", 2, 1, SIM_MODULE, DIRTY, { { W(0, 0) } } },
 	{ "module-resync-death", 2, 1, SIM_MODULE, DIRTY, { { DO(CRASH, 0) } } },
 	{ "module-leave", 2, 1, SIM_MODULE, 0, { { DO(LEAVE, 0) }, { W(1, 0) } } },
+	{ "target-death", 2, 1, SIM_TARGET, 0, { { W(1, 0) }, { DO(CRASH, 1) } } },
+	{ "target-resync", 2, 1, SIM_TARGET, DIRTY, { { W(0, 0) } } },
 	{ "module-leg", 2, 1, SIM_MODULE, 0,
 	  { { DO(LEG_FAILS, 0), W(0, 0), DO(LEG_GOOD, 0) } } },
 	/* large */

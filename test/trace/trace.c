@@ -144,6 +144,8 @@ static bool play_module(struct trace_node *n, const struct line *l)
 		trace_kctr(n, number(l, 2));
 	else if (!strcmp(cmd, "kfrozen"))
 		trace_kfrozen(n, (uint8_t)number(l, 2));
+	else if (!strcmp(cmd, "kreads"))
+		trace_out(n->t, "%u reads %s\n", n->nodeid, n->may_balance ? "any" : "first");
 	else if (!strcmp(cmd, "kwrite"))
 		trace_kwrite(n, (uint8_t)number(l, 2));
 	else if (!strcmp(cmd, "klook"))

@@ -39,6 +39,7 @@
  *				marks of regions 0 to 7, FAILED a region that a leg has failed in
  *	kfrozen N WRITTEN	it has frozen the claim it heard of last; WRITTEN like MARKS
  *	kwrite N MARKS		the module writes these marks into the slot, by itself
+ *	kreads N		which legs the module was last told that it may read
  *	close N			N's last table is gone, and its log with it
  *	pushes			from now on all that the module is told comes out, not only bits
  *	show N			which regions, 0 to 15, slot 0 and the out-of-sync area have on disk

@@ -52,6 +52,7 @@ struct trace_node {
 	struct kabi_req asked[TRACE_ASKED];	/* the last ones */
 	bool is_busy;			/* its ACKs say so */
 	uint64_t freeze_id, freeze_luid;	/* what the module was told last */
+	bool may_balance;
 	bool tells_notices, poses;
 	uint16_t proto_max;		/* 0 = the latest */
 };

@@ -174,6 +174,8 @@ static void fx_push(struct trace_node *n, const struct kmod_push *push)
 		n->freeze_id = push->claim_id;
 		n->freeze_luid = push->luid;
 	}
+	if (push->type == KMOD_PUSH_MODE)
+		n->may_balance = push->may_balance;
 	if (push->type <= KMOD_PUSH_MARKS)
 		trace_out(n->t, "%u push %s %02x%02x\n", n->nodeid,
 			  push->type == KMOD_PUSH_OOS ? "oos" : "marks", push->bits[0],

@@ -62,6 +62,8 @@ static void test_refused(void)
 		{ "client = \"auto\n", "line 1: the closing \" is missing" },
 		{ "client = [auto\n", "line 1: the closing ] is missing" },
 		{ "clvmd {\nrepair_delay = 90\n", "line 1: the closing } is missing" },
+		{ "preferred_pv_tag = \"site a\"", "line 1: preferred_pv_tag: must be one" },
+		{ "preferred_pv_tag = [\"a\", \"b\"]", "line 1: preferred_pv_tag: must be one" },
 		{ "}\nrepair_delay = 90\n", "line 1: a key is missing" },
 	};
 	struct cm_errmsg err;

@@ -92,6 +92,13 @@ static void leg_put(struct json *json, const struct report_leg *leg)
 	text(json, "device", device);
 	text(json, "disks", leg->disks);
 	text(json, "health", report_leg_health_word(leg->health));
+	text(json, "read_policy", leg->read_policy);
+	number_if(json, "reads", leg->reads, *leg->read_policy);
+	number_if(json, "read_latency_us",
+		  leg->timed_reads ? leg->timed_read_us / leg->timed_reads : 0, leg->timed_reads);
+	number_if(json, "read_errors", leg->read_errors, *leg->read_policy);
+	number_if(json, "write_errors", leg->write_errors, *leg->read_policy);
+	number_if(json, "rewrites", leg->rewrites, *leg->read_policy);
 	end(json, '}');
 }
 
@@ -160,6 +167,7 @@ static void mirror_put(struct json *json, const struct report *report,
 	flag(json, "failed", mirror->is_log_failed);
 	end(json, '}');
 	resync_put(json, mirror);
+	flag(json, "read_balancing", mirror->is_balancing);
 	begin(json, "legs", '[');
 	for (uint32_t i = 0; i < mirror->leg_count; i++)
 		leg_put(json, &mirror->leg[i]);

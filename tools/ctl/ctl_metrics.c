@@ -129,6 +129,27 @@ static void gauges_print(FILE *out, const struct report *report)
 				       mirror->leg[i].health != REPORT_LEG_OK);
 }
 
+#define LEG_COUNTER(what, help, field) do { \
+	family(out, "mirror_leg_" what, "counter", help); \
+	each_mirror(mirror, report) \
+		for (uint32_t i = 0; i < mirror->leg_count; i++) \
+			if (*mirror->leg[i].read_policy) \
+				sample(out, "mirror_leg_" what "_total", mirror, "leg", \
+				       mirror->leg[i].name, mirror->leg[i].field); \
+} while (0)
+
+static void reads_print(FILE *out, const struct report *report)
+{
+	GAUGE("mirror_read_balancing", "1 if this node spreads reads over the legs.", true,
+	      mirror->is_balancing);
+	LEG_COUNTER("reads", "Reads that this node sent to the leg.", reads);
+	LEG_COUNTER("timed_reads", "Reads of the leg that were timed.", timed_reads);
+	LEG_COUNTER("timed_read_microseconds", "Total time of the timed reads.", timed_read_us);
+	LEG_COUNTER("read_errors", "Reads of the leg that failed.", read_errors);
+	LEG_COUNTER("write_errors", "Writes and flushes of the leg that failed.", write_errors);
+	LEG_COUNTER("rewrites", "Unreadable ranges rewritten from another leg.", rewrites);
+}
+
 static void alarms_print(FILE *out, const struct report *report)
 {
 	gauge(out, "alarms", "Number of alarms on this node.", report->alarm_count);
@@ -163,6 +184,7 @@ void print_metrics(FILE *out, const struct report *report, const struct reply *s
 	if (report) {
 		node_print(out, report);
 		gauges_print(out, report);
+		reads_print(out, report);
 		alarms_print(out, report);
 	}
 	for (size_t i = 0; report && stats->count && i < CM_ARRAY_COUNT(of_daemon); i++) {

@@ -80,6 +80,31 @@ static void legs_note(const struct screen *screen, const struct report_mirror *m
 				    report_leg_health_word(leg->health));
 }
 
+static void reads_note(const struct screen *screen, const struct report_mirror *mirror)
+{
+	if (!mirror->leg_count || !*mirror->leg[0].read_policy)
+		return;
+	for (uint32_t i = 0; i < mirror->leg_count; i++) {
+		const struct report_leg *leg = &mirror->leg[i];
+		char latency[48] = "", rewrites[48] = "";
+		bool is_normal = !strcmp(leg->read_policy, "normal");
+
+		if (leg->timed_reads)
+			(void)snprintf(latency, sizeof(latency), ", latency %.2f ms",
+				       (double)(leg->timed_read_us / leg->timed_reads) / 1000);
+		if (leg->rewrites)
+			(void)snprintf(rewrites, sizeof(rewrites), ", rewrites %llu",
+				       (unsigned long long)leg->rewrites);
+		screen_note(screen, INDENT, INK_PLAIN, "leg %u %s: reads %llu%s, errors %llu%s%s%s",
+			    i, *leg->disks ? leg->disks : leg->name, (unsigned long long)leg->reads,
+			    latency, (unsigned long long)(leg->read_errors + leg->write_errors),
+			    rewrites, is_normal ? "" : ", ", is_normal ? "" : leg->read_policy);
+	}
+	if (!mirror->is_balancing)
+		screen_note(screen, INDENT, INK_PLAIN, "reads use the first leg until every node "
+			    "is healthy and runs the module");
+}
+
 /* Who has the same trouble shares a line. */
 static void members_note(const struct screen *screen, const struct report_mirror *mirror)
 {
@@ -119,6 +144,7 @@ static void notes_print(const struct screen *screen, const struct report_mirror 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning); i++)
 		if (*mirror->warning[i])
 			screen_note(screen, INDENT, INK_BAD, "WARNING: %s", mirror->warning[i]);
+	reads_note(screen, mirror);
 	legs_note(screen, mirror);
 	members_note(screen, mirror);
 	if (!*mirror->wait_cause || !strcmp(mirror->wait_cause, "paused"))

@@ -145,7 +145,7 @@ writers_wait() {
 # throttle PERCENT: of its time each kernel copies that much at most.
 throttle() {
 	on_all "modprobe dm-mirror
-		echo $1 > /sys/module/dm_mirror/parameters/raid1_resync_throttle"
+		echo $1 | tee /sys/module/dm_*mirror/parameters/*resync_throttle > /dev/null"
 }
 
 # writers_check NODE DEV: what they were told is written is there, seen from NODE.

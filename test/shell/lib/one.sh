@@ -29,7 +29,9 @@ until_true() {
 
 # resync_throttle PERCENT: of its time the kernel copies that much at most, until the test ends.
 throttle=/sys/module/dm_mirror/parameters/raid1_resync_throttle
-resync_throttle() { echo "$1" > $throttle; }
+resync_throttle() {
+	echo "$1" | tee /sys/module/dm_*mirror/parameters/*resync_throttle > /dev/null
+}
 
 one_cleanup() {
 	local status=$? m d
@@ -166,7 +168,8 @@ table_ours() {
 		args=("$uuid" integrated_flush clustered-disk "$(majmin "$log")" "$region")
 		args+=("${words[@]}")
 	fi
-	line="0 $(sectors "${legs[0]}") mirror $type ${#args[@]} ${args[*]} ${#legs[@]}"
+	line="0 $(sectors "${legs[0]}") ${CM_CLIENT:+c}mirror $type ${#args[@]} ${args[*]}"
+	line+=" ${#legs[@]}"
 	for leg in "${legs[@]}"; do line+=" $(majmin "$leg") 0"; done
 	echo "$line 1 handle_errors"
 }
