@@ -6,7 +6,9 @@
 # test, and is not run again. Who gives it answers for its being of this commit only.
 #
 # Nodes have the quick kernel; Debian's own is in `make check`, the demo, and qemu.sh.
-export CM_KERNEL=${CM_KERNEL-quick}
+if "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/../../scripts/kernel-tree" has-quick; then
+	export CM_KERNEL=${CM_KERNEL-quick}
+fi
 all_count=0 all_status=0 all_child=
 all_shell_run=$(dirname "$(realpath "${BASH_SOURCE[0]}")")/../shell/run
 all_out=$(mktemp "${TMPDIR:-/tmp}/all.XXXXXX")

@@ -8,7 +8,9 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 . "$top/test/shell/lib/sample.sh"
 
 sampled_tables=6
-export CM_KILLS=${CM_KILLS:-3} CM_SEED=${CM_SEED:-0} CM_RIGS=${CM_RIGS:-3}
+export CM_KILLS=${CM_KILLS:-3} CM_SEED=${CM_SEED:-0}
+# Nodes with the quick kernel need a third of the processor time.
+[ "${CM_KERNEL-}" != quick ] || export CM_RIGS=${CM_RIGS:-3}
 unset CM_ALL_STATE CM_CLIENT T S
 
 kill_tables() { grep -lw change_table "$top"/test/shell/6*.sh | xargs basename -s .sh; }

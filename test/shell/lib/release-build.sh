@@ -1,12 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Builds the last release from the git history, for scripts with a line "# release". Such a script
-# also needs --module among its rig options. lib/release.sh uses the result.
+# also needs --module among its rig options, and gets a rig of its own.
+# lib/release.sh uses the result.
 # shellcheck disable=SC2154 # test/shell/run sets $top, $work and $no_module
 
 release_commit=47986ff
 
-wants_release() { grep -qx '# release' "$1"; }
+wants_release() { grep -qx '# release' "$@"; }
 has_release() { git -C "$top" cat-file -e "$release_commit^{commit}" 2> /dev/null; }
 
 # dlm 4.3 (Debian 13) added an argument, without which the release does not compile.

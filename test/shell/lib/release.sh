@@ -47,8 +47,6 @@ power_cycle() {
 }
 
 release_cluster_up() {
-	# An earlier script may have left a cluster running.
-	! on 1 pgrep -x corosync > /dev/null || power_cycle
 	version_copy "$(rig_ids)" release
 	cluster_up
 	vg_up
