@@ -220,6 +220,8 @@ static void scan_record(void *ctx, const struct record *rec)
 		work_say("log %s/%s was left half done: taking it back", rec->vg, rec->lv);
 		if (leftover_remove_lv(rec->vg, rec->lv, rec->dm_uuid, 0, &err))
 			work_say("log %s", err.text);
+	} else if (leftover_legs_remove(rec->vg, rec->lv, rec->dm_uuid, 0, &err)) {
+		work_say("log %s", err.text);	/* of a deactivation by stock lvm */
 	}
 	if (!work_unlock(rec, false, &err)) {
 		work_forget(rec, rec->phase == RECORD_UNLOCKING && !rec->is_all);
