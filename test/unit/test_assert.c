@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -61,6 +62,7 @@ static void stderr_of(void (*fn)(void *arg), char *text, size_t size_bytes)
 	pid = fork();
 	if (!pid) {
 		(void)dup2(fds[1], STDERR_FILENO);
+		(void)signal(SIGABRT, _exit);	/* or qemu-user adds a line of its own */
 		fn(NULL);
 		_exit(0);
 	}

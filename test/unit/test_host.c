@@ -45,6 +45,7 @@ static struct host *host_start(void)
 	int pair[2];
 
 	conf_defaults(&conf);
+	conf.client = CONF_CLIENT_CONNECTOR;	/* the fake kernel, not this machine's module */
 	config.conf = &conf;
 	fake_ops = kch_connector;
 	fake_ops.open = fake_open;
