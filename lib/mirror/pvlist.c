@@ -12,6 +12,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/mirror/device_filter.h"
+
+#define NO_DEVICE	"/dev/null"	/* an empty list would mean every device */
 #define BY_LABEL	"/dev/disk/by-id/lvm-pv-uuid-*"
 #define SYSFS		"/sys/class/block/"
 #define LEVELS_MAX	16u	/* of devices on devices */
@@ -132,6 +135,28 @@ static void add_labelled(const char *dm_uuid, char *out, size_t size)
 	globfree(&found);
 }
 
+/* lvm applies none of its filters to a list given with --devices. */
+static void remove_filtered(char *list, size_t size)
+{
+	struct device_filter *filter = device_filter_load();
+	char *rest = list, *end = list;
+
+	while (rest) {
+		const char *path = strsep(&rest, ",");
+		size_t len = strlen(path);
+
+		if (!device_filter_accepts(filter, path))
+			continue;
+		if (end != list)
+			*end++ = ',';
+		memmove(end, path, len + 1);
+		end += len;
+	}
+	if (end == list)
+		(void)snprintf(list, size, NO_DEVICE);
+	device_filter_free(filter);
+}
+
 void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhere, char *out,
 		  size_t size)
 {
@@ -142,6 +167,8 @@ void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhe
 	if (!anywhere)
 		return;
 	add_labelled(dm_uuid, out, size);	/* they may be files */
-	if (!add_all(dm_uuid, out, size))
+	if (add_all(dm_uuid, out, size))
+		remove_filtered(out, size);
+	else
 		*out = '\0';
 }

@@ -7,7 +7,7 @@
  * mirror under such a device is suspended everywhere; t1: the command that is to change it reads
  * that device, and waits; t2: nobody resumes the mirror before the command has ended.
  *
- * Reads sysfs and /dev/disk/by-id, no disk. Any thread.
+ * Reads sysfs and /dev and lvm's configuration, no disk. One thread.
  */
 #ifndef CM_MIRROR_PVLIST_H
 #define CM_MIRROR_PVLIST_H
@@ -25,8 +25,8 @@
  * there are none: then nothing is known. Cut off when it is longer than @size.
  *
  * @anywhere  also disks that are new, or back under another name. That is "", lvm's own choice,
- *            where no device may lie on a suspended one; else every other disk. With --devices lvm
- *            asks no filter, so one that somebody has hidden from it is there then, too.
+ *            where no device may lie on a suspended one; else every other disk that the
+ *            administrator's filters accept (device_filter.h).
  */
 void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhere, char *out,
 		  size_t size);
