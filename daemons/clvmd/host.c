@@ -10,6 +10,7 @@
 #include <sys/epoll.h>
 #include <time.h>
 
+#include "daemons/clvmd/host_notice.h"
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
 
@@ -48,6 +49,8 @@ static void send_active(struct host *h, const struct mirror *m, bool has_resumed
 	memcpy(msg.lv, m->lv, sizeof(msg.lv));
 	memcpy(msg.dm_uuid, m->dm_uuid, sizeof(msg.dm_uuid));
 	host_send(h, &msg);
+	if (m->is_mine)
+		notice_send_extents(h, m);
 }
 
 /* In every new view: hello, then what is active here, as the queue has room. */
@@ -117,6 +120,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	struct record rec;
 	bool is_mine = false, was_mine = m && m->is_mine, was_all = m && m->is_mine_all;
 	bool is_renamed = false, was_running = m && m->is_running, has_resumed;
+	uint64_t old_extents = m ? m->extents : 0;
 
 	if (!record_read(dm_uuid, &rec)) {
 		is_mine = rec.phase == RECORD_ACTIVE || rec.phase == RECORD_STOPPING ||
@@ -132,6 +136,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 		return;
 	m->is_mine = is_mine;
 	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
+	m->extents = m->is_running ? rec.extents : 0;
 	m->is_parked &= is_mine && !m->is_running;
 	has_resumed = m->is_running && !was_running;
 	m->is_mine_all = is_mine && rec.is_all;
@@ -143,6 +148,8 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	if (h->has_view &&
 	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed))
 		send_active(h, m, has_resumed);
+	else if (h->has_view && m->extents != old_extents)
+		notice_send_extents(h, m);
 	mirror_drop_if_unused(m);
 }
 
@@ -221,7 +228,7 @@ static void mirror_node_set(struct mirror *m, uint32_t nodeid, bool is_on, bool 
 	m->node[i].nodeid = nodeid;
 	m->node[i].is_all = is_all;
 	if (i == m->node_count)
-		m->node_count++;
+		m->node[m->node_count++].extents = 0;
 }
 
 static void on_active(struct host *h, uint32_t from, const struct cvw_msg *msg)
@@ -354,6 +361,8 @@ static void on_message(void *ctx, uint32_t from, const uint8_t *buf, size_t len_
 		return;
 	}
 	redundancy_message(h, &msg);
+	if (notice_receive(h, from, &msg))
+		return;
 	switch (msg.type) {
 	case CVW_HELLO:
 		on_hello(h, from, &msg);
@@ -467,6 +476,7 @@ void host_tick(void *ctx, uint64_t now_ms)
 	auto_tick(h, now_ms);
 	repair_tick(h, now_ms);
 	sweep_tick(h, now_ms);
+	verify_tick(h, now_ms);
 	hung_tick(h, now_ms);
 	redundancy_tick(h, now_ms);
 	request_tick(h, now_ms);

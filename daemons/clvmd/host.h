@@ -38,6 +38,7 @@
 #include "daemons/clvmd/host_hung.h"
 #include "daemons/clvmd/host_redundancy.h"
 #include "daemons/clvmd/host_request.h"
+#include "daemons/clvmd/device_limits.h"
 #include "daemons/clvmd/record.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
@@ -82,6 +83,7 @@ struct change {
 	char lost[CVW_TEXT_BYTES];	/* these parts */
 	bool was_whole;			/* and the others have all that they had */
 	char missing[4096];		/* disks that nodes do not see: "NODE UUID UUID;" */
+	char limits[DEVICE_LIMITS_BYTES];	/* of the devices on all nodes */
 	bool has_made;			/* new parts are there, or may be */
 	struct child commit;
 	struct op *op;
@@ -120,6 +122,7 @@ struct part {
 	uint8_t verb;
 	bool is_undo_asked, was_skipped;
 	bool is_left;		/* nobody waits for its end, and nobody will say "end" */
+	struct cm_errmsg refusal;	/* of a prepared activation, which is being undone */
 	bool is_resuming;	/* a change: the metadata have been changed */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	struct child child;
@@ -148,7 +151,9 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 	struct {
 		uint32_t nodeid;
 		bool is_all;
+		uint64_t extents;
 	} node[HOST_NODES_MAX];
+	uint64_t extents;		/* of the record; 0 during a change */
 	uint64_t retry_at_ms;		/* wanted here: try then; 0 = not wanted */
 	bool was_retry_told;
 	/* refreshed by our own idea */
@@ -219,6 +224,8 @@ struct host {
 	struct requests requests;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
 	struct child watch, scan, sweeper;
+	struct child verify;
+	uint64_t verify_at_ms;
 	bool was_cmirrord_up;
 	bool has_scanned;
 	bool is_scan_due;		/* another one when the running one ends */
@@ -347,6 +354,9 @@ void repair_tick(struct host *h, uint64_t now_ms);
 /* Soon, and again until it has been done. @dm_uuid: "" = not known. */
 void sweep_want(struct host *h, const char *vg, const char *lv, const char *dm_uuid);
 void sweep_tick(struct host *h, uint64_t now_ms);
+
+/* ---- host_verify.c ---- */
+void verify_tick(struct host *h, uint64_t now_ms);
 
 /* ---- host_alone.c ---- */
 /* Is it a deactivation here alone, and nobody to ask? */

@@ -66,7 +66,7 @@ static int worker_start(struct host *h, struct op *op)
 	char provider[64], config[sizeof(c->config) + 8], adopt[sizeof(c->adopt) + 8];
 	char log[sizeof(c->log) + 8], leave[sizeof(c->leave) + 8], split[sizeof(c->split) + 8];
 	static char words[sizeof(c->words) + 8], missing[sizeof(c->missing) + 16];
-	static char make[sizeof(c->make) + 8];
+	static char make[sizeof(c->make) + 8], limits[sizeof(c->limits) + 8];
 	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
 	const char *const args[] = {
 		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
@@ -82,6 +82,7 @@ static int worker_start(struct host *h, struct op *op)
 		arg_build(split, sizeof(split), "split", c->split),
 		arg_build(lost, sizeof(lost), "lost", c->lost),
 		arg_build(missing, sizeof(missing), "missing", c->missing),
+		arg_build(limits, sizeof(limits), "limits", c->limits),
 		number_build(regions, sizeof(regions), "regions", c->region_sect),
 		number_build(wrap, sizeof(wrap), "wrap", c->wrap_region_sect),
 		view_build(view, sizeof(view), op),
@@ -166,7 +167,7 @@ void change_try(struct host *h, struct op *op)
 
 	op_stage(h, op, OP_TRY, 0);
 	op->deadline_ms = LOOP_NEVER;	/* the worker has its own */
-	if (c->is_unasked)
+	if (c->is_unasked && !c->code)
 		c->code = lost_agree(h, op);
 	else
 		missing_collect(h, op);

@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "daemons/clvmd/host.h"
+#include "daemons/clvmd/host_notice.h"
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_limits.h"
 #include "lib/daemon/lg.h"
 
 static void on_line(void *ctx, char *line);
@@ -244,6 +246,16 @@ static void on_result(struct part *part, const char *stage, int code, const char
 {
 	struct host *h = part->host;
 
+	/* A refused join is answered when the worker has released its lock and devices. */
+	if (*part->refusal.text) {
+		stage = "ready";
+		code = WORK_E_FOREIGN;
+		text = part->refusal.text;
+	} else if (!code && part->verb == CVW_ACTIVATE && part->state == PART_PREPARING &&
+		   !notice_allows_join(h, part->dm_uuid, &part->refusal)) {
+		child_order(&part->child, "undo");
+		return;
+	}
 	if (code && !op_is_quiet(h, part->op))
 		lg_warn("%s %s/%s: %s", cvw_verb_name(part->verb), part->vg, part->lv, text);
 	else if (!code)
@@ -278,6 +290,8 @@ static void on_line(void *ctx, char *line)
 		lg_info("%s", line + 4);
 	else if (!strncmp(line, "later ", 6))
 		host_scan_line(part->host, line);
+	else if (!strncmp(line, WORK_LINE_DEVICE, strlen(WORK_LINE_DEVICE)))
+		notice_send_device(part->host, part->op, line + strlen(WORK_LINE_DEVICE));
 	else if (!strcmp(line, WORK_LINE_STRAYS))
 		sweep_want(part->host, part->vg, part->lv, part->dm_uuid);
 	else if (sscanf(line, "%15s %d%n", stage, &code, &at) == 2)

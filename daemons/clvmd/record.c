@@ -16,19 +16,29 @@
 #define PATH_BYTES	256
 #define TEXT_BYTES	2048
 
-void record_lv_uuid(const char *dm_uuid, char lv_uuid[39])
+static void uuid_dash(const char *dm_uuid, size_t offset, char uuid[39])
 {
 	static const uint8_t group[] = { 6, 4, 4, 4, 4, 4, 6 };
-	const char *from = dm_uuid + 36;
+	const char *from = dm_uuid + offset;
 
 	CM_ASSERT(cvw_dm_uuid_is_valid(dm_uuid));
 	for (unsigned int g = 0; g < sizeof(group); g++) {
-		memcpy(lv_uuid, from, group[g]);
+		memcpy(uuid, from, group[g]);
 		from += group[g];
-		lv_uuid += group[g];
-		*lv_uuid++ = '-';
+		uuid += group[g];
+		*uuid++ = '-';
 	}
-	lv_uuid[-1] = '\0';
+	uuid[-1] = '\0';
+}
+
+void record_lv_uuid(const char *dm_uuid, char lv_uuid[39])
+{
+	uuid_dash(dm_uuid, RECORD_VG_ID_LEN, lv_uuid);
+}
+
+void record_vg_uuid(const char *dm_uuid, char vg_uuid[39])
+{
+	uuid_dash(dm_uuid, strlen("LVM-"), vg_uuid);
 }
 
 int record_dir_create(struct cm_errmsg *err)
@@ -72,9 +82,10 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	path_of(record->dm_uuid, ".new", temp);
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
-		     "vg_lock_args=%s\nlv_lock_args=%s\n",
+		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n",
 		     (int)record->phase, record->is_all, record->vg, record->lv, record->dm_uuid,
-		     record->log_uuid, record->vg_lock_args, record->lv_lock_args);
+		     record->log_uuid, record->vg_lock_args, record->lv_lock_args,
+		     (unsigned long long)record->extents);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
 	r = file_write(temp, text);
 	if (!r && rename(temp, path) < 0)
@@ -82,6 +93,17 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	if (r)
 		cm_err_set(err, "cannot write %s: %s", path, cm_strerror(r));
 	return r;
+}
+
+uint64_t record_generation(const char *dm_uuid)
+{
+	char path[PATH_BYTES];
+	struct stat st;
+
+	path_of(dm_uuid, "", path);
+	if (stat(path, &st))
+		return 0;
+	return (uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec + st.st_ino;
 }
 
 static void text_copy(char *to, size_t size, const char *from)
@@ -95,6 +117,8 @@ static void line_take(struct record *r, const char *key, const char *value)
 		r->phase = (enum record_phase)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "all"))
 		r->is_all = !strcmp(value, "1");
+	else if (!strcmp(key, "extents"))
+		r->extents = strtoull(value, NULL, 16);
 	else if (!strcmp(key, "vg"))
 		text_copy(r->vg, sizeof(r->vg), value);
 	else if (!strcmp(key, "lv"))

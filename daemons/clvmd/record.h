@@ -19,6 +19,7 @@
 
 #define RECORD_DIR		CM_RUN_DIR "/clvmd"
 #define RECORD_LOG_UUID_BYTES	129
+#define RECORD_VG_ID_LEN	36	/* the start of a dm uuid that identifies the VG */
 
 enum record_phase {
 	RECORD_STARTING =
@@ -39,10 +40,12 @@ struct record {
 	char log_uuid[RECORD_LOG_UUID_BYTES];
 	char vg_lock_args[128];	/* "" when the VG has no locks */
 	char lv_lock_args[128];
+	uint64_t extents;	/* extent_map_hash() of what runs here; 0 from an older release */
 };
 
 /* The dashed LV uuid in a valid dm uuid. */
 void record_lv_uuid(const char *dm_uuid, char lv_uuid[39]);
+void record_vg_uuid(const char *dm_uuid, char vg_uuid[39]);
 
 /* Make the folder. 0 or negative errno with @err. */
 int record_dir_create(struct cm_errmsg *err) CM_MUST_CHECK;
@@ -51,6 +54,8 @@ int record_write(const struct record *record, struct cm_errmsg *err) CM_MUST_CHE
 /* 0; -ENOENT (no such file), -EBADMSG (not one of ours). */
 int record_read(const char *dm_uuid, struct record *record) CM_MUST_CHECK;
 void record_remove(const char *dm_uuid);
+/* A number that changes each time the record is written. 0: there is no record. */
+uint64_t record_generation(const char *dm_uuid);
 
 /* May it be repaired by policy? Yes, unless there is a file DM_UUID.unmonitored, which needs no
  * lock, and goes with a deactivation. 0 or negative errno. */

@@ -17,6 +17,7 @@
 #include "lib/daemon/memlock.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/extent_map.h"
 #include "lib/mirror/lvm_cmd.h"
 
 #define LOCK_WAIT_MS	20000u	/* for another worker on the same mirror */
@@ -24,7 +25,8 @@
 static const struct work_ops *const ops_table[] = {
 	&work_up_ops, &work_down_ops, &work_refresh_ops, &work_initlog_ops,
 	&work_resolve_ops, &work_scan_ops, &work_watch_ops, &work_change_ops, &work_commit_ops,
-	&work_repair_ops, &work_sweep_ops, &work_confirm_ops, &work_redundancy_ops,
+	&work_repair_ops, &work_sweep_ops,
+	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 
 void work_say(const char *fmt, ...)
@@ -89,6 +91,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		const char **text;
 	} text[] = { { "words", &w->words }, { "config", &w->config }, { "adopt", &w->adopt },
 		     { "log", &w->log }, { "leave", &w->leave }, { "split", &w->split },
+		     { "limits", &w->limits },
 		     { "lost", &w->lost }, { "missing", &w->missing }, { "make", &w->make } };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(flag); i++) {
@@ -409,6 +412,7 @@ void work_record_fill(const struct mir *mir, bool is_all, struct record *rec)
 {
 	memset(rec, 0, sizeof(*rec));
 	rec->is_all = is_all;
+	rec->extents = extent_map_hash(mir);
 	(void)snprintf(rec->vg, sizeof(rec->vg), "%s", mir->vg_name);
 	(void)snprintf(rec->lv, sizeof(rec->lv), "%s", mir->lv_name);
 	(void)snprintf(rec->dm_uuid, sizeof(rec->dm_uuid), "%s", mir->dm_uuid);

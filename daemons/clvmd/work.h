@@ -63,6 +63,7 @@ struct work {
 	/* of a commit (work_commit.c); the strings are arguments of the process */
 	const char *words, *config, *make, *adopt, *log, *leave, *split;
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */
+	const char *limits;	/* a list of device_limits.h, or NULL */
 	const char *lost;	/* parts that no node can read, the only ones to go; NULL: any */
 	uint32_t region_sect;	/* that the mirror is to have; 0 = as it is */
 	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes; 0 = it is one */
@@ -92,6 +93,7 @@ extern const struct work_ops work_up_ops, work_down_ops, work_refresh_ops, work_
 extern const struct work_ops work_resolve_ops, work_scan_ops, work_watch_ops;
 extern const struct work_ops work_change_ops, work_commit_ops, work_repair_ops, work_sweep_ops;
 extern const struct work_ops work_confirm_ops;
+extern const struct work_ops work_verify_ops;
 
 /* The process. @argv: VERB key=value ... Returns the exit status. */
 int work_main(int argc, char **argv);
@@ -147,6 +149,9 @@ int work_sweep(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
  * taken out. WORK_E_FOREIGN with @err: no. Or errors of dmdev.h. @live gets a mirror's table. */
 int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same without comparing the extents of the legs and the log. */
+int work_table_check_shape(const struct mir *mir, struct mir_live *live, bool *is_behind,
+			   struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* ---- work_disks.c ---- */
 /* lvm commands of this process read no more than the VG's physical volumes from now on, and nothing

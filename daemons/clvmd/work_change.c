@@ -21,6 +21,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_limits.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/activate.h"
@@ -217,6 +218,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 	change.is_read_only = info.is_read_only && !w->mir->is_read_only;
 	if (!w->is_auto)
 		work_disks_note(w);
+	work_limits_report(w, info.dev);
 	r = parts_look(w);
 	/* Takes its time, and the others wait for the last one to be suspended. */
 	return r ? r : work_protect(err);

@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/work.h"
+#include "daemons/clvmd/work_limits.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/mirror/activate.h"
@@ -250,6 +251,8 @@ static int disks_check(const struct work *w, const char *text, struct cm_errmsg 
 	if (r)
 		return r;
 	r = work_disks_check(w, next, false, err);
+	if (!r)
+		r = work_limits_check(w, next, err);
 	mir_free(next);
 	return r;
 }
@@ -493,6 +496,11 @@ static int check_source(const struct work *w, struct cm_errmsg *err)
 	return -EIO;
 }
 
+static int words_try(const struct work *w, struct cm_errmsg *err)
+{
+	return words_run(w, true, err);
+}
+
 static int commit_prepare(struct work *w, struct cm_errmsg *err)
 {
 	int r = find_by_name(w, err);
@@ -510,7 +518,7 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = edit_prepare(w, err);
 	if (!r)
-		r = words_run(w, true, err);
+		r = work_limits_try(w, words_try, &commit.size, err);
 	if (!r)
 		r = size_check(w, err);
 	if (!r)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * work_table.c - have the metadata been changed behind our back? Two stock commands ask for no lock
- * of the LV.
+ * work_table.c - have the metadata been changed behind our back? Some stock commands ask for no
+ * lock of the LV.
  *
  * `vgreduce --removemissing --force` takes lost parts out, and writers go on waiting for them: the
  * tables have to follow.
@@ -14,6 +14,7 @@
 #include "daemons/clvmd/work.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/extent_map.h"
 
 /* Whatever the layer: legs of an older release have none. */
 static bool is_among(const struct mir_sub *sub, const struct mir_dev *dev, uint32_t count)
@@ -55,31 +56,53 @@ static bool has_other_regions(const struct mir_live *live, const struct mir *mir
 	       s.region_count != mir_region_count(mir);
 }
 
-static int refuse(const struct work *w, struct cm_errmsg *err)
+static int refuse(const struct mir *mir, struct cm_errmsg *err)
 {
 	cm_err_set(err, "%s/%s runs otherwise than its metadata say, as after a stock "
-		   "vgcfgrestore: restore those that it was active with", w->vg, w->lv);
+		   "vgcfgrestore or pvmove: restore those that it was active with", mir->vg_name,
+		   mir->lv_name);
 	return WORK_E_FOREIGN;
 }
 
-int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
-		     struct cm_errmsg *err)
+int work_table_check_shape(const struct mir *mir, struct mir_live *live, bool *is_behind,
+			   struct cm_errmsg *err)
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
-	const struct mir *mir = w->mir;
 	uint64_t len_sect;
-	int r = dmdev_table(w->dm_uuid, type, params, &len_sect, err);
+	int r = dmdev_table(mir->dm_uuid, type, params, &len_sect, err);
 
 	*is_behind = false;
 	if (r)
 		return r;
 	if (strcmp(type, "mirror"))
-		return mir->is_plain ? 0 : refuse(w, err);
+		return mir->is_plain ? 0 : refuse(mir, err);
 	if (mir_line_parse(params, live) || len_sect != mir->len_sect)
-		return refuse(w, err);
+		return refuse(mir, err);
 	if (mir->is_plain ? !has_as_leg(live, &mir->self) :
 			    !has_all_parts(live, mir) || has_other_regions(live, mir))
-		return refuse(w, err);
+		return refuse(mir, err);
 	*is_behind = live->leg_count != mir->leg_count || live->has_log != mir->has_log;
 	return 0;
+}
+
+static bool has_moved(const struct mir_sub *sub, const struct mir_dev *dev, uint32_t count)
+{
+	for (uint32_t i = 0; i < count; i++)
+		if (is_among(sub, &dev[i], 1))
+			return extent_map_compare(dev[i], sub, false) != EXTENT_MAP_SAME;
+	return false;
+}
+
+int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
+		     struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+	int r = work_table_check_shape(mir, live, is_behind, err);
+
+	if (r || mir->is_plain)
+		return r;
+	for (uint32_t i = 0; i < mir->leg_count; i++)
+		if (has_moved(&mir->leg[i], live->leg, live->leg_count))
+			return refuse(mir, err);
+	return mir->has_log && has_moved(&mir->log, &live->log, 1) ? refuse(mir, err) : 0;
 }

@@ -129,6 +129,8 @@ static int lock_take(struct cm_errmsg *err)
 
 	/* Written first: whoever finds the record without a worker knows what to take away. */
 	rec->phase = up.was_active ? RECORD_ACTIVE : RECORD_STARTING;
+	if (up.was_active)	/* its tables stay, whatever the metadata says now */
+		rec->extents = up.before.extents;
 	r = record_write(rec, err);
 	if (r)
 		return r;

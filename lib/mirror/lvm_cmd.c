@@ -259,18 +259,31 @@ static int text_take(int r, const char *path, char **text, struct cm_errmsg *err
 	return r;
 }
 
-int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **text,
-		    struct cm_errmsg *err)
+static int vg_text(const char *dir, const char *vg_name, bool locks, int timeout_s, char **text,
+		   struct cm_errmsg *err)
 {
 	char path[PATH_BYTES], vg[VG_NAME_BYTES];
 	char *argv[] = { (char *)"lvm", (char *)"vgcfgbackup", (char *)"-q", (char *)"-f", path, vg,
-			 NULL };
+			 locks ? NULL : (char *)"--nolocking", (char *)"--foreign",
+			 (char *)"--config=devices/ignore_suspended_devices=1", NULL };
 	int r = text_path(dir, vg_name, path, err);
 
 	if (r)
 		return r;
 	memcpy(vg, vg_name, strlen(vg_name) + 1);
 	return text_take(lvm_cmd_run(argv, timeout_s, NULL, err), path, text, err);
+}
+
+int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **text,
+		    struct cm_errmsg *err)
+{
+	return vg_text(dir, vg_name, true, timeout_s, text, err);
+}
+
+int lvm_cmd_vg_text_unlocked(const char *dir, const char *vg_name, int timeout_s, char **text,
+			     struct cm_errmsg *err)
+{
+	return vg_text(dir, vg_name, false, timeout_s, text, err);
 }
 
 int lvm_here_vg_text(const char *dir, const char *vg_name, bool has_lock, char **text,

@@ -43,6 +43,9 @@ int lvm_cmd_run_at(const char *path, char *const argv[], int timeout_s, char **o
  */
 int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **text,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same without any lock, so that no other command ever waits for this one. */
+int lvm_cmd_vg_text_unlocked(const char *dir, const char *vg_name, int timeout_s, char **text,
+			     struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same by liblvm2cmd in this process (lvm_here.h), which is quicker when it is done again.
  * @has_lock: this process holds the VG lock. */
 int lvm_here_vg_text(const char *dir, const char *vg_name, bool has_lock, char **text,

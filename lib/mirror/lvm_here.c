@@ -17,6 +17,8 @@
 static struct {
 	void (*line)(void *ctx, const char *text);
 	void *ctx;
+	void (*observer)(void *ctx, const char *text);
+	void *observer_ctx;
 	struct lvm_size *size;
 	char complaint[256];		/* the first */
 	char disks[PVLIST_BYTES + 16];	/* a word; "" = all */
@@ -31,6 +33,8 @@ static void on_message(int level, const char *file, int line, int dm_errno, cons
 	(void)line;
 	(void)dm_errno;
 	level &= 7;	/* higher bits route the text inside lvm */
+	if (here.observer)
+		here.observer(here.observer_ctx, text);
 	if (here.size && lvm_said_size(text, &said))
 		*here.size = said;
 	if (level > LVM2_LOG_PRINT)
@@ -69,6 +73,12 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 	if (all && adds_disks)
 		(void)snprintf(at, size - (size_t)(at - all), " %s", here.disks);
 	return all;
+}
+
+void lvm_here_observe(void (*fn)(void *ctx, const char *text), void *ctx)
+{
+	here.observer = fn;
+	here.observer_ctx = ctx;
 }
 
 void lvm_here_disks(const char *list)

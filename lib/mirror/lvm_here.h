@@ -36,4 +36,7 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
  */
 void lvm_here_disks(const char *list);
 
+/* Pass every message of later commands to @fn, including debug messages. NULL ends that. */
+void lvm_here_observe(void (*fn)(void *ctx, const char *text), void *ctx);
+
 #endif

@@ -34,3 +34,14 @@ const char *lvm_said_size(const char *line, struct lvm_size *size)
 	memset(size, 0, sizeof(*size));
 	return NULL;
 }
+
+bool lvm_said_allocation(const char *line, struct lvm_allocation *area)
+{
+	unsigned int start, count;
+
+	if (sscanf(line, "Allocating parallel area %*u on %255s start PE %u length %u", area->path,
+		   &start, &count) != 3)
+		return false;
+	area->end_extent = (uint64_t)start + count;
+	return true;
+}

@@ -3,6 +3,7 @@
 #ifndef CM_MIRROR_LVM_SAID_H
 #define CM_MIRROR_LVM_SAID_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct lvm_size {
@@ -17,5 +18,13 @@ struct lvm_size {
  * zero: it is another line.
  */
 const char *lvm_said_size(const char *line, struct lvm_size *size);
+
+struct lvm_allocation {
+	char path[256];		/* of the PV */
+	uint64_t end_extent;	/* the first one after the area */
+};
+
+/* Read the debug message "Allocating parallel area 0 on /dev/sda start PE 4 length 2.". */
+bool lvm_said_allocation(const char *line, struct lvm_allocation *area);
 
 #endif

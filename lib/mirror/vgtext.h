@@ -35,10 +35,12 @@ struct vgtext_pv {
 	const char *uuid;	/* dashed */
 	const char *path;	/* "[unknown]" or the like: missing here */
 	bool is_flagged;	/* MISSING, says the text */
+	uint64_t start_sect, end_sect;	/* of its extents on the device */
 };
 struct vgtext_pvs {
 	uint32_t count;
 	struct vgtext_pv *pv;
+	uint64_t extent_sect;
 	void *mem;		/* everything above lives here */
 };
 
@@ -52,6 +54,8 @@ struct vgtext_pvs {
 int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pvs **out,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
 void vgtext_pvs_free(struct vgtext_pvs *pvs);
+/* A hash of their UUIDs and sizes, which is the same on every node. */
+uint64_t vgtext_pvs_hash(const struct vgtext_pvs *pvs);
 /* The path of one of them, which lives as long as @pvs; NULL: there is none with @uuid. */
 const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid);
 

@@ -7,6 +7,7 @@
 
 #include <libdevmapper.h>
 
+#include "base/hash.h"
 #include "lib/mirror/mir_sub.h"
 
 static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
@@ -18,6 +19,7 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 
 	for (node = src->pvs->child; node; node = node->sib)
 		count++;
+	pvs->extent_sect = (uint64_t)dm_config_find_int64(src->vg->child, "extent_size", 0);
 	pvs->pv = dm_pool_zalloc(src->mem, (count + 1) * sizeof(*pvs->pv));
 	if (!pvs->pv)
 		return -ENOMEM;
@@ -30,6 +32,9 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 		pv->uuid = dm_pool_strdup(src->mem, uuid);
 		pv->path = dm_pool_strdup(src->mem, dm_config_find_str(node->child, "device", ""));
 		pv->is_flagged = mir_src_has_word(node, "flags", "MISSING");
+		pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
+		pv->end_sect = pv->start_sect + pvs->extent_sect *
+			       (uint64_t)dm_config_find_int64(node->child, "pe_count", 0);
 		if (!pv->uuid || !pv->path)
 			return -ENOMEM;
 	}
@@ -86,6 +91,15 @@ void vgtext_pvs_free(struct vgtext_pvs *pvs)
 {
 	if (pvs)
 		dm_pool_destroy(pvs->mem);
+}
+
+uint64_t vgtext_pvs_hash(const struct vgtext_pvs *pvs)
+{
+	uint64_t hash = 0;
+
+	for (uint32_t i = 0; i < pvs->count; i++)
+		hash += cm_hash64(pvs->pv[i].end_sect, pvs->pv[i].uuid, strlen(pvs->pv[i].uuid));
+	return hash;
 }
 
 const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid)

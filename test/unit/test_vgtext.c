@@ -150,8 +150,8 @@ static void image_free(struct image *im)
 /* What vgtext_read() makes of up to two images; the text found must be the one in `text`. */
 static int look(const struct image *one, const struct image *two)
 {
-	struct vgtext_pv pv[] = { { PV_UUID("1"), one->path, false },
-				  { PV_UUID("2"), "[unknown]", false } };
+	struct vgtext_pv pv[] = { { .uuid = PV_UUID("1"), .path = one->path },
+				  { .uuid = PV_UUID("2"), .path = "[unknown]" } };
 	struct vgtext_pvs pvs = { .count = 2, .pv = pv };
 	char *got = NULL;
 	int r;

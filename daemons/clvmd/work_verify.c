@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_verify.c - raise an alarm while a running mirror differs from its metadata.
+ *
+ * Some stock commands change a mirror without taking its lock, and send no event to other nodes,
+ * so this worker polls. It holds no lock while it reads, because a device may hang.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/metadata_poll.h"
+#include "daemons/clvmd/work.h"
+#include "lib/daemon/alarm.h"
+#include "lib/mirror/activate.h"
+#include "lib/mirror/extent_map.h"
+
+#define INTERVAL_MS	5000
+#define MIRRORS_MAX	512U
+
+#define RESTORE "Keep the LV active and allocate nothing in the VG. Restore the earlier metadata " \
+		"(lvm vgcfgrestore) or copy the data; see METADATA MISMATCH in cmirror(7)."
+#define REVERT	"Undo the change, or deactivate the LV on all nodes and activate it again."
+#define RELABEL	"Replace the device (lvconvert --repair) before you deactivate the LV."
+
+struct verdict {
+	struct cm_errmsg problem;
+	const char *remedy;	/* NULL: no problem */
+	uint64_t extents;	/* if the extents agree with the metadata, their hash */
+};
+
+static struct group {
+	char id[RECORD_VG_ID_LEN];
+	uint64_t pass;		/* the last one that used it; 0 = free */
+	struct metadata_poll metadata;
+} groups[MIRRORS_MAX];
+
+/* Parsing a large VG for each mirror is costly, so unchanged inputs are not judged again. */
+static uint64_t judged[MIRRORS_MAX];
+static uint32_t snapshot_count;
+static uint64_t pass;
+
+static struct metadata_poll *metadata_get(const struct record *record)
+{
+	struct group *group = NULL;
+
+	for (struct group *g = groups; g < groups + MIRRORS_MAX; g++)
+		if (g->pass ? !memcmp(g->id, record->dm_uuid, sizeof(g->id)) : !group)
+			group = g;
+	if (!group)
+		return NULL;
+	if (group->pass != pass)
+		metadata_poll_read(&group->metadata, record);
+	memcpy(group->id, record->dm_uuid, sizeof(group->id));
+	group->pass = pass;
+	return &group->metadata;
+}
+
+static void verdict_set(struct verdict *v, const char *problem, const char *remedy)
+{
+	cm_err_set(&v->problem, "the running table differs from the metadata: %s", problem);
+	v->remedy = remedy;
+}
+
+static void sub_judge(struct mir_dev dev, const struct mir_sub *sub, struct verdict *v)
+{
+	enum extent_map_result result = extent_map_compare(dev, sub, true);
+	struct cm_errmsg text;
+
+	if (result == EXTENT_MAP_DIFFERENT) {
+		cm_err_set(&text, "%s is on other extents", sub->lv_name);
+		verdict_set(v, text.text, RESTORE);
+	} else if (result == EXTENT_MAP_UNLABELED && !v->remedy) {
+		cm_err_set(&text, "a device of %s has lost its PV label", sub->lv_name);
+		verdict_set(v, text.text, RELABEL);
+	}
+}
+
+static void mirror_judge(const struct record *record, const struct mir *mir,
+			 const struct dmdev_info *info, struct verdict *v)
+{
+	struct cm_errmsg ignored;
+	struct mir_live live;
+	bool is_behind;
+
+	if (mir->is_plain || work_table_check_shape(mir, &live, &is_behind, &ignored) ||
+	    is_behind) {
+		verdict_set(v, "the size, legs, log or region size has changed", RESTORE);
+		return;
+	}
+	for (uint32_t i = 0; i < mir->leg_count; i++)
+		sub_judge(live.leg[i], &mir->leg[i], v);
+	if (mir->has_log)
+		sub_judge(live.log, &mir->log, v);
+	if (v->remedy)
+		return;
+	v->extents = extent_map_hash(mir);
+	if (*record->lv_lock_args && strcmp(mir->lock_type, "dlm") != 0)
+		verdict_set(v, "the VG is no longer shared", RESTORE);
+	else if (strcmp(mir->lv_name, record->lv) != 0)
+		verdict_set(v, "the LV has been renamed", REVERT);
+	else if (mir->is_read_only && !info->is_read_only)
+		verdict_set(v, "the LV has been made read-only", REVERT);
+}
+
+/* Returns false if there is no verdict. */
+static bool text_judge(const struct record *record, const char *text,
+		       const struct dmdev_info *info, struct verdict *v)
+{
+	char lv_uuid[MIR_UUID_BYTES], name[CVW_NAME_BYTES];
+	struct cm_errmsg err;
+	struct mir *mir;
+	int r;
+
+	record_lv_uuid(record->dm_uuid, lv_uuid);
+	if (!text || mir_name_from_text(text, record->vg, lv_uuid, name, sizeof(name))) {
+		verdict_set(v, "the LV is no longer in this VG", RESTORE);
+		return true;
+	}
+	r = mir_any_from_text(text, record->vg, name, &mir, &err);
+	if (r == -ENOMEM)
+		return false;
+	if (r) {
+		verdict_set(v, err.text, RESTORE);
+		return true;
+	}
+	if (strcmp(mir->dm_uuid, record->dm_uuid) != 0)
+		verdict_set(v, "the VG has another UUID", RESTORE);
+	else
+		mirror_judge(record, mir, info, v);
+	mir_free(mir);
+	return true;
+}
+
+/* An older release records no extents, and pvchange --uuid changes their hash. */
+static uint64_t extents_to_record(const struct record *record, const struct verdict *v)
+{
+	if (v->extents)
+		return v->extents;
+	return record->extents ? record->extents : EXTENT_MAP_DIVERGED;
+}
+
+static bool record_update(struct record *record, uint64_t generation, uint64_t extents)
+{
+	int fd = record_lock(record->dm_uuid, 0);
+	struct cm_errmsg ignored;
+	bool is_written;
+
+	if (fd < 0)
+		return false;
+	record->extents = extents;
+	is_written = record_generation(record->dm_uuid) == generation &&
+		     !record_write(record, &ignored);
+	(void)close(fd);
+	if (is_written)
+		work_say("record %s", record->dm_uuid);
+	return is_written;
+}
+
+static bool alarm_update(const struct record *record, const struct verdict *v)
+{
+	int r;
+
+	if (!v->remedy) {
+		if (alarm_clear(ALARM_TABLE_MISMATCH, record->dm_uuid))
+			work_say("log %s/%s matches its metadata again", record->vg, record->lv);
+		return true;
+	}
+	r = alarm_raise(ALARM_TABLE_MISMATCH, record->dm_uuid, record->vg, record->lv,
+			v->problem.text, v->remedy);
+	if (r)
+		work_say("alarm %s/%s: %s. %s", record->vg, record->lv, v->problem.text, v->remedy);
+	return r >= 0;
+}
+
+static uint64_t stamp_make(uint64_t seed, const struct mir_live *live)
+{
+	for (uint32_t i = 0; i < live->leg_count; i++)
+		seed = extent_map_stamp(seed, live->leg[i]);
+	return live->has_log ? extent_map_stamp(seed, live->log) : seed;
+}
+
+/* The records at the start of a pass, before any metadata is read. */
+static struct snapshot {
+	struct record record;
+	uint64_t generation;
+} snapshots[MIRRORS_MAX];
+
+static void snapshot_take(void *ctx, const struct record *record)
+{
+	struct snapshot *s = &snapshots[snapshot_count];
+
+	(void)ctx;
+	if (snapshot_count == MIRRORS_MAX)
+		return;
+	s->generation = record_generation(record->dm_uuid);
+	if (!record_read(record->dm_uuid, &s->record) && s->record.phase == RECORD_ACTIVE)
+		snapshot_count++;
+}
+
+static bool is_running(const char *dm_uuid, struct dmdev_info *info, struct mir_live *live)
+{
+	struct cm_errmsg ignored;
+
+	return !act_probe(dm_uuid, info, live, &ignored) && info->exists && live->is_ours;
+}
+
+static void mirror_verify(struct snapshot *s, uint64_t *last_stamp)
+{
+	struct record *record = &s->record;
+	const struct metadata_poll *metadata;
+	struct verdict v = { .remedy = NULL };
+	struct dmdev_info info;
+	struct mir_live live;
+	uint64_t stamp, extents;
+
+	if (!is_running(record->dm_uuid, &info, &live))
+		return;
+	metadata = metadata_get(record);
+	/* lvm also finds no VG when its devices have failed, which is reported elsewhere. */
+	if (!metadata || (!metadata->text && (!metadata->is_gone || work_parts_first_fails(&live))))
+		return;
+	stamp = stamp_make(metadata->stamp ^ s->generation, &live);
+	if (stamp == *last_stamp || !text_judge(record, metadata->text, &info, &v))
+		return;
+	/* Every change through clvmd rewrites the record before it commits. */
+	if (record_generation(record->dm_uuid) != s->generation ||
+	    !is_running(record->dm_uuid, &info, &live))
+		return;
+	extents = extents_to_record(record, &v);
+	if (extents != record->extents && !record_update(record, s->generation, extents))
+		stamp = 0;
+	*last_stamp = alarm_update(record, &v) ? stamp : 0;
+}
+
+static void alarm_expire(void *ctx, const struct alarm *alarm)
+{
+	struct dmdev_info info;
+	struct mir_live live;
+
+	(void)ctx;
+	if (is_running(alarm->dm_uuid, &info, &live))
+		return;
+	(void)alarm_clear(ALARM_TABLE_MISMATCH, alarm->dm_uuid);
+	memset(judged, 0, sizeof(judged));
+}
+
+static void pass_run(void)
+{
+	pass++;
+	snapshot_count = 0;
+	record_each(snapshot_take, NULL);
+	extent_map_forget_labels();
+	for (uint32_t i = 0; i < snapshot_count; i++)
+		mirror_verify(&snapshots[i], &judged[i]);
+	alarm_each(ALARM_TABLE_MISMATCH, alarm_expire, NULL);
+	for (struct group *g = groups; g < groups + MIRRORS_MAX; g++) {
+		if (!g->pass || g->pass == pass)
+			continue;
+		metadata_poll_reset(&g->metadata);
+		g->pass = 0;
+	}
+}
+
+/* Runs until clvmd closes its standard input. */
+static int verify_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct pollfd input = { .fd = STDIN_FILENO, .events = POLLIN };
+
+	(void)w;
+	(void)err;
+	dmdev_log_to(NULL);	/* a device may be removed at any time */
+	do
+		pass_run();
+	while (poll(&input, 1, INTERVAL_MS) <= 0);
+	return 0;
+}
+
+const struct work_ops work_verify_ops = { .verb = "verify", .prepare = verify_prepare };

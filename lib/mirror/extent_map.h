@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * extent_map.h - where the legs and the log of a mirror lie, in the metadata and in the kernel.
+ * For worker processes: reading a PV label blocks for as long as the device does. One thread.
+ */
+#ifndef CM_MIRROR_EXTENT_MAP_H
+#define CM_MIRROR_EXTENT_MAP_H
+
+#include "lib/mirror/mir_line.h"
+
+#define EXTENT_MAP_UNKNOWN	0U
+#define EXTENT_MAP_DIVERGED	1U	/* unknown, but different from the metadata */
+
+/*
+ * Hash of the PV UUIDs, offsets and lengths of the legs, in order, and of the log. It is the same
+ * on every node and in every release, and never one of the two values above.
+ */
+uint64_t extent_map_hash(const struct mir *mir);
+
+enum extent_map_result {
+	EXTENT_MAP_SAME,	/* or no difference can be shown, as with a failed device */
+	EXTENT_MAP_UNLABELED,	/* the device in use is readable, but its PV label is gone */
+	EXTENT_MAP_DIFFERENT,
+};
+
+/*
+ * Compare the live table of @dev with @sub. With @by_label each device in the table is identified
+ * by its PV label. Otherwise the paths in @sub must be this node's, and a label is read only if a
+ * path leads to another device, so that a repair does not wait for a failed one.
+ */
+enum extent_map_result extent_map_compare(struct mir_dev dev, const struct mir_sub *sub,
+					  bool by_label);
+/* A hash, chained from @seed, that changes with the live table of @dev and its PV labels. */
+uint64_t extent_map_stamp(uint64_t seed, struct mir_dev dev);
+/* Labels are cached until this is called. */
+void extent_map_forget_labels(void);
+
+#endif
