@@ -4,6 +4,7 @@
  * membership, the start of a VG's locks. Stock LVM renames or removes a linear LV without telling
  * clvmd, so the scan also repeats, more often while there is an alarm.
  */
+#include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -23,6 +24,14 @@ static void scan_within(struct host *h, uint32_t delay_ms)
 		h->redundancy.due_ms = at_ms;
 }
 
+static void result_take(struct redundancy_scan *scan, int code, const char *text)
+{
+	if (code && !scan->has_failed)
+		lg_warn("cannot look for LVs that have lost legs: %s", text);
+	scan->has_failed = code != 0;
+	scan->is_done = true;
+}
+
 static void on_line(void *ctx, char *line)
 {
 	struct redundancy_scan *scan = &((struct host *)ctx)->redundancy;
@@ -31,11 +40,8 @@ static void on_line(void *ctx, char *line)
 
 	if (!strncmp(line, "log ", 4))
 		lg_warn("%s", line + 4);
-	if (!child_line_is_done(line, &code, &text))
-		return;
-	if (code && !scan->has_failed)
-		lg_warn("cannot look for LVs that have lost legs: %s", text);
-	scan->has_failed = code != 0;
+	else if (child_line_is_done(line, &code, &text))
+		result_take(scan, code, text);
 }
 
 static void alarm_seen(void *has_alarms, const struct alarm *alarm)
@@ -49,6 +55,8 @@ static void on_end(void *ctx)
 	struct host *h = ctx;
 	struct redundancy_scan *scan = &h->redundancy;
 
+	if (!scan->is_done)
+		result_take(scan, -EIO, "the worker died");
 	scan->has_alarms = false;
 	alarm_each(ALARM_REDUNDANCY_LOST, alarm_seen, &scan->has_alarms);
 	if (scan->has_alarms || scan->has_failed)
@@ -75,6 +83,7 @@ void redundancy_tick(struct host *h, uint64_t now_ms)
 	if (now_ms < scan->due_ms || child_is_running(&scan->child))
 		return;
 	scan->due_ms = now_ms + IDLE_MS;
+	scan->is_done = false;
 	if (child_start(&scan->child, h->loop, args, on_line, on_end, h))
 		scan_within(h, ALARMED_MS);
 }

@@ -15,7 +15,7 @@ struct redundancy_scan {
 	struct child child;
 	uint64_t due_ms;
 	uint64_t view_nr, lockspace_links;	/* at the last tick */
-	bool has_failed, has_alarms;		/* the last scan */
+	bool is_done, has_failed, has_alarms;	/* the last scan */
 };
 
 void redundancy_message(struct host *h, const struct cvw_msg *msg);

@@ -153,7 +153,7 @@ bool cml_has_replaced(const struct cml *log, uint32_t nodeid)
 
 static bool is_confirmed_off(const struct cmn *cmn, const struct disk_slot *entry)
 {
-	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+	for (uint32_t i = 0; i < cmn->confirmed_next && i < CMN_NODES_MAX; i++)
 		if (!memcmp(cmn->confirmed_off[i], entry->boot_id, 16))
 			return true;
 	return false;

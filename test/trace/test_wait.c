@@ -148,6 +148,28 @@ static const char stalled[] =
 	"waits 1\n"
 	"> 1 waits: stalled 0\n";
 
+/* Both superblocks are damaged, and node 2 leaves before its boot id is known. */
+static const char unknown_boot[] =
+	"nosync\n"
+	ACTIVE_2
+	"stop 1\n"
+	"stop 2\n"
+	"spoil sb0\n"
+	"spoil sb1\n"
+	"start 1 2\n"
+	"start 2 2\n"
+	"lock free\n"
+	"view 2 1 2 ...\n"
+	"stop 2\n"
+	"lose 2\n"
+	"view 3 1 ...\n"
+	"flow ...\n"
+	ACTIVATE(1)
+	"confirm 1 2\n"
+	"wait 1000\n"
+	"waits 1\n"
+	"> 1 waits: fencing 2\n";
+
 int main(void)
 {
 	trace_play("only the confirmation of that node, on the coordinator, starts the merge",
@@ -162,5 +184,6 @@ int main(void)
 	trace_play("a pending log write is named, and so is its failure", log_write);
 	trace_play("a node with other legs is named", legs_differ);
 	trace_play("a minute without progress is a stall, unless it was a pause", stalled);
+	trace_play("a node with an unknown boot id still has to be fenced", unknown_boot);
 	return tap_done();
 }
