@@ -105,6 +105,7 @@ struct op {
 	struct ctl_conn *conn;		/* NULL: our own idea */
 	bool is_quiet;			/* a failure was told before: not again */
 	uint64_t deadline_ms;
+	const char *access;		/* as in struct op_ask */
 	struct child resolve;
 	struct change *change;		/* of a change: ours, freed at its end */
 	uint32_t serial_at;		/* refresh on all: nodes that had their turn */
@@ -267,6 +268,8 @@ void host_scan_line(void *ctx, char *line);
 
 /* ---- host_op.c ---- */
 struct op_ask {
+	/* Of an activation: "rw" or "ro" in place of this node's activation lists; or NULL. */
+	const char *access;
 	uint8_t verb, flags;
 	uint32_t timeout_s;		/* 0 = HOST_TIMEOUT_S */
 	const char *vg, *lv;
@@ -281,6 +284,8 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err) CM
 bool op_is_on(const struct host *h, const char *dm_uuid);
 /* Is that operation ours, and shall a failure not be told? */
 bool op_is_quiet(const struct host *h, uint64_t id);
+/* op_ask.access of an operation that this node leads; otherwise "". */
+const char *op_access(const struct host *h, uint64_t id);
 void op_owned(struct host *h, const char *name, int result);
 void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg);
 void op_view(struct host *h);

@@ -55,6 +55,21 @@ static int mode_get(const struct ctl_req *req, uint8_t *verb, struct cm_errmsg *
 	return 0;
 }
 
+/* *@access outlives the request. */
+static int access_get(const struct ctl_req *req, const char **access, struct cm_errmsg *err)
+{
+	const char *given = ctl_req_get(req, "access");
+
+	if (!given)
+		return 0;
+	if (strcmp(given, "rw") && strcmp(given, "ro")) {
+		cm_err_set(err, "access=%s: rw or ro", given);
+		return -EINVAL;
+	}
+	*access = strcmp(given, "ro") ? "rw" : "ro";
+	return 0;
+}
+
 static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
 {
 	uint64_t timeout_s = 0, sync = 0, is_auto = 0;
@@ -66,6 +81,8 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		r = scope_get(req, &ask->flags, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
 		r = mode_get(req, &ask->verb, err);
+	if (!r && ask->verb == CVW_ACTIVATE)
+		r = access_get(req, &ask->access, err);
 	if (!r && ask->verb == CVW_ACTIVATE && ctl_req_get(req, "auto")) {
 		r = ctl_req_get_u64(req, "auto", 1, &is_auto, err);
 		ask->flags |= is_auto ? CVW_F_AUTO : 0;

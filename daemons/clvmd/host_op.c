@@ -42,6 +42,14 @@ bool op_is_quiet(const struct host *h, uint64_t id)
 	return false;
 }
 
+const char *op_access(const struct host *h, uint64_t id)
+{
+	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
+		if (h->op[i].state != OP_FREE && h->op[i].id == id && h->op[i].access)
+			return h->op[i].access;
+	return "";
+}
+
 static uint64_t id_new(struct host *h)
 {
 	uint64_t id = 0;
@@ -99,6 +107,7 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	(void)snprintf(op->vg, sizeof(op->vg), "%s", ask->vg);
 	(void)snprintf(op->lv, sizeof(op->lv), "%s", ask->lv);
 	op->conn = ask->conn;
+	op->access = ask->access;
 	op->is_quiet = ask->is_quiet;
 	op->change = ask->change;
 	op->deadline_ms = LOOP_NEVER;

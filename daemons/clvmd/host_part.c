@@ -72,15 +72,16 @@ static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errms
 static int worker_start(struct host *h, struct part *part, const struct cvw_msg *msg)
 {
 	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64];
+	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64], access[16];
 	const char *args[CHILD_ARGS_MAX] = {
-		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider,
+		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider, access,
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
 		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0",	/* or CVW_F_FIRST_LOST */
 		repair_was_whole(h, msg->dm_uuid) ? "whole=1" : "whole=0", NULL,
 	};
 
+	(void)snprintf(access, sizeof(access), "access=%s", op_access(h, msg->op));
 	(void)snprintf(vg, sizeof(vg), "vg=%s", msg->vg);
 	(void)snprintf(lv, sizeof(lv), "lv=%s", msg->lv);
 	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", msg->dm_uuid);

@@ -123,6 +123,8 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 		w->region_sect = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "wrap"))
 		w->wrap_region_sect = (uint32_t)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "access"))
+		w->access = *value ? value : NULL;
 	else if (!strcmp(key, "view"))
 		nodes_take(w, value);
 	else

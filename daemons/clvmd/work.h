@@ -60,6 +60,7 @@ struct work {
 	bool is_auto, is_all, is_sync, is_local_provider;
 	bool is_alone;		/* no quorum, or not known: do not wait for the lock manager */
 	bool is_first;		/* scan: since clvmd was started */
+	const char *access;	/* activate: "rw" or "ro" in place of the activation lists */
 	/* of a commit (work_commit.c); the strings are arguments of the process */
 	const char *words, *config, *make, *adopt, *log, *leave, *split;
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */

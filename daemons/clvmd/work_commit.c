@@ -26,6 +26,7 @@
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/mirror/activate.h"
+#include "lib/mirror/archive.h"
 #include "lib/mirror/log_init.h"
 #include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/mir_edit.h"
@@ -276,6 +277,8 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 		r = regions_check(w, edited, err);
 	if (!r)
 		r = text_write(edited, err);
+	if (!r && !w->is_test && !commit.has_made)	/* else lvcreate has archived */
+		r = archive_write(text, w->vg, w->lv, w->config, err);
 	if (!r && given(w->log))
 		r = new_log_prepare(w, edited, err);
 	if (!r) {

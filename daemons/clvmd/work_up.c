@@ -72,10 +72,6 @@ static int check_lists(struct work *w, const struct mir *mir, struct cm_errmsg *
 		return r;
 	up.is_skipped = !autoact_allows(&lists, AUTOACT_LIST, mir, err) ||
 			(w->is_auto && !autoact_allows(&lists, AUTOACT_AUTO_LIST, mir, err));
-	if (!up.is_skipped && w->is_auto && !mir->may_autoactivate) {
-		up.is_skipped = true;
-		cm_err_set(err, "autoactivation of %s/%s is switched off", w->vg, w->lv);
-	}
 	w->mir->is_read_only |= autoact_is_read_only(&lists, mir);
 	autoact_free(&lists);
 	return 0;
@@ -238,8 +234,14 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 	up.mir = w->mir;
 	if (!r)
 		r = check_metadata(w, up.mir, err);
-	if (!r)
+	if (!r && w->access)
+		w->mir->is_read_only |= !strcmp(w->access, "ro");
+	else if (!r)
 		r = check_lists(w, up.mir, err);
+	if (!r && !up.is_skipped && w->is_auto && !up.mir->may_autoactivate) {
+		up.is_skipped = true;
+		cm_err_set(err, "autoactivation of %s/%s is switched off", w->vg, w->lv);
+	}
 	if (!r && !up.is_skipped)
 		r = work_check_reservation(w, err);
 	if (!r && up.mir->stray_count)	/* all who knew have died */

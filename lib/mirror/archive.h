@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * archive.h - add VG metadata to LVM's archive. LVM does so before every change except
+ * vgcfgrestore, which is how edited metadata are committed (mir_edit.h). Blocks.
+ */
+#ifndef CM_MIRROR_ARCHIVE_H
+#define CM_MIRROR_ARCHIVE_H
+
+#include "base/assert.h"
+#include "base/err.h"
+
+/*
+ * Archive @text, written by vgcfgbackup, as the state before an lvconvert of @vg/@lv. Follows
+ * backup/archive and backup/archive_dir, with the --config value @override (or NULL). LVM expires
+ * the file with its own. The caller holds the VG lock.
+ *
+ * Returns 0, also when archiving is off; or a negative errno with @err, and then no file is left.
+ */
+int archive_write(const char *text, const char *vg, const char *lv, const char *override,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif
