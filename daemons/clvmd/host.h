@@ -162,6 +162,7 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 	bool was_refresh_told;		/* that it could not be done */
 	/* for an error that only dm-mirror knows of, with all in sync: likewise */
 	struct host_pace heal;
+	struct host_pace rewrite;	/* of unreadable ranges; each pauses all writers */
 	uint64_t refresh_begun_ms;	/* the last one of our own idea */
 	uint64_t lost_seen_ms;		/* and when one was refused for a lost part; 0 = none */
 	uint64_t repair_at_ms;
@@ -224,7 +225,7 @@ struct host {
 	struct redundancy_scan redundancy;
 	struct requests requests;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
-	struct child watch, scan, sweeper;
+	struct child watch, scan, sweeper, rewriter;
 	struct child verify;
 	uint64_t verify_at_ms;
 	bool was_cmirrord_up;

@@ -17,6 +17,8 @@
 #define WATCH_RETRY_MS	2000u
 #define REFRESH_WAIT_MS	2000u /* between refreshes of one mirror that did not help; doubles */
 #define REFRESH_WAIT_MAX_MS 30000u
+#define REWRITE_WAIT_MS	10000u
+#define REWRITE_WAIT_MAX_MS 120000u
 #define HEAL_WAIT_MS	10000u
 #define HEAL_WAIT_MAX_MS 600000u
 #define REFRESH_QUIET_MS 10000u /* without a wish for one: the last one has helped */
@@ -198,6 +200,42 @@ static void refresh_wanted(struct host *h, const char *log_uuid, bool is_urgent)
 	}
 }
 
+/* ---- unreadable ranges (work_rewrite.c) ---- */
+
+static void on_rewrite_line(void *ctx, char *line)
+{
+	int code, at = 0;
+
+	(void)ctx;
+	if (!strncmp(line, "log ", 4))
+		lg_info("%s", line + 4);
+	else if (sscanf(line, "done %d %n", &code, &at) == 1 && code)
+		lg_warn("unreadable sectors will be rewritten later: %s", line + at);
+}
+
+static void on_rewrite_end(void *ctx)
+{
+	(void)ctx;	/* the watcher reports what is left */
+}
+
+static void rewrite_wanted(struct host *h, const char *dm_uuid)
+{
+	char vg[CVW_NAME_BYTES + 4], lv[CVW_NAME_BYTES + 4], uuid[CVW_DM_UUID_BYTES + 8];
+	const char *const args[] = { "rewrite", vg, lv, uuid, NULL };
+	struct mirror *m = host_mirror_find(h, dm_uuid);
+
+	if (!m || !m->is_mine || !host_is_quorate(h) || child_is_running(&h->rewriter) ||
+	    part_is_on(h, dm_uuid) || op_is_on(h, dm_uuid) || repair_is_on(h, dm_uuid) ||
+	    !may_try(&m->rewrite, REWRITE_WAIT_MS, REWRITE_WAIT_MAX_MS, m->rewrite.wait_ms,
+		     loop_now_ms(h->loop)))
+		return;
+	(void)snprintf(vg, sizeof(vg), "vg=%s", m->vg);
+	(void)snprintf(lv, sizeof(lv), "lv=%s", m->lv);
+	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", m->dm_uuid);
+	if (child_start(&h->rewriter, h->loop, args, on_rewrite_line, on_rewrite_end, h))
+		lg_warn("%s/%s: cannot start the rewrite of unreadable sectors", m->vg, m->lv);
+}
+
 /* ---- the watcher ---- */
 
 static void on_scan_end(void *ctx)
@@ -236,6 +274,8 @@ static void on_watch_line(void *ctx, char *line)
 		refresh_wanted(h, line + 8, true);
 	} else if (!strncmp(line, "error ", 6)) {
 		refresh_wanted(h, line + 6, false);
+	} else if (!strncmp(line, "rewrite ", 8)) {
+		rewrite_wanted(h, line + 8);
 	} else if (!strncmp(line, "level ", 6)) {
 		repair_level(h, line + 8, line[6] == '1');
 	} else if (!strcmp(line, "cmirrord up")) {

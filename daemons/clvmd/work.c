@@ -25,7 +25,7 @@
 static const struct work_ops *const ops_table[] = {
 	&work_up_ops, &work_down_ops, &work_refresh_ops, &work_initlog_ops,
 	&work_resolve_ops, &work_scan_ops, &work_watch_ops, &work_change_ops, &work_commit_ops,
-	&work_repair_ops, &work_sweep_ops,
+	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 

@@ -140,6 +140,20 @@ bool work_vg_may_reduce(const char *words);
  * and linked is there when writers wait for the command itself. -E2BIG, or as lvm_here_run(). */
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* ---- work_read_policy.c ---- */
+/* By @mir and cmirror.conf, if it runs the target here. A failure ends in the journal. */
+void work_read_policy_apply(const struct mir *mir);
+
+/* ---- work_rewrite.c ---- */
+struct bits;
+extern const struct work_ops work_rewrite_ops;
+/* Every node has suspended w->mir, whose table is @live: rewrite this node's bad ranges. */
+void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos);
+
+/* ---- work_repair.c ---- */
+/* Have clvmd run a change of the mirror that changes no metadata, and wait for its end. */
+int work_empty_change(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* ---- work_sweep.c ---- */
 /* Remove the strays of w->mir, which is old afterwards, under work_vg_lock(). 0; -ENODEV: not by
  * this node; -EBUSY: one is open here; errors of vgtext_survey() and work_vg_run(). */

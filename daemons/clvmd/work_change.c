@@ -372,6 +372,7 @@ static void tidy(struct act *act)
 	if (!mir->is_plain && cmq_legs(mir->log_uuid, act->devs.leg, mir->leg_count, &err))
 		work_say("log legs of %s/%s: %s", mir->vg_name, mir->lv_name, err.text);
 	if (!mir->is_plain) {
+		work_read_policy_apply(mir);
 		record_renew(mir);
 		quiesce(mir->log_uuid, false);
 	}

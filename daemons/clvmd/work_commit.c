@@ -790,6 +790,8 @@ static int commit_go(struct work *w, struct cm_errmsg *err)
 			   w->lv);
 		r = -EAGAIN;
 	}
+	if (!r && !strncmp(w->words, "vgck\t", 5) && !commit.is_behind)
+		work_rewrite_ranges(w, &commit.live, &before.oos);
 	if (!r)
 		r = logs_prepare(w, &before.oos, err);
 	if (!r)

@@ -9,6 +9,7 @@
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/dmdev.h"
 #include "lib/mirror/log_init.h"
+#include "lib/mirror/target.h"
 
 /* ---- initlog ---- */
 
@@ -84,6 +85,14 @@ static void active_note(void *ctx, const char *uuid, bool is_synced)
 	active.log[active.count++].is_synced = is_synced;
 }
 
+static bool has_bad_ranges(const struct record *record)
+{
+	struct target_status status;
+
+	target_status_by_uuid(record->dm_uuid, &status);
+	return target_has_bad_ranges(&status);
+}
+
 /*
  * What no write has met cmirrord does not know: a read that failed on one leg, or a flush, which
  * dm-mirror holds from then on. It keeps away from that leg, also where the others lack data, until
@@ -100,7 +109,9 @@ static void legs_look(void *ctx, const struct record *record)
 	if (record->phase != RECORD_ACTIVE || i == active.count)
 		return;
 	legs = dmdev_legs_look(record->dm_uuid);
-	if (legs == DMDEV_LEGS_READ_ERROR && active.log[i].is_synced)
+	if (legs == DMDEV_LEGS_READ_ERROR && has_bad_ranges(record))
+		work_say("rewrite %s", record->dm_uuid);
+	else if (legs == DMDEV_LEGS_READ_ERROR && active.log[i].is_synced)
 		work_say("error %s", record->log_uuid);
 	else if (legs != DMDEV_LEGS_GOOD)
 		work_say("refresh %s", record->log_uuid);

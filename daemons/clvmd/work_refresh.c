@@ -89,6 +89,16 @@ static int decide_reload(struct work *w, const struct cmq_status *s, struct cm_e
 	return refresh.with_reload || s->has_failed_log ? check_parts(&refresh.live, err) : 0;
 }
 
+static void read_policy_renew(struct work *w)
+{
+	struct cm_errmsg err;
+
+	if (work_read_mir(w, &err))
+		work_say("log %s/%s keeps its read policy: %s", w->vg, w->lv, err.text);
+	else
+		work_read_policy_apply(w->mir);
+}
+
 static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_status s;
@@ -117,7 +127,12 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 	}
 	/* Without cmirrord the RESUME would wait for it: nothing is suspended then. */
 	r = cmq_status(refresh.live.log_uuid, &s, err);
-	return r ? r : decide_reload(w, &s, err);
+	if (!r)
+		r = decide_reload(w, &s, err);
+	/* lvchange --refresh applies new PV tags and settings. Recovery must not wait for lvm. */
+	if (!r && w->is_all && !refresh.with_reload && refresh.live.client == MIR_CLIENT_MODULE)
+		read_policy_renew(w);
+	return r;
 }
 
 static int refresh_go(struct work *w, struct cm_errmsg *err)

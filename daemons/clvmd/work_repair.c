@@ -88,7 +88,7 @@ static void reply_ignore(void *ctx, const char *key, const char *value)
 	(void)value;
 }
 
-static int tables_catch_up(struct work *w, struct cm_errmsg *err)
+int work_empty_change(const struct work *w, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX] = "change empty=1";
 	int r = ctl_req_add(request, sizeof(request), "vg", w->vg);
@@ -96,9 +96,14 @@ static int tables_catch_up(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = ctl_req_add(request, sizeof(request), "lv", w->lv);
 	CM_ASSERT(!r);
+	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, reply_ignore, NULL, err);
+}
+
+static int tables_catch_up(struct work *w, struct cm_errmsg *err)
+{
 	(void)snprintf(w->note, sizeof(w->note), "stock lvm had taken out what is lost, and the "
 		       "tables have followed");
-	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, reply_ignore, NULL, err);
+	return work_empty_change(w, err);
 }
 
 static int repair_prepare(struct work *w, struct cm_errmsg *err)

@@ -336,6 +336,7 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = cmq_legs(up.mir->log_uuid, up.act.devs.leg, up.mir->leg_count, err);
 	if (!r) {
+		work_read_policy_apply(up.mir);
 		up.record.phase = RECORD_ACTIVE;
 		r = record_write(&up.record, err);
 	}
