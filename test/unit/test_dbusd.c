@@ -67,8 +67,9 @@ static void test_legs(void)
 	const struct item *leg, *was;
 	char *xml;
 
-	report->mirror[0].leg[1] = (struct report_leg){ "l", "/dev/a,/dev/b", 253, 0,
-							REPORT_LEG_FLUSH_FAILED };
+	report->mirror[0].leg[1] = (struct report_leg){ .name = "l", .disks = "/dev/a,/dev/b",
+							.major = 253,
+							.health = REPORT_LEG_FLUSH_FAILED };
 	scene = scene_make(report, 0, before);
 	IS_U64(number(scene, FIRST, "Legs"), 2, "a mirror has its own legs");
 	IS_MEM(value(scene, FIRST, "Legs") + 8, FIRST "/Leg/0\0" FIRST "/Leg/1",
