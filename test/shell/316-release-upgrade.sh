@@ -38,6 +38,13 @@ stop_and_verify() { # stop_and_verify WRITING_NODE...
 	check_legs vg/data
 }
 
+# check_target NODE...: exactly these nodes run the module's own mirror target.
+check_target() {
+	local n nodes=()
+	for n in 1 2 3; do ! on $n grep -qs leg=0 /proc/cmirror || nodes+=("$n"); done
+	[ "${nodes[*]}" = "$*" ] || die "the target runs on nodes '${nodes[*]}', not '$*'"
+}
+
 upgrade_programs() { # upgrade_programs NODE
 	local daemon
 	echo "== node $1: tools and daemons"
@@ -89,10 +96,12 @@ upgrade_module 1
 check_version 1 current current
 check_version 2 release release
 check_version 3 release none
+check_target 1
 on_all cmirrorctl status
 change 2 lvextend -L+4M
 change 1 lvconvert -b -m2
 change 3 lvconvert -m1
+check_target 1
 
 echo "== the old nodes recover the dirty regions of the new one"
 crash_fenced 1
@@ -114,4 +123,5 @@ upgrade_module 2
 check_cluster_version current
 change 2 lvextend -L+4M
 check_active vg/data "1 2 3"
+check_target 1 2
 stop_and_verify 1 2 3

@@ -36,7 +36,7 @@ version_install() {
 
 # install_release KERNEL: adds both versions to the tree that install_module has prepared.
 install_release() {
-	local dir=$top/build/release-$release_commit
+	local dir=$CM_TOP_BUILDDIR/build/release-$release_commit
 	local versions=$work/dest-$1/usr/local/lib/cmirror-versions
 	[ ! -d "$versions" ] && [ -z "${no_module[$1]-}" ] && has_release || return 0
 	mkdir -p "${dir%/*}"
