@@ -11,8 +11,6 @@
 #include "daemons/clvmd/device_limits.h"
 #include "lib/mirror/lvm_here.h"
 
-#define REPAIR_PVS_MAX 40U	/* liblvm2cmd takes 64 words */
-
 /* ---- each node ---- */
 
 /* Returns 0 if the attribute cannot be read. */
@@ -148,28 +146,17 @@ static void allocation_check(void *ctx, const char *message)
 	}
 }
 
-static bool repair_restrict(struct work *w)
+static bool repair_without_replacement(struct work *w, const struct cm_errmsg *reason)
 {
-	static char words[16384];
-	char name[2 * CVW_NAME_BYTES + 2];
-	uint32_t count = 0;
-	size_t len;
+	static char config[4096];
 
-	(void)snprintf(name, sizeof(name), "\t%s/%s", w->vg, w->lv);
-	if (!strstr(w->words, "\t--repair") || strcmp(strrchr(w->words, '\t'), name) != 0)
+	if (!w->has_new_legs || !strstr(w->words, "\t--repair") ||
+	    snprintf(config, sizeof(config), "%s\nactivation/mirror_image_fault_policy=\"remove\"",
+		     w->config ? w->config : "") >= (int)sizeof(config))
 		return false;
-	len = (size_t)snprintf(words, sizeof(words), "%s", w->words);
-	for (uint32_t i = 0; i < w->pvs->count && count < REPAIR_PVS_MAX; i++) {
-		const struct vgtext_pv *pv = &w->pvs->pv[i];
-
-		if (len >= sizeof(words) || *pv->path != '/' || pv_check(w, pv, pv->end_sect, NULL))
-			continue;
-		len += (size_t)snprintf(words + len, sizeof(words) - len, "\t%s", pv->path);
-		count++;
-	}
-	if (!count || len >= sizeof(words))
-		return false;
-	w->words = words;
+	work_say("line WARNING: The failed leg is removed but not replaced. %s.", reason->text);
+	w->config = config;
+	w->has_new_legs = false;
 	return true;
 }
 
@@ -184,7 +171,7 @@ int work_limits_try(struct work *w, int (*trial)(const struct work *w, struct cm
 		lvm_here_observe(allocation_check, &seen);
 		r = trial(w, err);
 		lvm_here_observe(NULL, NULL);
-	} while (!r && seen.refusal && repair_restrict(w));
+	} while (!r && seen.refusal && repair_without_replacement(w, &seen.err));
 	if (!r && seen.refusal) {
 		*err = seen.err;
 		return seen.refusal;
