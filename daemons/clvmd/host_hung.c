@@ -106,6 +106,7 @@ static bool devices_sample(struct hung_watch *watch, uint64_t now_ms)
 struct search {
 	struct host *host;
 	bool has_alarm[HOST_MIRRORS_MAX];
+	char log_device[HOST_MIRRORS_MAX][16];	/* "dm-3"; "" for a core log */
 	bool is_mirror_hung;
 	char sub_lvs[ALARM_TEXT_BYTES - 64];	/* of the mirror at hand, those that hang */
 };
@@ -164,6 +165,21 @@ static void sub_lv_check(struct search *search, const char *device)
 	slaves_each(device, disk_append, search);
 }
 
+/* The mirror's table does not claim the log device, so that is not among its slaves. */
+static void log_find(struct search *search, const char *device)
+{
+	struct attribute uuid = attribute_read(device, "dm/uuid");
+
+	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++) {
+		const struct mirror *m = &search->host->mirror[i];
+
+		if (m->is_mine && strcmp(uuid.text, m->dm_uuid) != 0 &&
+		    !strncmp(uuid.text, m->log_uuid, CVW_DM_UUID_BYTES - 1))
+			(void)snprintf(search->log_device[i], sizeof(search->log_device[i]), "%s",
+				       device);
+	}
+}
+
 static void mirror_check(struct search *search, const char *device)
 {
 	struct host *h = search->host;
@@ -175,6 +191,8 @@ static void mirror_check(struct search *search, const char *device)
 	search->is_mirror_hung = is_hung(search, device);
 	search->sub_lvs[0] = '\0';
 	slaves_each(device, sub_lv_check, search);
+	if (*search->log_device[m - h->mirror])
+		sub_lv_check(search, search->log_device[m - h->mirror]);
 	if (!*search->sub_lvs)
 		return;
 	search->has_alarm[m - h->mirror] = true;
@@ -202,8 +220,10 @@ void hung_tick(struct host *h, uint64_t now_ms)
 	bool is_any_hung = devices_sample(&h->hung, now_ms);
 	struct search search = { .host = h };
 
-	if (is_any_hung)
+	if (is_any_hung) {
+		devices_each("/sys/class/block/dm-*", log_find, &search);
 		devices_each("/sys/class/block/dm-*", mirror_check, &search);
+	}
 	if (!h->hung.is_clear)
 		alarm_each(ALARM_IO_HUNG, ended_clear, &search);
 	h->hung.is_clear = !is_any_hung;
