@@ -20,7 +20,7 @@ static void notice_send(struct host *h, const char *kind, uint64_t number, const
 	host_send(h, &msg);
 }
 
-void notice_send_extents(struct host *h, const struct mirror *m)
+static uint64_t extents_here(const struct mirror *m)
 {
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
@@ -28,7 +28,12 @@ void notice_send_extents(struct host *h, const struct mirror *m)
 	bool is_gone = !dmdev_info(m->dm_uuid, &info, &ignored) && !info.exists;
 
 	dm_lib_release();
-	notice_send(h, "extents", is_gone ? EXTENT_MAP_UNKNOWN : m->extents, m->dm_uuid);
+	return is_gone ? EXTENT_MAP_UNKNOWN : m->extents;
+}
+
+void notice_send_extents(struct host *h, const struct mirror *m)
+{
+	notice_send(h, "extents", extents_here(m), m->dm_uuid);
 }
 
 void notice_send_device(struct host *h, uint64_t op, const char *entry)
@@ -105,17 +110,22 @@ bool notice_allows_join(struct host *h, const char *dm_uuid, struct cm_errmsg *e
 	if (record_read(dm_uuid, &joining) || joining.phase != RECORD_STARTING)
 		return true;
 	for (const struct mirror *m = h->mirror; m < h->mirror + HOST_MIRRORS_MAX; m++) {
-		for (uint32_t i = 0; i < m->node_count && is_same_lv(m, dm_uuid); i++) {
-			const char *how = conflict(m, m->node[i].extents, &joining);
+		uint32_t nodeid = clu_nodeid(h->clu);
+		const char *how;
 
-			if (!how)
-				continue;
-			cm_err_set(err, "cannot activate %s/%s: %s runs it %s than the metadata "
-				   "describes. Run cmirrorctl status there for the remedy",
-				   joining.vg, joining.lv, clu_node_name(h->clu, m->node[i].nodeid),
-				   how);
-			return false;
+		if (!is_same_lv(m, dm_uuid))
+			continue;
+		how = conflict(m, extents_here(m), &joining);
+		for (uint32_t i = 0; !how && i < m->node_count; i++) {
+			nodeid = m->node[i].nodeid;
+			how = conflict(m, m->node[i].extents, &joining);
 		}
+		if (!how)
+			continue;
+		cm_err_set(err, "cannot activate %s/%s: %s runs it %s than the metadata describes. "
+			   "Run cmirrorctl status there for the remedy", joining.vg, joining.lv,
+			   clu_node_name(h->clu, nodeid), how);
+		return false;
 	}
 	return true;
 }
