@@ -6,6 +6,9 @@
 # dpkg does not know that /sbin is /usr/sbin, and lvm2 has the one in Debian 12 and the other
 # later. So both are diverted, each to a place of its own, and whichever holds a link is put back.
 commands='#COMMANDS#'
+# Commands that the first release did not divert. Their links are made by postinst and taken back
+# by prerm: as files of the package, a downgrade would delete them and leave no pvcreate at all.
+added_commands='pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit'
 folders='/sbin /usr/sbin'
 stock=/usr/lib/cmirror-diverted
 
@@ -45,3 +48,20 @@ diversions_remove() {
 	done
 	[ ! -d "$DPKG_ROOT$stock" ] || find "$DPKG_ROOT$stock" -depth -type d -empty -delete
 }
+
+added_commands_install() (
+	commands=$added_commands
+	diversions_add
+	for command in $commands; do
+		ln -sfn cmlvm "$DPKG_ROOT/usr/sbin/$command"
+	done
+)
+
+added_commands_remove() (
+	commands=$added_commands
+	diversions_remove
+	for command in $commands; do
+		path=$DPKG_ROOT/usr/sbin/$command
+		[ "$(readlink "$path")" != cmlvm ] || rm "$path"
+	done
+)

@@ -3,12 +3,13 @@
  * cmlvm - the LVM commands that know clustered mirrors, one program under several names.
  *
  * The commands of the table below are links to it; `cmlvm COMMAND ARGS` is the same.
- * Any other name goes to stock lvm as it is.
+ * Any other name goes to stock lvm as it is, unless cmlvm_guard.h refuses it.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "tools/cmlvm_guard.h"
 #include "tools/cmlvm_lvchange.h"
 #include "tools/cmlvm_lvconvert.h"
 #include "tools/cmlvm_lvcreate.h"
@@ -42,6 +43,7 @@ static void usage_print(FILE *out)
 	fputs("usage: cmlvm COMMAND ARGUMENTS, or COMMAND ARGUMENTS by a link of that name\n"
 	      "  lvcreate lvremove lvchange vgchange lvextend lvreduce lvresize lvconvert "
 	      "lvrename\n  vgreduce vgcfgrestore\n"
+	      "  pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit\n"
 	      "What does not concern a clustered mirror, and any other command, is run by the "
 	      "stock lvm:\n"
 	      "  " LVM_PATH "\n"
@@ -92,6 +94,8 @@ int main(int argc, char **argv)
 		argv++;
 	}
 	argv[0] = basename(argv[0]);
+	if (guard_refuses(argc, argv))
+		return STOCK_FAILED;
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		if (strcmp(argv[0], commands[i].name) != 0)
 			continue;

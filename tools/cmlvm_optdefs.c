@@ -4,6 +4,7 @@
  * lvresize(8), lvconvert(8), lvrename(8), vgreduce(8) and vgcfgrestore(8), versions 2.03.16 to
  * 2.03.39, with the synonyms that lvm takes and does not list.
  */
+#include "tools/cmlvm_guard.h"
 #include "tools/cmlvm_opts.h"
 
 /* Every lvm command has these. */
@@ -203,5 +204,85 @@ const struct opt_def opt_defs_vgcfgrestore[] = {
 	OPT_DEFS_COMMON,
 	{ "file", 'f', true },		{ "force", 0, false },
 	{ "list", 'l', false },		{ "metadatatype", 'M', true },
+	{ NULL, 0, false },
+};
+
+/* Commands that are only checked (cmlvm_guard.h). Options missing here still reach lvm. */
+
+const struct opt_def opt_defs_pvchange[] = {
+	OPT_DEFS_COMMON,
+	{ "addtag", 0, true },		{ "all", 'a', false },
+	{ "allocatable", 'x', true },	{ "deltag", 0, true },
+	{ "force", 'f', false },	{ "metadataignore", 0, true },
+	{ "select", 'S', true },	{ "uuid", 'u', false },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_pvck[] = {
+	OPT_DEFS_COMMON,
+	{ "dump", 0, true },		{ "file", 'f', true },
+	{ "labelsector", 0, true },	{ "pvmetadatacopies", 0, true },
+	{ "repair", 0, false },		{ "repairtype", 0, true },
+	{ "settings", 0, true },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_pvcreate[] = {
+	OPT_DEFS_COMMON,
+	{ "bootloaderareasize", 0, true }, { "dataalignment", 0, true },
+	{ "dataalignmentoffset", 0, true }, { "force", 'f', false },
+	{ "labelsector", 0, true },	{ "metadatacopies", 0, true },
+	{ "metadataignore", 0, true },	{ "metadatasize", 0, true },
+	{ "metadatatype", 'M', true },	{ "norestorefile", 0, false },
+	{ "pvmetadatacopies", 0, true }, { "restorefile", 0, true },
+	{ "setphysicalvolumesize", 0, true }, { "uuid", 'u', true },
+	{ "zero", 'Z', true },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_pvmove[] = {
+	OPT_DEFS_COMMON,
+	{ "abort", 0, false },		{ "alloc", 0, true },
+	{ "atomic", 0, false },		{ "background", 'b', false },
+	{ "interval", 'i', true },	{ "name", 'n', true },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_pvremove[] = {
+	OPT_DEFS_COMMON,
+	{ "force", 'f', false },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_vgcreate[] = {
+	OPT_DEFS_COMMON,
+	{ "addtag", 0, true },		{ "alloc", 0, true },
+	{ "clustered", 'c', true },	{ "dataalignment", 0, true },
+	{ "dataalignmentoffset", 0, true }, { "force", 'f', false },
+	{ "labelsector", 0, true },	{ "locktype", 0, true },
+	{ "maxlogicalvolumes", 'l', true }, { "maxphysicalvolumes", 'p', true },
+	{ "metadatacopies", 0, true },	{ "metadataprofile", 0, true },
+	{ "metadatasize", 0, true },	{ "metadatatype", 'M', true },
+	{ "physicalextentsize", 's', true }, { "pvmetadatacopies", 0, true },
+	{ "setautoactivation", 0, true }, { "shared", 0, false },
+	{ "systemid", 0, true },	{ "vgmetadatacopies", 0, true },
+	{ "zero", 'Z', true },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_vgimportclone[] = {
+	OPT_DEFS_COMMON,
+	{ "basevgname", 'n', true },	{ "import", 'i', false },
+	{ "importdevices", 0, false },
+	{ NULL, 0, false },
+};
+
+const struct opt_def opt_defs_vgsplit[] = {
+	OPT_DEFS_COMMON,
+	{ "alloc", 0, true },		{ "clustered", 'c', true },
+	{ "maxlogicalvolumes", 'l', true }, { "maxphysicalvolumes", 'p', true },
+	{ "metadatacopies", 0, true },	{ "metadatatype", 'M', true },
+	{ "name", 'n', true },		{ "poolmetadataspare", 0, true },
+	{ "vgmetadatacopies", 0, true },
 	{ NULL, 0, false },
 };

@@ -20,7 +20,8 @@ show:
 END
 )
 links='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresize
-	vgcfgrestore vgchange vgreduce'
+	pvchange pvck pvcreate pvmove pvremove
+	vgcfgrestore vgchange vgcreate vgimportclone vgreduce vgsplit'
 
 # What is still to be built says so in more lines than one.
 do_make all > /dev/null

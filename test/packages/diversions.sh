@@ -3,14 +3,14 @@
 # Whose lvcreate and its siblings are, after everything that dpkg can do to cmirror and to lvm2.
 . /mnt/src/test/packages/lib.sh
 commands='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresize vgcfgrestore
-	vgchange vgreduce'
+	vgchange vgreduce pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit'
 
 links() {
 	for c in $commands; do readlink "/sbin/$c" || echo "no $c"; done | sort | uniq -c | xargs
 }
-are_ours() { is "$1: the commands are ours" "$(links)" '11 cmlvm'; }
+are_ours() { is "$1: the commands are ours" "$(links)" '19 cmlvm'; }
 are_stock() {
-	is "$1: the commands are lvm2's" "$(links)" '11 lvm'
+	is "$1: the commands are lvm2's" "$(links)" '19 lvm'
 	is "$1: no diversion is left" "$(dpkg-divert --list cmirror; ls -d /usr/lib/cmirror*)" ''
 	is "$1: lvm2 misses nothing" "$(dpkg --verify lvm2 | grep sbin/)" ''
 } 2> /dev/null
@@ -53,6 +53,11 @@ ok 'upgraded' dpkg -i "$(deb cmirror)"
 ok 'an upgrade that cannot be unpacked' fails dpkg -i "$clash"
 is 'leaves it installed' "$(state cmirror)" installed
 are_ours 'after both'
+ok 'replaced by a version without the added commands' \
+	dpkg -i "$(broken older sed -i "s/^added_commands=.*/added_commands=''/" \
+		DEBIAN/{preinst,postinst,prerm,postrm})"
+is "which are lvm2's again" "$(links)" '11 cmlvm 8 lvm'
+ok 'upgraded from that version' dpkg -i "$(deb cmirror)"
 ok 'lvm2 is upgraded' dpkg -i "$lvm2_sbin"
 are_ours 'after it'
 ok 'removed' dpkg -r cmirror
