@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # All programs cross-compiled for arm64 with -Werror, and the unit and ABI tests under qemu-user.
+# shellcheck disable=SC2317 # the functions are called by all_run and all_one
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 work=$(realpath "${CM_TOP_BUILDDIR:-.}")/arm64
@@ -14,9 +15,9 @@ cross_build() {
 	"$top/scripts/sysroot" arm64 "$work/sysroot" && mkdir -p "$work/build" &&
 		cd "$work/build" || return
 	[ config.status -nt "$top/configure" ] ||
-		"$top/configure" --quiet --host=$triplet --enable-werror \
+		"$top/configure" --quiet --host="$triplet" --enable-werror \
 			CC="$triplet-gcc --sysroot=$root" || return
-	$triplet-gcc --sysroot="$root" -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC \
+	"$triplet-gcc" --sysroot="$root" -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC \
 		-o "$work/shim.so" "$top/test/cross/qemu_user_shim.c" &&
 		make -s -j"$(nproc)" && make -s -j"$(nproc)" -C test "${tests[@]}"
 }
