@@ -15,7 +15,6 @@
 #include "base/bits.h"
 #include "lib/format/disk.h"
 #include "lib/mirror/activate.h"
-#include "lib/mirror/leftover.h"
 
 #define ZERO_BYTES	(1u << 20)
 #define SECTOR_BYTES	512u
@@ -257,8 +256,6 @@ int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
 	r = check_inactive(mir->dm_uuid, mir->lv_name, err);
 	if (!r)
 		r = check_inactive(mir->log.dm_uuid, mir->log.lv_name, err);
-	if (!r)		/* stock lvremove may have left the log of a mirror with the same name */
-		r = leftover_legs_remove(mir->vg_name, mir->lv_name, mir->dm_uuid, 0, err);
 	if (r)
 		return r;
 	act_init(&act, mir);
