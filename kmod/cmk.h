@@ -421,13 +421,6 @@ static inline bool cmk_all_set(const unsigned long *map, u64 lo, u64 hi)
 	return find_next_zero_bit(map, hi, lo) >= hi;
 }
 
-/* Ask this before looking at the out-of-sync bits. */
-static inline bool cmk_may_balance(const struct cmk_log *log)
-{
-	/* Pairs with do_mode(). */
-	return cmk_membership_is_handled() && smp_load_acquire(&log->may_balance);
-}
-
 /* Its kernel writes. */
 static inline bool cmk_is_live(const struct cmk_log *log)
 {

@@ -14,7 +14,8 @@
 #define WINDOWS_MIN		16	/* a few writes must not dirty all of a small mirror */
 #define WINDOW_REGIONS_MAX	1024	/* bounds the time under the lock */
 
-static unsigned int mark_ahead_mib = 64;
+/* Off by default: unused bits widen what cannot be read while the first leg is down (gap G18). */
+static unsigned int mark_ahead_mib;
 module_param(mark_ahead_mib, uint, 0644);
 MODULE_PARM_DESC(mark_ahead_mib, "Largest area marked dirty ahead of writes, in MiB (0: none)");
 

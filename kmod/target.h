@@ -155,6 +155,8 @@ void cmk_table_release(struct target *target);
 /* ---- target_write.c, target_read.c ---- */
 void cmk_writes_init(struct target *target);
 void cmk_map_write(struct target_io *io);
+/* Ask this before looking at the out-of-sync bits. */
+bool cmk_may_balance(const struct cmk_log *log);
 void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
 

@@ -7,6 +7,7 @@
  * failure: then all nodes try the legs in table order, and so read the same data.
  */
 #include <linux/hash.h>
+#include <linux/moduleparam.h>
 
 #include "target.h"
 
@@ -15,6 +16,24 @@
 #define SEQUENTIAL_BONUS	8	/* a run stays on its leg unless that is this much busier */
 #define TIMED_EVERY		16	/* reading the clock is slow on some machines */
 #define AFFINITY_SHIFT		11	/* 1 MiB */
+
+/* Off by default: in gaps G16 and G17 a leg is stale although its region counts as in sync. */
+static bool balance_reads;
+module_param(balance_reads, bool, 0644);
+MODULE_PARM_DESC(balance_reads, "Spread reads over the legs (experimental)");
+
+bool cmk_may_balance(const struct cmk_log *log)
+{
+	if (!READ_ONCE(balance_reads) || !cmk_membership_is_handled())
+		return false;
+	return smp_load_acquire(&log->may_balance);	/* pairs with do_mode() */
+}
+
+/* A failed resync leaves in-sync regions intact, and other nodes go on reading them. */
+static bool has_missed_writes(const struct target_leg *leg)
+{
+	return READ_ONCE(leg->state) >= LEG_WRITE_FAILED;
+}
 
 static bool had_recent_error(const struct target_leg *leg)
 {
@@ -62,7 +81,7 @@ static u32 leg_choose(const struct target_io *io)
 
 	if (!cmk_any_set(target->log->oos, io->write.lo, io->write.hi))
 		for (i = 0; i < target->leg_count; i++)
-			if (!leg_has_failed(&target->leg[i]))
+			if (!has_missed_writes(&target->leg[i]))
 				legs |= BIT(i);
 	legs &= ~io->failed_legs;
 	if (!legs)

@@ -24,6 +24,7 @@ struct kmc {
 	uint16_t family;
 	uint16_t version;		/* agreed with the module */
 	int watch_error;
+	bool has_lost_push;		/* the module may know less than the core believes */
 	uint32_t seq;
 	char why[256];
 	struct news news[NEWS_MAX];	/* that came while we waited for an answer */
@@ -614,7 +615,8 @@ int kmc_watch(struct kmc *kmc, int fd)
 {
 	struct nlmsghdr *nlh;
 
-	if (kmc->version < 2)
+	/* Without a WATCH, balancing stays off after a membership change. */
+	if (kmc->version < 2 || kmc->has_lost_push)
 		return 0;
 	nlh = cmd_begin(kmc, kmc->family, CMIRROR_CMD_WATCH, NLM_F_ACK);
 	mnl_attr_put_u32(nlh, CMIRROR_A_FD, (uint32_t)fd);
@@ -629,7 +631,8 @@ static int mode_send(struct kmc *kmc, uint64_t luid, uint8_t mode, bool oos_dura
 	mnl_attr_put_u8(nlh, CMIRROR_A_MODE, mode);
 	mnl_attr_put_u8(nlh, CMIRROR_A_OOS_DURABLE, oos_durable);
 	if (kmc->version >= 2)	/* an older module refuses attributes that it does not know */
-		mnl_attr_put_u8(nlh, CMIRROR_A_BALANCE, balance && !kmc->watch_error);
+		mnl_attr_put_u8(nlh, CMIRROR_A_BALANCE,
+				balance && !kmc->watch_error && !kmc->has_lost_push);
 	return inst_end(kmc, nlh);
 }
 
@@ -719,7 +722,7 @@ int kmc_failed_done(struct kmc *kmc, uint64_t luid, uint64_t region)
 	return inst_end(kmc, nlh);
 }
 
-int kmc_push(struct kmc *kmc, const struct kmod_push *push)
+static int push_send(struct kmc *kmc, const struct kmod_push *push)
 {
 	switch (push->type) {
 	case KMOD_PUSH_OOS:
@@ -745,4 +748,13 @@ int kmc_push(struct kmc *kmc, const struct kmod_push *push)
 		return kmc_failed_done(kmc, push->luid, push->region_nr);
 	}
 	CM_UNREACHABLE();
+}
+
+int kmc_push(struct kmc *kmc, const struct kmod_push *push)
+{
+	int r = push_send(kmc, push);
+
+	if (r && r != -ENODEV && (push->type == KMOD_PUSH_OOS || push->type == KMOD_PUSH_MODE))
+		kmc->has_lost_push = true;
+	return r;
 }

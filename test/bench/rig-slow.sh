@@ -14,6 +14,7 @@ measure_slow() {
 on 1 "modprobe sd_mod && modprobe md-cluster && modprobe scsi_debug add_host=4 per_host_store=1 \
 	dev_size_mb=$((size_mib + 2 * area_mib + 16)) vpd_use_hostno=1 ndelay=1000"
 wait_for 60 "the slow disks" on 1 'ls /dev/sd{a,b,c,d} > /dev/null 2>&1'
+on 1 'echo 1 > /sys/module/dm_log_cmirror/parameters/balance_reads'
 vg_of_three
 on 1 'vgextend -qq vg /dev/sda /dev/sdb && pvchange -qq --addtag near /dev/ubdb'
 on 1 "mkdir -p /etc/cmirror && echo 'preferred_pv_tag = \"near\"' >> /etc/cmirror/cmirror.conf"

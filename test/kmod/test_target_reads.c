@@ -35,6 +35,10 @@ static void policy(struct kt *kt, const char *words)
 
 static void test_policies(struct kt *kt)
 {
+	balance(kt);
+	IS_INT(legs_read(), FIRST, "the first leg by default");
+	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "the daemon forbids it");
+	kt_parameter(kt, "balance_reads", 1);
 	IS_INT(legs_read(), FIRST, "the first leg, until the daemon allows more");
 	balance(kt);
 	IS_INT(legs_read(), BOTH, "random reads use both legs");
@@ -107,6 +111,28 @@ static void test_errors(struct kt *kt)
 	IS_INT(kt_byte(MIRROR, 9), -1, "an error when both fail");
 }
 
+static void test_resync_read_fails(struct kt *kt)
+{
+	const uint8_t none[1] = { 0 };
+
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "no balancing");
+	kt_asked_reset(kt);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 10, 11, none), 0, "a copy from the failing leg");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 10000), "fails");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	IS_INT(legs_read(), FIRST, "this node still reads what others read");
+}
+
+static void test_lost_push(struct kt *kt)
+{
+	struct kmod_push push = { .type = KMOD_PUSH_MODE, .luid = kt->luid, .mode = UINT8_MAX };
+
+	OK(kmc_push(kt->kmc, &push) < 0, "a push fails");
+	balance(kt);
+	IS_INT(kt_sh(kt, "grep balanced=0 /proc/cmirror"), 0, "balancing stays off");
+}
+
 int main(void)
 {
 	struct kt kt = { .kmc = NULL };
@@ -123,6 +149,9 @@ int main(void)
 	test_policies(&kt);
 	test_membership(&kt);
 	test_errors(&kt);
+	test_resync_read_fails(&kt);
+	test_lost_push(&kt);
+	kt_parameter(&kt, "balance_reads", 0);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	OK(!kt_uncover(&kt, "LEG0") && !kt_uncover(&kt, "LEG1"), "the legs are free");
 	kt_unbind(&kt);

@@ -35,6 +35,7 @@ static pid_t write_in_flight(struct kt *kt, uint32_t region, uint8_t byte)
 /* A window is a sixteenth of the mirror: 8 regions. */
 static void test_mark_ahead(struct kt *kt)
 {
+	kt_parameter(kt, "mark_ahead_mib", 64);
 	OK(kt_put(17, 1) && kt_put(100, 1), "two isolated writes");
 	IS_U64(kt_look(kt)->mark_count, 2, "mark two regions");
 	OK(kt_put(26, 1), "one in the next window");
@@ -45,7 +46,6 @@ static void test_mark_ahead(struct kt *kt)
 	kt_parameter(kt, "mark_ahead_mib", 0);
 	OK(kt_put(33, 1), "with the feature off, a write");
 	IS_U64(kt_look(kt)->mark_count, 11, "marks one region");
-	kt_parameter(kt, "mark_ahead_mib", 64);
 }
 
 static void test_slow_log(struct kt *kt)

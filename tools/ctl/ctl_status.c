@@ -82,6 +82,8 @@ static void legs_note(const struct screen *screen, const struct report_mirror *m
 
 static void reads_note(const struct screen *screen, const struct report_mirror *mirror)
 {
+	bool has_policy = false;
+
 	if (!mirror->leg_count || !*mirror->leg[0].read_policy)
 		return;
 	for (uint32_t i = 0; i < mirror->leg_count; i++) {
@@ -89,6 +91,7 @@ static void reads_note(const struct screen *screen, const struct report_mirror *
 		char latency[48] = "", rewrites[48] = "";
 		bool is_normal = !strcmp(leg->read_policy, "normal");
 
+		has_policy |= !is_normal;
 		if (leg->timed_reads)
 			(void)snprintf(latency, sizeof(latency), ", latency %.2f ms",
 				       (double)(leg->timed_read_us / leg->timed_reads) / 1000);
@@ -100,9 +103,9 @@ static void reads_note(const struct screen *screen, const struct report_mirror *
 			    latency, (unsigned long long)(leg->read_errors + leg->write_errors),
 			    rewrites, is_normal ? "" : ", ", is_normal ? "" : leg->read_policy);
 	}
-	if (!mirror->is_balancing)
-		screen_note(screen, INDENT, INK_PLAIN, "reads use the first leg until every node "
-			    "is healthy and runs the module");
+	if (has_policy && !mirror->is_balancing)
+		screen_note(screen, INDENT, INK_PLAIN, "the read policy is not in effect: see "
+			    "READS in dm-log-cmirror(4)");
 }
 
 /* Who has the same trouble shares a line. */
