@@ -452,6 +452,8 @@ static int in_vg(struct create *create, int argc, char **argv)
 	char lock_name[32];
 	int code = vg_lock_type(create->lv.vg, &create->opts, &lock, lock_name);
 
+	if (code != STOCK_OK && *create->unknown) /* a syntax error comes before a missing VG */
+		return stock_exec(argv);
 	if (code != STOCK_OK) {
 		stock_messages_print(STOCK_SHOW_ALL);
 		return code;
