@@ -13,7 +13,8 @@
 #   S  succeeds, and the mirror is unchanged
 #   U  the mirror is unchanged; the exit status depends on the version of LVM
 #   C  a supported change through clvmd, which the 5xx tests cover
-#   A  cannot be refused: 321-metadata-mismatch.sh covers the alarm and the refused join
+#   A  cannot be refused: 321-metadata-mismatch.sh covers the alarm and the refused join, except
+#      for vgimportclone, pvck and vgcreate
 #   -  Debian has no such link
 # After " ; " follows a command that undoes a success.
 cat > "$RIG_DIR/commands" <<'END'
