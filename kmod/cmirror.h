@@ -107,6 +107,14 @@
  *	no instance balances reads until the next WATCH that finds the socket empty. Meanwhile NEWS
  *	with LUID 0 and ASK_MEMBERSHIP come every 100 ms. The watch ends with the binding.
  *	-EBADF, -ENOTSOCK, -EAFNOSUPPORT; -EBUSY another socket is watched.
+ * @CMIRROR_CMD_LEGS: LUID, WRITTEN, CURRENT, JOINING, RETRY (masks of legs), KEEP_MARKS. For log
+ *	format 2 (doc/internals/degraded.md), first before START. It holds when the call returns.
+ *	Writes, flushes and slot pages go to the WRITTEN legs, and count only once they have reached
+ *	every leg that is still WRITTEN. Reads go to CURRENT legs; the lowest is the source.
+ *	An error puts a leg into FAILED_LEGS (ASK_LEGS), until it leaves WRITTEN or is in RETRY.
+ *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
+ *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
+ *	ended, and every slot page has been written to it. -EINVAL with log format 1.
  */
 enum cmirror_cmd {
 	CMIRROR_CMD_UNSPEC,
@@ -129,6 +137,7 @@ enum cmirror_cmd {
 	CMIRROR_CMD_FAILED_DONE,
 	CMIRROR_CMD_MARKS_GET,
 	CMIRROR_CMD_WATCH,
+	CMIRROR_CMD_LEGS,
 	__CMIRROR_CMD_END
 };
 
@@ -176,6 +185,13 @@ enum cmirror_attr {
 	CMIRROR_A_STATS,	/* binary: struct cmirror_stats, maybe longer in later versions */
 	CMIRROR_A_BALANCE,	/* u8 */
 	CMIRROR_A_FD,		/* s32 */
+	CMIRROR_A_WRITTEN,	/* u32: bit i is leg i, as in the next five */
+	CMIRROR_A_CURRENT,
+	CMIRROR_A_JOINING,
+	CMIRROR_A_RETRY,
+	CMIRROR_A_FAILED_LEGS,
+	CMIRROR_A_JOINED_LEGS,
+	CMIRROR_A_KEEP_MARKS,	/* u8 */
 	__CMIRROR_A_END
 };
 
@@ -221,6 +237,7 @@ enum cmirror_op {
 #define CMIRROR_ASK_FLUSHED	0x200U	/* FLUSH, ERROR: of the last flush */
 #define CMIRROR_ASK_LOG_FAILED	0x400U	/* a slot page could not be written */
 #define CMIRROR_ASK_MEMBERSHIP	0x800U	/* of no instance; over with WATCH */
+#define CMIRROR_ASK_LEGS	0x1000U	/* FAILED_LEGS, JOINED_LEGS; over with LEGS */
 
 /* Since the table was loaded. */
 struct cmirror_stats {

@@ -70,6 +70,9 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 	case CMN_FX_JOURNAL:
 		do_journal(host, fx);
 		break;
+	case CMN_FX_WITNESS:
+	case CMN_FX_FETCH_MARKS:
+		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:
 		do_notice(host, fx);
 		break;

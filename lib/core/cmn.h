@@ -70,6 +70,8 @@ struct cmn_config {
 	uint32_t daemon_return_ms, daemon_return_kmod_ms;
 	/* Buffers of 4 KiB that its logs share, to have more than a few pages under way; 128 */
 	uint32_t pool_pages;
+	/* A log with several copies advances its generation this often; 0 = never. 300000 */
+	uint32_t leg_tick_ms;
 };
 
 void cmn_config_defaults(struct cmn_config *config); /* as said above; the rest zero */
@@ -93,6 +95,10 @@ struct cml_config {
 	 */
 	void *persist;
 	bool persist_is_old;
+	/* Log format 2: what this node's witness file holds; count 0 = nothing. */
+	struct leg_record witness;
+	/* This log replaces one of another shape, of which cml_has_run() was true. */
+	bool has_run;
 };
 
 size_t cml_persist_bytes(uint64_t region_count);
@@ -141,7 +147,24 @@ bool cml_instance_known(const struct cml *log, uint64_t luid);
 /* No instance, nothing under way on disk, not a member: may be detached. */
 bool cml_is_idle(const struct cml *log);
 
+/* This node has been a member, and has had a table of the mirror ever since. */
+bool cml_has_run(const struct cml *log);
+
 /* ---- events ---- */
+
+/*
+ * A pin makes this node a member of a format 2 log while no table runs; a table must be loaded.
+ * It ends with CMN_EV_UNPIN, a refusal, the start of a table, or the removal of the last one.
+ * Pinning again replaces the request and withdraws the layout that was given.
+ */
+struct cml_pin {
+	uint8_t client;		/* enum wire_client: of the table that will run */
+	bool wants_layout;	/* for a dm-log-userspace table that is about to be resumed */
+	/* These count only if this node becomes the first member. */
+	uint32_t missing;	/* legs whose PV is not visible */
+	uint32_t force;		/* one leg that the administrator declares current, or 0 */
+	struct leg_witnesses witnesses;
+};
 
 enum cmn_ev_type {
 	/* a request of an instance of @log; not CTR, GET_REGION_SIZE (the host answers these) */
@@ -172,6 +195,19 @@ enum cmn_ev_type {
 	/* The administrator confirms that the machines which had @nodeid before its present one
 	 * are off. It takes effect on a log's coordinator; no message is sent. */
 	CMN_EV_CONFIRM_OFF,
+	/* The next ones are for a @log of format 2 only. */
+	CMN_EV_PIN,		/* @pin; poll cml_legs_status() for the result */
+	CMN_EV_UNPIN,
+	CMN_EV_LEGS_FAILED,	/* I/O to @legs has failed here; the module reports by itself */
+	CMN_EV_LEGS_REACHABLE,	/* of the failed legs, exactly @legs work here; repeat at will */
+	/* @legs, when cml_may_offline() or cml_may_online() has just returned 0. A new view can
+	 * cancel it: watch cml_legs_status(), and ask again. */
+	CMN_EV_LEGS_OFFLINE,
+	CMN_EV_LEGS_ONLINE,
+	CMN_EV_WITNESS_DONE,	/* @result of a WITNESS */
+	/* For a FETCH_MARKS: @id = first region (a multiple of 8), @buf, @len_bytes (at most
+	 * WIRE_BLOB_MAX). A last event has @len_bytes 0 and a @result. */
+	CMN_EV_MARKS_FETCHED,
 	CMN_EV_TIMER, /* cmn_deadline_ms() has come */
 };
 
@@ -195,7 +231,10 @@ struct cmn_event {
 	uint64_t id;
 	int result;
 	enum wire_throttle_kind throttle;
-	uint32_t time_s; /* THROTTLE: time(2), or 0; it only orders those of different nodes */
+	uint32_t legs; /* a mask */
+	const struct cml_pin *pin;
+	/* time(2), or 0. It orders THROTTLEs of different nodes, and dates changes of legs. */
+	uint32_t time_s;
 	/* Messages that SEND has handed over and the cluster has not taken yet. There must be room
 	 * for some MiB of them: what can wait is sent only while there are less than that. */
 	size_t queued_bytes;
@@ -221,6 +260,11 @@ enum cmn_fx_type {
 	CMN_FX_SELF_FENCE,    /* @text: this node's state is stale while its kernel writes */
 	CMN_FX_JOURNAL,       /* @level, @text, @log or NULL: a line for people */
 	CMN_FX_NOTICE,        /* @notice of @log and @nodeid, only for who watches */
+	/* @log: store @record (borrowed) durably on this node's own disk. One at a time; ends in
+	 * CMN_EV_WITNESS_DONE within 2 s, with an error if need be: writers wait for it. */
+	CMN_FX_WITNESS,
+	/* @log, @luid: read the running module's dirty bits; ends in CMN_EV_MARKS_FETCHED */
+	CMN_FX_FETCH_MARKS,
 };
 
 enum cmn_notice_kind {
@@ -232,6 +276,7 @@ enum cmn_notice_kind {
 	CMN_NOTICE_LOG_FAILED,
 	CMN_NOTICE_GONE,		/* a member went without LEAVE */
 	CMN_NOTICE_DEAD,		/* its slot is merged, and its kernel proven dead */
+	CMN_NOTICE_LEG_CHANGED,	/* leg number @count has another leg_condition() */
 };
 
 struct cmn_notice {
@@ -253,6 +298,12 @@ struct cmn_effect {
 	uint64_t off;
 	uint64_t luid;
 	uint32_t nodeid;
+	/* Log format 2. DISK_*: the leg whose log copy is meant. The writes to several copies
+	 * share one @buf and differ in @id. */
+	uint32_t leg;
+	/* FLUSH_LEGS: only these legs. Report those that fail first, by CMN_EV_LEGS_FAILED. */
+	uint32_t legs;
+	const struct leg_record *record;
 	struct cmn_notice notice;
 	enum cmn_level level;
 	const char *text;
@@ -349,6 +400,30 @@ struct cml_status {
 /* Its cost does not grow with the regions: it is asked every second, between requests. */
 void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
+
+enum cml_pin_state { CML_PIN_NONE, CML_PIN_WAITING, CML_PIN_READY, CML_PIN_REFUSED };
+
+struct cml_legs_status {
+	struct leg_set set;		/* count 0 = log format 1, and nothing else is set */
+	struct leg_states states;	/* gen 0 = this node has not joined */
+	bool is_committed;
+	uint32_t waits_for;		/* a node that the commit waits for, or 0 */
+	uint32_t cut_off;		/* a node that reaches no current leg, or 0 */
+	bool is_cut_off;		/* this node is one */
+	uint64_t missed[LEGS_MAX];	/* regions still to be copied to the leg */
+	uint32_t unreached_by[LEGS_MAX];	/* of a failed leg: a member that lacks it, or 0 */
+	/* The running dm-log-userspace table is outdated; other nodes' writes may wait for it. */
+	bool needs_table;
+	enum cml_pin_state pin;
+	struct leg_layout layout;	/* READY, if it was wanted: resume exactly this table */
+	enum leg_refusal refusal;	/* REFUSED */
+	const char *refusal_text;	/* one phrase; static */
+};
+void cml_legs_status(const struct cml *log, struct cml_legs_status *status);
+/* 0; or with @err -EOPNOTSUPP (log format 1), -EINVAL (no such leg), -EAGAIN (no quorum, or not
+ * joined); the first also -EBUSY (no current leg or log copy would remain). */
+int cml_may_offline(const struct cml *log, uint32_t legs, struct cm_errmsg *err) CM_MUST_CHECK;
+int cml_may_online(const struct cml *log, uint32_t legs, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Why regions that are, or may be, out of sync are not being synchronized. */
 enum cml_wait_cause {

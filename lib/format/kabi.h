@@ -19,6 +19,7 @@
 
 #include "base/assert.h"
 #include "base/err.h"
+#include "lib/format/legs.h"
 
 #define KABI_UUID_BYTES		129	/* DM_UUID_LEN, with the NUL */
 #define KABI_REGIONS_MAX	32	/* regions in one MARK, CLEAR or FLUSH */
@@ -131,6 +132,17 @@ const char *kabi_type_name(uint32_t type);
 
 enum kabi_sync_word { KABI_SYNC_DEFAULT, KABI_SYNC_FORCE, KABI_SYNC_NOSYNC };
 
+struct kabi_dev {
+	uint32_t major, minor;
+};
+
+/* The arguments images=, ids=, logs= and layout=; all zero with log format 1. */
+struct kabi_legs {
+	struct leg_set set;
+	struct kabi_dev log[LEGS_MAX];	/* of the legs in set.logs */
+	struct leg_layout layout;	/* dm-log-userspace only; none = all legs in order */
+};
+
 /*
  * A CTR line: "<len_sectors> clustered-disk <dev> <region_size> [sync|nosync] [gen=<n>] [legs=<16
  * hex>]" or "<len_sectors> clustered-core <region_size> ...". The words in brackets come in any
@@ -147,7 +159,17 @@ struct kabi_ctr {
 	bool has_gen;
 	uint32_t gen;			/* generation of the leg set (hazard L12); 0 when absent */
 	uint64_t legs_hash;		/* hash of the ordered leg uuids; 0 when absent */
+	struct kabi_legs legs;
 };
+
+#define KABI_LEGS_BYTES 256
+/* Prints the arguments with blanks between them, and returns how many there are. */
+uint32_t kabi_legs_print(const struct kabi_legs *legs, char out[KABI_LEGS_BYTES]);
+/* @word ends at a blank or NUL. 1 if it is one of these arguments, 0 if not, or CM_E_KABI_ARGS. */
+int kabi_legs_parse_word(const char *word, struct kabi_legs *legs,
+			 struct cm_errmsg *err) CM_MUST_CHECK;
+/* Do the parsed arguments agree with each other? 0 or CM_E_KABI_ARGS. */
+int kabi_legs_check(const struct kabi_ctr *ctr, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* First two words of a CTR line, for the registry: which kind of log is it?
  * Returns 0 or CM_E_KABI_ARGS (@err says what is wrong). */

@@ -176,6 +176,12 @@ static int options_parse(const char **pos, struct kabi_ctr *ctr, struct cm_errms
 	bool is_new, ok;
 
 	for (word = word_next(pos); word.len; word = word_next(pos)) {
+		int taken = kabi_legs_parse_word(word.text, &ctr->legs, err);
+
+		if (taken < 0)
+			return taken;
+		if (taken)
+			continue;
 		is_new = true;
 		ok = true;
 		if (word_is(word, "sync") || word_is(word, "nosync")) {
@@ -208,7 +214,7 @@ static int options_parse(const char **pos, struct kabi_ctr *ctr, struct cm_errms
 			return CM_E_KABI_ARGS;
 		}
 	}
-	return 0;
+	return kabi_legs_check(ctr, err);
 }
 
 static struct word word_next(const char **pos)
@@ -281,5 +287,7 @@ bool kabi_ctr_same_shape(const struct kabi_ctr *a, const struct kabi_ctr *b)
 {
 	return a->region_count == b->region_count && a->region_size_sect == b->region_size_sect &&
 	       a->legs_hash == b->legs_hash && a->gen == b->gen && !strcmp(a->dev, b->dev) &&
-	       !strcmp(a->type_word, b->type_word);
+	       !strcmp(a->type_word, b->type_word) &&
+	       !memcmp(&a->legs.set, &b->legs.set, sizeof(a->legs.set)) &&
+	       !memcmp(a->legs.log, b->legs.log, sizeof(a->legs.log));
 }

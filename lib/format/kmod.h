@@ -40,6 +40,7 @@ struct kmod_look {
 	uint64_t failed[CMIRROR_LIST_MAX];
 	uint64_t flush_id;	/* with CMIRROR_ASK_FLUSHED */
 	int flush_error;
+	uint32_t failed_legs, joined_legs;	/* log format 2 */
 	struct cmirror_stats stats;
 };
 
@@ -55,6 +56,13 @@ enum kmod_push_type {
 	KMOD_PUSH_CLAIM_CUT,	/* claim_id, hi */
 	KMOD_PUSH_CLAIM_END,	/* claim_id */
 	KMOD_PUSH_FAILED_DONE,	/* region_nr */
+	KMOD_PUSH_LEGS,		/* legs */
+};
+
+/* The attributes of CMIRROR_CMD_LEGS. */
+struct kmod_legs {
+	uint32_t written, current, joining, retry;
+	bool keep_marks;
 };
 
 struct kmod_push {
@@ -70,6 +78,7 @@ struct kmod_push {
 	uint64_t claim_id, lo, hi;
 	uint32_t wait_ms, patience_ms;
 	uint64_t region_nr;
+	struct kmod_legs legs;
 };
 
 #endif

@@ -722,6 +722,18 @@ int kmc_failed_done(struct kmc *kmc, uint64_t luid, uint64_t region)
 	return inst_end(kmc, nlh);
 }
 
+static int legs_send(struct kmc *kmc, uint64_t luid, const struct kmod_legs *legs)
+{
+	struct nlmsghdr *nlh = inst_begin(kmc, CMIRROR_CMD_LEGS, luid);
+
+	mnl_attr_put_u32(nlh, CMIRROR_A_WRITTEN, legs->written);
+	mnl_attr_put_u32(nlh, CMIRROR_A_CURRENT, legs->current);
+	mnl_attr_put_u32(nlh, CMIRROR_A_JOINING, legs->joining);
+	mnl_attr_put_u32(nlh, CMIRROR_A_RETRY, legs->retry);
+	mnl_attr_put_u8(nlh, CMIRROR_A_KEEP_MARKS, legs->keep_marks);
+	return inst_end(kmc, nlh);
+}
+
 static int push_send(struct kmc *kmc, const struct kmod_push *push)
 {
 	switch (push->type) {
@@ -746,6 +758,8 @@ static int push_send(struct kmc *kmc, const struct kmod_push *push)
 		return kmc_claim_end(kmc, push->luid, push->claim_id);
 	case KMOD_PUSH_FAILED_DONE:
 		return kmc_failed_done(kmc, push->luid, push->region_nr);
+	case KMOD_PUSH_LEGS:
+		return legs_send(kmc, push->luid, &push->legs);
 	}
 	CM_UNREACHABLE();
 }

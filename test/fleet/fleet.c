@@ -93,6 +93,8 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_PROOF_RELEASE:
 	case CMN_FX_WAKE_KERNEL:	/* these kernels never sleep */
 		return;
+	case CMN_FX_WITNESS:
+	case CMN_FX_FETCH_MARKS:
 	case CMN_FX_KMOD:
 	case CMN_FX_KILL_NODE:
 	case CMN_FX_SELF_FENCE:

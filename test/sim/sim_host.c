@@ -255,6 +255,9 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_JOURNAL:
 		sim_trace(s, nd, "%c %s", level_name[fx->level], fx->text);
 		break;
+	case CMN_FX_WITNESS:
+	case CMN_FX_FETCH_MARKS:
+		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:
 		break;
 	}

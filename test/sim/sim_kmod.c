@@ -746,6 +746,8 @@ void sim_km_push(struct sim_node *nd, const struct kmod_push *push)
 	case KMOD_PUSH_CLAIM_END:
 		claim_end(m, push->claim_id);
 		break;
+	case KMOD_PUSH_LEGS:
+		CM_UNREACHABLE();
 	case KMOD_PUSH_FAILED_DONE:
 		m->km.failed &= ~bit(push->region_nr);
 		if (!m->km.failed)

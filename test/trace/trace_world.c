@@ -259,6 +259,9 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_SELF_FENCE:
 		trace_out(t, "%u fences itself\n", n->nodeid);
 		return;
+	case CMN_FX_WITNESS:
+	case CMN_FX_FETCH_MARKS:
+		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:
 		fx_notice(n, fx);
 		return;
