@@ -93,13 +93,15 @@ bool notice_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 /*
  * Under another VG UUID, the same extents would get a second log that knows nothing of the first.
  * Other extents under another VG UUID are a clone made by vgimportclone, which is independent.
+ * Extents that have diverged are unknown, so they may be the same.
  */
 static const char *conflict(const struct mirror *m, uint64_t running, const struct record *joining)
 {
 	if (running == EXTENT_MAP_UNKNOWN)
 		return NULL;
 	if (strcmp(m->dm_uuid, joining->dm_uuid) != 0)
-		return running == joining->extents ? "in another volume group" : NULL;
+		return running == joining->extents || running == EXTENT_MAP_DIVERGED ?
+			       "in another volume group" : NULL;
 	return running == joining->extents ? NULL : "on other extents";
 }
 

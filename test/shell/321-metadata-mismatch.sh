@@ -17,6 +17,11 @@ join_is_refused() {
 	check_refusal 2 "n1 runs it $1" lvchange -aly vg/m
 	check_inactive vg/m 2
 }
+extents_forget() {
+	on 1 'pkill -KILL -o -x clvmd; sed -i /^extents=/d /run/cmirror/clvmd/LVM-*'
+	wait_for 30 "the end of the workers" on 1 '! pgrep -x cm-worker'
+	on 1 'rm /run/cmirror/alarms/*; clvmd'
+}
 # The labels and metadata areas, for damage that vgcfgrestore cannot undo by itself.
 headers_restore() {
 	local disk
@@ -45,9 +50,7 @@ check_refusal 1 'otherwise than its metadata say' lvextend -l+1 vg/m
 check_refusal 1 'n1 runs it on other extents' lvchange -asy vg/m
 
 echo "a mirror that the first release activated has no extents in its record"
-on 1 'pkill -KILL -o -x clvmd; sed -i /^extents=/d /run/cmirror/clvmd/LVM-*'
-wait_for 30 "the end of the workers" on 1 '! pgrep -x cm-worker'
-on 1 'rm /run/cmirror/alarms/*; clvmd'
+extents_forget
 expect_alarm 'm_mimage_0 is on other extents'
 join_is_refused 'on other extents'
 restore
@@ -72,6 +75,9 @@ while IFS='|' read -ru 3 command alarm; do
 	lvchange*) ;;
 	vgsplit*)
 		check_refusal 1 'n1 runs it in another volume group' lvchange -aly second/m
+		check_refusal 2 'n1 runs it in another volume group' lvchange -aly second/m
+		extents_forget
+		expect_alarm "$alarm"
 		check_refusal 2 'n1 runs it in another volume group' lvchange -aly second/m
 		;;
 	*) fails on 2 lvchange -asy vg/m ;;
