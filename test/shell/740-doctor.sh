@@ -42,6 +42,9 @@ files() {
 	on 1 "udevadm settle
 		find /etc /run /dev/mapper -path /run/udev/links -prune -o -printf '%p %T@\n'"
 }
+# Within 5 s of an activation, clvmd reads the metadata once through a temporary file.
+is_settled() { before=$(files) && sleep 7 && [ "$before" = "$(files)" ]; }
+wait_for 60 "clvmd to become idle" is_settled
 before=$(files)
 is_well 1
 says ok quorum '3 of 3 votes'
