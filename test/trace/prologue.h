@@ -60,6 +60,29 @@
 #define ACTIVE_2_JOIN_3 \
 	START_3 ACTIVATE(1) ACTIVATE(2) JOIN(3)
 
+/* Node 2 failed with region 3 dirty. Another machine has started with its node id. */
+#define REPLACED_2 \
+	"nosync\n" \
+	ACTIVE_2 \
+	"mark 2 3 ...\n" \
+	"flow ...\n" \
+	"stop 2\n" \
+	"start 2 2 9\n" \
+	"view 2 1 2 ...\n" \
+	"flow ...\n"
+
+/* The same for node 1, which ran alone. */
+#define REPLACED_1 \
+	"nosync\n" \
+	START_1 ACTIVATE(1) \
+	"mark 1 3 ...\n" \
+	"flow ...\n" \
+	"stop 1\n" \
+	"start 1 2 9\n" \
+	"lock free\n" \
+	"view 2 1 ...\n" \
+	"flow ...\n"
+
 /* The daemon of node 1 dies; what it had sent is lost, and its oos lock is not in the way. */
 #define DAEMON_1_DIES \
 	"stop 1\n" \

@@ -55,15 +55,7 @@ static const char back_without_lock[] =
  */
 static const char other_machine[] =
 	"regions 8\n"
-	"nosync\n"
-	START_1 ACTIVATE(1)
-	"mark 1 3 ...\n"
-	"flow ...\n"
-	"stop 1\n"
-	"start 1 2 9\n"
-	"lock free\n"
-	"view 2 1 ...\n"
-	"flow ...\n"
+	REPLACED_1
 	ACTIVATE(1)
 	"wait 1000\n"
 	"wait 100000\n"
@@ -72,14 +64,7 @@ static const char other_machine[] =
 
 /* With node 2 in another machine's place: nor does a restart of its daemon prove anything. */
 static const char newcomer_restarts[] =
-	"nosync\n"
-	ACTIVE_2
-	"mark 2 3 ...\n"
-	"flow ...\n"
-	"stop 2\n"
-	"start 2 2 9\n"
-	"view 2 1 2 ...\n"
-	"flow ...\n"
+	REPLACED_2
 	"wait 100000\n"
 	"stop 2\n"
 	"view 3 1 ...\n"

@@ -4,20 +4,8 @@
 #include "test/trace/prologue.h"
 #include "test/trace/trace.h"
 
-/* Node 2 failed with region 3 dirty. Another machine has joined with its node id. */
-#define REPLACED_2 \
-	"nosync\n" \
-	ACTIVE_2 \
-	"mark 2 3 ...\n" \
-	"flow ...\n" \
-	"stop 2\n" \
-	"start 2 2 9\n" \
-	"view 2 1 2 ...\n" \
-	"flow ...\n" \
-	ACTIVATE(2)
-
 static const char confirmed[] =
-	REPLACED_2
+	REPLACED_2 ACTIVATE(2)
 	"waits 1\n"
 	"> 1 waits: machine-replaced 2\n"
 	"waits 2\n"
@@ -39,15 +27,7 @@ static const char confirmed[] =
 	"> 2 waits: needs-resume 1\n";
 
 static const char own_id[] =
-	"nosync\n"
-	START_1 ACTIVATE(1)
-	"mark 1 3 ...\n"
-	"flow ...\n"
-	"stop 1\n"
-	"start 1 2 9\n"
-	"lock free\n"
-	"view 2 1 ...\n"
-	"flow ...\n"
+	REPLACED_1
 	ACTIVATE(1)
 	"waits 1\n"
 	"> 1 waits: machine-replaced 1\n"
@@ -77,7 +57,7 @@ static const char no_fencing_bypass[] =
 	"> 1 waits: machine-replaced 2\n";
 
 static const char replaced_twice[] =
-	REPLACED_2
+	REPLACED_2 ACTIVATE(2)
 	"confirm 1 2 ...\n"
 	"flow ...\n"
 	"stop 2\n"
@@ -88,7 +68,7 @@ static const char replaced_twice[] =
 	"> 1 waits: machine-replaced 2\n";
 
 static const char next_coordinator[] =
-	REPLACED_2
+	REPLACED_2 ACTIVATE(2)
 	"confirm 2 2\n"
 	"presuspend 1 ...\n"
 	"postsuspend 1 ...\n"
