@@ -72,6 +72,8 @@ static void *handle_open(void)
 {
 	void *handle;
 
+	/* Newer LVM prints reports through our libdevmapper, and keeps a log function of ours. */
+	dm_log_with_errno_init(NULL);
 	lvm2_log_fn(message_keep);
 	handle = lvm2_init();
 	if (!handle) {
