@@ -31,12 +31,6 @@ static void add_once(struct args *list, const char *word)
 		args_add(list, word);
 }
 
-static const char *brackets_strip(char *name)
-{
-	name[strcspn(name, "]")] = '\0';
-	return name + (*name == '[');
-}
-
 static void segment_add(void *ctx, const char *line)
 {
 	char copy[2048], name[2 * VG_NAME_MAX + 2], *field[SEG_FIELD_COUNT];
@@ -46,8 +40,8 @@ static void segment_add(void *ctx, const char *line)
 	(void)snprintf(copy, sizeof(copy), "%s", line);
 	if (!vg_row_split(copy, field, SEG_FIELD_COUNT))
 		return;
-	lv = brackets_strip(field[SEG_LV]);
-	parent = brackets_strip(field[SEG_PARENT]);
+	lv = vg_brackets_drop(field[SEG_LV]);
+	parent = vg_brackets_drop(field[SEG_PARENT]);
 	if ((s->only_vg && strcmp(s->only_vg, field[SEG_VG]) != 0) ||
 	    (s->only_lv && strcmp(s->only_lv, lv) != 0 && strcmp(s->only_lv, parent) != 0) ||
 	    (s->only_missing && !*field[SEG_MISSING]))

@@ -25,18 +25,6 @@ struct rows {
 	size_t count;
 };
 
-/* "[data_mimage_0]" -> "data_mimage_0", in place: hidden ones are in brackets. */
-static char *brackets_drop(char *name)
-{
-	char *to = name;
-
-	for (const char *from = name; *from; from++)
-		if (*from != '[' && *from != ']')
-			*to++ = *from;
-	*to = '\0';
-	return name;
-}
-
 static void rows_add(void *ctx, const char *line)
 {
 	struct rows *rows = ctx;
@@ -48,9 +36,9 @@ static void rows_add(void *ctx, const char *line)
 		if (grown) {
 			rows->row = grown;
 			grown[rows->count++] = (struct row){
-				.name = cmlvm_strdup(brackets_drop(field[0])),
+				.name = cmlvm_strdup(vg_brackets_drop(field[0])),
 				.extent_count = strtoull(field[1], NULL, 10),
-				.devices = cmlvm_strdup(brackets_drop(field[2])),
+				.devices = cmlvm_strdup(vg_brackets_drop(field[2])),
 			};
 		}
 	}

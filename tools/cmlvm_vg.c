@@ -37,6 +37,17 @@ bool vg_row_split(char *line, char **field, unsigned int want)
 	return got == want;
 }
 
+char *vg_brackets_drop(char *name)
+{
+	char *to = name;
+
+	for (const char *from = name; *from; from++)
+		if (*from != '[' && *from != ']')
+			*to++ = *from;
+	*to = '\0';
+	return name;
+}
+
 struct lock_answer {
 	char *type_name;
 	bool is_found;

@@ -77,6 +77,8 @@ void vg_report_words(const struct opts *opts, struct args *words);
 /* Split a copy of a report line in place. False unless it has exactly @want fields: it is a message
  * then, and no line of the report. */
 bool vg_row_split(char *line, char **field, unsigned int want);
+/* "[data_mimage_0]" -> "data_mimage_0", in place: hidden ones are in brackets. */
+char *vg_brackets_drop(char *name);
 /* Is @tag in a report's list of tags, which has commas between? */
 bool vg_tags_hold(const char *tags, const char *tag);
 

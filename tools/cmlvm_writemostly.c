@@ -26,8 +26,7 @@ static void row_note(void *ctx, const char *line)
 	struct plan *plan = ctx;
 
 	if (vg_row_split(copy, field, 3)) {
-		name = field[0] + (*field[0] == '[');
-		name[strcspn(name, "]")] = '\0';
+		name = vg_brackets_drop(field[0]);
 		for (unsigned int i = 0; i < plan->legs.leg_count; i++)
 			if (!strcmp(name, plan->legs.leg_lv.word[i]))
 				(void)snprintf(plan->tag[i], sizeof(plan->tag[i]),
