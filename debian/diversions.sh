@@ -8,7 +8,7 @@
 commands='#COMMANDS#'
 # Commands that the first release did not divert. Their links are made by postinst and taken back
 # by prerm: as files of the package, a downgrade would delete them and leave no pvcreate at all.
-added_commands='pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit'
+added_commands='pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove vgsplit'
 folders='/sbin /usr/sbin'
 stock=/usr/lib/cmirror-diverted
 

@@ -20,6 +20,7 @@
 #include "tools/cmlvm_vgcfgrestore.h"
 #include "tools/cmlvm_vgchange.h"
 #include "tools/cmlvm_vgreduce.h"
+#include "tools/cmlvm_vgremove.h"
 
 static const struct command {
 	const char *name;
@@ -36,13 +37,14 @@ static const struct command {
 	{ "vgcfgrestore", cmd_vgcfgrestore },
 	{ "vgchange", cmd_vgchange },
 	{ "vgreduce", cmd_vgreduce },
+	{ "vgremove", cmd_vgremove },
 };
 
 static void usage_print(FILE *out)
 {
 	fputs("usage: cmlvm COMMAND ARGUMENTS, or COMMAND ARGUMENTS by a link of that name\n"
 	      "  lvcreate lvremove lvchange vgchange lvextend lvreduce lvresize lvconvert "
-	      "lvrename\n  vgreduce vgcfgrestore\n"
+	      "lvrename\n  vgreduce vgremove vgcfgrestore\n"
 	      "  pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit\n"
 	      "What does not concern a clustered mirror, and any other command, is run by the "
 	      "stock lvm:\n"

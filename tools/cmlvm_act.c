@@ -154,11 +154,9 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 	}
 	if (was_exclusive && scope == CLVMD_LOCAL_AUTO)
 		return STOCK_OK;	/* as stock lvm: it is active */
-	if (settings_is_overridden("activation/readahead")) {
-		fprintf(stderr, "  --config activation/readahead: set it in lvm.conf, or with "
-			"lvchange --readahead %s/%s.\n", lv->vg, lv->lv);
-		return STOCK_FAILED;
-	}
+	if (settings_is_overridden("activation/readahead"))
+		fprintf(stderr, "  WARNING: activation/readahead in --config does not apply to "
+			"%s/%s: use lvchange --readahead.\n", lv->vg, lv->lv);
 	if (act_shared_plan(lv, scope, opts, &plan))
 		return STOCK_FAILED;
 	if (was_exclusive && !plan.is_excluded) {

@@ -134,10 +134,8 @@ static int access_check(const struct vg_lv *lv, bool wants_read_only, const stru
 
 static bool starts_unmonitored(const struct opts *opts)
 {
-	return !opts_has(opts, "monitor") &&
-	       (opts_has_any(opts, "ignoremonitoring sysinit") ||
-		(settings_is_overridden("activation/monitoring") &&
-		 !settings_bool("activation/monitoring", true)));
+	return !opts_has(opts, "monitor") && settings_is_overridden("activation/monitoring") &&
+	       !settings_bool("activation/monitoring", true);
 }
 
 int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,

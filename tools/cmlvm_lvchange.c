@@ -10,6 +10,7 @@
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_interrupt.h"
+#include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_run.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
@@ -73,7 +74,8 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	bool was_active, is_done = false;
 	int code = STOCK_OK;
 
-	if (change_is_refused(lv, opts))
+	if (precheck_dm_is_refused(lv, opts) ||
+	    precheck_devices_are_refused(lv, opts, DEVICES_OF_VG))
 		return STOCK_FAILED;
 	if (opts_has(opts, "test"))
 		return STOCK_OK;

@@ -120,7 +120,7 @@ static bool nosync_has_a_place(const struct create *create)
 	return !create->is_core_log || !create->is_nosync;
 }
 
-/* As in stock lvcreate, only an LV that is activated writable can be zeroed. */
+/* An LV that is to stay inactive is activated briefly for an explicit -Zy or -Wy. */
 static bool wiping_read(struct create *create)
 {
 	const struct opts *opts = &create->opts;
@@ -131,7 +131,11 @@ static bool wiping_read(struct create *create)
 		create->zeroes = yes_value(opts, "zero", true);
 		create->wipes = yes_value(opts, "wipesignatures", create->zeroes &&
 			settings_bool("allocation/wipe_signatures_when_zeroing_new_lvs", true));
-	} else if (yes_value(opts, "zero", yes_value(opts, "wipesignatures", false))) {
+		return true;
+	}
+	create->zeroes = yes_value(opts, "zero", false);
+	create->wipes = yes_value(opts, "wipesignatures", false);
+	if ((create->zeroes || create->wipes) && (is_read_only || precheck_dm_disabled_by(opts))) {
 		fprintf(stderr, "  Cannot zero %s logical volume with option -Zy or -Wy.\n",
 			is_read_only ? "read-only" : "inactive");
 		return false;
@@ -270,7 +274,7 @@ static bool is_kept_off(const struct create *create)
 		return false;
 	fprintf(stderr,
 		"  activation/volume_list or the host tags in lvm.conf do not allow %s/%s on this "
-		"node, so it cannot be wiped; change them, or create it inactive (-an).\n",
+		"node, so it cannot be wiped; change them, or create it inactive (-an -Zn).\n",
 		lv->vg, lv->lv);
 	return true;
 }
@@ -280,6 +284,8 @@ static int activate_rest(const struct create *create)
 {
 	const struct vg_lv *lv = &create->lv;
 
+	if (opt_activation_is_off(create->activation))
+		return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
 	if (create->activation == OPT_ACT_LOCAL)
 		return STOCK_OK;
 	if (create->activation == OPT_ACT_EXCLUSIVE)
@@ -303,7 +309,7 @@ static int activate_and_wipe(const struct create *create)
 	char path[sizeof(lv->dm_name) + 16], shown[sizeof(lv->vg) + sizeof(lv->lv) + 8];
 	int code;
 
-	if (opt_activation_is_off(create->activation))
+	if (opt_activation_is_off(create->activation) && !create->zeroes && !create->wipes)
 		return STOCK_OK;
 	snprintf(path, sizeof(path), "/dev/mapper/%s", lv->dm_name);
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);

@@ -277,6 +277,12 @@ const struct opt_def opt_defs_vgimportclone[] = {
 	{ NULL, 0, false },
 };
 
+const struct opt_def opt_defs_vgremove[] = {
+	OPT_DEFS_COMMON,
+	{ "force", 'f', false },	{ "select", 'S', true },
+	{ NULL, 0, false },
+};
+
 const struct opt_def opt_defs_vgsplit[] = {
 	OPT_DEFS_COMMON,
 	{ "alloc", 0, true },		{ "clustered", 'c', true },

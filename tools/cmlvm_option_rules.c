@@ -18,18 +18,23 @@ struct option_rule {
 	const char *reason;
 };
 
-static bool needs_locks(const struct opts *opts)
+static bool deactivates(const struct opts *opts)
 {
 	enum opt_activation activation;
 
-	return opts_has_any(opts, "resync " OPTS_LV_PROPERTIES) ||
-	       (!opts_activation(opts_value(opts, "activate"), &activation) &&
-		!opt_activation_is_off(activation));
+	return !opts_activation(opts_value(opts, "activate"), &activation) &&
+	       opt_activation_is_off(activation);
 }
 
 static bool has_activate(const struct opts *opts)
 {
 	return opts_has(opts, "activate");
+}
+
+static bool is_boot_activation(const struct opts *opts)
+{
+	return has_activate(opts) && opts_has(opts, "sysinit") &&
+	       !opts_has_any(opts, "resync writemostly raidwritemostly " OPTS_LV_PROPERTIES);
 }
 
 static bool adds_no_leg(const struct opts *opts)
@@ -49,12 +54,18 @@ static const struct option_rule rules[] = {
 	{ ANY, "reportformat", ALWAYS, OPTION_SATISFIED, "these commands print no report" },
 	{ ANY, "yes force autobackup select", ALWAYS, OPTION_INTERPRETED, NULL },
 
-	{ CHANGE, "nolocking lockopt", needs_locks, OPTION_REFUSED,
-	  "a clustered mirror is activated and changed under the locks of lvmlockd only" },
-	{ CHANGE, "nolocking lockopt", ALWAYS, OPTION_SATISFIED, "no new LV lock is needed" },
+	{ CHANGE, "nolocking lockopt", deactivates, OPTION_SATISFIED, "no new LV lock is needed" },
+	{ CHANGE, "nolocking lockopt", ALWAYS, OPTION_WARNED,
+	  "they are always activated and changed under the locks of lvmlockd" },
+	/* The "lvm vgchange --monitor y" that follows these during boot does not reach clvmd. */
+	{ ANY, "ignoremonitoring sysinit", ALWAYS, OPTION_SATISFIED, "dmeventd is never used" },
+	{ CHANGE, "readonly", is_boot_activation, OPTION_SATISFIED, "it writes no metadata" },
+	{ CHANGE, "readonly", ALWAYS, OPTION_REFUSED,
+	  "operation prohibited; for a read-only LV, use lvchange --permission r" },
+	{ "vgchange", OPTS_COMMON_PROPERTIES, ALWAYS, OPTION_FORWARDED, NULL },
 	{ "vgchange", "refresh", has_activate, OPTION_UNSUPPORTED, NULL },
-	{ CHANGE, "activate refresh monitor ignoremonitoring sysinit readonly ignoreactivationskip "
-		  "partial activationmode autoactivation", ALWAYS, OPTION_INTERPRETED, NULL },
+	{ CHANGE, "activate refresh monitor ignoreactivationskip partial activationmode "
+		  "autoactivation", ALWAYS, OPTION_INTERPRETED, NULL },
 	{ CHANGE, "poll", ALWAYS, OPTION_SATISFIED, "a clustered mirror needs no polling" },
 	{ CHANGE, "ignorelockingfailure", ALWAYS, OPTION_SATISFIED, "it is about file locks" },
 	{ CHANGE, "ignoreskippedcluster", ALWAYS, OPTION_SATISFIED, "LVM ignores it too" },
@@ -65,12 +76,13 @@ static const struct option_rule rules[] = {
 
 	{ "lvconvert", "profile", ALWAYS, OPTION_SATISFIED,
 	  "a metadata profile has no setting for mirrors" },
-	{ "lvconvert", "stripes stripesize", adds_no_leg, OPTION_UNSUPPORTED, NULL },
+	{ "lvconvert", "stripes stripesize", adds_no_leg, OPTION_WARNED,
+	  "this command adds no leg" },
 	/* plan_make() refuses all options but those that it implements. */
 	{ "lvconvert", ANY, ALWAYS, OPTION_INTERPRETED, NULL },
 
-	{ "lvcreate", "type activate zero wipesignatures nosync ignoreactivationskip monitor "
-		      "ignoremonitoring", ALWAYS, OPTION_INTERPRETED, NULL },
+	{ "lvcreate", "type activate zero wipesignatures nosync ignoreactivationskip monitor",
+	  ALWAYS, OPTION_INTERPRETED, NULL },
 	/* These run the stock command with all remaining options. */
 	{ "lvcreate lvremove lvrename vgreduce " RESIZE, ANY, ALWAYS, OPTION_FORWARDED, NULL },
 };
@@ -99,6 +111,9 @@ int option_rules_check(const char *command, const struct opts *opts)
 		const char *name = opts->given[i].name;
 		const struct option_rule *rule = rule_find(command, name, opts);
 
+		if (rule->handling == OPTION_WARNED)
+			(void)fprintf(stderr, "  WARNING: --%s has no effect on clustered mirrors: "
+				      "%s.\n", name, rule->reason);
 		if (rule->handling == OPTION_REFUSED) {
 			(void)fprintf(stderr, "  --%s: %s.\n", name, rule->reason);
 			return STOCK_FAILED;

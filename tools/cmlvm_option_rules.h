@@ -4,6 +4,7 @@
  *
  * An option without a rule is refused by name, so adding one to cmlvm_optdefs.c cannot make a
  * command ignore it. test/unit/test_cmlvm_options.c runs every command with every option.
+ * vgremove and the commands of cmlvm_guard.h need no rules: LVM gets their whole command line.
  */
 #ifndef CMLVM_OPTION_RULES_H
 #define CMLVM_OPTION_RULES_H
@@ -13,6 +14,7 @@
 enum option_handling {
 	OPTION_UNSUPPORTED, /* no rule: refused as an invalid command line */
 	OPTION_REFUSED, /* refused with the rule's reason */
+	OPTION_WARNED, /* has no effect, but the first release and LVM accept it */
 	OPTION_FORWARDED, /* given to the stock command that does the work */
 	OPTION_INTERPRETED, /* the wrapper acts on it, or refuses it by name */
 	OPTION_SATISFIED, /* needs no action, for the rule's reason */

@@ -31,6 +31,7 @@ extern const struct opt_def opt_defs_lvresize[];
 extern const struct opt_def opt_defs_lvconvert[];
 extern const struct opt_def opt_defs_lvrename[];
 extern const struct opt_def opt_defs_vgreduce[];
+extern const struct opt_def opt_defs_vgremove[];
 extern const struct opt_def opt_defs_vgcfgrestore[];
 
 struct opt_given {
@@ -89,10 +90,13 @@ void opts_emit_only(const struct opts *opts, const char *with, struct args *args
 #define OPTS_BUT_CONFIG "commandprofile devices devicesfile nohints driverloaded journal"
 #define OPTS_EVERYWHERE "config " OPTS_BUT_CONFIG
 
+/* The properties that both a VG and an LV have. */
+#define OPTS_COMMON_PROPERTIES \
+	"addtag deltag alloc setautoactivation metadataprofile profile detachprofile"
 /* The properties of an LV that lvchange can set for a mirror. */
-#define OPTS_LV_PROPERTIES                                                                    \
-	"addtag deltag alloc contiguous setactivationskip setautoactivation metadataprofile " \
-	"profile detachprofile permission readahead persistent major minor"
+#define OPTS_LV_PROPERTIES \
+	OPTS_COMMON_PROPERTIES " contiguous setactivationskip permission readahead persistent " \
+			       "major minor"
 
 /* What -a means. */
 enum opt_activation {

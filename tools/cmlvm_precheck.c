@@ -57,6 +57,9 @@ static void unapplied_settings_warn(void)
 		bool applied;
 		const char *instead;
 	} fixed[] = {
+		{ "activation/retry_deactivation", true, "clvmd always retries for a few seconds" },
+		{ "activation/udev_sync", true, "clvmd always waits for udev" },
+		{ "activation/use_linear_target", true, "legs with one stripe are always linear" },
 		{ "activation/udev_rules", true, "udev creates their device nodes" },
 		{ "activation/verify_udev_operations", false, "udev creates their device nodes" },
 		{ "log/report_command_log", false, "messages about them are plain text" },
@@ -103,8 +106,6 @@ const char *precheck_dm_disabled_by(const struct opts *opts)
 {
 	const char *loaded = opts_value(opts, "driverloaded");
 
-	if (opts_has(opts, "readonly"))
-		return "--readonly";
 	if (loaded)
 		return *loaded == 'n' ? "--driverloaded n" : NULL;
 	return settings_bool("global/activation", true) ? NULL : "global/activation=0";

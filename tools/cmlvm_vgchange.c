@@ -50,12 +50,30 @@ static void active_print(const struct vg_lvs *of_vg)
 	       of_vg->lv[0].vg);
 }
 
+static int properties_change(const char *vg, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	if (!opts_has_any(opts, OPTS_COMMON_PROPERTIES))
+		return STOCK_OK;
+	args_add(&words, "vgchange");
+	opts_emit_only(opts, OPTS_COMMON_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
+		       &words);
+	args_add(&words, vg);
+	code = stock_spawn(&words);
+	args_free(&words);
+	return code;
+}
+
 /* A VG that holds ours: ours one by one, its other LVs by stock lvchange, which takes names. */
 static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 {
-	int one, code = STOCK_OK;
+	int one, code = properties_change(of_vg->lv[0].vg, opts);
 	enum opt_activation activation;
 
+	if (code != STOCK_OK)
+		return code;
 	for (size_t i = 0; i < of_vg->count; i++) {
 		const struct vg_lv *lv = &of_vg->lv[i];
 
@@ -74,7 +92,8 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 		if (one > code)
 			code = one;
 	}
-	one = act_stock_rest("lvchange", opts, "select autoactivation", of_vg);
+	one = act_stock_rest("lvchange", opts, "select autoactivation " OPTS_COMMON_PROPERTIES,
+			     of_vg);
 	if (opts_has(opts, "activate"))
 		active_print(of_vg);
 	return one > code ? one : code;

@@ -15,7 +15,7 @@ for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cm
 done
 commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename
 	vgreduce vgcfgrestore
-	pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit'
+	pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove vgsplit'
 for p in $commands lvm; do
 	ln -s cmlvm "$dir/$p"
 done

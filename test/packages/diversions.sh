@@ -3,14 +3,15 @@
 # Whose lvcreate and its siblings are, after everything that dpkg can do to cmirror and to lvm2.
 . /mnt/src/test/packages/lib.sh
 commands='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresize vgcfgrestore
-	vgchange vgreduce pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit'
+	vgchange vgreduce pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove
+	vgsplit'
 
 links() {
 	for c in $commands; do readlink "/sbin/$c" || echo "no $c"; done | sort | uniq -c | xargs
 }
-are_ours() { is "$1: the commands are ours" "$(links)" '19 cmlvm'; }
+are_ours() { is "$1: the commands are ours" "$(links)" '20 cmlvm'; }
 are_stock() {
-	is "$1: the commands are lvm2's" "$(links)" '19 lvm'
+	is "$1: the commands are lvm2's" "$(links)" '20 lvm'
 	is "$1: no diversion is left" "$(dpkg-divert --list cmirror; ls -d /usr/lib/cmirror*)" ''
 	is "$1: lvm2 misses nothing" "$(dpkg --verify lvm2 | grep sbin/)" ''
 } 2> /dev/null

@@ -117,6 +117,7 @@ wrong=()
 while read -ru 3 active active_lvm idle idle_lvm row; do
 	IFS=';' read -r command undo <<< "$row"
 	try "$active" 1 "$command" "$undo"
+	[[ $command != vgremove* ]] || on 2 'lvchange -aly vg/m && lvchange -aln vg/m'
 	try "$active_lvm" 1 "lvm $command" "$undo"
 	# On the only active node, these convert the lock to exclusive before they fail.
 	[[ ! $command =~ ^(lvremove|vgremove|pvmove|lvcreate) ]] || on 1 lvchange -aly vg/m
@@ -164,5 +165,5 @@ on 1 lvchange -asy vg/m
 check_text 2 before
 on 2 vgchange --lockstop second
 on 1 'vgremove second && vgextend vg /dev/ubde'
-on_all pkill -x lvmpolld
+on_all 'pkill -x lvmpolld && rm -f /etc/lvm/devices/test.devices'
 [ ${#wrong[@]} = 0 ] || die "$(printf '%s\n' "${wrong[@]}")"

@@ -13,7 +13,7 @@ check_inactive vg/data "1 2"
 on 1 lvchange -kn vg/data
 
 echo "== options that activate nothing"
-for option in '--config=activation/volume_list=["other"]' '--config=tags{red{}}' --readonly \
+for option in '--config=activation/volume_list=["other"]' '--config=tags{red{}}' \
 	'--config=activation/auto_activation_volume_list=[]' --config=global/test=1 \
 	--config=global/activation=0 --driverloaded=n --autoactivation=other; do
 	on 1 vgchange -aay "$option" vg
@@ -21,9 +21,17 @@ for option in '--config=activation/volume_list=["other"]' '--config=tags{red{}}'
 done
 check_refusal 1 ' --devices: ' lvchange -ay --devices /dev/ubda,/dev/ubdc vg/data
 check_refusal 1 ' --config devices: ' lvchange -ay --config 'devices/filter="r|ubdb|"' vg/data
-check_refusal 1 ' --addtag: ' vgchange -ay --addtag red vg
+check_refusal 1 ' --readonly: ' vgchange -ay --readonly vg
+check_refusal 1 ' --resizable: ' vgchange -ay -xn vg
 check_refusal 1 'Invalid argument for --poll' lvchange -ay --poll maybe vg/data
 check_inactive vg/data "1 2"
+
+echo "== command lines of the first release"
+on 1 vgchange -ay --sysinit --nolocking --addtag red vg 2>&1 | has 'WARNING: --nolocking'
+check_active vg/data "1 2"
+fails on 1 'ls /run/cmirror/clvmd/*.unmonitored'
+[ "$(get_lv 1 vg/data vg_tags)" = red ] || die "the VG has no tag"
+on 1 vgchange -an --deltag red vg
 
 echo "== read-only"
 on 1 lvchange -ay "$read_only" vg/data
@@ -34,7 +42,7 @@ on 1 lvchange -an vg/data
 
 echo "== --config replaces the list of lvm.conf"
 on 1 'cp /etc/lvm/lvm.conf /tmp/; echo "activation/volume_list=[]" >> /etc/lvm/lvm.conf'
-on 1 lvchange -ay --config 'activation/volume_list=["vg"]' --ignoremonitoring \
+on 1 lvchange -ay --config 'activation/volume_list=["vg"] activation/monitoring=0' \
 	--devices /dev/ubda,/dev/ubdb,/dev/ubdc vg/data
 on 1 'cp /tmp/lvm.conf /etc/lvm/ && ls /run/cmirror/clvmd/*.unmonitored'
 check_active vg/data "1 2"
@@ -54,6 +62,10 @@ on 1 lvchange -ay --profile thin-generic vg/data
 echo "== wiping"
 on 1 'mkswap /dev/vg/data && lvremove -f vg/data'
 create=(lvcreate -qq -m1 -l2 --nosync -n data vg /dev/ubd{a,b,c})
-check_refusal 1 'Cannot zero inactive' "${create[@]}" -an -Zy
+check_refusal 1 'Cannot zero read-only' "${create[@]}" -pr -Zy
 check_refusal 1 'signature detected' "${create[@]}"
 on 1 "${create[@]}" --config allocation/wipe_signatures_when_zeroing_new_lvs=0
+on 1 'mkswap /dev/vg/data && lvremove -f vg/data'
+on 1 "${create[@]}" -an -Zy
+check_inactive vg/data "1 2"
+on 2 'lvchange -ay vg/data && cmp -n 4096 /dev/zero /dev/vg/data'

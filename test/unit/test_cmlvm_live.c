@@ -3,17 +3,11 @@
  * test_cmlvm_live.c - what the commands do about a mirror that is active in shared mode, between a
  * stock lvm, a clvmd and a kernel that say what they are told.
  */
-#include "tools/cmlvm_vg.h"
-
-enum vg_lv_mode kernel_mode_here(const struct vg_lv *lv);
-#define vg_lv_mode_here kernel_mode_here
-#include "tools/cmlvm_vg.c" /* all but what the kernel says */
-#undef vg_lv_mode_here
+#include "test/unit/cmlvm_fakes.h"
 
 #include <errno.h>
 #include <unistd.h>
 
-#include "lib/mirror/lvm_config.h"
 #include "test/lib/tap.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_lvchange.h"
@@ -62,35 +56,6 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 	if (is_known && row)
 		row(ctx, is_vgs ? "v|dlm" : fake.row);
 	return is_known ? STOCK_OK : STOCK_FAILED;
-}
-
-int lvm_config_read(const char *override, struct dm_config_tree **tree, struct cm_errmsg *err)
-{
-	(void)err;
-	*tree = dm_config_from_string(override ? override : "global/test=0");
-	return 0;
-}
-
-int stock_spawn(const struct args *words)
-{
-	return stock_run(words, NULL, NULL);
-}
-
-void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
-{
-	(void)row;
-	(void)ctx;
-}
-
-void stock_messages_print(enum stock_show show)
-{
-	(void)show;
-}
-
-void stock_messages_print_except(const char *const *skip, size_t skip_count)
-{
-	(void)skip;
-	(void)skip_count;
 }
 
 bool stock_messages_hold(const char *text)

@@ -4,19 +4,13 @@
  * its table. The option must be refused by name before anything is done, or change what LVM or
  * clvmd is asked to do, or have a stated reason why it need not.
  */
-#include "tools/cmlvm_vg.h"
-
-enum vg_lv_mode kernel_mode_here(const struct vg_lv *lv);
-#define vg_lv_mode_here kernel_mode_here
-#include "tools/cmlvm_vg.c" /* NOLINT(bugprone-suspicious-include): replaces one function */
-#undef vg_lv_mode_here
+#include "test/unit/cmlvm_fakes.h"
 
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "lib/daemon/ctl.h"
-#include "lib/mirror/lvm_config.h"
 #include "test/lib/tap.h"
 #include "tools/cmlvm_lvchange.h"
 #include "tools/cmlvm_lvconvert.h"
@@ -74,28 +68,6 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 	return STOCK_OK;
 }
 
-int stock_spawn(const struct args *words)
-{
-	return stock_run(words, NULL, NULL);
-}
-
-void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
-{
-	(void)row;
-	(void)ctx;
-}
-
-void stock_messages_print(enum stock_show show)
-{
-	(void)show;
-}
-
-void stock_messages_print_except(const char *const *skip, size_t skip_count)
-{
-	(void)skip;
-	(void)skip_count;
-}
-
 bool stock_messages_hold(const char *text)
 {
 	(void)text;
@@ -106,13 +78,6 @@ void stock_set_verbose(unsigned int verbose_count)
 {
 	if (verbose_count)
 		trace_add(seen->actions, "--verbose");
-}
-
-int lvm_config_read(const char *override, struct dm_config_tree **tree, struct cm_errmsg *err)
-{
-	(void)err;
-	*tree = dm_config_from_string(override ? override : "global/test=0");
-	return 0;
 }
 
 int ctl_client_call(const char *path, const char *request, int timeout_s,
@@ -149,20 +114,19 @@ struct form {
 #define NO_QUESTION "yes force "
 #define NO_COMMIT NO_QUESTION "autobackup "
 #define COMPLETE_LV "ignoreactivationskip partial activationmode " /* and not skipped */
-#define NO_ACTIVATION COMPLETE_LV "ignoremonitoring sysinit "
 #define NO_NEW_LEG NO_QUESTION "alloc background interval "
 
 static const struct form forms[] = {
 	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ay v/a", false, NO_COMMIT COMPLETE_LV },
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange -an v/a", true, NO_COMMIT NO_ACTIVATION },
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange -an v/a", true, NO_COMMIT COMPLETE_LV },
 	{ cmd_lvchange, opt_defs_lvchange, "lvchange --refresh v/a", true,
-	  NO_COMMIT NO_ACTIVATION },
+	  NO_COMMIT COMPLETE_LV },
 	{ cmd_lvchange, opt_defs_lvchange, "lvchange -y --resync v/a", true,
-	  NO_COMMIT NO_ACTIVATION },
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ypr v/a", true, NO_QUESTION NO_ACTIVATION },
+	  NO_COMMIT COMPLETE_LV },
+	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ypr v/a", true, NO_QUESTION COMPLETE_LV },
 	{ cmd_vgchange, opt_defs_vgchange, "vgchange -ay v", false, NO_COMMIT COMPLETE_LV },
 	{ cmd_vgchange, opt_defs_vgchange, "vgchange --monitor=n v", true,
-	  NO_COMMIT NO_ACTIVATION },
+	  NO_COMMIT COMPLETE_LV },
 	{ cmd_lvcreate, opt_defs_lvcreate, "lvcreate -m1 -l1 -Zn -Wn -na v", false,
 	  "yes ignoreactivationskip" },
 	{ cmd_lvremove, opt_defs_lvremove, "lvremove -f v/a", true, "" },
@@ -240,6 +204,8 @@ static bool is_accounted_for(const struct form *form, const char *name,
 	if (seen->code != STOCK_OK) /* "raid" begins synonyms */
 		return strstr(seen->messages, name + (strncmp(name, "raid", 4) ? 0 : 4)) &&
 		       !*seen->actions;
+	if (handling == OPTION_WARNED)
+		return strstr(seen->messages, name);
 	if (handling == OPTION_SATISFIED || words_hold(form->moot, name))
 		return true;
 	if (words_hold("select " OPTS_BUT_CONFIG, name)) /* these steer the look-up of the LV */
@@ -294,6 +260,44 @@ static void test_form(const struct form *form)
 	args_free(&words);
 }
 
+/* The first release accepted these. They must do what they did, and name what has no effect. */
+static void test_compatibility(void)
+{
+	static const struct {
+		const char *line, *addition, *warning;
+	} cases[] = {
+		{ "lvchange -ay v/a", "--nolocking", "--nolocking" },
+		{ "lvchange -ay v/a", "--lockopt=skiplv", "--lockopt" },
+		{ "lvchange -y --resync v/a", "--nolocking", "--nolocking" },
+		{ "lvchange -ay v/a", "--sysinit", NULL },
+		{ "lvchange -ay --sysinit v/a", "--readonly", NULL },
+		{ "lvchange -ay v/a", "--ignoremonitoring", NULL },
+		{ "lvchange -ay v/a", "--config=activation/readahead=none", "readahead" },
+		{ "lvchange -ay v/a", "--config=activation/udev_sync=0", "udev_sync" },
+		{ "lvchange -ay v/a", "--config=activation/use_linear_target=0", "use_linear" },
+		{ "lvchange -an v/a", "--config=activation/retry_deactivation=0", "retry_deact" },
+	};
+	static const struct form form = { .run = cmd_lvchange };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
+		struct args words = ARGS_EMPTY;
+		const char *warning;
+		char *plain_actions;
+
+		words_split(cases[i].line, &words);
+		run(&form, &words);
+		plain_actions = cmlvm_strdup(seen->actions);
+		args_add(&words, cases[i].addition);
+		run(&form, &words);
+		warning = strstr(seen->messages, "WARNING");
+		OK(seen->code == STOCK_OK && !strcmp(seen->actions, plain_actions) &&
+		   (cases[i].warning ? warning && strstr(warning, cases[i].warning) : !warning),
+		   "%s %s still works", cases[i].line, cases[i].addition);
+		free(plain_actions);
+		args_free(&words);
+	}
+}
+
 int main(void)
 {
 	seen = mmap(NULL, sizeof(*seen), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -301,5 +305,6 @@ int main(void)
 		return 1;
 	for (size_t i = 0; i < CM_ARRAY_COUNT(forms); i++)
 		test_form(&forms[i]);
+	test_compatibility();
 	return tap_done();
 }

@@ -211,7 +211,8 @@ int look_commands(FILE *out)
 	static const char *const names[] = {
 		"lvcreate", "lvchange", "vgchange", "lvremove", "lvextend", "lvreduce", "lvresize",
 		"lvconvert", "lvrename", "vgreduce", "vgcfgrestore", "pvchange", "pvck",
-		"pvcreate", "pvmove", "pvremove", "vgcreate", "vgimportclone", "vgsplit",
+		"pvcreate", "pvmove", "pvremove", "vgcreate", "vgimportclone", "vgremove",
+		"vgsplit",
 	};
 	const char *search = getenv("PATH");
 	char path[PATH_MAX], real[PATH_MAX];
