@@ -1,0 +1,68 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Storage arrays that can fail. Sourced first, by tests with "# rig: --cluster".
+#
+# Array a is /dev/mapper/a, a map over /dev/ubda, and so on. The map starts at an offset, so that
+# LVM finds each label once. NODES is a list such as "1 3", by default all running nodes.
+. "$RIG_SRC/test/shell/lib/aux.sh"
+
+arrays=()
+array_offset=8192
+array_sectors=$(($(numfmt --from=iec "$RIG_SIZE") / 512 - array_offset))
+
+# array_target ARRAY TARGET [NODES]: creates the map, or replaces its table.
+array_target() {
+	local table="0 $array_sectors $2"
+	on_each "${3:-$(rig_live)}" "if [ -e /dev/mapper/$1 ]; then
+		dmsetup load $1 --table '$table' && dmsetup resume --noflush --nolockfs $1
+		else dmsetup create $1 --table '$table'; fi"
+}
+
+# Each takes ARRAY [NODES]. A node that has just booted has no arrays until array_restore.
+array_restore() { array_target "$1" "linear /dev/ubd$1 $array_offset" "${2-}"; }
+array_fail() { array_target "$1" error "${2-}"; }
+array_refuse_writes() {
+	array_target "$1" "flakey /dev/ubd$1 $array_offset 0 3600 1 error_writes" "${2-}"
+}
+
+# array_written_kib ARRAY: by the running nodes since they booted.
+array_written_kib() {
+	on_all cat "/sys/block/ubd$1/stat" | awk '{ sum += $8 } END { print int(sum / 2) }'
+}
+
+# arrays_vg ARRAY...: a new shared VG "vg" on these arrays.
+arrays_vg() {
+	local array
+	arrays=("$@")
+	for array; do
+		on 1 dd if=/dev/zero of="/dev/ubd$array" bs=1M count=5 oflag=direct status=none
+		array_restore "$array"
+	done
+	on 1 vgcreate -qq --shared vg "${arrays[@]/#//dev/mapper/}"
+	on_all vgchange -qq --lock-start vg
+}
+
+# arrays_boot NODES ARRAY...: boots these nodes with only these arrays, and starts the VG's locks.
+arrays_boot() {
+	local n array
+	for n in $1; do node_boot "$n"; done
+	for n in $1; do node_wait "$n"; done
+	for array in "${@:2}"; do array_restore "$array" "$1"; done
+	cluster_up
+	on_each "$1" vgchange -qq --lock-start vg
+}
+
+# arrays_power_cycle ARRAY...: all nodes lose power, and boot with only these arrays.
+arrays_power_cycle() {
+	local n
+	for n in $(rig_live); do crash "$n"; done
+	arrays_boot "$(rig_ids)" "$@"
+}
+
+# Ends a test: plain LVM can take the mirrors over, and the next test finds unused disks.
+arrays_remove() {
+	wait_for 30 "metadata without a missing PV" check_stock vg
+	check_handover vg
+	aux_vgs_remove
+	on_all dmsetup remove --retry "${arrays[@]}"
+}
