@@ -24,6 +24,7 @@ void conf_defaults(struct conf *conf)
 {
 	*conf = (struct conf){.daemon_return_timeout_s = 60,
 			      .daemon_return_timeout_module_s = 300,
+			      .log_format = 2,
 			      .self_fence = CONF_FENCE_REBOOT,
 			      .repair_delay_s = CONF_REPAIR_DELAY_S};
 }
@@ -101,6 +102,18 @@ static int tag_apply(const struct conf_token *value, struct conf *conf, struct c
 	return 0;
 }
 
+static int format_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
+{
+	int64_t number = 0;
+
+	if (number_apply(node, 2, &number, err) || !number) {
+		cm_err_set(err, "log_format: must be 1 or 2, without quotes");
+		return -EINVAL;
+	}
+	conf->log_format = (uint32_t)number;
+	return 0;
+}
+
 static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errmsg *err)
 {
 	const char *key = node->key.text;
@@ -131,13 +144,15 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 			conf->repair_delay_s = (uint32_t)number;
 		return r;
 	}
+	if (!strcmp(key, "log_format"))
+		return format_apply(node, conf, err);
 	if (!strcmp(key, "preferred_pv_tag"))
 		return tag_apply(&node->value, conf, err);
 	if (!strcmp(key, "clvmd") || !strncmp(key, "clvmd/", 6))
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
-		   "preferred_pv_tag, repair_delay, self_fence",
+		   "log_format, preferred_pv_tag, repair_delay, self_fence",
 		   key);
 	return -EINVAL;
 }

@@ -62,6 +62,8 @@ static void test_refused(void)
 		{ "client = \"auto\n", "line 1: the closing \" is missing" },
 		{ "client = [auto\n", "line 1: the closing ] is missing" },
 		{ "clvmd {\nrepair_delay = 90\n", "line 1: the closing } is missing" },
+		{ "log_format = 0", "line 1: log_format: must be 1 or 2" },
+		{ "log_format = 3", "line 1: log_format: must be 1 or 2" },
 		{ "preferred_pv_tag = \"site a\"", "line 1: preferred_pv_tag: must be one" },
 		{ "preferred_pv_tag = [\"a\", \"b\"]", "line 1: preferred_pv_tag: must be one" },
 		{ "}\nrepair_delay = 90\n", "line 1: a key is missing" },

@@ -15,11 +15,21 @@ aux_handover() {
 	for vg in $vgs; do check_handover "$vg" || return 1; done
 }
 
+# log_format 1|2: from now on, until the script ends. With 1, writes wait when a leg fails.
+log_format() {
+	aux_log_format=$1
+	on_all "mkdir -p /etc/cmirror && cd /etc/cmirror
+		! grep -qs ^log_format cmirror.conf || sed -i /^log_format/d cmirror.conf
+		[ $1 = 2 ] || echo 'log_format = $1' >> cmirror.conf
+		[ -s cmirror.conf ] || rm -f cmirror.conf"
+}
+
 # A script that failed may leave nodes that can only be switched off; the next one gets fresh ones.
 aux_cleanup() {
 	local status=$? n
 	trap - EXIT ERR
 	set +e
+	[ $status != 0 ] || [ "${aux_log_format-2}" = 2 ] || log_format 2 || status=1
 	[ $status != 0 ] || aux_handover || status=1
 	if [ $status != 0 ] && [ $status != 77 ]; then
 		collect_logs
