@@ -11,6 +11,9 @@
 #ifndef CM_RUN_DIR
 #define CM_RUN_DIR		"/run/cmirror"		/* 0700 root; tmpfs: dies with the boot */
 #endif
+#ifndef CM_STATE_DIR
+#define CM_STATE_DIR		"/var/lib/cmirror"	/* 0700 root; on a local disk */
+#endif
 #ifndef CM_SYSCONF_DIR
 #define CM_SYSCONF_DIR		"/etc"
 #endif

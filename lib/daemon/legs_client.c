@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* legs_client.c - the client functions of legs_ctl.h. */
+#include "lib/daemon/legs_ctl.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define REPLY_S		20	/* on top of the request's own timeout */
+#define WORDS_BYTES	400u	/* of a verb with its arguments */
+
+struct reply {
+	struct legs_report report;
+	struct legs_cursor cursor;
+	char uuid[KABI_UUID_BYTES];
+	legs_changed_fn *changed;
+	void *ctx;
+	bool is_bad;
+};
+
+static void reply_line(void *ctx, const char *key, const char *value)
+{
+	struct reply *reply = ctx;
+
+	if (!strcmp(key, "log")) {
+		(void)snprintf(reply->uuid, sizeof(reply->uuid), "%s", value);
+		memset(&reply->report, 0, sizeof(reply->report));
+	} else if (!strcmp(key, "life")) {
+		reply->cursor.life = strtoull(value, NULL, 10);
+	} else if (!strcmp(key, "serial")) {
+		reply->cursor.serial = strtoull(value, NULL, 10);
+	} else if (*key) {
+		reply->is_bad |= legs_report_take(&reply->report, key, value) < 0;
+	} else if (reply->changed && !reply->is_bad) {
+		/* The cursor is the last object, so an empty line follows every log. */
+		reply->changed(reply->ctx, reply->uuid, &reply->report);
+	}
+}
+
+static int call(const char *path, const char *words, const char *uuid, uint32_t timeout_ms,
+		struct reply *reply, struct cm_errmsg *err)
+{
+	char request[2 * WORDS_BYTES];
+	int r;
+
+	(void)snprintf(request, sizeof(request), "%s timeout_ms=%u", words, timeout_ms);
+	if (uuid && ctl_req_add(request, sizeof(request), "uuid", uuid)) {
+		cm_err_set(err, "invalid log uuid");
+		return -EINVAL;
+	}
+	r = ctl_client_call(path, request, (int)(timeout_ms / 1000) + REPLY_S, reply_line, reply,
+			    err);
+	if (r || !reply->is_bad)
+		return r;
+	cm_err_set(err, "%s: invalid leg status in the reply", path);
+	return -EPROTO;
+}
+
+static int call_for_report(const char *path, const char *words, const char *uuid,
+			   uint32_t timeout_ms, struct legs_report *report, struct cm_errmsg *err)
+{
+	struct reply reply = { .is_bad = false };
+	int r = call(path, words, uuid, timeout_ms, &reply, err);
+
+	*report = reply.report;
+	return r;
+}
+
+static int call_with_legs(const char *path, const char *verb, const char *uuid, uint32_t legs,
+			  uint32_t timeout_ms, struct cm_errmsg *err)
+{
+	struct legs_report ignored;
+	char words[WORDS_BYTES];
+
+	(void)snprintf(words, sizeof(words), "%s legs=%u", verb, legs);
+	return call_for_report(path, words, uuid, timeout_ms, &ignored, err);
+}
+
+int legs_ctl_status(const char *path, const char *uuid, struct legs_report *report,
+		    struct cm_errmsg *err)
+{
+	return call_for_report(path, "legs-status", uuid, 0, report, err);
+}
+
+int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
+		 uint32_t timeout_ms, struct legs_report *report, struct cm_errmsg *err)
+{
+	char words[WORDS_BYTES];
+	int len = snprintf(words, sizeof(words), "pin client=%s wants_layout=%d missing=%u "
+			   "force=%u witnesses_complete=%d stale_gen=\"",
+			   pin->client == WIRE_CLIENT_KMOD ? "kmod" : "connector",
+			   pin->wants_layout, pin->missing, pin->force, pin->witnesses.is_complete);
+
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		len += snprintf(words + len, sizeof(words) - (size_t)len, "%" PRIu64 "%c",
+				pin->witnesses.stale_gen[nr], nr + 1 < LEGS_MAX ? ' ' : '"');
+	return call_for_report(path, words, uuid, timeout_ms, report, err);
+}
+
+int legs_ctl_pin_wait(const char *path, const char *uuid, uint32_t timeout_ms,
+		      struct legs_report *report, struct cm_errmsg *err)
+{
+	return call_for_report(path, "pin-wait", uuid, timeout_ms, report, err);
+}
+
+int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err)
+{
+	struct legs_report ignored;
+
+	return call_for_report(path, "unpin", uuid, 0, &ignored, err);
+}
+
+int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs, struct cm_errmsg *err)
+{
+	return call_with_legs(path, "legs-failed", uuid, legs, 0, err);
+}
+
+int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, struct cm_errmsg *err)
+{
+	return call_with_legs(path, "legs-reachable", uuid, legs, 0, err);
+}
+
+int legs_ctl_offline(const char *path, const char *uuid, uint32_t legs, uint32_t timeout_ms,
+		     struct cm_errmsg *err)
+{
+	return call_with_legs(path, "legs-offline", uuid, legs, timeout_ms, err);
+}
+
+int legs_ctl_online(const char *path, const char *uuid, uint32_t legs, uint32_t timeout_ms,
+		    struct cm_errmsg *err)
+{
+	return call_with_legs(path, "legs-online", uuid, legs, timeout_ms, err);
+}
+
+int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
+		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err)
+{
+	struct reply reply = { .changed = changed, .ctx = ctx };
+	char words[WORDS_BYTES];
+	int r;
+
+	(void)snprintf(words, sizeof(words), "legs-watch life=%" PRIu64 " after=%" PRIu64,
+		       cursor->life, cursor->serial);
+	r = call(path, words, NULL, timeout_ms, &reply, err);
+	if (!r)
+		*cursor = reply.cursor;
+	return r;
+}

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * legs_ctl.h - cmirrord's control requests for logs of format 2, and their client.
+ *
+ *	legs-status uuid=
+ *	pin uuid= client=kmod|connector [wants_layout=1] [missing=] [force=]
+ *	    [witnesses_complete=1] [stale_gen="GEN ..."] [timeout_ms=]
+ *	pin-wait uuid= timeout_ms=
+ *	unpin uuid=
+ *	legs-failed uuid= legs=
+ *	legs-reachable uuid= legs=
+ *	legs-offline uuid= legs= timeout_ms=
+ *	legs-online uuid= legs= timeout_ms=
+ *	legs-watch [life= after=] timeout_ms=
+ *
+ * Numbers are decimal, masks included. A reply has log=UUID and the keys of legs_report_put(), which
+ * are also part of each log in the replies to status, levels, report and dump. The events of
+ * `report` include kind=leg-changed, with leg=NUMBER and condition=NAME.
+ *
+ * The client functions block, and work in any thread. @path is cmirrord's socket. They return 0, or
+ * with @err an error of ctl_client_call(), -ENOENT (no table of the log is loaded), -EOPNOTSUPP
+ * (log format 1), -EINVAL (no such leg) or -ESHUTDOWN (the node has fenced itself).
+ */
+#ifndef CM_DAEMON_LEGS_CTL_H
+#define CM_DAEMON_LEGS_CTL_H
+
+#include "lib/core/cmn.h"
+#include "lib/daemon/ctl.h"
+
+#define LEGS_TIMEOUT_MAX_MS 3600000u
+
+/* ---- legs_keys.c ---- */
+
+struct legs_report {
+	/* set.count is 0 with log format 1. refusal_text is not used: see pin_reason. */
+	struct cml_legs_status status;
+	/* Why the pin was refused, or what it waits for. */
+	char pin_reason[200];
+	/* Counts the failed writes and copies that dm-log-userspace tables have reported here. */
+	uint64_t write_errors;
+	/* This node's witness file is behind, because it cannot be written. */
+	bool witness_failed;
+};
+
+void legs_report_put(struct ctl_conn *conn, const struct legs_report *report);
+/* Parses a reply line into @report, which starts zeroed. 1, 0 (another key) or -EINVAL. */
+int legs_report_take(struct legs_report *report, const char *key, const char *value);
+
+/* The arguments of `pin`, checked against @set. 0, or -EINVAL with @err. */
+int legs_pin_parse(const struct ctl_req *req, const struct leg_set *set, struct cml_pin *pin,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * What `preflight` has found, whichever format was requested; these lines also follow an error. To
+ * request format 2, pass gen=2 and leg_args= with the text of kabi_legs_print().
+ */
+struct log_survey {
+	uint32_t format;	/* of a running or unclean log; 0 = it is clean or new */
+	uint32_t protocol;	/* that all nodes speak */
+	bool is_running;	/* on some node */
+	bool has_record;	/* some copy has a leg record */
+	bool is_degraded;	/* in the newest record, some leg has failed or is rebuilding */
+	uint32_t unreadable;	/* the legs whose log copy could not be read */
+};
+
+void log_survey_put(struct ctl_conn *conn, const struct log_survey *survey);
+/* As legs_report_take(). */
+int log_survey_take(struct log_survey *survey, const char *key, const char *value);
+
+/* ---- legs_client.c ---- */
+
+/* Succeeds for log format 1 too. */
+int legs_ctl_status(const char *path, const char *uuid, struct legs_report *report,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * Pins the log, and waits up to @timeout_ms (0 = not at all). Returns 0 whatever the outcome, which
+ * is report->status.pin. A pin outlasts the timeout and the connection, but not cmirrord.
+ */
+int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
+		 uint32_t timeout_ms, struct legs_report *report,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* Waits likewise for an existing pin. CML_PIN_NONE means that it has ended: pin again. */
+int legs_ctl_pin_wait(const char *path, const char *uuid, uint32_t timeout_ms,
+		      struct legs_report *report, struct cm_errmsg *err) CM_MUST_CHECK;
+int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* CMN_EV_LEGS_FAILED and CMN_EV_LEGS_REACHABLE. They do not wait for the cluster. */
+int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * These return when the change is committed; a leg that is online may not have returned yet.
+ * Further errors: those of cml_may_offline(), and -ETIMEDOUT (the change may still happen).
+ */
+int legs_ctl_offline(const char *path, const char *uuid, uint32_t legs, uint32_t timeout_ms,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
+int legs_ctl_online(const char *path, const char *uuid, uint32_t legs, uint32_t timeout_ms,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* What a watcher has seen; starts zeroed. */
+struct legs_cursor {
+	uint64_t life, serial;
+};
+
+typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_report *report);
+
+/*
+ * Waits until a format 2 log changes its generation, is_committed, needs_table, is_cut_off, pin or
+ * write_errors. Calls @changed for each log that has changed since @cursor, and advances @cursor.
+ * With a new cursor or a restarted cmirrord, that is every log. Returns 0 on a timeout too.
+ */
+int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
+		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

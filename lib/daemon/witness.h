@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * witness.h - witness files: the last leg record that this node has acknowledged, per log.
+ *
+ * The file in the state directory survives a reboot. A cache in the run directory is written first,
+ * so the node remains a valid witness until its next boot even if its disk fails or hangs.
+ *
+ * Any thread. Access to the state directory can block; the run directory is a tmpfs.
+ */
+#ifndef CM_DAEMON_WITNESS_H
+#define CM_DAEMON_WITNESS_H
+
+#include "base/err.h"
+#include "lib/daemon/paths.h"
+#include "lib/format/legs.h"
+
+struct witness_dirs {
+	const char *state, *run;
+};
+
+#define WITNESS_DIRS (&(const struct witness_dirs){ CM_STATE_DIR, CM_RUN_DIR })
+
+/*
+ * Returns 0 if this node can vouch for @record; its count is 0 if the node has never run the log.
+ * Otherwise returns a negative errno with @err, and the node must count as not having answered.
+ */
+int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_record *record,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* Is @state_dir writable, and will it survive a reboot? 0, or a negative errno with @err. */
+int witness_dir_check(const char *state_dir, struct cm_errmsg *err) CM_MUST_CHECK;
+/* For a log that no longer exists. */
+void witness_remove(const struct witness_dirs *dirs, const char *uuid);
+
+/* ---- for cmirrord; @dir is either directory; 0 or a negative errno ---- */
+
+/* -ENOENT if there is no file, -EBADMSG if it is damaged; then the count is 0. */
+int witness_file_read(const char *dir, const char *uuid, struct leg_record *record);
+/* The record is durable on return. */
+int witness_file_write(const char *dir, const char *uuid,
+		       const struct leg_record *record) CM_MUST_CHECK;
+/* Copies the files that the cache lacks into it, and stores those that are only cached. */
+int witness_dirs_sync(const struct witness_dirs *dirs, struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif
