@@ -42,8 +42,8 @@ uint64_t extent_map_hash(const struct mir *mir)
 
 	for (uint32_t i = 0; i < mir->leg_count; i++)
 		hash = sub_hash(hash, &mir->leg[i]);
-	if (mir->has_log)
-		hash = sub_hash(hash, &mir->log);
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		hash = sub_hash(hash, &mir->log_copy[i]);
 	return hash | 2U;
 }
 

@@ -48,8 +48,10 @@ static int sub_check(const struct mir *mir, const struct mir_sub *sub, struct cm
 
 int mir_check_complete(const struct mir *mir, struct cm_errmsg *err)
 {
-	int r = mir->has_log ? sub_check(mir, &mir->log, err) : 0;
+	int r = 0;
 
+	for (uint32_t i = 0; !r && i < mir->log_count; i++)
+		r = sub_check(mir, &mir->log_copy[i], err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
 		r = sub_check(mir, &mir->leg[i], err);
 	return r;

@@ -22,6 +22,7 @@
 #include "base/err.h"
 
 #define MIR_LEGS_MAX		8u	/* LVM's own limit of images */
+#define MIR_LOGS_MAX		MIR_LEGS_MAX	/* a mirrored log is a mirror too */
 #define MIR_UUID_BYTES		39u	/* "8uPrff-qdQz-QTUm-14hr-fAUG-Wxdk-E5oCov" with the NUL */
 #define MIR_LEG_LAYER		"cm"	/* in the dm uuids of legs: "LVM-...-cm" */
 #define MIR_TAG_NEW		"cmirror_new"	/* being made: nobody activates it */
@@ -79,7 +80,12 @@ struct mir {
 	uint32_t leg_count;		/* 1..MIR_LEGS_MAX */
 	struct mir_sub leg[MIR_LEGS_MAX];
 	bool has_log;			/* false: core log */
-	struct mir_sub log;
+	uint32_t log_count;		/* 0: core log; 1: disk log; more: mirrored log */
+	union {
+		struct mir_sub log;	/* the first or only copy */
+		struct mir_sub log_copy[MIR_LOGS_MAX];
+	};
+	const char *log_name;		/* LV_mlog, which has no device if it is mirrored */
 	bool is_plain;			/* no mirror, but linear or striped itself: `self` */
 	struct mir_sub self;
 	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
@@ -98,8 +104,8 @@ struct mir {
  * Returns 0 and *out (mir_free()), or with one line in @err:
  *   -ENOENT    no such VG in the text, or no such LV in the VG
  *   -EBADMSG   the text is no metadata, or contradicts itself: names the field
- *   -ENOTSUP   not a mirror, or one of a shape we do not activate (mirrored log, snapshot origin,
- * ...) -ENOMEM
+ *   -ENOTSUP   not a mirror, or one of a shape we do not activate (snapshot origin, ...)
+ *   -ENOMEM
  */
 int mir_from_text(const char *text, const char *vg_name, const char *lv_name, struct mir **out,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
@@ -115,6 +121,17 @@ void mir_free(struct mir *mir);
  */
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
 		       size_t size_bytes) CM_MUST_CHECK;
+
+/* The sub-LVs that have extents: the legs, then the log copies. */
+static inline uint32_t mir_sub_count(const struct mir *mir)
+{
+	return mir->leg_count + mir->log_count;
+}
+
+static inline const struct mir_sub *mir_sub_at(const struct mir *mir, uint32_t index)
+{
+	return index < mir->leg_count ? &mir->leg[index] : &mir->log_copy[index - mir->leg_count];
+}
 
 /* Hash of the ordered leg uuids, as in `legs=` of the table line; never 0. */
 uint64_t mir_legs_hash(const struct mir *mir);

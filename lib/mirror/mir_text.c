@@ -13,7 +13,8 @@
 static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir);
 static int fill_tags(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir);
 static int fill_segment(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir);
-static int fill_legs(struct mir_src *src, const struct dm_config_node *seg, struct mir *mir);
+static int fill_images(struct mir_src *src, const struct dm_config_node *seg, const struct mir *mir,
+		       struct mir_sub *image, uint32_t *count);
 static int refuse_origin(struct mir_src *src, const char *lv_name);
 
 static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
@@ -208,6 +209,46 @@ static int fill_plain(struct mir_src *src, struct mir *mir)
 	return r;
 }
 
+/* The copies get the legs' layer suffix, so that stock LVM cannot stack a mirror on them. */
+static int fill_mirrored_log(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir)
+{
+	const struct dm_config_node *seg = mir_src_child(lv, "segment1");
+	char uuid[MIR_UUID_BYTES];
+	const char *dm_name;
+	int r;
+
+	if (dm_config_find_int64(lv->child, "segment_count", 0) != 1 ||
+	    dm_config_find_node(seg->child, "mirror_log"))
+		return unsupported(src, mir, "has a mirrored log that is being converted");
+	r = mir_src_uuid(src, lv, uuid);
+	if (!r)
+		r = mir_src_dm_names(src, mir->log_name, uuid, &dm_name, &mir->log_uuid);
+	if (!r)
+		r = fill_images(src, seg, mir, mir->log_copy, &mir->log_count);
+	for (uint32_t i = 1; !r && i < mir->log_count; i++)
+		if (mir->log_copy[i].len_sect != mir->log.len_sect)
+			return unsupported(src, mir, "has log copies of different sizes");
+	return r;
+}
+
+static int fill_log(struct mir_src *src, const char *name, struct mir *mir)
+{
+	const struct dm_config_node *lv = mir_src_lv(src, name);
+	const struct dm_config_node *seg = lv ? mir_src_child(lv, "segment1") : NULL;
+	int r;
+
+	mir->has_log = true;
+	mir->log_name = dm_pool_strdup(src->mem, name);
+	if (!mir->log_name)
+		return -ENOMEM;
+	if (seg && !strcmp(dm_config_find_str(seg->child, "type", ""), "mirror"))
+		return fill_mirrored_log(src, lv, mir);
+	r = mir_src_sub(src, name, &mir->log);
+	mir->log_count = 1;
+	mir->log_uuid = mir->log.dm_uuid;
+	return r;
+}
+
 static int fill_segment(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir)
 {
 	const struct dm_config_node *seg = mir_src_child(lv, "segment1");
@@ -233,18 +274,13 @@ static int fill_segment(struct mir_src *src, const struct dm_config_node *lv, st
 	}
 	mir->len_sect = extents * src->extent_sect;
 	mir->region_size_sect = (uint32_t)region_size;
-	r = fill_legs(src, seg, mir);
+	r = fill_images(src, seg, mir, mir->leg, &mir->leg_count);
 	if (r)
 		return r;
 	log = dm_config_find_str(seg->child, "mirror_log", NULL);
-	mir->has_log = log != NULL;
-	if (log) {
-		r = mir_src_sub(src, log, &mir->log);
-		if (r)
-			return r;
-	}
-	mir->log_uuid = log ? mir->log.dm_uuid : mir->dm_uuid;
-	return check_geometry(src, mir);
+	mir->log_uuid = mir->dm_uuid;
+	r = log ? fill_log(src, log, mir) : 0;
+	return r ? r : check_geometry(src, mir);
 }
 
 static int fill_leg(struct mir_src *src, const char *lv_name, struct mir_sub *leg)
@@ -265,7 +301,8 @@ static int fill_leg(struct mir_src *src, const char *lv_name, struct mir_sub *le
 }
 
 /* mirrors = [ "leg", first extent, "leg", first extent, ... ] */
-static int fill_legs(struct mir_src *src, const struct dm_config_node *seg, struct mir *mir)
+static int fill_images(struct mir_src *src, const struct dm_config_node *seg, const struct mir *mir,
+		       struct mir_sub *image, uint32_t *count)
 {
 	const struct dm_config_value *v = mir_src_list(seg, "mirrors");
 	int r;
@@ -276,15 +313,15 @@ static int fill_legs(struct mir_src *src, const struct dm_config_node *seg, stru
 		if (v->next->v.i)
 			return unsupported(src, mir,
 					   "has a leg that does not begin at its first extent");
-		if (mir->leg_count == MIR_LEGS_MAX)
+		if (*count == MIR_LEGS_MAX)
 			return unsupported(src, mir, "has more legs than are supported (8)");
-		r = fill_leg(src, v->v.str, &mir->leg[mir->leg_count]);
+		r = fill_leg(src, v->v.str, &image[*count]);
 		if (r)
 			return r;
-		mir->leg_count++;
+		(*count)++;
 	}
-	if (v || !mir->leg_count ||
-	    dm_config_find_int64(seg->child, "mirror_count", 0) != (int64_t)mir->leg_count) {
+	if (v || !*count ||
+	    dm_config_find_int64(seg->child, "mirror_count", 0) != (int64_t)*count) {
 		cm_err_set(src->err, "%s/%s: list of legs in the metadata is malformed",
 			   mir->vg_name, mir->lv_name);
 		return -EBADMSG;

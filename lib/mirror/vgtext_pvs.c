@@ -142,8 +142,10 @@ static int sub_place(const struct mir *mir, const struct mir_sub *sub, const str
 
 int vgtext_place(struct mir *mir, const struct vgtext_pvs *pvs, struct cm_errmsg *err)
 {
-	int r = mir->has_log ? sub_place(mir, &mir->log, pvs, err) : 0;
+	int r = 0;
 
+	for (uint32_t i = 0; !r && i < mir->log_count; i++)
+		r = sub_place(mir, &mir->log_copy[i], pvs, err);
 	if (!r && mir->is_plain)
 		r = sub_place(mir, &mir->self, pvs, err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)

@@ -200,8 +200,8 @@ static void refusals(const char *text)
 	refused_with(text, "\"m_mimage_1\", 0", "\"m_mimage_1\", 1", -ENOTSUP,
 		     "a leg that begins later");
 	refused_with(text, "\"m_mimage_1\", 0", "\"gone\", 0", -EBADMSG, "a leg that is not there");
-	refused_with(text, "mirror_log = \"m_mlog\"", "mirror_log = \"c-1\"", -ENOTSUP,
-		     "a mirrored log");
+	refused_with(text, "mirror_log = \"m_mlog\"", "mirror_log = \"m\"", -ENOTSUP,
+		     "a log that has a log itself");
 	refused_with(text, "extent_size = 8192", "extent_size = 0", -EBADMSG, "extent size");
 	refused_with(text, "ndlw9h-Ri2V", "ndlw9hRi2V-", -EBADMSG, "malformed uuid");
 	refused_with(text, "\"pv0\", 0", "\"pv0\", 63", -EBADMSG, "extent behind the end");
