@@ -167,6 +167,8 @@ int work_table_check(const struct work *w, struct mir_live *live, bool *is_behin
 /* The same without comparing the extents of the legs and the log. */
 int work_table_check_shape(const struct mir *mir, struct mir_live *live, bool *is_behind,
 			   struct cm_errmsg *err) CM_MUST_CHECK;
+/* Is @sub among the legs and log copies of @live? Then *@dev is its device. */
+bool work_table_find(const struct mir_live *live, const struct mir_sub *sub, struct mir_dev *dev);
 
 /* ---- work_disks.c ---- */
 /* lvm commands of this process read no more than the VG's physical volumes from now on, and nothing

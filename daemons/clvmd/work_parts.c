@@ -45,8 +45,8 @@ int work_parts_read(const struct mir_live *live, void (*failed)(void *ctx, struc
 
 	if (!buf)
 		return -ENOMEM;
-	for (uint32_t i = 0; i < live->leg_count + live->has_log; i++) {
-		struct mir_dev dev = i < live->leg_count ? live->leg[i] : live->log;
+	for (uint32_t i = 0; i < mir_live_sub_count(live); i++) {
+		struct mir_dev dev = mir_live_sub_at(live, i);
 		int r = part_read(dev, buf);
 
 		if (!r)
@@ -78,8 +78,8 @@ int work_parts_lost(const struct mir_live *live, char names[CVW_TEXT_BYTES])
 void work_parts_missing(const struct mir *mir, char names[CVW_TEXT_BYTES])
 {
 	names[0] = '\0';
-	for (uint32_t i = 0; i < mir->leg_count + mir->has_log; i++) {
-		const struct mir_sub *sub = i < mir->leg_count ? &mir->leg[i] : &mir->log;
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++) {
+		const struct mir_sub *sub = mir_sub_at(mir, i);
 
 		if (!mir_sub_is_complete(sub))
 			name_add(names, (struct mir_dev){ 0 }, sub->dm_name, 0);

@@ -17,25 +17,29 @@
 #include "lib/mirror/extent_map.h"
 
 /* Whatever the layer: legs of an older release have none. */
-static bool is_among(const struct mir_sub *sub, const struct mir_dev *dev, uint32_t count)
+bool work_table_find(const struct mir_live *live, const struct mir_sub *sub, struct mir_dev *dev)
 {
 	char uuid[DMDEV_UUID_BYTES];
 	struct dmdev_info info;
 	struct cm_errmsg ignored;
 
-	for (uint32_t i = 0; i < count; i++)
-		if (!dmdev_info_by_dev(dev[i], &info, uuid, &ignored) && info.exists &&
+	for (uint32_t i = 0; i < mir_live_sub_count(live); i++) {
+		*dev = mir_live_sub_at(live, i);
+		if (dev->major && !dmdev_info_by_dev(*dev, &info, uuid, &ignored) && info.exists &&
 		    !strncmp(uuid, sub->dm_uuid, CVW_DM_UUID_BYTES - 1))
 			return true;
+	}
 	return false;
 }
 
 static bool has_all_parts(const struct mir_live *live, const struct mir *mir)
 {
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		if (!is_among(&mir->leg[i], live->leg, live->leg_count))
+	struct mir_dev dev;
+
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (!work_table_find(live, mir_sub_at(mir, i), &dev))
 			return false;
-	return !mir->has_log || is_among(&mir->log, &live->log, live->has_log);
+	return true;
 }
 
 static bool has_as_leg(const struct mir_live *live, const struct mir_sub *plain)
@@ -78,19 +82,20 @@ int work_table_check_shape(const struct mir *mir, struct mir_live *live, bool *i
 		return mir->is_plain ? 0 : refuse(mir, err);
 	if (mir_line_parse(params, live) || len_sect != mir->len_sect)
 		return refuse(mir, err);
+	leg_devices_find(mir->dm_uuid, live);
 	if (mir->is_plain ? !has_as_leg(live, &mir->self) :
 			    !has_all_parts(live, mir) || has_other_regions(live, mir))
 		return refuse(mir, err);
-	*is_behind = live->leg_count != mir->leg_count || live->has_log != mir->has_log;
+	*is_behind = live->leg_count != mir->leg_count || live->log_count != mir->log_count;
 	return 0;
 }
 
-static bool has_moved(const struct mir_sub *sub, const struct mir_dev *dev, uint32_t count)
+static bool has_moved(const struct mir_live *live, const struct mir_sub *sub)
 {
-	for (uint32_t i = 0; i < count; i++)
-		if (is_among(sub, &dev[i], 1))
-			return extent_map_compare(dev[i], sub, false) != EXTENT_MAP_SAME;
-	return false;
+	struct mir_dev dev;
+
+	return work_table_find(live, sub, &dev) &&
+	       extent_map_compare(dev, sub, false) != EXTENT_MAP_SAME;
 }
 
 int work_table_check(const struct work *w, struct mir_live *live, bool *is_behind,
@@ -101,8 +106,8 @@ int work_table_check(const struct work *w, struct mir_live *live, bool *is_behin
 
 	if (r || mir->is_plain)
 		return r;
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		if (has_moved(&mir->leg[i], live->leg, live->leg_count))
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (has_moved(live, mir_sub_at(mir, i)))
 			return refuse(mir, err);
-	return mir->has_log && has_moved(&mir->log, &live->log, 1) ? refuse(mir, err) : 0;
+	return 0;
 }

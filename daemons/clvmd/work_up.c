@@ -330,7 +330,9 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 	}
 	r = act_legs_up(&up.act, err);
 	if (!r)
-		r = act_mirror_up(&up.act, MIR_GEN_FIRST, up.client, err);
+		r = act_mirror_load(&up.act, MIR_GEN_FIRST, up.client, err);
+	if (!r)
+		r = act_mirror_start(&up.act, err);
 	if (!r)
 		r = check_served(err);
 	if (!r)

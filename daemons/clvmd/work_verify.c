@@ -83,6 +83,7 @@ static void mirror_judge(const struct record *record, const struct mir *mir,
 {
 	struct cm_errmsg ignored;
 	struct mir_live live;
+	struct mir_dev dev;
 	bool is_behind;
 
 	if (mir->is_plain || work_table_check_shape(mir, &live, &is_behind, &ignored) ||
@@ -92,8 +93,9 @@ static void mirror_judge(const struct record *record, const struct mir *mir,
 	}
 	for (uint32_t i = 0; i < mir->leg_count; i++)
 		sub_judge(live.leg[i], &mir->leg[i], v);
-	if (mir->has_log)
-		sub_judge(live.log, &mir->log, v);
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		if (work_table_find(&live, &mir->log_copy[i], &dev))
+			sub_judge(dev, &mir->log_copy[i], v);
 	if (v->remedy)
 		return;
 	v->extents = extent_map_hash(mir);
@@ -177,9 +179,9 @@ static bool alarm_update(const struct record *record, const struct verdict *v)
 
 static uint64_t stamp_make(uint64_t seed, const struct mir_live *live)
 {
-	for (uint32_t i = 0; i < live->leg_count; i++)
-		seed = extent_map_stamp(seed, live->leg[i]);
-	return live->has_log ? extent_map_stamp(seed, live->log) : seed;
+	for (uint32_t i = 0; i < mir_live_sub_count(live); i++)
+		seed = extent_map_stamp(seed, mir_live_sub_at(live, i));
+	return seed;
 }
 
 /* The records at the start of a pass, before any metadata is read. */

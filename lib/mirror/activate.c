@@ -7,15 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/mir_legs.h"
 #include "lib/mirror/pvdev.h"
-#include "lib/mirror/target.h"
 
 #define SEG_PARAMS_BYTES	4096u		/* 128 stripes of at most 30 characters */
 #define PART_RETRY_MS 10000u /* udev's probes, and cmirrord's last flush of a leg */
 #define VG_PREFIX_BYTES		36u		/* "LVM-" and the VG's 32 characters */
 
-static int part_up(struct act *act, const struct mir_sub *sub, struct mir_dev *dev,
-		   struct cm_errmsg *err);
+static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err);
 static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,
 		     struct cm_errmsg *err);
 
@@ -31,14 +30,22 @@ void act_init(struct act *act, const struct mir *mir)
 	act->mir = mir;
 }
 
+static struct mir_dev *sub_dev(struct act *act, uint32_t index)
+{
+	uint32_t legs = act->mir->leg_count;
+
+	return index < legs ? &act->devs.leg[index] : &act->devs.log_copy[index - legs];
+}
+
 int act_log_up(struct act *act, struct cm_errmsg *err)
 {
-	int r;
+	int r = 0;
 
-	if (!act->mir->has_log)
-		return 0;
-	r = part_up(act, &act->mir->log, &act->devs.log, err);
-	act->is_log_up = !r;
+	while (!r && act->logs_up < act->mir->log_count) {
+		r = part_up(act, act->mir->leg_count + act->logs_up, err);
+		if (!r)
+			act->logs_up++;
+	}
 	return r;
 }
 
@@ -47,32 +54,66 @@ int act_legs_up(struct act *act, struct cm_errmsg *err)
 	int r = 0;
 
 	while (!r && act->legs_up < act->mir->leg_count) {
-		r = part_up(act, &act->mir->leg[act->legs_up], &act->devs.leg[act->legs_up], err);
+		r = part_up(act, act->legs_up, err);
 		if (!r)
 			act->legs_up++;
 	}
 	return r;
 }
 
-int act_mirror_up(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+static int table_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
 {
-	char params[MIR_LINE_BYTES];
-	struct dmdev_target target = { .len_sect = act->mir->len_sect, .params = params };
+	act->table.dm_uuid = act->mir->dm_uuid;
+	act->table.len_sect = act->mir->len_sect;
+	act->table.is_read_only = act->mir->is_read_only;
+	mir_live_describe(act->mir, &act->devs, gen, client, &act->table.live);
+	return mirror_table_load(&act->table, &act->cookie, err);
+}
+
+int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+{
+	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid };
+	int r = dmdev_create_empty(&create, err);
+
+	act->is_mirror_up = !r;
+	return r ? r : table_load(act, gen, client, err);
+}
+
+int act_mirror_start(struct act *act, struct cm_errmsg *err)
+{
 	struct dmdev_create create = {
-		.dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid,
-		.is_hidden = !act->mir->is_visible, .is_read_only = act->mir->is_read_only,
-		.target_count = 1, .target = &target, .cookie = &act->cookie,
+		.dm_name = act->mir->dm_name, .is_hidden = !act->mir->is_visible,
+		.cookie = &act->cookie,
 	};
 	struct mir_dev dev;
-	int r;
+	int r = dmdev_start(&create, &dev, err);
 
-	mir_line_build(act->mir, &act->devs, gen, client, params);
-	target.type = target_type_for(params);
-	r = dmdev_create(&create, &dev, err);
-	act->is_mirror_up = !r;
 	if (!r)
 		read_ahead_set(act->mir, dev);
 	return r;
+}
+
+uint32_t act_missing_legs(const struct act *act)
+{
+	struct mir_legs legs;
+	uint32_t missing;
+
+	mir_legs_get(act->mir, &legs);
+	missing = act->missing & legs.set.images;
+	for_each_leg(nr, legs.set.logs)
+		if (act->missing & 1u << (act->mir->leg_count + legs.copy[nr]))
+			missing |= leg_bit(nr);
+	return missing;
+}
+
+/* Each holds its leg and the source leg open. */
+static void write_only_down(const struct mir_dev *leg, uint32_t count, uint32_t *cookie)
+{
+	struct cm_errmsg ignored;	/* the removal of the leg reports it */
+
+	for (uint32_t i = 0; i < count; i++)
+		if (leg[i].major)
+			(void)!leg_write_only_remove(leg[i], PART_RETRY_MS, cookie, &ignored);
 }
 
 void act_settle(struct act *act)
@@ -96,13 +137,14 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 	if (act->is_mirror_up)
 		keep_first(&first, dmdev_remove(mir->dm_uuid, PART_RETRY_MS, &act->cookie, err));
 	act->is_mirror_up = false;
+	write_only_down(act->devs.leg, act->legs_up, &act->cookie);
 	for (; act->legs_up; act->legs_up--)
 		keep_first(&first, dmdev_remove(mir->leg[act->legs_up - 1].dm_uuid, PART_RETRY_MS,
 						&act->cookie, first ? &ignored : err));
-	if (act->is_log_up)
-		keep_first(&first, dmdev_remove(mir->log.dm_uuid, PART_RETRY_MS, &act->cookie,
+	for (; act->logs_up; act->logs_up--)
+		keep_first(&first, dmdev_remove(mir->log_copy[act->logs_up - 1].dm_uuid,
+						PART_RETRY_MS, &act->cookie,
 						first ? &ignored : err));
-	act->is_log_up = false;
 	act_settle(act);
 	return first;
 }
@@ -126,6 +168,7 @@ static int seg_resolve(const struct mir_seg *seg, char *params, struct cm_errmsg
 struct tables {
 	struct dmdev_target *target;
 	char *params;
+	uint32_t count;
 };
 
 static void tables_free(struct tables *t)
@@ -139,6 +182,7 @@ static int tables_build(const struct mir_sub *sub, struct tables *t, struct cm_e
 {
 	int r;
 
+	t->count = sub->seg_count;
 	t->target = calloc(sub->seg_count, sizeof(*t->target));
 	t->params = calloc(sub->seg_count, SEG_PARAMS_BYTES);
 	r = t->target && t->params ? 0 : -ENOMEM;
@@ -154,12 +198,27 @@ static int tables_build(const struct mir_sub *sub, struct tables *t, struct cm_e
 	return r;
 }
 
+static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
+			    struct cm_errmsg *err)
+{
+	const struct mir_sub *sub = mir_sub_at(act->mir, index);
+	int r = tables_build(sub, t, err);
+
+	act->missing &= ~(1u << index);
+	if (!r || r == -ENOMEM || r == -ENOSPC || !act->allows_missing)
+		return r;
+	act->missing |= 1u << index;
+	t->target[0] = (struct dmdev_target){ 0, sub->len_sect, "error", "" };
+	t->count = 1;
+	return 0;
+}
+
 static int part_make(struct act *act, const struct mir_sub *sub, const struct tables *t,
 		     struct mir_dev *dev, struct cm_errmsg *err)
 {
 	struct dmdev_create create = {
 		.dm_name = sub->dm_name, .dm_uuid = sub->dm_uuid, .is_hidden = true,
-		.is_read_only = sub->is_read_only, .target_count = sub->seg_count,
+		.is_read_only = sub->is_read_only, .target_count = t->count,
 		.target = t->target, .cookie = &act->cookie,
 	};
 
@@ -177,16 +236,16 @@ static int part_remove_stale(struct act *act, const struct mir_sub *sub, struct 
 	return dmdev_remove(sub->dm_uuid, PART_RETRY_MS, &act->cookie, err);
 }
 
-static int part_up(struct act *act, const struct mir_sub *sub, struct mir_dev *dev,
-		   struct cm_errmsg *err)
+static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err)
 {
-	struct tables t = { NULL, NULL };
+	const struct mir_sub *sub = mir_sub_at(act->mir, index);
+	struct tables t = { .count = 0 };
 	int r = part_remove_stale(act, sub, err);
 
 	if (!r)
-		r = tables_build(sub, &t, err);
+		r = sub_tables_build(act, index, &t, err);
 	if (!r)
-		r = part_make(act, sub, &t, dev, err);
+		r = part_make(act, sub, &t, sub_dev(act, index), err);
 	tables_free(&t);
 	return r;
 }
@@ -214,10 +273,11 @@ static void device_rename(struct act *act, const struct dmdev_info *info, const 
 		act->old_name = err;
 }
 
-static int part_reshape(struct act *act, const struct mir_sub *sub, struct mir_dev *dev,
-			struct cm_errmsg *err)
+int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 {
-	struct tables t = { NULL, NULL };
+	const struct mir_sub *sub = mir_sub_at(act->mir, index);
+	struct mir_dev *dev = sub_dev(act, index);
+	struct tables t = { .count = 0 };
 	struct dmdev_info info;
 	int r = dmdev_info(sub->dm_uuid, &info, err);
 
@@ -227,12 +287,12 @@ static int part_reshape(struct act *act, const struct mir_sub *sub, struct mir_d
 		return 0;
 	}
 	if (!r)
-		r = tables_build(sub, &t, err);
+		r = sub_tables_build(act, index, &t, err);
 	if (!r && info.exists) {
 		device_rename(act, &info, sub->dm_name, sub->dm_uuid, true);
 		*dev = info.dev;
-		r = dmdev_renew(sub->dm_uuid, t.target, sub->seg_count, sub->is_read_only,
-				&act->cookie, err);
+		r = dmdev_renew(sub->dm_uuid, t.target, t.count, sub->is_read_only, &act->cookie,
+				err);
 	} else if (!r) {
 		/* What it replaces may have had its name, and is in the old table yet. */
 		r = dmdev_name_free(sub->dm_name, sub->dm_uuid, &act->cookie, err);
@@ -256,7 +316,11 @@ static int plain_load(const struct mir *mir, struct cm_errmsg *err)
 
 int act_log_reshape(struct act *act, struct cm_errmsg *err)
 {
-	return part_reshape(act, &act->mir->log, &act->devs.log, err);
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < act->mir->log_count; i++)
+		r = act_sub_reshape(act, act->mir->leg_count + i, err);
+	return r;
 }
 
 /* Before its new table: cmirrord asks for the name when that is made. */
@@ -276,8 +340,6 @@ static int mirror_rename(struct act *act, struct cm_errmsg *err)
 int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
 {
 	const struct mir *mir = act->mir;
-	char params[MIR_LINE_BYTES];
-	struct dmdev_target target = { .len_sect = mir->len_sect, .params = params };
 	int r = mirror_rename(act, err);
 
 	if (!r && mir->is_plain)
@@ -285,22 +347,14 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm
 	if (!r && mir->has_log)
 		r = act_log_reshape(act, err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
-		r = part_reshape(act, &mir->leg[i], &act->devs.leg[i], err);
-	if (r)
-		return r;
-	mir_line_build(mir, &act->devs, gen, client, params);
-	target.type = target_type_for(params);
-	return dmdev_load(mir->dm_uuid, &target, 1, mir->is_read_only, err);
+		r = act_sub_reshape(act, i, err);
+	return r ? r : table_load(act, gen, client, err);
 }
 
-static bool has_part(const struct act *act, struct mir_dev dev)
+static bool has_part(struct act *act, struct mir_dev dev)
 {
-	const struct mir *mir = act->mir;
-
-	if (mir->has_log && act->devs.log.major == dev.major && act->devs.log.minor == dev.minor)
-		return true;
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		if (act->devs.leg[i].major == dev.major && act->devs.leg[i].minor == dev.minor)
+	for (uint32_t i = 0; i < mir_sub_count(act->mir); i++)
+		if (mir_dev_equal(*sub_dev(act, i), dev))
 			return true;
 	return false;
 }
@@ -312,12 +366,12 @@ int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *e
 
 	act_settle(act);
 	for (uint32_t i = 0; i < before->leg_count; i++)
-		if (!has_part(act, before->leg[i]))
-			keep_first(&first, part_down(before->leg[i], act->mir->dm_uuid,
+		if (!has_part(act, before->leg[i]) || !act->table.live.legs.set.count)
+			write_only_down(&before->leg[i], 1, &act->cookie);
+	for (uint32_t i = 0; i < mir_live_sub_count(before); i++)
+		if (!has_part(act, mir_live_sub_at(before, i)))
+			keep_first(&first, part_down(mir_live_sub_at(before, i), act->mir->dm_uuid,
 						     &act->cookie, first ? &ignored : err));
-	if (before->has_log && !has_part(act, before->log))
-		keep_first(&first, part_down(before->log, act->mir->dm_uuid, &act->cookie,
-					     first ? &ignored : err));
 	act_settle(act);
 	return first;
 }
@@ -327,22 +381,16 @@ int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *e
 int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *live,
 	      struct cm_errmsg *err)
 {
-	char type[32], params[DMDEV_PARAMS_BYTES];
-	uint64_t len_sect;
+	struct mirror_table table;
 	int r = dmdev_info(dm_uuid, info, err);
 
 	memset(live, 0, sizeof(*live));
 	if (r || !info->exists || !info->has_live_table)
 		return r;
-	r = dmdev_table(dm_uuid, type, params, &len_sect, err);
-	if (r)
-		return r;
-	if (strcmp(type, "mirror") || mir_line_parse(params, live)) {
-		cm_err_set(err, "device %s has no mirror table but: %s %.100s", info->name, type,
-			   params);
-		return -EBADMSG;
-	}
-	return 0;
+	r = mirror_table_read(dm_uuid, &table, err);
+	if (!r)
+		*live = table.live;
+	return r;
 }
 
 static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,
@@ -350,8 +398,11 @@ static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cook
 {
 	char uuid[DMDEV_UUID_BYTES];
 	struct dmdev_info info;
-	int r = dmdev_info_by_dev(dev, &info, uuid, err);
+	int r;
 
+	if (!dev.major)
+		return 0;
+	r = dmdev_info_by_dev(dev, &info, uuid, err);
 	if (r || !info.exists || strncmp(uuid, mirror_uuid, VG_PREFIX_BYTES))
 		return r;
 	return dmdev_remove(uuid, PART_RETRY_MS, cookie, err);
@@ -372,12 +423,10 @@ int act_down(const char *dm_uuid, uint32_t retry_ms, struct cm_errmsg *err)
 	if (!first) {
 		/* The parts' nodes must not be probed by udev any more when they go. */
 		dmdev_udev_wait(&cookie);
-		for (uint32_t i = 0; i < live.leg_count; i++)
-			keep_first(&first, part_down(live.leg[i], dm_uuid, &cookie,
+		write_only_down(live.leg, live.leg_count, &cookie);
+		for (uint32_t i = 0; i < mir_live_sub_count(&live); i++)
+			keep_first(&first, part_down(mir_live_sub_at(&live, i), dm_uuid, &cookie,
 						     first ? &ignored : err));
-		if (live.has_log)
-			keep_first(&first,
-				   part_down(live.log, dm_uuid, &cookie, first ? &ignored : err));
 	}
 	dmdev_udev_wait(&cookie);
 	return first;

@@ -9,17 +9,21 @@
 #ifndef CM_MIRROR_ACTIVATE_H
 #define CM_MIRROR_ACTIVATE_H
 
-#include "lib/mirror/dmdev.h"
+#include "lib/mirror/leg_devices.h"
 #include "lib/mirror/mir.h"
 #include "lib/mirror/mir_line.h"
 
 struct act { /* zeroed by act_init(); what is up belongs to it until act_undo() */
 	const struct mir *mir;
 	struct mir_devs devs;
-	bool is_log_up, is_mirror_up;
-	uint32_t legs_up;
+	bool is_mirror_up;
+	uint32_t logs_up, legs_up;
 	uint32_t cookie;
 	bool keeps_lost;	/* act_reshape(): a part without its disk keeps its device */
+	/* A sub-LV whose PV cannot be read gets an error table. */
+	bool allows_missing;
+	uint32_t missing;	/* those sub-LVs, as a mask in the order of mir_sub_at() */
+	struct mirror_table table;	/* that was loaded last */
 	struct cm_errmsg old_name;	/* why a device is called as before; "": none is */
 };
 
@@ -30,8 +34,13 @@ void act_init(struct act *act, const struct mir *mir);
 int act_log_up(struct act *act,
 	       struct cm_errmsg *err) CM_MUST_CHECK; /* nothing to do with a core log */
 int act_legs_up(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
-int act_mirror_up(struct act *act, uint32_t gen, enum mir_client client,
-		  struct cm_errmsg *err) CM_MUST_CHECK;
+/* Create the mirror with an inactive table, and resume it. After an error: act_undo(). */
+int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+int act_mirror_start(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* act->missing as a mask of the legs of log format 2. */
+uint32_t act_missing_legs(const struct act *act);
 
 /*
  * The mirror exists, and is suspended: give it and its parts the tables that the metadata want, as
@@ -44,6 +53,8 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client,
 		struct cm_errmsg *err) CM_MUST_CHECK;
 /* Of these, the log's device alone, to be written before anybody loads the mirror's table. */
 int act_log_reshape(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Likewise sub-LV @index of mir_sub_at(), for example when its PV has returned. */
+int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* The new table runs: remove the parts that only @before, its former table, had. 0, or the first
  * failure with @err (and goes on). */

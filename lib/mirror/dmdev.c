@@ -150,39 +150,46 @@ out:
 	return r;
 }
 
-static enum dmdev_legs legs_of(const char *params)
+static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *write_errors)
 {
 	struct dm_pool *mem = dm_pool_create("status", 512);
-	enum dmdev_legs legs = DMDEV_LEGS_GOOD;
 	struct dm_status_mirror *status;
 
 	if (mem && dm_get_status_mirror(mem, params, &status))
 		for (uint32_t i = 0; i < status->dev_count; i++) {
 			if (status->devs[i].health == DM_STATUS_MIRROR_READ_FAILED)
-				legs = legs ? legs : DMDEV_LEGS_READ_ERROR;
+				*read_errors |= 1u << i;
 			else if (status->devs[i].health != DM_STATUS_MIRROR_ALIVE)
-				legs = DMDEV_LEGS_BAD;
+				*write_errors |= 1u << i;
 		}
 	if (mem)
 		dm_pool_destroy(mem);
-	return legs;
+}
+
+void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
+	char *type = NULL, *params = NULL;
+	uint64_t start, len;
+
+	*read_errors = *write_errors = 0;
+	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt)) {
+		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &params);
+		if (type && params && !strcmp(type, "mirror"))
+			errors_parse(params, read_errors, write_errors);
+	}
+	if (dmt)
+		dm_task_destroy(dmt);
 }
 
 enum dmdev_legs dmdev_legs_look(const char *dm_uuid)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
-	enum dmdev_legs legs = DMDEV_LEGS_GOOD;
-	char *type = NULL, *params = NULL;
-	uint64_t start, len;
+	uint32_t read_errors, write_errors;
 
-	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt)) {
-		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &params);
-		if (type && params && !strcmp(type, "mirror"))
-			legs = legs_of(params);
-	}
-	if (dmt)
-		dm_task_destroy(dmt);
-	return legs;
+	dmdev_leg_errors(dm_uuid, &read_errors, &write_errors);
+	if (write_errors)
+		return DMDEV_LEGS_BAD;
+	return read_errors ? DMDEV_LEGS_READ_ERROR : DMDEV_LEGS_GOOD;
 }
 
 /* "striped N CHUNK ...": N areas, a chunk apart; else one. */
@@ -283,6 +290,33 @@ int dmdev_create(const struct dmdev_create *create, struct mir_dev *dev, struct 
 	}
 	dm_task_destroy(dmt);
 	return r;
+}
+
+int dmdev_create_empty(const struct dmdev_create *create, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, create->dm_uuid);
+	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, "activate device", create->dm_name);
+}
+
+/* By name: without udev, the library creates the node of that name. */
+int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_RESUME);
+	struct dm_info got;
+	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) &&
+		       dm_task_set_cookie(dmt, create->cookie, udev_flags(create->is_hidden)) &&
+		       dm_task_run(dmt) && dm_task_get_info(dmt, &got);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	if (!is_done)
+		return failed(err, "activate device", create->dm_name);
+	*dev = (struct mir_dev){ got.major, got.minor };
+	return 0;
 }
 
 static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES]);
@@ -555,6 +589,13 @@ static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES])
 int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, const char *uuid),
 	       void *ctx, struct cm_errmsg *err)
 {
+	return dmdev_each_named("", uuid_prefix, fn, ctx, err);
+}
+
+int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
+		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+		     struct cm_errmsg *err)
+{
 	struct dm_task *dmt = dm_task_create(DM_DEVICE_LIST);
 	struct dm_names *names = NULL;
 	char uuid[DMDEV_UUID_BYTES];
@@ -568,7 +609,8 @@ int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, 
 		return failed(err, "list", "the device-mapper devices");
 	}
 	for (; names->dev; names = (struct dm_names *)(void *)((char *)names + next)) {
-		if (!uuid_of(names->name, uuid) && !strncmp(uuid, uuid_prefix, strlen(uuid_prefix)))
+		if (!strncmp(names->name, name_prefix, strlen(name_prefix)) &&
+		    !uuid_of(names->name, uuid) && !strncmp(uuid, uuid_prefix, strlen(uuid_prefix)))
 			fn(ctx, names->name, uuid);
 		next = names->next;
 		if (!next)

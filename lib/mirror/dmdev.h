@@ -54,6 +54,8 @@ enum dmdev_legs { DMDEV_LEGS_GOOD, DMDEV_LEGS_READ_ERROR, DMDEV_LEGS_BAD };
  * dm-mirror keeps away from it. Good when nobody can say.
  */
 enum dmdev_legs dmdev_legs_look(const char *dm_uuid);
+/* The same per position in the table, as masks: with read errors only, and with other errors. */
+void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors);
 
 /*
  * Where the areas of a linear or striped device begin, in sectors of it: each segment, and in it
@@ -84,6 +86,10 @@ struct dmdev_create {
  */
 int dmdev_create(const struct dmdev_create *create, struct mir_dev *dev,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same in steps, with dmdev_load() in between; the targets are ignored. 0 or -EIO. */
+int dmdev_create_empty(const struct dmdev_create *create, struct cm_errmsg *err) CM_MUST_CHECK;
+int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev,
+		struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * The name @dm_name is wanted for @dm_uuid. Another device that has it, and is still in use, is
@@ -150,6 +156,10 @@ int dmdev_resume(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err) C
  * devices. Returns 0 or -EIO. */
 int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, const char *uuid),
 	       void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Likewise for the names that begin with @name_prefix, which saves an ioctl for each other one. */
+int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
+		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Send @text to the first target of the live table. 0, or -EIO with @err. */
 int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -7,7 +7,7 @@
 
 #include <libdevmapper.h>
 
-#include "lib/mirror/dmdev.h"
+#include "lib/mirror/leg_devices.h"
 #include "lib/mirror/lvm_version.h"
 #include "lib/mirror/mir.h"
 #include "lib/mirror/mir_line.h"
@@ -31,28 +31,30 @@ static bool is_part_name(const char *name, const char *dm_name)
 		return false;
 	name += len;
 	return !strncmp(name, "_mimage_", 8) || !strcmp(name, "_mlog") ||
+	       !strncmp(name, "_mlog_mimage_", 13) ||
 	       (!strncmp(name, "_mlog-", 6) && name[6] != '-');
 }
 
 static void collect(void *ctx, const char *name, const char *uuid)
 {
 	struct search *search = ctx;
+	/* A write-only device holds legs open, so it is removed first. */
+	uint32_t at = strstr(uuid, LEG_WRITE_ONLY_SUFFIX) ? 0 : search->count;
 
-	if (search->count < FOUND_MAX && is_part_name(name, search->dm_name))
-		(void)snprintf(search->uuid[search->count++], DMDEV_UUID_BYTES, "%.128s", uuid);
-}
-
-static bool is_same(struct mir_dev a, struct mir_dev b)
-{
-	return a.major == b.major && a.minor == b.minor;
+	if (search->count == FOUND_MAX || !is_part_name(name, search->dm_name))
+		return;
+	memmove(search->uuid + at + 1, search->uuid + at,
+		(search->count++ - at) * DMDEV_UUID_BYTES);
+	(void)snprintf(search->uuid[at], DMDEV_UUID_BYTES, "%.128s", uuid);
 }
 
 static bool uses(const struct mir_live *live, struct mir_dev dev)
 {
-	for (uint32_t i = 0; i < live->leg_count; i++)
-		if (is_same(live->leg[i], dev))
+	for (uint32_t i = 0; i < mir_live_sub_count(live); i++)
+		if (mir_dev_equal(mir_live_sub_at(live, i), dev) ||
+		    (i < live->leg_count && mir_dev_equal(live->write_only[i], dev)))
 			return true;
-	return live->has_log && is_same(live->log, dev);
+	return false;
 }
 
 /* Without a mirror's table, or itself, it uses none of them. */
@@ -69,7 +71,9 @@ static int live_read(const char *dm_uuid, struct mir_live *live, struct cm_errms
 	r = dmdev_table(dm_uuid, type, params, &len_sect, err);
 	if (r || strcmp(type, "mirror"))
 		return r;
-	return mir_line_parse(params, live);
+	r = mir_line_parse(params, live);
+	leg_devices_find(dm_uuid, live);
+	return r;
 }
 
 static bool is_hidden_leg(const char *uuid)
@@ -115,7 +119,7 @@ static int search_and_remove(const char *dm_name, const char *dm_uuid, bool just
 
 	(void)snprintf(vg_prefix, sizeof(vg_prefix), "%s", dm_uuid);
 	if (!r)
-		r = dmdev_each(vg_prefix, collect, &search, err);
+		r = dmdev_each_named(dm_name, vg_prefix, collect, &search, err);
 	return r ? r : remove_found(&search, &live, just_legs, retry_ms, err);
 }
 

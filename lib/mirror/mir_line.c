@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/mir_legs.h"
+
 struct line {
 	char *at, *end;
 	bool is_full;
@@ -29,33 +31,101 @@ static CM_PRINTF(2, 3) void line_add(struct line *line, const char *fmt, ...)
 		line->at += n;
 }
 
-static void log_add(struct line *line, const struct mir *mir, enum mir_client client)
+static void log_add(struct line *line, const struct mir_live *live)
 {
-	const char *kind = mir->has_log ? "disk" : "core";
-	uint32_t words = mir->has_log ? 5 : 4 + mir->is_synced;
+	const char *kind = live->has_log ? "disk" : "core";
+	uint32_t words = 4u + live->has_log + live->is_nosync;
+	char legs[KABI_LEGS_BYTES] = "";
 
-	if (client == MIR_CLIENT_MODULE)
-		line_add(line, "cmirror-%s %u %s", kind, words, mir->log_uuid);
+	if (live->legs.set.count)
+		words += kabi_legs_print(&live->legs, legs);
+	if (live->client == MIR_CLIENT_MODULE)
+		line_add(line, "cmirror-%s %u %s", kind, words, live->log_uuid);
 	else
 		line_add(line, "userspace %u %s integrated_flush clustered-%s", words + 2,
-			 mir->log_uuid, kind);
+			 live->log_uuid, kind);
+	if (live->has_log)
+		line_add(line, " %u:%u", live->log.major, live->log.minor);
+	line_add(line, " %u%s gen=%u legs=%016" PRIx64 "%s%s", live->region_size_sect,
+		 live->is_nosync ? " nosync" : "", live->gen, live->legs_hash, *legs ? " " : "",
+		 legs);
+}
+
+static bool is_write_only(const struct mir_live *live, uint32_t nr)
+{
+	return live->legs.layout.write_only & leg_bit(nr);
+}
+
+void mir_line_print(const struct mir_live *live, char out[MIR_LINE_BYTES])
+{
+	struct line line = { .at = out, .end = out + MIR_LINE_BYTES };
+
+	log_add(&line, live);
+	line_add(&line, " %u", live->entry_count);
+	for (uint32_t i = 0; i < live->entry_count; i++) {
+		uint32_t nr = live->entry_leg[i];
+		struct mir_dev dev = is_write_only(live, nr) ? live->write_only[nr] : live->leg[nr];
+
+		line_add(&line, " %u:%u 0", dev.major, dev.minor);
+	}
+	line_add(&line, " 1 handle_errors");
+	CM_ASSERT(!line.is_full);
+}
+
+void mir_live_set_layout(struct mir_live *live, struct leg_layout layout)
+{
+	uint32_t all = leg_bit(live->leg_count) - 1;
+
+	if (layout.legs == all && !layout.source && !layout.write_only)
+		layout.legs = 0;
+	live->legs.layout = layout;
+	live->entry_count = 0;
+	if (layout.legs)
+		live->entry_leg[live->entry_count++] = layout.source;
+	for_each_leg(nr, layout.legs ? layout.legs & ~leg_bit(layout.source) : all)
+		live->entry_leg[live->entry_count++] = nr;
+	if (layout.legs && live->entry_count == 1)	/* dm-mirror needs two */
+		live->entry_leg[live->entry_count++] = layout.source;
+}
+
+static void copies_list(struct mir_live *live)
+{
+	live->log_count = live->legs.set.logs ? 0 : live->has_log;
+	for_each_leg(nr, live->legs.set.logs)
+		live->log_copy[live->log_count++] = mir_live_log_of(live, nr);
+}
+
+void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
+		       enum mir_client client, struct mir_live *live)
+{
+	struct mir_legs legs = { .set.count = 0 };
+
+	*live = (struct mir_live){
+		.is_ours = true, .client = client, .has_log = mir->has_log, .log = devs->log,
+		.leg_count = mir->leg_count, .region_size_sect = mir->region_size_sect, .gen = gen,
+		.is_nosync = !mir->has_log && mir->is_synced, .legs_hash = mir_legs_hash(mir),
+	};
+	(void)snprintf(live->log_uuid, sizeof(live->log_uuid), "%s", mir->log_uuid);
+	memcpy(live->leg, devs->leg, sizeof(live->leg));
+	if (gen == LEG_TABLE_GEN)
+		mir_legs_get(mir, &legs);
+	live->legs.set = legs.set;
+	for_each_leg(nr, legs.set.logs) {
+		struct mir_dev dev = devs->log_copy[legs.copy[nr]];
+
+		live->legs.log[nr] = (struct kabi_dev){ dev.major, dev.minor };
+	}
+	copies_list(live);
+	mir_live_set_layout(live, live->legs.layout);
 }
 
 void mir_line_build(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
 		    enum mir_client client, char out[MIR_LINE_BYTES])
 {
-	struct line line = { .at = out, .end = out + MIR_LINE_BYTES };
+	struct mir_live live;
 
-	log_add(&line, mir, client);
-	if (mir->has_log)
-		line_add(&line, " %u:%u", devs->log.major, devs->log.minor);
-	line_add(&line, " %u%s gen=%u legs=%016" PRIx64, mir->region_size_sect,
-		 !mir->has_log && mir->is_synced ? " nosync" : "", gen, mir_legs_hash(mir));
-	line_add(&line, " %u", mir->leg_count);
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		line_add(&line, " %u:%u 0", devs->leg[i].major, devs->leg[i].minor);
-	line_add(&line, " 1 handle_errors");
-	CM_ASSERT(!line.is_full);
+	mir_live_describe(mir, devs, gen, client, &live);
+	mir_line_print(&live, out);
 }
 
 const char *mir_seg_target(const struct mir_seg *seg)
@@ -112,6 +182,28 @@ static bool number_parse(const char *word, uint32_t max, uint32_t *value)
 	return true;
 }
 
+/* REGION [nosync] [NAME=VALUE]...; unknown words are skipped. */
+static bool options_parse(char **at, uint32_t count, struct mir_live *live)
+{
+	struct cm_errmsg ignored;
+
+	for (uint32_t i = 0; i < count; i++) {
+		const char *word = word_next(at);
+
+		if (!i)
+			(void)number_parse(word, UINT32_MAX, &live->region_size_sect);
+		else if (!strcmp(word, "nosync"))
+			live->is_nosync = true;
+		else if (!strncmp(word, "gen=", 4))
+			(void)number_parse(word + 4, UINT32_MAX, &live->gen);
+		else if (!strncmp(word, "legs=", 5))
+			live->legs_hash = strtoull(word + 5, NULL, 16);
+		else if (kabi_legs_parse_word(word, &live->legs, &ignored) < 0)
+			return false;
+	}
+	return true;
+}
+
 /* UUID [integrated_flush] TYPE ...; @count words in all. Returns false when they are not of this
  * form. */
 static bool userspace_parse(char **at, uint32_t count, struct mir_live *live)
@@ -135,9 +227,7 @@ static bool userspace_parse(char **at, uint32_t count, struct mir_live *live)
 		used++;
 		live->has_log = true;
 	}
-	while (used++ < count)
-		(void)word_next(at);
-	return true;
+	return options_parse(at, count - used, live);
 }
 
 /* UUID [DEV] REGION ...; @count words in all. */
@@ -154,9 +244,7 @@ static bool module_parse(char **at, const char *type, uint32_t count, struct mir
 	live->has_log = !strcmp(type, "cmirror-disk");
 	if (live->has_log && (used++ == count || !dev_parse(word_next(at), &live->log)))
 		return false;
-	while (used++ < count)
-		(void)word_next(at);
-	return true;
+	return options_parse(at, count - used, live);
 }
 
 static bool log_parse(char **at, const char *type, struct mir_live *live)
@@ -181,26 +269,42 @@ static bool log_parse(char **at, const char *type, struct mir_live *live)
 	return true;
 }
 
+static bool entries_parse(char **at, struct mir_live *live)
+{
+	const struct kabi_legs *legs = &live->legs;
+	uint32_t count;
+
+	if (!number_parse(word_next(at), MIR_LEGS_MAX, &count) ||
+	    (legs->layout.legs & ~legs->set.images))
+		return false;
+	live->leg_count = legs->set.images ? (uint32_t)__builtin_popcount(legs->set.images) : count;
+	mir_live_set_layout(live, legs->layout);
+	if (live->entry_count != count)
+		return false;
+	for (uint32_t i = 0; i < count; i++) {
+		uint32_t nr = live->entry_leg[i];
+
+		if (!dev_parse(word_next(at),
+			       is_write_only(live, nr) ? &live->write_only[nr] : &live->leg[nr]))
+			return false;
+		live->has_offsets |= strcmp(word_next(at), "0") != 0;
+	}
+	return true;
+}
+
 int mir_line_parse(const char *params, struct mir_live *live)
 {
 	struct mir_live found = { .is_ours = false };
 	char copy[MIR_LINE_BYTES * 2], *at;
-	const char *type, *offset;
+	const char *type;
 
 	if (strlen(params) >= sizeof(copy))
 		return -EBADMSG;
 	memcpy(copy, params, strlen(params) + 1);
 	type = strtok_r(copy, " ", &at);
-	if (!type || !log_parse(&at, type, &found))
+	if (!type || !log_parse(&at, type, &found) || !entries_parse(&at, &found))
 		return -EBADMSG;
-	if (!number_parse(word_next(&at), MIR_LEGS_MAX, &found.leg_count))
-		return -EBADMSG;
-	for (uint32_t i = 0; i < found.leg_count; i++) {
-		if (!dev_parse(word_next(&at), &found.leg[i]))
-			return -EBADMSG;
-		offset = word_next(&at);
-		found.has_offsets |= strcmp(offset, "0") != 0;
-	}
+	copies_list(&found);
 	*live = found;
 	return 0;
 }

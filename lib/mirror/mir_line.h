@@ -9,10 +9,11 @@
 #ifndef CM_MIRROR_MIR_LINE_H
 #define CM_MIRROR_MIR_LINE_H
 
+#include "lib/format/kabi.h"
 #include "lib/mirror/mir.h"
 
 #define MIR_LINE_BYTES                                                                             \
-	1024u /* of a mirror's line with its NUL: uuid 128, 8 legs, hash, numbers: below 500 */
+	1024u /* of a mirror's line with its NUL: uuid 128, 8 legs, hash, numbers: below 750 */
 
 struct mir_dev {
 	uint32_t major, minor;
@@ -22,7 +23,10 @@ enum mir_client { MIR_CLIENT_STOCK, MIR_CLIENT_MODULE };	/* in the kernel, of th
 
 struct mir_devs {		/* where the parts of a mirror are on this node */
 	struct mir_dev leg[MIR_LEGS_MAX];
-	struct mir_dev log;	/* unused with a core log */
+	union {
+		struct mir_dev log;	/* unused with a core log */
+		struct mir_dev log_copy[MIR_LOGS_MAX];
+	};
 };
 
 /*
@@ -37,7 +41,7 @@ struct mir_devs {		/* where the parts of a mirror are on this node */
  *
  * N counts the words from UUID to legs=. With a core log: clustered-core (cmirror-core) REGION, no
  * device, and nosync if @mir->is_synced. Never with a disk log: there that is said once, in the log
- * (hazard L14). @gen: of the leg set.
+ * (hazard L14). @gen: MIR_GEN_FIRST; or LEG_TABLE_GEN, which adds the arguments of log format 2.
  */
 void mir_line_build(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
 		    enum mir_client client, char out[MIR_LINE_BYTES]);
@@ -49,17 +53,61 @@ int mir_seg_line_build(const struct mir_seg *seg, const struct mir_dev *dev, cha
 		       size_t size) CM_MUST_CHECK;
 const char *mir_seg_target(const struct mir_seg *seg);
 
-/* What the table of a running mirror says. */
+/*
+ * What the table of a running mirror says. Legs have the numbers of the metadata. Those that a
+ * layout omits or maps write-only are 0:0 until leg_devices_find().
+ */
 struct mir_live {
 	bool is_ours;			/* a clustered log, of either client */
 	enum mir_client client;		/* when is_ours */
 	char log_uuid[129];
 	bool has_log;
-	struct mir_dev log;
+	uint32_t log_count;
+	union {
+		struct mir_dev log;
+		struct mir_dev log_copy[LEGS_MAX];	/* in the order of their legs */
+	};
 	uint32_t leg_count;
 	struct mir_dev leg[MIR_LEGS_MAX];
 	bool has_offsets;		/* a leg does not begin where its device does */
+	/* The leg at each position of the table and status lines. */
+	uint32_t entry_count, entry_leg[MIR_LEGS_MAX];
+	struct mir_dev write_only[MIR_LEGS_MAX];	/* the device that stands in for the leg */
+	/* The remaining arguments of a clustered log. */
+	uint32_t region_size_sect, gen;
+	bool is_nosync;
+	uint64_t legs_hash;
+	struct kabi_legs legs;		/* set.count is 0 with log format 1 */
 };
+
+static inline bool mir_dev_equal(struct mir_dev a, struct mir_dev b)
+{
+	return a.major == b.major && a.minor == b.minor;
+}
+
+/* The legs, then the log copies. */
+static inline uint32_t mir_live_sub_count(const struct mir_live *live)
+{
+	return live->leg_count + live->log_count;
+}
+
+static inline struct mir_dev mir_live_sub_at(const struct mir_live *live, uint32_t index)
+{
+	return index < live->leg_count ? live->leg[index] : live->log_copy[index - live->leg_count];
+}
+
+/* Log format 2: the log copy of leg @nr. */
+static inline struct mir_dev mir_live_log_of(const struct mir_live *live, uint32_t nr)
+{
+	return (struct mir_dev){ live->legs.log[nr].major, live->legs.log[nr].minor };
+}
+
+/* The two halves of mir_line_build(). */
+void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
+		       enum mir_client client, struct mir_live *live);
+void mir_line_print(const struct mir_live *live, char out[MIR_LINE_BYTES]);
+/* Sets the layout and the entries. All legs in order are stored as no layout. */
+void mir_live_set_layout(struct mir_live *live, struct leg_layout layout);
 
 /*
  * Read the parameters of a `mirror` line as the kernel prints them, with any log.

@@ -30,7 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		CM_ASSERT(memchr(live.log_uuid, 0, sizeof(live.log_uuid)));
 		CM_ASSERT(!live.is_ours || *live.log_uuid);
 	}
-	if (!r && !t) {	/* both: then of the same log and legs */
+	if (!r && !t && !live.legs.layout.legs) {	/* both: then of the same log and legs */
 		CM_ASSERT(!strcmp(live.log_uuid, tab.uuid) && live.leg_count == tab.leg_count);
 		for (uint32_t i = 0; i < live.leg_count; i++)
 			CM_ASSERT(is_dev(tab.leg[i], &live.leg[i]));

@@ -55,6 +55,43 @@ static void sweep(const char *line)
 	}
 }
 
+#define FORMAT2(words) "userspace " words " LVM-u integrated_flush clustered-disk 253:7 1024 " \
+	"gen=2 legs=00000000000000ab images=3 ids=0000000a,0000000b,0000000c logs=253:7,-,253:8 "
+
+static void layout_prints(struct mir_live *live, struct leg_layout layout, const char *want)
+{
+	char line[MIR_LINE_BYTES];
+	struct mir_live back;
+
+	mir_live_set_layout(live, layout);
+	mir_line_print(live, line);
+	IS_STR(line, want, "the line of a layout");
+	if (!OK(!mir_line_parse(line, &back), "is parsed"))
+		return;
+	for (uint32_t nr = 0; nr < 3; nr++)
+		IS_INT(back.leg[nr].minor,
+		       layout.legs & ~layout.write_only & leg_bit(nr) ? nr + 1 : 0, "leg %u", nr);
+}
+
+static void layouts(void)
+{
+	static const char all[] = FORMAT2("10") "3 253:1 0 253:2 0 253:3 0 1 handle_errors";
+	struct mir_live live;
+
+	if (!OK(!mir_line_parse(all, &live), "log format 2"))
+		return;
+	OK(live.log_count == 2 && live.log_copy[1].minor == 8, "its log copies");
+	live.write_only[0] = (struct mir_dev){ 253, 9 };
+	layout_prints(&live, (struct leg_layout){ 4, 2, 0 },
+		      FORMAT2("11") "layout=4,2,0 2 253:3 0 253:3 0 1 handle_errors");
+	layout_prints(&live, (struct leg_layout){ 7, 1, 1 },
+		      FORMAT2("11") "layout=7,1,1 3 253:2 0 253:9 0 253:3 0 1 handle_errors");
+	layout_prints(&live, (struct leg_layout){ 7, 0, 0 }, all);
+	IS_INT(mir_line_parse(FORMAT2("10") "2 253:1 0 253:2 0", &live), -EBADMSG, "too few legs");
+	IS_INT(mir_line_parse(FORMAT2("11") "layout=9,0,0 2 253:1 0 253:2 0", &live), -EBADMSG,
+	       "a layout with a leg that does not exist");
+}
+
 int main(void)
 {
 	struct mir_live live;
@@ -79,6 +116,7 @@ int main(void)
 		IS_INT((int)live.client, MIR_CLIENT_MODULE, "client");
 	}
 	IS_INT(mir_line_parse("cmirror-disk 1 LVM-u 2 7:0 0 7:1 0", &live), -EBADMSG, "no device");
+	layouts();
 	IS_INT(mir_line_parse("", &live), -EBADMSG, "empty");
 	IS_INT(mir_line_parse("userspace 1 x 1 7:0 0", &live), -EBADMSG, "too few words");
 	IS_INT(mir_line_parse("core 1 1024 9 7:0 0 7:1 0 7:2 0 7:3 0 7:4 0 7:5 0 7:6 0 7:7 0 7:8 0",
