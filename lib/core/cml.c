@@ -107,6 +107,9 @@ int cml_create(const struct cml_config *config, struct cml **out, struct cm_errm
 	log->slot = CML_NO_SLOT;
 	log->knows_past = config->persist_is_old;
 	log->legs_known = false;
+	log->legs.set = config->ctr.legs.set;
+	log->legs.witness = config->witness;
+	log->legs.has_run = config->has_run && cml_has_legs(log);
 	r = geom_init(log, err);
 	if (!r)
 		r = persist_init(log, err);
@@ -151,6 +154,7 @@ void cml_reset_shared(struct cml *log)
 	log->sb_copy_change[0] = log->sb_copy_change[1] = 0;
 	log->gen = log->cfg.ctr.gen;
 	log->legs_hash = log->cfg.ctr.legs_hash;
+	memset(&log->legs.run, 0, sizeof(log->legs.run));
 	cml_open_abort(log);
 	cml_work_reset(log);
 	cml_merge_reset(log);
@@ -202,7 +206,7 @@ bool cml_is_idle(const struct cml *log)
 		if (log->inst[i].is_used)
 			return false;
 	return !cml_io_busy(log) && log->leave.step == CML_LEAVE_NONE && !log->own_asked &&
-	       !log->own_drop &&
+	       !log->own_drop && !log->legs.is_witnessing && !log->legs.is_fetching &&
 	       (!log->cmn || !cml_mem_find_c(log, log->cmn->cfg.nodeid)) && !log->join_sent;
 }
 
@@ -247,7 +251,9 @@ static uint64_t hash_claims(const struct cml *log, uint64_t hash)
 
 	for (i = 0; i < CML_CLAIMS_MAX; i++) {
 		const struct cml_claim *claim = &log->claim[i];
-		uint64_t v[4] = { claim->id, claim->lo, claim->hi, claim->is_granted };
+		uint64_t v[4] = { claim->id, claim->lo, claim->hi,
+				  claim->is_granted + claim->is_exclusive * 2u +
+					  claim->is_spoiled * 4u };
 
 		if (!claim->id)
 			continue;
@@ -293,6 +299,9 @@ uint64_t cml_hash(const struct cml *log)
 		hash = cm_hash64(hash, s, sizeof(s));
 		hash = cm_hash64(hash, log->slots[i].boot_id, 16);
 	}
+	if (cml_has_legs(log))
+		hash = cm_hash64(hash + log->legs.run.is_committed, legs_states(log),
+				 sizeof(struct leg_states));
 	hash = hash_members(log, hash);
 	return hash_claims(log, hash);
 }
@@ -313,7 +322,7 @@ bool cml_needs_resume(const struct cml *log, const struct cml_mem *mem)
 {
 	if (mem->nodeid == log->cmn->cfg.nodeid && needs_reload_now(log))
 		return true;
-	return mem->is_whole && mem->client == WIRE_CLIENT_CONNECTOR &&
+	return mem->is_whole && mem->client == WIRE_CLIENT_CONNECTOR && legs_allow_claims(log) &&
 	       (mem->resume_epoch < log->merge_epoch || mem->is_replay) && log->oos_count;
 }
 

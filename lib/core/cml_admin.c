@@ -53,7 +53,7 @@ static uint32_t stock_member(const struct cml *log)
 	return 0;
 }
 
-static int may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
+int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
 {
 	if (!cmn_can_serve(log->cmn)) {
 		cm_err_set(err, "this node has no quorum, or nodes come or go just now");
@@ -74,7 +74,7 @@ static int may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *e
 
 int cml_may_throttle(const struct cml *log, struct cm_errmsg *err)
 {
-	int r = may_ask(log, PROTOCOL, err);
+	int r = cml_may_ask(log, PROTOCOL, err);
 
 	if (r || !stock_member(log))
 		return r;
@@ -217,8 +217,8 @@ void cml_throttle_claimed(struct cml *log, const struct cml_claim *claim)
 /* A leg that has failed may be the first, from which a copy reads. */
 int cml_may_suspect(const struct cml *log, struct cm_errmsg *err)
 {
-	bool is_failed = log->log_failed || cml_any_leg_failed(log);
-	int r = may_ask(log, 2, err);
+	bool is_failed = log->log_failed || cml_any_leg_failed(log) || legs_stale(log);
+	int r = cml_may_ask(log, 2, err);
 	uint32_t i;
 
 	if (r)

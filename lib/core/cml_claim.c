@@ -84,11 +84,38 @@ static void region_out(struct cml *log, struct cml_claim *claim, uint64_t region
 	cml_km_region_out(log, claim, region_nr);
 }
 
+static bool is_sealed(const struct cml_claim *claim)
+{
+	return claim && claim->is_exclusive && claim->is_granted;
+}
+
+bool cml_claim_excludes(const struct cml *log, uint64_t region_nr)
+{
+	return cml_claim_by_other(log, region_nr) && is_sealed(cml_claim_at(log, region_nr));
+}
+
+bool cml_has_claims(const struct cml *log)
+{
+	for (uint32_t i = 0; i < CML_CLAIMS_MAX; i++)
+		if (log->claim[i].id)
+			return true;
+	return false;
+}
+
+void cml_claims_spoil(struct cml *log)
+{
+	cml_claims_unfreeze(log);
+	for (uint32_t i = 0; i < CML_CLAIMS_MAX; i++)
+		log->claim[i].is_spoiled = log->claim[i].id;
+}
+
 void cml_claim_redirty(struct cml *log, uint64_t region_nr)
 {
 	struct cml_claim *claim = cml_claim_at(log, region_nr);
 
-	if (claim)
+	if (is_sealed(claim))
+		claim->is_spoiled = true;
+	else if (claim)
 		region_out(log, claim, region_nr);
 }
 
@@ -140,6 +167,7 @@ bool cml_claims_allowed(const struct cml *log)
 	uint32_t i;
 
 	if (!log->has_tables || !log->cmn->is_settled || cml_unproven_count(log) ||
+	    !legs_allow_claims(log) ||
 	    (cmn_version(log->cmn) >= 2 && !cml_oos_is_durable(log)))
 		return false;
 	for (i = 0; i < CMN_NODES_MAX; i++) {
@@ -263,6 +291,7 @@ static struct cml_claim *claim_new(struct cml *log, const struct wire_msg *msg)
 	claim->lo = propose->lo;
 	claim->hi = propose->hi;
 	claim->view = msg->view;
+	claim->is_exclusive = legs_copy_to_current(log);
 	claim->patience_ms = propose->patience_ms;
 	claim->since_ms = log->cmn->now_ms;
 	for (i = 0; i < CMN_NODES_MAX; i++)
@@ -407,7 +436,7 @@ void cml_release_deliver(struct cml *log, const struct wire_msg *msg)
 
 	if (!claim || claim->nodeid != msg->sender)
 		return;
-	for (r = claim->lo; may_clear && r < claim->hi; r++) {
+	for (r = claim->lo; may_clear && !claim->is_spoiled && r < claim->hi; r++) {
 		uint64_t i = r - claim->lo;
 
 		if (i / 8 >= msg->blob_bytes || !cml_bit_get(msg->blob, i) ||
@@ -444,6 +473,8 @@ void cml_void_deliver(struct cml *log, const struct wire_msg *msg)
 	if (region_nr >= log->region_count)
 		return;
 	claim = cml_claim_at(log, region_nr);
-	if (claim && claim->nodeid != msg->sender)
+	if (is_sealed(claim))
+		claim->has_waiter = true;
+	else if (claim && claim->nodeid != msg->sender)
 		region_out(log, claim, region_nr);
 }

@@ -74,8 +74,9 @@ static const char unreadable[] = "the log device cannot be read; repair it";
  * A RESUME of a table that runs already must not be refused: its kernel would go on writing what it
  * has marked, and this node would say that nothing of it runs.
  */
-static enum cml_open_step give_up(struct cml *log, const char *why)
+enum cml_open_step cml_give_up(struct cml *log, enum leg_refusal refusal, const char *why)
 {
+	legs_pin_refuse(log, refusal, why);
 	if (!cml_is_resuming(log)) /* suspended meanwhile: no refusal would make us leave */
 		return CML_OPEN_STUCK;
 	if (!cml_is_replayed(log)) {
@@ -83,7 +84,7 @@ static enum cml_open_step give_up(struct cml *log, const char *why)
 		return CML_OPEN_NONE;
 	}
 	cml_state_set(log, CML_ST_OPENING, why);
-	if (why == unreadable) { /* cml_probe.c looks when it can be */
+	if (refusal != LEG_REFUSAL_OTHER) { /* cml_probe.c looks again */
 		cml_log_failed(log);
 		return CML_OPEN_STUCK;
 	}
@@ -92,6 +93,11 @@ static enum cml_open_step give_up(struct cml *log, const char *why)
 		    "the node reboots",
 		    why);
 	return CML_OPEN_STUCK;
+}
+
+static enum cml_open_step give_up(struct cml *log, const char *why)
+{
+	return cml_give_up(log, why == unreadable ? LEG_REFUSAL_NO_LOG : LEG_REFUSAL_OTHER, why);
 }
 
 /* NULL, or why what was read does not tell who is right. */
@@ -107,6 +113,10 @@ static const char *doubt(const struct cml *log)
 	for (i = 0; i < 2; i++)
 		if (open->sb_result[i] == CM_E_DISK_VERSION)
 			return "the log was written by a later version of cmirror; update it here";
+	/* Its first leg may be stale. */
+	for (i = 0; i < 2 && !cml_has_legs(log); i++)
+		if (is_ours(log, i) && open->sb[i].has_legs && open->sb[i].state != DISK_SB_CLEAN)
+			return "the log is in use with format 2; activate the mirror with lvchange";
 	for (i = 0; i < 2; i++)
 		if (open->sb_unread[i] && !pick(log, is_current))
 			return unreadable;

@@ -164,6 +164,8 @@ static bool is_last(const struct cml *log)
 {
 	const struct cmn_dir *dir = cmn_dir_find(log->cmn, log->cfg.uuid);
 
+	if (!legs_allow_export(log))
+		return false;
 	return is_alone(log) && cmn_can_serve(log->cmn) && !cml_unproven_count(log) &&
 	       cml_is_coordinator(log) && log->owns_oos && log->oos_ready && dir &&
 	       dir->node_count == 1 && !log->log_failed && !log->mark_count && !is_unread(log);
@@ -206,6 +208,9 @@ static bool is_worth_waiting(const struct cml *log)
 		return true;
 	if (log->cfg.is_core || !cml_is_whole(log) || !cmn_can_serve(log->cmn) || log->log_failed)
 		return false;
+	if (is_alone(log) && cml_has_legs(log) && !log->legs.run.is_committed &&
+	    !cml_unproven_count(log))
+		return true;
 	if (is_alone(log))
 		return !log->owns_oos || !log->oos_ready;
 	return log->is_last_suspended && !is_late(log, LEAVE_TOGETHER_MS);

@@ -95,6 +95,9 @@ int cml_instance_add(struct cml *log, uint64_t luid, const struct kabi_ctr *ctr,
 	inst->is_used = true;
 	inst->luid = luid;
 	inst->client = WIRE_CLIENT_CONNECTOR;
+	inst->layout = ctr->legs.layout;
+	if (!inst->layout.legs)
+		inst->layout.legs = log->legs.set.images;
 	inst->is_replay = kept->is_running;
 	inst->is_sync_said = ctr->sync == KABI_SYNC_NOSYNC && !kept->is_running &&
 			     !is_run_elsewhere(log);
@@ -173,7 +176,7 @@ void cml_sync_said_over(struct cml *log)
 
 uint8_t cml_client(const struct cml *log)
 {
-	uint8_t client = log->cmn->cfg.client;
+	uint8_t client = log->legs.is_pinned ? log->legs.pin.client : log->cmn->cfg.client;
 	uint32_t i;
 
 	for (i = 0; i < CML_LUIDS_MAX; i++) {
@@ -212,7 +215,7 @@ static bool any_in(const struct cml *log, enum cml_inst_state state)
 
 bool cml_is_resuming(const struct cml *log)
 {
-	return any_in(log, CML_INST_RESUMING);
+	return any_in(log, CML_INST_RESUMING) || log->legs.is_pinned;
 }
 
 /* CML_NOSYNC_* of all tables here. */
@@ -292,6 +295,7 @@ static void resume_answer(struct cml *log, struct cml_inst *inst)
 	inst->bound = inst->is_replay && !is_kmod ? log->region_count : 0;
 	inst->wants_work = true;
 	cml_token_close_all(inst);
+	legs_table_starts(log, inst);
 	if (is_kmod)
 		cml_km_lend(log, inst);
 	else if (inst->is_replay) /* what the former process told is not known */
@@ -325,6 +329,7 @@ static bool may_start(const struct cml *log, const struct cml_inst *inst)
 {
 	return inst->is_replay ||
 	       (!is_lent_to_another(log, inst) && log->slot_ready && !cml_keep_misleads(log) &&
+		legs_table_may_start(log, inst) &&
 		(inst->client != WIRE_CLIENT_KMOD || cml_slot_is_durable(log)));
 }
 
@@ -399,7 +404,7 @@ static void resume_timeouts(struct cml *log)
 				break;
 			}
 	}
-	if (any_in(log, CML_INST_REFUSED) && !any_in(log, CML_INST_RESUMING) &&
+	if (any_in(log, CML_INST_REFUSED) && !cml_is_resuming(log) &&
 	    !cml_has_running(log) && log->state != CML_ST_REFUSED && log->state != CML_ST_LEAVING)
 		cml_leave_start(log);
 }
@@ -477,6 +482,10 @@ void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct k
 		cml_reply(log, req->luid, req->seq, req->type, 0);
 		return;
 	}
+	if (legs_table_stopped(log)) {
+		cml_reply(log, req->luid, req->seq, req->type, 0);
+		return;
+	}
 	inst->state = CML_INST_STOPPING;
 	cml_pend_add(inst, req, log->cmn->now_ms, &is_new);
 	cml_leave_start(log);
@@ -497,7 +506,7 @@ static void leave_if_unused(struct cml *log)
 	if (log->leave.step != CML_LEAVE_NONE ||
 	    (!is_stuck && (!cml_is_whole(log) || !log->slot_ready)))
 		return;
-	if (cml_has_running(log) || (any_in(log, CML_INST_RESUMING) && !log->is_unswept &&
+	if (cml_has_running(log) || (cml_is_resuming(log) && !log->is_unswept &&
 				     !cml_keep_misleads(log)))
 		return;
 	cml_leave_start(log);

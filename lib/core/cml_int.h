@@ -25,6 +25,7 @@
  *	cml_admin.c	what an administrator asks: pause, limit, another copy
  *	cml_merge.c	slots of the dead
  *	cml_wait.c	why recovery is waiting
+ *	legs_*.c	leg states and log copies (legs_int.h)
  *	cml_pump.c	after each event: whatever can go on, goes on
  */
 #ifndef CM_CORE_CML_INT_H
@@ -37,6 +38,7 @@
 #include "lib/core/cml_recent.h"
 #include "lib/core/cmn.h"
 #include "lib/core/cmn_index.h"
+#include "lib/core/legs_int.h"
 #include "lib/format/wire_tables.h"
 
 #define CML_NO_SLOT       0xffffffffu
@@ -125,6 +127,8 @@ struct cml_inst {
 	uint32_t token_count;
 	bool tokens_overflow;
 	bool has_tokenless_write; /* reads overflow the tokens, too */
+	struct leg_layout layout;
+	bool is_barred; /* its layout is outdated, and it gets no more marks */
 	struct cml_pending pending[CML_PENDING_MAX];
 };
 
@@ -141,6 +145,10 @@ enum cml_io_kind {
 	CML_IO_MERGE_CLEAR,
 	CML_IO_EXPORT,
 	CML_IO_PROBE, /* read; the log has failed */
+	CML_IO_SURVEY, /* leg record, read by the founder; arg = legs_record_arg() */
+	CML_IO_CHECK,  /* the same of a returning leg */
+	CML_IO_RECORD, /* write; arg = place */
+	CML_IO_COPY,   /* to the joining log copies; arg as for MERGE_CLEAR */
 };
 
 struct cml_io {
@@ -150,6 +158,8 @@ struct cml_io {
 	uint32_t arg;
 	uint32_t gen; /* MERGE_READ, MERGE_CLEAR: of which merge */
 	uint32_t tries;
+	uint32_t sent, pending, failed; /* log copies, in this try */
+	int error;
 	uint64_t retry_ms; /* 0 = under way; else when to submit again */
 	uint64_t off;
 	uint32_t len_bytes;
@@ -174,6 +184,9 @@ struct cml_mem {
 	/* of a core log: who keeps its marks in this term; and has all of them */
 	uint32_t keeper;
 	bool is_kept;
+	/* not replicated */
+	struct wire_leg_ack leg_ack;
+	uint64_t cut_off_until_ms;
 };
 
 struct cml_claim {
@@ -182,6 +195,9 @@ struct cml_claim {
 	uint64_t lo, hi;
 	uint64_t view; /* of the PROPOSE */
 	bool is_granted;
+	bool is_exclusive; /* it copies to a current leg: once granted, no region leaves it */
+	bool is_spoiled;   /* its RELEASE sets nothing in sync */
+	bool has_waiter;   /* exclusive, and asked to end early; not replicated */
 	uint64_t since_ms; /* of its PROPOSE, by our clock; not replicated */
 	uint32_t patience_ms; /* a write that waited so long in a kernel of the module may end it */
 	/* Our ACK is due when our kernel has frozen it (the module), or writes nothing there any
@@ -271,6 +287,8 @@ enum cml_open_step {
 	CML_OPEN_SETTLE,   /* wait until everybody in this view has said whether he has the state */
 	CML_OPEN_ANNOUNCE, /* SLOT sent to ourselves */
 	CML_OPEN_STUCK,    /* cannot tell who is right, and our kernel runs: it waits */
+	CML_OPEN_READ_LEGS,
+	CML_OPEN_WRITE_LEGS,
 };
 
 struct cml_open {
@@ -282,6 +300,7 @@ struct cml_open {
 	struct disk_sb sb[2];
 	int classic_result;
 	struct disk_classic classic;
+	enum cml_open_step first_write; /* the step after WRITE_LEGS */
 	bool is_import;
 	bool is_oos_bad; /* a page could not be read: what memory has is not on disk */
 };
@@ -480,7 +499,18 @@ struct cml {
 	struct cml_stats stats;
 	/* Only for status: when recovery last advanced or had a reason not to; oos_count then. */
 	uint64_t progress_ms, progress_count;
+	struct cml_legs legs;
 };
+
+static inline bool cml_has_legs(const struct cml *log)
+{
+	return log->legs.set.count;
+}
+
+static inline const struct leg_states *legs_states(const struct cml *log)
+{
+	return &log->legs.run.states;
+}
 
 struct cmn_peer {
 	bool is_used, in_view, has_hello;
@@ -528,6 +558,7 @@ struct cmn_pool {
 struct cmn {
 	struct cmn_config cfg;
 	uint64_t now_ms;
+	uint32_t time_s;
 	cmn_emit_fn *emit;
 	void *host;
 	bool is_stepping;
@@ -624,6 +655,8 @@ void cml_io_read(struct cml *log, struct cml_io *io, uint64_t off);
 void cml_io_write(struct cml *log, struct cml_io *io, uint64_t off);
 void cml_io_done(struct cml *log, uint64_t id, int result);
 void cml_io_timer(struct cml *log);
+void cml_io_pump(struct cml *log); /* completes writes whose failed copies no longer count */
+bool cml_io_has(const struct cml *log, enum cml_io_kind kind);
 uint32_t cml_io_busy(const struct cml *log);
 uint32_t cml_io_room(const struct cml *log); /* so many cml_io_get() would succeed now */
 
@@ -677,6 +710,7 @@ bool cml_runs_unjoined(const struct cml *log); /* its kernel runs, and nobody wa
 void cml_inst_pump(struct cml *log);
 void cml_refuse(struct cml *log, const char *why); /* every RESUME that waits */
 void cml_inst_started(struct cml *log); /* we are whole: answer the RESUMEs */
+bool cml_is_resync_off(const struct cml *log); /* no node copies, or will before a leg returns */
 uint64_t cml_hint(const struct cml *log);
 void cml_token_open(struct cml_inst *inst, uint64_t region_nr, bool in_sync);
 const struct cml_token *cml_token_find(const struct cml_inst *inst, uint64_t region_nr);
@@ -688,6 +722,7 @@ bool cml_failure_send(struct cml *log, uint64_t region_nr);
 
 /* ---- cml_kmod.c ---- */
 struct cml_claim;
+void cml_km_push(struct cml *log, struct kmod_push *what);
 void cml_km_look(struct cml *log, const struct kmod_look *look);
 void cml_km_marks(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes);
 bool cml_km_writes(const struct cml *log); /* the slot is lent, or will be to one that runs */
@@ -734,6 +769,7 @@ void cml_merge_kept_deliver(struct cml *log, const struct wire_msg *msg);
 
 /* ---- cml_oos.c, cml_sb.c ---- */
 bool cml_oos_set(struct cml *log, uint64_t region_nr);
+void cml_oos_set_all(struct cml *log); /* a whole change; claims are left alone */
 void cml_oos_clear(struct cml *log, uint64_t region_nr);
 uint64_t cml_oos_or(struct cml *log, uint64_t first, const uint8_t *bytes, uint32_t len_bytes);
 void cml_oos_recount(struct cml *log); /* bits were changed by other means than these three */
@@ -759,6 +795,8 @@ void cml_sb_write(struct cml *log, struct cml_io *io, uint32_t state);
 /* All three have been read: fills in epoch, slots, out of sync, and returns the next step. NONE:
  * the founder has given up, and its RESUMEs are refused; STUCK: it must not be refused. */
 enum cml_open_step cml_decide(struct cml *log);
+/* Returns NONE or STUCK likewise. @why is static. */
+enum cml_open_step cml_give_up(struct cml *log, enum leg_refusal refusal, const char *why);
 /* Made up by cml_decide() for a node of which nothing is known, not even its boot id. */
 bool cml_slot_is_guess(const struct disk_slot *slot);
 void cml_open_start(struct cml *log);
@@ -866,6 +904,9 @@ void cml_claims_of_node_drop(struct cml *log, uint32_t nodeid);
 void cml_claims_of_node_dead(struct cml *log,
 			     uint32_t nodeid); /* proven: unless it is a member anew */
 void cml_claims_unfreeze(struct cml *log);     /* void every proposal that is not granted */
+void cml_claims_spoil(struct cml *log);        /* the legs have changed under them */
+bool cml_has_claims(const struct cml *log);
+bool cml_claim_excludes(const struct cml *log, uint64_t region_nr); /* our writes, VOID or not */
 void cml_claims_pump(struct cml *log);
 void cml_propose_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_ack_deliver(struct cml *log, const struct wire_msg *msg);
@@ -889,6 +930,7 @@ void cml_work_forget(struct cml *log, uint64_t claim_id);
 void cml_work_adopt(struct cml *log); /* after a restart: claims of ours in the transferred state */
 
 /* ---- cml_admin.c ---- */
+int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err) CM_MUST_CHECK;
 void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value,
 		      uint32_t time_s);
 void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg);

@@ -71,7 +71,9 @@ uint32_t cml_io_room(const struct cml *log)
 	uint32_t borrowed = log->io_busy - (CML_IO_OWN - own);
 	uint32_t room = own + (left > borrowed ? (left - borrowed + 1) / 2 : 0);
 
-	return room < CML_IO_MAX - log->io_busy ? room : CML_IO_MAX - log->io_busy;
+	if (room > CML_IO_MAX - log->io_busy)
+		room = CML_IO_MAX - log->io_busy;
+	return room - (cml_has_legs(log) && !log->io[0].is_used);
 }
 
 struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
@@ -80,9 +82,10 @@ struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
 	struct cml_io *io;
 	uint32_t i;
 
-	if (!cml_io_room(log))
+	if (kind != CML_IO_RECORD && !cml_io_room(log))
 		return NULL;
-	for (i = 0; log->io[i].is_used; i++)
+	/* The first place is kept for the leg record, for which all other writes may wait. */
+	for (i = cml_has_legs(log) && kind != CML_IO_RECORD; log->io[i].is_used; i++)
 		;
 	io = &log->io[i];
 	if (i >= CML_IO_OWN) {
@@ -92,7 +95,7 @@ struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
 	io->is_used = true;
 	io->kind = kind;
 	io->arg = arg;
-	io->tries = 0;
+	io->tries = io->sent = 0;
 	io->retry_ms = 0;
 	io->len_bytes = DISK_PAGE_BYTES;
 	log->io_busy++;
@@ -115,6 +118,14 @@ static void io_put(struct cml *log, struct cml_io *io)
 uint32_t cml_io_busy(const struct cml *log)
 {
 	return log->io_busy;
+}
+
+bool cml_io_has(const struct cml *log, enum cml_io_kind kind)
+{
+	for (uint32_t i = 0; i < CML_IO_MAX; i++)
+		if (log->io[i].is_used && log->io[i].kind == kind)
+			return true;
+	return false;
 }
 
 static struct disk_page_id page_id(const struct cml *log, uint32_t area, uint32_t page_nr)
@@ -142,20 +153,33 @@ void cml_page_encode(const struct cml *log, uint32_t area, uint32_t page_nr,
 	disk_page_encode(&log->geom, &id, map, page);
 }
 
-static void submit(struct cml *log, struct cml_io *io)
+static void submit_to(struct cml *log, struct cml_io *io, uint32_t copies)
 {
 	struct cmn_effect fx = {
 		.type = io->is_write ? CMN_FX_DISK_WRITE : CMN_FX_DISK_READ,
 		.log = log,
-		.id = (uint64_t)(io - log->io),
 		.off = io->off,
 		.buf = io->page,
 		.len_bytes = io->len_bytes,
 	};
 
-	CM_ASSERT(!log->cfg.is_core);
+	CM_ASSERT(!log->cfg.is_core && copies);
 	io->retry_ms = 0;
-	log->cmn->emit(log->cmn->host, &fx);
+	io->sent = io->pending = copies;
+	for_each_leg(nr, copies) {
+		fx.leg = nr;
+		fx.id = (uint64_t)nr * CML_IO_MAX + (uint64_t)(io - log->io);
+		log->cmn->emit(log->cmn->host, &fx);
+	}
+}
+
+/* A write that is tried again goes only where it has failed. */
+static void submit(struct cml *log, struct cml_io *io)
+{
+	uint32_t copies = io->retry_ms ? io->failed : legs_io_copies(log, io);
+
+	io->failed = 0;
+	submit_to(log, io, io->is_write ? copies : legs_io_next_read(log, io));
 }
 
 void cml_io_read(struct cml *log, struct cml_io *io, uint64_t off)
@@ -197,6 +221,10 @@ static bool does_without(const struct cml_io *io)
 
 static bool try_again(struct cml *log, struct cml_io *io)
 {
+	/* A missing copy must not delay the others. */
+	if (io->kind == CML_IO_CHECK ||
+	    (io->kind == CML_IO_SURVEY && legs_are_several(log->legs.set.logs)))
+		return false;
 	if (io->tries >= CML_DISK_RETRIES)
 		return false;
 	if (!io->tries++)
@@ -228,6 +256,11 @@ static void write_done(struct cml *log, struct cml_io *io)
 	case CML_IO_EXPORT:
 		cml_export_done(log, io);
 		break;
+	case CML_IO_RECORD:
+		legs_record_written(log, io);
+		break;
+	case CML_IO_COPY:
+		break;
 	default:
 		CM_UNREACHABLE();
 	}
@@ -248,18 +281,19 @@ static void read_done(struct cml *log, struct cml_io *io, int result)
 	case CML_IO_MERGE_READ:
 		cml_merge_done(log, io, result);
 		break;
+	case CML_IO_SURVEY:
+		legs_survey_done(log, io, result);
+		break;
+	case CML_IO_CHECK:
+		legs_check_done(log, io, result);
+		break;
 	default:
 		CM_UNREACHABLE();
 	}
 }
 
-void cml_io_done(struct cml *log, uint64_t id, int result)
+static void finish(struct cml *log, struct cml_io *io, int result)
 {
-	struct cml_io *io;
-
-	CM_ASSERT(id < CML_IO_MAX);
-	io = &log->io[id];
-	CM_ASSERT(io->is_used && !io->retry_ms);
 	if (io->kind == CML_IO_PROBE) {
 		io_put(log, io);
 		cml_probe_done(log, result);
@@ -275,6 +309,62 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 		write_done(log, io);
 	/* else: what it should have made durable never is; its page stays marked as under way */
 	io_put(log, io);
+}
+
+static void write_ended(struct cml *log, struct cml_io *io)
+{
+	io->failed &= legs_io_copies(log, io);
+	if (!io->failed) {
+		finish(log, io, 0);
+		return;
+	}
+	switch (legs_write_failed(log, io->failed)) {
+	case LEGS_IO_FAILED:
+		finish(log, io, io->error);
+		break;
+	case LEGS_IO_HELD:
+		io->retry_ms = log->cmn->now_ms + CML_DISK_RETRY_MS;
+		break;
+	case LEGS_IO_DROPPED:
+		io_put(log, io);
+		break;
+	}
+}
+
+void cml_io_done(struct cml *log, uint64_t id, int result)
+{
+	struct cml_io *io = &log->io[id % CML_IO_MAX];
+	uint32_t copy;
+
+	CM_ASSERT(id / CML_IO_MAX < LEGS_MAX);
+	copy = leg_bit((uint32_t)(id / CML_IO_MAX));
+	CM_ASSERT(io->is_used && (io->pending & copy));
+	io->pending &= ~copy;
+	if (result) {
+		io->failed |= copy;
+		io->error = result;
+	}
+	if (io->pending)
+		return;
+	if (io->is_write)
+		write_ended(log, io);
+	else if (result && legs_io_next_read(log, io))
+		submit_to(log, io, legs_io_next_read(log, io));
+	else
+		finish(log, io, result);
+}
+
+void cml_io_pump(struct cml *log)
+{
+	if (!cml_has_legs(log) || !log->io_busy)
+		return;
+	for (struct cml_io *io = log->io; io < log->io + CML_IO_MAX; io++) {
+		if (!io->is_used || !io->is_write || !io->retry_ms)
+			continue;
+		io->failed &= legs_io_copies(log, io);
+		if (!io->failed)
+			finish(log, io, 0);
+	}
 }
 
 void cml_io_timer(struct cml *log)

@@ -25,6 +25,11 @@ static void push(struct cml *log, struct kmod_push *what)
 	log->cmn->emit(log->cmn->host, &fx);
 }
 
+void cml_km_push(struct cml *log, struct kmod_push *what)
+{
+	push(log, what);
+}
+
 /* ---- what is out of sync, and which writes may go on ---- */
 
 void cml_km_oos_note(struct cml *log, uint64_t region_nr)
@@ -59,6 +64,8 @@ static uint8_t mode_now(const struct cml *log)
 	if (!cml_is_whole(log))
 		return CMIRROR_MODE_NONE;
 	if (cmn_can_serve(log->cmn))
+		return log->legs.run.has_unknown_copies ? CMIRROR_MODE_IN_SYNC : CMIRROR_MODE_ALL;
+	if (cml_may_go_on(log) && cml_is_resync_off(log))
 		return CMIRROR_MODE_ALL;
 	return cmn_is_last(log->cmn) && !cml_unproven_count(log) ? CMIRROR_MODE_IN_SYNC
 								 : CMIRROR_MODE_NONE;
@@ -67,18 +74,12 @@ static uint8_t mode_now(const struct cml *log)
 /*
  * Reads may use any leg only while the out-of-sync bitmap covers every region whose legs differ.
  * It does not before a failed node's dirty bits are merged, or a new coordinator has read the log.
- * A member with a failed leg, or without the module, may write one leg before we hear of it.
+ * With log format 1, a member may write one leg before we hear of it.
  */
 static bool may_balance(const struct cml *log)
 {
-	const struct cml_mem *mem;
-
-	if (mode_now(log) != CMIRROR_MODE_ALL || cml_unproven_count(log) || log->oos_is_orphan)
-		return false;
-	for (mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
-		if (mem->is_used && (mem->client != WIRE_CLIENT_KMOD || mem->is_leg_failed))
-			return false;
-	return true;
+	return cml_has_legs(log) && cmn_can_serve(log->cmn) && cml_is_whole(log) &&
+	       !cml_unproven_count(log) && !log->oos_is_orphan;
 }
 
 static void mode_push(struct cml *log)
@@ -213,6 +214,7 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 	oos_push(log, 0, log->region_count);
 	if (!inst->is_replay) /* else it has its marks */
 		marks_push(log);
+	legs_kernel_start(log);
 	mode_push(log);
 	claims_push(log);
 	memset(log->km.failed, 0, sizeof(log->km.failed));
@@ -472,6 +474,7 @@ void cml_km_look(struct cml *log, const struct kmod_look *look)
 		return;
 	for (i = 0; log->km.luid == look->luid && i < look->failed_count; i++)
 		look_failed(log, inst, look->failed[i]);
+	legs_kernel_look(log, look);
 	look_life(log, inst, look);
 	if (log->km.luid != look->luid)
 		return;

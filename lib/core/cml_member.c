@@ -209,6 +209,8 @@ void cml_became_whole(struct cml *log)
 		if (log->cfg.is_core)
 			log->is_unswept = log->unswept_failed = false;
 		log->oos_durable = log->oos_gen;
+		if (legs_are_several(log->legs.set.logs) && !log->open.is_import)
+			cml_oos_changed(log); /* the other copies may lack bits */
 		if (log->open.is_oos_bad) /* of memory only, until it is written */
 			cml_oos_changed(log);
 		if (!log->open.is_import)
@@ -219,6 +221,7 @@ void cml_became_whole(struct cml *log)
 		log->take.oos_gen = log->take.sb_change = 0;
 		cml_slot_read_start(log);
 	}
+	legs_joined(log, is_founder);
 	cml_work_adopt(log);
 	cml_notice(log, CMN_NOTICE_WHOLE, log->cmn->cfg.nodeid, 0);
 }
@@ -292,6 +295,12 @@ static bool geometry_fits(struct cml *log, const struct wire_msg *msg)
 {
 	const struct wire_join *join = &msg->u.join;
 
+	if (cml_has_legs(log) && (join->gen != log->gen || join->legs_hash != log->legs_hash)) {
+		cmn_journal(log->cmn, log, CMN_LG_ERR,
+			    "node %u has other legs or another log format: refused; activate it "
+			    "there again", msg->sender);
+		return false;
+	}
 	if (join->region_count == log->region_count && join->is_core == log->cfg.is_core &&
 	    join->region_size_sect == log->cfg.ctr.region_size_sect)
 		return true;
@@ -468,7 +477,7 @@ void cml_health_deliver(struct cml *log, const struct wire_msg *msg)
 
 	if (!mem)
 		return;
-	if (!msg->u.health.ok && !mem->is_leg_failed) {
+	if (!msg->u.health.ok && !mem->is_leg_failed && !cml_has_legs(log)) {
 		cmn_journal(
 			log->cmn, log, CMN_LG_WARN,
 			"node %u reports a failed leg: recovery stops until the mirror is repaired",

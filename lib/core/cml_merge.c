@@ -432,8 +432,8 @@ bool cml_merge_may_clear(const struct cml *log, uint32_t slot)
 	uint32_t i;
 
 	for (i = 0; i < CML_IO_MAX; i++)
-		if (log->io[i].is_used && log->io[i].kind == CML_IO_MERGE_CLEAR &&
-		    log->io[i].arg >> 16 == slot)
+		if (log->io[i].is_used && log->io[i].arg >> 16 == slot &&
+		    (log->io[i].kind == CML_IO_MERGE_CLEAR || log->io[i].kind == CML_IO_COPY))
 			return true;
 	return false;
 }
@@ -489,7 +489,7 @@ static void slot_pump(struct cml *log, uint32_t slot)
 	}
 	if (merge->state == CML_MERGE_UNPROVEN)
 		unproven_pump(log, slot);
-	if (merge->state == CML_MERGE_PROVEN)
+	if (merge->state == CML_MERGE_PROVEN && log->oos_ready)
 		read_pump(log, slot);
 	if (merge->state == CML_MERGE_READ)
 		announce_pump(log, slot);
@@ -519,7 +519,8 @@ void cml_merge_pump(struct cml *log)
 		cml_merge_again(log);
 		return;
 	}
-	if (!cmn_can_serve(log->cmn) || !log->oos_ready || !log->owns_oos)
+	/* A takeover may wait for a failed log copy, and the commit of that for the proof. */
+	if (!cmn_can_serve(log->cmn) || (!log->oos_ready && !cml_has_legs(log)) || !log->owns_oos)
 		return;
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		slot_pump(log, i);

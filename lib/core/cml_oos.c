@@ -29,6 +29,17 @@ bool cml_oos_set(struct cml *log, uint64_t region_nr)
 	return true;
 }
 
+void cml_oos_set_all(struct cml *log)
+{
+	cml_oos_fill(log, true);
+	cml_oos_changed(log);
+	cml_oos_all_wanted(log);
+	cml_oos_all_fresh(log);
+	cml_km_oos_note(log, 0);
+	cml_km_oos_note(log, log->region_count - 1);
+	log->merge_epoch++;
+}
+
 void cml_oos_clear(struct cml *log, uint64_t region_nr)
 {
 	if (!bits_test_and_clear(&log->oos, region_nr))

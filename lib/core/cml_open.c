@@ -310,6 +310,8 @@ static void own_pump(struct cml *log)
 	}
 	cml_state_set(log, CML_ST_OPENING, "reads the log device");
 	step_set(log, CML_OPEN_READ_SB);
+	if (cml_has_legs(log))
+		legs_open_start(log);
 }
 
 void cml_open_pump(struct cml *log)
@@ -318,6 +320,8 @@ void cml_open_pump(struct cml *log)
 
 	if (open->step == CML_OPEN_OWN)
 		own_pump(log);
+	if (cml_has_legs(log))
+		legs_open_pump(log);
 	if (open->step == CML_OPEN_SETTLE)
 		announce(log);
 	while (open->step >= CML_OPEN_READ_SB && open->step <= CML_OPEN_SLOT_BOTH &&

@@ -116,6 +116,8 @@ static bool may_mark(const struct cml *log, const struct cml_pending *pend)
 {
 	if (cml_may_go_on(log) && !any_oos(log, pend))
 		return true;
+	if (cml_is_resync_off(log) && cml_may_go_on(log))
+		return true;
 	if (cmn_can_serve(log->cmn) && cml_is_whole(log) && log->slot_ready)
 		return true;
 	return log->slot_ready && all_durable(log, pend) && !any_oos(log, pend);
@@ -155,6 +157,9 @@ static bool is_reached(const struct cml *log, const struct cml_pending *pend)
 
 	if (pend->needs_void && log->void_delivered < pend->void_seq)
 		return false;
+	for (i = 0; pend->needs_void && i < pend->region_count; i++)
+		if (cml_claim_excludes(log, pend->region_nr[i]))
+			return false;
 	for (i = 0; i < pend->region_count; i++)
 		if (!cml_region_reached(log, pend->region_nr[i], pend->need_gen))
 			return false;
@@ -206,7 +211,7 @@ static void log_failure_told(struct cml *log, struct cml_inst *inst, const struc
 
 static void pend_pump(struct cml *log, struct cml_inst *inst, struct cml_pending *pend)
 {
-	if (inst->state == CML_INST_REFUSED || cml_open_has_failed(log) ||
+	if (inst->state == CML_INST_REFUSED || cml_open_has_failed(log) || inst->is_barred ||
 	    (log->log_failed && !all_durable(log, pend))) {
 		pend->is_used = false;
 		/* The kernel never forgets: until another table is loaded it holds all writes. */

@@ -6,12 +6,14 @@
 
 void cml_pump(struct cml *log)
 {
+	cml_io_pump(log);
 	cml_join_pump(log);
 	if (log->open.step != CML_OPEN_NONE)
 		cml_open_pump(log);
 	cml_slot_read_pump(log);
 	cml_inst_pump(log);
 	cml_km_pump(log);
+	legs_pump(log);
 	cml_claims_pump(log);
 	cml_keep_pump(log);
 	cml_pend_pump(log);
@@ -21,6 +23,8 @@ void cml_pump(struct cml *log)
 	cml_oos_pump(log);
 	cml_sb_pump(log);
 	cml_merge_pump(log);
+	legs_commit_pump(log);
+	legs_return_pump(log);
 	cml_throttle_pump(log);
 	cml_xfer_pump(log);
 	cml_work_pump(log);
@@ -71,13 +75,14 @@ uint64_t cml_deadline_ms(const struct cml *log)
 
 	if (!has_state(log) && !cml_io_busy(log))
 		return UINT64_MAX;
-	if (log->state != CML_ST_ACTIVE || cml_io_busy(log) || log->oos_count ||
+	if (log->state != CML_ST_ACTIVE || cml_io_busy(log) ||
+	    (log->oos_count && !legs_await_return(log)) ||
 	    cml_unproven_count(log) || cmn_is_crowded(log->cmn) || cml_take_lacks_lock(log))
 		return soonest(now_ms + 100, cml_pace_deadline_ms(&log->pace, now_ms));
 	if (!log->mark_count && !log->batch_flushing)
-		return UINT64_MAX;
-	return log->batch_due_ms > now_ms ? log->batch_due_ms
-					  : now_ms + log->cmn->cfg.clear_batch_ms;
+		return legs_deadline_ms(log);
+	return soonest(legs_deadline_ms(log), log->batch_due_ms > now_ms ?
+			       log->batch_due_ms : now_ms + log->cmn->cfg.clear_batch_ms);
 }
 
 /*
@@ -88,7 +93,7 @@ static bool is_change(uint8_t type)
 {
 	return type != WIRE_ACK && type != WIRE_STATE && type != WIRE_STATE_DONE &&
 	       type != WIRE_MERGED_ACK && type != WIRE_MARKS && type != WIRE_MARKS_ACK &&
-	       type != WIRE_MERGE_KEPT && type != WIRE_THROTTLE;
+	       type != WIRE_MERGE_KEPT && type != WIRE_THROTTLE && type != WIRE_LEG_ACK;
 }
 
 static void msg_shared(struct cml *log, const struct wire_msg *msg)
@@ -159,7 +164,7 @@ static void msg_shared(struct cml *log, const struct wire_msg *msg)
 		cml_merge_kept_deliver(log, msg);
 		break;
 	default:
-		CM_UNREACHABLE();
+		legs_deliver(log, msg);
 	}
 }
 

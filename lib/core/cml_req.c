@@ -79,12 +79,21 @@ void cml_token_close_all(struct cml_inst *inst)
 
 /* ---- sync questions ---- */
 
+bool cml_is_resync_off(const struct cml *log)
+{
+	return legs_await_return(log) && cml_is_whole(log) && !cml_has_claims(log) &&
+	       !log->legs.run.has_unknown_copies;
+}
+
 /*
  * Lowest region out of sync; a claimed region is out of sync until its release, so claims need no
  * look.
  */
 uint64_t cml_hint(const struct cml *log)
 {
+	/* Writes above the hint are slow (hazard D3), and a returning leg brings a new table. */
+	if (cml_is_resync_off(log))
+		return log->region_count;
 	return cml_is_whole(log) ? log->oos_first : 0;
 }
 
@@ -96,6 +105,10 @@ uint64_t cml_hint(const struct cml *log)
  */
 static bool in_sync_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
 {
+	/* A write must reach every current leg. Reads of a returning leg go to the source. */
+	if (cml_has_legs(log) &&
+	    (legs_copy_to_current(log) || legs_stale(log) || !log->legs.run.is_committed))
+		return true;
 	if (!cml_any_leg_failed(log) || !cml_is_whole(log) || cml_work_is_copied(log, region_nr))
 		return true; /* copied, not released yet: 0 would make one leg newer again */
 	return !bits_test(&log->oos, region_nr) || inst->bound > region_nr;
@@ -141,6 +154,8 @@ static bool is_recovering(const struct cml *log, uint64_t region_nr)
 {
 	if (cml_may_go_on(log) && !bits_test(&log->oos, region_nr))
 		return false;
+	if (log->legs.run.has_unknown_copies && bits_test(&log->oos, region_nr))
+		return true;
 	if (!cmn_can_serve(log->cmn) || !cml_is_whole(log))
 		return bits_test(&log->oos, region_nr) || !cml_region_is_durable(log, region_nr);
 	return cml_claim_by_other(log, region_nr);
@@ -168,7 +183,7 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 		inst->pass_has_marked = false;
 	}
 	/* These get -EIO for their marks: a write held here would hold the suspend. */
-	v[0] = inst->state != CML_INST_REFUSED && !cml_open_has_failed(log) &&
+	v[0] = inst->state != CML_INST_REFUSED && !cml_open_has_failed(log) && !inst->is_barred &&
 	       is_recovering(log, region_nr);
 	v[1] = cml_hint(log);
 	inst->bound = v[1];
@@ -187,6 +202,8 @@ static void req_sync_count(struct cml *log, struct cml_inst *inst, const struct 
 
 	if (inst->state == CML_INST_RUNNING && cml_is_whole(log))
 		v = log->region_count - log->oos_count;
+	if (v == log->region_count && legs_stale(log))
+		v--;
 	if (v == log->region_count)
 		inst->bound =
 			/* the kernel's hint is now the region count: it asks nothing more (L1) */

@@ -38,6 +38,7 @@ static void sb_fill(const struct cml *log, struct disk_sb *sb, uint32_t state)
 	sb->region_size_sect = log->geom.region_size_sect;
 	sb->slot_count = log->geom.slot_count;
 	sb->flags = log->sb_flags;
+	sb->has_legs = cml_has_legs(log);
 	if (log->cmn->cfg.fencing == WIRE_FENCING_OFF_ALLOWED)
 		sb->flags |= DISK_SB_F_NO_FENCING;
 	memcpy(sb->uuid, log->cfg.uuid, sizeof(sb->uuid));

@@ -210,6 +210,9 @@ void cml_slot_read_done(struct cml *log, struct cml_io *io, int result)
 		disk_page_or(&log->geom, io->arg, io->page, &log->marks);
 		if (!log->knows_past)
 			disk_page_or(&log->geom, io->arg, io->page, &log->dirty);
+		/* The other copies may lack some. */
+		if (legs_are_several(log->legs.set.logs) && bits_any_range(&log->marks, first, end))
+			cml_pages_set(&log->slot_pages, io->arg, ++log->mark_gen);
 	} else {
 		/*
 		 * What is damaged is all dirty for whoever reads it. What only we cannot read is
@@ -236,6 +239,7 @@ uint64_t cml_flush_legs(struct cml *log)
 {
 	struct cmn_effect fx = { .type = CMN_FX_FLUSH_LEGS, .log = log };
 
+	fx.legs = legs_written(legs_states(log)) & log->legs.set.images;
 	fx.id = ++log->flush_id_last;
 	log->stats.leg_flushes++;
 	log->cmn->emit(log->cmn->host, &fx);
@@ -255,7 +259,7 @@ static bool may_drop(const struct cml *log, uint64_t region_nr, bool flushed)
 		return false;
 	if (bits_test(&log->oos, region_nr))
 		return cml_oos_is_mark(log);
-	return flushed;
+	return flushed && !legs_keep_marks(log);
 }
 
 static void unmark(struct cml *log, uint64_t region_nr)
@@ -374,6 +378,8 @@ static void flush_failed(struct cml *log, uint64_t id, int result)
 {
 	uint32_t i;
 
+	if (cml_has_legs(log)) /* the host has named the legs */
+		return;
 	if (!is_of_disk(result) || log->km.luid || !log->mark_count)
 		return;
 	if (log->leave.step != CML_LEAVE_NONE) {

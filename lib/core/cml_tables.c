@@ -54,6 +54,8 @@ static void claims_put(const struct cml *log, struct wire_tables *tables)
 		out->lo = claim->lo;
 		out->hi = claim->hi;
 		memcpy(out->out, claim->out, sizeof(out->out));
+		out->is_exclusive = claim->is_exclusive;
+		out->is_spoiled = claim->is_spoiled;
 	}
 }
 
@@ -62,6 +64,11 @@ uint32_t cml_tables_put(const struct cml *log, uint8_t *buf)
 	struct wire_tables *tables = log->cmn->tables;
 
 	tables->version = cmn_version(log->cmn) < 2 ? 1 : 2;
+	if (cml_has_legs(log))
+		tables->version = 3;
+	tables->legs = log->legs.run.states;
+	tables->is_committed = log->legs.run.is_committed;
+	tables->has_unknown_copies = log->legs.run.has_unknown_copies;
 	tables->oos_gen = log->oos_gen;
 	tables->oos_durable = log->oos_durable;
 	tables->merge_epoch = log->merge_epoch;
@@ -116,6 +123,14 @@ static bool claims_fit(const struct cml *log, const struct wire_tables *tables)
 	return true;
 }
 
+static bool legs_fit(const struct cml *log, const struct wire_tables *tables)
+{
+	if (!cml_has_legs(log))
+		return !tables->legs.gen;
+	return leg_states_ok(&tables->legs, leg_set_all(&log->legs.set)) &&
+	       legs_can_lose(&log->legs.set, &tables->legs, 0);
+}
+
 static void members_get(struct cml *log, const struct wire_tables *tables)
 {
 	uint32_t i;
@@ -155,6 +170,8 @@ static void claims_get(struct cml *log, const struct wire_tables *tables)
 		claim->lo = in->lo;
 		claim->hi = in->hi;
 		claim->is_granted = true;
+		claim->is_exclusive = in->is_exclusive;
+		claim->is_spoiled = in->is_spoiled;
 		claim->since_ms = log->cmn->now_ms;
 		memcpy(claim->out, in->out, sizeof(claim->out));
 	}
@@ -169,6 +186,11 @@ int cml_tables_get(struct cml *log, const uint8_t *buf, uint32_t len_bytes)
 		return r;
 	if (!has_own_slot(log, tables) || !members_fit(log, tables) || !claims_fit(log, tables))
 		return CM_E_WIRE_FIELD;
+	if (!legs_fit(log, tables))
+		return CM_E_WIRE_FIELD;
+	log->legs.run = (struct legs_run){ .states = tables->legs,
+					   .is_committed = tables->is_committed,
+					   .has_unknown_copies = tables->has_unknown_copies };
 	log->oos_gen = tables->oos_gen;
 	log->oos_durable = tables->oos_durable;
 	log->merge_epoch = tables->merge_epoch;

@@ -107,7 +107,7 @@ static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 static bool inst_wants_work(const struct cml *log, const struct cml_inst *inst)
 {
 	return inst->is_used && inst->state == CML_INST_RUNNING && inst->wants_work &&
-	       inst->bound < log->region_count;
+	       !inst->is_barred && inst->bound < log->region_count;
 }
 
 static bool wants_work(const struct cml *log)
@@ -410,6 +410,11 @@ static bool any_bit(const uint8_t bits[CML_CLAIM_BYTES])
 	return memcmp(bits, none, sizeof(none));
 }
 
+static bool must_end(const struct cml_claim *claim)
+{
+	return claim->is_spoiled || claim->has_waiter;
+}
+
 static bool is_disturbed(const struct cml *log)
 {
 	const struct cml_claim *claim;
@@ -417,7 +422,7 @@ static bool is_disturbed(const struct cml *log)
 
 	for (i = 0; i < CML_WORKS; i++) {
 		claim = cml_claim_find_c(log, log->work[i].claim_id);
-		if (claim && (any_bit(claim->out) ||
+		if (claim && (any_bit(claim->out) || must_end(claim) ||
 			      claim->hi - claim->lo > cml_throttle_regions(log)))
 			return true;
 	}
@@ -435,7 +440,8 @@ static void yield_pump(struct cml *log)
 	cml_pace_disturbed(&log->pace);
 	for (work = log->work; work < log->work + CML_WORKS; work++) {
 		claim = cml_claim_find(log, work->claim_id);
-		if (!claim || work->has_yielded || !cml_claim_is_long(log, claim) ||
+		if (!claim || work->has_yielded ||
+		    (!cml_claim_is_long(log, claim) && !must_end(claim)) ||
 		    (work->is_kernels && !log->km.luid)) /* adopted: it would not hear it yet */
 			continue;
 		work->has_yielded = true;

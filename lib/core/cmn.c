@@ -22,6 +22,7 @@ void cmn_config_defaults(struct cmn_config *config)
 	config->daemon_return_ms = 60000;
 	config->daemon_return_kmod_ms = 300000;
 	config->pool_pages = 128;
+	config->leg_tick_ms = 300000;
 }
 
 static void cmn_free(struct cmn *cmn)
@@ -365,7 +366,7 @@ static void log_event(struct cmn *cmn, const struct cmn_event *ev)
 		cml_suspect_ask(ev->log, ev->id, ev->buf, ev->len_bytes);
 		break;
 	default:
-		CM_UNREACHABLE();
+		legs_event(ev->log, ev);
 	}
 	cmn_pump_log(cmn, ev->log);
 }
@@ -413,6 +414,8 @@ void cmn_step(struct cmn *cmn, const struct cmn_event *ev, cmn_emit_fn *emit, vo
 {
 	step_begin(cmn, ev->now_ms, emit, host);
 	cmn->queued_bytes = ev->queued_bytes;
+	if (ev->time_s)
+		cmn->time_s = ev->time_s;
 	step(cmn, ev);
 	cmn->is_stepping = false;
 }

@@ -12,7 +12,7 @@ static uint64_t of_bits(uint64_t hash, const struct bits *bits, uint64_t count)
 static uint64_t of_io(const struct cml_io *io)
 {
 	uint64_t hash, v[] = { io->kind, io->is_write, io->arg, io->gen, io->tries, io->retry_ms,
-			 io->off };
+			 io->off, io->pending, io->failed };
 
 	hash = cm_digest64(1, v, sizeof(v));
 	return io->is_write ? cm_digest64(hash, io->page, io->len_bytes) : hash;
@@ -34,6 +34,8 @@ static uint64_t of_log(uint64_t hash, const struct cml *log)
 	hash = of_bits(hash, &log->keep.left, log->keep.left.count);
 	hash = cml_pages_digest(&log->slot_pages, hash);
 	hash = cml_pages_digest(&log->oos_pages, hash);
+	if (cml_has_legs(log))
+		hash = cm_digest64(hash, &log->legs, sizeof(log->legs));
 	for (i = 0; i < CML_IO_MAX; i++)
 		ios += log->io[i].is_used ? of_io(&log->io[i]) : 0;
 	return cm_digest64(hash, &ios, sizeof(ios));

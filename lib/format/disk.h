@@ -35,7 +35,7 @@
 #define DISK_PAGE_BYTES		4096u
 #define DISK_PAGE_HDR_BYTES	32u
 #define DISK_PAGE_REGIONS	((DISK_PAGE_BYTES - DISK_PAGE_HDR_BYTES) * 8u)	/* 32512 */
-#define DISK_SB_VERSION		1u
+#define DISK_SB_VERSION		2u	/* the newest; 1 is written without has_legs */
 #ifndef DISK_SLOTS_MAX	/* given only to count what a larger cluster would cost: another format */
 #define DISK_SLOTS_MAX		32u
 #endif
@@ -107,6 +107,7 @@ struct disk_sb {
 	uint32_t region_size_sect;
 	uint32_t slot_count;
 	uint32_t flags;			/* DISK_SB_F_* */
+	bool has_legs;			/* format 2: the leg records say which legs are current */
 	char uuid[DISK_UUID_BYTES];	/* of the log, as in the mirror's table line */
 	struct disk_slot slot[DISK_SLOTS_MAX];
 };

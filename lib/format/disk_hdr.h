@@ -7,7 +7,7 @@
  * with the checksum field as zero. Magic, version and checksum of the superblock keep their places
  * in every later version, so that "torn" and "written by a later version" can be told apart.
  *
- * Version history: 1, the first release.
+ * Version history: 1, the first release; 2, the same layout with leg records beside it (legs.h).
  */
 #ifndef CM_FORMAT_DISK_HDR_H
 #define CM_FORMAT_DISK_HDR_H

@@ -24,7 +24,7 @@ void disk_sb_encode(const struct disk_sb *sb, uint8_t *page)
 	CM_ASSERT(sb_ok(sb));
 	memset(le, 0, sizeof(*le));
 	le32_set(&le->magic, DISK_SB_MAGIC);
-	le32_set(&le->version, DISK_SB_VERSION);
+	le32_set(&le->version, sb->has_legs ? 2 : 1);
 	le32_set(&le->state, sb->state);
 	le64_set(&le->seq, sb->seq);
 	le64_set(&le->epoch, sb->epoch);
@@ -56,6 +56,7 @@ int disk_sb_decode(const uint8_t *page, struct disk_sb *sb)
 		return CM_E_DISK_VERSION;
 
 	memset(&got, 0, sizeof(got));
+	got.has_legs = le32_get(&le->version) == 2;
 	got.state = le32_get(&le->state);
 	got.seq = le64_get(&le->seq);
 	got.epoch = le64_get(&le->epoch);
@@ -70,7 +71,7 @@ int disk_sb_decode(const uint8_t *page, struct disk_sb *sb)
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		slot_decode(&le->slot[i], &got.slot[i]);
 
-	if (le32_get(&le->version) != DISK_SB_VERSION || uuid_bytes == sizeof(le->uuid) ||
+	if (!le32_get(&le->version) || uuid_bytes == sizeof(le->uuid) ||
 	    !buf_is_zero(le->uuid + uuid_bytes, sizeof(le->uuid) - uuid_bytes) ||
 	    !buf_is_zero(le->zero1, sizeof(le->zero1)) ||
 	    !buf_is_zero(le->zero2, sizeof(le->zero2)) ||

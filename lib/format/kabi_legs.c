@@ -152,7 +152,8 @@ uint32_t kabi_legs_print(const struct kabi_legs *legs, char out[KABI_LEGS_BYTES]
 
 	out += snprintf(out, (size_t)(end - out), "images=%d", __builtin_popcount(set->images));
 	for (uint32_t nr = 0; nr < set->count; nr++)
-		out += snprintf(out, (size_t)(end - out), "%s%08x", nr ? "," : " ids=", set->id[nr]);
+		out += snprintf(out, (size_t)(end - out), "%s%08x", nr ? "," : " ids=",
+				set->id[nr]);
 	for (uint32_t nr = 0; nr < set->count; nr++) {
 		out += snprintf(out, (size_t)(end - out), "%s", nr ? "," : " logs=");
 		if (set->logs & leg_bit(nr))

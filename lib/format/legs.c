@@ -47,6 +47,7 @@ void leg_states_put(const struct leg_states *states, struct buf_wr *wr)
 		wr_u16(wr, (uint16_t)*mask[i]);
 	for (uint32_t nr = 0; nr < LEGS_MAX; nr++) {
 		wr_u64(wr, states->min_gen[nr]);
+		wr_u64(wr, states->left_gen[nr]);
 		wr_u64(wr, states->since_s[nr]);
 	}
 }
@@ -60,6 +61,7 @@ void leg_states_get(struct buf_rd *rd, struct leg_states *states)
 		*mask[i] = rd_u16(rd);
 	for (uint32_t nr = 0; nr < LEGS_MAX; nr++) {
 		states->min_gen[nr] = rd_u64(rd);
+		states->left_gen[nr] = rd_u64(rd);
 		states->since_s[nr] = rd_u64(rd);
 	}
 }
@@ -168,6 +170,7 @@ uint32_t leg_record_map(const struct leg_record *record, const struct leg_set *s
 		for (size_t i = 0; i < CM_ARRAY_COUNT(to); i++)
 			*to[i] |= (*from[i] >> old & 1) << nr;
 		states->min_gen[nr] = record->states.min_gen[old];
+		states->left_gen[nr] = record->states.left_gen[old];
 		states->since_s[nr] = record->states.since_s[old];
 	}
 	return known;

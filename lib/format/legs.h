@@ -68,6 +68,7 @@ struct leg_states {
 	uint32_t offline;	/* failed, and does not return by itself */
 	uint32_t diverged;	/* offline, because it ran without the current legs */
 	uint64_t min_gen[LEGS_MAX];	/* that the record on its log copy must have */
+	uint64_t left_gen[LEGS_MAX];	/* in which it failed; UINT64_MAX = ignore its record */
 	uint64_t since_s[LEGS_MAX];	/* time(2) of its last change of state; 0 = unknown */
 };
 

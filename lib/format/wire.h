@@ -36,7 +36,7 @@
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
 #define WIRE_VERSION_MIN	1u
-#define WIRE_VERSION		3u	/* what each has brought: doc/internals/protocol.md */
+#define WIRE_VERSION		4u	/* what each has brought: doc/internals/protocol.md */
 #endif
 #define WIRE_HDR_BYTES		32u
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */
@@ -55,6 +55,7 @@ enum wire_type {
 	WIRE_MERGE, WIRE_MERGED, WIRE_MERGED_ACK, WIRE_HANDOVER,
 	WIRE_RESUMED, WIRE_PRESUSPENDED, WIRE_POSTSUSPENDED, WIRE_HEALTH,
 	WIRE_LOG_HEALTH, WIRE_MARKS, WIRE_MARKS_ACK, WIRE_MERGE_KEPT, WIRE_THROTTLE,
+	WIRE_LEG_CHANGE, WIRE_LEG_ACK, WIRE_LEG_COMMIT,
 	WIRE_TYPE_END
 };
 
@@ -230,6 +231,31 @@ struct wire_throttle {			/* what an administrator has asked of the resync */
 	uint32_t origin;		/* the node where it was asked */
 };
 
+/* From RETURN on they are the coordinator's, and count only in the generation that they name. */
+enum wire_leg_op {
+	WIRE_LEG_FAIL = 1, WIRE_LEG_OFFLINE, WIRE_LEG_ONLINE,
+	WIRE_LEG_RETURN, WIRE_LEG_RETURN_UNTRACKED, WIRE_LEG_DIVERGED,
+	WIRE_LEG_REBUILD, WIRE_LEG_PROMOTE, WIRE_LEG_TICK,
+	WIRE_LEG_OP_END
+};
+
+struct wire_leg_change {
+	uint8_t op;			/* enum wire_leg_op */
+	uint16_t legs;			/* a mask; 0 for TICK only */
+	uint64_t gen, oos_gen;		/* as the sender had them */
+	uint64_t time_s;
+};
+
+struct wire_leg_ack {
+	uint64_t gen;			/* the sender's kernel follows it */
+	uint16_t reachable;		/* failed legs that work for the sender */
+	bool is_joined;			/* joining legs have its slot, and all it missed is said */
+};
+
+struct wire_leg_commit {
+	uint64_t gen;
+};
+
 struct wire_msg {
 	uint8_t version;		/* as decoded; wire_encode() takes that of the type */
 	uint8_t type;			/* enum wire_type */
@@ -263,6 +289,9 @@ struct wire_msg {
 		struct wire_marks_ack marks_ack;
 		struct wire_merge_kept merge_kept;
 		struct wire_throttle throttle;
+		struct wire_leg_change leg_change;
+		struct wire_leg_ack leg_ack;
+		struct wire_leg_commit leg_commit;
 	} u;
 	const uint8_t *blob;		/* into the caller's buffer; NULL when blob_bytes is 0 */
 	uint32_t blob_bytes;		/* 0..WIRE_BLOB_MAX */

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "lib/format/disk.h"
+#include "lib/format/legs.h"
 
 #define BOOL_BYTES		1u
 #define CLAIM_BLOB_MAX		((WIRE_CLAIM_REGIONS_MAX + 7u) / 8u)
@@ -515,6 +515,66 @@ static bool throttle_ok(const struct wire_msg *msg)
 	       (throttle->kind != WIRE_THROTTLE_PAUSE || throttle->value <= 1);
 }
 
+static void leg_change_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u8(wr, msg->u.leg_change.op);
+	wr_u16(wr, msg->u.leg_change.legs);
+	wr_u64(wr, msg->u.leg_change.gen);
+	wr_u64(wr, msg->u.leg_change.oos_gen);
+	wr_u64(wr, msg->u.leg_change.time_s);
+}
+
+static void leg_change_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.leg_change.op = rd_u8(&rd->rd);
+	msg->u.leg_change.legs = rd_u16(&rd->rd);
+	msg->u.leg_change.gen = rd_u64(&rd->rd);
+	msg->u.leg_change.oos_gen = rd_u64(&rd->rd);
+	msg->u.leg_change.time_s = rd_u64(&rd->rd);
+}
+
+static bool leg_change_ok(const struct wire_msg *msg)
+{
+	const struct wire_leg_change *change = &msg->u.leg_change;
+
+	return change->op && change->op < WIRE_LEG_OP_END && change->gen &&
+	       change->legs < leg_bit(LEGS_MAX) && !change->legs == (change->op == WIRE_LEG_TICK);
+}
+
+static void leg_ack_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u64(wr, msg->u.leg_ack.gen);
+	wr_u16(wr, msg->u.leg_ack.reachable);
+	wr_u8(wr, msg->u.leg_ack.is_joined);
+}
+
+static void leg_ack_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.leg_ack.gen = rd_u64(&rd->rd);
+	msg->u.leg_ack.reachable = rd_u16(&rd->rd);
+	msg->u.leg_ack.is_joined = wire_get_bool(rd);
+}
+
+static bool leg_ack_ok(const struct wire_msg *msg)
+{
+	return msg->u.leg_ack.gen && msg->u.leg_ack.reachable < leg_bit(LEGS_MAX);
+}
+
+static void leg_commit_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u64(wr, msg->u.leg_commit.gen);
+}
+
+static void leg_commit_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.leg_commit.gen = rd_u64(&rd->rd);
+}
+
+static bool leg_commit_ok(const struct wire_msg *msg)
+{
+	return msg->u.leg_commit.gen;
+}
+
 #define ROW(number, version, word, fixed, blob_min, blob_max, ok_fn) \
 	[WIRE_##number] = { #number, version, fixed, blob_min, blob_max, false, \
 			    word##_put, word##_get, ok_fn }
@@ -550,6 +610,9 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 	ROW(MARKS_ACK, 2, marks_ack, 20, 0, 0, marks_ack_ok),
 	ROW(MERGE_KEPT, 2, merge_kept, 6, 0, 0, merge_kept_ok),
 	ROW(THROTTLE, 3, throttle, 13, 0, 0, throttle_ok),
+	ROW(LEG_CHANGE, 4, leg_change, 27, 0, 0, leg_change_ok),
+	ROW(LEG_ACK, 4, leg_ack, 11, 0, 0, leg_ack_ok),
+	ROW(LEG_COMMIT, 4, leg_commit, 8, 0, 0, leg_commit_ok),
 };
 
 const struct wire_body *wire_body(uint32_t type)

@@ -64,6 +64,8 @@ static bool tables_ok(const struct wire_tables *tables)
 	for (i = 0; i < tables->claim_count; i++)
 		if (!claim_ok(tables, i))
 			return false;
+	if (tables->version >= 3 && !leg_states_ok(&tables->legs, leg_bit(LEGS_MAX) - 1))
+		return false;
 	return tables->version && tables->version <= WIRE_TABLES_VERSION &&
 	       !(tables->sb_flags & ~TABLES_FLAGS) && has_member(tables, tables->coordinator);
 }
@@ -94,13 +96,17 @@ static void member_put(const struct wire_member *member, uint8_t version, struct
 		wr_u8(wr, member->is_log_failed);
 }
 
-static void claim_put(const struct wire_claim *claim, struct buf_wr *wr)
+static void claim_put(const struct wire_claim *claim, uint8_t version, struct buf_wr *wr)
 {
 	wr_u64(wr, claim->id);
 	wr_u32(wr, claim->nodeid);
 	wr_u64(wr, claim->lo);
 	wr_u64(wr, claim->hi);
 	wr_bytes(wr, claim->out, sizeof(claim->out));
+	if (version < 3)
+		return;
+	wr_u8(wr, claim->is_exclusive);
+	wr_u8(wr, claim->is_spoiled);
 }
 
 size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
@@ -125,9 +131,14 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
 		member_put(&tables->member[i], tables->version, &wr);
 	wr_u8(&wr, (uint8_t)tables->claim_count);
 	for (i = 0; i < tables->claim_count; i++)
-		claim_put(&tables->claim[i], &wr);
+		claim_put(&tables->claim[i], tables->version, &wr);
 	for (i = 0; tables->version >= 2 && i < WIRE_TABLES_SLOTS; i++)
 		wr_u32(&wr, tables->keeper[i]);
+	if (tables->version >= 3) {
+		leg_states_put(&tables->legs, &wr);
+		wr_u8(&wr, tables->is_committed);
+		wr_u8(&wr, tables->has_unknown_copies);
+	}
 	CM_ASSERT(!wr_failed(&wr));
 	return wr_len(&wr);
 }
@@ -157,13 +168,15 @@ static void member_get(struct wire_rd *rd, uint8_t version, struct wire_member *
 	member->is_log_failed = version >= 2 && wire_get_bool(rd);
 }
 
-static void claim_get(struct wire_rd *rd, struct wire_claim *claim)
+static void claim_get(struct wire_rd *rd, uint8_t version, struct wire_claim *claim)
 {
 	claim->id = rd_u64(&rd->rd);
 	claim->nodeid = rd_u32(&rd->rd);
 	claim->lo = rd_u64(&rd->rd);
 	claim->hi = rd_u64(&rd->rd);
 	rd_bytes(&rd->rd, claim->out, sizeof(claim->out));
+	claim->is_exclusive = version >= 3 && wire_get_bool(rd);
+	claim->is_spoiled = version >= 3 && wire_get_bool(rd);
 }
 
 static void head_get(struct wire_rd *rd, struct wire_tables *tables)
@@ -201,9 +214,14 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 	if (tables->claim_count > WIRE_CLAIMS_MAX)
 		return CM_E_WIRE_FIELD;
 	for (i = 0; i < tables->claim_count; i++)
-		claim_get(&rd, &tables->claim[i]);
+		claim_get(&rd, tables->version, &tables->claim[i]);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
 		tables->keeper[i] = tables->version >= 2 ? rd_u32(&rd.rd) : 0;
+	memset(&tables->legs, 0, sizeof(tables->legs));
+	if (tables->version >= 3)
+		leg_states_get(&rd.rd, &tables->legs);
+	tables->is_committed = tables->version >= 3 && wire_get_bool(&rd);
+	tables->has_unknown_copies = tables->version >= 3 && wire_get_bool(&rd);
 	if (rd_failed(&rd.rd))
 		return CM_E_WIRE_SHORT;
 	if (rd_left(&rd.rd))

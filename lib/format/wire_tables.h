@@ -9,6 +9,7 @@
  *	u8 count of members, then each member as struct wire_member
  *	u8 count of claims, then each claim as struct wire_claim
  *	from version 2 on, for each slot   u32 keeper
+ *	in version 3   the leg states, bool is_committed, has_unknown_copies
  *
  * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables.hex is an example.
  *
@@ -17,10 +18,10 @@
 #ifndef CM_FORMAT_WIRE_TABLES_H
 #define CM_FORMAT_WIRE_TABLES_H
 
-#include "lib/format/disk.h"
+#include "lib/format/legs.h"
 #include "lib/format/wire.h"
 
-#define WIRE_TABLES_VERSION	2u	/* that of the protocol; 2: keeper, is_log_failed */
+#define WIRE_TABLES_VERSION	3u	/* 2: keeper, is_log_failed; 3: log format 2 only */
 #define WIRE_TABLES_SLOTS	DISK_SLOTS_MAX
 #define WIRE_CLAIMS_MAX		(2u * WIRE_NODES_MAX)
 #define WIRE_CLAIM_BYTES	(WIRE_CLAIM_REGIONS_MAX / 8u)
@@ -42,6 +43,7 @@ struct wire_claim {
 	uint32_t nodeid;		/* whose; not 0 */
 	uint64_t lo, hi;		/* regions lo <= r < hi, at most WIRE_CLAIM_REGIONS_MAX */
 	uint8_t out[WIRE_CLAIM_BYTES];	/* bit i: region lo + i has left the claim */
+	bool is_exclusive, is_spoiled;	/* in version 3, else false */
 };
 
 struct wire_tables {
@@ -56,6 +58,9 @@ struct wire_tables {
 	struct wire_claim claim[WIRE_CLAIMS_MAX];
 	/* Core logs: who has all marks of the dead node of a slot; 0 = nobody, and in version 1 */
 	uint32_t keeper[WIRE_TABLES_SLOTS];
+	/* Zero before version 3. */
+	struct leg_states legs;
+	bool is_committed, has_unknown_copies;
 };
 
 /*

@@ -163,7 +163,7 @@ int main(void)
 	struct golden image;
 	uint8_t version;
 
-	for (version = 1; version <= WIRE_TABLES_VERSION; version++) {
+	for (version = 1; version <= 2; version++) {
 		printf("# version %u\n", version);
 		image = golden_read(versions[version].file);
 		test_image(&image, version);

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * legs_int.h - the part of a log that exists only in format 2 (doc/internals/degraded.md).
+ * cml_int.h includes it. The transitions themselves are in lib/format/legs_rules.h.
+ *
+ *	legs_change.c	the replicated states: deliveries, and what follows from the states
+ *	legs_member.c	every member: reports errors, tells its kernel, acknowledges
+ *	legs_missed.c	every member: sets its dirty regions out of sync
+ *	legs_commit.c	the coordinator: writes the record and commits
+ *	legs_return.c	the coordinator: takes legs back
+ *	legs_open.c	the first member
+ *	legs_io.c	which log copies a request goes to
+ *	legs_table.c	dm-mirror's layouts, and pins
+ *	legs_status.c	status and administration
+ *
+ * The questions below also answer for format 1, where nothing ever waits for a leg.
+ */
+#ifndef CM_CORE_LEGS_INT_H
+#define CM_CORE_LEGS_INT_H
+
+#include "lib/core/cmn.h"
+#include "lib/format/legs_rules.h"
+
+struct cml_inst;
+struct cml_io;
+
+/* Fields named *_view hold the view in which a message was sent that is not delivered yet. */
+struct legs_member {
+	uint32_t errors;	/* written legs on which our I/O has failed */
+	uint32_t refused;	/* of these, reported in vain; tried again at retry_ms */
+	uint64_t retry_ms, report_view;
+	uint32_t reachable;
+	bool has_witnessed;	/* in this membership of the log */
+	struct kmod_legs pushed;
+	uint32_t kernel_joined;
+	bool has_looked;
+	struct wire_leg_ack acked;
+	uint64_t acked_view;	/* 0 = say it again */
+};
+
+struct legs_missed {
+	/* Counts errors after which dirty regions may differ although no leg has failed. */
+	uint64_t doubts, doubts_sent;
+	uint64_t doubts_seq;	/* of the last OOS_SET for them */
+	uint64_t due_ms, retry_ms;
+	uint64_t seq;		/* of the last OOS_SET */
+	bool is_intact;		/* the pass under way has left nothing out */
+	uint64_t pass_doubts, pass_gen;
+	uint64_t joined_gen;	/* in which we have done all that joining legs need */
+	uint64_t rewrite_gen, rewrite_mark_gen;	/* of the own slot */
+};
+
+/* The record being written. */
+struct legs_commit {
+	uint64_t gen;
+	bool is_final;
+	uint32_t places_done;
+	uint64_t commit_view;
+};
+
+struct legs_return {
+	uint64_t change_view;
+	uint64_t tick_ms;
+	uint64_t check_gen;	/* in which a returning leg's record is being read */
+	uint64_t copy_gen;	/* for which the log is being copied; 0 = not begun */
+	uint32_t copy_next;
+};
+
+/* Forgotten when this node leaves the log. */
+struct legs_run {
+	/* replicated */
+	struct leg_states states;
+	bool is_committed;
+	bool has_unknown_copies;	/* kernels may copy ranges that no member knows */
+
+	uint32_t skipped;	/* copies that our own record names as failed */
+	uint32_t unwritable;	/* while we open the log */
+	struct legs_member member;
+	struct legs_missed missed;
+	struct legs_commit commit;
+	struct legs_return back;
+	struct leg_layout promise;	/* given to a pin */
+};
+
+struct legs_open {
+	struct legs_survey survey;
+	struct legs_choice choice;
+	uint32_t readable;
+	bool has_newer_version;
+};
+
+struct legs_backoff {
+	uint64_t returned_ms, due_ms, delay_ms;
+};
+
+struct cml_legs {
+	struct leg_set set;
+	struct legs_run run;
+	struct legs_open open;
+	struct legs_backoff backoff[LEGS_MAX];
+	struct leg_record witness;
+	bool is_witnessing, is_fetching;
+	bool has_run, has_seen_table;
+	bool is_pinned;
+	struct cml_pin pin;
+	enum leg_refusal refusal;
+	const char *refusal_text;
+};
+
+/* The argument of a request that reads a leg record. */
+static inline uint32_t legs_record_arg(uint32_t nr, uint32_t place)
+{
+	return 2 * nr + place;
+}
+
+static inline uint32_t legs_record_arg_leg(uint32_t arg)
+{
+	return arg / 2;
+}
+
+/* ---- legs_change.c ---- */
+void legs_pump(struct cml *log);
+void legs_event(struct cml *log, const struct cmn_event *ev);
+void legs_deliver(struct cml *log, const struct wire_msg *msg);
+void legs_change_send(struct cml *log, enum wire_leg_op op, uint32_t legs);
+uint64_t legs_deadline_ms(const struct cml *log);
+/* A failed leg is still written. */
+bool legs_is_removing(const struct cml *log);
+/* Nothing will be copied until a leg returns. */
+bool legs_await_return(const struct cml *log);
+bool legs_allow_claims(const struct cml *log);
+bool legs_allow_export(const struct cml *log);
+/* A copy would overwrite a current leg. */
+bool legs_copy_to_current(const struct cml *log);
+/* The data legs that have failed and are not current again. */
+uint32_t legs_stale(const struct cml *log);
+
+/* ---- legs_member.c ---- */
+void legs_member_pump(struct cml *log);
+void legs_error(struct cml *log, uint32_t legs);
+void legs_report_delivered(struct cml *log, uint32_t legs);
+/* Returns whether the witness file is up to date. */
+bool legs_witness(struct cml *log);
+void legs_witness_done(struct cml *log, int result);
+void legs_kernel_start(struct cml *log);
+void legs_kernel_look(struct cml *log, const struct kmod_look *look);
+
+/* ---- legs_missed.c ---- */
+/* No dirty bit of an in-sync region may be cleared. */
+bool legs_keep_marks(const struct cml *log);
+/* @is_applied: all new I/O of this node follows the present states. */
+void legs_missed_pump(struct cml *log, bool is_applied);
+void legs_marks_fetched(struct cml *log, const struct cmn_event *ev);
+
+/* ---- legs_commit.c, legs_return.c ---- */
+/* This node may write the record. */
+bool legs_coordinates(const struct cml *log);
+/* The generation advances with time. */
+bool legs_ticks(const struct cml *log);
+struct leg_record legs_record(const struct cml *log);
+/* Writes the record of this generation; returns true once it is durable. */
+bool legs_record_write(struct cml *log, bool is_final);
+void legs_record_written(struct cml *log, const struct cml_io *io);
+/* A node that may not know this generation, or 0. @with_joiners: also one that is joining. */
+uint32_t legs_commit_blocker(const struct cml *log, bool with_joiners);
+void legs_commit_pump(struct cml *log);
+/* A member that has not said that it reaches the leg, or 0. */
+uint32_t legs_unreached_by(const struct cml *log, uint32_t nr);
+void legs_backoff(struct cml *log, uint32_t nr);
+void legs_return_pump(struct cml *log);
+void legs_check_done(struct cml *log, const struct cml_io *io, int result);
+
+/* ---- legs_open.c ---- */
+void legs_open_start(struct cml *log);
+void legs_open_pump(struct cml *log);
+void legs_survey_done(struct cml *log, const struct cml_io *io, int result);
+void legs_joined(struct cml *log, bool is_first);
+
+/* ---- legs_io.c ---- */
+/* The copies that a write must reach, or any of which can serve a read. */
+uint32_t legs_io_copies(const struct cml *log, const struct cml_io *io);
+/* The copy to read next, as a mask; 0 = all have failed. */
+uint32_t legs_io_next_read(const struct cml *log, const struct cml_io *io);
+enum legs_io_verdict {
+	LEGS_IO_FAILED,		/* a failure of the log on this node */
+	LEGS_IO_HELD,		/* until those copies are no longer written */
+	LEGS_IO_DROPPED,
+};
+enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies);
+
+/* ---- legs_table.c ---- */
+/* No kernel of this node runs, or is about to run, with other legs than the present ones. */
+bool legs_tables_follow(const struct cml *log);
+bool legs_needs_table(const struct cml *log);
+bool legs_table_may_start(const struct cml *log, const struct cml_inst *inst);
+void legs_table_starts(struct cml *log, struct cml_inst *inst);
+/* The last table has stopped. Returns whether a pin keeps this node in the log. */
+bool legs_table_stopped(struct cml *log);
+void legs_table_pump(struct cml *log);
+void legs_pin(struct cml *log, const struct cml_pin *pin);
+void legs_unpin(struct cml *log);
+void legs_pin_refuse(struct cml *log, enum leg_refusal refusal, const char *text);
+enum cml_pin_state legs_pin_state(const struct cml *log);
+
+#endif

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* legs_member.c - a member reports its errors, applies each generation, and acknowledges it. */
+#include "lib/core/cml_int.h"
+
+#define RETRY_MS 1000u
+
+void legs_error(struct cml *log, uint32_t legs)
+{
+	log->legs.run.member.errors |= legs & leg_set_all(&log->legs.set);
+}
+
+static void report(struct cml *log)
+{
+	struct legs_member *member = &log->legs.run.member;
+	uint32_t legs = member->errors & legs_states(log)->live;
+
+	if (!(legs & ~member->refused) || member->report_view == log->cmn->view_nr)
+		return;
+	member->report_view = log->cmn->view_nr;
+	legs_change_send(log, WIRE_LEG_FAIL, legs);
+}
+
+void legs_report_delivered(struct cml *log, uint32_t legs)
+{
+	struct legs_member *member = &log->legs.run.member;
+
+	member->report_view = 0;
+	member->refused = legs & legs_states(log)->live;
+	member->retry_ms = log->cmn->now_ms + RETRY_MS;
+}
+
+/* Returns the legs to try again. Writes may have reached only some of them in the meantime. */
+static uint32_t retry_take(struct cml *log)
+{
+	struct legs_member *member = &log->legs.run.member;
+	uint32_t legs = member->refused & legs_states(log)->live;
+
+	if (!member->refused || log->cmn->now_ms < member->retry_ms)
+		return 0;
+	member->refused = 0;
+	member->errors &= ~legs;
+	if (legs & log->legs.set.images)
+		log->legs.run.missed.doubts++;
+	return legs;
+}
+
+static void kernel_update(struct cml *log, uint32_t retry)
+{
+	const struct leg_states *states = legs_states(log);
+	struct legs_member *member = &log->legs.run.member;
+	struct kmod_push push = { .type = KMOD_PUSH_LEGS };
+	const struct kmod_legs *old = &member->pushed;
+
+	push.legs = (struct kmod_legs){ .written = legs_written(states), .current = states->current,
+					.joining = states->joining, .retry = retry,
+					.keep_marks = legs_keep_marks(log) };
+	if (!retry && old->written == push.legs.written && old->current == push.legs.current &&
+	    old->joining == push.legs.joining && old->keep_marks == push.legs.keep_marks)
+		return;
+	member->kernel_joined &= old->joining & states->joining;
+	member->pushed = push.legs;
+	cml_km_push(log, &push);
+}
+
+void legs_kernel_start(struct cml *log)
+{
+	struct legs_run *run = &log->legs.run;
+
+	if (!cml_has_legs(log))
+		return;
+	run->member.pushed = (struct kmod_legs){ 0 };
+	run->member.has_looked = false;
+	run->missed.rewrite_gen = 0;
+	kernel_update(log, 0);
+}
+
+void legs_kernel_look(struct cml *log, const struct kmod_look *look)
+{
+	struct legs_member *member = &log->legs.run.member;
+
+	if (!cml_has_legs(log))
+		return;
+	if (log->km.luid == look->luid || (look->ask & CMIRROR_ASK_STOP))
+		legs_error(log, look->failed_legs);
+	if (log->km.luid != look->luid)
+		return;
+	member->has_looked = true;
+	member->kernel_joined = look->joined_legs & member->pushed.joining;
+}
+
+bool legs_witness(struct cml *log)
+{
+	struct cml_legs *legs = &log->legs;
+	struct cmn_effect fx = { .type = CMN_FX_WITNESS, .log = log, .record = &legs->witness };
+
+	if (!legs_are_several(legs->set.logs))
+		return true;
+	if (legs->is_witnessing)
+		return false;
+	if (legs->run.member.has_witnessed && legs->witness.states.live == legs->run.states.live &&
+	    legs->witness.states.current == legs->run.states.current)
+		return true;
+	legs->witness = legs_record(log);
+	legs->run.member.has_witnessed = legs->is_witnessing = true;
+	log->cmn->emit(log->cmn->host, &fx);
+	return false;
+}
+
+/* A broken local disk must not stop the mirror. This node then cannot vouch for a later start. */
+void legs_witness_done(struct cml *log, int result)
+{
+	log->legs.is_witnessing = false;
+	if (result)
+		cmn_journal(log->cmn, log, CMN_LG_ERR,
+			    "cannot write the witness file: %s; see cmirrorctl doctor",
+			    cm_strerror(result));
+}
+
+/* A kernel that ran before this cmirrord did may still copy for a range that is forgotten. */
+static bool may_copy_unknown(const struct cml *log)
+{
+	if (!log->legs.run.has_unknown_copies)
+		return false;
+	if (log->km.luid)
+		return !log->legs.run.member.has_looked || log->km.copies_lost;
+	for (uint32_t i = 0; i < CML_LUIDS_MAX; i++)
+		if (log->inst[i].is_used && log->persist->inst[i].assigned)
+			return true;
+	return false;
+}
+
+static void acknowledge(struct cml *log)
+{
+	struct wire_msg msg = { .type = WIRE_LEG_ACK };
+	struct legs_run *run = &log->legs.run;
+	struct wire_leg_ack *ack = &msg.u.leg_ack, *old = &run->member.acked;
+
+	ack->gen = run->states.gen;
+	ack->reachable = (uint16_t)(run->member.reachable & ~run->states.live);
+	ack->is_joined = run->missed.joined_gen == ack->gen;
+	/* While all is well, nobody waits for it. */
+	if (run->is_committed && !run->states.joining &&
+	    run->states.live == leg_set_all(&log->legs.set))
+		return;
+	if (run->member.acked_view == log->cmn->view_nr && old->gen == ack->gen &&
+	    old->reachable == ack->reachable && old->is_joined == ack->is_joined)
+		return;
+	*old = *ack;
+	run->member.acked_view = log->cmn->view_nr;
+	cmn_send(log->cmn, log, &msg);
+}
+
+void legs_member_pump(struct cml *log)
+{
+	uint32_t retry = retry_take(log);
+	bool is_applied;
+
+	log->legs.run.member.errors &= legs_written(legs_states(log));
+	if (log->km.luid)
+		kernel_update(log, retry);
+	if (!cmn_can_serve(log->cmn))
+		return;
+	report(log);
+	is_applied = legs_tables_follow(log);
+	legs_missed_pump(log, is_applied);
+	if (legs_witness(log) && is_applied && !may_copy_unknown(log))
+		acknowledge(log);
+}

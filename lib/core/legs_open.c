@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * legs_open.c - two further steps of the first member (cml_open.c). It reads the leg records before
+ * anything else, and writes the first generation before anything else.
+ */
+#include "lib/core/cml_int.h"
+
+#include <string.h>
+
+static void refuse(struct cml *log, enum leg_refusal refusal)
+{
+	static const char *const text[] = {
+		[LEG_REFUSAL_STALE] = "no visible leg is current; restore the missing leg",
+		[LEG_REFUSAL_NO_WITNESS] = "the mirror may have run on a missing leg; restore it",
+		[LEG_REFUSAL_DIVERGED] = "the legs were written separately; choose one by force",
+		[LEG_REFUSAL_NO_LOG] = "the log device cannot be read; repair it",
+		[LEG_REFUSAL_OTHER] = "the log was written by a later version of cmirror; update "
+				      "it here",
+	};
+
+	log->legs.run = (struct legs_run){ 0 };
+	log->open.step = cml_give_up(log, refusal, text[refusal]);
+}
+
+void legs_open_start(struct cml *log)
+{
+	struct cml_legs *legs = &log->legs;
+
+	memset(&legs->open, 0, sizeof(legs->open));
+	legs->run = (struct legs_run){ .unwritable = legs->run.unwritable };
+	log->open.step = CML_OPEN_READ_LEGS;
+}
+
+void legs_survey_done(struct cml *log, const struct cml_io *io, int result)
+{
+	uint32_t nr = legs_record_arg_leg(io->arg);
+	struct legs_open *open = &log->legs.open;
+	struct leg_states *states = &open->survey.record[nr];
+	struct leg_record record;
+	int r;
+
+	if (log->open.step != CML_OPEN_READ_LEGS || result)
+		return;
+	open->readable |= leg_bit(nr);
+	r = leg_record_decode(io->page, log->cfg.uuid, &record);
+	open->has_newer_version |= r == CM_E_DISK_VERSION;
+	/* The first place is written first, so it is never the older one. */
+	if (!r && (!states->gen || io->arg == legs_record_arg(nr, 0)))
+		open->survey.known[nr] = leg_record_map(&record, &log->legs.set, states);
+}
+
+static void survey_finish(struct cml *log)
+{
+	struct cml_legs *legs = &log->legs;
+	struct legs_survey *survey = &legs->open.survey;
+
+	survey->missing = legs->set.logs & ~legs->open.readable;
+	survey->unwritable = legs->run.unwritable;
+	if (legs->is_pinned) {
+		survey->missing |= legs->pin.missing;
+		survey->force = legs->pin.force;
+		survey->witnesses = legs->pin.witnesses;
+	}
+	leg_witnesses_add(&survey->witnesses, &legs->set, &legs->witness);
+	/* Nothing is committed without the acknowledgement of a node whose table runs. */
+	if (legs->witness.count && cml_is_replayed(log))
+		survey->witnesses.is_complete = true;
+}
+
+static void survey_pump(struct cml *log)
+{
+	struct cml_legs *legs = &log->legs;
+	uint32_t *next = &log->open.page_nr;
+	enum leg_refusal refusal;
+
+	for (; legs_record_arg_leg(*next) < legs->set.count; (*next)++) {
+		struct cml_io *io;
+
+		if (!(legs->set.logs & leg_bit(legs_record_arg_leg(*next))))
+			continue;
+		io = cml_io_get(log, CML_IO_SURVEY, *next);
+		if (!io)
+			return;
+		cml_io_read(log, io, leg_record_off(&log->geom, *next % 2));
+	}
+	if (cml_io_has(log, CML_IO_SURVEY))
+		return;
+	*next = 0;
+	survey_finish(log);
+	refusal = legs_choose(&legs->set, &legs->open.survey, &legs->open.choice);
+	if (refusal || legs->open.has_newer_version) {
+		refuse(log, legs->open.has_newer_version ? LEG_REFUSAL_OTHER : refusal);
+		return;
+	}
+	legs->run.states = legs->open.choice.states;
+	legs->run.skipped = legs->open.choice.lost;
+	log->open.step = CML_OPEN_READ_SB;
+}
+
+static bool has_running_slot(const struct cml *log)
+{
+	for (uint32_t slot = 0; slot < DISK_SLOTS_MAX; slot++)
+		if (log->slots[slot].state == DISK_SLOT_RUNNING)
+			return true;
+	return false;
+}
+
+/* Plain LVM leaves a valid header, and format 1 its own superblocks. */
+static bool is_continuous(const struct cml *log)
+{
+	const struct cml_open *open = &log->open;
+
+	for (uint32_t i = 0; i < 2; i++)
+		if (!open->sb_result[i] && !open->sb[i].has_legs)
+			return false;
+	return log->legs.has_run || open->classic.kind == DISK_CLASSIC_POISONED ||
+	       has_running_slot(log);
+}
+
+static void first_generation(struct cml *log)
+{
+	struct legs_log_facts facts = {
+		.is_import = log->open.is_import,
+		.is_clean = !log->oos_count && !has_running_slot(log),
+		.is_continuous = is_continuous(log),
+		.time_s = log->cmn->time_s,
+	};
+	struct cml_legs *legs = &log->legs;
+	enum leg_refusal refusal = legs_first_generation(&legs->set, &facts, &legs->open.choice);
+
+	if (refusal) {
+		refuse(log, refusal);
+		return;
+	}
+	legs->run.states = legs->open.choice.states;
+	/* No copy has the first leg as its target while that is current. */
+	legs->run.has_unknown_copies = log->oos_count && has_running_slot(log) &&
+				       (legs->run.states.current & legs->set.images) != leg_bit(0);
+	if (legs->open.choice.is_forced)
+		cmn_journal(log->cmn, log, CMN_LG_WARN, "the administrator declares leg %u current",
+			    leg_next(legs->open.survey.force, 0));
+	for_each_leg(nr, legs->set.images & ~legs->run.states.live)
+		cmn_journal(log->cmn, log, CMN_LG_WARN, "starting without leg %u", nr);
+	/* A crash may have left the marker on only some copies. */
+	if (log->open.step == CML_OPEN_SLOT && legs_are_several(legs->set.logs))
+		log->open.step = CML_OPEN_WRITE_POISON;
+	log->open.first_write = log->open.step;
+	log->open.step = CML_OPEN_WRITE_LEGS;
+}
+
+void legs_open_pump(struct cml *log)
+{
+	struct cml_open *open = &log->open;
+
+	if (open->step == CML_OPEN_READ_LEGS)
+		survey_pump(log);
+	if (!open->first_write && (open->step == CML_OPEN_WRITE_OOS || open->step == CML_OPEN_SLOT))
+		first_generation(log);
+	if (open->step != CML_OPEN_WRITE_LEGS || log->leave.step != CML_LEAVE_NONE ||
+	    !legs_witness(log) || !legs_record_write(log, false))
+		return;
+	legs_recorded(&log->legs.run.states);
+	open->step = open->first_write;
+}
+
+void legs_joined(struct cml *log, bool is_first)
+{
+	const struct leg_states *states = legs_states(log);
+
+	if (!cml_has_legs(log))
+		return;
+	log->legs.has_run = true;
+	log->legs.pin.force = log->legs.run.unwritable = 0;
+	log->legs.run.back.tick_ms = log->cmn->now_ms + log->cmn->cfg.leg_tick_ms;
+	if (is_first && (states->untracked & states->live))
+		cml_oos_set_all(log);
+}

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* legs_choose.c - the leg states that a mirror starts with; see legs_rules.h. */
+#include "lib/format/legs_rules.h"
+
+/* Beyond any generation that the missing legs may have passed without recording it here. */
+#define FORCED_GEN_STEP 1000000u
+
+/* The visible copies with a record of these legs. */
+static uint32_t with_record(const struct leg_set *set, const struct legs_survey *survey)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(nr, set->logs & ~survey->missing)
+		if (survey->record[nr].gen && (survey->known[nr] & set->images))
+			legs |= leg_bit(nr);
+	return legs;
+}
+
+static uint32_t left_behind(const struct legs_survey *survey, uint32_t copies)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(nr, copies)
+		for_each_leg(other, copies & ~leg_bit(nr))
+			if (legs_ran_without(&survey->record[nr], other, &survey->record[other],
+					     leg_bit(nr)))
+				legs |= leg_bit(nr) & survey->known[other];
+	return legs;
+}
+
+/* Without a record, all legs count as current until the dm-log bitmap has been read. */
+static void take_newest(const struct leg_set *set, const struct legs_survey *survey,
+			uint32_t copies, struct legs_choice *choice)
+{
+	uint32_t all = leg_set_all(set), best = leg_next(copies, 0);
+	struct leg_states *states = &choice->states;
+
+	*choice = (struct legs_choice){ .lost = (survey->missing | survey->unwritable) & all };
+	if (!copies) {
+		states->live = states->current = states->committed = all;
+		return;
+	}
+	for_each_leg(nr, copies)
+		if (survey->record[nr].gen > survey->record[best].gen)
+			best = nr;
+	*states = survey->record[best];
+	choice->added = all & ~survey->known[best];
+	states->live |= choice->added;
+	states->joining |= choice->added & ~leg_bit(best);
+}
+
+static enum leg_refusal choose_safely(const struct leg_set *set, const struct legs_survey *survey,
+				      struct legs_choice *choice)
+{
+	uint32_t copies = with_record(set, survey), valid = copies & ~left_behind(survey, copies);
+	const struct leg_states *states = &choice->states;
+	bool needs_witness;
+
+	take_newest(set, survey, valid, choice);
+	if (!(set->logs & ~survey->missing))
+		return LEG_REFUSAL_NO_LOG;
+	if (copies && !valid)
+		return LEG_REFUSAL_DIVERGED;
+	for_each_leg(nr, set->logs & states->live & ~survey->missing)
+		if (legs_is_restored(states, nr, &survey->record[nr]))
+			choice->restored |= leg_bit(nr);
+	choice->lost |= choice->restored;
+	needs_witness = legs_written(states) & set->logs & survey->missing;
+	for_each_leg(nr, needs_witness ? states->live : 0)
+		if (survey->witnesses.stale_gen[nr] > states->gen)
+			choice->lost |= leg_bit(nr);
+	if (!(set->images & states->live & ~states->joining & ~choice->lost))
+		return LEG_REFUSAL_STALE;
+	if (!(legs_complete_logs(set, states) & ~choice->lost))
+		return LEG_REFUSAL_NO_LOG;
+	if (needs_witness && !survey->witnesses.is_complete)
+		return LEG_REFUSAL_NO_WITNESS;
+	return LEG_REFUSAL_NONE;
+}
+
+/* Only the forced leg and one log copy stay. The others return as after any failure. */
+static enum leg_refusal choose_forced(const struct leg_set *set, const struct legs_survey *survey,
+				      struct legs_choice *choice)
+{
+	uint32_t usable = leg_set_all(set) & ~survey->missing & ~survey->unwritable;
+	uint32_t force = survey->force, spare = usable & ~set->images, kept = force;
+	struct leg_states *states = &choice->states;
+
+	if (!(force & usable & set->images))
+		return LEG_REFUSAL_STALE;
+	if (!(force & set->logs))
+		kept |= spare & leg_bit(leg_next(spare, 0));
+	if (!(kept & set->logs))
+		return LEG_REFUSAL_NO_LOG;
+	take_newest(set, survey, kept & with_record(set, survey), choice);
+	choice->is_forced = true;
+	choice->lost = leg_set_all(set) & ~kept;
+	for_each_leg(nr, choice->lost & with_record(set, survey))
+		if (survey->record[nr].gen > states->gen ||
+		    legs_ran_without(states, nr, &survey->record[nr], force))
+			choice->overruled |= leg_bit(nr);
+	choice->restored = states->gen && !(kept & ~states->current) ? choice->overruled
+								     : choice->lost;
+	states->live |= kept;
+	states->current |= kept;
+	states->joining &= ~kept;
+	states->returned &= ~kept;
+	states->untracked &= ~kept;
+	states->offline &= ~kept;
+	states->diverged &= ~kept;
+	return LEG_REFUSAL_NONE;
+}
+
+enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey *survey,
+			     struct legs_choice *choice)
+{
+	enum leg_refusal refusal = choose_safely(set, survey, choice);
+
+	return survey->force ? choose_forced(set, survey, choice) : refusal;
+}
+
+static void learn_from_log(const struct leg_set *set, const struct legs_log_facts *facts,
+			   struct legs_choice *choice)
+{
+	struct leg_states *states = &choice->states;
+
+	if (facts->is_import)
+		states->joining &= ~choice->added;
+	else
+		states->untracked |= states->joining & choice->added & set->images;
+	if (facts->is_clean) {
+		states->current |= legs_rebuilding(states);
+		states->returned &= ~states->current;
+	} else if (!choice->is_forced && (!facts->is_continuous || !states->gen)) {
+		states->current &= ~set->images | leg_bit(leg_next(states->current, 0));
+	}
+}
+
+enum leg_refusal legs_first_generation(const struct leg_set *set,
+				       const struct legs_log_facts *facts,
+				       struct legs_choice *choice)
+{
+	struct wire_leg_change change = { .op = WIRE_LEG_FAIL, .legs = (uint16_t)choice->lost,
+					  .time_s = facts->time_s };
+	struct leg_states *states = &choice->states;
+
+	learn_from_log(set, facts, choice);
+	if (!legs_can_lose(set, states, choice->lost))
+		return LEG_REFUSAL_STALE;
+	for_each_leg(nr, states->gen ? choice->added : states->live)
+		states->since_s[nr] = facts->time_s;
+	if (!(choice->lost & states->live))
+		change.op = WIRE_LEG_TICK;
+	(void)legs_apply(set, states, &change);
+	/* A new log starts above the generations that witnesses remember of its predecessor. */
+	if (states->gen == 1)
+		states->gen += facts->time_s;
+	if (choice->is_forced)
+		states->gen += FORCED_GEN_STEP;
+	states->untracked |= choice->restored & set->images;
+	for_each_leg(nr, choice->overruled)
+		states->left_gen[nr] = UINT64_MAX;
+	return LEG_REFUSAL_NONE;
+}
