@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_precheck.h"
@@ -170,14 +171,35 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 	return exit_code(rc);
 }
 
+static void tags_row(void *has_stale_leg, const char *line)
+{
+	*(bool *)has_stale_leg |= strstr(line, STALE_TAG_LEG) != NULL;
+}
+
+/* Plain LVM knows no leg states. It would skip the LV without saying why. */
+static bool stale_leg_refuses(const struct vg_lv *lv, const struct opts *opts)
+{
+	char name[2 * VG_NAME_MAX + 2];
+	bool has_stale_leg = false;
+
+	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	(void)vg_report("lvs", "lv_uuid,lv_tags", name, opts, tags_row, &has_stale_leg);
+	if (has_stale_leg)
+		fprintf(stderr, "  Cannot activate %s exclusively while it has a stale leg. Use "
+			"lvchange -asy or -aly until the leg is rebuilt or removed.\n", name);
+	return has_stale_leg;
+}
+
 static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
 {
 	enum clvmd_scope scope = usual_scope();
 	int code;
 
-	if (vg_lv_mode_here(lv) != VG_LV_STOCK && clvmd_deactivate(lv->vg, lv->lv, scope))
+	if (vg_lv_mode_here(lv) != VG_LV_STOCK &&
+	    (stale_leg_refuses(lv, opts) || clvmd_deactivate(lv->vg, lv->lv, scope)))
 		return STOCK_FAILED;
-	code = act_stock("lvchange", "-aey", lv, opts);
+	/* The deactivation records a leg that has only just failed. */
+	code = stale_leg_refuses(lv, opts) ? STOCK_FAILED : act_stock("lvchange", "-aey", lv, opts);
 	if (code != STOCK_OK && scope == CLVMD_ALL)
 		fprintf(stderr, "  %s/%s was deactivated on all nodes and is not active now.\n",
 			lv->vg, lv->lv);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/stale_mark.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/mir_line.h"
 #include "tools/cmlvm_stock.h"
@@ -213,7 +214,7 @@ static void lv_row(void *ctx, const char *line)
 	lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
 	lv->is_linear = !strcmp(field[F_LAYOUT], "linear");
 	lv->is_active_here = *field[F_ACTIVE] != '\0';
-	lv->skips_activation = *field[F_SKIP] != '\0';
+	lv->skips_activation = *field[F_SKIP] && !vg_tags_hold(field[F_TAGS], STALE_TAG_SKIP);
 	lv->autoactivates = *field[F_AUTO] != '\0';
 	lv->is_half_made = vg_tags_hold(field[F_TAGS], VG_TAG_HALF_MADE);
 	lv->is_core_log = *field[F_LOG] == '\0';

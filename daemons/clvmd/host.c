@@ -478,6 +478,7 @@ void host_tick(void *ctx, uint64_t now_ms)
 	sweep_tick(h, now_ms);
 	verify_tick(h, now_ms);
 	hung_tick(h, now_ms);
+	services_tick(&h->services, h->loop, now_ms);
 	redundancy_tick(h, now_ms);
 	request_tick(h, now_ms);
 	loop_timer_set(h->loop, &h->tick, now_ms + HOST_TICK_MS);

@@ -38,6 +38,7 @@
 #include "daemons/clvmd/host_hung.h"
 #include "daemons/clvmd/host_redundancy.h"
 #include "daemons/clvmd/host_request.h"
+#include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/device_limits.h"
 #include "daemons/clvmd/record.h"
 #include "lib/cluster/clu.h"
@@ -224,6 +225,7 @@ struct host {
 	struct hung_watch hung;
 	struct redundancy_scan redundancy;
 	struct requests requests;
+	struct services services;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
 	struct child watch, scan, sweeper, rewriter;
 	struct child verify;

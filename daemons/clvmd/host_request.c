@@ -41,11 +41,12 @@ static void on_end(void *ctx)
 
 static int job_start(struct host *h, const struct cvw_msg *msg)
 {
-	char verb[32] = "", words[64] = "words=";
+	char verb[32] = "", words[256] = "words=";
 	const char *const args[] = { verb, words, NULL };
 
-	(void)sscanf(msg->text, "%31s %31s", verb, words + strlen(words));
-	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0)
+	(void)sscanf(msg->text, "%31s %240s", verb, words + strlen(words));
+	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0 &&
+	    strcmp(verb, "visible-pvs") != 0)
 		return -EOPNOTSUPP;
 	for (uint32_t i = 0; i < REQUEST_JOBS_MAX; i++) {
 		struct request_job *job = &h->requests.job[i];

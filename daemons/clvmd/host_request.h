@@ -6,6 +6,7 @@
  *
  *	confirm-off NODEID	work_confirm.c
  *	redundancy		work_redundancy.c
+ *	visible-pvs VG		work_visible_pvs.c
  */
 #ifndef CM_CLVMD_HOST_REQUEST_H
 #define CM_CLVMD_HOST_REQUEST_H

@@ -12,6 +12,8 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/host_services.h"
+#include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/memlock.h"
@@ -25,6 +27,7 @@
 static const struct work_ops *const ops_table[] = {
 	&work_up_ops, &work_down_ops, &work_refresh_ops, &work_initlog_ops,
 	&work_resolve_ops, &work_scan_ops, &work_watch_ops, &work_change_ops, &work_commit_ops,
+	&work_marks_ops, &work_marks_watch_ops, &work_visible_pvs_ops, &work_no_path_ops,
 	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
@@ -322,6 +325,7 @@ static int text_take(struct work *w, const char *text, mir_parse *parse, struct 
 		return r;
 	vgtext_pvs_free(w->pvs);
 	w->pvs = pvs;
+	marks_notice(w->vg, text);
 	r = mir_find(w, text, parse, &got, err);
 	if (!r)
 		mir_take(w, got);

@@ -125,6 +125,8 @@ int work_read_disks(struct work *w, uint64_t seqno, struct cm_errmsg *err) CM_MU
 /* Take the lock of w->mir's VG in `ex`, and read w->mir again. Errors of lvmlockd_vg_hold() and
  * work_read_any(); work_vg_unlock() in any case. */
 int work_vg_lock(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same lock, without a mirror. */
+int work_vg_hold(const char *vg, const char *lock_args, struct cm_errmsg *err) CM_MUST_CHECK;
 void work_vg_unlock(void);
 
 struct work_command {

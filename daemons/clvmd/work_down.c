@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/leftover.h"
@@ -85,6 +86,10 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 	struct dmdev_info info;
 	int r = record_dir_create(err);
 
+	/* Before the lock file, without which no table can be reloaded for a failed leg. */
+	if (!r && !w->is_alone && !record_read(w->dm_uuid, &down.record) &&
+	    down.record.phase == RECORD_ACTIVE)
+		marks_before_deactivation(&down.record);
 	if (!r)
 		r = work_lock(w, err);
 	if (r)

@@ -19,15 +19,20 @@ static struct {
 	int fd;		/* -1: nothing */
 } held = { .fd = -1 };
 
+int work_vg_hold(const char *vg, const char *lock_args, struct cm_errmsg *err)
+{
+	(void)snprintf(held.vg, sizeof(held.vg), "%s", vg);
+	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", lock_args);
+	return lvmlockd_vg_hold(held.vg, held.lock_args, LVMLOCKD_EX, VG_WAIT_S, &held.fd, err);
+}
+
 int work_vg_lock(struct work *w, struct cm_errmsg *err)
 {
 	int r;
 
 	if (!strcmp(w->mir->lock_type, "none"))
 		return 0;
-	(void)snprintf(held.vg, sizeof(held.vg), "%s", w->vg);
-	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", w->mir->vg_lock_args);
-	r = lvmlockd_vg_hold(held.vg, held.lock_args, LVMLOCKD_EX, VG_WAIT_S, &held.fd, err);
+	r = work_vg_hold(w->vg, w->mir->vg_lock_args, err);
 	/* What was read without the lock may be old. */
 	if (!r)
 		r = work_read_any(w, true, err);

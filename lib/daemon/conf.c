@@ -144,6 +144,12 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 			conf->repair_delay_s = (uint32_t)number;
 		return r;
 	}
+	if (!strcmp(key, "no_path_timeout")) {
+		r = number_apply(node, 86400, &number, err);
+		if (!r)
+			conf->no_path_timeout_s = (uint32_t)number;
+		return r;
+	}
 	if (!strcmp(key, "log_format"))
 		return format_apply(node, conf, err);
 	if (!strcmp(key, "preferred_pv_tag"))
@@ -152,7 +158,7 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
-		   "log_format, preferred_pv_tag, repair_delay, self_fence",
+		   "log_format, no_path_timeout, preferred_pv_tag, repair_delay, self_fence",
 		   key);
 	return -EINVAL;
 }

@@ -38,6 +38,7 @@ struct vgtext_pv {
 	uint64_t start_sect, end_sect;	/* of its extents on the device */
 };
 struct vgtext_pvs {
+	const char *vg_uuid;	/* dashed */
 	uint32_t count;
 	struct vgtext_pv *pv;
 	uint64_t extent_sect;

@@ -21,7 +21,8 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 		count++;
 	pvs->extent_sect = (uint64_t)dm_config_find_int64(src->vg->child, "extent_size", 0);
 	pvs->pv = dm_pool_zalloc(src->mem, (count + 1) * sizeof(*pvs->pv));
-	if (!pvs->pv)
+	pvs->vg_uuid = dm_pool_strdup(src->mem, dm_config_find_str(src->vg->child, "id", ""));
+	if (!pvs->pv || !pvs->vg_uuid)
 		return -ENOMEM;
 	for (node = src->pvs->child; node; node = node->sib) {
 		struct vgtext_pv *pv = &pvs->pv[pvs->count++];

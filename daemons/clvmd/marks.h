@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * marks.h - keeps the marks of lib/mirror/stale_mark.h in step with the leg states.
+ *
+ * A VG is pending on this node while it has a mark or a stale leg. Other VGs cost no LVM command.
+ * Everything here blocks, and is for workers.
+ */
+#ifndef CM_CLVMD_MARKS_H
+#define CM_CLVMD_MARKS_H
+
+#include "daemons/clvmd/work.h"
+#include "lib/mirror/stale_mark.h"
+
+/* ---- marks_pending.c: when to update ---- */
+
+/* The mirrors of a VG that run here with committed leg states. */
+struct running_mirrors {
+	uint32_t count;
+	struct stale_mirror mirror[CMQ_LOGS_MAX];
+};
+
+void marks_running_read(const char *vg, struct running_mirrors *running);
+/* Makes @vg pending if its metadata @text has marks. */
+void marks_notice(const char *vg, const char *text);
+/* Updates outdated marks while the mirror's states can still be read. Failures are logged. */
+void marks_before_deactivation(const struct record *record);
+
+extern const struct work_ops work_marks_watch_ops;
+
+/* ---- work_marks.c: one update of one VG ---- */
+
+#define MARKS_LINE_CLEAN	"clean"		/* no mark is left */
+#define MARKS_LINE_RETRY	"retry "	/* with the error */
+#define MARKS_LINE_OBSTACLE	"obstacle "	/* with stale_plan.obstacle */
+
+extern const struct work_ops work_marks_ops;
+
+/* ---- work_visible_pvs.c ---- */
+
+/* 0 if no node sees a PV that is missing in @pvs; else -EXDEV or another error, with @err. */
+int visible_pvs_check(const char *vg, const struct vgtext_pvs *pvs,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+/* Which of @pvs are visible, as text that can be compared. */
+void visible_pvs_print(const struct vgtext_pvs *pvs, char text[CVW_TEXT_BYTES]);
+/* Reads without locks. The caller frees both results. -ENOENT: no PV of @vg is visible. */
+int visible_pvs_read(const char *vg, char **text, struct vgtext_pvs **pvs,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
+
+extern const struct work_ops work_visible_pvs_ops;
+
+#endif

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/mirror/multipath.h"
+
+#include <glob.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <libdevmapper.h>
+
+#include "lib/mirror/dmdev.h"
+
+/* In a status line, a path is "MAJOR:MINOR A|F FAIL_COUNT". */
+static bool has_active_path(const char *status)
+{
+	for (const char *at = status; (at = strchr(at, ':'));) {
+		at += strcspn(at, " ");
+		if (!strncmp(at, " A ", 3))
+			return true;
+	}
+	return false;
+}
+
+static bool has_queueing(const char *table)
+{
+	return strstr(table, " queue_if_no_path ") != NULL;
+}
+
+static bool line_test(int request, const char *name, bool (*test)(const char *), bool *result)
+{
+	struct dm_task *task = dm_task_create(request);
+	char *type = NULL, *params = NULL;
+	uint64_t start, len;
+	bool is_map;
+
+	if (!task)
+		return false;
+	if (dm_task_set_name(task, name) && dm_task_no_flush(task) && dm_task_run(task))
+		(void)dm_get_next_target(task, NULL, &start, &len, &type, &params);
+	is_map = type && params && !strcmp(type, "multipath");
+	if (is_map)
+		*result = test(params);
+	dm_task_destroy(task);
+	return is_map;
+}
+
+bool multipath_read(const char *name, struct multipath_state *state)
+{
+	return line_test(DM_DEVICE_TABLE, name, has_queueing, &state->queues) &&
+	       line_test(DM_DEVICE_STATUS, name, has_active_path, &state->has_path);
+}
+
+bool multipath_set_queueing(const char *name, bool queues)
+{
+	struct dm_task *task = dm_task_create(DM_DEVICE_TARGET_MSG);
+	bool is_done = task && dm_task_set_name(task, name) && dm_task_set_sector(task, 0) &&
+		       dm_task_set_message(task, queues ? "queue_if_no_path" : "fail_if_no_path") &&
+		       dm_task_run(task);
+
+	if (task)
+		dm_task_destroy(task);
+	return is_done;
+}
+
+static bool name_read(const char *dir, char name[DMDEV_NAME_BYTES])
+{
+	char path[PATH_MAX];
+	bool has_name;
+	FILE *file;
+
+	(void)snprintf(path, sizeof(path), "%s/dm/name", dir);
+	file = fopen(path, "re");
+	if (!file)
+		return false;
+	has_name = fscanf(file, "%127[^\n]", name) == 1;
+	(void)fclose(file);
+	return has_name;
+}
+
+static void slaves_walk(const char *dir, multipath_fn *fn, void *ctx)
+{
+	char pattern[PATH_MAX], name[DMDEV_NAME_BYTES];
+	struct multipath_state state;
+	glob_t found;
+
+	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/dm-*", dir);
+	if (glob(pattern, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		if (name_read(found.gl_pathv[i], name) && multipath_read(name, &state))
+			fn(ctx, name, &state);
+		else
+			slaves_walk(found.gl_pathv[i], fn, ctx);
+	}
+	globfree(&found);
+}
+
+void multipath_each_below(struct mir_dev dev, multipath_fn *fn, void *ctx)
+{
+	char dir[64];
+
+	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", dev.major, dev.minor);
+	slaves_walk(dir, fn, ctx);
+}

@@ -1,0 +1,386 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/mirror/stale_mark.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/mirror/mir_legs.h"
+#include "lib/mirror/mir_sub.h"
+
+#define TAGS_PER_COMMAND 48U	/* liblvm2cmd takes 64 words */
+
+/* What lies on a PV. An area is one stripe of one segment. */
+struct pv_use {
+	uint32_t areas, stale_areas, down_areas;
+	const char *raid_lv;		/* a sub-LV of a RAID LV */
+	const char *inactive_lv;	/* a mirror with a stale leg that does not run here */
+	bool is_hidden;			/* from the command at hand */
+};
+
+struct planner {
+	const struct stale_input *in;
+	struct mir_src src;
+	struct stale_plan *plan;
+	struct stale_step **tail;
+	struct pv_use *use;		/* in the order of in->pvs */
+	bool is_rebuilding;
+	int error;
+};
+
+bool stale_text_has_marks(const char *text)
+{
+	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||
+	       strstr(text, "\"" STALE_TAG_PV);
+}
+
+static void out_of_memory(struct planner *p)
+{
+	cm_err_set(p->src.err, "out of memory");
+	p->error = -ENOMEM;
+}
+
+static CM_PRINTF(2, 3) const char *format(struct planner *p, const char *fmt, ...)
+{
+	char *text, *copy = NULL;
+	va_list args;
+
+	va_start(args, fmt);
+	if (vasprintf(&text, fmt, args) >= 0) {
+		copy = dm_pool_strdup(p->src.mem, text);
+		free(text);
+	}
+	va_end(args);
+	if (!copy)
+		out_of_memory(p);
+	return copy ? copy : "";
+}
+
+/* What follows @prefix in @tag, or NULL. */
+static const char *tag_suffix(const struct dm_config_value *tag, const char *prefix)
+{
+	if (tag->type != DM_CFG_STRING || strncmp(tag->v.str, prefix, strlen(prefix)))
+		return NULL;
+	return tag->v.str + strlen(prefix);
+}
+
+static bool has_tag(struct planner *p, const struct dm_config_node *node, const char *prefix,
+		    const char *uuid)
+{
+	return mir_src_has_word(node, "tags", format(p, "%s%s", prefix, uuid));
+}
+
+/* pvs->count if there is no such PV. */
+static uint32_t pv_index(const struct vgtext_pvs *pvs, const char *uuid)
+{
+	uint32_t i = 0;
+
+	while (i < pvs->count && strcmp(pvs->pv[i].uuid, uuid))
+		i++;
+	return i;
+}
+
+static const char *devices_list(struct planner *p)
+{
+	const char *list = "";
+
+	for (uint32_t i = 0; i < p->in->pvs->count; i++)
+		if (*p->in->pvs->pv[i].path == '/' && !p->use[i].is_hidden)
+			list = format(p, "%s%s%s", list, *list ? "," : "", p->in->pvs->pv[i].path);
+	return list;
+}
+
+static void step_add(struct planner *p, const char *words, const char *message)
+{
+	struct stale_step *step = dm_pool_alloc(p->src.mem, sizeof(*step));
+
+	if (!step) {
+		out_of_memory(p);
+		return;
+	}
+	*step = (struct stale_step){ *p->tail, words, devices_list(p), message };
+	*p->tail = step;
+	p->tail = &step->next;
+}
+
+/* ---- LVs ---- */
+
+static void areas_count(struct planner *p, const struct dm_config_node *lv)
+{
+	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib) {
+		for (const struct dm_config_value *v = mir_src_list(seg, "stripes"); v;
+		     v = v->next) {
+			const struct dm_config_node *pv = v->type == DM_CFG_STRING ?
+				mir_src_child(p->src.pvs, v->v.str) : NULL;
+			struct pv_use *use;
+
+			if (!pv)
+				continue;
+			use = &p->use[pv_index(p->in->pvs,
+					       dm_config_find_str(pv->child, "id", ""))];
+			use->areas++;
+			if (strstr(lv->key, "_rimage_") || strstr(lv->key, "_rmeta_"))
+				use->raid_lv = lv->key;
+		}
+	}
+}
+
+static void stale_areas_count(struct planner *p, const struct mir_sub *sub, bool is_down,
+			      const char *inactive_lv)
+{
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++) {
+		for (uint32_t i = 0; i < seg->area_count; i++) {
+			struct pv_use *use = &p->use[pv_index(p->in->pvs, seg->area[i].pv_uuid)];
+
+			use->stale_areas++;
+			use->down_areas += is_down;
+			if (inactive_lv)
+				use->inactive_lv = inactive_lv;
+		}
+	}
+}
+
+static bool is_visible(const struct mir_sub *sub)
+{
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		for (uint32_t i = 0; i < seg->area_count; i++)
+			if (*seg->area[i].pv_device != '/')
+				return false;
+	return true;
+}
+
+static const struct stale_mirror *running_find(struct planner *p, const struct dm_config_node *lv)
+{
+	for (uint32_t i = 0; i < p->in->running_count; i++)
+		if (!strcmp(p->in->running[i].lv_uuid, dm_config_find_str(lv->child, "id", "")))
+			return &p->in->running[i];
+	return NULL;
+}
+
+/* These two return the UUIDs of the stale sub-LVs, each after a blank. */
+static const char *stale_by_state(struct planner *p, const struct mir *mir,
+				  const struct mir_legs *legs, const struct stale_mirror *running)
+{
+	bool sees_current = !running->stale;
+	const char *uuids = "";
+
+	for_each_leg(nr, running->stale) {
+		bool is_down = running->down & leg_bit(nr);
+
+		uuids = format(p, "%s %s", uuids, mir_legs_sub(mir, legs, nr)->uuid);
+		if (legs->set.images & leg_bit(nr))
+			stale_areas_count(p, &mir->leg[nr], is_down, NULL);
+		if (legs->set.logs & leg_bit(nr))
+			stale_areas_count(p, &mir->log_copy[legs->copy[nr]], is_down, NULL);
+		p->is_rebuilding |= !is_down;
+	}
+	for_each_leg(nr, legs->set.images & ~running->stale)
+		sees_current |= is_visible(&mir->leg[nr]);
+	if (!sees_current) {
+		cm_err_set(p->src.err, "this node sees no current leg of %s", mir->lv_name);
+		p->error = -ENODEV;
+	}
+	return uuids;
+}
+
+static const char *stale_by_tags(struct planner *p, const struct mir *mir,
+				 const struct dm_config_node *lv)
+{
+	const char *uuids = "";
+
+	for (uint32_t i = 0; !mir->is_plain && i < mir_sub_count(mir); i++) {
+		const struct mir_sub *sub = mir_sub_at(mir, i);
+
+		if (!has_tag(p, lv, STALE_TAG_LEG, sub->uuid))
+			continue;
+		uuids = format(p, "%s %s", uuids, sub->uuid);
+		stale_areas_count(p, sub, false, lv->key);
+	}
+	return uuids;
+}
+
+static void lv_change(struct planner *p, const struct mir *mir, const struct dm_config_node *lv,
+		      const char *stale)
+{
+	const char *options = "";
+
+	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next) {
+		const char *uuid = tag_suffix(tag, STALE_TAG_LEG);
+
+		if (uuid && !strstr(stale, uuid))
+			options = format(p, "%s\t--deltag=%s", options, tag->v.str);
+	}
+	for (uint32_t i = 0; *stale && i < mir_sub_count(mir); i++) {
+		const char *uuid = mir_sub_at(mir, i)->uuid;
+
+		if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_LEG, uuid))
+			options = format(p, "%s\t--addtag=" STALE_TAG_LEG "%s", options, uuid);
+	}
+	if (*stale && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
+		options = format(p, "%s\t-ky\t--addtag=" STALE_TAG_SKIP, options);
+	if (!*stale && has_tag(p, lv, STALE_TAG_SKIP, ""))
+		options = format(p, "%s\t-kn\t--deltag=" STALE_TAG_SKIP, options);
+	p->plan->leaves_marks |= *stale != '\0';
+	if (*options)
+		step_add(p, format(p, "lvchange%s\t%s/%s", options, mir->vg_name, lv->key),
+			 format(p, "%s/%s: %s", mir->vg_name, lv->key, *stale ?
+				"recorded a stale leg in the metadata; plain LVM will not activate "
+				"the LV" : "removed the record of stale legs from the metadata"));
+}
+
+static void lv_plan(struct planner *p, const struct dm_config_node *lv)
+{
+	const struct stale_mirror *running = running_find(p, lv);
+	bool is_marked = has_tag(p, lv, STALE_TAG_SKIP, "");
+	struct mir_legs legs;
+	struct mir *mir;
+	int r;
+
+	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
+		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
+	if (!is_marked && !(running && running->stale))
+		return;
+	r = mir_any_from_text(p->in->text, p->in->vg_name, lv->key, &mir, p->src.err);
+	if (r) {
+		/* Plain LVM has converted it to another type. That must not block other LVs. */
+		p->error = r == -ENOTSUP ? p->error : r;
+		return;
+	}
+	mir_legs_get(mir, &legs);
+	/* During a change, the states are those of other legs. */
+	if (running && running->set.count &&
+	    (running->set.count != legs.set.count ||
+	     memcmp(running->set.id, legs.set.id, legs.set.count * sizeof(*legs.set.id))))
+		running = NULL;
+	lv_change(p, mir, lv,
+		  running ? stale_by_state(p, mir, &legs, running) : stale_by_tags(p, mir, lv));
+	mir_free(mir);
+}
+
+/* ---- PVs ---- */
+
+/* Returns whether the PV's tag has served its purpose. */
+static bool pv_restore(struct planner *p, const struct vgtext_pv *pv, const struct pv_use *use)
+{
+	const char *vg = p->in->vg_name;
+
+	if (*pv->path != '/')
+		return false;
+	if (pv->is_flagged && use->inactive_lv)
+		p->plan->obstacle = format(p, "%s stays marked as missing until %s/%s has been "
+					   "activated and rebuilt", pv->path, vg, use->inactive_lv);
+	if (use->stale_areas || !pv->is_flagged)
+		return !use->stale_areas;
+	if (use->raid_lv) {
+		p->plan->obstacle = format(p, "%s stays marked as missing because it holds %s/%s: "
+					   "run vgextend --restoremissing %s %s, then refresh that "
+					   "RAID LV", pv->path, vg, use->raid_lv, vg, pv->path);
+		return false;
+	}
+	step_add(p, format(p, "vgextend\t--restoremissing\t%s\t%s", vg, pv->path),
+		 format(p, "%s: %s is no longer marked as missing; check any unmirrored LVs that "
+			"were in use on it", vg, pv->path));
+	return true;
+}
+
+static void pvs_restore(struct planner *p)
+{
+	for (const struct dm_config_value *tag = mir_src_list(p->src.vg, "tags"); tag;
+	     tag = tag->next) {
+		const char *uuid = tag_suffix(tag, STALE_TAG_PV);
+		uint32_t i;
+
+		if (!uuid)
+			continue;
+		i = pv_index(p->in->pvs, uuid);
+		if (i < p->in->pvs->count && !pv_restore(p, &p->in->pvs->pv[i], &p->use[i]))
+			p->plan->leaves_marks = true;
+		else
+			step_add(p, format(p, "vgchange\t--deltag=%s\t%s", tag->v.str,
+					   p->in->vg_name), NULL);
+	}
+}
+
+/* Any commit flags the PVs that it does not see, so the first one records which those are. */
+static void pvs_claim(struct planner *p)
+{
+	const struct vgtext_pvs *committed = p->in->committed;
+	const char *options = "";
+	uint32_t count = 0;
+
+	p->tail = &p->plan->first;
+	for (uint32_t i = 0; i < p->in->pvs->count; i++) {
+		const struct vgtext_pv *pv = &p->in->pvs->pv[i];
+		uint32_t at = pv_index(committed, pv->uuid);
+		bool was_flagged = at < committed->count && committed->pv[at].is_flagged;
+		struct pv_use *use = &p->use[i];
+
+		if (has_tag(p, p->src.vg, STALE_TAG_PV, pv->uuid))
+			continue;
+		use->is_hidden = !was_flagged && use->areas && use->areas == use->down_areas &&
+				 p->in->may_hide;
+		if (use->stale_areas || (*pv->path != '/' && !was_flagged && p->plan->first))
+			options = format(p, "%s\t--addtag=" STALE_TAG_PV "%s", options, pv->uuid);
+		else
+			continue;
+		p->plan->leaves_marks = true;
+		if (++count % TAGS_PER_COMMAND)
+			continue;
+		step_add(p, format(p, "vgchange%s\t%s", options, p->in->vg_name), NULL);
+		options = "";
+	}
+	if (*options)
+		step_add(p, format(p, "vgchange%s\t%s", options, p->in->vg_name), NULL);
+}
+
+static void vg_plan(struct planner *p)
+{
+	const struct dm_config_node *lvs = mir_src_child(p->src.vg, "logical_volumes");
+	const char *lock_args = dm_config_find_str(p->src.vg->child, "lock_args", NULL);
+
+	p->plan->lock_args = lock_args ? format(p, "%s", lock_args) : NULL;
+	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv && !p->error;
+	     lv = lv->sib) {
+		areas_count(p, lv);
+		lv_plan(p, lv);
+	}
+	pvs_restore(p);
+	/* A rebuild can take hours, in which the PVs with the newer copy may fail. */
+	if (!p->plan->first && p->is_rebuilding && p->in->has_older_copy)
+		step_add(p, format(p, "vgck\t--updatemetadata\t%s", p->in->vg_name), NULL);
+	pvs_claim(p);
+}
+
+int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
+		    struct cm_errmsg *err)
+{
+	struct planner p = { .in = input, .plan = plan, .tail = &plan->first };
+	struct dm_config_tree *tree = dm_config_from_string(input->text);
+
+	*plan = (struct stale_plan){ .mem = dm_pool_create("stale marks", 4096) };
+	p.src = (struct mir_src){ .vg_name = input->vg_name, .err = err, .mem = plan->mem };
+	p.src.vg = tree ? mir_src_vg(tree, input->vg_name) : NULL;
+	p.src.pvs = p.src.vg ? mir_src_child(p.src.vg, "physical_volumes") : NULL;
+	if (plan->mem)	/* the extra entry is for pv_index() of an unknown PV */
+		p.use = dm_pool_zalloc(plan->mem, (input->pvs->count + 1) * sizeof(*p.use));
+	if (!p.use) {
+		out_of_memory(&p);
+	} else if (!p.src.pvs) {
+		cm_err_set(err, "cannot parse the metadata of volume group %s", input->vg_name);
+		p.error = -EBADMSG;
+	} else {
+		vg_plan(&p);
+	}
+	if (tree)
+		dm_config_destroy(tree);
+	return p.error;
+}
+
+void stale_plan_free(struct stale_plan *plan)
+{
+	if (plan->mem)
+		dm_pool_destroy(plan->mem);
+	*plan = (struct stale_plan){ .mem = NULL };
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * stale_mark.h - the marks in LVM's metadata that keep plain LVM from a mirror with a stale leg,
+ * and the commands that bring them up to date (doc/internals/stale-marks.md).
+ *
+ * No I/O; allocates.
+ */
+#ifndef CM_MIRROR_STALE_MARK_H
+#define CM_MIRROR_STALE_MARK_H
+
+#include "lib/format/legs.h"
+#include "lib/mirror/vgtext.h"
+
+#define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */
+#define STALE_TAG_SKIP	"cmirror_skip"		/* on the LV: clvmd has set activation skip */
+#define STALE_TAG_PV	"cmirror_missing_"	/* on the VG, with the UUID of a PV to restore */
+
+/* A mirror that runs on this node. */
+struct stale_mirror {
+	char lv_uuid[MIR_UUID_BYTES];
+	struct leg_set set;	/* count 0 = log format 1 */
+	uint32_t stale;		/* legs that have missed writes */
+	uint32_t down;		/* of @stale: not being rebuilt */
+};
+
+struct stale_input {
+	const char *vg_name;
+	const char *text;			/* from vgcfgbackup on this node */
+	const struct vgtext_pvs *pvs;		/* of @text */
+	const struct vgtext_pvs *committed;	/* of the text on the disks */
+	bool has_older_copy;			/* on a visible PV */
+	bool may_hide;				/* a visible PV may be flagged as missing */
+	const struct stale_mirror *running;
+	uint32_t running_count;
+};
+
+struct stale_step {
+	struct stale_step *next;
+	const char *words;	/* an LVM command, with tabs between its words */
+	const char *devices;	/* for its --devices */
+	const char *message;	/* for the journal once it has run, or NULL */
+};
+
+struct stale_plan {
+	struct stale_step *first;	/* after an interruption, a new plan has the rest */
+	bool leaves_marks;
+	const char *obstacle;		/* why a returned PV awaits the administrator, or NULL */
+	const char *lock_args;		/* of the VG; NULL if it is not shared */
+	void *mem;
+};
+
+/* Could this metadata text contain a mark? */
+bool stale_text_has_marks(const char *text);
+
+/*
+ * Returns 0; or with @err -ENODEV (this node sees no current leg of some mirror, so its metadata
+ * may be outdated), -ENOENT, -EBADMSG or -ENOMEM. Call stale_plan_free() in any case.
+ */
+int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+void stale_plan_free(struct stale_plan *plan);
+
+#endif
