@@ -9,6 +9,7 @@
 #	fail        answer "failed", V untouched
 #	late SECS   kill and answer that much later
 #	hold        neither, until the word changes
+#	run TEXT    V lives on: answer when this shell text, which cuts its storage, has run there
 set -u
 . "$(dirname "$0")/host.sh"
 cd "$RIG_DIR/fence" || exit 1
@@ -42,6 +43,17 @@ kill_and_answer() {
 	fi
 }
 
+run_and_answer() {
+	local ask=$1 asker=$2 victim=$3 boot
+	read -r boot < "$RIG_DIR/nodes/$victim.boots"
+	if node_run "$victim" "$4" >> "$RIG_DIR/log/fence" 2>&1; then
+		note "node $asker fenced node $victim (boot $boot, left running): storage cut"
+		answer "$ask" dead
+	else
+		answer "$ask" failed
+	fi
+}
+
 # late: the due time is stored once, the loop goes on meanwhile.
 serve_late() {
 	local ask=$1 secs=$4 due
@@ -63,6 +75,7 @@ serve() {
 	ok) kill_and_answer "$ask" "$asker" "$victim" ;;
 	fail) note "node $asker asked for node $victim: told to fail"; answer "$ask" failed ;;
 	late) serve_late "$ask" "$asker" "$victim" "$arg" ;;
+	run) run_and_answer "$ask" "$asker" "$victim" "$arg" ;;
 	hold) ;;
 	*) note "unknown mode '$mode'"; answer "$ask" failed ;;
 	esac
