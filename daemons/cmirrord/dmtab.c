@@ -19,10 +19,33 @@ struct words {
 static bool word_next(struct words *words, char *word, size_t size);
 static bool number_next(struct words *words, uint32_t max, uint32_t *number);
 
+/* A leg that is alone appears twice. */
+static uint32_t layout_leg_count(const struct leg_layout *layout)
+{
+	return legs_are_several(layout->legs) ? (uint32_t)__builtin_popcount(layout->legs) : 2;
+}
+
+void dmtab_legs_renumber(struct dmtab *tab)
+{
+	const struct leg_layout *layout = &tab->layout;
+	const struct dmtab table = *tab;
+	uint32_t next = 1;
+
+	if (!layout->legs)
+		return;
+	memset(tab->leg, 0, sizeof(tab->leg));
+	for_each_leg(nr, layout->legs) {
+		memcpy(tab->leg[nr], table.leg[nr == layout->source ? 0 : next++],
+		       sizeof(tab->leg[nr]));
+		tab->leg_count = nr + 1;
+	}
+}
+
 int dmtab_parse(const char *params, struct dmtab *tab)
 {
 	struct words words = {params};
 	struct dmtab got = *tab;
+	struct kabi_legs legs = {.set.count = 0};
 	uint32_t arg_count, i;
 	char word[64];
 
@@ -34,8 +57,11 @@ int dmtab_parse(const char *params, struct dmtab *tab)
 		return -EINVAL;
 	got.is_stock = !strcmp(word, "userspace");
 	for (i = 1; i < arg_count; i++)
-		if (!word_next(&words, NULL, 0))
+		if (kabi_legs_parse_word(words.pos + strspn(words.pos, " "), &legs, NULL) < 0 ||
+		    !word_next(&words, NULL, 0))
 			return -EINVAL;
+	got.has_leg_states = legs.set.count;
+	got.layout = legs.layout;
 	if (!number_next(&words, 1024, &got.leg_count) || !got.leg_count)
 		return -EINVAL;
 	if (got.leg_count > DMTAB_LEGS_MAX)
@@ -44,6 +70,8 @@ int dmtab_parse(const char *params, struct dmtab *tab)
 		if (!word_next(&words, got.leg[i], sizeof(got.leg[i])) ||
 		    !word_next(&words, NULL, 0))
 			return -EINVAL;
+	if (legs.layout.legs && got.leg_count != layout_leg_count(&legs.layout))
+		return -EINVAL;
 	*tab = got;
 	return 0;
 }

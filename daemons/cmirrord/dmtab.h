@@ -27,15 +27,20 @@ struct dmtab {
 	bool is_suspended;			/* all its I/O has ended, too */
 	uint32_t leg_count;
 	char leg[DMTAB_LEGS_MAX][24];		/* "major:minor" */
+	bool has_leg_states;			/* log format 2 */
+	struct leg_layout layout;
 	uint32_t device_count; /* devices with such a live table; the rest is of the first */
 };
 
 /*
  * Take apart the arguments of a `mirror` target: "userspace|cmirror-disk|cmirror-core <n> <uuid>
- * ... <legs> <dev> <offset> ...". Sets uuid, is_stock, leg_count and leg. Returns 0, -EINVAL (not
+ * ... <legs> <dev> <offset> ...". Sets uuid, is_stock, and the legs. Returns 0, -EINVAL (not
  * of this form), or -E2BIG (more than DMTAB_LEGS_MAX legs).
  */
 int dmtab_parse(const char *params, struct dmtab *tab) CM_MUST_CHECK;
+
+/* Indexes the legs of a parsed table by leg number; those that its layout omits become "". */
+void dmtab_legs_renumber(struct dmtab *tab);
 
 /* The live tables of all clustered mirrors, at one time. */
 struct dmtabs {

@@ -26,7 +26,7 @@ struct hold {
 static int watch(struct hold *hold, int fd);
 static void holder_spoke(void *ctx, int fd, uint32_t events);
 static void holder_make(void *ctx, uint64_t now_ms);
-static void holder_made(void *ctx, int result, uint32_t failed);
+static void holder_made(void *ctx, int result, struct offside_failures failed);
 
 int hold_create(struct loop *loop, struct offside *off, const char *path, int fd,
 		struct hold **out)
@@ -100,7 +100,7 @@ static void holder_make(void *ctx, uint64_t now_ms)
 		loop_timer_set(hold->loop, &hold->timer, now_ms + RETRY_MS);
 }
 
-static void holder_made(void *ctx, int result, uint32_t failed)
+static void holder_made(void *ctx, int result, struct offside_failures failed)
 {
 	struct hold *hold = ctx;
 	int fd = -1, r = result;

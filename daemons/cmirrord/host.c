@@ -47,6 +47,28 @@ static int kernel_open(struct host *host, int channel, struct cm_errmsg *err)
 			   host);
 }
 
+static int services_create(struct host *host, const struct host_config *config)
+{
+	const struct witness_dirs dirs = {
+		.state = config->state_dir, .run = host->run_dir,
+		.may_be_volatile = config->identity_dir != NULL,
+	};
+	int r = registry_create(&host->registry);
+
+	if (!r)
+		r = helpers_create(host->loop, &host->helpers);
+	if (!r)
+		r = offside_create(host->loop, config->offside_fd, &host->off);
+	if (!r)
+		r = hold_create(host->loop, host->off, config->holder_path, config->hold_fd,
+				&host->hold);
+	if (!r)
+		r = outside_hub_create(host->loop, host->helpers, host->off, &host->outside_hub);
+	if (!r)
+		r = witness_writer_create(host->loop, host->helpers, &dirs, &host->witnesses);
+	return r;
+}
+
 int host_create(const struct host_config *config, struct host **out, struct cm_errmsg *err)
 {
 	struct identity id;
@@ -74,17 +96,9 @@ int host_create(const struct host_config *config, struct host **out, struct cm_e
 	host->doubts.timer = (struct loop_timer){phantom_tick, host, LOOP_NEVER, false};
 	(void)snprintf(host->run_dir, sizeof(host->run_dir), "%s", config->run_dir);
 	mlog_types_init(host);
+	host_legs_init(host);
 
-	r = registry_create(&host->registry);
-	if (!r)
-		r = helpers_create(host->loop, &host->helpers);
-	if (!r)
-		r = offside_create(host->loop, config->offside_fd, &host->off);
-	if (!r)
-		r = hold_create(host->loop, host->off, config->holder_path, config->hold_fd,
-				&host->hold);
-	if (!r)
-		r = outside_hub_create(host->loop, host->helpers, host->off, &host->outside_hub);
+	r = services_create(host, config);
 	if (r) {
 		cm_err_set(err, "start: %s", cm_strerror(r));
 		goto out;
@@ -135,12 +149,14 @@ void host_destroy(struct host *host)
 	cmn_destroy(host->cmn);
 	outside_hub_destroy(host->outside_hub);
 	offside_destroy(host->off);
+	witness_writer_destroy(host->witnesses);
 	helpers_destroy(host->helpers);
 	registry_destroy(host->registry);
 	loop_timer_del(host->loop, &host->core_timer);
 	loop_timer_del(host->loop, &host->clu_timer);
 	loop_timer_del(host->loop, &host->orphan_timer);
 	loop_timer_del(host->loop, &host->doubts.timer);
+	loop_timer_del(host->loop, &host->legs.timer);
 	free(host);
 }
 
@@ -219,6 +235,8 @@ void host_step(struct host *host, struct cmn_event *ev)
 	if (host->is_fenced)
 		return;
 	ev->now_ms = loop_now_ms(host->loop);
+	ev->time_s = (uint32_t)time(NULL);
+	host->legs.are_all_touched |= ev->type != CMN_EV_KERNEL;	/* see mlog_request() */
 	ev->queued_bytes = host->queue_bytes - clu_send_room(host->clu);
 	host->is_stepping = true;
 	cmn_step(host->cmn, ev, host_emit, host);
@@ -237,6 +255,7 @@ void host_settle(struct host *host)
 			late_run(host);
 		}
 	} while (host_kmod_settle(host));
+	host_legs_settle(host);
 	/* Only ever sooner: the core counts from now, and events may come without a pause. */
 	due_ms = cmn_deadline_ms(host->cmn);
 	if (due_ms < host->core_timer.at_ms)
@@ -274,9 +293,14 @@ static void late_run(struct host *host)
 			host_kmod_look(host, late.id);
 			continue;
 		}
+		if (late.type == CMN_EV_MARKS_FETCHED) {
+			host_kmod_marks_fetch(host, late.mlog, late.id);
+			continue;
+		}
 		struct cmn_event ev = {
 			.type = late.type, .log = late.mlog ? late.mlog->cml : NULL,
 			.nodeid = late.nodeid, .id = late.id, .result = late.result,
+			.legs = late.legs,
 		};
 
 		host_step(host, &ev);

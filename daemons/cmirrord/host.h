@@ -9,6 +9,7 @@
  *	host_kmod.c	instances of the module dm-log-cmirror
  *	host_ctl.c	control socket; host_show.c what status, stats and dump print
  *	host_admin.c	its verbs map, throttle and suspect
+ *	host_legs.c	its verbs for pins and leg states
  *	host_recovery.c	why recovery waits; the verb confirm-off
  *	mlog.c		the log types clustered-disk and clustered-core: CTR to DTR
  *	rest.c		a log stays at rest while its mirror is changed
@@ -31,11 +32,14 @@
 
 #include "base/err.h"
 #include "daemons/cmirrord/holder.h"
+#include "daemons/cmirrord/host_legs.h"
 #include "daemons/cmirrord/identity.h"
+#include "daemons/cmirrord/log_copies.h"
 #include "daemons/cmirrord/notice.h"
 #include "daemons/cmirrord/outside.h"
 #include "daemons/cmirrord/persist.h"
 #include "daemons/cmirrord/registry.h"
+#include "daemons/cmirrord/witness_writer.h"
 #include "lib/cluster/clu.h"
 #include "lib/core/cmn.h"
 #include "lib/daemon/conf.h"
@@ -61,7 +65,9 @@ struct mlog {
 	char uuid[KABI_UUID_BYTES];
 	char subject[64]; /* of its journal lines: name, uuid's tail as the kernel shows it */
 	struct kabi_ctr ctr;
-	struct store *store;		/* NULL: core log */
+	struct log_copies copies;
+	struct witness *witness;	/* NULL unless the log has format 2 */
+	struct leg_watch watch;
 	struct outside *outside;
 	struct persist persist;
 	char own_name[HOST_OWN_NAME_BYTES];
@@ -75,7 +81,7 @@ struct mlog {
 struct late {
 	enum cmn_ev_type type;
 	struct mlog *mlog;
-	uint32_t nodeid;
+	uint32_t nodeid, legs;
 	uint64_t id;
 	int result;
 };
@@ -119,7 +125,9 @@ struct host {
 	struct offside *off;
 	struct hold *hold;
 	struct outside_hub *outside_hub;
+	struct witness_writer *witnesses;
 	struct ctl_server *ctl;
+	struct leg_requests legs;
 	struct log_type type_disk, type_core, type_retired;
 
 	struct mlog *mlog[CML_LOGS_MAX];
@@ -155,6 +163,7 @@ struct host_config {
 	const struct kch_ops *kch_ops;
 	const char *ctl_path;
 	const char *run_dir;
+	const char *state_dir;		/* borrowed until host_destroy() */
 	const char *identity_dir;	/* of identity_read(); usually NULL */
 	int offside_fd;			/* of offside_fork(); taken over */
 	int channel;			/* to the kernel; taken over */
@@ -216,6 +225,8 @@ uint64_t host_kmod_stats(struct host *host, const struct mlog *mlog, struct cmir
 bool host_kmod_settle(struct host *host);
 /* What does it want now? Between steps. */
 void host_kmod_look(struct host *host, uint64_t luid);
+/* Serves a CMN_FX_FETCH_MARKS. Between steps. */
+void host_kmod_marks_fetch(struct host *host, const struct mlog *mlog, uint64_t luid);
 /* Effects, of an instance of it: inside a step. */
 void host_kmod_push(struct host *host, const struct cmn_effect *fx);
 void host_kmod_reply(struct host *host, const struct cmn_effect *fx);
@@ -252,6 +263,8 @@ void mlog_chores(struct host *host);
 void mlog_own_name(const char *uuid, char name[HOST_OWN_NAME_BYTES]);
 /* Reads and writes of its device under way. One that hangs with its path lands some day. */
 uint32_t mlog_io_count(const struct mlog *mlog);
+/* This node is not a member of the log, and is neither joining nor leaving it. */
+bool mlog_has_left(const struct mlog *mlog);
 /* How many instances of it run that this process knows. */
 uint32_t mlog_known_running(const struct mlog *mlog);
 /* Before the answer to RESUME (running) and POSTSUSPEND (not): for the next process. */
@@ -316,6 +329,8 @@ void orphan_tick(void *ctx, uint64_t now_ms);
 void orphan_destroy(struct host *host);
 
 /* ---- preflight.c ---- */
+/* The newest log format that the cluster's protocol and this node's module support. */
+uint32_t preflight_format_max(const struct host *host);
 void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 
 #endif

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #define CELLS_MAX	16384u
 #define SUSPECTS_SPAN	32768u	/* regions: one page of bits */
@@ -43,7 +42,6 @@ static int throttle_ask(struct mlog *mlog, struct ctl_conn *conn, const struct c
 {
 	bool is_pause = ctl_req_get(req, "pause");
 	struct cmn_event ev = {.type = CMN_EV_THROTTLE, .log = mlog->cml,
-			       .time_s = (uint32_t)time(NULL),
 			       .throttle = is_pause ? WIRE_THROTTLE_PAUSE : WIRE_THROTTLE_RATE};
 	bool holds;
 	int r;

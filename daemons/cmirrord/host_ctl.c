@@ -25,6 +25,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		preflight_start(host, conn, req);
 		return;
 	}
+	if (host_legs_request(host, conn, req))
+		return;
 	if (!strcmp(req->verb, "legs")) {
 		verb_legs(host, conn, req);
 	} else if (!strcmp(req->verb, "quiesce")) {
@@ -54,7 +56,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
-			  "rest, confirm-off", req->verb);
+			  "rest, confirm-off, pin, pin-wait, unpin, legs-status, legs-watch, "
+			  "legs-failed, legs-reachable, legs-offline, legs-online", req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);
@@ -83,7 +86,7 @@ static void verb_legs(struct host *host, struct ctl_conn *conn, const struct ctl
 
 	if (!mlog)
 		return;
-	r = outside_legs_set(mlog->outside, devs ? devs : "", &err);
+	r = outside_legs_set(mlog->outside, devs ? devs : "", mlog->ctr.legs.set.images, &err);
 	if (r)
 		ctl_error(conn, r, "%s", err.text);
 	else

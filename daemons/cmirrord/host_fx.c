@@ -19,6 +19,7 @@ CM_STATIC_ASSERT((int)CMN_LG_ERR == (int)LG_ERR && (int)CMN_LG_DBG == (int)LG_DB
 static void do_reply(struct host *host, const struct cmn_effect *fx);
 static void do_send(struct host *host, const struct cmn_effect *fx);
 static void do_disk(struct host *host, const struct cmn_effect *fx);
+static void do_witness(struct host *host, const struct cmn_effect *fx);
 static void do_own(struct host *host, const struct cmn_effect *fx);
 static void do_prove_dead(struct host *host, const struct cmn_effect *fx);
 static void do_kill_node(struct host *host, const struct cmn_effect *fx);
@@ -56,7 +57,7 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		clu_proof_release(host->clu, fx->nodeid);
 		break;
 	case CMN_FX_FLUSH_LEGS:
-		outside_flush(mlog_of(host, fx->log)->outside, fx->id);
+		outside_flush(mlog_of(host, fx->log)->outside, fx->id, fx->legs);
 		break;
 	case CMN_FX_WAKE_KERNEL:
 		outside_wake(mlog_of(host, fx->log)->outside);
@@ -71,8 +72,12 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		do_journal(host, fx);
 		break;
 	case CMN_FX_WITNESS:
+		do_witness(host, fx);
+		break;
 	case CMN_FX_FETCH_MARKS:
-		CM_UNREACHABLE();
+		host_late(host, &(struct late){.type = CMN_EV_MARKS_FETCHED,
+					       .mlog = mlog_of(host, fx->log), .id = fx->luid});
+		break;
 	case CMN_FX_NOTICE:
 		do_notice(host, fx);
 		break;
@@ -115,16 +120,32 @@ static void do_send(struct host *host, const struct cmn_effect *fx)
 static void do_disk(struct host *host, const struct cmn_effect *fx)
 {
 	struct mlog *mlog = mlog_of(host, fx->log);
+	struct store *store = mlog->copies.store[mlog->ctr.legs.set.count ? fx->leg : 0];
 	int r;
 
-	CM_ASSERT(mlog->store && fx->len_bytes <= UINT32_MAX);
+	CM_ASSERT(store && fx->len_bytes <= UINT32_MAX);
 	if (fx->type == CMN_FX_DISK_WRITE)
-		r = store_write(mlog->store, fx->id, fx->off, (uint32_t)fx->len_bytes, fx->buf);
+		r = store_write(store, fx->id, fx->off, (uint32_t)fx->len_bytes, fx->buf);
 	else
-		r = store_read(mlog->store, fx->id, fx->off, (uint32_t)fx->len_bytes, fx->buf);
+		r = store_read(store, fx->id, fx->off, (uint32_t)fx->len_bytes, fx->buf);
 	if (r)
 		host_late(host, &(struct late){.type = CMN_EV_DISK_DONE, .mlog = mlog,
 					       .id = fx->id, .result = r});
+}
+
+static void witness_done(void *ctx, int result)
+{
+	struct mlog *mlog = ctx;
+
+	host_late(mlog->host, &(struct late){.type = CMN_EV_WITNESS_DONE, .mlog = mlog,
+					     .result = result});
+}
+
+static void do_witness(struct host *host, const struct cmn_effect *fx)
+{
+	struct mlog *mlog = mlog_of(host, fx->log);
+
+	witness_store(mlog->witness, fx->record, witness_done, mlog);
 }
 
 static void do_own(struct host *host, const struct cmn_effect *fx)
@@ -170,7 +191,12 @@ static void do_notice(struct host *host, const struct cmn_effect *fx)
 {
 	struct notice_now now = {loop_now_ms(host->loop), (uint64_t)time(NULL), host->view.nr};
 	struct mlog *mlog = mlog_of(host, fx->log);
+	struct cml_legs_status legs;
 
+	if (fx->notice.kind == CMN_NOTICE_LEG_CHANGED) {
+		cml_legs_status(fx->log, &legs);
+		notice_leg_changed(&host->notices, mlog->uuid, fx, &legs, &now);
+	}
 	notice_take(&host->notices, &mlog->resync, mlog->uuid, fx, &now);
 }
 

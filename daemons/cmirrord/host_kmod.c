@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <unistd.h>
 
 #include "lib/daemon/lg.h"
 
@@ -328,25 +329,45 @@ void host_kmod_look(struct host *host, uint64_t luid)
 	look(host, luid);
 }
 
-/* The slot is ours again: its bits before the end of the suspend. */
-static void marks_take(struct host *host, const struct reg_inst *inst)
+/* Gives the module's dirty bits to the core, in events of @type. */
+static int marks_read(struct host *host, const struct mlog *mlog, uint64_t luid,
+		      enum cmn_ev_type type)
 {
 	static uint8_t bits[MARKS_BYTES];
-	const struct mlog *mlog = inst->log;
-	struct cmn_event ev = {.type = CMN_EV_KMOD_MARKS, .log = mlog->cml, .buf = bits};
+	struct cmn_event ev = {.type = type, .log = mlog->cml, .buf = bits};
 	uint64_t first, count;
+	int r;
 
+	CM_STATIC_ASSERT(MARKS_BYTES <= WIRE_BLOB_MAX);
 	for (first = 0; first < mlog->ctr.region_count; first += count) {
 		count = mlog->ctr.region_count - first;
 		if (count > MARKS_BYTES * 8u)
 			count = MARKS_BYTES * 8u;
+		r = kmc_marks_get(host->kmc, luid, first, count, bits);
+		if (r && type == CMN_EV_MARKS_FETCHED)
+			return r;
 		/* What cannot be told counts as marked: it is copied once more, no worse. */
-		if (kmc_marks_get(host->kmc, inst->luid, first, count, bits))
+		if (r)
 			memset(bits, 0xff, sizeof(bits));
 		ev.id = first;
 		ev.len_bytes = (size_t)((count + 7) / 8);
 		host_step(host, &ev);
 	}
+	return 0;
+}
+
+/* The slot is ours again: its bits before the end of the suspend. */
+static void marks_take(struct host *host, const struct reg_inst *inst)
+{
+	(void)marks_read(host, inst->log, inst->luid, CMN_EV_KMOD_MARKS);
+}
+
+void host_kmod_marks_fetch(struct host *host, const struct mlog *mlog, uint64_t luid)
+{
+	struct cmn_event ev = {.type = CMN_EV_MARKS_FETCHED, .log = mlog->cml};
+
+	ev.result = marks_read(host, mlog, luid, CMN_EV_MARKS_FETCHED);
+	host_step(host, &ev);
 }
 
 /* ---- the core's effects: inside a step ---- */
@@ -355,9 +376,19 @@ void host_kmod_push(struct host *host, const struct cmn_effect *fx)
 {
 	int r = kmc_push(host->kmc, fx->push);
 
-	if (r && r != -ENODEV)
-		lg_line(LG_ERR, cml_uuid(fx->log), "module: command %d: %s %s",
-			(int)fx->push->type, cm_strerror(r), kmc_why(host->kmc));
+	if (!r || r == -ENODEV)
+		return;
+	lg_line(LG_ERR, cml_uuid(fx->log), "module: command %d: %s %s", (int)fx->push->type,
+		cm_strerror(r), kmc_why(host->kmc));
+	if (fx->push->type != KMOD_PUSH_LEGS)
+		return;
+	/*
+	 * The next effect may acknowledge these states while the module still reads a failed leg.
+	 * Ending like a crash makes the cluster wait for our successor, which pushes them again.
+	 */
+	lg_err("exiting, because the module did not accept the new leg states");
+	lg_flush(200);
+	_exit(1);
 }
 
 static int start(struct host *host, const struct cmn_effect *fx)

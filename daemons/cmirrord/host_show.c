@@ -76,6 +76,7 @@ static void show_node(struct host *host, struct ctl_conn *conn)
 	put_u64(conn, "node_lock", host->has_node_lock);
 	put_u64(conn, "protocol", cmn_version(host->cmn));
 	put_u64(conn, "protocol_max", WIRE_VERSION);
+	put_u64(conn, "log_format_max", preflight_format_max(host));
 	put_u64(conn, "view", host->view.nr);
 	ctl_put(conn, "fencing", "%s", fencing_name(host));
 	ctl_put(conn, "client", "%s", host->kmc ? "kmod" : host->kch_ops->name);
@@ -145,6 +146,7 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	put_u64(conn, "paused", cml_throttle(mlog->cml, WIRE_THROTTLE_PAUSE));
 	put_u64(conn, "limit_kib_s", cml_throttle(mlog->cml, WIRE_THROTTLE_RATE));
 	put_u64(conn, "suspect_sent", show.is_suspect_sent);
+	host_legs_show(conn, mlog);
 	host_show_wait(conn, mlog);
 	if (mlog->host->conf.allow_no_fencing && !clu_fencing_on(mlog->host->clu))
 		ctl_put(conn, "warning", "fencing is off: data is at risk when a node hangs");
@@ -232,6 +234,10 @@ static void report_events(const struct notices *notices, struct ctl_conn *conn, 
 		ctl_put(conn, "kind", "%s", event->kind);
 		put_u64(conn, "nodeid", event->nodeid);
 		ctl_put(conn, "uuid", "%s", event->uuid);
+		if (event->condition) {
+			put_u64(conn, "leg", event->leg);
+			ctl_put(conn, "condition", "%s", event->condition);
+		}
 	}
 }
 
@@ -284,14 +290,12 @@ void host_show_stats(struct host *host, struct ctl_conn *conn, const char *uuid)
 
 static void show_log_stats(struct ctl_conn *conn, const struct mlog *mlog)
 {
-	struct store_stats store = {.reads = 0};
+	struct store_stats store = log_copies_stats(&mlog->copies);
 	const struct cml_stats *stats = &show.stats;
 	struct cmirror_stats module;
 
 	cml_status(mlog->cml, &show);
 	(void)host_kmod_stats(mlog->host, mlog, &module);
-	if (mlog->store)
-		store_stats(mlog->store, &store);
 	ctl_next_object(conn);
 	ctl_put(conn, "log", "%s", mlog->uuid);
 	ctl_put(conn, "name", "%s", outside_name(mlog->outside));

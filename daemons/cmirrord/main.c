@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -260,6 +261,17 @@ static void start_failed(const struct options *options, const struct early *earl
 		pidfile_unlock(places.pidfile, early->pid_fd);
 }
 
+/* Each log copy takes two descriptors, so the usual soft limit of 1024 is too low. */
+static void file_limit_raise(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit))
+		return;
+	limit.rlim_cur = limit.rlim_max;
+	(void)setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 static int start(const struct options *options, const struct conf *conf,
 		 const struct early *early, struct cm_errmsg *err)
 {
@@ -270,6 +282,7 @@ static int start(const struct options *options, const struct conf *conf,
 		.kch_ops = &places.kch_ops,
 		.ctl_path = places.ctl_path,
 		.run_dir = places.run_dir,
+		.state_dir = places.state_dir,
 		.identity_dir = places.node_dir[0] ? places.node_dir : NULL,
 		.offside_fd = early->offside_fd,
 		.channel = early->channel,
@@ -279,6 +292,7 @@ static int start(const struct options *options, const struct conf *conf,
 	int r;
 
 	(void)signal(SIGPIPE, SIG_IGN);
+	file_limit_raise();
 	r = loop_create(&loop);
 	if (!r)
 		r = loop_signals(loop, signos, signal_came, NULL);

@@ -11,7 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 
 #include "lib/daemon/lg.h"
 
@@ -28,17 +27,20 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 static int luid_add(struct mlog *mlog, uint64_t luid);
 static int mlog_same(const struct mlog *mlog, const struct kabi_ctr *ctr, struct cm_errmsg *err);
 static int mlog_create(struct host *host, const struct kabi_req *req, const struct kabi_ctr *ctr,
-		       struct mlog **out, struct cm_errmsg *err);
-static int mlog_open(struct mlog *mlog, const struct kabi_req *req, struct cm_errmsg *err);
-static int core_open(struct mlog *mlog, struct cm_errmsg *err);
+		       bool has_run, struct mlog **out, struct cm_errmsg *err);
+static int mlog_open(struct mlog *mlog, const struct kabi_req *req, bool has_run,
+		     struct cm_errmsg *err);
+static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err);
 static void subject_set(struct mlog *mlog);
 static void store_ready(void *ctx, int fd, uint32_t events);
 static void legs_known(void *ctx, bool known);
 static void legs_flushed(void *ctx, uint64_t id, int result);
+static void legs_failed(void *ctx, uint32_t legs);
 
 static const struct outside_callbacks outside_callbacks = {
 	.legs_known = legs_known,
 	.flushed = legs_flushed,
+	.legs_failed = legs_failed,
 };
 
 void mlog_types_init(struct host *host)
@@ -87,7 +89,7 @@ static int mlog_ctr_stock(void *ctx, const struct kabi_req *req, void **log_out,
 		return r;
 	if (req->is_replay && !is_replay)	/* the file of a former process is lost */
 		cml_instance_again(mlog->cml, req->luid);
-	if (mlog->store && !store_is_exclusive(mlog->store))
+	if (!log_copies_are_exclusive(&mlog->copies))
 		lg_line(LG_WARN, mlog->subject,
 			"log device %s is open elsewhere: until this mirror was deactivated, no "
 			"lock stops /usr/sbin/lvchange --refresh, which loses data",
@@ -110,16 +112,18 @@ static int mlog_get(struct host *host, const struct kabi_req *req, const struct 
 {
 	struct cml_throttles throttles;
 	uint64_t resync_since_s;
+	bool has_run;
 	int r;
 
 	*out = mlog_find(host, req->uuid);
 	if (!*out)
-		return mlog_create(host, req, ctr, out, err);
+		return mlog_create(host, req, ctr, false, out, err);
 	cml_throttles_get((*out)->cml, &throttles);
 	resync_since_s = (*out)->resync.since_s;
+	has_run = cml_has_run((*out)->cml);
 	if (!retire_for(*out, ctr))
 		return mlog_same(*out, ctr, err);
-	r = mlog_create(host, req, ctr, out, err);
+	r = mlog_create(host, req, ctr, has_run, out, err);
 	if (r)
 		return r;
 	cml_throttles_put((*out)->cml, &throttles);
@@ -153,6 +157,7 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 		return r;
 	}
 	mlog->inst_count++;
+	mlog->watch.is_touched = true;
 	outside_quiet(mlog->outside, false);
 	orphan_luid_gone(host, req->uuid, req->luid);
 	lg_line(LG_INFO, mlog->subject, "%s: %llu regions of %u KiB%s%s",
@@ -199,6 +204,12 @@ static int mlog_same(const struct mlog *mlog, const struct kabi_ctr *ctr, struct
 			   "in use here with other legs: suspend the mirror on all nodes first");
 		return -EBUSY;
 	}
+	if (memcmp(&mlog->ctr.legs.set, &ctr->legs.set, sizeof(ctr->legs.set)) != 0 ||
+	    memcmp(mlog->ctr.legs.log, ctr->legs.log, sizeof(ctr->legs.log)) != 0) {
+		cm_err_set(err, "in use here with another log format, other legs or other log "
+			   "copies: suspend the mirror on all nodes first");
+		return -EBUSY;
+	}
 	return 0;
 }
 
@@ -221,6 +232,7 @@ static void mlog_dtr(void *ctx, struct reg_inst *inst)
 	host->is_stepping = false;
 	persist_luid_del(&mlog->persist, inst->luid);
 	mlog->inst_count--;
+	mlog->watch.is_touched = true;
 	if (!mlog->inst_count)
 		outside_quiet(mlog->outside, true);
 	host->has_chores = true;
@@ -231,6 +243,8 @@ static void mlog_request(void *ctx, struct reg_inst *inst, const struct kabi_req
 	struct mlog *mlog = inst->log;
 	struct cmn_event ev = {.type = CMN_EV_KERNEL, .log = mlog->cml, .req = req};
 
+	mlog->watch.is_touched = true;
+	mlog->watch.write_errors += req->type == KABI_SET_REGION_SYNC && !req->in_sync;
 	if (!rest_answers(ctx, inst, req))
 		host_step(ctx, &ev);
 }
@@ -246,7 +260,7 @@ static uint32_t mlog_region_size_sect(void *ctx, const struct reg_inst *inst)
 /* ---- life ---- */
 
 static int mlog_create(struct host *host, const struct kabi_req *req, const struct kabi_ctr *ctr,
-		       struct mlog **out, struct cm_errmsg *err)
+		       bool has_run, struct mlog **out, struct cm_errmsg *err)
 {
 	struct mlog *mlog;
 	int r;
@@ -265,7 +279,7 @@ static int mlog_create(struct host *host, const struct kabi_req *req, const stru
 	mlog->ctr = *ctr;
 	memcpy(mlog->uuid, req->uuid, sizeof(mlog->uuid));
 	mlog_own_name(req->uuid, mlog->own_name);
-	r = mlog_open(mlog, req, err);
+	r = mlog_open(mlog, req, has_run, err);
 	if (r) {
 		mlog_free(mlog);
 		return r;
@@ -276,7 +290,8 @@ static int mlog_create(struct host *host, const struct kabi_req *req, const stru
 	return 0;
 }
 
-static int mlog_open(struct mlog *mlog, const struct kabi_req *req, struct cm_errmsg *err)
+static int mlog_open(struct mlog *mlog, const struct kabi_req *req, bool has_run,
+		     struct cm_errmsg *err)
 {
 	struct host *host = mlog->host;
 	uint64_t size_sect;
@@ -291,18 +306,16 @@ static int mlog_open(struct mlog *mlog, const struct kabi_req *req, struct cm_er
 			   (unsigned long long)size_sect / 2);
 		return -E2BIG;
 	}
-	if (mlog->ctr.dev[0]) {
-		r = store_open(mlog->ctr.dev, &mlog->store, err);
-		if (r) {
-			cm_err_wrap(err, "log device");
-			return r;
-		}
+	r = log_copies_open(&mlog->copies, &mlog->ctr, host->loop, store_ready, mlog, err);
+	if (r) {
+		cm_err_wrap(err, "log device");
+		return r;
 	}
 	r = persist_open(host->run_dir, mlog->uuid, req->args,
 			 cml_persist_bytes(mlog->ctr.region_count), &mlog->persist, err);
 	if (r)
 		return r;
-	r = core_open(mlog, err);
+	r = core_open(mlog, has_run, err);
 	if (r)
 		return r;
 	/*
@@ -314,18 +327,17 @@ static int mlog_open(struct mlog *mlog, const struct kabi_req *req, struct cm_er
 	if (mlog->persist.is_old)
 		clu_disown(host->clu, mlog->own_name);
 	r = outside_create(host->outside_hub, mlog->uuid, &outside_callbacks, mlog, &mlog->outside);
-	if (!r && mlog->store)
-		r = loop_fd_add(host->loop, store_fd(mlog->store), EPOLLIN, store_ready, mlog);
 	if (r)
 		cm_err_set(err, "helper threads: %s", cm_strerror(r));
 	return r;
 }
 
-static int core_open(struct mlog *mlog, struct cm_errmsg *err)
+static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err)
 {
 	struct cml_config config = {
-		.is_core = !mlog->store,
-		.dev_bytes = mlog->store ? store_size_bytes(mlog->store) : 0,
+		.is_core = !mlog->copies.legs,
+		.dev_bytes = log_copies_size_bytes(&mlog->copies),
+		.has_run = has_run,
 		.ctr = mlog->ctr,
 		.persist = mlog->persist.core,
 		.persist_is_old = mlog->persist.is_old,
@@ -334,6 +346,14 @@ static int core_open(struct mlog *mlog, struct cm_errmsg *err)
 	int r;
 
 	memcpy(config.uuid, mlog->uuid, sizeof(config.uuid));
+	if (mlog->ctr.legs.set.count) {
+		r = witness_open(mlog->host->witnesses, mlog->uuid, &config.witness,
+				 &mlog->witness);
+		if (r) {
+			cm_err_set(err, "witness file: %s", cm_strerror(r));
+			return r;
+		}
+	}
 	r = cml_create(&config, &cml, err);
 	if (r == CM_E_DISK_GEOMETRY)
 		return -EINVAL;
@@ -354,10 +374,9 @@ static int core_open(struct mlog *mlog, struct cm_errmsg *err)
 void mlog_free(struct mlog *mlog)
 {
 	struct host *host = mlog->host;
-	bool is_closed = true;
 
-	if (mlog->store)
-		loop_fd_del(host->loop, store_fd(mlog->store));
+	if (mlog->witness)
+		witness_close(mlog->witness);
 	if (mlog->outside)
 		outside_destroy(mlog->outside);
 	if (mlog->cml) {
@@ -365,9 +384,7 @@ void mlog_free(struct mlog *mlog)
 		cml_destroy(mlog->cml);
 	}
 	persist_close(&mlog->persist, mlog->persist.head && persist_has_any(&mlog->persist));
-	if (mlog->store)
-		is_closed = store_close(mlog->store);
-	if (!is_closed)
+	if (!log_copies_close(&mlog->copies, host->loop))
 		lg_line(LG_WARN, mlog->subject, "log device %s does not close: it hangs",
 			mlog->ctr.dev);
 	free(mlog);
@@ -445,11 +462,16 @@ void mlog_own_name(const char *uuid, char name[HOST_OWN_NAME_BYTES])
 
 uint32_t mlog_io_count(const struct mlog *mlog)
 {
-	struct store_stats stats = { .under_way = 0 };
+	return log_copies_stats(&mlog->copies).under_way;
+}
 
-	if (mlog->store)
-		store_stats(mlog->store, &stats);
-	return stats.under_way;
+bool mlog_has_left(const struct mlog *mlog)
+{
+	static struct cml_status status;	/* some KiB; one thread */
+
+	cml_status(mlog->cml, &status);
+	return (status.state == CML_ST_IDLE || status.state == CML_ST_REFUSED) &&
+	       !host_legs_is_pinned(mlog);
 }
 
 uint32_t mlog_known_running(const struct mlog *mlog)
@@ -484,11 +506,11 @@ static void store_ready(void *ctx, int fd, uint32_t events)
 {
 	struct mlog *mlog = ctx;
 	struct host *host = mlog->host;
+	struct store *store = log_copies_by_fd(&mlog->copies, fd);
 	struct store_done done;
 
-	(void)fd;
 	(void)events;
-	while (store_reap(mlog->store, &done) == 1) {
+	while (store_reap(store, &done) == 1) {
 		struct cmn_event ev = {
 			.type = CMN_EV_DISK_DONE, .log = mlog->cml, .id = done.id,
 			.result = done.result,
@@ -507,6 +529,14 @@ static void legs_known(void *ctx, bool known)
 		subject_set(mlog);
 	host_late(mlog->host, &(struct late){.type = CMN_EV_LEGS_KNOWN, .mlog = mlog,
 					     .result = known ? 0 : -ENXIO});
+}
+
+static void legs_failed(void *ctx, uint32_t legs)
+{
+	struct mlog *mlog = ctx;
+
+	host_late(mlog->host,
+		  &(struct late){.type = CMN_EV_LEGS_FAILED, .mlog = mlog, .legs = legs});
 }
 
 static void legs_flushed(void *ctx, uint64_t id, int result)

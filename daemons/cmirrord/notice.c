@@ -16,6 +16,19 @@ static void event_add(struct notices *notices, const char *kind, const char *uui
 	(void)snprintf(event->uuid, sizeof(event->uuid), "%s", uuid);
 }
 
+void notice_leg_changed(struct notices *notices, const char *uuid, const struct cmn_effect *fx,
+			const struct cml_legs_status *legs, const struct notice_now *now)
+{
+	uint32_t nr = (uint32_t)fx->notice.count;
+	enum leg_condition condition = leg_condition(&legs->states, nr);
+	struct notice_event *event;
+
+	event_add(notices, "leg-changed", uuid, fx->nodeid, now);
+	event = &notices->event[notices->last % NOTICE_EVENTS];
+	event->leg = nr;
+	event->condition = leg_condition_name(condition);
+}
+
 /* ---- nodes ---- */
 
 /* Its own, or that of the node that was missed longest ago, which a free one is. */

@@ -17,6 +17,8 @@ struct notice_event {
 	uint64_t time_s;
 	uint32_t nodeid;		/* 0 = of no node */
 	char uuid[KABI_UUID_BYTES];	/* "" = of no log */
+	const char *condition;		/* leg-changed: the new one of @leg; else NULL */
+	uint32_t leg;
 };
 
 /* A node that was lost. */
@@ -57,6 +59,9 @@ struct notice_now {
 /* A CMN_FX_NOTICE of the log @uuid. */
 void notice_take(struct notices *notices, struct notice_resync *resync, const char *uuid,
 		 const struct cmn_effect *fx, const struct notice_now *now);
+/* In addition, for a CMN_NOTICE_LEG_CHANGED; @legs has the new states. */
+void notice_leg_changed(struct notices *notices, const char *uuid, const struct cmn_effect *fx,
+			const struct cml_legs_status *legs, const struct notice_now *now);
 /* Before the core gets a view with another number: these were in the one that ends. */
 void notice_view_ends(struct notices *notices, const uint32_t *member, uint32_t member_count);
 

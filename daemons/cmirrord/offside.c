@@ -25,7 +25,7 @@
 struct answer {
 	uint64_t id;
 	int32_t result;
-	uint32_t failed;
+	struct offside_failures failed;
 };
 
 struct waiter {
@@ -41,14 +41,17 @@ struct offside {
 	struct waiter waiter[JOBS_MAX];
 };
 
+static const struct offside_failures no_failures;
+
 static void process_run(int fd, int channel, const char *holder_path) __attribute__((noreturn));
 static void fds_arrange(int fd, int channel);
 static void job_fork(const struct offside_job *job, const char *holder_path);
 static void holder_ready(void *ctx, int result);
-static void answer_send(int fd, const struct offside_job *job, int result, uint32_t failed);
+static void answer_send(int fd, const struct offside_job *job, int result,
+			struct offside_failures failed);
 static void answers_take(void *ctx, int fd, uint32_t events);
 static void process_died(struct offside *off);
-static int device_flush(const char *dev);
+static int device_flush(const char *dev, bool *is_opened);
 static int device_read(const char *dev);
 
 int offside_fork(int channel, const char *holder_path)
@@ -103,12 +106,12 @@ static void fds_arrange(int fd, int channel)
 
 static void job_fork(const struct offside_job *job, const char *holder_path)
 {
-	uint32_t failed = 0;
+	struct offside_failures failed = no_failures;
 	pid_t pid = fork();
 	int result;
 
 	if (pid < 0)
-		answer_send(JOBS_FD, job, -errno, 0);
+		answer_send(JOBS_FD, job, -errno, no_failures);
 	if (pid)
 		return;
 	(void)signal(SIGPIPE, SIG_IGN);
@@ -122,10 +125,11 @@ static void job_fork(const struct offside_job *job, const char *holder_path)
 
 static void holder_ready(void *ctx, int result)
 {
-	answer_send(JOBS_FD, ctx, result, 0);
+	answer_send(JOBS_FD, ctx, result, no_failures);
 }
 
-static void answer_send(int fd, const struct offside_job *job, int result, uint32_t failed)
+static void answer_send(int fd, const struct offside_job *job, int result,
+			struct offside_failures failed)
 {
 	struct answer answer = {.id = job->id, .result = result, .failed = failed};
 
@@ -134,7 +138,7 @@ static void answer_send(int fd, const struct offside_job *job, int result, uint3
 	}
 }
 
-int offside_run(const struct offside_job *job, uint32_t *failed)
+int offside_run(const struct offside_job *job, struct offside_failures *failed)
 {
 	int r, first = 0;
 	uint32_t i;
@@ -144,10 +148,14 @@ int offside_run(const struct offside_job *job, uint32_t *failed)
 	if (job->op != OFFSIDE_FLUSH)
 		return -EOPNOTSUPP;
 	for (i = 0; i < job->dev_count && i < OFFSIDE_DEVS_MAX; i++) {
-		r = device_flush(job->dev[i]);
+		bool is_opened = false;
+
+		r = job->dev[i][0] ? device_flush(job->dev[i], &is_opened) : 0;
+		if (r && is_opened)
+			failed->unflushed |= 1u << i;
 		if (r && !first) {
 			first = r;
-			*failed = i;
+			failed->first = i;
 		}
 	}
 	return first;
@@ -157,13 +165,14 @@ int offside_run(const struct offside_job *job, uint32_t *failed)
  * fdatasync() of a block device is a flush of its cache, also through a descriptor opened for
  * reading only; and closing one opened for reading wakes no udev rule, as closing a writer's would.
  */
-static int device_flush(const char *dev)
+static int device_flush(const char *dev, bool *is_opened)
 {
 	int fd, r;
 
 	r = bdev_open(dev, O_RDONLY, &fd, NULL);
 	if (r)
 		return r;
+	*is_opened = true;
 	r = fdatasync(fd) ? -errno : 0;
 	close(fd);
 	return r;
@@ -283,6 +292,6 @@ static void process_died(struct offside *off)
 		waiter = off->waiter[i];
 		off->waiter[i].id = 0;
 		if (waiter.id && waiter.done)
-			waiter.done(waiter.ctx, -EPIPE, 0);
+			waiter.done(waiter.ctx, -EPIPE, no_failures);
 	}
 }

@@ -38,11 +38,15 @@ struct offside_job {
 	uint64_t id;			/* set by offside_start() */
 	uint32_t op;
 	uint32_t dev_count;
-	char dev[OFFSIDE_DEVS_MAX][OFFSIDE_DEV_BYTES];	/* "major:minor" */
+	char dev[OFFSIDE_DEVS_MAX][OFFSIDE_DEV_BYTES];	/* "major:minor"; a flush skips "" */
 };
 
-/* @failed: index of the first device that failed. */
-typedef void offside_done_fn(void *ctx, int result, uint32_t failed);
+struct offside_failures {
+	uint32_t first;		/* index of the first device that failed */
+	uint32_t unflushed;	/* mask of the devices that opened, but failed to flush */
+};
+
+typedef void offside_done_fn(void *ctx, int result, struct offside_failures failed);
 
 struct offside;
 
@@ -67,6 +71,6 @@ uint64_t offside_start(struct offside *off, struct offside_job *job, offside_don
 void offside_forget(struct offside *off, uint64_t id);
 
 /* What a job does, in the calling process (tests). */
-int offside_run(const struct offside_job *job, uint32_t *failed);
+int offside_run(const struct offside_job *job, struct offside_failures *failed);
 
 #endif

@@ -52,6 +52,8 @@ struct outside {
 
 	uint64_t waiting[OUTSIDE_FLUSHES_MAX], running[OUTSIDE_FLUSHES_MAX];
 	uint32_t waiting_count, running_count;
+	uint32_t waiting_legs;
+	bool is_flush_outdated;		/* its devices are those of an earlier table */
 
 	bool wake_wanted, is_quiet;
 	uint64_t wake_ms;		/* not before */
@@ -62,10 +64,10 @@ static void find_next(struct outside_hub *hub);
 static void find_run(void *job);
 static void find_done(void *job);
 static void flush_start(struct outside *out);
-static void flush_done(void *ctx, int result, uint32_t failed);
+static void flush_done(void *ctx, int result, struct offside_failures failed);
 static void flush_ended(struct outside *out, int result);
 static void wake_start(struct outside *out);
-static void wake_done(void *ctx, int result, uint32_t failed);
+static void wake_done(void *ctx, int result, struct offside_failures failed);
 static void legs_set_known(struct outside *out, bool known);
 
 /* ---- hub ---- */
@@ -160,6 +162,7 @@ static void legs_set_known(struct outside *out, bool known)
 	if (out->legs_known == known)
 		return;
 	out->legs_known = known;
+	out->is_flush_outdated = true;
 	out->callbacks->legs_known(out->ctx, known);
 }
 
@@ -204,7 +207,7 @@ void outside_stopped(struct outside *out)
 	legs_set_known(out, false);
 }
 
-int outside_legs_set(struct outside *out, const char *devs, struct cm_errmsg *err)
+int outside_legs_set(struct outside *out, const char *devs, uint32_t images, struct cm_errmsg *err)
 {
 	struct dmtab tab = {.leg_count = 0};
 	const char *at = devs;
@@ -227,6 +230,12 @@ int outside_legs_set(struct outside *out, const char *devs, struct cm_errmsg *er
 			   devs, DMTAB_LEGS_MAX);
 		return -EINVAL;
 	}
+	if (images && images != leg_bit(tab.leg_count) - 1) {
+		cm_err_set(err, "devs=%.60s: must name all %d data legs", devs,
+			   __builtin_popcount(images));
+		return -EINVAL;
+	}
+	out->tab.has_leg_states = images;
 	out->tab.leg_count = tab.leg_count;
 	memcpy(out->tab.leg, tab.leg, sizeof(tab.leg));
 	out->legs_are_told = true;
@@ -290,6 +299,7 @@ static void find_ended(struct outside *out, const struct dmtabs *tabs)
 		return;
 	}
 	out->find_left = 0;
+	dmtab_legs_renumber(&tab);
 	if (out->legs_are_told) {
 		tab.leg_count = out->tab.leg_count;
 		memcpy(tab.leg, out->tab.leg, sizeof(tab.leg));
@@ -320,7 +330,7 @@ static void find_done(void *arg)
 
 /* ---- flushing ---- */
 
-void outside_flush(struct outside *out, uint64_t id)
+void outside_flush(struct outside *out, uint64_t id, uint32_t legs)
 {
 	if (!out->legs_known) {
 		out->callbacks->flushed(out->ctx, id, -ENXIO);
@@ -328,6 +338,7 @@ void outside_flush(struct outside *out, uint64_t id)
 	}
 	CM_ASSERT(out->waiting_count < OUTSIDE_FLUSHES_MAX);
 	out->waiting[out->waiting_count++] = id;
+	out->waiting_legs |= legs;
 	flush_start(out);
 }
 
@@ -340,6 +351,11 @@ static void flush_start(struct outside *out)
 		return;
 	CM_STATIC_ASSERT(sizeof(job.dev) == sizeof(out->tab.leg));
 	memcpy(job.dev, out->tab.leg, sizeof(job.dev));
+	for (uint32_t nr = 0; nr < job.dev_count && out->tab.has_leg_states; nr++)
+		if (!(out->waiting_legs & leg_bit(nr)))
+			job.dev[nr][0] = 0;
+	out->waiting_legs = 0;
+	out->is_flush_outdated = !out->legs_known;
 	memcpy(out->running, out->waiting, sizeof(out->running));
 	out->running_count = out->waiting_count;
 	out->waiting_count = 0;
@@ -348,15 +364,20 @@ static void flush_start(struct outside *out)
 		flush_ended(out, -EAGAIN);
 }
 
-static void flush_done(void *ctx, int result, uint32_t failed)
+static void flush_done(void *ctx, int result, struct offside_failures failed)
 {
 	struct outside *out = ctx;
 
 	out->flush_job = 0;
 	if (result)
 		lg_line(LG_WARN, out->uuid, "flush of leg %s failed: %s; marks stay set",
-			failed < out->tab.leg_count ? out->tab.leg[failed] : "?",
+			failed.first < out->tab.leg_count ? out->tab.leg[failed.first] : "?",
 			cm_strerror(result));
+	/* A device number of an earlier layout may belong to another device by now. */
+	if (out->tab.has_leg_states && out->is_flush_outdated)
+		result = -ENXIO;
+	else if (out->tab.has_leg_states && failed.unflushed)
+		out->callbacks->legs_failed(out->ctx, failed.unflushed);
 	flush_ended(out, result);
 	flush_start(out);
 }
@@ -407,7 +428,7 @@ static void wake_start(struct outside *out)
 	out->wake_ms = loop_now_ms(out->hub->loop) + WAKE_EVERY_MS;
 }
 
-static void wake_done(void *ctx, int result, uint32_t failed)
+static void wake_done(void *ctx, int result, struct offside_failures failed)
 {
 	struct outside *out = ctx;
 

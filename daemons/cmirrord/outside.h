@@ -31,6 +31,8 @@ struct outside_callbacks {
 	void (*legs_known)(void *ctx, bool known);
 	/* A flush ended: 0, or negative errno of the first leg that failed. */
 	void (*flushed)(void *ctx, uint64_t id, int result);
+	/* Log format 2, before flushed(): the flush failed on these legs. */
+	void (*legs_failed)(void *ctx, uint32_t legs);
 };
 
 /* @off is borrowed until outside_hub_destroy(). Returns 0 or negative errno. */
@@ -50,13 +52,16 @@ void outside_resumed(struct outside *out);
 /* No instance runs any more: forget the legs, wake nobody. */
 void outside_stopped(struct outside *out);
 
-/* The legs as clvmd names them: "major:minor,major:minor". Returns 0 or -EINVAL with @err. */
-int outside_legs_set(struct outside *out, const char *devs, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The legs as clvmd names them: "major:minor,major:minor"; with log format 2, all of @images in
+ * order. Returns 0 or -EINVAL with @err. */
+int outside_legs_set(struct outside *out, const char *devs, uint32_t images,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Flush every leg; ends in flushed(@id), at once with -ENXIO when the legs are not known. Flushes
- * asked for while one runs share the next one. At most OUTSIDE_FLUSHES_MAX (asserted). */
+/* Flush every leg, or with log format 2 only @legs; ends in flushed(@id), at once with -ENXIO when
+ * the legs are not known. Flushes asked for while one runs share the next one. At most
+ * OUTSIDE_FLUSHES_MAX (asserted). */
 #define OUTSIDE_FLUSHES_MAX	16u
-void outside_flush(struct outside *out, uint64_t id);
+void outside_flush(struct outside *out, uint64_t id, uint32_t legs);
 
 /* One small read of the mirror, so that its kernel thread runs and asks for work. At most one in
  * 50 ms; a request in between comes when they are over. Nothing while quiet. */

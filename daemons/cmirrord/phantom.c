@@ -110,8 +110,13 @@ void phantom_tick(void *ctx, uint64_t now_ms)
 	if (host->is_fenced)	/* it hears nobody */
 		return;
 	for (struct doubt *d = doubts->doubt; d < doubts->doubt + doubts->count; d++) {
+		const struct mlog *mlog = mlog_find(host, d->uuid);
+
 		if (d->is_phantom)
 			continue;
+		/* Dropping the last table would end the pin. */
+		if (mlog && mlog->inst_count == 1 && host_legs_is_pinned(mlog))
+			d->due_ms = now_ms + SILENCE_MS;
 		if (d->due_ms <= now_ms)
 			phantom_drop(host, d);
 		else

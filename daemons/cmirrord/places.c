@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "daemons/cmirrord/dmtab.h"
+#include "daemons/cmirrord/log_copies.h"
 #include "lib/cluster/clu_hub.h"
 #include "lib/daemon/paths.h"
 #include "lib/kernel/kch_socket.h"
@@ -31,6 +32,7 @@ static void usual(const char *provider, struct places *places)
 		provider = access(PLACES_COROSYNC_CONF, F_OK) ? "local" : "corosync";
 	(void)snprintf(places->provider, sizeof(places->provider), "%s", provider);
 	(void)snprintf(places->run_dir, sizeof(places->run_dir), "%s", CM_RUN_DIR);
+	(void)snprintf(places->state_dir, sizeof(places->state_dir), "%s", CM_STATE_DIR);
 	(void)snprintf(places->conf_file, sizeof(places->conf_file), "%s", CM_CONF_FILE);
 	(void)snprintf(places->pidfile, sizeof(places->pidfile), "%s", CMIRRORD_PIDFILE);
 	(void)snprintf(places->ctl_path, sizeof(places->ctl_path), "%s", CMIRRORD_SOCKET);
@@ -50,6 +52,7 @@ static int of_node(const char *node_dir, struct places *places, struct cm_errmsg
 		(void)snprintf(places->provider, sizeof(places->provider), HUB_PREFIX "%s", dir);
 		(void)snprintf(places->node_dir, sizeof(places->node_dir), "%s", dir);
 		(void)snprintf(places->run_dir, sizeof(places->run_dir), "%s", dir);
+		in_dir(places->state_dir, dir, "state");
 		in_dir(places->conf_file, dir, "cmirror.conf");
 		in_dir(places->pidfile, dir, "cmirrord.pid");
 		in_dir(places->ctl_path, dir, "cmirrord.sock");
@@ -80,5 +83,6 @@ int places_enter(const struct places *places, struct cm_errmsg *err)
 		return r;
 	}
 	dmtab_from("tables");
+	log_copies_use_files();
 	return 0;
 }

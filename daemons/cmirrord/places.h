@@ -8,6 +8,8 @@
  *
  *	cmirror.conf		in place of /etc/cmirror/cmirror.conf
  *	cmirrord.pid, ...	in place of what is in /run
+ *	state			in place of /var/lib/cmirror
+ *	MAJOR:MINOR		the log copies that logs= names
  *	boot_id, machine-id	which boot of which machine the node is (identity.h)
  *	kernel			the test plays the kernel there (kch_socket.h)
  *	tables			and device-mapper here (dmtab.h)
@@ -26,6 +28,7 @@ struct places {
 	char provider[PLACES_PATH_MAX + 8];	/* for clu_create() */
 	char node_dir[PLACES_PATH_MAX];		/* "" = the usual places */
 	char run_dir[PLACES_PATH_MAX];
+	char state_dir[PLACES_PATH_MAX + 32];
 	char conf_file[PLACES_PATH_MAX + 32];
 	char pidfile[PLACES_PATH_MAX + 32];
 	char ctl_path[PLACES_PATH_MAX + 32];

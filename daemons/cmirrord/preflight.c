@@ -10,34 +10,33 @@
 #include "daemons/cmirrord/host.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "lib/store/bdev.h"
+#include "daemons/cmirrord/log_check.h"
 
 #define PREFLIGHTS_MAX	8u	/* at the same time */
-#define LOOKS		3u	/* at a log that looks damaged: another node may be writing it */
-#define LOOK_WAIT_NS	100000000
 #define ANSWER_MS	15000u	/* of the device */
 #define NAME_BYTES	300u	/* "VG/LV" of a log */
+
+#define PROTOCOL_LEGS	4u
+
+struct probe {
+	struct preflight *pre;
+	uint64_t job;			/* offside */
+};
 
 struct preflight {
 	struct host *host;
 	struct ctl_conn *conn;
 	struct helper *helper;
 	struct loop_timer timer;
-	uint64_t probe_job;		/* offside */
-	char uuid[KABI_UUID_BYTES];
-	struct kabi_ctr ctr;
+	struct probe probe[LEGS_MAX];	/* the copies in survey.unreadable have not answered */
+	struct log_check check;
 	char name[NAME_BYTES];		/* how people know the log */
-	bool is_local, is_run;		/* the log, by any node */
-	uint8_t machine_id[16];
 	int result;
-	struct cm_errmsg err;
 };
 
 static int ctr_from(const struct ctl_req *req, struct kabi_ctr *ctr, struct cm_errmsg *err);
@@ -46,27 +45,53 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 static int device_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req,
 			const struct kabi_ctr *ctr);
 static void probe_start(struct preflight *pre);
-static void probe_done(void *ctx, int result, uint32_t failed);
+static void probe_done(void *ctx, int result, struct offside_failures failed);
 static void probe_late(void *ctx, uint64_t now_ms);
 static void device_run(void *job);
 static void device_done(void *job);
-static int device_check(struct preflight *pre);
-static int log_read(int fd, const struct disk_geom *geom, const char *uuid, struct disk_log *log,
-		    struct cm_errmsg *err);
-static int superblock_check(struct preflight *pre, const struct disk_geom *geom,
-			    const struct disk_sb *sb);
 
-/* Which client the table shall be loaded with. */
-static void good(struct host *host, struct ctl_conn *conn)
+uint32_t preflight_format_max(const struct host *host)
 {
-	ctl_ok(conn);
-	ctl_put(conn, "client", "%s", host->kmc ? "kmod" : "connector");
+	return cmn_version(host->cmn) >= PROTOCOL_LEGS ? 2 : 1;
+}
+
+/* client= says which client the table shall be loaded with. */
+static void reply(struct host *host, struct ctl_conn *conn, int result, const struct cm_errmsg *err,
+		  const struct log_survey *survey)
+{
+	if (result) {
+		ctl_error(conn, result, "%s", err->text);
+	} else {
+		ctl_ok(conn);
+		ctl_put(conn, "client", "%s", host->kmc ? "kmod" : "connector");
+	}
+	log_survey_put(conn, survey);
+	ctl_end(conn);
+}
+
+/* What is known without reading the log. */
+static struct log_survey survey_begin(struct host *host, const char *uuid)
+{
+	const struct mlog *mlog = mlog_find(host, uuid);
+	struct log_survey survey = {
+		.protocol = cmn_version(host->cmn), .is_running = cmn_is_log_run(host->cmn, uuid),
+	};
+	struct cml_legs_status legs;
+
+	if (!mlog)
+		return survey;
+	cml_legs_status(mlog->cml, &legs);
+	survey.format = legs.set.count ? 2 : 1;
+	survey.has_record = legs.states.gen;
+	survey.is_degraded = log_check_is_degraded(&legs.states, leg_set_all(&legs.set));
+	return survey;
 }
 
 void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	const char *uuid = ctl_req_get(req, "uuid");
 	struct cm_errmsg err = {.text = ""};
+	struct log_survey survey;
 	struct kabi_ctr ctr;
 	bool is_known = false;
 	int r;
@@ -89,11 +114,8 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 			return;		/* device_done() answers */
 		cm_err_set(&err, "log device %s cannot be looked at: %s", ctr.dev, cm_strerror(r));
 	}
-	if (r)
-		ctl_error(conn, r, "%s", err.text);
-	else
-		good(host, conn);
-	ctl_end(conn);
+	survey = survey_begin(host, uuid);
+	reply(host, conn, r, &err, &survey);
 }
 
 /* Through the CTR line that will be loaded: what is refused there is refused here, in the same
@@ -101,7 +123,7 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 static int ctr_from(const struct ctl_req *req, struct kabi_ctr *ctr, struct cm_errmsg *err)
 {
 	const char *type = ctl_req_get(req, "type"), *dev = ctl_req_get(req, "logdev");
-	const char *legs = ctl_req_get(req, "legs");
+	const char *legs = ctl_req_get(req, "legs"), *leg_args = ctl_req_get(req, "leg_args");
 	uint64_t len_sect, region_size_sect, gen = 0;
 	char line[KABI_ARGS_MAX + 1];
 	int r, len;
@@ -113,10 +135,11 @@ static int ctr_from(const struct ctl_req *req, struct kabi_ctr *ctr, struct cm_e
 		r = ctl_req_get_u64(req, "gen", UINT32_MAX, &gen, err);
 	if (r)
 		return r;
-	len = snprintf(line, sizeof(line), "%llu %s %s %llu gen=%llu%s%s",
+	len = snprintf(line, sizeof(line), "%llu %s %s %llu gen=%llu%s%s%s%s",
 		       (unsigned long long)len_sect, type ? type : "clustered-disk", dev ? dev : "",
 		       (unsigned long long)region_size_sect, (unsigned long long)gen,
-		       legs ? " legs=" : "", legs ? legs : "");
+		       legs ? " legs=" : "", legs ? legs : "", leg_args ? " " : "",
+		       leg_args ? leg_args : "");
 	if (len < 0 || (size_t)len >= sizeof(line)) {
 		cm_err_set(err, "arguments too long");
 		return -EINVAL;
@@ -140,6 +163,11 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 	r = cmn_check(host->cmn, err);
 	if (r)
 		return r;
+	if (ctr->legs.set.count && preflight_format_max(host) < 2) {
+		cm_err_set(err, "log format 2 needs a newer cmirrord on some node, or a newer "
+			   "module dm-log-cmirror on this one");
+		return CM_E_CLU_VERSION;
+	}
 	if (!mlog) {
 		if (host->mlog_count < CML_LOGS_MAX)
 			return 0;
@@ -178,44 +206,58 @@ static int device_start(struct host *host, struct ctl_conn *conn, const struct c
 	}
 	pre->host = host;
 	pre->conn = conn;
-	pre->ctr = *ctr;
-	pre->is_local = host->is_local;
-	pre->is_run = cmn_is_log_run(host->cmn, ctl_req_get(req, "uuid"));
-	memcpy(pre->machine_id, host->id.machine_id, sizeof(pre->machine_id));
-	(void)snprintf(pre->uuid, sizeof(pre->uuid), "%s", ctl_req_get(req, "uuid"));
+	pre->check.ctr = *ctr;
+	pre->check.is_local = host->is_local;
+	memcpy(pre->check.machine_id, host->id.machine_id, sizeof(pre->check.machine_id));
+	(void)snprintf(pre->check.uuid, sizeof(pre->check.uuid), "%s", ctl_req_get(req, "uuid"));
+	pre->check.survey = survey_begin(host, pre->check.uuid);
 	(void)snprintf(pre->name, sizeof(pre->name), "%s", name && *name ? name : ctr->dev);
 	host->preflight_count++;
 	probe_start(pre);
 	return 0;
 }
 
-/* Without that process, or with a file (in tests), the thread has to do. */
-static void probe_start(struct preflight *pre)
+static void thread_start(struct preflight *pre)
 {
-	struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
-
-	pre->timer = (struct loop_timer){.fn = probe_late, .ctx = pre};
-	if (strlen(pre->ctr.dev) < sizeof(job.dev[0])) {
-		memcpy(job.dev[0], pre->ctr.dev, strlen(pre->ctr.dev) + 1);
-		pre->probe_job = offside_start(pre->host->off, &job, probe_done, pre);
-	}
-	if (pre->probe_job)
-		loop_timer_set(pre->host->loop, &pre->timer,
-			       loop_now_ms(pre->host->loop) + ANSWER_MS);
-	else if (helper_start(pre->helper, device_run, device_done, pre))
-		CM_UNREACHABLE();
-}
-
-/* An error is told by the thread, in its words. */
-static void probe_done(void *ctx, int result, uint32_t failed)
-{
-	struct preflight *pre = ctx;
-
-	(void)result;
-	(void)failed;
 	loop_timer_set(pre->host->loop, &pre->timer, LOOP_NEVER);
 	if (helper_start(pre->helper, device_run, device_done, pre))
 		CM_UNREACHABLE();
+}
+
+/* Without that process, or with a file (in tests), the thread has to do. */
+static void probe_start(struct preflight *pre)
+{
+	pre->timer = (struct loop_timer){.fn = probe_late, .ctx = pre};
+	loop_timer_set(pre->host->loop, &pre->timer, loop_now_ms(pre->host->loop) + ANSWER_MS);
+	for_each_leg(nr, log_copies_of(&pre->check.ctr)) {
+		struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
+		struct probe *probe = &pre->probe[nr];
+		char name[KABI_DEV_MAX];
+
+		log_copy_name(&pre->check.ctr, nr, name);
+		if (strlen(name) >= sizeof(job.dev[0]))
+			continue;
+		memcpy(job.dev[0], name, strlen(name) + 1);
+		probe->pre = pre;
+		probe->job = offside_start(pre->host->off, &job, probe_done, probe);
+		if (probe->job)
+			pre->check.survey.unreadable |= leg_bit(nr);
+	}
+	if (!pre->check.survey.unreadable)
+		thread_start(pre);
+}
+
+/* An error is told by the thread, in its words. */
+static void probe_done(void *ctx, int result, struct offside_failures failed)
+{
+	const struct probe *probe = ctx;
+	struct preflight *pre = probe->pre;
+
+	(void)result;
+	(void)failed;
+	pre->check.survey.unreadable &= ~leg_bit((uint32_t)(probe - pre->probe));
+	if (!pre->check.survey.unreadable)
+		thread_start(pre);
 }
 
 static void probe_late(void *ctx, uint64_t now_ms)
@@ -223,10 +265,15 @@ static void probe_late(void *ctx, uint64_t now_ms)
 	struct preflight *pre = ctx;
 
 	(void)now_ms;
-	offside_forget(pre->host->off, pre->probe_job);
+	for_each_leg(nr, pre->check.survey.unreadable)
+		offside_forget(pre->host->off, pre->probe[nr].job);
+	if (pre->check.survey.unreadable != log_copies_of(&pre->check.ctr)) {
+		thread_start(pre);
+		return;
+	}
 	pre->result = -ETIMEDOUT;
-	cm_err_set(&pre->err, "log %s does not answer for %u s: a path to it hangs", pre->name,
-		   ANSWER_MS / 1000);
+	cm_err_set(&pre->check.err, "log %s does not answer for %u s: a path to it hangs",
+		   pre->name, ANSWER_MS / 1000);
 	device_done(pre);
 }
 
@@ -234,9 +281,9 @@ static void device_run(void *job)
 {
 	struct preflight *pre = job;
 
-	pre->result = device_check(pre);
+	pre->result = log_check_run(&pre->check);
 	if (pre->result)
-		cm_err_wrap(&pre->err, "log %s", pre->name);
+		cm_err_wrap(&pre->check.err, "log %s", pre->name);
 }
 
 static void device_done(void *job)
@@ -246,140 +293,6 @@ static void device_done(void *job)
 	pre->host->preflight_count--;
 	loop_timer_del(pre->host->loop, &pre->timer);
 	helper_destroy(pre->helper);
-	if (pre->result)
-		ctl_error(pre->conn, pre->result, "%s", pre->err.text);
-	else
-		good(pre->host, pre->conn);
-	ctl_end(pre->conn);
+	reply(pre->host, pre->conn, pre->result, &pre->check.err, &pre->check.survey);
 	free(pre);
-}
-
-static int device_check(struct preflight *pre)
-{
-	static const struct timespec wait = {.tv_nsec = LOOK_WAIT_NS};
-	struct disk_geom geom;
-	struct disk_log log;
-	uint64_t bytes = 0;
-	unsigned int i;
-	int fd, r;
-
-	r = bdev_open(pre->ctr.dev, O_RDONLY | O_DIRECT, &fd, &pre->err);
-	if (r)
-		return r;
-	r = bdev_size(fd, &bytes);
-	if (r) {
-		cm_err_set(&pre->err, "%s", cm_strerror(r));
-		goto out;
-	}
-	r = disk_geom_init(&geom, bytes, pre->ctr.region_count, pre->ctr.region_size_sect,
-			   DISK_SLOTS_MAX, &pre->err);
-	if (r)
-		goto out;
-	for (i = 0, r = -EAGAIN; r && i < LOOKS; i++) {
-		if (i)
-			nanosleep(&wait, NULL);
-		r = log_read(fd, &geom, pre->uuid, &log, &pre->err);
-	}
-	if (!r && log.kind == DISK_LOG_OURS)
-		r = superblock_check(pre, &geom, &log.sb);
-out:
-	close(fd);
-	return r;
-}
-
-/* What cannot be read is zeros, which no superblock is. */
-static int page_read(int fd, uint64_t off, uint8_t *page)
-{
-	ssize_t got = pread(fd, page, DISK_PAGE_BYTES, (off_t)off);
-
-	if (got == DISK_PAGE_BYTES)
-		return 0;
-	memset(page, 0, DISK_PAGE_BYTES);
-	return got < 0 ? -errno : -EIO;
-}
-
-/* Does the founder know who is right without the other copy? As doubt() of cml_decide.c. */
-static bool is_one_copy_enough(const uint8_t *block0, const struct disk_log *log,
-			       const struct disk_geom *geom, const char *uuid)
-{
-	struct disk_classic classic;
-
-	if (log->kind != DISK_LOG_OURS)
-		return log->kind == DISK_LOG_CLASSIC;
-	disk_classic_decode(block0, uuid, &classic);
-	return !disk_sb_match(&log->sb, geom, uuid) && log->sb.epoch == classic.epoch &&
-	       log->sb.state != DISK_SB_CLEAN;
-}
-
-/*
- * The header before the superblocks, as disk_log_look() wants it. Its errors, or the read's errno.
- * One bad sector is what the second copy is for, and the activation's write is what mends it.
- */
-static int log_read(int fd, const struct disk_geom *geom, const char *uuid, struct disk_log *log,
-		    struct cm_errmsg *err)
-{
-	static _Thread_local uint8_t page[3][DISK_PAGE_BYTES] __attribute__((aligned(4096)));
-	const uint8_t *const sb_page[2] = {page[1], page[2]};
-	int unread[2], r = page_read(fd, 0, page[0]);
-
-	if (!r) {
-		unread[0] = page_read(fd, geom->sb_off[0], page[1]);
-		unread[1] = page_read(fd, geom->sb_off[1], page[2]);
-		r = unread[0] ? unread[0] : unread[1];
-		if (!r)
-			return disk_log_look(page[0], sb_page, uuid, log, err);
-		if (!(unread[0] && unread[1]) && !disk_log_look(page[0], sb_page, uuid, log, err) &&
-		    is_one_copy_enough(page[0], log, geom, uuid))
-			return 0;
-	}
-	cm_err_set(err, "cannot be read: %s", cm_strerror(r));
-	return r;
-}
-
-/* What those who run the log have, this node must have, too. */
-static int as_run_check(struct preflight *pre, const struct disk_geom *geom,
-			const struct disk_sb *sb)
-{
-	int r = disk_sb_match(sb, geom, pre->uuid);
-
-	if (r) {
-		cm_err_set(&pre->err, "in use with %llu regions of %u sectors, not %llu of %u: "
-			   "deactivate the mirror everywhere first",
-			   (unsigned long long)sb->region_count, sb->region_size_sect,
-			   (unsigned long long)geom->region_count, geom->region_size_sect);
-		return r;
-	}
-	if (sb->legs_hash && pre->ctr.legs_hash &&
-	    (sb->legs_hash != pre->ctr.legs_hash || sb->gen != pre->ctr.gen)) {
-		cm_err_set(&pre->err, "active with generation %u of the legs, not %u: refresh this "
-			   "node's metadata, or deactivate the mirror everywhere first", sb->gen,
-			   pre->ctr.gen);
-		return -ESTALE;
-	}
-	return 0;
-}
-
-/*
- * If nobody runs it a superblock that is active is of nodes that have crashed. Their mirror may
- * have got other legs or another length since, by stock lvm: the founder takes all for out of sync.
- */
-static int superblock_check(struct preflight *pre, const struct disk_geom *geom,
-			    const struct disk_sb *sb)
-{
-	uint32_t i;
-	int r;
-
-	if (sb->state != DISK_SB_ACTIVE)
-		return 0;	/* it will be rebuilt */
-	r = pre->is_run ? as_run_check(pre, geom, sb) : 0;
-	if (r)
-		return r;
-	for (i = 0; pre->is_local && i < sb->slot_count; i++)
-		if (sb->slot[i].state == DISK_SLOT_RUNNING &&
-		    memcmp(sb->slot[i].machine_id, pre->machine_id, sizeof(pre->machine_id))) {
-			cm_err_set(&pre->err, "in use by node %u, another machine: start the "
-				   "cluster software here", sb->slot[i].nodeid);
-			return -EBUSY;
-		}
-	return 0;
 }

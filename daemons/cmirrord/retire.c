@@ -107,11 +107,7 @@ static void instances_retire(struct mlog *mlog)
 /* Its last table has left the cluster, in order. One that was only loaded may be resumed yet. */
 static bool is_at_rest(const struct mlog *mlog)
 {
-	static struct cml_status status;	/* some KiB; one thread */
-
-	cml_status(mlog->cml, &status);
-	return mlog->has_run && (status.state == CML_ST_IDLE || status.state == CML_ST_REFUSED) &&
-	       !persist_running_count(mlog->persist.head);
+	return mlog->has_run && mlog_has_left(mlog) && !persist_running_count(mlog->persist.head);
 }
 
 /*

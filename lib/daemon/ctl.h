@@ -80,6 +80,8 @@ void ctl_put(struct ctl_conn *conn, const char *key, const char *fmt, ...)
 /* The empty line between two objects. */
 void ctl_next_object(struct ctl_conn *conn);
 void ctl_end(struct ctl_conn *conn);
+/* Has the client hung up while it waited? The request must be ended all the same. */
+bool ctl_is_closed(const struct ctl_conn *conn);
 
 /* ---- client: blocking, any thread ---- */
 
@@ -99,5 +101,10 @@ typedef void ctl_line_fn(void *ctx, const char *key, const char *value);
  */
 int ctl_client_call(const char *path, const char *request, int timeout_s, ctl_line_fn *line,
 		    void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same in two halves, to poll() in between. The first returns a socket; the second closes it. */
+int ctl_client_send(const char *path, const char *request, int timeout_s,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

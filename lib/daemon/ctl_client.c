@@ -34,17 +34,30 @@ static int status_parse(struct reply *reply, const char *text);
 int ctl_client_call(const char *path, const char *request, int timeout_s, ctl_line_fn *line,
 		    void *ctx, struct cm_errmsg *err)
 {
-	struct reply reply = {.line = line, .ctx = ctx, .err = err};
-	int fd, r;
+	int fd = ctl_client_send(path, request, timeout_s, err);
 
-	fd = connect_to(path, timeout_s);
-	if (fd < 0) {
-		cm_err_set(err, "%s: %s", path, cm_strerror(fd));
-		return fd;
-	}
-	r = request_send(fd, request);
+	return fd < 0 ? fd : ctl_client_receive(path, fd, line, ctx, err);
+}
+
+int ctl_client_send(const char *path, const char *request, int timeout_s, struct cm_errmsg *err)
+{
+	int fd = connect_to(path, timeout_s);
+	int r = fd < 0 ? fd : request_send(fd, request);
+
 	if (!r)
-		r = reply_read(fd, &reply);
+		return fd;
+	if (fd >= 0)
+		close(fd);
+	cm_err_set(err, "%s: %s", path, cm_strerror(r));
+	return r;
+}
+
+int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,
+		       struct cm_errmsg *err)
+{
+	struct reply reply = {.line = line, .ctx = ctx, .err = err};
+	int r = reply_read(fd, &reply);
+
 	close(fd);
 	if (r) {
 		cm_err_set(err, "%s: %s", path,

@@ -303,6 +303,11 @@ void ctl_next_object(struct ctl_conn *conn)
 	out_add(conn, "\n", 1);
 }
 
+bool ctl_is_closed(const struct ctl_conn *conn)
+{
+	return conn->fd < 0;
+}
+
 void ctl_end(struct ctl_conn *conn)
 {
 	CM_ASSERT(conn->state == CONN_ANSWERING && conn->has_status);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define REPLY_S		20	/* on top of the request's own timeout */
+#define LEAVE_MS	6000u
 #define WORDS_BYTES	400u	/* of a verb with its arguments */
 
 struct reply {
@@ -39,19 +40,24 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	}
 }
 
-static int call(const char *path, const char *words, const char *uuid, uint32_t timeout_ms,
-		struct reply *reply, struct cm_errmsg *err)
+static int request_send(const char *path, const char *words, const char *uuid, uint32_t timeout_ms,
+			struct cm_errmsg *err)
 {
 	char request[2 * WORDS_BYTES];
-	int r;
 
 	(void)snprintf(request, sizeof(request), "%s timeout_ms=%u", words, timeout_ms);
 	if (uuid && ctl_req_add(request, sizeof(request), "uuid", uuid)) {
 		cm_err_set(err, "invalid log uuid");
 		return -EINVAL;
 	}
-	r = ctl_client_call(path, request, (int)(timeout_ms / 1000) + REPLY_S, reply_line, reply,
-			    err);
+	return ctl_client_send(path, request, (int)(timeout_ms / 1000) + REPLY_S, err);
+}
+
+/* @fd is the result of request_send(). */
+static int reply_receive(const char *path, int fd, struct reply *reply, struct cm_errmsg *err)
+{
+	int r = fd < 0 ? fd : ctl_client_receive(path, fd, reply_line, reply, err);
+
 	if (r || !reply->is_bad)
 		return r;
 	cm_err_set(err, "%s: invalid leg status in the reply", path);
@@ -62,7 +68,7 @@ static int call_for_report(const char *path, const char *words, const char *uuid
 			   uint32_t timeout_ms, struct legs_report *report, struct cm_errmsg *err)
 {
 	struct reply reply = { .is_bad = false };
-	int r = call(path, words, uuid, timeout_ms, &reply, err);
+	int r = reply_receive(path, request_send(path, words, uuid, timeout_ms, err), &reply, err);
 
 	*report = reply.report;
 	return r;
@@ -109,7 +115,7 @@ int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err)
 {
 	struct legs_report ignored;
 
-	return call_for_report(path, "unpin", uuid, 0, &ignored, err);
+	return call_for_report(path, "unpin", uuid, LEAVE_MS, &ignored, err);
 }
 
 int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs, struct cm_errmsg *err)
@@ -137,13 +143,26 @@ int legs_ctl_online(const char *path, const char *uuid, uint32_t legs, uint32_t 
 int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
 		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err)
 {
-	struct reply reply = { .changed = changed, .ctx = ctx };
+	return legs_ctl_watch_receive(path, legs_ctl_watch_send(path, cursor, timeout_ms, err),
+				      cursor, changed, ctx, err);
+}
+
+int legs_ctl_watch_send(const char *path, const struct legs_cursor *cursor, uint32_t timeout_ms,
+			struct cm_errmsg *err)
+{
 	char words[WORDS_BYTES];
-	int r;
 
 	(void)snprintf(words, sizeof(words), "legs-watch life=%" PRIu64 " after=%" PRIu64,
 		       cursor->life, cursor->serial);
-	r = call(path, words, NULL, timeout_ms, &reply, err);
+	return request_send(path, words, NULL, timeout_ms, err);
+}
+
+int legs_ctl_watch_receive(const char *path, int fd, struct legs_cursor *cursor,
+			   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err)
+{
+	struct reply reply = { .changed = changed, .ctx = ctx };
+	int r = reply_receive(path, fd, &reply, err);
+
 	if (!r)
 		*cursor = reply.cursor;
 	return r;

@@ -6,7 +6,7 @@
  *	pin uuid= client=kmod|connector [wants_layout=1] [missing=] [force=]
  *	    [witnesses_complete=1] [stale_gen="GEN ..."] [timeout_ms=]
  *	pin-wait uuid= timeout_ms=
- *	unpin uuid=
+ *	unpin uuid= [timeout_ms=]
  *	legs-failed uuid= legs=
  *	legs-reachable uuid= legs=
  *	legs-offline uuid= legs= timeout_ms=
@@ -83,6 +83,7 @@ int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
 /* Waits likewise for an existing pin. CML_PIN_NONE means that it has ended: pin again. */
 int legs_ctl_pin_wait(const char *path, const char *uuid, uint32_t timeout_ms,
 		      struct legs_report *report, struct cm_errmsg *err) CM_MUST_CHECK;
+/* If no table runs, this waits a few seconds for the node to leave the log. */
 int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* CMN_EV_LEGS_FAILED and CMN_EV_LEGS_REACHABLE. They do not wait for the cluster. */
@@ -114,5 +115,10 @@ typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_repo
  */
 int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
 		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same in two halves. The first returns a socket to poll(), or an error; the second closes it. */
+int legs_ctl_watch_send(const char *path, const struct legs_cursor *cursor, uint32_t timeout_ms,
+			struct cm_errmsg *err) CM_MUST_CHECK;
+int legs_ctl_watch_receive(const char *path, int fd, struct legs_cursor *cursor,
+			   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -49,6 +49,7 @@ static const struct field report_fields[] = {
 	NUMBER("legs_offline", status.states.offline, MASK_MAX),
 	NUMBER("legs_diverged", status.states.diverged, MASK_MAX),
 	LIST("legs_min_gen", status.states.min_gen[0], UINT64_MAX),
+	LIST("legs_left_gen", status.states.left_gen[0], UINT64_MAX),
 	LIST("legs_since_s", status.states.since_s[0], UINT64_MAX),
 	LIST("legs_missed", status.missed[0], UINT64_MAX),
 	LIST("legs_unreached_by", status.unreached_by[0], UINT32_MAX),

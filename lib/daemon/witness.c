@@ -13,10 +13,11 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <linux/magic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/vfs.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #define PREFIX		"witness-"
@@ -80,6 +81,9 @@ static int file_store(const char *dir, const struct file *file)
 	char path[PATH_MAX], temp[PATH_MAX];
 	int r = pages_write(file_path(dir, file, path), 0, file);
 
+	/* If the disk still allows it, do not leave the old record to be believed. */
+	if (r && r != -ENOENT && truncate(path, 0))
+		return r;
 	if (r != -ENOENT)
 		return r;
 	(void)snprintf(temp, sizeof(temp), "%s/%s.new", dir, file->name);
@@ -118,19 +122,43 @@ int witness_file_write(const char *dir, const char *uuid, const struct leg_recor
 	return file_store(dir, &file);
 }
 
+/*
+ * An overlay counts as volatile, because its upper layer is usually a tmpfs. statfs() would not do:
+ * for a directory that a hypervisor shares, it reports the host's file system.
+ */
+static bool is_volatile(dev_t dev)
+{
+	FILE *mounts = fopen("/proc/self/mountinfo", "re");
+	char *line = NULL, number[32];
+	bool is_found = false;
+	size_t size = 0;
+
+	if (!mounts)
+		return true;
+	(void)snprintf(number, sizeof(number), " %u:%u /", major(dev), minor(dev));
+	while (!is_found && getline(&line, &size, mounts) > 0)
+		is_found = strstr(line, number) &&
+			   (strstr(line, " - tmpfs ") || strstr(line, " - ramfs ") ||
+			    strstr(line, " - rootfs ") || strstr(line, " - overlay "));
+	free(line);
+	(void)fclose(mounts);
+	return is_found;
+}
+
 int witness_dir_check(const char *state_dir, struct cm_errmsg *err)
 {
-	struct statfs fs;
+	struct stat st;
 
-	if (statfs(state_dir, &fs) || access(state_dir, W_OK)) {
+	if (stat(state_dir, &st) || access(state_dir, W_OK)) {
 		int r = -errno;
 
 		cm_err_set(err, "state directory %s: %s", state_dir, cm_strerror(r));
 		return r;
 	}
-	if ((uint32_t)fs.f_type != TMPFS_MAGIC && (uint32_t)fs.f_type != RAMFS_MAGIC)
+	if (!is_volatile(st.st_dev))
 		return 0;
-	cm_err_set(err, "state directory %s is in memory and does not survive a reboot", state_dir);
+	cm_err_set(err, "state directory %s is in memory or on an overlay, and may not survive a "
+		   "reboot", state_dir);
 	return -EMEDIUMTYPE;
 }
 
@@ -140,7 +168,7 @@ int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_r
 	int r = witness_file_read(dirs->run, uuid, record);
 
 	if (r == -ENOENT) {
-		r = witness_dir_check(dirs->state, err);
+		r = dirs->may_be_volatile ? 0 : witness_dir_check(dirs->state, err);
 		if (r)
 			return r;
 		r = witness_file_read(dirs->state, uuid, record);
@@ -203,7 +231,7 @@ static int files_copy(const char *from, const char *to, bool may_replace, struct
 
 int witness_dirs_sync(const struct witness_dirs *dirs, struct cm_errmsg *err)
 {
-	int r = witness_dir_check(dirs->state, err), stored;
+	int r = dirs->may_be_volatile ? 0 : witness_dir_check(dirs->state, err), stored;
 
 	if (r)
 		return r;

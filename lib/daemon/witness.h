@@ -16,9 +16,10 @@
 
 struct witness_dirs {
 	const char *state, *run;
+	bool may_be_volatile;	/* for tests: skip witness_dir_check() */
 };
 
-#define WITNESS_DIRS (&(const struct witness_dirs){ CM_STATE_DIR, CM_RUN_DIR })
+#define WITNESS_DIRS (&(const struct witness_dirs){ CM_STATE_DIR, CM_RUN_DIR, false })
 
 /*
  * Returns 0 if this node can vouch for @record; its count is 0 if the node has never run the log.

@@ -38,6 +38,7 @@ static struct host *host_start(void)
 {
 	struct host_config config = {
 		.provider = "local", .kch_ops = &fake_ops, .ctl_path = ctl_path, .run_dir = dir,
+		.state_dir = dir,
 	};
 	struct host *host = NULL;
 	struct cm_errmsg err = {.text = ""};

@@ -17,13 +17,13 @@ struct seen {
 	uint32_t failed;
 };
 
-static void job_done(void *ctx, int result, uint32_t failed)
+static void job_done(void *ctx, int result, struct offside_failures failed)
 {
 	struct seen *seen = ctx;
 
 	seen->count++;
 	seen->result = result;
-	seen->failed = failed;
+	seen->failed = failed.first;
 }
 
 static void wait_for(struct loop *loop, const struct seen *seen, unsigned int count)

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * witness_writer.h - writes witness files (lib/daemon/witness.h) in helper threads, with a time
+ * limit. A failed write is retried until it succeeds, even after its log is closed.
+ *
+ * All functions and callbacks run in the loop's thread.
+ */
+#ifndef CM_CMIRRORD_WITNESS_WRITER_H
+#define CM_CMIRRORD_WITNESS_WRITER_H
+
+#include "lib/daemon/helper.h"
+#include "lib/daemon/witness.h"
+
+#define WITNESS_LIMIT_MS 2000u
+
+struct witness_writer;
+struct witness;		/* of one log */
+
+typedef void witness_done_fn(void *ctx, int result);
+
+/* Fills the cache, so it can block: call it at startup. Borrows the paths. 0 or -ENOMEM. */
+int witness_writer_create(struct loop *loop, struct helpers *helpers,
+			  const struct witness_dirs *dirs,
+			  struct witness_writer **out) CM_MUST_CHECK;
+/* The loop must not run afterwards. */
+void witness_writer_destroy(struct witness_writer *writer);
+
+/* @last gets the cached record, or a count of 0. Returns 0 or a negative errno. */
+int witness_open(struct witness_writer *writer, const char *uuid, struct leg_record *last,
+		 struct witness **out) CM_MUST_CHECK;
+/* No callback follows. */
+void witness_close(struct witness *witness);
+
+/* @done is called once, from the loop, within WITNESS_LIMIT_MS. One store at a time. */
+void witness_store(struct witness *witness, const struct leg_record *record, witness_done_fn *done,
+		   void *ctx);
+/* Would the last record be lost in a reboot? */
+bool witness_has_failed(const struct witness *witness);
+
+#endif
