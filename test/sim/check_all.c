@@ -2,7 +2,7 @@
 /*
  * check_all.c - the invariants, by their names in doc/internals/invariants.md, after every event.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <string.h>
 
@@ -14,7 +14,8 @@ static bool is_live(const struct sim_mirror *m)
 /* Do legs fail in this scenario? Then others hear of it a moment later. */
 static bool legs_fail(const struct sim *s)
 {
-	return s->opts.class >= CLASS_LEGS || (s->small && sim_small_has_leg_acts(s));
+	return s->degraded || s->opts.class >= CLASS_LEGS ||
+	       (s->small && sim_small_has_leg_acts(s));
 }
 
 /* ---- what the legs are like ---- */
@@ -32,6 +33,10 @@ static const struct sim_legs_view *legs_look(struct sim *s)
 	if (v->is_fresh)
 		return v;
 	v->is_fresh = true;
+	if (s->degraded) {
+		v->differ = check_starts(s);
+		return v;
+	}
 	v->differ = 0;
 	v->at_risk = s->legw_regions;
 	for (b = 0; b < s->block_count; b++) {
@@ -53,7 +58,7 @@ static void check_disk_truth(struct sim *s, const struct sim_legs_view *v)
 	const struct sim_truth *t;
 	uint64_t bad;
 
-	if (s->opts.is_core)
+	if (s->opts.is_core || s->degraded)	/* check_starts() has done it */
 		return;
 	t = check_truth(s);
 	/* What no node could read may be copied though it was clean (check_issue()). */
@@ -163,7 +168,7 @@ static void check_balanced(struct sim *s, const struct sim_legs_view *v)
 		regions = v->differ & sim_target_balanced(&nd->mirror[nd->live]);
 		for (b = 0; regions && b < s->block_count; b++)
 			if (regions >> b / SIM_PER_REGION & 1 && !s->block[b].locked_by &&
-			    s->leg[0].cur[b] != s->leg[1].cur[b])
+			    check_block_differs(s, b, module_readable(&nd->mirror[nd->live])))
 				sim_fail(s, "I20", "node %u may read block %u from unequal legs",
 					 nd->nr + 1, b);
 	}

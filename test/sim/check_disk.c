@@ -9,19 +9,22 @@
  * Either copy of the superblock may be the only one that reader gets: what is dirty by one of them
  * only is clean here.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <string.h>
 
-void check_truth_stale(struct sim *s, uint32_t page_nr)
+void check_truth_stale(struct sim *s, uint32_t leg, uint32_t page_nr)
 {
+	struct sim_log *log = s->log[leg];
 	uint32_t i;
 
-	s->truth.is_fresh = false;
-	s->map[page_nr].is_fresh = false;
+	if (s->degraded)
+		check_log_changed(s, leg, page_nr);
+	log->truth.is_fresh = false;
+	log->map[page_nr].is_fresh = false;
 	for (i = 0; i < 2; i++)
 		if (page_nr == s->geom.sb_off[i] / DISK_PAGE_BYTES)
-			s->sb[i].is_fresh = false;
+			log->sb[i].is_fresh = false;
 }
 
 static uint64_t all_of(const struct sim *s)
@@ -29,13 +32,14 @@ static uint64_t all_of(const struct sim *s)
 	return (1ull << s->region_count) - 1;
 }
 
-static bool read_sb(struct sim *s, const struct sim_truth *t, uint32_t copy, struct disk_sb *sb)
+static bool read_sb(struct sim *s, struct sim_log *log, uint32_t copy, struct disk_sb *sb)
 {
-	struct sim_sb *last = &s->sb[copy];
+	const struct sim_truth *t = &log->truth;
+	struct sim_sb *last = &log->sb[copy];
 
 	if (!last->is_fresh) {
 		last->is_fresh = true;
-		last->is_ours = !disk_sb_decode(s->dev[s->geom.sb_off[copy] / DISK_PAGE_BYTES],
+		last->is_ours = !disk_sb_decode(log->page[s->geom.sb_off[copy] / DISK_PAGE_BYTES],
 						&last->sb) &&
 				!disk_sb_match(&last->sb, &s->geom, SIM_UUID);
 	}
@@ -44,12 +48,13 @@ static bool read_sb(struct sim *s, const struct sim_truth *t, uint32_t copy, str
 	       (t->classic.kind != DISK_CLASSIC_POISONED || t->classic.epoch == sb->epoch);
 }
 
-static uint64_t read_map(struct sim *s, const struct disk_sb *sb, uint32_t area, uint64_t off)
+static uint64_t read_map(struct sim *s, struct sim_log *log, const struct disk_sb *sb,
+			 uint32_t area, uint64_t off)
 {
 	struct disk_page_id id = { .epoch = sb->epoch, .uuid_hash = disk_uuid_hash(SIM_UUID),
 				   .area = area };
-	const uint8_t *page = s->dev[off / DISK_PAGE_BYTES];
-	struct sim_map *last = &s->map[off / DISK_PAGE_BYTES];
+	const uint8_t *page = log->page[off / DISK_PAGE_BYTES];
+	struct sim_map *last = &log->map[off / DISK_PAGE_BYTES];
 	uint64_t words = 0;
 	struct bits map;
 
@@ -64,27 +69,28 @@ static uint64_t read_map(struct sim *s, const struct disk_sb *sb, uint32_t area,
 	return words;
 }
 
-static uint64_t read_classic(struct sim *s, const struct sim_truth *t)
+static uint64_t read_classic(struct sim *s, const struct sim_log *log)
 {
 	uint64_t words = 0;
 	struct bits map;
 
 	bits_init(&map, &words, s->region_count);
 	bits_fill(&map, true);
-	disk_classic_import(s->dev[0], 0, t->classic.region_count, &map);
+	disk_classic_import(log->page[0], 0, log->truth.classic.region_count, &map);
 	return words;
 }
 
 /* By this copy: out of sync, and slots; returns what is dirty. */
-static uint64_t read_ours(struct sim *s, const struct disk_sb *sb, struct sim_truth *t)
+static uint64_t read_ours(struct sim *s, struct sim_log *log, const struct disk_sb *sb)
 {
-	uint64_t dirty = t->oos = read_map(s, sb, DISK_AREA_OOS, disk_oos_off(&s->geom, 0));
+	struct sim_truth *t = &log->truth;
+	uint64_t dirty = t->oos = read_map(s, log, sb, DISK_AREA_OOS, disk_oos_off(&s->geom, 0));
 	uint32_t i;
 
 	for (i = 0; i < DISK_SLOTS_MAX; i++) {
 		t->slot[i] = 0;
 		if (sb->slot[i].state == DISK_SLOT_RUNNING)
-			t->slot[i] = read_map(s, sb, i, disk_slot_off(&s->geom, i, 0));
+			t->slot[i] = read_map(s, log, sb, i, disk_slot_off(&s->geom, i, 0));
 		dirty |= t->slot[i];
 	}
 	t->sb = *sb;
@@ -92,21 +98,23 @@ static uint64_t read_ours(struct sim *s, const struct disk_sb *sb, struct sim_tr
 }
 
 /* What holds by both copies. The slot table shown is the newer one's. */
-static uint64_t read_both(struct sim *s, const struct disk_sb sb[2], struct sim_truth *t)
+static uint64_t read_both(struct sim *s, struct sim_log *log, const struct disk_sb sb[2])
 {
+	struct sim_truth *t = &log->truth;
 	uint32_t newer = sb[1].seq > sb[0].seq, i;
-	uint64_t dirty = read_ours(s, &sb[!newer], t);
+	uint64_t dirty = read_ours(s, log, &sb[!newer]);
 
-	dirty &= read_ours(s, &sb[newer], t);
+	dirty &= read_ours(s, log, &sb[newer]);
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		if (memcmp(&sb[0].slot[i], &sb[1].slot[i], sizeof(sb[0].slot[i])))
 			t->slot[i] = 0;
 	return dirty;
 }
 
-const struct sim_truth *check_truth(struct sim *s)
+const struct sim_truth *check_truth_of(struct sim *s, uint32_t leg)
 {
-	struct sim_truth *t = &s->truth;
+	struct sim_log *log = s->log[leg];
+	struct sim_truth *t = &log->truth;
 	struct disk_sb sb[2];
 	bool good[2];
 	uint64_t ours;
@@ -115,29 +123,35 @@ const struct sim_truth *check_truth(struct sim *s)
 		return t;
 	memset(t, 0, sizeof(*t));
 	t->is_fresh = true;
-	disk_classic_decode(s->dev[0], SIM_UUID, &t->classic);
-	good[0] = read_sb(s, t, 0, &sb[0]);
-	good[1] = read_sb(s, t, 1, &sb[1]);
+	disk_classic_decode(log->page[0], SIM_UUID, &t->classic);
+	good[0] = read_sb(s, log, 0, &sb[0]);
+	good[1] = read_sb(s, log, 1, &sb[1]);
 	t->has_sb = good[0] || good[1];
 	t->dirty = ours = all_of(s);
 	if (good[0] && good[1])
-		ours = read_both(s, sb, t);
+		ours = read_both(s, log, sb);
 	else if (t->has_sb)
-		ours = read_ours(s, &sb[good[1]], t);
+		ours = read_ours(s, log, &sb[good[1]]);
 	if (t->classic.kind == DISK_CLASSIC_VALID) {
 		sim_mark(s, MARK_classic_valid);
-		t->dirty = read_classic(s, t);
+		t->dirty = read_classic(s, log);
 	} else if (t->classic.kind == DISK_CLASSIC_POISONED) {
 		t->dirty = ours;
 	}
 	return t;
 }
 
-bool check_sb_is_good(struct sim *s, uint32_t copy)
+const struct sim_truth *check_truth(struct sim *s)
 {
-	const struct sim_truth *t = check_truth(s);
+	return check_truth_of(s, s->degraded ? check_current_log(s) : 0);
+}
+
+bool check_sb_is_good(struct sim *s, uint32_t leg, uint32_t copy)
+{
+	const struct sim_truth *t = check_truth_of(s, leg);
+	struct sim_log *log = s->log[leg];
 	struct disk_sb sb;
 
-	return t->classic.kind == DISK_CLASSIC_POISONED && read_sb(s, t, copy, &sb) &&
-	       !s->dev_unread[s->geom.sb_off[copy] / DISK_PAGE_BYTES];
+	return t->classic.kind == DISK_CLASSIC_POISONED && read_sb(s, log, copy, &sb) &&
+	       !log->is_unread[s->geom.sb_off[copy] / DISK_PAGE_BYTES];
 }

@@ -12,6 +12,7 @@
  *		   flight when their node dies are lost, land at once, or until it is fenced. One
  *		   copy of the superblock may be torn, damaged, or unreadable until it is written
  *	legs	   volatile caches: what was not flushed may vanish when everything loses power
+ *	arrays	   with log format 2, a leg and the log copy beside it fail together (degraded.h)
  *	locks	   survive the daemon, are granted only with quorum and everybody outside fenced
  *	kernel	   drivers/md/dm-raid1.c, dm-region-hash.c, dm-log-userspace-base.c of Linux 6.1
  *
@@ -27,7 +28,8 @@
 #include "lib/core/cmn.h"
 
 #define SIM_NODES	4u
-#define SIM_LEGS	2u
+#define SIM_LEGS	3u		/* with data; log format 1 has two */
+#define SIM_ARRAYS	(SIM_LEGS + 1u)	/* and a log on a disk of its own */
 #define SIM_REGIONS_MAX	48u
 #define SIM_PER_REGION	2u		/* blocks of 4 KiB */
 #define SIM_BLOCKS_MAX	(SIM_REGIONS_MAX * SIM_PER_REGION)
@@ -51,6 +53,7 @@ struct sim;
 struct sim_node;
 struct sim_small;
 struct world;
+struct degraded;
 
 struct sim_ev {
 	uint64_t at_us, order;
@@ -87,6 +90,12 @@ struct sim_bio {
 	uint64_t ver;
 	uint32_t legs_left;
 	bool has_failed;
+	/* These five are for log format 2. */
+	bool is_started;		/* by the target, and not complete */
+	bool is_remapped;		/* to the default leg; dm-mirror does not see its error */
+	uint8_t reached_legs;
+	uint8_t older_than;		/* legs that have begun to join while it is in flight */
+	uint8_t source;			/* of a read: the leg whose version it must return */
 	uint32_t app;			/* whose */
 };
 
@@ -98,6 +107,7 @@ struct sim_rhe {			/* dm-region-hash.c: struct dm_region */
 	enum sim_rl list;
 	uint32_t pending;
 	bool is_copying;		/* kcopyd has it */
+	uint8_t copy_source, copy_legs;	/* while it has: from, and to */
 	struct sim_bl delayed;
 };
 
@@ -137,6 +147,13 @@ struct sim_kmod {
 	bool is_batching;
 	uint32_t flushes_left;
 	uint8_t page[DISK_PAGE_BYTES];
+	/* Log format 2. */
+	uint64_t unused;		/* marked ahead, and not written since */
+	struct kmod_legs legs;
+	uint32_t failed_legs, joined_legs;
+	uint32_t abandoned_legs;	/* missed by a write that went back to device-mapper */
+	uint32_t paged_legs;		/* joining, and the slot page has reached them */
+	uint32_t page_legs, page_left, page_errors, page_joining;	/* of the last page write */
 };
 
 struct sim_mirror {			/* dm-raid1.c: struct mirror_set, and its log_c */
@@ -177,6 +194,11 @@ struct sim_mirror {			/* dm-raid1.c: struct mirror_set, and its log_c */
 	bool may_copy;
 	uint64_t copy_errors;		/* mask */
 	uint8_t copy_blocks_left[SIM_REGIONS_MAX];
+	/* dm-mirror with log format 2. */
+	struct leg_layout layout;
+	uint32_t default_leg;
+	uint32_t error_legs;		/* error_count is not 0 */
+	uint32_t unreported_legs;	/* clvmd has yet to see these errors */
 };
 
 struct sim_waiter {			/* a request without its answer */
@@ -213,6 +235,7 @@ struct sim_block {			/* what the application may read */
 	uint64_t min, max;		/* versions; equal when it is known */
 	uint64_t hard;			/* flushed by the application */
 	uint64_t last;			/* version given out last */
+	uint64_t seen, seen_epoch;	/* log format 2: the last read, and its source_epoch */
 	uint32_t locked_by;		/* node index + 1: the application's own cluster lock */
 	uint32_t locked_boot;
 };
@@ -298,6 +321,14 @@ struct sim_node {
 
 	struct sim_app app[SIM_APPS];
 	bool app_runs;
+	uint64_t acked_since_us;	/* when its last acknowledged write began */
+
+	/* log format 2 */
+	struct leg_record witness;	/* on its local disk */
+	struct cml_legs_status legs;	/* after the daemon's last event */
+	enum leg_refusal refusal;	/* of its last activation */
+	uint32_t force;			/* for its next activation */
+	uint64_t probe_at_us;
 };
 
 /* ---- shared things ---- */
@@ -308,6 +339,7 @@ struct sim_dio {			/* a log device request under way */
 	bool is_kernel;			/* of the module; then: */
 	uint32_t mirror, mirror_gen;
 	uint32_t gen;
+	uint32_t leg;			/* whose log copy */
 	uint64_t off, id;
 	uint8_t *buf;			/* the core's */
 	int result;
@@ -319,7 +351,7 @@ struct sim_legw {
 	uint32_t leg, block, node, boot, gen;
 	uint64_t ver;
 	uint32_t mirror, mirror_gen;
-	uint32_t bio;
+	uint32_t bio;			/* of a copy: the leg that was read */
 };
 
 struct sim_leg {
@@ -359,6 +391,14 @@ struct sim_sb {
 	struct disk_sb sb;
 };
 
+struct sim_log {			/* the log device, or one copy of it */
+	uint8_t *mem, *page[SIM_DEV_PAGES];
+	bool is_unread[SIM_DEV_PAGES];	/* reads fail until the page is written */
+	struct sim_truth truth;
+	struct sim_map map[SIM_DEV_PAGES];
+	struct sim_sb sb[2];
+};
+
 /* What the legs are like; masks of regions: check_all.c */
 struct sim_legs_view {
 	bool is_fresh;
@@ -367,7 +407,10 @@ struct sim_legs_view {
 };
 
 enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PARTITION, CLASS_LEGS,
-		 CLASS_LOG, CLASS_MIX, CLASS_RARE, CLASS_END };
+		 CLASS_LOG, CLASS_MIX, CLASS_RARE,
+		 /* log format 2 only; from CLASS_OUTAGE on they follow a script (scenarios.c) */
+		 CLASS_ARRAYS, CLASS_OUTAGE, CLASS_SITE, CLASS_SPLIT, CLASS_RESTART, CLASS_STEPS,
+		 CLASS_END };
 
 /* Deliberate faults outside the allowed ones: each must be caught by a check. */
 #define SIM_MUTANTS(X) \
@@ -381,9 +424,19 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	/* of the module */ \
 	X(NO_PASS, "no-pass") X(EARLY_FREEZE, "early-freeze") \
 	/* of the target */ \
-	X(ALWAYS_BALANCE, "always-balance") X(COPY_UNDRAINED, "copy-undrained") \
+	X(COPY_UNDRAINED, "copy-undrained") \
 	X(WRITE_IN_COPY, "write-in-copy") X(MARK_UNWRITTEN, "mark-unwritten") \
-	X(FAILED_WRITE_ACKED, "failed-write-acked") X(NO_WATCH, "no-watch") \
+	X(FAILED_WRITE_ACKED, "failed-write-acked") \
+	/* of the target, clvmd and cmirrord with log format 2 */ \
+	X(ALWAYS_BALANCE, "always-balance") X(NO_WATCH, "no-watch") \
+	X(ACK_UNCOMMITTED, "ack-uncommitted") X(READ_STALE_LEG, "read-stale-leg") \
+	X(READ_ERROR, "read-error") X(MARKS_NOT_KEPT, "marks-not-kept") \
+	X(PAGE_TO_ONE_LOG, "page-to-one-log") X(JOINED_UNPAGED, "joined-unpaged") \
+	X(COPY_FROM_FIRST, "copy-from-first") X(WITNESS_LOST, "witness-lost") \
+	X(WITNESS_UNASKED, "witness-unasked") X(FAILURE_UNREPORTED, "failure-unreported") \
+	X(FETCH_ALL, "fetch-all") \
+	/* of dm-mirror's table with log format 2 */ \
+	X(READ_WRITE_ONLY, "read-write-only") \
 	/* of what a kernel asks, and when: only a recording knows */ \
 	X(ONE_QUESTION, "one-question") X(CLEARS_TURNED, "clears-turned") \
 	X(WORK_FIRST, "work-first") X(FLUSH_NOW, "flush-now")
@@ -411,6 +464,13 @@ enum sim_mutant {
 	X(msg_oos_durable) X(msg_disk_oos) X(msg_merge) X(msg_merged) X(msg_handover) \
 	X(msg_log_health) X(msg_marks) X(msg_merge_kept) X(merges_kept) X(msg_other) \
 	X(throttles) X(throttles_compared) X(suspects) X(confirmations) \
+	X(legs_failed) X(legs_returned) X(legs_rebuilt) X(legs_promoted) X(source_changes) \
+	X(arrays_lost) X(paths_lost) X(arrays_read_only) X(caches_lost) X(arrays_restored) \
+	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) \
+	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
+	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
+	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
+	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
 	X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,
@@ -419,8 +479,16 @@ enum sim_mark {
 	MARK_END
 };
 
+/* A fault can be aimed at each step of each change of legs: aimed_faults.c */
+enum sim_change { CHANGE_FAIL, CHANGE_RETURN, CHANGE_REBUILD, CHANGE_PROMOTE, CHANGE_END };
+enum sim_change_step { STEP_DELIVERED, STEP_WITNESSED, STEP_RECORD_ISSUED, STEP_RECORD_LANDED,
+		       STEP_COMMITTED, STEP_END };
+enum sim_blow { BLOW_NODE, BLOW_DAEMON, BLOW_POWER, BLOW_ARRAY, BLOW_PARTITION, BLOW_END };
+#define SIM_AIMS ((uint32_t)CHANGE_END * STEP_END * BLOW_END)
+
 struct sim_result {			/* shared with the parent process */
 	uint64_t mark[MARK_END];
+	bool aim_hit[SIM_AIMS];
 	bool failed;
 	char text[512];
 };
@@ -436,6 +504,7 @@ struct sim_opts {
 	enum sim_class class;
 	enum sim_mutant mutant;
 	bool is_core, trace;
+	bool is_format2;
 	bool has_admin;			/* sim_admin.c */
 	enum sim_client client;
 	uint64_t steps_max;
@@ -472,16 +541,15 @@ struct sim {
 	struct disk_geom geom;
 	struct sim_node node[SIM_NODES];
 	struct sim_lock lock[SIM_NODES + 1];
-	uint8_t *dev_mem, *dev[SIM_DEV_PAGES];	/* the pages of the log device */
+	struct leg_set set;		/* with log format 1 too: two images and one log */
+	struct degraded *degraded;	/* NULL with log format 1 */
+	struct sim_log *log[SIM_ARRAYS];	/* of set.logs */
 	uint64_t dev_sum;			/* of its pages, in a small world */
-	bool dev_unread[SIM_DEV_PAGES];	/* reads fail until the page is written */
 	struct sim_dio dio[SIM_DIOS];
 	struct sim_leg leg[SIM_LEGS];
 	struct sim_legw legw[SIM_LEGW];
 	struct sim_block block[SIM_BLOCKS_MAX];
-	struct sim_truth truth;
-	struct sim_map map[SIM_DEV_PAGES];
-	struct sim_sb sb[2];
+	uint32_t app_blocks;		/* applications use only the first so many */
 	uint32_t legw_count[SIM_REGIONS_MAX];	/* of writes under way */
 	uint64_t legw_regions;		/* mask: those that have any */
 	struct sim_legs_view legs;
@@ -590,7 +658,7 @@ void sim_fence_soon(struct sim_node *nd, uint32_t target);
 bool sim_disk_hangs(const struct sim *s);
 void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx);
 /* A slot page of the module; ends in sim_km_written(). @page is not changed meanwhile. */
-void sim_disk_submit_kernel(struct sim_mirror *m, uint64_t off, uint8_t *page);
+void sim_disk_submit_kernel(struct sim_mirror *m, uint32_t leg, uint64_t off, uint8_t *page);
 bool sim_disk_daemon_is_busy(const struct sim_node *nd);	/* of these, the daemon's */
 bool sim_disk_is_busy(const struct sim_node *nd);	/* writes of it that have not landed */
 bool sim_disk_writes_sb(const struct sim_node *nd);
@@ -600,8 +668,10 @@ void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t 
 		   uint32_t bio);
 void sim_legs_node_gone(struct sim_node *nd, bool is_final);
 /* Start a flush; @done runs when it is finished, with @a, @b, and the node's @gen. */
-void sim_legs_flush_start(struct sim_node *nd, uint32_t gen, uint64_t a, uint64_t b,
+void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint64_t a, uint64_t b,
 			  void (*done)(struct sim *, const struct sim_ev *));
+uint32_t sim_legs_flush_errors(const struct sim_ev *done);	/* the legs on which it failed */
+void sim_leg_cache_lose(struct sim *s, uint32_t leg);
 void sim_legs_power_loss(struct sim *s);
 
 /* ---- sim_host.c ---- */
@@ -642,7 +712,7 @@ int sim_km_flush(struct sim_th *th, struct sim_mirror *m);
 void sim_km_preempted(struct sim_th *th, struct sim_mirror *m);
 int sim_km_get_work(struct sim_mirror *m, uint64_t *region);
 void sim_km_set_sync(struct sim_mirror *m, uint64_t region, bool ok);
-void sim_km_written(struct sim_mirror *m, int result);
+void sim_km_written(struct sim_mirror *m, uint32_t leg, int result);
 void sim_km_push(struct sim_node *nd, const struct kmod_push *push);
 void sim_km_start(struct sim_node *nd, uint64_t luid, int error);
 void sim_km_stop_done(struct sim_node *nd, uint64_t luid);
@@ -656,12 +726,15 @@ void sim_km_mark(struct sim_mirror *m, uint64_t regions);	/* a mask; writes the 
 void sim_km_set_dirty(struct sim_mirror *m, uint64_t region, bool is_dirty);
 void sim_km_work_done(struct sim_mirror *m, uint64_t region, bool ok);
 void sim_km_work_stop(struct sim_mirror *m, uint64_t region);
+void sim_km_claims_stop(struct sim_mirror *m);
 void sim_km_failed(struct sim_mirror *m, uint64_t region);
 
 /* ---- sim_target.c: the target "cmirror" ---- */
 void sim_target_worker(struct sim_th *th, void *arg);
 void sim_target_map(struct sim_mirror *m, uint32_t bio);
 void sim_target_leg_done(struct sim_mirror *m, const struct sim_legw *w);
+void sim_target_read_failed(struct sim_mirror *m, uint32_t bio, uint32_t leg);
+void sim_target_flushed(struct sim_mirror *m, uint32_t bio, uint32_t errors);
 void sim_target_presuspend(struct sim_th *th, struct sim_mirror *m);
 uint64_t sim_target_failed_writes(const struct sim_mirror *m);	/* their regions */
 uint64_t sim_target_balanced(const struct sim_mirror *m);	/* regions read from any leg */
@@ -675,6 +748,7 @@ void sim_kern_write(struct sim_mirror *m, uint32_t bio);
 void sim_kern_copy(struct sim_mirror *m, uint32_t region);
 void sim_kern_requeue(struct sim_mirror *m, uint32_t bio);
 void sim_kern_complete(struct sim_mirror *m, uint32_t bio);
+void sim_kern_error(struct sim_mirror *m, uint32_t bio);	/* the application gets EIO */
 void sim_kern_kmirrord(struct sim_th *th, void *arg);
 void sim_kern_wakeup(struct sim_mirror *m);
 void sim_kern_queue(struct sim_mirror *m, uint32_t bio);
@@ -693,12 +767,18 @@ bool sim_ctl_suspend_resume(struct sim_node *nd, bool reload);
 bool sim_ctl_status(struct sim_node *nd);
 bool sim_ctl_is_reload_due(struct sim_node *nd);	/* a leg or the log had failed */
 bool sim_ctl_refused(const struct sim_node *nd);
+enum sim_client sim_ctl_client_draw(struct sim *s);
+/* mirror_ctr(); @layout may be NULL. NULL: no daemon, or it refused. */
+struct sim_mirror *sim_ctl_load(struct sim_th *th, struct sim_node *nd, enum sim_client client,
+				const struct leg_layout *layout);
+void sim_ctl_destroy(struct sim_th *th, struct sim_mirror *m);
 
 /* ---- sim_app.c ---- */
 void sim_app_start(struct sim_node *nd);
 void sim_app_stop(struct sim_node *nd);
 bool sim_app_is_idle(const struct sim_node *nd);
 void sim_app_done(struct sim_node *nd, uint32_t app, uint64_t ver);
+void sim_app_error(struct sim_node *nd, uint32_t app);
 /* In a small world nobody writes by himself. */
 bool sim_app_can_write(const struct sim_node *nd, uint32_t block);
 void sim_app_write(struct sim_node *nd, uint32_t block);
@@ -711,8 +791,11 @@ void sim_admin_start(struct sim *s);
 void sim_faults_start(struct sim *s);
 void sim_faults_look(struct sim *s);	/* after every event */
 void sim_faults_stop(struct sim *s);
+void sim_partition(struct sim *s, uint32_t side, uint64_t for_us);	/* a mask of nodes */
+void sim_partition_end(struct sim *s);
 void sim_operator_start(struct sim *s);
 bool sim_run(const struct sim_opts *opts, struct sim_result *result);
+bool sim_run_until(struct sim *s, uint64_t until_us);	/* false: the run is over */
 /* NULL: all is active, in sync and idle; else what is not, and on which node (0 = all). */
 const char *sim_lacks(const struct sim *s, uint32_t *nodeid);
 
@@ -746,10 +829,11 @@ uint64_t sim_small_kernel_hash(const struct sim_node *nd);
 uint64_t sim_small_page_hash(const struct sim *s, uint64_t off);
 
 /* ---- check_*.c ---- */
-void check_truth_stale(struct sim *s, uint32_t page_nr);	/* of the log device */
+void check_truth_stale(struct sim *s, uint32_t leg, uint32_t page_nr);	/* of a log copy */
 void check_legs_stale(struct sim *s);			/* the legs did, or writes of them */
-const struct sim_truth *check_truth(struct sim *s);
-bool check_sb_is_good(struct sim *s, uint32_t copy);	/* it alone would do */
+const struct sim_truth *check_truth_of(struct sim *s, uint32_t leg);
+const struct sim_truth *check_truth(struct sim *s);	/* of a current log copy */
+bool check_sb_is_good(struct sim *s, uint32_t leg, uint32_t copy);	/* it alone would do */
 void check_reply(struct sim_node *nd, const struct kabi_req *req, const struct kabi_reply *reply);
 /* Are all regions of a MARK or FLUSH durable in the node's slot? */
 bool check_is_durable(struct sim_node *nd, const struct kabi_req *req);

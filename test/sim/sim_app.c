@@ -6,7 +6,7 @@
  * What a reader may find: exactly the last acknowledged version, or, after a write whose end nobody
  * saw, any version from there up to the newest given out; whatever was read once stays.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <string.h>
 
@@ -31,7 +31,7 @@ static uint32_t block_draw(struct sim *s)
 {
 	if (sim_chance(s, 3))		/* a hot region */
 		return (uint32_t)sim_rand(s, SIM_PER_REGION);
-	return (uint32_t)sim_rand(s, s->block_count);
+	return (uint32_t)sim_rand(s, s->app_blocks);
 }
 
 static void start_flush(struct sim_node *nd, struct sim_app *a)
@@ -57,6 +57,7 @@ static bool start_block(struct sim_node *nd, struct sim_app *a, uint32_t block, 
 	if (is_write) {
 		a->ver = ++b->last;
 		b->max = a->ver;
+		b->seen_epoch = 0;
 	}
 	return true;
 }
@@ -147,7 +148,10 @@ static void read_done(struct sim_node *nd, const struct sim_app *a, uint64_t ver
 		sim_fail(s, "I8", "node %u reads version %llu of block %u, not %llu to %llu",
 			 nd->nr + 1, (unsigned long long)ver, a->block, (unsigned long long)b->min,
 			 (unsigned long long)b->max);
-	b->min = b->max = ver;
+	if (s->degraded)
+		check_read_repeats(nd, a->block, ver);
+	else
+		b->min = b->max = ver;
 }
 
 void sim_app_done(struct sim_node *nd, uint32_t app, uint64_t ver)
@@ -160,13 +164,33 @@ void sim_app_done(struct sim_node *nd, uint32_t app, uint64_t ver)
 	CM_ASSERT(a->op != OP_NONE);
 	if (a->op == OP_READ)
 		read_done(nd, a, ver);
-	if (a->op == OP_WRITE)
+	if (a->op == OP_WRITE) {
 		b->min = b->max = a->ver;
+		nd->acked_since_us = a->since_us;
+		if (nd->legs.states.gen && s->set.images & ~nd->legs.states.live)
+			sim_mark(s, MARK_degraded_writes);
+	}
+	if (a->op != OP_READ && s->degraded)
+		check_legs_stale(s);
+	sim_trace(s, nd, "app %u: done", app);
 	for (i = 0; a->op == OP_FLUSH && i < s->block_count; i++)
 		if (s->block[i].hard < a->acked[i])
 			s->block[i].hard = a->acked[i];
 	if (a->op != OP_FLUSH)
 		b->locked_by = 0;
+	a->op = OP_NONE;
+	go_later(nd, app);
+}
+
+/* A failed write may have reached any leg. */
+void sim_app_error(struct sim_node *nd, uint32_t app)
+{
+	struct sim_app *a = &nd->app[app];
+
+	sim_trace(nd->s, nd, "app %u: I/O ERROR", app);
+	sim_mark(nd->s, MARK_io_errors);
+	if (a->op != OP_FLUSH)
+		nd->s->block[a->block].locked_by = 0;
 	a->op = OP_NONE;
 	go_later(nd, app);
 }
@@ -225,5 +249,6 @@ void sim_app_power_loss(struct sim *s)
 	for (i = 0; i < s->block_count; i++) {
 		s->block[i].min = s->block[i].hard;
 		s->block[i].max = s->block[i].last;
+		s->block[i].seen_epoch = 0;
 	}
 }

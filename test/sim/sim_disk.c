@@ -5,11 +5,16 @@
  * A write is durable when it lands, and its completion comes after that. Requests under way have
  * no order. Those of a dead node, unless it is fenced, may still land.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+
+static uint8_t **page_of(const struct sim *s, const struct sim_dio *d)
+{
+	return &s->log[d->leg]->page[d->off / DISK_PAGE_BYTES];
+}
 
 static void dio_end(struct sim_dio *d)
 {
@@ -23,7 +28,7 @@ static void kernel_done(struct sim_node *nd, const struct sim_dio *d)
 	struct sim_mirror *m = &nd->mirror[d->mirror];
 
 	if (nd->is_up && nd->boot == d->boot && m->is_used && m->gen == d->mirror_gen)
-		sim_km_written(m, d->result);
+		sim_km_written(m, d->leg, d->result);
 }
 
 static void done_ev(struct sim *s, const struct sim_ev *ev)
@@ -35,6 +40,8 @@ static void done_ev(struct sim *s, const struct sim_ev *ev)
 	if (!d->is_used || d->gen != ev->gen)
 		return;
 	dio_end(d);
+	if (array_fails(nd, d->leg, d->is_write))	/* although it may have landed */
+		d->result = -EIO;
 	if (d->is_kernel) {
 		kernel_done(nd, d);
 		return;
@@ -42,12 +49,12 @@ static void done_ev(struct sim *s, const struct sim_ev *ev)
 	if (!nd->has_daemon || nd->daemon_gen != d->daemon_gen || nd->boot != d->boot)
 		return;
 	if (!d->is_write && !d->result)
-		memcpy(d->buf, s->dev[d->off / DISK_PAGE_BYTES], DISK_PAGE_BYTES);
+		memcpy(d->buf, *page_of(s, d), DISK_PAGE_BYTES);
 	out.log = nd->log;
 	out.id = d->id;
 	out.result = d->result;
-	sim_trace(s, nd, "%s done, page %u", d->is_write ? "write" : "read",
-		  (unsigned int)(d->off / DISK_PAGE_BYTES));
+	sim_trace(s, nd, "%s done, page %u of log %u: %d", d->is_write ? "write" : "read",
+		  (unsigned int)(d->off / DISK_PAGE_BYTES), d->leg, d->result);
 	if (out.log)
 		sim_host_event(nd, &out);
 }
@@ -55,11 +62,11 @@ static void done_ev(struct sim *s, const struct sim_ev *ev)
 /* Only what has changed since a small world began is part of a state that is kept. */
 static uint8_t *page_copy(struct sim *s, const struct sim_dio *d)
 {
-	uint8_t *page = malloc(DISK_PAGE_BYTES), *old = s->dev[d->off / DISK_PAGE_BYTES];
+	uint8_t *page = malloc(DISK_PAGE_BYTES), *old = *page_of(s, d);
 
 	CM_ASSERT(page);
 	memcpy(page, d->data, DISK_PAGE_BYTES);
-	if (old < s->dev_mem || old >= s->dev_mem + SIM_DEV_BYTES)
+	if (old < s->log[0]->mem || old >= s->log[0]->mem + SIM_DEV_BYTES)
 		free(old);
 	return page;
 }
@@ -69,26 +76,31 @@ static void land(struct sim *s, struct sim_dio *d)
 	struct sim_node *nd = &s->node[d->node];
 
 	d->is_landed = true;
+	if (array_fails(nd, d->leg, d->is_write))
+		d->result = -EIO;
 	if (!d->is_write || d->result)
 		return;
 	if (!d->is_kernel && nd->has_daemon && nd->daemon_gen == d->daemon_gen &&
 	    memcmp(d->data, d->buf, DISK_PAGE_BYTES))
 		sim_fail(s, "I9", "node %u changed page %u while its write was under way",
 			 nd->nr + 1, (unsigned int)(d->off / DISK_PAGE_BYTES));
-	if (!d->off && check_truth(s)->classic.kind == DISK_CLASSIC_VALID &&
+	if (!d->off && check_truth_of(s, d->leg)->classic.kind == DISK_CLASSIC_VALID &&
 	    sim_mutant(s, MUT_CLASSIC_VALID, 1))
 		return;			/* the poison does not reach the disk */
 	if (d->off == s->geom.sb_off[1] && sim_mutant(s, MUT_ONE_COPY, 2))
 		return;
-	s->dev_unread[d->off / DISK_PAGE_BYTES] = false;
+	s->log[d->leg]->is_unread[d->off / DISK_PAGE_BYTES] = false;
 	s->dev_sum -= sim_small_page_hash(s, d->off);
 	if (s->small)
-		s->dev[d->off / DISK_PAGE_BYTES] = page_copy(s, d);
+		*page_of(s, d) = page_copy(s, d);
 	else
-		memcpy(s->dev[d->off / DISK_PAGE_BYTES], d->data, DISK_PAGE_BYTES);
+		memcpy(*page_of(s, d), d->data, DISK_PAGE_BYTES);
 	s->dev_sum += sim_small_page_hash(s, d->off);
-	sim_trace(s, nd, "page %u lands", (unsigned int)(d->off / DISK_PAGE_BYTES));
-	check_truth_stale(s, (uint32_t)(d->off / DISK_PAGE_BYTES));
+	sim_trace(s, nd, "page %u of log %u lands", (unsigned int)(d->off / DISK_PAGE_BYTES),
+		  d->leg);
+	check_truth_stale(s, d->leg, (uint32_t)(d->off / DISK_PAGE_BYTES));
+	if (is_leg_record(s, d->off))
+		aim_step(nd, STEP_RECORD_LANDED);
 }
 
 static void land_ev(struct sim *s, const struct sim_ev *ev)
@@ -162,11 +174,12 @@ static bool fails(const struct sim_node *nd, const struct sim_dio *d)
 {
 	struct sim *s = nd->s;
 
-	if (s->now_us < nd->log_fails_until_us) {
+	if (s->now_us < nd->log_fails_until_us || array_fails(nd, d->leg, d->is_write)) {
 		sim_mark(s, MARK_log_errors);
 		return true;
 	}
-	return sim_chance(s, 300) || (!d->is_write && s->dev_unread[d->off / DISK_PAGE_BYTES]);
+	return (!is_undisturbed(s) && sim_chance(s, 300)) ||
+	       (!d->is_write && s->log[d->leg]->is_unread[d->off / DISK_PAGE_BYTES]);
 }
 
 void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx)
@@ -178,6 +191,10 @@ void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx)
 	CM_ASSERT(fx->len_bytes == DISK_PAGE_BYTES && fx->off % DISK_PAGE_BYTES == 0);
 	CM_ASSERT(fx->off + fx->len_bytes <= SIM_DEV_BYTES);
 	d->is_write = fx->type == CMN_FX_DISK_WRITE;
+	d->leg = fx->leg;
+	CM_ASSERT(s->set.logs & leg_bit(d->leg));
+	if (d->is_write && is_leg_record(s, fx->off))
+		aim_step(nd, STEP_RECORD_ISSUED);
 	d->off = fx->off;
 	d->id = fx->id;
 	d->buf = fx->buf;
@@ -212,7 +229,7 @@ void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx)
 	}
 }
 
-void sim_disk_submit_kernel(struct sim_mirror *m, uint64_t off, uint8_t *page)
+void sim_disk_submit_kernel(struct sim_mirror *m, uint32_t leg, uint64_t off, uint8_t *page)
 {
 	struct sim *s = m->nd->s;
 	uint64_t landing = sim_between(s, 100, 5000);
@@ -221,6 +238,7 @@ void sim_disk_submit_kernel(struct sim_mirror *m, uint64_t off, uint8_t *page)
 	d->is_write = d->is_kernel = true;
 	d->mirror = m->nr;
 	d->mirror_gen = m->gen;
+	d->leg = leg;
 	d->off = off;
 	d->id = 0;
 	d->buf = page;
@@ -271,14 +289,9 @@ bool sim_disk_writes_sb(const struct sim_node *nd)
 
 /* ---- damage: never to both copies of the superblock at a time ---- */
 
-static uint8_t *sb_page(struct sim *s, uint32_t copy)
+static void page_damage(struct sim *s, uint32_t leg, uint32_t page_nr)
 {
-	return s->dev[s->geom.sb_off[copy] / DISK_PAGE_BYTES];
-}
-
-static void page_damage(struct sim *s, uint32_t page_nr)
-{
-	uint8_t *page = s->dev[page_nr];
+	uint8_t *page = s->log[leg]->page[page_nr];
 
 	switch (sim_rand(s, 3)) {
 	case 0:
@@ -288,36 +301,37 @@ static void page_damage(struct sim *s, uint32_t page_nr)
 		memset(page, 0, DISK_PAGE_BYTES);
 		break;
 	default:
-		s->dev_unread[page_nr] = true;
+		s->log[leg]->is_unread[page_nr] = true;
 	}
-	check_truth_stale(s, page_nr);
+	check_truth_stale(s, leg, page_nr);
 }
 
 /* A page of a bitmap that cannot be read says that all is dirty, or out of sync. */
-static void map_damage(struct sim *s)
+static void map_damage(struct sim *s, uint32_t leg)
 {
 	uint32_t slot = (uint32_t)sim_rand(s, s->node_count + 2);
 	uint64_t off = slot == s->node_count + 1 ? s->geom.oos_off
 						 : disk_slot_off(&s->geom, slot, 0);
 
-	page_damage(s, (uint32_t)(off / DISK_PAGE_BYTES));
+	page_damage(s, leg, (uint32_t)(off / DISK_PAGE_BYTES));
 	sim_mark(s, MARK_pages_damaged);
-	sim_trace(s, NULL, "page %u is DAMAGED", (uint32_t)(off / DISK_PAGE_BYTES));
+	sim_trace(s, NULL, "page %u of log %u is DAMAGED", (uint32_t)(off / DISK_PAGE_BYTES), leg);
 }
 
 void sim_disk_damage(struct sim *s)
 {
 	uint32_t copy = (uint32_t)sim_rand(s, 2);
+	uint32_t leg = s->degraded ? leg_draw(s, s->set.logs) : 0;
 
 	if (sim_rare(s, 2)) {
-		map_damage(s);
+		map_damage(s, leg);
 		return;
 	}
-	if (!check_sb_is_good(s, !copy))
+	if (!check_sb_is_good(s, leg, !copy))
 		return;
-	page_damage(s, (uint32_t)(s->geom.sb_off[copy] / DISK_PAGE_BYTES));
+	page_damage(s, leg, (uint32_t)(s->geom.sb_off[copy] / DISK_PAGE_BYTES));
 	sim_mark(s, MARK_sb_damaged);
-	sim_trace(s, NULL, "superblock copy %u is DAMAGED", copy);
+	sim_trace(s, NULL, "superblock copy %u of log %u is DAMAGED", copy, leg);
 }
 
 /* Power went while it was written. Returns whether it was a superblock that may be torn. */
@@ -325,12 +339,13 @@ static bool tear(struct sim *s, const struct sim_dio *d)
 {
 	uint32_t copy = d->off == s->geom.sb_off[1];
 
-	if (d->off != s->geom.sb_off[copy] || !check_sb_is_good(s, !copy))
+	if (d->off != s->geom.sb_off[copy] || !check_sb_is_good(s, d->leg, !copy) ||
+	    array_fails(&s->node[d->node], d->leg, true))
 		return false;
-	memcpy(sb_page(s, copy), d->data, 512 * sim_between(s, 1, 7));
+	memcpy(*page_of(s, d), d->data, 512 * sim_between(s, 1, 7));
 	sim_mark(s, MARK_sb_torn);
 	sim_trace(s, NULL, "superblock copy %u is TORN", copy);
-	check_truth_stale(s, (uint32_t)(s->geom.sb_off[copy] / DISK_PAGE_BYTES));
+	check_truth_stale(s, d->leg, (uint32_t)(s->geom.sb_off[copy] / DISK_PAGE_BYTES));
 	return true;
 }
 

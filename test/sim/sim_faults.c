@@ -3,7 +3,7 @@
  * sim_faults.c - what goes wrong (faults), and who puts it right (the operator, who plays clvmd,
  * systemd and the people).
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 /* ---- the operator ---- */
 
@@ -83,6 +83,8 @@ static void operator_ev(struct sim *s, const struct sim_ev *ev)
 	(void)ev;
 	for (i = 0; i < s->node_count; i++) {
 		tend_power(&s->node[i]);
+		if (s->degraded)
+			clvmd_watch_legs(&s->node[i]);
 		tend_mirror(&s->node[i]);
 		sim_host_orphans(&s->node[i]);
 	}
@@ -177,9 +179,8 @@ static void fault_daemon(struct sim *s)
 	sim_daemon_kill(nd);
 }
 
-static void heal_ev(struct sim *s, const struct sim_ev *ev)
+void sim_partition_end(struct sim *s)
 {
-	(void)ev;
 	if (!s->is_partitioned)
 		return;
 	s->is_partitioned = false;
@@ -188,7 +189,14 @@ static void heal_ev(struct sim *s, const struct sim_ev *ev)
 	sim_net_changed(s, sim_between(s, 100, 2000) * US_MS);
 }
 
-static void fault_partition(struct sim *s)
+static void heal_ev(struct sim *s, const struct sim_ev *ev)
+{
+	(void)ev;
+	sim_partition_end(s);
+}
+
+/* @side: SIM_ANY = by chance; @for_us: 0 = by chance. */
+void sim_partition(struct sim *s, uint32_t side, uint64_t for_us)
 {
 	uint32_t i;
 
@@ -198,11 +206,11 @@ static void fault_partition(struct sim *s)
 	sim_mark(s, MARK_partitions);
 	check_core_disturbed(s);
 	for (i = 0; i < s->node_count; i++) {
-		s->node[i].side = (uint32_t)sim_rand(s, 2);
+		s->node[i].side = side == SIM_ANY ? (uint32_t)sim_rand(s, 2) : side >> i & 1;
 		sim_trace(s, &s->node[i], "PARTITION: side %u", s->node[i].side);
 	}
 	sim_net_changed(s, sim_between(s, 1000, 3000) * US_MS);
-	sim_after(s, sim_between(s, 200, 12000) * US_MS, heal_ev);
+	sim_after(s, for_us ? for_us : sim_between(s, 200, 12000) * US_MS, heal_ev);
 }
 
 static void fault_leg(struct sim *s)
@@ -219,7 +227,7 @@ static void log_lose(struct sim_node *nd)
 
 	nd->log_fails_until_us = s->now_us + sim_between(s, 20, 9000) * US_MS;
 	sim_trace(s, nd, "loses its path to the log device for a while");
-	if (s->opts.class != CLASS_LOG || !sim_chance(s, 3))
+	if (s->opts.class != CLASS_LOG || s->degraded || !sim_chance(s, 3))
 		return;
 	nd->leg_fails_until_us = nd->log_fails_until_us;
 	sim_trace(s, nd, "and to leg 1, which is behind the same one");
@@ -244,6 +252,9 @@ static void fault(struct sim *s)
 
 	if (s->opts.class != CLASS_STEADY && !s->opts.is_core && sim_chance(s, 5))
 		sim_disk_damage(s);
+	if (s->degraded && s->opts.class != CLASS_STEADY &&
+	    (s->opts.class == CLASS_ARRAYS || sim_chance(s, 3)))
+		array_fault(s);
 	switch (s->opts.class) {
 	case CLASS_CRASH:
 		dice = dice < 5 ? 0 : 11;
@@ -277,9 +288,11 @@ static void fault(struct sim *s)
 	else if (dice < 5)
 		sim_power_loss(s);
 	else if (dice < 7)
-		fault_partition(s);
+		sim_partition(s, SIM_ANY, 0);
 	else if (dice < 12)
 		fault_mirror(s);
+	else if (s->degraded && (dice < 13 || s->opts.class != CLASS_LOG))
+		array_fault(s);
 	else if (dice < 13)
 		fault_leg(s);
 	else
@@ -302,12 +315,13 @@ void sim_faults_start(struct sim *s)
 
 void sim_faults_stop(struct sim *s)
 {
-	struct sim_ev none = { 0 };
 	uint32_t i;
 
 	sim_trace(s, NULL, "NO MORE FAULTS");
 	s->is_healing = true;
-	heal_ev(s, &none);
+	sim_partition_end(s);
+	if (s->degraded)
+		arrays_return(s, leg_set_all(&s->set));
 	for (i = 0; i < s->node_count; i++) {
 		s->node[i].wants_active = true;
 		s->node[i].leg_fails_until_us = s->node[i].log_fails_until_us = 0;

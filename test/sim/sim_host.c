@@ -2,7 +2,7 @@
 /*
  * sim_host.c - what cmirrord does around the core: requests in, effects out.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -101,7 +101,14 @@ static void flushed(struct sim *s, const struct sim_ev *ev)
 	struct cmn_event out = { .type = CMN_EV_LEGS_FLUSHED, .log = nd->log, .id = ev->a };
 
 	if (nd->has_daemon && nd->daemon_gen == ev->gen && nd->log && nd->log_gen == ev->b) {
-		sim_trace(s, nd, "legs are flushed (%llu)", (unsigned long long)ev->a);
+		uint32_t errors = sim_legs_flush_errors(ev);
+
+		sim_trace(s, nd, "legs are flushed (%llu), errors 0x%x", (unsigned long long)ev->a,
+			  errors);
+		if (errors) {
+			host_legs_event(nd, CMN_EV_LEGS_FAILED, errors);
+			out.result = -EIO;
+		}
 		sim_host_event(nd, &out);
 	}
 }
@@ -119,13 +126,13 @@ static void flush_failed(struct sim *s, const struct sim_ev *ev)
 	}
 }
 
-static void flush_legs(struct sim_node *nd, uint64_t id)
+static void flush_legs(struct sim_node *nd, uint32_t legs, uint64_t id)
 {
 	struct sim_ev *ev;
 
 	sim_trace(nd->s, nd, "flushes the legs (%llu)", (unsigned long long)id);
 	if (!sim_rare(nd->s, 8)) {
-		sim_legs_flush_start(nd, nd->daemon_gen, id, nd->log_gen, flushed);
+		sim_legs_flush_start(nd, legs, nd->daemon_gen, id, nd->log_gen, flushed);
 		return;
 	}
 	ev = sim_after(nd->s, sim_between(nd->s, 1, 3000) * US_MS, flush_failed);
@@ -197,7 +204,7 @@ static const char *const push_name[] = {
 	[KMOD_PUSH_FREEZE] = "FREEZE", [KMOD_PUSH_THAW] = "THAW",
 	[KMOD_PUSH_REGION_OUT] = "REGION_OUT", [KMOD_PUSH_CLAIM] = "CLAIM",
 	[KMOD_PUSH_CLAIM_CUT] = "CLAIM_CUT", [KMOD_PUSH_CLAIM_END] = "CLAIM_END",
-	[KMOD_PUSH_FAILED_DONE] = "FAILED_DONE",
+	[KMOD_PUSH_FAILED_DONE] = "FAILED_DONE", [KMOD_PUSH_LEGS] = "LEGS",
 };
 
 static void emit(void *host, const struct cmn_effect *fx)
@@ -237,7 +244,7 @@ static void emit(void *host, const struct cmn_effect *fx)
 		sim_locks_drop(nd, fx->nodeid - 1, WANT_PROOF);
 		break;
 	case CMN_FX_FLUSH_LEGS:
-		flush_legs(nd, fx->id);
+		flush_legs(nd, s->degraded ? fx->legs : s->set.images, fx->id);
 		break;
 	case CMN_FX_WAKE_KERNEL:
 		sim_host_wake(nd);
@@ -256,8 +263,11 @@ static void emit(void *host, const struct cmn_effect *fx)
 		sim_trace(s, nd, "%c %s", level_name[fx->level], fx->text);
 		break;
 	case CMN_FX_WITNESS:
+		host_witness_store(nd, fx->record);
+		break;
 	case CMN_FX_FETCH_MARKS:
-		CM_UNREACHABLE();
+		host_marks_fetch(nd, fx->luid);
+		break;
 	case CMN_FX_NOTICE:
 		break;
 	}
@@ -272,9 +282,12 @@ void sim_host_event(struct sim_node *nd, struct cmn_event *ev)
 	CM_ASSERT(!nd->is_stepping);
 	nd->is_stepping = true;
 	ev->now_ms = nd->s->now_us / US_MS;
+	if (nd->s->degraded)
+		ev->time_s = (uint32_t)(1000000 + nd->s->now_us / US_S);
 	ev->queued_bytes = sim_rare(nd->s, 5) ? 4u << 20 : 0;
 	cmn_step(nd->cmn, ev, emit, nd);
 	nd->is_stepping = false;
+	host_legs_observe(nd);
 	timer_arm(nd);
 }
 
@@ -448,6 +461,7 @@ static void log_open(struct sim_node *nd, const struct kabi_ctr *ctr)
 		nd->persist_is_old = false;
 	}
 	nd->log_gen++;
+	cfg.witness = nd->witness;
 	cfg.persist = nd->persist;
 	cfg.persist_is_old = nd->persist_is_old;
 	if (cml_create(&cfg, &nd->log, &err) || cmn_attach(nd->cmn, nd->log))
@@ -533,6 +547,7 @@ static void instance_gone(struct sim_node *nd, const struct kabi_req *req)
 	nd->is_stepping = true;
 	cmn_instance_del(nd->cmn, nd->log, req->luid, nd->s->now_us / US_MS, emit, nd);
 	nd->is_stepping = false;
+	host_legs_observe(nd);
 	timer_arm(nd);
 	for (i = 0; i < 4; i++)
 		close_later(nd, (uint64_t)i * i * 300 * US_MS);
@@ -587,6 +602,7 @@ void sim_host_kmod(struct sim_mirror *m)
 {
 	struct sim_node *nd = m->nd;
 	struct cmn_event ev = { .type = CMN_EV_KMOD_MARKS, .log = nd->log };
+	uint64_t marks = m->km.marks & ~m->km.unused;
 	struct kmod_look look;
 
 	if (!nd->log || !cml_instance_known(nd->log, m->luid))
@@ -594,7 +610,7 @@ void sim_host_kmod(struct sim_mirror *m)
 	sim_km_look(m, &look);
 	sim_trace(nd->s, nd, "module: state %u, asks 0x%x", look.state, look.ask);
 	if (look.ask & CMIRROR_ASK_STOP) {
-		ev.buf = (const uint8_t *)&m->km.marks;
+		ev.buf = (const uint8_t *)&marks;
 		ev.len_bytes = (nd->s->region_count + 7) / 8;
 		sim_host_event(nd, &ev);
 	}

@@ -4,7 +4,7 @@
  *
  * One operation at a time per node, as clvmd does it. All suspends are noflush (hazard L19).
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <string.h>
 
@@ -42,6 +42,10 @@ static bool needs_reload(struct sim_node *nd)
 /* And can be: the path that failed is back. */
 bool sim_ctl_is_reload_due(struct sim_node *nd)
 {
+	if (live(nd) && nd->legs.needs_table)
+		return true;
+	if (nd->legs.states.live & ~arrays_writable(nd))
+		return false;
 	return nd->s->now_us >= nd->leg_fails_until_us && nd->s->now_us >= nd->log_fails_until_us &&
 	       needs_reload(nd);
 }
@@ -80,25 +84,27 @@ static void threads_stop(struct sim_th *th, struct sim_mirror *m)
 	}
 }
 
-static enum sim_client client_draw(struct sim *s)
+enum sim_client sim_ctl_client_draw(struct sim *s)
 {
 	/* Few stock tables: one of them turns read balancing off for all. */
 	static const enum sim_client any[] = { SIM_STOCK, SIM_MODULE, SIM_TARGET, SIM_TARGET };
+	enum sim_client with_module = s->degraded ? SIM_TARGET : SIM_MODULE;
 
 	if (s->opts.client == SIM_MIXED)
-		return sim_chance(s, 2) ? SIM_MODULE : SIM_STOCK;
+		return sim_chance(s, 2) ? with_module : SIM_STOCK;
+	if (s->opts.client == SIM_ANY_CLIENT && s->degraded)
+		return sim_chance(s, 4) ? SIM_STOCK : SIM_TARGET;
 	if (s->opts.client == SIM_ANY_CLIENT)
 		return any[sim_rand(s, CM_ARRAY_COUNT(any))];
 	return s->opts.client;
 }
 
-/* mirror_ctr(). NULL: no daemon, or it refused. */
-static struct sim_mirror *table_load(struct sim_th *th, struct sim_node *nd)
+struct sim_mirror *sim_ctl_load(struct sim_th *th, struct sim_node *nd, enum sim_client client,
+				const struct leg_layout *layout)
 {
 	struct sim_mirror *m = &nd->mirror[nd->mirror[0].is_used];
 	struct kabi_req req;
 	uint32_t gen = m->gen + 1, nr = (uint32_t)(m - nd->mirror);
-	enum sim_client client;
 	int r;
 
 	CM_ASSERT(!m->is_used);
@@ -111,7 +117,11 @@ static struct sim_mirror *table_load(struct sim_th *th, struct sim_node *nd)
 	m->says_nosync = sim_rare(nd->s, 4) && check_truth(nd->s)->has_sb;
 	if (m->says_nosync)
 		sim_mark(nd->s, MARK_nosync_tables);
-	client = client_draw(nd->s);
+	if (client == SIM_MIXED || client == SIM_ANY_CLIENT)
+		client = sim_ctl_client_draw(nd->s);
+	if (layout)
+		m->layout = *layout;
+	m->default_leg = m->layout.source;
 	m->is_target = client == SIM_TARGET;
 	if (client != SIM_STOCK) {
 		sim_th_sleep(th, sim_between(nd->s, 10, 500));
@@ -202,7 +212,7 @@ static void suspend(struct sim_th *th, struct sim_node *nd, struct sim_mirror *m
 	m->is_resumed = false;
 }
 
-static void destroy(struct sim_th *th, struct sim_mirror *m)
+void sim_ctl_destroy(struct sim_th *th, struct sim_mirror *m)
 {
 	/* dm_sync_table(): a status under way keeps the table. */
 	while (m->is_queued || m->is_in_pass || m->status_runs)
@@ -216,15 +226,47 @@ static void destroy(struct sim_th *th, struct sim_mirror *m)
 	m->gen++;
 }
 
+/* Log format 2. @old is loaded and does not run. False: refused, and no table is left. */
+static bool start_pinned(struct sim_th *th, struct sim_mirror *old, enum pin_purpose purpose)
+{
+	struct sim_node *nd = old->nd;
+	struct sim_mirror *new = clvmd_table_prepare(th, &old, purpose);
+
+	if (new && new != old && purpose == PIN_ACTIVATE) {	/* the load has replaced it */
+		sim_ctl_destroy(th, old);
+		old = new;
+	}
+	if (new)
+		resume(th, nd, new);
+	if (new != old)
+		sim_ctl_destroy(th, old);
+	return new;
+}
+
+static void reload_pinned(struct sim_th *th, struct sim_node *nd, enum pin_purpose purpose)
+{
+	struct sim_mirror *old = live(nd);
+
+	if (!clvmd_pin_running(old))
+		return;
+	suspend(th, nd, old);
+	(void)start_pinned(th, old, needs_reload(nd) ? PIN_RELOAD : purpose);
+}
+
 static void reload(struct sim_th *th, struct sim_node *nd)
 {
-	struct sim_mirror *old = live(nd), *new = table_load(th, nd);
+	struct sim_mirror *old = live(nd), *new;
 
+	if (nd->s->degraded) {
+		reload_pinned(th, nd, PIN_RELOAD);
+		return;
+	}
+	new = sim_ctl_load(th, nd, nd->s->opts.client, NULL);
 	if (!new)
 		return;
 	suspend(th, nd, old);
 	resume(th, nd, new);
-	destroy(th, old);
+	sim_ctl_destroy(th, old);
 }
 
 /* The old table is suspended already. */
@@ -232,10 +274,10 @@ static void exchange(struct sim_th *th, struct sim_node *nd, struct sim_mirror *
 {
 	struct sim_mirror *new;
 
-	while (!(new = table_load(th, nd)))
+	while (!(new = sim_ctl_load(th, nd, nd->s->opts.client, NULL)))
 		sim_th_sleep(th, US_S);
 	resume(th, nd, new);
-	destroy(th, old);
+	sim_ctl_destroy(th, old);
 }
 
 static void deactivate(struct sim_th *th, struct sim_node *nd)
@@ -256,7 +298,7 @@ static void deactivate(struct sim_th *th, struct sim_node *nd)
 	m = live(nd);
 	suspend(th, nd, m);
 	nd->live = -1;
-	destroy(th, m);
+	sim_ctl_destroy(th, m);
 }
 
 static void activate(struct sim_th *th, struct sim_node *nd)
@@ -264,10 +306,13 @@ static void activate(struct sim_th *th, struct sim_node *nd)
 	struct sim_mirror *m;
 
 	nd->is_suspended = true;
-	m = table_load(th, nd);
+	m = sim_ctl_load(th, nd, nd->s->opts.client, NULL);
 	if (!m)
 		return;
-	resume(th, nd, m);
+	if (!nd->s->degraded)
+		resume(th, nd, m);
+	else if (!start_pinned(th, m, PIN_ACTIVATE))
+		return;
 	if (sim_ctl_refused(nd)) {
 		sim_mark(nd->s, MARK_refused);
 		deactivate(th, nd);
@@ -292,6 +337,10 @@ static void ctl(struct sim_th *th, void *arg)
 		break;
 	case CTL_SUSPEND:
 		sim_mark(nd->s, MARK_suspends);
+		if (nd->s->degraded) {
+			reload_pinned(th, nd, PIN_RESUME);
+			break;
+		}
 		suspend(th, nd, m);
 		if (sim_chance(nd->s, 3))
 			sim_th_sleep(th, sim_rand(nd->s, 2 * US_S));

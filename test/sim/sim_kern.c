@@ -3,9 +3,9 @@
  * sim_kern.c - the mirror target and its region hash: dm-raid1.c and dm-region-hash.c of 6.1.
  *
  * One kmirrord per table; its pass: update states, recovery, reads, writes, failures. Names are the
- * kernel's where that helps to compare. Only the log and the second leg fail.
+ * kernel's where that helps to compare. With log format 1 only the log and the second leg fail.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -193,6 +193,20 @@ void sim_kern_complete(struct sim_mirror *m, uint32_t bio)
 		sim_app_done(m->nd, app, ver);
 }
 
+void sim_kern_error(struct sim_mirror *m, uint32_t bio)
+{
+	struct sim_bio *b = &m->nd->bio[bio];
+
+	if (b->app < SIM_APPS) {
+		check_io_error(m);
+		sim_app_error(m->nd, b->app);
+	}
+	b->app = SIM_APPS;
+	if (b->is_write)
+		rh_dec(m, region_of(m, bio));
+	sim_kern_complete(m, bio);
+}
+
 static void bio_end(struct sim_mirror *m, uint32_t bio)
 {
 	if (m->nd->bio[bio].is_write)
@@ -326,38 +340,60 @@ struct copy_at {
 static void copy_write_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_mirror *m = &s->node[ev->node].mirror[ev->b >> 32];
+	const struct sim_rhe *e = &m->rh[(uint32_t)ev->b / SIM_PER_REGION];
 
 	if (m->is_used && m->gen == ev->gen)
-		sim_leg_write(m, 1, (uint32_t)ev->b, ev->a, true, 0);
+		for_each_leg(leg, e->copy_legs)
+			sim_leg_write(m, leg, (uint32_t)ev->b, ev->a, true, e->copy_source);
+}
+
+/* Ends each write that would have followed, with an error on the source. */
+static void copy_read_failed(struct sim_mirror *m, uint32_t block)
+{
+	const struct sim_rhe *e = &m->rh[block / SIM_PER_REGION];
+	struct sim_legw w = { .is_copy = true, .is_error = true, .leg = e->copy_source,
+			      .block = block };
+
+	for (int left = __builtin_popcount(e->copy_legs); left; left--)
+		(m->is_target ? sim_target_leg_done : sim_kern_leg_done)(m, &w);
 }
 
 /* kcopyd reads now and writes later. */
 static void copy_read_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_mirror *m = &s->node[ev->node].mirror[ev->b >> 32];
+	uint32_t source = m->rh[(uint32_t)ev->b / SIM_PER_REGION].copy_source;
 	struct sim_ev *next;
 
 	if (!m->is_used || m->gen != ev->gen)
 		return;
+	if (array_fails(m->nd, source, false)) {
+		copy_read_failed(m, (uint32_t)ev->b);
+		return;
+	}
 	next = sim_after(s, sim_between(s, 100, 5000), copy_write_ev);
 	sim_chan(next, CHAN_COPY, (uint32_t)ev->b);
 	next->node = ev->node;
 	next->gen = ev->gen;
-	next->a = s->leg[0].cur[(uint32_t)ev->b];
+	next->a = s->leg[source].cur[(uint32_t)ev->b];
 	next->b = ev->b;
 }
 
 void sim_kern_copy(struct sim_mirror *m, uint32_t region)
 {
 	struct sim *s = m->nd->s;
-	uint32_t i;
+	uint32_t legs = table_copy_legs(m), i;
 
-	sim_trace(s, m->nd, "copies region %u", region);
+	m->rh[region].copy_source = (uint8_t)table_source(m);
+	m->rh[region].copy_legs = (uint8_t)legs;
+	sim_trace(s, m->nd, "copies region %u from leg %u to legs 0x%x", region,
+		  m->rh[region].copy_source, legs);
+	check_copy_needed(m, region);
 	sim_mark(s, MARK_copies);
 	m->rh[region].list = RL_NONE;
 	m->rh[region].is_copying = true;
 	m->copy_region = region;
-	m->copies_left = SIM_PER_REGION;
+	m->copies_left = SIM_PER_REGION * (uint32_t)__builtin_popcount(legs);
 	m->copy_failed = false;
 	for (i = 0; i < SIM_PER_REGION; i++) {
 		struct sim_ev *ev = sim_after(s, sim_between(s, 100, 5000), copy_read_ev);
@@ -391,21 +427,38 @@ static void do_recovery(struct sim_th *th, struct sim_mirror *m)
 	if (!m->is_in_sync && sim_log_sync_count(th, m) == s->region_count) {
 		m->is_in_sync = true;
 		m->leg_failure = false;		/* reset_ms_flags() */
+		m->error_legs = 0;
 	}
 }
 
 /* ---- reads ---- */
 
+/* read_callback(). Without the default leg, the next pass decides whether another will do. */
+static void read_failed(struct sim_mirror *m, uint32_t bio, uint32_t leg)
+{
+	sim_mark(m->nd->s, MARK_reads_retried);
+	layout_legs_failed(m, leg_bit(leg), false);
+	sim_kern_queue(m, bio);
+}
+
 static void read_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_mirror *m = &s->node[ev->node].mirror[ev->b >> 32];
-	uint32_t bio = (uint32_t)ev->b;
+	uint32_t bio = (uint32_t)ev->b, leg;
 	struct sim_bio *b;
 
 	if (!m->is_used || m->gen != ev->gen)
 		return;
 	b = &m->nd->bio[bio];
-	b->ver = s->leg[ev->a].cur[b->block];
+	leg = layout_read_leg(m, (uint32_t)ev->a);
+	if (array_fails(m->nd, leg, false)) {
+		(m->is_target ? sim_target_read_failed : read_failed)(m, bio, (uint32_t)ev->a);
+		return;
+	}
+	check_source_used(s, m->is_target ? b->source : leg);
+	b->ver = s->leg[leg].cur[b->block];
+	sim_trace(s, m->nd, "reads block %u version %lld from leg %u", b->block, (long long)b->ver,
+		  leg);
 	if (b->app < SIM_APPS && sim_mutant(s, MUT_STALE_READ, 50))
 		b->ver--;
 	bio_end(m, bio);
@@ -428,9 +481,13 @@ static void do_reads(struct sim_th *th, struct sim_mirror *m, struct sim_bl *rea
 {
 	while (reads->n) {
 		uint32_t bio = bl_pop(reads);
+		enum sim_rh state = rh_state(th, m, region_of(m, bio));
+		uint32_t leg = layout_choose(m, state == RH_CLEAN || state == RH_DIRTY);
 
-		(void)rh_state(th, m, region_of(m, bio));
-		sim_kern_read(m, bio, 0);
+		if (leg == LEGS_MAX)
+			sim_kern_error(m, bio);
+		else
+			sim_kern_read(m, bio, leg);
 	}
 }
 
@@ -438,6 +495,12 @@ static void do_reads(struct sim_th *th, struct sim_mirror *m, struct sim_bl *rea
 
 void sim_kern_leg_done(struct sim_mirror *m, const struct sim_legw *w)
 {
+	if (w->is_error && !w->is_copy && m->nd->bio[w->bio].is_remapped) {
+		sim_kern_error(m, w->bio);
+		return;
+	}
+	if (w->is_error)
+		layout_legs_failed(m, leg_bit(w->leg), true);
 	if (w->is_copy) {
 		struct sim_rhe *e = &m->rh[m->copy_region];
 
@@ -446,6 +509,7 @@ void sim_kern_leg_done(struct sim_mirror *m, const struct sim_legw *w)
 		if (--m->copies_left)
 			return;
 		e->is_copying = false;
+		e->copy_source = e->copy_legs = 0;
 		e->list = m->copy_failed ? RL_FAILED : RL_RECOVERED;
 		sim_kern_wakeup(m);
 		return;
@@ -466,24 +530,38 @@ void sim_kern_leg_done(struct sim_mirror *m, const struct sim_legw *w)
 static void flushed(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_mirror *m = &s->node[ev->node].mirror[ev->b];
+	uint32_t errors = sim_legs_flush_errors(ev);
 
-	if (m->is_used && m->gen == ev->gen)
+	if (!m->is_used || m->gen != ev->gen)
+		return;
+	if (m->is_target) {
+		sim_target_flushed(m, (uint32_t)ev->a, errors);
+	} else if (errors) {
+		layout_legs_failed(m, errors, true);
+		sim_bl_add(&m->failures, (uint32_t)ev->a);
+		sim_kern_wakeup(m);
+	} else {
 		bio_end(m, (uint32_t)ev->a);
+	}
 }
 
 void sim_kern_write(struct sim_mirror *m, uint32_t bio)
 {
 	struct sim_bio *b = &m->nd->bio[bio];
-	uint32_t leg;
+	uint32_t legs = table_written(m);
 
+	if (m->is_target && m->nd->s->degraded) {
+		legs &= ~(m->km.failed_legs | b->reached_legs);
+		b->reached_legs |= (uint8_t)legs;
+	}
 	if (b->is_flush) {
 		sim_mark(m->nd->s, MARK_flushes);
-		sim_legs_flush_start(m->nd, m->gen, bio, m->nr, flushed);
+		sim_legs_flush_start(m->nd, legs, m->gen, bio, m->nr, flushed);
 		return;
 	}
 	sim_mark(m->nd->s, MARK_writes);
-	b->legs_left = SIM_LEGS;
-	for (leg = 0; leg < SIM_LEGS; leg++)
+	b->legs_left = (uint32_t)__builtin_popcount(legs);
+	for_each_leg(leg, legs)
 		sim_leg_write(m, leg, b->block, b->ver, false, bio);
 }
 
@@ -491,7 +569,8 @@ static void do_write_nosync(struct sim_mirror *m, uint32_t bio)
 {
 	sim_mark(m->nd->s, MARK_nosync_writes);
 	m->nd->bio[bio].legs_left = 1;
-	sim_leg_write(m, 0, m->nd->bio[bio].block, m->nd->bio[bio].ver, false, bio);
+	m->nd->bio[bio].is_remapped = m->nd->s->degraded;
+	sim_leg_write(m, m->default_leg, m->nd->bio[bio].block, m->nd->bio[bio].ver, false, bio);
 }
 
 static struct sim_bl *classify(struct sim_th *th, struct sim_mirror *m, uint32_t bio,
@@ -647,7 +726,10 @@ static void do_failures(struct sim_th *th, struct sim_mirror *m, struct sim_bl *
 				mark_nosync(th, m, region_of(m, bio));
 		}
 		sim_mark(m->nd->s, MARK_held_bios);
-		hold_bio(m, bio);
+		if (table_written(m) & ~m->error_legs)
+			hold_bio(m, bio);
+		else
+			sim_kern_error(m, bio);
 	}
 }
 

@@ -190,9 +190,14 @@ void sim_klog_fill(const struct sim_mirror *m, struct kabi_req *req, uint32_t ty
 	memcpy(req->uuid, SIM_UUID, sizeof(SIM_UUID));
 	req->version = 3;
 	req->type = type;
-	if (type == KABI_CTR)
-		snprintf(req->args, sizeof(req->args), "%s%s", m->nd->s->ctr,
-			 m->says_nosync ? " nosync" : "");
+	if (type != KABI_CTR)
+		return;
+	snprintf(req->args, sizeof(req->args), "%s%s", m->nd->s->ctr,
+		 m->says_nosync ? " nosync" : "");
+	if (m->layout.legs)
+		snprintf(strchr(req->args, 0), sizeof(req->args) - strlen(req->args),
+			 " layout=%x,%x,%x", m->layout.legs, m->layout.source,
+			 m->layout.write_only);
 }
 
 /* userspace_do_request(): a lost daemon is waited for, and told CTR and RESUME again. */

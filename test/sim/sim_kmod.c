@@ -4,7 +4,7 @@
  * page. Function for function as there, in the same order; what the daemon says holds when it has
  * been said, what the kernel says comes a moment later.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <errno.h>
 #include <string.h>
@@ -120,6 +120,8 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 	look->state = km->state;
 	look->mode = km->want_mode;
 	look->ask = km->ask;
+	look->failed_legs = km->failed_legs;
+	look->joined_legs = km->joined_legs;
 	look->stats.held = km->held;
 	look->stats.writes = km->writes;
 	for (i = 0; i < SIM_FREEZES; i++)
@@ -300,7 +302,7 @@ static void page_write(struct sim_mirror *m)
 	struct sim_kmod *km = &m->km;
 
 	if (km->is_core || !km->is_wanted || km->is_inflight || km->log_failed || !is_live(km) ||
-	    (km->tries && m->nd->s->now_us < km->retry_us))
+	    (km->tries && m->nd->s->now_us < km->retry_us) || module_page_is_held(m))
 		return;
 	km->is_wanted = false;
 	km->is_inflight = true;
@@ -309,18 +311,23 @@ static void page_write(struct sim_mirror *m)
 	page_encode(m);
 	sim_trace(m->nd->s, m->nd, "module writes its page: 0x%llx",
 		  (unsigned long long)km->marks);
-	sim_disk_submit_kernel(m, km->where.off, km->page);
+	module_page_submit(m);
 }
 
-void sim_km_written(struct sim_mirror *m, int result)
+void sim_km_written(struct sim_mirror *m, uint32_t leg, int result)
 {
 	struct sim_kmod *km = &m->km;
 
+	if (!module_page_done(m, leg, result))
+		return;
 	km->is_inflight = false;
-	if (!result) {
+	if (!km->page_errors) {
 		km->tries = 0;
 		km->durable_gen = km->inflight_gen;
 		km->durable = km->marks & km->submitted;
+	} else if (km->page_errors != km->page_legs) {
+		km->tries = 0;
+		km->is_wanted = true;
 	} else {
 		km->is_wanted = true;
 		km->retry_us = m->nd->s->now_us + RETRY_US;
@@ -350,6 +357,8 @@ void sim_km_mark(struct sim_mirror *m, uint64_t regions)
 {
 	uint64_t dirty = m->km.dirty;
 
+	if (m->nd->s->degraded)
+		m->km.unused |= regions & ~m->km.marks;
 	for (regions &= ~m->km.marks; regions; regions &= regions - 1)
 		mark(&m->km, (uint64_t)__builtin_ctzll(regions));
 	m->km.dirty = dirty;	/* cmk_dirty_refresh() */
@@ -359,6 +368,7 @@ void sim_km_mark(struct sim_mirror *m, uint64_t regions)
 void sim_km_set_dirty(struct sim_mirror *m, uint64_t region, bool is_dirty)
 {
 	if (is_dirty) {
+		m->km.unused &= ~bit(region);
 		m->km.dirty |= bit(region);
 		m->km.recent |= bit(region);
 	} else {
@@ -411,6 +421,8 @@ static uint64_t idle(const struct sim_kmod *km)
 
 	if (!km->oos_durable)
 		stays |= km->oos;
+	if (km->legs.keep_marks || km->failed_legs || km->abandoned_legs)
+		stays |= ~km->unused;
 	return km->marks & ~stays;
 }
 
@@ -431,6 +443,7 @@ static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 	if (!m || !m->km.is_batching)
 		return;
 	m->km.is_batching = false;
+	module_legs_failed(m, sim_legs_flush_errors(ev));
 	if (idle(&m->km)) {
 		m->km.marks &= ~idle(&m->km);
 		m->km.durable &= m->km.marks;
@@ -452,7 +465,7 @@ static void batch(struct sim_mirror *m)
 		return;
 	}
 	km->is_batching = true;
-	sim_legs_flush_start(m->nd, m->gen, m->nr, 0, batch_flushed);
+	sim_legs_flush_start(m->nd, table_written(m), m->gen, m->nr, 0, batch_flushed);
 }
 
 /* ---- freezes and claims: cmk_work.c ---- */
@@ -656,9 +669,14 @@ void sim_km_work_done(struct sim_mirror *m, uint64_t region, bool ok)
 
 void sim_km_work_stop(struct sim_mirror *m, uint64_t region)
 {
+	sim_km_work_done(m, region, false);
+	sim_km_claims_stop(m);
+}
+
+void sim_km_claims_stop(struct sim_mirror *m)
+{
 	uint32_t i;
 
-	sim_km_work_done(m, region, false);
 	for (i = 0; i < CMIRROR_CLAIMS; i++)
 		claim_cut(m, m->km.claim[i].id, m->km.claim[i].lo);
 }
@@ -747,7 +765,9 @@ void sim_km_push(struct sim_node *nd, const struct kmod_push *push)
 		claim_end(m, push->claim_id);
 		break;
 	case KMOD_PUSH_LEGS:
-		CM_UNREACHABLE();
+		module_legs_set(m, &push->legs);
+		page_write(m);
+		break;
 	case KMOD_PUSH_FAILED_DONE:
 		m->km.failed &= ~bit(push->region_nr);
 		if (!m->km.failed)
@@ -807,6 +827,8 @@ void sim_km_released(struct sim_node *nd)
 		if (!m->is_used || !m->km.is_on)
 			continue;
 		m->km.may_balance = false;
+		if (nd->s->degraded)
+			sim_km_claims_stop(m);
 		if (m->km.want_mode == CMIRROR_MODE_ALL)
 			m->km.want_mode = CMIRROR_MODE_IN_SYNC;
 		changed(m);

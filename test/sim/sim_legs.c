@@ -2,7 +2,7 @@
 /*
  * sim_legs.c - the mirror's legs: blocks with a version instead of data, behind a volatile cache.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -37,8 +37,14 @@ static void land(struct sim *s, struct sim_legw *w)
 	struct sim_leg *leg = &s->leg[w->leg];
 
 	w->is_landed = true;
+	w->is_error |= array_fails(&s->node[w->node], w->leg, true);
+	sim_trace(s, &s->node[w->node], "%s of block %u version %lld %s on leg %u",
+		  w->is_copy ? "copy" : "write", w->block, (long long)w->ver,
+		  w->is_error ? "fails" : "lands", w->leg);
 	if (w->is_error)
 		return;
+	if (w->is_copy)
+		check_source_used(s, w->bio);
 	if (w->leg && sim_mutant(s, MUT_LOST_LEG_WRITE, 20))
 		return;
 	check_legs_stale(s);
@@ -57,6 +63,7 @@ static void done_ev(struct sim *s, const struct sim_ev *ev)
 
 	if (!w->is_used || w->gen != ev->gen)
 		return;
+	w->is_error |= array_fails(&s->node[w->node], w->leg, true);
 	m = writer(s, w);
 	use(s, w, false);
 	if (m && m->is_target)
@@ -113,7 +120,8 @@ void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t 
 	w->mirror = m->nr;
 	w->mirror_gen = m->gen;
 	w->bio = bio;
-	w->is_error = leg && s->now_us < m->nd->leg_fails_until_us;
+	w->is_error = (leg && s->now_us < m->nd->leg_fails_until_us) ||
+		      array_fails(m->nd, leg, true);
 	if (sim_chance(s, 40))
 		landing += sim_rand(s, 1500 * US_MS);
 	if (sim_rare(s, 150))		/* a path that hangs */
@@ -151,6 +159,7 @@ void sim_legs_node_gone(struct sim_node *nd, bool is_final)
 
 struct snap {
 	void (*done)(struct sim *, const struct sim_ev *);
+	uint32_t legs, errors;
 	uint64_t cur[SIM_LEGS][SIM_BLOCKS_MAX], n[SIM_LEGS][SIM_BLOCKS_MAX];
 };
 
@@ -158,10 +167,11 @@ struct snap {
 static void flushed_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct snap *snap = ev->p;
-	uint32_t leg, b;
+	uint32_t b;
 
 	check_legs_stale(s);
-	for (leg = 0; leg < SIM_LEGS; leg++) {
+	snap->errors |= snap->legs & ~arrays_writable(&s->node[ev->node]);
+	for_each_leg(leg, snap->legs & ~snap->errors) {
 		for (b = 0; b < s->block_count; b++) {
 			if (snap->n[leg][b] <= s->leg[leg].dur_n[b])
 				continue;
@@ -173,7 +183,14 @@ static void flushed_ev(struct sim *s, const struct sim_ev *ev)
 	free(snap);
 }
 
-void sim_legs_flush_start(struct sim_node *nd, uint32_t gen, uint64_t a, uint64_t b,
+uint32_t sim_legs_flush_errors(const struct sim_ev *done)
+{
+	const struct snap *snap = done->p;
+
+	return snap->errors;
+}
+
+void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint64_t a, uint64_t b,
 			  void (*done)(struct sim *, const struct sim_ev *))
 {
 	struct sim *s = nd->s;
@@ -184,13 +201,15 @@ void sim_legs_flush_start(struct sim_node *nd, uint32_t gen, uint64_t a, uint64_
 
 	CM_ASSERT(snap);
 	snap->done = done;
+	snap->legs = legs & s->set.images;
+	snap->errors = snap->legs & ~arrays_writable(nd);
 	if (!sim_mutant(s, MUT_NO_LEG_FLUSH, 2)) {
 		for (leg = 0; leg < SIM_LEGS; leg++) {
 			memcpy(snap->cur[leg], s->leg[leg].cur, sizeof(snap->cur[leg]));
 			memcpy(snap->n[leg], s->leg[leg].cur_n, sizeof(snap->n[leg]));
 		}
 	}
-	if (!s->is_closing && sim_chance(s, 20))
+	if (!s->is_closing && !is_undisturbed(s) && sim_chance(s, 20))
 		delay += sim_rand(s, 7 * US_S);
 	ev = sim_after(s, delay, flushed_ev);
 	ev->node = nd->nr;
@@ -202,19 +221,21 @@ void sim_legs_flush_start(struct sim_node *nd, uint32_t gen, uint64_t a, uint64_
 }
 
 /* Each block holds what was durable, or what was in the cache: both happen. */
-void sim_legs_power_loss(struct sim *s)
+void sim_leg_cache_lose(struct sim *s, uint32_t leg)
 {
-	uint32_t leg, b;
+	struct sim_leg *l = &s->leg[leg];
 
 	check_legs_stale(s);
-	for (leg = 0; leg < SIM_LEGS; leg++) {
-		for (b = 0; b < s->block_count; b++) {
-			struct sim_leg *l = &s->leg[leg];
-
-			if (l->cur_n[b] != l->dur_n[b] && !sim_pick(s, 2))
-				l->cur[b] = l->dur[b];
-			l->dur[b] = l->cur[b];
-			l->dur_n[b] = ++l->cur_n[b];
-		}
+	for (uint32_t b = 0; b < s->block_count; b++) {
+		if (l->cur_n[b] != l->dur_n[b] && !sim_pick(s, 2))
+			l->cur[b] = l->dur[b];
+		l->dur[b] = l->cur[b];
+		l->dur_n[b] = ++l->cur_n[b];
 	}
+}
+
+void sim_legs_power_loss(struct sim *s)
+{
+	for_each_leg(leg, s->set.images)
+		sim_leg_cache_lose(s, leg);
 }

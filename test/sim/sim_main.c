@@ -3,7 +3,8 @@
  * sim_main.c - which seeds run, and what came of them.
  *
  *	sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] [--nodes N] [--core|--disk]
- *	    [--client NAME] [--mutant NAME] [--steps N] [--trace] [--all-mutants] [--jobs N]
+ *	    [--client NAME] [--format 1|2] [--mutant NAME] [--steps N] [--trace] [--all-mutants]
+ *	    [--jobs N]
  *	sim --world NAME|small|large [--overtakes N|any] [--path PATH] [--steps N] [--mutant NAME]
  *		[--trace]
  *	sim --list-worlds small|large
@@ -79,7 +80,7 @@ static void usage(void)
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
 		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed|target|any] "
-		"[--mutant NAME] "
+		"[--format 1|2] [--mutant NAME] "
 		"[--admin] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
@@ -173,9 +174,45 @@ static const struct option longs[] = {
 	{ "steps", 1, NULL, 'x' }, { "trace", 0, NULL, 't' },
 	{ "all-mutants", 0, NULL, 'a' }, { "world", 1, NULL, 'w' },
 	{ "path", 1, NULL, 'p' }, { "overtakes", 1, NULL, 'o' },
-	{ "list-worlds", 1, NULL, 'l' },
+	{ "list-worlds", 1, NULL, 'l' }, { "format", 1, NULL, 'F' },
 	{ "jobs", 1, NULL, 'j' }, { "stream", 1, NULL, 'r' }, { NULL, 0, NULL, 0 },
 };
+
+static void option_of_cluster(int c, struct plan *plan)
+{
+	switch (c) {
+	case 'c':
+		plan->class = (int)find(optarg, CLASS_END, get_class);
+		break;
+	case 'n':
+		plan->opts.node_count = (uint32_t)strtoul(optarg, NULL, 10);
+		if (plan->opts.node_count < 1 || plan->opts.node_count > SIM_NODES)
+			usage();
+		break;
+	case 'C':
+	case 'D':
+		plan->opts.is_core = c == 'C';
+		break;
+	case 'k':
+		plan->opts.client = find(optarg, CM_ARRAY_COUNT(client_name), get_client);
+		break;
+	case 'm':
+		plan->opts.mutant = find(optarg, MUT_END, get_mutant);
+		break;
+	case 'F':
+		plan->opts.is_format2 = !strcmp(optarg, "2");
+		if (!plan->opts.is_format2 && strcmp(optarg, "1"))
+			usage();
+		break;
+	default:
+		usage();
+	}
+}
+
+static uint32_t class_count(const struct sim_opts *opts)
+{
+	return opts->is_format2 ? CLASS_END : CLASS_ARRAYS;
+}
 
 static void options(int argc, char **argv, struct plan *plan)
 {
@@ -192,24 +229,6 @@ static void options(int argc, char **argv, struct plan *plan)
 			break;
 		case 'f':
 			plan->first = strtoull(optarg, NULL, 10);
-			break;
-		case 'c':
-			plan->class = (int)find(optarg, CLASS_END, get_class);
-			break;
-		case 'n':
-			plan->opts.node_count = (uint32_t)strtoul(optarg, NULL, 10);
-			if (plan->opts.node_count < 1 || plan->opts.node_count > SIM_NODES)
-				usage();
-			break;
-		case 'C':
-		case 'D':
-			plan->opts.is_core = c == 'C';
-			break;
-		case 'k':
-			plan->opts.client = find(optarg, CM_ARRAY_COUNT(client_name), get_client);
-			break;
-		case 'm':
-			plan->opts.mutant = find(optarg, MUT_END, get_mutant);
 			break;
 		case 'x':
 			plan->opts.steps_max = strtoull(optarg, NULL, 10);
@@ -243,8 +262,15 @@ static void options(int argc, char **argv, struct plan *plan)
 				? (uint32_t)strtoul(optarg, NULL, 10) : SIM_ANY;
 			break;
 		default:
-			usage();
+			option_of_cluster(c, plan);
 		}
+	}
+	plan->opts.is_format2 |= plan->class >= CLASS_ARRAYS;
+	if (plan->opts.is_format2 && (plan->opts.is_core || plan->opts.client == SIM_MODULE ||
+				      plan->has_worlds || plan->stream)) {
+		fprintf(stderr, "sim: log format 2 excludes --core, --client module, --world and "
+			"--stream\n");
+		exit(2);
 	}
 }
 
@@ -263,7 +289,8 @@ static void tell_failure(const struct sim_job *job)
 		       WIFSIGNALED(job->status) ? WTERMSIG(job->status) : WEXITSTATUS(job->status));
 	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s --client %s%s%s --trace\n",
 	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
-	       o->is_core ? " --core" : "", o->has_admin ? " --admin" : "",
+	       o->is_core ? " --core" : o->is_format2 ? " --format 2" : "",
+	       o->has_admin ? " --admin" : "",
 	       client_name[o->client], o->mutant ? " --mutant " : "",
 	       o->mutant ? mutant_name[o->mutant] : "");
 }
@@ -275,6 +302,8 @@ static void ended(const struct sim_job *job, void *failures)
 
 	for (i = 0; i < MARK_END; i++)
 		total.mark[i] += job->result->mark[i];
+	for (i = 0; i < SIM_AIMS; i++)
+		total.aim_hit[i] |= job->result->aim_hit[i];
 	if (!job->is_good && ++*(uint32_t *)failures <= FAILURES_SHOWN)
 		tell_failure(job);
 }
@@ -340,12 +369,13 @@ static void run_client(const struct plan *plan)
 {
 	uint32_t class, failures;
 
-	for (class = 0; class < CLASS_END; class++) {
+	for (class = 0; class < class_count(&plan->opts); class++) {
 		if (plan->class >= 0 && plan->class != (int)class)
 			continue;
 		failures = run_class(plan, class);
 		tell(!failures, "%s%s%s, %s: seeds %llu to %llu, %u failed",
-		     client_name[plan->opts.client], plan->opts.is_core ? ", core log" : "",
+		     client_name[plan->opts.client],
+		     plan->opts.is_core ? ", core log" : plan->opts.is_format2 ? ", format 2" : "",
 		     plan->opts.has_admin ? ", an administrator" : "", sim_class_name(class),
 		     (unsigned long long)plan->first,
 		     (unsigned long long)(plan->first + plan->count - 1), failures);
@@ -377,10 +407,13 @@ static void mutant_run(const struct plan *plan, uint32_t mutant, struct caught *
 
 	o.mutant = mutant;
 	if (mutant >= MUT_NO_PASS)
-		o.client = mutant >= MUT_ALWAYS_BALANCE ? SIM_TARGET : SIM_MODULE;
+		o.client = mutant >= MUT_COPY_UNDRAINED ? SIM_TARGET : SIM_MODULE;
+	if (mutant >= MUT_READ_WRITE_ONLY)
+		o.client = SIM_STOCK;
+	o.is_format2 = mutant >= MUT_ALWAYS_BALANCE;
 	for (o.seed = plan->first; o.seed - plan->first < plan->count; o.seed++) {
-		for (class = 0; class < CLASS_END && !caught->is_it; class++) {
-			o.class = CLASS_END - 1 - class;
+		for (class = 0; class < class_count(&o) && !caught->is_it; class++) {
+			o.class = class_count(&o) - 1 - class;
 			sim_jobs_start(&o, true, mutant_ended, caught);
 		}
 	}
@@ -486,13 +519,17 @@ static void run_streams(const struct plan *plan)
 
 static void print_marks(void)
 {
-	uint32_t i;
+	uint32_t i, hit = 0;
 
 	printf("# paths taken:");
 	for (i = 0; i < MARK_END; i++)
 		printf("%s%s %llu", i % 8 ? ", " : "\n#   ", mark_name[i],
 		       (unsigned long long)total.mark[i]);
 	printf("\n");
+	for (i = 0; i < SIM_AIMS; i++)
+		hit += total.aim_hit[i];
+	if (hit)
+		printf("# %u of %u combinations of change, step and fault\n", hit, SIM_AIMS);
 }
 
 static void run_seeds(const struct plan *plan, bool is_default)

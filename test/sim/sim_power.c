@@ -38,12 +38,12 @@ static uint16_t release_of(struct sim_node *nd)
 {
 	uint64_t v[] = { nd->nr, nd->daemon_gen };
 
-	if (nd->s->small || nd->s->opts.seed % 4 ||
+	if (nd->s->small || nd->s->degraded || nd->s->opts.seed % 4 ||
 	    cm_hash64(nd->s->opts.seed, v, sizeof(v)) % 2)
 		return WIRE_VERSION;
 	sim_mark(nd->s, MARK_older_daemons);
 	check_core_disturbed(nd->s);
-	return nd->s->opts.has_admin ? WIRE_VERSION - 1 : 1;
+	return nd->s->opts.has_admin ? 2 : 1;
 }
 
 void sim_daemon_start(struct sim_node *nd)
@@ -104,6 +104,7 @@ void sim_daemon_kill(struct sim_node *nd)
 	sim_net_daemon_gone(nd);
 	sim_locks_daemon_gone(nd);
 	nd->lineage = 0;
+	memset(&nd->legs, 0, sizeof(nd->legs));
 	nd->log = NULL;
 	nd->cmn = NULL;
 	nd->persist_is_old = nd->persist != NULL;

@@ -3,7 +3,7 @@
  * sim_run.c - one run: faults; then none, and everything must come right in bounded time; then
  * everybody leaves, and the classic area must say what a stock kernel may believe.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <stdio.h>
 
@@ -16,8 +16,9 @@ static bool legs_are_equal(const struct sim *s)
 	uint32_t b;
 
 	for (b = 0; b < s->block_count; b++)
-		if (s->leg[0].cur[b] != s->leg[1].cur[b])
-			return false;
+		for_each_leg(leg, s->set.images)
+			if (s->leg[0].cur[b] != s->leg[leg].cur[b])
+				return false;
 	return true;
 }
 
@@ -43,6 +44,8 @@ static const char *node_lacks(const struct sim_node *nd)
 		return "has a log that is not active";
 	if (st.unproven_count)
 		return "knows of slots that are not merged";
+	if (nd->s->degraded && !host_legs_are(nd, leg_set_all(&nd->s->set)))
+		return "has legs that are not current";
 	if (st.in_sync_count != st.region_count)
 		return "has regions out of sync";
 	return NULL;
@@ -84,7 +87,7 @@ static void check_waiters(struct sim *s, uint64_t since_us)
 	}
 }
 
-static bool run_until(struct sim *s, uint64_t until_us)
+bool sim_run_until(struct sim *s, uint64_t until_us)
 {
 	while (s->heap_count && s->heap[0].at_us <= until_us) {
 		if (!sim_step(s))
@@ -104,11 +107,11 @@ static bool calm_down(struct sim *s)
 	uint32_t nr;
 
 	sim_faults_stop(s);
-	if (!run_until(s, s->now_us + 8 * US_S))
+	if (!sim_run_until(s, s->now_us + (s->degraded ? 2 : 8) * US_S))
 		return false;
 	s->app_stopped = true;
 	while ((what = sim_lacks(s, &nr))) {
-		if (!run_until(s, s->now_us + 500 * US_MS))
+		if (!sim_run_until(s, s->now_us + 500 * US_MS))
 			return false;
 		check_waiters(s, from_us);
 		if (s->now_us > from_us + CALM_MAX_US)
@@ -140,7 +143,7 @@ static bool close_down(struct sim *s)
 	uint64_t from_us;
 	uint32_t i;
 
-	if (!run_until(s, s->now_us + 3 * US_S))	/* who came last knows its legs now */
+	if (!sim_run_until(s, s->now_us + 3 * US_S))	/* who came last knows its legs now */
 		return false;
 	from_us = s->now_us;
 	is_hanging = sim_disk_hangs(s);
@@ -150,7 +153,7 @@ static bool close_down(struct sim *s)
 	for (i = 0; i < s->node_count; i++)
 		s->node[i].wants_active = false;
 	while (!is_closed(s)) {
-		if (!run_until(s, s->now_us + 200 * US_MS))
+		if (!sim_run_until(s, s->now_us + 200 * US_MS))
 			return false;
 		if (s->now_us > from_us + CLOSE_MAX_US)
 			sim_fail(s, "I14", "not everybody has left after %llu s",
@@ -166,16 +169,18 @@ static bool close_down(struct sim *s)
 	else if (t->dirty && !s->result->mark[MARK_pages_damaged])	/* unread: out of sync */
 		sim_fail(s, "I14", "everybody has left in sync; the classic area calls %d dirty",
 			 __builtin_ctzll(t->dirty));
+	if (s->degraded)
+		check_logs_exported(s);
 	return !s->failed;
 }
 
 /* The application's last look: every block, on both legs. */
 void check_final(struct sim *s)
 {
-	uint32_t b, leg;
+	uint32_t b;
 
 	for (b = 0; b < s->block_count; b++)
-		for (leg = 0; leg < SIM_LEGS; leg++)
+		for_each_leg(leg, s->set.images)
 			if (s->block[b].min == s->block[b].max &&
 			    s->leg[leg].cur[b] != s->block[b].min)
 				sim_fail(s, "I8", "block %u on leg %u: version %llu, not %llu",
@@ -193,9 +198,13 @@ bool sim_run(const struct sim_opts *opts, struct sim_result *result)
 		  s->region_count,
 		  s->is_integrated ? "integrated_flush" : "MARK and FLUSH");
 	sim_operator_start(s);
-	sim_faults_start(s);
-	sim_admin_start(s);
-	ok = run_until(s, sim_between(s, 15, 50) * US_S);
+	if (is_scripted(s)) {
+		ok = scenario_run(s);
+	} else {
+		sim_faults_start(s);
+		sim_admin_start(s);
+		ok = sim_run_until(s, sim_between(s, 15, s->degraded ? 35 : 50) * US_S);
+	}
 	ok = ok && calm_down(s);
 	if (ok)
 		check_final(s);

@@ -134,7 +134,9 @@ static uint64_t of_node(const struct sim_node *nd, uint64_t h)
 
 uint64_t sim_small_page_hash(const struct sim *s, uint64_t off)
 {
-	return s->small ? mix_bytes(off, s->dev[off / DISK_PAGE_BYTES], DISK_PAGE_BYTES) : 0;
+	if (!s->small)
+		return 0;
+	return mix_bytes(off, s->log[0]->page[off / DISK_PAGE_BYTES], DISK_PAGE_BYTES);
 }
 
 /* What is asked of the disk, not in which place it stands; all of them: a sum. */

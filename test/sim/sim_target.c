@@ -5,18 +5,29 @@
  * The target has no region hash. The model keeps writes in flight and copies in m->rh all the same,
  * because the checks look for them there.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 static uint32_t region_of(const struct sim_mirror *m, uint32_t bio)
 {
 	return m->nd->bio[bio].block / SIM_PER_REGION;
 }
 
+static void hold(struct sim_mirror *m, uint32_t bio, bool needs_new_table)
+{
+	if (m->has_suspend) {
+		sim_kern_requeue(m, bio);
+		return;
+	}
+	sim_bl_add(&m->writes, bio);
+	if (!needs_new_table)
+		sim_kern_wakeup_later(m);
+}
+
 /* ---- reads ---- */
 
 uint64_t sim_target_balanced(const struct sim_mirror *m)
 {
-	if (!m->is_target || m->leg_failure)
+	if (!m->is_target || m->leg_failure || m->km.failed_legs)
 		return 0;
 	/* membership.c: the daemon has not read the last change yet. */
 	if (m->nd->view_nr != m->nd->ring_nr && !sim_mutant(m->nd->s, MUT_NO_WATCH, 1))
@@ -26,13 +37,30 @@ uint64_t sim_target_balanced(const struct sim_mirror *m)
 
 static void read_map(struct sim_mirror *m, uint32_t bio)
 {
-	uint32_t leg = 0;
+	struct sim *s = m->nd->s;
+	uint32_t legs = module_readable(m), leg = leg_next(legs, 0);
 
+	if (!legs) {
+		sim_mark(s, MARK_reads_held);
+		hold(m, bio, false);
+		return;
+	}
+	m->nd->bio[bio].source = (uint8_t)leg;
 	if (sim_target_balanced(m) >> region_of(m, bio) & 1) {
-		sim_mark(m->nd->s, MARK_balanced_reads);
-		leg = sim_pick(m->nd->s, SIM_LEGS);
+		sim_mark(s, MARK_balanced_reads);
+		leg = leg_draw(s, legs);
 	}
 	sim_kern_read(m, bio, leg);
+}
+
+void sim_target_read_failed(struct sim_mirror *m, uint32_t bio, uint32_t leg)
+{
+	sim_mark(m->nd->s, MARK_reads_retried);
+	module_legs_failed(m, leg_bit(leg));
+	if (sim_mutant(m->nd->s, MUT_READ_ERROR, 1))
+		sim_kern_error(m, bio);
+	else
+		read_map(m, bio);
 }
 
 /* ---- writes ---- */
@@ -45,17 +73,6 @@ uint64_t sim_target_failed_writes(const struct sim_mirror *m)
 		if (m->nd->bio[m->writes.v[i]].has_failed)
 			regions |= 1ull << region_of(m, m->writes.v[i]);
 	return regions;
-}
-
-static void hold(struct sim_mirror *m, uint32_t bio, bool needs_new_table)
-{
-	if (m->has_suspend) {
-		sim_kern_requeue(m, bio);
-		return;
-	}
-	sim_bl_add(&m->writes, bio);
-	if (!needs_new_table)
-		sim_kern_wakeup_later(m);
 }
 
 /* Any further bits must be harmless, so the model does not follow mark_ahead.c's choice. */
@@ -73,6 +90,61 @@ static bool mark_is_durable(struct sim_mirror *m, uint32_t region)
 	       sim_mutant(s, MUT_MARK_UNWRITTEN, 20);
 }
 
+static void page_wait(struct sim_mirror *m, uint32_t bio)
+{
+	if (module_page_is_held(m)) {
+		hold(m, bio, false);
+		return;
+	}
+	sim_bl_add(&m->writes, bio);
+	sim_kern_wakeup_later(m);
+}
+
+static void inflight_leave(struct sim_mirror *m, uint32_t bio)
+{
+	uint32_t region = region_of(m, bio);
+
+	if (!--m->rh[region].pending)
+		sim_km_set_dirty(m, region, false);
+	if (m->rh[region].state == RH_RECOVERING)
+		sim_kern_wakeup(m);
+}
+
+/* Log format 2, target_degraded.c: a write that waits for a failed leg stays in flight. */
+static void write_continue(struct sim_mirror *m, uint32_t bio)
+{
+	struct sim_bio *b = &m->nd->bio[bio];
+	uint32_t missing = table_written(m) & ~(uint32_t)b->reached_legs;
+
+	if (missing && b->reached_legs && sim_mutant(m->nd->s, MUT_ACK_UNCOMMITTED, 1))
+		missing = 0;
+	if (missing && !(missing & m->km.failed_legs)) {
+		sim_kern_write(m, bio);
+		return;
+	}
+	if (missing && !m->has_suspend) {
+		sim_mark(m->nd->s, MARK_held_bios);
+		sim_bl_add(&m->holds, bio);
+		return;
+	}
+	m->km.abandoned_legs |= missing & m->km.failed_legs;
+	b->is_started = false;
+	b->reached_legs = b->older_than = 0;
+	if (b->is_write)
+		inflight_leave(m, bio);
+	module_joined_update(m);
+	(missing ? sim_kern_requeue : sim_kern_complete)(m, bio);
+}
+
+static void write_start(struct sim_mirror *m, uint32_t bio)
+{
+	m->nd->bio[bio].is_started = m->nd->s->degraded;
+	if (table_written(m) & ~m->km.failed_legs)
+		sim_kern_write(m, bio);
+	else
+		write_continue(m, bio);
+}
+
 static void write_judge(struct sim_mirror *m, uint32_t bio)
 {
 	uint32_t region = region_of(m, bio);
@@ -83,17 +155,23 @@ static void write_judge(struct sim_mirror *m, uint32_t bio)
 		m->log_failure |= !m->nd->bio[bio].has_failed;
 		hold(m, bio, true);
 	} else if (m->nd->bio[bio].is_flush) {
-		sim_kern_write(m, bio);
+		write_start(m, bio);
 	} else if (sim_km_is_held(m, region) || is_copying) {
 		hold(m, bio, false);
 	} else if (!mark_is_durable(m, region)) {
-		sim_bl_add(&m->writes, bio);
-		sim_kern_wakeup_later(m);
+		page_wait(m, bio);
 	} else {
 		m->rh[region].pending++;
 		sim_km_set_dirty(m, region, true);
-		sim_kern_write(m, bio);
+		write_start(m, bio);
 	}
+}
+
+void sim_target_flushed(struct sim_mirror *m, uint32_t bio, uint32_t errors)
+{
+	m->nd->bio[bio].reached_legs &= (uint8_t)~errors;
+	module_legs_failed(m, errors);
+	(m->nd->s->degraded ? write_continue : sim_kern_complete)(m, bio);
 }
 
 static void write_finish(struct sim_mirror *m, uint32_t bio)
@@ -106,10 +184,7 @@ static void write_finish(struct sim_mirror *m, uint32_t bio)
 		m->leg_failure = true;
 		sim_km_failed(m, region);
 	}
-	if (!--m->rh[region].pending)
-		sim_km_set_dirty(m, region, false);
-	if (m->rh[region].state == RH_RECOVERING)
-		sim_kern_wakeup(m);
+	inflight_leave(m, bio);
 	if (has_failed && !sim_mutant(m->nd->s, MUT_FAILED_WRITE_ACKED, 1))
 		hold(m, bio, true);
 	else
@@ -140,21 +215,26 @@ static void copy_end(struct sim_mirror *m, uint32_t region)
 	bool has_failed = m->copy_errors >> region & 1;
 
 	sim_mark(m->nd->s, has_failed ? MARK_failed_copies : MARK_copies_done);
-	m->leg_failure |= has_failed;
-	sim_km_set_sync(m, region, !has_failed);
+	if (has_failed && m->nd->s->degraded) {
+		sim_km_work_stop(m, region);
+	} else {
+		m->leg_failure |= has_failed;
+		sim_km_set_sync(m, region, !has_failed);
+	}
 	copy_free(m, region);
+	module_joined_update(m);
 }
 
 static void copy_advance(struct sim_mirror *m, uint32_t region)
 {
-	if (!m->may_copy || m->leg_failure) {
+	if (!m->may_copy || m->leg_failure || !module_may_copy(m)) {
 		sim_km_work_stop(m, region);
-		if (m->may_copy)
+		if (m->may_copy && m->leg_failure)
 			sim_km_failed(m, region);
 		copy_free(m, region);
 	} else if (!m->rh[region].pending || sim_mutant(m->nd->s, MUT_COPY_UNDRAINED, 1)) {
-		m->copy_blocks_left[region] = SIM_PER_REGION;
 		sim_kern_copy(m, region);
+		m->copy_blocks_left[region] = (uint8_t)m->copies_left;
 	}
 }
 
@@ -178,24 +258,31 @@ void sim_target_leg_done(struct sim_mirror *m, const struct sim_legw *w)
 {
 	uint32_t region = w->block / SIM_PER_REGION;
 
+	if (w->is_error)
+		module_legs_failed(m, leg_bit(w->leg));
 	if (w->is_copy) {
 		m->copy_errors |= (uint64_t)w->is_error << region;
 		if (!--m->copy_blocks_left[region])
 			copy_end(m, region);
 		return;
 	}
-	m->nd->bio[w->bio].has_failed |= w->is_error;
+	if (m->nd->s->degraded)
+		m->nd->bio[w->bio].reached_legs &= (uint8_t)~(w->is_error << w->leg);
+	else
+		m->nd->bio[w->bio].has_failed |= w->is_error;
 	if (!--m->nd->bio[w->bio].legs_left)
-		write_finish(m, w->bio);
+		(m->nd->s->degraded ? write_continue : write_finish)(m, w->bio);
 }
 
 static void queue_judge(struct sim_mirror *m)
 {
-	struct sim_bl writes = m->writes;
+	struct sim_bl writes = m->writes, stalled = m->holds;
 
-	m->writes = (struct sim_bl){ .n = 0 };
+	m->writes = m->holds = (struct sim_bl){ .n = 0 };
+	for (uint32_t i = 0; i < stalled.n; i++)
+		write_continue(m, stalled.v[i]);
 	for (uint32_t i = 0; i < writes.n; i++)
-		write_judge(m, writes.v[i]);
+		sim_target_map(m, writes.v[i]);
 }
 
 void sim_target_worker(struct sim_th *th, void *arg)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* sim_world.c - time, chance, the event heap, the trace; and the world at its beginning. */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -188,7 +188,8 @@ void sim_fail(struct sim *s, const char *rule, const char *fmt, ...)
 const char *sim_class_name(enum sim_class class)
 {
 	static const char *const names[] = { "steady", "crash", "daemon", "power", "partition",
-					     "legs", "log", "mix", "rare" };
+					     "legs", "log", "mix", "rare", "arrays", "outage",
+					     "site", "split", "restart", "steps" };
 
 	return names[class];
 }
@@ -218,21 +219,29 @@ static void config_draw(struct sim *s)
  */
 static void device_draw(struct sim *s)
 {
-	bool is_classic = !sim_chance(s, 4);
+	bool is_classic = !sim_chance(s, 4) || is_scripted(s);
 	uint64_t words = 0;
 	struct bits oos;
-	uint32_t b, leg;
+	bool is_filled;
+	uint32_t b;
 
 	bits_init(&oos, &words, s->region_count);
 	for (b = 0; b < s->region_count; b++)
 		if (!is_classic || sim_chance(s, 4) || s->opts.is_dirty)
 			bits_set(&oos, b);
-	if (is_classic)
-		disk_classic_encode(&s->geom, 0, &oos, false, 0, SIM_UUID, s->dev[0]);
-	else if (sim_chance(s, 2))
-		memset(s->dev_mem, 0xff, SIM_DEV_BYTES);
+	if (s->degraded && is_classic && (is_scripted(s) || sim_chance(s, 2)))
+		words = 0;
+	is_filled = !is_classic && sim_chance(s, 2);
+	for_each_leg(leg, s->set.logs) {
+		uint8_t *mem = s->log[leg]->mem;
+
+		if (is_classic)
+			disk_classic_encode(&s->geom, 0, &oos, false, 0, SIM_UUID, mem);
+		else if (is_filled)
+			memset(mem, 0xff, SIM_DEV_BYTES);
+	}
 	for (b = 0; b < s->block_count; b++)
-		for (leg = 0; leg < SIM_LEGS; leg++)
+		for_each_leg(leg, s->set.images)
 			if (leg && bits_test(&oos, b / SIM_PER_REGION) &&
 			    (s->opts.is_dirty || sim_chance(s, 2)))
 				s->leg[leg].cur[b] = s->leg[leg].dur[b] = ~(uint64_t)0;
@@ -246,9 +255,11 @@ static void geometry_draw(struct sim *s)
 	s->region_count = (uint32_t)sim_between(s, 3, SIM_REGIONS_MAX);
 	if (sim_chance(s, 2))
 		s->region_count = (uint32_t)sim_between(s, 3, 12);
+	if (s->degraded && !sim_chance(s, 10))	/* the size adds cost, and few cases */
+		s->region_count = (uint32_t)sim_between(s, 5, 10);
 	if (s->opts.region_count)
 		s->region_count = s->opts.region_count;
-	s->block_count = s->region_count * SIM_PER_REGION;
+	s->app_blocks = s->block_count = s->region_count * SIM_PER_REGION;
 	if (disk_geom_init(&s->geom, SIM_DEV_BYTES, s->region_count, SIM_REGION_SECT,
 			   DISK_SLOTS_MAX, &err))
 		sim_fail(s, "setup", "%s", err.text);
@@ -257,10 +268,23 @@ static void geometry_draw(struct sim *s)
 		 s->opts.is_core ? "clustered-core " : "clustered-disk 253:2 ", SIM_REGION_SECT);
 }
 
+static void logs_create(struct sim *s, uint8_t *mem)
+{
+	for_each_leg(leg, s->set.logs) {
+		struct sim_log *log = calloc(1, sizeof(*log));
+
+		CM_ASSERT(log);
+		log->mem = mem + leg * SIM_DEV_BYTES;
+		for (uint32_t i = 0; i < SIM_DEV_PAGES; i++)
+			log->page[i] = log->mem + i * DISK_PAGE_BYTES;
+		s->log[leg] = log;
+	}
+}
+
 struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 		    struct sim_small *small)
 {
-	uint8_t *dev_mem = calloc(1, SIM_DEV_BYTES);
+	uint8_t *dev_mem = calloc(opts->is_format2 ? SIM_ARRAYS : 1, SIM_DEV_BYTES);
 	struct sim *s;
 	uint32_t i;
 
@@ -270,9 +294,6 @@ struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 	}
 	s = calloc(1, sizeof(*s));
 	CM_ASSERT(s && dev_mem);
-	s->dev_mem = dev_mem;
-	for (i = 0; i < SIM_DEV_PAGES; i++)
-		s->dev[i] = dev_mem + i * DISK_PAGE_BYTES;
 	s->opts = *opts;
 	s->result = result;
 	s->small = small;
@@ -286,10 +307,16 @@ struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 	for (i = 0; i < 8; i++)
 		(void)next(s);
 	s->node_count = (uint32_t)sim_between(s, opts->class == CLASS_PARTITION ? 2 : 1, SIM_NODES);
+	s->set = (struct leg_set){ .images = 3, .logs = 1 };
+	if (opts->is_format2)
+		arrays_draw(s);
 	if (opts->node_count)
 		s->node_count = opts->node_count;
 	config_draw(s);
 	geometry_draw(s);
+	if (s->degraded)
+		arrays_configure(s);
+	logs_create(s, dev_mem);
 	device_draw(s);
 	for (i = 0; i <= SIM_NODES; i++)
 		s->lock[i].owner = -1;

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* arrays.c - the storage of a mirror with log format 2, and which node can use which array. */
+#include "test/sim/degraded.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct array_snapshot {
+	uint64_t gen;
+	uint64_t block[SIM_BLOCKS_MAX];
+	uint8_t log[SIM_DEV_BYTES];
+};
+
+void arrays_draw(struct sim *s)
+{
+	uint32_t images = sim_chance(s, 3) ? 3 : 2;
+	struct leg_set *set = &s->set;
+
+	s->degraded = calloc(1, sizeof(*s->degraded));
+	CM_ASSERT(s->degraded);
+	s->degraded->source_epoch = 1;
+	s->degraded->change = CHANGE_END;
+	set->count = images;
+	set->images = set->logs = leg_bit(images) - 1;
+	if (sim_chance(s, 2)) {
+		if (sim_chance(s, 3))
+			set->logs = 0;
+		set->logs |= leg_bit(set->count++);
+	}
+	for (uint32_t leg = 0; leg < set->count; leg++)
+		set->id[leg] = 0xa0 + leg;
+	if (is_scripted(s) || sim_chance(s, 2))
+		s->node_count = sim_chance(s, 8) ? 4 : (uint32_t)sim_between(s, 2, 3);
+}
+
+void arrays_configure(struct sim *s)
+{
+	struct kabi_legs legs = { .set = s->set };
+	char words[KABI_LEGS_BYTES];
+	int len;
+
+	if (sim_chance(s, 3))
+		s->cfg.leg_tick_ms = (uint32_t)sim_between(s, 3000, 10000);
+	for_each_leg(leg, s->set.logs)
+		legs.log[leg] = (struct kabi_dev){ 253, 10 + leg };
+	(void)kabi_legs_print(&legs, words);
+	len = snprintf(s->ctr, sizeof(s->ctr),
+		       "%u clustered-disk 253:2 %u gen=%u legs=0000000000000abc %s",
+		       s->region_count * SIM_REGION_SECT, SIM_REGION_SECT, LEG_TABLE_GEN, words);
+	CM_ASSERT((size_t)len < sizeof(s->ctr));
+	sim_trace(s, NULL, "table: %s", s->ctr);
+}
+
+uint32_t leg_draw(struct sim *s, uint32_t legs)
+{
+	for (uint32_t skip = sim_pick(s, (uint32_t)__builtin_popcount(legs)); skip; skip--)
+		legs &= legs - 1;
+	return leg_next(legs, 0);
+}
+
+bool array_fails(const struct sim_node *nd, uint32_t leg, bool is_write)
+{
+	const struct array *array;
+
+	if (!nd->s->degraded)
+		return false;
+	array = &nd->s->degraded->array[leg];
+	return (is_write ? array->no_writes : array->no_reads) >> nd->nr & 1;
+}
+
+uint32_t arrays_writable(const struct sim_node *nd)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(leg, leg_set_all(&nd->s->set))
+		if (!array_fails(nd, leg, true))
+			legs |= leg_bit(leg);
+	return legs;
+}
+
+void array_lose(struct sim *s, uint32_t leg, uint32_t nodes)
+{
+	struct array *array = &s->degraded->array[leg];
+
+	sim_trace(s, NULL, "ARRAY %u is lost for nodes 0x%x", leg, nodes);
+	sim_mark(s, nodes == ALL_NODES ? MARK_arrays_lost : MARK_paths_lost);
+	array->no_reads |= nodes;
+	array->no_writes |= nodes;
+	array->outages++;
+	array->has_lost_power |= nodes == ALL_NODES && sim_chance(s, 2);
+}
+
+void array_refuse_writes(struct sim *s, uint32_t leg)
+{
+	sim_trace(s, NULL, "ARRAY %u refuses writes", leg);
+	sim_mark(s, MARK_arrays_read_only);
+	s->degraded->array[leg].no_writes = ALL_NODES;
+	s->degraded->array[leg].outages++;
+}
+
+/* Untouched pages stay untouched: most of a log copy is never mapped. */
+static bool is_page_used(const struct sim *s, uint64_t off)
+{
+	return !off || off == s->geom.sb_off[0] || off == s->geom.sb_off[1] ||
+	       is_leg_record(s, off) ||
+	       (off >= disk_slot_off(&s->geom, 2 * SIM_NODES, 0) && off <= s->geom.oos_off);
+}
+
+void array_snapshot(struct sim *s, uint32_t leg)
+{
+	struct array *array = &s->degraded->array[leg];
+
+	if (!(s->set.images & s->set.logs & leg_bit(leg)) || array->snapshot)
+		return;
+	array->snapshot = malloc(sizeof(*array->snapshot));
+	CM_ASSERT(array->snapshot);
+	array->snapshot->gen = array->record.states.gen;
+	memcpy(array->snapshot->block, s->leg[leg].cur, sizeof(array->snapshot->block));
+	for (size_t off = 0; off < sizeof(array->snapshot->log); off += DISK_PAGE_BYTES)
+		if (is_page_used(s, off))
+			memcpy(array->snapshot->log + off, s->log[leg]->mem + off, DISK_PAGE_BYTES);
+}
+
+/* A write from before the outage does not reach the restored volume. */
+static void writes_abort(struct sim *s, uint32_t leg)
+{
+	for (struct sim_dio *dio = s->dio; dio < s->dio + SIM_DIOS; dio++)
+		if (dio->is_used && dio->leg == leg)
+			dio->result = -EIO;
+}
+
+bool array_restore(struct sim *s, uint32_t leg)
+{
+	struct array *array = &s->degraded->array[leg];
+	const struct array_snapshot *snapshot = array->snapshot;
+
+	if (!snapshot || snapshot->gen >= array->committed_gen)
+		return false;
+	sim_trace(s, NULL, "ARRAY %u is restored to generation %llu", leg,
+		  (unsigned long long)snapshot->gen);
+	sim_mark(s, MARK_arrays_restored);
+	array->is_restored = true;
+	writes_abort(s, leg);
+	sim_leg_cache_lose(s, leg);
+	memcpy(s->leg[leg].cur, snapshot->block, sizeof(snapshot->block));
+	memcpy(s->leg[leg].dur, snapshot->block, sizeof(snapshot->block));
+	for (size_t off = 0; off < sizeof(snapshot->log); off += DISK_PAGE_BYTES) {
+		if (!is_page_used(s, off))
+			continue;
+		memcpy(s->log[leg]->mem + off, snapshot->log + off, DISK_PAGE_BYTES);
+		check_truth_stale(s, leg, (uint32_t)(off / DISK_PAGE_BYTES));
+	}
+	return true;
+}
+
+static bool is_failure_recorded(struct sim *s, uint32_t leg)
+{
+	const struct leg_record *record = &s->degraded->array[check_current_log(s)].record;
+
+	return record->count &&
+	       !((legs_written(&record->states) | s->degraded->states.live) & leg_bit(leg));
+}
+
+/*
+ * No node can tell when an unreachable array lost its data, so that is decided here. An outage that
+ * ends before the cluster has recorded it loses nothing: that would be gap G16.
+ */
+void arrays_return(struct sim *s, uint32_t legs)
+{
+	for_each_leg(leg, legs) {
+		struct array *array = &s->degraded->array[leg];
+
+		if (!array->no_writes)
+			continue;
+		if (array->has_lost_power && s->set.images & leg_bit(leg) &&
+		    is_failure_recorded(s, leg) && !array_restore(s, leg)) {
+			sim_trace(s, NULL, "ARRAY %u has lost its cache", leg);
+			sim_mark(s, MARK_caches_lost);
+			sim_leg_cache_lose(s, leg);
+		}
+		sim_trace(s, NULL, "ARRAY %u is back", leg);
+		array->no_reads = array->no_writes = 0;
+		array->has_lost_power = false;
+	}
+}
+
+static void return_ev(struct sim *s, const struct sim_ev *ev)
+{
+	if (s->degraded->array[ev->a].outages == ev->gen)
+		arrays_return(s, leg_bit((uint32_t)ev->a));
+}
+
+void arrays_return_after(struct sim *s, uint32_t legs, uint64_t delay_us)
+{
+	for_each_leg(leg, legs) {
+		struct sim_ev *ev = sim_after(s, delay_us, return_ev);
+
+		ev->a = leg;
+		ev->gen = s->degraded->array[leg].outages;
+	}
+}

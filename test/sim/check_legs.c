@@ -1,0 +1,235 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * check_legs.c - the invariants of log format 2.
+ *
+ * Power may fail after any event, and the next activation may see any subset of the arrays. The
+ * checks therefore apply to every start that the leg records and witnesses would allow.
+ */
+#include "test/sim/degraded.h"
+
+#include <string.h>
+
+#include "lib/format/legs_rules.h"
+
+/* ---- possible starts ---- */
+
+void check_starts_stale(struct sim *s)
+{
+	s->degraded->are_starts_fresh = false;
+	check_legs_stale(s);
+}
+
+void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr)
+{
+	struct leg_record *newest = &s->degraded->array[leg].record;
+	const struct leg_states *states = &newest->states;
+
+	check_legs_stale(s);
+	if (!is_leg_record(s, (uint64_t)page_nr * DISK_PAGE_BYTES))
+		return;
+	*newest = (struct leg_record){ .count = 0 };
+	for (uint32_t place = 0; place < 2; place++) {
+		const uint8_t *page = s->log[leg]->mem + leg_record_off(&s->geom, place);
+
+		if (!leg_record_decode(page, SIM_UUID, newest))
+			break;
+	}
+	if (states->committed & ~states->live)
+		sim_mark(s, MARK_provisional_records);
+	sim_trace(s, NULL, "RECORD %llu on log %u: live 0x%x current 0x%x committed 0x%x",
+		  (unsigned long long)states->gen, leg, states->live, states->current,
+		  states->committed);
+	check_starts_stale(s);
+}
+
+/* False: refused. A clean log would make rebuilding legs current too; I22 covers those. */
+static bool start_judge(const struct sim *s, struct legs_survey *survey, struct start *start)
+{
+	const struct legs_log_facts facts = { .is_continuous = true };
+	struct legs_choice choice;
+
+	survey->missing = s->set.logs & ~start->visible;
+	if (legs_choose(&s->set, survey, &choice) ||
+	    legs_first_generation(&s->set, &facts, &choice))
+		return false;
+	start->current = choice.states.current & s->set.images;
+	start->logs = legs_complete_logs(&s->set, &choice.states);
+	start->tracked = s->set.images & ~choice.states.untracked;
+	for_each_leg(leg, start->tracked & ~start->current)
+		if (s->degraded->array[leg].is_restored)
+			start->tracked &= ~leg_bit(leg);
+	return true;
+}
+
+static void starts_refresh(struct sim *s)
+{
+	struct legs_survey survey = { .witnesses.is_complete = true };
+	struct degraded *degraded = s->degraded;
+
+	if (degraded->are_starts_fresh)
+		return;
+	degraded->are_starts_fresh = true;
+	degraded->start_count = 0;
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		leg_witnesses_add(&survey.witnesses, &s->set, &s->node[nr].witness);
+	for_each_leg(leg, s->set.logs)
+		survey.known[leg] =
+			leg_record_map(&degraded->array[leg].record, &s->set, &survey.record[leg]);
+	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {
+		struct start start = { .visible = visible };
+
+		if (start_judge(s, &survey, &start))
+			degraded->start[degraded->start_count++] = start;
+		else if (visible == s->set.logs)
+			sim_fail(s, "I24", "a start with all arrays would be refused");
+	}
+}
+
+uint32_t check_current_log(struct sim *s)
+{
+	starts_refresh(s);
+	return leg_next(s->degraded->start[0].logs, 0);
+}
+
+/* ---- data ---- */
+
+bool check_block_differs(const struct sim *s, uint32_t block, uint32_t legs)
+{
+	for_each_leg(leg, legs & (legs - 1))
+		if (s->leg[leg].cur[block] != s->leg[leg_next(legs, 0)].cur[block])
+			return true;
+	return false;
+}
+
+static uint64_t regions_unequal(const struct sim *s, const uint64_t *a, const uint64_t *b)
+{
+	uint64_t regions = 0;
+
+	for (uint32_t block = 0; block < s->block_count; block++)
+		regions |= (uint64_t)(a[block] != b[block]) << block / SIM_PER_REGION;
+	return regions;
+}
+
+static uint64_t regions_differing(const struct sim *s, uint32_t legs)
+{
+	uint64_t regions = 0;
+
+	for_each_leg(leg, legs & (legs - 1))
+		regions |= regions_unequal(s, s->leg[leg].cur, s->leg[leg_next(legs, 0)].cur);
+	return regions;
+}
+
+static uint64_t regions_at_risk(const struct sim *s, uint32_t legs)
+{
+	uint64_t regions = regions_differing(s, legs);
+
+	if (s->result->mark[MARK_pages_damaged] || !legs_are_several(legs))	/* as for I2 */
+		return regions;
+	for_each_leg(leg, legs)
+		regions |= regions_unequal(s, s->leg[leg].cur, s->leg[leg].dur);
+	return regions;
+}
+
+/* I21. A block that was never synchronized has a version above all others. */
+static void check_acknowledged(struct sim *s, const struct start *start, uint32_t leg)
+{
+	const struct sim_leg *data = &s->leg[leg];
+
+	for (uint32_t nr = 0; nr < s->block_count; nr++) {
+		const struct sim_block *block = &s->block[nr];
+		bool is_lost = data->cur[nr] < block->min || data->cur[nr] > block->last;
+
+		if (is_lost || data->dur[nr] < block->hard || data->dur[nr] > block->last)
+			sim_fail(s, "I21", "with logs 0x%x, on current leg %u block %u %s %llu",
+				 start->visible, leg, nr,
+				 is_lost ? "lacks version" : "could lose the flushed version",
+				 (unsigned long long)(is_lost ? block->min : block->hard));
+	}
+}
+
+/* I22 */
+static void check_dirty(struct sim *s, const struct start *start, uint64_t at_risk)
+{
+	for_each_leg(leg, start->logs) {
+		uint64_t clean = at_risk & ~check_truth_of(s, leg)->dirty;
+
+		if (clean)
+			sim_fail(s, "I22", "with logs 0x%x, region %d is clean on log %u, "
+				 "but legs 0x%x may differ", start->visible,
+				 __builtin_ctzll(clean), leg, start->tracked);
+	}
+}
+
+uint64_t check_starts(struct sim *s)
+{
+	const struct degraded *degraded = s->degraded;
+	uint32_t checked = 0, tracked = 0;
+	uint64_t at_risk = 0;
+
+	starts_refresh(s);
+	for (uint32_t i = 0; i < degraded->start_count; i++) {
+		const struct start *start = &degraded->start[i];
+
+		for_each_leg(leg, start->current & ~checked)
+			check_acknowledged(s, start, leg);
+		checked |= start->current;
+		if (tracked != start->tracked)
+			at_risk = regions_at_risk(s, start->tracked);
+		tracked = start->tracked;
+		check_dirty(s, start, at_risk);
+	}
+	return regions_differing(s, degraded->start[0].current);
+}
+
+/* ---- I/O ---- */
+
+void check_source_used(struct sim *s, uint32_t leg)
+{
+	if (!s->degraded || s->degraded->source == leg)
+		return;
+	s->degraded->source = leg;
+	s->degraded->source_epoch++;
+	sim_mark(s, MARK_source_changes);
+}
+
+/* I8: the result of an unacknowledged write changes only with the source. */
+void check_read_repeats(struct sim_node *nd, uint32_t block, uint64_t version)
+{
+	struct sim *s = nd->s;
+	struct sim_block *state = &s->block[block];
+
+	if (state->seen_epoch == s->degraded->source_epoch && state->seen != version)
+		sim_fail(s, "I8", "node %u reads version %llu of block %u, after version %llu",
+			 nd->nr + 1, (unsigned long long)version, block,
+			 (unsigned long long)state->seen);
+	state->seen = version;
+	state->seen_epoch = s->degraded->source_epoch;
+}
+
+/* I23 */
+void check_io_error(const struct sim_mirror *m)
+{
+	if (m->is_target || m->nd->s->degraded->forbids_errors)
+		sim_fail(m->nd->s, "I23", "an application on node %u gets an I/O error",
+			 m->nd->nr + 1);
+}
+
+/* I27 */
+void check_copy_needed(const struct sim_mirror *m, uint32_t region)
+{
+	struct sim *s = m->nd->s;
+
+	if (s->degraded && s->degraded->needless_copies >> region & 1)
+		sim_fail(s, "I27", "node %u copies region %u, which was never written",
+			 m->nd->nr + 1, region);
+}
+
+/* I14: plain LVM may read any copy. */
+void check_logs_exported(struct sim *s)
+{
+	const uint8_t *first = s->log[leg_next(s->set.logs, 0)]->page[0];
+
+	for_each_leg(leg, s->set.logs)
+		if (memcmp(first, s->log[leg]->page[0], DISK_PAGE_BYTES) != 0)
+			sim_fail(s, "I14", "the dm-log area of log %u differs from the first", leg);
+}

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* clvmd_legs.c - what clvmd does for log format 2: pins, layouts, witnesses and probing. */
+#include "test/sim/degraded.h"
+
+#define POLL_MAX_US	(200 * US_MS)
+
+static bool is_known(const struct sim_mirror *m)
+{
+	return m->nd->log && cml_instance_known(m->nd->log, m->luid);
+}
+
+static enum sim_client client_of(const struct sim_mirror *m)
+{
+	return m->is_target ? SIM_TARGET : SIM_STOCK;
+}
+
+static void witnesses_collect(const struct sim_node *nd, struct leg_witnesses *witnesses)
+{
+	struct sim *s = nd->s;
+
+	witnesses->is_complete = true;
+	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++) {
+		if (peer->is_up && (!s->is_partitioned || peer->side == nd->side))
+			leg_witnesses_add(witnesses, &s->set, &peer->witness);
+		else if (!sim_mutant(s, MUT_WITNESS_UNASKED, 1))
+			witnesses->is_complete = false;
+	}
+}
+
+static void pin(struct sim_node *nd, enum sim_client client, bool wants_layout)
+{
+	struct cml_pin request = {
+		.client = client == SIM_STOCK ? WIRE_CLIENT_CONNECTOR : WIRE_CLIENT_KMOD,
+		.wants_layout = wants_layout,
+		.force = nd->force,
+	};
+	struct cmn_event ev = { .type = CMN_EV_PIN, .log = nd->log, .pin = &request };
+
+	for_each_leg(leg, leg_set_all(&nd->s->set))
+		if (array_fails(nd, leg, false))
+			request.missing |= leg_bit(leg);
+	witnesses_collect(nd, &request.witnesses);
+	sim_trace(nd->s, nd, "pins for the %s: missing 0x%x, %s witnesses%s",
+		  client == SIM_STOCK ? "stock client" : "target", request.missing,
+		  request.witnesses.is_complete ? "all" : "some",
+		  wants_layout ? ", wants a layout" : "");
+	sim_host_event(nd, &ev);
+}
+
+bool clvmd_pin_running(struct sim_mirror *m)
+{
+	if (is_known(m))
+		pin(m->nd, client_of(m), false);
+	return is_known(m);
+}
+
+static enum cml_pin_state pin_wait(struct sim_th *th, const struct sim_node *nd)
+{
+	uint64_t poll_us = 5 * US_MS;
+
+	while (nd->legs.pin == CML_PIN_WAITING) {
+		sim_th_sleep(th, poll_us);
+		if (poll_us < POLL_MAX_US)
+			poll_us *= 2;
+	}
+	return nd->legs.pin;
+}
+
+/* A restarted cmirrord knows no dm-log-userspace table that does not run, and a pin needs one. */
+static void table_make_known(struct sim_th *th, struct sim_mirror **loaded)
+{
+	struct sim_node *nd = (*loaded)->nd;
+
+	while (!is_known(*loaded)) {
+		struct sim_mirror *fresh = sim_ctl_load(th, nd, client_of(*loaded), NULL);
+
+		if (!fresh) {
+			sim_th_sleep(th, US_S);
+			continue;
+		}
+		if (nd->live >= 0)
+			nd->live = (int)fresh->nr;
+		sim_ctl_destroy(th, *loaded);
+		*loaded = fresh;
+	}
+}
+
+static void refusal_note(struct sim_node *nd)
+{
+	nd->refusal = nd->legs.refusal;
+	sim_trace(nd->s, nd, "the pin is REFUSED: %s", nd->legs.refusal_text);
+	if (nd->refusal == LEG_REFUSAL_STALE)
+		sim_mark(nd->s, MARK_refused_stale);
+	if (nd->refusal == LEG_REFUSAL_NO_WITNESS)
+		sim_mark(nd->s, MARK_refused_no_witness);
+	if (nd->refusal != LEG_REFUSAL_DIVERGED)
+		return;
+	sim_mark(nd->s, MARK_refused_diverged);
+	if (!nd->s->degraded->is_forced)
+		sim_fail(nd->s, "I24", "the legs count as diverged, but no start was forced");
+}
+
+static struct sim_mirror *table_for_pin(struct sim_th *th, struct sim_mirror *loaded,
+					enum sim_client client, enum pin_purpose purpose)
+{
+	struct sim_node *nd = loaded->nd;
+	struct leg_layout layout = nd->legs.layout;
+	uint32_t daemon_gen = nd->daemon_gen;
+
+	if (client == SIM_TARGET)
+		return purpose == PIN_RELOAD ? sim_ctl_load(th, nd, client, NULL) : loaded;
+	sim_trace(nd->s, nd, "layout: legs 0x%x, source %u, write-only 0x%x", layout.legs,
+		  layout.source, layout.write_only);
+	sim_mark(nd->s, MARK_layouts);
+	sim_th_sleep(th, sim_between(nd->s, 1, sim_chance(nd->s, 10) ? 1000 : 20) * US_MS);
+	if (nd->daemon_gen != daemon_gen)	/* the pin is gone */
+		return NULL;
+	if (purpose == PIN_RESUME && layout.legs == loaded->layout.legs &&
+	    layout.source == loaded->layout.source &&
+	    layout.write_only == loaded->layout.write_only)
+		return loaded;
+	return sim_ctl_load(th, nd, client, &layout);
+}
+
+struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **loaded,
+				       enum pin_purpose purpose)
+{
+	struct sim_node *nd = (*loaded)->nd;
+	enum sim_client client = client_of(*loaded);
+	struct sim_mirror *table = NULL;
+
+	if (purpose == PIN_RELOAD && sim_chance(nd->s, 8))
+		client = sim_ctl_client_draw(nd->s);
+	for (;;) {
+		table_make_known(th, loaded);
+		pin(nd, client, client == SIM_STOCK);
+		if (pin_wait(th, nd) == CML_PIN_READY) {
+			table = table_for_pin(th, *loaded, client, purpose);
+		} else if (nd->legs.pin == CML_PIN_REFUSED) {
+			refusal_note(nd);
+			if (purpose == PIN_ACTIVATE)
+				return NULL;
+		}
+		if (table)
+			return table;
+		sim_th_sleep(th, US_S);
+	}
+}
+
+void clvmd_watch_legs(struct sim_node *nd)
+{
+	struct sim *s = nd->s;
+	uint32_t failed = leg_set_all(&s->set) & ~nd->legs.states.live;
+	struct sim_mirror *m = nd->live < 0 ? NULL : &nd->mirror[nd->live];
+
+	if (!nd->log)
+		return;
+	if (m && m->unreported_legs) {
+		sim_trace(s, nd, "clvmd reports legs 0x%x as failed", m->unreported_legs);
+		host_legs_event(nd, CMN_EV_LEGS_FAILED, m->unreported_legs);
+		m->unreported_legs &= ~arrays_writable(nd) & nd->legs.states.live;
+	}
+	if (nd->legs.needs_table)
+		sim_ctl_suspend_resume(nd, true);
+	if (!nd->legs.states.gen || !failed || s->now_us < nd->probe_at_us)
+		return;
+	nd->probe_at_us = s->now_us + sim_between(s, 200, 1000) * US_MS;
+	host_legs_event(nd, CMN_EV_LEGS_REACHABLE, failed & arrays_writable(nd));
+	if (s->is_healing && nd->legs.states.offline)
+		host_online(nd, nd->legs.states.offline);
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * degraded.h - the simulator's parts for log format 2 (doc/internals/degraded.md).
+ *
+ * Array i holds leg i and the log copy beside it. Arguments named @legs or @nodes are masks.
+ */
+#ifndef CM_TEST_SIM_DEGRADED_H
+#define CM_TEST_SIM_DEGRADED_H
+
+#include "test/sim/sim.h"
+
+#define ALL_NODES	((1u << SIM_NODES) - 1)
+
+struct array_snapshot;
+
+struct array {
+	uint32_t no_reads, no_writes;	/* nodes that get errors */
+	uint32_t outages;		/* identifies the present one */
+	bool has_lost_power;		/* in this outage */
+	bool is_restored;		/* from the snapshot, and not current since */
+	uint64_t committed_gen;		/* the last that included it */
+	struct array_snapshot *snapshot;
+	struct leg_record record;	/* on its log copy */
+};
+
+/* The result of an activation that sees some of the arrays. */
+struct start {
+	uint32_t visible;
+	uint32_t current;		/* legs that it would read */
+	uint32_t tracked;		/* legs to which it would copy only dirty regions */
+	uint32_t logs;			/* copies from which it could take those regions */
+};
+
+struct degraded {
+	struct array array[SIM_ARRAYS];
+	struct leg_states states;	/* the newest that a node has had */
+	enum sim_change change;		/* that led to them; CHANGE_END = another */
+	uint32_t aim;			/* 1 + an index of sim_result.aim_hit; 0 = none */
+	bool are_starts_fresh;
+	uint32_t start_count;
+	struct start start[1u << SIM_ARRAYS];	/* the first one sees all arrays */
+	uint32_t source;		/* of the last read or copy */
+	uint64_t source_epoch;		/* counts its changes */
+	uint64_t needless_copies;	/* regions that a scenario must not copy */
+	bool forbids_errors;		/* with dm-mirror too */
+	bool is_forced;			/* a stale leg was declared current */
+};
+
+static inline bool is_scripted(const struct sim *s)
+{
+	return s->opts.class >= CLASS_OUTAGE;
+}
+
+/* A stray error may cost a leg, so there is none while a particular outcome is expected. */
+static inline bool is_undisturbed(const struct sim *s)
+{
+	return s->degraded && (is_scripted(s) || s->is_healing);
+}
+
+static inline bool is_leg_record(const struct sim *s, uint64_t off)
+{
+	return s->degraded &&
+	       (off == leg_record_off(&s->geom, 0) || off == leg_record_off(&s->geom, 1));
+}
+
+/* ---- arrays.c ---- */
+void arrays_draw(struct sim *s);
+void arrays_configure(struct sim *s);	/* once the geometry is known */
+uint32_t leg_draw(struct sim *s, uint32_t legs);
+bool array_fails(const struct sim_node *nd, uint32_t leg, bool is_write);
+uint32_t arrays_writable(const struct sim_node *nd);
+void array_lose(struct sim *s, uint32_t leg, uint32_t nodes);
+void array_refuse_writes(struct sim *s, uint32_t leg);
+void arrays_return(struct sim *s, uint32_t legs);
+void arrays_return_after(struct sim *s, uint32_t legs, uint64_t delay_us);
+void array_snapshot(struct sim *s, uint32_t leg);
+/* Of an array that is not in use. Only a snapshot of an older generation can be recognized. */
+bool array_restore(struct sim *s, uint32_t leg);
+
+/* ---- array_faults.c ---- */
+void array_fault(struct sim *s);			/* any, for a while */
+void array_break(struct sim *s, uint32_t leg);		/* in any way, until arrays_return() */
+uint32_t site_nodes(const struct sim *s, uint32_t leg);
+void site_lose(struct sim *s, uint32_t leg, uint32_t nodes);
+void storage_split(struct sim *s);
+
+/* ---- aimed_faults.c ---- */
+void aim_set(struct sim *s, uint32_t aim);		/* below SIM_AIMS */
+void aim_step(struct sim_node *nd, enum sim_change_step step);
+
+/* ---- scenarios.c ---- */
+bool scenario_run(struct sim *s);			/* false: the run is over */
+
+/* ---- host_legs.c ---- */
+void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs);
+void host_witness_store(struct sim_node *nd, const struct leg_record *record);
+void host_marks_fetch(struct sim_node *nd, uint64_t luid);
+void host_legs_observe(struct sim_node *nd);		/* after each step of the core */
+/* Are exactly @legs current, and is that committed? */
+bool host_legs_are(const struct sim_node *nd, uint32_t legs);
+void host_offline(struct sim_node *nd, uint32_t legs);	/* if the core allows it */
+void host_online(struct sim_node *nd, uint32_t legs);
+
+/* ---- clvmd_legs.c ---- */
+enum pin_purpose { PIN_ACTIVATE, PIN_RELOAD, PIN_RESUME };
+bool clvmd_pin_running(struct sim_mirror *m);		/* false: cmirrord does not know it */
+/*
+ * Returns the table to resume, or NULL if an activation is refused. *@loaded does not run; it is
+ * replaced if cmirrord restarts, and may be the result.
+ */
+struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **loaded,
+				       enum pin_purpose purpose);
+void clvmd_watch_legs(struct sim_node *nd);
+
+/* ---- module_legs.c ---- */
+void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs);
+void module_legs_failed(struct sim_mirror *m, uint32_t legs);
+void module_joined_update(struct sim_mirror *m);
+uint32_t module_readable(const struct sim_mirror *m);
+bool module_may_copy(const struct sim_mirror *m);
+bool module_page_is_held(const struct sim_mirror *m);
+void module_page_submit(struct sim_mirror *m);
+bool module_page_done(struct sim_mirror *m, uint32_t leg, int result);	/* on all copies? */
+
+/* ---- table_legs.c ---- */
+uint32_t table_written(const struct sim_mirror *m);
+uint32_t table_source(const struct sim_mirror *m);
+uint32_t table_copy_legs(const struct sim_mirror *m);
+uint32_t layout_read_leg(const struct sim_mirror *m, uint32_t leg);	/* where its reads go */
+uint32_t layout_choose(const struct sim_mirror *m, bool is_in_sync);	/* LEGS_MAX = none */
+void layout_legs_failed(struct sim_mirror *m, uint32_t legs, bool is_write);
+
+/* ---- check_legs.c ---- */
+void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr);
+void check_starts_stale(struct sim *s);
+uint32_t check_current_log(struct sim *s);
+uint64_t check_starts(struct sim *s);	/* returns the regions in which current legs differ */
+bool check_block_differs(const struct sim *s, uint32_t block, uint32_t legs);
+void check_source_used(struct sim *s, uint32_t leg);
+void check_read_repeats(struct sim_node *nd, uint32_t block, uint64_t version);
+void check_io_error(const struct sim_mirror *m);
+void check_copy_needed(const struct sim_mirror *m, uint32_t region);
+void check_logs_exported(struct sim *s);
+
+#endif

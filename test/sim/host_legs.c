@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* host_legs.c - what cmirrord does around the core for log format 2. */
+#include "test/sim/degraded.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs)
+{
+	struct cmn_event ev = { .type = type, .log = nd->log, .legs = legs };
+
+	if (nd->log)
+		sim_host_event(nd, &ev);
+}
+
+static struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
+				void (*fn)(struct sim *, const struct sim_ev *))
+{
+	struct sim_ev *ev = sim_after(nd->s, delay_us, fn);
+
+	ev->node = nd->nr;
+	ev->b = nd->log_gen;
+	return ev;
+}
+
+/* NULL if the log has been closed since, or its daemon has died. */
+static struct sim_node *node_of(struct sim *s, const struct sim_ev *ev)
+{
+	struct sim_node *nd = &s->node[ev->node];
+
+	return nd->log && nd->log_gen == ev->b ? nd : NULL;
+}
+
+static void witness_done_ev(struct sim *s, const struct sim_ev *ev)
+{
+	struct sim_node *nd = node_of(s, ev);
+
+	if (nd)
+		host_legs_event(nd, CMN_EV_WITNESS_DONE, 0);
+}
+
+static void witness_land_ev(struct sim *s, const struct sim_ev *ev)
+{
+	struct sim_node *nd = node_of(s, ev);
+	struct leg_record *record = ev->p;
+
+	if (nd) {
+		sim_trace(s, nd, "witness: generation %llu, current 0x%x",
+			  (unsigned long long)record->states.gen, record->states.current);
+		if (!sim_mutant(s, MUT_WITNESS_LOST, 1))
+			nd->witness = *record;
+		check_starts_stale(s);
+		aim_step(nd, STEP_WITNESSED);
+		log_after(nd, sim_between(s, 10, 1000), witness_done_ev);
+	}
+	free(record);
+}
+
+void host_witness_store(struct sim_node *nd, const struct leg_record *record)
+{
+	uint64_t delay_us = sim_between(nd->s, 100, sim_chance(nd->s, 30) ? US_S : 10 * US_MS);
+	struct leg_record *copy = malloc(sizeof(*copy));
+
+	CM_ASSERT(copy);
+	*copy = *record;
+	log_after(nd, delay_us, witness_land_ev)->p = copy;
+}
+
+static void fetch_ev(struct sim *s, const struct sim_ev *ev)
+{
+	struct sim_node *nd = node_of(s, ev);
+	struct cmn_event end = { .type = CMN_EV_MARKS_FETCHED, .result = -ENOENT };
+
+	if (!nd)
+		return;
+	end.log = nd->log;
+	for (const struct sim_mirror *m = nd->mirror; m < nd->mirror + 2; m++) {
+		uint64_t marks = m->km.marks & ~m->km.unused;
+		struct cmn_event chunk = { .type = CMN_EV_MARKS_FETCHED, .log = nd->log,
+					   .buf = (const uint8_t *)&marks,
+					   .len_bytes = (s->region_count + 7) / 8 };
+
+		if (!m->is_used || m->luid != ev->a)
+			continue;
+		if (sim_mutant(s, MUT_FETCH_ALL, 1))
+			marks = (1ull << s->region_count) - 1;
+		sim_trace(s, nd, "fetches dirty bits: 0x%llx", (unsigned long long)marks);
+		sim_mark(s, MARK_marks_fetched);
+		sim_host_event(nd, &chunk);
+		end.result = 0;
+	}
+	sim_host_event(nd, &end);
+}
+
+void host_marks_fetch(struct sim_node *nd, uint64_t luid)
+{
+	log_after(nd, sim_between(nd->s, 5, 2000), fetch_ev)->a = luid;
+}
+
+void host_offline(struct sim_node *nd, uint32_t legs)
+{
+	struct cm_errmsg err;
+
+	if (!nd->log || cml_may_offline(nd->log, legs, &err))
+		return;
+	sim_trace(nd->s, nd, "takes legs 0x%x OFFLINE", legs);
+	sim_mark(nd->s, MARK_offlines);
+	host_legs_event(nd, CMN_EV_LEGS_OFFLINE, legs);
+}
+
+void host_online(struct sim_node *nd, uint32_t legs)
+{
+	struct cm_errmsg err;
+
+	if (!nd->log || cml_may_online(nd->log, legs, &err))
+		return;
+	sim_trace(nd->s, nd, "brings legs 0x%x ONLINE", legs);
+	sim_mark(nd->s, MARK_onlines);
+	host_legs_event(nd, CMN_EV_LEGS_ONLINE, legs);
+}
+
+/* ---- status ---- */
+
+bool host_legs_are(const struct sim_node *nd, uint32_t legs)
+{
+	return nd->legs.is_committed && nd->legs.states.current == legs;
+}
+
+static enum sim_change change_between(const struct leg_states *old, const struct leg_states *now)
+{
+	if (!old->gen)
+		return CHANGE_END;
+	if (old->live & ~now->live)
+		return CHANGE_FAIL;
+	if (now->live & ~old->live)
+		return CHANGE_RETURN;
+	if (old->joining & ~now->joining)
+		return CHANGE_REBUILD;
+	return now->current & ~old->current ? CHANGE_PROMOTE : CHANGE_END;
+}
+
+static void change_count(struct sim *s, const struct leg_states *now)
+{
+	static const enum sim_mark mark[] = { MARK_legs_failed, MARK_legs_returned,
+					      MARK_legs_rebuilt, MARK_legs_promoted };
+	struct degraded *degraded = s->degraded;
+	const struct leg_states *old = &degraded->states;
+
+	degraded->change = change_between(old, now);
+	if (degraded->change != CHANGE_END)
+		sim_mark(s, mark[degraded->change]);
+	if (degraded->change == CHANGE_FAIL && old->live & ~old->current & ~old->joining)
+		sim_mark(s, MARK_rebuilds_failed);
+	if (now->untracked & ~old->untracked)
+		sim_mark(s, MARK_untracked);
+	if (now->diverged & ~old->diverged)
+		sim_mark(s, MARK_diverged);
+	if (now->diverged && !degraded->is_forced)
+		sim_fail(s, "I24", "legs 0x%x count as diverged, but no start was forced",
+			 now->diverged);
+	degraded->states = *now;
+}
+
+static void commit_note(struct sim *s, const struct leg_states *states)
+{
+	for_each_leg(leg, states->live & ~states->joining) {
+		struct array *array = &s->degraded->array[leg];
+
+		if (array->committed_gen >= states->gen)
+			continue;
+		array->committed_gen = states->gen;
+		array->is_restored = false;
+		check_starts_stale(s);
+	}
+}
+
+void host_legs_observe(struct sim_node *nd)
+{
+	const struct leg_states *now = &nd->legs.states;
+	bool was_committed = nd->legs.is_committed, was_cut_off = nd->legs.is_cut_off;
+	uint64_t old_gen = now->gen;
+	struct sim *s = nd->s;
+
+	if (!s->degraded || !nd->log)
+		return;
+	cml_legs_status(nd->log, &nd->legs);
+	if (nd->legs.is_cut_off && !was_cut_off)
+		sim_mark(s, MARK_cut_off);
+	if (!now->gen || (now->gen == old_gen && nd->legs.is_committed == was_committed))
+		return;
+	sim_trace(s, nd, "LEGS %llu: live 0x%x current 0x%x joining 0x%x untracked 0x%x%s",
+		  (unsigned long long)now->gen, now->live, now->current, now->joining,
+		  now->untracked, nd->legs.is_committed ? ", committed" : "");
+	if (now->gen > s->degraded->states.gen || !old_gen)
+		change_count(s, now);
+	if (nd->legs.is_committed)
+		commit_note(s, now);
+	if (now->gen == s->degraded->states.gen)
+		aim_step(nd, nd->legs.is_committed ? STEP_COMMITTED : STEP_DELIVERED);
+}

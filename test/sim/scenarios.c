@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * scenarios.c - scripted failures of a healthy mirror with log format 2.
+ *
+ * Random faults only show that the mirror recovers afterwards. A script also checks what must
+ * happen while the fault lasts. Each function that waits returns false if the run is over.
+ */
+#include "test/sim/degraded.h"
+
+#define POLL_US		(100 * US_MS)
+#define PROGRESS_MAX_US	(40 * US_S)	/* with fencing, and requests that the kernel repeats */
+#define HEAL_MAX_US	(300 * US_S)
+#define BUSY_REGIONS	4u		/* as many as the target marks together */
+
+/* What each of some nodes must reach. */
+struct goal {
+	const char *rule, *text;
+	bool (*is_reached)(const struct sim_node *nd, uint64_t arg);
+	uint64_t limit_us;
+};
+
+static bool has_written_since(const struct sim_node *nd, uint64_t since_us)
+{
+	return nd->acked_since_us > since_us;
+}
+
+static bool has_dropped_any(const struct sim_node *nd, uint64_t legs)
+{
+	return nd->legs.states.gen && nd->legs.is_committed && legs & ~nd->legs.states.live;
+}
+
+static bool has_kept_one_site(const struct sim_node *nd, uint64_t images)
+{
+	uint64_t current = nd->legs.states.current & images;
+
+	return current && nd->legs.is_committed && (!(current & 0x5) || !(current & 0x2));
+}
+
+static bool is_healthy(const struct sim_node *nd, uint64_t legs)
+{
+	return nd->app_runs && !nd->is_ctl_busy && host_legs_are(nd, (uint32_t)legs) &&
+	       !cml_oos_count(nd->log, 0, nd->s->region_count);
+}
+
+static bool has_tried(const struct sim_node *nd, uint64_t unused)
+{
+	(void)unused;
+	return nd->refusal || nd->app_runs;
+}
+
+static bool is_inactive(const struct sim_node *nd, uint64_t unused)
+{
+	(void)unused;
+	return nd->live < 0 && !nd->is_ctl_busy;
+}
+
+static const struct goal writes = { "I25", "write", has_written_since, PROGRESS_MAX_US };
+static const struct goal drops = { "I25", "drop the leg", has_dropped_any, PROGRESS_MAX_US };
+static const struct goal decides = { "I24", "keep one site", has_kept_one_site, PROGRESS_MAX_US };
+static const struct goal heals = { "I13", "have all legs in sync", is_healthy, HEAL_MAX_US };
+static const struct goal tries = { "I26", "start or refuse", has_tried, PROGRESS_MAX_US };
+static const struct goal leaves = { "I14", "deactivate", is_inactive, PROGRESS_MAX_US };
+
+static bool await(struct sim *s, uint32_t nodes, const struct goal *goal, uint64_t arg)
+{
+	uint64_t until_us = s->now_us + goal->limit_us;
+
+	sim_trace(s, NULL, "EXPECTS nodes 0x%x to %s", nodes, goal->text);
+	for (uint32_t nr = 0; nr < s->node_count; nr++) {
+		while (nodes >> nr & 1 && !goal->is_reached(&s->node[nr], arg)) {
+			if (s->now_us > until_us)
+				sim_fail(s, goal->rule, "node %u does not %s within %llu s", nr + 1,
+					 goal->text, (unsigned long long)(goal->limit_us / US_S));
+			if (s->failed || !sim_run_until(s, s->now_us + POLL_US))
+				return false;
+		}
+	}
+	return !s->failed;
+}
+
+static bool linger(struct sim *s)
+{
+	return sim_run_until(s, s->now_us + sim_rand(s, (sim_chance(s, 5) ? 8 : 1) * US_S));
+}
+
+static bool await_degraded(struct sim *s, uint32_t nodes, uint32_t leg)
+{
+	return await(s, nodes, &drops, leg_bit(leg)) && await(s, nodes, &writes, s->now_us) &&
+	       linger(s);
+}
+
+static bool await_healthy(struct sim *s)
+{
+	return await(s, ALL_NODES, &heals, leg_set_all(&s->set));
+}
+
+static void boot_at(struct sim *s, uint32_t nodes, uint64_t at_us)
+{
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		if (nodes >> nr & 1)
+			s->node[nr].boot_at_us = at_us + sim_rand(s, US_S);
+}
+
+static void keep_off(struct sim *s, uint32_t nodes)
+{
+	boot_at(s, nodes, UINT64_MAX / 2);
+}
+
+static void want_active(struct sim *s, uint32_t nodes)
+{
+	for (uint32_t nr = 0; nr < s->node_count; nr++) {
+		s->node[nr].wants_active = nodes >> nr & 1;
+		s->node[nr].refusal = LEG_REFUSAL_NONE;
+	}
+}
+
+/* Afterwards no node has the mirror, and all are up. */
+static bool stop_all(struct sim *s)
+{
+	want_active(s, 0);
+	if (sim_chance(s, 3))
+		return await(s, ALL_NODES, &leaves, 0);
+	sim_power_loss(s);
+	boot_at(s, ALL_NODES, s->now_us);
+	return sim_run_until(s, s->now_us + 2 * US_S);
+}
+
+static bool await_refusal(struct sim *s, uint32_t nr, enum leg_refusal expected)
+{
+	want_active(s, 1u << nr);
+	if (!await(s, 1u << nr, &tries, 0))
+		return false;
+	if (s->node[nr].refusal != expected)
+		sim_fail(s, "I26", "the activation on node %u ends with refusal %d, not %d", nr + 1,
+			 s->node[nr].refusal, expected);
+	want_active(s, 0);
+	return await(s, ALL_NODES, &leaves, 0);
+}
+
+static void show_only(struct sim *s, uint32_t legs)
+{
+	arrays_return(s, legs);
+	for_each_leg(leg, leg_set_all(&s->set) & ~legs)
+		array_lose(s, leg, ALL_NODES);
+}
+
+/* ---- the scripts ---- */
+
+static bool maintenance(struct sim *s, uint32_t leg)
+{
+	host_offline(&s->node[sim_rand(s, s->node_count)], leg_bit(leg));
+	if (!await_degraded(s, ALL_NODES, leg))
+		return false;
+	if (s->degraded->states.live & leg_bit(leg))
+		sim_fail(s, "I25", "leg %u is offline, and has returned by itself", leg);
+	host_online(&s->node[sim_rand(s, s->node_count)], leg_bit(leg));
+	return true;
+}
+
+static bool outage(struct sim *s, uint32_t leg)
+{
+	if (sim_chance(s, 6))
+		return maintenance(s, leg);
+	if (sim_chance(s, 4)) {	/* the first outage makes the snapshot recognizably old */
+		array_snapshot(s, leg);
+		s->degraded->needless_copies = 0;
+		if (!maintenance(s, leg) || !await_healthy(s) || !linger(s))
+			return false;
+	}
+	array_break(s, leg);
+	return await_degraded(s, ALL_NODES, leg);
+}
+
+static bool site(struct sim *s, uint32_t leg)
+{
+	uint32_t lost = 1u << sim_rand(s, s->node_count);
+
+	site_lose(s, leg, lost);
+	keep_off(s, lost);
+	return await_degraded(s, ALL_NODES & ~lost, leg);
+}
+
+/* The side with quorum fences the other, which stays off. */
+static bool split_partitioned(struct sim *s)
+{
+	uint32_t up = (1u << s->node_count) - 1;
+
+	sim_mark(s, MARK_splits_partitioned);
+	sim_partition(s, site_nodes(s, 0), PROGRESS_MAX_US);
+	while (up != site_nodes(s, 0) && up != site_nodes(s, 1)) {
+		if (!sim_run_until(s, s->now_us + POLL_US))
+			return false;
+		for (uint32_t nr = 0; nr < s->node_count; nr++)
+			up &= ~((uint32_t)!s->node[nr].is_up << nr);
+		keep_off(s, ~up);
+	}
+	return await(s, up, &decides, s->set.images) && await(s, up, &writes, s->now_us);
+}
+
+static bool split(struct sim *s)
+{
+	uint32_t winners;
+
+	storage_split(s);
+	if (s->node_count < 4 && sim_chance(s, 2))
+		return split_partitioned(s);
+	if (!await(s, ALL_NODES, &decides, s->set.images))
+		return false;
+	sim_mark(s, MARK_splits_decided);
+	winners = site_nodes(s, leg_next(s->degraded->states.current, 0));
+	return await(s, winners, &writes, s->now_us) && linger(s);
+}
+
+static bool start_without(struct sim *s, uint32_t leg)
+{
+	show_only(s, leg_set_all(&s->set) & ~leg_bit(leg));
+	want_active(s, ALL_NODES);
+	sim_mark(s, MARK_degraded_starts);
+	return await_degraded(s, ALL_NODES, leg);
+}
+
+/* Only node 2 runs without @leg, so only its witness knows that the leg is stale. */
+static bool restart_unwitnessed(struct sim *s, uint32_t leg)
+{
+	if (!stop_all(s))
+		return false;
+	array_lose(s, leg, ALL_NODES);
+	want_active(s, 2);
+	if (!await_degraded(s, 2, leg) || !stop_all(s))
+		return false;
+	sim_node_crash(&s->node[1], "it is switched off");
+	keep_off(s, 2);
+	show_only(s, leg_bit(leg));
+	return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
+}
+
+static bool restart(struct sim *s, uint32_t leg)
+{
+	uint32_t shared_log = s->set.logs & s->set.images ? 0 : s->set.logs;
+
+	if (!shared_log && sim_chance(s, 5))
+		return restart_unwitnessed(s, leg);
+	if (sim_chance(s, 4))
+		return stop_all(s) && start_without(s, leg);
+	array_lose(s, leg, ALL_NODES);
+	if (!await_degraded(s, ALL_NODES, leg) || !stop_all(s))
+		return false;
+	show_only(s, leg_bit(leg) | shared_log);
+	if (!await_refusal(s, (uint32_t)sim_rand(s, s->node_count), LEG_REFUSAL_STALE))
+		return false;
+	return sim_chance(s, 2) || (start_without(s, leg) && stop_all(s));
+}
+
+/* Consecutive seeds go through all aims. */
+static bool steps(struct sim *s, uint32_t leg)
+{
+	aim_set(s, (uint32_t)(s->opts.seed % SIM_AIMS));
+	array_break(s, leg);
+	while (s->degraded->aim && s->degraded->states.live & leg_bit(leg) &&
+	       s->now_us < PROGRESS_MAX_US)
+		if (!sim_run_until(s, s->now_us + POLL_US))
+			return false;
+	return linger(s);
+}
+
+static bool script_run(struct sim *s, uint32_t leg)
+{
+	switch (s->opts.class) {
+	case CLASS_OUTAGE:
+		return outage(s, leg);
+	case CLASS_SITE:
+		return site(s, leg);
+	case CLASS_SPLIT:
+		return split(s);
+	case CLASS_RESTART:
+		return restart(s, leg);
+	default:
+		return steps(s, leg);
+	}
+}
+
+bool scenario_run(struct sim *s)
+{
+	struct degraded *degraded = s->degraded;
+
+	if (s->opts.class != CLASS_SPLIT && s->opts.class != CLASS_STEPS &&
+	    s->region_count > BUSY_REGIONS) {
+		s->app_blocks = BUSY_REGIONS * SIM_PER_REGION;
+		degraded->needless_copies = UINT64_MAX << BUSY_REGIONS;
+	}
+	degraded->forbids_errors = s->opts.class == CLASS_OUTAGE || s->opts.class == CLASS_SITE;
+	want_active(s, ALL_NODES);
+	if (!await_healthy(s) || !linger(s) || !script_run(s, leg_draw(s, s->set.images)))
+		return false;
+	sim_partition_end(s);
+	arrays_return(s, leg_set_all(&s->set));
+	boot_at(s, ALL_NODES, s->now_us);
+	want_active(s, ALL_NODES);
+	if (!await_healthy(s))
+		return false;
+	if (degraded->needless_copies)
+		sim_mark(s, MARK_bounded_rebuilds);
+	return true;
+}
