@@ -208,6 +208,6 @@ void legs_table_pump(struct cml *log)
 		outdated_bar(log);
 	if (legs->is_pinned && legs->pin.wants_layout && !legs->run.promise.legs &&
 	    is_member(log) && !any_runs(log) && !legs_is_removing(log) &&
-	    !(legs->run.member.errors & legs->set.images))
+	    !(legs->run.member.errors & legs->run.states.live & legs->set.images))
 		legs->run.promise = legs_layout(&legs->set, &legs->run.states);
 }

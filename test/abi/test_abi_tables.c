@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "test/abi/golden.h"
+#include "test/abi/sample_legs.h"
 #include "test/lib/tap.h"
 
 #define COORDINATOR	0x31323334u
@@ -22,7 +23,8 @@ static struct wire_tables got;	/* large */
 static const struct {
 	const char *file;
 	uint32_t member_bytes;
-} versions[] = { { NULL, 0 }, { "wire/tables.hex", 37 }, { "wire/tables_v2.hex", 38 } };
+} versions[] = { { NULL, 0 }, { "wire/tables.hex", 37 }, { "wire/tables_v2.hex", 38 },
+		 { "wire/tables_v3.hex", 38 } };
 
 static void sample(struct wire_tables *tables, uint8_t version)
 {
@@ -56,6 +58,8 @@ static void sample(struct wire_tables *tables, uint8_t version)
 	tables->claim[0].out[0] = 0x80;
 	memset(tables->claim[0].out + 1, 1, WIRE_CLAIM_BYTES - 1);
 	tables->keeper[2] = version >= 2 ? OTHER : 0;
+	tables->claim[0].is_exclusive = tables->has_unknown_copies = true;
+	tables->legs = sample_legs;
 }
 
 static bool encodes_to(const struct wire_tables *tables, const struct golden *image)
@@ -163,7 +167,7 @@ int main(void)
 	struct golden image;
 	uint8_t version;
 
-	for (version = 1; version <= 2; version++) {
+	for (version = 1; version <= WIRE_TABLES_VERSION; version++) {
 		printf("# version %u\n", version);
 		image = golden_read(versions[version].file);
 		test_image(&image, version);

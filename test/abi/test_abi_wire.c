@@ -78,6 +78,10 @@ static const struct sample samples[] = {
 	{ "merge_kept.hex", { .type = WIRE_MERGE_KEPT, .u.merge_kept = { NODE, 30 } }, 0 },
 	{ "throttle.hex", { .type = WIRE_THROTTLE,
 			    .u.throttle = { WIRE_THROTTLE_RATE, 10240, 7, NODE } }, 0 },
+	{ "leg_change.hex", { .type = WIRE_LEG_CHANGE,
+			      .u.leg_change = { WIRE_LEG_PROMOTE, 0x102, U64_4, U64_5, 7 } }, 0 },
+	{ "leg_ack.hex", { .type = WIRE_LEG_ACK, .u.leg_ack = { U64_4, 0x102, true } }, 0 },
+	{ "leg_commit.hex", { .type = WIRE_LEG_COMMIT, .u.leg_commit = { U64_4 } }, 0 },
 };
 
 static struct golden image_read(const struct sample *sample)

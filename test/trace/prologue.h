@@ -46,6 +46,9 @@
 	"resume " #n " ...\n" \
 	"flow ...\n"
 
+/* The same with the module. */
+#define TARGET(n) "kctr " #n " 100 ...\nklook " #n " 100 2 2 0 ...\nflow ...\n"
+
 /* All have got the JOIN of node n; what they asked for then is pending, all of it. */
 #define JOIN(n) \
 	"ctr " #n " ...\n" \

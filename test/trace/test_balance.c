@@ -4,9 +4,9 @@
 #include "test/trace/prologue.h"
 #include "test/trace/trace.h"
 
-#define MODULE(n) "kctr " #n " 100 ...\nklook " #n " 100 2 2 0 ...\nflow ...\n"
 #define READS(n, legs) "kreads " #n "\n> " #n " reads " #legs "\n"
-#define BOTH_BALANCE "nosync\n" START_2 MODULE(1) MODULE(2) READS(1, any) READS(2, any)
+#define BOTH_BALANCE \
+	"mirrored\nnosync\n" START_2 TARGET(1) TARGET(2) READS(1, any) READS(2, any)
 
 static const char node_fails[] =
 	BOTH_BALANCE
@@ -22,22 +22,23 @@ static const char node_fails[] =
 	"flow ...\n"
 	READS(1, any);
 
-static const char without_module[] =
-	"nosync\n" START_2 MODULE(1) READS(1, any) ACTIVATE(2) READS(1, first);
+static const char format_1[] = "nosync\n" START_2 TARGET(1) READS(1, first);
 
-static const char leg_fails[] =
-	BOTH_BALANCE
-	"klook 2 100 3 0 0 3 ...\n"
+static const char without_module[] =
+	"mirrored\nnosync\n" START_2 TARGET(1) ACTIVATE(2)
+	"setsync 2 3 0 ...\n"
 	"flow ...\n"
-	READS(1, first);
+	READS(1, any)
+	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 1\n";
 
 static const char no_quorum[] = BOTH_BALANCE "view 2 1 2 noquorum ...\n" READS(1, first);
 
 int main(void)
 {
 	trace_play("not until a failed node's dirty bits are merged", node_fails);
-	trace_play("not beside a node without the module", without_module);
-	trace_play("not while a leg has failed on another node", leg_fails);
+	trace_play("also beside dm-mirror, which always writes every current leg", without_module);
+	trace_play("never with log format 1", format_1);
 	trace_play("not without quorum", no_quorum);
 	return tap_done();
 }

@@ -160,7 +160,7 @@ static bool play_module(struct trace_node *n, const struct line *l)
 	else if (!strcmp(cmd, "show"))
 		trace_show(n);
 	else
-		return false;
+		return trace_legs_play(n, cmd, (uint32_t)number(l, 2), (uint32_t)number(l, 3));
 	return true;
 }
 
@@ -231,6 +231,8 @@ static bool play_setting(struct trace *t, const struct line *l)
 		t->is_nosync = true;
 	else if (!strcmp(cmd, "core"))
 		t->is_core = true;
+	else if (!strcmp(cmd, "mirrored"))
+		t->is_mirrored = true;
 	else if (!strcmp(cmd, "pushes"))
 		t->shows_pushes = true;
 	else if (!strcmp(cmd, "gen"))

@@ -54,6 +54,15 @@
  *	flow			all of the above that is pending, until nothing is
  *	# ...			a comment
  *
+ * After "mirrored", tables have log format 2 with two legs and two log copies; LEGS is a mask.
+ *
+ *	cut N LEGS		N's requests to these log copies fail
+ *	error reach offline online N LEGS	the events of these names
+ *	pin N [1 [FORCE]]	with 1, all witnesses answer; later tables get the layout given
+ *	pinned N | states N	the result of the pin; the legs according to N
+ *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
+ *	snapshot N | restore N | copies N	the second log copy; does it equal the first?
+ *
  * A command that ends in "..." drops what comes out. The first line may be "regions R"; 16 else.
  * What comes out is written as "N send TYPE ...", "N reply TYPE ERROR VALUES", "N write slot0 0",
  * "N own", "N prove M", and so on. Journal lines are left out. A reply ends in "late" when the

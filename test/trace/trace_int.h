@@ -26,6 +26,7 @@ struct trace_msg {
 
 struct trace_dio {
 	bool is_write;
+	uint32_t leg;
 	uint64_t off, id;
 	uint8_t *buf;
 };
@@ -53,6 +54,11 @@ struct trace_node {
 	bool is_busy;			/* its ACKs say so */
 	uint64_t freeze_id, freeze_luid;	/* what the module was told last */
 	bool may_balance;
+	struct kmod_legs pushed;
+	uint8_t kernel_marks;
+	uint32_t cut;			/* log copies that it does not reach */
+	struct leg_record witness;
+	bool is_witnessing, is_fetching;
 	bool tells_notices, poses;
 	uint16_t proto_max;		/* 0 = the latest */
 };
@@ -64,11 +70,11 @@ struct trace {
 	uint32_t owner;			/* of the oos lock; 0 = nobody */
 	uint64_t now_ms;
 	uint64_t region_count;
-	bool is_nosync, is_core, shows_pushes;
+	bool is_nosync, is_core, is_mirrored, shows_pushes;
 	uint32_t gen;			/* 0 = tables do not say */
 	uint32_t short_regions;		/* of a claim; 0 = as cmirrord has it */
 	struct disk_geom geom;
-	uint8_t dev[TRACE_DEV_BYTES];
+	uint8_t dev[TRACE_DEV_BYTES], second_dev[TRACE_DEV_BYTES], snapshot[TRACE_DEV_BYTES];
 	char out[65536];
 	uint32_t out_len;
 	bool is_stepping;
@@ -119,5 +125,11 @@ void trace_kfrozen(struct trace_node *n, uint8_t written);
 void trace_kwrite(struct trace_node *n, uint8_t marks);
 void trace_close(struct trace_node *n);
 void trace_show(struct trace_node *n);
+
+/* ---- trace_legs.c ---- */
+
+void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr);
+bool trace_legs_complete(struct trace_node *n);
+bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second);
 
 #endif

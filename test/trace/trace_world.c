@@ -154,6 +154,7 @@ static void fx_disk(struct trace_node *n, const struct cmn_effect *fx)
 
 	CM_ASSERT(n->dio_count < TRACE_DIOS);
 	d->is_write = fx->type == CMN_FX_DISK_WRITE;
+	d->leg = fx->leg;
 	d->off = fx->off;
 	d->id = fx->id;
 	d->buf = fx->buf;
@@ -167,7 +168,7 @@ static void fx_push(struct trace_node *n, const struct kmod_push *push)
 		[KMOD_PUSH_FREEZE] = "freeze", [KMOD_PUSH_THAW] = "thaw",
 		[KMOD_PUSH_REGION_OUT] = "out", [KMOD_PUSH_CLAIM] = "claim",
 		[KMOD_PUSH_CLAIM_CUT] = "cut", [KMOD_PUSH_CLAIM_END] = "end",
-		[KMOD_PUSH_FAILED_DONE] = "failed",
+		[KMOD_PUSH_FAILED_DONE] = "failed", [KMOD_PUSH_LEGS] = "legs",
 	};
 
 	if (push->type == KMOD_PUSH_FREEZE) {
@@ -176,6 +177,8 @@ static void fx_push(struct trace_node *n, const struct kmod_push *push)
 	}
 	if (push->type == KMOD_PUSH_MODE)
 		n->may_balance = push->may_balance;
+	if (push->type == KMOD_PUSH_LEGS)
+		n->pushed = push->legs;
 	if (push->type <= KMOD_PUSH_MARKS)
 		trace_out(n->t, "%u push %s %02x%02x\n", n->nodeid,
 			  push->type == KMOD_PUSH_OOS ? "oos" : "marks", push->bits[0],
@@ -200,6 +203,7 @@ static void fx_notice(struct trace_node *n, const struct cmn_effect *fx)
 		[CMN_NOTICE_COPIED] = "copied", [CMN_NOTICE_THROTTLED] = "throttled",
 		[CMN_NOTICE_LEG_FAILED] = "leg failed", [CMN_NOTICE_LOG_FAILED] = "log failed",
 		[CMN_NOTICE_GONE] = "gone", [CMN_NOTICE_DEAD] = "dead",
+		[CMN_NOTICE_LEG_CHANGED] = "leg changed",
 	};
 
 	if (n->tells_notices)
@@ -260,8 +264,12 @@ static void emit(void *host, const struct cmn_effect *fx)
 		trace_out(t, "%u fences itself\n", n->nodeid);
 		return;
 	case CMN_FX_WITNESS:
+		n->witness = *fx->record;
+		n->is_witnessing = true;
+		return;
 	case CMN_FX_FETCH_MARKS:
-		CM_UNREACHABLE();
+		n->is_fetching = true;
+		return;
 	case CMN_FX_NOTICE:
 		fx_notice(n, fx);
 		return;
@@ -329,7 +337,7 @@ void trace_start(struct trace_node *n, uint8_t boot, uint8_t machine)
 	n->persist_is_old = n->persist;
 	n->is_started = true;
 	n->dio_count = n->flush_count = 0;
-	n->has_hung = false;
+	n->has_hung = n->is_witnessing = n->is_fetching = false;
 	n->own_asked = false;
 	n->proofs = 0;
 	n->members = 0;
@@ -381,6 +389,7 @@ static void log_open(struct trace_node *n, const struct kabi_ctr *ctr)
 		CM_ASSERT(n->persist);
 		memset(n->persist, 0, len_bytes);
 	}
+	cfg.witness = n->witness;
 	cfg.is_core = n->t->is_core;
 	cfg.persist = n->persist;
 	cfg.persist_is_old = n->persist_is_old;
@@ -407,6 +416,8 @@ void trace_table(struct trace_node *n, struct kabi_ctr *ctr)
 		 (unsigned long long)n->t->region_count * 16,
 		 n->t->is_core ? "core" : "disk 253:2", n->t->is_nosync ? " nosync" : "", gen);
 	CM_ASSERT(!kabi_ctr_parse(line, ctr, &err));
+	if (n->t->is_mirrored)
+		trace_legs_table(n, ctr);
 	if (!n->log)
 		log_open(n, ctr);
 }
@@ -529,11 +540,14 @@ void trace_late(struct trace *t, uint32_t nodeid)
 static void dio_end(struct trace_node *n, const struct trace_dio *d, int result)
 {
 	struct cmn_event ev = { .type = CMN_EV_DISK_DONE, .log = n->log };
+	uint8_t *dev = d->leg ? n->t->second_dev : n->t->dev;
 
+	if (n->cut & leg_bit(d->leg))
+		result = -EIO;
 	if (d->is_write && !result)
-		memcpy(n->t->dev + d->off, d->buf, DISK_PAGE_BYTES);
+		memcpy(dev + d->off, d->buf, DISK_PAGE_BYTES);
 	else if (!result)
-		memcpy(d->buf, n->t->dev + d->off, DISK_PAGE_BYTES);
+		memcpy(d->buf, dev + d->off, DISK_PAGE_BYTES);
 	ev.id = d->id;
 	ev.result = result;
 	trace_step(n, &ev);
@@ -679,6 +693,7 @@ void trace_flow(struct trace *t)
 		again = trace_deliver(t, 0);
 		for (i = 1; i <= TRACE_NODES && !again; i++)
 			again = trace_disk(&t->node[i], 0) || trace_own(&t->node[i]) ||
-				trace_flushed(&t->node[i], 0, 0);
+				trace_flushed(&t->node[i], 0, 0) ||
+				trace_legs_complete(&t->node[i]);
 	}
 }

@@ -186,7 +186,8 @@ static void test_sb_fields(void)
 {
 	sb_patch(4, 1, 0, "nothing changed");
 	sb_patch(0, 0, CM_E_DISK_MAGIC, "magic");
-	sb_patch(4, 2, CM_E_DISK_VERSION, "version 2");
+	sb_patch(4, 2, 0, "version 2");
+	sb_patch(4, 3, CM_E_DISK_VERSION, "version 3");
 	sb_patch(4, 0, CM_E_DISK_FIELD, "version 0");
 	sb_patch(12, 0, CM_E_DISK_FIELD, "state 0");
 	sb_patch(12, 4, CM_E_DISK_FIELD, "state 4");

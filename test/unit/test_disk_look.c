@@ -144,7 +144,7 @@ static void test_later_version(void)
 	int i;
 
 	ours();
-	sb_page[0][4] = 2;
+	sb_page[0][4] = DISK_SB_VERSION + 1;
 	memset(sb_page[0] + 8, 0, 4);
 	csum = cm_crc32c(0, sb_page[0], DISK_PAGE_BYTES);
 	for (i = 0; i < 4; i++)

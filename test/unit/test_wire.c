@@ -66,6 +66,15 @@ static struct wire_msg good_of(uint8_t type)
 	case WIRE_MARKS_ACK:
 		msg.u.marks_ack = (struct wire_marks_ack){ 1, 0, 1 };
 		break;
+	case WIRE_LEG_CHANGE:
+		msg.u.leg_change = (struct wire_leg_change){ .op = WIRE_LEG_TICK, .gen = 1 };
+		break;
+	case WIRE_LEG_ACK:
+		msg.u.leg_ack.gen = 1;
+		break;
+	case WIRE_LEG_COMMIT:
+		msg.u.leg_commit.gen = 1;
+		break;
 	case WIRE_THROTTLE:
 		msg.u.throttle = (struct wire_throttle){ .serial = 1, .origin = 1 };
 		break;

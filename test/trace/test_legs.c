@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* Leg states: failure, return, and the start with a leg missing. Masks: 1 is leg A, 2 is leg B. */
+#include "test/lib/tap.h"
+#include "test/trace/prologue.h"
+#include "test/trace/trace.h"
+
+#define DO(command) command " ...\nflow ...\n"
+#define IS(question, answer) question "\n> " answer "\n"
+#define NEW "mirrored\nnosync\n" START_2
+#define TWO_MODULES NEW TARGET(1) TARGET(2) IS("states 2", "current current")
+#define TWO_STOCK NEW ACTIVATE(1) ACTIVATE(2) IS("states 2", "current current")
+#define LOSE(legs) "cut 1 " #legs "\ncut 2 " #legs "\n" DO("ksays 2 " #legs)
+#define REACH(legs) "cut 1 0\ncut 2 0\n" DO("reach 1 " #legs) DO("reach 2 " #legs)
+#define JOINED(legs) DO("ksays 1 0 " #legs) DO("ksays 2 0 " #legs)
+#define SUSPEND(n) "presuspend " #n " ...\n" DO("postsuspend " #n)
+#define POWER_CUT(boot, cut) \
+	"stop 1\nstop 2\nlock free\nstart 1 " #boot "\nstart 2 " #boot "\n" \
+	DO("view " #boot " 1 2") "cut 1 " #cut "\nctr 1 ...\n"
+
+static const char three_steps[] =
+	TWO_MODULES
+	"cut 1 1\n"
+	IS("ksays 2 1", "2 send LEG_CHANGE")
+	"deliver 2 ...\n"
+	IS("klegs 2", "writes 3, reads 2, keeps marks")
+	IS("states 2", "failed current, waits for 1")
+	"flow ...\n"
+	IS("klegs 1", "writes 2, reads 2, keeps marks")
+	IS("states 2", "failed current");
+
+static const char returns[] =
+	TWO_MODULES LOSE(1) DO("wait 2000")
+	IS("copies 1", "differ")
+	DO("reach 1 1")
+	IS("states 1", "failed current")
+	REACH(1)
+	IS("klegs 2", "writes 3, reads 2, keeps marks")
+	DO("ksays 1 0 1")
+	IS("states 1", "rebuilding current")
+	DO("ksays 2 0 1")
+	IS("states 1", "current current")
+	IS("klegs 2", "writes 3, reads 3")
+	IS("copies 1", "equal");
+
+static const char missed[] =
+	TWO_MODULES "kmarks 1 3\n" LOSE(2)
+	IS("states 2", "current failed, missed 2")
+	DO("wait 2000") REACH(2) "kmarks 2 6\n" JOINED(2)
+	IS("states 1", "current rebuilding, missed 3")
+	IS("klegs 1", "writes 3, reads 1");
+
+static const char flaps[] =
+	TWO_MODULES LOSE(2) DO("wait 2000") REACH(2) LOSE(2) REACH(2) DO("wait 3000")
+	IS("states 1", "current failed")
+	DO("wait 1000")
+	IS("states 1", "current rebuilding");
+
+static const char split[] =
+	TWO_MODULES
+	"cut 1 2\ncut 2 1\n"
+	"ksays 2 1 ...\n" DO("ksays 1 2")
+	IS("states 2", "failed current, waits for 1, 1 cut off")
+	DO("wait 500") DO("wait 500") DO("wait 500") DO("wait 500") DO("wait 500") DO("wait 500")
+	IS("roles 2", "2 coordinator 2, log failed on 1")
+	IS("klegs 2", "writes 2, reads 2, keeps marks");
+
+static const char site_lost[] =
+	TWO_MODULES
+	"stop 1\nlock free\ncut 2 1\n" DO("view 2 2")
+	IS("states 2", "failed current, waits for 1")
+	IS("klegs 2", "writes 3, reads 2, keeps marks")
+	DO("dead 2 1")
+	IS("klegs 2", "writes 2, reads 2, keeps marks")
+	"waits 2\n";
+
+static const char daemon_away[] =
+	TWO_MODULES
+	"stop 1\nlock free\ncut 1 1\ncut 2 1\n" DO("view 2 2")
+	"start 1\norphans 1 1 ...\n" DO("view 3 1 2")
+	IS("states 2", "failed current, waits for 1")
+	"kctr 1 100 ...\n" DO("klook 1 100 3 0 0")
+	IS("klegs 1", "writes 2, reads 2, keeps marks");
+
+static const char restored[] =
+	TWO_MODULES "snapshot 1\n" DO("wait 300000") LOSE(2) "restore 1\n" DO("wait 2000") REACH(2)
+	IS("states 1", "current rebuilding, missed 16");
+
+static const char maintenance[] =
+	TWO_MODULES DO("offline 2 1") REACH(1) DO("wait 60000")
+	IS("states 1", "offline current")
+	IS("offline 1 2", "it is the last current leg; wait until another one is current")
+	DO("online 1 1") JOINED(1)
+	IS("states 2", "current current");
+
+static const char ran_on_b[] =
+	TWO_MODULES LOSE(1)
+	POWER_CUT(2, 2) DO("pin 1 1") IS("pinned 1", "refused: stale")
+	POWER_CUT(3, 1) DO("pin 1") IS("pinned 1", "layout 2, source 1, write-only 0")
+	POWER_CUT(4, 0) DO("pin 1") IS("states 1", "failed current");
+
+static const char needs_witnesses[] =
+	TWO_MODULES
+	POWER_CUT(2, 2) DO("pin 1") IS("pinned 1", "refused: no witness")
+	DO("pin 1 1") IS("pinned 1", "layout 1, source 0, write-only 0");
+
+#define FORCED_ON_A \
+	TWO_MODULES LOSE(1) POWER_CUT(2, 2) DO("pin 1 1 1") IS("states 1", "current failed")
+
+static const char diverged_returns[] =
+	FORCED_ON_A "cut 1 0\n" DO("reach 1 2")
+	IS("states 1", "current diverged, missed 16")
+	DO("online 1 2") DO("pin 1")
+	IS("states 1", "current rebuilding, missed 16");
+
+static const char diverged_starts[] =
+	FORCED_ON_A
+	POWER_CUT(3, 0) DO("pin 1 1") IS("pinned 1", "refused: diverged")
+	DO("pin 1 1 2") IS("states 1", "failed current, missed 16")
+	POWER_CUT(4, 0) DO("pin 1") IS("states 1", "failed current, missed 16");
+
+static const char reload[] =
+	TWO_STOCK
+	"cut 1 1\ncut 2 1\n"
+	"mark 2 5 ...\ndisk 2 2 ...\n"
+	"deliver 2\n> 2 reply MARK_REGION -5\n"
+	DO("pin 2") SUSPEND(2)
+	IS("pinned 2", "waiting")
+	IS("states 1", "failed current, missed 1, waits for 1, needs a table")
+	DO("pin 1") SUSPEND(1)
+	IS("pinned 2", "layout 2, source 1, write-only 0")
+	"ctr 2 101 ...\n" DO("resume 2 101")
+	IS("states 2", "failed current, missed 1")
+	IS("remote 2 9 @101", "2 reply IS_REMOTE_RECOVERING 0 0 16");
+
+static const char resumed_by_hand[] =
+	NEW TARGET(1) ACTIVATE(2) SUSPEND(2) DO("ksays 1 1") DO("pin 2")
+	IS("resume 2", "2 fences itself\n> 2 reply RESUME 0\n> 2 send RESUMED")
+	IS("mark 2 1", "2 reply MARK_REGION -5");
+
+int main(void)
+{
+	trace_play("a failed leg is written until all have stopped reading it", three_steps);
+	trace_play("a leg returns when all reach it, with its log copy", returns);
+	trace_play("dirty regions count as missed, up to the rebuild", missed);
+	trace_play("a leg that fails again waits twice as long", flaps);
+	trace_play("in a split the first report wins, and the loser hands over", split);
+	trace_play("after a site loss the commit waits only for fencing", site_lost);
+	trace_play("a restarted cmirrord joins although a log copy has failed", daemon_away);
+	trace_play("a restored snapshot gets a full copy", restored);
+	trace_play("an offline leg stays out until it is brought online", maintenance);
+	trace_play("after a run on B, only B can start", ran_on_b);
+	trace_play("a start without a current leg needs the witnesses", needs_witnesses);
+	trace_play("a diverged leg is overwritten only on request", diverged_returns);
+	trace_play("diverged legs start only by force", diverged_starts);
+	trace_play("dm-mirror gets its new table after the commit", reload);
+	trace_play("a node that would read a stale leg fences itself", resumed_by_hand);
+	return tap_done();
+}

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* trace_legs.c - the commands for a mirror of two legs, each with a log copy; see trace.h. */
+#include <string.h>
+
+#include "test/trace/trace_int.h"
+
+static const struct leg_set two_legs = { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } };
+
+static void step(struct trace_node *n, struct cmn_event ev)
+{
+	ev.log = n->log;
+	trace_step(n, &ev);
+}
+
+void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr)
+{
+	struct cml_legs_status status = { 0 };
+
+	if (n->log)
+		cml_legs_status(n->log, &status);
+	ctr->gen = LEG_TABLE_GEN;
+	ctr->legs = (struct kabi_legs){ .set = two_legs, .layout = status.layout };
+}
+
+bool trace_legs_complete(struct trace_node *n)
+{
+	if (!n->is_started || (!n->is_witnessing && !n->is_fetching))
+		return false;
+	if (n->is_witnessing) {
+		n->is_witnessing = false;
+		step(n, (struct cmn_event){ .type = CMN_EV_WITNESS_DONE });
+		return true;
+	}
+	n->is_fetching = false;
+	step(n, (struct cmn_event){ .type = CMN_EV_MARKS_FETCHED, .buf = &n->kernel_marks,
+				    .len_bytes = 1 });
+	step(n, (struct cmn_event){ .type = CMN_EV_MARKS_FETCHED });
+	return true;
+}
+
+static void pin(struct trace_node *n, uint32_t witnesses, uint32_t force)
+{
+	struct cml_pin request = { .client = WIRE_CLIENT_CONNECTOR, .wants_layout = true,
+				   .force = force, .witnesses.is_complete = witnesses };
+
+	for (uint32_t i = 1; witnesses && i <= TRACE_NODES; i++)
+		leg_witnesses_add(&request.witnesses, &two_legs, &n->t->node[i].witness);
+	step(n, (struct cmn_event){ .type = CMN_EV_PIN, .pin = &request });
+}
+
+static void pin_show(struct trace_node *n)
+{
+	static const char *const refusal[] = { "", "stale", "no witness", "diverged", "no log",
+					       "other" };
+	struct cml_legs_status status;
+
+	cml_legs_status(n->log, &status);
+	if (status.pin == CML_PIN_READY)
+		trace_out(n->t, "layout %u, source %u, write-only %u\n", status.layout.legs,
+			  status.layout.source, status.layout.write_only);
+	else if (status.pin == CML_PIN_REFUSED)
+		trace_out(n->t, "refused: %s\n", refusal[status.refusal]);
+	else
+		trace_out(n->t, "%s\n", status.pin ? "waiting" : "no pin");
+}
+
+static void states_show(struct trace_node *n)
+{
+	struct cml_legs_status status;
+
+	cml_legs_status(n->log, &status);
+	trace_out(n->t, "%s %s", leg_condition_name(leg_condition(&status.states, 0)),
+		  leg_condition_name(leg_condition(&status.states, 1)));
+	if (status.missed[0] + status.missed[1])
+		trace_out(n->t, ", missed %u", (unsigned int)(status.missed[0] + status.missed[1]));
+	if (status.waits_for)
+		trace_out(n->t, ", waits for %u", status.waits_for);
+	if (status.cut_off)
+		trace_out(n->t, ", %u cut off", status.cut_off);
+	trace_out(n->t, "%s\n", status.needs_table ? ", needs a table" : "");
+}
+
+static void kernel_says(struct trace_node *n, uint32_t failed, uint32_t joined)
+{
+	static struct kmod_look look = { .luid = TRACE_LUID, .state = CMIRROR_RUNNING };
+
+	look.failed_legs = failed;
+	look.joined_legs = joined;
+	step(n, (struct cmn_event){ .type = CMN_EV_KMOD, .look = &look });
+}
+
+static void offline(struct trace_node *n, uint32_t legs)
+{
+	struct cm_errmsg err;
+
+	if (cml_may_offline(n->log, legs, &err))
+		trace_out(n->t, "%s\n", err.text);
+	else
+		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_OFFLINE, .legs = legs });
+}
+
+bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second)
+{
+	struct trace *t = n->t;
+
+	if (!strcmp(cmd, "cut"))
+		n->cut = first;
+	else if (!strcmp(cmd, "reach"))
+		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_REACHABLE, .legs = first });
+	else if (!strcmp(cmd, "error"))
+		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_FAILED, .legs = first });
+	else if (!strcmp(cmd, "offline"))
+		offline(n, first);
+	else if (!strcmp(cmd, "online"))
+		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_ONLINE, .legs = first });
+	else if (!strcmp(cmd, "pin"))
+		pin(n, first, second);
+	else if (!strcmp(cmd, "pinned"))
+		pin_show(n);
+	else if (!strcmp(cmd, "states"))
+		states_show(n);
+	else if (!strcmp(cmd, "ksays"))
+		kernel_says(n, first, second);
+	else if (!strcmp(cmd, "kmarks"))
+		n->kernel_marks = (uint8_t)first;
+	else if (!strcmp(cmd, "klegs"))
+		trace_out(t, "writes %u, reads %u%s\n", n->pushed.written, n->pushed.current,
+			  n->pushed.keep_marks ? ", keeps marks" : "");
+	else if (!strcmp(cmd, "snapshot"))
+		memcpy(t->snapshot, t->second_dev, sizeof(t->dev));
+	else if (!strcmp(cmd, "restore"))
+		memcpy(t->second_dev, t->snapshot, sizeof(t->dev));
+	else if (!strcmp(cmd, "copies"))
+		trace_out(t, "%s\n", memcmp(t->dev, t->second_dev, sizeof(t->dev)) ? "differ" :
+										       "equal");
+	else
+		return false;
+	return true;
+}
