@@ -37,7 +37,7 @@
 
 /* What this header describes. Both sides name a range, the highest common one is spoken. */
 #define CMIRROR_VERSION_MIN	1
-#define CMIRROR_VERSION		2	/* adds CMIRROR_A_BALANCE and CMIRROR_CMD_WATCH */
+#define CMIRROR_VERSION		2	/* adds BALANCE, WATCH and LEGS */
 
 #define CMIRROR_UUID_BYTES	129	/* with the NUL */
 #define CMIRROR_ARGS_BYTES	256	/* with the NUL */
@@ -101,7 +101,8 @@
  *	A resume of the same table keeps FAILED; with the table it is gone, so it is to be dealt
  *	with before STOP_DONE: among the MARKS that are left, these must not be cleared.
  * @CMIRROR_CMD_MARKS_GET: LUID, FIRST, COUNT: BITS of the slot as it is wanted. Of a stopped
- *	instance these are what it leaves to the daemon.
+ *	instance these are what it leaves to the daemon. With log format 2, only the used marks:
+ *	those of MARKS, and those under which a write has started.
  * @CMIRROR_CMD_WATCH: FD, a Unix socket of the caller that becomes readable when the cluster's
  *	membership changes; the caller has acted on all that it has read from it. When more arrives,
  *	no instance balances reads until the next WATCH that finds the socket empty. Meanwhile NEWS
@@ -114,7 +115,11 @@
  *	An error puts a leg into FAILED_LEGS (ASK_LEGS), until it leaves WRITTEN or is in RETRY.
  *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
  *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
- *	ended, and every slot page has been written to it. -EINVAL with log format 1.
+ *	ended, and every slot page has been written to it.
+ *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
+ *	fails, when the WRITTEN data legs change and when the socket closes.
+ *	-EINVAL with log format 1, without a CURRENT data leg or a WRITTEN log copy, or unless
+ *	CURRENT and JOINING are disjoint parts of WRITTEN.
  */
 enum cmirror_cmd {
 	CMIRROR_CMD_UNSPEC,

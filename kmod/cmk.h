@@ -15,6 +15,8 @@
  *	cmk_mirror.c	what dm-mirror says of itself
  *	cmk_nl.c	commands of the daemon; cmk_tell.c what it is told
  *	inflight.c	the target's writes in flight, per CPU
+ *	leg_states.c	which legs are written and read (log format 2)
+ *	log_devices.c	the devices that hold the log
  *	mark_ahead.c	dirty bits that are set before they are needed
  *	membership.c	whether cmirrord has acted on the last membership change
  *	target*.c	the target, which uses the log in place of dm-mirror (target.h)
@@ -71,6 +73,13 @@
 #define CMK_CLAIM_BYTES		(CMIRROR_CLAIM_MAX / 8)
 #define CMK_COPIES_MAX		16	/* regions being copied at a time */
 
+/* The write of a page to one log copy. */
+struct cmk_page_io {
+	struct cmk_page *page;
+	struct bio_vec vec;
+	struct bio bio;
+};
+
 /* A page of the slot. Bits of its regions are in cmk_log.marks. */
 struct cmk_page {
 	struct cmk_log *log;
@@ -83,8 +92,20 @@ struct cmk_page {
 	bool is_wanted;		/* its bits have changed since they were last submitted */
 	bool is_inflight;	/* one write at a time */
 	struct page *buf;	/* the bits as they were submitted */
-	struct bio bio;
-	struct bio_vec vec;
+	struct cmk_page_io *io;	/* indexed by leg */
+	u32 pending_legs, reached_legs, failed_legs;	/* of the write under way */
+	u32 inflight_join_gen, durable_join_gen;
+};
+
+/* Masks of legs. The first three and join_gen are also read without the lock. */
+struct cmk_leg_states {
+	u32 written;		/* 0 until cmirrord has sent the states; all with log format 1 */
+	u32 readable;		/* CMIRROR_A_CURRENT; "current" is a macro in the kernel */
+	u32 failed;		/* of written */
+	u32 abandoned;		/* of written: missed a write that a suspend has ended */
+	u32 joining, joined;
+	u32 join_gen;		/* advances when a leg starts to join */
+	bool keep_marks;
 };
 
 /* A claim of another node: its regions are frozen here. */
@@ -115,6 +136,7 @@ struct cmk_claim {
 struct cmk_assignment {
 	u64 claim_id;		/* 0 = free */
 	u64 region;
+	u32 join_gen;
 };
 
 /* What maps the I/O of a log: dm-mirror (cmk_log.c) or the target (target.c). */
@@ -126,12 +148,14 @@ struct cmk_frontend {
 	/* Under log->lock, in any context. */
 	void (*wake)(struct cmk_log *log);	/* held writes may go on, or a claim has come */
 	void (*page_written)(struct cmk_log *log);	/* optional; also after an error */
+	void (*legs_changed)(struct cmk_log *log);	/* NULL: cannot run log format 2 */
 };
 
 /* A write of the target. */
 struct cmk_write {
 	struct list_head list;
 	u32 lo, hi;			/* regions lo <= r < hi */
+	u32 join_gen;			/* when it started */
 	struct cmk_inflight *inflight;	/* of the CPU that started it */
 };
 
@@ -145,7 +169,9 @@ struct cmk_log {
 	const struct cmk_frontend *frontend;
 	struct cmk_inflight __percpu *inflight;	/* NULL with dm-mirror */
 	u32 copies_max;
-	struct cmk_bdev dev;		/* disk log */
+	u32 data_legs;			/* mask; 0 with log format 1 */
+	unsigned long log_legs;		/* mask of dev[]; format 1 has its log at 0 */
+	struct cmk_bdev dev[CMK_LEGS_MAX];
 	char dev_name[16];		/* "major:minor"; "": core */
 	char uuid[CMIRROR_UUID_BYTES];
 	char args[CMIRROR_ARGS_BYTES];
@@ -166,6 +192,7 @@ struct cmk_log {
 	bool is_answered;		/* CTR_DONE, START or STOP_DONE has come, with: */
 	int answer;
 	u32 ask, told;			/* CMIRROR_ASK_*; of these: sent since they were set */
+	struct cmk_leg_states states;
 
 	/* where the slot is; from START */
 	u32 slot;
@@ -183,6 +210,7 @@ struct cmk_log {
 
 	unsigned long *marks;		/* the slot as wanted */
 	unsigned long *durable;		/* of these: on disk */
+	unsigned long *used;		/* of these: not merely marked ahead; target only */
 	unsigned long *copying;		/* regions in assigned[] */
 	unsigned long *dirty;		/* dm-mirror writes there, or has not cleared it yet */
 	unsigned long *recent;		/* marked or cleared since the last batch of clears */
@@ -203,6 +231,7 @@ struct cmk_log {
 	/* lazy clears, flushes */
 	unsigned long batch_due;	/* jiffies */
 	bool batch_flushing;
+	bool batch_flushed;		/* its marks go at batch_due */
 	bool flush_failed;		/* no mark goes any more (cmk_clerk.c) */
 	u64 flush_id;			/* asked for by the daemon; 0 = none */
 	u64 flushing_id;		/* of these: the running one is for it */
@@ -262,6 +291,23 @@ void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi);
 void cmk_clearing_begin(struct cmk_log *log);
 void cmk_clearing_end(struct cmk_log *log);
 void cmk_stats_refresh(struct cmk_log *log);
+/* Is a write in flight that started before the last leg began to join? */
+bool cmk_has_older_write(struct cmk_log *log);
+
+/* ---- log_devices.c ---- */
+/* @name: the positional device, NULL for a core log. @argv: the words after the region size. */
+int cmk_log_devices_open(struct cmk_log *log, const char *name, unsigned int argc, char **argv);
+void cmk_log_devices_close(struct cmk_log *log);	/* also after an error */
+bool cmk_is_log_device(const struct cmk_log *log, dev_t dev);
+sector_t cmk_log_sectors(const struct cmk_log *log);	/* of the smallest written copy */
+
+/* ---- leg_states.c: under log->lock ---- */
+void cmk_states_reset(struct cmk_log *log);
+/* Takes written, readable, joining and keep_marks from @to. */
+void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 retry);
+void cmk_states_fail(struct cmk_log *log, u32 legs);	/* does nothing with log format 1 */
+void cmk_states_check_join(struct cmk_log *log);
+bool cmk_states_keep_marks(const struct cmk_log *log);
 
 /* ---- membership.c ---- */
 int cmk_membership_watch(int fd);	/* under cmk_mutex; see CMIRROR_CMD_WATCH */
@@ -320,6 +366,9 @@ void cmk_pages_write(struct cmk_log *log);
 void cmk_write_work(struct work_struct *work);
 /* Under log->lock, between two lives: the marks are what is on disk. */
 void cmk_pages_forget(struct cmk_log *log);
+/* Both under log->lock. A joining log copy needs every page. */
+void cmk_pages_rewrite(struct cmk_log *log);
+bool cmk_pages_are_rewritten(const struct cmk_log *log);
 /* Under log->lock. When the first that failed is to be tried again, if one is. */
 bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when);
 /* Wait until every mark set before is durable. 0 or -EIO. May sleep, and does. */
@@ -333,6 +382,7 @@ bool cmk_freezes_look(struct cmk_log *log, unsigned long *next);
 const struct cmk_freeze *cmk_freeze_of(const struct cmk_log *log, u64 region);
 int cmk_claim(struct cmk_log *log, const struct cmk_claim *what);
 void cmk_claim_cut(struct cmk_log *log, u64 id, u64 hi);
+void cmk_claims_stop(struct cmk_log *log);	/* no more regions are handed out */
 int cmk_claim_end(struct cmk_log *log, u64 id);
 bool cmk_work_next(struct cmk_log *log, u64 *region);
 /* It was handed out, and is not copied; no claim has any more of them. */
@@ -359,7 +409,7 @@ void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map);
 /* ---- cmk_legs.c ---- */
 /* Open the mirror's legs. NULL or ERR_PTR. */
 struct cmk_legs *cmk_legs_open(struct cmk_log *log);
-/* Flush all; cmk_clerk_wake() when it has ended. False: one runs. */
+/* Flush the written ones; cmk_clerk_wake() when it has ended. False: one runs. */
 bool cmk_legs_flush(struct cmk_legs *legs);
 /* Has the last one ended? Then *error. */
 bool cmk_legs_flushed(struct cmk_legs *legs, int *error);
@@ -394,6 +444,7 @@ bool cmk_mirror_has_failed(struct cmk_log *log, bool first_only);
 int cmk_nl_register(void);
 void cmk_nl_unregister(void);
 u32 cmk_daemon(void);				/* port of its socket; 0 = none is bound */
+u16 cmk_daemon_version(void);			/* of the interface, as last agreed */
 /* Send NEWS. 0, -ENOTCONN, or a reason to try again. */
 int cmk_tell_news(struct cmk_log *log, u32 ask);
 int cmk_tell_gone(u64 luid);
@@ -425,6 +476,38 @@ static inline bool cmk_all_set(const unsigned long *map, u64 lo, u64 hi)
 static inline bool cmk_is_live(const struct cmk_log *log)
 {
 	return log->state == CMIRROR_RUNNING || log->state == CMIRROR_PRESUSPENDED;
+}
+
+/* Log format 2. */
+static inline bool cmk_has_leg_states(const struct cmk_log *log)
+{
+	return log->data_legs;
+}
+
+/* The legs that a write must reach. */
+static inline u32 cmk_written(const struct cmk_log *log)
+{
+	return READ_ONCE(log->states.written);
+}
+
+/* Of these, the ones that it is sent to. */
+static inline u32 cmk_writable(const struct cmk_log *log)
+{
+	return cmk_written(log) & ~READ_ONCE(log->states.failed);
+}
+
+/* Log format 2: the current data legs that work on this node. */
+static inline u32 cmk_readable(const struct cmk_log *log)
+{
+	u32 legs = READ_ONCE(log->states.readable) & ~READ_ONCE(log->states.failed);
+
+	return cmk_is_live(log) ? legs & log->data_legs : 0;
+}
+
+/* Under log->lock. No dirty bit can become durable until cmirrord has dealt with a failed copy. */
+static inline bool cmk_log_is_stalled(const struct cmk_log *log)
+{
+	return log->states.failed & log->log_legs;
 }
 
 #endif

@@ -13,8 +13,13 @@
  * A disk that could not write what its cache held says so once. t0: our flush fails; t1: the next
  * one succeeds, and the marks would go; t2: the legs differ, and nothing says so. So none goes
  * after t0, and it counts as a failed write: a new table comes, and what is marked then is copied.
+ *
+ * With log format 2 a failed flush fails the leg instead. The disk may have reported its loss to
+ * another node, so marks outlast a good flush by the time in which the cluster normally hears of it.
  */
 #include "cmk.h"
+
+#define CLEAR_DELAY_MS 1000u
 
 void cmk_clerk_wake(struct cmk_log *log)
 {
@@ -63,6 +68,8 @@ static unsigned long idle_word(const struct cmk_log *log, u64 i)
 
 	if (idle)
 		idle &= ~(log->dirty[i] | log->recent[i] | log->failed[i]);
+	if (idle && cmk_states_keep_marks(log))
+		idle &= ~log->used[i];
 	return log->oos_durable ? idle : idle & ~log->oos[i];
 }
 
@@ -89,7 +96,7 @@ static bool batch_begin(struct cmk_log *log)
 	bool is_wanted;
 
 	if (log->batch_flushing || !cmk_is_live(log) || log->log_failed || log->flush_failed ||
-	    !log->mark_count ||
+	    !log->mark_count || log->batch_flushed ||
 	    time_before(jiffies, log->batch_due))
 		return false;
 	cmk_clearing_begin(log);
@@ -112,6 +119,7 @@ static void batch_end(struct cmk_log *log, int error)
 	int bit;
 
 	log->batch_flushing = false;
+	log->batch_flushed = false;
 	cmk_clearing_begin(log);
 	for (i = 0; i < words; i++) {
 		idle = idle_word(log, i);
@@ -123,13 +131,20 @@ static void batch_end(struct cmk_log *log, int error)
 	cmk_clearing_end(log);
 }
 
+static void batch_delay(struct cmk_log *log)
+{
+	log->batch_flushing = false;
+	log->batch_flushed = true;
+	log->batch_due = jiffies + msecs_to_jiffies(min(log->sticky_ms, CLEAR_DELAY_MS));
+}
+
 /* ---- flushes of the legs ---- */
 
 void cmk_flush_failed(struct cmk_log *log)
 {
 	u64 region = find_first_bit(log->marks, log->region_count);
 
-	if (log->flush_failed || region >= log->region_count)
+	if (cmk_has_leg_states(log) || log->flush_failed || region >= log->region_count)
 		return;
 	log->flush_failed = true;
 	cmk_failed(log, region);
@@ -139,7 +154,9 @@ static void flush_end(struct cmk_log *log, int error)
 {
 	if (error && error != -ENXIO)	/* else there are no legs any more */
 		cmk_flush_failed(log);
-	if (log->batch_flushing)
+	if (log->batch_flushing && !error && cmk_has_leg_states(log))
+		batch_delay(log);
+	else if (log->batch_flushing)
 		batch_end(log, error);
 	if (!log->flushing_id)
 		return;
@@ -159,6 +176,8 @@ static bool flush_next(struct cmk_log *log, bool has_legs, int error)
 	spin_lock_irq(&log->lock);
 	if (log->batch_flushing || log->flushing_id)
 		flush_end(log, error);
+	if (log->batch_flushed && time_after_eq(jiffies, log->batch_due))
+		batch_end(log, 0);
 	log->batch_flushing = has_legs && batch_begin(log);
 	log->flushing_id = log->flush_id;
 	if (log->flushing_id && !has_legs)
@@ -193,6 +212,7 @@ static bool news(struct cmk_log *log)
 	int r;
 
 	spin_lock_irq(&log->lock);
+	cmk_states_check_join(log);
 	ask = log->ask & ~log->told;
 	log->told |= ask;
 	spin_unlock_irq(&log->lock);

@@ -23,13 +23,14 @@ struct cmk_legs {
 	bool is_closed;
 	struct work_struct flush_work;	/* submitting sleeps, with a dead leg for ever */
 	struct work_struct close_work;	/* closing sleeps */
-	spinlock_t lock;		/* of log; irqs off */
+	spinlock_t lock;		/* of log; irqs off; outside log->lock */
 	struct cmk_log *log;		/* NULL: left behind */
 	int open_error;
 	u32 count;
 	atomic_t pending;		/* flushes under way, + 1 while they are submitted */
 	bool is_running;
 	int error;			/* of the last flush, or the one that runs */
+	unsigned long wanted, failed;	/* masks of its legs */
 	struct cmk_leg *leg;		/* CMK_LEGS_MAX, behind this */
 };
 
@@ -77,6 +78,15 @@ struct cmk_legs *cmk_legs_get(struct cmk_log *log)
 	return legs;
 }
 
+static void failures_report(struct cmk_legs *legs, struct cmk_log *log)
+{
+	unsigned long flags;
+
+	spin_lock_irqsave(&log->lock, flags);
+	cmk_states_fail(log, xchg(&legs->failed, 0));
+	spin_unlock_irqrestore(&log->lock, flags);
+}
+
 void cmk_legs_leave(struct cmk_log *log)
 {
 	struct cmk_legs *legs;
@@ -93,6 +103,7 @@ void cmk_legs_leave(struct cmk_log *log)
 	refcount_inc(&legs->mem);
 	cmk_legs_put(legs);
 	wait_event_timeout(legs_closed, READ_ONCE(legs->is_closed), CMK_LEGS_WAIT_S * HZ);
+	failures_report(legs, log);
 	legs_mem_put(legs);
 }
 
@@ -106,8 +117,10 @@ static void flush_put(struct cmk_legs *legs)
 		return;
 	spin_lock_irqsave(&legs->lock, flags);
 	legs->is_running = false;
-	if (legs->log)
+	if (legs->log) {
+		failures_report(legs, legs->log);
 		cmk_clerk_wake(legs->log);
+	}
 	spin_unlock_irqrestore(&legs->lock, flags);
 	cmk_legs_put(legs);
 }
@@ -116,8 +129,10 @@ static void leg_flushed(struct bio *bio)
 {
 	struct cmk_legs *legs = bio->bi_private;
 
-	if (bio->bi_status)
+	if (bio->bi_status) {
 		WRITE_ONCE(legs->error, blk_status_to_errno(bio->bi_status));
+		set_bit(container_of(bio, struct cmk_leg, flush) - legs->leg, &legs->failed);
+	}
 	flush_put(legs);
 }
 
@@ -126,14 +141,15 @@ static void legs_submit(struct work_struct *work)
 	struct cmk_legs *legs = container_of(work, struct cmk_legs, flush_work);
 	u32 i;
 
-	atomic_set(&legs->pending, legs->count + 1);
-	for (i = 0; i < legs->count; i++) {
+	atomic_set(&legs->pending, 1);
+	for_each_set_bit(i, &legs->wanted, legs->count) {
 		struct bio *bio = &legs->leg[i].flush;
 
 		bio_init(bio, cmk_bdev_of(&legs->leg[i].bdev), NULL, 0,
 			 REQ_OP_WRITE | REQ_SYNC | REQ_PREFLUSH);
 		bio->bi_end_io = leg_flushed;
 		bio->bi_private = legs;
+		atomic_inc(&legs->pending);
 		submit_bio(bio);
 	}
 	flush_put(legs);
@@ -147,7 +163,8 @@ bool cmk_legs_flush(struct cmk_legs *legs)
 		return false;
 	}
 	legs->is_running = true;
-	legs->error = 0;
+	legs->wanted = cmk_writable(legs->log);
+	legs->error = cmk_written(legs->log) & legs->log->data_legs & ~legs->wanted ? -EIO : 0;
 	spin_unlock_irq(&legs->lock);
 	kref_get(&legs->kref);		/* the flush's */
 	queue_work(cmk_wq, &legs->flush_work);

@@ -90,33 +90,6 @@ static int number_parse(const char *text, u32 *out)
 	return kstrtou32(text, 10, out) ? -EINVAL : 0;
 }
 
-/*
- * Not dm_get_device(): what a table claims, every other table may claim, too, as `lvchange
- * --refresh` of stock lvm loads one, with a log for this node alone. Where cmirrord has the device
- * for itself it guards it the same way: it had a table of the stock client.
- */
-static int logdev_open(struct cmk_log *log, const char *name)
-{
-	static int owner;
-	unsigned int major, minor;
-	char rest;
-	dev_t dev;
-	int r = 0;
-
-	if (sscanf(name, "%u:%u%c", &major, &minor, &rest) == 2)
-		dev = MKDEV(major, minor);
-	else
-		r = lookup_bdev(name, &dev);
-	if (!r)
-		r = cmk_bdev_open(dev, &owner, &log->dev);
-	if (r == -EBUSY)
-		r = cmk_bdev_open(dev, NULL, &log->dev);
-	if (r)
-		return r;
-	format_dev_t(log->dev_name, dev);
-	return 0;
-}
-
 /* "UUID DEV REGION_SECT ..." of a disk log, "UUID REGION_SECT ..." of a core log. */
 static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool is_core)
 {
@@ -139,14 +112,10 @@ static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool 
 		log->ti->error = "Too many regions";
 		return -E2BIG;
 	}
-	if (!is_core) {
-		r = logdev_open(log, argv[1]);
-		if (r) {
-			DMERR("%s: log device %s cannot be opened", log->uuid, argv[1]);
-			log->ti->error = "Cannot open the log device";
-			return r;
-		}
-	}
+	r = cmk_log_devices_open(log, is_core ? NULL : argv[1], argc - at - 1, argv + at + 1);
+	if (r)
+		return r;
+	cmk_states_reset(log);
 	for (i = 1; i < argc && len < sizeof(log->args); i++)
 		len += scnprintf(log->args + len, sizeof(log->args) - len, "%s%s",
 				 i > 1 ? " " : "", i < at ? log->dev_name : argv[i]);
@@ -162,8 +131,7 @@ static void log_free(struct cmk_log *log)
 	log->frontend->exit(log);
 	cmk_pages_destroy(log);
 	cmk_maps_destroy(log);
-	if (*log->dev_name)
-		cmk_bdev_close(&log->dev);
+	cmk_log_devices_close(log);
 	kvfree(log);
 }
 
@@ -258,6 +226,7 @@ static void maps_forget(struct cmk_log *log)
 	bitmap_zero(log->want_frozen, count);
 	bitmap_zero(log->marks, count);
 	bitmap_zero(log->durable, count);
+	bitmap_zero(log->used, count);
 	bitmap_zero(log->copying, count);
 	bitmap_zero(log->dirty, count);
 	bitmap_zero(log->recent, count);
@@ -270,6 +239,7 @@ static void maps_forget(struct cmk_log *log)
 static void forget(struct cmk_log *log)
 {
 	maps_forget(log);
+	cmk_states_reset(log);
 	memset(log->claim, 0, sizeof(log->claim));
 	memset(log->freeze, 0, sizeof(log->freeze));
 	log->freezes_open = 0;
@@ -286,6 +256,7 @@ static void forget(struct cmk_log *log)
 	log->flushing_id = 0;
 	log->flushed_id = 0;
 	log->batch_flushing = false;
+	log->batch_flushed = false;
 	log->ask = 0;
 	log->told = 0;
 	if (find_first_bit(log->failed, log->region_count) < log->region_count)
@@ -366,6 +337,7 @@ int cmk_postsuspend(struct cmk_log *log)
 	if (was_live) {
 		log->state = CMIRROR_STOPPING;
 		bitmap_zero(log->dirty, log->region_count);
+		cmk_states_fail(log, log->states.abandoned);
 	}
 	spin_unlock_irq(&log->lock);
 	cmk_legs_leave(log);

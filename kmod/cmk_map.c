@@ -22,7 +22,7 @@ int cmk_maps_create(struct cmk_log *log)
 	unsigned long **map[] = {
 		&log->oos, &log->want_oos, &log->frozen, &log->want_frozen, &log->marks,
 		&log->dirty, &log->recent, &log->failed, &log->nosync, &log->voids,
-		&log->durable, &log->copying,
+		&log->durable, &log->copying, &log->used,
 	};
 	int i;
 
@@ -49,6 +49,7 @@ void cmk_maps_destroy(struct cmk_log *log)
 	kvfree(log->voids);
 	kvfree(log->durable);
 	kvfree(log->copying);
+	kvfree(log->used);
 }
 
 bool cmk_is_oos(const struct cmk_log *log, u64 region)

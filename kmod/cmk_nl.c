@@ -11,13 +11,19 @@
 
 #include "cmk.h"
 
-#define HEAD_BYTES	128u	/* of an answer with a few numbers */
+#define HEAD_BYTES	160u	/* of an answer with a few numbers */
 /* Each claim and freeze has its bits, three attributes and a number; each list its regions. */
 #define GET_BYTES	(HEAD_BYTES + sizeof(struct cmirror_stats) + \
 			 (CMIRROR_CLAIMS + CMIRROR_FREEZES) * (CMK_CLAIM_BYTES + 48u) + \
 			 2u * (CMIRROR_LIST_MAX * sizeof(u64) + NLA_HDRLEN))
 
 static u32 daemon_port;		/* under cmk_mutex; read without */
+static u16 daemon_version;	/* likewise */
+
+u16 cmk_daemon_version(void)
+{
+	return READ_ONCE(daemon_version);
+}
 
 u32 cmk_daemon(void)
 {
@@ -52,6 +58,11 @@ static const struct nla_policy policy[CMIRROR_A_MAX + 1] = {
 	[CMIRROR_A_PATIENCE_MS] = NLA_POLICY_FULL_RANGE(NLA_U32, &patience_range),
 	[CMIRROR_A_REGION] = { .type = NLA_U64 },
 	[CMIRROR_A_FLUSH] = { .type = NLA_U64 },
+	[CMIRROR_A_WRITTEN] = { .type = NLA_U32 },
+	[CMIRROR_A_CURRENT] = { .type = NLA_U32 },
+	[CMIRROR_A_JOINING] = { .type = NLA_U32 },
+	[CMIRROR_A_RETRY] = { .type = NLA_U32 },
+	[CMIRROR_A_KEEP_MARKS] = NLA_POLICY_RANGE(NLA_U8, 0, 1),
 };
 
 /* ---- attributes ---- */
@@ -136,8 +147,12 @@ static int slot_get(struct genl_info *info, struct cmk_log *log)
 	if (!has(info, CMIRROR_A_SLOT) || !has(info, CMIRROR_A_SLOT_SECT) ||
 	    !has(info, CMIRROR_A_EPOCH) || !has(info, CMIRROR_A_UUID_HASH))
 		return -EINVAL;
+	if (!cmk_written(log)) {
+		GENL_SET_ERR_MSG(info, "log format 2 requires LEGS before START");
+		return -EINVAL;
+	}
 	sect = get_u64(info, CMIRROR_A_SLOT_SECT);
-	end = bdev_nr_sectors(cmk_bdev_of(&log->dev));
+	end = cmk_log_sectors(log);
 	if (sect % CMK_PAGE_SECT || sect > end ||
 	    (u64)log->page_count * CMK_PAGE_SECT > end - sect) {
 		GENL_SET_ERR_MSG(info, "the slot does not lie on the log device");
@@ -228,6 +243,7 @@ static void marks_put(struct cmk_log *log, u64 first, const u8 *bits, u32 bytes)
 		if (!cmk_bit_get(bits, i) || __test_and_set_bit(r, log->marks))
 			continue;
 		__set_bit(r, log->durable);
+		__set_bit(r, log->used);
 		__set_bit(r, log->recent);
 		log->mark_count++;
 	}
@@ -359,6 +375,36 @@ static int do_failed_done(struct genl_info *info, struct cmk_log *log)
 	return 0;
 }
 
+static bool states_are_valid(const struct cmk_log *log, const struct cmk_leg_states *states)
+{
+	return !(states->written & ~(log->data_legs | log->log_legs)) &&
+	       !((states->readable | states->joining) & ~states->written) &&
+	       !(states->readable & states->joining) &&
+	       states->readable & log->data_legs && states->written & log->log_legs;
+}
+
+static int do_legs(struct genl_info *info, struct cmk_log *log)
+{
+	struct cmk_leg_states states = { .written = 0 };
+
+	if (!has(info, CMIRROR_A_WRITTEN) || !has(info, CMIRROR_A_CURRENT) ||
+	    !has(info, CMIRROR_A_JOINING) || !has(info, CMIRROR_A_RETRY) ||
+	    !has(info, CMIRROR_A_KEEP_MARKS))
+		return -EINVAL;
+	states.written = nla_get_u32(info->attrs[CMIRROR_A_WRITTEN]);
+	states.readable = nla_get_u32(info->attrs[CMIRROR_A_CURRENT]);
+	states.joining = nla_get_u32(info->attrs[CMIRROR_A_JOINING]);
+	states.keep_marks = nla_get_u8(info->attrs[CMIRROR_A_KEEP_MARKS]);
+	if (!states_are_valid(log, &states)) {
+		GENL_SET_ERR_MSG(info, "the leg states do not fit the table");
+		return -EINVAL;
+	}
+	spin_lock_irq(&log->lock);
+	cmk_states_set(log, &states, nla_get_u32(info->attrs[CMIRROR_A_RETRY]));
+	spin_unlock_irq(&log->lock);
+	return 0;
+}
+
 /* ---- answers with a message ---- */
 
 /* @bytes: the longest that it can be. Without I/O much memory in one piece may not be had. */
@@ -402,6 +448,7 @@ static int fill_marks(struct sk_buff *skb, struct genl_info *info, struct cmk_lo
 {
 	u64 first = get_u64(info, CMIRROR_A_FIRST), i;
 	u64 count = min(get_u64(info, CMIRROR_A_COUNT), log->region_count - first);
+	const unsigned long *marks = cmk_has_leg_states(log) ? log->used : log->marks;
 	u32 bytes = DIV_ROUND_UP(count, 8);
 	struct nlattr *attr;
 	u8 *bits;
@@ -415,8 +462,8 @@ static int fill_marks(struct sk_buff *skb, struct genl_info *info, struct cmk_lo
 	bits = nla_data(attr);
 	memset(bits, 0, bytes);
 	spin_lock_irq(&log->lock);
-	for (i = find_next_bit(log->marks, first + count, first); i < first + count;
-	     i = find_next_bit(log->marks, first + count, i + 1))
+	for (i = find_next_bit(marks, first + count, first); i < first + count;
+	     i = find_next_bit(marks, first + count, i + 1))
 		cmk_bit_put(bits, i - first);
 	spin_unlock_irq(&log->lock);
 	return 0;
@@ -437,9 +484,7 @@ static int do_marks_get(struct genl_info *info, struct cmk_log *log)
 
 static int fill_version(struct sk_buff *skb, struct genl_info *info, struct cmk_log *log)
 {
-	u16 hi = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MAX]);
-
-	return nla_put_u16(skb, CMIRROR_A_VERSION, min_t(u16, hi, CMIRROR_VERSION));
+	return nla_put_u16(skb, CMIRROR_A_VERSION, daemon_version);
 }
 
 /* ---- who may ---- */
@@ -460,6 +505,7 @@ static int do_bind(struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "another cmirrord is bound");
 		return -EBUSY;
 	}
+	WRITE_ONCE(daemon_version, min_t(u16, hi, CMIRROR_VERSION));
 	WRITE_ONCE(daemon_port, info->snd_portid);
 	return answer_send(info, NULL, HEAD_BYTES, fill_version, CMIRROR_CMD_BIND);
 }
@@ -489,6 +535,7 @@ static cmk_do_fn *const commands[CMIRROR_CMD_MAX + 1] = {
 	[CMIRROR_CMD_FLUSH] = do_flush,
 	[CMIRROR_CMD_FAILED_DONE] = do_failed_done,
 	[CMIRROR_CMD_MARKS_GET] = do_marks_get,
+	[CMIRROR_CMD_LEGS] = do_legs,
 };
 
 static int bound_do(struct genl_info *info)
@@ -568,6 +615,10 @@ static int released(struct notifier_block *nb, unsigned long event, void *data)
 		log->told = 0;	/* the next one has heard nothing */
 		WRITE_ONCE(log->may_balance, false);
 		log->want_mode = min_t(u8, log->want_mode, CMIRROR_MODE_IN_SYNC);
+		if (cmk_has_leg_states(log)) {
+			cmk_claims_stop(log);
+			log->frontend->wake(log);
+		}
 		cmk_changed(log);
 		spin_unlock_irq(&log->lock);
 	}
@@ -599,6 +650,7 @@ static const struct genl_small_ops ops[] = {
 	CMK_OP(FAILED_DONE),
 	CMK_OP(MARKS_GET),
 	CMK_OP(WATCH),
+	CMK_OP(LEGS),
 };
 
 struct genl_family cmk_family __ro_after_init = {

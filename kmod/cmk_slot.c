@@ -16,6 +16,7 @@
 #include <linux/bitmap.h>
 #include <linux/crc32c.h>
 #include <linux/mm.h>
+#include <linux/slab.h>
 
 #include "cmk.h"
 
@@ -48,7 +49,9 @@ int cmk_pages_create(struct cmk_log *log)
 		log->page[i].log = log;
 		log->page[i].nr = i;
 		log->page[i].buf = alloc_page(GFP_KERNEL);
-		if (!log->page[i].buf)
+		log->page[i].io = kcalloc(fls_long(log->log_legs), sizeof(struct cmk_page_io),
+					  GFP_KERNEL);
+		if (!log->page[i].buf || !log->page[i].io)
 			return -ENOMEM;
 	}
 	return 0;
@@ -58,9 +61,11 @@ void cmk_pages_destroy(struct cmk_log *log)
 {
 	u32 i;
 
-	for (i = 0; log->page && i < log->page_count; i++)
+	for (i = 0; log->page && i < log->page_count; i++) {
 		if (log->page[i].buf)
 			__free_page(log->page[i].buf);
+		kfree(log->page[i].io);
+	}
 	kvfree(log->page);
 	bitmap_free(log->unsettled);
 }
@@ -121,6 +126,7 @@ void cmk_unmark(struct cmk_log *log, u64 region)
 {
 	__clear_bit(region, log->marks);
 	__clear_bit(region, log->durable);
+	__clear_bit(region, log->used);
 	log->mark_count--;
 	log->stats.cleared++;
 	page_changed(log, region);
@@ -180,18 +186,21 @@ static void durable_update(struct cmk_log *log, const struct cmk_page *page)
 		WRITE_ONCE(log->durable[i], log->marks[i] & word_decode(disk->bits, i - first));
 }
 
-static void page_write_end(struct bio *bio)
+/* Under log->lock, when the write has ended on all copies. */
+static void page_write_done(struct cmk_log *log, struct cmk_page *page)
 {
-	struct cmk_page *page = bio->bi_private;
-	struct cmk_log *log = page->log;
-	unsigned long flags;
+	u32 copies = cmk_written(log) & log->log_legs;
 
-	spin_lock_irqsave(&log->lock, flags);
 	page->is_inflight = false;
-	if (!bio->bi_status) {
+	if (!(copies & ~page->reached_legs)) {
 		page->tries = 0;
 		page->durable_gen = page->inflight_gen;
+		page->durable_join_gen = page->inflight_join_gen;
 		durable_update(log, page);
+	} else if (copies & ~page->failed_legs) {
+		page->is_wanted = true;
+		page->tries = 0;
+		cmk_states_fail(log, page->failed_legs);
 	} else {
 		page->is_wanted = true;
 		page->retry_at = jiffies + msecs_to_jiffies(CMK_RETRY_MS);
@@ -202,11 +211,29 @@ static void page_write_end(struct bio *bio)
 	}
 	page_note(page);
 	/* Under the lock: who waits for the last page in dtr frees the log when it has it. */
-	if (page->is_wanted)	/* else its run would only delay the write that waits for this */
+	if (page->is_wanted || log->states.joining)	/* else it only delays the waiting write */
 		cmk_clerk_wake(log);
 	if (log->frontend->page_written)
 		log->frontend->page_written(log);
 	wake_up(&log->wait);
+}
+
+static void page_write_end(struct bio *bio)
+{
+	struct cmk_page_io *io = container_of(bio, struct cmk_page_io, bio);
+	struct cmk_page *page = io->page;
+	struct cmk_log *log = page->log;
+	u32 leg = BIT(io - page->io);
+	unsigned long flags;
+
+	spin_lock_irqsave(&log->lock, flags);
+	if (bio->bi_status)
+		page->failed_legs |= leg;
+	else
+		page->reached_legs |= leg;
+	page->pending_legs &= ~leg;
+	if (!page->pending_legs)
+		page_write_done(log, page);
 	spin_unlock_irqrestore(&log->lock, flags);
 }
 
@@ -214,7 +241,7 @@ static void page_write_end(struct bio *bio)
 static bool is_due(const struct cmk_log *log, const struct cmk_page *page, bool is_flush)
 {
 	return page->is_wanted && !page->is_inflight && !log->log_failed && cmk_is_live(log) &&
-	       (is_flush || !has_new_marks(page)) &&
+	       (is_flush || !has_new_marks(page)) && !cmk_log_is_stalled(log) &&
 	       (!page->tries || time_after_eq(jiffies, page->retry_at));
 }
 
@@ -231,6 +258,10 @@ static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is
 		page->is_wanted = false;
 		page->is_inflight = true;
 		page->inflight_gen = page->set_gen;
+		page->inflight_join_gen = log->states.join_gen;
+		page->pending_legs = cmk_written(log) & log->log_legs;
+		page->reached_legs = 0;
+		page->failed_legs = 0;
 		page_encode(log, page);
 		log->stats.slot_writes++;
 		break;
@@ -241,14 +272,19 @@ static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is
 
 static void page_submit(struct cmk_log *log, struct cmk_page *page)
 {
-	struct bio *bio = &page->bio;
+	unsigned long legs = page->pending_legs, nr;
 
-	bio_init(bio, cmk_bdev_of(&log->dev), &page->vec, 1, REQ_OP_WRITE | REQ_SYNC | REQ_FUA);
-	bio->bi_iter.bi_sector = log->slot_sect + (sector_t)page->nr * CMK_PAGE_SECT;
-	bio->bi_end_io = page_write_end;
-	bio->bi_private = page;
-	__bio_add_page(bio, page->buf, CMK_PAGE_BYTES, 0);
-	submit_bio(bio);
+	for_each_set_bit(nr, &legs, CMK_LEGS_MAX) {
+		struct cmk_page_io *io = &page->io[nr];
+
+		io->page = page;
+		bio_init(&io->bio, cmk_bdev_of(&log->dev[nr]), &io->vec, 1,
+			 REQ_OP_WRITE | REQ_SYNC | REQ_FUA);
+		io->bio.bi_iter.bi_sector = log->slot_sect + (sector_t)page->nr * CMK_PAGE_SECT;
+		io->bio.bi_end_io = page_write_end;
+		__bio_add_page(&io->bio, page->buf, CMK_PAGE_BYTES, 0);
+		submit_bio(&io->bio);
+	}
 }
 
 /* Returns whether one of them had new marks. */
@@ -299,12 +335,30 @@ void cmk_pages_forget(struct cmk_log *log)
 	log->flushed_gen = log->set_gen;
 }
 
+void cmk_pages_rewrite(struct cmk_log *log)
+{
+	u32 i;
+
+	for (i = 0; i < log->page_count; i++)
+		page_changed(log, (u64)i * CMK_PAGE_REGIONS);
+}
+
+bool cmk_pages_are_rewritten(const struct cmk_log *log)
+{
+	u32 i;
+
+	for (i = 0; i < log->page_count; i++)
+		if (log->page[i].durable_join_gen != log->states.join_gen)
+			return false;
+	return true;
+}
+
 bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when)
 {
 	bool is_any = false;
 	unsigned long nr;
 
-	if (!cmk_is_live(log) || log->log_failed)
+	if (!cmk_is_live(log) || log->log_failed || cmk_log_is_stalled(log))
 		return false;
 	for_each_set_bit(nr, log->unsettled, log->page_count) {
 		const struct cmk_page *page = &log->page[nr];

@@ -168,6 +168,10 @@ static int put_state(struct sk_buff *skb, struct cmk_log *log)
 	    nla_put_u64_64bit(skb, CMIRROR_A_COUNT, log->mark_count, CMIRROR_A_PAD) ||
 	    nla_put(skb, CMIRROR_A_STATS, sizeof(log->stats), &log->stats))
 		return -EMSGSIZE;
+	if (cmk_has_leg_states(log) &&
+	    (nla_put_u32(skb, CMIRROR_A_FAILED_LEGS, log->states.failed) ||
+	     nla_put_u32(skb, CMIRROR_A_JOINED_LEGS, log->states.joined)))
+		return -EMSGSIZE;
 	log->told |= log->ask;
 	return 0;
 }

@@ -278,6 +278,7 @@ bool cmk_work_next(struct cmk_log *log, u64 *region)
 	claim->next = *region + 1;
 	at->claim_id = claim->id;
 	at->region = *region;
+	at->join_gen = log->states.join_gen;
 	return true;
 }
 
@@ -296,15 +297,22 @@ bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
 		log->stats.copied++;
 	}
 	at->claim_id = 0;
+	if (at->join_gen != log->states.join_gen)
+		cmk_clerk_wake(log);
 	cmk_claims_look(log);
 	return true;
 }
 
 void cmk_work_stop(struct cmk_log *log, u64 region)
 {
+	cmk_work_done(log, region, false);
+	cmk_claims_stop(log);
+}
+
+void cmk_claims_stop(struct cmk_log *log)
+{
 	int i;
 
-	cmk_work_done(log, region, false);
 	for (i = 0; i < CMIRROR_CLAIMS; i++)
 		if (log->claim[i].id)
 			cmk_claim_cut(log, log->claim[i].id, log->claim[i].lo);

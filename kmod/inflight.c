@@ -59,9 +59,13 @@ static void write_add(struct cmk_log *log, struct cmk_write *write)
 	u32 r;
 
 	list_add(&write->list, &write->inflight->writes);
-	for (r = write->lo; r < write->hi; r++)
+	write->join_gen = smp_load_acquire(&log->states.join_gen);	/* see join_begin() */
+	for (r = write->lo; r < write->hi; r++) {
 		if (!test_bit(r, log->recent))	/* keeps the cache line shared */
 			set_bit(r, log->recent);
+		if (!test_bit(r, log->used))
+			set_bit(r, log->used);
+	}
 }
 
 bool cmk_write_try_start(struct cmk_log *log, struct cmk_write *write)
@@ -95,7 +99,8 @@ bool cmk_write_end(struct cmk_log *log, struct cmk_write *write)
 	spin_lock_irqsave(&write->inflight->lock, flags);
 	list_del(&write->list);
 	spin_unlock_irqrestore(&write->inflight->lock, flags);
-	if (cmk_any_set(log->frozen, write->lo, write->hi))
+	if (cmk_any_set(log->frozen, write->lo, write->hi) ||
+	    write->join_gen != READ_ONCE(log->states.join_gen))
 		cmk_clerk_wake(log);
 	return cmk_any_set(log->copying, write->lo, write->hi);
 }
@@ -117,6 +122,23 @@ void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi)
 				bitmap_set(log->dirty, write->lo, write->hi - write->lo);
 		spin_unlock(&inflight->lock);
 	}
+}
+
+bool cmk_has_older_write(struct cmk_log *log)
+{
+	const struct cmk_write *write;
+	bool is_found = false;
+	int cpu;
+
+	for_each_possible_cpu(cpu) {
+		struct cmk_inflight *inflight = per_cpu_ptr(log->inflight, cpu);
+
+		spin_lock(&inflight->lock);
+		list_for_each_entry(write, &inflight->writes, list)
+			is_found |= write->join_gen != log->states.join_gen;
+		spin_unlock(&inflight->lock);
+	}
+	return is_found;
 }
 
 void cmk_clearing_begin(struct cmk_log *log)

@@ -14,8 +14,7 @@
 #define WINDOWS_MIN		16	/* a few writes must not dirty all of a small mirror */
 #define WINDOW_REGIONS_MAX	1024	/* bounds the time under the lock */
 
-/* Off by default: unused bits widen what cannot be read while the first leg is down (gap G18). */
-static unsigned int mark_ahead_mib;
+static unsigned int mark_ahead_mib = 64;
 module_param(mark_ahead_mib, uint, 0644);
 MODULE_PARM_DESC(mark_ahead_mib, "Largest area marked dirty ahead of writes, in MiB (0: none)");
 
@@ -24,7 +23,11 @@ static u64 window_regions(const struct cmk_log *log)
 	u64 sectors = (u64)READ_ONCE(mark_ahead_mib) << (20 - SECTOR_SHIFT);
 	u64 regions = sectors >> ilog2(log->region_sect);
 
-	if (!log->page)
+	/*
+	 * With log format 1, unused bits would widen what cannot be read while the first leg is down.
+	 * While a leg is away, a node failure would add them to the regions that it has missed.
+	 */
+	if (!cmk_has_leg_states(log) || cmk_states_keep_marks(log))
 		return 1;
 	regions = min(regions, log->region_count / WINDOWS_MIN);
 	regions = clamp_t(u64, regions, 1, WINDOW_REGIONS_MAX);

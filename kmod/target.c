@@ -14,8 +14,8 @@ DECLARE_DM_KCOPYD_THROTTLE_WITH_MODULE_PARM(resync_throttle,
  * lvs shows the state of a mirror LV only if the kernel calls its target "mirror". Tables are
  * loaded as "cmirror", and the constructor then points ti->type at this unregistered copy, which
  * differs only in its name. Device-mapper reads the name and every method through ti->type, and
- * releases the type with module_put(type->module). The printed table is valid for dm-mirror, which
- * runs it with the same log.
+ * releases the type with module_put(type->module). dm-mirror runs a printed table of log format 1
+ * with the same log, and the log refuses one of format 2.
  */
 static struct target_type reported_type __ro_after_init;
 
@@ -78,6 +78,19 @@ static void frontend_page_written(struct cmk_log *log)
 	struct target *target = log->ti->private;
 
 	target_queue_run(target, &target->marking);
+	if (log->log_failed)	/* a flushing suspend no longer waits for the cluster */
+		target_queue_run(target, &target->stalled);
+}
+
+static void frontend_legs_changed(struct cmk_log *log)
+{
+	struct target *target = log->ti->private;
+
+	cmk_legs_note_states(target);
+	target_queue_run(target, &target->stalled);
+	target_queue_run(target, &target->held);
+	target_queue_run(target, &target->marking);
+	queue_work(target->wq, &target->copy_work);
 }
 
 static const struct cmk_frontend frontend = {
@@ -85,6 +98,7 @@ static const struct cmk_frontend frontend = {
 	.exit = frontend_exit,
 	.wake = frontend_wake,
 	.page_written = frontend_page_written,
+	.legs_changed = frontend_legs_changed,
 };
 
 struct target *cmk_target_of(const struct cmk_log *log)
@@ -106,6 +120,11 @@ static int workers_create(struct target *target)
 	cmk_writes_init(target);
 	cmk_reads_init(target);
 	cmk_resync_init(target);
+	cmk_degraded_init(target);
+	mutex_init(&target->probe_mutex);
+	target->probe_page = alloc_page(GFP_KERNEL);
+	if (!target->probe_page)
+		return -ENOMEM;
 	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI, 0);
 	if (!target->wq)
@@ -120,6 +139,8 @@ static void target_free(struct target *target)
 		dm_kcopyd_client_destroy(target->kcopyd);
 	if (target->wq)
 		destroy_workqueue(target->wq);
+	if (target->probe_page)
+		__free_page(target->probe_page);
 	cmk_table_release(target);
 	kfree(target);
 }
@@ -147,6 +168,8 @@ static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return r;
 	}
 	ti->num_flush_bios = 1;
+	/* A leg that is missing now may return with a write cache. */
+	ti->flush_supported = cmk_has_leg_states(target->log);
 	ti->num_discard_bios = 1;
 	ti->num_write_zeroes_bios = 1;
 	ti->per_io_data_size = sizeof(struct target_io) + target->leg_count * sizeof(struct bio);
@@ -200,6 +223,8 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->target = ti->private;
 	io->bio = bio;
 	io->failed_legs = 0;
+	io->reached_legs = 0;
+	io->tries = 0;
 	regions_set(io);
 	if (bio_op(bio) == REQ_OP_READ)
 		cmk_map_read(io);
@@ -225,6 +250,7 @@ static void suspend_set(struct target *target, enum suspend_kind kind)
 {
 	spin_lock_irq(&target->log->lock);
 	target->suspend = kind;
+	target_queue_run(target, &target->stalled);
 	target_queue_run(target, &target->held);
 	spin_unlock_irq(&target->log->lock);
 }

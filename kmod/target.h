@@ -7,6 +7,8 @@
  *	target_write.c	writes, flushes and discards
  *	target_read.c	read balancing and retries
  *	target_resync.c	copying the regions that this node has claimed
+ *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
+ *	target_probe.c	telling a dead leg from a bad range
  *	target_leg.c	I/O to one leg, and the leg's state
  *	target_status.c	status lines, messages and /proc/cmirror
  *
@@ -23,9 +25,12 @@
 
 #define TARGET_LEGS_MAX		8
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
-#define TARGET_PRIMARY		0	/* the leg that is right where legs may differ */
+#define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
 
-/* The worst error since the table was loaded. From LEG_SYNC_FAILED on, the leg has failed. */
+/*
+ * The worst error since the table was loaded. From LEG_SYNC_FAILED on, the leg has failed. Log
+ * format 2 uses only the first two, and keeps failures in log->states.
+ */
 enum leg_state {
 	LEG_OK,
 	LEG_READ_FAILED,
@@ -80,12 +85,24 @@ enum copy_state {
 	COPY_FREE,
 	COPY_DRAINING,		/* waits for writes in flight */
 	COPY_RUNNING,
+	COPY_READ_FAILED,	/* log format 2: the source is to be tested */
 };
 
 struct target_copy {
 	struct target *target;
 	enum copy_state state;
 	u64 region;
+	bool is_outdated;	/* the written legs have changed since it was handed out */
+	u32 source;
+	unsigned long destinations;
+	u32 bad_sources;	/* legs on which the region is unreadable */
+};
+
+enum verdict {
+	IO_SUBMIT,
+	IO_QUEUED,
+	IO_REQUEUE,
+	IO_FAIL,
 };
 
 enum suspend_kind {
@@ -116,6 +133,13 @@ struct target {
 	struct target_queue rereading;	/* reads that failed on a leg */
 	struct work_struct event_work;
 
+	/* Log format 2 */
+	struct target_queue stalled;	/* I/O that waits for a change of the leg states */
+	struct target_queue probing;	/* I/O whose error may be a bad range */
+	struct mutex probe_mutex;	/* of probe_page */
+	struct page *probe_page;
+	u32 dropped_legs;
+
 	bool may_copy;
 	struct target_copy copy[CMK_COPIES_MAX];
 	struct work_struct copy_work;
@@ -128,6 +152,10 @@ struct target_io {
 	struct cmk_write write;		/* its regions, of a read too */
 	atomic_t pending;
 	unsigned long failed_legs;
+	unsigned long medium_error_legs;	/* of these */
+	u32 reached_legs;		/* that have the write, or have it in flight */
+	u8 read_leg;
+	u8 tries;			/* that ended in a bad range on every leg */
 	blk_status_t error;
 	u64 start_ns;			/* of a timed read, else 0 */
 } __aligned(__alignof__(struct bio));
@@ -155,10 +183,26 @@ void cmk_table_release(struct target *target);
 /* ---- target_write.c, target_read.c ---- */
 void cmk_writes_init(struct target *target);
 void cmk_map_write(struct target_io *io);
+/* For a write that has started: send it to the legs that it has not reached, or end it. */
+void cmk_write_submit(struct target_io *io);
+void cmk_write_complete(struct target_io *io, blk_status_t status);
 /* Ask this before looking at the out-of-sync bits. */
 bool cmk_may_balance(const struct cmk_log *log);
 void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
+
+/* ---- target_degraded.c ---- */
+void cmk_degraded_init(struct target *target);
+/* Under log->lock. Queues I/O that a failed leg holds up, unless a suspend has to end it. */
+enum verdict cmk_stall(struct target_io *io, struct target_queue *queue);
+/* Any context. Takes over a write whose clones have ended without reaching every written leg. */
+void cmk_write_missed(struct target_io *io);
+
+/* ---- target_probe.c: both sleep. @sector is where the error was. ---- */
+/* Those of @legs that do not work elsewhere either, or may not be read. */
+u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write);
+/* Returns true for a bad range. Otherwise the leg has been reported, or is no longer current. */
+bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector);
 
 /* ---- target_resync.c ---- */
 void cmk_resync_init(struct target *target);
@@ -174,6 +218,8 @@ u32 cmk_leg_complete(struct bio *clone);
 /* Under log->lock. @legs has a bit per leg. */
 void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state);
 void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct sector_range range);
+/* Under log->lock. Acts on the legs that the cluster has dropped or taken back. */
+void cmk_legs_note_states(struct target *target);
 /* Under log->lock. 0, or -ENOENT if no bad range begins at @start. */
 int cmk_leg_resolve_bad_range(struct target_leg *leg, sector_t start, enum range_result result);
 
@@ -193,6 +239,28 @@ static inline struct target_io *target_io_of(const struct target *target, struct
 static inline sector_t target_io_sector(const struct target_io *io)
 {
 	return dm_target_offset(io->target->ti, io->bio->bi_iter.bi_sector);
+}
+
+static inline u32 target_all_legs(const struct target *target)
+{
+	return BIT(target->leg_count) - 1;
+}
+
+/* The legs that a write has yet to reach. */
+static inline u32 target_io_missing(const struct target_io *io)
+{
+	return cmk_written(io->target->log) & target_all_legs(io->target) & ~io->reached_legs;
+}
+
+/* Device-mapper turns a requeue into an error once its suspend has been interrupted. */
+static inline bool target_may_requeue(const struct target *target)
+{
+	return target->suspend == SUSPEND_NOFLUSH && dm_noflush_suspending(target->ti);
+}
+
+static inline blk_status_t verdict_status(enum verdict verdict)
+{
+	return verdict == IO_REQUEUE ? BLK_STS_DM_REQUEUE : BLK_STS_IOERR;
 }
 
 static inline void target_io_end(struct target_io *io, blk_status_t status)

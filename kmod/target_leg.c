@@ -32,17 +32,31 @@ u32 cmk_leg_complete(struct bio *clone)
 	if (unlikely(clone->bi_status)) {
 		WRITE_ONCE(io->error, clone->bi_status);
 		set_bit(leg_nr, &io->failed_legs);
+		if (clone->bi_status == BLK_STS_MEDIUM)
+			set_bit(leg_nr, &io->medium_error_legs);
 	}
 	bio_uninit(clone);
 	return leg_nr;
 }
 
-void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state)
+static void state_raise(struct target *target, unsigned long nr, enum leg_state state)
 {
 	static const char *const operation[] = {
 		[LEG_READ_FAILED] = "read", [LEG_SYNC_FAILED] = "resync",
 		[LEG_WRITE_FAILED] = "write", [LEG_FLUSH_FAILED] = "flush",
 	};
+	struct target_leg *leg = &target->leg[nr];
+
+	if (state <= leg->state)
+		return;
+	WRITE_ONCE(leg->state, state);
+	DMERR("%s: %s failed on leg %lu (%s)", dm_table_device_name(target->ti->table),
+	      operation[state], nr, leg->dev->name);
+	queue_work(target->wq, &target->event_work);
+}
+
+void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state)
+{
 	unsigned long nr;
 
 	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
@@ -56,11 +70,28 @@ void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state sta
 		} else {
 			leg->write_errors++;
 		}
-		if (state <= leg->state)
-			continue;
-		WRITE_ONCE(leg->state, state);
-		DMERR("%s: %s failed on leg %lu (%s)", dm_table_device_name(target->ti->table),
-		      operation[state], nr, leg->dev->name);
+		state_raise(target, nr, state);
+	}
+}
+
+void cmk_legs_note_states(struct target *target)
+{
+	u32 dropped = target_all_legs(target) & ~cmk_written(target->log);
+	unsigned long changed = dropped ^ target->dropped_legs, nr;
+
+	target->dropped_legs = dropped;
+	for (nr = 0; changed && nr < CMK_COPIES_MAX; nr++)
+		target->copy[nr].is_outdated = true;
+	for_each_set_bit(nr, &changed, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		/* The outage may have caused them. A later read finds the real ones again. */
+		leg->bad_count = 0;
+		leg->has_lost_range = false;
+		WRITE_ONCE(leg->state, LEG_OK);
+		DMWARN("%s: %s leg %lu (%s)", dm_table_device_name(target->ti->table),
+		       dropped & BIT(nr) ? "continuing without" : "writing again to", nr,
+		       leg->dev->name);
 		queue_work(target->wq, &target->event_work);
 	}
 }
@@ -83,6 +114,7 @@ void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct se
 	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
 		struct target_leg *leg = &target->leg[nr];
 
+		state_raise(target, nr, LEG_READ_FAILED);
 		if (leg->bad_count < TARGET_BAD_RANGES && !is_known(leg, range))
 			leg->bad[leg->bad_count++] = range;
 	}

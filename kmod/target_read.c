@@ -2,9 +2,10 @@
 /*
  * target_read.c - choosing a leg for a read, and another one when it fails.
  *
- * A region that is out of sync is read from the primary leg only. Other regions are balanced while
- * cmirrord allows it. It does not while the legs may differ in unknown places, as after a node
- * failure: then all nodes try the legs in table order, and so read the same data.
+ * Regions that are in sync are balanced while cmirrord allows it. It does not while the legs may
+ * differ in unknown places, as after a node failure: then all nodes try the legs in table order, and
+ * so read the same data. They do the same in a region that is out of sync, where log format 2 allows
+ * any current leg and format 1 only the primary leg.
  */
 #include <linux/hash.h>
 #include <linux/moduleparam.h>
@@ -17,10 +18,9 @@
 #define TIMED_EVERY		16	/* reading the clock is slow on some machines */
 #define AFFINITY_SHIFT		11	/* 1 MiB */
 
-/* Off by default: in gaps G16 and G17 a leg is stale although its region counts as in sync. */
-static bool balance_reads;
+static bool balance_reads = true;
 module_param(balance_reads, bool, 0644);
-MODULE_PARM_DESC(balance_reads, "Spread reads over the legs (experimental)");
+MODULE_PARM_DESC(balance_reads, "Spread reads over the legs");
 
 bool cmk_may_balance(const struct cmk_log *log)
 {
@@ -72,21 +72,31 @@ static u32 cheapest_leg(const struct target *target, unsigned long legs, sector_
 	return best;
 }
 
+/* Log format 1. */
+static u32 intact_legs(const struct target_io *io, bool is_in_sync)
+{
+	u32 legs = 0, i;
+
+	for (i = 0; is_in_sync && i < io->target->leg_count; i++)
+		if (!has_missed_writes(&io->target->leg[i]))
+			legs |= BIT(i);
+	return legs & ~io->failed_legs ? legs : BIT(TARGET_PRIMARY);
+}
+
 static u32 leg_choose(const struct target_io *io)
 {
-	const struct target *target = io->target;
-	bool may_balance = cmk_may_balance(target->log);
-	unsigned long legs = 0;
-	u32 i;
+	const struct cmk_log *log = io->target->log;
+	bool may_balance = cmk_may_balance(log);
+	bool is_in_sync = !cmk_any_set(log->oos, io->write.lo, io->write.hi);
+	unsigned long legs;
 
-	if (!cmk_any_set(target->log->oos, io->write.lo, io->write.hi))
-		for (i = 0; i < target->leg_count; i++)
-			if (!has_missed_writes(&target->leg[i]))
-				legs |= BIT(i);
+	legs = cmk_has_leg_states(log) ? cmk_readable(log) : intact_legs(io, is_in_sync);
 	legs &= ~io->failed_legs;
 	if (!legs)
-		return io->failed_legs & BIT(TARGET_PRIMARY) ? NO_LEG : TARGET_PRIMARY;
-	return may_balance ? cheapest_leg(target, legs, target_io_sector(io)) : __ffs(legs);
+		return NO_LEG;
+	if (may_balance && is_in_sync)
+		return cheapest_leg(io->target, legs, target_io_sector(io));
+	return __ffs(legs);
 }
 
 static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
@@ -103,6 +113,23 @@ static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
 	spin_unlock_irqrestore(&target->log->lock, flags);
 }
 
+/* Log format 2. Returns whether the read has been queued for another attempt. */
+static bool read_is_repeated(struct target_io *io, blk_status_t status)
+{
+	struct target *target = io->target;
+
+	/* A leg that has failed meanwhile may have lost its cache. */
+	if (likely(!status && cmk_readable(target->log) & BIT(io->read_leg)))
+		return false;
+	if (io->bio->bi_opf & REQ_RAHEAD) {	/* its failure says nothing about the leg */
+		io->bio->bi_opf &= ~(REQ_RAHEAD | REQ_FAILFAST_MASK);
+		io->failed_legs = 0;
+		status = BLK_STS_OK;
+	}
+	cmk_queue_add(io, status ? &target->probing : &target->stalled);
+	return true;
+}
+
 static void read_end(struct bio *clone)
 {
 	struct target_io *io = clone->bi_private;
@@ -115,6 +142,8 @@ static void read_end(struct bio *clone)
 		this_cpu_add(leg->stats->timed_ns, ktime_get_ns() - io->start_ns);
 		this_cpu_inc(leg->stats->timed_reads);
 	}
+	if (cmk_has_leg_states(io->target->log) && read_is_repeated(io, status))
+		return;
 	/* A healthy device may refuse read-ahead. The caller asks again if it needs the data. */
 	if (unlikely(io->failed_legs) && !(io->bio->bi_opf & REQ_RAHEAD)) {
 		retry_record(io, leg_nr, status);
@@ -132,9 +161,13 @@ void cmk_map_read(struct target_io *io)
 	struct target_leg *leg;
 
 	if (leg_nr == NO_LEG) {
-		target_io_end(io, io->error);
+		if (cmk_has_leg_states(io->target->log))
+			cmk_queue_add(io, &io->target->stalled);
+		else
+			target_io_end(io, io->error);
 		return;
 	}
+	io->read_leg = leg_nr;
 	leg = &io->target->leg[leg_nr];
 	atomic_inc(&leg->reads_pending);
 	WRITE_ONCE(leg->next_sector, target_io_sector(io) + bio_sectors(io->bio));

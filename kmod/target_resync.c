@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * target_resync.c - copying claimed regions from the primary leg, several at a time.
+ * target_resync.c - copying claimed regions from the source leg, several at a time.
  *
  * The claim keeps other nodes away. This node's new writes wait for log->copying, and the copy
  * waits for those that were already in flight.
@@ -36,37 +36,100 @@ static void copy_free(struct target_copy *copy)
 	wake_up(&target->log->wait);
 }
 
-static void copy_end(int read_error, unsigned long write_errors, void *context)
+/* dm-kcopyd numbers its errors by destination. */
+static unsigned long failed_destinations(const struct target_copy *copy, unsigned long errors)
 {
-	/* The destinations are the legs after the primary. */
-	unsigned long failed = write_errors << 1 | (read_error ? BIT(TARGET_PRIMARY) : 0);
-	struct target_copy *copy = context;
+	unsigned long legs = 0, nr;
+
+	for_each_set_bit(nr, &copy->destinations, TARGET_LEGS_MAX) {
+		legs |= (errors & 1) << nr;
+		errors >>= 1;
+	}
+	return legs;
+}
+
+static void copy_end_format1(struct target_copy *copy, unsigned long failed)
+{
 	struct cmk_log *log = copy->target->log;
 
-	spin_lock_irq(&log->lock);
 	cmk_work_done(log, copy->region, !failed);
 	if (failed) {
 		cmk_legs_fail(copy->target, failed, LEG_SYNC_FAILED);
 		cmk_failed(log, copy->region);
 	}
 	copy_free(copy);
+}
+
+static void copy_end_format2(struct target_copy *copy, bool read_failed, unsigned long failed)
+{
+	struct target *target = copy->target;
+	struct cmk_log *log = target->log;
+	bool is_valid = !copy->is_outdated && cmk_readable(log) & BIT(copy->source);
+	unsigned long nr;
+
+	for_each_set_bit(nr, &failed, TARGET_LEGS_MAX)
+		target->leg[nr].write_errors++;
+	target->leg[copy->source].read_errors += read_failed;
+	/* The source is tested first, so that a loss of all paths is reported as one. */
+	if (read_failed) {
+		copy->state = COPY_READ_FAILED;
+		queue_work(target->wq, &target->copy_work);
+		return;
+	}
+	cmk_states_fail(log, failed);
+	cmk_work_done(log, copy->region, is_valid && !failed);
+	copy_free(copy);
+}
+
+static void copy_end(int read_error, unsigned long write_errors, void *context)
+{
+	struct target_copy *copy = context;
+	struct cmk_log *log = copy->target->log;
+	unsigned long failed = failed_destinations(copy, write_errors);
+
+	spin_lock_irq(&log->lock);
+	if (cmk_has_leg_states(log))
+		copy_end_format2(copy, read_error, failed);
+	else
+		copy_end_format1(copy, failed | (read_error ? BIT(copy->source) : 0));
 	spin_unlock_irq(&log->lock);
+}
+
+static struct dm_io_region region_on(const struct target_copy *copy, u32 leg_nr)
+{
+	const struct target *target = copy->target;
+	sector_t start = copy->region << target->region_shift;
+
+	return (struct dm_io_region){
+		.bdev = target->leg[leg_nr].dev->bdev,
+		.sector = target->leg[leg_nr].offset + start,
+		.count = min_t(sector_t, target->log->region_sect, target->ti->len - start),
+	};
 }
 
 static void copy_submit(struct target_copy *copy)
 {
-	struct target *target = copy->target;
-	sector_t start = copy->region << target->region_shift;
-	struct dm_io_region where[TARGET_LEGS_MAX];
-	u32 i;
+	struct dm_io_region from = region_on(copy, copy->source), to[TARGET_LEGS_MAX];
+	unsigned long nr;
+	u32 count = 0;
 
-	for (i = 0; i < target->leg_count; i++) {
-		where[i].bdev = target->leg[i].dev->bdev;
-		where[i].sector = target->leg[i].offset + start;
-		where[i].count = min_t(sector_t, target->log->region_sect, target->ti->len - start);
-	}
-	dm_kcopyd_copy(target->kcopyd, &where[TARGET_PRIMARY], target->leg_count - 1, &where[1], 0,
-		       copy_end, copy);
+	for_each_set_bit(nr, &copy->destinations, TARGET_LEGS_MAX)
+		to[count++] = region_on(copy, nr);
+	dm_kcopyd_copy(copy->target->kcopyd, &from, count, to, 0, copy_end, copy);
+}
+
+/* The next attempt reads another leg and writes to this one, which repairs a bad sector. */
+static void source_probe(struct target_copy *copy)
+{
+	struct target *target = copy->target;
+
+	if (cmk_probe_read_error(target, copy->source, copy->region << target->region_shift))
+		DMERR_LIMIT("%s: resync cannot read region %llu on leg %u",
+			    dm_table_device_name(target->ti->table), copy->region, copy->source);
+	spin_lock_irq(&target->log->lock);
+	copy->bad_sources |= BIT(copy->source);
+	copy->state = COPY_DRAINING;
+	spin_unlock_irq(&target->log->lock);
 }
 
 static bool any_leg_has_failed(const struct target *target)
@@ -79,20 +142,52 @@ static bool any_leg_has_failed(const struct target *target)
 	return false;
 }
 
+static bool can_copy(const struct target *target)
+{
+	const struct cmk_log *log = target->log;
+
+	if (!cmk_has_leg_states(log))
+		return !any_leg_has_failed(target);
+	return cmk_daemon() && !(log->states.failed & log->data_legs) &&
+	       hweight32(cmk_written(log) & log->data_legs) > 1;
+}
+
+/* Returns false if no leg can be the source. */
+static bool legs_choose(struct target_copy *copy)
+{
+	const struct cmk_log *log = copy->target->log;
+	u32 sources = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
+
+	sources &= ~copy->bad_sources;
+	if (!sources)
+		return false;
+	copy->source = __ffs(sources);
+	copy->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(copy->source);
+	return true;
+}
+
 /* Under log->lock. Returns whether the caller is to submit the copy. */
 static bool copy_advance(struct target_copy *copy)
 {
 	struct target *target = copy->target;
 	struct cmk_log *log = target->log;
 
-	if (copy->state == COPY_FREE && target->may_copy && cmk_work_next(log, &copy->region))
+	if (copy->state == COPY_FREE && target->may_copy && cmk_work_next(log, &copy->region)) {
 		copy->state = COPY_DRAINING;
+		copy->is_outdated = false;
+		copy->bad_sources = 0;
+	}
 	if (copy->state != COPY_DRAINING)
 		return false;
-	if (!target->may_copy || any_leg_has_failed(target)) {
+	if (!target->may_copy || !can_copy(target) || copy->is_outdated) {
 		cmk_work_stop(log, copy->region);
-		if (target->may_copy)
+		if (target->may_copy && !cmk_has_leg_states(log))
 			cmk_failed(log, copy->region);	/* cmirrord stops claiming */
+		copy_free(copy);
+		return false;
+	}
+	if (!legs_choose(copy)) {
+		cmk_work_done(log, copy->region, false);
 		copy_free(copy);
 		return false;
 	}
@@ -110,6 +205,8 @@ static void copy_work(struct work_struct *work)
 	bool is_ready;
 
 	for (copy = target->copy; copy < target->copy + target->log->copies_max; copy++) {
+		if (READ_ONCE(copy->state) == COPY_READ_FAILED)
+			source_probe(copy);
 		spin_lock_irq(&target->log->lock);
 		is_ready = copy_advance(copy);
 		spin_unlock_irq(&target->log->lock);

@@ -22,6 +22,26 @@ static const char *const policy_name[] = {
 	[READ_WRITEMOSTLY] = "writemostly",
 };
 
+static char leg_health(const struct target *target, u32 leg_nr)
+{
+	if (cmk_written(target->log) && !(cmk_writable(target->log) & BIT(leg_nr)))
+		return health_letter[LEG_WRITE_FAILED];
+	return health_letter[READ_ONCE(target->leg[leg_nr].state)];
+}
+
+static const char *state_name(const struct cmk_leg_states *states, u32 leg)
+{
+	if (!states->written)
+		return "unknown";
+	if (!(states->written & leg))
+		return "failed";
+	if (states->failed & leg)
+		return "failing";
+	if (states->readable & leg)
+		return "current";
+	return states->joining & leg ? "joining" : "rebuilding";
+}
+
 static void info_emit(struct target *target, char *result, unsigned int maxlen)
 {
 	struct cmk_log *log = target->log;
@@ -36,7 +56,7 @@ static void info_emit(struct target *target, char *result, unsigned int maxlen)
 		DMEMIT("%s ", target->leg[i].dev->name);
 	DMEMIT("%llu/%llu 1 ", synced, log->region_count);
 	for (i = 0; i < target->leg_count; i++)
-		DMEMIT("%c", health_letter[READ_ONCE(target->leg[i].state)]);
+		DMEMIT("%c", leg_health(target, i));
 	DMEMIT(" ");
 	cmk_log_status(log, STATUSTYPE_INFO, result + sz, maxlen - sz);
 }
@@ -141,8 +161,10 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 	spin_lock_irq(&target->log->lock);
 	seq_printf(out, "%s leg=%u device=%s health=%c policy=%s balanced=%d",
 		   dm_table_device_name(target->ti->table), leg_nr, leg->dev->name,
-		   health_letter[leg->state], policy_name[READ_ONCE(leg->policy)],
+		   leg_health(target, leg_nr), policy_name[READ_ONCE(leg->policy)],
 		   cmk_may_balance(target->log));
+	if (cmk_has_leg_states(target->log))
+		seq_printf(out, " state=%s", state_name(&target->log->states, BIT(leg_nr)));
 	seq_printf(out, " reads=%llu timed_reads=%llu timed_ns=%llu", stats.reads,
 		   stats.timed_reads, stats.timed_ns);
 	seq_printf(out, " read_errors=%llu write_errors=%llu rewrites=%llu", leg->read_errors,

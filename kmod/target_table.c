@@ -97,10 +97,12 @@ int cmk_table_check_log(struct target *target)
 	const struct cmk_log *log = target->log;
 	u32 i;
 
+	if (cmk_has_leg_states(log) && log->data_legs != target_all_legs(target))
+		return refuse(target, "images= differs from the number of legs");
 	for (i = 0; i < target->leg_count; i++) {
 		struct block_device *bdev = target->leg[i].dev->bdev;
 
-		if (log->page && bdev == cmk_bdev_of(&log->dev))
+		if (cmk_is_log_device(log, bdev->bd_dev))
 			return refuse(target, "Log device is also a leg");
 		if (log->region_sect < bdev_logical_block_size(bdev) >> SECTOR_SHIFT)
 			return refuse(target, "Region is smaller than a leg's logical block");

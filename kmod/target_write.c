@@ -1,23 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * target_write.c - writes, write-zeroes, flushes and discards. All of them go to every leg.
+ * target_write.c - writes, write-zeroes, flushes and discards. All go to every written leg.
  *
  * A hot write is submitted by its caller. Any other waits in a queue and is judged again from the
  * start whenever its obstacle may have gone, so it holds nothing while it waits.
  *
  * A write that fails on only some legs is not acknowledged, because other nodes may still read
- * those legs. It is held until a suspend hands it to the next table.
+ * those legs. With log format 1 it is held until a suspend hands it to the next table. With format
+ * 2, target_degraded.c takes it over.
  */
 #include "target.h"
 
 #define RECHECK_MS 100	/* for what depends on time: a freeze's patience, a log write's retry */
-
-enum verdict {
-	WRITE_SUBMIT,
-	WRITE_QUEUED,
-	WRITE_REQUEUE,
-	WRITE_FAIL,
-};
 
 static bool has_regions(const struct target_io *io)
 {
@@ -42,24 +36,42 @@ static void failure_record(struct target_io *io)
 	spin_unlock_irqrestore(&log->lock, flags);
 }
 
-static void write_finish(struct target_io *io)
+static void inflight_leave(struct target_io *io)
 {
 	struct target *target = io->target;
-	bool is_discard = bio_op(io->bio) == REQ_OP_DISCARD;
 
-	/* While the write still counts as in flight, so that its dirty bits cannot be cleared. */
-	if (unlikely(io->failed_legs) && !is_discard)
-		failure_record(io);
 	if (has_regions(io) && cmk_write_end(target->log, &io->write))
 		queue_work(target->wq, &target->copy_work);
-	if (likely(!io->failed_legs))
-		target_io_end(io, BLK_STS_OK);
-	else if (is_discard)
-		target_io_end(io, BLK_STS_NOTSUPP);	/* only a hint: as dm-mirror does */
-	else if (hweight_long(io->failed_legs) == target->leg_count)
+}
+
+void cmk_write_complete(struct target_io *io, blk_status_t status)
+{
+	inflight_leave(io);
+	target_io_end(io, status);
+}
+
+/* Log format 1. */
+static void write_failed(struct target_io *io)
+{
+	/* While the write still counts as in flight, so that its dirty bits cannot be cleared. */
+	failure_record(io);
+	inflight_leave(io);
+	if (io->failed_legs == target_all_legs(io->target))
 		target_io_end(io, BLK_STS_IOERR);
 	else
-		cmk_queue_add(io, &target->held);
+		cmk_queue_add(io, &io->target->held);
+}
+
+static void write_finish(struct target_io *io)
+{
+	if (likely(!io->failed_legs && !target_io_missing(io)))
+		cmk_write_complete(io, BLK_STS_OK);
+	else if (bio_op(io->bio) == REQ_OP_DISCARD)	/* only a hint: as dm-mirror does */
+		target_io_end(io, io->failed_legs ? BLK_STS_NOTSUPP : BLK_STS_OK);
+	else if (cmk_has_leg_states(io->target->log))
+		cmk_write_missed(io);
+	else
+		write_failed(io);
 }
 
 static void write_end(struct bio *clone)
@@ -100,13 +112,22 @@ static void zeroing_work(struct work_struct *work)
 
 /* ---- submission ---- */
 
-static void write_submit(struct target_io *io)
+void cmk_write_submit(struct target_io *io)
 {
-	u32 i, count = io->target->leg_count;
+	u32 all = target_all_legs(io->target);
+	u32 legs = cmk_writable(io->target->log) & all & ~io->reached_legs;
 
-	atomic_set(&io->pending, (int)count);
-	for (i = 0; i < count; i++)
-		cmk_leg_submit(io, i, write_end);
+	/* A discard has no dirty bit, so a leg that missed it would differ for good. */
+	if (unlikely(legs != all) && bio_op(io->bio) == REQ_OP_DISCARD)
+		legs = 0;
+	io->failed_legs = 0;
+	io->medium_error_legs = 0;
+	io->reached_legs |= legs;
+	atomic_set(&io->pending, (int)hweight32(legs));
+	if (unlikely(!legs))
+		write_finish(io);
+	for (; legs; legs &= legs - 1)
+		cmk_leg_submit(io, __ffs(legs), write_end);
 }
 
 static bool log_is_usable(const struct cmk_log *log)
@@ -129,17 +150,16 @@ static enum verdict hold(struct target_io *io, bool needs_new_table)
 {
 	struct target *target = io->target;
 
-	/* Device-mapper turns a requeue into an error once its suspend has been interrupted. */
-	if (target->suspend == SUSPEND_NOFLUSH && dm_noflush_suspending(target->ti))
-		return WRITE_REQUEUE;
+	if (target_may_requeue(target))
+		return IO_REQUEUE;
 	if (target->suspend == SUSPEND_FLUSH && needs_new_table)
-		return WRITE_FAIL;
+		return IO_FAIL;
 	bio_list_add(&target->held.bios, io->bio);
 	if (!needs_new_table) {
 		target->log->stats.held++;
 		queue_delayed_work(target->wq, &target->held.work, msecs_to_jiffies(RECHECK_MS));
 	}
-	return WRITE_QUEUED;
+	return IO_QUEUED;
 }
 
 /* Under log->lock. */
@@ -153,20 +173,22 @@ static enum verdict judge(struct target_io *io)
 	if (io->failed_legs || !log_is_usable(log))
 		return hold(io, true);
 	if (!has_regions(io))
-		return WRITE_SUBMIT;
+		return IO_SUBMIT;
 	if (is_held(log, write))
 		return hold(io, false);
 	cmk_mark_range(log, write->lo, write->hi);
 	if (cmk_all_set(log->durable, write->lo, write->hi)) {
 		cmk_write_start(log, write);
-		return WRITE_SUBMIT;
+		return IO_SUBMIT;
 	}
+	if (cmk_log_is_stalled(log))
+		return cmk_stall(io, &target->held);
 	bio_list_add(&target->marking.bios, io->bio);
 	if (gen != log->set_gen)
 		target_queue_run(target, &target->marking);
 	else
 		queue_delayed_work(target->wq, &target->marking.work, msecs_to_jiffies(RECHECK_MS));
-	return WRITE_QUEUED;
+	return IO_QUEUED;
 }
 
 static void write_slow(struct target_io *io)
@@ -177,10 +199,10 @@ static void write_slow(struct target_io *io)
 	spin_lock_irq(&log->lock);
 	verdict = judge(io);
 	spin_unlock_irq(&log->lock);
-	if (verdict == WRITE_SUBMIT)
-		write_submit(io);
-	else if (verdict != WRITE_QUEUED)
-		target_io_end(io, verdict == WRITE_REQUEUE ? BLK_STS_DM_REQUEUE : BLK_STS_IOERR);
+	if (verdict == IO_SUBMIT)
+		cmk_write_submit(io);
+	else if (verdict != IO_QUEUED)
+		target_io_end(io, verdict_status(verdict));
 }
 
 void cmk_map_write(struct target_io *io)
@@ -188,7 +210,7 @@ void cmk_map_write(struct target_io *io)
 	struct cmk_log *log = io->target->log;
 
 	if (has_regions(io) ? cmk_write_try_start(log, &io->write) : log_is_usable(log))
-		write_submit(io);
+		cmk_write_submit(io);
 	else
 		write_slow(io);
 }

@@ -390,6 +390,11 @@ void kmc_close(struct kmc *kmc)
 	free(kmc);
 }
 
+bool kmc_has_legs(const struct kmc *kmc)
+{
+	return kmc->version >= 2;
+}
+
 int kmc_fd(const struct kmc *kmc)
 {
 	return mnl_socket_get_fd(kmc->sock);
@@ -515,6 +520,8 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	look->mode = u8_of(&attrs, CMIRROR_A_MODE);
 	look->ask = u32_of(&attrs, CMIRROR_A_ASK);
 	look->mark_count = u64_of(&attrs, CMIRROR_A_COUNT);
+	look->failed_legs = u32_of(&attrs, CMIRROR_A_FAILED_LEGS);
+	look->joined_legs = u32_of(&attrs, CMIRROR_A_JOINED_LEGS);
 	look->flush_id = u64_of(&attrs, CMIRROR_A_FLUSH);
 	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);
 	look->void_count = bytes_of(attrs.at[CMIRROR_A_VOIDS], look->voids, sizeof(look->voids)) /

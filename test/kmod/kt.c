@@ -84,6 +84,8 @@ static void start_answer(struct kt *kt)
 		(void)!kmc_start(kt->kmc, kt->luid, NULL, 60000, kt->start_error);
 		return;
 	}
+	if (kt_is_format2())
+		(void)kt_legs_retry(kt);	/* a core log refuses it */
 	memset(bits, kt->oos_all ? 0xff : 0, sizeof(bits));
 	if ((kmc_oos(kt->kmc, kt->luid, CMIRROR_OP_LOAD, 0, bits, sizeof(bits)) ||
 	     kmc_mode(kt->kmc, kt->luid, kt->mode ? kt->mode : CMIRROR_MODE_ALL, true) ||
@@ -121,8 +123,22 @@ static void news_handle(struct kt *kt, uint64_t luid, uint32_t ask)
 		start_answer(kt);
 	if (kt->look.ask & CMIRROR_ASK_STOP && !kt->holds_stop)
 		stop_answer(kt);
+	if (kt->look.failed_legs)
+		kt->retry_luid = luid;
 	if (kt->heard)
 		kt->heard(kt);
+}
+
+static void failed_legs_retry(struct kt *kt)
+{
+	uint64_t luid = kt->luid;
+
+	if (!kt->kmc || !kt->retry_luid || kt->holds_legs)
+		return;
+	kt->luid = kt->retry_luid;
+	kt->retry_luid = 0;
+	(void)kt_legs_retry(kt);
+	kt->luid = luid;
 }
 
 static void serve(struct kt *kt, int ms)
@@ -132,6 +148,7 @@ static void serve(struct kt *kt, int ms)
 	uint32_t ask;
 
 	(void)poll(&pfd, 1, ms);
+	failed_legs_retry(kt);
 	while (kt->kmc && kmc_news(kt->kmc, &luid, &ask) == 1)
 		news_handle(kt, luid, ask);
 }
@@ -219,10 +236,12 @@ void kt_parameter(struct kt *kt, const char *name, unsigned int value)
 static int table_load(struct kt *kt, const char *how, bool is_core)
 {
 	const char *argv[] = { "dmsetup", how, "kt", "--table", NULL, NULL };
-	char table[512], log[128];
+	char table[512], log[256];
 
-	snprintf(log, sizeof(log), is_core ? "cmirror-core 2 %s%s %u" : "cmirror-disk 3 %s %s %u",
-		 KT_UUID, is_core ? "" : kt_dev("LOG"), KT_REGION_SECT);
+	if (is_core)
+		snprintf(log, sizeof(log), "cmirror-core 2 %s %u", KT_UUID, KT_REGION_SECT);
+	else
+		kt_disk_log(log, sizeof(log));
 	snprintf(table, sizeof(table), "0 %u %s %s 2 %s 0 %s 0 1 handle_errors",
 		 KT_REGIONS * KT_REGION_SECT, kt_type(), log, kt_dev("LEG0"), kt_dev("LEG1"));
 	argv[4] = table;
@@ -371,13 +390,18 @@ int kt_byte(const char *dev, uint32_t region)
 
 int kt_disk_mark(uint32_t region)
 {
+	return kt_copy_mark("LOG", region);
+}
+
+int kt_copy_mark(const char *name, uint32_t region)
+{
 	struct disk_page_id id = { .epoch = KT_EPOCH, .uuid_hash = disk_uuid_hash(KT_UUID),
 				   .area = KT_SLOT };
 	struct disk_geom geom = { .region_count = KT_REGIONS, .map_pages = 1,
 				  .slot_count = DISK_SLOTS_MAX };
 	const struct disk_page_id *want = &id;
 
-	if (!page_read(kt_dev("LOG"), (off_t)SLOT_SECT * 512) ||
+	if (!page_read(kt_dev(name), (off_t)SLOT_SECT * 512) ||
 	    disk_page_check(&geom, want, buffer()))
 		return -1;
 	return buffer()[DISK_PAGE_HDR_BYTES + region / 8] >> region % 8 & 1;

@@ -44,6 +44,10 @@ struct kt {
 	/* The marks that an instance leaves are those that the next one begins with. */
 	bool keeps_marks;
 	uint8_t left[KT_REGIONS / 8];
+	/* Log format 2 */
+	struct kmod_legs legs;		/* as last pushed; zero: all are current */
+	bool holds_legs;		/* do not have failed legs tried again */
+	uint64_t retry_luid;
 	void (*heard)(struct kt *kt);	/* after each news, @look is fresh; or NULL */
 	bool forgives;		/* commands that fail: the module goes, or memory is refused */
 };
@@ -56,6 +60,8 @@ enum kt_cover {
 	KT_SLOW_FLUSHES,
 	KT_NOTHING,		/* is done at once, in the submitter, and keeps nothing */
 	KT_ERROR_ALL,
+	KT_BAD_SECTOR,		/* sector 0 is unreadable until it is written */
+	KT_BAD_RANGE,		/* the first 4 KiB can be neither read nor written */
 };
 
 void kt_bind(struct kt *kt);		/* become the daemon; dies when it cannot */
@@ -104,7 +110,7 @@ void kt_daemon_kill(pid_t pid, int fd);
 /*
  * From now on KT_@var, "LOG", "LEG0" or "LEG1", names a device of device-mapper on top of it, good
  * at first. kt_cover_set: @ms is of the slow ones. Both die when they cannot. kt_cover_try,
- * kt_uncover: 0 when it worked.
+ * kt_uncover: 0 when it worked. "LOG1", covered after "LOG", is a second log copy on that disk.
  */
 void kt_cover(struct kt *kt, const char *var);
 void kt_cover_set(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms);
@@ -129,5 +135,20 @@ const char *kt_dev(const char *name);	/* "LOG", "LEG0", "LEG1" */
 
 /* Is the region marked in the slot on the log device? The page must be exactly ours, or -1. */
 int kt_disk_mark(uint32_t region);
+int kt_copy_mark(const char *name, uint32_t region);	/* the same on "LOG" or "LOG1" */
+
+/*
+ * With KT_FORMAT=2, disk logs have format 2. If "LOG1" is covered, each leg has a log copy;
+ * otherwise the log is a third leg.
+ */
+#define KT_NUMBER_BYTES 24
+bool kt_is_format2(void);
+uint32_t kt_all_legs(void);
+void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES]);
+void kt_disk_log(char *out, size_t size);	/* the log's part of the table line */
+int kt_legs_push(struct kt *kt, struct kmod_legs legs);
+int kt_legs_retry(struct kt *kt);		/* the same states, and all legs are tried again */
+/* Be the daemon until the module reports these masks, or for too long. */
+const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t joined);
 
 #endif

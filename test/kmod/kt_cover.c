@@ -9,11 +9,11 @@
 
 #define SECTORS (KT_REGIONS * KT_REGION_SECT)
 
-static char under[3][64];	/* "LOG", "LEG0", "LEG1" */
+static char under[3][64];	/* "LOG" and "LOG1", "LEG0", "LEG1" */
 
 static char *under_of(const char *var)
 {
-	return under[!strcmp(var, "LOG") ? 0 : !strcmp(var, "LEG0") ? 1 : 2];
+	return under[!strncmp(var, "LOG", 3) ? 0 : !strcmp(var, "LEG0") ? 1 : 2];
 }
 
 int kt_sh(struct kt *kt, const char *fmt, ...)
@@ -29,29 +29,36 @@ int kt_sh(struct kt *kt, const char *fmt, ...)
 	return kt_wait(kt, kt_run(argv), 20000);
 }
 
-static void table_of(char *out, size_t size, const char *dev, enum kt_cover how, unsigned int ms)
+static void table_of(char *out, size_t size, const char *var, enum kt_cover how, unsigned int ms)
 {
 	unsigned int write_ms = how == KT_SLOW_WRITES ? ms : 0;
+	unsigned int at = !strcmp(var, "LOG1") ? SECTORS : 0;
+	const char *dev = under_of(var);
 
 	if (how == KT_GOOD)
-		snprintf(out, size, "0 %u linear %s 0", SECTORS, dev);
+		snprintf(out, size, "0 %u linear %s %u", SECTORS, dev, at);
+	else if (how == KT_BAD_SECTOR)
+		snprintf(out, size, "0 %u dust %s %u 512", SECTORS, dev, at);
+	else if (how == KT_BAD_RANGE)
+		snprintf(out, size, "0 8 error\n8 %u linear %s %u", SECTORS - 8, dev, at + 8);
 	else if (how == KT_NOTHING)
 		snprintf(out, size, "0 %u zero", SECTORS);
 	else if (how == KT_ERROR_ALL)
 		snprintf(out, size, "0 %u error", SECTORS);
 	else if (how == KT_ERROR_WRITES)
-		snprintf(out, size, "0 %u flakey %s 0 0 3600 1 error_writes", SECTORS, dev);
+		snprintf(out, size, "0 %u flakey %s %u 0 3600 1 error_writes", SECTORS, dev, at);
 	else
-		snprintf(out, size, "0 %u delay %s 0 0 %s 0 %u %s 0 %u", SECTORS, dev, dev,
-			 write_ms, dev, ms - write_ms);
+		snprintf(out, size, "0 %u delay %s %u 0 %s %u %u %s %u %u", SECTORS, dev, at, dev,
+			 at, write_ms, dev, at, ms - write_ms);
 }
 
 void kt_cover(struct kt *kt, const char *var)
 {
 	char table[768], name[32], path[64];
 
-	snprintf(under_of(var), sizeof(under[0]), "%s", kt_dev(var));
-	table_of(table, sizeof(table), under_of(var), KT_GOOD, 0);
+	if (strcmp(var, "LOG1") != 0)
+		snprintf(under_of(var), sizeof(under[0]), "%s", kt_dev(var));
+	table_of(table, sizeof(table), var, KT_GOOD, 0);
 	if (kt_sh(kt, "dmsetup create kt-%s --table '%s'", var, table))
 		kt_die(var, "cannot be covered");
 	snprintf(name, sizeof(name), "KT_%s", var);
@@ -63,16 +70,19 @@ int kt_cover_try(struct kt *kt, const char *var, enum kt_cover how, unsigned int
 {
 	char table[768];
 
-	table_of(table, sizeof(table), under_of(var), how, ms);
-	return kt_sh(kt, "dmsetup load kt-%s --table '%s' && "
+	table_of(table, sizeof(table), var, how, ms);
+	return kt_sh(kt, "echo '%s' | dmsetup load kt-%s && "
 		     "dmsetup suspend --noflush --nolockfs kt-%s && dmsetup resume kt-%s",
-		     var, table, var, var);
+		     table, var, var, var);
 }
 
 void kt_cover_set(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms)
 {
 	if (kt_cover_try(kt, var, how, ms))
 		kt_die(var, "cannot be changed");
+	if (how == KT_BAD_SECTOR && kt_sh(kt, "dmsetup message kt-%s 0 addbadblock 0 && "
+					  "dmsetup message kt-%s 0 enable", var, var))
+		kt_die(var, "gets no bad sector");
 }
 
 int kt_cover_hold(struct kt *kt, const char *var)

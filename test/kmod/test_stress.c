@@ -340,6 +340,8 @@ static void ep_log_fails(struct kt *kt)
 	kt_cover_set(kt, "LOG", KT_ERROR_WRITES, 0);
 	(void)kt_pump(kt, 0, (int)below(1000));
 	kt_cover_set(kt, "LOG", KT_GOOD, 0);
+	if (kt_is_format2())
+		IS_INT(kt_legs_retry(kt), 0, "the log copy is tried again");
 }
 
 /* dm-mirror holds what has failed until there is another table. */
@@ -349,6 +351,51 @@ static void ep_leg_fails(struct kt *kt)
 	(void)kt_pump(kt, 0, (int)below(500));
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
 	st.needs_reload = true;
+}
+
+static void states_set(struct kt *kt, struct kmod_legs legs)
+{
+	if (kt_legs_push(kt, legs))
+		kt_die("legs", kmc_why(kt->kmc));
+}
+
+/* Copies only the regions whose marks were used. The end of the round compares all of them. */
+static void leg_rebuild(struct kt *kt)
+{
+	const uint8_t none[KT_REGIONS / 8] = { 0 };
+	uint8_t used[KT_REGIONS / 8];
+
+	if (kmc_marks_get(kt->kmc, kt->luid, 0, KT_REGIONS, used) ||
+	    kmc_oos(kt->kmc, kt->luid, CMIRROR_OP_SET, 0, used, sizeof(used)))
+		kt_die("missed regions", kmc_why(kt->kmc));
+	states_set(kt, (struct kmod_legs){ .written = 3, .current = 1 });
+	kt_asked_reset(kt);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, ++st.claim_id, 0, KT_REGIONS, none), 0, "rebuild");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, LONG_MS) &&
+	   !memcmp(kt_look(kt)->copied[0].bits, used, sizeof(used)), "rebuild: all is copied");
+	IS_INT(kmc_claim_end(kt->kmc, kt->luid, st.claim_id), 0, "rebuild: the claim ends");
+	oos_push(kt, CMIRROR_OP_CLEAR, 0, KT_REGIONS);
+	states_set(kt, (struct kmod_legs){ .written = 3, .current = 3 });
+}
+
+static void ep_outage(struct kt *kt)
+{
+	if (!kt_is_format2())
+		return;
+	IS_INT(kt_legs_retry(kt), 0, "outage: earlier errors are over");
+	kt->holds_legs = true;
+	kt_cover_set(kt, "LOG1", KT_ERROR_ALL, 0);
+	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
+	IS_U64(kt_legs_await(kt, 2, 0)->failed_legs, 2, "outage: the leg is reported");
+	states_set(kt, (struct kmod_legs){ .written = 1, .current = 1, .keep_marks = true });
+	(void)kt_pump(kt, 0, (int)below(1500));
+	kt_cover_set(kt, "LOG1", KT_GOOD, 0);
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	states_set(kt, (struct kmod_legs){ .written = 3, .current = 1, .joining = 2,
+					   .keep_marks = true });
+	IS_U64(kt_legs_await(kt, 0, 2)->joined_legs, 2, "outage: the leg joins");
+	leg_rebuild(kt);
+	kt->holds_legs = false;
 }
 
 /* What a resync would do. */
@@ -386,6 +433,7 @@ static const struct {
 	{ "status", ep_status, 1 },
 	{ "log fails", ep_log_fails, 1 },
 	{ "leg fails", ep_leg_fails, 1 },
+	{ "outage", ep_outage, 3 },
 };
 
 #define EPISODES (sizeof(episode) / sizeof(*episode))
@@ -505,6 +553,7 @@ int main(void)
 	kt_bind(&kt);
 	kt_cover(&kt, "LEG1");
 	kt_cover(&kt, "LOG");
+	kt_cover(&kt, "LOG1");
 	for (i = 0; i < KT_REGIONS; i++) {
 		kt_fill(kt_dev("LEG0"), i, 0);
 		kt_fill(kt_dev("LEG1"), i, 0);
@@ -516,6 +565,7 @@ int main(void)
 		printf("# %s: %u in %lld ms\n", episode[i].name, st.count[i],
 		       (long long)st.ms[i]);
 	printf("# regions thawed for a write: %u\n", st.thawed);
+	IS_INT(kt_uncover(&kt, "LOG1"), 0, "the second log copy is free");
 	IS_INT(kt_uncover(&kt, "LOG"), 0, "the log is free");
 	IS_INT(kt_uncover(&kt, "LEG1"), 0, "the leg is free");
 	kt_unbind(&kt);

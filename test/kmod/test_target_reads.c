@@ -36,7 +36,9 @@ static void policy(struct kt *kt, const char *words)
 static void test_policies(struct kt *kt)
 {
 	balance(kt);
-	IS_INT(legs_read(), FIRST, "the first leg by default");
+	IS_INT(legs_read(), BOTH, "both legs by default");
+	kt_parameter(kt, "balance_reads", 0);
+	IS_INT(legs_read(), FIRST, "the first leg with the parameter off");
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "the daemon forbids it");
 	kt_parameter(kt, "balance_reads", 1);
 	IS_INT(legs_read(), FIRST, "the first leg, until the daemon allows more");
@@ -151,7 +153,6 @@ int main(void)
 	test_errors(&kt);
 	test_resync_read_fails(&kt);
 	test_lost_push(&kt);
-	kt_parameter(&kt, "balance_reads", 0);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	OK(!kt_uncover(&kt, "LEG0") && !kt_uncover(&kt, "LEG1"), "the legs are free");
 	kt_unbind(&kt);

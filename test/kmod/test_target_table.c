@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #define LOG	"cmirror-disk 3 LVM-kt $KT_LOG 128 "
+#define LOG2	"cmirror-disk 6 LVM-kt $KT_LOG 128 ids=a,b "
 #define LEGS	"2 $KT_LEG0 0 $KT_LEG1 0 "
 #define END	"1 handle_errors"
 
@@ -26,10 +27,29 @@ static const struct {
 	{ LOG "2 $KT_LEG0 0 $KT_LEG0 8 " END, "Legs overlap" },
 	{ LOG LEGS, "Features must be" },
 	{ LOG LEGS "2 handle_errors keep_log", "Features must be" },
+	{ LOG2 "images=2 gen=2 " LEGS END, "Log format 2 requires a disk log, images=" },
+	{ "cmirror-core 5 LVM-kt 128 images=2 ids=a,b logs=$LOG " LEGS END, "Log format 2 req" },
+	{ "cmirror-disk 7 LVM-kt $LOG 128 images=2 ids=a,b logs=$LOG layout=3,0,0 " LEGS END,
+	  "layout= is only for" },
+	{ LOG2 "images=9 logs=$LOG " LEGS END, "images= must be" },
+	{ LOG2 "images=3 logs=$LOG " LEGS END, "images= differs" },
+	{ LOG2 "images=2 logs=-,- " LEGS END, "logs= names no device" },
+	{ LOG2 "images=2 logs=$LOG,-,- " LEGS END, "Invalid device number" },
+	{ LOG2 "images=2 logs=$LOG,$LOG " LEGS END, "logs= names a device twice" },
+	{ LOG2 "images=2 logs=$LOG,4096:0 " LEGS END, "Invalid device number" },
+	{ LOG2 "images=2 logs=$LOG,4000:0 " LEGS END, "Cannot open the log device" },
+	{ LOG2 "images=2 logs=$LOG,$LEG " LEGS END, "Log device is also a leg" },
+	{ LOG2 "images=8 logs=-,-,-,-,-,-,-,-,$LOG,- " LEGS END, "logs= has too many" },
 };
 
 static void test_bad_lines(struct kt *kt)
 {
+	char number[KT_NUMBER_BYTES];
+
+	kt_dev_number("LOG", number);
+	setenv("LOG", number, 1);
+	kt_dev_number("LEG1", number);
+	setenv("LEG", number, 1);
 	kt_asked_reset(kt);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++)
 		IS_INT(kt_sh(kt, "! dmsetup load kt --table \"0 16384 cmirror %s\" && "

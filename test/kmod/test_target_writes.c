@@ -32,20 +32,11 @@ static pid_t write_in_flight(struct kt *kt, uint32_t region, uint8_t byte)
 	return pid;
 }
 
-/* A window is a sixteenth of the mirror: 8 regions. */
-static void test_mark_ahead(struct kt *kt)
+static void test_no_mark_ahead(struct kt *kt)
 {
-	kt_parameter(kt, "mark_ahead_mib", 64);
-	OK(kt_put(17, 1) && kt_put(100, 1), "two isolated writes");
-	IS_U64(kt_look(kt)->mark_count, 2, "mark two regions");
-	OK(kt_put(26, 1), "one in the next window");
-	IS_U64(kt_look(kt)->mark_count, 10, "marks that window");
-	OK(kt_disk_mark(24) == 1 && kt_disk_mark(31) == 1 && !kt_disk_mark(32), "on disk");
-	OK(kt_put(31, 1), "another write there");
-	IS_U64(kt_look(kt)->stats.slot_writes, 3, "needs no log write");
-	kt_parameter(kt, "mark_ahead_mib", 0);
-	OK(kt_put(33, 1), "with the feature off, a write");
-	IS_U64(kt_look(kt)->mark_count, 11, "marks one region");
+	OK(kt_put(17, 1) && kt_put(26, 1) && kt_put(100, 1), "three writes");
+	IS_U64(kt_look(kt)->mark_count, 3, "log format 1 marks nothing ahead");
+	OK(kt_legs_retry(kt) < 0, "and has no leg states");
 }
 
 static void test_slow_log(struct kt *kt)
@@ -192,7 +183,7 @@ int main(void)
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
 		kt_cover(&kt, devices[i]);
 	IS_INT(kt_create(&kt, false), 0, "create");
-	test_mark_ahead(&kt);
+	test_no_mark_ahead(&kt);
 	test_slow_log(&kt);
 	test_zeroes(&kt);
 	test_zeroes_rejected(&kt);

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* kt_legs.c - tables and leg states of log format 2; see kt.h. */
+#include "test/kmod/kt.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+bool kt_is_format2(void)
+{
+	const char *format = getenv("KT_FORMAT");
+
+	return format && !strcmp(format, "2");
+}
+
+uint32_t kt_all_legs(void)
+{
+	return getenv("KT_LOG1") ? 3 : 7;
+}
+
+void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES])
+{
+	struct stat st = { .st_rdev = 0 };
+
+	(void)stat(kt_dev(name), &st);	/* the table is then refused */
+	snprintf(out, KT_NUMBER_BYTES, "%u:%u", major(st.st_rdev), minor(st.st_rdev));
+}
+
+void kt_disk_log(char *out, size_t size)
+{
+	char first[KT_NUMBER_BYTES], second[KT_NUMBER_BYTES], legs[96] = "";
+
+	kt_dev_number("LOG", first);
+	if (kt_is_format2() && getenv("KT_LOG1")) {
+		kt_dev_number("LOG1", second);
+		snprintf(legs, sizeof(legs), " images=2 ids=a,b logs=%s,%s", first, second);
+	} else if (kt_is_format2()) {
+		snprintf(legs, sizeof(legs), " images=2 ids=a,b,c logs=-,-,%s", first);
+	}
+	snprintf(out, size, "cmirror-disk %d %s %s %u%s", *legs ? 6 : 3, KT_UUID, kt_dev("LOG"),
+		 KT_REGION_SECT, legs);
+}
+
+int kt_legs_push(struct kt *kt, struct kmod_legs legs)
+{
+	struct kmod_push push = { .type = KMOD_PUSH_LEGS, .luid = kt->luid, .legs = legs };
+	int r = kmc_push(kt->kmc, &push);
+
+	if (!r)
+		kt->legs = legs;
+	return r;
+}
+
+int kt_legs_retry(struct kt *kt)
+{
+	struct kmod_legs legs = kt->legs;
+
+	if (!legs.written)
+		legs.written = legs.current = kt_all_legs();
+	legs.retry = legs.written;
+	return kt_legs_push(kt, legs);
+}
+
+const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t joined)
+{
+	int64_t end_ms = kt_now_ms() + 20000;
+
+	/* Only NEWS refresh the look, so a change that is not announced is not found. */
+	kt_look(kt);
+	while ((kt->look.failed_legs != failed || kt->look.joined_legs != joined) &&
+	       kt_now_ms() < end_ms)
+		(void)kt_pump(kt, 0, 10);
+	return &kt->look;
+}

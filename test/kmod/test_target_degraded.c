@@ -1,0 +1,477 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* The target with log format 2: legs A and B, each with a log copy, that fail and return. */
+#include "test/kmod/kt.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define MIRROR		"/dev/mapper/kt"
+#define LONG_MS		20000
+#define SHORT_MS	200
+#define READ_ERROR	255
+
+enum { A = 1, B = 2, BOTH = A | B };
+
+static const struct kmod_legs healthy = { .written = BOTH, .current = BOTH };
+static const struct kmod_legs a_failing = { .written = BOTH, .current = B, .keep_marks = true };
+static const struct kmod_legs a_failed = { .written = B, .current = B, .keep_marks = true };
+static const struct kmod_legs a_joining = { .written = BOTH, .current = B, .joining = A,
+					    .keep_marks = true };
+static const struct kmod_legs a_rebuilding = { .written = BOTH, .current = B };
+
+static void states_set(struct kt *kt, struct kmod_legs legs)
+{
+	if (kt_legs_push(kt, legs))
+		kt_die("legs", kmc_why(kt->kmc));
+}
+
+static void repair(struct kt *kt, const char *var)
+{
+	kt_cover_set(kt, var, KT_GOOD, 0);
+	IS_INT(kt_legs_retry(kt), 0, "%s works again", var);
+}
+
+static void restart(struct kt *kt, uint32_t sticky_ms)
+{
+	kt->legs = healthy;
+	kt->sticky_ms = sticky_ms;
+	IS_INT(kt_reload(kt, false), 0, "a new table");
+}
+
+static bool reports_failed(struct kt *kt, uint32_t legs)
+{
+	return kt_legs_await(kt, legs, 0)->failed_legs == legs && kt->look.ask & CMIRROR_ASK_LEGS;
+}
+
+static bool reports_joined(struct kt *kt)
+{
+	return kt_legs_await(kt, 0, A)->joined_legs == A;
+}
+
+static const struct kmod_look *look_after(struct kt *kt, int ms)
+{
+	(void)kt_pump(kt, 0, ms);
+	return kt_look(kt);
+}
+
+static bool shows(struct kt *kt, const char *health, const char *state_of_a)
+{
+	return !kt_sh(kt, "dmsetup status kt | grep ' 1 %s 3 clustered-disk .* A$' && "
+		      "grep 'leg=0 .* state=%s ' /proc/cmirror", health, state_of_a);
+}
+
+static void legs_fill(uint32_t region)
+{
+	kt_fill(kt_dev("LEG0"), region, 'a');
+	kt_fill(kt_dev("LEG1"), region, 'b');
+}
+
+static bool legs_have(uint32_t region, int a, int b)
+{
+	return kt_byte(kt_dev("LEG0"), region) == a && kt_byte(kt_dev("LEG1"), region) == b;
+}
+
+/* The child's exit status is the region's first byte. */
+static pid_t read_start(uint32_t region)
+{
+	pid_t pid = fork();
+
+	if (!pid)
+		_exit(kt_byte(MIRROR, region));
+	return pid;
+}
+
+static int read_byte(struct kt *kt, uint32_t region)
+{
+	return kt_wait(kt, read_start(region), LONG_MS);
+}
+
+static int used_count(struct kt *kt)
+{
+	uint8_t bits[KT_REGIONS / 8];
+	int count = 0;
+
+	if (kmc_marks_get(kt->kmc, kt->luid, 0, KT_REGIONS, bits))
+		return -1;
+	for (size_t i = 0; i < sizeof(bits); i++)
+		count += __builtin_popcount(bits[i]);
+	return count;
+}
+
+static bool marks_fall_to(struct kt *kt, uint64_t count)
+{
+	int64_t end_ms = kt_now_ms() + LONG_MS;
+
+	while (look_after(kt, 20)->mark_count > count && kt_now_ms() < end_ms)
+		;
+	return kt->look.mark_count == count;
+}
+
+static void claim_start(struct kt *kt, uint32_t lo, uint32_t hi)
+{
+	const uint8_t none[1] = { 0 };
+
+	for (uint32_t region = lo; region < hi; region++)
+		kt_oos(kt, CMIRROR_OP_SET, region);
+	kt_asked_reset(kt);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, lo, hi, none), 0, "a claim");
+}
+
+/* Returns the mask of the copied regions. */
+static int claim_finish(struct kt *kt)
+{
+	int copied;
+
+	if (!kt_pump(kt, CMIRROR_ASK_COPIED, LONG_MS))
+		return -1;
+	copied = kt_look(kt)->copied[0].bits[0];
+	return kmc_claim_end(kt->kmc, kt->luid, 1) ? -1 : copied;
+}
+
+static int copy(struct kt *kt, uint32_t region)
+{
+	claim_start(kt, region, region + 1);
+	return claim_finish(kt);
+}
+
+static int daemon_flush(struct kt *kt)
+{
+	static uint64_t id;
+
+	if (kmc_flush(kt->kmc, kt->luid, ++id))
+		return 1;
+	kt_asked_reset(kt);
+	return kt_pump(kt, CMIRROR_ASK_FLUSHED, LONG_MS) ? kt_look(kt)->flush_error : 1;
+}
+
+static void test_bad_states(struct kt *kt)
+{
+	static const struct kmod_legs bad[] = {
+		{ .written = BOTH }, { .written = A, .current = B }, { .written = 7, .current = A },
+		{ .written = A, .current = A, .joining = B },
+		{ .written = BOTH, .current = BOTH, .joining = B },
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++)
+		IS_INT(kt_legs_push(kt, bad[i]), -EINVAL, "inconsistent states %zu", i);
+	OK(kt_sh(kt, "dmsetup table kt | dmsetup load kt") > 0, "dm-mirror cannot load the table");
+	OK(shows(kt, "AA", "current"), "nothing has changed");
+}
+
+/* A window is a sixteenth of the mirror: 8 regions. */
+static void test_mark_ahead(struct kt *kt)
+{
+	OK(kt_put(17, 1) && kt_put(100, 1), "two isolated writes");
+	IS_U64(kt_look(kt)->mark_count, 2, "mark two regions");
+	OK(kt_disk_mark(17) == 1 && kt_copy_mark("LOG1", 17) == 1, "on both log copies");
+	OK(kt_put(26, 1), "one in the next window");
+	IS_U64(kt_look(kt)->mark_count, 10, "marks that window");
+	OK(kt_disk_mark(24) == 1 && kt_disk_mark(31) == 1 && !kt_disk_mark(32), "on disk");
+	OK(kt_put(31, 1), "another write there");
+	IS_U64(kt_look(kt)->stats.slot_writes, 3, "needs no log write");
+	IS_INT(used_count(kt), 4, "the daemon gets only the marks that were used");
+	states_set(kt, a_failing);
+	OK(kt_put(33, 1), "while marks are kept, a write");
+	IS_U64(kt_look(kt)->mark_count, 11, "marks one region");
+	states_set(kt, healthy);
+	kt_parameter(kt, "mark_ahead_mib", 0);
+	OK(kt_put(34, 1), "with the feature off, a write");
+	IS_U64(kt_look(kt)->mark_count, 12, "marks one region");
+	kt_parameter(kt, "mark_ahead_mib", 64);
+	kt->keeps_marks = true;
+	restart(kt, 0);
+	kt->keeps_marks = false;
+	IS_INT(used_count(kt), 6, "the next table has the used marks");
+}
+
+static void test_write_fails(struct kt *kt)
+{
+	uint64_t hot;
+	pid_t pid;
+
+	legs_fill(5);
+	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
+	pid = kt_write_start(5, 5);
+	OK(reports_failed(kt, A) && !kt->look.failed_count, "a write reports its leg, no region");
+	OK(shows(kt, "DA", "failing"), "status");
+	states_set(kt, a_failing);
+	IS_INT(kt_wait(kt, pid, SHORT_MS), -1, "it waits while the leg is written");
+	states_set(kt, a_failed);
+	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "and succeeds when the leg is dropped");
+	OK(!(kt_look(kt)->ask & CMIRROR_ASK_LEGS) && shows(kt, "DA", "failed"), "status");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	IS_INT(read_byte(kt, 5), 5, "the stale leg is not read");
+	kt_oos(kt, CMIRROR_OP_SET, 5);
+	hot = kt_look(kt)->stats.marks_hot;
+	OK(kt_write(kt, 5, 6) && legs_have(5, 'a', 6), "nor written");
+	OK(kt_look(kt)->stats.marks_hot > hot, "a write to an out-of-sync region is hot");
+	OK(kt_write(kt, 60, 1) && !kt_disk_mark(60), "its log copy is not written");
+	IS_INT(kt_sh(kt, "blkdiscard -f -o 320k -l 64k " MIRROR), 0, "a discard");
+	OK(legs_have(5, 'a', 6), "is ignored");
+	IS_INT(copy(kt, 5), 0, "nothing is copied");
+}
+
+static void test_return(struct kt *kt)
+{
+	pid_t pid;
+
+	IS_INT(kt_cover_hold(kt, "LOG"), 0, "its log copy stands still");
+	states_set(kt, a_joining);
+	OK(!look_after(kt, SHORT_MS)->joined_legs, "the leg has not joined");
+	IS_INT(kt_cover_release(kt, "LOG"), 0, "the copy goes on");
+	OK(reports_joined(kt) && kt_disk_mark(60) == 1, "it has joined, with all dirty bits");
+	OK(shows(kt, "AA", "joining"), "status");
+
+	states_set(kt, a_failed);
+	IS_INT(kt_cover_hold(kt, "LEG1"), 0, "the current leg stands still");
+	pid = kt_write_start(60, 0x60);
+	IS_INT(kt_wait(kt, pid, 3 * SHORT_MS), -1, "with a write in flight");
+	states_set(kt, a_joining);
+	OK(!look_after(kt, SHORT_MS)->joined_legs, "a join waits for that write");
+	IS_INT(kt_cover_release(kt, "LEG1"), 0, "the leg goes on");
+	OK(reports_joined(kt) && !kt_wait(kt, pid, LONG_MS), "both end");
+	OK(legs_have(60, 0x60, 0x60), "the write has reached the new leg");
+
+	states_set(kt, a_rebuilding);
+	IS_INT(read_byte(kt, 5), 6, "a rebuilding leg is not read");
+	OK(copy(kt, 5) == 1 && legs_have(5, 6, 6), "the first leg is copied from the second");
+	states_set(kt, healthy);
+}
+
+static void test_log_copy_fails(struct kt *kt)
+{
+	pid_t pid;
+
+	legs_fill(80);
+	kt_cover_set(kt, "LOG", KT_ERROR_ALL, 0);
+	pid = kt_write_start(80, 8);
+	OK(reports_failed(kt, A), "a failed log copy reports its leg");
+	OK(kt_wait(kt, pid, SHORT_MS) == -1 && legs_have(80, 'a', 'b'), "the data is not written");
+	restart(kt, 0);
+	OK(reports_failed(kt, A), "the next table has the write");
+	states_set(kt, a_failed);
+	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "one copy is enough once the leg is dropped");
+	kt_cover_set(kt, "LOG1", KT_ERROR_ALL, 0);
+	kt_asked_reset(kt);
+	pid = kt_write_start(120, 1);
+	OK(kt_pump(kt, CMIRROR_ASK_LOG_FAILED, LONG_MS), "without any copy the log fails");
+	kt_cover_set(kt, "LOG", KT_GOOD, 0);
+	kt_cover_set(kt, "LOG1", KT_GOOD, 0);
+	restart(kt, 0);
+	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "until there is a new table");
+}
+
+static void test_flush_fails(struct kt *kt)
+{
+	pid_t pid;
+
+	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
+	pid = kt_fsync_start();
+	OK(reports_failed(kt, A) && kt_wait(kt, pid, SHORT_MS) == -1, "a failed flush waits");
+	IS_INT(daemon_flush(kt), -EIO, "the daemon's flush cannot succeed meanwhile");
+	states_set(kt, a_failed);
+	OK(!kt_wait(kt, pid, LONG_MS) && !daemon_flush(kt), "both succeed without the leg");
+	states_set(kt, healthy);
+	OK(daemon_flush(kt) == -EIO && reports_failed(kt, A), "the daemon's flush reports a leg");
+	repair(kt, "LEG0");
+}
+
+static void test_no_leg(struct kt *kt)
+{
+	pid_t writer, reader;
+
+	legs_fill(9);
+	kt_cover_set(kt, "LEG0", KT_ERROR_ALL, 0);
+	kt_oos(kt, CMIRROR_OP_SET, 9);
+	IS_INT(read_byte(kt, 9), 'b', "another current leg serves an out-of-sync region");
+	OK(reports_failed(kt, A), "a read reports a dead leg");
+	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
+	restart(kt, 0);
+	reader = read_start(9);
+	OK(reports_failed(kt, BOTH), "and two");
+	writer = kt_write_start(10, 1);
+	OK(kt_wait(kt, writer, SHORT_MS) == -1 && kt_wait(kt, reader, 0) == -1, "all I/O waits");
+	restart(kt, 0);
+	repair(kt, "LEG0");
+	IS_INT(kt_wait(kt, reader, LONG_MS), 'a', "the read needs one leg");
+	OK(reports_failed(kt, B), "the write needs both");
+	repair(kt, "LEG1");
+	OK(!kt_wait(kt, writer, LONG_MS) && legs_have(10, 1, 1), "it is repeated");
+
+	states_set(kt, a_rebuilding);
+	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
+	writer = kt_write_start(10, 2);
+	OK(reports_failed(kt, B), "the last current leg refuses writes");
+	reader = read_start(9);
+	IS_INT(kt_wait(kt, reader, 3 * SHORT_MS), -1, "a rebuilding leg is no substitute");
+	IS_INT(kt_dmsetup(kt, "suspend", "--nolockfs", "kt"), 0, "a flushing suspend");
+	OK(kt_wait(kt, writer, LONG_MS) == 1 && kt_wait(kt, reader, LONG_MS) == READ_ERROR,
+	   "fails the I/O");
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	restart(kt, 0);
+}
+
+static void test_suspends(struct kt *kt)
+{
+	const char *const flushing[] = { "dmsetup", "suspend", "--nolockfs", "kt", NULL };
+	const char *const noflush[] = { "dmsetup", "suspend", "--noflush", "kt", NULL };
+	pid_t writer, reader, suspend;
+
+	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
+	writer = kt_write_start(11, 1);
+	OK(reports_failed(kt, A), "a write waits");
+	IS_INT(kt_cover_hold(kt, "LEG1"), 0, "the other leg stands still");
+	reader = read_start(9);
+	IS_INT(kt_wait(kt, reader, 3 * SHORT_MS), -1, "with a read in flight");
+	kt_asked_reset(kt);
+	suspend = kt_run(noflush);
+	OK(kt_pump(kt, CMIRROR_ASK_PRESUSPEND, LONG_MS), "a noflush suspend requeues the write");
+	(void)kt_pump(kt, 0, SHORT_MS);
+	OK(!kt_legs_retry(kt) && !kt_cover_release(kt, "LEG1"), "a retry comes too late for it");
+	OK(!kt_wait(kt, suspend, LONG_MS) && kt_wait(kt, reader, LONG_MS) == 'b', "suspended");
+	IS_U64(kt_look(kt)->failed_legs, A, "the stopped table reports the leg");
+
+	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "resume");
+	OK(reports_failed(kt, A), "the write waits again");
+	kt_asked_reset(kt);
+	suspend = kt_run(flushing);
+	OK(kt_pump(kt, CMIRROR_ASK_PRESUSPEND, LONG_MS), "a flushing suspend");
+	IS_INT(kt_wait(kt, suspend, SHORT_MS), -1, "waits for the cluster");
+	states_set(kt, a_failed);
+	OK(!kt_wait(kt, suspend, LONG_MS) && !kt_wait(kt, writer, LONG_MS), "without an error");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	restart(kt, 0);
+}
+
+static void test_late_read(struct kt *kt)
+{
+	pid_t pid;
+
+	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "a leg stands still");
+	pid = read_start(9);
+	IS_INT(kt_wait(kt, pid, SHORT_MS), -1, "with a read in flight");
+	states_set(kt, a_failed);
+	IS_INT(kt_cover_release(kt, "LEG0"), 0, "it answers after it was dropped");
+	IS_INT(kt_wait(kt, pid, LONG_MS), 'b', "the answer is not used");
+	states_set(kt, healthy);
+}
+
+static void test_bad_ranges(struct kt *kt)
+{
+	legs_fill(0);
+	kt_cover_set(kt, "LEG0", KT_BAD_SECTOR, 0);
+	IS_INT(read_byte(kt, 0), 'b', "a bad sector is read from the other leg");
+	OK(shows(kt, "RA", "current"), "without failing the leg");
+	IS_INT(kt_sh(kt, "grep 'leg=0 .* bad=0+8$' /proc/cmirror"), 0, "it is listed");
+	OK(copy(kt, 0) == 1 && legs_have(0, 'b', 'b'), "a copy uses the other leg, and repairs it");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+
+	states_set(kt, a_rebuilding);
+	kt_cover_set(kt, "LEG1", KT_BAD_RANGE, 0);
+	IS_INT(read_byte(kt, 0), READ_ERROR, "on the last current leg a read fails");
+	IS_INT(kt_wait(kt, kt_write_start(0, 1), LONG_MS), 1, "a write too");
+	claim_start(kt, 0, 2);
+	IS_INT(claim_finish(kt), 2, "a copy leaves that region out");
+	IS_U64(kt_look(kt)->failed_legs, 0, "the leg has not failed");
+	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
+	OK(!copy(kt, 1) && reports_failed(kt, B), "a copy reports a dead source");
+	repair(kt, "LEG1");
+	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
+	OK(!copy(kt, 1) && reports_failed(kt, A), "and a failed destination");
+	repair(kt, "LEG0");
+}
+
+static void test_copies_stop(struct kt *kt)
+{
+	kt_parameter(kt, "max_copies", 1);
+	restart(kt, 0);
+	kt_parameter(kt, "max_copies", 16);
+	IS_INT(kt_cover_hold(kt, "LEG1"), 0, "the destination stands still");
+	claim_start(kt, 40, 44);
+	(void)kt_pump(kt, 0, SHORT_MS);
+	kt_unbind(kt);
+	kt_bind(kt);
+	IS_INT(kt_cover_release(kt, "LEG1"), 0, "it goes on after a restart of the daemon");
+	IS_INT(claim_finish(kt), 1, "no further copy has started");
+
+	states_set(kt, a_rebuilding);
+	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "the destination stands still");
+	claim_start(kt, 40, 44);
+	(void)kt_pump(kt, 0, SHORT_MS);
+	states_set(kt, a_failed);
+	states_set(kt, a_joining);
+	OK(!look_after(kt, SHORT_MS)->joined_legs, "it cannot join under an old copy");
+	IS_INT(kt_cover_release(kt, "LEG0"), 0, "it goes on");
+	IS_INT(claim_finish(kt), 0, "that copy does not count");
+	OK(reports_joined(kt), "the leg joins");
+}
+
+static void test_clears(struct kt *kt)
+{
+	pid_t first, second;
+
+	restart(kt, 300);
+	IS_INT(kt_cover_hold(kt, "LOG"), 0, "the log stands still");
+	first = kt_write_start(17, 1);
+	second = kt_write_start(18, 1);
+	for (int i = 0; i < 1000 && look_after(kt, 10)->mark_count < 8; i++)
+		;
+	states_set(kt, a_failing);
+	IS_INT(kt_cover_release(kt, "LOG"), 0, "it goes on, with a window marked");
+	OK(!kt_wait(kt, first, LONG_MS) && !kt_wait(kt, second, LONG_MS), "two writes");
+	OK(marks_fall_to(kt, 2), "unused marks go while marks are kept");
+	IS_U64(look_after(kt, 1200)->mark_count, 2, "used ones stay");
+	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
+	states_set(kt, healthy);
+	OK(reports_failed(kt, A), "the flush before a clear reports a leg");
+	IS_U64(look_after(kt, 1200)->mark_count, 2, "the marks stay");
+	repair(kt, "LEG0");
+	OK(marks_fall_to(kt, 0) && !used_count(kt), "until all legs work");
+}
+
+/* dm-delay shows when the flush is in flight, and passes it on when it is suspended. */
+static void test_clear_is_delayed(struct kt *kt)
+{
+	int64_t start_ms;
+
+	restart(kt, 1000);
+	kt_cover_set(kt, "LEG0", KT_SLOW_FLUSHES, 600000);
+	OK(kt_write(kt, 17, 1), "a write");
+	kt_cover_await_write(kt, "LEG0");
+	start_ms = kt_now_ms();
+	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "the flush ends");
+	OK(marks_fall_to(kt, 0) && kt_now_ms() - start_ms >= 950, "the mark goes a second later");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+}
+
+int main(void)
+{
+	static const char *const devices[] = { "LOG", "LOG1", "LEG0", "LEG1" };
+	struct kt kt = { .holds_legs = true };
+
+	setenv("KT_TYPE", "cmirror", 1);
+	setenv("KT_FORMAT", "2", 1);
+	kt_bind(&kt);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
+		kt_cover(&kt, devices[i]);
+	IS_INT(kt_create(&kt, false), 0, "create");
+	test_bad_states(&kt);
+	test_mark_ahead(&kt);
+	test_write_fails(&kt);
+	test_return(&kt);
+	test_log_copy_fails(&kt);
+	test_flush_fails(&kt);
+	test_no_leg(&kt);
+	test_suspends(&kt);
+	test_late_read(&kt);
+	test_bad_ranges(&kt);
+	test_copies_stop(&kt);
+	test_clears(&kt);
+	test_clear_is_delayed(&kt);
+	IS_INT(kt_remove(&kt), 0, "remove");
+	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
+		IS_INT(kt_uncover(&kt, devices[i]), 0, "%s is free", devices[i]);
+	kt_unbind(&kt);
+	return tap_done();
+}
