@@ -99,9 +99,6 @@ static int tags_commit(const struct plan *plan, const struct opts *opts)
 		code = stock_run(&words, NULL, NULL);
 		stock_messages_print(STOCK_SHOW_ALL);
 	}
-	if (code == STOCK_OK && wanted.count)
-		fprintf(stderr, "  WARNING: --writemostly applies only on nodes that have turned "
-			"on balance_reads; see dm-log-cmirror(4).\n");
 	args_free(&wanted);
 	args_free(&words);
 	return code;
