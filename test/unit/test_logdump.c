@@ -326,6 +326,41 @@ static void test_compare(void)
 	OK(!is_same() && strstr(text, "  only <     32505-32509\n"), "of two lengths");
 }
 
+static void record_put(uint32_t place, uint64_t gen, uint32_t current)
+{
+	const struct leg_record record = {
+		.count = 2, .id = { 0xa, 0xb },
+		.states = { .gen = gen, .live = current, .current = current, .committed = current,
+			    .since_s = { 86400 } },
+	};
+
+	leg_record_encode(&record, UUID, image + leg_record_off(&geom, place));
+}
+
+static void test_leg_records(void)
+{
+	struct disk_sb sb = usual();
+
+	crashed();
+	record_put(0, 8, 3);
+	record_put(1, 8, 3);
+	OK(!strstr(shown(9), "leg record"), "format 1 ignores leftover leg records");
+	sb.has_legs = true;
+	sb_put(0, sb);
+	sb_put(1, sb);
+	is_read("format 2", LOGDUMP_CLUSTERED, 25, NULL);
+	record_put(0, 9, 2);
+	OK(!is_same() && strstr(text, "generation 9"), "a stale log copy differs");
+	OK(strstr(shown(9), "id 0000000a, failed since 1970-01-02 00:00:00 UTC\n"),
+	   "the first record takes precedence");
+	image[leg_record_off(&geom, 0) + 30]++;
+	is_read("one damaged record", LOGDUMP_CLUSTERED, 25, "the other one is enough");
+	classic_put(false, regions(0, 0));
+	OK(strstr(shown(9), "generation 8"), "an exported log keeps its records");
+	unreadable_off = leg_record_off(&geom, 1);
+	OK(strstr(shown(9), "does not say which legs are current"), "both records are lost");
+}
+
 int main(void)
 {
 	if (disk_geom_init(&geom, DEV_BYTES, REGIONS, 1024, SLOTS, NULL) ||
@@ -342,5 +377,6 @@ int main(void)
 	test_wrong_bytes("a page of a slot", disk_slot_off(&geom, 0, 1), DISK_PAGE_BYTES);
 	test_show();
 	test_compare();
+	test_leg_records();
 	return tap_done();
 }

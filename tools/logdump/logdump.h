@@ -12,7 +12,7 @@
 
 #include <stdio.h>
 
-#include "lib/format/disk.h"
+#include "lib/format/legs.h"
 
 enum logdump_kind {
 	LOGDUMP_UNUSABLE,	/* no log, or one that does not tell who is right */
@@ -24,13 +24,14 @@ enum logdump_kind {
 	LOGDUMP_CLUSTERED,	/* poisoned: superblock and pages */
 };
 
-/* One for each bitmap, each superblock, and the header. */
-#define LOGDUMP_FAULTS_MAX	(DISK_SLOTS_MAX + 4)
+/* One for each bitmap, superblock and leg record, and for the header. */
+#define LOGDUMP_FAULTS_MAX	(DISK_SLOTS_MAX + 6)
 
 struct logdump {
 	enum logdump_kind kind;
 	uint64_t dev_bytes;
 	struct disk_sb sb;	/* CLUSTERED: the copy that counts; else zero */
+	struct leg_record legs;	/* count 0 = none */
 	/* Of no regions unless CLASSIC or CLUSTERED. A page that is not good has all bits set. */
 	struct bits oos;
 	struct bits marks[DISK_SLOTS_MAX];	/* of no regions unless the slot is running */

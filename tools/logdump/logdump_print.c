@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
+#include <time.h>
 
 #define LABEL_COLUMNS	13
 #define LINE_COLUMNS	79
@@ -15,7 +16,8 @@
 /* In the order of printing. */
 enum {
 	ROW_FORMAT, ROW_DEVICE, ROW_UUID, ROW_REGIONS, ROW_EPOCH, ROW_LEGS, ROW_NOSYNC, ROW_FENCING,
-	ROW_OOS, ROW_SLOT0, ROW_TO_COPY = ROW_SLOT0 + DISK_SLOTS_MAX, ROW_COUNT
+	ROW_RECORD, ROW_LEG0, ROW_OOS = ROW_LEG0 + LEGS_MAX,
+	ROW_SLOT0, ROW_TO_COPY = ROW_SLOT0 + DISK_SLOTS_MAX, ROW_COUNT
 };
 
 struct row {
@@ -116,11 +118,33 @@ static void rows_clustered(const struct logdump *dump, struct row *rows)
 	row_regions(&rows[ROW_TO_COPY], "to copy", &dump->to_copy);
 }
 
+static void rows_legs(const struct leg_record *record, struct row *rows)
+{
+	const struct leg_states *states = &record->states;
+
+	row_set(&rows[ROW_RECORD], "leg record", "log format 2, generation %" PRIu64, states->gen);
+	for (uint32_t nr = 0; nr < record->count && nr < LEGS_MAX; nr++) {
+		time_t since_s = (time_t)states->since_s[nr];
+		char label[LABEL_COLUMNS], since[48] = "";
+		struct tm tm;
+
+		if (since_s && gmtime_r(&since_s, &tm))
+			(void)strftime(since, sizeof(since), " since %F %T UTC", &tm);
+		(void)snprintf(label, sizeof(label), "leg %u", nr);
+		row_set(&rows[ROW_LEG0 + nr], label, "id %08x, %s%s%s%s", record->id[nr],
+			leg_condition_name(leg_condition(states, nr)), since,
+			states->untracked & leg_bit(nr) ? ", needs a full copy" : "",
+			states->committed & ~states->live & leg_bit(nr) ? ", uncommitted" : "");
+	}
+}
+
 static void rows_make(const struct logdump *dump, struct row rows[ROW_COUNT])
 {
 	memset(rows, 0, ROW_COUNT * sizeof(*rows));
 	row_set(&rows[ROW_FORMAT], "format", "%s", formats[dump->kind]);
 	row_set(&rows[ROW_DEVICE], "device size", "%" PRIu64 " bytes", dump->dev_bytes);
+	if (dump->legs.count)
+		rows_legs(&dump->legs, rows);
 	if (dump->oos.count)
 		row_regions(&rows[ROW_OOS], "out of sync", &dump->oos);
 	if (dump->kind == LOGDUMP_CLUSTERED)

@@ -281,6 +281,39 @@ static void unread_tell(const struct front *front, struct logdump *dump)
 					      "the next activation writes it anew");
 }
 
+/* The records outlast an export and a wiped header, and count at the next activation. */
+static void legs_read(const struct logdump_dev *dev, const struct front *front,
+		      struct logdump *dump)
+{
+	uint32_t best = front->sb_result[0] ||
+			(!front->sb_result[1] && front->sb[1].seq > front->sb[0].seq);
+	const struct disk_sb *sb = dump->kind == LOGDUMP_CLUSTERED ? &dump->sb : &front->sb[best];
+	uint8_t page[DISK_PAGE_BYTES];
+	struct disk_geom least;
+	int result[2];
+
+	if (front->sb_result[best] || !sb->has_legs ||
+	    disk_geom_init(&least, dev->size_bytes, 1, 2, 1, NULL))
+		return;
+	/* The first place is written first, so it takes precedence. */
+	for (uint32_t place = 2; place--;) {
+		result[place] = dev->read(dev->ctx, leg_record_off(&least, place), page);
+		if (!result[place])
+			result[place] = leg_record_decode(page, sb->uuid, &dump->legs);
+	}
+	if (dump->kind != LOGDUMP_CLASSIC &&
+	    (dump->kind != LOGDUMP_CLUSTERED || sb->state == DISK_SB_IMPORT))
+		return;
+	dump->page_count += 2;
+	for (uint32_t place = 0; place < 2; place++)
+		if (result[place])
+			cm_err_set(fault_add(dump), "leg record %u: %s; %s", place,
+				   fault_word(result[place]),
+				   result[place] == CM_E_DISK_VERSION ? "activation is refused" :
+				   dump->legs.count ? "the other one is enough" :
+				   "this log copy does not say which legs are current");
+}
+
 static int sum_make(struct logdump *dump)
 {
 	uint32_t slot;
@@ -314,6 +347,7 @@ int logdump_read(const struct logdump_dev *dev, struct logdump *dump, struct cm_
 	dump->dev_bytes = dev->size_bytes;
 	r = body_read(dev, &front, dump);
 	unread_tell(&front, dump);
+	legs_read(dev, &front, dump);
 	if (!r)
 		r = sum_make(dump);
 	if (r) {
