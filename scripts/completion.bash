@@ -31,13 +31,15 @@ _cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE
 
 _cmirror_offer() { COMPREPLY=($(compgen -W "$*" -- "$cur")); }
 
-_cmirrorctl_options() { # _cmirrorctl_options COMMAND
+_cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	case $1 in
 	'') echo --version ;;
 	status | log | dump | doctor) echo --json ;;
 	watch | top) echo --interval --count ;;
 	map) echo --svg ;;
 	check) echo --repair --rate ;;
+	leg) [ "$2" != online ] || echo --overwrite ;;
+	force-activate) echo --yes ;;
 	stats) echo --json --openmetrics --output ;;
 	esac
 	echo --color --help
@@ -56,15 +58,19 @@ _cmirrorctl() {
 	! "$split" || return
 	_cmirror_said '--color --svg --output --rate --interval --count'
 	if [[ $cur == -* ]]; then
-		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}")"
+		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return
 	fi
+	case ${said[0]-}:${#said[@]} in
+	leg:2 | force-activate:2) _filedir; return ;;
+	esac
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check confirm-off dismiss \
-		doctor stats log dump ;;
+		doctor stats log dump health leg force-activate ;;
+	leg) _cmirror_offer offline online ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
-	log | doctor | confirm-off*) ;;
+	log | doctor | confirm-off* | force-activate*) ;;
 	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
 	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
 	esac

@@ -79,7 +79,10 @@ static void happened(struct bus *bus, const struct report_event *event,
 		msg_put_text(&iter, mirror ? mirror->name : event->uuid);
 		arg += 2;
 	}
-	if (arg->signature[0] == DBUS_TYPE_UINT32) {
+	if (event->kind == REPORT_EVENT_LEG_CHANGED) {
+		msg_put(&iter, DBUS_TYPE_UINT32, &event->leg);
+		msg_put_text(&iter, event->leg_state);
+	} else if (arg->signature[0] == DBUS_TYPE_UINT32) {
 		msg_put(&iter, DBUS_TYPE_UINT32, &event->nodeid);
 		msg_put_text(&iter, node ? node->name : "");
 	}

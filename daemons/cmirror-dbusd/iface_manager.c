@@ -85,6 +85,8 @@ const struct iface iface_manager = {
 		[REPORT_EVENT_NODE_FENCED] = { "NodeFenced", { OF_NODE, WHEN } },
 		[REPORT_EVENT_RESYNC_STARTED] = { "ResyncStarted", { OF_MIRROR, WHEN } },
 		[REPORT_EVENT_RESYNC_FINISHED] = { "ResyncFinished", { OF_MIRROR, WHEN } },
+		[REPORT_EVENT_LEG_CHANGED] = { "LegStateChanged",
+			{ OF_MIRROR, { "u", "index" }, { "s", "state" }, WHEN } },
 		{},
 	},
 };

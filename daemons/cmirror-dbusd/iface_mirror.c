@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* iface_mirror.c - the mirrors (source: struct report_mirror) and their legs (report_leg). */
 #include "daemons/cmirror-dbusd/scene.h"
+#include "lib/report/advice.h"
 
 static void get_health(const struct item *item, struct values *values)
 {
@@ -52,6 +53,44 @@ static void get_log_disks(const struct item *item, struct values *values)
 static void get_log_health(const struct item *item, struct values *values)
 {
 	value_text(values, item->mirror->is_log_failed ? "failed" : "ok");
+}
+
+static void get_log_copies(const struct item *item, struct values *values)
+{
+	value_number(values, item->mirror->log_copy_count);
+	for (uint32_t i = 0; i < item->mirror->log_copy_count; i++) {
+		const struct report_leg *copy = &item->mirror->log_copy[i];
+
+		value_number(values, copy->nr);
+		value_text(values, copy->name);
+		value_list(values, copy->disks);
+		value_text(values, report_leg_state_word(copy));
+		value_number(values, copy->since_s * SCENE_US_PER_S);
+		value_number(values, copy->unreached_by);
+	}
+}
+
+static void get_degraded(const struct item *item, struct values *values)
+{
+	value_number(values, report_is_degraded(item->mirror));
+}
+
+static void get_commit_waiting(const struct item *item, struct values *values)
+{
+	value_number(values, report_is_commit_waiting(item->mirror));
+}
+
+static void get_advice(const struct item *item, struct values *values)
+{
+	struct advice_list list;
+
+	advice_collect(item->scene->report, item->mirror, &list);
+	value_number(values, list.count);
+	for (uint32_t i = 0; i < list.count; i++) {
+		value_number(values, list.at[i].is_critical);
+		value_text(values, list.at[i].text);
+		value_text(values, list.at[i].remedy);
+	}
 }
 
 static void get_legs(const struct item *item, struct values *values)
@@ -139,6 +178,13 @@ const struct iface iface_mirror = {
 		PROP_MEMBER("LogDevice", struct report_mirror, log_device),
 		{ "LogDisks", "as", .get = get_log_disks },
 		{ "LogHealth", "s", .get = get_log_health },
+		PROP_MEMBER("LogFormat", struct report_mirror, log_format),
+		{ "LogCopies", "a(usasstu)", .get = get_log_copies },
+		{ "Degraded", "b", .get = get_degraded },
+		{ "CommitWaiting", "b", .get = get_commit_waiting },
+		PROP_MEMBER("CommitWaitsFor", struct report_mirror, commit_waits_for),
+		PROP_MEMBER("CutOffNode", struct report_mirror, cut_off_node),
+		{ "Advice", "a(bss)", .get = get_advice },
 		PROP_MEMBER("Coordinator", struct report_mirror, coordinator),
 		{ "Members", "a(usssbbb)", .get = get_members },
 		{ "Claims", "a(uttb)", .get = get_claims },
@@ -189,6 +235,18 @@ static void get_leg_health(const struct item *item, struct values *values)
 	value_text(values, report_leg_health_word(leg->health));
 }
 
+static void get_leg_state(const struct item *item, struct values *values)
+{
+	value_text(values, report_leg_state_word(item->source));
+}
+
+static void get_leg_since(const struct item *item, struct values *values)
+{
+	const struct report_leg *leg = item->source;
+
+	value_number(values, leg->since_s * SCENE_US_PER_S);
+}
+
 const struct iface iface_leg = {
 	.name = IFACE_NAME ".Leg",
 	.prop = (const struct prop[]){
@@ -199,6 +257,11 @@ const struct iface iface_leg = {
 		PROP_MEMBER("Minor", struct report_leg, minor),
 		{ "Disks", "as", .get = get_leg_disks },
 		{ "Health", "s", .get = get_leg_health },
+		{ "State", "s", .get = get_leg_state },
+		{ "StateSince", "t", .get = get_leg_since },
+		PROP_MEMBER("MissedBytes", struct report_leg, missed_bytes),
+		PROP_MEMBER("NeedsFullCopy", struct report_leg, needs_full_copy),
+		PROP_MEMBER("UnreachableFrom", struct report_leg, unreached_by),
 		{},
 	},
 };

@@ -111,7 +111,9 @@ static const char *basic_put(DBusMessageIter *iter, char type, const char *data)
 	return data + sizeof(number);
 }
 
-/* A basic value, or a struct of such. */
+static const char *array_put(DBusMessageIter *iter, const char *contents, const char *data);
+
+/* A basic value, or a struct of such values and arrays of them. */
 static const char *element_put(DBusMessageIter *iter, const char *signature, const char *data)
 {
 	DBusMessageIter sub;
@@ -120,7 +122,10 @@ static const char *element_put(DBusMessageIter *iter, const char *signature, con
 		return basic_put(iter, *signature, data);
 	msg_open(iter, DBUS_TYPE_STRUCT, NULL, &sub);
 	while (*++signature != DBUS_STRUCT_END_CHAR)
-		data = basic_put(&sub, *signature, data);
+		if (*signature == DBUS_TYPE_ARRAY)
+			data = array_put(&sub, (const char[]){ *++signature, '\0' }, data);
+		else
+			data = basic_put(&sub, *signature, data);
 	msg_close(iter, &sub);
 	return data;
 }

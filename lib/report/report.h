@@ -8,6 +8,7 @@
  *	report_parse.c	from these to a struct report (pure)
  *	report_sense.c	what follows from it, and the words for it (pure)
  *	report_legs.c	what the kernel says of the legs; aside.c in a child, for it may hang
+ *	report_leg_states.c	the states of legs and log copies; advice.h what to do (pure)
  *	report_alarms.c	the alarms that clvmd has raised
  *	report.c	asking
  *
@@ -21,6 +22,7 @@
 #include <stdint.h>
 
 #include "lib/daemon/alarm.h"
+#include "lib/format/legs.h"
 #include "lib/report/reply.h"
 
 #define REPORT_NODES_MAX	64u	/* those of the view, and those that were lost */
@@ -50,10 +52,12 @@ enum report_health {
 	REPORT_HEALTH_IN_SYNC,
 	REPORT_HEALTH_RESYNCING,
 	REPORT_HEALTH_PAUSED,		/* not in sync, and nothing is copied: as was asked for */
+	REPORT_HEALTH_DEGRADED,		/* a leg is offline, or a separate log copy is out */
 	REPORT_HEALTH_STOPPED,		/* suspended, or being activated or deactivated */
 	REPORT_HEALTH_NODE_LOST,	/* nothing is copied until a node is back or fenced */
 	REPORT_HEALTH_LEG_FAILED,	/* on any node */
 	REPORT_HEALTH_LOG_FAILED,	/* on any node */
+	REPORT_HEALTH_CUT_OFF,		/* some node reaches no current leg */
 	REPORT_HEALTH_NO_QUORUM,
 };
 
@@ -84,6 +88,7 @@ enum report_event_kind {
 	REPORT_EVENT_NODE_FENCED,	/* of one that was lost */
 	REPORT_EVENT_RESYNC_STARTED,	/* of a mirror: the first copy since it was in sync */
 	REPORT_EVENT_RESYNC_FINISHED,	/* of a mirror: it is in sync again */
+	REPORT_EVENT_LEG_CHANGED,	/* of a mirror: a leg has another state */
 };
 
 struct report_node {
@@ -113,11 +118,21 @@ struct report_claim {
 	uint64_t first, end;
 };
 
+/* A leg or a log copy. A copy beside a leg has the number and the state of that leg. */
 struct report_leg {
+	uint32_t nr;			/* as in lib/format/legs.h */
 	char name[REPORT_NAME_BYTES];	/* "data_mimage_0"; of a leg that is no LV, its device */
 	char disks[REPORT_TEXT_BYTES];	/* what it lies on: "/dev/sdb,/dev/sdc"; may be "" */
 	uint32_t major, minor;
 	enum report_leg_health health;
+	/* The same on all nodes. Without has_state, they are all 0. */
+	bool has_state;
+	enum leg_condition condition;
+	bool is_joining;		/* not all that it has missed is out of sync yet */
+	bool needs_full_copy;
+	uint32_t unreached_by;		/* a node that still lacks this failed leg, or 0 */
+	uint64_t since_s;		/* time(2); 0 = unknown */
+	uint64_t missed_bytes;
 	/* With the module's target, on this node since the table was loaded; else "" and 0. */
 	char read_policy[16];
 	uint64_t reads, read_errors, write_errors, rewrites;
@@ -152,6 +167,15 @@ struct report_mirror {
 	char log_disks[REPORT_TEXT_BYTES];	/* as report_leg.disks */
 	bool is_log_failed;		/* on any node */
 
+	uint32_t log_format;		/* 0 = core log */
+	bool has_leg_states;		/* log format 2, and this node has joined */
+	struct leg_set leg_set;		/* that the states refer to */
+	bool is_uncommitted;		/* the last change of leg states */
+	uint32_t commit_waits_for;	/* a node, or 0 */
+	uint32_t cut_off_node;		/* one that reaches no current leg, or 0 */
+	bool needs_table;		/* clvmd has yet to load the present layout here */
+	bool is_witness_behind;		/* this node cannot write its witness file */
+
 	/* The dirty regions of a node that has left are not yet deducted from in_sync_count. */
 	bool has_unmerged;
 	/* Why recovery waits: a word (cmirrorctl.8) and two lines for people; else all "". */
@@ -172,7 +196,10 @@ struct report_mirror {
 	struct report_member member[REPORT_MEMBERS_MAX];	/* by node id */
 	struct report_claim claim[REPORT_CLAIMS_MAX];		/* by first */
 	bool is_balancing;		/* reads are spread over the legs */
-	struct report_leg leg[REPORT_LEGS_MAX];	/* as in the table; none while that is not known */
+	/* By number. While the table is unknown they have no device, or there are none. */
+	struct report_leg leg[REPORT_LEGS_MAX];
+	uint32_t log_copy_count;
+	struct report_leg log_copy[LEGS_MAX];
 };
 
 struct report_event {
@@ -181,6 +208,8 @@ struct report_event {
 	enum report_event_kind kind;
 	uint32_t nodeid;	/* 0 = of no node */
 	char uuid[REPORT_UUID_BYTES];	/* "" = of no mirror; it may not be active any more */
+	uint32_t leg;			/* these two of LEG_CHANGED */
+	char leg_state[REPORT_WORD_BYTES];
 };
 
 struct report {
@@ -242,6 +271,9 @@ int report_pause(const struct report_ask *ask, const char *uuid, bool is_paused,
 int report_limit(const struct report_ask *ask, const char *uuid, uint64_t bytes_s,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The first line of the file with that path, or "". */
+void report_sysfs_line(char *text, size_t size, const char *fmt, ...) CM_PRINTF(3, 4);
+
 /* ---- pure ---- */
 
 const struct report_mirror *report_mirror_find(const struct report *report, const char *uuid);
@@ -260,6 +292,38 @@ bool report_is_in_sync(const struct report_mirror *mirror);
 double report_sync_percent(const struct report_mirror *mirror);
 uint64_t report_left_bytes(const struct report_mirror *mirror);	/* out of sync; 0 if not known */
 
+/* The leg with that number, or else the separate log copy; or NULL. */
+const struct report_leg *report_leg_by_nr(const struct report_mirror *mirror, uint32_t nr);
+const struct report_leg *report_log_copy_of(const struct report_mirror *mirror, uint32_t nr);
+/* The legs, and then the log copies that are not beside a leg. break does not end it. */
+#define REPORT_EACH_LEG(leg_, mirror) \
+	for (uint32_t nr_ = 0; nr_ < LEGS_MAX; nr_++) \
+		for (const struct report_leg *leg_ = report_leg_by_nr(mirror, nr_); leg_; \
+		     leg_ = NULL)
+/* As a mask. */
+uint32_t report_legs_in(const struct report_mirror *mirror, enum leg_condition condition);
+uint32_t report_current_legs(const struct report_mirror *mirror);	/* count, without logs */
+bool report_leg_is_out(const struct report_leg *leg);	/* failed, offline or diverged */
+/* A leg or log copy is out, or rebuilding. */
+bool report_is_degraded(const struct report_mirror *mirror);
+/* Not the periodic commits of a healthy mirror, for which no write waits. */
+static inline bool report_is_commit_waiting(const struct report_mirror *mirror)
+{
+	return mirror->is_uncommitted && report_is_degraded(mirror);
+}
+
+/* To be used in the expression that makes it. */
+struct report_label {
+	char text[REPORT_TEXT_BYTES + 16];
+};
+/* "leg 1 /dev/sdb", "log /dev/sdc"; with the sub-LV in place of a missing PV. */
+struct report_label report_leg_label(const struct report_mirror *mirror,
+				     const struct report_leg *leg);
+/* "vg/data_mimage_1" */
+struct report_label report_leg_lv(const struct report_mirror *mirror, const struct report_leg *leg);
+/* Its name, or "node 3". */
+struct report_label report_node_label(const struct report *report, uint32_t nodeid);
+
 /* LVM's "vg-lv", with the dashes of names doubled, as "vg/lv". @name: as long as @dm_name. */
 void report_lv_name(const char *dm_name, char *name);
 
@@ -269,6 +333,7 @@ const char *report_node_state_word(enum report_node_state state);
 const char *report_health_word(enum report_health health);
 const char *report_member_state_word(enum report_member_state state);
 const char *report_leg_health_word(enum report_leg_health health);
+const char *report_leg_state_word(const struct report_leg *leg);	/* "" without has_state */
 const char *report_event_word(enum report_event_kind kind);
 
 #endif

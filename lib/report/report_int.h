@@ -11,6 +11,11 @@ void report_text(char *to, size_t size, const char *from);
 void report_conclude(struct report *report);
 /* Add what device-mapper and sysfs know; what they do not say in time stays unknown. */
 void report_legs_look(struct report *report, const struct report *last);
+/* From the log's @object on node @nodeid, after the geometry. False if it is inconsistent. */
+bool report_leg_states_read(const struct object *object, uint32_t nodeid,
+			    struct report_mirror *mirror);
+/* Reconcile the states with what the kernel has said. */
+void report_leg_states_conclude(struct report_mirror *mirror);
 /* Add the alarms of this node. Returns 0 or -ENOMEM. */
 int report_alarms_read(struct report *report) CM_MUST_CHECK;
 

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/mir_line.h"
+#include "lib/mirror/leg_devices.h"
 #include "lib/mirror/target.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
@@ -32,9 +32,7 @@ struct shared {
 
 /* ---- sysfs (Documentation/ABI/stable/sysfs-block, testing/sysfs-block-dm) ---- */
 
-/* The first line of that file, or "". */
-static void sys_line(char *text, size_t size, const char *fmt, ...) CM_PRINTF(3, 4);
-static void sys_line(char *text, size_t size, const char *fmt, ...)
+void report_sysfs_line(char *text, size_t size, const char *fmt, ...)
 {
 	char path[512], line[512] = "";
 	va_list args;
@@ -56,7 +54,7 @@ static void disk_add(char disks[REPORT_TEXT_BYTES], const char *kernel_name)
 	char dm_name[REPORT_NAME_BYTES], path[2 * REPORT_TEXT_BYTES];
 	size_t len = strlen(disks);
 
-	sys_line(dm_name, sizeof(dm_name), "/sys/class/block/%s/dm/name", kernel_name);
+	report_sysfs_line(dm_name, sizeof(dm_name), "/sys/class/block/%s/dm/name", kernel_name);
 	(void)snprintf(path, sizeof(path), "%s/dev/%s%s", len ? "," : "", *dm_name ? "mapper/" : "",
 		       *dm_name ? dm_name : kernel_name);
 	if (len + strlen(path) < REPORT_TEXT_BYTES)
@@ -85,9 +83,11 @@ static void leg_read(struct mir_dev dev, struct report_leg *leg)
 	struct dm_pool *mem = dm_pool_create("leg", 512);
 	char dm_name[REPORT_NAME_BYTES], uuid[8], *vg, *lv, *layer;
 
-	*leg = (struct report_leg){.major = dev.major, .minor = dev.minor};
-	sys_line(dm_name, sizeof(dm_name), "/sys/dev/block/%u:%u/dm/name", dev.major, dev.minor);
-	sys_line(uuid, sizeof(uuid), "/sys/dev/block/%u:%u/dm/uuid", dev.major, dev.minor);
+	leg->major = dev.major;
+	leg->minor = dev.minor;
+	report_sysfs_line(dm_name, sizeof(dm_name), "/sys/dev/block/%u:%u/dm/name", dev.major,
+			  dev.minor);
+	report_sysfs_line(uuid, sizeof(uuid), "/sys/dev/block/%u:%u/dm/uuid", dev.major, dev.minor);
 	if (mem && !strncmp(uuid, "LVM-", 4) && dm_split_lvm_name(mem, dm_name, &vg, &lv, &layer))
 		report_text(leg->name, sizeof(leg->name), lv);
 	else
@@ -99,12 +99,35 @@ static void leg_read(struct mir_dev dev, struct report_leg *leg)
 		dm_pool_destroy(mem);
 }
 
+static void legs_read(struct report_mirror *mirror, const struct mir_live *live)
+{
+	uint32_t logs = live->legs.set.logs;
+
+	if (!logs && live->has_log)
+		logs = leg_bit(live->leg_count);
+	mirror->leg_count = live->leg_count;
+	for (uint32_t nr = 0; nr < live->leg_count; nr++) {
+		mirror->leg[nr].nr = nr;
+		if (live->leg[nr].major)
+			leg_read(live->leg[nr], &mirror->leg[nr]);
+	}
+	mirror->log_copy_count = 0;
+	for_each_leg(nr, logs) {
+		uint32_t copy = mirror->log_copy_count++;
+
+		mirror->log_copy[copy].nr = nr;
+		leg_read(live->log_copy[copy], &mirror->log_copy[copy]);
+		disks_read(live->log_copy[copy], mirror->log_disks);
+	}
+}
+
 static void counts_read(struct report_mirror *mirror)
 {
 	struct report_counts *counts = &mirror->counts;
 	char line[512];
 
-	sys_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", mirror->major, mirror->minor);
+	report_sysfs_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", mirror->major,
+			  mirror->minor);
 	(void)sscanf(line, "%" SCNu64 " %*s %" SCNu64 " %*s %" SCNu64 " %*s %" SCNu64,
 		     &counts->reads, &counts->read_bytes, &counts->writes, &counts->write_bytes);
 	counts->read_bytes *= 512;
@@ -160,14 +183,18 @@ static bool target_get(int type, const char *dm_name, struct target *target)
 }
 
 /* Returns whether it runs. The table is the kernel's own memory: nobody is asked. */
-static bool table_read(struct report_mirror *mirror)
+static bool table_read(struct report_mirror *mirror, struct mir_live *live)
 {
 	struct target target;
-	struct mir_live live;
 	bool is_it = target_get(DM_DEVICE_TABLE, mirror->dm_name, &target) &&
-		     !mir_line_parse(target.params, &live) && !strcmp(live.log_uuid, mirror->uuid);
+		     !mir_line_parse(target.params, live) && !strcmp(live->log_uuid, mirror->uuid);
 
 	CM_STATIC_ASSERT(REPORT_LEGS_MAX == MIR_LEGS_MAX);
+	/* After a change of the mirror, cmirrord's states may be those of other legs. */
+	if (is_it && mirror->has_leg_states)
+		is_it = !memcmp(&live->legs.set, &mirror->leg_set, sizeof(mirror->leg_set));
+	if (is_it)
+		leg_devices_find(dm_task_get_uuid(target.task), live);
 	if (target.task)
 		dm_task_destroy(target.task);
 	if (!is_it)
@@ -175,12 +202,9 @@ static bool table_read(struct report_mirror *mirror)
 	mirror->size_bytes = target.len_sect * 512;
 	mirror->major = target.info.major;
 	mirror->minor = target.info.minor;
-	mirror->has_offsets = live.has_offsets;
+	mirror->has_offsets = live->has_offsets;
 	mirror->event_nr = target.info.event_nr;
-	for (mirror->leg_count = 0; mirror->leg_count < live.leg_count; mirror->leg_count++)
-		leg_read(live.leg[mirror->leg_count], &mirror->leg[mirror->leg_count]);
-	if (live.has_log)
-		disks_read(live.log, mirror->log_disks);
+	legs_read(mirror, live);
 	counts_read(mirror);
 	leg_counts_read(mirror);
 	return !target.info.suspended;
@@ -194,7 +218,12 @@ static enum report_leg_health health_of(dm_status_mirror_health_t letter)
 			   REPORT_LEG_UNKNOWN;
 }
 
-static void status_read(struct report_mirror *mirror)
+static bool is_device(struct mir_dev a, struct mir_dev b)
+{
+	return a.major == b.major && a.minor == b.minor;
+}
+
+static void status_read(struct report_mirror *mirror, const struct mir_live *live)
 {
 	struct dm_pool *mem = dm_pool_create("status", 512);
 	struct dm_status_mirror *status;
@@ -202,10 +231,17 @@ static void status_read(struct report_mirror *mirror)
 
 	if (target_get(DM_DEVICE_STATUS, mirror->dm_name, &target) && mem &&
 	    dm_get_status_mirror(mem, target.params, &status))
-		for (uint32_t i = 0; i < status->dev_count && i < mirror->leg_count; i++)
-			if (status->devs[i].major == mirror->leg[i].major &&
-			    status->devs[i].minor == mirror->leg[i].minor)
-				mirror->leg[i].health = health_of(status->devs[i].health);
+		for (uint32_t i = 0; i < status->dev_count && i < live->entry_count; i++) {
+			struct mir_dev dev = { status->devs[i].major, status->devs[i].minor };
+			enum report_leg_health health = health_of(status->devs[i].health);
+			uint32_t nr = live->entry_leg[i];
+
+			/* A leg that is alone is in the table twice. */
+			if ((is_device(dev, live->leg[nr]) ||
+			     is_device(dev, live->write_only[nr])) &&
+			    health > mirror->leg[nr].health)
+				mirror->leg[nr].health = health;
+		}
 	if (target.task)
 		dm_task_destroy(target.task);
 	if (mem)
@@ -235,12 +271,13 @@ static void child_run(void *ctx)
 {
 	struct shared *shared = ctx;
 	const struct report *report = shared->report, *last = shared->last;
+	static struct mir_live live[REPORT_MIRRORS_MAX];
 	bool runs[REPORT_MIRRORS_MAX];
 
 	dm_log_with_errno_init(silent);
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		shared->at[i].mirror = report->mirror[i];
-		runs[i] = *report->mirror[i].dm_name && table_read(&shared->at[i].mirror);
+		runs[i] = *report->mirror[i].dm_name && table_read(&shared->at[i].mirror, &live[i]);
 		shared->at[i].has_table = true;
 	}
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
@@ -251,7 +288,7 @@ static void child_run(void *ctx)
 			for (uint32_t leg = 0; leg < mirror->leg_count; leg++)
 				mirror->leg[leg].health = REPORT_LEG_OK;
 		else if (runs[i])
-			status_read(mirror);
+			status_read(mirror, &live[i]);
 		shared->at[i].has_health = true;
 	}
 }

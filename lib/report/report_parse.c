@@ -115,7 +115,7 @@ static bool lists_read(const struct object *object, struct report_mirror *mirror
 	return true;
 }
 
-static bool mirror_read(const struct object *object, struct report_mirror *mirror)
+static bool mirror_read(const struct object *object, uint32_t nodeid, struct report_mirror *mirror)
 {
 	uint64_t region_sect = u32_of(object, "region_size_sect");
 
@@ -146,7 +146,8 @@ static bool mirror_read(const struct object *object, struct report_mirror *mirro
 	return *mirror->uuid && region_sect && mirror->region_count &&
 	       mirror->region_count <= REGIONS_MAX &&
 	       mirror->region_count * region_sect <= SIZE_SECT_MAX &&
-	       mirror->in_sync_count <= mirror->region_count && lists_read(object, mirror);
+	       mirror->in_sync_count <= mirror->region_count && lists_read(object, mirror) &&
+	       report_leg_states_read(object, nodeid, mirror);
 }
 
 static enum report_member_state member_state(const struct object *object)
@@ -186,13 +187,15 @@ static void event_read(const struct object *object, struct report *report)
 {
 	struct report_event *event = &report->event[report->event_count];
 
-	for (event->kind = 0; event->kind <= REPORT_EVENT_RESYNC_FINISHED; event->kind++) {
+	for (event->kind = 0; event->kind <= REPORT_EVENT_LEG_CHANGED; event->kind++) {
 		if (!is(object, "kind", report_event_word(event->kind)))
 			continue;
 		event->nr = object_number(object, "event");
 		event->time_s = object_number(object, "time_s");
 		event->nodeid = u32_of(object, "nodeid");
 		TEXT(event->uuid, object, "uuid");
+		event->leg = u32_of(object, "leg");
+		TEXT(event->leg_state, object, "condition");
 		report->event_count++;
 		return;
 	}
@@ -203,7 +206,7 @@ static bool object_read(const struct object *object, struct report *report)
 	if (object_is(object, "peer"))
 		return node_read(object, report);
 	if (object_is(object, "log"))
-		return mirror_read(object, &report->mirror[report->mirror_count++]);
+		return mirror_read(object, report->nodeid, &report->mirror[report->mirror_count++]);
 	if (object_is(object, "member"))
 		return report->mirror_count &&
 		       member_read(object, &report->mirror[report->mirror_count - 1]);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* report_sense.c - what follows from a report, and the words for it. Pure. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,15 +25,34 @@ const struct report_node *report_node_find(const struct report *report, uint32_t
 	return NULL;
 }
 
+struct report_label report_node_label(const struct report *report, uint32_t nodeid)
+{
+	const struct report_node *node = report_node_find(report, nodeid);
+	struct report_label label;
+
+	if (node)
+		(void)snprintf(label.text, sizeof(label.text), "%s", node->name);
+	else
+		(void)snprintf(label.text, sizeof(label.text), "node %u", nodeid);
+	return label;
+}
+
+/* The legs may differ in regions that are not counted as out of sync yet. */
+static bool has_uncounted(const struct report_mirror *mirror)
+{
+	return mirror->has_unmerged ||
+	       (mirror->has_leg_states && report_current_legs(mirror) < mirror->leg_count);
+}
+
 bool report_is_in_sync(const struct report_mirror *mirror)
 {
-	return mirror->is_sync_known && !mirror->has_unmerged &&
+	return mirror->is_sync_known && !has_uncounted(mirror) &&
 	       mirror->in_sync_count == mirror->region_count;
 }
 
 double report_sync_percent(const struct report_mirror *mirror)
 {
-	if (mirror->has_unmerged && mirror->in_sync_count == mirror->region_count)
+	if (has_uncounted(mirror) && mirror->in_sync_count == mirror->region_count)
 		return 99.99;
 	return (double)(mirror->in_sync_count * 10000 / mirror->region_count) / 100;
 }
@@ -80,6 +100,7 @@ static int by_name(const void *a, const void *b)
 static enum report_health health_of(const struct report *report, const struct report_mirror *mirror)
 {
 	bool is_leg_failed = false, is_lost = mirror->has_unmerged;
+	bool is_behind = mirror->in_sync_count < mirror->region_count;
 
 	for (uint32_t i = 0; i < mirror->member_count; i++) {
 		is_leg_failed |= mirror->member[i].is_leg_failed;
@@ -89,6 +110,8 @@ static enum report_health health_of(const struct report *report, const struct re
 		is_leg_failed |= mirror->leg[i].health > REPORT_LEG_OK;
 	if (!report->is_quorate)
 		return REPORT_HEALTH_NO_QUORUM;
+	if (mirror->cut_off_node)
+		return REPORT_HEALTH_CUT_OFF;
 	if (mirror->is_log_failed)
 		return REPORT_HEALTH_LOG_FAILED;
 	if (is_leg_failed)
@@ -97,7 +120,12 @@ static enum report_health health_of(const struct report *report, const struct re
 		return REPORT_HEALTH_NODE_LOST;
 	if (!mirror->is_sync_known || strcmp(mirror->state, "active"))
 		return REPORT_HEALTH_STOPPED;
-	if (mirror->in_sync_count == mirror->region_count)
+	REPORT_EACH_LEG(leg, mirror) {
+		if (report_leg_is_out(leg))
+			return REPORT_HEALTH_DEGRADED;
+		is_behind |= leg->condition != LEG_CURRENT;
+	}
+	if (!is_behind)
 		return REPORT_HEALTH_IN_SYNC;
 	return mirror->is_paused ? REPORT_HEALTH_PAUSED : REPORT_HEALTH_RESYNCING;
 }
@@ -108,6 +136,7 @@ static void mirror_conclude(const struct report *report, struct report_mirror *m
 	qsort(mirror->claim, mirror->claim_count, sizeof(*mirror->claim), by_first);
 	for (uint32_t i = 0; i < mirror->member_count; i++)
 		mirror->is_log_failed |= mirror->member[i].is_log_failed;
+	report_leg_states_conclude(mirror);
 	mirror->health = health_of(report, mirror);
 	mirror->copy_bytes_s = mirror->left_s = 0;
 	for (uint32_t i = 0; i < mirror->member_count; i++)
@@ -171,8 +200,9 @@ const char *report_node_state_word(enum report_node_state state)
 
 const char *report_health_word(enum report_health health)
 {
-	static const char *const words[] = {"in-sync", "resyncing", "paused", "stopped",
-					    "node-lost", "leg-failed", "log-failed", "no-quorum"};
+	static const char *const words[] = {"in-sync", "resyncing", "paused", "degraded", "stopped",
+					    "node-lost", "leg-failed", "log-failed", "cut-off",
+					    "no-quorum"};
 
 	return WORD(words, health);
 }
@@ -196,7 +226,7 @@ const char *report_leg_health_word(enum report_leg_health health)
 const char *report_event_word(enum report_event_kind kind)
 {
 	static const char *const words[] = {"leg-failed", "log-failed", "node-lost", "node-fenced",
-					    "resync-started", "resync-finished"};
+					    "resync-started", "resync-finished", "leg-changed"};
 
 	return WORD(words, kind);
 }

@@ -58,6 +58,7 @@ taken_by() {
 for command in $(commands_of cmirrorctl); do
 	words=("$command")
 	[ "$command" != resync ] || words+=(pause)
+	[ "$command" != leg ] || words+=(online /)
 	is "the options of $command" "$(tab "cmirrorctl ${words[*]} -")" "$(taken_by "${words[@]}")"
 done
 
@@ -69,6 +70,9 @@ done <<-END
 	cmirrorctl status |my-vg/a-b vg/data
 	cmirrorctl check --rate 1M v|vg/data
 	cmirrorctl log |
+	cmirrorctl leg |offline online
+	cmirrorctl leg offline $dir/pi|$dir/picture.svg
+	cmirrorctl leg offline /dev/sdb v|vg/data
 	cmirrorctl resync |pause rate resume
 	cmirrorctl resync rate u|unlimited
 	cmirrorctl resync rate 1M v|vg/data

@@ -86,11 +86,31 @@ within 10 shows "$data InSyncRegions=1000"
 within 10 agrees
 seen=$((seen + $(signals | wc -l)))
 
+# Log format 2: the second leg fails, and node 1 still lacks it.
+legs='legs_count=2\nlegs_images=3\nlegs_logs=3\nlegs_gen=4\nlegs_live=1\nlegs_current=1'
+legs+='\nlegs_since_s=0 103\nlegs_missed=0 2\nlegs_unreached_by=0 1\nis_committed=1'
+events=''
+event 2 leg-failed 1 LVM-data; event 3 leg-changed 0 'LVM-data\nleg=1\ncondition=failed'
+report "$resync; s/life=7/life=8/; s/event_last=1/event_last=3/; s/^sent_msgs.*/&\n$legs/" "$events"
+heard 'a leg fails' "InterfacesAdded $data/Leg/0
+InterfacesAdded $data/Leg/1
+PropertiesChanged $data
+LegFailed Manager $data vg/data 1 one 102000000
+LegStateChanged Manager $data vg/data 1 failed 103000000"
+for value in '/Leg/0 State=current' '/Leg/1 '{State=failed,StateSince=103000000} \
+	'/Leg/1 '{MissedBytes=1048576,UnreachableFrom=1,Health=write-failed} \
+	' '{Degraded=true,Health=leg-failed,LogFormat=2} \
+	' LogCopies=[(0 log_0 [] current 0 0),(1 log_1 [] failed 103000000 1)]'; do
+	ok "then$value" grep -qxF "$data$value" <(client tree)
+done
+
 kill $fake_pid
 heard 'cmirrord dies' "PropertiesChanged Manager
 Completed Job/3 false cmirrord is not running
 InterfacesRemoved Job/3
 InterfacesRemoved $data
+InterfacesRemoved $data/Leg/0
+InterfacesRemoved $data/Leg/1
 InterfacesRemoved Node/1
 InterfacesRemoved Node/2"
 tap_done

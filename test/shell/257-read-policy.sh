@@ -41,7 +41,7 @@ refused 'at least one leg' --writemostly /dev/ubda --writemostly /dev/ubdb
 on 3 'lvchange -aln vg/data && lvchange --writemostly /dev/ubda vg/data && lvchange -aly vg/data'
 expect 1 1
 expect 3 1
-on 2 cmirrorctl status | tee /dev/stderr | has 'leg 0 /dev/ubda: reads .*, writemostly$'
+on 2 cmirrorctl status | tee /dev/stderr | has 'leg 0 /dev/ubda: .*reads .*, writemostly$'
 on 1 lvchange --writemostly /dev/ubda:t --raidwritemostly /dev/ubdb:t vg/data
 expect 2 0
 on 1 lvchange --writemostly /dev/ubdb:n vg/data

@@ -71,6 +71,8 @@ const char *const doctor_well[SOURCE_COUNT] = {
 		"  LVM2_VG_NAME=own LVM2_VG_LOCK_TYPE= LVM2_VG_LOCK_ARGS= "
 		"LVM2_VG_MISSING_PV_COUNT=1\n",
 	[SOURCE_ALARMS] = "",
+	[SOURCE_LEGS] = "mirror=vg/data\nlog=LVM-a1\nlog_format=2\nlog_copies=2\n",
+	[SOURCE_WITNESS] = "",
 	[SOURCE_HALF_MADE] = "",
 	[SOURCE_MODULE] = "filename:       /lib/modules/x.ko\nversion:        " CM_VERSION "\n",
 	[SOURCE_STOCK_MODULE] = "filename:       /lib/modules/y.ko\n",

@@ -326,16 +326,17 @@ static void test_daemons(void)
 	EDIT(PROCESSES, "=cmirrord", "=x");
 	ANSWERS(CMIRRORD, ASK_ABSENT, "cmirrord.sock: Connection refused\n");
 	EDIT(MACHINE, "module=" CM_VERSION, "module=");
-	finds("!cmirrord -nodes -module -memory !mirrors", "active without cmirrord: vg/data");
+	finds("!cmirrord -nodes -module -memory !mirrors -logs",
+	      "active without cmirrord: vg/data");
 	EDIT(PROCESSES, "locked_kib=41264", "locked_kib=0");
 	ANSWERS(CMIRRORD, ASK_ABSENT, "cmirrord.sock: Connection refused\n");
-	finds("!cmirrord -nodes -memory !mirrors", "if it is not just starting");
+	finds("!cmirrord -nodes -memory !mirrors -logs", "if it is not just starting");
 	cmirrord_hangs("cmirrord\nstate=T");
-	finds("!cmirrord -nodes !mirrors", "kill -CONT 131\n");
+	finds("!cmirrord -nodes !mirrors -logs", "kill -CONT 131\n");
 	cmirrord_hangs("cmirrord\nstate=D");
-	finds("!cmirrord -nodes !mirrors", "does not answer, and waits in the kernel");
+	finds("!cmirrord -nodes !mirrors -logs", "does not answer, and waits in the kernel");
 	cmirrord_hangs("cmirrord\nstate=Z");
-	finds("!cmirrord -nodes !mirrors", "its process is still there");
+	finds("!cmirrord -nodes !mirrors -logs", "its process is still there");
 	EDIT(CMIRRORD, "=corosync", "=local");
 	finds("!cmirrord -nodes", "cmirrord runs without the cluster");
 	EDIT(CMIRRORD, "members", "warning=this node is stopped: reboot it\nmembers");
@@ -505,7 +506,7 @@ static void test_extremes(void)
 	finds("!corosync -quorum ?fencing !dlm -lvm-version "
 	      "!lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
 	      "!cmirrord !clvmd -nodes -versions ?module ?memory -run ?commands -boot -mirrors "
-	      "?mounts", "6 problems, 6 warnings; begin with corosync\n");
+	      "?mounts -logs ?witness", "6 problems, 7 warnings; begin with corosync\n");
 }
 
 static void test_print(void)
@@ -554,10 +555,33 @@ static void test_dlm_conf(const char *name, const char *conf, const char *want)
 	OK(!strncmp(printed, want, strlen(want)), "dlm.conf, %s", name);
 }
 
+static void test_legs(void)
+{
+	EDIT(LEGS, "log_format=2", "log_format=0");
+	finds("?logs", "has a core log, so its writes wait when a leg fails -> lvconvert");
+	EDIT(LEGS, "log_format=2", "log_format=1");
+	EDIT(CLVMD, "parked=0", "log=LVM-a1\nformat_reason=n2 is too old");
+	finds("?logs", "uses log format 1, so its writes wait when a leg fails: n2 is too old");
+	EDIT(LEGS, "log_copies=2", "log_copies=1\nshared_pv=/dev/sdb");
+	finds("?logs", "vg/data: its only log shares /dev/sdb with a leg");
+	STUCK(LEGS);
+	finds("?logs", "cannot look at the legs and logs");
+	ANSWERS(WITNESS, 1, "Read-only file system\n");
+	finds("?witness", "may be refused: Read-only file system -> make /");
+	EDIT(LEGS, "log_copies=2", "degraded=LVM-a1");
+	finds("?mirrors", "vg/data: a leg is rebuilding");
+	EDIT(LEGS, "log_copies=2",
+	     "degraded=LVM-a1\n\nadvice=vg/data\nis_critical=1\ntext=it failed\nremedy=fix it");
+	EDIT(CMIRRORD, "leg_failed=0", "leg_failed=1");
+	EDIT(CMIRRORD, "why=", "wait_cause=leg-failed");
+	finds("!mirrors", "vg/data: it failed -> fix it");
+}
+
 int main(void)
 {
 	well();
 	test_corosync();
+	test_legs();
 	test_quorum();
 	test_dlm();
 	test_fencing();

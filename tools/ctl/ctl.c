@@ -16,7 +16,7 @@
 /* Of long options: below any letter. */
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
-	OPT_INTERVAL, OPT_COUNT, OPT_END
+	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_END
 };
 #define TAKES(name)	(1u << OPT_##name)
 
@@ -30,6 +30,8 @@ static const struct option longs[] = {
 	{"rate", required_argument, NULL, OPT_RATE},
 	{"interval", required_argument, NULL, OPT_INTERVAL},
 	{"count", required_argument, NULL, OPT_COUNT},
+	{"overwrite", no_argument, NULL, OPT_OVERWRITE},
+	{"yes", no_argument, NULL, OPT_YES},
 	{"help", no_argument, NULL, 'h'},
 	{"version", no_argument, NULL, 'V'},
 	{NULL, 0, NULL, 0},
@@ -51,6 +53,10 @@ static const struct verb {
 	{"resync", "resume", verb_resume, NAMES_ANY, 0},
 	{"resync", "rate", verb_rate, NAMES_ANY, 0},
 	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
+	{"health", NULL, verb_health, NAMES_ANY, 0},
+	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
+	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
+	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
 	{"dismiss", NULL, verb_dismiss, NAMES_SOME, 0},
 	{"doctor", NULL, verb_doctor, NAMES_NONE, TAKES(JSON)},
@@ -61,35 +67,54 @@ static const struct verb {
 
 static const char help[] =
 	"Usage: " NAME " COMMAND [OPTIONS] [VG/LV ...]\n"
-	"Shows and steers the clustered mirrors that are active on this node; without a\n"
-	"name, all of them.\n\n"
-	"  status [--json]           health, sync and nodes; what befell them lately\n"
-	"  watch                     the same and their pictures, live\n"
+	"Monitors and controls the clustered mirrors that are active on this node: those\n"
+	"that you name, or all of them.\n\n"
+	"  status [--json]           health, sync, legs, nodes and recent events\n"
+	"  health                    one line and an exit status, for Nagios or Icinga\n"
+	"  watch                     status and map, live\n"
 	"  top                       rates of nodes and mirrors, live\n"
 	"  map [--svg FILE]          regions: in sync, being copied, dirty, and by whom\n"
 	"  resync pause|resume       on all nodes\n"
 	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
 	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
-	"        [--rate RATE]       differ copied from the first leg\n"
+	"        [--rate RATE]       differ copied from the first current leg\n"
+	"  leg offline PV[,PV...]    stop using the legs on these PVs, on all nodes\n"
+	"  leg online PV[,PV...]     take them back, and copy what they have missed;\n"
+	"        [--overwrite]       --overwrite discards the data of a diverged leg\n"
+	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
+	"        [--yes]             have newer data\n"
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
 	"                            off, so that recovery can start\n"
 	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
-	"  doctor [--json]           what is amiss on this node, and what to change\n"
+	"  doctor [--json]           check this node, and suggest remedies\n"
 	"  stats [--json]            counters since cmirrord started\n"
 	"  stats --openmetrics [--output FILE]    these and the health, for Prometheus\n"
 	"  log [--json]              the newest journal lines, of any level\n"
 	"  dump [--json]             everything, for developers\n\n"
 	"      --interval SECONDS    between the frames of watch and top (1)\n"
-	"      --count N             so many frames\n"
+	"      --count N             exit after N frames\n"
 	"      --color WHEN          auto, always or never\n"
 	"  -h, --help                this text\n"
 	"  -V, --version             version\n\n"
-	"Exit status: 0; 1 failed; 2 wrong arguments; 3 legs differ. See cmirrorctl(8).\n";
+	"Exit status: 0; 1 failed; 2 wrong arguments; 3 legs differ.\n"
+	"For health: 0 OK; 1 warning; 2 critical; 3 unknown. See cmirrorctl(8).\n";
+
+/* To a monitoring system, our usual exit codes would mean "warning" and "critical". */
+static bool is_plugin;
+
+static bool is_plugin_call(char **argv)
+{
+	while (*++argv)
+		for (size_t i = 0; i < CM_ARRAY_COUNT(verbs); i++)
+			if (!strcmp(*argv, verbs[i].name))
+				return verbs[i].run == verb_health;
+	return false;
+}
 
 static void __attribute__((noreturn)) usage_error(const char *what, const char *word)
 {
 	fprintf(stderr, NAME ": %s: %s\nTry '" NAME " --help'.\n", what, word);
-	exit(EXIT_USAGE);
+	exit(is_plugin ? (int)PLUGIN_UNKNOWN : (int)EXIT_USAGE);
 }
 
 static double number_read(const char *text, double least, double most, const char *what)
@@ -113,6 +138,8 @@ static void option_take(int nr, struct call *call)
 	call->as_json |= nr == OPT_JSON;
 	call->as_metrics |= nr == OPT_METRICS;
 	call->repairs |= nr == OPT_REPAIR;
+	call->overwrites |= nr == OPT_OVERWRITE;
+	call->is_confirmed |= nr == OPT_YES;
 	if (nr == OPT_COLOR && !screen_open(&call->screen, optarg))
 		usage_error("--color is auto, always or never", optarg);
 	if (nr == OPT_OUTPUT)
@@ -165,16 +192,22 @@ static const struct verb *verb_read(struct call *call)
 			break;
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "resync"))
 		usage_error("resync what", "pause, resume or rate");
+	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "leg"))
+		usage_error("leg needs a subcommand", "offline or online");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs))
 		usage_error("unknown command", first);
 	call->verb = verb->name;
 	call->shows_alarms = verb->run == verb_status || verb->run == verb_watch ||
-			     verb->run == verb_stats;
+			     verb->run == verb_stats || verb->run == verb_health;
 	call->names += verb->second ? 2 : 1;
 	if (verb->run == verb_rate && !*call->names)
 		usage_error("which rate", "50M, 1.5G, unlimited");
 	if (verb->run == verb_rate)
 		rate_read(*call->names++, call);
+	if (!strcmp(first, "leg") && !*call->names)
+		usage_error("missing argument", "PV");
+	if (!strcmp(first, "leg"))
+		call->devices = *call->names++;
 	return verb;
 }
 
@@ -198,6 +231,8 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("which node", "its name or id");
 	if (verb->names == NAMES_SOME && !*call->names)
 		usage_error("which mirror", "VG/LV");
+	if (verb->run == verb_force_activate && (!call->names[1] || call->names[2]))
+		usage_error("force-activate takes two arguments", "VG/LV PV");
 }
 
 int main(int argc, char **argv)
@@ -209,6 +244,7 @@ int main(int argc, char **argv)
 	int r;
 
 	(void)screen_open(&call.screen, "auto");
+	is_plugin = is_plugin_call(argv);
 	given = options_read(argc, argv, &call);
 	call.names = argv + optind;
 	verb = verb_read(&call);
@@ -221,5 +257,5 @@ int main(int argc, char **argv)
 	if (r >= 0)
 		return r;
 	fprintf(stderr, NAME ": %s\n", call_error(r, &err));
-	return EXIT_FAILED;
+	return is_plugin ? (int)PLUGIN_UNKNOWN : (int)EXIT_FAILED;
 }

@@ -6,6 +6,7 @@
  *	ctl_show.c	the verbs that show and end; ctl_live.c watch and top
  *	ctl_resync.c	resync; ctl_check.c check; ../doctor doctor
  *	ctl_acknowledge.c	confirm-off and dismiss
+ *	ctl_leg.c	leg offline and online; ctl_force_activate.c; ctl_health.c
  *	ctl_screen.h	colours, widths, sizes and times in words
  *	ctl_map.h	the picture of a mirror; ctl_compare.h its legs, compared
  */
@@ -16,6 +17,8 @@
 #include "tools/ctl/ctl_screen.h"
 
 enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3 };
+/* The exit codes of health. */
+enum plugin_state { PLUGIN_OK, PLUGIN_WARNING, PLUGIN_CRITICAL, PLUGIN_UNKNOWN };
 
 /* The command line. */
 struct call {
@@ -24,7 +27,8 @@ struct call {
 	const char *socket;	/* of cmirrord */
 	int timeout_s;		/* for each of its answers */
 	struct screen screen;
-	bool as_json, as_metrics, repairs, shows_alarms;
+	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
+	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
 	const char *svg, *output;	/* files, or NULL */
 	uint64_t rate_bytes_s;		/* 0 = no limit */
 	unsigned int interval_ms, count;	/* of frames; 0 = without end */
@@ -37,6 +41,14 @@ struct call {
 typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
 verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
+verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate;
+
+/* ---- ctl_leg.c ---- */
+
+enum leg_request { LEG_REQUEST_OFFLINE, LEG_REQUEST_ONLINE, LEG_REQUEST_OVERWRITE };
+/* Why @request for the mask @legs is refused (a static text), or NULL. */
+const char *leg_change_obstacle(const struct report_mirror *mirror, uint32_t legs,
+				enum leg_request request);
 
 /* ---- ctl_name.c ---- */
 
@@ -66,6 +78,15 @@ const char *call_error(int r, const struct cm_errmsg *err);
 void print_status(const struct screen *screen, const struct report *report);
 /* "3 GiB to copy: 4 min at 12 MiB/s", pause and limit; "" when there is nothing to say. */
 void resync_text(const struct report_mirror *mirror, char *text, size_t size);
+/* "leg 1 /dev/sdb: failed since ..., 8 MiB missed"; "" when there is nothing to say. */
+struct leg_text {
+	char text[1024];
+};
+struct leg_text leg_text(const struct report_mirror *mirror, const struct report_leg *leg,
+			 bool with_reads);
+void print_legs(const struct screen *screen, unsigned int indent,
+		const struct report_mirror *mirror, bool with_reads);
+enum plugin_state print_plugin(FILE *out, const struct report *report);
 /* Its word in its colour, in @width columns at least. */
 void print_health(const struct screen *screen, enum report_health health, int width);
 /* What the nodes pay that run mirrors without the module, if any does. */

@@ -53,21 +53,48 @@ static int leg_read(void *ctx, uint32_t nr, uint64_t off, uint8_t *buf, size_t l
 	return r;
 }
 
-/* 0; -EAGAIN: not known now; -ESTALE. */
-static int is_same(const struct report_mirror *was, const struct report_mirror *now,
+/* The out-of-sync bitmap covers all that the other legs lack, but not all that these lack. */
+static bool is_skipped(const struct report_leg *leg)
+{
+	return report_leg_is_out(leg) || leg->is_joining;
+}
+
+void check_legs_choose(const struct report_mirror *mirror, struct report_mirror *chosen)
+{
+	uint32_t source = mirror->has_leg_states ?
+			  leg_next(report_legs_in(mirror, LEG_CURRENT), 0) : 0;
+
+	*chosen = *mirror;
+	chosen->leg_count = chosen->log_copy_count = 0;
+	if (source >= mirror->leg_count)
+		return;
+	chosen->leg[chosen->leg_count++] = mirror->leg[source];
+	for (uint32_t i = 0; i < mirror->leg_count; i++)
+		if (i != source && !is_skipped(&mirror->leg[i]))
+			chosen->leg[chosen->leg_count++] = mirror->leg[i];
+}
+
+/* @was has the chosen legs, @mirror all. 0; -EAGAIN: not known now; -ESTALE. */
+static int is_same(const struct report_mirror *was, const struct report_mirror *mirror,
 		   struct cm_errmsg *err)
 {
+	struct report_mirror chosen, *now = &chosen;
 	bool is_changed;
 
 	cm_err_set(err, "it is not active here any more");
-	if (!now)
+	if (!mirror)
 		return -ESTALE;
+	check_legs_choose(mirror, now);
 	cm_err_set(err, "a leg has failed: repair that first");
-	if (now->health == REPORT_HEALTH_LEG_FAILED)
+	if (now->health == REPORT_HEALTH_LEG_FAILED && (now->log_format < 2 || now->leg_count < 2))
 		return -ESTALE;
 	cm_err_set(err, "it is suspended, or being activated: try again");
-	if (!now->leg_count || !now->is_sync_known)
+	if (!now->size_bytes || !now->is_sync_known ||
+	    (now->log_format > 1 && !now->has_leg_states))
 		return -EAGAIN;
+	cm_err_set(err, "only one leg is in use, so there is nothing to compare");
+	if (now->leg_count < 2)
+		return -ESTALE;
 	cm_err_set(err, "its legs begin at an offset, as none of LVM's do");
 	if (now->has_offsets)
 		return -ESTALE;
@@ -223,14 +250,21 @@ static int rounds_run(struct check *check, struct cm_errmsg *err)
 static int mirror_check(const struct call *call, const struct report_mirror *mirror,
 			struct cm_errmsg *err)
 {
+	struct report_mirror chosen;
 	struct check check = {
-		.call = call, .mirror = mirror, .begun_ms = cm_clock_ms(),
-		.compare = {mirror->leg_count, mirror->size_bytes, mirror->region_bytes, leg_read,
-			    .ctx = &check},
+		.call = call, .mirror = &chosen, .begun_ms = cm_clock_ms(),
+		.compare = {0, mirror->size_bytes, mirror->region_bytes, leg_read, .ctx = &check},
 		.shows_bar = call->screen.is_terminal && isatty(STDERR_FILENO),
 	};
-	int r = is_same(mirror, mirror, err);
+	int r;
 
+	check_legs_choose(mirror, &chosen);
+	check.compare.leg_count = chosen.leg_count;
+	r = is_same(&chosen, mirror, err);
+	for (uint32_t i = 0; !r && i < mirror->leg_count; i++)
+		if (is_skipped(&mirror->leg[i]))
+			printf("%s: skipping %s (%s).\n", mirror->name, mirror->leg[i].name,
+			       report_leg_state_word(&mirror->leg[i]));
 	if (!r)
 		r = pass_run(&check, err);
 	if (check.shows_bar)

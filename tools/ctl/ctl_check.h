@@ -11,13 +11,16 @@
 
 struct check {
 	const struct call *call;
-	const struct report_mirror *mirror;	/* as it was at the beginning */
+	const struct report_mirror *mirror;	/* at the beginning, with the chosen legs */
 	struct report now;			/* of the last look */
 	struct compare compare;
 	uint64_t begun_ms, looked_ms;
 	uint64_t read_bytes;			/* of the first leg */
 	bool shows_bar;
 };
+
+/* @mirror with only the legs that can be compared. The first is the source of a resync. */
+void check_legs_choose(const struct report_mirror *mirror, struct report_mirror *chosen);
 
 /* Is it the same mirror still, and has no leg failed? Then check->now is new, and 0 is returned;
  * else -ESTALE, or an error of report_get(), with @err. @is_strict: waits until that is known. */

@@ -153,22 +153,27 @@ static void own_collect(struct events *events, const struct report *report)
 		[REPORT_EVENT_RESYNC_STARTED] = "resync started",
 		[REPORT_EVENT_RESYNC_FINISHED] = "in sync",
 	};
-	char who[REPORT_NAME_BYTES], text[REPORT_TEXT_BYTES];
+	char text[2 * REPORT_TEXT_BYTES];
 
 	for (uint32_t i = 0; i < report->event_count; i++) {
 		const struct report_event *event = &report->event[i];
 		const struct report_mirror *mirror = report_mirror_find(report, event->uuid);
 		const struct report_node *node = report_node_find(report, event->nodeid);
+		const struct report_label who = report_node_label(report, event->nodeid);
 
-		if (node)
-			(void)snprintf(who, sizeof(who), "%s", node->name);
+		if (event->kind != REPORT_EVENT_LEG_CHANGED)
+			(void)snprintf(text, sizeof(text), "%s%s", what[event->kind],
+				       mirror && event->nodeid ? who.text :
+				       node && node->state == REPORT_NODE_UP ? " (back since)" :
+				       "");
+		else if (mirror && event->leg >= mirror->leg_count &&
+			 report_log_copy_of(mirror, event->leg))
+			(void)snprintf(text, sizeof(text), "log: %s", event->leg_state);
 		else
-			(void)snprintf(who, sizeof(who), "node %u", event->nodeid);
-		(void)snprintf(text, sizeof(text), "%s%s", what[event->kind],
-			       mirror && event->nodeid ? who :
-			       node && node->state == REPORT_NODE_UP ? " (back since)" : "");
+			(void)snprintf(text, sizeof(text), "leg %u: %s", event->leg,
+				       event->leg_state);
 		if (mirror || !*event->uuid)
-			event_add(events, (int64_t)event->time_s, mirror ? mirror->name : who,
+			event_add(events, (int64_t)event->time_s, mirror ? mirror->name : who.text,
 				  text);
 	}
 }

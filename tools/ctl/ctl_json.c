@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 
+#include "lib/report/advice.h"
 #include "tools/ctl/ctl.h"
 
 #define FORMAT	1
@@ -82,15 +83,27 @@ static void node_put(struct json *json, const struct report_node *node)
 	end(json, '}');
 }
 
-static void leg_put(struct json *json, const struct report_leg *leg)
+/* The keys that legs and log copies share. */
+static void device_put(struct json *json, const struct report_leg *leg)
 {
 	char device[24];
 
 	(void)snprintf(device, sizeof(device), "%u:%u", leg->major, leg->minor);
-	begin(json, NULL, '{');
+	number(json, "index", leg->nr);
 	text(json, "name", leg->name);
-	text(json, "device", device);
+	text(json, "device", leg->major ? device : "");
 	text(json, "disks", leg->disks);
+	text(json, "state", report_leg_state_word(leg));
+	nonzero(json, "since", leg->since_s);
+	nonzero(json, "unreachable_from", leg->unreached_by);
+}
+
+static void leg_put(struct json *json, const struct report_leg *leg)
+{
+	begin(json, NULL, '{');
+	device_put(json, leg);
+	number_if(json, "missed_bytes", leg->missed_bytes, leg->has_state);
+	flag(json, "full_copy", leg->needs_full_copy);
 	text(json, "health", report_leg_health_word(leg->health));
 	text(json, "read_policy", leg->read_policy);
 	number_if(json, "reads", leg->reads, *leg->read_policy);
@@ -141,6 +154,40 @@ static void resync_put(struct json *json, const struct report_mirror *mirror)
 	end(json, '}');
 }
 
+static void log_put(struct json *json, const struct report_mirror *mirror)
+{
+	begin(json, "log", '{');
+	text(json, "type", mirror->is_core ? "core" : "disk");
+	text(json, "device", mirror->log_device);
+	text(json, "disks", mirror->log_disks);
+	flag(json, "failed", mirror->is_log_failed);
+	begin(json, "copies", '[');
+	for (uint32_t i = 0; i < mirror->log_copy_count; i++) {
+		begin(json, NULL, '{');
+		device_put(json, &mirror->log_copy[i]);
+		end(json, '}');
+	}
+	end(json, ']');
+	end(json, '}');
+}
+
+static void advice_put(struct json *json, const struct report *report,
+		       const struct report_mirror *mirror)
+{
+	struct advice_list list;
+
+	advice_collect(report, mirror, &list);
+	begin(json, "advice", '[');
+	for (uint32_t i = 0; i < list.count; i++) {
+		begin(json, NULL, '{');
+		flag(json, "critical", list.at[i].is_critical);
+		text(json, "text", list.at[i].text);
+		text(json, "remedy", list.at[i].remedy);
+		end(json, '}');
+	}
+	end(json, ']');
+}
+
 static void mirror_put(struct json *json, const struct report *report,
 		       const struct report_mirror *mirror)
 {
@@ -160,12 +207,13 @@ static void mirror_put(struct json *json, const struct report *report,
 	else
 		fputs("null", json->out);
 	nonzero(json, "coordinator", mirror->coordinator);
-	begin(json, "log", '{');
-	text(json, "type", mirror->is_core ? "core" : "disk");
-	text(json, "device", mirror->log_device);
-	text(json, "disks", mirror->log_disks);
-	flag(json, "failed", mirror->is_log_failed);
-	end(json, '}');
+	nonzero(json, "log_format", mirror->log_format);
+	flag(json, "degraded", report_is_degraded(mirror));
+	number_if(json, "current_legs", report_current_legs(mirror), mirror->has_leg_states);
+	flag(json, "commit_waiting", report_is_commit_waiting(mirror));
+	nonzero(json, "commit_waits_for", mirror->commit_waits_for);
+	nonzero(json, "cut_off_node", mirror->cut_off_node);
+	log_put(json, mirror);
 	resync_put(json, mirror);
 	flag(json, "read_balancing", mirror->is_balancing);
 	begin(json, "legs", '[');
@@ -176,6 +224,7 @@ static void mirror_put(struct json *json, const struct report *report,
 	for (uint32_t i = 0; i < mirror->member_count; i++)
 		member_put(json, &mirror->member[i]);
 	end(json, ']');
+	advice_put(json, report, mirror);
 	begin(json, "warnings", '[');
 	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning) && *mirror->warning[i]; i++)
 		text(json, NULL, mirror->warning[i]);
@@ -192,6 +241,8 @@ static void event_put(struct json *json, const struct report_event *event)
 	text(json, "kind", report_event_word(event->kind));
 	nonzero(json, "node", event->nodeid);
 	text(json, "uuid", event->uuid);
+	number_if(json, "leg", event->leg, *event->leg_state);
+	text(json, "state", event->leg_state);
 	end(json, '}');
 }
 

@@ -72,6 +72,21 @@ static void slot_add(struct map *map, const struct bits *marks, uint32_t member)
 	}
 }
 
+/* A copy that is not current has old dirty bits. */
+static int current_log_open(const struct report_mirror *mirror, int *fd, struct cm_errmsg *err)
+{
+	for (uint32_t i = 0; i < mirror->log_copy_count; i++) {
+		const struct report_leg *copy = &mirror->log_copy[i];
+		char device[24];
+
+		(void)snprintf(device, sizeof(device), "%u:%u", copy->major, copy->minor);
+		if (copy->condition == LEG_CURRENT)
+			return bdev_open(device, O_RDONLY | O_DIRECT, fd, err);
+	}
+	return mirror->log_format == 1 ?
+	       bdev_open(mirror->log_device, O_RDONLY | O_DIRECT, fd, err) : -ENODEV;
+}
+
 /* A page that is read while it is written is a fault, and says that all is marked. */
 static void marks_read(void *ctx)
 {
@@ -81,8 +96,7 @@ static void marks_read(void *ctx)
 	int fd, tries = 3;
 	struct logdump_dev dev = {.read = page_read, .ctx = &fd};
 
-	if (bdev_open(job->mirror->log_device, O_RDONLY | O_DIRECT, &fd, &err) ||
-	    bdev_size(fd, &dev.size_bytes))
+	if (current_log_open(job->mirror, &fd, &err) || bdev_size(fd, &dev.size_bytes))
 		return;
 	do {
 		logdump_free(&dump);

@@ -77,6 +77,12 @@ static void key_put(FILE *out, unsigned int y, const struct map *map,
 		map_member_text(map, mirror, i, text, sizeof(text));
 		text_put(out, LEFT + 2 * PITCH + 4, y + 11, "", text);
 	}
+	REPORT_EACH_LEG(leg, mirror) {
+		if (!leg->has_state)
+			continue;
+		y += LINE;
+		text_put(out, LEFT, y + 11, "", leg_text(mirror, leg, false).text);
+	}
 	text_put(out, LEFT, y + LINE + 11, "", map->why_no_marks);
 }
 
@@ -87,6 +93,8 @@ void map_print_svg(FILE *out, const struct map *map, const struct report_mirror 
 	unsigned int height = key_y + (mirror->member_count + 1 + !!*map->why_no_marks) * LINE + 8;
 	char text[256];
 
+	REPORT_EACH_LEG(leg, mirror)
+		height += leg->has_state * LINE;
 	fprintf(out, "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%u\" height=\"%u\" "
 		"viewBox=\"0 0 %u %u\">\n%s<rect width=\"100%%\" height=\"100%%\" "
 		"class=\"ground\"/>\n", width, height, width, height, style);

@@ -82,6 +82,7 @@ void map_print(const struct screen *screen, const struct map *map,
 		size_text(map->step * mirror->region_bytes).text);
 	resync_text(mirror, text, sizeof(text));
 	screen_note(screen, 0, INK_PLAIN, "%s", text);
+	print_legs(screen, 0, mirror, false);
 	fputc('\n', screen->out);
 	map_print_cells(screen, map, mirror);
 	fputc('\n', screen->out);

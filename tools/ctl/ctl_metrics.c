@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 #include <string.h>
+#include <time.h>
 
 #include "tools/ctl/ctl.h"
 
@@ -150,6 +151,72 @@ static void reads_print(FILE *out, const struct report *report)
 	LEG_COUNTER("rewrites", "Unreadable ranges rewritten from another leg.", rewrites);
 }
 
+static void state_samples(FILE *out, const char *name, const struct report_mirror *mirror,
+			  const char *key, const struct report_leg *leg)
+{
+	for (enum leg_condition state = 0; leg->has_state && state < LEG_CONDITION_END; state++) {
+		fprintf(out, "cmirror_%s", name);
+		label(out, '{', "mirror", mirror->name);
+		label(out, ',', key, leg->name);
+		label(out, ',', "state", leg_condition_name(state));
+		fprintf(out, "} %d\n", leg->condition == state);
+	}
+}
+
+/* A series of its own, so that the others continue when a PV disappears or is renamed. */
+static void disks_sample(FILE *out, const struct report_mirror *mirror, const char *key,
+			 const struct report_leg *leg)
+{
+	fprintf(out, "cmirror_mirror_%s_disks", key);
+	label(out, '{', "mirror", mirror->name);
+	label(out, ',', key, leg->name);
+	label(out, ',', "disks", leg->disks);
+	fputs("} 1\n", out);
+}
+
+/* @kind is leg or log_copy. */
+#define each_of(kind, item) \
+	each_mirror(mirror, report) \
+		for (const struct report_leg *item = mirror->kind; \
+		     item < mirror->kind + mirror->kind##_count; item++)
+
+#define STATE_GAUGE(kind, what, help, field) do { \
+	family(out, "mirror_" #kind "_" what, "gauge", help); \
+	each_of(kind, item) \
+		if (item->has_state) \
+			sample(out, "mirror_" #kind "_" what, mirror, #kind, item->name, \
+			       item->field); \
+} while (0)
+
+#define STATES(kind) do { \
+	family(out, "mirror_" #kind "_state", "gauge", "1 for its state, 0 for the others."); \
+	each_of(kind, item) \
+		state_samples(out, "mirror_" #kind "_state", mirror, #kind, item); \
+	family(out, "mirror_" #kind "_disks", "gauge", "1, with its PVs as a label."); \
+	each_of(kind, item) \
+		disks_sample(out, mirror, #kind, item); \
+	STATE_GAUGE(kind, "since_timestamp_seconds", "Its last change of state, or 0.", since_s); \
+	STATE_GAUGE(kind, "unreachable_from", "A node id that lacks it, or 0.", unreached_by); \
+} while (0)
+
+static void leg_states_print(FILE *out, const struct report *report)
+{
+	GAUGE("mirror_log_format", "Format of its log; 0 is a core log.", true, mirror->log_format);
+	GAUGE("mirror_degraded", "1 if a leg or log copy is out of use or rebuilding.",
+	      mirror->has_leg_states, report_is_degraded(mirror));
+	GAUGE("mirror_current_legs", "Legs that hold every write.", mirror->has_leg_states,
+	      report_current_legs(mirror));
+	GAUGE("mirror_commit_waiting", "1 while a change of leg states is not committed.",
+	      mirror->has_leg_states, report_is_commit_waiting(mirror));
+	GAUGE("mirror_commit_waits_for", "A node id that the commit waits for, or 0.",
+	      mirror->has_leg_states, mirror->commit_waits_for);
+	GAUGE("mirror_cut_off_node", "A node id that reaches no current leg, or 0.",
+	      mirror->has_leg_states, mirror->cut_off_node);
+	STATES(leg);
+	STATE_GAUGE(leg, "missed_bytes", "Data still to be copied to the leg.", missed_bytes);
+	STATES(log_copy);
+}
+
 static void alarms_print(FILE *out, const struct report *report)
 {
 	gauge(out, "alarms", "Number of alarms on this node.", report->alarm_count);
@@ -181,9 +248,12 @@ static void counter_print(FILE *out, const struct report *report, const struct r
 void print_metrics(FILE *out, const struct report *report, const struct reply *stats)
 {
 	gauge(out, "up", "1 if cmirrord has answered.", report != NULL);
+	gauge(out, "collected_timestamp_seconds", "When these metrics were collected.",
+	      (uint64_t)time(NULL));
 	if (report) {
 		node_print(out, report);
 		gauges_print(out, report);
+		leg_states_print(out, report);
 		reads_print(out, report);
 		alarms_print(out, report);
 	}

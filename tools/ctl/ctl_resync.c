@@ -18,7 +18,7 @@ static void done_say(const struct call *call, const struct report_mirror *mirror
 			    "after a node's death, until: cmirrorctl resync resume %s",
 			    mirror->name, mirror->name);
 	if (wish == WISH_PAUSE && report_left_bytes(mirror))
-		screen_note(&call->screen, 0, INK_BUSY, "%s of it stay on the first leg alone.",
+		screen_note(&call->screen, 0, INK_BUSY, "%s of it remain without redundancy.",
 			    size_text(report_left_bytes(mirror)).text);
 }
 

@@ -2,6 +2,7 @@
 /* ctl_status.c - the table of status: a line for each mirror, and below it what is amiss. */
 #include <string.h>
 
+#include "lib/report/advice.h"
 #include "tools/ctl/ctl.h"
 
 #define INDENT	4u
@@ -74,7 +75,7 @@ static void legs_note(const struct screen *screen, const struct report_mirror *m
 {
 	for (const struct report_leg *leg = mirror->leg; leg < mirror->leg + mirror->leg_count;
 	     leg++)
-		if (leg->health > REPORT_LEG_OK)
+		if (leg->health > REPORT_LEG_OK && !report_leg_is_out(leg))
 			screen_note(screen, INDENT, INK_BAD, "WARNING: leg %s%s%s: %s here",
 				    leg->name, *leg->disks ? " on " : "", leg->disks,
 				    report_leg_health_word(leg->health));
@@ -84,25 +85,8 @@ static void reads_note(const struct screen *screen, const struct report_mirror *
 {
 	bool has_policy = false;
 
-	if (!mirror->leg_count || !*mirror->leg[0].read_policy)
-		return;
-	for (uint32_t i = 0; i < mirror->leg_count; i++) {
-		const struct report_leg *leg = &mirror->leg[i];
-		char latency[48] = "", rewrites[48] = "";
-		bool is_normal = !strcmp(leg->read_policy, "normal");
-
-		has_policy |= !is_normal;
-		if (leg->timed_reads)
-			(void)snprintf(latency, sizeof(latency), ", latency %.2f ms",
-				       (double)(leg->timed_read_us / leg->timed_reads) / 1000);
-		if (leg->rewrites)
-			(void)snprintf(rewrites, sizeof(rewrites), ", rewrites %llu",
-				       (unsigned long long)leg->rewrites);
-		screen_note(screen, INDENT, INK_PLAIN, "leg %u %s: reads %llu%s, errors %llu%s%s%s",
-			    i, *leg->disks ? leg->disks : leg->name, (unsigned long long)leg->reads,
-			    latency, (unsigned long long)(leg->read_errors + leg->write_errors),
-			    rewrites, is_normal ? "" : ", ", is_normal ? "" : leg->read_policy);
-	}
+	REPORT_EACH_LEG(leg, mirror)
+		has_policy |= *leg->read_policy && strcmp(leg->read_policy, "normal");
 	if (has_policy && !mirror->is_balancing)
 		screen_note(screen, INDENT, INK_PLAIN, "the read policy is not in effect: see "
 			    "READS in dm-log-cmirror(4)");
@@ -126,7 +110,7 @@ static void members_note(const struct screen *screen, const struct report_mirror
 	if (*lost && !*mirror->wait_cause)
 		screen_note(screen, INDENT, INK_BAD,
 			    "no word from %s: nothing is copied until it is back or fenced", lost);
-	if (*leg)
+	if (*leg && !report_is_degraded(mirror))
 		screen_note(screen, INDENT, INK_BAD, "WARNING: a leg failed on %s: mend its path, "
 			    "or: lvconvert --repair %s", leg, mirror->name);
 	if (*log)
@@ -136,7 +120,21 @@ static void members_note(const struct screen *screen, const struct report_mirror
 		screen_note(screen, INDENT, INK_PLAIN, "all is copied after the death of %s", full);
 }
 
-static void notes_print(const struct screen *screen, const struct report_mirror *mirror)
+static void advice_print(const struct screen *screen, const struct report *report,
+			 const struct report_mirror *mirror)
+{
+	struct advice_list list;
+
+	advice_collect(report, mirror, &list);
+	for (uint32_t i = 0; i < list.count; i++) {
+		screen_note(screen, INDENT, list.at[i].is_critical ? INK_BAD : INK_BUSY,
+			    "WARNING: %s", list.at[i].text);
+		screen_note(screen, INDENT + 2, INK_PLAIN, "-> %s", list.at[i].remedy);
+	}
+}
+
+static void notes_print(const struct screen *screen, const struct report *report,
+			const struct report_mirror *mirror)
 {
 	char text[256];
 
@@ -147,10 +145,13 @@ static void notes_print(const struct screen *screen, const struct report_mirror 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning); i++)
 		if (*mirror->warning[i])
 			screen_note(screen, INDENT, INK_BAD, "WARNING: %s", mirror->warning[i]);
+	print_legs(screen, INDENT, mirror, true);
 	reads_note(screen, mirror);
+	advice_print(screen, report, mirror);
 	legs_note(screen, mirror);
 	members_note(screen, mirror);
-	if (!*mirror->wait_cause || !strcmp(mirror->wait_cause, "paused"))
+	if (!*mirror->wait_cause || !strcmp(mirror->wait_cause, "paused") ||
+	    (report_is_degraded(mirror) && !strcmp(mirror->wait_cause, "leg-failed")))
 		return;
 	screen_note(screen, INDENT, INK_BAD, "recovery waits: %s", mirror->wait_reason);
 	screen_note(screen, INDENT + 2, INK_PLAIN, "-> %s", mirror->wait_remedy);
@@ -255,7 +256,7 @@ void print_status(const struct screen *screen, const struct report *report)
 	fputc('\n', screen->out);
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		row_print(screen, &report->mirror[i], width);
-		notes_print(screen, &report->mirror[i]);
+		notes_print(screen, report, &report->mirror[i]);
 		REPORT_EACH_ALARM(alarm, report, report->mirror[i].name)
 			alarm_print(screen, INDENT, alarm);
 	}

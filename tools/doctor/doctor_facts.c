@@ -88,6 +88,8 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_CLVMD] = { { .look = look_clvmd }, "=", NULL },
 	[SOURCE_PEERS] = { { .look = look_peers }, "=", NULL },
 	[SOURCE_ALARMS] = { { .look = look_alarms }, "=", NULL },
+	[SOURCE_LEGS] = { { .look = look_legs }, "=", NULL },
+	[SOURCE_WITNESS] = { { .look = look_witness }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },
 	[SOURCE_DLM_CONFIG] = { PROGRAM("dlm_tool", "dump_config"), "=", "enable_fencing" },

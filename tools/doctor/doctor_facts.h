@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-#include "lib/report/reply.h"
+#include "lib/report/report.h"
 
 #define DOCTOR_COROSYNC_CONF	"/etc/corosync/corosync.conf"
 #define DOCTOR_DLM_CONF		"/etc/dlm/dlm.conf"
@@ -38,6 +38,8 @@ enum source {
 	SOURCE_UNITS,		/* systemctl show */
 	SOURCE_ALARMS,		/* alarm=KIND lv text remedy */
 	SOURCE_LVM_VERSION,
+	SOURCE_LEGS,
+	SOURCE_WITNESS,
 	SOURCE_COUNT
 };
 
@@ -109,5 +111,11 @@ int look_commands(FILE *out);
 /* mirror=DM_NAME is_suspended; and of what lies on one: use=mount|swap|fstab where type options on.
  * By sysfs and the uuids of the legs: device-mapper would ask cmirrord. */
 int look_devices(FILE *out);
+/* mirror=VG/LV log log_format log_copies [shared_pv] [degraded=LOG];
+ * advice=VG/LV is_critical text remedy */
+int look_legs(FILE *out);
+void look_legs_in(const struct report *report, FILE *out);
+/* No keys; it fails if the directory of the witness files is unusable. */
+int look_witness(FILE *out);
 
 #endif

@@ -24,6 +24,7 @@ static const struct {
 	{ "memory", check_memory },	{ "run", check_run },
 	{ "commands", check_commands },	{ "boot", check_boot },
 	{ "mirrors", check_mirrors },	{ "mounts", check_mounts },
+	{ "logs", check_logs },		{ "witness", check_witness },
 };
 
 int doctor_judge(const struct facts *facts, struct findings *findings)

@@ -133,6 +133,9 @@ void check_nodes(struct judge *j);
 void check_versions(struct judge *j);
 void check_conf(struct judge *j);
 void check_machine_id(struct judge *j);
+/* ---- doctor_legs.c ---- */
+void check_logs(struct judge *j);
+void check_witness(struct judge *j);
 /* ---- doctor_mirrors.c ---- */
 void check_mirrors(struct judge *j);
 void check_mounts(struct judge *j);

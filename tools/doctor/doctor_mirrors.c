@@ -7,12 +7,18 @@
 
 #define REPAIR_CURE	"mend the path to it; if the disk is dead: lvconvert --repair %s"
 
+/* Then the advice of SOURCE_LEGS describes its failed legs. @object is a log or a member. */
+static bool is_degraded(const struct judge *j, const struct object *object)
+{
+	return fact_find(j->facts, SOURCE_LEGS, "degraded", object_get(object, "log"));
+}
+
 static void member_judge(struct judge *j, const char *name, const struct object *member,
 			 bool is_wait_explained)
 {
 	const char *node = object_get(member, "name");
 
-	if (object_number(member, "leg_failed"))
+	if (object_number(member, "leg_failed") && !is_degraded(j, member))
 		judge_problem(j, "%s: a leg has failed on %s\n" REPAIR_CURE, name, node, name);
 	if (object_number(member, "log_failed"))
 		judge_problem(j, "%s: the log has failed on %s\n" REPAIR_CURE, name, node, name);
@@ -48,9 +54,12 @@ static void state_judge(struct judge *j, const char *name, const struct object *
 			      "--refresh %s", name, name);
 	else if (in_sync < count)
 		judge_warning(j, "%s: %" PRIu64 " of %" PRIu64 " regions are not in sync, and "
-			      "depend on the first leg\n%s", name, count - in_sync, count,
+			      "depend on one leg\n%s", name, count - in_sync, count,
 			      object_number(log, "paused") ? "copying is paused: cmirrorctl resync "
-			      "resume" : "cmirrorctl status shows how the copy goes");
+			      "resume" : "cmirrorctl status shows the progress");
+	else if (is_degraded(j, log) && !fact_find(j->facts, SOURCE_LEGS, "advice", name))
+		judge_warning(j, "%s: a leg is rebuilding\ncmirrorctl status shows the progress",
+			      name);
 }
 
 static void wait_judge(struct judge *j, const char *name, const struct object *log)
@@ -58,6 +67,8 @@ static void wait_judge(struct judge *j, const char *name, const struct object *l
 	const char *cause = object_get(log, "wait_cause");
 	bool needs_action = !strcmp(cause, "machine-replaced") || !strcmp(cause, "legs-differ");
 
+	if (!strcmp(cause, "leg-failed") && is_degraded(j, log))
+		return;
 	if (*cause && strcmp(cause, "paused"))	/* state_judge() reports a pause */
 		judge_say(j, needs_action ? VERDICT_PROBLEM : VERDICT_WARNING,
 			  "%s: recovery waits: %s\n%s", name, object_get(log, "wait_reason"),
@@ -102,8 +113,13 @@ static bool clvmd_judge(struct judge *j)
 void check_mirrors(struct judge *j)
 {
 	struct names active = { .count = 0 }, suspended = { .count = 0 };
-	unsigned int count = logs_judge(j);
+	unsigned int count;
 
+	FACT_EACH(advice, j->facts, SOURCE_LEGS, "advice")
+		judge_say(j, object_number(advice, "is_critical") ? VERDICT_PROBLEM :
+			  VERDICT_WARNING, "%s: %s\n%s", object_get(advice, "advice"),
+			  object_get(advice, "text"), object_get(advice, "remedy"));
+	count = logs_judge(j);
 	FACT_EACH(alarm, j->facts, SOURCE_ALARMS, "alarm")
 		judge_problem(j, "%s: %s\n%s", object_get(alarm, "lv"), object_get(alarm, "text"),
 			      object_get(alarm, "remedy"));

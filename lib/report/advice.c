@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* advice.c - see advice.h. */
+#include "lib/report/advice.h"
+
+#include <stdio.h>
+
+#define SET(field, ...) ((void)snprintf(field, sizeof(field), __VA_ARGS__))
+
+static struct advice *advice_add(struct advice_list *list, bool is_critical)
+{
+	CM_ASSERT(list->count < CM_ARRAY_COUNT(list->at));
+	list->at[list->count].is_critical = is_critical;
+	return &list->at[list->count++];
+}
+
+static void cut_off_advise(const struct report *report, const struct report_mirror *mirror,
+			   struct advice *advice)
+{
+	struct report_label node = report_node_label(report, mirror->cut_off_node);
+
+	SET(advice->text, "%s cannot reach any current leg, and holds its I/O", node.text);
+	SET(advice->remedy, "restore the storage paths of %s; if other nodes wait for its locks, "
+	    "fence it", node.text);
+}
+
+static bool has_left(const struct report_mirror *mirror, uint32_t nodeid)
+{
+	for (uint32_t i = 0; i < mirror->member_count; i++)
+		if (mirror->member[i].nodeid == nodeid)
+			return mirror->member[i].state == REPORT_MEMBER_LOST;
+	return true;
+}
+
+static void commit_advise(const struct report *report, const struct report_mirror *mirror,
+			  struct advice *advice)
+{
+	struct report_label node = report_node_label(report, mirror->commit_waits_for);
+	const char *cause = node.text;
+
+	if (!report->is_quorate) {
+		cause = "quorum";
+		SET(advice->remedy, "start more nodes of the cluster");
+	} else if (!mirror->commit_waits_for) {
+		cause = "the coordinator";
+		SET(advice->remedy, "if this lasts, run cmirrorctl doctor on the coordinator");
+	} else if (has_left(mirror, mirror->commit_waits_for)) {
+		SET(advice->remedy, "start cmirrord on %s, or have it fenced: dlm_tool status",
+		    node.text);
+	} else {
+		SET(advice->remedy, "if this lasts, run cmirrorctl doctor on %s", node.text);
+	}
+	SET(advice->text, "the change of leg states waits for %s; writes to a failed leg are held "
+	    "until it is committed", cause);
+}
+
+static void failed_advise(const struct report *report, const struct report_mirror *mirror,
+			  const struct report_leg *leg, struct advice *advice)
+{
+	struct report_label label = report_leg_label(mirror, leg);
+
+	if (!leg->unreached_by) {
+		SET(advice->text, "%s has failed, and responds again", label.text);
+		SET(advice->remedy, "wait: it returns by itself, after up to 2 minutes if it has "
+		    "failed repeatedly");
+		return;
+	}
+	SET(advice->text, "%s has failed, and %s cannot reach it", label.text,
+	    report_node_label(report, leg->unreached_by).text);
+	SET(advice->remedy, "restore the array or its paths, and it returns by itself; to replace "
+	    "it: lvconvert --repair %s", mirror->name);
+}
+
+static void leg_advise(const struct report *report, const struct report_mirror *mirror,
+		       const struct report_leg *leg, struct advice_list *list)
+{
+	struct advice *advice = advice_add(list, leg->nr < mirror->leg_count &&
+						 leg->condition != LEG_OFFLINE);
+	struct report_label label = report_leg_label(mirror, leg), lv = report_leg_lv(mirror, leg);
+
+	if (leg->condition == LEG_FAILED) {
+		failed_advise(report, mirror, leg, advice);
+	} else if (leg->condition == LEG_OFFLINE) {
+		SET(advice->text, "%s was taken offline", label.text);
+		SET(advice->remedy, "to bring it back: cmirrorctl leg online %s", lv.text);
+	} else {
+		SET(advice->text, "%s has diverged: it may hold writes that the current legs lack",
+		    label.text);
+		SET(advice->remedy, "save what you need from it; to discard its data: cmirrorctl "
+		    "leg online --overwrite %s", lv.text);
+	}
+}
+
+void advice_collect(const struct report *report, const struct report_mirror *mirror,
+		    struct advice_list *list)
+{
+	struct advice *advice;
+
+	list->count = 0;
+	if (mirror->cut_off_node)
+		cut_off_advise(report, mirror, advice_add(list, true));
+	if (report_is_commit_waiting(mirror))
+		commit_advise(report, mirror, advice_add(list, false));
+	if (mirror->needs_table && report_is_degraded(mirror)) {
+		advice = advice_add(list, false);
+		SET(advice->text, "clvmd has yet to reload the table on this node");
+		SET(advice->remedy, "if this lasts: systemctl status clvmd");
+	}
+	REPORT_EACH_LEG(leg, mirror)
+		if (report_leg_is_out(leg))
+			leg_advise(report, mirror, leg, list);
+	if (mirror->is_witness_behind) {
+		advice = advice_add(list, false);
+		SET(advice->text, "this node cannot store the leg states in its witness file");
+		SET(advice->remedy, "fix its local disk before it reboots; see cmirrorctl doctor");
+	}
+}

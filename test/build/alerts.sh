@@ -1,0 +1,74 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# The installed Prometheus rules, evaluated by promtool: each fires alone and on time, and ends
+# with its cause. unit/test_report_legs checks that cmirrorctl prints the metrics that they use.
+set -u
+: "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
+: "${CM_TOP_BUILDDIR:=$CM_TOP_SRCDIR}"
+. "$CM_TOP_SRCDIR/test/lib/tap.sh"
+dir=$(mktemp -d) || exit 1
+trap 'rm -rf "$dir"' EXIT
+make -s -C "$CM_TOP_BUILDDIR/scripts" install DESTDIR="$dir" > /dev/null
+rules=$(find "$dir" -name prometheus-alerts.yml)
+ok 'the rules are valid' promtool check rules "$rules"
+
+# evaluate SERIES VALUES MINUTE:[ALERT]...: with one value per minute, exactly these alerts fire.
+evaluate() {
+	local step samples
+	cat > "$dir/test.yml" <<-END
+		rule_files: ['$rules']
+		tests:
+		- interval: 1m
+		  input_series:
+		  - { series: 'cmirror_$1', values: '$2' }
+		  - { series: 'cmirror_mirror_members', values: '2+0x20' }
+		  promql_expr_test:
+	END
+	for step in "${@:3}"; do
+		samples=${step#*:}
+		samples=${samples:+"{ labels: '{alertname=\"Cmirror$samples\"}', value: 1 }"}
+		cat >> "$dir/test.yml" <<-END
+			  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+			    eval_time: ${step%:*}m
+			    exp_samples: [$samples]
+		END
+	done
+	promtool test rules "$dir/test.yml"
+}
+
+tested=()
+# fires ALERT SERIES BAD MINUTES: when SERIES has had the value BAD for that long.
+fires() {
+	tested+=("$1")
+	ok "$1: $2" evaluate "$2" "$((!$3))+0x9 $3+0x$4 $((!$3))" \
+		9: $((9 + $4)): "$((10 + $4)):$1" $((11 + $4)):
+}
+
+fires DaemonDown up 0 1
+fires NoQuorum quorate 0 1
+fires FencingOff fencing 0 5
+for health in leg-failed log-failed cut-off; do
+	fires MirrorFailed "mirror_health{health=\"$health\"}" 1 1
+done
+fires MirrorStopped 'mirror_health{health="stopped"}' 1 5
+fires NodeAwaitsFencing 'mirror_health{health="node-lost"}' 1 2
+fires CommitWaiting mirror_commit_waiting 1 1
+fires LegDiverged 'mirror_leg_state{state="diverged"}' 1 0
+fires LegOffline 'mirror_leg_state{state="offline"}' 1 240
+fires LogCopyFailed 'mirror_log_copy_state{state="failed"}' 1 5
+fires RecoveryWaiting 'mirror_recovery_wait_cause{cause="stalled"}' 1 10
+fires ResyncPaused mirror_resync_paused 1 240
+fires Alarm 'alarm{kind="io-hung"}' 1 0
+
+tested+=(LegFlapping MetricsStale)
+ok 'LegFlapping: the third failure within an hour' evaluate 'mirror_leg_state{state="failed"}' \
+	'0 1 0 1 0 1 0+0x70' 4: 6:LegFlapping 70:
+ok 'MetricsStale: the file is no longer written' evaluate collected_timestamp_seconds \
+	'0+60x9 600+0x9 1200' 15: 18:MetricsStale 20:
+for series in 'mirror_health{health="'{in-sync,resyncing,degraded}'"}' \
+	'mirror_recovery_wait_cause{cause="leg-failed"}'; do
+	ok "normal operation and maintenance are silent: $series" evaluate "$series" 1+0x60 60:
+done
+is 'every rule is tested' "$(printf '%s\n' "${tested[@]}" | sort -u)" \
+	"$(sed -n 's/.*alert: Cmirror//p' "$rules" | sort)"
+tap_done
