@@ -23,7 +23,6 @@ refused() { # refused TEXT ARGS...
 	[[ $said == *"$1"* && $(get_lv 1 vg/data vg_seqno) == "$seqno" ]] || die "$said"
 }
 
-balance_reads 1
 on 1 lvcreate -y -m1 -L 16M -n data vg /dev/ubd{a,b,c}
 wait_sync vg/data
 [ "$(get_lv 2 vg/data lv_attr,copy_percent | xargs)" = 'mwi-a-m--- 100.00' ] || die "$(on 2 lvs)"
@@ -68,4 +67,3 @@ expect 2 1
 
 on_all "sed -i /preferred_pv_tag/d $conf"
 on 1 'lvremove -y vg/data && pvchange --deltag east --deltag west /dev/ubda /dev/ubdb'
-balance_reads 0
