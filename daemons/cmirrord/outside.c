@@ -373,11 +373,11 @@ static void flush_done(void *ctx, int result, struct offside_failures failed)
 		lg_line(LG_WARN, out->uuid, "flush of leg %s failed: %s; marks stay set",
 			failed.first < out->tab.leg_count ? out->tab.leg[failed.first] : "?",
 			cm_strerror(result));
+	if (out->tab.has_leg_states && failed.unflushed)
+		out->callbacks->legs_failed(out->ctx, failed.unflushed);
 	/* A device number of an earlier layout may belong to another device by now. */
 	if (out->tab.has_leg_states && out->is_flush_outdated)
 		result = -ENXIO;
-	else if (out->tab.has_leg_states && failed.unflushed)
-		out->callbacks->legs_failed(out->ctx, failed.unflushed);
 	flush_ended(out, result);
 	flush_start(out);
 }

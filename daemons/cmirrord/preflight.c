@@ -50,9 +50,14 @@ static void probe_late(void *ctx, uint64_t now_ms);
 static void device_run(void *job);
 static void device_done(void *job);
 
+static bool is_module_old(const struct host *host)
+{
+	return host->kmc && !kmc_has_legs(host->kmc);
+}
+
 uint32_t preflight_format_max(const struct host *host)
 {
-	return cmn_version(host->cmn) >= PROTOCOL_LEGS ? 2 : 1;
+	return cmn_version(host->cmn) >= PROTOCOL_LEGS && !is_module_old(host) ? 2 : 1;
 }
 
 /* client= says which client the table shall be loaded with. */
@@ -163,9 +168,10 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 	r = cmn_check(host->cmn, err);
 	if (r)
 		return r;
-	if (ctr->legs.set.count && preflight_format_max(host) < 2) {
-		cm_err_set(err, "log format 2 needs a newer cmirrord on some node, or a newer "
-			   "module dm-log-cmirror on this one");
+	/* An older cmirrord on another node is no obstacle: it cannot join this log. */
+	if (ctr->legs.set.count && is_module_old(host)) {
+		cm_err_set(err, "the loaded module dm-log-cmirror is too old for log format 2: "
+			   "reload it, or reboot this node");
 		return CM_E_CLU_VERSION;
 	}
 	if (!mlog) {
