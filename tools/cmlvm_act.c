@@ -114,45 +114,12 @@ static enum clvmd_scope usual_scope(void)
 	return getenv("OCF_RESOURCE_INSTANCE") ? CLVMD_LOCAL : CLVMD_ALL;
 }
 
-static void health_row(void *ctx, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[2];
-	bool *is_partial = ctx;
-
-	if (vg_row_split(copy, field, 2) && !strcmp(field[1], "partial"))
-		*is_partial = true;
-	free(copy);
-}
-
-/* --partial means nothing to a mirror that has all its parts, whatever else its VG lacks. */
-static bool would_be_partial(const struct vg_lv *lv, const struct opts *opts)
-{
-	const char *mode = opts_value(opts, "activationmode");
-	char name[2 * VG_NAME_MAX + 2];
-	bool is_partial = false;
-
-	if (!opts_has(opts, "partial") && !(mode && !strcmp(mode, "partial")))
-		return false;
-	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	/* If this fails, clvmd still looks for every part. */
-	(void)vg_report("lvs", "lv_name,lv_health_status", name, opts, health_row, &is_partial);
-	return is_partial;
-}
-
 static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
 	bool was_exclusive = vg_lv_mode_here(lv) == VG_LV_STOCK;
 	struct shared_activation plan;
 	int code, rc;
 
-	if (would_be_partial(lv, opts)) {
-		fprintf(stderr,
-			"  %s/%s: a clustered mirror with missing devices is not activated "
-			"partially; "
-			"bring the devices back, or use lvchange -aey --partial.\n",
-			lv->vg, lv->lv);
-		return STOCK_FAILED;
-	}
 	if (was_exclusive && scope == CLVMD_LOCAL_AUTO)
 		return STOCK_OK;	/* as stock lvm: it is active */
 	if (settings_is_overridden("activation/readahead"))

@@ -138,6 +138,18 @@ static bool starts_unmonitored(const struct opts *opts)
 	       !settings_bool("activation/monitoring", true);
 }
 
+/* Cluster agents pass "partial" routinely, so it allows no more than "degraded". */
+static const char *activation_mode(const struct opts *opts)
+{
+	const char *mode = opts_value(opts, "activationmode");
+
+	if (!mode && opts_has(opts, "partial"))
+		mode = "partial";
+	if (!mode && settings_is_overridden("activation/activation_mode"))
+		mode = settings_string("activation/activation_mode", NULL);
+	return mode && !strcmp(mode, "partial") ? "degraded" : mode;
+}
+
 int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,
 		   const struct opts *opts)
 {
@@ -146,7 +158,7 @@ int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,
 
 	if (plan->is_excluded)
 		return 0;
-	r = clvmd_activate(lv->vg, lv->lv, plan->scope, plan->access);
+	r = clvmd_activate(lv->vg, lv->lv, plan->scope, plan->access, activation_mode(opts));
 	if (r || vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		return r;
 	r = access_check(lv, plan->is_read_only, opts);

@@ -219,7 +219,8 @@ bool clvmd_is_active(const char *vg, const char *lv)
 	return find.is_found;
 }
 
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access)
+int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access,
+		   const char *mode)
 {
 	static const char *const more[] = {
 		[CLVMD_LOCAL] = " mode=shared scope=local",
@@ -230,9 +231,10 @@ int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum 
 		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",
 		[CLVMD_READ_ONLY] = " access=ro",
 	};
-	char args[64];
+	char args[96];
 
-	snprintf(args, sizeof(args), "%s%s", more[scope], access_arg[access]);
+	snprintf(args, sizeof(args), "%s%s%s%s", more[scope], access_arg[access],
+		 mode ? " activation_mode=" : "", mode ? mode : "");
 	return call("activate", vg, lv, args);
 }
 

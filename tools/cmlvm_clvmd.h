@@ -43,10 +43,11 @@ bool clvmd_is_active(const char *vg, const char *lv);
 
 /*
  * The verbs of the daemon's control protocol, clvmd(8). Each returns 0, or the daemon's negative
- * number after its text went to stderr.
+ * number after its text went to stderr. @mode is "degraded" or "complete"; with NULL each node
+ * applies its own activation/activation_mode.
  */
 int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope,
-		   enum clvmd_access access) CM_MUST_CHECK;
+		   enum clvmd_access access, const char *mode) CM_MUST_CHECK;
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
 /* While it is off on any node, the mirror is not repaired by policy. */
 int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;

@@ -60,6 +60,10 @@ static void node_line(struct cmq_status *s, const char *key, const char *value)
 		(void)snprintf(s->fencing, sizeof(s->fencing), "%.63s", value);
 	else if (!strcmp(key, "client"))
 		s->client = !strcmp(value, "kmod") ? MIR_CLIENT_MODULE : MIR_CLIENT_STOCK;
+	else if (!strcmp(key, "protocol"))
+		s->protocol = (uint32_t)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "log_format_max"))
+		s->log_format_max = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "members"))
 		s->member_count = list_parse(value, s->member);
 }
@@ -202,6 +206,8 @@ int cmq_look(const struct cmq_watch *watch, struct cm_errmsg *err)
 	r = call("levels", cmq_reader_line, &reader, err);
 	if (!r)
 		cmq_reader_end(&reader);
+	if (!r && watch->on_node)
+		watch->on_node(watch->ctx, &status);
 	return r;
 }
 
@@ -247,22 +253,26 @@ static int preflight_call(const char *request, enum mir_client *client, struct c
 	return r;
 }
 
-int cmq_preflight(const struct mir *mir, struct mir_dev log_dev, uint32_t gen,
+int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
 		  enum mir_client *client, struct cm_errmsg *err)
 {
-	char request[CTL_REQ_MAX] = "preflight", dev[32], name[300];
+	char request[CTL_REQ_MAX] = "preflight", dev[32], name[300], legs[KABI_LEGS_BYTES];
+	struct mir_live live;
 	struct cm_errmsg why = { .text = "" };
 	int r = ctl_req_add(request, sizeof(request), "uuid", mir->log_uuid);
 
 	(void)snprintf(name, sizeof(name), "%s/%s", mir->vg_name,
-		       mir->has_log ? mir->log.lv_name : mir->lv_name);
+		       mir->has_log ? mir->log_name : mir->lv_name);
 	if (!r)
 		r = ctl_req_add(request, sizeof(request), "name", name);
 
 	if (!r)
 		r = ctl_req_add(request, sizeof(request), "type",
 				mir->has_log ? "clustered-disk" : "clustered-core");
-	(void)snprintf(dev, sizeof(dev), "%u:%u", log_dev.major, log_dev.minor);
+	mir_live_describe(mir, devs, gen, MIR_CLIENT_STOCK, &live);
+	if (!r && live.legs.set.count && kabi_legs_print(&live.legs, legs))
+		r = ctl_req_add(request, sizeof(request), "leg_args", legs);
+	(void)snprintf(dev, sizeof(dev), "%u:%u", live.log.major, live.log.minor);
 	if (!r && mir->has_log)
 		r = ctl_req_add(request, sizeof(request), "logdev", dev);
 	if (!r)

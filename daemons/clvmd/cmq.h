@@ -28,6 +28,7 @@ struct cmq_status {
 	uint32_t member_count;		/* nodes with a cmirrord */
 	uint32_t member[CMQ_NODES_MAX];
 	enum mir_client client;		/* that new tables are loaded with */
+	uint32_t protocol, log_format_max;	/* 0 = it does not say */
 	/* of the log asked for */
 	bool has_log;
 	uint64_t region_count, in_sync_count;
@@ -49,9 +50,9 @@ struct cmq_status {
 /* @uuid of the log, or NULL for the node alone. */
 int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Would a table with this log be served? @log_dev: its device (ignored with a core log). *client:
- * what it shall be loaded with. Waits up to 5 s for a membership that is settling. */
-int cmq_preflight(const struct mir *mir, struct mir_dev log_dev, uint32_t gen,
+/* Would a table with this log be served? *client: what it shall be loaded with.
+ * Waits up to 5 s for a membership that is settling. */
+int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
 		  enum mir_client *client, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The legs to flush before marks are cleared. */
 int cmq_legs(const char *uuid, const struct mir_dev *leg, uint32_t leg_count,
@@ -71,6 +72,8 @@ struct cmq_watch {
 	void (*on_level)(void *ctx, const char *uuid, bool is_synced);
 	/* The same of each log that is active here, failures or not. May be NULL. */
 	void (*on_active)(void *ctx, const char *uuid, bool is_synced);
+	/* At the end, with the facts about the node. May be NULL. */
+	void (*on_node)(void *ctx, const struct cmq_status *status);
 	void *ctx;
 };
 /* Look at all logs once. */

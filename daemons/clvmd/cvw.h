@@ -74,6 +74,10 @@ enum cvw_verb { CVW_ACTIVATE = 1, CVW_DEACTIVATE, CVW_REFRESH, CVW_INITLOG, CVW_
 /* ACTIVE: it has begun to run just now, so no first leg is given up any more */
 #define CVW_F_RESUMED	4u
 #define CVW_F_ON	8u	/* ACTIVE: is active */
+/* The first release ignores these. OP ACTIVATE: the command's mode replaces that of lvm.conf. */
+#define CVW_F_DEGRADED	4u
+#define CVW_F_COMPLETE	8u
+#define CVW_F_REFORMAT	8u	/* OP CHANGE: resume with the cluster's log format */
 #define CVW_F_KNOWN	15u
 
 struct cvw_msg {

@@ -36,6 +36,7 @@ static void send_hello(struct host *h)
 
 	memcpy(msg.text, h->about, sizeof(msg.text));
 	host_send(h, &msg);
+	format_announce(h);
 	h->is_hello_due = false;
 }
 
@@ -137,6 +138,8 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	m->is_mine = is_mine;
 	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
 	m->extents = m->is_running ? rec.extents : 0;
+	m->log_format = m->is_running ? rec.log_format : 0;
+	m->log_count = m->is_running ? rec.log_count : 0;
 	m->is_parked &= is_mine && !m->is_running;
 	has_resumed = m->is_running && !was_running;
 	m->is_mine_all = is_mine && rec.is_all;
@@ -324,7 +327,7 @@ static void peer_note(struct host *h, uint32_t from, const struct cvw_msg *msg)
 			return;
 		memmove(&h->peer[i + 1], &h->peer[i], (h->peer_count++ - i) * sizeof(*h->peer));
 	}
-	h->peer[i].nodeid = from;
+	h->peer[i] = (struct peer){ .nodeid = from };
 	h->peer[i].proto_min = msg->proto_min;
 	h->peer[i].proto_max = msg->proto_max;
 	memcpy(h->peer[i].about, msg->text, sizeof(h->peer[i].about));
@@ -477,6 +480,8 @@ void host_tick(void *ctx, uint64_t now_ms)
 	repair_tick(h, now_ms);
 	sweep_tick(h, now_ms);
 	verify_tick(h, now_ms);
+	leg_monitor_tick(h);
+	format_tick(h, now_ms);
 	hung_tick(h, now_ms);
 	services_tick(&h->services, h->loop, now_ms);
 	redundancy_tick(h, now_ms);

@@ -13,6 +13,8 @@
  *	host_alone.c a mirror taken down here while there is no quorum
  *	host_hung.c  legs and logs whose I/O hangs
  *	host_redundancy.c LVs that have lost legs
+ *	host_format.c the log format that all nodes accept
+ *	host_legs.c  keeps the leg monitor running
  *	host_request.c requests that every node carries out on its own
  *	host_ctl.c   the control socket
  *
@@ -35,6 +37,7 @@
 #include "base/err.h"
 #include "daemons/clvmd/child.h"
 #include "daemons/clvmd/cvw.h"
+#include "daemons/clvmd/host_format.h"
 #include "daemons/clvmd/host_hung.h"
 #include "daemons/clvmd/host_redundancy.h"
 #include "daemons/clvmd/host_request.h"
@@ -53,6 +56,7 @@
 #define HOST_NODES_MAX		32u	/* of one mirror, of one operation */
 #define HOST_TIMEOUT_S 90u /* of one stage of an operation, when the caller names none */
 #define HOST_LOCK_TIMEOUT_S	60u
+#define HOST_PV_BYTES		256	/* a path or uuid */
 #define HOST_TICK_MS		500u
 #define HOST_LOCK_BYTES		24	/* "op:" and 16 hex digits */
 
@@ -107,6 +111,7 @@ struct op {
 	bool is_quiet;			/* a failure was told before: not again */
 	uint64_t deadline_ms;
 	const char *access;		/* as in struct op_ask */
+	char force[HOST_PV_BYTES];
 	struct child resolve;
 	struct change *change;		/* of a change: ours, freed at its end */
 	uint32_t serial_at;		/* refresh on all: nodes that had their turn */
@@ -156,6 +161,8 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 		uint64_t extents;
 	} node[HOST_NODES_MAX];
 	uint64_t extents;		/* of the record; 0 during a change */
+	uint32_t log_format, log_count;	/* likewise */
+	struct host_pace upgrade;
 	uint64_t retry_at_ms;		/* wanted here: try then; 0 = not wanted */
 	bool was_retry_told;
 	/* refreshed by our own idea */
@@ -198,6 +205,7 @@ struct peer {			/* a member that has said HELLO in this view */
 	uint32_t nodeid;
 	uint16_t proto_min, proto_max;
 	char about[CVW_TEXT_BYTES];	/* "" of a release that does not tell */
+	char format_offer[FORMAT_OFFER_BYTES];
 };
 
 struct host {
@@ -213,6 +221,8 @@ struct host {
 	uint32_t announced;		/* mirrors announced in this view; HOST_MIRRORS_MAX = all */
 	bool is_hello_due;
 	char about[CVW_TEXT_BYTES];	/* for our HELLO: about.h */
+	char format_offer[FORMAT_OFFER_BYTES];
+	uint64_t upgrade_at_ms;
 	uint32_t peer_count;
 	struct peer peer[HOST_NODES_MAX];	/* by node id */
 	char refused[320];	/* why this node can do nothing together with the others; "" */
@@ -228,7 +238,7 @@ struct host {
 	struct services services;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
 	struct child watch, scan, sweeper, rewriter;
-	struct child verify;
+	struct child verify, leg_monitor;
 	uint64_t verify_at_ms;
 	bool was_cmirrord_up;
 	bool has_scanned;
@@ -273,6 +283,7 @@ void host_scan_line(void *ctx, char *line);
 struct op_ask {
 	/* Of an activation: "rw" or "ro" in place of this node's activation lists; or NULL. */
 	const char *access;
+	const char *force;		/* the PV whose leg is declared current, or NULL */
 	uint8_t verb, flags;
 	uint32_t timeout_s;		/* 0 = HOST_TIMEOUT_S */
 	const char *vg, *lv;
@@ -287,8 +298,8 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err) CM
 bool op_is_on(const struct host *h, const char *dm_uuid);
 /* Is that operation ours, and shall a failure not be told? */
 bool op_is_quiet(const struct host *h, uint64_t id);
-/* op_ask.access of an operation that this node leads; otherwise "". */
-const char *op_access(const struct host *h, uint64_t id);
+/* The operation, if this node leads it; otherwise NULL. */
+const struct op *op_find(const struct host *h, uint64_t id);
 void op_owned(struct host *h, const char *name, int result);
 void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg);
 void op_view(struct host *h);
@@ -365,6 +376,9 @@ void sweep_tick(struct host *h, uint64_t now_ms);
 
 /* ---- host_verify.c ---- */
 void verify_tick(struct host *h, uint64_t now_ms);
+
+/* ---- host_legs.c ---- */
+void leg_monitor_tick(struct host *h);
 
 /* ---- host_alone.c ---- */
 /* Is it a deactivation here alone, and nobody to ask? */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/host.h"
+#include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
 
@@ -276,6 +277,8 @@ static void on_watch_line(void *ctx, char *line)
 		refresh_wanted(h, line + 6, false);
 	} else if (!strncmp(line, "rewrite ", 8)) {
 		rewrite_wanted(h, line + 8);
+	} else if (!strncmp(line, WORK_LINE_FORMAT, strlen(WORK_LINE_FORMAT))) {
+		format_offer_set(h, line + strlen(WORK_LINE_FORMAT));
 	} else if (!strncmp(line, "level ", 6)) {
 		repair_level(h, line + 8, line[6] == '1');
 	} else if (!strcmp(line, "cmirrord up")) {
@@ -297,8 +300,10 @@ static void on_watch_end(void *ctx)
 
 void auto_watch_start(struct host *h)
 {
-	static const char *const args[] = { "watch", NULL };
+	char provider[64];
+	const char *const args[] = { "watch", provider, NULL };
 
+	(void)snprintf(provider, sizeof(provider), "provider=%s", h->provider);
 	h->watch_at_ms = LOOP_NEVER;
 	if (child_start(&h->watch, h->loop, args, on_watch_line, on_watch_end, h))
 		on_watch_end(h);

@@ -70,6 +70,24 @@ static int access_get(const struct ctl_req *req, const char **access, struct cm_
 	return 0;
 }
 
+static int degraded_get(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
+{
+	const char *mode = ctl_req_get(req, "activation_mode");
+
+	if (mode && strcmp(mode, "degraded") && strcmp(mode, "complete")) {
+		cm_err_set(err, "activation_mode=%s: degraded or complete", mode);
+		return -EINVAL;
+	}
+	if (mode)
+		ask->flags |= strcmp(mode, "complete") ? CVW_F_DEGRADED : CVW_F_COMPLETE;
+	ask->force = ctl_req_get(req, "force");
+	if (!ask->force ||
+	    (*ask->force && strlen(ask->force) < HOST_PV_BYTES && !(ask->flags & CVW_F_ALL)))
+		return 0;
+	cm_err_set(err, "force= needs the path or UUID of a PV, and scope=local");
+	return -EINVAL;
+}
+
 static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
 {
 	uint64_t timeout_s = 0, sync = 0, is_auto = 0;
@@ -83,6 +101,8 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		r = mode_get(req, &ask->verb, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
 		r = access_get(req, &ask->access, err);
+	if (!r && ask->verb == CVW_ACTIVATE)
+		r = degraded_get(req, ask, err);
 	if (!r && ask->verb == CVW_ACTIVATE && ctl_req_get(req, "auto")) {
 		r = ctl_req_get_u64(req, "auto", 1, &is_auto, err);
 		ask->flags |= is_auto ? CVW_F_AUTO : 0;
@@ -255,6 +275,7 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 	ctl_put(conn, "log", "%s", m->log_uuid);
 	ctl_put(conn, "since", "%lld", (long long)m->since_s);
 	ctl_put(conn, "parked", "%d", m->is_parked);
+	format_put(h, conn, m);
 	if (*m->note)
 		ctl_put(conn, "note", "%lld %s", (long long)m->note_s, m->note);
 }
@@ -291,6 +312,7 @@ static void on_status(struct host *h, struct ctl_conn *conn)
 	ctl_put(conn, "quorate", "%d", host_is_quorate(h));
 	ctl_put(conn, "view", "%llu", (unsigned long long)h->view.nr);
 	ctl_put(conn, "members", "%s", members);
+	format_put(h, conn, NULL);
 	if (*h->refused)
 		ctl_put(conn, "warning", "%s", h->refused);
 	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)

@@ -41,6 +41,11 @@ void notice_send_device(struct host *h, uint64_t op, const char *entry)
 	notice_send(h, "device", op, entry);
 }
 
+void notice_send_format(struct host *h, const char *offer)
+{
+	notice_send(h, "format", 0, offer);
+}
+
 static void extents_receive(struct host *h, uint32_t from, uint64_t hash, const char *dm_uuid)
 {
 	struct mirror *m = host_mirror_find(h, dm_uuid);
@@ -87,6 +92,8 @@ bool notice_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		extents_receive(h, from, number, rest);
 	else if (!strncmp(msg->text, "device ", 7))
 		device_receive(h, from, number, rest);
+	else if (!strncmp(msg->text, "format ", 7))
+		format_receive(h, from, rest);
 	return true;
 }
 

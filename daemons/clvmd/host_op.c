@@ -42,12 +42,12 @@ bool op_is_quiet(const struct host *h, uint64_t id)
 	return false;
 }
 
-const char *op_access(const struct host *h, uint64_t id)
+const struct op *op_find(const struct host *h, uint64_t id)
 {
 	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && h->op[i].id == id && h->op[i].access)
-			return h->op[i].access;
-	return "";
+		if (h->op[i].state != OP_FREE && h->op[i].id == id)
+			return &h->op[i];
+	return NULL;
 }
 
 static uint64_t id_new(struct host *h)
@@ -108,6 +108,7 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	(void)snprintf(op->lv, sizeof(op->lv), "%s", ask->lv);
 	op->conn = ask->conn;
 	op->access = ask->access;
+	(void)snprintf(op->force, sizeof(op->force), "%s", ask->force ? ask->force : "");
 	op->is_quiet = ask->is_quiet;
 	op->change = ask->change;
 	op->deadline_ms = LOOP_NEVER;
@@ -382,6 +383,7 @@ static void op_over(struct host *h, struct op *op)
 		return;
 	}
 	if (!failed) {
+		format_after_refresh(h, op);
 		op_finish(h, op, op->change ? op->change->code : 0,
 			  op->change ? op->change->text : "");
 		return;

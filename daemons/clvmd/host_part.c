@@ -7,6 +7,7 @@
 
 #include "daemons/clvmd/host.h"
 #include "daemons/clvmd/host_notice.h"
+#include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/work.h"
 #include "daemons/clvmd/work_limits.h"
 #include "lib/daemon/lg.h"
@@ -69,19 +70,32 @@ static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errms
 	return 0;
 }
 
+static const char *mode_arg(const struct cvw_msg *msg)
+{
+	if (msg->verb == CVW_CHANGE)
+		return msg->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0";
+	if (msg->flags & CVW_F_COMPLETE)
+		return "mode=complete";
+	return msg->flags & CVW_F_DEGRADED ? "mode=degraded" : "mode=";
+}
+
 static int worker_start(struct host *h, struct part *part, const struct cvw_msg *msg)
 {
 	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
 	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64], access[16];
+	const struct op *own = op_find(h, msg->op);
+	char force[HOST_PV_BYTES + 8];
 	const char *args[CHILD_ARGS_MAX] = {
-		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider, access,
+		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider, access, force,
+		mode_arg(msg),
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
 		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0",	/* or CVW_F_FIRST_LOST */
 		repair_was_whole(h, msg->dm_uuid) ? "whole=1" : "whole=0", NULL,
 	};
 
-	(void)snprintf(access, sizeof(access), "access=%s", op_access(h, msg->op));
+	(void)snprintf(access, sizeof(access), "access=%s", own && own->access ? own->access : "");
+	(void)snprintf(force, sizeof(force), "force=%s", own ? own->force : "");
 	(void)snprintf(vg, sizeof(vg), "vg=%s", msg->vg);
 	(void)snprintf(lv, sizeof(lv), "lv=%s", msg->lv);
 	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", msg->dm_uuid);
@@ -158,6 +172,15 @@ static void orphan_message(struct host *h, struct part *part, uint8_t type)
 	part->state = PART_FREE;
 }
 
+static void go_order(struct part *part)
+{
+	struct cm_errmsg reason;
+	char order[32];
+
+	(void)snprintf(order, sizeof(order), "go 0 %u", format_of_cluster(part->host, &reason));
+	child_order(&part->child, order);
+}
+
 static void resume_order(struct part *part, const struct cvw_msg *msg)
 {
 	char order[48];
@@ -182,7 +205,7 @@ void part_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		orphan_message(h, part, msg->type);
 	} else if (msg->type == CVW_GO && part->state == PART_READY) {
 		part->state = PART_GOING;
-		child_order(&part->child, "go");
+		go_order(part);
 	} else if (msg->type == CVW_RESUME && part->state == PART_DONE) {
 		part->state = PART_GOING;
 		part->is_resuming = true;
@@ -293,6 +316,8 @@ static void on_line(void *ctx, char *line)
 		host_scan_line(part->host, line);
 	else if (!strncmp(line, WORK_LINE_DEVICE, strlen(WORK_LINE_DEVICE)))
 		notice_send_device(part->host, part->op, line + strlen(WORK_LINE_DEVICE));
+	else if (!strncmp(line, WORK_LINE_FORMAT, strlen(WORK_LINE_FORMAT)))
+		format_offer_set(part->host, line + strlen(WORK_LINE_FORMAT));
 	else if (!strcmp(line, WORK_LINE_STRAYS))
 		sweep_want(part->host, part->vg, part->lv, part->dm_uuid);
 	else if (sscanf(line, "%15s %d%n", stage, &code, &at) == 2)

@@ -46,7 +46,7 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 
 	(void)sscanf(msg->text, "%31s %240s", verb, words + strlen(words));
 	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0 &&
-	    strcmp(verb, "visible-pvs") != 0)
+	    strcmp(verb, "visible-pvs") != 0 && strcmp(verb, "witness") != 0)
 		return -EOPNOTSUPP;
 	for (uint32_t i = 0; i < REQUEST_JOBS_MAX; i++) {
 		struct request_job *job = &h->requests.job[i];
@@ -69,6 +69,7 @@ static void node_finish(struct host *h, uint32_t i, int code, const char *text)
 	struct requests *requests = &h->requests;
 
 	ctl_put(requests->conn, "node", "%s", clu_node_name(h->clu, requests->pending[i]));
+	ctl_put(requests->conn, "nodeid", "%u", requests->pending[i]);
 	ctl_put(requests->conn, "code", "%d", code);
 	ctl_put(requests->conn, "text", "%s", text);
 	requests->pending[i] = requests->pending[--requests->pending_count];

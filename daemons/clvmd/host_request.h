@@ -7,6 +7,7 @@
  *	confirm-off NODEID	work_confirm.c
  *	redundancy		work_redundancy.c
  *	visible-pvs VG		work_visible_pvs.c
+ *	witness LOG_UUID	work_witness.c
  */
 #ifndef CM_CLVMD_HOST_REQUEST_H
 #define CM_CLVMD_HOST_REQUEST_H
@@ -34,7 +35,7 @@ struct requests {
 	struct request_job job[REQUEST_JOBS_MAX];
 };
 
-/* The control verb "request text=...". Answers node=NAME code=ERRNO text=... for each node. */
+/* The control verb "request text=...". Answers node=, nodeid=, code= and text= for each node. */
 void request_start(struct host *h, struct ctl_conn *conn, const char *text);
 /* A REQUEST or a REPLY. */
 void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg);

@@ -15,6 +15,7 @@
 
 #define PATH_BYTES	256
 #define TEXT_BYTES	2048
+#define TABLE_WAIT_MS	20000u
 
 static void uuid_dash(const char *dm_uuid, size_t offset, char uuid[39])
 {
@@ -82,10 +83,11 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	path_of(record->dm_uuid, ".new", temp);
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
-		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n",
+		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
+		     "log_format=%u\nlog_count=%u\n",
 		     (int)record->phase, record->is_all, record->vg, record->lv, record->dm_uuid,
 		     record->log_uuid, record->vg_lock_args, record->lv_lock_args,
-		     (unsigned long long)record->extents);
+		     (unsigned long long)record->extents, record->log_format, record->log_count);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
 	r = file_write(temp, text);
 	if (!r && rename(temp, path) < 0)
@@ -119,6 +121,10 @@ static void line_take(struct record *r, const char *key, const char *value)
 		r->is_all = !strcmp(value, "1");
 	else if (!strcmp(key, "extents"))
 		r->extents = strtoull(value, NULL, 16);
+	else if (!strcmp(key, "log_format"))
+		r->log_format = (uint32_t)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "log_count"))
+		r->log_count = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "vg"))
 		text_copy(r->vg, sizeof(r->vg), value);
 	else if (!strcmp(key, "lv"))
@@ -182,6 +188,7 @@ void record_remove(const char *dm_uuid)
 	(void)unlink(path);
 	(void)record_monitor(dm_uuid, true);
 	record_give_up(dm_uuid, NULL);
+	record_reload_set(dm_uuid, NULL);
 }
 
 int record_monitor(const char *dm_uuid, bool is_on)
@@ -219,6 +226,26 @@ bool record_is_given_up(const char *dm_uuid, const char *leg_uuid)
 	return !text_read(path, text) && !strcmp(text, leg_uuid);
 }
 
+void record_reload_set(const char *dm_uuid, const char *error)
+{
+	char path[PATH_BYTES];
+
+	path_of(dm_uuid, ".reload", path);
+	(void)(error ? file_write(path, error) : unlink(path));
+}
+
+bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error)
+{
+	char path[PATH_BYTES], text[TEXT_BYTES];
+
+	path_of(dm_uuid, ".reload", path);
+	if (text_read(path, text))
+		return false;
+	if (error)
+		cm_err_set(error, "%s", text);
+	return true;
+}
+
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)
 {
 	DIR *dir = opendir(RECORD_DIR);
@@ -232,13 +259,13 @@ void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)
 		(void)closedir(dir);
 }
 
-int record_lock(const char *dm_uuid, unsigned int wait_ms)
+static int file_lock(const char *dm_uuid, const char *suffix, unsigned int wait_ms)
 {
 	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
 	char path[PATH_BYTES];
 	int fd, r;
 
-	path_of(dm_uuid, ".lock", path);
+	path_of(dm_uuid, suffix, path);
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
@@ -252,4 +279,27 @@ int record_lock(const char *dm_uuid, unsigned int wait_ms)
 	r = errno == EWOULDBLOCK ? -EAGAIN : -errno;
 	(void)close(fd);
 	return r;
+}
+
+int record_lock(const char *dm_uuid, unsigned int wait_ms)
+{
+	return file_lock(dm_uuid, ".lock", wait_ms);
+}
+
+int record_lock_table(const char *dm_uuid, struct cm_errmsg *err)
+{
+	int fd = file_lock(dm_uuid, ".table_lock", TABLE_WAIT_MS);
+
+	if (fd < 0)
+		cm_err_set(err, "a reload of the mirror's table has not finished on this node");
+	return fd;
+}
+
+bool record_table_is_locked(const char *dm_uuid)
+{
+	int fd = file_lock(dm_uuid, ".table_lock", 0);
+
+	if (fd >= 0)
+		(void)close(fd);
+	return fd == -EAGAIN;
 }

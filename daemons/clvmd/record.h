@@ -41,6 +41,8 @@ struct record {
 	char vg_lock_args[128];	/* "" when the VG has no locks */
 	char lv_lock_args[128];
 	uint64_t extents;	/* extent_map_hash() of what runs here; 0 from an older release */
+	/* Of the table, or while CHANGING of the next one; 0 = no disk log, or unknown. */
+	uint32_t log_format, log_count;
 };
 
 /* The dashed LV uuid in a valid dm uuid. */
@@ -76,5 +78,17 @@ void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx);
 /* Take the lock file, waiting up to @wait_ms (0 = not at all). Returns an fd to keep, or -EAGAIN,
  * or negative errno. */
 int record_lock(const char *dm_uuid, unsigned int wait_ms) CM_MUST_CHECK;
+/*
+ * DM_UUID.table_lock is held only while a table is suspended, replaced or removed. A failed leg
+ * thus never waits for a worker that holds the other lock and runs LVM. Returns an fd, or a
+ * negative errno with @err after 20 s.
+ */
+int record_lock_table(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
+bool record_table_is_locked(const char *dm_uuid);
+
+/* DM_UUID.reload marks an unfinished reload (reload.h), with its last error. NULL removes it. */
+void record_reload_set(const char *dm_uuid, const char *error);
+/* @error may be NULL. */
+bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error);
 
 #endif

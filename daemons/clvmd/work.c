@@ -15,6 +15,7 @@
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work_redundancy.h"
+#include "daemons/clvmd/work_witness.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/memlock.h"
 #include "lib/locking/lvmlockd.h"
@@ -28,7 +29,7 @@ static const struct work_ops *const ops_table[] = {
 	&work_up_ops, &work_down_ops, &work_refresh_ops, &work_initlog_ops,
 	&work_resolve_ops, &work_scan_ops, &work_watch_ops, &work_change_ops, &work_commit_ops,
 	&work_marks_ops, &work_marks_watch_ops, &work_visible_pvs_ops, &work_no_path_ops,
-	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops,
+	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops, &work_legs_ops, &work_witness_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 
@@ -88,6 +89,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		{ "alone", &w->is_alone }, { "newlegs", &w->has_new_legs },
 		{ "insync", &w->wants_sync }, { "test", &w->is_test },
 		{ "whole", &w->was_whole }, { "first", &w->is_first },
+		{ "reformat", &w->is_reformat },
 	};
 	const struct {
 		const char *key;
@@ -128,6 +130,10 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 		w->wrap_region_sect = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "access"))
 		w->access = *value ? value : NULL;
+	else if (!strcmp(key, "mode"))
+		w->mode = *value ? value : NULL;
+	else if (!strcmp(key, "force"))
+		w->force = *value ? value : NULL;
 	else if (!strcmp(key, "view"))
 		nodes_take(w, value);
 	else
@@ -224,6 +230,7 @@ static int stages_run(const struct work_ops *ops, struct work *w)
 	if (strcmp(order.word, "go"))
 		return take_back(ops, w);
 	w->has_doubt = order.number[0];
+	w->cluster_format = (uint32_t)order.number[1];
 	r = ops->go(w, &err);
 	work_say_result("done", r, w, &err);
 	if (!r && !strcmp(work_order_read().word, "undo"))
@@ -418,6 +425,7 @@ void work_record_fill(const struct mir *mir, bool is_all, struct record *rec)
 {
 	memset(rec, 0, sizeof(*rec));
 	rec->is_all = is_all;
+	rec->log_count = mir->log_count;
 	rec->extents = extent_map_hash(mir);
 	(void)snprintf(rec->vg, sizeof(rec->vg), "%s", mir->vg_name);
 	(void)snprintf(rec->lv, sizeof(rec->lv), "%s", mir->lv_name);
@@ -466,6 +474,7 @@ void work_forget(const struct record *record, bool stays_down)
 
 	down.phase = RECORD_DOWN;
 	(void)record_monitor(record->dm_uuid, true);
+	record_reload_set(record->dm_uuid, NULL);
 	(void)alarm_clear(ALARM_TABLE_MISMATCH, record->dm_uuid);
 	/* Without the word it would only be activated again by itself. */
 	if (!stays_down || record_write(&down, &err))

@@ -53,6 +53,8 @@
 #define WORK_LINE_STRAYS "strays"
 /* Of a scan, with " DM_UUID": that mirror stays suspended for want of a disk. */
 #define WORK_LINE_PARKED "parked"
+/* Of the leg monitor, every 2 s, with "MASK DM_UUID": these legs have failed. */
+#define WORK_LINE_DEGRADED "degraded "
 
 struct work {
 	const char *verb;
@@ -61,6 +63,10 @@ struct work {
 	bool is_alone;		/* no quorum, or not known: do not wait for the lock manager */
 	bool is_first;		/* scan: since clvmd was started */
 	const char *access;	/* activate: "rw" or "ro" in place of the activation lists */
+	const char *mode;	/* activate: "degraded" or "complete" in place of lvm.conf's */
+	const char *force;	/* activate: the PV whose leg is declared current, or NULL */
+	bool is_reformat;	/* a change to the cluster's log format */
+	uint32_t cluster_format;	/* from "go" on (log_format.h) */
 	/* of a commit (work_commit.c); the strings are arguments of the process */
 	const char *words, *config, *make, *adopt, *log, *leave, *split;
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */
@@ -94,7 +100,7 @@ extern const struct work_ops work_up_ops, work_down_ops, work_refresh_ops, work_
 extern const struct work_ops work_resolve_ops, work_scan_ops, work_watch_ops;
 extern const struct work_ops work_change_ops, work_commit_ops, work_repair_ops, work_sweep_ops;
 extern const struct work_ops work_confirm_ops;
-extern const struct work_ops work_verify_ops;
+extern const struct work_ops work_verify_ops, work_legs_ops;
 
 /* The process. @argv: VERB key=value ... Returns the exit status. */
 int work_main(int argc, char **argv);

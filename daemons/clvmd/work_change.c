@@ -18,9 +18,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "base/clock.h"
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/log_format.h"
+#include "daemons/clvmd/pin.h"
+#include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work_limits.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/locking/lvmlockd.h"
@@ -32,6 +35,7 @@
 #define SCAN_LOCK_WAIT_S 10u
 #define OWN_DISKS_TRIES	3u	/* then any disk */
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
+#define PIN_WAIT_MS	10000u
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
 
 static struct {
@@ -44,6 +48,7 @@ static struct {
 	struct mir_live before;
 	uint64_t before_sect;
 	enum mir_client client;
+	uint32_t log_format;		/* of the next table, if its log leaves a choice */
 	struct record record;		/* phase 0: there was none */
 	char vg_lock_args[128];		/* "": the VG has no locks */
 	uint32_t cookie;
@@ -62,7 +67,8 @@ static bool lacks_disk(const struct work *w)
  * that is not in sync. */
 static bool lacks_first_leg(const struct work *w)
 {
-	return w->mir && !w->mir->is_plain && !mir_sub_is_complete(&w->mir->leg[0]);
+	return w->mir && !w->mir->is_plain && !change.before.legs.set.count &&
+	       !mir_sub_is_complete(&w->mir->leg[0]);
 }
 
 /* Until the next call. */
@@ -122,6 +128,7 @@ static int check_table(struct work *w, struct cm_errmsg *err)
 			   w->lv, type);
 		return -ENOTSUP;
 	}
+	leg_devices_find(w->dm_uuid, &change.before);
 	if (change.before.is_ours)
 		return 0;
 	cm_err_set(err, "%s/%s is active exclusively here: use the stock command, or lvchange -an "
@@ -138,6 +145,8 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 		r = work_check_view(w, &s, err);
 	if (r)
 		return r;
+	if (!change.is_scan)
+		log_format_announce(&s, w->is_local_provider);
 	/* A log at rest does not say. */
 	change.has_passed_by = s.has_passed_by || was_parked();
 	change.client = change.was_plain ? s.client : change.before.client;
@@ -163,6 +172,8 @@ static int parts_look(struct work *w)
 
 	if (!w->is_auto)
 		live.leg_count = 0;	/* a dead one may take a minute to say so */
+	if (!w->is_auto && live.log_count > 1)	/* a copy may have failed */
+		live.log_count = 0;
 	if (was_parked() && w->is_auto)	/* a new part has no device to be read */
 		work_parts_missing(w->mir, names);
 	else if (!change.was_plain)
@@ -250,6 +261,10 @@ static int note_changing(struct work *w, struct cm_errmsg *err)
 	if (!rec.phase)
 		work_record_fill(w->mir, false, &rec);
 	rec.phase = RECORD_CHANGING;
+	change.log_format = log_format_of(&change.before);
+	if (!change.log_format || (w->is_reformat && w->cluster_format))
+		change.log_format = w->cluster_format;
+	rec.log_format = change.log_format;
 	if (w->is_sync && lacks_first_leg(w))
 		record_give_up(w->dm_uuid, w->mir->leg[0].uuid);
 	else if (!was_parked())
@@ -305,6 +320,24 @@ static void log_note(struct work *w)
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
 }
 
+/* Legs may have failed meanwhile. If it cannot run now, the leg monitor keeps trying. */
+static void undo_with_pin(const struct work *w, bool (*needs_table)(void))
+{
+	struct reload reload = { w->dm_uuid, PIN_WAIT_MS, needs_table, &change.cookie };
+	struct cm_errmsg ignored;
+
+	(void)log_rest(false, &ignored);
+	note_over(w);
+	if (reload_run(&reload, &ignored) && !record_reload_is_due(w->dm_uuid, NULL))
+		record_reload_set(w->dm_uuid, "");
+	dmdev_udev_wait(&change.cookie);
+}
+
+static bool keeps_table(void)
+{
+	return false;
+}
+
 static void undo(struct work *w)
 {
 	struct cm_errmsg ignored;
@@ -313,6 +346,10 @@ static void undo(struct work *w)
 			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
 			    s.has_failed_leg || s.needs_reload);
 
+	if (change.before.legs.set.count && !was_parked()) {
+		undo_with_pin(w, with_reload ? NULL : keeps_table);
+		return;
+	}
 	if (was_parked() || lacks_first_leg(w) ||
 	    (with_reload && work_parts_first_fails(&change.before))) {
 		park(w);
@@ -325,17 +362,32 @@ static void undo(struct work *w)
 	dmdev_udev_wait(&change.cookie);
 }
 
+/* The last node to leave exports the log, so no pin of an unfinished reload may stay. */
+static int suspend_unpinned(const struct work *w, struct cm_errmsg *err)
+{
+	int r, fd = record_lock_table(w->dm_uuid, err);
+
+	if (fd < 0)
+		return fd;
+	quiesce(change.before.log_uuid, true);
+	r = dmdev_suspend(w->dm_uuid, err);
+	if (r)
+		quiesce(change.before.log_uuid, false);
+	else
+		pin_release(&change.before);
+	(void)close(fd);
+	return r;
+}
+
 static int suspend(struct work *w, struct cm_errmsg *err)
 {
 	int r = note_changing(w, err);
 
 	if (r)
 		return r;
-	quiesce(change.before.log_uuid, true);
 	dmdev_cookie_create(&change.cookie);
-	r = dmdev_suspend(w->dm_uuid, err);
+	r = suspend_unpinned(w, err);
 	if (r) {
-		quiesce(change.before.log_uuid, false);
 		note_over(w);
 		return r;
 	}
@@ -349,13 +401,15 @@ static int suspend(struct work *w, struct cm_errmsg *err)
 
 /* ---- what the metadata say ---- */
 
-static void record_renew(const struct mir *mir)
+static void record_renew(const struct mir *mir, const struct mir_live *live)
 {
 	struct cm_errmsg err;
 	struct record rec;
 
 	work_record_fill(mir, change.record.phase && change.record.is_all, &rec);
 	rec.phase = RECORD_ACTIVE;
+	rec.log_format = log_format_of(live);
+	record_reload_set(mir->dm_uuid, NULL);
 	if (record_write(&rec, &err))
 		work_say("log %s", err.text);
 }
@@ -373,7 +427,8 @@ static void tidy(struct act *act)
 		work_say("log legs of %s/%s: %s", mir->vg_name, mir->lv_name, err.text);
 	if (!mir->is_plain) {
 		work_read_policy_apply(mir);
-		record_renew(mir);
+		mirror_table_tidy(&act->table, &act->cookie);
+		record_renew(mir, &act->table.live);
 		quiesce(mir->log_uuid, false);
 	}
 	if (act_tidy(act, &change.before, &err) ||
@@ -409,6 +464,34 @@ static int read_by_lvm(struct work *w, uint64_t seqno, struct cm_errmsg *err)
 	return -EAGAIN;
 }
 
+static int tables_resume(struct act *act, struct cm_errmsg *err)
+{
+	struct pin pin = { .table = &act->table, .cookie = &act->cookie,
+			   .timeout_ms = PIN_WAIT_MS };
+	uint32_t format;
+	int r;
+
+	act->allows_missing = act->mir->log_count > 1;
+	act->keeps_lost &= !act->allows_missing;
+	r = act_log_reshape(act, err);
+	if (r)
+		return r;
+	format = log_format_for(act->mir, &act->devs, change.log_format);
+	if (format == 2) {
+		act->allows_missing = true;
+		act->keeps_lost = false;
+	}
+	r = act_reshape(act, format, change.client, err);
+	pin.missing = act_missing_legs(act);
+	if (!r)
+		r = pin_prepare_resume(&pin, err);
+	if (!r)
+		r = dmdev_resume(act->mir->dm_uuid, &act->cookie, err);
+	if (r)
+		pin_release(&act->table.live);
+	return r;
+}
+
 static int try_resume(struct work *w, uint64_t synced_until_ms, uint64_t seqno, bool by_lvm,
 		      struct cm_errmsg *err)
 {
@@ -424,9 +507,7 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, uint64_t seqno, 
 	/* t0: all have suspended for a repair; t1: its leader dies; t2: the metadata name a disk
 	 * that will never be back, and no other repair begins while we wait for it. */
 	act.keeps_lost = !seqno && w->mir->len_sect == change.before_sect && !lacks_first_leg(w);
-	r = act_reshape(&act, MIR_GEN_FIRST, change.client, err);
-	if (!r)
-		r = dmdev_resume(w->dm_uuid, &act.cookie, err);
+	r = tables_resume(&act, err);
 	change.cookie = act.cookie;
 	if (!r)
 		tidy(&act);
@@ -488,13 +569,7 @@ static int suspend_alone(struct work *w, struct cm_errmsg *err)
 		r = check_cmirrord(w, err);
 	if (!r)
 		r = work_protect(err);
-	if (r || info.is_suspended)
-		return r;
-	quiesce(change.before.log_uuid, true);
-	r = dmdev_suspend(w->dm_uuid, err);
-	if (r)
-		quiesce(change.before.log_uuid, false);
-	return r;
+	return r ? r : suspend_unpinned(w, err);
 }
 
 int work_change_alone(const struct record *record, struct cm_errmsg *err)
@@ -511,6 +586,7 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	(void)snprintf(change.vg_lock_args, sizeof(change.vg_lock_args), "%s",
 		       record->vg_lock_args);
 	change.is_scan = true;
+	change.log_format = record->log_format;
 	r = suspend_alone(&w, err);
 	if (!r && try_resume(&w, 0, 0, true, err))
 		r = -EAGAIN;	/* whatever it was, the device is there */
@@ -537,6 +613,7 @@ static int change_run(struct work *w)
 		return 0;
 	}
 	w->note[0] = '\0';
+	w->cluster_format = (uint32_t)order.number[1];
 	r = change.is_active ? suspend(w, &err) : 0;
 	work_say_result("done", r, w, &err);
 	if (r)

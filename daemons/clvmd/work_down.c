@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work.h"
@@ -147,6 +148,17 @@ static void stays_active(const struct record *former)
 		work_say("log %s", err.text);
 }
 
+static int devices_remove(const char *dm_uuid, struct cm_errmsg *err)
+{
+	int r, fd = record_lock_table(dm_uuid, err);
+
+	if (fd < 0)
+		return fd;
+	r = act_down(dm_uuid, REMOVE_RETRY_MS, err);
+	(void)close(fd);
+	return r;
+}
+
 static int down_go(struct work *w, struct cm_errmsg *err)
 {
 	struct record former = down.record;
@@ -165,7 +177,7 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 		r = record_write(&down.record, err);
 	}
 	if (!r && down.is_active)
-		r = act_down(w->dm_uuid, REMOVE_RETRY_MS, err);
+		r = devices_remove(w->dm_uuid, err);
 	/* A leg that an earlier try has left stands in stock lvm's way. */
 	if (!r)
 		r = leftover_legs_remove(w->vg, w->lv, w->dm_uuid, REMOVE_RETRY_MS, err);

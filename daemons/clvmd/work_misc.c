@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/work.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/dmdev.h"
@@ -93,6 +94,20 @@ static bool has_bad_ranges(const struct record *record)
 	return target_has_bad_ranges(&status);
 }
 
+/* Failed legs are the leg monitor's. What remains are bad sectors and transient errors. */
+static void read_errors_look(const struct record *record)
+{
+	uint32_t read_errors, write_errors;
+
+	if (record_reload_is_due(record->dm_uuid, NULL))
+		return;
+	dmdev_leg_errors(record->dm_uuid, &read_errors, &write_errors);
+	if (read_errors && has_bad_ranges(record))
+		work_say("rewrite %s", record->dm_uuid);
+	else if (read_errors)
+		work_say("error %s", record->log_uuid);
+}
+
 /*
  * What no write has met cmirrord does not know: a read that failed on one leg, or a flush, which
  * dm-mirror holds from then on. It keeps away from that leg, also where the others lack data, until
@@ -108,6 +123,10 @@ static void legs_look(void *ctx, const struct record *record)
 		i++;
 	if (record->phase != RECORD_ACTIVE || i == active.count)
 		return;
+	if (record->log_format == 2) {
+		read_errors_look(record);
+		return;
+	}
 	legs = dmdev_legs_look(record->dm_uuid);
 	if (legs == DMDEV_LEGS_READ_ERROR && has_bad_ranges(record))
 		work_say("rewrite %s", record->dm_uuid);
@@ -126,13 +145,20 @@ static bool wait_turn(void)
 	return poll(&p, 1, 2000) <= 0 || read(STDIN_FILENO, buf, sizeof(buf)) > 0;
 }
 
+static void say_format(void *ctx, const struct cmq_status *status)
+{
+	const struct work *w = ctx;
+
+	log_format_announce(status, w->is_local_provider);
+}
+
 static int watch_prepare(struct work *w, struct cm_errmsg *err)
 {
-	static const struct cmq_watch watch = { .on_wish = say_wish, .on_level = say_level,
-						.on_active = active_note };
+	const struct cmq_watch watch = { .on_wish = say_wish, .on_level = say_level,
+					 .on_active = active_note, .on_node = say_format,
+					 .ctx = w };
 	bool was_up = false;
 
-	(void)w;
 	do {
 		bool is_up;
 
@@ -140,6 +166,8 @@ static int watch_prepare(struct work *w, struct cm_errmsg *err)
 		is_up = !cmq_look(&watch, err);
 		if (is_up != was_up)
 			work_say("cmirrord %s", is_up ? "up" : "down");
+		if (!is_up)
+			say_format(w, NULL);
 		was_up = is_up;
 		record_each(legs_look, NULL);
 	} while (wait_turn());

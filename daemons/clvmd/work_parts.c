@@ -1,53 +1,22 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* work_parts.c - do the parts of a running mirror answer on this node? */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/dmdev.h"
-#include "lib/store/bdev.h"
-
-#define READ_BYTES 4096u /* a multiple of every device's own blocks */
-#define AREAS_MAX 256u
-
-/* A block of each disk that it lies on. */
-static int part_read(struct mir_dev dev, void *buf)
-{
-	static uint64_t start_sect[AREAS_MAX];
-	uint32_t count = dmdev_areas(dev, start_sect, AREAS_MAX);
-	struct cm_errmsg ignored;
-	char number[32];
-	int fd, r;
-
-	(void)snprintf(number, sizeof(number), "%u:%u", dev.major, dev.minor);
-	r = bdev_open(number, O_RDONLY | O_DIRECT, &fd, &ignored);
-	if (r)
-		return r;
-	for (uint32_t i = 0; !r && i < count; i++)
-		if (pread(fd, buf, READ_BYTES, (off_t)(start_sect[i] * 512)) < 0)
-			r = -errno;
-	(void)close(fd);
-	return r;
-}
 
 int work_parts_read(const struct mir_live *live, void (*failed)(void *ctx, struct mir_dev dev,
 								const char *dm_name, int r),
 		    void *ctx)
 {
-	void *buf = aligned_alloc(READ_BYTES, READ_BYTES);
 	char uuid[DMDEV_UUID_BYTES];
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
 
-	if (!buf)
-		return -ENOMEM;
 	for (uint32_t i = 0; i < mir_live_sub_count(live); i++) {
 		struct mir_dev dev = mir_live_sub_at(live, i);
-		int r = part_read(dev, buf);
+		int r = leg_io_read(dev);
 
 		if (!r)
 			continue;
@@ -55,7 +24,6 @@ int work_parts_read(const struct mir_live *live, void (*failed)(void *ctx, struc
 			info.name[0] = '\0';
 		failed(ctx, dev, info.name, r);
 	}
-	free(buf);
 	return 0;
 }
 

@@ -10,10 +10,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemons/clvmd/log_format.h"
+#include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/dmdev.h"
 #include "lib/mirror/refresh.h"
+
+#define LAYOUT_WAIT_MS 30000u
 
 static struct {
 	bool is_active, with_reload, was_late;
@@ -32,8 +36,12 @@ static bool was_refused(const struct cmq_status *s)
  * table. */
 static bool needs_new_table(const struct cmq_status *s)
 {
-	return s->has_failed_leg || s->needs_reload || was_refused(s) ||
-	       dmdev_legs_look(refresh.dm_uuid) != DMDEV_LEGS_GOOD;
+	uint32_t read_errors, write_errors;
+
+	if (s->has_failed_leg || s->needs_reload || was_refused(s))
+		return true;
+	dmdev_leg_errors(refresh.dm_uuid, &read_errors, &write_errors);
+	return read_errors || (write_errors && !refresh.live.legs.set.count);
 }
 
 /* With the mirror suspended. A new table is always right, so also when nobody can say. */
@@ -44,8 +52,8 @@ static bool look_again(void)
 	bool is_needed =
 		cmq_status(refresh.live.log_uuid, &s, &ignored) || needs_new_table(&s);
 
-	refresh.was_late = is_needed;
-	return is_needed;
+	refresh.was_late = is_needed && !refresh.with_reload;
+	return is_needed || refresh.with_reload;
 }
 
 static const char *reload_reason(const struct cmq_status *s)
@@ -71,10 +79,17 @@ static void part_failed(void *ctx, struct mir_dev dev, const char *dm_name, int 
 /* Reads may block for as long as the device likes: nothing is suspended yet. */
 static int check_parts(const struct mir_live *live, struct cm_errmsg *err)
 {
+	struct mir_live needed = *live;
 	int r;
 
+	/* Log format 2 needs only one log copy, and its reload checks the legs. */
+	if (live->legs.set.count) {
+		if (live->log_count > 1)
+			return 0;
+		needed.leg_count = 0;
+	}
 	err->text[0] = '\0';
-	r = work_parts_read(live, part_failed, err);
+	r = work_parts_read(&needed, part_failed, err);
 	return r ? r : *err->text ? WORK_E_LOST : 0;
 }
 
@@ -97,6 +112,21 @@ static void read_policy_renew(struct work *w)
 		work_say("log %s/%s keeps its read policy: %s", w->vg, w->lv, err.text);
 	else
 		work_read_policy_apply(w->mir);
+}
+
+/* This node and the others ended an interrupted change differently. A scan ends it again. */
+static int format_catch_up(const struct work *w, struct cm_errmsg *err)
+{
+	struct record record;
+
+	cm_err_set(err, "%s/%s is being switched to the log format of the other nodes", w->vg,
+		   w->lv);
+	if (record_read(w->dm_uuid, &record))
+		return -EAGAIN;
+	record.phase = RECORD_CHANGING;
+	if (!record_write(&record, err))
+		work_say("later %s", err->text);
+	return -EAGAIN;
 }
 
 static int refresh_prepare(struct work *w, struct cm_errmsg *err)
@@ -129,6 +159,11 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 	r = cmq_status(refresh.live.log_uuid, &s, err);
 	if (!r)
 		r = decide_reload(w, &s, err);
+	if (!r && (was_refused(&s) || record_reload_is_due(w->dm_uuid, NULL)) &&
+	    log_format_is_outdated(w->dm_uuid))
+		return format_catch_up(w, err);
+	if (!r && w->is_all)
+		log_format_announce(&s, w->is_local_provider);
 	/* lvchange --refresh applies new PV tags and settings. Recovery must not wait for lvm. */
 	if (!r && w->is_all && !refresh.with_reload && refresh.live.client == MIR_CLIENT_MODULE)
 		read_policy_renew(w);
@@ -145,6 +180,9 @@ static int refresh_go(struct work *w, struct cm_errmsg *err)
 	r = work_protect(err);
 	if (r)
 		return r;
+	if (refresh.live.legs.set.count)
+		return reload_run(&(struct reload){ w->dm_uuid, LAYOUT_WAIT_MS, look_again,
+						    &refresh.cookie }, err);
 	if (cmq_quiesce(refresh.live.log_uuid, true, &ignored))
 		work_say("log cmirrord does not answer");
 	r = refresh_mirror(w->dm_uuid, refresh.with_reload, look_again, &refresh.cookie, err);

@@ -14,7 +14,9 @@
 #include <unistd.h>
 
 #include "base/bits.h"
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/leg_io.h"
+#include "daemons/clvmd/pin.h"
+#include "lib/daemon/witness.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/target.h"
 #include "lib/store/bdev.h"
@@ -27,7 +29,7 @@ struct bad_range {
 	const struct mir_live *live;
 	const struct bits *oos;		/* NULL while the mirror runs */
 	uint64_t mirror_sect;
-	uint32_t leg;
+	uint32_t leg, current;		/* a number, and the mask of the legs to read */
 	struct target_range blocks;
 	void *buf;			/* large enough for them */
 };
@@ -90,6 +92,26 @@ static uint32_t ranges_each(struct bad_range bad, range_fn *fn)
 	return kept;
 }
 
+/* As this node last acknowledged them. With log format 1, all. */
+static uint32_t legs_current(const struct mir_live *live)
+{
+	struct cm_errmsg ignored;
+	struct leg_record record;
+	struct leg_states states;
+
+	if (!live->legs.set.count)
+		return leg_bit(live->leg_count) - 1;
+	if (witness_read(WITNESS_DIRS, live->log_uuid, &record, &ignored))
+		return 0;
+	(void)leg_record_map(&record, &live->legs.set, &states);
+	return states.current;
+}
+
+static uint32_t sources_of(const struct bad_range *bad)
+{
+	return bad->current & (leg_bit(bad->live->leg_count) - 1) & ~leg_bit(bad->leg);
+}
+
 /* ---- while every node has suspended the mirror ---- */
 
 static const char *range_rewrite(const struct bad_range *bad)
@@ -99,11 +121,14 @@ static const char *range_rewrite(const struct bad_range *bad)
 	const struct mir_dev *leg = bad->live->leg;
 	int r = -EIO;
 
-	if (bits_next_set(bad->oos, first / region_sect) <= last / region_sect)
-		return NULL;	/* the other legs may be stale */
-	for (uint32_t i = 0; r && i < bad->live->leg_count; i++)
-		if (i != bad->leg)
-			r = leg_io(leg[i], bad->blocks, bad->buf, false);
+	/* The other legs may be stale. A current leg of log format 2 never is. */
+	if (!sources_of(bad) ||
+	    (!bad->live->legs.set.count &&
+	     bits_next_set(bad->oos, first / region_sect) <= last / region_sect))
+		return NULL;
+	for_each_leg(nr, sources_of(bad))
+		if (r)
+			r = leg_io(leg[nr], bad->blocks, bad->buf, false);
 	if (!r)
 		r = leg_io(leg[bad->leg], bad->blocks, bad->buf, true);
 	if (!r)
@@ -118,8 +143,17 @@ static const char *range_rewrite(const struct bad_range *bad)
 void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos)
 {
 	struct bad_range bad = { .w = w, .live = live, .oos = oos,
-				 .mirror_sect = w->mir->len_sect };
+				 .mirror_sect = w->mir->len_sect, .current = legs_current(live) };
+	struct mirror_table table = { .len_sect = w->mir->len_sect, .live = *live };
+	struct leg_states states;
+	struct log_state log;
 
+	/* A leg may have failed after this node suspended. Each copy must confirm the states. */
+	for_each_leg(nr, live->legs.set.logs & bad.current) {
+		(void)leg_io_log_state(&table, mir_live_log_of(live, nr), &log);
+		(void)leg_record_map(&log.record, &live->legs.set, &states);
+		bad.current &= states.current;
+	}
 	(void)ranges_each(bad, range_rewrite);
 }
 
@@ -134,21 +168,70 @@ static const char *range_probe(const struct bad_range *bad)
 
 	if (!leg_io(dev, bad->blocks, bad->buf, false))
 		return "readable";
+	if (!sources_of(bad) || !(bad->current & leg_bit(bad->leg)))
+		return "failed";
 	if (leg_io(dev, first, bad->buf, false) && leg_io(dev, last, bad->buf, false))
 		return "failed";
 	return NULL;
 }
 
+static bool is_pending(const struct target_leg *leg, struct target_range range)
+{
+	for (uint32_t i = 0; i < leg->bad_count; i++)
+		if (leg->bad[i].start_sect == range.start_sect)
+			return true;
+	return false;
+}
+
+static bool is_readable(const struct bad_range *bad, uint32_t nr, struct target_range range)
+{
+	struct target_range blocks = whole_blocks(range, bad->mirror_sect);
+	void *buf;
+	int r;
+
+	if (posix_memalign(&buf, BLOCK_BYTES, blocks.len_sect * 512 + BLOCK_BYTES))
+		return true;
+	r = leg_io(bad->live->leg[nr], blocks, buf, false);
+	free(buf);
+	return !r;
+}
+
+/* Log format 2: a leg fails if its rewrite was tried, and did not help. */
+static void failures_report(const struct bad_range *bad, const struct target_status *before)
+{
+	struct target_status now;
+	uint32_t failed = 0;
+
+	target_status_by_uuid(bad->w->dm_uuid, &now);
+	for_each_leg(nr, bad->live->legs.set.images)
+		for (uint32_t i = 0; i < before->leg[nr].bad_count; i++)
+			if (!is_pending(&now.leg[nr], before->leg[nr].bad[i]) &&
+			    !is_readable(bad, nr, before->leg[nr].bad[i]))
+				failed |= leg_bit(nr);
+	if (legs_current(bad->live) & bad->live->legs.set.images & ~failed)
+		legs_report_failed(bad->live, failed);
+}
+
 static int rewrite_prepare(struct work *w, struct cm_errmsg *err)
 {
-	char type[32], params[DMDEV_PARAMS_BYTES];
-	struct mir_live live;
-	struct bad_range bad = { .w = w, .live = &live };
-	int r = dmdev_table(w->dm_uuid, type, params, &bad.mirror_sect, err);
+	struct mirror_table table, after;
+	struct bad_range bad = { .w = w, .live = &table.live };
+	struct target_status before;
+	int r = mirror_table_read(w->dm_uuid, &table, err);
 
-	if (r || mir_line_parse(params, &live) || !ranges_each(bad, range_probe))
+	if (r)
 		return r;
-	return work_empty_change(w, err);
+	bad.mirror_sect = table.len_sect;
+	bad.current = legs_current(&table.live);
+	if (!ranges_each(bad, range_probe))
+		return 0;
+	target_status_by_uuid(w->dm_uuid, &before);
+	r = work_empty_change(w, err);
+	if (!r)
+		r = mirror_table_read(w->dm_uuid, &after, err);
+	if (!r && after.live.legs_hash == table.live.legs_hash && after.len_sect == table.len_sect)
+		failures_report(&bad, &before);
+	return r;
 }
 
 const struct work_ops work_rewrite_ops = { .verb = "rewrite", .prepare = rewrite_prepare };

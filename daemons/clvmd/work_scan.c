@@ -14,6 +14,7 @@
 
 #include <libdevmapper.h>
 
+#include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/work.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/leftover.h"
@@ -32,12 +33,13 @@ struct found_list {
 /* A node may have thousands of other LVs. */
 static bool is_mirror_of_ours(const char *uuid, struct mir_live *live)
 {
-	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct mirror_table table;
 	struct cm_errmsg err;
-	uint64_t len_sect;
 
-	return !dmdev_table(uuid, type, params, &len_sect, &err) && !strcmp(type, "mirror") &&
-	       !mir_line_parse(params, live) && live->is_ours;
+	if (mirror_table_read(uuid, &table, &err))
+		return false;
+	*live = table.live;
+	return live->is_ours;
 }
 
 /* "VG-LV_mlog-new" (work_commit.c). Its LV may be linear yet, and have no record. */
@@ -122,36 +124,47 @@ static void check_legs_hidden(const struct found *found, const struct mir_live *
 		 found->name);
 }
 
-static void scan_device(const struct found *found, bool is_first)
+/* No worker holds it any more, and a refresh changes no extents: it can always run again. */
+static void suspended_resume(const struct found *found, const struct mir_live *live)
 {
 	struct cm_errmsg err;
 	struct dmdev_info info;
+	uint32_t cookie = 0;
+
+	if (record_reload_is_due(found->uuid, NULL) || dmdev_info(found->uuid, &info, &err) ||
+	    !info.is_suspended)
+		return;
+	work_say("log %s was left suspended: resuming it", found->name);
+	if (live->legs.set.count)	/* its layout may be outdated: leave it to the monitor */
+		record_reload_set(found->uuid, "");
+	else if (dmdev_resume(found->uuid, &cookie, &err))
+		work_say("log %s", err.text);
+	dmdev_udev_wait(&cookie);
+}
+
+static void scan_device(const struct found *found, bool is_first)
+{
+	struct cm_errmsg err;
 	struct mir_live live;
 	struct record rec;
-	uint32_t cookie = 0;
 	int lock_fd;
 
-	if (!is_mirror_of_ours(found->uuid, &live))
-		return;
 	lock_fd = record_lock(found->uuid, 0);
-	if (is_changing(found->uuid))	/* with the lock: a worker may have died just now */
+	/* With the lock: a worker may have died, or replaced the table, just now. */
+	if (!is_mirror_of_ours(found->uuid, &live) || is_changing(found->uuid))
 		goto out;
-	if (lock_fd >= 0 && !dmdev_info(found->uuid, &info, &err) && info.is_suspended) {
-		/* Nobody holds it any more, and a refresh changes no table: resume is always right.
-		 */
-		work_say("log %s was left suspended: resuming it", found->name);
-		if (dmdev_resume(found->uuid, &cookie, &err))
-			work_say("log %s", err.text);
-		dmdev_udev_wait(&cookie);
-	}
+	if (lock_fd >= 0)
+		suspended_resume(found, &live);
 	if (record_read(found->uuid, &rec) && record_adopt(found, &live, &rec, &err)) {
 		work_say("log %s", err.text);
 		goto out;
 	}
+	/* The worker died after it was up, or before it went down; or was of an older release. */
 	if (lock_fd >= 0 &&
-	    rec.phase !=
-		    RECORD_ACTIVE) { /* the worker died after it was up, or before it went down */
+	    (rec.phase != RECORD_ACTIVE || rec.log_format != log_format_of(&live))) {
 		rec.phase = RECORD_ACTIVE;
+		rec.log_format = log_format_of(&live);
+		rec.log_count = live.log_count;
 		if (record_write(&rec, &err))
 			work_say("log %s", err.text);
 	}
@@ -218,7 +231,8 @@ static void scan_record(void *ctx, const struct record *rec)
 	if (rec->phase == RECORD_STARTING || rec->phase == RECORD_STOPPING ||
 	    rec->phase == RECORD_CHANGING) {
 		work_say("log %s/%s was left half done: taking it back", rec->vg, rec->lv);
-		if (leftover_remove_lv(rec->vg, rec->lv, rec->dm_uuid, 0, &err))
+		if (act_down(rec->dm_uuid, 0, &err) ||	/* its table may be loaded and pinned */
+		    leftover_remove_lv(rec->vg, rec->lv, rec->dm_uuid, 0, &err))
 			work_say("log %s", err.text);
 	} else if (leftover_legs_remove(rec->vg, rec->lv, rec->dm_uuid, 0, &err)) {
 		work_say("log %s", err.text);	/* of a deactivation by stock lvm */

@@ -11,7 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/log_format.h"
+#include "daemons/clvmd/work_degraded.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/activate.h"
@@ -24,6 +25,8 @@
 struct up {
 	struct mir *mir;
 	struct act act;
+	struct pin pin;
+	const char *obstacle;		/* to log format 2, or NULL */
 	enum mir_client client;		/* that its table is loaded with */
 	struct record record;
 	struct record before;		/* what was known of it; phase 0 = nothing */
@@ -59,7 +62,7 @@ static int check_metadata(struct work *w, const struct mir *mir, struct cm_errms
 			   w->vg, mir->lock_type, w->vg);
 		return -ENOTSUP;
 	}
-	return mir_check_complete(mir, err);
+	return mir->has_log ? 0 : mir_check_complete(mir, err);
 }
 
 /* activation/volume_list holds for everybody, the other list for automatic activation. */
@@ -97,6 +100,10 @@ static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg 
 		return WORK_E_EXCLUSIVE;
 	}
 	up.was_active = true;
+	if (w->force) {
+		cm_err_set(err, "%s/%s is already active, so no leg can be forced", w->vg, w->lv);
+		return -EBUSY;
+	}
 	return 0;
 }
 
@@ -107,6 +114,8 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 
 	if (r)
 		return r;
+	log_format_announce(&s, w->is_local_provider);
+	up.obstacle = log_format_obstacle(&s);
 	if (!s.is_quorate) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");
 		return CM_E_CLU_NO_QUORUM;
@@ -125,8 +134,10 @@ static int lock_take(struct cm_errmsg *err)
 
 	/* Written first: whoever finds the record without a worker knows what to take away. */
 	rec->phase = up.was_active ? RECORD_ACTIVE : RECORD_STARTING;
-	if (up.was_active)	/* its tables stay, whatever the metadata says now */
+	if (up.was_active) {	/* its tables stay, whatever the metadata says now */
 		rec->extents = up.before.extents;
+		rec->log_format = up.before.log_format;
+	}
 	r = record_write(rec, err);
 	if (r)
 		return r;
@@ -188,6 +199,39 @@ static int take_down(struct cm_errmsg *err)
 	return u;
 }
 
+static int format_check(const struct work *w, uint32_t format, struct cm_errmsg *err)
+{
+	if (format == 2 && up.obstacle)
+		cm_err_set(err, "%s/%s needs log format 2, but %s", w->vg, w->lv, up.obstacle);
+	else if (format == 1 && w->force)
+		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
+			   w->lv);
+	else
+		return format == 1 ? degraded_check_format_1(&up.act, err) : 0;
+	return -ENOTSUP;
+}
+
+/* The cluster's format comes with "go". Until then, assume the one that this node needs. */
+static int prepare_sub_lvs(const struct work *w, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	uint32_t format;
+	int r;
+
+	up.act.allows_missing = up.mir->has_log;
+	r = act_log_up(&up.act, err);
+	if (!r)
+		r = act_legs_up(&up.act, err);
+	if (r)
+		return r;
+	format = !up.obstacle && format_check(w, 1, &ignored) ? 2 : 1;
+	format = log_format_for(up.mir, &up.act.devs, format);
+	r = format_check(w, format, err);
+	if (!r)
+		r = degraded_prepare(w, &up.act, &up.pin, err);
+	return r ? r : cmq_preflight(up.mir, &up.act.devs, format, &up.client, err);
+}
+
 static int prepare_devices(struct work *w, struct cm_errmsg *err)
 {
 	int r = check_cmirrord(w, err);
@@ -202,10 +246,7 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 		return r;
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
-	r = act_log_up(&up.act, err);
-	if (!r)
-		r = cmq_preflight(up.mir, up.act.devs.log, MIR_GEN_FIRST, &up.client, err);
-	return r;
+	return prepare_sub_lvs(w, err);
 }
 
 /* Cheap questions before the costly ones: this one is asked every few seconds until locking is
@@ -317,6 +358,19 @@ static int check_served(struct cm_errmsg *err)
 	return 0;
 }
 
+static int mirror_start(const struct work *w, struct cm_errmsg *err)
+{
+	uint32_t format = log_format_for(up.mir, &up.act.devs, w->cluster_format);
+	int r = format_check(w, format, err);
+
+	if (!r)
+		r = act_mirror_load(&up.act, format, up.client, err);
+	if (!r)
+		r = degraded_admit(&up.act, &up.pin, err);
+	up.record.log_format = log_format_of(&up.act.table.live);
+	return r ? r : act_mirror_start(&up.act, err);
+}
+
 static int up_go(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
@@ -328,11 +382,7 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		(void)snprintf(w->note, sizeof(w->note), "was active");
 		return 0;
 	}
-	r = act_legs_up(&up.act, err);
-	if (!r)
-		r = act_mirror_load(&up.act, MIR_GEN_FIRST, up.client, err);
-	if (!r)
-		r = act_mirror_start(&up.act, err);
+	r = mirror_start(w, err);
 	if (!r)
 		r = check_served(err);
 	if (!r)

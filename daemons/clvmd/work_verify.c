@@ -11,8 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/metadata_poll.h"
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/pin.h"
 #include "lib/daemon/alarm.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/extent_map.h"
@@ -209,6 +210,22 @@ static bool is_running(const char *dm_uuid, struct dmdev_info *info, struct mir_
 	return !act_probe(dm_uuid, info, live, &ignored) && info->exists && live->is_ours;
 }
 
+/* The PV labels are read anyway, so an idle mirror notices a dead leg without further I/O. */
+static void dead_legs_report(const struct snapshot *s, const struct mir_live *live)
+{
+	uint32_t dead = 0;
+
+	for_each_leg(nr, live->legs.set.images)
+		if (!extent_map_is_readable(live->leg[nr]))
+			dead |= leg_bit(nr);
+	for_each_leg(nr, live->log_count > 1 ? live->legs.set.logs : 0)
+		if (!extent_map_is_readable(mir_live_log_of(live, nr)))
+			dead |= leg_bit(nr);
+	dead = leg_io_unreadable(live, dead);
+	if (record_generation(s->record.dm_uuid) == s->generation)
+		legs_report_failed(live, dead);
+}
+
 static void mirror_verify(struct snapshot *s, uint64_t *last_stamp)
 {
 	struct record *record = &s->record;
@@ -220,6 +237,7 @@ static void mirror_verify(struct snapshot *s, uint64_t *last_stamp)
 
 	if (!is_running(record->dm_uuid, &info, &live))
 		return;
+	dead_legs_report(s, &live);
 	metadata = metadata_get(record);
 	/* lvm also finds no VG when its devices have failed, which is reported elsewhere. */
 	if (!metadata || (!metadata->text && (!metadata->is_gone || work_parts_first_fails(&live))))

@@ -250,6 +250,16 @@ static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err)
 	return r;
 }
 
+bool act_sub_is_visible(const struct mir_sub *sub)
+{
+	struct cm_errmsg ignored;
+	struct tables t;
+	int r = tables_build(sub, &t, &ignored);
+
+	tables_free(&t);
+	return !r;
+}
+
 bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub)
 {
 	char uuid[DMDEV_UUID_BYTES], type[32], has[DMDEV_PARAMS_BYTES], wants[SEG_PARAMS_BYTES];
@@ -344,8 +354,6 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm
 
 	if (!r && mir->is_plain)
 		return plain_load(mir, err);
-	if (!r && mir->has_log)
-		r = act_log_reshape(act, err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
 		r = act_sub_reshape(act, i, err);
 	return r ? r : table_load(act, gen, client, err);

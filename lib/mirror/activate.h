@@ -43,7 +43,7 @@ int act_mirror_start(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 uint32_t act_missing_legs(const struct act *act);
 
 /*
- * The mirror exists, and is suspended: give it and its parts the tables that the metadata want, as
+ * The mirror exists, and is suspended: give it and its legs the tables that the metadata want, as
  * a new inactive table of the mirror, and their names (or act->old_name: nobody waits for a name).
  * Parts that are there are changed in place, others are made. A plain LV (mir->is_plain) gets its
  * own segments.
@@ -51,7 +51,7 @@ uint32_t act_missing_legs(const struct act *act);
  */
 int act_reshape(struct act *act, uint32_t gen, enum mir_client client,
 		struct cm_errmsg *err) CM_MUST_CHECK;
-/* Of these, the log's device alone, to be written before anybody loads the mirror's table. */
+/* The same for the log copies. It comes first, so that they can be read or written. */
 int act_log_reshape(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Likewise sub-LV @index of mir_sub_at(), for example when its PV has returned. */
 int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err) CM_MUST_CHECK;
@@ -60,6 +60,8 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err) CM_M
  * failure with @err (and goes on). */
 int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Does each PV of @sub have its label, at the path that the metadata text gives? */
+bool act_sub_is_visible(const struct mir_sub *sub);
 /* Does the live table of @dev begin on the same extents as @sub? False when that is not known. */
 bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub);
 

@@ -28,7 +28,7 @@ void dmdev_log_to(void (*fn)(const char *line));
 struct dmdev_info {
 	bool exists;
 	struct mir_dev dev;
-	uint32_t open_count;
+	uint32_t open_count, event_nr;
 	bool is_suspended, is_read_only;
 	bool has_live_table;
 	char name[DMDEV_NAME_BYTES];

@@ -51,6 +51,7 @@ uint64_t extent_map_hash(const struct mir *mir)
 
 struct label {
 	dev_t dev;
+	char path[40];
 	bool is_readable;
 	char uuid[MIR_UUID_BYTES];	/* "" without a label */
 };
@@ -67,7 +68,6 @@ static const struct label *label_get(dev_t dev)
 {
 	uint8_t block[BLOCK_BYTES] __attribute__((aligned(BLOCK_BYTES)));
 	struct label *label;
-	char path[64];
 	int fd;
 
 	for (uint32_t i = 0; i < label_count; i++)
@@ -76,8 +76,9 @@ static const struct label *label_get(dev_t dev)
 	label_count %= LABELS_MAX;
 	label = &labels[label_count++];
 	*label = (struct label){ .dev = dev };
-	(void)snprintf(path, sizeof(path), "/dev/block/%u:%u", major(dev), minor(dev));
-	fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	(void)snprintf(label->path, sizeof(label->path), "/dev/block/%u:%u", major(dev),
+		       minor(dev));
+	fd = open(label->path, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	if (fd < 0)
 		return label;
 	label->is_readable = pread(fd, block, sizeof(block), 0) == (ssize_t)sizeof(block);
@@ -159,6 +160,37 @@ uint64_t extent_map_stamp(uint64_t seed, struct mir_dev dev)
 {
 	(void)table_walk(dev, area_stamp, &seed);
 	return seed;
+}
+
+struct pv_visit {
+	extent_map_pv_fn *fn;
+	void *ctx;
+};
+
+static void area_visit_pv(void *ctx, const struct live_area *area)
+{
+	const struct label *label = label_get(area->dev);
+	const struct pv_visit *visit = ctx;
+
+	visit->fn(visit->ctx, label->path, label->is_readable ? label->uuid : NULL);
+}
+
+void extent_map_each_pv(struct mir_dev dev, extent_map_pv_fn *fn, void *ctx)
+{
+	(void)table_walk(dev, area_visit_pv, &(struct pv_visit){ fn, ctx });
+}
+
+static void area_check(void *is_readable, const struct live_area *area)
+{
+	*(bool *)is_readable &= label_get(area->dev)->is_readable;
+}
+
+bool extent_map_is_readable(struct mir_dev dev)
+{
+	bool is_readable = true;
+
+	(void)table_walk(dev, area_check, &is_readable);
+	return is_readable;
 }
 
 /* ---- comparison ---- */

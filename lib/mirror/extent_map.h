@@ -32,6 +32,11 @@ enum extent_map_result extent_map_compare(struct mir_dev dev, const struct mir_s
 					  bool by_label);
 /* A hash, chained from @seed, that changes with the live table of @dev and its PV labels. */
 uint64_t extent_map_stamp(uint64_t seed, struct mir_dev dev);
+/* Call @fn for each area in the live table of @dev. @uuid is NULL if the label cannot be read. */
+typedef void extent_map_pv_fn(void *ctx, const char *path, const char *uuid);
+void extent_map_each_pv(struct mir_dev dev, extent_map_pv_fn *fn, void *ctx);
+/* Can the start of each device in that table be read? */
+bool extent_map_is_readable(struct mir_dev dev);
 /* Labels are cached until this is called. */
 void extent_map_forget_labels(void);
 

@@ -115,8 +115,10 @@ int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
 	return 0;
 }
 
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access)
+int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access,
+		   const char *mode)
 {
+	(void)mode;
 	(void)access;
 	return clvmd_deactivate(vg, lv, scope);
 }

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * leg_io.h - direct I/O to the legs and log copies of a mirror, outside its table. For worker
+ * processes: each call blocks for as long as the device does.
+ */
+#ifndef CM_CLVMD_LEG_IO_H
+#define CM_CLVMD_LEG_IO_H
+
+#include "lib/mirror/leg_devices.h"
+
+/* Reads a block of each PV below a sub-LV. 0 or a negative errno. */
+int leg_io_read(struct mir_dev dev) CM_MUST_CHECK;
+/* Log format 2: those of @legs whose data or log copy cannot be read. */
+uint32_t leg_io_unreadable(const struct mir_live *live, uint32_t legs);
+/* Writes the scratch block on the log copy of leg @nr. 0 or a negative errno. */
+int leg_io_write_scratch(const struct mirror_table *table, uint32_t nr) CM_MUST_CHECK;
+
+struct log_state {
+	uint32_t format;		/* of a running or unclean log; 0 = clean or new */
+	struct leg_record record;	/* the newer one; count 0 = none */
+};
+
+/* Reads the log copy @dev of @table. Returns 0, or a negative errno and a zeroed @state. */
+int leg_io_log_state(const struct mirror_table *table, struct mir_dev dev, struct log_state *state);
+
+#endif

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* reload.c - see reload.h. */
+#include "daemons/clvmd/reload.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/leg_io.h"
+#include "daemons/clvmd/pin.h"
+#include "lib/mirror/target.h"
+
+struct leg_errors leg_errors_get(const struct mirror_table *table)
+{
+	const struct mir_live *live = &table->live;
+	struct leg_errors entries, legs = { 0, 0 };
+
+	dmdev_leg_errors(table->dm_uuid, &entries.read, &entries.write);
+	for (uint32_t i = 0; i < live->entry_count; i++) {
+		legs.read |= (entries.read >> i & 1) << live->entry_leg[i];
+		if (live->client == MIR_CLIENT_STOCK)
+			legs.write |= (entries.write >> i & 1) << live->entry_leg[i];
+	}
+	return legs;
+}
+
+/* cmirrord's wake-up reads would wait on the suspended device. */
+static void quiesce(const struct mir_live *live, bool is_on)
+{
+	struct cm_errmsg ignored;
+
+	(void)!cmq_quiesce(live->log_uuid, is_on, &ignored);
+}
+
+static int suspend(struct pin *pin, struct cm_errmsg *err)
+{
+	struct mirror_table *table = pin->table;
+	struct leg_errors errors;
+	struct dmdev_info info;
+	int r = dmdev_info(table->dm_uuid, &info, err);
+
+	if (!r)
+		r = pin_hold(&table->live, err);
+	/* A restarted cmirrord may not know a suspended table. */
+	if (r == -ENOENT && info.is_suspended)
+		return mirror_table_load(table, pin->cookie, err);
+	if (r)
+		return r;
+	quiesce(&table->live, true);
+	r = dmdev_suspend(table->dm_uuid, err);
+	if (r || table->live.client == MIR_CLIENT_MODULE)
+		return r;
+	errors = leg_errors_get(table);
+	pin->suspects = errors.read | errors.write;
+	/* In a repeated attempt the errors are old, and the leg may have returned since. */
+	if (!info.is_suspended)
+		legs_report_failed(&table->live, errors.write);
+	return 0;
+}
+
+static int table_replace(const struct reload *reload, bool is_repeated, struct cm_errmsg *err)
+{
+	struct mirror_table table;
+	struct pin pin = { .table = &table, .cookie = reload->cookie,
+			   .timeout_ms = reload->timeout_ms };
+	struct target_status policies;
+	int r = mirror_table_read(reload->dm_uuid, &table, err);
+
+	if (r || !table.live.legs.set.count)
+		return r;
+	target_status_by_uuid(reload->dm_uuid, &policies);
+	r = suspend(&pin, err);
+	if (r)
+		return r;
+	/* An earlier attempt may have left an inactive table with another layout. */
+	pin.must_load = is_repeated || pin.suspects || !reload->needs_table ||
+			reload->needs_table();
+	r = pin_prepare_resume(&pin, err);
+	if (!r)
+		r = dmdev_resume(reload->dm_uuid, reload->cookie, err);
+	if (r)
+		return r;
+	quiesce(&table.live, false);
+	(void)!target_set_policies(reload->dm_uuid, &policies, err);
+	mirror_table_tidy(&table, reload->cookie);
+	return 0;
+}
+
+static int reload_locked(const struct reload *reload, struct cm_errmsg *err)
+{
+	struct cm_errmsg last = { .text = "" };
+	bool is_repeated = record_reload_is_due(reload->dm_uuid, &last);
+	struct record record;
+	int r;
+
+	if (record_read(reload->dm_uuid, &record) || record.phase != RECORD_ACTIVE) {
+		cm_err_set(err, "the mirror is being changed or deactivated");
+		return -EBUSY;
+	}
+	if (!is_repeated)
+		record_reload_set(reload->dm_uuid, "");
+	r = table_replace(reload, is_repeated, err);
+	if (r)
+		cm_err_wrap(err, "%s/%s stays suspended on this node", record.vg, record.lv);
+	record_reload_set(reload->dm_uuid, r ? err->text : NULL);
+	if (r && strcmp(err->text, last.text) != 0)
+		work_say("log %s", err->text);
+	else if (!r && *last.text)
+		work_say("log %s/%s runs again", record.vg, record.lv);
+	return r;
+}
+
+int reload_run(const struct reload *reload, struct cm_errmsg *err)
+{
+	int r, fd = record_lock_table(reload->dm_uuid, err);
+
+	if (fd < 0)
+		return fd;
+	r = reload_locked(reload, err);
+	(void)close(fd);
+	return r;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* work_degraded.h - the activation of a mirror of log format 2, which may lack PVs. */
+#ifndef CM_CLVMD_WORK_DEGRADED_H
+#define CM_CLVMD_WORK_DEGRADED_H
+
+#include "daemons/clvmd/pin.h"
+#include "lib/mirror/activate.h"
+
+/*
+ * Once the sub-LVs of @act exist: may this node activate the mirror without those that are missing?
+ * Fills in @pin. Returns 0; or with @err -ENODEV, -EINVAL (w->force names no usable leg) or -EBUSY.
+ */
+int degraded_prepare(const struct work *w, struct act *act, struct pin *pin,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* With log format 1 nothing may be missing. 0, or -ENODEV with @err. */
+int degraded_check_format_1(const struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
+/* pin_prepare_resume(), with an error that tells the administrator what to do. */
+int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

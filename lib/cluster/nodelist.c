@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* nodelist.c - see nodelist.h. */
+#include "lib/cluster/nodelist.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <corosync/cmap.h>
+
+#include "lib/cluster/clu_corosync.h"
+
+#define RETRY_MS 3000U
+
+static cs_error_t node_add(cmap_handle_t map, struct nodelist *list)
+{
+	char key[CMAP_KEYNAME_MAXLEN + 1], *out = list->node[list->count].name, *name = NULL;
+	uint32_t *id = &list->node[list->count].id;
+	cs_error_t result;
+
+	(void)snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", list->count);
+	result = cmap_get_uint32(map, key, id);
+	if (result != CS_OK)
+		return result;
+	(void)snprintf(key, sizeof(key), "nodelist.node.%u.name", list->count++);
+	if (cmap_get_string(map, key, &name) == CS_OK)
+		(void)snprintf(out, sizeof(list->node[0].name), "%s", name);
+	else
+		(void)snprintf(out, sizeof(list->node[0].name), "node %u", *id);
+	free(name);
+	return CS_OK;
+}
+
+int nodelist_read(struct nodelist *list)
+{
+	uint64_t end_ms = cm_clock_ms() + RETRY_MS;
+	cmap_handle_t map = 0;
+	cs_error_t result = CORO_RETRY(end_ms, cmap_initialize(&map));
+
+	list->count = 0;
+	if (result != CS_OK)
+		return CM_E_CLU_NO_COROSYNC;
+	while (result == CS_OK && list->count < CLU_NODES_MAX)
+		result = CORO_RETRY(end_ms, node_add(map, list));
+	(void)cmap_finalize(map);
+	return result == CS_ERR_NOT_EXIST && list->count ? 0 : CM_E_CLU_NO_COROSYNC;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* nodelist.h - the nodes in corosync's configuration, whether they run or not. */
+#ifndef CM_CLUSTER_NODELIST_H
+#define CM_CLUSTER_NODELIST_H
+
+#include "lib/cluster/clu.h"
+
+struct nodelist {
+	uint32_t count;
+	struct {
+		uint32_t id;
+		char name[64];
+	} node[CLU_NODES_MAX];
+};
+
+/* Blocks while corosync hangs. 0, or CM_E_CLU_NO_COROSYNC if it is absent or has no list. */
+int nodelist_read(struct nodelist *list) CM_MUST_CHECK;
+
+#endif
