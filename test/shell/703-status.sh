@@ -28,6 +28,7 @@ health_is() {
 }
 write() { bg "$1" write dd if=/dev/zero of=/dev/vg/data bs=4k seek="$2" count=1 oflag=direct; }
 
+log_format 1	# 840-leg-status.sh covers format 2
 mirror data 48M -R 64k
 mirror a-long--name 8M --mirrorlog core
 ctl_says 1 0 '^vg/a-long--name +8 MiB +core' status vg/a-long--name

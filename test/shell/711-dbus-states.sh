@@ -37,16 +37,19 @@ healthy() {
 				sed 's/(.*//')")
 			case $lv in
 			data) printf 'M %s\n' "Major=$major" "Minor=$minor" ;;
-			*_mlog) printf 'M %s\n' "LogDevice=$major:$minor" "LogDisks=$disks" ;;
+			*_mlog) printf 'M %s\n' "LogDevice=$major:$minor" "LogDisks=$disks" \
+				"LogCopies=$(list "\(2 $lv $disks  0 0\)")" ;;
 			*) printf "M/Leg/${lv: -1} %s\n" Mirror=M "Index=${lv: -1}" Health=ok \
-				"Name=$lv" "Major=$major" "Minor=$minor" "Disks=$disks" ;;
+				"Name=$lv" "Major=$major" "Minor=$minor" "Disks=$disks" State= \
+				{StateSince,MissedBytes,UnreachableFrom}=0 NeedsFullCopy=false ;;
 			esac
 		done
 	printf 'M %s\n' "Uuid=$(get_status "$n" log)" Name=vg/data DmName=vg-data Health=in-sync \
 		State=active StateReason= "Warnings=$(list)" SizeBytes=$((200 << 20)) \
 		RegionSizeBytes=$((512 << 10)) RegionCount=400 SyncKnown=true InSync=true \
 		SyncPercent=100 InSyncRegions=400 OutOfSyncBytes=0 "Legs=$(list M/Leg/{0,1})" \
-		LogType=disk LogHealth=ok 'Coordinator=[123]' \
+		LogType=disk LogHealth=ok 'Coordinator=[123]' LogFormat=1 "Advice=$(list)" \
+		{Degraded,CommitWaiting}=false {CommitWaitsFor,CutOffNode}=0 \
 		"Members=$(list "$(member 1)" "$(member 2)" "$(member 3)")" "Claims=$(list)" \
 		"Copiers=\[(\([123] $SOME 0\),?)*\]" ResyncPaused=false ResyncRateLimit=0 \
 		ResyncRate=0 ResyncSecondsLeft=0 Job=/ RecoveryWait{Cause,Reason,Remedy}=
@@ -107,6 +110,7 @@ resync="$started $finished( Completed Job true)?"
 all='1 2 3'
 
 for n in $all; do dbus_up "$n"; done
+log_format 1	# 840-leg-status.sh covers format 2
 throttle 1
 mirror data 200M -R 512k
 for n in $all; do wait_for 20 "a job on node $n" dbus_shows "$n" 'M Job=Job'; done
@@ -175,7 +179,7 @@ part_is 2 data_mlog "0 $(part_sectors data_mlog) error"
 bg 2 log-write "${write[@]}" seek=20000
 log=('M Health=log-failed' 'M LogHealth=failed' "M Members=$(but_2 log-failed false true)")
 state 'log failed' 2 "${log[@]}" "M LogDisks=$(list)" 'M State=failed' \
-	'M StateReason=log device failed'
+	'M StateReason=log device failed' "M LogCopies=$(list "\(2 data_mlog $(list)  0 0\)")"
 state 'log failed' '1 3' "${log[@]}"
 signals 'log failed' "$all" 'LogFailed M vg/data 2 n2'
 part_is 2 data_mlog "$table"

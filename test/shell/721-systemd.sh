@@ -23,7 +23,9 @@ writers_run() {
 	done
 	for n; do wait_for 30 "the mark of node $n" log_says "$n" "node $n, running, 1 marked"; done
 }
-log_says() { on "$1" cmirror-logdump show /dev/mapper/vg-data_mlog | has -E "$2"; }
+log_says() {
+	on "$1" cmirror-logdump show /dev/mapper/vg-data_mlog_mimage_0 | has -E "$2"
+}
 all_write() { for n in 1 2 3; do on $n systemctl -q is-active writer; done; }
 comes_back() {
 	units_active "$1" cmirror-active
@@ -77,7 +79,7 @@ on 2 /usr/sbin/lvextend -L 24M vg/data
 check_refusal 3 'locked' lvm lvextend -L 32M vg/data
 wait_sync vg/data
 plant 1 vg/data_mimage_1 3
-log_disk=$(get_lv 1 vg/data_mlog seg_pe_ranges)
+log_disk=$(get_lv 1 vg/data_mlog_mimage_0 seg_pe_ranges)
 writers_run 1 2 3
 
 echo "cmirror-dbus works as it is installed"

@@ -56,6 +56,8 @@ writers_wait
 agent 3 stop lvname=
 only_on 2 "1 3"
 
+on 1 lvcreate -y -an -m1 --mirrorlog core -L 4M -n core vg /dev/ubd{a,b}
+
 echo "the VG lacks a disk that is none of the mirror's"
 on 2 dd if=/dev/zero of=/dev/ubdd bs=4k count=1 oflag=direct status=none
 refuses 'has devices missing' 3 start
@@ -67,9 +69,13 @@ only_on "" "1 2 3"
 
 echo "and one that is"
 on 2 dd if=/dev/zero of=/dev/ubdb bs=4k count=1 oflag=direct status=none
-refuses 'not activated partially' 1 start partial_activation=true
+agent 1 start partial_activation=true
+only_on 1 "2 3"
+writers_check 1 /dev/vg/data
+agent 1 stop partial_activation=true
+refuses 'not activated partially' 1 start partial_activation=true lvname=core
 
 on_all vgchange -qq --lock-start vg
-on 1 'lvremove -ff vg/data && vgreduce --removemissing vg'
+on 1 'lvremove -ff vg && vgreduce --removemissing vg'
 disks_renew
 clvmd_anew

@@ -15,11 +15,10 @@ lun() { on_all dmsetup create "$1" --table "0 $(($3 * 2048)) linear /dev/ubd$2 2
 scene_original_changes() { on 2 'echo later > /srv/data/n2 && sync'; }
 
 # The first LUN of each site holds exactly the new mirror, so the extension needs the second.
-lun east1 a 65
+lun east1 a 69
 lun east2 b 65
-lun west1 c 65
+lun west1 c 69
 lun west2 d 65
-lun logdisk e 16
 lun spare f 200
 typed_document "$RIG_SRC/doc/two-sites.md"
 wait_sync vg/data

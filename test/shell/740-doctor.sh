@@ -56,7 +56,7 @@ is_well 2 module
 on 1 'cmirrorctl doctor --json' | python3 -c '
 import json, sys
 answer = json.load(sys.stdin)
-assert answer["verdict"] == "warning" and len(answer["findings"]) == 21, answer'
+assert answer["verdict"] == "warning" and len(answer["findings"]) == 23, answer'
 on 1 'script -qec "stty cols 80 rows 24; TERM=vt100 cmirrorctl doctor --color never" /dev/null' |
 	tr -d '\r' | awk '{ print } length > 79 { exit 1 }' || die "a line is too long"
 
@@ -118,7 +118,7 @@ echo "== a leg fails on another node"
 table=$(part_table data_mimage_1)
 part_is 3 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
 bg 3 write dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=direct
-wait_for 20 "the failure to be seen" comes_to 1 problem mirrors 'vg/data: a leg has failed on n3'
+wait_for 20 "the failure to be seen" comes_to 1 problem mirrors 'leg 1 .* n3 cannot reach it'
 part_is 3 data_mimage_1 "$table"
 bg_wait write 60
 wait_for 60 "the mirror to heal" comes_to 1 ok mirrors 'in sync'

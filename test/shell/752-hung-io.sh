@@ -18,11 +18,11 @@ path_remove() {
 # The tables of hang() also differ from the metadata, which raises an alarm of its own.
 hung_wait() { ctl_wait "$1" "[\$all.alarms[] | select(.kind == \"io-hung\").lv]" "$2"; }
 
-lvs=(a b c)
+lvs=(a b c) log=b_mlog_mimage_1
 for lv in "${lvs[@]}" healthy; do mirror "$lv" 8M --nosync; done
 for n in 1 2; do dbus_up $n; done
 hang a_mimage_1
-hang b_mlog
+hang $log
 on_all dmsetup suspend --noflush --nolockfs vg-c_mimage_1
 for n in 1 2; do
 	for lv in "${lvs[@]}" healthy; do
@@ -33,17 +33,17 @@ done
 for n in 1 2; do
 	hung_wait $n '["vg/a","vg/b","vg/c"]'
 	alarm_is_shown $n vg/a io-hung 'I/O has hung for over 10 s: vg-a_mimage_1 on /dev/mapper/p'
-	ctl_says $n 0 '10 s: vg-b_mlog on /dev/mapper/path-b_mlog$' status vg/b
+	ctl_says $n 0 "10 s: vg-$log on /dev/mapper/path-$log\$" status vg/b
 	[[ $(on $n cmirrorctl status vg/healthy) != *WARNING* ]] || die "vg/healthy has a warning"
 done
 
-on_all dmsetup resume path-a_mimage_1 path-b_mlog vg-c_mimage_1
+on_all dmsetup resume path-a_mimage_1 path-$log vg-c_mimage_1
 for n in 1 2; do
 	for lv in "${lvs[@]}" healthy; do bg_wait "$lv$n" 60; done
 	hung_wait $n '[]'
 done
 path_remove a_mimage_1
-path_remove b_mlog
+path_remove $log
 dbus_down
 aux_vg_clean
 for n in 1 2; do alarms_wait $n ''; done

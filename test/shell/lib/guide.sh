@@ -121,19 +121,30 @@ scene_is_fenced_and_boots() {
 }
 
 # It stands still for all nodes before it fails for any.
-scene_disk_dies_for_good() {
-	fs_goes_on "before $1 dies"
+scene_disk_fails() {
+	fs_goes_on "before $1 fails"
 	touch "$RIG_DIR/dead-$1"
-	on_all "dmsetup load $1 --table \"0 \$(blockdev --getsz /dev/mapper/$1) error\" &&
+	on_all "dmsetup table $1 > /run/$1.table &&
+		dmsetup load $1 --table \"0 \$(blockdev --getsz /dev/mapper/$1) error\" &&
 		dmsetup suspend --noflush $1"
 	on_all dmsetup resume "$1"
-	wait_for 60 "a write that fails" eval 'on_all dmsetup status vg-data | has -E " A?D( |$)"'
+	wait_for 60 "the failure of $1" on 1 "cmirrorctl status | grep '/$1 has failed'"
+	fs_goes_on "without $1"
 }
 
-scene_is_repaired_unasked() {
-	wait_for 100 "the repair" eval '[ "$(get_lv 1 vg/data segtype)" = linear ]'
-	fs_goes_on "with one leg"
+scene_disk_returns() {
+	rm "$RIG_DIR/dead-$1"
+	on_all "dmsetup load $1 < /run/$1.table && dmsetup resume $1"
+	scene_is_healthy
 }
+
+scene_is_healthy() {
+	wait_for 300 "a healthy mirror" on 1 cmirrorctl health vg/data
+	wait_for 60 "metadata without a missing PV" check_stock vg
+	fs_goes_on "with all legs"
+}
+
+scene_has_single_log() { on 1 lvconvert -y --mirrorlog disk vg/data; }
 
 scene_stops_writing() {
 	fs_goes_on "before node $1 leaves"
