@@ -105,9 +105,9 @@ uint64_t cml_hint(const struct cml *log)
  */
 static bool in_sync_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
 {
-	/* A write must reach every current leg. Reads of a returning leg go to the source. */
+	/* A write must reach every current leg. Reads of the other legs go to the source. */
 	if (cml_has_legs(log) &&
-	    (legs_copy_to_current(log) || legs_stale(log) || !log->legs.run.is_committed))
+	    (!legs_is_first_copy(&log->legs.set, legs_states(log)) || !log->legs.run.is_committed))
 		return true;
 	if (!cml_any_leg_failed(log) || !cml_is_whole(log) || cml_work_is_copied(log, region_nr))
 		return true; /* copied, not released yet: 0 would make one leg newer again */
@@ -202,7 +202,9 @@ static void req_sync_count(struct cml *log, struct cml_inst *inst, const struct 
 
 	if (inst->state == CML_INST_RUNNING && cml_is_whole(log))
 		v = log->region_count - log->oos_count;
-	if (v == log->region_count && legs_stale(log))
+	/* A full count makes dm-mirror forget its leg errors, and write one leg where they were. */
+	if (v == log->region_count && cml_has_legs(log) &&
+	    (legs_stale(log) || log->persist->inst[inst - log->inst].has_nosync || inst->is_barred))
 		v--;
 	if (v == log->region_count)
 		inst->bound =

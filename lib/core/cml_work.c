@@ -153,6 +153,8 @@ static bool has_room(struct cml *log)
 
 static bool may_propose(struct cml *log)
 {
+	if (log->legs.run.member.errors)
+		return false;
 	return log->state == CML_ST_ACTIVE && cmn_can_serve(log->cmn) && !log->proposed_id &&
 	       log->cmn->now_ms >= log->claim_due_ms && log->oos_count && cml_claims_allowed(log) &&
 	       cml_oos_is_durable(log) && /* with protocol 1 nobody else looks */

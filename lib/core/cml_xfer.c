@@ -233,7 +233,8 @@ static void joiner_chunk(struct cml *log, const struct wire_msg *msg)
 		log->has_tables = true;
 		orphan_drop(log);
 		log->slot = cml_slot_of(log, log->cmn->cfg.nodeid);
-		cml_slot_read_start(log);
+		if (!legs_pin_refuse_join(log))
+			cml_slot_read_start(log);
 		return;
 	}
 	first = (state->index - 1) * CHUNK_REGIONS;

@@ -159,9 +159,9 @@ bool cml_has_run(const struct cml *log);
  */
 struct cml_pin {
 	uint8_t client;		/* enum wire_client: of the table that will run */
-	bool wants_layout;	/* for a dm-log-userspace table that is about to be resumed */
-	/* These count only if this node becomes the first member. */
+	bool wants_layout;	/* for a dm-log-userspace table to be resumed; none runs any more */
 	uint32_t missing;	/* legs whose PV is not visible */
+	/* These count only if this node becomes the first member. */
 	uint32_t force;		/* one leg that the administrator declares current, or 0 */
 	struct leg_witnesses witnesses;
 };

@@ -64,8 +64,7 @@ static void announce(struct cml *log, uint32_t nr, const struct wire_msg *msg)
 		[WIRE_LEG_ONLINE] = "is online, and returns when all nodes reach it",
 		[WIRE_LEG_RETURN] = "has returned; copying what it missed",
 		[WIRE_LEG_RETURN_UNTRACKED] = "has returned and needs a full copy",
-		[WIRE_LEG_DIVERGED] = "was written without the other legs and stays offline; see "
-				      "cmirrorctl status",
+		[WIRE_LEG_DIVERGED] = "has diverged and stays offline; see cmirrorctl status",
 		[WIRE_LEG_PROMOTE] = "is current",
 	};
 	uint8_t op = msg->u.leg_change.op;

@@ -200,6 +200,8 @@ void legs_table_pump(struct cml *log);
 void legs_pin(struct cml *log, const struct cml_pin *pin);
 void legs_unpin(struct cml *log);
 void legs_pin_refuse(struct cml *log, enum leg_refusal refusal, const char *text);
+/* The tables have arrived. Returns whether this node lacks the current legs, and leaves. */
+bool legs_pin_refuse_join(struct cml *log);
 enum cml_pin_state legs_pin_state(const struct cml *log);
 
 #endif

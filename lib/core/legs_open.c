@@ -12,10 +12,9 @@ static void refuse(struct cml *log, enum leg_refusal refusal)
 	static const char *const text[] = {
 		[LEG_REFUSAL_STALE] = "no visible leg is current; restore the missing leg",
 		[LEG_REFUSAL_NO_WITNESS] = "the mirror may have run on a missing leg; restore it",
-		[LEG_REFUSAL_DIVERGED] = "the legs were written separately; choose one by force",
+		[LEG_REFUSAL_DIVERGED] = "the log does not tell which leg is current; force one",
 		[LEG_REFUSAL_NO_LOG] = "the log device cannot be read; repair it",
-		[LEG_REFUSAL_OTHER] = "the log was written by a later version of cmirror; update "
-				      "it here",
+		[LEG_REFUSAL_OTHER] = "the log is of a later version of cmirror; update it here",
 	};
 
 	log->legs.run = (struct legs_run){ 0 };
@@ -71,12 +70,13 @@ static void survey_pump(struct cml *log)
 {
 	struct cml_legs *legs = &log->legs;
 	uint32_t *next = &log->open.page_nr;
+	uint32_t copies = legs->set.logs & ~(legs->is_pinned ? legs->pin.missing : 0);
 	enum leg_refusal refusal;
 
 	for (; legs_record_arg_leg(*next) < legs->set.count; (*next)++) {
 		struct cml_io *io;
 
-		if (!(legs->set.logs & leg_bit(legs_record_arg_leg(*next))))
+		if (!(copies & leg_bit(legs_record_arg_leg(*next))))
 			continue;
 		io = cml_io_get(log, CML_IO_SURVEY, *next);
 		if (!io)
@@ -117,12 +117,23 @@ static bool is_continuous(const struct cml *log)
 	       has_running_slot(log);
 }
 
+static bool had_record(const struct cml *log)
+{
+	const struct cml_open *open = &log->open;
+
+	for (uint32_t i = 0; i < 2 && open->classic.kind == DISK_CLASSIC_POISONED; i++)
+		if (!open->sb_result[i] && open->sb[i].has_legs)
+			return true;
+	return false;
+}
+
 static void first_generation(struct cml *log)
 {
 	struct legs_log_facts facts = {
 		.is_import = log->open.is_import,
 		.is_clean = !log->oos_count && !has_running_slot(log),
 		.is_continuous = is_continuous(log),
+		.had_record = had_record(log),
 		.time_s = log->cmn->time_s,
 	};
 	struct cml_legs *legs = &log->legs;

@@ -146,6 +146,7 @@ void legs_pin(struct cml *log, const struct cml_pin *pin)
 	pin_end(log);
 	log->legs.is_pinned = true;
 	log->legs.pin = *pin;
+	log->legs.has_seen_table |= pin->wants_layout; /* any earlier table is suspended by then */
 	log->legs.refusal = LEG_REFUSAL_NONE;
 	if (log->state == CML_ST_IDLE || log->state == CML_ST_REFUSED)
 		cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
@@ -173,6 +174,17 @@ void legs_pin_refuse(struct cml *log, enum leg_refusal refusal, const char *text
 	log->legs.refusal = refusal;
 	log->legs.refusal_text = text;
 	pin_end(log);
+}
+
+/* Its slot would be unreadable, which counts as all dirty. */
+bool legs_pin_refuse_join(struct cml *log)
+{
+	if (!log->legs.is_pinned || any_runs(log) ||
+	    legs_can_lose(&log->legs.set, legs_states(log), log->legs.pin.missing))
+		return false;
+	legs_pin_refuse(log, LEG_REFUSAL_STALE, "this node sees no current leg; restore its paths");
+	cml_leave_start(log);
+	return true;
 }
 
 static bool has_table(const struct cml *log)

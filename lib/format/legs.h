@@ -131,7 +131,7 @@ enum leg_refusal {
 	LEG_REFUSAL_NONE,
 	LEG_REFUSAL_STALE,	/* none of the visible legs is current */
 	LEG_REFUSAL_NO_WITNESS,	/* the mirror may have continued on a missing leg */
-	LEG_REFUSAL_DIVERGED,	/* legs have run without each other */
+	LEG_REFUSAL_DIVERGED,	/* legs have run without each other, or all records are lost */
 	LEG_REFUSAL_NO_LOG,	/* no current log copy is usable */
 	LEG_REFUSAL_OTHER,
 };

@@ -66,7 +66,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 			choice->restored |= leg_bit(nr);
 	choice->lost |= choice->restored;
 	needs_witness = legs_written(states) & set->logs & survey->missing;
-	for_each_leg(nr, needs_witness ? states->live : 0)
+	for_each_leg(nr, needs_witness || choice->restored ? states->live : 0)
 		if (survey->witnesses.stale_gen[nr] > states->gen)
 			choice->lost |= leg_bit(nr);
 	if (!(set->images & states->live & ~states->joining & ~choice->lost))
@@ -119,6 +119,13 @@ enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey
 	return survey->force ? choose_forced(set, survey, choice) : refusal;
 }
 
+/* LVM's metadata keeps plain LVM from a mirror with a failed leg. */
+static bool may_have_run_plain(const struct leg_set *set, const struct legs_log_facts *facts,
+			       const struct leg_states *states)
+{
+	return !states->gen || (!facts->is_continuous && !(set->images & ~states->live));
+}
+
 static void learn_from_log(const struct leg_set *set, const struct legs_log_facts *facts,
 			   struct legs_choice *choice)
 {
@@ -131,7 +138,7 @@ static void learn_from_log(const struct leg_set *set, const struct legs_log_fact
 	if (facts->is_clean) {
 		states->current |= legs_rebuilding(states);
 		states->returned &= ~states->current;
-	} else if (!choice->is_forced && (!facts->is_continuous || !states->gen)) {
+	} else if (!choice->is_forced && may_have_run_plain(set, facts, states)) {
 		states->current &= ~set->images | leg_bit(leg_next(states->current, 0));
 	}
 }
@@ -144,6 +151,8 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 					  .time_s = facts->time_s };
 	struct leg_states *states = &choice->states;
 
+	if (facts->had_record && !states->gen && !choice->is_forced)
+		return LEG_REFUSAL_DIVERGED;
 	learn_from_log(set, facts, choice);
 	if (!legs_can_lose(set, states, choice->lost))
 		return LEG_REFUSAL_STALE;

@@ -114,13 +114,20 @@ void legs_recorded(struct leg_states *states)
 	}
 }
 
+bool legs_is_first_copy(const struct leg_set *set, const struct leg_states *states)
+{
+	return !legs_are_several(states->current & set->images) &&
+	       !(states->returned & set->images);
+}
+
 struct leg_layout legs_layout(const struct leg_set *set, const struct leg_states *states)
 {
-	return (struct leg_layout){
-		.legs = states->live & set->images,
-		.source = leg_next(states->current, 0),
-		.write_only = states->live & set->images & states->returned,
-	};
+	struct leg_layout layout = { .legs = states->live & set->images,
+				     .source = leg_next(states->current, 0) };
+
+	if (!legs_is_first_copy(set, states))
+		layout.write_only = layout.legs & ~states->current;
+	return layout;
 }
 
 bool legs_ran_without(const struct leg_states *states, uint32_t nr, const struct leg_states *own,

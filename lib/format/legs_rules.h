@@ -28,6 +28,8 @@ bool legs_apply(const struct leg_set *set, struct leg_states *states,
 		const struct wire_leg_change *change);
 /* The record of this generation is on every live log copy. */
 void legs_recorded(struct leg_states *states);
+/* Only one leg has the data yet, which dm-mirror can express by itself. */
+bool legs_is_first_copy(const struct leg_set *set, const struct leg_states *states);
 struct leg_layout legs_layout(const struct leg_set *set, const struct leg_states *states);
 
 /* In these two, @own is the record on the log copy of leg @nr, renumbered; gen 0 = none. */
@@ -61,6 +63,7 @@ struct legs_log_facts {
 	bool is_import;
 	bool is_clean;		/* nothing is dirty or out of sync */
 	bool is_continuous;	/* only format 2 has run the mirror since the record was written */
+	bool had_record;	/* format 2 left it without an export */
 	uint64_t time_s;
 };
 

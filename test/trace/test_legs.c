@@ -137,6 +137,20 @@ static const char resumed_by_hand[] =
 	IS("resume 2", "2 fences itself\n> 2 reply RESUME 0\n> 2 send RESUMED")
 	IS("mark 2 1", "2 reply MARK_REGION -5");
 
+static const char records_lost[] =
+	TWO_MODULES LOSE(1) POWER_CUT(2, 0)
+	"unrecord 1 2\n" DO("pin 1") IS("pinned 1", "refused: stale")
+	"unrecord 1 1\n" DO("pin 1") IS("pinned 1", "refused: diverged");
+
+static const char joins_without_current[] =
+	NEW TARGET(1) DO("ksays 1 2") "cut 2 1\nctr 2 ...\n" DO("pin 2")
+	IS("pinned 2", "refused: stale")
+	IS("states 1", "current failed");
+
+static const char count_after_error[] =
+	TWO_STOCK DO("mark 2 3") "setsync 2 3 0 ...\n"
+	IS("count 2", "2 reply GET_SYNC_COUNT 0 15");
+
 int main(void)
 {
 	trace_play("a failed leg is written until all have stopped reading it", three_steps);
@@ -154,5 +168,8 @@ int main(void)
 	trace_play("diverged legs start only by force", diverged_starts);
 	trace_play("dm-mirror gets its new table after the commit", reload);
 	trace_play("a node that would read a stale leg fences itself", resumed_by_hand);
+	trace_play("lost records do not make a stale leg the source", records_lost);
+	trace_play("a node that sees only the stale leg does not join", joins_without_current);
+	trace_play("dm-mirror is not made to forget a leg error", count_after_error);
 	return tap_done();
 }

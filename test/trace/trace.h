@@ -61,6 +61,7 @@
  *	pin N [1 [FORCE]]	with 1, all witnesses answer; later tables get the layout given
  *	pinned N | states N	the result of the pin; the legs according to N
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
+ *	unrecord N LEGS		these copies lose their leg records
  *	snapshot N | restore N | copies N	the second log copy; does it equal the first?
  *
  * A command that ends in "..." drops what comes out. The first line may be "regions R"; 16 else.

@@ -41,7 +41,8 @@ bool trace_legs_complete(struct trace_node *n)
 static void pin(struct trace_node *n, uint32_t witnesses, uint32_t force)
 {
 	struct cml_pin request = { .client = WIRE_CLIENT_CONNECTOR, .wants_layout = true,
-				   .force = force, .witnesses.is_complete = witnesses };
+				   .missing = n->cut, .force = force,
+				   .witnesses.is_complete = witnesses };
 
 	for (uint32_t i = 1; witnesses && i <= TRACE_NODES; i++)
 		leg_witnesses_add(&request.witnesses, &two_legs, &n->t->node[i].witness);
@@ -99,6 +100,13 @@ static void offline(struct trace_node *n, uint32_t legs)
 		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_OFFLINE, .legs = legs });
 }
 
+static void records_wipe(struct trace *t, uint32_t legs)
+{
+	for_each_leg(nr, legs)
+		for (uint32_t place = 0; place < 2; place++)
+			(nr ? t->second_dev : t->dev)[leg_record_off(&t->geom, place)] = 0;
+}
+
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second)
 {
 	struct trace *t = n->t;
@@ -130,6 +138,8 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		memcpy(t->snapshot, t->second_dev, sizeof(t->dev));
 	else if (!strcmp(cmd, "restore"))
 		memcpy(t->second_dev, t->snapshot, sizeof(t->dev));
+	else if (!strcmp(cmd, "unrecord"))
+		records_wipe(t, first);
 	else if (!strcmp(cmd, "copies"))
 		trace_out(t, "%s\n", memcmp(t->dev, t->second_dev, sizeof(t->dev)) ? "differ" :
 										       "equal");
