@@ -225,6 +225,10 @@ static bool try_again(struct cml *log, struct cml_io *io)
 	if (io->kind == CML_IO_CHECK ||
 	    (io->kind == CML_IO_SURVEY && legs_are_several(log->legs.set.logs)))
 		return false;
+	/* We have lost a split of the storage link, and the other site's writes wait for this. */
+	if (io->kind == CML_IO_RECORD && legs_is_removing(log) &&
+	    (io->failed & log->legs.set.images))
+		return false;
 	if (io->tries >= CML_DISK_RETRIES)
 		return false;
 	if (!io->tries++)

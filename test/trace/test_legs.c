@@ -59,8 +59,7 @@ static const char split[] =
 	TWO_MODULES
 	"cut 1 2\ncut 2 1\n"
 	"ksays 2 1 ...\n" DO("ksays 1 2")
-	IS("states 2", "failed current, waits for 1, 1 cut off")
-	DO("wait 500") DO("wait 500") DO("wait 500") DO("wait 500") DO("wait 500") DO("wait 500")
+	IS("states 2", "failed current, 1 cut off")
 	IS("roles 2", "2 coordinator 2, log failed on 1")
 	IS("klegs 2", "writes 2, reads 2, keeps marks");
 
