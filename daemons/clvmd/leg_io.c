@@ -118,6 +118,6 @@ int leg_io_log_state(const struct mirror_table *table, struct mir_dev dev, struc
 	(void)close(fd);
 	if (!r && !disk_log_look(header.bytes, sb_page, uuid, &log, &ignored) &&
 	    log.kind == DISK_LOG_OURS && log.sb.state != DISK_SB_CLEAN)
-		state->format = log.sb.gen == LEG_TABLE_GEN ? 2 : 1;
+		state->format = log.sb.has_legs ? 2 : 1;
 	return r;
 }

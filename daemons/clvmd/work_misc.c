@@ -7,6 +7,7 @@
 
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/work.h"
+#include "lib/daemon/legs_ctl.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/dmdev.h"
 #include "lib/mirror/log_init.h"
@@ -56,10 +57,21 @@ const struct work_ops work_resolve_ops = { .verb = "resolve", .prepare = resolve
 
 /* ---- watch: cmirrord's wishes, until clvmd is gone ---- */
 
+/* Does the leg monitor replace this log's table anyway? */
+static bool is_being_reloaded(const char *uuid)
+{
+	struct legs_report report;
+	struct cm_errmsg ignored;
+
+	return !legs_ctl_status(CMIRRORD_SOCKET, uuid, &report, &ignored) &&
+	       (report.status.needs_table || report.status.pin == CML_PIN_READY);
+}
+
 static void say_wish(void *ctx, const char *uuid)
 {
 	(void)ctx;
-	work_say("refresh %s", uuid);
+	if (!is_being_reloaded(uuid))
+		work_say("refresh %s", uuid);
 }
 
 static void say_level(void *ctx, const char *uuid, bool is_synced)
@@ -115,14 +127,22 @@ static void read_errors_look(const struct record *record)
  */
 static void legs_look(void *ctx, const struct record *record)
 {
+	struct cm_errmsg error;
 	enum dmdev_legs legs;
 	uint32_t i = 0;
 
 	(void)ctx;
 	while (i < active.count && strcmp(active.log[i].uuid, record->log_uuid) != 0)
 		i++;
-	if (record->phase != RECORD_ACTIVE || i == active.count)
+	if (record->phase != RECORD_ACTIVE)
 		return;
+	if (i == active.count) {
+		/* A reload that cannot join: the refresh checks the single log and its format. */
+		if (record->log_count == 1 && record_reload_is_due(record->dm_uuid, &error) &&
+		    *error.text)
+			work_say("refresh %s", record->log_uuid);
+		return;
+	}
 	if (record->log_format == 2) {
 		read_errors_look(record);
 		return;

@@ -31,6 +31,8 @@ for log in core disk; do
 	on_each "1 3" lvchange -aln vg/data
 	resync "1 3"
 done
+log_format 1	# with format 2, the other leg would be the source
+on 2 lvchange --refresh vg/data
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
 check_refusal 2 'first leg of vg/data fails' lvchange -y --resync vg/data

@@ -35,6 +35,6 @@ compare() { # compare NAME LVCREATE-OPTIONS
 	on 1 lvchange -an "vg/$name"
 }
 
-compare d-ata -m1
+compare d-ata -m1 --mirrorlog disk
 compare co_re -m1 --mirrorlog core
-compare three -m2
+compare three -m2 --mirrorlog disk

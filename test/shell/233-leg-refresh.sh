@@ -5,6 +5,7 @@
 # write ends well and the legs are the same.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
+log_format 1
 mirror data 16M
 wait_sync vg/data
 table=$(on 2 dmsetup table vg-data_mimage_1)

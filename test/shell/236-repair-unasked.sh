@@ -7,9 +7,10 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
+log_format 1
 
-configure() { # configure LINE: all of cmirror.conf
-	on_all "mkdir -p /etc/cmirror; echo '$1' > /etc/cmirror/cmirror.conf
+configure() { # configure LINE: the rest of cmirror.conf
+	on_all "mkdir -p /etc/cmirror; printf 'log_format = 1\n$1\n' > /etc/cmirror/cmirror.conf
 		pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
 }
 journals_have() { cat "$RIG_DIR"/log/syslog-* | grep -cE "$1" || :; }

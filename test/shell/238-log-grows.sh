@@ -23,7 +23,7 @@ larger_log() {
 on 1 'pvcreate -qq /dev/ubda /dev/ubdb /dev/ubdc
 	vgcreate -qq --shared -s 384k vg /dev/ubda /dev/ubdb /dev/ubdc'
 on_all vgchange -q -q --lock-start vg
-mirror data 60M -R 4k
+mirror data 60M --mirrorlog disk -R 4k
 wait_sync vg/data
 writers_start /dev/vg/data 600 2048 20
 on 1 lvextend --test -L+96M vg/data | has 'would get a larger one'
@@ -32,7 +32,7 @@ writers_good /dev/vg/data
 on 1 lvchange -an vg/data
 on 1 lvremove -y vg/data
 
-mirror data 150M -R 8k --nosync
+mirror data 150M --mirrorlog disk -R 8k --nosync
 on 1 "lvcreate -qq -an -Zn -Wn -y -n full -l 100%FREE vg"
 check_refusal 1 'nsufficient free space for the log' lvconvert -R 4k vg/data
 on 1 lvremove -qq -y vg/full

@@ -5,6 +5,7 @@
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
+log_format 1
 
 mirror data 40M
 wait_sync vg/data

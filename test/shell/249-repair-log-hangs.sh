@@ -7,6 +7,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
+log_format 1
 
 mirror data 24M
 wait_sync vg/data

@@ -20,7 +20,7 @@ offline() { # offline FILE: a copy of the log
 		lvchange -an vg/data_mlog"
 }
 
-mirror data 32M
+mirror data 32M --mirrorlog disk
 wait_sync vg/data
 says 2 "show $log" '^format +clustered' '^out of sync +0 of 16 ' 'node '{1,2,3}', running'
 says 3 "verify $log" ': good: the header and 6 pages'

@@ -4,6 +4,7 @@
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
+log_format 1
 mirror data 48M -R 4k
 wait_sync vg/data
 # Only a read: another leg serves, and cmirrord hears of nothing. clvmd has the table loaded anew

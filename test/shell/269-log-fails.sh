@@ -4,7 +4,7 @@
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
-mirror data 48M -R 4k
+mirror data 48M --mirrorlog disk -R 4k
 wait_sync vg/data
 # what is over in three seconds nobody hears of
 episode part_fails 2 data_mlog 2

@@ -10,7 +10,7 @@ coordinates() { [ "$(get_status "$1" coordinator)" = "$1" ]; }
 says() { on "$1" cmirrorctl status | has -E "$2"; }
 is_well() { ! says 1 '1\((log|resume)\)|WARNING'; }
 
-mirror data 48M -R 4k
+mirror data 48M --mirrorlog disk -R 4k
 wait_sync vg/data
 wait_for 20 "node 1 as coordinator" coordinates 1
 on 3 lvchange -aln vg/data

@@ -35,7 +35,7 @@ soak_fault() {
 	daemon_dies_often) set -- $kind "$node" $((3 + RANDOM % 5)) ;;
 	pause) set -- pause "$node" $((1 + RANDOM % 3)) ;;
 	leg) set -- part_fails "$nodes" data_mimage_1 $((1 + RANDOM % 4)) ;;
-	log) set -- part_fails "$nodes" data_mlog $((1 + RANDOM % 8)) ;;
+	log) set -- part_fails "$nodes" data_mlog_mimage_0 $((1 + RANDOM % 8)) ;;
 	*) set -- $kind ;;
 	esac
 	fault=("$@")

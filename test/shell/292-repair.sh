@@ -7,6 +7,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
+log_format 1
 
 lose() { # lose PART...: all on one disk
 	writers_start /dev/vg/data 30 2048 100

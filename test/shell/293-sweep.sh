@@ -15,7 +15,7 @@ cut_short() { # cut_short VICTIM: of a change that is held
 	wait_for 60 "the sweep" check_swept
 }
 
-mirror data 16M
+mirror data 16M --mirrorlog disk
 wait_sync vg/data
 
 echo "new parts, and the device of a log"

@@ -9,6 +9,7 @@
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
+log_format 1
 
 lose() { # lose PART [NODES]
 	wait_sync vg/data

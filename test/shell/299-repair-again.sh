@@ -7,6 +7,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
+log_format 1
 
 has_legs() { [ "$(get_lv 2 vg/data stripes)" = "$1" ]; }
 repair_dies() { # repair_dies PART VICTIM

@@ -6,7 +6,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 check_refusal 1 'Volume group "none" not found' lvcreate -y -m1 -L 16M -n x none
 check_refusal 1 'insufficient free space' lvcreate -y -m1 -L 100G -n x vg
-check_refusal 1 'core or disk|disk or core' lvcreate -y -m1 -L 16M --mirrorlog mirrored -n x vg
+check_refusal 1 'mirrorlog' lvcreate -y -m1 -L 16M --mirrorlog tape -n x vg
 check_refusal 1 'device number' lvcreate -y -m1 -L 16M -My --minor 99 -n x vg
 check_refusal 1 'locks of lvmlockd' lvcreate -y -m1 -L 16M --nolocking -n x vg
 check_refusal 1 'Invalid' lvcreate -y -m1 -L 16M -R 3k -n x vg

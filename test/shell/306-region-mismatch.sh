@@ -4,6 +4,7 @@
 # says another one than the log in use; the others go on.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
+log_format 1
 mirror data 16M -R 512k
 wait_sync vg/data
 on 3 lvchange -aln vg/data

@@ -4,7 +4,7 @@
 # nodes, the log and the cure; nothing is active anywhere. The cure works.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
-mirror data 16M
+mirror data 16M --mirrorlog disk
 wait_sync vg/data
 ranges=$(get_lv 1 vg/data_mlog seg_pe_ranges)
 pe=${ranges##*:}

@@ -4,6 +4,7 @@
 # nothing lost; what the new protocol has rests until all speak it.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
+log_format 1
 older=/usr/local/lib/cmirror-older
 
 # As by a package: a daemon ends and another one starts, with the mirror active.
@@ -41,7 +42,7 @@ update 2
 all_speak 1 1 2
 sleep 5
 update 3
-all_speak 3 1 2 3
+all_speak 4 1 2 3
 sleep 5
 take_back 2
 all_speak 1 1 3
@@ -51,7 +52,7 @@ writers_wait 60 3
 on 3 lvchange -aln vg/data
 on 3 lvchange -aly vg/data
 update 2
-all_speak 3 1 2 3
+all_speak 4 1 2 3
 writers_wait 60 "1 2"
 for n in 1 2 3; do wait_sync vg/data 60 "$n"; done
 for n in 1 2 3; do writers_check "$n" /dev/vg/data; done

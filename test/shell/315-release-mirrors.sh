@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The last release creates two mirrors. One is stopped cleanly, and all nodes lose power while they
 # write to the other. The current build opens both, finds every acknowledged write, and
-# resynchronizes the dirty regions but no others.
+# resynchronizes the dirty regions but no others. Both then use log format 2.
 # long
 # release
 # rig: --bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
+. "$RIG_SRC/test/shell/lib/leg-tables.sh"
 
 checksum() { on "$1" "set -o pipefail; dd if=/dev/$2 bs=1M iflag=direct status=none | cksum"; }
 has_written() { [ "$(grep -c '^a ' "$RIG_DIR/log/bg-write$1")" -ge 100 ]; }
@@ -59,6 +60,7 @@ for n in 1 2 3; do writers_check $n /dev/vg/crashed; done
 
 echo "== both can be extended and written"
 for lv in vg/stopped vg/crashed; do
+	wait_for 90 "log format 2" format_is 2 $lv
 	on 2 lvextend -L 24M $lv
 	writers_start /dev/$lv 2 2048 100
 	writers_wait 60
@@ -66,3 +68,19 @@ for lv in vg/stopped vg/crashed; do
 	writers_check 3 /dev/$lv
 	check_legs $lv
 done
+
+echo "== a node with the last release joins only after a return to log format 1"
+on 1 lvchange -an vg/stopped
+on 3 lvchange -aln vg/crashed
+version_copy 3 release
+for daemon in cmirrord clvmd; do
+	daemon_stop 3 $daemon
+	on 3 $daemon
+done
+on 3 clvmd --await-quorum
+check_refusal 3 'log vg/crashed_mlog: .*version' lvchange -aly vg/crashed
+check_inactive vg/crashed 3
+on 1 lvchange --refresh vg/crashed
+on 3 lvchange -aly vg/crashed
+format_is 1 vg/crashed
+writers_check 3 /dev/vg/crashed

@@ -3,11 +3,13 @@
 # A cluster is upgraded from the last release node by node under verified writes: first the tools
 # and daemons of a node, then its kernel module. Node 3 has no module. Halfway, the old module, the
 # new module and dm-log-userspace share one mirror, which is changed and recovers from a crash.
+# In the end it has log format 2, and continues without its first leg.
 # long
 # release
 # rig: --bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
+. "$RIG_SRC/test/shell/lib/leg-tables.sh"
 
 device=/dev/vg/data
 
@@ -118,10 +120,24 @@ upgrade_programs 3
 upgrade_programs 2
 check_version 2 current release
 change 3 lvextend -L+4M
+format_is 1
 upgrade_module 2
+wait_for 90 "log format 2" format_is 2
 
 check_cluster_version current
 change 2 lvextend -L+4M
 check_active vg/data "1 2 3"
 check_target 1 2
+
+echo "== the PV of the first leg is lost, and returns"
+disk=$(get_lv 1 vg/data_mimage_0 devices | sed 's/(.*//;q')
+on 1 "dd if=$disk of=/tmp/label bs=4k count=1 iflag=direct &&
+	dd if=/dev/zero of=$disk bs=4k count=1 oflag=direct"
+on_all dmsetup wipe_table --force --noflush --nolockfs vg-data_mimage_0
+conditions_wait 'failed current'
+for n in 1 2 3; do wait_for 30 "a write of node $n" wrote_since $n $(($(write_count $n) + 20)); done
+conditions_are 'failed current'
+on 1 dd if=/tmp/label of="$disk" bs=4k oflag=direct
+conditions_wait 'current current'
+wait_for 60 "metadata without a missing PV" check_stock vg
 stop_and_verify 1 2 3

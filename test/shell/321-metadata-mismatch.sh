@@ -34,7 +34,7 @@ headers_restore() {
 
 on 1 'vgreduce vg /dev/ubde && vgcreate --shared second /dev/ubde'
 on 2 vgchange --lockstart second
-on 1 lvcreate -y -m1 -L 8M -n m vg /dev/ubd{a,b,c}
+on 1 lvcreate -y -m1 --mirrorlog disk -L 8M -n m vg /dev/ubd{a,b,c}
 wait_sync vg/m
 on 2 lvchange -aln vg/m
 on 1 vgcfgbackup -f /host/vg.txt vg

@@ -26,7 +26,7 @@ on 1 'vgreduce vg /dev/ubdd /dev/ubde && pvremove /dev/ubdd /dev/ubde'
 on_all "dmsetup create lun --table '0 26624 linear /dev/ubdd 4096' &&
 	modprobe loop && losetup -b 4096 --direct-io=on -o 2M $large /dev/ubde"
 on 1 vgextend --config devices/allow_mixed_block_sizes=1 vg $lun $large
-on 1 lvcreate -y -m1 -L 8M -n m vg /dev/ubda $lun /dev/ubdc
+on 1 lvcreate -y -m1 --mirrorlog disk -L 8M -n m vg /dev/ubda $lun /dev/ubdc
 wait_sync vg/m
 get_lv 1 vg/m_mimage_1 devices | has $lun
 

@@ -6,6 +6,7 @@
 # rig: --nodes 2 --two-node --disks 5 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/guard.sh"
+log_format 1
 
 is_suspended() { on 2 dmsetup info vg-m | has SUSPENDED; }
 is_resumed() { on 2 'grep -qx phase=2 /run/cmirror/clvmd/LVM-*' && ! is_suspended; }

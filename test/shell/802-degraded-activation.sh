@@ -59,7 +59,7 @@ block_is 1 old
 echo "== the other leg has diverged, and is overwritten only on request"
 array_restore b
 conditions_wait 'current diverged'
-on 1 cmirrorctl leg online --yes vg/data /dev/mapper/b
+on 1 cmirrorctl leg online --overwrite /dev/mapper/b
 conditions_wait 'current current'
 block_is 2 old
 check_legs vg/data

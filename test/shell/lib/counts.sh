@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What I/O on vg/data costs, counted on node 2. Sourced after aux.sh, when the mirror is there;
 # $counted says what of `cmirrorctl stats`, as awk prints it: n["KEY"], ...
-log_disk=$(on 2 'basename $(readlink -f /dev/mapper/vg-data_mlog)')
+log_disk=$(on 2 'basename $(readlink -f /dev/mapper/vg-data_mlog* | sed -n 1p)')
 
 # around COMMAND...: on node 2; how many netlink messages (of nlmon0, if it is there), multicasts
 # (membership apart) and log writes it took, and what it added to $counted. All of it is one command
