@@ -63,9 +63,9 @@ void action_enter(struct action *action, enum action_stage stage)
 static void on_timer(void *ctx, uint64_t now_ms)
 {
 	static const char *const why[] = {
-		[ACTION_USER] = "the bus does not say who calls; nothing was done",
+		[ACTION_USER] = "the bus did not identify the caller; nothing was done",
 		[ACTION_POLKIT] = "polkit does not answer; nothing was done",
-		[ACTION_QUEUED] = "its turn has not come; nothing was done",
+		[ACTION_QUEUED] = "the request timed out in the queue; nothing was done",
 		[ACTION_ORDERED] = "cmirrord does not answer; it may yet be done",
 	};
 	struct service *s = ctx;

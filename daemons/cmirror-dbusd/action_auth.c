@@ -125,7 +125,7 @@ static void user_answered(struct action *action, DBusMessage *reply)
 	if (!dbus_message_has_sender(reply, DBUS_SERVICE_DBUS))
 		return;
 	if (!dbus_message_get_args(reply, NULL, DBUS_TYPE_UINT32, &action->uid, DBUS_TYPE_INVALID))
-		action_fail(action, DBUS_ERROR_ACCESS_DENIED, "the bus does not know who calls");
+		action_fail(action, DBUS_ERROR_ACCESS_DENIED, "the bus cannot identify the caller");
 	else if (!action->uid)
 		allow(action);
 	else if (!has_polkit_room(action))
@@ -141,8 +141,8 @@ static void polkit_answered(struct action *action, DBusMessage *reply)
 
 	if (dbus_message_get_type(reply) != DBUS_MESSAGE_TYPE_METHOD_RETURN ||
 	    !dbus_message_has_signature(reply, "(bba{ss})")) {
-		action_fail(action, DBUS_ERROR_ACCESS_DENIED, "only root may, for polkit cannot be "
-			    "asked: %s", msg_error_text(reply));
+		action_fail(action, DBUS_ERROR_ACCESS_DENIED, "only root is authorized, because "
+			    "polkit is unavailable: %s", msg_error_text(reply));
 		return;
 	}
 	(void)dbus_message_iter_init(reply, &iter);

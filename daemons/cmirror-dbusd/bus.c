@@ -35,7 +35,7 @@ static void unread_look(struct bus *bus)
 
 static void jammed(struct bus *bus, const char *why)
 {
-	cm_err_set(&bus->trouble, "the system bus does not read what we send%s", why);
+	cm_err_set(&bus->trouble, "the system bus is not reading messages%s", why);
 	bus->is_name_left = bus->is_owner;
 }
 
@@ -130,7 +130,7 @@ static void name_answered(struct bus *bus, DBusMessage *msg)
 	dbus_uint32_t code = 0;
 
 	if (!dbus_message_get_args(msg, NULL, DBUS_TYPE_UINT32, &code, DBUS_TYPE_INVALID)) {
-		cm_err_set(&bus->trouble, "the system bus refuses us the name " IFACE_NAME
+		cm_err_set(&bus->trouble, "the system bus refused the name " IFACE_NAME
 			   ": install " IFACE_NAME ".conf and reload the bus (%s)",
 			   msg_error_text(msg));
 		bus->refused_count++;

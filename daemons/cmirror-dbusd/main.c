@@ -162,7 +162,7 @@ static void reader_look(void)
 	else if (WEXITSTATUS(status) == READER_END_START)
 		cm_err_set(&service.why, "the reader cannot give up its privileges");
 	else
-		cm_err_set(&service.why, "the reader has ended with status %d",
+		cm_err_set(&service.why, "the reader exited with status %d",
 			   WEXITSTATUS(status));
 	loop_stop(service.loop, 1);
 }

@@ -118,7 +118,7 @@ static void holder_made(void *ctx, int result, struct offside_failures failed)
 		lg_info("the kernel's channel is held by a new process");
 		return;
 	}
-	lg_err("no process holds the kernel's channel: %s; a death of cmirrord now could let a "
-	       "write pass unmarked", cm_strerror(r));
+	lg_err("no process holds the kernel's channel: %s; if cmirrord crashes now, a write could "
+	       "proceed without a dirty bit", cm_strerror(r));
 	loop_timer_set(hold->loop, &hold->timer, loop_now_ms(hold->loop) + RETRY_MS);
 }

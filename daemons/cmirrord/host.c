@@ -432,10 +432,10 @@ static void death_ended(void *ctx, uint32_t nodeid, int result)
 	struct cmn_event ev = {.type = CMN_EV_DEAD, .nodeid = nodeid, .result = result};
 
 	if (result)
-		lg_err("death of %s cannot be proven: %s", clu_node_name(host->clu, nodeid),
+		lg_err("cannot confirm that %s is fenced: %s", clu_node_name(host->clu, nodeid),
 		       cm_strerror(result));
 	else
-		lg_info("%s is proven dead", clu_node_name(host->clu, nodeid));
+		lg_info("%s is confirmed fenced", clu_node_name(host->clu, nodeid));
 	host_step(host, &ev);
 }
 
@@ -448,10 +448,10 @@ static void node_lock_changed(void *ctx, bool held)
 	struct host *host = ctx;
 
 	if (!held && host->has_node_lock && host_has_live(host))
-		host_self_fence(host, "the lock that says this node lives was lost");
+		host_self_fence(host, "this node lost its DLM node lock");
 	if (held && host->orphan_left && !clu_node_lock_adopted(host->clu))
-		host_self_fence(host, "mirrors of a former cmirrord are active, but the lock that "
-				"says this node lives was not held without a gap");
+		host_self_fence(host, "mirrors of a former cmirrord are active, but the DLM node "
+				"lock was not held continuously");
 	host->has_node_lock = held;
 	host_view_changed(host);
 }

@@ -126,7 +126,7 @@ static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl
 	if (!on)
 		rest_end(mlog);
 	if (on && rest_begin(mlog))
-		ctl_error(conn, -EBUSY, "the log of %s has not come to rest here: try again",
+		ctl_error(conn, -EBUSY, "the log of %s is still busy on this node: try again",
 			  mlog->subject);
 	else
 		ctl_ok(conn);

@@ -161,7 +161,7 @@ static void do_prove_dead(struct host *host, const struct cmn_effect *fx)
 {
 	int r = clu_prove_dead(host->clu, fx->nodeid);
 
-	lg_info("asking for proof that %s is dead", clu_node_name(host->clu, fx->nodeid));
+	lg_info("waiting for confirmation that %s is fenced", clu_node_name(host->clu, fx->nodeid));
 	if (r)
 		host_late(host, &(struct late){.type = CMN_EV_DEAD, .nodeid = fx->nodeid,
 					       .result = r});

@@ -215,7 +215,8 @@ static void all_look(struct host *host)
 
 		r = inst_of(host, inst->luid) ? 0 : instance_add(host, inst);
 		if (inst->ask & CMIRROR_ASK_CTR && kmc_ctr_done(host->kmc, inst->luid, r))
-			lg_line(LG_WARN, inst->uuid, "table went before it was answered");
+			lg_line(LG_WARN, inst->uuid, "table was removed before its request was "
+				"answered");
 		if (!r)
 			look(host, inst->luid);
 	}

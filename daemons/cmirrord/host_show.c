@@ -152,7 +152,7 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 		ctl_put(conn, "warning", "fencing is off: data is at risk when a node hangs");
 	else if (show.holds_writes)
 		ctl_put(conn, "warning",
-			"writes are held here until the table is loaded anew: lvchange --refresh");
+			"writes are held here until the table is reloaded: lvchange --refresh");
 	for (i = 0; i < show.member_count; i++)
 		if (show.member[i].needs_resume) {
 			ctl_put(conn, "warning", "recovery waits for clvmd on %s",

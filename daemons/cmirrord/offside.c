@@ -283,8 +283,8 @@ static void process_died(struct offside *off)
 	struct waiter waiter;
 	uint32_t i;
 
-	lg_err("the process that flushes legs and wakes mirrors was killed: marks stay set until "
-	       "cmirrord is restarted");
+	lg_err("the process that flushes legs and wakes mirrors was killed: dirty bits stay set "
+	       "until cmirrord is restarted");
 	loop_fd_del(off->loop, off->fd);
 	close(off->fd);
 	off->fd = -1;

@@ -109,7 +109,7 @@ static void orphan_found(void *ctx, const struct persist_head *head)
 		dmtabs_read(&scan->tabs);
 	scan->has_tabs = true;
 	if (dmtabs_find(&scan->tabs, head->uuid, &tab) == -ENOENT) {
-		lg_line(LG_INFO, head->uuid, "its mirror went while no cmirrord ran");
+		lg_line(LG_INFO, head->uuid, "its mirror was removed while cmirrord was down");
 		persist_remove(host->run_dir, head->uuid);
 		return;
 	}
@@ -279,7 +279,7 @@ static void drop(struct host *host, struct orphan *orphan)
 	struct mlog *mlog = mlog_find(host, orphan->head.uuid);
 	uint32_t i;
 
-	lg_line(LG_INFO, orphan->head.uuid, "%u tables of it went while no cmirrord ran",
+	lg_line(LG_INFO, orphan->head.uuid, "%u of its tables were removed while cmirrord was down",
 		persist_running_count(&orphan->head));
 	host->orphan_left -= persist_running_count(&orphan->head);
 	for (i = 0; i < CML_LUIDS_MAX && mlog; i++)

@@ -293,8 +293,8 @@ static void find_ended(struct outside *out, const struct dmtabs *tabs)
 		out->find_ms = loop_now_ms(out->hub->loop) + FIND_EVERY_MS;
 		if (!out->find_left)
 			lg_line(LG_WARN, out->uuid,
-				"its mirror is not among the device-mapper tables: "
-				"marks stay set, recovery is not woken");
+				"its mirror is not among the device-mapper tables: dirty bits stay "
+				"set, and a resync cannot be started");
 		tick_want(out->hub);
 		return;
 	}
@@ -370,7 +370,7 @@ static void flush_done(void *ctx, int result, struct offside_failures failed)
 
 	out->flush_job = 0;
 	if (result)
-		lg_line(LG_WARN, out->uuid, "flush of leg %s failed: %s; marks stay set",
+		lg_line(LG_WARN, out->uuid, "flush of leg %s failed: %s; dirty bits stay set",
 			failed.first < out->tab.leg_count ? out->tab.leg[failed.first] : "?",
 			cm_strerror(result));
 	if (out->tab.has_leg_states && failed.unflushed)

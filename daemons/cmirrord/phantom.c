@@ -75,7 +75,7 @@ static void phantom_undo(struct host *host, struct doubt *doubt)
 	memcpy(ctr.uuid, doubt->uuid, sizeof(ctr.uuid));
 	memcpy(ctr.args, doubt->args, sizeof(ctr.args));
 	doubt_del(&host->doubts, doubt);
-	lg_line(LG_INFO, ctr.uuid, "the load of that table goes on after all");
+	lg_line(LG_INFO, ctr.uuid, "the abandoned table load has continued");
 	(void)host_inst_make(host, &ctr);
 }
 
@@ -98,7 +98,7 @@ static void phantom_drop(struct host *host, struct doubt *doubt)
 	doubt->is_phantom = true;
 	if (!inst)	/* it was retired, and refused its region size */
 		return;
-	lg_line(LG_INFO, doubt->uuid, "the load of a table has not come to its end: forgotten");
+	lg_line(LG_INFO, doubt->uuid, "a table load did not complete, and was abandoned");
 	host_inst_drop(host, inst);
 }
 

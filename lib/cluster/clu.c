@@ -21,7 +21,7 @@ static const char *const cap_text[] = {
 	"multicast",
 	"tell quorum",
 	"hold locks",
-	"prove a node dead",
+	"confirm that a node is fenced",
 	"kill a node",
 	"refuse to stop",
 };

@@ -84,7 +84,7 @@ void coro_cfg_dispatch(struct coro *coro)
 	cs_error_t r = corosync_cfg_dispatch(coro->cfg_handle, CS_DISPATCH_ALL);
 
 	if (r != CS_OK && r != CS_ERR_TRY_AGAIN)
-		coro_lost(coro, "corosync is gone (cfg: %s)", cs_strerror(r));
+		coro_lost(coro, "no connection to corosync (cfg: %s)", cs_strerror(r));
 }
 
 int coro_cfg_kill(struct coro *coro, uint32_t nodeid, const char *reason)

@@ -132,7 +132,7 @@ static bool is_failed(struct coro *coro, cs_error_t r)
 {
 	if (r == CS_OK || r == CS_ERR_TRY_AGAIN || r == CS_ERR_INTERRUPT)
 		return false;
-	coro_lost(coro, "corosync is gone (cpg: %s)", cs_strerror(r));
+	coro_lost(coro, "no connection to corosync (cpg: %s)", cs_strerror(r));
 	return true;
 }
 

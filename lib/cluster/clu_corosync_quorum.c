@@ -69,5 +69,5 @@ void coro_quorum_dispatch(struct coro *coro)
 	cs_error_t r = quorum_dispatch(coro->quorum_handle, CS_DISPATCH_ALL);
 
 	if (r != CS_OK && r != CS_ERR_TRY_AGAIN)
-		coro_lost(coro, "corosync is gone (quorum: %s)", cs_strerror(r));
+		coro_lost(coro, "no connection to corosync (quorum: %s)", cs_strerror(r));
 }

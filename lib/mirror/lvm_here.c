@@ -122,6 +122,6 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 	if (*here.complaint)
 		cm_err_set(err, "%s", here.complaint);
 	else
-		cm_err_set(err, "%s failed, and does not say why", word[0]);
+		cm_err_set(err, "%s failed without a message", word[0]);
 	return code == LVM2_INVALID_PARAMETERS ? -EINVAL : -EIO;
 }

@@ -19,7 +19,7 @@ static const struct {
 	[LVM_SUB_LV_SUFFIX] = { LVM_VERSION(2, 3, 36), UINT32_MAX, NULL },
 	/* The log is debug output and has changed twice, so later releases are not trusted. */
 	[LVM_KNOWN_LOCKD_LOG] = { LVM_VERSION(2, 3, 16), LVM_VERSION(2, 3, 39),
-				  "cmirrorctl status does not list events of stock LVM commands" },
+				  "cmirrorctl status does not list events of plain LVM commands" },
 };
 
 uint32_t lvm_version_parse(const char *text)

@@ -244,7 +244,8 @@ int report_parse(const struct reply *reply, struct report *report, struct cm_err
 		is_good = object_read(&reply->object[i], report);
 	if (!is_good) {
 		report_free(report);
-		cm_err_set(err, "the report of cmirrord makes no sense: is it of another release?");
+		cm_err_set(err, "the report of cmirrord is invalid; if it runs another release, "
+			   "restart it");
 		return -EPROTO;
 	}
 	report_conclude(report);

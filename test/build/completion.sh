@@ -51,7 +51,7 @@ taken_by() {
 		--svg | --output | --rate | --interval | --count) value=1 ;;
 		*) value='' ;;
 		esac
-		cmirrorctl "$@" "$option" ${value:+"$value"} / 2>&1 | grep -q "is no option of" ||
+		cmirrorctl "$@" "$option" ${value:+"$value"} / 2>&1 | grep -q "not an option of" ||
 			echo "$option"
 	done | xargs
 }

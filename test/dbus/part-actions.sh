@@ -38,7 +38,7 @@ is 'of 20 at once' "$(uniq -c many | xargs)" "1 sent 12 $error.LimitsExceeded 8 
 
 before=$(asked '^[dt]')
 like 'without polkit nobody else may' "$(act 65534 ResumeResync)" \
-	'AccessDenied: ResumeResync of vg/data: only root may, for polkit cannot be asked'
+	'AccessDenied: ResumeResync of vg/data: only root is authorized, because polkit'
 like 'not the user of the service' "$(act "$(id -u cmirror)" Dump)" AccessDenied
 
 # Users 1, 2 and 3 are daemon, bin and sys.

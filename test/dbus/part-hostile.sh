@@ -30,7 +30,7 @@ shows 'Manager State=running'	# the calls before this one are read
 shows 'Manager State=running'	# and the answers of the bus to who has called
 kill -STOP $bus_pid
 kill -CONT "$reader_pid"
-soon 'a bus that does not read is left' grep -q 'bus does not read what we send' service.log
+soon 'a bus that does not read is left' grep -q 'bus is not reading messages' service.log
 kill -CONT $bus_pid
 ok 'and joined again' within 10 eval "[[ \$(owner) == :* && \$(owner) != $first ]]"
 

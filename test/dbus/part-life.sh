@@ -15,7 +15,7 @@ refused 'no user' 'there is no user cmirror: run systemd-sysusers' \
 	unshare -m sh -c "mount --bind passwd /etc/passwd && exec $dbusd"
 mv /usr/share/dbus-1/system.d/$NAME.conf .
 bus_start
-refused 'no policy' "the system bus refuses us the name .*: install $NAME.conf" "$dbusd" -f
+refused 'no policy' "the system bus refused the name .*: install $NAME.conf" "$dbusd" -f
 mv $NAME.conf /usr/share/dbus-1/system.d
 sed "s|^Exec=|&$dest|" "$(installed $NAME.service)" \
 	> /usr/share/dbus-1/system-services/$NAME.service

@@ -33,7 +33,7 @@ dmsetup resume --noudevsync cmt
 daemon_start
 verify write --dev /dev/mapper/cmt --area 0:2048 --seconds 5 --rate 100 > $T/journal
 verify check --dev /dev/mapper/cmt --area 0:2048 --from $T/journal
-dropped() { cmirrorctl log | grep -q "1 tables of it went while no cmirrord ran"; }
+dropped() { cmirrorctl log | grep -q "1 of its tables were removed while cmirrord was down"; }
 until_true 60 "the end of the former table" dropped
 # the next one waits for one instance only
 daemon_kill9

@@ -47,7 +47,7 @@ for block in $copy0 $copy1; do
 	echo planted | dd of=$leg1 bs=1 seek=$((9 << 20)) conv=notrunc,fsync status=none
 	bad $block
 	cmirror-logdump verify $log > $T/out || :
-	grep -q 'the next activation writes it anew' $T/out || die "verify: $(cat $T/out)"
+	grep -q 'the next activation rewrites it' $T/out || die "verify: $(cat $T/out)"
 	as_after_reboot
 	passes
 	mirror_make cmt "$t"

@@ -17,7 +17,7 @@ merged() {
 # Each has 4 MiB, 64 regions. Node 1 coordinates, node 3 has the marks of node 2.
 writers_start /dev/vg/data 25 1024 100
 sleep 5
-! on 1 cmirrorctl status | has 'all is copied' || die "$(on 1 cmirrorctl status)"
+! on 1 cmirrorctl status | has 'a full resync' || die "$(on 1 cmirrorctl status)"
 crash_fenced 2
 writers_wait 60 "1 3"
 wait_sync vg/data 120 1

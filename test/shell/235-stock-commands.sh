@@ -76,7 +76,7 @@ writers_start /dev/vg/data 20 1000 20 "2 3"
 on 1 lvm lvchange -an vg/data
 check_inactive vg/data 1
 stock_noted 1 'vg/data: stock lvchange.* has deactivated it here'
-! on 2 cmirrorctl status | has Lately || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"
+! on 2 cmirrorctl status | has Recent || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"
 check_active vg/data "2 3"
 table
 harmless vgchange --lockstop vg

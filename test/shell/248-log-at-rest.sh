@@ -46,7 +46,7 @@ written
 # A second device keeps the log running on node 2, as a late replay of the kernel would.
 on 2 'dmsetup table vg-data | dmsetup create twin'
 before=$(replays)
-check_refusal 1 'n2: .*has not come to rest' lvextend -L+4M vg/data
+check_refusal 1 'n2: .*is still busy' lvextend -L+4M vg/data
 on 2 dmsetup remove --retry twin
 all_good
 [ "$(replays)" = "$before" ] || die "a table that was taken back had to tell so twice"

@@ -45,12 +45,12 @@ found 'region 0: at byte 65535 data_mimage_2 differs from data_mimage_0' \
 	'region 15: at byte 1000000 data_mimage_0 differs from other legs, which agree' \
 	'region 305: at byte 20000001 data_mimage_1 differs from data_mimage_0' \
 	'region 767: at byte 50331647 data_mimage_2 differs from data_mimage_0'
-has 'Take no leg out before' <<< "$ctl_said" || die "$ctl_said"
+has 'Remove no leg until' <<< "$ctl_said" || die "$ctl_said"
 ctl_must 1 .sync_percent 100
 ctl_picture check 3 'check vg/data'
 ctl_says 3 3 '^3 marked out of sync' check --repair vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
-ctl_says 1 3 'from data_mimage_0 \(/dev/ubd.\) can mend 1 of them. That leg is the bad' \
+ctl_says 1 3 'from data_mimage_0 \(/dev/ubd.\) can repair 1 of them. That leg is the bad' \
 	check vg/data
 found 'region 15: at byte 1000000 data_mimage_0 differs from other legs, which agree'
 disk=$(ctl_get 1 '.legs[0].disks')
@@ -73,7 +73,7 @@ found 'region 16: cannot be read on data_mimage_0'
 # Nor is it where it has lost only the vote of the third.
 spoil 2 15
 flip 0 1000000
-ctl_says 2 3 'can mend 2 of them. Other legs are damaged too' check --repair vg/data
+ctl_says 2 3 'can repair 2 of them. Other legs are damaged too' check --repair vg/data
 found 'region 15: cannot be read on data_mimage_2, and what can be read differs' \
 	'region 16: cannot be read on data_mimage_0'
 flip 0 1000000

@@ -34,7 +34,7 @@ mirror a-long--name 8M --mirrorlog core
 ctl_says 1 0 '^vg/a-long--name +8 MiB +core' status vg/a-long--name
 ! has vg/data <<< "$ctl_said" || die "not only the one: $ctl_said"
 ctl_says 1 1 'draws one mirror: name it' map --svg -
-ctl_says 1 0 'With a core log, what other nodes have dirty' map vg/a-long--name
+ctl_says 1 0 'With a core log, the dirty regions of other nodes' map vg/a-long--name
 on 1 lvremove -y vg/a-long--name
 health_is 2 in-sync
 ctl_must 2 '[.legs[] | .name, .disks, .health] + [.log.disks] | join(" ")' \

@@ -99,7 +99,7 @@ on 2 'cd /usr/local/sbin; cp -a clvmd clvmd.new; mv clvmd.new clvmd
 	lvcreate -an -Zn -L 4M -n half --addtag cmirror_new vg'
 examine 2 0
 says warning clvmd 'was replaced'
-says warning vgs 'vg/half is half made'
+says warning vgs 'vg/half is incomplete'
 on 2 lvremove -y vg/half
 
 echo "== what lies on a mirror"

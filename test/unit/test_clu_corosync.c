@@ -328,11 +328,13 @@ static void test_send_fails(void)
 	IS_INT(clu_timeout_ms(clu), 0, "but wants a dispatch at once");
 	IS_INT(send_inside("b"), CM_E_CLU_LOST, "the next one is refused");
 	clu_dispatch(clu);
-	IS_STR(seen, "view;lost corosync is gone (cpg: CS_ERR_LIBRARY);", "which tells it");
+	IS_STR(seen, "view;lost no connection to corosync (cpg: CS_ERR_LIBRARY);",
+	       "which tells it");
 	IS_INT(clu_timeout_ms(clu), -1, "then it wants nothing any more");
 	IS_INT((int)clu_fds(clu, fds), 0, "and watches nothing");
 	clu_dispatch(clu);
-	IS_STR(seen, "view;lost corosync is gone (cpg: CS_ERR_LIBRARY);", "it is told once");
+	IS_STR(seen, "view;lost no connection to corosync (cpg: CS_ERR_LIBRARY);",
+	       "it is told once");
 	IS_U64(coro.mcasts, 2, "nobody was asked again");
 	clu_destroy(clu);
 }
@@ -344,7 +346,7 @@ static void test_send_in_message_fails(void)
 	IS_INT(send_inside("last"), 0, "send");
 	IS_INT(send_inside("unread"), 0, "and once more");
 	clu_dispatch(clu);
-	IS_STR(seen, "msg last;view;lost corosync is gone (cpg: CS_ERR_LIBRARY);",
+	IS_STR(seen, "msg last;view;lost no connection to corosync (cpg: CS_ERR_LIBRARY);",
 	       "nothing is delivered behind the end");
 	IS_INT(answer, 0, "the answer was taken");
 	clu_destroy(clu);
@@ -355,7 +357,8 @@ static void test_dispatch_fails(void)
 	connect_anew();
 	coro.dispatch = CS_ERR_BAD_HANDLE;
 	clu_dispatch(clu);
-	IS_STR(seen, "view;lost corosync is gone (cpg: CS_ERR_BAD_HANDLE);", "a dispatch tells it");
+	IS_STR(seen, "view;lost no connection to corosync (cpg: CS_ERR_BAD_HANDLE);",
+	       "a dispatch tells it");
 	clu_destroy(clu);
 }
 

@@ -176,7 +176,7 @@ static void test_dlm(void)
 {
 	EDIT(PROCESSES, "=dlm_controld", "=x");
 	ANSWERS(DLM_CONFIG, 0, "\n");
-	finds("-fencing !dlm", "dlm_controld has ended, and left lockspaces");
+	finds("-fencing !dlm", "dlm_controld has exited, and left lockspaces");
 	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
 	finds("?dlm", "no lock is granted in cmirror while nodes join");
 	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
@@ -251,7 +251,7 @@ static void test_lvm_version(void)
 	EDIT(LVM_VERSION, ".16", ".36");
 	finds("?lvm-version", "LVM 2.03.36 is untested with this release of cmirror -> run");
 	EDIT(LVM_VERSION, ".16", ".99");
-	finds("?lvm-version", "; cmirrorctl status does not list events of stock LVM commands ->");
+	finds("?lvm-version", "; cmirrorctl status does not list events of plain LVM commands ->");
 	STUCK(LVM_VERSION);
 	finds("?lvm-version", "no answer in time");
 }
@@ -262,7 +262,7 @@ static void test_vgs(void)
 	ANSWERS(LVMLOCKD, 255, "Cannot connect to lvmlockd.\n");
 	finds("!lvmlockd", "lvmlockd does not run");
 	ANSWERS(LVMLOCKD, ASK_ABSENT, "lvmlockctl: No such file or directory\n");
-	finds("!lvmlockd", "cannot be asked: lvmlockctl: No such");
+	finds("!lvmlockd", "cannot query lvmlockd: lvmlockctl: No such");
 	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");
 	finds("!lvmlockd", "vgchange --lockstart vg\n");
 	EDIT(LVMLOCKD, "kill_vg=0", "thread_stop=1");
@@ -287,7 +287,7 @@ static void test_vgs(void)
 	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");
 	finds("?vgs", "sees no shared VG");
 	ANSWERS(HALF_MADE, 0, "  LVM2_LV_FULL_NAME=vg/new\n");
-	finds("?vgs", "vg/new is half made");
+	finds("?vgs", "vg/new is incomplete");
 }
 
 static void test_conf(void)
@@ -441,7 +441,7 @@ static void test_mirrors(void)
 	EDIT(CMIRRORD, "log_failed=0", "log_failed=1");
 	finds("!mirrors", "lvconvert --repair vg/data\n");
 	EDIT(CMIRRORD, "n3\ngone=0", "n3\ngone=1");
-	finds("?mirrors", "while n3 is gone");
+	finds("?mirrors", "because n3 left");
 	EDIT(CMIRRORD, "resume=0", "resume=1");
 	finds("?mirrors", "waits for clvmd on n1");
 	EDIT(CMIRRORD, "active\nwhy=", "refused\nwhy=no slot");
@@ -463,7 +463,7 @@ static void test_mirrors(void)
 	finds("?mirrors", "all I/O waits: vg/data");
 	EDIT(DEVICES, "suspended=0", "suspended=1");
 	EDIT(CLVMD, "parked=0", "parked=1");
-	finds("!mirrors", "for want of a disk");
+	finds("!mirrors", "because a disk is missing");
 	EDIT(CLVMD, "active=1", "active=0");
 	finds("?mirrors", "active on other nodes, and not here");
 	EDIT(CMIRRORD, "log=LVM-a1", "x=");
@@ -520,7 +520,7 @@ static void test_print(void)
 	OK(strstr(printed, "ok       vgs           shared: vg\n"
 		  "warning  cmirror.conf  self_fence is \"log\": a node that was cut off stays up\n"
 		  "                       and hangs\n"
-		  "                       -> take it out, unless somebody is always at hand\n"),
+		  "                       -> remove it, unless an operator is always on call\n"),
 	   "on a terminal");
 	print(&findings, 80, true);
 	OK(strstr(printed, "\n\033[1;35mwarning\033[m  cmirror.conf  self"), "in colours");

@@ -159,7 +159,7 @@ static void test_classic(void)
 	memset(header->bits, 0, sizeof(header->bits));
 	is_read("and otherwise", LOGDUMP_NEW, 0, NULL);
 	unreadable_off = geom.sb_off[1];
-	is_read("a superblock that is not read", LOGDUMP_NEW, 0, "writes it anew");
+	is_read("a superblock that is not read", LOGDUMP_NEW, 0, "rewrites it");
 	unreadable_off = NOWHERE;
 	le64_set(&header->region_count, DEV_BYTES * 8);
 	is_read("more bits than the device", LOGDUMP_UNUSABLE, 0, "4194304 regions");
@@ -228,7 +228,7 @@ static void test_other_copy(void)
 	is_read("an import under an older poison", LOGDUMP_REIMPORT, 0, NULL);
 	crashed();
 	unreadable_off = geom.sb_off[0];
-	is_read("one copy cannot be read", LOGDUMP_CLUSTERED, 25, "writes it anew");
+	is_read("one copy cannot be read", LOGDUMP_CLUSTERED, 25, "rewrites it");
 }
 
 static void test_pages(void)

@@ -273,7 +273,7 @@ static void test_printed(void)
 	printed_has("v-g/m10         -  disk  resyncing    99.99%      1  1 2\n"
 		    "    1 MiB to copy: 4 min at 3.9 KiB/s; resync is limited to 2 MiB/s\n",
 		    "a row");
-	printed_has("Stock client on n1: ", "who has the stock client");
+	printed_has("No kernel module on n1: ", "who has the stock client");
 	printed_has("  n9: fenced\n", "the newest event");
 	OK(!strstr(printed, "resync started"), "and no other");
 	print_begin();

@@ -216,7 +216,7 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 	char what[64];
 
 	for (const struct option *option = longs; option->val < OPT_END; option++) {
-		(void)snprintf(what, sizeof(what), "--%s is no option of", option->name);
+		(void)snprintf(what, sizeof(what), "--%s is not an option of", option->name);
 		if (given & ~(verb->options | TAKES(COLOR)) & 1u << option->val)
 			usage_error(what, verb->name);
 	}

@@ -84,8 +84,8 @@ static void on_stock(void *ctx, const struct lvmlockd_event *event)
 		[LVMLOCKD_LV_REFUSED] = "was refused its lock",
 		[LVMLOCKD_LV_UNLOCKED] = "has deactivated it here",
 		[LVMLOCKD_STOP_REFUSED] = "was refused to stop the VG's locking",
-		[LVMLOCKD_VG_RESTORED] = ("has replaced the metadata: unless they are those that "
-					  "its mirrors run with, restore these at once"),
+		[LVMLOCKD_VG_RESTORED] = ("has replaced the metadata: if it differs from the "
+					  "active mirrors, restore the previous metadata now"),
 	};
 	struct events *events = ctx;
 	char text[256];
@@ -182,7 +182,7 @@ static void events_print(const struct screen *screen, const struct events *event
 			 unsigned int count)
 {
 	if (events->count)
-		screen_ink(screen, INK_HEAD, "\nLately on this node:\n");
+		screen_ink(screen, INK_HEAD, "\nRecent events on this node:\n");
 	for (unsigned int i = events->count > count ? events->count - count : 0; i < events->count;
 	     i++) {
 		time_t time_s = (time_t)events->at[i].time_s;

@@ -123,7 +123,7 @@ static void marks_add(struct map *map, const struct report_mirror *mirror)
 		*map = job->map;
 	else
 		(void)snprintf(map->why_no_marks, sizeof(map->why_no_marks),
-			       "What is dirty is not shown: the log device cannot be read.");
+			       "Dirty regions are not shown: the log device cannot be read.");
 	aside_free(job, sizeof(*job));
 }
 
@@ -175,7 +175,7 @@ int map_get(struct map *map, const struct call *call, const struct report *repor
 		return r;
 	if (mirror->is_core)
 		(void)snprintf(map->why_no_marks, sizeof(map->why_no_marks),
-			       "With a core log, what %s have dirty is not known here.",
+			       "With a core log, the dirty regions of %s are not shown.",
 			       knows_own ? "other nodes" : "the nodes");
 	else
 		marks_add(map, mirror);

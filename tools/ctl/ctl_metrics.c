@@ -19,8 +19,8 @@ struct counter {
 };
 
 static const struct counter of_daemon[] = {
-	{"kernel_requests", "Requests of the stock kernel client."},
-	{"kernel_bad", "Requests of the kernel that made no sense."},
+	{"kernel_requests", "Requests from dm-log-userspace."},
+	{"kernel_bad", "Invalid requests from the kernel."},
 	{"kernel_overruns", "Times that requests of the kernel were lost."},
 	{"cluster_sent_msgs", "Messages sent to the cluster."},
 	{"cluster_sent_bytes", "Their size."},
@@ -32,13 +32,13 @@ static const struct counter of_daemon[] = {
 
 static const struct counter of_mirror[] = {
 	{"requests", "Requests of the kernel to cmirrord."},
-	{"marks", "Regions marked before a write."},
-	{"marks_hot", "Of these, those that were marked already."},
+	{"marks", "Dirty bits requested for writes."},
+	{"marks_hot", "Requested dirty bits that were already set."},
 	{"slot_writes", "Pages written to this node's slot of the log."},
 	{"oos_writes", "Pages of out-of-sync bits written."},
 	{"sent_msgs", "Messages sent to the cluster."},
-	{"claims", "Claims of this node that have ended."},
-	{"claims_failed", "Claims by which nothing came in sync."},
+	{"claims", "Resync ranges that this node has finished."},
+	{"claims_failed", "Resync ranges in which no region was synchronized."},
 	{"regions_resynced", "Regions that this node has brought in sync."},
 	{"leg_flushes", "Flushes of the legs."},
 	{"device_errors", "Reads and writes of the log device by cmirrord that failed."},
@@ -100,7 +100,7 @@ static void node_print(FILE *out, const struct report *report)
 static void gauges_print(FILE *out, const struct report *report)
 {
 	GAUGE("mirror_size_bytes", "Size of the mirror.", mirror->size_bytes, mirror->size_bytes);
-	GAUGE("mirror_out_of_sync_bytes", "What is still to be copied.", mirror->is_sync_known,
+	GAUGE("mirror_out_of_sync_bytes", "Data still to be synchronized.", mirror->is_sync_known,
 	      report_left_bytes(mirror));
 	GAUGE("mirror_members", "Nodes on which it is active.", true, mirror->member_count);
 	GAUGE("mirror_log_failed", "1 if its log device has failed on any node.", true,

@@ -14,8 +14,8 @@ static void done_say(const struct call *call, const struct report_mirror *mirror
 	else if (wish == WISH_RESUME)
 		printf("%s: resync is not paused.\n", mirror->name);
 	else
-		screen_note(&call->screen, 0, INK_PLAIN, "%s: resync is paused on all nodes, also "
-			    "after a node's death, until: cmirrorctl resync resume %s",
+		screen_note(&call->screen, 0, INK_PLAIN, "%s: resync is paused on all nodes, even "
+			    "after a node failure, until: cmirrorctl resync resume %s",
 			    mirror->name, mirror->name);
 	if (wish == WISH_PAUSE && report_left_bytes(mirror))
 		screen_note(&call->screen, 0, INK_BUSY, "%s of it remain without redundancy.",

@@ -164,7 +164,7 @@ static int raw_ask(const struct call *call, const char *name, struct reply *repl
 		return r;
 	(void)snprintf(request, sizeof(request), "%s", call->verb);
 	if (name && ctl_req_add(request, sizeof(request), "uuid", uuid)) {
-		cm_err_set(err, "that is no name of a mirror");
+		cm_err_set(err, "invalid mirror name");
 		return -EINVAL;
 	}
 	return reply_ask(reply, call->socket, request, call->timeout_s, err);

@@ -109,15 +109,17 @@ static void members_note(const struct screen *screen, const struct report_mirror
 	}
 	if (*lost && !*mirror->wait_cause)
 		screen_note(screen, INDENT, INK_BAD,
-			    "no word from %s: nothing is copied until it is back or fenced", lost);
+			    "%s left the membership: the resync waits until it is back or "
+			    "fenced", lost);
 	if (*leg && !report_is_degraded(mirror))
-		screen_note(screen, INDENT, INK_BAD, "WARNING: a leg failed on %s: mend its path, "
-			    "or: lvconvert --repair %s", leg, mirror->name);
+		screen_note(screen, INDENT, INK_BAD, "WARNING: a leg failed on %s: restore its "
+			    "path, or: lvconvert --repair %s", leg, mirror->name);
 	if (*log)
-		screen_note(screen, INDENT, INK_BAD, "WARNING: the log device failed on %s: mend "
-			    "its path, or: lvconvert --repair %s", log, mirror->name);
+		screen_note(screen, INDENT, INK_BAD, "WARNING: the log device failed on %s: "
+			    "restore its path, or: lvconvert --repair %s", log, mirror->name);
 	if (*full)
-		screen_note(screen, INDENT, INK_PLAIN, "all is copied after the death of %s", full);
+		screen_note(screen, INDENT, INK_PLAIN, "a failure of %s would cause a full "
+			    "resync", full);
 }
 
 static void advice_print(const struct screen *screen, const struct report *report,
@@ -223,9 +225,9 @@ void print_stock(const struct screen *screen, const struct report *report)
 	if (!*nodes)
 		return;
 	fputc('\n', screen->out);
-	screen_note(screen, 0, INK_PLAIN, "Stock client on %s: reads and first writes ask cmirrord "
-		    "(%llu requests here so far)%s; with dm-log-cmirror nothing does.", nodes,
-		    requests, is_synced ? "" : ", and writes wait for what is not in sync");
+	screen_note(screen, 0, INK_PLAIN, "No kernel module on %s: reads and first writes wait for "
+		    "cmirrord (%llu requests here so far)%s; see dm-log-cmirror(4).", nodes,
+		    requests, is_synced ? "" : ", and writes are slow until the resync ends");
 }
 
 static void alarm_print(const struct screen *screen, unsigned int indent, const struct alarm *alarm)

@@ -109,7 +109,7 @@ static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
 	if (!r)
 		r = check_look(check, false, err);
 	if (!r && check->now.life != life) {
-		cm_err_set(err, "cmirrord was started anew meanwhile: check it again");
+		cm_err_set(err, "cmirrord was restarted during the repair: check it again");
 		r = -ESTALE;
 	}
 	if (!r)
@@ -156,12 +156,13 @@ static void rest_advise(const struct check *check, const struct sum *sum)
 	const struct report_leg *first = check->mirror->leg;
 
 	screen_note(&check->call->screen, 0, INK_BUSY,
-		    "No copy from %s (%s) can mend %zu of them. %s",
+		    "No copy from %s (%s) can repair %zu of them. %s",
 		    first->name, *first->disks ? first->disks : "the first leg",
 		    sum->bad - sum->mendable,
-		    sum->mendable ? "Take no leg out before the others are mended: check again." :
-		    sum->are_others_unread ? "Other legs are damaged too: take none out." :
-		    "That leg is the bad one: have lvconvert take it out, by naming its disks.");
+		    sum->mendable ? "Remove no leg until the other regions are repaired, and then "
+				    "check again." :
+		    sum->are_others_unread ? "Other legs are damaged too: do not remove any." :
+		    "That leg is the bad one: remove it with lvconvert, naming its PVs.");
 }
 
 static void sum_print(const struct check *check, const struct sum *sum)
@@ -182,7 +183,7 @@ static void sum_print(const struct check *check, const struct sum *sum)
 		printf("%zu more are out of sync, and will be copied anyway.\n",
 		       sum->of[COMPARE_EXCUSED]);
 	if (sum->of[COMPARE_OPEN])
-		printf("%zu more were written all the time: nothing can be said of them.\n",
+		printf("%zu more were written continuously, and could not be compared.\n",
 		       sum->of[COMPARE_OPEN]);
 	if (sum->mendable && !check->call->repairs)
 		screen_note(screen, 0, INK_PLAIN, "Nothing was changed. --repair would copy %zu "

@@ -68,7 +68,8 @@ static void asker_start(struct asker *asker, const struct question *question, st
 	if (!pid)
 		_exit(child_run(question, fd[1]));
 	*answer = (struct answer){ .status = 1 };
-	if (pid < 0 && asprintf(&answer->text, "no process to ask it: %s", cm_strerror(-errno)) < 0)
+	if (pid < 0 && asprintf(&answer->text, "cannot start a process: "
+				"%s", cm_strerror(-errno)) < 0)
 		answer->text = NULL;
 	*asker = (struct asker){ pid < 0 ? 0 : pid, pid < 0 ? -1 : fd[0], 0, answer };
 	if (fd[1] >= 0)

@@ -76,8 +76,8 @@ void check_corosync(struct judge *j)
 		judge_warning(j, "a node that pauses for %" PRIu64 " ms is fenced\nset totem.token "
 			      "to 3000 or more" EVERYWHERE, token_ms);
 	if (!*hash || !strcmp(hash, "none"))
-		judge_warning(j, "messages are not authenticated: who can send to this network can "
-			      "spoil mirrors\ncorosync-keygen; transport knet, crypto_cipher and "
+		judge_warning(j, "messages are not authenticated: any host on this network can "
+			      "corrupt mirrors\ncorosync-keygen; transport knet, crypto_cipher and "
 			      "crypto_hash" EVERYWHERE);
 	nodelist_judge(j);
 	judge_ok(j, "cluster %s, token %" PRIu64 " ms, authenticated", name, token_ms);

@@ -52,7 +52,7 @@ static void off_tell(struct judge *j, const char *option)
 
 	word_get(fact_get(j->facts, SOURCE_CONF, "words"), "allow_no_fencing", allowed);
 	judge_problem(j, "%s is 0: %s\nconfigure fencing in " DOCTOR_DLM_CONF " on all nodes, see "
-		      "dlm.conf(5), and start the cluster anew", option,
+		      "dlm.conf(5), and restart the cluster", option,
 		      *allowed == '1' ? "a node that hangs and wakes up again destroys data" :
 					"no mirror is activated");
 }

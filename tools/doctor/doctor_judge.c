@@ -108,15 +108,15 @@ void judge_say(struct judge *j, enum verdict verdict, const char *fmt, ...)
 bool judge_needs(struct judge *j, enum source source, const char *who)
 {
 	if (!fact_is_got(j->facts, source))
-		judge_skip(j, "cannot be told without %s", who);
+		judge_skip(j, "cannot be checked without %s", who);
 	return fact_is_got(j->facts, source);
 }
 
 bool judge_wants(struct judge *j, enum source source, const char *what)
 {
 	if (!fact_is_got(j->facts, source))
-		judge_warning(j, "cannot look at %s: %s\nask again; dmesg tells of a disk that "
-			      "hangs, and of a lack of memory", what, j->facts->of[source].why);
+		judge_warning(j, "cannot look at %s: %s\ntry again; check dmesg for a hung disk or "
+			      "a lack of memory", what, j->facts->of[source].why);
 	return fact_is_got(j->facts, source);
 }
 
@@ -142,8 +142,8 @@ bool judge_needs_cluster(struct judge *j)
 static void missing_tell(struct judge *j, const struct daemon *daemon)
 {
 	if (daemon->leaves_lockspaces && *fact_get(j->facts, SOURCE_LOCKSPACES, "lockspace"))
-		judge_problem(j, "%s has ended, and left lockspaces in the kernel\nreboot this "
-			      "node: no new one takes them over", daemon->name);
+		judge_problem(j, "%s has exited, and left lockspaces in the kernel\nreboot this "
+			      "node: a new process cannot take them over", daemon->name);
 	else
 		judge_problem(j, "%s does not run\nsystemctl start %s; if it ends again: "
 			      "journalctl -u %s", daemon->name, daemon->unit, daemon->unit);
@@ -164,13 +164,13 @@ bool judge_daemon(struct judge *j, const struct daemon *daemon)
 			      daemon->name, object_get(process, "pid"));
 	else if (*state == 'Z')
 		judge_problem(j, "%s has ended, but its process is still there\nit waits for the "
-			      "DLM or a disk: mend these, then systemctl restart %s", daemon->name,
+			      "DLM or a disk: fix that, then systemctl restart %s", daemon->name,
 			      daemon->unit);
 	else if (fact->state == FACT_STUCK)
 		judge_problem(j, "%s does not answer%s\n%s", daemon->name,
 			      *state == 'D' ? ", and waits in the kernel" : "", daemon->cure_stuck);
 	else
-		judge_problem(j, "%s cannot be asked: %s\nif it is not just starting or ending: "
+		judge_problem(j, "cannot query %s: %s\nif it is not just starting or ending: "
 			      "journalctl -u %s", daemon->name, fact->why, daemon->unit);
 	return false;
 }

@@ -22,7 +22,7 @@ void check_lvm_conf(struct judge *j)
 	const struct fact *fact = &j->facts->of[SOURCE_LVM_CONF];
 
 	if (fact->state != FACT_GOT) {
-		judge_problem(j, "lvm does not tell its configuration: %s\nlvmconfig --validate",
+		judge_problem(j, "cannot read the LVM configuration: %s\nlvmconfig --validate",
 			      fact->why);
 		return;
 	}
@@ -31,8 +31,8 @@ void check_lvm_conf(struct judge *j)
 			      "on every node");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(crippling); i++)
 		if (conf_is(j, crippling[i].key, crippling[i].bad))
-			judge_problem(j, "global/%s is %s: mirrors cannot be made or repaired\nset "
-				      "it to %s", crippling[i].key, crippling[i].bad,
+			judge_problem(j, "global/%s is %s: mirrors cannot be created or "
+				      "repaired\nset it to %s", crippling[i].key, crippling[i].bad,
 				      crippling[i].good);
 	if (conf_is(j, "locking_type", "3"))
 		judge_warning(j, "global/locking_type = 3 is of LVM 2.02, and locks nothing in the "
@@ -44,7 +44,8 @@ void check_lvm_conf(struct judge *j)
 		judge_warning(j, "lvm reads mirrors for labels, and hangs on one that it is to "
 			      "repair\nset devices/ignore_lvm_mirrors to 1");
 	judge_ok(j, "%s", *fact_get(j->facts, SOURCE_LVM_CONF, "volume_list") ?
-		 "activation/volume_list limits what is active here" : "nothing stands in the way");
+		 "activation/volume_list limits what is active here" : "no setting prevents "
+								       "activation or repair");
 }
 
 /* ---- locks ---- */
@@ -109,7 +110,7 @@ static bool vg_judge(struct judge *j, const struct object *vg)
 			      "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
 	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT"))
 		judge_problem(j, "this node does not see %s of the disks of VG %s\n" DISKS_CURE
-			      "; if gone for good: lvconvert --repair, vgreduce --removemissing",
+			      "; if permanently lost: lvconvert --repair, vgreduce --removemissing",
 			      object_get(vg, "LVM2_VG_MISSING_PV_COUNT"), name);
 	return true;
 }
@@ -139,9 +140,10 @@ void check_vgs(struct judge *j)
 				      name);
 	}
 	FACT_EACH(lv, j->facts, SOURCE_HALF_MADE, "LVM2_LV_FULL_NAME")
-		judge_warning(j, "%s is half made (tag " MIR_TAG_NEW "), and is not activated\nif "
-			      "no command is at work on it: repeat lvchange --resync, if it was "
-			      "that; else lvremove", object_get(lv, "LVM2_LV_FULL_NAME"));
+		judge_warning(j, "%s is incomplete (tag " MIR_TAG_NEW "), and is not activated\nif "
+			      "no command is running: repeat an interrupted lvchange --resync; "
+			      "after an interrupted lvcreate, run "
+			      "lvremove", object_get(lv, "LVM2_LV_FULL_NAME"));
 	if (!shared.count && j->findings->count == j->first && !judge_is_alone(j))
 		judge_warning(j, "this node sees no shared VG\nvgcreate --shared; if there are "
 			      "disks with one, " DISKS_CURE);
@@ -165,10 +167,11 @@ void check_commands(struct judge *j)
 	}
 	if (first)
 		judge_warning(j, "%s in PATH is %s%s%s\nput " CM_SBIN_DIR " first in PATH, and "
-			      "type hash -r; if they are not ours there either, install cmirror "
-			      "again", object_get(first, "command"),
+			      "type hash -r; if they are plain LVM there too, reinstall "
+			      "cmirror", object_get(first, "command"),
 			      *object_get(first, "path") ? "not ours: " : "not found",
 			      object_get(first, "path"),
 			      others.count > 1 ? "; so are more of its kind" : "");
-	judge_ok(j, "%s and its siblings are ours", fact_get(j->facts, SOURCE_COMMANDS, "path"));
+	judge_ok(j, "%s and the related commands are those of "
+		 "cmirror", fact_get(j->facts, SOURCE_COMMANDS, "path"));
 }

@@ -5,7 +5,7 @@
 
 #include "tools/doctor/doctor_judge.h"
 
-#define REPAIR_CURE	"mend the path to it; if the disk is dead: lvconvert --repair %s"
+#define REPAIR_CURE	"restore its path; if the disk is lost: lvconvert --repair %s"
 
 /* Then the advice of SOURCE_LEGS describes its failed legs. @object is a log or a member. */
 static bool is_degraded(const struct judge *j, const struct object *object)
@@ -25,8 +25,9 @@ static void member_judge(struct judge *j, const char *name, const struct object 
 	if (is_wait_explained)
 		return;
 	if (object_number(member, "gone"))
-		judge_warning(j, "%s: nothing is recovered while %s is gone\nstart cmirrord there; "
-			      "if the node is dead, it has to be fenced", name, node);
+		judge_warning(j, "%s: recovery waits because %s left the membership\nstart "
+			      "cmirrord there; if the node is dead, it has to be "
+			      "fenced", name, node);
 	else if (object_number(member, "needs_resume"))
 		judge_warning(j, "%s: recovery waits for clvmd on %s\nif that lasts: start it "
 			      "there", name, node);
@@ -50,7 +51,7 @@ static void state_judge(struct judge *j, const char *name, const struct object *
 		judge_warning(j, "%s is %s%s%s\nif that lasts: cmirrorctl log", name, state,
 			      *why ? ": " : "", why);
 	else if (strstr(object_get(log, "warning"), "writes are held"))
-		judge_problem(j, "%s: writes are held until its table is loaded anew\nlvchange "
+		judge_problem(j, "%s: writes are held until its table is reloaded\nlvchange "
 			      "--refresh %s", name, name);
 	else if (in_sync < count)
 		judge_warning(j, "%s: %" PRIu64 " of %" PRIu64 " regions are not in sync, and "
@@ -101,11 +102,11 @@ static bool clvmd_judge(struct judge *j)
 		vg = object_get(mirror, "vg");
 		lv = object_get(mirror, "lv");
 		if (object_number(mirror, "parked"))
-			judge_problem(j, "%s/%s stays suspended for want of a disk\nbring the disk "
-				      "back, or lvconvert --repair %s/%s", vg, lv, vg, lv);
+			judge_problem(j, "%s/%s stays suspended because a disk is missing\nbring "
+				      "the disk back, or lvconvert --repair %s/%s", vg, lv, vg, lv);
 		if (!object_number(mirror, "active") && !strcmp(object_get(mirror, "scope"), "all"))
 			judge_warning(j, "%s/%s is active on other nodes, and not here\nunless "
-				      "that is meant: lvchange -aly %s/%s", vg, lv, vg, lv);
+				      "that is intended: lvchange -aly %s/%s", vg, lv, vg, lv);
 	}
 	return fact_find(j->facts, SOURCE_CLVMD, "parked", "1");
 }
@@ -130,7 +131,7 @@ void check_mirrors(struct judge *j)
 	}
 	if (!clvmd_judge(j) && suspended.count)
 		judge_warning(j, "suspended, so that all I/O waits: %s\na change takes seconds; if "
-			      "it lasts: journalctl -u clvmd; kill no command that is at work",
+			      "it lasts: journalctl -u clvmd; do not kill a running command",
 			      suspended.text);
 	if (active.count && !fact_is_got(j->facts, SOURCE_CMIRRORD))
 		judge_problem(j, "active without cmirrord: %s\nbring it back soon: I/O may wait, "
@@ -172,7 +173,7 @@ static void use_judge(struct judge *j, const struct object *use)
 		/* systemd knows these two for network file systems. */
 		if (!is_clustered && !strstr(options, "_netdev") && !strstr(options, "noauto"))
 			judge_warning(j, "%s on %s is in /etc/fstab without _netdev: the boot "
-				      "waits for it in vain\nadd that option", where, on);
+				      "waits for it and times out\nadd that option", where, on);
 	} else if (!is_clustered || strstr(options, "lock_nolock")) {
 		judge_warning(j, "%s (%s) on %s locks nothing in the cluster: a second mount "
 			      "destroys it\nuse GFS2 with lock_dlm, or OCFS2; for one node at a "

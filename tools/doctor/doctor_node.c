@@ -46,8 +46,8 @@ void check_cmirrord(struct judge *j)
 		return;
 	daemon_judge(j, &cmirrord);
 	if (fact_is_got(j->facts, SOURCE_PROCESSES) && !judge_process(j, "cm-holder"))
-		judge_warning(j, "cm-holder does not run: if cmirrord dies now, requests of the "
-			      "stock client fail\nif that lasts: journalctl -u cmirrord");
+		judge_warning(j, "cm-holder does not run: if cmirrord dies now, requests from "
+			      "dm-log-userspace fail\nif that lasts: journalctl -u cmirrord");
 	judge_ok(j, "runs as node %s (%s)", fact_get(j->facts, SOURCE_CMIRRORD, "nodeid"),
 		 fact_get(j->facts, SOURCE_CMIRRORD, "node_name"));
 }
@@ -128,7 +128,7 @@ void check_module(struct judge *j)
 			      MODULE_INSTALL);
 	else if (strcmp(loaded, CM_VERSION))
 		judge_warning(j, "%s is loaded, and the programs are of " CM_VERSION "\n%sreboot, "
-			      "or load it anew while no mirror is active here", loaded,
+			      "or reload it while no mirror is active here", loaded,
 			      fact_is(j->facts, SOURCE_MODULE, "version", CM_VERSION) ?
 				      "" : MODULE_INSTALL "; ");
 	users_judge(j);
@@ -157,7 +157,7 @@ void check_memory(struct judge *j)
 		judge_problem(j, "cmirrord is not locked in memory: it may wait for a write that "
 			      "waits for it\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
 	if (cmirrord && strcmp(object_get(cmirrord, "oom"), "-1000"))
-		judge_warning(j, "cmirrord may be killed for want of memory\nstart it with "
+		judge_warning(j, "cmirrord may be killed when memory is low\nstart it with "
 			      "OOMScoreAdjust=-1000");
 	if (corosync && object_number(corosync, "size_kib") &&
 	    !object_number(corosync, "locked_kib"))
@@ -170,7 +170,7 @@ void check_memory(struct judge *j)
 	if (cmirrord)
 		judge_ok(j, "cmirrord has locked its %" PRIu64 " MiB",
 			 object_number(cmirrord, "locked_kib") >> 10);
-	judge_skip(j, "cannot be told without cmirrord");
+	judge_skip(j, "cannot be checked without cmirrord");
 }
 
 void check_run(struct judge *j)
@@ -178,7 +178,7 @@ void check_run(struct judge *j)
 	uint64_t free_kib = fact_number(j->facts, SOURCE_MACHINE, "run_free_kib");
 
 	if (!*fact_get(j->facts, SOURCE_MACHINE, "run_free_kib"))
-		judge_skip(j, "/run tells no size");
+		judge_skip(j, "the size of /run is unknown");
 	else if (free_kib < RUN_FULL_KIB ||
 		 !fact_number(j->facts, SOURCE_MACHINE, "run_has_inodes"))
 		judge_problem(j, "/run is full: nothing is activated\nfree some of it, but leave "
@@ -211,8 +211,8 @@ void check_boot(struct judge *j)
 		return;
 	if (unit && fact_is_got(j->facts, SOURCE_CMIRRORD) &&
 	    !strcmp(object_get(unit, "ActiveState"), "inactive"))
-		judge_warning(j, "cmirrord was started by hand: when it dies, nobody starts the "
-			      "next one\nkill it, then systemctl start cmirrord");
+		judge_warning(j, "cmirrord was started by hand: it will not be restarted after a "
+			      "crash\nkill it, then systemctl start cmirrord");
 	if (judge_process(j, "pacemakerd")) {
 		judge_skip(j, "Pacemaker runs, and may be what starts the daemons");
 		return;

@@ -36,7 +36,7 @@ void check_nodes(struct judge *j)
 	if (!judge_needs_cluster(j) || !judge_needs(j, SOURCE_CMAP, "corosync"))
 		return;
 	if (!is_in_cluster(j, SOURCE_CMIRRORD) || !is_in_cluster(j, SOURCE_CLVMD)) {
-		judge_skip(j, "cannot be told without cmirrord and clvmd in the cluster");
+		judge_skip(j, "cannot be checked without cmirrord and clvmd in the cluster");
 		return;
 	}
 	for (unsigned int nr = 0; judge_node(j, nr, &node); nr++) {
@@ -79,8 +79,8 @@ static void protocols_judge(struct judge *j)
 		uint64_t its = object_number(peer, "protocol_max");
 
 		if (its && its != ours)
-			judge_warning(j, "cmirrord on %s is of %s release: protocol %u, here %u\n"
-				      "finish the update; what is new rests until then",
+			judge_warning(j, "cmirrord on %s is of %s release: protocol %u, here "
+				      "%u\nfinish the update; new features are off until then",
 				      object_get(peer, "name"), its < ours ? "an older" : "a newer",
 				      (unsigned int)its, (unsigned int)ours);
 	}
@@ -100,12 +100,13 @@ void check_versions(struct judge *j)
 			judge_warning(j, "%s runs %s, and here " CM_VERSION " is installed\n"
 				      "install the same on all nodes, and restart cmirrord and "
 				      "clvmd", object_get(peer, "name"),
-				      *release ? release : "a release too old to tell its number");
+				      *release ? release : "a release too old to report its "
+							   "version");
 	}
 	protocols_judge(j);
 	if (same.count)
 		judge_ok(j, CM_VERSION " on %s", same.text);
-	judge_skip(j, "cannot be told without a clvmd of this release");
+	judge_skip(j, "cannot be checked without a clvmd of this release");
 }
 
 /* ---- cmirror.conf ---- */
@@ -119,13 +120,14 @@ static void values_judge(struct judge *j, const char *words)
 			      "without fencing\ntake it out, on all nodes, once fencing works");
 	if (!strcmp(word_get(words, "self_fence", value), "log"))
 		judge_warning(j, "self_fence is \"log\": a node that was cut off stays up and "
-			      "hangs\ntake it out, unless somebody is always at hand");
+			      "hangs\nremove it, unless an operator is always on call");
 	if (!strcmp(word_get(words, "daemon_return_timeout", value), "0"))
 		judge_warning(j, "daemon_return_timeout is 0: a node without cmirrord holds up "
 			      "recovery for ever\ntake it out");
 	if (!strcmp(word_get(words, "repair_delay", value), "0"))
-		judge_warning(j, "repair_delay is 0: when a disk dies, writes wait for a person\n"
-			      "take it out, unless that is meant");
+		judge_warning(j, "repair_delay is 0: after a disk failure, a mirror that cannot "
+			      "run degraded waits for a manual repair\nremove the setting, unless "
+			      "that is intended");
 }
 
 static void others_judge(struct judge *j, const char *words)

@@ -31,8 +31,8 @@ static const char *const formats[] = {
 	[LOGDUMP_WIPED] = "none: wiped, or never a log",
 	[LOGDUMP_NEW] = "the kernel's disk log, new: all will be copied",
 	[LOGDUMP_NEW_NOSYNC] = "the kernel's disk log, new: begins in sync",
-	[LOGDUMP_REIMPORT] = "clustered, half written anew: all will be copied",
-	[LOGDUMP_CLASSIC] = "the kernel's disk log: deactivated cleanly, or used by stock lvm",
+	[LOGDUMP_REIMPORT] = "clustered, partly reinitialized: all will be copied",
+	[LOGDUMP_CLASSIC] = "the kernel's disk log: deactivated cleanly, or used by plain LVM",
 	[LOGDUMP_CLUSTERED] = "clustered: active, or left by a crash",
 };
 
@@ -107,7 +107,7 @@ static void rows_clustered(const struct logdump *dump, struct row *rows)
 	row_uuid(&rows[ROW_UUID], sb->uuid);
 	row_set(&rows[ROW_REGIONS], "region size", "%u KiB", sb->region_size_sect / 2);
 	row_set(&rows[ROW_EPOCH], "epoch", "%" PRIu64 "%s", sb->epoch,
-		sb->state == DISK_SB_IMPORT ? ", its import has not ended" : "");
+		sb->state == DISK_SB_IMPORT ? ", its import is incomplete" : "");
 	row_set(&rows[ROW_LEGS], "legs", "generation %u, hash %016" PRIx64, sb->gen, sb->legs_hash);
 	if (sb->flags & DISK_SB_F_NOSYNC)
 		row_set(&rows[ROW_NOSYNC], "nosync", "began without a header, taken as in sync");

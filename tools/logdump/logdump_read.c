@@ -278,7 +278,7 @@ static void unread_tell(const struct front *front, struct logdump *dump)
 			cm_err_set(fault_add(dump), "superblock copy %u: %s; %s", i,
 				   cm_strerror(front->sb_unread[i]),
 				   is_fatal ? "the mirror is not activated until it can be read" :
-					      "the next activation writes it anew");
+					      "the next activation rewrites it");
 }
 
 /* The records outlast an export and a wiped header, and count at the next activation. */
