@@ -272,10 +272,11 @@ static void check_exclusion(struct sim_mirror *m, uint32_t r, bool is_copy)
 	struct sim *s = m->nd->s;
 	uint32_t i, k;
 
-	for (i = 0; i < SIM_LEGW; i++) {
+	for (i = 0, k = s->legw_count[r]; k; i++) {
 		const struct sim_legw *w = &s->legw[i];
 		const struct sim_node *writer = is_copy ? &s->node[w->node] : m->nd;
 
+		k -= w->is_used && w->block / SIM_PER_REGION == r;
 		if (!w->is_used || w->block / SIM_PER_REGION != r || w->is_copy == is_copy ||
 		    (w->node == m->nd->nr && w->boot == m->nd->boot) || has_left_claim(writer, r))
 			continue;

@@ -54,7 +54,7 @@ static bool start_judge(const struct sim *s, struct legs_survey *survey, struct 
 		return false;
 	start->current = choice.states.current & s->set.images;
 	start->logs = legs_complete_logs(&s->set, &choice.states);
-	start->tracked = s->set.images & ~choice.states.untracked;
+	start->tracked = s->set.images & ~choice.states.untracked & ~s->degraded->overruled;
 	for_each_leg(leg, start->tracked & ~start->current)
 		if (s->degraded->array[leg].is_restored)
 			start->tracked &= ~leg_bit(leg);
@@ -78,6 +78,8 @@ static void starts_refresh(struct sim *s)
 	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {
 		struct start start = { .visible = visible };
 
+		if (visible & degraded->overruled || !(visible & ~degraded->restored_current))
+			continue;
 		if (start_judge(s, &survey, &start))
 			degraded->start[degraded->start_count++] = start;
 		else if (visible == s->set.logs)

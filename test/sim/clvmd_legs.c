@@ -105,7 +105,9 @@ static struct sim_mirror *table_for_pin(struct sim_th *th, struct sim_mirror *lo
 {
 	struct sim_node *nd = loaded->nd;
 	struct leg_layout layout = nd->legs.layout;
+	const struct leg_states states = nd->legs.states;
 	uint32_t daemon_gen = nd->daemon_gen;
+	struct sim_mirror *table;
 
 	if (client == SIM_TARGET)
 		return purpose == PIN_RELOAD ? sim_ctl_load(th, nd, client, NULL) : loaded;
@@ -119,7 +121,10 @@ static struct sim_mirror *table_for_pin(struct sim_th *th, struct sim_mirror *lo
 	    layout.source == loaded->layout.source &&
 	    layout.write_only == loaded->layout.write_only)
 		return loaded;
-	return sim_ctl_load(th, nd, client, &layout);
+	table = sim_ctl_load(th, nd, client, &layout);
+	if (table && !legs_are_several(states.current & layout.legs))
+		table->new_legs = layout.legs & ~states.current & ~states.returned;
+	return table;
 }
 
 struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **loaded,

@@ -170,6 +170,8 @@ static void commit_note(struct sim *s, const struct leg_states *states)
 			continue;
 		array->committed_gen = states->gen;
 		array->is_restored = false;
+		s->degraded->overruled &= ~leg_bit(leg);
+		s->degraded->restored_current &= ~leg_bit(leg);
 		check_starts_stale(s);
 	}
 }

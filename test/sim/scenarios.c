@@ -29,6 +29,16 @@ static bool has_dropped_any(const struct sim_node *nd, uint64_t legs)
 	return nd->legs.states.gen && nd->legs.is_committed && legs & ~nd->legs.states.live;
 }
 
+static bool has_live(const struct sim_node *nd, uint64_t legs)
+{
+	return !(legs & ~nd->legs.states.live);
+}
+
+static bool has_diverged(const struct sim_node *nd, uint64_t legs)
+{
+	return nd->legs.states.diverged == legs;
+}
+
 static bool has_kept_one_site(const struct sim_node *nd, uint64_t images)
 {
 	uint64_t current = nd->legs.states.current & images;
@@ -57,6 +67,8 @@ static bool is_inactive(const struct sim_node *nd, uint64_t unused)
 static const struct goal writes = { "I25", "write", has_written_since, PROGRESS_MAX_US };
 static const struct goal drops = { "I25", "drop the leg", has_dropped_any, PROGRESS_MAX_US };
 static const struct goal decides = { "I24", "keep one site", has_kept_one_site, PROGRESS_MAX_US };
+static const struct goal takes_back = { "I25", "take the leg back", has_live, PROGRESS_MAX_US };
+static const struct goal shuts_out = { "I26", "see the divergence", has_diverged, PROGRESS_MAX_US };
 static const struct goal heals = { "I13", "have all legs in sync", is_healthy, HEAL_MAX_US };
 static const struct goal tries = { "I26", "start or refuse", has_tried, PROGRESS_MAX_US };
 static const struct goal leaves = { "I14", "deactivate", is_inactive, PROGRESS_MAX_US };
@@ -157,16 +169,42 @@ static bool maintenance(struct sim *s, uint32_t leg)
 	return true;
 }
 
+/* The delays are 2, 4 and 8 seconds. */
+static bool flapping(struct sim *s, uint32_t leg)
+{
+	uint64_t lost_us = 0;
+
+	for (uint32_t round = 0; round < 3; round++) {
+		lost_us = s->now_us;
+		array_lose(s, leg, ALL_NODES);
+		if (!await(s, ALL_NODES, &drops, leg_bit(leg)))
+			return false;
+		arrays_return(s, leg_bit(leg));
+		if (!await(s, ALL_NODES, &takes_back, leg_bit(leg)))
+			return false;
+	}
+	sim_mark(s, MARK_backoffs);
+	if (s->now_us < lost_us + 8 * US_S)
+		sim_fail(s, "I25", "leg %u returns too soon after its third failure", leg);
+	return true;
+}
+
+/* The maintenance that follows makes the snapshot recognizably old. */
+static bool snapshot(struct sim *s, uint32_t leg)
+{
+	array_snapshot(s, leg);
+	s->degraded->needless_copies = 0;
+	return maintenance(s, leg) && await_healthy(s) && linger(s);
+}
+
 static bool outage(struct sim *s, uint32_t leg)
 {
 	if (sim_chance(s, 6))
 		return maintenance(s, leg);
-	if (sim_chance(s, 4)) {	/* the first outage makes the snapshot recognizably old */
-		array_snapshot(s, leg);
-		s->degraded->needless_copies = 0;
-		if (!maintenance(s, leg) || !await_healthy(s) || !linger(s))
-			return false;
-	}
+	if (sim_chance(s, 8))
+		return flapping(s, leg);
+	if (sim_chance(s, 4) && !snapshot(s, leg))
+		return false;
 	array_break(s, leg);
 	return await_degraded(s, ALL_NODES, leg);
 }
@@ -234,12 +272,61 @@ static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 	return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
 }
 
+static bool restart_restored(struct sim *s, uint32_t leg)
+{
+	if (!snapshot(s, leg) || !stop_all(s))
+		return false;
+	s->degraded->restored_current = leg_bit(leg);
+	(void)array_restore(s, leg);
+	return true;
+}
+
+static bool start_forced(struct sim *s, uint32_t leg)
+{
+	sim_mark(s, MARK_forced_starts);
+	s->node[0].force = leg_bit(leg);
+	want_active(s, 1);
+	if (!await(s, 1, &writes, s->now_us))
+		return false;
+	s->node[0].force = 0;
+	return linger(s);
+}
+
+/* The administrator runs the stale @leg, and later has it overwrite the others. */
+static bool diverge(struct sim *s, uint32_t leg)
+{
+	uint32_t others = leg_set_all(&s->set) & ~leg_bit(leg);
+
+	s->degraded->is_forced = true;
+	s->degraded->overruled = others;
+	s->degraded->needless_copies = 0;
+	for (uint32_t nr = 0; nr < s->block_count; nr++)
+		s->block[nr].hard = 0;
+	sim_app_power_loss(s);
+	check_starts_stale(s);
+	if (!start_forced(s, leg))
+		return false;
+	if (sim_chance(s, 2)) {
+		if (!stop_all(s))
+			return false;
+		arrays_return(s, others);
+		return await_refusal(s, 0, LEG_REFUSAL_DIVERGED) && start_forced(s, leg);
+	}
+	arrays_return(s, others);
+	if (!await(s, 1, &shuts_out, others & s->set.images))
+		return false;
+	host_online(&s->node[0], others);
+	return true;
+}
+
 static bool restart(struct sim *s, uint32_t leg)
 {
 	uint32_t shared_log = s->set.logs & s->set.images ? 0 : s->set.logs;
 
 	if (!shared_log && sim_chance(s, 5))
 		return restart_unwitnessed(s, leg);
+	if (!shared_log && sim_chance(s, 8))
+		return restart_restored(s, leg);
 	if (sim_chance(s, 4))
 		return stop_all(s) && start_without(s, leg);
 	array_lose(s, leg, ALL_NODES);
@@ -248,6 +335,8 @@ static bool restart(struct sim *s, uint32_t leg)
 	show_only(s, leg_bit(leg) | shared_log);
 	if (!await_refusal(s, (uint32_t)sim_rand(s, s->node_count), LEG_REFUSAL_STALE))
 		return false;
+	if (!shared_log && sim_chance(s, 3))
+		return diverge(s, leg);
 	return sim_chance(s, 2) || (start_without(s, leg) && stop_all(s));
 }
 

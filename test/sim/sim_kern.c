@@ -455,6 +455,12 @@ static void read_ev(struct sim *s, const struct sim_ev *ev)
 		(m->is_target ? sim_target_read_failed : read_failed)(m, bio, (uint32_t)ev->a);
 		return;
 	}
+	if (m->new_legs & leg_bit(leg) &&
+	    check_block_differs(s, b->block, leg_bit(leg) | leg_bit(m->layout.source))) {
+		sim_mark(s, MARK_gap_g5);	/* the application must not use this result */
+		sim_kern_error(m, bio);
+		return;
+	}
 	check_source_used(s, m->is_target ? b->source : leg);
 	b->ver = s->leg[leg].cur[b->block];
 	sim_trace(s, m->nd, "reads block %u version %lld from leg %u", b->block, (long long)b->ver,
