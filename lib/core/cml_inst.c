@@ -347,6 +347,10 @@ void cml_inst_resume(struct cml *log, struct cml_inst *inst, const struct kabi_r
 {
 	bool is_new;
 
+	if (legs_ignores_resume(log, inst)) {
+		cml_reply(log, req->luid, req->seq, req->type, 0);
+		return;
+	}
 	/* Several threads of one device replay at once. */
 	if (inst->state == CML_INST_RUNNING && (!inst->is_early || another_runs(log, inst))) {
 		cml_reply(log, req->luid, req->seq, req->type, 0);
@@ -372,6 +376,7 @@ static void refuse(struct cml *log, struct cml_inst *inst)
 	cmn_journal(log->cmn, log, CMN_LG_ERR, "activation refused: %s",
 		    *log->why ? log->why : err.text);
 	inst->state = CML_INST_REFUSED;
+	legs_pin_refuse(log, LEG_REFUSAL_OTHER, "the table could not be started in time");
 	/* The stock client runs on after an error, the module refuses by itself. */
 	cml_pend_answer_type(log, inst, KABI_RESUME,
 			     inst->client == WIRE_CLIENT_KMOD ? -EIO : 0);
@@ -450,9 +455,20 @@ void cml_inst_presuspend(struct cml *log, struct cml_inst *inst, const struct ka
 	cml_reply(log, req->luid, req->seq, req->type, 0);
 }
 
-void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
+void cml_inst_stopped(struct cml *log, struct cml_inst *inst)
 {
 	struct cml_persist_inst *kept = &log->persist->inst[inst - log->inst];
+
+	if (inst->state == CML_INST_RESUMING && inst->is_replay)
+		cml_pend_answer_type(log, inst, KABI_RESUME, 0);
+	inst->is_replay = false;
+	inst->state = CML_INST_SUSPENDED;
+	kept->is_running = 0;
+	kept->assigned = 0;
+}
+
+void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
+{
 	bool was_replay = inst->state == CML_INST_RESUMING && inst->is_replay;
 	bool was_running = inst->state == CML_INST_RUNNING ||
 			   inst->state == CML_INST_PRESUSPENDED || was_replay,
@@ -462,13 +478,8 @@ void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct k
 		cml_pend_add(inst, req, log->cmn->now_ms, &is_new);
 		return;
 	}
-	if (was_replay)
-		cml_pend_answer_type(log, inst, KABI_RESUME, 0);
 	log->unswept_failed |= was_replay; /* what its writes came to it has not told us */
-	inst->is_replay = false;
-	inst->state = CML_INST_SUSPENDED;
-	kept->is_running = 0;
-	kept->assigned = 0;
+	cml_inst_stopped(log, inst);
 	if (!was_running || cml_has_running(log)) {
 		if (was_running && cml_is_whole(log) && !any_in(log, CML_INST_PRESUSPENDED))
 			simple_send(log, WIRE_POSTSUSPENDED);

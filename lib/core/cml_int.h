@@ -690,6 +690,7 @@ void cml_pend_answer_type(struct cml *log, struct cml_inst *inst, uint32_t type,
 void cml_inst_resume(struct cml *log, struct cml_inst *inst, const struct kabi_req *req);
 void cml_inst_presuspend(struct cml *log, struct cml_inst *inst, const struct kabi_req *req);
 void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct kabi_req *req);
+void cml_inst_stopped(struct cml *log, struct cml_inst *inst);
 bool cml_has_nosync(const struct cml *log);
 bool cml_has_passed_by(const struct cml *log); /* of these, CML_NOSYNC_TOLD */
 bool cml_has_failed_log(const struct cml *log);

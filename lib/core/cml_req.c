@@ -281,6 +281,7 @@ static void req_dtr(struct cml *log, struct cml_inst *inst)
 	inst->is_used = false;
 	kept->is_used = 0;
 	kept->is_running = 0;
+	legs_table_removed(log);
 	if (!cml_has_running(log))
 		bits_fill(&log->dirty, false);
 }

@@ -192,10 +192,13 @@ enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies);
 /* No kernel of this node runs, or is about to run, with other legs than the present ones. */
 bool legs_tables_follow(const struct cml *log);
 bool legs_needs_table(const struct cml *log);
+/* It is the kernel's replay for a suspended table that is being replaced. */
+bool legs_ignores_resume(const struct cml *log, const struct cml_inst *inst);
 bool legs_table_may_start(const struct cml *log, const struct cml_inst *inst);
 void legs_table_starts(struct cml *log, struct cml_inst *inst);
 /* The last table has stopped. Returns whether a pin keeps this node in the log. */
 bool legs_table_stopped(struct cml *log);
+void legs_table_removed(struct cml *log);
 void legs_table_pump(struct cml *log);
 void legs_pin(struct cml *log, const struct cml_pin *pin);
 void legs_unpin(struct cml *log);

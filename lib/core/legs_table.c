@@ -141,12 +141,34 @@ enum cml_pin_state legs_pin_state(const struct cml *log)
 	return CML_PIN_READY;
 }
 
+/* The request vouches for a suspend, whose POSTSUSPEND may have been lost with a cmirrord. */
+static void tables_suspended(struct cml *log)
+{
+	log->legs.has_seen_table = true;
+	for (struct cml_inst *inst = log->inst; inst < log->inst + CML_LUIDS_MAX; inst++) {
+		if (!runs_dm_mirror(log, inst))
+			continue;
+		inst->is_barred = log->unswept_failed = true;
+		cml_inst_stopped(log, inst);
+		bits_fill(&log->dirty, false);
+		if (!cml_is_whole(log) || !legs_table_stopped(log))
+			log->is_unswept = true;
+	}
+}
+
+bool legs_ignores_resume(const struct cml *log, const struct cml_inst *inst)
+{
+	return log->legs.is_pinned && log->legs.pin.wants_layout && inst->is_barred &&
+	       !is_promised(log, inst);
+}
+
 void legs_pin(struct cml *log, const struct cml_pin *pin)
 {
 	pin_end(log);
 	log->legs.is_pinned = true;
 	log->legs.pin = *pin;
-	log->legs.has_seen_table |= pin->wants_layout; /* any earlier table is suspended by then */
+	if (pin->wants_layout)
+		tables_suspended(log);
 	log->legs.refusal = LEG_REFUSAL_NONE;
 	if (log->state == CML_ST_IDLE || log->state == CML_ST_REFUSED)
 		cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
@@ -187,12 +209,12 @@ bool legs_pin_refuse_join(struct cml *log)
 	return true;
 }
 
-static bool has_table(const struct cml *log)
+void legs_table_removed(struct cml *log)
 {
 	for (uint32_t i = 0; i < CML_LUIDS_MAX; i++)
 		if (log->inst[i].is_used)
-			return true;
-	return false;
+			return;
+	legs_unpin(log);
 }
 
 /*
@@ -212,8 +234,6 @@ void legs_table_pump(struct cml *log)
 {
 	struct cml_legs *legs = &log->legs;
 
-	if (!has_table(log))
-		legs_unpin(log);
 	if (cml_open_has_failed(log))
 		legs_pin_refuse(log, LEG_REFUSAL_NO_LOG, "the log device has failed; repair it");
 	if (cml_is_whole(log))

@@ -2,8 +2,8 @@
 /* legs_choose.c - the leg states that a mirror starts with; see legs_rules.h. */
 #include "lib/format/legs_rules.h"
 
-/* Beyond any generation that the missing legs may have passed without recording it here. */
-#define FORCED_GEN_STEP 1000000u
+/* More than a missing copy can be ahead of the visible ones without a witness knowing. */
+#define UNSEEN_GENS 1000u
 
 /* The visible copies with a record of these legs. */
 static uint32_t with_record(const struct leg_set *set, const struct legs_survey *survey)
@@ -54,7 +54,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 {
 	uint32_t copies = with_record(set, survey), valid = copies & ~left_behind(survey, copies);
 	const struct leg_states *states = &choice->states;
-	bool needs_witness;
+	uint32_t unseen = set->logs & survey->missing;
 
 	take_newest(set, survey, valid, choice);
 	if (!(set->logs & ~survey->missing))
@@ -65,15 +65,14 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 		if (legs_is_restored(states, nr, &survey->record[nr]))
 			choice->restored |= leg_bit(nr);
 	choice->lost |= choice->restored;
-	needs_witness = legs_written(states) & set->logs & survey->missing;
-	for_each_leg(nr, needs_witness || choice->restored ? states->live : 0)
+	for_each_leg(nr, unseen || choice->restored ? states->live : 0)
 		if (survey->witnesses.stale_gen[nr] > states->gen)
 			choice->lost |= leg_bit(nr);
 	if (!(set->images & states->live & ~states->joining & ~choice->lost))
 		return LEG_REFUSAL_STALE;
 	if (!(legs_complete_logs(set, states) & ~choice->lost))
 		return LEG_REFUSAL_NO_LOG;
-	if (needs_witness && !survey->witnesses.is_complete)
+	if ((legs_written(states) & unseen) && !survey->witnesses.is_complete)
 		return LEG_REFUSAL_NO_WITNESS;
 	return LEG_REFUSAL_NONE;
 }
@@ -116,7 +115,17 @@ enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey
 {
 	enum leg_refusal refusal = choose_safely(set, survey, choice);
 
-	return survey->force ? choose_forced(set, survey, choice) : refusal;
+	if (survey->force)
+		refusal = choose_forced(set, survey, choice);
+	for (uint32_t nr = 0; nr < set->count; nr++) {
+		if (choice->used_gen < survey->record[nr].gen)
+			choice->used_gen = survey->record[nr].gen;
+		if (choice->used_gen < survey->witnesses.stale_gen[nr])
+			choice->used_gen = survey->witnesses.stale_gen[nr];
+	}
+	if (choice->lost)
+		choice->used_gen += UNSEEN_GENS;
+	return refusal;
 }
 
 /* LVM's metadata keeps plain LVM from a mirror with a failed leg. */
@@ -150,6 +159,7 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 	struct wire_leg_change change = { .op = WIRE_LEG_FAIL, .legs = (uint16_t)choice->lost,
 					  .time_s = facts->time_s };
 	struct leg_states *states = &choice->states;
+	uint32_t lost = choice->lost & states->live;
 
 	if (facts->had_record && !states->gen && !choice->is_forced)
 		return LEG_REFUSAL_DIVERGED;
@@ -158,14 +168,14 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 		return LEG_REFUSAL_STALE;
 	for_each_leg(nr, states->gen ? choice->added : states->live)
 		states->since_s[nr] = facts->time_s;
-	if (!(choice->lost & states->live))
+	if (!lost)
 		change.op = WIRE_LEG_TICK;
 	(void)legs_apply(set, states, &change);
 	/* A new log starts above the generations that witnesses remember of its predecessor. */
 	if (states->gen == 1)
 		states->gen += facts->time_s;
-	if (choice->is_forced)
-		states->gen += FORCED_GEN_STEP;
+	if (states->gen <= choice->used_gen)
+		states->gen = choice->used_gen + 1;
 	states->untracked |= choice->restored & set->images;
 	for_each_leg(nr, choice->overruled)
 		states->left_gen[nr] = UINT64_MAX;

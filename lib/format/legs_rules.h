@@ -55,6 +55,7 @@ struct legs_choice {
 	uint32_t restored;	/* of these, in need of a full copy */
 	uint32_t overruled;	/* of these, to be overwritten although they ran alone */
 	uint32_t added;		/* unknown to the record */
+	uint64_t used_gen;	/* no copy has a later generation */
 	bool is_forced;
 };
 

@@ -122,10 +122,12 @@ static const char reload[] =
 	"cut 1 1\ncut 2 1\n"
 	"mark 2 5 ...\ndisk 2 2 ...\n"
 	"deliver 2\n> 2 reply MARK_REGION -5\n"
-	DO("pin 2") SUSPEND(2)
+	DO("hold 2") SUSPEND(2) DO("pin 2")
 	IS("pinned 2", "waiting")
 	IS("states 1", "failed current, missed 1, waits for 1, needs a table")
-	DO("pin 1") SUSPEND(1)
+	"# the POSTSUSPEND of node 1 is lost, and its kernel replays a RESUME\n"
+	DO("pin 1")
+	IS("resume 1", "1 reply RESUME 0")
 	IS("pinned 2", "layout 2, source 1, write-only 0")
 	"ctr 2 101 ...\n" DO("resume 2 101")
 	IS("states 2", "failed current, missed 1")

@@ -109,6 +109,7 @@ static void records_wipe(struct trace *t, uint32_t legs)
 
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second)
 {
+	static const struct cml_pin hold = { .client = WIRE_CLIENT_CONNECTOR };
 	struct trace *t = n->t;
 
 	if (!strcmp(cmd, "cut"))
@@ -123,6 +124,8 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_ONLINE, .legs = first });
 	else if (!strcmp(cmd, "pin"))
 		pin(n, first, second);
+	else if (!strcmp(cmd, "hold"))
+		step(n, (struct cmn_event){ .type = CMN_EV_PIN, .pin = &hold });
 	else if (!strcmp(cmd, "pinned"))
 		pin_show(n);
 	else if (!strcmp(cmd, "states"))
