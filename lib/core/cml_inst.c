@@ -159,8 +159,8 @@ bool cml_is_sync_said(const struct cml *log)
 	if (log->left_core_synced)
 		return true;
 	for (i = 0; i < CML_LUIDS_MAX; i++)
-		if (log->inst[i].is_used && log->inst[i].state == CML_INST_RESUMING &&
-		    log->inst[i].is_sync_said)
+		if (log->inst[i].is_used && log->inst[i].is_sync_said &&
+		    (log->inst[i].state == CML_INST_RESUMING || log->legs.is_pinned))
 			return true;
 	return false;
 }
