@@ -131,6 +131,11 @@ AC_ARG_WITH([run-dir],
 	[], [with_run_dir=/run/cmirror])
 CM_RUN_DIR=$with_run_dir
 AC_SUBST([CM_RUN_DIR])
+AC_ARG_WITH([state-dir],
+	[AS_HELP_STRING([--with-state-dir=DIR], [witness files, on a local disk [/var/lib/cmirror]])],
+	[], [with_state_dir=/var/lib/cmirror])
+CM_STATE_DIR=$with_state_dir
+AC_SUBST([CM_STATE_DIR])
 AC_ARG_WITH([pid-dir],
 	[AS_HELP_STRING([--with-pid-dir=DIR],
 		[cmirrord.pid (stock lvm looks in /run) and clvmd.pid [/run]])],
@@ -224,6 +229,7 @@ AC_SUBST([HARDEN_CFLAGS])
 AC_SUBST([HARDEN_LDFLAGS])
 AC_DEFINE_UNQUOTED([CM_VERSION], ["$PACKAGE_VERSION"])
 AC_DEFINE_UNQUOTED([CM_RUN_DIR], ["$CM_RUN_DIR"])
+AC_DEFINE_UNQUOTED([CM_STATE_DIR], ["$CM_STATE_DIR"])
 AC_DEFINE_UNQUOTED([CM_PID_DIR], ["$CM_PID_DIR"])
 AC_DEFINE_UNQUOTED([LVM_PATH], ["$LVM"])
 cm_dir=$sysconfdir
