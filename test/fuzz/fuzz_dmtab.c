@@ -18,6 +18,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		CM_ASSERT(strstr(line, tab.uuid));
 		for (uint32_t i = 0; i < tab.leg_count; i++)
 			CM_ASSERT(*tab.leg[i] && memchr(tab.leg[i], 0, sizeof(tab.leg[i])));
+		dmtab_legs_renumber(&tab);
+		for_each_leg(nr, tab.layout.legs)
+			CM_ASSERT(nr < tab.leg_count && *tab.leg[nr]);
 	}
 	free(line);
 	return 0;

@@ -24,6 +24,14 @@ static void again(const struct kabi_ctr *ctr)
 	n = snprintf(line, sizeof(line), "%" PRIu64 " %s %s %" PRIu32 "%s%s%s", ctr->len_sect,
 		     ctr->type_word, ctr->dev, ctr->region_size_sect, sync[ctr->sync], gen, legs);
 	CM_ASSERT(n < (int)sizeof(line));
+	if (ctr->legs.set.count) {
+		char words[KABI_LEGS_BYTES];
+
+		(void)kabi_legs_print(&ctr->legs, words);
+		n += snprintf(line + n, sizeof(line) - (size_t)n, " %s", words);
+		if (n >= (int)sizeof(line))
+			return;		/* the input had ids without leading zeros */
+	}
 	CM_ASSERT(!kabi_ctr_parse(line, &got, NULL) && !memcmp(&got, ctr, sizeof(got)));
 }
 

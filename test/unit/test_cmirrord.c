@@ -254,6 +254,29 @@ static void test_conf(void)
 	}
 }
 
+static void test_dmtab_layouts(void)
+{
+	static const struct {
+		const char *table, *by_number;
+	} cases[] = {
+		{"layout=7,1,0 3 b 0 a 0 c 0", "a,b,c"}, {"layout=5,2,1 2 c 0 a 0", "a,,c"},
+		{"layout=2,1,0 2 b 0 b 0", ",b,"}, {"nosync 3 a 0 b 0 c 0", "a,b,c"},
+		{"layout=7,0,0 2 a 0 b 0", "refused"},
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
+		struct dmtab tab = {.leg_count = 0};
+		char line[128], got[80] = "refused";
+
+		snprintf(line, sizeof(line), "userspace 3 u ids=a,b,c %s", cases[i].table);
+		if (!dmtab_parse(line, &tab) && tab.has_leg_states) {
+			dmtab_legs_renumber(&tab);
+			snprintf(got, sizeof(got), "%s,%s,%s", tab.leg[0], tab.leg[1], tab.leg[2]);
+		}
+		IS_STR(got, cases[i].by_number, "%s", cases[i].table);
+	}
+}
+
 int main(void)
 {
 	alarm(60);
@@ -263,6 +286,7 @@ int main(void)
 	test_registry();
 	test_persist();
 	test_dmtab();
+	test_dmtab_layouts();
 	test_identity();
 	test_conf();
 	rmdir(dir);

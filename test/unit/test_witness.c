@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* Witness files, and cmirrord's writer: damage, reboots, and a disk that fails or hangs. */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemons/cmirrord/witness_writer.h"
+#include "test/lib/tap.h"
+
+#define UUID	"LVM-witness"
+#define PENDING	1
+
+static const struct witness_dirs dirs = { "state", "run", true };
+static char stored[64], cached[64];
+static struct cm_errmsg err;
+static struct loop *loop;
+
+static const struct leg_record *record_of(uint64_t gen)
+{
+	static struct leg_record record = {
+		.count = 2, .id = { 7, 9 }, .states = { .live = 2, .current = 2 },
+	};
+
+	record.states.gen = gen;
+	return &record;
+}
+
+/* The generation that the node vouches for, or the error. */
+static long long vouched(const struct witness_dirs *where)
+{
+	struct leg_record record;
+	int r = witness_read(where, UUID, &record, &err);
+
+	return r ? r : (long long)record.states.gen;
+}
+
+static long long vouched_after_reboot(void)
+{
+	return vouched(&(struct witness_dirs){ "state", "empty", true });
+}
+
+static void page_damage(off_t page)
+{
+	int fd = open(stored, O_WRONLY | O_CLOEXEC);
+
+	OK(fd >= 0 && pwrite(fd, "xx", 2, page * DISK_PAGE_BYTES + 60) == 2 && !close(fd),
+	   "page %d is damaged", (int)page);
+}
+
+static void files(void)
+{
+	IS_INT(vouched(&dirs), 0, "no file: the node never ran the log");
+	IS_INT(vouched(&(struct witness_dirs){ "none", "run", false }), -ENOENT,
+	       "it cannot vouch without a state directory");
+	IS_INT(vouched(&(struct witness_dirs){ "/dev/shm", "run", false }), -EMEDIUMTYPE,
+	       "nor with one in memory");
+	for (int page = 0; page < 2; page++) {
+		OK(!witness_file_write("state", UUID, record_of(4)) &&
+		   !witness_file_write("state", UUID, record_of(5)), "two records are written");
+		page_damage(page);
+		IS_INT(vouched(&dirs), 5, "the older one does not come back");
+	}
+	page_damage(0);
+	IS_INT(vouched(&dirs), -EBADMSG, "with both pages damaged it cannot vouch");
+	OK(!witness_dirs_sync(&dirs, &err) && vouched(&dirs) == -EBADMSG, "nor from the cache");
+	OK(!witness_file_write("run", UUID, record_of(6)) && !witness_dirs_sync(&dirs, &err),
+	   "cmirrord restarts with a record that is only cached");
+	IS_INT(vouched_after_reboot(), 6, "and stores it");
+}
+
+static void store_done(void *ctx, int result)
+{
+	*(int *)ctx = result;
+}
+
+static int store(struct witness *witness, uint64_t gen)
+{
+	static int result;
+
+	result = PENDING;
+	loop_once(loop, 0);
+	witness_store(witness, record_of(gen), store_done, &result);
+	for (int i = 0; i < 300 && result == PENDING; i++)
+		loop_once(loop, 100);
+	return result;
+}
+
+static bool is_stored_later(long long gen)
+{
+	for (int i = 0; i < 300 && vouched_after_reboot() != gen; i++)
+		loop_once(loop, 100);
+	return vouched_after_reboot() == gen;
+}
+
+/* Opening a FIFO for writing blocks until it has a reader. */
+static void disk_hangs(struct witness *witness)
+{
+	int fd;
+
+	OK(!unlink(stored) && !mkfifo(stored, 0600), "the disk hangs");
+	IS_INT(store(witness, 8), -ETIMEDOUT, "a store gives up");
+	IS_INT(store(witness, 9), -ETIMEDOUT, "so does the next");
+	OK(witness_has_failed(witness), "status shows that");
+	IS_INT(vouched(&dirs), 9, "the node vouches from its cache");
+	fd = open(stored, O_RDWR | O_CLOEXEC);
+	OK(fd >= 0 && !unlink(stored) && is_stored_later(9), "the newest record is stored later");
+	if (fd >= 0)
+		close(fd);
+	OK(!store(witness, 10) && !witness_has_failed(witness), "and the warning ends");
+}
+
+static void writer_check(struct witness_writer *writer)
+{
+	struct leg_record last;
+	struct witness *witness;
+
+	if (!OK(!witness_open(writer, UUID, &last, &witness), "a log opens"))
+		return;
+	IS_U64(last.states.gen, 6, "with the record of the previous boot");
+	OK(!store(witness, 7) && vouched_after_reboot() == 7, "a store is on disk when it ends");
+	disk_hangs(witness);
+	OK(!rename("state", "away") && store(witness, 11) == -ENOENT, "an error is reported");
+	witness_close(witness);
+	OK(!rename("away", "state") && is_stored_later(11), "and retried after the log has closed");
+}
+
+int main(void)
+{
+	static struct witness_writer *writer;
+	char dir[] = "/tmp/cmwitness.XXXXXX";
+	static struct helpers *helpers;
+
+	(void)snprintf(stored, sizeof(stored), "state/witness-%016" PRIx64, disk_uuid_hash(UUID));
+	(void)snprintf(cached, sizeof(cached), "run/witness-%016" PRIx64, disk_uuid_hash(UUID));
+	if (!OK(mkdtemp(dir) && !chdir(dir) && !mkdir("state", 0700) && !mkdir("run", 0700),
+		"directories"))
+		return tap_done();
+	files();
+	if (OK(!unlink(cached) && !loop_create(&loop) && !helpers_create(loop, &helpers) &&
+	       !witness_writer_create(loop, helpers, &dirs, &writer), "a writer, after a reboot")) {
+		writer_check(writer);
+		witness_writer_destroy(writer);
+		helpers_destroy(helpers);
+		loop_destroy(loop);
+	}
+	witness_remove(&dirs, UUID);
+	OK(!rmdir("state") && !rmdir("run") && !rmdir(dir), "removal leaves nothing");
+	return tap_done();
+}
