@@ -11,6 +11,7 @@
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_settings.h"
+#include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
@@ -154,7 +155,9 @@ static bool stale_leg_refuses(const struct vg_lv *lv, const struct opts *opts)
 	if (has_stale_leg)
 		fprintf(stderr, "  Cannot activate %s exclusively while it has a stale leg. Use "
 			"lvchange -asy or -aly until the leg is rebuilt or removed.\n", name);
-	return has_stale_leg;
+	/* After a crash, the log may know more than the tags. */
+	return has_stale_leg || (vg_lv_mode_here(lv) != VG_LV_STOCK &&
+				 states_refuse(lv, opts, "activate it exclusively"));
 }
 
 static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)

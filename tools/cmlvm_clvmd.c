@@ -331,6 +331,16 @@ static int change_request(const struct clvmd_change *change, char *request)
 	}
 	if (!rc)
 		rc = number_add(request, "empty", change->is_empty);
+	if (!rc && change->log_pvs)
+		rc = words_add(request, "logpvs", change->log_pvs);
+	if (!rc)
+		rc = number_add(request, "mirrorlog", change->needs_log_copies);
+	if (!rc)
+		rc = number_add(request, "trymirrorlog", change->wants_log_copies);
+	if (!rc)
+		rc = number_add(request, "logextents", change->log_extents);
+	if (!rc)
+		rc = number_add(request, "failed", change->drops_failed);
 	if (!rc)
 		rc = number_add(request, "newlegs", change->brings_new_legs);
 	if (!rc)

@@ -77,6 +77,10 @@ struct clvmd_change {
 	const struct args *leave; /* legs (the first: with @needs_sync) or the log, or NULL */
 	uint32_t region_sect; /* regions of so many sectors from now on; 0: as they are */
 	const char *split; /* the LV that the only one of them becomes, or NULL */
+	bool needs_log_copies, wants_log_copies; /* a mirrored log; or one if it fits */
+	const struct args *log_pvs; /* that the user has named for it, or NULL */
+	uint32_t log_extents; /* the least size of a copy */
+	bool drops_failed; /* a repair that may remove only legs in the failed state */
 	bool brings_new_legs; /* ones without data: every region goes out of sync */
 	bool needs_sync; /* refuse unless all is in sync at that moment */
 	bool is_unasked; /* by policy: only about what every node has lost */

@@ -22,9 +22,11 @@ static void range_row(void *ctx, const char *line)
 	const struct range_query *query = ctx;
 	char *copy = cmlvm_strdup(line), *field[2], *rest = NULL;
 
-	if (vg_row_split(copy, field, 2) && (!query->parent || !strcmp(field[0], query->parent)))
+	if (vg_row_split(copy, field, 2) &&
+	    (!query->parent || !strcmp(vg_top_name(field[0]), query->parent)))
 		for (char *at = strtok_r(field[1], " ", &rest); at; at = strtok_r(NULL, " ", &rest))
-			args_add(query->ranges, at);
+			if (*at == '/') /* a mirrored log lies on sub-LVs */
+				args_add(query->ranges, at);
 	free(copy);
 }
 

@@ -36,14 +36,17 @@ static void segment_add(void *ctx, const char *line)
 	char copy[2048], name[2 * VG_NAME_MAX + 2], *field[SEG_FIELD_COUNT];
 	struct scope *s = ctx;
 	const char *lv, *parent;
+	bool is_meant;
 
 	(void)snprintf(copy, sizeof(copy), "%s", line);
 	if (!vg_row_split(copy, field, SEG_FIELD_COUNT))
 		return;
 	lv = vg_brackets_drop(field[SEG_LV]);
 	parent = vg_brackets_drop(field[SEG_PARENT]);
+	is_meant = !s->only_lv || !strcmp(s->only_lv, lv) || !strcmp(s->only_lv, parent);
+	parent = vg_top_name(field[SEG_PARENT]);
 	if ((s->only_vg && strcmp(s->only_vg, field[SEG_VG]) != 0) ||
-	    (s->only_lv && strcmp(s->only_lv, lv) != 0 && strcmp(s->only_lv, parent) != 0) ||
+	    (!is_meant && strcmp(s->only_lv, parent) != 0) ||
 	    (s->only_missing && !*field[SEG_MISSING]))
 		return;
 	add_once(&s->pvs, field[SEG_PV]);

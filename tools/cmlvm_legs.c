@@ -89,9 +89,30 @@ static void linear_read(const struct rows *rows, const struct vg_lv *lv, struct 
 	legs->leg_count = 1;
 }
 
+static void log_read(const struct rows *rows, const struct vg_lv *lv, struct legs *legs)
+{
+	char name[VG_NAME_MAX + 8];
+
+	snprintf(name, sizeof(name), "%s_mlog", lv->lv);
+	legs->lacks_log = pvs_add(rows, name, &legs->log_pv);
+	legs->has_log_left = !legs->lacks_log;
+	if (!legs->log_pv.count || strncmp(legs->log_pv.word[0], name, strlen(name)) != 0)
+		return;
+	legs->log_copy = legs->log_pv;
+	legs->log_pv = (struct args)ARGS_EMPTY;
+	legs->lacks_log = legs->has_log_left = false;
+	for (size_t i = 0; i < legs->log_copy.count && i < MIR_LOGS_MAX; i++) {
+		bool is_missing = pvs_add(rows, legs->log_copy.word[i], &legs->log_pv);
+
+		legs->lacks_log |= is_missing;
+		legs->has_log_left |= !is_missing;
+		legs->log_pv_end[i] = legs->log_pv.count;
+	}
+}
+
 static void rows_read(const struct rows *rows, const struct vg_lv *lv, struct legs *legs)
 {
-	struct args *leg = &legs->leg_lv, log = ARGS_EMPTY;
+	struct args *leg = &legs->leg_lv;
 
 	for (size_t i = 0; i < rows->count; i++) {
 		args_add(&legs->lv, rows->row[i].name);
@@ -109,11 +130,8 @@ static void rows_read(const struct rows *rows, const struct vg_lv *lv, struct le
 		legs->lacks_first_leg |= !i && legs->lost_count;
 		legs->pv_end[i] = legs->leg_pv.count;
 	}
-	if (!lv->is_core_log) {
-		args_addf(&log, "%s_mlog", lv->lv);
-		legs->lacks_log = pvs_add(rows, log.word[0], &legs->log_pv);
-	}
-	args_free(&log);
+	if (!lv->is_core_log)
+		log_read(rows, lv, legs);
 }
 
 /* "inherit normal 0 4194304 41943040 2097152": without regions there is no last number, or 0. */
@@ -240,6 +258,8 @@ void legs_free(struct legs *legs)
 	args_free(&legs->leg_lv);
 	args_free(&legs->leg_pv);
 	args_free(&legs->log_pv);
+	args_free(&legs->log_copy);
+	args_free(&legs->failed_pv);
 	args_free(&legs->named);
 	args_free(&legs->lv);
 }
@@ -276,6 +296,18 @@ void legs_leaving(const struct legs *legs, unsigned int count, struct args *leav
 		for (size_t i = legs->leg_lv.count; i-- && leaving->count < count;)
 			if (i < MIR_LEGS_MAX && leg_is_meant(legs, i) != others)
 				args_add(leaving, legs->leg_lv.word[i]);
+}
+
+int legs_log_copy_kept(const struct legs *legs)
+{
+	for (size_t i = 0, at = 0; i < MIR_LOGS_MAX && at < legs->log_pv_end[i];
+	     at = legs->log_pv_end[i++]) {
+		const char *pv = legs->log_pv.word[at];
+
+		if (legs->named.count ? args_hold(&legs->named, pv) : !args_hold(&legs->leg_pv, pv))
+			return (int)i;
+	}
+	return legs->named.count ? -1 : 0;
 }
 
 bool legs_log_moves(const struct legs *legs)

@@ -24,6 +24,10 @@ struct legs {
 	struct args leg_pv; /* device names; a PV that holds parts of two legs is there twice */
 	size_t pv_end[MIR_LEGS_MAX]; /* leg i has leg_pv from pv_end[i - 1] to before pv_end[i] */
 	struct args log_pv;
+	struct args log_copy; /* names of the copies of a mirrored log */
+	size_t log_pv_end[MIR_LOGS_MAX]; /* as pv_end */
+	bool has_log_left; /* some copy is not missing; lacks_log: some is */
+	struct args failed_pv; /* present, but not to be allocated from */
 	struct args named; /* PVs that the arguments mean */
 	const char *unknown; /* the last argument that means none, or NULL */
 	uint64_t extent_bytes, lv_bytes;
@@ -48,6 +52,9 @@ void legs_leaving(const struct legs *legs, unsigned int count, struct args *leav
 /* Does argument @word mean the PV @name with these @tags? It is "@tag", or a device by any of its
  * names, perhaps with a range of extents: "/dev/sda:0-99". */
 bool legs_pv_is_meant(const char *word, const char *name, const char *tags);
+/* The copy that stays as a single log: on a named PV, else on one without a leg, else the first.
+ * -1: the arguments name other PVs. */
+int legs_log_copy_kept(const struct legs *legs);
 /* Do the arguments name PVs, and others than those that the log is on? */
 bool legs_log_moves(const struct legs *legs);
 

@@ -12,6 +12,7 @@
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_run.h"
+#include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 #include "tools/cmlvm_writemostly.h"
@@ -84,6 +85,8 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	/* cmirrord remembers a core log for as long as it has a table of that shape. */
 	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made && !lv->is_core_log)
 		return resync_live(lv, opts);
+	if (states_refuse(lv, opts, "resync"))
+		return STOCK_FAILED;
 	was_active = clvmd_is_active(lv->vg, lv->lv);
 	if (was_active && !opts_has(opts, "yes") &&
 	    !ask_yes("Do you really want to deactivate logical volume %s/%s on all nodes to resync "
@@ -99,7 +102,8 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_FAILED;
 	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
 		was_active = false;	/* nothing to bring back: it is as it was */
-	else if (!lv->is_core_log && clvmd_initlog(lv->vg, lv->lv, false))
+	else if (!lv->is_core_log &&	/* only now are the states final */
+		 (states_refuse(lv, opts, "resync") || clvmd_initlog(lv->vg, lv->lv, false)))
 		code = STOCK_FAILED;
 	else
 		is_done = true;

@@ -13,6 +13,7 @@
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_convert.h"
 #include "tools/cmlvm_edit.h"
+#include "tools/cmlvm_inactive.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_newlegs.h"
@@ -80,7 +81,7 @@ int convert_words_run(const struct convert *c, const struct opts *opts)
 {
 	struct clvmd_change how = {
 		.brings_new_legs = c->plan.brings_new_legs, .needs_sync = c->plan.needs_sync,
-		.is_unasked = opts_has(opts, "usepolicies"),
+		.is_unasked = opts_has(opts, "usepolicies"), .drops_failed = c->drops_failed,
 		.drops_first_leg = opts_has(opts, "repair") && c->legs.lacks_first_leg,
 		.line = c->only_pv.count ? line_print : NULL,
 	};
@@ -97,6 +98,40 @@ static int interrupted(const struct convert *c)
 	return STOCK_FAILED;
 }
 
+/* For an edit that may place log copies. */
+static int copies_commit(const struct convert *c, struct clvmd_change change)
+{
+	struct args named = ARGS_EMPTY;
+	int rc = 0;
+
+	change.needs_log_copies = c->plan.log_copies == LOG_COPIES_NEEDED;
+	change.wants_log_copies = c->plan.log_copies == LOG_COPIES_WANTED;
+	if ((c->plan.log_copies || c->legs.log_copy.count) &&
+	    newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
+		rc = -EINVAL;
+	change.log_pvs = named.count ? &named : NULL;
+	if (!rc)
+		rc = edit_commit(&c->lv, c->opts, change);
+	args_free(&named);
+	return rc;
+}
+
+/* 0, or clvmd's error after its message. */
+static int log_copies_run(struct convert *c, uint64_t min_extents)
+{
+	struct clvmd_change change = {
+		.vg = c->lv.vg, .lv = c->lv.lv, .is_test = opts_has(c->opts, "test"),
+		.log_extents = (uint32_t)min_extents,
+	};
+	int rc;
+
+	c->plan.log_copies = LOG_COPIES_NEEDED;
+	rc = copies_commit(c, change);
+	if (!rc && !change.is_test)
+		printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
+	return rc == -EALREADY ? 0 : rc;
+}
+
 static int parts_adopt(const struct convert *c, const struct newlegs *new)
 {
 	struct clvmd_change change = {
@@ -106,7 +141,7 @@ static int parts_adopt(const struct convert *c, const struct newlegs *new)
 		.wrap_region_sect = c->lv.is_mirror ? 0 : (uint32_t)(c->legs.region_bytes / 512),
 	};
 
-	if (edit_commit(&c->lv, c->opts, change))
+	if (copies_commit(c, change))
 		return STOCK_FAILED;
 	printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
 	return STOCK_OK;
@@ -151,8 +186,37 @@ int convert_adopt_run(struct convert *c)
 	return code;
 }
 
+static int log_replace(struct convert *c, bool *lost_copies)
+{
+	struct cm_errmsg ignored;
+	int rc;
+
+	if (!c->legs.log_copy.count)
+		return convert_adopt_run(c);
+	rc = log_copies_run(c, newlegs_log_extents(c->legs.extent_bytes, c->legs.lv_bytes,
+						   c->legs.region_bytes, &ignored));
+	if (rc != -ENOSPC || !lost_copies)
+		return rc ? STOCK_FAILED : STOCK_OK;
+	/* The legs' PVs are full, and the extension may bring others. */
+	fputs("  Using a single log during the extension.\n", stderr);
+	c->plan.log_copies = LOG_COPIES_NONE;
+	*lost_copies = true;
+	return convert_adopt_run(c);
+}
+
+void convert_log_remirror(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct opts anywhere = *opts;
+	struct convert c = { .opts = &anywhere, .lv = *lv };
+
+	anywhere.positional_count = 1;
+	if (log_copies_run(&c, 0))
+		fprintf(stderr, "  WARNING: The log is no longer mirrored. Make room, then run: "
+			"lvconvert --mirrorlog mirrored %s/%s\n", lv->vg, lv->lv);
+}
+
 int convert_log_enlarge(const struct vg_lv *lv, const struct opts *opts,
-			const struct clvmd_room *room)
+			const struct clvmd_room *room, bool *lost_copies)
 {
 	struct opts anywhere = *opts;
 	struct convert c = {
@@ -170,7 +234,7 @@ int convert_log_enlarge(const struct vg_lv *lv, const struct opts *opts,
 	c.legs.lv_bytes = room->len_sect * 512;
 	c.legs.region_bytes = (uint64_t)room->region_sect * 512;
 	if (code == STOCK_OK)
-		code = convert_adopt_run(&c);
+		code = log_replace(&c, lost_copies);
 	legs_free(&c.legs);
 	return code;
 }
@@ -186,8 +250,11 @@ static int leave_run(struct convert *c)
 
 	if (c->plan.leaving_count)
 		legs_leaving(&c->legs, c->plan.leaving_count, &leaving);
-	else
+	else if (!c->plan.keeps_one_copy)
 		args_addf(&leaving, "%s_mlog", c->lv.lv);
+	for (size_t i = 0; c->plan.keeps_one_copy && i < c->legs.log_copy.count; i++)
+		if ((int)i != legs_log_copy_kept(&c->legs))
+			args_add(&leaving, c->legs.log_copy.word[i]);
 	rc = edit_commit(&c->lv, c->opts, change);
 	args_free(&leaving);
 	if (rc)
@@ -223,7 +290,7 @@ static int regions_run(struct convert *c)
 	}
 	rc = edit_commit(&c->lv, c->opts, change);
 	if (room.len_sect) {
-		if (convert_log_enlarge(&c->lv, c->opts, &room) != STOCK_OK)
+		if (convert_log_enlarge(&c->lv, c->opts, &room, NULL) != STOCK_OK)
 			return STOCK_FAILED;
 		change.room = NULL;
 		rc = change.is_test ? 0 : edit_commit(&c->lv, c->opts, change);
@@ -298,6 +365,8 @@ static int carry_out(struct convert *c)
 		code = repair_run(c);
 	else if (c->plan.step == PLAN_ADOPT)
 		code = c->lv.is_mirror ? convert_adopt_run(c) : linear_run(c);
+	else if (c->plan.step == PLAN_LOG_COPIES)
+		code = log_copies_run(c, 0) ? STOCK_FAILED : STOCK_OK;
 	else if (c->plan.step == PLAN_REGIONS)
 		code = regions_run(c);
 	else if (c->plan.step == PLAN_LEAVE)
@@ -316,12 +385,15 @@ static int convert(struct convert *c)
 
 	if (code == STOCK_OK)
 		code = plan_make(&c->lv, &c->legs, c->opts, &c->plan);
+	if (code == STOCK_OK)
+		code = log_copies_check(&c->plan.log_copies, c->opts);
 	if (code == STOCK_OK && opts_has(c->opts, "repair"))
 		code = repair_plan(c);
 	if (code == STOCK_OK)
 		code = carry_out(c);
 	legs_free(&c->legs);
 	args_free(&c->only_pv);
+	args_free(&c->failed_lv);
 	return code;
 }
 
@@ -334,6 +406,29 @@ static int convert_and_wait(struct convert *c, struct opts *opts)
 	if (code != STOCK_OK || !c->plan.copies || opts_has_any(c->opts, "background test"))
 		return code;
 	return progress_wait(&c->lv, interval_s(c->opts));
+}
+
+/* The plan is made first, so that a wrong command line or a test activates nothing. */
+static int convert_inactive(struct convert *c, struct opts *opts)
+{
+	int down, code = precheck_command("lvconvert", opts);
+
+	if (code == STOCK_OK)
+		code = legs_read(&c->lv, opts, &c->legs);
+	if (code == STOCK_OK)
+		code = plan_make(&c->lv, &c->legs, opts, &c->plan);
+	legs_free(&c->legs);
+	if (code != STOCK_OK || opts_has(opts, "test") || c->plan.step == PLAN_WATCH)
+		return code;
+	interrupts_defer();
+	code = inactive_activate(&c->lv, opts);
+	if (code != STOCK_OK)
+		return code;
+	code = convert(c);
+	down = inactive_deactivate(&c->lv, opts);
+	if (code == STOCK_OK && c->plan.copies)
+		puts("  Synchronization continues after activation.");
+	return code != STOCK_OK ? code : down;
 }
 
 /* ---- is it for us? ---- */
@@ -368,6 +463,19 @@ static bool find_live(const struct opts *opts, struct vg_lv *lv)
 	return false;
 }
 
+static int dispatch(struct convert *c, struct opts *opts, char **argv)
+{
+	enum inactive_route route = INACTIVE_BY_STOCK;
+
+	if (find_live(opts, &c->lv))
+		return convert_and_wait(c, opts);
+	if (*c->lv.lv)
+		route = inactive_route(&c->lv, opts);
+	if (route == INACTIVE_BY_STOCK)
+		return stock_exec(argv);
+	return route == INACTIVE_BY_CLVMD ? convert_inactive(c, opts) : STOCK_FAILED;
+}
+
 int cmd_lvconvert(int argc, char **argv)
 {
 	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
@@ -383,7 +491,7 @@ int cmd_lvconvert(int argc, char **argv)
 	} else {
 		stock_set_verbose(opts_count(&opts, "verbose"));
 		ask_set_quiet(opts_count(&opts, "quiet"));
-		code = find_live(&opts, &c.lv) ? convert_and_wait(&c, &opts) : stock_exec(argv);
+		code = dispatch(&c, &opts, argv);
 	}
 	opts_free(&opts);
 	free(copy);

@@ -13,6 +13,7 @@
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_interrupt.h"
+#include "tools/cmlvm_log_copies.h"
 #include "tools/cmlvm_opts.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_settings.h"
@@ -27,6 +28,7 @@ struct create {
 	struct vg_lv lv; /* vg is known at once, the rest when it exists */
 	enum opt_activation activation;
 	bool is_core_log;
+	enum log_copies log_copies;
 	bool is_nosync;
 	bool zeroes;
 	bool wipes;
@@ -89,10 +91,15 @@ static bool is_possible(const struct create *create)
 {
 	const char *mirrorlog = opts_value(&create->opts, "mirrorlog");
 
-	if (mirrorlog && strcmp(mirrorlog, "core") != 0 && strcmp(mirrorlog, "disk") != 0) {
-		fprintf(stderr,
-			"  --mirrorlog %s: a clustered mirror has a log of type disk or core.\n",
+	if (mirrorlog && strcmp(mirrorlog, "core") != 0 && strcmp(mirrorlog, "disk") != 0 &&
+	    create->log_copies != LOG_COPIES_NEEDED) {
+		fprintf(stderr, "  --mirrorlog %s: the log type is mirrored, disk or core.\n",
 			mirrorlog);
+		return false;
+	}
+	if (create->log_copies == LOG_COPIES_NEEDED &&
+	    (create->is_core_log || opts_count(&create->opts, "mirrorlog") > 1)) {
+		fputs("  --mirrorlog mirrored: give only one log type.\n", stderr);
 		return false;
 	}
 	if (opts_has_any(&create->opts, "major minor") ||
@@ -157,6 +164,7 @@ static bool create_read(struct create *create)
 	}
 	create->is_core_log =
 		opts_has(opts, "corelog") || (mirrorlog && !strcmp(mirrorlog, "core"));
+	create->log_copies = log_copies_asked(opts);
 	create->is_nosync = opts_has(opts, "nosync");
 	return is_possible(create) && nosync_has_a_place(create);
 }
@@ -216,7 +224,8 @@ static int stock_create(struct create *create)
 	int code;
 
 	args_add(&words, "lvcreate");
-	opts_emit_without(&create->opts, DECIDED_HERE, &words);
+	opts_emit_without(&create->opts, create->log_copies == LOG_COPIES_NEEDED ?
+			  DECIDED_HERE " mirrorlog" : DECIDED_HERE, &words);
 	args_add(&words, "--type=mirror");
 	args_add(&words, "--activate=n");
 	args_add(&words, "--zero=n");
@@ -418,7 +427,7 @@ static int create_run(struct create *create)
 			printf("  Logical volume \"%s\" created.\n", create->lv.lv);
 		return code;
 	}
-	if (clvmd_ping() || !udev_has_room())
+	if (clvmd_ping() || !udev_has_room() || log_copies_check(&create->log_copies, opts))
 		return STOCK_FAILED;
 	interrupts_defer();
 	code = stock_create(create);
@@ -427,6 +436,8 @@ static int create_run(struct create *create)
 	vg_dm_name(&create->lv);
 	(void)uuid_read(create, create->uuid);
 	code = interrupted(create);
+	if (code == STOCK_OK)
+		code = log_copies_create(&create->lv, create->log_copies, opts);
 	if (code == STOCK_OK)
 		code = log_init_and_show(create);
 	if (code == STOCK_OK)
@@ -480,7 +491,8 @@ static int in_vg(struct create *create, int argc, char **argv)
 		return STOCK_INVALID;
 	/* With --nosync stock lvm would note that in the metadata for good, and call all in sync at
 	 * each later lvextend (hazard L14). */
-	if (create->activation == OPT_ACT_EXCLUSIVE && !create->is_nosync)
+	if (create->activation == OPT_ACT_EXCLUSIVE && !create->is_nosync &&
+	    create->log_copies != LOG_COPIES_NEEDED)
 		return exec_exclusive(create, argc, argv);
 	return create_run(create);
 }

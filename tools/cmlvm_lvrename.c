@@ -8,6 +8,7 @@
 
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
+#include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
@@ -31,9 +32,30 @@ static bool names_take(const struct opts *opts, struct args *names)
 	return true;
 }
 
+/* The copies of a mirrored log have the longest names. */
+static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const char *name)
+{
+	struct vg_lv renamed = *lv;
+	struct legs legs;
+	bool is_refused;
+
+	if (vg_name_is_too_long(lv, name))
+		return true;
+	snprintf(renamed.lv, sizeof(renamed.lv), "%s", name);
+	vg_dm_name(&renamed);
+	if (strlen(renamed.dm_name) + strlen(MIR_LOG_COPY_SUFFIX) < MIR_DM_NAME_BYTES)
+		return false;
+	is_refused = legs_read(lv, opts, &legs) == STOCK_OK && legs.log_copy.count;
+	if (is_refused)
+		fprintf(stderr, "  New logical volume name \"%s\" is too long for the devices of a "
+			"mirrored log.\n", name);
+	legs_free(&legs);
+	return is_refused;
+}
+
 static int rename_it(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (change_is_refused(lv, opts) || vg_name_is_too_long(lv, basename(opts->positional[1])))
+	if (change_is_refused(lv, opts) || is_too_long(lv, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
 	return change_run("lvrename", opts, NULL, lv, (struct clvmd_change){ 0 });
 }

@@ -93,7 +93,8 @@ static void pv_row(void *ctx, const char *line)
 	pv->holds_log = args_hold(&pvs->legs->log_pv, pv->name);
 	pv->holds_leg = args_hold(&pvs->legs->leg_pv, pv->name);
 	pv->word = word_for(pvs, pv->name, pv->tags);
-	if (!pv->word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm'))
+	if (!pv->word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm') ||
+	    args_hold(&pvs->legs->failed_pv, pv->name))
 		goto out;
 	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
 	if (ranges_count(pv->word + strlen(pv->name)) < pv->free_count)
@@ -243,6 +244,22 @@ int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct
 	if (code == STOCK_OK)
 		placement_find_replacement(&p);
 	*on = p.leg[0];
+	pvs_close(&pvs);
+	return code;
+}
+
+int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct args *named)
+{
+	static const struct legs none;
+	struct pvs pvs;
+	int code;
+
+	if (opts->positional_count < 2)
+		return STOCK_OK;
+	code = pvs_open(lv, &none, opts, &pvs);
+	for (size_t i = 0; i < pvs.count; i++)
+		if (pvs.pv[i].word)
+			args_add(named, pvs.pv[i].word);
 	pvs_close(&pvs);
 	return code;
 }

@@ -38,6 +38,9 @@ void newlegs_free(struct newlegs *new);
 int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 		struct args *on);
 
+/* The PVs that the arguments name, each once, by LVM's name and with its ranges. As above. */
+int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct args *named);
+
 /* ---- for newlegs_plan() and tests ---- */
 
 #define NEWLEGS_STRIPES_MAX 128u /* LVM's limit */

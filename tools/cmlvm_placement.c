@@ -61,8 +61,9 @@ static void conversion_build(const struct placement *p, struct args *command)
 		args_addf(command, "--mirrors=+%u", p->leg_count);
 		opts_emit_only(p->opts, "stripes stripesize", command);
 	}
-	args_addf(command, "--mirrorlog=%s",
-		  p->log_extent_count || !p->lv->is_core_log ? "disk" : "core");
+	if (!p->legs->log_copy.count)
+		args_addf(command, "--mirrorlog=%s",
+			  p->log_extent_count || !p->lv->is_core_log ? "disk" : "core");
 	args_addf(command, "%s/%s", p->lv->vg, p->lv->lv);
 	for (size_t i = 1; i < p->opts->positional_count; i++)
 		args_add(command, p->opts->positional[i]);

@@ -111,10 +111,9 @@ static int options_check(const struct vg_lv *lv, const struct opts *opts)
 		fputs("  Conversions to --type mirror require -m/--mirrors.\n", stderr);
 		return STOCK_FAILED;
 	}
-	if (log && strcmp(log, "core") != 0 && strcmp(log, "disk") != 0) {
-		fprintf(stderr,
-			"  --mirrorlog %s: a clustered mirror has a log of type disk or core.\n",
-			log);
+	if (log && strcmp(log, "core") != 0 && strcmp(log, "disk") != 0 &&
+	    strcmp(log, "mirrored") != 0) {
+		fprintf(stderr, "  --mirrorlog %s: the log type is mirrored, disk or core.\n", log);
 		return STOCK_INVALID;
 	}
 	return STOCK_OK;
@@ -153,34 +152,43 @@ static int legs_wanted(const struct vg_lv *lv, const struct opts *opts, unsigned
 }
 
 /* Does it ask for another kind of log than the mirror has? */
-static bool changes_log(const struct vg_lv *lv, const struct opts *opts)
+static bool changes_log(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts)
 {
-	const char *log = opts_value(opts, "mirrorlog");
+	const char *log = opts_has(opts, "corelog") ? "core" : opts_value(opts, "mirrorlog");
 
-	return (opts_has(opts, "corelog") && !lv->is_core_log) ||
-	       (log && !strcmp(log, "core") != lv->is_core_log);
+	return log && strcmp(log, lv->is_core_log ? "core" :
+				  legs->log_copy.count ? "mirrored" : "disk") != 0;
 }
 
-static void plan_more(const struct vg_lv *lv, const struct opts *opts, struct plan *plan)
+static void plan_more(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
+		      struct plan *plan)
 {
 	plan->copies = true;
-	plan->brings_new_log = changes_log(lv, opts);	/* to disk: plan_shape() */
+	plan->brings_new_log = changes_log(lv, legs, opts);	/* to disk: plan_shape() */
 	if (lv->is_core_log && !plan->brings_new_log)
 		plan->brings_new_legs = true;
 	else
 		plan->step = PLAN_ADOPT;
 }
 
-/* To a log on disk: from a core log, or from one on another disk. */
-static int plan_log(const struct vg_lv *lv, const struct opts *opts, struct plan *plan)
+/* To a disk log or a mirrored one: from another type, or from other disks. */
+static int plan_log(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
+		    struct plan *plan)
 {
 	if (opts_has_any(opts, "stripes stripesize")) {
 		fprintf(stderr, "  --stripes: the log of %s/%s is linear; leave the option out.\n",
 			lv->vg, lv->lv);
 		return STOCK_INVALID;
 	}
-	plan->step = PLAN_ADOPT;
-	plan->brings_new_log = true;
+	if (plan->log_copies) {
+		plan->step = PLAN_LOG_COPIES;
+	} else if (legs->log_copy.count && !legs->unknown && legs_log_copy_kept(legs) >= 0) {
+		plan->step = PLAN_LEAVE;
+		plan->keeps_one_copy = true;
+	} else {
+		plan->step = PLAN_ADOPT;
+		plan->brings_new_log = true;
+	}
 	return STOCK_OK;
 }
 
@@ -287,6 +295,7 @@ static int plan_linear(const struct vg_lv *lv, const struct opts *opts, struct p
 	plan->step = PLAN_ADOPT;
 	plan->new_leg_count = wanted - 1;
 	plan->brings_new_log = !wants_core_log(opts);
+	plan->log_copies = log_copies_asked(opts);
 	plan->copies = true;
 	return code;
 }
@@ -300,11 +309,12 @@ static int plan_shape(const struct vg_lv *lv, const struct legs *legs, const str
 
 	if (code != STOCK_OK)
 		return code;
-	if (wanted == now && ((lv->is_core_log && changes_log(lv, opts)) ||
-			      (!lv->is_core_log && opts_has(opts, "mirrorlog") &&
-			       !wants_core_log(opts) && legs_log_moves(legs))))
-		return plan_log(lv, opts, plan);
-	if (wanted != now && wanted > 1 && changes_log(lv, opts) &&
+	if (wanted > 1 && opts_has(opts, "mirrorlog"))
+		plan->log_copies = log_copies_asked(opts);
+	if (wanted == now && opts_has(opts, "mirrorlog") && !wants_core_log(opts) &&
+	    (plan->log_copies || changes_log(lv, legs, opts) || legs_log_moves(legs)))
+		return plan_log(lv, legs, opts, plan);
+	if (wanted != now && wanted > 1 && changes_log(lv, legs, opts) &&
 	    (wanted < now || !lv->is_core_log)) {
 		plan->step = PLAN_LEGS_THEN_LOG;
 		plan->copies = wanted > now;
@@ -315,8 +325,8 @@ static int plan_shape(const struct vg_lv *lv, const struct legs *legs, const str
 		return plan_fewer(lv, legs, opts, now - wanted, plan);
 	plan->new_leg_count = wanted - now;
 	if (plan->new_leg_count)
-		plan_more(lv, opts, plan);
-	else if (changes_log(lv, opts) && !legs->is_vg_partial && !legs->unknown)
+		plan_more(lv, legs, opts, plan);
+	else if (changes_log(lv, legs, opts) && !legs->is_vg_partial && !legs->unknown)
 		plan->step = PLAN_LEAVE;
 	return STOCK_OK;
 }

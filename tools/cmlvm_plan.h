@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "tools/cmlvm_legs.h"
+#include "tools/cmlvm_log_copies.h"
 #include "tools/cmlvm_opts.h"
 #include "tools/cmlvm_vg.h"
 
@@ -16,6 +17,7 @@ enum plan_step {
 	PLAN_WORDS, /* clvmd runs the stock command */
 	PLAN_ADOPT, /* LVs are made first and become legs, or the log */
 	PLAN_LEAVE, /* clvmd takes legs out, or the log, in one commit */
+	PLAN_LOG_COPIES, /* clvmd places a log copy beside each leg */
 	PLAN_REGIONS, /* their size is changed */
 	PLAN_LEGS_THEN_LOG, /* two changes: each with its own options gives a plan */
 	PLAN_WATCH, /* nothing to change: show how far the copy is */
@@ -27,6 +29,8 @@ struct plan {
 	unsigned int leaving_count; /* of legs; 0: the log leaves */
 	const char *split; /* what those that leave become; NULL: their extents are free */
 	bool brings_new_log; /* an LV is made first and becomes the log */
+	enum log_copies log_copies;
+	bool keeps_one_copy; /* the other copies of the log leave */
 	bool brings_new_legs; /* ones without data, by the stock command itself */
 	bool needs_sync;
 	bool copies; /* there is something to wait for afterwards */

@@ -142,7 +142,8 @@ static void device_row(void *ctx, const char *line)
 	struct device_list *list = ctx;
 	char *copy = cmlvm_strdup(line), *field[4];
 
-	if (vg_row_split(copy, field, 4) && (!list->lv || !strcmp(field[0], list->lv)))
+	if (vg_row_split(copy, field, 4) &&
+	    (!list->lv || !strcmp(vg_top_name(field[0]), list->lv)))
 		args_addf(&list->rows, "%s %s:%s", field[1], field[2], field[3]);
 	free(copy);
 }

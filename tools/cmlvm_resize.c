@@ -140,6 +140,7 @@ static int resize(const char *command, struct opts *opts, const struct vg_lv *lv
 {
 	struct clvmd_room room = { 0 };
 	struct clvmd_change how = { .room = &room };
+	bool lost_copies = false;
 	int code = precheck_command(command, opts);
 
 	if (code != STOCK_OK)
@@ -151,10 +152,14 @@ static int resize(const char *command, struct opts *opts, const struct vg_lv *lv
 		code = change_run(command, opts, NULL, lv, how);
 	if (!room.len_sect)
 		return code;
-	code = convert_log_enlarge(lv, opts, &room);
+	code = convert_log_enlarge(lv, opts, &room, &lost_copies);
+	if (code != STOCK_OK || opts_has(opts, "test"))
+		return code;
 	how.room = NULL;
-	return code != STOCK_OK || opts_has(opts, "test") ?
-		       code : change_run(command, opts, NULL, lv, how);
+	code = change_run(command, opts, NULL, lv, how);
+	if (lost_copies)
+		convert_log_remirror(lv, opts);
+	return code;
 }
 
 /*

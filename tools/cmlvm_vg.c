@@ -309,6 +309,15 @@ void vg_lvs_free(struct vg_lvs *lvs)
 
 #define DM_NAME_BYTES 128 /* with its NUL: DM_NAME_LEN of linux/dm-ioctl.h */
 
+char *vg_top_name(char *parent)
+{
+	char *name = vg_brackets_drop(parent), *suffix = strstr(name, "_mlog");
+
+	if (suffix)
+		*suffix = '\0';
+	return name;
+}
+
 bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
 {
 	size_t len = strlen(lv->vg) + 1 + strlen(name) + strlen("_mimage_00");

@@ -79,6 +79,8 @@ void vg_report_words(const struct opts *opts, struct args *words);
 bool vg_row_split(char *line, char **field, unsigned int want);
 /* "[data_mimage_0]" -> "data_mimage_0", in place: hidden ones are in brackets. */
 char *vg_brackets_drop(char *name);
+/* The same for an lv_parent, and "data_mlog" -> "data": the parent of a log copy is the log. */
+char *vg_top_name(char *parent);
 /* Is @tag in a report's list of tags, which has commas between? */
 bool vg_tags_hold(const char *tags, const char *tag);
 

@@ -8,6 +8,7 @@
 #include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_lvconvert.h"
 #include "tools/cmlvm_run.h"
+#include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 
 /* Without --force stock lvm changes no LV. */
@@ -17,13 +18,33 @@ static bool is_stock(const struct opts *opts)
 	       opts->positional_count != 1;
 }
 
+/* Stock LVM would neither reload a live mirror nor notice that it keeps a stale leg. */
+static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, bool *is_needed)
+{
+	struct mirror_states states;
+	struct legs legs = { 0 };
+	int code = states_read(lv, opts, &states);
+
+	if (!change_is_live(lv)) {
+		*is_needed = !lv->is_active_here && !states_allow_stock_repair(&states);
+	} else if (states.view.states.gen) {
+		*is_needed = mir_legs_missing(states.mir, &states.view.legs);
+	} else if (code == STOCK_OK) {
+		code = legs_read(lv, opts, &legs);
+		*is_needed = legs.lost_count || legs.lacks_log;
+	}
+	legs_free(&legs);
+	mir_free(states.mir);
+	return code;
+}
+
 static int lost_parts_remove(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
-	struct legs legs;
-	int code = legs_read(lv, opts, &legs);
+	bool is_needed = false;
+	int code = repair_need_find(lv, opts, &is_needed);
 
-	if (code == STOCK_OK && (legs.lost_count || legs.lacks_log)) {
+	if (code == STOCK_OK && is_needed) {
 		args_add(&words, "lvconvert");
 		args_add(&words, "--repair");
 		args_add(&words, "--force");	/* and replace nothing */
@@ -32,7 +53,6 @@ static int lost_parts_remove(const struct vg_lv *lv, const struct opts *opts)
 		code = cmd_lvconvert((int)words.count, words.word);
 	}
 	args_free(&words);
-	legs_free(&legs);
 	return code;
 }
 
@@ -42,7 +62,7 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 	int code = STOCK_OK;
 
 	for (size_t i = 0; i < lvs->count && code == STOCK_OK && !interrupts_seen(); i++)
-		if (change_is_live(&lvs->lv[i]))
+		if (vg_lv_is_ours(&lvs->lv[i]))
 			code = lost_parts_remove(&lvs->lv[i], opts);
 	if (code != STOCK_OK)
 		return code;

@@ -31,6 +31,7 @@ static _Noreturn void become_worker(const char *const *args, int in_fd, int out_
 		argv[n] = (char *)(uintptr_t)args[n - 2];
 		n++;
 	}
+	CM_ASSERT(!args[n - 2]);
 	argv[n] = NULL;
 	(void)execv("/proc/self/exe", argv);
 	_exit(127);

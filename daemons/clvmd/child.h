@@ -13,7 +13,7 @@
 #include "base/assert.h"
 #include "lib/daemon/loop.h"
 
-#define CHILD_ARGS_MAX	24
+#define CHILD_ARGS_MAX	40
 #define CHILD_LINE_MAX	1024
 
 struct child {

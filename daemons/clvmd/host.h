@@ -84,6 +84,10 @@ struct change {
 	uint32_t region_sect;		/* 0 = as they are */
 	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes */
 	bool has_new_legs, wants_sync, is_test;
+	bool needs_log_copies, wants_log_copies;	/* these five: as in struct work */
+	char log_pvs[CTL_REQ_MAX];
+	uint32_t log_extents;
+	bool drops_failed;
 	bool is_unasked;		/* by policy: of what all nodes have lost, and no more */
 	char lost[CVW_TEXT_BYTES];	/* these parts */
 	bool was_whole;			/* and the others have all that they had */
@@ -174,6 +178,8 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 	uint64_t refresh_begun_ms;	/* the last one of our own idea */
 	uint64_t lost_seen_ms;		/* and when one was refused for a lost part; 0 = none */
 	uint64_t repair_at_ms;
+	uint32_t repair_legs;		/* of repair_degraded(), and when their repair is due */
+	uint64_t degraded_at_ms, degraded_seen_ms;
 	uint64_t told_hash;		/* of the last reason why it was not repaired */
 	int64_t since_s;		/* known since then, by the epoch */
 	bool is_running;		/* here, and not suspended for a change */
@@ -190,6 +196,7 @@ struct repair {			/* of this node: one at a time */
 		REPAIR_MINE,
 		REPAIR_RUNNING
 	} state;
+	bool is_degraded;		/* because of leg states, so no writer waits for it */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	struct child child;
 	uint64_t deadline_ms;		/* to get the lock, to end */
@@ -214,6 +221,7 @@ struct host {
 	struct ctl_server *ctl;
 	const char *provider;
 	bool allow_no_fencing;
+	bool is_repair_delay_set;
 	uint32_t repair_delay_s;	/* 0 = nothing is repaired without being asked */
 	int exit_code;
 	struct clu_view view;
@@ -355,6 +363,8 @@ void auto_watch_start(struct host *h);
 /* ---- host_repair.c ---- */
 /* A refresh was refused here, or the mirror is parked: a leg or the log does not answer. */
 void repair_lost(struct host *h, struct mirror *m);
+/* Log format 2, every few seconds: the legs that are failed and not offline, or 0. */
+void repair_degraded(struct host *h, struct mirror *m, uint32_t failed);
 /* The watcher: is the mirror with this log all in sync? Not said while a part has failed. */
 void repair_level(struct host *h, const char *log_uuid, bool is_synced);
 /* It has another table here now: what was in sync before says nothing any more. The next

@@ -68,6 +68,8 @@ static int worker_start(struct host *h, struct op *op)
 	static char words[sizeof(c->words) + 8], missing[sizeof(c->missing) + 16];
 	static char make[sizeof(c->make) + 8], limits[sizeof(c->limits) + 8];
 	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
+	static char log_pvs[sizeof(c->log_pvs) + 8];
+	char log_extents[32];
 	const char *const args[] = {
 		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
 		arg_build(lv, sizeof(lv), "lv", op->lv),
@@ -85,6 +87,12 @@ static int worker_start(struct host *h, struct op *op)
 		arg_build(limits, sizeof(limits), "limits", c->limits),
 		number_build(regions, sizeof(regions), "regions", c->region_sect),
 		number_build(wrap, sizeof(wrap), "wrap", c->wrap_region_sect),
+		arg_build(log_pvs, sizeof(log_pvs), "logpvs", c->log_pvs),
+		number_build(log_extents, sizeof(log_extents), "logextents", c->log_extents),
+		c->needs_log_copies ? "mirrorlog=1" : "mirrorlog=0",
+		c->wants_log_copies ? "trymirrorlog=1" : "trymirrorlog=0",
+		op->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0",
+		c->drops_failed ? "failed=1" : "failed=0",
 		view_build(view, sizeof(view), op),
 		c->has_new_legs ? "newlegs=1" : "newlegs=0",
 		c->wants_sync ? "insync=1" : "insync=0", c->is_test ? "test=1" : "test=0",
@@ -137,7 +145,7 @@ static int lost_agree(struct host *h, struct op *op)
 			       clu_node_name(h->clu, node->nodeid), *parts ? parts : "nothing");
 		return -EAGAIN;
 	}
-	if (*c->lost)
+	if (*c->lost || c->drops_failed)	/* a failed leg may still be readable */
 		return 0;
 	(void)snprintf(c->text, sizeof(c->text), "every node can read all parts of it");
 	return -EAGAIN;

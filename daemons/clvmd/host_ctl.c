@@ -148,9 +148,19 @@ static int regions_get(const struct ctl_req *req, const char *key, uint32_t *reg
 static bool is_one_change(const struct change *c)
 {
 	if ((*c->split && !*c->leave) || (c->wrap_region_sect && !*c->adopt) ||
-	    (*c->make && !*c->adopt && !*c->log))
+	    ((*c->make || c->wants_log_copies) && !*c->adopt && !*c->log))
 		return false;
-	return !!*c->words + (*c->adopt || *c->log) + !!*c->leave + !!c->region_sect == 1;
+	return !!*c->words + (*c->adopt || *c->log || c->needs_log_copies) + !!*c->leave +
+	       !!c->region_sect == 1;
+}
+
+static int log_copies_get(const struct ctl_req *req, struct change *change, struct cm_errmsg *err)
+{
+	int r = text_get(req, "logpvs", change->log_pvs, sizeof(change->log_pvs), err);
+
+	change->needs_log_copies = is_set(req, "mirrorlog");
+	change->wants_log_copies = is_set(req, "trymirrorlog");
+	return r ? r : regions_get(req, "logextents", &change->log_extents, err);
 }
 
 /* What the request says of a change; NULL with @err. */
@@ -179,13 +189,15 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 		r = regions_get(req, "regions", &change->region_sect, err);
 	if (!r)
 		r = regions_get(req, "wrap", &change->wrap_region_sect, err);
+	if (!r)
+		r = log_copies_get(req, change, err);
 	/* For what every change does besides: it sweeps, and tables follow the metadata. */
 	if (!r && !*change->words && is_set(req, "empty"))
 		(void)snprintf(change->words, sizeof(change->words), "vgck\t%s",
 			       ctl_req_get(req, "vg"));
 	if (!r && !is_one_change(change)) {
 		cm_err_set(err, "change needs words=; or adopt= or log=, or both; or leave=, with "
-			   "split= or not; or regions=; or empty=1");
+			   "split= or not; or regions=; or mirrorlog=1; or empty=1");
 		r = -EINVAL;
 	}
 	if (!r && *h->no_change) {
@@ -199,6 +211,7 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	change->has_new_legs = *change->adopt || is_set(req, "newlegs");
 	change->wants_sync = *change->split || change->region_sect || is_set(req, "insync");
 	change->is_test = is_set(req, "test");
+	change->drops_failed = is_set(req, "failed");
 	change->is_unasked = is_set(req, "unasked");
 	return change;
 }

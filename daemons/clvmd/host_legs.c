@@ -7,11 +7,23 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
 
+/* "MASK DM_UUID" */
+static void on_degraded(struct host *h, const char *text)
+{
+	char *rest;
+	uint32_t failed = (uint32_t)strtoul(text, &rest, 10);
+	struct mirror *m = *rest ? host_mirror_find(h, rest + 1) : NULL;
+
+	if (m)
+		repair_degraded(h, m, failed);
+}
+
 static void on_line(void *ctx, char *line)
 {
-	(void)ctx;
 	if (!strncmp(line, "log ", 4))
 		lg_warn("%s", line + 4);
+	else if (!strncmp(line, WORK_LINE_DEGRADED, strlen(WORK_LINE_DEGRADED)))
+		on_degraded(ctx, line + strlen(WORK_LINE_DEGRADED));
 }
 
 static void on_end(void *ctx)

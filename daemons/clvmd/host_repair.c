@@ -10,6 +10,9 @@
  * A mirror that a change has left suspended for want of a disk has no refreshes: there it is the
  * scan that says so, every 5 s.
  *
+ * With log format 2 a failed leg holds no writes. Its state takes the place of the refusals, and
+ * the worker repairs only if the administrator has configured that.
+ *
  * So there is one repair, whoever has lost the part: who gets the lock later has nothing refused
  * any more. One at a time on each node, for all need the VG's lock. What may be taken out is for
  * the change itself to decide (host_change.c, work_commit.c).
@@ -38,7 +41,9 @@ static void repair_end(struct host *h)
 	lock_name(HOST_LOCK_REPAIR, repair->dm_uuid, name);
 	lock_drop(h, name);
 	repair->state = REPAIR_NONE;
-	if (m)
+	if (m && repair->is_degraded)
+		m->degraded_at_ms = loop_now_ms(h->loop) + RETRY_MS;
+	else if (m)
 		m->repair_at_ms = loop_now_ms(h->loop) + RETRY_MS;
 }
 
@@ -81,6 +86,8 @@ static void on_result(struct host *h, int code, const char *text)
 	struct mirror *m = host_mirror_find(h, repair->dm_uuid);
 	uint64_t hash = code ? cm_hash64(1, text, strlen(text)) : 0;
 
+	if (code == -ECANCELED)	/* the policy is to wait for the leg */
+		return;
 	if (!code)
 		lg_info("repair %s/%s: done%s%s", repair->vg, repair->lv, *text ? ": " : "", text);
 	else if (!m || m->told_hash != hash)	/* the same every minute: once */
@@ -107,15 +114,16 @@ static void on_end(void *ctx)
 	repair_end(ctx);
 }
 
-static void run(struct host *h, const struct mirror *m)
+static void run(struct host *h, const struct mirror *m, bool is_optional)
 {
 	char vg[CVW_NAME_BYTES + 4], lv[CVW_NAME_BYTES + 4], uuid[CVW_DM_UUID_BYTES + 8];
-	const char *const args[] = { "repair", vg, lv, uuid, NULL };
+	const char *const args[] = { "repair", vg, lv, uuid,
+				     is_optional ? "optional=1" : "optional=0", NULL };
 
 	(void)snprintf(vg, sizeof(vg), "vg=%s", m->vg);
 	(void)snprintf(lv, sizeof(lv), "lv=%s", m->lv);
 	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", m->dm_uuid);
-	if (!m->told_hash)
+	if (!m->told_hash && !is_optional)
 		lg_warn("%s/%s: a leg or the log is lost for %u s: repairing it", m->vg, m->lv,
 			h->repair_delay_s);
 	h->repair.state = REPAIR_RUNNING;
@@ -126,6 +134,33 @@ static void run(struct host *h, const struct mirror *m)
 
 /* ---- when ---- */
 
+static void repair_due(struct host *h, const struct mirror *m, bool is_degraded)
+{
+	struct repair *repair = &h->repair;
+
+	if (!h->repair_delay_s || !host_is_quorate(h))
+		return;
+	if (repair->state == REPAIR_NONE) {
+		repair->is_degraded = is_degraded;
+		lock_wanted(h, m);
+	} else if (repair->state == REPAIR_MINE && !strcmp(repair->dm_uuid, m->dm_uuid)) {
+		repair->is_degraded = is_degraded;
+		run(h, m, is_degraded && !h->is_repair_delay_set);
+	}
+}
+
+void repair_degraded(struct host *h, struct mirror *m, uint32_t failed)
+{
+	uint64_t now_ms = loop_now_ms(h->loop);
+
+	if ((failed & ~m->repair_legs) || now_ms > m->degraded_seen_ms + QUIET_MS)
+		m->degraded_at_ms = now_ms + h->repair_delay_s * 1000ull;
+	m->repair_legs = failed;
+	m->degraded_seen_ms = now_ms;
+	if (failed && now_ms >= m->degraded_at_ms)
+		repair_due(h, m, true);
+}
+
 void repair_lost(struct host *h, struct mirror *m)
 {
 	uint64_t now_ms = loop_now_ms(h->loop), at_ms = now_ms + h->repair_delay_s * 1000ull;
@@ -135,12 +170,8 @@ void repair_lost(struct host *h, struct mirror *m)
 	    at_ms > m->repair_at_ms)
 		m->repair_at_ms = at_ms;
 	m->lost_seen_ms = now_ms;
-	if (!h->repair_delay_s || now_ms < m->repair_at_ms || !host_is_quorate(h))
-		return;
-	if (h->repair.state == REPAIR_NONE)
-		lock_wanted(h, m);
-	else if (h->repair.state == REPAIR_MINE && !strcmp(h->repair.dm_uuid, m->dm_uuid))
-		run(h, m);
+	if (now_ms >= m->repair_at_ms)
+		repair_due(h, m, false);
 }
 
 bool repair_is_on(const struct host *h, const char *dm_uuid)
@@ -154,7 +185,7 @@ void repair_tick(struct host *h, uint64_t now_ms)
 	const struct mirror *m = host_mirror_find(h, repair->dm_uuid);
 	/* Somebody else has repaired it, or it is back, or not active here any more. */
 	bool is_over = !m || (now_ms > m->lost_seen_ms + QUIET_MS && !m->is_parked &&
-			      !op_is_on(h, m->dm_uuid));
+			      now_ms > m->degraded_seen_ms + QUIET_MS && !op_is_on(h, m->dm_uuid));
 
 	if (repair->state == REPAIR_NONE ||
 	    (now_ms < repair->deadline_ms && (repair->state == REPAIR_RUNNING || !is_over)))

@@ -128,6 +128,7 @@ static int conf_take(struct host *h, struct cm_errmsg *err)
 	r = conf_read(CM_CONF_FILE, &conf, err);
 	h->services.no_path_timeout_s = conf.no_path_timeout_s;
 	h->allow_no_fencing = conf.allow_no_fencing;
+	h->is_repair_delay_set = conf.is_repair_delay_set;
 	h->repair_delay_s = conf.repair_delay_s;
 	return r;
 }

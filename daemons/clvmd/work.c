@@ -88,6 +88,8 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		{ "auto", &w->is_auto }, { "all", &w->is_all }, { "sync", &w->is_sync },
 		{ "alone", &w->is_alone }, { "newlegs", &w->has_new_legs },
 		{ "insync", &w->wants_sync }, { "test", &w->is_test },
+		{ "mirrorlog", &w->needs_log_copies }, { "trymirrorlog", &w->wants_log_copies },
+		{ "failed", &w->drops_failed }, { "optional", &w->is_optional },
 		{ "whole", &w->was_whole }, { "first", &w->is_first },
 		{ "reformat", &w->is_reformat },
 	};
@@ -96,7 +98,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		const char **text;
 	} text[] = { { "words", &w->words }, { "config", &w->config }, { "adopt", &w->adopt },
 		     { "log", &w->log }, { "leave", &w->leave }, { "split", &w->split },
-		     { "limits", &w->limits },
+		     { "limits", &w->limits }, { "logpvs", &w->log_pvs },
 		     { "lost", &w->lost }, { "missing", &w->missing }, { "make", &w->make } };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(flag); i++) {
@@ -126,6 +128,8 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 		w->is_local_provider = !strcmp(value, "local");
 	else if (!strcmp(key, "regions"))
 		w->region_sect = (uint32_t)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "logextents"))
+		w->log_extents = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "wrap"))
 		w->wrap_region_sect = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "access"))

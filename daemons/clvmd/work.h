@@ -75,6 +75,11 @@ struct work {
 	uint32_t region_sect;	/* that the mirror is to have; 0 = as it is */
 	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes; 0 = it is one */
 	bool has_new_legs, wants_sync, is_test;
+	bool needs_log_copies, wants_log_copies;	/* a mirrored log; or one if it fits */
+	const char *log_pvs;	/* that the user has named for it, with tabs between them */
+	uint32_t log_extents;	/* the least size of a copy */
+	bool drops_failed;	/* a repair that may remove only legs in the failed state */
+	bool is_optional;	/* repair: only under the allocate policy */
 	bool has_doubt;		/* a node has said WORK_NOTE_DOUBT or WORK_NOTE_HANGING */
 	bool was_whole;		/* all was in sync until a part was lost */
 	uint32_t view_count;			/* nodes with a clvmd; 0 = not told */

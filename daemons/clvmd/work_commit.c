@@ -21,6 +21,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/commit_legs.h"
+#include "daemons/clvmd/commit_log.h"
 #include "daemons/clvmd/work.h"
 #include "daemons/clvmd/work_limits.h"
 #include "daemons/clvmd/work_lvm_checks.h"
@@ -41,7 +43,10 @@ static struct {
 	bool was_synced;		/* of a core log, which cannot be asked later */
 	char path[64];			/* of an edited text; "" = none */
 	char words[256];
-	struct mir *next;		/* by that text, when it brings a new log */
+	struct mir *next;		/* by that text */
+	struct new_copies new_copies;
+	struct commit_legs legs;
+	uint32_t copies;		/* of the present log that are in use, once suspended */
 	struct act act;			/* with the log's device, made here; it stays */
 	struct lvm_size size;		/* that the trial has said; zero = nothing */
 } commit;
@@ -55,6 +60,11 @@ static const char *given(const char *arg)
 static bool is_repair(const struct work *w)
 {
 	return strstr(w->words, "\t--repair");
+}
+
+static bool is_resync(const struct work *w)
+{
+	return w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
 }
 
 /* ---- the stock command ---- */
@@ -137,33 +147,6 @@ static int text_write(const char *text, struct cm_errmsg *err)
 	return -EIO;
 }
 
-/* All of it while the mirror runs: when it is suspended only its bits are left to be written. */
-static int new_log_prepare(const struct work *w, const char *text, struct cm_errmsg *err)
-{
-	static char name[DMDEV_NAME_BYTES];
-	struct bits oos;
-	int r = mir_from_text(text, w->vg, w->lv, &commit.next, err);
-
-	if (!r)
-		r = bits_alloc(&oos, mir_region_count(commit.next));
-	if (r)
-		return r;
-	bits_fill(&oos, true);
-	act_init(&commit.act, commit.next);
-	/* Its name is that of the log that runs. The new table brings it to the right one. */
-	(void)snprintf(name, sizeof(name), "%.120s-new", commit.next->log.dm_name);
-	commit.next->log.dm_name = name;
-	r = dmdev_name_free(name, commit.next->log.dm_uuid, &commit.act.cookie, err);
-	if (!r)
-		r = act_log_up(&commit.act, err);
-	if (!r) {
-		act_settle(&commit.act);
-		r = log_tell(commit.next, commit.act.devs.log, &oos, true, err);
-	}
-	bits_free(&oos);
-	return r;
-}
-
 /* It may be the only good one: who has asked without `insync` has meant another. */
 static bool has_first_leg(const struct mir *mir, const char *const *leg, uint32_t count)
 {
@@ -178,14 +161,15 @@ static int text_edit(const struct work *w, const char *text, char **edited, stru
 	const char *leaving = given(w->leave), *adopted = given(w->adopt), *leg[MIR_LEGS_MAX];
 	char *names = strdup(leaving ? leaving : adopted ? adopted : ""), *at = NULL;
 	uint32_t count = 0;
-	int r;
+	int r = 0;
 
 	if (!names)
 		return -ENOMEM;
 	for (char *name = strtok_r(names, "\t", &at); name && count < MIR_LEGS_MAX;
 	     name = strtok_r(NULL, "\t", &at))
 		leg[count++] = name;
-	if (leaving && !w->wants_sync && has_first_leg(w->mir, leg, count)) {
+	if (leaving && !w->wants_sync && !commit_legs_drops_stale(&commit.legs, w) &&
+	    has_first_leg(w->mir, leg, count)) {
 		cm_err_set(err, "%s/%s has other legs than a moment ago: try again", w->vg, w->lv);
 		free(names);
 		return -EAGAIN;
@@ -194,10 +178,12 @@ static int text_edit(const struct work *w, const char *text, char **edited, stru
 		r = mir_edit_regions(text, w->vg, w->lv, w->region_sect, edited, err);
 	else if (leaving)
 		r = mir_edit_leave(text, w->vg, w->lv, leg, count, given(w->split), edited, err);
-	else
+	else if (count || given(w->log))
 		r = mir_edit_adopt(text, w->vg, w->lv, leg, count, given(w->log), edited, err);
+	else
+		*edited = strdup(text);
 	free(names);
-	return r;
+	return r ? r : *edited ? commit_log_edit(w, edited, err) : -ENOMEM;
 }
 
 /*
@@ -212,18 +198,6 @@ static int room_check(const struct mir *next, struct cm_errmsg *err)
 		return r;
 	work_say("room %" PRIu64 " %" PRIu32, next->len_sect, next->region_size_sect);
 	cm_err_wrap(err, "%s/%s needs a larger log", next->vg_name, next->lv_name);
-	return r;
-}
-
-static int regions_check(const struct work *w, const char *text, struct cm_errmsg *err)
-{
-	struct mir *next;
-	int r = mir_from_text(text, w->vg, w->lv, &next, err);
-
-	if (r)
-		return r;
-	r = room_check(next, err);
-	mir_free(next);
 	return r;
 }
 
@@ -244,18 +218,17 @@ static int size_check(const struct work *w, struct cm_errmsg *err)
 	return room_check(&next, err);
 }
 
-static int disks_check(const struct work *w, const char *text, struct cm_errmsg *err)
+static int edit_check(const struct work *w, const char *text, struct cm_errmsg *err)
 {
-	struct mir *next;
-	int r = mir_any_from_text(text, w->vg, w->lv, &next, err);
+	int r = mir_any_from_text(text, w->vg, w->lv, &commit.next, err);
 
-	if (r)
-		return r;
-	r = work_disks_check(w, next, false, err);
 	if (!r)
-		r = work_limits_check(w, next, err);
-	mir_free(next);
-	return r;
+		r = commit_legs_check(&commit.legs, w, commit.next, err);
+	if (!r)
+		r = work_disks_check(w, commit.next, false, err);
+	if (!r)
+		r = work_limits_check(w, commit.next, err);
+	return r || !w->region_sect ? r : room_check(commit.next, err);
 }
 
 /* The command is then to restore that text. */
@@ -264,7 +237,8 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	char *text = NULL, *wrapped = NULL, *edited = NULL;
 	int r;
 
-	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect)
+	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect &&
+	    !w->needs_log_copies)
 		return 0;
 	r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
 	if (!r && w->wrap_region_sect)
@@ -272,15 +246,11 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = text_edit(w, wrapped ? wrapped : text, &edited, err);
 	if (!r)
-		r = disks_check(w, edited, err);
-	if (!r && w->region_sect)
-		r = regions_check(w, edited, err);
+		r = edit_check(w, edited, err);
 	if (!r)
 		r = text_write(edited, err);
 	if (!r && !w->is_test && !commit.has_made)	/* else lvcreate has archived */
 		r = archive_write(text, w->vg, w->lv, w->config, err);
-	if (!r && given(w->log))
-		r = new_log_prepare(w, edited, err);
 	if (!r) {
 		/* --force: stock lvm warns of thin pools, which are not what is changed. */
 		(void)snprintf(commit.words, sizeof(commit.words),
@@ -303,8 +273,10 @@ static void edit_drop(bool is_committed)
 	if (*commit.path)
 		(void)unlink(commit.path);
 	commit.path[0] = '\0';
-	if (commit.next && !is_committed && act_undo(&commit.act, &err))
+	if (commit.new_copies.mir.log_count && !is_committed &&
+	    act_undo(&commit.new_copies.act, &err))
 		work_say("log %s", err.text);
+	commit.new_copies.mir.log_count = 0;
 	mir_free(commit.next);
 	commit.next = NULL;
 }
@@ -371,6 +343,7 @@ static int running_look(struct work *w, struct cm_errmsg *err)
 
 	if (r || (w->mir->is_plain && !commit.is_behind))
 		return r;
+	commit_legs_open(&commit.legs, w, &commit.live);
 	r = check_members(w, &s, err);
 	commit.was_synced = !r && s.region_count && s.in_sync_count == s.region_count &&
 			    !s.unproven_count && !commit.is_behind;
@@ -397,12 +370,14 @@ static int parked_look(struct work *w, struct cm_errmsg *err)
 	r = work_disks_check_first(w, err);
 	if (!r)
 		r = check_members(w, &s, err);
-	if (r || !mir->has_log || !mir_sub_is_complete(&mir->log))
+	if (r)
 		return r;
+	commit_legs_open(&commit.legs, w, NULL);
 	act_init(&act, mir);
-	r = act_log_reshape(&act, err);
+	for_each_leg(copy, commit_legs_copies(&commit.legs, mir))
+		if (!r)
+			r = act_sub_reshape(&act, mir->leg_count + copy, err);
 	act_settle(&act);
-	commit.live.log = act.devs.log;
 	return r;
 }
 
@@ -423,8 +398,10 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 									     running_look(w, err);
 	if (r || (w->mir->is_plain && !commit.is_behind))
 		return r;
-	if (!w->wants_sync || commit.was_synced)
-		return 0;
+	w->wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
+	r = commit_legs_check(&commit.legs, w, NULL, err);
+	if (r || !w->wants_sync || commit.was_synced)
+		return r;
 	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
 		   w->region_sect ? "" : ", and a leg that would go may be the only good one");
 	return -EAGAIN;
@@ -460,7 +437,7 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 	const struct mir *mir = w->mir;
 	char missing[CVW_TEXT_BYTES];
 
-	if (!given(w->lost))
+	if (!given(w->lost) || (w->drops_failed && commit.legs.has_states))
 		return 0;
 	work_parts_missing(mir, missing);
 	if (strcmp(missing, w->lost)) {
@@ -468,7 +445,8 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 			   *missing ? missing : "nothing");
 		return -EAGAIN;
 	}
-	if (w->was_whole || !mir->leg_count || mir_sub_is_complete(&mir->leg[0]))
+	if (commit.legs.has_states || w->was_whole || !mir->leg_count ||
+	    mir_sub_is_complete(&mir->leg[0]))
 		return 0;
 	cm_err_set(err,
 		   "%s/%s has lost its first leg, and the others may lack data: they were not in "
@@ -504,6 +482,15 @@ static int words_try(const struct work *w, struct cm_errmsg *err)
 	return words_run(w, true, err);
 }
 
+/* An edited text must follow the tag, or its commit would repeat the tag's sequence number. */
+static int loss_announce(struct work *w, struct cm_errmsg *err)
+{
+	if (!w->drops_failed || !given(w->leave) || w->is_test ||
+	    !work_redundancy_tag(w->mir, w->mir->leg_count))
+		return 0;
+	return work_read_any(w, true, err);
+}
+
 static int commit_prepare(struct work *w, struct cm_errmsg *err)
 {
 	int r = find_by_name(w, err);
@@ -519,6 +506,8 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = parts_make(w, err);
 	if (!r)
+		r = loss_announce(w, err);
+	if (!r)
 		r = edit_prepare(w, err);
 	if (!r)
 		r = work_limits_try(w, words_try, &commit.size, err);
@@ -528,6 +517,8 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 		r = work_check_file_system(w, &commit.size, err);
 	if (!r && !*commit.path)
 		r = result_check(w, err);
+	if (!r && commit.next && !w->is_test)	/* the trial has shown that the extents are free */
+		r = commit_log_prepare(&commit.new_copies, w->mir, commit.next, err);
 	/* Memory that the command wants must not wait for writes to the mirror (hazard D10). */
 	if (!r)
 		r = work_protect(err);
@@ -566,26 +557,11 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 	const struct mir *mir = w->mir;
 	int r;
 
-	if (!mir->is_plain && mir->has_log && commit.live.log.major &&
-	    !log_look(mir, commit.live.log, oos, err))
+	if (commit.copies && !log_look(mir, commit.copies, oos, err))
 		return 0;
 	r = bits_alloc(oos, mir->is_plain ? 1 : mir_region_count(mir));
 	if (!r)
 		bits_fill(oos, mir->is_plain || mir->has_log || !commit.was_synced);
-	return r;
-}
-
-/* Nothing is in sync. */
-static int log_doubt(const struct mir *mir, struct mir_dev dev, struct cm_errmsg *err)
-{
-	struct bits all;
-	int r = bits_alloc(&all, mir_region_count(mir));
-
-	if (r)
-		return r;
-	bits_fill(&all, true);
-	r = log_tell(mir, dev, &all, false, err);
-	bits_free(&all);
 	return r;
 }
 
@@ -595,9 +571,11 @@ static int log_doubt(const struct mir *mir, struct mir_dev dev, struct cm_errmsg
  */
 static bool log_would_lie(const struct work *w)
 {
+	/* The first leg may be stale, so no dm-log header; the records know no new leg. */
+	if (is_repair(w) && commit.legs.has_states)
+		return false;
 	/* One that is lost is not read any more, and goes with this repair. */
-	return (w->has_new_legs || w->region_sect) && !w->mir->is_plain && w->mir->has_log &&
-	       mir_sub_is_complete(&w->mir->log);
+	return (w->has_new_legs || w->region_sect) && commit.copies;
 }
 
 /* The last region is no whole one, and gets a new part, which its bit knows nothing of. */
@@ -617,20 +595,39 @@ static int log_doubt_last(const struct mir *mir, const struct bits *oos, struct 
 		return r;
 	bits_or(&more, oos);
 	bits_set(&more, more.count - 1);
-	r = log_tell(mir, commit.live.log, &more, false, err);
+	r = log_tell(mir, commit.copies, &more, LOG_ERASE_NOTHING, err);
 	bits_free(&more);
 	return r;
 }
 
+/* The copies that become part of another log, which would refuse this one's invalidation marker. */
+static uint32_t copies_reused(const struct mir *mir, const struct mir *next)
+{
+	uint32_t copies = 0;
+
+	if (!next || !strcmp(mir->log_uuid, next->log_uuid))
+		return 0;
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		if (mir_sub_is_among(&mir->log_copy[i], next->log_copy, next->log_count))
+			copies |= leg_bit(i);
+	return copies;
+}
+
 static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_errmsg *err)
 {
-	int r = log_would_lie(w) ? log_doubt(w->mir, commit.live.log, err) :
-		last_region_grows(w) ? log_doubt_last(w->mir, oos, err) : 0;
+	int r;
 
-	if (r || !commit.next)
+	if (log_would_lie(w))
+		r = log_tell_all(w->mir, commit.copies, false,
+				 is_resync(w) ? LOG_ERASE_RECORDS : LOG_ERASE_NOTHING, err);
+	else if (last_region_grows(w))
+		r = log_doubt_last(w->mir, oos, err);
+	else
+		r = log_tell(w->mir, copies_reused(w->mir, commit.next), oos, LOG_ERASE_NOTHING,
+			     err);
+	if (r || w->has_new_legs)	/* new copies start with nothing in sync */
 		return r;
-	return w->has_new_legs ? log_doubt(commit.next, commit.act.devs.log, err) :
-				 log_tell(commit.next, commit.act.devs.log, oos, false, err);
+	return log_tell(&commit.new_copies.mir, LOG_COPIES_ALL, oos, LOG_ERASE_NOTHING, err);
 }
 
 /* The metadata are what they were. */
@@ -639,7 +636,7 @@ static void log_restore(const struct work *w, const struct bits *oos)
 	struct cm_errmsg err;
 
 	if ((log_would_lie(w) || last_region_grows(w)) &&
-	    log_tell(w->mir, commit.live.log, oos, false, &err))
+	    log_tell(w->mir, commit.copies, oos, LOG_ERASE_NOTHING, &err))
 		work_say("log %s/%s is copied anew: %s", w->vg, w->lv, err.text);
 }
 
@@ -663,23 +660,17 @@ static int log_after(const struct work *w, struct before *before, struct cm_errm
 	bool has_news = !w->has_new_legs && has_other_legs(mir, before);
 	bool is_new = mir->has_log && !commit.next && strcmp(before->log_uuid, mir->log_uuid);
 	bool is_recut = mir->has_log && w->region_sect;
-	struct bits oos;
-	int r = 0;
+	int r;
 
 	if (has_news || w->has_new_legs)
 		bits_fill(&before->oos, true);
 	if (!is_new && !is_recut && !(has_news && mir->has_log))
 		return 0;
-	r = bits_alloc(&oos, mir_region_count(mir));
-	if (r)
-		return r;
-	bits_fill(&oos, !is_recut);	/* which is done while all is in sync only */
 	act_init(&commit.act, mir);
-	commit.act.devs.log = commit.live.log;
-	r = is_new ? act_log_reshape(&commit.act, err) : 0;
-	if (!r)
-		r = log_tell(mir, commit.act.devs.log, &oos, is_new, err);
-	bits_free(&oos);
+	r = is_new || has_news ? act_log_reshape(&commit.act, err) : 0;
+	if (!r)	/* the region size changes only while all is in sync */
+		r = log_tell_all(mir, LOG_COPIES_ALL, is_recut,
+				 is_new ? LOG_ERASE_ALL : LOG_ERASE_NOTHING, err);
 	/* One that is only cut anew says that nothing is in sync; and its disk may be dead. */
 	return is_new || has_news ? r : 0;
 }
@@ -711,13 +702,13 @@ static void metadata_reread(struct work *w, uint64_t seqno)
 static int change_metadata(struct work *w, struct before *before, struct cm_errmsg *err)
 {
 	int r = words_run(w, false, err);
-	bool is_resync = !r && w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
 	struct cm_errmsg why;
 
 	metadata_reread(w, before->seqno);
-	if (w->mir->seqno == before->seqno && !is_resync) {
+	if (w->mir->seqno == before->seqno && (r || !is_resync(w))) {
 		log_restore(w, &before->oos);
-		return r || commit.is_behind ? r : -ECANCELED;	/* nothing was to be done */
+		/* -ECANCELED: nothing was to be done */
+		return r || commit.is_behind || w->is_reformat ? r : -ECANCELED;
 	}
 	if (r)
 		work_say("line %s", err->text);
@@ -752,6 +743,8 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 	r = change_metadata(w, before, err);
 	if (r)
 		return r;
+	if (w->drops_failed && !had)	/* see loss_announce() */
+		had = before->leg_count;
 	legs = w->mir->leg_count;
 	if (legs < had)	/* again: an edited text was made before the tag */
 		(void)work_redundancy_tag(w->mir, had);
@@ -760,12 +753,14 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 	return 0;
 }
 
-/* A late write to a log on a disk that is there lands in another LV, or undoes log_doubt(). */
+/* A late write to a log on a disk that is there lands in another LV, or undoes logs_prepare(). */
 static int check_log_left(const struct work *w, struct cm_errmsg *err)
 {
-	const struct mir *mir = w->mir;
+	bool has_all_copies = w->mir->has_log;
 
-	if (!w->has_doubt || mir->is_plain || !mir->has_log || !mir_sub_is_complete(&mir->log))
+	for (uint32_t i = 0; i < w->mir->log_count; i++)
+		has_all_copies &= mir_sub_is_complete(&w->mir->log_copy[i]);
+	if (!w->has_doubt || !has_all_copies)
 		return 0;
 	cm_err_set(err, "a node has not left the log of %s/%s: see that all reach its disk, and "
 		   "try again", w->vg, w->lv);
@@ -780,6 +775,9 @@ static int commit_go(struct work *w, struct cm_errmsg *err)
 
 	commit.was_synced &= !w->has_doubt;
 	r = check_log_left(w, err);
+	if (!r)
+		r = commit_legs_confirm(&commit.legs, w, err);
+	commit.copies = commit_legs_copies(&commit.legs, w->mir);
 	if (!r)
 		r = log_before(w, &before.oos, err);
 	if (r)

@@ -86,9 +86,9 @@ int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
 	}
 	if (next->is_plain)
 		return sub_check(w, &next->self, err);
-	for (uint32_t i = 0; !r && i < next->leg_count; i++)
-		r = sub_check(w, &next->leg[i], err);
-	return r || !next->has_log ? r : sub_check(w, &next->log, err);
+	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
+		r = sub_check(w, mir_sub_at(next, i), err);
+	return r;
 }
 
 static bool misses_any(const char *entry, size_t len, const struct mir_sub *sub)

@@ -46,6 +46,7 @@ static struct watched {
 	uint32_t reachable;
 	bool is_stuck;				/* the last reload failed */
 	uint64_t tell_at_ms;
+	uint32_t told_legs;
 } watched[CMQ_LOGS_MAX];
 
 static struct {
@@ -243,8 +244,10 @@ static void on_record(void *ctx, const struct record *record)
 	}
 	table_watch(m, record->dm_uuid, is_unfinished || m->status.needs_table);
 	probes_start(m, record->dm_uuid);
-	if (legs_awaited(&m->status) && cm_clock_ms() >= m->tell_at_ms) {
-		work_say(WORK_LINE_DEGRADED "%u %s", legs_awaited(&m->status), record->dm_uuid);
+	if (legs_awaited(&m->status) != m->told_legs ||
+	    (m->told_legs && cm_clock_ms() >= m->tell_at_ms)) {
+		m->told_legs = legs_awaited(&m->status);
+		work_say(WORK_LINE_DEGRADED "%u %s", m->told_legs, record->dm_uuid);
 		m->tell_at_ms = cm_clock_ms() + IDLE_MS;
 	}
 }

@@ -76,10 +76,10 @@ static int use_check(const struct work *w, const struct device_use *use, struct 
 
 static bool has_sub(const struct mir *mir, const struct mir_sub *sub)
 {
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		if (!strcmp(mir->leg[i].uuid, sub->uuid))
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (!strcmp(mir_sub_at(mir, i)->uuid, sub->uuid))
 			return true;
-	return mir->has_log && !strcmp(mir->log.uuid, sub->uuid);
+	return false;
 }
 
 static int sub_check(const struct work *w, const struct mir_sub *sub, bool is_log,
@@ -105,10 +105,10 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, bool is_lo
 
 int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err)
 {
-	int r = next->has_log ? sub_check(w, &next->log, true, err) : 0;
+	int r = 0;
 
-	for (uint32_t i = 0; !r && i < next->leg_count; i++)
-		r = sub_check(w, &next->leg[i], false, err);
+	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
+		r = sub_check(w, mir_sub_at(next, i), i >= next->leg_count, err);
 	return r;
 }
 

@@ -8,25 +8,43 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/mirror/leg_view.h"
 #include "lib/mirror/lvm_cmd.h"
 
 #define CONFIG_TIMEOUT_S 30
 #define REPAIR_TIMEOUT_S 600
 
-/* What switches off lvm's own repairs switches off ours. */
-static int check_monitoring(struct cm_errmsg *err)
+/* 1 if the line "KEY=VALUE" of lvm.conf's @setting contains @text, else 0; or an error. */
+static int setting_holds(const char *setting, const char *text, struct cm_errmsg *err)
 {
 	char *const argv[] = { (char *)"lvm", (char *)"lvmconfig", (char *)"--typeconfig=full",
-			       (char *)"activation/monitoring", NULL };
+			       (char *)setting, NULL };
 	char *out = NULL;
 	int r = lvm_cmd_run(argv, CONFIG_TIMEOUT_S, &out, err);
 
-	if (!r && strstr(out, "=0")) {
-		cm_err_set(err, "activation/monitoring is 0 in lvm.conf");
-		r = -EPERM;
-	}
+	if (!r)
+		r = strstr(out, text) != NULL;
 	free(out);
 	return r;
+}
+
+/* What switches off lvm's own repairs switches off ours. */
+static int check_monitoring(struct cm_errmsg *err)
+{
+	int r = setting_holds("activation/monitoring", "=0", err);
+
+	if (r <= 0)
+		return r;
+	cm_err_set(err, "activation/monitoring is 0 in lvm.conf");
+	return -EPERM;
+}
+
+/* "remove" is LVM's default, so it does not show that the administrator wants a repair. */
+static int check_allocates(struct cm_errmsg *err)
+{
+	int r = setting_holds("activation/mirror_image_fault_policy", "allocate", err);
+
+	return r < 0 ? r : r ? 0 : -ECANCELED;
 }
 
 /* What is not active any more is not ours to repair, and nobody waits for it. */
@@ -43,12 +61,16 @@ static int check_active(const struct work *w, bool *is_parked, struct cm_errmsg 
 	return -ENODEV;
 }
 
-/* A disk that lvm still finds it does not replace. */
+/* A disk that lvm still finds it does not replace, unless the leg states say that it failed. */
 static int check_lost(const struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg missing;
+	struct leg_view view;
 
 	if (mir_check_complete(w->mir, &missing))
+		return 0;
+	leg_view_read(w->mir, &view);
+	if (leg_view_down(&view))
 		return 0;
 	cm_err_set(err, "lvm finds all its disks, and one of them fails: hide that one from lvm on "
 		   "all nodes (devices/global_filter in lvm.conf, or lvm lvmdevices --deldev), "
@@ -110,8 +132,10 @@ static int repair_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct mir_live live;
 	bool is_behind = false, is_parked = false;
-	int r = work_read_any(w, false, err);
+	int r = w->is_optional ? check_allocates(err) : 0;
 
+	if (!r)
+		r = work_read_any(w, false, err);
 	if (!r)
 		r = check_active(w, &is_parked, err);
 	if (!r && !is_parked)	/* its table may be that of before a commit */

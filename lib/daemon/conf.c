@@ -142,6 +142,7 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 		r = number_apply(node, 86400, &number, err);
 		if (!r)
 			conf->repair_delay_s = (uint32_t)number;
+		conf->is_repair_delay_set = true;
 		return r;
 	}
 	if (!strcmp(key, "no_path_timeout")) {

@@ -37,6 +37,7 @@ struct conf {
 	enum conf_client client;		/* client = "auto" | "module" | "connector" */
 	enum conf_self_fence self_fence;	/* self_fence = "reboot" | "panic" | "log" */
 	uint32_t repair_delay_s;		/* repair_delay = seconds, 0 = never */
+	bool is_repair_delay_set;		/* then degraded mirrors are repaired too */
 	uint32_t log_format;			/* log_format = 1|2: the newest to use */
 	uint32_t no_path_timeout_s;		/* no_path_timeout = seconds, 0 = never */
 	char preferred_pv_tag[CONF_TAG_MAX + 1];	/* without "@"; "" = none */

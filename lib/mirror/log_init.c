@@ -74,15 +74,25 @@ static int classic_write(int fd, const struct disk_geom *geom, const struct bits
 	return r;
 }
 
+static int records_erase(int fd, const struct disk_geom *geom)
+{
+	uint8_t zero[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES))) = { 0 };
+	int r = 0;
+
+	for (uint32_t place = 2; !r && place-- > 0;)
+		r = write_all(fd, zero, sizeof(zero), leg_record_off(geom, place));
+	return r || !fsync(fd) ? r : -errno;
+}
+
 static int write_fd(int fd, uint64_t dev_bytes, uint32_t region_size_sect, const struct bits *oos,
-		    bool is_new, struct cm_errmsg *err)
+		    enum log_erase erase, struct cm_errmsg *err)
 {
 	struct disk_geom geom;
 	int r = disk_geom_init(&geom, dev_bytes, oos->count, region_size_sect, DISK_SLOTS_MAX, err);
 
 	if (r)
 		return r;
-	if (is_new) {
+	if (erase == LOG_ERASE_ALL) {
 		r = zero_all(fd, dev_bytes);
 		if (!r)
 			r = fsync(fd) ? -errno : 0;
@@ -91,8 +101,24 @@ static int write_fd(int fd, uint64_t dev_bytes, uint32_t region_size_sect, const
 		r = classic_write(fd, &geom, oos);
 	if (!r)
 		r = fsync(fd) ? -errno : 0;
+	if (!r && erase == LOG_ERASE_RECORDS)
+		r = records_erase(fd, &geom);
 	if (r)
 		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
+	return r;
+}
+
+static int uniform_bits(uint64_t region_count, bool is_in_sync, struct bits *oos,
+			struct cm_errmsg *err)
+{
+	int r = region_count && region_count <= DISK_REGIONS_MAX ? bits_alloc(oos, region_count) :
+								   CM_E_DISK_GEOMETRY;
+
+	if (r)
+		cm_err_set(err, "a log of %llu regions: %s", (unsigned long long)region_count,
+			   cm_strerror(r));
+	else
+		bits_fill(oos, !is_in_sync);
 	return r;
 }
 
@@ -100,16 +126,11 @@ int log_init_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t regi
 		bool is_in_sync, struct cm_errmsg *err)
 {
 	struct bits oos;
-	int r = region_count && region_count <= DISK_REGIONS_MAX ? bits_alloc(&oos, region_count) :
-								   CM_E_DISK_GEOMETRY;
+	int r = uniform_bits(region_count, is_in_sync, &oos, err);
 
-	if (r) {
-		cm_err_set(err, "a log of %llu regions: %s", (unsigned long long)region_count,
-			   cm_strerror(r));
+	if (r)
 		return r;
-	}
-	bits_fill(&oos, !is_in_sync);
-	r = write_fd(fd, dev_bytes, region_size_sect, &oos, true, err);
+	r = write_fd(fd, dev_bytes, region_size_sect, &oos, LOG_ERASE_ALL, err);
 	bits_free(&oos);
 	return r;
 }
@@ -126,32 +147,27 @@ static int check_inactive(const char *dm_uuid, const char *lv_name, struct cm_er
 }
 
 /* An fd, or negative errno with @err. */
-static int log_dev_open(const struct mir *mir, struct mir_dev dev, struct cm_errmsg *err)
+static int copy_open(const struct mir *mir, uint32_t index, struct cm_errmsg *err)
 {
+	const struct mir_sub *copy = &mir->log_copy[index];
+	struct dmdev_info info;
 	char path[64];
-	int fd, r;
+	int fd, r = dmdev_info(copy->dm_uuid, &info, err);
 
+	if (r)
+		return r;
+	if (!info.exists) {
+		cm_err_set(err, "the log %s/%s has no device", mir->vg_name, copy->lv_name);
+		return -ENODEV;
+	}
 	/* devtmpfs makes this node before the ioctl returns; /dev/mapper waits for udev. */
-	(void)snprintf(path, sizeof(path), "/dev/dm-%u", dev.minor);
+	(void)snprintf(path, sizeof(path), "/dev/dm-%u", info.dev.minor);
 	fd = open(path, O_RDWR | O_DIRECT | O_CLOEXEC);
 	if (fd >= 0)
 		return fd;
 	r = -errno;
-	cm_err_set(err, "cannot open the log %s/%s as %s: %s", mir->vg_name, mir->log.lv_name, path,
+	cm_err_set(err, "cannot open the log %s/%s as %s: %s", mir->vg_name, copy->lv_name, path,
 		   cm_strerror(r));
-	return r;
-}
-
-static int log_dev_write(const struct mir *mir, struct mir_dev dev, bool is_in_sync,
-			 struct cm_errmsg *err)
-{
-	int r, fd = log_dev_open(mir, dev, err);
-
-	if (fd < 0)
-		return fd;
-	r = log_init_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir_region_count(mir),
-			mir->region_size_sect, is_in_sync, err);
-	(void)close(fd);
 	return r;
 }
 
@@ -199,27 +215,69 @@ int log_look_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t regi
 	return r;
 }
 
-int log_look(const struct mir *mir, struct mir_dev dev, struct bits *oos, struct cm_errmsg *err)
+static int copy_look(const struct mir *mir, uint32_t index, struct bits *oos, struct cm_errmsg *err)
 {
-	int r, fd = log_dev_open(mir, dev, err);
+	int r, fd = copy_open(mir, index, err);
+	struct bits own;
 
 	if (fd < 0)
 		return fd;
 	r = log_look_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir_region_count(mir),
-			mir->region_size_sect, oos, err);
+			mir->region_size_sect, &own, err);
 	(void)close(fd);
+	if (r)
+		return r;
+	bits_or(oos, &own);
+	bits_free(&own);
+	return 0;
+}
+
+int log_look(const struct mir *mir, uint32_t copies, struct bits *oos, struct cm_errmsg *err)
+{
+	int r = bits_alloc(oos, mir_region_count(mir));
+
+	if (r)
+		return r;
+	bits_fill(oos, !copies);
+	for (uint32_t i = 0; !r && i < mir->log_count; i++)
+		if (copies & leg_bit(i))
+			r = copy_look(mir, i, oos, err);
+	if (r)
+		bits_free(oos);
 	return r;
 }
 
-int log_tell(const struct mir *mir, struct mir_dev dev, const struct bits *oos, bool is_new,
+/* The first copy goes last: a leg that alone has lost its records would count as stale. */
+int log_tell(const struct mir *mir, uint32_t copies, const struct bits *oos, enum log_erase erase,
 	     struct cm_errmsg *err)
 {
-	int r, fd = log_dev_open(mir, dev, err);
+	int r = 0;
 
-	if (fd < 0)
-		return fd;
-	r = write_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir->region_size_sect, oos, is_new, err);
-	(void)close(fd);
+	for (uint32_t i = mir->log_count; !r && i-- > 0;) {
+		int fd;
+
+		if (!(copies & leg_bit(i)))
+			continue;
+		fd = copy_open(mir, i, err);
+		if (fd < 0)
+			return fd;
+		r = write_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir->region_size_sect, oos,
+			     erase, err);
+		(void)close(fd);
+	}
+	return r;
+}
+
+int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum log_erase erase,
+		 struct cm_errmsg *err)
+{
+	struct bits oos;
+	int r = uniform_bits(mir_region_count(mir), is_in_sync, &oos, err);
+
+	if (r)
+		return r;
+	r = log_tell(mir, copies, &oos, erase, err);
+	bits_free(&oos);
 	return r;
 }
 
@@ -254,15 +312,15 @@ int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
 	if (!mir->has_log)
 		return 0;
 	r = check_inactive(mir->dm_uuid, mir->lv_name, err);
-	if (!r)
-		r = check_inactive(mir->log.dm_uuid, mir->log.lv_name, err);
+	for (uint32_t i = 0; !r && i < mir->log_count; i++)
+		r = check_inactive(mir->log_copy[i].dm_uuid, mir->log_copy[i].lv_name, err);
 	if (r)
 		return r;
 	act_init(&act, mir);
 	r = act_log_up(&act, err);
 	if (!r) {
 		act_settle(&act);
-		r = log_dev_write(mir, act.devs.log, is_in_sync, err);
+		r = log_tell_all(mir, LOG_COPIES_ALL, is_in_sync, LOG_ERASE_ALL, err);
 	}
 	u = act_undo(&act, r ? &undo_err : err);
 	return r ? r : u;

@@ -28,22 +28,33 @@
  */
 int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Below, @copies is a mask of mir->log_copy. Their devices must exist. */
+#define LOG_COPIES_ALL UINT32_MAX
+
 /*
- * What does the log on device @dev say, now that every node has suspended @mir? *oos: its regions
- * that are out of sync; bits_free(). All of them, if the last node could not write the kernel's
+ * What does the log say, now that every node has suspended @mir? *oos: the regions that are out of
+ * sync in any of @copies; bits_free(). All of them, if the last node did not write the kernel's
  * header back.
  * Returns 0, or with @err -EIO and other errno of the device, -ENOMEM.
  */
-int log_look(const struct mir *mir, struct mir_dev dev, struct bits *oos,
+int log_look(const struct mir *mir, uint32_t copies, struct bits *oos,
 	     struct cm_errmsg *err) CM_MUST_CHECK;
 
+enum log_erase {
+	LOG_ERASE_NOTHING,
+	LOG_ERASE_RECORDS,	/* only the first leg stays current: the caller checks that it is */
+	LOG_ERASE_ALL,		/* a new copy, whose extents may hold another log */
+};
+
 /*
- * Write a log of @mir that says so to device @dev. @is_new: nothing that lies there is its own, so
- * all of it is cleared first. A torn write leaves a log of which nothing is believed. As above, and
- * CM_E_DISK_SPACE, CM_E_DISK_GEOMETRY.
+ * Write a log of @mir that says so. A torn write leaves a log of which nothing is believed. As
+ * above, and CM_E_DISK_SPACE, CM_E_DISK_GEOMETRY.
  */
-int log_tell(const struct mir *mir, struct mir_dev dev, const struct bits *oos, bool is_new,
+int log_tell(const struct mir *mir, uint32_t copies, const struct bits *oos, enum log_erase erase,
 	     struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same with all regions in sync, or none. */
+int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum log_erase erase,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Has the log of @mir room for its regions? 0, or with @err: -E2BIG (more than any log takes),
  * CM_E_DISK_SPACE (than its log LV), CM_E_DISK_GEOMETRY. Pure. */

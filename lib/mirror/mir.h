@@ -28,6 +28,8 @@
 #define MIR_TAG_NEW		"cmirror_new"	/* being made: nobody activates it */
 #define MIR_NEW_LEG		"_newleg_"	/* LV_newleg_N, so tagged, is to become a leg */
 #define MIR_NEW_LOG		"_newlog_"
+#define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
+#define MIR_DM_NAME_BYTES	128u
 #define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
 #define MIR_GEN_FIRST 1u /* generation of the leg set until something changes legs online */
 

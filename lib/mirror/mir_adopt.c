@@ -155,7 +155,7 @@ static int adopt_leg(struct mir_edit *e, const char *name)
 }
 
 /* `mirror_log` has its place between mirror_count and region_size. */
-static int name_log(struct mir_edit *e, const char *name)
+int mir_edit_log_attach(struct mir_edit *e, const char *name)
 {
 	struct dm_config_node *node = dm_config_create_node(e->tree, "mirror_log");
 	struct dm_config_value *value = dm_config_create_value(e->tree);
@@ -172,13 +172,13 @@ static int name_log(struct mir_edit *e, const char *name)
 }
 
 /* That of the log which it replaces, or NULL. */
-static const char *log_name(struct mir_edit *e)
+const char *mir_edit_log_name(struct mir_edit *e)
 {
 	size_t size = strlen(e->mir->lv_name) + sizeof("_mlog");
 	char *name;
 
 	if (e->mir->has_log)
-		return e->mir->log.lv_name;
+		return e->mir->log_name;
 	name = dm_pool_alloc(e->src.mem, size);
 	if (name)
 		(void)snprintf(name, size, "%s_mlog", e->mir->lv_name);
@@ -188,7 +188,7 @@ static const char *log_name(struct mir_edit *e)
 static int adopt_log(struct mir_edit *e, const char *name)
 {
 	struct dm_config_node *lv = mir_edit_child(e->lvs, name, false), *other;
-	const char *key = log_name(e);
+	const char *key = mir_edit_log_name(e);
 	int r;
 
 	if (!key)
@@ -201,11 +201,10 @@ static int adopt_log(struct mir_edit *e, const char *name)
 		r = mir_edit_hide(e, lv);
 	if (r)
 		return r;
-	if (other)
-		mir_edit_unlink(e, other);
+	mir_edit_log_unlink(e);
 	lv->key = key;
 	move_behind_legs(e, lv);
-	return other ? 0 : name_log(e, key);
+	return other ? 0 : mir_edit_log_attach(e, key);
 }
 
 struct parts {

@@ -37,6 +37,29 @@ void mir_edit_unlink(struct mir_edit *e, const struct dm_config_node *lv)
 	*at = lv->sib;
 }
 
+void mir_edit_log_unlink(struct mir_edit *e)
+{
+	const struct mir *mir = e->mir;
+
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		if (strcmp(mir->log_copy[i].lv_name, mir->log_name))
+			mir_edit_unlink(e, mir_edit_child(e->lvs, mir->log_copy[i].lv_name, false));
+	if (mir->has_log)
+		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->log_name, false));
+}
+
+struct dm_config_node *mir_edit_parse(struct mir_edit *e, const char *text)
+{
+	struct dm_config_tree *tree = dm_config_from_string(text);
+	struct dm_config_node *section;
+
+	if (!tree)
+		return NULL;
+	section = dm_config_clone_node(e->tree, tree->root, 0);
+	dm_config_destroy(tree);
+	return section;
+}
+
 void mir_edit_value_drop(struct dm_config_node *from, const char *key)
 {
 	struct dm_config_node **at = &from->child;

@@ -24,6 +24,7 @@
 #ifndef CM_MIRROR_MIR_EDIT_H
 #define CM_MIRROR_MIR_EDIT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/assert.h"
@@ -91,7 +92,8 @@ int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, ui
  * leaves an LV with a name that the mirror needs again.
  *
  * @leg_lv        1 or more names of legs, fewer than there are. Or, without @new_lv, that of the
- *                log alone: the mirror has a core log then
+ *                log alone: the mirror has a core log then. A leg takes its copy of a mirrored
+ *                log along; without @new_lv, copies can also be named
  * @new_lv        NULL: the extents are free. Else the LV that they become: one leg an ordinary
  *                one, with the id that it has; several a mirror with a core log, in the order of
  *                @leg_lv
@@ -107,6 +109,31 @@ int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, ui
 int mir_edit_leave(const char *text, const char *vg_name, const char *lv_name,
 		   const char *const *leg_lv, uint32_t leg_lv_count, const char *new_lv,
 		   char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
+struct log_request {
+	const char *const *pv;	/* that the user has named: "DEVICE[:RANGE]..." as in the text */
+	uint32_t pv_count;
+	uint32_t min_extents;	/* of a copy, to make room for a larger mirror */
+	/* Not 0: only the legs from this number on get a new copy, and the log keeps its id. */
+	uint32_t old_leg_count;
+	bool is_new;		/* the present log was only just allocated */
+};
+
+/*
+ * Give the mirror a mirrored log with a copy on a PV of each leg, in the order of the legs. LVM's
+ * allocator cannot do that. A named PV without a leg gets one further copy; if no PVs are named, a
+ * separate log PV keeps its copy, unless request->is_new. Old copies keep their extents where they
+ * fit. The caller writes the new ones before the commit.
+ *
+ * Returns 0, or with one line in @err:
+ *   -ENOENT, -EBADMSG, -ENOTSUP, -ENODEV, -EEXIST, -EAGAIN, -ENOMEM   as above
+ *   -ENOSPC, -ENAMETOOLONG   no room for a copy, or for its name
+ *   -EALREADY                nothing would change
+ *   CM_E_DISK_GEOMETRY       too many regions
+ */
+int mir_edit_log_copies(const char *text, const char *vg_name, const char *lv_name,
+			const struct log_request *request, char **out,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * The mirror @lv_name has regions of @region_sect sectors from now on. Its log on disk counts in

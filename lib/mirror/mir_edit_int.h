@@ -47,6 +47,16 @@ void mir_edit_strip(struct dm_config_node *lv);
 int mir_edit_hide(struct mir_edit *e, struct dm_config_node *lv) CM_MUST_CHECK;
 /* @lv, a copy, gets an id of its own. 0, -EAGAIN (no random numbers yet), -ENOMEM. */
 int mir_edit_id_renew(struct mir_edit *e, struct dm_config_node *lv) CM_MUST_CHECK;
+/* A section parsed from @text, or NULL without memory. */
+struct dm_config_node *mir_edit_parse(struct mir_edit *e, const char *text);
+/* Remove the LVs of the mirror's log, if it has one. */
+void mir_edit_log_unlink(struct mir_edit *e);
+/* mir_wrap.c: @seg becomes the only segment of @lv. */
+void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg);
+/* mir_adopt.c: the name for the mirror's log, or NULL without memory. */
+const char *mir_edit_log_name(struct mir_edit *e);
+/* mir_adopt.c: a mirror with a core log gets the log LV @name. 0 or -ENOMEM. */
+int mir_edit_log_attach(struct mir_edit *e, const char *name) CM_MUST_CHECK;
 /* mir_regions.c: may the LV have such regions? 0 or -EINVAL. */
 int mir_edit_regions_check(struct mir_edit *e, uint32_t region_sect) CM_MUST_CHECK;
 /*

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/mirror/mir_edit_int.h"
+#include "lib/mirror/mir_legs.h"
 
 struct leaving {
 	const char *const *leg_lv;
@@ -15,9 +16,10 @@ struct leaving {
 
 /* ---- the list `mirrors`: a name and an extent for each leg ---- */
 
-static int unlist(struct mir_edit *e, const char *name)
+static int unlist(struct mir_edit *e, const struct dm_config_node *seg, const char *name)
 {
-	struct dm_config_node *list = mir_edit_child(e->count->parent, "mirrors", true);
+	struct dm_config_node *list = mir_edit_child(seg, "mirrors", true);
+	struct dm_config_value *count = mir_edit_child(seg, "mirror_count", true)->v;
 	struct dm_config_value **at = &list->v;
 
 	while (*at && strcmp((*at)->v.str, name))
@@ -27,13 +29,13 @@ static int unlist(struct mir_edit *e, const char *name)
 			   e->mir->lv_name);
 		return -ENOENT;
 	}
-	if (e->count->v->v.i == 1) {
+	if (count->v.i == 1) {
 		cm_err_set(e->src.err, "the last leg of %s/%s cannot leave it", e->src.vg_name,
 			   e->mir->lv_name);
 		return -EINVAL;
 	}
 	*at = (*at)->next->next;
-	e->count->v->v.i--;
+	count->v.i--;
 	return 0;
 }
 
@@ -60,24 +62,65 @@ static void segments_take(struct dm_config_node *to, struct dm_config_node *from
 		mir_edit_child(from, "segment_count", true)->v;
 }
 
-/* The mirror gets the segments of its last leg, which goes, and so does the log. */
-static int become_linear(struct mir_edit *e)
+/* @mirror gets the segments of its last image, which goes. */
+static void become_linear(struct mir_edit *e, struct dm_config_node *mirror)
 {
-	const struct dm_config_node *list = mir_edit_child(e->count->parent, "mirrors", true);
-	struct dm_config_node *mirror = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	const struct dm_config_node *seg = mir_edit_child(mirror, "segment1", false);
+	const struct dm_config_node *list = mir_edit_child(seg, "mirrors", true);
 	struct dm_config_node *leg = mir_edit_child(e->lvs, list->v->v.str, false);
 
 	mir_edit_unlink(e, leg);
-	if (e->mir->has_log)
-		mir_edit_unlink(e, mir_edit_child(e->lvs, e->mir->log.lv_name, false));
 	segments_take(mirror, leg);
+}
+
+/* ---- copies of a mirrored log; masks are of mir->log_copy ---- */
+
+static uint32_t copies_named(const struct mir *mir, const char *name)
+{
+	for (uint32_t i = 0; mir->log_count > 1 && i < mir->log_count; i++)
+		if (!strcmp(mir->log_copy[i].lv_name, name))
+			return leg_bit(i);
+	return 0;
+}
+
+static uint32_t copies_leaving(const struct mir *mir, const struct leaving *leaving)
+{
+	struct mir_legs legs;
+	uint32_t copies = 0;
+
+	mir_legs_get(mir, &legs);
+	for (uint32_t i = 0; i < leaving->leg_lv_count; i++) {
+		copies |= copies_named(mir, leaving->leg_lv[i]);
+		for_each_leg(nr, legs.set.images & legs.set.logs)
+			if (!strcmp(mir->leg[nr].lv_name, leaving->leg_lv[i]))
+				copies |= leg_bit(legs.copy[nr]);
+	}
+	/* One stays, even if none of the remaining legs has a copy. */
+	return copies == leg_bit(mir->log_count) - 1 ? copies & ~1u : copies;
+}
+
+static int copies_leave(struct mir_edit *e, const struct leaving *leaving)
+{
+	const struct mir *mir = e->mir;
+	uint32_t count = mir->log_count;
+
+	for_each_leg(i, copies_leaving(mir, leaving)) {
+		struct dm_config_node *log = mir_edit_child(e->lvs, mir->log_name, false);
+		int r = unlist(e, mir_edit_child(log, "segment1", false), mir->log_copy[i].lv_name);
+
+		if (r)
+			return r;
+		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->log_copy[i].lv_name, false));
+		if (--count == 1)
+			become_linear(e, log);
+	}
 	return 0;
 }
 
 static bool is_the_log(const struct mir_edit *e, const struct leaving *leaving)
 {
 	return leaving->leg_lv_count == 1 && !leaving->new_lv && e->mir->has_log &&
-	       !strcmp(leaving->leg_lv[0], e->mir->log.lv_name);
+	       !strcmp(leaving->leg_lv[0], e->mir->log_name);
 }
 
 static int leave(struct mir_edit *e, const void *arg)
@@ -89,7 +132,7 @@ static int leave(struct mir_edit *e, const void *arg)
 
 	if (is_the_log(e, leaving)) {
 		mir_edit_value_drop(e->count->parent, "mirror_log");
-		mir_edit_unlink(e, mir_edit_child(e->lvs, e->mir->log.lv_name, false));
+		mir_edit_log_unlink(e);
 		return 0;
 	}
 	if (leaving->new_lv) {
@@ -97,14 +140,20 @@ static int leave(struct mir_edit *e, const void *arg)
 		r = copy ? 0 : -ENOMEM;
 	}
 	for (uint32_t i = 0; !r && i < leaving->leg_lv_count; i++) {
-		r = unlist(e, leaving->leg_lv[i]);
+		if (!leaving->new_lv && copies_named(e->mir, leaving->leg_lv[i]))
+			continue;
+		r = unlist(e, e->count->parent, leaving->leg_lv[i]);
 		if (!r && !leaving->new_lv)
 			mir_edit_unlink(e, mir_edit_child(e->lvs, leaving->leg_lv[i], false));
 	}
 	if (!r && leaving->new_lv)
 		r = mir_edit_split(e, copy, leaving->leg_lv, leaving->leg_lv_count,
 				   leaving->new_lv);
-	return !r && e->count->v->v.i == 1 ? become_linear(e) : r;
+	if (r || e->count->v->v.i > 1)
+		return r ? r : copies_leave(e, leaving);
+	mir_edit_log_unlink(e);
+	become_linear(e, mirror);
+	return 0;
 }
 
 int mir_edit_leave(const char *text, const char *vg_name, const char *lv_name,

@@ -6,7 +6,7 @@
 
 #include "base/hash.h"
 
-static bool uses_pv(const struct mir_sub *sub, const char *pv_uuid)
+bool mir_sub_uses_pv(const struct mir_sub *sub, const char *pv_uuid)
 {
 	for (uint32_t seg = 0; seg < sub->seg_count; seg++)
 		for (uint32_t area = 0; area < sub->seg[seg].area_count; area++)
@@ -19,8 +19,19 @@ bool mir_subs_share_pv(const struct mir_sub *one, const struct mir_sub *other)
 {
 	for (uint32_t seg = 0; seg < one->seg_count; seg++)
 		for (uint32_t area = 0; area < one->seg[seg].area_count; area++)
-			if (uses_pv(other, one->seg[seg].area[area].pv_uuid))
+			if (mir_sub_uses_pv(other, one->seg[seg].area[area].pv_uuid))
 				return true;
+	return false;
+}
+
+bool mir_sub_is_among(const struct mir_sub *sub, const struct mir_sub *list, uint32_t count)
+{
+	const struct mir_area *start = sub->seg->area;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (list[i].seg->area->off_sect == start->off_sect &&
+		    !strcmp(list[i].seg->area->pv_uuid, start->pv_uuid))
+			return true;
 	return false;
 }
 

@@ -28,6 +28,9 @@ const struct mir_sub *mir_legs_sub(const struct mir *mir, const struct mir_legs 
 /* Mask of the legs whose data or log copy lies on a missing PV. */
 uint32_t mir_legs_missing(const struct mir *mir, const struct mir_legs *legs);
 
+bool mir_sub_uses_pv(const struct mir_sub *sub, const char *pv_uuid);
 bool mir_subs_share_pv(const struct mir_sub *one, const struct mir_sub *other);
+/* Does one of @count sub-LVs start at the same extent as @sub? An edit may change names and ids. */
+bool mir_sub_is_among(const struct mir_sub *sub, const struct mir_sub *list, uint32_t count);
 
 #endif

@@ -19,7 +19,8 @@ static bool has_stray_name(const struct dm_config_node *lv, const char *suffix)
 {
 	if (is_numbered(suffix, MIR_NEW_LEG) || is_numbered(suffix, MIR_NEW_LOG))
 		return mir_src_has_word(lv, "tags", MIR_TAG_NEW);
-	return is_numbered(suffix, "_mimage_") || !strcmp(suffix, "_mlog");
+	return is_numbered(suffix, "_mimage_") || !strcmp(suffix, "_mlog") ||
+	       is_numbered(suffix, "_mlog_mimage_");
 }
 
 /* "error": the last leg, when its extents have become the LV's own. */
@@ -28,7 +29,8 @@ static bool has_stray_type(const struct dm_config_node *lv)
 	const struct dm_config_node *seg = mir_src_child(lv, "segment1");
 	const char *type = seg ? dm_config_find_str(seg->child, "type", "") : "";
 
-	return !strcmp(type, "striped") || !strcmp(type, "error");
+	return !strcmp(type, "striped") || !strcmp(type, "error") ||
+	       (!strcmp(type, "mirror") && strstr(lv->key, "_mlog"));
 }
 
 int mir_src_strays(struct mir_src *src, struct mir *mir)

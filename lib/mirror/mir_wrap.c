@@ -34,7 +34,6 @@ static int leg_make(struct mir_edit *e, struct dm_config_node *lv)
 static struct dm_config_node *segment_make(struct mir_edit *e, const char *leg_lv,
 					   uint32_t region_sect)
 {
-	struct dm_config_tree *tree;
 	struct dm_config_node *seg;
 	char text[256];
 
@@ -42,17 +41,13 @@ static struct dm_config_node *segment_make(struct mir_edit *e, const char *leg_l
 		       "segment1 { start_extent=0 extent_count=%" PRIu64 " type=\"mirror\" "
 		       "mirror_count=1 region_size=%" PRIu32 " mirrors=[\"leg\", 0] }",
 		       e->mir->len_sect / e->src.extent_sect, region_sect);
-	tree = dm_config_from_string(text);
-	if (!tree)
-		return NULL;
-	seg = dm_config_clone_node(e->tree, tree->root, 0);
-	dm_config_destroy(tree);
+	seg = mir_edit_parse(e, text);
 	if (seg)
 		mir_edit_child(seg, "mirrors", true)->v->v.str = leg_lv;
 	return seg;
 }
 
-static void segments_replace(struct dm_config_node *lv, struct dm_config_node *seg)
+void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg)
 {
 	struct dm_config_node **at = &lv->child;
 
@@ -86,7 +81,7 @@ static int wrap(struct mir_edit *e, const void *arg)
 	seg = segment_make(e, lv->sib->key, *region_sect);
 	if (!seg)
 		return -ENOMEM;
-	segments_replace(lv, seg);
+	mir_edit_segments_replace(lv, seg);
 	return 0;
 }
 

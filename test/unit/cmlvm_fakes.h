@@ -8,6 +8,7 @@
 #define TEST_CMLVM_FAKES_H
 
 #include "lib/mirror/lvm_config.h"
+#include "test/unit/cmlvm_no_states.h"
 #include "tools/cmlvm_vg.h"
 
 enum vg_lv_mode kernel_mode_here(const struct vg_lv *lv);

@@ -273,7 +273,7 @@ static void test_plan_refusals(void)
 		{ "--splitmirrors x --name b v/a", STOCK_INVALID },
 		{ "-m-1 v/a /dev/sda", STOCK_FAILED }, /* no leg is there */
 		{ "--splitmirrors 1 -n b v/a /dev/sda", STOCK_FAILED },
-		{ "--mirrorlog mirrored v/a", STOCK_INVALID }, { "-m8 v/a", STOCK_INVALID },
+		{ "--mirrorlog striped v/a", STOCK_INVALID }, { "-m8 v/a", STOCK_INVALID },
 		{ "-m-2 v/a", STOCK_INVALID }, { "-m x v/a", STOCK_INVALID },
 		{ "-m + v/a", STOCK_INVALID }, { "-m 1x v/a", STOCK_INVALID },
 	};

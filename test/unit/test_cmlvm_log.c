@@ -10,6 +10,7 @@
 #include "tools/cmlvm_repair.c"
 
 #include "test/lib/tap.h"
+#include "test/unit/cmlvm_no_states.h"
 
 static const char *the_one_pv;
 
@@ -149,7 +150,8 @@ static void test_repair(void)
 		struct convert c = {
 			.opts = &opts, .lv = { .is_mirror = true, .is_core_log = all[i].is_core },
 			.legs = { .leg_count = all[i].legs, .lost_count = all[i].lost,
-				  .lacks_log = all[i].lacks_log },
+				  .lacks_log = all[i].lacks_log,
+				  .has_log_left = !all[i].is_core && !all[i].lacks_log },
 		};
 
 		the_one_pv = all[i].pv;

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* free_extents.h - private to lib/mirror: unallocated extents of a PV in a metadata text. */
+#ifndef CM_MIRROR_FREE_EXTENTS_H
+#define CM_MIRROR_FREE_EXTENTS_H
+
+#include "lib/mirror/mir_sub.h"
+
+/*
+ * Finds the last @count contiguous free extents of the PV section @pv, so that the LVs before them
+ * can still grow contiguously. @ranges: "" or LVM's ":FIRST-LAST:FIRST+COUNT". Returns the first
+ * extent, or -1 if there is no room or the PV is not allocatable.
+ */
+int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node *pv,
+			  const char *ranges, int64_t count);
+
+#endif

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* leg_change.c - which changes the leg states allow; see leg_view.h. */
+#include <errno.h>
+
+#include "lib/mirror/leg_view.h"
+
+void leg_change_of_edit(const struct mir *mir, const struct mir *next, struct leg_change *change)
+{
+	const struct mir_sub *kept = next->is_plain ? &next->self : next->leg;
+	struct mir_legs legs;
+
+	mir_legs_get(mir, &legs);
+	for_each_leg(nr, legs.set.images)
+		if (!mir_sub_is_among(&mir->leg[nr], kept, next->is_plain ? 1 : next->leg_count))
+			change->dropped |= leg_bit(nr);
+	for_each_leg(nr, legs.set.logs)
+		if (!mir_sub_is_among(&mir->log_copy[legs.copy[nr]], next->log_copy,
+				      next->log_count))
+			change->dropped_logs |= leg_bit(nr);
+}
+
+void leg_change_of_repair(const struct mir *mir, struct leg_change *change)
+{
+	struct mir_legs legs;
+
+	mir_legs_get(mir, &legs);
+	change->is_repair = true;
+	for_each_leg(nr, legs.set.images)
+		if (!mir_sub_is_complete(&mir->leg[nr]))
+			change->dropped |= leg_bit(nr);
+	for_each_leg(nr, legs.set.logs)
+		if (!mir_sub_is_complete(&mir->log_copy[legs.copy[nr]]))
+			change->dropped_logs |= leg_bit(nr);
+}
+
+struct check {
+	const struct mir *mir;
+	const struct leg_view *view;
+	struct cm_errmsg *err;
+};
+
+/* Because of the state of the first of @legs. */
+static int refuse(const struct check *check, uint32_t legs, const char *consequence)
+{
+	const struct leg_states *states = &check->view->states;
+	uint32_t nr = leg_next(legs, 0);
+	const char *action = "restore its disk, or remove it with lvconvert --repair";
+
+	if (states->live & leg_bit(nr))
+		action = "wait until the mirror is in sync";
+	else if (states->offline & leg_bit(nr))
+		action = "bring it online with cmirrorctl first";
+	cm_err_set(check->err, "%s/%s is not in sync (%s), and %s: %s", check->mir->vg_name,
+		   mir_legs_sub(check->mir, &check->view->legs, nr)->lv_name,
+		   leg_condition_name(leg_condition(states, nr)), consequence, action);
+	return -EUCLEAN;
+}
+
+static int records_check(const struct check *check)
+{
+	const struct leg_view *view = check->view;
+	const struct mir *mir = check->mir;
+
+	if (view->is_diverged)
+		cm_err_set(check->err, "the legs of %s/%s were written separately: activate it in "
+			   "shared mode to choose one", mir->vg_name, mir->lv_name);
+	else if (view->unconfirmed)
+		cm_err_set(check->err, "%s/%s is not readable here and not recorded as failed, so "
+			   "the other legs may be stale: restore its disk, or retry once the "
+			   "mirror runs without it", mir->vg_name,
+			   mir_legs_sub(mir, &view->legs, leg_next(view->unconfirmed, 0))->lv_name);
+	else
+		return 0;
+	return -EUCLEAN;
+}
+
+/* The result is a mirror. Without leg records, it trusts its first leg and writes to all legs. */
+static int remainder_check(const struct check *check, const struct leg_change *change)
+{
+	const struct leg_states *states = &check->view->states;
+	const struct leg_set *set = &check->view->legs.set;
+	uint32_t images = set->images & ~change->dropped, logs = set->logs & ~change->dropped_logs;
+	uint32_t first = leg_bit(leg_next(images, 0)), down = (images | logs) & ~states->live;
+
+	if (logs && !(logs & states->live & ~states->joining))
+		return refuse(check, logs, "no other log copy would remain");
+	if ((change->needs_first || change->needs_all || !logs) && !(first & states->current))
+		return refuse(check, first, "as the first leg it would replace the current data");
+	if (change->is_repair)	/* writers may be waiting for it */
+		down &= states->offline;
+	if ((change->needs_all || !logs) && down)
+		return refuse(check, down, "this change needs every leg");
+	return 0;
+}
+
+int leg_change_check(const struct mir *mir, const struct leg_view *view,
+		     const struct leg_change *change, struct cm_errmsg *err)
+{
+	const struct check check = { mir, view, err };
+	const struct leg_states *states = &view->states;
+	uint32_t kept = view->legs.set.images & ~change->dropped;
+	uint32_t leaving = change->dropped | change->dropped_logs;
+	int r;
+
+	if (!leaving && !change->needs_first && !change->needs_all)
+		return 0;
+	r = records_check(&check);
+	if (r || !states->gen)
+		return r;
+	if (!(kept & states->current)) {
+		cm_err_set(err, "%s/%s is not in sync yet, and this would leave only stale legs: "
+			   "keep or restore a current leg until the others are rebuilt",
+			   mir->vg_name, mir->lv_name);
+		return -EUCLEAN;
+	}
+	if (change->is_split && (change->dropped & ~states->current))
+		return refuse(&check, change->dropped & ~states->current,
+			      "the new LV would have stale data");
+	if (change->is_repair && (leaving & states->offline))
+		return refuse(&check, leaving & states->offline, "a repair does not remove it");
+	return legs_are_several(kept) ? remainder_check(&check, change) : 0;
+}

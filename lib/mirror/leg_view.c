@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* leg_view.c - see leg_view.h. */
+#include "lib/mirror/leg_view.h"
+
+#include <unistd.h>
+
+#include "lib/format/legs_rules.h"
+#include "lib/mirror/pvdev.h"
+
+static bool record_read(const struct mir_sub *copy, uint64_t off_sect, uint8_t *page)
+{
+	const struct mir_seg *seg = copy->seg;
+	uint8_t head[PVDEV_LABEL_BYTES];
+	struct cm_errmsg ignored;
+	ssize_t got;
+	int fd;
+
+	while (off_sect >= seg->start_sect + seg->len_sect)
+		seg++;
+	if (seg->area_count != 1 ||
+	    pvdev_open(seg->area->pv_device, seg->area->pv_uuid, head, &fd, &ignored))
+		return false;
+	got = pread(fd, page, DISK_PAGE_BYTES,
+		    (off_t)((seg->area->off_sect + off_sect - seg->start_sect) * 512));
+	(void)close(fd);
+	return got >= (ssize_t)LEG_RECORD_BYTES;
+}
+
+/* The first place is written first, so it is never the older one. */
+static void copy_survey(const struct mir *mir, const struct mir_legs *legs,
+			const struct disk_geom *geom, uint32_t nr, struct legs_survey *survey)
+{
+	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	const struct mir_sub *copy = &mir->log_copy[legs->copy[nr]];
+	struct leg_record record;
+
+	for (uint32_t place = 0; place < 2 && !survey->record[nr].gen; place++) {
+		if (!record_read(copy, leg_record_off(geom, place) / 512, page))
+			continue;
+		survey->missing &= ~leg_bit(nr);
+		if (!leg_record_decode(page, mir->log_uuid, &record))
+			survey->known[nr] =
+				leg_record_map(&record, &legs->set, &survey->record[nr]);
+	}
+}
+
+void leg_view_read(const struct mir *mir, struct leg_view *view)
+{
+	const struct leg_set *set = &view->legs.set;
+	struct legs_survey survey = { 0 };
+	struct legs_choice choice;
+	struct cm_errmsg ignored;
+	struct disk_geom geom;
+
+	*view = (struct leg_view){ 0 };
+	mir_legs_get(mir, &view->legs);
+	/* The records lie at the end, even if plain LVM has extended the mirror beyond its log. */
+	if (!set->count || disk_geom_init(&geom, mir->log.len_sect * 512, 1, mir->region_size_sect,
+					  1, &ignored))
+		return;
+	survey.missing = set->logs;
+	for_each_leg(nr, set->logs)
+		copy_survey(mir, &view->legs, &geom, nr, &survey);
+	view->is_diverged = legs_choose(set, &survey, &choice) == LEG_REFUSAL_DIVERGED;
+	view->states = choice.states;
+	view->states.current &= ~choice.restored;
+	view->is_restored = choice.restored;
+	view->unreadable = survey.missing;
+	if (!leg_view_lacks_log(view))
+		view->unconfirmed = survey.missing & legs_written(&view->states);
+}
+
+void leg_view_assume(struct leg_view *view, const struct leg_record *witness)
+{
+	struct leg_states states;
+	uint32_t known = leg_record_map(witness, &view->legs.set, &states);
+
+	if (!(known & view->legs.set.images))
+		return;
+	view->states = states;
+	view->states.live |= leg_set_all(&view->legs.set) & ~known;
+}

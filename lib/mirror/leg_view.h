@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * leg_view.h - the leg states in a mirror's log, and the changes that they allow
+ * (doc/internals/changing.md). Masks are of the legs of mir_legs.h.
+ */
+#ifndef CM_MIRROR_LEG_VIEW_H
+#define CM_MIRROR_LEG_VIEW_H
+
+#include "lib/mirror/mir_legs.h"
+
+struct leg_view {
+	struct mir_legs legs;
+	struct leg_states states;	/* gen 0: there is no record, as with log format 1 */
+	uint32_t unreadable;		/* legs whose log copy cannot be read */
+	uint32_t unconfirmed;		/* of these: the mirror may have continued on them alone */
+	bool is_diverged;
+	bool is_restored;		/* some leg was rolled back, and is not current */
+};
+
+/* ---- leg_view.c ---- */
+
+/* Reads the records from the PVs, so the mirror need not be active. Blocks. */
+void leg_view_read(const struct mir *mir, struct leg_view *view);
+
+/* Is no copy readable? Then the caller can only pass a witness file to leg_view_assume(). */
+static inline bool leg_view_lacks_log(const struct leg_view *view)
+{
+	return view->unreadable && view->unreadable == view->legs.set.logs;
+}
+
+void leg_view_assume(struct leg_view *view, const struct leg_record *witness);
+
+/* The legs that get no I/O, offline ones included. */
+static inline uint32_t leg_view_down(const struct leg_view *view)
+{
+	return view->states.gen ? leg_set_all(&view->legs.set) & ~view->states.live : 0;
+}
+
+/* ---- leg_change.c: pure ---- */
+
+/* What a change does to a mirror. */
+struct leg_change {
+	uint32_t dropped;	/* data legs that leave */
+	uint32_t dropped_logs;	/* legs whose log copy leaves */
+	bool is_split;		/* the dropped legs become an LV */
+	bool is_repair;
+	bool needs_first;	/* only the first leg is sure to stay */
+	bool needs_all;		/* the bitmap is rewritten or the records are discarded */
+};
+
+/* Fills in the masks from the mirror that an edit produces. */
+void leg_change_of_edit(const struct mir *mir, const struct mir *next, struct leg_change *change);
+/* Likewise for LVM's repair, which removes the sub-LVs on missing PVs. */
+void leg_change_of_repair(const struct mir *mir, struct leg_change *change);
+
+/* 0, or -EUCLEAN with the reason in @err. */
+int leg_change_check(const struct mir *mir, const struct leg_view *view,
+		     const struct leg_change *change, struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* Mirrored logs: where edits put the copies, and which changes the leg states allow. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/mirror/leg_view.h"
+#include "lib/mirror/mir_edit.h"
+#include "test/lib/tap.h"
+#include "test/unit/metadata.h"
+
+static struct cm_errmsg err;
+
+static struct mir *parsed(const char *text, const char *lv)
+{
+	struct mir *mir = NULL;
+	int r = mir_any_from_text(text, "v-g", lv, &mir, &err);
+
+	CM_ASSERT(!r);
+	return mir;
+}
+
+/* The disk and first extent of each copy: "a62 b62 ". */
+static const char *places(const char *text, const char *lv)
+{
+	struct mir *mir = parsed(text, lv);
+	static char list[256];
+	size_t len = 0;
+
+	*list = '\0';
+	for (uint32_t i = 0; i < mir->log_count; i++) {
+		const struct mir_area *area = mir->log_copy[i].seg->area;
+
+		len += (size_t)snprintf(list + len, sizeof(list) - len, "%c%u ", area->pv_device[8],
+					(unsigned int)(area->off_sect / 8192));
+	}
+	mir_free(mir);
+	return list;
+}
+
+static const char *placed(const char *text, const char *pv, struct log_request request)
+{
+	const char *result;
+	char *edited;
+
+	request.pv = &pv;
+	request.pv_count = pv != NULL;
+	if (mir_edit_log_copies(text, "v-g", "m", &request, &edited, &err))
+		return strstr(err.text, "no room") ? "no room" : err.text;
+	result = places(edited, "m");
+	free(edited);
+	return result;
+}
+
+static char *mirrored(const char *text, const char *lv)
+{
+	char *edited = NULL;
+	int r = mir_edit_log_copies(text, "v-g", lv, &(struct log_request){ 0 }, &edited, &err);
+
+	CM_ASSERT(!r);
+	return edited;
+}
+
+static void placement(const char *text)
+{
+	static const struct { const char *pv, *want; } named[] = {
+		{ NULL, "a62 b62 c0 " }, { "/dev/ubda", "a62 b62 " },
+		{ "/dev/ubda:0-30", "a30 b62 " }, { "/dev/ubda:40:30+5", "a40 b62 " },
+		{ "/dev/ubda:30+5", "a34 b62 " }, { "/dev/ubda:30-", "a62 b62 " },
+		{ "/dev/ubda:0-3", "no room" }, { "/dev/ubda:63", "no room" },
+		{ "/dev/ubda:30x", "no room" },
+	};
+	char *fixed = metadata_replaced(text, "\"ALLOCATABLE\"", "");
+	char *other = mirrored(text, "c-1"), *same = mirrored(text, "m");
+	const struct log_request usual = { 0 };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(named); i++)
+		IS_STR(placed(text, named[i].pv, usual), named[i].want, "named PV %zu", i);
+	IS_STR(placed(text, NULL, (struct log_request){ .is_new = true }), "a62 b62 ",
+	       "a new mirror has no separate copy");
+	IS_STR(placed(text, "/dev/ubdc", (struct log_request){ .is_new = true }), "a62 b62 c0 ",
+	       "unless its PV is named");
+	IS_STR(placed(fixed, NULL, usual), "no room", "a PV that is not allocatable");
+	IS_STR(placed(other, NULL, usual), "a61 b61 c0 ", "extents of other LVs are avoided");
+	IS_STR(placed(same, NULL, (struct log_request){ .min_extents = 2 }), "a60 b60 c61 ",
+	       "larger copies avoid the running ones");
+	OK(strstr(placed(same, NULL, usual), "already"), "nothing to do");
+	free(same);
+	free(other);
+	free(fixed);
+}
+
+static void removal(const char *text)
+{
+	static const struct { const char *name[2], *want; uint32_t dropped, logs; } leaving[] = {
+		{ { "c-1_mimage_0" }, "b62 c62 ", 1, 1 },
+		{ { "c-1_mimage_0", "c-1_mimage_2" }, "", 5, 7 },
+		{ { "c-1_mlog" }, "", 0, 7 },
+		{ { "c-1_mlog_mimage_0", "c-1_mlog_mimage_2" }, "b62 ", 0, 5 },
+	};
+	struct mir *mir = parsed(text, "c-1");
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(leaving); i++) {
+		struct leg_change change = { 0 };
+		struct mir *next;
+		char *edited;
+
+		if (!OK(!mir_edit_leave(text, "v-g", "c-1", leaving[i].name,
+					leaving[i].name[1] ? 2 : 1, NULL, &edited, &err),
+			"%s leaves", leaving[i].name[0]))
+			continue;
+		IS_STR(places(edited, "c-1"), leaving[i].want, "the remaining copies");
+		OK(!strstr(edited, "c-1_mlog_mimage_0"), "the first copy is gone");
+		next = parsed(edited, "c-1");
+		leg_change_of_edit(mir, next, &change);
+		IS_U64(change.dropped, leaving[i].dropped, "dropped legs");
+		IS_U64(change.dropped_logs, leaving[i].logs, "dropped copies");
+		mir_free(next);
+		free(edited);
+	}
+	mir_free(mir);
+}
+
+static void leg_sets(const char *text)
+{
+	char *edited = mirrored(text, "m");
+	struct mir *single = parsed(text, "m"), *three = parsed(edited, "m");
+	struct mir_legs before, after;
+
+	mir_legs_get(single, &before);
+	mir_legs_get(three, &after);
+	OK(before.set.images == 3 && before.set.logs == 4, "a single log is a leg of its own");
+	OK(after.set.count == 3 && after.set.logs == 7, "so is a separate copy");
+	IS_U64(after.set.id[1], before.set.id[1], "legs keep their ids");
+	OK(strcmp(single->log_uuid, three->log_uuid) != 0, "the mirrored log is a new log");
+	three->log_copy[0] = three->log_copy[1];
+	mir_legs_get(three, &after);
+	OK(after.set.logs == 14 && after.copy[1] == 0, "copies are paired by PV, not by position");
+	mir_free(three);
+	mir_free(single);
+	free(edited);
+}
+
+static void rules(const char *text)
+{
+	static const struct {
+		uint32_t current, live, offline, unconfirmed;
+		struct leg_change change;
+		const char *refusal;
+	} cases[] = {
+		{ 6, 6, 0, 0, { 0 }, NULL },
+		{ 6, 6, 0, 0, { .dropped = 6, .dropped_logs = 7 }, "only stale legs" },
+		{ 6, 6, 0, 0, { .dropped = 1, .dropped_logs = 1, .is_repair = true }, NULL },
+		{ 6, 6, 1, 0, { .dropped = 1, .is_repair = true }, "does not remove it" },
+		{ 6, 6, 1, 0, { .dropped = 1 }, NULL },
+		{ 6, 7, 0, 0, { .dropped = 1, .is_split = true }, "stale data" },
+		{ 6, 7, 0, 0, { .needs_all = true }, "as the first leg" },
+		{ 6, 7, 0, 0, { .needs_first = true }, "as the first leg" },
+		{ 5, 7, 0, 0, { .dropped = 1, .dropped_logs = 7 }, "as the first leg" },
+		{ 1, 7, 0, 0, { .needs_all = true }, NULL },
+		{ 3, 3, 0, 0, { .needs_all = true }, "needs every leg" },
+		{ 3, 3, 0, 0, { .dropped_logs = 3 }, "no other log copy" },
+		{ 3, 3, 0, 0, { .dropped_logs = 7, .is_repair = true }, NULL },
+		{ 7, 7, 0, 4, { .dropped = 4, .is_repair = true }, "may be stale" },
+	};
+	struct mir *mir = parsed(text, "c-1");
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
+		struct leg_view view = {
+			.states = { .gen = 1, .current = cases[i].current, .live = cases[i].live,
+				    .offline = cases[i].offline },
+			.unconfirmed = cases[i].unconfirmed,
+		};
+		int r;
+
+		mir_legs_get(mir, &view.legs);
+		r = leg_change_check(mir, &view, &cases[i].change, &err);
+		OK(cases[i].refusal ? r == -EUCLEAN && strstr(err.text, cases[i].refusal) : !r,
+		   "rule %zu: %s", i, r ? err.text : "allowed");
+	}
+	mir_free(mir);
+}
+
+int main(void)
+{
+	char *text = metadata_load("vg-new-mirror.txt"), *three_legs = mirrored(text, "c-1");
+
+	placement(text);
+	leg_sets(text);
+	removal(three_legs);
+	rules(three_legs);
+	free(three_legs);
+	free(text);
+	return tap_done();
+}
