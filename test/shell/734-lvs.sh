@@ -80,6 +80,20 @@ parts_are() { # parts_are FIELD VALUES: of both legs and the log
 	[ "$are" = "$2" ] || die "$1 of the parts: $are, not $2"
 }
 
+on 1 lvcreate -y -m1 -L 16M -n data vg /dev/ubda /dev/ubdb
+wait_for 60 'two current legs' on 1 cmirrorctl health
+on 1 cmirrorctl leg offline /dev/ubdb
+tried['degraded, module']=1 tried['degraded, no module']=1
+for n in 1 2 3; do
+	write_on $n
+	bg_wait dd$n
+	shows "degraded, $([ "$(get_status $n client)" = kmod ] || echo 'no ')module" $n
+done
+on 1 cmirrorctl leg online /dev/ubdb
+shows 'in sync' "1 2 3"
+on 1 lvremove -y vg/data
+
+log_format 1
 throttle 1
 on 1 lvcreate -y -m1 -L 160M -R 64k -n data vg /dev/ubda /dev/ubdb /dev/ubdc
 shows 'being copied' "1 2 3"
