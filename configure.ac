@@ -132,7 +132,8 @@ AC_ARG_WITH([run-dir],
 CM_RUN_DIR=$with_run_dir
 AC_SUBST([CM_RUN_DIR])
 AC_ARG_WITH([state-dir],
-	[AS_HELP_STRING([--with-state-dir=DIR], [witness files, on a local disk [/var/lib/cmirror]])],
+	[AS_HELP_STRING([--with-state-dir=DIR],
+		[witness files, on a local disk [/var/lib/cmirror]])],
 	[], [with_state_dir=/var/lib/cmirror])
 CM_STATE_DIR=$with_state_dir
 AC_SUBST([CM_STATE_DIR])

@@ -43,7 +43,7 @@ static void wait_describe(const struct mlog *mlog, const struct cml_legs_status 
 			       clu_node_name(mlog->host->clu, legs->waits_for));
 	else
 		(void)snprintf(text, size, "%s",
-			       *status.why ? status.why : "waiting for the leg record to be written");
+			       *status.why ? status.why : "waiting for the leg record");
 }
 
 void host_legs_show(struct ctl_conn *conn, const struct mlog *mlog)

@@ -85,9 +85,9 @@ static int as_run_check(struct log_check *check, const struct disk_geom *geom,
 	}
 	if (sb->legs_hash && check->ctr.legs_hash &&
 	    (sb->legs_hash != check->ctr.legs_hash || sb->gen != check->ctr.gen)) {
-		cm_err_set(&check->err, "active with generation %u of the legs, not %u: refresh this "
-			   "node's metadata, or deactivate the mirror everywhere first", sb->gen,
-			   check->ctr.gen);
+		cm_err_set(&check->err, "active with generation %u of the legs, not %u: refresh "
+			   "this node's metadata, or deactivate the mirror everywhere first",
+			   sb->gen, check->ctr.gen);
 		return -ESTALE;
 	}
 	return 0;
@@ -110,7 +110,8 @@ static int superblock_check(struct log_check *check, const struct disk_geom *geo
 		return r;
 	for (i = 0; check->is_local && i < sb->slot_count; i++)
 		if (sb->slot[i].state == DISK_SLOT_RUNNING &&
-		    memcmp(sb->slot[i].machine_id, check->machine_id, sizeof(check->machine_id)) != 0) {
+		    memcmp(sb->slot[i].machine_id, check->machine_id,
+			   sizeof(check->machine_id)) != 0) {
 			cm_err_set(&check->err, "in use by node %u, another machine: start the "
 				   "cluster software here", sb->slot[i].nodeid);
 			return -EBUSY;

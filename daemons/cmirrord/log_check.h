@@ -15,7 +15,7 @@ struct log_check {
 	struct kabi_ctr ctr;
 	bool is_local;			/* no cluster software */
 	uint8_t machine_id[16];
-	/* The caller sets is_running, and in `unreadable` the copies to skip, but not all of them. */
+	/* The caller sets is_running, and in `unreadable` the copies to skip (never all). */
 	struct log_survey survey;
 	struct cm_errmsg err;
 };

@@ -11,7 +11,7 @@
 #include "base/list.h"
 #include "lib/daemon/lg.h"
 
-#define THREADS_MAX	4u	/* an array takes a leg of every mirror with it: share the flushes */
+#define THREADS_MAX	4u	/* an array failure hits all mirrors at once */
 #define RETRY_MS	5000u
 
 struct witness_writer {

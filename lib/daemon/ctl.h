@@ -101,7 +101,7 @@ typedef void ctl_line_fn(void *ctx, const char *key, const char *value);
  */
 int ctl_client_call(const char *path, const char *request, int timeout_s, ctl_line_fn *line,
 		    void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same in two halves, to poll() in between. The first returns a socket; the second closes it. */
+/* The same in two halves, for poll(). The first returns a socket; the second closes it. */
 int ctl_client_send(const char *path, const char *request, int timeout_s,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,

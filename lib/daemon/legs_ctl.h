@@ -13,7 +13,7 @@
  *	legs-online uuid= legs= timeout_ms=
  *	legs-watch [life= after=] timeout_ms=
  *
- * Numbers are decimal, masks included. A reply has log=UUID and the keys of legs_report_put(), which
+ * Numbers and masks are decimal. A reply has log=UUID and the keys of legs_report_put(), which
  * are also part of each log in the replies to status, levels, report and dump. The events of
  * `report` include kind=leg-changed, with leg=NUMBER and condition=NAME.
  *
@@ -24,8 +24,9 @@
 #ifndef CM_DAEMON_LEGS_CTL_H
 #define CM_DAEMON_LEGS_CTL_H
 
-#include "lib/core/cmn.h"
 #include "lib/daemon/ctl.h"
+#include "lib/format/kabi.h"
+#include "lib/format/legs_status.h"
 
 #define LEGS_TIMEOUT_MAX_MS 3600000u
 
@@ -64,8 +65,6 @@ struct log_survey {
 };
 
 void log_survey_put(struct ctl_conn *conn, const struct log_survey *survey);
-/* As legs_report_take(). */
-int log_survey_take(struct log_survey *survey, const char *key, const char *value);
 
 /* ---- legs_client.c ---- */
 
@@ -115,10 +114,11 @@ typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_repo
  */
 int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
 		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same in two halves. The first returns a socket to poll(), or an error; the second closes it. */
+/* The same in two halves: the first returns a socket to poll(), and the second closes it. */
 int legs_ctl_watch_send(const char *path, const struct legs_cursor *cursor, uint32_t timeout_ms,
 			struct cm_errmsg *err) CM_MUST_CHECK;
 int legs_ctl_watch_receive(const char *path, int fd, struct legs_cursor *cursor,
-			   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+			   legs_changed_fn *changed, void *ctx,
+			   struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -196,11 +196,6 @@ void log_survey_put(struct ctl_conn *conn, const struct log_survey *survey)
 	fields_put(conn, survey_fields, survey, 1);
 }
 
-int log_survey_take(struct log_survey *survey, const char *key, const char *value)
-{
-	return fields_take(survey_fields, survey, key, value);
-}
-
 int legs_pin_parse(const struct ctl_req *req, const struct leg_set *set, struct cml_pin *pin,
 		   struct cm_errmsg *err)
 {

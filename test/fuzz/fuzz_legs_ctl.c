@@ -9,13 +9,11 @@
 static void reply_line(void *ctx, const char *key, const char *value)
 {
 	struct legs_report *report = ctx;
-	struct log_survey survey = { .format = 0 };
 
 	(void)legs_report_take(report, key, value);
-	(void)log_survey_take(&survey, key, value);
 	CM_ASSERT(report->status.set.count <= LEGS_MAX && report->status.pin <= CML_PIN_REFUSED);
 	CM_ASSERT(report->status.layout.source < LEG_IMAGES_MAX);
-	CM_ASSERT((report->status.states.live | survey.unreadable) < leg_bit(LEGS_MAX));
+	CM_ASSERT(report->status.states.live < leg_bit(LEGS_MAX));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

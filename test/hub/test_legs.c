@@ -117,7 +117,8 @@ static void bad_requests(void)
 	OK(table_remove(0) && table_load(0, FORMAT_2), "a table of format 2");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++) {
 		(void)snprintf(request, sizeof(request), "%s uuid=%s", bad[i], mirror.uuid);
-		IS_INT(ctl_client_call(sock[0], request, 20, NULL, NULL, &err), -EINVAL, "%s", bad[i]);
+		IS_INT(ctl_client_call(sock[0], request, 20, NULL, NULL, &err), -EINVAL,
+		       "%s", bad[i]);
 	}
 	IS_INT(legs_ctl_offline(sock[0], mirror.uuid, LEG_A, 100, &err), -EAGAIN,
 	       "only a member takes a leg offline");
@@ -128,12 +129,13 @@ static void pins(void)
 	OK(table_load(1, FORMAT_2) && !kernel_ask(2, 1, KABI_CTR, FORMAT_2), "two more tables");
 	for (uint32_t n = NODES; n-- > 0;)
 		IS_INT(pin(n, &plain), CML_PIN_READY, "node %u is pinned", n + 1);
-	OK(becomes_current(LEG_A | LEG_B) && report.status.set.id[1] == 0xb, "both legs are current");
+	OK(becomes_current(LEG_A | LEG_B) && report.status.set.id[1] == 0xb,
+	   "both legs are current");
 	fk_pause_ms(1500);
 	OK(!legs_ctl_pin_wait(sock[2], mirror.uuid, WAIT_MS, &report, &err) &&
 	   report.status.pin == CML_PIN_READY, "a silent table is kept while it is pinned");
-	IS_INT(ctl_client_call(sock[0], "rest uuid=LVM-hub-test on=1", 20, NULL, NULL, &err), -EBUSY,
-	       "a pinned log is not at rest");
+	IS_INT(ctl_client_call(sock[0], "rest uuid=LVM-hub-test on=1", 20, NULL, NULL, &err),
+	       -EBUSY, "a pinned log is not at rest");
 }
 
 static void change_count(void *ctx, const char *uuid, const struct legs_report *changed)

@@ -42,4 +42,21 @@ region_write 26
 mirror_load cmt-leg1 "0 32768 flakey $leg1 0 0 1000"
 legs_become "current failed"
 leg_return 1
+
+if [ -z "$client" ]; then
+	say "cmirrord dies between the pin and the suspend of a reload"
+	replies "legs-failed uuid=$uuid legs=1" ok
+	replies "$pin_request" ok
+	daemon_kill9
+	dmsetup suspend --noflush --nolockfs cmt &
+	daemon_start
+	wait $!
+	dmsetup load cmt --table "$(table_of leg0 leg1)"
+	array_set 0 error
+	pin_and_resume witnesses_complete=1
+	region_write 27 &
+	legs_become "failed current"
+	wait $!
+	leg_return 0
+fi
 mirror_remove cmt

@@ -30,7 +30,9 @@ key_is() { [ "$(key "$1")" = "$2" ]; }
 replies() {
 	local reply line
 	reply=$(ask "$1")
-	for line in "${@:2}"; do grep -qx "$line" <<< "$reply" || die "$1: no $line in: $reply"; done
+	for line in "${@:2}"; do
+		grep -qx "$line" <<< "$reply" || die "$1: no $line in: $reply"
+	done
 }
 pin_request="pin uuid=$uuid client=${client:-connector}"
 

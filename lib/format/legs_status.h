@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* legs_status.h - pins and leg status, which the core shares with cmirrord's clients. */
+#ifndef CM_FORMAT_LEGS_STATUS_H
+#define CM_FORMAT_LEGS_STATUS_H
+
+#include "lib/format/legs.h"
+#include "lib/format/wire.h"
+
+/*
+ * A pin makes this node a member of a format 2 log while no table runs; a table must be loaded.
+ * It ends with CMN_EV_UNPIN, a refusal, the start of a table, or the removal of the last one.
+ * Pinning again replaces the request and withdraws the layout that was given.
+ */
+struct cml_pin {
+	uint8_t client;		/* enum wire_client: of the table that will run */
+	bool wants_layout;	/* for a dm-log-userspace table to be resumed; none runs any more */
+	uint32_t missing;	/* legs whose PV is not visible */
+	/* These count only if this node becomes the first member. */
+	uint32_t force;		/* one leg that the administrator declares current, or 0 */
+	struct leg_witnesses witnesses;
+};
+
+enum cml_pin_state { CML_PIN_NONE, CML_PIN_WAITING, CML_PIN_READY, CML_PIN_REFUSED };
+
+struct cml_legs_status {
+	struct leg_set set;		/* count 0 = log format 1, and nothing else is set */
+	struct leg_states states;	/* gen 0 = this node has not joined */
+	bool is_committed;
+	uint32_t waits_for;		/* a node that the commit waits for, or 0 */
+	uint32_t cut_off;		/* a node that reaches no current leg, or 0 */
+	bool is_cut_off;		/* this node is one */
+	uint64_t missed[LEGS_MAX];	/* regions still to be copied to the leg */
+	uint32_t unreached_by[LEGS_MAX];	/* of a failed leg: a member that lacks it, or 0 */
+	/* The running dm-log-userspace table is outdated; other nodes' writes may wait for it. */
+	bool needs_table;
+	enum cml_pin_state pin;
+	struct leg_layout layout;	/* READY, if it was wanted: resume exactly this table */
+	enum leg_refusal refusal;	/* REFUSED */
+	const char *refusal_text;	/* one phrase; static */
+};
+
+#endif
