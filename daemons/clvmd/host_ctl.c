@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "daemons/clvmd/host.h"
 #include "lib/daemon/paths.h"
@@ -269,6 +270,7 @@ out:
 static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirror *m)
 {
 	char nodes[HOST_NODES_MAX * 12 + 16] = "";
+	struct cm_errmsg stuck;
 	size_t len = 0;
 
 	ctl_next_object(conn);
@@ -289,7 +291,9 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 	ctl_put(conn, "since", "%lld", (long long)m->since_s);
 	ctl_put(conn, "parked", "%d", m->is_parked);
 	format_put(h, conn, m);
-	if (*m->note)
+	if (m->is_mine && record_reload_is_due(m->dm_uuid, &stuck) && *stuck.text)
+		ctl_put(conn, "note", "%lld %s", (long long)time(NULL), stuck.text);
+	else if (*m->note)
 		ctl_put(conn, "note", "%lld %s", (long long)m->note_s, m->note);
 }
 

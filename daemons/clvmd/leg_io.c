@@ -46,6 +46,17 @@ int leg_io_read(struct mir_dev dev)
 	return r;
 }
 
+int leg_io_flush(struct mir_dev dev)
+{
+	int fd = -1, r = device_open(dev, O_RDONLY, &fd);
+
+	if (r)
+		return r;
+	r = fdatasync(fd) ? -errno : 0;
+	(void)close(fd);
+	return r;
+}
+
 uint32_t leg_io_unreadable(const struct mir_live *live, uint32_t legs)
 {
 	uint32_t unreadable = 0;

@@ -10,7 +10,7 @@
 #define LEGS_PROTOCOL	4U	/* of cmirrord */
 #define NODELIST_MS	10000U
 
-const char *log_format_obstacle(const struct cmq_status *status)
+static const char *obstacle_of(const struct cmq_status *status)
 {
 	if (status->protocol < LEGS_PROTOCOL)
 		return "a cmirrord in the cluster is of an older release";
@@ -51,7 +51,7 @@ void log_format_announce(const struct cmq_status *status, bool is_local_provider
 	} else if (!nodes) {
 		reason = "corosync's nodelist cannot be read";
 	} else {
-		reason = log_format_obstacle(status);
+		reason = obstacle_of(status);
 		format = reason ? 1 : 2;
 	}
 	work_say(WORK_LINE_FORMAT "%u %u %s", format, nodes, reason ? reason : "");

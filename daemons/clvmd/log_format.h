@@ -16,8 +16,6 @@
 
 /* Tells clvmd what this node accepts. @status: of cmirrord, or NULL if it does not answer. */
 void log_format_announce(const struct cmq_status *status, bool is_local_provider);
-/* Why this node cannot run format 2, or NULL. */
-const char *log_format_obstacle(const struct cmq_status *status);
 
 /* @wanted is a format or LOG_FORMAT_UNKNOWN, and applies if the log leaves a choice. Pure. */
 uint32_t log_format_choose(const struct leg_set *set, const struct log_state *state,

@@ -89,17 +89,42 @@ static int layout_load(struct pin *pin, struct leg_layout layout, struct cm_errm
 	return pin->must_load ? mirror_table_load(pin->table, pin->cookie, err) : 0;
 }
 
+/* The administrator's answer to a refused resume (degraded_force_resume()). */
+static bool force_take(struct pin *pin)
+{
+	const struct leg_set *set = &pin->table->live.legs.set;
+	uint32_t id = record_force_get(pin->table->dm_uuid);
+
+	for_each_leg(nr, set->images)
+		if (set->id[nr] == id)
+			pin->force = leg_bit(nr);
+	return pin->force;
+}
+
+/* Testimony is never reused: another node may have run the mirror on a missing leg since. */
+static int admit(struct pin *pin, struct legs_report *report, struct cm_errmsg *err)
+{
+	const struct mir_live *live = &pin->table->live;
+	int r;
+
+	pin->testimony.witnesses.is_complete = false;
+	if (!(pin->missing & live->legs.set.logs) && !pin->force) {
+		r = pin_ask(pin, report, err);
+		if (!pin->refusal)
+			return r;
+	}
+	witnesses_gather(live, &pin->testimony);
+	r = pin_ask(pin, report, err);
+	return pin->refusal && !pin->force && force_take(pin) ? pin_ask(pin, report, err) : r;
+}
+
 static int attempt(struct pin *pin, struct cm_errmsg *err)
 {
 	const struct mir_live *live = &pin->table->live;
 	struct legs_report report;
 	uint32_t unusable;
-	int r = pin_ask(pin, &report, err);
+	int r = admit(pin, &report, err);
 
-	if (pin->refusal == LEG_REFUSAL_NO_WITNESS) {
-		witnesses_gather(live, &pin->testimony);
-		r = pin_ask(pin, &report, err);
-	}
 	if (r)
 		return r;
 	unusable = legs_unusable(pin, &report.status);
@@ -125,6 +150,7 @@ int pin_prepare_resume(struct pin *pin, struct cm_errmsg *err)
 {
 	const struct mir_live *live = &pin->table->live;
 	uint64_t end_ms = cm_clock_ms() + pin->timeout_ms;
+	struct dmdev_info info;
 	int r;
 
 	if (!live->legs.set.count)
@@ -134,5 +160,18 @@ int pin_prepare_resume(struct pin *pin, struct cm_errmsg *err)
 		return r;
 	while ((r = attempt(pin, err)) == -EAGAIN && cm_clock_ms() < end_ms)
 		(void)poll(NULL, 0, RETRY_MS);
+	if (!r && (pin->must_load || !pin->is_live) && !dmdev_info(pin->table->dm_uuid, &info, err))
+		record_events_set(pin->table->dm_uuid, info.event_nr);
 	return r;
+}
+
+void pin_explain_suspension(int r, const char *vg, const char *lv, struct cm_errmsg *err)
+{
+	struct cm_errmsg reason = *err;
+
+	if (r == -EUCLEAN)
+		cm_err_set(err, "%s. Restore the missing PV or start all nodes, or risk losing "
+			   "newer data with: cmirrorctl force-activate %s/%s PV", reason.text, vg,
+			   lv);
+	cm_err_wrap(err, "%s/%s stays suspended on this node", vg, lv);
 }

@@ -12,22 +12,27 @@
 
 struct pin {
 	struct mirror_table *table;	/* that a resume would run; it receives the layout */
+	bool is_live;			/* it has run before */
 	bool must_load;			/* load it again even if the layout stays */
 	uint32_t *cookie;		/* for udev */
 	uint32_t timeout_ms;
 	uint32_t missing;		/* legs whose PV is not visible */
 	uint32_t suspects;		/* legs to read before a table uses them */
 	uint32_t force;			/* the leg that the administrator declares current */
-	struct testimony testimony;	/* gathered when needed, unless it is complete */
+	struct testimony testimony;	/* gathered again whenever a start depends on it */
 	enum leg_refusal refusal;	/* result */
 };
 
 /*
+ * The device must be suspended, or have no live table.
  * Returns 0 if the device may be resumed, which ends the pin; with log format 1 it does nothing.
  * Otherwise the log may stay pinned, and @err has a phrase for: -EUCLEAN (pin->refusal), -ENODEV
  * (this node reaches no current leg), -EAGAIN (timeout), -EIO, or an error of legs_ctl.h.
  */
 int pin_prepare_resume(struct pin *pin, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Turns the error @r of a resume into a full sentence, with the remedy for a refusal. */
+void pin_explain_suspension(int r, const char *vg, const char *lv, struct cm_errmsg *err);
 
 /* Pins without a layout and without waiting. Returns as legs_ctl_pin(). */
 int pin_hold(const struct mir_live *live, struct cm_errmsg *err);

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
+
 #define PATH_BYTES	256
 #define TEXT_BYTES	2048
 #define TABLE_WAIT_MS	20000u
@@ -189,6 +191,7 @@ void record_remove(const char *dm_uuid)
 	(void)record_monitor(dm_uuid, true);
 	record_give_up(dm_uuid, NULL);
 	record_reload_set(dm_uuid, NULL);
+	record_events_set(dm_uuid, 0);
 }
 
 int record_monitor(const char *dm_uuid, bool is_on)
@@ -244,6 +247,46 @@ bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error)
 	if (error)
 		cm_err_set(error, "%s", text);
 	return true;
+}
+
+/* 0 removes the file. */
+static void number_write(const char *dm_uuid, const char *suffix, uint32_t value, uint64_t end_ms)
+{
+	char path[PATH_BYTES], text[48];
+
+	path_of(dm_uuid, suffix, path);
+	(void)snprintf(text, sizeof(text), "%llu %u", (unsigned long long)end_ms, value);
+	(void)(value ? file_write(path, text) : unlink(path));
+}
+
+static uint32_t number_read(const char *dm_uuid, const char *suffix)
+{
+	char path[PATH_BYTES], text[TEXT_BYTES], *rest;
+
+	path_of(dm_uuid, suffix, path);
+	if (text_read(path, text) || strtoull(text, &rest, 10) < cm_clock_ms())
+		return 0;
+	return (uint32_t)strtoul(rest, NULL, 10);
+}
+
+void record_events_set(const char *dm_uuid, uint32_t event_nr)
+{
+	number_write(dm_uuid, ".events", event_nr, UINT64_MAX);
+}
+
+uint32_t record_events_get(const char *dm_uuid)
+{
+	return number_read(dm_uuid, ".events");
+}
+
+void record_force_set(const char *dm_uuid, uint32_t leg_id, uint64_t end_ms)
+{
+	number_write(dm_uuid, ".force", leg_id, end_ms);
+}
+
+uint32_t record_force_get(const char *dm_uuid)
+{
+	return number_read(dm_uuid, ".force");
 }
 
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)

@@ -91,4 +91,12 @@ void record_reload_set(const char *dm_uuid, const char *error);
 /* @error may be NULL. */
 bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error);
 
+/* DM_UUID.events: the device's event counter when its live table was first resumed. */
+void record_events_set(const char *dm_uuid, uint32_t event_nr);
+uint32_t record_events_get(const char *dm_uuid);
+
+/* DM_UUID.force: until @end_ms, the id of the leg with which a suspended mirror may resume. */
+void record_force_set(const char *dm_uuid, uint32_t leg_id, uint64_t end_ms);
+uint32_t record_force_get(const char *dm_uuid);	/* 0 = none */
+
 #endif

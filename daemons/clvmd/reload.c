@@ -10,18 +10,57 @@
 #include "daemons/clvmd/pin.h"
 #include "lib/mirror/target.h"
 
-struct leg_errors leg_errors_get(const struct mirror_table *table)
+struct leg_errors {
+	uint32_t read, write;	/* masks of legs */
+	bool is_forgotten;	/* there was an error that the status no longer shows */
+};
+
+/*
+ * dm-mirror raises one event when it finds itself in sync, and then resets its error flags. That
+ * can follow at once on a failed flush, which it keeps holding. Only the extra events remain.
+ */
+static bool has_extra_events(const char *dm_uuid, const struct dmdev_info *info, uint32_t errors)
+{
+	uint32_t events = info->event_nr - record_events_get(dm_uuid);
+
+	return events > 1U + (uint32_t)__builtin_popcount(errors);
+}
+
+/* Since the live table was loaded. The module reports its write errors by itself. */
+static struct leg_errors leg_errors_get(const struct mirror_table *table)
 {
 	const struct mir_live *live = &table->live;
-	struct leg_errors entries, legs = { 0, 0 };
+	bool is_stock = live->client == MIR_CLIENT_STOCK;
+	struct leg_errors entries, legs = { 0, 0, false };
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
 
+	if (dmdev_info(table->dm_uuid, &info, &ignored))
+		return legs;
 	dmdev_leg_errors(table->dm_uuid, &entries.read, &entries.write);
+	legs.is_forgotten = is_stock && !entries.write &&
+			    has_extra_events(table->dm_uuid, &info, entries.read);
 	for (uint32_t i = 0; i < live->entry_count; i++) {
-		legs.read |= (entries.read >> i & 1) << live->entry_leg[i];
-		if (live->client == MIR_CLIENT_STOCK)
-			legs.write |= (entries.write >> i & 1) << live->entry_leg[i];
+		uint32_t nr = live->entry_leg[i];
+
+		if (entries.read & (1U << i) || legs.is_forgotten)
+			legs.read |= leg_bit(nr);
+		if (legs.is_forgotten ? leg_io_flush(live->leg[nr]) != 0 :
+					is_stock && (entries.write & (1U << i)))
+			legs.write |= leg_bit(nr);
 	}
 	return legs;
+}
+
+bool reload_check_errors(const struct mirror_table *table)
+{
+	struct leg_errors errors = leg_errors_get(table);
+	uint32_t failed = errors.write;
+
+	if (!failed)	/* a read error may be a single bad sector */
+		failed = leg_io_unreadable(&table->live, errors.read);
+	legs_report_failed(&table->live, failed);
+	return errors.is_forgotten || (failed && table->live.client == MIR_CLIENT_STOCK);
 }
 
 /* cmirrord's wake-up reads would wait on the suspended device. */
@@ -62,7 +101,7 @@ static int table_replace(const struct reload *reload, bool is_repeated, struct c
 {
 	struct mirror_table table;
 	struct pin pin = { .table = &table, .cookie = reload->cookie,
-			   .timeout_ms = reload->timeout_ms };
+			   .timeout_ms = reload->timeout_ms, .is_live = true };
 	struct target_status policies;
 	int r = mirror_table_read(reload->dm_uuid, &table, err);
 
@@ -100,14 +139,25 @@ static int reload_locked(const struct reload *reload, struct cm_errmsg *err)
 	if (!is_repeated)
 		record_reload_set(reload->dm_uuid, "");
 	r = table_replace(reload, is_repeated, err);
-	if (r)
-		cm_err_wrap(err, "%s/%s stays suspended on this node", record.vg, record.lv);
-	record_reload_set(reload->dm_uuid, r ? err->text : NULL);
-	if (r && strcmp(err->text, last.text) != 0)
-		work_say("log %s", err->text);
-	else if (!r && *last.text)
+	if (r) {
+		pin_explain_suspension(r, record.vg, record.lv, err);
+		reload_defer(reload->dm_uuid, err);
+		return r;
+	}
+	record_reload_set(reload->dm_uuid, NULL);
+	if (*last.text)
 		work_say("log %s/%s runs again", record.vg, record.lv);
-	return r;
+	return 0;
+}
+
+void reload_defer(const char *dm_uuid, const struct cm_errmsg *reason)
+{
+	struct cm_errmsg last;
+
+	if (record_reload_is_due(dm_uuid, &last) && !strcmp(last.text, reason->text))
+		return;
+	record_reload_set(dm_uuid, reason->text);
+	work_say("log %s", reason->text);
 }
 
 int reload_run(const struct reload *reload, struct cm_errmsg *err)

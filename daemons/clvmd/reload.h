@@ -26,11 +26,10 @@ struct reload {
  */
 int reload_run(const struct reload *reload, struct cm_errmsg *err) CM_MUST_CHECK;
 
-struct leg_errors {
-	uint32_t read, write;	/* masks of legs */
-};
+/* Sets the marker with the reason, which status shows. Logs the reason if it is new. */
+void reload_defer(const char *dm_uuid, const struct cm_errmsg *reason);
 
-/* What the live table has seen since it was loaded. The module reports write errors by itself. */
-struct leg_errors leg_errors_get(const struct mirror_table *table);
+/* Reports the legs that have failed in the live table. Returns whether it must be replaced. */
+bool reload_check_errors(const struct mirror_table *table);
 
 #endif

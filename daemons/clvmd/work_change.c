@@ -44,6 +44,7 @@ static struct {
 	bool has_passed_by;		/* a leg, with some writes (cmq.h) */
 	bool is_read_only;		/* by lvm.conf here, not by the metadata */
 	uint32_t by_lvm_count;		/* how often lvm has read the metadata since the suspend */
+	bool is_refused;		/* by cmirrord, at the last attempt to resume */
 	bool is_scan;			/* which comes again, and has others to look after */
 	struct mir_live before;
 	uint64_t before_sect;
@@ -489,6 +490,11 @@ static int tables_resume(struct act *act, struct cm_errmsg *err)
 		r = dmdev_resume(act->mir->dm_uuid, &act->cookie, err);
 	if (r)
 		pin_release(&act->table.live);
+	change.is_refused = pin.refusal;
+	if (r && (pin.refusal || pin.missing)) {
+		pin_explain_suspension(r, act->mir->vg_name, act->mir->lv_name, err);
+		reload_defer(act->mir->dm_uuid, err);
+	}
 	return r;
 }
 
@@ -531,7 +537,8 @@ static int resume_new(struct work *w, bool is_synced, uint64_t seqno)
 
 	for (unsigned int n = 0; try_resume(w, until_ms, seqno, n % 2, &err); n++) {
 		/* When lvm has looked for it; and a scan would take older metadata for final. */
-		if (lacks_disk(w) && (!seqno || n % 2) && w->mir->seqno >= seqno) {
+		if ((lacks_disk(w) || change.is_refused) && (!seqno || n % 2) &&
+		    w->mir->seqno >= seqno) {
 			park(w);
 			return -ENODEV;
 		}

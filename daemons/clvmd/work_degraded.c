@@ -9,8 +9,11 @@
 
 #include "base/clock.h"
 #include "lib/mirror/lvm_config.h"
+#include "lib/mirror/mir_legs.h"
 
 #define ADMIT_MS	30000U
+#define RESUME_MS	60000U
+#define RESUME_STEP_MS	200
 #define NOTICE_MS	8000U	/* the running nodes notice a dead leg of an idle mirror in 5 s */
 #define NOTICE_STEP_MS	2000
 
@@ -66,6 +69,27 @@ static int force_prepare(const struct work *w, struct pin *pin, struct cm_errmsg
 		return 0;
 	cm_err_set(err, "%s/%s is active on another node, so no leg can be forced", w->vg, w->lv);
 	return -EBUSY;
+}
+
+int degraded_force_resume(struct work *w, struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + RESUME_MS;
+	struct pin pin = { .missing = 0 };
+	struct mir_legs legs;
+	int r;
+
+	work_disks_only(w, true);
+	r = work_read_any(w, false, err);
+	if (!r)
+		r = force_prepare(w, &pin, err);
+	if (r)
+		return r;
+	mir_legs_get(w->mir, &legs);
+	record_force_set(w->dm_uuid, legs.set.id[leg_next(pin.force, 0)], end_ms);
+	while (record_reload_is_due(w->dm_uuid, NULL) && cm_clock_ms() < end_ms)
+		(void)poll(NULL, 0, RESUME_STEP_MS);
+	record_force_set(w->dm_uuid, 0, 0);
+	return record_reload_is_due(w->dm_uuid, err) ? -EAGAIN : 0;
 }
 
 /* ---- missing legs ---- */
@@ -144,8 +168,8 @@ static bool reason_set(const struct act *act, const struct pin *pin, struct cm_e
 			   missing_name(act), pin->testimony.gap.text);
 		return true;
 	case LEG_REFUSAL_DIVERGED:
-		cm_err_set(err, "its legs have diverged, because each was written without the "
-			   "other. Choose the PV to keep, for example");
+		cm_err_set(err, "its legs have diverged, or the records of their states are lost. "
+			   "Choose the PV to keep, for example");
 		return true;
 	case LEG_REFUSAL_NO_LOG:
 		cm_err_set(err, "no current copy of its log is usable. Restore the PV that holds "

@@ -17,4 +17,10 @@ int degraded_check_format_1(const struct act *act, struct cm_errmsg *err) CM_MUS
 /* pin_prepare_resume(), with an error that tells the administrator what to do. */
 int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * For w->force on a mirror that stays suspended: lets the process that retries its resume use that
+ * leg, and waits for it. Holds no lock. 0; or with @err -EINVAL, -EAGAIN or as work_read_any().
+ */
+int degraded_force_resume(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

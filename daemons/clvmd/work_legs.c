@@ -16,10 +16,9 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/job.h"
-#include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/leg_probe.h"
-#include "daemons/clvmd/pin.h"
 #include "daemons/clvmd/reload.h"
+#include "daemons/clvmd/work.h"
 #include "lib/daemon/legs_ctl.h"
 
 #define IDLE_MS		2000U
@@ -102,18 +101,6 @@ static uint32_t legs_awaited(const struct cml_legs_status *status)
 
 /* ---- tables ---- */
 
-/* Returns whether the table must be replaced. A read error may be a single bad sector. */
-static bool errors_report(const struct mirror_table *table)
-{
-	struct leg_errors errors = leg_errors_get(table);
-	uint32_t failed = errors.write;
-
-	if (!failed)
-		failed = leg_io_unreadable(&table->live, errors.read);
-	legs_report_failed(&table->live, failed);
-	return failed && table->live.client == MIR_CLIENT_STOCK;
-}
-
 static _Noreturn void table_job(const char *dm_uuid, bool is_outdated, bool is_cut_off)
 {
 	uint32_t cookie = 0;
@@ -124,7 +111,7 @@ static _Noreturn void table_job(const char *dm_uuid, bool is_outdated, bool is_c
 	/* The rest of work_protect() is inherited, and the monitor keeps the code in memory. */
 	(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 	if (!is_outdated && !mirror_table_read(dm_uuid, &table, &err))
-		is_outdated = errors_report(&table) ||
+		is_outdated = reload_check_errors(&table) ||
 			      (is_cut_off && table.live.client == MIR_CLIENT_STOCK);
 	job_report(!is_outdated || !reload_run(&reload, &err));
 	dmdev_udev_wait(&cookie);

@@ -16,6 +16,7 @@
 #include "base/bits.h"
 #include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/pin.h"
+#include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/witness.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/target.h"
@@ -92,17 +93,21 @@ static uint32_t ranges_each(struct bad_range bad, range_fn *fn)
 	return kept;
 }
 
-/* As this node last acknowledged them. With log format 1, all. */
+/* The legs that this node does not know as stale. */
 static uint32_t legs_current(const struct mir_live *live)
 {
 	struct cm_errmsg ignored;
+	struct legs_report report;
 	struct leg_record record;
 	struct leg_states states;
 
 	if (!live->legs.set.count)
 		return leg_bit(live->leg_count) - 1;
-	if (witness_read(WITNESS_DIRS, live->log_uuid, &record, &ignored))
-		return 0;
+	if (!legs_ctl_status(CMIRRORD_SOCKET, live->log_uuid, &report, &ignored) &&
+	    report.status.states.gen)
+		return report.status.states.current;
+	if (witness_read(WITNESS_DIRS, live->log_uuid, &record, &ignored) || !record.count)
+		return leg_set_all(&live->legs.set);
 	(void)leg_record_map(&record, &live->legs.set, &states);
 	return states.current;
 }

@@ -26,7 +26,7 @@ struct up {
 	struct mir *mir;
 	struct act act;
 	struct pin pin;
-	const char *obstacle;		/* to log format 2, or NULL */
+	bool is_daemon_old;		/* cmirrord knows only log format 1 */
 	enum mir_client client;		/* that its table is loaded with */
 	struct record record;
 	struct record before;		/* what was known of it; phase 0 = nothing */
@@ -115,7 +115,7 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 	if (r)
 		return r;
 	log_format_announce(&s, w->is_local_provider);
-	up.obstacle = log_format_obstacle(&s);
+	up.is_daemon_old = !s.log_format_max;
 	if (!s.is_quorate) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");
 		return CM_E_CLU_NO_QUORUM;
@@ -201,8 +201,9 @@ static int take_down(struct cm_errmsg *err)
 
 static int format_check(const struct work *w, uint32_t format, struct cm_errmsg *err)
 {
-	if (format == 2 && up.obstacle)
-		cm_err_set(err, "%s/%s needs log format 2, but %s", w->vg, w->lv, up.obstacle);
+	if (format == 2 && up.is_daemon_old)
+		cm_err_set(err, "%s/%s needs log format 2, but cmirrord is of an older release: "
+			   "systemctl restart cmirrord", w->vg, w->lv);
 	else if (format == 1 && w->force)
 		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
 			   w->lv);
@@ -224,7 +225,7 @@ static int prepare_sub_lvs(const struct work *w, struct cm_errmsg *err)
 		r = act_legs_up(&up.act, err);
 	if (r)
 		return r;
-	format = !up.obstacle && format_check(w, 1, &ignored) ? 2 : 1;
+	format = !up.is_daemon_old && format_check(w, 1, &ignored) ? 2 : 1;
 	format = log_format_for(up.mir, &up.act.devs, format);
 	r = format_check(w, format, err);
 	if (!r)
@@ -324,6 +325,10 @@ static int up_prepare(struct work *w, struct cm_errmsg *err)
 	unsigned int tries = 0;
 	int r = record_dir_create(err);
 
+	if (!r && w->force && record_reload_is_due(w->dm_uuid, err) && *err->text) {
+		up.was_active = true;
+		return degraded_force_resume(w, err);
+	}
 	if (!r)
 		r = check_started(w, err);
 	if (!r)

@@ -31,11 +31,16 @@ static int witness_tell(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "invalid log uuid");
 		return -EINVAL;
 	}
-	r = witness_read(WITNESS_DIRS, w->words, &record, err);
-	if (r || !record.count)
-		return r;
 	is_running = !legs_ctl_status(CMIRRORD_SOCKET, w->words, &report, err) &&
 		     report.status.states.gen;
+	if (is_running) {	/* a single log has no witness file */
+		record.count = report.status.set.count;
+		memcpy(record.id, report.status.set.id, sizeof(record.id));
+		record.states = report.status.states;
+	}
+	r = is_running ? 0 : witness_read(WITNESS_DIRS, w->words, &record, err);
+	if (r || !record.count)
+		return r;
 	len = snprintf(w->note, sizeof(w->note), "%d %" PRIx64 " %x %x", is_running,
 		       record.states.gen, record.states.current, record.states.live);
 	for (uint32_t nr = 0; nr < record.count; nr++)

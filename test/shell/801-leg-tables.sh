@@ -46,6 +46,14 @@ writers_wait
 writers_check 1 /dev/vg/data
 check_legs vg/data
 
+echo "== only a flush fails, of which dm-mirror does not tell its log"
+array_refuse_writes b 2
+bg 2 flush sync /dev/vg/data
+bg_wait flush 30
+grep 'leg 1 has failed' "$RIG_DIR/log/syslog-2"
+array_restore b 2
+heals
+
 echo "== an idle mirror notices a dead leg"
 array_fail b
 conditions_wait 'current failed'

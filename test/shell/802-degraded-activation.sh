@@ -63,4 +63,18 @@ on 1 cmirrorctl leg online --overwrite /dev/mapper/b
 conditions_wait 'current current'
 block_is 2 old
 check_legs vg/data
+
+echo "== a suspended mirror that lacks a witness says so, and can be forced"
+on 2 'lvchange -aln vg/data; pkill -x clvmd'
+on 1 'pkill -KILL -x clvmd; udevadm settle; dmsetup suspend --noflush --nolockfs vg-data
+	sed -i s/^phase=2/phase=6/ /run/cmirror/clvmd/LVM-*'
+array_fail a
+on 1 clvmd
+wait_for 60 "the reason" on 1 'cmirrorctl status | grep "stays suspended.*force-activate"'
+on 1 cmirrorctl force-activate --yes vg/data /dev/mapper/b
+block_is 1 old
+on 2 'clvmd && clvmd --await-quorum && lvchange -aly vg/data'
+array_restore a
+conditions_wait 'current current'
+check_legs vg/data
 arrays_remove
