@@ -10,7 +10,7 @@
 make() { on 1 lvcreate -y -n data "$@"; }
 drop() { on 2 lvremove -qq -f vg/data; }
 
-make -l2 -m1 vg /dev/ubda /dev/ubdb /dev/ubdc:0-1
+make -l2 -m1 --mirrorlog disk vg /dev/ubda /dev/ubdb /dev/ubdc:0-1
 check_shape vg/data 2 disk
 check_legs_on vg/data /dev/ubda /dev/ubdb
 check_log_on vg/data /dev/ubdc
@@ -20,7 +20,7 @@ check_shape vg/data 2 core
 check_legs_on vg/data /dev/ubde /dev/ubdf
 drop
 make -l3 -m3 --nosync vg
-check_shape vg/data 4 disk
+check_shape vg/data 4 mirrored
 check_synced vg/data
 drop
 make -l4 -m1 -i2 --type mirror vg
@@ -31,7 +31,7 @@ make -l3 -m1 -i2 --type mirror vg 2>&1 | has 'Rounding size .*3 extents. up to .
 [ "$(get_lv 1 vg/data seg_size_pe)" = 4 ] || die "not three extents rounded up to two stripes"
 drop
 make -l10%VG -m1 --nosync vg
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 drop
 
 check_refusal 1 'nsufficient|two|2 ' lvcreate -y -l2 -m1 -n data vg /dev/ubda

@@ -8,7 +8,7 @@
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
 
-shapes=("1 -" "2 core" "2 disk" "3 disk" "4 disk")
+shapes=("1 -" "2 core" "2 disk" "3 disk" "3 mirrored" "4 disk")
 
 convert() { # convert "LEGS LOG"
 	local legs=${1% *} log=${1#* }

@@ -8,7 +8,7 @@
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
 
-on 1 lvcreate -y -l2 -m1 -n data vg /dev/ubda /dev/ubdb /dev/ubdc
+on 1 lvcreate -y -l2 -m1 --mirrorlog disk -n data vg /dev/ubda /dev/ubdb /dev/ubdc
 wait_sync vg/data
 written /dev/vg/data
 on 1 lvconvert -m+1 vg/data /dev/ubdd

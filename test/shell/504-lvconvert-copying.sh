@@ -17,7 +17,7 @@ check_refusal 1 'in sync' lvconvert -m-1 vg/data /dev/ubda
 check_refusal 1 'in sync' lvconvert --splitmirrors 1 -n part vg/data
 check_refusal 1 'in sync' lvconvert -R 1m vg/data
 on 1 lvconvert -b -m+1 vg/data /dev/ubde
-check_shape vg/data 4 disk
+check_shape vg/data 4 mirrored
 on 1 lvconvert -m-2 vg/data
 check_legs_on vg/data /dev/ubda /dev/ubdb
 throttle 100

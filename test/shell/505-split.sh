@@ -12,7 +12,7 @@ on 1 lvcreate -y -L 8M -m3 -n data vg /dev/ubda /dev/ubdb /dev/ubdc /dev/ubdd /d
 wait_sync vg/data
 written /dev/vg/data
 on 1 lvconvert --splitmirrors 2 -n pair vg/data /dev/ubda /dev/ubdc
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 check_legs_on vg/data /dev/ubdb /dev/ubdd
 check_shape vg/pair 2 core
 check_legs_on vg/pair /dev/ubda /dev/ubdc
@@ -37,5 +37,5 @@ check_refusal 1 'has 2 legs' lvconvert --splitmirrors 2 -n x vg/data
 check_refusal 1 'exists already' lvconvert --splitmirrors 1 -n one vg/data
 check_refusal 1 'name' lvconvert --splitmirrors 1 vg/data
 check_refusal 1 'cannot be the name' lvconvert --splitmirrors 1 -n x_mlog vg/data
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 check_stock

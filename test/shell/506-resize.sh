@@ -13,7 +13,7 @@ size() { # size EXTENTS COMMAND...
 	on 1 "$@" vg/data
 	[ "$(get_lv 1 vg/data seg_size_pe)" = "$want" ] ||
 		die "$*: $(get_lv 1 vg/data seg_size_pe) extents, not $want"
-	check_shape vg/data 2 disk
+	check_shape vg/data 2 mirrored
 }
 
 on 1 lvcreate -y -l6 -m1 -n data vg /dev/ubda /dev/ubdb /dev/ubdc
@@ -43,7 +43,7 @@ check_refusal 1 'nsufficient' lvextend -l+100%VG vg/data
 check_refusal 1 'nsufficient|allocatable' lvextend -l+4 vg/data /dev/ubdd
 check_refusal 1 'zero|0 ' lvreduce -f -l0 vg/data
 check_refusal 1 'matching syntax' lvreduce -f vg/data
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 
 # on disks that are named: each leg on one
 on 1 lvextend -l+2 vg/data /dev/ubdd /dev/ubde

@@ -13,12 +13,12 @@ mirror data 8M
 wait_sync vg/data
 written /dev/vg/data
 on 1 lvrename vg data two
-check_shape vg/two 2 disk
+check_shape vg/two 2 mirrored
 on 2 lvrename vg/two "vg/$long"
-check_shape "vg/$long" 2 disk
+check_shape "vg/$long" 2 mirrored
 on_all "[ -b /dev/vg/$long ] && [ ! -e /dev/vg/two ]"
 on 3 lvrename "/dev/vg/$long" /dev/vg/data
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 kept /dev/vg/data
 
 on 1 lvcreate -qq -y -l1 -n taken vg
@@ -26,11 +26,11 @@ check_refusal 1 'already exists|in use' lvrename vg data taken
 check_refusal 1 'reserved|_mlog' lvrename vg data x_mlog
 check_refusal 1 'identical|differ|same' lvrename vg data data
 check_refusal 1 'internal|hidden|Cannot rename|component' lvrename vg data_mlog other
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 
 on 1 lvchange -an vg/data
 on 1 lvrename vg data down
-check_shape vg/down 2 disk
+check_shape vg/down 2 mirrored
 on 1 vgrename vg new 2>&1 | has 'must be inactive' || die "vgrename with an LV that is active"
 on 1 lvchange -an vg/taken
 for n in 2 3; do on $n vgchange --lockstop vg; done

@@ -12,14 +12,14 @@ wait_sync vg/data
 for state in "active everywhere" inactive; do
 	[ "$state" != inactive ] || on 1 lvchange -an vg/data
 	echo "$state"
-	for part in data_mimage_0 data_mlog; do
+	for part in data_mimage_0 data_mlog data_mlog_mimage_1; do
 		fails on 1 lvremove -f "vg/$part"
 		fails on 1 lvextend -l+1 "vg/$part"
 		fails on 1 lvreduce -f -l-1 "vg/$part"
 		fails on 1 lvrename vg "$part" other
 		fails on 1 lvconvert -y --type mirror -m1 "vg/$part"
 		fails on 1 lvcreate -y -s -l1 -n snap "vg/$part"
-		check_shape vg/data 2 disk
+		check_shape vg/data 2 mirrored
 	done
 done
 # Stock lvm activates a part alone, read-only, to look into it. The mirror waits for its end.

@@ -12,7 +12,7 @@ mirror data 8M
 wait_sync vg/data
 written /dev/vg/data
 check_refusal 1 'locked|shared|exclusive' lvcreate -y -s -l2 -n snap vg/data
-check_shape vg/data 2 disk
+check_shape vg/data 2 mirrored
 on 1 lvchange -aey vg/data
 on 1 lvcreate -y -s -l2 -n snap vg/data
 on 1 dd if=/dev/urandom of=/dev/vg/data bs=64k count=4 oflag=direct status=none

@@ -30,6 +30,7 @@ lose() { # lose DISK LEGS LOG
 	on 1 "pvcreate -qq -ff -y $1 && vgextend -qq vg $1"
 }
 
+log_format 1 # format 2 starts degraded; see 823-degraded-repair
 lose /dev/ubda 2 disk
 lose /dev/ubdc 2 disk
 lose /dev/ubdd 3 core

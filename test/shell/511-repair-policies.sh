@@ -12,7 +12,7 @@
 spare_pvs() { printf '/dev/ubd%s\n' {a..f} | grep -vxF "$(leg_pvs vg/data)"; }
 
 repaired() { # repaired PART POLICY LEGS LOG [full]
-	on 1 lvcreate -y -l6 -m2 -n data vg
+	on 1 lvcreate -y -l6 -m2 --mirrorlog disk -n data vg
 	[ -z "${5-}" ] || on 1 lvcreate -qq -an -Zn -l100%FREE -n full vg $(spare_pvs)
 	wait_sync vg/data
 	writers_start /dev/vg/data 600 2048 100

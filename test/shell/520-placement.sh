@@ -15,10 +15,10 @@ layout() { parts vg/data devices | sed 's/([0-9]*)//g' | sort; }
 as_stock() { # as_stock ARGUMENT...: converts a linear LV both ways
 	local stock ours
 	on 1 lvm lvcreate -qq -an -Zn -l2 -n data vg /dev/ubda
-	on 1 lvm lvconvert -y -b --type mirror vg/data "$@"
+	on 1 lvm lvconvert -y -b --mirrorlog disk --type mirror vg/data "$@"
 	stock=$(layout)
 	on 1 'lvm lvconvert -y -m0 vg/data && lvchange -asy vg/data'
-	on 1 lvconvert -b --type mirror vg/data "$@"
+	on 1 lvconvert -b --mirrorlog disk --type mirror vg/data "$@"
 	ours=$(layout)
 	[ "$ours" = "$stock" ] || die "$*: stock LVM makes $stock, and cmirror $ours"
 	on 1 lvremove -f vg/data
@@ -32,7 +32,7 @@ as_stock -m1 --stripes 2 "$sites"
 as_stock -m1 /dev/ubde /dev/ubdb
 
 echo "== conversions that stock lvconvert does not have"
-on 1 lvcreate -y -m1 -l2 --nosync -n data vg /dev/ubda /dev/ubdc /dev/ubde
+on 1 lvcreate -y -m1 -l2 --nosync --mirrorlog disk -n data vg /dev/ubda /dev/ubdc /dev/ubde
 check_log_on vg/data /dev/ubde
 check_refusal 1 cling_tag_list lvconvert -m+1 "$sites" vg/data /dev/ubdb /dev/ubdd
 check_refusal 1 require_separate_pvs lvconvert -m+1 "$sites $separate" vg/data

@@ -34,9 +34,9 @@ on 1 lvconvert -m-1 -An --config 'backup/archive_dir="/tmp/archive"' vg/data
 change 0 lvconvert -R 1m
 on 1 vgcfgrestore --list --config 'backup/archive_dir="/tmp/archive"' vg | has "'lvconvert vg/data'"
 change 4 lvreduce -l2
-change 2 lvconvert -m-1
-change 0 lvconvert --splitmirrors 1 -n copy
-change 1 lvconvert --mirrorlog core
+change 3 lvconvert -m-1
+change 1 lvconvert --splitmirrors 1 -n copy
+change 2 lvconvert --mirrorlog core
 change 0 lvconvert --mirrorlog disk
 change 3 lvconvert -m0
 on 1 'lvchange -ay vg/copy && cmp -n 1M /tmp/pattern /dev/vg/copy &&

@@ -11,7 +11,7 @@ keeps_sync() {
 }
 
 arrays_vg a b c d
-gives ab/c lvcreate -y -m1 -l4 --mirrorlog disk -n data vg
+gives ab/c lvcreate -y -m1 -l4 --mirrorlog disk -n data vg /dev/mapper/{a,b,c}
 wait_sync vg/data
 writers_start /dev/vg/data 900 1024 10
 keeps_sync ab/abc lvconvert --mirrorlog mirrored vg/data
@@ -24,10 +24,10 @@ keeps_sync ab/ lvconvert --mirrorlog core vg/data
 keeps_sync ab/ab lvconvert --mirrorlog mirrored vg/data
 on 2 'lvrename vg data other && lvrename vg other data'
 
-gives abc/abc lvconvert -i1 -m+1 vg/data
+gives abc/abc lvconvert -i1 -m+1 vg/data /dev/mapper/c
 keeps_sync bc/bc lvconvert -m-1 vg/data /dev/mapper/a
 gives b/ lvconvert -m0 vg/data
-gives bac/bac lvconvert -i1 -m2 vg/data
+gives bac/bac lvconvert -i1 -m2 vg/data /dev/mapper/{a,c}
 keeps_sync ba/ba lvconvert --splitmirrors 1 -n copy vg/data
 check_swept
 writers_stop /dev/vg/data

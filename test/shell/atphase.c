@@ -12,6 +12,7 @@
  *        resumed    it was suspended, and runs again
  * and MS milliseconds later. Looks every millisecond, for 60 s at most. Exit status: 124 when that
  * moment does not come; else it becomes the command. ATPHASE_VERB: another operation of clvmd.
+ * ATPHASE_PV: the PV to watch for commits.
  */
 #include <fcntl.h>
 #include <glob.h>
@@ -91,10 +92,11 @@ static int commit_count(void)
 	static int fd[2] = { -1, -1 };
 	static int count[2] = { -1, -1 };
 	static uint32_t crc[2];
+	const char *pv = getenv("ATPHASE_PV");
 
 	for (int i = 0; i < 2; i++) {
 		if (fd[i] < 0)
-			fd[i] = open(disk[i], O_RDONLY | O_DIRECT | O_CLOEXEC);
+			fd[i] = open(pv ? pv : disk[i], O_RDONLY | O_DIRECT | O_CLOEXEC);
 		if (pread(fd[i], header, sizeof(header), 4096) != sizeof(header))
 			exit(126);
 		count[i] += count[i] < 0 || crc[i] != header[56 / 4];

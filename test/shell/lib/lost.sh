@@ -3,6 +3,7 @@
 # A disk dies for good in the middle of a change that is no repair. `lvconvert --repair` is all that
 # it takes: no writer sees an error, and nothing is lost. Sourced first.
 . "$RIG_SRC/test/shell/lib/table.sh"
+log_format 1 # with format 2 the mirror resumes without the disk
 
 holders() { on_each "$2" "pkill -$1 -f '^clvmd --worker change'"; }
 committer() { on 1 "pkill -$1 -f '^clvmd --worker commit'"; }

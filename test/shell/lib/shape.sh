@@ -19,13 +19,20 @@ leg_pvs() {
 		sed 's/([0-9]*)//g' | sort -u
 }
 
-# check_shape VG/LV LEGS core|disk|-: as many legs, each on a disk of its own; such a log, or none
-# of a linear LV; nothing else is left of the way there; and every node runs it.
+log_pvs() { parts "$1" devices | sed -n 's/^_mlog_[^ ]* \([^(]*\).*/\1/p' | sort -u; }
+
+# check_shape VG/LV LEGS core|disk|mirrored|-: as many legs, each on a disk of its own; such a log,
+# or none of a linear LV; nothing else is left of the way there; and every node runs it.
 check_shape() {
 	local lv=$1 legs=$2 log=$3 want="1 itself " got
 	got=$(parts "$lv" lv_size | sed -E 's/ .*//; s/_mimage_[0-9]+$/leg/' | sort | uniq -c |
 		awk '{ printf "%s %s ", $1, $2 }')
 	[ "$log" != disk ] || want="1 _mlog $want"
+	if [ "$log" = mirrored ]; then
+		want="1 _mlog $(get_lv "$(first_node)" "${lv}_mlog" stripes) _mlogleg $want"
+		[ -z "$(comm -23 <(leg_pvs "$lv") <(log_pvs "$lv"))" ] ||
+			check_say "$lv: some leg has no log copy beside it" || return 1
+	fi
 	[ "$legs" = 1 ] || want+="$legs leg "
 	[ "$got" = "$want" ] || check_say "$lv should be $want, and is $got" || return 1
 	[ "$(leg_pvs "$lv" | wc -l)" = "$legs" ] ||

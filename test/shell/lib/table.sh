@@ -101,6 +101,7 @@ change_table() {
 		cells=$(sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}" <<< "$cells")
 	episode_secs=900 episode_before=1 # until it is over, however slow the machine
 	episode_unaided=1
+	[ -z "$table_lost" ] || log_format 1 # 825-killed-repair has format 2
 	mirror data 40M
 	wait_sync vg/data
 	for cell in $cells; do
