@@ -15,7 +15,7 @@
  * after t0, and it counts as a failed write: a new table comes, and what is marked then is copied.
  *
  * With log format 2 a failed flush fails the leg instead. The disk may have reported its loss to
- * another node, so marks outlast a good flush by the time in which the cluster normally hears of it.
+ * another node, so marks outlast a good flush by the time that its report normally takes.
  */
 #include "cmk.h"
 

@@ -24,7 +24,7 @@ static u64 window_regions(const struct cmk_log *log)
 	u64 regions = sectors >> ilog2(log->region_sect);
 
 	/*
-	 * With log format 1, unused bits would widen what cannot be read while the first leg is down.
+	 * With log format 1, unused bits widen what is unreadable while the first leg is down.
 	 * While a leg is away, a node failure would add them to the regions that it has missed.
 	 */
 	if (!cmk_has_leg_states(log) || cmk_states_keep_marks(log))

@@ -282,6 +282,7 @@ static void target_resume(struct dm_target *ti)
 {
 	struct target *target = ti->private;
 
+	target->was_open = disk_openers(dm_disk(dm_table_get_md(ti->table)));
 	suspend_set(target, SUSPEND_NONE);
 	if (!cmk_resume(target->log))
 		cmk_resync_start(target);

@@ -139,6 +139,7 @@ struct target {
 	struct mutex probe_mutex;	/* of probe_page */
 	struct page *probe_page;
 	u32 dropped_legs;
+	bool was_open;			/* at the last resume */
 
 	bool may_copy;
 	struct target_copy copy[CMK_COPIES_MAX];

@@ -80,11 +80,19 @@ static void write_probe(struct target_io *io)
 	struct cmk_log *log = io->target->log;
 	u32 suspects = io->failed_legs & ~(io->medium_error_legs & cmk_readable(log));
 	u32 dead = cmk_probe_dead_legs(io->target, suspects, target_io_sector(io), true);
+	bool is_bad_range = !dead && io->failed_legs == target_io_missing(io) &&
+			    ++io->tries >= BAD_RANGE_TRIES;
 
 	spin_lock_irq(&log->lock);
 	cmk_states_fail(log, dead);
+	/*
+	 * The legs may have taken different parts of it. The cluster cannot drop all current legs,
+	 * so it has them tried again and resynchronizes this node's dirty regions.
+	 */
+	if (is_bad_range && hweight32(cmk_written(log) & log->data_legs) > 1)
+		cmk_states_fail(log, io->failed_legs);
 	spin_unlock_irq(&log->lock);
-	if (!dead && io->failed_legs == target_io_missing(io) && ++io->tries >= BAD_RANGE_TRIES)
+	if (is_bad_range)
 		cmk_write_complete(io, BLK_STS_IOERR);
 	else
 		write_continue(io);
@@ -100,7 +108,10 @@ static void read_continue(struct target_io *io)
 
 	spin_lock_irq(&log->lock);
 	untried = log->states.readable & log->data_legs & ~io->failed_legs;
-	if (!cmk_is_live(log) || (untried && !(untried & cmk_readable(log))))
+	/* After a refused activation, a waiting read from udev would prevent the deactivation. */
+	if (!cmk_is_live(log) && !io->target->was_open)
+		verdict = IO_FAIL;
+	else if (!cmk_is_live(log) || (untried && !(untried & cmk_readable(log))))
 		verdict = cmk_stall(io, &io->target->stalled);
 	else if (!untried && ++io->tries >= BAD_RANGE_TRIES)
 		verdict = IO_FAIL;

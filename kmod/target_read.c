@@ -3,9 +3,9 @@
  * target_read.c - choosing a leg for a read, and another one when it fails.
  *
  * Regions that are in sync are balanced while cmirrord allows it. It does not while the legs may
- * differ in unknown places, as after a node failure: then all nodes try the legs in table order, and
- * so read the same data. They do the same in a region that is out of sync, where log format 2 allows
- * any current leg and format 1 only the primary leg.
+ * differ in unknown places, as after a node failure: then all nodes try the legs in table order,
+ * and so read the same data. They do the same in a region that is out of sync, where log format 2
+ * allows any current leg and format 1 only the primary leg.
  */
 #include <linux/hash.h>
 #include <linux/moduleparam.h>

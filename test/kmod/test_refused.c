@@ -131,12 +131,14 @@ static int dm_do(unsigned long request, uint32_t flags, bool has_table)
 	cmd.io.flags = flags;
 	snprintf(cmd.io.name, sizeof(cmd.io.name), "kt");
 	if (has_table) {
+		char log[160];
+
 		cmd.io.target_count = 1;
 		cmd.spec.length = KT_REGIONS * KT_REGION_SECT;
 		snprintf(cmd.spec.target_type, sizeof(cmd.spec.target_type), "%s", kt_type());
-		snprintf(cmd.params, sizeof(cmd.params),
-			 "cmirror-disk 3 %s %s %u 2 %s 0 %s 0 1 handle_errors", KT_UUID,
-			 kt_dev("LOG"), KT_REGION_SECT, kt_dev("LEG0"), kt_dev("LEG1"));
+		kt_disk_log(log, sizeof(log));
+		snprintf(cmd.params, sizeof(cmd.params), "%s 2 %s 0 %s 0 1 handle_errors", log,
+			 kt_dev("LEG0"), kt_dev("LEG1"));
 	}
 	return ioctl(dm_fd, request, &cmd);
 }

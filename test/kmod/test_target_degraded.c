@@ -3,6 +3,7 @@
 #include "test/kmod/kt.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -10,6 +11,9 @@
 #define LONG_MS		20000
 #define SHORT_MS	200
 #define READ_ERROR	255
+/* udev's own reads would find the failures first, and dmsetup would wait for them. */
+#define UDEV_FILE	"/run/udev/rules.d/56-kt.rules"
+#define UDEV_RULE	"ENV{DM_NAME}==\"kt*\", ENV{DM_UDEV_DISABLE_DISK_RULES_FLAG}=\"1\""
 
 enum { A = 1, B = 2, BOTH = A | B };
 
@@ -367,13 +371,16 @@ static void test_bad_ranges(struct kt *kt)
 	OK(copy(kt, 0) == 1 && legs_have(0, 'b', 'b'), "a copy uses the other leg, and repairs it");
 	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
 
-	states_set(kt, a_rebuilding);
+	states_set(kt, a_failed);
 	kt_cover_set(kt, "LEG1", KT_BAD_RANGE, 0);
 	IS_INT(read_byte(kt, 0), READ_ERROR, "on the last current leg a read fails");
 	IS_INT(kt_wait(kt, kt_write_start(0, 1), LONG_MS), 1, "a write too");
+	states_set(kt, a_rebuilding);
 	claim_start(kt, 0, 2);
 	IS_INT(claim_finish(kt), 2, "a copy leaves that region out");
 	IS_U64(kt_look(kt)->failed_legs, 0, "the leg has not failed");
+	IS_INT(kt_wait(kt, kt_write_start(0, 1), LONG_MS), 1, "a write that one leg takes");
+	OK(reports_failed(kt, B) && !kt_legs_retry(kt), "is reported, because the legs differ");
 	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
 	OK(!copy(kt, 1) && reports_failed(kt, B), "a copy reports a dead source");
 	repair(kt, "LEG1");
@@ -445,6 +452,25 @@ static void test_clear_is_delayed(struct kt *kt)
 	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
 }
 
+static void test_refused_start(struct kt *kt)
+{
+	pid_t pid;
+	int fd;
+
+	kt->start_error = -ESTALE;
+	restart(kt, 0);
+	IS_INT(read_byte(kt, 9), READ_ERROR, "a table that has not started reads no leg");
+	fd = open(MIRROR, O_RDONLY | O_CLOEXEC);
+	restart(kt, 0);
+	pid = read_start(9);
+	IS_INT(kt_wait(kt, pid, 3 * SHORT_MS), -1, "if the mirror was in use, reads wait");
+	kt->start_error = 0;
+	restart(kt, 0);
+	IS_INT(kt_wait(kt, pid, LONG_MS), 'a', "for the next table");
+	if (fd >= 0)
+		close(fd);
+}
+
 int main(void)
 {
 	static const char *const devices[] = { "LOG", "LOG1", "LEG0", "LEG1" };
@@ -453,6 +479,8 @@ int main(void)
 	setenv("KT_TYPE", "cmirror", 1);
 	setenv("KT_FORMAT", "2", 1);
 	kt_bind(&kt);
+	IS_INT(kt_sh(&kt, "mkdir -p /run/udev/rules.d && echo '" UDEV_RULE "' > " UDEV_FILE
+		     " && udevadm control --reload"), 0, "udev ignores the devices");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
 		kt_cover(&kt, devices[i]);
 	IS_INT(kt_create(&kt, false), 0, "create");
@@ -465,6 +493,7 @@ int main(void)
 	test_no_leg(&kt);
 	test_suspends(&kt);
 	test_late_read(&kt);
+	test_refused_start(&kt);
 	test_bad_ranges(&kt);
 	test_copies_stop(&kt);
 	test_clears(&kt);
@@ -472,6 +501,7 @@ int main(void)
 	IS_INT(kt_remove(&kt), 0, "remove");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
 		IS_INT(kt_uncover(&kt, devices[i]), 0, "%s is free", devices[i]);
+	IS_INT(kt_sh(&kt, "rm " UDEV_FILE " && udevadm control --reload"), 0, "udev as before");
 	kt_unbind(&kt);
 	return tap_done();
 }

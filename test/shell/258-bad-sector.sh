@@ -12,7 +12,6 @@ block_of() { on 2 "dd if=$1 bs=4k skip=$block count=1 iflag=direct status=none |
 leg_says() { on 2 cmirrorctl status --json | jq -e ".mirrors[0].legs[$1] | $2" > /dev/null; }
 balances() { on 2 grep -q balanced=1 /proc/cmirror; }
 
-balance_reads 1
 mirror data 16M
 wait_sync vg/data
 on 1 "echo good | dd of=/dev/vg/data bs=4k seek=$block conv=sync oflag=direct status=none"
@@ -37,4 +36,3 @@ on 2 cmirrorctl stats --openmetrics | has '^cmirror_mirror_leg_rewrites_total{.*
 writers_wait 60
 writers_check 3 /dev/vg/data
 on 1 cmirrorctl check vg/data
-balance_reads 0

@@ -158,9 +158,6 @@ throttle() {
 		echo $1 | tee /sys/module/dm_*mirror/parameters/*resync_throttle > /dev/null"
 }
 
-# balance_reads 0|1: on all nodes, which have the module.
-balance_reads() { on_all "echo $1 > /sys/module/dm_log_cmirror/parameters/balance_reads"; }
-
 # writers_check NODE DEV: what they were told is written is there, seen from NODE.
 writers_check() {
 	local node=$1 dev=$2 n
