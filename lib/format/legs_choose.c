@@ -65,6 +65,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 		if (legs_is_restored(states, nr, &survey->record[nr]))
 			choice->restored |= leg_bit(nr);
 	choice->lost |= choice->restored;
+	unseen |= choice->restored & ~copies;
 	for_each_leg(nr, unseen || choice->restored ? states->live : 0)
 		if (survey->witnesses.stale_gen[nr] > states->gen)
 			choice->lost |= leg_bit(nr);

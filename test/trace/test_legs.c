@@ -143,6 +143,11 @@ static const char records_lost[] =
 	"unrecord 1 2\n" DO("pin 1") IS("pinned 1", "refused: stale")
 	"unrecord 1 1\n" DO("pin 1") IS("pinned 1", "refused: diverged");
 
+static const char record_lost[] =
+	TWO_MODULES POWER_CUT(2, 0)
+	"unrecord 1 2\n" DO("pin 1") IS("pinned 1", "refused: no witness")
+	DO("pin 1 1") IS("states 1", "current failed, missed 16");
+
 static const char joins_without_current[] =
 	NEW TARGET(1) DO("ksays 1 2") "cut 2 1\nctr 2 ...\n" DO("pin 2")
 	IS("pinned 2", "refused: stale")
@@ -170,6 +175,7 @@ int main(void)
 	trace_play("dm-mirror gets its new table after the commit", reload);
 	trace_play("a node that would read a stale leg fences itself", resumed_by_hand);
 	trace_play("lost records do not make a stale leg the source", records_lost);
+	trace_play("a copy without a record needs the witnesses, like a missing one", record_lost);
 	trace_play("a node that sees only the stale leg does not join", joins_without_current);
 	trace_play("dm-mirror is not made to forget a leg error", count_after_error);
 	return tap_done();
