@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* clvmd_legs.c - what clvmd does for log format 2: pins, layouts, witnesses and probing. */
+/* clvmd_legs.c - what clvmd does for log format 2: pin.c, reload.c, witnesses and probing. */
 #include "test/sim/degraded.h"
 
 #define POLL_MAX_US	(200 * US_MS)
+#define PIN_WAIT_US	(10 * US_S)
 
 static bool is_known(const struct sim_mirror *m)
 {
@@ -14,8 +15,9 @@ static enum sim_client client_of(const struct sim_mirror *m)
 	return m->is_target ? SIM_TARGET : SIM_STOCK;
 }
 
-static void witnesses_collect(const struct sim_node *nd, struct leg_witnesses *witnesses)
+static void witnesses_collect(const struct sim_node *nd, struct cml_pin *request)
 {
+	struct leg_witnesses *witnesses = &request->witnesses;
 	struct sim *s = nd->s;
 
 	witnesses->is_complete = true;
@@ -24,46 +26,78 @@ static void witnesses_collect(const struct sim_node *nd, struct leg_witnesses *w
 			leg_witnesses_add(witnesses, &s->set, &peer->witness);
 		else if (!sim_mutant(s, MUT_WITNESS_UNASKED, 1))
 			witnesses->is_complete = false;
+		if (peer != nd && peer->live >= 0 && peer->witness.states.live & request->missing)
+			witnesses->is_complete = false;
 	}
 }
 
-static void pin(struct sim_node *nd, enum sim_client client, bool wants_layout)
+static uint32_t unreadable(const struct sim_node *nd)
 {
-	struct cml_pin request = {
-		.client = client == SIM_STOCK ? WIRE_CLIENT_CONNECTOR : WIRE_CLIENT_KMOD,
-		.wants_layout = wants_layout,
-		.force = nd->force,
-	};
-	struct cmn_event ev = { .type = CMN_EV_PIN, .log = nd->log, .pin = &request };
+	uint32_t legs = 0;
 
 	for_each_leg(leg, leg_set_all(&nd->s->set))
 		if (array_fails(nd, leg, false))
-			request.missing |= leg_bit(leg);
-	witnesses_collect(nd, &request.witnesses);
-	sim_trace(nd->s, nd, "pins for the %s: missing 0x%x, %s witnesses%s",
+			legs |= leg_bit(leg);
+	return legs;
+}
+
+static void pin(struct sim_node *nd, enum sim_client client, struct cml_pin request)
+{
+	struct cmn_event ev = { .type = CMN_EV_PIN, .log = nd->log, .pin = &request };
+
+	request.client = client == SIM_STOCK ? WIRE_CLIENT_CONNECTOR : WIRE_CLIENT_KMOD;
+	sim_trace(nd->s, nd, "pins for the %s: missing 0x%x%s%s",
 		  client == SIM_STOCK ? "stock client" : "target", request.missing,
-		  request.witnesses.is_complete ? "all" : "some",
-		  wants_layout ? ", wants a layout" : "");
+		  request.witnesses.is_complete ? ", all witnesses" : "",
+		  request.wants_layout ? ", wants a layout" : "");
 	sim_host_event(nd, &ev);
 }
 
 bool clvmd_pin_running(struct sim_mirror *m)
 {
 	if (is_known(m))
-		pin(m->nd, client_of(m), false);
+		pin(m->nd, client_of(m), (struct cml_pin){ .missing = 0 });
 	return is_known(m);
+}
+
+static void errors_report(struct sim_mirror *m)
+{
+	struct sim_node *nd = m->nd;
+
+	if (!m->unreported_legs)
+		return;
+	sim_trace(nd->s, nd, "clvmd reports legs 0x%x as failed", m->unreported_legs);
+	host_legs_event(nd, CMN_EV_LEGS_FAILED, m->unreported_legs);
+	m->unreported_legs &= ~arrays_writable(nd) & nd->legs.states.live;
 }
 
 static enum cml_pin_state pin_wait(struct sim_th *th, const struct sim_node *nd)
 {
-	uint64_t poll_us = 5 * US_MS;
+	uint64_t poll_us = 5 * US_MS, until_us = nd->s->now_us + PIN_WAIT_US;
 
-	while (nd->legs.pin == CML_PIN_WAITING) {
+	while (nd->legs.pin == CML_PIN_WAITING && nd->s->now_us < until_us) {
 		sim_th_sleep(th, poll_us);
 		if (poll_us < POLL_MAX_US)
 			poll_us *= 2;
 	}
 	return nd->legs.pin;
+}
+
+/* The witnesses are asked only if necessary. Only an activation knows what is missing. */
+static enum cml_pin_state admit(struct sim_th *th, struct sim_node *nd, enum sim_client client,
+				enum pin_purpose purpose)
+{
+	struct cml_pin request = { .wants_layout = client == SIM_STOCK, .force = nd->force,
+				   .missing = purpose == PIN_ACTIVATE ? unreadable(nd) : 0 };
+
+	if (!(request.missing & nd->s->set.logs) && !request.force) {
+		pin(nd, client, request);
+		if (pin_wait(th, nd) != CML_PIN_REFUSED)
+			return nd->legs.pin;
+	}
+	witnesses_collect(nd, &request);
+	pin(nd, client, request);
+	return pin_wait(th, nd);
 }
 
 /* A restarted cmirrord knows no dm-log-userspace table that does not run, and a pin needs one. */
@@ -106,17 +140,20 @@ static struct sim_mirror *table_for_pin(struct sim_th *th, struct sim_mirror *lo
 	struct sim_node *nd = loaded->nd;
 	struct leg_layout layout = nd->legs.layout;
 	const struct leg_states states = nd->legs.states;
-	uint32_t daemon_gen = nd->daemon_gen;
 	struct sim_mirror *table;
 
 	if (client == SIM_TARGET)
 		return purpose == PIN_RELOAD ? sim_ctl_load(th, nd, client, NULL) : loaded;
+	if (layout.legs & unreadable(nd) &&
+	    (loaded->error_legs || !legs_are_several(layout.legs & ~layout.write_only))) {
+		pin(nd, client, (struct cml_pin){ .missing = 0 });
+		host_legs_event(nd, CMN_EV_LEGS_FAILED, layout.legs & unreadable(nd));
+		return NULL;
+	}
 	sim_trace(nd->s, nd, "layout: legs 0x%x, source %u, write-only 0x%x", layout.legs,
 		  layout.source, layout.write_only);
 	sim_mark(nd->s, MARK_layouts);
 	sim_th_sleep(th, sim_between(nd->s, 1, sim_chance(nd->s, 10) ? 1000 : 20) * US_MS);
-	if (nd->daemon_gen != daemon_gen)	/* the pin is gone */
-		return NULL;
 	if (purpose == PIN_RESUME && layout.legs == loaded->layout.legs &&
 	    layout.source == loaded->layout.source &&
 	    layout.write_only == loaded->layout.write_only)
@@ -136,10 +173,11 @@ struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **lo
 
 	if (purpose == PIN_RELOAD && sim_chance(nd->s, 8))
 		client = sim_ctl_client_draw(nd->s);
+	errors_report(*loaded);
+	(*loaded)->unreported_legs = 0;
 	for (;;) {
 		table_make_known(th, loaded);
-		pin(nd, client, client == SIM_STOCK);
-		if (pin_wait(th, nd) == CML_PIN_READY) {
+		if (admit(th, nd, client, purpose) == CML_PIN_READY) {
 			table = table_for_pin(th, *loaded, client, purpose);
 		} else if (nd->legs.pin == CML_PIN_REFUSED) {
 			refusal_note(nd);
@@ -160,11 +198,8 @@ void clvmd_watch_legs(struct sim_node *nd)
 
 	if (!nd->log)
 		return;
-	if (m && m->unreported_legs) {
-		sim_trace(s, nd, "clvmd reports legs 0x%x as failed", m->unreported_legs);
-		host_legs_event(nd, CMN_EV_LEGS_FAILED, m->unreported_legs);
-		m->unreported_legs &= ~arrays_writable(nd) & nd->legs.states.live;
-	}
+	if (m)
+		errors_report(m);
 	if (nd->legs.needs_table)
 		sim_ctl_suspend_resume(nd, true);
 	if (!nd->legs.states.gen || !failed || s->now_us < nd->probe_at_us)

@@ -61,7 +61,7 @@ static bool has_tried(const struct sim_node *nd, uint64_t unused)
 static bool is_inactive(const struct sim_node *nd, uint64_t unused)
 {
 	(void)unused;
-	return nd->live < 0 && !nd->is_ctl_busy;
+	return nd->live < 0 && !nd->is_ctl_busy && !nd->legs.states.gen;
 }
 
 static const struct goal writes = { "I25", "write", has_written_since, PROGRESS_MAX_US };

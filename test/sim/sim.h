@@ -197,6 +197,7 @@ struct sim_mirror {			/* dm-raid1.c: struct mirror_set, and its log_c */
 	/* dm-mirror with log format 2. */
 	struct leg_layout layout;
 	uint32_t default_leg;
+	bool has_lost_error;		/* reset before cmirrord could know of it: gap G19 */
 	uint32_t new_legs;		/* in their first copy when the layout was given */
 	uint32_t error_legs;		/* error_count is not 0 */
 	uint32_t unreported_legs;	/* clvmd has yet to see these errors */
@@ -472,7 +473,7 @@ enum sim_mutant {
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
-	X(backoffs) X(gap_g5) X(classic_valid) X(events)
+	X(backoffs) X(gap_g5) X(gap_g19) X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,
 	SIM_MARKS(X)

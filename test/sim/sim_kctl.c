@@ -23,7 +23,7 @@ static bool is_spoiled(const struct sim_mirror *m)
 	for (r = 0; r < m->nd->s->region_count; r++)
 		if (m->rh[r].state == RH_NOSYNC)
 			return true;
-	return m->leg_failure || m->log_failure;
+	return m->leg_failure || m->has_lost_error || m->log_failure;
 }
 
 /* Its table is to be replaced: a leg or the log has failed. */

@@ -426,6 +426,7 @@ static void do_recovery(struct sim_th *th, struct sim_mirror *m)
 			sim_kern_copy(m, r);
 	if (!m->is_in_sync && sim_log_sync_count(th, m) == s->region_count) {
 		m->is_in_sync = true;
+		m->has_lost_error |= s->degraded && m->leg_failure && !m->rh_odd;
 		m->leg_failure = false;		/* reset_ms_flags() */
 		m->error_legs = 0;
 	}
@@ -622,7 +623,9 @@ static void dispatch(struct sim_th *th, struct sim_mirror *m, struct sim_bl *syn
 	while (nosync->n) {
 		uint32_t bio = bl_pop(nosync);
 
-		if (m->leg_failure) {
+		if (m->has_lost_error && !m->leg_failure)
+			sim_mark(m->nd->s, MARK_gap_g19);
+		if (m->leg_failure || m->has_lost_error) {
 			sim_bl_add(&m->failures, bio);
 			sim_kern_wakeup(m);
 		} else {
