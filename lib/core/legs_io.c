@@ -55,14 +55,15 @@ uint32_t legs_io_next_read(const struct cml *log, const struct cml_io *io)
 enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies)
 {
 	struct legs_run *run = &log->legs.run;
+	bool is_opening = log->open.step != CML_OPEN_NONE;
 
 	if (!legs_are_several(log->legs.set.logs))
 		return LEGS_IO_FAILED;
-	if (cml_is_whole(log))
+	if (!is_opening && log->has_tables) /* a joining node already writes its slot */
 		legs_error(log, copies);
 	if (!legs_can_lose(&log->legs.set, &run->states, copies | run->unwritable))
 		return LEGS_IO_FAILED;
-	if (!cml_is_whole(log)) {
+	if (is_opening) {
 		run->unwritable |= copies;
 		cml_open_again(log);
 		return LEGS_IO_DROPPED;

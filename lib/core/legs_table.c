@@ -158,8 +158,11 @@ static void tables_suspended(struct cml *log)
 
 bool legs_ignores_resume(const struct cml *log, const struct cml_inst *inst)
 {
-	return log->legs.is_pinned && log->legs.pin.wants_layout && inst->is_barred &&
-	       !is_promised(log, inst);
+	if (!log->legs.is_pinned || inst->client != WIRE_CLIENT_CONNECTOR)
+		return false;
+	if (!log->legs.pin.wants_layout) /* a replay in the middle of its suspend */
+		return inst->state == CML_INST_PRESUSPENDED;
+	return inst->is_barred && !is_promised(log, inst);
 }
 
 void legs_pin(struct cml *log, const struct cml_pin *pin)
