@@ -1,0 +1,55 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# no_path_timeout turns a multipath map that queues into a failed leg, but never the last current
+# one. The map queues again afterwards, even if clvmd was killed in between.
+# long
+# packaged kernel
+# rig: --nodes 2 --two-node --cluster
+. "$RIG_SRC/test/shell/lib/outage.sh"
+
+path() { on_all dmsetup message "$2" 0 "$1_path" "/dev/mapper/path-$2"; }
+queues() { on_all "dmsetup table $1 | grep -q queue_if_no_path"; }
+clvmd_kill() { on_all 'pkill -KILL -x "clvmd|cm-worker"; while pidof -q clvmd; do sleep .1; done'; }
+conf=/etc/cmirror/cmirror.conf
+
+outage_mirror 32M
+for array in a b; do
+	array_target path-$array "linear /dev/ubd$array $array_offset"
+	array_target $array "multipath 3 queue_if_no_path queue_mode bio 0 1 1 \
+		round-robin 0 1 1 /dev/mapper/path-$array 1"
+done
+on_all "echo 'devices { global_filter = [ \"r|/path-|\" ] }' > /etc/lvm/lvmlocal.conf"
+load_start
+
+echo "by default, I/O waits"
+path fail a
+sleep 5
+queues a
+path reinstate a
+load_continues
+legs_are 'current current'
+
+clvmd_kill
+on_all "mkdir -p ${conf%/*}; echo 'no_path_timeout = 3' > $conf; clvmd"
+path fail a
+load_continues
+legs_wait 'failed current'
+mark_wait
+
+echo "the last current leg keeps queueing"
+path fail b
+sleep 8
+queues b
+path reinstate b
+load_continues
+
+clvmd_kill
+path reinstate a
+fails queues a
+on_all "rm $conf; clvmd"
+wait_for 30 "queueing on a" queues a
+load_stop
+healed_check
+for array in a b; do array_restore $array; done
+on_all 'dmsetup remove --retry path-a path-b && : > /etc/lvm/lvmlocal.conf'
+arrays_remove
