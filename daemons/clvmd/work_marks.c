@@ -40,13 +40,13 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 
 static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
 {
+	struct vgtext_pvs *pvs = NULL;
 	char *text = NULL;
-	int r;
+	int r = visible_pvs_read(w->vg, &text, &pvs, err);
 
 	stale_plan_free(plan);
 	vgtext_pvs_free(w->pvs);
-	w->pvs = NULL;
-	r = visible_pvs_read(w->vg, &text, &w->pvs, err);
+	w->pvs = pvs;
 	if (!r)
 		r = plan_from_text(w, text, may_hide, plan, err);
 	free(text);
