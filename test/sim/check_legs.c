@@ -162,6 +162,16 @@ static void check_dirty(struct sim *s, const struct start *start, uint64_t at_ri
 	}
 }
 
+/* I7: plain LVM trusts a valid dm-log header, and copies from the first leg. */
+static void check_export(struct sim *s, const struct start *start)
+{
+	const struct sim_truth *truth = check_truth(s);
+
+	if (truth->classic.kind == DISK_CLASSIC_VALID && !(start->current & leg_bit(0)) &&
+	    !s->degraded->is_forced && !s->degraded->array[0].is_restored)
+		check_acknowledged(s, start, 0);
+}
+
 uint64_t check_starts(struct sim *s)
 {
 	const struct degraded *degraded = s->degraded;
@@ -180,6 +190,7 @@ uint64_t check_starts(struct sim *s)
 		tracked = start->tracked;
 		check_dirty(s, start, at_risk);
 	}
+	check_export(s, &degraded->start[0]);
 	return regions_differing(s, degraded->start[0].current);
 }
 

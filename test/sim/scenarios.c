@@ -199,6 +199,8 @@ static bool snapshot(struct sim *s, uint32_t leg)
 
 static bool outage(struct sim *s, uint32_t leg)
 {
+	uint64_t returns;
+
 	if (sim_chance(s, 6))
 		return maintenance(s, leg);
 	if (sim_chance(s, 8))
@@ -206,7 +208,12 @@ static bool outage(struct sim *s, uint32_t leg)
 	if (sim_chance(s, 4) && !snapshot(s, leg))
 		return false;
 	array_break(s, leg);
-	return await_degraded(s, ALL_NODES, leg);
+	returns = s->result->mark[MARK_legs_returned];
+	if (!await_degraded(s, ALL_NODES, leg))
+		return false;
+	if (returns != s->result->mark[MARK_legs_returned])
+		sim_fail(s, "I25", "leg %u has returned although a node cannot write it", leg);
+	return true;
 }
 
 static bool site(struct sim *s, uint32_t leg)
