@@ -49,6 +49,21 @@ static void take_newest(const struct leg_set *set, const struct legs_survey *sur
 	states->joining |= choice->added & ~leg_bit(best);
 }
 
+/*
+ * A witness above this generation overrules the record about leg @nr. An unseen copy may have gone
+ * on from its own last record, so with numbers that are not above those of an uncommitted record.
+ */
+static uint64_t undisputed_gen(const struct leg_states *states, uint32_t nr, uint32_t unseen)
+{
+	uint64_t gen = states->gen;
+
+	if (states->current & leg_bit(nr))
+		for_each_leg(copy, unseen & legs_written(states) & ~states->joining)
+			if (states->min_gen[copy] && states->min_gen[copy] < gen)
+				gen = states->min_gen[copy];
+	return gen;
+}
+
 static enum leg_refusal choose_safely(const struct leg_set *set, const struct legs_survey *survey,
 				      struct legs_choice *choice)
 {
@@ -67,7 +82,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 	choice->lost |= choice->restored;
 	unseen |= choice->restored & ~copies;
 	for_each_leg(nr, unseen || choice->restored ? states->live : 0)
-		if (survey->witnesses.stale_gen[nr] > states->gen)
+		if (survey->witnesses.stale_gen[nr] > undisputed_gen(states, nr, unseen))
 			choice->lost |= leg_bit(nr);
 	if (!(set->images & states->live & ~states->joining & ~choice->lost))
 		return LEG_REFUSAL_STALE;
