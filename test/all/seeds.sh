@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # 167,400 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
-# with an administrator; and every mutant of the simulator is caught.
+# with an administrator; and every mutant of the simulator is caught. Then 100,500 with log
+# format 2.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 sim=${CM_TOP_BUILDDIR:-.}/test/sim/sim
 for start in 1 621 1241 1861 2481 3101; do
@@ -18,4 +19,12 @@ for client in stock module mixed target any; do
 done
 # Each ends with the first seed that shows it; of late-page one in some hundreds does.
 all_one 'all mutants' "$sim" --all-mutants --seeds 1000
+for start in 1 1201 2401 3601 4801; do
+	all_one "format 2, target, 1,200 seeds from $start" \
+		"$sim" --format 2 --client target --seeds 1200 --start $start
+done
+all_one 'format 2, stock, 200 seeds' "$sim" --format 2 --client stock --seeds 200
+all_one 'format 2, mixed, 400 seeds' "$sim" --format 2 --client mixed --seeds 400
+all_one 'format 2, any, 100 seeds with an administrator' \
+	"$sim" --format 2 --client any --seeds 100 --admin
 all_finish

@@ -41,6 +41,11 @@ void arrays_configure(struct sim *s)
 	char words[KABI_LEGS_BYTES];
 	int len;
 
+	/* Under the usual load most regions are dirty all the time, which hides a lost bit. */
+	s->is_load_light = s->opts.class == CLASS_OUTAGE || s->opts.class == CLASS_STEPS ?
+		sim_chance(s, 2) : s->opts.seed % 5 == 3;
+	if (s->is_load_light)
+		s->cfg.sticky_ms = (uint32_t)sim_between(s, 100, 600);
 	if (sim_chance(s, 3))
 		s->cfg.leg_tick_ms = (uint32_t)sim_between(s, 3000, 10000);
 	for_each_leg(leg, s->set.logs)

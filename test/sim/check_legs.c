@@ -172,6 +172,20 @@ static void check_export(struct sim *s, const struct start *start)
 		check_acknowledged(s, start, 0);
 }
 
+/* I8, without waiting for the read. The legs in @good are known to have all writes. */
+static void check_readable(struct sim *s, const struct sim_node *nd, uint32_t good)
+{
+	const struct sim_mirror *m = &nd->mirror[nd->live];
+	uint32_t legs = m->is_target ? module_readable(m) :
+				       m->layout.legs & ~m->layout.write_only & ~m->new_legs;
+
+	for_each_leg(leg, legs & ~good)
+		for (uint32_t nr = 0; nr < s->block_count; nr++)
+			if (s->leg[leg].cur[nr] < s->block[nr].min)
+				sim_fail(s, "I8", "node %u may read an old block %u from leg %u",
+					 nd->nr + 1, nr, leg);
+}
+
 uint64_t check_starts(struct sim *s)
 {
 	const struct degraded *degraded = s->degraded;
@@ -190,6 +204,9 @@ uint64_t check_starts(struct sim *s)
 		tracked = start->tracked;
 		check_dirty(s, start, at_risk);
 	}
+	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
+		if (nd->live >= 0 && !nd->is_suspended)
+			check_readable(s, nd, checked);
 	check_export(s, &degraded->start[0]);
 	return regions_differing(s, degraded->start[0].current);
 }

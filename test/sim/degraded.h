@@ -44,7 +44,7 @@ struct degraded {
 	uint64_t needless_copies;	/* regions that a scenario must not copy */
 	bool forbids_errors;		/* with dm-mirror too */
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
-	uint32_t restored_current;	/* legs restored while current: gap G21 */
+	uint32_t restored_current;	/* legs restored while current: gap G20 */
 	bool is_forced;			/* a stale leg was declared current */
 };
 

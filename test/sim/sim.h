@@ -551,6 +551,7 @@ struct sim {
 	struct sim_leg leg[SIM_LEGS];
 	struct sim_legw legw[SIM_LEGW];
 	struct sim_block block[SIM_BLOCKS_MAX];
+	bool is_load_light;
 	uint32_t app_blocks;		/* applications use only the first so many */
 	uint32_t legw_count[SIM_REGIONS_MAX];	/* of writes under way */
 	uint64_t legw_regions;		/* mask: those that have any */

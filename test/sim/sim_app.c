@@ -21,7 +21,7 @@ static void go_later(struct sim_node *nd, uint32_t app)
 	if (s->small)
 		return;
 	pause = sim_chance(s, 3) ? sim_between(s, 1, 10) : sim_between(s, 20, 700);
-	ev = sim_after(s, pause * US_MS, go_ev);
+	ev = sim_after(s, pause * (s->is_load_light ? 8 : 1) * US_MS, go_ev);
 	ev->node = nd->nr;
 	ev->gen = nd->boot;
 	ev->a = app;

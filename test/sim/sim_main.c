@@ -30,6 +30,8 @@
 
 #define SEEDS_DEFAULT	40u		/* of each class */
 #define SEEDS_OTHERS	16u		/* with other clients than the stock one */
+#define SEEDS_FORMAT2	10u		/* of each class and client */
+#define SEEDS_SCRIPTED	60u		/* of each script, to reach all of its variants */
 #define FAILURES_SHOWN	5u
 #define STREAM_MAX_S	300u
 #define STREAMS		CM_TOP_SRCDIR "/test/streams/*.stream"
@@ -532,6 +534,50 @@ static void print_marks(void)
 		printf("# %u of %u combinations of change, step and fault\n", hit, SIM_AIMS);
 }
 
+/* As found_by[], for log format 2. */
+static const struct {
+	enum sim_class class;
+	enum sim_client client;
+	uint64_t seed;
+} found_by_format2[] = {
+	{ CLASS_ARRAYS, SIM_TARGET, 729 },	/* two different records of one generation */
+	{ CLASS_PARTITION, SIM_TARGET, 180 },	/* the same, against a witness */
+	{ CLASS_LEGS, SIM_TARGET, 841 },	/* the same, taken for divergence */
+	{ CLASS_DAEMON, SIM_MIXED, 122 },	/* a provisional record outranked a witness */
+	{ CLASS_CRASH, SIM_TARGET, 209 },	/* restored to when it ran alone */
+	{ CLASS_LOG, SIM_TARGET, 415 },		/* a pin outlived its refused table */
+	{ CLASS_SITE, SIM_STOCK, 4 },		/* a full sync count reset dm-mirror's errors */
+	{ CLASS_CRASH, SIM_STOCK, 4 },		/* a POSTSUSPEND was lost under a pin */
+	{ CLASS_DAEMON, SIM_STOCK, 56 },	/* a joining node dropped its slot write */
+	{ CLASS_SPLIT, SIM_MIXED, 134 },	/* a RESUME was replayed during a suspend */
+};
+
+static void run_format2(const struct plan *defaults)
+{
+	static const enum sim_client clients[] = { SIM_STOCK, SIM_MIXED, SIM_TARGET };
+	struct plan plan = *defaults;
+	uint32_t failures = 0;
+
+	plan.opts.is_format2 = true;
+	plan.count = SEEDS_FORMAT2;
+	for (size_t i = 0; i < CM_ARRAY_COUNT(clients); i++) {
+		plan.opts.client = clients[i];
+		run_client(&plan);
+	}
+	plan.first += SEEDS_FORMAT2;
+	plan.count = SEEDS_SCRIPTED;
+	for (plan.class = CLASS_OUTAGE; plan.class < CLASS_END; plan.class++)
+		run_client(&plan);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(found_by_format2); i++) {
+		plan.opts.class = found_by_format2[i].class;
+		plan.opts.client = found_by_format2[i].client;
+		plan.opts.seed = found_by_format2[i].seed;
+		sim_jobs_start(&plan.opts, false, ended, &failures);
+	}
+	sim_jobs_drain();
+	tell(!failures, "format 2: seeds that have found something");
+}
+
 static void run_seeds(const struct plan *plan, bool is_default)
 {
 	struct plan others = *plan;
@@ -553,6 +599,7 @@ static void run_seeds(const struct plan *plan, bool is_default)
 		others.opts.is_core = true;
 		run_client(&others);
 		run_found_by(plan);
+		run_format2(plan);
 		tell(!sim_rules_missed(&total), "every rule was exercised");
 	}
 	print_marks();

@@ -57,6 +57,20 @@ static const struct {
 	RULE("I19", "an administrator", MARK_throttles, MARK_throttles_compared, MARK_suspects),
 	RULE("I19", "a reinstalled node", MARK_confirmations),
 	RULE("4.8", "partitions", MARK_partitions, MARK_merges, MARK_self_fences),
+	RULE("I20", "balanced reads", MARK_balanced_reads),
+	RULE("I21", "an array fails", MARK_arrays_lost, MARK_paths_lost, MARK_arrays_read_only),
+	RULE("I21", "a leg returns", MARK_legs_returned, MARK_legs_rebuilt, MARK_legs_promoted),
+	RULE("I21", "a second fault", MARK_rebuilds_failed, MARK_aimed_faults),
+	RULE("I21", "nodes without the module", MARK_layouts, MARK_provisional_records),
+	RULE("I22", "an array loses data", MARK_caches_lost, MARK_arrays_restored, MARK_untracked),
+	RULE("I23", "a read fails", MARK_reads_retried, MARK_reads_held),
+	RULE("I24", "a split", MARK_splits_decided, MARK_splits_partitioned, MARK_cut_off),
+	RULE("I25", "writes continue", MARK_degraded_writes, MARK_sites_lost),
+	RULE("I25", "flapping", MARK_flaps, MARK_backoffs),
+	RULE("I25", "maintenance", MARK_offlines, MARK_onlines),
+	RULE("I26", "a start", MARK_degraded_starts, MARK_refused_stale, MARK_refused_no_witness),
+	RULE("I26", "a forced start", MARK_forced_starts, MARK_diverged, MARK_refused_diverged),
+	RULE("I27", "a partial copy", MARK_bounded_rebuilds, MARK_marks_fetched),
 };
 
 uint32_t sim_rules_missed(const struct sim_result *total)
