@@ -99,7 +99,7 @@ static int reformat_start(struct host *h, const struct mirror *m, struct ctl_con
 	if (!ask.change)
 		return -1;
 	(void)snprintf(ask.change->words, sizeof(ask.change->words), "vgck\t%s", m->vg);
-	ask.change->wants_sync = true;
+	ask.change->wants_sync = m->log_format == 1;
 	lg_info("%s/%s: changing to log format %u", m->vg, m->lv, m->log_format == 1 ? 2 : 1);
 	if (!op_start(h, &ask, &ignored))
 		return 0;
@@ -146,7 +146,7 @@ void format_after_refresh(struct host *h, struct op *op)
 	struct cm_errmsg reason;
 
 	if (op->verb == CVW_REFRESH && op->conn && (op->flags & CVW_F_ALL) && m && m->is_running &&
-	    m->log_format == 2 && m->log_count == 1 && format_of_cluster(h, &reason) == 1 &&
-	    !reformat_start(h, m, op->conn))
+	    m->log_format == 2 && m->log_count == 1 && !m->repair_legs &&
+	    format_of_cluster(h, &reason) == 1 && !reformat_start(h, m, op->conn))
 		op->conn = NULL;
 }

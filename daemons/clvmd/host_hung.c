@@ -106,7 +106,11 @@ static bool devices_sample(struct hung_watch *watch, uint64_t now_ms)
 struct search {
 	struct host *host;
 	bool has_alarm[HOST_MIRRORS_MAX];
-	char log_device[HOST_MIRRORS_MAX][16];	/* "dm-3"; "" for a core log */
+	uint32_t log_count;			/* log devices that hang or are suspended */
+	struct {
+		char device[16];		/* "dm-3" */
+		struct attribute name;
+	} log[HOST_MIRRORS_MAX];
 	bool is_mirror_hung;
 	char sub_lvs[ALARM_TEXT_BYTES - 64];	/* of the mirror at hand, those that hang */
 };
@@ -165,19 +169,28 @@ static void sub_lv_check(struct search *search, const char *device)
 	slaves_each(device, disk_append, search);
 }
 
-/* The mirror's table does not claim the log device, so that is not among its slaves. */
+/* The mirror's table does not claim its log copies, so they are not among its slaves. */
 static void log_find(struct search *search, const char *device)
 {
-	struct attribute uuid = attribute_read(device, "dm/uuid");
+	struct attribute name = attribute_read(device, "dm/name");
 
-	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++) {
-		const struct mirror *m = &search->host->mirror[i];
+	if (!strstr(name.text, "_mlog") || search->log_count == HOST_MIRRORS_MAX ||
+	    (!is_hung(search, device) && *attribute_read(device, "dm/suspended").text != '1'))
+		return;
+	search->log[search->log_count].name = name;
+	(void)snprintf(search->log[search->log_count++].device, sizeof(search->log[0].device), "%s",
+		       device);
+}
 
-		if (m->is_mine && strcmp(uuid.text, m->dm_uuid) != 0 &&
-		    !strncmp(uuid.text, m->log_uuid, CVW_DM_UUID_BYTES - 1))
-			(void)snprintf(search->log_device[i], sizeof(search->log_device[i]), "%s",
-				       device);
-	}
+static void logs_check(struct search *search, const char *mirror_device)
+{
+	struct attribute name = attribute_read(mirror_device, "dm/name");
+	size_t len = strlen(name.text);
+
+	for (uint32_t i = 0; i < search->log_count; i++)
+		if (!strncmp(search->log[i].name.text, name.text, len) &&
+		    !strncmp(search->log[i].name.text + len, "_mlog", 5))
+			sub_lv_check(search, search->log[i].device);
 }
 
 static void mirror_check(struct search *search, const char *device)
@@ -191,8 +204,7 @@ static void mirror_check(struct search *search, const char *device)
 	search->is_mirror_hung = is_hung(search, device);
 	search->sub_lvs[0] = '\0';
 	slaves_each(device, sub_lv_check, search);
-	if (*search->log_device[m - h->mirror])
-		sub_lv_check(search, search->log_device[m - h->mirror]);
+	logs_check(search, device);
 	if (!*search->sub_lvs)
 		return;
 	search->has_alarm[m - h->mirror] = true;

@@ -20,6 +20,7 @@
 #include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/legs_ctl.h"
+#include "lib/mirror/leftover.h"
 
 #define IDLE_MS		2000U
 #define BUSY_MS		100U	/* while another worker has a table that is outdated */
@@ -151,6 +152,20 @@ static void table_ended(struct watched *m, bool is_success)
 		m->table.next_ms = 0;
 }
 
+/* lvm lvchange -an removes the legs in the table, but finds neither other legs nor log copies. */
+static _Noreturn void cleanup_job(const struct record *record)
+{
+	struct dmdev_info info;
+	struct cm_errmsg err;
+
+	(void)poll(NULL, 0, RETRY_MS);	/* LVM may still be removing its share */
+	if (record_lock(record->dm_uuid, 0) >= 0 && !dmdev_info(record->dm_uuid, &info, &err) &&
+	    !info.exists &&
+	    leftover_legs_remove(record->vg, record->lv, record->dm_uuid, IDLE_MS, &err))
+		work_say("log %s", err.text);
+	_exit(0);
+}
+
 /* ---- failed legs ---- */
 
 static void probes_start(struct watched *m, const char *dm_uuid)
@@ -221,6 +236,9 @@ static void on_record(void *ctx, const struct record *record)
 	struct watched *m = (is_unfinished ? watched_get : watched_find)(record->log_uuid);
 
 	(void)ctx;
+	if (m && m->pass != monitor.pass && record->phase == RECORD_ACTIVE &&
+	    job_fork(&m->table.pid))
+		cleanup_job(record);
 	if (!m || m->pass != monitor.pass)
 		return;
 	if (record->phase != RECORD_ACTIVE) {

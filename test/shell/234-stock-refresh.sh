@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # The stock commands that no lock stops: each would give one node a table with the kernel's own log
-# under the others' writes. It finds no legs to make that of. With either log; and while cmirrord is
+# under the others' writes. It finds no legs to make that of. With any log; and while cmirrord is
 # dead.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
@@ -29,7 +29,7 @@ dead_refused() {
 	[ "$(on 1 dmsetup table vg-data)" = "$before" ] || die "a new table when cmirrord is back"
 }
 
-for log in core disk; do
+for log in core disk mirrored; do
 	mirror data 24M --mirrorlog $log
 	wait_sync vg/data
 	writers_start /dev/vg/data 25 1000 20

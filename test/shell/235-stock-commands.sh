@@ -74,7 +74,7 @@ writers_check 2 /dev/vg/data
 # stock lvm may end it here: in order, and the others go on
 writers_start /dev/vg/data 20 1000 20 "2 3"
 on 1 lvm lvchange -an vg/data
-check_inactive vg/data 1
+wait_for 20 "the removal of the log copies" check_inactive vg/data 1
 stock_noted 1 'vg/data: stock lvchange.* has deactivated it here'
 ! on 2 cmirrorctl status | has Recent || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"
 check_active vg/data "2 3"

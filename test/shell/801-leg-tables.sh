@@ -78,6 +78,7 @@ check_legs vg/data
 
 echo "== plain LVM can deactivate it on one node"
 on 2 lvm lvchange -an vg/data
+wait_for 20 "the removal of the log copies" check_inactive vg/data 2
 on 2 lvchange -aly vg/data
 on 1 lvchange -an vg/data
 check_inactive vg/data "1 2"
