@@ -17,7 +17,7 @@ for array in 0 1; do
 	replies report kind=leg-failed kind=leg-changed leg=$array condition=failed
 	region_write 9
 	daemon_kill9
-	daemon_start
+	daemon_start --log-level info
 	region_write 20 &
 	legs_become "${conditions[array]}"
 	wait $!
@@ -49,7 +49,7 @@ if [ -z "$client" ]; then
 	replies "$pin_request" ok
 	daemon_kill9
 	dmsetup suspend --noflush --nolockfs cmt &
-	daemon_start
+	daemon_start --log-level info
 	wait $!
 	dmsetup load cmt --table "$(table_of leg0 leg1)"
 	array_set 0 error

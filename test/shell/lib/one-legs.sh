@@ -67,7 +67,7 @@ table_update() {
 	[ -z "$client" ] || die "the module's table needs a reload"
 	replies "$pin_request" ok
 	dmsetup suspend --noflush --nolockfs cmt
-	pin_and_resume
+	pin_and_resume missing=0
 }
 
 legs_are() { key_is legs_conditions "$1" && key_is is_committed 1 && key_is needs_table 0; }
@@ -96,7 +96,7 @@ leg_return() { # leg_return ARRAY
 }
 
 truncate -s 16M "$T/expected"
-daemon_start
+daemon_start --log-level info
 table_load
-pin_and_resume
+pin_and_resume missing=0
 legs_become "current current"
