@@ -52,7 +52,7 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 		return -ENOMEM;
 	}
 	names_keep(report, ask->last);
-	report_legs_look(report, ask->last);
+	report_legs_look(report, ask);
 	report_conclude(report);
 	return 0;
 }

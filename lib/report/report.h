@@ -234,7 +234,7 @@ struct report {
 
 struct report_ask {
 	const char *socket;	/* of cmirrord: CMIRRORD_SOCKET, but in tests */
-	int timeout_s;		/* > 0: for cmirrord; the kernel takes 2 s more at most */
+	int timeout_s;		/* > 0: for cmirrord */
 	/*
 	 * The report before, or NULL. Events that it had are left out; a mirror keeps its name and
 	 * legs while cmirrord looks for its table; and the kernel is asked about legs only where
@@ -242,6 +242,7 @@ struct report_ask {
 	 */
 	const struct report *last;
 	bool wants_all_events;	/* also those that @last had */
+	int kernel_wait_ms;	/* for device-mapper, on top of @timeout_s; 0 = 2000 */
 };
 
 /*

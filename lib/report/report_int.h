@@ -10,7 +10,7 @@ void report_text(char *to, size_t size, const char *from);
 /* Put everything in its order, and fill in what follows from the rest. May be done again. */
 void report_conclude(struct report *report);
 /* Add what device-mapper and sysfs know; what they do not say in time stays unknown. */
-void report_legs_look(struct report *report, const struct report *last);
+void report_legs_look(struct report *report, const struct report_ask *ask);
 /* From the log's @object on node @nodeid, after the geometry. False if it is inconsistent. */
 bool report_leg_states_read(const struct object *object, uint32_t nodeid,
 			    struct report_mirror *mirror);

@@ -306,7 +306,7 @@ static void results_take(struct report *report, const struct shared *shared)
 	}
 }
 
-void report_legs_look(struct report *report, const struct report *last)
+void report_legs_look(struct report *report, const struct report_ask *ask)
 {
 	static struct aside aside;
 	struct shared *shared = report->mirror_count ? aside_alloc(sizeof(*shared)) : NULL;
@@ -314,9 +314,9 @@ void report_legs_look(struct report *report, const struct report *last)
 	if (!shared)
 		return;
 	shared->report = report;
-	shared->last = last;
+	shared->last = ask->last;
 	dm_lib_release();	/* its descriptor would be gone in the child */
-	(void)aside_run(&aside, child_run, shared, WAIT_MS);
+	(void)aside_run(&aside, child_run, shared, ask->kernel_wait_ms ?: WAIT_MS);
 	results_take(report, shared);
 	aside_free(shared, sizeof(*shared));
 }

@@ -564,6 +564,8 @@ static void test_legs(void)
 	finds("?logs", "uses log format 1, so its writes wait when a leg fails: n2 is too old");
 	EDIT(LEGS, "log_copies=2", "log_copies=1\nshared_pv=/dev/sdb");
 	finds("?logs", "vg/data: its only log shares /dev/sdb with a leg");
+	EDIT(LEGS, "log_copies=2", "log_copies=1\nno_table=1");
+	finds("?logs", "cannot read its table");
 	STUCK(LEGS);
 	finds("?logs", "cannot look at the legs and logs");
 	ANSWERS(WITNESS, 1, "Read-only file system\n");

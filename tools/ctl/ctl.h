@@ -26,6 +26,7 @@ struct call {
 	char **names;		/* of mirrors, then NULL */
 	const char *socket;	/* of cmirrord */
 	int timeout_s;		/* for each of its answers */
+	int kernel_wait_ms;	/* as in struct report_ask */
 	struct screen screen;
 	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
 	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
@@ -70,6 +71,9 @@ struct name_lv name_as_lv(const char *name);
  * @last: as there, but all events are in it. */
 int call_report(const struct call *call, const struct report *last, struct report *report,
 		struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for a command that needs the legs: waits up to 10 s while a table is being reloaded. */
+int call_report_settled(const struct call *call, struct report *report,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 /* What to say of error @r. */
 const char *call_error(int r, const struct cm_errmsg *err);
 

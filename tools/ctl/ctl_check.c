@@ -109,7 +109,7 @@ static int is_same(const struct report_mirror *was, const struct report_mirror *
 
 int check_look(struct check *check, bool is_strict, struct cm_errmsg *err)
 {
-	struct report_ask ask = {check->call->socket, check->call->timeout_s, &check->now, false};
+	struct report_ask ask = {check->call->socket, check->call->timeout_s, .last = &check->now};
 	struct report report;
 	int r;
 
@@ -295,7 +295,7 @@ int verb_check(const struct call *call, struct cm_errmsg *err)
 		struct call one = *call;
 
 		one.names = (char *[]){*name, NULL};
-		r = call_report(&one, NULL, &report, err);
+		r = call_report_settled(&one, &report, err);
 		if (!r) {
 			r = mirror_check(&one, report.mirror, err);
 			report_free(&report);

@@ -210,7 +210,7 @@ static int request_run(const struct call *call, enum leg_request request, struct
 {
 	struct report report;
 	struct selection selection = { .report = &report };
-	int r = call_report(call, NULL, &report, err);
+	int r = call_report_settled(call, &report, err);
 
 	if (r)
 		return r;

@@ -2,13 +2,17 @@
 /* ctl_show.c - the verbs that show something and end: status, stats, dump, log, map. */
 #include <errno.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "tools/ctl/ctl_map.h"
+
+#define SETTLE_MS 10000
 
 const char *call_error(int r, const struct cm_errmsg *err)
 {
@@ -77,7 +81,8 @@ static int named_keep(const struct call *call, struct report *report, struct cm_
 int call_report(const struct call *call, const struct report *last, struct report *report,
 		struct cm_errmsg *err)
 {
-	struct report_ask ask = {call->socket, call->timeout_s, last, .wants_all_events = true};
+	struct report_ask ask = {call->socket, call->timeout_s, last, .wants_all_events = true,
+				 .kernel_wait_ms = call->kernel_wait_ms};
 	int r = report_get(&ask, report, err);
 
 	if (r || !*call->names)
@@ -86,6 +91,31 @@ int call_report(const struct call *call, const struct report *last, struct repor
 	if (r)
 		report_free(report);
 	return r;
+}
+
+static bool is_settled(const struct report *report)
+{
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		if (!report->mirror[i].size_bytes || !report->mirror[i].is_sync_known ||
+		    report->mirror[i].health == REPORT_HEALTH_STOPPED)
+			return false;
+	return true;
+}
+
+int call_report_settled(const struct call *call, struct report *report, struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + SETTLE_MS;
+	struct call patient = *call;
+
+	patient.kernel_wait_ms = SETTLE_MS;
+	for (;;) {
+		int r = call_report(&patient, NULL, report, err);
+
+		if (r || is_settled(report) || cm_clock_ms() >= end_ms)
+			return r;
+		report_free(report);
+		(void)poll(NULL, 0, 200);
+	}
 }
 
 /* ---- a file that is read while it is replaced ---- */

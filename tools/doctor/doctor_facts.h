@@ -111,7 +111,7 @@ int look_commands(FILE *out);
 /* mirror=DM_NAME is_suspended; and of what lies on one: use=mount|swap|fstab where type options on.
  * By sysfs and the uuids of the legs: device-mapper would ask cmirrord. */
 int look_devices(FILE *out);
-/* mirror=VG/LV log log_format log_copies [shared_pv] [degraded=LOG];
+/* mirror=VG/LV log no_table log_format log_copies [shared_pv] [degraded=LOG];
  * advice=VG/LV is_critical text remedy */
 int look_legs(FILE *out);
 void look_legs_in(const struct report *report, FILE *out);

@@ -6,7 +6,7 @@
 #include "lib/report/advice.h"
 #include "tools/doctor/doctor_judge.h"
 
-#define TIMEOUT_S 7	/* with 2 s for the kernel, within the doctor's patience */
+#define TIMEOUT_S 9	/* within the doctor's patience */
 
 static bool has_disk(const char *disks, const char *disk, size_t disk_len)
 {
@@ -37,8 +37,9 @@ void look_legs_in(const struct report *report, FILE *out)
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		const struct report_mirror *mirror = &report->mirror[i];
 
-		fprintf(out, "mirror=%s\nlog=%s\nlog_format=%u\nlog_copies=%u\n", mirror->name,
-			mirror->uuid, mirror->log_format, mirror->log_copy_count);
+		fprintf(out, "mirror=%s\nlog=%s\nno_table=%d\nlog_format=%u\nlog_copies=%u\n",
+			mirror->name, mirror->uuid, !mirror->size_bytes, mirror->log_format,
+			mirror->log_copy_count);
 		if (mirror->log_copy_count == 1)
 			shared_disks_print(out, mirror);
 		if (report_is_degraded(mirror))
@@ -53,7 +54,8 @@ void look_legs_in(const struct report *report, FILE *out)
 
 int look_legs(FILE *out)
 {
-	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .timeout_s = TIMEOUT_S };
+	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .timeout_s = TIMEOUT_S,
+					.kernel_wait_ms = TIMEOUT_S * 1000 };
 	struct cm_errmsg err;
 	struct report report;
 
@@ -92,6 +94,8 @@ static void log_judge(struct judge *j, const struct object *mirror)
 			      "clvmd upgrades it once all nodes run this release and its module, "
 			      "unless cmirror.conf sets log_format = 1", name, *reason ? ": " : "",
 			      reason);
+	if (format && object_number(mirror, "no_table") && object_number(mirror, "log_copies") < 2)
+		judge_warning(j, "%s: cannot read its table to locate the log\ntry again", name);
 	if (*pv)
 		judge_warning(j, "%s: its only log shares %s with a leg, so its writes wait when "
 			      "that PV fails\nlvconvert --mirrorlog mirrored %s", name, pv, name);
