@@ -60,7 +60,7 @@ fs_disk_dies() {
 	on_all dmsetup resume --noudevsync "vg-$1"
 }
 
-fs_has_failed_leg() { on_all dmsetup status vg-data | has -E ' 1 (A[DF]|[DF]A) '; }
+fs_has_failed_leg() { on 1 cmirrorctl status vg/data | has ' leg-failed '; }
 
 # fs_leg_lost LEG: 0 or 1. It is replaced while all write.
 fs_leg_lost() {
@@ -69,7 +69,7 @@ fs_leg_lost() {
 	on 2 lvconvert -y --repair vg/data
 	fs_goes_on "after the repair of leg $1"
 	on 2 vgreduce --removemissing vg
-	[ -n "$(get_lv 1 vg/data mirror_log)" ] || on 2 lvconvert --mirrorlog disk vg/data
+	[ -n "$(get_lv 1 vg/data mirror_log)" ] || on 2 lvconvert --mirrorlog mirrored vg/data
 	[ "$(get_lv 1 vg/data stripes)" = 2 ] || die "the leg was not replaced"
 	wait_sync vg/data 300
 }

@@ -1,0 +1,7 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# 701-resync-control.sh with log format 1.
+# rig: --module all
+# long
+format=1
+. "$RIG_SRC/test/shell/701-resync-control.sh"
