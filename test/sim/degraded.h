@@ -42,6 +42,7 @@ struct degraded {
 	uint32_t source;		/* of the last read or copy */
 	uint64_t source_epoch;		/* counts its changes */
 	uint64_t needless_copies;	/* regions that a scenario must not copy */
+	uint64_t copy_delay_us;		/* added to the writes of a copy */
 	bool forbids_errors;		/* with dm-mirror too */
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
 	uint32_t restored_current;	/* legs restored while current: gap G20 */

@@ -197,6 +197,55 @@ static bool snapshot(struct sim *s, uint32_t leg)
 	return maintenance(s, leg) && await_healthy(s) && linger(s);
 }
 
+static void daemon_restart(struct sim_node *nd, uint64_t after_us)
+{
+	sim_daemon_kill(nd);
+	nd->daemon_at_us = nd->s->now_us + after_us;
+}
+
+/* The commit waits for a cmirrord whose join waits for log writes. */
+static bool outage_without_daemon(struct sim *s, uint32_t leg)
+{
+	sim_mark(s, MARK_degraded_rejoins);
+	daemon_restart(&s->node[sim_rand(s, s->node_count)], sim_rand(s, US_S));
+	array_lose(s, leg, ALL_NODES);
+	return await_degraded(s, ALL_NODES, leg);
+}
+
+static const struct sim_legw *copy_in_flight(const struct sim *s)
+{
+	for (const struct sim_legw *write = s->legw; write < s->legw + SIM_LEGW; write++)
+		if (write->is_used && write->is_copy)
+			return write;
+	return NULL;
+}
+
+/* All daemons restart during a slow copy between current legs; that of the copying node last. */
+static bool orphaned_copy(struct sim *s)
+{
+	const uint8_t hot_region = 1;
+	struct cmn_event ev = { .type = CMN_EV_SUSPECT, .log = s->node->log, .buf = &hot_region,
+				.len_bytes = 1 };
+	uint64_t until_us = s->now_us + PROGRESS_MAX_US;
+	const struct sim_legw *copy;
+	struct cm_errmsg err;
+
+	if (cml_may_suspect(ev.log, &err))
+		return true;
+	s->degraded->copy_delay_us = 3 * US_S;
+	sim_host_event(s->node, &ev);
+	while (!(copy = copy_in_flight(s)) && s->now_us < until_us)
+		if (!sim_run_until(s, s->now_us + POLL_US))
+			return false;
+	s->degraded->copy_delay_us = 0;
+	if (!copy)
+		return true;
+	sim_mark(s, MARK_orphaned_copies);
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		daemon_restart(&s->node[nr], nr == copy->node ? sim_rand(s, 4 * US_S) : 0);
+	return true;
+}
+
 static bool outage(struct sim *s, uint32_t leg)
 {
 	uint64_t returns;
@@ -205,7 +254,9 @@ static bool outage(struct sim *s, uint32_t leg)
 		return maintenance(s, leg);
 	if (sim_chance(s, 8))
 		return flapping(s, leg);
-	if (sim_chance(s, 4) && !snapshot(s, leg))
+	if (sim_chance(s, 4))
+		return sim_chance(s, 2) ? outage_without_daemon(s, leg) : orphaned_copy(s);
+	if (sim_chance(s, 3) && !snapshot(s, leg))
 		return false;
 	array_break(s, leg);
 	returns = s->result->mark[MARK_legs_returned];

@@ -473,6 +473,7 @@ enum sim_mutant {
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
+	X(orphaned_copies) X(degraded_rejoins) \
 	X(backoffs) X(gap_g5) X(gap_g19) X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,
