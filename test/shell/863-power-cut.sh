@@ -16,7 +16,7 @@ arrays_power_cycle a
 load_lost '1 2'
 check_refusal 1 'stale|not current|is current|out of date' lvchange -asy vg/data
 check_inactive vg/data '1 2'
-check_refusal 2 'partial LV' /usr/sbin/lvm lvchange -aey vg/data
+stock_refuses 2
 
 on_all dmsetup remove --retry a
 array_restore b
@@ -27,7 +27,7 @@ load_start
 
 arrays_power_cycle a b
 load_lost '1 2'
-check_refusal 1 'partial LV' /usr/sbin/lvm lvchange -K -aey vg/data
+stock_refuses 1
 on_all lvchange -aay vg/data
 healed_check
 copy_check "$(array_written_kib a)"

@@ -12,7 +12,7 @@ write() { on 2 dd if=/dev/urandom of="/dev/vg/$1" bs=4k count=1 oflag=direct sta
 outage_mirror 16M
 echo "an offline leg that has its PV to itself, deactivated at once"
 on 1 'cmirrorctl leg offline /dev/mapper/a && lvchange -an vg/data'
-check_refusal 2 'partial LV' /usr/sbin/lvm lvchange -K -aey vg/data
+stock_refuses 2
 check_refusal 2 'stale leg' lvchange -aey vg/data
 on 2 lvchange -asy vg/data
 legs_wait 'offline current'

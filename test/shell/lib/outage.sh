@@ -114,3 +114,9 @@ site_fail() {
 	array_fail "$2"
 	wait_for 60 "fencing of node $1" fenced "$1"
 }
+
+# stock_refuses NODE. Plain LVM keeps the LV lock after a failed activation.
+stock_refuses() {
+	check_refusal "$1" 'partial LV' /usr/sbin/lvm lvchange -K -aey vg/data
+	on "$1" /usr/sbin/lvm lvchange -an vg/data
+}
