@@ -57,7 +57,7 @@ are_ours 'after both'
 ok 'replaced by a version without the added commands' \
 	dpkg -i "$(broken older sed -i "s/^added_commands=.*/added_commands=''/" \
 		DEBIAN/{preinst,postinst,prerm,postrm})"
-is "which are lvm2's again" "$(links)" '11 cmlvm 8 lvm'
+is "which are lvm2's again" "$(links)" '11 cmlvm 9 lvm'
 ok 'upgraded from that version' dpkg -i "$(deb cmirror)"
 ok 'lvm2 is upgraded' dpkg -i "$lvm2_sbin"
 are_ours 'after it'
