@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* sim_power.c - nodes and daemons live and die. */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -146,7 +146,7 @@ void sim_node_boot(struct sim_node *nd)
 		sim_mark(s, MARK_fast_reboots);
 	nd->is_up = true;
 	nd->boot++;
-	if (s->opts.has_admin && sim_chance(s, 2))	/* reinstalled */
+	if (s->opts.has_admin && !is_scripted(s) && sim_chance(s, 2))	/* reinstalled */
 		nd->machine++;
 	nd->side = 0;
 	nd->kseq = (uint32_t)sim_rand(s, 1000);

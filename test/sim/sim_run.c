@@ -107,6 +107,10 @@ static bool calm_down(struct sim *s)
 	uint32_t nr;
 
 	sim_faults_stop(s);
+	/* While a write hangs on one log copy, its errors on the others are still to come. */
+	while (s->degraded && sim_disk_hangs(s))
+		if (!sim_run_until(s, s->now_us + US_S))
+			return false;
 	if (!sim_run_until(s, s->now_us + (s->degraded ? 2 : 8) * US_S))
 		return false;
 	s->app_stopped = true;
