@@ -359,7 +359,7 @@ static bool is_noise(const char *line)
 	static const char *const noise[] = {
 		"Activation disabled", " lock in lvmlockd",
 		"shared LV may require refresh", "Conversion starts after activation",
-		"Ignoring duplicate config value",
+		"Ignoring duplicate config value", "Unable to determine mirror sync status",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(noise); i++)

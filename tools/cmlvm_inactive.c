@@ -7,6 +7,8 @@
 #include "tools/cmlvm_act.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_log_copies.h"
+#include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 
@@ -52,12 +54,17 @@ static enum inactive_route mirror_route(const struct mirror_states *states, cons
 	return INACTIVE_REFUSED;
 }
 
+static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
+{
+	return !lv->skips_activation && !opts_has_any(opts, "test nolocking lockopt") &&
+	       settings_load(opts) == STOCK_OK && !precheck_dm_disabled_by(opts);
+}
+
 /* Without --type, stock LVM makes it a raid1 LV. */
 static bool linear_gets_copies(const struct vg_lv *lv, const struct opts *opts)
 {
 	return has_value(opts, "type", "mirror") && log_copies_asked(opts) == LOG_COPIES_WANTED &&
-	       !lv->skips_activation && !opts_has_any(opts, "test nolocking lockopt") &&
-	       log_copies_are_supported();
+	       may_activate(lv, opts) && log_copies_are_supported();
 }
 
 enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts)

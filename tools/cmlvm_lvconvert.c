@@ -106,7 +106,8 @@ static int copies_commit(const struct convert *c, struct clvmd_change change)
 
 	change.needs_log_copies = c->plan.log_copies == LOG_COPIES_NEEDED;
 	change.wants_log_copies = c->plan.log_copies == LOG_COPIES_WANTED;
-	if ((c->plan.log_copies || c->legs.log_copy.count) &&
+	/* The PVs of a repair are spares, which may include the failed one. */
+	if ((c->plan.log_copies || c->legs.log_copy.count) && !opts_has(c->opts, "repair") &&
 	    newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
 		rc = -EINVAL;
 	change.log_pvs = named.count ? &named : NULL;

@@ -25,6 +25,10 @@ for state in active inactive; do
 done
 check_inactive vg/data "1 2"
 
+echo "== without the tags, as after a crash, the log still tells"
+on 1 lvm lvchange --deltag "$(get_lv 1 vg/data lv_tags | grep -o 'cmirror_stale[^,]*')" vg/data
+check_refusal 1 'data_mimage_0 is not in sync' lvchange -K -aey vg/data
+
 echo "== the current leg is missing"
 array_fail b
 fails on 1 lvconvert -y --repair vg/data
