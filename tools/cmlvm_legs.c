@@ -249,7 +249,7 @@ int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs
 	if (code == STOCK_OK && legs->leg_count && legs->extent_count && legs->extent_bytes)
 		return STOCK_OK;
 	stock_messages_print(STOCK_SHOW_ERRORS);
-	fprintf(stderr, "  %s/%s: stock lvs does not say where its legs are.\n", lv->vg, lv->lv);
+	fprintf(stderr, "  %s/%s: lvs did not report the PVs of its legs.\n", lv->vg, lv->lv);
 	return STOCK_FAILED;
 }
 

@@ -61,7 +61,7 @@ static int resync_live(const struct vg_lv *lv, const struct opts *opts)
 	};
 
 	if (opts_has(opts, "yes") ||
-	    ask_yes("Do you really want to copy all of %s/%s anew from its first leg", lv->vg,
+	    ask_yes("Do you really want to resynchronize all of %s/%s from its first leg", lv->vg,
 		    lv->lv))
 		return clvmd_change(&change) ? STOCK_FAILED : STOCK_OK;
 	fprintf(stderr, "  Logical volume %s/%s not resynced.\n", lv->vg, lv->lv);
@@ -119,8 +119,7 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 	if (opts_has_any(opts, OF_RAID)) {
 		fprintf(stderr,
 			"  %s/%s is a mirror: --syncaction and --rebuild are for raid LVs; "
-			"lvchange --resync "
-			"copies it anew.\n",
+			"lvchange --resync resynchronizes it.\n",
 			lv->vg, lv->lv);
 		return true;
 	}

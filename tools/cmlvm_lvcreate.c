@@ -243,8 +243,8 @@ static int stock_create(struct create *create)
 	else
 		stock_messages_print_except(noise, opts_has(&create->opts, "quiet") ? 1 : 2);
 	if (code == STOCK_OK && !create->lv.lv[0] && !opts_has(&create->opts, "test")) {
-		fputs("  Stock lvcreate did not say the name of the new LV; look with lvs "
-		      "-o+tags, remove it, and give a name (-n).\n",
+		fputs("  LVM did not report the name of the new LV; look with lvs -o+tags, remove "
+		      "it, and give a name (-n).\n",
 		      stderr);
 		code = STOCK_FAILED;
 	}

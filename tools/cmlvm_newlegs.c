@@ -139,7 +139,8 @@ static unsigned int stripe_count(const struct vg_lv *lv, const struct legs *legs
 	if (!(legs->extent_count % count))
 		return (unsigned int)count;
 	fprintf(stderr,
-		"  --stripes %lu: a leg of %s/%s has %llu extents, which is no multiple of it.\n",
+		"  --stripes %lu: a leg of %s/%s has %llu extents, which is not a multiple of "
+		"it.\n",
 		count, lv->vg, lv->lv, (unsigned long long)legs->extent_count);
 	return 0;
 }

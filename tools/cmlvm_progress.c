@@ -69,8 +69,8 @@ int progress_wait(const struct vg_lv *lv, unsigned int interval_s)
 		if (done == all)
 			return STOCK_OK;
 		if (interrupts_seen()) {
-			fprintf(stderr, "  Interrupted: %s/%s goes on being copied; lvs shows how "
-					"far it is.\n", lv->vg, lv->lv);
+			fprintf(stderr, "  Interrupted: %s/%s continues to synchronize; lvs shows "
+					"the progress.\n", lv->vg, lv->lv);
 			return STOCK_FAILED;
 		}
 	}

@@ -95,7 +95,7 @@ static void shrink_warn(const struct vg_lv *lv, const char *size)
 	else
 		fprintf(stderr,
 			"  WARNING: This may reduce active logical volume %s/%s: lvm.conf has "
-			"log/silent=1, and lvm does not say.\n",
+			"log/silent=1, so LVM does not report the new size.\n",
 			lv->vg, lv->lv);
 	fputs("  THIS MAY DESTROY YOUR DATA (filesystem etc.)\n", stderr);
 }
@@ -188,8 +188,8 @@ static bool would_skip_copy(const char *command, const struct opts *opts, const 
 	(void)vg_report("lvs", "lv_name,lv_attr", name, opts, attr_row, &is_it);
 	if (is_it)
 		fprintf(stderr,
-			"  %s is being copied, and lvm would call all of it in sync: make it "
-			"longer when Cpy%%Sync is 100.\n",
+			"  Cannot extend %s while it is synchronizing: it was created with "
+			"--nosync. Retry when Cpy%%Sync is 100.\n",
 			name);
 	return is_it;
 }

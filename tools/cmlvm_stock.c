@@ -77,7 +77,7 @@ static void *handle_open(void)
 	lvm2_log_fn(message_keep);
 	handle = lvm2_init();
 	if (!handle) {
-		fputs("  The stock LVM library does not start (liblvm2cmd).\n", stderr);
+		fputs("  Cannot initialize the LVM library (liblvm2cmd).\n", stderr);
 		return NULL;
 	}
 	/* A clustered mirror is not for stock lvm's own monitoring, whose repair knows nothing of
@@ -100,7 +100,7 @@ int stock_exec(char *const *argv)
 	dm_lib_release();
 	fflush(NULL);
 	execv(LVM_PATH, argv);
-	fprintf(stderr, "  Cannot run the stock lvm %s: %s. Install the package lvm2.\n", LVM_PATH,
+	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", LVM_PATH,
 		strerror(errno));
 	return 127;
 }
@@ -118,7 +118,7 @@ int stock_spawn(const struct args *words)
 		if (errno != EINTR)
 			pid = -1;
 	if (pid < 0) {
-		fprintf(stderr, "  Cannot run the stock lvm: %s.\n", strerror(errno));
+		fprintf(stderr, "  Cannot run lvm: %s.\n", strerror(errno));
 		return STOCK_FAILED;
 	}
 	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;

@@ -23,8 +23,9 @@ static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
 			return true;
 		if (!change_is_live(lv))
 			continue;
-		fprintf(stderr, "  %s/%s is active in shared mode, and would go on writing where "
-			"it does now: lvchange -an %s/%s first.\n", lv->vg, lv->lv, lv->vg, lv->lv);
+		fprintf(stderr, "  %s/%s is active in shared mode, and would keep writing to its "
+			"present extents: lvchange -an %s/%s "
+			"first.\n", lv->vg, lv->lv, lv->vg, lv->lv);
 		return true;
 	}
 	return false;

@@ -290,7 +290,7 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t g
 	r = preflight_call(request, client, &why);
 	if (needs_new_log(r))
 		cm_err_set(err, "%.300s: a wrong or damaged device? If it is the right one: "
-			   "lvchange --resync %s/%s (copies everything anew)", why.text,
+			   "lvchange --resync %s/%s (causes a full resync)", why.text,
 			   mir->vg_name, mir->lv_name);
 	else if (r)
 		cm_err_set(err, "%s", why.text);

@@ -202,7 +202,7 @@ void host_scan_line(void *ctx, char *line)
 	if (!strncmp(line, "log ", 4))
 		lg_info("%s", line + 4);
 	else if (sscanf(line, "done %d %n", &code, &at) == 1 && code)
-		lg_warn("looking at what is active here: %s", line + at);
+		lg_warn("scanning the active mirrors: %s", line + at);
 	else if (!strncmp(line, "later ", 6))
 		scan_later(h, line + 6);
 	else if (sscanf(line, WORK_LINE_STRAYS " %127s %127s", vg, lv) == 2)

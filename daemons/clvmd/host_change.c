@@ -139,15 +139,15 @@ static int lost_agree(struct host *h, struct op *op)
 		if (first == node || !strcmp(parts, c->lost))
 			continue;
 		(void)snprintf(c->text, sizeof(c->text),
-			       "%.99s has lost %.99s, and %.99s %.99s: a part is taken out when "
-			       "all nodes have lost it",
+			       "%.99s has lost %.99s, and %.99s %.99s: a leg or log is removed "
+			       "only when all nodes have lost it",
 			       clu_node_name(h->clu, first->nodeid), *c->lost ? c->lost : "nothing",
 			       clu_node_name(h->clu, node->nodeid), *parts ? parts : "nothing");
 		return -EAGAIN;
 	}
 	if (*c->lost || c->drops_failed)	/* a failed leg may still be readable */
 		return 0;
-	(void)snprintf(c->text, sizeof(c->text), "every node can read all parts of it");
+	(void)snprintf(c->text, sizeof(c->text), "every node can read its legs and log");
 	return -EAGAIN;
 }
 

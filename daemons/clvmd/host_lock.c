@@ -83,7 +83,7 @@ static void adopt(struct host *h, const char *name)
 {
 	lg_info("operation lock %s of a former clvmd: taking it over to release it", name);
 	if (clu_own(h->clu, name))
-		lg_warn("lock %s not asked for", name);
+		lg_warn("lock %s was not requested", name);
 }
 
 void lock_adopt_all(struct host *h)

@@ -157,7 +157,7 @@ static void op_lock(struct host *h, struct op *op)
 	r = lock_ask(h, name);
 	if (r) {
 		op->state = OP_QUEUED;	/* it is not ours to disown */
-		op_finish(h, op, r, "the operation lock cannot be asked for");
+		op_finish(h, op, r, "the operation lock cannot be requested");
 	}
 }
 

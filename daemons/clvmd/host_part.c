@@ -159,8 +159,8 @@ static bool is_orphan(const struct part *part)
 
 static void orphan_message(struct host *h, struct part *part, uint8_t type)
 {
-	static const char text[] = "the worker died; clvmd resumes the mirror by what the metadata "
-				   "say";
+	static const char text[] = "the worker died; clvmd resumes the mirror according to the "
+				   "metadata";
 
 	/* The leader's node takes part, too: its answers are no orders. */
 	if (type != CVW_UNDO && type != CVW_RESUME && type != CVW_END)

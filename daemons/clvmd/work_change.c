@@ -78,7 +78,7 @@ static const char *parked_text(const struct work *w)
 	static struct cm_errmsg said;
 
 	if (w->mir->is_plain)
-		return "stays suspended until its disks are back: it is no mirror";
+		return "stays suspended until its disks are back: it is not a mirror";
 	cm_err_set(&said, "stays suspended until its disks are back, or: lvconvert --repair %s/%s",
 		   w->vg, w->lv);
 	return said.text;
@@ -132,7 +132,7 @@ static int check_table(struct work *w, struct cm_errmsg *err)
 	leg_devices_find(w->dm_uuid, &change.before);
 	if (change.before.is_ours)
 		return 0;
-	cm_err_set(err, "%s/%s is active exclusively here: use the stock command, or lvchange -an "
+	cm_err_set(err, "%s/%s is active exclusively here: use plain LVM, or lvchange -an "
 		   "first", w->vg, w->lv);
 	return -EBUSY;
 }
@@ -553,7 +553,8 @@ static int resume_new(struct work *w, bool is_synced, uint64_t seqno)
 
 static int resume_alone(struct work *w)
 {
-	work_say("log %s/%s is suspended, and who led the change is gone: the metadata will tell",
+	work_say("log %s/%s is suspended, and the node that led the change has left: it will "
+		 "resume according to the metadata",
 		 w->vg, w->lv);
 	return resume_new(w, false, 0);
 }

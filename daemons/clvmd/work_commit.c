@@ -211,7 +211,7 @@ static int size_check(const struct work *w, struct cm_errmsg *err)
 	if (!commit.size.before_extents) {
 		if (strncmp(w->words, "lvextend", 8) != 0 && strncmp(w->words, "lvresize", 8) != 0)
 			return 0;
-		cm_err_set(err, "stock lvm does not say how long %s/%s would be", w->vg, w->lv);
+		cm_err_set(err, "LVM did not report the new size of %s/%s", w->vg, w->lv);
 		return -EIO;
 	}
 	next.len_sect = next.len_sect / commit.size.before_extents * commit.size.after_extents;
@@ -325,13 +325,13 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 	if (r)
 		return r;
 	if (work_check_log_members(w, s, err)) {
-		cm_err_wrap(err, "%s/%s is active where no clvmd takes part", w->vg, w->lv);
+		cm_err_wrap(err, "%s/%s is active on a node without clvmd", w->vg, w->lv);
 		return -EAGAIN;
 	}
 	if (is_urgent || is_accounted(s))
 		return 0;
-	cm_err_set(err, "%s/%s runs, maybe, on a node that is gone and not proven dead: start "
-		   "cmirrord and clvmd there, or have it fenced", w->vg, w->lv);
+	cm_err_set(err, "%s/%s may be active on a node that is awaiting fencing: start cmirrord "
+		   "and clvmd there, or have it fenced", w->vg, w->lv);
 	return -EAGAIN;
 }
 
@@ -637,7 +637,7 @@ static void log_restore(const struct work *w, const struct bits *oos)
 
 	if ((log_would_lie(w) || last_region_grows(w)) &&
 	    log_tell(w->mir, commit.copies, oos, LOG_ERASE_NOTHING, &err))
-		work_say("log %s/%s is copied anew: %s", w->vg, w->lv, err.text);
+		work_say("log %s/%s needs a full resync: %s", w->vg, w->lv, err.text);
 }
 
 static bool has_other_legs(const struct mir *mir, const struct before *before)

@@ -63,8 +63,8 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, struct cm_
 			node_of(w->missing, area->pv_uuid, node);
 			if (!*node)
 				continue;
-			cm_err_set(err, "%s does not see the disk %s with %s/%s: bring it back "
-				   "there, or take that part out", node,
+			cm_err_set(err, "%s does not see the disk %s with %s/%s: restore the disk "
+				   "on that node, or remove that leg or log", node,
 				   *area->pv_device == '/' ? area->pv_device : area->pv_uuid, w->vg,
 				   sub->lv_name);
 			return -ENODEV;

@@ -123,8 +123,8 @@ int work_empty_change(const struct work *w, struct cm_errmsg *err)
 
 static int tables_catch_up(struct work *w, struct cm_errmsg *err)
 {
-	(void)snprintf(w->note, sizeof(w->note), "stock lvm had taken out what is lost, and the "
-		       "tables have followed");
+	(void)snprintf(w->note, sizeof(w->note), "plain LVM had removed the missing devices, and "
+		       "the tables were reloaded to match");
 	return work_empty_change(w, err);
 }
 

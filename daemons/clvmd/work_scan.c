@@ -119,8 +119,8 @@ static void check_legs_hidden(const struct found *found, const struct mir_live *
 	    dmdev_info_by_dev(live->leg[0], &info, uuid, &err) || !info.exists ||
 	    strlen(uuid) > strlen(found->uuid))
 		return;
-	work_say("log %s was activated by an older release: until it is activated anew, or "
-		 "changed, never run `lvm lvchange --refresh` on it, nor `lvm vgchange --refresh`",
+	work_say("log %s was activated by an older release: until it is reactivated or changed, "
+		 "never run `lvm lvchange --refresh` on it, nor `lvm vgchange --refresh`",
 		 found->name);
 }
 

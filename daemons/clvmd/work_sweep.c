@@ -33,7 +33,7 @@ static int metadata_level(const char *vg, struct cm_errmsg *err)
 	char words[CVW_NAME_BYTES + 32];
 
 	(void)snprintf(words, sizeof(words), "vgck\t--updatemetadata\t%s", vg);
-	work_say("log some disks of %s have older metadata: writing them anew", vg);
+	work_say("log some disks of %s have older metadata: rewriting it", vg);
 	return work_vg_run(&(struct work_command){ .words = words }, err);
 }
 

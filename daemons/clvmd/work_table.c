@@ -62,8 +62,9 @@ static bool has_other_regions(const struct mir_live *live, const struct mir *mir
 
 static int refuse(const struct mir *mir, struct cm_errmsg *err)
 {
-	cm_err_set(err, "%s/%s runs otherwise than its metadata say, as after a stock "
-		   "vgcfgrestore or pvmove: restore those that it was active with", mir->vg_name,
+	cm_err_set(err, "%s/%s runs with a table that differs from its metadata, as after a plain "
+		   "vgcfgrestore or pvmove: restore the metadata that it was activated "
+		   "with", mir->vg_name,
 		   mir->lv_name);
 	return WORK_E_FOREIGN;
 }

@@ -42,8 +42,8 @@ static int check_metadata(struct work *w, const struct mir *mir, struct cm_errms
 {
 	if (mir->is_new) {
 		cm_err_set(err,
-			   "%s/%s is still being made, or resynced (tag " MIR_TAG_NEW
-			   "); when nobody does that any more: lvchange --resync %s/%s, or "
+			   "%s/%s is still being created or resynchronized (tag " MIR_TAG_NEW
+			   "); if that command was interrupted: lvchange --resync %s/%s, or "
 			   "lvremove if it is empty",
 			   w->vg, w->lv, w->vg, w->lv);
 		return -EBUSY;

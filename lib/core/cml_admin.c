@@ -56,7 +56,7 @@ static uint32_t stock_member(const struct cml *log)
 int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
 {
 	if (!cmn_can_serve(log->cmn)) {
-		cm_err_set(err, "this node has no quorum, or nodes come or go just now");
+		cm_err_set(err, "this node has no quorum, or the membership is changing");
 		return -EAGAIN;
 	}
 	if (!cml_is_whole(log) || log->leave.step != CML_LEAVE_NONE) {
@@ -78,8 +78,9 @@ int cml_may_throttle(const struct cml *log, struct cm_errmsg *err)
 
 	if (r || !stock_member(log))
 		return r;
-	cm_err_set(err, "node %u runs it with the stock kernel client, which needs a resync to go "
-		   "on: load dm-log-cmirror there, and activate it anew", stock_member(log));
+	cm_err_set(err, "node %u runs it without the kernel module, so the resync cannot be "
+		   "slowed: load dm-log-cmirror there, and reactivate the "
+		   "mirror", stock_member(log));
 	return -EOPNOTSUPP;
 }
 
@@ -129,11 +130,12 @@ void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg)
 	admin->next_us = 0;
 	cml_notice(log, CMN_NOTICE_THROTTLED, heard->origin, 0);
 	if (heard->kind == WIRE_THROTTLE_PAUSE)
-		cmn_journal(log->cmn, log, CMN_LG_INFO, "resync %s, as was asked on node %u",
+		cmn_journal(log->cmn, log, CMN_LG_INFO, "resync %s, as requested on node %u",
 			    heard->value ? "is paused" : "goes on", heard->origin);
 	else
 		cmn_journal(log->cmn, log, CMN_LG_INFO,
-			    "resync is limited to %u KiB/s (0: is not), as was asked on node %u",
+			    "resync is limited to %u KiB/s (0 = unlimited), as requested on node "
+			    "%u",
 			    heard->value, heard->origin);
 }
 

@@ -153,7 +153,8 @@ static const char *distrust(const struct cml *log, const struct disk_sb *sb)
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		if (cml_slot_is_of(log, &sb->slot[i], log->cmn->cfg.nodeid))
 			return NULL;
-	return cml_is_replayed(log) ? "the mirror runs here, and no slot says so" : NULL;
+	return cml_is_replayed(log) ? "the mirror is active here, but has no slot in the "
+				      "log" : NULL;
 }
 
 static enum cml_open_step take_ours(struct cml *log, const struct disk_sb *sb)
@@ -275,7 +276,7 @@ static enum cml_open_step take_new(struct cml *log, const struct disk_sb *former
 	cmn_journal(log->cmn, log, CMN_LG_WARN, "log device: %s; all regions out of sync",
 		    why	     ? why :
 		    is_blank ? "no valid header" :
-			       "header and superblock do not tell who is right");
+			       "the log header and the superblock are inconsistent");
 	cml_oos_fill(log, true);
 	for (i = 0; former && i < log->geom.slot_count; i++)
 		log->slots[i] = former->slot[i];

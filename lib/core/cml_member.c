@@ -402,7 +402,8 @@ void cml_node_gone(struct cml *log, uint32_t nodeid)
 		return;
 	if (log->has_tables)
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
-			    "node %u is gone; recovery waits until it is proven dead or back",
+			    "node %u left the membership; recovery waits until it is fenced or "
+			    "returns",
 			    nodeid);
 	cml_notice(log, CMN_NOTICE_GONE, nodeid, 0);
 	if (cml_slot_of(log, nodeid) == CML_NO_SLOT)
@@ -590,7 +591,7 @@ static void conflict(struct cml *log)
 	if (we_are_stale)
 		cmn_self_fence(
 			cmn,
-			"merged with nodes that went on without this one: its mirrors are stale");
+			"merged with nodes that continued without this one: its mirrors are stale");
 }
 
 /*

@@ -222,7 +222,7 @@ static void late_kill(struct cml *log, struct cml_merge *merge)
 		return;
 	merge->is_killed = true;
 	cmn_fx_node(log->cmn, CMN_FX_KILL_NODE, merge->nodeid,
-		    "cmirrord did not come back while its mirrors run");
+		    "cmirrord stayed down while its mirrors are active");
 }
 
 static void unproven_pump(struct cml *log, uint32_t slot)
@@ -259,7 +259,7 @@ static void unproven_pump(struct cml *log, uint32_t slot)
 		return;
 	merge->by_lock = true;
 	state_set(log, slot, CML_MERGE_PROVEN);
-	cmn_journal(log->cmn, log, CMN_LG_INFO, "merging the marks of node %u (slot %u)",
+	cmn_journal(log->cmn, log, CMN_LG_INFO, "merging the dirty bits of node %u (slot %u)",
 		    entry->nodeid, slot);
 }
 
@@ -319,7 +319,8 @@ static void read_pump(struct cml *log, uint32_t slot)
 	}
 	if (log->cfg.is_core && !merge->page_nr && !cmn_is_crowded(log->cmn))
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
-			    "nobody has all marks of node %u: all regions out of sync",
+			    "no complete copy of the dirty bitmap of node %u: all regions out of "
+			    "sync",
 			    merge->nodeid);
 	while (merge->page_nr < log->geom.map_pages) {
 		/* One place is left for device_check(); another log may take it, rarely. */
@@ -457,7 +458,7 @@ static void clear_pump(struct cml *log, uint32_t slot)
 	if (merge->pages_busy || !cml_sb_is_durable(log))
 		return;
 	cmn_journal(log->cmn, log, CMN_LG_INFO,
-		    "marks of node %u are merged: %llu regions out of sync", merge->nodeid,
+		    "dirty bits of node %u are merged: %llu regions out of sync", merge->nodeid,
 		    (unsigned long long)log->oos_count);
 	state_set(log, slot, CML_MERGE_NONE);
 	proof_give_back(log, merge);

@@ -282,7 +282,7 @@ static bool slot_prepare(struct cml *log)
 	uint32_t slot = cml_slot_pick(log, log->cmn->cfg.nodeid);
 
 	if (slot == CML_NO_SLOT) {
-		cml_state_set(log, CML_ST_OPENING, "waits for a slot: all are taken by dead nodes");
+		cml_state_set(log, CML_ST_OPENING, "waits for a slot: all belong to failed nodes");
 		return false;
 	}
 	cml_slot_take(log, slot, log->cmn->cfg.nodeid);

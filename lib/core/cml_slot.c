@@ -224,7 +224,7 @@ void cml_slot_read_done(struct cml *log, struct cml_io *io, int result)
 			bits_set_range(&log->dirty, first, end);
 		cml_pages_set(&log->slot_pages, io->arg, ++log->mark_gen);
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
-			    "page %u of the own slot %u: %s; all its regions count as marked",
+			    "page %u of this node's slot %u: %s; all its regions count as dirty",
 			    io->arg, log->slot, cm_strerror(r));
 	}
 	log->mark_count += bits_weight_range(&log->marks, first, end);

@@ -262,14 +262,15 @@ static void dead(struct cmn *cmn, uint32_t nodeid, int result)
 	if (!proof)
 		return; /* no longer wanted; the release is on its way */
 	if (result) {
-		cmn_journal(cmn, NULL, CMN_LG_WARN, "node %u: no proof of death (%s); asking again",
+		cmn_journal(cmn, NULL, CMN_LG_WARN, "node %u: fencing is not confirmed (%s); "
+			    "retrying",
 			    nodeid, cm_strerror(result));
 		proof->is_asked = false;
 		proof->again_ms = cmn->now_ms + cmn->cfg.claim_retry_ms;
 		return;
 	}
 	if (!proof->is_proven)
-		cmn_journal(cmn, NULL, CMN_LG_INFO, "node %u is proven dead", nodeid);
+		cmn_journal(cmn, NULL, CMN_LG_INFO, "node %u is confirmed fenced", nodeid);
 	proof->is_proven = true; /* the pump that follows finds it in each log */
 }
 

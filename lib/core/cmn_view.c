@@ -377,7 +377,7 @@ static void version_agree(struct cmn *cmn)
 	cmn->version = version;
 	if (version != was && (was || oldest))
 		cmn_journal(cmn, NULL, CMN_LG_INFO, "all nodes speak protocol %u%s", version,
-			    oldest ? "; what is newer rests until the last one is updated" : "");
+			    oldest ? "; newer features are off until all nodes are upgraded" : "");
 }
 
 /*

@@ -142,7 +142,7 @@ static int check_inactive(const char *dm_uuid, const char *lv_name, struct cm_er
 
 	if (r || !info.exists)
 		return r;
-	cm_err_set(err, "%s is active: its log is not made anew", lv_name);
+	cm_err_set(err, "%s is active: its log cannot be reinitialized", lv_name);
 	return -EBUSY;
 }
 
@@ -305,7 +305,8 @@ int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
 	int r, u;
 
 	if (!mir->is_new) {
-		cm_err_set(err, "%s/%s has no tag %s: its log is not made anew", mir->vg_name,
+		cm_err_set(err, "%s/%s has no tag %s: its log cannot be "
+			   "reinitialized", mir->vg_name,
 			   mir->lv_name, MIR_TAG_NEW);
 		return -EPERM;
 	}

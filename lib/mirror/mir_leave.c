@@ -25,7 +25,7 @@ static int unlist(struct mir_edit *e, const struct dm_config_node *seg, const ch
 	while (*at && strcmp((*at)->v.str, name))
 		at = &(*at)->next->next;
 	if (!*at) {
-		cm_err_set(e->src.err, "%s/%s is no leg of %s", e->src.vg_name, name,
+		cm_err_set(e->src.err, "%s/%s is not a leg of %s", e->src.vg_name, name,
 			   e->mir->lv_name);
 		return -ENOENT;
 	}

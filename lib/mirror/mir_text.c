@@ -185,7 +185,7 @@ static int check_geometry(struct mir_src *src, const struct mir *mir)
 
 	if (size < 2 || size & (size - 1)) {
 		cm_err_set(src->err,
-			   "%s/%s: region size of %u sectors in the metadata is no power of two",
+			   "%s/%s: region size of %u sectors in the metadata is not a power of two",
 			   mir->vg_name, mir->lv_name, size);
 		return -EBADMSG;
 	}

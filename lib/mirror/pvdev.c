@@ -156,7 +156,7 @@ int pvdev_find(const char *path, const char *pv_uuid, struct mir_dev *dev, struc
 	if (r)
 		return r;
 	if (fstat(fd, &st) < 0 || !S_ISBLK(st.st_mode)) {
-		cm_err_set(err, "physical volume %s: %s is no block device", pv_uuid, path);
+		cm_err_set(err, "physical volume %s: %s is not a block device", pv_uuid, path);
 		r = -ENODEV;
 	} else {
 		dev->major = major(st.st_rdev);

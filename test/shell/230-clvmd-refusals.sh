@@ -26,7 +26,7 @@ refused 'n3: cmirrord is not running: start it'
 on 3 cmirrord
 
 on 2 lvchange --addtag cmirror_new vg/data
-refused 'vg/data is (still being made|left over)'
+refused 'vg/data is (still being created|left over)'
 on 2 lvchange --deltag cmirror_new vg/data
 
 on 2 lvchange -aey vg/data

@@ -14,8 +14,8 @@ writers_start /dev/vg/data 600 1024 50
 
 # Both daemons of node 2 are away, in no view, and its kernel writes by the old table.
 on 2 'pkill -KILL -x clvmd; kill -KILL $(cat /run/cmirrord.pid)'
-check_refusal 1 'runs, maybe, on a node that is gone' lvreduce -y -L-4M vg/data
-check_refusal 1 'runs, maybe, on a node that is gone' lvconvert --mirrorlog core vg/data
+check_refusal 1 'on a node that is awaiting fencing' lvreduce -y -L-4M vg/data
+check_refusal 1 'on a node that is awaiting fencing' lvconvert --mirrorlog core vg/data
 cluster_up
 wait_for 60 "a shorter mirror" on 1 lvreduce -y -L-4M vg/data
 check_tables vg/data

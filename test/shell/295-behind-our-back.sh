@@ -39,9 +39,9 @@ check_refusal 1 'active in shared mode' vgcfgrestore -y -f /tmp/older vg
 on 1 vgcfgrestore --list -f /tmp/older vg
 for text in linear regions older; do
 	on 1 lvm vgcfgrestore -y -f /tmp/$text vg
-	check_refusal 2 'otherwise than its metadata say' lvconvert -m+1 vg/data
+	check_refusal 2 'differs from its metadata' lvconvert -m+1 vg/data
 	stock_noted 1 'vg: stock vgcfgrestore.* has replaced the metadata'
-	stock_noted 2 'vg/data: not changed: .*otherwise than its metadata say'
+	stock_noted 2 'vg/data: not changed: .*differs from its metadata'
 done
 on 1 lvm vgcfgrestore -y -f /tmp/newer vg
 step lvextend -l+1 vg/data
@@ -68,7 +68,7 @@ stock_harmless vg/data vgreduce --removemissing --force vg
 on 3 lvm vgreduce --removemissing --force vg
 writers_stop /dev/vg/data
 # Writes go on before the repair has ended and says so.
-wait_for 30 "the repair's last word" grep -q 'done: stock lvm had taken out what is lost' \
+wait_for 30 "the repair's last word" grep -q 'done: plain LVM had removed the missing' \
 	"$RIG_DIR"/log/syslog-[12]
 on 3 lvchange -asy vg/data
 check_shape vg/data 1 -

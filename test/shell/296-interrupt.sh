@@ -31,12 +31,12 @@ throttle 1
 change_held lvconvert -m+1 vg/data
 interrupt lvconvert
 worker2_signal CONT
-ends_with 'goes on being copied'
+ends_with 'continues to synchronize'
 
 bg 1 change lvconvert -i1 vg/data
 wait_for 60 "an estimate" says 'Converted: [0-9.]+%, .* left'
 interrupt lvconvert
-ends_with 'goes on being copied'
+ends_with 'continues to synchronize'
 throttle 100
 writers_stop /dev/vg/data
 wait_sync vg/data

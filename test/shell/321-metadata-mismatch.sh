@@ -46,7 +46,7 @@ put 1 new
 join_is_refused 'on other extents'
 expect_alarm 'm_mimage_0 is on other extents'
 on 1 cmirrorctl stats --openmetrics | has -E '^cmirror_alarm\{.*table-mismatch.*\} 1'
-check_refusal 1 'otherwise than its metadata say' lvextend -l+1 vg/m
+check_refusal 1 'differs from its metadata' lvextend -l+1 vg/m
 check_refusal 1 'n1 runs it on other extents' lvchange -asy vg/m
 
 echo "a mirror that the first release activated has no extents in its record"
