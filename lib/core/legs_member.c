@@ -88,13 +88,12 @@ void legs_kernel_look(struct cml *log, const struct kmod_look *look)
 	member->kernel_joined = look->joined_legs & member->pushed.joining;
 }
 
+/* Also with a single log: a repair needs the states when that log is lost. */
 bool legs_witness(struct cml *log)
 {
 	struct cml_legs *legs = &log->legs;
 	struct cmn_effect fx = { .type = CMN_FX_WITNESS, .log = log, .record = &legs->witness };
 
-	if (!legs_are_several(legs->set.logs))
-		return true;
 	if (legs->is_witnessing)
 		return false;
 	if (legs->run.member.has_witnessed && legs->witness.states.live == legs->run.states.live &&
