@@ -6,14 +6,16 @@
 region_sect=1024 size_mib=1024 size_sect=$((1024 * 2048))
 . "$RIG_SRC/test/bench/measure.sh"
 
-# Two legs and a log disk of the VG; what is left of the disks is for others.
+# Two disks for legs, and one for the log of the local mirror.
 vg_of_three() {
 	RIG_DISKS=3 vg_up
 	on_all modprobe dm-mirror
 }
 
+# ours NAME MIB ARGUMENTS...: with the default log, which has format 2 and a copy beside each leg.
 ours() {
-	on 1 lvcreate -qq -y -m1 --nosync -R 512k -L $size_mib -n data vg /dev/ubd{a,b,c}
+	on 1 lvcreate -qq -y -m1 --nosync -n "$1" -L "$2" vg "${@:3}"
+	on 1 "dmsetup table vg-$1 | grep -q ' logs=[0-9:]*,[0-9:]* '"
 }
 
 # Cluster MD, in sync from the start.

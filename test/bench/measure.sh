@@ -71,6 +71,7 @@ measure_cold_random() {
 	fio_begin 1 --name=x --iodepth="$1" --size="${size_mib}M" --rw=randwrite --bs=4k \
 		--io_size=$((size_mib * 8))k
 	fio_row '' 1
+	on 1 $copying wake "$device"
 }
 
 # ---- where the time goes ----
@@ -165,7 +166,7 @@ window_row() {
 measure_resync_loaded() {
 	local node first_ms last_ms after_ms
 	for node in 2 3; do
-		fio_begin $node --name=x --rw=randwrite --bs=4k --size="${size_mib}M" --time_based \
+		fio_begin $node --name=x --rw=randwrite --bs=4k --time_based \
 			--runtime=900 --disable_clat=1 --disable_slat=1 --log_unix_epoch=1 \
 			--log_entries=1000000 --write_lat_log=/host/writes$node
 	done
@@ -174,7 +175,7 @@ measure_resync_loaded() {
 	bg 1 rate $copying rate "$device" 0.3
 	rate_row
 	on 1 $copying await "$device"
-	sleep 2
+	sleep 0.5
 	after_ms=$(date +%s%3N)
 	sleep "$secs"
 	on_each '2 3' pkill -x fio

@@ -23,8 +23,9 @@ devices_up() {
 }
 
 vg_of_three
-ours
-on 1 lvcreate -qq -y -m1 --nosync -L $size_mib -n usual vg /dev/ubd{a,b,c}
+ours data $size_mib -R 512k /dev/ubd{a,b}
+ours small $area_mib -R 512k /dev/ubd{a,b}
+ours usual $size_mib /dev/ubd{a,b}
 plain leg /dev/ubda
 for leg in core disk; do plain ${leg}0 /dev/ubda; plain ${leg}1 /dev/ubdb; done
 plain log /dev/ubdc 4
@@ -36,5 +37,6 @@ cluster_md usual "/dev/ubdf /dev/ubdg"
 on 1 "$linear_on_md"
 devices_up 2
 devices_up 3
-fill /dev/vg/{data,usual,leg} /dev/mapper/{core,disk} /dev/md/{equal,usual}
+fill /dev/vg/{data,small,leg} /dev/mapper/{core,disk} /dev/md/equal
+area_mib=$size_mib fill /dev/{vg,md}/usual
 serve "$1"

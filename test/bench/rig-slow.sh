@@ -3,6 +3,7 @@
 # One node whose disks are the bottleneck. They are scsi_debug's, which has a queue depth and
 # delays by a high-resolution timer; dm-delay has neither.
 . "$RIG_SRC/test/bench/lib.sh"
+area_mib=64	# these disks take the node's memory
 
 # measure_slow MS DEPTH HOW ARGUMENTS...: each disk takes MS for a request, DEPTH at a time.
 measure_slow() {
@@ -12,14 +13,13 @@ measure_slow() {
 }
 
 on 1 "modprobe sd_mod && modprobe md-cluster && modprobe scsi_debug add_host=4 per_host_store=1 \
-	dev_size_mb=$((size_mib + 2 * area_mib + 16)) vpd_use_hostno=1 ndelay=1000"
+	dev_size_mb=$((size_mib + 2 * area_mib + 32)) vpd_use_hostno=1 ndelay=1000"
 wait_for 60 "the slow disks" on 1 'ls /dev/sd{a,b,c,d} > /dev/null 2>&1'
-on 1 'echo 1 > /sys/module/dm_log_cmirror/parameters/balance_reads'
 vg_of_three
 on 1 'vgextend -qq vg /dev/sda /dev/sdb && pvchange -qq --addtag near /dev/ubdb'
 on 1 "mkdir -p /etc/cmirror && echo 'preferred_pv_tag = \"near\"' >> /etc/cmirror/cmirror.conf"
-on 1 lvcreate -qq -y -m1 --nosync -L "$size_mib" -n data vg /dev/sda /dev/sdb /dev/ubdc:0-0
-on 1 lvcreate -qq -y -m1 --nosync -L "$area_mib" -n sites vg /dev/sda /dev/ubdb /dev/ubdc:1-1
+ours data "$size_mib" /dev/sda /dev/sdb
+ours sites "$area_mib" /dev/sda /dev/ubdb
 plain leg /dev/sdb "$area_mib"
 plain near /dev/ubdb "$area_mib"
 cluster_md usual '/dev/sdc /dev/sdd'

@@ -8,7 +8,7 @@ devices_up() {
 }
 
 vg_of_three
-ours
+ours data $size_mib -R 512k /dev/ubd{a,b}
 plain leg /dev/ubda
 fill /dev/vg/{data,leg}
 serve "$1"
