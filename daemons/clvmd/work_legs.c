@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -28,6 +29,7 @@
 #define PROBE_MS	1000U	/* plus the next for each mirror */
 #define PROBE_SPREAD_MS	20U
 #define LAYOUT_WAIT_MS	3000U
+#define RELOAD_NICE	(-18)	/* as LVM while devices are suspended */
 #define WATCH_MS	600000U
 
 struct job_slot {
@@ -186,6 +188,7 @@ static void probes_start(struct watched *m, const char *dm_uuid)
 			m->probe_gen[nr] = m->status.states.gen;
 			if (!job_fork(&m->probe[nr].pid))
 				continue;
+			(void)setpriority(PRIO_PROCESS, 0, 0);
 			job_report(!leg_probe(dm_uuid, nr));
 			_exit(0);
 		}
@@ -306,6 +309,8 @@ static int legs_monitor(struct work *w, struct cm_errmsg *err)
 		return fds[JOBS].fd;
 	}
 	dmdev_log_to(NULL);	/* a device may be removed at any time */
+	/* Otherwise the last reloads wait behind the udev workers that the first ones start. */
+	(void)setpriority(PRIO_PROCESS, 0, RELOAD_NICE);
 	while (!fds[INPUT].revents) {
 		uint64_t now_ms;
 
