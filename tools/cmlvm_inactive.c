@@ -41,9 +41,9 @@ static enum inactive_route mirror_route(const struct mirror_states *states, cons
 
 	if (!states->mir)
 		return INACTIVE_BY_STOCK;
-	if (opts_has(opts, "repair"))
-		return !leg_view_down(view) && states_allow_stock_repair(states) ?
-			       INACTIVE_BY_STOCK : INACTIVE_BY_CLVMD;
+	if (opts_has(opts, "repair")) /* clvmd cannot activate it without a log */
+		return (!leg_view_down(view) || leg_view_lacks_log(view)) &&
+		       states_allow_stock_repair(states) ? INACTIVE_BY_STOCK : INACTIVE_BY_CLVMD;
 	if (changes_shape(opts) && states->mir->log_count > 1 && chooses_copies(opts))
 		return INACTIVE_BY_CLVMD;
 	if (states_allow_stock(states, &err))
@@ -90,6 +90,15 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	route = mirror_route(&states, opts);
 	mir_free(states.mir);
 	return route;
+}
+
+bool inactive_origin_refuses(const struct opts *opts)
+{
+	struct vg_lv lv;
+
+	return opts->positional_count && !opts_has_any(opts, "help longhelp version") &&
+	       change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) && !lv.is_active_here &&
+	       states_refuse(&lv, opts, "use it as an origin");
 }
 
 int inactive_activate(const struct vg_lv *lv, const struct opts *opts)

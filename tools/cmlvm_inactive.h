@@ -18,6 +18,12 @@ enum inactive_route {
 
 enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts);
 
+/*
+ * Does the first argument name an inactive mirror with a stale leg? Stock LVM would activate it
+ * with an LV that is stacked on it, such as a snapshot. Prints the refusal.
+ */
+bool inactive_origin_refuses(const struct opts *opts);
+
 /* These return STOCK_OK, or an exit code after a message. */
 int inactive_activate(const struct vg_lv *lv, const struct opts *opts);
 int inactive_deactivate(const struct vg_lv *lv, const struct opts *opts);

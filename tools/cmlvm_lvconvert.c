@@ -470,6 +470,8 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 
 	if (find_live(opts, &c->lv))
 		return convert_and_wait(c, opts);
+	if (takes_lvs(opts) && inactive_origin_refuses(opts))
+		return STOCK_FAILED;
 	if (*c->lv.lv)
 		route = inactive_route(&c->lv, opts);
 	if (route == INACTIVE_BY_STOCK)

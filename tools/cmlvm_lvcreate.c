@@ -12,6 +12,7 @@
 #include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_clvmd.h"
+#include "tools/cmlvm_inactive.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_log_copies.h"
 #include "tools/cmlvm_opts.h"
@@ -516,7 +517,7 @@ int cmd_lvcreate(int argc, char **argv)
 	if (asks_for_mirror(&create.opts) && vg_name_find(&create.opts, create.lv.vg))
 		code = in_vg(&create, argc, argv);
 	else
-		code = stock_exec(argv);
+		code = inactive_origin_refuses(&create.opts) ? STOCK_FAILED : stock_exec(argv);
 	opts_free(&create.opts);
 	free(copy);
 	return code;

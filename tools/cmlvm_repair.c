@@ -71,7 +71,7 @@ static int states_apply(struct convert *c, const struct mirror_states *states)
 	if (lost.dropped || lost.dropped_logs || !view->states.offline)
 		return STOCK_OK;
 	fprintf(stderr, "  %s/%s has an offline leg, and a repair does not remove it: bring it "
-		"online with cmirrorctl, or remove it with lvconvert -m.\n", c->lv.vg, c->lv.lv);
+		"online with cmirrorctl first.\n", c->lv.vg, c->lv.lv);
 	return STOCK_FAILED;
 }
 

@@ -10,6 +10,7 @@
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_convert.h"
 #include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
@@ -213,6 +214,9 @@ int cmd_resize(int argc, char **argv)
 			code = stock_exec(argv);
 		else if (change_is_live(&lv))
 			code = resize(argv[0], &opts, &lv);
+		else if (vg_lv_is_ours(&lv) && !lv.is_active_here &&
+			 states_refuse(&lv, &opts, "resize"))
+			code = STOCK_FAILED;
 		else
 			code = would_skip_copy(argv[0], &opts, &lv) ? STOCK_FAILED :
 								      stock_exec(argv);

@@ -83,6 +83,21 @@ bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *er
 	       !leg_change_check(states->mir, &states->view, &change, err);
 }
 
+/* LVM also treats a visible PV as missing while it is flagged. */
+static bool has_visible_leg(const struct mir *mir)
+{
+	for (const struct mir_sub *leg = mir->leg; leg < mir->leg + mir->leg_count; leg++) {
+		bool is_visible = true;
+
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				is_visible &= *seg->area[i].pv_device == '/';
+		if (is_visible)
+			return true;
+	}
+	return false;
+}
+
 bool states_allow_stock_repair(const struct mirror_states *states)
 {
 	struct leg_change change = { 0 };
@@ -91,7 +106,7 @@ bool states_allow_stock_repair(const struct mirror_states *states)
 	if (!states->mir)
 		return true;
 	leg_change_of_repair(states->mir, &change);
-	return change.dropped == states->view.legs.set.images ||
+	return !has_visible_leg(states->mir) ||
 	       !leg_change_check(states->mir, &states->view, &change, &ignored);
 }
 

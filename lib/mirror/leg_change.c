@@ -107,6 +107,11 @@ int leg_change_check(const struct mir *mir, const struct leg_view *view,
 	r = records_check(&check);
 	if (r || !states->gen)
 		return r;
+	if (!kept) {
+		cm_err_set(err, "LVM treats every leg of %s/%s as missing: if a PV is visible, run "
+			   "vgextend --restoremissing for it", mir->vg_name, mir->lv_name);
+		return -EUCLEAN;
+	}
 	if (!(kept & states->current)) {
 		cm_err_set(err, "%s/%s is not in sync yet, and this would leave only stale legs: "
 			   "keep or restore a current leg until the others are rebuilt",

@@ -22,7 +22,10 @@ for state in active inactive; do
 	refused lvconvert -y --repair vg/data
 	refused lvchange -y --resync vg/data
 	refused lvchange -aey vg/data
+	refused lvextend -l+1 vg/data
 done
+refused lvcreate -s -l1 -n snap vg/data
+refused lvconvert -y -s vg/data vg/other
 check_inactive vg/data "1 2"
 
 echo "== without the tags, as after a crash, the log still tells"
@@ -41,7 +44,6 @@ on 1 lvchange -asy vg/data
 refused lvconvert -m+1 vg/data
 refused lvconvert --mirrorlog disk vg/data /dev/mapper/c
 refused lvconvert --mirrorlog disk vg/data /dev/mapper/a
-refused lvextend -l+1 vg/data
 on 1 lvchange -r 512 vg/data
 check_stamp new
 gives b/ lvconvert -m0 vg/data /dev/mapper/a

@@ -162,6 +162,7 @@ static void rules(const char *text)
 		{ 3, 3, 0, 0, { .needs_all = true }, "needs every leg" },
 		{ 3, 3, 0, 0, { .dropped_logs = 3 }, "no other log copy" },
 		{ 3, 3, 0, 0, { .dropped_logs = 7, .is_repair = true }, NULL },
+		{ 6, 6, 0, 0, { .dropped = 7, .is_repair = true }, "--restoremissing" },
 		{ 7, 7, 0, 4, { .dropped = 4, .is_repair = true }, "may be stale" },
 	};
 	struct mir *mir = parsed(text, "c-1");
