@@ -105,7 +105,8 @@ array_outage() {
 site_return() {
 	array_restore "$2"
 	arrays_boot "$1" a b
-	wait_for 90 "activation on node $1" check_active vg/data "$1"
+	wait_for 90 "activation on node $1" on "$1" test -b /dev/vg/data
+	check_active vg/data "$1"
 }
 
 # site_fail NODE ARRAY
