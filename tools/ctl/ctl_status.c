@@ -220,7 +220,7 @@ void print_stock(const struct screen *screen, const struct report *report)
 			append(nodes, sizeof(nodes), ", ", report->node[i].name);
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		requests += report->mirror[i].counts.requests;
-		is_synced &= !report_left_bytes(&report->mirror[i]);
+		is_synced &= report->mirror[i].health != REPORT_HEALTH_RESYNCING;
 	}
 	if (!*nodes)
 		return;
