@@ -50,6 +50,5 @@ on_all "rm $conf; clvmd"
 wait_for 30 "queueing on a" queues a
 load_stop
 healed_check
-for array in a b; do array_restore $array; done
-on_all 'dmsetup remove --retry path-a path-b && : > /etc/lvm/lvmlocal.conf'
 arrays_remove
+on_all 'dmsetup remove --retry path-a path-b && : > /etc/lvm/lvmlocal.conf'
