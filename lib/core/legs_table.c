@@ -108,10 +108,14 @@ void legs_table_starts(struct cml *log, struct cml_inst *inst)
 }
 
 /* The other members know our client from the JOIN, so a change of it needs a new one. */
+static bool has_pinned_client(const struct cml *log)
+{
+	return cml_mem_find_c(log, log->cmn->cfg.nodeid)->client == log->legs.pin.client;
+}
+
 bool legs_table_stopped(struct cml *log)
 {
-	if (!log->legs.is_pinned || !log->slot_ready ||
-	    cml_mem_find(log, log->cmn->cfg.nodeid)->client != log->legs.pin.client)
+	if (!log->legs.is_pinned || !log->slot_ready || !has_pinned_client(log))
 		return false;
 	if (log->unswept_failed || cml_has_nosync(log) || cml_has_failed_log(log))
 		log->legs.run.missed.doubts++;
@@ -165,6 +169,14 @@ bool legs_ignores_resume(const struct cml *log, const struct cml_inst *inst)
 	return inst->is_barred && !is_promised(log, inst);
 }
 
+/* A member that has joined with the module is never asked to resume after a merge (hazard L1). */
+static void rejoin_for_dm_mirror(struct cml *log)
+{
+	if (log->legs.is_pinned && log->legs.pin.wants_layout && is_member(log) && !any_runs(log) &&
+	    !has_pinned_client(log))
+		log->is_unswept = true;
+}
+
 void legs_pin(struct cml *log, const struct cml_pin *pin)
 {
 	pin_end(log);
@@ -172,6 +184,7 @@ void legs_pin(struct cml *log, const struct cml_pin *pin)
 	log->legs.pin = *pin;
 	if (pin->wants_layout)
 		tables_suspended(log);
+	rejoin_for_dm_mirror(log);
 	log->legs.refusal = LEG_REFUSAL_NONE;
 	if (log->state == CML_ST_IDLE || log->state == CML_ST_REFUSED)
 		cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
@@ -241,6 +254,7 @@ void legs_table_pump(struct cml *log)
 		legs_pin_refuse(log, LEG_REFUSAL_NO_LOG, "the log device has failed; repair it");
 	if (cml_is_whole(log))
 		outdated_bar(log);
+	rejoin_for_dm_mirror(log);
 	if (legs->is_pinned && legs->pin.wants_layout && !legs->run.promise.legs &&
 	    is_member(log) && !any_runs(log) && !legs_is_removing(log) &&
 	    !(legs->run.member.errors & legs->run.states.live & legs->set.images))

@@ -171,7 +171,8 @@ struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **lo
 	enum sim_client client = client_of(*loaded);
 	struct sim_mirror *table = NULL;
 
-	if (purpose == PIN_RELOAD && sim_chance(nd->s, 8))
+	/* Another client means a new join, which a last survivor may be refused. */
+	if (purpose == PIN_RELOAD && sim_chance(nd->s, 8) && !is_scripted(nd->s))
 		client = sim_ctl_client_draw(nd->s);
 	errors_report(*loaded);
 	(*loaded)->unreported_legs = 0;

@@ -550,6 +550,7 @@ static const struct {
 	{ CLASS_CRASH, SIM_STOCK, 4 },		/* a POSTSUSPEND was lost under a pin */
 	{ CLASS_DAEMON, SIM_STOCK, 56 },	/* a joining node dropped its slot write */
 	{ CLASS_SPLIT, SIM_MIXED, 134 },	/* a RESUME was replayed during a suspend */
+	{ CLASS_PARTITION, SIM_MIXED, 376 },	/* the client changed under a pin */
 };
 
 static void run_format2(const struct plan *defaults)
