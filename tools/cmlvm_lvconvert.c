@@ -264,7 +264,7 @@ static int leave_run(struct convert *c)
 		return STOCK_OK;
 	printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
 	if (change.split)
-		printf("  What has left it is %s/%s now, which is not active.\n", c->lv.vg,
+		printf("  The split-off copy is the inactive LV %s/%s.\n", c->lv.vg,
 		       change.split);
 	return STOCK_OK;
 }
@@ -351,8 +351,8 @@ static int legs_then_log_run(struct convert *c)
 	free(part.given);
 	if (code != STOCK_OK)
 		fprintf(stderr,
-			"  %s/%s has the legs that were asked for, and its log is as before. Try "
-			"again: lvconvert --mirrorlog %s %s/%s\n",
+			"  %s/%s has the requested legs, but its log is unchanged. Try again: "
+			"lvconvert --mirrorlog %s %s/%s\n",
 			c->lv.vg, c->lv.lv, log ? log : "core", c->lv.vg, c->lv.lv);
 	return code;
 }
