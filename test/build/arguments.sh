@@ -45,7 +45,7 @@ says 2 '^cmirrorctl: which mirror' cmirrorctl dismiss
 says 2 '^cmirrorctl: which rate' cmirrorctl resync rate
 says 2 '^cmirrorctl: a rate is like 50M.*: vg/x$' cmirrorctl resync rate vg/x
 says 2 '^cmirrorctl: which mirror' cmirrorctl check --repair
-says 2 '^cmirrorctl: --repair is no option of: status$' cmirrorctl status --repair
+says 2 '^cmirrorctl: --repair is not an option of: status$' cmirrorctl status --repair
 says 2 '^cmirrorctl: a value is missing: --svg$' cmirrorctl map --svg
 says 2 '^cmirrorctl: --color is auto, always or never: red$' cmirrorctl --color=red status
 says 2 '^cmirrorctl: --interval is from 0.1 .*: nan$' cmirrorctl watch --interval nan
