@@ -365,6 +365,8 @@ void auto_watch_start(struct host *h);
 void repair_lost(struct host *h, struct mirror *m);
 /* Log format 2, every few seconds: the legs that are failed and not offline, or 0. */
 void repair_degraded(struct host *h, struct mirror *m, uint32_t failed);
+/* Likewise: the mirror cannot resume, perhaps because its only log is lost. */
+void repair_stuck(struct host *h, const char *dm_uuid);
 /* The watcher: is the mirror with this log all in sync? Not said while a part has failed. */
 void repair_level(struct host *h, const char *log_uuid, bool is_synced);
 /* It has another table here now: what was in sync before says nothing any more. The next

@@ -24,6 +24,8 @@ static void on_line(void *ctx, char *line)
 		lg_warn("%s", line + 4);
 	else if (!strncmp(line, WORK_LINE_DEGRADED, strlen(WORK_LINE_DEGRADED)))
 		on_degraded(ctx, line + strlen(WORK_LINE_DEGRADED));
+	else if (!strncmp(line, WORK_LINE_STUCK, strlen(WORK_LINE_STUCK)))
+		repair_stuck(ctx, line + strlen(WORK_LINE_STUCK));
 }
 
 static void on_end(void *ctx)

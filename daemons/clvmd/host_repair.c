@@ -174,6 +174,17 @@ void repair_lost(struct host *h, struct mirror *m)
 		repair_due(h, m, false);
 }
 
+void repair_stuck(struct host *h, const char *dm_uuid)
+{
+	struct mirror *m = host_mirror_find(h, dm_uuid);
+
+	if (!m)
+		return;
+	if (loop_now_ms(h->loop) > m->lost_seen_ms + QUIET_MS)
+		m->lost_seen_ms = 0;	/* repair_delay counts from now */
+	repair_lost(h, m);
+}
+
 bool repair_is_on(const struct host *h, const char *dm_uuid)
 {
 	return h->repair.state == REPAIR_RUNNING && !strcmp(h->repair.dm_uuid, dm_uuid);

@@ -53,6 +53,8 @@
 #define WORK_LINE_STRAYS "strays"
 /* Of a scan, with " DM_UUID": that mirror stays suspended for want of a disk. */
 #define WORK_LINE_PARKED "parked"
+/* Of the leg monitor, with "DM_UUID": that mirror cannot resume, and has only one log. */
+#define WORK_LINE_STUCK "stuck "
 /* Of the leg monitor, every 2 s, with "MASK DM_UUID": these legs have failed. */
 #define WORK_LINE_DEGRADED "degraded "
 

@@ -36,6 +36,7 @@
 #define OWN_DISKS_TRIES	3u	/* then any disk */
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define PIN_WAIT_MS	10000u
+#define LEAVE_WAIT_MS	22000u	/* cmirrord gives a dead log 10 s per step */
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
 
 static struct {
@@ -363,6 +364,19 @@ static void undo(struct work *w)
 	dmdev_udev_wait(&change.cookie);
 }
 
+/* A suspend waits until the node has left the log, but the end of a pin does not. */
+static void leave_wait(void)
+{
+	static const struct timespec step = { .tv_nsec = 50 * 1000000 };
+	uint64_t end_ms = cm_clock_ms() + LEAVE_WAIT_MS;
+	struct cm_errmsg ignored;
+	struct cmq_status s;
+
+	while (cm_clock_ms() < end_ms && !cmq_status(change.before.log_uuid, &s, &ignored) &&
+	       may_write_log(&s))
+		(void)nanosleep(&step, NULL);
+}
+
 /* The last node to leave exports the log, so no pin of an unfinished reload may stay. */
 static int suspend_unpinned(const struct work *w, struct cm_errmsg *err)
 {
@@ -376,6 +390,8 @@ static int suspend_unpinned(const struct work *w, struct cm_errmsg *err)
 		quiesce(change.before.log_uuid, false);
 	else
 		pin_release(&change.before);
+	if (!r && record_reload_is_due(w->dm_uuid, NULL))
+		leave_wait();
 	(void)close(fd);
 	return r;
 }

@@ -252,6 +252,10 @@ static void on_record(void *ctx, const struct record *record)
 	}
 	table_watch(m, record->dm_uuid, is_unfinished || m->status.needs_table);
 	probes_start(m, record->dm_uuid);
+	/* A log that cannot be opened asks for no refresh, which would start the repair. */
+	if (is_unfinished && m->is_stuck && !m->status.states.gen &&
+	    !legs_are_several(m->status.set.logs))
+		work_say(WORK_LINE_STUCK "%s", record->dm_uuid);
 	if (legs_awaited(&m->status) != m->told_legs ||
 	    (m->told_legs && cm_clock_ms() >= m->tell_at_ms)) {
 		m->told_legs = legs_awaited(&m->status);

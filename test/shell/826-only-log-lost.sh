@@ -13,13 +13,17 @@ stamp new
 array_fail c
 check_refusal 1 'data_mimage_0 is not in sync' lvconvert -f --repair vg/data
 array_restore c
-on 1 cmirrorctl leg online /dev/mapper/a
+wait_for 30 "the log to recover" on 1 cmirrorctl leg online /dev/mapper/a
 wait_for 60 "the rebuild" check_current 7
 
+echo "== a repair is killed, and the automatic one finishes it"
 array_fail c
 bg 2 writer dd if=/dev/zero of=/dev/vg/data bs=4k seek=1500 count=1 oflag=direct
-gives ab/ lvconvert -f --repair vg/data
-bg_wait writer 60
+bg 1 victim atphase vg-data suspended sh -c "$(victim_command commit1 -)"
+fails on 1 lvconvert -f --repair vg/data
+bg_wait victim 60
+bg_wait writer 150
+check_layout ab/
 check_stamp new
 array_replace c
 arrays_remove
