@@ -42,7 +42,7 @@ array_restore a
 heals
 on_all dmsetup remove --retry gone
 on_all pkill -TERM -x verify
-writers_wait
+writers_wait 60
 writers_check 1 /dev/vg/data
 check_legs vg/data
 

@@ -41,7 +41,7 @@ for delay in 0 0.02 0.06; do
 	layout_wait 2 ''
 done
 on_all pkill -TERM -x verify
-writers_wait
+writers_wait 60
 writers_check 1 /dev/vg/data
 check_legs vg/data
 arrays_remove
