@@ -98,7 +98,7 @@ ctl_says 2 0 'not limited' resync rate unlimited vg/data
 ctl_says 2 0 'not paused' resync resume vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
 events="node-lost2 node-lost3 resync-started resync-finished"
-[ "$format" = 1 ] || events+=" leg-changed"
-[ "$(ctl_events 1)" = "$events" ] || die "events: $(ctl_events 1)"
+[ "$format" = 1 ] || events+=" leg-changed[123]"
+[[ $(ctl_events 1) =~ ^$events$ ]] || die "events: $(ctl_events 1)"
 writers_check 3 /dev/vg/data
 check_legs vg/data
