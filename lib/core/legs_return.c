@@ -77,7 +77,7 @@ void legs_check_done(struct cml *log, const struct cml_io *io, int result)
 		return;
 	}
 	if (legs_ran_without(states, nr, &own, states->current & log->legs.set.images))
-		op = WIRE_LEG_DIVERGED;
+		op = own.joining & leg_bit(nr) ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_DIVERGED;
 	else if (legs_is_restored(states, nr, &own))
 		op = WIRE_LEG_RETURN_UNTRACKED;
 	propose(log, op, leg_bit(nr));

@@ -18,10 +18,13 @@ static uint32_t with_record(const struct leg_set *set, const struct legs_survey 
 
 static uint32_t left_behind(const struct legs_survey *survey, uint32_t copies)
 {
-	uint32_t legs = 0;
+	uint32_t legs = 0, complete = 0;
 
+	/* The record on a joining copy may be that of a return which no other copy has seen. */
 	for_each_leg(nr, copies)
-		for_each_leg(other, copies & ~leg_bit(nr))
+		complete |= leg_bit(nr) & ~survey->record[nr].joining;
+	for_each_leg(nr, copies)
+		for_each_leg(other, complete & ~leg_bit(nr))
 			if (legs_ran_without(&survey->record[nr], other, &survey->record[other],
 					     leg_bit(nr)))
 				legs |= leg_bit(nr) & survey->known[other];
