@@ -197,6 +197,9 @@ void clvmd_watch_legs(struct sim_node *nd)
 	uint32_t failed = leg_set_all(&s->set) & ~nd->legs.states.live;
 	struct sim_mirror *m = nd->live < 0 ? NULL : &nd->mirror[nd->live];
 
+	/* Reading the status of a failed table makes the kernel replay it to a new cmirrord. */
+	if (m && nd->has_daemon && !is_known(m) && (m->log_failure || m->leg_failure))
+		sim_ctl_status(nd);
 	if (!nd->log)
 		return;
 	if (m)
