@@ -11,6 +11,7 @@
 
 cluster_up
 vg_up
+log_format 1
 mirror data 8M
 wait_sync vg/data
 bg 2 writer 'while dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=direct status=none
@@ -20,6 +21,7 @@ on 2 'echo torn | dd of=/dev/mapper/vg-data_mimage_1 bs=4k seek=1 conv=sync,nocr
 pause 2
 power_cycle
 bg_wait writer || :
+log_format 2	# removes the key, which that release rejects
 version_copy 1 release
 on 2 'tr -d - < /proc/sys/kernel/random/uuid > /etc/machine-id'
 cluster_up
