@@ -46,8 +46,8 @@ caught() {
 	run_in "$folder" "${run_of[$1]}" > "$work/out" 2>&1 || status=$?
 	cat "$work/out"
 	[ "$status" != 0 ] && [ "$status" != 124 ] &&
-		grep -Eq '^# ((I[0-9]+|format|kernel) at |test/(trace|fleet)/)|assertion failed' \
-			"$work/out"
+		grep -Eq -e '^# ((I[0-9]+|format|kernel) at |(.*/)?test/(trace|fleet)/)' \
+			-e 'assertion failed' "$work/out"
 }
 
 mutant() { # mutant NAME RULE FILE RUN SED

@@ -197,6 +197,19 @@ static bool snapshot(struct sim *s, uint32_t leg)
 	return maintenance(s, leg) && await_healthy(s) && linger(s);
 }
 
+/* Applications move on, so that no dirty bit covers the writes that the snapshot lacks. */
+static bool outage_with_restore(struct sim *s, uint32_t leg)
+{
+	if (!snapshot(s, leg))
+		return false;
+	s->app_blocks /= 2;
+	if (!sim_run_until(s, s->now_us + 2 * US_S))
+		return false;
+	array_lose(s, leg, ALL_NODES);
+	s->degraded->array[leg].has_lost_power = true;
+	return await_degraded(s, ALL_NODES, leg);
+}
+
 static void daemon_restart(struct sim_node *nd, uint64_t after_us)
 {
 	sim_daemon_kill(nd);
@@ -256,8 +269,8 @@ static bool outage(struct sim *s, uint32_t leg)
 		return flapping(s, leg);
 	if (sim_chance(s, 4))
 		return sim_chance(s, 2) ? outage_without_daemon(s, leg) : orphaned_copy(s);
-	if (sim_chance(s, 3) && !snapshot(s, leg))
-		return false;
+	if (sim_chance(s, 4))
+		return outage_with_restore(s, leg);
 	array_break(s, leg);
 	returns = s->result->mark[MARK_legs_returned];
 	if (!await_degraded(s, ALL_NODES, leg))
