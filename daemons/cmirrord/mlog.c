@@ -33,6 +33,7 @@ static int mlog_open(struct mlog *mlog, const struct kabi_req *req, bool has_run
 static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err);
 static void subject_set(struct mlog *mlog);
 static void store_ready(void *ctx, int fd, uint32_t events);
+static void table_found(void *ctx);
 static void legs_known(void *ctx, bool known);
 static void legs_flushed(void *ctx, uint64_t id, int result);
 static void legs_failed(void *ctx, uint32_t legs);
@@ -41,6 +42,7 @@ static const struct outside_callbacks outside_callbacks = {
 	.legs_known = legs_known,
 	.flushed = legs_flushed,
 	.legs_failed = legs_failed,
+	.found = table_found,
 };
 
 void mlog_types_init(struct host *host)
@@ -521,12 +523,15 @@ static void store_ready(void *ctx, int fd, uint32_t events)
 	host_settle(host);
 }
 
+static void table_found(void *ctx)
+{
+	subject_set(ctx);
+}
+
 static void legs_known(void *ctx, bool known)
 {
 	struct mlog *mlog = ctx;
 
-	if (known)
-		subject_set(mlog);
 	host_late(mlog->host, &(struct late){.type = CMN_EV_LEGS_KNOWN, .mlog = mlog,
 					     .result = known ? 0 : -ENXIO});
 }

@@ -305,6 +305,8 @@ static void find_ended(struct outside *out, const struct dmtabs *tabs)
 		memcpy(tab.leg, out->tab.leg, sizeof(tab.leg));
 	}
 	out->tab = tab;
+	if (out->callbacks->found)
+		out->callbacks->found(out->ctx);
 	legs_set_known(out, true);
 }
 

@@ -116,12 +116,15 @@ says warning mounts '/srv on vg/data .* without _netdev'
 
 echo "== a leg fails on another node"
 table=$(part_table data_mimage_1)
+on 3 "pkill -STOP -x 'clvmd|cm-worker'"	# they would restore the table of the leg at once
 part_is 3 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
 bg 3 write dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=direct
 wait_for 20 "the failure to be seen" comes_to 1 problem mirrors 'leg 1 .* n3 cannot reach it'
 part_is 3 data_mimage_1 "$table"
+on 3 "pkill -CONT -x 'clvmd|cm-worker'"
 bg_wait write 60
 wait_for 60 "the mirror to heal" comes_to 1 ok mirrors 'in sync'
+on_all "cmirrorctl log | grep 'vg-data .*leg 1 has failed'"
 
 echo "== daemons stand still, and a disk keeps lvm in the kernel"
 daemons='pidof dlm_controld lvmlockd cmirrord clvmd'
