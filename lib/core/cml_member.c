@@ -496,6 +496,7 @@ void cml_view_changed(struct cml *log, uint32_t gone_count)
 	log->handover_seq = 0; /* if it has not been delivered, it is void */
 	if (log->open.step == CML_OPEN_ANNOUNCE)
 		log->open.step = CML_OPEN_SETTLE; /* likewise */
+	legs_witnesses_expire(log);
 	cml_claims_unfreeze(log);
 	cml_xfer_reset(log);
 	cml_merge_view_changed(log);
@@ -659,6 +660,8 @@ void cml_founder_check(struct cml *log)
 	if (!log->cmn->is_settled || founder_of(dir) != self || log->open.step != CML_OPEN_NONE)
 		return;
 	joiners_keep(log);
+	if (cml_has_legs(log)) /* a slot from an aborted join has no copies to be written to */
+		cml_slot_unread(log);
 	log->has_tables = true;
 	log->coordinator = self;
 	cml_open_start(log);

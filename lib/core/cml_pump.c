@@ -171,6 +171,8 @@ static void msg_shared(struct cml *log, const struct wire_msg *msg)
 void cml_msg(struct cml *log, const struct wire_msg *msg)
 {
 	log->stats.received_msgs++;
+	if (msg->type == WIRE_LEG_COMMIT)
+		legs_witnesses_expire(log);
 	if (msg->type == WIRE_STATE)
 		cml_state_deliver(log, msg);
 	else if (msg->type == WIRE_STATE_DONE)

@@ -201,6 +201,8 @@ bool legs_table_stopped(struct cml *log);
 void legs_table_removed(struct cml *log);
 void legs_table_pump(struct cml *log);
 void legs_pin(struct cml *log, const struct cml_pin *pin);
+/* Other nodes may have dropped a leg since the witnesses were asked for the pin. */
+void legs_witnesses_expire(struct cml *log);
 void legs_unpin(struct cml *log);
 void legs_pin_refuse(struct cml *log, enum leg_refusal refusal, const char *text);
 /* The tables have arrived. Returns whether this node lacks the current legs, and leaves. */

@@ -190,6 +190,11 @@ void legs_pin(struct cml *log, const struct cml_pin *pin)
 		cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
 }
 
+void legs_witnesses_expire(struct cml *log)
+{
+	log->legs.pin.witnesses.is_complete = false;
+}
+
 void legs_unpin(struct cml *log)
 {
 	if (!log->legs.is_pinned)

@@ -658,7 +658,7 @@ void sim_locks_poll_soon(struct sim *s);
 void sim_fence_soon(struct sim_node *nd, uint32_t target);
 
 /* ---- sim_disk.c, sim_legs.c ---- */
-/* Is a write under way that hangs since the path was gone? */
+/* Is a write under way that hangs since the path was gone? With log format 2, also a read. */
 bool sim_disk_hangs(const struct sim *s);
 void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx);
 /* A slot page of the module; ends in sim_km_written(). @page is not changed meanwhile. */

@@ -164,7 +164,7 @@ bool sim_disk_hangs(const struct sim *s)
 	uint32_t i;
 
 	for (i = 0; i < SIM_DIOS; i++)
-		if (s->dio[i].is_used && s->dio[i].is_write && s->dio[i].hangs)
+		if (s->dio[i].is_used && (s->dio[i].is_write || s->degraded) && s->dio[i].hangs)
 			return true;
 	return false;
 }
