@@ -192,7 +192,7 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 	(void)legs_apply(set, states, &change);
 	/* A new log starts above the generations that witnesses remember of its predecessor. */
 	if (states->gen == 1)
-		states->gen += facts->time_s;
+		states->gen += facts->time_s + (lost ? UNSEEN_GENS : 0);
 	if (states->gen <= choice->used_gen)
 		states->gen = choice->used_gen + 1;
 	states->untracked |= choice->restored & set->images;

@@ -541,6 +541,7 @@ static const struct {
 	uint64_t seed;
 } found_by_format2[] = {
 	{ CLASS_ARRAYS, SIM_TARGET, 729 },	/* two different records of one generation */
+	{ CLASS_ARRAYS, SIM_TARGET, 2628 },	/* the same, on a new log */
 	{ CLASS_PARTITION, SIM_TARGET, 180 },	/* the same, against a witness */
 	{ CLASS_LEGS, SIM_TARGET, 841 },	/* the same, taken for divergence */
 	{ CLASS_MIX, SIM_TARGET, 1035 },	/* an uncommitted return, taken for divergence */
