@@ -13,6 +13,7 @@ rules=$(find "$dir" -name prometheus-alerts.yml)
 ok 'the rules are valid' promtool check rules "$rules"
 
 # evaluate SERIES VALUES MINUTE:[ALERT]...: with one value per minute, exactly these alerts fire.
+# shellcheck disable=SC2317 # called through ok
 evaluate() {
 	local step samples
 	cat > "$dir/test.yml" <<-END

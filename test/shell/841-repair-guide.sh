@@ -31,7 +31,7 @@ typed_document "$RIG_SRC/doc/repair.md"
 sed -n '/^## From the first release/,/^## /p' "$RIG_SRC/doc/upgrade.md" > "$RIG_DIR/upgrade.md"
 typed_document "$RIG_DIR/upgrade.md"
 on_all pkill -TERM -x verify
-writers_wait
+writers_wait 60
 scene_is_healthy
 writers_check 2 /dev/vg/data
 check_legs vg/data
