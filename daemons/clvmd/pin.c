@@ -115,6 +115,11 @@ static int admit(struct pin *pin, struct legs_report *report, struct cm_errmsg *
 	}
 	witnesses_gather(live, &pin->testimony);
 	r = pin_ask(pin, report, err);
+	/* cmirrord discards the answers if the cluster changes while the pin waits. */
+	if (pin->refusal == LEG_REFUSAL_NO_WITNESS && pin->testimony.witnesses.is_complete) {
+		witnesses_gather(live, &pin->testimony);
+		r = pin_ask(pin, report, err);
+	}
 	return pin->refusal && !pin->force && force_take(pin) ? pin_ask(pin, report, err) : r;
 }
 
