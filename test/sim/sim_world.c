@@ -257,6 +257,9 @@ static void geometry_draw(struct sim *s)
 		s->region_count = (uint32_t)sim_between(s, 3, 12);
 	if (s->degraded && !sim_chance(s, 10))	/* the size adds cost, and few cases */
 		s->region_count = (uint32_t)sim_between(s, 5, 10);
+	/* The applications of the two losing nodes must not be able to lock every block. */
+	if (s->opts.class == CLASS_SPLIT && s->region_count * SIM_PER_REGION <= 2 * SIM_APPS)
+		s->region_count++;
 	if (s->opts.region_count)
 		s->region_count = s->opts.region_count;
 	s->app_blocks = s->block_count = s->region_count * SIM_PER_REGION;
