@@ -180,16 +180,6 @@ int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_r
 	return r;
 }
 
-void witness_remove(const struct witness_dirs *dirs, const char *uuid)
-{
-	char path[PATH_MAX];
-	struct file file;
-
-	file_name(&file, uuid);
-	(void)unlink(file_path(dirs->state, &file, path));
-	(void)unlink(file_path(dirs->run, &file, path));
-}
-
 static int file_copy(const char *from, const char *to, const char *name, bool may_replace)
 {
 	struct file source, target;

@@ -29,8 +29,6 @@ int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_r
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 /* Is @state_dir writable, and will it survive a reboot? 0, or a negative errno with @err. */
 int witness_dir_check(const char *state_dir, struct cm_errmsg *err) CM_MUST_CHECK;
-/* For a log that no longer exists. */
-void witness_remove(const struct witness_dirs *dirs, const char *uuid);
 
 /* ---- for cmirrord; @dir is either directory; 0 or a negative errno ---- */
 

@@ -147,7 +147,8 @@ int main(void)
 		helpers_destroy(helpers);
 		loop_destroy(loop);
 	}
-	witness_remove(&dirs, UUID);
+	(void)unlink(stored);
+	(void)unlink(cached);
 	OK(!rmdir("state") && !rmdir("run") && !rmdir(dir), "removal leaves nothing");
 	return tap_done();
 }
