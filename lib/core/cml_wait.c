@@ -58,12 +58,16 @@ struct cml_wait cml_recovery_wait(const struct cml *log)
 	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
 		if (log->mem[i].is_used)
 			wait_note(&wait, member_wait(log, &log->mem[i]), log->mem[i].nodeid);
-	if (legs_await_return(log))
+	if (legs_await_return(log)) {
 		wait_note(&wait, CML_WAIT_LEG_FAILED, 0);
-	else if (!legs_allow_claims(log) && legs_commit_blocker(log, true))
-		wait_note(&wait, CML_WAIT_LEGS_DIFFER, legs_commit_blocker(log, true));
-	else if (!legs_allow_claims(log))
-		wait_note(&wait, CML_WAIT_LOG_WRITE, log->coordinator);
+	} else if (!legs_allow_claims(log)) {
+		uint32_t blocker = legs_commit_blocker(log, true);
+
+		if (blocker)
+			wait_note(&wait, CML_WAIT_LEGS_DIFFER, blocker);
+		else
+			wait_note(&wait, CML_WAIT_LOG_WRITE, log->coordinator);
+	}
 	if (!cml_oos_is_durable(log))
 		wait_note(&wait, CML_WAIT_LOG_WRITE, log->coordinator);
 	if (cml_throttle(log, WIRE_THROTTLE_PAUSE))
