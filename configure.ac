@@ -15,6 +15,7 @@ AC_CONFIG_FILES([make.tmpl Makefile
 	lib/mirror/Makefile
 	lib/locking/Makefile
 	lib/report/Makefile
+	lib/snapshot/Makefile
 	daemons/cmirrord/Makefile
 	daemons/clvmd/Makefile
 	daemons/cmirror-dbusd/Makefile
