@@ -28,6 +28,7 @@ struct csnapd_store {
 	char origin_uuid[SNAP_UUID_BYTES + 1];
 	char vg[CSNAPD_NAME_BYTES], lv[CSNAPD_NAME_BYTES], origin[CSNAPD_NAME_BYTES];
 	char store_dev[CSNAPD_NAME_BYTES];	/* the -cow device: "major:minor" or a path */
+	char origin_dev[CSNAPD_NAME_BYTES];	/* likewise the -real device */
 	uint32_t chunk_sect;
 	uint64_t origin_sect;
 };
@@ -51,9 +52,9 @@ struct csnapd_status {
 };
 
 /*
- * Serve a store. Its -cow device must be active, and a table that names it must be loaded, but need
- * not be live. Returns once the group is joined, without waiting for a server. csnapd keeps the
- * -cow device open until the store is detached. -EEXIST: it is attached already.
+ * Serve a store. Its -cow and -real devices must be active, and stay open until it is detached. The
+ * tables above them may be loaded before or after. Returns once csnapd has all that it needs,
+ * without waiting for a server. -EEXIST: it is attached already. After -ETIMEDOUT, detach it.
  */
 int csnapd_attach(const char *path, const struct csnapd_store *store,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
