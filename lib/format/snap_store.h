@@ -59,6 +59,7 @@ enum snap_header {
 enum snap_header snap_header_decode(const uint8_t block[SNAP_BLOCK_BYTES],
 				    const struct snap_label *label, uint32_t chunk_sect,
 				    enum snap_cause *cause);
+/* With @label NULL, the header is as dm-snapshot writes it. */
 void snap_header_encode(uint8_t block[SNAP_BLOCK_BYTES], const struct snap_label *label,
 			uint32_t chunk_sect, enum snap_cause cause);
 

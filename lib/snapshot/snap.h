@@ -63,7 +63,7 @@ enum snap_effect_type {
 	 * release the VG lock even if the mark is there. Retry until that succeeds.
 	 */
 	SNAP_FX_WRITE_MARK,
-	/* The active server is now @nodeid (0: none). Connect the kernel to it, and keep trying. */
+	/* Connect the kernel to @nodeid (0: nobody) from now on, and keep trying. */
 	SNAP_FX_SERVER,
 	/* snap_stop() is complete: close all clients, leave the group and call snap_destroy(). */
 	SNAP_FX_STOPPED,
