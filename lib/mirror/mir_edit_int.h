@@ -65,6 +65,8 @@ int mir_edit_regions_check(struct mir_edit *e, uint32_t region_sect) CM_MUST_CHE
  */
 int mir_edit_split(struct mir_edit *e, struct dm_config_node *copy, const char *const *leg_lv,
 		   uint32_t leg_lv_count, const char *new_lv) CM_MUST_CHECK;
+/* mir_split.c: may a new LV have this name? 0, -EINVAL or -EEXIST. */
+int mir_edit_name_check(struct mir_edit *e, const char *name) CM_MUST_CHECK;
 /* The two lists of words that every LV has. */
 extern const char *const mir_edit_words[2];
 

@@ -32,7 +32,7 @@ static bool is_good_name(const char *name)
 	return !*name;
 }
 
-static int check_name(struct mir_edit *e, const char *name)
+int mir_edit_name_check(struct mir_edit *e, const char *name)
 {
 	if (!is_good_name(name)) {
 		cm_err_set(e->src.err, "\"%s\" cannot be the name of a logical volume", name);
@@ -178,7 +178,7 @@ static int split_mirror(struct mir_edit *e, struct dm_config_node *copy, const c
 int mir_edit_split(struct mir_edit *e, struct dm_config_node *copy, const char *const *leg_lv,
 		   uint32_t leg_lv_count, const char *new_lv)
 {
-	int r = check_name(e, new_lv);
+	int r = mir_edit_name_check(e, new_lv);
 
 	if (r)
 		return r;
