@@ -1,32 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* host.c - views and messages; the table of who has which mirror active. */
+/* host.c - passes views, messages and ticks to the other parts of the host. */
 #include "daemons/clvmd/host.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <time.h>
 
 #include "daemons/clvmd/host_notice.h"
-#include "daemons/clvmd/work.h"
 #include "lib/daemon/lg.h"
 
 #define SEND_ROOM_BYTES	16384u	/* left in the queue for operations while we announce */
 
 /* ---- sending ---- */
-
-void host_send(struct host *h, const struct cvw_msg *msg)
-{
-	uint8_t buf[CVW_MSG_MAX];
-	size_t len = cvw_encode(msg, buf);
-	int r = clu_send(h->clu, buf, len);
-
-	if (r)
-		lg_err("message %s not sent: %s", cvw_type_name(msg->type), cm_strerror(r));
-}
 
 static void send_hello(struct host *h)
 {
@@ -40,20 +27,6 @@ static void send_hello(struct host *h)
 	h->is_hello_due = false;
 }
 
-static void send_active(struct host *h, const struct mirror *m, bool has_resumed)
-{
-	struct cvw_msg msg = { .type = CVW_ACTIVE };
-
-	msg.flags = (uint8_t)((m->is_mine ? CVW_F_ON : 0) | (has_resumed ? CVW_F_RESUMED : 0) |
-			      (m->is_mine && m->is_mine_all ? CVW_F_ALL : 0));
-	memcpy(msg.vg, m->vg, sizeof(msg.vg));
-	memcpy(msg.lv, m->lv, sizeof(msg.lv));
-	memcpy(msg.dm_uuid, m->dm_uuid, sizeof(msg.dm_uuid));
-	host_send(h, &msg);
-	if (m->is_mine)
-		notice_send_extents(h, m);
-}
-
 /* In every new view: hello, then what is active here, as the queue has room. */
 static void announce(struct host *h)
 {
@@ -65,155 +38,11 @@ static void announce(struct host *h)
 		const struct mirror *m = &h->mirror[h->announced++];
 
 		if (*m->dm_uuid && m->is_mine)
-			send_active(h, m, false);
+			host_mirror_announce(h, m, false);
 	}
 }
 
 /* ---- mirrors ---- */
-
-struct mirror *host_mirror_find(struct host *h, const char *dm_uuid)
-{
-	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)
-		if (*h->mirror[i].dm_uuid && !strcmp(h->mirror[i].dm_uuid, dm_uuid))
-			return &h->mirror[i];
-	return NULL;
-}
-
-struct mirror *host_mirror_by_name(struct host *h, const char *vg, const char *lv)
-{
-	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)
-		if (*h->mirror[i].dm_uuid && !strcmp(h->mirror[i].vg, vg) &&
-		    !strcmp(h->mirror[i].lv, lv))
-			return &h->mirror[i];
-	return NULL;
-}
-
-struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, const char *dm_uuid)
-{
-	struct mirror *m = host_mirror_find(h, dm_uuid);
-
-	for (uint32_t i = 0; !m && i < HOST_MIRRORS_MAX; i++)
-		if (!*h->mirror[i].dm_uuid)
-			m = &h->mirror[i];
-	if (!m) {
-		lg_err("more than %u mirrors in the cluster: %s/%s is not kept track of",
-		       HOST_MIRRORS_MAX, vg, lv);
-		return NULL;
-	}
-	if (!*m->dm_uuid)
-		m->since_s = time(NULL);
-	/* The names may have changed since: a renamed LV keeps its uuid. */
-	(void)snprintf(m->vg, sizeof(m->vg), "%s", vg);
-	(void)snprintf(m->lv, sizeof(m->lv), "%s", lv);
-	(void)snprintf(m->dm_uuid, sizeof(m->dm_uuid), "%s", dm_uuid);
-	return m;
-}
-
-static void mirror_drop_if_unused(struct mirror *m)
-{
-	if (!m->is_mine && !m->node_count)
-		memset(m, 0, sizeof(*m));
-}
-
-void host_mirror_update(struct host *h, const char *dm_uuid)
-{
-	struct mirror *m = host_mirror_find(h, dm_uuid);
-	struct record rec;
-	bool is_mine = false, was_mine = m && m->is_mine, was_all = m && m->is_mine_all;
-	bool is_renamed = false, was_running = m && m->is_running, has_resumed;
-	uint64_t old_extents = m ? m->extents : 0;
-
-	if (!record_read(dm_uuid, &rec)) {
-		is_mine = rec.phase == RECORD_ACTIVE || rec.phase == RECORD_STOPPING ||
-			  rec.phase == RECORD_CHANGING;
-		h->is_rescan_due |= rec.phase == RECORD_UNLOCKING;
-	}
-	/* In the middle of a change the record has an old name, maybe; others have told the new. */
-	if (is_mine && !(m && rec.phase == RECORD_CHANGING)) {
-		is_renamed = m && strcmp(m->lv, rec.lv);
-		m = host_mirror_get(h, rec.vg, rec.lv, dm_uuid);
-	}
-	if (!m)
-		return;
-	m->is_mine = is_mine;
-	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
-	m->extents = m->is_running ? rec.extents : 0;
-	m->log_format = m->is_running ? rec.log_format : 0;
-	m->log_count = m->is_running ? rec.log_count : 0;
-	m->is_parked &= is_mine && !m->is_running;
-	has_resumed = m->is_running && !was_running;
-	m->is_mine_all = is_mine && rec.is_all;
-	if (is_mine) {
-		memcpy(m->log_uuid, rec.log_uuid, sizeof(m->log_uuid));
-		m->retry_at_ms = 0;
-		m->is_declined = false;
-	}
-	if (h->has_view &&
-	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed))
-		send_active(h, m, has_resumed);
-	else if (h->has_view && m->extents != old_extents)
-		notice_send_extents(h, m);
-	mirror_drop_if_unused(m);
-}
-
-void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...)
-{
-	struct mirror *m = host_mirror_find(h, dm_uuid);
-	va_list args;
-
-	if (!m)
-		return;
-	va_start(args, fmt);
-	(void)vsnprintf(m->note, sizeof(m->note), fmt, args);
-	va_end(args);
-	m->note_s = time(NULL);
-}
-
-static void scan_parked(struct host *h, const char *dm_uuid)
-{
-	struct mirror *m;
-
-	host_mirror_update(h, dm_uuid);		/* a new clvmd does not know it yet */
-	m = host_mirror_find(h, dm_uuid);
-	if (!m || !m->is_mine)
-		return;
-	if (!m->is_parked)
-		m->lost_seen_ms = 0;	/* repair_delay counts from now */
-	m->is_parked = true;
-	repair_lost(h, m);
-}
-
-/* Asked for again and again: the same reason is told once. */
-static void scan_later(struct host *h, const char *why)
-{
-	h->is_rescan_due = true;
-	if (!strncmp(h->later, why, sizeof(h->later) - 1))
-		return;
-	(void)snprintf(h->later, sizeof(h->later), "%s", why);
-	lg_info("%s", why);
-}
-
-void host_scan_line(void *ctx, char *line)
-{
-	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
-	struct host *h = ctx;
-	int all, code, at = 0;
-
-	if (!strncmp(line, "log ", 4))
-		lg_info("%s", line + 4);
-	else if (sscanf(line, "done %d %n", &code, &at) == 1 && code)
-		lg_warn("scanning the active mirrors: %s", line + at);
-	else if (!strncmp(line, "later ", 6))
-		scan_later(h, line + 6);
-	else if (sscanf(line, WORK_LINE_STRAYS " %127s %127s", vg, lv) == 2)
-		sweep_want(h, vg, lv, "");
-	else if (sscanf(line, WORK_LINE_PARKED " %68s", dm_uuid) == 1 &&
-		 cvw_dm_uuid_is_valid(dm_uuid))
-		scan_parked(h, dm_uuid);
-	else if (sscanf(line, "mirror %d %127s %127s %68s", &all, vg, lv, dm_uuid) == 4 &&
-		 cvw_dm_uuid_is_valid(dm_uuid))
-		host_mirror_update(h, dm_uuid);
-}
 
 static void mirror_node_set(struct mirror *m, uint32_t nodeid, bool is_on, bool is_all)
 {
@@ -251,30 +80,10 @@ static void on_active(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	mirror_node_set(m, from, is_on, msg->flags & CVW_F_ALL);
 	if (is_on)
 		auto_wish(h, m);
-	mirror_drop_if_unused(m);
+	host_mirror_drop_if_unused(m);
 }
 
 /* ---- views and messages ---- */
-
-bool host_in_view(const struct host *h, uint32_t nodeid)
-{
-	for (uint32_t i = 0; i < h->view.member_count; i++)
-		if (h->view.member[i] == nodeid)
-			return true;
-	return false;
-}
-
-void host_view_arg_add(char *arg, size_t size, uint32_t nodeid)
-{
-	size_t len = strlen(arg);
-
-	(void)snprintf(arg + len, size - len, "%s%u", arg[len - 1] == '=' ? "" : ",", nodeid);
-}
-
-bool host_is_quorate(const struct host *h)
-{
-	return h->has_view && h->view.quorate;
-}
 
 static void forget_departed(struct host *h)
 {
@@ -288,7 +97,7 @@ static void forget_departed(struct host *h)
 				m->node[n] = m->node[--m->node_count];
 		}
 		if (*m->dm_uuid)
-			mirror_drop_if_unused(m);
+			host_mirror_drop_if_unused(m);
 	}
 }
 

@@ -17,6 +17,7 @@
  *	host_legs.c  keeps the leg monitor running
  *	host_request.c requests that every node carries out on its own
  *	host_ctl.c   the control socket
+ *	host_scan.c, host_active.c, host_stage.c, host_state.c  what those are built on
  *
  * An operation, seen from above:
  *
@@ -105,6 +106,12 @@ struct change {
 	char lines[8192];		/* that it printed, each with its NUL; more is cut off */
 };
 
+/* For the part of the host that started an operation. Either may be NULL. */
+struct op_hooks {
+	void (*succeeded)(struct host *h, struct op *op);	/* may take over op->conn */
+	void (*ended)(struct host *h, const struct op *op, int code, const char *text);
+};
+
 struct op {
 	enum op_state state;
 	uint64_t id;
@@ -112,6 +119,7 @@ struct op {
 	uint32_t timeout_s, target;	/* node id, 0 = all */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	struct ctl_conn *conn;		/* NULL: our own idea */
+	struct op_hooks hooks;
 	bool is_quiet;			/* a failure was told before: not again */
 	uint64_t deadline_ms;
 	const char *access;		/* as in struct op_ask */
@@ -263,14 +271,18 @@ struct host {
 
 /* ---- host.c ---- */
 extern const struct clu_callbacks host_callbacks;
+/* Watch clu's fds and its timer as they are now; after every call of clu_dispatch() and at start.
+ */
+void host_cluster_watch(struct host *h);
+void host_tick(void *ctx, uint64_t now_ms);
+
+/* ---- host_state.c ---- */
 /* Send a message of ours; a failure ends in the log and, for lack of an answer, in a time-out. */
 void host_send(struct host *h, const struct cvw_msg *msg);
 struct mirror *host_mirror_find(struct host *h, const char *dm_uuid);
 struct mirror *host_mirror_by_name(struct host *h, const char *vg, const char *lv);
 /* Find or make; NULL when the table is full. */
 struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, const char *dm_uuid);
-/* Read the record of a mirror again; tells the others when something changed. */
-void host_mirror_update(struct host *h, const char *dm_uuid);
 /* For status, in place of the note before. Nothing for a mirror that is not known. */
 void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...) CM_PRINTF(3, 4);
 bool host_in_view(const struct host *h, uint32_t nodeid);
@@ -278,10 +290,20 @@ bool host_in_view(const struct host *h, uint32_t nodeid);
 bool host_is_quorate(const struct host *h);
 /* Append a node to @arg, a worker's argument "view=1,2" of @size bytes. */
 void host_view_arg_add(char *arg, size_t size, uint32_t nodeid);
-/* Watch clu's fds and its timer as they are now; after every call of clu_dispatch() and at start.
- */
-void host_cluster_watch(struct host *h);
-void host_tick(void *ctx, uint64_t now_ms);
+bool op_is_on(const struct host *h, const char *dm_uuid);
+/* Is that operation ours, and shall a failure not be told? */
+bool op_is_quiet(const struct host *h, uint64_t id);
+/* The operation, if this node leads it; otherwise NULL. */
+const struct op *op_find(const struct host *h, uint64_t id);
+bool part_is_on(const struct host *h, const char *dm_uuid);
+
+/* ---- host_active.c ---- */
+/* Read the record of a mirror again; tells the others when something changed. */
+void host_mirror_update(struct host *h, const char *dm_uuid);
+void host_mirror_announce(struct host *h, const struct mirror *m, bool has_resumed);
+void host_mirror_drop_if_unused(struct mirror *m);
+
+/* ---- host_scan.c ---- */
 /* Start a scan: finds what runs, takes back what is half done. */
 void host_scan(struct host *h);
 /* A line "mirror ..." or "log ..." of a scan. */
@@ -297,17 +319,13 @@ struct op_ask {
 	const char *vg, *lv;
 	const char *dm_uuid;		/* NULL: read the metadata */
 	struct ctl_conn *conn;		/* NULL: none */
+	struct op_hooks hooks;
 	bool is_quiet;			/* no line in the journal when it fails */
 	struct change *change;		/* CHANGE: allocated; taken over when it is started */
 };
 /* Start; the answer goes to the connection. 0, -EBUSY (too many), or negative errno with @err,
  * connection untouched. */
 int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err) CM_MUST_CHECK;
-bool op_is_on(const struct host *h, const char *dm_uuid);
-/* Is that operation ours, and shall a failure not be told? */
-bool op_is_quiet(const struct host *h, uint64_t id);
-/* The operation, if this node leads it; otherwise NULL. */
-const struct op *op_find(const struct host *h, uint64_t id);
 void op_owned(struct host *h, const char *name, int result);
 void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg);
 void op_view(struct host *h);
@@ -315,7 +333,9 @@ void op_view(struct host *h);
 void op_node_refused(struct host *h, uint32_t nodeid, const char *text);
 void op_tick(struct host *h, uint64_t now_ms);
 
-/* For host_change.c: stages that all verbs have. */
+/* ---- host_stage.c ---- */
+/* Send a message that has no body. */
+void op_order(struct host *h, const struct op *op, uint8_t type);
 void op_stage(struct host *h, struct op *op, enum op_state state, uint32_t timeout_s);
 void op_move_all(struct op *op, enum op_node_state from, enum op_node_state to);
 void op_go(struct host *h, struct op *op);
@@ -337,8 +357,6 @@ bool lock_is_any(struct host *h);
 void change_try(struct host *h, struct op *op);
 /* All have suspended: have it run, then RESUME. */
 void change_commit(struct host *h, struct op *op);
-/* The operation is being undone: the command is not to be run. */
-void change_undo(struct op *op);
 /* What it printed, to the connection. */
 void change_reply(const struct op *op);
 void change_free(struct op *op);
@@ -346,7 +364,6 @@ void change_free(struct op *op);
 /* ---- host_part.c ---- */
 void part_message(struct host *h, uint32_t from, const struct cvw_msg *msg);
 void part_view(struct host *h);
-bool part_is_on(const struct host *h, const char *dm_uuid);
 
 /* ---- host_auto.c ---- */
 void auto_wish(struct host *h, struct mirror *m);	/* others have it: should we? */
@@ -357,7 +374,6 @@ void auto_tick(struct host *h, uint64_t now_ms);
  * everywhere; t2: the lock is ours.
  */
 bool auto_is_over(const struct host *h, uint64_t op_id, const char *dm_uuid);
-void auto_op_ended(struct host *h, const struct op *op, int code, const char *text);
 void auto_watch_start(struct host *h);
 
 /* ---- host_repair.c ---- */

@@ -13,7 +13,6 @@
 #define FIRST_TRY_MS 2000u /* the operation that made it active may still be on its way to us */
 #define RETRY_MS	5000u
 #define SLOW_RETRY_MS	20000u
-#define SCAN_REST_MS	500u /* however long one takes: a worker may wait for a lock file of it */
 #define OWN_OPS_MAX	4u
 #define WATCH_RETRY_MS	2000u
 #define REFRESH_WAIT_MS	2000u /* between refreshes of one mirror that did not help; doubles */
@@ -75,26 +74,6 @@ static bool enough_going(const struct host *h)
 	return count >= OWN_OPS_MAX;
 }
 
-static void try_now(struct host *h, struct mirror *m, uint64_t now_ms)
-{
-	struct op_ask ask = { .verb = CVW_ACTIVATE, .flags = CVW_F_AUTO, .vg = m->vg, .lv = m->lv,
-			      .dm_uuid = m->dm_uuid };
-	struct cm_errmsg err;
-
-	m->retry_at_ms = 0;
-	if (m->is_mine || !others_want(m) || stays_down(m))
-		return;
-	if (enough_going(h)) {
-		m->retry_at_ms = now_ms + HOST_TICK_MS;
-		return;
-	}
-	m->retry_at_ms = now_ms + RETRY_MS;
-	if (part_is_on(h, m->dm_uuid) || op_is_on(h, m->dm_uuid) || !host_is_quorate(h))
-		return;
-	if (op_start(h, &ask, &err))
-		lg_warn("%s/%s is not activated here now: %s", m->vg, m->lv, err.text);
-}
-
 /* A refresh that was refused has changed nothing: it may be asked for as often as we look. */
 static void refresh_ended(struct host *h, struct mirror *m, int code)
 {
@@ -113,12 +92,11 @@ static void refresh_ended(struct host *h, struct mirror *m, int code)
 		repair_lost(h, m);
 }
 
-void auto_op_ended(struct host *h, const struct op *op, int code, const char *text)
+static void auto_op_ended(struct host *h, const struct op *op, int code, const char *text)
 {
 	struct mirror *m = host_mirror_find(h, op->dm_uuid);
 
-	/* With a connection it was somebody else's idea, and theirs to try again. */
-	if (!m || op->conn)
+	if (!m)
 		return;
 	if (op->verb == CVW_REFRESH)
 		refresh_ended(h, m, code);
@@ -135,6 +113,26 @@ void auto_op_ended(struct host *h, const struct op *op, int code, const char *te
 		lg_warn("%s/%s is active on other nodes, but not here yet: %s", m->vg, m->lv, text);
 		m->was_retry_told = true;
 	}
+}
+
+static void try_now(struct host *h, struct mirror *m, uint64_t now_ms)
+{
+	struct op_ask ask = { .verb = CVW_ACTIVATE, .flags = CVW_F_AUTO, .vg = m->vg, .lv = m->lv,
+			      .dm_uuid = m->dm_uuid, .hooks.ended = auto_op_ended };
+	struct cm_errmsg err;
+
+	m->retry_at_ms = 0;
+	if (m->is_mine || !others_want(m) || stays_down(m))
+		return;
+	if (enough_going(h)) {
+		m->retry_at_ms = now_ms + HOST_TICK_MS;
+		return;
+	}
+	m->retry_at_ms = now_ms + RETRY_MS;
+	if (part_is_on(h, m->dm_uuid) || op_is_on(h, m->dm_uuid) || !host_is_quorate(h))
+		return;
+	if (op_start(h, &ask, &err))
+		lg_warn("%s/%s is not activated here now: %s", m->vg, m->lv, err.text);
 }
 
 /* ---- refreshes ---- */
@@ -174,7 +172,7 @@ static bool may_heal(struct mirror *m, uint64_t now_ms)
 
 static void refresh_wanted(struct host *h, const char *log_uuid, bool is_urgent)
 {
-	struct op_ask ask = { .verb = CVW_REFRESH };
+	struct op_ask ask = { .verb = CVW_REFRESH, .hooks.ended = auto_op_ended };
 	struct cm_errmsg err;
 
 	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++) {
@@ -238,34 +236,6 @@ static void rewrite_wanted(struct host *h, const char *dm_uuid)
 }
 
 /* ---- the watcher ---- */
-
-static void on_scan_end(void *ctx)
-{
-	struct host *h = ctx;
-	uint64_t rest_ms = loop_now_ms(h->loop) + SCAN_REST_MS;
-
-	if (h->rescan_at_ms < rest_ms)
-		h->rescan_at_ms = rest_ms;
-	if (!h->is_rescan_due)
-		h->later[0] = '\0';
-	if (h->is_scan_due)
-		host_scan(h);
-}
-
-void host_scan(struct host *h)
-{
-	const char *const args[] = {
-		"scan", host_is_quorate(h) ? "alone=0" : "alone=1",
-		h->has_scanned ? "first=0" : "first=1", NULL,
-	};
-
-	h->is_scan_due = child_is_running(&h->scan);
-	if (h->is_scan_due)
-		return;
-	if (child_start(&h->scan, h->loop, args, host_scan_line, on_scan_end, h))
-		lg_warn("no process for a scan");
-	h->has_scanned = true;
-}
 
 static void on_watch_line(void *ctx, char *line)
 {

@@ -228,17 +228,6 @@ void change_commit(struct host *h, struct op *op)
 	child_order(&op->change->commit, has_doubt ? "go 1" : "go");
 }
 
-void change_undo(struct op *op)
-{
-	struct change *c = op->change;
-
-	if (!c)
-		return;
-	child_order(&c->commit, "undo");
-	if (c->has_made)
-		sweep_want(c->host, op->vg, op->lv, op->dm_uuid);
-}
-
 /* ---- what the worker says ---- */
 
 static void resume_all(struct host *h, struct op *op, bool is_synced, uint64_t seqno)

@@ -219,7 +219,7 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 
 static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *req, uint8_t verb)
 {
-	struct op_ask ask = { .verb = verb, .conn = conn };
+	struct op_ask ask = { .verb = verb, .conn = conn, .hooks.succeeded = format_after_refresh };
 	const struct mirror *m;
 	struct cm_errmsg err;
 	int r = ask_fill(req, &ask, &err);

@@ -10,7 +10,6 @@
 #include "daemons/clvmd/log_format.h"
 #include "lib/daemon/lg.h"
 
-#define SETTLE_MS	5000U	/* a node that has just joined activates its mirrors first */
 #define RETRY_MS	15000U
 #define RETRY_MAX_MS	1800000U	/* an attempt may pause all writers */
 
@@ -26,14 +25,6 @@ void format_offer_set(struct host *h, const char *offer)
 		return;
 	(void)snprintf(h->format_offer, sizeof(h->format_offer), "%s", offer);
 	format_announce(h);
-}
-
-void format_receive(struct host *h, uint32_t from, const char *offer)
-{
-	for (struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++)
-		if (peer->nodeid == from)
-			(void)snprintf(peer->format_offer, sizeof(peer->format_offer), "%s", offer);
-	h->upgrade_at_ms = loop_now_ms(h->loop) + SETTLE_MS;
 }
 
 static uint32_t format_of_peer(const struct host *h, const struct peer *peer,

@@ -20,7 +20,6 @@ struct op;
 /* @offer follows WORK_LINE_FORMAT in a worker's line. */
 void format_offer_set(struct host *h, const char *offer);
 void format_announce(struct host *h);
-void format_receive(struct host *h, uint32_t from, const char *offer);
 
 /* 1, 2 or LOG_FORMAT_UNKNOWN. Unless it is 2, @reason says why. */
 uint32_t format_of_cluster(const struct host *h, struct cm_errmsg *reason);

@@ -26,30 +26,6 @@ static bool same_lv(const struct op *a, const struct op *b)
 	return !strcmp(a->vg, b->vg) && !strcmp(a->lv, b->lv);
 }
 
-bool op_is_on(const struct host *h, const char *dm_uuid)
-{
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && !strcmp(h->op[i].dm_uuid, dm_uuid))
-			return true;
-	return false;
-}
-
-bool op_is_quiet(const struct host *h, uint64_t id)
-{
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && h->op[i].id == id)
-			return h->op[i].is_quiet;
-	return false;
-}
-
-const struct op *op_find(const struct host *h, uint64_t id)
-{
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && h->op[i].id == id)
-			return &h->op[i];
-	return NULL;
-}
-
 static uint64_t id_new(struct host *h)
 {
 	uint64_t id = 0;
@@ -107,6 +83,7 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	(void)snprintf(op->vg, sizeof(op->vg), "%s", ask->vg);
 	(void)snprintf(op->lv, sizeof(op->lv), "%s", ask->lv);
 	op->conn = ask->conn;
+	op->hooks = ask->hooks;
 	op->access = ask->access;
 	(void)snprintf(op->force, sizeof(op->force), "%s", ask->force ? ask->force : "");
 	op->is_quiet = ask->is_quiet;
@@ -185,24 +162,6 @@ void op_owned(struct host *h, const char *name, int result)
 
 /* ---- stages ---- */
 
-static void send_simple(struct host *h, const struct op *op, uint8_t type)
-{
-	struct cvw_msg msg = { .type = type, .op = op->id };
-
-	host_send(h, &msg);
-}
-
-void op_stage(struct host *h, struct op *op, enum op_state state, uint32_t timeout_s)
-{
-	op->state = state;
-	op->deadline_ms = loop_now_ms(h->loop) + (uint64_t)timeout_s * 1000;
-}
-
-static void stage_begin(struct host *h, struct op *op, enum op_state state)
-{
-	op_stage(h, op, state, op->timeout_s);
-}
-
 static void op_send(struct host *h, struct op *op)
 {
 	struct cvw_msg msg = { .type = CVW_OP, .op = op->id, .target = op->target, .verb = op->verb,
@@ -216,7 +175,7 @@ static void op_send(struct host *h, struct op *op)
 	memcpy(msg.lv, op->lv, sizeof(msg.lv));
 	memcpy(msg.dm_uuid, op->dm_uuid, sizeof(msg.dm_uuid));
 	host_send(h, &msg);
-	stage_begin(h, op, OP_SENT);
+	op_stage(h, op, OP_SENT, op->timeout_s);
 }
 
 /* Our own OP has come back: everybody has it in this view, so these take part. */
@@ -227,7 +186,7 @@ static void on_own_op(struct host *h, struct op *op, uint32_t target)
 			continue;
 		op->node[op->node_count++] = (struct op_node){ .nodeid = h->view.member[i] };
 	}
-	stage_begin(h, op, OP_PREPARE);
+	op_stage(h, op, OP_PREPARE, op->timeout_s);
 	op_step(h, op);
 }
 
@@ -319,23 +278,6 @@ static const struct op_node *first_failed(const struct op *op)
 	return NULL;
 }
 
-void op_move_all(struct op *op, enum op_node_state from, enum op_node_state to)
-{
-	for (uint32_t i = 0; i < op->node_count; i++)
-		if (op->node[i].state == from)
-			op->node[i].state = to;
-}
-
-void op_undo(struct host *h, struct op *op)
-{
-	/* Also those that did not answer in time: they read it when they get there. */
-	op_move_all(op, NODE_READY, NODE_UNDOING);
-	op_move_all(op, NODE_DONE, NODE_UNDOING);
-	change_undo(op);
-	send_simple(h, op, CVW_UNDO);
-	stage_begin(h, op, OP_UNDO);
-}
-
 /* "n1, n3: text": everybody who says the same as the first, in one line. */
 static void failed_text(struct host *h, const struct op *op, const struct op_node *failed,
 			char *text, size_t size)
@@ -374,7 +316,7 @@ static void op_over(struct host *h, struct op *op)
 	const struct op_node *failed = failed_to_tell(op);
 	char text[CVW_TEXT_BYTES + FAILED_NAMES_BYTES + 8];
 
-	send_simple(h, op, CVW_END);
+	op_order(h, op, CVW_END);
 	if (!failed && op->verb == CVW_REFRESH && op->flags & CVW_F_ALL &&
 	    ++op->serial_at < h->view.member_count) {
 		op->id = id_new(h);
@@ -383,20 +325,14 @@ static void op_over(struct host *h, struct op *op)
 		return;
 	}
 	if (!failed) {
-		format_after_refresh(h, op);
+		if (op->hooks.succeeded)
+			op->hooks.succeeded(h, op);
 		op_finish(h, op, op->change ? op->change->code : 0,
 			  op->change ? op->change->text : "");
 		return;
 	}
 	failed_text(h, op, failed, text, sizeof(text));
 	op_finish(h, op, failed->code, text);
-}
-
-void op_go(struct host *h, struct op *op)
-{
-	op_move_all(op, NODE_READY, NODE_GOING);
-	send_simple(h, op, CVW_GO);
-	stage_begin(h, op, OP_GO);
 }
 
 static void op_step(struct host *h, struct op *op)
@@ -474,7 +410,7 @@ static void on_deadline(struct host *h, struct op *op)
 		return;
 	}
 	if (op->state == OP_SENT) {
-		send_simple(h, op, CVW_UNDO);	/* arrives behind it, however late */
+		op_order(h, op, CVW_UNDO);	/* arrives behind it, however late */
 		op_finish(h, op, -ETIMEDOUT,
 			  "the cluster does not carry messages now: no quorum, or it is reforming");
 		return;
@@ -544,7 +480,8 @@ static void op_finish(struct host *h, struct op *op, int code, const char *text)
 		lock_name(HOST_LOCK_OP, ended.dm_uuid, name);
 		lock_drop(h, name);
 	}
-	auto_op_ended(h, &ended, code, text);
+	if (ended.hooks.ended)
+		ended.hooks.ended(h, &ended, code, text);
 	change_free(&ended);	/* @text may be in it */
 	for (uint32_t i = 0; had_lock && i < HOST_OPS_MAX; i++) {
 		if (h->op[i].state == OP_QUEUED && same_lv(&h->op[i], &ended)) {

@@ -23,14 +23,6 @@ static struct part *part_find(struct host *h, uint64_t op)
 	return NULL;
 }
 
-bool part_is_on(const struct host *h, const char *dm_uuid)
-{
-	for (uint32_t i = 0; i < HOST_PARTS_MAX; i++)
-		if (h->part[i].state != PART_FREE && !strcmp(h->part[i].dm_uuid, dm_uuid))
-			return true;
-	return false;
-}
-
 static void answer(struct host *h, uint64_t op, uint8_t type, int code, const char *text)
 {
 	struct cvw_msg msg = { .type = type, .op = op, .code = code > 0 ? -EIO : code };
