@@ -51,6 +51,11 @@ size_t cvw_encode(const struct cvw_msg *msg, uint8_t *buf)
 		wr_u8(&wr, msg->flags);
 		wr_u32(&wr, msg->timeout_s);
 		put_name(&wr, msg);
+		if (msg->verb == CVW_CHANGE && *msg->text)
+			put_str(&wr, msg->text, sizeof(msg->text));
+		break;
+	case CVW_FREEZE:
+		wr_u32(&wr, msg->target);
 		break;
 	case CVW_READY:
 	case CVW_DONE:
@@ -117,6 +122,12 @@ static bool get_name(struct buf_rd *rd, struct cvw_msg *msg)
 	return !strchr(msg->vg, '/') && !strchr(msg->lv, '/') && cvw_dm_uuid_is_valid(msg->dm_uuid);
 }
 
+static bool get_kind(struct buf_rd *rd, struct cvw_msg *msg)
+{
+	return msg->verb != CVW_CHANGE || rd_left(rd) < sizeof(uint16_t) ||
+	       get_str(rd, msg->text, sizeof(msg->text), false);
+}
+
 static bool get_body(struct buf_rd *rd, struct cvw_msg *msg)
 {
 	switch (msg->type) {
@@ -130,8 +141,8 @@ static bool get_body(struct buf_rd *rd, struct cvw_msg *msg)
 		msg->verb = rd_u8(rd);
 		msg->flags = rd_u8(rd);
 		msg->timeout_s = rd_u32(rd);
-		return get_name(rd, msg) && (rd_failed(rd) || (msg->op && msg->verb &&
-			msg->verb < CVW_VERB_END && msg->flags <= CVW_F_KNOWN &&
+		return get_name(rd, msg) && get_kind(rd, msg) && (rd_failed(rd) || (msg->op &&
+			msg->verb && msg->verb < CVW_VERB_END && msg->flags <= CVW_F_KNOWN &&
 			msg->timeout_s && msg->timeout_s <= 3600));
 	case CVW_READY:
 	case CVW_DONE:
@@ -148,6 +159,9 @@ static bool get_body(struct buf_rd *rd, struct cvw_msg *msg)
 		msg->flags = rd_u8(rd);
 		msg->seqno = rd_u64(rd);
 		return msg->op && msg->flags <= CVW_F_KNOWN;
+	case CVW_FREEZE:
+		msg->target = rd_u32(rd);
+		return msg->op != 0;
 	default:
 		return msg->op != 0;
 	}
@@ -194,7 +208,7 @@ const char *cvw_type_name(uint8_t type)
 {
 	static const char *const name[CVW_TYPE_END] = {
 		"?", "HELLO", "OP", "READY", "GO", "DONE", "UNDO", "UNDONE", "END", "ACTIVE",
-		"RESUME", "REQUEST", "REPLY",
+		"RESUME", "REQUEST", "REPLY", "FREEZE",
 	};
 
 	return type < CVW_TYPE_END ? name[type] : "?";

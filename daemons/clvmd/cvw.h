@@ -31,16 +31,20 @@
 #define CVW_VERSION	1u		/* 1: first release */
 #endif
 /* The newest protocol that this daemon speaks, in its HELLO. 2: CHANGE, RESUME; the rest is as in
- * 1, and the header says 1. 3: REQUEST, REPLY. */
+ * 1, and the header says 1. 3: REQUEST, REPLY. 4: FREEZE; the OP of a CHANGE may end with a text,
+ * "KIND ACTION" (lv_kind.h). */
 #define CVW_PROTO_CHANGE 2u
 #define CVW_PROTO_REQUEST 3u
-#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_REQUEST ? CVW_VERSION : CVW_PROTO_REQUEST)
+#define CVW_PROTO_KIND	4u
+#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_KIND ? CVW_VERSION : CVW_PROTO_KIND)
 #define CVW_HELLO_ABOUT	2u
 #define CVW_HDR_BYTES	16u
 #define CVW_MSG_MAX	1024u
 #define CVW_NAME_BYTES	128u		/* VG or LV name with its NUL */
 #define CVW_DM_UUID_BYTES 69u		/* "LVM-", 32 of the VG, 32 of the LV, NUL */
 #define CVW_TEXT_BYTES	480u
+#define CVW_KIND_BYTES	32u
+#define CVW_ACTION_BYTES (CVW_TEXT_BYTES - CVW_KIND_BYTES)
 
 enum cvw_type {
 	CVW_HELLO = 1,	/* u16 proto_min, u16 proto_max, text or not: first in every view */
@@ -55,6 +59,7 @@ enum cvw_type {
 	CVW_RESUME,	/* u8 flags, u64 seqno: of a CHANGE, behind GO: run what the metadata say */
 	CVW_REQUEST,	/* text: what every node is to do (host_request.h) */
 	CVW_REPLY,	/* i32 code, text: its result on the sender */
+	CVW_FREEZE,	/* u32 target: of a CHANGE, before GO; that node sends READY again */
 	CVW_TYPE_END
 };
 
@@ -84,7 +89,7 @@ struct cvw_msg {
 	uint8_t type;			/* enum cvw_type */
 	uint64_t op;			/* 0 for HELLO and ACTIVE, else never 0 */
 	uint16_t proto_min, proto_max;	/* HELLO */
-	uint32_t target;		/* OP: node id, 0 = all */
+	uint32_t target;		/* OP, FREEZE: node id; OP: 0 = all */
 	uint8_t verb;			/* OP: enum cvw_verb */
 	uint8_t flags;			/* OP, ACTIVE, RESUME */
 	uint32_t timeout_s;		/* OP: 1..3600 */

@@ -66,6 +66,7 @@ enum op_state {
 	OP_TRY,		/* of a change: all are prepared; the stock command is tried */
 	OP_COMMIT,	/* all have suspended; it is run */
 	OP_RESUME,	/* all run what the metadata say now */
+	OP_FREEZE,	/* between TRY and GO: one node after another freezes the file system */
 };
 
 enum op_node_state { NODE_PREPARING, NODE_READY, NODE_GOING, NODE_DONE, NODE_UNDOING, NODE_OVER };
@@ -79,6 +80,9 @@ struct op_node {
 
 /* What a change is to do, and what comes of it. */
 struct change {
+	char kind[CVW_KIND_BYTES], action[CVW_ACTION_BYTES];	/* as in struct work */
+	uint32_t freeze_count;		/* nodes that were asked to freeze */
+	uint32_t freezer;		/* the node that has frozen for all, or 0 */
 	char words[CTL_REQ_MAX], config[1024], adopt[1024], log[CVW_NAME_BYTES];
 	char leave[1024], split[CVW_NAME_BYTES];
 	char make[CTL_REQ_MAX];		/* the commands that make what is adopted */
@@ -286,6 +290,8 @@ struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, c
 /* For status, in place of the note before. Nothing for a mirror that is not known. */
 void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...) CM_PRINTF(3, 4);
 bool host_in_view(const struct host *h, uint32_t nodeid);
+/* Turns the text of WORK_E_ABSENT into a sentence. */
+void host_absent_explain(struct host *h, char text[CVW_TEXT_BYTES]);
 /* Is there a view yet, and has it quorum? */
 bool host_is_quorate(const struct host *h);
 /* Append a node to @arg, a worker's argument "view=1,2" of @size bytes. */
@@ -355,6 +361,8 @@ bool lock_is_any(struct host *h);
 /* ---- host_change.c ---- */
 /* All are prepared: have the stock command tried, then GO. */
 void change_try(struct host *h, struct op *op);
+/* Ask the next node to freeze, or send GO. */
+void change_freeze(struct host *h, struct op *op);
 /* All have suspended: have it run, then RESUME. */
 void change_commit(struct host *h, struct op *op);
 /* What it printed, to the connection. */

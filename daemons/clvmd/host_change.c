@@ -4,7 +4,7 @@
  * hands tries the stock command, and runs it while every node has suspended the mirror
  * (work_commit.c).
  *
- *	all READY	-> try		-> GO
+ *	all READY	-> try		-> FREEZE, if the worker asks for it, and GO
  *	all suspended	-> commit	-> RESUME, or UNDO: then the metadata are as they were
  *
  * From the commit on no node's failure matters: the metadata decide, for the dead and the late,
@@ -69,12 +69,14 @@ static int worker_start(struct host *h, struct op *op)
 	static char make[sizeof(c->make) + 8], limits[sizeof(c->limits) + 8];
 	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
 	static char log_pvs[sizeof(c->log_pvs) + 8];
-	char log_extents[32];
+	char log_extents[32], kind[sizeof(c->kind) + 8], action[sizeof(c->action) + 8];
 	const char *const args[] = {
 		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
 		arg_build(lv, sizeof(lv), "lv", op->lv),
 		arg_build(uuid, sizeof(uuid), "dm_uuid", op->dm_uuid),
 		arg_build(provider, sizeof(provider), "provider", h->provider),
+		arg_build(kind, sizeof(kind), "kind", c->kind),
+		arg_build(action, sizeof(action), "action", c->action),
 		arg_build(words, sizeof(words), "words", c->words),
 		arg_build(config, sizeof(config), "config", c->config),
 		arg_build(make, sizeof(make), "make", c->make),
@@ -185,6 +187,30 @@ void change_try(struct host *h, struct op *op)
 	op_undo(h, op);
 }
 
+static void suspend_all(struct host *h, struct op *op)
+{
+	op_go(h, op);
+	op_stage(h, op, OP_GO, SUSPEND_S);
+}
+
+/* In turn, because a second freeze of GFS2 would wait for the end of the first. */
+void change_freeze(struct host *h, struct op *op)
+{
+	struct change *c = op->change;
+	struct op_node *next = &op->node[c->freeze_count];
+
+	if (c->freeze_count && !strcmp(next[-1].text, WORK_NOTE_FROZEN))
+		c->freezer = next[-1].nodeid;
+	if (c->freezer || c->freeze_count == op->node_count) {
+		suspend_all(h, op);
+		return;
+	}
+	c->freeze_count++;
+	next->state = NODE_PREPARING;
+	host_send(h, &(struct cvw_msg){ .type = CVW_FREEZE, .op = op->id, .target = next->nodeid });
+	op_stage(h, op, OP_FREEZE, op->timeout_s);
+}
+
 /*
  * A write that hangs may land on the old log's extents later (work_change.c): they must not become
  * somebody else's. On a disk that is lost nobody gets any: of a repair, commit_go() decides.
@@ -193,6 +219,10 @@ static bool is_safe_to_commit(const struct host *h, struct op *op)
 {
 	char text[CVW_TEXT_BYTES];
 
+	if (op->change->freezer && !host_in_view(h, op->change->freezer)) {
+		failed(op->change, -EAGAIN, "the node that froze the file system has left");
+		return false;
+	}
 	if (strstr(op->change->words, "\t--repair"))
 		return true;
 	for (uint32_t i = 0; i < op->node_count; i++) {
@@ -248,6 +278,8 @@ static void on_ready(struct change *c, int code, const char *text)
 		return;
 	if (code)
 		failed(c, code, text);
+	if (code == WORK_E_ABSENT)
+		host_absent_explain(c->host, c->text);
 	if (code == WORK_E_FOREIGN)
 		host_mirror_note(c->host, op->dm_uuid, "not changed: %s", text);
 	c->has_made &= !code;		/* then it has removed them, or said so */
@@ -255,8 +287,10 @@ static void on_ready(struct change *c, int code, const char *text)
 		op_undo(c->host, op);
 		return;
 	}
-	op_go(c->host, op);
-	op_stage(c->host, op, OP_GO, SUSPEND_S);
+	if (!strcmp(text, WORK_NOTE_FREEZE))
+		change_freeze(c->host, op);
+	else
+		suspend_all(c->host, op);
 }
 
 static void on_done(struct change *c, int code, const char *text)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* host_ctl.c - the verbs of the control socket. */
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -164,6 +165,36 @@ static int log_copies_get(const struct ctl_req *req, struct change *change, stru
 	return r ? r : regions_get(req, "logextents", &change->log_extents, err);
 }
 
+static bool consists_of(const char *text, int (*is_allowed)(int))
+{
+	while (is_allowed((unsigned char)*text))
+		text++;
+	return !*text;
+}
+
+static int kind_get(const struct host *h, const struct ctl_req *req, struct change *c,
+		    struct cm_errmsg *err)
+{
+	int r = text_get(req, "kind", c->kind, sizeof(c->kind), err);
+
+	if (!r)
+		r = text_get(req, "action", c->action, sizeof(c->action), err);
+	if (r || (!*c->kind && !*c->action))
+		return r;
+	if (!*c->kind || !consists_of(c->kind, isalpha) || !consists_of(c->action, isprint)) {
+		cm_err_set(err, "kind= must be a word, and action= printable text");
+		return -EINVAL;
+	}
+	for (const struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++) {
+		if (peer->proto_max >= CVW_PROTO_KIND)
+			continue;
+		cm_err_set(err, "clvmd on %s is of an older release, without %s support: update it "
+			   "there first", clu_node_name(h->clu, peer->nodeid), c->kind);
+		return CM_E_CLU_VERSION;
+	}
+	return 0;
+}
+
 /* What the request says of a change; NULL with @err. */
 static struct change *change_read(const struct host *h, const struct ctl_req *req,
 				  struct cm_errmsg *err)
@@ -192,11 +223,13 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 		r = regions_get(req, "wrap", &change->wrap_region_sect, err);
 	if (!r)
 		r = log_copies_get(req, change, err);
+	if (!r)
+		r = kind_get(h, req, change, err);
 	/* For what every change does besides: it sweeps, and tables follow the metadata. */
 	if (!r && !*change->words && is_set(req, "empty"))
 		(void)snprintf(change->words, sizeof(change->words), "vgck\t%s",
 			       ctl_req_get(req, "vg"));
-	if (!r && !is_one_change(change)) {
+	if (!r && !*change->action && !is_one_change(change)) {
 		cm_err_set(err, "change needs words=; or adopt= or log=, or both; or leave=, with "
 			   "split= or not; or regions=; or mirrorlog=1; or empty=1");
 		r = -EINVAL;
@@ -301,7 +334,7 @@ static void put_op(struct ctl_conn *conn, const struct op *op)
 {
 	static const char *const state[] = {
 		"free", "resolve", "queued", "lock", "sent", "prepare", "go", "undo", "try",
-		"commit", "resume",
+		"commit", "resume", "freeze",
 	};
 
 	ctl_next_object(conn);

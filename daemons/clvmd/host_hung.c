@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/host.h"
+#include "daemons/clvmd/lv_kind.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/lg.h"
 
@@ -182,9 +183,20 @@ static void log_find(struct search *search, const char *device)
 		       device);
 }
 
+/* Cuts off the suffix of an origin's data layer. LVM doubles the dashes within names. */
+static struct attribute without_layer(struct attribute id)
+{
+	char *dash = strrchr(id.text, '-');
+
+	if (dash && dash > strchr(id.text, '-') && dash[-1] != '-' &&
+	    (!strcmp(dash, DATA_LAYER_MIRROR) || !strcmp(dash, DATA_LAYER_PLAIN)))
+		*dash = '\0';
+	return id;
+}
+
 static void logs_check(struct search *search, const char *mirror_device)
 {
-	struct attribute name = attribute_read(mirror_device, "dm/name");
+	struct attribute name = without_layer(attribute_read(mirror_device, "dm/name"));
 	size_t len = strlen(name.text);
 
 	for (uint32_t i = 0; i < search->log_count; i++)
@@ -196,10 +208,12 @@ static void logs_check(struct search *search, const char *mirror_device)
 static void mirror_check(struct search *search, const char *device)
 {
 	struct host *h = search->host;
-	const struct mirror *m = host_mirror_find(h, attribute_read(device, "dm/uuid").text);
+	struct attribute uuid = attribute_read(device, "dm/uuid");
+	const struct mirror *m = host_mirror_find(h, without_layer(uuid).text);
 	char text[ALARM_TEXT_BYTES];
 
-	if (!m || !m->is_mine)
+	if (!m || !m->is_mine || !*m->log_uuid ||
+	    (!strcmp(uuid.text, m->dm_uuid) && lv_kind_running(m->dm_uuid)->layer))
 		return;
 	search->is_mirror_hung = is_hung(search, device);
 	search->sub_lvs[0] = '\0';

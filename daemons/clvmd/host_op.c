@@ -174,6 +174,9 @@ static void op_send(struct host *h, struct op *op)
 	memcpy(msg.vg, op->vg, sizeof(msg.vg));
 	memcpy(msg.lv, op->lv, sizeof(msg.lv));
 	memcpy(msg.dm_uuid, op->dm_uuid, sizeof(msg.dm_uuid));
+	if (op->change && *op->change->kind)
+		(void)snprintf(msg.text, sizeof(msg.text), "%s %s", op->change->kind,
+			       op->change->action);
 	host_send(h, &msg);
 	op_stage(h, op, OP_SENT, op->timeout_s);
 }
@@ -208,18 +211,6 @@ static void node_result(struct op_node *node, enum op_node_state good, int code,
 	}
 }
 
-/* "node 3": there is a cmirrord on node 3, but no clvmd that could take part. */
-static void absent_text(struct host *h, struct op_node *node)
-{
-	unsigned int nodeid;
-
-	if (sscanf(node->text, "node %u", &nodeid) == 1)
-		(void)snprintf(
-			node->text, sizeof(node->text),
-			"clvmd is not running on %.100s: start it there (systemctl start clvmd)",
-			clu_node_name(h->clu, nodeid));
-}
-
 void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
 	struct op_node *node;
@@ -246,7 +237,7 @@ void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	    (node->state == NODE_PREPARING || (msg->code && node->state != NODE_OVER))) {
 		node_result(node, NODE_READY, msg->code, msg->text);
 		if (msg->code == -EHOSTDOWN)
-			absent_text(h, node);
+			host_absent_explain(h, node->text);
 	} else if (msg->type == CVW_DONE && node->state == NODE_GOING) {
 		node_result(node, NODE_DONE, msg->code, msg->text);
 	} else if (msg->type == CVW_UNDONE && node->state == NODE_UNDOING) {
@@ -345,8 +336,10 @@ static void op_step(struct host *h, struct op *op)
 		else
 			op_go(h, op);
 	}
-	if (op->state == OP_TRY && first_failed(op))
+	if ((op->state == OP_TRY || op->state == OP_FREEZE) && first_failed(op))
 		op_undo(h, op);
+	if (op->state == OP_FREEZE && !any_in(op, NODE_PREPARING))
+		change_freeze(h, op);
 	if (op->state == OP_GO && !any_in(op, NODE_GOING)) {
 		if (first_failed(op) && (op->verb == CVW_ACTIVATE || op->change))
 			op_undo(h, op);

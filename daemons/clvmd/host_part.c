@@ -76,16 +76,18 @@ static int worker_start(struct host *h, struct part *part, const struct cvw_msg 
 	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
 	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64], access[16];
 	const struct op *own = op_find(h, msg->op);
-	char force[HOST_PV_BYTES + 8];
+	char force[HOST_PV_BYTES + 8], kind[CVW_KIND_BYTES + 8] = "kind=";
+	char action[CVW_ACTION_BYTES + 8] = "action=";
 	const char *args[CHILD_ARGS_MAX] = {
 		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider, access, force,
-		mode_arg(msg),
+		mode_arg(msg), kind, action,
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
 		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0",	/* or CVW_F_FIRST_LOST */
 		repair_was_whole(h, msg->dm_uuid) ? "whole=1" : "whole=0", NULL,
 	};
 
+	(void)sscanf(msg->text, "%31s %447[^\n]", kind + strlen(kind), action + strlen(action));
 	(void)snprintf(access, sizeof(access), "access=%s", own && own->access ? own->access : "");
 	(void)snprintf(force, sizeof(force), "force=%s", own ? own->force : "");
 	(void)snprintf(vg, sizeof(vg), "vg=%s", msg->vg);
@@ -195,6 +197,9 @@ void part_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		return;
 	if (is_orphan(part)) {
 		orphan_message(h, part, msg->type);
+	} else if (msg->type == CVW_FREEZE && part->state == PART_READY &&
+		   msg->target == clu_nodeid(h->clu)) {
+		child_order(&part->child, "freeze");
 	} else if (msg->type == CVW_GO && part->state == PART_READY) {
 		part->state = PART_GOING;
 		go_order(part);

@@ -120,3 +120,12 @@ bool part_is_on(const struct host *h, const char *dm_uuid)
 			return true;
 	return false;
 }
+
+void host_absent_explain(struct host *h, char text[CVW_TEXT_BYTES])
+{
+	unsigned int nodeid;
+
+	if (sscanf(text, "node %u", &nodeid) == 1)
+		(void)snprintf(text, CVW_TEXT_BYTES, "clvmd is not running on %.100s: start it "
+			       "there (systemctl start clvmd)", clu_node_name(h->clu, nodeid));
+}

@@ -165,7 +165,8 @@ int pin_prepare_resume(struct pin *pin, struct cm_errmsg *err)
 		return r;
 	while ((r = attempt(pin, err)) == -EAGAIN && cm_clock_ms() < end_ms)
 		(void)poll(NULL, 0, RETRY_MS);
-	if (!r && (pin->must_load || !pin->is_live) && !dmdev_info(pin->table->dm_uuid, &info, err))
+	if (!r && (pin->must_load || !pin->is_live) &&
+	    !dmdev_info(pin->table->device.uuid, &info, err))
 		record_events_set(pin->table->dm_uuid, info.event_nr);
 	return r;
 }

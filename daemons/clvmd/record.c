@@ -192,6 +192,7 @@ void record_remove(const char *dm_uuid)
 	record_give_up(dm_uuid, NULL);
 	record_reload_set(dm_uuid, NULL);
 	record_events_set(dm_uuid, 0);
+	(void)record_change_set(dm_uuid, NULL);
 }
 
 int record_monitor(const char *dm_uuid, bool is_on)
@@ -247,6 +248,39 @@ bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error)
 	if (error)
 		cm_err_set(error, "%s", text);
 	return true;
+}
+
+struct record_path record_path(const char *dm_uuid, const char *suffix)
+{
+	struct record_path path;
+
+	path_of(dm_uuid, suffix, path.text);
+	return path;
+}
+
+int record_change_set(const char *dm_uuid, const char *kind)
+{
+	struct record_path path = record_path(dm_uuid, ".change");
+
+	if (kind)
+		return file_write(path.text, kind);
+	return unlink(path.text) && errno != ENOENT ? -errno : 0;
+}
+
+void record_change_get(const char *dm_uuid, char kind[CVW_KIND_BYTES])
+{
+	char text[TEXT_BYTES] = "";
+
+	(void)text_read(record_path(dm_uuid, ".change").text, text);
+	(void)snprintf(kind, CVW_KIND_BYTES, "%.31s", text);
+}
+
+bool record_is_changing(const struct record *record)
+{
+	char kind[CVW_KIND_BYTES];
+
+	record_change_get(record->dm_uuid, kind);
+	return record->phase == RECORD_CHANGING || (record->phase == RECORD_ACTIVE && *kind);
 }
 
 /* 0 removes the file. */

@@ -91,6 +91,21 @@ void record_reload_set(const char *dm_uuid, const char *error);
 /* @error may be NULL. */
 bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error);
 
+/*
+ * DM_UUID.change names the kind of an unfinished change, unless that is the default (lv_kind.h).
+ * The phase stays ACTIVE for as long as the LV's segments run. NULL removes the file.
+ */
+int record_change_set(const char *dm_uuid, const char *kind);
+void record_change_get(const char *dm_uuid, char kind[CVW_KIND_BYTES]);
+/* By its phase, or by that file. */
+bool record_is_changing(const struct record *record);
+
+/* The path of DM_UUID followed by @suffix. */
+struct record_path {
+	char text[256];
+};
+struct record_path record_path(const char *dm_uuid, const char *suffix);
+
 /* DM_UUID.events: the device's event counter when its live table was first resumed. */
 void record_events_set(const char *dm_uuid, uint32_t event_nr);
 uint32_t record_events_get(const char *dm_uuid);

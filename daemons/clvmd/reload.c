@@ -35,9 +35,9 @@ static struct leg_errors leg_errors_get(const struct mirror_table *table)
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
 
-	if (dmdev_info(table->dm_uuid, &info, &ignored))
+	if (dmdev_info(table->device.uuid, &info, &ignored))
 		return legs;
-	dmdev_leg_errors(table->dm_uuid, &entries.read, &entries.write);
+	dmdev_leg_errors(table->device.uuid, &entries.read, &entries.write);
 	legs.is_forgotten = is_stock && !entries.write &&
 			    has_extra_events(table->dm_uuid, &info, entries.read);
 	for (uint32_t i = 0; i < live->entry_count; i++) {
@@ -76,7 +76,7 @@ static int suspend(struct pin *pin, struct cm_errmsg *err)
 	struct mirror_table *table = pin->table;
 	struct leg_errors errors;
 	struct dmdev_info info;
-	int r = dmdev_info(table->dm_uuid, &info, err);
+	int r = dmdev_info(table->device.uuid, &info, err);
 
 	if (!r)
 		r = pin_hold(&table->live, err);
@@ -86,7 +86,7 @@ static int suspend(struct pin *pin, struct cm_errmsg *err)
 	if (r)
 		return r;
 	quiesce(&table->live, true);
-	r = dmdev_suspend(table->dm_uuid, err);
+	r = dmdev_suspend(table->device.uuid, err);
 	if (r || table->live.client == MIR_CLIENT_MODULE)
 		return r;
 	errors = leg_errors_get(table);
@@ -116,7 +116,7 @@ static int table_replace(const struct reload *reload, bool is_repeated, struct c
 			reload->needs_table();
 	r = pin_prepare_resume(&pin, err);
 	if (!r)
-		r = dmdev_resume(reload->dm_uuid, reload->cookie, err);
+		r = dmdev_resume(table.device.uuid, reload->cookie, err);
 	if (r)
 		return r;
 	quiesce(&table.live, false);

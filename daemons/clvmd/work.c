@@ -14,6 +14,7 @@
 
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
+#include "daemons/clvmd/origin_lock.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "daemons/clvmd/work_witness.h"
 #include "lib/daemon/alarm.h"
@@ -98,6 +99,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		const char **text;
 	} text[] = { { "words", &w->words }, { "config", &w->config }, { "adopt", &w->adopt },
 		     { "log", &w->log }, { "leave", &w->leave }, { "split", &w->split },
+		     { "kind", &w->kind }, { "action", &w->action },
 		     { "limits", &w->limits }, { "logpvs", &w->log_pvs },
 		     { "lost", &w->lost }, { "missing", &w->missing }, { "make", &w->make } };
 
@@ -245,7 +247,7 @@ static int stages_run(const struct work_ops *ops, struct work *w)
 int work_main(int argc, char **argv)
 {
 	const struct work_ops *ops = argc ? ops_find(argv[0]) : NULL;
-	static struct work w;
+	static struct work w = { .kind = "", .action = "" };
 	int r;
 
 	(void)prctl(PR_SET_NAME, "cm-worker");	/* no "clvmd" in it: see --name in clvmd(8) */
@@ -343,6 +345,19 @@ static int text_take(struct work *w, const char *text, mir_parse *parse, struct 
 	return r;
 }
 
+/* What clvmd activates: a mirror, or any origin. */
+static int managed_from_text(const char *text, const char *vg_name, const char *lv_name,
+			     struct mir **out, struct cm_errmsg *err)
+{
+	int r = mir_any_from_text(text, vg_name, lv_name, out, err);
+
+	if (!r && (!(*out)->is_plain || (*out)->snapshot_count))
+		return 0;
+	if (!r)
+		mir_free(*out);
+	return mir_from_text(text, vg_name, lv_name, out, err);
+}
+
 int work_read_mir(struct work *w, struct cm_errmsg *err)
 {
 	char *text;
@@ -352,7 +367,7 @@ int work_read_mir(struct work *w, struct cm_errmsg *err)
 		r = lvm_cmd_vg_text(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
 	if (r)
 		return r;
-	r = text_take(w, text, mir_from_text, err);
+	r = text_take(w, text, managed_from_text, err);
 	free(text);
 	return r;
 }
@@ -450,9 +465,10 @@ int work_unlock(const struct record *record, bool is_ours, struct cm_errmsg *err
 		.vg_name = record->vg, .vg_lock_args = record->vg_lock_args, .lv_name = record->lv,
 		.lv_uuid = lv_uuid, .lv_lock_args = record->lv_lock_args,
 	};
+	int r = origin_lock_release(record, err);
 
-	if (!*record->lv_lock_args)
-		return 0;
+	if (r || !*record->lv_lock_args)
+		return r;
 	record_lv_uuid(record->dm_uuid, lv_uuid);
 	/* Ours is shared. lvmlockd knows one lock of this host, and `ex` is stock lvm's. */
 	if (!is_ours && !lvmlockd_query_lv(&lv, &mode, err) && mode == LVMLOCKD_EX)
@@ -479,6 +495,7 @@ void work_forget(const struct record *record, bool stays_down)
 	down.phase = RECORD_DOWN;
 	(void)record_monitor(record->dm_uuid, true);
 	record_reload_set(record->dm_uuid, NULL);
+	(void)record_change_set(record->dm_uuid, NULL);
 	(void)alarm_clear(ALARM_TABLE_MISMATCH, record->dm_uuid);
 	/* Without the word it would only be activated again by itself. */
 	if (!stays_down || record_write(&down, &err))

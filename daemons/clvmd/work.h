@@ -46,6 +46,9 @@
 /* Behind "ready 0" of a change: */
 #define WORK_NOTE_ABSENT "not active there"
 #define WORK_NOTE_WHOLE	" (the other legs have all data)"	/* follows what is lost */
+#define WORK_NOTE_FROZEN "frozen on all nodes"		/* after "freeze" */
+/* Behind "ready 0" of a commit: the file system is to be frozen before the suspend. */
+#define WORK_NOTE_FREEZE "freeze"
 /* Behind "done 0" of a refresh, first: */
 #define WORK_NOTE_RELOAD "with a new table"
 
@@ -67,6 +70,7 @@ struct work {
 	const char *access;	/* activate: "rw" or "ro" in place of the activation lists */
 	const char *mode;	/* activate: "degraded" or "complete" in place of lvm.conf's */
 	const char *force;	/* activate: the PV whose leg is declared current, or NULL */
+	const char *kind, *action;	/* of a change (lv_kind.h); "" if it names none */
 	bool is_reformat;	/* a change to the cluster's log format */
 	uint32_t cluster_format;	/* from "go" on (log_format.h) */
 	/* of a commit (work_commit.c); the strings are arguments of the process */

@@ -1,411 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * work_commit.c - the leader's own part in a change: the VG's lock, the stock command that changes
- * the metadata, and what the log says is in sync.
+ * work_commit.c - the leader's own part in a change: the VG's lock, and the command that changes
+ * the metadata. The rules are those of the LV's kind (lv_kind.h).
  *
  *	prepare		VG lock ex; new parts; the command with --test		"ready 0"
  *	"go"		every node has suspended the mirror: the command	"done 0"
  *	anything else	the lock goes back, nothing has happened
- *
- * While the mirror runs nowhere its log is one of the kernel's own `disk` logs. A leg without data
- * is told to that log before it is told to the metadata, so that a loss of power in between costs a
- * copy, no data (hazard L12). A new log, too, is written before the metadata name it: its extents
- * may hold an older one, valid and clean (L17). It gets what the old one has said (L24).
  */
+#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "daemons/clvmd/commit_legs.h"
-#include "daemons/clvmd/commit_log.h"
-#include "daemons/clvmd/work.h"
-#include "daemons/clvmd/work_limits.h"
-#include "daemons/clvmd/work_lvm_checks.h"
-#include "daemons/clvmd/work_redundancy.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/archive.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/mir_edit.h"
+#include "daemons/clvmd/commit_steps.h"
+#include "daemons/clvmd/lv_kind.h"
 
-#define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
-#define MAKE_NEXT	"\t;\t"	/* between two commands */
+#define DLM_SPACES "/sys/kernel/config/dlm/cluster/spaces"
 
-static struct {
-	struct mir_live live;
-	bool has_made;			/* new parts */
-	bool is_behind;			/* the tables have parts that the metadata have not */
-	bool was_synced;		/* of a core log, which cannot be asked later */
-	char path[64];			/* of an edited text; "" = none */
-	char words[256];
-	struct mir *next;		/* by that text */
-	struct new_copies new_copies;
-	struct commit_legs legs;
-	uint32_t copies;		/* of the present log that are in use, once suspended */
-	struct act act;			/* with the log's device, made here; it stays */
-	struct lvm_size size;		/* that the trial has said; zero = nothing */
-} commit;
-
-/* NULL for "", too: an argument that was not given. */
-static const char *given(const char *arg)
-{
-	return arg && *arg ? arg : NULL;
-}
-
-static bool is_repair(const struct work *w)
-{
-	return strstr(w->words, "\t--repair");
-}
-
-static bool is_resync(const struct work *w)
-{
-	return w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
-}
-
-/* ---- the stock command ---- */
-
-static void say_line(void *ctx, const char *text)
-{
-	(void)ctx;
-	work_say("line %s", text);
-}
-
-static int words_run(const struct work *w, bool is_test, struct cm_errmsg *err)
-{
-	/* What vgcfgrestore says of active volumes is not for those who know what they do. */
-	bool is_quiet = (is_test && !w->is_test) || *commit.path;
-	struct work_command command = {
-		.words = w->words, .config = w->config, .line = is_quiet ? NULL : say_line,
-		.trial = is_test ? &commit.size : NULL,
-	};
-
-	return work_vg_run(&command, err);
-}
-
-/*
- * New parts are ordinary LVs for a while, and only while the VG's lock is ours. So whoever else has
- * it, and sees one, knows that it is of no use any more (work_sweep.c).
- */
-static int parts_make(struct work *w, struct cm_errmsg *err)
-{
-	struct work_command command = { .config = w->config };
-	char *copy, *next;
-	int r = 0;
-
-	if (!given(w->make))
-		return 0;
-	/* t0: the change is taken back; t1: the sweep finds nothing; t2: we get the lock. */
-	if (work_order_waits()) {
-		cm_err_set(err, "the change has been taken back");
-		return -ECANCELED;
-	}
-	copy = next = strdup(w->make);
-	if (!copy)
-		return -ENOMEM;
-	commit.has_made = true;
-	while (!r && next) {
-		command.words = next;
-		next = strstr(next, MAKE_NEXT);
-		if (next) {
-			*next = '\0';
-			next += strlen(MAKE_NEXT);
-		}
-		r = work_vg_run(&command, err);
-	}
-	free(copy);
-	return r ? r : work_read_any(w, true, err);
-}
-
-/* Their names and extents may be wanted. If they stay, the change may succeed all the same. */
-static int strays_remove(struct work *w, struct cm_errmsg *err)
-{
-	if (!w->mir->stray_count || w->is_test)
-		return 0;
-	if (work_sweep(w, err))
-		work_say("log %s", err->text);
-	return work_read_any(w, true, err);
-}
-
-/* ---- legs and logs that an edited text makes part of the mirror, or takes out of it ---- */
-
-static int text_write(const char *text, struct cm_errmsg *err)
-{
-	size_t len = strlen(text);
-	FILE *file;
-
-	(void)snprintf(commit.path, sizeof(commit.path), "%s/edited.%ld", RECORD_DIR,
-		       (long)getpid());
-	file = fopen(commit.path, "we");
-	if (file && fwrite(text, 1, len, file) == len && !fclose(file))
-		return 0;
-	cm_err_set(err, "cannot write %s: %s", commit.path, cm_strerror(-errno));
-	return -EIO;
-}
-
-/* It may be the only good one: who has asked without `insync` has meant another. */
-static bool has_first_leg(const struct mir *mir, const char *const *leg, uint32_t count)
-{
-	for (uint32_t i = 0; i < count && mir->leg_count; i++)
-		if (!strcmp(leg[i], mir->leg[0].lv_name))
-			return true;
-	return false;
-}
-
-static int text_edit(const struct work *w, const char *text, char **edited, struct cm_errmsg *err)
-{
-	const char *leaving = given(w->leave), *adopted = given(w->adopt), *leg[MIR_LEGS_MAX];
-	char *names = strdup(leaving ? leaving : adopted ? adopted : ""), *at = NULL;
-	uint32_t count = 0;
-	int r = 0;
-
-	if (!names)
-		return -ENOMEM;
-	for (char *name = strtok_r(names, "\t", &at); name && count < MIR_LEGS_MAX;
-	     name = strtok_r(NULL, "\t", &at))
-		leg[count++] = name;
-	if (leaving && !w->wants_sync && !commit_legs_drops_stale(&commit.legs, w) &&
-	    has_first_leg(w->mir, leg, count)) {
-		cm_err_set(err, "%s/%s has other legs than a moment ago: try again", w->vg, w->lv);
-		free(names);
-		return -EAGAIN;
-	}
-	if (w->region_sect)
-		r = mir_edit_regions(text, w->vg, w->lv, w->region_sect, edited, err);
-	else if (leaving)
-		r = mir_edit_leave(text, w->vg, w->lv, leg, count, given(w->split), edited, err);
-	else if (count || given(w->log))
-		r = mir_edit_adopt(text, w->vg, w->lv, leg, count, given(w->log), edited, err);
-	else
-		*edited = strdup(text);
-	free(names);
-	return r ? r : *edited ? commit_log_edit(w, edited, err) : -ENOMEM;
-}
-
-/*
- * It must fit. t0: all have suspended the mirror; t1: the metadata are others, and there is no way
- * back; t2: no node can load the new table, and all writers wait for ever.
- */
-static int room_check(const struct mir *next, struct cm_errmsg *err)
-{
-	int r = log_check_room(next, err);
-
-	if (r != CM_E_DISK_SPACE)
-		return r;
-	work_say("room %" PRIu64 " %" PRIu32, next->len_sect, next->region_size_sect);
-	cm_err_wrap(err, "%s/%s needs a larger log", next->vg_name, next->lv_name);
-	return r;
-}
-
-/* What only stock lvm knows before it is done, it has said in its trial. */
-static int size_check(const struct work *w, struct cm_errmsg *err)
-{
-	struct mir next = *w->mir;
-
-	if (next.is_plain)
-		return 0;
-	if (!commit.size.before_extents) {
-		if (strncmp(w->words, "lvextend", 8) != 0 && strncmp(w->words, "lvresize", 8) != 0)
-			return 0;
-		cm_err_set(err, "LVM did not report the new size of %s/%s", w->vg, w->lv);
-		return -EIO;
-	}
-	next.len_sect = next.len_sect / commit.size.before_extents * commit.size.after_extents;
-	return room_check(&next, err);
-}
-
-static int edit_check(const struct work *w, const char *text, struct cm_errmsg *err)
-{
-	int r = mir_any_from_text(text, w->vg, w->lv, &commit.next, err);
-
-	if (!r)
-		r = commit_legs_check(&commit.legs, w, commit.next, err);
-	if (!r)
-		r = work_disks_check(w, commit.next, false, err);
-	if (!r)
-		r = work_limits_check(w, commit.next, err);
-	return r || !w->region_sect ? r : room_check(commit.next, err);
-}
-
-/* The command is then to restore that text. */
-static int edit_prepare(struct work *w, struct cm_errmsg *err)
-{
-	char *text = NULL, *wrapped = NULL, *edited = NULL;
-	int r;
-
-	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect &&
-	    !w->needs_log_copies)
-		return 0;
-	r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
-	if (!r && w->wrap_region_sect)
-		r = mir_edit_wrap(text, w->vg, w->lv, w->wrap_region_sect, &wrapped, err);
-	if (!r)
-		r = text_edit(w, wrapped ? wrapped : text, &edited, err);
-	if (!r)
-		r = edit_check(w, edited, err);
-	if (!r)
-		r = text_write(edited, err);
-	if (!r && !w->is_test && !commit.has_made)	/* else lvcreate has archived */
-		r = archive_write(text, w->vg, w->lv, w->config, err);
-	if (!r) {
-		/* --force: stock lvm warns of thin pools, which are not what is changed. */
-		(void)snprintf(commit.words, sizeof(commit.words),
-			       "vgcfgrestore\t--force\t--file\t%s\t%s", commit.path, w->vg);
-		w->words = commit.words;
-	}
-	free(edited);
-	free(wrapped);
-	free(text);
-	return r;
-}
-
-/* ---- prepare ---- */
-
-/* A second time does nothing. */
-static void edit_drop(bool is_committed)
-{
-	struct cm_errmsg err;
-
-	if (*commit.path)
-		(void)unlink(commit.path);
-	commit.path[0] = '\0';
-	if (commit.new_copies.mir.log_count && !is_committed &&
-	    act_undo(&commit.new_copies.act, &err))
-		work_say("log %s", err.text);
-	commit.new_copies.mir.log_count = 0;
-	mir_free(commit.next);
-	commit.next = NULL;
-}
-
-static void release(bool is_committed)
-{
-	edit_drop(is_committed);
-	work_vg_unlock();
-}
-
-/* Later writers may be waiting for the VG's lock, and new parts are left to change_undo(). */
-static void refuse(struct work *w)
-{
-	struct cm_errmsg err;
-
-	edit_drop(false);
-	if (commit.has_made && work_sweep(w, &err))
-		work_say(WORK_LINE_STRAYS);
-	work_vg_unlock();
-}
-
-/* Does our cmirrord know of everybody who runs it? While its log opens it knows of nobody. */
-static bool is_accounted(const struct cmq_status *s)
-{
-	return !s->unproven_count &&
-	       (!strcasecmp(s->state, "active") || !strcasecmp(s->state, "failed"));
-}
-
-/*
- * t0: both daemons of a node are being restarted; t1: it is in no view, takes no part, and its
- * kernel writes by the old table; t2: what it writes to is somebody else's. The log knows of it: as
- * a member, or as one that is gone without proof. (With a log that has failed none comes, and a
- * repair is what helps.)
- */
-static int check_members(const struct work *w, struct cmq_status *s, struct cm_errmsg *err)
-{
-	static const struct timespec second = { .tv_sec = 1 };
-	const char *uuid = commit.live.log_uuid;
-	bool is_urgent = commit.is_behind || is_repair(w);
-	int r = cmq_status(uuid, s, err);
-
-	for (uint32_t i = 0; !r && !is_urgent && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
-		(void)nanosleep(&second, NULL);
-		r = cmq_status(uuid, s, err);
-	}
-	if (r)
-		return r;
-	if (work_check_log_members(w, s, err)) {
-		cm_err_wrap(err, "%s/%s is active on a node without clvmd", w->vg, w->lv);
-		return -EAGAIN;
-	}
-	if (is_urgent || is_accounted(s))
-		return 0;
-	cm_err_set(err, "%s/%s may be active on a node that is awaiting fencing: start cmirrord "
-		   "and clvmd there, or have it fenced", w->vg, w->lv);
-	return -EAGAIN;
-}
-
-/* 0 or as work_table_check() and check_members(). */
-static int running_look(struct work *w, struct cm_errmsg *err)
-{
-	struct cmq_status s;
-	int r = work_table_check(w, &commit.live, &commit.is_behind, err);
-
-	if (r || (w->mir->is_plain && !commit.is_behind))
-		return r;
-	commit_legs_open(&commit.legs, w, &commit.live);
-	r = check_members(w, &s, err);
-	commit.was_synced = !r && s.region_count && s.in_sync_count == s.region_count &&
-			    !s.unproven_count && !commit.is_behind;
-	return r;
-}
-
-/*
- * t0: a change is committed; t1: a disk dies, and the mirror is parked (work_change.c) with the
- * table of before; t2: this repair. The log of that table may be somebody else's extents by now.
- */
-static int parked_look(struct work *w, struct cm_errmsg *err)
-{
-	const struct mir *mir = w->mir;
-	struct cmq_status s;
-	struct act act;
-	int r;
-
-	if (!is_repair(w)) {
-		cm_err_set(err, "%s/%s lacks a disk here: lvconvert --repair %s/%s first", w->vg,
-			   w->lv, w->vg, w->lv);
-		return -ENODEV;
-	}
-	(void)snprintf(commit.live.log_uuid, sizeof(commit.live.log_uuid), "%s", mir->log_uuid);
-	r = work_disks_check_first(w, err);
-	if (!r)
-		r = check_members(w, &s, err);
-	if (r)
-		return r;
-	commit_legs_open(&commit.legs, w, NULL);
-	act_init(&act, mir);
-	for_each_leg(copy, commit_legs_copies(&commit.legs, mir))
-		if (!r)
-			r = act_sub_reshape(&act, mir->leg_count + copy, err);
-	act_settle(&act);
-	return r;
-}
-
-static int check_here(struct work *w, struct cm_errmsg *err)
-{
-	struct dmdev_info info;
-	struct record rec;
-	int r = dmdev_info(w->dm_uuid, &info, err);
-
-	if (r)
-		return r;
-	if (!info.exists || !info.has_live_table) {
-		cm_err_set(err, "%s/%s is not active on this node: change it where it is", w->vg,
-			   w->lv);
-		return -ENODEV;
-	}
-	r = !record_read(w->dm_uuid, &rec) && rec.phase == RECORD_CHANGING ? parked_look(w, err) :
-									     running_look(w, err);
-	if (r || (w->mir->is_plain && !commit.is_behind))
-		return r;
-	w->wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
-	r = commit_legs_check(&commit.legs, w, NULL, err);
-	if (r || !w->wants_sync || commit.was_synced)
-		return r;
-	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
-		   w->region_sect ? "" : ", and a leg that would go may be the only good one");
-	return -EAGAIN;
-}
+static const struct lv_kind *kind = &mirror_kind;
 
 /*
  * t0: `lvreduce vg/data` waits for the operation lock; t1: that mirror is renamed, and another LV
@@ -427,382 +40,88 @@ static int find_by_name(struct work *w, struct cm_errmsg *err)
 	return -ESTALE;
 }
 
-/*
- * Nobody has asked for this repair. It may take out what no node can read, and nothing else: what
- * lvm misses here may be a path of this node. And the first leg only if the others have all that it
- * had: it is the one that new legs are copied from.
- */
-static int check_lost(const struct work *w, struct cm_errmsg *err)
+static int check_active(const struct work *w, struct cm_errmsg *err)
 {
-	const struct mir *mir = w->mir;
-	char missing[CVW_TEXT_BYTES];
+	struct dmdev_info info;
+	int r = dmdev_info(w->dm_uuid, &info, err);
 
-	if (!given(w->lost) || (w->drops_failed && commit.legs.has_states))
+	if (r || info.has_live_table)
+		return r;
+	cm_err_set(err, "%s/%s is not active on this node: change it where it is", w->vg, w->lv);
+	return -ENODEV;
+}
+
+/* Only a mirror's log knows its users. Otherwise any member of the VG's lockspace may be one. */
+static int check_lockspace(const struct work *w, struct cm_errmsg *err)
+{
+	char path[sizeof(DLM_SPACES) + CVW_NAME_BYTES + 16];
+	struct cmq_status users = { .member_count = 0 };
+	const struct dirent *entry;
+	DIR *dir;
+
+	if ((!w->mir->is_plain && !*w->kind) || strcmp(w->mir->lock_type, "dlm"))
 		return 0;
-	work_parts_missing(mir, missing);
-	if (strcmp(missing, w->lost)) {
-		cm_err_set(err, "the nodes cannot read %s, and lvm misses the disks of %s", w->lost,
-			   *missing ? missing : "nothing");
-		return -EAGAIN;
+	(void)snprintf(path, sizeof(path), DLM_SPACES "/lvm_%s/nodes", w->vg);
+	dir = opendir(path);
+	if (!dir) {
+		cm_err_set(err, "cannot read %s: %s", path, cm_strerror(-errno));
+		return -EIO;
 	}
-	if (commit.legs.has_states || w->was_whole || !mir->leg_count ||
-	    mir_sub_is_complete(&mir->leg[0]))
-		return 0;
-	cm_err_set(err,
-		   "%s/%s has lost its first leg, and the others may lack data: they were not in "
-		   "sync, or a node has died. If it does not come back: lvconvert --repair %s/%s",
-		   w->vg, w->lv, w->vg, w->lv);
-	return -EUCLEAN;
+	while ((entry = readdir(dir)) && users.member_count < CMQ_NODES_MAX)
+		if (entry->d_name[0] != '.')
+			users.member[users.member_count++] =
+				(uint32_t)strtoul(entry->d_name, NULL, 10);
+	(void)closedir(dir);
+	return work_check_view(w, &users, err);
 }
 
-/* Of a stock command: where new extents come to lie only lvm knows, and what lvconvert takes out is
- * no matter. A repair goes on without one node's path: all writers may be waiting for it. */
-static int result_check(const struct work *w, struct cm_errmsg *err)
+static void release(bool is_committed)
 {
-	bool has_new_extents = w->has_new_legs ||
-			       commit.size.after_extents > commit.size.before_extents;
-
-	if (is_repair(w) || (!has_new_extents && !strncmp(w->words, "lvconvert", 9)))
-		return 0;
-	return work_disks_check(w, w->mir, has_new_extents, err);
-}
-
-/* With nothing in sync no other leg would be read any more. */
-static int check_source(const struct work *w, struct cm_errmsg *err)
-{
-	if (!w->has_new_legs || is_repair(w) || !work_parts_first_fails(&commit.live))
-		return 0;
-	cm_err_set(err, "the first leg of %s/%s fails, and all would be copied from it: lvconvert "
-		   "--repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
-	return -EIO;
-}
-
-static int words_try(const struct work *w, struct cm_errmsg *err)
-{
-	return words_run(w, true, err);
-}
-
-/* An edited text must follow the tag, or its commit would repeat the tag's sequence number. */
-static int loss_announce(struct work *w, struct cm_errmsg *err)
-{
-	if (!w->drops_failed || !given(w->leave) || w->is_test ||
-	    !work_redundancy_tag(w->mir, w->mir->leg_count))
-		return 0;
-	return work_read_any(w, true, err);
+	commit_edit_drop();
+	if (kind->commit->release)
+		kind->commit->release(is_committed);
 }
 
 static int commit_prepare(struct work *w, struct cm_errmsg *err)
 {
-	int r = find_by_name(w, err);
+	int r = lv_kind_for_change(w, &kind, err);
 
 	if (!r)
-		r = check_here(w, err);
+		r = find_by_name(w, err);
 	if (!r)
-		r = check_lost(w, err);
+		r = check_active(w, err);
 	if (!r)
-		r = check_source(w, err);
+		r = check_lockspace(w, err);
 	if (!r)
-		r = strays_remove(w, err);
+		r = kind->commit->check(w, err);
 	if (!r)
-		r = parts_make(w, err);
+		r = commit_allocate(w, err);
 	if (!r)
-		r = loss_announce(w, err);
-	if (!r)
-		r = edit_prepare(w, err);
-	if (!r)
-		r = work_limits_try(w, words_try, &commit.size, err);
-	if (!r)
-		r = size_check(w, err);
-	if (!r)
-		r = work_check_file_system(w, &commit.size, err);
-	if (!r && !*commit.path)
-		r = result_check(w, err);
-	if (!r && commit.next && !w->is_test)	/* the trial has shown that the extents are free */
-		r = commit_log_prepare(&commit.new_copies, w->mir, commit.next, err);
+		r = kind->commit->prepare(w, err);
 	/* Memory that the command wants must not wait for writes to the mirror (hazard D10). */
 	if (!r)
 		r = work_protect(err);
-	if (r)
-		refuse(w);
-	return r;
-}
-
-/* ---- go ---- */
-
-/* What the mirror was; the struct mir is another one when it has changed. */
-struct before {
-	uint64_t seqno;
-	char log_uuid[RECORD_LOG_UUID_BYTES];	/* "" without a log device */
-	uint64_t len_sect;
-	uint32_t leg_count;
-	char leg[MIR_LEGS_MAX][MIR_UUID_BYTES];
-	struct bits oos;
-};
-
-static void before_fill(const struct mir *mir, struct before *before)
-{
-	before->seqno = mir->seqno;
-	(void)snprintf(before->log_uuid, sizeof(before->log_uuid), "%s",
-		       mir->has_log ? mir->log_uuid : "");
-	before->len_sect = mir->len_sect;
-	before->leg_count = mir->leg_count;
-	for (uint32_t i = 0; i < mir->leg_count; i++)
-		memcpy(before->leg[i], mir->leg[i].uuid, MIR_UUID_BYTES);
-}
-
-/* What is out of sync, with everything suspended. A log that cannot be read is what is to be
- * repaired, maybe: it says nothing. */
-static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *err)
-{
-	const struct mir *mir = w->mir;
-	int r;
-
-	if (commit.copies && !log_look(mir, commit.copies, oos, err))
-		return 0;
-	r = bits_alloc(oos, mir->is_plain ? 1 : mir_region_count(mir));
 	if (!r)
-		bits_fill(oos, mir->is_plain || mir->has_log || !commit.was_synced);
+		return 0;
+	/* Later writers may be waiting for the VG's lock, and new parts are left to op_undo(). */
+	release(false);
+	commit_deallocate(w);
+	work_vg_unlock();
 	return r;
-}
-
-/*
- * Does the log say what will not be so when the metadata are others: that there are data in a new
- * leg, or what is in sync by the count of regions that have another size then?
- */
-static bool log_would_lie(const struct work *w)
-{
-	/* The first leg may be stale, so no dm-log header; the records know no new leg. */
-	if (is_repair(w) && commit.legs.has_states)
-		return false;
-	/* One that is lost is not read any more, and goes with this repair. */
-	return (w->has_new_legs || w->region_sect) && commit.copies;
-}
-
-/* The last region is no whole one, and gets a new part, which its bit knows nothing of. */
-static bool last_region_grows(const struct work *w)
-{
-	return !w->mir->is_plain && w->mir->has_log &&
-	       w->mir->len_sect % w->mir->region_size_sect &&
-	       commit.size.after_extents > commit.size.before_extents;
-}
-
-static int log_doubt_last(const struct mir *mir, const struct bits *oos, struct cm_errmsg *err)
-{
-	struct bits more;
-	int r = bits_alloc(&more, oos->count);
-
-	if (r)
-		return r;
-	bits_or(&more, oos);
-	bits_set(&more, more.count - 1);
-	r = log_tell(mir, commit.copies, &more, LOG_ERASE_NOTHING, err);
-	bits_free(&more);
-	return r;
-}
-
-/* The copies that become part of another log, which would refuse this one's invalidation marker. */
-static uint32_t copies_reused(const struct mir *mir, const struct mir *next)
-{
-	uint32_t copies = 0;
-
-	if (!next || !strcmp(mir->log_uuid, next->log_uuid))
-		return 0;
-	for (uint32_t i = 0; i < mir->log_count; i++)
-		if (mir_sub_is_among(&mir->log_copy[i], next->log_copy, next->log_count))
-			copies |= leg_bit(i);
-	return copies;
-}
-
-static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_errmsg *err)
-{
-	int r;
-
-	if (log_would_lie(w))
-		r = log_tell_all(w->mir, commit.copies, false,
-				 is_resync(w) ? LOG_ERASE_RECORDS : LOG_ERASE_NOTHING, err);
-	else if (last_region_grows(w))
-		r = log_doubt_last(w->mir, oos, err);
-	else
-		r = log_tell(w->mir, copies_reused(w->mir, commit.next), oos, LOG_ERASE_NOTHING,
-			     err);
-	if (r || w->has_new_legs)	/* new copies start with nothing in sync */
-		return r;
-	return log_tell(&commit.new_copies.mir, LOG_COPIES_ALL, oos, LOG_ERASE_NOTHING, err);
-}
-
-/* The metadata are what they were. */
-static void log_restore(const struct work *w, const struct bits *oos)
-{
-	struct cm_errmsg err;
-
-	if ((log_would_lie(w) || last_region_grows(w)) &&
-	    log_tell(w->mir, commit.copies, oos, LOG_ERASE_NOTHING, &err))
-		work_say("log %s/%s needs a full resync: %s", w->vg, w->lv, err.text);
-}
-
-static bool has_other_legs(const struct mir *mir, const struct before *before)
-{
-	for (uint32_t i = 0; i < mir->leg_count; i++) {
-		uint32_t k = 0;
-
-		while (k < before->leg_count && strcmp(mir->leg[i].uuid, before->leg[k]))
-			k++;
-		if (k == before->leg_count)
-			return true;
-	}
-	return false;
-}
-
-/* Legs and logs that nobody has announced are told late, yet before anybody loads the mirror. */
-static int log_after(const struct work *w, struct before *before, struct cm_errmsg *err)
-{
-	const struct mir *mir = w->mir;
-	bool has_news = !w->has_new_legs && has_other_legs(mir, before);
-	bool is_new = mir->has_log && !commit.next && strcmp(before->log_uuid, mir->log_uuid);
-	bool is_recut = mir->has_log && w->region_sect;
-	int r;
-
-	if (has_news || w->has_new_legs)
-		bits_fill(&before->oos, true);
-	if (!is_new && !is_recut && !(has_news && mir->has_log))
-		return 0;
-	act_init(&commit.act, mir);
-	r = is_new || has_news ? act_log_reshape(&commit.act, err) : 0;
-	if (!r)	/* the region size changes only while all is in sync */
-		r = log_tell_all(mir, LOG_COPIES_ALL, is_recut,
-				 is_new ? LOG_ERASE_ALL : LOG_ERASE_NOTHING, err);
-	/* One that is only cut anew says that nothing is in sync; and its disk may be dead. */
-	return is_new || has_news ? r : 0;
-}
-
-/*
- * The command was run: from here on there is no way back, for the metadata may be others. What has
- * to be known or written now is tried until it succeeds; all writers wait.
- */
-static void insist(const struct work *w, const struct cm_errmsg *err)
-{
-	static const struct timespec second = { .tv_sec = 1 };
-	static struct cm_errmsg last;
-
-	if (strcmp(last.text, err->text))
-		work_say("log %s/%s stays suspended everywhere, trying again: %s", w->vg, w->lv,
-			 err->text);
-	last = *err;
-	(void)nanosleep(&second, NULL);
-}
-
-static void metadata_reread(struct work *w, uint64_t seqno)
-{
-	struct cm_errmsg why;
-
-	while (work_read_disks(w, seqno, &why) && work_read_any(w, true, &why))
-		insist(w, &why);
-}
-
-static int change_metadata(struct work *w, struct before *before, struct cm_errmsg *err)
-{
-	int r = words_run(w, false, err);
-	struct cm_errmsg why;
-
-	metadata_reread(w, before->seqno);
-	if (w->mir->seqno == before->seqno && (r || !is_resync(w))) {
-		log_restore(w, &before->oos);
-		/* -ECANCELED: nothing was to be done */
-		return r || commit.is_behind || w->is_reformat ? r : -ECANCELED;
-	}
-	if (r)
-		work_say("line %s", err->text);
-	if (w->mir->stray_count)
-		work_say(WORK_LINE_STRAYS);
-	while (!w->mir->is_plain && log_after(w, before, &why))
-		insist(w, &why);
-	return 0;
-}
-
-/* If this change removes lost legs, or follows stock LVM in that: the legs there were. Else 0. */
-static uint32_t legs_before_loss(const struct work *w)
-{
-	if (commit.is_behind && commit.live.leg_count > w->mir->leg_count)
-		return commit.live.leg_count;
-	for (uint32_t i = 0; is_repair(w) && i < w->mir->leg_count; i++)
-		if (!mir_sub_is_complete(&w->mir->leg[i]))
-			return w->mir->leg_count;
-	return 0;
-}
-
-/* The loss is recorded first, so that a crash cannot leave the LV with fewer legs and no record. */
-static int change_recording_loss(struct work *w, struct before *before, struct cm_errmsg *err)
-{
-	uint32_t had = legs_before_loss(w), legs;
-	int r;
-
-	if (work_redundancy_tag(w->mir, had)) {
-		metadata_reread(w, before->seqno);
-		before->seqno = w->mir->seqno;
-	}
-	r = change_metadata(w, before, err);
-	if (r)
-		return r;
-	if (w->drops_failed && !had)	/* see loss_announce() */
-		had = before->leg_count;
-	legs = w->mir->leg_count;
-	if (legs < had)	/* again: an edited text was made before the tag */
-		(void)work_redundancy_tag(w->mir, had);
-	else	/* legs that are removed on purpose are not lost */
-		work_redundancy_untag(w->mir, legs > before->leg_count ? legs : before->leg_count);
-	return 0;
-}
-
-/* A late write to a log on a disk that is there lands in another LV, or undoes logs_prepare(). */
-static int check_log_left(const struct work *w, struct cm_errmsg *err)
-{
-	bool has_all_copies = w->mir->has_log;
-
-	for (uint32_t i = 0; i < w->mir->log_count; i++)
-		has_all_copies &= mir_sub_is_complete(&w->mir->log_copy[i]);
-	if (!w->has_doubt || !has_all_copies)
-		return 0;
-	cm_err_set(err, "a node has not left the log of %s/%s: see that all reach its disk, and "
-		   "try again", w->vg, w->lv);
-	return -EAGAIN;
 }
 
 static int commit_go(struct work *w, struct cm_errmsg *err)
 {
-	struct before before;
-	bool is_synced;
-	int r;
+	bool is_synced = false;
+	int r = kind->commit->commit(w, &is_synced, err);
 
-	commit.was_synced &= !w->has_doubt;
-	r = check_log_left(w, err);
-	if (!r)
-		r = commit_legs_confirm(&commit.legs, w, err);
-	commit.copies = commit_legs_copies(&commit.legs, w->mir);
-	if (!r)
-		r = log_before(w, &before.oos, err);
-	if (r)
-		goto out;
-	before_fill(w->mir, &before);
-	if (w->wants_sync && bits_weight(&before.oos)) {
-		cm_err_set(err, "%s/%s has got out of sync in the last moment: try again", w->vg,
-			   w->lv);
-		r = -EAGAIN;
-	}
-	if (!r && !strncmp(w->words, "vgck\t", 5) && !commit.is_behind)
-		work_rewrite_ranges(w, &commit.live, &before.oos);
-	if (!r)
-		r = logs_prepare(w, &before.oos, err);
-	if (!r)
-		r = change_recording_loss(w, &before, err);
-	is_synced = !bits_weight(&before.oos) && !w->mir->is_plain &&
-		    w->mir->len_sect <= before.len_sect;
-	bits_free(&before.oos);
+	if (r)		/* released when that is said, and all are resumed: commit_settle() */
+		return r;
 	(void)snprintf(w->note, sizeof(w->note), "%d %llu", is_synced,
 		       (unsigned long long)w->mir->seqno);
-out:
-	if (!r)		/* else when that is said, and all are resumed: commit_settle() */
-		release(true);
-	return r;
+	release(true);
+	work_vg_unlock();
+	return 0;
 }
 
 static int commit_undo(struct work *w, struct cm_errmsg *err)
@@ -810,14 +129,17 @@ static int commit_undo(struct work *w, struct cm_errmsg *err)
 	(void)w;
 	(void)err;
 	release(false);
+	work_vg_unlock();
 	return 0;
 }
 
 /* Nothing is suspended any more: now udev may take its time. */
 static void commit_settle(void)
 {
-	act_settle(&commit.act);
+	if (kind->commit->settle)
+		kind->commit->settle();
 	release(false);
+	work_vg_unlock();
 }
 
 const struct work_ops work_commit_ops = {

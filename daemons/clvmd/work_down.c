@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/lv_kind.h"
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work.h"
 #include "lib/mirror/activate.h"
@@ -59,7 +60,7 @@ static int quiesce(bool is_on)
 {
 	struct cm_errmsg ignored;
 
-	return down.is_active ? cmq_quiesce(down.live.log_uuid, is_on, &ignored) : 0;
+	return down.live.is_ours ? cmq_quiesce(down.live.log_uuid, is_on, &ignored) : 0;
 }
 
 /*
@@ -84,6 +85,7 @@ static int quiesce_begin(struct cm_errmsg *err)
 
 static int down_prepare(struct work *w, struct cm_errmsg *err)
 {
+	const struct layer_ops *layer;
 	struct dmdev_info info;
 	int r = record_dir_create(err);
 
@@ -99,15 +101,20 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 	r = act_probe(w->dm_uuid, &info, &down.live, err);
 	if (r)
 		return r;
-	down.is_active = info.exists && down.live.is_ours;
-	down.is_exclusive = info.exists && info.has_live_table && !down.live.is_ours;
+	layer = lv_kind_running(w->dm_uuid)->layer;
+	down.is_active = layer || (info.exists && down.live.is_ours);
+	down.is_exclusive = info.exists && info.has_live_table && !down.is_active;
 	if (down.is_exclusive) {
 		(void)snprintf(w->note, sizeof(w->note), "active exclusively there, left alone");
 		return 0;
 	}
 	if (!down.is_active)
 		return 0;
-	r = check_members(w, err);
+	r = layer ? layer->check_closed(w->dm_uuid, err) : 0;
+	if (!r && !down.live.is_ours)
+		return wait_closed(w, err);
+	if (!r)
+		r = check_members(w, err);
 	if (r)
 		return r;
 	r = quiesce_begin(err);
@@ -154,7 +161,7 @@ static int devices_remove(const char *dm_uuid, struct cm_errmsg *err)
 
 	if (fd < 0)
 		return fd;
-	r = act_down(dm_uuid, REMOVE_RETRY_MS, err);
+	r = lv_devices_remove(dm_uuid, REMOVE_RETRY_MS, err);
 	(void)close(fd);
 	return r;
 }

@@ -127,7 +127,7 @@ static void table_watch(struct watched *m, const char *dm_uuid, bool is_outdated
 	struct dmdev_info info;
 	bool has_news;
 
-	if (dmdev_info(dm_uuid, &info, &ignored) || !info.has_live_table)
+	if (dmdev_info(data_device_of(dm_uuid).uuid, &info, &ignored) || !info.has_live_table)
 		return;
 	has_news = !m->is_checked || info.event_nr != m->event_nr || m->status.is_cut_off;
 	if ((!is_outdated && (!has_news || info.is_suspended)) || !is_due(&m->table))

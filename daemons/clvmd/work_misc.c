@@ -9,7 +9,7 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/dmdev.h"
+#include "lib/mirror/data_device.h"
 #include "lib/mirror/log_init.h"
 #include "lib/mirror/target.h"
 
@@ -113,7 +113,7 @@ static void read_errors_look(const struct record *record)
 
 	if (record_reload_is_due(record->dm_uuid, NULL))
 		return;
-	dmdev_leg_errors(record->dm_uuid, &read_errors, &write_errors);
+	dmdev_leg_errors(data_device_of(record->dm_uuid).uuid, &read_errors, &write_errors);
 	if (read_errors && has_bad_ranges(record))
 		work_say("rewrite %s", record->dm_uuid);
 	else if (read_errors)
@@ -147,7 +147,7 @@ static void legs_look(void *ctx, const struct record *record)
 		read_errors_look(record);
 		return;
 	}
-	legs = dmdev_legs_look(record->dm_uuid);
+	legs = dmdev_legs_look(data_device_of(record->dm_uuid).uuid);
 	if (legs == DMDEV_LEGS_READ_ERROR && has_bad_ranges(record))
 		work_say("rewrite %s", record->dm_uuid);
 	else if (legs == DMDEV_LEGS_READ_ERROR && active.log[i].is_synced)

@@ -21,7 +21,7 @@
 
 static struct {
 	bool is_active, with_reload, was_late;
-	char dm_uuid[CVW_DM_UUID_BYTES];
+	struct data_device device;
 	uint32_t cookie;		/* of udev */
 	struct mir_live live;
 } refresh;
@@ -40,7 +40,7 @@ static bool needs_new_table(const struct cmq_status *s)
 
 	if (s->has_failed_leg || s->needs_reload || was_refused(s))
 		return true;
-	dmdev_leg_errors(refresh.dm_uuid, &read_errors, &write_errors);
+	dmdev_leg_errors(refresh.device.uuid, &read_errors, &write_errors);
 	return read_errors || (write_errors && !refresh.live.legs.set.count);
 }
 
@@ -143,7 +143,7 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 	r = act_probe(w->dm_uuid, &info, &refresh.live, err);
 	if (r)
 		return r;
-	memcpy(refresh.dm_uuid, w->dm_uuid, sizeof(refresh.dm_uuid));
+	refresh.device = data_device_of(w->dm_uuid);
 	/* Its table is not what the metadata say any more, maybe: nobody resumes it as it was. */
 	if (!record_read(w->dm_uuid, &record) && record.phase == RECORD_CHANGING) {
 		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd ends by "
@@ -185,7 +185,8 @@ static int refresh_go(struct work *w, struct cm_errmsg *err)
 						    &refresh.cookie }, err);
 	if (cmq_quiesce(refresh.live.log_uuid, true, &ignored))
 		work_say("log cmirrord does not answer");
-	r = refresh_mirror(w->dm_uuid, refresh.with_reload, look_again, &refresh.cookie, err);
+	r = refresh_mirror(refresh.device.uuid, refresh.with_reload, look_again, &refresh.cookie,
+			   err);
 	if (refresh.was_late)
 		(void)snprintf(w->note, sizeof(w->note),
 			       WORK_NOTE_RELOAD ": a leg or the log failed meanwhile");

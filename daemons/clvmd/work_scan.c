@@ -14,8 +14,9 @@
 
 #include <libdevmapper.h>
 
+#include "daemons/clvmd/fs_freeze.h"
 #include "daemons/clvmd/log_format.h"
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/lv_kind.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/leftover.h"
 
@@ -30,13 +31,21 @@ struct found_list {
 	struct found at[FOUND_MAX];
 };
 
+static bool lv_is_live(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	return !dmdev_info(dm_uuid, &info, &ignored) && info.has_live_table;
+}
+
 /* A node may have thousands of other LVs. */
 static bool is_mirror_of_ours(const char *uuid, struct mir_live *live)
 {
 	struct mirror_table table;
 	struct cm_errmsg err;
 
-	if (mirror_table_read(uuid, &table, &err))
+	if (mirror_table_read(uuid, &table, &err) || !lv_is_live(uuid))
 		return false;
 	*live = table.live;
 	return live->is_ours;
@@ -105,7 +114,7 @@ static bool is_changing(const char *dm_uuid)
 {
 	struct record rec;
 
-	return !record_read(dm_uuid, &rec) && rec.phase == RECORD_CHANGING;
+	return !record_read(dm_uuid, &rec) && record_is_changing(&rec);
 }
 
 /* Nothing else keeps stock lvm from a mirror with a core log (mir.h). */
@@ -129,15 +138,16 @@ static void suspended_resume(const struct found *found, const struct mir_live *l
 {
 	struct cm_errmsg err;
 	struct dmdev_info info;
+	struct data_device device = data_device_of(found->uuid);
 	uint32_t cookie = 0;
 
-	if (record_reload_is_due(found->uuid, NULL) || dmdev_info(found->uuid, &info, &err) ||
+	if (record_reload_is_due(found->uuid, NULL) || dmdev_info(device.uuid, &info, &err) ||
 	    !info.is_suspended)
 		return;
 	work_say("log %s was left suspended: resuming it", found->name);
 	if (live->legs.set.count)	/* its layout may be outdated: leave it to the monitor */
 		record_reload_set(found->uuid, "");
-	else if (dmdev_resume(found->uuid, &cookie, &err))
+	else if (dmdev_resume(device.uuid, &cookie, &err))
 		work_say("log %s", err.text);
 	dmdev_udev_wait(&cookie);
 }
@@ -182,6 +192,28 @@ out:
 		(void)close(lock_fd);
 }
 
+/* An LV below a layer may have no mirror table to be found by. */
+static void scan_layered(void *ctx, const struct record *listed)
+{
+	struct cm_errmsg err;
+	struct record rec;
+	int lock_fd;
+
+	(void)ctx;
+	if (!lv_kind_running(listed->dm_uuid)->layer)
+		return;
+	lock_fd = record_lock(listed->dm_uuid, 0);
+	if (lock_fd >= 0 && !record_read(listed->dm_uuid, &rec) && lv_is_live(rec.dm_uuid) &&
+	    (rec.phase == RECORD_STARTING || rec.phase == RECORD_STOPPING)) {
+		rec.phase = RECORD_ACTIVE;
+		if (record_write(&rec, &err))
+			work_say("log %s", err.text);
+	}
+	say_mirror(listed);
+	if (lock_fd >= 0)
+		(void)close(lock_fd);
+}
+
 /* ---- records without a running mirror ---- */
 
 /* Left in the middle of a change: ends it. True when there is nothing left to do that with. */
@@ -204,12 +236,13 @@ static void scan_record(void *ctx, const struct record *rec)
 	struct dmdev_info info;
 	struct cm_errmsg err;
 	const struct work *w = ctx;
+	bool has_layer = lv_kind_running(rec->dm_uuid)->layer, in_change = record_is_changing(rec);
 	int lock_fd = record_lock(rec->dm_uuid, 0);
 
-	if (lock_fd < 0 || (rec->phase == RECORD_CHANGING && w->is_alone)) {
+	if (lock_fd < 0 || (in_change && w->is_alone)) {
 		/* A worker is at it, and may leave it to us; or it has to wait for the lock
 		 * manager, which a start must not. */
-		if (rec->phase == RECORD_CHANGING)
+		if (in_change)
 			work_say("later %s/%s is suspended in the middle of a change", rec->vg,
 				 rec->lv);
 		if (lock_fd >= 0)
@@ -217,8 +250,7 @@ static void scan_record(void *ctx, const struct record *rec)
 		return;
 	}
 	/* @rec was read without the lock: its worker may have ended the change since. */
-	if (rec->phase == RECORD_CHANGING &&
-	    (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
+	if (in_change && (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
 		goto out;
 	if (rec->phase == RECORD_DOWN || dmdev_info(rec->dm_uuid, &info, &err) ||
 	    info.has_live_table)
@@ -228,18 +260,21 @@ static void scan_record(void *ctx, const struct record *rec)
 			 rec->lv);
 		goto out;
 	}
-	if (rec->phase == RECORD_STARTING || rec->phase == RECORD_STOPPING ||
-	    rec->phase == RECORD_CHANGING) {
+	if (rec->phase == RECORD_STARTING || rec->phase == RECORD_STOPPING || in_change ||
+	    has_layer) {
 		work_say("log %s/%s was left half done: taking it back", rec->vg, rec->lv);
-		if (act_down(rec->dm_uuid, 0, &err) ||	/* its table may be loaded and pinned */
-		    leftover_remove_lv(rec->vg, rec->lv, rec->dm_uuid, 0, &err))
+		if (lv_devices_remove(rec->dm_uuid, 0, &err)) {	/* its table may be pinned */
+			work_say("later %s", err.text);
+			goto out;
+		}
+		if (leftover_remove_lv(rec->vg, rec->lv, rec->dm_uuid, 0, &err))
 			work_say("log %s", err.text);
 	} else if (leftover_legs_remove(rec->vg, rec->lv, rec->dm_uuid, 0, &err)) {
 		work_say("log %s", err.text);	/* of a deactivation by stock lvm */
 	}
 	if (!work_unlock(rec, false, &err)) {
 		work_forget(rec, rec->phase == RECORD_UNLOCKING && !rec->is_all);
-		if (rec->phase == RECORD_CHANGING)
+		if (in_change || has_layer)
 			say_mirror(rec);	/* clvmd takes it for active yet */
 		goto out;
 	}
@@ -261,6 +296,8 @@ static int scan_prepare(struct work *w, struct cm_errmsg *err)
 		return r;
 	for (uint32_t i = 0; i < list.count; i++)
 		scan_device(&list.at[i], w->is_first);
+	fs_thaw_abandoned();
+	record_each(scan_layered, NULL);
 	record_each(scan_record, w);
 	return 0;
 }

@@ -74,7 +74,7 @@ int work_table_check_shape(const struct mir *mir, struct mir_live *live, bool *i
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
 	uint64_t len_sect;
-	int r = dmdev_table(mir->dm_uuid, type, params, &len_sect, err);
+	int r = dmdev_table(data_device_of(mir->dm_uuid).uuid, type, params, &len_sect, err);
 
 	*is_behind = false;
 	if (r)

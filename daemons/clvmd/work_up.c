@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/log_format.h"
+#include "daemons/clvmd/lv_kind.h"
 #include "daemons/clvmd/work_degraded.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
@@ -24,6 +25,8 @@
 
 struct up {
 	struct mir *mir;
+	const struct layer_ops *layer;	/* of its kind, or NULL */
+	bool is_layer_started;
 	struct act act;
 	struct pin pin;
 	bool is_daemon_old;		/* cmirrord knows only log format 1 */
@@ -40,6 +43,10 @@ static struct up up;
 
 static int check_metadata(struct work *w, const struct mir *mir, struct cm_errmsg *err)
 {
+	if (mir->snapshot_count && !lv_kind_of(mir)->layer) {
+		cm_err_set(err, "%s/%s has snapshots: remove them first", w->vg, w->lv);
+		return -ENOTSUP;
+	}
 	if (mir->is_new) {
 		cm_err_set(err,
 			   "%s/%s is still being created or resynchronized (tag " MIR_TAG_NEW
@@ -85,8 +92,13 @@ static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg 
 	struct dmdev_info info;
 	struct mir_live live;
 	uint32_t cookie = 0;
-	int r = act_probe(mir->dm_uuid, &info, &live, err);
+	bool has_layer = lv_kind_running(mir->dm_uuid)->layer;
+	int r = dmdev_info(mir->dm_uuid, &info, err);
 
+	if (!r && has_layer && !info.has_live_table)	/* plain LVM has removed only the top */
+		return lv_devices_remove(mir->dm_uuid, LEFTOVER_RETRY_MS, err);
+	if (!r)
+		r = act_probe(mir->dm_uuid, &info, &live, err);
 	if (r || !info.exists)
 		return r;
 	if (!info.has_live_table) {	/* left by a worker that was killed */
@@ -94,7 +106,7 @@ static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg 
 		dmdev_udev_wait(&cookie);
 		return r;
 	}
-	if (!live.is_ours) {
+	if (!live.is_ours && !has_layer) {
 		cm_err_set(err, "%s/%s is active exclusively here: lvchange -an %s/%s first", w->vg,
 			   w->lv, w->vg, w->lv);
 		return WORK_E_EXCLUSIVE;
@@ -142,7 +154,7 @@ static int lock_take(struct cm_errmsg *err)
 	if (r)
 		return r;
 	if (*rec->lv_lock_args)
-		r = lvmlockd_lock_lv(&lv, LVMLOCKD_SH, err);
+		r = up.layer ? up.layer->lock(rec, err) : lvmlockd_lock_lv(&lv, LVMLOCKD_SH, err);
 	up.is_locked = !r;
 	up.may_be_locked = r == -ETIMEDOUT || r == -EPROTO;
 	return r;
@@ -178,7 +190,10 @@ static int take_down(struct cm_errmsg *err)
 
 	if (up.was_active || up.is_skipped)
 		return 0;
-	r = act_undo(&up.act, err);
+	if (up.is_layer_started)
+		r = up.layer->stop(up.mir->dm_uuid, err);
+	if (!r)
+		r = act_undo(&up.act, err);
 	if (r)
 		return r;	/* the record stays: the next start tries again */
 	/* t0: a node is being fenced, and the DLM waits; t1: we do not, any more; t2: it is fenced,
@@ -239,6 +254,8 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 
 	if (!r && !up.was_active)
 		r = dmdev_udev_has_room(err);
+	if (!r && !up.was_active && up.layer)
+		r = up.layer->check(w, err);
 	if (!r)
 		r = lock_take(err);
 	if (!r)
@@ -247,7 +264,7 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 		return r;
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
-	return prepare_sub_lvs(w, err);
+	return up.mir->is_plain ? 0 : prepare_sub_lvs(w, err);
 }
 
 /* Cheap questions before the costly ones: this one is asked every few seconds until locking is
@@ -305,11 +322,12 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 	if (record_read(w->dm_uuid, &up.before))
 		up.before.phase = 0;
 	/* Its table is not what the metadata say any more, maybe: nobody calls it active. */
-	if (up.before.phase == RECORD_CHANGING) {
+	if (up.before.phase && record_is_changing(&up.before)) {
 		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd ends by "
 			   "itself", w->vg, w->lv);
 		return -EBUSY;
 	}
+	up.layer = lv_kind_of(up.mir)->layer;
 	act_init(&up.act, up.mir);
 	work_record_fill(up.mir, w->is_all || w->is_auto, &up.record);
 	r = check_device(w, up.mir, err);
@@ -373,6 +391,21 @@ static int mirror_start(const struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = degraded_admit(&up.act, &up.pin, err);
 	up.record.log_format = log_format_of(&up.act.table.live);
+	if (!r)
+		r = act_mirror_start(&up.act, err);
+	if (!r)
+		r = check_served(err);
+	if (!r)
+		r = cmq_legs(up.mir->log_uuid, up.act.devs.leg, up.mir->leg_count, err);
+	if (!r)
+		work_read_policy_apply(up.mir);
+	return r;
+}
+
+static int plain_start(struct cm_errmsg *err)
+{
+	int r = act_mirror_load(&up.act, 0, up.client, err);
+
 	return r ? r : act_mirror_start(&up.act, err);
 }
 
@@ -387,13 +420,11 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		(void)snprintf(w->note, sizeof(w->note), "was active");
 		return 0;
 	}
-	r = mirror_start(w, err);
-	if (!r)
-		r = check_served(err);
-	if (!r)
-		r = cmq_legs(up.mir->log_uuid, up.act.devs.leg, up.mir->leg_count, err);
+	r = up.mir->is_plain ? plain_start(err) : mirror_start(w, err);
+	up.is_layer_started = !r && up.layer;
+	if (up.is_layer_started)
+		r = up.layer->start(w, err);
 	if (!r) {
-		work_read_policy_apply(up.mir);
 		up.record.phase = RECORD_ACTIVE;
 		r = record_write(&up.record, err);
 	}

@@ -17,6 +17,7 @@
 static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err);
 static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,
 		     struct cm_errmsg *err);
+static int plain_load(const struct act *act, struct cm_errmsg *err);
 
 static void read_ahead_set(const struct mir *mir, struct mir_dev dev)
 {
@@ -73,9 +74,13 @@ static int table_load(struct act *act, uint32_t gen, enum mir_client client, str
 int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
 {
 	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid };
-	int r = dmdev_create_empty(&create, err);
+	int r = act->mir->snapshot_count ? data_layer_create(act->mir, err) :
+					   dmdev_create_empty(&create, err);
 
+	act->table.device = data_device_for(act->mir);
 	act->is_mirror_up = !r;
+	if (!r && act->mir->is_plain)
+		return plain_load(act, err);
 	return r ? r : table_load(act, gen, client, err);
 }
 
@@ -86,8 +91,11 @@ int act_mirror_start(struct act *act, struct cm_errmsg *err)
 		.cookie = &act->cookie,
 	};
 	struct mir_dev dev;
-	int r = dmdev_start(&create, &dev, err);
+	int r;
 
+	if (data_device_is_layer(&act->table.device))
+		return dmdev_resume(act->table.device.uuid, &act->cookie, err);
+	r = dmdev_start(&create, &dev, err);
 	if (!r)
 		read_ahead_set(act->mir, dev);
 	return r;
@@ -135,7 +143,8 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 
 	act_settle(act);
 	if (act->is_mirror_up)
-		keep_first(&first, dmdev_remove(mir->dm_uuid, PART_RETRY_MS, &act->cookie, err));
+		keep_first(&first, dmdev_remove(act->table.device.uuid, PART_RETRY_MS,
+						&act->cookie, err));
 	act->is_mirror_up = false;
 	write_only_down(act->devs.leg, act->legs_up, &act->cookie);
 	for (; act->legs_up; act->legs_up--)
@@ -250,6 +259,29 @@ static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err)
 	return r;
 }
 
+int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct dmdev_target error = { 0, store->len_sect, "error", "" };
+	struct dmdev_create create = { .dm_name = store->dm_name, .dm_uuid = store->dm_uuid,
+				       .is_hidden = true, .cookie = cookie };
+	struct dmdev_info info;
+	struct tables t;
+	int r = tables_build(store, &t, err);
+	bool is_missing = r && r != -ENOMEM && r != -ENOSPC;
+
+	create.target = is_missing ? &error : t.target;
+	create.target_count = is_missing ? 1 : t.count;
+	if (!r || is_missing)
+		r = dmdev_info(store->dm_uuid, &info, err);
+	if (!r && !info.exists)
+		r = dmdev_create(&create, &info.dev, err);
+	else if (!r && (!is_missing || !info.has_live_table || info.is_suspended))
+		r = dmdev_renew(store->dm_uuid, create.target, create.target_count, false, cookie,
+				err);
+	tables_free(&t);
+	return r;
+}
+
 bool act_sub_is_visible(const struct mir_sub *sub)
 {
 	struct cm_errmsg ignored;
@@ -313,13 +345,14 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 	return r;
 }
 
-static int plain_load(const struct mir *mir, struct cm_errmsg *err)
+static int plain_load(const struct act *act, struct cm_errmsg *err)
 {
+	const struct mir *mir = act->mir;
 	struct tables t;
 	int r = tables_build(&mir->self, &t, err);
 
 	if (!r)
-		r = dmdev_load(mir->dm_uuid, t.target, mir->self.seg_count, mir->is_read_only, err);
+		r = dmdev_load(act->table.device.uuid, t.target, t.count, mir->is_read_only, err);
 	tables_free(&t);
 	return r;
 }
@@ -353,7 +386,7 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm
 	int r = mirror_rename(act, err);
 
 	if (!r && mir->is_plain)
-		return plain_load(mir, err);
+		return plain_load(act, err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
 		r = act_sub_reshape(act, i, err);
 	return r ? r : table_load(act, gen, client, err);
@@ -389,8 +422,9 @@ int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *e
 int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *live,
 	      struct cm_errmsg *err)
 {
+	struct data_device device = data_device_of(dm_uuid);
 	struct mirror_table table;
-	int r = dmdev_info(dm_uuid, info, err);
+	int r = dmdev_info(device.uuid, info, err);
 
 	memset(live, 0, sizeof(*live));
 	if (r || !info->exists || !info->has_live_table)
@@ -398,7 +432,7 @@ int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *liv
 	r = mirror_table_read(dm_uuid, &table, err);
 	if (!r)
 		*live = table.live;
-	return r;
+	return r == -EBADMSG && data_device_is_layer(&device) ? 0 : r;
 }
 
 static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,
@@ -425,9 +459,10 @@ int act_down(const char *dm_uuid, uint32_t retry_ms, struct cm_errmsg *err)
 	int first;
 
 	first = act_probe(dm_uuid, &info, &live, err);
-	if (first || !info.exists)
-		return first;
-	first = dmdev_remove(dm_uuid, retry_ms, &cookie, err);
+	if (!first)
+		first = dmdev_remove(dm_uuid, retry_ms, &cookie, err);
+	if (!first)
+		first = data_layer_remove(dm_uuid, &cookie, err);
 	if (!first) {
 		/* The parts' nodes must not be probed by udev any more when they go. */
 		dmdev_udev_wait(&cookie);

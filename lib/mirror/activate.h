@@ -46,7 +46,7 @@ uint32_t act_missing_legs(const struct act *act);
  * The mirror exists, and is suspended: give it and its legs the tables that the metadata want, as
  * a new inactive table of the mirror, and their names (or act->old_name: nobody waits for a name).
  * Parts that are there are changed in place, others are made. A plain LV (mir->is_plain) gets its
- * own segments.
+ * own segments. The caller sets act->table.device.
  * Returns as above. What was made stays: try again, or act_tidy().
  */
 int act_reshape(struct act *act, uint32_t gen, enum mir_client client,
@@ -59,6 +59,13 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err) CM_M
 /* The new table runs: remove the parts that only @before, its former table, had. 0, or the first
  * failure with @err (and goes on). */
 int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * Creates or extends the device of a snapshot's store. Without its PVs, a new device gets an error
+ * table and a running one stays as it is.
+ */
+int act_store_up(const struct mir_sub *store, uint32_t *cookie,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Does each PV of @sub have its label, at the path that the metadata text gives? */
 bool act_sub_is_visible(const struct mir_sub *sub);
@@ -74,8 +81,8 @@ int act_undo(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * What is active of the mirror with this dm uuid?
- * Returns 0: *info says whether the device exists; with a live table *live says what it is.
- * -EIO, or -EBADMSG for a table that is no mirror's.
+ * Returns 0: *info says whether its data device exists; with a live table *live says what it is.
+ * -EIO, or -EBADMSG for a table that is neither a mirror's nor a plain origin's.
  */
 int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *live,
 	      struct cm_errmsg *err) CM_MUST_CHECK;

@@ -62,6 +62,11 @@ static struct dm_task *task_by_uuid(int type, const char *dm_uuid)
 	return dmt;
 }
 
+bool dmdev_uuid_has_suffix(const char *dm_uuid)
+{
+	return !strncmp(dm_uuid, "LVM-", 4) && strchr(dm_uuid + 4, '-');
+}
+
 static void info_fill(struct dm_task *dmt, const struct dm_info *got, struct dmdev_info *info)
 {
 	const char *name = dm_task_get_name(dmt);
@@ -259,11 +264,12 @@ static bool targets_add(struct dm_task *dmt, const struct dmdev_target *target, 
 static struct dm_task *create_task(const struct dmdev_create *c)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, c->dm_uuid);
+	uint16_t priority = c->is_snapshot ? DM_UDEV_LOW_PRIORITY_FLAG : 0;
 
 	if (!dmt)
 		return NULL;
 	if (!dm_task_set_name(dmt, c->dm_name) ||
-	    !dm_task_set_cookie(dmt, c->cookie, udev_flags(c->is_hidden)) ||
+	    !dm_task_set_cookie(dmt, c->cookie, udev_flags(c->is_hidden) | priority) ||
 	    (c->is_read_only && !dm_task_set_ro(dmt)) ||
 	    !targets_add(dmt, c->target, c->target_count)) {
 		dm_task_destroy(dmt);
@@ -555,7 +561,7 @@ int dmdev_resume(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
 	struct mir_dev dev;
 	uint32_t ahead_sect;
 	bool is_known = read_ahead_get(dm_uuid, &dev, &ahead_sect);
-	int r = resume(dm_uuid, false, cookie, err);
+	int r = resume(dm_uuid, dmdev_uuid_has_suffix(dm_uuid), cookie, err);
 
 	if (!r && is_known)
 		dmdev_read_ahead(dev, ahead_sect);

@@ -25,6 +25,9 @@
  * Process-wide. */
 void dmdev_log_to(void (*fn)(const char *line));
 
+/* Is it the UUID of a layer of an LV, such as "LVM-...-real"? */
+bool dmdev_uuid_has_suffix(const char *dm_uuid);
+
 struct dmdev_info {
 	bool exists;
 	struct mir_dev dev;
@@ -72,6 +75,7 @@ struct dmdev_target {
 struct dmdev_create {
 	const char *dm_name, *dm_uuid;
 	bool is_hidden;		/* a part: /dev/mapper only, no scanning rules */
+	bool is_snapshot;	/* links such as /dev/disk/by-uuid stay with the origin */
 	bool is_read_only;
 	uint32_t target_count;
 	const struct dmdev_target *target;
@@ -146,7 +150,7 @@ int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 void dmdev_cookie_create(uint32_t *cookie);
 
 /*
- * Resume a visible device; its readahead, which the kernel forgets with a new table, stays.
+ * Resume an LV or its layer; its readahead, which the kernel forgets with a new table, stays.
  * The cookie carries udev's flags: without one the library would have udev take the links in /dev
  * away. It is waited for when nothing is suspended any more (D14). 0 or -EIO.
  */

@@ -38,7 +38,7 @@ static uint64_t sub_hash(uint64_t hash, const struct mir_sub *sub)
 
 uint64_t extent_map_hash(const struct mir *mir)
 {
-	uint64_t hash = 0;
+	uint64_t hash = mir->is_plain ? sub_hash(0, &mir->self) : 0;
 
 	for (uint32_t i = 0; i < mir->leg_count; i++)
 		hash = sub_hash(hash, &mir->leg[i]);

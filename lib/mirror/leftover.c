@@ -63,12 +63,13 @@ static int live_read(const char *dm_uuid, struct mir_live *live, struct cm_errms
 	char type[32], params[DMDEV_PARAMS_BYTES];
 	struct dmdev_info info;
 	uint64_t len_sect;
-	int r = dmdev_info(dm_uuid, &info, err);
+	struct data_device device = data_device_of(dm_uuid);
+	int r = dmdev_info(device.uuid, &info, err);
 
 	memset(live, 0, sizeof(*live));
 	if (r || !info.exists || !info.has_live_table)
 		return r;
-	r = dmdev_table(dm_uuid, type, params, &len_sect, err);
+	r = dmdev_table(device.uuid, type, params, &len_sect, err);
 	if (r || strcmp(type, "mirror"))
 		return r;
 	r = mir_line_parse(params, live);

@@ -63,10 +63,12 @@ int mirror_table_read(const char *dm_uuid, struct mirror_table *table, struct cm
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
 	struct dmdev_info info;
-	int r = dmdev_info(dm_uuid, &info, err);
+	int r;
 
+	table->device = data_device_of(dm_uuid);
+	r = dmdev_info(table->device.uuid, &info, err);
 	if (!r)
-		r = dmdev_table(dm_uuid, type, params, &table->len_sect, err);
+		r = dmdev_table(table->device.uuid, type, params, &table->len_sect, err);
 	if (r)
 		return r;
 	if (strcmp(type, "mirror") != 0 || mir_line_parse(params, &table->live)) {
@@ -139,7 +141,7 @@ int mirror_table_load(struct mirror_table *table, uint32_t *cookie, struct cm_er
 			return -EIO;
 	mir_line_print(&table->live, params);
 	target.type = target_type_for(params);
-	return dmdev_load(table->dm_uuid, &target, 1, table->is_read_only, err);
+	return dmdev_load(table->device.uuid, &target, 1, table->is_read_only, err);
 }
 
 int leg_write_only_remove(struct mir_dev leg, uint32_t retry_ms, uint32_t *cookie,

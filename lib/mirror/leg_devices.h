@@ -9,7 +9,7 @@
 #ifndef CM_MIRROR_LEG_DEVICES_H
 #define CM_MIRROR_LEG_DEVICES_H
 
-#include "lib/mirror/dmdev.h"
+#include "lib/mirror/data_device.h"
 
 #define LEG_WRITE_ONLY_SUFFIX "-wo-" MIR_LEG_LAYER	/* of the dm uuid */
 
@@ -18,7 +18,8 @@ void leg_devices_find(const char *dm_uuid, struct mir_live *live);
 
 /* Everything that loading a mirror's table takes. */
 struct mirror_table {
-	const char *dm_uuid;
+	const char *dm_uuid;		/* of the LV */
+	struct data_device device;	/* that has the table */
 	uint64_t len_sect;
 	bool is_read_only;
 	struct mir_live live;

@@ -28,6 +28,10 @@
 #define MIR_TAG_NEW		"cmirror_new"	/* being made: nobody activates it */
 #define MIR_NEW_LEG		"_newleg_"	/* LV_newleg_N, so tagged, is to become a leg */
 #define MIR_NEW_LOG		"_newlog_"
+#define MIR_NEW_COW		"_newcow_"
+#define MIR_TAG_INVALID		"cmirror_invalid"	/* on a snapshot */
+#define MIR_STORE_LAYER		"cmcow"	/* in the dm uuid of VG-SNAPSHOT-cow */
+#define MIR_SNAPSHOTS_MAX	16u
 #define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
 #define MIR_DM_NAME_BYTES	128u
 #define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
@@ -57,6 +61,14 @@ struct mir_sub {
 	bool is_read_only;
 	uint32_t seg_count;
 	struct mir_seg *seg;
+};
+
+struct mir_snapshot {
+	const char *dm_name, *dm_uuid;
+	uint32_t chunk_sect;
+	bool is_read_only;
+	bool is_marked_invalid;
+	struct mir_sub store;	/* the snapshot LV's own extents, as its -cow device */
 };
 
 struct mir {
@@ -90,6 +102,8 @@ struct mir {
 	const char *log_name;		/* LV_mlog, which has no device if it is mirrored */
 	bool is_plain;			/* no mirror, but linear or striped itself: `self` */
 	struct mir_sub self;
+	uint32_t snapshot_count;
+	struct mir_snapshot snapshot[MIR_SNAPSHOTS_MAX];
 	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
 	 * are they wanted. */
 	uint32_t stray_count;
@@ -106,7 +120,7 @@ struct mir {
  * Returns 0 and *out (mir_free()), or with one line in @err:
  *   -ENOENT    no such VG in the text, or no such LV in the VG
  *   -EBADMSG   the text is no metadata, or contradicts itself: names the field
- *   -ENOTSUP   not a mirror, or one of a shape we do not activate (snapshot origin, ...)
+ *   -ENOTSUP   not a mirror, or one of a shape we do not activate (merging origin, ...)
  *   -ENOMEM
  */
 int mir_from_text(const char *text, const char *vg_name, const char *lv_name, struct mir **out,
@@ -123,6 +137,9 @@ void mir_free(struct mir *mir);
  */
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
 		       size_t size_bytes) CM_MUST_CHECK;
+
+/* By its LV name or its dm uuid; NULL if @mir has no such snapshot. */
+const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid);
 
 /* The sub-LVs that have extents: the legs, then the log copies. */
 static inline uint32_t mir_sub_count(const struct mir *mir)

@@ -17,7 +17,8 @@ static bool is_numbered(const char *suffix, const char *kind)
 /* What stock lvm has taken out keeps its name, which it gives to no LV of a user's. */
 static bool has_stray_name(const struct dm_config_node *lv, const char *suffix)
 {
-	if (is_numbered(suffix, MIR_NEW_LEG) || is_numbered(suffix, MIR_NEW_LOG))
+	if (is_numbered(suffix, MIR_NEW_LEG) || is_numbered(suffix, MIR_NEW_LOG) ||
+	    is_numbered(suffix, MIR_NEW_COW))
 		return mir_src_has_word(lv, "tags", MIR_TAG_NEW);
 	return is_numbered(suffix, "_mimage_") || !strcmp(suffix, "_mlog") ||
 	       is_numbered(suffix, "_mlog_mimage_");

@@ -59,6 +59,9 @@ const char **mir_src_tags(struct mir_src *src, const struct dm_config_node *cons
  */
 int mir_src_sub(struct mir_src *src, const char *lv_name, struct mir_sub *sub) CM_MUST_CHECK;
 
+/* mir_origin.c: fill mir->snapshot. Errors as mir_src_sub(). */
+int mir_src_snapshots(struct mir_src *src, struct mir *mir) CM_MUST_CHECK;
+
 /* mir_stray.c: fill mir->stray by mir->lv_name. 0 or -ENOMEM. */
 int mir_src_strays(struct mir_src *src, struct mir *mir) CM_MUST_CHECK;
 

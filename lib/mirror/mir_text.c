@@ -15,7 +15,6 @@ static int fill_tags(struct mir_src *src, const struct dm_config_node *lv, struc
 static int fill_segment(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir);
 static int fill_images(struct mir_src *src, const struct dm_config_node *seg, const struct mir *mir,
 		       struct mir_sub *image, uint32_t *count);
-static int refuse_origin(struct mir_src *src, const char *lv_name);
 
 static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 {
@@ -34,9 +33,9 @@ static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 	if (!r)
 		r = fill_tags(src, lv, mir);
 	if (!r)
-		r = fill_segment(src, lv, mir);
+		r = mir_src_snapshots(src, mir);
 	if (!r)
-		r = refuse_origin(src, lv_name);
+		r = fill_segment(src, lv, mir);
 	return r ? r : mir_src_strays(src, mir);
 }
 
@@ -325,25 +324,6 @@ static int fill_images(struct mir_src *src, const struct dm_config_node *seg, co
 		cm_err_set(src->err, "%s/%s: list of legs in the metadata is malformed",
 			   mir->vg_name, mir->lv_name);
 		return -EBADMSG;
-	}
-	return 0;
-}
-
-/* A snapshot puts a layer between the mirror's name and its table; that is not ours to build. */
-static int refuse_origin(struct mir_src *src, const char *lv_name)
-{
-	const struct dm_config_node *lv, *seg;
-	const char *origin;
-
-	for (lv = src->lvs->child; lv; lv = lv->sib) {
-		seg = mir_src_child(lv, "segment1");
-		origin = seg ? dm_config_find_str(seg->child, "origin", NULL) : NULL;
-		if (origin && !strcmp(origin, lv_name)) {
-			cm_err_set(src->err,
-				   "%s/%s has snapshots: remove them before it is activated shared",
-				   src->vg_name, lv_name);
-			return -ENOTSUP;
-		}
 	}
 	return 0;
 }

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/mirror/dmdev.h"
+#include "lib/mirror/data_device.h"
 
 #define PROC_FILE "/proc/cmirror"	/* a module without the target has none */
 
@@ -89,7 +89,7 @@ void target_status_by_uuid(const char *dm_uuid, struct target_status *status)
 	struct dmdev_info info;
 
 	*status = (struct target_status){ .leg_count = 0 };
-	if (!dmdev_info(dm_uuid, &info, &ignored) && info.exists)
+	if (!dmdev_info(data_device_of(dm_uuid).uuid, &info, &ignored) && info.exists)
 		target_status_read(info.dev, status);
 }
 
@@ -110,7 +110,7 @@ int target_set_policies(const char *dm_uuid, const struct target_status *wanted,
 	for (uint32_t i = 0; i < wanted->leg_count; i++)
 		len += (size_t)snprintf(text + len, sizeof(text) - len, " %s",
 					read_policy_name(wanted->leg[i].policy));
-	return wanted->leg_count ? dmdev_message(dm_uuid, text, err) : 0;
+	return wanted->leg_count ? dmdev_message(data_device_of(dm_uuid).uuid, text, err) : 0;
 }
 
 int target_resolve_range(const char *dm_uuid, uint32_t leg, struct target_range range,
@@ -120,5 +120,5 @@ int target_resolve_range(const char *dm_uuid, uint32_t leg, struct target_range 
 
 	(void)snprintf(text, sizeof(text), "bad_range %u %" PRIu64 " %s", leg, range.start_sect,
 		       result);
-	return dmdev_message(dm_uuid, text, err);
+	return dmdev_message(data_device_of(dm_uuid).uuid, text, err);
 }

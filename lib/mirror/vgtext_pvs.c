@@ -151,5 +151,7 @@ int vgtext_place(struct mir *mir, const struct vgtext_pvs *pvs, struct cm_errmsg
 		r = sub_place(mir, &mir->self, pvs, err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
 		r = sub_place(mir, &mir->leg[i], pvs, err);
+	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
+		r = sub_place(mir, &mir->snapshot[i].store, pvs, err);
 	return r;
 }

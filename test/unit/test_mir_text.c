@@ -207,8 +207,8 @@ static void refusals(const char *text)
 	refused_with(text, "\"pv0\", 0", "\"pv0\", 63", -EBADMSG, "extent behind the end");
 	refused_with(text, "\"pv0\", 0", "\"pv7\", 0", -EBADMSG, "unknown physical volume");
 	refused_with(text, "type = \"striped\"\n\t\t\t\tstripe_count = 1\t# linear",
-		     "type = \"snapshot\"\n origin = \"m\"\nstripe_count = 1", -ENOTSUP,
-		     "a snapshot of it");
+		     "type = \"snapshot\"\n origin = \"m\"\nstripe_count = 1", -EBADMSG,
+		     "a snapshot without a store");
 }
 
 static void missing_pv(const char *text)

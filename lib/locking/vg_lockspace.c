@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* vg_lockspace.c - see vg_lockspace.h. */
+#include "lib/locking/vg_lockspace.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/types.h>
+
+#include <libdlm.h>
+
+struct request {
+	dlm_lshandle_t lockspace;
+	const char *resource;
+	uint32_t mode;
+	struct dlm_lksb lksb;
+	bool is_complete;
+};
+
+static bool request_open(struct request *request, const char *vg_name, const char *resource,
+			 enum vg_lockspace_mode mode)
+{
+	char name[DLM_LOCKSPACE_LEN + 1];
+
+	(void)snprintf(name, sizeof(name), "lvm_%s", vg_name);
+	*request = (struct request){ .lockspace = dlm_open_lockspace(name), .resource = resource,
+				     .mode = mode == VG_LOCKSPACE_CW ? LKM_CWMODE : LKM_CRMODE };
+	return request->lockspace;
+}
+
+static void on_completion(void *arg)
+{
+	struct request *request = arg;
+
+	request->is_complete = true;
+}
+
+static int completion_wait(struct request *request)
+{
+	struct pollfd events = { .fd = dlm_ls_get_fd(request->lockspace), .events = POLLIN };
+
+	while (!request->is_complete)
+		if (poll(&events, 1, -1) > 0 && dlm_dispatch(events.fd) < 0)
+			return -EIO;
+	return request->lksb.sb_status == EUNLOCK ? 0 : -request->lksb.sb_status;
+}
+
+/* With LKF_ORPHAN it adopts this node's lock at once, without a completion. */
+static int submit(struct request *request, uint32_t flags)
+{
+	if (dlm_ls_lock(request->lockspace, request->mode, &request->lksb, LKF_PERSISTENT | flags,
+			request->resource, (unsigned int)strlen(request->resource), 0,
+			on_completion, request, NULL, NULL))
+		return -errno;
+	return flags & LKF_ORPHAN ? 0 : completion_wait(request);
+}
+
+int vg_lockspace_lock(const char *vg_name, const char *resource, enum vg_lockspace_mode mode)
+{
+	struct request request;
+	int r;
+
+	if (!request_open(&request, vg_name, resource, mode))
+		return -ENOLCK;
+	r = submit(&request, LKF_ORPHAN) ? submit(&request, LKF_NOQUEUE) : 0;
+	(void)dlm_close_lockspace(request.lockspace);
+	return r;
+}
+
+int vg_lockspace_unlock(const char *vg_name, const char *resource, enum vg_lockspace_mode mode)
+{
+	struct request request;
+	int r = 0;
+
+	if (!request_open(&request, vg_name, resource, mode))
+		return errno == ENOENT ? 0 : -errno;
+	if (!submit(&request, LKF_ORPHAN))
+		r = dlm_ls_unlock(request.lockspace, request.lksb.sb_lkid, 0, &request.lksb,
+				  &request) ? -errno : completion_wait(&request);
+	(void)dlm_close_lockspace(request.lockspace);
+	return r;
+}
