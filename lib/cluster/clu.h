@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * clu.h - the cluster, as cmirrord and clvmd see it: a provider is a table of functions.
+ * clu.h - a node's connection to the cluster: quorum, fencing, locks. See also clu_group.h.
  *
  * Providers: corosync (cpg, quorum, cmap, cfg; DLM through libdlm), local (one node, no cluster
  * software), hub (for tests: several daemons on one machine). None is assumed whole: clu_caps()
- * says what it can do, and clu_require() refuses by name what is missing. The caller names the
- * group. Above this header only views and ordered messages exist; each message is delivered in a
- * view, in the same order on every member of it.
+ * says what it can do, and clu_require() refuses by name what is missing. Above this header
+ * only views and ordered messages exist; each message is delivered in a view,
+ * in the same order on every member of it.
  *
- * One thread: every function below, and every callback, runs in the thread that called
- * clu_create(); no callback may destroy the cluster object. Callbacks come out of clu_dispatch()
+ * One thread at a time may call the functions below, and callbacks run in the calling
+ * thread; no callback may destroy the cluster object. Callbacks come out of clu_dispatch()
  * only: no other function calls back. No function blocks, except clu_create(), clu_destroy() and
  * clu_leave_clean(), for at most CLU_CREATE_MS, CLU_STOP_MS and CLU_LEAVE_MS. No memory is
  * allocated by us after clu_create() (the libraries below may; they are not on the path of a mark).
@@ -44,6 +44,7 @@ enum clu_cap {
 	CLU_CAP_PROVE_DEAD = 1 << 3,
 	CLU_CAP_KILL_NODE = 1 << 4,
 	CLU_CAP_VETO_STOP = 1 << 5, /* can refuse a stop of the cluster software */
+	CLU_CAP_MEMBERSHIP = 1 << 6,	/* groups with views; implied by CLU_CAP_MULTICAST */
 };
 
 /*
@@ -59,6 +60,14 @@ struct clu_view {
 	bool usable;	/* quorate, quorum's ring is this ring, own node lock held */
 	bool quorate;
 };
+
+static inline bool clu_view_has(const struct clu_view *view, uint32_t nodeid)
+{
+	for (uint32_t i = 0; i < view->member_count; i++)
+		if (view->member[i] == nodeid)
+			return true;
+	return false;
+}
 
 struct clu_stats {			/* counts since clu_create() */
 	uint64_t sent_msgs, sent_bytes, received_msgs, received_bytes, send_retries, views;
@@ -94,8 +103,17 @@ struct clu;
 
 struct clu_config {
 	const char *provider;		/* "corosync", "local"; tests: "hub:DIR/NODEID" */
-	const char *group;	/* "cmirror", "clvmd": CPG group and DLM lockspace of that name */
-	bool with_locks;	/* open the lockspace and hold the node lock (cmirrord: yes) */
+	/*
+	 * The primary group ("cmirror", "clvmd"), or NULL. It is joined for the connection's whole
+	 * life, and is the one that clu_send(), clu_prove_dead(), view() and message() refer to.
+	 */
+	const char *group;
+	bool with_locks;	/* open the lockspace @group and hold the node lock (cmirrord) */
+	/*
+	 * Instead of @with_locks: open this lockspace, in which the locks of clu_own() end with the
+	 * process, after its last thread. One process per node may use it.
+	 */
+	const char *process_lockspace;
 	bool allow_no_fencing;	/* accept enable_fencing=0: proof is then departure + 60 s */
 	const struct clu_callbacks *callbacks;
 	void *ctx;
@@ -174,7 +192,7 @@ size_t clu_send_room(const struct clu *clu);
  * Ask for exclusive ownership of a named resource; ends in callbacks->owned. Held until
  * clu_disown(), also over the death of this process (a new process of the same boot that asks again
  * adopts it); freed by the death of the node, but only after it is fenced. Asking again for what is
- * held calls owned(0) again. Needs with_locks.
+ * held calls owned(0) again. Needs with_locks, or process_lockspace with its shorter lifetime.
  * @name  1..CLU_OWN_NAME_MAX characters, not starting with "node:"
  * Returns 0, -EINVAL (name), -ENOTSUP, -ENOMEM (more than CLU_OWN_MAX).
  */
@@ -184,6 +202,12 @@ int clu_own(struct clu *clu, const char *name) CM_MUST_CHECK;
  * for: what a former process of this boot held of it is given up.
  */
 void clu_disown(struct clu *clu, const char *name);
+/*
+ * With process_lockspace: the descriptor whose last close ends the locks. A reference to its file
+ * makes them outlast the process. -EAGAIN while the lockspace is being joined; -ENOENT if the
+ * provider has no such file.
+ */
+int clu_lock_fd(const struct clu *clu) CM_MUST_CHECK;
 
 /*
  * Ask for proof that a node is dead: ends in callbacks->dead, after fencing, maybe never. Asking

@@ -20,15 +20,21 @@
 
 #include "lib/cluster/clu_msg.h"
 
-#define QUEUE_BYTES	(4u << 20)
-#define DLM_HOLD_MS	1000u	/* dlm_controld needs some ten for it */
-
-static bool is_usable(const struct coro *coro);
 static void departed(struct coro *coro, const struct clv_view *next);
 
 static struct coro *coro_of(const struct clu *clu)
 {
 	return CM_CONTAINER_OF((struct clu *)(uintptr_t)clu, struct coro, base);
+}
+
+static struct coro_group *group_of(const struct clu_group *group)
+{
+	return CM_CONTAINER_OF((struct clu_group *)(uintptr_t)group, struct coro_group, base);
+}
+
+static struct coro_group *group_at(struct list *link)
+{
+	return list_entry(link, struct coro_group, base.link);
 }
 
 void coro_pause(void)
@@ -43,6 +49,7 @@ void coro_pause(void)
 static int coro_create(const struct clu_config *config, struct clu **out, struct cm_errmsg *err)
 {
 	uint32_t caps = CLU_CAP_MULTICAST | CLU_CAP_QUORUM | CLU_CAP_KILL_NODE | CLU_CAP_VETO_STOP;
+	const char *lockspace = config->with_locks ? config->group : config->process_lockspace;
 	struct coro *coro;
 	int r = -ENOMEM;
 
@@ -51,24 +58,18 @@ static int coro_create(const struct clu_config *config, struct clu **out, struct
 		cm_err_set(err, "cluster provider corosync: %s", cm_strerror(r));
 		return r;
 	}
+	if (lockspace)
+		caps |= CLU_CAP_OWN;
 	if (config->with_locks)
-		caps |= CLU_CAP_OWN | CLU_CAP_PROVE_DEAD;
+		caps |= CLU_CAP_PROVE_DEAD;
 	clu_base_init(&coro->base, &clu_corosync_ops, caps, config);
 	coro->allow_no_fencing = config->allow_no_fencing;
 	coro->create_until_ms = cm_clock_ms() + CLU_CREATE_MS;
-	snprintf(coro->group, sizeof(coro->group), "%s", config->group);
-	r = clu_sendq_create(&coro->queue, QUEUE_BYTES);
-	if (r)
-		cm_err_set(err, "send queue: %s", cm_strerror(r));
-	if (r == 0)
-		r = coro_cfg_open(coro, err);
+	r = coro_cfg_open(coro, err);
 	if (r == 0)
 		r = coro_quorum_open(coro, err);
-	if (r == 0 && config->with_locks)
-		r = coro_lock_open(coro, err);
-	/* Last: from the join on, others count on us. */
-	if (r == 0)
-		r = coro_cpg_open(coro, err);
+	if (r == 0 && lockspace)
+		r = coro_lock_open(coro, lockspace, err);
 	if (r) {
 		/* Not cleanly: there may be mirrors of a former process that need its locks. */
 		clu_corosync_ops.destroy(&coro->base, false);
@@ -82,12 +83,9 @@ static void coro_destroy(struct clu *clu, bool leave_clean)
 {
 	struct coro *coro = coro_of(clu);
 
-	/* First: whoever hears that we left may ask for our locks. */
-	coro_cpg_close(coro);
 	coro_lock_close(coro, leave_clean);
 	coro_quorum_close(coro);
 	coro_cfg_close(coro);
-	clu_sendq_destroy(&coro->queue);
 	free(coro);
 }
 
@@ -112,46 +110,46 @@ static void tell_lost(struct coro *coro)
 	if (!coro->is_lost || coro->is_lost_told)
 		return;
 	coro->is_lost_told = true;
-	if (coro->view.usable) {
-		coro->view.usable = false;
-		clu_emit_view_change(&coro->base, &coro->view);
-	}
 	clu_emit_lost(&coro->base, coro->lost_reason);
 }
 
 /* ---- views ---- */
 
-static bool is_usable(const struct coro *coro)
+static bool is_usable(const struct coro_group *group)
 {
-	return coro->is_quorate && clv_is_current(&coro->clv) &&
-	       coro->quorum_ring.nodeid == coro->clv.ring.nodeid &&
-	       coro->quorum_ring.seq == coro->clv.ring.seq &&
-	       (!coro->dlm || coro->has_node_lock) && !coro->is_lost;
+	const struct coro *coro = group->coro;
+
+	return coro->is_quorate && clv_is_current(&group->clv) &&
+	       coro->quorum_ring.nodeid == group->clv.ring.nodeid &&
+	       coro->quorum_ring.seq == group->clv.ring.seq &&
+	       (!coro->base.has_locks || coro->has_node_lock) && !coro->is_lost;
 }
 
-void coro_announce(struct coro *coro, const struct clv_view *view, bool is_last)
+void coro_announce(struct coro_group *group, const struct clv_view *view, bool is_last)
 {
-	departed(coro, view);
-	coro->view.nr = view->nr;
-	coro->view.member_count = view->member_count;
-	memcpy(coro->view.member, view->member, view->member_count * sizeof(view->member[0]));
-	coro->view.quorate = coro->is_quorate;
-	coro->view.usable = is_last && is_usable(coro);
-	if (coro->first_view_ms == 0)
-		coro->first_view_ms = cm_clock_ms();
-	clu_emit_view(&coro->base, &coro->view);
+	struct coro *coro = group->coro;
+	struct clu_view next = {
+		.nr = view->nr, .member_count = view->member_count,
+		.usable = is_last && is_usable(group), .quorate = coro->is_quorate,
+	};
+
+	memcpy(next.member, view->member, view->member_count * sizeof(view->member[0]));
+	if (&group->base == coro->base.primary) {
+		departed(coro, view);
+		if (coro->first_view_ms == 0)
+			coro->first_view_ms = cm_clock_ms();
+	}
+	clu_emit_view(&group->base, &next);
 }
 
 void coro_update(struct coro *coro)
 {
-	bool usable = is_usable(coro);
+	struct list *link;
 
-	if (coro->view.nr == 0 || coro->is_lost ||
-	    (coro->view.usable == usable && coro->view.quorate == coro->is_quorate))
-		return;
-	coro->view.usable = usable;
-	coro->view.quorate = coro->is_quorate;
-	clu_emit_view_change(&coro->base, &coro->view);
+	list_for_each(link, &coro->base.groups)
+		if (!coro->is_lost)
+			clu_emit_view_change(&group_at(link)->base, is_usable(group_at(link)),
+					     coro->is_quorate);
 }
 
 /*
@@ -160,14 +158,15 @@ void coro_update(struct coro *coro)
  */
 static void departed(struct coro *coro, const struct clv_view *next)
 {
+	const struct clu_view *view = &coro->base.primary->view;
 	struct coro_node *node;
 	uint32_t i, j;
 
-	for (i = 0; i < coro->view.member_count; i++) {
+	for (i = 0; i < view->member_count; i++) {
 		for (j = 0; j < next->member_count; j++)
-			if (next->member[j] == coro->view.member[i])
+			if (next->member[j] == view->member[i])
 				break;
-		node = coro_node(coro, coro->view.member[i]);
+		node = coro_node(coro, view->member[i]);
 		if (j == next->member_count && node)
 			node->departed_ms = cm_clock_ms();
 		if (j == next->member_count && coro->dlm)
@@ -175,14 +174,9 @@ static void departed(struct coro *coro, const struct clv_view *next)
 	}
 }
 
-bool coro_is_member(const struct coro *coro, uint32_t nodeid)
+bool coro_is_view_pending(const struct coro *coro)
 {
-	uint32_t i;
-
-	for (i = 0; i < coro->view.member_count; i++)
-		if (coro->view.member[i] == nodeid)
-			return true;
-	return false;
+	return coro->first_view_ms == 0 || clv_is_pending(&group_of(coro->base.primary)->clv);
 }
 
 struct coro_node *coro_node(struct coro *coro, uint32_t nodeid)
@@ -228,7 +222,6 @@ static uint32_t coro_fds(const struct clu *clu, int fds[CLU_FDS_MAX])
 
 	if (coro->is_lost)
 		return 0;
-	fds[n++] = coro->cpg_fd;
 	fds[n++] = coro->quorum_fd;
 	fds[n++] = coro->cfg_fd;
 	if (coro->dlm)
@@ -250,15 +243,15 @@ int coro_wait_ms(uint64_t at_ms)
 static int coro_timeout_ms(const struct clu *clu)
 {
 	const struct coro *coro = coro_of(clu);
-	int cpg_ms, lock_ms;
+	struct list *link;
+	int wait_ms;
 
 	if (coro->is_lost)
 		return coro->is_lost_told ? -1 : 0;
-	cpg_ms = coro_cpg_timeout_ms(coro);
-	lock_ms = coro->dlm ? coro_lock_timeout_ms(coro) : -1;
-	if (cpg_ms < 0 || lock_ms < 0)
-		return cpg_ms < 0 ? lock_ms : cpg_ms;
-	return cpg_ms < lock_ms ? cpg_ms : lock_ms;
+	wait_ms = coro->dlm ? coro_lock_timeout_ms(coro) : -1;
+	list_for_each(link, &clu->groups)
+		wait_ms = clu_timeout_min(wait_ms, coro_cpg_timeout_ms(group_at(link)));
+	return wait_ms;
 }
 
 static int coro_membership_fd(const struct clu *clu)
@@ -269,25 +262,32 @@ static int coro_membership_fd(const struct clu *clu)
 static void coro_dispatch(struct clu *clu)
 {
 	struct coro *coro = coro_of(clu);
+	struct list *link;
 
 	if (!coro->is_lost)
 		coro_quorum_dispatch(coro);
 	if (!coro->is_lost)
 		coro_cfg_dispatch(coro);
-	if (!coro->is_lost)
-		coro_cpg_dispatch(coro);
+	list_for_each(link, &clu->groups)
+		coro_cpg_dispatch(group_at(link));
 	if (!coro->is_lost && coro->dlm)
 		coro_lock_dispatch(coro);
-	if (!coro->is_lost)
-		coro_cpg_flush(coro);
+	list_for_each(link, &clu->groups)
+		coro_cpg_flush(group_at(link));
 	tell_lost(coro);
 }
 
 static int coro_own(struct clu *clu, const char *name)
 {
 	struct coro *coro = coro_of(clu);
+	enum clu_dlm_kind kind = clu->has_locks ? CLU_DLM_KEPT : CLU_DLM_PROCESS;
 
-	return coro->is_lost ? CM_E_CLU_LOST : clu_dlm_want(coro->dlm, name, CLU_DLM_KEPT);
+	return coro->is_lost ? CM_E_CLU_LOST : clu_dlm_want(coro->dlm, name, kind);
+}
+
+static int coro_lock_fd(const struct clu *clu)
+{
+	return clu_dlm_lockspace_fd(coro_of(clu)->dlm);
 }
 
 static void coro_disown(struct clu *clu, const char *name)
@@ -295,7 +295,7 @@ static void coro_disown(struct clu *clu, const char *name)
 	struct coro *coro = coro_of(clu);
 
 	if (coro->dlm)
-		clu_dlm_unwant(coro->dlm, name);
+		clu_dlm_unwant(coro->dlm, name, clu->has_locks);
 }
 
 static int coro_prove_dead(struct clu *clu, uint32_t nodeid)
@@ -320,26 +320,55 @@ static int coro_kill_node(struct clu *clu, uint32_t nodeid, const char *reason)
 	return coro->is_lost ? CM_E_CLU_LOST : coro_cfg_kill(coro, nodeid, reason);
 }
 
-static int coro_send(struct clu *clu, const void *buf, size_t len_bytes)
+static int coro_join(struct clu_group *base, struct cm_errmsg *err)
 {
-	struct coro *coro = coro_of(clu);
+	struct coro_group *group = group_of(base);
+	int r = clu_sendq_create(&group->queue, base->queue_bytes);
+
+	group->coro = coro_of(base->clu);
+	if (r == 0)
+		return coro_cpg_open(group, err);
+	cm_err_set(err, "send queue: %s", cm_strerror(r));
+	return r;
+}
+
+static bool coro_leave(struct clu_group *group)
+{
+	return coro_cpg_leave(group_of(group));
+}
+
+static void coro_close(struct clu_group *group)
+{
+	coro_cpg_close(group_of(group));
+	clu_sendq_destroy(&group_of(group)->queue);
+}
+
+static uint32_t coro_addresses(const struct clu *clu, union clu_address out[CLU_ADDRESSES_MAX])
+{
+	memcpy(out, coro_of(clu)->address, sizeof(coro_of(clu)->address));
+	return coro_of(clu)->address_count;
+}
+
+static int coro_send(struct clu_group *group, const void *buf, size_t len_bytes)
+{
+	struct coro *coro = coro_of(group->clu);
 	uint8_t head[CLU_MSG_HEAD_BYTES];
 	int r;
 
 	if (coro->is_lost)
 		return CM_E_CLU_LOST;
 	clu_msg_head(head, CLU_MSG_APP);
-	r = clu_sendq_push(&coro->queue, head, sizeof(head), buf, len_bytes);
+	r = clu_sendq_push(&group_of(group)->queue, head, sizeof(head), buf, len_bytes);
 	if (r)
 		return r;
 	/* At once: the first of a quiet time need not wait for the end of the round. */
-	coro_cpg_flush(coro);
+	coro_cpg_flush(group_of(group));
 	return 0;
 }
 
-static size_t coro_send_room(const struct clu *clu)
+static size_t coro_send_room(const struct clu_group *group)
 {
-	size_t room = clu_sendq_room(&coro_of(clu)->queue);
+	size_t room = clu_sendq_room(&group_of(group)->queue);
 
 	return room > CLU_MSG_HEAD_BYTES ? room - CLU_MSG_HEAD_BYTES : 0;
 }
@@ -351,24 +380,46 @@ static const char *coro_node_name(const struct clu *clu, uint32_t nodeid)
 	return node && node->name[0] ? node->name : NULL;
 }
 
+static const struct clu_membership_ops membership_ops = {
+	.group_bytes = sizeof(struct coro_group),
+	.join = coro_join,
+	.leave = coro_leave,
+	.close = coro_close,
+	.addresses = coro_addresses,
+	.node_name = coro_node_name,
+	.membership_fd = coro_membership_fd,
+};
+
+static const struct clu_messaging_ops messaging_ops = {
+	.send = coro_send,
+	.send_room = coro_send_room,
+};
+
+static const struct clu_fencing_ops fencing_ops = {
+	.fencing_on = coro_fencing_on,
+	.prove_dead = coro_prove_dead,
+	.proof_release = coro_proof_release,
+	.kill_node = coro_kill_node,
+};
+
+static const struct clu_locking_ops locking_ops = {
+	.node_lock_adopted = coro_node_lock_adopted,
+	.own = coro_own,
+	.disown = coro_disown,
+	.lock_fd = coro_lock_fd,
+};
+
 const struct clu_ops clu_corosync_ops = {
 	.name = "corosync",
 	.why_not = "it was opened without locks",
 	.create = coro_create,
 	.destroy = coro_destroy,
 	.nodeid = coro_nodeid,
-	.fencing_on = coro_fencing_on,
-	.node_lock_adopted = coro_node_lock_adopted,
 	.fds = coro_fds,
-	.membership_fd = coro_membership_fd,
 	.timeout_ms = coro_timeout_ms,
 	.dispatch = coro_dispatch,
-	.send = coro_send,
-	.send_room = coro_send_room,
-	.own = coro_own,
-	.disown = coro_disown,
-	.prove_dead = coro_prove_dead,
-	.proof_release = coro_proof_release,
-	.kill_node = coro_kill_node,
-	.node_name = coro_node_name,
+	.membership = &membership_ops,
+	.messaging = &messaging_ops,
+	.fencing = &fencing_ops,
+	.locking = &locking_ops,
 };

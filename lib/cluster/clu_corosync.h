@@ -22,6 +22,7 @@
 #include "lib/cluster/clu_view.h"
 
 #define CORO_NAME_BYTES	64u
+#define DLM_HOLD_MS	1000u	/* dlm_controld needs some ten for it */
 
 /* What is known of a node by its id. */
 struct coro_node {
@@ -34,18 +35,11 @@ struct coro_node {
 	bool is_proof_told;		/* and said to be good */
 };
 
-struct coro {
-	struct clu base;
-	uint32_t nodeid;
-	bool is_lost, is_lost_told;
-	char lost_reason[160];
-	bool allow_no_fencing;
-	uint64_t create_until_ms;	/* clu_create() may take till then */
-
-	/* clu_corosync_cpg.c */
-	uint64_t cpg_handle;
-	int cpg_fd;
-	char group[CLU_NAME_MAX];
+/* clu_corosync_cpg.c. CPG allows one group per connection. */
+struct coro_group {
+	struct clu_group base;
+	struct coro *coro;
+	uint64_t cpg_handle;		/* 0 = not connected yet */
 	bool has_asked_join;
 	struct clv clv;
 	uint64_t changed_ms;		/* last sign that a pending view may yet come */
@@ -53,6 +47,15 @@ struct coro {
 	uint64_t send_blocked_ms;	/* no send before; 0 = go on */
 	uint32_t send_quota;		/* messages that may be sent until the next dispatch */
 	struct clu_sendq queue;
+};
+
+struct coro {
+	struct clu base;
+	uint32_t nodeid;
+	bool is_lost, is_lost_told;
+	char lost_reason[160];
+	bool allow_no_fencing;
+	uint64_t create_until_ms;	/* clu_create() may take till then */
 
 	/* clu_corosync_quorum.c */
 	uint64_t quorum_handle;
@@ -63,14 +66,15 @@ struct coro {
 	/* clu_corosync_cfg.c */
 	uint64_t cfg_handle;
 	int cfg_fd;
+	uint32_t address_count;
+	union clu_address address[CLU_ADDRESSES_MAX];
 
 	/* clu_corosync_lock.c */
 	struct clu_dlm *dlm;		/* NULL without locks */
 	char node_lock[24];
 	bool has_node_lock, is_node_lock_adopted;
 
-	struct clu_view view;		/* as last announced; nr 0 = none yet */
-	uint64_t first_view_ms;
+	uint64_t first_view_ms;		/* of the primary group */
 	struct coro_node node[2 * CLU_NODES_MAX];
 };
 
@@ -92,19 +96,21 @@ int coro_wait_ms(uint64_t at_ms);
 struct coro_node *coro_node(struct coro *coro, uint32_t nodeid);
 void coro_lost(struct coro *coro, const char *fmt, ...) CM_PRINTF(2, 3);
 /* Announce a view that the group agreed on. */
-void coro_announce(struct coro *coro, const struct clv_view *view, bool is_last);
+void coro_announce(struct coro_group *group, const struct clv_view *view, bool is_last);
 /* Something that usable or quorate hang on may have changed. */
 void coro_update(struct coro *coro);
-/* Is the node in the view? */
-bool coro_is_member(const struct coro *coro, uint32_t nodeid);
+/* Is the primary group without a view, or about to get a new one? */
+bool coro_is_view_pending(const struct coro *coro);
 
 /* Each: 0, or a code with @err. close is safe after a failed open. */
-int coro_cpg_open(struct coro *coro, struct cm_errmsg *err) CM_MUST_CHECK;
-void coro_cpg_close(struct coro *coro);
-void coro_cpg_dispatch(struct coro *coro);
+int coro_cpg_open(struct coro_group *group, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Returns true once all messages are sent and corosync has accepted the leave. */
+bool coro_cpg_leave(struct coro_group *group);
+void coro_cpg_close(struct coro_group *group);
+void coro_cpg_dispatch(struct coro_group *group);
 /* Send what can be sent, propose what is due. */
-void coro_cpg_flush(struct coro *coro);
-int coro_cpg_timeout_ms(const struct coro *coro);
+void coro_cpg_flush(struct coro_group *group);
+int coro_cpg_timeout_ms(const struct coro_group *group);
 
 int coro_quorum_open(struct coro *coro, struct cm_errmsg *err) CM_MUST_CHECK;
 void coro_quorum_close(struct coro *coro);
@@ -115,7 +121,9 @@ void coro_cfg_close(struct coro *coro);
 void coro_cfg_dispatch(struct coro *coro);
 int coro_cfg_kill(struct coro *coro, uint32_t nodeid, const char *reason) CM_MUST_CHECK;
 
-int coro_lock_open(struct coro *coro, struct cm_errmsg *err) CM_MUST_CHECK;
+int coro_lock_open(struct coro *coro, const char *lockspace, struct cm_errmsg *err) CM_MUST_CHECK;
+/* A node has left the ring. */
+void coro_lock_node_left(struct coro *coro);
 void coro_lock_close(struct coro *coro, bool leave_clean);
 void coro_lock_dispatch(struct coro *coro);
 int coro_lock_timeout_ms(const struct coro *coro);

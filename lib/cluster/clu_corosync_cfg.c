@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
@@ -30,6 +31,26 @@ static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flag
 		COROSYNC_CFG_SHUTDOWN_FLAG_NO;
 	/* When it is gone already, dispatch says so. */
 	corosync_cfg_replyto_shutdown(handle, reply);
+}
+
+/* Only groups with a port need them, so a failure is reported there. */
+static void read_addresses(struct coro *coro)
+{
+	corosync_cfg_node_address_t links[CLU_ADDRESSES_MAX];
+	int count = 0;
+
+	memset(links, 0, sizeof(links));
+	if (CORO_RETRY(coro->create_until_ms,
+		       corosync_cfg_get_node_addrs(coro->cfg_handle, coro->nodeid,
+						   CLU_ADDRESSES_MAX, &count, links)) != CS_OK)
+		return;
+	for (int i = 0; i < count && i < (int)CLU_ADDRESSES_MAX; i++) {
+		union clu_address *address = &coro->address[coro->address_count];
+
+		memcpy(address, links[i].address, sizeof(*address));
+		if (address->any.sa_family == AF_INET || address->any.sa_family == AF_INET6)
+			coro->address_count++;
+	}
 }
 
 int coro_cfg_open(struct coro *coro, struct cm_errmsg *err)
@@ -64,6 +85,7 @@ int coro_cfg_open(struct coro *coro, struct cm_errmsg *err)
 		cm_err_set(err, "corosync gave this node the id 0: set nodeid in corosync.conf");
 		return CM_E_CLU_NO_COROSYNC;
 	}
+	read_addresses(coro);
 	if (read_names(coro)) {
 		cm_err_set(err, "corosync's map service does not answer");
 		return CM_E_CLU_NO_COROSYNC;

@@ -26,20 +26,33 @@ static void judge(struct coro *coro, struct coro_node *node);
 static void proof_end(struct coro *coro, struct coro_node *node, int result);
 static void check_waiting(struct coro *coro);
 
-int coro_lock_open(struct coro *coro, struct cm_errmsg *err)
+int coro_lock_open(struct coro *coro, const char *lockspace, struct cm_errmsg *err)
 {
 	int r;
 
-	if (strlen(coro->group) > CLU_DLM_NAME_MAX) {
+	if (strlen(lockspace) > CLU_DLM_NAME_MAX) {
 		cm_err_set(err, "group name too long for a DLM lockspace");
 		return -EINVAL;
 	}
-	r = clu_dlm_create(coro->group, !coro->allow_no_fencing, &coro->dlm, err);
+	r = clu_dlm_create(lockspace, !coro->allow_no_fencing, &coro->dlm, err);
 	if (r)
 		return r;
 	clu_dlm_set_quorate(coro->dlm, coro->is_quorate);
+	if (!coro->base.has_locks)
+		return 0;
 	snprintf(coro->node_lock, sizeof(coro->node_lock), NODE_LOCK "%u", coro->nodeid);
 	return clu_dlm_want(coro->dlm, coro->node_lock, CLU_DLM_KEPT);
+}
+
+/* Without fencing, a process lock of that node is as good as a proof only after the same delay. */
+void coro_lock_node_left(struct coro *coro)
+{
+	bool is_unfenced;
+
+	if (!coro->base.has_process_locks)
+		return;
+	is_unfenced = coro->allow_no_fencing && !clu_dlm_fencing_on(coro->dlm);
+	clu_dlm_hold(coro->dlm, is_unfenced ? UNFENCED_MS : DLM_HOLD_MS);
 }
 
 /* While a dead node is being fenced the DLM does nothing; without quorum nobody is. */
@@ -124,7 +137,7 @@ void coro_lock_release(struct coro *coro, uint32_t nodeid)
 	if (!node || !node->is_proof_asked)
 		return;
 	snprintf(name, sizeof(name), NODE_LOCK "%u", nodeid);
-	clu_dlm_unwant(coro->dlm, name);
+	clu_dlm_unwant(coro->dlm, name, true);
 	node->is_proof_asked = false;
 	node->is_proof_granted = false;
 	node->is_proof_told = false;
@@ -152,11 +165,11 @@ static void proof_event(struct coro *coro, struct coro_node *node, const struct 
 /* A granted proof: say what it is worth, or leave it to the clock. */
 static void judge(struct coro *coro, struct coro_node *node)
 {
-	if (coro->first_view_ms == 0 || clv_is_pending(&coro->clv))
+	if (coro_is_view_pending(coro))
 		return;		/* nobody knows yet who is a member */
 	if (node->is_proof_told)
 		proof_end(coro, node, 0);
-	else if (coro_is_member(coro, node->nodeid))
+	else if (clu_view_has(&coro->base.primary->view, node->nodeid))
 		proof_end(coro, node, -EALREADY);
 	else if (node->is_proof_fenced)
 		proof_end(coro, node, 0);
@@ -194,7 +207,7 @@ int coro_lock_timeout_ms(const struct coro *coro)
 	uint64_t at = UINT64_MAX, end;
 	size_t i;
 
-	if (coro->first_view_ms == 0 || clv_is_pending(&coro->clv))
+	if (coro_is_view_pending(coro))
 		return -1;	/* the next view is waited for, not the clock */
 	for (i = 0; i < CM_ARRAY_COUNT(coro->node); i++) {
 		if (!is_waiting(&coro->node[i]))

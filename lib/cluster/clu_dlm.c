@@ -81,6 +81,8 @@ struct clu_dlm {
 	bool is_stopping, is_dropping, has_ended;
 	bool is_lost, has_lost_event;
 	bool is_quorate;
+	bool wants_kept;	/* ever */
+	int lockspace_fd;
 	const char *lost_reason;
 	bool fencing_on;
 	uint64_t fencing_off_ms;
@@ -129,6 +131,7 @@ int clu_dlm_create(const char *lockspace, bool need_fencing, struct clu_dlm **ou
 		goto out_err;
 	memcpy(dlm->lockspace, lockspace, strlen(lockspace) + 1);
 	dlm->round_ms = cm_clock_ms();
+	dlm->lockspace_fd = -EAGAIN;
 	dlm->config_text = malloc(CLU_DLMCONTROL_BYTES);
 	if (!dlm->config_text)
 		goto out_free;
@@ -237,6 +240,16 @@ int clu_dlm_fd(const struct clu_dlm *dlm)
 	return dlm->event_fd;
 }
 
+int clu_dlm_lockspace_fd(struct clu_dlm *dlm)
+{
+	int fd;
+
+	pthread_mutex_lock(&dlm->mutex);
+	fd = dlm->lockspace_fd;
+	pthread_mutex_unlock(&dlm->mutex);
+	return fd;
+}
+
 bool clu_dlm_next(struct clu_dlm *dlm, struct clu_dlm_event *event)
 {
 	bool found = false;
@@ -267,6 +280,7 @@ void clu_dlm_hold(struct clu_dlm *dlm, unsigned int ms)
 {
 	pthread_mutex_lock(&dlm->mutex);
 	dlm->hold_until_ms = cm_clock_ms() + ms;
+	signal_fd(dlm->wake_fd);
 	pthread_mutex_unlock(&dlm->mutex);
 }
 
@@ -288,14 +302,14 @@ bool clu_dlm_is_blocked(struct clu_dlm *dlm)
 	return is_it;
 }
 
-static bool is_holding(struct clu_dlm *dlm)
+static int hold_left_ms(struct clu_dlm *dlm)
 {
-	bool is_it;
+	uint64_t now_ms = cm_clock_ms(), until_ms;
 
 	pthread_mutex_lock(&dlm->mutex);
-	is_it = cm_clock_ms() < dlm->hold_until_ms;
+	until_ms = dlm->hold_until_ms;
 	pthread_mutex_unlock(&dlm->mutex);
-	return is_it;
+	return now_ms < until_ms ? (int)(until_ms - now_ms) : 0;
 }
 
 int clu_dlm_want(struct clu_dlm *dlm, const char *name, enum clu_dlm_kind kind)
@@ -313,6 +327,7 @@ int clu_dlm_want(struct clu_dlm *dlm, const char *name, enum clu_dlm_kind kind)
 		goto out;
 	}
 	CM_ASSERT(lock->kind == kind);
+	dlm->wants_kept |= kind == CLU_DLM_KEPT;
 	lock->is_wanted = true;
 	lock->has_event = false;
 	lock->wish++;
@@ -322,13 +337,13 @@ out:
 	return r;
 }
 
-void clu_dlm_unwant(struct clu_dlm *dlm, const char *name)
+void clu_dlm_unwant(struct clu_dlm *dlm, const char *name, bool may_be_orphan)
 {
 	struct lock *lock;
 
 	pthread_mutex_lock(&dlm->mutex);
 	lock = find_lock(dlm, name);
-	if (!lock) {
+	if (!lock && may_be_orphan) {
 		lock = new_lock(dlm, name, CLU_DLM_KEPT);
 		if (lock)
 			lock->is_sweep = true;
@@ -411,13 +426,16 @@ static void *thread_main(void *arg)
 	struct clu_dlm *dlm = arg;
 	struct pollfd fds[2];
 	uint64_t tick_ms = cm_clock_ms() + TICK_MS;
-	bool is_leaving;
+	bool is_leaving, may_force;
 	int timeout_ms;
 
 	if (!open_lockspace(dlm))
 		goto out;
 	fds[0] = (struct pollfd){ .fd = dlm_ls_get_fd(dlm->ls), .events = POLLIN };
 	fds[1] = (struct pollfd){ .fd = dlm->wake_fd, .events = POLLIN };
+	pthread_mutex_lock(&dlm->mutex);
+	dlm->lockspace_fd = fds[0].fd;
+	pthread_mutex_unlock(&dlm->mutex);
 	while (work(dlm, &timeout_ms)) {
 		if (poll(fds, 2, timeout_ms) < 0 && errno != EINTR)
 			break;
@@ -433,6 +451,8 @@ static void *thread_main(void *arg)
 	}
 	pthread_mutex_lock(&dlm->mutex);
 	is_leaving = dlm->is_stopping && dlm->is_dropping && !dlm->is_lost;
+	may_force = dlm->has_had_first || !dlm->wants_kept;
+	dlm->lockspace_fd = -EAGAIN;
 	pthread_mutex_unlock(&dlm->mutex);
 	/*
 	 * Without force the kernel refuses while it knows of any lock, also of another node's of
@@ -440,7 +460,7 @@ static void *thread_main(void *arg)
 	 * that cannot end has to keep its own.
 	 */
 	if (is_leaving)
-		dlm_release_lockspace(dlm->lockspace, dlm->ls, dlm->has_had_first);
+		dlm_release_lockspace(dlm->lockspace, dlm->ls, may_force);
 	else
 		dlm_close_lockspace(dlm->ls);
 out:
@@ -492,6 +512,7 @@ static bool open_lockspace(struct clu_dlm *dlm)
 static bool work(struct clu_dlm *dlm, int *timeout_ms)
 {
 	bool is_wanted, is_used, was_busy = true, is_dropping, is_stopping, is_any_used = false;
+	int hold_ms = hold_left_ms(dlm);
 	uint64_t wish;
 	uint32_t i;
 
@@ -522,6 +543,8 @@ static bool work(struct clu_dlm *dlm, int *timeout_ms)
 		if (dlm->is_lost)
 			return false;
 	}
+	if (hold_ms && hold_ms < *timeout_ms)
+		*timeout_ms = hold_ms;
 	return !is_stopping || is_any_used;
 }
 
@@ -531,8 +554,8 @@ static void fulfil(struct clu_dlm *dlm, struct lock *lock, uint64_t wish)
 
 	collect(dlm, lock, queued);
 	collect(dlm, lock, orphan);
-	if (queued->state == LK_FREE && orphan->state == LK_FREE && is_holding(dlm))
-		return;		/* the next round is a second away at most */
+	if (queued->state == LK_FREE && orphan->state == LK_FREE && hold_left_ms(dlm))
+		return;
 	if (queued->state == LK_FREE && orphan->state == LK_FREE)
 		acquire(dlm, lock);
 	else if (queued->state == LK_ASKED && orphan->state == LK_FREE &&
@@ -623,7 +646,7 @@ static void collect(struct clu_dlm *dlm, struct lock *lock, struct lk *lk)
 		if (status) {
 			lk->state = LK_FREE;
 			fail(dlm, lock, -status);
-		} else if (lock->kind == CLU_DLM_PASSING) {
+		} else if (lock->kind != CLU_DLM_KEPT) {
 			lk->state = LK_HELD;
 		} else {
 			keep(dlm, lock, lk);
@@ -707,7 +730,7 @@ static void let_go(struct clu_dlm *dlm, struct lk *lk, uint32_t flags)
 /* The wish is fulfilled: say so, once per wish. */
 static void answer(struct clu_dlm *dlm, struct lock *lock, uint64_t wish)
 {
-	if (lock->answered == wish)
+	if (lock->answered == wish || (lock->kind == CLU_DLM_PROCESS && hold_left_ms(dlm)))
 		return;
 	if (lock->kind == CLU_DLM_PASSING)
 		read_fencing(dlm);

@@ -7,7 +7,7 @@
  * dlm_controld and quorum. So all of it happens in one helper thread. It works on a table of
  * wishes; the main loop states wishes and collects what came of them, woken by an eventfd.
  *
- * Two kinds of lock:
+ * Three kinds of lock:
  *  KEPT   outlives this process as an orphan, which the next process of this boot that wishes it
  *         adopts. Asked for as an ordinary lock, made persistent when granted: the kernel keeps a
  *         persistent request that dies while waiting as a dead orphan, which would then be in the
@@ -16,6 +16,8 @@
  *         wait for our own node's lock for ever.
  *  PASSING goes with this process. (After a process's death its disk writes are done before its
  *         files are closed, so a merger that dies does not write after its proof is gone.)
+ *  PROCESS goes with the last reference to clu_dlm_lockspace_fd(). Unlike PASSING, its grant needs
+ *         no call to dlm_controld, and is not reported during clu_dlm_hold().
  *
  * Main thread only, but for what clu_dlm.c's own thread does.
  */
@@ -31,7 +33,7 @@
 #define CLU_DLM_NAME_MAX	64u	/* bytes of a resource name, without a NUL */
 #define CLU_DLM_LOCKS_MAX	704u	/* CLU_OWN_MAX, a proof per node, the node lock, spare */
 
-enum clu_dlm_kind { CLU_DLM_KEPT, CLU_DLM_PASSING };
+enum clu_dlm_kind { CLU_DLM_KEPT, CLU_DLM_PASSING, CLU_DLM_PROCESS };
 
 struct clu_dlm;
 
@@ -66,6 +68,8 @@ void clu_dlm_destroy(struct clu_dlm *dlm, bool drop, int wait_ms);
 
 /* Readable when clu_dlm_event() has something. */
 int clu_dlm_fd(const struct clu_dlm *dlm);
+/* The open lockspace, or -EAGAIN. */
+int clu_dlm_lockspace_fd(struct clu_dlm *dlm);
 /* The next event, or false. Clears the fd when there is none. */
 bool clu_dlm_next(struct clu_dlm *dlm, struct clu_dlm_event *event);
 
@@ -94,8 +98,9 @@ int clu_dlm_want(struct clu_dlm *dlm, const char *name, enum clu_dlm_kind kind) 
  * Give it up or stop waiting; no event of this name comes until it is wished again. A name that was
  * not wished: an orphan of a former process of this boot, if there is one, is given up. (That one
  * has ended when the KEPT lock that is wished first is held: until then it is looked for again.)
+ * That search needs @may_be_orphan.
  */
-void clu_dlm_unwant(struct clu_dlm *dlm, const char *name);
+void clu_dlm_unwant(struct clu_dlm *dlm, const char *name, bool may_be_orphan);
 
 /* The last reading (every 10 s). */
 bool clu_dlm_fencing_on(const struct clu_dlm *dlm);

@@ -6,6 +6,8 @@
  *
  * What is asked for and taken back before the answer is read must not be answered any more: each
  * request has a serial number, and an answer with another one is dropped.
+ *
+ * The hub knows one group per socket, so each service group has a connection of its own.
  */
 #include "lib/cluster/clu_hub.h"
 
@@ -23,7 +25,6 @@
 #include "lib/cluster/clu_ops.h"
 #include "lib/cluster/clu_sendq.h"
 
-#define MSGS_BYTES	(4u << 20)
 #define WORDS_BYTES	(256u << 10)
 #define ROUND_PACKETS	256u		/* of one dispatch */
 #define RETRY_MS	10		/* the socket was full */
@@ -41,7 +42,8 @@ struct hub {
 	bool is_lost, is_lost_told;
 	char lost_reason[160];
 	bool has_node_lock, is_adopted;
-	struct clu_view view;		/* nr 0 = none yet */
+	struct sockaddr_un addr;
+	struct clu_group *group;	/* the one of this socket; NULL = none */
 	struct clu_sendq msgs, words;	/* words: all that is no message */
 	uint64_t serial;
 	struct wish own[CLU_OWN_MAX];
@@ -57,6 +59,16 @@ CM_STATIC_ASSERT(sizeof(((struct hub *)NULL)->in) == HUB_PACKET_MAX);
 static struct hub *hub_of(const struct clu *clu)
 {
 	return CM_CONTAINER_OF((struct clu *)(uintptr_t)clu, struct hub, base);
+}
+
+struct hub_group {
+	struct clu_group base;
+	struct hub *hub;		/* the primary group uses the node's connection */
+};
+
+static struct hub_group *group_of(const struct clu_group *group)
+{
+	return CM_CONTAINER_OF((struct clu_group *)(uintptr_t)group, struct hub_group, base);
 }
 
 static void lost(struct hub *hub, const char *fmt, ...) CM_PRINTF(2, 3);
@@ -147,13 +159,15 @@ static int greet(struct hub *hub, const struct sockaddr_un *addr, const struct c
 			 (config->allow_no_fencing ? HUB_NO_FENCING : 0u),
 	};
 	uint8_t buf[sizeof(head) + CLU_NAME_MAX];
-	size_t len = strlen(config->group);
+	const char *name = config->group ? config->group : config->process_lockspace;
+	size_t len = name ? strlen(name) : 0;
 
 	hub->fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 	if (hub->fd < 0)
 		return -errno;
 	memcpy(buf, &head, sizeof(head));
-	memcpy(buf + sizeof(head), config->group, len);
+	if (name)
+		memcpy(buf + sizeof(head), name, len);
 	if (setsockopt(hub->fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) ||
 	    setsockopt(hub->fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) ||
 	    connect(hub->fd, (const struct sockaddr *)addr, sizeof(*addr)) ||
@@ -177,7 +191,6 @@ static void hub_free(struct hub *hub)
 
 static int hub_create(const struct clu_config *config, struct clu **out, struct cm_errmsg *err)
 {
-	struct sockaddr_un addr;
 	struct hub *hub;
 	int r = -ENOMEM;
 
@@ -186,14 +199,13 @@ static int hub_create(const struct clu_config *config, struct clu **out, struct 
 		goto out_err;
 	hub->fd = -1;
 	clu_base_init(&hub->base, &clu_hub_ops, 0, config);
-	r = place_parse(config->provider, &addr, &hub->nodeid);
-	if (r == 0)
-		r = clu_sendq_create(&hub->msgs, MSGS_BYTES);
+	r = place_parse(config->provider, &hub->addr, &hub->nodeid);
 	if (r == 0)
 		r = clu_sendq_create(&hub->words, WORDS_BYTES);
 	if (r == 0)
-		r = greet(hub, &addr, config);
-	if (r == 0 && config->with_locks && !hub->is_fencing_on && !config->allow_no_fencing)
+		r = greet(hub, &hub->addr, config);
+	if (r == 0 && (config->with_locks || config->process_lockspace) && !hub->is_fencing_on &&
+	    !config->allow_no_fencing)
 		r = CM_E_CLU_NO_FENCING;
 	if (r == 0) {
 		*out = &hub->base;
@@ -222,6 +234,75 @@ static void hub_destroy(struct clu *clu, bool leave_clean)
 	hub_free(hub);
 }
 
+/* ---- groups ---- */
+
+static int group_connect(struct hub_group *group, const struct hub *node)
+{
+	const struct clu_config config = {.group = group->base.name};
+	struct hub *hub = calloc(1, sizeof(*hub));
+	int r;
+
+	if (!hub)
+		return -ENOMEM;
+	hub->nodeid = node->nodeid;
+	r = greet(hub, &node->addr, &config);
+	if (r) {
+		hub_free(hub);
+		return r;
+	}
+	group->hub = hub;
+	return clu_group_watch(&group->base, hub->fd);
+}
+
+static int hub_join(struct clu_group *base, struct cm_errmsg *err)
+{
+	struct hub_group *group = group_of(base);
+	int r = 0;
+
+	if (base == base->clu->primary)
+		group->hub = hub_of(base->clu);
+	else
+		r = group_connect(group, hub_of(base->clu));
+	if (r == 0) {
+		group->hub->group = base;
+		r = clu_sendq_create(&group->hub->msgs, base->queue_bytes);
+	}
+	if (r)
+		cm_err_set(err, "cannot join the group %s: %s", base->name, cm_strerror(r));
+	return r;
+}
+
+static bool hub_leave(struct clu_group *group)
+{
+	return !group_of(group)->hub->msgs.count || group_of(group)->hub->is_lost;
+}
+
+static void hub_close(struct clu_group *group)
+{
+	struct hub *hub = group_of(group)->hub;
+
+	if (hub == hub_of(group->clu))
+		hub->group = NULL;
+	else if (hub)
+		hub_destroy(&hub->base, false);
+}
+
+/* Even nodes use IPv6 where the machine has it, so that tests see both families. */
+static uint32_t hub_addresses(const struct clu *clu, union clu_address out[CLU_ADDRESSES_MAX])
+{
+	int fd = hub_of(clu)->nodeid % 2 ? -1 : socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	out[0].v6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_addr = in6addr_loopback};
+	if (fd < 0 || bind(fd, &out[0].any, sizeof(out[0])))
+		out[0].v4 = (struct sockaddr_in){
+			.sin_family = AF_INET,
+			.sin_addr.s_addr = htonl(INADDR_LOOPBACK - 1 + hub_of(clu)->nodeid),
+		};
+	if (fd >= 0)
+		close(fd);
+	return 1;
+}
+
 /* ---- hearing ---- */
 
 /* The view is the one of before, but quorum, the lock or the hub are perhaps not. */
@@ -229,31 +310,27 @@ static void view_update(struct hub *hub, bool is_quorate)
 {
 	bool usable = is_quorate && (!hub->base.has_locks || hub->has_node_lock) && !hub->is_lost;
 
-	if (!hub->view.nr || (usable == hub->view.usable && is_quorate == hub->view.quorate))
-		return;
-	hub->view.usable = usable;
-	hub->view.quorate = is_quorate;
-	clu_emit_view_change(&hub->base, &hub->view);
+	clu_emit_view_change(hub->group, usable, is_quorate);
 }
 
 static bool view_came(struct hub *hub, size_t rest_bytes)
 {
 	bool is_quorate = hub->in.head.flags & HUB_QUORATE;
-	uint32_t count = (uint32_t)(rest_bytes / sizeof(hub->view.member[0]));
+	struct clu_view view = {.nr = hub->in.head.nr, .quorate = is_quorate};
 
-	if (!count || count > HUB_NODES_MAX || rest_bytes % sizeof(hub->view.member[0]) ||
-	    hub->in.head.nr < hub->view.nr)
+	if (!hub->group)
+		return true;
+	view.member_count = (uint32_t)(rest_bytes / sizeof(view.member[0]));
+	if (!view.member_count || view.member_count > HUB_NODES_MAX ||
+	    rest_bytes % sizeof(view.member[0]) || view.nr < hub->group->view.nr)
 		return false;
-	if (hub->in.head.nr == hub->view.nr) {
+	if (view.nr == hub->group->view.nr) {
 		view_update(hub, is_quorate);
 		return true;
 	}
-	hub->view.nr = hub->in.head.nr;
-	hub->view.quorate = is_quorate;
-	hub->view.usable = is_quorate && (!hub->base.has_locks || hub->has_node_lock);
-	hub->view.member_count = count;
-	memcpy(hub->view.member, hub->in.rest, rest_bytes);
-	clu_emit_view(&hub->base, &hub->view);
+	view.usable = is_quorate && (!hub->base.has_locks || hub->has_node_lock);
+	memcpy(view.member, hub->in.rest, rest_bytes);
+	clu_emit_view(hub->group, &view);
 	return true;
 }
 
@@ -262,7 +339,7 @@ static void node_lock_came(struct hub *hub)
 	hub->has_node_lock = hub->in.head.flags & HUB_HELD;
 	hub->is_adopted = hub->in.head.flags & HUB_ADOPTED;
 	clu_emit_node_lock(&hub->base, hub->has_node_lock);
-	view_update(hub, hub->view.quorate);
+	view_update(hub, hub->group->view.quorate);
 }
 
 static struct wish *own_find(struct hub *hub, const char *name)
@@ -307,7 +384,7 @@ static void may_stop_came(struct hub *hub)
 {
 	struct hub_head head = {.type = HUB_STOP_ANSWER};
 
-	head.result = clu_emit_may_stop(&hub->base);
+	head.result = clu_emit_may_stop(hub->group ? hub->group->clu : &hub->base);
 	(void)say(hub, &head, NULL);	/* a loss is told at the end of the dispatch */
 }
 
@@ -318,9 +395,9 @@ static bool packet_take(struct hub *hub, size_t rest_bytes)
 	case HUB_VIEW:
 		return view_came(hub, rest_bytes);
 	case HUB_MSG:
-		if (!hub->view.nr || !rest_bytes)
+		if (!hub->group || !hub->group->view.nr || !rest_bytes)
 			return false;
-		clu_emit_message(&hub->base, hub->in.head.nodeid, hub->in.rest, rest_bytes);
+		clu_emit_message(hub->group, hub->in.head.nodeid, hub->in.rest, rest_bytes);
 		return true;
 	case HUB_NODE_LOCK:
 		node_lock_came(hub);
@@ -359,19 +436,33 @@ static bool packet_next(struct hub *hub)
 	return true;
 }
 
-static void hub_dispatch(struct clu *clu)
+static void exchange(struct hub *hub)
 {
-	struct hub *hub = hub_of(clu);
 	uint32_t i;
 
 	for (i = 0; i < ROUND_PACKETS && !hub->is_lost; i++)
 		if (!packet_next(hub))
 			break;
 	flush(hub);
+}
+
+static void hub_dispatch(struct clu *clu)
+{
+	struct hub *hub = hub_of(clu);
+	struct list *link;
+
+	exchange(hub);
+	list_for_each(link, &clu->groups) {
+		struct hub_group *group = list_entry(link, struct hub_group, base.link);
+
+		if (group->hub != hub && !hub->is_lost)
+			exchange(group->hub);
+		if (group->hub->is_lost && !group->base.is_leaving)
+			lost(hub, "%s", group->hub->lost_reason);
+	}
 	if (!hub->is_lost || hub->is_lost_told)
 		return;
 	hub->is_lost_told = true;
-	view_update(hub, hub->view.quorate);
 	clu_emit_lost(&hub->base, hub->lost_reason);
 }
 
@@ -384,7 +475,7 @@ static uint32_t hub_nodeid(const struct clu *clu)
 
 static bool hub_fencing_on(const struct clu *clu)
 {
-	return clu->has_locks && hub_of(clu)->is_fencing_on;
+	return (clu->has_locks || clu->has_process_locks) && hub_of(clu)->is_fencing_on;
 }
 
 static bool hub_node_lock_adopted(const struct clu *clu)
@@ -403,15 +494,19 @@ static uint32_t hub_fds(const struct clu *clu, int fds[CLU_FDS_MAX])
 static int hub_timeout_ms(const struct clu *clu)
 {
 	const struct hub *hub = hub_of(clu);
+	struct list *link;
 
 	if (hub->is_lost)
 		return hub->is_lost_told ? -1 : 0;
-	return hub->msgs.count || hub->words.count ? RETRY_MS : -1;
+	list_for_each(link, &clu->groups)
+		if (list_entry(link, struct hub_group, base.link)->hub->msgs.count)
+			return RETRY_MS;
+	return hub->words.count ? RETRY_MS : -1;
 }
 
-static int hub_send(struct clu *clu, const void *buf, size_t len_bytes)
+static int hub_send(struct clu_group *group, const void *buf, size_t len_bytes)
 {
-	struct hub *hub = hub_of(clu);
+	struct hub *hub = group_of(group)->hub;
 	struct hub_head head = {.type = HUB_MSG, .nodeid = hub->nodeid};
 	int r;
 
@@ -423,16 +518,16 @@ static int hub_send(struct clu *clu, const void *buf, size_t len_bytes)
 	return r;
 }
 
-static size_t hub_send_room(const struct clu *clu)
+static size_t hub_send_room(const struct clu_group *group)
 {
-	size_t room = clu_sendq_room(&hub_of(clu)->msgs);
+	size_t room = clu_sendq_room(&group_of(group)->hub->msgs);
 
 	return room > sizeof(struct hub_head) ? room - sizeof(struct hub_head) : 0;
 }
 
 static int hub_own(struct clu *clu, const char *name)
 {
-	struct hub_head head = {.type = HUB_OWN};
+	struct hub_head head = {.type = HUB_OWN, .flags = clu->has_locks ? 0 : HUB_PROCESS_LOCK};
 	struct hub *hub = hub_of(clu);
 	struct wish *wish = own_find(hub, name);
 
@@ -454,7 +549,7 @@ static void hub_disown(struct clu *clu, const char *name)
 
 	if (wish)
 		memset(wish, 0, sizeof(*wish));
-	if (clu->has_locks)
+	if (clu->has_locks || clu->has_process_locks)
 		(void)say(hub, &head, name);	/* lost: it stays ours until this node is fenced */
 }
 
@@ -487,12 +582,31 @@ static int hub_kill_node(struct clu *clu, uint32_t nodeid, const char *reason)
 	return say(hub_of(clu), &head, reason);
 }
 
-static const char *hub_node_name(const struct clu *clu, uint32_t nodeid)
-{
-	(void)clu;
-	(void)nodeid;
-	return NULL;
-}
+static const struct clu_membership_ops membership_ops = {
+	.group_bytes = sizeof(struct hub_group),
+	.join = hub_join,
+	.leave = hub_leave,
+	.close = hub_close,
+	.addresses = hub_addresses,
+};
+
+static const struct clu_messaging_ops messaging_ops = {
+	.send = hub_send,
+	.send_room = hub_send_room,
+};
+
+static const struct clu_fencing_ops fencing_ops = {
+	.fencing_on = hub_fencing_on,
+	.prove_dead = hub_prove_dead,
+	.proof_release = hub_proof_release,
+	.kill_node = hub_kill_node,
+};
+
+static const struct clu_locking_ops locking_ops = {
+	.node_lock_adopted = hub_node_lock_adopted,
+	.own = hub_own,
+	.disown = hub_disown,
+};
 
 const struct clu_ops clu_hub_ops = {
 	.name = "hub",
@@ -501,17 +615,11 @@ const struct clu_ops clu_hub_ops = {
 	.create = hub_create,
 	.destroy = hub_destroy,
 	.nodeid = hub_nodeid,
-	.fencing_on = hub_fencing_on,
-	.node_lock_adopted = hub_node_lock_adopted,
 	.fds = hub_fds,
 	.timeout_ms = hub_timeout_ms,
 	.dispatch = hub_dispatch,
-	.send = hub_send,
-	.send_room = hub_send_room,
-	.own = hub_own,
-	.disown = hub_disown,
-	.prove_dead = hub_prove_dead,
-	.proof_release = hub_proof_release,
-	.kill_node = hub_kill_node,
-	.node_name = hub_node_name,
+	.membership = &membership_ops,
+	.messaging = &messaging_ops,
+	.fencing = &fencing_ops,
+	.locking = &locking_ops,
 };

@@ -47,6 +47,7 @@ enum hub_type {
 enum hub_flag {
 	HUB_WITH_LOCKS = 1, HUB_NO_FENCING = 2,	/* config->allow_no_fencing */
 	HUB_CLEAN = 1,
+	HUB_PROCESS_LOCK = 1,			/* of HUB_OWN: it ends with the connection */
 	HUB_QUORATE = 1,
 	HUB_HELD = 1, HUB_ADOPTED = 2,
 };

@@ -17,7 +17,6 @@
 #include "lib/cluster/clu_sendq.h"
 
 #define LOCAL_NODEID	1u
-#define QUEUE_BYTES	(4u << 20)
 
 struct local_own {
 	char name[CLU_OWN_NAME_MAX + 1];	/* "" = free */
@@ -27,8 +26,7 @@ struct local_own {
 struct local {
 	struct clu base;
 	int event_fd;
-	bool has_started;		/* view and node lock were announced */
-	struct clu_sendq queue;
+	bool has_started;		/* the node lock was announced */
 	struct local_own own[CLU_OWN_MAX];
 	uint32_t dead[CLU_NODES_MAX];	/* prove_dead() to be answered */
 	uint32_t dead_count;
@@ -37,6 +35,16 @@ struct local {
 static struct local *local_of(const struct clu *clu)
 {
 	return CM_CONTAINER_OF((struct clu *)(uintptr_t)clu, struct local, base);
+}
+
+struct local_group {
+	struct clu_group base;
+	struct clu_sendq queue;
+};
+
+static struct local_group *group_of(const struct clu_group *group)
+{
+	return CM_CONTAINER_OF((struct clu_group *)(uintptr_t)group, struct local_group, base);
 }
 
 static void wake(struct local *local)
@@ -58,20 +66,15 @@ static int local_create(const struct clu_config *config, struct clu **out, struc
 		goto out_err;
 	clu_base_init(&local->base, &clu_local_ops, CLU_CAP_MULTICAST | CLU_CAP_QUORUM |
 		      CLU_CAP_OWN | CLU_CAP_PROVE_DEAD, config);
-	r = clu_sendq_create(&local->queue, QUEUE_BYTES);
-	if (r)
-		goto out_free;
 	local->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (local->event_fd < 0) {
 		r = -errno;
-		goto out_queue;
+		goto out_free;
 	}
 	wake(local);
 	*out = &local->base;
 	return 0;
 
-out_queue:
-	clu_sendq_destroy(&local->queue);
 out_free:
 	free(local);
 out_err:
@@ -85,7 +88,6 @@ static void local_destroy(struct clu *clu, bool leave_clean)
 
 	(void)leave_clean;
 	close(local->event_fd);
-	clu_sendq_destroy(&local->queue);
 	free(local);
 }
 
@@ -119,32 +121,53 @@ static int local_timeout_ms(const struct clu *clu)
 	return -1;
 }
 
+static int local_join(struct clu_group *group, struct cm_errmsg *err)
+{
+	int r = clu_sendq_create(&group_of(group)->queue, group->queue_bytes);
+
+	if (r)
+		cm_err_set(err, "send queue: %s", cm_strerror(r));
+	else
+		wake(local_of(group->clu));
+	return r;
+}
+
+static void local_close(struct clu_group *group)
+{
+	clu_sendq_destroy(&group_of(group)->queue);
+}
+
 static void dispatch_start(struct local *local)
 {
 	struct clu_view view = {
 		.nr = 1, .member_count = 1, .member = { LOCAL_NODEID },
 		.usable = true, .quorate = true,
 	};
+	bool is_first = !local->has_started;
+	struct list *link;
 
-	if (local->has_started)
-		return;
 	local->has_started = true;
-	clu_emit_view(&local->base, &view);
-	if (local->base.has_locks)
+	list_for_each(link, &local->base.groups) {
+		struct clu_group *group = list_entry(link, struct clu_group, link);
+
+		if (!group->view.nr)
+			clu_emit_view(group, &view);
+	}
+	if (is_first && local->base.has_locks)
 		clu_emit_node_lock(&local->base, true);
 }
 
 /* What the callbacks send is delivered by the next dispatch: each one ends. */
-static void dispatch_messages(struct local *local)
+static void dispatch_messages(struct local_group *group)
 {
-	size_t left = local->queue.count;
+	size_t left = group->base.view.nr ? group->queue.count : 0;
 	const uint8_t *buf;
 	size_t len_bytes;
 
 	while (left-- > 0) {
-		buf = clu_sendq_peek(&local->queue, &len_bytes);
-		clu_emit_message(&local->base, LOCAL_NODEID, buf, len_bytes);
-		clu_sendq_pop(&local->queue);
+		buf = clu_sendq_peek(&group->queue, &len_bytes);
+		clu_emit_message(&group->base, LOCAL_NODEID, buf, len_bytes);
+		clu_sendq_pop(&group->queue);
 	}
 }
 
@@ -171,29 +194,31 @@ static void dispatch_locks(struct local *local)
 static void local_dispatch(struct clu *clu)
 {
 	struct local *local = local_of(clu);
+	struct list *link;
 	uint64_t count;
 
 	/* Cleared first: what wakes us from now on is for the next dispatch. */
 	if (read(local->event_fd, &count, sizeof(count)) < 0 && local->has_started)
 		return;
 	dispatch_start(local);
-	dispatch_messages(local);
+	list_for_each(link, &clu->groups)
+		dispatch_messages(list_entry(link, struct local_group, base.link));
 	dispatch_locks(local);
 }
 
-static int local_send(struct clu *clu, const void *buf, size_t len_bytes)
+static int local_send(struct clu_group *group, const void *buf, size_t len_bytes)
 {
-	struct local *local = local_of(clu);
-	int r = clu_sendq_push(&local->queue, NULL, 0, buf, len_bytes);
+	struct local *local = local_of(group->clu);
+	int r = clu_sendq_push(&group_of(group)->queue, NULL, 0, buf, len_bytes);
 
 	if (r == 0)
 		wake(local);
 	return r;
 }
 
-static size_t local_send_room(const struct clu *clu)
+static size_t local_send_room(const struct clu_group *group)
 {
-	return clu_sendq_room(&local_of(clu)->queue);
+	return clu_sendq_room(&group_of(group)->queue);
 }
 
 static struct local_own *own_find(struct local *local, const char *name)
@@ -252,19 +277,35 @@ static void local_proof_release(struct clu *clu, uint32_t nodeid)
 			local->dead[i] = local->dead[--local->dead_count];
 }
 
-static int local_kill_node(struct clu *clu, uint32_t nodeid, const char *reason)
-{
-	(void)clu;
-	(void)nodeid;
-	(void)reason;
-	return -ENOTSUP;
-}
-
 static const char *local_node_name(const struct clu *clu, uint32_t nodeid)
 {
 	(void)clu;
 	return nodeid == LOCAL_NODEID ? "this node" : NULL;
 }
+
+static const struct clu_membership_ops membership_ops = {
+	.group_bytes = sizeof(struct local_group),
+	.join = local_join,
+	.close = local_close,
+	.node_name = local_node_name,
+};
+
+static const struct clu_messaging_ops messaging_ops = {
+	.send = local_send,
+	.send_room = local_send_room,
+};
+
+static const struct clu_fencing_ops fencing_ops = {
+	.fencing_on = local_fencing_on,
+	.prove_dead = local_prove_dead,
+	.proof_release = local_proof_release,
+};
+
+static const struct clu_locking_ops locking_ops = {
+	.node_lock_adopted = local_node_lock_adopted,
+	.own = local_own,
+	.disown = local_disown,
+};
 
 const struct clu_ops clu_local_ops = {
 	.name = "local",
@@ -272,17 +313,11 @@ const struct clu_ops clu_local_ops = {
 	.create = local_create,
 	.destroy = local_destroy,
 	.nodeid = local_nodeid,
-	.fencing_on = local_fencing_on,
-	.node_lock_adopted = local_node_lock_adopted,
 	.fds = local_fds,
 	.timeout_ms = local_timeout_ms,
 	.dispatch = local_dispatch,
-	.send = local_send,
-	.send_room = local_send_room,
-	.own = local_own,
-	.disown = local_disown,
-	.prove_dead = local_prove_dead,
-	.proof_release = local_proof_release,
-	.kill_node = local_kill_node,
-	.node_name = local_node_name,
+	.membership = &membership_ops,
+	.messaging = &messaging_ops,
+	.fencing = &fencing_ops,
+	.locking = &locking_ops,
 };

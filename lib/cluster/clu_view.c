@@ -94,6 +94,16 @@ void clv_totem(struct clv *clv, struct clv_ring ring, const uint32_t *nodes, uin
 	changed(clv);
 }
 
+bool clv_loses_node(const struct clv *clv, const uint32_t *nodes, uint32_t node_count)
+{
+	uint32_t kept = 0;
+
+	for (uint32_t i = 0; i < clv->node_count; i++)
+		for (uint32_t j = 0; j < node_count; j++)
+			kept += clv->node[i] == nodes[j];
+	return kept < clv->node_count;
+}
+
 bool clv_is_due(const struct clv *clv)
 {
 	return clv->is_due;

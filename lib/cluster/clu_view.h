@@ -132,6 +132,9 @@ void clv_confchg(struct clv *clv, const struct clv_addr *members, uint32_t membe
 /* The group service reports a ring; the first report may be of the ring we are in. */
 void clv_totem(struct clv *clv, struct clv_ring ring, const uint32_t *nodes, uint32_t node_count);
 
+/* Does a ring of @nodes lack a node of the current ring? */
+bool clv_loses_node(const struct clv *clv, const uint32_t *nodes, uint32_t node_count);
+
 /* We have to propose; the question to ask after every event. */
 bool clv_is_due(const struct clv *clv);
 /* The proposal to multicast now. To be asked at the moment of sending, only when due. */

@@ -180,7 +180,7 @@ static void member_said(struct hub_state *hub, struct conn *conn, size_t rest_by
 		conn_drop(hub, conn);
 		break;
 	case HUB_OWN:
-		lock_want(hub, conn, text, true, in.head.nr);
+		lock_want(hub, conn, text, !(in.head.flags & HUB_PROCESS_LOCK), in.head.nr);
 		break;
 	case HUB_DISOWN:
 		lock_unwant(hub, conn, text);
