@@ -16,11 +16,14 @@
 #define CSNAPD_SOCKET		CM_RUN_DIR "/csnapd.sock"
 /* One file per attached store, named by its id. */
 #define CSNAPD_RECORD_DIR	CM_RUN_DIR "/csnapd"
+#define CSNAPD_DETACHED		".detached"	/* suffix, until its last I/O has ended */
+#define CSNAPD_PATH_BYTES	(sizeof(CSNAPD_RECORD_DIR) + 96)
 
 #define CSNAPD_STORES_MAX	256u	/* per node */
 #define CSNAPD_MEMBERS_MAX	128u
 #define CSNAPD_ID_CHARS		(2 * SNAP_UUID_BYTES)
 #define CSNAPD_NAME_BYTES	128u
+#define CSNAPD_TIMEOUT_S	60u	/* of attach and detach */
 #define CSNAPD_WARN_PERCENT	80u
 
 struct csnapd_store {
@@ -83,6 +86,10 @@ const char *csnapd_role_name(enum snap_role role);
 const char *csnapd_health_name(enum snap_health health);
 
 /* ---- the encoding, shared by client and daemon ---- */
+
+const char *csnapd_record_path(const char *id, const char *suffix, char path[CSNAPD_PATH_BYTES]);
+/* Gives the record, if there is one, the suffix CSNAPD_DETACHED. */
+int csnapd_record_detach(const char *id, struct cm_errmsg *err) CM_MUST_CHECK;
 
 bool csnapd_id_is_valid(const char *id);
 /* The attach request, which is also the content of a record. Returns 0, -EINVAL or -ENOSPC. */

@@ -46,7 +46,8 @@ struct loop {
 	uint32_t watch_count;	/* slots ever used */
 	uint32_t timer_count;
 	struct loop_timer *timer[LOOP_TIMERS_MAX];
-	struct watch watch[LOOP_FDS_MAX];
+	uint32_t watch_max;
+	struct watch watch[];
 };
 
 static struct watch *watch_find(struct loop *loop, int fd);
@@ -74,11 +75,15 @@ static int fds_open(struct loop *loop)
 
 int loop_create(struct loop **out)
 {
+	return loop_create_sized(LOOP_FDS_MAX, out);
+}
+
+int loop_create_sized(uint32_t fds_max, struct loop **out)
+{
 	struct loop *loop;
-	uint32_t i;
 	int r;
 
-	loop = calloc(1, sizeof(*loop));
+	loop = calloc(1, sizeof(*loop) + fds_max * sizeof(loop->watch[0]));
 	if (!loop)
 		return -ENOMEM;
 	loop->signal_fd = loop->hold_fd = -1;
@@ -87,8 +92,7 @@ int loop_create(struct loop **out)
 		loop_destroy(loop);
 		return r;
 	}
-	for (i = 0; i < LOOP_FDS_MAX; i++)
-		loop->watch[i].fd = -1;
+	loop->watch_max = fds_max;
 	loop->now_ms = cm_clock_ms();
 	*out = loop;
 	return 0;
@@ -115,9 +119,10 @@ int loop_fd_add(struct loop *loop, int fd, uint32_t events, loop_fd_fn *fn, void
 		return -EEXIST;
 	watch = watch_find(loop, -1);
 	if (!watch) {
-		if (loop->watch_count == LOOP_FDS_MAX)
+		if (loop->watch_count == loop->watch_max)
 			return -ENOSPC;
 		watch = &loop->watch[loop->watch_count++];
+		watch->fd = -1;
 	}
 	watch->generation++;
 	watch->fn = fn;

@@ -38,6 +38,8 @@ struct loop_timer {
 
 /* Returns 0 or negative errno. */
 int loop_create(struct loop **out) CM_MUST_CHECK;
+/* The same, with @fds_max in place of LOOP_FDS_MAX. */
+int loop_create_sized(uint32_t fds_max, struct loop **out) CM_MUST_CHECK;
 void loop_destroy(struct loop *loop);
 
 /* Watch @fd (level triggered). Returns 0, -ENOSPC (LOOP_FDS_MAX), -EEXIST, or epoll's negative
