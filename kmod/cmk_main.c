@@ -3,6 +3,7 @@
 #include <linux/module.h>
 
 #include "cmk.h"
+#include "csnap.h"
 
 DEFINE_MUTEX(cmk_mutex);	/* the list, and each command of the daemon */
 LIST_HEAD(cmk_logs);
@@ -25,8 +26,13 @@ static int __init cmk_init(void)
 	r = cmk_target_register();
 	if (r)
 		goto err_types;
+	r = csnap_register();
+	if (r)
+		goto err_target;
 	return 0;
 
+err_target:
+	cmk_target_unregister();
 err_types:
 	cmk_types_unregister();
 err_nl:
@@ -39,6 +45,7 @@ err_wq:
 /* No instance is left: each holds the module by its type; nor legs that one has left behind. */
 static void __exit cmk_exit(void)
 {
+	csnap_unregister();
 	cmk_target_unregister();
 	cmk_types_unregister();
 	cmk_nl_unregister();

@@ -28,7 +28,8 @@ struct ksnap_config {
 
 /*
  * Errors, with @err: -ENODEV (the module is not loaded, or has no snapshot targets), -EBUSY (the
- * store already has an agent), -EINVAL (a table has another geometry), and others.
+ * store has an agent, or a closed one still has a store write in flight), -EINVAL (a table has
+ * another geometry), and others.
  */
 int ksnap_open(const struct ksnap_config *config, struct ksnap **out,
 	       struct cm_errmsg *err) CM_MUST_CHECK;
