@@ -139,7 +139,7 @@ static bool stop_next(struct snap *snap, struct snap_effect *effect)
 		effect->type = SNAP_FX_UNLOCK;
 		return true;
 	}
-	if (has_io(snap))
+	if (snap->is_stopped || has_io(snap))
 		return false;
 	snap->is_stopped = true;
 	effect->type = SNAP_FX_STOPPED;
@@ -157,8 +157,6 @@ static bool run_next(struct snap *snap, struct snap_effect *effect)
 bool snap_next_effect(struct snap *snap, struct snap_effect *effect)
 {
 	*effect = (struct snap_effect){ 0 };
-	if (snap->is_stopped)
-		return false;
 	if (snap->group.server_changed) {
 		snap->group.server_changed = false;
 		effect->type = SNAP_FX_SERVER;

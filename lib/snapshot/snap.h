@@ -65,7 +65,10 @@ enum snap_effect_type {
 	SNAP_FX_WRITE_MARK,
 	/* Connect the kernel to @nodeid (0: nobody) from now on, and keep trying. */
 	SNAP_FX_SERVER,
-	/* snap_stop() is complete: close all clients, leave the group and call snap_destroy(). */
+	/*
+	 * snap_stop() is complete: close all clients, leave the group and call snap_destroy().
+	 * Until then SERVER and MULTICAST continue, so the kernel can be connected to a successor.
+	 */
 	SNAP_FX_STOPPED,
 };
 

@@ -102,6 +102,8 @@ static void lock_step(struct node *node)
 	if (node->daemon.grant_is_due) {
 		node->daemon.grant_is_due = false;
 		snap_locked(node->daemon.core);
+		CHECK(world.lock_holder == node || daemon_status(node).role != SNAP_SERVER,
+		      "there are never two active servers");
 	} else if (node->daemon.wants_lock && !world.lock_holder && dlm_runs()) {
 		world.lock_holder = node;
 		node->daemon.grant_is_due = true;

@@ -9,6 +9,15 @@ bool daemon_runs(const struct node *node)
 	return node->daemon.core && !node->daemon.is_killed;
 }
 
+struct snap_status daemon_status(const struct node *node)
+{
+	struct snap_status status = { .role = SNAP_LEAVING };
+
+	if (daemon_runs(node))
+		snap_status(node->daemon.core, &status);
+	return status;
+}
+
 void daemon_start(struct node *node)
 {
 	struct snap_config config = {
@@ -87,7 +96,8 @@ static void write_step(const struct node *node, const struct io *io)
 
 static enum snap_io_result path_result(enum path path, enum snap_effect_type type)
 {
-	if (path == PATH_FAILS || (path == PATH_READ_ONLY && type != SNAP_FX_READ))
+	if (path == PATH_FAILS || (path == PATH_FLAKY && !random_below(16)) ||
+	    (path == PATH_READ_ONLY && type != SNAP_FX_READ))
 		return SNAP_IO_STORE_ERROR;
 	return path == PATH_NO_ORIGIN && type == SNAP_FX_COPY ? SNAP_IO_ORIGIN_ERROR : SNAP_IO_OK;
 }
@@ -95,6 +105,8 @@ static enum snap_io_result path_result(enum path path, enum snap_effect_type typ
 static void io_step(const struct node *node, struct io *io)
 {
 	if (io->step == IO_ENDED) {
+		if (world.step < io->earliest_end)
+			return;
 		io->step = IO_IDLE;
 		if (daemon_runs(node))
 			snap_io_done(node->daemon.core, io->effect.io, io->result);
@@ -153,12 +165,14 @@ static void carry_out(struct node *node, const struct snap_effect *effect)
 		break;
 	case SNAP_FX_STOPPED:
 		CHECK(!has_io(daemon) && !daemon->wants_lock, "a stopped store holds nothing");
-		daemon_forget(node);
+		daemon->is_stopped = true;
 		break;
 	default:
 		CHECK(daemon->io[effect->io].step == IO_IDLE, "an I/O id is not in use twice");
 		daemon->io[effect->io].effect = *effect;
 		daemon->io[effect->io].step = IO_ISSUED;
+		if (world.has_slow_reads && world.lock_holder != node)
+			daemon->io[effect->io].earliest_end = world.step + random_below(4000);
 	}
 }
 
@@ -170,7 +184,7 @@ void daemon_step(struct node *node)
 	for (uint32_t i = 0; i <= SNAP_COPIES_MAX; i++)
 		if (daemon->io[i].step != IO_IDLE && random_below(2))
 			io_step(node, &daemon->io[i]);
-	if (daemon->is_killed && !has_io(daemon)) {
+	if ((daemon->is_killed && !has_io(daemon)) || (daemon->is_stopped && !random_below(16))) {
 		cluster_unlock(node);
 		daemon_forget(node);
 	}

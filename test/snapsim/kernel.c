@@ -51,7 +51,7 @@ void kernel_submit(struct node *node)
 	if (op->step != OP_IDLE)
 		return;
 	op->type = CSNAP_PRESERVE + random_below(3);
-	op->count = 1 + random_below(random_below(4) ? 3 : OP_CHUNKS_MAX);
+	op->count = 1 + random_below(random_below(4) ? 2 : world.op_chunks_max);
 	/* Mostly near a moving point, so that nodes race for chunks that are not yet copied. */
 	op->chunk = (focus + random_below(random_below(8) ? 40 : world.origin_chunks)) %
 		    (world.origin_chunks - op->count + 1);
@@ -113,6 +113,17 @@ static void consume(struct stream *stream, size_t len_bytes)
 	memmove(stream->buf, stream->buf + len_bytes, stream->len_bytes);
 }
 
+static void check_invalidation(void)
+{
+	for_each_node(node) {
+		struct snap_status status = daemon_status(node);
+
+		CHECK(disk_is_invalid() || status.health != SNAP_VALID ||
+		      status.role == SNAP_JOINING || status.role == SNAP_LEAVING,
+		      "every possible successor knows of an invalidation");
+	}
+}
+
 static void receive_answer(struct node *node)
 {
 	struct kernel *kernel = &node->kernel;
@@ -122,7 +133,10 @@ static void receive_answer(struct node *node)
 	CHECK(!snap_record_decode(kernel->answers.buf, &answer) && answer.tag < OPS_MAX,
 	      "answers are well formed");
 	consume(&kernel->answers, CSNAP_RECORD_BYTES);
-	kernel->is_invalid |= answer.type == CSNAP_INVALID;
+	if (answer.type == CSNAP_INVALID) {
+		check_invalidation();
+		kernel->is_invalid = true;
+	}
 	if (kernel->is_invalid || answer.type == CSNAP_USAGE)
 		return;
 

@@ -55,15 +55,10 @@ static void load_store_size(struct node *node)
 
 static void extend_store(void)
 {
-	struct snap_status status;
-
-	for_each_node(node) {
-		if (!daemon_runs(node) || node->awaits_fencing)
+	for_each_node(node)
+		if (node->awaits_fencing || !node->kernel.server ||
+		    daemon_status(node).member_count != world.node_end - world.node)
 			return;
-		snap_status(node->daemon.core, &status);
-		if (status.member_count != world.node_end - world.node || !node->kernel.server)
-			return;
-	}
 	world.store_chunks += random_below(world.origin_chunks + 17 - world.store_chunks);
 }
 
@@ -171,6 +166,8 @@ static void create_world(uint64_t seed)
 	world = (struct world){ .seed = seed, .random = seed * 0x9e3779b97f4a7c15ull };
 	world.node_end = world.node + 1 + random_below(NODES_MAX);
 	world.both_sides_quorate = random_below(2);
+	world.has_slow_reads = !random_below(4);
+	world.op_chunks_max = random_below(4) ? OP_CHUNKS_MAX : 1;
 	world.chunk_sect = random_below(4) ? 8 : 16;
 	world.origin_chunks = CHUNKS_MAX / 2 + random_below(CHUNKS_MAX / 2);
 	world.store_chunks = world.origin_chunks + 8;
@@ -194,18 +191,12 @@ static void create_world(uint64_t seed)
 /* A node whose csnapd is stuck in a hung store cannot reconnect its kernel. */
 static bool has_settled(void)
 {
-	struct snap_status status;
-
 	for_each_node(node) {
 		if (!node->is_up || node->awaits_fencing)
 			return false;
-		if (!daemon_runs(node) && node->path == PATH_HANGS)
+		if (daemon_status(node).role == SNAP_LEAVING && node->path == PATH_HANGS)
 			continue;
-		if (!daemon_runs(node))
-			return false;
-		snap_status(node->daemon.core, &status);
-		if (!kernel_is_idle(node) &&
-		    !(status.role == SNAP_LEAVING && node->path == PATH_HANGS))
+		if (!daemon_runs(node) || !kernel_is_idle(node))
 			return false;
 	}
 	return true;
@@ -232,22 +223,21 @@ static void settle(void)
 
 static void run(uint64_t seed)
 {
-	struct snap_status status;
+	enum snap_cause cause;
 
 	create_world(seed);
 	while (world.step < FAULTY_STEPS) {
 		if (!random_below(schedule.fault_interval))
-			random_fault();
+			for (uint32_t burst = random_below(4) ? 1 : 4; burst; burst--)
+				random_fault();
 		if (!random_below(300))
 			schedule.stalled = 1u << random_below(20);
 		step(true);
 	}
 	settle();
-	if (daemon_runs(world.node)) {
-		snap_status(world.node->daemon.core, &status);
-		CHECK(status.cause < SNAP_CAUSE_BAD_MAGIC, "no crash damages the store");
-		outcomes[status.cause]++;
-	}
+	cause = daemon_status(world.node).cause;
+	CHECK(cause < SNAP_CAUSE_BAD_MAGIC, "no crash damages the store");
+	outcomes[cause] += daemon_runs(world.node);
 	for_each_node(node)
 		daemon_forget(node);
 }

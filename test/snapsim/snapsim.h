@@ -35,6 +35,7 @@ enum io_step { IO_IDLE, IO_ISSUED, IO_BEGUN, IO_PARTLY_WRITTEN, IO_WRITTEN, IO_E
 
 struct io {
 	enum io_step step;
+	uint64_t earliest_end;	/* in steps of the world */
 	struct snap_effect effect;
 	enum snap_io_result result;
 	uint64_t data[SNAP_COPY_SECT_MAX / CSNAP_CHUNK_SECT_MIN];
@@ -45,6 +46,7 @@ enum mark_step { MARK_IDLE, MARK_ASKED, MARK_LOCKED, MARK_ENDED };
 struct daemon {
 	struct snap *core;
 	bool is_killed;		/* its I/O goes on, and holds the lock */
+	bool is_stopped;
 	bool is_member, wants_lock, grant_is_due;
 	uint32_t peer;
 	struct io io[SNAP_COPIES_MAX + 1];
@@ -74,7 +76,9 @@ struct kernel {
 	struct op op[OPS_MAX];
 };
 
-enum path { PATH_OK, PATH_FAILS, PATH_READ_ONLY, PATH_HANGS, PATH_NO_ORIGIN, PATH_KINDS };
+enum path {
+	PATH_OK, PATH_FAILS, PATH_FLAKY, PATH_READ_ONLY, PATH_HANGS, PATH_NO_ORIGIN, PATH_KINDS
+};
 
 struct node {
 	uint32_t id;
@@ -92,6 +96,8 @@ struct world {
 	bool both_sides_quorate;	/* as with corosync's two_node */
 	bool is_marked;			/* in the LVM metadata */
 	bool may_invalidate;
+	bool has_slow_reads;
+	uint32_t op_chunks_max;
 	uint32_t chunk_sect, origin_chunks, store_chunks;
 	uint64_t origin[CHUNKS_MAX];
 	uint64_t snapshot[CHUNKS_MAX];	/* what it must contain */
@@ -123,6 +129,7 @@ void cluster_step(struct node *node);
 
 /* daemon.c */
 bool daemon_runs(const struct node *node);
+struct snap_status daemon_status(const struct node *node);
 void daemon_start(struct node *node);
 void daemon_kill(struct node *node);
 void daemon_forget(struct node *node);
