@@ -118,7 +118,7 @@ void cml_pace_copied(struct cml_pace *pace, uint64_t now_ms, uint64_t regions,
 void cml_pace_released(struct cml_pace *pace, uint64_t now_ms, uint64_t proposed_ms,
 		       uint64_t members, bool is_vain)
 {
-	uint64_t rest_ms = (now_ms - proposed_ms) * (4 * members - 1);
+	uint64_t rest_ms = (now_ms - proposed_ms) * (6 * members - 1);
 
 	pace->fails = is_vain ? pace->fails + 1 : 0;
 	if (!cml_pace_is_busy(pace, now_ms)) {

@@ -13,8 +13,8 @@
  * for a claim that is open. So it is made small enough to be copied in 60 ms, or in what agreeing
  * on it took: halved when it took longer, grown by an eighth when it took less than half. No write
  * ends it before a second: that would cost the write a round trip, too, and the claim its region.
- * And all claimants together leave three quarters of the time to the writers: after a claim that
- * was open for t a node rests (4 * members - 1) * t.
+ * And all claimants together leave five sixths of the time to the writers: after a claim that
+ * was open for t a node rests (6 * members - 1) * t.
  *
  * Pure: a struct that is zero at first, and the time, which does not go back. Nothing here is
  * replicated, and nothing of it decides more than when.
