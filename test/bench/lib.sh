@@ -45,6 +45,10 @@ fill() {
 # the answer, and then "done".
 serve() {
 	local secs device copy nodes how args
+	# Otherwise udev probes a device after each writer closes it, during the next measurement.
+	on_all "mkdir -p /run/udev/rules.d &&
+		echo 'OPTIONS:=\"nowatch\"' > /run/udev/rules.d/99-bench.rules &&
+		udevadm control --reload"
 	exec 3> "$1.answers"
 	echo ready >&3
 	while read -r secs device copy nodes how args <&4; do

@@ -55,6 +55,29 @@ measure_shared() {
 	fio_row '' $(seq "$nodes")
 }
 
+# measure_interleaved hot|cold|read DEPTH CONTENDERS: see interleave.c. $device has one for each
+# contender; both lists have commas.
+measure_interleaved() {
+	local node mib=$((area_mib / nodes)) start_us devices each
+	IFS=, read -ra devices <<< "$device"
+	if [ "$1" = cold ]; then
+		mib=$size_mib
+		for each in "${devices[@]}"; do device=$each cool; done
+	fi
+	start_us=$((${EPOCHREALTIME/./} + nodes * 200000))
+	for node in $(seq "$nodes"); do
+		bg "$node" "turns$node" interleave "$1" $start_us "$secs" "$2" \
+			$((mib * (node - 1))) "$mib" "${devices[@]}"
+	done
+	for node in $(seq "$nodes"); do bg_wait "turns$node" 600 >&2; done
+	awk '{ rate[FNR] += $1; switches[FNR] += $1 * $2 }
+		END { for (i = 1; i <= FNR; i++) print "-\tI/Os per s\t" rate[i] "\t-\t-"
+		      for (i = 1; i <= FNR; i++)
+			print ".switches\tper I/O\t" switches[i] / rate[i] "\t-\t-" }' \
+		"$RIG_DIR"/log/bg-turns[1-"$nodes"] >&3
+	[ "$1" != cold ] || on 1 $copying wake /dev/md/usual
+}
+
 cool() { [[ $device == /dev/mapper/* ]] || on_all $copying cool "$device"; }
 
 # measure_cold DEPTH: one write to each region, none of which is marked.
@@ -63,15 +86,6 @@ measure_cold() {
 	# shellcheck disable=SC2046 # words
 	fio_begin 1 --name=x --iodepth="$1" --size="${size_mib}M" $(each_region "$size_mib")
 	fio_row '' 1
-}
-
-# measure_cold_random DEPTH: as many writes, in random places.
-measure_cold_random() {
-	cool
-	fio_begin 1 --name=x --iodepth="$1" --size="${size_mib}M" --rw=randwrite --bs=4k \
-		--io_size=$((size_mib * 8))k
-	fio_row '' 1
-	on 1 $copying wake "$device"
 }
 
 # ---- where the time goes ----
@@ -172,10 +186,10 @@ measure_resync_loaded() {
 	done
 	sleep 1
 	on 1 $copying begin "$device" $md_loaded_mib
-	bg 1 rate $copying rate "$device" 0.3
+	bg 1 rate $copying rate "$device" 0.2 loaded
 	rate_row
 	on 1 $copying await "$device"
-	sleep 0.5
+	sleep 1.5	# clvmd updates the metadata, which would lower the baseline
 	after_ms=$(date +%s%3N)
 	sleep "$secs"
 	on_each '2 3' pkill -x fio

@@ -1,9 +1,9 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154,SC2034
 # SPDX-License-Identifier: GPL-2.0-only
 # One node whose disks are the bottleneck. They are scsi_debug's, which has a queue depth and
 # delays by a high-resolution timer; dm-delay has neither.
 . "$RIG_SRC/test/bench/lib.sh"
-area_mib=64	# these disks take the node's memory
+size_mib=512 size_sect=$((512 * 2048)) area_mib=64	# these disks take the node's memory
 
 # measure_slow MS DEPTH HOW ARGUMENTS...: each disk takes MS for a request, DEPTH at a time.
 measure_slow() {
