@@ -127,10 +127,10 @@ static void report(int code, bool is_cluster_wide)
 	(void)send(STDIN_FILENO, &outcome, sizeof(outcome), MSG_NOSIGNAL);
 }
 
-/* In the child, whose standard input is the channel. */
+/* In the child, whose standard input is the channel. Without @marker it only flushes. */
 static void freeze_hold(const struct dmdev_info *info, const char *marker)
 {
-	int r, lock, fs = file_system_open(info);
+	int r, lock, fs = marker ? file_system_open(info) : -1;
 	struct statfs type;
 	char byte;
 
@@ -177,7 +177,8 @@ static struct outcome outcome_wait(void)
 	return outcome;
 }
 
-int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)
+static int child_run(const char *dm_uuid, const char *marker, bool *is_cluster_wide,
+		     struct cm_errmsg *err)
 {
 	struct outcome outcome = { .code = -EMFILE };
 	struct dmdev_info info;
@@ -187,7 +188,7 @@ int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)
 		return r;
 	if (!socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair)) {
 		if (!child_fork(pair[1])) {
-			freeze_hold(&info, record_path(dm_uuid, SUFFIX).text);
+			freeze_hold(&info, marker);
 			_exit(0);
 		}
 		(void)close(pair[1]);
@@ -195,11 +196,37 @@ int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)
 		outcome = outcome_wait();
 	}
 	*is_cluster_wide = outcome.is_cluster_wide;
-	if (outcome.code) {
-		cm_err_set(err, "%s", cm_strerror(outcome.code));
-		fs_thaw(dm_uuid);
-	}
+	if (outcome.code)
+		cm_err_set(err, "%s", outcome.code == -ETIMEDOUT ?
+			   "its writes did not complete in time" : cm_strerror(outcome.code));
 	return outcome.code;
+}
+
+static void child_release(void)
+{
+	if (channel >= 0)
+		(void)close(channel);
+	channel = -1;
+}
+
+int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)
+{
+	int r = child_run(dm_uuid, record_path(dm_uuid, SUFFIX).text, is_cluster_wide, err);
+
+	if (r)
+		fs_thaw(dm_uuid);
+	return r;
+}
+
+int fs_flush(const char *dm_uuid, struct cm_errmsg *err)
+{
+	bool ignored;
+	int r = child_run(dm_uuid, NULL, &ignored, err);
+
+	if (r)
+		cm_err_wrap(err, "cannot flush the origin");
+	child_release();
+	return r;
 }
 
 void fs_thaw(const char *dm_uuid)
@@ -218,9 +245,7 @@ void fs_thaw(const char *dm_uuid)
 	}
 	if (lock >= 0)
 		(void)close(lock);
-	if (channel >= 0)
-		(void)close(channel);
-	channel = -1;
+	child_release();
 }
 
 void fs_thaw_abandoned(void)

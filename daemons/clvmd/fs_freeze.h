@@ -19,6 +19,8 @@
  * One that the administrator has frozen stays so. Returns 0, -ETIMEDOUT or another errno.
  */
 int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Only flushes the device, with the same time limit. Not during a freeze. */
+int fs_flush(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Ends this process's freeze, if any. A thaw needs I/O, so this does not wait for it. */
 void fs_thaw(const char *dm_uuid);
 /* Likewise for every freeze whose process was killed. */

@@ -424,6 +424,9 @@ bool alone_is_for(const struct host *h, const struct op_ask *ask);
 int alone_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err) CM_MUST_CHECK;
 void alone_tick(struct host *h, uint64_t now_ms);
 
+/* ---- host_snapshot_mark.c ---- */
+void snapshot_mark_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req);
+
 /* ---- host_ctl.c ---- */
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req);
 

@@ -46,6 +46,7 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 
 	(void)sscanf(msg->text, "%31s %240s", verb, words + strlen(words));
 	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0 &&
+	    strcmp(verb, "snapshot-invalidate") != 0 &&
 	    strcmp(verb, "visible-pvs") != 0 && strcmp(verb, "witness") != 0)
 		return -EOPNOTSUPP;
 	for (uint32_t i = 0; i < REQUEST_JOBS_MAX; i++) {

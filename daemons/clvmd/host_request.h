@@ -6,6 +6,7 @@
  *
  *	confirm-off NODEID	work_confirm.c
  *	redundancy		work_redundancy.c
+ *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
  *	visible-pvs VG		work_visible_pvs.c
  *	witness LOG_UUID	work_witness.c
  */

@@ -39,6 +39,7 @@ void services_tick(struct services *services, struct loop *loop, uint64_t now_ms
 		return;
 	services->check_at_ms = now_ms + RESTART_MS;
 	keep_running(&services->marks, loop, "marks-watch", NULL);
+	keep_running(&services->origins, loop, "origins", NULL);
 	(void)snprintf(timeout, sizeof(timeout), "words=%u", services->no_path_timeout_s);
 	if (services->no_path_timeout_s || !access(NO_PATH_DIR, F_OK))
 		keep_running(&services->no_path, loop, "no-path", timeout);

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "daemons/clvmd/snapshot_kind.h"
 #include "lib/mirror/activate.h"
 
 const struct lv_kind mirror_kind = {
@@ -13,6 +14,7 @@ const struct lv_kind mirror_kind = {
 
 static const struct lv_kind *const kinds[] = {
 	&mirror_kind,
+	&snapshot_kind,
 	NULL,
 };
 
@@ -42,6 +44,10 @@ int lv_kind_for_change(const struct work *w, const struct lv_kind **kind, struct
 	if (!*asked) {
 		cm_err_set(err, "this release of clvmd does not support %s", name);
 		return -ENOTSUP;
+	}
+	if (*asked == &mirror_kind && *w->action) {
+		cm_err_set(err, "a change of a mirror has no action=");
+		return -EINVAL;
 	}
 	if (running != &mirror_kind && running != *asked) {
 		cm_err_set(err, "%s/%s has a %s, which excludes a %s", w->vg, w->lv, running->name,

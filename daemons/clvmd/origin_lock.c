@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <utime.h>
 
 #include "base/clock.h"
 #include "lib/locking/lvmlockd.h"
@@ -82,7 +83,17 @@ static int acquire(const struct lock *lock, uint64_t end_ms, struct cm_errmsg *e
 	do
 		r = mode_take(lock, VG_LOCKSPACE_CW, err);
 	while (should_retry(r, end_ms));
+	if (!r)
+		(void)utime(lock->marker.text, NULL);
 	return r;
+}
+
+bool origin_lock_is_outdated(const struct record *record)
+{
+	struct stat marker, socket;
+
+	return !stat(record_path(record->dm_uuid, MARKER).text, &marker) &&
+	       !stat(LVMLOCKD_SOCKET, &socket) && socket.st_mtime >= marker.st_mtime;
 }
 
 int origin_lock_take(const struct record *record, struct cm_errmsg *err)

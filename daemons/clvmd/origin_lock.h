@@ -16,6 +16,8 @@
 /* For an activation. -EAGAIN: plain LVM has the LV active on some node. */
 int origin_lock_take(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
 int origin_lock_release(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Has lvmlockd been restarted since it was taken? Then take it again. */
+bool origin_lock_is_outdated(const struct record *record);
 
 /* In a change. These wait for the other nodes to do the same. An exclusive lock stays as it is. */
 int origin_lock_from_shared(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -15,6 +15,7 @@
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/origin_lock.h"
+#include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "daemons/clvmd/work_witness.h"
 #include "lib/daemon/alarm.h"
@@ -31,6 +32,7 @@ static const struct work_ops *const ops_table[] = {
 	&work_resolve_ops, &work_scan_ops, &work_watch_ops, &work_change_ops, &work_commit_ops,
 	&work_marks_ops, &work_marks_watch_ops, &work_visible_pvs_ops, &work_no_path_ops,
 	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops, &work_legs_ops, &work_witness_ops,
+	&work_snapshot_mark_ops, &work_snapshot_invalidate_ops, &work_origins_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 

@@ -94,7 +94,7 @@ int degraded_force_resume(struct work *w, struct cm_errmsg *err)
 
 /* ---- missing legs ---- */
 
-static int check_mode(const struct work *w, const struct act *act, struct cm_errmsg *err)
+int degraded_check_mode(const struct work *w, const char *missing_lv, struct cm_errmsg *err)
 {
 	bool is_complete = w->mode && !strcmp(w->mode, "complete");
 	struct dm_config_tree *tree = NULL;
@@ -108,8 +108,7 @@ static int check_mode(const struct work *w, const struct act *act, struct cm_err
 	if (r || !is_complete)
 		return r;
 	cm_err_set(err, "a physical volume of %s/%s is missing, and the activation mode is "
-		   "complete: restore it, or use --activationmode degraded", w->vg,
-		   missing_name(act));
+		   "complete: restore it, or use --activationmode degraded", w->vg, missing_lv);
 	return -ENODEV;
 }
 
@@ -145,7 +144,7 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 		return 0;
 	if (!(set->images & ~pin->missing) || !(set->logs & ~pin->missing))
 		return degraded_check_format_1(act, err);
-	r = w->force ? 0 : check_mode(w, act, err);
+	r = w->force ? 0 : degraded_check_mode(w, missing_name(act), err);
 	if (r)
 		return r;
 	witnesses_gather(&pin->table->live, &pin->testimony);

@@ -23,4 +23,8 @@ int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err
  */
 int degraded_force_resume(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* -ENODEV if the activation mode does not allow for a missing PV. */
+int degraded_check_mode(const struct work *w, const char *missing_lv,
+			struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

@@ -109,6 +109,9 @@ int work_limits_check(const struct work *w, const struct mir *next, struct cm_er
 
 	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
 		r = sub_check(w, mir_sub_at(next, i), i >= next->leg_count, err);
+	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
+		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
+			r = sub_check(w, &next->snapshot[i].store, false, err);
 	return r;
 }
 

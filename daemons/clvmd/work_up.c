@@ -43,10 +43,6 @@ static struct up up;
 
 static int check_metadata(struct work *w, const struct mir *mir, struct cm_errmsg *err)
 {
-	if (mir->snapshot_count && !lv_kind_of(mir)->layer) {
-		cm_err_set(err, "%s/%s has snapshots: remove them first", w->vg, w->lv);
-		return -ENOTSUP;
-	}
 	if (mir->is_new) {
 		cm_err_set(err,
 			   "%s/%s is still being created or resynchronized (tag " MIR_TAG_NEW

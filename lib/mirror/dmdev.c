@@ -421,13 +421,14 @@ static void sleep_ms(uint32_t ms)
 
 /* By the name that was just seen for the uuid: without udev the library removes the node of that
  * name. */
-static bool remove_once(const char *name, uint32_t *cookie)
+static bool remove_once(const char *name, bool is_deferred, uint32_t *cookie)
 {
 	struct dm_task *dmt = dm_task_create(DM_DEVICE_REMOVE);
 	bool is_done;
 
 	dm_last_error[0] = '\0';
 	is_done = dmt && dm_task_set_name(dmt, name) &&
+		  (!is_deferred || dm_task_deferred_remove(dmt)) &&
 		  dm_task_set_cookie(dmt, cookie, udev_flags(false)) && dm_task_run(dmt);
 	if (dmt)
 		dm_task_destroy(dmt);
@@ -443,7 +444,7 @@ int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie, struc
 
 		if (r || !info.exists)
 			return r;
-		if (!info.open_count && remove_once(info.name, cookie))
+		if (!info.open_count && remove_once(info.name, false, cookie))
 			return 0;
 		if (waited_ms >= retry_ms)
 			break;
@@ -454,6 +455,35 @@ int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie, struc
 		return -EBUSY;
 	}
 	return failed(err, "remove device", info.name);
+}
+
+int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct dmdev_target error = { .type = "error", .params = "" };
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct dmdev_info info;
+	int r = dmdev_remove(dm_uuid, 0, cookie, err);
+
+	if (r != -EBUSY)
+		return r;
+	r = dmdev_info(dm_uuid, &info, err);
+	if (!r)
+		r = dmdev_table(dm_uuid, type, params, &error.len_sect, err);
+	if (!r)
+		r = dmdev_renew(dm_uuid, &error, 1, info.is_read_only, cookie, err);
+	if (!r && !remove_once(info.name, true, cookie))
+		r = failed(err, "remove device", info.name);
+	return r;
+}
+
+bool dmdev_has_target(const char *type)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_GET_TARGET_VERSION);
+	bool is_known = dmt && dm_task_set_name(dmt, type) && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_known;
 }
 
 int dmdev_udev_has_room(struct cm_errmsg *err)

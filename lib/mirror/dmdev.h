@@ -119,6 +119,12 @@ void dmdev_read_ahead(struct mir_dev dev, uint32_t read_ahead_sect);
 int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The same, but an open device gets an error table, and goes when it is closed. 0 or -EIO. */
+int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Does the kernel have this target? It loads the module if it can. */
+bool dmdev_has_target(const char *type);
+
 /*
  * To be asked before a device is made: udev answers for none, and everybody who waits for it hangs,
  * when it cannot write its record of the device below /run/udev.
