@@ -18,6 +18,7 @@ AC_CONFIG_FILES([make.tmpl Makefile
 	lib/snapshot/Makefile
 	daemons/cmirrord/Makefile
 	daemons/clvmd/Makefile
+	daemons/csnapd/Makefile
 	daemons/cmirror-dbusd/Makefile
 	tools/Makefile
 	test/Makefile

@@ -10,7 +10,7 @@ dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 export LVM_SUPPRESS_FD_WARNINGS=1
 for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cmirrord/cmirrord \
-	daemons/cmirror-dbusd/cmirror-dbusd; do
+	daemons/csnapd/csnapd daemons/cmirror-dbusd/cmirror-dbusd; do
 	ln -s "$(realpath "$CM_TOP_BUILDDIR/$p")" "$dir/"
 done
 commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename
@@ -71,7 +71,7 @@ says 1 '/other: no header of a mirror log' $dump verify "$dir/other"
 says 0 "^$dump [0-9]" $dump --version
 says 0 "^Usage: $dump" $dump -h
 
-for d in clvmd cmirrord; do
+for d in clvmd cmirrord csnapd; do
 	says 2 "^$d: --log-level loud: must be err, warn, info or debug\$" $d --log-level loud
 	says 2 "^$d: --cluster moon: must be corosync or local\$" $d -f --cluster moon
 	says 2 "^$d: unexpected argument \"now\"\$" $d -f now
@@ -80,6 +80,10 @@ for d in clvmd cmirrord; do
 	says 0 "^$d .*[0-9]" $d -V
 	says 0 'log-level' $d --help
 done
+
+says 2 '^csnapd: give only one request$' csnapd --status --wait x
+says 1 '^csnapd: invalid store "../x": it must have 64' csnapd --detach ../x
+says 1 '^csnapd: attach needs a value for origin_uuid$' csnapd --attach store=x
 
 d=cmirror-dbusd
 says 2 "^$d: --log-level loud: must be err, warn, info or debug\$" $d --log-level loud

@@ -16,14 +16,14 @@ for f in "$CM_TOP_SRCDIR"/scripts/*.service.in; do
 		> "$dir/$unit"
 	ln -s "../$unit" "$dir/multi-user.target.wants/$unit"
 done
-for p in cmirrord clvmd cmirrorctl cmirror-dbusd; do
+for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd; do
 	printf '#!/bin/sh\n' > "$dir/bin/$p"
 	chmod +x "$dir/bin/$p"
 done
 
 verify() { # what systemd says of a unit, about ours
 	SYSTEMD_UNIT_PATH=$dir: systemd-analyze verify --man=no "$@" 2>&1 |
-		grep -E 'cmirror|clvmd|cycle'
+		grep -E 'cmirror|clvmd|csnapd|cycle'
 }
 for unit in "${units[@]}"; do
 	is "$unit" "$(verify "$unit")" ''
@@ -39,8 +39,11 @@ for other in cmirrord clvmd lvmlockd lvmlocks dlm corosync; do
 	ok "mirrors are taken down before $other stops" \
 		after cmirror-active.service $other.service
 done
-for other in cmirrord lvmlockd lvmlocks dlm corosync; do
+for other in cmirrord csnapd lvmlockd lvmlocks dlm corosync; do
 	ok "clvmd stops before $other" after clvmd.service $other.service
+done
+for other in cmirrord dlm corosync; do
+	ok "csnapd stops before $other" after csnapd.service $other.service
 done
 for other in dlm corosync; do
 	ok "cmirrord stops before $other" after cmirrord.service $other.service
@@ -48,7 +51,7 @@ done
 ok 'file systems are unmounted before that' \
 	grep -qx 'Before=remote-fs-pre.target' "$dir/cmirror-active.service"
 
-for d in cmirrord clvmd; do
+for d in cmirrord csnapd clvmd; do
 	ok "$d is started again however often it ends" \
 		grep -qx 'StartLimitIntervalSec=0' "$dir/$d.service"
 done

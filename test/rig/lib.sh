@@ -189,7 +189,7 @@ fence_log() { grep -qF "$1" "$RIG_DIR/log/fence" 2> /dev/null; }
 # --- cluster and volume group ----------------------------------------------------------------
 
 # cluster_up: on all running nodes what is not up yet of corosync, dlm_controld, lvmlockd,
-# cmirrord, clvmd.
+# cmirrord, csnapd, clvmd.
 cluster_up() {
 	local live
 	live=$(rig_live | wc -l)

@@ -221,6 +221,6 @@ scene_ends() {
 	on 1 fsck.gfs2 -n /dev/vg/data > /dev/null
 	check_legs vg/data
 	[ "$(grep -c 'fenced node' "$RIG_DIR/log/fence")" = 1 ] || die "another node was fenced"
-	on_all '! ps -eo comm= | grep -E "cmirrord|clvmd|^cm-" &&
+	on_all '! ps -eo comm= | grep -E "cmirrord|clvmd|csnapd|^cm-" &&
 		[ "$(readlink /sbin/lvcreate)" = lvm ]'
 }

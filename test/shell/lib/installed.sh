@@ -13,7 +13,7 @@ install_installed() {
 	[ -x /usr/sbin/cmlvm ] || die "the package cmirror is not installed"
 	mkdir -p "$ours" "$stock" "$work/dest/etc/cmirror"
 	: > "$work/dest/etc/cmirror/cmirror.conf"
-	cp /usr/sbin/{cmlvm,cmirrorctl,cmirror-logdump,cmirrord,clvmd} "$ours/"
+	cp /usr/sbin/{cmlvm,cmirrorctl,cmirror-logdump,cmirrord,clvmd,csnapd} "$ours/"
 	for path in /usr/sbin/{lv,vg}*; do
 		[ "$(readlink "$path")" = cmlvm ] || continue
 		cp -P "$path" "$ours/"

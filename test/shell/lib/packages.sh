@@ -18,7 +18,7 @@ packages_up() {
 	cluster_up
 	vg_up
 	apt_on "$(rig_ids)" install "$(deb cmirror)"
-	for n in $(rig_ids); do units_active "$n" cmirrord clvmd cmirror-active; done
+	for n in $(rig_ids); do units_active "$n" cmirrord csnapd clvmd cmirror-active; done
 	aux_clients_check
 }
 
