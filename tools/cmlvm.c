@@ -15,6 +15,7 @@
 #include "tools/cmlvm_lvcreate.h"
 #include "tools/cmlvm_lvremove.h"
 #include "tools/cmlvm_lvrename.h"
+#include "tools/cmlvm_output.h"
 #include "tools/cmlvm_resize.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vgcfgrestore.h"
@@ -102,6 +103,7 @@ int main(int argc, char **argv)
 		if (strcmp(argv[0], commands[i].name) != 0)
 			continue;
 		code = commands[i].run(argc, argv);
+		output_end(code);
 		stock_close();
 		return code;
 	}

@@ -8,8 +8,10 @@
 
 #include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm_act_shared.h"
+#include "tools/cmlvm_activity.h"
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
@@ -47,18 +49,11 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 /* By itself, not by the name or a tag of its VG. */
 static bool is_named(const struct opts *opts, const struct vg_lv *lv)
 {
-	char name[2 * VG_NAME_MAX + 2];
+	struct lv_path path;
 
-	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	for (size_t i = 0; i < opts->positional_count; i++) {
-		const char *word = opts->positional[i];
-
-		if (!strncmp(word, "/dev/mapper/", 12) && !strcmp(word + 12, lv->dm_name))
+	for (size_t i = 0; i < opts->positional_count; i++)
+		if (resolve_lv(opts->positional[i], lv->vg, &path) && !strcmp(path.lv, lv->lv))
 			return true;
-		if (!strcmp(word + (strncmp(word, "/dev/", 5) ? 0 : 5), name) ||
-		    !strcmp(word, lv->lv))
-			return true;
-	}
 	return false;
 }
 
@@ -133,6 +128,7 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 		if (code != STOCK_OK)
 			return code;
 	}
+	plan.is_active = !was_exclusive && activity_is_on(lv, plan.scope);
 	rc = act_shared_run(lv, &plan, opts);
 	if (rc && was_exclusive && vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		take_back(lv, rc, opts);
@@ -180,6 +176,8 @@ static int deactivate(const struct vg_lv *lv, enum clvmd_scope scope, const stru
 {
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "-an", lv, opts);
+	if (activity_is_off(lv))
+		return STOCK_OK;
 	return exit_code(clvmd_deactivate(lv->vg, lv->lv, scope));
 }
 

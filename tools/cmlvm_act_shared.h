@@ -16,6 +16,7 @@ struct shared_activation {
 	enum clvmd_scope scope;
 	enum clvmd_access access;
 	bool is_excluded; /* there is nothing to do */
+	bool is_active; /* already, on all nodes of @scope; the caller may set it */
 	bool is_read_only; /* on this node, by activation/read_only_volume_list */
 };
 

@@ -7,6 +7,12 @@
 #include <unistd.h>
 
 static bool is_quiet;
+static int output_fd = STDERR_FILENO;
+
+void ask_set_output(int fd)
+{
+	output_fd = fd;
+}
 
 void ask_set_quiet(unsigned int quiet_count)
 {
@@ -46,11 +52,11 @@ bool ask_yes(const char *fmt, ...)
 
 	for (;;) {
 		va_start(ap, fmt);
-		vfprintf(stderr, fmt, ap);
+		vdprintf(output_fd, fmt, ap);
 		va_end(ap);
-		fputs("? [y/n]: ", stderr);
+		dprintf(output_fd, "? [y/n]: ");
 		if (is_quiet || !answer_read(line, sizeof(line))) {
-			fputs("[n]\n", stderr);
+			dprintf(output_fd, "[n]\n");
 			return false;
 		}
 		if (line[0] == 'y' || line[0] == 'Y')

@@ -15,5 +15,7 @@ bool ask_yes(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* -q was given @quiet_count times: from two on nothing is asked, lvm(8). */
 void ask_set_quiet(unsigned int quiet_count);
+/* Ask on @fd instead of standard error. */
+void ask_set_output(int fd);
 
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_stock.h"
 
 /* clvmd says these itself, or runs the command where nobody looks. */
@@ -14,21 +15,22 @@
 
 bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
 {
-	const char *vg = getenv("LVM_VG_NAME"), *name = opts->positional[index];
+	const char *name = opts->positional[index];
+	struct lv_path path;
 	struct args word = ARGS_EMPTY;
 	struct opts one = *opts;
 	struct vg_lvs lvs = { NULL, 0 };
 	bool is_found;
 
 	/* "lv" alone is one of the default VG; lvs would take it for a VG. */
-	if (!strchr(name, '/') && vg)
-		args_addf(&word, "%s/%s", vg, name);
+	if (resolve_lv(name, NULL, &path))
+		args_addf(&word, "%s/%s", path.vg, path.lv);
 	else
 		args_add(&word, name);
 	one.positional = (const char **)word.word;
 	one.positional_count = 1;
-	is_found = strchr(word.word[0], '/') && vg_lvs_find(&one, &lvs) == STOCK_OK &&
-		   lvs.count == 1;
+	is_found = strchr(word.word[0], '/') && !resolve_vg(word.word[0], path.vg) &&
+		   vg_lvs_find(&one, &lvs) == STOCK_OK && lvs.count == 1;
 	if (is_found)
 		*lv = lvs.lv[0];
 	vg_lvs_free(&lvs);
@@ -69,8 +71,12 @@ int change_run(const char *command, const struct opts *opts, const struct change
 
 	words_build(command, opts, edit ? edit : &as_typed, &words, &config);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	for (size_t i = 1; i < opts->positional_count; i++)
-		args_add(&words, opts->positional[i]);
+	for (size_t i = 1; i < opts->positional_count; i++) {
+		if (!strcmp(command, "lvrename"))
+			args_add(&words, opts->positional[i]);
+		else
+			resolve_pv_forward(opts->positional[i], &words);
+	}
 	how.vg = lv->vg;
 	how.lv = lv->lv;
 	how.words = &words;

@@ -35,6 +35,9 @@ int convert_adopt_run(struct convert *c);
  * *@lost_copies: the log was mirrored, and there was only space for a single one. */
 int convert_log_enlarge(const struct vg_lv *lv, const struct opts *opts,
 			const struct clvmd_room *room, bool *lost_copies);
+/* Give it regions that suit @room, which has more than a log can hold. */
+int convert_regions_enlarge(const struct vg_lv *lv, const struct opts *opts,
+			    const struct clvmd_room *room);
 /* After that: mirror the log again if there is space by now, or else warn. */
 void convert_log_remirror(const struct vg_lv *lv, const struct opts *opts);
 

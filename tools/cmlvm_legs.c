@@ -7,6 +7,7 @@
 
 #include "lib/format/disk.h"
 #include "tools/cmlvm_interrupt.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_stock.h"
 
 /* What stock lvs shows as the device of a part whose PV is missing. */
@@ -173,27 +174,6 @@ static void sizes_read(const struct vg_lv *lv, const struct opts *opts, struct l
 	}
 }
 
-bool legs_pv_is_meant(const char *word, const char *name, const char *tags)
-{
-	size_t len = strcspn(word, ":");
-	char *device = NULL, *path, *pv_path;
-	bool is_same;
-
-	if (*word == '@')
-		return vg_tags_hold(tags, word + 1);
-	if (!strncmp(word, name, len) && !name[len])
-		return true;
-	device = cmlvm_strdup(word);
-	device[len] = '\0';
-	path = realpath(device, NULL);
-	pv_path = realpath(name, NULL);
-	is_same = path && pv_path && !strcmp(path, pv_path);
-	free(device);
-	free(path);
-	free(pv_path);
-	return is_same;
-}
-
 /* ---- the PVs that the arguments name ---- */
 
 struct meaning {
@@ -209,7 +189,7 @@ static void named_row(void *ctx, const char *line)
 	bool is_row = vg_row_split(copy, field, 2), is_named = false;
 
 	for (size_t i = 1; is_row && i < m->opts->positional_count; i++)
-		if (legs_pv_is_meant(m->opts->positional[i], field[0], field[1]))
+		if (resolve_pv_matches(m->opts->positional[i], field[0], field[1]))
 			m->found[i] = is_named = true;
 	if (is_named)
 		args_add(&m->legs->named, field[0]);

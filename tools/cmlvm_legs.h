@@ -49,9 +49,6 @@ unsigned int legs_named_count(const struct legs *legs);
  */
 void legs_leaving(const struct legs *legs, unsigned int count, struct args *leaving);
 
-/* Does argument @word mean the PV @name with these @tags? It is "@tag", or a device by any of its
- * names, perhaps with a range of extents: "/dev/sda:0-99". */
-bool legs_pv_is_meant(const char *word, const char *name, const char *tags);
 /* The copy that stays as a single log: on a named PV, else on one without a leg, else the first.
  * -1: the arguments name other PVs. */
 int legs_log_copy_kept(const struct legs *legs);

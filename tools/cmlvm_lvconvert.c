@@ -9,10 +9,12 @@
 #include <string.h>
 
 #include "lib/format/disk.h"
+#include "lib/mirror/log_size.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_convert.h"
 #include "tools/cmlvm_edit.h"
+#include "tools/cmlvm_geometry.h"
 #include "tools/cmlvm_inactive.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_legs.h"
@@ -24,7 +26,6 @@
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
-#define REGION_DEFAULT_KIB 2048
 #define REGION_MIN_BYTES 4096u
 #define POLLING_INTERVAL_S 15 /* lvm.conf(5) */
 
@@ -35,29 +36,6 @@ static unsigned int interval_s(const struct opts *opts)
 				   settings_int("activation/polling_interval", POLLING_INTERVAL_S);
 
 	return interval < 1 ? 1 : interval > 86400 ? 86400 : (unsigned int)interval;
-}
-
-/* -R, in MiB unless it has a unit, or the configuration's, in KiB. */
-static uint64_t region_bytes(const struct opts *opts)
-{
-	static const char units[] = "bskmgt";
-	static const double unit_bytes[] = { 1, 512, 1024, 0x1p20, 0x1p30, 0x1p40 };
-	const char *given = opts_value(opts, "regionsize"), *unit;
-	char *end;
-	double size;
-
-	if (!given) {
-		int64_t kib = settings_int("activation/raid_region_size", REGION_DEFAULT_KIB);
-
-		/* The older name counts if the newer one is not set. */
-		if (kib == REGION_DEFAULT_KIB &&
-		    !settings_is_overridden("activation/raid_region_size"))
-			kib = settings_int("activation/mirror_region_size", kib);
-		return (uint64_t)kib * 1024;
-	}
-	size = strtod(given, &end);
-	unit = *end ? strchr(units, *end | 0x20) : &units[3];
-	return unit && size > 0 && size < 0x1p40 ? (uint64_t)(size * unit_bytes[unit - units]) : 0;
 }
 
 /* ---- carrying it out ---- */
@@ -269,9 +247,8 @@ static int leave_run(struct convert *c)
 	return STOCK_OK;
 }
 
-static int regions_run(struct convert *c)
+static int regions_run(struct convert *c, uint64_t bytes)
 {
-	uint64_t bytes = region_bytes(c->opts);
 	struct clvmd_room room = { 0 };
 	struct clvmd_change change = {
 		.vg = c->lv.vg, .lv = c->lv.lv, .region_sect = (uint32_t)(bytes / 512),
@@ -303,10 +280,20 @@ static int regions_run(struct convert *c)
 	return STOCK_OK;
 }
 
+int convert_regions_enlarge(const struct vg_lv *lv, const struct opts *opts,
+			    const struct clvmd_room *room)
+{
+	uint32_t region_sect = log_size_region(room->len_sect, room->region_sect);
+	struct convert c = { .opts = opts, .lv = *lv };
+
+	printf("  Using increased mirror region size of %u KiB.\n", region_sect / 2);
+	return regions_run(&c, (uint64_t)region_sect * 512);
+}
+
 /* As with stock lvm, the regions are made smaller until the LV has whole ones only. */
 static int linear_run(struct convert *c)
 {
-	uint64_t bytes = region_bytes(c->opts), lv_bytes = c->legs.lv_bytes;
+	uint64_t bytes = geometry_region_bytes(c->opts), lv_bytes = c->legs.lv_bytes;
 
 	if (bytes < REGION_MIN_BYTES || bytes & (bytes - 1) || bytes / 512 > UINT32_MAX) {
 		fputs("  The size of a region is a power of two, 4 KiB or more.\n", stderr);
@@ -315,6 +302,8 @@ static int linear_run(struct convert *c)
 	while (bytes > REGION_MIN_BYTES && lv_bytes % bytes &&
 	       lv_bytes / bytes < DISK_REGIONS_MAX / 2)
 		bytes /= 2;
+	if (!opts_has(c->opts, "regionsize"))
+		bytes = (uint64_t)log_size_region(lv_bytes / 512, (uint32_t)(bytes / 512)) * 512;
 	if (lv_bytes / bytes > DISK_REGIONS_MAX) {
 		fprintf(stderr,
 			"  %s/%s would have %" PRIu64 " regions, and %u are the most there can be: "
@@ -344,7 +333,7 @@ static int legs_then_log_run(struct convert *c)
 	/* The trial of a log would not see the room that the legs leave. */
 	if (code != STOCK_OK || opts_has(c->opts, "test"))
 		return code;
-	opts_without(c->opts, "mirrors type stripes stripesize", &part);
+	opts_without(c->opts, "mirrors type stripes stripesize regionsize", &part);
 	part.positional_count = 1;	/* the PVs were for the legs */
 	one = (struct convert){ .opts = &part, .lv = c->lv };
 	code = interrupts_seen() ? STOCK_FAILED : convert(&one);
@@ -369,7 +358,7 @@ static int carry_out(struct convert *c)
 	else if (c->plan.step == PLAN_LOG_COPIES)
 		code = log_copies_run(c, 0) ? STOCK_FAILED : STOCK_OK;
 	else if (c->plan.step == PLAN_REGIONS)
-		code = regions_run(c);
+		code = regions_run(c, geometry_region_bytes(c->opts));
 	else if (c->plan.step == PLAN_LEAVE)
 		code = leave_run(c);
 	else if (c->plan.step == PLAN_WORDS)

@@ -8,21 +8,29 @@
 #include <unistd.h>
 
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/log_size.h"
 #include "tools/cmlvm_act.h"
 #include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_clvmd.h"
+#include "tools/cmlvm_geometry.h"
 #include "tools/cmlvm_inactive.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_log_copies.h"
 #include "tools/cmlvm_opts.h"
 #include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 #include "tools/cmlvm_wipe.h"
 
 #define UUID_BYTES 64
+
+struct new_lv {
+	char uuid[UUID_BYTES];
+	bool is_large; /* for its regions, or for a log of one extent */
+};
 
 struct create {
 	struct opts opts;
@@ -34,7 +42,7 @@ struct create {
 	bool zeroes;
 	bool wipes;
 	char unknown[64]; /* the first option that is not in the table, or "" */
-	char uuid[UUID_BYTES]; /* of the LV that was made */
+	struct new_lv made;
 };
 
 /* Options that say the LV is something else than a mirror, whatever -m says. */
@@ -53,31 +61,15 @@ static bool asks_for_mirror(const struct opts *opts)
 	return mirrors && strtol(mirrors, NULL, 10) >= 1;
 }
 
-/* "/dev/vg", "vg" -> "vg"; "vg/lv" when @may_have_lv. Returns false when it is no VG name. */
-static bool vg_name_read(const char *word, bool may_have_lv, char *vg)
-{
-	size_t len;
-
-	if (!strncmp(word, "/dev/", 5))
-		word += 5;
-	len = strcspn(word, "/");
-	if ((word[len] && !may_have_lv) || !len || len >= VG_NAME_MAX)
-		return false;
-	memcpy(vg, word, len);
-	vg[len] = '\0';
-	return true;
-}
-
 /* Where lvcreate(8) looks: first argument, -n VG/LV, the environment. */
-static bool vg_name_find(const struct opts *opts, char *vg)
+static bool vg_name_find(const struct opts *opts, char vg[VG_NAME_MAX])
 {
-	const char *name = opts_value(opts, "name"), *env = getenv("LVM_VG_NAME");
+	const char *name = opts_value(opts, "name");
+	struct lv_path path;
 
 	if (opts->positional_count)
-		return vg_name_read(opts->positional[0], false, vg);
-	if (name && strchr(name, '/'))
-		return vg_name_read(name, true, vg);
-	return env && vg_name_read(env, false, vg);
+		return resolve_vg(opts->positional[0], vg);
+	return resolve_vg(name && resolve_lv(name, NULL, &path) ? path.vg : NULL, vg);
 }
 
 static bool yes_value(const struct opts *opts, const char *name, bool otherwise)
@@ -151,6 +143,15 @@ static bool wiping_read(struct create *create)
 	return true;
 }
 
+/* With --nosync stock lvm would note that in the metadata for good, and call all in sync at each
+ * later lvextend (hazard L14). A core log has no other place for it. */
+static bool is_for_stock(const struct create *create)
+{
+	return create->activation == OPT_ACT_EXCLUSIVE &&
+	       (!create->is_nosync || create->is_core_log) &&
+	       create->log_copies != LOG_COPIES_NEEDED;
+}
+
 static bool create_read(struct create *create)
 {
 	const struct opts *opts = &create->opts;
@@ -167,7 +168,8 @@ static bool create_read(struct create *create)
 		opts_has(opts, "corelog") || (mirrorlog && !strcmp(mirrorlog, "core"));
 	create->log_copies = log_copies_asked(opts);
 	create->is_nosync = opts_has(opts, "nosync");
-	return is_possible(create) && nosync_has_a_place(create);
+	return (is_for_stock(create) && !opts_has(opts, "nolocking")) ||
+	       (is_possible(create) && nosync_has_a_place(create));
 }
 
 /* Stock lvm says on which name it settled; there is no other way to learn it in the same moment. */
@@ -184,14 +186,13 @@ static void name_row(void *ctx, const char *line)
 		snprintf(create->lv.lv, sizeof(create->lv.lv), "%.*s", (int)(end - name), name);
 }
 
-/* With log/silent=1 in lvm.conf it says nothing; then the name is the one that was asked for. */
 static void name_given(struct create *create)
 {
 	const char *name = opts_value(&create->opts, "name");
-	const char *slash = name ? strrchr(name, '/') : NULL;
+	struct lv_path path;
 
-	if (name && !create->lv.lv[0])
-		snprintf(create->lv.lv, sizeof(create->lv.lv), "%s", slash ? slash + 1 : name);
+	if (name && !create->lv.lv[0] && resolve_lv(name, create->lv.vg, &path))
+		memcpy(create->lv.lv, path.lv, sizeof(path.lv));
 }
 
 /* Not passed on: we decide these, or do them ourselves. */
@@ -232,6 +233,7 @@ static int stock_create(struct create *create)
 	args_add(&words, "--zero=n");
 	args_add(&words, "--wipesignatures=n");
 	args_add(&words, "--yes");
+	args_add(&words, STOCK_NOT_SILENT);
 	args_addf(&words, "--addtag=%s", VG_TAG_HALF_MADE);
 	for (size_t i = 0; i < create->opts.positional_count; i++)
 		args_add(&words, create->opts.positional[i]);
@@ -242,7 +244,7 @@ static int stock_create(struct create *create)
 	if (code != STOCK_OK)
 		stock_failure_print(create->lv.vg);
 	else
-		stock_messages_print_except(noise, opts_has(&create->opts, "quiet") ? 1 : 2);
+		stock_messages_print_except(noise, 2);
 	if (code == STOCK_OK && !create->lv.lv[0] && !opts_has(&create->opts, "test")) {
 		fputs("  LVM did not report the name of the new LV; look with lvs -o+tags, remove "
 		      "it, and give a name (-n).\n",
@@ -337,34 +339,40 @@ static int activate_and_wipe(const struct create *create)
 	return code == STOCK_OK ? interrupted(create) : code;
 }
 
-static void uuid_row(void *ctx, const char *line)
+static void new_lv_row(void *ctx, const char *line)
 {
-	char copy[VG_NAME_MAX + 64], *field[2];
+	struct new_lv *made = ctx;
+	char copy[256], *field[4];
+	uint32_t region_sect;
 
 	snprintf(copy, sizeof(copy), "%s", line);
-	if (vg_row_split(copy, field, 2))
-		snprintf(ctx, UUID_BYTES, "%s", field[1]);
+	if (!vg_row_split(copy, field, 4))
+		return;
+	snprintf(made->uuid, UUID_BYTES, "%s", field[0]);
+	region_sect = (uint32_t)(strtoull(field[2], NULL, 10) / 512);
+	made->is_large = log_size_region_within(strtoull(field[1], NULL, 10) / 512, region_sect,
+						strtoull(field[3], NULL, 10) / 512) != region_sect;
 }
 
-static bool uuid_read(const struct create *create, char uuid[UUID_BYTES])
+static bool new_lv_read(const struct create *create, struct new_lv *made)
 {
 	char name[2 * VG_NAME_MAX + 2];
 
 	snprintf(name, sizeof(name), "%s/%s", create->lv.vg, create->lv.lv);
-	*uuid = '\0';
-	return vg_report("lvs", "lv_name,lv_uuid", name, &create->opts, uuid_row, uuid) ==
-		       STOCK_OK && *uuid;
+	*made->uuid = '\0';
+	return vg_report("lvs", "lv_uuid,lv_size,regionsize,vg_extent_size", name, &create->opts,
+			 new_lv_row, made) == STOCK_OK && *made->uuid;
 }
 
 /* Leave nothing behind. The reason was printed already. */
 static void create_undo(const struct create *create)
 {
 	const struct vg_lv *lv = &create->lv;
-	char uuid[UUID_BYTES];
+	struct new_lv now;
 
 	/* t0: we ask whether to wipe a signature; t1: somebody removes the LV, and makes another
 	 * one of that name; t2: the answer is no. */
-	if (!uuid_read(create, uuid) || strcmp(uuid, create->uuid))
+	if (!new_lv_read(create, &now) || strcmp(now.uuid, create->made.uuid))
 		goto left;
 	/* An LV still behind its tag was never active anywhere; clvmd says so itself, at no cost.
 	 */
@@ -388,11 +396,9 @@ static void success_print(const struct create *create)
 	if (!create->zeroes)
 		fprintf(stderr, "  WARNING: Logical volume %s/%s not zeroed.\n", create->lv.vg,
 			create->lv.lv);
-	if (opts_has(&create->opts, "quiet"))
-		return;
 	printf("  Logical volume \"%s\" created.\n", create->lv.lv);
 	if (!create->is_nosync && !opt_activation_is_off(create->activation) &&
-	    vg_lv_asks_daemon(&create->lv))
+	    !opts_has(&create->opts, "quiet") && vg_lv_asks_daemon(&create->lv))
 		puts("  Without dm-log-cmirror the first copy crawls while nodes write: "
 		     "cmirror(7).");
 }
@@ -435,10 +441,14 @@ static int create_run(struct create *create)
 	if (code != STOCK_OK)
 		return code;
 	vg_dm_name(&create->lv);
-	(void)uuid_read(create, create->uuid);
+	(void)new_lv_read(create, &create->made);
 	code = interrupted(create);
+	if (code == STOCK_OK && create->made.is_large)
+		code = geometry_fit_regions(&create->lv, opts);
 	if (code == STOCK_OK)
 		code = log_copies_create(&create->lv, create->log_copies, opts);
+	if (code == STOCK_OK && create->made.is_large)
+		code = geometry_fit_log(&create->lv, opts);
 	if (code == STOCK_OK)
 		code = log_init_and_show(create);
 	if (code == STOCK_OK)
@@ -460,6 +470,8 @@ static int exec_exclusive(const struct create *create, int argc, char **argv)
 		args_add(&words, argv[i]);
 		if (i == 0 && !opts_has(&create->opts, "type"))
 			args_add(&words, "--type=mirror");
+		if (i == 0)
+			geometry_emit_region(create->lv.vg, &create->opts, &words);
 	}
 	return stock_exec(words.word);
 }
@@ -490,10 +502,7 @@ static int in_vg(struct create *create, int argc, char **argv)
 	}
 	if (!create_read(create))
 		return STOCK_INVALID;
-	/* With --nosync stock lvm would note that in the metadata for good, and call all in sync at
-	 * each later lvextend (hazard L14). */
-	if (create->activation == OPT_ACT_EXCLUSIVE && !create->is_nosync &&
-	    create->log_copies != LOG_COPIES_NEEDED)
+	if (is_for_stock(create))
 		return exec_exclusive(create, argc, argv);
 	return create_run(create);
 }

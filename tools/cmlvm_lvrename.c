@@ -10,25 +10,25 @@
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
-/* `lvrename VG LV NEW` is another way to say `lvrename VG/LV NEW`, and so is `lvrename VG VG/LV
- * NEW`. False: two VGs, which stock lvm refuses. */
+/* lvrename takes the VG from a path, and its last component for the LV, even under /dev/mapper. */
 static bool names_take(const struct opts *opts, struct args *names)
 {
-	const char **word = opts->positional;
-	size_t vg_len = strlen(word[0]);
+	const char **word = opts->positional + opts->positional_count - 2;
+	bool has_vg = opts->positional_count == 3;
+	char vg[VG_NAME_MAX];
+	struct lv_path old;
 
-	if (opts->positional_count == 2)
-		args_add(names, word[0]);
-	else if (!strchr(word[1], '/'))
-		args_addf(names, "%s/%s", word[0], word[1]);
-	else if (!strncmp(word[1], word[0], vg_len) && word[1][vg_len] == '/')
-		args_add(names, word[1]);
-	else
+	if (has_vg ? !resolve_vg(opts->positional[0], vg) : !resolve_lv(word[0], NULL, &old))
 		return false;
-	args_add(names, word[opts->positional_count - 1]);
+	if (has_vg && strchr(word[0], '/') && resolve_lv(word[0], NULL, &old) &&
+	    strcmp(old.vg, vg) != 0)
+		return false;
+	args_addf(names, "%s/%s", has_vg ? vg : old.vg, basename(word[0]));
+	args_add(names, word[1]);
 	return true;
 }
 

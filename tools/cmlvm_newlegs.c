@@ -8,6 +8,7 @@
 #include "lib/format/disk.h"
 #include "lib/mirror/mir.h"
 #include "tools/cmlvm_placement.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_stock.h"
 
 /* ---- where they can be ---- */
@@ -31,21 +32,23 @@ static const char *word_for(struct pvs *pvs, const char *name, const char *tags)
 {
 	const struct opts *opts = pvs->opts;
 	bool is_whole = opts->positional_count < 2;
-	const char *word = NULL;
+	const char *word = NULL, *whole;
 
+	resolve_pv_emit(name, "", &pvs->words);
+	whole = pvs->words.word[pvs->words.count - 1];
 	for (size_t i = 1; i < opts->positional_count; i++) {
-		const char *given = opts->positional[i], *ranges = strchr(given, ':');
+		const char *given = opts->positional[i], *ranges = resolve_pv_ranges(given);
 
-		if (!legs_pv_is_meant(given, name, tags))
+		if (!resolve_pv_matches(given, name, tags))
 			continue;
 		pvs->found[i] = true;
-		is_whole |= *given == '@' || !ranges;
+		is_whole |= !*ranges;
 		if (is_whole)
 			continue;
-		args_addf(&pvs->words, "%s%s", word ? word : name, ranges);
+		args_addf(&pvs->words, "%s%s", word ? word : whole, ranges);
 		word = pvs->words.word[pvs->words.count - 1];
 	}
-	return is_whole ? name : word;
+	return is_whole ? whole : word;
 }
 
 /* How many extents ":0-9:20+5:31" are; all, when one is open. Stock lvm judges the form. */
@@ -97,8 +100,8 @@ static void pv_row(void *ctx, const char *line)
 	    args_hold(&pvs->legs->failed_pv, pv->name))
 		goto out;
 	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
-	if (ranges_count(pv->word + strlen(pv->name)) < pv->free_count)
-		pv->free_count = ranges_count(pv->word + strlen(pv->name));
+	if (ranges_count(resolve_pv_ranges(pv->word)) < pv->free_count)
+		pv->free_count = ranges_count(resolve_pv_ranges(pv->word));
 out:
 	free(copy);
 }
@@ -260,7 +263,7 @@ int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct ar
 	code = pvs_open(lv, &none, opts, &pvs);
 	for (size_t i = 0; i < pvs.count; i++)
 		if (pvs.pv[i].word)
-			args_add(named, pvs.pv[i].word);
+			args_addf(named, "%s%s", pvs.pv[i].name, resolve_pv_ranges(pvs.pv[i].word));
 	pvs_close(&pvs);
 	return code;
 }

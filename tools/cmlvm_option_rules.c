@@ -31,10 +31,14 @@ static bool has_activate(const struct opts *opts)
 	return opts_has(opts, "activate");
 }
 
+static bool keeps_metadata(const struct opts *opts)
+{
+	return !opts_has_any(opts, "resync writemostly raidwritemostly " OPTS_LV_PROPERTIES);
+}
+
 static bool is_boot_activation(const struct opts *opts)
 {
-	return has_activate(opts) && opts_has(opts, "sysinit") &&
-	       !opts_has_any(opts, "resync writemostly raidwritemostly " OPTS_LV_PROPERTIES);
+	return has_activate(opts) && opts_has(opts, "sysinit") && keeps_metadata(opts);
 }
 
 static bool adds_no_leg(const struct opts *opts)
@@ -51,7 +55,7 @@ static const struct option_rule rules[] = {
 	  NULL },
 	{ ANY, "noudevsync", ALWAYS, OPTION_SATISFIED, "waiting for udev gives the same devices" },
 	{ ANY, "debug", ALWAYS, OPTION_SATISFIED, "it only sets the detail of LVM's log file" },
-	{ ANY, "reportformat", ALWAYS, OPTION_SATISFIED, "these commands print no report" },
+	{ ANY, "reportformat", ALWAYS, OPTION_SATISFIED, "cmlvm_output.h formats all messages" },
 	{ ANY, "yes force autobackup select", ALWAYS, OPTION_INTERPRETED, NULL },
 
 	{ CHANGE, "nolocking lockopt", deactivates, OPTION_SATISFIED, "no new LV lock is needed" },
@@ -60,6 +64,8 @@ static const struct option_rule rules[] = {
 	/* The "lvm vgchange --monitor y" that follows these during boot does not reach clvmd. */
 	{ ANY, "ignoremonitoring sysinit", ALWAYS, OPTION_SATISFIED, "dmeventd is never used" },
 	{ CHANGE, "readonly", is_boot_activation, OPTION_SATISFIED, "it writes no metadata" },
+	{ CHANGE, "readonly", keeps_metadata, OPTION_WARNED,
+	  "for a read-only LV, use lvchange --permission r" },
 	{ CHANGE, "readonly", ALWAYS, OPTION_REFUSED,
 	  "operation prohibited; for a read-only LV, use lvchange --permission r" },
 	{ "vgchange", OPTS_COMMON_PROPERTIES, ALWAYS, OPTION_FORWARDED, NULL },
@@ -83,6 +89,7 @@ static const struct option_rule rules[] = {
 
 	{ "lvcreate", "type activate zero wipesignatures nosync ignoreactivationskip monitor",
 	  ALWAYS, OPTION_INTERPRETED, NULL },
+	{ RESIZE, "nosync", ALWAYS, OPTION_WARNED, "new extents are always synchronized" },
 	/* These run the stock command with all remaining options. */
 	{ "lvcreate lvremove lvrename vgreduce " RESIZE, ANY, ALWAYS, OPTION_FORWARDED, NULL },
 };

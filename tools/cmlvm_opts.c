@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/cmlvm_resolve.h"
+
 /* getopt's value for the option of index i: above every character, so that short names keep their
  * own. */
 #define LONG_BASE 0x1000
@@ -101,6 +103,20 @@ static const char *name_of(const struct opt_def *defs, const struct opt_def *def
 	return "commandprofile";
 }
 
+/* The same value in a form that means the same to clvmd. */
+static const char *value_of(const struct opt_def *def, struct args *kept)
+{
+	if (!def->has_value)
+		return NULL;
+	if (words_hold("size regionsize stripesize chunksize readahead", def->name))
+		resolve_size_forward(optarg, kept);
+	else if (!strcmp(def->name, "config"))
+		resolve_config_forward(optarg, kept);
+	else
+		return optarg;
+	return kept->word[kept->count - 1];
+}
+
 /* Returns how many options were not understood; @unknown NULL: the first one ends it. */
 static unsigned int line_read(const struct opt_def *defs, int argc, char **argv, struct opts *read,
 			      char *unknown, size_t unknown_size)
@@ -123,7 +139,7 @@ static unsigned int line_read(const struct opt_def *defs, int argc, char **argv,
 		def = def_find(defs, count, got);
 		if (def && read->given_count < room) {
 			read->given[read->given_count++] = (struct opt_given){
-				name_of(defs, def), def->has_value ? optarg : NULL };
+				name_of(defs, def), value_of(def, &read->plain) };
 			continue;
 		}
 		bad_count++;
@@ -173,6 +189,21 @@ void opts_add_flag(struct opts *opts, const char *name)
 	given[opts->given_count++] = (struct opt_given){ name, NULL };
 	free(opts->given);
 	opts->given = given;
+}
+
+void opts_set(struct opts *opts, const char *name, const char *value)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < opts->given_count; i++)
+		if (strcmp(opts->given[i].name, name) != 0)
+			opts->given[kept++] = opts->given[i];
+	opts->given_count = kept;
+	if (!value)
+		return;
+	args_add(&opts->plain, value);
+	opts_add_flag(opts, name);
+	opts->given[kept].value = opts->plain.word[opts->plain.count - 1];
 }
 
 unsigned int opts_count(const struct opts *opts, const char *name)

@@ -44,7 +44,7 @@ struct opts {
 	size_t given_count;
 	const char **positional; /* point into argv */
 	size_t positional_count;
-	struct args plain; /* the words of argv that had such hyphens, without */
+	struct args plain; /* the words and values that were rewritten */
 };
 
 /*
@@ -65,6 +65,8 @@ void opts_free(struct opts *opts);
 
 /* Add an option without a value, as if it had been given last. @name is not copied. */
 void opts_add_flag(struct opts *opts, const char *name);
+/* Replace option @name by one with a copy of @value, or remove it if that is NULL. */
+void opts_set(struct opts *opts, const char *name, const char *value);
 
 /* Is @word, which is not empty, one of the space-separated @words? */
 bool words_hold(const char *words, const char *word);

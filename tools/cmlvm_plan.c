@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "lib/mirror/mir.h"
 #include "tools/cmlvm_change.h"
+#include "tools/cmlvm_geometry.h"
 #include "tools/cmlvm_stock.h"
 
 /* What can be done to a live mirror, and what says how. All else of lvconvert(8) is refused. */
@@ -234,7 +235,6 @@ static int plan_split(const struct vg_lv *lv, const struct legs *legs, const str
 		      struct plan *plan)
 {
 	const char *name = opts_value(opts, "name"), *given = opts_value(opts, "splitmirrors");
-	size_t vg_len = strlen(lv->vg);
 	unsigned long count;
 	char *end;
 
@@ -248,8 +248,12 @@ static int plan_split(const struct vg_lv *lv, const struct legs *legs, const str
 			given, lv->vg, lv->lv, legs->leg_count);
 		return STOCK_INVALID;
 	}
-	if (!strncmp(name, lv->vg, vg_len) && name[vg_len] == '/')
-		name += vg_len + 1;
+	if (!resolve_lv(name, lv->vg, &plan->split_path)) {
+		fprintf(stderr, "  --name %s: not a name for an LV in volume group %s.\n", name,
+			lv->vg);
+		return STOCK_FAILED;
+	}
+	name = plan->split_path.lv;
 	plan->step = PLAN_LEAVE;
 	plan->leaving_count = (unsigned int)count;
 	plan->split = name;
@@ -345,7 +349,9 @@ int plan_make(const struct vg_lv *lv, const struct legs *legs, const struct opts
 		return STOCK_OK;
 	if (opts_has(opts, "splitmirrors"))
 		return plan_split(lv, legs, opts, plan);
-	if (opts_has(opts, "regionsize"))
+	if (opts_has(opts, "regionsize") &&
+	    (!opts_has_any(opts, "mirrors type mirrorlog corelog") ||
+	     geometry_region_bytes(opts) != legs->region_bytes))
 		return plan_regions(lv, opts, plan);
 	if (opts_has_any(opts, "mirrors type mirrorlog corelog"))
 		return plan_shape(lv, legs, opts, plan);

@@ -11,6 +11,7 @@
 #include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_log_copies.h"
 #include "tools/cmlvm_opts.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_vg.h"
 
 enum plan_step {
@@ -28,6 +29,7 @@ struct plan {
 	unsigned int new_leg_count;
 	unsigned int leaving_count; /* of legs; 0: the log leaves */
 	const char *split; /* what those that leave become; NULL: their extents are free */
+	struct lv_path split_path; /* holds @split */
 	bool brings_new_log; /* an LV is made first and becomes the log */
 	enum log_copies log_copies;
 	bool keeps_one_copy; /* the other copies of the log leave */

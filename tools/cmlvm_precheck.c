@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm_precheck.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "tools/cmlvm_option_rules.h"
+#include "tools/cmlvm_output.h"
 #include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 
@@ -62,25 +61,12 @@ static void unapplied_settings_warn(void)
 		{ "activation/use_linear_target", true, "legs with one stripe are always linear" },
 		{ "activation/udev_rules", true, "udev creates their device nodes" },
 		{ "activation/verify_udev_operations", false, "udev creates their device nodes" },
-		{ "log/report_command_log", false, "messages about them are plain text" },
 	};
 
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		if (settings_bool(fixed[i].path, fixed[i].applied) != fixed[i].applied)
 			(void)fprintf(stderr, "  WARNING: %s does not apply to clustered mirrors: "
 				      "%s.\n", fixed[i].path, fixed[i].instead);
-}
-
-/* Questions, warnings and errors go to standard error. */
-static void stdout_silence(void)
-{
-	int fd = open("/dev/null", O_WRONLY);
-
-	if (fd < 0 || fd == STDOUT_FILENO)
-		return;
-	(void)fflush(stdout);
-	(void)dup2(fd, STDOUT_FILENO);
-	(void)close(fd);
 }
 
 int precheck_command(const char *command, struct opts *opts)
@@ -91,14 +77,13 @@ int precheck_command(const char *command, struct opts *opts)
 		code = values_check(command, opts);
 	if (code == STOCK_OK)
 		code = settings_load(opts);
+	if (code == STOCK_OK)
+		code = output_begin(command, opts);
 	if (code != STOCK_OK)
 		return code;
 	unapplied_settings_warn();
 	if (settings_bool("global/test", false) && !opts_has(opts, "test"))
 		opts_add_flag(opts, "test");
-	if ((opts_count(opts, "quiet") > 1 || settings_bool("log/silent", false)) &&
-	    !settings_bool("log/report_command_log", false))
-		stdout_silence();
 	return STOCK_OK;
 }
 

@@ -11,7 +11,7 @@
 /*
  * Call this once @command is known to concern a clustered mirror, before changing anything. It
  * checks options and values, loads the settings (cmlvm_settings.h), adds --test to @opts for
- * global/test, and silences standard output for -qq and log/silent.
+ * global/test, and sets up the output (cmlvm_output.h).
  * Returns STOCK_OK, or an exit code after a message.
  */
 int precheck_command(const char *command, struct opts *opts);

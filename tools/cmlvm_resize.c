@@ -5,11 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/format/disk.h"
+#include "lib/mirror/log_init.h"
 #include "lib/mirror/lvm_said.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_convert.h"
+#include "tools/cmlvm_fs_grow.h"
+#include "tools/cmlvm_inactive.h"
+#include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_precheck.h"
+#include "tools/cmlvm_resize_trial.h"
 #include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
@@ -20,8 +26,8 @@ static const struct opt_def *defs_of(const char *command)
 	       !strcmp(command, "lvreduce") ? opt_defs_lvreduce : opt_defs_lvresize;
 }
 
-/* clvmd implements --fs checksize and --fs ignore; any other use is refused. */
-static bool wants_fs_resize(const struct opts *opts)
+/* clvmd implements --fs checksize and --fs ignore, and cmlvm_fs_grow.h --fs resize. */
+static bool has_bad_fs_options(const struct opts *opts)
 {
 	const char *fs = opts_value(opts, "fs");
 
@@ -32,19 +38,9 @@ static bool wants_fs_resize(const struct opts *opts)
 /* What cannot be had while other nodes write the mirror. Prints why. */
 static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (opts_has(opts, "nosync")) {
-		fprintf(stderr,
-			"  --nosync: new extents of %s/%s are copied while it is active; leave the "
-			"option out.\n",
-			lv->vg, lv->lv);
-		return true;
-	}
-	if (wants_fs_resize(opts)) {
-		fprintf(stderr,
-			"  --resizefs, --fs: %s/%s is active on several nodes; only --fs "
-			"checksize or --fs ignore is possible, without --fsmode. Resize the file "
-			"system separately (gfs2_grow, tunefs.ocfs2 -S).\n",
-			lv->vg, lv->lv);
+	if (has_bad_fs_options(opts)) {
+		fputs("  --resizefs, --fs: give one of --fs checksize, ignore or resize. --fsmode "
+		      "goes with --fs resize.\n", stderr);
 		return true;
 	}
 	return change_is_refused(lv, opts);
@@ -94,17 +90,14 @@ static void shrink_warn(const struct vg_lv *lv, const char *size)
 	if (*size)
 		fprintf(stderr, "  WARNING: Reducing active logical volume to %s.\n", size);
 	else
-		fprintf(stderr,
-			"  WARNING: This may reduce active logical volume %s/%s: lvm.conf has "
-			"log/silent=1, so LVM does not report the new size.\n",
+		fprintf(stderr, "  WARNING: This may reduce active logical volume %s/%s.\n",
 			lv->vg, lv->lv);
 	fputs("  THIS MAY DESTROY YOUR DATA (filesystem etc.)\n", stderr);
 }
 
 /*
  * Stock lvm's question. It is asked before anything is done, and only a dry run knows what a size
- * means: a percentage, another unit, less or more than now. --config can be made to speak; silence
- * in lvm.conf cannot be broken, lvm has no way back from it. So what is not said to be a growth
+ * means: a percentage, another unit, less or more than now. What is not said to be a growth
  * counts as none.
  *
  * What is one is run as lvextend. t0: 40 MiB are more than it has, and nobody is asked; t1: another
@@ -112,7 +105,9 @@ static void shrink_warn(const struct vg_lv *lv, const char *size)
  */
 static int shrink_ask(const char **command, const struct opts *opts, const struct vg_lv *lv)
 {
-	static const struct change_edit aloud = { .config = "log/silent=0 global/suffix=1" };
+	static const struct change_edit aloud = {
+		.word = STOCK_NOT_SILENT, .config = "global/suffix=1",
+	};
 	struct trial trial = { RESIZE_UNSAID, "" };
 	struct clvmd_room room = { 0 };
 	struct clvmd_change how = {
@@ -148,9 +143,16 @@ static int resize(const char *command, struct opts *opts, const struct vg_lv *lv
 		return code;
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
+	opts_set(opts, "nosync", NULL);
 	code = shrink_ask(&command, opts, lv);
 	if (code == STOCK_OK)
 		code = change_run(command, opts, NULL, lv, how);
+	if (room.len_sect > (uint64_t)room.region_sect * DISK_REGIONS_MAX) {
+		code = convert_regions_enlarge(lv, opts, &room);
+		room.len_sect = 0;
+		if (code == STOCK_OK && !opts_has(opts, "test"))
+			code = change_run(command, opts, NULL, lv, how);
+	}
 	if (!room.len_sect)
 		return code;
 	code = convert_log_enlarge(lv, opts, &room, &lost_copies);
@@ -195,6 +197,47 @@ static bool would_skip_copy(const char *command, const struct opts *opts, const 
 	return is_it;
 }
 
+/* Would plain LVM extend the mirror so far that it cannot be activated in shared mode any more? */
+static bool outgrows_log(const char *command, const struct opts *opts, const struct vg_lv *lv)
+{
+	struct mirror_states states = { 0 };
+	struct cm_errmsg ignored;
+	struct lvm_size size;
+	bool is_too_large = false;
+
+	if (vg_lv_is_ours(lv) && !opts_has_any(opts, "test nolocking lockopt") &&
+	    states_read(lv, opts, &states) == STOCK_OK && states.mir &&
+	    !log_check_room(states.mir, &ignored) &&
+	    resize_trial(command, opts, &size) == RESIZE_GROWS) {
+		states.mir->len_sect = states.mir->len_sect / size.before_extents *
+				       size.after_extents;
+		is_too_large = log_check_room(states.mir, &ignored);
+	}
+	mir_free(states.mir);
+	return is_too_large;
+}
+
+/* Only clvmd can replace a log and keep its contents. */
+static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *lv)
+{
+	int code, down;
+
+	if (!outgrows_log(argv[0], opts, lv))
+		return stock_exec(argv);
+	if (lv->is_active_here || opts_has_any(opts, RESIZE_FS_OPTIONS)) {
+		fprintf(stderr, "  WARNING: The log of %s/%s will be too small for shared "
+			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
+		return stock_exec(argv);
+	}
+	interrupts_defer();
+	code = inactive_activate(lv, opts);
+	if (code != STOCK_OK)
+		return code;
+	code = resize("lvextend", opts, lv);
+	down = inactive_deactivate(lv, opts);
+	return code != STOCK_OK ? code : down;
+}
+
 int cmd_resize(int argc, char **argv)
 {
 	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
@@ -212,6 +255,8 @@ int cmd_resize(int argc, char **argv)
 		ask_set_quiet(opts_count(&opts, "quiet"));
 		if (!change_find(&opts, 0, &lv))
 			code = stock_exec(argv);
+		else if (fs_grow_is_needed(&lv, &opts))
+			code = fs_grow_run(argv[0], &opts, &lv);
 		else if (change_is_live(&lv))
 			code = resize(argv[0], &opts, &lv);
 		else if (vg_lv_is_ours(&lv) && !lv.is_active_here &&
@@ -219,7 +264,7 @@ int cmd_resize(int argc, char **argv)
 			code = STOCK_FAILED;
 		else
 			code = would_skip_copy(argv[0], &opts, &lv) ? STOCK_FAILED :
-								      stock_exec(argv);
+			       resize_not_live(argv, &opts, &lv);
 	}
 	opts_free(&opts);
 	free(copy);

@@ -51,4 +51,7 @@ bool resolve_size(const char *word, char unit, uint64_t *bytes);
 /* Append @word with "." for the decimal point of the user's locale, which clvmd does not share. */
 void resolve_size_forward(const char *word, struct args *words);
 
+/* Append the value of a --config as one line without comments, so that settings can be added. */
+void resolve_config_forward(const char *text, struct args *words);
+
 #endif

@@ -24,6 +24,8 @@ int settings_load(const struct opts *opts)
 	struct dm_config_tree *tree;
 	struct cm_errmsg err;
 
+	if (opts_has(opts, "commandprofile")) /* every LVM command of ours gets the option too */
+		(void)setenv("LVM_COMMAND_PROFILE", opts_value(opts, "commandprofile"), 1);
 	if (lvm_config_read(config, &tree, &err)) {
 		(void)fprintf(stderr, "  Cannot read LVM's configuration: %s\n", err.text);
 		return STOCK_FAILED;

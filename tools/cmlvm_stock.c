@@ -11,6 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tools/cmlvm_output.h"
+
 #ifndef LVM_PATH
 #error "LVM_PATH (absolute path of the stock lvm) comes from configure"
 #endif
@@ -94,6 +96,7 @@ void stock_close(void)
 
 int stock_exec(char *const *argv)
 {
+	output_end(STOCK_OK);
 	stock_close();
 	/* Or lvm warns of a descriptor that it has inherited, /dev/mapper/control. */
 	dm_hold_control_dev(0);
@@ -170,8 +173,9 @@ bool stock_messages_hold(const char *text)
  * apart no more. */
 static void message_print(const struct message *message)
 {
-	bool is_answer =
-		message->level == LVM2_LOG_PRINT && strncmp(message->text, "WARNING: ", 9) != 0;
+	bool is_answer = message->level == LVM2_LOG_PRINT &&
+			 strncmp(message->text, "WARNING: ", 9) != 0 &&
+			 strncmp(message->text, "TEST MODE: ", 11) != 0;
 
 	fprintf(is_answer ? stdout : stderr, "  %s\n", message->text);
 }

@@ -23,6 +23,9 @@
 #define STOCK_INVALID 3
 #define STOCK_FAILED 5
 
+/* A single -q is the only way to override log/silent=1 in lvm.conf. */
+#define STOCK_NOT_SILENT "--quiet"
+
 /*
  * Become the stock command. @argv[0] is the name of the command ("lvcreate"), the rest its
  * arguments, NULL-terminated. Returns only when the stock lvm cannot be started: 127 after one

@@ -88,6 +88,8 @@ void vg_report_words(const struct opts *opts, struct args *words)
 static void report_words(struct args *words, const char *fields, const struct opts *opts)
 {
 	args_add(words, "--noheadings");
+	args_add(words, "--units=b");
+	args_add(words, "--nosuffix");
 	args_addf(words, "--separator=%c", SEPARATOR);
 	args_addf(words, "--options=%s", fields);
 	vg_report_words(opts, words);
@@ -136,7 +138,8 @@ int vg_report(const char *command, const char *fields, const char *target, const
 
 	if (!strcmp(command, "lvs") && !strchr(target, '/'))
 		args_add(&targets, "--all");
-	args_add(&targets, target);
+	/* With a default VG, lvs takes a bare name for an LV. */
+	args_addf(&targets, "%s%s", targets.count && getenv("LVM_VG_NAME") ? "/dev/" : "", target);
 	code = report_run(command, fields, opts, &targets, row, ctx);
 	args_free(&targets);
 	return code;
@@ -174,11 +177,13 @@ enum lv_field {
 	F_TAGS,
 	F_LOG,
 	F_ROLE,
+	F_VG_UUID,
+	F_UUID,
 	F_COUNT
 };
 #define LV_FIELDS                                                                      \
 	"vg_name,lv_name,lv_layout,vg_lock_type,lv_active_locally,lv_skip_activation," \
-	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role"
+	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role,vg_uuid,lv_uuid"
 
 bool vg_tags_hold(const char *tags, const char *tag)
 {
@@ -188,6 +193,18 @@ bool vg_tags_hold(const char *tags, const char *tag)
 		if ((at == tags || at[-1] == ',') && (at[len] == ',' || !at[len]))
 			return true;
 	return false;
+}
+
+static void uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid)
+{
+	char both[2 * sizeof(lv->uuid)], *end = stpcpy(lv->dm_uuid, "LVM-");
+
+	snprintf(lv->uuid, sizeof(lv->uuid), "%s", lv_uuid);
+	snprintf(both, sizeof(both), "%s%s", vg_uuid, lv_uuid);
+	for (const char *at = both; *at && end < lv->dm_uuid + sizeof(lv->dm_uuid) - 1; at++)
+		if (*at != '-')
+			*end++ = *at;
+	*end = '\0';
 }
 
 static void lv_row(void *ctx, const char *line)
@@ -209,6 +226,7 @@ static void lv_row(void *ctx, const char *line)
 	snprintf(lv->vg, sizeof(lv->vg), "%s", field[F_VG]);
 	snprintf(lv->lv, sizeof(lv->lv), "%s", field[F_LV]);
 	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", dm_name ? dm_name + 1 : "");
+	uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
 	lv->lock = lock_from_word(field[F_LOCK]);
 	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", field[F_LOCK]);
 	lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
@@ -282,6 +300,8 @@ int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 	struct args targets = ARGS_EMPTY, names = ARGS_EMPTY;
 	int one, code;
 
+	if (opts->positional_count) /* lvs would take the VG names for LV names */
+		(void)unsetenv("LVM_VG_NAME");
 	if (names_vgs_only(opts))
 		return vg_lvs_find(opts, lvs);
 	opts_emit_only(opts, "select", &targets);

@@ -36,6 +36,7 @@ struct vg_lv {
 	char vg[VG_NAME_MAX];
 	char lv[VG_NAME_MAX];
 	char dm_name[2 * VG_NAME_MAX];
+	char uuid[40], dm_uuid[72]; /* "" unless the LV was looked up */
 	enum vg_lock lock;
 	char lock_name[32]; /* lvm's word for it */
 	bool is_mirror; /* segment type `mirror`, not raid1 */

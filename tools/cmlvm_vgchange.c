@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "tools/cmlvm_act.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_run.h"
 #include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
@@ -156,12 +157,11 @@ static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 /* "vg/lv" is no name of a VG, though lvs would find something by it. */
 static bool names_lv(const struct opts *opts)
 {
-	for (size_t i = 0; i < opts->positional_count; i++) {
-		const char *name = opts->positional[i];
+	char vg[VG_NAME_MAX];
 
-		if (strchr(name + (strncmp(name, "/dev/", 5) ? 0 : 5), '/'))
+	for (size_t i = 0; i < opts->positional_count; i++)
+		if (*opts->positional[i] != '@' && !resolve_vg(opts->positional[i], vg))
 			return true;
-	}
 	return false;
 }
 

@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "lib/mirror/read_policy.h"
 #include "tools/cmlvm_legs.h"
+#include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_stock.h"
 
 struct plan {
@@ -40,12 +40,8 @@ static void row_note(void *ctx, const char *line)
 
 static bool leg_is_on(const struct legs *legs, unsigned int leg, const char *path)
 {
-	struct stat named, pv;
-
-	if (stat(path, &named) || !S_ISBLK(named.st_mode))
-		return false;
 	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
-		if (!stat(legs->leg_pv.word[i], &pv) && pv.st_rdev == named.st_rdev)
+		if (resolve_is_same_device(legs->leg_pv.word[i], path))
 			return true;
 	return false;
 }

@@ -60,7 +60,7 @@ static int tags_take(const struct dm_config_tree *tree, const char *hostname,
 	int r = 0;
 
 	node = node ? node->child : NULL;
-	if (node && dm_config_find_int(node, "hosttags", 0))
+	if (node && dm_config_find_bool(node, "hosttags", 0))
 		r = tag_add(tags, hostname, err);
 	for (; node && !r; node = node->sib)
 		if (!node->v && is_for_host(node, hostname))
@@ -122,6 +122,10 @@ static int file_take(const char *path, const char *hostname, struct hosttags *ta
 
 	if (r)
 		return r == -ENOENT ? 0 : r;
+	if (!*text) { /* LVM skips an empty file, which libdevmapper cannot parse */
+		free(text);
+		return 0;
+	}
 	tree = dm_config_from_string(text);
 	free(text);
 	if (!tree) {

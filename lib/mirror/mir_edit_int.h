@@ -57,6 +57,9 @@ void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node 
 const char *mir_edit_log_name(struct mir_edit *e);
 /* mir_adopt.c: a mirror with a core log gets the log LV @name. 0 or -ENOMEM. */
 int mir_edit_log_attach(struct mir_edit *e, const char *name) CM_MUST_CHECK;
+/* mir_log_copies.c: the ranges with which @request names @pv: "" for all, NULL if not named. */
+const char *mir_edit_named_ranges(const struct log_request *request,
+				  const struct dm_config_node *pv);
 /* mir_regions.c: may the LV have such regions? 0 or -EINVAL. */
 int mir_edit_regions_check(struct mir_edit *e, uint32_t region_sect) CM_MUST_CHECK;
 /*

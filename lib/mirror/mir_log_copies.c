@@ -43,14 +43,14 @@ static int size_choose(struct placing *p)
 	return r;
 }
 
-/* The extent ranges with which the user has named @pv: "" for all of it, NULL if not named. */
-static const char *named_ranges(const struct placing *p, const struct dm_config_node *pv)
+const char *mir_edit_named_ranges(const struct log_request *request,
+				  const struct dm_config_node *pv)
 {
 	const char *device = dm_config_find_str(pv->child, "device", "");
 	size_t len = strlen(device);
 
-	for (uint32_t i = 0; i < p->request->pv_count; i++) {
-		const char *word = p->request->pv[i];
+	for (uint32_t i = 0; i < request->pv_count; i++) {
+		const char *word = request->pv[i];
 
 		if (!strncmp(word, device, len) && (!word[len] || word[len] == ':'))
 			return word + len;
@@ -101,7 +101,7 @@ static int copy_reuse(struct placing *p, const struct dm_config_node *pv)
 /* The old copies are still in the text, so their extents, which are in use, are not chosen. */
 static int copy_allocate(struct placing *p, const struct dm_config_node *pv)
 {
-	const char *ranges = named_ranges(p, pv);
+	const char *ranges = mir_edit_named_ranges(p->request, pv);
 	int64_t start = free_extents_find(&p->edit->src, pv, ranges ? ranges : "", p->extent_count);
 	char text[256];
 
@@ -120,7 +120,7 @@ static bool is_separate_log_pv(const struct placing *p, const struct dm_config_n
 	if (holds(pv, mir->leg, mir->leg_count))
 		return false;
 	if (p->request->pv_count && !p->request->old_leg_count)
-		return named_ranges(p, pv);
+		return mir_edit_named_ranges(p->request, pv);
 	return !p->request->is_new && holds(pv, mir->log_copy, mir->log_count);
 }
 

@@ -21,7 +21,7 @@ for option in '--config=activation/volume_list=["other"]' '--config=tags{red{}}'
 done
 check_refusal 1 ' --devices: ' lvchange -ay --devices /dev/ubda,/dev/ubdc vg/data
 check_refusal 1 ' --config devices: ' lvchange -ay --config 'devices/filter="r|ubdb|"' vg/data
-check_refusal 1 ' --readonly: ' vgchange -ay --readonly vg
+check_refusal 1 ' --readonly: ' vgchange -ay --readonly --addtag x vg
 check_refusal 1 ' --resizable: ' vgchange -ay -xn vg
 check_refusal 1 'Invalid argument for --poll' lvchange -ay --poll maybe vg/data
 check_inactive vg/data "1 2"

@@ -141,7 +141,7 @@ int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 
 /* ---- the commands ---- */
 
-#define ROW "v|a|mirror|dlm|active|||/dev/mapper/v-a||a_mlog|public"
+#define ROW "v|a|mirror|dlm|active|||/dev/mapper/v-a||a_mlog|public|V|A"
 #define SIZE "Size of logical volume v/a changed from "
 
 /* Run "lvreduce -L1G v/a". What it prints is in @said. */
@@ -180,11 +180,11 @@ static void test_shrink(void)
 	IS_INT(fake.change_count, 0, "and not done without a yes");
 	IS_INT(run(cmd_resize, "lvresize --config log/silent=1 -L8M v/a", said, sizeof(said)),
 	       STOCK_FAILED, "silent by --config");
-	IS_STR(fake.config, "log/silent=1 log/silent=0 global/suffix=1", "is made to speak");
+	IS_STR(fake.words, "lvresize --size=8M --quiet v/a", "is made to speak");
 	fake.size_line = NULL;
 	IS_INT(run(cmd_resize, "lvresize -L8M v/a", said, sizeof(said)), STOCK_FAILED,
-	       "silent by lvm.conf");
-	OK(strstr(said, "log/silent") && strstr(said, "[n]"), "is asked, too");
+	       "LVM reports no size");
+	OK(strstr(said, "may reduce") && strstr(said, "[n]"), "is asked, too");
 	IS_INT(fake.change_count, 0, "and not done");
 	IS_INT(run(cmd_resize, "lvresize -L+8M v/a", said, sizeof(said)), STOCK_OK, "a plus");
 	IS_INT(fake.change_count, 1, "needs no question");

@@ -119,7 +119,7 @@ static void test_region_units(void)
 
 	if (!opts_of("-m1 -R 1M v/a", &opts))
 		return;
-	IS_U64(region_bytes(&opts), 1 << 20, "-R in units");
+	IS_U64(geometry_region_bytes(&opts), 1 << 20, "-R in units");
 	opts_free(&opts);
 }
 

@@ -51,7 +51,8 @@ int stock_exec(char *const *argv)
 int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
 {
 	static const char *const rows[][2] = {
-		{ "lv_layout", "v|a|mirror|dlm|active||enabled|/dev/mapper/v-a||a_mlog|public" },
+		{ "lv_layout",
+		  "v|a|mirror|dlm|active||enabled|/dev/mapper/v-a||a_mlog|public|V|A" },
 		{ "vg_name,vg_lock_type", "v|dlm" },
 		{ "vg_name,vg_uuid", "v|id" },
 		{ "seg_size_pe", "a|2|a_mimage_0(0),a_mimage_1(0),a_mimage_2(0)" },
@@ -269,6 +270,7 @@ static void test_compatibility(void)
 		{ "lvchange -ay v/a", "--nolocking", "--nolocking" },
 		{ "lvchange -ay v/a", "--lockopt=skiplv", "--lockopt" },
 		{ "lvchange -y --resync v/a", "--nolocking", "--nolocking" },
+		{ "lvchange -ay v/a", "--readonly", "--readonly" },
 		{ "lvchange -ay v/a", "--sysinit", NULL },
 		{ "lvchange -ay --sysinit v/a", "--readonly", NULL },
 		{ "lvchange -ay v/a", "--ignoremonitoring", NULL },

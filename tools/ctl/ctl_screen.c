@@ -144,23 +144,30 @@ struct word time_text(uint64_t seconds)
 
 bool rate_parse(const char *text, uint64_t *bytes_s)
 {
-	static const char units[] = "kmgt";
-	size_t len = strspn(text, "0123456789.");
-	const char *unit = text[len] ? strchr(units, tolower((unsigned char)text[len])) : units + 1;
-	const char *rest = text + len + !!text[len];
-	char *end;
-	double value = strtod(text, &end);
+	static const char units[] = "bkmgt";
+	size_t len = strspn(text, "0123456789.,");
+	const char *rest = text + len + strspn(text + len, " "), *unit = units + 2;
+	char number[32], *comma, *end;
+	double value;
 
-	if (!strcmp(text, "unlimited")) {
+	if (!strcasecmp(text, "unlimited")) {
 		*bytes_s = 0;
 		return true;
 	}
-	if (!len || end != text + len || !unit)
+	(void)snprintf(number, sizeof(number), "%.*s", (int)len, text);
+	comma = strchr(number, ',');
+	if (comma && strlen(comma + 1) != 3)	/* "1,000" is ambiguous */
+		*comma = '.';
+	value = strtod(number, &end);
+	if (*rest)
+		unit = strchr(units, tolower((unsigned char)*rest++));
+	if (!len || (size_t)(end - number) != len || !unit)
 		return false;
-	rest += !strncmp(rest, "iB", 2) ? 2 : *rest == 'B';
-	value *= (double)(1024ull << 10 * (unit - units));
-	if ((*rest && strcmp(rest, "/s")) || value > (double)REPORT_RATE_MAX_BYTES_S ||
-	    (value > 0 && value < 1024))
+	rest += unit > units && tolower((unsigned char)*rest) == 'i';
+	rest += unit > units && tolower((unsigned char)*rest) == 'b';
+	value *= (double)(1ull << 10 * (unit - units));
+	if ((*rest && strcasecmp(rest, "/s") && strcasecmp(rest, "/sec")) ||
+	    value > (double)REPORT_RATE_MAX_BYTES_S || (value > 0 && value < 1024))
 		return false;
 	*bytes_s = (uint64_t)value;
 	return true;
