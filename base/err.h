@@ -32,14 +32,14 @@
 	X(CM_E_KABI_ARGS,	-1109, "malformed constructor arguments") \
 	/* lib/format/wire.h: a message of another node */ \
 	X(CM_E_WIRE_SHORT,	-1201, "message shorter than its own length") \
-	X(CM_E_WIRE_MAGIC,	-1202, "message without our magic number") \
-	X(CM_E_WIRE_VERSION,	-1203, "message of a protocol version we do not speak") \
+	X(CM_E_WIRE_MAGIC,	-1202, "message with a wrong magic number") \
+	X(CM_E_WIRE_VERSION,	-1203, "message with an unsupported protocol version") \
 	X(CM_E_WIRE_TYPE,	-1204, "message of an unknown type") \
 	X(CM_E_WIRE_LEN,	-1205, "message of the wrong length for its type") \
 	X(CM_E_WIRE_FIELD,	-1206, "message with a field out of its range") \
 	/* lib/format/disk.h: the log device */ \
-	X(CM_E_DISK_MAGIC,	-1301, "log device without our magic number") \
-	X(CM_E_DISK_VERSION,	-1302, "log device of a version we do not know") \
+	X(CM_E_DISK_MAGIC,	-1301, "log device with a wrong magic number") \
+	X(CM_E_DISK_VERSION,	-1302, "log device with an unsupported format version") \
 	X(CM_E_DISK_CSUM,	-1303, "log device with a wrong checksum") \
 	X(CM_E_DISK_UUID,	-1304, "log device of another mirror") \
 	X(CM_E_DISK_GEOMETRY,	-1305, "log device with another region size or count") \

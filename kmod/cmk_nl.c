@@ -91,7 +91,7 @@ static int bits_get(struct genl_info *info, const struct cmk_log *log, u64 *firs
 	at = get_u64(info, CMIRROR_A_FIRST);
 	len = nla_len(info->attrs[CMIRROR_A_BITS]);
 	if (at % 64) {
-		GENL_SET_ERR_MSG(info, "FIRST is no multiple of 64");
+		GENL_SET_ERR_MSG(info, "FIRST is not a multiple of 64");
 		return -EINVAL;
 	}
 	if (at >= log->region_count || len > DIV_ROUND_UP(log->region_count - at, 8)) {
@@ -112,7 +112,7 @@ static int range_get(struct genl_info *info, const struct cmk_log *log, u64 *id,
 	*lo = get_u64(info, CMIRROR_A_LO);
 	*hi = get_u64(info, CMIRROR_A_HI);
 	if (!*id || *lo >= *hi || *hi - *lo > CMIRROR_CLAIM_MAX) {
-		GENL_SET_ERR_MSG(info, "a claim is 1 to 256 regions, and has a number");
+		GENL_SET_ERR_MSG(info, "a resync range needs an id and 1 to 256 regions");
 		return -EINVAL;
 	}
 	if (*hi > log->region_count) {
@@ -155,7 +155,7 @@ static int slot_get(struct genl_info *info, struct cmk_log *log)
 	end = cmk_log_sectors(log);
 	if (sect % CMK_PAGE_SECT || sect > end ||
 	    (u64)log->page_count * CMK_PAGE_SECT > end - sect) {
-		GENL_SET_ERR_MSG(info, "the slot does not lie on the log device");
+		GENL_SET_ERR_MSG(info, "the slot is outside the log device");
 		return -ERANGE;
 	}
 	spin_lock_irq(&log->lock);
@@ -315,7 +315,7 @@ static int do_claim(struct genl_info *info, struct cmk_log *log)
 	if (!has(info, CMIRROR_A_BITS))
 		return -EINVAL;
 	if (nla_len(info->attrs[CMIRROR_A_BITS]) != DIV_ROUND_UP(what.hi - what.lo, 8)) {
-		GENL_SET_ERR_MSG(info, "BITS are not those of the claim");
+		GENL_SET_ERR_MSG(info, "BITS does not match the resync range");
 		return -EINVAL;
 	}
 	memcpy(what.out, nla_data(info->attrs[CMIRROR_A_BITS]),
@@ -498,7 +498,8 @@ static int do_bind(struct genl_info *info)
 	lo = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MIN]);
 	hi = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MAX]);
 	if (lo > CMIRROR_VERSION || hi < CMIRROR_VERSION_MIN) {
-		GENL_SET_ERR_MSG(info, "the module speaks version 1 to 2: update it, or cmirrord");
+		GENL_SET_ERR_MSG(info, "the module supports interface version 1 to 2: update it, "
+				 "or cmirrord");
 		return -EPROTONOSUPPORT;
 	}
 	if (daemon_port && daemon_port != info->snd_portid) {

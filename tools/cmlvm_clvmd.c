@@ -406,8 +406,8 @@ static void change_error_print(const struct clvmd_change *change, int rc,
 		return;
 	}
 	fprintf(stderr,
-		"  The change of %s/%s is not finished and goes on: do not repeat it; `cmirrorctl "
-		"status` and clvmd's journal say what it waits for.\n",
+		"  The change of %s/%s is still in progress: do not repeat it; `cmirrorctl status` "
+		"and clvmd's journal say what it waits for.\n",
 		change->vg, change->lv);
 }
 

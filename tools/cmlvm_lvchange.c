@@ -223,7 +223,7 @@ static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
 		}
 		if (!lv->is_mirror || lv->lock != VG_LOCK_OTHER)
 			continue;
-		vg_lock_refusal_print(lv->vg, lv->lock_name, "on one node it can be had with -aey");
+		vg_lock_refusal_print(lv->vg, lv->lock_name, "use -aey to activate it on one node");
 		return true;
 	}
 	return false;

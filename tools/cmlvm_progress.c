@@ -50,8 +50,8 @@ int progress_wait(const struct vg_lv *lv, unsigned int interval_s)
 
 	for (;; second_pass()) {
 		if (!vg_lv_sync(lv, &done, &all)) {
-			printf("  %s/%s is not active on this node: lvs on one where it is shows "
-			       "how far the copy is.\n",
+			printf("  %s/%s is not active on this node: run lvs on a node where it is "
+			       "active to see the progress.\n",
 			       lv->vg, lv->lv);
 			return STOCK_OK;
 		}

@@ -137,7 +137,7 @@ static void later_print(const struct convert *c, unsigned int leg_count, bool la
 	const struct vg_lv *lv = &c->lv;
 	bool legs = c->plan.new_leg_count, log = c->plan.brings_new_log && lv->is_mirror;
 
-	fprintf(stderr, "  %s/%s is repaired; %s%s%s until you type: ", lv->vg, lv->lv,
+	fprintf(stderr, "  %s/%s is repaired; %s%s%s until you run: ", lv->vg, lv->lv,
 		log ? "its log is in memory" : "", legs && log ? " and " : "",
 		!legs ? "" : lv->is_mirror ? "it has fewer legs" : "it is linear");
 	if (lacks_pv)
@@ -229,8 +229,8 @@ static int whole_say(const struct convert *c)
 	    *f.node) {
 		fprintf(stderr,
 			"  lvm finds all disks of %s/%s, and one of them fails on %s: hide that "
-			"one from lvm on all nodes (devices/global_filter in lvm.conf, or "
-			"lvm lvmdevices --deldev), then type this again.\n",
+			"one from lvm on all nodes (devices/global_filter in lvm.conf, or lvm "
+			"lvmdevices --deldev), then retry.\n",
 			c->lv.vg, c->lv.lv, f.node);
 		return STOCK_FAILED;
 	}

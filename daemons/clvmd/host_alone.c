@@ -91,7 +91,7 @@ int alone_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	r = worker_start(alone);
 	if (r) {
 		alone->host = NULL;
-		cm_err_set(err, "no process for it: %s", cm_strerror(r));
+		cm_err_set(err, "cannot start a worker process: %s", cm_strerror(r));
 	}
 	return r;
 }
@@ -147,6 +147,7 @@ void alone_tick(struct host *h, uint64_t now_ms)
 		struct alone *alone = &h->alone[i];
 
 		if (alone->host && alone->conn && alone->deadline_ms <= now_ms)
-			finish(alone, -ETIMEDOUT, "it does not end: see the journal of cmirrord");
+			finish(alone, -ETIMEDOUT, "the operation timed out: see the journal of "
+			       "cmirrord");
 	}
 }

@@ -81,7 +81,7 @@ static uint32_t marks_each(struct host *h, void (*each)(struct host *h, const ch
 
 static void adopt(struct host *h, const char *name)
 {
-	lg_info("operation lock %s of a former clvmd: taking it over to release it", name);
+	lg_info("operation lock %s of a previous clvmd: taking it over to release it", name);
 	if (clu_own(h->clu, name))
 		lg_warn("lock %s was not requested", name);
 }

@@ -124,7 +124,8 @@ static void run(struct host *h, const struct mirror *m, bool is_optional)
 	(void)snprintf(lv, sizeof(lv), "lv=%s", m->lv);
 	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", m->dm_uuid);
 	if (!m->told_hash && !is_optional)
-		lg_warn("%s/%s: a leg or the log is lost for %u s: repairing it", m->vg, m->lv,
+		lg_warn("%s/%s: a leg or the log has been missing for %u s: repairing it",
+			m->vg, m->lv,
 			h->repair_delay_s);
 	h->repair.state = REPAIR_RUNNING;
 	h->repair.deadline_ms = loop_now_ms(h->loop) + RUN_MS;
@@ -202,7 +203,7 @@ void repair_tick(struct host *h, uint64_t now_ms)
 	    (now_ms < repair->deadline_ms && (repair->state == REPAIR_RUNNING || !is_over)))
 		return;
 	if (repair->state == REPAIR_RUNNING) {
-		lg_warn("%s/%s: its repair does not end", repair->vg, repair->lv);
+		lg_warn("%s/%s: the repair timed out", repair->vg, repair->lv);
 		child_forget(&repair->child);
 	}
 	repair_end(h);

@@ -43,7 +43,7 @@ static void on_line(void *ctx, char *line)
 	if (!code || code == -ENOENT || code == -ESTALE || code == -ENOTSUP)
 		sweep->try_count = TRIES_MAX;
 	else
-		lg_info("sweep %s/%s: %s", sweep->vg, sweep->lv, line + at);
+		lg_info("cleanup of %s/%s: %s", sweep->vg, sweep->lv, line + at);
 }
 
 static void on_end(void *ctx)

@@ -85,7 +85,8 @@ static void lock_give_back(void *ctx, const struct record *rec)
 		goto out;
 	*is_blocked = work_unlock(&now, false, &err) != 0;
 	if (*is_blocked)
-		(void)fprintf(stderr, "clvmd: the lock of %s/%s stays: %s\n", now.vg, now.lv,
+		(void)fprintf(stderr, "clvmd: the lock of %s/%s is still held: %s\n",
+			      now.vg, now.lv,
 			      err.text);
 	else
 		work_forget(&now, !now.is_all);
@@ -103,9 +104,9 @@ int leave_all(void)
 	int r = ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, status_line, &list, &err);
 
 	if (r) {
-		(void)fprintf(stderr, "clvmd: nothing is taken down: %s\n",
+		(void)fprintf(stderr, "clvmd: nothing was deactivated: %s\n",
 			      r == -ECONNREFUSED ?
-				      "no clvmd runs here (systemctl start clvmd)" : err.text);
+				      "clvmd is not running (systemctl start clvmd)" : err.text);
 		return 1;
 	}
 	for (uint32_t i = 0; i < list.count; i++)

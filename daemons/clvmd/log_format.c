@@ -13,9 +13,9 @@
 static const char *obstacle_of(const struct cmq_status *status)
 {
 	if (status->protocol < LEGS_PROTOCOL)
-		return "a cmirrord in the cluster is of an older release";
+		return "a cmirrord in the cluster runs an older release";
 	if (status->log_format_max < 2)
-		return "the loaded dm-log-cmirror module is of an older release";
+		return "the loaded dm-log-cmirror module is from an older release";
 	return NULL;
 }
 

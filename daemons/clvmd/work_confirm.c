@@ -41,7 +41,7 @@ static int confirm_off(struct work *w, struct cm_errmsg *err)
 		(void)poll(NULL, 0, POLL_MS);
 	}
 	if (r == -EINVAL)
-		cm_err_set(err, "cmirrord is of an older release: systemctl restart cmirrord");
+		cm_err_set(err, "cmirrord runs an older release: systemctl restart cmirrord");
 	if (r || !waiting)
 		return r;
 	cm_err_set(err, "recovery of %lu mirror(s) still waits: their coordinator (COORD in "

@@ -17,7 +17,7 @@ static int stray_remove(const char *vg, const char *lv, struct cm_errmsg *err)
 	struct work_command command = { .words = words, .config = "devices/issue_discards=0" };
 	int r = -ENAMETOOLONG;
 
-	cm_err_set(err, "too long a name");
+	cm_err_set(err, "the name is too long");
 	if (snprintf(words, sizeof(words), "lvremove\t%s/%s", vg, lv) < (int)sizeof(words))
 		r = work_vg_run(&command, err);
 	if (r)

@@ -66,7 +66,7 @@ static void on_timer(void *ctx, uint64_t now_ms)
 		[ACTION_USER] = "the bus did not identify the caller; nothing was done",
 		[ACTION_POLKIT] = "polkit does not answer; nothing was done",
 		[ACTION_QUEUED] = "the request timed out in the queue; nothing was done",
-		[ACTION_ORDERED] = "cmirrord does not answer; it may yet be done",
+		[ACTION_ORDERED] = "cmirrord does not answer; the request may still take effect",
 	};
 	struct service *s = ctx;
 	struct list *link, *ahead;
@@ -171,7 +171,7 @@ void action_begin(struct service *s, const struct caller *caller, const struct m
 			    REPORT_RATE_MAX_BYTES_S);
 	else if (s->action_count > SERVICE_WAIT_MAX ||
 		 count_of(s, caller) > SERVICE_WAIT_PER_CALLER)
-		action_fail(action, DBUS_ERROR_LIMITS_EXCEEDED, "too many calls wait already");
+		action_fail(action, DBUS_ERROR_LIMITS_EXCEEDED, "too many calls are pending");
 	else
 		auth_begin(action);
 }

@@ -96,7 +96,7 @@ static void events(struct service *s, const struct report *report, const struct 
 	uint32_t i;
 
 	if (report->event_count && report->event->nr > last + 1)
-		lg_warn("%" PRIu64 " signals are missing: cmirrord does not keep so many",
+		lg_warn("%" PRIu64 " signals are missing: cmirrord's event buffer overflowed",
 			report->event->nr - last - 1);
 	for (i = 0; i < report->event_count; i++)
 		happened(&s->bus, &report->event[i], report, before);

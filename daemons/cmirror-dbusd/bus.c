@@ -240,7 +240,7 @@ static void work(void *ctx, uint64_t now_ms)
 	for (i = 0; i < ROUND_MAX && may_dispatch(bus); i++)
 		must(dbus_connection_dispatch(bus->conn) != DBUS_DISPATCH_NEED_MEMORY);
 	if (!bus->trouble.text[0] && shun_is_proven(&bus->shun, bus->fd, address(), now_ms))
-		jammed(bus, ", for one of its clients does not");
+		jammed(bus, ", because one of its clients is not reading");
 	loop_timer_set(bus->loop, &bus->work, may_dispatch(bus) ? now_ms + 1 :
 		       bus->shun.unread_bytes ? now_ms + SHUN_LOOK_MS : LOOP_NEVER);
 	if (!bus->trouble.text[0] &&

@@ -88,7 +88,7 @@ static DBusMessage *do_property(const struct call *call)
 				 "%s has no property %.255s", iface->name, name);
 	if (call->method->id == METHOD_SET)
 		return msg_error(&call->caller, DBUS_ERROR_PROPERTY_READ_ONLY,
-				 "%s can only be read", name);
+				 "%s is read-only", name);
 	reply = msg_return(&call->caller, &iter);
 	msg_put_value(&iter, prop->signature, item->values.data + item->offset[prop - iface->prop]);
 	return reply;

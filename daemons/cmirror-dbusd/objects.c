@@ -67,7 +67,7 @@ void objects_ask(struct service *s, const struct caller *caller)
 	}
 	if (own_count >= SERVICE_WAIT_PER_CALLER || all_count >= SERVICE_WAIT_MAX) {
 		bus_reply(&s->bus, caller, msg_error(caller, DBUS_ERROR_LIMITS_EXCEEDED,
-						     "too many calls wait already"));
+						     "too many calls are pending"));
 		return;
 	}
 	waiter = malloc(sizeof(*waiter));

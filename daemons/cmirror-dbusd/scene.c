@@ -208,8 +208,8 @@ const char *scene_job_end(const struct scene *scene, const struct item *job)
 	if (has_finished(scene->report, job->mirror->uuid) || (m && scene_is_in_sync(m)))
 		return "";
 	if (scene->report->life != job->scene->report->life)
-		return "cmirrord was started anew";
-	return m ? "the mirror was activated anew" : "the mirror is not active here any more";
+		return "cmirrord was restarted";
+	return m ? "the mirror was reactivated" : "the mirror is not active here any more";
 }
 
 void scene_put_paths(const struct scene *scene, const struct iface *iface,

@@ -64,7 +64,7 @@ void must(bool is_done)
 {
 	if (is_done)
 		return;
-	lg_err("out of memory: ending");
+	lg_err("out of memory: exiting");
 	lg_close();
 	_exit(1);
 }

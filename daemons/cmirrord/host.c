@@ -390,7 +390,7 @@ static void view_came(void *ctx, const struct clu_view *view)
 
 	if (view->nr != host->view.nr || view->quorate != host->view.quorate ||
 	    view->usable != host->view.usable)
-		lg_info("view %llu: %u members, %s, %s", (unsigned long long)view->nr,
+		lg_info("membership %llu: %u members, %s, %s", (unsigned long long)view->nr,
 			view->member_count, view->quorate ? "quorate" : "no quorum",
 			view->usable ? "usable" : "not usable");
 	if (view->nr != host->view.nr)
@@ -450,7 +450,7 @@ static void node_lock_changed(void *ctx, bool held)
 	if (!held && host->has_node_lock && host_has_live(host))
 		host_self_fence(host, "this node lost its DLM node lock");
 	if (held && host->orphan_left && !clu_node_lock_adopted(host->clu))
-		host_self_fence(host, "mirrors of a former cmirrord are active, but the DLM node "
+		host_self_fence(host, "mirrors of a previous cmirrord are active, but the DLM node "
 				"lock was not held continuously");
 	host->has_node_lock = held;
 	host_view_changed(host);

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/cmirrord/node_names.h"
+
 #define CELLS_MAX	16384u
 #define SUSPECTS_SPAN	32768u	/* regions: one page of bits */
 
@@ -93,7 +95,7 @@ static int suspect_ask(struct mlog *mlog, struct ctl_conn *conn, const struct ct
 		return -EINVAL;
 	ev.len_bytes = regions_read(regions ? regions : "", mlog->ctr.region_count, &ev.id, bits);
 	if (!ev.len_bytes || size_sect != mlog->ctr.region_size_sect) {
-		cm_err_set(err, "regions= must be rising numbers within %u, of its %llu of %u "
+		cm_err_set(err, "regions= must be ascending numbers within %u, of its %llu of %u "
 			   "sectors", SUSPECTS_SPAN, (unsigned long long)mlog->ctr.region_count,
 			   mlog->ctr.region_size_sect);
 		return -EINVAL;
@@ -122,5 +124,5 @@ void host_admin(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *
 		r = suspect_ask(mlog, conn, req, &err);
 	}
 	if (r)
-		ctl_error(conn, r, "%s", err.text);
+		ctl_error(conn, r, "%s", node_names_expand(mlog->host->clu, err.text).text);
 }

@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemons/cmirrord/node_names.h"
 #include "lib/daemon/lg.h"
 
 CM_STATIC_ASSERT((int)CMN_LG_ERR == (int)LG_ERR && (int)CMN_LG_DBG == (int)LG_DBG);
@@ -184,7 +185,7 @@ static void do_kill_node(struct host *host, const struct cmn_effect *fx)
 static void do_journal(struct host *host, const struct cmn_effect *fx)
 {
 	lg_line((enum lg_level)fx->level, fx->log ? mlog_of(host, fx->log)->subject : NULL, "%s",
-		fx->text);
+		node_names_expand(host->clu, fx->text).text);
 }
 
 static void do_notice(struct host *host, const struct cmn_effect *fx)
@@ -226,7 +227,7 @@ void host_self_fence(struct host *host, const char *why)
 	file_write("/dev/kmsg", text);
 	host_kmod_hold(host);
 	if (!host->may_reboot || host->conf.self_fence == CONF_FENCE_LOG) {
-		lg_err("not done (%s%s); its mirrors are not answered any more: reboot it",
+		lg_err("not done (%s%s); its mirrors are no longer served: reboot it",
 		       host->may_reboot ? "self_fence = \"log\"" : "provider ",
 		       host->may_reboot ? "" : clu_provider(host->clu));
 		return;

@@ -4,6 +4,8 @@
 
 #include <errno.h>
 
+#include "daemons/cmirrord/node_names.h"
+
 /* If there is a node to wait for, its name precedes the reason. */
 static const struct {
 	const char *reason, *remedy;
@@ -70,7 +72,7 @@ void host_confirm_off(struct host *host, struct ctl_conn *conn, const struct ctl
 	}
 	/* Until every node has said HELLO, a replaced machine is not recognized. */
 	if (cmn_check(host->cmn, &err)) {
-		ctl_error(conn, -EAGAIN, "%s", err.text);
+		ctl_error(conn, -EAGAIN, "%s", node_names_expand(host->clu, err.text).text);
 		return;
 	}
 	ev.nodeid = (uint32_t)nodeid;

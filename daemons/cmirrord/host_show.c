@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemons/cmirrord/node_names.h"
 #include "daemons/cmirrord/runs.h"
 
 /* Static: a struct cml_status is some KiB. One thread. */
@@ -86,7 +87,7 @@ static void show_node(struct host *host, struct ctl_conn *conn)
 	if (host->is_fenced)
 		ctl_put(conn, "warning", "this node is stopped: reboot it");
 	else if (cmn_check(host->cmn, &err))
-		ctl_put(conn, "warning", "%s", err.text);
+		ctl_put(conn, "warning", "%s", node_names_expand(host->clu, err.text).text);
 }
 
 static void show_peer(struct host *host, struct ctl_conn *conn, uint32_t nodeid, const char *state)
@@ -123,7 +124,7 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	ctl_put(conn, "type", "%s", mlog->ctr.type_word);
 	ctl_put(conn, "device", "%s", mlog->ctr.dev);
 	ctl_put(conn, "state", "%s", cml_state_name(show.state));
-	ctl_put(conn, "why", "%s", show.why);
+	ctl_put(conn, "why", "%s", node_names_expand(mlog->host->clu, show.why).text);
 	put_u64(conn, "region_count", show.region_count);
 	put_u64(conn, "region_size_sect", show.region_size_sect);
 	put_u64(conn, "in_sync_count", show.in_sync_count);

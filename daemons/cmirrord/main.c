@@ -175,7 +175,7 @@ static int run(const struct options *options)
 	if (host_has_live(host)) {
 		/* The kernel's instances go on and wait for the next cmirrord: files, locks and the
 		 * channel stay, the other nodes see a node without a daemon. */
-		lg_warn("ending with active mirrors: their I/O waits for the next cmirrord");
+		lg_warn("exiting with active mirrors: their I/O waits for the next cmirrord");
 		lg_close();
 		/* Its lock keeps the next one from starting before the last write has landed. */
 		if (!host_has_log_io(host))
@@ -333,7 +333,7 @@ static int run_dir_make(struct cm_errmsg *err)
 	}
 	if (lstat(places.run_dir, &st) || !S_ISDIR(st.st_mode) || st.st_uid != geteuid() ||
 	    st.st_mode & 022) {
-		cm_err_set(err, "%s: must be a folder that only root can write to",
+		cm_err_set(err, "%s: must be a directory that only root can write to",
 			   places.run_dir);
 		return -EPERM;
 	}

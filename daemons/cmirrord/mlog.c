@@ -93,7 +93,7 @@ static int mlog_ctr_stock(void *ctx, const struct kabi_req *req, void **log_out,
 		cml_instance_again(mlog->cml, req->luid);
 	if (!log_copies_are_exclusive(&mlog->copies))
 		lg_line(LG_WARN, mlog->subject,
-			"log device %s is open elsewhere: until this mirror was deactivated, no "
+			"log device %s is open elsewhere: until this mirror is deactivated, no "
 			"lock stops /usr/sbin/lvchange --refresh, which loses data",
 			mlog->ctr.dev);
 	*log_out = mlog;
@@ -163,7 +163,7 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 	outside_quiet(mlog->outside, false);
 	orphan_luid_gone(host, req->uuid, req->luid);
 	lg_line(LG_INFO, mlog->subject, "%s: %llu regions of %u KiB%s%s",
-		*is_replay ? "table of a former cmirrord" : "table loaded",
+		*is_replay ? "table of a previous cmirrord" : "table loaded",
 		(unsigned long long)ctr.region_count, ctr.region_size_sect / 2,
 		ctr.dev[0] ? ", log device " : ", core log", ctr.dev);
 	*out = mlog;
@@ -268,7 +268,7 @@ static int mlog_create(struct host *host, const struct kabi_req *req, const stru
 	int r;
 
 	if (host->mlog_count == CML_LOGS_MAX) {
-		cm_err_set(err, "%u logs are active on this node already, the most there can be",
+		cm_err_set(err, "%u logs are active on this node already, which is the maximum",
 			   CML_LOGS_MAX);
 		return -ENOSPC;
 	}

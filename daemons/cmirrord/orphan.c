@@ -62,7 +62,7 @@ void orphan_scan(struct host *host)
 	persist_scan(host->run_dir, orphan_found, &scan);
 	dmtabs_free(&scan.tabs);
 	if (host->orphan_left)
-		lg_warn("a former cmirrord left %u active mirrors: taking them over",
+		lg_warn("a previous cmirrord left %u active mirrors: taking them over",
 			host->orphan_left);
 }
 

@@ -60,7 +60,7 @@ static int of_node(const char *node_dir, struct places *places, struct cm_errmsg
 		in_dir(places->crash_file, dir, "cmirrord.crash");
 		kch_socket_ops(&places->kch_ops);
 	} else {
-		cm_err_set(err, "folder of the node %s: %s", node_dir, cm_strerror(r));
+		cm_err_set(err, "node directory %s: %s", node_dir, cm_strerror(r));
 	}
 	free(dir);
 	return r;

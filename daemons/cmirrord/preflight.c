@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "daemons/cmirrord/log_check.h"
+#include "daemons/cmirrord/node_names.h"
 
 #define PREFLIGHTS_MAX	8u	/* at the same time */
 #define ANSWER_MS	15000u	/* of the device */
@@ -117,7 +118,7 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 		r = device_start(host, conn, req, &ctr);
 		if (!r)
 			return;		/* device_done() answers */
-		cm_err_set(&err, "log device %s cannot be looked at: %s", ctr.dev, cm_strerror(r));
+		cm_err_set(&err, "log device %s cannot be examined: %s", ctr.dev, cm_strerror(r));
 	}
 	survey = survey_begin(host, uuid);
 	reply(host, conn, r, &err, &survey);
@@ -166,8 +167,10 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 	int r;
 
 	r = cmn_check(host->cmn, err);
-	if (r)
+	if (r) {
+		*err = node_names_expand(host->clu, err->text);
 		return r;
+	}
 	/* An older cmirrord on another node is no obstacle: it cannot join this log. */
 	if (ctr->legs.set.count && is_module_old(host)) {
 		cm_err_set(err, "the loaded module dm-log-cmirror is too old for log format 2: "
@@ -177,7 +180,7 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 	if (!mlog) {
 		if (host->mlog_count < CML_LOGS_MAX)
 			return 0;
-		cm_err_set(err, "%u logs are active on this node, the most there can be",
+		cm_err_set(err, "%u logs are active on this node, which is the maximum",
 			   CML_LOGS_MAX);
 		return -ENOSPC;
 	}

@@ -81,7 +81,7 @@ void retire_add(struct host *host, const char *uuid, uint64_t luid)
 	if (registry_find(host->registry, uuid, luid))
 		return;		/* twice in a file that is damaged */
 	if (registry_add(host->registry, uuid, luid, &host->type_retired, NULL, &inst))
-		lg_line(LG_WARN, uuid, "a suspended table of it is one too many to know");
+		lg_line(LG_WARN, uuid, "too many suspended tables to track");
 }
 
 void retire_undo(struct host *host, struct reg_inst *inst)
@@ -121,7 +121,7 @@ bool retire_for(struct mlog *mlog, const struct kabi_ctr *ctr)
 
 	if (kabi_ctr_same_shape(&mlog->ctr, ctr) || !is_at_rest(mlog))
 		return false;
-	lg_line(LG_INFO, mlog->subject, "closed, for it gets another shape");
+	lg_line(LG_INFO, mlog->subject, "closed because its layout changes");
 	instances_retire(mlog);
 	mlog_instances_forget(mlog);
 	mlog->inst_count = 0;

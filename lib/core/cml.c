@@ -33,8 +33,8 @@ static int persist_init(struct cml *log, struct cm_errmsg *err)
 	if (persist->magic != CML_PERSIST_MAGIC || persist->uuid_hash != log->uuid_hash ||
 	    persist->region_count != log->region_count) {
 		cm_err_set(err,
-			   "log %s: the state kept in /run is of another log or size; reboot this "
-			   "node",
+			   "log %s: the state kept in /run belongs to another log or size; reboot "
+			   "this node",
 			   log->cfg.uuid);
 		return CM_E_DISK_UUID;
 	}

@@ -150,7 +150,7 @@ static void throttles_end(struct cml *log)
 			continue;
 		cmn_journal(log->cmn, log, CMN_LG_WARN, "the %s of the resync ends: a node has %s",
 			    said->kind == WIRE_THROTTLE_PAUSE ? "pause" : "limit",
-			    stock_member(log) ? "the stock client" : "an older release");
+			    stock_member(log) ? "no kernel module" : "an older release");
 		serial = &log->admin.serial[said->kind];
 		*serial += *serial < UINT32_MAX;
 		said->serial = *serial;

@@ -149,7 +149,7 @@ static const char *distrust(const struct cml *log, const struct disk_sb *sb)
 	/* hazard L12; a change of legs that keeps sync comes with its own protocol */
 	if (log->cfg.ctr.has_gen &&
 	    (sb->gen != log->cfg.ctr.gen || sb->legs_hash != log->cfg.ctr.legs_hash))
-		return "its bits are of other legs than the mirror's";
+		return "its bitmap belongs to a different set of legs";
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		if (cml_slot_is_of(log, &sb->slot[i], log->cmn->cfg.nodeid))
 			return NULL;

@@ -349,8 +349,8 @@ static bool is_unstarted(const struct cml_inst *inst)
 static void never_started(struct cml *log, struct cml_inst *inst)
 {
 	cmn_journal(log->cmn, log, CMN_LG_ERR,
-		    "the start of its table was given up: its writes wait for another one "
-		    "(lvchange --refresh)");
+		    "its table could not be started: its writes wait for a reload (lvchange "
+		    "--refresh)");
 	cml_km_gone(log, inst);
 	inst->state = CML_INST_REFUSED;
 	log->persist->inst[inst - log->inst].has_failed_log = 1;

@@ -305,7 +305,7 @@ static bool geometry_fits(struct cml *log, const struct wire_msg *msg)
 	    join->region_size_sect == log->cfg.ctr.region_size_sect)
 		return true;
 	cmn_journal(log->cmn, log, CMN_LG_ERR,
-		    "node %u has %llu regions of %u sectors, this node %llu of %u: refused; "
+		    "node %u has %llu regions of %u sectors, this node has %llu of %u: refused; "
 		    "activate it there with the same size",
 		    msg->sender, (unsigned long long)join->region_count, join->region_size_sect,
 		    (unsigned long long)log->region_count, log->cfg.ctr.region_size_sect);

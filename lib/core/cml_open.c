@@ -22,7 +22,7 @@ void cml_open_start(struct cml *log)
 	struct cml_open *open = &log->open;
 
 	memset(open, 0, sizeof(*open));
-	cml_state_set(log, CML_ST_OPENING, "waits for the oos lock of the log");
+	cml_state_set(log, CML_ST_OPENING, "waits for the lock on the out-of-sync bitmap");
 	step_set(log, CML_OPEN_OWN);
 	cml_own_ask(log);
 	cml_open_pump(log);
@@ -141,7 +141,8 @@ static void read_oos_done(struct cml *log, struct cml_io *io, int result)
 		disk_page_or(&log->geom, io->arg, io->page, &log->oos);
 	} else {
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
-			    "page %u out of sync bits: %s; its regions are out of sync", io->arg,
+			    "page %u of the out-of-sync bitmap: %s; its regions are out of sync",
+			    io->arg,
 			    cm_strerror(r));
 		log->open.is_oos_bad = true;
 		bits_set_range(&log->oos, first,

@@ -79,7 +79,7 @@ void cml_probe_done(struct cml *log, int result)
 		log->probe_due_ms = log->cmn->now_ms + log->probe_wait_ms;
 		return;
 	}
-	cmn_journal(log->cmn, log, CMN_LG_INFO, "log device: it answers again");
+	cmn_journal(log->cmn, log, CMN_LG_INFO, "log device: responding again");
 	log->log_failed = false;
 	log->back_ms = log->cmn->now_ms;
 	pages_take_up(log, &log->slot_pages, CML_IO_SLOT);

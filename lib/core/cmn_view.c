@@ -516,7 +516,7 @@ int cmn_check(const struct cmn *cmn, struct cm_errmsg *err)
 	uint32_t i;
 
 	if (!cmn->quorate) {
-		cm_err_set(err, "node %u: the cluster has no quorum; bring more nodes up",
+		cm_err_set(err, "the cluster has no quorum as seen from node %u; start more nodes",
 			   cmn->cfg.nodeid);
 		return CM_E_CLU_NO_QUORUM;
 	}
@@ -527,8 +527,8 @@ int cmn_check(const struct cmn *cmn, struct cm_errmsg *err)
 			continue;
 		if (!speaks(cmn, &peer->hello)) {
 			cm_err_set(err,
-				   "node %u speaks protocol %u to %u, node %u %u to %u; update one "
-				   "of them",
+				   "node %u speaks protocol %u to %u, node %u speaks %u to %u; "
+				   "update one of them",
 				   peer->nodeid, peer->hello.proto_min, peer->hello.proto_max,
 				   cmn->cfg.nodeid, WIRE_VERSION_MIN, proto_max(cmn));
 			return CM_E_CLU_VERSION;
@@ -543,13 +543,13 @@ int cmn_check(const struct cmn *cmn, struct cm_errmsg *err)
 	}
 	if (!cmn->has_node_lock) {
 		cm_err_set(err,
-			   "node %u: waiting for its own node lock (a predecessor of it is being "
-			   "recovered, or the DLM waits for fencing)",
+			   "node %u is waiting for its own node lock (its previous instance is "
+			   "being recovered, or the DLM waits for fencing)",
 			   cmn->cfg.nodeid);
 		return -EAGAIN;
 	}
 	if (!cmn_can_serve(cmn)) {
-		cm_err_set(err, "node %u: the cluster membership is settling; try again",
+		cm_err_set(err, "the cluster membership is settling on node %u; try again",
 			   cmn->cfg.nodeid);
 		return -EAGAIN;
 	}

@@ -61,7 +61,7 @@ int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,
 	close(fd);
 	if (r) {
 		cm_err_set(err, "%s: %s", path,
-			   r == -EPROTO ? "the daemon ended in the middle of its answer"
+			   r == -EPROTO ? "the daemon exited in the middle of its answer"
 					: cm_strerror(r));
 		return r;
 	}

@@ -84,7 +84,7 @@ static int value_unquote(char **pos, struct cm_errmsg *err)
 		return -EINVAL;
 	}
 	if (from[1] && from[1] != ' ') {
-		cm_err_set(err, "\"%.20s\" right behind a closing quote", from + 1);
+		cm_err_set(err, "\"%.20s\" directly after a closing quote", from + 1);
 		return -EINVAL;
 	}
 	*pos = from + 1;

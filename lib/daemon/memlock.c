@@ -43,7 +43,7 @@ int memlock_all(size_t stack_bytes, size_t heap_bytes, struct cm_errmsg *err)
 	stack_touch(stack_bytes);
 	r = heap_touch(heap_bytes);
 	if (r) {
-		cm_err_set(err, "no %zu bytes of memory to lock", heap_bytes);
+		cm_err_set(err, "cannot allocate %zu bytes of locked memory", heap_bytes);
 		return r;
 	}
 	if (prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0))

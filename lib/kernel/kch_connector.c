@@ -76,8 +76,8 @@ static int connector_channel_open(struct cm_errmsg *err)
 {
 	if (!in_first_netns()) {
 		cm_err_set(err,
-			   "the kernel's mirror logs are heard only in the network namespace of "
-			   "process 1: start cmirrord there");
+			   "the kernel's mirror log requests arrive only in the network namespace "
+			   "of process 1: start cmirrord there");
 		return -EHOSTUNREACH;
 	}
 	return socket_open(err);

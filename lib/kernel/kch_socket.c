@@ -27,7 +27,7 @@ out:
 	r = -errno;
 	if (fd >= 0)
 		close(fd);
-	cm_err_set(err, "socket of the test that plays the kernel: %s", cm_strerror(r));
+	cm_err_set(err, "socket of the simulated kernel: %s", cm_strerror(r));
 	return r;
 }
 

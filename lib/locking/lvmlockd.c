@@ -33,7 +33,7 @@ static int dial(struct cm_errmsg *err)
 	if (!path || !*path)
 		path = LVMLOCKD_SOCKET;
 	if (strlen(path) >= sizeof(addr.sun_path)) {
-		cm_err_set(err, "LVM_LVMLOCKD_SOCKET: %s is too long for a socket: set it right",
+		cm_err_set(err, "LVM_LVMLOCKD_SOCKET: %s is too long for a socket path",
 			   path);
 		return -ENAMETOOLONG;
 	}
@@ -57,7 +57,7 @@ static int protocol_error(struct cm_errmsg *err, int r)
 {
 	if (r == -EAGAIN)
 		r = -ETIMEDOUT;		/* what a socket's own deadline gives */
-	cm_err_set(err, "lvmlockd gives no answer: %s", cm_strerror(r));
+	cm_err_set(err, "lvmlockd does not answer: %s", cm_strerror(r));
 	return r;
 }
 

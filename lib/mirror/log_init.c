@@ -286,8 +286,8 @@ int log_check_room(const struct mir *mir, struct cm_errmsg *err)
 	struct disk_geom geom;
 
 	if (mir_region_count(mir) > DISK_REGIONS_MAX) {
-		cm_err_set(err, "%s/%s would have %llu regions, and %u are the most there can be: "
-			   "larger ones first (lvconvert -R)", mir->vg_name, mir->lv_name,
+		cm_err_set(err, "%s/%s would have %llu regions, and the maximum is %u: increase "
+			   "the region size first (lvconvert -R)", mir->vg_name, mir->lv_name,
 			   (unsigned long long)mir_region_count(mir), DISK_REGIONS_MAX);
 		return -E2BIG;
 	}

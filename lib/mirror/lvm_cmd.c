@@ -162,7 +162,7 @@ static int run(const char *path, char *const argv[], int timeout_s, struct text 
 	r = collect(fds, text, (int64_t)cm_clock_ms() + (int64_t)timeout_s * 1000);
 	if (r) {
 		(void)kill(pid, SIGKILL);
-		cm_err_set(err, "%s %s did not end in %d s: %s", argv[0], argv[1],
+		cm_err_set(err, "%s %s did not finish in %d s: %s", argv[0], argv[1],
 			   timeout_s, cm_strerror(r));
 	}
 	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)

@@ -10,7 +10,7 @@
 
 static int refuse(struct mir_edit *e, int r, const char *part, const char *why)
 {
-	cm_err_set(e->src.err, "%s/%s cannot become a part of %s: %s", e->src.vg_name, part,
+	cm_err_set(e->src.err, "%s/%s cannot become a leg or log of %s: %s", e->src.vg_name, part,
 		   e->mir->lv_name, why);
 	return r;
 }
@@ -61,7 +61,7 @@ static int check_leg(struct mir_edit *e, const char *name, const struct dm_confi
 
 	if (r || sub.len_sect == e->mir->len_sect)
 		return r;
-	cm_err_set(e->src.err, "%s/%s has %llu extents, and %s, whose leg it is to be, has %llu",
+	cm_err_set(e->src.err, "%s/%s has %llu extents, but a leg of %s needs %llu",
 		   e->src.vg_name, name, (unsigned long long)(sub.len_sect / e->src.extent_sect),
 		   e->mir->lv_name, (unsigned long long)(e->mir->len_sect / e->src.extent_sect));
 	return -EINVAL;
@@ -74,7 +74,8 @@ static int check_log(struct mir_edit *e, const char *name, const struct dm_confi
 
 	for (uint32_t i = 0; !r && i < sub.seg_count; i++)
 		if (sub.seg[i].area_count != 1)
-			return refuse(e, -ENOTSUP, name, "a log is linear, and it has stripes");
+			return refuse(e, -ENOTSUP, name, "a log must be linear, but it has "
+				      "stripes");
 	return !r && sub.is_read_only ? refuse(e, -ENOTSUP, name, "it is read-only") : r;
 }
 

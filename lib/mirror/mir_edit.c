@@ -236,8 +236,8 @@ static int edit_text(struct mir_edit *e, mir_edit_fn *fn, const void *arg, char 
 	if (r)
 		return r;
 	if (strcmp(e->mir->lock_type, "none") && strcmp(e->mir->lock_type, "dlm")) {
-		cm_err_set(e->src.err, "volume group %s has lock type %s: only with dlm are legs "
-			   "and logs changed", e->src.vg_name, e->mir->lock_type);
+		cm_err_set(e->src.err, "volume group %s has lock type %s: changing legs and logs "
+			   "requires dlm", e->src.vg_name, e->mir->lock_type);
 		return -ENOTSUP;
 	}
 	r = check_pvs(e);

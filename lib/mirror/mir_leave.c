@@ -30,7 +30,7 @@ static int unlist(struct mir_edit *e, const struct dm_config_node *seg, const ch
 		return -ENOENT;
 	}
 	if (count->v.i == 1) {
-		cm_err_set(e->src.err, "the last leg of %s/%s cannot leave it", e->src.vg_name,
+		cm_err_set(e->src.err, "the last leg of %s/%s cannot be removed", e->src.vg_name,
 			   e->mir->lv_name);
 		return -EINVAL;
 	}

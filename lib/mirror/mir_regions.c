@@ -13,8 +13,8 @@ int mir_edit_regions_check(struct mir_edit *e, uint32_t region_sect)
 
 	if (region_sect < REGION_MIN_SECT || region_sect & (region_sect - 1) ||
 	    region_sect > mir->len_sect) {
-		cm_err_set(e->src.err, "the size of a region is a power of two, 4 KiB or more and "
-			   "not above that of the mirror");
+		cm_err_set(e->src.err, "the region size must be a power of two, from 4 KiB to the "
+			   "size of the mirror");
 		return -EINVAL;
 	}
 	if ((mir->len_sect - 1) / region_sect >= DISK_REGIONS_MAX) {

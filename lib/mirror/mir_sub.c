@@ -65,7 +65,7 @@ int mir_src_sub(struct mir_src *src, const char *lv_name, struct mir_sub *sub)
 
 	memset(sub, 0, sizeof(*sub));
 	if (!lv) {
-		cm_err_set(src->err, "%s/%s, a part of the mirror, is missing in the metadata",
+		cm_err_set(src->err, "%s/%s, a sub-LV of the mirror, is missing in the metadata",
 			   src->vg_name, lv_name);
 		return -EBADMSG;
 	}
@@ -99,7 +99,8 @@ static int sub_seg(struct mir_src *src, const struct dm_config_node *node,
 
 	if (strcmp(type, "striped")) {
 		cm_err_set(src->err,
-			   "%s/%s is of type %s: parts of a clustered mirror are linear or striped",
+			   "%s/%s is of type %s: legs and logs of a clustered mirror must be "
+			   "linear or striped",
 			   src->vg_name, sub->lv_name, *type ? type : "unknown");
 		return -ENOTSUP;
 	}

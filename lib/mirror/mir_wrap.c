@@ -70,7 +70,8 @@ static int wrap(struct mir_edit *e, const void *arg)
 
 	if (!e->mir->is_plain || !e->mir->is_visible || mir_src_is_in_use(&e->src, lv->key)) {
 		cm_err_set(e->src.err, "%s/%s is %s", e->src.vg_name, lv->key,
-			   e->mir->is_plain ? "used by another logical volume" : "a mirror by now");
+			   e->mir->is_plain ? "used by another logical volume" : "already a "
+										 "mirror");
 		return -EBUSY;
 	}
 	r = mir_edit_regions_check(e, *region_sect);

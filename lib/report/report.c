@@ -38,7 +38,7 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 			       ask->last->life, ask->last->event_last);
 	r = reply_ask(&reply, ask->socket, request, ask->timeout_s, err);
 	if (r == -EINVAL) {
-		cm_err_set(err, "cmirrord is of an older release: systemctl restart cmirrord");
+		cm_err_set(err, "cmirrord runs an older release: systemctl restart cmirrord");
 		r = -EPROTO;
 	}
 	if (!r)
@@ -77,7 +77,7 @@ static int throttle(const struct report_ask *ask, const char *uuid, const char *
 
 	(void)snprintf(request, sizeof(request), "throttle %s=%" PRIu64, key, value);
 	if (ctl_req_add(request, sizeof(request), "uuid", uuid)) {
-		cm_err_set(err, "no uuid of a log");
+		cm_err_set(err, "invalid log uuid");
 		return -EINVAL;
 	}
 	do {
@@ -88,7 +88,8 @@ static int throttle(const struct report_ask *ask, const char *uuid, const char *
 			return r;
 		(void)poll(NULL, 0, AGAIN_MS);
 	} while (cm_clock_ms() < end_ms);
-	cm_err_set(err, "the cluster has not taken it in %d s; it may yet", ask->timeout_s);
+	cm_err_set(err, "the cluster did not confirm the request within %d s; it may still take "
+		   "effect", ask->timeout_s);
 	return -ETIMEDOUT;
 }
 

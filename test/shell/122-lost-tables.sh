@@ -38,7 +38,7 @@ until_true 60 "the end of the former table" dropped
 # the next one waits for one instance only
 daemon_kill9
 daemon_start
-taken_over() { cmirrorctl log | grep -q "a former cmirrord left 1 active mirrors"; }
+taken_over() { cmirrorctl log | grep -q "a previous cmirrord left 1 active mirrors"; }
 taken_over || die "it waits for more than the one table there is"
 verify check --dev /dev/mapper/cmt --area 0:2048 --from $T/journal
 

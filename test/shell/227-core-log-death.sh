@@ -11,7 +11,7 @@ wait_sync vg/data
 # merged N: how many regions of 1024 were out of sync by the death of node N.
 merged() {
 	on "$(first_node)" cmirrorctl log |
-		sed -n "s/.*bits of node $1 are merged: \([0-9]*\) regions.*/\1/p" | tail -n 1
+		sed -n "s/.*bits of n$1 are merged: \([0-9]*\) regions.*/\1/p" | tail -n 1
 }
 
 # Each has 4 MiB, 64 regions. Node 1 coordinates, node 3 has the marks of node 2.

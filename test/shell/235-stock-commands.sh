@@ -14,7 +14,7 @@ busy='active logical volumes|must be inactive|must first be deactivated|with act
 refused() { stock_refused vg/data "$@"; }
 lock_refuses() {
 	refused "$locked" "$@"
-	stock_noted 1 "vg/data: stock $1\[[0-9]+\] was refused its lock"
+	stock_noted 1 "vg/data: plain LVM $1\[[0-9]+\] was refused its lock"
 }
 harmless() { stock_harmless vg/data "$@"; }
 
@@ -59,7 +59,7 @@ writers_start /dev/vg/data 1200 1000 20
 table
 refused "$busy" vgsplit -n data vg other
 refused "$busy" vgchange --lockstop vg
-stock_noted 1 'vg: stock vgchange.* was refused to stop'
+stock_noted 1 'vg: plain LVM vgchange.* was not allowed to stop'
 # Where any cluster file system is mounted, lvextend is content with the shared lock (hazard L13).
 on 1 'mv /etc/mtab /etc/mtab.was; echo "/dev/vg/data /mnt gfs2 rw 0 0" > /etc/mtab' || :
 refused 'Failed to suspend' lvextend -L+4M vg/data
@@ -75,7 +75,7 @@ writers_check 2 /dev/vg/data
 writers_start /dev/vg/data 20 1000 20 "2 3"
 on 1 lvm lvchange -an vg/data
 wait_for 20 "the removal of the log copies" check_inactive vg/data 1
-stock_noted 1 'vg/data: stock lvchange.* has deactivated it here'
+stock_noted 1 'vg/data: plain LVM lvchange.* has deactivated it here'
 ! on 2 cmirrorctl status | has Recent || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"
 check_active vg/data "2 3"
 table

@@ -73,9 +73,9 @@ on 1 'vgcfgbackup -qq -f /tmp/text vg; sed -i s/taken_out/data_mlog/ /tmp/text
 
 echo "not by a node that would report a disk as missing"
 on 2 "echo 'devices { global_filter = [ \"r|ubdd|\" ] }' > /etc/lvm/lvmlocal.conf"
-refusals=$(said_count 2 'sweep vg/data: this node does not see all disks')
+refusals=$(said_count 2 'cleanup of vg/data: this node does not see all disks')
 on 2 lvchange -aly vg/data
-wait_for 60 "a try" said_more 2 'sweep vg/data: this node does not see all disks' "$refusals"
+wait_for 60 "a try" said_more 2 'cleanup of vg/data: this node does not see all disks' "$refusals"
 exists data_mlog
 on 2 rm /etc/lvm/lvmlocal.conf
 is_gone() { ! exists data_mlog; }

@@ -40,7 +40,7 @@ on 1 vgcfgrestore --list -f /tmp/older vg
 for text in linear regions older; do
 	on 1 lvm vgcfgrestore -y -f /tmp/$text vg
 	check_refusal 2 'differs from its metadata' lvconvert -m+1 vg/data
-	stock_noted 1 'vg: stock vgcfgrestore.* has replaced the metadata'
+	stock_noted 1 'vg: plain LVM vgcfgrestore.* has replaced the metadata'
 	stock_noted 2 'vg/data: not changed: .*differs from its metadata'
 done
 on 1 lvm vgcfgrestore -y -f /tmp/newer vg

@@ -38,5 +38,5 @@ check_tables vg/data
 # Status lists only events from later seconds than the last change.
 sleep 1
 fails on 1 lvm lvremove -y vg/data
-on 1 cmirrorctl status | has 'stock lvremove.* was refused its lock' ||
+on 1 cmirrorctl status | has 'plain LVM lvremove.* was refused its lock' ||
 	die "the refused lvremove is missing from status"

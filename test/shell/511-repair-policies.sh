@@ -22,7 +22,7 @@ repaired() { # repaired PART POLICY LEGS LOG [full]
 	on 1 lvconvert -y --repair --use-policies --config "activation { $2 }" vg/data 2>&1 |
 		tee "$RIG_DIR/said"
 	! has 'not backed up' "$RIG_DIR/said" || die "a warning without a reason"
-	on 1 "$(sed -n 's/.* until you type: //p' "$RIG_DIR/said")" || [ -n "${5-}" ]
+	on 1 "$(sed -n 's/.* until you run: //p' "$RIG_DIR/said")" || [ -n "${5-}" ]
 	on 1 vgreduce --removemissing vg
 	check_shape vg/data "$3" "$4"
 	writers_stop /dev/vg/data

@@ -43,7 +43,7 @@ ctl_must 2 '[.members[] | .name + ":" + .client] | join(" ")' 'n1:stock n2:stock
 metric_is 2 'mirror_size_bytes{mirror="vg/data"}' 50331648
 before=$(get_stat 2 requests) said=$(metric 2 'mirror_requests_total{mirror="vg/data"}')
 [ "$before" -le "$said" ] && [ "$said" -le "$(get_stat 2 requests)" ] || die "requests: $said"
-ctl_says 1 1 'node . runs it without the kernel module' resync pause
+ctl_says 1 1 'n. runs it without the kernel module' resync pause
 ctl_says 1 0 'not paused' resync resume
 ! on 1 cmirrorctl status | has $'\e' || die "colours in a pipe"
 ctl_screen 1 80 24 'cmirrorctl status' | has $'\e\\[32min-sync' || die "no colours on a terminal"

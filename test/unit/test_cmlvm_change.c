@@ -155,7 +155,7 @@ static void test_timeout(void)
 	char text[128];
 
 	snprintf(text, sizeof(text), "%s: Connection timed out", socket_path);
-	OK(timeout_says(text, false, "v/a is not finished and goes on: do not repeat it"),
+	OK(timeout_says(text, false, "v/a is still in progress: do not repeat it"),
 	   "no answer: it goes on");
 	OK(timeout_says(text, true, text), "a dry run changes nothing");
 	OK(timeout_says("its operation lock is not granted", false, "lock is not granted"),

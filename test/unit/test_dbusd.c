@@ -120,7 +120,7 @@ static void test_jobs(void)
 	scene = scene_make(report, 9, before);
 	IS_STR(value(scene, FIRST, "Job"), IFACE_ROOT "/Job/1", "a job goes on");
 	IS_STR(scene_job_of(scene, "m1")->path, IFACE_ROOT "/Job/5", "another start, another job");
-	IS_STR(scene_job_end(scene, scene_job_of(before, "m1")), "the mirror was activated anew",
+	IS_STR(scene_job_end(scene, scene_job_of(before, "m1")), "the mirror was reactivated",
 	       "the one before is no success");
 	IS_STR(scene_job_end(scene, scene_job_of(before, "m2")), "", "in sync, without an event");
 	IS_U64(number(scene, IFACE_ROOT "/Job/4", "ExpectedEndTime"), 0, "an end beyond all times");

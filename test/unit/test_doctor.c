@@ -156,7 +156,7 @@ static void test_quorum(void)
 	EDIT(CMAP, "corosync_votequorum", "");
 	finds("!quorum", "counts no votes");
 	STUCK(QUORUM);
-	finds("?quorum", "cannot look at the votes: no answer in time");
+	finds("?quorum", "cannot examine the votes: no answer in time");
 	two_nodes("Quorate\n");
 	finds("?quorum", "set quorum.two_node: 1");
 	two_nodes("Quorate AutoTieBreaker\n");
@@ -233,7 +233,7 @@ static void test_lvm_conf(void)
 	EDIT(LVM_CONF, "read_only=0", "read_only=1");
 	finds("!lvm.conf !lvm.conf !lvm.conf", "global/test is 1");
 	EDIT(LVM_CONF, "locking_type=1", "locking_type=3");
-	finds("?lvm.conf", "of LVM 2.02");
+	finds("?lvm.conf", "an LVM 2.02 setting");
 	EDIT(LVM_CONF, "monitoring=1", "monitoring=0");
 	finds("?lvm.conf", "monitoring is 0");
 	EDIT(LVM_CONF, "scan_lvs=0", "scan_lvs=1");
@@ -278,7 +278,7 @@ static void test_vgs(void)
 	EDIT(VGS, "TYPE= ", "TYPE=sanlock ");
 	finds("?vgs", "VG own has sanlock locks");
 	EDIT(VGS, ":rig", ":rig2");
-	finds("!vgs", "VG vg is of cluster rig2, and this is rig");
+	finds("!vgs", "VG vg belongs to cluster rig2, but this is rig");
 	EDIT(VGS, "COUNT=0", "COUNT=2");
 	finds("!vgs", "does not see 2 of the disks of VG vg");
 	ANSWERS(VGS, 0, "");
@@ -366,9 +366,9 @@ static void test_peers(void)
 	EDIT(PEERS, "about=", "about=\nx=");
 	finds("?versions", "n2 runs a release too old");
 	EDIT(CMIRRORD, "n3\nprotocol_max=2", "n3\nprotocol_max=1");
-	finds("?versions", "cmirrord on n3 is of an older release");
+	finds("?versions", "cmirrord on n3 runs an older release");
 	EDIT(CMIRRORD, "n3\nprotocol_max=2", "n3\nprotocol_max=3");
-	finds("?versions", "cmirrord on n3 is of a newer release");
+	finds("?versions", "cmirrord on n3 runs a newer release");
 }
 
 static void module_goes(void)
@@ -385,7 +385,7 @@ static void test_module(void)
 	finds("?module", "not installed for kernel 6.1.0-9: mirrors ask cmirrord");
 	module_goes();
 	EDIT(CONF, "auto", "module");
-	finds("!module", "not start without it");
+	finds("!module", "requires it for cmirrord");
 	module_goes();
 	EDIT(CONF, "auto", "connector");
 	finds("", "not used, as cmirror.conf says");
@@ -395,10 +395,10 @@ static void test_module(void)
 	ANSWERS(MODULE, 1, "");
 	finds("?module", "the next boot is without it");
 	EDIT(MACHINE, "module=", "module=0.0.");
-	finds("?module", "the programs are of " CM_VERSION " -> reboot");
+	finds("?module", "the programs are version " CM_VERSION " -> reboot");
 	EDIT(MACHINE, "module=", "module=0.0.");
 	EDIT(MODULE, CM_VERSION, "0.0.0");
-	finds("?module", "the programs are of " CM_VERSION " -> install");
+	finds("?module", "the programs are version " CM_VERSION " -> install");
 	EDIT(CMIRRORD, "client=kmod", "client=connector");
 	finds("?module", "not used by vg/data");
 }
@@ -422,7 +422,7 @@ static void test_machine(void)
 	EDIT(COMMANDS, "lvchange\nis_ours=1", "lvchange\nis_ours=0");
 	finds("?commands", "lvchange in PATH is not ours: /usr/sbin/lvchange ->");
 	ANSWERS(COMMANDS, 0, "command=lvcreate\n\ncommand=lvchange\n");
-	finds("?commands", "lvcreate in PATH is not found; so are more");
+	finds("?commands", "lvcreate in PATH is not found; so are related");
 	EDIT(MACHINE, "systemd=1", "systemd=0");
 	finds("-boot", "no systemd");
 	EDIT(UNITS, "=enabled", "=disabled");
@@ -567,7 +567,7 @@ static void test_legs(void)
 	EDIT(LEGS, "log_copies=2", "log_copies=1\nno_table=1");
 	finds("?logs", "cannot read its table");
 	STUCK(LEGS);
-	finds("?logs", "cannot look at the legs and logs");
+	finds("?logs", "cannot examine the legs and logs");
 	ANSWERS(WITNESS, 1, "Read-only file system\n");
 	finds("?witness", "may be refused: Read-only file system -> make /");
 	EDIT(LEGS, "log_copies=2", "degraded=LVM-a1");

@@ -50,7 +50,7 @@ static void messages(void)
 
 	cm_err_set(&e, "header: %s", cm_strerror(CM_E_DISK_MAGIC));
 	cm_err_wrap(&e, "log %s", "/dev/vg/l_mlog");
-	IS_STR(e.text, "log /dev/vg/l_mlog: header: log device without our magic number",
+	IS_STR(e.text, "log /dev/vg/l_mlog: header: log device with a wrong magic number",
 	       "what, and in front of it where");
 	cm_err_set(&e, "again: %s", e.text);
 	OK(!strncmp(e.text, "again: log /dev", 15), "the old text may be an argument");

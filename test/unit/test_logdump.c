@@ -281,7 +281,7 @@ static void test_show(void)
 	sb.seq++;
 	sb.slot[0].boot_id[0] = 0;
 	sb_put(1, sb);
-	OK(strstr(shown(9), "node 11, left with marks, 20 marked"), "no boot id");
+	OK(strstr(shown(9), "node 11, left with dirty bits, 20 marked"), "no boot id");
 	memset(sb.slot[0].boot_id, 0xff, 16);
 	sb_put(1, sb);
 	OK(strstr(shown(9), "node 11, may be running, 20 marked"), "a guess");

@@ -73,7 +73,7 @@ static const char help[] =
 	"  health                    one line and an exit status, for Nagios or Icinga\n"
 	"  watch                     status and map, live\n"
 	"  top                       rates of nodes and mirrors, live\n"
-	"  map [--svg FILE]          regions: in sync, being copied, dirty, and by whom\n"
+	"  map [--svg FILE]          regions: in sync, synchronizing or dirty, by node\n"
 	"  resync pause|resume       on all nodes\n"
 	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
 	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
@@ -251,7 +251,7 @@ int main(int argc, char **argv)
 	call_check(verb, &call, given);
 	r = verb->run(&call, &err);
 	if (r >= 0 && (fflush(stdout) || ferror(stdout))) {
-		cm_err_set(&err, "writing the answer: %s", cm_strerror(-errno));
+		cm_err_set(&err, "cannot write the output: %s", cm_strerror(-errno));
 		r = -EIO;
 	}
 	if (r >= 0)

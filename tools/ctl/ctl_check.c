@@ -95,7 +95,7 @@ static int is_same(const struct report_mirror *was, const struct report_mirror *
 	cm_err_set(err, "only one leg is in use, so there is nothing to compare");
 	if (now->leg_count < 2)
 		return -ESTALE;
-	cm_err_set(err, "its legs begin at an offset, as none of LVM's do");
+	cm_err_set(err, "its legs begin at an offset, unlike those of an LVM mirror");
 	if (now->has_offsets)
 		return -ESTALE;
 	is_changed = now->leg_count != was->leg_count || now->size_bytes != was->size_bytes ||

@@ -83,7 +83,7 @@ static void on_stock(void *ctx, const struct lvmlockd_event *event)
 	static const char *const what[] = {
 		[LVMLOCKD_LV_REFUSED] = "was refused its lock",
 		[LVMLOCKD_LV_UNLOCKED] = "has deactivated it here",
-		[LVMLOCKD_STOP_REFUSED] = "was refused to stop the VG's locking",
+		[LVMLOCKD_STOP_REFUSED] = "was not allowed to stop the VG's lockspace",
 		[LVMLOCKD_VG_RESTORED] = ("has replaced the metadata: if it differs from the "
 					  "active mirrors, restore the previous metadata now"),
 	};
@@ -100,7 +100,8 @@ static void on_stock(void *ctx, const struct lvmlockd_event *event)
 			continue;
 		if (!lvm_has(LVM_KNOWN_LOCKD_LOG))	/* asked late: it starts a process */
 			return;
-		(void)snprintf(text, sizeof(text), "stock %s[%u] %s", event->command, event->pid,
+		(void)snprintf(text, sizeof(text), "plain LVM %s[%u] %s",
+			       event->command, event->pid,
 			       what[event->kind]);
 		event_add(events, event->time_s, *event->lv_uuid ? name_of(mirror) : event->vg,
 			  text);

@@ -175,7 +175,7 @@ static int live_run(const struct call *given, frame_fn *draw, unsigned int first
 		terminal_leave();
 	report_free(&last);
 	if (r)
-		cm_err_set(err, "writing the answer: %s", cm_strerror(r));
+		cm_err_set(err, "cannot write the output: %s", cm_strerror(r));
 	return r;
 }
 

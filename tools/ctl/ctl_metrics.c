@@ -82,7 +82,7 @@ static void node_print(FILE *out, const struct report *report)
 	gauge(out, "quorate", "1 if this node has quorum.", report->is_quorate);
 	gauge(out, "fencing", "1 if dead nodes are fenced.", report->has_fencing);
 	gauge(out, "module", "1 if new tables use dm-log-cmirror.", report->has_module);
-	family(out, "node_up", "gauge", "1 if that node's cmirrord is here, 0 if it was lost.");
+	family(out, "node_up", "gauge", "1 if that node's cmirrord is a member, 0 if it has left.");
 	for (uint32_t i = 0; i < report->node_count; i++) {
 		fputs("cmirror_node_up", out);
 		label(out, '{', "node", report->node[i].name);
@@ -108,7 +108,7 @@ static void gauges_print(FILE *out, const struct report *report)
 	GAUGE("mirror_resync_paused", "1 if its resync is paused.", true, mirror->is_paused);
 	GAUGE("mirror_resync_limit_bytes_per_second", "Limit of its resync; 0 is none.", true,
 	      mirror->limit_bytes_s);
-	GAUGE("mirror_resync_left_seconds", "Until it is in sync, at the present rate.",
+	GAUGE("mirror_resync_left_seconds", "Estimated time until it is in sync.",
 	      mirror->left_s, mirror->left_s);
 	GAUGE("mirror_recovery_waiting", "1 if its recovery is waiting.", true,
 	      *mirror->wait_cause != 0);

@@ -43,7 +43,7 @@ static void head_print(const struct screen *screen, const struct report *report)
 			    report->protocol);
 	if (report->orphan_count)
 		screen_note(screen, 0, INK_BAD,
-			    "WARNING: %u %s of a former cmirrord %s not come back yet",
+			    "WARNING: %u %s of a previous cmirrord %s not come back yet",
 			    report->orphan_count, report->orphan_count == 1 ? "mirror" : "mirrors",
 			    report->orphan_count == 1 ? "has" : "have");
 }

@@ -66,7 +66,7 @@ static int batch_send(struct check *check, const char *request, struct cm_errmsg
 		r = check_ask(check, "levels", &reply, err);
 		is_sent = !r && reply.count > 1 && object_number(&reply.object[1], "suspect_sent");
 		if (is_sent && cm_clock_ms() > end_ms) {
-			cm_err_set(err, "the cluster has not taken the regions yet: check it "
+			cm_err_set(err, "the cluster has not confirmed the repair yet: check it "
 				   "again");
 			r = -ETIMEDOUT;
 		}
@@ -143,7 +143,7 @@ static struct sum suspects_print(const struct check *check)
 			suspect_print(check, suspect);
 	}
 	if (is_cut && sum.bad > LINES_MAX)
-		printf("and %zu more; a pipe or a file gets all\n", sum.bad - LINES_MAX);
+		printf("and %zu more; redirect the output to see all\n", sum.bad - LINES_MAX);
 	return sum;
 }
 

@@ -91,8 +91,9 @@ static void rules_judge(struct judge *j, unsigned int node_count, uint64_t liste
 	uint64_t expected = fact_number(j->facts, SOURCE_QUORUM, "Expected votes");
 
 	if (strstr(flags, "2Node") && !strstr(flags, "WaitForAll"))
-		judge_warning(j, "two_node without wait_for_all: cut apart, the nodes fence each "
-			      "other after every boot\ntake wait_for_all: 0 out" EVERYWHERE);
+		judge_warning(j, "two_node without wait_for_all: after a network split, the nodes "
+			      "fence each other after every boot\nremove wait_for_all: "
+			      "0" EVERYWHERE);
 	if (node_count == 2 && expected == 2 && !strstr(flags, "2Node") &&
 	    !strstr(flags, "AutoTieBreaker"))
 		judge_warning(j, "when one of the two nodes fails, the other has no quorum\nset "

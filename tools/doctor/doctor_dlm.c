@@ -37,8 +37,9 @@ void check_dlm(struct judge *j)
 			      "lasts, dlm_tool ls says what they wait for", waiting.text);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(needed); i++)
 		if (is_off(j, needed[i]))
-			judge_warning(j, "%s is 0: a node without quorum acts as if it had\n"
-				      "take it out of " DOCTOR_DLM_CONF "; dlm_tool reload_config",
+			judge_warning(j, "%s is 0: a node without quorum acts as if it had "
+				      "quorum\nremove it "
+				      "from " DOCTOR_DLM_CONF "; dlm_tool reload_config",
 				      needed[i]);
 	if (judge_wants(j, SOURCE_LOCKSPACES, "the lockspaces"))
 		judge_ok(j, "lockspaces: %s", all.count ? all.text : "none");
@@ -64,9 +65,9 @@ static void pending_judge(struct judge *j)
 	int len = (int)strcspn(line, " ");
 
 	if (len && !fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No"))
-		judge_problem(j, "node %.*s is not fenced yet: locks and recovery wait\n"
-			      "journalctl -u dlm has the agent's words; only if that node is "
-			      "surely switched off: dlm_tool fence_ack %.*s", len, line, len, line);
+		judge_problem(j, "node %.*s is not fenced yet: locks and recovery wait\njournalctl "
+			      "-u dlm shows the agent's output; only if you are certain that the "
+			      "node is off: dlm_tool fence_ack %.*s", len, line, len, line);
 }
 
 static void agent_judge(struct judge *j, const struct object *agent)
@@ -75,19 +76,20 @@ static void agent_judge(struct judge *j, const struct object *agent)
 	const char *name = slash ? slash + 1 : path, *helper = object_get(agent, "helper");
 
 	if (!object_number(agent, "is_found"))
-		judge_problem(j, "the fence agent %s is not installed: when a node dies, all wait "
-			      "for ever\ninstall it, or name another in " DOCTOR_DLM_CONF, path);
+		judge_problem(j, "the fence agent %s is not installed: when a node dies, the "
+			      "others wait indefinitely\ninstall it, or name another "
+			      "in " DOCTOR_DLM_CONF, path);
 	else if (*helper && !object_number(agent, "has_helper"))
-		judge_problem(j, "the fence agent %s needs %s: when a node dies, all wait for "
-			      "ever\ninstall %s", path, helper, helper);
+		judge_problem(j, "the fence agent %s needs %s: when a node dies, the others wait "
+			      "indefinitely\ninstall %s", path, helper, helper);
 	else if (!strcmp(name, "true") || !strcmp(name, "fence_dummy"))
 		judge_problem(j, "the fence agent %s stops no node: one that hangs and wakes up "
 			      "again destroys data\nname a real one in " DOCTOR_DLM_CONF, path);
 	else if (!strcmp(name, "dlm_stonith") && !judge_process(j, "pacemaker-fence") &&
 		 fact_is_got(j->facts, SOURCE_PROCESSES))
 		judge_problem(j, "fencing is left to Pacemaker, which does not run: when a node "
-			      "dies, all wait for ever\nstart it, with a fence device; or name an "
-			      "agent in " DOCTOR_DLM_CONF);
+			      "dies, the others wait indefinitely\nstart it, with a fence device; "
+			      "or name an agent in " DOCTOR_DLM_CONF);
 }
 
 static void connections_judge(struct judge *j)

@@ -159,7 +159,7 @@ int facts_take(struct facts *facts, enum source source, int status, char *text)
 
 	reply_free(&fact->said);
 	(void)snprintf(fact->why, sizeof(fact->why), status == ASK_STUCK ? "no answer in time" :
-		       "it says nothing");
+		       "no output");
 	while (text) {
 		line = trimmed(strsep(&text, "\n"));
 		if (*line)

@@ -115,7 +115,7 @@ bool judge_needs(struct judge *j, enum source source, const char *who)
 bool judge_wants(struct judge *j, enum source source, const char *what)
 {
 	if (!fact_is_got(j->facts, source))
-		judge_warning(j, "cannot look at %s: %s\ntry again; check dmesg for a hung disk or "
+		judge_warning(j, "cannot examine %s: %s\ntry again; check dmesg for a hung disk or "
 			      "a lack of memory", what, j->facts->of[source].why);
 	return fact_is_got(j->facts, source);
 }
@@ -145,7 +145,7 @@ static void missing_tell(struct judge *j, const struct daemon *daemon)
 		judge_problem(j, "%s has exited, and left lockspaces in the kernel\nreboot this "
 			      "node: a new process cannot take them over", daemon->name);
 	else
-		judge_problem(j, "%s does not run\nsystemctl start %s; if it ends again: "
+		judge_problem(j, "%s does not run\nsystemctl start %s; if it exits again: "
 			      "journalctl -u %s", daemon->name, daemon->unit, daemon->unit);
 }
 

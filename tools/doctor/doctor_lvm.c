@@ -35,13 +35,13 @@ void check_lvm_conf(struct judge *j)
 				      "repaired\nset it to %s", crippling[i].key, crippling[i].bad,
 				      crippling[i].good);
 	if (conf_is(j, "locking_type", "3"))
-		judge_warning(j, "global/locking_type = 3 is of LVM 2.02, and locks nothing in the "
-			      "cluster\ntake it out; lvmlockd does that now");
+		judge_warning(j, "global/locking_type = 3 is an LVM 2.02 setting, and locks "
+			      "nothing in the cluster\nremove it; lvmlockd does that now");
 	if (conf_is(j, "monitoring", "0"))
-		judge_warning(j, "activation/monitoring is 0: when a disk dies, writes wait for a "
-			      "person\nset it to 1");
+		judge_warning(j, "activation/monitoring is 0: when a disk dies, a repair requires "
+			      "manual action\nset it to 1");
 	if (conf_is(j, "scan_lvs", "1") && conf_is(j, "ignore_lvm_mirrors", "0"))
-		judge_warning(j, "lvm reads mirrors for labels, and hangs on one that it is to "
+		judge_warning(j, "LVM scans mirrors for labels, and hangs on one that needs "
 			      "repair\nset devices/ignore_lvm_mirrors to 1");
 	judge_ok(j, "%s", *fact_get(j->facts, SOURCE_LVM_CONF, "volume_list") ?
 		 "activation/volume_list limits what is active here" : "no setting prevents "
@@ -106,7 +106,7 @@ static bool vg_judge(struct judge *j, const struct object *vg)
 	if (strcmp(type, "dlm"))
 		return false;
 	if (its && *ours && strcmp(its + 1, ours))
-		judge_problem(j, "VG %s is of cluster %s, and this is %s\nif it is to be here: "
+		judge_problem(j, "VG %s belongs to cluster %s, but this is %s\nto move it here: "
 			      "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
 	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT"))
 		judge_problem(j, "this node does not see %s of the disks of VG %s\n" DISKS_CURE
@@ -171,7 +171,7 @@ void check_commands(struct judge *j)
 			      "cmirror", object_get(first, "command"),
 			      *object_get(first, "path") ? "not ours: " : "not found",
 			      object_get(first, "path"),
-			      others.count > 1 ? "; so are more of its kind" : "");
+			      others.count > 1 ? "; so are related commands" : "");
 	judge_ok(j, "%s and the related commands are those of "
 		 "cmirror", fact_get(j->facts, SOURCE_COMMANDS, "path"));
 }

@@ -167,8 +167,9 @@ static void use_judge(struct judge *j, const struct object *use)
 	bool is_clustered = !strcmp(type, "gfs2") || !strcmp(type, "ocfs2");
 
 	if (is_needed(use)) {
-		judge_problem(j, "%s%s is on %s: what serves the mirror may wait for it\nmove that "
-			      "to another device", strcmp(type, "swap") ? "" : "swap ", where, on);
+		judge_problem(j, "%s%s is on %s: the daemons that serve the mirror can deadlock on "
+			      "it\nmove that to another device",
+			      strcmp(type, "swap") ? "" : "swap ", where, on);
 	} else if (strcmp(object_get(use, "use"), "mount")) {
 		/* systemd knows these two for network file systems. */
 		if (!is_clustered && !strstr(options, "_netdev") && !strstr(options, "noauto"))

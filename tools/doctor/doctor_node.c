@@ -77,13 +77,14 @@ static void unloaded_judge(struct judge *j)
 	bool has_stock = fact_number(j->facts, SOURCE_MACHINE, "has_stock") ||
 			 j->facts->of[SOURCE_STOCK_MODULE].state != FACT_FAILED;
 	const char *kernel = fact_get(j->facts, SOURCE_MACHINE, "kernel");
-	const char *effect = is_wanted ? "cmirror.conf lets cmirrord not start without it" :
+	const char *effect = is_wanted ? "cmirror.conf requires it for cmirrord to start" :
 			     has_stock ? STOCK_IS_SLOW :
-					 "without dm-log-userspace too no mirror can be active";
+					 "dm-log-userspace is also missing, so no mirror can be "
+					 "active";
 	enum verdict verdict = is_wanted || !has_stock ? VERDICT_PROBLEM : VERDICT_WARNING;
 
 	if (fact_is_got(j->facts, SOURCE_MODULE) && !is_wanted && !judge_process(j, "cmirrord"))
-		judge_skip(j, "installed; the start of cmirrord is to load it");
+		judge_skip(j, "installed; it is loaded when cmirrord starts");
 	else if (fact_is_got(j->facts, SOURCE_MODULE))
 		judge_say(j, verdict, "installed, but not loaded: %s\nmodprobe dm-log-cmirror; "
 			  "look for a blacklist in /etc/modprobe.d", effect);
@@ -105,7 +106,7 @@ static void users_judge(struct judge *j)
 			names_add(&without, lv_name_of(log).text);
 	}
 	if (without.count)
-		judge_warning(j, "loaded, but not used by %s\nwhen it suits: lvchange -aln, then "
+		judge_warning(j, "loaded, but not used by %s\nwhen convenient: lvchange -aln, then "
 			      "lvchange -aly", without.text);
 }
 
@@ -127,7 +128,8 @@ void check_module(struct judge *j)
 		judge_warning(j, "loaded, but not installed: the next boot is without it\n"
 			      MODULE_INSTALL);
 	else if (strcmp(loaded, CM_VERSION))
-		judge_warning(j, "%s is loaded, and the programs are of " CM_VERSION "\n%sreboot, "
+		judge_warning(j, "%s is loaded, but the programs are "
+			      "version " CM_VERSION "\n%sreboot, "
 			      "or reload it while no mirror is active here", loaded,
 			      fact_is(j->facts, SOURCE_MODULE, "version", CM_VERSION) ?
 				      "" : MODULE_INSTALL "; ");
@@ -165,7 +167,8 @@ void check_memory(struct judge *j)
 			      "fenced\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
 	if (*fact_get(j->facts, SOURCE_MACHINE, "available_kib") &&
 	    available_kib < AVAILABLE_MIN_KIB)
-		judge_warning(j, "%" PRIu64 " MiB are available: a repair may find none\nfree some",
+		judge_warning(j, "%" PRIu64 " MiB are available: a repair may run out of "
+			      "memory\nfree some memory",
 			      available_kib >> 10);
 	if (cmirrord)
 		judge_ok(j, "cmirrord has locked its %" PRIu64 " MiB",

@@ -51,7 +51,7 @@ void check_nodes(struct judge *j)
 				      has_clvmd ? "cmirrord" : "clvmd", node.name);
 		else
 			judge_warning(j, "neither cmirrord nor clvmd runs on %s\nstart them there, "
-				      "unless it is only to vote", node.name);
+				      "unless that node only provides a vote", node.name);
 	}
 	judge_ok(j, "cmirrord and clvmd run on %s", whole.text);
 }
@@ -79,7 +79,7 @@ static void protocols_judge(struct judge *j)
 		uint64_t its = object_number(peer, "protocol_max");
 
 		if (its && its != ours)
-			judge_warning(j, "cmirrord on %s is of %s release: protocol %u, here "
+			judge_warning(j, "cmirrord on %s runs %s release: protocol %u, here "
 				      "%u\nfinish the update; new features are off until then",
 				      object_get(peer, "name"), its < ours ? "an older" : "a newer",
 				      (unsigned int)its, (unsigned int)ours);
@@ -117,13 +117,13 @@ static void values_judge(struct judge *j, const char *words)
 
 	if (*word_get(words, "allow_no_fencing", value) == '1')
 		judge_warning(j, "allow_no_fencing is 1: nothing keeps mirrors from running "
-			      "without fencing\ntake it out, on all nodes, once fencing works");
+			      "without fencing\nremove it, on all nodes, once fencing works");
 	if (!strcmp(word_get(words, "self_fence", value), "log"))
 		judge_warning(j, "self_fence is \"log\": a node that was cut off stays up and "
 			      "hangs\nremove it, unless an operator is always on call");
 	if (!strcmp(word_get(words, "daemon_return_timeout", value), "0"))
 		judge_warning(j, "daemon_return_timeout is 0: a node without cmirrord holds up "
-			      "recovery for ever\ntake it out");
+			      "recovery indefinitely\nremove it");
 	if (!strcmp(word_get(words, "repair_delay", value), "0"))
 		judge_warning(j, "repair_delay is 0: after a disk failure, a mirror that cannot "
 			      "run degraded waits for a manual repair\nremove the setting, unless "
@@ -152,7 +152,8 @@ void check_conf(struct judge *j)
 	struct names stale = { .count = 0 };
 
 	if (j->facts->of[SOURCE_CONF].state == FACT_FAILED) {
-		judge_problem(j, "%s\nmend it: no cmirrord starts with it, also none after a crash",
+		judge_problem(j, "%s\ncorrect the file: cmirrord cannot start with it, even after "
+			      "a crash",
 			      j->facts->of[SOURCE_CONF].why);
 		return;
 	}
@@ -182,16 +183,16 @@ void check_machine_id(struct judge *j)
 			      "one\nsystemd-machine-id-setup");
 	if (fact_is(j->facts, SOURCE_MACHINE, "machine_id", "volatile"))
 		judge_warning(j, "/etc/machine-id is in memory: after a crash this node may not be "
-			      "known again\nhave the same one in every boot: "
-			      "systemd-machine-id-setup --commit");
+			      "recognized\nmake it persistent: systemd-machine-id-setup --commit");
 	FACT_EACH(peer, j->facts, SOURCE_PEERS, "peer") {
 		twin = fact_next(j->facts, SOURCE_PEERS, "peer", peer);
 		while (twin && strcmp(about(peer, "machine", one), about(twin, "machine", other)))
 			twin = fact_next(j->facts, SOURCE_PEERS, "peer", twin);
 		if (twin && *one)
-			judge_warning(j, "%s and %s have the same: a clone can be taken for the "
-				      "other's next boot\non one, while no mirror is active there: "
-				      "remove it; systemd-machine-id-setup; reboot",
+			judge_warning(j, "%s and %s have the same machine id: a clone can be "
+				      "mistaken for the other's next boot\non one, while no mirror "
+				      "is active there: remove it; systemd-machine-id-setup; "
+				      "reboot",
 				      object_get(peer, "name"), object_get(twin, "name"));
 	}
 	if (judge_needs(j, SOURCE_MACHINE, "/etc"))

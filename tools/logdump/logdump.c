@@ -32,9 +32,9 @@ static void help_print(void)
 	printf("Usage: " NAME " [--all] COMMAND DEVICE...\n"
 	       "Reads the log device of a mirror, or a copy of it in a file. Asks no daemon, and\n"
 	       "writes nothing.\n\n"
-	       "  show DEVICE             what is out of sync, and which node has marked what\n"
-	       "  verify DEVICE           whether what the next activation reads is whole\n"
-	       "  compare DEVICE DEVICE   where two say different things\n\n"
+	       "  show DEVICE             the out-of-sync regions, and each node's dirty bits\n"
+	       "  verify DEVICE           check that the log is intact\n"
+	       "  compare DEVICE DEVICE   the differences between two logs\n\n"
 	       "  -a, --all       name all regions, not only the first runs of them\n"
 	       "  -h, --help      this text\n"
 	       "  -V, --version   version\n\n"
@@ -92,7 +92,7 @@ static int run(enum verb verb, const char *const *names, uint64_t runs_max)
 	else
 		is_good = logdump_compare(stdout, names, dump, runs_max);
 	if (fflush(stdout) || ferror(stdout))
-		fprintf(stderr, NAME ": writing the answer: %s\n", cm_strerror(-errno));
+		fprintf(stderr, NAME ": cannot write the output: %s\n", cm_strerror(-errno));
 	else
 		code = is_good ? EXIT_GOOD : EXIT_FOUND;
 out:

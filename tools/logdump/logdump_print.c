@@ -29,9 +29,9 @@ struct row {
 static const char *const formats[] = {
 	[LOGDUMP_UNUSABLE] = "none that can be used",
 	[LOGDUMP_WIPED] = "none: wiped, or never a log",
-	[LOGDUMP_NEW] = "the kernel's disk log, new: all will be copied",
+	[LOGDUMP_NEW] = "the kernel's disk log, new: full resync required",
 	[LOGDUMP_NEW_NOSYNC] = "the kernel's disk log, new: begins in sync",
-	[LOGDUMP_REIMPORT] = "clustered, partly reinitialized: all will be copied",
+	[LOGDUMP_REIMPORT] = "clustered, partly reinitialized: full resync required",
 	[LOGDUMP_CLASSIC] = "the kernel's disk log: deactivated cleanly, or used by plain LVM",
 	[LOGDUMP_CLUSTERED] = "clustered: active, or left by a crash",
 };
@@ -68,7 +68,7 @@ static void id_text(const uint8_t id[16], char text[33])
 static const char *running_word(const char *boot)
 {
 	if (!boot[strspn(boot, "0")])
-		return "left with marks";
+		return "left with dirty bits";
 	return boot[strspn(boot, "f")] ? "running" : "may be running";
 }
 
@@ -246,7 +246,7 @@ bool logdump_verify(FILE *out, const char *name, const struct logdump *dump)
 	else if (dump->kind == LOGDUMP_WIPED || dump->kind == LOGDUMP_REIMPORT)
 		fprintf(out, "%s: nothing to verify; format: %s\n", name, formats[dump->kind]);
 	else
-		fprintf(out, "%s: good, as far as can be told: the kernel's disk log has no "
+		fprintf(out, "%s: good, as far as can be checked: the kernel's disk log has no "
 			"checksum\n", name);
 	return true;
 }

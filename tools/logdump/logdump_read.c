@@ -35,7 +35,7 @@ static const char *fault_word(int result)
 	case CM_E_DISK_UUID:
 		return "of another mirror";
 	case CM_E_DISK_FIELD:
-		return "not what belongs there";
+		return "unexpected content";
 	default:
 		return cm_strerror(result);
 	}
@@ -185,7 +185,7 @@ static int clustered_read(const struct logdump_dev *dev, const struct front *fro
 	}
 	/* A later version may have written the newer copy. */
 	if (doubt[best] || front->sb_result[!best] == CM_E_DISK_VERSION) {
-		cm_err_set(fault_add(dump), "no superblock to go by (copy 0: %s; copy 1: %s)",
+		cm_err_set(fault_add(dump), "no usable superblock (copy 0: %s; copy 1: %s)",
 			   doubt[0] ? doubt[0] : "good", doubt[1] ? doubt[1] : "good");
 		return 0;
 	}
@@ -236,7 +236,7 @@ static void wiped_read(const struct front *front, struct logdump *dump)
 	for (i = 0; !front->sb_result[best] && i < DISK_SLOTS_MAX && !dump->fault_count; i++)
 		if (slot[i].state == DISK_SLOT_RUNNING)
 			cm_err_set(fault_add(dump), "header: wiped while node %u had the mirror "
-				   "active; all will be copied", slot[i].nodeid);
+				   "active; full resync required", slot[i].nodeid);
 }
 
 static int body_read(const struct logdump_dev *dev, const struct front *front,

@@ -75,7 +75,7 @@ fs_leg_lost() {
 }
 
 fs_merges() {
-	cat "$RIG_DIR"/log/syslog-* | grep -cE "bits of node $1 are merged: [1-9]" || :
+	cat "$RIG_DIR"/log/syslog-* | grep -cE "bits of n$1 are merged: [1-9]" || :
 }
 
 # fs_node_lost NODE: in the middle of its writes. The others replay its journal while the mirror
