@@ -1,0 +1,49 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A snapshot of a busy GFS2 is clean and mounts, also if it is taken on a node without the mount.
+# The file system is thawed even if everything that froze it is killed.
+# long
+# rig: --module all
+. "$RIG_SRC/test/shell/lib/origins.sh"
+
+writes_continue() { on_each "2 3" 'timeout 60 sh -c "date > /mnt/probe-$HOSTNAME; sync /mnt"'; }
+
+snapshot_is_clean() {
+	on 1 fsck.gfs2 -n /dev/vg/snap
+	on 1 mount -t gfs2 -o lockproto=lock_nolock,locktable=rig:snap /dev/vg/snap /mnt
+	[ "$(on 1 cat /mnt/unsynced)" = "$1" ] || die "the snapshot lacks a cached write"
+	on 1 umount /mnt
+	on 1 lvremove -y vg/snap
+}
+
+mirror data 64M --nosync
+on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data
+for n in 2 3; do
+	on $n mount -t gfs2 -o noatime /dev/vg/data /mnt
+	bg $n busy$n 'until [ -e /mnt/stop ]; do
+		printf %20000s x > /mnt/file-$((RANDOM % 50)) || exit; sleep 0.1; done'
+done
+
+on 3 'echo first > /mnt/unsynced'
+on 1 lvcreate -s -n snap -L 64M vg/data
+writes_continue
+snapshot_is_clean first
+
+echo "the administrator's freeze stays"
+on 3 'echo second > /mnt/unsynced; fsfreeze -f /mnt'
+on 1 lvcreate -s -n snap -L 64M vg/data
+on 3 fsfreeze -u /mnt
+snapshot_is_clean second
+
+echo "the worker dies, with the process that holds the freeze"
+bg 2 victim atphase vg-data suspended sh -c "ls /run/cmirror/clvmd/*.frozen &&
+	chrt -f 1 pkill -KILL -f '^clvmd --worker change'"
+on 3 lvcreate -s -n snap -L 64M vg/data || :
+bg_wait victim 60
+writes_continue
+wait_for 60 "recovery" stack_matches_metadata
+
+on 2 touch /mnt/stop
+for n in 2 3; do bg_wait busy$n 60; done
+on_each "2 3" umount /mnt
+on 1 fsck.gfs2 -n /dev/vg/data
