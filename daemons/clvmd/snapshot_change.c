@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * snapshot_change.c - this node's part in a change of an origin (doc/internals/changing.md).
+ * snapshot_change.c - this node's part in a change of an origin (doc/internals/origins.md).
  *
  * The origin target and the data device below it are suspended separately. Whichever is suspended
  * gets the table that the metadata describes, so recovery need not know the action.

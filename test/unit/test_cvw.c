@@ -38,6 +38,8 @@ static struct cvw_msg sample(uint8_t type)
 		text_set(m.lv, sizeof(m.lv), "m");
 		text_set(m.dm_uuid, sizeof(m.dm_uuid), UUID);
 	}
+	if (type == CVW_FREEZE)
+		m.target = 3;
 	if (type == CVW_REQUEST)
 		text_set(m.text, sizeof(m.text), "confirm-off 2");
 	if (type == CVW_READY || type == CVW_DONE || type == CVW_UNDONE || type == CVW_REPLY) {
@@ -114,6 +116,23 @@ static void field(const struct cvw_msg *m, const char *what)
 	struct cvw_msg got;
 
 	IS_INT(cvw_decode(buf, cvw_encode(m, buf), &got), CM_E_WIRE_FIELD, "%s", what);
+}
+
+static void change_kind(void)
+{
+	struct cvw_msg m = sample(CVW_OP), got;
+	uint8_t buf[CVW_MSG_MAX];
+	size_t len = cvw_encode(&m, buf);
+
+	m.verb = CVW_CHANGE;
+	IS_U64(cvw_encode(&m, buf), len, "a change without a kind is encoded as in protocol 2");
+	text_set(m.text, sizeof(m.text), "snapshot remove s");
+	len = cvw_encode(&m, buf);
+	IS_INT(cvw_decode(buf, len, &got), 0, "a change with a kind");
+	IS_MEM(&got, &m, sizeof(m), "comes back");
+	IS_INT(cvw_decode(buf, len - 1, &got), CM_E_WIRE_SHORT, "a truncated action");
+	m.text[1] = '\n';
+	field(&m, "a newline in the kind");
 }
 
 static void ranges(void)
@@ -195,6 +214,7 @@ int main(void)
 	golden();
 	hello_about();
 	round_trips();
+	change_kind();
 	ranges();
 	sweeps();
 	record_lv_uuid(UUID, uuid);
