@@ -10,6 +10,7 @@ build=$(cd "${CM_TOP_BUILDDIR:-.}" && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/mutants.XXXXXX")
 trap 'rm -rf "$all_out" "$work"' EXIT
 
+# shellcheck disable=SC2317 # called by all_one
 is_caught() { # is_caught NAME FILE SED
 	local program=$work/$1/snapsim
 	mkdir "$work/$1" && sed "$3" "$top/lib/snapshot/$2" > "$work/$1/mutant.c" &&

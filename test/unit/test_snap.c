@@ -19,6 +19,7 @@ static struct fixture {
 	uint8_t header[SNAP_BLOCK_BYTES], first_area[SNAP_BLOCK_BYTES];
 	uint64_t generated;	/* exceptions that the store lists, instead of first_area */
 	uint32_t writes, marks;
+	bool lvm_is_slow;
 	struct snap_extent last_copy;
 	struct snap_status status;
 } f;
@@ -54,7 +55,7 @@ static void run(void)
 			snap_locked(f.snap);
 		else if (fx.type == SNAP_FX_READ_MARK)
 			snap_mark_read(f.snap, false);
-		else if (fx.type == SNAP_FX_WRITE_MARK)
+		else if (fx.type == SNAP_FX_WRITE_MARK && !f.lvm_is_slow)
 			snap_mark_written(f.snap);
 		else if (fx.type == SNAP_FX_READ)
 			read_chunk(fx.offset_bytes / SNAP_BLOCK_BYTES, fx.buf);
@@ -257,6 +258,23 @@ static void test_election(void)
 	IS_U64(f.status.store_chunks, 300, "which does not make the store full");
 }
 
+/* Node 2 may have read the metadata before the mark. The simulator does not reach this case. */
+static void test_join_and_partition_during_mark(void)
+{
+	create(8000, 300);
+	f.header[0] = 0;
+	f.lvm_is_slow = true;
+	run();
+	snap_view(f.snap, 2, (uint32_t[]){ 1, 2 }, 2, true);
+	snap_view(f.snap, 3, (uint32_t[]){ 1 }, 1, true);
+	snap_mark_written(f.snap);
+	run();
+	OK(f.marks == 2 && f.status.health == SNAP_FAILED, "a new membership repeats the mark");
+	snap_mark_written(f.snap);
+	run();
+	IS_INT(f.status.health, SNAP_INVALID, "and only then releases the writes");
+}
+
 static void test_limits(void)
 {
 	struct cm_errmsg err;
@@ -304,6 +322,7 @@ int main(void)
 	test_allocation();
 	test_bad_clients();
 	test_election();
+	test_join_and_partition_during_mark();
 	test_limits();
 	test_memory(1);
 	test_memory(10);
