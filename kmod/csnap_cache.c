@@ -13,7 +13,7 @@
 
 #define GROUP_CHUNKS		32u	/* a "preserved" entry: a group's number, and its bitmap */
 #define STORE_CHUNK_BITS	30	/* an exception: the origin chunk, and the store chunk */
-#define TABLE_KIB_MAX		(1u << 20)
+#define TABLE_KIB_MAX		0x100000u
 
 static_assert(BIT_ULL(STORE_CHUNK_BITS) == CSNAP_STORE_CHUNKS_MAX);
 static_assert(BIT_ULL(64 - STORE_CHUNK_BITS) == CSNAP_ORIGIN_CHUNKS_MAX);

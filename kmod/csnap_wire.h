@@ -22,8 +22,8 @@
 #define CSNAP_STORES_PER_ORIGIN	16u
 #define CSNAP_CHUNK_SECT_MIN	8u	/* chunk sizes are powers of two, as in LVM */
 #define CSNAP_CHUNK_SECT_MAX	1024u
-#define CSNAP_ORIGIN_CHUNKS_MAX	(1ull << 34)
-#define CSNAP_STORE_CHUNKS_MAX	(1ull << 30)
+#define CSNAP_ORIGIN_CHUNKS_MAX	0x400000000ull	/* 2^34 */
+#define CSNAP_STORE_CHUNKS_MAX	0x40000000ull	/* 2^30 */
 
 enum csnap_record_type {
 	/*
