@@ -127,6 +127,23 @@ groups:
           summary: "The resync of {{ $labels.mirror }} is still paused"
           description: "A pause also prevents recovery. Run cmirrorctl resync resume."
 
+      - alert: CmirrorSnapshotFilling
+        expr: cmirror_snapshot_health{health="filling"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "The snapshot {{ $labels.snapshot }} is at least 80% full"
+          description: "Extend it with lvextend. A full snapshot becomes invalid."
+
+      - alert: CmirrorSnapshotFailed
+        expr: cmirror_snapshot_health{health=~"no-server|store-failed|invalid|unknown"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The health of the snapshot {{ $labels.snapshot }} is {{ $labels.health }}"
+          description: "Run cmirrorctl status on {{ $labels.instance }} for the remedy."
+
       - alert: CmirrorAlarm
         expr: cmirror_alarm == 1
         labels:

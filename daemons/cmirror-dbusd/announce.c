@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "lib/daemon/lg.h"
+#include "lib/report/snapshots.h"
 
 static void added(struct bus *bus, const struct item *item)
 {
@@ -102,6 +103,34 @@ static void events(struct service *s, const struct report *report, const struct 
 		happened(&s->bus, &report->event[i], report, before);
 }
 
+static void snapshot_signal(struct bus *bus, const struct item *item, const char *name, int type,
+			    const void *value)
+{
+	const struct report_snapshot *snapshot = item->source;
+	dbus_uint64_t time_us = item->scene->time_s * SCENE_US_PER_S;
+	DBusMessageIter iter;
+	DBusMessage *msg = msg_signal(IFACE_MANAGER, &iface_manager, name, &iter);
+
+	msg_put_path(&iter, item->path);
+	msg_put_text(&iter, snapshot->name);
+	msg_put(&iter, type, value);
+	msg_put(&iter, DBUS_TYPE_UINT64, &time_us);
+	(void)bus_send(bus, msg);
+}
+
+static void snapshot_signals(struct bus *bus, const struct item *item, const struct report *before)
+{
+	const struct report_snapshot *now = item->source;
+	const struct report_snapshot *old = report_snapshot_find(before, now->uuid);
+	dbus_uint32_t level = report_snapshot_fill_level(now);
+	const char *cause = report_snapshot_cause_word(now);
+
+	if (level > (old ? report_snapshot_fill_level(old) : 0))
+		snapshot_signal(bus, item, "SnapshotFilling", DBUS_TYPE_UINT32, &level);
+	if (now->health == SNAPSHOT_HEALTH_INVALID && (!old || old->health != now->health))
+		snapshot_signal(bus, item, "SnapshotInvalid", DBUS_TYPE_STRING, &cause);
+}
+
 static void differences(struct service *s, const struct scene *before, const struct report *report)
 {
 	const struct scene *scene = s->scene;
@@ -117,6 +146,9 @@ static void differences(struct service *s, const struct scene *before, const str
 	}
 	if (report && s->is_watching)
 		events(s, report, before->report);
+	for (item = scene->item; item < scene->item + scene->item_count; item++)
+		if (item->iface == &iface_snapshot)
+			snapshot_signals(&s->bus, item, before->report);
 	for (old = before->item; old < before->item + before->item_count; old++) {
 		if (scene_find(scene, old->path))
 			continue;

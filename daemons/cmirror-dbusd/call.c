@@ -99,7 +99,7 @@ static bool is_called(const struct report_mirror *mirror, const char *key)
 	if (!strcmp(mirror->uuid, key))
 		return true;
 	if (!strncmp(key, "/dev/mapper/", 12))
-		return key[12] && !strcmp(mirror->dm_name, key + 12);
+		return key[12] && !strcmp(mirror->top_name, key + 12);
 	return !strcmp(mirror->name, strncmp(key, "/dev/", 5) ? key : key + 5);
 }
 

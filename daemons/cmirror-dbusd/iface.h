@@ -74,7 +74,8 @@ struct iface {
 };
 
 extern const struct iface iface_peer, iface_introspectable, iface_properties, iface_objects;
-/* The signals of iface_manager are in the order of enum report_event_kind. */
+/* The first signals of iface_manager are in the order of enum report_event_kind. */
 extern const struct iface iface_manager, iface_mirror, iface_leg, iface_node, iface_job;
+extern const struct iface iface_snapshot;
 
 #endif

@@ -34,6 +34,11 @@ static void get_jobs(const struct item *item, struct values *values)
 	scene_put_paths(item->scene, &iface_job, NULL, values);
 }
 
+static void get_snapshots(const struct item *item, struct values *values)
+{
+	scene_put_paths(item->scene, &iface_snapshot, NULL, values);
+}
+
 static void get_alarms(const struct item *item, struct values *values)
 {
 	value_number(values, item->scene->report->alarm_count);
@@ -47,6 +52,7 @@ static void get_alarms(const struct item *item, struct values *values)
 }
 
 #define OF_MIRROR	{ "o", "mirror" }, { "s", "name" }
+#define OF_SNAPSHOT	{ "o", "snapshot" }, { "s", "name" }
 #define OF_NODE		{ "u", "node_id" }, { "s", "node_name" }
 #define WHEN		{ "t", "time" }
 
@@ -72,6 +78,7 @@ const struct iface iface_manager = {
 		{ "Mirrors", "ao", .get = get_mirrors },
 		{ "Nodes", "ao", .get = get_nodes },
 		{ "Jobs", "ao", .get = get_jobs },
+		{ "Snapshots", "ao", .get = get_snapshots },
 		{},
 	},
 	.method = (const struct method[]){
@@ -87,6 +94,8 @@ const struct iface iface_manager = {
 		[REPORT_EVENT_RESYNC_FINISHED] = { "ResyncFinished", { OF_MIRROR, WHEN } },
 		[REPORT_EVENT_LEG_CHANGED] = { "LegStateChanged",
 			{ OF_MIRROR, { "u", "index" }, { "s", "state" }, WHEN } },
+		{ "SnapshotFilling", { OF_SNAPSHOT, { "u", "percent" }, WHEN } },
+		{ "SnapshotInvalid", { OF_SNAPSHOT, { "s", "cause" }, WHEN } },
 		{},
 	},
 };

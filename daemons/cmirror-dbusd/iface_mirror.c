@@ -158,7 +158,7 @@ const struct iface iface_mirror = {
 	.prop = (const struct prop[]){
 		PROP_MEMBER("Uuid", struct report_mirror, uuid),
 		PROP_MEMBER("Name", struct report_mirror, name),
-		PROP_MEMBER("DmName", struct report_mirror, dm_name),
+		PROP_MEMBER("DmName", struct report_mirror, top_name),
 		PROP_MEMBER("Major", struct report_mirror, major),
 		PROP_MEMBER("Minor", struct report_mirror, minor),
 		{ "Health", "s", .get = get_health },

@@ -119,7 +119,8 @@ char *introspect_path(const struct scene *scene, const char *path)
 char *introspect_all(void)
 {
 	static const struct iface *const ours[] = {
-		&iface_manager, &iface_mirror, &iface_leg, &iface_node, &iface_job, NULL,
+		&iface_manager, &iface_mirror, &iface_leg, &iface_node, &iface_job,
+		&iface_snapshot, NULL,
 	};
 
 	return node_text(ours, NULL, NULL);

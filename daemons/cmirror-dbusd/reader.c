@@ -17,6 +17,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/fds.h"
 #include "lib/daemon/privs.h"
+#include "lib/report/snapshots.h"
 
 #define READER_FD	3
 
@@ -62,7 +63,7 @@ static void pace(uint64_t *next_ms, unsigned int every_ms)
 
 static void do_report(struct reader *reader, struct answer *answer)
 {
-	size_t mirror_bytes, event_bytes, alarm_bytes;
+	size_t mirror_bytes, event_bytes, alarm_bytes, snapshot_bytes;
 	struct report report;
 
 	answer->result = report_get(&reader->ask, &report, &answer->err);
@@ -78,14 +79,18 @@ static void do_report(struct reader *reader, struct answer *answer)
 	mirror_bytes = report.mirror_count * sizeof(*report.mirror);
 	event_bytes = report.event_count * sizeof(*report.event);
 	alarm_bytes = report.alarm_count * sizeof(*report.alarm);
+	snapshot_bytes = report.snapshot_count * sizeof(*report.snapshot);
 	report.mirror = NULL;	/* where root's memory lies is not for the other end */
 	report.event = NULL;
 	report.alarm = NULL;
-	put_head(answer, sizeof(report) + mirror_bytes + event_bytes + alarm_bytes);
+	report.snapshot = NULL;
+	put_head(answer, sizeof(report) + mirror_bytes + event_bytes + alarm_bytes +
+			 snapshot_bytes);
 	put(&report, sizeof(report));
 	put(reader->last.mirror, mirror_bytes);
 	put(reader->last.event, event_bytes);
 	put(reader->last.alarm, alarm_bytes);
+	put(reader->last.snapshot, snapshot_bytes);
 }
 
 static void dump_line(void *file, const char *key, const char *value)

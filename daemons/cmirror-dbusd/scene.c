@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/report/snapshots.h"
+
 static void member_put(const struct prop *prop, const void *source, struct values *values)
 {
 	const void *at = (const char *)source + prop->offset;
@@ -95,7 +97,7 @@ static int by_path(const void *a, const void *b)
 static struct scene *populate(struct scene *scene, const struct scene *before)
 {
 	const struct report *report = scene->report;
-	size_t i, count = 1 + report->node_count;
+	size_t i, count = 1 + report->node_count + report->snapshot_count;
 
 	for (i = 0; i < report->mirror_count; i++)
 		count += 2 + report->mirror[i].leg_count;
@@ -112,6 +114,9 @@ static struct scene *populate(struct scene *scene, const struct scene *before)
 	for (i = 0; i < report->mirror_count; i++)
 		if (report_mirror_find(report, report->mirror[i].uuid) == &report->mirror[i])
 			mirror_add(scene, &report->mirror[i], before);
+	REPORT_EACH_SNAPSHOT(snapshot, report)
+		item_add(scene, &iface_snapshot, NULL, snapshot, IFACE_ROOT "/Snapshot/%s",
+			 basename(scene_mirror_path(snapshot->uuid).text));
 	qsort(scene->item, scene->item_count, sizeof(*scene->item), by_path);
 	for (i = 0; i < scene->item_count; i++)
 		item_fill(&scene->item[i]);

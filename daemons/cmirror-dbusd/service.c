@@ -10,6 +10,7 @@
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/paths.h"
+#include "lib/report/snapshots.h"
 
 #define EVERY_MS	(ORDER_REPORT_EVERY_MS + LOOP_HOLD_MS + 1)	/* never early */
 
@@ -98,7 +99,8 @@ static void on_report(void *ctx, const struct answer *answer, void *body)
 		report->mirror = (void *)(report + 1);
 		report->event = (void *)(report->mirror + report->mirror_count);
 		report->alarm = (void *)(report->event + report->event_count);
-		CM_ASSERT((char *)(report->alarm + report->alarm_count) ==
+		report->snapshot = (void *)(report->alarm + report->alarm_count);
+		CM_ASSERT((char *)(report->snapshot + report->snapshot_count) ==
 			  (char *)body + answer->body_bytes);
 	}
 	s->next.is_there = true;

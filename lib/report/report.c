@@ -2,6 +2,7 @@
 /* report.c - asking cmirrord. */
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,8 +11,10 @@
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "lib/report/report_int.h"
+#include "lib/report/snapshots.h"
 
 #define AGAIN_MS	100
+#define SNAPSHOTS_WAIT_S 2
 
 /* After each resume cmirrord looks for the table anew, and of a suspended one it knows no name. */
 static void names_keep(struct report *report, const struct report *last)
@@ -23,6 +26,7 @@ static void names_keep(struct report *report, const struct report *last)
 		if (*mirror->dm_name || !was)
 			continue;
 		memcpy(mirror->dm_name, was->dm_name, sizeof(mirror->dm_name));
+		memcpy(mirror->top_name, was->top_name, sizeof(mirror->top_name));
 		memcpy(mirror->name, was->name, sizeof(mirror->name));
 	}
 }
@@ -46,9 +50,10 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 	reply_free(&reply);
 	if (r)
 		return r;
-	if (report_alarms_read(report)) {
+	if (report_alarms_read(report) ||
+	    report_snapshots_read(report, dirname(strdupa(ask->socket)), SNAPSHOTS_WAIT_S)) {
 		report_free(report);
-		cm_err_set(err, "no memory for the alarms");
+		cm_err_set(err, "no memory for the alarms and snapshots");
 		return -ENOMEM;
 	}
 	names_keep(report, ask->last);
@@ -62,6 +67,7 @@ void report_free(struct report *report)
 	free(report->mirror);
 	free(report->event);
 	free(report->alarm);
+	free(report->snapshot);
 	memset(report, 0, sizeof(*report));
 }
 

@@ -10,6 +10,7 @@
  *	report_legs.c	what the kernel says of the legs; aside.c in a child, for it may hang
  *	report_leg_states.c	the states of legs and log copies; advice.h what to do (pure)
  *	report_alarms.c	the alarms that clvmd has raised
+ *	snapshots.h	the snapshots that csnapd serves
  *	report.c	asking
  *
  * Strings end in NUL and are printable ASCII: any other byte has become '?'. No struct but struct
@@ -151,6 +152,7 @@ struct report_mirror {
 	char uuid[REPORT_UUID_BYTES];	/* of its log: unique, and the same on all nodes */
 	char name[REPORT_NAME_BYTES];	/* VG/LV; else dm_name; else uuid */
 	char dm_name[REPORT_NAME_BYTES];	/* "" for a moment after each resume */
+	char top_name[REPORT_NAME_BYTES];	/* that users open: differs under a snapshot */
 	char state[REPORT_WORD_BYTES];	/* of its log here: "active", "idle" ... (cmirrorctl.8) */
 	char why[REPORT_TEXT_BYTES];	/* what that waits for, or "" */
 	char warning[2][REPORT_TEXT_BYTES];	/* or "" */
@@ -230,6 +232,8 @@ struct report {
 	struct report_mirror *mirror;			/* by name */
 	struct report_event *event;			/* oldest first */
 	struct alarm *alarm;	/* by LV, which need not be an active mirror; NULL if none */
+	uint32_t snapshot_count;
+	struct report_snapshot *snapshot;	/* by name; NULL if none */
 };
 
 struct report_ask {
@@ -325,7 +329,7 @@ struct report_label report_leg_lv(const struct report_mirror *mirror, const stru
 /* Its name, or "node 3". */
 struct report_label report_node_label(const struct report *report, uint32_t nodeid);
 
-/* LVM's "vg-lv", with the dashes of names doubled, as "vg/lv". @name: as long as @dm_name. */
+/* LVM's "vg-lv" or "vg-lv-real", with dashes doubled, as "vg/lv". @name: as long as @dm_name. */
 void report_lv_name(const char *dm_name, char *name);
 
 /* Static texts. */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/real_layer.h"
 #include "lib/report/report_int.h"
 
 #define REGIONS_MAX	(1ull << 24)
@@ -80,6 +81,9 @@ static bool node_read(const struct object *object, struct report *report)
 
 static void name_make(struct report_mirror *mirror)
 {
+	memcpy(mirror->top_name, mirror->dm_name, sizeof(mirror->top_name));
+	if (!strncmp(mirror->uuid, "LVM-", 4))
+		mirror->top_name[real_layer_top_len(mirror->dm_name)] = '\0';
 	if (*mirror->dm_name && !strncmp(mirror->uuid, "LVM-", 4))
 		report_lv_name(mirror->dm_name, mirror->name);
 	else

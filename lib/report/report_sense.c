@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/real_layer.h"
 #include "lib/report/report_int.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
@@ -172,9 +173,10 @@ void report_conclude(struct report *report)
 
 void report_lv_name(const char *dm_name, char *name)
 {
+	const char *end = dm_name + real_layer_top_len(dm_name);
 	bool has_slash = false;
 
-	for (; (*name = *dm_name); name++, dm_name++) {
+	for (; (*name = dm_name < end ? *dm_name : '\0'); name++, dm_name++) {
 		if (*name == '-' && dm_name[1] == '-') {
 			dm_name++;
 		} else if (*name == '-' && !has_slash) {

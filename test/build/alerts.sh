@@ -59,6 +59,10 @@ fires LegOffline 'mirror_leg_state{state="offline"}' 1 240
 fires LogCopyFailed 'mirror_log_copy_state{state="failed"}' 1 5
 fires RecoveryWaiting 'mirror_recovery_wait_cause{cause="stalled"}' 1 10
 fires ResyncPaused mirror_resync_paused 1 240
+fires SnapshotFilling 'snapshot_health{health="filling"}' 1 0
+for health in no-server store-failed invalid unknown; do
+	fires SnapshotFailed "snapshot_health{health=\"$health\"}" 1 1
+done
 fires Alarm 'alarm{kind="io-hung"}' 1 0
 
 tested+=(LegFlapping MetricsStale)

@@ -26,7 +26,7 @@ healthy() {
 		StateReason= Provider=corosync Warning= "NodeId=$n" "NodeName=n$n" Quorate=true \
 		Usable=true HasFencing=true "HasModule=$(truth "$(client_of "$n")" = module)" \
 		Protocol{,Max}="$protocol" OrphanCount=0 "Mirrors=$(list M)" \
-		"Nodes=$(list Node/{1,2,3})" "Jobs=$(list)" "Alarms=$(list)"
+		"Nodes=$(list Node/{1,2,3})" "Jobs=$(list)" "Alarms=$(list)" "Snapshots=$(list)"
 	for i in 1 2 3; do
 		printf "Node/$i %s\n" Id=$i Name=n$i "Local=$(truth $i = "$n")" State=up \
 			"Client=$(client_of $i)" "ProtocolMin=$SOME" "ProtocolMax=$protocol"

@@ -73,6 +73,7 @@ const char *const doctor_well[SOURCE_COUNT] = {
 	[SOURCE_ALARMS] = "",
 	[SOURCE_LEGS] = "mirror=vg/data\nlog=LVM-a1\nlog_format=2\nlog_copies=2\n",
 	[SOURCE_WITNESS] = "",
+	[SOURCE_SNAPSHOTS] = "",
 	[SOURCE_HALF_MADE] = "",
 	[SOURCE_MODULE] = "filename:       /lib/modules/x.ko\nversion:        " CM_VERSION "\n",
 	[SOURCE_STOCK_MODULE] = "filename:       /lib/modules/y.ko\n",

@@ -293,7 +293,7 @@ static void test_vgs(void)
 static void test_conf(void)
 {
 	ANSWERS(CONF, 1, "cmirror.conf: clinet: unknown\n");
-	finds("!cmirror.conf", "clinet: unknown -> mend it");
+	finds("!cmirror.conf", "clinet: unknown -> correct the file");
 	STUCK(CONF);
 	finds("?cmirror.conf", "no answer in time");
 	ANSWERS(CONF, 0, "words=allow_no_fencing=1 daemon_return_timeout=0 self_fence=log "
@@ -579,11 +579,22 @@ static void test_legs(void)
 	finds("!mirrors", "vg/data: it failed -> fix it");
 }
 
+static void test_snapshots(void)
+{
+	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nis_critical=0\ntext=\nremedy=\n");
+	finds("", "1 active here, valid");
+	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nis_critical=0\ntext=filling\nremedy=extend\n");
+	finds("?snapshots", "vg/s: filling -> extend");
+	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nis_critical=1\ntext=invalid\nremedy=remove\n");
+	finds("!snapshots", "vg/s: invalid -> remove");
+}
+
 int main(void)
 {
 	well();
 	test_corosync();
 	test_legs();
+	test_snapshots();
 	test_quorum();
 	test_dlm();
 	test_fencing();

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/report/advice.h"
+#include "lib/report/snapshots.h"
 #include "tools/ctl/ctl.h"
 
 #define TIMEOUT_S 6	/* with 2 s for the kernel, within the usual plugin timeout of 10 s */
@@ -84,14 +85,21 @@ static void assess(struct summary *summary, const struct report *report)
 			report->orphan_count);
 	for (uint32_t i = 0; i < report->mirror_count; i++)
 		mirror_assess(summary, report, &report->mirror[i]);
+	REPORT_EACH_SNAPSHOT(snapshot, report) {
+		struct advice advice;
+
+		if (report_snapshot_advice(snapshot, &advice))
+			finding(summary, advice.is_critical ? PLUGIN_CRITICAL : PLUGIN_WARNING,
+				"%s: %s", snapshot->name, advice.text);
+	}
 	REPORT_EACH_ALARM(alarm, report, NULL)
 		finding(summary, PLUGIN_CRITICAL, "%s: %s", alarm->lv, alarm->text);
 }
 
-static void label_put(FILE *out, const struct report_mirror *mirror, const char *what)
+static void label_put(FILE *out, const char *name, const char *what)
 {
 	fputs(" '", out);
-	text_put(out, mirror->name, "|'=");
+	text_put(out, name, "|'=");
 	fprintf(out, " %s'=", what);
 }
 
@@ -103,7 +111,7 @@ static void perfdata_put(FILE *out, const struct report *report)
 		uint64_t missed_bytes = 0;
 
 		if (mirror->is_sync_known) {
-			label_put(out, mirror, "sync");
+			label_put(out, mirror->name, "sync");
 			fprintf(out, "%.2f%%;;;0;100", report_sync_percent(mirror));
 		}
 		if (!mirror->has_leg_states)
@@ -111,12 +119,31 @@ static void perfdata_put(FILE *out, const struct report *report)
 		REPORT_EACH_LEG(leg, mirror)
 			if (leg->missed_bytes > missed_bytes)
 				missed_bytes = leg->missed_bytes;
-		label_put(out, mirror, "current_legs");
+		label_put(out, mirror->name, "current_legs");
 		fprintf(out, "%u;;;0;%u", report_current_legs(mirror), mirror->leg_count);
-		label_put(out, mirror, "missed");
+		label_put(out, mirror->name, "missed");
 		fprintf(out, "%" PRIu64 "B;;;0", missed_bytes);
 	}
+	REPORT_EACH_SNAPSHOT(snapshot, report) {
+		if (!snapshot->store_bytes)
+			continue;
+		label_put(out, snapshot->name, "used");
+		fprintf(out, "%.2f%%;;;0;100", report_snapshot_percent(snapshot));
+	}
 	fputc('\n', out);
+}
+
+static void healthy_put(FILE *out, const struct report *report)
+{
+	uint32_t mirrors = report->mirror_count, snapshots = report->snapshot_count;
+
+	if (mirrors)
+		fprintf(out, "%u mirror%s in sync", mirrors, mirrors == 1 ? "" : "s");
+	if (snapshots)
+		fprintf(out, "%s%u snapshot%s valid", mirrors ? ", " : "", snapshots,
+			snapshots == 1 ? "" : "s");
+	if (!mirrors && !snapshots)
+		fputs("no clustered mirror is active", out);
 }
 
 enum plugin_state print_plugin(FILE *out, const struct report *report)
@@ -128,11 +155,8 @@ enum plugin_state print_plugin(FILE *out, const struct report *report)
 	text_put(out, summary.text, "|");
 	if (summary.count > 1)
 		fprintf(out, " (and %u more)", summary.count - 1);
-	else if (!summary.count && !report->mirror_count)
-		fputs("no clustered mirror is active", out);
 	else if (!summary.count)
-		fprintf(out, "%u mirror%s in sync", report->mirror_count,
-			report->mirror_count == 1 ? "" : "s");
+		healthy_put(out, report);
 	perfdata_put(out, report);
 	if (summary.count > 1)
 		assess(&(struct summary){ .details = out }, report);

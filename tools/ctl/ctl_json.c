@@ -6,6 +6,7 @@
 #include <inttypes.h>
 
 #include "lib/report/advice.h"
+#include "lib/report/snapshots.h"
 #include "tools/ctl/ctl.h"
 
 #define FORMAT	1
@@ -49,6 +50,15 @@ static void number_if(struct json *json, const char *key, uint64_t value, bool i
 	key_put(json, key);
 	if (is_known)
 		fprintf(json->out, "%" PRIu64, value);
+	else
+		fputs("null", json->out);
+}
+
+static void percent_if(struct json *json, const char *key, double value, bool is_known)
+{
+	key_put(json, key);
+	if (is_known)
+		fprintf(json->out, "%.2f", value);
 	else
 		fputs("null", json->out);
 }
@@ -201,11 +211,7 @@ static void mirror_put(struct json *json, const struct report *report,
 	number(json, "region_bytes", mirror->region_bytes);
 	number(json, "regions", mirror->region_count);
 	number_if(json, "in_sync_regions", mirror->in_sync_count, mirror->is_sync_known);
-	key_put(json, "sync_percent");
-	if (mirror->is_sync_known)
-		fprintf(json->out, "%.2f", report_sync_percent(mirror));
-	else
-		fputs("null", json->out);
+	percent_if(json, "sync_percent", report_sync_percent(mirror), mirror->is_sync_known);
 	nonzero(json, "coordinator", mirror->coordinator);
 	nonzero(json, "log_format", mirror->log_format);
 	flag(json, "degraded", report_is_degraded(mirror));
@@ -230,6 +236,36 @@ static void mirror_put(struct json *json, const struct report *report,
 		text(json, NULL, mirror->warning[i]);
 	REPORT_EACH_ALARM(alarm, report, mirror->name)
 		text(json, NULL, alarm->text);
+	end(json, ']');
+	end(json, '}');
+}
+
+static void snapshot_put(struct json *json, const struct report_snapshot *snapshot)
+{
+	struct advice advice;
+
+	(void)report_snapshot_advice(snapshot, &advice);
+	begin(json, NULL, '{');
+	text(json, "name", snapshot->name);
+	text(json, "uuid", snapshot->uuid);
+	text(json, "origin", snapshot->origin);
+	text(json, "health", report_snapshot_health_word(snapshot->health));
+	text(json, "cause", report_snapshot_cause_word(snapshot));
+	text(json, "warning", advice.text);
+	text(json, "remedy", advice.remedy);
+	number(json, "size_bytes", snapshot->size_bytes);
+	number(json, "chunk_bytes", snapshot->chunk_bytes);
+	nonzero(json, "store_bytes", snapshot->store_bytes);
+	number_if(json, "used_bytes", snapshot->used_bytes, snapshot->store_bytes);
+	percent_if(json, "used_percent", report_snapshot_percent(snapshot), snapshot->store_bytes);
+	number_if(json, "exceptions", snapshot->exceptions, snapshot->store_bytes);
+	nonzero(json, "server", snapshot->server);
+	text(json, "server_name", snapshot->server_name);
+	nonzero(json, "port", snapshot->port);
+	nonzero(json, "memory_bytes", snapshot->memory_bytes);
+	begin(json, "nodes", '[');
+	for (uint32_t i = 0; i < snapshot->member_count; i++)
+		number(json, NULL, snapshot->member[i]);
 	end(json, ']');
 	end(json, '}');
 }
@@ -269,6 +305,10 @@ void print_json(FILE *out, const struct report *report)
 	flag(&json, "fencing", report->has_fencing);
 	nonzero(&json, "protocol", report->protocol);
 	text(&json, "warning", report->warning);
+	begin(&json, "snapshots", '[');
+	REPORT_EACH_SNAPSHOT(snapshot, report)
+		snapshot_put(&json, snapshot);
+	end(&json, ']');
 	begin(&json, "nodes", '[');
 	for (uint32_t i = 0; i < report->node_count; i++)
 		node_put(&json, &report->node[i]);

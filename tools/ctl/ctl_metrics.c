@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "lib/report/snapshots.h"
 #include "tools/ctl/ctl.h"
 
 #define each_mirror(mirror, report) \
@@ -217,6 +218,41 @@ static void leg_states_print(FILE *out, const struct report *report)
 	STATES(log_copy);
 }
 
+static void snapshot_sample(FILE *out, const char *name, const struct report_snapshot *snapshot,
+			    const char *health, uint64_t value)
+{
+	fprintf(out, "cmirror_snapshot_%s", name);
+	label(out, '{', "snapshot", snapshot->name);
+	label(out, ',', "origin", snapshot->origin);
+	if (health)
+		label(out, ',', "health", health);
+	fprintf(out, "} %" PRIu64 "\n", value);
+}
+
+#define SNAPSHOT_METRIC(field, type, suffix, help) do { \
+	family(out, "snapshot_" #field, type, help); \
+	REPORT_EACH_SNAPSHOT(snapshot, report) \
+		if (snapshot->health != SNAPSHOT_HEALTH_UNKNOWN) \
+			snapshot_sample(out, #field suffix, snapshot, NULL, snapshot->field); \
+} while (0)
+
+static void snapshots_print(FILE *out, const struct report *report)
+{
+	family(out, "snapshot_health", "gauge", "1 for its health, 0 for the others.");
+	REPORT_EACH_SNAPSHOT(snapshot, report)
+		for (enum snapshot_health health = 0; health < SNAPSHOT_HEALTH_COUNT; health++)
+			snapshot_sample(out, "health", snapshot,
+					report_snapshot_health_word(health),
+					snapshot->health == health);
+	SNAPSHOT_METRIC(store_bytes, "gauge", "", "Size of the snapshot's store.");
+	SNAPSHOT_METRIC(used_bytes, "gauge", "", "Space used in the store, including metadata.");
+	SNAPSHOT_METRIC(server, "gauge", "", "Node id of the active server, or 0.");
+	SNAPSHOT_METRIC(memory_bytes, "gauge", "", "Memory that csnapd uses for it on this node.");
+	SNAPSHOT_METRIC(requests, "counter", "_total", "Requests served by this node.");
+	SNAPSHOT_METRIC(copies, "counter", "_total", "Copies to the store made by this node.");
+	SNAPSHOT_METRIC(commits, "counter", "_total", "Metadata commits made by this node.");
+}
+
 static void alarms_print(FILE *out, const struct report *report)
 {
 	gauge(out, "alarms", "Number of alarms on this node.", report->alarm_count);
@@ -255,6 +291,7 @@ void print_metrics(FILE *out, const struct report *report, const struct reply *s
 		gauges_print(out, report);
 		leg_states_print(out, report);
 		reads_print(out, report);
+		snapshots_print(out, report);
 		alarms_print(out, report);
 	}
 	for (size_t i = 0; report && stats->count && i < CM_ARRAY_COUNT(of_daemon); i++) {

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "lib/mirror/mir_line.h"
+#include "lib/mirror/data_device.h"
 
 static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_errmsg *err);
 static int table_uuid(const char *dm_name, char *uuid, size_t size);
@@ -25,7 +26,7 @@ static void dm_silent(int level, const char *file, int line, int dm_errno, const
 
 int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *err)
 {
-	char dm_name[256];
+	char dm_name[256], real[sizeof(dm_name) + sizeof(DATA_LAYER_NAME)];
 	int r;
 
 	dm_log_with_errno_init(dm_silent);
@@ -33,6 +34,9 @@ int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *er
 	if (r)
 		return r;
 	r = table_uuid(dm_name, uuid, size);
+	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_NAME, dm_name);
+	if (r == -EMEDIUMTYPE && !table_uuid(real, uuid, size))
+		return 0;
 	if (r == -ENOENT && !strchr(name, '/') && strlen(name) < size) {
 		memcpy(uuid, name, strlen(name) + 1);	/* a uuid; cmirrord says if not */
 		return 0;

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
+#include "lib/report/snapshots.h"
 #include "tools/ctl/ctl_map.h"
 
 #define SETTLE_MS 10000
@@ -40,7 +41,37 @@ static void named_alarms_keep(char **names, struct report *report)
 	report->alarm_count = count;
 }
 
-/* A command that shows alarms also accepts an LV that has one and is not an active mirror. */
+static bool is_snapshot_named(const char *name, const struct report_snapshot *snapshot)
+{
+	const struct name_lv lv = name_as_lv(name);
+
+	return !strcmp(lv.text, snapshot->name) || !strcmp(lv.text, snapshot->origin);
+}
+
+static bool names_snapshot(const char *name, const struct report *report)
+{
+	REPORT_EACH_SNAPSHOT(snapshot, report)
+		if (is_snapshot_named(name, snapshot))
+			return true;
+	return false;
+}
+
+static void named_snapshots_keep(char **names, struct report *report)
+{
+	uint32_t count = 0;
+
+	REPORT_EACH_SNAPSHOT(snapshot, report) {
+		char **name = names;
+
+		while (*name && !is_snapshot_named(*name, snapshot))
+			name++;
+		if (*name)
+			memmove(&report->snapshot[count++], snapshot, sizeof(*snapshot));
+	}
+	report->snapshot_count = count;
+}
+
+/* A command that shows alarms also accepts other LVs: those with one, snapshots and origins. */
 static int named_keep(const struct call *call, struct report *report, struct cm_errmsg *err)
 {
 	bool is_named[REPORT_MIRRORS_MAX] = {false};
@@ -56,6 +87,8 @@ static int named_keep(const struct call *call, struct report *report, struct cm_
 		if (call->shows_alarms && alarm && !report_alarm_mirror(report, alarm))
 			continue;
 		r = name_resolve(*names, uuid, sizeof(uuid), err);
+		if (r && call->shows_alarms && names_snapshot(*names, report))
+			continue;
 		if (r)
 			return r;
 		mirror = report_mirror_find(report, uuid);
@@ -75,6 +108,7 @@ static int named_keep(const struct call *call, struct report *report, struct cm_
 			memmove(&report->event[count++], &report->event[i], sizeof(*report->event));
 	report->event_count = count;
 	named_alarms_keep(call->names, report);
+	named_snapshots_keep(call->names, report);
 	return 0;
 }
 

@@ -236,19 +236,10 @@ static void alarm_print(const struct screen *screen, unsigned int indent, const 
 	screen_note(screen, indent + 2, INK_PLAIN, "-> %s", alarm->remedy);
 }
 
-void print_status(const struct screen *screen, const struct report *report)
+static void mirrors_print(const struct screen *screen, const struct report *report)
 {
 	int width = (int)strlen("MIRROR");
 
-	head_print(screen, report);
-	REPORT_EACH_ALARM(alarm, report, NULL)
-		if (!report_alarm_mirror(report, alarm))
-			alarm_print(screen, 0, alarm);
-	if (!report->mirror_count) {
-		if (!report->alarm_count)
-			fprintf(screen->out, "No clustered mirror is active on this node.\n");
-		return;
-	}
 	for (uint32_t i = 0; i < report->mirror_count; i++)
 		if ((int)strlen(report->mirror[i].name) > width)
 			width = (int)strlen(report->mirror[i].name);
@@ -262,4 +253,17 @@ void print_status(const struct screen *screen, const struct report *report)
 		REPORT_EACH_ALARM(alarm, report, report->mirror[i].name)
 			alarm_print(screen, INDENT, alarm);
 	}
+}
+
+void print_status(const struct screen *screen, const struct report *report)
+{
+	head_print(screen, report);
+	REPORT_EACH_ALARM(alarm, report, NULL)
+		if (!report_alarm_mirror(report, alarm))
+			alarm_print(screen, 0, alarm);
+	if (report->mirror_count)
+		mirrors_print(screen, report);
+	else if (!report->alarm_count && !report->snapshot_count)
+		fprintf(screen->out, "No clustered mirror is active on this node.\n");
+	print_snapshots(screen, report);
 }

@@ -90,6 +90,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_ALARMS] = { { .look = look_alarms }, "=", NULL },
 	[SOURCE_LEGS] = { { .look = look_legs }, "=", NULL },
 	[SOURCE_WITNESS] = { { .look = look_witness }, "=", NULL },
+	[SOURCE_SNAPSHOTS] = { { .look = look_snapshots }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },
 	[SOURCE_DLM_CONFIG] = { PROGRAM("dlm_tool", "dump_config"), "=", "enable_fencing" },

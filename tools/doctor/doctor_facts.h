@@ -40,6 +40,7 @@ enum source {
 	SOURCE_LVM_VERSION,
 	SOURCE_LEGS,
 	SOURCE_WITNESS,
+	SOURCE_SNAPSHOTS,
 	SOURCE_COUNT
 };
 
@@ -117,5 +118,7 @@ int look_legs(FILE *out);
 void look_legs_in(const struct report *report, FILE *out);
 /* No keys; it fails if the directory of the witness files is unusable. */
 int look_witness(FILE *out);
+/* snapshot=VG/LV is_critical text remedy; the texts are empty if it is healthy */
+int look_snapshots(FILE *out);
 
 #endif

@@ -25,6 +25,7 @@ static const struct {
 	{ "commands", check_commands },	{ "boot", check_boot },
 	{ "mirrors", check_mirrors },	{ "mounts", check_mounts },
 	{ "logs", check_logs },		{ "witness", check_witness },
+	{ "snapshots", check_snapshots },
 };
 
 int doctor_judge(const struct facts *facts, struct findings *findings)

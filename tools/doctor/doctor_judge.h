@@ -139,5 +139,7 @@ void check_witness(struct judge *j);
 /* ---- doctor_mirrors.c ---- */
 void check_mirrors(struct judge *j);
 void check_mounts(struct judge *j);
+/* ---- doctor_snapshots.c ---- */
+void check_snapshots(struct judge *j);
 
 #endif

@@ -29,6 +29,14 @@ static bool is_leg(const char *dir)
 	return !strncmp(uuid, "LVM-", 4) && !strcmp(layer + 1, MIR_LEG_LAYER);
 }
 
+static bool is_store(const char *dir)
+{
+	char uuid[NAME_BYTES];
+	const char *layer = strrchr(look_text(uuid, sizeof(uuid), "%s/dm/uuid", dir), '-');
+
+	return layer && !strcmp(layer + 1, MIR_STORE_LAYER);
+}
+
 /* Is the device with the folder @dir in sysfs a clustered mirror, or on one within @depth? */
 static bool mirror_find(const char *dir, unsigned int depth, char name[NAME_BYTES])
 {
@@ -39,6 +47,9 @@ static bool mirror_find(const char *dir, unsigned int depth, char name[NAME_BYTE
 	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/dm-*", dir);
 	if (glob(pattern, 0, NULL, &below))
 		return false;
+	for (size_t i = 0; i < below.gl_pathc; i++)
+		if (is_store(below.gl_pathv[i]))
+			depth = 0;	/* a snapshot does not write to its origin */
 	for (size_t i = 0; i < below.gl_pathc && !is_found; i++)
 		if (is_leg(below.gl_pathv[i]))
 			is_found = *look_text(name, NAME_BYTES, "%s/dm/name", dir);

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* snapshots.c - the health of a snapshot, and what to do about it. Pure. */
+#include "lib/report/snapshots.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/format/snap_size.h"
+#include "lib/report/report_int.h"
+
+#define LEVEL_STEP	5u
+#define LEVEL_MAX	95u
+
+#define FORMAT(array, ...) (void)snprintf(array, sizeof(array), __VA_ARGS__)
+
+double report_snapshot_percent(const struct report_snapshot *snapshot)
+{
+	uint64_t hundredths = snapshot->store_bytes ?
+			      snapshot->used_bytes * 10000 / snapshot->store_bytes : 0;
+
+	return (double)hundredths / 100;
+}
+
+unsigned int report_snapshot_fill_level(const struct report_snapshot *snapshot)
+{
+	unsigned int percent = (unsigned int)report_snapshot_percent(snapshot);
+	uint32_t chunk_sect = (uint32_t)(snapshot->chunk_bytes / 512);
+	uint64_t origin_sect = snapshot->size_bytes / 512;
+
+	if (percent < CSNAPD_WARN_PERCENT || snapshot->cause != SNAP_CAUSE_NONE ||
+	    snapshot->store_bytes / 512 >= snap_full_store_sect(chunk_sect, origin_sect))
+		return 0;
+	return percent < LEVEL_MAX ? percent - percent % LEVEL_STEP : LEVEL_MAX;
+}
+
+static void health_set(struct report_snapshot *snapshot, const struct csnapd_status *status)
+{
+	const char *problem = "";
+
+	if (status->health != SNAP_VALID) {
+		snapshot->health = status->health == SNAP_INVALID ? SNAPSHOT_HEALTH_INVALID :
+								    SNAPSHOT_HEALTH_STORE_FAILED;
+		snapshot->cause = status->cause;
+		problem = snap_cause_text(status->cause);
+	} else if (status->is_hung || status->is_unreadable) {
+		snapshot->health = SNAPSHOT_HEALTH_STORE_FAILED;
+		problem = status->is_hung ? "I/O to its store hangs on this node" :
+					    "this node cannot read its store";
+	} else if (!status->server || !status->is_connected) {
+		snapshot->health = SNAPSHOT_HEALTH_NO_SERVER;
+		problem = status->problem;
+	} else if (report_snapshot_fill_level(snapshot)) {
+		snapshot->health = SNAPSHOT_HEALTH_FILLING;
+	}
+	report_text(snapshot->problem, sizeof(snapshot->problem), problem);
+}
+
+static void name_set(char name[REPORT_TEXT_BYTES], const char *vg, const char *lv)
+{
+	char text[2 * CSNAPD_NAME_BYTES];
+
+	FORMAT(text, "%s/%s", vg, lv);
+	report_text(name, REPORT_TEXT_BYTES, text);
+}
+
+void report_snapshot_fill(struct report_snapshot *snapshot, const struct csnapd_status *status)
+{
+	const struct csnapd_store *store = &status->store;
+	uint64_t chunk_bytes = (uint64_t)store->chunk_sect * 512;
+
+	*snapshot = (struct report_snapshot){
+		.uuid = "LVM-", .size_bytes = store->origin_sect * 512, .chunk_bytes = chunk_bytes,
+		.store_bytes = status->store_chunks * chunk_bytes,
+		.used_bytes = status->used_chunks * chunk_bytes,
+		.exceptions = status->exceptions, .server = status->server,
+		.member_count = status->member_count, .port = status->port,
+		.memory_bytes = status->memory_bytes, .requests = status->requests,
+		.copies = status->copies, .commits = status->commits,
+	};
+	if (snapshot->used_bytes > snapshot->store_bytes)
+		snapshot->used_bytes = snapshot->store_bytes;
+	report_text(snapshot->uuid + 4, sizeof(snapshot->uuid) - 4, store->id);
+	name_set(snapshot->name, store->vg, store->lv);
+	name_set(snapshot->origin, store->vg, store->origin);
+	report_text(snapshot->server_name, sizeof(snapshot->server_name),
+		    status->server ? status->server_name : "");
+	memcpy(snapshot->member, status->member, sizeof(snapshot->member));
+	health_set(snapshot, status);
+}
+
+const struct report_snapshot *report_snapshot_find(const struct report *report, const char *uuid)
+{
+	REPORT_EACH_SNAPSHOT(snapshot, report)
+		if (!strcmp(snapshot->uuid, uuid))
+			return snapshot;
+	return NULL;
+}
+
+const char *report_snapshot_health_word(enum snapshot_health health)
+{
+	static const char *const words[SNAPSHOT_HEALTH_COUNT] = {
+		"ok", "filling", "no-server", "store-failed", "invalid", "unknown",
+	};
+
+	return words[health];
+}
+
+const char *report_snapshot_cause_word(const struct report_snapshot *snapshot)
+{
+	return snapshot->cause == SNAP_CAUSE_NONE ? "" : snap_cause_name(snapshot->cause);
+}
+
+bool report_snapshot_advice(const struct report_snapshot *snapshot, struct advice *advice)
+{
+	const char *name = snapshot->name, *origin = snapshot->origin, *problem = snapshot->problem;
+
+	*advice = (struct advice){ .is_critical = snapshot->health > SNAPSHOT_HEALTH_FILLING };
+	switch (snapshot->health) {
+	case SNAPSHOT_HEALTH_FILLING:
+		FORMAT(advice->text, "the snapshot is %u%% full, and becomes invalid at 100%%",
+		       (unsigned int)report_snapshot_percent(snapshot));
+		FORMAT(advice->remedy, "lvextend -l +50%%LV %s", name);
+		return true;
+	case SNAPSHOT_HEALTH_NO_SERVER:
+		FORMAT(advice->text, "no connection to a snapshot server, so writes to %s may "
+		       "wait%s%s", origin, *problem ? ": " : "", problem);
+		FORMAT(advice->remedy, "if this lasts, check quorum, fencing and the firewall: "
+		       "journalctl -u csnapd");
+		return true;
+	case SNAPSHOT_HEALTH_STORE_FAILED:
+		FORMAT(advice->text, "%s; writes to %s may wait", problem, origin);
+		FORMAT(advice->remedy, "restore the paths to the PVs of %s; see journalctl -u "
+		       "csnapd", name);
+		return true;
+	case SNAPSHOT_HEALTH_INVALID:
+		FORMAT(advice->text, "the snapshot is invalid: %s", problem);
+		FORMAT(advice->remedy, "it cannot be recovered: lvremove %s", name);
+		return true;
+	case SNAPSHOT_HEALTH_UNKNOWN:
+		FORMAT(advice->text, "%s, so writes to %s may wait", problem, origin);
+		FORMAT(advice->remedy, "systemctl restart csnapd");
+		return true;
+	default:
+		return false;
+	}
+}

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* snapshots_read.c - get the snapshots from csnapd, or from its records. */
+#include <dirent.h>
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/report/report_int.h"
+#include "lib/report/snapshots.h"
+
+struct collector {
+	struct report *report;
+	const char *failure;	/* why csnapd has not answered, or NULL */
+	int result;
+};
+
+static void collect(void *ctx, const struct csnapd_status *status)
+{
+	struct collector *collector = ctx;
+	struct report *report = collector->report;
+	struct report_snapshot snapshot, *all;
+
+	report_snapshot_fill(&snapshot, status);
+	if (report_snapshot_find(report, snapshot.uuid))
+		return;
+	if (collector->failure) {
+		snapshot.health = SNAPSHOT_HEALTH_UNKNOWN;
+		report_text(snapshot.problem, sizeof(snapshot.problem), collector->failure);
+	}
+	all = reallocarray(report->snapshot, report->snapshot_count + 1, sizeof(*all));
+	if (!all) {
+		collector->result = -ENOMEM;
+		return;
+	}
+	all[report->snapshot_count++] = snapshot;
+	report->snapshot = all;
+}
+
+static void record_collect(struct collector *collector, const char *dir, const char *id)
+{
+	struct csnapd_status status = { .server = 0 };
+	char *path = NULL, line[CTL_REQ_MAX] = "";
+	struct cm_errmsg err;
+	struct ctl_req req;
+	FILE *file;
+
+	if (asprintf(&path, "%s/%s", dir, id) < 0) {
+		collector->result = -ENOMEM;
+		return;
+	}
+	file = fopen(path, "re");
+	free(path);
+	if (!file)	/* it has just been detached */
+		return;
+	if (fgets(line, sizeof(line), file))
+		line[strcspn(line, "\n")] = '\0';
+	(void)fclose(file);
+	if (!ctl_req_parse(line, &req, &err) && !csnapd_store_decode(&req, &status.store, &err))
+		collect(collector, &status);
+}
+
+static void records_collect(struct collector *collector, const char *path)
+{
+	DIR *dir = opendir(path);
+
+	if (!dir)
+		return;
+	for (const struct dirent *entry = readdir(dir); entry; entry = readdir(dir))
+		if (csnapd_id_is_valid(entry->d_name))
+			record_collect(collector, path, entry->d_name);
+	(void)closedir(dir);
+}
+
+static int by_name(const void *a, const void *b)
+{
+	const struct report_snapshot *x = a, *y = b;
+
+	return strverscmp(x->name, y->name);
+}
+
+int report_snapshots_read(struct report *report, const char *run_dir, int timeout_s)
+{
+	struct collector collector = { .report = report };
+	struct cm_errmsg err;
+	char path[PATH_MAX];
+	int r;
+
+	(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CSNAPD_SOCKET));
+	r = csnapd_status(path, timeout_s, collect, &collector, &err);
+	if (r) {
+		collector.failure = r == -ECONNREFUSED ? "csnapd is not running" :
+				    r == -ETIMEDOUT ? "csnapd does not answer" : err.text;
+		(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CSNAPD_RECORD_DIR));
+		records_collect(&collector, path);
+	}
+	if (report->snapshot_count)
+		qsort(report->snapshot, report->snapshot_count, sizeof(*report->snapshot), by_name);
+	return collector.result;
+}
