@@ -2,9 +2,11 @@
 /* The origin and snapshot targets against a scripted server. A chunk is one block. */
 #include <fcntl.h>
 #include <linux/fs.h>
+#include <linux/loop.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -202,18 +204,40 @@ static void reloads(void)
 	device_resume(ORIGIN);
 }
 
+/* Unlike the test's disks, a loop device always supports discards and write-zeroes. */
+static void origin_move_to_loop(void)
+{
+	struct loop_config config = { .fd = memfd_create("origin", 0),
+				      .info.lo_flags = LO_FLAGS_AUTOCLEAR };
+	int control = open("/dev/loop-control", O_RDWR), loop;
+	char path[32], params[40];
+
+	snprintf(path, sizeof(path), "/dev/loop%d", ioctl(control, LOOP_CTL_GET_FREE));
+	loop = device_open(path);
+	if (ftruncate(config.fd, ORIGIN_SECT * 512) || ioctl(loop, LOOP_CONFIGURE, &config))
+		kt_die(path, strerror(errno));
+	snprintf(params, sizeof(params), "%s 0", path);
+	device_load(REAL, ORIGIN_SECT, "linear", params);
+	device_load(ORIGIN, ORIGIN_SECT, "csnap-origin", REAL " 1 a 8");
+	close(loop);
+	close(control);
+	close(config.fd);
+}
+
 static void discards_and_zeroes(void)
 {
 	uint64_t range[2] = { 300 * BLOCK_BYTES, 600 * BLOCK_BYTES };
 	int status;
 	pid_t pid;
 
+	origin_move_to_loop();
 	blocks_fill(REAL, 899, 1, OLD);
-	OK(!ioctl(origin, BLKDISCARD, range) || errno == EOPNOTSUPP, "a discard needs no server");
+	OK(!ioctl(origin, BLKDISCARD, range), "a discard needs no server");
 	IS_INT(block_get(REAL, 899), OLD, "and keeps data that the snapshot needs");
 	pid = fork();
-	if (!pid)
-		_exit(!!ioctl(origin, BLKZEROOUT, range));
+	if (!pid)	/* this call never falls back to ordinary writes */
+		_exit(!!fallocate(origin, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, range[0],
+				  range[1]));
 	for (uint32_t count = 0; count < 600;) {
 		struct snap_record request = receive(server);
 
@@ -224,6 +248,9 @@ static void discards_and_zeroes(void)
 	}
 	OK(waitpid(pid, &status, 0) == pid && !status, "zeroing more than one request's range");
 	IS_INT(block_get(REAL, 899), 0, "the zeroes arrive");
+	blocks_fill(ORIGIN, 899, 1, NEW);
+	OK(!ioctl(origin, BLKDISCARD, range) && !block_get(REAL, 899), "now a discard passes");
+	device_set_failing(REAL, false);
 }
 
 static void snapshot_io(void)
