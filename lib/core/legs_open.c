@@ -134,6 +134,7 @@ static void first_generation(struct cml *log)
 		.is_import = log->open.is_import,
 		.is_clean = !log->oos_count && !has_running_slot(log),
 		.is_continuous = is_continuous(log),
+		.was_kept_active = log->legs.has_run || cml_is_replayed(log),
 		.had_record = had_record(log),
 		.time_s = log->cmn->time_s,
 	};

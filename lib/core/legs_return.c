@@ -162,7 +162,7 @@ static bool log_copy(struct cml *log)
 
 static uint32_t caught_up(const struct cml *log)
 {
-	uint32_t legs = legs_rebuilding(legs_states(log));
+	uint32_t legs = legs_rebuilding(legs_states(log)) & ~leg_set_temporary(&log->legs.set);
 
 	if (legs && (log->oos_count || cml_has_claims(log)))
 		legs &= ~log->legs.set.images;

@@ -15,6 +15,7 @@
 
 #define LEG_IMAGES_MAX		8u
 #define LEGS_MAX		9u	/* room for a log on a disk of its own */
+#define LEG_ID_TEMPORARY	0xffffffffu	/* doc/internals/pvmove.md */
 #define LEG_TABLE_GEN		2u	/* gen= of a table with log format 2 */
 #define LEG_RECORD_BYTES	512u	/* one sector, so a power failure does not tear it */
 
@@ -48,6 +49,15 @@ struct leg_set {
 static inline uint32_t leg_set_all(const struct leg_set *set)
 {
 	return set->images | set->logs;
+}
+
+/* The mask of the leg that a pvmove copies to. It never becomes current. */
+static inline uint32_t leg_set_temporary(const struct leg_set *set)
+{
+	for_each_leg(nr, set->images & ~leg_bit(0))
+		if (set->id[nr] == LEG_ID_TEMPORARY)
+			return leg_bit(nr);
+	return 0;
 }
 
 /* A dm-mirror table: @source first, then the other @legs in ascending order. */

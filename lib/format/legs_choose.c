@@ -41,6 +41,7 @@ static void take_newest(const struct leg_set *set, const struct legs_survey *sur
 	*choice = (struct legs_choice){ .lost = (survey->missing | survey->unwritable) & all };
 	if (!copies) {
 		states->live = states->current = states->committed = all;
+		states->current &= ~leg_set_temporary(set);
 		return;
 	}
 	for_each_leg(nr, copies)
@@ -104,7 +105,7 @@ static enum leg_refusal choose_forced(const struct leg_set *set, const struct le
 	uint32_t force = survey->force, spare = usable & ~set->images, kept = force;
 	struct leg_states *states = &choice->states;
 
-	if (!(force & usable & set->images))
+	if (!(force & usable & set->images & ~leg_set_temporary(set)))
 		return LEG_REFUSAL_STALE;
 	if (!(force & set->logs))
 		kept |= spare & leg_bit(leg_next(spare, 0));
@@ -151,20 +152,27 @@ enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey
 static bool may_have_run_plain(const struct leg_set *set, const struct legs_log_facts *facts,
 			       const struct leg_states *states)
 {
-	return !states->gen || (!facts->is_continuous && !(set->images & ~states->live));
+	uint32_t failed = set->images & ~states->live & ~leg_set_temporary(set);
+
+	return !states->gen || (!facts->is_continuous && !failed);
 }
 
 static void learn_from_log(const struct leg_set *set, const struct legs_log_facts *facts,
 			   struct legs_choice *choice)
 {
 	struct leg_states *states = &choice->states;
+	uint32_t temporary = leg_set_temporary(set);
 
 	if (facts->is_import)
 		states->joining &= ~choice->added;
 	else
 		states->untracked |= states->joining & choice->added & set->images;
+	if (!facts->was_kept_active) {	/* plain LVM does not write to that leg */
+		states->joining |= temporary & states->live;
+		states->untracked |= temporary;
+	}
 	if (facts->is_clean) {
-		states->current |= legs_rebuilding(states);
+		states->current |= legs_rebuilding(states) & ~temporary;
 		states->returned &= ~states->current;
 	} else if (!choice->is_forced && may_have_run_plain(set, facts, states)) {
 		states->current &= ~set->images | leg_bit(leg_next(states->current, 0));

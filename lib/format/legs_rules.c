@@ -41,7 +41,7 @@ static uint32_t affected(const struct leg_set *set, const struct leg_states *sta
 	case WIRE_LEG_REBUILD:
 		return legs & states->joining;
 	case WIRE_LEG_PROMOTE:
-		return legs & legs_rebuilding(states);
+		return legs & legs_rebuilding(states) & ~leg_set_temporary(set);
 	default:
 		return 0;
 	}

@@ -9,6 +9,7 @@
 
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/pvdev.h"
+#include "lib/mirror/write_filter.h"
 
 #define SEG_PARAMS_BYTES	4096u		/* 128 stripes of at most 30 characters */
 #define PART_RETRY_MS 10000u /* udev's probes, and cmirrord's last flush of a leg */
@@ -155,18 +156,27 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 						PART_RETRY_MS, &act->cookie,
 						first ? &ignored : err));
 	act_settle(act);
+	if (mir && mir->has_temporary_leg)
+		write_filter_tidy(mir->dm_name, mir->dm_uuid);
 	return first;
 }
 
 /* ---- one part ---- */
 
-static int seg_resolve(const struct mir_seg *seg, char *params, struct cm_errmsg *err)
+/* Without @act, no write filter is set up, and the line of a temporary leg must not be loaded. */
+static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
+		       struct cm_errmsg *err)
 {
 	struct mir_dev *dev = calloc(seg->area_count, sizeof(*dev));
 	int r = dev ? 0 : -ENOMEM;
 
-	for (uint32_t i = 0; !r && i < seg->area_count; i++)
-		r = pvdev_find(seg->area[i].pv_device, seg->area[i].pv_uuid, &dev[i], err);
+	for (uint32_t i = 0; !r && i < seg->area_count; i++) {
+		const struct mir_area *area = &seg->area[i];
+
+		r = pvdev_find(area->pv_device, area->pv_uuid, &dev[i], err);
+		if (!r && act && area->is_staying)
+			r = write_filter_get(act->mir, area->pv_uuid, &dev[i], &act->cookie, err);
+	}
 	if (!r)
 		r = mir_seg_line_build(seg, dev, params, SEG_PARAMS_BYTES);
 	free(dev);
@@ -187,7 +197,8 @@ static void tables_free(struct tables *t)
 }
 
 /* 0, or as seg_resolve(); to be freed in any case. */
-static int tables_build(const struct mir_sub *sub, struct tables *t, struct cm_errmsg *err)
+static int tables_build(struct act *act, const struct mir_sub *sub, struct tables *t,
+			struct cm_errmsg *err)
 {
 	int r;
 
@@ -202,7 +213,7 @@ static int tables_build(const struct mir_sub *sub, struct tables *t, struct cm_e
 			.start_sect = sub->seg[i].start_sect, .len_sect = sub->seg[i].len_sect,
 			.type = mir_seg_target(&sub->seg[i]), .params = p,
 		};
-		r = seg_resolve(&sub->seg[i], p, err);
+		r = seg_resolve(act, &sub->seg[i], p, err);
 	}
 	return r;
 }
@@ -211,12 +222,15 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 			    struct cm_errmsg *err)
 {
 	const struct mir_sub *sub = mir_sub_at(act->mir, index);
-	int r = tables_build(sub, t, err);
+	/* Without its destination a move runs, fails and is aborted. */
+	bool is_temporary = act->mir->has_temporary_leg && index + 1 == act->mir->leg_count;
+	int r = tables_build(act, sub, t, err);
 
 	act->missing &= ~(1u << index);
-	if (!r || r == -ENOMEM || r == -ENOSPC || !act->allows_missing)
+	if (!r || r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
 		return r;
-	act->missing |= 1u << index;
+	if (act->allows_missing)
+		act->missing |= 1u << index;
 	t->target[0] = (struct dmdev_target){ 0, sub->len_sect, "error", "" };
 	t->count = 1;
 	return 0;
@@ -266,7 +280,7 @@ int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg
 				       .is_hidden = true, .cookie = cookie };
 	struct dmdev_info info;
 	struct tables t;
-	int r = tables_build(store, &t, err);
+	int r = tables_build(NULL, store, &t, err);
 	bool is_missing = r && r != -ENOMEM && r != -ENOSPC;
 
 	create.target = is_missing ? &error : t.target;
@@ -286,7 +300,7 @@ bool act_sub_is_visible(const struct mir_sub *sub)
 {
 	struct cm_errmsg ignored;
 	struct tables t;
-	int r = tables_build(sub, &t, &ignored);
+	int r = tables_build(NULL, sub, &t, &ignored);
 
 	tables_free(&t);
 	return !r;
@@ -301,7 +315,7 @@ bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub)
 
 	return !dmdev_info_by_dev(dev, &info, uuid, &ignored) && info.exists &&
 	       !dmdev_table(uuid, type, has, &len_sect, &ignored) &&
-	       !seg_resolve(&sub->seg[0], wants, &ignored) && !strcmp(has, wants);
+	       !seg_resolve(NULL, &sub->seg[0], wants, &ignored) && !strcmp(has, wants);
 }
 
 /* ---- another shape ---- */
@@ -349,7 +363,7 @@ static int plain_load(const struct act *act, struct cm_errmsg *err)
 {
 	const struct mir *mir = act->mir;
 	struct tables t;
-	int r = tables_build(&mir->self, &t, err);
+	int r = tables_build(NULL, &mir->self, &t, err);
 
 	if (!r)
 		r = dmdev_load(act->table.device.uuid, t.target, t.count, mir->is_read_only, err);

@@ -6,13 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct range {
-	int64_t start, end;
-};
-
 /* The start of an area of @seg on PV @pv_key that overlaps @wanted, or -1. */
 static int64_t segment_overlap(const struct dm_config_node *seg, const char *pv_key,
-			       struct range wanted)
+			       struct extent_range wanted)
 {
 	const struct dm_config_value *area = mir_src_list(seg, "stripes");
 	int64_t len = dm_config_find_int64(seg->child, "extent_count", 0);
@@ -30,7 +26,7 @@ static int64_t segment_overlap(const struct dm_config_node *seg, const char *pv_
 	return -1;
 }
 
-static int64_t overlap(const struct mir_src *src, const char *pv_key, struct range wanted)
+static int64_t overlap(const struct mir_src *src, const char *pv_key, struct extent_range wanted)
 {
 	int64_t start = -1;
 
@@ -41,13 +37,13 @@ static int64_t overlap(const struct mir_src *src, const char *pv_key, struct ran
 	return start;
 }
 
-static int64_t range_search(const struct mir_src *src, const char *pv_key, struct range range,
-			    int64_t count)
+static int64_t range_search(const struct mir_src *src, const char *pv_key,
+			    struct extent_range range, int64_t count)
 {
 	while (range.end - range.start >= count) {
 		int64_t start = range.end - count;
 
-		range.end = overlap(src, pv_key, (struct range){ start, range.end });
+		range.end = overlap(src, pv_key, (struct extent_range){ start, range.end });
 		if (range.end < 0)
 			return start;
 	}
@@ -66,10 +62,9 @@ static int64_t number_take(const char **text, int64_t otherwise)
 	return number < UINT32_MAX ? (int64_t)number : UINT32_MAX;
 }
 
-/* A malformed range is empty. */
-static struct range range_parse(const char *text, int64_t extent_count)
+struct extent_range extent_range_parse(const char *text, int64_t extent_count)
 {
-	struct range range = { .start = number_take(&text, 0) };
+	struct extent_range range = { .start = number_take(&text, 0) };
 	char sign = *text;
 
 	text += sign == '-' || sign == '+';
@@ -90,7 +85,7 @@ int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node
 	if (extent_count <= 0 || !mir_src_has_word(pv, "status", "ALLOCATABLE"))
 		return -1;
 	for (const char *at = *ranges ? ranges : ":-"; at; at = strchr(at + 1, ':')) {
-		struct range range = range_parse(at + 1, extent_count);
+		struct extent_range range = extent_range_parse(at + 1, extent_count);
 		int64_t start = range_search(src, pv->key, range, count);
 
 		if (start > last)

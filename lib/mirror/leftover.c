@@ -11,6 +11,7 @@
 #include "lib/mirror/lvm_version.h"
 #include "lib/mirror/mir.h"
 #include "lib/mirror/mir_line.h"
+#include "lib/mirror/write_filter.h"
 
 #define VG_PREFIX_BYTES	36u	/* "LVM-" and the VG's 32 characters */
 #define FOUND_MAX	32u	/* the rest is found the next time */
@@ -121,7 +122,10 @@ static int search_and_remove(const char *dm_name, const char *dm_uuid, bool just
 	(void)snprintf(vg_prefix, sizeof(vg_prefix), "%s", dm_uuid);
 	if (!r)
 		r = dmdev_each_named(dm_name, vg_prefix, collect, &search, err);
-	return r ? r : remove_found(&search, &live, just_legs, retry_ms, err);
+	if (!r)
+		r = remove_found(&search, &live, just_legs, retry_ms, err);
+	write_filter_tidy(dm_name, dm_uuid);
+	return r;
 }
 
 int leftover_remove(const char *dm_name, const char *dm_uuid, uint32_t retry_ms,

@@ -43,12 +43,25 @@ static void device_match(void *ctx, const char *name, const char *dm_uuid)
 			live->leg[nr] = info.dev;
 }
 
+static void temporary_leg_find(const char *dm_uuid, struct mir_live *live)
+{
+	char uuid[DMDEV_UUID_BYTES];
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	(void)snprintf(uuid, sizeof(uuid), "%.*s-" MIR_LEG_LAYER, LV_PREFIX_LEN, dm_uuid);
+	for_each_leg(nr, legs_unknown(live) & leg_set_temporary(&live->legs.set))
+		if (!dmdev_info(uuid, &info, &ignored) && info.exists)
+			live->leg[nr] = info.dev;
+}
+
 void leg_devices_find(const char *dm_uuid, struct mir_live *live)
 {
 	char vg_prefix[VG_PREFIX_LEN + 1];
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
 
+	temporary_leg_find(dm_uuid, live);
 	if (!legs_unknown(live) || strlen(dm_uuid) < LV_PREFIX_LEN ||
 	    dmdev_info(dm_uuid, &info, &ignored))
 		return;

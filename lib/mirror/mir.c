@@ -52,7 +52,7 @@ int mir_check_complete(const struct mir *mir, struct cm_errmsg *err)
 
 	for (uint32_t i = 0; !r && i < mir->log_count; i++)
 		r = sub_check(mir, &mir->log_copy[i], err);
-	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
+	for (uint32_t i = 0; !r && i < mir_real_leg_count(mir); i++)
 		r = sub_check(mir, &mir->leg[i], err);
 	return r;
 }

@@ -41,6 +41,7 @@ struct mir_area {
 	const char *pv_uuid;	/* dashed */
 	const char *pv_device;	/* path on this node; "[unknown]" or the like when is_missing */
 	bool is_missing;
+	bool is_staying;	/* of a temporary leg: a real leg owns these extents */
 	const char **pv_tag;	/* ends with NULL */
 	uint64_t off_sect;	/* from the start of the device */
 };
@@ -93,6 +94,8 @@ struct mir {
 	uint32_t region_size_sect;
 	uint32_t leg_count;		/* 1..MIR_LEGS_MAX */
 	struct mir_sub leg[MIR_LEGS_MAX];
+	const struct move *move;	/* a pvmove in progress (move.h), or NULL */
+	bool has_temporary_leg;		/* the last leg belongs to it, and is unknown to LVM */
 	bool has_log;			/* false: core log */
 	uint32_t log_count;		/* 0: core log; 1: disk log; more: mirrored log */
 	union {
@@ -140,6 +143,11 @@ int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uui
 
 /* By its LV name or its dm uuid; NULL if @mir has no such snapshot. */
 const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid);
+
+static inline uint32_t mir_real_leg_count(const struct mir *mir)
+{
+	return mir->leg_count - mir->has_temporary_leg;
+}
 
 /* The sub-LVs that have extents: the legs, then the log copies. */
 static inline uint32_t mir_sub_count(const struct mir *mir)

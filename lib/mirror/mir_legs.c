@@ -48,7 +48,8 @@ static uint32_t copies_pair(const struct mir *mir, struct mir_legs *legs)
 
 	for (uint32_t copy = 0; mir->log_count > 1 && copy < mir->log_count; copy++) {
 		for_each_leg(nr, legs->set.images & ~legs->set.logs) {
-			if (!mir_subs_share_pv(&mir->log_copy[copy], &mir->leg[nr]))
+			if (nr >= mir_real_leg_count(mir) ||
+			    !mir_subs_share_pv(&mir->log_copy[copy], &mir->leg[nr]))
 				continue;
 			copy_assign(legs, nr, copy);
 			unpaired &= ~leg_bit(copy);
@@ -63,7 +64,7 @@ static bool id_is_usable(const struct leg_set *set, uint32_t nr)
 	for (uint32_t other = 0; other < nr; other++)
 		if (set->id[other] == set->id[nr])
 			return false;
-	return set->id[nr];
+	return set->id[nr] && set->id[nr] != LEG_ID_TEMPORARY;
 }
 
 void mir_legs_get(const struct mir *mir, struct mir_legs *legs)
@@ -86,6 +87,8 @@ void mir_legs_get(const struct mir *mir, struct mir_legs *legs)
 		while (!id_is_usable(set, nr))
 			set->id[nr]++;
 	}
+	if (mir->has_temporary_leg)
+		set->id[mir->leg_count - 1] = LEG_ID_TEMPORARY;
 }
 
 const struct mir_sub *mir_legs_sub(const struct mir *mir, const struct mir_legs *legs, uint32_t nr)

@@ -145,6 +145,24 @@ static void undash(const char *uuid, char *out)
 	*out = '\0';
 }
 
+const struct dm_config_node *mir_src_pv(const struct mir_src *src, const char *pv_uuid)
+{
+	const struct dm_config_node *pv = src->pvs->child;
+
+	while (pv && (pv->v || strcmp(dm_config_find_str(pv->child, "id", ""), pv_uuid)))
+		pv = pv->sib;
+	return pv;
+}
+
+const char *mir_src_join(struct mir_src *src, const char *head, const char *tail)
+{
+	char *joined = dm_pool_alloc(src->mem, strlen(head) + strlen(tail) + 1);
+
+	if (joined)
+		(void)stpcpy(stpcpy(joined, head), tail);
+	return joined;
+}
+
 int mir_src_dm_names(struct mir_src *src, const char *lv_name, const char *lv_uuid,
 		     const char **dm_name, const char **dm_uuid)
 {

@@ -31,6 +31,9 @@ const struct dm_config_node *mir_src_vg(const struct dm_config_tree *tree, const
  * slashes and dashes in LV names mean nothing. */
 const struct dm_config_node *mir_src_child(const struct dm_config_node *node, const char *key);
 const struct dm_config_node *mir_src_lv(const struct mir_src *src, const char *lv_name);
+const struct dm_config_node *mir_src_pv(const struct mir_src *src, const char *pv_uuid);
+/* The two strings as one, in src->mem; NULL without memory. */
+const char *mir_src_join(struct mir_src *src, const char *head, const char *tail);
 
 /* First value of the list @key directly under @node; NULL for none and for the empty list. */
 const struct dm_config_value *mir_src_list(const struct dm_config_node *node, const char *key);

@@ -9,6 +9,7 @@
 #include <libdevmapper.h>
 
 #include "lib/mirror/mir_sub.h"
+#include "lib/mirror/move.h"
 
 static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir);
 static int fill_tags(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir);
@@ -36,6 +37,8 @@ static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 		r = mir_src_snapshots(src, mir);
 	if (!r)
 		r = fill_segment(src, lv, mir);
+	if (!r)
+		r = move_read(src, mir);
 	return r ? r : mir_src_strays(src, mir);
 }
 

@@ -23,7 +23,7 @@ static void tag_take(struct redundancy *lv, const char *tag)
 
 struct redundancy redundancy_of(const struct mir *mir)
 {
-	struct redundancy lv = { .legs = mir->is_plain ? 1 : mir->leg_count };
+	struct redundancy lv = { .legs = mir->is_plain ? 1 : mir_real_leg_count(mir) };
 
 	(void)snprintf(lv.vg, sizeof(lv.vg), "%s", mir->vg_name);
 	(void)snprintf(lv.lv, sizeof(lv.lv), "%s", mir->lv_name);

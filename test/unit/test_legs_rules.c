@@ -79,10 +79,31 @@ static void test_one_log(void)
 	   "of a leg and the only log, the leg fails");
 }
 
+static void test_temporary_leg(void)
+{
+	const struct leg_set moving = { 3, 7, 3, { 10, 11, LEG_ID_TEMPORARY } };
+	struct legs_log_facts facts = { .is_clean = true, .was_kept_active = true };
+	struct leg_states states = healthy(3), none = { 0 };
+	struct legs_choice choice = { .states = healthy(7) };
+
+	IS_INT(start(&two, &states, &moving, facts), 3, "a clean log does not make it current");
+	IS_INT(start(&two, &none, &moving, facts), 3, "nor does a log without a record");
+	choice.states.current = 3;
+	OK(!apply(&moving, &choice.states, WIRE_LEG_PROMOTE, 4), "nor a completed copy");
+	OK(!legs_first_generation(&moving, &facts, &choice) && !choice.states.untracked,
+	   "its copy continues after an online change");
+	facts.was_kept_active = false;
+	OK(!legs_first_generation(&moving, &facts, &choice) && choice.states.untracked == 4 &&
+	   choice.states.joining == 4, "and starts again after a deactivation");
+	IS_INT(legs_choose(&moving, &(struct legs_survey){ .force = 4 }, &choice),
+	       LEG_REFUSAL_STALE, "it cannot be forced");
+}
+
 int main(void)
 {
 	test_changes();
 	test_three_legs();
 	test_one_log();
+	test_temporary_leg();
 	return tap_done();
 }
