@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "tools/cmlvm_exclusive.h"
 #include "tools/cmlvm_guard.h"
 #include "tools/cmlvm_lvchange.h"
 #include "tools/cmlvm_lvconvert.h"
@@ -16,6 +17,7 @@
 #include "tools/cmlvm_lvremove.h"
 #include "tools/cmlvm_lvrename.h"
 #include "tools/cmlvm_output.h"
+#include "tools/cmlvm_pvmove.h"
 #include "tools/cmlvm_resize.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vgcfgrestore.h"
@@ -35,6 +37,7 @@ static const struct command {
 	{ "lvremove", cmd_lvremove },
 	{ "lvrename", cmd_lvrename },
 	{ "lvresize", cmd_resize },
+	{ "pvmove", cmd_pvmove },
 	{ "vgcfgrestore", cmd_vgcfgrestore },
 	{ "vgchange", cmd_vgchange },
 	{ "vgreduce", cmd_vgreduce },
@@ -97,8 +100,12 @@ int main(int argc, char **argv)
 		argv++;
 	}
 	argv[0] = basename(argv[0]);
-	if (guard_refuses(argc, argv))
+	/* pvmove asks the guard only about what it leaves to stock lvm. */
+	if (strcmp(argv[0], "pvmove") != 0 && guard_refuses(argc, argv))
 		return STOCK_FAILED;
+	code = exclusive_run_plain(argc, argv);
+	if (code >= 0)
+		return code;
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		if (strcmp(argv[0], commands[i].name) != 0)
 			continue;

@@ -10,6 +10,7 @@
 #include "tools/cmlvm_act_shared.h"
 #include "tools/cmlvm_activity.h"
 #include "tools/cmlvm_clvmd.h"
+#include "tools/cmlvm_exclusive.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_settings.h"
@@ -103,11 +104,12 @@ static void take_back(const struct vg_lv *lv, int rc, const struct opts *opts)
 /*
  * Whom -asy and -an are for. A resource agent runs on each node, for that node, and expects what
  * stock lvm does: a stop that fails because another node uses the mirror would have this one
- * fenced. The OCF standard gives every agent this variable.
+ * fenced. The OCF standard gives every agent this variable. A linear LV keeps stock lvm's rules
+ * while pvmove makes it a mirror.
  */
-static enum clvmd_scope usual_scope(void)
+static enum clvmd_scope usual_scope(const struct vg_lv *lv)
 {
-	return getenv("OCF_RESOURCE_INSTANCE") ? CLVMD_LOCAL : CLVMD_ALL;
+	return getenv("OCF_RESOURCE_INSTANCE") || lv->is_moving_plain ? CLVMD_LOCAL : CLVMD_ALL;
 }
 
 static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
@@ -123,12 +125,17 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 			"%s/%s: use lvchange --readahead.\n", lv->vg, lv->lv);
 	if (act_shared_plan(lv, scope, opts, &plan))
 		return STOCK_FAILED;
+	if (was_exclusive && !plan.is_excluded && !lv->has_snapshots && vg_lv_is_open_here(lv))
+		return exit_code(exclusive_take_over(lv) || exclusive_share(lv, &plan, opts));
 	if (was_exclusive && !plan.is_excluded) {
 		code = act_stock("lvchange", "-an", lv, opts);
 		if (code != STOCK_OK)
 			return code;
 	}
 	plan.is_active = !was_exclusive && activity_is_on(lv, plan.scope);
+	if (!plan.is_active && vg_lv_mode_here(lv) == VG_LV_CLUSTERED &&
+	    clvmd_is_exclusive(lv->vg, lv->lv))
+		return exit_code(exclusive_share(lv, &plan, opts));
 	rc = act_shared_run(lv, &plan, opts);
 	if (rc && was_exclusive && vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		take_back(lv, rc, opts);
@@ -158,9 +165,11 @@ static bool stale_leg_refuses(const struct vg_lv *lv, const struct opts *opts)
 
 static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
 {
-	enum clvmd_scope scope = usual_scope();
+	enum clvmd_scope scope = usual_scope(lv);
 	int code;
 
+	if (exclusive_needs_clvmd(lv, opts))
+		return exit_code(exclusive_activate(lv, scope, opts));
 	if (vg_lv_mode_here(lv) != VG_LV_STOCK &&
 	    (stale_leg_refuses(lv, opts) || clvmd_deactivate(lv->vg, lv->lv, scope)))
 		return STOCK_FAILED;
@@ -217,9 +226,16 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 	}
 	if (is_dry_run(lv, opts))
 		return STOCK_OK;
+	/* For a linear LV, every form of activation without an "s" is exclusive. */
+	if (lv->is_moving_plain && !opt_activation_is_off(activation) &&
+	    opts_has(opts, "activate") && !strchr(opts_value(opts, "activate"), 's')) {
+		if (activation == OPT_ACT_AUTO)
+			return STOCK_OK;
+		activation = OPT_ACT_EXCLUSIVE;
+	}
 	switch (activation) {
 	case OPT_ACT_SHARED:
-		return activate(lv, usual_scope(), opts);
+		return activate(lv, usual_scope(lv), opts);
 	case OPT_ACT_AUTO:
 		return activate(lv, CLVMD_LOCAL_AUTO, opts);
 	case OPT_ACT_LOCAL:
@@ -227,7 +243,7 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 	case OPT_ACT_EXCLUSIVE:
 		return activate_exclusively(lv, opts);
 	case OPT_ACT_OFF:
-		return deactivate(lv, usual_scope(), opts);
+		return deactivate(lv, usual_scope(lv), opts);
 	case OPT_ACT_OFF_LOCAL:
 		return deactivate(lv, CLVMD_LOCAL, opts);
 	}

@@ -122,7 +122,7 @@ static int request_send(const char *request, struct reply *reply, struct cm_errm
 	return rc;
 }
 
-static int call(const char *verb, const char *vg, const char *lv, const char *more)
+int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more)
 {
 	struct reply reply = { 0 };
 	struct cm_errmsg err = { "" };
@@ -189,6 +189,7 @@ int clvmd_ping(void)
 /* The objects `mirror=` of a status, while they arrive. */
 struct find {
 	const char *vg, *lv;
+	bool wants_exclusive;
 	bool is_vg, is_lv, is_active, is_found;
 };
 
@@ -199,9 +200,11 @@ static void find_line(void *ctx, const char *key, const char *value)
 	if (!*key || !strcmp(key, "mirror"))
 		find->is_vg = find->is_lv = find->is_active = false;
 	else if (!strcmp(key, "vg"))
-		find->is_vg = !strcmp(value, find->vg);
+		find->is_vg = !find->vg || !strcmp(value, find->vg);
 	else if (!strcmp(key, "lv"))
-		find->is_lv = !strcmp(value, find->lv);
+		find->is_lv = !find->lv || !strcmp(value, find->lv);
+	else if (find->wants_exclusive)
+		find->is_active |= !strcmp(key, "exclusive") && !strcmp(value, "1");
 	else if (!strcmp(key, "active"))
 		find->is_active |= !strcmp(value, "1");
 	else if (!strcmp(key, "nodes"))
@@ -209,14 +212,28 @@ static void find_line(void *ctx, const char *key, const char *value)
 	find->is_found |= find->is_vg && find->is_lv && find->is_active;
 }
 
-bool clvmd_is_active(const char *vg, const char *lv)
+static bool status_holds(struct find find)
 {
-	struct find find = { .vg = vg, .lv = lv };
 	struct cm_errmsg err = { "" };
 
 	if (ctl_client_call(CLVMD_SOCKET, "status", PING_TIMEOUT_S, find_line, &find, &err))
 		return false;
 	return find.is_found;
+}
+
+bool clvmd_is_active(const char *vg, const char *lv)
+{
+	return status_holds((struct find){ .vg = vg, .lv = lv });
+}
+
+bool clvmd_is_exclusive(const char *vg, const char *lv)
+{
+	return status_holds((struct find){ .vg = vg, .lv = lv, .wants_exclusive = true });
+}
+
+bool clvmd_is_running(void)
+{
+	return status_holds((struct find){ .is_found = true });
 }
 
 int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access,
@@ -226,6 +243,7 @@ int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum 
 		[CLVMD_LOCAL] = " mode=shared scope=local",
 		[CLVMD_ALL] = " mode=shared scope=all",
 		[CLVMD_LOCAL_AUTO] = " mode=shared scope=local auto=1",
+		[CLVMD_EXCLUSIVE] = " scope=local own=exclusive",
 	};
 	static const char *const access_arg[] = {
 		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",
@@ -235,27 +253,27 @@ int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum 
 
 	snprintf(args, sizeof(args), "%s%s%s%s", more[scope], access_arg[access],
 		 mode ? " activation_mode=" : "", mode ? mode : "");
-	return call("activate", vg, lv, args);
+	return clvmd_request("activate", vg, lv, args);
 }
 
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
 {
-	return call("deactivate", vg, lv, scope_arg(scope));
+	return clvmd_request("deactivate", vg, lv, scope_arg(scope));
 }
 
 int clvmd_monitor(const char *vg, const char *lv, bool is_on)
 {
-	return call("monitor", vg, lv, is_on ? " on=1" : " on=0");
+	return clvmd_request("monitor", vg, lv, is_on ? " on=1" : " on=0");
 }
 
 int clvmd_refresh(const char *vg, const char *lv)
 {
-	return call("refresh", vg, lv, "");
+	return clvmd_request("refresh", vg, lv, "");
 }
 
 int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 {
-	return call("initlog", vg, lv, is_synced ? " sync=1" : " sync=0");
+	return clvmd_request("initlog", vg, lv, is_synced ? " sync=1" : " sync=0");
 }
 
 /* The words with a tab between each two; the caller frees it. NULL after one line when a word has a
@@ -308,6 +326,10 @@ static int change_request(const struct clvmd_change *change, char *request)
 {
 	int rc = request_begin(request, "change", change->vg, change->lv);
 
+	if (!rc && change->kind)
+		rc = ctl_req_add(request, CTL_REQ_MAX, "kind", change->kind);
+	if (!rc && change->action)
+		rc = ctl_req_add(request, CTL_REQ_MAX, "action", change->action);
 	if (!rc && change->words)
 		rc = words_add(request, "words", change->words);
 	if (!rc && change->adopt)
@@ -423,6 +445,8 @@ int clvmd_change(const struct clvmd_change *change)
 	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
 		interrupts_defer();
 	rc = request_send(request, &reply, &err);
+	if (rc == -EALREADY && change->may_be_done)
+		rc = 0;
 	if (rc && change->room && reply.room.len_sect) {
 		*change->room = reply.room;
 		goto out;

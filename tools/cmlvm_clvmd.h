@@ -18,6 +18,7 @@ enum clvmd_scope {
 	CLVMD_LOCAL,
 	CLVMD_ALL,
 	CLVMD_LOCAL_AUTO, /* activation here, within activation/auto_activation_volume_list */
+	CLVMD_EXCLUSIVE, /* activation here, with the exclusive LV lock */
 };
 
 /* Of an activation, on this node. */
@@ -40,6 +41,9 @@ int clvmd_ping(void) CM_MUST_CHECK;
  * answer: then nothing of what follows from it can be done either.
  */
 bool clvmd_is_active(const char *vg, const char *lv);
+/* Does clvmd run it exclusively on this node? With NULL names: any mirror. */
+bool clvmd_is_exclusive(const char *vg, const char *lv);
+bool clvmd_is_running(void);
 
 /*
  * The verbs of the daemon's control protocol, clvmd(8). Each returns 0, or the daemon's negative
@@ -49,6 +53,8 @@ bool clvmd_is_active(const char *vg, const char *lv);
 int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope,
 		   enum clvmd_access access, const char *mode) CM_MUST_CHECK;
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
+/* Any verb; @more is " key=value"... */
+int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more) CM_MUST_CHECK;
 /* While it is off on any node, the mirror is not repaired by policy. */
 int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;
 /* Suspend and resume, node by node. */
@@ -95,6 +101,8 @@ struct clvmd_change {
 	struct clvmd_room *room;
 	/* No command and no edit: strays are removed; with @brings_new_legs all is copied anew. */
 	bool is_empty;
+	const char *kind, *action; /* a step of that kind of LV, clvmd(8); or NULL */
+	bool may_be_done; /* -EALREADY is a success */
 };
 
 /*

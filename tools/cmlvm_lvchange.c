@@ -72,6 +72,7 @@ static int resync_live(const struct vg_lv *lv, const struct opts *opts)
  * itself. */
 static int resync(const struct vg_lv *lv, const struct opts *opts)
 {
+	enum clvmd_scope scope = clvmd_is_exclusive(lv->vg, lv->lv) ? CLVMD_EXCLUSIVE : CLVMD_ALL;
 	bool was_active, is_done = false;
 	int code = STOCK_OK;
 
@@ -109,7 +110,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		is_done = true;
 	if (!lv->is_core_log && tag_half_made(lv, false, opts) != STOCK_OK)
 		code = STOCK_FAILED;
-	else if (was_active && act_shared(lv, CLVMD_ALL, opts))
+	else if (was_active && act_shared(lv, scope, opts))
 		code = STOCK_FAILED;
 	return is_done ? code : STOCK_FAILED;
 }

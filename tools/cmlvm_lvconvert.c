@@ -27,16 +27,6 @@
 #include "tools/cmlvm_unread.h"
 
 #define REGION_MIN_BYTES 4096u
-#define POLLING_INTERVAL_S 15 /* lvm.conf(5) */
-
-static unsigned int interval_s(const struct opts *opts)
-{
-	const char *given = opts_value(opts, "interval");
-	int64_t interval = given ? strtol(given, NULL, 10) :
-				   settings_int("activation/polling_interval", POLLING_INTERVAL_S);
-
-	return interval < 1 ? 1 : interval > 86400 ? 86400 : (unsigned int)interval;
-}
 
 /* ---- carrying it out ---- */
 
@@ -395,7 +385,7 @@ static int convert_and_wait(struct convert *c, struct opts *opts)
 		code = convert(c);
 	if (code != STOCK_OK || !c->plan.copies || opts_has_any(c->opts, "background test"))
 		return code;
-	return progress_wait(&c->lv, interval_s(c->opts));
+	return progress_wait(&c->lv, progress_interval_s(c->opts));
 }
 
 /* The plan is made first, so that a wrong command line or a test activates nothing. */

@@ -3,7 +3,9 @@
 
 #include <stdbool.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "lib/mirror/move.h"
 #include "tools/cmlvm_act.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_clvmd.h"
@@ -45,6 +47,8 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 	bool is_ours_now = vg_lv_mode_here(lv) == VG_LV_CLUSTERED;
 	int code;
 
+	if (vg_lv_move_refuses(lv))
+		return STOCK_FAILED;
 	if (!opts_has(opts, "test") && (is_ours_now || clvmd_is_active(lv->vg, lv->lv)) &&
 	    (!may_remove_active(lv, opts) || clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL)))
 		return STOCK_FAILED;
@@ -82,5 +86,11 @@ int cmd_lvremove(int argc, char **argv)
 		.defs = opt_defs_lvremove, .is_stock = is_stock, .run = remove_all,
 	};
 
+	for (int i = 1; i < argc; i++) {	/* it has no lock, and nodes may be writing to it */
+		if (!strstr(argv[i], MOVE_SUFFIX))
+			continue;
+		fprintf(stderr, "  Cannot remove %s: use pvmove --abort.\n", argv[i]);
+		return STOCK_FAILED;
+	}
 	return run_command(&command, argc, argv);
 }

@@ -65,7 +65,7 @@ static int rename_live(struct opts *opts)
 {
 	struct args names = ARGS_EMPTY;
 	struct opts two = *opts;
-	struct vg_lv lv;
+	struct vg_lv lv = { 0 };
 	int code = -1;
 
 	if (names_take(opts, &names)) {
@@ -73,6 +73,8 @@ static int rename_live(struct opts *opts)
 		two.positional_count = 2;
 		if (change_find(&two, 0, &lv) && change_is_live(&lv))
 			code = precheck_command("lvrename", opts);
+		else if (vg_lv_move_refuses(&lv))
+			code = STOCK_FAILED;
 		two.given = opts->given; /* which may have grown */
 		two.given_count = opts->given_count;
 		if (code == STOCK_OK)

@@ -87,6 +87,9 @@ static const struct option_rule rules[] = {
 	/* plan_make() refuses all options but those that it implements. */
 	{ "lvconvert", ANY, ALWAYS, OPTION_INTERPRETED, NULL },
 
+	{ "pvmove", "atomic", ALWAYS, OPTION_SATISFIED, "each LV moves in one commit" },
+	{ "pvmove", ANY, ALWAYS, OPTION_INTERPRETED, NULL },
+
 	{ "lvcreate", "type activate zero wipesignatures nosync ignoreactivationskip monitor",
 	  ALWAYS, OPTION_INTERPRETED, NULL },
 	{ RESIZE, "nosync", ALWAYS, OPTION_WARNED, "new extents are always synchronized" },

@@ -108,15 +108,15 @@ static void conversion_place(struct placement *p)
 
 /* ---- one sub-LV at a time ---- */
 
-static bool is_same_site(const struct placement_pv *a, const struct placement_pv *b)
+bool placement_is_same_site(const char *pv_tags, const char *other_tags)
 {
-	char *tags = cmlvm_strdup(a->tags), *rest = NULL;
+	char *tags = cmlvm_strdup(pv_tags), *rest = NULL;
 	struct args sites = ARGS_EMPTY;
 	bool is_same = false;
 
 	settings_list(SITE_TAGS, &sites);
 	for (char *tag = strtok_r(tags, ",", &rest); tag; tag = strtok_r(NULL, ",", &rest)) {
-		for (size_t i = 0; i < sites.count && vg_tags_hold(b->tags, tag); i++)
+		for (size_t i = 0; i < sites.count && vg_tags_hold(other_tags, tag); i++)
 			is_same |= !strcmp(sites.word[i], "@*") ||
 				   (*sites.word[i] == '@' && !strcmp(sites.word[i] + 1, tag));
 	}
@@ -132,7 +132,8 @@ static bool is_apart(const struct placement *p, const struct placement_pv *pv,
 		enum distance distance = SAME_PV;
 
 		if (other != pv)
-			distance = is_same_site(pv, other) ? SAME_SITE : OTHER_SITE;
+			distance = placement_is_same_site(pv->tags, other->tags) ? SAME_SITE :
+										   OTHER_SITE;
 		if ((other->holds_leg && distance < from_legs) ||
 		    (other->holds_log && distance < from_log))
 			return false;

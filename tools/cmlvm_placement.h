@@ -42,6 +42,9 @@ int placement_find(struct placement *p);
 /* Put in leg[0] the PV that lvconvert --repair chooses among those with room for a whole leg. */
 void placement_find_replacement(struct placement *p);
 
+/* Do two PVs with these pv_tags share a tag of allocation/cling_tag_list? */
+bool placement_is_same_site(const char *pv_tags, const char *other_tags);
+
 /* Free the result. */
 void placement_free(struct placement *p);
 

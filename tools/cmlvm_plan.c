@@ -32,6 +32,13 @@ static const char *impossible_find(const struct opts *opts)
 	return NULL;
 }
 
+bool plan_needs_plain(const struct opts *opts)
+{
+	const char *type = opts_value(opts, "type");
+
+	return impossible_find(opts) || (type && *type && !words_hold("mirror linear", type));
+}
+
 /* With what gets there: stock lvm does most of this with no mirror at all, active or not. */
 static int option_refuse(const struct vg_lv *lv, const char *option)
 {

@@ -46,4 +46,7 @@ struct plan {
 int plan_make(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 	      struct plan *plan);
 
+/* Is this an lvconvert that clvmd cannot run for any mirror? */
+bool plan_needs_plain(const struct opts *opts);
+
 #endif

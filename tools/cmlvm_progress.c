@@ -3,14 +3,26 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 
 #include "base/clock.h"
 #include "tools/cmlvm_interrupt.h"
+#include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 
 /* Less is no measure of speed. */
 #define ESTIMATE_AFTER_MS 2000
+#define POLLING_INTERVAL_S 15 /* lvm.conf(5) */
+
+unsigned int progress_interval_s(const struct opts *opts)
+{
+	const char *given = opts_value(opts, "interval");
+	int64_t interval = given ? strtol(given, NULL, 10) :
+				   settings_int("activation/polling_interval", POLLING_INTERVAL_S);
+
+	return interval < 1 ? 1 : interval > 86400 ? 86400 : (unsigned int)interval;
+}
 
 static void second_pass(void)
 {

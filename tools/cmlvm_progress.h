@@ -25,4 +25,7 @@ int progress_wait(const struct vg_lv *lv, unsigned int interval_s);
 void progress_text(uint64_t done, uint64_t all, uint64_t done_before, uint64_t elapsed_ms,
 		   char *text, size_t size);
 
+/* By --interval or activation/polling_interval. */
+unsigned int progress_interval_s(const struct opts *opts);
+
 #endif

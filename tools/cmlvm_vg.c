@@ -5,7 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
+#include "lib/mirror/dmdev.h"
+#include "lib/mirror/move.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/mir_line.h"
@@ -230,7 +233,9 @@ static void lv_row(void *ctx, const char *line)
 	lv->lock = lock_from_word(field[F_LOCK]);
 	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", field[F_LOCK]);
 	lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
-	lv->is_linear = !strcmp(field[F_LAYOUT], "linear");
+	lv->is_linear = words_hold("linear striped linear,striped", field[F_LAYOUT]);
+	lv->is_moving_plain = vg_tags_hold(field[F_TAGS], MOVE_TAG_PLAIN);
+	lv->is_moving = lv->is_moving_plain || vg_tags_hold(field[F_TAGS], MOVE_TAG);
 	lv->is_active_here = *field[F_ACTIVE] != '\0';
 	lv->skips_activation = *field[F_SKIP] && !vg_tags_hold(field[F_TAGS], STALE_TAG_SKIP);
 	lv->autoactivates = *field[F_AUTO] != '\0';
@@ -459,6 +464,30 @@ enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
 	struct mir_live live;
 
 	return live_look(lv, &live);
+}
+
+#define OPEN_LOOKS 10 /* 50 ms apart */
+
+/* udev opens a device for a moment after it was written. */
+bool vg_lv_is_open_here(const struct vg_lv *lv)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	for (unsigned int i = 0; i < OPEN_LOOKS; i++) {
+		if (!*lv->dm_uuid || dmdev_info(lv->dm_uuid, &info, &ignored) || !info.open_count)
+			return false;
+		(void)nanosleep(&(struct timespec){ .tv_nsec = 50L * 1000000 }, NULL);
+	}
+	return true;
+}
+
+bool vg_lv_move_refuses(const struct vg_lv *lv)
+{
+	if (lv->is_moving)
+		fprintf(stderr, "  %s/%s is being moved: wait for pvmove, or run pvmove --abort.\n",
+			lv->vg, lv->lv);
+	return lv->is_moving;
 }
 
 bool vg_lv_is_read_only_here(const struct vg_lv *lv)

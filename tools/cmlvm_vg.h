@@ -40,7 +40,8 @@ struct vg_lv {
 	enum vg_lock lock;
 	char lock_name[32]; /* lvm's word for it */
 	bool is_mirror; /* segment type `mirror`, not raid1 */
-	bool is_linear;
+	bool is_linear; /* or striped */
+	bool is_moving, is_moving_plain; /* by pvmove; and a mirror only for that time */
 	bool is_active_here;
 	bool skips_activation; /* -k y */
 	bool autoactivates; /* not --setautoactivation n */
@@ -108,6 +109,10 @@ enum vg_lv_mode {
 enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv);
 /* CLUSTERED here, and its log is the stock kernel client. */
 bool vg_lv_asks_daemon(const struct vg_lv *lv);
+
+bool vg_lv_is_open_here(const struct vg_lv *lv);
+/* Is it being moved? Then print that it cannot be changed. */
+bool vg_lv_move_refuses(const struct vg_lv *lv);
 
 /* Is it active here with a read-only table? */
 bool vg_lv_is_read_only_here(const struct vg_lv *lv);

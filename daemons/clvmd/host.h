@@ -126,7 +126,7 @@ struct op {
 	struct op_hooks hooks;
 	bool is_quiet;			/* a failure was told before: not again */
 	uint64_t deadline_ms;
-	const char *access;		/* as in struct op_ask */
+	const char *access, *own;	/* as in struct op_ask */
 	char force[HOST_PV_BYTES];
 	struct child resolve;
 	struct change *change;		/* of a change: ours, freed at its end */
@@ -169,6 +169,7 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	char log_uuid[RECORD_LOG_UUID_BYTES];	/* "" when not active here */
 	bool is_mine, is_mine_all;	/* active here; joiners shall have it */
+	bool is_exclusive;		/* here */
 	bool is_declined; /* the lists do not want it here, or it was taken down here alone */
 	uint32_t node_count;		/* others that have it */
 	struct {
@@ -319,6 +320,7 @@ void host_scan_line(void *ctx, char *line);
 struct op_ask {
 	/* Of an activation: "rw" or "ro" in place of this node's activation lists; or NULL. */
 	const char *access;
+	const char *own;		/* for the worker of this node, clvmd(8); static, or NULL */
 	const char *force;		/* the PV whose leg is declared current, or NULL */
 	uint8_t verb, flags;
 	uint32_t timeout_s;		/* 0 = HOST_TIMEOUT_S */

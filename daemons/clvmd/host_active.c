@@ -7,14 +7,15 @@
 void host_mirror_announce(struct host *h, const struct mirror *m, bool has_resumed)
 {
 	struct cvw_msg msg = { .type = CVW_ACTIVE };
+	bool is_shared = m->is_mine && !m->is_exclusive;
 
-	msg.flags = (uint8_t)((m->is_mine ? CVW_F_ON : 0) | (has_resumed ? CVW_F_RESUMED : 0) |
+	msg.flags = (uint8_t)((is_shared ? CVW_F_ON : 0) | (has_resumed ? CVW_F_RESUMED : 0) |
 			      (m->is_mine && m->is_mine_all ? CVW_F_ALL : 0));
 	memcpy(msg.vg, m->vg, sizeof(msg.vg));
 	memcpy(msg.lv, m->lv, sizeof(msg.lv));
 	memcpy(msg.dm_uuid, m->dm_uuid, sizeof(msg.dm_uuid));
 	host_send(h, &msg);
-	if (m->is_mine)
+	if (is_shared)
 		notice_send_extents(h, m);
 }
 
@@ -30,6 +31,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	struct record rec;
 	bool is_mine = false, was_mine = m && m->is_mine, was_all = m && m->is_mine_all;
 	bool is_renamed = false, was_running = m && m->is_running, has_resumed;
+	bool was_exclusive = m && m->is_exclusive;
 	uint64_t old_extents = m ? m->extents : 0;
 
 	if (!record_read(dm_uuid, &rec)) {
@@ -45,6 +47,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	if (!m)
 		return;
 	m->is_mine = is_mine;
+	m->is_exclusive = is_mine && rec.is_exclusive;
 	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
 	m->extents = m->is_running ? rec.extents : 0;
 	m->log_format = m->is_running ? rec.log_format : 0;
@@ -58,7 +61,8 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 		m->is_declined = false;
 	}
 	if (h->has_view &&
-	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed))
+	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed ||
+	     m->is_exclusive != was_exclusive))
 		host_mirror_announce(h, m, has_resumed);
 	else if (h->has_view && m->extents != old_extents)
 		notice_send_extents(h, m);

@@ -72,6 +72,28 @@ static int access_get(const struct ctl_req *req, const char **access, struct cm_
 	return 0;
 }
 
+static int own_get(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
+{
+	static const struct {
+		const char *word;
+		uint8_t verb, scope;
+	} known[] = {
+		{ "exclusive", CVW_ACTIVATE, 0 }, { "take-over", CVW_ACTIVATE, 0 },
+		{ "keep", CVW_DEACTIVATE, CVW_F_ALL }, { "hand-over", CVW_DEACTIVATE, 0 },
+	};
+	const char *given = ctl_req_get(req, "own");
+
+	ask->own = given ? NULL : "default";
+	for (size_t i = 0; given && i < CM_ARRAY_COUNT(known); i++)
+		if (!strcmp(given, known[i].word) && ask->verb == known[i].verb &&
+		    (ask->flags & CVW_F_ALL) == known[i].scope)
+			ask->own = known[i].word;
+	if (ask->own)
+		return 0;
+	cm_err_set(err, "own=%s does not fit this request and scope", given);
+	return -EINVAL;
+}
+
 static int degraded_get(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
 {
 	const char *mode = ctl_req_get(req, "activation_mode");
@@ -101,6 +123,8 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		r = scope_get(req, &ask->flags, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
 		r = mode_get(req, &ask->verb, err);
+	if (!r)
+		r = own_get(req, ask, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
 		r = access_get(req, &ask->access, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
@@ -266,7 +290,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 			ask.is_quiet = true;	/* who asks says it, once */
 		}
 	}
-	if (!r && alone_is_for(h, &ask)) {
+	if (!r && !ctl_req_get(req, "own") && alone_is_for(h, &ask)) {
 		r = alone_start(h, &ask, &err);
 		goto out;
 	}
@@ -322,6 +346,7 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 	ctl_put(conn, "waiting", "%d", m->retry_at_ms != 0);
 	ctl_put(conn, "log", "%s", m->log_uuid);
 	ctl_put(conn, "since", "%lld", (long long)m->since_s);
+	ctl_put(conn, "exclusive", "%d", m->is_exclusive);
 	ctl_put(conn, "parked", "%d", m->is_parked);
 	format_put(h, conn, m);
 	if (m->is_mine && record_reload_is_due(m->dm_uuid, &stuck) && *stuck.text)

@@ -71,15 +71,21 @@ static const char *mode_arg(const struct cvw_msg *msg)
 	return msg->flags & CVW_F_DEGRADED ? "mode=degraded" : "mode=";
 }
 
+/* Passing a mirror to or from plain LVM has its own workers. */
+static const char *verb_arg(const struct cvw_msg *msg, const struct op *own)
+{
+	return own && own->own && strstr(own->own, "-over") ? own->own : cvw_verb_name(msg->verb);
+}
+
 static int worker_start(struct host *h, struct part *part, const struct cvw_msg *msg)
 {
 	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64], access[16];
+	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64], access[16], own_arg[24];
 	const struct op *own = op_find(h, msg->op);
 	char force[HOST_PV_BYTES + 8], kind[CVW_KIND_BYTES + 8] = "kind=";
 	char action[CVW_ACTION_BYTES + 8] = "action=";
 	const char *args[CHILD_ARGS_MAX] = {
-		cvw_verb_name(msg->verb), vg, lv, uuid, view, provider, access, force,
+		verb_arg(msg, own), vg, lv, uuid, view, provider, access, own_arg, force,
 		mode_arg(msg), kind, action,
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
@@ -89,6 +95,7 @@ static int worker_start(struct host *h, struct part *part, const struct cvw_msg 
 
 	(void)sscanf(msg->text, "%31s %447[^\n]", kind + strlen(kind), action + strlen(action));
 	(void)snprintf(access, sizeof(access), "access=%s", own && own->access ? own->access : "");
+	(void)snprintf(own_arg, sizeof(own_arg), "own=%s", own && own->own ? own->own : "");
 	(void)snprintf(force, sizeof(force), "force=%s", own ? own->force : "");
 	(void)snprintf(vg, sizeof(vg), "vg=%s", msg->vg);
 	(void)snprintf(lv, sizeof(lv), "lv=%s", msg->lv);

@@ -65,7 +65,7 @@ uint32_t log_format_choose(const struct leg_set *set, const struct log_state *st
 
 	if (!set->count)
 		return 1;
-	if (legs_are_several(set->logs))
+	if (legs_are_several(set->logs) || leg_set_temporary(set))
 		return 2;
 	if (state->format)
 		return state->format;

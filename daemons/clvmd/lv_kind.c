@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/snapshot_kind.h"
+#include "daemons/clvmd/move_kind.h"
 #include "lib/mirror/activate.h"
 
 const struct lv_kind mirror_kind = {
@@ -14,6 +15,7 @@ const struct lv_kind mirror_kind = {
 
 static const struct lv_kind *const kinds[] = {
 	&mirror_kind,
+	&move_kind,
 	&snapshot_kind,
 	NULL,
 };

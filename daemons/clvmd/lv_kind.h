@@ -75,6 +75,8 @@ struct lv_kind {
 	/* Is the LV of this kind, by its metadata, or by what this node runs? NULL: never. */
 	bool (*describes)(const struct mir *mir);
 	bool (*runs)(const char *dm_uuid);
+	/* Does this node's kernel have what a change needs? Optional. */
+	int (*check_kernel)(struct cm_errmsg *err);
 	const struct change_ops *change;
 	const struct commit_ops *commit;
 	const struct layer_ops *layer;	/* or NULL */

@@ -45,7 +45,7 @@ static uint32_t stale_legs(const struct cml_legs_status *status)
 		if (condition != LEG_CURRENT && condition != LEG_SYNCING)
 			stale |= leg_bit(nr);
 	}
-	return stale;
+	return stale & ~leg_set_temporary(&status->set);	/* plain LVM does not see it */
 }
 
 struct running_search {

@@ -368,6 +368,7 @@ static void record_renew(const struct mir *mir, const struct mir_live *live)
 	struct record rec;
 
 	work_record_fill(mir, change.t->record.phase && change.t->record.is_all, &rec);
+	rec.is_exclusive = change.t->record.phase && change.t->record.is_exclusive;
 	rec.phase = RECORD_ACTIVE;
 	rec.log_format = log_format_of(live);
 	record_reload_set(mir->dm_uuid, NULL);

@@ -542,9 +542,9 @@ static uint32_t legs_before_loss(const struct work *w)
 {
 	if (commit.is_behind && commit.live.leg_count > w->mir->leg_count)
 		return commit.live.leg_count;
-	for (uint32_t i = 0; is_repair(w) && i < w->mir->leg_count; i++)
+	for (uint32_t i = 0; is_repair(w) && i < mir_real_leg_count(w->mir); i++)
 		if (!mir_sub_is_complete(&w->mir->leg[i]))
-			return w->mir->leg_count;
+			return mir_real_leg_count(w->mir);
 	return 0;
 }
 
@@ -563,7 +563,7 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 		return r;
 	if (w->drops_failed && !had)	/* see loss_announce() */
 		had = before->leg_count;
-	legs = w->mir->leg_count;
+	legs = mir_real_leg_count(w->mir);
 	if (legs < had)	/* again: an edited text was made before the tag */
 		(void)work_redundancy_tag(w->mir, had);
 	else	/* legs that are removed on purpose are not lost */

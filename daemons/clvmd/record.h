@@ -32,9 +32,13 @@ enum record_phase {
 	RECORD_CHANGING, /* suspended until its metadata are others (work_change.c) */
 };
 
+enum record_move { RECORD_MOVE_NONE, RECORD_MOVE_COPYING, RECORD_MOVE_ABORTED };
+
 struct record {
 	enum record_phase phase;
 	bool is_all;		/* activated on all nodes, joiners too */
+	bool is_exclusive;	/* its LV lock is, and other nodes are not told of it */
+	enum record_move move;
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES];
 	char dm_uuid[CVW_DM_UUID_BYTES];
 	char log_uuid[RECORD_LOG_UUID_BYTES];

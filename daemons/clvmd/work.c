@@ -14,6 +14,8 @@
 
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
+#include "daemons/clvmd/move_kind.h"
+#include "daemons/clvmd/plain_lvm.h"
 #include "daemons/clvmd/origin_lock.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/work_redundancy.h"
@@ -33,6 +35,7 @@ static const struct work_ops *const ops_table[] = {
 	&work_marks_ops, &work_marks_watch_ops, &work_visible_pvs_ops, &work_no_path_ops,
 	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops, &work_legs_ops, &work_witness_ops,
 	&work_snapshot_mark_ops, &work_snapshot_invalidate_ops, &work_origins_ops,
+	&work_move_watch_ops, &work_take_over_ops, &work_hand_over_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 
@@ -138,6 +141,8 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 		w->wrap_region_sect = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "access"))
 		w->access = *value ? value : NULL;
+	else if (!strcmp(key, "own"))
+		w->own = *value ? value : NULL;
 	else if (!strcmp(key, "mode"))
 		w->mode = *value ? value : NULL;
 	else if (!strcmp(key, "force"))
@@ -446,6 +451,7 @@ void work_record_fill(const struct mir *mir, bool is_all, struct record *rec)
 {
 	memset(rec, 0, sizeof(*rec));
 	rec->is_all = is_all;
+	rec->move = move_state_of(mir);
 	rec->log_count = mir->log_count;
 	rec->extents = extent_map_hash(mir);
 	(void)snprintf(rec->vg, sizeof(rec->vg), "%s", mir->vg_name);
@@ -473,7 +479,8 @@ int work_unlock(const struct record *record, bool is_ours, struct cm_errmsg *err
 		return r;
 	record_lv_uuid(record->dm_uuid, lv_uuid);
 	/* Ours is shared. lvmlockd knows one lock of this host, and `ex` is stock lvm's. */
-	if (!is_ours && !lvmlockd_query_lv(&lv, &mode, err) && mode == LVMLOCKD_EX)
+	if (!is_ours && !record->is_exclusive && !lvmlockd_query_lv(&lv, &mode, err) &&
+	    mode == LVMLOCKD_EX)
 		return 0;
 	return lvmlockd_lock_lv(&lv, LVMLOCKD_UN, err);
 }
@@ -495,6 +502,7 @@ void work_forget(const struct record *record, bool stays_down)
 	struct cm_errmsg err;
 
 	down.phase = RECORD_DOWN;
+	down.is_exclusive = false;
 	(void)record_monitor(record->dm_uuid, true);
 	record_reload_set(record->dm_uuid, NULL);
 	(void)record_change_set(record->dm_uuid, NULL);

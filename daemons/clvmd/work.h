@@ -68,6 +68,7 @@ struct work {
 	bool is_alone;		/* no quorum, or not known: do not wait for the lock manager */
 	bool is_first;		/* scan: since clvmd was started */
 	const char *access;	/* activate: "rw" or "ro" in place of the activation lists */
+	const char *own;	/* the request's own= if it was made on this node; else NULL */
 	const char *mode;	/* activate: "degraded" or "complete" in place of lvm.conf's */
 	const char *force;	/* activate: the PV whose leg is declared current, or NULL */
 	const char *kind, *action;	/* of a change (lv_kind.h); "" if it names none */

@@ -55,6 +55,8 @@ static int running_probe(struct work *w, struct cm_errmsg *err)
 			   w->lv);
 		return -EBUSY;
 	}
+	if (!r && change.kind->check_kernel)
+		r = change.kind->check_kernel(err);
 	return r ? r : change.kind->change->probe(t, err);
 }
 

@@ -22,6 +22,7 @@ struct down {
 	bool has_record;
 	bool is_active;		/* ours, here */
 	bool is_exclusive;	/* stock lvm's, here */
+	bool is_kept;		/* the request is for the other nodes only */
 	struct mir_live live;
 };
 
@@ -89,6 +90,9 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 	struct dmdev_info info;
 	int r = record_dir_create(err);
 
+	down.is_kept = w->own && !strcmp(w->own, "keep");
+	if (down.is_kept)
+		return r;
 	/* Before the lock file, without which no table can be reloaded for a failed leg. */
 	if (!r && !w->is_alone && !record_read(w->dm_uuid, &down.record) &&
 	    down.record.phase == RECORD_ACTIVE)
@@ -104,7 +108,9 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 	layer = lv_kind_running(w->dm_uuid)->layer;
 	down.is_active = layer || (info.exists && down.live.is_ours);
 	down.is_exclusive = info.exists && info.has_live_table && !down.is_active;
-	if (down.is_exclusive) {
+	down.is_kept = down.is_active && down.has_record && down.record.is_exclusive &&
+		       w->is_all && !w->own;
+	if (down.is_exclusive || down.is_kept) {
 		(void)snprintf(w->note, sizeof(w->note), "active exclusively there, left alone");
 		return 0;
 	}
@@ -171,6 +177,8 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 	struct record former = down.record;
 	int r = 0;
 
+	if (down.is_kept)
+		return 0;
 	/* A record that stock lvm has left behind, which took the mirror down and has it now: so is
 	 * the lock. */
 	if (down.is_exclusive) {

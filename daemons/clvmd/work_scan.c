@@ -17,6 +17,7 @@
 #include "daemons/clvmd/fs_freeze.h"
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/lv_kind.h"
+#include "daemons/clvmd/plain_lvm.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/leftover.h"
 
@@ -252,6 +253,10 @@ static void scan_record(void *ctx, const struct record *rec)
 	/* @rec was read without the lock: its worker may have ended the change since. */
 	if (in_change && (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
 		goto out;
+	if (!w->is_alone && plain_lvm_recover(rec)) {
+		say_mirror(rec);
+		goto out;
+	}
 	if (rec->phase == RECORD_DOWN || dmdev_info(rec->dm_uuid, &info, &err) ||
 	    info.has_live_table)
 		goto out;

@@ -115,6 +115,25 @@ static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg 
 	return 0;
 }
 
+/* Only a request on this node for this node changes the mode of the lock. */
+static int mode_choose(const struct work *w, struct cm_errmsg *err)
+{
+	bool was_exclusive = up.was_active && up.before.phase && up.before.is_exclusive;
+
+	up.record.is_exclusive = (w->own && !strcmp(w->own, "exclusive")) ||
+				 (was_exclusive && w->is_auto);
+	up.record.is_all &= !up.record.is_exclusive;
+	if (up.record.is_exclusive && up.layer) {
+		cm_err_set(err, "%s/%s has snapshots: deactivate it first", w->vg, w->lv);
+		return -ENOTSUP;
+	}
+	if (!was_exclusive || !w->is_all)
+		return 0;
+	cm_err_set(err, "%s/%s is active exclusively here: run lvchange -asy on this node", w->vg,
+		   w->lv);
+	return WORK_E_EXCLUSIVE;
+}
+
 static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_status s;
@@ -146,14 +165,17 @@ static int lock_take(struct cm_errmsg *err)
 		rec->extents = up.before.extents;
 		rec->log_format = up.before.log_format;
 	}
-	r = record_write(rec, err);
+	/* An active mirror counts as exclusive only once the lock is. */
+	r = up.was_active && rec->is_exclusive ? 0 : record_write(rec, err);
 	if (r)
 		return r;
-	if (*rec->lv_lock_args)
+	if (*rec->lv_lock_args && rec->is_exclusive)
+		r = lvmlockd_lock_lv(&lv, LVMLOCKD_EX, err);
+	else if (*rec->lv_lock_args)
 		r = up.layer ? up.layer->lock(rec, err) : lvmlockd_lock_lv(&lv, LVMLOCKD_SH, err);
 	up.is_locked = !r;
 	up.may_be_locked = r == -ETIMEDOUT || r == -EPROTO;
-	return r;
+	return !r && up.was_active && rec->is_exclusive ? record_write(rec, err) : r;
 }
 
 /*
@@ -327,6 +349,8 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 	act_init(&up.act, up.mir);
 	work_record_fill(up.mir, w->is_all || w->is_auto, &up.record);
 	r = check_device(w, up.mir, err);
+	if (!r)
+		r = mode_choose(w, err);
 	if (!r)
 		r = prepare_devices(w, err);
 	if (r && take_down(&undo_err))

@@ -102,6 +102,25 @@ int clvmd_change(const struct clvmd_change *change)
 	return 0;
 }
 
+bool clvmd_is_exclusive(const char *vg, const char *lv)
+{
+	(void)vg;
+	(void)lv;
+	return false;
+}
+
+bool clvmd_is_running(void)
+{
+	return true;
+}
+
+int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more)
+{
+	(void)verb;
+	(void)more;
+	return clvmd_refresh(vg, lv);
+}
+
 int clvmd_ping(void)
 {
 	return 0;
