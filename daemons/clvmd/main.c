@@ -106,7 +106,8 @@ static int options_read(int argc, char **argv, struct options *o)
 		(void)fprintf(stderr, "clvmd: unexpected argument \"%s\"\n", argv[optind]);
 		return try_help();
 	}
-	if (strcmp(o->provider, "corosync") && strcmp(o->provider, "local")) {
+	if (strcmp(o->provider, "corosync") && strcmp(o->provider, "local") &&
+	    strcmp(o->provider, "o2cb")) {
 		(void)fprintf(stderr, "clvmd: --cluster %s: must be corosync or local\n",
 			      o->provider);
 		return try_help();

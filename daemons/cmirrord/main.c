@@ -100,6 +100,7 @@ static int options_parse(int argc, char **argv, struct options *options)
 		case 'c':
 			options->provider = optarg;
 			if (strcmp(optarg, "corosync") && strcmp(optarg, "local") &&
+			    strcmp(optarg, "o2cb") &&
 			    strncmp(optarg, HUB_PREFIX, strlen(HUB_PREFIX))) {
 				fprintf(stderr, NAME ": --cluster %s: must be corosync or local\n",
 					optarg);

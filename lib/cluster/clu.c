@@ -13,6 +13,7 @@
 static const struct clu_ops *const providers[] = {
 	&clu_corosync_ops,
 	&clu_local_ops,
+	&clu_o2cb_ops,
 	&clu_hub_ops,
 };
 
@@ -68,7 +69,7 @@ int clu_create(const struct clu_config *config, struct clu **out, struct cm_errm
 	for (i = 0; i < CM_ARRAY_COUNT(providers); i++)
 		if (config->provider && is_named(providers[i], config->provider))
 			return open_connection(providers[i], config, out, err);
-	cm_err_set(err, "unknown cluster provider \"%s\": corosync and local are known",
+	cm_err_set(err, "unknown cluster provider \"%s\": corosync, o2cb and local are known",
 		   config->provider ? config->provider : "");
 	return -EINVAL;
 }

@@ -13,6 +13,7 @@
 #include <libdlmcontrol.h>
 
 #include "base/err.h"
+#include "lib/cluster/o2cb_state.h"
 
 CM_STATIC_ASSERT(CLU_DLMCONTROL_BYTES > DLMC_DUMP_SIZE);
 
@@ -26,6 +27,11 @@ int clu_dlmcontrol_fencing(char *buf, bool *is_on)
 {
 	int daemon_result = 0;
 
+	/* cmirror-dlmd always waits for fencing, also at startup. */
+	if (o2cb_state_is_published()) {
+		*is_on = true;
+		return 0;
+	}
 	memset(buf, 0, CLU_DLMCONTROL_BYTES);
 	if (clu_dlmcontrol_dump_config(buf, &daemon_result) < 0 || daemon_result < 0)
 		return CM_E_CLU_LOST;

@@ -105,6 +105,7 @@ struct clu {
 
 extern const struct clu_ops clu_local_ops;
 extern const struct clu_ops clu_corosync_ops;
+extern const struct clu_ops clu_o2cb_ops;
 extern const struct clu_ops clu_hub_ops;
 
 /* What every provider's create() does first: @clu is zeroed but for these. */

@@ -11,6 +11,7 @@
  *	send TEXT           flood COUNT BYTES      wait MS      (read no command for so long)
  *	own NAME            disown NAME            prove NODE   release NODE
  *	kill NODE           veto on|off            fencing      stats
+ *	caps                change NODE            (how it last left or entered; o2cb only)
  *	quit  (leave, keep the locks)              clean  (leave, give them up)
  *
  * Lines printed (NAME=VALUE where it helps), each after the seconds since the start:
@@ -36,11 +37,13 @@
 #include "base/clock.h"
 #include "base/err.h"
 #include "lib/cluster/clu.h"
+#include "lib/cluster/clu_o2cb.h"
 
 #define MEMBERS_BYTES	(CLU_NODES_MAX * 11)
 
 struct tool {
 	struct clu *clu;
+	const char *group;
 	int in_fd;
 	char line[256];
 	size_t line_bytes;
@@ -181,6 +184,16 @@ static void stats(struct tool *tool)
 	    (unsigned long long)st.send_retries, (unsigned long long)st.views);
 }
 
+static void caps(struct tool *tool)
+{
+	uint32_t has = clu_caps(tool->clu);
+
+	say(tool, "caps%s%s%s%s%s%s%s", has & CLU_CAP_MEMBERSHIP ? " membership" : "",
+	    has & CLU_CAP_QUORUM ? " quorum" : "", has & CLU_CAP_MULTICAST ? " multicast" : "",
+	    has & CLU_CAP_OWN ? " own" : "", has & CLU_CAP_PROVE_DEAD ? " prove" : "",
+	    has & CLU_CAP_KILL_NODE ? " kill" : "", has & CLU_CAP_VETO_STOP ? " veto" : "");
+}
+
 static void flood_start(struct tool *tool, const char *arg)
 {
 	unsigned long long count, bytes;
@@ -225,6 +238,11 @@ static void command(struct tool *tool, char *line)
 		say(tool, "fencing %s", clu_fencing_on(tool->clu) ? "on" : "off");
 	else if (strcmp(line, "stats") == 0)
 		stats(tool);
+	else if (strcmp(line, "caps") == 0)
+		caps(tool);
+	else if (strcmp(line, "change") == 0)
+		say(tool, "change %u %s", nodeid,
+		    o2cb_change_name(clu_o2cb_last_change(tool->clu, tool->group, nodeid)));
 	else if (strcmp(line, "quit") == 0 || strcmp(line, "clean") == 0) {
 		tool->is_clean = line[0] == 'c';
 		tool->is_over = true;
@@ -334,6 +352,7 @@ int main(int argc, char **argv)
 		perror("clutool: -i");
 		return 2;
 	}
+	tool.group = config.group;
 	r = clu_create(&config, &tool.clu, &err);
 	if (r) {
 		fprintf(stderr, "clutool: %s (%s)\n", err.text, cm_errname(r));

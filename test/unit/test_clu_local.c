@@ -115,11 +115,11 @@ static int open_local(bool with_locks)
 
 static void test_unknown_provider(void)
 {
-	struct clu_config config = { .provider = "o2cb", .group = "g", .callbacks = &callbacks };
+	struct clu_config config = { .provider = "cman", .group = "g", .callbacks = &callbacks };
 	struct cm_errmsg err;
 
 	IS_INT(clu_create(&config, &clu, &err), -EINVAL, "an unknown provider");
-	IS_STR(err.text, "unknown cluster provider \"o2cb\": corosync and local are known",
+	IS_STR(err.text, "unknown cluster provider \"cman\": corosync, o2cb and local are known",
 	       "is named, and the known ones");
 }
 
