@@ -20,6 +20,7 @@ AC_CONFIG_FILES([make.tmpl Makefile
 	daemons/clvmd/Makefile
 	daemons/csnapd/Makefile
 	daemons/cmirror-dbusd/Makefile
+	daemons/cmirror-dlmd/Makefile
 	tools/Makefile
 	test/Makefile
 	man/Makefile

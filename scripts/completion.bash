@@ -40,6 +40,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	check) echo --repair --rate ;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
 	force-activate) echo --yes ;;
+	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
 	esac
 	echo --color --help
@@ -53,10 +54,10 @@ _cmirrorctl() {
 	--color) _cmirror_offer auto always never; return ;;
 	--svg | --output) _filedir; return ;;
 	--rate) _cmirror_offer "$rates"; return ;;
-	--interval | --count) return ;;
+	--interval | --count | --lockspace) return ;;
 	esac
 	! "$split" || return
-	_cmirror_said '--color --svg --output --rate --interval --count'
+	_cmirror_said '--color --svg --output --rate --interval --count --lockspace'
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return
@@ -66,7 +67,10 @@ _cmirrorctl() {
 	esac
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check confirm-off dismiss \
-		doctor stats log dump health leg force-activate ;;
+		doctor stats log dump health leg force-activate region ;;
+	region) _cmirror_offer create join leave status ;;
+	'region create'* | 'region join') _filedir ;;
+	region*) ;;
 	leg) _cmirror_offer offline online ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;

@@ -72,6 +72,7 @@ const char *const doctor_well[SOURCE_COUNT] = {
 		"LVM2_VG_MISSING_PV_COUNT=1\n",
 	[SOURCE_ALARMS] = "",
 	[SOURCE_LEGS] = "mirror=vg/data\nlog=LVM-a1\nlog_format=2\nlog_copies=2\n",
+	[SOURCE_HEARTBEAT] = "",
 	[SOURCE_WITNESS] = "",
 	[SOURCE_SNAPSHOTS] = "",
 	[SOURCE_HALF_MADE] = "",

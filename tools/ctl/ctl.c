@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "tools/ctl/ctl_region.h"
 #include "tools/doctor/doctor.h"
 
 #define NAME		"cmirrorctl"
@@ -16,7 +17,7 @@
 /* Of long options: below any letter. */
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
-	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_END
+	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
 };
 #define TAKES(name)	(1u << OPT_##name)
 
@@ -32,6 +33,7 @@ static const struct option longs[] = {
 	{"count", required_argument, NULL, OPT_COUNT},
 	{"overwrite", no_argument, NULL, OPT_OVERWRITE},
 	{"yes", no_argument, NULL, OPT_YES},
+	{"lockspace", required_argument, NULL, OPT_LOCKSPACE},
 	{"help", no_argument, NULL, 'h'},
 	{"version", no_argument, NULL, 'V'},
 	{NULL, 0, NULL, 0},
@@ -59,6 +61,10 @@ static const struct verb {
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
 	{"dismiss", NULL, verb_dismiss, NAMES_SOME, 0},
+	{"region", "create", verb_region_create, NAMES_ANY, TAKES(LOCKSPACE)},
+	{"region", "join", verb_region_join, NAMES_ANY, 0},
+	{"region", "leave", verb_region_leave, NAMES_ANY, 0},
+	{"region", "status", verb_region_status, NAMES_NONE, TAKES(JSON)},
 	{"doctor", NULL, verb_doctor, NAMES_NONE, TAKES(JSON)},
 	{"stats", NULL, verb_stats, NAMES_ANY, TAKES(JSON) | TAKES(METRICS) | TAKES(OUTPUT)},
 	{"dump", NULL, verb_raw, NAMES_ANY, TAKES(JSON)},
@@ -86,6 +92,11 @@ static const char help[] =
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
 	"                            off, so that recovery can start\n"
 	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
+	"  region create DEVICE...   prepare heartbeat regions for cmirror-dlmd: for the\n"
+	"        [--lockspace NAME]  cluster, or for one lockspace\n"
+	"  region join DEVICE        start this node's heartbeat in a region\n"
+	"  region leave NAME         stop it in a lockspace's region\n"
+	"  region status [--json]    heartbeat regions, their members, and lockspaces\n"
 	"  doctor [--json]           check this node, and suggest remedies\n"
 	"  stats [--json]            counters since cmirrord started\n"
 	"  stats --openmetrics [--output FILE]    these and the health, for Prometheus\n"
@@ -144,6 +155,8 @@ static void option_take(int nr, struct call *call)
 		usage_error("--color is auto, always or never", optarg);
 	if (nr == OPT_OUTPUT)
 		call->output = optarg;
+	if (nr == OPT_LOCKSPACE)
+		call->lockspace = optarg;
 	if (nr == OPT_SVG)
 		call->svg = optarg;
 	if (nr == OPT_RATE)
@@ -194,6 +207,8 @@ static const struct verb *verb_read(struct call *call)
 		usage_error("resync what", "pause, resume or rate");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "leg"))
 		usage_error("leg needs a subcommand", "offline or online");
+	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "region"))
+		usage_error("region needs a subcommand", "create, join, leave or status");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs))
 		usage_error("unknown command", first);
 	call->verb = verb->name;

@@ -30,6 +30,7 @@ struct call {
 	struct screen screen;
 	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
 	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
+	const char *lockspace;		/* of region create, or NULL */
 	const char *svg, *output;	/* files, or NULL */
 	uint64_t rate_bytes_s;		/* 0 = no limit */
 	unsigned int interval_ms, count;	/* of frames; 0 = without end */

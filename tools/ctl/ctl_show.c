@@ -12,6 +12,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/report/snapshots.h"
 #include "tools/ctl/ctl_map.h"
+#include "tools/ctl/ctl_region.h"
 
 #define SETTLE_MS 10000
 
@@ -200,7 +201,7 @@ static int sink_close(struct sink *sink, struct cm_errmsg *err)
 
 /* ---- verbs ---- */
 
-int verb_status(const struct call *call, struct cm_errmsg *err)
+static int status_show(const struct call *call, struct cm_errmsg *err)
 {
 	struct report report;
 	int r = call_report(call, NULL, &report, err);
@@ -216,6 +217,16 @@ int verb_status(const struct call *call, struct cm_errmsg *err)
 	}
 	report_free(&report);
 	return EXIT_OK;
+}
+
+/* The heartbeat is shown even without cmirrord, which a cluster without mirrors does not run. */
+int verb_status(const struct call *call, struct cm_errmsg *err)
+{
+	int r = status_show(call, err);
+
+	if (!call->as_json && !*call->names && print_heartbeat(&call->screen, !r))
+		(void)fflush(stdout);
+	return r;
 }
 
 static int raw_ask(const struct call *call, const char *name, struct reply *reply,

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "tools/doctor/doctor_heartbeat.h"
 #include "tools/doctor/doctor_judge.h"
 
 static bool is_off(const struct judge *j, const char *option)
@@ -22,6 +23,10 @@ void check_dlm(struct judge *j)
 	struct names all = { .count = 0 }, waiting = { .count = 0 };
 	bool has_no_quorum = fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No");
 
+	if (judge_uses_heartbeat(j)) {
+		check_heartbeat_dlm(j);
+		return;
+	}
 	if (!judge_needs_cluster(j) || !judge_daemon(j, &dlm))
 		return;
 	FACT_EACH(lockspace, j->facts, SOURCE_LOCKSPACES, "lockspace") {
@@ -111,6 +116,10 @@ void check_fencing(struct judge *j)
 {
 	struct names agents = { .count = 0 };
 
+	if (judge_uses_heartbeat(j)) {
+		check_heartbeat_fencing(j);
+		return;
+	}
 	if (!judge_needs_cluster(j))
 		return;
 	if (is_off(j, "enable_fencing")) {

@@ -12,6 +12,7 @@
 #include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/mir.h"
 #include "tools/doctor/doctor_ask.h"
+#include "tools/doctor/doctor_heartbeat.h"
 
 #define PATIENCE_MS	10000u
 #define LVMLOCKD_TRIES	3u
@@ -91,6 +92,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_LEGS] = { { .look = look_legs }, "=", NULL },
 	[SOURCE_WITNESS] = { { .look = look_witness }, "=", NULL },
 	[SOURCE_SNAPSHOTS] = { { .look = look_snapshots }, "=", NULL },
+	[SOURCE_HEARTBEAT] = { { .look = look_heartbeat }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },
 	[SOURCE_DLM_CONFIG] = { PROGRAM("dlm_tool", "dump_config"), "=", "enable_fencing" },
@@ -109,7 +111,8 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_MODULE] = { PROGRAM("modinfo", "dm-log-cmirror"), ":", "version" },
 	[SOURCE_STOCK_MODULE] = { PROGRAM("modinfo", "dm-log-userspace"), ":", "filename" },
 	[SOURCE_UNITS] = { PROGRAM("systemctl", "show", "--property=Id,ActiveState,UnitFileState",
-				   "corosync", "dlm", "lvmlockd", "lvmlocks", "cmirrord", "clvmd"),
+				   "corosync", "dlm", "cmirror-dlmd",
+				   "lvmlockd", "lvmlocks", "cmirrord", "clvmd"),
 			   "=", "Id" },
 };
 
@@ -197,6 +200,11 @@ static int some_gather(struct facts *facts, enum source first, size_t count)
 		free(answer[i].text);
 	}
 	return r;
+}
+
+int facts_gather_one(struct facts *facts, enum source source)
+{
+	return some_gather(facts, source, 1);
 }
 
 int facts_gather(struct facts *facts)

@@ -41,6 +41,7 @@ enum source {
 	SOURCE_LEGS,
 	SOURCE_WITNESS,
 	SOURCE_SNAPSHOTS,
+	SOURCE_HEARTBEAT,	/* doctor_heartbeat.h */
 	SOURCE_COUNT
 };
 
@@ -64,6 +65,7 @@ struct facts {
 
 /* Ask all sources (doctor_ask.h). Returns 0 or -ENOMEM; facts_free() in any case. */
 int facts_gather(struct facts *facts) CM_MUST_CHECK;
+int facts_gather_one(struct facts *facts, enum source source) CM_MUST_CHECK;
 /*
  * Take what @source has answered in place of what was known of it: @status and @text as in struct
  * answer. @text may be anything, and is cut up in place. Returns 0 or -ENOMEM.

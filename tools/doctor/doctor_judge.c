@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "lib/report/report.h"
+#include "tools/doctor/doctor_heartbeat.h"
 
 /* From the ground up: the first problem is the one to begin with. */
 static const struct {
@@ -33,7 +34,8 @@ int doctor_judge(const struct facts *facts, struct findings *findings)
 	for (size_t i = 0; i < CM_ARRAY_COUNT(checks); i++) {
 		struct judge j = { facts, findings, checks[i].name, findings->count };
 
-		checks[i].run(&j);
+		if (!judge_skips_without_corosync(&j))
+			checks[i].run(&j);
 		CM_ASSERT(findings->count > j.first || findings->is_short);
 	}
 	return findings->is_short ? -ENOMEM : 0;
@@ -129,7 +131,7 @@ const struct object *judge_process(const struct judge *j, const char *name)
 bool judge_is_alone(const struct judge *j)
 {
 	return fact_is(j->facts, SOURCE_MACHINE, "has_corosync_conf", "0") &&
-	       !judge_process(j, "corosync") &&
+	       !judge_process(j, "corosync") && !judge_uses_heartbeat(j) &&
 	       !fact_is(j->facts, SOURCE_CMIRRORD, "provider", "corosync");
 }
 

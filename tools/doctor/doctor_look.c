@@ -61,7 +61,7 @@ static void process_print(FILE *out, const char *dir, pid_t clvmd)
 {
 	static const char *const names[] = {
 		"corosync", "dlm_controld", "lvmlockd", "cmirrord", "cm-holder", "clvmd",
-		"csnapd", "pacemakerd", "pacemaker-fence",
+		"csnapd", "pacemakerd", "pacemaker-fence", "cmirror-dlmd",
 	};
 	char name[32], text[4096], exe[PATH_MAX] = "";
 	const char *pid = strrchr(dir, '/') + 1;

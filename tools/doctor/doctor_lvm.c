@@ -96,7 +96,8 @@ static bool vg_judge(struct judge *j, const struct object *vg)
 {
 	const char *name = object_get(vg, "LVM2_VG_NAME");
 	const char *type = object_get(vg, "LVM2_VG_LOCK_TYPE");
-	const char *ours = fact_get(j->facts, SOURCE_CMAP, "totem.cluster_name");
+	const char *o2cb = fact_get(j->facts, SOURCE_HEARTBEAT, "cluster");
+	const char *ours = *o2cb ? o2cb : fact_get(j->facts, SOURCE_CMAP, "totem.cluster_name");
 	const char *its = strchr(object_get(vg, "LVM2_VG_LOCK_ARGS"), ':');	/* "1.0.0:NAME" */
 
 	if (!strcmp(type, "sanlock"))

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "tools/doctor/doctor_heartbeat.h"
 #include "tools/doctor/doctor_judge.h"
 
 #define AVAILABLE_MIN_KIB	(64u << 10)	/* for a repair: some runs of stock lvm */
@@ -223,6 +224,8 @@ void check_boot(struct judge *j)
 	for (size_t i = 0; i < units->count; i++) {
 		id = object_get(&units->object[i], "Id");
 		state = object_get(&units->object[i], "UnitFileState");
+		if (judge_is_unit_unused(j, id))
+			continue;
 		if (*id && (is_ours(id) || !judge_is_alone(j)) && strcmp(state, "enabled"))
 			names_add(&off, id);
 	}

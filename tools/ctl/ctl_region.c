@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmirrorctl region status, join and leave. */
+#include "tools/ctl/ctl_region.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/o2cb_conf.h"
+#include "tools/doctor/doctor_heartbeat.h"
+
+#define CHANGE_TIMEOUT_S	120
+
+static int ask(const char *request, int timeout_s, struct reply *reply, struct cm_errmsg *err)
+{
+	int r = reply_ask(reply, DLMD_SOCKET, request, timeout_s, err);
+
+	if (r == -ECONNREFUSED)
+		cm_err_set(err, "cmirror-dlmd is not running on this node: systemctl start "
+			   "cmirror-dlmd");
+	return r ? -EIO : 0;
+}
+
+static int change(const struct call *call, const char *verb, const char *key, struct cm_errmsg *err)
+{
+	struct reply reply = { 0 };
+	char request[1024];
+	int r;
+
+	snprintf(request, sizeof(request), "%s", verb);
+	if (!call->names[0] || call->names[1] ||
+	    ctl_req_add(request, sizeof(request), key, call->names[0])) {
+		fprintf(stderr, "cmirrorctl: region %s takes one %s\n", verb, key);
+		return EXIT_USAGE;
+	}
+	r = ask(request, CHANGE_TIMEOUT_S, &reply, err);
+	reply_free(&reply);
+	return r;
+}
+
+int verb_region_join(const struct call *call, struct cm_errmsg *err)
+{
+	return change(call, "join", "device", err);
+}
+
+int verb_region_leave(const struct call *call, struct cm_errmsg *err)
+{
+	return change(call, "leave", "name", err);
+}
+
+struct column {
+	const char *key, *title;
+};
+
+/* The key of the first column is the kind of the objects. */
+static void print_table(const struct screen *screen, const struct facts *facts,
+			const struct column *columns, size_t count)
+{
+	int width[4] = { 0 };
+
+	if (!fact_next(facts, SOURCE_HEARTBEAT, columns[0].key, NULL))
+		return;
+	fputc('\n', screen->out);
+	for (size_t i = 0; i < count; i++) {
+		size_t len = strlen(columns[i].title);
+
+		FACT_EACH(row, facts, SOURCE_HEARTBEAT, columns[0].key)
+			if (strlen(object_get(row, columns[i].key)) > len)
+				len = strlen(object_get(row, columns[i].key));
+		width[i] = i + 1 < count ? (int)len + 2 : 0;
+		screen_ink(screen, INK_HEAD, "%-*s", width[i], columns[i].title);
+	}
+	fputc('\n', screen->out);
+	FACT_EACH(row, facts, SOURCE_HEARTBEAT, columns[0].key) {
+		for (size_t i = 0; i < count; i++) {
+			const char *value = object_get(row, columns[i].key);
+
+			fprintf(screen->out, "%-*s", width[i], *value ? value : "-");
+		}
+		fputc('\n', screen->out);
+	}
+}
+
+static void print_tables(const struct screen *screen, const struct facts *facts)
+{
+	static const struct column nodes[] = {
+		{ "node", "NODE" }, { "number", "NUMBER" }, { "state", "STATE" },
+	}, regions[] = {
+		{ "region", "REGION" }, { "device", "DEVICE" }, { "state", "STATE" },
+		{ "members", "MEMBERS" },
+	}, lockspaces[] = {
+		{ "lockspace", "LOCKSPACE" }, { "state", "STATE" }, { "recoveries", "RECOVERIES" },
+		{ "members", "MEMBERS" },
+	};
+	const struct object *cluster = fact_next(facts, SOURCE_HEARTBEAT, "cluster", NULL);
+
+	if (!cluster)
+		return;
+	fprintf(screen->out, "Heartbeat of cluster %s: dead time %" PRIu64 " s, watchdog %s\n",
+		object_get(cluster, "cluster"), object_number(cluster, "dead_ms") / 1000,
+		*object_get(cluster, "watchdog") ? object_get(cluster, "watchdog") : "none");
+	print_table(screen, facts, nodes, CM_ARRAY_COUNT(nodes));
+	print_table(screen, facts, regions, CM_ARRAY_COUNT(regions));
+	print_table(screen, facts, lockspaces, CM_ARRAY_COUNT(lockspaces));
+}
+
+static void print_warnings(const struct screen *screen, const struct facts *facts)
+{
+	struct findings findings = { 0 };
+	struct judge judge = { .facts = facts, .findings = &findings };
+
+	check_heartbeat_fencing(&judge);
+	check_heartbeat_dlm(&judge);
+	if (findings_worst(&findings) >= VERDICT_WARNING)
+		fputc('\n', screen->out);
+	for (size_t i = 0; i < findings.count; i++) {
+		if (findings.at[i].verdict < VERDICT_WARNING)
+			continue;
+		screen_note(screen, 0, INK_BAD, "WARNING: %s", findings.at[i].text);
+		screen_note(screen, 2, INK_PLAIN, "-> %s", findings.at[i].cure);
+	}
+	findings_free(&findings);
+}
+
+bool print_heartbeat(const struct screen *screen, bool with_gap)
+{
+	struct facts facts = { 0 };
+	bool is_shown = (!access(DLMD_SOCKET, F_OK) || !access(DLMD_ERROR_FILE, F_OK)) &&
+			!facts_gather_one(&facts, SOURCE_HEARTBEAT) &&
+			!facts_gather_one(&facts, SOURCE_PROCESSES);
+
+	if (is_shown) {
+		fputs(with_gap ? "\n" : "", screen->out);
+		print_tables(screen, &facts);
+		print_warnings(screen, &facts);
+	}
+	facts_free(&facts);
+	return is_shown;
+}
+
+static void json_value(const char *key, char *value)
+{
+	if (!strcmp(key, "members") || !strcmp(key, "waiting_for")) {
+		putchar('[');
+		while (value && *value) {
+			json_string(stdout, strsep(&value, " "));
+			fputs(value ? "," : "", stdout);
+		}
+		putchar(']');
+	} else if (!strncmp(key, "is_", 3) || !strncmp(key, "has_", 4)) {
+		fputs(*value == '1' ? "true" : "false", stdout);
+	} else if (strstr(key, "_ms") || !strcmp(key, "number") || !strcmp(key, "threshold") ||
+		   !strcmp(key, "recoveries") || !strcmp(key, "cluster_regions")) {
+		fputs(value, stdout);
+	} else {
+		json_string(stdout, value);
+	}
+}
+
+static void json_members(struct object *object)
+{
+	for (size_t i = 0; i < object->count; i++) {
+		printf("%s\"%s\":", i ? "," : "", object->pair[i].key);
+		json_value(object->pair[i].key, object->pair[i].value);
+	}
+}
+
+static void print_reply_json(struct reply *reply)
+{
+	static const char *const kinds[] = { "node", "region", "lockspace" };
+
+	putchar('{');
+	json_members(&reply->object[0]);
+	for (size_t k = 0; k < CM_ARRAY_COUNT(kinds); k++) {
+		printf(",\"%ss\":[", kinds[k]);
+		for (size_t i = 0, count = 0; i < reply->count; i++) {
+			if (!object_is(&reply->object[i], kinds[k]))
+				continue;
+			fputs(count++ ? ",{" : "{", stdout);
+			json_members(&reply->object[i]);
+			putchar('}');
+		}
+		putchar(']');
+	}
+	puts("}");
+}
+
+int verb_region_status(const struct call *call, struct cm_errmsg *err)
+{
+	struct reply reply = { 0 };
+	int r = ask("status", call->timeout_s, &reply, err);
+
+	if (!call->as_json)
+		print_heartbeat(&call->screen, false);
+	else if (!r && reply.count)
+		print_reply_json(&reply);
+	reply_free(&reply);
+	return r;
+}

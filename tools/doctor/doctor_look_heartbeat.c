@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include <errno.h>
+#include <glob.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/o2cb_conf.h"
+#include "tools/doctor/doctor_heartbeat.h"
+#include "tools/doctor/doctor_look.h"
+
+static bool first_match(const char *dir, const char *pattern, char path[PATH_MAX])
+{
+	char whole[PATH_MAX + 64];
+	glob_t found;
+	bool is_found;
+
+	snprintf(whole, sizeof(whole), "%s/%s", dir, pattern);
+	if (glob(whole, 0, NULL, &found))
+		return false;
+	is_found = realpath(found.gl_pathv[0], path);
+	globfree(&found);
+	return is_found;
+}
+
+void look_array(const char *dir, char name[ARRAY_NAME_BYTES])
+{
+	static const char *const attributes[] = {
+		"device/subsysnqn",
+		"device/../../iscsi_session/*/targetname",
+		"device/../fc_transport/*/node_name",
+	};
+	char path[PATH_MAX];
+
+	if (first_match(dir, "slaves/*", path) ||
+	    (first_match(dir, "partition", path) && first_match(dir, "..", path))) {
+		look_array(path, name);
+		return;
+	}
+	for (size_t i = 0; i < CM_ARRAY_COUNT(attributes); i++)
+		if (first_match(dir, attributes[i], path) &&
+		    *look_text(name, ARRAY_NAME_BYTES, "%s", path))
+			return;
+	snprintf(name, ARRAY_NAME_BYTES, "%s", realpath(dir, path) ? basename(path) : "");
+}
+
+static void print_line(void *out, const char *key, const char *value)
+{
+	char dir[64], name[ARRAY_NAME_BYTES];
+	struct stat st;
+
+	fprintf(out, "%s%s%s\n", key, *key ? "=" : "", value);
+	if (strcmp(key, "device") || stat(value, &st) || !S_ISBLK(st.st_mode))
+		return;
+	snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(st.st_rdev), minor(st.st_rdev));
+	look_array(dir, name);
+	fprintf(out, "array=%s\n", name);
+}
+
+int look_heartbeat(FILE *out)
+{
+	struct cm_errmsg err;
+	struct o2cb_conf conf;
+	int r = ctl_client_call(DLMD_SOCKET, "status", 0, print_line, out, &err);
+
+	if (r && r != -ECONNREFUSED) {
+		fprintf(out, "%s\n", err.text);
+		return 1;
+	}
+	if (r && !*look_text(err.text, sizeof(err.text), DLMD_ERROR_FILE))
+		return 0;
+	if (r)
+		fprintf(out, "start_error=%s\n", err.text);
+	if (o2cb_conf_read(&conf, &err))
+		fprintf(out, "\nconf_error=%s\n", err.text);
+	else
+		fprintf(out, "\nconf_threshold=%u\n", conf.threshold);
+	return 0;
+}
