@@ -48,6 +48,7 @@ arrays_boot() {
 	for n in $1; do node_boot "$n"; done
 	for n in $1; do node_wait "$n"; done
 	for array in "${@:2}"; do array_restore "$array" "$1"; done
+	[ -z "${hb_devices-}" ] || { hb_prepare "$1" && hb_start "$1"; }	# heartbeat.sh
 	cluster_up
 	on_each "$1" vgchange -qq --lock-start vg
 }
