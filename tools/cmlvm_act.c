@@ -47,8 +47,7 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	return code;
 }
 
-/* By itself, not by the name or a tag of its VG. */
-static bool is_named(const struct opts *opts, const struct vg_lv *lv)
+bool act_is_named(const struct opts *opts, const struct vg_lv *lv)
 {
 	struct lv_path path;
 
@@ -72,7 +71,7 @@ int act_stock_rest(const char *command, const struct opts *opts, const char *wit
 		if (vg_lv_is_ours(&lvs->lv[i]))
 			continue;
 		/* It goes with its origin. Named alone, lvm would ask about that. */
-		if (is_off_or_on && lvs->lv[i].is_snapshot && !is_named(opts, &lvs->lv[i]))
+		if (is_off_or_on && lvs->lv[i].is_snapshot && !act_is_named(opts, &lvs->lv[i]))
 			continue;
 		args_addf(&words, "%s/%s", lvs->lv[i].vg, lvs->lv[i].lv);
 		rest_count++;
@@ -190,9 +189,7 @@ static int deactivate(const struct vg_lv *lv, enum clvmd_scope scope, const stru
 	return exit_code(clvmd_deactivate(lv->vg, lv->lv, scope));
 }
 
-/* An LV may say that it is not to be activated by this command. */
-static bool is_skipped(const struct vg_lv *lv, enum opt_activation activation,
-		       const struct opts *opts)
+bool act_is_skipped(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts)
 {
 	if (opt_activation_is_off(activation))
 		return false;
@@ -214,7 +211,7 @@ static bool is_dry_run(const struct vg_lv *lv, const struct opts *opts)
 
 int act_change(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts)
 {
-	if (is_skipped(lv, activation, opts))
+	if (act_is_skipped(lv, activation, opts))
 		return STOCK_OK;
 	if (lv->is_half_made && !opt_activation_is_off(activation)) {
 		fprintf(stderr,
@@ -259,6 +256,12 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 
 	if (mode == VG_LV_INACTIVE || is_dry_run(lv, opts))
 		return STOCK_OK;
+	if (mode == VG_LV_CLUSTERED && !lv->is_mirror) {
+		if (lv->is_snapshot && *word == 'n' && act_is_named(opts, lv))
+			fprintf(stderr, "  WARNING: --monitor n: lvm.conf alone decides whether "
+				"%s/%s is extended automatically.\n", lv->vg, lv->lv);
+		return STOCK_OK;
+	}
 	if (mode == VG_LV_CLUSTERED && *word != 'n' &&
 	    !settings_bool("activation/monitoring", true))
 		fputs("  WARNING: --monitor y: clvmd repairs no mirror while activation/monitoring "
@@ -279,5 +282,7 @@ int act_refresh(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_OK;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--refresh", lv, opts);
-	return exit_code(clvmd_refresh(lv->vg, lv->lv));
+	if (!lv->is_mirror && (!lv->is_active_here || (lv->is_snapshot && !act_is_named(opts, lv))))
+		return STOCK_OK;
+	return exit_code(clvmd_refresh(lv->vg, vg_lv_top(lv)));
 }

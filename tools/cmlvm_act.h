@@ -21,6 +21,12 @@
  */
 int act_change(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts);
 
+/* Does the LV's own setting keep this command from activating it? */
+bool act_is_skipped(const struct vg_lv *lv, enum opt_activation activation,
+		    const struct opts *opts);
+/* Is it named itself, not by its VG or a tag? */
+bool act_is_named(const struct opts *opts, const struct vg_lv *lv);
+
 /* Suspend and resume with the tables of the metadata, wherever it is active. As act_change(). */
 int act_refresh(const struct vg_lv *lv, const struct opts *opts);
 

@@ -41,7 +41,7 @@ bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
 bool change_is_live(const struct vg_lv *lv)
 {
 	return vg_lv_is_ours(lv) &&
-	       (vg_lv_mode_here(lv) == VG_LV_CLUSTERED || clvmd_is_active(lv->vg, lv->lv));
+	       (vg_lv_mode_here(lv) == VG_LV_CLUSTERED || clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
 /* The command itself, and the configuration, which clvmd adds to its own. */
@@ -78,7 +78,7 @@ int change_run(const char *command, const struct opts *opts, const struct change
 			resolve_pv_forward(opts->positional[i], &words);
 	}
 	how.vg = lv->vg;
-	how.lv = lv->lv;
+	how.lv = vg_lv_top(lv);
 	how.words = &words;
 	how.config = config.count ? config.word[0] : NULL;
 	how.is_test |= opts_has(opts, "test");

@@ -10,8 +10,8 @@
 #include "tools/cmlvm_in_use.h"
 #include "tools/cmlvm_stock.h"
 
-#define SEGMENT_FIELDS "vg_name,lv_name,lv_parent,pv_name,pv_missing,pvseg_start"
-enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_FIELD_COUNT };
+#define SEGMENT_FIELDS "vg_name,lv_name,lv_parent,pv_name,pv_missing,pvseg_start,lv_role"
+enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_ROLE, SEG_FIELD_COUNT };
 
 /* What a command affects. */
 struct scope {
@@ -23,6 +23,7 @@ struct scope {
 	bool is_by_vg;			/* instead: all LVs of the VGs on the command line */
 	bool lvm_locks;			/* lvm needs the LV locks itself */
 	bool allows_shared;		/* the command goes through clvmd, if that knows the LV */
+	bool only_origins;
 };
 
 static void add_once(struct args *list, const char *word)
@@ -50,6 +51,9 @@ static void segment_add(void *ctx, const char *line)
 	    (s->only_missing && !*field[SEG_MISSING]))
 		return;
 	add_once(&s->pvs, field[SEG_PV]);
+	if (!*parent && (vg_tags_hold(field[SEG_ROLE], "thickorigin") ||
+			 vg_tags_hold(field[SEG_ROLE], "thicksnapshot")))
+		parent = lv;
 	(void)snprintf(name, sizeof(name), "%s/%s", field[SEG_VG], parent);
 	if (*parent)
 		add_once(&s->names, name);
@@ -174,6 +178,13 @@ static void vgreduce_scope(struct scope *s)
 	segments_add(s, NULL);
 }
 
+/* lvm removes a snapshot without the lock of its origin. */
+static void vgremove_scope(struct scope *s)
+{
+	s->is_by_vg = s->opts.positional_count || opts_has(&s->opts, "select");
+	s->only_origins = s->lvm_locks = true;
+}
+
 #define OR_REPLACE ", or move it off the PV with lvconvert (see cmirror(7))"
 
 static const struct rule {
@@ -193,6 +204,8 @@ static const struct rule {
 	  "; if the device is a clone, run lvm vgimportclone" },
 	{ "vgreduce", opt_defs_vgreduce, vgreduce_scope, "remove a PV of",
 	  ", or run the command on a node where it is active" },
+	{ "vgremove", opt_defs_vgremove, vgremove_scope, "remove the snapshots of",
+	  ", or use lvremove" },
 	{ "vgsplit", opt_defs_vgsplit, vgsplit_scope, "split off a PV of", "" },
 };
 
@@ -212,7 +225,8 @@ static bool scope_refuses(const struct rule *rule, const struct scope *s)
 	for (size_t i = 0; i < lvs.count && !is_refused; i++) {
 		const struct vg_lv *lv = &lvs.lv[i];
 
-		if (!vg_lv_is_ours(lv) || (s->allows_shared && change_is_live(lv)))
+		if (!vg_lv_is_ours(lv) || (s->only_origins && !lv->is_cow_origin) ||
+		    (s->allows_shared && lv->is_mirror && change_is_live(lv)))
 			continue;
 		is_refused = in_use_check(lv, &s->opts, !s->lvm_locks);
 		if (is_refused)

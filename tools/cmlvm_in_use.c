@@ -26,7 +26,7 @@ static void lock_probe(void *ctx, const char *line)
 	char copy[512], *field[2];
 	struct cm_errmsg err;
 	struct lvmlockd_lv lv = {
-		.vg_name = probe->lv->vg, .lv_name = probe->lv->lv, .lv_lock_args = "dlm",
+		.vg_name = probe->lv->vg, .lv_name = vg_lv_top(probe->lv), .lv_lock_args = "dlm",
 	};
 
 	(void)snprintf(copy, sizeof(copy), "%s", line);
@@ -47,7 +47,7 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 
 	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED)
 		return true;
-	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, vg_lv_top(lv));
 	if (!has_timed_out)
 		(void)vg_report("lvs", "vg_lock_args,lv_uuid", name, opts, lock_probe, &probe);
 	has_timed_out |= probe.result == -ETIMEDOUT;
@@ -55,7 +55,7 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 		holds_locks = true;
 	else if (probe.fd >= 0)
 		(void)close(probe.fd);
-	return probe.result == -EAGAIN || (probe.result && clvmd_is_active(lv->vg, lv->lv));
+	return probe.result == -EAGAIN || (probe.result && clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
 /* A lock lasts as long as its connection, and lvm closes inherited ones: a child keeps them. */

@@ -9,6 +9,7 @@
 #include "tools/cmlvm_log_copies.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_settings.h"
+#include "tools/cmlvm_origin.h"
 #include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 
@@ -73,6 +74,10 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	struct mirror_states states;
 	enum inactive_route route;
 
+	if (lv->has_snapshots && vg_lv_is_ours(lv) && states_refuse(lv, opts, "convert it"))
+		return INACTIVE_REFUSED;
+	if (lv->is_snapshot)
+		return INACTIVE_BY_STOCK;
 	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
 		return INACTIVE_BY_STOCK;
 	if (lv->is_active_here && needs_copies) {
@@ -94,11 +99,13 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 
 bool inactive_origin_refuses(const struct opts *opts)
 {
+	struct origin origin;
 	struct vg_lv lv;
 
 	return opts->positional_count && !opts_has_any(opts, "help longhelp version") &&
 	       change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) && !lv.is_active_here &&
-	       states_refuse(&lv, opts, "use it as an origin");
+	       (origin_read(&lv, opts, &origin) != STOCK_OK ||
+		origin_refuses_plain(&origin, opts, "use it as an origin"));
 }
 
 int inactive_activate(const struct vg_lv *lv, const struct opts *opts)

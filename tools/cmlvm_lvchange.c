@@ -12,6 +12,7 @@
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_run.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
@@ -117,6 +118,13 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 
 static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
+	if (!lv->is_mirror && opts_has_any(opts, "resync " OF_RAID " " WRITEMOSTLY_OPTS)) {
+		fprintf(stderr, "  Command not permitted on LV %s/%s: it is not a mirror.\n",
+			lv->vg, lv->lv);
+		return true;
+	}
+	if (opts_has_any(opts, RELOADING) && snapshot_refuses(lv, "change this property of"))
+		return true;
 	if (opts_has_any(opts, OF_RAID)) {
 		fprintf(stderr,
 			"  %s/%s is a mirror: --syncaction and --rebuild are for raid LVs; "
@@ -169,7 +177,7 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 		code = act_refresh(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "activate"))
 		code = opts_activation(opts_value(opts, "activate"), &activation) ?
-			       STOCK_INVALID : act_change(lv, activation, opts);
+			       STOCK_INVALID : snapshot_activation_change(lv, activation, opts);
 	return code == STOCK_OK ? act_monitor(lv, opts) : code;
 }
 
@@ -195,8 +203,7 @@ static bool is_stock(const struct opts *opts)
 }
 
 /*
- * -asy of a mirror whose VG has other locks: stock lvm would speak of its lock manager only. One
- * with snapshots it refuses by itself, among others that it activates, and speaks of its type only.
+ * -asy of a mirror whose VG has other locks: stock lvm would speak of its lock manager only.
  * Without locks it would activate it, with a log that knows of no other node.
  */
 static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
@@ -208,14 +215,6 @@ static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
 	for (size_t i = 0; i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 
-		if (lv->is_mirror && lv->has_snapshots && lv->lock != VG_LOCK_NONE) {
-			fprintf(stderr,
-				"  %s/%s has snapshots, which are of one node: remove them, or "
-				"activate it there only (-aey).\n",
-				lv->vg, lv->lv);
-			if (lvs->count == 1)
-				return true;
-		}
 		if (lv->is_mirror && lv->lock == VG_LOCK_NONE) {
 			fprintf(stderr, "  VG %s is not shared, so %s/%s is for one node (-ay); "
 				"for several: vgchange --lock-type dlm %s\n", lv->vg, lv->vg,

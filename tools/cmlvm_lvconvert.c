@@ -23,6 +23,7 @@
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_progress.h"
 #include "tools/cmlvm_settings.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
@@ -446,9 +447,13 @@ static bool find_live(const struct opts *opts, struct vg_lv *lv)
 static int dispatch(struct convert *c, struct opts *opts, char **argv)
 {
 	enum inactive_route route = INACTIVE_BY_STOCK;
+	int code = snapshot_merge(opts);
 
+	if (code != SNAPSHOT_PASS)
+		return code;
 	if (find_live(opts, &c->lv))
-		return convert_and_wait(c, opts);
+		return !c->lv.is_mirror && snapshot_refuses(&c->lv, "convert") ?
+		       STOCK_FAILED : convert_and_wait(c, opts);
 	if (takes_lvs(opts) && inactive_origin_refuses(opts))
 		return STOCK_FAILED;
 	if (*c->lv.lv)

@@ -21,6 +21,7 @@
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_settings.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 #include "tools/cmlvm_wipe.h"
@@ -526,6 +527,8 @@ int cmd_lvcreate(int argc, char **argv)
 	if (asks_for_mirror(&create.opts) && vg_name_find(&create.opts, create.lv.vg))
 		code = in_vg(&create, argc, argv);
 	else
+		code = snapshot_create(&create.opts, create.unknown);
+	if (code == SNAPSHOT_PASS)
 		code = inactive_origin_refuses(&create.opts) ? STOCK_FAILED : stock_exec(argv);
 	opts_free(&create.opts);
 	free(copy);

@@ -11,6 +11,7 @@
 #include "tools/cmlvm_clvmd.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_run.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 
@@ -33,8 +34,8 @@ static bool may_remove_active(const struct vg_lv *lv, const struct opts *opts)
 	    precheck_devices_are_refused(lv, opts, DEVICES_OF_LV))
 		return false;
 	if (opts_has_any(opts, "yes force") ||
-	    ask_yes("Do you really want to remove active clustered logical volume %s/%s", lv->vg,
-		    lv->lv))
+	    ask_yes("Do you really want to remove active clustered logical volume %s/%s%s", lv->vg,
+		    lv->lv, lv->has_snapshots ? " and its snapshots" : ""))
 		return true;
 	fprintf(stderr, "  Logical volume %s/%s not removed.\n", lv->vg, lv->lv);
 	return false;
@@ -67,7 +68,9 @@ static int remove_all(const struct vg_lvs *lvs, const struct opts *opts)
 	for (size_t i = 0; i < lvs->count; i++) {
 		if (!vg_lv_is_ours(&lvs->lv[i]))
 			continue;
-		one = remove_one(&lvs->lv[i], opts);
+		one = snapshot_remove(&lvs->lv[i], lvs, opts);
+		if (one == SNAPSHOT_PASS)
+			one = remove_one(&lvs->lv[i], opts);
 		if (one > code)
 			code = one;
 	}

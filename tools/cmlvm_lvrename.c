@@ -11,6 +11,7 @@
 #include "tools/cmlvm_legs.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_resolve.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
 
@@ -55,6 +56,8 @@ static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const c
 
 static int rename_it(const struct vg_lv *lv, const struct opts *opts)
 {
+	if (snapshot_refuses(lv, "rename"))
+		return STOCK_FAILED;
 	if (change_is_refused(lv, opts) || is_too_long(lv, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
 	return change_run("lvrename", opts, NULL, lv, (struct clvmd_change){ 0 });

@@ -16,6 +16,7 @@
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_resize_trial.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_states.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_unread.h"
@@ -238,6 +239,21 @@ static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *l
 	return code != STOCK_OK ? code : down;
 }
 
+static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
+{
+	int code = snapshot_resize(argv[0], lv, opts);
+
+	if (code != SNAPSHOT_PASS)
+		return code;
+	if (fs_grow_is_needed(lv, opts))
+		return fs_grow_run(argv[0], opts, lv);
+	if (change_is_live(lv))
+		return resize(argv[0], opts, lv);
+	if (vg_lv_is_ours(lv) && !lv->is_active_here && states_refuse(lv, opts, "resize"))
+		return STOCK_FAILED;
+	return would_skip_copy(argv[0], opts, lv) ? STOCK_FAILED : resize_not_live(argv, opts, lv);
+}
+
 int cmd_resize(int argc, char **argv)
 {
 	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
@@ -253,18 +269,7 @@ int cmd_resize(int argc, char **argv)
 	} else {
 		stock_set_verbose(opts_count(&opts, "verbose"));
 		ask_set_quiet(opts_count(&opts, "quiet"));
-		if (!change_find(&opts, 0, &lv))
-			code = stock_exec(argv);
-		else if (fs_grow_is_needed(&lv, &opts))
-			code = fs_grow_run(argv[0], &opts, &lv);
-		else if (change_is_live(&lv))
-			code = resize(argv[0], &opts, &lv);
-		else if (vg_lv_is_ours(&lv) && !lv.is_active_here &&
-			 states_refuse(&lv, &opts, "resize"))
-			code = STOCK_FAILED;
-		else
-			code = would_skip_copy(argv[0], &opts, &lv) ? STOCK_FAILED :
-			       resize_not_live(argv, &opts, &lv);
+		code = change_find(&opts, 0, &lv) ? dispatch(argv, &opts, &lv) : stock_exec(argv);
 	}
 	opts_free(&opts);
 	free(copy);

@@ -7,11 +7,12 @@
 #include <string.h>
 #include <time.h>
 
+#include "lib/locking/lvmlockd.h"
+#include "lib/mirror/data_device.h"
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/mir_line.h"
 #include "lib/mirror/move.h"
 #include "lib/mirror/stale_mark.h"
-#include "lib/locking/lvmlockd.h"
-#include "lib/mirror/mir_line.h"
 #include "tools/cmlvm_stock.h"
 
 /* No name or value lvm prints holds it. */
@@ -182,11 +183,12 @@ enum lv_field {
 	F_ROLE,
 	F_VG_UUID,
 	F_UUID,
+	F_ORIGIN,
 	F_COUNT
 };
 #define LV_FIELDS                                                                      \
 	"vg_name,lv_name,lv_layout,vg_lock_type,lv_active_locally,lv_skip_activation," \
-	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role,vg_uuid,lv_uuid"
+	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role,vg_uuid,lv_uuid,origin"
 
 bool vg_tags_hold(const char *tags, const char *tag)
 {
@@ -243,6 +245,9 @@ static void lv_row(void *ctx, const char *line)
 	lv->is_core_log = *field[F_LOG] == '\0';
 	lv->has_snapshots = vg_tags_hold(field[F_ROLE], "origin");
 	lv->is_snapshot = vg_tags_hold(field[F_ROLE], "thicksnapshot");
+	lv->is_cow_origin = (lv->is_mirror || lv->is_linear) &&
+			    vg_tags_hold(field[F_ROLE], "thickorigin");
+	snprintf(lv->origin, sizeof(lv->origin), "%s", field[F_ORIGIN]);
 out:
 	free(copy);
 }
@@ -255,6 +260,7 @@ out:
 static int lvs_of(const struct opts *opts, const char *with, const char *const *name, size_t count,
 		  struct vg_lvs *lvs)
 {
+	const char *activate = opts_value(opts, "activate");
 	int one, code = STOCK_OK;
 	size_t at = 0;
 
@@ -273,6 +279,8 @@ static int lvs_of(const struct opts *opts, const char *with, const char *const *
 			stock_messages_print(STOCK_SHOW_ERRORS);
 		code = one > code ? one : code;
 	} while (at < count);
+	for (size_t i = 0; i < lvs->count; i++)
+		lvs->lv[i].is_asked_shared = activate && strchr(activate, 's');
 	return code;
 }
 
@@ -361,6 +369,8 @@ bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
 
 bool vg_lv_is_ours(const struct vg_lv *lv)
 {
+	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
+		return lv->is_asked_shared || vg_lv_mode_here(lv) != VG_LV_STOCK;
 	return lv->is_mirror && lv->lock == VG_LOCK_DLM &&
 	       (!lv->has_snapshots || vg_lv_mode_here(lv) == VG_LV_CLUSTERED);
 }
@@ -438,18 +448,37 @@ static struct dm_task *dm_ask(int type, const char *dm_name, struct dm_info *inf
 	return NULL;
 }
 
+/* The same for the device that has the LV's own table, or that of a snapshot's origin. */
+static struct dm_task *data_device_ask(int type, const struct vg_lv *lv, struct dm_info *info)
+{
+	char name[sizeof(lv->dm_name) + sizeof(DATA_LAYER_NAME)];
+	struct vg_lv top = *lv;
+	struct dm_task *task;
+
+	if (!vg_lv_is_origin_or_snapshot(lv))
+		return dm_ask(type, lv->dm_name, info);
+	memcpy(top.lv, vg_lv_top(lv), sizeof(top.lv));
+	vg_dm_name(&top);
+	snprintf(name, sizeof(name), "%s" DATA_LAYER_NAME, top.dm_name);
+	task = dm_ask(type, name, info);
+	return task ? task : dm_ask(type, top.dm_name, info);
+}
+
 static enum vg_lv_mode live_look(const struct vg_lv *lv, struct mir_live *live)
 {
 	enum vg_lv_mode mode = VG_LV_INACTIVE;
 	char *type = NULL, *params = NULL;
 	uint64_t start, length;
 	struct dm_info info;
-	struct dm_task *task = dm_ask(DM_DEVICE_TABLE, lv->dm_name, &info);
+	struct dm_task *task = data_device_ask(DM_DEVICE_TABLE, lv, &info);
 	bool is_ours;
 
 	if (!task)
 		return VG_LV_INACTIVE;
-	if (info.live_table) {
+	if (strstr(dm_task_get_uuid(task), DATA_LAYER_PLAIN)) {
+		*live = (struct mir_live){ .is_ours = false };
+		mode = VG_LV_CLUSTERED;
+	} else if (info.live_table) {
 		dm_get_next_target(task, NULL, &start, &length, &type, &params);
 		is_ours = type && params && !strcmp(type, "mirror") &&
 			  !mir_line_parse(params, live) && live->is_ours;
@@ -539,7 +568,7 @@ bool vg_lv_sync(const struct vg_lv *lv, uint64_t *done, uint64_t *all)
 	char *type = NULL, *params = NULL;
 	uint64_t start, length;
 	struct dm_info info;
-	struct dm_task *task = dm_ask(DM_DEVICE_STATUS, lv->dm_name, &info);
+	struct dm_task *task = data_device_ask(DM_DEVICE_STATUS, lv, &info);
 	bool is_known;
 
 	if (!task)

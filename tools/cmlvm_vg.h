@@ -49,6 +49,9 @@ struct vg_lv {
 	bool is_core_log;
 	bool has_snapshots;
 	bool is_snapshot; /* a classic one, with its own extents */
+	bool is_cow_origin; /* a mirror or linear LV that has such snapshots */
+	char origin[VG_NAME_MAX]; /* of a snapshot */
+	bool is_asked_shared; /* the command has -asy */
 };
 
 struct vg_lvs {
@@ -93,10 +96,19 @@ bool vg_tags_hold(const char *tags, const char *tag);
 bool vg_lv_is_locked_shared(const struct vg_lv *lv, const struct opts *opts);
 
 /*
- * Is it for us: a `mirror` LV of a VG shared with dlm locks? Not with snapshots, which are of one
- * node: unless somebody has overridden a lock, it is active there exclusively, or not at all.
+ * Is it for us: a `mirror` LV of a VG shared with dlm locks? So are snapshots and their origins
+ * there, unless plain LVM runs them on this node and the command does not ask to share them.
  */
 bool vg_lv_is_ours(const struct vg_lv *lv);
+static inline bool vg_lv_is_origin_or_snapshot(const struct vg_lv *lv)
+{
+	return lv->is_cow_origin || lv->is_snapshot;
+}
+/* The name under which it is locked and activated: its own, or its origin's. */
+static inline const char *vg_lv_top(const struct vg_lv *lv)
+{
+	return lv->is_snapshot ? lv->origin : lv->lv;
+}
 /* Is any of them? */
 bool vg_lvs_hold_ours(const struct vg_lvs *lvs);
 

@@ -10,6 +10,7 @@
 #include "tools/cmlvm_resolve.h"
 #include "tools/cmlvm_run.h"
 #include "tools/cmlvm_settings.h"
+#include "tools/cmlvm_snapshot.h"
 #include "tools/cmlvm_stock.h"
 #include "tools/cmlvm_vg.h"
 
@@ -85,7 +86,7 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 		else if (!opts_has(opts, "activate"))
 			one = STOCK_OK;
 		else if (!opts_activation(opts_value(opts, "activate"), &activation))
-			one = act_change(lv, activation, opts);
+			one = snapshot_activation_change(lv, activation, opts);
 		else
 			one = STOCK_INVALID;
 		if (one == STOCK_OK)

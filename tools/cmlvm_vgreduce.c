@@ -62,7 +62,7 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 	int code = STOCK_OK;
 
 	for (size_t i = 0; i < lvs->count && code == STOCK_OK && !interrupts_seen(); i++)
-		if (vg_lv_is_ours(&lvs->lv[i]))
+		if (lvs->lv[i].is_mirror && vg_lv_is_ours(&lvs->lv[i]))
 			code = lost_parts_remove(&lvs->lv[i], opts);
 	if (code != STOCK_OK)
 		return code;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "daemons/clvmd/host_services.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/err.h"
 #include "daemons/clvmd/move_kind.h"
+#include "lib/daemon/csnapd_ctl.h"
 #include "lib/daemon/lg.h"
 
 #define RESTART_MS 5000U
@@ -32,6 +34,16 @@ static void keep_running(struct child *child, struct loop *loop, const char *ver
 		lg_warn("cannot start the %s worker: %s", verb, cm_strerror(r));
 }
 
+static bool has_snapshots(void)
+{
+	glob_t records;
+
+	if (glob(CSNAPD_RECORD_DIR "/*", GLOB_NOSORT, NULL, &records))
+		return false;
+	globfree(&records);
+	return true;
+}
+
 void services_tick(struct services *services, struct loop *loop, uint64_t now_ms)
 {
 	char timeout[32];
@@ -43,6 +55,8 @@ void services_tick(struct services *services, struct loop *loop, uint64_t now_ms
 	keep_running(&services->origins, loop, "origins", NULL);
 	if (move_watch_is_needed())
 		keep_running(&services->moves, loop, "move-watch", NULL);
+	if (has_snapshots())
+		keep_running(&services->autoextend, loop, "autoextend", NULL);
 	(void)snprintf(timeout, sizeof(timeout), "words=%u", services->no_path_timeout_s);
 	if (services->no_path_timeout_s || !access(NO_PATH_DIR, F_OK))
 		keep_running(&services->no_path, loop, "no-path", timeout);

@@ -10,13 +10,13 @@
 #define NO_PATH_DIR CM_RUN_DIR "/no-path"
 
 struct work_ops;
-extern const struct work_ops work_no_path_ops;
+extern const struct work_ops work_autoextend_ops, work_no_path_ops;
 
 /* Zero at first, except for the timeout. */
 struct services {
 	uint32_t no_path_timeout_s;
 	uint64_t check_at_ms;
-	struct child marks, moves, origins, no_path;
+	struct child autoextend, marks, moves, origins, no_path;
 };
 
 void services_tick(struct services *services, struct loop *loop, uint64_t now_ms);

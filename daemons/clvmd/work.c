@@ -36,6 +36,7 @@ static const struct work_ops *const ops_table[] = {
 	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops, &work_legs_ops, &work_witness_ops,
 	&work_snapshot_mark_ops, &work_snapshot_invalidate_ops, &work_origins_ops,
 	&work_move_watch_ops, &work_take_over_ops, &work_hand_over_ops,
+	&work_autoextend_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "lib/daemon/lg.h"
+#include "lib/mirror/real_layer.h"
 
 static int mlog_ctr_stock(void *ctx, const struct kabi_req *req, void **log_out,
 			  struct cm_errmsg *err);
@@ -496,9 +497,11 @@ void mlog_note_running(struct mlog *mlog, uint64_t luid, bool running)
 static void subject_set(struct mlog *mlog)
 {
 	const char *name = outside_name(mlog->outside);
+	int name_len = real_layer_top_len(name);
 	size_t len = strlen(mlog->uuid);
 
-	(void)snprintf(mlog->subject, sizeof(mlog->subject), "%.40s%s[%s]", name, *name ? " " : "",
+	(void)snprintf(mlog->subject, sizeof(mlog->subject), "%.*s%s[%s]",
+		       name_len < 40 ? name_len : 40, name, *name ? " " : "",
 		       mlog->uuid + (len > 8 ? len - 8 : 0));
 }
 
