@@ -232,7 +232,7 @@ bool words_hold(const char *words, const char *word)
 {
 	size_t len = strlen(word);
 
-	for (const char *at = words; (at = strstr(at, word)) != NULL; at += len)
+	for (const char *at = words; len && (at = strstr(at, word)) != NULL; at += len)
 		if ((at == words || at[-1] == ' ') && (at[len] == ' ' || !at[len]))
 			return true;
 	return false;

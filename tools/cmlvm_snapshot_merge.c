@@ -28,7 +28,8 @@ static int plain_activate(const struct origin *origin, const char *option, const
 	args_add(&words, "lvchange");
 	args_add(&words, option);
 	args_add(&words, "--ignoreactivationskip");
-	args_add(&words, "--poll=n");
+	if (!strcmp(option, "-aey"))
+		args_add(&words, "--poll=n");
 	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
 	args_add(&words, origin->name);
 	code = stock_spawn(&words);

@@ -9,7 +9,7 @@
 # described ORIGIN OPTIONS...: creates a snapshot, prints what LVM reports, and removes it.
 described() {
 	on 1 "lvcreate -s vg/$1 ${*:2} | grep -o 'Logical volume.*' &&
-		lvs --noheadings -S origin=$1 -o lv_name,lv_size,chunk_size,lv_attr,lv_tags,devices &&
+		lvs --noheadings -S origin=$1 -o name,size,chunk_size,attr,tags,devices &&
 		lvremove -y -S origin=$1"
 }
 as_plain() {
