@@ -95,8 +95,8 @@ static void take_back(const struct vg_lv *lv, int rc, const struct opts *opts)
 			lv->lv);
 	else
 		fprintf(stderr,
-			"  %s/%s was active on this node only, and is not any more; to have it "
-			"back: lvchange -aey %s/%s\n",
+			"  %s/%s was active on this node only, and is now inactive. To reactivate "
+			"it: lvchange -aey %s/%s\n",
 			lv->vg, lv->lv, lv->vg, lv->lv);
 }
 
@@ -216,8 +216,8 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 	if (lv->is_half_made && !opt_activation_is_off(activation)) {
 		fprintf(stderr,
 			"  %s/%s is left over from an lvcreate, or an lvchange --resync, that was "
-			"interrupted. If there are data in it: lvchange --resync %s/%s; if not: "
-			"lvremove %s/%s\n",
+			"interrupted. If it holds data: lvchange --resync %s/%s; if not: lvremove "
+			"%s/%s\n",
 			lv->vg, lv->lv, lv->vg, lv->lv, lv->vg, lv->lv);
 		return STOCK_FAILED;
 	}

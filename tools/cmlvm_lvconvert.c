@@ -287,7 +287,7 @@ static int linear_run(struct convert *c)
 	uint64_t bytes = geometry_region_bytes(c->opts), lv_bytes = c->legs.lv_bytes;
 
 	if (bytes < REGION_MIN_BYTES || bytes & (bytes - 1) || bytes / 512 > UINT32_MAX) {
-		fputs("  The size of a region is a power of two, 4 KiB or more.\n", stderr);
+		fputs("  The region size must be a power of two, 4 KiB or more.\n", stderr);
 		return STOCK_INVALID;
 	}
 	while (bytes > REGION_MIN_BYTES && lv_bytes % bytes &&
@@ -297,8 +297,8 @@ static int linear_run(struct convert *c)
 		bytes = (uint64_t)log_size_region(lv_bytes / 512, (uint32_t)(bytes / 512)) * 512;
 	if (lv_bytes / bytes > DISK_REGIONS_MAX) {
 		fprintf(stderr,
-			"  %s/%s would have %" PRIu64 " regions, and %u are the most there can be: "
-			"larger ones, with -R.\n",
+			"  %s/%s would have %" PRIu64 " regions, and the maximum is %u. Increase "
+			"the region size with -R.\n",
 			c->lv.vg, c->lv.lv, lv_bytes / bytes, DISK_REGIONS_MAX);
 		return STOCK_FAILED;
 	}

@@ -116,7 +116,7 @@ static bool is_possible(const struct create *create)
 static bool nosync_has_a_place(const struct create *create)
 {
 	if (create->is_core_log && create->is_nosync)
-		fputs("  --nosync with a core log: a core log keeps nothing; use a disk log.\n",
+		fputs("  --nosync with a core log: a core log is not persistent; use a disk log.\n",
 		      stderr);
 	return !create->is_core_log || !create->is_nosync;
 }
@@ -400,7 +400,7 @@ static void success_print(const struct create *create)
 	printf("  Logical volume \"%s\" created.\n", create->lv.lv);
 	if (!create->is_nosync && !opt_activation_is_off(create->activation) &&
 	    !opts_has(&create->opts, "quiet") && vg_lv_asks_daemon(&create->lv))
-		puts("  Without dm-log-cmirror the first copy crawls while nodes write: "
+		puts("  Without dm-log-cmirror the initial sync is slow while nodes write; see "
 		     "cmirror(7).");
 }
 
@@ -493,7 +493,7 @@ static int in_vg(struct create *create, int argc, char **argv)
 		return stock_exec(argv);
 	if (lock == VG_LOCK_OTHER) {
 		vg_lock_refusal_print(create->lv.vg, lock_name,
-				      "for an LV of one node give --type raid1");
+				      "use --type raid1 for an LV on a single node");
 		return STOCK_FAILED;
 	}
 	if (*create->unknown) { /* a newer stock lvcreate would make an LV for one node */

@@ -96,7 +96,7 @@ static bool is_no_command(const struct opts *opts)
 	if (!type || strcmp(type, "linear") != 0 ||
 	    !opts_has_any(opts, "mirrors mirrorlog corelog"))
 		return false;
-	fputs("  --type linear goes without --mirrors and --mirrorlog.\n", stderr);
+	fputs("  --type linear cannot be combined with --mirrors or --mirrorlog.\n", stderr);
 	return true;
 }
 
@@ -220,7 +220,8 @@ static int named_check(const struct vg_lv *lv, const struct legs *legs, unsigned
 			lv->lv);
 	else if (found < count)
 		fprintf(stderr,
-			"  %u legs of %s/%s are to go, and %u on the physical volumes named.\n",
+			"  %u legs of %s/%s must be removed, but found %u on the physical volumes "
+			"named.\n",
 			count, lv->vg, lv->lv, found);
 	return found >= count && !legs->unknown ? STOCK_OK : STOCK_FAILED;
 }

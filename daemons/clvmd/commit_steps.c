@@ -58,7 +58,7 @@ static int parts_make(struct work *w, struct cm_errmsg *err)
 		return 0;
 	/* t0: the change is taken back; t1: the sweep finds nothing; t2: we get the lock. */
 	if (work_order_waits()) {
-		cm_err_set(err, "the change has been taken back");
+		cm_err_set(err, "the change was rolled back");
 		return -ECANCELED;
 	}
 	copy = next = strdup(w->make);

@@ -112,7 +112,7 @@ static void on_view(void *ctx, const struct clu_view *view)
 	h->has_view = true;
 	if (!is_new)
 		return;
-	lg_info("view %llu: %u nodes%s", (unsigned long long)view->nr, view->member_count,
+	lg_info("membership %llu: %u nodes%s", (unsigned long long)view->nr, view->member_count,
 		view->quorate ? "" : ", no quorum");
 	h->is_hello_due = true;
 	h->announced = h->peer_count = 0;
@@ -147,7 +147,7 @@ static void on_hello(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	peer_note(h, from, msg);
 	if (msg->proto_max < CVW_PROTO_CHANGE)
 		(void)snprintf(h->no_change, sizeof(h->no_change),
-			       "clvmd on %.100s is of an older release, which cannot change a "
+			       "clvmd on %.100s runs an older release, which cannot change a "
 			       "mirror that is active: update it there first",
 			       clu_node_name(h->clu, from));
 	if (msg->proto_min <= CVW_VERSION && msg->proto_max >= CVW_VERSION)
@@ -265,7 +265,7 @@ void host_cluster_watch(struct host *h)
 		h->cluster_fd_count = 0;
 		for (uint32_t i = 0; i < count; i++) {
 			if (loop_fd_add(h->loop, fds[i], EPOLLIN, on_cluster_fd, h)) {
-				lg_err("cannot watch the cluster's fds");
+				lg_err("cannot monitor the cluster connection");
 				loop_stop(h->loop, 1);
 				return;
 			}

@@ -183,7 +183,7 @@ void change_try(struct host *h, struct op *op)
 		missing_collect(h, op);
 	if (!c->code && !worker_start(h, op))
 		return;
-	failed(c, -EAGAIN, "no process to change the metadata");
+	failed(c, -EAGAIN, "cannot start a process to change the metadata");
 	op_undo(h, op);
 }
 
@@ -360,7 +360,8 @@ static void on_end(void *ctx)
 		failed(c, -EIO, "the worker died");
 		op_undo(c->host, c->op);
 	} else if (c->op->state == OP_COMMIT) {
-		failed(c, -EIO, "the worker died while it changed the metadata: look at them");
+		failed(c, -EIO, "the worker died while it changed the metadata: check the result "
+		       "with lvs -a");
 		resume_all(c->host, c->op, false, 0);
 	}
 }

@@ -22,7 +22,7 @@ static int name_get(const struct ctl_req *req, const char *key, const char **val
 	*value = ctl_req_get(req, key);
 	if (!*value || !**value || strlen(*value) >= CVW_NAME_BYTES || strchr(*value, '/') ||
 	    strchr(*value, ' ') || strchr(*value, '=')) {
-		cm_err_set(err, "%s= is missing or no name", key);
+		cm_err_set(err, "%s= is missing or not a valid name", key);
 		return -EINVAL;
 	}
 	return 0;
@@ -212,7 +212,7 @@ static int kind_get(const struct host *h, const struct ctl_req *req, struct chan
 	for (const struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++) {
 		if (peer->proto_max >= CVW_PROTO_KIND)
 			continue;
-		cm_err_set(err, "clvmd on %s is of an older release, without %s support: update it "
+		cm_err_set(err, "clvmd on %s runs an older release, without %s support: update it "
 			   "there first", clu_node_name(h->clu, peer->nodeid), c->kind);
 		return CM_E_CLU_VERSION;
 	}

@@ -36,7 +36,7 @@ static uint32_t format_of_peer(const struct host *h, const struct peer *peer,
 	unsigned long configured = strtoul(rest, &rest, 10);
 
 	if (peer->proto_max < CVW_PROTO_REQUEST) {
-		cm_err_set(reason, "%s: clvmd is of an older release", name);
+		cm_err_set(reason, "%s: clvmd runs an older release", name);
 		return 1;
 	}
 	if (format < 2) {

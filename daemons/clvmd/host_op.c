@@ -101,7 +101,7 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	r = child_start(&op->resolve, h->loop, args, on_resolve_line, on_resolve_end, op);
 	if (r) {
 		op->change = NULL;
-		cm_err_set(err, "no process to read the metadata: %s", cm_strerror(r));
+		cm_err_set(err, "cannot start a process to read the metadata: %s", cm_strerror(r));
 		return r;
 	}
 	op->state = OP_RESOLVE;
@@ -246,7 +246,7 @@ void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		if (msg->code) {
 			node->code = msg->code;
 			(void)snprintf(node->text, sizeof(node->text),
-				       "cannot be taken back: %.400s", msg->text);
+				       "cannot be rolled back: %.400s", msg->text);
 		}
 	} else {
 		return;
@@ -374,7 +374,7 @@ void op_view(struct host *h)
 				node->state = NODE_OVER;
 			else
 				node_result(node, NODE_OVER, -ENOTCONN,
-					    "left the cluster meanwhile");
+					    "left the cluster during the operation");
 		}
 		op_step(h, op);
 	}
@@ -406,7 +406,7 @@ static void on_deadline(struct host *h, struct op *op)
 	if (op->state == OP_SENT) {
 		op_order(h, op, CVW_UNDO);	/* arrives behind it, however late */
 		op_finish(h, op, -ETIMEDOUT,
-			  "the cluster does not carry messages now: no quorum, or it is reforming");
+			  "cannot send cluster messages: no quorum, or the membership is changing");
 		return;
 	}
 	for (uint32_t n = 0; n < op->node_count; n++) {
@@ -414,7 +414,7 @@ static void on_deadline(struct host *h, struct op *op)
 
 		if (node->state == NODE_PREPARING || node->state == NODE_GOING ||
 		    node->state == NODE_UNDOING) {
-			node_result(node, NODE_OVER, -ETIMEDOUT, "gave no answer in time");
+			node_result(node, NODE_OVER, -ETIMEDOUT, "did not answer in time");
 			if (!node->code)
 				node->code = -ETIMEDOUT;
 		}

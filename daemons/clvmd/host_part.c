@@ -122,7 +122,7 @@ static void part_begin(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		return;
 	}
 	if (msg->flags & CVW_F_AUTO && auto_is_over(h, msg->op, msg->dm_uuid)) {
-		answer(h, msg->op, CVW_READY, WORK_E_NOT_YET, "it was taken down everywhere");
+		answer(h, msg->op, CVW_READY, WORK_E_NOT_YET, "it was deactivated on all nodes");
 		return;
 	}
 	r = check_node(h, msg, &err);
@@ -138,7 +138,7 @@ static void part_begin(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	r = worker_start(h, part, msg);
 	if (r) {
 		part->state = PART_FREE;
-		answer(h, msg->op, CVW_READY, r, "no process for it");
+		answer(h, msg->op, CVW_READY, r, "cannot start a worker process");
 		return;
 	}
 }

@@ -79,6 +79,6 @@ void host_scan(struct host *h)
 	if (h->is_scan_due)
 		return;
 	if (child_start(&h->scan, h->loop, args, host_scan_line, on_scan_end, h))
-		lg_warn("no process for a scan");
+		lg_warn("cannot start the scan process");
 	h->has_scanned = true;
 }

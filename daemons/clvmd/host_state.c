@@ -63,7 +63,7 @@ struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, c
 		if (!*h->mirror[i].dm_uuid)
 			m = &h->mirror[i];
 	if (!m) {
-		lg_err("more than %u mirrors in the cluster: %s/%s is not kept track of",
+		lg_err("more than %u mirrors in the cluster: %s/%s is not tracked",
 		       HOST_MIRRORS_MAX, vg, lv);
 		return NULL;
 	}

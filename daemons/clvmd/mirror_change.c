@@ -157,7 +157,7 @@ static int check_record(const struct work *w, struct cm_errmsg *err)
 {
 	if (!was_parked() || lacks_disk(w))
 		return 0;
-	cm_err_set(err, "%s/%s is in the middle of another change here, which clvmd ends by itself",
+	cm_err_set(err, "%s/%s is in the middle of another change here, which clvmd will complete",
 		   w->vg, w->lv);
 	return -EBUSY;
 }

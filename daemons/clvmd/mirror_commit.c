@@ -81,7 +81,8 @@ static int text_edit(const struct work *w, const char *text, char **edited, stru
 		leg[count++] = name;
 	if (leaving && !w->wants_sync && !commit_legs_drops_stale(&commit.legs, w) &&
 	    has_first_leg(w->mir, leg, count)) {
-		cm_err_set(err, "%s/%s has other legs than a moment ago: try again", w->vg, w->lv);
+		cm_err_set(err, "the legs of %s/%s changed during the command: try again",
+			   w->vg, w->lv);
 		free(names);
 		return -EAGAIN;
 	}
@@ -278,7 +279,7 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 	if (r || !w->wants_sync || commit.was_synced)
 		return r;
 	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
-		   w->region_sect ? "" : ", and a leg that would go may be the only good one");
+		   w->region_sect ? "" : ", and a leg to be removed may be the only good one");
 	return -EAGAIN;
 }
 
@@ -296,7 +297,8 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 		return 0;
 	work_parts_missing(mir, missing);
 	if (strcmp(missing, w->lost)) {
-		cm_err_set(err, "the nodes cannot read %s, and lvm misses the disks of %s", w->lost,
+		cm_err_set(err, "the nodes cannot read %s, and LVM cannot find the disks of %s",
+			   w->lost,
 			   *missing ? missing : "nothing");
 		return -EAGAIN;
 	}
@@ -327,8 +329,8 @@ static int check_source(const struct work *w, struct cm_errmsg *err)
 {
 	if (!w->has_new_legs || is_repair(w) || !work_parts_first_fails(&commit.live))
 		return 0;
-	cm_err_set(err, "the first leg of %s/%s fails, and all would be copied from it: lvconvert "
-		   "--repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
+	cm_err_set(err, "the first leg of %s/%s fails, and it would be the source of the resync: "
+		   "lvconvert --repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
 	return -EIO;
 }
 
@@ -580,8 +582,8 @@ static int check_log_left(const struct work *w, struct cm_errmsg *err)
 		has_all_copies &= mir_sub_is_complete(&w->mir->log_copy[i]);
 	if (!w->has_doubt || !has_all_copies)
 		return 0;
-	cm_err_set(err, "a node has not left the log of %s/%s: see that all reach its disk, and "
-		   "try again", w->vg, w->lv);
+	cm_err_set(err, "a node has not left the log of %s/%s: check that all nodes can reach its "
+		   "disk, and try again", w->vg, w->lv);
 	return -EAGAIN;
 }
 
@@ -601,7 +603,7 @@ static int commit_go(struct work *w, bool *is_synced, struct cm_errmsg *err)
 		return r;
 	before_fill(w->mir, &before);
 	if (w->wants_sync && bits_weight(&before.oos)) {
-		cm_err_set(err, "%s/%s has got out of sync in the last moment: try again", w->vg,
+		cm_err_set(err, "%s/%s went out of sync during the change: try again", w->vg,
 			   w->lv);
 		r = -EAGAIN;
 	}

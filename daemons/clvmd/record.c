@@ -53,7 +53,7 @@ int record_dir_create(struct cm_errmsg *err)
 	if (!r && mkdir(RECORD_DIR, 0700) < 0 && errno != EEXIST)
 		r = -errno;
 	if (r)
-		cm_err_set(err, "cannot make the folder %s: %s", RECORD_DIR, cm_strerror(r));
+		cm_err_set(err, "cannot create the directory %s: %s", RECORD_DIR, cm_strerror(r));
 	return r;
 }
 

@@ -262,7 +262,7 @@ int work_main(int argc, char **argv)
 	w.verb = argc ? argv[0] : "";
 	(void)sigaction(SIGPIPE, &(struct sigaction){ .sa_handler = SIG_IGN }, NULL);
 	if (!ops || args_take(&w, argc, argv)) {
-		work_say("done %d malformed order to a worker", -EINVAL);
+		work_say("done %d malformed worker request", -EINVAL);
 		return 1;
 	}
 	dmdev_log_to(on_dm_line);
@@ -282,7 +282,7 @@ int work_lock(const struct work *w, struct cm_errmsg *err)
 
 	if (fd >= 0)
 		return 0;
-	cm_err_set(err, "another operation on %s/%s does not end here", w->vg, w->lv);
+	cm_err_set(err, "another operation on %s/%s is still running on this node", w->vg, w->lv);
 	return fd;
 }
 
@@ -324,7 +324,8 @@ static int mir_find(struct work *w, const char *text, mir_parse *parse, struct m
 	}
 	if (r)
 		return r;
-	cm_err_set(err, "%s/%s is another LV here than on the asking node: try again", w->vg,
+	cm_err_set(err, "%s/%s has a different UUID here than on the requesting node: try again",
+		   w->vg,
 		   w->lv);
 	return -ESTALE;
 }

@@ -245,7 +245,7 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	if (r)
 		return r;
 	if (!info.exists) {
-		cm_err_set(err, "its device is gone");
+		cm_err_set(err, "its device no longer exists");
 		return -ENODEV;
 	}
 	record_change_get(record->dm_uuid, kind);

@@ -47,7 +47,8 @@ static int check_active(const struct work *w, struct cm_errmsg *err)
 
 	if (r || info.has_live_table)
 		return r;
-	cm_err_set(err, "%s/%s is not active on this node: change it where it is", w->vg, w->lv);
+	cm_err_set(err, "%s/%s is not active on this node: run the command on a node where it is "
+		   "active", w->vg, w->lv);
 	return -ENODEV;
 }
 

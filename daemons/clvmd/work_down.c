@@ -146,7 +146,7 @@ static int lock_drop(struct work *w, struct cm_errmsg *err)
 	if (!w->is_alone)
 		return r;
 	(void)snprintf(w->note, sizeof(w->note),
-		       "its lock in lvmlockd is given back when there is a quorum again");
+		       "its lock in lvmlockd will be released when quorum returns");
 	return 0;
 }
 

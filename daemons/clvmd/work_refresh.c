@@ -62,7 +62,7 @@ static const char *reload_reason(const struct cmq_status *s)
 		return "the log has failed";
 	if (was_refused(s))
 		return "the log was not served";
-	return s->needs_reload && !s->has_failed_leg ? "writes pass a leg by" : "a leg has failed";
+	return s->needs_reload && !s->has_failed_leg ? "writes bypass a leg" : "a leg has failed";
 }
 
 /* ---- do its parts answer? ---- */
@@ -146,8 +146,8 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 	refresh.device = data_device_of(w->dm_uuid);
 	/* Its table is not what the metadata say any more, maybe: nobody resumes it as it was. */
 	if (!record_read(w->dm_uuid, &record) && record.phase == RECORD_CHANGING) {
-		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd ends by "
-			   "itself", w->vg, w->lv);
+		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd will "
+			   "complete", w->vg, w->lv);
 		return -EBUSY;
 	}
 	refresh.is_active = info.exists && refresh.live.is_ours;

@@ -75,7 +75,8 @@ static void collect(void *ctx, const char *name, const char *uuid)
 	if (!cvw_dm_uuid_is_valid(uuid) || !is_mirror_of_ours(uuid, &live))
 		return;
 	if (list->count == FOUND_MAX) {
-		work_say("log %s is one mirror too many: clvmd looks after %u", name, FOUND_MAX);
+		work_say("log %s is not managed: clvmd supports at most %u mirrors",
+			 name, FOUND_MAX);
 		return;
 	}
 	(void)snprintf(list->at[list->count].name, DMDEV_NAME_BYTES, "%.127s", name);
@@ -267,7 +268,7 @@ static void scan_record(void *ctx, const struct record *rec)
 	}
 	if (rec->phase == RECORD_STARTING || rec->phase == RECORD_STOPPING || in_change ||
 	    has_layer) {
-		work_say("log %s/%s was left half done: taking it back", rec->vg, rec->lv);
+		work_say("log %s/%s was left partly activated: rolling back", rec->vg, rec->lv);
 		if (lv_devices_remove(rec->dm_uuid, 0, &err)) {	/* its table may be pinned */
 			work_say("later %s", err.text);
 			goto out;

@@ -196,7 +196,7 @@ static int check_unchanged(struct work *w, struct cm_errmsg *err)
 	up.is_stale = seqno != up.mir->seqno;
 	if (!up.is_stale)
 		return 0;
-	cm_err_set(err, "the metadata of volume group %s change all the time: try again", w->vg);
+	cm_err_set(err, "the metadata of volume group %s keeps changing: try again", w->vg);
 	return -EAGAIN;
 }
 
@@ -235,7 +235,7 @@ static int take_down(struct cm_errmsg *err)
 static int format_check(const struct work *w, uint32_t format, struct cm_errmsg *err)
 {
 	if (format == 2 && up.is_daemon_old)
-		cm_err_set(err, "%s/%s needs log format 2, but cmirrord is of an older release: "
+		cm_err_set(err, "%s/%s needs log format 2, but cmirrord runs an older release: "
 			   "systemctl restart cmirrord", w->vg, w->lv);
 	else if (format == 1 && w->force)
 		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
@@ -341,8 +341,8 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 		up.before.phase = 0;
 	/* Its table is not what the metadata say any more, maybe: nobody calls it active. */
 	if (up.before.phase && record_is_changing(&up.before)) {
-		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd ends by "
-			   "itself", w->vg, w->lv);
+		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd will "
+			   "complete", w->vg, w->lv);
 		return -EBUSY;
 	}
 	up.layer = lv_kind_of(up.mir)->layer;

@@ -291,7 +291,7 @@ static void check_pending(struct coro_group *group)
 		clv_retry(&group->clv);
 	}
 	if (now >= group->changed_ms + STUCK_MS)
-		coro_lost(group->coro, "the group %s found no agreement on its members for %u s",
+		coro_lost(group->coro, "the group %s did not agree on its membership within %u s",
 			  group->base.name, STUCK_MS / 1000);
 }
 

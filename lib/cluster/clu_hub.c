@@ -429,10 +429,10 @@ static bool packet_next(struct hub *hub)
 	if (got < 0 && errno == EAGAIN)
 		return false;
 	if (got <= 0)
-		lost(hub, "the hub has ended, or has thrown this node out");
+		lost(hub, "the hub has exited or has expelled this node");
 	else if ((size_t)got < sizeof(hub->in.head) ||
 		 !packet_take(hub, (size_t)got - sizeof(hub->in.head)))
-		lost(hub, "the hub said what it may not: type %u", hub->in.head.type);
+		lost(hub, "unexpected message from the hub: type %u", hub->in.head.type);
 	return true;
 }
 

@@ -112,7 +112,7 @@ int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMD
 	if (!dmt || !dm_task_set_major(dmt, (int)dev.major) ||
 	    !dm_task_set_minor(dmt, (int)dev.minor) || !dm_task_run(dmt) ||
 	    !dm_task_get_info(dmt, &got)) {
-		r = failed(err, "ask device-mapper for", "a part of the mirror");
+		r = failed(err, "ask device-mapper for", "a sub-LV of the mirror");
 		goto out;
 	}
 	info_fill(dmt, &got, info);
@@ -495,7 +495,7 @@ int dmdev_udev_has_room(struct cm_errmsg *err)
 	if ((uint64_t)run.f_bfree * run.f_frsize >= UDEV_ROOM_BYTES &&
 	    (run.f_ffree || !run.f_files))
 		return 0;
-	cm_err_set(err, "No space left on /run: free some there, udev makes no devices without it");
+	cm_err_set(err, "No space left on /run: udev cannot create devices until you free some");
 	return -ENOSPC;
 }
 

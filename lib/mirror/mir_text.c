@@ -194,7 +194,7 @@ static int check_geometry(struct mir_src *src, const struct mir *mir)
 	for (uint32_t i = 0; i < mir->leg_count; i++) {
 		if (mir->leg[i].len_sect == mir->len_sect)
 			continue;
-		cm_err_set(src->err, "%s/%s: leg %s has another size than the mirror", mir->vg_name,
+		cm_err_set(src->err, "%s/%s: leg %s differs in size from the mirror", mir->vg_name,
 			   mir->lv_name, mir->leg[i].lv_name);
 		return -EBADMSG;
 	}

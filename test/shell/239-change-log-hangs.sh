@@ -11,7 +11,7 @@ mirror data 40M
 wait_sync vg/data
 writers_start /dev/vg/data 600 2048 50 "1 3"
 on 2 dmsetup suspend vg-data_mlog
-check_refusal 1 'n2: gave no answer in time' lvextend -L+4M vg/data
+check_refusal 1 'n2: did not answer in time' lvextend -L+4M vg/data
 on 2 dmsetup resume vg-data_mlog
 on 1 pkill -TERM -x verify
 on 3 pkill -TERM -x verify

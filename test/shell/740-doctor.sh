@@ -147,7 +147,7 @@ is_well 1
 echo "== a node that cannot be fenced, and that has no quorum"
 fence_mode hold
 cut 3
-wait_for 30 "the wait for fencing" comes_to 1 problem fencing 'node 3 is not fenced yet'
+wait_for 30 "the wait for fencing" comes_to 1 problem fencing 'n3 is not fenced yet'
 examine 1 1
 says warning quorum '2 of 3 votes.*bring back n3'
 says problem dlm 'no lock is granted in .*lvm_vg.* wait for fencing'

@@ -68,11 +68,17 @@ static void pending_judge(struct judge *j)
 {
 	const char *line = fact_get(j->facts, SOURCE_DLM_STATUS, "fence");
 	int len = (int)strcspn(line, " ");
+	char name[REPORT_NAME_BYTES];
+	struct node node;
 
+	(void)snprintf(name, sizeof(name), "node %.*s", len, line);
+	for (unsigned int nr = 0; judge_node(j, nr, &node); nr++)
+		if (!strncmp(node.id, line, (size_t)len) && !node.id[len])
+			(void)snprintf(name, sizeof(name), "%s", node.name);
 	if (len && !fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No"))
-		judge_problem(j, "node %.*s is not fenced yet: locks and recovery wait\njournalctl "
+		judge_problem(j, "%s is not fenced yet: locks and recovery wait\njournalctl "
 			      "-u dlm shows the agent's output; only if you are certain that the "
-			      "node is off: dlm_tool fence_ack %.*s", len, line, len, line);
+			      "node is off: dlm_tool fence_ack %.*s", name, len, line);
 }
 
 static void agent_judge(struct judge *j, const struct object *agent)
