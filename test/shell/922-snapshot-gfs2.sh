@@ -16,6 +16,7 @@ snapshot_is_clean() {
 	on 1 lvremove -y vg/snap
 }
 
+on_all modprobe gfs2
 mirror data 64M --nosync
 on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data
 for n in 2 3; do
