@@ -47,7 +47,8 @@ load_start
 snapshot_check one
 
 echo "plain lvremove takes no lock, so the nodes follow it"
-on 1 $lvm lvremove -y --driverloaded n --lockopt skiplv vg/one
+on 1 $lvm lvremove -y vg/one || :
+[ -z "$(snapshots_listed)" ] || on 1 $lvm lvremove -y --driverloaded n vg/one
 wait_for 60 "the end of the snapshot's devices" stack_is
 load_continues
 

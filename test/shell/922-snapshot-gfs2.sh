@@ -3,6 +3,7 @@
 # A snapshot of a busy GFS2 is clean and mounts, also if it is taken on a node without the mount.
 # The file system is thawed even if everything that froze it is killed.
 # long
+# packaged kernel
 # rig: --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
@@ -16,7 +17,6 @@ snapshot_is_clean() {
 	on 1 lvremove -y vg/snap
 }
 
-on_all modprobe gfs2
 mirror data 64M --nosync
 on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data
 for n in 2 3; do

@@ -13,7 +13,7 @@ cluster_up
 vg_up
 on 1 lvcreate -y -an -L 8M -n data vg
 on_all lvchange -asy vg/data
-check_refusal 1 'n2 is of an older release' lvcreate -s -n snap -L 4M vg/data
+check_refusal 1 'n2 runs an older release' lvcreate -s -n snap -L 4M vg/data
 
 clvmd_switch() {
 	daemon_stop 2 clvmd
