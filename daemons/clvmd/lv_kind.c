@@ -15,8 +15,8 @@ const struct lv_kind mirror_kind = {
 
 static const struct lv_kind *const kinds[] = {
 	&mirror_kind,
-	&move_kind,
 	&snapshot_kind,
+	&move_kind,
 	NULL,
 };
 

@@ -37,6 +37,11 @@ static int check(struct work *w, struct cm_errmsg *err)
 {
 	int r = stack_check_node(w->mir->snapshot_count, err);
 
+	if (!r && w->mir->move) {
+		cm_err_set(err, "%s/%s has snapshots and an unfinished pvmove: remove the "
+			   "snapshots first", w->vg, w->lv);
+		return -ENOTSUP;
+	}
 	for (uint32_t i = 0; !r && i < w->mir->snapshot_count; i++)
 		r = store_check(w, &w->mir->snapshot[i], err);
 	return r;

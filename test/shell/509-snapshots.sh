@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Snapshots are of one node: refused while all have the mirror active, made and merged where one has
-# it exclusively; and as long as there is one the mirror stays there.
+# Without the module, snapshots are refused in shared mode. They are made and merged where one node
+# has the mirror exclusively, and as long as there is one the mirror stays there.
 # long
+# stock client
 # rig: --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
@@ -11,7 +12,7 @@
 mirror data 8M
 wait_sync vg/data
 written /dev/vg/data
-check_refusal 1 'locked|shared|exclusive' lvcreate -y -s -l2 -n snap vg/data
+check_refusal 1 'n1.*need the kernel module' lvcreate -y -s -l2 -n snap vg/data
 check_shape vg/data 2 mirrored
 on 1 lvchange -aey vg/data
 on 1 lvcreate -y -s -l2 -n snap vg/data
