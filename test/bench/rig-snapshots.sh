@@ -40,6 +40,7 @@ snapshots_create() {
 	create csnap "csnap-origin /dev/vg/shared 1 $id 8"
 	create dm-snapshot-view "snapshot /dev/vg/local /dev/vg/localcow P 8"
 	create dm-snapshot "snapshot-origin /dev/vg/local"
+	on 2 dmsetup mknodes
 	on_all udevadm control --stop-exec-queue
 }
 
@@ -58,7 +59,9 @@ first_writes() {
 	on 2 fio --thread --direct=1 --ioengine=libaio --bs=4k --gtod_reduce=1 --minimal \
 		--rw=randwrite --iodepth="$2" --size="$4M" "${jobs[@]}" |
 		awk -F '[;:]' '{ print $3, $4, $50 }' |
-		while read -r round name rate; do row "$round" "$1" "$name" 'I/Os per s' "$rate"; done
+		while read -r round name rate; do
+			row "$round" "$1" "$name" 'I/Os per s' "$rate"
+		done
 }
 
 # passing WORKLOAD hot|read DEPTH: through the origin target, and directly on the LV below it.
@@ -82,7 +85,8 @@ counted() { # counted FUNCTION WORKLOAD ARGUMENTS...
 	before=$(counters)
 	"$@"
 	paste -d= <(echo "$before") <(counters) | while IFS='=' read -r name first _ last; do
-		row 1 "$2.$name" csnap 'in all rounds' $((last - first))
+		[[ $name != requests && $last == "$first" ]] ||
+			row 1 "$2.$name" csnap 'in all rounds' $((last - first))
 	done
 }
 
