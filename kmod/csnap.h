@@ -81,10 +81,13 @@ struct csnap_store {
 	struct list_head link;
 	unsigned int users;
 
-	spinlock_t lock;		/* for @queue */
+	spinlock_t lock;		/* for these two */
 	struct list_head queue;		/* requests not yet sent */
+	u32 batch_count;		/* added since the queue was last empty */
+	u32 slots_used;			/* changed under the mutex */
 	atomic_t waiting;
 	struct work_struct work;
+	struct delayed_work batch_timeout;
 	atomic_t has_agent;		/* or a closed one with a write in flight */
 	atomic_t socket_error;		/* not yet reported to the agent */
 	wait_queue_head_t agent_wait;

@@ -6,6 +6,19 @@
 
 static_assert(sizeof(struct csnap_record) == CSNAP_RECORD_BYTES);
 
+/*
+ * While the server is busy for this node, writes gather into a batch that shares one packet, copy
+ * and commit. It leaves when it is as large as all requests in flight, with the next answer, or
+ * after a clock tick.
+ */
+static void send_schedule(struct csnap_store *store, enum csnap_record_type type)
+{
+	if (type == CSNAP_LOOKUP || ++store->batch_count >= READ_ONCE(store->slots_used))
+		queue_work(csnap_wq, &store->work);
+	else
+		queue_delayed_work(csnap_wq, &store->batch_timeout, 1);
+}
+
 void csnap_request_submit(struct csnap_store *store, struct csnap_request *request,
 			  struct csnap_bio *owner, enum csnap_record_type type)
 {
@@ -23,7 +36,7 @@ void csnap_request_submit(struct csnap_store *store, struct csnap_request *reque
 		atomic_inc(&owner->pending);
 		atomic_inc(&store->waiting);
 		list_add_tail(&request->link, &store->queue);
-		queue_work(csnap_wq, &store->work);
+		send_schedule(store, type);
 	}
 	spin_unlock_irqrestore(&store->lock, flags);
 }
@@ -88,6 +101,7 @@ void csnap_requests_restart(struct csnap_store *store)
 			list_add(&store->window[i].request->link, &store->queue);
 	spin_unlock_irq(&store->lock);
 	memset(store->window, 0, sizeof(store->window));
+	WRITE_ONCE(store->slots_used, 0);
 }
 
 /* Ends the requests that an answer to another one has made unnecessary. */
@@ -100,6 +114,8 @@ static struct csnap_request *queue_pop(struct csnap_store *store)
 		request = list_first_entry_or_null(&store->queue, struct csnap_request, link);
 		if (request)
 			list_del(&request->link);
+		else
+			store->batch_count = 0;
 		spin_unlock_irq(&store->lock);
 		if (!request || request->type != CSNAP_PRESERVE ||
 		    !csnap_cache_is_preserved(&store->cache, request->chunk, request->count))
@@ -131,6 +147,7 @@ u32 csnap_requests_encode(struct csnap_store *store)
 			.chunk = cpu_to_le64(slot->chunk),
 		};
 	}
+	WRITE_ONCE(store->slots_used, store->slots_used + count);
 	return count;
 }
 
@@ -198,7 +215,10 @@ static const char *answer_apply(struct csnap_store *store, const struct csnap_re
 	}
 	slot->chunk += count;
 	slot->count -= count;
-	if (!slot->count && slot->request) {
+	if (slot->count)
+		return NULL;
+	WRITE_ONCE(store->slots_used, store->slots_used - 1);
+	if (slot->request) {
 		request_end(store, slot->request);
 		slot->request = NULL;
 	}

@@ -129,9 +129,15 @@ static void socket_work(struct work_struct *work)
 	memalloc_noio_restore(noio);
 }
 
+static void batch_timeout(struct work_struct *work)
+{
+	socket_work(&container_of(work, struct csnap_store, batch_timeout.work)->work);
+}
+
 void csnap_socket_init(struct csnap_store *store)
 {
 	INIT_WORK(&store->work, socket_work);
+	INIT_DELAYED_WORK(&store->batch_timeout, batch_timeout);
 	init_waitqueue_func_entry(&store->socket_wait, socket_woken);
 }
 

@@ -103,6 +103,7 @@ void csnap_store_put(struct csnap_store *store)
 	if (!is_last)
 		return;
 	csnap_socket_replace(store, -1);
+	cancel_delayed_work_sync(&store->batch_timeout);
 	cancel_work_sync(&store->work);
 	store_free(store);
 }
