@@ -78,6 +78,12 @@ static void test_single_failures(void)
 	OK(survive(6), "a node whose o2hb is stopped fences itself");
 }
 
+static void report_first_node_fenced(void)
+{
+	sim->disk[0].record[9] = (struct hb_record){ .state = HB_JOINING, .ended_epoch = { 1 } };
+	sim->disk[0].digest[9]++;
+}
+
 static void test_watchdogs(void)
 {
 	start_cluster(1, 3);
@@ -103,8 +109,12 @@ static void test_watchdogs(void)
 	inject(0, DISKS);
 	OK(survive(6), "a node that announces its reset gets the time for it");
 	start_cluster(1, 3);
-	sim->disk[0].record[9] = (struct hb_record){ .state = HB_JOINING, .ended_epoch = { 1 } };
-	sim->disk[0].digest[9]++;
+	inject(0, POWER);
+	report_first_node_fenced();
+	sim_run(1500);
+	OK(sim_runs_on(0, 6), "another node's proof starts the recovery");
+	start_cluster(1, 3);
+	report_first_node_fenced();
 	machine[0].was_member = false;
 	machine[1].is_up = machine[2].is_up = false;
 	sim_run(1000);
