@@ -166,8 +166,8 @@ out_err:
 static int first_reading(struct clu_dlm *dlm, bool need_fencing, struct cm_errmsg *err)
 {
 	if (clu_dlmcontrol_fencing(dlm->config_text, &dlm->fencing_on)) {
-		cm_err_set(err, "dlm_controld does not answer: start dlm.service, or use "
-			   "--cluster local");
+		cm_err_set(err, "dlm_controld does not answer: start dlm.service (or "
+			   "cmirror-dlmd, for heartbeat fencing), or use --cluster local");
 		return CM_E_CLU_LOST;
 	}
 	if (dlm->fencing_on)

@@ -34,7 +34,8 @@ lose() { # lose NODES COMMAND...
 	for n in $1; do
 		hb_wait_log 3 "cluster rig: n$n failed and is fenced"
 		fails alive "$n"
-		hb_wait_log 3 "bits of node $n are merged"
+		wait_for 10 "the merge of node $n" grep -q "bits of node $n are merged" \
+			"$RIG_DIR"/log/syslog-*
 		bg_wait "write$n" > /dev/null || :
 	done
 	writes 3

@@ -222,6 +222,37 @@ static void test_fencing(void)
 	finds("?fencing", "dlm.conf: Input/output error");
 }
 
+#define REGION(n) "\nregion=cluster:" n "\narray=a" n "\nis_cluster_region=1\nstate=active\n" \
+	"members=n1\n"
+
+static void uses_heartbeat(void)
+{
+	EDIT(PROCESSES, "=dlm_controld", "=cmirror-dlmd");
+	EDIT(UNITS, "=dlm.", "=cmirror-dlmd.");
+	ANSWERS(DLM_CONFIG, 0, "");
+	ANSWERS(HEARTBEAT, 0, "cluster=rig\nstate=member\nthreshold=31\nnetwork_ms=20666\n"
+		"cluster_regions=3\nhas_duplicate=0\n" REGION("1") REGION("2") REGION("3")
+		"\nconf_threshold=31\n");
+}
+
+static void test_heartbeat(void)
+{
+	static const char *const cases[][4] = {
+		{ "", "", "", "in the regions cluster:1 (n1), cluster:2 (n1), cluster:3 (n1)" },
+		{ "=a3", "=a1", "?fencing", "a1 holds 2 of 3 cluster regions" },
+		{ "regions=3", "regions=5", "?fencing", "uses only 3 of 5" },
+		{ "duplicate=0", "duplicate=1", "!fencing", "using this node's number" },
+		{ "=31", "=7", "!fencing", "but 7 in the running cluster" },
+		{ "=20666", "=3000", "?fencing", "the side with quorum may be reset" },
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
+		uses_heartbeat();
+		EDIT(HEARTBEAT, cases[i][0], cases[i][1]);
+		finds(cases[i][2], cases[i][3]);
+	}
+}
+
 static void test_lvm_conf(void)
 {
 	ANSWERS(LVM_CONF, 4, "  Parse error at byte 9\n  Failed to load config file lvm.conf\n\n");
@@ -598,6 +629,7 @@ int main(void)
 	test_quorum();
 	test_dlm();
 	test_fencing();
+	test_heartbeat();
 	test_lvm_conf();
 	test_lvm_version();
 	test_vgs();

@@ -73,7 +73,7 @@ failures_story() {
 	fs_goes_on "with all nodes again"
 	fs_stop 1 2 3
 	fs_verify
-	on_all 'umount /mnt && ! pgrep -x "corosync|dlm_controld"'
+	on_all 'umount /mnt && ! pidof corosync dlm_controld'
 	fs_check
 	[ -z "$too_late" ] || die "recovery took over 5 s more than the dead time:$too_late"
 }
