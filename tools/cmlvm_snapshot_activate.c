@@ -68,6 +68,11 @@ static int origin_change(struct origin *origin, enum opt_activation activation,
 		return act_change(lv, lv->is_mirror ? activation : OPT_ACT_OFF_LOCAL, opts);
 	if (!wants_shared(origin, activation))
 		return activate_exclusive(origin, opts);
+	if (!origin->is_merging && access(MODULE_DIR, F_OK) && vg_lv_mode_here(lv) == VG_LV_STOCK) {
+		(void)fprintf(stderr, "  %s has snapshots, which need the kernel module in shared "
+			      "mode: install cmirror-dkms, or remove them.\n", origin->name);
+		return STOCK_FAILED;
+	}
 	if (origin->is_merging && snapshot_merge_finish(origin, opts) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!vg_lv_is_ours(lv))	/* that was its last snapshot */

@@ -48,7 +48,7 @@ refused 1 'active exclusively' lvchange -asy $lv
 
 echo "a snapshot in the way"
 on 2 lvcreate -qq -s -l1 -n snap $lv
-refused 2 'has snapshots' lvchange -asy $lv
+[ "$(get_status 2 client)" = kmod ] || refused 2 'has snapshots' lvchange -asy $lv
 on 2 lvremove -y vg/snap
 on 2 lvchange -asy $lv
 

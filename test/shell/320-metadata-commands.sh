@@ -32,7 +32,7 @@ R R R R lvconvert -y --type thin-pool vg/m
 R R R R lvconvert -y --type writecache --cachevol m vg/plain
 R R R R lvconvert -y --type snapshot vg/m vg/plain
 S U S U lvconvert -y --repair vg/m
-R R R R lvcreate -y -s -l1 -n other vg/m
+C R R R lvcreate -y -s -l1 -n other vg/m
 C R C R lvchange -y --resync vg/m
 C R R A lvchange -pr vg/m
 R R R R lvchange -y -My --major 253 --minor 99 vg/m
