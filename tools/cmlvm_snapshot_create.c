@@ -218,6 +218,7 @@ static int test_run(const struct creation *c)
 
 	store_command(c, c->lv.lv, &words);
 	args_add(&words, "--test");
+	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	args_add(&words, "--yes");
 	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
 	code = stock_run(&words, size_note_print, NULL);

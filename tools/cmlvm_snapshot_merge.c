@@ -160,7 +160,7 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 
 	args_add(&words, "lvconvert");
 	args_add(&words, "--test");
-	args_add(&words, "--lockopt=skiplv");
+	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	opts_emit_without(opts, "test verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
