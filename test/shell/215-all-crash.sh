@@ -22,7 +22,7 @@ all_crash() {
 all_crash
 # where nobody wrote: stock lvm knows nothing of our slots, so it copies everything
 plant 1 vg/data_mimage_1 30
-on 1 lvchange -aey vg/data
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 wait_for 60 "sync by stock lvm" check_synced vg/data 1
 writers_check 1 /dev/vg/data
 check_legs vg/data 1

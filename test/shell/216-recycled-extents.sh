@@ -18,6 +18,6 @@ check_legs vg/new
 on 1 lvremove -y vg/new
 on 2 "dd if=/dev/urandom of=/dev/ubda bs=1M seek=1 count=40 oflag=direct status=none"
 mirror new 32M --mirrorlog disk -an
-on 1 lvchange -aey vg/new
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/new
 wait_for 60 "sync by stock lvm" check_synced vg/new 1
 check_legs vg/new 1

@@ -40,7 +40,7 @@ for log in core disk mirrored; do
 	writers_wait 90
 	writers_check 2 /dev/vg/data
 	on 1 lvchange -an vg/data
-	on 1 lvchange -aey vg/data
+	on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 	check_legs vg/data 1
 	on 1 lvchange -an vg/data
 	check_handover

@@ -86,6 +86,6 @@ check_active vg/data "1 2 3"
 writers_wait 60 "2 3"
 wait_sync vg/data
 on 1 lvchange -an vg/data
-on 1 lvchange -aey vg/data
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 check_legs vg/data 1
 check_stock

@@ -31,7 +31,7 @@ mirror data 40M
 mirror alone 40M
 wait_sync vg/data
 on 1 lvchange -an vg/alone
-on 1 lvchange -aey vg/alone
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/alone
 on 1 "until lvs --noheadings -o copy_percent vg/alone | grep 100.00; do sleep 1; done" > /dev/null
 for ((i = 0; i < rounds; i++)); do
 	for c in "${!changes[@]}"; do

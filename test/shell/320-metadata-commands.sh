@@ -12,7 +12,7 @@
 #   G  the same, refused by cmlvm_guard.c
 #   S  succeeds, and the mirror is unchanged
 #   U  the mirror is unchanged; the exit status depends on the version of LVM
-#   C  a supported change through clvmd, which the 5xx tests cover
+#   C  a supported change through clvmd, which the 5xx and 96x tests cover
 #   A  cannot be refused: 321-metadata-mismatch.sh covers the alarm and the refused join, except
 #      for vgimportclone, pvck and vgcreate
 #   -  Debian has no such link
@@ -50,10 +50,10 @@ R R R R lvconvert -y --type snapshot vg/plain vg/m_mimage_0
 R R R R lvcreate -y -s -l1 -n other vg/m_mimage_0
 R R R R lvchange -pr vg/m_mimage_0
 R R R R lvchange -y --resync vg/m_mimage_0
-R R R R pvmove /dev/ubda /dev/ubdd
-G R G R pvmove -n m /dev/ubda /dev/ubdd
-G R G A pvmove -n m_mimage_0 /dev/ubda /dev/ubdd
-G R G A pvmove --atomic --name=vg/m_mlog /dev/ubdc:0-0 /dev/ubdd
+C R C R pvmove /dev/ubda /dev/ubdd
+C R C R pvmove -n m /dev/ubda /dev/ubdd
+C R C A pvmove -n m_mimage_0 /dev/ubda /dev/ubdd
+C R C A pvmove --atomic --name=vg/m_mlog /dev/ubdc:0-0 /dev/ubdd
 G R G A pvchange -u /dev/ubda
 G R G A pvchange --uuid --all
 G R G A pvchange -u -S vg_name=vg
@@ -146,13 +146,13 @@ echo "the check needs either clvmd or the lockspace"
 on 2 vgchange --lockstop vg
 check_refusal 2 "$refusal" pvremove -ff -y /dev/ubda
 on 2 'vgchange --lockstart vg && pkill -KILL -o -x clvmd'
-check_refusal 2 "$refusal" pvmove -n m_mimage_0 /dev/ubda /dev/ubdd
+check_refusal 2 'clvmd (does not run|is not running)' pvmove -n m_mimage_0 /dev/ubda /dev/ubdd
 check_refusal 2 "$refusal" vgreduce --removemissing --force --devices /dev/ubda,/dev/ubdc vg
 on 2 clvmd
 
 echo "a mirror that is active exclusively is protected too; an inactive one may be changed"
 on 1 lvchange -aey vg/m
-check_refusal 2 "$refusal" pvmove -n m_mimage_0 /dev/ubda /dev/ubdd
+check_refusal 2 'exclusively' pvmove -n m_mimage_0 /dev/ubda /dev/ubdd
 on 1 lvchange -an vg/m
 on 2 pvchange -u /dev/ubda
 bg 2 prompt '{ until [ -e /tmp/answer ]; do sleep 0.2; done; echo n; } | pvremove -ff /dev/ubda'

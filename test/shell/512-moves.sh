@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# pvmove of a leg: refused while several nodes have the mirror, done where one has it; then all have
-# it again, in sync. What replaces pvmove for a live mirror is in the manual, and here. Stock lvm
+# Plain pvmove of a leg: refused while several nodes have the mirror, done where one has it; then
+# all have it again, in sync. lvconvert moves a leg of a live mirror too. Stock lvm
 # cannot split a VG with locks; it says so before it has changed anything.
 # long
 # rig: --disks 6 --script-time 1500
@@ -13,9 +13,9 @@ on 1 lvcreate -y -l2 -m1 -n data vg /dev/ubda /dev/ubdb /dev/ubdc
 wait_sync vg/data
 written /dev/vg/data
 on_all "pgrep -x lvmpolld > /dev/null || lvmpolld"
-check_refusal 1 'lock|shared|exclusive' pvmove -n data /dev/ubda /dev/ubdd
+check_refusal 1 'lock|shared|exclusive' lvm pvmove -n data /dev/ubda /dev/ubdd
 check_legs_on vg/data /dev/ubda /dev/ubdb
-on 1 lvchange -aey vg/data
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 on 1 pvmove -i1 -n data /dev/ubda /dev/ubdd
 check_legs_on vg/data /dev/ubdb /dev/ubdd
 on 1 lvchange -asy vg/data

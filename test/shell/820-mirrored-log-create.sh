@@ -39,7 +39,7 @@ gives ab/ab lvconvert -m1 --mirrorlog mirrored vg/data
 gives ab/ab lvchange --resync vg/data
 check_inactive vg/data "1 2"
 
-on 1 lvchange -aey vg/data
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 wait_sync vg/data
 check_stamp kept
 stamp exclusive

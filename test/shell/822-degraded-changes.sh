@@ -21,7 +21,7 @@ for state in active inactive; do
 	refused lvconvert -y --mirrorlog core vg/data
 	refused lvconvert -y --repair vg/data
 	refused lvchange -y --resync vg/data
-	refused lvchange -aey vg/data
+	refused env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 	refused lvextend -l+1 vg/data
 done
 refused lvcreate -s -l1 -n snap vg/data
@@ -30,13 +30,14 @@ check_inactive vg/data "1 2"
 
 echo "== without the tags, as after a crash, the log still tells"
 on 1 lvm lvchange --deltag "$(get_lv 1 vg/data lv_tags | grep -o 'cmirror_stale[^,]*')" vg/data
-check_refusal 1 'data_mimage_0 is not in sync' lvchange -K -aey vg/data
+check_refusal 1 'data_mimage_0 is not in sync' \
+	env CMIRROR_EXCLUSIVE=plain lvchange -K -aey vg/data
 
 echo "== the current leg is missing"
 array_fail b
 fails on 1 lvconvert -y --repair vg/data
 fails on 1 vgreduce --removemissing --force vg
-refused lvchange -K -aey --partial vg/data
+refused env CMIRROR_EXCLUSIVE=plain lvchange -K -aey --partial vg/data
 array_restore b
 check_layout ab/ab
 

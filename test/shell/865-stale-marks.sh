@@ -13,7 +13,7 @@ outage_mirror 16M
 echo "an offline leg that has its PV to itself, deactivated at once"
 on 1 'cmirrorctl leg offline /dev/mapper/a && lvchange -an vg/data'
 stock_refuses 2
-check_refusal 2 'stale leg' lvchange -aey vg/data
+check_refusal 2 'stale leg' env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 on 2 lvchange -asy vg/data
 legs_wait 'offline current'
 on 2 cmirrorctl leg online /dev/mapper/a
