@@ -11,7 +11,10 @@ controld_start() {
 	on_all '/host/rig/node/up 2 corosync && dlm_controld 2> /dev/null'
 	wait_for 30 dlm_controld on_all 'dlm_tool status | grep "quorate 1"'
 }
-controld_stop() { on_all 'for p in dlm_controld corosync; do pkill -x $p; pidwait -x $p; done; :'; }
+controld_stop() {
+	local name
+	for name in dlm_controld corosync; do on_all "pkill -x $name; pidwait -x $name || :"; done
+}
 
 measure() { # measure DAEMON
 	local n
@@ -45,4 +48,4 @@ done
 status=0
 report 1 "local master" || status=1
 report 2 "remote master" || status=1
-exit $status
+[ $status = 0 ] || die "a ratio is below 0.95"

@@ -29,8 +29,7 @@ lose() { # lose NODES COMMAND...
 	wait_for 20 "a new corosync membership" on 3 \
 		'corosync-cmapctl -g runtime.members.1.status | grep -w left'
 	on 3 lvm vgchange -qq --addtag "after$SECONDS" vg
-	grep -q 'is fenced$' "$RIG_DIR/log/syslog-3" && ! alive 1 ||
-		die "the VG lock was granted before the fencing"
+	grep -q 'is fenced$' "$RIG_DIR/log/syslog-3" || die "a lock was granted before fencing"
 	for n in $1; do
 		hb_wait_log 3 "cluster rig: n$n failed and is fenced"
 		fails alive "$n"

@@ -21,7 +21,7 @@ change_is() { [ "$provider" != o2cb ] || { ct 1 change "$1" && ct_wait 1 10 " ch
 
 conform_membership() {
 	local before
-	has_cap membership && has_cap quorum || die "$provider has no membership"
+	has_cap 'membership quorum' || die "$provider has no membership"
 	ct_settle "${nodes[@]}"
 	[ ${#nodes[@]} -gt 1 ] || return 0
 	before=$(ct_last_view 1)
@@ -60,7 +60,7 @@ conform_locks() {
 conform_veto() {
 	has_cap veto || return 0
 	ct 1 veto on
-	fails on 1 corosync-cfgtool -H
+	hb_says 1 'corosync-cfgtool -H' 'Could not shutdown'
 	ct_wait 1 10 'may_stop no'
 }
 
@@ -107,7 +107,7 @@ hb_prepare 3
 on 3 "$hb_command /dev/mapper/hb4"
 ct_view 1 10 members=1,2,3
 change_is 3 rebooted
-hb_stop
+hb_stop "1 2 3"
 ct_wait 1 10 'lost cmirror-dlmd has stopped'
 
 cluster_up

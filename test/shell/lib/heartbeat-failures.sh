@@ -52,7 +52,7 @@ episode() { # episode FAULT NODE
 	on "$victim" lvmlockd
 	activate "$victim"
 	fs_mount "$victim"
-	for n in 1 2 3; do fs_write $n; done
+	for n in 1 2 3; do fs_write "$n"; done
 }
 
 failures_story() {
