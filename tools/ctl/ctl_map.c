@@ -186,7 +186,7 @@ int map_get(struct map *map, const struct call *call, const struct report *repor
 
 const struct map_key map_key[MAP_KEY_COUNT] = {
 	{{MAP_IN_SYNC, 0}, "in sync"}, {{MAP_PARTLY, 0}, "partly"},
-	{{MAP_OUT_OF_SYNC, 0}, "out of sync"}, {{MAP_COPIED, 'A'}, "being copied"},
+	{{MAP_OUT_OF_SYNC, 0}, "out of sync"}, {{MAP_COPIED, 'A'}, "resyncing"},
 	{{MAP_DIRTY, 'a'}, "dirty"}, {{MAP_DIRTY, '*'}, "by several"},
 };
 
