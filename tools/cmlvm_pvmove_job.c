@@ -51,7 +51,9 @@ static int activate(struct move_job *job, const struct opts *opts)
 
 int move_job_start(struct move_job *job, const struct opts *opts)
 {
-	int code = activate(job, opts);
+	/* clvmd polls in this way, and must not undo a deactivation. */
+	bool only_polls = !opts->positional_count && opts_has(opts, "background");
+	int code = only_polls ? STOCK_OK : activate(job, opts);
 
 	if (code != STOCK_OK || job->state != MOVE_PLANNED)
 		return code;
