@@ -537,7 +537,8 @@ static void test_extremes(void)
 	finds("!corosync -quorum ?fencing !dlm -lvm-version "
 	      "!lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
 	      "!cmirrord !clvmd -nodes -versions ?module ?memory -run ?commands -boot -mirrors "
-	      "?mounts -logs ?witness", "6 problems, 7 warnings; begin with corosync\n");
+	      "?mounts -logs ?witness ?snapshots",
+	      "6 problems, 8 warnings; begin with corosync\n");
 }
 
 static void test_print(void)
