@@ -298,7 +298,12 @@ static void find_ended(struct outside *out, const struct dmtabs *tabs)
 		tick_want(out->hub);
 		return;
 	}
-	out->find_left = 0;
+	/* Two devices have the table while it moves below a snapshot, or back: see which stays. */
+	out->find_left = tab.device_count > 1 ? FIND_TRIES : 0;
+	if (out->find_left) {
+		out->find_ms = loop_now_ms(out->hub->loop) + FIND_EVERY_MS;
+		tick_want(out->hub);
+	}
 	dmtab_legs_renumber(&tab);
 	if (out->legs_are_told) {
 		tab.leg_count = out->tab.leg_count;
