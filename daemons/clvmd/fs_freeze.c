@@ -24,6 +24,7 @@
 #define SUFFIX		".frozen"
 #define GFS2_MAGIC	0x01161970
 #define FREEZE_WAIT_MS	30000
+#define STATFS_STEP_MS	10
 #define BUSY_TRIES	30	/* GFS2 thaws on the other nodes a moment later */
 #define BUSY_STEP_MS	100
 
@@ -33,6 +34,7 @@ struct outcome {
 };
 
 static int channel = -1;	/* to the child */
+static int statfs_channel = -1;
 
 /* mountinfo writes blanks and backslashes as \ooo. */
 static void unescape(char *to)
@@ -167,6 +169,59 @@ static pid_t child_fork(int fd)
 	return pid;
 }
 
+/* Returns the statfs_sync attribute of the GFS2 on @dev, or -1. */
+static int statfs_sync_open(struct mir_dev dev)
+{
+	char wanted[32], path[512];
+	glob_t mounted;
+	int fd = -1;
+
+	if (glob("/sys/fs/gfs2/*", GLOB_NOSORT, NULL, &mounted))
+		return -1;
+	(void)snprintf(wanted, sizeof(wanted), "%u:%u\n", dev.major, dev.minor);
+	for (size_t i = 0; fd < 0 && i < mounted.gl_pathc; i++) {
+		char id[sizeof(wanted)];
+		FILE *file;
+
+		(void)snprintf(path, sizeof(path), "%s/id", mounted.gl_pathv[i]);
+		file = fopen(path, "re");
+		if (!file)
+			continue;
+		(void)snprintf(path, sizeof(path), "%s/statfs_sync", mounted.gl_pathv[i]);
+		if (fgets(id, sizeof(id), file) && !strcmp(id, wanted))
+			fd = open(path, O_WRONLY | O_CLOEXEC);
+		(void)fclose(file);
+	}
+	globfree(&mounted);
+	return fd;
+}
+
+/* In a child, because a write can wait for the thaw. The open file keeps GFS2 mounted. */
+static _Noreturn void statfs_sync_repeat(const struct dmdev_info *info)
+{
+	struct pollfd end = { .fd = STDIN_FILENO, .events = POLLIN };
+	int fd = statfs_sync_open(info->dev);
+	bool is_needed = fd >= 0 && file_system_open(info) >= 0;
+
+	while (is_needed)
+		is_needed = pwrite(fd, "1", 1, 0) == 1 && !poll(&end, 1, STATFS_STEP_MS);
+	_exit(0);
+}
+
+void fs_freeze_prepare(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+	int ends[2];
+
+	if (dmdev_info(dm_uuid, &info, &ignored) || pipe2(ends, O_CLOEXEC))
+		return;
+	if (!child_fork(ends[0]))
+		statfs_sync_repeat(&info);
+	(void)close(ends[0]);
+	statfs_channel = ends[1];
+}
+
 static struct outcome outcome_wait(void)
 {
 	struct outcome outcome = { .code = -ETIMEDOUT };
@@ -206,7 +261,9 @@ static void child_release(void)
 {
 	if (channel >= 0)
 		(void)close(channel);
-	channel = -1;
+	if (statfs_channel >= 0)
+		(void)close(statfs_channel);
+	channel = statfs_channel = -1;
 }
 
 int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)

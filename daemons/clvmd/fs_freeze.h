@@ -15,6 +15,12 @@
 #include "base/err.h"
 
 /*
+ * On every node, before any of them freezes. GFS2 counts free blocks per node, and its freeze does
+ * not add them to the total that fsck checks. This has it do so repeatedly until fs_thaw(), and so
+ * usually also in the moment when the freeze has stopped the writers but not yet the journal.
+ */
+void fs_freeze_prepare(const char *dm_uuid);
+/*
  * Writes back the device's page cache, and freezes the file system if it is mounted writable here.
  * One that the administrator has frozen stays so. Returns 0, -ETIMEDOUT or another errno.
  */

@@ -119,6 +119,8 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 		r = stack_check_node(action->type == ACTION_CREATE, err);
 	if (!r && action->type == ACTION_CREATE)
 		r = client_check(w, err);
+	if (!r && action->type == ACTION_CREATE)
+		fs_freeze_prepare(w->dm_uuid);
 	if (!r && action->type == ACTION_REMOVE)
 		r = stack_check_closed(named_snapshot(w->mir), err);
 	return r || !action->moves_data ? r : data_ops->prepare(t, err);

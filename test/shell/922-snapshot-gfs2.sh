@@ -9,8 +9,15 @@
 
 writes_continue() { on_each "2 3" 'timeout 60 sh -c "date > /mnt/probe-$HOSTNAME; sync /mnt"'; }
 
+# snapshot_is_clean TEXT [statfs]: fsck finds nothing, or only unmerged free-block counts.
 snapshot_is_clean() {
-	on 1 fsck.gfs2 -n /dev/vg/snap
+	local said
+	if ! said=$(on 1 fsck.gfs2 -n /dev/vg/snap 2>&1); then
+		echo "$said"
+		[ $# = 2 ] && has "$2" <<< "$said" || die "the snapshot is not clean"
+		sed -E '/^(Initializing|Validating|Level 1|\(level 1 passed|Starting|Reconciling)/d
+			/ complete|statfs|^(blocks|free|dinodes):|^$/d' <<< "$said" | fails grep .
+	fi
 	on 1 mount -t gfs2 -o lockproto=lock_nolock,locktable=rig:snap /dev/vg/snap /mnt
 	[ "$(on 1 cat /mnt/unsynced)" = "$1" ] || die "the snapshot lacks a cached write"
 	on 1 umount /mnt
@@ -22,19 +29,27 @@ on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data
 for n in 2 3; do
 	on $n mount -t gfs2 -o noatime /dev/vg/data /mnt
 	bg $n busy$n 'until [ -e /mnt/stop ]; do
-		printf %20000s x > /mnt/file-$((RANDOM % 50)) || exit; sleep 0.1; done'
+		printf %20000s $RANDOM 1<> /mnt/database || exit
+		[ ! -e /mnt/allocate ] || printf %20000s x > /mnt/file-$((RANDOM % 200)) || exit
+		sleep 0.1; done'
 done
+wait_for 30 "the first write" on 2 test -s /mnt/database
 
 on 3 'echo first > /mnt/unsynced'
 on 1 lvcreate -s -n snap -L 64M vg/data
 writes_continue
 snapshot_is_clean first
 
+echo "while files are created"
+on 2 touch /mnt/allocate
+on 2 lvcreate -s -n snap -L 64M vg/data
+snapshot_is_clean first statfs
+
 echo "the administrator's freeze stays"
 on 3 'echo second > /mnt/unsynced; fsfreeze -f /mnt'
 on 1 lvcreate -s -n snap -L 64M vg/data
 on 3 fsfreeze -u /mnt
-snapshot_is_clean second
+snapshot_is_clean second statfs
 
 echo "the worker dies, with the process that holds the freeze"
 bg 2 victim atphase vg-data suspended sh -c "ls /run/cmirror/clvmd/*.frozen &&
