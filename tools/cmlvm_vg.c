@@ -5,8 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 
+#include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/data_device.h"
 #include "lib/mirror/dmdev.h"
@@ -461,7 +463,17 @@ static struct dm_task *data_device_ask(int type, const struct vg_lv *lv, struct 
 	vg_dm_name(&top);
 	snprintf(name, sizeof(name), "%s" DATA_LAYER_NAME, top.dm_name);
 	task = dm_ask(type, name, info);
-	return task ? task : dm_ask(type, top.dm_name, info);
+	return task || lv->is_snapshot ? task : dm_ask(type, top.dm_name, info);
+}
+
+/* Neither table nor UUID tells, once a repair has made the origin linear. */
+static bool is_shared_origin(const struct dm_task *data_device)
+{
+	char path[sizeof(CLVMD_ORIGIN_FORMAT) + DMDEV_UUID_BYTES];
+	struct stat st;
+
+	snprintf(path, sizeof(path), CLVMD_ORIGIN_FORMAT, dm_task_get_uuid(data_device));
+	return !stat(path, &st);
 }
 
 static enum vg_lv_mode live_look(const struct vg_lv *lv, struct mir_live *live)
@@ -475,14 +487,12 @@ static enum vg_lv_mode live_look(const struct vg_lv *lv, struct mir_live *live)
 
 	if (!task)
 		return VG_LV_INACTIVE;
-	if (strstr(dm_task_get_uuid(task), DATA_LAYER_PLAIN)) {
-		*live = (struct mir_live){ .is_ours = false };
-		mode = VG_LV_CLUSTERED;
-	} else if (info.live_table) {
+	*live = (struct mir_live){ .is_ours = false };
+	if (info.live_table) {
 		dm_get_next_target(task, NULL, &start, &length, &type, &params);
 		is_ours = type && params && !strcmp(type, "mirror") &&
 			  !mir_line_parse(params, live) && live->is_ours;
-		mode = is_ours ? VG_LV_CLUSTERED : VG_LV_STOCK;
+		mode = is_ours || is_shared_origin(task) ? VG_LV_CLUSTERED : VG_LV_STOCK;
 	}
 	dm_task_destroy(task);
 	return mode;

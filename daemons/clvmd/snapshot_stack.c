@@ -13,7 +13,7 @@
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/mirror/activate.h"
 
-#define DIRECTORY	".snapshots"
+#define DIRECTORY	CLVMD_ORIGIN_SUFFIX
 #define ORIGIN_TARGET	"csnap-origin"
 #define SNAPSHOT_TARGET	"csnap"
 #define STATUS_WAIT_S	20

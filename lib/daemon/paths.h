@@ -27,6 +27,9 @@
 #define CMIRRORD_PIDFILE	CM_PID_DIR "/cmirrord.pid"	/* LVM's name: it tests this lock */
 #define CMIRRORD_SOCKET		CM_RUN_DIR "/cmirrord.sock"
 #define CLVMD_PIDFILE		CM_PID_DIR "/clvmd.pid"
+/* Exists while clvmd runs the LV with this dm uuid as an origin. */
+#define CLVMD_ORIGIN_SUFFIX	".snapshots"
+#define CLVMD_ORIGIN_FORMAT	CM_RUN_DIR "/clvmd/%.68s" CLVMD_ORIGIN_SUFFIX
 #define CLVMD_SOCKET		CM_RUN_DIR "/clvmd.sock"
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"
