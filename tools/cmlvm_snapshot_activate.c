@@ -75,7 +75,7 @@ static int origin_change(struct origin *origin, enum opt_activation activation,
 	}
 	if (origin->is_merging && snapshot_merge_finish(origin, opts) != STOCK_OK)
 		return STOCK_FAILED;
-	if (!vg_lv_is_ours(lv))	/* that was its last snapshot */
+	if (!lv->is_mirror && !lv->is_cow_origin)	/* that was its last snapshot */
 		return plain_change(origin, opts);
 	return act_change(lv, lv->is_mirror ? activation : OPT_ACT_LOCAL, opts);
 }

@@ -104,7 +104,7 @@ static int share_again(struct origin *origin, enum clvmd_scope scope, const stru
 		code = snapshot_merge_finish(origin, opts);
 	else if (lv->is_active_here)
 		code = plain_activate(origin, "-an", opts);
-	if (code == STOCK_OK && vg_lv_is_ours(lv))
+	if (code == STOCK_OK && (lv->is_mirror || lv->is_cow_origin))
 		code = act_shared(lv, scope, opts) ? STOCK_FAILED : STOCK_OK;
 	else if (code == STOCK_OK)
 		code = plain_activate(origin, "-asy", opts);

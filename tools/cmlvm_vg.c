@@ -281,8 +281,14 @@ static int lvs_of(const struct opts *opts, const char *with, const char *const *
 			stock_messages_print(STOCK_SHOW_ERRORS);
 		code = one > code ? one : code;
 	} while (at < count);
-	for (size_t i = 0; i < lvs->count; i++)
-		lvs->lv[i].is_asked_shared = activate && strchr(activate, 's');
+	/* Decided once: a command must not pass on an LV that it has already handled. */
+	for (size_t i = 0; i < lvs->count; i++) {
+		struct vg_lv *lv = &lvs->lv[i];
+
+		lv->is_asked_shared = activate && strchr(activate, 's');
+		lv->was_plain = vg_lv_is_origin_or_snapshot(lv) &&
+				vg_lv_mode_here(lv) == VG_LV_STOCK;
+	}
 	return code;
 }
 
@@ -372,7 +378,7 @@ bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
 bool vg_lv_is_ours(const struct vg_lv *lv)
 {
 	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
-		return lv->is_asked_shared || vg_lv_mode_here(lv) != VG_LV_STOCK;
+		return lv->is_asked_shared || !lv->was_plain;
 	return lv->is_mirror && lv->lock == VG_LOCK_DLM &&
 	       (!lv->has_snapshots || vg_lv_mode_here(lv) == VG_LV_CLUSTERED);
 }

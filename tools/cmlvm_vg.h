@@ -52,6 +52,7 @@ struct vg_lv {
 	bool is_cow_origin; /* a mirror or linear LV that has such snapshots */
 	char origin[VG_NAME_MAX]; /* of a snapshot */
 	bool is_asked_shared; /* the command has -asy */
+	bool was_plain; /* an origin or snapshot that plain LVM ran here at the lookup */
 };
 
 struct vg_lvs {
