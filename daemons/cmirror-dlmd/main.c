@@ -258,6 +258,8 @@ static void on_signal(void *ctx, int signo)
 static int prepare(struct dlmd *d, bool is_foreground)
 {
 	static const int signals[] = { SIGTERM, SIGINT, SIGHUP, 0 };
+	/* corosync has the highest, and can occupy a processor for seconds while a node joins. */
+	const struct sched_param priority = { .sched_priority = sched_get_priority_max(SCHED_RR) };
 	int r = dlm_kernel_check(&d->error);
 
 	if (!r)
@@ -275,7 +277,7 @@ static int prepare(struct dlmd *d, bool is_foreground)
 		r = lg_open(NAME, is_foreground, LG_INFO);
 	if (r)
 		cm_err_set(&d->error, "cannot start: %s", cm_strerror(r));
-	else if (sched_setscheduler(0, SCHED_RR, &(struct sched_param){ .sched_priority = 50 }))
+	else if (sched_setscheduler(0, SCHED_RR, &priority))
 		lg_warn("no real-time priority, so heavy load can reset this node: %s",
 			cm_strerror(-errno));
 	return r;

@@ -48,6 +48,8 @@ lose() { # lose NODES COMMAND...
 hb_create
 hb_start
 cluster_start "1 2 3"
+[ "$(on 1 ps -o cls=,rtprio= -C corosync,cmirror-dlmd | uniq | wc -l)" = 1 ] ||
+	die "corosync can keep cmirror-dlmd from feeding the watchdog"
 on 1 vgcreate -qq --shared vg /dev/ubd{a,b,c}
 on_all vgchange -qq --lock-start vg
 mirror data 16M
