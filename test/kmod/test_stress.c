@@ -521,11 +521,12 @@ static void module_again(struct kt *kt)
 
 static void round_run(struct kt *kt)
 {
-	int64_t end_ms = kt_now_ms() + ROUND_MS;
+	int64_t end_ms;
 
 	memset(kt->left, 0, sizeof(kt->left));
 	IS_INT(kt_create(kt, false), 0, "create");
 	writers_start(kt);
+	end_ms = kt_now_ms() + ROUND_MS;
 	while (kt_now_ms() < end_ms)
 		episode_run(kt);
 	ktw_end(kt, &st.writers, LONG_MS);
@@ -544,7 +545,7 @@ int main(void)
 	const char *seconds = getenv("KT_STRESS_S"), *seed = getenv("KT_SEED");
 	unsigned int nr = seed ? (unsigned int)strtoul(seed, NULL, 10)
 			       : (unsigned int)kt_now_ms();
-	int64_t end_ms = kt_now_ms() + (seconds ? strtol(seconds, NULL, 10) : 20) * 1000;
+	int64_t end_ms;
 	uint32_t i;
 
 	printf("# KT_SEED=%u\n", nr);
@@ -558,6 +559,7 @@ int main(void)
 		kt_fill(kt_dev("LEG0"), i, 0);
 		kt_fill(kt_dev("LEG1"), i, 0);
 	}
+	end_ms = kt_now_ms() + (seconds ? strtol(seconds, NULL, 10) : 20) * 1000;
 	do
 		round_run(&kt);
 	while (kt_now_ms() < end_ms);
