@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2120
 # SPDX-License-Identifier: GPL-2.0-only
 # pvmove of vg/data on the arrays of arrays.sh. Sourced after outage.sh.
 . "$RIG_SRC/test/shell/lib/change.sh"

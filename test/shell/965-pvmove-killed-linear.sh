@@ -1,0 +1,14 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A linear LV moves under GFS2, with every victim in every phase.
+# long
+# packaged kernel
+# rig: --cluster --disks 3 --module all --script-time 6000
+. "$RIG_SRC/test/shell/lib/move-kills.sh"
+
+arrays_vg a b c
+on 1 lvcreate -y -an -Zn -L80M -n data vg /dev/mapper/a
+on_all lvchange -asy vg/data
+# The disk may fail just after the commit, and then it has the only copy.
+move_kills '^finish:disk'
+arrays_remove
