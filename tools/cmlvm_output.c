@@ -16,6 +16,7 @@
 #include "tools/cmlvm_stock.h"
 
 #define PROBE_TIMEOUT_S 30
+#define EMPTY_JSON "  {\n  }"
 
 struct capture {
 	int saved, file;
@@ -23,7 +24,7 @@ struct capture {
 
 static struct {
 	pid_t owner; /* 0: the output is plain */
-	struct command_log *log; /* NULL: plain lines between JSON's braces, as in LVM */
+	struct command_log *log; /* NULL: plain lines and an empty JSON object, as in LVM */
 	struct capture out, err;
 } output;
 
@@ -140,8 +141,8 @@ int output_begin(const char *command, struct opts *opts)
 	if (settings_bool("log/report_command_log", false) || (is_json && json_has_log(opts))) {
 		if (log_begin(command, format) != STOCK_OK)
 			return STOCK_FAILED;
-	} else if (is_json) {
-		(void)puts(is_silent(opts) ? "  {\n  }" : "  {");
+	} else if (is_json && is_silent(opts)) {
+		(void)puts(EMPTY_JSON);
 	}
 	if (output.log || is_json) {
 		output.owner = getpid();
@@ -158,7 +159,7 @@ void output_end(int code)
 		return;
 	output.owner = 0;
 	if (!output.log) {
-		(void)puts("  }");
+		(void)puts(EMPTY_JSON);
 		return;
 	}
 	(void)fflush(NULL);

@@ -23,7 +23,7 @@ enum resize_outcome resize_trial(const char *command, const struct opts *opts,
 	args_add(&words, "--test");
 	args_add(&words, "--yes");
 	args_add(&words, STOCK_NOT_SILENT);
-	args_add(&words, "--lockopt=skiplv");
+	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	if (lvm_has(LVM_FS_CHECK))
 		args_add(&words, "--fs=ignore");
 	settings_emit(opts, "global/activation=0", &words);

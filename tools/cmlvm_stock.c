@@ -2,6 +2,7 @@
 #include "tools/cmlvm_stock.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <libdevmapper.h>
 #include <lvm2cmd.h>
 #include <stdio.h>
@@ -12,10 +13,13 @@
 #include <unistd.h>
 
 #include "tools/cmlvm_output.h"
+#include "tools/cmlvm_test_locks.h"
 
 #ifndef LVM_PATH
 #error "LVM_PATH (absolute path of the stock lvm) comes from configure"
 #endif
+
+#define WORDS_MAX 64 /* of liblvm2cmd, which drops the rest */
 
 struct message {
 	int level;
@@ -94,8 +98,78 @@ void stock_close(void)
 	messages_forget();
 }
 
+static int run_once(const char *primer, const struct args *words);
+
+/* At the start of a message, because other messages may quote the user's words. */
+static bool message_begins(const char *text)
+{
+	for (size_t i = 0; i < stock.message_count; i++)
+		if (!strncmp(stock.message[i].text, text, strlen(text)))
+			return true;
+	return false;
+}
+
+static bool is_test_refused(void)
+{
+	return message_begins(TEST_LOCKS_REFUSAL);
+}
+
+static void probe(char *const *argv, const char *option)
+{
+	struct args words = ARGS_EMPTY;
+	const char *bad_word;
+	char *line;
+
+	args_add(&words, argv[0]);
+	args_add(&words, option);
+	while (*++argv)
+		args_add(&words, *argv);
+	messages_forget();
+	line = args_line(&words, &bad_word);
+	if (line && words.count < WORDS_MAX)
+		(void)run_once(NULL, &words);
+	free(line);
+	args_free(&words);
+}
+
+/* In a child without output, because LVM prints usage texts and questions directly. */
+static bool would_refuse_test(char *const *argv)
+{
+	bool may_be_test = false;
+	int status = 1;
+	pid_t pid;
+
+	for (char *const *word = argv + 1; *word; word++)
+		may_be_test |= !strncmp(*word, "--te", 4) || strstr(*word, "test=") ||
+			       (**word == '-' && (*word)[1] != '-' && strchr(*word, 't'));
+	fflush(NULL);
+	pid = may_be_test ? fork() : -1;
+	if (!pid) {
+		for (int fd = 0, null_fd = open("/dev/null", O_RDWR); fd <= STDERR_FILENO; fd++)
+			(void)dup2(null_fd, fd);
+		probe(argv, "--version"); /* parses the options, and runs nothing */
+		if (message_begins("TEST MODE: "))
+			probe(argv, "--quiet");
+		_exit(!is_test_refused());
+	}
+	return pid > 0 && waitpid(pid, &status, 0) == pid && !status;
+}
+
 int stock_exec(char *const *argv)
 {
+	struct args test = ARGS_EMPTY;
+
+	if (would_refuse_test(argv) && test_locks_start(argv, &test))
+		argv = test.word;
+	if (test.count && test_locks_primer(argv[0])) {
+		int code = run_once(test_locks_primer(argv[0]), &test);
+
+		test_locks_stop();
+		stock_messages_print(STOCK_SHOW_ALL);
+		fflush(NULL);
+		args_free(&test);
+		return code;
+	}
 	output_end(STOCK_OK);
 	stock_close();
 	/* Or lvm warns of a descriptor that it has inherited, /dev/mapper/control. */
@@ -105,6 +179,7 @@ int stock_exec(char *const *argv)
 	execv(LVM_PATH, argv);
 	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", LVM_PATH,
 		strerror(errno));
+	args_free(&test);
 	return 127;
 }
 
@@ -127,7 +202,7 @@ int stock_spawn(const struct args *words)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;
 }
 
-int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
+static int run_once(const char *primer, const struct args *words)
 {
 	mode_t umask_before = umask(022);
 	const char *bad_word;
@@ -144,14 +219,31 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 		return STOCK_INVALID;
 	}
 	handle = handle_open();
+	if (handle && primer) {
+		(void)lvm2_run(handle, primer);
+		messages_forget();
+	}
 	code = handle ? lvm2_run(handle, line) : LVM2_PROCESSING_FAILED;
 	if (handle)
 		lvm2_exit(handle);
 	umask(umask_before); /* the library has its own */
 	free(line);
-	if (row && code == LVM2_COMMAND_SUCCEEDED)
-		stock_rows(row, ctx);
 	return code == LVM2_COMMAND_SUCCEEDED ? STOCK_OK : code;
+}
+
+int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
+{
+	struct args again = ARGS_EMPTY;
+	int code = run_once(NULL, words);
+
+	if (is_test_refused() && test_locks_start(words->word, &again)) {
+		code = run_once(test_locks_primer(again.word[0]), &again);
+		test_locks_stop();
+	}
+	args_free(&again);
+	if (row && code == STOCK_OK)
+		stock_rows(row, ctx);
+	return code;
 }
 
 void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
