@@ -81,7 +81,8 @@ static int legs_select(struct selection *selection, const char *list, struct cm_
 		(void)snprintf(word, sizeof(word), "%.*s", len, list);
 		list += len;
 		if (!stat(word, &st) && S_ISBLK(st.st_mode)) {
-			pv_select(selection, st.st_rdev);
+			if (!sub_lv_select(selection, name_as_lv(word).text))
+				pv_select(selection, st.st_rdev);
 		} else if (!sub_lv_select(selection, word)) {
 			cm_err_set(err, "\"%s\" is neither a block device nor a leg of an active "
 				   "mirror, such as vg/data_mimage_1", word);

@@ -7,6 +7,8 @@
 #include <errno.h>
 #include <libdevmapper.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 #include "lib/mirror/mir_line.h"
 #include "lib/mirror/data_device.h"
@@ -59,6 +61,18 @@ struct name_lv name_as_lv(const char *name)
 	return lv;
 }
 
+/* Any path of the device: /dev/dm-3, a link in /dev/disk, a relative one. */
+static bool device_name(const char *path, char *dm_name, size_t size)
+{
+	struct stat st;
+
+	if (stat(path, &st) || !S_ISBLK(st.st_mode))
+		return false;
+	report_sysfs_line(dm_name, size, "/sys/dev/block/%u:%u/dm/name", major(st.st_rdev),
+			  minor(st.st_rdev));
+	return *dm_name;
+}
+
 /* "vg/lv" is "vg-lv" with the dashes inside doubled. */
 static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_errmsg *err)
 {
@@ -66,6 +80,8 @@ static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_
 	const char *slash = strchr(rest, '/');
 	size_t at = 0;
 
+	if (device_name(name, dm_name, size))
+		return 0;
 	if (!strncmp(rest, "mapper/", 7)) {
 		rest += 7;
 		slash = NULL;
