@@ -182,6 +182,12 @@ static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
 
 static int deactivate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
+	if (lv->is_former_mirror) {
+		if (scope == CLVMD_ALL && clvmd_deactivate(lv->vg, lv->lv, scope))
+			fprintf(stderr, "  WARNING: %s/%s stays active on the other nodes.\n",
+				lv->vg, lv->lv);
+		return act_stock("lvchange", "-an", lv, opts);
+	}
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "-an", lv, opts);
 	if (activity_is_off(lv))

@@ -45,13 +45,17 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 {
 	/* lvmlockd has forgotten the LV already, because no node holds its lock any more. */
 	static const char *const noise[] = { "_free_lv lvmlockd result" };
-	bool is_ours_now = vg_lv_mode_here(lv) == VG_LV_CLUSTERED;
+	bool is_shared = lv->is_former_mirror || vg_lv_mode_here(lv) == VG_LV_CLUSTERED ||
+			 clvmd_is_active(lv->vg, lv->lv);
 	int code;
 
 	if (vg_lv_move_refuses(lv))
 		return STOCK_FAILED;
-	if (!opts_has(opts, "test") && (is_ours_now || clvmd_is_active(lv->vg, lv->lv)) &&
-	    (!may_remove_active(lv, opts) || clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL)))
+	if (is_shared && !opts_has(opts, "test") && !may_remove_active(lv, opts))
+		return STOCK_FAILED;
+	/* A linear LV needs no clvmd: its lock protects the other nodes. */
+	if (is_shared && !opts_has(opts, "test") && clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL) &&
+	    !lv->is_former_mirror)
 		return STOCK_FAILED;
 	code = stock_remove(lv, opts);
 	if (code == STOCK_OK)

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/daemon/paths.h"
+#include "lib/mirror/former_mirror.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_stock.h"
@@ -22,6 +24,20 @@ static bool is_bad_activation(const struct opts *opts)
 		opts_activation(opts_value(opts, "activate"), &activation));
 }
 
+/* Only its deactivation and removal concern other nodes. */
+static void former_mirrors_mark(const char *command, const struct opts *opts, struct vg_lvs *lvs)
+{
+	enum opt_activation activation;
+
+	if (strcmp(command, "lvremove") != 0 &&
+	    (opts_activation(opts_value(opts, "activate"), &activation) ||
+	     activation != OPT_ACT_OFF))
+		return;
+	for (struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		lv->is_former_mirror = !lv->is_mirror && !lv->has_snapshots && !vg_lv_is_ours(lv) &&
+				       former_mirror_is_noted(FORMER_MIRROR_DIR, lv->dm_uuid);
+}
+
 static int run_found(const struct run_command *command, struct opts *opts, char **argv)
 {
 	struct vg_lvs lvs = { NULL, 0 };
@@ -29,6 +45,7 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 					   vg_lvs_find(opts, &lvs);
 	int code;
 
+	former_mirrors_mark(argv[0], opts, &lvs);
 	if (command->is_refused && command->is_refused(&lvs, opts)) {
 		code = STOCK_FAILED;
 	} else if (!command->run || !vg_lvs_hold_ours(&lvs) ||

@@ -377,6 +377,8 @@ bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
 
 bool vg_lv_is_ours(const struct vg_lv *lv)
 {
+	if (lv->is_former_mirror)
+		return true;
 	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
 		return lv->is_asked_shared || !lv->was_plain;
 	return lv->is_mirror && lv->lock == VG_LOCK_DLM &&

@@ -42,6 +42,7 @@ struct vg_lv {
 	bool is_mirror; /* segment type `mirror`, not raid1 */
 	bool is_linear; /* or striped */
 	bool is_moving, is_moving_plain; /* by pvmove; and a mirror only for that time */
+	bool is_former_mirror; /* lib/mirror/former_mirror.h; set only for -an and lvremove */
 	bool is_active_here;
 	bool skips_activation; /* -k y */
 	bool autoactivates; /* not --setautoactivation n */

@@ -129,6 +129,7 @@ static void peer_note(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
 	uint32_t i = 0;
 
+	h->last_hello_ms = loop_now_ms(h->loop);
 	while (i < h->peer_count && h->peer[i].nodeid < from)
 		i++;
 	if (i == h->peer_count || h->peer[i].nodeid != from) {

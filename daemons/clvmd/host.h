@@ -245,6 +245,7 @@ struct host {
 	char format_offer[FORMAT_OFFER_BYTES];
 	uint64_t upgrade_at_ms;
 	uint32_t peer_count;
+	uint64_t last_hello_ms;
 	struct peer peer[HOST_NODES_MAX];	/* by node id */
 	char refused[320];	/* why this node can do nothing together with the others; "" */
 	char no_change[320];	/* why no mirror can be changed while it is active; "" */

@@ -10,6 +10,8 @@
 #include "daemons/clvmd/host.h"
 #include "lib/daemon/paths.h"
 
+#define ANNOUNCE_MS 5000u	/* after its HELLO, a node lists the mirrors that it runs */
+
 static void refuse(struct ctl_conn *conn, int r, const char *text)
 {
 	ctl_error(conn, r, "%s", text);
@@ -387,6 +389,8 @@ static void on_status(struct host *h, struct ctl_conn *conn)
 	ctl_put(conn, "quorate", "%d", host_is_quorate(h));
 	ctl_put(conn, "view", "%llu", (unsigned long long)h->view.nr);
 	ctl_put(conn, "members", "%s", members);
+	ctl_put(conn, "settled", "%d", h->peer_count == h->view.member_count &&
+		loop_now_ms(h->loop) > h->last_hello_ms + ANNOUNCE_MS);
 	format_put(h, conn, NULL);
 	if (*h->refused)
 		ctl_put(conn, "warning", "%s", h->refused);

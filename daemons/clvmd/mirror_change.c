@@ -14,6 +14,7 @@
 #include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/mirror/activate.h"
+#include "lib/mirror/former_mirror.h"
 #include "lib/mirror/leftover.h"
 #include "lib/mirror/refresh.h"
 
@@ -396,6 +397,9 @@ static void tidy(struct act *act)
 	if (act_tidy(act, &change.before, &err) ||
 	    leftover_remove(mir->dm_name, mir->dm_uuid, 0, &err))
 		work_say("log %s", err.text);
+	if (mir->is_plain && change.before.is_ours && change.t->record.is_all &&
+	    !change.t->record.move)
+		former_mirror_note(FORMER_MIRROR_DIR, mir->dm_uuid);
 	/* Stock lvm's from now on, and so is the LV's lock, which this host keeps in `sh`. Last:
 	 * without the record no scan would find the former parts. */
 	if (mir->is_plain && data_device_is_layer(&act->table.device))

@@ -106,7 +106,7 @@ static int room_check(const struct mir *next, struct cm_errmsg *err)
 {
 	int r = log_check_room(next, err);
 
-	if (r != CM_E_DISK_SPACE)
+	if (r != CM_E_DISK_SPACE && r != -E2BIG)
 		return r;
 	work_say("room %" PRIu64 " %" PRIu32, next->len_sect, next->region_size_sect);
 	cm_err_wrap(err, "%s/%s needs a larger log", next->vg_name, next->lv_name);

@@ -11,7 +11,9 @@
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work.h"
 #include "lib/mirror/activate.h"
+#include "lib/mirror/former_mirror.h"
 #include "lib/mirror/leftover.h"
+#include "lib/mirror/lvm_cmd.h"
 
 #define OPEN_WAIT_MS 3000u /* udev's probes of a device that was just written to or activated */
 #define REMOVE_RETRY_MS	5000u
@@ -23,6 +25,7 @@ struct down {
 	bool is_active;		/* ours, here */
 	bool is_exclusive;	/* stock lvm's, here */
 	bool is_kept;		/* the request is for the other nodes only */
+	bool is_former_mirror;	/* linear now, but activated by clvmd */
 	struct mir_live live;
 };
 
@@ -110,6 +113,10 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 	down.is_exclusive = info.exists && info.has_live_table && !down.is_active;
 	down.is_kept = down.is_active && down.has_record && down.record.is_exclusive &&
 		       w->is_all && !w->own;
+	down.is_former_mirror = down.is_exclusive &&
+				former_mirror_is_noted(FORMER_MIRROR_DIR, w->dm_uuid);
+	if (down.is_former_mirror)
+		return wait_closed(w, err);
 	if (down.is_exclusive || down.is_kept) {
 		(void)snprintf(w->note, sizeof(w->note), "active exclusively there, left alone");
 		return 0;
@@ -172,6 +179,16 @@ static int devices_remove(const char *dm_uuid, struct cm_errmsg *err)
 	return r;
 }
 
+/* Its device and its lock belong to plain LVM. */
+static int former_mirror_deactivate(const struct work *w, struct cm_errmsg *err)
+{
+	char name[2 * CVW_NAME_BYTES];
+	char *const argv[] = { (char *)"lvm", (char *)"lvchange", (char *)"-an", name, NULL };
+
+	(void)snprintf(name, sizeof(name), "%s/%s", w->vg, w->lv);
+	return lvm_cmd_run(argv, WORK_TEXT_WAIT_S, NULL, err);
+}
+
 static int down_go(struct work *w, struct cm_errmsg *err)
 {
 	struct record former = down.record;
@@ -179,6 +196,9 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 
 	if (down.is_kept)
 		return 0;
+	if (down.is_former_mirror && former_mirror_deactivate(w, err))
+		return -EIO;
+	former_mirror_forget(FORMER_MIRROR_DIR, w->dm_uuid);
 	/* A record that stock lvm has left behind, which took the mirror down and has it now: so is
 	 * the lock. */
 	if (down.is_exclusive) {

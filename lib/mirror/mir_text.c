@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* mir_text.c - from metadata text to struct mir; libdevmapper's dm_config parses. */
+#include "lib/mirror/metadata_parse.h"
 #include "lib/mirror/mir.h"
 
 #include <errno.h>
@@ -55,7 +56,7 @@ static int from_text(const char *text, const char *vg_name, const char *lv_name,
 	if (!src.mem)
 		return -ENOMEM;
 	mir = dm_pool_zalloc(src.mem, sizeof(*mir));
-	tree = dm_config_from_string(text);
+	tree = metadata_parse(text);
 	if (!mir || !tree) {
 		if (!tree) {
 			r = -EBADMSG;
@@ -94,7 +95,7 @@ int mir_any_from_text(const char *text, const char *vg_name, const char *lv_name
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
 		       size_t size_bytes)
 {
-	struct dm_config_tree *tree = dm_config_from_string(text);
+	struct dm_config_tree *tree = metadata_parse(text);
 	const struct dm_config_node *vg = tree ? mir_src_vg(tree, vg_name) : NULL;
 	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
 	int r = -ENOENT;

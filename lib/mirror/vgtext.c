@@ -10,6 +10,7 @@
 #include <libdevmapper.h>
 
 #include "base/buf.h"
+#include "lib/mirror/metadata_parse.h"
 #include "lib/mirror/mir_sub.h"
 #include "lib/mirror/pvdev.h"
 
@@ -284,7 +285,7 @@ static int text_read(const struct device *dev, const struct mda *mda, char **out
 static int text_check(const char *text, const struct search *search, uint64_t *seqno)
 {
 	struct mir_src src = { .vg_name = search->vg_name };
-	struct dm_config_tree *tree = dm_config_from_string(text);
+	struct dm_config_tree *tree = metadata_parse_head(text);
 	int r = CM_E_LVM_TEXT;
 
 	if (!tree)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* vgtext_pvs.c - which path has a physical volume on this node? */
+#include "lib/mirror/metadata_parse.h"
 #include "lib/mirror/vgtext.h"
 
 #include <errno.h>
@@ -62,7 +63,7 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 			 struct cm_errmsg *err)
 {
 	struct mir_src src = { .vg_name = vg_name, .err = err };
-	struct dm_config_tree *tree = dm_config_from_string(text);
+	struct dm_config_tree *tree = metadata_parse_head(text);
 	struct vgtext_pvs *pvs;
 	int r = -ENOMEM;
 

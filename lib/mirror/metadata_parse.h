@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * metadata_parse.h - parse VG metadata in linear time.
+ *
+ * dm_config_from_string() merges repeated sections, which is quadratic in the number of LVs. LVM
+ * writes none, and skips that step too. Both functions return NULL or a tree for
+ * dm_config_destroy().
+ */
+#ifndef CM_MIRROR_METADATA_PARSE_H
+#define CM_MIRROR_METADATA_PARSE_H
+
+#include <libdevmapper.h>
+
+struct dm_config_tree *metadata_parse(const char *text);
+/* The VG's own values and its PVs. The LVs may be left out. */
+struct dm_config_tree *metadata_parse_head(const char *text);
+
+#endif
