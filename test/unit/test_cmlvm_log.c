@@ -3,7 +3,9 @@
  * test_cmlvm_log.c - no log is ever made by the stock command: what lvconvert plans, passes on and
  * asks clvmd for when a live mirror is to get one, and how large it is.
  */
+#define reply clvmd_reply /* lib/report has one too */
 #include "tools/cmlvm_clvmd.c" /* for the request alone */
+#undef reply
 
 #define newlegs_one_pv one_pv_found
 #include "tools/cmlvm_lvconvert.c"
