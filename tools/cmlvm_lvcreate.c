@@ -441,6 +441,7 @@ static int create_run(struct create *create)
 	code = stock_create(create);
 	if (code != STOCK_OK)
 		return code;
+	create->lv.is_mirror = true;
 	vg_dm_name(&create->lv);
 	(void)new_lv_read(create, &create->made);
 	code = interrupted(create);
