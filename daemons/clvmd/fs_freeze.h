@@ -16,8 +16,8 @@
 
 /*
  * On every node, before any of them freezes. GFS2 counts free blocks per node, and its freeze does
- * not add them to the total that fsck checks. This has it do so repeatedly until fs_thaw(), and so
- * usually also in the moment when the freeze has stopped the writers but not yet the journal.
+ * not add them to the total that fsck checks. This has it do so repeatedly until fs_thaw(). Blocks
+ * that are allocated in the last moment can still be missing from it.
  */
 void fs_freeze_prepare(const char *dm_uuid);
 /*

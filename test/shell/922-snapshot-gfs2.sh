@@ -14,7 +14,7 @@ snapshot_is_clean() {
 	local said
 	if ! said=$(on 1 fsck.gfs2 -n /dev/vg/snap 2>&1); then
 		echo "$said"
-		[ $# = 2 ] && has "$2" <<< "$said" || die "the snapshot is not clean"
+		[[ $# = 2 && $said == *"statfs file is wrong"* ]] || die "the snapshot is not clean"
 		sed -E '/^(Initializing|Validating|Level 1|\(level 1 passed|Starting|Reconciling)/d
 			/ complete|statfs|^(blocks|free|dinodes):|^$/d' <<< "$said" | fails grep .
 	fi
@@ -63,3 +63,4 @@ on 2 touch /mnt/stop
 for n in 2 3; do bg_wait busy$n 60; done
 on_each "2 3" umount /mnt
 on 1 fsck.gfs2 -n /dev/vg/data
+snapshots_remove

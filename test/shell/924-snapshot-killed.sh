@@ -19,3 +19,4 @@ snapshot_take 3 old
 killed holder2:committed
 killed holder1:suspended
 load_verify
+snapshots_remove

@@ -21,3 +21,4 @@ wait_for 90 "activation on node 1" stack_matches_metadata
 snapshot_check old
 load_stop "2 3"
 writers_check 1 /dev/vg/data > /dev/null
+snapshots_remove

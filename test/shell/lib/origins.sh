@@ -102,3 +102,10 @@ load_verify() {
 	load_stop
 	writers_check "$(first_node)" /dev/vg/data > /dev/null
 }
+
+# check_handover expects a mirror without snapshots.
+snapshots_remove() {
+	local name
+	for name in $(snapshots_listed); do on "$(first_node)" lvremove -y "vg/$name"; done
+	stack_is
+}
