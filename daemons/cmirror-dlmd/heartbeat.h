@@ -84,6 +84,7 @@ struct region *region_of_lockspace(struct heartbeat *hb, const char *name);
 bool region_is_active(const struct region *region);
 
 #define EACH_REGION(r, heartbeat) \
+	/* NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is declared */ \
 	for (__auto_type r = &(heartbeat)->region[0]; \
 	     (r) < (heartbeat)->region + HB_REGIONS_MAX; (r)++) \
 		if (!(r)->hb) {} else

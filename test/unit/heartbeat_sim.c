@@ -19,6 +19,7 @@ static struct packet {
 	uint8_t payload[128];
 } packets[PACKETS];
 
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is declared */
 #define EACH_MACHINE(m) for (__auto_type m = sim->machine; (m) < sim->machine + MACHINES; (m)++)
 
 uint32_t sim_random(uint32_t limit)
@@ -59,6 +60,7 @@ static void start(struct machine *m, uint32_t s, const struct control_effect *ef
 {
 	struct kernel_space *space = &m->space[s];
 
+	CM_ASSERT(effect->lockspace);
 	require(!space->is_running, "a running lockspace was started");
 	for (uint32_t n = 0; n < MACHINES; n++) {
 		if (effect->removed & hb_bit(n))
