@@ -48,7 +48,7 @@ taken_by() {
 		case $option in
 		--version) continue ;;
 		--color) value=never ;;
-		--svg | --output | --rate | --interval | --count) value=1 ;;
+		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;
 		*) value='' ;;
 		esac
 		cmirrorctl "$@" "$option" ${value:+"$value"} / 2>&1 | grep -q "not an option of" ||
@@ -59,6 +59,7 @@ for command in $(commands_of cmirrorctl); do
 	words=("$command")
 	[ "$command" != resync ] || words+=(pause)
 	[ "$command" != leg ] || words+=(online /)
+	[ "$command" != region ] || words+=(status)
 	is "the options of $command" "$(tab "cmirrorctl ${words[*]} -")" "$(taken_by "${words[@]}")"
 done
 
@@ -70,6 +71,7 @@ done <<-END
 	cmirrorctl status |my-vg/a-b vg/data
 	cmirrorctl check --rate 1M v|vg/data
 	cmirrorctl log |
+	cmirrorctl region create --l|--lockspace
 	cmirrorctl leg |offline online
 	cmirrorctl leg offline $dir/pi|$dir/picture.svg
 	cmirrorctl leg offline /dev/sdb v|vg/data
