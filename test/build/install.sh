@@ -49,7 +49,7 @@ is 'installs where nothing is' "$?" 0
 for l in $links; do
 	is "$l is the multi-call program" "$(readlink "$dest$sbindir/$l")" cmlvm
 done
-for p in cmlvm cmirrorctl cmirror-logdump cmirrord clvmd csnapd; do
+for p in cmlvm cmirrorctl cmirror-logdump cmirrord clvmd csnapd cmirror-dlmd; do
 	ok "$p is installed" test -x "$dest$sbindir/$p"
 done
 is 'no place is left to be filled in' \

@@ -16,7 +16,7 @@ for f in "$CM_TOP_SRCDIR"/scripts/*.service.in; do
 		> "$dir/$unit"
 	ln -s "../$unit" "$dir/multi-user.target.wants/$unit"
 done
-for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd; do
+for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd cmirror-dlmd; do
 	printf '#!/bin/sh\n' > "$dir/bin/$p"
 	chmod +x "$dir/bin/$p"
 done
