@@ -14,8 +14,8 @@ static void refuse(struct cml *log, enum leg_refusal refusal)
 		[LEG_REFUSAL_NO_WITNESS] = "the mirror may have run on a missing leg; restore it",
 		[LEG_REFUSAL_DIVERGED] = "the log does not tell which leg is current; force one",
 		[LEG_REFUSAL_NO_LOG] = "the log device cannot be read; repair it",
-		[LEG_REFUSAL_OTHER] = "the log was written by a later version of cmirror; update "
-				      "it here",
+		[LEG_REFUSAL_OTHER] =
+			"the log was written by a later version of cmirror; update it here",
 	};
 
 	log->legs.run = (struct legs_run){ 0 };
