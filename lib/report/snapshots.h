@@ -35,7 +35,7 @@ struct report_snapshot {
 };
 
 #define REPORT_EACH_SNAPSHOT(snapshot_, report) \
-	for (const struct report_snapshot *snapshot_ = (report)->snapshot; \
+	for (const struct report_snapshot *(snapshot_) = (report)->snapshot; \
 	     (snapshot_) && (snapshot_) < (report)->snapshot + (report)->snapshot_count; \
 	     (snapshot_)++)
 

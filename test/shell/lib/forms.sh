@@ -21,7 +21,7 @@ forms_status() { cat "$1.status"; }
 forms_output() { # forms_output RESULT ROW
 	if [[ $(head -n 1 "$1.out") = '  {' ]]; then
 		# LVM 2.03.16 leaves a comma after the last row.
-		sed -zE "$([[ $1 != *.stock ]] || echo 's/,(\s*])/\1/')" "$1.out" |
+		sed -zE "$([[ $1 != *.stock ]] || printf %s 's/,(\s*])/\1/')" "$1.out" |
 			jq -c '[keys, (.log // [] | (map(map_values(type)) | unique),
 			any(.log_type == "error"))]' 2> /dev/null || echo 'text in braces'
 	elif [[ $2 =~ -qq|silent ]]; then
