@@ -134,6 +134,7 @@ static int fs_extend(const struct vg_lv *lv, const struct mount *mount)
 
 int fs_grow_run(const char *command, struct opts *opts, const struct vg_lv *lv)
 {
+	bool may_grow = strcmp(command, "lvreduce") != 0;
 	int code = precheck_command(command, opts);
 	enum resize_outcome outcome;
 	struct lvm_size size;
@@ -141,12 +142,13 @@ int fs_grow_run(const char *command, struct opts *opts, const struct vg_lv *lv)
 
 	if (code != STOCK_OK)
 		return code;
-	if (!is_possible(lv, opts, &mount))
+	if (may_grow && !is_possible(lv, opts, &mount))
 		return STOCK_FAILED;
-	outcome = strcmp(command, "lvreduce") ? resize_trial(command, opts, &size) : RESIZE_SHRINKS;
+	outcome = may_grow ? resize_trial(command, opts, &size) : RESIZE_SHRINKS;
 	if (outcome == RESIZE_SHRINKS) {
-		(void)fprintf(stderr, "  --resizefs, --fs: the mounted file system on %s/%s cannot "
-			      "shrink.\n", lv->vg, lv->lv);
+		(void)fprintf(stderr, "  --resizefs, --fs: the file system on %s/%s cannot shrink "
+			      "while the LV is shared; only --fs ignore is possible, after you "
+			      "have shrunk it yourself.\n", lv->vg, lv->lv);
 		return STOCK_FAILED;
 	}
 	interrupts_defer();
