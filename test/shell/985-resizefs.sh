@@ -17,7 +17,8 @@ grows() {
 }
 gfs2_mount() {
 	on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data
-	on 2 'mount -o statfs_quantum=0 /dev/vg/data /mnt && echo kept > /mnt/file'
+	# Not 0: with that, df crashes Linux 6.1 in gfs2_statfs().
+	on 2 'mount -o statfs_quantum=1 /dev/vg/data /mnt && echo kept > /mnt/file'
 }
 
 mirror data 64M --nosync
