@@ -106,6 +106,9 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 		return r;
 	down.has_record = !record_read(w->dm_uuid, &down.record);
 	r = act_probe(w->dm_uuid, &info, &down.live, err);
+	/* The probe refuses a linear table. */
+	if (r == -EBADMSG && former_mirror_is_noted(FORMER_MIRROR_DIR, w->dm_uuid))
+		r = dmdev_info(w->dm_uuid, &info, err);
 	if (r)
 		return r;
 	layer = lv_kind_running(w->dm_uuid)->layer;
