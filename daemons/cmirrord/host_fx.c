@@ -175,7 +175,7 @@ static void do_kill_node(struct host *host, const struct cmn_effect *fx)
 	lg_err("%s: having it fenced: %s", clu_node_name(host->clu, fx->nodeid), fx->text);
 	r = clu_kill_node(host->clu, fx->nodeid, fx->text);
 	if (r == -ENOENT)
-		lg_err("%s has left the cluster and is not fenced yet: see dlm_tool status",
+		lg_err("%s has left the cluster and is not fenced yet: run cmirrorctl doctor",
 		       clu_node_name(host->clu, fx->nodeid));
 	else if (r)
 		lg_err("%s cannot be fenced from here: %s; reset it by hand",

@@ -12,7 +12,7 @@ static const struct {
 } wait_text[CML_WAIT_END] = {
 	[CML_WAIT_QUORUM] = { "this node has no quorum", "start more nodes of the cluster" },
 	[CML_WAIT_MEMBERSHIP] = { "the cluster membership is changing",
-		"if this lasts, check corosync and fencing: dlm_tool status" },
+		"if this lasts, check corosync and fencing: cmirrorctl doctor" },
 	[CML_WAIT_REPLACED] = {
 		"was another machine when it last wrote to this mirror, so the legs may differ",
 		"make sure that the old machine is off or reinstalled, then run: cmirrorctl "
@@ -20,9 +20,9 @@ static const struct {
 	[CML_WAIT_LOG_FAILED] = { "is the coordinator and cannot use the log device",
 		"restore the path to the log device, or run lvconvert --repair" },
 	[CML_WAIT_FENCING] = { "has left and is neither back nor fenced",
-		"start cmirrord on that node, or have it fenced: dlm_tool status" },
+		"start cmirrord on that node, or have it fenced: cmirrorctl doctor" },
 	[CML_WAIT_MERGE] = { "has yet to read the dirty regions of a stopped node",
-		"if this lasts, check the log device on that node, and dlm_tool status" },
+		"if this lasts, check the log device on that node, and run cmirrorctl doctor" },
 	[CML_WAIT_LEG_FAILED] = { "has a failed leg",
 		"restore the path to the leg, or run lvconvert --repair" },
 	[CML_WAIT_LEGS_DIFFER] = { "runs the mirror with different legs",
@@ -32,7 +32,7 @@ static const struct {
 	[CML_WAIT_SUSPENDING] = { "is suspending the mirror",
 		"if this lasts, run cmirrorctl status on that node" },
 	[CML_WAIT_LOG_WRITE] = { "has yet to write the out-of-sync regions to the log",
-		"if this lasts, check the log device on that node, and dlm_tool status" },
+		"if this lasts, check the log device on that node, and run cmirrorctl doctor" },
 	[CML_WAIT_PAUSED] = { "the resync is paused", "run cmirrorctl resync resume" },
 	[CML_WAIT_RESUME] = { "must suspend and resume its table",
 		"if this lasts, start clvmd on that node" },
