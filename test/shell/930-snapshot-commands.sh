@@ -61,6 +61,18 @@ exclusive_and_back() {
 	holds snap old
 }
 
+at_the_limit() {
+	local i
+	for i in {2..16}; do
+		stamp 2 "before$i"
+		on 1 lvcreate -s -l1 -n "snap$i" vg/data
+	done
+	check_refusal 2 '16 snapshots, which is the maximum' lvcreate -s -l1 -n extra vg/data
+	fails on 1 lvs vg/extra
+	stamp 1 after
+	for i in {2..16}; do holds "snap$i" "before$i"; done
+}
+
 removal() {
 	on 1 lvremove -y vg
 	lvs_are
@@ -76,5 +88,6 @@ on 2 lvcreate -s -l 2 -n snap vg/data /dev/ubda
 step refusals
 step inactive_node
 step exclusive_and_back
+step at_the_limit
 step removal
 steps_end

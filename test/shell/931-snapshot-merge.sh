@@ -59,6 +59,16 @@ linear() {
 	holds data first
 }
 
+in_background() {
+	on 1 lvcreate -s -L 4M -n undo vg/data
+	stamp 2 second
+	on 1 lvconvert --merge --background -i 1 vg/undo
+	on 1 lvchange -asy vg/data
+	on 2 lvchange -asy vg/data
+	lvs_are data
+	holds data first
+}
+
 mirror data 8M
 wait_sync vg/data
 stamp 1 first
@@ -71,4 +81,5 @@ step with_stale_leg
 step beside_another
 step killed
 step linear
+step in_background
 steps_end
