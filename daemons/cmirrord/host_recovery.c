@@ -20,7 +20,7 @@ static const struct {
 	[CML_WAIT_LOG_FAILED] = { "is the coordinator and cannot use the log device",
 		"restore the path to the log device, or run lvconvert --repair" },
 	[CML_WAIT_FENCING] = { "has left and is neither back nor fenced",
-		"start cmirrord on that node, or have it fenced: cmirrorctl doctor" },
+		"start cmirrord on that node, or have it fenced" },
 	[CML_WAIT_MERGE] = { "has yet to read the dirty regions of a stopped node",
 		"if this lasts, check the log device on that node, and run cmirrorctl doctor" },
 	[CML_WAIT_LEG_FAILED] = { "has a failed leg",

@@ -44,7 +44,7 @@ static void commit_advise(const struct report *report, const struct report_mirro
 		cause = "the coordinator";
 		SET(advice->remedy, "if this lasts, run cmirrorctl doctor on the coordinator");
 	} else if (has_left(mirror, mirror->commit_waits_for)) {
-		SET(advice->remedy, "start cmirrord on %s, or have it fenced: cmirrorctl doctor",
+		SET(advice->remedy, "start cmirrord on %s, or have it fenced",
 		    node.text);
 	} else {
 		SET(advice->remedy, "if this lasts, run cmirrorctl doctor on %s", node.text);
@@ -111,6 +111,6 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 	if (mirror->is_witness_behind) {
 		advice = advice_add(list, false);
 		SET(advice->text, "this node cannot store the leg states in its witness file");
-		SET(advice->remedy, "fix its local disk before it reboots; run cmirrorctl doctor");
+		SET(advice->remedy, "fix its local disk before it reboots; see cmirrorctl doctor");
 	}
 }
