@@ -3,7 +3,6 @@
 # A snapshot of a busy GFS2 is clean and mounts, also if it is taken on a node without the mount.
 # The file system is thawed even if everything that froze it is killed.
 # long
-# packaged kernel
 # rig: --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg and its log copy move under GFS2, with every victim in every phase.
 # long
-# packaged kernel
 # rig: --cluster --disks 3 --module all --script-time 6000
 . "$RIG_SRC/test/shell/lib/move-kills.sh"
 

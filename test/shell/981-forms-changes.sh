@@ -6,4 +6,5 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/forms.sh"
 
+on 1 modprobe ext4 # without it, the rows with -r would fail on both sides alike
 forms_run change resize convert

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # With two nodes: --test, activations that change nothing, and the LV that -m0 leaves.
 # long
-# packaged kernel
 # rig: --nodes 2 --two-node --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
