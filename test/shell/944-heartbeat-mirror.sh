@@ -33,7 +33,7 @@ lose() { # lose NODES COMMAND...
 	for n in $1; do
 		hb_wait_log 3 "cluster rig: n$n failed and is fenced"
 		fails alive "$n"
-		wait_for 10 "the merge of node $n" grep -q "bits of node $n are merged" \
+		wait_for 10 "the merge of node $n" grep -q "bits of n$n are merged" \
 			"$RIG_DIR"/log/syslog-*
 		bg_wait "write$n" > /dev/null || :
 	done
