@@ -12,7 +12,15 @@ lvol() {
 		-m community.general.lvol -a 'vg=vg lv=data $2' < /dev/null 2>&1 | cat")
 	has "^localhost | $1 " <<< "$result" || die "lvol $2: $result"
 }
-virsh() { on 1 virsh -q -c 'storage:///embed?root=/tmp/libvirt' "$@"; }
+virsh() { on 1 virsh -q -c storage:///system "$@"; }
+
+# Only the storage driver: the others need users and programs that the node lacks.
+libvirtd_start() {
+	on 1 'mkdir /tmp/libvirt && cd /tmp/libvirt &&
+		ln -s /usr/lib/*/libvirt/connection-driver/libvirt_driver_storage.so . &&
+		echo auth_unix_rw = \"none\" > conf &&
+		LIBVIRT_DRIVER_DIR=/tmp/libvirt libvirtd -d -f /tmp/libvirt/conf'
+}
 
 lvol CHANGED 'size=8m opts=-m1'
 check_active vg/data 1
@@ -22,10 +30,12 @@ lvol SUCCESS size=16m
 
 # libvirt names the command by its full path, where the Debian package puts cmlvm.
 on 1 'lvchange -an vg/data && ln -sf "$(command -v cmlvm)" /usr/sbin/vgchange'
+libvirtd_start
 virsh 'pool-define-as vg logical --target /dev/vg; pool-start vg; vol-list vg' |
 	has 'data */dev/vg/data' || die "the pool does not list the mirror"
 check_active vg/data 1
 virsh pool-destroy vg
+on 1 pkill -x libvirtd
 on 1 'test ! -e /dev/vg/data && lvchange -ay vg/data && ln -sf lvm /usr/sbin/vgchange'
 
 lvol CHANGED 'state=absent force=true'
