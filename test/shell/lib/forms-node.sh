@@ -32,7 +32,8 @@ state() {
 	LVM_SYSTEM_DIR=/tmp/plain lvs -a --noheadings --nolocking --separator '|' --units k vg \
 		-o lv_name,segtype,seg_size,stripes,stripe_size,devices,region_size,mirror_log \
 		-o +lv_active_locally,lv_permissions,lv_allocation_policy,lv_read_ahead,lv_tags \
-		-o +lv_skip_activation,lv_autoactivation,lv_minor,vg_tags,pv_count
+		-o +lv_skip_activation,lv_autoactivation,lv_minor,vg_tags,pv_count \
+		-o +lv_initial_image_sync
 }
 
 pvchange -qq --deltag site:b "$E"
