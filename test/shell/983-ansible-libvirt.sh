@@ -16,7 +16,7 @@ virsh() { on 1 virsh -q -c storage:///system "$@"; }
 
 # Only the storage driver: the others need users and programs that the node lacks.
 libvirtd_start() {
-	on 1 'mkdir /tmp/libvirt && cd /tmp/libvirt &&
+	on 1 'mkdir -p /tmp/libvirt /var/log/libvirt && cd /tmp/libvirt &&
 		ln -s /usr/lib/*/libvirt/connection-driver/libvirt_driver_storage.so . &&
 		echo auth_unix_rw = \"none\" > conf &&
 		LIBVIRT_DRIVER_DIR=/tmp/libvirt libvirtd -d -f /tmp/libvirt/conf'
