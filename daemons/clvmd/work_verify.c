@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/hash.h"
 #include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/metadata_poll.h"
 #include "daemons/clvmd/pin.h"
@@ -38,7 +39,10 @@ static struct group {
 	struct metadata_poll metadata;
 } groups[MIRRORS_MAX];
 
-/* Parsing a large VG for each mirror is costly, so unchanged inputs are not judged again. */
+/*
+ * Parsing a large VG for each mirror is costly, so unchanged inputs are not judged again. These are
+ * the stamps of the last pass, as a set: every activation changes the order of the records.
+ */
 static uint64_t judged[MIRRORS_MAX];
 static uint32_t snapshot_count;
 static uint64_t pass;
@@ -226,7 +230,16 @@ static void dead_legs_report(const struct snapshot *s, const struct mir_live *li
 		legs_report_failed(live, dead);
 }
 
-static void mirror_verify(struct snapshot *s, uint64_t *last_stamp)
+static bool is_judged(uint64_t stamp)
+{
+	for (uint32_t i = 0; i < MIRRORS_MAX; i++)
+		if (judged[i] == stamp)
+			return true;
+	return false;
+}
+
+/* Returns the stamp of the inputs, or 0 if the next pass must judge them again. */
+static uint64_t mirror_verify(struct snapshot *s)
 {
 	struct record *record = &s->record;
 	const struct metadata_poll *metadata;
@@ -236,23 +249,26 @@ static void mirror_verify(struct snapshot *s, uint64_t *last_stamp)
 	uint64_t stamp, extents;
 
 	if (!is_running(record->dm_uuid, &info, &live))
-		return;
+		return 0;
 	dead_legs_report(s, &live);
 	metadata = metadata_get(record);
 	/* lvm also finds no VG when its devices have failed, which is reported elsewhere. */
 	if (!metadata || (!metadata->text && (!metadata->is_gone || work_parts_first_fails(&live))))
-		return;
+		return 0;
 	stamp = stamp_make(metadata->stamp ^ s->generation, &live);
-	if (stamp == *last_stamp || !text_judge(record, metadata->text, &info, &v))
-		return;
+	stamp = cm_hash64(stamp, record->dm_uuid, strlen(record->dm_uuid));
+	if (is_judged(stamp))
+		return stamp;
+	if (!text_judge(record, metadata->text, &info, &v))
+		return 0;
 	/* Every change through clvmd rewrites the record before it commits. */
 	if (record_generation(record->dm_uuid) != s->generation ||
 	    !is_running(record->dm_uuid, &info, &live))
-		return;
+		return 0;
 	extents = extents_to_record(record, &v);
 	if (extents != record->extents && !record_update(record, s->generation, extents))
 		stamp = 0;
-	*last_stamp = alarm_update(record, &v) ? stamp : 0;
+	return alarm_update(record, &v) ? stamp : 0;
 }
 
 static void alarm_expire(void *ctx, const struct alarm *alarm)
@@ -269,12 +285,15 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 
 static void pass_run(void)
 {
+	uint64_t stamps[MIRRORS_MAX] = { 0 };
+
 	pass++;
 	snapshot_count = 0;
 	record_each(snapshot_take, NULL);
 	extent_map_forget_labels();
 	for (uint32_t i = 0; i < snapshot_count; i++)
-		mirror_verify(&snapshots[i], &judged[i]);
+		stamps[i] = mirror_verify(&snapshots[i]);
+	memcpy(judged, stamps, sizeof(judged));
 	alarm_each(ALARM_TABLE_MISMATCH, alarm_expire, NULL);
 	for (struct group *g = groups; g < groups + MIRRORS_MAX; g++) {
 		if (!g->pass || g->pass == pass)
