@@ -19,8 +19,14 @@ get_dm() {
 }
 
 # get_synced NODE VG/LV: "in sync/all" as the kernel counts; nothing when it is not active.
-get_synced() { on "$1" dmsetup status --target mirror "$(get_dm "$2")" 2> /dev/null |
-	grep -oE '[0-9]+/[0-9]+' | sed -n 1p; }
+# With snapshots, the mirror is the -real device.
+get_synced() {
+	local dm
+	dm=$(get_dm "$2")
+	on "$1" "dm=$dm; [ ! -e /dev/mapper/$dm-real ] || dm=$dm-real
+		dmsetup status --target mirror \$dm" 2> /dev/null |
+		grep -oE '[0-9]+/[0-9]+' | sed -n 1p
+}
 
 # get_table NODE VG/LV
 get_table() { on "$1" dmsetup table "$(get_dm "$2")" 2> /dev/null; }

@@ -102,6 +102,7 @@ move_cell() { # move_cell STEP VICTIM PHASE
 	arrays_boot "$node" a b c
 	on "$node" lvchange -asy vg/data
 	fs_join "$node"
+	fs_goes_on "after the return of node $node"
 }
 
 move_kills() { # move_kills [PATTERN of cells to leave out]
