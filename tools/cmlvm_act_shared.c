@@ -160,7 +160,7 @@ int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,
 		return 0;
 	if (plan->is_active && was_active)
 		return access_check(lv, plan->is_read_only, opts);
-	r = clvmd_activate(lv->vg, lv->lv, plan->scope, plan->access, activation_mode(opts));
+	r = clvmd_activate(lv, plan->scope, plan->access, activation_mode(opts));
 	if (r || vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		return r;
 	r = access_check(lv, plan->is_read_only, opts);

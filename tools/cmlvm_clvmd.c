@@ -236,7 +236,7 @@ bool clvmd_is_running(void)
 	return status_holds((struct find){ .is_found = true });
 }
 
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access,
+int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_access access,
 		   const char *mode)
 {
 	static const char *const more[] = {
@@ -249,11 +249,13 @@ int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum 
 		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",
 		[CLVMD_READ_ONLY] = " access=ro",
 	};
-	char args[96];
+	const char *dm_uuid = lv->is_mirror ? lv->dm_uuid : "";
+	char args[192];
 
-	snprintf(args, sizeof(args), "%s%s%s%s", more[scope], access_arg[access],
-		 mode ? " activation_mode=" : "", mode ? mode : "");
-	return clvmd_request("activate", vg, lv, args);
+	snprintf(args, sizeof(args), "%s%s%s%s%s%s", more[scope], access_arg[access],
+		 *dm_uuid ? " dm_uuid=" : "", dm_uuid, mode ? " activation_mode=" : "",
+		 mode ? mode : "");
+	return clvmd_request("activate", lv->vg, lv->lv, args);
 }
 
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)

@@ -13,6 +13,7 @@
 
 #include "base/err.h"
 #include "tools/cmlvm_args.h"
+#include "tools/cmlvm_vg.h"
 
 enum clvmd_scope {
 	CLVMD_LOCAL,
@@ -50,7 +51,7 @@ bool clvmd_is_running(void);
  * number after its text went to stderr. @mode is "degraded" or "complete"; with NULL each node
  * applies its own activation/activation_mode.
  */
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope,
+int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope,
 		   enum clvmd_access access, const char *mode) CM_MUST_CHECK;
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
 /* Any verb; @more is " key=value"... */

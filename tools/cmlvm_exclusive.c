@@ -82,10 +82,10 @@ int exclusive_share(const struct vg_lv *lv, const struct shared_activation *plan
 	if (plan->is_excluded)
 		return 0;
 	if (plan->scope == CLVMD_ALL)	/* the other nodes cannot lock it before that */
-		r = clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL, plan->access, NULL);
+		r = clvmd_activate(lv, CLVMD_LOCAL, plan->access, NULL);
 	if (!r)
 		r = act_shared_run(lv, plan, opts);
-	if (r && !clvmd_activate(lv->vg, lv->lv, CLVMD_EXCLUSIVE, plan->access, NULL))
+	if (r && !clvmd_activate(lv, CLVMD_EXCLUSIVE, plan->access, NULL))
 		(void)fprintf(stderr, "  %s/%s is active on this node only, as before.\n", lv->vg,
 			      lv->lv);
 	return r;

@@ -112,7 +112,7 @@ int inactive_activate(const struct vg_lv *lv, const struct opts *opts)
 {
 	if (!lv->is_mirror)
 		return act_stock("lvchange", "-asy", lv, opts);
-	if (clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL, CLVMD_READ_WRITE, "degraded"))
+	if (clvmd_activate(lv, CLVMD_LOCAL, CLVMD_READ_WRITE, "degraded"))
 		return STOCK_FAILED;
 	return STOCK_OK;
 }

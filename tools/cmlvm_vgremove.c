@@ -34,7 +34,7 @@ static void lvs_find(int argc, char **argv, struct vg_lvs *lvs)
 static void lock_restore(const struct vg_lv *lv)
 {
 	if (is_shared_here(lv) && !clvmd_is_exclusive(lv->vg, lv->lv) &&
-	    clvmd_activate(lv->vg, lv->lv, CLVMD_LOCAL, CLVMD_BY_LISTS, NULL))
+	    clvmd_activate(lv, CLVMD_LOCAL, CLVMD_BY_LISTS, NULL))
 		(void)fprintf(stderr, "  WARNING: %s/%s may be locked exclusively. Run lvchange "
 			      "-aly %s/%s on this node.\n", lv->vg, lv->lv, lv->vg, lv->lv);
 }

@@ -114,6 +114,16 @@ static int degraded_get(const struct ctl_req *req, struct op_ask *ask, struct cm
 	return -EINVAL;
 }
 
+/* Optional: it saves reading the metadata to look up the name. */
+static int dm_uuid_get(const struct ctl_req *req, const char **dm_uuid, struct cm_errmsg *err)
+{
+	*dm_uuid = ctl_req_get(req, "dm_uuid");
+	if (!*dm_uuid || cvw_dm_uuid_is_valid(*dm_uuid))
+		return 0;
+	cm_err_set(err, "dm_uuid= is not the device-mapper UUID of an LV");
+	return -EINVAL;
+}
+
 static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
 {
 	uint64_t timeout_s = 0, sync = 0, is_auto = 0;
@@ -131,6 +141,8 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		r = access_get(req, &ask->access, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
 		r = degraded_get(req, ask, err);
+	if (!r && ask->verb == CVW_ACTIVATE)
+		r = dm_uuid_get(req, &ask->dm_uuid, err);
 	if (!r && ask->verb == CVW_ACTIVATE && ctl_req_get(req, "auto")) {
 		r = ctl_req_get_u64(req, "auto", 1, &is_auto, err);
 		ask->flags |= is_auto ? CVW_F_AUTO : 0;
@@ -316,7 +328,8 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	/* What is active needs no metadata to be taken down, nor a volume group that can still be
 	 * read. */
 	m = !r && ask.verb != CVW_ACTIVATE ? host_mirror_by_name(h, ask.vg, ask.lv) : NULL;
-	ask.dm_uuid = m ? m->dm_uuid : NULL;
+	if (m)
+		ask.dm_uuid = m->dm_uuid;
 	if (!r)
 		r = op_start(h, &ask, &err);
 out:

@@ -134,12 +134,12 @@ int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
 	return 0;
 }
 
-int clvmd_activate(const char *vg, const char *lv, enum clvmd_scope scope, enum clvmd_access access,
+int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_access access,
 		   const char *mode)
 {
 	(void)mode;
 	(void)access;
-	return clvmd_deactivate(vg, lv, scope);
+	return clvmd_deactivate(lv->vg, lv->lv, scope);
 }
 
 int clvmd_refresh(const char *vg, const char *lv)
