@@ -320,7 +320,10 @@ static int mir_find(struct work *w, const char *text, mir_parse *parse, struct m
 	found = mir_name_from_text(text, w->vg, lv_uuid, name, sizeof(name));
 	if (!found && strcmp(name, w->lv)) {
 		memcpy(w->lv, name, sizeof(w->lv));
-		return parse(text, w->vg, w->lv, got, err);
+		r = parse(text, w->vg, w->lv, got, err);
+		if (r || !strcmp(w->dm_uuid, (*got)->dm_uuid))
+			return r;
+		mir_free(*got);	/* the VG's UUID differs */
 	}
 	if (r)
 		return r;

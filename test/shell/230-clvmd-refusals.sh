@@ -12,6 +12,20 @@ refused() { # refused TEXT: activation on all nodes ends so, and leaves no devic
 	! on_all 'lvmlockctl -i | grep -E "LK LV (sh|ex)"' || check_say "an LV lock is left"
 }
 
+uuid_refused() { # uuid_refused LV DM_UUID TEXT: a request to clvmd that names both
+	on 1 python3 -c 'import socket, sys
+s = socket.socket(socket.AF_UNIX)
+s.connect("/run/cmirror/clvmd.sock")
+s.sendall(sys.argv[1].encode() + b"\n")
+print(s.makefile().readline())' "activate vg=vg lv=$1 dm_uuid=$2" | has "$3"
+	check_inactive vg/data "1 2 3"
+}
+
+uuid_refused data LVM-short 'not the device-mapper UUID'
+in_other_vg=LVM-$(printf %032d 0)$(get_lv 1 vg/data lv_uuid | tr -d -)
+uuid_refused data "$in_other_vg" 'different UUID'
+uuid_refused old_name "$in_other_vg" 'different UUID'
+
 on 3 vgchange --lockstop vg
 refused 'n3: locking of volume group vg is not started: vgchange --lockstart vg'
 on 3 vgchange --lockstart vg
