@@ -8,10 +8,12 @@
  *	hot, read	turns of 50 ms by the wall clock, so that all nodes use the same device
  *	cold		2048 writes to each device, in turns of 128; START and SECS are ignored
  *
- * Prints a line per device: I/Os per second, and the node's context switches per I/O.
+ * Prints a line per device: I/Os per second, the node's context switches per I/O, and for cold the
+ * writes to the node's disks beyond the two that carry each block.
  */
 #include <err.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <linux/aio_abi.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -36,7 +38,7 @@ enum { ARG_MODE = 1, ARG_START, ARG_SECS, ARG_DEPTH, ARG_FIRST, ARG_SIZE, ARG_DE
 struct device {
 	const char *path;
 	int fd;
-	int64_t ios, elapsed_us, switches;
+	int64_t ios, elapsed_us, switches, extra_writes;
 };
 
 struct load {
@@ -77,6 +79,26 @@ static int64_t context_switches(void)
 	} while (strncmp(line, "ctxt ", 5) != 0);
 	(void)fclose(file);
 	return strtoll(line + 5, NULL, 10);
+}
+
+static int64_t disk_writes(void)
+{
+	int64_t sum = 0;
+	glob_t disks;
+
+	if (glob("/sys/block/ubd*/stat", 0, NULL, &disks))
+		errx(1, "this node has no ubd disks");
+	for (size_t i = 0; i < disks.gl_pathc; i++) {
+		FILE *file = fopen(disks.gl_pathv[i], "re");
+		char writes[32];
+
+		if (!file || fscanf(file, "%*s %*s %*s %*s %31s", writes) != 1)
+			errx(1, "cannot read %s", disks.gl_pathv[i]);
+		(void)fclose(file);
+		sum += number(writes, 0, INT64_MAX);
+	}
+	globfree(&disks);
+	return sum;
 }
 
 /* Waits until at most @limit I/Os are in flight. */
@@ -145,8 +167,13 @@ static void measure(struct load *load, struct device *devices, int count, int64_
 
 static void measure_cold(struct load *load, struct device *devices, int count)
 {
-	for (int turn = 0; turn < COLD_TURNS * count; turn++)
-		take_turn(load, &devices[turn % count], 0, COLD_TURN_IOS);
+	for (int turn = 0; turn < COLD_TURNS * count; turn++) {
+		struct device *device = &devices[turn % count];
+		int64_t expected = disk_writes() + 2L * COLD_TURN_IOS;
+
+		take_turn(load, device, 0, COLD_TURN_IOS);
+		device->extra_writes += disk_writes() - expected;
+	}
 }
 
 int main(int argc, char **argv)
@@ -185,7 +212,8 @@ int main(int argc, char **argv)
 	else
 		measure(&load, devices, count, start_us, secs);
 	for (const struct device *device = devices; device < devices + count; device++)
-		printf("%.1f %.4f\n", 1e6 * (double)device->ios / (double)device->elapsed_us,
-		       (double)device->switches / (double)device->ios);
+		printf("%.1f %.4f %lld\n", 1e6 * (double)device->ios / (double)device->elapsed_us,
+		       (double)device->switches / (double)device->ios,
+		       (long long)device->extra_writes);
 	return 0;
 }

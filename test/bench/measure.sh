@@ -75,7 +75,9 @@ measure_interleaved() {
 		      for (i = 1; i <= FNR; i++)
 			print ".switches\tper I/O\t" switches[i] / rate[i] "\t-\t-" }' \
 		"$RIG_DIR"/log/bg-turns[1-"$nodes"] >&3
-	[ "$1" != cold ] || on 1 $copying wake /dev/md/usual
+	[ "$1" = cold ] || return 0
+	while read -r _ _ each; do row .log 'disk writes' "$each"; done < "$RIG_DIR/log/bg-turns1"
+	on 1 $copying wake /dev/md/usual
 }
 
 cool() { [[ $device == /dev/mapper/* ]] || on_all $copying cool "$device"; }
