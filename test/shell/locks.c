@@ -61,7 +61,7 @@ static void rate(void)
 	double start_s = now_s();
 	unsigned int count = 0;
 
-	for (; count % 16 || now_s() < start_s + 1; count++) {
+	for (; count % 16 || now_s() < start_s + 0.25; count++) {
 		lock(LKM_EXMODE);
 		dlm_ls_unlock_wait(lockspace, lksb.sb_lkid, 0, &lksb);
 		if (lksb.sb_status != EUNLOCK)
