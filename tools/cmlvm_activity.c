@@ -28,6 +28,7 @@ static struct {
 	struct known_mirror mirror[MIRRORS_MAX];
 	struct args devices; /* the names of this node's mirror sub-LVs */
 } cluster;
+static int lvmlockd_fd = -1;
 
 /* The position in a daemon's reply. */
 struct reader {
@@ -159,7 +160,7 @@ bool activity_is_on(const struct vg_lv *lv, enum clvmd_scope scope)
 	if (scope == CLVMD_ALL &&
 	    (m->clvmd_count != cluster.member_count || m->cmirrord_count != cluster.member_count))
 		return false;
-	return !lvmlockd_query_lv(&lock, &mode, &ignored) && mode == LVMLOCKD_SH;
+	return !lvmlockd_query_lv_on(&lvmlockd_fd, &lock, &mode, &ignored) && mode == LVMLOCKD_SH;
 }
 
 static bool has_leftover_devices(const struct vg_lv *lv)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* lvmlockd.c - one connection per question: hello, the request, its reply. */
+/* lvmlockd.c - a connection says hello, then sends requests and reads their replies. */
 #include "lib/locking/lvmlockd.h"
 
 #include <errno.h>
@@ -190,11 +190,29 @@ int lvmlockd_lv_hold(const struct lvmlockd_lv *lv, int *fd, struct cm_errmsg *er
 
 int lvmlockd_query_lv(const struct lvmlockd_lv *lv, enum lvmlockd_mode *mode, struct cm_errmsg *err)
 {
-	struct lvmlockd_reply reply;
-	int r = ask("query_lock_lv", "sh", NULL, lv, &reply, err);
+	int fd = -1, r = lvmlockd_query_lv_on(&fd, lv, mode, err);
 
-	if (r)
+	if (fd >= 0)
+		(void)close(fd);
+	return r;
+}
+
+int lvmlockd_query_lv_on(int *fd, const struct lvmlockd_lv *lv, enum lvmlockd_mode *mode,
+			 struct cm_errmsg *err)
+{
+	struct lvmlockd_reply reply;
+	int r;
+
+	if (*fd < 0)
+		*fd = connect_to(err);
+	if (*fd < 0)
+		return *fd;
+	r = ask_on(*fd, "query_lock_lv", "sh", NULL, lv, &reply, err);
+	if (r) {	/* a late reply must not answer the next question */
+		(void)close(*fd);
+		*fd = -1;
 		return r;
+	}
 	if (reply.op_result)
 		return result_text(lv, reply.op_result, err);
 	*mode = !strcmp(reply.mode, "sh")   ? LVMLOCKD_SH

@@ -52,6 +52,9 @@ int lvmlockd_lv_hold(const struct lvmlockd_lv *lv, int *fd, struct cm_errmsg *er
 /* The mode in which this host holds it. Errors as above. */
 int lvmlockd_query_lv(const struct lvmlockd_lv *lv, enum lvmlockd_mode *mode,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for many LVs on one connection, which is opened if *@fd is negative. */
+int lvmlockd_query_lv_on(int *fd, const struct lvmlockd_lv *lv, enum lvmlockd_mode *mode,
+			 struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * Take the lock of a VG as stock lvm's commands do, for as long as *fd is open: whoever changes
