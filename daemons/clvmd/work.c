@@ -14,6 +14,7 @@
 
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
+#include "daemons/clvmd/metadata_cache.h"
 #include "daemons/clvmd/move_kind.h"
 #include "daemons/clvmd/plain_lvm.h"
 #include "daemons/clvmd/origin_lock.h"
@@ -370,7 +371,7 @@ static int managed_from_text(const char *text, const char *vg_name, const char *
 	return mir_from_text(text, vg_name, lv_name, out, err);
 }
 
-int work_read_mir(struct work *w, struct cm_errmsg *err)
+static int mir_read(struct work *w, bool fills_cache, struct cm_errmsg *err)
 {
 	char *text;
 	int r = record_dir_create(err);
@@ -380,6 +381,22 @@ int work_read_mir(struct work *w, struct cm_errmsg *err)
 	if (r)
 		return r;
 	r = text_take(w, text, managed_from_text, err);
+	if (!r && fills_cache)
+		metadata_cache_put(w->mir, text);
+	free(text);
+	return r;
+}
+
+int work_read_mir(struct work *w, struct cm_errmsg *err)
+{
+	return mir_read(w, false, err);
+}
+
+int work_read_mir_cached(struct work *w, struct cm_errmsg *err)
+{
+	char *text = metadata_cache_get(w->vg);
+	int r = text ? text_take(w, text, managed_from_text, err) : mir_read(w, true, err);
+
 	free(text);
 	return r;
 }

@@ -306,7 +306,7 @@ static int check_started(struct work *w, struct cm_errmsg *err)
 
 static int find_mirror(struct work *w, struct cm_errmsg *err)
 {
-	int r = work_read_mir(w, err);
+	int r = work_read_mir_cached(w, err);
 
 	up.mir = w->mir;
 	if (!r)

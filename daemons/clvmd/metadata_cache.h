@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * metadata_cache.h - the output of vgcfgbackup for a large VG, kept for a few seconds.
+ *
+ * LVM needs time in proportion to the VG's size, so a read for each mirror would make vgchange -ay
+ * quadratic. Both calls read the PVs and block: for worker processes.
+ */
+#ifndef CM_CLVMD_METADATA_CACHE_H
+#define CM_CLVMD_METADATA_CACHE_H
+
+#include "lib/mirror/mir.h"
+
+/* Returns a text to free(), or NULL if the VG is locked, has changed or lacks a PV. */
+char *metadata_cache_get(const char *vg);
+/* @mir was read from @text. On any error, nothing is stored. */
+void metadata_cache_put(const struct mir *mir, const char *text);
+
+#endif
