@@ -10,4 +10,5 @@ on 1 lvcreate -y -an -Zn -L80M -n data vg /dev/mapper/a
 on_all lvchange -asy vg/data
 # The disk may fail just after the commit, and then it has the only copy.
 move_kills '^finish:disk'
+on_all lvchange -an vg/data
 arrays_remove
