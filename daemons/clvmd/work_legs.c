@@ -136,6 +136,11 @@ static void table_watch(struct watched *m, const char *dm_uuid, bool is_outdated
 		wake_at(cm_clock_ms() + BUSY_MS);
 		return;
 	}
+	/* The marker may have been that of a reload which has finished since. */
+	if (is_outdated && !m->status.needs_table && !record_reload_is_due(dm_uuid, NULL)) {
+		wake_at(cm_clock_ms());
+		return;
+	}
 	if (!monitor.is_protected)
 		monitor.is_protected = !work_protect(&ignored);
 	if (job_fork(&m->table.pid))
