@@ -25,6 +25,9 @@ log_format 1
 check_refusal 1 'log format 2' lvcreate -m1 -l2 --mirrorlog mirrored -n data vg
 creates ab/c -m1 -l2 vg
 log_format 2
+# clvmd reads the setting every two seconds.
+wait_for 20 "log format 2" on 1 lvcreate -qq -an -m1 -l2 --mirrorlog mirrored -n data vg
+on 1 lvremove -qq -f vg/data
 
 gives a/ lvcreate -y -l2 -n data vg
 stamp kept
