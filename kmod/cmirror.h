@@ -91,6 +91,7 @@
  *	Unknown claims are fine.
  * @CMIRROR_CMD_CLAIM: LUID, CLAIM, LO, HI, BITS (regions that are not to be copied): this node is
  *	to copy. The same again: nothing. -ENOSPC more than CMIRROR_CLAIMS.
+ *	SKIPPED_LEGS (optional, log format 2): these have the data, and need not be written.
  * @CMIRROR_CMD_CLAIM_CUT: LUID, CLAIM, HI: hand out no region at or above HI (LO or less: none).
  * @CMIRROR_CMD_CLAIM_END: LUID, CLAIM: forget it. -EBUSY while a region of it is being copied.
  * @CMIRROR_CMD_FLUSH: LUID, FLUSH: flush every leg; ends in ASK_FLUSHED. ERROR -ENXIO: the table
@@ -197,6 +198,7 @@ enum cmirror_attr {
 	CMIRROR_A_FAILED_LEGS,
 	CMIRROR_A_JOINED_LEGS,
 	CMIRROR_A_KEEP_MARKS,	/* u8 */
+	CMIRROR_A_SKIPPED_LEGS,	/* u32: bit i is leg i */
 	__CMIRROR_A_END
 };
 

@@ -127,6 +127,7 @@ struct cmk_claim {
 	u64 lo, hi;
 	u64 cut;		/* hand out nothing from here on */
 	u64 next;
+	u32 skipped_legs;
 	bool is_done;		/* told */
 	u8 out[CMK_CLAIM_BYTES];
 	u8 copied[CMK_CLAIM_BYTES];
@@ -385,6 +386,7 @@ void cmk_claim_cut(struct cmk_log *log, u64 id, u64 hi);
 void cmk_claims_stop(struct cmk_log *log);	/* no more regions are handed out */
 int cmk_claim_end(struct cmk_log *log, u64 id);
 bool cmk_work_next(struct cmk_log *log, u64 *region);
+u32 cmk_work_skipped_legs(struct cmk_log *log, u64 region);	/* which is being copied */
 /* It was handed out, and is not copied; no claim has any more of them. */
 void cmk_work_stop(struct cmk_log *log, u64 region);
 /* Was it handed out? Then it is not any more. */

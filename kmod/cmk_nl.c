@@ -62,6 +62,7 @@ static const struct nla_policy policy[CMIRROR_A_MAX + 1] = {
 	[CMIRROR_A_CURRENT] = { .type = NLA_U32 },
 	[CMIRROR_A_JOINING] = { .type = NLA_U32 },
 	[CMIRROR_A_RETRY] = { .type = NLA_U32 },
+	[CMIRROR_A_SKIPPED_LEGS] = { .type = NLA_U32 },
 	[CMIRROR_A_KEEP_MARKS] = NLA_POLICY_RANGE(NLA_U8, 0, 1),
 };
 
@@ -320,6 +321,8 @@ static int do_claim(struct genl_info *info, struct cmk_log *log)
 	}
 	memcpy(what.out, nla_data(info->attrs[CMIRROR_A_BITS]),
 	       nla_len(info->attrs[CMIRROR_A_BITS]));
+	if (info->attrs[CMIRROR_A_SKIPPED_LEGS])
+		what.skipped_legs = nla_get_u32(info->attrs[CMIRROR_A_SKIPPED_LEGS]);
 	spin_lock_irq(&log->lock);
 	r = cmk_claim(log, &what);
 	spin_unlock_irq(&log->lock);

@@ -282,15 +282,28 @@ bool cmk_work_next(struct cmk_log *log, u64 *region)
 	return true;
 }
 
-bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
+static struct cmk_assignment *assignment_of(struct cmk_log *log, u64 region)
 {
 	struct cmk_assignment *at = log->assigned;
+
+	while (!at->claim_id || at->region != region)
+		at++;
+	return at;
+}
+
+u32 cmk_work_skipped_legs(struct cmk_log *log, u64 region)
+{
+	return claim_find(log, assignment_of(log, region)->claim_id)->skipped_legs;
+}
+
+bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
+{
+	struct cmk_assignment *at;
 	struct cmk_claim *claim;
 
 	if (!__test_and_clear_bit(region, log->copying))
 		return false;
-	while (!at->claim_id || at->region != region)
-		at++;
+	at = assignment_of(log, region);
 	claim = claim_find(log, at->claim_id);	/* it cannot end while it is assigned */
 	if (ok) {
 		cmk_bit_put(claim->copied, region - claim->lo);

@@ -155,7 +155,8 @@ static bool can_copy(const struct target *target)
 /* Returns false if no leg can be the source. */
 static bool legs_choose(struct target_copy *copy)
 {
-	const struct cmk_log *log = copy->target->log;
+	struct cmk_log *log = copy->target->log;
+	u32 skipped = cmk_work_skipped_legs(log, copy->region) & ~copy->bad_sources;
 	u32 sources = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
 
 	sources &= ~copy->bad_sources;
@@ -163,6 +164,8 @@ static bool legs_choose(struct target_copy *copy)
 		return false;
 	copy->source = __ffs(sources);
 	copy->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(copy->source);
+	if (copy->destinations & ~(unsigned long)skipped)
+		copy->destinations &= ~(unsigned long)skipped;
 	return true;
 }
 

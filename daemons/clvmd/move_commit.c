@@ -66,6 +66,7 @@ static int start_check(struct work *w, struct cm_errmsg *err)
 /* The log comes before the metadata, so a crash in between only costs a resync. */
 static int start_suspended(const struct work *w, struct cm_errmsg *err)
 {
+	bool was_in_sync;
 	struct bits oos;
 	int r;
 
@@ -76,10 +77,11 @@ static int start_suspended(const struct work *w, struct cm_errmsg *err)
 		r = log_look(w->mir, LOG_COPIES_ALL, &oos, err);
 	if (r)
 		return r;
+	was_in_sync = !w->has_doubt && !bits_weight(&oos);
 	move_regions(next, &oos);
 	r = log_tell(w->mir, LOG_COPIES_ALL, &oos, LOG_ERASE_NOTHING, err);
 	bits_free(&oos);
-	return r;
+	return r || !was_in_sync ? r : log_set_legs_equal(w->mir, err);
 }
 
 /* ---- finish ---- */

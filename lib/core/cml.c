@@ -135,6 +135,7 @@ void cml_reset_shared(struct cml *log)
 	cml_oos_fill(log, false);
 	log->oos_gen = log->oos_durable = log->oos_durable_sent = 0;
 	log->merge_epoch = 0;
+	log->failures_in_flight = 0;
 	log->epoch = 0;
 	log->sb_flags = 0;
 	log->coordinator = 0;
@@ -299,6 +300,7 @@ uint64_t cml_hash(const struct cml *log)
 		hash = cm_hash64(hash, s, sizeof(s));
 		hash = cm_hash64(hash, log->slots[i].boot_id, 16);
 	}
+	hash += log->legs.run.are_equal ? 2 : 0;
 	if (cml_has_legs(log))
 		hash = cm_hash64(hash + log->legs.run.is_committed, legs_states(log),
 				 sizeof(struct leg_states));

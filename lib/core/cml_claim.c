@@ -248,6 +248,8 @@ void cml_ack_send(struct cml *log, const struct cml_claim *claim, const uint8_t 
 	uint8_t bits[CML_CLAIM_BYTES] = { 0 };
 	uint64_t r;
 
+	if (log->legs.run.are_equal) /* a failed write must be known before the grant */
+		legs_report(log);
 	if (written)
 		memcpy(bits, written, bytes < sizeof(bits) ? bytes : sizeof(bits));
 	for (r = claim->lo; r < claim->hi; r++)

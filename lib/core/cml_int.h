@@ -471,6 +471,7 @@ struct cml {
 	uint64_t claim_due_ms;
 	uint64_t merge_delivered,
 		oos_set_delivered; /* seq of our last MERGE, OOS_SET that came back */
+	uint32_t failures_in_flight; /* our reports of failed writes that are not delivered yet */
 	uint64_t void_delivered;   /* seq of our last VOID that came back */
 
 	struct cml_pace pace;

@@ -128,6 +128,7 @@ void cml_km_claim(struct cml *log, const struct cml_claim *claim)
 {
 	struct kmod_push what = { .type = KMOD_PUSH_CLAIM, .claim_id = claim->id,
 				  .lo = claim->lo, .hi = claim->hi, .bits = claim->out,
+				  .skipped_legs = legs_needing_no_copy(log),
 				  .bytes = (uint32_t)((claim->hi - claim->lo + 7) / 8) };
 
 	push(log, &what);

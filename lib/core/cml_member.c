@@ -347,6 +347,7 @@ static void mem_del(struct cml *log, uint32_t nodeid)
 
 	if (mem)
 		memset(mem, 0, sizeof(*mem));
+	legs_equal_forget(log);
 	cml_claims_unfreeze(log);
 	if (log->coordinator == nodeid && log->has_tables)
 		cml_coordinator_set(log, cml_heir(log));

@@ -84,6 +84,7 @@ void cml_oos_fill(struct cml *log, bool is_oos)
 void cml_oos_changed(struct cml *log)
 {
 	log->oos_gen++;
+	legs_equal_forget(log);
 }
 
 void cml_oos_all_wanted(struct cml *log)
@@ -177,6 +178,8 @@ static void own_delivered(struct cml *log, const struct wire_msg *msg)
 	uint32_t i;
 
 	log->oos_set_delivered = msg->seq;
+	if (msg->u.oos_set.cause == WIRE_OOS_FAILED && log->failures_in_flight)
+		log->failures_in_flight--;
 	for (i = 0; i < msg->blob_bytes * 8; i++)
 		if (cml_bit_get(msg->blob, i) && first + i < log->region_count)
 			cml_km_failed_heard(log, first + i);

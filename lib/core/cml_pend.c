@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#define FAILURES_IN_FLIGHT_MAX 32u
+
 #define RETRY_MIN_MS 14000u /* DM_ULOG_RETRY_TIMEOUT, less what the first try may have been late */
 
 static bool is_same(const struct cml_pending *pend, const struct kabi_req *req)
@@ -190,6 +192,7 @@ bool cml_failure_send(struct cml *log, uint64_t region_nr)
 	set.blob = &byte;
 	set.blob_bytes = 1;
 	cmn_send(log->cmn, log, &set);
+	log->failures_in_flight += cml_is_whole(log);
 	cml_health_send(log);
 	return true;
 }
@@ -211,6 +214,10 @@ static void log_failure_told(struct cml *log, struct cml_inst *inst, const struc
 
 static void pend_pump(struct cml *log, struct cml_inst *inst, struct cml_pending *pend)
 {
+	/* While the cluster delivers nothing, the kernel's repeats would fill the send queue. */
+	if (pend->type == KABI_SET_REGION_SYNC && cml_is_whole(log) &&
+	    log->failures_in_flight >= FAILURES_IN_FLIGHT_MAX)
+		return;
 	if (inst->state == CML_INST_REFUSED || cml_open_has_failed(log) || inst->is_barred ||
 	    (log->log_failed && !all_durable(log, pend))) {
 		pend->is_used = false;

@@ -257,7 +257,8 @@ static bool may_drop(const struct cml *log, uint64_t region_nr, bool flushed)
 		return false;
 	if (!flushed && cml_work_is_copied(log, region_nr))
 		return false;
-	if (bits_test(&log->oos, region_nr))
+	/* A copy that skips the current legs repairs no difference between them. */
+	if (bits_test(&log->oos, region_nr) && !log->legs.run.are_equal)
 		return cml_oos_is_mark(log);
 	return flushed && !legs_keep_marks(log);
 }

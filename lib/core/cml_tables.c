@@ -69,6 +69,7 @@ uint32_t cml_tables_put(const struct cml *log, uint8_t *buf)
 	tables->legs = log->legs.run.states;
 	tables->is_committed = log->legs.run.is_committed;
 	tables->has_unknown_copies = log->legs.run.has_unknown_copies;
+	tables->are_legs_equal = log->legs.run.are_equal;
 	tables->oos_gen = log->oos_gen;
 	tables->oos_durable = log->oos_durable;
 	tables->merge_epoch = log->merge_epoch;
@@ -190,6 +191,7 @@ int cml_tables_get(struct cml *log, const uint8_t *buf, uint32_t len_bytes)
 		return CM_E_WIRE_FIELD;
 	log->legs.run = (struct legs_run){ .states = tables->legs,
 					   .is_committed = tables->is_committed,
+					   .are_equal = tables->are_legs_equal,
 					   .has_unknown_copies = tables->has_unknown_copies };
 	log->oos_gen = tables->oos_gen;
 	log->oos_durable = tables->oos_durable;

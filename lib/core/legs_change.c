@@ -126,6 +126,8 @@ static void change_deliver(struct cml *log, struct cml_mem *sender, const struct
 	struct legs_run *run = &log->legs.run;
 	struct leg_states old = run->states;
 
+	if (change->op != WIRE_LEG_TICK)
+		legs_equal_forget(log);
 	if (is_valid(log, change) && legs_apply(&log->legs.set, &run->states, change))
 		changed(log, &old, msg);
 	if (change->op == WIRE_LEG_FAIL) {

@@ -4,6 +4,7 @@
  * cml_int.h includes it. The transitions themselves are in lib/format/legs_rules.h.
  *
  *	legs_change.c	the replicated states: deliveries, and what follows from the states
+ *	legs_equal.c	whether a copy can leave out the current legs
  *	legs_member.c	every member: reports errors, tells its kernel, acknowledges
  *	legs_missed.c	every member: sets its dirty regions out of sync
  *	legs_commit.c	the coordinator: writes the record and commits
@@ -72,6 +73,7 @@ struct legs_run {
 	struct leg_states states;
 	bool is_committed;
 	bool has_unknown_copies;	/* kernels may copy ranges that no member knows */
+	bool are_equal;			/* the current legs, also in out-of-sync regions */
 
 	uint32_t skipped;	/* copies that our own record names as failed */
 	uint32_t unwritable;	/* while we open the log */
@@ -135,9 +137,15 @@ bool legs_copy_to_current(const struct cml *log);
 /* The data legs that have failed and are not current again. */
 uint32_t legs_stale(const struct cml *log);
 
+/* ---- legs_equal.c ---- */
+/* At each delivery after which the current legs may differ. */
+void legs_equal_forget(struct cml *log);
+uint32_t legs_needing_no_copy(const struct cml *log);
+
 /* ---- legs_member.c ---- */
 void legs_member_pump(struct cml *log);
 void legs_error(struct cml *log, uint32_t legs);
+void legs_report(struct cml *log);
 void legs_report_delivered(struct cml *log, uint32_t legs);
 /* Returns whether the witness file is up to date. */
 bool legs_witness(struct cml *log);

@@ -9,7 +9,7 @@ void legs_error(struct cml *log, uint32_t legs)
 	log->legs.run.member.errors |= legs & leg_set_all(&log->legs.set);
 }
 
-static void report(struct cml *log)
+void legs_report(struct cml *log)
 {
 	struct legs_member *member = &log->legs.run.member;
 	uint32_t legs = member->errors & legs_states(log)->live;
@@ -159,7 +159,7 @@ void legs_member_pump(struct cml *log)
 		kernel_update(log, retry);
 	if (!cmn_can_serve(log->cmn))
 		return;
-	report(log);
+	legs_report(log);
 	is_applied = legs_tables_follow(log);
 	legs_missed_pump(log, is_applied);
 	if (legs_witness(log) && is_applied && !may_copy_unknown(log))

@@ -128,6 +128,16 @@ static bool had_record(const struct cml *log)
 	return false;
 }
 
+/* Plain LVM would keep the flag, so it counts only in the change that adds the temporary leg. */
+static bool are_equal(const struct cml *log)
+{
+	const struct cml_legs *legs = &log->legs;
+
+	return log->open.classic.are_legs_equal && legs->has_run && !cml_is_replayed(log) &&
+	       (legs->open.choice.added & leg_set_temporary(&legs->set)) &&
+	       !legs->open.choice.lost && !has_running_slot(log);
+}
+
 static void first_generation(struct cml *log)
 {
 	struct legs_log_facts facts = {
@@ -146,6 +156,7 @@ static void first_generation(struct cml *log)
 		return;
 	}
 	legs->run.states = legs->open.choice.states;
+	legs->run.are_equal = are_equal(log);
 	/* No copy has the first leg as its target while that is current. */
 	legs->run.has_unknown_copies = log->oos_count && has_running_slot(log) &&
 				       (legs->run.states.current & legs->set.images) != leg_bit(0);

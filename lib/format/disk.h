@@ -177,11 +177,14 @@ struct disk_classic {
 	enum disk_classic_kind kind;
 	uint64_t region_count;	/* VALID: as stored; 2^64-1 is LVM's "bits valid" of a new log */
 	uint64_t epoch;		/* POISONED */
+	bool are_legs_equal;	/* VALID: only the temporary leg of a move lacks regions */
 };
 
 /* Read the header in block 0 of the classic area (DISK_PAGE_BYTES). Version 1 counts as 2, as in
  * the kernel. Its header has no checksum; our poison has one, and a torn poison is FOREIGN. */
 void disk_classic_decode(const uint8_t *block0, const char *uuid, struct disk_classic *out);
+/* In a valid header. */
+void disk_classic_set_legs_equal(uint8_t *block0);
 
 /*
  * Clear in @oos (count = region_count bits) every region that block @block_nr of a VALID classic

@@ -14,6 +14,7 @@
 #include "lib/format/disk_hdr.h"
 
 #define CHUNK_BYTES	512u	/* turned over on the stack */
+#define LEGS_EQUAL	0x71654d63u	/* "cMeq" */
 #define BLOCK0_REGIONS	((DISK_PAGE_BYTES - DISK_CLASSIC_BITS_OFF) * 8u)
 #define BLOCK_REGIONS	(DISK_PAGE_BYTES * 8u)
 
@@ -35,10 +36,16 @@ void disk_classic_decode(const uint8_t *block0, const char *uuid, struct disk_cl
 	if (magic == DISK_CLASSIC_MAGIC && (version == 1 || version == DISK_CLASSIC_VERSION)) {
 		out->kind = DISK_CLASSIC_VALID;
 		out->region_count = le64_get(&le->region_count);
+		out->are_legs_equal = le32_get(&le->legs_equal) == LEGS_EQUAL;
 	} else if (magic == DISK_POISON_MAGIC && poison_ok(le, uuid)) {
 		out->kind = DISK_CLASSIC_POISONED;
 		out->epoch = le64_get(&le->epoch);
 	}
+}
+
+void disk_classic_set_legs_equal(uint8_t *block0)
+{
+	le32_set(&((struct disk_classic_le *)block0)->legs_equal, LEGS_EQUAL);
 }
 
 void disk_classic_import(const uint8_t *block, uint32_t block_nr, uint64_t stored_count,

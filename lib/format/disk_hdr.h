@@ -100,10 +100,11 @@ struct disk_classic_le {
 	struct le32 magic;
 	struct le32 version;		/* poison: 0 */
 	struct le64 region_count;	/* poison: 0, if a reader ignores the magic */
-	struct le64 epoch;		/* poison only, to the end */
+	struct le64 epoch;		/* poison only, to csum */
 	struct le64 uuid_hash;
 	struct le32 csum;		/* CRC-32C of the bytes before it */
-	uint8_t zero[DISK_CLASSIC_BITS_OFF - 36];
+	struct le32 legs_equal;		/* valid header only */
+	uint8_t zero[DISK_CLASSIC_BITS_OFF - 40];
 	uint8_t bits[DISK_PAGE_BYTES - DISK_CLASSIC_BITS_OFF];
 };
 
@@ -113,7 +114,8 @@ CM_STATIC_ASSERT(offsetof(struct disk_classic_le, region_count) == 8);
 CM_STATIC_ASSERT(offsetof(struct disk_classic_le, epoch) == 16);
 CM_STATIC_ASSERT(offsetof(struct disk_classic_le, uuid_hash) == 24);
 CM_STATIC_ASSERT(offsetof(struct disk_classic_le, csum) == 32);
-CM_STATIC_ASSERT(offsetof(struct disk_classic_le, zero) == 36);
+CM_STATIC_ASSERT(offsetof(struct disk_classic_le, legs_equal) == 36);
+CM_STATIC_ASSERT(offsetof(struct disk_classic_le, zero) == 40);
 CM_STATIC_ASSERT(offsetof(struct disk_classic_le, bits) == DISK_CLASSIC_BITS_OFF);
 
 /* No single wrong byte turns the poison into the kernel's magic. */

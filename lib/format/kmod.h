@@ -52,7 +52,7 @@ enum kmod_push_type {
 	KMOD_PUSH_FREEZE,	/* claim_id, lo, hi, wait_ms, patience_ms */
 	KMOD_PUSH_THAW,		/* claim_id */
 	KMOD_PUSH_REGION_OUT,	/* claim_id, region_nr: it has left the claim */
-	KMOD_PUSH_CLAIM,	/* claim_id, lo, hi, bits (of the claim) */
+	KMOD_PUSH_CLAIM,	/* claim_id, lo, hi, bits (of the claim), skipped_legs */
 	KMOD_PUSH_CLAIM_CUT,	/* claim_id, hi */
 	KMOD_PUSH_CLAIM_END,	/* claim_id */
 	KMOD_PUSH_FAILED_DONE,	/* region_nr */
@@ -78,6 +78,7 @@ struct kmod_push {
 	uint64_t claim_id, lo, hi;
 	uint32_t wait_ms, patience_ms;
 	uint64_t region_nr;
+	uint32_t skipped_legs;
 	struct kmod_legs legs;
 };
 

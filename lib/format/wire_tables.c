@@ -138,6 +138,7 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
 		leg_states_put(&tables->legs, &wr);
 		wr_u8(&wr, tables->is_committed);
 		wr_u8(&wr, tables->has_unknown_copies);
+		wr_u8(&wr, tables->are_legs_equal);
 	}
 	CM_ASSERT(!wr_failed(&wr));
 	return wr_len(&wr);
@@ -222,6 +223,7 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 		leg_states_get(&rd.rd, &tables->legs);
 	tables->is_committed = tables->version >= 3 && wire_get_bool(&rd);
 	tables->has_unknown_copies = tables->version >= 3 && wire_get_bool(&rd);
+	tables->are_legs_equal = tables->version >= 3 && wire_get_bool(&rd);
 	if (rd_failed(&rd.rd))
 		return CM_E_WIRE_SHORT;
 	if (rd_left(&rd.rd))

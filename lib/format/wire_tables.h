@@ -9,7 +9,7 @@
  *	u8 count of members, then each member as struct wire_member
  *	u8 count of claims, then each claim as struct wire_claim
  *	from version 2 on, for each slot   u32 keeper
- *	in version 3   the leg states, bool is_committed, has_unknown_copies
+ *	in version 3   the leg states, bool is_committed, has_unknown_copies, are_legs_equal
  *
  * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables.hex is an example.
  *
@@ -60,7 +60,7 @@ struct wire_tables {
 	uint32_t keeper[WIRE_TABLES_SLOTS];
 	/* Zero before version 3. */
 	struct leg_states legs;
-	bool is_committed, has_unknown_copies;
+	bool is_committed, has_unknown_copies, are_legs_equal;
 };
 
 /*

@@ -281,6 +281,28 @@ int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum l
 	return r;
 }
 
+int log_set_legs_equal(const struct mir *mir, struct cm_errmsg *err)
+{
+	uint8_t block[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < mir->log_count; i++) {
+		int fd = copy_open(mir, i, err);
+
+		if (fd < 0)
+			return fd;
+		r = -EIO;
+		if (pread(fd, block, sizeof(block), 0) == DISK_PAGE_BYTES) {
+			disk_classic_set_legs_equal(block);
+			r = write_all(fd, block, sizeof(block), 0);
+		}
+		(void)close(fd);
+	}
+	if (r)
+		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
+	return r;
+}
+
 int log_check_room(const struct mir *mir, struct cm_errmsg *err)
 {
 	struct disk_geom geom;

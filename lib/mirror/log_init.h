@@ -56,6 +56,9 @@ int log_tell(const struct mir *mir, uint32_t copies, const struct bits *oos, enu
 int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum log_erase erase,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* After log_tell(): records that the present legs are equal in the out-of-sync regions too. */
+int log_set_legs_equal(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Has the log of @mir room for its regions? 0, or with @err: -E2BIG (more than any log takes),
  * CM_E_DISK_SPACE (than its log LV), CM_E_DISK_GEOMETRY. Pure. */
 int log_check_room(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;

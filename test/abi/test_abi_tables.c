@@ -58,7 +58,7 @@ static void sample(struct wire_tables *tables, uint8_t version)
 	tables->claim[0].out[0] = 0x80;
 	memset(tables->claim[0].out + 1, 1, WIRE_CLAIM_BYTES - 1);
 	tables->keeper[2] = version >= 2 ? OTHER : 0;
-	tables->claim[0].is_exclusive = tables->has_unknown_copies = true;
+	tables->claim[0].is_exclusive = tables->has_unknown_copies = tables->are_legs_equal = true;
 	tables->legs = sample_legs;
 }
 

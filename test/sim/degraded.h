@@ -91,6 +91,11 @@ void storage_split(struct sim *s);
 void aim_set(struct sim *s, uint32_t aim);		/* below SIM_AIMS */
 void aim_step(struct sim_node *nd, enum sim_change_step step);
 
+/* ---- move.c ---- */
+void move_legs_draw(struct sim *s);
+void move_devices_draw(struct sim *s);
+uint32_t move_skipped_legs(const struct sim_mirror *m, uint32_t region);	/* by its copy */
+
 /* ---- scenarios.c ---- */
 bool scenario_run(struct sim *s);			/* false: the run is over */
 

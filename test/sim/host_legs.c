@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lib/format/legs_rules.h"
+
 void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs)
 {
 	struct cmn_event ev = { .type = type, .log = nd->log, .legs = legs };
@@ -123,7 +125,10 @@ void host_online(struct sim_node *nd, uint32_t legs)
 
 bool host_legs_are(const struct sim_node *nd, uint32_t legs)
 {
-	return nd->legs.is_committed && nd->legs.states.current == legs;
+	const struct leg_states *states = &nd->legs.states;
+	uint32_t temporary = legs_rebuilding(states) & leg_set_temporary(&nd->s->set);
+
+	return nd->legs.is_committed && (states->current | temporary) == legs;
 }
 
 static enum sim_change change_between(const struct leg_states *old, const struct leg_states *now)

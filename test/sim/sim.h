@@ -121,6 +121,7 @@ struct sim_freeze {
 
 struct sim_claim {
 	uint64_t id, lo, hi, cut, next, out, copied, assigned;
+	uint32_t skipped_legs;
 	bool is_done;
 };
 
@@ -472,6 +473,7 @@ enum sim_mutant {
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
+	X(legs_skipped) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
 	X(orphaned_copies) X(degraded_rejoins) \
 	X(backoffs) X(gap_g5) X(gap_g19) X(classic_valid) X(events)
@@ -508,6 +510,7 @@ struct sim_opts {
 	enum sim_mutant mutant;
 	bool is_core, trace;
 	bool is_format2;
+	bool is_move;			/* move.c */
 	bool has_admin;			/* sim_admin.c */
 	enum sim_client client;
 	uint64_t steps_max;

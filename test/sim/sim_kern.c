@@ -382,7 +382,7 @@ static void copy_read_ev(struct sim *s, const struct sim_ev *ev)
 void sim_kern_copy(struct sim_mirror *m, uint32_t region)
 {
 	struct sim *s = m->nd->s;
-	uint32_t legs = table_copy_legs(m), i;
+	uint32_t legs = table_copy_legs(m) & ~move_skipped_legs(m, region), i;
 
 	m->rh[region].copy_source = (uint8_t)table_source(m);
 	m->rh[region].copy_legs = (uint8_t)legs;

@@ -590,6 +590,7 @@ static void claim_new(struct sim_mirror *m, const struct kmod_push *push)
 	}
 	memcpy(&out, push->bits, push->bytes < 8 ? push->bytes : 8);
 	*free_one = (struct sim_claim){ .id = push->claim_id, .lo = push->lo, .hi = push->hi,
+					.skipped_legs = push->skipped_legs,
 					.cut = push->hi, .next = push->lo, .out = out << push->lo };
 	claims_look(m);
 	wake(m);

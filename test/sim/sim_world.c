@@ -313,6 +313,8 @@ struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 	s->set = (struct leg_set){ .images = 3, .logs = 1 };
 	if (opts->is_format2)
 		arrays_draw(s);
+	if (opts->is_move)
+		move_legs_draw(s);
 	if (opts->node_count)
 		s->node_count = opts->node_count;
 	config_draw(s);
@@ -320,7 +322,7 @@ struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 	if (s->degraded)
 		arrays_configure(s);
 	logs_create(s, dev_mem);
-	device_draw(s);
+	(opts->is_move ? move_devices_draw : device_draw)(s);
 	for (i = 0; i <= SIM_NODES; i++)
 		s->lock[i].owner = -1;
 	for (i = 0; i < SIM_NODES; i++) {
