@@ -82,19 +82,20 @@ static char *recent_read(FILE *file, struct header *header)
 	return NULL;
 }
 
-/* A command that holds the VG lock may be about to commit. Then LVM has to wait for it. */
+/*
+ * A command that holds the VG lock may be about to commit. Then LVM has to wait for it. The PVs are
+ * read without the lock, because they may hang.
+ */
 static bool is_current(const char *vg, const struct header *header, const char *text)
 {
 	struct cm_errmsg ignored;
 	struct version version;
-	bool is_same;
 	int fd;
 
 	if (lvmlockd_vg_hold(vg, header->lock_args, LVMLOCKD_SH, 0, &fd, &ignored))
 		return false;
-	is_same = version_read(vg, text, &version) && version.hash == header->version.hash;
 	lvmlockd_vg_release(vg, header->lock_args, fd);
-	return is_same;
+	return version_read(vg, text, &version) && version.hash == header->version.hash;
 }
 
 char *metadata_cache_get(const char *vg)
