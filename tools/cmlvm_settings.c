@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "lib/mirror/lvm_config.h"
 #include "tools/cmlvm_stock.h"
@@ -18,6 +20,32 @@ static void settings_free(void)
 		dm_config_destroy(overrides);
 }
 
+/* Starting lvm would cost about half as much as a whole plain command. NULL on any error. */
+static struct dm_config_tree *read_in_process(void)
+{
+	int fd = memfd_create("lvmconfig", MFD_CLOEXEC);
+	struct dm_config_tree *tree = NULL;
+	struct args words = ARGS_EMPTY;
+	off_t len;
+
+	if (fd < 0)
+		return NULL;
+	args_add(&words, "lvmconfig");
+	args_add(&words, "--typeconfig=full");
+	args_addf(&words, "--file=/proc/self/fd/%d", fd);
+	len = stock_run(&words, NULL, NULL) == STOCK_OK ? lseek(fd, 0, SEEK_END) : 0;
+	if (len > 0) {
+		char *text = cmlvm_alloc((size_t)len + 1, 1);
+
+		if (pread(fd, text, (size_t)len, 0) == len)
+			tree = dm_config_from_string(text);
+		free(text);
+	}
+	args_free(&words);
+	(void)close(fd);
+	return tree;
+}
+
 int settings_load(const struct opts *opts)
 {
 	const char *config = opts_value(opts, "config");
@@ -26,7 +54,8 @@ int settings_load(const struct opts *opts)
 
 	if (opts_has(opts, "commandprofile")) /* every LVM command of ours gets the option too */
 		(void)setenv("LVM_COMMAND_PROFILE", opts_value(opts, "commandprofile"), 1);
-	if (lvm_config_read(config, &tree, &err)) {
+	tree = config ? NULL : read_in_process(); /* the library cannot take every quoting */
+	if (!tree && lvm_config_read(config, &tree, &err)) {
 		(void)fprintf(stderr, "  Cannot read LVM's configuration: %s\n", err.text);
 		return STOCK_FAILED;
 	}
