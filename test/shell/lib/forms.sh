@@ -9,12 +9,18 @@
 #   lvconvert -R1m vg/m ## Region size: status=0 state
 #
 # The name must be an entry under DIFFERENCES FROM PLAIN LVM in cmlvm(8). Only listed aspects may
-# differ, and status=N is cmirror's. CM_FORMS="TABLE..." in the environment selects the tables.
+# differ, and status=N is cmirror's. The aspects "size" and "nosync" are single fields of the state.
+# CM_FORMS="TABLE..." in the environment selects the tables.
 
 forms_count=0 forms_intended=0 forms_failed=0
 
 # Plain LVM cannot see the devices of our sub-LVs, so only their layout counts.
-forms_state() { sed -E 's/^( *\[([^|]*\|){6}).*/\1/; s/\([0-9]+\)//g' "$1.lvs"; }
+forms_state() { # forms_state RESULT ROW
+	local script='s/^( *\[([^|]*\|){6}).*/\1/; s/\([0-9]+\)//g'
+	[[ $2 != *' ## '*:*' nosync'* ]] || script+='; s/[^|]*$//'
+	[[ $2 != *' ## '*:*' size'* ]] || script+='; s/[^|]*\|/|/3'
+	sed -E "$script" "$1.lvs"
+}
 forms_status() { cat "$1.status"; }
 
 # Prose is not compared, only whether -qq and log/silent suppress it.
