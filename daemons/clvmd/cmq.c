@@ -191,10 +191,13 @@ void cmq_reader_line(void *reader, const char *key, const char *value)
 int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *err)
 {
 	struct cmq_reader reader = { .status = status, .uuid = uuid ? uuid : "" };
+	char request[CTL_REQ_MAX] = "levels";
+	/* An older cmirrord ignores this argument, and lists all logs. */
+	int r = ctl_req_add(request, sizeof(request), "only", *reader.uuid ? reader.uuid : "-");
 
 	memset(status, 0, sizeof(*status));
 	status->has_passed_by = true;
-	return call("levels", cmq_reader_line, &reader, err);
+	return r ? r : call(request, cmq_reader_line, &reader, err);
 }
 
 int cmq_look(const struct cmq_watch *watch, struct cm_errmsg *err)

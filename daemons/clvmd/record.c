@@ -330,12 +330,20 @@ uint32_t record_force_get(const char *dm_uuid)
 
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)
 {
+	record_each_except(NULL, fn, ctx);
+}
+
+void record_each_except(bool (*is_skipped)(const char *dm_uuid),
+			void (*fn)(void *ctx, const struct record *record), void *ctx)
+{
 	DIR *dir = opendir(RECORD_DIR);
 	struct record record;
 	struct dirent *entry;
 
 	while (dir && (entry = readdir(dir)))
-		if (cvw_dm_uuid_is_valid(entry->d_name) && !record_read(entry->d_name, &record))
+		if (cvw_dm_uuid_is_valid(entry->d_name) &&
+		    !(is_skipped && is_skipped(entry->d_name)) &&
+		    !record_read(entry->d_name, &record))
 			fn(ctx, &record);
 	if (dir)
 		(void)closedir(dir);

@@ -5,17 +5,16 @@
  * cmirrord and device-mapper wake it. It starts a job for each table that is outdated or has seen
  * an error (reload.h), and for each failed leg (leg_probe.h). It does no device I/O itself.
  */
-#include <fcntl.h>
-#include <linux/dm-ioctl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/dm_events.h"
 #include "daemons/clvmd/job.h"
 #include "daemons/clvmd/leg_probe.h"
 #include "daemons/clvmd/reload.h"
@@ -39,7 +38,11 @@ struct job_slot {
 
 static struct watched {
 	char log_uuid[RECORD_LOG_UUID_BYTES];	/* "" = free */
-	uint64_t pass;				/* the last one that saw it */
+	uint64_t pass;				/* the last full one that saw it */
+	char dm_uuid[DMDEV_UUID_BYTES];
+	dev_t dev;				/* that has its table; 0 = unknown */
+	bool is_listed;
+	bool is_idle;				/* until its log or its table has an event */
 	struct cml_legs_status status;
 	bool is_checked;			/* its errors, up to event_nr */
 	uint32_t event_nr;
@@ -52,7 +55,8 @@ static struct watched {
 } watched[CMQ_LOGS_MAX];
 
 static struct {
-	uint64_t pass, next_ms;
+	uint64_t pass, next_ms, full_at_ms;
+	struct legs_cursor cursor;
 	uint32_t mirror_count;
 	bool is_protected;
 } monitor;
@@ -74,7 +78,9 @@ static struct watched *watched_get(const char *log_uuid)
 	if (!m)
 		return NULL;
 	(void)snprintf(m->log_uuid, sizeof(m->log_uuid), "%s", log_uuid);
+	monitor.mirror_count += m->pass != monitor.pass;
 	m->pass = monitor.pass;
+	m->is_idle = false;
 	return m;
 }
 
@@ -130,6 +136,8 @@ static void table_watch(struct watched *m, const char *dm_uuid, bool is_outdated
 	if (dmdev_info(data_device_of(dm_uuid).uuid, &info, &ignored) || !info.has_live_table)
 		return;
 	has_news = !m->is_checked || info.event_nr != m->event_nr || m->status.is_cut_off;
+	m->dev = makedev(info.dev.major, info.dev.minor);
+	m->is_idle = !has_news && !is_outdated && !info.is_suspended && !m->table.pid;
 	if ((!is_outdated && (!has_news || info.is_suspended)) || !is_due(&m->table))
 		return;
 	if (record_table_is_locked(dm_uuid)) {
@@ -233,7 +241,6 @@ static void on_log(void *ctx, const char *uuid, const struct legs_report *report
 	struct watched *m = watched_get(uuid);
 
 	(void)ctx;
-	monitor.mirror_count++;
 	if (m)
 		m->status = report->status;
 }
@@ -257,6 +264,8 @@ static void on_record(void *ctx, const struct record *record)
 	}
 	table_watch(m, record->dm_uuid, is_unfinished || m->status.needs_table);
 	probes_start(m, record->dm_uuid);
+	m->is_idle &= !m->is_stuck && !legs_awaited(&m->status);
+	(void)snprintf(m->dm_uuid, sizeof(m->dm_uuid), "%s", record->dm_uuid);
 	/* A log that cannot be opened asks for no refresh, which would start the repair. */
 	if (is_unfinished && m->is_stuck && !m->status.states.gen &&
 	    !legs_are_several(m->status.set.logs))
@@ -269,40 +278,64 @@ static void on_record(void *ctx, const struct record *record)
 	}
 }
 
-/* @watch becomes readable when a log changes after this pass has seen it. */
-static void pass_run(struct pollfd *watch)
+static void on_device(dev_t dev, uint32_t event_nr)
 {
-	struct legs_cursor cursor = { 0, 0 };
+	for (struct watched *m = watched; m < watched + CMQ_LOGS_MAX; m++) {
+		if (m->dev != dev)
+			continue;
+		m->is_listed = true;
+		m->is_idle &= m->event_nr == event_nr;
+	}
+}
+
+/* Returns false if a device may be gone. */
+static bool events_read(int events_fd)
+{
+	bool has_all = dm_events_each(events_fd, on_device);
+
+	for (struct watched *m = watched; m < watched + CMQ_LOGS_MAX; m++) {
+		has_all &= !m->dev || m->is_listed;
+		m->is_listed = false;
+	}
+	return has_all;
+}
+
+static bool is_idle(const char *dm_uuid)
+{
+	for (const struct watched *m = watched; m < watched + CMQ_LOGS_MAX; m++)
+		if (m->is_idle && m->pass == monitor.pass && !strcmp(m->dm_uuid, dm_uuid))
+			return true;
+	return false;
+}
+
+/*
+ * Between full passes, idle mirrors are left out, or activating many would take quadratic time.
+ * @watch becomes readable when a log changes after this call has seen it.
+ */
+static void pass_run(struct pollfd *watch, int events_fd)
+{
 	struct cm_errmsg ignored;
 
 	if (watch->revents) {
 		(void)close(watch->fd);
 		watch->fd = -1;
 	}
-	monitor.pass++;
-	monitor.mirror_count = 0;
-	monitor.next_ms = cm_clock_ms() + IDLE_MS;
-	if (legs_ctl_watch(CMIRRORD_SOCKET, &cursor, 0, on_log, NULL, &ignored))
+	if (cm_clock_ms() >= monitor.full_at_ms || !events_read(events_fd)) {
+		monitor.pass++;
+		monitor.mirror_count = 0;
+		monitor.cursor = (struct legs_cursor){ 0, 0 };
+		monitor.full_at_ms = cm_clock_ms() + IDLE_MS;
+	}
+	monitor.next_ms = monitor.full_at_ms;
+	if (legs_ctl_watch(CMIRRORD_SOCKET, &monitor.cursor, 0, on_log, NULL, &ignored))
 		return;
 	if (watch->fd < 0)
-		watch->fd = legs_ctl_watch_send(CMIRRORD_SOCKET, &cursor, WATCH_MS, &ignored);
-	record_each(on_record, NULL);
+		watch->fd = legs_ctl_watch_send(CMIRRORD_SOCKET, &monitor.cursor, WATCH_MS,
+						&ignored);
+	record_each_except(is_idle, on_record, NULL);
 	for (struct watched *m = watched; m < watched + CMQ_LOGS_MAX; m++)
 		if (*m->log_uuid && m->pass != monitor.pass)
 			memset(m, 0, sizeof(*m));
-}
-
-/* Returns a descriptor that becomes readable with the next event of any mapped device, or -1. */
-static int dm_events_arm(int fd)
-{
-	struct dm_ioctl request = { .version = { DM_VERSION_MAJOR }, .data_size = sizeof(request) };
-
-	if (fd < 0)
-		fd = open("/dev/" DM_DIR "/" DM_CONTROL_NODE, O_RDWR | O_CLOEXEC);
-	if (fd < 0 || !ioctl(fd, DM_DEV_ARM_POLL, &request))
-		return fd;
-	(void)close(fd);
-	return -1;
 }
 
 /* Runs until clvmd closes its standard input. */
@@ -325,8 +358,8 @@ static int legs_monitor(struct work *w, struct cm_errmsg *err)
 
 		fds[EVENTS].fd = dm_events_arm(fds[EVENTS].fd);
 		jobs_dispatch(on_job_end);
-		pass_run(&fds[LOGS]);
-		/* A pass visits every mirror, so events are collected for a moment. */
+		pass_run(&fds[LOGS], fds[EVENTS].fd);
+		/* A pass may visit every mirror, so events are collected for a moment. */
 		(void)poll(NULL, 0, 20 + 2 * (int)monitor.mirror_count);
 		now_ms = cm_clock_ms();
 		(void)poll(fds, monitor.mirror_count ? EVENTS + 1 : EVENTS,

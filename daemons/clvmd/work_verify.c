@@ -112,21 +112,32 @@ static void mirror_judge(const struct record *record, const struct mir *mir,
 		verdict_set(v, "the LV has been made read-only", REVERT);
 }
 
+/* By its name first, which saves parsing the text twice. -ENOENT: the VG has no such LV. */
+static int mirror_find(const struct record *record, const char *text, struct mir **mir,
+		       struct cm_errmsg *err)
+{
+	char lv_uuid[MIR_UUID_BYTES], name[CVW_NAME_BYTES];
+
+	record_lv_uuid(record->dm_uuid, lv_uuid);
+	if (text && !mir_any_from_text(text, record->vg, record->lv, mir, err)) {
+		if (!strcmp((*mir)->lv_uuid, lv_uuid))
+			return 0;
+		mir_free(*mir);
+	}
+	if (text && !mir_name_from_text(text, record->vg, lv_uuid, name, sizeof(name)))
+		return mir_any_from_text(text, record->vg, name, mir, err);
+	cm_err_set(err, "the LV is no longer in this VG");
+	return -ENOENT;
+}
+
 /* Returns false if there is no verdict. */
 static bool text_judge(const struct record *record, const char *text,
 		       const struct dmdev_info *info, struct verdict *v)
 {
-	char lv_uuid[MIR_UUID_BYTES], name[CVW_NAME_BYTES];
 	struct cm_errmsg err;
 	struct mir *mir;
-	int r;
+	int r = mirror_find(record, text, &mir, &err);
 
-	record_lv_uuid(record->dm_uuid, lv_uuid);
-	if (!text || mir_name_from_text(text, record->vg, lv_uuid, name, sizeof(name))) {
-		verdict_set(v, "the LV is no longer in this VG", RESTORE);
-		return true;
-	}
-	r = mir_any_from_text(text, record->vg, name, &mir, &err);
 	if (r == -ENOMEM)
 		return false;
 	if (r) {
@@ -250,13 +261,14 @@ static uint64_t mirror_verify(struct snapshot *s)
 
 	if (!is_running(record->dm_uuid, &info, &live))
 		return 0;
-	dead_legs_report(s, &live);
+	stamp = stamp_make(s->generation, &live);
+	if (extent_map_has_unreadable_pv())
+		dead_legs_report(s, &live);
 	metadata = metadata_get(record);
 	/* lvm also finds no VG when its devices have failed, which is reported elsewhere. */
 	if (!metadata || (!metadata->text && (!metadata->is_gone || work_parts_first_fails(&live))))
 		return 0;
-	stamp = stamp_make(metadata->stamp ^ s->generation, &live);
-	stamp = cm_hash64(stamp, record->dm_uuid, strlen(record->dm_uuid));
+	stamp = cm_hash64(stamp ^ metadata->stamp, record->dm_uuid, strlen(record->dm_uuid));
 	if (is_judged(stamp))
 		return stamp;
 	if (!text_judge(record, metadata->text, &info, &v))

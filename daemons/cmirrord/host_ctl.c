@@ -48,7 +48,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else if (!strcmp(req->verb, "status")) {
 		host_show_status(host, conn, uuid, true);
 	} else if (!strcmp(req->verb, "levels")) {
-		host_show_status(host, conn, uuid, false);
+		/* Unlike uuid=, only= may name a log that does not exist. */
+		host_show_status(host, conn, uuid ? uuid : ctl_req_get(req, "only"), false);
 	} else if (!strcmp(req->verb, "stats")) {
 		host_show_stats(host, conn, uuid);
 	} else if (!strcmp(req->verb, "dump")) {

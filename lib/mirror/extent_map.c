@@ -58,10 +58,17 @@ struct label {
 
 static struct label labels[LABELS_MAX];
 static uint32_t label_count;
+static bool has_unreadable;
 
 void extent_map_forget_labels(void)
 {
 	label_count = 0;
+	has_unreadable = false;
+}
+
+bool extent_map_has_unreadable_pv(void)
+{
+	return has_unreadable;
 }
 
 static const struct label *label_get(dev_t dev)
@@ -152,6 +159,7 @@ static void area_stamp(void *ctx, const struct live_area *area)
 	const struct label *label = label_get(area->dev);
 	uint64_t *stamp = ctx;
 
+	has_unreadable |= !label->is_readable;
 	*stamp = cm_hash64(*stamp + label->is_readable, area, sizeof(*area));
 	*stamp = cm_hash64(*stamp, label->uuid, strlen(label->uuid));
 }

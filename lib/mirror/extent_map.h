@@ -39,5 +39,7 @@ void extent_map_each_pv(struct mir_dev dev, extent_map_pv_fn *fn, void *ctx);
 bool extent_map_is_readable(struct mir_dev dev);
 /* Labels are cached until this is called. */
 void extent_map_forget_labels(void);
+/* Has extent_map_stamp() met one since then? */
+bool extent_map_has_unreadable_pv(void);
 
 #endif
