@@ -33,7 +33,7 @@ static struct dm_config_tree *read_in_process(void)
 	args_add(&words, "lvmconfig");
 	args_add(&words, "--typeconfig=full");
 	args_addf(&words, "--file=/proc/self/fd/%d", fd);
-	len = stock_run(&words, NULL, NULL) == STOCK_OK ? lseek(fd, 0, SEEK_END) : 0;
+	len = stock_run_quietly(&words) == STOCK_OK ? lseek(fd, 0, SEEK_END) : 0;
 	if (len > 0) {
 		char *text = cmlvm_alloc((size_t)len + 1, 1);
 

@@ -246,6 +246,17 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 	return code;
 }
 
+int stock_run_quietly(const struct args *words)
+{
+	unsigned int verbose_count = stock.verbose_count;
+	int code;
+
+	stock.verbose_count = 0;
+	code = run_once(NULL, words);
+	stock.verbose_count = verbose_count;
+	return code;
+}
+
 void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
 {
 	for (size_t i = 0; i < stock.message_count; i++)

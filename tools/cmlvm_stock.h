@@ -70,6 +70,8 @@ bool stock_messages_hold(const char *text);
 
 /* Print verbose messages of stock commands as they come (-v given @verbose_count times). */
 void stock_set_verbose(unsigned int verbose_count);
+/* As stock_run(), for a query that -v does not show. */
+int stock_run_quietly(const struct args *words);
 
 /* Free the messages. Harmless when nothing was run. */
 void stock_close(void);
