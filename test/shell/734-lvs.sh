@@ -96,7 +96,7 @@ on 1 lvremove -y vg/data
 log_format 1
 throttle 1
 on 1 lvcreate -y -m1 -L 160M -R 64k -n data vg /dev/ubda /dev/ubdb /dev/ubdc
-shows 'being copied' "1 2 3"
+shows resyncing "1 2 3"
 parts_are lv_attr Iwi---m---,Iwi---m---,lwi-aom---
 throttle 100
 wait_sync vg/data
@@ -135,14 +135,14 @@ is_back /dev/ubdc data_mlog "$log"
 
 client=$(get_status 1 client)
 daemon_kill 1
-shows "another's cmirrord dead" 2
+shows "another's cmirrord down" 2
 if [ "$client" = kmod ]; then
-	tried['cmirrord dead, no module']=1
-	shows 'cmirrord dead, module' 1
+	tried['cmirrord down, no module']=1
+	shows 'cmirrord down, module' 1
 	daemon_start 1
 else
-	tried['cmirrord dead, module']=1
-	waits 'cmirrord dead, no module' 1
+	tried['cmirrord down, module']=1
+	waits 'cmirrord down, no module' 1
 	daemon_start 1
 	answers
 fi
@@ -158,11 +158,11 @@ bg 3 marks verify write --dev /dev/vg/data --area 0:40960 --seconds 100 --rate 1
 wait_for 60 "writes of node 3" eval '[ "$(grep -c ^a "$RIG_DIR/log/bg-marks")" -gt 300 ]'
 crash 3
 wait_for 30 "a DLM that waits" dlm_waits
-waits 'node dead, not yet fenced' 1
+waits 'node down, not yet fenced' 1
 shows 'the same, --nolocking' "1 2" --nolocking
 fence_mode ok
 answers
-shows 'node dead and fenced' 1
+shows 'node down and fenced' 1
 throttle 100
 wait_sync vg/data
 
