@@ -17,7 +17,8 @@
 #include "lib/mirror/vgtext.h"
 
 #define CACHE_DIR	CM_RUN_DIR "/metadata"
-#define MAX_AGE_S	5	/* until a change of LVM's device filters takes effect */
+#define MAX_IDLE_S	5	/* since the last use, which is the file's time */
+#define MAX_AGE_S	60	/* until a change of LVM's device filters takes effect */
 #define MIN_BYTES	(32U << 10)
 
 struct version {		/* of the text on the PVs */
@@ -27,6 +28,7 @@ struct version {		/* of the text on the PVs */
 
 struct header {
 	struct version version;
+	int64_t created_s;
 	char lock_args[128];
 };
 
@@ -71,9 +73,11 @@ static char *recent_read(FILE *file, struct header *header)
 	size_t len;
 	char *text;
 
-	if (fstat(fileno(file), &st) || llabs(time(NULL) - st.st_mtime) >= MAX_AGE_S ||
-	    fread(header, sizeof(*header), 1, file) != 1)
+	if (fstat(fileno(file), &st) || llabs(time(NULL) - st.st_mtime) >= MAX_IDLE_S ||
+	    fread(header, sizeof(*header), 1, file) != 1 ||
+	    llabs(time(NULL) - header->created_s) >= MAX_AGE_S)
 		return NULL;
+	(void)futimens(fileno(file), NULL);
 	len = (size_t)st.st_size - sizeof(*header);
 	text = calloc(1, len + 1);
 	if (text && fread(text, len, 1, file) == 1)
@@ -120,7 +124,7 @@ void metadata_cache_put(const struct mir *mir, const char *text)
 {
 	char path[PATH_MAX], temporary[PATH_MAX];
 	const char *vg = mir->vg_name;
-	struct header header = { 0 };
+	struct header header = { .created_s = time(NULL) };
 	bool is_written;
 	FILE *file;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * metadata_cache.h - the output of vgcfgbackup for a large VG, kept for a few seconds.
+ * metadata_cache.h - the output of vgcfgbackup for a large VG, kept while it is in use.
  *
  * LVM needs time in proportion to the VG's size, so a read for each mirror would make vgchange -ay
  * quadratic. Both calls read the PVs and block: for worker processes.

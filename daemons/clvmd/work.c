@@ -3,6 +3,7 @@
 #include "daemons/clvmd/work.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -266,6 +267,9 @@ int work_main(int argc, char **argv)
 		work_say("done %d malformed worker request", -EINVAL);
 		return 1;
 	}
+	/* A parsed VG is freed in small pieces, and each would cost a system call. */
+	(void)mallopt(M_TRIM_THRESHOLD, 8 << 20);
+	(void)mallopt(M_MMAP_THRESHOLD, 4 << 20);
 	dmdev_log_to(on_dm_line);
 	r = stages_run(ops, &w);
 	if (ops->settle)

@@ -175,11 +175,18 @@ static bool device_read(struct dmtabs *tabs, const struct dm_names *name)
 	return is_read;
 }
 
+static bool is_sub_lv(const char *name)
+{
+	const char *lv = strrchr(name, '-');	/* LVM reserves these words only in LV names */
+
+	return lv && (strstr(lv, "_mimage_") || strstr(lv, "_mlog"));
+}
+
 static bool devices_read(struct dmtabs *tabs, const struct dm_names *names)
 {
 	if (!names->dev)
 		return true;	/* there are none */
-	while (device_read(tabs, names)) {
+	while ((tabs->skips_sub_lvs && is_sub_lv(names->name)) || device_read(tabs, names)) {
 		if (!names->next)
 			return true;
 		names = (const void *)((const char *)names + names->next);
@@ -222,9 +229,9 @@ static bool file_read(struct dmtabs *tabs)
 	return is_read;
 }
 
-void dmtabs_read(struct dmtabs *tabs)
+void dmtabs_read(struct dmtabs *tabs, bool skips_sub_lvs)
 {
-	*tabs = (struct dmtabs){.tab = NULL};
+	*tabs = (struct dmtabs){.skips_sub_lvs = skips_sub_lvs};
 	tabs->is_whole = tables_file ? file_read(tabs) : kernel_read(tabs);
 }
 

@@ -46,12 +46,13 @@ void dmtab_legs_renumber(struct dmtab *tab);
 struct dmtabs {
 	struct dmtab *tab;	/* one for each log */
 	uint32_t count;
+	bool skips_sub_lvs;
 	bool is_whole;		/* else the kernel's list, a table, or memory was not to be had */
 };
 
 /* Fills @tabs, for dmtabs_free() in any case. Blocks for as many ioctls as there are devices: who
- * looks for many logs reads once. */
-void dmtabs_read(struct dmtabs *tabs);
+ * looks for many logs reads once. @skips_sub_lvs: devices named like legs or logs are not read. */
+void dmtabs_read(struct dmtabs *tabs, bool skips_sub_lvs);
 void dmtabs_free(struct dmtabs *tabs);
 
 /*

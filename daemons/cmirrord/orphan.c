@@ -106,7 +106,7 @@ static void orphan_found(void *ctx, const struct persist_head *head)
 	mlog_own_name(head->uuid, own_name);
 	clu_disown(host->clu, own_name);
 	if (!scan->has_tabs)
-		dmtabs_read(&scan->tabs);
+		dmtabs_read(&scan->tabs, false);
 	scan->has_tabs = true;
 	if (dmtabs_find(&scan->tabs, head->uuid, &tab) == -ENOENT) {
 		lg_line(LG_INFO, head->uuid, "its mirror was removed while cmirrord was down");

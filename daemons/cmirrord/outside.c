@@ -22,6 +22,7 @@
 #define TICK_MS		WAKE_EVERY_MS
 
 struct find_job {
+	bool is_retry;			/* for some log */
 	struct outside_hub *hub;	/* NULL: it is gone */
 	struct dmtabs tabs;
 };
@@ -244,7 +245,7 @@ int outside_legs_set(struct outside *out, const char *devs, uint32_t images, str
 }
 
 /* Returns whether any is. */
-static bool due_are_sought(struct outside_hub *hub)
+static bool due_are_sought(struct outside_hub *hub, bool *is_retry)
 {
 	bool is_any = false;
 	struct outside *out;
@@ -254,20 +255,23 @@ static bool due_are_sought(struct outside_hub *hub)
 		out = list_entry(at, struct outside, link);
 		out->is_sought = out->find_left && out->find_ms <= loop_now_ms(hub->loop);
 		is_any |= out->is_sought;
+		*is_retry |= out->is_sought && out->find_left < FIND_TRIES;
 	}
 	return is_any;
 }
 
 static void find_next(struct outside_hub *hub)
 {
+	bool is_retry = false;
 	struct find_job *job;
 
-	if (hub->find || !due_are_sought(hub))
+	if (hub->find || !due_are_sought(hub, &is_retry))
 		return;
 	job = calloc(1, sizeof(*job));
 	if (!job)
 		return;		/* the tick tries again */
 	job->hub = hub;
+	job->is_retry = is_retry;
 	if (helper_start(hub->finder, find_run, find_done, job)) {
 		free(job);
 		return;
@@ -279,7 +283,7 @@ static void find_run(void *arg)
 {
 	struct find_job *job = arg;
 
-	dmtabs_read(&job->tabs);
+	dmtabs_read(&job->tabs, !job->is_retry);
 }
 
 static void find_ended(struct outside *out, const struct dmtabs *tabs)

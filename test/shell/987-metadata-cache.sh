@@ -19,6 +19,8 @@ on 1 "lvm lvcreate -qq -an -Zn -l1 -n filler $(printf -- '--addtag %0500d ' {1..
 mirror data 4M --mirrorlog disk
 [ "$(activate -4)" = hit ] || die "LVM has read an unchanged VG again"
 [ "$(activate 6)" = miss ] || die "an old entry was used"
+on 1 "dd if=/dev/zero of=$cache bs=8 seek=2 count=1 conv=notrunc status=none" # its creation time
+[ "$(activate -4)" = miss ] || die "an entry in constant use does not expire"
 
 on 1 'lvchange -an vg/data && vgcfgbackup -qq -f /tmp/small vg && lvm lvextend -qq -l+1 vg/data'
 [ "$(activate -4)" = miss ] || die "a commit was not noticed"
