@@ -21,6 +21,12 @@ int stock_spawn(const struct args *words)
 	return stock_run(words, NULL, NULL);
 }
 
+int stock_run_quietly(const struct args *words)
+{
+	(void)words;
+	return STOCK_FAILED;
+}
+
 void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
 {
 	(void)row;
