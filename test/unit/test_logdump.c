@@ -371,7 +371,7 @@ int main(void)
 	test_newer_copy(1);
 	test_other_copy();
 	test_pages();
-	test_wrong_bytes("the header", 0, offsetof(struct disk_classic_le, zero));
+	test_wrong_bytes("the header", 0, offsetof(struct disk_classic_le, legs_equal));
 	test_wrong_bytes("a superblock", geom.sb_off[1], DISK_PAGE_BYTES);
 	test_wrong_bytes("a page of the out-of-sync bits", disk_oos_off(&geom, 0), DISK_PAGE_BYTES);
 	test_wrong_bytes("a page of a slot", disk_slot_off(&geom, 0, 1), DISK_PAGE_BYTES);
