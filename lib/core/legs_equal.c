@@ -2,8 +2,8 @@
 /*
  * legs_equal.c - a move leaves the current legs alone while they are known to be equal.
  *
- * An out-of-sync region needs no dirty bit, so after any failure nothing tells whether they differ
- * there. The knowledge is therefore given up for good (doc/internals/pvmove.md).
+ * The out-of-sync bitmap cannot tell the regions of the move from those of a failure, so any
+ * failure ends this for the rest of the move (doc/internals/pvmove.md).
  */
 #include "lib/core/cml_int.h"
 
