@@ -137,6 +137,17 @@ static bool is_used_elsewhere(const struct cml *log, const struct disk_sb *sb)
 
 /* ---- ours ---- */
 
+/* Hazard L12. A stale first leg prevents the export, so its removal leaves the old hash behind. */
+static bool is_for_other_legs(const struct cml *log, const struct disk_sb *sb)
+{
+	if (sb->gen != log->cfg.ctr.gen)
+		return true;
+	if (sb->legs_hash == log->cfg.ctr.legs_hash)
+		return false;
+	return !sb->has_legs || !cml_has_legs(log) ||
+	       !legs_keep_bitmap(&log->legs.set, &log->legs.open.choice);
+}
+
 /*
  * Why the bits of @sb, which is current, are not to be believed; NULL = they are. If not, all is
  * imported anew. To set all out of sync in memory would not do: the superblock that names our legs
@@ -146,9 +157,7 @@ static const char *distrust(const struct cml *log, const struct disk_sb *sb)
 {
 	uint32_t i;
 
-	/* hazard L12; a change of legs that keeps sync comes with its own protocol */
-	if (log->cfg.ctr.has_gen &&
-	    (sb->gen != log->cfg.ctr.gen || sb->legs_hash != log->cfg.ctr.legs_hash))
+	if (log->cfg.ctr.has_gen && is_for_other_legs(log, sb))
 		return "its bitmap belongs to a different set of legs";
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		if (cml_slot_is_of(log, &sb->slot[i], log->cmn->cfg.nodeid))

@@ -46,7 +46,7 @@ void legs_survey_done(struct cml *log, const struct cml_io *io, int result)
 	open->has_newer_version |= r == CM_E_DISK_VERSION;
 	/* The first place is written first, so it is never the older one. */
 	if (!r && (!states->gen || io->arg == legs_record_arg(nr, 0)))
-		open->survey.known[nr] = leg_record_map(&record, &log->legs.set, states);
+		legs_survey_add(&open->survey, &log->legs.set, nr, &record);
 }
 
 static void survey_finish(struct cml *log)

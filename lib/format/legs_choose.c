@@ -5,6 +5,17 @@
 /* More than a missing copy can be ahead of the visible ones without a witness knowing. */
 #define UNSEEN_GENS 1000u
 
+void legs_survey_add(struct legs_survey *survey, const struct leg_set *set, uint32_t nr,
+		     const struct leg_record *record)
+{
+	survey->known[nr] = leg_record_map(record, set, &survey->record[nr]);
+	survey->repaired &= ~leg_bit(nr);
+	if (__builtin_popcount(survey->known[nr]) < (int)record->count &&
+	    __builtin_popcount(legs_written(&survey->record[nr])) ==
+		    __builtin_popcount(legs_written(&record->states)))
+		survey->repaired |= leg_bit(nr);
+}
+
 /* The visible copies with a record of these legs. */
 static uint32_t with_record(const struct leg_set *set, const struct legs_survey *survey)
 {
@@ -48,6 +59,7 @@ static void take_newest(const struct leg_set *set, const struct legs_survey *sur
 		if (survey->record[nr].gen > survey->record[best].gen)
 			best = nr;
 	*states = survey->record[best];
+	choice->is_repaired = survey->repaired & leg_bit(best);
 	choice->added = all & ~survey->known[best];
 	states->live |= choice->added;
 	states->joining |= choice->added & ~leg_bit(best);
@@ -146,6 +158,16 @@ enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey
 	if (choice->lost)
 		choice->used_gen += UNSEEN_GENS;
 	return refusal;
+}
+
+/*
+ * A removed leg that was still written may have held a newer record. The others must be current,
+ * because a new leg enters the record before the bitmap is rewritten.
+ */
+bool legs_keep_bitmap(const struct leg_set *set, const struct legs_choice *choice)
+{
+	return choice->is_repaired && !choice->is_forced &&
+	       !(set->images & (~choice->states.current | choice->restored));
 }
 
 /* LVM's metadata keeps plain LVM from a mirror with a failed leg. */

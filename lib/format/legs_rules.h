@@ -43,6 +43,7 @@ bool legs_is_restored(const struct leg_states *states, uint32_t nr, const struct
 struct legs_survey {
 	struct leg_states record[LEGS_MAX];	/* on each log copy, renumbered; gen 0 = none */
 	uint32_t known[LEGS_MAX];		/* the legs that this record names */
+	uint32_t repaired;			/* its record has further legs, all failed */
 	uint32_t missing;			/* not visible, or its record is unreadable */
 	uint32_t unwritable;
 	uint32_t force;
@@ -57,6 +58,7 @@ struct legs_choice {
 	uint32_t added;		/* unknown to the record */
 	uint64_t used_gen;	/* no copy has a later generation */
 	bool is_forced;
+	bool is_repaired;	/* see legs_survey.repaired */
 };
 
 /* What the log that was chosen says. */
@@ -69,9 +71,14 @@ struct legs_log_facts {
 	uint64_t time_s;
 };
 
+/* Enters the record of log copy @nr. */
+void legs_survey_add(struct legs_survey *survey, const struct leg_set *set, uint32_t nr,
+		     const struct leg_record *record);
 /* Chooses a record. The log is then read from its complete copies that are not lost. */
 enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey *survey,
 			     struct legs_choice *choice);
+/* Does the bitmap hold for @set, even if it was written for other legs? */
+bool legs_keep_bitmap(const struct leg_set *set, const struct legs_choice *choice);
 /* Turns choice->states into the first generation of this run. */
 enum leg_refusal legs_first_generation(const struct leg_set *set,
 				       const struct legs_log_facts *facts,

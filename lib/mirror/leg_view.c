@@ -39,8 +39,7 @@ static void copy_survey(const struct mir *mir, const struct mir_legs *legs,
 			continue;
 		survey->missing &= ~leg_bit(nr);
 		if (!leg_record_decode(page, mir->log_uuid, &record))
-			survey->known[nr] =
-				leg_record_map(&record, &legs->set, &survey->record[nr]);
+			legs_survey_add(survey, &legs->set, nr, &record);
 	}
 }
 

@@ -5,15 +5,24 @@
 # rig: --cluster --nodes 2 --two-node --disks 4
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
+is_clean() { [ "$(get_status 1 marks)" = 0 ]; }
+# Such a small mirror may be copied before in_sync looks.
+full_resync_count() {
+	awk '/all regions out of sync/ { n++ } END { print n + 0 }' "$RIG_DIR"/log/syslog-*
+}
+
 arrays_vg a b c d
 gives abc/abc lvcreate -y -m2 -l2 --nosync -n data vg
 stamp first
 
 echo "== the first leg is lost while the mirror is idle"
+wait_for 60 "the dirty bit to be cleared" is_clean
 array_fail a
+resyncs=$(full_resync_count)
 gives bc/bc lvconvert -f --repair vg/data
 check_stamp first
 in_sync "the repair"
+[ "$(full_resync_count)" = "$resyncs" ] || die "the repair has discarded the bitmap"
 array_replace a
 
 echo "== a leg fails on a PV that LVM still uses"

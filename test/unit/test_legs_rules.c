@@ -8,6 +8,7 @@
 
 static const struct leg_set two = { 2, 3, 3, { 10, 11 } }, three = { 3, 7, 7, { 10, 11, 12 } };
 static const struct leg_set one_log = { 3, 3, 4, { 10, 11, 20 } };
+static const struct leg_set last_two = { 2, 3, 3, { 11, 12 } };
 
 static struct leg_states healthy(uint32_t all)
 {
@@ -19,20 +20,27 @@ static bool apply(const struct leg_set *set, struct leg_states *states, uint8_t 
 	return legs_apply(set, states, &(struct wire_leg_change){ .op = op, .legs = legs });
 }
 
-/* The current legs when @set starts on logs that were written for @old, or minus the refusal. */
-static int start(const struct leg_set *old, const struct leg_states *states,
-		 const struct leg_set *set, struct legs_log_facts facts)
+/* @set starts on logs that were written for @old. */
+static enum leg_refusal choose(const struct leg_set *old, const struct leg_states *states,
+			       const struct leg_set *set, struct legs_choice *choice)
 {
 	struct leg_record record = { .count = old->count, .states = *states };
 	struct legs_survey survey = { 0 };
-	struct legs_choice choice;
-	enum leg_refusal refusal;
 
 	memcpy(record.id, old->id, sizeof(record.id));
 	for_each_leg(nr, set->logs & old->logs)
-		survey.known[nr] = leg_record_map(&record, set, &survey.record[nr]);
+		legs_survey_add(&survey, set, nr, &record);
+	return legs_choose(set, &survey, choice);
+}
+
+/* The current legs after such a start, or minus the refusal. */
+static int start(const struct leg_set *old, const struct leg_states *states,
+		 const struct leg_set *set, struct legs_log_facts facts)
+{
+	struct legs_choice choice;
+	enum leg_refusal refusal = choose(old, states, set, &choice);
+
 	facts.is_import = true;
-	refusal = legs_choose(set, &survey, &choice);
 	if (!refusal)
 		refusal = legs_first_generation(set, &facts, &choice);
 	CM_ASSERT(refusal || leg_states_ok(&choice.states, leg_set_all(set)));
@@ -43,7 +51,6 @@ static void test_changes(void)
 {
 	const struct legs_log_facts online = { .is_continuous = true }, offline = { 0 };
 	const struct legs_log_facts clean = { .is_clean = true };
-	const struct leg_set last_two = { 2, 3, 3, { 11, 12 } };
 	struct leg_states states = healthy(3), none = { 0 };
 
 	IS_INT(start(&two, &none, &two, online), 1, "a new log: only the first leg");
@@ -55,6 +62,31 @@ static void test_changes(void)
 	OK(apply(&three, &states, WIRE_LEG_FAIL, 3), "two of three legs fail");
 	IS_INT(start(&three, &states, &last_two, clean), 2, "states follow the ids");
 	IS_INT(start(&three, &states, &two, clean), -LEG_REFUSAL_STALE, "the current leg is gone");
+}
+
+static bool keeps_bitmap(const struct leg_set *old, struct leg_states states,
+			 const struct leg_set *set)
+{
+	struct legs_choice choice;
+	enum leg_refusal refusal = choose(old, &states, set, &choice);
+
+	CM_ASSERT(!refusal);
+	return legs_keep_bitmap(set, &choice);
+}
+
+static void test_bitmap(void)
+{
+	struct leg_states states = healthy(6), none = { 0 };
+
+	OK(keeps_bitmap(&three, states, &last_two), "removing a failed leg keeps the bitmap");
+	OK(!keeps_bitmap(&three, none, &last_two), "but not without a record");
+	OK(!keeps_bitmap(&two, healthy(2), &last_two), "or if the leg is replaced");
+	states.current = 2;
+	OK(!keeps_bitmap(&three, states, &last_two), "or if another one is not current");
+	states = healthy(7);
+	OK(apply(&three, &states, WIRE_LEG_FAIL, 1) && !keeps_bitmap(&three, states, &last_two),
+	   "or if the failure is not committed");
+	OK(!keeps_bitmap(&last_two, healthy(3), &last_two), "or after an interrupted import");
 }
 
 static void test_three_legs(void)
@@ -102,6 +134,7 @@ static void test_temporary_leg(void)
 int main(void)
 {
 	test_changes();
+	test_bitmap();
 	test_three_legs();
 	test_one_log();
 	test_temporary_leg();
