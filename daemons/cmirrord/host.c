@@ -236,7 +236,10 @@ void host_step(struct host *host, struct cmn_event *ev)
 		return;
 	ev->now_ms = loop_now_ms(host->loop);
 	ev->time_s = (uint32_t)time(NULL);
-	host->legs.are_all_touched |= ev->type != CMN_EV_KERNEL;	/* see mlog_request() */
+	if (!ev->log)
+		host->legs.are_all_touched = true;
+	else if (ev->type != CMN_EV_KERNEL)	/* mlog_request() needs no search */
+		mlog_of(host, ev->log)->watch.is_touched = true;
 	ev->queued_bytes = host->queue_bytes - clu_send_room(host->clu);
 	host->is_stepping = true;
 	cmn_step(host->cmn, ev, host_emit, host);

@@ -240,7 +240,7 @@ void host_confirm_off(struct host *host, struct ctl_conn *conn, const struct ctl
 /* ---- host_ctl.c, host_admin.c, host_show.c ---- */
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req);
 void host_admin(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req);
-/* Not @asks_kernel: the module is not asked how many marks it has. */
+/* Not @asks_kernel: the module is not asked how many marks it has; no leg states are shown. */
 void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid,
 		      bool asks_kernel);
 /* All that lib/report reads. With life= of this process, the events after number after=. */

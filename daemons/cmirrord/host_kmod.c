@@ -190,8 +190,8 @@ static void instance_found(void *ctx, const struct kmc_instance *inst)
 		list[host->kmod_found_count++] = *inst;
 }
 
-/* What is there, and what is not any more. */
-static void all_look(struct host *host)
+/* What is there, and what is not any more. A known instance sends news unless these were lost. */
+static void instances_scan(struct host *host, bool looks_at_known)
 {
 	uint32_t i, k;
 	int r;
@@ -212,14 +212,20 @@ static void all_look(struct host *host)
 	}
 	for (k = 0; k < host->kmod_found_count; k++) {
 		const struct kmc_instance *inst = &host->kmod_found[k];
+		bool is_known = inst_of(host, inst->luid);
 
-		r = inst_of(host, inst->luid) ? 0 : instance_add(host, inst);
+		r = is_known ? 0 : instance_add(host, inst);
 		if (inst->ask & CMIRROR_ASK_CTR && kmc_ctr_done(host->kmc, inst->luid, r))
 			lg_line(LG_WARN, inst->uuid, "table was removed before its request was "
 				"answered");
-		if (!r)
+		if (!r && (!is_known || inst->ask || looks_at_known))
 			look(host, inst->luid);
 	}
+}
+
+static void all_look(struct host *host)
+{
+	instances_scan(host, true);
 }
 
 /* ---- news ---- */
@@ -240,7 +246,7 @@ static void news_take(struct host *host)
 		else if (inst_of(host, luid))
 			look(host, luid);
 		else
-			all_look(host);
+			instances_scan(host, false);
 	}
 	if (r == -ENOBUFS)
 		all_look(host);

@@ -147,7 +147,8 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	put_u64(conn, "paused", cml_throttle(mlog->cml, WIRE_THROTTLE_PAUSE));
 	put_u64(conn, "limit_kib_s", cml_throttle(mlog->cml, WIRE_THROTTLE_RATE));
 	put_u64(conn, "suspect_sent", show.is_suspect_sent);
-	host_legs_show(conn, mlog);
+	if (asks_kernel)	/* levels is polled, and these keys would double its size */
+		host_legs_show(conn, mlog);
 	host_show_wait(conn, mlog);
 	if (mlog->host->conf.allow_no_fencing && !clu_fencing_on(mlog->host->clu))
 		ctl_put(conn, "warning", "fencing is off: data is at risk when a node hangs");
