@@ -328,25 +328,35 @@ uint32_t record_force_get(const char *dm_uuid)
 	return number_read(dm_uuid, ".force");
 }
 
-void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)
-{
-	record_each_except(NULL, fn, ctx);
-}
-
-void record_each_except(bool (*is_skipped)(const char *dm_uuid),
-			void (*fn)(void *ctx, const struct record *record), void *ctx)
+void record_each_uuid(void (*fn)(void *ctx, const char *dm_uuid), void *ctx)
 {
 	DIR *dir = opendir(RECORD_DIR);
-	struct record record;
 	struct dirent *entry;
 
 	while (dir && (entry = readdir(dir)))
-		if (cvw_dm_uuid_is_valid(entry->d_name) &&
-		    !(is_skipped && is_skipped(entry->d_name)) &&
-		    !record_read(entry->d_name, &record))
-			fn(ctx, &record);
+		if (cvw_dm_uuid_is_valid(entry->d_name))
+			fn(ctx, entry->d_name);
 	if (dir)
 		(void)closedir(dir);
+}
+
+struct record_visitor {
+	void (*fn)(void *ctx, const struct record *record);
+	void *ctx;
+};
+
+static void record_visit(void *ctx, const char *dm_uuid)
+{
+	const struct record_visitor *visitor = ctx;
+	struct record record;
+
+	if (!record_read(dm_uuid, &record))
+		visitor->fn(visitor->ctx, &record);
+}
+
+void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)
+{
+	record_each_uuid(record_visit, &(struct record_visitor){ fn, ctx });
 }
 
 static int file_lock(const char *dm_uuid, const char *suffix, unsigned int wait_ms)

@@ -78,8 +78,8 @@ bool record_is_given_up(const char *dm_uuid, const char *leg_uuid);
 
 /* Call @fn for each readable record. */
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx);
-void record_each_except(bool (*is_skipped)(const char *dm_uuid),
-			void (*fn)(void *ctx, const struct record *record), void *ctx);
+/* The same without reading them. */
+void record_each_uuid(void (*fn)(void *ctx, const char *dm_uuid), void *ctx);
 
 /* Take the lock file, waiting up to @wait_ms (0 = not at all). Returns an fd to keep, or -EAGAIN,
  * or negative errno. */

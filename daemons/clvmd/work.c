@@ -59,6 +59,7 @@ void work_say(const char *fmt, ...)
 		if (line[i] == '\n')
 			line[i] = ' ';
 	line[n] = '\n';
+	(void)fflush(stdout);	/* see say_level() */
 	/* One write: lines of different sources do not mix. A dead clvmd is seen when we read. */
 	if (write(STDOUT_FILENO, line, (size_t)n + 1) < 0)
 		return;

@@ -245,12 +245,11 @@ static void on_log(void *ctx, const char *uuid, const struct legs_report *report
 		m->status = report->status;
 }
 
-static void on_record(void *ctx, const struct record *record)
+static void on_record(const struct record *record)
 {
 	bool is_unfinished = record_reload_is_due(record->dm_uuid, NULL);
 	struct watched *m = (is_unfinished ? watched_get : watched_find)(record->log_uuid);
 
-	(void)ctx;
 	if (m && m->pass != monitor.pass && record->phase == RECORD_ACTIVE &&
 	    job_fork(&m->table.pid))
 		cleanup_job(record);
@@ -308,6 +307,15 @@ static bool is_idle(const char *dm_uuid)
 	return false;
 }
 
+static void on_uuid(void *ctx, const char *dm_uuid)
+{
+	struct record record;
+
+	(void)ctx;
+	if (!is_idle(dm_uuid) && !record_read(dm_uuid, &record))
+		on_record(&record);
+}
+
 /*
  * Between full passes, idle mirrors are left out, or activating many would take quadratic time.
  * @watch becomes readable when a log changes after this call has seen it.
@@ -332,7 +340,7 @@ static void pass_run(struct pollfd *watch, int events_fd)
 	if (watch->fd < 0)
 		watch->fd = legs_ctl_watch_send(CMIRRORD_SOCKET, &monitor.cursor, WATCH_MS,
 						&ignored);
-	record_each_except(is_idle, on_record, NULL);
+	record_each_uuid(on_uuid, NULL);
 	for (struct watched *m = watched; m < watched + CMQ_LOGS_MAX; m++)
 		if (*m->log_uuid && m->pass != monitor.pass)
 			memset(m, 0, sizeof(*m));

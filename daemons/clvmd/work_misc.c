@@ -74,10 +74,11 @@ static void say_wish(void *ctx, const char *uuid)
 		work_say("refresh %s", uuid);
 }
 
+/* Buffered: a write for each mirror would wake clvmd as often. */
 static void say_level(void *ctx, const char *uuid, bool is_synced)
 {
 	(void)ctx;
-	work_say("level %d %s", is_synced, uuid);
+	printf("level %d %s\n", is_synced, uuid);
 }
 
 /* Logs that cmirrord serves. The kernel would wait for its word on any other. */
@@ -113,7 +114,9 @@ static void read_errors_look(const struct record *record)
 
 	if (record_reload_is_due(record->dm_uuid, NULL))
 		return;
-	dmdev_leg_errors(data_device_of(record->dm_uuid).uuid, &read_errors, &write_errors);
+	/* Few mirrors have a layer, and looking for one takes two more ioctls. */
+	if (!dmdev_leg_errors(record->dm_uuid, &read_errors, &write_errors))
+		dmdev_leg_errors(data_device_of(record->dm_uuid).uuid, &read_errors, &write_errors);
 	if (read_errors && has_bad_ranges(record))
 		work_say("rewrite %s", record->dm_uuid);
 	else if (read_errors)
@@ -184,6 +187,7 @@ static int watch_prepare(struct work *w, struct cm_errmsg *err)
 
 		active.count = 0;
 		is_up = !cmq_look(&watch, err);
+		(void)fflush(stdout);
 		if (is_up != was_up)
 			work_say("cmirrord %s", is_up ? "up" : "down");
 		if (!is_up)

@@ -206,15 +206,15 @@ static struct snapshot {
 	uint64_t generation;
 } snapshots[MIRRORS_MAX];
 
-static void snapshot_take(void *ctx, const struct record *record)
+static void snapshot_take(void *ctx, const char *dm_uuid)
 {
 	struct snapshot *s = &snapshots[snapshot_count];
 
 	(void)ctx;
 	if (snapshot_count == MIRRORS_MAX)
 		return;
-	s->generation = record_generation(record->dm_uuid);
-	if (!record_read(record->dm_uuid, &s->record) && s->record.phase == RECORD_ACTIVE)
+	s->generation = record_generation(dm_uuid);
+	if (!record_read(dm_uuid, &s->record) && s->record.phase == RECORD_ACTIVE)
 		snapshot_count++;
 }
 
@@ -301,7 +301,7 @@ static void pass_run(void)
 
 	pass++;
 	snapshot_count = 0;
-	record_each(snapshot_take, NULL);
+	record_each_uuid(snapshot_take, NULL);
 	extent_map_forget_labels();
 	for (uint32_t i = 0; i < snapshot_count; i++)
 		stamps[i] = mirror_verify(&snapshots[i]);

@@ -436,17 +436,16 @@ int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *e
 int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *live,
 	      struct cm_errmsg *err)
 {
-	struct data_device device = data_device_of(dm_uuid);
-	struct mirror_table table;
-	int r = dmdev_info(device.uuid, info, err);
+	struct mirror_table table = { .device = data_device_of(dm_uuid) };
+	int r = dmdev_info(table.device.uuid, info, err);
 
 	memset(live, 0, sizeof(*live));
 	if (r || !info->exists || !info->has_live_table)
 		return r;
-	r = mirror_table_read(dm_uuid, &table, err);
+	r = mirror_table_fill(dm_uuid, info, &table, err);
 	if (!r)
 		*live = table.live;
-	return r == -EBADMSG && data_device_is_layer(&device) ? 0 : r;
+	return r == -EBADMSG && data_device_is_layer(&table.device) ? 0 : r;
 }
 
 static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,

@@ -172,20 +172,23 @@ static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *wr
 		dm_pool_destroy(mem);
 }
 
-void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
+bool dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
 	char *type = NULL, *params = NULL;
 	uint64_t start, len;
+	bool is_mirror = false;
 
 	*read_errors = *write_errors = 0;
 	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt)) {
 		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &params);
-		if (type && params && !strcmp(type, "mirror"))
+		is_mirror = type && params && !strcmp(type, "mirror");
+		if (is_mirror)
 			errors_parse(params, read_errors, write_errors);
 	}
 	if (dmt)
 		dm_task_destroy(dmt);
+	return is_mirror;
 }
 
 enum dmdev_legs dmdev_legs_look(const char *dm_uuid)

@@ -57,8 +57,11 @@ enum dmdev_legs { DMDEV_LEGS_GOOD, DMDEV_LEGS_READ_ERROR, DMDEV_LEGS_BAD };
  * dm-mirror keeps away from it. Good when nobody can say.
  */
 enum dmdev_legs dmdev_legs_look(const char *dm_uuid);
-/* The same per position in the table, as masks: with read errors only, and with other errors. */
-void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors);
+/*
+ * The same per position in the table, as masks: with read errors only, and with other errors.
+ * Returns whether the device has a mirror table.
+ */
+bool dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors);
 
 /*
  * Where the areas of a linear or striped device begin, in sectors of it: each segment, and in it

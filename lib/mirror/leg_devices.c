@@ -72,27 +72,33 @@ void leg_devices_find(const char *dm_uuid, struct mir_live *live)
 		(void)!dmdev_each(vg_prefix, device_match, live, &ignored);
 }
 
-int mirror_table_read(const char *dm_uuid, struct mirror_table *table, struct cm_errmsg *err)
+int mirror_table_fill(const char *dm_uuid, const struct dmdev_info *info,
+		      struct mirror_table *table, struct cm_errmsg *err)
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
+	int r = dmdev_table(table->device.uuid, type, params, &table->len_sect, err);
+
+	if (r)
+		return r;
+	if (strcmp(type, "mirror") != 0 || mir_line_parse(params, &table->live)) {
+		cm_err_set(err, "device %s has no mirror table but: %s %.100s", info->name, type,
+			   params);
+		return -EBADMSG;
+	}
+	table->dm_uuid = dm_uuid;
+	table->is_read_only = info->is_read_only;
+	leg_devices_find(dm_uuid, &table->live);
+	return 0;
+}
+
+int mirror_table_read(const char *dm_uuid, struct mirror_table *table, struct cm_errmsg *err)
+{
 	struct dmdev_info info;
 	int r;
 
 	table->device = data_device_of(dm_uuid);
 	r = dmdev_info(table->device.uuid, &info, err);
-	if (!r)
-		r = dmdev_table(table->device.uuid, type, params, &table->len_sect, err);
-	if (r)
-		return r;
-	if (strcmp(type, "mirror") != 0 || mir_line_parse(params, &table->live)) {
-		cm_err_set(err, "device %s has no mirror table but: %s %.100s", info.name, type,
-			   params);
-		return -EBADMSG;
-	}
-	table->dm_uuid = dm_uuid;
-	table->is_read_only = info.is_read_only;
-	leg_devices_find(dm_uuid, &table->live);
-	return 0;
+	return r ? r : mirror_table_fill(dm_uuid, &info, table, err);
 }
 
 struct device_names {

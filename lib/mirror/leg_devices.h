@@ -28,6 +28,9 @@ struct mirror_table {
 /* Reads the live table, and borrows @dm_uuid. 0; or with @err -ENOENT, -EBADMSG or -EIO. */
 int mirror_table_read(const char *dm_uuid, struct mirror_table *table,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for a caller that has set table->device, and has its @info. */
+int mirror_table_fill(const char *dm_uuid, const struct dmdev_info *info,
+		      struct mirror_table *table, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Loads it as the inactive table, after setting up its write-only devices. 0 or -EIO. */
 int mirror_table_load(struct mirror_table *table, uint32_t *cookie,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
