@@ -690,22 +690,16 @@ int kmc_thaw(struct kmc *kmc, uint64_t luid, uint64_t claim_id, const uint64_t *
 	return inst_end(kmc, nlh);
 }
 
-static int claim_push(struct kmc *kmc, const struct kmod_push *push)
-{
-	struct nlmsghdr *nlh = claim_begin(kmc, CMIRROR_CMD_CLAIM, push->luid, push->claim_id);
-
-	range_put(nlh, push->lo, push->hi);
-	mnl_attr_put(nlh, CMIRROR_A_BITS, (size_t)((push->hi - push->lo + 7) / 8), push->bits);
-	if (push->skipped_legs)	/* never with interface 1, which would reject it */
-		mnl_attr_put_u32(nlh, CMIRROR_A_SKIPPED_LEGS, push->skipped_legs);
-	return inst_end(kmc, nlh);
-}
-
 int kmc_claim(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t lo, uint64_t hi,
-	      const uint8_t *out)
+	      const uint8_t *out, uint32_t skipped_legs)
 {
-	return claim_push(kmc, &(struct kmod_push){ .luid = luid, .claim_id = claim_id, .lo = lo,
-						    .hi = hi, .bits = out });
+	struct nlmsghdr *nlh = claim_begin(kmc, CMIRROR_CMD_CLAIM, luid, claim_id);
+
+	range_put(nlh, lo, hi);
+	mnl_attr_put(nlh, CMIRROR_A_BITS, (size_t)((hi - lo + 7) / 8), out);
+	if (skipped_legs)	/* never with interface 1, which would reject it */
+		mnl_attr_put_u32(nlh, CMIRROR_A_SKIPPED_LEGS, skipped_legs);
+	return inst_end(kmc, nlh);
 }
 
 int kmc_claim_cut(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t hi)
@@ -766,7 +760,8 @@ static int push_send(struct kmc *kmc, const struct kmod_push *push)
 	case KMOD_PUSH_REGION_OUT:
 		return kmc_thaw(kmc, push->luid, push->claim_id, &push->region_nr);
 	case KMOD_PUSH_CLAIM:
-		return claim_push(kmc, push);
+		return kmc_claim(kmc, push->luid, push->claim_id, push->lo, push->hi, push->bits,
+				 push->skipped_legs);
 	case KMOD_PUSH_CLAIM_CUT:
 		return kmc_claim_cut(kmc, push->luid, push->claim_id, push->hi);
 	case KMOD_PUSH_CLAIM_END:

@@ -99,9 +99,9 @@ int kmc_freeze(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t lo, u
 /* @region NULL: all of the claim. */
 int kmc_thaw(struct kmc *kmc, uint64_t luid, uint64_t claim_id,
 	     const uint64_t *region) CM_MUST_CHECK;
-/* @out: one bit per region of the claim. */
+/* @out: one bit per region of the claim. The copy does not write @skipped_legs. */
 int kmc_claim(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t lo, uint64_t hi,
-	      const uint8_t *out) CM_MUST_CHECK;
+	      const uint8_t *out, uint32_t skipped_legs) CM_MUST_CHECK;
 int kmc_claim_cut(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t hi) CM_MUST_CHECK;
 int kmc_claim_end(struct kmc *kmc, uint64_t luid, uint64_t claim_id) CM_MUST_CHECK;
 /* One of the commands below that are in struct kmod_push. */

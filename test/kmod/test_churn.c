@@ -56,7 +56,7 @@ static void claim_any(struct kt *kt)
 	uint32_t lo = rnd(KT_REGIONS - 1);
 	uint32_t hi = lo + 1 + rnd(KT_REGIONS - lo);
 
-	(void)!kmc_claim(kt->kmc, kt->luid, CLAIM + 10 + rnd(2), lo, hi, out);
+	(void)!kmc_claim(kt->kmc, kt->luid, CLAIM + 10 + rnd(2), lo, hi, out, 0);
 }
 
 static void region_any(struct kt *kt, uint8_t op)

@@ -24,7 +24,7 @@ static void test_copy(struct kt *kt)
 	kt_fill(kt_dev("LEG0"), 21, 0xcc);
 	kt_fill(kt_dev("LEG1"), 21, 0xdd);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 18, 22, out), 0, "a claim");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 18, 22, out, 0), 0, "a claim");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 5000), "an idle mirror copies it");
 	IS_U64(kt_look(kt)->copied_count, 1, "one claim is told of");
 	OK(kt->look.copied[0].is_done && kt->look.copied[0].claim_id == CLAIM, "it is done");
@@ -59,7 +59,7 @@ static void test_cut(struct kt *kt)
 
 	slow_copy_begin(kt, 90, 94, 1500);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 90, 94, out), 0, "a claim without 91");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 90, 94, out, 0), 0, "a claim without 91");
 	kt_cover_await_write(kt, "LEG1");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), -EBUSY, "does not end while 90 is copied");
 	OK(!(kt->asked & CMIRROR_ASK_COPIED), "nor is it done");
@@ -76,11 +76,11 @@ static void test_older_first(struct kt *kt)
 	const uint8_t out[1] = { 0 };
 
 	slow_copy_begin(kt, 90, 94, 1000);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 88, 90, out), 0, "a claim of nothing");
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 1, 90, 92, out), 0, "a second one");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 88, 90, out, 0), 0, "a claim of nothing");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 1, 90, 92, out, 0), 0, "a second one");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "the first ends");
 	kt_cover_await_write(kt, "LEG1");
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 2, 92, 94, out), 0, "a third");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 2, 92, 94, out, 0), 0, "a third");
 	kt_asked_reset(kt);
 	while (kt_pump(kt, CMIRROR_ASK_COPIED, 8000) && !(kt_look(kt)->ask & CMIRROR_ASK_COPIED))
 		kt_asked_reset(kt);	/* of the first */
@@ -101,7 +101,7 @@ static void test_thawed_alone(struct kt *kt)
 
 	slow_copy_begin(kt, 95, 97, 1000);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 95, 97, out), 0, "a claim of two");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 95, 97, out, 0), 0, "a claim of two");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "one leaves it");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "it is done");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0x01, "with the other");
@@ -159,7 +159,7 @@ static void test_bad_ranges(struct kt *kt)
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, 1, 2, 2, 0, 0), -EINVAL, "empty");
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, 1, KT_REGIONS - 1, KT_REGIONS + 1, 0, 0), -ERANGE,
 	       "beyond the end");
-	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 0, 257, out), -EINVAL, "too long");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 0, 257, out, 0), -EINVAL, "too long");
 	IS_INT(kmc_oos(kt->kmc, kt->luid, CMIRROR_OP_SET, 64, out, 9), -ERANGE, "too many bits");
 	IS_INT(kmc_failed_done(kt->kmc, kt->luid, KT_REGIONS), -ERANGE, "no such region");
 }

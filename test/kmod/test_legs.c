@@ -35,7 +35,7 @@ static void test_write_fails(struct kt *kt)
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "all is durable");
 	IS_INT(kt_sync_count(), KT_REGIONS - 2, "what has failed stays out of sync");
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 5, 6, out), 0, "a claim of it");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 5, 6, out, 0), 0, "a claim of it");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 1000), "ends at once");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0, "who has a bad leg copies nothing");
 	IS_INT(kt_disk_mark(5), 1, "L27: the mark stays, whatever is said to be durable");

@@ -223,7 +223,7 @@ static void ep_claim(struct kt *kt)
 		kt_fill(kt_dev("LEG1"), i, (uint8_t)~id);
 	}
 	kt_asked_reset(kt);
-	if (kmc_claim(kt->kmc, kt->luid, id, lo, lo + count, out))
+	if (kmc_claim(kt->kmc, kt->luid, id, lo, lo + count, out, 0))
 		kt_die("claim", kmc_why(kt->kmc));
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, LONG_MS), "a claim is copied");
 	IS_INT(kt_look(kt)->copied[0].bits[0], (1u << count) - 1, "all of it");
@@ -295,7 +295,7 @@ static void crowd_ask(struct kt *kt)
 		memset(bits, 0, sizeof(bits));
 		(void)!kmc_oos(kt->kmc, luids[i], CMIRROR_OP_SET, 0, bits, sizeof(bits));
 		(void)!kmc_freeze(kt->kmc, luids[i], ++st.claim_id, 0, 8, 10, true);
-		(void)!kmc_claim(kt->kmc, luids[i], ++st.claim_id, 8, 16, bits);
+		(void)!kmc_claim(kt->kmc, luids[i], ++st.claim_id, 8, 16, bits, 0);
 	}
 }
 
@@ -370,7 +370,7 @@ static void leg_rebuild(struct kt *kt)
 		kt_die("missed regions", kmc_why(kt->kmc));
 	states_set(kt, (struct kmod_legs){ .written = 3, .current = 1 });
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, ++st.claim_id, 0, KT_REGIONS, none), 0, "rebuild");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, ++st.claim_id, 0, KT_REGIONS, none, 0), 0, "rebuild");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, LONG_MS) &&
 	   !memcmp(kt_look(kt)->copied[0].bits, used, sizeof(used)), "rebuild: all is copied");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, st.claim_id), 0, "rebuild: the claim ends");

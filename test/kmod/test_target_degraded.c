@@ -119,7 +119,7 @@ static void claim_start(struct kt *kt, uint32_t lo, uint32_t hi)
 	for (uint32_t region = lo; region < hi; region++)
 		kt_oos(kt, CMIRROR_OP_SET, region);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, lo, hi, none), 0, "a claim");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, lo, hi, none, 0), 0, "a claim");
 }
 
 /* Returns the mask of the copied regions. */

@@ -120,7 +120,7 @@ static void test_resync_read_fails(struct kt *kt)
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "no balancing");
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 10, 11, none), 0, "a copy from the failing leg");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 10, 11, none, 0), 0, "a copy from the failing leg");
 	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 10000), "fails");
 	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
 	IS_INT(legs_read(), FIRST, "this node still reads what others read");

@@ -99,7 +99,7 @@ static void test_copies(struct kt *kt)
 		kt_oos(kt, CMIRROR_OP_SET, region);
 	before = write_in_flight(kt, 40, 0x40);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 40, 44, none), 0, "a claim of four regions");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 40, 44, none, 0), 0, "a claim of four regions");
 	(void)kt_pump(kt, 0, 700);
 	during = kt_write_start(42, 0xaa);
 	(void)kt_pump(kt, 0, 700);
@@ -160,7 +160,7 @@ static void test_flush_fails_before_copy(struct kt *kt)
 	kt_oos(kt, CMIRROR_OP_SET, 70);
 	writer = write_in_flight(kt, 70, 0x70);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 70, 71, none), 0, "a copy waits for a write");
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 70, 71, none, 0), 0, "a copy waits for a write");
 	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
 	flush = kt_fsync_start();
 	(void)kt_pump(kt, 0, 300);
