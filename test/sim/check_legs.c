@@ -162,6 +162,19 @@ static void check_dirty(struct sim *s, const struct start *start, uint64_t at_ri
 	}
 }
 
+/* I22: an out-of-sync bit does not count while its copy would skip the current legs. */
+static void check_dirty_in_slots(struct sim *s, const struct start *start)
+{
+	const struct sim_truth *truth = check_truth(s);
+	uint64_t clean = regions_at_risk(s, start->current);
+
+	for (uint32_t slot = 0; slot < DISK_SLOTS_MAX; slot++)
+		clean &= ~truth->slot[slot];
+	if (clean)
+		sim_fail(s, "I22", "region %d has no dirty bit, but skipped legs 0x%x may differ",
+			 __builtin_ctzll(clean), start->current);
+}
+
 /* I7: plain LVM trusts a valid dm-log header, and copies from the first leg. */
 static void check_export(struct sim *s, const struct start *start)
 {
@@ -207,6 +220,8 @@ uint64_t check_starts(struct sim *s)
 	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
 		if (nd->live >= 0 && !nd->is_suspended)
 			check_readable(s, nd, checked);
+	if (move_is_skipping(s))
+		check_dirty_in_slots(s, &degraded->start[0]);
 	check_export(s, &degraded->start[0]);
 	return regions_differing(s, degraded->start[0].current);
 }

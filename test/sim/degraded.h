@@ -47,6 +47,8 @@ struct degraded {
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
 	uint32_t restored_current;	/* legs restored while current: gap G20 */
 	bool is_forced;			/* a stale leg was declared current */
+	bool has_equal_ended;		/* a member has been without the state "equal legs" */
+	bool has_reported[SIM_NODES];	/* a failed leg, during a move */
 };
 
 static inline bool is_scripted(const struct sim *s)
@@ -95,6 +97,10 @@ void aim_step(struct sim_node *nd, enum sim_change_step step);
 void move_legs_draw(struct sim *s);
 void move_devices_draw(struct sim *s);
 uint32_t move_skipped_legs(const struct sim_mirror *m, uint32_t region);	/* by its copy */
+void move_observe(const struct sim_node *nd);		/* after each step of the core */
+bool move_is_skipping(const struct sim *s);		/* do copies skip the current legs? */
+uint64_t move_news_delay_us(struct sim *s);
+void move_check_sent(const struct sim_node *nd, const struct wire_msg *msg);
 
 /* ---- scenarios.c ---- */
 bool scenario_run(struct sim *s);			/* false: the run is over */

@@ -190,6 +190,7 @@ void host_legs_observe(struct sim_node *nd)
 
 	if (!s->degraded || !nd->log)
 		return;
+	move_observe(nd);
 	cml_legs_status(nd->log, &nd->legs);
 	if (nd->legs.is_cut_off && !was_cut_off)
 		sim_mark(s, MARK_cut_off);

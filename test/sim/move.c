@@ -2,6 +2,7 @@
 /* move.c - with --move, a run begins where clvmd has started a pvmove of a two-leg mirror. */
 #include "test/sim/degraded.h"
 
+#include "lib/core/cml_int.h"
 #include "lib/format/legs_rules.h"
 
 #define TEMPORARY 2u
@@ -75,4 +76,45 @@ uint32_t move_skipped_legs(const struct sim_mirror *m, uint32_t region)
 		}
 	}
 	return 0;
+}
+
+/* Would a copy skip the current legs? No status reports this, so look into the core. */
+static bool is_skipping(const struct sim_node *nd)
+{
+	return nd->log && cml_is_whole(nd->log) && legs_needing_no_copy(nd->log);
+}
+
+void move_observe(const struct sim_node *nd)
+{
+	if (cml_is_whole(nd->log) && !nd->log->legs.run.are_equal)
+		nd->s->degraded->has_equal_ended = true;
+}
+
+bool move_is_skipping(const struct sim *s)
+{
+	for (uint32_t nr = 0; !s->degraded->has_equal_ended && nr < s->node_count; nr++)
+		if (is_skipping(&s->node[nr]))
+			return true;
+	return false;
+}
+
+/* In class "legs", cmirrord is slow: it may learn of an error and a frozen range together. */
+uint64_t move_news_delay_us(struct sim *s)
+{
+	if (s->opts.class != CLASS_LEGS || !s->degraded || s->is_healing || !move_is_skipping(s))
+		return 0;
+	return sim_rand(s, 200 * US_MS);
+}
+
+/* I6: the granted copy would set a region in sync without repairing the failed leg. */
+void move_check_sent(const struct sim_node *nd, const struct wire_msg *msg)
+{
+	bool *has_reported = &nd->s->degraded->has_reported[nd->nr];
+
+	if (msg->type == WIRE_LEG_CHANGE && msg->u.leg_change.op == WIRE_LEG_FAIL)
+		*has_reported = true;
+	if (msg->type == WIRE_ACK && !*has_reported && is_skipping(nd) &&
+	    nd->log->legs.run.member.errors & legs_needing_no_copy(nd->log))
+		sim_fail(nd->s, "I6", "node %u acknowledges a range before it reports a failed leg",
+			 nd->nr + 1);
 }

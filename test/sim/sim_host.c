@@ -194,6 +194,8 @@ static void fx_send(struct sim_node *nd, const struct cmn_effect *fx)
 	}
 	sim_trace(nd->s, nd, "sends %s seq %llu%s", wire_type_name(msg.type),
 		  (unsigned long long)msg.seq, msg_details(&msg, details, sizeof(details)));
+	if (nd->s->opts.is_move)
+		move_check_sent(nd, &msg);
 	sim_net_send(nd, fx->buf, fx->len_bytes);
 }
 

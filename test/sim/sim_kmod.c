@@ -86,10 +86,13 @@ static void ask(struct sim_mirror *m, uint32_t what)
 
 void sim_km_news(struct sim_mirror *m)
 {
+	uint64_t delay_us;
+
 	if (m->km.news_due)
 		return;
 	m->km.news_due = true;
-	mirror_after(m, sim_between(m->nd->s, 5, 200), news_ev);
+	delay_us = sim_between(m->nd->s, 5, 200);
+	mirror_after(m, delay_us + move_news_delay_us(m->nd->s), news_ev);
 }
 
 static void bits_out(struct kmod_bits *out, uint64_t id, uint64_t mask, uint64_t lo)
