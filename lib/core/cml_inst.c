@@ -486,8 +486,8 @@ void cml_inst_postsuspend(struct cml *log, struct cml_inst *inst, const struct k
 		cml_reply(log, req->luid, req->seq, req->type, 0);
 		return;
 	}
-	bits_fill(&log->dirty, false); /* all I/O has ended */
-	if (!cml_is_whole(log)) {      /* cannot be cleaned up now; the pump leaves when it can */
+	cml_clear_all(log); /* all I/O has ended */
+	if (!cml_is_whole(log)) { /* cannot be cleaned up now; the pump leaves when it can */
 		log->is_unswept = true;
 		log->unswept_failed |= cml_has_nosync(log) || cml_has_failed_log(log);
 		cml_reply(log, req->luid, req->seq, req->type, 0);

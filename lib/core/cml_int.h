@@ -745,6 +745,7 @@ bool cml_region_is_durable(const struct cml *log, uint64_t region_nr); /* bit se
 bool cml_region_reached(const struct cml *log, uint64_t region_nr, uint64_t need_gen);
 void cml_mark(struct cml *log, uint64_t region_nr);
 void cml_clear(struct cml *log, uint64_t region_nr);
+void cml_clear_all(struct cml *log);
 void cml_slot_pump(struct cml *log);
 void cml_slot_done(struct cml *log, struct cml_io *io);
 void cml_slot_unread(struct cml *log);

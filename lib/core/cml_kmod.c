@@ -219,8 +219,7 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 	mode_push(log);
 	claims_push(log);
 	memset(log->km.failed, 0, sizeof(log->km.failed));
-	bits_fill(&log->dirty, false);
-	log->batch_flushing = false;
+	cml_clear_all(log);
 	if (!log->cfg.is_core)
 		cml_marks_forget(log);
 }

@@ -283,10 +283,11 @@ void cml_req_mark(struct cml *log, struct cml_inst *inst, const struct kabi_req 
 /* Hazard D13: a failure is answered when the own mark is durable; the out-of-sync bit follows. */
 void cml_req_set_sync(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
 {
-	bool is_new;
+	bool is_new, is_copy = req->in_sync || cml_inst_is_assigned(log, inst, req->region_nr[0]);
 
-	if (req->in_sync || cml_inst_is_assigned(log, inst, req->region_nr[0])) {
-		cml_work_done(log, inst, req->region_nr[0], req->in_sync);
+	/* Always: the copy may belong to a range that only the previous cmirrord knew. */
+	cml_work_done(log, inst, req->region_nr[0], req->in_sync);
+	if (is_copy) {
 		cml_reply(log, req->luid, req->seq, req->type, 0);
 		if (req->in_sync)
 			return;

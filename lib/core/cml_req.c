@@ -283,7 +283,7 @@ static void req_dtr(struct cml *log, struct cml_inst *inst)
 	kept->is_running = 0;
 	legs_table_removed(log);
 	if (!cml_has_running(log))
-		bits_fill(&log->dirty, false);
+		cml_clear_all(log);
 }
 
 static bool regions_ok(const struct cml *log, const struct kabi_req *req)

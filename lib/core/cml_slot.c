@@ -62,6 +62,12 @@ void cml_clear(struct cml *log, uint64_t region_nr)
 	cml_recent_touch(&log->recent, region_nr); /* its last write may have ended only now */
 }
 
+void cml_clear_all(struct cml *log)
+{
+	bits_fill(&log->dirty, false);
+	log->batch_flushing = false; /* that flush may have started before the last write ended */
+}
+
 /* ---- writing ---- */
 
 static bool page_submit(struct cml *log, uint32_t page_nr)
@@ -149,7 +155,7 @@ static void whose_marks(struct cml *log)
 	if (cml_has_running(log))
 		return;
 	if (!may_run)
-		bits_fill(&log->dirty, false);
+		cml_clear_all(log);
 	if (!log->mark_count)
 		return;
 	log->unswept_failed = true;

@@ -301,6 +301,7 @@ bool cml_work_next(struct cml *log, struct cml_inst *inst, uint64_t *region_nr)
 		*region_nr = log->work[i].assigned - 1;
 		return true;
 	}
+	kept_of(log, inst)->assigned = 0; /* dm-mirror asks only while it copies nothing */
 	inst->wants_work = true;
 	if (!cmn_can_serve(log->cmn) || log->state != CML_ST_ACTIVE) {
 		log->wake_due = true; /* it will not ask again by itself */

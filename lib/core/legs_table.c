@@ -154,7 +154,7 @@ static void tables_suspended(struct cml *log)
 			continue;
 		inst->is_barred = log->unswept_failed = true;
 		cml_inst_stopped(log, inst);
-		bits_fill(&log->dirty, false);
+		cml_clear_all(log);
 		if (!cml_is_whole(log) || !legs_table_stopped(log))
 			log->is_unswept = true;
 	}

@@ -545,7 +545,7 @@ static void print_marks(void)
 }
 
 /* As found_by[], for log format 2. */
-static const struct {
+static const struct known_seed {
 	enum sim_class class;
 	enum sim_client client;
 	uint64_t seed;
@@ -567,6 +567,23 @@ static const struct {
 	{ CLASS_PARTITION, SIM_MIXED, 376 },	/* the client changed under a pin */
 };
 
+static const struct known_seed found_by_move[] = {
+	{ CLASS_PARTITION, SIM_MIXED, 13 },	/* reports of one failed write filled the queue */
+	{ CLASS_CRASH, SIM_MIXED, 143 },	/* a flush began before a table's last write */
+	{ CLASS_DAEMON, SIM_MIXED, 81 },	/* a forgotten copy failed, and held all writes */
+};
+
+static void seeds_start(struct plan plan, const struct known_seed *seed, size_t count,
+			void *failures)
+{
+	for (size_t i = 0; i < count; i++) {
+		plan.opts.class = seed[i].class;
+		plan.opts.client = seed[i].client;
+		plan.opts.seed = seed[i].seed;
+		sim_jobs_start(&plan.opts, false, ended, failures);
+	}
+}
+
 static void run_format2(const struct plan *defaults)
 {
 	static const enum sim_client clients[] = { SIM_STOCK, SIM_MIXED, SIM_TARGET };
@@ -586,18 +603,9 @@ static void run_format2(const struct plan *defaults)
 	plan.count = SEEDS_SCRIPTED;
 	for (plan.class = CLASS_OUTAGE; plan.class < CLASS_END; plan.class++)
 		run_client(&plan);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(found_by_format2); i++) {
-		plan.opts.class = found_by_format2[i].class;
-		plan.opts.client = found_by_format2[i].client;
-		plan.opts.seed = found_by_format2[i].seed;
-		sim_jobs_start(&plan.opts, false, ended, &failures);
-	}
-	/* Reports of one failed write filled the queue during a partition. */
+	seeds_start(plan, found_by_format2, CM_ARRAY_COUNT(found_by_format2), &failures);
 	plan.opts.is_move = true;
-	plan.opts.class = CLASS_PARTITION;
-	plan.opts.client = SIM_MIXED;
-	plan.opts.seed = 13;
-	sim_jobs_start(&plan.opts, false, ended, &failures);
+	seeds_start(plan, found_by_move, CM_ARRAY_COUNT(found_by_move), &failures);
 	sim_jobs_drain();
 	tell(!failures, "format 2: seeds that have found something");
 }

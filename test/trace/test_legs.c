@@ -157,6 +157,19 @@ static const char count_after_error[] =
 	TWO_STOCK DO("mark 2 3") "setsync 2 3 0 ...\n"
 	IS("count 2", "2 reply GET_SYNC_COUNT 0 15");
 
+/* The only member is told to copy region 0, and its cmirrord restarts. */
+#define FORGOTTEN_COPY \
+	"mirrored\nnosync\n" START_1 ACTIVATE(1) DO("suspect 1 1") SUSPEND(1) DO("resume 1") \
+	DO("legs 1") DO("wait 5000") IS("work 1", "1 reply GET_RESYNC_WORK 0 1 0") \
+	DAEMON_1_DIES "start 1\n" DO("view 2 1") ACTIVATE(1) \
+	IS("states 1", "current current, waits for 1")
+
+static const char forgotten_copy_fails[] =
+	FORGOTTEN_COPY DO("setsync 1 0 0") IS("states 1", "current current");
+
+static const char forgotten_copy_not_begun[] =
+	FORGOTTEN_COPY DO("work 1") IS("states 1", "current current");
+
 int main(void)
 {
 	trace_play("a failed leg is written until all have stopped reading it", three_steps);
@@ -178,5 +191,7 @@ int main(void)
 	trace_play("a copy without a record needs the witnesses, like a missing one", record_lost);
 	trace_play("a node that sees only the stale leg does not join", joins_without_current);
 	trace_play("dm-mirror is not made to forget a leg error", count_after_error);
+	trace_play("a failed copy no longer holds the first commit", forgotten_copy_fails);
+	trace_play("nor does a copy that the kernel never heard of", forgotten_copy_not_begun);
 	return tap_done();
 }
