@@ -18,6 +18,9 @@ for state in "active everywhere" inactive; do
 		fails on 1 lvreduce -f -l-1 "vg/$part"
 		fails on 1 lvrename vg "$part" other
 		fails on 1 lvconvert -y --type mirror -m1 "vg/$part"
+		fails on 1 lvconvert -y -m0 "vg/$part"
+		fails on 1 lvconvert -y --splitmirrors 1 -n other "vg/$part"
+		fails on 1 lvchange -y --resync "vg/$part"
 		fails on 1 lvcreate -y -s -l1 -n snap "vg/$part"
 		check_shape vg/data 2 mirrored
 	done
