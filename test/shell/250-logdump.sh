@@ -23,7 +23,7 @@ offline() { # offline FILE: a copy of the log
 mirror data 32M --mirrorlog disk
 wait_sync vg/data
 says 2 "show $log" '^format +clustered' '^out of sync +0 of 16 ' 'node '{1,2,3}', running'
-says 3 "verify $log" ': good: the header and 6 pages'
+says 3 "verify $log" ': good: the header and 8 pages' # two of them are leg records
 
 # Regions of 512 blocks: node 1 writes to region 3, node 2 to 10 and 11.
 bg 1 write1 verify write --dev /dev/vg/data --area 1536:2048 --seconds 100 --rate 100

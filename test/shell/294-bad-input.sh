@@ -42,7 +42,7 @@ refused 3 'not active on this node' lvrename $lv other
 
 echo "somebody else's lock"
 on 2 lvchange -aey $lv
-refused 1 'locked by other host' lvconvert -m+1 $lv
+refused 1 'active exclusively on another node' lvconvert -m+1 $lv
 refused 1 'locked by other host' "lvextend -l+1 $lv > /dev/null"
 refused 1 'active exclusively' lvchange -asy $lv
 
