@@ -454,7 +454,7 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 	if (find_live(opts, &c->lv))
 		return !c->lv.is_mirror && snapshot_refuses(&c->lv, "convert") ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
-	if (takes_lvs(opts) && inactive_origin_refuses(opts))
+	if (change_refuses_log(c->lv) || (takes_lvs(opts) && inactive_origin_refuses(opts)))
 		return STOCK_FAILED;
 	if (*c->lv.lv)
 		route = inactive_route(&c->lv, opts);

@@ -52,14 +52,18 @@ int unread_run(const struct opt_def *defs, int argc, char **argv)
 	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy)), unknown[64];
 	struct opts opts;
 	struct vg_lv live;
-	bool is_refused;
+	bool is_refused, is_log;
 
 	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
 	opts_parse_known(defs, argc, copy, &opts, unknown, sizeof(unknown));
 	is_refused = *unknown && !opts_has_any(&opts, "help longhelp version") &&
 		     touches_lvs(argv[0], &opts) && names_live(&opts, &live);
+	is_log = !is_refused && defs == opt_defs_lvconvert && opts.positional_count &&
+		 change_find(&opts, 0, &live) && change_refuses_log(live);
 	opts_free(&opts);
 	free(copy);
+	if (is_log)
+		return STOCK_INVALID;
 	if (!is_refused)
 		return stock_exec(argv);
 	fprintf(stderr,

@@ -236,10 +236,11 @@ static void lv_row(void *ctx, const char *line)
 	uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
 	lv->lock = lock_from_word(field[F_LOCK]);
 	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", field[F_LOCK]);
-	/* A sub-LV is left to plain LVM, although a mirrored log has the layout of a mirror. */
 	if (!vg_tags_hold(field[F_ROLE], "private")) {
 		lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
 		lv->is_linear = words_hold("linear striped linear,striped", field[F_LAYOUT]);
+	} else if (vg_tags_hold(field[F_ROLE], "log")) {
+		lv->is_mirrored_log = !strcmp(field[F_LAYOUT], "mirror");
 	}
 	lv->is_moving_plain = vg_tags_hold(field[F_TAGS], MOVE_TAG_PLAIN);
 	lv->is_moving = lv->is_moving_plain || vg_tags_hold(field[F_TAGS], MOVE_TAG);

@@ -40,6 +40,7 @@ struct vg_lv {
 	enum vg_lock lock;
 	char lock_name[32]; /* lvm's word for it */
 	bool is_mirror; /* segment type `mirror`, not raid1 */
+	bool is_mirrored_log;
 	bool is_linear; /* or striped */
 	bool is_moving, is_moving_plain; /* by pvmove; and a mirror only for that time */
 	bool is_former_mirror; /* lib/mirror/former_mirror.h; set only for -an and lvremove */
