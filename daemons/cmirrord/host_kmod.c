@@ -190,7 +190,13 @@ static void instance_found(void *ctx, const struct kmc_instance *inst)
 		list[host->kmod_found_count++] = *inst;
 }
 
-/* What is there, and what is not any more. A known instance sends news unless these were lost. */
+/* Any other may have changed without news, as by a refusal, and may hold up the new table. */
+static bool is_quiet(const struct kmc_instance *inst)
+{
+	return inst->state == CMIRROR_RUNNING && !inst->ask;
+}
+
+/* What is there, and what is not any more. */
 static void instances_scan(struct host *host, bool looks_at_known)
 {
 	uint32_t i, k;
@@ -218,7 +224,7 @@ static void instances_scan(struct host *host, bool looks_at_known)
 		if (inst->ask & CMIRROR_ASK_CTR && kmc_ctr_done(host->kmc, inst->luid, r))
 			lg_line(LG_WARN, inst->uuid, "table was removed before its request was "
 				"answered");
-		if (!r && (!is_known || inst->ask || looks_at_known))
+		if (!r && (!is_known || !is_quiet(inst) || looks_at_known))
 			look(host, inst->luid);
 	}
 }
