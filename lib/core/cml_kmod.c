@@ -219,7 +219,8 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 	mode_push(log);
 	claims_push(log);
 	memset(log->km.failed, 0, sizeof(log->km.failed));
-	cml_clear_all(log);
+	bits_fill(&log->dirty, false);
+	log->batch_flushing = false;
 	if (!log->cfg.is_core)
 		cml_marks_forget(log);
 }

@@ -62,10 +62,12 @@ void cml_clear(struct cml *log, uint64_t region_nr)
 	cml_recent_touch(&log->recent, region_nr); /* its last write may have ended only now */
 }
 
+/* One by one, so that a flush that is already running does not count for them. */
 void cml_clear_all(struct cml *log)
 {
-	bits_fill(&log->dirty, false);
-	log->batch_flushing = false; /* that flush may have started before the last write ended */
+	for (uint64_t r = bits_next_set(&log->dirty, 0); r < log->region_count;
+	     r = bits_next_set(&log->dirty, r + 1))
+		cml_clear(log, r);
 }
 
 /* ---- writing ---- */
