@@ -49,8 +49,8 @@ bool change_refuses_log(struct vg_lv lv)
 {
 	if (!lv.is_mirrored_log || lv.lock != VG_LOCK_DLM)
 		return false;
-	fprintf(stderr, "  The log of %s/%s cannot be converted by itself: run lvconvert "
-		"--mirrorlog or --repair on the mirror.\n", lv.vg, vg_top_name(lv.lv));
+	fprintf(stderr, "  The log of %s/%s cannot be changed by itself: name the mirror, for "
+		"example in lvconvert --mirrorlog.\n", lv.vg, vg_top_name(lv.lv));
 	return true;
 }
 

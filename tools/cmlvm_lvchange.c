@@ -229,6 +229,14 @@ static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
 	return false;
 }
 
+static bool any_is_refused(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	for (size_t i = 0; opts_has(opts, "resync") && i < lvs->count; i++)
+		if (change_refuses_log(lvs->lv[i]))
+			return true;
+	return is_unsharable(lvs, opts);
+}
+
 /* Stock lvm monitors and polls what is active by itself; clustered mirrors are clvmd's. */
 static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *opts)
 {
@@ -244,7 +252,7 @@ static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *
 int cmd_lvchange(int argc, char **argv)
 {
 	static const struct run_command command = {
-		.defs = opt_defs_lvchange, .is_stock = is_stock, .is_refused = is_unsharable,
+		.defs = opt_defs_lvchange, .is_stock = is_stock, .is_refused = any_is_refused,
 		.leaves = is_monitoring_of_stock, .run = change_all,
 	};
 

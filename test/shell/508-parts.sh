@@ -11,7 +11,7 @@ mirror data 8M
 wait_sync vg/data
 on 2 lvchange -aln vg/data
 for option in -y --of-a-newer-lvm; do
-	check_refusal 2 'log of vg/data cannot be converted' lvconvert $option -m0 vg/data_mlog
+	check_refusal 2 'log of vg/data cannot be changed' lvconvert $option -m0 vg/data_mlog
 done
 on 2 lvchange -aly vg/data
 for state in "active everywhere" inactive; do
