@@ -53,7 +53,9 @@ in_sync "another name"
 step lvconvert -R 512k vg/data
 in_sync "regions of another size"
 [ "$(on 1 dmsetup table vg-data | grep -c ' 1024 ')" = 1 ] || die "no regions of 512 KiB"
-step lvconvert -m+1 -b vg/data
+on 1 lvconvert -m+1 -b vg/data
+# The nodes reload one by one when the new leg becomes current.
+wait_for 10 "equal tables" check_tables vg/data
 step lvconvert -m-1 vg/data
 wait_sync vg/data
 kept=$(get_lv 1 vg/data_mimage_1 devices)

@@ -12,7 +12,7 @@ on 1 lvcreate -y -l6 -m1 -n data vg /dev/ubd{a,b,c}
 wait_sync vg/data
 writers_start /dev/vg/data 600 2048 100
 step lvconvert -m3 vg/data /dev/ubdc /dev/ubdd
-check_shape vg/data 4 disk
+check_shape vg/data 4 mirrored
 step lvconvert --splitmirrors 2 -n part vg/data /dev/ubdb /dev/ubdd
 check_legs_on vg/data /dev/ubda /dev/ubdc
 on 1 lvremove -y vg/part
