@@ -49,7 +49,7 @@ refused 1 'clvmd on n3 speaks protocol 7 to 7, clvmd on n1 1: install the same v
 	lvcreate -y -m1 -L 16M -n x vg
 refused 2 'clvmd on n3 speaks protocol 7 to 7, clvmd on n2 1: install the same version' \
 	lvchange -asy vg/data
-refused 3 'clvmd on n[12] speaks protocol 1 to 2, clvmd on n3 7: install the same version' \
+refused 3 'clvmd on n[12] speaks protocol 1 to 4, clvmd on n3 7: install the same version' \
 	lvcreate -y -m1 -L 16M -n x vg
 check_gone vg/x
 check_inactive vg/data 3
