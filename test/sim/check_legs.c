@@ -73,8 +73,7 @@ static void starts_refresh(struct sim *s)
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
 		leg_witnesses_add(&survey.witnesses, &s->set, &s->node[nr].witness);
 	for_each_leg(leg, s->set.logs)
-		survey.known[leg] =
-			leg_record_map(&degraded->array[leg].record, &s->set, &survey.record[leg]);
+		legs_survey_add(&survey, &s->set, leg, &degraded->array[leg].record);
 	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {
 		struct start start = { .visible = visible };
 
