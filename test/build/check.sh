@@ -115,12 +115,15 @@ like 'sources that change during a run' "$(check --all edits)" '^check: edits: t
 rm tree/edited
 is 'leave nothing to resume' "$(sums --all edits)" '1 passed, 1 failed, 0 skipped'
 
-script test/long/long.sh <<< 'printf "ok 1 - seed $CM_SEED\n1..1\n"'
+script test/long/long.sh <<< 'printf "ok 1 - seed $CM_SEED$CM_FROM\n1..1\n"'
 out=$(check --long)
 is '--long leaves out make check' "$?, $(last)" '0, 1 passed, 0 failed, 0 skipped'
-like 'and prints its seed' "$out" "ok 1 - seed $(sed -n 's/.*--long --seed //p' <<< "$out")\$"
+like 'and prints its seed' "$out" "ok 1 - seed $(sed -n 's/.*tests with seed //p' <<< "$out")\$"
+ok 'which is new each time' test "$(check --long | grep seed)" != "$(grep seed <<< "$out")"
+like '--from is passed on' "$(check --long --seed 1 --from 2-a)" 'ok 1 - seed 12-a$'
 like '--seed sets it' "$(check --long --seed 17)" 'ok 1 - seed 17$'
-for words in '--long --all' '--long --seed' '--long --seed x' '--seed 1' '--long a-good' --fresh; do
+for words in '--long --all' '--long --seed' '--long --seed x' '--seed 1' '--long a-good' --fresh \
+	'--long --from' '--from 2-a'; do
 	out=$(check $words)
 	is "$words is refused" "$?, ${out%%:*}" '2, usage'
 done

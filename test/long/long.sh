@@ -1,42 +1,90 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The suite of scripts/check --long: the shell tests in test/long/list, and a sample of the kill
-# tables that $CM_SEED selects. Prints TAP. With -n, only prints the tests in the list's format.
+# The suite of scripts/check --long: simulator seeds, the shell tests in test/long/list, and the
+# next share of the other long tests (rotation.sh). Prints TAP. With -n, only prints the shell tests
+# in the list's format.
+#
+# CM_SEED selects the simulator's seeds and the cells of the kill tables; by default it is new.
+# CM_FROM names the first test of the share. Such a run does not advance the rotation.
 set -u
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 . "$top/test/all/lib.sh"
-. "$top/test/shell/lib/sample.sh"
+. "$top/test/long/rotation.sh"
 
-sampled_tables=6
-export CM_KILLS=${CM_KILLS:-3} CM_SEED=${CM_SEED:-0}
+build=${CM_TOP_BUILDDIR:-$top/build/check}
+next_file=$build/long-next
+export CM_KILLS=${CM_KILLS:-3} CM_DEAF_S=${CM_DEAF_S:-120} CM_SEED=${CM_SEED:-$((SRANDOM >> 2))}
 # Nodes with the quick kernel need a third of the processor time.
 [ "${CM_KERNEL-}" != quick ] || export CM_RIGS=${CM_RIGS:-3}
 unset CM_ALL_STATE CM_CLIENT T S
 
-kill_tables() { grep -lw change_table "$top"/test/shell/6*.sh | xargs basename -s .sh; }
-
-plan() {
-	sed 's/#.*//' "$top/test/long/list"
-	kill_tables | sample $sampled_tables "$CM_SEED" | sed 's/$/ mixed/'
+bail_out() {
+	echo "Bail out! $*"
+	exit 1
 }
+
+first_index() {
+	if [ -n "${CM_FROM-}" ]; then
+		ring_index "$CM_FROM"
+	elif [ -s "$next_file" ]; then
+		ring_index "$(< "$next_file")"
+	else
+		index_of_day $((EPOCHSECONDS / 86400))
+	fi
+}
+
+# Tests of faults (2xx, 6xx and 8xx) get both kernel clients, unless they need a certain one.
+plan() {
+	local name
+	sed 's/#.*//' "$top/test/long/list"
+	for name in "${share[@]}"; do
+		if [[ $name == [268]* ]] &&
+			! grep -qE '^# (stock client$|rig: .*--module)' "$top/test/shell/$name.sh"
+		then
+			echo "$name mixed"
+		else
+			echo "$name default"
+		fi
+	done
+}
+
+# Two values of CM_SEED never have a simulator seed in common.
+seeds_run() {
+	local options start=$((10#$CM_SEED * 1000))
+	for options in '--client '{stock,module,mixed,target,'any --admin','any --core'} \
+		'--format 2 --client '{stock,mixed,target} '--move --client mixed'; do
+		# shellcheck disable=SC2086 # options are words
+		all_one "sim $options --seeds 20 --start $start" \
+			"$build/test/sim/sim" $options --seeds 20 --start $start
+		start=$((start + 20))
+	done
+}
+
+[[ -z ${CM_FROM-} || -e $top/test/shell/$CM_FROM.sh ]] || bail_out "unknown test: $CM_FROM"
+ring_read
+first=$(first_index)
+share_take "$first"
+next=${ring[(first + ${#share[@]}) % ${#ring[@]}]}
 
 declare -A tests_of=()
 while read -r name client; do
 	[ -n "$name" ] || continue
 	# test/shell/run would ignore a misspelled name among others.
-	if [[ ! -e $top/test/shell/$name.sh || ! $client =~ ^(default|mixed|module)$ ]]; then
-		echo "Bail out! test/long/list: unknown test or client: $name $client"
-		exit 1
-	fi
+	[[ -e $top/test/shell/$name.sh && $client =~ ^(default|mixed|module)$ ]] ||
+		bail_out "test/long/list: unknown test or client: $name $client"
 	tests_of[$client]+=" $name"
 	[ "${1-}" != -n ] || echo "$name $client"
 done < <(plan)
 [ "${1-}" != -n ] || exit 0
 
+echo "# to repeat this run: scripts/check --long --seed $CM_SEED --from ${share[0]}"
 echo "# to repeat the sample of one kill table:" \
 	"CM_SEED=$CM_SEED CM_KILLS=$CM_KILLS CM_CLIENT=mixed test/shell/run -v NAME"
+seeds_run
 for client in default mixed module; do
 	read -ra names <<< "${tests_of[$client]-}"
 	[ ${#names[@]} = 0 ] || CM_CLIENT=${client#default} all_shell $client "${names[@]}"
 done
+[ -n "${CM_FROM-}" ] || echo "$next" > "$next_file"
+echo "# the next share starts at $next; a round takes $(share_starts | wc -l) runs"
 all_finish

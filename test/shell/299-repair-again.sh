@@ -3,6 +3,7 @@
 # A repair dies before its commit: no writer sees an error, and clvmd begins another one.
 # Without monitoring it says what to type.
 # long
+# weight: 3
 # rig: --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"

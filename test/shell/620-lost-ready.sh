@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A disk dies when a change has been tried, and some nodes have suspended the mirror.
 # long
+# weight: 3
 # rig: --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A disk dies when a change is committed, and no node has its new table yet.
 # long
+# weight: 3
 # rig: --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # A process dies while a snapshot is created or removed. All nodes end up with what the
-# metadata says, no write fails, and no snapshot changes. CM_KILLS: "VICTIM:PHASE ..." (change.sh).
+# metadata says, no write fails, and no snapshot changes. CM_CELLS: "VICTIM:PHASE ..." (change.sh).
 # long
 # rig: --module all --script-time 1500
 . "$RIG_SRC/test/shell/lib/origin-kills.sh"
@@ -9,7 +9,7 @@
 mirror data 8M
 wait_sync vg/data
 load_start
-for kill in ${CM_KILLS:-commit1:suspended holder2:committed commit1:suspended holder2:committed \
+for kill in ${CM_CELLS:-commit1:suspended holder2:committed commit1:suspended holder2:committed \
 	holder2:resumed clvmd1:suspended}; do
 	killed "$kill"
 done

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg and its log copy move under GFS2, with every victim in every phase.
 # long
+# weight: 3
 # rig: --cluster --disks 3 --module all --script-time 6000
 . "$RIG_SRC/test/shell/lib/move-kills.sh"
 
