@@ -18,6 +18,7 @@
 #include "lib/mirror/refresh.h"
 
 #define LAYOUT_WAIT_MS 30000u
+#define UDEV_WAIT_S 2u
 
 static struct {
 	bool is_active, with_reload, was_late;
@@ -195,9 +196,10 @@ static int refresh_go(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
-/* The next node's turn does not wait for udev, which finds nothing new anyway. */
+/* udev finds nothing new, and its read of the mirror may need the next refresh to complete. */
 static void refresh_settle(void)
 {
+	dmdev_udev_limit(UDEV_WAIT_S);
 	dmdev_udev_wait(&refresh.cookie);
 }
 

@@ -21,6 +21,7 @@
 #include "lib/mirror/leftover.h"
 
 #define LEFTOVER_RETRY_MS 1000u /* udev's probes */
+#define UDEV_WAIT_S	75u	/* it is busy at boot; less than HOST_TIMEOUT_S */
 #define STALE_MAX	5u	/* other LVs are made at the same time */
 
 struct up {
@@ -363,6 +364,7 @@ static int up_prepare(struct work *w, struct cm_errmsg *err)
 	unsigned int tries = 0;
 	int r = record_dir_create(err);
 
+	dmdev_udev_limit(UDEV_WAIT_S);
 	if (!r && w->force && record_reload_is_due(w->dm_uuid, err) && *err->text) {
 		up.was_active = true;
 		return degraded_force_resume(w, err);
@@ -449,6 +451,12 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		r = record_write(&up.record, err);
 	}
 	act_settle(&up.act);
+	/* The caller would open a link that is missing, or that still leads to another device. */
+	if (!r && dmdev_udev_is_late()) {
+		cm_err_set(err, "udev has not created /dev/%s/%s within %u s: check systemd-udevd",
+			   w->vg, w->lv, UDEV_WAIT_S);
+		r = -EIO;
+	}
 	if (r && take_down(&undo_err))
 		work_say("log undo: %s", undo_err.text);
 	return r;

@@ -6,14 +6,19 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/sem.h>
 #include <sys/statvfs.h>
 #include <time.h>
 
 #include <libdevmapper.h>
 
 #define RETRY_STEP_MS	100u
+#define UDEV_WAIT_S	15u
+#define UDEV_LATE_WAIT_S 1u
 #define UDEV_ROOM_BYTES	(64u << 10)	/* a few devices, each with a record of a page */
 
+static unsigned int udev_wait_s = UDEV_WAIT_S;
+static bool is_udev_late;
 static void (*dm_line_fn)(const char *line);
 static char dm_last_error[160]; /* libdevmapper's last complaint, for the caller's one line */
 
@@ -502,12 +507,43 @@ int dmdev_udev_has_room(struct cm_errmsg *err)
 	return -ENOSPC;
 }
 
+void dmdev_udev_limit(unsigned int wait_s)
+{
+	udev_wait_s = wait_s;
+}
+
+bool dmdev_udev_is_late(void)
+{
+	return is_udev_late;
+}
+
+/* A cookie is the key of a semaphore that counts its owner and the unfinished events. */
+static bool udev_events_wait(int semaphore)
+{
+	struct timespec limit = { .tv_sec = is_udev_late ? UDEV_LATE_WAIT_S : udev_wait_s };
+	struct sembuf only_owner[] = { { .sem_op = -1 }, { .sem_op = 0 } };
+
+	while (semtimedop(semaphore, only_owner, CM_ARRAY_COUNT(only_owner), &limit))
+		if (errno != EINTR)
+			return errno != EAGAIN;
+	return true;
+}
+
 void dmdev_udev_wait(uint32_t *cookie)
 {
-	if (*cookie)
-		(void)dm_udev_wait(
-			*cookie); /* a failure is logged by the library; the device is there */
+	int semaphore;
+
+	if (!*cookie)
+		return;
+	semaphore = semget((key_t)*cookie, 1, 0);
 	*cookie = 0;
+	if (!udev_events_wait(semaphore) && !is_udev_late) {
+		is_udev_late = true;
+		if (dm_line_fn)
+			dm_line_fn("udev has not answered in time: its links in /dev may be late");
+	}
+	(void)semctl(semaphore, 0, IPC_RMID);
+	dm_task_update_nodes();
 }
 
 /* *is_new: there is an inactive table now; without @may_be_same there always is. */

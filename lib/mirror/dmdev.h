@@ -135,8 +135,15 @@ bool dmdev_has_target(const char *type);
  */
 int dmdev_udev_has_room(struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Wait until udev has worked off everything of *cookie; sets it to 0. */
+/*
+ * Waits until udev has processed the events of *cookie, and sets it to 0. udev reads the device, so
+ * it can hang with it, and it never answers for an event that it has timed out. The wait therefore
+ * ends after 15 s, or the time given to dmdev_udev_limit(). From then on udev counts as late in
+ * this process, and gets one second per call.
+ */
 void dmdev_udev_wait(uint32_t *cookie);
+void dmdev_udev_limit(unsigned int wait_s);
+bool dmdev_udev_is_late(void);
 
 /* Load a new inactive table for an existing device. 0 or -EIO. */
 int dmdev_load(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
