@@ -1,0 +1,27 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Prepares the random walk (doc/internals/walk.md). Sourced first.
+. "$RIG_SRC/test/shell/lib/arrays.sh"
+
+"${CC:-cc}" -std=gnu11 -O2 -D_GNU_SOURCE -o "$RIG_DIR/blockio" "$RIG_SRC/test/walk/blockio.c"
+arrays_vg a b c d
+on 1 vgchange -qq -s 1M vg
+
+walk() { python3 -B "$RIG_SRC/test/walk/walk.py" "$@"; }
+
+# walk_random STEPS: a whole test, which the environment can override.
+walk_random() {
+	local script
+	read -ra script <<< "${CM_SCRIPT-}"
+	walk --seed "${CM_SEED:-$SRANDOM}" --steps "${CM_STEPS:-$1}" --script "${script[@]}" || {
+		on_all timeout 10 cmirrorctl status || :
+		exit 1
+	}
+	walk_finish
+}
+
+walk_finish() {
+	local n
+	for n in $(rig_live); do on "$n" vgchange -qq -an vg; done
+	arrays_remove
+}

@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""Combinations that cmirror does not survive yet. Delete a row to put it into the walk.
+
+A round has the traits of all its steps and of all states that it has passed through. The walk
+takes no step that would give it every trait of a row.
+"""
+
+LEFT_OUT = {
+    # Plain LVM runs the mirror, without leg states.
+    'array loss under plain LVM': {'plain', 'storage'},
+    'array loss during a merge': {'merge', 'storage'},
+    'crash during a merge': {'merge', 'node'},
+    'changes through "lvm COMMAND"': {'bypass'},
+    # Failures are handled for each active mirror, not for each array.
+    'array loss with an inactive mirror': {'inactive', 'storage'},
+    'offline leg of an inactive mirror': {'inactive', 'offline'},
+    'second failure after a repair': {'repair', 'second-storage'},
+}
+
+
+def is_left_out(traits):
+    return any(row <= traits for row in LEFT_OUT.values())
+
+
+def traits_of(volume):
+    """The traits of a state that outlasts the step which caused it."""
+    if volume.is_mirror and not volume.is_busy and not volume.writers and not volume.must_run_on:
+        yield 'inactive'
+    if volume.is_exclusive and (volume.is_plain or volume.snapshots):
+        yield 'plain'
