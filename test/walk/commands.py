@@ -69,10 +69,12 @@ async def create_mirror(step, options, legs=2):
     lv, arrays = step.new_volume(), step.walk.volumes.metadata.arrays
     lv.is_nosync = '--nosync' in options
     lv.is_exclusive = lv.is_plain = '-aey' in options
-    pvs = ' '.join(map(path, step.random.sample(arrays, len(arrays))))
+    # A further PV gets a separate log copy.
+    count = min(len(arrays), legs + step.pick(0, 0, 1))
+    pvs = ' '.join(map(path, step.random.sample(arrays, count)))
     await step.run(f'lvcreate -y --type mirror -m{legs - 1} -l{step.pick(1, 2, 3)} '
                    f'-R{step.pick(16, 64, 512)}k {options} -n {lv.name} vg {pvs}')
-    step.expect(lv.uuid and len(lv.legs) == legs)
+    step.expect(lv.uuid and len(lv.legs) == legs and not lv.is_read_only)
     activated(lv, [step.node] if lv.is_exclusive else step.walk.cluster.nodes)
 
 

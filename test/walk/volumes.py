@@ -35,7 +35,7 @@ class Volume:
         self.name, self.fields = name, metadata.lvs[name]
         self.uuid, self.tags = self.fields['id'], self.fields.get('tags', [])
         self.extents, self.arrays = metadata.extents(name), metadata.arrays_of(name)
-        self.is_read_only = 'WRITE' not in ' '.join(self.fields['status'])
+        self.is_read_only = 'WRITE' not in ' '.join(self.fields['status'] + self.fields['flags'])
         self.legs = metadata.legs(name)
         self.is_mirror = self.legs != [name] and not self.has_tag('cmirror_move_plain')
         log = self.fields['segment1'].get('mirror_log')
