@@ -13,6 +13,8 @@
 #include "base/hash.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/mirror/metadata_parse.h"
+#include "lib/mirror/mir_sub.h"
 #include "lib/mirror/pvdev.h"
 #include "lib/mirror/vgtext.h"
 
@@ -120,18 +122,33 @@ char *metadata_cache_get(const char *vg)
 	return NULL;
 }
 
-void metadata_cache_put(const struct mir *mir, const char *text)
+/* Returns false unless the VG is shared and its PVs still have the version of @text. */
+static bool header_fill(const char *vg, const char *text, struct header *header)
+{
+	struct dm_config_tree *tree = metadata_parse_head(text);
+	const struct dm_config_node *node = tree ? mir_src_vg(tree, vg) : NULL;
+	const struct dm_config_node *keys = node ? node->child : NULL;
+	bool is_valid = keys && !strcmp(dm_config_find_str(keys, "lock_type", ""), "dlm") &&
+			version_read(vg, text, &header->version) &&
+			header->version.seqno == (uint64_t)dm_config_find_int64(keys, "seqno", 0);
+
+	if (is_valid)
+		(void)snprintf(header->lock_args, sizeof(header->lock_args), "%s",
+			       dm_config_find_str(keys, "lock_args", ""));
+	if (tree)
+		dm_config_destroy(tree);
+	return is_valid;
+}
+
+void metadata_cache_put(const char *vg, const char *text)
 {
 	char path[PATH_MAX], temporary[PATH_MAX];
-	const char *vg = mir->vg_name;
 	struct header header = { .created_s = time(NULL) };
 	bool is_written;
 	FILE *file;
 
-	if (strlen(text) < MIN_BYTES || strcmp(mir->lock_type, "dlm") != 0 ||
-	    !version_read(vg, text, &header.version) || header.version.seqno != mir->seqno)
+	if (strlen(text) < MIN_BYTES || !header_fill(vg, text, &header))
 		return;
-	(void)snprintf(header.lock_args, sizeof(header.lock_args), "%s", mir->vg_lock_args);
 	(void)snprintf(path, sizeof(path), CACHE_DIR "/%s", vg);
 	(void)snprintf(temporary, sizeof(temporary), CACHE_DIR "/%s:%d", vg, (int)getpid());
 	(void)mkdir(CACHE_DIR, 0700);

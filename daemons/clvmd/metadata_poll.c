@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "lib/mirror/lvm_cmd.h"
+#include "lib/mirror/reap.h"
 
 #define LVM_TIMEOUT_S	30
 #define LVM_RETRY_MS	30000U
@@ -84,7 +85,7 @@ void metadata_poll_read(struct metadata_poll *state, const struct record *record
 {
 	if (read_direct(state, record))
 		return;
-	if (cm_clock_ms() >= state->lvm_at_ms)
+	if (cm_clock_ms() >= state->lvm_at_ms && !reap_has_hung())
 		read_by_lvm(state, record);
 	else
 		text_set(state, NULL, false);

@@ -18,12 +18,12 @@
 #include "daemons/clvmd/commit_log.h"
 #include "daemons/clvmd/commit_steps.h"
 #include "daemons/clvmd/lv_kind.h"
+#include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/work_limits.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/log_init.h"
-#include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/mir_edit.h"
 
 #define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
@@ -152,7 +152,7 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect &&
 	    !w->needs_log_copies)
 		return 0;
-	r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 	if (!r && w->wrap_region_sect)
 		r = mir_edit_wrap(text, w->vg, w->lv, w->wrap_region_sect, &wrapped, err);
 	if (!r)

@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "daemons/clvmd/commit_steps.h"
+#include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/move_kind.h"
 #include "daemons/clvmd/work_limits.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/log_init.h"
-#include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/move.h"
 #include "lib/mirror/write_filter.h"
 
@@ -177,7 +177,7 @@ static int check(struct work *w, struct cm_errmsg *err)
 static int edit_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *text = NULL, *edited = NULL;
-	int r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
+	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 
 	if (!r)
 		r = step->edit(text, w->vg, w->lv, &edited, err);

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "lib/mirror/lvm_cmd.h"
+#include "lib/mirror/reap.h"
 
 #define AGE_MIN_MS	3000U
 #define AGE_MAX_MS	15000U
@@ -85,6 +86,8 @@ char *pv_search(const struct record *record)
 		text = cache_read(fd, header.text_bytes);
 	else if (!flock(fd, LOCK_EX | LOCK_NB))
 		text = cache_renew(fd, record->vg);
-	(void)close(fd);
+	/* The lock then stays with this job, so that other probes start no further LVM. */
+	if (!reap_has_hung())
+		(void)close(fd);
 	return text;
 }

@@ -9,11 +9,11 @@
 
 #include "daemons/clvmd/commit_steps.h"
 #include "daemons/clvmd/marks.h"
+#include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/snapshot_stack.h"
 #include "daemons/clvmd/work_limits.h"
 #include "lib/format/snap_store.h"
-#include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/mir_add_snapshot.h"
 #include "lib/mirror/pvdev.h"
 #include "lib/store/bdev.h"
@@ -135,7 +135,7 @@ static int creation_prepare(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
 		return -EINVAL;
 	}
-	r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 	if (!r)
 		r = mir_edit_snapshot(text, w->vg, w->lv, cow, action.name, action.chunk_sect,
 				      &edited, err);

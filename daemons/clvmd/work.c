@@ -15,7 +15,7 @@
 
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
-#include "daemons/clvmd/metadata_cache.h"
+#include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/move_kind.h"
 #include "daemons/clvmd/plain_lvm.h"
 #include "daemons/clvmd/origin_lock.h"
@@ -27,7 +27,7 @@
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/dmdev.h"
 #include "lib/mirror/extent_map.h"
-#include "lib/mirror/lvm_cmd.h"
+#include "lib/mirror/reap.h"
 
 #define LOCK_WAIT_MS	20000u	/* for another worker on the same mirror */
 
@@ -275,6 +275,9 @@ int work_main(int argc, char **argv)
 	r = stages_run(ops, &w);
 	if (ops->settle)
 		ops->settle();
+	/* Periodic work is not restarted while its worker lives. Recovery needs the other kinds. */
+	if (!ops->go && !ops->run && ops != &work_scan_ops)
+		reap_hung_wait();
 	mir_free(w.mir);
 	vgtext_pvs_free(w.pvs);
 	return r ? 1 : 0;
@@ -376,48 +379,32 @@ static int managed_from_text(const char *text, const char *vg_name, const char *
 	return mir_from_text(text, vg_name, lv_name, out, err);
 }
 
-static int mir_read(struct work *w, bool fills_cache, struct cm_errmsg *err)
+static int mir_read(struct work *w, enum metadata_source source, mir_parse *parse,
+		    struct cm_errmsg *err)
 {
 	char *text;
-	int r = record_dir_create(err);
+	int r = metadata_read(w->vg, source, &text, err);
 
-	if (!r)
-		r = lvm_cmd_vg_text(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
 	if (r)
 		return r;
-	r = text_take(w, text, managed_from_text, err);
-	if (!r && fills_cache)
-		metadata_cache_put(w->mir, text);
+	r = text_take(w, text, parse, err);
 	free(text);
 	return r;
 }
 
 int work_read_mir(struct work *w, struct cm_errmsg *err)
 {
-	return mir_read(w, false, err);
+	return mir_read(w, METADATA_PROGRAM, managed_from_text, err);
 }
 
 int work_read_mir_cached(struct work *w, struct cm_errmsg *err)
 {
-	char *text = metadata_cache_get(w->vg);
-	int r = text ? text_take(w, text, managed_from_text, err) : mir_read(w, true, err);
-
-	free(text);
-	return r;
+	return mir_read(w, METADATA_CACHE, managed_from_text, err);
 }
 
 int work_read_any(struct work *w, bool has_lock, struct cm_errmsg *err)
 {
-	char *text;
-	int r = record_dir_create(err);
-
-	if (!r)
-		r = lvm_here_vg_text(RECORD_DIR, w->vg, has_lock, &text, err);
-	if (r)
-		return r;
-	r = text_take(w, text, mir_any_from_text, err);
-	free(text);
-	return r;
+	return mir_read(w, has_lock ? METADATA_NO_LOCK : METADATA_LIBRARY, mir_any_from_text, err);
 }
 
 int work_read_disks(struct work *w, uint64_t seqno, struct cm_errmsg *err)

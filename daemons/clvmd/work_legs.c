@@ -21,6 +21,7 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/mirror/leftover.h"
+#include "lib/mirror/reap.h"
 
 #define IDLE_MS		2000U
 #define BUSY_MS		100U	/* while another worker has a table that is outdated */
@@ -203,6 +204,7 @@ static void probes_start(struct watched *m, const char *dm_uuid)
 				continue;
 			(void)setpriority(PRIO_PROCESS, 0, 0);
 			job_report(!leg_probe(dm_uuid, nr));
+			reap_hung_wait();	/* see pv_search() */
 			_exit(0);
 		}
 	}

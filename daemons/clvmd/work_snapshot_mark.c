@@ -10,9 +10,9 @@
 #include <string.h>
 
 #include "daemons/clvmd/marks.h"
+#include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "lib/daemon/ctl.h"
-#include "lib/mirror/lvm_cmd.h"
 
 #define REQUEST_TIMEOUT_S 60
 
@@ -31,7 +31,7 @@ static int snapshot_take(struct work *w, struct cm_errmsg *err)
 static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 {
 	char lv_uuid[MIR_UUID_BYTES], *text;
-	int r = lvm_here_vg_text(RECORD_DIR, w->vg, true, &text, err);
+	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 
 	if (r)
 		return r;

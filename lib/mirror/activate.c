@@ -146,6 +146,10 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 	if (act->is_mirror_up)
 		keep_first(&first, dmdev_remove(act->table.device.uuid, PART_RETRY_MS,
 						&act->cookie, err));
+	if (first) {	/* udev may hang with it open: it runs on, and needs its failed legs too */
+		act_settle(act);
+		return first;
+	}
 	act->is_mirror_up = false;
 	write_only_down(act->devs.leg, act->legs_up, &act->cookie);
 	for (; act->legs_up; act->legs_up--)

@@ -17,6 +17,7 @@
 
 #include "base/clock.h"
 #include "lib/mirror/lvm_here.h"
+#include "lib/mirror/reap.h"
 
 #define PATH_BYTES	256
 #define VG_NAME_BYTES	130
@@ -138,7 +139,8 @@ static int verdict(int status, const struct text *errors, const char *path,
 static int run(const char *path, char *const argv[], int timeout_s, struct text text[2],
 	       struct cm_errmsg *err)
 {
-	int out[2] = { -1, -1 }, errs[2] = { -1, -1 }, fds[2], status, r;
+	int out[2] = { -1, -1 }, errs[2] = { -1, -1 }, fds[2], status = 0, r;
+	uint64_t deadline_ms = cm_clock_ms() + (uint64_t)timeout_s * 1000;
 	pid_t pid;
 
 	if (pipe2(out, O_CLOEXEC) < 0 || pipe2(errs, O_CLOEXEC) < 0) {
@@ -159,14 +161,14 @@ static int run(const char *path, char *const argv[], int timeout_s, struct text 
 	out[1] = errs[1] = -1;
 	fds[0] = out[0];
 	fds[1] = errs[0];
-	r = collect(fds, text, (int64_t)cm_clock_ms() + (int64_t)timeout_s * 1000);
+	r = collect(fds, text, (int64_t)deadline_ms);
+	if (!r && !reap_until(pid, deadline_ms, &status))
+		r = -ETIMEDOUT;
 	if (r) {
-		(void)kill(pid, SIGKILL);
+		reap_kill(pid);
 		cm_err_set(err, "%s %s did not finish in %d s: %s", argv[0], argv[1],
 			   timeout_s, cm_strerror(r));
 	}
-	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-		;
 	if (!r)
 		r = verdict(status, &text[1], path, argv, err);
 out_pipes:

@@ -25,7 +25,7 @@
 /*
  * Run `lvm ARGS...` (@argv ends with NULL; argv[0] is "lvm") with stdin from /dev/null.
  *
- * @timeout_s  then the child is killed
+ * @timeout_s  then the child is killed, and left behind if it hangs (reap.h)
  * @out        its stdout, NUL-terminated, free() it; NULL when not wanted
  *
  * Returns 0 when lvm exited with 0; -EIO with the cause from its stderr in @err when it did not;

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * metadata_read.h - reads a VG's metadata text with a time limit.
+ *
+ * LVM reads every disk of the node, and any of them may hang. A child process therefore does the
+ * reading. It shares none of the worker's locks, so the worker can give up and release them.
+ */
+#ifndef CM_CLVMD_METADATA_READ_H
+#define CM_CLVMD_METADATA_READ_H
+
+#include "base/assert.h"
+#include "base/err.h"
+
+enum metadata_source {
+	METADATA_PROGRAM,	/* lvm vgcfgbackup */
+	METADATA_CACHE,		/* the same through metadata_cache.h */
+	METADATA_LIBRARY,	/* liblvm2cmd, which obeys lvm_here_disks() */
+	METADATA_NO_LOCK,	/* the same without taking the VG lock, which the caller may hold */
+};
+
+/* Returns 0 and *@text to free(), -ETIMEDOUT, -EBUSY (too many reads hang) or as lvm_cmd.h. */
+int metadata_read(const char *vg, enum metadata_source source, char **text,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

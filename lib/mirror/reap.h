@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * reap.h - collects child processes. Not even SIGKILL ends a process while its I/O hangs, so a
+ * plain waitpid() would pass the hang on to the parent and its locks. One thread.
+ */
+#ifndef CM_MIRROR_REAP_H
+#define CM_MIRROR_REAP_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+/* Returns whether @pid has ended by @deadline_ms (cm_clock_ms()). @status may be NULL. */
+bool reap_until(pid_t pid, uint64_t deadline_ms, int *status);
+/* Kills @pid and waits a second for it. If it is still there, it counts as hung. */
+void reap_kill(pid_t pid);
+
+/* Is a killed child still there? A caller that polls must not add another one each time. */
+bool reap_has_hung(void);
+/* Waits, without a limit, until none is. The caller must hold nothing that a recovery needs. */
+void reap_hung_wait(void);
+
+#endif
