@@ -6,7 +6,6 @@
  * server still writes to them. And lvmlockd may purge the origins' locks when it restarts.
  */
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include "daemons/clvmd/origin_lock.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/snapshot_stack.h"
+#include "daemons/clvmd/vg_jobs.h"
 #include "lib/daemon/csnapd_ctl.h"
 
 #define INTERVAL_MS	3000
@@ -94,7 +94,8 @@ static void origin_check(void *ctx, const struct record *record)
 	struct origin *origin;
 
 	(void)ctx;
-	if (record->phase != RECORD_ACTIVE || !stack_exists(record->dm_uuid))
+	if (record->phase != RECORD_ACTIVE || !vg_job_covers(record->dm_uuid) ||
+	    !stack_exists(record->dm_uuid))
 		return;
 	origin = origin_get(record->dm_uuid);
 	if (!origin || record_is_changing(record))
@@ -104,24 +105,22 @@ static void origin_check(void *ctx, const struct record *record)
 		prune(record);
 }
 
-/* Runs until clvmd closes its standard input. */
+static void pass_run(void)
+{
+	pass++;
+	record_each(origin_check, NULL);
+	for (struct origin *o = origins; o < origins + CSNAPD_STORES_MAX; o++) {
+		if (!o->pass || o->pass == pass)
+			continue;
+		metadata_poll_reset(&o->metadata);
+		o->pass = o->good_stamp = 0;
+	}
+}
+
 static int origins_watch(struct work *w, struct cm_errmsg *err)
 {
-	struct pollfd input = { .fd = STDIN_FILENO, .events = POLLIN };
-
 	(void)w;
-	(void)err;
-	while (poll(&input, 1, INTERVAL_MS) <= 0) {
-		pass++;
-		record_each(origin_check, NULL);
-		for (struct origin *o = origins; o < origins + CSNAPD_STORES_MAX; o++) {
-			if (!o->pass || o->pass == pass)
-				continue;
-			metadata_poll_reset(&o->metadata);
-			o->pass = o->good_stamp = 0;
-		}
-	}
-	return 0;
+	return vg_jobs_run(pass_run, INTERVAL_MS, err);
 }
 
 const struct work_ops work_origins_ops = { .verb = "origins", .prepare = origins_watch };

@@ -6,7 +6,6 @@
  * so this worker polls. It holds no lock while it reads, because a device may hang.
  */
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/metadata_poll.h"
 #include "daemons/clvmd/pin.h"
+#include "daemons/clvmd/vg_jobs.h"
 #include "lib/daemon/alarm.h"
 #include "lib/mirror/activate.h"
 #include "lib/mirror/extent_map.h"
@@ -33,11 +33,8 @@ struct verdict {
 	uint64_t extents;	/* if the extents agree with the metadata, their hash */
 };
 
-static struct group {
-	char id[RECORD_VG_ID_LEN];
-	uint64_t pass;		/* the last one that used it; 0 = free */
-	struct metadata_poll metadata;
-} groups[MIRRORS_MAX];
+static struct metadata_poll vg_metadata;
+static bool is_metadata_read;	/* in this pass */
 
 /*
  * Parsing a large VG for each mirror is costly, so unchanged inputs are not judged again. These are
@@ -45,22 +42,13 @@ static struct group {
  */
 static uint64_t judged[MIRRORS_MAX];
 static uint32_t snapshot_count;
-static uint64_t pass;
 
 static struct metadata_poll *metadata_get(const struct record *record)
 {
-	struct group *group = NULL;
-
-	for (struct group *g = groups; g < groups + MIRRORS_MAX; g++)
-		if (g->pass ? !memcmp(g->id, record->dm_uuid, sizeof(g->id)) : !group)
-			group = g;
-	if (!group)
-		return NULL;
-	if (group->pass != pass)
-		metadata_poll_read(&group->metadata, record);
-	memcpy(group->id, record->dm_uuid, sizeof(group->id));
-	group->pass = pass;
-	return &group->metadata;
+	if (!is_metadata_read)
+		metadata_poll_read(&vg_metadata, record);
+	is_metadata_read = true;
+	return &vg_metadata;
 }
 
 static void verdict_set(struct verdict *v, const char *problem, const char *remedy)
@@ -211,7 +199,7 @@ static void snapshot_take(void *ctx, const char *dm_uuid)
 	struct snapshot *s = &snapshots[snapshot_count];
 
 	(void)ctx;
-	if (snapshot_count == MIRRORS_MAX)
+	if (snapshot_count == MIRRORS_MAX || !vg_job_covers(dm_uuid))
 		return;
 	s->generation = record_generation(dm_uuid);
 	if (!record_read(dm_uuid, &s->record) && s->record.phase == RECORD_ACTIVE)
@@ -266,7 +254,7 @@ static uint64_t mirror_verify(struct snapshot *s)
 		dead_legs_report(s, &live);
 	metadata = metadata_get(record);
 	/* lvm also finds no VG when its devices have failed, which is reported elsewhere. */
-	if (!metadata || (!metadata->text && (!metadata->is_gone || work_parts_first_fails(&live))))
+	if (!metadata->text && (!metadata->is_gone || work_parts_first_fails(&live)))
 		return 0;
 	stamp = cm_hash64(stamp ^ metadata->stamp, record->dm_uuid, strlen(record->dm_uuid));
 	if (is_judged(stamp))
@@ -295,38 +283,34 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 	memset(judged, 0, sizeof(judged));
 }
 
+static void own_alarm_expire(void *ctx, const struct alarm *alarm)
+{
+	if (vg_job_covers(alarm->dm_uuid))
+		alarm_expire(ctx, alarm);
+}
+
 static void pass_run(void)
 {
 	uint64_t stamps[MIRRORS_MAX] = { 0 };
 
-	pass++;
+	is_metadata_read = false;
 	snapshot_count = 0;
 	record_each_uuid(snapshot_take, NULL);
 	extent_map_forget_labels();
 	for (uint32_t i = 0; i < snapshot_count; i++)
 		stamps[i] = mirror_verify(&snapshots[i]);
 	memcpy(judged, stamps, sizeof(judged));
-	alarm_each(ALARM_TABLE_MISMATCH, alarm_expire, NULL);
-	for (struct group *g = groups; g < groups + MIRRORS_MAX; g++) {
-		if (!g->pass || g->pass == pass)
-			continue;
-		metadata_poll_reset(&g->metadata);
-		g->pass = 0;
-	}
+	alarm_each(ALARM_TABLE_MISMATCH, own_alarm_expire, NULL);
+	if (!is_metadata_read)
+		metadata_poll_reset(&vg_metadata);
 }
 
-/* Runs until clvmd closes its standard input. */
 static int verify_prepare(struct work *w, struct cm_errmsg *err)
 {
-	struct pollfd input = { .fd = STDIN_FILENO, .events = POLLIN };
-
 	(void)w;
-	(void)err;
 	dmdev_log_to(NULL);	/* a device may be removed at any time */
-	do
-		pass_run();
-	while (poll(&input, 1, INTERVAL_MS) <= 0);
-	return 0;
+	alarm_each(ALARM_TABLE_MISMATCH, alarm_expire, NULL);	/* their VG may get no job */
+	return vg_jobs_run(pass_run, INTERVAL_MS, err);
 }
 
 const struct work_ops work_verify_ops = { .verb = "verify", .prepare = verify_prepare };
