@@ -16,6 +16,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/leg_io.h"
@@ -303,6 +304,14 @@ void fs_thaw(const char *dm_uuid)
 	if (lock >= 0)
 		(void)close(lock);
 	child_release();
+}
+
+bool fs_is_frozen_for(const char *dm_uuid, unsigned int ms)
+{
+	struct stat marker;
+
+	return !stat(record_path(dm_uuid, SUFFIX).text, &marker) &&
+	       time(NULL) - marker.st_mtime > (time_t)(ms / 1000);
 }
 
 void fs_thaw_abandoned(void)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* host_hung.h - the alarm for a leg or log whose I/O hangs on this node. */
+/* host_hung.h - the alarms for I/O that hangs on this node, in a disk or in the LV itself. */
 #ifndef CM_CLVMD_HOST_HUNG_H
 #define CM_CLVMD_HOST_HUNG_H
 
@@ -11,16 +11,17 @@
 
 struct host;
 
-/* A device-mapper device that had I/O in flight at the last tick. */
+/* A device-mapper device that had I/O in flight, or was suspended, at the last tick. */
 struct busy_device {
 	char name[16];		/* "dm-3" */
-	struct io_stall reads, writes;
-	bool is_seen, is_hung;
+	struct io_stall reads, writes, suspension;
+	bool is_seen, is_hung, stays_suspended;
 };
 
 /* Zero at first. */
 struct hung_watch {
 	bool is_clear;		/* it is known that no alarm is raised */
+	uint32_t ticks;
 	size_t count;
 	struct busy_device device[HUNG_DEVICES_MAX];
 };

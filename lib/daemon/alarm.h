@@ -15,6 +15,7 @@
 /* Kinds. These words appear in JSON, metrics and D-Bus; cmirrorctl(8) lists them. */
 #define ALARM_TABLE_MISMATCH	"table-mismatch"
 #define ALARM_IO_HUNG		"io-hung"
+#define ALARM_IO_HELD		"io-held"
 #define ALARM_REDUNDANCY_LOST	"redundancy-lost"
 
 #define ALARM_TEXT_BYTES	512U
