@@ -59,6 +59,15 @@ finds_in_c 'snprintf() is something else' '	snprintf(a); x->select(b); my_sleep(
 finds_in_c 'not in a string or a comment' '	p("sleep(1)"); /* gets(a) */' ''
 finds_in_c 'exit() in a library' '	exit(1);' 'exit() is not for a library'
 finds_in_c 'exit() in a daemon' '	exit(1);' '' daemons/a.c
+for call in 'dm_udev_wait(c)' 'waitpid(p, &s, 0)' 'flock(f(a), LOCK_EX)' 'fcntl(f, F_SETLKW, &l)' \
+	$'poll(&p, n(p),\n\t-1)' 'pthread_join(t, NULL)' 'lvm_here_vg_text(d)'; do
+	finds_in_c "${call%%(*}() without a limit" "	$call;" \
+		"${call%%(*}() without a time limit: see doc/internals/waits.md" daemons/a.c
+done
+finds_in_c 'calls with a limit' \
+	'	waitpid(-1, f(s), WNOHANG); flock(f, LOCK_EX | LOCK_NB); poll(p, 1, 5);' '' \
+	daemons/a.c
+finds_in_c 'a reviewed wait' '	waitpid(p, &s, 0);' '' daemons/clvmd/child.c
 finds_in_c 'a macro without parentheses' '#define A 1 << 2' \
 	'macro without parentheses around its value'
 finds_in_c 'a macro with them' '#define A (1 << 2)' ''
