@@ -10,6 +10,7 @@
 #include <linux/device-mapper.h>
 #include <linux/net.h>
 
+#include "compat/workqueue.h"
 #include "csnap_ioctl.h"
 #include "csnap_wire.h"
 

@@ -388,7 +388,7 @@ static int copier_init(struct csnap_copier *copier, const struct csnap_attach *a
 		return r;
 	if (bdev_of(copier->origin) == bdev_of(copier->cow))
 		return -ELOOP;
-	copier->wq = alloc_workqueue("csnap-copy", WQ_MEM_RECLAIM, 0);
+	copier->wq = alloc_workqueue("csnap-copy", WQ_MEM_RECLAIM | WQ_PERCPU, 0);
 	if (!copier->wq)
 		return -ENOMEM;
 	r = bioset_init(&copier->bios, JOB_COUNT, 0, BIOSET_NEED_BVECS);

@@ -19,7 +19,7 @@ int csnap_register(void)
 {
 	int r;
 
-	csnap_wq = alloc_workqueue("csnap", WQ_MEM_RECLAIM, 0);
+	csnap_wq = alloc_workqueue("csnap", WQ_MEM_RECLAIM | WQ_PERCPU, 0);
 	if (!csnap_wq)
 		return -ENOMEM;
 	r = type_register(&csnap_origin_type, &csnap_origin_reported, "snapshot-origin");

@@ -140,7 +140,7 @@ int csnap_target_ctr(struct dm_target *ti, unsigned int argc, char **argv,
 	INIT_LIST_HEAD(&target->ready);
 	INIT_WORK(&target->work, ready_work);
 	/* One per target, so that a device that blocks cannot occupy the rescuer of others. */
-	target->wq = alloc_workqueue("csnap-io", WQ_MEM_RECLAIM, 0);
+	target->wq = alloc_workqueue("csnap-io", WQ_MEM_RECLAIM | WQ_PERCPU, 0);
 	r = target->wq ? parse(target, argc, argv) : -ENOMEM;
 	if (r)
 		csnap_target_dtr(ti);

@@ -3,6 +3,7 @@
 #include <linux/module.h>
 #include <linux/slab.h>
 
+#include "compat/workqueue.h"
 #include "target.h"
 
 #define WRITE_REGIONS_MAX 64	/* bounds the time under a lock, and the wait for a resync */
@@ -126,7 +127,7 @@ static int workers_create(struct target *target)
 	if (!target->probe_page)
 		return -ENOMEM;
 	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
-	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI, 0);
+	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
 	if (!target->wq)
 		return -ENOMEM;
 	target->kcopyd = dm_kcopyd_client_create(&dm_kcopyd_throttle);
