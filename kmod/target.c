@@ -124,7 +124,8 @@ static int workers_create(struct target *target)
 	cmk_degraded_init(target);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
-	if (!target->probe_page)
+	target->bounce_page = alloc_page(GFP_KERNEL);
+	if (!target->probe_page || !target->bounce_page)
 		return -ENOMEM;
 	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
@@ -142,6 +143,8 @@ static void target_free(struct target *target)
 		destroy_workqueue(target->wq);
 	if (target->probe_page)
 		__free_page(target->probe_page);
+	if (target->bounce_page)
+		__free_page(target->bounce_page);
 	cmk_table_release(target);
 	kfree(target);
 }
@@ -283,6 +286,7 @@ static void target_resume(struct dm_target *ti)
 {
 	struct target *target = ti->private;
 
+	cmk_stable_writes_resume(ti);
 	target->was_open = disk_openers(dm_disk(dm_table_get_md(ti->table)));
 	suspend_set(target, SUSPEND_NONE);
 	if (!cmk_resume(target->log))
@@ -303,6 +307,8 @@ static struct target_type registered_type = {
 	.status = cmk_target_status,
 	.message = cmk_target_message,
 	.iterate_devices = target_iterate_devices,
+	/* The legs read a page at different times, so it must not change during writeback. */
+	.io_hints = cmk_stable_writes_hint,
 };
 
 int cmk_target_register(void)

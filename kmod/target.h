@@ -5,6 +5,7 @@
  *	target.c	what device-mapper calls
  *	target_table.c	parsing the table line
  *	target_write.c	writes, flushes and discards
+ *	target_bounce.c	repeating a write whose buffer a leg has rejected
  *	target_read.c	read balancing and retries
  *	target_resync.c	copying the regions that this node has claimed
  *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
@@ -22,6 +23,7 @@
 #include <linux/dm-kcopyd.h>
 
 #include "cmk.h"
+#include "compat/block.h"
 
 #define TARGET_LEGS_MAX		8
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
@@ -129,7 +131,8 @@ struct target {
 	enum suspend_kind suspend;
 	struct target_queue marking;	/* writes whose dirty bits are not on disk yet */
 	struct target_queue held;	/* writes that wait for a resync, the cluster or a table */
-	struct target_queue zeroing;	/* write-zeroes that a leg has rejected */
+	struct target_queue rewriting;	/* writes that a leg may accept in another form */
+	struct page *bounce_page;	/* belongs to the work of that queue */
 	struct target_queue rereading;	/* reads that failed on a leg */
 	struct work_struct event_work;
 
@@ -153,11 +156,10 @@ struct target_io {
 	struct cmk_write write;		/* its regions, of a read too */
 	atomic_t pending;
 	unsigned long failed_legs;
-	unsigned long medium_error_legs;	/* of these */
+	blk_status_t status[TARGET_LEGS_MAX];	/* of these */
 	u32 reached_legs;		/* that have the write, or have it in flight */
 	u8 read_leg;
 	u8 tries;			/* that ended in a bad range on every leg */
-	blk_status_t error;
 	u64 start_ns;			/* of a timed read, else 0 */
 } __aligned(__alignof__(struct bio));
 
@@ -192,6 +194,11 @@ bool cmk_may_balance(const struct cmk_log *log);
 void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
 
+/* ---- target_bounce.c: for a write whose clones have ended ---- */
+bool cmk_write_needs_bounce(const struct target_io *io);
+/* Sleeps. Updates io->failed_legs. */
+void cmk_write_bounce(struct target_io *io);
+
 /* ---- target_degraded.c ---- */
 void cmk_degraded_init(struct target *target);
 /* Under log->lock. Queues I/O that a failed leg holds up, unless a suspend has to end it. */
@@ -216,6 +223,13 @@ void cmk_resync_stop(struct target *target);	/* waits for running copies */
 void cmk_leg_submit(struct target_io *io, u32 leg_nr, bio_end_io_t *end);
 /* Records an error in the target_io. Returns the leg's number. */
 u32 cmk_leg_complete(struct bio *clone);
+/* Reads or writes the first @bytes of @page at @sector of the mirror, and sleeps until it ends. */
+blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector_t sector,
+			     struct page *page, u32 bytes);
+/* Those of io->failed_legs whose status @matches. */
+unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t));
+/* The result of I/O that no leg has served: the status that the legs agree on, or BLK_STS_IOERR. */
+blk_status_t cmk_legs_error(const struct target_io *io);
 /* Under log->lock. @legs has a bit per leg. */
 void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state);
 void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct sector_range range);

@@ -15,6 +15,12 @@ static bool is_read(const struct target_io *io)
 	return bio_op(io->bio) == REQ_OP_READ;
 }
 
+/* Only a working device gives these answers, so they need no test read. */
+static bool blames_range(blk_status_t status)
+{
+	return status == BLK_STS_MEDIUM || status == BLK_STS_NOSPC;
+}
+
 enum verdict cmk_stall(struct target_io *io, struct target_queue *queue)
 {
 	struct target *target = io->target;
@@ -78,7 +84,8 @@ static void write_continue(struct target_io *io)
 static void write_probe(struct target_io *io)
 {
 	struct cmk_log *log = io->target->log;
-	u32 suspects = io->failed_legs & ~(io->medium_error_legs & cmk_readable(log));
+	u32 working = cmk_legs_failed_with(io, blames_range) & cmk_readable(log);
+	u32 suspects = io->failed_legs & ~working;
 	u32 dead = cmk_probe_dead_legs(io->target, suspects, target_io_sector(io), true);
 	bool is_bad_range = !dead && io->failed_legs == target_io_missing(io) &&
 			    ++io->tries >= BAD_RANGE_TRIES;
@@ -93,7 +100,7 @@ static void write_probe(struct target_io *io)
 		cmk_states_fail(log, io->failed_legs);
 	spin_unlock_irq(&log->lock);
 	if (is_bad_range)
-		cmk_write_complete(io, BLK_STS_IOERR);
+		cmk_write_complete(io, cmk_legs_error(io));
 	else
 		write_continue(io);
 }
@@ -120,6 +127,8 @@ static void read_continue(struct target_io *io)
 	spin_unlock_irq(&log->lock);
 	if (verdict == IO_SUBMIT)
 		cmk_map_read(io);
+	else if (verdict == IO_FAIL && !untried)
+		target_io_end(io, cmk_legs_error(io));
 	else if (verdict != IO_QUEUED)
 		target_io_end(io, verdict_status(verdict));
 }
@@ -128,7 +137,7 @@ static void read_probe(struct target_io *io)
 {
 	struct target *target = io->target;
 	u32 leg_nr = io->read_leg;
-	bool is_bad_range = io->error == BLK_STS_MEDIUM ||
+	bool is_bad_range = blames_range(io->status[leg_nr]) ||
 			    cmk_probe_read_error(target, leg_nr, target_io_sector(io));
 
 	spin_lock_irq(&target->log->lock);

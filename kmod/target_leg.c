@@ -30,13 +30,46 @@ u32 cmk_leg_complete(struct bio *clone)
 	u32 leg_nr = clone - clones_of(io);
 
 	if (unlikely(clone->bi_status)) {
-		WRITE_ONCE(io->error, clone->bi_status);
+		io->status[leg_nr] = clone->bi_status;
 		set_bit(leg_nr, &io->failed_legs);
-		if (clone->bi_status == BLK_STS_MEDIUM)
-			set_bit(leg_nr, &io->medium_error_legs);
 	}
 	bio_uninit(clone);
 	return leg_nr;
+}
+
+blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector_t sector,
+			     struct page *page, u32 bytes)
+{
+	struct bio_vec vec;
+	struct bio bio;
+	int r;
+
+	bio_init(&bio, leg->dev->bdev, &vec, 1, opf);
+	bio.bi_iter.bi_sector = leg->offset + sector;
+	__bio_add_page(&bio, page, bytes, 0);
+	r = submit_bio_wait(&bio);
+	bio_uninit(&bio);
+	return errno_to_blk_status(r);
+}
+
+unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t))
+{
+	unsigned long legs = 0, nr;
+
+	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX)
+		if (matches(io->status[nr]))
+			legs |= BIT(nr);
+	return legs;
+}
+
+blk_status_t cmk_legs_error(const struct target_io *io)
+{
+	blk_status_t status = BLK_STS_OK;
+	unsigned long nr;
+
+	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX)
+		status = !status || status == io->status[nr] ? io->status[nr] : BLK_STS_IOERR;
+	return status ?: BLK_STS_IOERR;
 }
 
 static void state_raise(struct target *target, unsigned long nr, enum leg_state state)

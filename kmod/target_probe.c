@@ -12,18 +12,13 @@
 static bool block_is_readable(struct target *target, const struct target_leg *leg, sector_t sector)
 {
 	u32 bytes = min_t(u32, bdev_logical_block_size(leg->dev->bdev), PAGE_SIZE);
-	struct bio_vec vec;
-	struct bio bio;
-	int r;
+	blk_status_t status;
 
-	bio_init(&bio, leg->dev->bdev, &vec, 1, REQ_OP_READ);
-	bio.bi_iter.bi_sector = leg->offset + round_down(sector, bytes >> SECTOR_SHIFT);
-	__bio_add_page(&bio, target->probe_page, bytes, 0);
 	mutex_lock(&target->probe_mutex);
-	r = submit_bio_wait(&bio);
+	status = cmk_leg_page_io(leg, REQ_OP_READ, round_down(sector, bytes >> SECTOR_SHIFT),
+				 target->probe_page, bytes);
 	mutex_unlock(&target->probe_mutex);
-	bio_uninit(&bio);
-	return !r;
+	return !status;
 }
 
 static bool leg_responds(struct target *target, u32 leg_nr, sector_t sector, bool is_write)

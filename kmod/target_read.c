@@ -99,17 +99,19 @@ static u32 leg_choose(const struct target_io *io)
 	return __ffs(legs);
 }
 
+/* A read that is rejected as invalid counts against no leg. Another leg may still accept it. */
 static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
 {
 	struct sector_range range = { target_io_sector(io), bio_sectors(io->bio) };
 	struct target *target = io->target;
+	unsigned long bad = io->failed_legs & ~cmk_legs_failed_with(io, cmk_status_is_invalid);
 	unsigned long flags;
 
 	spin_lock_irqsave(&target->log->lock, flags);
 	if (status)
-		cmk_legs_fail(target, BIT(leg_nr), LEG_READ_FAILED);
+		cmk_legs_fail(target, bad & BIT(leg_nr), LEG_READ_FAILED);
 	else
-		cmk_legs_add_bad_range(target, io->failed_legs, range);
+		cmk_legs_add_bad_range(target, bad, range);
 	spin_unlock_irqrestore(&target->log->lock, flags);
 }
 
@@ -126,7 +128,10 @@ static bool read_is_repeated(struct target_io *io, blk_status_t status)
 		io->failed_legs = 0;
 		status = BLK_STS_OK;
 	}
-	cmk_queue_add(io, status ? &target->probing : &target->stalled);
+	if (status && !cmk_status_is_invalid(status))
+		cmk_queue_add(io, &target->probing);
+	else
+		cmk_queue_add(io, &target->stalled);
 	return true;
 }
 
@@ -164,7 +169,7 @@ void cmk_map_read(struct target_io *io)
 		if (cmk_has_leg_states(io->target->log))
 			cmk_queue_add(io, &io->target->stalled);
 		else
-			target_io_end(io, io->error);
+			target_io_end(io, cmk_legs_error(io));
 		return;
 	}
 	io->read_leg = leg_nr;

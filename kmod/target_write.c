@@ -57,7 +57,7 @@ static void write_failed(struct target_io *io)
 	failure_record(io);
 	inflight_leave(io);
 	if (io->failed_legs == target_all_legs(io->target))
-		target_io_end(io, BLK_STS_IOERR);
+		target_io_end(io, cmk_legs_error(io));
 	else
 		cmk_queue_add(io, &io->target->held);
 }
@@ -81,31 +81,42 @@ static void write_end(struct bio *clone)
 	cmk_leg_complete(clone);
 	if (!atomic_dec_and_test(&io->pending))
 		return;
-	if (unlikely(io->failed_legs) && bio_op(io->bio) == REQ_OP_WRITE_ZEROES)
-		cmk_queue_add(io, &io->target->zeroing);
+	if (unlikely(io->failed_legs) &&
+	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || cmk_write_needs_bounce(io)))
+		cmk_queue_add(io, &io->target->rewriting);
 	else
 		write_finish(io);
 }
 
 /* SCSI disks may advertise write-zeroes and then reject it. Such a leg gets ordinary writes. */
-static void zeroing_work(struct work_struct *work)
+static void zeroes_write(struct target_io *io)
 {
-	struct target *target = container_of(to_delayed_work(work), struct target, zeroing.work);
-	struct bio_list bios = cmk_queue_take(target, &target->zeroing);
 	unsigned long nr;
+
+	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX) {
+		const struct target_leg *leg = &io->target->leg[nr];
+		int r = blkdev_issue_zeroout(leg->dev->bdev, leg->offset + target_io_sector(io),
+					     bio_sectors(io->bio), GFP_NOIO, BLKDEV_ZERO_NOUNMAP);
+
+		io->status[nr] = errno_to_blk_status(r);
+		if (!r)
+			clear_bit(nr, &io->failed_legs);
+	}
+}
+
+static void rewriting_work(struct work_struct *work)
+{
+	struct target *target = container_of(to_delayed_work(work), struct target, rewriting.work);
+	struct bio_list bios = cmk_queue_take(target, &target->rewriting);
 	struct bio *bio;
 
 	while ((bio = bio_list_pop(&bios))) {
 		struct target_io *io = target_io_of(target, bio);
 
-		for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX) {
-			const struct target_leg *leg = &target->leg[nr];
-			sector_t start = leg->offset + target_io_sector(io);
-
-			if (!blkdev_issue_zeroout(leg->dev->bdev, start, bio_sectors(bio), GFP_NOIO,
-						  BLKDEV_ZERO_NOUNMAP))
-				clear_bit(nr, &io->failed_legs);
-		}
+		if (bio_has_data(bio))
+			cmk_write_bounce(io);
+		else
+			zeroes_write(io);
 		write_finish(io);
 	}
 }
@@ -121,7 +132,6 @@ void cmk_write_submit(struct target_io *io)
 	if (unlikely(legs != all) && bio_op(io->bio) == REQ_OP_DISCARD)
 		legs = 0;
 	io->failed_legs = 0;
-	io->medium_error_legs = 0;
 	io->reached_legs |= legs;
 	atomic_set(&io->pending, (int)hweight32(legs));
 	if (unlikely(!legs))
@@ -248,5 +258,5 @@ void cmk_writes_init(struct target *target)
 {
 	INIT_DELAYED_WORK(&target->marking.work, marking_work);
 	INIT_DELAYED_WORK(&target->held.work, held_work);
-	INIT_DELAYED_WORK(&target->zeroing.work, zeroing_work);
+	INIT_DELAYED_WORK(&target->rewriting.work, rewriting_work);
 }

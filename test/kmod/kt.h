@@ -116,6 +116,8 @@ void kt_cover(struct kt *kt, const char *var);
 void kt_cover_set(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms);
 int kt_cover_try(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms);
 int kt_uncover(struct kt *kt, const char *var);
+/* Gives a leg a table of reject/reject.c, which must be loaded. 0 when it worked. */
+int kt_cover_reject(struct kt *kt, const char *var, char direction, int error, int passing_sect);
 /* What is asked of the device waits until it is released. 0 when it worked. */
 int kt_cover_hold(struct kt *kt, const char *var);
 int kt_cover_release(struct kt *kt, const char *var);

@@ -66,14 +66,28 @@ void kt_cover(struct kt *kt, const char *var)
 	setenv(name, path, 1);
 }
 
+static int table_replace(struct kt *kt, const char *var, const char *table)
+{
+	return kt_sh(kt, "echo '%s' | dmsetup load kt-%s && "
+		     "dmsetup suspend --noflush --nolockfs kt-%s && dmsetup resume kt-%s",
+		     table, var, var, var);
+}
+
 int kt_cover_try(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms)
 {
 	char table[768];
 
 	table_of(table, sizeof(table), var, how, ms);
-	return kt_sh(kt, "echo '%s' | dmsetup load kt-%s && "
-		     "dmsetup suspend --noflush --nolockfs kt-%s && dmsetup resume kt-%s",
-		     table, var, var, var);
+	return table_replace(kt, var, table);
+}
+
+int kt_cover_reject(struct kt *kt, const char *var, char direction, int error, int passing_sect)
+{
+	char table[768];
+
+	snprintf(table, sizeof(table), "0 %u reject %s 0 %c %d %d", SECTORS, under_of(var),
+		 direction, error, passing_sect);
+	return table_replace(kt, var, table);
 }
 
 void kt_cover_set(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms)

@@ -42,7 +42,7 @@ install_module() {
 	[ $status != 77 ] || { no_module[$1]=$(tail -n 1 "$log"); return; }
 	[ $status = 0 ] && cp -al "$work/dest" "$dest" && module_make "$dest" >> "$log" 2>&1 &&
 		programs_make "$dest" >> "$log" 2>&1 &&
-		{ [ "$1" != debug ] || faults_make "$dest" >> "$log" 2>&1; } && return
+		{ [ "$1" != debug ] || test_module_make faults "$dest" >> "$log" 2>&1; } && return
 	note < "$log"
 	die "the kernel module does not build"
 }
@@ -61,15 +61,15 @@ programs_make() { # programs_make DEST
 	local programs
 	make --no-print-directory -s -C "$build/test" kmod-programs &&
 		mapfile -t programs < <(find "$build/test/kmod" -name 'test_*' ! -name '*.*') &&
-		install -D -t "$1/usr/local/lib/cmirror-kmod" "${programs[@]}"
+		install -D -t "$1/usr/local/lib/cmirror-kmod" "${programs[@]}" &&
+		test_module_make reject "$1" W=1 KCFLAGS=-Werror
 }
 
-# The module that does on purpose what the debug kernel is to find (421).
-faults_make() { # faults_make DEST
-	local ko=$work/faults
-	mkdir "$ko" && cp "$top"/test/kmod/faults/* "$ko/" &&
-		make --no-print-directory -s -C "$kdir" "${kernel_make[@]}" M="$ko" modules &&
-		install -D -m 644 -t "$1/usr/local/lib/cmirror-kmod" "$ko/faults.ko"
+test_module_make() { # test_module_make NAME DEST [VARIABLE...]: the module in test/kmod/NAME
+	local ko=$2-$1
+	mkdir "$ko" && cp "$top/test/kmod/$1"/* "$ko/" &&
+		make --no-print-directory -s -C "$kdir" "${kernel_make[@]}" M="$ko" "${@:3}" &&
+		install -D -m 644 -t "$2/usr/local/lib/cmirror-kmod" "$ko/$1.ko"
 }
 
 # depend DEST RELEASE: modules.dep and the like, of the kernel's own modules and those in DEST, so

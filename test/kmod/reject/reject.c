@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * reject.c - a linear target that fails bios with a chosen error; the kernel's test targets give
+ * only EIO. Bios of up to SECTORS pass, and so do those of the other direction.
+ *
+ *	reject DEVICE OFFSET r|w ERRNO SECTORS
+ *
+ * The table is refused if the kernel has no block status for ERRNO.
+ */
+#include <linux/device-mapper.h>
+#include <linux/module.h>
+#include <linux/slab.h>
+
+struct reject {
+	struct dm_dev *dev;
+	u32 offset, passing_sect;
+	bool is_write;
+	blk_status_t status;
+};
+
+static int reject_ctr(struct dm_target *ti, unsigned int argc, char **argv)
+{
+	struct reject parsed;
+	int error, r;
+
+	if (argc != 5 || kstrtou32(argv[1], 10, &parsed.offset) || kstrtoint(argv[3], 10, &error) ||
+	    kstrtou32(argv[4], 10, &parsed.passing_sect))
+		return -EINVAL;
+	parsed.is_write = *argv[2] == 'w';
+	parsed.status = errno_to_blk_status(-error);
+	if (blk_status_to_errno(parsed.status) != -error)
+		return -EOPNOTSUPP;
+	r = dm_get_device(ti, argv[0], dm_table_get_mode(ti->table), &parsed.dev);
+	if (r)
+		return r;
+	ti->num_flush_bios = 1;
+	ti->private = kmemdup(&parsed, sizeof(parsed), GFP_KERNEL | __GFP_NOFAIL);
+	return 0;
+}
+
+static void reject_dtr(struct dm_target *ti)
+{
+	struct reject *reject = ti->private;
+
+	dm_put_device(ti, reject->dev);
+	kfree(reject);
+}
+
+static int reject_map(struct dm_target *ti, struct bio *bio)
+{
+	const struct reject *reject = ti->private;
+
+	if (op_is_write(bio_op(bio)) == reject->is_write &&
+	    bio_sectors(bio) > reject->passing_sect) {
+		bio->bi_status = reject->status;
+		bio_endio(bio);
+		return DM_MAPIO_SUBMITTED;
+	}
+	bio_set_dev(bio, reject->dev->bdev);
+	bio->bi_iter.bi_sector = reject->offset + dm_target_offset(ti, bio->bi_iter.bi_sector);
+	return DM_MAPIO_REMAPPED;
+}
+
+static int reject_iterate_devices(struct dm_target *ti, iterate_devices_callout_fn fn, void *data)
+{
+	struct reject *reject = ti->private;
+
+	return fn(ti, reject->dev, reject->offset, ti->len, data);
+}
+
+static struct target_type reject_type = {
+	.name = "reject",
+	.version = { 1, 0, 0 },
+	.module = THIS_MODULE,
+	.ctr = reject_ctr,
+	.dtr = reject_dtr,
+	.map = reject_map,
+	.iterate_devices = reject_iterate_devices,
+};
+
+static int __init reject_init(void)
+{
+	return dm_register_target(&reject_type);
+}
+
+static void __exit reject_exit(void)
+{
+	dm_unregister_target(&reject_type);
+}
+
+module_init(reject_init);
+module_exit(reject_exit);
+MODULE_DESCRIPTION("Test target that fails bios with a chosen error");
+MODULE_LICENSE("GPL");

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* Errors that are no fault of a leg, with both log formats: rejected buffers, and full arrays. */
+#include "test/kmod/kt.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#define MIRROR		"/dev/mapper/kt"
+#define LONG_MS		20000
+#define PAGE_BYTES	4096
+#define PAGE_SECT	8
+#define IO_BYTES	(3 * PAGE_BYTES + 512)
+
+static _Alignas(PAGE_BYTES) uint8_t buffer[5 * PAGE_BYTES];
+
+/* Returns 0 or the errno. The data begins @skew bytes into a page, and is split after @head. */
+static int transfer(struct kt *kt, bool is_write, size_t skew, size_t head)
+{
+	const struct iovec vec[] = { { buffer, head }, { buffer + head + skew, IO_BYTES - head } };
+	pid_t pid;
+
+	for (size_t i = 0; i < sizeof(buffer); i++)
+		buffer[i] = (uint8_t)random();
+	pid = fork();
+	if (!pid) {
+		int fd = open(MIRROR, O_RDWR | O_DIRECT);
+
+		_exit((is_write ? pwritev : preadv)(fd, vec, 2, KT_REGION_BYTES) < 0 ? errno : 0);
+	}
+	return kt_wait(kt, pid, LONG_MS);
+}
+
+static bool leg_read(const char *leg, uint8_t *to)
+{
+	int fd = open(kt_dev(leg), O_RDONLY | O_DIRECT);
+	bool is_read = pread(fd, to, IO_BYTES, KT_REGION_BYTES) == IO_BYTES;
+
+	(void)close(fd);
+	return is_read;
+}
+
+/* With NULL, any contents will do. */
+static bool both_legs_have(const uint8_t *data)
+{
+	static _Alignas(PAGE_BYTES) uint8_t leg[2][sizeof(buffer)];
+
+	return leg_read("LEG0", leg[0]) && leg_read("LEG1", leg[1]) &&
+	       !memcmp(leg[0], leg[1], IO_BYTES) && (!data || !memcmp(leg[0], data, IO_BYTES));
+}
+
+static bool is_healthy(struct kt *kt)
+{
+	return !kt_look(kt)->failed_legs && !kt_sh(kt, "dmsetup status kt | grep ' 1 AA '");
+}
+
+static void legs_restore(struct kt *kt)
+{
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+}
+
+static void test_rejected_write(struct kt *kt, int error)
+{
+	for (int nr = 0; nr < 2; nr++) {
+		IS_INT(kt_cover_reject(kt, nr ? "LEG1" : "LEG0", 'w', error, PAGE_SECT), 0,
+		       "leg %d rejects large writes: %s", nr, strerror(error));
+		IS_INT(transfer(kt, true, 512, 0), 0, "the write succeeds");
+		OK(both_legs_have(buffer + 512) && is_healthy(kt), "on both legs");
+	}
+	legs_restore(kt);
+}
+
+static void test_invalid(struct kt *kt)
+{
+	/* Some kernels refuse this buffer at once, and others only at each leg's disk. */
+	int error = transfer(kt, true, 1, PAGE_BYTES);
+
+	OK(!error || error == EINVAL, "a misaligned write: %s", strerror(error));
+	error = transfer(kt, false, 1, PAGE_BYTES);
+	OK(!error || error == EINVAL, "a misaligned read: %s", strerror(error));
+	OK(both_legs_have(NULL) && is_healthy(kt), "the legs stay equal and in use");
+	if (kt_cover_reject(kt, "LEG0", 'r', EINVAL, PAGE_SECT))
+		return;		/* this kernel has no BLK_STS_INVAL */
+	IS_INT(transfer(kt, false, 0, 0), 0, "a read that is invalid for one leg uses the other");
+	IS_INT(kt_cover_reject(kt, "LEG1", 'r', EINVAL, PAGE_SECT), 0, "invalid for both");
+	IS_INT(transfer(kt, false, 0, 0), EINVAL, "the reader gets that error");
+	OK(is_healthy(kt), "it counts against no leg");
+	legs_restore(kt);
+	test_rejected_write(kt, EINVAL);
+}
+
+static void test_rejected_copy(struct kt *kt)
+{
+	pid_t writer;
+
+	IS_INT(kt_cover_reject(kt, "LEG1", 'w', EILSEQ, 0), 0, "a leg rejects every write");
+	writer = kt_write_start(2, 1);
+	IS_U64(kt_legs_await(kt, 2, 0)->failed_legs, 2, "it is reported");
+	IS_INT(kt_wait(kt, writer, 100), -1, "and the write waits");
+	legs_restore(kt);
+	OK(!kt_legs_retry(kt) && !kt_wait(kt, writer, LONG_MS), "until the leg works again");
+}
+
+static void test_full(struct kt *kt)
+{
+	OK(!kt_cover_reject(kt, "LEG0", 'w', ENOSPC, 0) &&
+	   !kt_cover_reject(kt, "LEG1", 'w', ENOSPC, 0), "both arrays are full");
+	IS_INT(transfer(kt, true, 0, 0), ENOSPC, "the writer gets that error");
+	OK(kt_pump(kt, CMIRROR_ASK_LEGS | CMIRROR_ASK_FAILED, LONG_MS),
+	   "cmirrord is told, because the legs may differ");
+	legs_restore(kt);
+}
+
+int main(void)
+{
+	struct kt kt = { .holds_legs = true };
+
+	setenv("KT_TYPE", "cmirror", 1);
+	kt_bind(&kt);
+	IS_INT(kt_sh(&kt, "insmod /usr/local/lib/cmirror-kmod/reject.ko"), 0, "the test target");
+	kt_cover(&kt, "LEG0");
+	kt_cover(&kt, "LEG1");
+	for (int format = 1; format <= 2; format++) {
+		setenv("KT_FORMAT", format == 1 ? "1" : "2", 1);
+		IS_INT(kt_create(&kt, false), 0, "log format %d", format);
+		IS_INT(kt_sh(&kt, "grep -x 1 /sys/dev/block/$(dmsetup info -c --noheadings "
+			     "-o major,minor kt)/queue/stable_writes"), 0, "has stable writes");
+		test_rejected_write(&kt, EILSEQ);
+		test_invalid(&kt);
+		if (format == 2)
+			test_rejected_copy(&kt);
+		kt_asked_reset(&kt);
+		test_full(&kt);
+		OK(format == 1 || !kt_legs_retry(&kt), "the arrays have room again");
+		IS_INT(kt_remove(&kt), 0, "remove");
+	}
+	OK(!kt_uncover(&kt, "LEG0") && !kt_uncover(&kt, "LEG1") && !kt_sh(&kt, "rmmod reject"),
+	   "the legs are free");
+	kt_unbind(&kt);
+	return tap_done();
+}
