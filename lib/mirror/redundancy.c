@@ -42,18 +42,26 @@ static void uuid_append(struct redundancy *lv, const char *dashed)
 			lv->dm_uuid[len++] = *dashed;
 }
 
+/* lvs reports a mirror's legs as stripes. Its field data_copies is 1 for every mirror. */
+static uint32_t leg_count(const char *type, const char *stripes)
+{
+	if (!strcmp(type, "mirror") || !strcmp(type, "raid1"))
+		return (uint32_t)strtoul(stripes, NULL, 10);
+	return 1;
+}
+
 void redundancy_parse(char *text, redundancy_fn *fn, void *ctx)
 {
 	while (text) {
-		char vg_uuid[MIR_UUID_BYTES], lv_uuid[MIR_UUID_BYTES], legs[4];
+		char vg_uuid[MIR_UUID_BYTES], lv_uuid[MIR_UUID_BYTES], type[32], stripes[4];
 		struct redundancy lv = { .dm_uuid = "LVM-" };
 		char *line = strsep(&text, "\n");
 		int tags_at = 0;
 
-		if (sscanf(line, "%127s %127s %38s %38s %3[0-9] %n", lv.vg, lv.lv, vg_uuid, lv_uuid,
-			   legs, &tags_at) != 5)
+		if (sscanf(line, "%127s %127s %38s %38s %31s %3[0-9] %n", lv.vg, lv.lv, vg_uuid,
+			   lv_uuid, type, stripes, &tags_at) != 6)
 			continue;
-		lv.legs = (uint32_t)strtoul(legs, NULL, 10);
+		lv.legs = leg_count(type, stripes);
 		uuid_append(&lv, vg_uuid);
 		uuid_append(&lv, lv_uuid);
 		for (line += tags_at; line;)
@@ -75,7 +83,7 @@ int redundancy_each(redundancy_fn *fn, void *ctx, struct cm_errmsg *err)
 	static const char *const argv[] = {
 		"lvm", "lvs", "--readonly", "--shared", "--noheadings", "--reportformat", "basic",
 		"--separator", " ", "--config", config,
-		"-o", "vg_name,lv_name,vg_uuid,lv_uuid,data_copies,lv_tags", NULL,
+		"-o", "vg_name,lv_name,vg_uuid,lv_uuid,segtype,stripes,lv_tags", NULL,
 	};
 	char *out = NULL;
 	int r = lvm_cmd_run((char *const *)argv, LVS_TIMEOUT_S, &out, err);

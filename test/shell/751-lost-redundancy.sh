@@ -6,7 +6,7 @@
 . "$RIG_SRC/test/shell/lib/alarms.sh"
 
 lost=vg/data:redundancy-lost
-legs_are() { [ "$(get_lv 1 vg/data data_copies)" = "$1" ]; }
+legs_are() { [ "$(get_lv 1 vg/data stripes)" = "$1" ]; }
 leg() { get_lv 1 vg/data devices | grep -oE 'data_\w+' | sed -n "$1p"; }
 write_start() { bg 1 write dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=direct status=none; }
 disks_replace() { on 1 vgreduce --removemissing vg && disks_renew; }
@@ -25,6 +25,7 @@ disk_dies "$(leg 3)"
 on 1 lvconvert -f --repair vg/data
 ctl_says 1 0 'WARNING: vg/data: reduced redundancy.* 2 of 3 legs' status
 alarms_wait 2 $lost
+ctl_says 2 0 'WARNING: vg/data: reduced redundancy.* 2 of 3 legs' status
 
 echo 'A dismissal on that node holds on both, while the disk is still missing.'
 ctl_says 2 1 'vg/none: not an LV that has lost redundancy' dismiss vg/none
