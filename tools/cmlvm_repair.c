@@ -6,6 +6,7 @@
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/mirror/fault_policy.h"
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_convert.h"
 #include "tools/cmlvm_edit.h"
@@ -16,11 +17,6 @@
 
 #define STATUS_TIMEOUT_S 10
 
-static bool policy_allocates(const char *setting)
-{
-	return strstr(settings_string(setting, "allocate"), "allocate");
-}
-
 /* What is to be replaced? clvmd answers stock lvm's questions with yes, so they are asked here. */
 static void repair_ask(const struct convert *c, bool *leg, bool *log)
 {
@@ -28,8 +24,8 @@ static void repair_ask(const struct convert *c, bool *leg, bool *log)
 
 	*leg = *log = true;
 	if (opts_has(c->opts, "usepolicies")) {
-		*leg = policy_allocates("activation/mirror_image_fault_policy");
-		*log = policy_allocates("activation/mirror_log_fault_policy");
+		*leg = fault_policy_replaces(settings_string(FAULT_POLICY_LEG, "remove"));
+		*log = fault_policy_replaces(settings_string(FAULT_POLICY_LOG, "allocate"));
 	} else if (!opts_has_any(c->opts, "yes test")) {
 		if (c->legs.lacks_log && !c->legs.has_log_left)
 			*log = asks && ask_yes("Attempt to replace failed mirror log");

@@ -8,43 +8,41 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/mirror/fault_policy.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/lvm_cmd.h"
+#include "lib/mirror/lvm_config.h"
 
-#define CONFIG_TIMEOUT_S 30
 #define REPAIR_TIMEOUT_S 600
-
-/* 1 if the line "KEY=VALUE" of lvm.conf's @setting contains @text, else 0; or an error. */
-static int setting_holds(const char *setting, const char *text, struct cm_errmsg *err)
-{
-	char *const argv[] = { (char *)"lvm", (char *)"lvmconfig", (char *)"--typeconfig=full",
-			       (char *)setting, NULL };
-	char *out = NULL;
-	int r = lvm_cmd_run(argv, CONFIG_TIMEOUT_S, &out, err);
-
-	if (!r)
-		r = strstr(out, text) != NULL;
-	free(out);
-	return r;
-}
 
 /* What switches off lvm's own repairs switches off ours. */
 static int check_monitoring(struct cm_errmsg *err)
 {
-	int r = setting_holds("activation/monitoring", "=0", err);
+	struct dm_config_tree *config;
+	int r = lvm_config_read(NULL, &config, err);
 
-	if (r <= 0)
+	if (r)
 		return r;
-	cm_err_set(err, "activation/monitoring is 0 in lvm.conf");
-	return -EPERM;
+	if (!dm_config_tree_find_bool(config, "activation/monitoring", 1)) {
+		cm_err_set(err, "activation/monitoring is 0 in lvm.conf");
+		r = -EPERM;
+	}
+	dm_config_destroy(config);
+	return r;
 }
 
 /* "remove" is LVM's default, so it does not show that the administrator wants a repair. */
 static int check_allocates(struct cm_errmsg *err)
 {
-	int r = setting_holds("activation/mirror_image_fault_policy", "allocate", err);
+	struct dm_config_tree *config;
+	int r = lvm_config_read(NULL, &config, err);
 
-	return r < 0 ? r : r ? 0 : -ECANCELED;
+	if (r)
+		return r;
+	if (!fault_policy_replaces(dm_config_tree_find_str(config, FAULT_POLICY_LEG, "remove")))
+		r = -ECANCELED;
+	dm_config_destroy(config);
+	return r;
 }
 
 /* What is not active any more is not ours to repair, and nobody waits for it. */
