@@ -14,6 +14,7 @@
 #include "lib/mirror/mir_edit.h"
 #include "tools/cmlvm_metadata.h"
 #include "tools/cmlvm_newlegs.h"
+#include "tools/cmlvm_placement.h"
 #include "tools/cmlvm_settings.h"
 #include "tools/cmlvm_stock.h"
 
@@ -75,14 +76,25 @@ int log_copies_check(enum log_copies *copies, const struct opts *opts)
 	/* With these settings, the administrator has chosen a single log as the default. */
 	if (asked == LOG_COPIES_NONE ||
 	    (asked == LOG_COPIES_WANTED &&
-	     (is_format_pinned() ||
-	      settings_bool("allocation/mirror_logs_require_separate_pvs", false))))
+	     (is_format_pinned() || settings_bool(SEPARATE_LOG, false))))
 		return STOCK_OK;
 	if (!log_copies_are_supported())
 		return obstacle_report(asked, opts, "it needs log format 2 on every node; see "
 						    "log_format in cmirror.conf(5)");
 	*copies = asked;
 	return STOCK_OK;
+}
+
+/*
+ * Copies on other PVs would fail independently of the legs. A split of the storage link could then
+ * leave the current leg in one site and the current log in the other, and stop both.
+ */
+void log_copies_warn_not_separate(const struct vg_lv *lv)
+{
+	if (settings_bool(SEPARATE_LOG, false))
+		(void)fprintf(stderr, "  WARNING: The mirrored log of %s/%s has its copies on the "
+			      "legs' PVs, despite " SEPARATE_LOG ". For a separate log, use "
+			      "--mirrorlog disk.\n", lv->vg, lv->lv);
 }
 
 struct creation {
@@ -152,5 +164,7 @@ int log_copies_create(const struct vg_lv *lv, enum log_copies copies, const stru
 	if (c.result == -ENOSPC && copies == LOG_COPIES_NEEDED && legs_shorten(lv, opts))
 		code = metadata_edit(lv->vg, opts, creation_edit, &c);
 	args_free(&named);
+	if (code == STOCK_OK && !c.result)
+		log_copies_warn_not_separate(lv);
 	return code == STOCK_OK && c.result ? obstacle_report(copies, opts, c.err.text) : code;
 }

@@ -23,6 +23,9 @@ bool log_copies_are_supported(void);
  */
 int log_copies_check(enum log_copies *copies, const struct opts *opts);
 
+/* Call after placing log copies: warns if LVM's settings ask for logs apart from the legs. */
+void log_copies_warn_not_separate(const struct vg_lv *lv);
+
 /* Mirrors the log of @lv, which is new, inactive and not initialized. Returns an exit code. */
 int log_copies_create(const struct vg_lv *lv, enum log_copies copies, const struct opts *opts);
 

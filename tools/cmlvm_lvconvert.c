@@ -82,6 +82,8 @@ static int copies_commit(const struct convert *c, struct clvmd_change change)
 	change.log_pvs = named.count ? &named : NULL;
 	if (!rc)
 		rc = edit_commit(&c->lv, c->opts, change);
+	if (!rc && (c->plan.log_copies || (c->legs.log_copy.count && !c->plan.brings_new_log)))
+		log_copies_warn_not_separate(&c->lv);
 	args_free(&named);
 	return rc;
 }

@@ -11,7 +11,6 @@
 #include "tools/cmlvm_stock.h"
 
 #define SITE_TAGS "allocation/cling_tag_list"
-#define SEPARATE_LOG "allocation/mirror_logs_require_separate_pvs"
 
 /* How far a PV is from a sub-LV. A site is the PVs that share a tag of SITE_TAGS. */
 enum distance { SAME_PV, SAME_SITE, OTHER_SITE };

@@ -15,6 +15,8 @@
 
 #include "tools/cmlvm_legs.h"
 
+#define SEPARATE_LOG "allocation/mirror_logs_require_separate_pvs"
+
 struct placement_pv {
 	const char *name, *tags;
 	const char *word; /* as an argument for LVM, with any extent ranges that the user gave */
