@@ -265,7 +265,7 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 	if (mode == VG_LV_CLUSTERED && !lv->is_mirror) {
 		if (lv->is_snapshot && *word == 'n' && act_is_named(opts, lv))
 			fprintf(stderr, "  WARNING: --monitor n: lvm.conf alone decides whether "
-				"%s/%s is extended automatically.\n", lv->vg, lv->lv);
+				"%s/%s is extended or unmounted automatically.\n", lv->vg, lv->lv);
 		return STOCK_OK;
 	}
 	if (mode == VG_LV_CLUSTERED && *word != 'n' &&

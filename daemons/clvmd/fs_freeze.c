@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/leg_io.h"
+#include "daemons/clvmd/mounts.h"
 #include "daemons/clvmd/record.h"
 
 #define SUFFIX		".frozen"
@@ -37,31 +38,16 @@ struct outcome {
 static int channel = -1;	/* to the child */
 static int statfs_channel = -1;
 
-/* mountinfo writes blanks and backslashes as \ooo. */
-static void unescape(char *to)
+static int mount_point_open(const char *process, char *line, dev_t dev)
 {
-	for (const char *from = to; (*to = *from); to++, from++) {
-		unsigned int c;
-
-		if (strlen(from) >= 4 && sscanf(from, "\\%3o", &c) == 1) {
-			*to = (char)c;
-			from += 3;
-		}
-	}
-}
-
-static int mount_point_open(const char *process, const char *line, dev_t dev)
-{
-	char point[4096], path[sizeof(point) + 64];
-	unsigned int major_nr, minor_nr;
+	struct mount_entry entry;
+	char path[4096 + 64];
 	struct stat st;
 	int fd;
 
-	if (sscanf(line, "%*u %*u %u:%u %*s %4095s", &major_nr, &minor_nr, point) != 3 ||
-	    makedev(major_nr, minor_nr) != dev || strncmp(strrchr(line, ' '), " rw", 3))
+	if (!mount_entry_parse(line, &entry) || entry.dev != dev || !entry.is_writable)
 		return -1;
-	unescape(point);
-	(void)snprintf(path, sizeof(path), "%.32s/root%s", process, point);
+	(void)snprintf(path, sizeof(path), "%.32s/root%.4095s", process, entry.point);
 	fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	if (fd < 0 || (!fstat(fd, &st) && st.st_dev == dev))
 		return fd;
