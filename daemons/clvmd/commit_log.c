@@ -55,6 +55,7 @@ int commit_log_prepare(struct new_copies *copies, const struct mir *mir, const s
 	int r = 0;
 
 	copies->mir = *next;
+	copies->mir.lvm_version = mir->lvm_version;
 	act_init(&copies->act, &copies->mir);
 	for (uint32_t i = 0; !r && i < next->log_count; i++) {
 		struct mir_sub *copy = &copies->mir.log_copy[count];
@@ -66,7 +67,8 @@ int commit_log_prepare(struct new_copies *copies, const struct mir *mir, const s
 		(void)snprintf(copies->dm_name[count], DMDEV_NAME_BYTES, "%.117s_mlog-new%.0u",
 			       next->dm_name, count % MIR_LOGS_MAX);
 		copy->dm_name = copies->dm_name[count++];
-		r = dmdev_name_free(copy->dm_name, copy->dm_uuid, &copies->act.cookie, err);
+		r = dmdev_name_free(copy->dm_name, data_device_of_sub(mir, copy).uuid,
+				    &copies->act.cookie, err);
 	}
 	copies->mir.log_count = count;
 	if (!r)

@@ -155,10 +155,12 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 	for (; act->legs_up; act->legs_up--)
 		keep_first(&first, dmdev_remove(mir->leg[act->legs_up - 1].dm_uuid, PART_RETRY_MS,
 						&act->cookie, first ? &ignored : err));
-	for (; act->logs_up; act->logs_up--)
-		keep_first(&first, dmdev_remove(mir->log_copy[act->logs_up - 1].dm_uuid,
-						PART_RETRY_MS, &act->cookie,
+	for (; act->logs_up; act->logs_up--) {
+		struct data_device log = data_device_of_sub(mir, &mir->log_copy[act->logs_up - 1]);
+
+		keep_first(&first, dmdev_remove(log.uuid, PART_RETRY_MS, &act->cookie,
 						first ? &ignored : err));
+	}
 	act_settle(act);
 	if (mir && mir->has_temporary_leg)
 		write_filter_tidy(mir->dm_name, mir->dm_uuid);
@@ -243,8 +245,9 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 static int part_make(struct act *act, const struct mir_sub *sub, const struct tables *t,
 		     struct mir_dev *dev, struct cm_errmsg *err)
 {
+	struct data_device device = data_device_of_sub(act->mir, sub);
 	struct dmdev_create create = {
-		.dm_name = sub->dm_name, .dm_uuid = sub->dm_uuid, .is_hidden = true,
+		.dm_name = sub->dm_name, .dm_uuid = device.uuid, .is_hidden = true,
 		.is_read_only = sub->is_read_only, .target_count = t->count,
 		.target = t->target, .cookie = &act->cookie,
 	};
@@ -255,12 +258,13 @@ static int part_make(struct act *act, const struct mir_sub *sub, const struct ta
 /* A part left by somebody who died half way is not trusted: its table may be of older metadata. */
 static int part_remove_stale(struct act *act, const struct mir_sub *sub, struct cm_errmsg *err)
 {
+	struct data_device device = data_device_of_sub(act->mir, sub);
 	struct dmdev_info info;
-	int r = dmdev_info(sub->dm_uuid, &info, err);
+	int r = dmdev_info(device.uuid, &info, err);
 
 	if (r || !info.exists)
 		return r;
-	return dmdev_remove(sub->dm_uuid, PART_RETRY_MS, &act->cookie, err);
+	return dmdev_remove(device.uuid, PART_RETRY_MS, &act->cookie, err);
 }
 
 static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err)
@@ -338,8 +342,9 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 	const struct mir_sub *sub = mir_sub_at(act->mir, index);
 	struct mir_dev *dev = sub_dev(act, index);
 	struct tables t = { .count = 0 };
+	struct data_device device = data_device_of_sub(act->mir, sub);
 	struct dmdev_info info;
-	int r = dmdev_info(sub->dm_uuid, &info, err);
+	int r = dmdev_info(device.uuid, &info, err);
 
 	if (!r && act->keeps_lost && !mir_sub_is_complete(sub) && info.exists &&
 	    info.has_live_table && !info.is_suspended) {
@@ -349,13 +354,13 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 	if (!r)
 		r = sub_tables_build(act, index, &t, err);
 	if (!r && info.exists) {
-		device_rename(act, &info, sub->dm_name, sub->dm_uuid, true);
+		device_rename(act, &info, sub->dm_name, device.uuid, true);
 		*dev = info.dev;
-		r = dmdev_renew(sub->dm_uuid, t.target, t.count, sub->is_read_only, &act->cookie,
+		r = dmdev_renew(device.uuid, t.target, t.count, sub->is_read_only, &act->cookie,
 				err);
 	} else if (!r) {
 		/* What it replaces may have had its name, and is in the old table yet. */
-		r = dmdev_name_free(sub->dm_name, sub->dm_uuid, &act->cookie, err);
+		r = dmdev_name_free(sub->dm_name, device.uuid, &act->cookie, err);
 		if (!r)
 			r = part_make(act, sub, &t, dev, err);
 	}

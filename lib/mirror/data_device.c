@@ -6,7 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/mirror/lvm_version.h"
+
 #define REMOVE_RETRY_MS 10000U
+#define SUB_LV_SUFFIX "-real"
 
 static const char *const layers[] = { DATA_LAYER_MIRROR, DATA_LAYER_PLAIN };
 
@@ -36,6 +39,20 @@ struct data_device data_device_for(const struct mir *mir)
 	const char *layer = mir->is_plain ? DATA_LAYER_PLAIN : DATA_LAYER_MIRROR;
 
 	return with_suffix(mir->dm_uuid, mir->snapshot_count ? layer : "");
+}
+
+struct data_device data_device_of_sub(const struct mir *mir, const struct mir_sub *sub)
+{
+	bool wants_suffix = lvm_version_has(mir->lvm_version, LVM_SUB_LV_SUFFIX);
+	struct data_device other = with_suffix(sub->dm_uuid, wants_suffix ? "" : SUB_LV_SUFFIX);
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	if (dmdev_uuid_has_suffix(sub->dm_uuid))
+		return with_suffix(sub->dm_uuid, "");
+	if (!dmdev_info(other.uuid, &info, &ignored) && info.exists)
+		return other;
+	return with_suffix(sub->dm_uuid, wants_suffix ? SUB_LV_SUFFIX : "");
 }
 
 bool data_device_is_layer(const struct data_device *device)

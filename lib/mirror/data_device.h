@@ -24,6 +24,11 @@ struct data_device data_device_of(const char *dm_uuid);
 /* As the metadata describes it. */
 struct data_device data_device_for(const struct mir *mir);
 bool data_device_is_layer(const struct data_device *device);
+/*
+ * The device of a leg or log copy. Plain LVM must find a single log to remove it, so that one gets
+ * the suffix that this node's LVM expects, unless it is active from before an upgrade of LVM.
+ */
+struct data_device data_device_of_sub(const struct mir *mir, const struct mir_sub *sub);
 
 /* Creates the layer without a table, unless it exists. 0, -ENAMETOOLONG or -EIO. */
 int data_layer_create(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;

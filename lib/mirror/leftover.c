@@ -85,7 +85,7 @@ static bool is_hidden_leg(const char *uuid)
 	return len > layer_len && !strcmp(uuid + len - layer_len, "-" MIR_LEG_LAYER);
 }
 
-/* Our log has no suffix. An LVM whose own sub-LVs have one neither creates nor finds it. */
+/* An LVM whose sub-LVs have a suffix does not find a log that was activated before its upgrade. */
 static bool is_hidden_log(const char *uuid)
 {
 	return !strchr(uuid + VG_PREFIX_BYTES, '-') && lvm_has(LVM_SUB_LV_SUFFIX);

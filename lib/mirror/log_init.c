@@ -152,7 +152,7 @@ static int copy_open(const struct mir *mir, uint32_t index, struct cm_errmsg *er
 	const struct mir_sub *copy = &mir->log_copy[index];
 	struct dmdev_info info;
 	char path[64];
-	int fd, r = dmdev_info(copy->dm_uuid, &info, err);
+	int fd, r = dmdev_info(data_device_of_sub(mir, copy).uuid, &info, err);
 
 	if (r)
 		return r;
@@ -336,7 +336,8 @@ int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
 		return 0;
 	r = check_inactive(mir->dm_uuid, mir->lv_name, err);
 	for (uint32_t i = 0; !r && i < mir->log_count; i++)
-		r = check_inactive(mir->log_copy[i].dm_uuid, mir->log_copy[i].lv_name, err);
+		r = check_inactive(data_device_of_sub(mir, &mir->log_copy[i]).uuid,
+				   mir->log_copy[i].lv_name, err);
 	if (r)
 		return r;
 	act_init(&act, mir);

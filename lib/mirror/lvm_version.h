@@ -24,6 +24,8 @@ enum lvm_feature {
 
 /* The version that @text starts with, as in "2.03.31(2) (2025-02-27)", or LVM_VERSION_UNKNOWN. */
 uint32_t lvm_version_parse(const char *text);
+/* The version that printed @text, the output of vgcfgbackup, or LVM_VERSION_UNKNOWN. */
+uint32_t lvm_version_of_metadata(const char *text);
 bool lvm_version_is_tested(uint32_t version);
 bool lvm_version_has(uint32_t version, enum lvm_feature feature);
 /* What the user loses without @feature, as a static clause, or NULL if nothing. */

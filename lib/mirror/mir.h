@@ -103,6 +103,7 @@ struct mir {
 		struct mir_sub log_copy[MIR_LOGS_MAX];
 	};
 	const char *log_name;		/* LV_mlog, which has no device if it is mirrored */
+	uint32_t lvm_version;		/* that printed the text; unknown once it is edited */
 	bool is_plain;			/* no mirror, but linear or striped itself: `self` */
 	struct mir_sub self;
 	uint32_t snapshot_count;

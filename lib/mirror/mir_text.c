@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* mir_text.c - from metadata text to struct mir; libdevmapper's dm_config parses. */
+#include "lib/mirror/lvm_version.h"
 #include "lib/mirror/metadata_parse.h"
 #include "lib/mirror/mir.h"
 
@@ -75,6 +76,7 @@ out:
 		dm_pool_destroy(src.mem);
 		return r;
 	}
+	mir->lvm_version = lvm_version_of_metadata(text);
 	mir->mem = src.mem;
 	*out = mir;
 	return 0;

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "lib/mirror/dmdev.h"
+#include "lib/mirror/lvm_version.h"
 #include "lib/mirror/mir.h"
 #include "lib/mirror/mir_line.h"
 #include "test/lib/tap.h"
@@ -29,6 +30,7 @@ static void disk_mirror(const char *text)
 	IS_STR(m->lock_type, "dlm", "lock type");
 	IS_STR(m->vg_lock_args, "1.0.0:rig", "lock args of the VG");
 	IS_STR(m->lv_lock_args, "dlm", "lock args of the LV");
+	IS_U64(m->lvm_version, LVM_VERSION(2, 3, 16), "the LVM that printed it");
 	IS_U64(m->seqno, 8, "seqno");
 	IS_INT((int)m->read_ahead_sect, -1, "readahead is the kernel's choice");
 	IS_STR(m->dm_name, "v--g-m", "dm name as dmsetup showed it");

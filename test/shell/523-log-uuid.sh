@@ -1,0 +1,40 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A single log has the device UUID that the installed LVM expects, which ends in -real from 2.03.36.
+# long
+# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+. "$RIG_SRC/test/shell/lib/log-copies.sh"
+
+suffix() { on "$1" dmsetup info -c --noheadings -o uuid vg-data_mlog | cut -c 69-; }
+check_suffix() {
+	local n got
+	for n; do
+		got=$(suffix "$n")
+		[ "$got" = "$plain" ] || die "node $n: the log's UUID ends in '$got', not '$plain'"
+	done
+}
+
+arrays_vg a b c d
+on 1 lvm lvcreate -aey --type mirror -m1 -l2 --nosync -n data vg /dev/mapper/{a,b,c:0}
+plain=$(suffix 1)
+echo "== $(on 1 lvm version | sed -n 1p), suffix '$plain'"
+on 1 'lvm lvchange -an vg/data && lvchange -ay vg/data'
+check_suffix 1 2
+stamp kept
+
+echo "== plain LVM cannot reload the mirror, and leaves no device when it deactivates it"
+fails on 2 lvm lvchange --refresh vg/data
+check_active vg/data 2
+on 2 lvm lvchange -an vg/data
+check_inactive vg/data 2
+on 2 lvchange -aly vg/data
+
+echo "== a log that is kept or replaced online"
+gives ab/c lvextend -l+1 vg/data
+gives ab/d lvconvert --mirrorlog disk vg/data /dev/mapper/d
+check_suffix 1 2
+check_stamp kept
+on 2 lvchange -aln vg/data
+on 1 lvm lvremove -y vg/data
+check_gone vg/data
+arrays_remove
