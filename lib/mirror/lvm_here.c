@@ -3,11 +3,13 @@
 #include "lib/mirror/lvm_here.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <lvm2cmd.h>
 
@@ -88,6 +90,33 @@ void lvm_here_disks(const char *list)
 		       *list ? "--devices=" : "--config=devices/ignore_suspended_devices=1", list);
 }
 
+/*
+ * LVM asks some questions despite --yes, as when it extends a mirror created with --nosync. It must
+ * not wait for the answer on our standard input. Returns a copy of that input, or a negative errno.
+ */
+static int input_replace(const char *const *word, size_t count)
+{
+	int r = 0, answer[2], saved = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+	bool is_yes = false;
+
+	if (saved < 0)
+		return -errno;
+	for (size_t i = 0; i < count; i++)
+		is_yes |= !strcmp(word[i], "--yes");
+	if (pipe(answer)) {
+		r = -errno;
+	} else {
+		if (write(answer[1], is_yes ? "y\n" : "n\n", 2) < 0 ||
+		    dup2(answer[0], STDIN_FILENO) < 0)
+			r = -errno;
+		(void)close(answer[0]);
+		(void)close(answer[1]);
+	}
+	if (r)
+		(void)close(saved);
+	return r ? r : saved;
+}
+
 int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
 		 void *ctx, struct lvm_size *size, struct cm_errmsg *err)
 {
@@ -95,7 +124,7 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 	char *all = quote(word, count, &bad);
 	mode_t mask = umask(022);
 	void *handle;
-	int code;
+	int code, input;
 
 	(void)umask(mask);
 	if (!all) {
@@ -103,6 +132,12 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 			   bad ? ": an argument with both kinds of quotes cannot be passed on" :
 				 ": no memory");
 		return bad ? -EINVAL : -ENOMEM;
+	}
+	input = input_replace(word, count);
+	if (input < 0) {
+		cm_err_set(err, "cannot run %s: %s", word[0], cm_strerror(input));
+		free(all);
+		return input;
 	}
 	here.line = line;
 	here.ctx = ctx;
@@ -115,6 +150,9 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 	code = handle ? lvm2_run(handle, all) : LVM2_PROCESSING_FAILED;
 	if (handle)
 		lvm2_exit(handle);
+	(void)dup2(input, STDIN_FILENO);
+	(void)close(input);
+	clearerr(stdin);
 	(void)umask(mask);	/* the library has its own */
 	free(all);
 	if (code == LVM2_COMMAND_SUCCEEDED)

@@ -30,7 +30,9 @@ check_inactive vg/data 2
 on 2 lvchange -aly vg/data
 
 echo "== a log that is kept or replaced online"
+# LVM asks a question here despite --yes, because it created the mirror with --nosync.
 gives ab/c lvextend -l+1 vg/data
+wait_sync vg/data
 gives ab/d lvconvert --mirrorlog disk vg/data /dev/mapper/d
 check_suffix 1 2
 check_stamp kept
