@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#include "lib/core/cml_int.h"
+
 static bool is_live(const struct sim_mirror *m)
 {
 	return m->is_used && m->nd && m->nd->is_up;
@@ -242,24 +244,34 @@ static void check_kernels(struct sim *s)
 	}
 }
 
-static bool says_left(const struct sim_node *nd, uint32_t r)
+/*
+ * A copy can outlive its range if all daemons that knew the range die. Another node may then
+ * propose the region again. That changes nothing before the grant, and the copier's ACK must
+ * exclude the region from that.
+ */
+static bool says_left(const struct sim_node *nd, uint32_t r, uint32_t copier)
 {
-	return nd->log && cml_region_is_oos(nd->log, r) && !cml_region_is_claimed(nd->log, r);
+	const struct cml_claim *claim;
+
+	if (!nd->log || !cml_region_is_oos(nd->log, r))
+		return false;
+	claim = cml_claim_at(nd->log, r);
+	return !claim || (!claim->is_granted && claim->nodeid != copier + 1);
 }
 
 /* May this node write R while another copies it? Yes, when R has left the claim (VOID, MERGE). */
-static bool has_left_claim(const struct sim_node *nd, uint32_t r)
+static bool has_left_claim(const struct sim_node *nd, uint32_t r, uint32_t copier)
 {
 	const struct sim *s = nd->s;
 	uint32_t i;
 
 	if (is_whole(nd))
-		return says_left(nd, r);
+		return says_left(nd, r, copier);
 	/* Its daemon has died since: then what the others know counts. Some may not have heard. */
 	for (i = 0; i < s->node_count; i++)
-		if (is_whole(&s->node[i]) && says_left(&s->node[i], r))
+		if (is_whole(&s->node[i]) && says_left(&s->node[i], r, copier))
 			return true;
-	return says_left(nd, r);
+	return says_left(nd, r, copier);
 }
 
 /*
@@ -278,16 +290,17 @@ static void check_exclusion(struct sim_mirror *m, uint32_t r, bool is_copy)
 
 		k -= w->is_used && w->block / SIM_PER_REGION == r;
 		if (!w->is_used || w->block / SIM_PER_REGION != r || w->is_copy == is_copy ||
-		    (w->node == m->nd->nr && w->boot == m->nd->boot) || has_left_claim(writer, r))
+		    (w->node == m->nd->nr && w->boot == m->nd->boot) ||
+		    has_left_claim(writer, r, is_copy ? m->nd->nr : w->node))
 			continue;
 		sim_fail(s, "I3", "region %u: node %u %s it while node %u %s it", r, m->nd->nr + 1,
 			 is_copy ? "copies" : "writes", w->node + 1,
 			 w->is_copy ? "copies" : "writes");
 	}
-	for (i = 0; i < s->node_count && !is_copy && !has_left_claim(m->nd, r); i++)
+	for (i = 0; i < s->node_count && !is_copy; i++)
 		for (k = 0; k < 2; k++)
 			if (i != m->nd->nr && is_live(&s->node[i].mirror[k]) &&
-			    s->node[i].mirror[k].rh[r].is_copying)
+			    s->node[i].mirror[k].rh[r].is_copying && !has_left_claim(m->nd, r, i))
 				sim_fail(s, "I3", "node %u writes region %u, node %u copies it",
 					 m->nd->nr + 1, r, i + 1);
 }

@@ -358,6 +358,8 @@ static const struct {
 	{ CLASS_RARE, 803, SIM_MODULE, false },
 	/* of the simulator: a joiner, whole after a partition, was taken for the other side's */
 	{ CLASS_PARTITION, 3687, SIM_MIXED, false },
+	/* of the simulator: a new proposal was taken for the range of an orphaned copy */
+	{ CLASS_RARE, 241547043, SIM_MIXED, false },
 };
 
 static void run_found_by(const struct plan *plan)
