@@ -127,6 +127,7 @@ struct cml_inst {
 	uint32_t token_count;
 	bool tokens_overflow;
 	bool has_tokenless_write; /* reads overflow the tokens, too */
+	uint64_t admitted; /* region + 1 of a write, if the last request of its pass admitted it */
 	struct leg_layout layout;
 	bool is_barred; /* its layout is outdated, and it gets no more marks */
 	struct cml_pending pending[CML_PENDING_MAX];

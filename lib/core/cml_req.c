@@ -136,11 +136,18 @@ static bool tokenless_answer(const struct cml *log, const struct cml_inst *inst,
 	return in_sync_answer(log, inst, region_nr);
 }
 
-static void req_in_sync(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
+/*
+ * dm-mirror asks twice about a write to a region without a hash entry. The first answer routes that
+ * write, and the second becomes the state of the entry. A write routed by 0 bypasses the error
+ * handling, so a dead first leg would fail it. Routed by 1, it goes to all legs and is held on an
+ * error. The entry still gets 0, which keeps reads from a stale leg.
+ */
+static void req_in_sync(struct cml *log, struct cml_inst *inst, const struct kabi_req *req,
+			bool routes_write)
 {
 	const struct cml_token *token = cml_token_find(inst, req->region_nr[0]);
 	bool answer = token ? token->in_sync : tokenless_answer(log, inst, req->region_nr[0]);
-	uint64_t v = answer;
+	uint64_t v = answer || routes_write;
 
 	if (!token && inst->bound > req->region_nr[0])
 		cml_token_open(inst, req->region_nr[0], answer);
@@ -191,6 +198,7 @@ static void req_is_remote(struct cml *log, struct cml_inst *inst, const struct k
 		cml_token_open(inst, region_nr, write_answer(log, inst, region_nr));
 	else
 		long_claim_void(log, region_nr);
+	inst->admitted = v[0] ? 0 : region_nr + 1;
 	/* Also if this one has to wait: others of its pass, below the former hint, have not. */
 	inst->has_tokenless_write |= inst->tokens_overflow;
 	cml_reply_u64(log, req, v, 2);
@@ -205,6 +213,8 @@ static void req_sync_count(struct cml *log, struct cml_inst *inst, const struct 
 	/* A full count makes dm-mirror forget its leg errors, and write one leg where they were. */
 	if (v == log->region_count && cml_has_legs(log) &&
 	    (legs_stale(log) || log->persist->inst[inst - log->inst].has_nosync || inst->is_barred))
+		v--;
+	if (v == log->region_count && log->failures_in_flight)
 		v--;
 	if (v == log->region_count)
 		inst->bound =
@@ -298,9 +308,14 @@ static bool regions_ok(const struct cml *log, const struct kabi_req *req)
 
 static void req_ordinary(struct cml *log, struct cml_inst *inst, const struct kabi_req *req)
 {
+	uint64_t admitted = inst->admitted;
+
+	/* A status query runs in another thread, at any point of a pass. */
+	if (req->type != KABI_GET_SYNC_COUNT && req->type != KABI_STATUS_INFO)
+		inst->admitted = 0;
 	switch (req->type) {
 	case KABI_IN_SYNC:
-		req_in_sync(log, inst, req);
+		req_in_sync(log, inst, req, admitted == req->region_nr[0] + 1);
 		break;
 	case KABI_IS_REMOTE_RECOVERING:
 		req_is_remote(log, inst, req);

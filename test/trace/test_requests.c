@@ -31,6 +31,8 @@ static const char one_pass[] =
 	LEG_FAILS
 	"insync 2 3\n"
 	"> 2 reply IN_SYNC 0 1\n"
+	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 1\n"
 	"# the next pass\n"
 	"work 2 ...\n"
 	"insync 2 3\n"
@@ -57,12 +59,15 @@ static const char bit_under_way[] =
 	"> 2 reply IS_REMOTE_RECOVERING 0 0 5\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 1\n"
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 1\n"
 	"flow ...\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 1\n"
 	"# the next pass\n"
 	"work 2 ...\n"
 	"remote 2 5 ...\n"
+	"insync 2 5 ...\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 0\n";
 
@@ -76,6 +81,8 @@ static const char bit_is_orphan[] =
 	"remote 2 3\n"
 	"> 2 reply IS_REMOTE_RECOVERING 0 0 0\n"
 	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 1\n"
+	"insync 2 3\n"
 	"> 2 reply IN_SYNC 0 1\n";
 
 /* A region that was never copied: with a write told 1, its reads could go to the other leg. */
@@ -87,7 +94,28 @@ static const char old_bit[] =
 	"> 1 write oos\n"
 	"deliver ...\n"
 	"remote 2 3 ...\n"
+	"insync 2 3 ...\n"
 	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 0\n";
+
+/* A write to the first leg alone would get that leg's error (G5). */
+static const char routed[] =
+	ACTIVE_2
+	LEG_FAILS
+	"remote 2 3 ...\n"
+	"count 2 ...\n"
+	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 1\n"
+	"insync 2 3\n"
+	"> 2 reply IN_SYNC 0 0\n"
+	"# a write finds a hash entry and does not ask; the entry is freed, and a read asks\n"
+	"remote 2 4 ...\n"
+	"clear 2 4 ...\n"
+	"insync 2 4\n"
+	"> 2 reply IN_SYNC 0 0\n"
+	"# a read of another region\n"
+	"remote 2 3 ...\n"
+	"insync 2 6\n"
 	"> 2 reply IN_SYNC 0 0\n";
 
 #define ASKS_5(what, a, b, c, d, e) \
@@ -119,6 +147,7 @@ static const char bit_and_many[] =
 	BIT_UNDER_WAY(5)
 	ASKS_70("remote 2 ")
 	"remote 2 5 ...\n"
+	"insync 2 5 ...\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 1\n";
 
@@ -229,6 +258,14 @@ static const char failed[] =
 	"> 1 send HEALTH\n"
 	"> 1 reply SET_REGION_SYNC 0\n";
 
+/* A full count would make dm-mirror forget the error, and acknowledge writes to one leg. */
+static const char failed_count[] =
+	ONE_NODE
+	"setsync 1 5 0 ...\n"
+	"disk 1 ...\n"
+	"count 1\n"
+	"> 1 reply GET_SYNC_COUNT 0 15\n";
+
 int main(void)
 {
 	trace_play("while all legs are good everything is in sync", good_legs);
@@ -247,5 +284,7 @@ int main(void)
 	trace_play("a request that is repeated is answered once", again);
 	trace_play("a table that runs may be resumed again", resumed_twice);
 	trace_play("a failed write is marked before it is answered", failed);
+	trace_play("and lowers the sync count before its report is delivered", failed_count);
+	trace_play("the first write of an out-of-sync region goes to all legs", routed);
 	return tap_done();
 }
