@@ -363,8 +363,8 @@ def can_snapshot(lv):
 async def snapshot(step, lv):
     move_to_user(step, lv)
     copy = step.new_volume(lv.image.begin_copy(), lv)
-    copy.may_overflow = step.pick(True, False, False, False)
-    extents = 1 if copy.may_overflow else lv.extents + 1
+    copy.may_be_lost = step.pick(True, False, False, False)
+    extents = 1 if copy.may_be_lost else lv.extents + 1
     await step.run(f'lvcreate -y -s -l{extents} -c{step.pick(4, 16, 64)}k -n {copy.name} {lv}')
     lv.image.end_copy(copy.image)
     step.expect(copy.uuid)

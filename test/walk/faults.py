@@ -146,17 +146,17 @@ async def node_freezes(step):
     await rig.host(f'pause {step.node}; sleep 2; resume {step.node}')
 
 
-@fault(1.2, when=is_complete, traits='node')
+@fault(0.9, when=is_complete, traits='node')
 async def node_crashes(step):
     await crash(step, [step.node])
 
 
-@fault(0.8, when=is_complete, traits='node storage')
+@fault(0.6, when=is_complete, traits='node storage')
 async def site_fails(step):
     await asyncio.gather(node_crashes(step), array_fails(step))
 
 
-@fault(0.4, when=is_complete, traits='node')
+@fault(0.3, when=is_complete, traits='node')
 async def quorum_is_lost(step):
     await crash(step, [node for node in rig.NODES if node != step.node])
 
@@ -166,14 +166,14 @@ async def power_fails(step):
     await crash(step, rig.NODES)
 
 
-@fault(0.8, when=is_complete, traits='node')
+@fault(0.6, when=is_complete, traits='node')
 async def node_is_isolated(step):
     doom(step, [step.node])
     await_fencing(step)
     await rig.host(f'cut {step.node}')
 
 
-@fault(0.4, when=is_complete, traits='node')
+@fault(0.3, when=is_complete, traits='node')
 async def corosync_dies(step):
     doom(step, [step.node])
     await_fencing(step)

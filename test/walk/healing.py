@@ -10,6 +10,7 @@ import time
 
 import checks
 import rig
+from left_out import is_left_out
 from rig import Failure
 
 
@@ -26,9 +27,9 @@ async def end_maintenance(volume, status):
         for leg in mirror['legs'] + mirror['log']['copies']:
             if leg['state'] == 'offline' and 'offline' in volume.walk.round.traits:
                 return f'cmirrorctl leg online {leg["disks"]} {volume}'
-        if mirror['resync']['paused'] and mirror['health'] != 'in-sync':
+        if mirror['resync']['paused']:
             return f'cmirrorctl resync resume {volume}'
-        if mirror['resync']['limit_bytes_per_second'] and mirror['health'] != 'in-sync':
+        if mirror['resync']['limit_bytes_per_second']:
             return f'cmirrorctl resync rate unlimited {volume}'
 
 
@@ -55,7 +56,15 @@ async def finish_interrupted_command(volume, status):
         return f'lvchange -asy {volume.origin}'
 
 
-FOLLOW_UPS = (end_maintenance, accept_repair, remove_lost_snapshot, finish_interrupted_command)
+async def escape_left_out(volume, status):
+    """A command that fails halfway can leave a mirror inactive."""
+    if (volume.has_tag('cmirror_stale') and not volume.writers and not volume.must_run_on and
+            is_left_out(volume.walk.round.traits | {'inactive'})):
+        return f'lvchange -asy {volume}'
+
+
+FOLLOW_UPS = (end_maintenance, accept_repair, remove_lost_snapshot, finish_interrupted_command,
+              escape_left_out)
 
 
 async def follow_up(walk, node, status):

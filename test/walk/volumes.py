@@ -26,7 +26,7 @@ class Volume:
         self.is_writable = True
         self.is_busy = True  # a command runs, or its outcome is open until the cluster has healed
         self.is_quiet = self.is_exclusive = self.is_merging = self.is_nosync = False
-        self.is_plain = self.may_vanish = self.may_overflow = False
+        self.is_plain = self.may_vanish = self.may_be_lost = False
 
     def __str__(self):
         return f'vg/{self.name}'
@@ -61,7 +61,7 @@ class Volume:
         """Whether doc/failure.md or doc/snapshots.md allows an I/O error now."""
         self.walk.volumes.update()
         failed, traits = self.walk.round.failed_arrays, self.walk.round.traits
-        if self.may_overflow or failed & self.unprotected_on:
+        if self.may_be_lost or failed & self.unprotected_on:
             return True
         if self.origin:
             return self.origin.may_fail(node)
@@ -76,6 +76,8 @@ class Volume:
             if node not in self.writers:
                 self.writers[node] = Writer(self.walk, self, node)
         await rig.each(lambda writer: writer.tried_open.wait(), self.writers.values())
+        if len(self.writers) > 1:
+            self.is_exclusive = self.is_plain = False
 
     async def close(self, nodes=rig.NODES):
         self.must_run_on -= set(nodes)
@@ -126,6 +128,9 @@ class Volumes:
     def end_round(self):
         """No interrupted command may take effect after the cluster has healed."""
         self.known = list(self)
+        for volume in self:
+            if volume.origin and not volume.writers:  # its loss shows at the next activation
+                volume.may_be_lost = volume.may_fail(rig.NODES[0])
         for volume in self:
             volume.is_busy = volume.is_merging = volume.may_vanish = False
             volume.image.copies.clear()

@@ -127,7 +127,7 @@ class Walk:
         """Takes a step, or two that overlap."""
         random = self.random('overlap')
         is_fault = random.random() < fault_share
-        if not self.running and random.random() < (0.5 if is_fault else 0.15):
+        if not self.running and random.random() < (0.7 if is_fault else 0.15):
             self.start_command()
             await self.await_commands(random.uniform(0.01, 0.8) * self.usual_s())
         if is_fault:
@@ -146,7 +146,7 @@ class Walk:
         while self.tally.steps < count:
             random = self.random('round')
             # Most changes are refused during a fault, so a round begins without any.
-            for share in [0] * random.randint(4, 12) + [1] + [0.25] * random.randint(2, 9):
+            for share in [0] * random.randint(3, 9) + [1] + [0.3] * random.randint(2, 9):
                 if self.tally.steps < count and len(self.running) < 2:
                     await self.advance(share)
             await self.end_round()
