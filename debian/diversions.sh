@@ -8,7 +8,8 @@
 commands='#COMMANDS#'
 # Commands that the first release did not divert. Their links are made by postinst and taken back
 # by prerm: as files of the package, a downgrade would delete them and leave no pvcreate at all.
-added_commands='pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove vgsplit'
+added_commands='pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove vgsplit
+	vgck vgextend vgimport'
 folders='/sbin /usr/sbin'
 stock=/usr/lib/cmirror-diverted
 

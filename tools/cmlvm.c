@@ -25,6 +25,12 @@
 #include "tools/cmlvm_vgreduce.h"
 #include "tools/cmlvm_vgremove.h"
 
+/* In a child, because the lock proxy can refuse it only by a signal. */
+static int cmd_vgck(int argc, char **argv)
+{
+	return stock_spawn(&(struct args){ argv, (size_t)argc });
+}
+
 static const struct command {
 	const char *name;
 	int (*run)(int argc, char **argv);
@@ -40,6 +46,7 @@ static const struct command {
 	{ "pvmove", cmd_pvmove },
 	{ "vgcfgrestore", cmd_vgcfgrestore },
 	{ "vgchange", cmd_vgchange },
+	{ "vgck", cmd_vgck },
 	{ "vgreduce", cmd_vgreduce },
 	{ "vgremove", cmd_vgremove },
 };
@@ -48,7 +55,7 @@ static void usage_print(FILE *out)
 {
 	fputs("usage: cmlvm COMMAND ARGUMENTS, or COMMAND ARGUMENTS by a link of that name\n"
 	      "  lvcreate lvremove lvchange vgchange lvextend lvreduce lvresize lvconvert "
-	      "lvrename\n  vgreduce vgremove vgcfgrestore\n"
+	      "lvrename\n  vgreduce vgremove vgcfgrestore vgck vgextend vgimport\n"
 	      "  pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit\n"
 	      "What does not concern a clustered mirror, and any other command, is run by the "
 	      "stock lvm:\n"

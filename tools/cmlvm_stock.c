@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tools/cmlvm_commit_check.h"
 #include "tools/cmlvm_output.h"
 #include "tools/cmlvm_test_locks.h"
 
@@ -170,6 +171,8 @@ int stock_exec(char *const *argv)
 		args_free(&test);
 		return code;
 	}
+	if (!test.count && !commit_check_arm(argv))
+		return STOCK_FAILED;
 	output_end(STOCK_OK);
 	stock_close();
 	/* Or lvm warns of a descriptor that it has inherited, /dev/mapper/control. */
@@ -234,8 +237,9 @@ static int run_once(const char *primer, const struct args *words)
 int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
 {
 	struct args again = ARGS_EMPTY;
-	int code = run_once(NULL, words);
+	int code = commit_check_arm(words->word) ? run_once(NULL, words) : STOCK_FAILED;
 
+	lock_proxy_stop();
 	if (is_test_refused() && test_locks_start(words->word, &again)) {
 		code = run_once(test_locks_primer(again.word[0]), &again);
 		test_locks_stop();

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm_vgcfgrestore.h"
 
+#include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_run.h"
+#include "tools/cmlvm_worker.h"
 
 static bool is_stock(const struct opts *opts)
 {
@@ -31,11 +34,30 @@ static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
 	return false;
 }
 
+/* LVM takes no VG lock for this command, and it has to work when the metadata is unreadable. */
+static bool would_fork(const char *vg)
+{
+	struct worker_client check;
+	struct cm_errmsg err;
+	int r = worker_client_start(&check, "commit-check", vg, "test=1", &err);
+
+	worker_client_end(&check);
+	if (r != -EUCLEAN && r != -EXDEV && r != -ESTALE && r != -EHOSTDOWN)
+		return false;
+	fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
+	return true;
+}
+
+static bool is_refused(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	return holds_live(lvs, opts) || would_fork(basename(opts->positional[0]));
+}
+
 int cmd_vgcfgrestore(int argc, char **argv)
 {
 	static const struct run_command command = {
 		.defs = opt_defs_vgcfgrestore, .takes_vgs = true, .is_stock = is_stock,
-		.is_refused = holds_live,
+		.is_refused = is_refused,
 	};
 
 	return run_command(&command, argc, argv);

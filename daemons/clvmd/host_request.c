@@ -41,15 +41,18 @@ static void on_end(void *ctx)
 
 static int job_start(struct host *h, const struct cvw_msg *msg)
 {
-	char verb[32] = "", words[256] = "words=";
-	const char *const args[] = { verb, words, NULL };
+	char verb[32] = "", words[256] = "words=", action[128] = "action=";
+	const char *const args[] = { verb, words, action, NULL };
 
-	(void)sscanf(msg->text, "%31s %240s", verb, words + strlen(words));
+	(void)sscanf(msg->text, "%31s %240s %120s", verb, words + strlen(words),
+		     action + strlen(action));
 	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0 &&
-	    strcmp(verb, "snapshot-invalidate") != 0 &&
+	    strcmp(verb, "snapshot-invalidate") != 0 && strcmp(verb, "metadata-seen") != 0 &&
 	    strcmp(verb, "visible-pvs") != 0 && strcmp(verb, "witness") != 0)
 		return -EOPNOTSUPP;
-	for (uint32_t i = 0; i < REQUEST_JOBS_MAX; i++) {
+	/* A hung PV must leave room for the requests that read none. */
+	for (uint32_t i = strcmp(verb, "visible-pvs") ? 0 : REQUEST_JOBS_MAX / 2;
+	     i < REQUEST_JOBS_MAX; i++) {
 		struct request_job *job = &h->requests.job[i];
 
 		if (child_is_running(&job->child))
@@ -65,43 +68,47 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 /* ---- on the node that asks ---- */
 
 /* Replaces pending[@i] with the last entry. */
-static void node_finish(struct host *h, uint32_t i, int code, const char *text)
+static void node_finish(struct host *h, struct request *request, uint32_t i, int code,
+			const char *text)
 {
-	struct requests *requests = &h->requests;
-
-	ctl_put(requests->conn, "node", "%s", clu_node_name(h->clu, requests->pending[i]));
-	ctl_put(requests->conn, "nodeid", "%u", requests->pending[i]);
-	ctl_put(requests->conn, "code", "%d", code);
-	ctl_put(requests->conn, "text", "%s", text);
-	requests->pending[i] = requests->pending[--requests->pending_count];
-	if (requests->pending_count) {
-		ctl_next_object(requests->conn);
+	ctl_put(request->conn, "node", "%s", clu_node_name(h->clu, request->pending[i]));
+	ctl_put(request->conn, "nodeid", "%u", request->pending[i]);
+	ctl_put(request->conn, "code", "%d", code);
+	ctl_put(request->conn, "text", "%s", text);
+	request->pending[i] = request->pending[--request->pending_count];
+	if (request->pending_count) {
+		ctl_next_object(request->conn);
 		return;
 	}
-	ctl_end(requests->conn);
-	requests->conn = NULL;
+	ctl_end(request->conn);
+	request->conn = NULL;
 }
 
 void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 {
-	struct requests *requests = &h->requests;
+	struct request *request = h->requests.made;
 	struct cvw_msg msg = { .type = CVW_REQUEST };
 	uint64_t now_ms = loop_now_ms(h->loop);
 
-	if (requests->conn || !host_is_quorate(h)) {
-		ctl_error(conn, -EAGAIN, "%s", requests->conn ?
+	while (request->conn && request < h->requests.made + REQUESTS_MAX - 1)
+		request++;
+	if (request->conn || !host_is_quorate(h)) {
+		ctl_error(conn, -EAGAIN, "%s", request->conn ?
 			  "another request is in progress on this node: try again" :
 			  "this node has no quorum: start more nodes of the cluster");
 		ctl_end(conn);
 		return;
 	}
-	requests->conn = conn;
-	requests->id = (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)now_ms;
-	requests->deadline_ms = now_ms + TIMEOUT_MS;
-	requests->pending_count = h->view.member_count;
-	memcpy(requests->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
+	request->conn = conn;
+	/* By the clock, so that a restarted clvmd does not take old replies for its own. */
+	if (++h->requests.last_number < now_ms)
+		h->requests.last_number = now_ms;
+	request->id = (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)h->requests.last_number;
+	request->deadline_ms = now_ms + TIMEOUT_MS;
+	request->pending_count = h->view.member_count;
+	memcpy(request->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
 	ctl_ok(conn);
-	msg.op = requests->id;
+	msg.op = request->id;
 	text_set(&msg, 0, text ? text : "");
 	host_send(h, &msg);
 }
@@ -118,9 +125,13 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		}
 		return;
 	}
-	for (uint32_t i = 0; msg->op == h->requests.id && i < h->requests.pending_count; i++)
-		if (h->requests.pending[i] == from)
-			node_finish(h, i, msg->code, msg->text);
+	for (uint32_t slot = 0; slot < REQUESTS_MAX; slot++) {
+		struct request *request = &h->requests.made[slot];
+
+		for (uint32_t i = 0; msg->op == request->id && i < request->pending_count; i++)
+			if (request->pending[i] == from)
+				node_finish(h, request, i, msg->code, msg->text);
+	}
 }
 
 /* Such a clvmd drops the request, with a line in its journal. */
@@ -132,14 +143,20 @@ static bool is_older(const struct host *h, uint32_t nodeid)
 	return false;
 }
 
+static void request_expire(struct host *h, struct request *request, uint64_t now_ms)
+{
+	for (uint32_t i = request->pending_count; i-- > 0;) {
+		if (!host_in_view(h, request->pending[i]))
+			node_finish(h, request, i, -EHOSTDOWN, "clvmd has left the membership");
+		else if (is_older(h, request->pending[i]))
+			node_finish(h, request, i, CM_E_CLU_VERSION, "it runs an older release");
+		else if (now_ms >= request->deadline_ms)
+			node_finish(h, request, i, -ETIMEDOUT, "clvmd has not replied in time");
+	}
+}
+
 void request_tick(struct host *h, uint64_t now_ms)
 {
-	for (uint32_t i = h->requests.pending_count; i-- > 0;) {
-		if (!host_in_view(h, h->requests.pending[i]))
-			node_finish(h, i, -EHOSTDOWN, "clvmd has left the membership");
-		else if (is_older(h, h->requests.pending[i]))
-			node_finish(h, i, CM_E_CLU_VERSION, "it runs an older release");
-		else if (now_ms >= h->requests.deadline_ms)
-			node_finish(h, i, -ETIMEDOUT, "clvmd has not replied in time");
-	}
+	for (uint32_t slot = 0; slot < REQUESTS_MAX; slot++)
+		request_expire(h, &h->requests.made[slot], now_ms);
 }

@@ -52,6 +52,7 @@ void services_tick(struct services *services, struct loop *loop, uint64_t now_ms
 		return;
 	services->check_at_ms = now_ms + RESTART_MS;
 	keep_running(&services->marks, loop, "marks-watch", NULL);
+	keep_running(&services->metadata, loop, "metadata-watch", NULL);
 	if (move_watch_is_needed())
 		keep_running(&services->moves, loop, "move-watch", NULL);
 	if (has_snapshots()) {

@@ -16,7 +16,7 @@ extern const struct work_ops work_autoextend_ops, work_no_path_ops;
 struct services {
 	uint32_t no_path_timeout_s;
 	uint64_t check_at_ms;
-	struct child autoextend, marks, moves, origins, no_path;
+	struct child autoextend, marks, metadata, moves, origins, no_path;
 };
 
 void services_tick(struct services *services, struct loop *loop, uint64_t now_ms);

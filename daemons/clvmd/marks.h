@@ -35,17 +35,4 @@ extern const struct work_ops work_marks_watch_ops;
 
 extern const struct work_ops work_marks_ops;
 
-/* ---- work_visible_pvs.c ---- */
-
-/* 0 if no node sees a PV that is missing in @pvs; else -EXDEV or another error, with @err. */
-int visible_pvs_check(const char *vg, const struct vgtext_pvs *pvs,
-		      struct cm_errmsg *err) CM_MUST_CHECK;
-/* Which of @pvs are visible, as text that can be compared. */
-void visible_pvs_print(const struct vgtext_pvs *pvs, char text[CVW_TEXT_BYTES]);
-/* Reads without locks. The caller frees both results. -ENOENT: no PV of @vg is visible. */
-int visible_pvs_read(const char *vg, char **text, struct vgtext_pvs **pvs,
-		     struct cm_errmsg *err) CM_MUST_CHECK;
-
-extern const struct work_ops work_visible_pvs_ops;
-
 #endif

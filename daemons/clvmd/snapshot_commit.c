@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/commit_steps.h"
-#include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/snapshot_stack.h"
@@ -75,7 +75,7 @@ static int check(struct work *w, struct cm_errmsg *err)
 	else if (action.type == ACTION_EXTEND)
 		r = work_disks_check(w, w->mir, true, err);
 	else if (action.type == ACTION_REMOVE)
-		r = visible_pvs_check(w->vg, w->pvs, err);
+		r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
 	return r || !involves_data() ? r : data_ops->check(w, err);
 }
 

@@ -13,6 +13,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/metadata_read.h"
@@ -38,7 +39,8 @@ static const struct work_ops *const ops_table[] = {
 	&work_repair_ops, &work_sweep_ops, &work_rewrite_ops, &work_legs_ops, &work_witness_ops,
 	&work_snapshot_mark_ops, &work_snapshot_invalidate_ops, &work_origins_ops,
 	&work_move_watch_ops, &work_take_over_ops, &work_hand_over_ops,
-	&work_autoextend_ops,
+	&work_autoextend_ops, &work_commit_check_ops, &work_force_metadata_ops,
+	&work_metadata_seen_ops, &work_metadata_watch_ops,
 	&work_verify_ops, &work_confirm_ops, &work_redundancy_ops,
 };
 

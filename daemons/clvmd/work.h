@@ -145,8 +145,12 @@ int work_read_disks(struct work *w, uint64_t seqno, struct cm_errmsg *err) CM_MU
 /* Take the lock of w->mir's VG in `ex`, and read w->mir again. Errors of lvmlockd_vg_hold() and
  * work_read_any(); work_vg_unlock() in any case. */
 int work_vg_lock(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same lock, without a mirror. */
-int work_vg_hold(const char *vg, const char *lock_args, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same lock, without a mirror. The first command under it has to pass commit_check.h, with
+ * w->pvs and @commit_flags. */
+int work_vg_hold(const struct work *w, const char *lock_args, unsigned int commit_flags,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* The next command is checked again, because it may use other PVs. */
+void work_vg_recheck(void);
 void work_vg_unlock(void);
 
 struct work_command {

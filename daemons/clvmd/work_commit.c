@@ -7,16 +7,13 @@
  *	"go"		every node has suspended the mirror: the command	"done 0"
  *	anything else	the lock goes back, nothing has happened
  */
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "daemons/clvmd/commit_steps.h"
 #include "daemons/clvmd/lv_kind.h"
-
-#define DLM_SPACES "/sys/kernel/config/dlm/cluster/spaces"
+#include "daemons/clvmd/vg_lockspace.h"
 
 static const struct lv_kind *kind = &mirror_kind;
 
@@ -55,25 +52,13 @@ static int check_active(const struct work *w, struct cm_errmsg *err)
 /* Only a mirror's log knows its users. Otherwise any member of the VG's lockspace may be one. */
 static int check_lockspace(const struct work *w, struct cm_errmsg *err)
 {
-	char path[sizeof(DLM_SPACES) + CVW_NAME_BYTES + 16];
 	struct cmq_status users = { .member_count = 0 };
-	const struct dirent *entry;
-	DIR *dir;
+	int r;
 
 	if ((!w->mir->is_plain && !*w->kind) || strcmp(w->mir->lock_type, "dlm"))
 		return 0;
-	(void)snprintf(path, sizeof(path), DLM_SPACES "/lvm_%s/nodes", w->vg);
-	dir = opendir(path);
-	if (!dir) {
-		cm_err_set(err, "cannot read %s: %s", path, cm_strerror(-errno));
-		return -EIO;
-	}
-	while ((entry = readdir(dir)) && users.member_count < CMQ_NODES_MAX)
-		if (entry->d_name[0] != '.')
-			users.member[users.member_count++] =
-				(uint32_t)strtoul(entry->d_name, NULL, 10);
-	(void)closedir(dir);
-	return work_check_view(w, &users, err);
+	r = vg_lockspace_members(w->vg, users.member, CMQ_NODES_MAX, &users.member_count, err);
+	return r ? r : work_check_view(w, &users, err);
 }
 
 static void release(bool is_committed)

@@ -5,9 +5,10 @@
  */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/marks.h"
+#include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/lvm_here.h"
 
 static int plan_from_text(const struct work *w, const char *text, bool may_hide,
@@ -42,8 +43,12 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 {
 	struct vgtext_pvs *pvs = NULL;
 	char *text = NULL;
-	int r = visible_pvs_read(w->vg, &text, &pvs, err);
+	int r = record_dir_create(err);
 
+	if (!r)
+		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
+	if (!r)
+		r = vgtext_pvs_from_text(text, w->vg, &pvs, err);
 	stale_plan_free(plan);
 	vgtext_pvs_free(w->pvs);
 	w->pvs = pvs;
@@ -53,20 +58,11 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 	return r;
 }
 
-/* Under the VG lock. @checked: the visible PVs that were compared with the other nodes. */
-static int plan_run(struct work *w, const char *checked, bool may_hide, struct stale_plan *plan,
-		    struct cm_errmsg *err)
+/* Under the VG lock. */
+static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
 {
-	char visible[CVW_TEXT_BYTES];
 	int r = plan_read(w, may_hide, plan, err);
 
-	if (r)
-		return r;
-	visible_pvs_print(w->pvs, visible);
-	if (strcmp(visible, checked)) {
-		cm_err_set(err, "a PV has just failed or returned");
-		return -EAGAIN;
-	}
 	for (const struct stale_step *step = plan->first; step && !r; step = step->next) {
 		lvm_here_disks(step->devices);
 		r = work_vg_run(&(struct work_command){ .words = step->words }, err);
@@ -78,17 +74,17 @@ static int plan_run(struct work *w, const char *checked, bool may_hide, struct s
 
 static int marks_commit(struct work *w, struct stale_plan *plan, struct cm_errmsg *err)
 {
-	char checked[CVW_TEXT_BYTES];
-	int r = visible_pvs_check(w->vg, w->pvs, err);
+	int r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
 
 	if (!r && plan->lock_args)
-		r = work_vg_hold(w->vg, plan->lock_args, err);
+		r = work_vg_hold(w, plan->lock_args, COMMIT_ANY_NODE, err);
 	if (r)
 		return r;
-	visible_pvs_print(w->pvs, checked);
-	r = plan_run(w, checked, true, plan, err);
-	if (r == -EIO)	/* the hidden PVs may have the only metadata areas */
-		r = plan_run(w, checked, false, plan, err);
+	r = plan_run(w, true, plan, err);
+	if (r == -EIO) {	/* the hidden PVs may have the only metadata areas */
+		work_vg_recheck();
+		r = plan_run(w, false, plan, err);
+	}
 	work_vg_unlock();
 	return r;
 }

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemons/clvmd/marks.h"
+#include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "lib/daemon/ctl.h"
@@ -50,20 +50,15 @@ static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 	return r;
 }
 
-/* Under the VG lock. @checked: the visible PVs that were compared with the other nodes. */
-static int tag_add(struct work *w, const char *checked, struct cm_errmsg *err)
+/* Under the VG lock. */
+static int tag_add(struct work *w, struct cm_errmsg *err)
 {
-	char visible[CVW_TEXT_BYTES], words[2 * CVW_NAME_BYTES + 64];
+	char words[2 * CVW_NAME_BYTES + 64];
 	bool is_marked;
 	int r = mark_read(w, &is_marked, err);
 
 	if (r || is_marked)
 		return r;
-	visible_pvs_print(w->pvs, visible);
-	if (strcmp(visible, checked)) {
-		cm_err_set(err, "a PV has just failed or returned");
-		return -EAGAIN;
-	}
 	(void)snprintf(words, sizeof(words), "lvchange\t--addtag\t" MIR_TAG_INVALID "\t%s/%s",
 		       w->vg, w->lv);
 	work_disks_only(w, false);
@@ -76,7 +71,6 @@ static int tag_add(struct work *w, const char *checked, struct cm_errmsg *err)
 /* The lock is taken even if the mark is there: getting it shows that departed nodes are fenced. */
 static int mark_write(struct work *w, struct cm_errmsg *err)
 {
-	char checked[CVW_TEXT_BYTES];
 	struct dmdev_info info;
 	bool is_marked;
 	int r;
@@ -87,13 +81,12 @@ static int mark_write(struct work *w, struct cm_errmsg *err)
 	r = mark_read(w, &is_marked, err);
 	if (r || !w->mir)
 		return r;
-	visible_pvs_print(w->pvs, checked);
 	if (!is_marked)
-		r = visible_pvs_check(w->vg, w->pvs, err);
+		r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
 	if (!r && strcmp(w->mir->lock_type, "none"))
-		r = work_vg_hold(w->vg, w->mir->vg_lock_args, err);
+		r = work_vg_hold(w, w->mir->vg_lock_args, COMMIT_ANY_NODE, err);
 	if (!r)
-		r = tag_add(w, checked, err);
+		r = tag_add(w, err);
 	work_vg_unlock();
 	return r;
 }

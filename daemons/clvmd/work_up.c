@@ -13,6 +13,7 @@
 
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/lv_kind.h"
+#include "daemons/clvmd/metadata_fork.h"
 #include "daemons/clvmd/work_degraded.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
@@ -187,16 +188,15 @@ static int lock_take(struct cm_errmsg *err)
  */
 static int check_unchanged(struct work *w, struct cm_errmsg *err)
 {
-	struct cm_errmsg ignored;
-	uint64_t seqno;
-	char *text;
+	struct metadata_view view = { .pv_count = 0 };
+	int r = metadata_view_open(&view, w->vg, w->pvs, err);
 
-	if (vgtext_read(w->pvs, w->vg, up.mir->vg_uuid, &text, &seqno, &ignored))
-		return 0;
-	free(text);
-	up.is_stale = seqno != up.mir->seqno;
+	if (!r && *up.mir->vg_lock_args)
+		r = metadata_fork_check(&view, err);
+	up.is_stale = !r && view.newest && view.newest->seqno != up.mir->seqno;
+	metadata_view_close(&view);
 	if (!up.is_stale)
-		return 0;
+		return r;
 	cm_err_set(err, "the metadata of volume group %s keeps changing: try again", w->vg);
 	return -EAGAIN;
 }

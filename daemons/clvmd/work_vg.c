@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/work.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
@@ -17,11 +18,18 @@
 static struct {
 	char vg[CVW_NAME_BYTES], lock_args[128];
 	int fd;		/* -1: nothing */
+	const struct work *work;
+	unsigned int commit_flags;
+	bool is_checked;
+	struct metadata_view view;	/* that has passed the check */
 } held = { .fd = -1 };
 
-int work_vg_hold(const char *vg, const char *lock_args, struct cm_errmsg *err)
+int work_vg_hold(const struct work *w, const char *lock_args, unsigned int commit_flags,
+		 struct cm_errmsg *err)
 {
-	(void)snprintf(held.vg, sizeof(held.vg), "%s", vg);
+	held.work = w;
+	held.commit_flags = commit_flags;
+	(void)snprintf(held.vg, sizeof(held.vg), "%s", w->vg);
 	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", lock_args);
 	return lvmlockd_vg_hold(held.vg, held.lock_args, LVMLOCKD_EX, VG_WAIT_S, &held.fd, err);
 }
@@ -32,7 +40,7 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err)
 
 	if (!strcmp(w->mir->lock_type, "none"))
 		return 0;
-	r = work_vg_hold(w->vg, w->mir->vg_lock_args, err);
+	r = work_vg_hold(w, w->mir->vg_lock_args, 0, err);
 	/* What was read without the lock may be old. */
 	if (!r)
 		r = work_read_any(w, true, err);
@@ -42,8 +50,40 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err)
 	return work_check_reservation(w, err);
 }
 
+/* Before the first command that could write, which in an online change precedes the suspend. */
+static int commit_permit(const char *words, struct cm_errmsg *err)
+{
+	const struct work *w = held.work;
+	bool only_reads = !strncmp(words, "vgck\t", 5) && words[5] != '-';
+	int r;
+
+	if (held.fd < 0 || held.is_checked || only_reads)
+		return 0;
+	if (w->is_test)
+		return commit_check_try(held.vg, w->pvs, held.commit_flags, err);
+	r = metadata_view_open(&held.view, held.vg, w->pvs, err);
+	if (!r)
+		r = commit_check_begin(&held.view, held.commit_flags, err);
+	/* An online change tells by the sequence number whether it has committed. */
+	if (r > 0 && !(held.commit_flags & COMMIT_ANY_NODE)) {
+		cm_err_set(err, "the metadata of %s had to be renumbered: try again", held.vg);
+		return -EAGAIN;
+	}
+	held.is_checked = r >= 0;
+	return r < 0 ? r : 0;
+}
+
+void work_vg_recheck(void)
+{
+	if (held.is_checked)
+		commit_check_end(&held.view);
+	held.is_checked = false;
+	metadata_view_close(&held.view);
+}
+
 void work_vg_unlock(void)
 {
+	work_vg_recheck();
 	if (held.fd >= 0)
 		lvmlockd_vg_release(held.vg, held.lock_args, held.fd);
 	held.fd = -1;
@@ -117,8 +157,10 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
 {
 	char *copy = strdup(command->words);
-	int r = copy ? words_run(command, copy, err) : -ENOMEM;
+	int r = copy ? commit_permit(command->words, err) : -ENOMEM;
 
+	if (!r)
+		r = words_run(command, copy, err);
 	free(copy);
 	return r;
 }

@@ -137,3 +137,32 @@ void alarm_each(const char *kind, void (*fn)(void *ctx, const struct alarm *alar
 	}
 	free((void *)entry);
 }
+
+bool alarm_is_in_vg(const struct alarm *alarm, const char *vg)
+{
+	return !strncmp(alarm->lv, vg, strlen(vg)) && alarm->lv[strlen(vg)] == '/';
+}
+
+struct search {
+	const char *vg;
+	struct alarm *alarm;
+	bool is_found;
+};
+
+static void search_visit(void *ctx, const struct alarm *alarm)
+{
+	struct search *search = ctx;
+
+	if (search->vg && !alarm_is_in_vg(alarm, search->vg))
+		return;
+	*search->alarm = *alarm;
+	search->is_found = true;
+}
+
+bool alarm_find_in_vg(const char *kind, const char *vg, struct alarm *alarm)
+{
+	struct search search = { vg, alarm, false };
+
+	alarm_each(kind, search_visit, &search);
+	return search.is_found;
+}

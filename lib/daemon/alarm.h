@@ -17,6 +17,7 @@
 #define ALARM_IO_HUNG		"io-hung"
 #define ALARM_IO_HELD		"io-held"
 #define ALARM_REDUNDANCY_LOST	"redundancy-lost"
+#define ALARM_METADATA_FORKED	"metadata-forked"
 
 #define ALARM_TEXT_BYTES	512U
 
@@ -40,6 +41,9 @@ int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const cha
 bool alarm_clear(const char *kind, const char *dm_uuid);
 /* Call @fn for each alarm of @kind, or of any kind if that is NULL. @fn may clear the alarm. */
 void alarm_each(const char *kind, void (*fn)(void *ctx, const struct alarm *alarm), void *ctx);
+bool alarm_is_in_vg(const struct alarm *alarm, const char *vg);
+/* Any alarm of @kind for an LV of @vg, or of any VG if that is NULL. */
+bool alarm_find_in_vg(const char *kind, const char *vg, struct alarm *alarm);
 
 /* For tests: keep the alarms in @dir, which must stay valid. */
 void alarm_dir_set(const char *dir);

@@ -261,31 +261,45 @@ static int text_take(int r, const char *path, char **text, struct cm_errmsg *err
 	return r;
 }
 
-static int vg_text(const char *dir, const char *vg_name, bool locks, int timeout_s, char **text,
-		   struct cm_errmsg *err)
+int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **text,
+		    struct cm_errmsg *err)
 {
-	char path[PATH_BYTES], vg[VG_NAME_BYTES];
-	char *argv[] = { (char *)"lvm", (char *)"vgcfgbackup", (char *)"-q", (char *)"-f", path, vg,
-			 locks ? NULL : (char *)"--nolocking", (char *)"--foreign",
-			 (char *)"--config=devices/ignore_suspended_devices=1", NULL };
+	char path[PATH_BYTES];
+	const char *const argv[] = { "lvm", "vgcfgbackup", "-q", "-f", path, vg_name, NULL };
 	int r = text_path(dir, vg_name, path, err);
 
 	if (r)
 		return r;
-	memcpy(vg, vg_name, strlen(vg_name) + 1);
-	return text_take(lvm_cmd_run(argv, timeout_s, NULL, err), path, text, err);
+	return text_take(lvm_cmd_run((char *const *)argv, timeout_s, NULL, err), path, text, err);
 }
 
-int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **text,
-		    struct cm_errmsg *err)
+int lvm_cmd_vg_scan(const char *dir, const char *vg_name, char *const *options, int timeout_s,
+		    char **text, char **warnings, struct cm_errmsg *err)
 {
-	return vg_text(dir, vg_name, true, timeout_s, text, err);
+	enum { FIXED = 8 };
+	char path[PATH_BYTES], not_found[VG_NAME_BYTES + 16];
+	const char *argv[FIXED + LVM_CMD_OPTIONS_MAX + 1] = {
+		"lvm", "vgcfgbackup", "-q", "-f", path, vg_name, "--nolocking", "--foreign" };
+	int r = text_path(dir, vg_name, path, err);
+
+	if (r)
+		return r;
+	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && options[i]; i++)
+		argv[FIXED + i] = options[i];
+	r = lvm_cmd_run_at(LVM_PATH, (char *const *)argv, timeout_s, warnings, err);
+	(void)snprintf(not_found, sizeof(not_found), "\"%s\" not found", vg_name);
+	r = text_take(r, path, text, err);
+	if (r && strstr(err->text, not_found))
+		return -ENOENT;
+	return r == -ENOENT ? -EIO : r;
 }
 
 int lvm_cmd_vg_text_unlocked(const char *dir, const char *vg_name, int timeout_s, char **text,
 			     struct cm_errmsg *err)
 {
-	return vg_text(dir, vg_name, false, timeout_s, text, err);
+	char *const options[] = { (char *)"--config=devices/ignore_suspended_devices=1", NULL };
+
+	return lvm_cmd_vg_scan(dir, vg_name, options, timeout_s, text, NULL, err);
 }
 
 int lvm_here_vg_text(const char *dir, const char *vg_name, bool has_lock, char **text,

@@ -46,7 +46,14 @@ int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **
 /* The same without any lock, so that no other command ever waits for this one. */
 int lvm_cmd_vg_text_unlocked(const char *dir, const char *vg_name, int timeout_s, char **text,
 			     struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same by liblvm2cmd in this process (lvm_here.h), which is quicker when it is done again.
+/*
+ * The same with a NULL-terminated list of further @options. free() *@warnings, which is what lvm
+ * has printed, unless it is left NULL. -ENOENT: lvm does not find the VG.
+ */
+#define LVM_CMD_OPTIONS_MAX 256u
+int lvm_cmd_vg_scan(const char *dir, const char *vg_name, char *const *options, int timeout_s,
+		    char **text, char **warnings, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The text by liblvm2cmd in this process (lvm_here.h), which is quicker when it is done again.
  * @has_lock: this process holds the VG lock. */
 int lvm_here_vg_text(const char *dir, const char *vg_name, bool has_lock, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;

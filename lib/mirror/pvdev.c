@@ -147,6 +147,18 @@ err:
 	return r;
 }
 
+int pvdev_uuid(const char *path, char uuid[MIR_UUID_BYTES])
+{
+	uint8_t head[PVDEV_LABEL_BYTES];
+	int r, fd = direct_open(path);
+
+	if (fd < 0)
+		return -ENODEV;
+	r = head_read(fd, head);
+	(void)close(fd);
+	return r ? r : pvdev_label_uuid(head, uuid);
+}
+
 int pvdev_find(const char *path, const char *pv_uuid, struct mir_dev *dev, struct cm_errmsg *err)
 {
 	uint8_t head[PVDEV_LABEL_BYTES];

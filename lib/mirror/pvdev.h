@@ -59,4 +59,7 @@ int pvdev_open(const char *path, const char *pv_uuid, uint8_t head[PVDEV_LABEL_B
 int pvdev_find(const char *path, const char *pv_uuid, struct mir_dev *dev,
 	       struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The uuid in the label of @path. 0, -ENODEV, -EBADMSG, or errno of reading. */
+int pvdev_uuid(const char *path, char uuid[MIR_UUID_BYTES]) CM_MUST_CHECK;
+
 #endif

@@ -29,6 +29,7 @@ struct search {
 	uint64_t text_bytes;	/* as its header says */
 	uint32_t text_crc;
 	bool has_older;		/* one was seen that is not the best */
+	uint64_t *stamp;	/* not NULL: only the headers are read */
 };
 
 struct device {
@@ -100,6 +101,18 @@ int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char 
 		survey->lacks_path |= !committed->pv[i].is_flagged && (!path || *path != '/');
 	}
 	vgtext_pvs_free(committed);
+	return 0;
+}
+
+int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp)
+{
+	struct cm_errmsg ignored;
+	uint64_t found = 0;
+	int r = device_search(pv, &(struct search){ .stamp = &found }, &ignored);
+
+	if (r && !found)
+		return r;
+	*stamp = found;
 	return 0;
 }
 
@@ -182,6 +195,12 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 		r = mda_decode(header, dev, &mda);
 	if (r)
 		return r;
+	if (search->stamp) {
+		uint64_t stamp = mda.text_bytes << 32 | mda.text_crc;
+
+		*search->stamp += *search->stamp == stamp ? 0 : stamp;
+		return 0;
+	}
 	/* All areas of a VG have the same text, most of the time. */
 	if (search->text && mda.text_bytes == search->text_bytes &&
 	    mda.text_crc == search->text_crc)

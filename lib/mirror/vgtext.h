@@ -84,6 +84,9 @@ const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid);
 int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid, char **text,
 		uint64_t *seqno, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Identifies the text on @pv by the headers alone; 0 if it has no area in use. Errors as above. */
+int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp) CM_MUST_CHECK;
+
 struct vgtext_survey {
 	bool has_older;		/* some area: lvm commits disk by disk, and may die in between */
 	bool lacks_path;	/* to a physical volume that the newest text does not miss */

@@ -14,7 +14,7 @@ for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cm
 	ln -s "$(realpath "$CM_TOP_BUILDDIR/$p")" "$dir/"
 done
 commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename
-	vgreduce vgcfgrestore
+	vgreduce vgcfgrestore vgck vgextend vgimport
 	pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove vgsplit'
 for p in $commands lvm; do
 	ln -s cmlvm "$dir/$p"

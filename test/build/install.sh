@@ -21,7 +21,8 @@ END
 )
 links='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresize
 	pvchange pvck pvcreate pvmove pvremove
-	vgcfgrestore vgchange vgcreate vgimportclone vgreduce vgremove vgsplit'
+	vgcfgrestore vgchange vgck vgcreate vgextend vgimport vgimportclone
+	vgreduce vgremove vgsplit'
 
 # What is still to be built says so in more lines than one.
 do_make all > /dev/null

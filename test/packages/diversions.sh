@@ -4,7 +4,7 @@
 . /mnt/src/test/packages/lib.sh
 commands='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresize vgcfgrestore
 	vgchange vgreduce pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgremove
-	vgsplit'
+	vgsplit vgck vgextend vgimport'
 
 links() {
 	for c in $commands; do readlink "/sbin/$c" || echo "no $c"; done | sort | uniq -c | xargs

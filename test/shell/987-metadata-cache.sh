@@ -39,7 +39,7 @@ on 1 'lvchange -an vg/data && lvm lvchange -aey vg/filler'
 bg 1 prompt '{ until [ -e /tmp/answer ]; do sleep 0.2; done; echo y; } | lvm lvremove vg/filler'
 wait_for 20 "the question" grep -q 'Do you really' "$RIG_DIR/log/bg-prompt"
 bg 1 activation "touch -d '4 sec' $cache && lvchange -ay vg/data"
-wait_for 20 "a read by LVM" on 1 'pgrep -f "^lvm vgcfgbackup"'
+wait_for 20 "a read by LVM" on 1 'pgrep -f "^lvm vgcfgbackup.* vg$"'
 check_inactive vg/data 1
 on 1 touch /tmp/answer
 bg_wait prompt

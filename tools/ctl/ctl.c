@@ -59,6 +59,7 @@ static const struct verb {
 	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
+	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
 	{"dismiss", NULL, verb_dismiss, NAMES_SOME, 0},
 	{"region", "create", verb_region_create, NAMES_ANY, TAKES(LOCKSPACE)},
@@ -89,6 +90,8 @@ static const char help[] =
 	"        [--overwrite]       --overwrite discards the data of a diverged leg\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"
+	"  force-metadata VG PV      continue with the LVM metadata on PV, although\n"
+	"        [--yes]             another PV has newer or conflicting metadata\n"
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
 	"                            off, so that recovery can start\n"
 	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
@@ -248,6 +251,9 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("which mirror", "VG/LV");
 	if (verb->run == verb_force_activate && (!call->names[1] || call->names[2]))
 		usage_error("force-activate takes two arguments", "VG/LV PV");
+	if (verb->run == verb_force_metadata &&
+	    (!*call->names || !call->names[1] || call->names[2]))
+		usage_error("force-metadata takes two arguments", "VG PV");
 }
 
 int main(int argc, char **argv)

@@ -7,6 +7,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/mirror/lvm_cmd.h"
 #include "lib/mirror/redundancy.h"
+#include "tools/cmlvm_lock_proxy.h"
 #include "tools/ctl/ctl.h"
 
 #define TIMEOUT_S 60
@@ -134,10 +135,17 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	if (*dismissal.option)
-		return lvm_cmd_run((char *const *)argv, TIMEOUT_S, NULL, err);
-	cm_err_set(err, "not an LV that has lost redundancy; cmirrorctl status lists those");
-	return -ENOENT;
+	if (!*dismissal.option) {
+		cm_err_set(err,
+			   "not an LV that has lost redundancy; cmirrorctl status lists those");
+		return -ENOENT;
+	}
+	cm_err_set(err, "the metadata was not changed");
+	if (!lock_proxy_start((struct lock_relay){ .may_commit = true }))
+		return -EIO;
+	r = lvm_cmd_run((char *const *)argv, TIMEOUT_S, NULL, err);
+	lock_proxy_stop();
+	return r;
 }
 
 int verb_dismiss(const struct call *call, struct cm_errmsg *err)

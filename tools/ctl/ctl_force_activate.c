@@ -46,6 +46,17 @@ static int request_send(const char *request, struct cm_errmsg *err)
 	return -EHOSTDOWN;
 }
 
+/* The missing array may also have newer metadata, which would block the repair. */
+static void metadata_follow(const char *name)
+{
+	struct name_lv vg = name_as_lv(name);
+	struct cm_errmsg err;
+
+	vg.text[strcspn(vg.text, "/")] = '\0';
+	if (metadata_force(vg.text, "", &err))
+		(void)fprintf(stderr, "WARNING: %s cannot be changed yet: %s\n", vg.text, err.text);
+}
+
 int verb_force_activate(const struct call *call, struct cm_errmsg *err)
 {
 	const char *name = call->names[0], *pv = call->names[1];
@@ -65,8 +76,10 @@ int verb_force_activate(const struct call *call, struct cm_errmsg *err)
 		return -ECANCELED;
 	}
 	r = request_send(request, err);
-	if (!r)
-		printf("%s is active on this node. To activate it on all nodes: lvchange -asy %s\n",
-		       name, name);
-	return r;
+	if (r)
+		return r;
+	metadata_follow(name);
+	printf("%s is active on this node. To activate it on all nodes: lvchange -asy %s\n", name,
+	       name);
+	return 0;
 }

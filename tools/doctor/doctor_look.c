@@ -212,7 +212,7 @@ int look_commands(FILE *out)
 		"lvcreate", "lvchange", "vgchange", "lvremove", "lvextend", "lvreduce", "lvresize",
 		"lvconvert", "lvrename", "vgreduce", "vgcfgrestore", "pvchange", "pvck",
 		"pvcreate", "pvmove", "pvremove", "vgcreate", "vgimportclone", "vgremove",
-		"vgsplit",
+		"vgsplit", "vgck", "vgextend", "vgimport",
 	};
 	const char *search = getenv("PATH");
 	char path[PATH_MAX], real[PATH_MAX];
