@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/watchdog.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/reboot.h>
@@ -12,6 +13,8 @@
 
 #include "daemons/cmirror-dlmd/attribute.h"
 #include "lib/daemon/lg.h"
+
+#define IPMI_ACTION	"/sys/module/ipmi_watchdog/parameters/action"
 
 int watchdog_check(const struct watchdog *dog, struct cm_errmsg *err)
 {
@@ -24,10 +27,61 @@ int watchdog_check(const struct watchdog *dog, struct cm_errmsg *err)
 	return -ENODEV;
 }
 
+/* The other actions are reset, power_cycle and power_off. */
+static bool ipmi_has_action(void)
+{
+	FILE *file = fopen(IPMI_ACTION, "re");
+	char action[16];
+	bool has_action = file && fscanf(file, "%15s", action) == 1 && strcmp(action, "none");
+
+	if (file)
+		fclose(file);
+	return has_action;
+}
+
+static int check_driver(const struct watchdog *dog, uint32_t options, struct cm_errmsg *err)
+{
+	/* ipmi_watchdog implements magic close, but announces no options at all. */
+	bool is_ipmi = !strcmp(dog->identity, "IPMI");
+
+	if (is_ipmi && !ipmi_has_action())
+		cm_err_set(err, "watchdog %s would not reset the node: load ipmi_watchdog with "
+			   "action=reset", dog->path);
+	else if (!(is_ipmi || options & WDIOF_MAGICCLOSE) || options & WDIOF_ALARMONLY)
+		cm_err_set(err, "watchdog %s would not reset the node after the daemon dies: "
+			   "choose another with --watchdog", dog->path);
+	else
+		return 0;
+	return -ENOTSUP;
+}
+
+static int start_timer(const struct watchdog *dog, int wanted_s, struct cm_errmsg *err)
+{
+	int timeout_s = wanted_s, pretimeout_s = 0;
+
+	/*
+	 * A pretimeout can panic the node that long before the timeout; hpwdt has one of 9 s. It
+	 * goes first, because a timeout below it is invalid. Drivers without one fail both calls.
+	 */
+	ioctl(dog->fd, WDIOC_SETPRETIMEOUT, &pretimeout_s);
+	if (ioctl(dog->fd, WDIOC_SETTIMEOUT, &timeout_s) || timeout_s > wanted_s)
+		cm_err_set(err, "watchdog %s does not support a timeout of %d s: choose another "
+			   "with --watchdog", dog->path, wanted_s);
+	else if (!ioctl(dog->fd, WDIOC_GETPRETIMEOUT, &pretimeout_s) &&
+		 2 * pretimeout_s > timeout_s)
+		cm_err_set(err, "watchdog %s keeps a pretimeout of %d s in a timeout of %d s: turn "
+			   "it off in the driver", dog->path, pretimeout_s, timeout_s);
+	else if (ioctl(dog->fd, WDIOC_KEEPALIVE, 0))	/* ipmi_watchdog starts only now */
+		cm_err_set(err, "cannot start watchdog %s: %s", dog->path, cm_strerror(-errno));
+	else
+		return 0;
+	return -ENOTSUP;
+}
+
 int watchdog_arm(struct watchdog *dog, uint32_t timeout_ms, struct cm_errmsg *err)
 {
-	int wanted_s = (int)(timeout_ms / 1000), timeout_s = wanted_s, r;
 	struct watchdog_info info = { 0 };
+	int r;
 
 	if (!dog->path)
 		return 0;
@@ -42,16 +96,12 @@ int watchdog_arm(struct watchdog *dog, uint32_t timeout_ms, struct cm_errmsg *er
 		return r;
 	}
 	memcpy(dog->identity, info.identity, sizeof(info.identity));
-	if (!(info.options & WDIOF_MAGICCLOSE) || info.options & WDIOF_ALARMONLY)
-		cm_err_set(err, "watchdog %s would not reset the node after the daemon dies: "
-			   "choose another with --watchdog", dog->path);
-	else if (ioctl(dog->fd, WDIOC_SETTIMEOUT, &timeout_s) || timeout_s > wanted_s)
-		cm_err_set(err, "watchdog %s does not support a timeout of %d s: choose another "
-			   "with --watchdog", dog->path, wanted_s);
-	else
-		return 0;
-	watchdog_disarm(dog);
-	return -ENOTSUP;
+	r = check_driver(dog, info.options, err);
+	if (!r)
+		r = start_timer(dog, (int)(timeout_ms / 1000), err);
+	if (r)
+		watchdog_disarm(dog);
+	return r;
 }
 
 void watchdog_feed(const struct watchdog *dog)
