@@ -8,8 +8,10 @@
 #include "base/hash.h"
 
 #define ENTRY_BYTES	44u
+#define TRAILER_BYTES	(CONTROL_LOCKSPACES / 8)
 
-CM_STATIC_ASSERT(CONTROL_LOCKSPACES * ENTRY_BYTES <= HB_PAYLOAD_MAX);
+CM_STATIC_ASSERT(CONTROL_LOCKSPACES * ENTRY_BYTES + TRAILER_BYTES <= HB_PAYLOAD_MAX);
+CM_STATIC_ASSERT(TRAILER_BYTES < ENTRY_BYTES);
 
 static void emit(struct control *c, enum control_action action, const struct lockspace *ls,
 		 uint32_t node)
@@ -74,7 +76,7 @@ int control_join(struct control *c, const char *name, uint64_t region_id)
 	return 0;
 }
 
-int control_leave(struct control *c, const char *name)
+int control_leave(struct control *c, const char *name, bool is_withdrawal)
 {
 	struct lockspace *ls = control_find(c, name);
 
@@ -82,6 +84,12 @@ int control_leave(struct control *c, const char *name)
 		return -ENOENT;
 	stop(c, ls);
 	ls->state = LOCKSPACE_LEAVING;
+	if (is_withdrawal) {
+		/* A node that takes this for a member's entry stops, and cannot start again. */
+		ls->entry.is_withdrawn = true;
+		ls->entry.round++;
+		ls->entry.members_hash = ls->entry.members = ls->withdrawn = 0;
+	}
 	c->version++;
 	return 0;
 }
@@ -117,11 +125,17 @@ static uint64_t hash_pair(uint64_t seed, uint64_t a, uint64_t b)
 	return cm_hash64(seed, bytes, sizeof(bytes));
 }
 
+static void set_withdrawn(struct control *c, struct lockspace *ls, uint32_t nodes)
+{
+	c->version += ls->withdrawn != nodes;
+	ls->withdrawn = nodes;
+}
+
 /* Stops the lockspace for a new round if its members have changed here or on another node. */
 static void follow_members(struct control *c, struct lockspace *ls, const struct control_input *in)
 {
 	uint64_t hash = 0, round = 0;
-	uint32_t members = 0;
+	uint32_t members = 0, withdrawn = 0;
 
 	for (uint32_t n = 0; n < HB_NODES; n++) {
 		const struct control_entry *entry = n == c->self ? &ls->entry : entry_of(in, n, ls);
@@ -129,11 +143,16 @@ static void follow_members(struct control *c, struct lockspace *ls, const struct
 		ls->identity[n] = 0;
 		if (!entry || entry->region_id != ls->entry.region_id)
 			continue;
+		round = entry->round > round ? entry->round : round;
+		if (entry->is_withdrawn && c->can_recover) {
+			withdrawn |= ls->started[n] ? hb_bit(n) : 0;
+			continue;
+		}
 		ls->identity[n] = hash_pair(0, in->node[n].epoch, entry->join_version) | 1;
 		hash = hash_pair(hash, n, ls->identity[n]);
 		members |= hb_bit(n);
-		round = entry->round > round ? entry->round : round;
 	}
+	set_withdrawn(c, ls, withdrawn);
 	hash = hash_pair(hash, members & in->suspects, 0);
 	if (hash == ls->entry.members_hash && round == ls->entry.round)
 		return;
@@ -177,6 +196,7 @@ static bool try_start(struct control *c, struct lockspace *ls, const struct cont
 		return false;
 	c->apply(c->ctx, &start);
 	memcpy(ls->started, ls->identity, sizeof(ls->started));
+	set_withdrawn(c, ls, 0);
 	ls->state = LOCKSPACE_RUNNING;
 	ls->recoveries++;
 	return true;
@@ -188,7 +208,9 @@ static void try_join(struct control *c, struct lockspace *ls, const struct contr
 	if (ls->waiting_for || in->acked_version < ls->entry.join_version)
 		return;
 	for (uint32_t n = 0; n < HB_NODES; n++) {
-		if (entry_of(in, n, ls) && !ls->identity[n]) {
+		const struct control_entry *entry = entry_of(in, n, ls);
+
+		if (entry && entry->region_id != ls->entry.region_id) {
 			emit(c, CONTROL_REFUSED, ls, n);
 			ls->state = LOCKSPACE_UNUSED;
 			c->version++;
@@ -199,10 +221,29 @@ static void try_join(struct control *c, struct lockspace *ls, const struct contr
 		emit(c, CONTROL_JOINED, ls, 0);
 }
 
+/* Each member must see the withdrawal. Fencing makes those recover that cannot act on it. */
+static void await_withdrawal(struct control *c, struct lockspace *ls,
+			     const struct control_input *in)
+{
+	for (uint32_t n = 0; n < HB_NODES; n++) {
+		const struct control_entry *entry = entry_of(in, n, ls);
+		bool can_recover = c->can_recover && in->node[n].can_recover;
+
+		if (!entry || entry->is_withdrawn || entry->region_id != ls->entry.region_id)
+			continue;
+		if (!can_recover)
+			emit(c, CONTROL_FENCE, ls, n);
+		if (!can_recover || entry->round < ls->entry.round)
+			ls->waiting_for |= hb_bit(n);
+	}
+}
+
 /* The kernel may close its connections only when the other members have stopped using them. */
 static void try_release(struct control *c, struct lockspace *ls, const struct control_input *in)
 {
 	ls->waiting_for = 0;
+	if (ls->entry.is_withdrawn)
+		await_withdrawal(c, ls, in);
 	for (uint32_t n = 0; n < HB_NODES; n++) {
 		const struct control_entry *entry = entry_of(in, n, ls);
 
@@ -212,6 +253,8 @@ static void try_release(struct control *c, struct lockspace *ls, const struct co
 	if (ls->waiting_for)
 		return;
 	emit(c, CONTROL_RELEASED, ls, 0);
+	c->version += ls->entry.is_withdrawn;
+	ls->entry.is_withdrawn = false;
 	ls->state = LOCKSPACE_UNUSED;
 }
 
@@ -236,7 +279,9 @@ void control_step(struct control *c, const struct control_input *in)
 
 bool control_publish(const struct control *c, struct o2cb_value *table)
 {
+	uint8_t trailer[TRAILER_BYTES] = { 0 };
 	struct buf_wr wr;
+	uint32_t count = 0;
 
 	if (table->version == c->version)
 		return false;
@@ -244,15 +289,19 @@ bool control_publish(const struct control *c, struct o2cb_value *table)
 	for (uint32_t i = 0; i < CONTROL_LOCKSPACES; i++) {
 		const struct control_entry *entry = &c->lockspace[i].entry;
 
-		if (!is_listed(&c->lockspace[i]))
+		if (!is_listed(&c->lockspace[i]) && !entry->is_withdrawn)
 			continue;
 		wr_u64(&wr, entry->key);
 		wr_u64(&wr, entry->region_id);
 		wr_u64(&wr, entry->join_version);
 		wr_u64(&wr, entry->round);
 		wr_u64(&wr, entry->members_hash);
-		wr_u32(&wr, entry->members);
+		wr_u32(&wr, entry->members | c->lockspace[i].withdrawn);
+		trailer[count / 8] |= (uint8_t)(entry->is_withdrawn << count % 8);
+		count++;
 	}
+	if (c->can_recover)
+		wr_bytes(&wr, trailer, sizeof(trailer));
 	table->version = c->version;
 	table->len_bytes = (uint32_t)wr_len(&wr);
 	return true;
@@ -260,6 +309,7 @@ bool control_publish(const struct control *c, struct o2cb_value *table)
 
 static void decode_table(struct control_peer *peer, const struct o2cb_value *table)
 {
+	uint8_t trailer[TRAILER_BYTES] = { 0 };
 	struct buf_rd rd;
 
 	rd_init(&rd, table->data, table->len_bytes);
@@ -273,6 +323,11 @@ static void decode_table(struct control_peer *peer, const struct o2cb_value *tab
 		entry->members_hash = rd_u64(&rd);
 		entry->members = rd_u32(&rd);
 	}
+	peer->can_recover = rd_left(&rd) >= sizeof(trailer);
+	if (peer->can_recover)
+		rd_bytes(&rd, trailer, sizeof(trailer));
+	for (uint32_t i = 0; i < peer->count; i++)
+		peer->entry[i].is_withdrawn = trailer[i / 8] >> i % 8 & 1;
 }
 
 void control_input_read(struct control_input *in, const struct o2cb_exchange *x,

@@ -11,7 +11,11 @@
 
 #define CONTROL_LOCKSPACES	128u
 
-/* A published table is a sequence of these: the fields in order, little endian. */
+/*
+ * A published table is a sequence of these: the integers in order, little endian. A node with
+ * can_recover appends CONTROL_LOCKSPACES bits, lowest first: is_withdrawn of each entry. They are
+ * shorter than an entry, so version 0.1.0 ignores them.
+ */
 struct control_entry {
 	uint64_t key;		/* cm_hash64() of the name; its low half is the kernel's ID */
 	uint64_t region_id;	/* of the lockspace region, or 0 */
@@ -19,6 +23,7 @@ struct control_entry {
 	uint64_t round;		/* the lockspace was stopped for this round, ... */
 	uint64_t members_hash;	/* ... with these members */
 	uint32_t members;
+	bool is_withdrawn;
 };
 
 /* What this node knows about the others at one moment. */
@@ -28,6 +33,7 @@ struct control_input {
 	struct control_peer {
 		uint32_t epoch;		/* 0: not a cluster member */
 		uint32_t count;
+		bool can_recover;
 		struct control_entry entry[CONTROL_LOCKSPACES];
 	} node[HB_NODES];
 };
@@ -47,6 +53,7 @@ struct lockspace {
 	uint64_t identity[HB_NODES];	/* of each member: its epoch and join version, or 0 */
 	uint64_t started[HB_NODES];	/* the same, as the kernel has it */
 	uint32_t waiting_for;		/* suspects, or members in another round */
+	uint32_t withdrawn;		/* of the kernel's members; published as members */
 	uint64_t recoveries;
 };
 
@@ -58,6 +65,7 @@ enum control_action {
 	CONTROL_JOINED,
 	CONTROL_REFUSED,	/* node, which has the lockspace on another region */
 	CONTROL_RELEASED,
+	CONTROL_FENCE,		/* reset: node cannot recover this one after its withdrawal */
 };
 
 struct control_effect {
@@ -66,11 +74,12 @@ struct control_effect {
 	uint32_t node, removed, added;
 };
 
-/* The caller zeroes it and sets the first three fields. */
+/* The caller zeroes it and sets the first four fields. */
 struct control {
 	uint32_t self;
 	void (*apply)(void *ctx, const struct control_effect *effect);
 	void *ctx;
+	bool can_recover;	/* the kernel can treat a member that withdraws as failed */
 	uint64_t version;
 	uint32_t connected_epoch[HB_NODES];
 	struct lockspace lockspace[CONTROL_LOCKSPACES];
@@ -78,8 +87,8 @@ struct control {
 
 /* The kernel asks to join. Returns 0, -EINVAL (name), -EEXIST (its ID is in use) or -ENOSPC. */
 int control_join(struct control *c, const char *name, uint64_t region_id) CM_MUST_CHECK;
-/* The kernel asks to leave. Returns 0 or -ENOENT. */
-int control_leave(struct control *c, const char *name) CM_MUST_CHECK;
+/* The kernel asks to leave. @is_withdrawal: the others must recover. Returns 0 or -ENOENT. */
+int control_leave(struct control *c, const char *name, bool is_withdrawal) CM_MUST_CHECK;
 struct lockspace *control_find(struct control *c, const char *name);
 uint32_t control_count(const struct control *c);
 /* The nodes that list this lockspace. */

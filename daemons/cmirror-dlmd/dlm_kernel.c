@@ -19,6 +19,7 @@
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define ONLINE			"online@/kernel/dlm/"
 #define OFFLINE			"offline@/kernel/dlm/"
+#define RECOVER			"RELEASE_RECOVER="
 #define DRAIN_MS		200
 #define DLM_PORT		21064
 #define CONNECT_MS		1000
@@ -85,6 +86,18 @@ static int subscribe(int fd)
 	       bind(fd, (struct sockaddr *)&address, sizeof(address));
 }
 
+/* Only the directory of a lockspace's member shows this. */
+static bool has_release_recover(struct attribute_dir *dir)
+{
+	bool exists;
+
+	attribute_create(dir, CONFIG "/spaces/probe");
+	attribute_create(dir, CONFIG "/spaces/probe/nodes/1");
+	exists = !access(CONFIG "/spaces/probe/nodes/1/release_recover", F_OK);
+	attribute_remove(dir, CONFIG "/spaces/probe");
+	return exists;
+}
+
 int dlm_kernel_open(struct dlm_kernel *dlm, const char *cluster, struct cm_errmsg *err)
 {
 	struct attribute_dir dir = { .err = err, .result = dlm_kernel_check(err) };
@@ -105,6 +118,7 @@ int dlm_kernel_open(struct dlm_kernel *dlm, const char *cluster, struct cm_errms
 	attribute_set(&dir, "cluster_name", "%s", cluster);
 	attribute_set(&dir, "protocol", "0");
 	attribute_set(&dir, "recover_callbacks", "1");
+	dlm->has_release_recover = has_release_recover(&dir);
 	if (dir.result)
 		dlm_kernel_close(dlm);
 	return dir.result;
@@ -137,15 +151,18 @@ bool dlm_kernel_next(const struct dlm_kernel *dlm, struct dlm_request *request)
 		if (len < 0)
 			return false;
 		text[len] = '\0';
+		memset(request, 0, sizeof(*request));
 		request->is_join = !strncmp(text, ONLINE, strlen(ONLINE));
 		if (from.nl_pid || (!request->is_join && strncmp(text, OFFLINE, strlen(OFFLINE))))
 			continue;
 		for (const char *at = text; at < text + len; at += strlen(at) + 1) {
-			if (strncmp(at, "LOCKSPACE=", 10))
-				continue;
-			snprintf(request->name, sizeof(request->name), "%.64s", at + 10);
-			return true;
+			if (!strncmp(at, "LOCKSPACE=", 10))
+				snprintf(request->name, sizeof(request->name), "%.64s", at + 10);
+			else if (!strncmp(at, RECOVER, strlen(RECOVER)))
+				request->is_withdrawal = strcmp(at, RECOVER "0");
 		}
+		if (request->name[0])
+			return true;
 	}
 }
 
@@ -182,6 +199,10 @@ static void start(struct attribute_dir *dir, const struct control_effect *effect
 
 	attribute_create(dir, CONFIG "/spaces/%s", ls->name);
 	for (uint32_t n = 0; n < HB_NODES; n++) {
+		if (ls->withdrawn & hb_bit(n)) {
+			attribute_enter(dir, CONFIG "/spaces/%s/nodes/%u", ls->name, n + 1);
+			attribute_set(dir, "release_recover", "1");
+		}
 		if (effect->removed & hb_bit(n))
 			attribute_remove(dir, CONFIG "/spaces/%s/nodes/%u", ls->name, n + 1);
 		if (effect->added & hb_bit(n)) {
@@ -224,6 +245,11 @@ int dlm_kernel_apply(const struct o2cb_conf *conf, const struct control_effect *
 		attribute_remove(&dir, CONFIG "/spaces/%s", effect->lockspace->name);
 		answer(&dir, effect->lockspace->name, 0);
 		break;
+	case CONTROL_FENCE:
+		cm_err_set(err, "it has withdrawn from %s, and the kernel or cmirror-dlmd on %s "
+			   "replays only the journals of fenced nodes", effect->lockspace->name,
+			   conf->node[effect->node].name);
+		return -ENOTSUP;
 	}
 	return dir.result;
 }

@@ -8,10 +8,12 @@
 
 struct dlm_kernel {
 	int monitor_fd, plock_fd, uevent_fd;
+	bool has_release_recover;
 };
 
 struct dlm_request {
 	bool is_join;
+	bool is_withdrawal;	/* a leave after which the other members must replay a journal */
 	char name[HB_NAME_MAX + 1];
 };
 
@@ -27,7 +29,7 @@ void dlm_kernel_close(struct dlm_kernel *dlm);
 /* False if no request is pending. Its sender sleeps until an effect or dlm_kernel_answer(). */
 bool dlm_kernel_next(const struct dlm_kernel *dlm, struct dlm_request *request);
 void dlm_kernel_answer(const char *name, int result);
-/* May block for seconds. */
+/* May block for seconds. After an error, the caller must reset the node. */
 int dlm_kernel_apply(const struct o2cb_conf *conf, const struct control_effect *effect,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 /* Fails one pending POSIX lock request with ENOLCK. Returns the pid of its sender, or 0. */

@@ -13,6 +13,9 @@ static void log_effect(const struct dlmd *d, const struct control_effect *effect
 {
 	const struct lockspace *ls = effect->lockspace;
 
+	if (effect->action == CONTROL_START && ls->withdrawn)
+		lg_warn("lockspace %s: recovering after the withdrawal of %s", ls->name,
+			node_names(&d->hb, ls->withdrawn).text);
 	if (effect->action == CONTROL_START)
 		lg_info("lockspace %s: starting with %s", ls->name,
 			node_names(&d->hb, ls->entry.members).text);
@@ -110,7 +113,7 @@ static void on_uevent(void *ctx, int fd, uint32_t events)
 	(void)events;
 	while (dlm_kernel_next(&d->kernel, &request)) {
 		int r = request.is_join ? join(d, request.name) :
-					  control_leave(&d->control, request.name);
+			control_leave(&d->control, request.name, request.is_withdrawal);
 
 		if (r)
 			dlm_kernel_answer(request.name, r);
@@ -142,6 +145,7 @@ int lockspaces_start(struct dlmd *d)
 	d->control.self = d->hb.conf.self;
 	d->control.apply = apply;
 	d->control.ctx = d;
+	d->control.can_recover = d->kernel.has_release_recover;
 	r = loop_fd_add(d->loop, d->kernel.uevent_fd, EPOLLIN, on_uevent, d);
 	if (!r)
 		r = loop_fd_add(d->loop, d->kernel.plock_fd, EPOLLIN, on_plock, d);

@@ -56,6 +56,20 @@ static uint64_t join_of(const struct machine *m, const struct lockspace *ls, uin
 	return (uint64_t)input.node[n].epoch << 32 | version;
 }
 
+/* The kernel ignores release_recover for a node that is added again in the same start. */
+static void remove_member(struct machine *m, struct kernel_space *space, uint32_t n,
+			  const struct control_effect *effect)
+{
+	bool is_replayed = effect->lockspace->withdrawn & ~effect->added & hb_bit(n);
+	bool has_failed = space->member[n] >> 32 != input.node[n].epoch;
+
+	require(!is_replayed || m->control.can_recover, "the kernel has no release_recover");
+	require(is_replayed || has_failed || space->dirty[n] != space->member[n],
+		"the journal of a withdrawn node is not replayed");
+	sim->replays += is_replayed;
+	space->member[n] = 0;
+}
+
 static void start(struct machine *m, uint32_t s, const struct control_effect *effect)
 {
 	struct kernel_space *space = &m->space[s];
@@ -64,7 +78,7 @@ static void start(struct machine *m, uint32_t s, const struct control_effect *ef
 	require(!space->is_running, "a running lockspace was started");
 	for (uint32_t n = 0; n < MACHINES; n++) {
 		if (effect->removed & hb_bit(n))
-			space->member[n] = 0;
+			remove_member(m, space, n, effect);
 		if (effect->added & hb_bit(n) && !space->member[n])
 			space->member[n] = join_of(m, effect->lockspace, n);
 		if (!space->member[n])
@@ -121,6 +135,9 @@ static void apply(void *ctx, const struct control_effect *effect)
 			require(!other->is_up || !other->space[s].is_running ||
 				!other->space[s].member[m->member.self], "released while in use");
 		m->space[s] = (struct kernel_space){ 0 };
+		break;
+	case CONTROL_FENCE:
+		o2cb_member_fence(&m->member, O2CB_REQUESTED);
 		break;
 	case CONTROL_REFUSED:
 		m->space[s] = (struct kernel_space){ .was_refused = true };
@@ -293,7 +310,7 @@ struct machine *sim_boot(uint32_t n)
 	memset(m, 0, sizeof(*m));
 	own.instance = own.boot_id = ++sim->events;
 	o2cb_member_init(&m->member, n, &own);
-	m->control = (struct control){ .self = n, .apply = apply, .ctx = m };
+	m->control = (struct control){ .self = n, .apply = apply, .ctx = m, .can_recover = true };
 	m->is_up = true;
 	m->tick_ms = sim->now_ms + sim_random(O2CB_TICK_MS);
 	for (uint32_t r = 0; r < REGIONS; r++)
@@ -315,7 +332,18 @@ void sim_leave(struct machine *m, uint32_t space)
 	if (!daemon_runs(m) || !m->space[space].is_joined)
 		return;
 	m->space[space].is_joined = false;
-	require(!control_leave(&m->control, space_names[space]), "a leave failed");
+	require(!control_leave(&m->control, space_names[space], false), "a leave failed");
+	step_control(m);
+}
+
+void sim_withdraw(struct machine *m, uint32_t space)
+{
+	if (!daemon_runs(m) || !m->space[space].is_joined || !m->control.can_recover)
+		return;
+	m->space[space].is_joined = false;
+	EACH_MACHINE(other)
+		other->space[space].dirty[m->member.self] = m->space[space].member[m->member.self];
+	require(!control_leave(&m->control, space_names[space], true), "a withdrawal failed");
 	step_control(m);
 }
 

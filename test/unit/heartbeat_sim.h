@@ -19,6 +19,7 @@ struct kernel_space {
 	bool exists, is_joined, is_running, was_refused;
 	uint64_t stopped_at, started_at;	/* in the order of all events */
 	uint64_t member[MACHINES];		/* epoch and join version */
+	uint64_t dirty[MACHINES];		/* the same, of a member that has withdrawn */
 };
 
 struct disk_io {
@@ -49,7 +50,7 @@ struct heartbeat_sim {
 	uint32_t side;				/* these machines cannot reach the others */
 	uint32_t delay_ms, loss_percent;	/* of some disk I/O and datagrams */
 	uint64_t now_ms, random, events;
-	unsigned int starts, resets;
+	unsigned int starts, resets, replays;
 	const char *violation;
 	struct machine machine[MACHINES];
 	struct hb_sample disk[REGIONS];
@@ -62,9 +63,10 @@ uint32_t sim_random(uint32_t limit);
 /* Machine N gets node number N. Returns it, so that a test can change its configuration. */
 struct machine *sim_boot(uint32_t n);
 void sim_kill_daemon(struct machine *m);
-/* These two do nothing if the machine is not in a state for it. */
+/* These three do nothing if the machine is not in a state for it. */
 void sim_join(struct machine *m, uint32_t space, uint64_t region_id);
 void sim_leave(struct machine *m, uint32_t space);
+void sim_withdraw(struct machine *m, uint32_t space);
 void sim_run(uint32_t ms);
 /* Does the lockspace run on all of these machines, with exactly these members? */
 bool sim_runs_on(uint32_t space, uint32_t machines);

@@ -236,6 +236,29 @@ static void test_groups(void)
 	IS_INT(sim->starts, starts, "none of this recovers a lockspace that it is not in");
 }
 
+static void test_withdrawal(void)
+{
+	start_cluster(1, MACHINES);
+	sim_leave(&machine[3], 0);
+	sim_run(1000);
+	IS_INT(sim->replays, 0, "a clean leave replays no journal");
+	sim_withdraw(&machine[0], 0);
+	sim_join(&machine[3], 0, 0);
+	sim_run(1000);
+	OK(sim_runs_on(0, 14) && sim->replays == 2, "a withdrawal does, and does not fail a join");
+	sim_join(&machine[0], 0, 0);
+	OK(survive(ALL), "the node can join again");
+	for (uint32_t n = 0; n < MACHINES; n++)
+		sim_withdraw(&machine[n], 0);
+	sim_run(1000);
+	machine[2].control.can_recover = false;
+	for (uint32_t n = 0; n < MACHINES; n++)
+		sim_join(&machine[n], 0, 0);
+	OK(survive(ALL), "so can all, after they have withdrawn together");
+	sim_withdraw(&machine[0], 0);
+	OK(survive(14) && !machine[0].is_up, "beside an older member, a withdrawal is a reset");
+}
+
 static void reboot_stopped(uint32_t n)
 {
 	const struct machine *m = &machine[n];
@@ -263,6 +286,8 @@ static void random_event(uint32_t rarity)
 		m->is_kernel_hung = false;
 	} else if (choice % 16 == 1) {
 		reboot_stopped(n);
+	} else if (choice % 8 == 3) {
+		sim_withdraw(m, sim_random(SPACES));
 	} else if (choice % 2) {
 		sim_leave(m, sim_random(SPACES));
 	} else {
@@ -278,7 +303,7 @@ static void run_seed(uint32_t seed)
 	sim->delay_ms = 250u << sim_random(6);
 	sim->loss_percent = sim_random(30);
 	for (uint32_t n = 0; n < MACHINES; n++)
-		sim_boot(n);
+		sim_boot(n)->control.can_recover = n || seed % 5;
 	for (int i = 0; i < 1200; i++) {
 		random_event(rarity);
 		sim_run(sim_random(200));
@@ -305,6 +330,7 @@ int main(int argc, char **argv)
 	test_corosync();
 	test_refusals();
 	test_groups();
+	test_withdrawal();
 	do {
 		run_seed(++seed);
 		starts += sim->starts;
