@@ -23,6 +23,7 @@ struct dlmd {
 	struct cm_errmsg error;		/* why the start has failed */
 	struct region_request {
 		struct ctl_conn *conn;	/* waits for the region with this index */
+		uint64_t end_ms;
 		struct cm_errmsg error;
 	} request[HB_REGIONS_MAX];
 };

@@ -22,7 +22,7 @@
 #define STACK_BYTES	(256u << 10)
 #define QUORUM_STACK	(2u << 20)	/* quorum_dispatch() has a buffer of 1 MiB */
 #define ANNOUNCE_MS	(2 * O2CB_TICK_MS)	/* for the region threads to write HB_FENCING */
-#define STOP_MS		15000u
+#define LEAVE_MS	5000u
 #define POLL_MS		100u
 
 uint64_t heartbeat_now_ms(void)
@@ -294,36 +294,68 @@ int heartbeat_start(struct heartbeat *hb, struct cm_errmsg *err)
 	r = heartbeat_thread(follow_corosync, hb, QUORUM_STACK, err);
 	if (!r)
 		r = heartbeat_thread(supervise, hb, STACK_BYTES, err);
+	if (!r)
+		r = heartbeat_thread(peers_register, hb, STACK_BYTES, err);
 	if (r)
 		o2cb_kernel_unregister(hb->conf.cluster);
 	return r;
 }
 
-void heartbeat_stop(struct heartbeat *hb)
+static void pause_unlocked(struct heartbeat *hb)
 {
-	uint64_t start_ms = heartbeat_now_ms(), waited_ms = 0;
-	bool has_regions = true;
+	heartbeat_unlock(hb);
+	heartbeat_pause(POLL_MS);
+	heartbeat_lock(hb);
+}
+
+void heartbeat_leave(struct heartbeat *hb)
+{
+	uint64_t end_ms = heartbeat_now_ms() + LEAVE_MS;
 
 	heartbeat_lock(hb);
 	o2cb_member_leave(&hb->member);
 	if (hb->member.phase != O2CB_FENCING)
 		watchdog_disarm(&hb->watchdog);
-	while (has_regions && waited_ms < STOP_MS) {
-		has_regions = false;
-		EACH_REGION(region, hb) {
-			has_regions = true;
-			region->should_stop |= hb->member.own.state != HB_LEFT ||
-					       o2cb_member_is_recorded(&hb->member) ||
-					       waited_ms > STOP_MS / 3;
-		}
-		heartbeat_unlock(hb);
-		heartbeat_pause(POLL_MS);
-		heartbeat_lock(hb);
-		waited_ms = heartbeat_now_ms() - start_ms;
-	}
+	while (hb->member.own.state == HB_LEFT && !o2cb_member_is_recorded(&hb->member) &&
+	       heartbeat_now_ms() < end_ms)
+		pause_unlocked(hb);
 	heartbeat_unlock(hb);
-	if (has_regions)
-		lg_warn("a heartbeat device does not respond: O2CB stays registered");
-	else
+}
+
+/*
+ * Working regions stop last: o2hb resets a node that is left with a failed or hung one. Returns
+ * whether all have stopped.
+ */
+static bool stop_regions(struct heartbeat *hb, uint64_t since_ms)
+{
+	bool all_work = true, has_regions = false;
+
+	EACH_REGION(region, hb) {
+		has_regions = true;
+		region->should_stop |= region->error.text[0] || !region_is_beating(region);
+		all_work &= !region->should_stop && region->read_ms >= since_ms;
+	}
+	EACH_REGION(region, hb)
+		region->should_stop |= all_work;
+	return !has_regions;
+}
+
+bool heartbeat_stop(struct heartbeat *hb, uint64_t limit_ms)
+{
+	uint64_t start_ms = heartbeat_now_ms();
+	bool has_stopped = false;
+
+	heartbeat_lock(hb);
+	while (!has_stopped && heartbeat_now_ms() - start_ms < limit_ms) {
+		pause_unlocked(hb);
+		has_stopped = stop_regions(hb, start_ms) && !hb->is_adding_peers;
+	}
+	EACH_REGION(region, hb)
+		if (region->should_stop || region->read_ms < start_ms)
+			lg_warn("this node has left the cluster, but %s does not respond: the "
+				"daemon exits when that I/O completes or fails", region->path);
+	heartbeat_unlock(hb);
+	if (has_stopped)
 		o2cb_kernel_unregister(hb->conf.cluster);
+	return has_stopped;
 }

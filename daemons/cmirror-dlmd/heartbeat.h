@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * heartbeat.h - runs the membership core: a supervisor thread for the watchdog and the datagrams,
- * a thread per region, and one for corosync. Disks, corosync and the kernel DLM can each block, and
- * none may delay the watchdog. No thread waits for any of them while it holds the mutex.
+ * a thread per region, one for O2CB's nodes and one for corosync. Disks, corosync and the DLM
+ * can each block, and none may delay the watchdog. No thread waits for them with the mutex held.
  */
 #ifndef CM_DLMD_HEARTBEAT_H
 #define CM_DLMD_HEARTBEAT_H
@@ -34,6 +34,7 @@ struct heartbeat {
 	struct o2cb_conf conf;		/* only the main thread changes it, by adding nodes */
 	struct watchdog watchdog;
 	bool is_armed;			/* or no watchdog is wanted */
+	bool has_peers, is_adding_peers;	/* in the kernel's O2CB */
 	int socket_fd;
 	int wake_fd;			/* an eventfd: the main thread should look at the state */
 	struct o2cb_member member;
@@ -55,8 +56,12 @@ int heartbeat_thread(void *(*run)(void *), void *arg, size_t stack_bytes,
 
 /* @hb: zeroed but for conf and watchdog. It must last as long as the process. */
 int heartbeat_start(struct heartbeat *hb, struct cm_errmsg *err) CM_MUST_CHECK;
-/* Leaves the cluster. Only without lockspaces. */
-void heartbeat_stop(struct heartbeat *hb);
+/* Leaves the cluster, within seconds. Only without lockspaces. */
+void heartbeat_leave(struct heartbeat *hb);
+/* Then stops the regions. False: a device still hangs after @limit_ms; call it again. */
+bool heartbeat_stop(struct heartbeat *hb, uint64_t limit_ms);
+/* peers.c: a thread, which ends when the node leaves. */
+void *peers_register(void *heartbeat);
 
 /* ---- with the mutex held ---- */
 
@@ -80,6 +85,8 @@ int region_add(struct heartbeat *hb, const char *path, struct region **out,
 	       struct cm_errmsg *err) CM_MUST_CHECK;
 /* By the name of a lockspace; NULL if it has no region on this node. */
 struct region *region_of_lockspace(struct heartbeat *hb, const char *name);
+/* Has this node's o2hb slot changed within the network timeout? */
+bool region_is_beating(const struct region *region);
 /* Is this node's heartbeat visible in the region? */
 bool region_is_active(const struct region *region);
 

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "daemons/cmirror-dlmd/dlmd.h"
-#include "daemons/cmirror-dlmd/o2cb_kernel.h"
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/memlock.h"
@@ -21,6 +20,7 @@
 #define NAME		"cmirror-dlmd"
 #define PIDFILE		CM_PID_DIR "/" NAME ".pid"
 #define STEADY_MS	30000u		/* for o2hb, even if it needs a second attempt */
+#define STOP_MS		15000u
 #define STACK_BYTES	(256u << 10)
 #define HEAP_BYTES	(1u << 20)
 
@@ -224,9 +224,6 @@ static void add_new_nodes(struct heartbeat *hb)
 	for (uint32_t n = 0; !r && n < HB_NODES; n++) {
 		if (!(conf.nodes & ~hb->conf.nodes & hb_bit(n)))
 			continue;
-		r = o2cb_kernel_add_node(&conf, n, &err);
-		if (r)
-			break;
 		heartbeat_lock(hb);
 		hb->conf.node[n] = conf.node[n];
 		hb->conf.nodes |= hb_bit(n);
@@ -325,10 +322,19 @@ static void save_error(const char *text)
 	fclose(file);
 }
 
+static void report_failure(const struct dlmd *d, int result)
+{
+	if (!result)
+		return;
+	save_error(d->error.text);
+	daemonise_failed(d->error.text);
+}
+
 int main(int argc, char **argv)
 {
 	static struct dlmd d;
 	bool is_foreground = read_options(argc, argv, &d.hb.watchdog);
+	bool has_stopped = true;
 	int pid_fd, r;
 
 	umask(077);
@@ -345,13 +351,17 @@ int main(int argc, char **argv)
 		r = heartbeat_start(&d.hb, &d.error);
 	if (!r) {
 		r = serve(&d, argv + optind);
-		heartbeat_stop(&d.hb);
+		heartbeat_leave(&d.hb);
+		has_stopped = heartbeat_stop(&d.hb, STOP_MS);
+	}
+	if (!has_stopped) {
+		/* A process with I/O in flight cannot exit anyway, and o2hb must not outlive it. */
+		report_failure(&d, r);
+		heartbeat_stop(&d.hb, UINT64_MAX);
 	}
 	lg_close();
 	pidfile_unlock(PIDFILE, pid_fd);
-	if (r) {
-		save_error(d.error.text);
-		daemonise_failed(d.error.text);
-	}
+	if (has_stopped)
+		report_failure(&d, r);
 	return !!r;
 }

@@ -15,7 +15,12 @@
 #define ROOT		"/sys/kernel/config/cluster"
 /* The kernel derives a message key from exactly 32 characters of a region's name. */
 #define REGION		ROOT "/%s/heartbeat/cmirror_%016" PRIX64 "%08X"
-#define IDLE_MIN_MS	30000u
+/*
+ * When an o2net connection breaks, the kernel's quorum code may reset this node. It counts a dead
+ * node as alive while a region is unreadable, and knows nothing of corosync. It has no switch, but
+ * o2net does not connect nodes whose idle timeouts differ. It tries again after that time.
+ */
+#define IDLE_MS(node)	(7u * 24 * 3600 * 1000 + (node))
 
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node, struct cm_errmsg *err)
 {
@@ -33,7 +38,6 @@ int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node, struct cm_
 
 int o2cb_kernel_register(const struct o2cb_conf *conf, struct cm_errmsg *err)
 {
-	uint32_t dead_ms = conf->threshold * HB_BEAT_MS;
 	struct attribute_dir dir = { .err = err };
 
 	if (access(ROOT, F_OK)) {
@@ -49,13 +53,11 @@ int o2cb_kernel_register(const struct o2cb_conf *conf, struct cm_errmsg *err)
 		return -EBUSY;
 	}
 	attribute_create(&dir, ROOT "/%s", conf->cluster);
-	/* Our verdict on a partition must take effect before the kernel's. */
-	attribute_set(&dir, "idle_timeout_ms", "%u", dead_ms > IDLE_MIN_MS ? dead_ms : IDLE_MIN_MS);
+	attribute_set(&dir, "idle_timeout_ms", "%u", IDLE_MS(conf->self));
 	attribute_set(&dir, "heartbeat/dead_threshold", "%u", conf->threshold);
 	attribute_set(&dir, "heartbeat/mode", "global");
-	for (uint32_t n = 0; !dir.result && n < HB_NODES; n++)
-		if (conf->nodes & hb_bit(n))
-			dir.result = o2cb_kernel_add_node(conf, n, err);
+	if (!dir.result)
+		dir.result = o2cb_kernel_add_node(conf, conf->self, err);
 	if (dir.result)
 		o2cb_kernel_unregister(conf->cluster);
 	return dir.result;

@@ -5,7 +5,10 @@
 
 #include "lib/daemon/o2cb_conf.h"
 
-/* Replaces what an earlier daemon left, but refuses if another program runs a heartbeat. */
+/*
+ * Registers the cluster and this node. Replaces what an earlier daemon left, but refuses if another
+ * program runs a heartbeat.
+ */
 int o2cb_kernel_register(const struct o2cb_conf *conf, struct cm_errmsg *err) CM_MUST_CHECK;
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
@@ -15,7 +18,7 @@ void o2cb_kernel_unregister(const char *cluster);
 int o2cb_kernel_start(const char *cluster, const struct hb_header *header, int fd,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 bool o2cb_kernel_is_started(const char *cluster, const struct hb_header *header);
-/* Blocks while the device hangs. */
+/* Blocks while the device hangs, and meanwhile blocks all other changes to O2CB. */
 void o2cb_kernel_stop(const char *cluster, const struct hb_header *header);
 
 #endif

@@ -162,13 +162,26 @@ static int cycle(struct worker *w, struct cm_errmsg *err)
 	heartbeat_lock(hb);
 	r = identify(region, &w->header, err);
 	should_write = !r && take_sample(region, &w->sample, &record);
-	should_start = hb->is_armed && hb->member.phase <= O2CB_MEMBER;
+	should_start = hb->is_armed && hb->member.phase <= O2CB_MEMBER &&
+		       (hb->has_peers || !region->header.lockspace[0]);
 	heartbeat_unlock(hb);
 	if (should_write)
 		r = write_record(w, &record, err);
 	if (!r && should_start && !o2cb_kernel_is_started(hb->conf.cluster, &region->header))
 		r = o2cb_kernel_start(hb->conf.cluster, &region->header, w->fd, err);
 	return r;
+}
+
+/* o2hb would count this failed region toward a reset, although nothing depends on it. */
+static bool is_dispensable(const struct region *region)
+{
+	bool result;
+
+	heartbeat_lock(region->hb);
+	result = region->header.lockspace[0] && !region->has_lockspace &&
+		 !region_is_beating(region);
+	heartbeat_unlock(region->hb);
+	return result;
 }
 
 static void *run(void *arg)
@@ -184,7 +197,7 @@ static void *run(void *arg)
 
 		heartbeat_unlock(hb);
 		r = cycle(w, &err);
-		if (r == -EMEDIUMTYPE || (r && has_moved(w)))
+		if (r == -EMEDIUMTYPE || (r && (has_moved(w) || is_dispensable(region))))
 			close_device(w);
 		if (r && strcmp(err.text, region->error.text))
 			lg_err("%s", err.text);
@@ -248,12 +261,16 @@ struct region *region_of_lockspace(struct heartbeat *hb, const char *name)
 	return NULL;
 }
 
-bool region_is_active(const struct region *region)
+bool region_is_beating(const struct region *region)
 {
 	const struct o2cb_member *m = &region->hb->member;
 
-	return !region->should_stop && !region->error.text[0] &&
-	       region->group.members & hb_bit(m->self) &&
-	       o2cb_pulse_is_alive(&region->pulse[m->self], heartbeat_now_ms(),
+	return o2cb_pulse_is_alive(&region->pulse[m->self], heartbeat_now_ms(),
 				   m->times.network_ms);
+}
+
+bool region_is_active(const struct region *region)
+{
+	return !region->should_stop && !region->error.text[0] &&
+	       region->group.members & hb_bit(region->hb->conf.self) && region_is_beating(region);
 }

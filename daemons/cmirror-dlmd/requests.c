@@ -6,6 +6,8 @@
 
 #include "daemons/cmirror-dlmd/dlmd.h"
 
+#define CHANGE_MS	45000u	/* to join or leave a region */
+
 static void put_cluster(const struct dlmd *d, struct ctl_conn *conn)
 {
 	const struct heartbeat *hb = &d->hb;
@@ -135,7 +137,9 @@ static int change_region(struct dlmd *d, struct ctl_conn *conn, const struct ctl
 	else
 		cm_err_set(err, "unknown request %s", req->verb);
 	if (!r)
-		d->request[region - d->hb.region] = (struct region_request){ .conn = conn };
+		d->request[region - d->hb.region] = (struct region_request){
+			.conn = conn, .end_ms = heartbeat_now_ms() + CHANGE_MS,
+		};
 	return r;
 }
 
@@ -178,8 +182,15 @@ void requests_finish(struct dlmd *d)
 
 		if (request->conn && !region->should_stop)
 			check_join(d, region, &request->error);
-		if (!request->conn || (region->hb && !region_is_active(region)))
+		if (!request->conn)
 			continue;
+		if (region->hb && !region_is_active(region)) {
+			if (heartbeat_now_ms() < request->end_ms)
+				continue;
+			cm_err_set(&request->error, "%s does not respond: this node leaves the "
+				   "region when that I/O completes or fails", region->path);
+			region->should_stop |= !region->has_lockspace;
+		}
 		if (request->error.text[0])
 			ctl_error(request->conn, -EIO, "%s", request->error.text);
 		else

@@ -86,3 +86,40 @@ hb_build_locks() {
 		"$RIG_SRC/test/shell/locks.c" -ldlm_lt
 }
 hb_is_granted() { grep -qsx granted "$RIG_DIR/log/bg-$1"; }
+
+# hb_hang NUMBER [NODES]: I/O waits until hb_restore.
+hb_hang() { on_each "${2:-$(rig_live)}" dmsetup suspend --noflush --nolockfs --noudevsync "hb$1"; }
+
+# Until O2CB knows the other nodes, and has had time to see their heartbeats and to connect.
+hb_settle() {
+	wait_for 30 "O2CB's nodes" on_all 'ls -d /sys/kernel/config/cluster/rig/node/n{1,2}'
+	sleep 10
+}
+
+# hb_survives SECONDS NODE...
+hb_survives() {
+	local n
+	sleep "$1"
+	for n in "${@:2}"; do
+		! node_gone "$n" || die "node $n was reset: $(tail -n 5 "$RIG_DIR/log/console-$n")"
+	done
+}
+
+hb_wait_region() { # hb_wait_region NUMBER MEMBERS
+	local n
+	for n in $(rig_live); do
+		wait_for 30 "region $1 on node $n" hb_shows "$n" "/hb$1 active $2\$"
+	done
+}
+
+# hb_lose_site SITE fail|hang: node SITE of two fails with region SITE. The other node, which shares
+# the lockspace "work", must outlast o2net's usual idle timeout and the quorum delay.
+hb_lose_site() {
+	local survivor=$((3 - $1))
+	echo "site $1 is lost, and its region ${2}s"
+	"hb_$2" "$1"
+	crash "$1"
+	hb_survives $(((hb_dead_s > 30 ? hb_dead_s : 30) + hb_dead_s + 10)) $survivor
+	hb_shows $survivor "^work running [0-9]+ n$survivor\$"
+	on $survivor 'dlm_tool join other && dlm_tool leave other'
+}
