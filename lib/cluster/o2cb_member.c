@@ -69,6 +69,9 @@ uint32_t o2cb_member_unanswered(const struct o2cb_member *m, uint64_t now_ms)
 	for (uint32_t n = 0; n < HB_NODES; n++) {
 		uint64_t contact_ms = m->peer[n].contact_ms;
 
+		/* Its successor keeps the record from falling silent, and may be waiting for us. */
+		if (m->phase < O2CB_MEMBER && m->peer[n].highest_epoch > m->peer[n].record.epoch)
+			continue;
 		if (n != m->self && is_current(m, n) &&
 		    (!contact_ms || now_ms > contact_ms + m->times.network_ms))
 			nodes |= hb_bit(n);
@@ -198,8 +201,8 @@ static void learn(struct o2cb_member *m, uint32_t node, const struct hb_record *
 
 	for (uint32_t n = 0; n < HB_NODES; n++)
 		end_epoch(m, n, record->ended_epoch[n], record->left_cleanly & hb_bit(n));
-	if (node == m->self && record->epoch > m->highest_epoch)
-		m->highest_epoch = record->epoch;
+	if (record->epoch > peer->highest_epoch)
+		peer->highest_epoch = record->epoch;
 	if (record->state == HB_JOINING || !is_newer(record, &peer->record))
 		return;
 	if (record->epoch != peer->record.epoch) {
@@ -341,10 +344,10 @@ static void check_partition(struct o2cb_member *m, uint64_t now_ms)
 
 static void advance_join(struct o2cb_member *m, uint64_t now_ms)
 {
-	uint32_t ended = m->own.ended_epoch[m->self];
+	uint32_t ended = m->own.ended_epoch[m->self], highest = m->peer[m->self].highest_epoch;
 
 	if (m->phase == O2CB_OBSERVING && !is_current(m, m->self)) {
-		m->own.epoch = 1 + (ended > m->highest_epoch ? ended : m->highest_epoch);
+		m->own.epoch = 1 + (ended > highest ? ended : highest);
 		enter(m, O2CB_CLAIMING, HB_JOINING);
 	} else if (m->phase == O2CB_CLAIMING && !o2cb_member_unanswered(m, now_ms)) {
 		enter(m, O2CB_STARTING, HB_JOINING);

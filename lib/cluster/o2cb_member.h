@@ -49,6 +49,7 @@ struct o2cb_pulse {
 
 struct o2cb_peer {
 	struct hb_record record;	/* the newest that is past HB_JOINING */
+	uint32_t highest_epoch;		/* in any of its records */
 	uint64_t since_ms;		/* when its epoch was first read */
 	uint64_t updated_ms;		/* when the record was first read */
 	uint64_t fencing_ms;		/* when it first said HB_FENCING, or 0 */
@@ -82,7 +83,6 @@ struct o2cb_member {
 	uint32_t cause_node;
 	struct hb_record own;
 	struct o2cb_times times;
-	uint32_t highest_epoch;		/* read for this node number */
 	uint64_t outvoted_ms;		/* since when on the losing side of a partition, or 0 */
 	uint64_t duplicate_ms;		/* when another machine last wrote our record, or 0 */
 	uint32_t suspects;		/* members whose lockspaces must stand still */

@@ -39,6 +39,7 @@ mutant 'a fenced node goes on' $member 's/if (m->own.ended_epoch\[m->self\] >=.*
 mutant 'no wait for the last epoch' $member 's/ && !is_current(m, m->self)//'
 mutant 'a join without network' $member 's/ && !o2cb_member_unanswered(m, now_ms)//'
 mutant 'a join without reading back' $member 's/enter(m, O2CB_ANNOUNCING/enter(m, O2CB_MEMBER/'
+mutant 'a wait for a replaced epoch' $member 's/if (m->phase < O2CB_MEMBER && .*/if (0)/'
 mutant 'dead nodes vote' $member 's/m->times.settle_ms . 2/m->times.network_ms/'
 mutant 'no settling time' $member 's/ + m->times.settle_ms//'
 mutant 'a merge undoes a departure' $member 's/(c->departed | ~present)/~present/'

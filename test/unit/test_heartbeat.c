@@ -207,6 +207,22 @@ static void test_refusals(void)
 	OK(machine[1].space[1].was_refused && sim_runs_on(1, 1), "so is a join without the region");
 }
 
+static void test_interrupted_joins(void)
+{
+	sim_init(1);
+	for (uint32_t n = 0; n < 2; n++) {
+		sim->disk[n].record[n] =
+			(struct hb_record){ .state = HB_MEMBER, .epoch = 1, .dead_ms = DEAD_MS };
+		sim->disk[2].record[n] = sim->disk[!n].record[n] =
+			(struct hb_record){ .state = HB_JOINING, .epoch = 1, .dead_ms = DEAD_MS };
+		sim_boot(n)->failed_regions = hb_bit(n);
+	}
+	sim_run(JOIN_MS);
+	for (uint32_t n = 0; n < 2; n++)
+		sim_join(&machine[n], 0, 0);
+	OK(survive(3), "two nodes join although each has seen only the other's interrupted join");
+}
+
 static void test_groups(void)
 {
 	const struct o2cb_group *group = machine[0].group;
@@ -329,6 +345,7 @@ int main(int argc, char **argv)
 	test_partitions();
 	test_corosync();
 	test_refusals();
+	test_interrupted_joins();
 	test_groups();
 	test_withdrawal();
 	do {
