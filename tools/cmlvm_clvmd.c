@@ -382,7 +382,8 @@ static bool is_noise(const char *line)
 {
 	static const char *const noise[] = {
 		"Activation disabled", " lock in lvmlockd",
-		"shared LV may require refresh", "Conversion starts after activation",
+		" LV may require refresh", "Conversion starts after activation",
+		"Unable to read sync percent",
 		"Ignoring duplicate config value", "Unable to determine mirror sync status",
 	};
 

@@ -424,6 +424,7 @@ int work_read_disks(struct work *w, uint64_t seqno, struct cm_errmsg *err)
 		cm_err_set(err, "the disks of volume group %s have older metadata here", w->vg);
 	if (r)
 		return r;
+	got->lvm_version = w->mir->lvm_version;	/* the disks have another node's text */
 	r = vgtext_place(got, w->pvs, err);
 	if (r)
 		mir_free(got);

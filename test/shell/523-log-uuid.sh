@@ -31,7 +31,8 @@ on 2 lvchange -aly vg/data
 
 echo "== a log that is kept or replaced online"
 # LVM asks a question here despite --yes, because it created the mirror with --nosync.
-gives ab/c lvextend -l+1 vg/data
+said=$(on 1 lvextend -l+1 vg/data 2>&1)
+! has -E 'require refresh|not locally active' <<< "$said" || die "false warnings: $said"
 wait_sync vg/data
 gives ab/d lvconvert --mirrorlog disk vg/data /dev/mapper/d
 check_suffix 1 2
