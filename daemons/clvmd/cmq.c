@@ -117,6 +117,8 @@ static void member_line(struct cmq_reader *r, const char *key, const char *value
 		s->log_member_count--;
 	if (!strcmp(key, "leg_failed") || !strcmp(key, "log_failed"))
 		r->has_failure |= is_true(value);
+	if (!strcmp(key, "leg_failed"))
+		s->has_failed_leg_anywhere |= is_true(value);
 	if (r->member != s->nodeid)
 		return;
 	if (!strcmp(key, "needs_resume")) {

@@ -38,6 +38,7 @@ struct cmq_status {
 	bool has_failed_log;		/* for our node: the device, or a table that was told so */
 	uint32_t log_member_count;	/* nodes where it runs */
 	uint32_t log_member[CMQ_NODES_MAX];
+	bool has_failed_leg_anywhere;	/* on any of them */
 	/* of our own node */
 	bool needs_resume;		/* before recovery can go on (hazard L1) */
 	bool has_failed_leg;		/* its kernel told of a leg that failed */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * work_no_path.c - no_path_timeout: makes a pathless multipath map fail its I/O, if all mirrors
- * on it can continue elsewhere. A mirror cannot simply abandon a queued write, which might land
- * after the leg has been rebuilt.
+ * work_no_path.c - no_path_timeout: makes a pathless multipath map fail its I/O, unless it holds
+ * the last current leg of a mirror. A mirror cannot simply abandon a queued write, which might land
+ * after the leg has been rebuilt. Maps without a leg count too, because an LVM command on any VG
+ * waits for the label of every device that it scans.
  *
  * A file for each such map is written first, so that a later clvmd can restore the queueing.
  */
@@ -16,24 +17,31 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/cmq.h"
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/mirror/activate.h"
+#include "lib/mirror/block_stack.h"
 #include "lib/mirror/multipath.h"
 
 #define POLL_MS		1000
-#define MAPS_MAX	1024U
+#define RECHECK_MS	10000U	/* of a map that was left alone: LVM's filter may change */
+#define MAPS_MAX	4096U
+#define ALL_LEGS	(leg_bit(LEGS_MAX) - 1)
 
-/* A map below a mirror, while it has no path. */
+/* A map, while it has no path. */
 struct dead_map {
 	char name[DMDEV_NAME_BYTES];
-	uint64_t since_ms;
+	char dir[32];		/* in sysfs */
+	uint64_t due_ms;
 	bool is_seen, queues;
+	bool has_mirror;	/* a leg or log of an active mirror lies on it */
 	bool is_needed;		/* some mirror cannot continue without it */
 };
 
 struct dead_maps {
+	unsigned long timeout_s;
 	uint32_t count;
 	struct dead_map map[MAPS_MAX];
 	bool is_leg_dead, is_leg_needed;	/* of the leg at hand */
@@ -47,25 +55,36 @@ static struct dead_map *map_find(struct dead_maps *maps, const char *name)
 	return NULL;
 }
 
-static void map_note(void *ctx, const char *name, const struct multipath_state *state)
+static void map_note(void *ctx, const struct multipath_map *found)
 {
 	struct dead_maps *maps = ctx;
-	struct dead_map *map = map_find(maps, name);
+	struct dead_map *map = map_find(maps, found->name);
 
-	maps->is_leg_dead |= !state->has_path;
-	if (state->has_path || (!map && maps->count == MAPS_MAX))
+	if (found->state.has_path || (!map && maps->count == MAPS_MAX))
 		return;
 	if (!map) {
 		map = &maps->map[maps->count++];
-		*map = (struct dead_map){ .since_ms = cm_clock_ms() };
-		(void)snprintf(map->name, sizeof(map->name), "%s", name);
+		*map = (struct dead_map){ .due_ms = cm_clock_ms() + maps->timeout_s * 1000 };
+		(void)snprintf(map->name, sizeof(map->name), "%s", found->name);
 	}
+	(void)snprintf(map->dir, sizeof(map->dir), "%s", found->dir);
 	map->is_seen = true;
-	map->queues = state->queues;
+	map->queues = found->state.queues;
+}
+
+static void leg_map_note(void *ctx, const struct multipath_map *found)
+{
+	struct dead_maps *maps = ctx;
+	struct dead_map *map = map_find(maps, found->name);
+
+	maps->is_leg_dead |= !found->state.has_path;
+	if (!map)
+		return;
+	map->has_mirror = true;
 	map->is_needed |= maps->is_leg_needed;
 }
 
-/* Returns those of @legs that lie on a dead map. The log of format 1 counts as part of leg 0. */
+/* Returns those of @legs that lie on a dead map. The log of format 1 is visited with any leg. */
 static uint32_t legs_walk(struct dead_maps *maps, const struct mir_live *live, uint32_t legs,
 			  bool are_needed)
 {
@@ -77,34 +96,56 @@ static uint32_t legs_walk(struct dead_maps *maps, const struct mir_live *live, u
 
 		maps->is_leg_dead = false;
 		if (nr < live->leg_count)
-			multipath_each_below(live->leg[nr], map_note, maps);
+			multipath_each_below(live->leg[nr], leg_map_note, maps);
 		if (live->legs.set.logs & leg_bit(nr))
-			multipath_each_below((struct mir_dev){ log->major, log->minor }, map_note,
-					     maps);
-		if (!nr && !live->legs.set.count && live->has_log)
-			multipath_each_below(live->log, map_note, maps);
+			multipath_each_below((struct mir_dev){ log->major, log->minor },
+					     leg_map_note, maps);
 		dead |= maps->is_leg_dead ? leg_bit(nr) : 0;
 	}
+	if (!live->legs.set.count && live->has_log)
+		multipath_each_below(live->log, leg_map_note, maps);
 	return dead;
+}
+
+/* Returns 0 if cmirrord cannot tell. */
+static uint32_t current_legs(const struct mir_live *live)
+{
+	struct legs_report report;
+	struct cm_errmsg ignored;
+	struct cmq_status status;
+
+	if (live->legs.set.count) {
+		if (legs_ctl_status(CMIRRORD_SOCKET, live->log_uuid, &report, &ignored) ||
+		    !report.status.states.gen)
+			return 0;
+		return report.status.states.current;
+	}
+	if (cmq_status(live->log_uuid, &status, &ignored) || !status.has_log)
+		return 0;
+	/*
+	 * Without leg states, only the first leg has the regions that are out of sync. A failed leg
+	 * causes such regions itself, and writes then wait for a repair, which has to run LVM.
+	 */
+	if (status.in_sync_count < status.region_count && !status.has_failed_leg_anywhere)
+		return leg_bit(0);
+	return ALL_LEGS;
 }
 
 static void mirror_check(void *maps, const struct record *record)
 {
-	struct legs_report report;
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
 	struct mir_live live;
-	uint32_t dead, current = 0;
+	uint32_t dead, current, images;
 
 	if (act_probe(record->dm_uuid, &info, &live, &ignored) || !info.exists || !live.is_ours)
 		return;
-	dead = legs_walk(maps, &live, leg_bit(LEGS_MAX) - 1, false);
+	dead = legs_walk(maps, &live, ALL_LEGS, false);
 	if (!dead)
 		return;
-	if (!legs_ctl_status(CMIRRORD_SOCKET, live.log_uuid, &report, &ignored) &&
-	    report.status.states.gen)
-		current = report.status.states.current;
-	if (!(current & ~dead & live.legs.set.images) || !(current & ~dead & live.legs.set.logs))
+	current = current_legs(&live);
+	images = live.legs.set.count ? live.legs.set.images : leg_bit(live.leg_count) - 1;
+	if (!(current & ~dead & images))
 		(void)legs_walk(maps, &live, current ? current : dead, true);
 }
 
@@ -112,13 +153,15 @@ static void maps_update(struct dead_maps *maps)
 {
 	uint32_t kept = 0;
 
-	for (uint32_t i = 0; i < maps->count; i++)
-		maps->map[i].is_seen = maps->map[i].is_needed = false;
-	record_each(mirror_check, maps);
+	for (struct dead_map *map = maps->map; map < maps->map + maps->count; map++)
+		map->is_seen = map->has_mirror = map->is_needed = false;
+	multipath_each(map_note, maps);
 	for (uint32_t i = 0; i < maps->count; i++)
 		if (maps->map[i].is_seen)
 			maps->map[kept++] = maps->map[i];
 	maps->count = kept;
+	if (kept)
+		record_each(mirror_check, maps);
 }
 
 static void failing_map_add(const struct dead_map *map, unsigned long timeout_s)
@@ -130,6 +173,42 @@ static void failing_map_add(const struct dead_map *map, unsigned long timeout_s)
 	if (!mknod(path, S_IFREG | 0600, 0))
 		work_say("log multipath map %s has had no path for %lu s: failing its I/O "
 			 "(no_path_timeout)", map->name, timeout_s);
+}
+
+/* Returns whether a map under a mirror still queues. */
+static bool mirror_maps_expire(const struct dead_maps *maps)
+{
+	bool is_any_queueing = false;
+
+	for (const struct dead_map *map = maps->map; map < maps->map + maps->count; map++) {
+		if (!map->has_mirror || !map->queues)
+			continue;
+		is_any_queueing = true;
+		if (!map->is_needed && cm_clock_ms() >= map->due_ms)
+			failing_map_add(map, maps->timeout_s);
+	}
+	return is_any_queueing;
+}
+
+static void scanned_maps_expire(struct dead_maps *maps)
+{
+	struct device_filter *filter = NULL;
+	uint64_t now_ms = cm_clock_ms();
+
+	for (struct dead_map *map = maps->map; map < maps->map + maps->count; map++) {
+		if (!map->queues || now_ms < map->due_ms)
+			continue;
+		map->due_ms = now_ms + RECHECK_MS;
+		if (block_stack_has_system(map->dir))
+			continue;
+		if (!filter)
+			filter = device_filter_load();
+		if (!filter)
+			break;
+		if (block_stack_is_scanned(map->dir, filter))
+			failing_map_add(map, maps->timeout_s);
+	}
+	device_filter_free(filter);
 }
 
 /* Returns whether the map is to go on failing. */
@@ -177,13 +256,16 @@ static int no_path_watch(struct work *w, struct cm_errmsg *err)
 	if (timeout_s && work_protect(err))
 		work_say("log no_path_timeout: %s", err->text);
 	dmdev_log_to(NULL);	/* a device may be removed at any time */
+	maps.timeout_s = timeout_s;
 	do {
 		if (timeout_s)
 			maps_update(&maps);
-		for (const struct dead_map *map = maps.map; map < maps.map + maps.count; map++)
-			if (map->queues && !map->is_needed &&
-			    cm_clock_ms() - map->since_ms >= timeout_s * 1000)
-				failing_map_add(map, timeout_s);
+		/*
+		 * While a mirror's map queues, LVM hangs anyway, so errors elsewhere would gain
+		 * nothing. Running lvmconfig could also block on that mirror's dirty pages.
+		 */
+		if (!mirror_maps_expire(&maps))
+			scanned_maps_expire(&maps);
 		failing_maps_update(&maps, timeout_s != 0);
 	} while (timeout_s && poll(&input, 1, POLL_MS) <= 0);
 	return 0;

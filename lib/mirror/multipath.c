@@ -35,7 +35,9 @@ static bool line_test(int request, const char *name, bool (*test)(const char *),
 
 	if (!task)
 		return false;
-	if (dm_task_set_name(task, name) && dm_task_no_flush(task) && dm_task_run(task))
+	/* The device may turn out to be dm-crypt, whose table holds a key. */
+	if (dm_task_set_name(task, name) && dm_task_no_flush(task) && dm_task_secure_data(task) &&
+	    dm_task_run(task))
 		(void)dm_get_next_target(task, NULL, &start, &len, &type, &params);
 	is_map = type && params && !strcmp(type, "multipath");
 	if (is_map)
@@ -62,36 +64,57 @@ bool multipath_set_queueing(const char *name, bool queues)
 	return is_done;
 }
 
-static bool name_read(const char *dir, char name[DMDEV_NAME_BYTES])
+static bool attribute_read(const char *dir, const char *attribute, char text[DMDEV_NAME_BYTES])
 {
 	char path[PATH_MAX];
-	bool has_name;
+	bool has_text;
 	FILE *file;
 
-	(void)snprintf(path, sizeof(path), "%s/dm/name", dir);
+	(void)snprintf(path, sizeof(path), "%s/dm/%s", dir, attribute);
 	file = fopen(path, "re");
 	if (!file)
 		return false;
-	has_name = fscanf(file, "%127[^\n]", name) == 1;
+	has_text = fscanf(file, "%127[^\n]", text) == 1;
 	(void)fclose(file);
-	return has_name;
+	return has_text;
+}
+
+/* Returns whether the device is a map. Most are LVs, which need no ioctl. */
+static bool map_visit(const char *dir, multipath_fn *fn, void *ctx)
+{
+	char name[DMDEV_NAME_BYTES], uuid[DMDEV_NAME_BYTES];
+	struct multipath_map map = { .name = name, .dir = dir };
+
+	if (attribute_read(dir, "uuid", uuid) && !strncmp(uuid, "LVM-", 4))
+		return false;
+	if (!attribute_read(dir, "name", name) || !multipath_read(name, &map.state))
+		return false;
+	fn(ctx, &map);
+	return true;
+}
+
+void multipath_each(multipath_fn *fn, void *ctx)
+{
+	glob_t found;
+
+	if (glob("/sys/block/dm-*", 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		(void)map_visit(found.gl_pathv[i], fn, ctx);
+	globfree(&found);
 }
 
 static void slaves_walk(const char *dir, multipath_fn *fn, void *ctx)
 {
-	char pattern[PATH_MAX], name[DMDEV_NAME_BYTES];
-	struct multipath_state state;
+	char pattern[PATH_MAX];
 	glob_t found;
 
-	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/dm-*", dir);
+	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/*", dir);
 	if (glob(pattern, 0, NULL, &found))
 		return;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		if (name_read(found.gl_pathv[i], name) && multipath_read(name, &state))
-			fn(ctx, name, &state);
-		else
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		if (!map_visit(found.gl_pathv[i], fn, ctx))
 			slaves_walk(found.gl_pathv[i], fn, ctx);
-	}
 	globfree(&found);
 }
 

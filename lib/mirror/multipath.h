@@ -15,7 +15,16 @@ bool multipath_read(const char *name, struct multipath_state *state);
 /* Returns whether it succeeded. Turning it off fails the I/O that is queued. */
 bool multipath_set_queueing(const char *name, bool queues);
 
-typedef void multipath_fn(void *ctx, const char *name, const struct multipath_state *state);
+struct multipath_map {
+	const char *name;
+	const char *dir;	/* in sysfs */
+	struct multipath_state state;
+};
+
+/* @map is valid during the call. */
+typedef void multipath_fn(void *ctx, const struct multipath_map *map);
+/* Calls @fn for each map of this node. */
+void multipath_each(multipath_fn *fn, void *ctx);
 /* Calls @fn for each map below @dev, also through partitions and other layers. */
 void multipath_each_below(struct mir_dev dev, multipath_fn *fn, void *ctx);
 
