@@ -73,6 +73,8 @@ const char *const doctor_well[SOURCE_COUNT] = {
 	[SOURCE_ALARMS] = "",
 	[SOURCE_LEGS] = "mirror=vg/data\nlog=LVM-a1\nlog_format=2\nlog_copies=2\n",
 	[SOURCE_HEARTBEAT] = "",
+	[SOURCE_QUEUEING] = "map=east\nretry=12 chk\n\nmap=west\nretry=7 sec\n\n"
+		"controller=nvme1\nfast_io_fail_tmo=0\nctrl_loss_tmo=600\n\nkernel_timeout=0\n",
 	[SOURCE_WITNESS] = "",
 	[SOURCE_SNAPSHOTS] = "",
 	[SOURCE_HALF_MADE] = "",

@@ -537,8 +537,8 @@ static void test_extremes(void)
 	finds("!corosync -quorum ?fencing !dlm -lvm-version "
 	      "!lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
 	      "!cmirrord !clvmd -nodes -versions ?module ?memory -run ?commands -boot -mirrors "
-	      "?mounts -logs ?witness ?snapshots",
-	      "6 problems, 8 warnings; begin with corosync\n");
+	      "?mounts -logs ?witness ?snapshots ?queueing",
+	      "6 problems, 9 warnings; begin with corosync\n");
 }
 
 static void test_print(void)
@@ -621,12 +621,37 @@ static void test_snapshots(void)
 	finds("!snapshots", "vg/s: invalid -> remove");
 }
 
+static void test_queueing(void)
+{
+	EDIT(QUEUEING, "12 chk", "on");
+	finds("?queueing", "without a limit on east:");
+	EDIT(QUEUEING, "12 chk", "-");
+	EDIT(QUEUEING, "7 sec", "");
+	finds("?queueing", "without a limit on east, west:");
+	EDIT(QUEUEING, "12 chk", "on");
+	EDIT(CONF, "words", "no_path_timeout=20\nwords");
+	finds("", "lacks a time limit");
+	EDIT(QUEUEING, "12 chk", "on");
+	EDIT(QUEUEING, "kernel_timeout=0", "kernel_timeout=30");
+	finds("", "lacks a time limit");
+	EDIT(QUEUEING, "tmo=0", "tmo=off");
+	EDIT(CONF, "words", "no_path_timeout=20\nwords");
+	finds("?queueing", "fast_io_fail_tmo is off on nvme1:");
+	EDIT(QUEUEING, "tmo=0", "tmo=off");
+	EDIT(QUEUEING, "600", "off\n\ncontroller=nvme1\nfast_io_fail_tmo=off");
+	finds("?queueing", "fast_io_fail_tmo is off on nvme1:");
+	EDIT(QUEUEING, "tmo=0", "tmo=off");
+	EDIT(QUEUEING, "600", "60");
+	finds("", "lacks a time limit");
+}
+
 int main(void)
 {
 	well();
 	test_corosync();
 	test_legs();
 	test_snapshots();
+	test_queueing();
 	test_quorum();
 	test_dlm();
 	test_fencing();

@@ -13,6 +13,7 @@
 #include "lib/mirror/mir.h"
 #include "tools/doctor/doctor_ask.h"
 #include "tools/doctor/doctor_heartbeat.h"
+#include "tools/doctor/doctor_queueing.h"
 
 #define PATIENCE_MS	10000u
 #define LVMLOCKD_TRIES	3u
@@ -93,6 +94,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_WITNESS] = { { .look = look_witness }, "=", NULL },
 	[SOURCE_SNAPSHOTS] = { { .look = look_snapshots }, "=", NULL },
 	[SOURCE_HEARTBEAT] = { { .look = look_heartbeat }, "=", NULL },
+	[SOURCE_QUEUEING] = { { .look = look_queueing }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },
 	[SOURCE_DLM_CONFIG] = { PROGRAM("dlm_tool", "dump_config"), "=", "enable_fencing" },

@@ -42,6 +42,7 @@ enum source {
 	SOURCE_WITNESS,
 	SOURCE_SNAPSHOTS,
 	SOURCE_HEARTBEAT,	/* doctor_heartbeat.h */
+	SOURCE_QUEUEING,	/* doctor_queueing.h */
 	SOURCE_COUNT
 };
 
@@ -101,7 +102,10 @@ int look_processes(FILE *out);
 int look_machine(FILE *out);
 /* lockspace=NAME is_running: of the DLM in this kernel */
 int look_lockspaces(FILE *out);
-/* client, words (of conf_words()); and is_newer=DAEMON if it has started before the last change */
+/*
+ * client, words (of conf_words()), no_path_timeout; and is_newer=DAEMON if it has started before
+ * the last change
+ */
 int look_conf(FILE *out);
 /*
  * agent=PROGRAM [helper=PROGRAM that it runs, has_helper] is_found is_for_all; connect=NODEID.

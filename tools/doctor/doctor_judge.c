@@ -8,6 +8,7 @@
 
 #include "lib/report/report.h"
 #include "tools/doctor/doctor_heartbeat.h"
+#include "tools/doctor/doctor_queueing.h"
 
 /* From the ground up: the first problem is the one to begin with. */
 static const struct {
@@ -26,7 +27,7 @@ static const struct {
 	{ "commands", check_commands },	{ "boot", check_boot },
 	{ "mirrors", check_mirrors },	{ "mounts", check_mounts },
 	{ "logs", check_logs },		{ "witness", check_witness },
-	{ "snapshots", check_snapshots },
+	{ "snapshots", check_snapshots }, { "queueing", check_queueing },
 };
 
 int doctor_judge(const struct facts *facts, struct findings *findings)

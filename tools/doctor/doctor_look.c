@@ -180,7 +180,8 @@ int look_conf(FILE *out)
 		return 1;
 	}
 	conf_words(&conf, words);
-	fprintf(out, "client=%s\nwords=%s\n", clients[conf.client], words);
+	fprintf(out, "client=%s\nwords=%s\nno_path_timeout=%u\n", clients[conf.client], words,
+		conf.no_path_timeout_s);
 	newer_print(out, "cmirrord", CMIRRORD_PIDFILE);
 	newer_print(out, "clvmd", CLVMD_PIDFILE);
 	return 0;

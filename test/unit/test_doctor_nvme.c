@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* The doctor finds the controllers of NVMe namespaces in a tree that is laid out like sysfs. */
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "test/lib/tap.h"
+#include "tools/doctor/doctor_queueing.h"
+
+#define NVME1 "controller=nvme1\nfast_io_fail_tmo=off\nctrl_loss_tmo=600\n\n"
+#define NVME2 "controller=nvme2\nfast_io_fail_tmo=5\nctrl_loss_tmo=off\n\n"
+
+/* An entry with neither a text nor a link is a directory. */
+static const struct entry {
+	const char *path, *text, *link;
+} tree[] = {
+	{ .path = "nvme0" },
+	{ .path = "nvme1" },
+	{ "nvme1/fast_io_fail_tmo", .text = "off\n" },
+	{ "nvme1/ctrl_loss_tmo", .text = "600\n" },
+	{ .path = "nvme2" },
+	{ "nvme2/fast_io_fail_tmo", .text = "5\n" },
+	{ "nvme2/ctrl_loss_tmo", .text = "off\n" },
+	{ .path = "subsystem" },
+	{ "subsystem/nvme1", .link = "../nvme1" },
+	{ "subsystem/nvme2", .link = "../nvme2" },
+	{ .path = "subsystem/nvme1n1" },
+	{ "subsystem/nvme1n1/device", .link = ".." },
+	{ .path = "nvme0/nvme0n1" },
+	{ "nvme0/nvme0n1/device", .link = ".." },
+	{ .path = "nvme1/nvme1n2" },
+	{ "nvme1/nvme1n2/device", .link = ".." },
+	{ .path = "nvme1/nvme1n3" },
+	{ "nvme1/nvme1n3/device", .link = ".." },
+	{ .path = "nvme1/nvme1n3/holders" },
+	{ .path = "nvme1/nvme1n3/holders/dm-0" },
+	{ .path = "nvme1/nvme1n3/holders/dm-0/dm" },
+	{ "nvme1/nvme1n3/holders/dm-0/dm/uuid", .text = "mpath-eui.1\n" },
+};
+
+static bool entry_create(const struct entry *entry)
+{
+	FILE *file;
+
+	if (entry->link)
+		return !symlink(entry->link, entry->path);
+	if (!entry->text)
+		return !mkdir(entry->path, 0700);
+	file = fopen(entry->path, "w");
+	return file && fputs(entry->text, file) >= 0 && !fclose(file);
+}
+
+static void finds(const char *name, const char *dir, const char *controllers)
+{
+	char printed[256] = "";
+	FILE *out = fmemopen(printed, sizeof(printed), "w");
+
+	look_nvme_controllers(dir, out);
+	fclose(out);
+	IS_STR(printed, controllers, "%s", name);
+}
+
+int main(void)
+{
+	char dir[] = "/tmp/cmirror-nvme.XXXXXX";
+
+	CM_ASSERT(mkdtemp(dir) && !chdir(dir));
+	for (size_t i = 0; i < CM_ARRAY_COUNT(tree); i++)
+		CM_ASSERT(entry_create(&tree[i]));
+	finds("native multipath", "subsystem/nvme1n1", NVME1 NVME2);
+	finds("PCIe", "nvme0/nvme0n1", "");
+	finds("a single path", "nvme1/nvme1n2", NVME1);
+	finds("a path of dm-multipath", "nvme1/nvme1n3", "");
+	for (size_t i = CM_ARRAY_COUNT(tree); i--;)
+		CM_ASSERT(!remove(tree[i].path));
+	CM_ASSERT(!rmdir(dir));
+	return tap_done();
+}

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/doctor/doctor_queueing.h"
+
+#include <ctype.h>
+
+/* A ctrl_loss_tmo up to this long ends the wait soon enough. The kernel's default is 600 s. */
+#define CTRL_LOSS_MAX_S 60U
+
+static bool is_number(const struct object *object, const char *key)
+{
+	return isdigit((unsigned char)*object_get(object, key));
+}
+
+static void maps_judge(struct judge *j)
+{
+	struct names unlimited = { .count = 0 };
+
+	if (fact_number(j->facts, SOURCE_CONF, "no_path_timeout") ||
+	    fact_number(j->facts, SOURCE_QUEUEING, "kernel_timeout"))
+		return;
+	FACT_EACH(map, j->facts, SOURCE_QUEUEING, "map")
+		if (!is_number(map, "retry"))
+			names_add(&unlimited, object_get(map, "map"));
+	if (unlimited.count)
+		judge_warning(j, "multipath queues I/O without a limit on %s: a failed array would "
+			      "hang mirrors and LVM commands\nset no_path_timeout in cmirror.conf "
+			      "and restart clvmd, or run multipathd with a number for "
+			      "no_path_retry", unlimited.text);
+}
+
+static bool fails_fast(const struct object *controller)
+{
+	return is_number(controller, "fast_io_fail_tmo") ||
+	       (is_number(controller, "ctrl_loss_tmo") &&
+		object_number(controller, "ctrl_loss_tmo") <= CTRL_LOSS_MAX_S);
+}
+
+/* One reconnecting controller is enough to make a namespace queue: nvme_available_path(). */
+static void controllers_judge(struct judge *j)
+{
+	struct names slow = { .count = 0 };
+
+	FACT_EACH(controller, j->facts, SOURCE_QUEUEING, "controller") {
+		const char *name = object_get(controller, "controller");
+
+		/* A controller is listed once for each of its namespaces. */
+		if (!fails_fast(controller) &&
+		    fact_find(j->facts, SOURCE_QUEUEING, "controller", name) == controller)
+			names_add(&slow, name);
+	}
+	if (slow.count)
+		judge_warning(j, "fast_io_fail_tmo is off on %s: a failed array would hang mirrors "
+			      "and LVM commands until ctrl_loss_tmo, despite no_path_timeout\n"
+			      "write the seconds to /sys/class/nvme/NAME/fast_io_fail_tmo, and add "
+			      "a udev rule for later connections", slow.text);
+}
+
+void check_queueing(struct judge *j)
+{
+	if (!judge_wants(j, SOURCE_QUEUEING, "the multipath devices"))
+		return;
+	maps_judge(j);
+	controllers_judge(j);
+	judge_ok(j, "no multipath or NVMe device lacks a time limit");
+}
