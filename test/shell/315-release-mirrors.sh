@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The last release creates two mirrors. One is stopped cleanly, and all nodes lose power while they
+# An older release creates two mirrors. One is stopped cleanly, and all nodes lose power while they
 # write to the other. The current build opens both, finds every acknowledged write, and
 # resynchronizes the dirty regions but no others. Both then use log format 2.
 # long
@@ -69,7 +69,7 @@ for lv in vg/stopped vg/crashed; do
 	check_legs $lv
 done
 
-echo "== a node with the last release joins only after a return to log format 1"
+echo "== a node is downgraded; the first release joins only after a return to log format 1"
 on 1 lvchange -an vg/stopped
 on 3 lvchange -aln vg/crashed
 version_copy 3 release
@@ -78,9 +78,13 @@ for daemon in cmirrord clvmd; do
 	on 3 $daemon
 done
 on 3 clvmd --await-quorum
-check_refusal 3 'log vg/crashed_mlog: .*version' lvchange -aly vg/crashed
-check_inactive vg/crashed 3
-on 1 lvchange --refresh vg/crashed
+format=2
+if is_first_release; then
+	check_refusal 3 'log vg/crashed_mlog: .*version' lvchange -aly vg/crashed
+	check_inactive vg/crashed 3
+	on 1 lvchange --refresh vg/crashed
+	format=1
+fi
 on 3 lvchange -aly vg/crashed
-format_is 1 vg/crashed
+format_is $format vg/crashed
 writers_check 3 /dev/vg/crashed

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A cluster is upgraded from the last release node by node under verified writes: first the tools
+# A cluster is upgraded from an older release node by node under verified writes: first the tools
 # and daemons of a node, then its kernel module. Node 3 has no module. Halfway, the old module, the
 # new module and dm-log-userspace share one mirror, which is changed and recovers from a crash.
 # In the end it has log format 2, and continues without its first leg.
@@ -12,6 +12,11 @@
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 
 device=/dev/vg/data
+if is_first_release; then
+	old_format=1 halfway_targets=(1)
+else
+	old_format=2 halfway_targets=(1 2)
+fi
 
 writer_start() { writers_start $device 3600 1024 50 "$1"; }
 writer_stop() {
@@ -64,7 +69,8 @@ upgrade_module() { # upgrade_module NODE
 	on "$1" lvchange -aln vg/data
 	daemon_stop "$1" clvmd
 	daemon_stop "$1" cmirrord
-	on "$1" 'rmmod dm-log-cmirror && modprobe dm-log-cmirror && cmirrord && clvmd'
+	is_first_release || daemon_stop "$1" csnapd
+	on "$1" 'rmmod dm-log-cmirror && modprobe dm-log-cmirror && cmirrord && csnapd && clvmd'
 	on "$1" lvchange -aly vg/data
 	stop_and_verify $(($1 % 3 + 1)) $((($1 + 1) % 3 + 1))
 	writer_start "1 2 3"
@@ -98,12 +104,12 @@ upgrade_module 1
 check_version 1 current current
 check_version 2 release release
 check_version 3 release none
-check_target 1
+check_target "${halfway_targets[@]}"
 on_all cmirrorctl status
 change 2 lvextend -L+4M
 change 1 lvconvert -b -m2
 change 3 lvconvert -m1
-check_target 1
+check_target "${halfway_targets[@]}"
 
 echo "== the old nodes recover the dirty regions of the new one"
 crash_fenced 1
@@ -120,7 +126,7 @@ upgrade_programs 3
 upgrade_programs 2
 check_version 2 current release
 change 3 lvextend -L+4M
-format_is 1
+format_is $old_format
 upgrade_module 2
 wait_for 90 "log format 2" format_is 2
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A coordinator of the last release cannot take confirm-off: the command says so. When a current
+# A coordinator of the first release cannot take confirm-off: the command says so. When a current
 # node coordinates, recovery completes beside that release.
 # long
 # release

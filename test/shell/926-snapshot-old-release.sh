@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A node with the last release, or with its module, is named when a snapshot is refused, and cannot
+# A node with the first release, or with its module, is named when a snapshot is refused, and cannot
 # activate an origin.
 # long
 # release

@@ -1,27 +1,29 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Builds the last release from the git history, for scripts with a line "# release". Such a script
+# Builds a release from the git history, for scripts with a line "# release [COMMIT]". Such a script
 # also needs --module among its rig options, and gets a rig of its own.
 # lib/release.sh uses the result.
 # shellcheck disable=SC2154 # test/shell/run sets $top, $work and $no_module
 
-release_commit=47986ff
+first_release=47986ff
 
-wants_release() { grep -qx '# release' "$@"; }
-has_release() { git -C "$top" cat-file -e "$release_commit^{commit}" 2> /dev/null; }
+wants_release() { grep -qxE '# release( [0-9a-f]+)?' "$@"; }
+release_of() { sed -nE "s/^# release$/$first_release/p; s/^# release ([0-9a-f]+)$/\1/p" "$1"; }
+has_release() { git -C "$top" cat-file -e "$1^{commit}" 2> /dev/null; }
 
-# dlm 4.3 (Debian 13) added an argument, without which the release does not compile.
-release_adapt() { # release_adapt SOURCE_DIR
+# dlm 4.3 (Debian 13) added an argument, without which the first release does not compile.
+release_adapt() { # release_adapt SOURCE_DIR COMMIT
+	[ "$2" = $first_release ] || return 0
 	grep -q 'dlmc_dump_config(.*,' /usr/include/libdlmcontrol.h || return 0
 	sed -i 's/dlmc_dump_config(buf)/dlmc_dump_config(buf, \&(int){ 0 })/' \
 		"$1/lib/cluster/clu_dlmcontrol.c"
 }
 
-release_build() { # release_build DIR
+release_build() { # release_build DIR COMMIT
 	if [ ! -e "$1/configured" ]; then
 		rm -rf "$1" && mkdir -p "$1"/{source,build} &&
-			git -C "$top" archive $release_commit | tar -x -C "$1/source" &&
-			release_adapt "$1/source" && env -C "$1/build" ../source/configure &&
+			git -C "$top" archive "$2" | tar -x -C "$1/source" &&
+			release_adapt "$1/source" "$2" && env -C "$1/build" ../source/configure &&
 			touch "$1/configured" || return
 	fi
 	make -C "$1/build" -j"$(nproc)"
@@ -34,17 +36,17 @@ version_install() {
 			DESTDIR="$2" modulesdir="$node_modules" install
 }
 
-# install_release KERNEL: adds both versions to the tree that install_module has prepared.
+# install_release KERNEL COMMIT: adds both versions to the tree that install_module has prepared.
 install_release() {
-	local dir=$CM_TOP_BUILDDIR/build/release-$release_commit
+	local dir=$CM_TOP_BUILDDIR/build/release-$2
 	local versions=$work/dest-$1/usr/local/lib/cmirror-versions
-	[ ! -d "$versions" ] && [ -z "${no_module[$1]-}" ] && has_release || return 0
+	[ ! -d "$versions/$2" ] && [ -z "${no_module[$1]-}" ] && has_release "$2" || return 0
 	mkdir -p "${dir%/*}"
 	(
-		flock 9 && find_kernel "$1" && release_build "$dir" &&
-			version_install "$dir/build" "$versions/release" &&
+		flock 9 && find_kernel "$1" && release_build "$dir" "$2" &&
+			version_install "$dir/build" "$versions/$2" &&
 			version_install "$CM_TOP_BUILDDIR" "$versions/current"
 	) 9> "$dir.lock" > "$work/release.log" 2>&1 && return
 	tail -n 40 "$work/release.log" | note
-	die "the release $release_commit does not build"
+	die "the release $2 does not build"
 }

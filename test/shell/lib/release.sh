@@ -2,15 +2,21 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Switches nodes between two versions: "release" (see release-build.sh) and "current". A node always
 # boots with the current one. Sourced after aux.sh, by scripts with the rig option --bare.
+. "$RIG_SRC/test/shell/lib/release-build.sh"
 
 versions=/usr/local/lib/cmirror-versions
+release=$(release_of "$RIG_SCRIPT")
+
+version_dir() { echo "$versions/${1/release/$release}"; }
+is_first_release() { [ "$release" = "$first_release" ]; }
 
 # version_copy NODES VERSION: replaces the installed files, as a package manager does. Running
 # daemons and a loaded module stay as they are.
 version_copy() {
 	on_each "$1" "set -e -o pipefail
 		find $versions/* ! -type d -printf '/%P\\0' | xargs -0 rm -f
-		tar -C $versions/$2 -c . | tar -C / --keep-directory-symlink --no-overwrite-dir -x"
+		tar -C $(version_dir "$2") -c . |
+			tar -C / --keep-directory-symlink --no-overwrite-dir -x"
 }
 
 daemon_stop() { # daemon_stop NODE NAME
@@ -18,17 +24,23 @@ daemon_stop() { # daemon_stop NODE NAME
 	wait_for 30 "the end of $2 on node $1" on "$1" "! pgrep -x $2"
 }
 
+check_daemons() { # check_daemons NODE VERSION NAME...
+	local name
+	for name in "${@:3}"; do
+		on "$1" "cmp /proc/\$(pgrep -ox $name)/exe $(version_dir "$2")/usr/local/sbin/$name"
+	done
+}
+
 # check_version NODE DAEMONS MODULE: the node runs these versions. MODULE may be "none".
 check_version() {
-	local daemon client=kmod loaded expected
-	for daemon in cmirrord clvmd; do
-		on "$1" "cmp /proc/\$(pgrep -o -x $daemon)/exe $versions/$2/usr/local/sbin/$daemon"
-	done
+	local client=kmod loaded expected
+	check_daemons "$1" "$2" cmirrord clvmd
 	[ "$3" != none ] || client=connector
 	[ "$(get_status "$1" client)" = $client ] || die "node $1 does not use the client $client"
 	[ "$3" != none ] || return 0
 	loaded=$(on "$1" cat /sys/module/dm_log_cmirror/srcversion)
-	expected=$(on "$1" "modinfo -F srcversion \$(find $versions/$3 -name dm-log-cmirror.ko)")
+	expected=$(on "$1" \
+		"modinfo -F srcversion \$(find $(version_dir "$3") -name dm-log-cmirror.ko)")
 	[ "$loaded" = "$expected" ] || die "node $1 has module $loaded, not $expected ($3)"
 }
 
