@@ -107,28 +107,45 @@ static uint32_t legs_walk(struct dead_maps *maps, const struct mir_live *live, u
 	return dead;
 }
 
-/* Returns 0 if cmirrord cannot tell. */
+/*
+ * cmirrord cannot tell while it starts, or while the mirror is suspended for a change, and both may
+ * be waiting for the dead map. The table then decides. That of dm-mirror lacks the failed legs, and
+ * our own target holds its I/O if the last current leg fails.
+ */
 static uint32_t current_legs(const struct mir_live *live)
 {
 	struct legs_report report;
 	struct cm_errmsg ignored;
-	struct cmq_status status;
+	uint32_t legs = 0;
 
-	if (live->legs.set.count) {
-		if (legs_ctl_status(CMIRRORD_SOCKET, live->log_uuid, &report, &ignored) ||
-		    !report.status.states.gen)
-			return 0;
+	if (!legs_ctl_status(CMIRRORD_SOCKET, live->log_uuid, &report, &ignored) &&
+	    report.status.states.gen)
 		return report.status.states.current;
-	}
-	if (cmq_status(live->log_uuid, &status, &ignored) || !status.has_log)
-		return 0;
-	/*
-	 * Without leg states, only the first leg has the regions that are out of sync. A failed leg
-	 * causes such regions itself, and writes then wait for a repair, which has to run LVM.
-	 */
-	if (status.in_sync_count < status.region_count && !status.has_failed_leg_anywhere)
-		return leg_bit(0);
-	return ALL_LEGS;
+	for (uint32_t i = 0; i < live->entry_count; i++)
+		if (!live->write_only[live->entry_leg[i]].major)
+			legs |= leg_bit(live->entry_leg[i]);
+	return legs;
+}
+
+static void queueing_note(void *queues, const struct multipath_map *found)
+{
+	*(bool *)queues |= !found->state.has_path && found->state.queues;
+}
+
+/*
+ * Without leg states, only the first leg has the regions that are out of sync. Once a leg fails, it
+ * causes such regions itself, and writes wait for a repair, which has to run LVM.
+ */
+static bool waits_for_first_leg(const struct mir_live *live)
+{
+	struct cm_errmsg ignored;
+	struct cmq_status status;
+	bool queues = false;
+
+	multipath_each_below(live->leg[0], queueing_note, &queues);
+	return queues && !cmq_status(live->log_uuid, &status, &ignored) &&
+	       !strcmp(status.state, "active") && status.in_sync_count < status.region_count &&
+	       !status.has_failed_leg_anywhere;
 }
 
 static void mirror_check(void *maps, const struct record *record)
@@ -143,10 +160,13 @@ static void mirror_check(void *maps, const struct record *record)
 	dead = legs_walk(maps, &live, ALL_LEGS, false);
 	if (!dead)
 		return;
-	current = current_legs(&live);
-	images = live.legs.set.count ? live.legs.set.images : leg_bit(live.leg_count) - 1;
+	images = leg_bit(live.leg_count) - 1;
+	if (live.legs.set.count)
+		current = current_legs(&live);
+	else
+		current = waits_for_first_leg(&live) ? leg_bit(0) : images;
 	if (!(current & ~dead & images))
-		(void)legs_walk(maps, &live, current ? current : dead, true);
+		(void)legs_walk(maps, &live, current, true);
 }
 
 static void maps_update(struct dead_maps *maps)
