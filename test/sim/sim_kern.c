@@ -186,6 +186,10 @@ void sim_kern_complete(struct sim_mirror *m, uint32_t bio)
 	uint32_t app = b->app;
 	uint64_t ver = b->ver;
 
+	/* No read shows this: log format 1 reads the first leg, which never fails here. */
+	if (m->is_target && !m->nd->s->degraded && app < SIM_APPS && b->is_write && b->has_failed)
+		sim_fail(m->nd->s, "I8", "node %u acknowledges block %u, which a leg has missed",
+			 m->nd->nr + 1, b->block);
 	b->is_used = false;
 	CM_ASSERT(m->io_count);
 	m->io_count--;
