@@ -26,7 +26,8 @@ class Volume:
         self.is_writable = True
         self.is_busy = True  # a command runs, or its outcome is open until the cluster has healed
         self.is_quiet = self.is_exclusive = self.is_merging = self.is_nosync = False
-        self.is_plain = self.may_vanish = self.may_be_lost = False
+        self.is_plain = self.may_be_lost = False
+        self.may_vanish = True  # its creation can be rolled back
 
     def __str__(self):
         return f'vg/{self.name}'
@@ -40,6 +41,7 @@ class Volume:
         self.is_mirror = self.legs != [name] and not self.has_tag('cmirror_move_plain')
         log = self.fields['segment1'].get('mirror_log')
         self.log = 'core' if not log else 'disk' if metadata.legs(log) == [log] else 'mirrored'
+        self.is_plain |= self.is_exclusive and not self.is_mirror
         if not log:
             self.unprotected_on.update(self.arrays)
         if not self.origin:
