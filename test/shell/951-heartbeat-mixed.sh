@@ -1,0 +1,40 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# cmirror-dlmd of the second release beside the current one: each survives the loss of the other's
+# site, as node 2, which loses O2CB's ties.
+# long
+# weight: 2
+# packaged kernel
+# release 7047565
+# rig: --bare --nodes 2 --disks 6 --module all --script-time 500
+. "$RIG_SRC/test/shell/lib/heartbeat.sh"
+. "$RIG_SRC/test/shell/lib/release.sh"
+
+version_copy "1 2" release
+hb_create
+hb_start
+hb_settle
+hb_stop 1
+version_copy 1 current
+hb_start 1
+on_all dlm_tool join work
+hb_settle
+hb_lose_site 1 hang
+hb_restore 1
+
+# The release cannot stop yet: its o2hb may wait until it has seen node 1 die in that region.
+start 1
+version_copy 1 release
+hb_prepare 1
+hb_start 1
+hb_settle
+on 2 'dlm_tool leave work && pkill -x cmirror-dlmd'
+wait_for 30 "the stop of the release" on 2 '! pgrep -x cmirror-dlmd'
+version_copy 2 current
+hb_start 2
+on_all dlm_tool join work
+hb_settle
+hb_lose_site 1 hang
+hb_restore 1
+on 2 'dlm_tool leave work && pkill -x cmirror-dlmd'
+wait_for 15 "the stop" on 2 '! pgrep -x cmirror-dlmd'
