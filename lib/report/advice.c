@@ -66,8 +66,8 @@ static void failed_advise(const struct report *report, const struct report_mirro
 	}
 	SET(advice->text, "%s has failed, and %s cannot reach it", label.text,
 	    report_node_label(report, leg->unreached_by).text);
-	SET(advice->remedy, "restore the array or its paths, and it returns by itself; to replace "
-	    "it: lvconvert --repair %s", mirror->name);
+	SET(advice->remedy, "restore the array or its paths, and it returns by itself; if it is "
+	    "lost for good: lvconvert --repair %s", mirror->name);
 }
 
 static void leg_advise(const struct report *report, const struct report_mirror *mirror,
