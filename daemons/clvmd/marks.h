@@ -22,6 +22,14 @@ struct running_mirrors {
 void marks_running_read(const char *vg, struct running_mirrors *running);
 /* Makes @vg pending if its metadata @text has marks. */
 void marks_notice(const char *vg, const char *text);
+/*
+ * A command is about to commit without a PV, which LVM will flag as missing. Every node notes that
+ * beforehand, so that the flag is cleared later even if the command or its node dies.
+ */
+void marks_expect_flags(const char *vg_uuid);
+bool marks_own_flags(const char *vg_uuid);
+/* Like marks_notice(), for a @text that has just appeared on the PVs. */
+void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text);
 /* Updates outdated marks while the mirror's states can still be read. Failures are logged. */
 void marks_before_deactivation(const struct record *record);
 

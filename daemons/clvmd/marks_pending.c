@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -25,6 +26,7 @@
 #define TURN_MS			2000U	/* for each node before this one */
 #define RETRY_MS		10000U
 #define RECHECK_MS		30000U	/* PVs return, and LVs are removed, without an event */
+#define COMMAND_S		600	/* from its check to its commit */
 #define UPDATE_TIMEOUT_S	300
 #define DEACTIVATION_TIMEOUT_S	20
 
@@ -112,6 +114,38 @@ void marks_notice(const char *vg, const char *text)
 {
 	if (stale_text_has_marks(text))
 		pending_add(vg);
+}
+
+static const char *flags_note_path(const char *vg_uuid)
+{
+	static char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), CM_STATE_DIR "/flagged-%s", vg_uuid);
+	return path;
+}
+
+void marks_expect_flags(const char *vg_uuid)
+{
+	if (mknod(flags_note_path(vg_uuid), S_IFREG | 0600, 0))
+		(void)utimensat(AT_FDCWD, flags_note_path(vg_uuid), NULL, 0);
+}
+
+bool marks_own_flags(const char *vg_uuid)
+{
+	return !access(flags_note_path(vg_uuid), F_OK);
+}
+
+void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text)
+{
+	struct stat note;
+
+	marks_notice(vg, text);
+	if (stat(flags_note_path(vg_uuid), &note))
+		return;
+	if (strstr(text, "\"MISSING\""))
+		pending_add(vg);
+	else if (time(NULL) - note.st_mtime > COMMAND_S)
+		(void)unlink(flags_note_path(vg_uuid));
 }
 
 static void complain(struct pending *state, const char *vg, bool has_failed, const char *text)

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/metadata_fork.h"
 #include "daemons/clvmd/vg_lockspace.h"
 #include "lib/cluster/nodelist.h"
@@ -71,6 +72,7 @@ static int visible_pvs_reply(struct work *w, struct cm_errmsg *err)
 	if (is_uuid(w->action)) {
 		struct metadata_witness seen = metadata_witness_read(w->action);
 
+		marks_expect_flags(w->action);
 		if (view.newest && view.newest->seqno > seen.seqno)
 			seen = metadata_view_version(&view);
 		len = snprintf(w->note, sizeof(w->note), METADATA_WITNESS_FORMAT "%c",

@@ -32,6 +32,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			.has_older_copy = survey.has_older,
 			/* The hidden PV must not be the only one with the newest metadata. */
 			.may_hide = may_hide && !survey.has_older,
+			.owns_flags = marks_own_flags(w->pvs->vg_uuid),
 			.running = running.mirror, .running_count = running.count }, plan, err);
 	}
 	vgtext_pvs_free(committed);

@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/job.h"
+#include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/metadata_fork.h"
 #include "daemons/clvmd/vg_lockspace.h"
 #include "lib/daemon/alarm.h"
@@ -60,7 +61,7 @@ static void view_rescan(struct metadata_view *view, const char *vg)
 static void vg_watch(const char *vg, uint64_t lockspace)
 {
 	struct metadata_view view = { .pv_count = 0 };
-	uint64_t scanned_ms = 0;
+	uint64_t scanned_ms = 0, noticed = 0;
 	struct cm_errmsg ignored;
 	struct alarm alarm;
 
@@ -80,6 +81,10 @@ static void vg_watch(const char *vg, uint64_t lockspace)
 			(void)metadata_fork_check(&view, &ignored);
 		else if (is_raised && view.newest)
 			metadata_fork_clear(vg);
+		if (view.newest && view.newest->stamp != noticed) {
+			noticed = view.newest->stamp;
+			marks_notice_commit(vg, view.vg_uuid, view.newest->text);
+		}
 		(void)metadata_witness_store(view.vg_uuid);
 	}
 	metadata_view_close(&view);

@@ -321,7 +321,8 @@ static void pvs_claim(struct planner *p)
 			continue;
 		use->is_hidden = !was_flagged && use->areas && use->areas == use->down_areas &&
 				 p->in->may_hide;
-		if (use->stale_areas || (*pv->path != '/' && !was_flagged && p->plan->first))
+		if (use->stale_areas || (*pv->path != '/' && !was_flagged && p->plan->first) ||
+		    (was_flagged && use->areas && p->in->owns_flags))
 			options = format(p, "%s\t--addtag=" STALE_TAG_PV "%s", options, pv->uuid);
 		else
 			continue;

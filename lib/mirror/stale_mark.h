@@ -30,6 +30,7 @@ struct stale_input {
 	const struct vgtext_pvs *committed;	/* of the text on the disks */
 	bool has_older_copy;			/* on a visible PV */
 	bool may_hide;				/* a visible PV may be flagged as missing */
+	bool owns_flags;			/* a command of cmirror may have flagged PVs */
 	const struct stale_mirror *running;
 	uint32_t running_count;
 };

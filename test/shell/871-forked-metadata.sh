@@ -18,10 +18,15 @@ fork() {
 	array_restore a 2
 }
 
+# is_complete TAGS
+is_complete() {
+	[ "$(on 1 'sleep 2; vgs --noheadings -o vg_missing_pv_count,vg_tags vg' | xargs)" = "0 $1" ]
+}
+
 # keep ARRAY TAGS
 keep() {
 	on 2 cmirrorctl force-metadata --yes vg "/dev/mapper/$1"
-	[ "$(on 1 vgs --noheadings -o vg_tags vg | xargs)" = "$2" ]
+	wait_for 90 "a complete VG" is_complete "$2"
 	wait_for 30 "the end of the alarm" on_all 'sleep 1; cmirrorctl health'
 }
 
@@ -46,12 +51,17 @@ check_refusal 2 'not found' cmirrorctl force-metadata --yes other /dev/mapper/b
 check_refusal 2 'no readable metadata' cmirrorctl force-metadata --yes vg /dev/ubdc
 check_refusal 2 'was not changed' 'echo n | cmirrorctl force-metadata vg /dev/mapper/b'
 keep b b1
-on 1 vgextend --restoremissing vg /dev/mapper/a
 
 echo "== the newer side has removed the other's PV"
 on 1 lvremove -y vg/data
 fork 'lvm vgchange --addtag a2 vg && lvm vgreduce --removemissing vg' 'lvm vgchange --addtag b2 vg'
 check_refusal 1 'has forked' vgck --updatemetadata vg
 keep b b1,b2
-on 1 vgextend --restoremissing vg /dev/mapper/a
+
+echo "== a PV that a command has flagged as missing is taken back, although it holds no mirror"
+on_all 'rm /var/lib/cmirror/flagged-*'
+array_fail a
+on 1 vgchange --addtag b3 vg
+array_restore a
+wait_for 90 "a complete VG" is_complete b1,b2,b3
 arrays_remove

@@ -30,7 +30,7 @@ static const struct scenario {
 	const char *name, *expected;
 	const char *vg, *lv, *other_lv;		/* additions to the metadata */
 	bool is_absent, is_flagged, is_outdated;	/* PV A */
-	bool is_inactive;
+	bool is_inactive, owns_flags;
 	uint32_t stale, down;
 } scenarios[] = {
 	{ "healthy", "clean", .stale = 0 },
@@ -46,6 +46,8 @@ static const struct scenario {
 	{ "rebuilding", "vgck\t--updatemetadata\tvg" ON_BOTH "marked", MARKED, .is_outdated = true,
 	  .stale = 1 },
 	{ "current again", UNMARK ON_BOTH RESTORE ON_BOTH RELEASE ON_BOTH "clean", MARKED },
+	{ "flagged by a checked command", CLAIM ON_BOTH "marked", .is_flagged = true,
+	  .owns_flags = true },
 	{ "inactive", "obstacle", MARKED, .is_inactive = true },
 	{ "beside a RAID LV", UNMARK ON_BOTH "obstacle", MARKED,
 	  .other_lv = LINEAR("r_rimage_0", "5", "pv0") },
@@ -109,6 +111,7 @@ static void scenario_run(const struct scenario *s)
 		r = stale_plan_make(&(struct stale_input){
 			.vg_name = "vg", .text = text, .pvs = pvs, .committed = committed,
 			.has_older_copy = s->is_outdated, .may_hide = true, .running = &running,
+			.owns_flags = s->owns_flags,
 			.running_count = !s->is_inactive }, &plan, &err);
 	}
 	plan_print(&plan, got, sizeof(got));
