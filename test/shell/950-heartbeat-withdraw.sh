@@ -20,6 +20,9 @@ on 1 'mkdir /mnt/dir && for i in {1..9}; do echo $i > /mnt/dir/$i; done &&
 wait_for 30 "the replay" hb_says 2 dmesg 'jid=0: Done'
 on 2 'uname -r; dmesg | grep -E "jid=|remove member"'
 has_files 2
+
+# In Linux 6.1, umount now waits for unlock requests to the lockspace that GFS2 has released.
+on 2 test -e /sys/kernel/config/dlm/cluster/spaces/data/nodes/2/release_recover || exit 0
 on 1 "umount /mnt && $mount"
 has_files 1
 on_all umount /mnt
