@@ -13,7 +13,6 @@
 #include "daemons/clvmd/vg_lockspace.h"
 #include "lib/cluster/nodelist.h"
 #include "lib/daemon/ctl.h"
-#include "lib/mirror/reap.h"
 
 #define HASH_CHARS		16U
 #define LIST_BYTES		(CVW_TEXT_BYTES - 64U)
@@ -109,7 +108,6 @@ static int metadata_seen_reply(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_visible_pvs_ops = {
 	.verb = "visible-pvs", .prepare = visible_pvs_reply,
-	.settle = reap_hung_wait,	/* the limit on requests then also limits hung readers */
 };
 const struct work_ops work_metadata_seen_ops = {
 	.verb = "metadata-seen", .prepare = metadata_seen_reply,

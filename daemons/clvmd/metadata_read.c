@@ -22,9 +22,12 @@
 
 #define TIMEOUT_S	60	/* more than WORK_TEXT_WAIT_S, less than HOST_TIMEOUT_S */
 #define EXIT_WAIT_MS	1000U
-/* Each child that was left behind holds a lock on one byte of this file. */
-#define HUNG_FILE	CM_RUN_DIR "/hung-reads.lock"
-#define HUNG_MAX	64
+/*
+ * Each child that was left behind holds a lock on one byte of this file. There is one per VG and
+ * source, because other reads may avoid the disk that hangs.
+ */
+#define HUNG_FILE	CM_RUN_DIR "/hung-reads.%s.%d"
+#define HUNG_MAX	32
 
 enum { REPLY_FD = STDERR_FILENO + 1, HUNG_FD };
 
@@ -161,10 +164,12 @@ static int child_read(const char *vg, enum metadata_source source, int hung_fd, 
 int metadata_read(const char *vg, enum metadata_source source, char **text, struct cm_errmsg *err)
 {
 	int hung_fd, r = record_dir_create(err);
+	char path[sizeof(HUNG_FILE) + CVW_NAME_BYTES + 16];
 
 	if (r)
 		return r;
-	hung_fd = open(HUNG_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	(void)snprintf(path, sizeof(path), HUNG_FILE, basename(vg), source);
+	hung_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (hung_fd < 0)
 		return explain(-errno, vg, err);
 	r = hung_slot(hung_fd, F_OFD_GETLK) ? child_read(vg, source, hung_fd, text, err) :

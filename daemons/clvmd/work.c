@@ -278,7 +278,7 @@ int work_main(int argc, char **argv)
 	if (ops->settle)
 		ops->settle();
 	/* Periodic work is not restarted while its worker lives. Recovery needs the other kinds. */
-	if (!ops->go && !ops->run && ops != &work_scan_ops)
+	if (!ops->go && !ops->run && ops != &work_scan_ops && ops != &work_repair_ops)
 		reap_hung_wait();
 	mir_free(w.mir);
 	vgtext_pvs_free(w.pvs);

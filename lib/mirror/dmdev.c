@@ -4,9 +4,11 @@
 
 #include <errno.h>
 #include <stdarg.h>
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/sem.h>
+#include <unistd.h>
 #include <sys/statvfs.h>
 #include <time.h>
 
@@ -517,6 +519,22 @@ bool dmdev_udev_is_late(void)
 	return is_udev_late;
 }
 
+/* The link of a removed device would lead to the next device that gets its number. */
+static void dangling_links_remove(void)
+{
+	static const char prefix[] = "../dm-";
+	char target[sizeof(prefix)] = "";
+	glob_t links;
+
+	if (glob("/dev/*/*", GLOB_NOSORT, NULL, &links))
+		return;
+	for (char **path = links.gl_pathv; *path; path++)
+		if (readlink(*path, target, strlen(prefix)) == (ssize_t)strlen(prefix) &&
+		    !strcmp(target, prefix) && access(*path, F_OK) && errno == ENOENT)
+			(void)unlink(*path);
+	globfree(&links);
+}
+
 /* A cookie is the key of a semaphore that counts its owner and the unfinished events. */
 static bool udev_events_wait(int semaphore)
 {
@@ -543,6 +561,8 @@ void dmdev_udev_wait(uint32_t *cookie)
 			dm_line_fn("udev has not answered in time: its links in /dev may be late");
 	}
 	(void)semctl(semaphore, 0, IPC_RMID);
+	if (is_udev_late)
+		dangling_links_remove();
 	dm_task_update_nodes();
 }
 

@@ -40,4 +40,9 @@ fails on 1 dmsetup info vg-idle
 on 1 "rm $rule; udevadm control --reload"
 wait_for 30 "the removal of all cookies" on 1 '! dmsetup udevcookies | grep -q ^0x'
 on 1 lvchange -aly vg/idle
+
+echo "a deactivation that udev does not confirm leaves no link"
+on 1 'udevadm settle && udevadm control --stop-exec-queue && lvchange -aln vg/idle'
+fails on 1 test -L /dev/vg/idle
+on 1 'udevadm control --start-exec-queue && udevadm settle'
 arrays_remove
