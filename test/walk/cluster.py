@@ -59,22 +59,18 @@ class Cluster:
             await rig.host(f'wait_for 60 fencing fenced {nodes[0]}')
         rig.say(f'booting {nodes}')
         self.booting.update(nodes)
-        await rig.each(self._power_on, nodes)
-        for text in ('/host/rig/node/up 3 corosync', '/host/rig/node/up 3',
-                     'vgchange --lock-start vg'):
-            await rig.each(lambda node: rig.must(node, text), nodes)
-        await rig.each(self._autoactivate, nodes)
+        await rig.each(self._boot_node, nodes)
         self.booting.clear()
         return nodes
 
-    async def _power_on(self, node):
-        await rig.host(f'start {node}')
-        for array in disks.ARRAYS:
-            table = _table(array, self.paths[node, array])
-            await rig.must(node, f'dmsetup create {array} --table "{table}"')
-
-    async def _autoactivate(self, node):
-        status, output = await rig.on(
-            node, 'clvmd --await-quorum && lvchange -aay --select segtype=mirror')
-        if status:
-            rig.say(f'n{node}: autoactivation: {output}')
+    async def _boot_node(self, node):
+        while not rig.is_alive(node):  # after a partition, the DLM may fence it once more
+            await rig.host(f'start {node}')
+            for array in disks.ARRAYS:
+                table = _table(array, self.paths[node, array])
+                await rig.must(node, f'dmsetup create {array} --table "{table}"')
+            await rig.must(node, '/host/rig/node/up 3 && vgchange --lock-start vg')
+            status, output = await rig.on(
+                node, 'clvmd --await-quorum && lvchange -aay --select segtype=mirror')
+            if status:
+                rig.say(f'n{node}: autoactivation: {output}')

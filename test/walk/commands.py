@@ -144,6 +144,14 @@ async def activate_here(step, lv):
     activated(lv, [step.node])
 
 
+@command(6, on=lambda lv: lv.is_mirror and lv.log == 'mirrored' and not lv.writers,
+         when=lambda walk: not walk.round.has_faults, traits='copy')
+async def force_activate(step, lv):
+    array = step.walk.volumes.metadata.arrays_of(lv.legs[0])[0]
+    await step.run(f'cmirrorctl force-activate --yes {lv} {path(array)}')
+    activated(lv, [step.node])
+
+
 async def make_exclusive(step, lv, prefix=''):
     await close(lv, rig.NODES if lv.snapshots else set(rig.NODES) - {step.node})
     lv.is_exclusive = True
@@ -300,7 +308,17 @@ async def resync(step, lv):
     await step.run(f'lvchange -y --resync {lv}')
 
 
-@command(3, on=lambda lv: is_lv(lv) and lv.writers and not lv.snapshots and not lv.is_plain)
+def is_movable(lv):
+    return is_lv(lv) and lv.writers and not lv.snapshots and not lv.is_plain
+
+
+@command(1, on=is_lv, when=lambda walk: is_idle(walk) and all(map(is_movable, walk.volumes)))
+async def move_pv(step, lv):
+    step.hold(other for other in step.walk.volumes if other is not lv)
+    await step.run(f'pvmove -b {path(step.pick(*lv.arrays))}')
+
+
+@command(3, on=is_movable)
 async def move(step, lv):
     await step.run(f'pvmove -b -n {lv.name} {path(step.pick(*lv.arrays))}')
 
@@ -321,6 +339,18 @@ async def repair(step, lv):
 @command(8, when=lambda walk: set(walk.cluster.lost_arrays()) & set(unused_arrays(walk)))
 async def remove_missing(step):
     await step.run('vgreduce --removemissing vg')
+
+
+def can_spare_lost_array(walk):
+    lost = set(walk.cluster.lost_arrays())
+    return (len(lost) == 1 and lost == walk.round.failed_arrays and is_idle(walk) and
+            not any(lost & lv.unprotected_on for lv in walk.volumes))
+
+
+@command(5, when=can_spare_lost_array, traits='repair')
+async def force_remove_missing(step):
+    step.hold(step.walk.volumes)
+    await step.run('vgreduce --removemissing --force vg')
 
 
 @command(1, when=lambda walk: unused_arrays(walk) and len(walk.volumes.metadata.arrays) > 3)

@@ -5,6 +5,7 @@ import asyncio
 import disks
 import rig
 from cluster import DAEMONS
+from healing import boot
 from step import Table
 
 FAULTS = Table()
@@ -89,8 +90,11 @@ async def kill_daemon(step):
     pidfile = f'/run/{daemon}.pid'
 
     async def restart():
-        await rig.must(node, f'test -e {pidfile}.killed || exit 0; rm {pidfile}.killed; '
-                             f'for try in 1 2 3 4 5; do {daemon} && exit; sleep 1; done; false')
+        text = f'test -e {pidfile}.killed || exit 0; {daemon} && rm {pidfile}.killed'
+        while (await rig.on(node, text))[0] not in (0, rig.NODE_DIED):
+            if (await rig.on(node, 'pidof corosync'))[0]:  # the node is about to be fenced
+                await rig.host(f'crash {node} || :')
+            await asyncio.sleep(1)
 
     step.say(f'{daemon} on n{node}')
     await rig.on(node, f'test -e {pidfile}.killed || kill -KILL $(< {pidfile}); > {pidfile}.killed')
@@ -173,11 +177,35 @@ async def node_is_isolated(step):
     await rig.host(f'cut {step.node}')
 
 
+@fault(0.2, when=is_complete, traits='node')
+async def network_fails(step):
+    """No side has quorum. When they meet again, all nodes but one must stop."""
+    async def reconnect():
+        await asyncio.sleep(rig.MEMBERSHIP_S)
+        await rig.host('heal')
+        while len(step.walk.cluster.nodes) > 1:
+            await asyncio.sleep(1)
+
+    doom(step, rig.NODES)
+    step.at_end(reconnect)
+    await rig.host('partition 1 2 3')
+
+
 @fault(0.3, when=is_complete, traits='node')
 async def corosync_dies(step):
     doom(step, [step.node])
     await_fencing(step)
     await rig.on(step.node, 'pkill -KILL -x corosync')
+
+
+def can_boot(walk):
+    faults = [step.row.name for step, _ in walk.round.lifts]
+    return len(walk.cluster.dead) == 1 and faults in (['array_fails'], ['site_fails'])
+
+
+@fault(40, when=can_boot)
+async def node_boots_degraded(step):
+    await boot(step.walk)
 
 
 # ---- time
