@@ -169,6 +169,22 @@ static void mirror_check(void *maps, const struct record *record)
 		(void)legs_walk(maps, &live, current, true);
 }
 
+/*
+ * After a node has lost all paths, they return one by one. The first map to return makes the others
+ * dispensable, and they get the whole timeout from then on.
+ */
+static void timeouts_restart(struct dead_maps *maps)
+{
+	uint64_t due_ms = cm_clock_ms() + maps->timeout_s * 1000;
+	bool is_any_needed = false;
+
+	for (uint32_t i = 0; i < maps->count; i++)
+		is_any_needed |= maps->map[i].is_needed && maps->map[i].queues;
+	for (struct dead_map *map = maps->map; map < maps->map + maps->count; map++)
+		if (map->has_mirror ? map->is_needed : is_any_needed)
+			map->due_ms = due_ms;
+}
+
 static void maps_update(struct dead_maps *maps)
 {
 	uint32_t kept = 0;
@@ -182,6 +198,7 @@ static void maps_update(struct dead_maps *maps)
 	maps->count = kept;
 	if (kept)
 		record_each(mirror_check, maps);
+	timeouts_restart(maps);
 }
 
 static void failing_map_add(const struct dead_map *map, unsigned long timeout_s)

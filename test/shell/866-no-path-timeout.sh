@@ -30,7 +30,18 @@ load_continues
 legs_are 'current current'
 
 clvmd_kill
-on_all "mkdir -p ${conf%/*}; echo 'no_path_timeout = 3' > $conf; clvmd"
+on_all "mkdir -p ${conf%/*}; echo 'no_path_timeout = 6' > $conf; clvmd"
+
+echo "all paths are lost, and return one by one"
+path fail a
+path fail b
+sleep 15
+on_all 'for map in b a; do
+	dmsetup message $map 0 reinstate_path /dev/mapper/path-$map; sleep 2; done'
+load_continues
+! grep 'failing its I/O' "$RIG_DIR"/log/syslog-* || die "the later map got no time to return"
+
+echo "one map stays away"
 path fail a
 load_continues
 legs_wait 'failed current'
@@ -38,7 +49,7 @@ mark_wait
 
 echo "the last current leg keeps queueing"
 path fail b
-sleep 8
+sleep 12
 queues b
 path reinstate b
 load_continues
