@@ -5,6 +5,7 @@
 # source tree (/src in a node), $RIG_DISKS the number of shared disks (/dev/ubda, /dev/ubdb ... in
 # a node). Exit status 77 means: skipped.
 . "$RIG_BASE/host.sh"
+. "$RIG_BASE/san.sh"
 
 # --- commands --------------------------------------------------------------------------------
 
@@ -208,6 +209,7 @@ vg_up() {
 		disks=$(for ((i = 0; i < RIG_DISKS; i++)); do
 			echo -n "/dev/ubd$(disk_letter $i) "
 		done)
+		for i in $(san_arrays); do disks+="/dev/mapper/$i "; done
 		[ "$RIG_SHARED" = 0 ] || shared=--shared
 		on "$first" "pvcreate -q -q $disks && vgcreate -q -q $shared $vg $disks"
 	fi

@@ -30,14 +30,16 @@ array_written_kib() {
 	on_all cat "/sys/block/ubd$1/stat" | awk '{ sum += $8 } END { print int(sum / 2) }'
 }
 
+array_create() {
+	on 1 dd if=/dev/zero of="/dev/ubd$1" bs=1M count=5 oflag=direct status=none
+	array_restore "$1"
+}
+
 # arrays_vg ARRAY...: a new shared VG "vg" on these arrays.
 arrays_vg() {
 	local array
 	arrays=("$@")
-	for array; do
-		on 1 dd if=/dev/zero of="/dev/ubd$array" bs=1M count=5 oflag=direct status=none
-		array_restore "$array"
-	done
+	for array; do array_create "$array"; done
 	on 1 vgcreate -qq --shared vg "${arrays[@]/#//dev/mapper/}"
 	on_all vgchange -qq --lock-start vg
 }
@@ -65,5 +67,8 @@ arrays_remove() {
 	wait_for 30 "metadata without a missing PV" check_stock vg
 	check_handover vg
 	aux_vgs_remove
-	on_all dmsetup remove --retry "${arrays[@]}"
+	arrays_unmap
 }
+arrays_unmap() { on_all dmsetup remove --retry "${arrays[@]}"; }
+
+[ "$RIG_SAN" = 0 ] || . "$RIG_SRC/test/shell/lib/san.sh"

@@ -14,7 +14,12 @@ cluster_up() {
 	on_all "sed -i '/expected_votes/d
 		s/two_node.*/device {\\nmodel: net\\nvotes: 1\\n$net\\n}/' $conf"
 	on_all /host/rig/node/up "$count" corosync
-	on_all 'mkdir -p /run/corosync-qdevice; pidof -q corosync-qdevice || corosync-qdevice'
+	if [ "$RIG_SYSTEMD" = 1 ]; then
+		on_all 'SYSTEMCTL_SKIP_SYSV=1 systemctl -q enable --now corosync-qdevice'
+	else
+		on_all 'mkdir -p /run/corosync-qdevice
+			pidof -q corosync-qdevice || corosync-qdevice'
+	fi
 	on_all /host/rig/node/up "$count"
 	wait_for 60 "the vote of the quorum device" qdevice_votes
 }
