@@ -264,6 +264,15 @@ static void held_raise(struct search *search, const char *dm_uuid, const char *c
 		lg_warn("%s/%s: %s", m->vg, m->lv, text);
 }
 
+/* Apart from the origin itself, only its snapshots are stacked on a data layer. */
+static void origin_raise(struct search *search, const char *slave)
+{
+	struct attribute uuid = attribute_read(slave, "dm/uuid"), origin = without_layer(uuid);
+
+	if (strcmp(uuid.text, origin.text) != 0)
+		held_raise(search, origin.text, "a snapshot waits for its store or its server");
+}
+
 static void held_check(struct search *search, const struct busy_device *device)
 {
 	if (device->is_hung || device->stays_suspended)
@@ -305,6 +314,9 @@ void hung_tick(struct host *h, uint64_t now_ms)
 	}
 	for (size_t i = 0; i < h->hung.count; i++)
 		held_check(&search, &h->hung.device[i]);
+	for (size_t i = 0; i < h->hung.count; i++)
+		if (h->hung.device[i].is_hung || h->hung.device[i].stays_suspended)
+			slaves_each(h->hung.device[i].name, origin_raise, &search);
 	for (uint32_t i = 0; i < HOST_PARTS_MAX; i++)
 		is_any_hung |= frozen_check(&search, &h->part[i]);
 	if (!h->hung.is_clear) {

@@ -32,12 +32,23 @@ static bool is_alarm_named(char **names, const struct alarm *alarm)
 	return false;
 }
 
+/* The alarms of a snapshot are raised for its origin. */
+static bool is_origin_alarm(const struct report *report, const struct alarm *alarm)
+{
+	REPORT_EACH_SNAPSHOT(snapshot, report)
+		if (!strcmp(snapshot->origin, alarm->lv))
+			return !strcmp(alarm->kind, ALARM_IO_HELD) ||
+			       !strcmp(alarm->kind, ALARM_IO_HUNG);
+	return false;
+}
+
 static void named_alarms_keep(char **names, struct report *report)
 {
 	uint32_t count = 0;
 
 	REPORT_EACH_ALARM(alarm, report, NULL)
-		if (report_alarm_mirror(report, alarm) || is_alarm_named(names, alarm))
+		if (report_alarm_mirror(report, alarm) || is_alarm_named(names, alarm) ||
+		    is_origin_alarm(report, alarm))
 			memmove(&report->alarm[count++], alarm, sizeof(*alarm));
 	report->alarm_count = count;
 }
@@ -108,8 +119,8 @@ static int named_keep(const struct call *call, struct report *report, struct cm_
 		if (!*report->event[i].uuid || report_mirror_find(report, report->event[i].uuid))
 			memmove(&report->event[count++], &report->event[i], sizeof(*report->event));
 	report->event_count = count;
-	named_alarms_keep(call->names, report);
 	named_snapshots_keep(call->names, report);
+	named_alarms_keep(call->names, report);
 	return 0;
 }
 
