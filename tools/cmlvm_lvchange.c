@@ -9,6 +9,7 @@
 #include "tools/cmlvm_ask.h"
 #include "tools/cmlvm_change.h"
 #include "tools/cmlvm_clvmd.h"
+#include "tools/cmlvm_in_use.h"
 #include "tools/cmlvm_interrupt.h"
 #include "tools/cmlvm_precheck.h"
 #include "tools/cmlvm_run.h"
@@ -137,6 +138,12 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 			"  --persistent, --major, --minor: %s/%s is active on several nodes: its "
 			"device number changes only while it is inactive (lvchange -an %s/%s).\n",
 			lv->vg, lv->lv, lv->vg, lv->lv);
+		return true;
+	}
+	/* LVM takes no LV lock for this, and the other node's table would keep its permission. */
+	if (opts_has(opts, "permission") && !change_is_live(lv) && in_use_check(lv, opts, false)) {
+		fprintf(stderr, "  %s/%s is active on another node: change its permission there.\n",
+			lv->vg, lv->lv);
 		return true;
 	}
 	return false;

@@ -13,6 +13,7 @@ check_plain() {
 }
 check_exclusive() { # check_exclusive NODE OTHER
 	check_refusal "$2" 'exclusively' lvchange -asy vg/data
+	check_refusal "$2" 'active on another node' lvchange -pr vg/data
 	fails on "$2" lvchange -aey vg/data
 	on "$2" lvchange -an vg/data
 	on "$1" lvchange -aay vg/data
