@@ -219,7 +219,7 @@ async def make_read_only(step, lv):
     step.expect(lv.is_read_only)
 
 
-@command(15, on=lambda lv: lv.is_read_only)
+@command(15, on=lambda lv: is_lone_mirror(lv) and lv.is_read_only)
 async def make_writable(step, lv):
     await step.run(f'lvchange -prw {lv}')
     step.expect(not lv.is_read_only)
@@ -434,7 +434,10 @@ async def merge(step, lv):
     move_to_user(step, lv)
     await close(lv)
     lv.is_merging = lv.may_vanish = True
+    origin, was_exclusive = lv.origin, lv.origin.is_exclusive
+    origin.is_exclusive = origin.is_plain = True  # and stays so if the command is interrupted
     await step.run(f'lvconvert --merge -i1 {lv}')
+    origin.is_exclusive = origin.is_plain = was_exclusive
     step.expect(lv not in step.walk.volumes)
 
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Rows of the tables in commands.py and faults.py, and what a row can do."""
 import dataclasses
+import re
 import time
 from typing import Callable, Optional
 
@@ -87,7 +88,8 @@ class Step:
         except Refused as refusal:
             outcome = 'refused in a fault' if walk.round.has_faults else 'refused'
             # clvmd may yet complete an interrupted command.
-            if walk.round.traits & {'node', 'daemon', 'merge'} or 'in progress' in str(refusal):
+            if (walk.round.traits & {'node', 'daemon', 'merge'} or
+                    re.search('still in progress|stays suspended', str(refusal))):
                 self.held.clear()
         walk.tally.count(self.row, outcome, time.monotonic() - start)
         await rig.each(self._release, [volume for volume in self.held if volume in walk.volumes])
