@@ -194,7 +194,11 @@ static bool try_start(struct control *c, struct lockspace *ls, const struct cont
 	}
 	if (ls->waiting_for)
 		return false;
+	ls->former &= ~start.added;
+	ls->former_withdrawn &= ~start.added;
 	c->apply(c->ctx, &start);
+	ls->former |= start.removed & ~start.added;
+	ls->former_withdrawn |= ls->withdrawn;
 	memcpy(ls->started, ls->identity, sizeof(ls->started));
 	set_withdrawn(c, ls, 0);
 	ls->state = LOCKSPACE_RUNNING;

@@ -54,6 +54,8 @@ struct lockspace {
 	uint64_t started[HB_NODES];	/* the same, as the kernel has it */
 	uint32_t waiting_for;		/* suspects, or members in another round */
 	uint32_t withdrawn;		/* of the kernel's members; published as members */
+	uint32_t former;		/* removed by an earlier start, and not members again */
+	uint32_t former_withdrawn;	/* of those */
 	uint64_t recoveries;
 };
 

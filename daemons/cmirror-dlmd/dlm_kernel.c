@@ -193,22 +193,32 @@ static void connect_node(struct attribute_dir *dir, const struct o2cb_conf *conf
 		attribute_set(dir, "local", "1");
 }
 
+static void add_member(struct attribute_dir *dir, const struct lockspace *ls, uint32_t node)
+{
+	attribute_create(dir, CONFIG "/spaces/%s/nodes/%u", ls->name, node + 1);
+	attribute_set(dir, "nodeid", "%u", node + 1);
+}
+
+/*
+ * Recent kernels pass a removal to one recovery only, and discard that if the next start comes
+ * before it has begun. All later recoveries would fail, so each start repeats the earlier removals.
+ */
 static void start(struct attribute_dir *dir, const struct control_effect *effect)
 {
 	const struct lockspace *ls = effect->lockspace;
 
 	attribute_create(dir, CONFIG "/spaces/%s", ls->name);
 	for (uint32_t n = 0; n < HB_NODES; n++) {
-		if (ls->withdrawn & hb_bit(n)) {
+		if (ls->former & hb_bit(n))
+			add_member(dir, ls, n);
+		if ((ls->withdrawn | ls->former_withdrawn) & hb_bit(n)) {
 			attribute_enter(dir, CONFIG "/spaces/%s/nodes/%u", ls->name, n + 1);
 			attribute_set(dir, "release_recover", "1");
 		}
-		if (effect->removed & hb_bit(n))
+		if ((effect->removed | ls->former) & hb_bit(n))
 			attribute_remove(dir, CONFIG "/spaces/%s/nodes/%u", ls->name, n + 1);
-		if (effect->added & hb_bit(n)) {
-			attribute_create(dir, CONFIG "/spaces/%s/nodes/%u", ls->name, n + 1);
-			attribute_set(dir, "nodeid", "%u", n + 1);
-		}
+		if (effect->added & hb_bit(n))
+			add_member(dir, ls, n);
 	}
 	attribute_enter(dir, SYSFS "/%s", ls->name);
 	if (ls->state == LOCKSPACE_JOINING)

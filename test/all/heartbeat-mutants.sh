@@ -63,4 +63,6 @@ mutant 'a withdrawal is a leave' $control 's/if (is_withdrawal)/if (0)/'
 mutant 'release before the replay' $control 's/ | c->lockspace\[i\].withdrawn//'
 mutant 'an older member is ignored' $control 's/ && in->node\[n\].can_recover//'
 mutant 'an older kernel recovers' $control 's/is_withdrawn && c->can_recover/is_withdrawn/'
+mutant 'a removal is not repeated' $control '/ls->former |=/d'
+mutant 'a withdrawal is not repeated' $control '/ls->former_withdrawn |=/d'
 tap_done

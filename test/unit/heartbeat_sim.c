@@ -67,6 +67,8 @@ static void remove_member(struct machine *m, struct kernel_space *space, uint32_
 	require(is_replayed || has_failed || space->dirty[n] != space->member[n],
 		"the journal of a withdrawn node is not replayed");
 	sim->replays += is_replayed;
+	space->removed |= hb_bit(n) & ~effect->added;
+	space->replayed |= is_replayed ? hb_bit(n) : 0;
 	space->member[n] = 0;
 }
 
@@ -76,6 +78,11 @@ static void start(struct machine *m, uint32_t s, const struct control_effect *ef
 
 	CM_ASSERT(effect->lockspace);
 	require(!space->is_running, "a running lockspace was started");
+	space->removed &= ~effect->added;
+	space->replayed &= ~effect->added;
+	require(effect->lockspace->former == space->removed &&
+		effect->lockspace->former_withdrawn == space->replayed,
+		"a start does not repeat the earlier removals");
 	for (uint32_t n = 0; n < MACHINES; n++) {
 		if (effect->removed & hb_bit(n))
 			remove_member(m, space, n, effect);

@@ -20,6 +20,7 @@ struct kernel_space {
 	uint64_t stopped_at, started_at;	/* in the order of all events */
 	uint64_t member[MACHINES];		/* epoch and join version */
 	uint64_t dirty[MACHINES];		/* the same, of a member that has withdrawn */
+	uint32_t removed, replayed;		/* by starts that the kernel may have discarded */
 };
 
 struct disk_io {
