@@ -113,6 +113,9 @@ static void send_to(struct heartbeat *hb, uint32_t node)
 	const struct sockaddr_in *to = &hb->conf.node[node].address;
 	uint8_t buf[HB_DATAGRAM_MAX];
 
+	/* Without an answer, that node cannot join and rely on o2hb's timeout here. */
+	if (!hb->watchdog.path && !(hb->registered & hb_bit(node)))
+		return;
 	/* A datagram that cannot be sent is repeated at the next tick. */
 	sendto(hb->socket_fd, buf, hb_datagram_encode(&datagram, buf), 0,
 	       (const struct sockaddr *)to, sizeof(*to));
@@ -286,8 +289,10 @@ int heartbeat_start(struct heartbeat *hb, struct cm_errmsg *err)
 	pthread_mutex_init(&hb->mutex, NULL);
 	if (!r)
 		r = open_socket(hb, err);
+	/* Without a watchdog, o2hb must time out, which it does not while it is alone. */
+	hb->registered = hb->watchdog.path ? hb_bit(hb->conf.self) : hb->conf.nodes;
 	if (!r)
-		r = o2cb_kernel_register(&hb->conf, err);
+		r = o2cb_kernel_register(&hb->conf, hb->registered, err);
 	if (r)
 		return r;
 	hb->main_ms = heartbeat_now_ms();

@@ -34,7 +34,8 @@ struct heartbeat {
 	struct o2cb_conf conf;		/* only the main thread changes it, by adding nodes */
 	struct watchdog watchdog;
 	bool is_armed;			/* or no watchdog is wanted */
-	bool has_peers, is_adding_peers;	/* in the kernel's O2CB */
+	uint32_t registered;		/* the nodes that the kernel's O2CB knows */
+	bool is_adding_peers;
 	int socket_fd;
 	int wake_fd;			/* an eventfd: the main thread should look at the state */
 	struct o2cb_member member;

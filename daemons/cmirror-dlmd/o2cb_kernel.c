@@ -13,6 +13,7 @@
 #include "daemons/cmirror-dlmd/attribute.h"
 
 #define ROOT		"/sys/kernel/config/cluster"
+#define NODE		ROOT "/%s/node/%s"
 /* The kernel derives a message key from exactly 32 characters of a region's name. */
 #define REGION		ROOT "/%s/heartbeat/cmirror_%016" PRIX64 "%08X"
 /*
@@ -25,18 +26,26 @@
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node, struct cm_errmsg *err)
 {
 	const struct sockaddr_in *address = &conf->node[node].address;
+	const char *name = conf->node[node].name;
 	struct attribute_dir dir = { .err = err };
 
-	attribute_create(&dir, ROOT "/%s/node/%s", conf->cluster, conf->node[node].name);
+	attribute_enter(&dir, NODE, conf->cluster, name);
+	if (!access(dir.path, F_OK)) {
+		cm_err_set(err, "O2CB has %s under another number: restart cmirror-dlmd", name);
+		return -EEXIST;
+	}
+	attribute_create(&dir, NODE, conf->cluster, name);
 	attribute_set(&dir, "ipv4_port", "%u", ntohs(address->sin_port));
 	attribute_set(&dir, "ipv4_address", "%s", inet_ntoa(address->sin_addr));
 	attribute_set(&dir, "num", "%u", node);
 	if (node == conf->self)
 		attribute_set(&dir, "local", "1");
+	if (dir.result)
+		attribute_remove(&(struct attribute_dir){ 0 }, NODE, conf->cluster, name);
 	return dir.result;
 }
 
-int o2cb_kernel_register(const struct o2cb_conf *conf, struct cm_errmsg *err)
+int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, struct cm_errmsg *err)
 {
 	struct attribute_dir dir = { .err = err };
 
@@ -56,8 +65,9 @@ int o2cb_kernel_register(const struct o2cb_conf *conf, struct cm_errmsg *err)
 	attribute_set(&dir, "idle_timeout_ms", "%u", IDLE_MS(conf->self));
 	attribute_set(&dir, "heartbeat/dead_threshold", "%u", conf->threshold);
 	attribute_set(&dir, "heartbeat/mode", "global");
-	if (!dir.result)
-		dir.result = o2cb_kernel_add_node(conf, conf->self, err);
+	for (uint32_t n = 0; !dir.result && n < HB_NODES; n++)
+		if (nodes & hb_bit(n))
+			dir.result = o2cb_kernel_add_node(conf, n, err);
 	if (dir.result)
 		o2cb_kernel_unregister(conf->cluster);
 	return dir.result;

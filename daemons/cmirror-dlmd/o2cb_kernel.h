@@ -6,10 +6,12 @@
 #include "lib/daemon/o2cb_conf.h"
 
 /*
- * Registers the cluster and this node. Replaces what an earlier daemon left, but refuses if another
+ * Registers the cluster and @nodes. Replaces what an earlier daemon left, but refuses if another
  * program runs a heartbeat.
  */
-int o2cb_kernel_register(const struct o2cb_conf *conf, struct cm_errmsg *err) CM_MUST_CHECK;
+int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes,
+			 struct cm_errmsg *err) CM_MUST_CHECK;
+/* Can be repeated after a failure. */
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
 void o2cb_kernel_unregister(const char *cluster);

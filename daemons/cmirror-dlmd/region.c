@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The thread of one heartbeat region: reads it, writes this node's record, and runs o2hb on it. */
+/*
+ * The thread of one heartbeat region. In a cluster region, it writes this node's record and runs
+ * o2hb. In a lockspace region it writes the slot itself, because o2hb resets a node that loses half
+ * of its regions, even if nothing depends on them.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -15,6 +19,7 @@
 #include "lib/store/bdev.h"
 
 #define REOPEN_MS	2000u
+#define STEADY_MS	(2 * HB_BEAT_MS)	/* until the members see each other */
 #define STACK_BYTES	(128u << 10)
 
 struct worker {
@@ -24,6 +29,7 @@ struct worker {
 	unsigned int sector_bytes;
 	struct hb_header header;
 	struct hb_sample sample;
+	struct hb_slot slot;	/* this node's, in a lockspace region */
 };
 
 static int open_device(struct worker *w, struct cm_errmsg *err)
@@ -43,7 +49,7 @@ static void close_device(struct worker *w)
 {
 	if (w->fd < 0)
 		return;
-	if (w->region->header.id)
+	if (w->region->header.id && !w->region->header.lockspace[0])
 		o2cb_kernel_stop(w->region->hb->conf.cluster, &w->region->header);
 	close(w->fd);
 	w->fd = -1;
@@ -87,16 +93,55 @@ static int read_region(struct worker *w, struct cm_errmsg *err)
 	return -EMEDIUMTYPE;
 }
 
-static int write_record(struct worker *w, const struct hb_record *record, struct cm_errmsg *err)
+static int write_own_sector(struct worker *w, off_t first, struct cm_errmsg *err)
 {
-	off_t sector = HB_FIRST_RECORD + (off_t)w->region->hb->conf.self;
+	off_t sector = first + (off_t)w->region->hb->conf.self;
 
-	memset(w->buf, 0, w->sector_bytes);
-	hb_record_encode(record, w->buf);
 	if (pwrite(w->fd, w->buf, w->sector_bytes, sector * w->sector_bytes) >= 0)
 		return 0;
 	cm_err_set(err, "cannot write %s: %s", w->region->path, cm_strerror(-errno));
 	return -EIO;
+}
+
+static int write_record(struct worker *w, const struct hb_record *record, struct cm_errmsg *err)
+{
+	memset(w->buf, 0, w->sector_bytes);
+	hb_record_encode(record, w->buf);
+	return write_own_sector(w, HB_FIRST_RECORD, err);
+}
+
+static int write_slot(struct worker *w, struct cm_errmsg *err)
+{
+	const struct o2cb_conf *conf = &w->region->hb->conf;
+
+	w->slot.sequence++;
+	hb_slot_encode(&w->slot, conf->self, conf->threshold * HB_BEAT_MS, w->buf, w->sector_bytes);
+	return write_own_sector(w, HB_FIRST_SLOT, err);
+}
+
+static int start_slot(struct worker *w, uint64_t instance, struct cm_errmsg *err)
+{
+	int r;
+
+	w->slot.generation = (instance + heartbeat_now_ms()) | 1;
+	r = write_slot(w, err);
+	if (r)
+		w->slot.generation = 0;
+	else
+		heartbeat_pause(STEADY_MS);
+	return r;
+}
+
+/* Writes a clean leave, if the device still holds the region. */
+static void stop_slot(struct worker *w)
+{
+	struct cm_errmsg err;
+
+	if (!w->slot.generation || w->fd < 0)
+		return;
+	w->slot.generation = 0;
+	if (read_region(w, &err) || (w->header.id == w->region->header.id && write_slot(w, &err)))
+		lg_warn("%s", err.text);
 }
 
 static int identify(struct region *region, const struct hb_header *header, struct cm_errmsg *err)
@@ -153,6 +198,7 @@ static int cycle(struct worker *w, struct cm_errmsg *err)
 	struct heartbeat *hb = region->hb;
 	bool should_write, should_start;
 	struct hb_record record;
+	uint64_t instance;
 	int r = w->fd < 0 ? open_device(w, err) : 0;
 
 	if (!r)
@@ -162,26 +208,20 @@ static int cycle(struct worker *w, struct cm_errmsg *err)
 	heartbeat_lock(hb);
 	r = identify(region, &w->header, err);
 	should_write = !r && take_sample(region, &w->sample, &record);
-	should_start = hb->is_armed && hb->member.phase <= O2CB_MEMBER &&
-		       (hb->has_peers || !region->header.lockspace[0]);
+	should_start = hb->is_armed && hb->member.phase <= O2CB_MEMBER;
+	instance = hb->member.own.instance;
 	heartbeat_unlock(hb);
+	if (r)
+		return r;
+	if (w->slot.generation)
+		return write_slot(w, err);
+	if (region->header.lockspace[0])
+		return should_start ? start_slot(w, instance, err) : 0;
 	if (should_write)
 		r = write_record(w, &record, err);
 	if (!r && should_start && !o2cb_kernel_is_started(hb->conf.cluster, &region->header))
 		r = o2cb_kernel_start(hb->conf.cluster, &region->header, w->fd, err);
 	return r;
-}
-
-/* o2hb would count this failed region toward a reset, although nothing depends on it. */
-static bool is_dispensable(const struct region *region)
-{
-	bool result;
-
-	heartbeat_lock(region->hb);
-	result = region->header.lockspace[0] && !region->has_lockspace &&
-		 !region_is_beating(region);
-	heartbeat_unlock(region->hb);
-	return result;
 }
 
 static void *run(void *arg)
@@ -197,7 +237,7 @@ static void *run(void *arg)
 
 		heartbeat_unlock(hb);
 		r = cycle(w, &err);
-		if (r == -EMEDIUMTYPE || (r && (has_moved(w) || is_dispensable(region))))
+		if (r == -EMEDIUMTYPE || (r && has_moved(w)))
 			close_device(w);
 		if (r && strcmp(err.text, region->error.text))
 			lg_err("%s", err.text);
@@ -210,6 +250,7 @@ static void *run(void *arg)
 		heartbeat_lock(hb);
 	}
 	heartbeat_unlock(hb);
+	stop_slot(w);
 	close_device(w);
 	free(w);
 	heartbeat_lock(hb);
@@ -240,6 +281,7 @@ int region_add(struct heartbeat *hb, const char *path, struct region **out, stru
 		return -ENOMEM;
 	}
 	w->region = region;
+	w->slot = (struct hb_slot){ 0 };
 	w->fd = -1;
 	*region = (struct region){ .hb = hb };
 	snprintf(region->path, sizeof(region->path), "%s", path);

@@ -157,6 +157,22 @@ static uint32_t slot_crc(const uint8_t *sector, size_t sector_bytes)
 	return crc;
 }
 
+void hb_slot_encode(const struct hb_slot *slot, uint32_t node, uint32_t dead_ms, uint8_t *sector,
+		    size_t sector_bytes)
+{
+	struct buf_wr wr;
+
+	memset(sector, 0, sector_bytes);
+	wr_init(&wr, sector, sector_bytes);
+	wr_u64(&wr, slot->sequence);
+	wr_u32(&wr, node);	/* one byte, and padding */
+	wr_zero(&wr, CRC_BYTES);
+	wr_u64(&wr, slot->generation);
+	wr_u32(&wr, dead_ms);
+	wr_init(&wr, sector + SLOT_CRC_OFFSET, CRC_BYTES);
+	wr_u32(&wr, slot_crc(sector, sector_bytes));
+}
+
 int hb_slot_decode(const uint8_t *sector, size_t sector_bytes, struct hb_slot *out)
 {
 	struct buf_rd rd;

@@ -40,7 +40,7 @@ struct hb_header {
 	char lockspace[HB_NAME_MAX + 1];	/* "" in a cluster region */
 };
 
-/* What the kernel writes: struct o2hb_disk_heartbeat_block. */
+/* The kernel's struct o2hb_disk_heartbeat_block. */
 struct hb_slot {
 	uint64_t sequence;
 	uint64_t generation;		/* 0: stopped cleanly, or never started */
@@ -94,6 +94,8 @@ void hb_header_encode(const struct hb_header *header, uint8_t block[HB_BLOCK_BYT
 int hb_header_decode(const uint8_t block[HB_BLOCK_BYTES], struct hb_header *out) CM_MUST_CHECK;
 void hb_record_encode(const struct hb_record *record, uint8_t block[HB_BLOCK_BYTES]);
 int hb_record_decode(const uint8_t block[HB_BLOCK_BYTES], struct hb_record *out) CM_MUST_CHECK;
+void hb_slot_encode(const struct hb_slot *slot, uint32_t node, uint32_t dead_ms, uint8_t *sector,
+		    size_t sector_bytes);
 int hb_slot_decode(const uint8_t *sector, size_t sector_bytes, struct hb_slot *out) CM_MUST_CHECK;
 /* @region: HB_SECTORS sectors. Leaves the times 0. Fails only for a record of another version. */
 int hb_sample_decode(const uint8_t *region, size_t sector_bytes,

@@ -42,6 +42,11 @@ static void test_formats(void)
 	IS_INT(hb_record_decode(buf, &record), -EBADMSG, "a damaged record");
 	OK(!hb_slot_decode(sector, 512, &slot) && slot.sequence == 5 && slot.generation == 9,
 	   "an o2hb slot");
+	hb_slot_encode(&slot, 0, 0, buf, 512);
+	OK(!memcmp(buf, sector, 512), "the daemon writes the same bytes");
+	hb_slot_encode(&slot, 3, 0x1234, buf, 4096);
+	OK(!hb_slot_decode(buf, 4096, &slot) && buf[8] == 3 && buf[24] == 0x34 && buf[25] == 0x12,
+	   "with its node number and dead time");
 	sector[0]++;
 	IS_INT(hb_slot_decode(sector, 512, &slot), -EBADMSG, "a damaged one");
 }
