@@ -21,6 +21,12 @@ static bool blames_range(blk_status_t status)
 	return status == BLK_STS_MEDIUM || status == BLK_STS_NOSPC;
 }
 
+/* It concerns the whole device, although reads and flushes may succeed. Its name varies. */
+static bool is_reservation_conflict(blk_status_t status)
+{
+	return blk_status_to_errno(status) == -EBADE;
+}
+
 enum verdict cmk_stall(struct target_io *io, struct target_queue *queue)
 {
 	struct target *target = io->target;
@@ -85,8 +91,9 @@ static void write_probe(struct target_io *io)
 {
 	struct cmk_log *log = io->target->log;
 	u32 working = cmk_legs_failed_with(io, blames_range) & cmk_readable(log);
-	u32 suspects = io->failed_legs & ~working;
-	u32 dead = cmk_probe_dead_legs(io->target, suspects, target_io_sector(io), true);
+	u32 reserved = cmk_legs_failed_with(io, is_reservation_conflict);
+	u32 suspects = io->failed_legs & ~working & ~reserved;
+	u32 dead = reserved | cmk_probe_dead_legs(io->target, suspects, target_io_sector(io), true);
 	bool is_bad_range = !dead && io->failed_legs == target_io_missing(io) &&
 			    ++io->tries >= BAD_RANGE_TRIES;
 
