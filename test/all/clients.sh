@@ -9,6 +9,7 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 for client in stock module mixed; do
 	all_one "demo, $client" "$top/scripts/demo" --client $client
 done
+all_one "demo on iSCSI" "$top/scripts/demo" --storage iscsi
 CM_CLIENT=module all_shell module
 CM_CLIENT=module S='5* 6*' all_shell 'module, long' -l
 CM_CLIENT=mixed S='1*' all_shell mixed
