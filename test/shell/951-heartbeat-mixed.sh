@@ -12,13 +12,22 @@
 
 version_copy "1 2" release
 hb_create
+on 1 cmirrorctl region create --lockspace shared /dev/mapper/hb4
 hb_start
 hb_settle
 hb_stop 1
 version_copy 1 current
 hb_start 1
-on_all dlm_tool join work
+on_all 'dlm_tool join work && cmirrorctl region join /dev/mapper/hb4'
 hb_settle
+
+echo "the release's o2hb accepts the slot that the current daemon writes in a lockspace region"
+hb_wait_region 4 'n1 n2'
+hb_says 2 'dmesg | grep -c "is now a quorum device"' '^4$'
+fails on 2 'dmesg | grep -E "bad crc|dead count"'
+on 1 cmirrorctl region leave shared
+hb_wait_log 2 'region shared: n1 left'
+on 2 cmirrorctl region leave shared
 hb_lose_site 1 hang
 hb_restore 1
 
