@@ -3,7 +3,7 @@
 # The iSCSI arrays of --san, called a, b and c. Each is a tgtd in the rig's namespaces with two
 # portals, and its LUNs are sparse files in a tmpfs of its own. node/san is the nodes' side.
 
-san_arrays() { echo a b c | head -c $((2 * RIG_SAN)); }
+san_arrays() { head -c $((2 * RIG_SAN)) <<< 'a b c'; }
 san_number() { echo $((16#$1 - 9)); }
 san_portal() { echo "10.79.$(san_number "$1").$2"; }	# ARRAY PATH
 san_iqn() { echo "iqn.2020-01.test.rig:$1"; }
