@@ -338,7 +338,8 @@ static bool stop_regions(struct heartbeat *hb, uint64_t since_ms)
 	EACH_REGION(region, hb) {
 		has_regions = true;
 		region->should_stop |= region->error.text[0] || !region_is_beating(region);
-		all_work &= !region->should_stop && region->read_ms >= since_ms;
+		if (!region->header.lockspace[0])	/* o2hb runs on no other */
+			all_work &= !region->should_stop && region->read_ms >= since_ms;
 	}
 	EACH_REGION(region, hb)
 		region->should_stop |= all_work;
