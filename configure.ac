@@ -12,7 +12,12 @@ AC_CONFIG_FILES([make.tmpl Makefile
 	lib/cluster/Makefile
 	lib/kernel/Makefile
 	lib/daemon/Makefile
+	lib/lvm/Makefile
+	lib/device/Makefile
+	lib/metadata/Makefile
 	lib/mirror/Makefile
+	lib/edit/Makefile
+	lib/activate/Makefile
 	lib/locking/Makefile
 	lib/report/Makefile
 	lib/snapshot/Makefile

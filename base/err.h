@@ -52,7 +52,7 @@
 	X(CM_E_CLU_NO_COROSYNC,	-1403, "corosync does not answer") \
 	X(CM_E_CLU_VERSION,	-1404, "no protocol version in common") \
 	X(CM_E_CLU_LOST,	-1405, "connection to the cluster lost") \
-	/* lib/mirror/vgtext.h: LVM's metadata areas */ \
+	/* lib/metadata/vgtext.h: LVM's metadata areas */ \
 	X(CM_E_LVM_NO_TEXT,	-1801, "no metadata area in use") \
 	X(CM_E_LVM_AREA,	-1802, "metadata area that does not fit its device") \
 	X(CM_E_LVM_AREA_CSUM,	-1803, "metadata area with a wrong checksum in its header") \

@@ -2,12 +2,8 @@
 /* cmk_main.c - load and unload. */
 #include <linux/module.h>
 
-#include "cmk.h"
-#include "csnap.h"
-
-DEFINE_MUTEX(cmk_mutex);	/* the list, and each command of the daemon */
-LIST_HEAD(cmk_logs);
-struct workqueue_struct *cmk_wq;
+#include "mirror/cmk.h"
+#include "snapshot/csnap.h"
 
 static int __init cmk_init(void)
 {

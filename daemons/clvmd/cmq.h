@@ -14,7 +14,7 @@
 
 #include "base/assert.h"
 #include "base/err.h"
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
 
 #define CMQ_TIMEOUT_S	20

@@ -8,8 +8,8 @@
 
 #include "daemons/clvmd/metadata_fork.h"
 #include "daemons/clvmd/vg_lockspace.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/pvlist.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/pvlist.h"
 
 /* Leaves *@highest_seqno alone if there is nothing to ask. */
 static int verdict(const struct metadata_view *view, unsigned int flags, uint64_t *highest_seqno,

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/log_init.h"
 #include "lib/daemon/ctl.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/mir_edit.h"
+#include "lib/edit/mir_edit.h"
 #include "lib/mirror/mir_legs.h"
 
 static void named_pvs_split(const char *list, struct log_request *request)

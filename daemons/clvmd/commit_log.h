@@ -7,7 +7,7 @@
 #define CM_CLVMD_COMMIT_LOG_H
 
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/activate.h"
+#include "lib/activate/activate.h"
 
 /*
  * Replaces *@text with one that has the copies which the request asks for, or which new legs need.

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/work_limits.h"
-#include "lib/mirror/archive.h"
+#include "lib/lvm/archive.h"
 
 #define MAKE_NEXT	"\t;\t"	/* between two commands */
 

@@ -9,7 +9,7 @@
 
 #include <libdevmapper.h>
 
-#include "lib/mirror/dmdev.h"
+#include "lib/device/dmdev.h"
 #include "lib/mirror/extent_map.h"
 
 #define SETTLE_MS	5000U	/* a node that has just joined activates its mirrors first */

@@ -6,7 +6,7 @@
 #ifndef CM_CLVMD_LEG_IO_H
 #define CM_CLVMD_LEG_IO_H
 
-#include "lib/mirror/leg_devices.h"
+#include "lib/activate/leg_devices.h"
 
 /* Reads a block of each PV below a sub-LV. 0 or a negative errno. */
 int leg_io_read(struct mir_dev dev) CM_MUST_CHECK;

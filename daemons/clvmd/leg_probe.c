@@ -11,8 +11,8 @@
 #include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/pv_search.h"
 #include "daemons/clvmd/work.h"
+#include "lib/activate/activate.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/mirror/activate.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/mir_legs.h"
 

@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/move_kind.h"
-#include "lib/mirror/activate.h"
+#include "daemons/clvmd/snapshot_kind.h"
+#include "lib/activate/activate.h"
 
 const struct lv_kind mirror_kind = {
 	.name = "mirror", .change = &mirror_change_ops, .commit = &mirror_commit_ops,

@@ -10,7 +10,7 @@
 #define CM_CLVMD_LV_KIND_H
 
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/data_device.h"
+#include "lib/activate/data_device.h"
 
 /* This node's part in a change. */
 struct transaction {

@@ -22,7 +22,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/daemon/pidfile.h"
 #include "lib/daemon/privs.h"
-#include "lib/mirror/dmdev.h"
+#include "lib/device/dmdev.h"
 
 #define COROSYNC_CONF	"/etc/corosync/corosync.conf"
 #define NAME_LEN_MAX	15	/* of a process: prctl(2) */

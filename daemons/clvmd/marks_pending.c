@@ -19,7 +19,7 @@
 #include "base/hash.h"
 #include "daemons/clvmd/marks.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/mirror/lvm_cmd.h"
+#include "lib/lvm/lvm_cmd.h"
 
 #define PENDING_DIR		CM_RUN_DIR "/marks"
 #define POLL_MS			1000

@@ -12,11 +12,11 @@
 
 #include "base/hash.h"
 #include "lib/daemon/paths.h"
+#include "lib/device/pvdev.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/metadata_parse.h"
-#include "lib/mirror/mir_sub.h"
-#include "lib/mirror/pvdev.h"
-#include "lib/mirror/vgtext.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
+#include "lib/metadata/vgtext.h"
 
 #define CACHE_DIR	CM_RUN_DIR "/metadata"
 #define MAX_IDLE_S	5	/* since the last use, which is the file's time */

@@ -10,8 +10,8 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/paths.h"
-#include "lib/mirror/metadata_parse.h"
-#include "lib/mirror/mir_sub.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
 
 #define REMEDY "deactivate %s on all nodes, and choose a copy: cmirrorctl force-metadata %s PV"
 

@@ -6,7 +6,7 @@
 #include "daemons/clvmd/metadata_view.h"
 #include "daemons/clvmd/work.h"
 #include "lib/cluster/clu.h"
-#include "lib/mirror/commit_rules.h"
+#include "lib/metadata/commit_rules.h"
 
 /* The configured nodes, and any others that run. */
 #define METADATA_PEERS_MAX (2 * CLU_NODES_MAX)

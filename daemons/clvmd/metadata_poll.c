@@ -7,8 +7,8 @@
 
 #include "base/clock.h"
 #include "base/hash.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/reap.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/reap.h"
 
 #define LVM_TIMEOUT_S	30
 #define LVM_RETRY_MS	30000U

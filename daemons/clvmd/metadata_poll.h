@@ -7,7 +7,7 @@
 #define CM_CLVMD_METADATA_POLL_H
 
 #include "daemons/clvmd/record.h"
-#include "lib/mirror/vgtext.h"
+#include "lib/metadata/vgtext.h"
 
 struct metadata_poll {		/* zeroed at first */
 	char *text;		/* NULL: it could not be read. Its paths may be another node's. */

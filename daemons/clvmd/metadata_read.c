@@ -17,8 +17,8 @@
 #include "daemons/clvmd/metadata_cache.h"
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/fds.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/reap.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/reap.h"
 
 #define TIMEOUT_S	60	/* more than WORK_TEXT_WAIT_S, less than HOST_TIMEOUT_S */
 #define EXIT_WAIT_MS	1000U

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/pvdev.h"
-#include "lib/mirror/pvlist.h"
+#include "lib/device/pvdev.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/pvlist.h"
 
 #define OUTDATED_WARNING	"WARNING: outdated PV "
 #define CONFIRM_MS		1000

@@ -8,7 +8,7 @@
 
 #include "daemons/clvmd/cvw.h"
 #include "daemons/clvmd/metadata_witness.h"
-#include "lib/mirror/metadata_copies.h"
+#include "lib/metadata/metadata_copies.h"
 
 /* Zero at first. */
 struct metadata_view {

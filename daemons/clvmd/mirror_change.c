@@ -13,10 +13,10 @@
 #include "daemons/clvmd/pin.h"
 #include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work_redundancy.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/former_mirror.h"
-#include "lib/mirror/leftover.h"
-#include "lib/mirror/refresh.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/former_mirror.h"
+#include "lib/activate/leftover.h"
+#include "lib/activate/refresh.h"
 
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define PIN_WAIT_MS	10000u

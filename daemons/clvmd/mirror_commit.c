@@ -22,9 +22,9 @@
 #include "daemons/clvmd/work_limits.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "daemons/clvmd/work_redundancy.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/mir_edit.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/log_init.h"
+#include "lib/edit/mir_edit.h"
 
 #define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
 

@@ -9,10 +9,12 @@
 #include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/move_kind.h"
 #include "daemons/clvmd/work_limits.h"
+#include "lib/activate/log_init.h"
+#include "lib/activate/move_io.h"
+#include "lib/activate/write_filter.h"
+#include "lib/edit/move_edit.h"
+#include "lib/metadata/move.h"
 #include "lib/mirror/leg_view.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/move.h"
-#include "lib/mirror/write_filter.h"
 
 struct move_step {
 	const char *action;

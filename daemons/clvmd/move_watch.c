@@ -10,7 +10,7 @@
 #include "base/hash.h"
 #include "daemons/clvmd/move_kind.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/mirror/lvm_cmd.h"
+#include "lib/lvm/lvm_cmd.h"
 
 #define POLL_MS		500
 #define TURN_MS		4000U	/* a command in the foreground has the first turn to finish */

@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/locking/vg_lockspace.h"
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 
 #define MARKER		".origin_lock"
 #define SWITCH_WAIT_MS	15000U

@@ -8,7 +8,7 @@
 #define CM_CLVMD_PIN_H
 
 #include "daemons/clvmd/work_witness.h"
-#include "lib/mirror/leg_devices.h"
+#include "lib/activate/leg_devices.h"
 
 struct pin {
 	struct mirror_table *table;	/* that a resume would run; it receives the layout */

@@ -9,12 +9,12 @@
 
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/pin.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/leftover.h"
+#include "lib/activate/log_init.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/leftover.h"
+#include "lib/lvm/lvm_cmd.h"
 #include "lib/mirror/leg_view.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/lvm_cmd.h"
 
 #define LVM_TIMEOUT_S	60
 #define PIN_WAIT_MS	10000U

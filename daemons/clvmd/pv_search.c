@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/reap.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/reap.h"
 
 #define AGE_MIN_MS	3000U
 #define AGE_MAX_MS	15000U

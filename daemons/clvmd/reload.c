@@ -8,7 +8,7 @@
 
 #include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/pin.h"
-#include "lib/mirror/target.h"
+#include "lib/activate/target.h"
 
 struct leg_errors {
 	uint32_t read, write;	/* masks of legs */

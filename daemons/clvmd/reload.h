@@ -10,7 +10,7 @@
 #define CM_CLVMD_RELOAD_H
 
 #include "daemons/clvmd/record.h"
-#include "lib/mirror/leg_devices.h"
+#include "lib/activate/leg_devices.h"
 
 struct reload {
 	const char *dm_uuid;

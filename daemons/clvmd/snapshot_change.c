@@ -14,7 +14,7 @@
 #include "daemons/clvmd/origin_lock.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/snapshot_stack.h"
-#include "lib/mirror/activate.h"
+#include "lib/activate/activate.h"
 
 #define DRAIN_WAIT_S	20U
 #define REMOVE_RETRY_MS	3000U

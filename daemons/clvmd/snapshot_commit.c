@@ -13,9 +13,9 @@
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/snapshot_stack.h"
 #include "daemons/clvmd/work_limits.h"
+#include "lib/device/pvdev.h"
+#include "lib/edit/mir_add_snapshot.h"
 #include "lib/format/snap_store.h"
-#include "lib/mirror/mir_add_snapshot.h"
-#include "lib/mirror/pvdev.h"
 #include "lib/store/bdev.h"
 
 static const struct commit_ops *const data_ops = &mirror_commit_ops;

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/activate/activate.h"
 #include "lib/daemon/csnapd_ctl.h"
-#include "lib/mirror/activate.h"
 
 #define DIRECTORY	CLVMD_ORIGIN_SUFFIX
 #define ORIGIN_TARGET	"csnap-origin"

@@ -18,17 +18,17 @@
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/metadata_read.h"
 #include "daemons/clvmd/move_kind.h"
-#include "daemons/clvmd/plain_lvm.h"
 #include "daemons/clvmd/origin_lock.h"
+#include "daemons/clvmd/plain_lvm.h"
 #include "daemons/clvmd/snapshot_kind.h"
 #include "daemons/clvmd/work_redundancy.h"
 #include "daemons/clvmd/work_witness.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/memlock.h"
+#include "lib/device/dmdev.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/dmdev.h"
+#include "lib/lvm/reap.h"
 #include "lib/mirror/extent_map.h"
-#include "lib/mirror/reap.h"
 
 #define LOCK_WAIT_MS	20000u	/* for another worker on the same mirror */
 

@@ -27,8 +27,8 @@
 #include "daemons/clvmd/cmq.h"
 #include "daemons/clvmd/cvw.h"
 #include "daemons/clvmd/record.h"
-#include "lib/mirror/lvm_said.h"
-#include "lib/mirror/vgtext.h"
+#include "lib/lvm/lvm_said.h"
+#include "lib/metadata/vgtext.h"
 
 #define WORK_TEXT_WAIT_S 40 /* vgcfgbackup: another command may hold the VG lock for a while */
 

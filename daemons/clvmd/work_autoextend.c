@@ -16,10 +16,10 @@
 #include "daemons/clvmd/mounts.h"
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/csnapd_ctl.h"
-#include "lib/mirror/autoextend.h"
-#include "lib/mirror/dmdev.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/lvm_config.h"
+#include "lib/device/dmdev.h"
+#include "lib/lvm/autoextend.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_config.h"
 
 #define POLL_MS			1000
 #define POLICY_AGE_MS		10000u

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
-#include "lib/mirror/lvm_config.h"
+#include "lib/lvm/lvm_config.h"
 #include "lib/mirror/mir_legs.h"
 
 #define ADMIT_MS	30000U

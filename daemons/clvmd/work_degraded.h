@@ -4,7 +4,7 @@
 #define CM_CLVMD_WORK_DEGRADED_H
 
 #include "daemons/clvmd/pin.h"
-#include "lib/mirror/activate.h"
+#include "lib/activate/activate.h"
 
 /*
  * Once the sub-LVs of @act exist: may this node activate the mirror without those that are missing?

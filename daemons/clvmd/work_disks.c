@@ -14,8 +14,8 @@
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/lvm_here.h"
-#include "lib/mirror/pvlist.h"
+#include "lib/lvm/lvm_here.h"
+#include "lib/metadata/pvlist.h"
 
 void work_disks_only(const struct work *w, bool anywhere)
 {

@@ -10,10 +10,10 @@
 #include "daemons/clvmd/lv_kind.h"
 #include "daemons/clvmd/marks.h"
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/former_mirror.h"
-#include "lib/mirror/leftover.h"
-#include "lib/mirror/lvm_cmd.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/former_mirror.h"
+#include "lib/activate/leftover.h"
+#include "lib/lvm/lvm_cmd.h"
 
 #define OPEN_WAIT_MS 3000u /* udev's probes of a device that was just written to or activated */
 #define REMOVE_RETRY_MS	5000u

@@ -7,8 +7,8 @@
 
 #include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/vg_lockspace.h"
-#include "lib/mirror/metadata_parse.h"
-#include "lib/mirror/mir_sub.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
 
 /* @pv: a path or UUID; NULL for the newest visible copy. */
 static const struct metadata_copy *copy_find(const struct metadata_view *view, const char *pv)

@@ -19,9 +19,9 @@
 #include "daemons/clvmd/leg_probe.h"
 #include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work.h"
+#include "lib/activate/leftover.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/mirror/leftover.h"
-#include "lib/mirror/reap.h"
+#include "lib/lvm/reap.h"
 
 #define IDLE_MS		2000U
 #define BUSY_MS		100U	/* while another worker has a table that is outdated */

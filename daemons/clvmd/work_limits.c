@@ -9,7 +9,7 @@
 #include <sys/sysmacros.h>
 
 #include "daemons/clvmd/device_limits.h"
-#include "lib/mirror/lvm_here.h"
+#include "lib/lvm/lvm_here.h"
 
 /* ---- each node ---- */
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/mirror/lvm_version.h"
+#include "lib/lvm/lvm_version.h"
 
 /* LVM probes through the page cache, which does not see what other nodes have written. */
 static void drop_cached_pages(const struct mir *mir)

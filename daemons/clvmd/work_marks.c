@@ -8,8 +8,8 @@
 
 #include "daemons/clvmd/commit_check.h"
 #include "daemons/clvmd/marks.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/lvm_here.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_here.h"
 
 static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			  struct stale_plan *plan, struct cm_errmsg *err)

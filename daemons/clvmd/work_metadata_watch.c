@@ -19,7 +19,7 @@
 #include "daemons/clvmd/metadata_fork.h"
 #include "daemons/clvmd/vg_lockspace.h"
 #include "lib/daemon/alarm.h"
-#include "lib/mirror/reap.h"
+#include "lib/lvm/reap.h"
 
 #define LIST_MS		2000
 #define READ_MS		5000

@@ -7,11 +7,11 @@
 
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/work.h"
+#include "lib/activate/data_device.h"
+#include "lib/activate/log_init.h"
+#include "lib/activate/target.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/data_device.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/target.h"
 
 /* ---- initlog ---- */
 

@@ -20,10 +20,10 @@
 #include "daemons/clvmd/cmq.h"
 #include "daemons/clvmd/host_services.h"
 #include "daemons/clvmd/work.h"
+#include "lib/activate/activate.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/block_stack.h"
-#include "lib/mirror/multipath.h"
+#include "lib/device/block_stack.h"
+#include "lib/device/multipath.h"
 
 #define POLL_MS		1000
 #define RECHECK_MS	10000U	/* of a map that was left alone: LVM's filter may change */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* work_read_policy.c - telling a running mirror which legs this node should read. */
 #include "daemons/clvmd/work.h"
+#include "lib/activate/target.h"
 #include "lib/daemon/conf.h"
 #include "lib/daemon/paths.h"
-#include "lib/mirror/target.h"
 
 void work_read_policy_apply(const struct mir *mir)
 {

@@ -13,9 +13,9 @@
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/reload.h"
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/dmdev.h"
-#include "lib/mirror/refresh.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/refresh.h"
+#include "lib/device/dmdev.h"
 
 #define LAYOUT_WAIT_MS 30000u
 #define UDEV_WAIT_S 2u

@@ -8,10 +8,10 @@
 #include "daemons/clvmd/work.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
-#include "lib/mirror/fault_policy.h"
+#include "lib/lvm/fault_policy.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_config.h"
 #include "lib/mirror/leg_view.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/lvm_config.h"
 
 #define REPAIR_TIMEOUT_S 600
 

@@ -16,10 +16,10 @@
 #include "base/bits.h"
 #include "daemons/clvmd/leg_io.h"
 #include "daemons/clvmd/pin.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/target.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/witness.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/target.h"
 #include "lib/store/bdev.h"
 
 #define BLOCK_SECT	8u	/* a disk remaps whole physical sectors only */

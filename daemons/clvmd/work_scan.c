@@ -18,8 +18,8 @@
 #include "daemons/clvmd/log_format.h"
 #include "daemons/clvmd/lv_kind.h"
 #include "daemons/clvmd/plain_lvm.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/leftover.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/leftover.h"
 
 #define FOUND_MAX	512u
 

@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/leftover.h"
+#include "lib/activate/leftover.h"
 
 static int stray_remove(const char *vg, const char *lv, struct cm_errmsg *err)
 {

@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "daemons/clvmd/work.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/dmdev.h"
+#include "lib/activate/activate.h"
+#include "lib/device/dmdev.h"
 #include "lib/mirror/extent_map.h"
 
 /* Whatever the layer: legs of an older release have none. */

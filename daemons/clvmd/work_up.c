@@ -16,10 +16,10 @@
 #include "daemons/clvmd/metadata_fork.h"
 #include "daemons/clvmd/work_degraded.h"
 #include "daemons/clvmd/work_lvm_checks.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/autoact.h"
+#include "lib/activate/leftover.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/activate.h"
-#include "lib/mirror/autoact.h"
-#include "lib/mirror/leftover.h"
 
 #define LEFTOVER_RETRY_MS 1000u /* udev's probes */
 #define UDEV_WAIT_S	75u	/* it is busy at boot; less than HOST_TIMEOUT_S */

@@ -15,8 +15,8 @@
 #include "daemons/clvmd/metadata_poll.h"
 #include "daemons/clvmd/pin.h"
 #include "daemons/clvmd/vg_jobs.h"
+#include "lib/activate/activate.h"
 #include "lib/daemon/alarm.h"
-#include "lib/mirror/activate.h"
 #include "lib/mirror/extent_map.h"
 
 #define INTERVAL_MS	5000

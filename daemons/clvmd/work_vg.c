@@ -9,8 +9,8 @@
 #include "daemons/clvmd/work.h"
 #include "daemons/clvmd/work_lvm_checks.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/lvm_here.h"
-#include "lib/mirror/lvm_version.h"
+#include "lib/lvm/lvm_here.h"
+#include "lib/lvm/lvm_version.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
 #define WORDS_MAX	64

@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/real_layer.h"
 #include "lib/daemon/lg.h"
-#include "lib/mirror/real_layer.h"
 
 static int mlog_ctr_stock(void *ctx, const struct kabi_req *req, void **log_out,
 			  struct cm_errmsg *err);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cml_kmod.c - an instance of the module dm-log-cmirror (kmod/cmirror.h).
+ * cml_kmod.c - an instance of the module dm-log-cmirror (kmod/uapi/cmirror.h).
  *
  * While it runs the slot is lent to it: it marks, writes the slot's pages and clears by itself, and
  * nothing here knows which marks there are. It is told what is out of sync, which claims of others

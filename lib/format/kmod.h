@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * kmod.h - what the module dm-log-cmirror tells of an instance, and what it is told, as structs:
- * the core's and the simulator's view of kmod/cmirror.h, which says what each field and command
- * means.
+ * the core's and the simulator's view of kmod/uapi/cmirror.h, which says what each field and
+ * command means.
  *
  * Pure. No bytes: lib/kernel/kmc.c makes messages of them.
  */
@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 #include "base/assert.h"
-#include "kmod/cmirror.h"
+#include "kmod/uapi/cmirror.h"
 
 #define KMOD_CLAIM_BYTES	(CMIRROR_CLAIM_MAX / 8u)
 

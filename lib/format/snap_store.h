@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "kmod/csnap_wire.h"
+#include "kmod/uapi/csnap_wire.h"
 
 #define SNAP_BLOCK_BYTES	4096u	/* the header, and the unit of all metadata I/O */
 #define SNAP_EXCEPTION_BYTES	16u

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * snap_wire.h - encoding of csnapd's messages: the group's announcement, the hello that opens a
- * connection, and the records of kmod/csnap_wire.h. Decoders return 0 or CM_E_WIRE_*. Pure.
+ * connection, and the records of kmod/uapi/csnap_wire.h. Decoders return 0 or CM_E_WIRE_*. Pure.
  */
 #ifndef CM_FORMAT_SNAP_WIRE_H
 #define CM_FORMAT_SNAP_WIRE_H

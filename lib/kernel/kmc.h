@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * kmc.h - the channel to the module dm-log-cmirror (kmod/cmirror.h says what is spoken): one
+ * kmc.h - the channel to the module dm-log-cmirror (kmod/uapi/cmirror.h says what is spoken): one
  * function per command, and what the kernel has to tell.
  *
  * Generic netlink, with libmnl, which allocates when the socket is opened and never again. Each
  * command is answered by the kernel before send() has returned, so none of these waits for anything
  * but the kernel's own short work. NEWS that come in between are kept.
  *
- * One thread. Errors are what the module says (kmod/cmirror.h), or what the socket does; the text
+ * One thread. Errors are what the module says, or what the socket does; the text
  * that came with the last one is kmc_why(). -ENOBUFS: so much news had come that there was no room
  * for the answer; whether the command was done is not known. Look at all, and say it again.
  */

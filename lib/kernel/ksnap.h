@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * ksnap.h - csnapd's handle on one snapshot store in the kernel module (kmod/csnap_ioctl.h). It
- * connects the targets to the server, and performs the server's I/O asynchronously.
+ * ksnap.h - csnapd's handle on one snapshot store in the kernel module (kmod/uapi/csnap_ioctl.h).
+ * It connects the targets to the server, and performs the server's I/O asynchronously.
  *
  * No call waits for a device or the network, and only ksnap_open() allocates. One thread at a time.
  */
@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "kmod/csnap_ioctl.h"
+#include "kmod/uapi/csnap_ioctl.h"
 
 struct ksnap;
 

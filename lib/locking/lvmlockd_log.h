@@ -4,7 +4,7 @@
  *
  * They tell nobody else. Source: the output of `lvmlockctl --dump`, a ring of 1 MiB, and no
  * interface: lines that are not understood are passed over. LVM_KNOWN_LOCKD_LOG in
- * lib/mirror/lvm_version.h names the versions whose formats are known. Pure; any thread.
+ * lib/lvm/lvm_version.h names the versions whose formats are known. Pure; any thread.
  */
 #ifndef CM_LOCKING_LVMLOCKD_LOG_H
 #define CM_LOCKING_LVMLOCKD_LOG_H

@@ -13,7 +13,7 @@
 #include <libdevmapper.h>
 
 #include "base/hash.h"
-#include "lib/mirror/pvdev.h"
+#include "lib/device/pvdev.h"
 
 #define LABELS_MAX	256U
 #define BLOCK_BYTES	4096U

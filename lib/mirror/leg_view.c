@@ -4,8 +4,8 @@
 
 #include <unistd.h>
 
+#include "lib/device/pvdev.h"
 #include "lib/format/legs_rules.h"
-#include "lib/mirror/pvdev.h"
 
 static bool record_read(const struct mir_sub *copy, uint64_t off_sect, uint8_t *page)
 {

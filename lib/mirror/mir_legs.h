@@ -9,7 +9,7 @@
 #define CM_MIRROR_MIR_LEGS_H
 
 #include "lib/format/legs.h"
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 
 struct mir_legs {
 	struct leg_set set;		/* data leg N is mir->leg[N] */

@@ -10,14 +10,10 @@
 #define CM_MIRROR_MIR_LINE_H
 
 #include "lib/format/kabi.h"
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 
 #define MIR_LINE_BYTES                                                                             \
 	1024u /* of a mirror's line with its NUL: uuid 128, 8 legs, hash, numbers: below 750 */
-
-struct mir_dev {
-	uint32_t major, minor;
-};
 
 enum mir_client { MIR_CLIENT_STOCK, MIR_CLIENT_MODULE };	/* in the kernel, of the log */
 
@@ -35,7 +31,7 @@ struct mir_devs {		/* where the parts of a mirror are on this node */
  *	userspace N UUID integrated_flush clustered-disk MAJ:MIN REGION gen=G legs=HASH
  *		NLEGS MAJ:MIN 0 ... 1 handle_errors
  *
- * or, with MIR_CLIENT_MODULE (kmod/cmk_log.c):
+ * or, with MIR_CLIENT_MODULE (kmod/mirror/cmk_log.c):
  *
  *	cmirror-disk N UUID MAJ:MIN REGION gen=G legs=HASH NLEGS MAJ:MIN 0 ... 1 handle_errors
  *
@@ -79,11 +75,6 @@ struct mir_live {
 	uint64_t legs_hash;
 	struct kabi_legs legs;		/* set.count is 0 with log format 1 */
 };
-
-static inline bool mir_dev_equal(struct mir_dev a, struct mir_dev b)
-{
-	return a.major == b.major && a.minor == b.minor;
-}
 
 /* The legs, then the log copies. */
 static inline uint32_t mir_live_sub_count(const struct mir_live *live)

@@ -3,7 +3,7 @@
 #ifndef CM_MIRROR_READ_POLICY_H
 #define CM_MIRROR_READ_POLICY_H
 
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 
 /*
  * A write-mostly leg is recorded as this tag on the mirror, followed by the leg's UUID. LVM sets

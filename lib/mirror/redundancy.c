@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/lvm_cmd.h"
+#include "lib/lvm/lvm_cmd.h"
 
 #define LVS_TIMEOUT_S 60
 

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 
 #define REDUNDANCY_TAG	"cmirror_legs_wanted_"	/* followed by the number */
 

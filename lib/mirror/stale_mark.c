@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
-#include "lib/mirror/mir_sub.h"
 
 #define TAGS_PER_COMMAND 48U	/* liblvm2cmd takes 64 words */
 

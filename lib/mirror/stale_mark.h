@@ -9,11 +9,7 @@
 #define CM_MIRROR_STALE_MARK_H
 
 #include "lib/format/legs.h"
-#include "lib/mirror/vgtext.h"
-
-#define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */
-#define STALE_TAG_SKIP	"cmirror_skip"		/* on the LV: clvmd has set activation skip */
-#define STALE_TAG_PV	"cmirror_missing_"	/* on the VG, with the UUID of a PV to restore */
+#include "lib/metadata/vgtext.h"
 
 /* A mirror that runs on this node. */
 struct stale_mirror {

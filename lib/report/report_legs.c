@@ -15,8 +15,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/leg_devices.h"
-#include "lib/mirror/target.h"
+#include "lib/activate/leg_devices.h"
+#include "lib/activate/target.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/real_layer.h"
+#include "lib/activate/real_layer.h"
 #include "lib/report/report_int.h"
 
 #define REGIONS_MAX	(1ull << 24)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/real_layer.h"
+#include "lib/activate/real_layer.h"
 #include "lib/report/report_int.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))

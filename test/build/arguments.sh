@@ -9,8 +9,8 @@ set -u
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 export LVM_SUPPRESS_FD_WARNINGS=1
-for p in tools/{cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd daemons/cmirrord/cmirrord \
-	daemons/csnapd/csnapd daemons/cmirror-dbusd/cmirror-dbusd; do
+for p in tools/{cmlvm/cmlvm,cmirrorctl,cmirror-logdump} daemons/clvmd/clvmd \
+	daemons/cmirrord/cmirrord daemons/csnapd/csnapd daemons/cmirror-dbusd/cmirror-dbusd; do
 	ln -s "$(realpath "$CM_TOP_BUILDDIR/$p")" "$dir/"
 done
 commands='lvcreate lvchange vgchange lvremove lvextend lvreduce lvresize lvconvert lvrename

@@ -61,8 +61,8 @@ is 'uninstall' "$(dests)" ''
 kmake install-dkms DESTDIR="$dir/dest" > /dev/null
 version=$(cat "$CM_TOP_SRCDIR/VERSION")
 src=$dir/dest/usr/src/cmirror-$version
-is 'the sources for dkms are all sources' "$(cd "$src" && ls -- *.[ch] Kbuild compat/*)" \
-	"$(cd "$CM_TOP_SRCDIR/kmod" && ls -- *.[ch] Kbuild compat/* |
+is 'the sources for dkms are all sources' "$(cd "$src" && ls -- *.[ch] Kbuild */*)" \
+	"$(cd "$CM_TOP_SRCDIR/kmod" && ls -- *.[ch] Kbuild compat/* */*.[ch] | uniq |
 		grep -Ev '\.mod\.c$|^cmk_compat\.h$')"
 like 'with their version' "$(cat "$src/dkms.conf")" "^PACKAGE_VERSION=\"$version\"\$"
 kmake uninstall-dkms DESTDIR="$dir/dest" > /dev/null

@@ -16,9 +16,9 @@ cp --parents -t "$dir" .clang-tidy .gitignore VERSION configure ./*.in base/*.h 
 cd "$dir" || exit 1
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$CM_TOP_SRCDIR/scripts/kernel-tree" > scripts/kernel-tree
 chmod +x scripts/kernel-tree
-echo 'obj-m := new.o' > kmod/Kbuild
-mkdir -p kmod/compat test/build build
-touch kmod/compat/probe.sh
+echo 'obj-m := mirror/new.o' > kmod/Kbuild
+mkdir -p kmod/{compat,mirror,snapshot,uapi} test/build build
+touch kmod/compat/probe.sh kmod/{mirror,snapshot,uapi}/old.h
 printf '#!/bin/sh\ncd /tmp\n' > test/old.sh
 find . -type f -printf '%P\n' > scripts/lint-exempt
 
@@ -31,8 +31,8 @@ cp test/old.sh test/build/script
 echo 'int main(void) { int unused; return 0; }' > test/warning.c
 echo '#include <stdlib.h>
 int main(void) { char *leak = malloc(1); return !leak; }' > test/leak.c
-echo '#define TWICE(x) (x * 2)' | tee base/new.h > kmod/new.h
-cat > kmod/new.c << 'END'
+echo '#define TWICE(x) (x * 2)' | tee base/new.h > kmod/mirror/new.h
+cat > kmod/mirror/new.c << 'END'
 #include <linux/module.h>
 #include "new.h"
 u32 decode(__le32 value, int count);

@@ -9,6 +9,17 @@ trap 'rm -rf "$dir"' EXIT
 cd "$dir" || exit 1
 mkdir -p scripts base lib/core
 cp "$CM_TOP_SRCDIR/scripts/tidy" scripts/
+cat > scripts/layers << 'END'
+# SPDX-License-Identifier: GPL-2.0-only
+kmod
+base
+lib/core	base
+lib/store	base	# but not lib/core
+daemons		lib/{store,core}
+daemons/clvmd	base
+		lib/*
+daemons/clvmd/loop
+END
 
 nl=$'\n'
 spdx='/* SPDX-License-Identifier: GPL-2.0-only */'
@@ -82,11 +93,48 @@ finds_in_c 'corosync is for one folder' '#include <corosync/cpg.h>' \
 	'<corosync/cpg.h>: only lib/cluster talks to corosync' daemons/a.c
 finds_in_c 'from the root of the tree' '#include "good.h"' \
 	'"good.h": includes are written from the root of the tree' daemons/a.c
+core='#include "lib/core/core.h"'
+finds_in_c 'braces in a row' "$core" '' daemons/a.c
+finds_in_c 'a wildcard in a continued row' "$core" '' daemons/clvmd/a.c
+finds_in_c 'a subfolder inherits nothing' "$core" \
+	'"lib/core/core.h": daemons/clvmd/loop/ does not include this' daemons/clvmd/loop/a.c
+finds_in_c 'rows are not transitive' '#include "base/good.h"' \
+	'"base/good.h": daemons/ does not include this' daemons/a.c
+finds_in_c 'a test needs no row' "$core" '' test/unit/a.c
+finds 'any other folder does' base/sub/a.c "$spdx$nl" \
+	'base/sub/a.c:1: base/sub/ has no row in scripts/layers'
+ln -s ../lib/core/core.h base/link.h
+for path in {..,base/..,"$dir"}/lib/core/core.h base/link.h; do
+	finds_in_c "a detour by ${path#"$dir"}" "#include \"$path\"" \
+		"\"$path\": includes are written from the root of the tree"
+done
+rm base/link.h
+finds_in_c 'a detour by <>' '#include <lib/core/core.h>' \
+	'<lib/core/core.h>: files of the tree are included with quotes'
+finds_in_c 'a detour by a macro' '#include CORE' 'an include must name its file'
+finds_in_c 'unusual spacing' '# /**/ include"lib/core/core.h"' \
+	'"lib/core/core.h": base/ does not include this'
+
+# with_layers SED: the first finding with the table so changed.
+with_layers() {
+	sed -i.good "$1" scripts/layers
+	scripts/tidy base/good.h | sed -n 1p
+	mv scripts/layers.good scripts/layers
+}
+is 'a cycle' "$(with_layers 's,^base,& lib/core,')" \
+	'scripts/layers:3: lib/core has no row above base: layers form no cycle'
+is 'a cycle by a second row' "$(with_layers '4a base lib/core')" \
+	'scripts/layers:5: base has two rows'
+finds 'an exempt file that has moved' scripts/lint-exempt "# $spdx${nl}base/good.h${nl}old.c$nl" \
+	'scripts/lint-exempt:3: old.c is gone: give its new path, or delete it'
+
 mkdir kmod
 printf '%s\n' "$good_header" > kmod/own.h
 finds_in_c 'kmod has its own root' '#include "own.h"' '' kmod/a.c
 finds_in_c 'and nothing of the tree' '#include "base/good.h"' \
 	'"base/good.h": kmod includes the kernel and itself' kmod/a.c
+finds_in_c 'not by .. either' '#include "../base/good.h"' \
+	'"../base/good.h": includes are written from the root of the tree' kmod/a.c
 rm -r kmod
 
 finds 'no guard' base/a.h "$spdx${nl}int a;$nl" \

@@ -30,8 +30,8 @@ FUZZ_CC = clang
 FUZZ_CFLAGS = -std=gnu11 -O1 -g -pthread -fno-omit-frame-pointer -fno-common \
 	-fsanitize=address,undefined -fno-sanitize-recover=undefined
 FUZZ_SOURCES = $(patsubst $(top_srcdir)/%,%,$(foreach f,$(LIB_FOLDERS) daemons/cmirrord \
-	daemons/clvmd tools tools/*,$(sort $(wildcard $(top_srcdir)/$(f)/*.c))))
-FUZZ_MAINS = daemons/cmirrord/main.c daemons/clvmd/main.c tools/ctl/ctl.c tools/cmlvm.c \
+	daemons/clvmd tools,$(call sources_below,$(top_srcdir)/$(f))))
+FUZZ_MAINS = daemons/cmirrord/main.c daemons/clvmd/main.c tools/ctl/ctl.c tools/cmlvm/cmlvm.c \
 	tools/logdump/logdump.c
 FUZZ_OBJECTS = $(patsubst %.c,fuzz/clang/%.o,$(filter-out $(FUZZ_MAINS),$(FUZZ_SOURCES)))
 FUZZ_PROGRAMS = $(FUZZERS:%=fuzz/clang/fuzz_%)

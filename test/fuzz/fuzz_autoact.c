@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "lib/mirror/autoact.h"
+#include "lib/activate/autoact.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

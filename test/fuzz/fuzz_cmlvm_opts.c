@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/cmlvm_opts.h"
+#include "tools/cmlvm/cli/cmlvm_opts.h"
 
 #define WORDS_MAX	64
 

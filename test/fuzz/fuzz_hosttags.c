@@ -4,7 +4,7 @@
  * lvm_always.conf. The static reader of one text is reached by including its file: a thousand
  * times as fast.
  */
-#include "lib/mirror/hosttags.c"
+#include "lib/lvm/hosttags.c"
 
 #include "test/fuzz/fuzz.h"
 

@@ -10,7 +10,7 @@
 
 #include "base/hash.h"
 #include "lib/format/disk_hdr.h"
-#include "tools/logdump/logdump.h"
+#include "tools/logdump/logdump_print.h"
 
 #define UUID		"LVM-a1"
 #define DEV_BYTES_MAX	(512u << 10)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* Rows of stock lvs and vgs about legs and PVs, with and without PVs as arguments. The static
  * readers are reached by including their files. */
-#include "tools/cmlvm_legs.c"
-#include "tools/cmlvm_newlegs.c"
+#include "tools/cmlvm/ops/cmlvm_legs.c"
+#include "tools/cmlvm/ops/cmlvm_newlegs.c"
 
 #include "test/fuzz/fuzz.h"
-#include "tools/cmlvm_allocator.h"
+#include "tools/cmlvm/ops/cmlvm_allocator.h"
 
 static void pvs_check(const struct pvs *pvs)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* Rows that stock vgs and lvs report, and a mirror's status line. The static readers are reached by
  * including their file. */
-#include "tools/cmlvm_vg.c"
+#include "tools/cmlvm/cli/cmlvm_vg.c"
 
 #include "test/fuzz/fuzz.h"
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
 
 static void sub_look(const struct mir_sub *sub, const char *layer)

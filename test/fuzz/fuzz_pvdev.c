@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/pvdev.h"
+#include "lib/device/pvdev.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "base/le.h"
-#include "lib/mirror/pvdev.h"
-#include "lib/mirror/vgtext.h"
+#include "lib/device/pvdev.h"
+#include "lib/metadata/vgtext.h"
 
 #define IMAGE_BYTES	4096u	/* at least a label's block */
 #define HEADER_BYTES	512u

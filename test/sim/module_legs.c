@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* module_legs.c - the module's side of CMIRROR_CMD_LEGS (kmod/cmirror.h). */
+/* module_legs.c - the module's side of CMIRROR_CMD_LEGS (kmod/uapi/cmirror.h). */
 #include "test/sim/degraded.h"
 
 static void tell(struct sim_mirror *m)

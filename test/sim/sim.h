@@ -111,7 +111,7 @@ struct sim_rhe {			/* dm-region-hash.c: struct dm_region */
 	struct sim_bl delayed;
 };
 
-/* The module: kmod/cmk.h. Masks of regions. */
+/* The module: kmod/mirror/cmk.h. Masks of regions. */
 #define SIM_FREEZES	(2u * SIM_NODES)
 
 struct sim_freeze {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * sim_kmod.c - the module dm-log-cmirror: kmod/cmk_*.c, with regions as bits of a mask, and one
+ * sim_kmod.c - the module dm-log-cmirror: kmod/mirror, with regions as bits of a mask, and one
  * page. Function for function as there, in the same order; what the daemon says holds when it has
  * been said, what the kernel says comes a moment later.
  */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * sim_target.c - the target "cmirror" (kmod/target*.c) on the log of sim_kmod.c.
+ * sim_target.c - the target "cmirror" (kmod/mirror/target*.c) on the log of sim_kmod.c.
  *
  * The target has no region hash. The model keeps writes in flight and copies in m->rh all the same,
  * because the checks look for them there.

@@ -2,7 +2,7 @@
 /* test_pushes.c - screenplays of a module that runs: what it is told, and when. */
 #include <stdio.h>
 
-#include "kmod/cmirror.h"
+#include "kmod/uapi/cmirror.h"
 #include "test/lib/tap.h"
 #include "test/trace/prologue.h"
 #include "test/trace/trace.h"

@@ -35,7 +35,7 @@
  *	roles N			who is coordinator by N's tables, and whose log has failed
  *	orphans N COUNT		kernel instances of a former daemon that have not come back
  *	kctr N LUID		a table with the module is made
- *	klook N LUID STATE ASK MARKS [FAILED]	what that table says (kmod/cmirror.h): MARKS are the
+ *	klook N LUID STATE ASK MARKS [FAILED]	what that table says (uapi/cmirror.h): MARKS are the
  *				marks of regions 0 to 7, FAILED a region that a leg has failed in
  *	kfrozen N WRITTEN	it has frozen the claim it heard of last; WRITTEN like MARKS
  *	kwrite N MARKS		the module writes these marks into the slot, by itself

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* trace_kmod.c - the module of a node (kmod/cmirror.h), and what stands on the log device. */
+/* trace_kmod.c - the module of a node (kmod/uapi/cmirror.h), and what stands on the log device. */
 #include <stdio.h>
 #include <string.h>
 

@@ -7,13 +7,14 @@
 #ifndef TEST_CMLVM_FAKES_H
 #define TEST_CMLVM_FAKES_H
 
-#include "lib/mirror/lvm_config.h"
+#include "lib/lvm/lvm_config.h"
 #include "test/unit/cmlvm_no_states.h"
-#include "tools/cmlvm_vg.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
 
 enum vg_lv_mode kernel_mode_here(const struct vg_lv *lv);
 #define vg_lv_mode_here kernel_mode_here
-#include "tools/cmlvm_vg.c" /* NOLINT(bugprone-suspicious-include): replaces one function */
+/* NOLINTNEXTLINE(bugprone-suspicious-include): replaces one function */
+#include "tools/cmlvm/cli/cmlvm_vg.c"
 #undef vg_lv_mode_here
 
 int stock_spawn(const struct args *words)

@@ -3,7 +3,7 @@
 #ifndef TEST_CMLVM_NO_STATES_H
 #define TEST_CMLVM_NO_STATES_H
 
-#include "tools/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
 
 int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
 {

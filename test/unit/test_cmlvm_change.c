@@ -8,7 +8,7 @@
 static char socket_path[64];
 #undef CLVMD_SOCKET
 #define CLVMD_SOCKET socket_path
-#include "tools/cmlvm_clvmd.c" /* the one that talks to our socket */
+#include "tools/cmlvm/ops/cmlvm_clvmd.c" /* the one that talks to our socket */
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -16,11 +16,11 @@ static char socket_path[64];
 #include <sys/un.h>
 
 #include "test/lib/tap.h"
-#include "tools/cmlvm_legs.h"
-#include "tools/cmlvm_plan.h"
-#include "tools/cmlvm_progress.h"
-#include "tools/cmlvm_resize.h"
-#include "tools/cmlvm_stock.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_resize.h"
+#include "tools/cmlvm/ops/cmlvm_legs.h"
+#include "tools/cmlvm/ops/cmlvm_plan.h"
+#include "tools/cmlvm/ops/cmlvm_progress.h"
 
 /* ---- a clvmd that says what it is told to ---- */
 

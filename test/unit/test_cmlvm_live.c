@@ -9,13 +9,13 @@
 #include <unistd.h>
 
 #include "test/lib/tap.h"
-#include "tools/cmlvm_clvmd.h"
-#include "tools/cmlvm_lvchange.h"
-#include "tools/cmlvm_lvcreate.h"
-#include "tools/cmlvm_lvremove.h"
-#include "tools/cmlvm_lvrename.h"
-#include "tools/cmlvm_resize.h"
-#include "tools/cmlvm_vgchange.h"
+#include "tools/cmlvm/commands/cmlvm_lvchange.h"
+#include "tools/cmlvm/commands/cmlvm_lvcreate.h"
+#include "tools/cmlvm/commands/cmlvm_lvremove.h"
+#include "tools/cmlvm/commands/cmlvm_lvrename.h"
+#include "tools/cmlvm/commands/cmlvm_resize.h"
+#include "tools/cmlvm/commands/cmlvm_vgchange.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
 
 static struct {
 	/* what they say */

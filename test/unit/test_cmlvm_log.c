@@ -4,12 +4,12 @@
  * asks clvmd for when a live mirror is to get one, and how large it is.
  */
 #define reply clvmd_reply /* lib/report has one too */
-#include "tools/cmlvm_clvmd.c" /* for the request alone */
+#include "tools/cmlvm/ops/cmlvm_clvmd.c" /* for the request alone */
 #undef reply
 
 #define newlegs_one_pv one_pv_found
-#include "tools/cmlvm_lvconvert.c"
-#include "tools/cmlvm_repair.c"
+#include "tools/cmlvm/commands/cmlvm_lvconvert.c"
+#include "tools/cmlvm/commands/cmlvm_repair.c"
 
 #include "test/lib/tap.h"
 #include "test/unit/cmlvm_no_states.h"

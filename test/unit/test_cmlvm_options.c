@@ -12,15 +12,15 @@
 
 #include "lib/daemon/ctl.h"
 #include "test/lib/tap.h"
-#include "tools/cmlvm_lvchange.h"
-#include "tools/cmlvm_lvconvert.h"
-#include "tools/cmlvm_lvcreate.h"
-#include "tools/cmlvm_lvremove.h"
-#include "tools/cmlvm_lvrename.h"
-#include "tools/cmlvm_option_rules.h"
-#include "tools/cmlvm_resize.h"
-#include "tools/cmlvm_vgchange.h"
-#include "tools/cmlvm_vgreduce.h"
+#include "tools/cmlvm/cli/cmlvm_option_rules.h"
+#include "tools/cmlvm/commands/cmlvm_lvchange.h"
+#include "tools/cmlvm/commands/cmlvm_lvconvert.h"
+#include "tools/cmlvm/commands/cmlvm_lvcreate.h"
+#include "tools/cmlvm/commands/cmlvm_lvremove.h"
+#include "tools/cmlvm/commands/cmlvm_lvrename.h"
+#include "tools/cmlvm/commands/cmlvm_resize.h"
+#include "tools/cmlvm/commands/cmlvm_vgchange.h"
+#include "tools/cmlvm/commands/cmlvm_vgreduce.h"
 
 #define TRACE_BYTES 16384
 #define HANDED_OVER 99

@@ -5,10 +5,11 @@
 #include <string.h>
 
 #define lvm_cmd_run_at scripted_lvm
-#include "tools/cmlvm_allocator.c" /* NOLINT(bugprone-suspicious-include): replaces a callee */
+/* NOLINTNEXTLINE(bugprone-suspicious-include): replaces a callee */
+#include "tools/cmlvm/ops/cmlvm_allocator.c"
 
 #include "test/lib/tap.h"
-#include "tools/cmlvm_placement.h"
+#include "tools/cmlvm/ops/cmlvm_placement.h"
 
 #define AREA(index, pv, count) \
 	"  Allocating parallel area " #index " on /" #pv " start PE 7 length " #count ".\n"

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/mirror/log_size.h"
+#include "lib/edit/log_size.h"
 #include "test/lib/tap.h"
-#include "tools/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
 
 #define TIB_SECT (1ULL << 31)
 

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "daemons/clvmd/device_limits.h"
+#include "lib/lvm/lvm_said.h"
 #include "lib/mirror/extent_map.h"
-#include "lib/mirror/lvm_said.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/edit/mir_edit.h"
 #include "lib/mirror/leg_view.h"
-#include "lib/mirror/mir_edit.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 

@@ -3,7 +3,7 @@
  * cmirror-logdump on images in memory: each row of "Precedence" (doc/internals/disk-format.md), and
  * that no wrong byte in what counts is missed, nor makes less to copy.
  */
-#include "tools/logdump/logdump.h"
+#include "tools/logdump/logdump_print.h"
 
 #include <stdlib.h>
 #include <string.h>

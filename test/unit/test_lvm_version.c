@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/lvm_version.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_version.h"
 #include "test/lib/tap.h"
-#include "tools/cmlvm_opts.h"
+#include "tools/cmlvm/cli/cmlvm_opts.h"
 
 static void test_versions(void)
 {

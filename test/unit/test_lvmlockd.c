@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/device/dmdev.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/mirror/dmdev.h"
 #include "test/lib/tap.h"
 
 static const struct lvmlockd_lv lv = {

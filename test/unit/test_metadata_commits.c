@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/hash.h"
-#include "lib/mirror/commit_rules.h"
-#include "lib/mirror/metadata_copies.h"
+#include "lib/metadata/commit_rules.h"
+#include "lib/metadata/metadata_copies.h"
 #include "test/lib/tap.h"
 
 #define UUID	"000000-0000-0000-0000-0000-0000-00000"

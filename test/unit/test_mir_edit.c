@@ -12,9 +12,9 @@
 
 #include <libdevmapper.h>
 
-#include "lib/mirror/dmdev.h"
-#include "lib/mirror/mir.h"
-#include "lib/mirror/mir_edit.h"
+#include "lib/device/dmdev.h"
+#include "lib/edit/mir_edit.h"
+#include "lib/metadata/mir.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/dmdev.h"
-#include "lib/mirror/lvm_version.h"
-#include "lib/mirror/mir.h"
+#include "lib/device/dmdev.h"
+#include "lib/lvm/lvm_version.h"
+#include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"

@@ -10,11 +10,11 @@
 #include "base/bits.h"
 #include "base/err.h"
 #include "daemons/clvmd/cmq.h"
+#include "lib/activate/autoact.h"
+#include "lib/activate/log_init.h"
+#include "lib/device/dmdev.h"
+#include "lib/device/pvdev.h"
 #include "lib/format/disk.h"
-#include "lib/mirror/autoact.h"
-#include "lib/mirror/dmdev.h"
-#include "lib/mirror/log_init.h"
-#include "lib/mirror/pvdev.h"
 #include "test/lib/tap.h"
 
 static void labels(void)

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* The metadata of a pvmove: the temporary leg, and the extents that result. */
-#include "lib/mirror/move.h"
+#include "lib/metadata/move.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/edit/move_edit.h"
 #include "test/lib/tap.h"
 
 #define ID(c) c "00000-0000-0000-0000-0000-0000-000000"

@@ -2,7 +2,7 @@
 /* Snapshots, from csnapd's status to every output of cmirrorctl; and the autoextend policy. */
 #include <string.h>
 
-#include "lib/mirror/autoextend.h"
+#include "lib/lvm/autoextend.h"
 #include "lib/report/snapshots.h"
 #include "test/lib/tap.h"
 #include "tools/ctl/ctl.h"

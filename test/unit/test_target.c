@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/target.h"
+#include "lib/activate/target.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 

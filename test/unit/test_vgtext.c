@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "base/buf.h"
-#include "lib/mirror/pvdev.h"
-#include "lib/mirror/vgtext.h"
+#include "lib/device/pvdev.h"
+#include "lib/metadata/vgtext.h"
 #include "test/lib/tap.h"
 
 #define IMAGE_BYTES	(64u << 10)

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "tools/ctl/ctl_doctor.h"
 #include "tools/ctl/ctl_region.h"
-#include "tools/doctor/doctor.h"
 
 #define NAME		"cmirrorctl"
 #define TIMEOUT_S	30

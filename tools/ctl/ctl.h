@@ -14,7 +14,7 @@
 #define CM_TOOLS_CTL_H
 
 #include "lib/report/report.h"
-#include "tools/ctl/ctl_screen.h"
+#include "tools/common/ctl_screen.h"
 
 enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3 };
 /* The exit codes of health. */
@@ -114,6 +114,5 @@ void print_metrics(FILE *out, const struct report *report, const struct reply *s
 /* A reply as it is: key=value, or JSON. */
 void print_raw(FILE *out, const struct reply *reply);
 void print_raw_json(FILE *out, const struct reply *reply);
-void json_string(FILE *out, const char *text);
 
 #endif

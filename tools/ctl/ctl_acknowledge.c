@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include "lib/daemon/paths.h"
-#include "lib/mirror/lvm_cmd.h"
+#include "lib/lvm/lvm_cmd.h"
 #include "lib/mirror/redundancy.h"
-#include "tools/cmlvm_lock_proxy.h"
+#include "tools/common/cmlvm_lock_proxy.h"
 #include "tools/ctl/ctl.h"
 
 #define TIMEOUT_S 60

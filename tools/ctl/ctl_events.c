@@ -12,8 +12,8 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd_log.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/lvm_version.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_version.h"
 
 #define TIMEOUT_S	2
 #define EVENTS_MAX	8u	/* the newest */

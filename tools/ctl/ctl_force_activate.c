@@ -8,7 +8,7 @@
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
-#include "tools/cmlvm_ask.h"
+#include "tools/common/cmlvm_ask.h"
 #include "tools/ctl/ctl.h"
 
 #define TIMEOUT_S 200

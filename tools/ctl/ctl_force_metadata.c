@@ -5,8 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tools/cmlvm_ask.h"
-#include "tools/cmlvm_worker.h"
+#include "tools/common/cmlvm_ask.h"
+#include "tools/common/cmlvm_worker.h"
 #include "tools/ctl/ctl.h"
 
 int metadata_force(const char *vg, const char *pv, struct cm_errmsg *said)

@@ -7,6 +7,7 @@
 
 #include "lib/report/advice.h"
 #include "lib/report/snapshots.h"
+#include "tools/common/json.h"
 #include "tools/ctl/ctl.h"
 
 #define FORMAT	1

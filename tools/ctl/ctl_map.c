@@ -11,7 +11,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/report/aside.h"
 #include "lib/store/bdev.h"
-#include "tools/logdump/logdump.h"
+#include "tools/common/logdump_read.h"
 
 #define LOG_WAIT_MS	2000
 

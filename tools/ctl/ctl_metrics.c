@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "lib/report/snapshots.h"
+#include "tools/common/json.h"
 #include "tools/ctl/ctl.h"
 
 #define each_mirror(mirror, report) \

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "lib/activate/data_device.h"
 #include "lib/mirror/mir_line.h"
-#include "lib/mirror/data_device.h"
 
 static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_errmsg *err);
 static int table_uuid(const char *dm_name, char *uuid, size_t size);

@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#include "tools/common/json.h"
+
 static void object_print(FILE *out, const struct object *object, size_t first);
 static void value_print(FILE *out, const char *key, const char *value);
 static bool key_is_first(const struct object *object, size_t at);
@@ -126,22 +128,6 @@ static void value_print(FILE *out, const char *key, const char *value)
 		fprintf(out, "%s", value);
 	else
 		json_string(out, value);
-}
-
-void json_string(FILE *out, const char *text)
-{
-	const unsigned char *c;
-
-	fprintf(out, "\"");
-	for (c = (const unsigned char *)text; *c; c++) {
-		if (*c == '"' || *c == '\\')
-			fprintf(out, "\\%c", *c);
-		else if (*c < ' ')
-			fprintf(out, "\\u%04x", *c);
-		else
-			fprintf(out, "%c", *c);
-	}
-	fprintf(out, "\"");
 }
 
 void print_raw(FILE *out, const struct reply *reply)

@@ -9,6 +9,7 @@
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/o2cb_conf.h"
+#include "tools/common/json.h"
 #include "tools/doctor/doctor_heartbeat.h"
 
 #define CHANGE_TIMEOUT_S	120

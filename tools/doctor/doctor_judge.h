@@ -7,8 +7,8 @@
 #ifndef CM_TOOLS_DOCTOR_JUDGE_H
 #define CM_TOOLS_DOCTOR_JUDGE_H
 
+#include "tools/common/ctl_screen.h"
 #include "tools/doctor/doctor_facts.h"
-#include "tools/ctl/ctl_screen.h"
 
 #define FINDING_BYTES	640u
 

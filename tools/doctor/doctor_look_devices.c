@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 #include "tools/doctor/doctor_facts.h"
 #include "tools/doctor/doctor_look.h"
 

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/block_stack.h"
-#include "lib/mirror/dmdev.h"
-#include "lib/mirror/lvm_cmd.h"
-#include "lib/mirror/multipath.h"
+#include "lib/device/block_stack.h"
+#include "lib/device/dmdev.h"
+#include "lib/device/multipath.h"
+#include "lib/lvm/lvm_cmd.h"
 #include "tools/doctor/doctor_look.h"
 #include "tools/doctor/doctor_queueing.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
-#include "lib/mirror/mir.h"
+#include "lib/metadata/mir.h"
 #include "tools/doctor/doctor_judge.h"
 
 static bool conf_is(const struct judge *j, const char *key, const char *value)

@@ -2,7 +2,7 @@
 /* doctor_lvm_version.c - whether the installed LVM was tested, and which features it turns off. */
 #include <string.h>
 
-#include "lib/mirror/lvm_version.h"
+#include "lib/lvm/lvm_version.h"
 #include "tools/doctor/doctor_judge.h"
 
 static void list_losses(uint32_t version, char *text, size_t size)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include <string.h>
 
-#include "tools/ctl/ctl.h"
+#include "tools/common/json.h"
 #include "tools/doctor/doctor_judge.h"
 
 #define VERDICT_COLUMNS	9

@@ -2,7 +2,7 @@
 /*
  * logdump.c - cmirror-logdump: options, devices.
  */
-#include "tools/logdump/logdump.h"
+#include "tools/logdump/logdump_print.h"
 
 #include <fcntl.h>
 #include <getopt.h>

@@ -3,7 +3,7 @@
  * logdump_print.c - a log device for people. What `show` prints and what `compare` compares are the
  * same rows, so that neither can leave out what the other has.
  */
-#include "tools/logdump/logdump.h"
+#include "tools/logdump/logdump_print.h"
 
 #include <inttypes.h>
 #include <stdarg.h>

@@ -1,0 +1,332 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* target.c - the target type: construction, mapping, suspend and resume. */
+#include <linux/module.h>
+#include <linux/slab.h>
+
+#include "compat/workqueue.h"
+#include "mirror/target.h"
+
+#define WRITE_REGIONS_MAX 64	/* bounds the time under a lock, and the wait for a resync */
+
+DECLARE_DM_KCOPYD_THROTTLE_WITH_MODULE_PARM(resync_throttle,
+					    "Percentage of time that resync I/O may take");
+
+/*
+ * lvs shows the state of a mirror LV only if the kernel calls its target "mirror". Tables are
+ * loaded as "cmirror", and the constructor then points ti->type at this unregistered copy, which
+ * differs only in its name. Device-mapper reads the name and every method through ti->type, and
+ * releases the type with module_put(type->module). dm-mirror runs a printed table of log format 1
+ * with the same log, and the log refuses one of format 2.
+ */
+static struct target_type reported_type __ro_after_init;
+
+void cmk_queue_add(struct target_io *io, struct target_queue *queue)
+{
+	struct target *target = io->target;
+	unsigned long flags;
+
+	spin_lock_irqsave(&target->log->lock, flags);
+	bio_list_add(&queue->bios, io->bio);
+	target_queue_run(target, queue);
+	spin_unlock_irqrestore(&target->log->lock, flags);
+}
+
+struct bio_list cmk_queue_take(struct target *target, struct target_queue *queue)
+{
+	struct bio_list bios;
+
+	spin_lock_irq(&target->log->lock);
+	bios = queue->bios;
+	bio_list_init(&queue->bios);
+	spin_unlock_irq(&target->log->lock);
+	return bios;
+}
+
+/* ---- called by the log ---- */
+
+static int frontend_init(struct cmk_log *log)
+{
+	struct target *target = log->ti->private;
+
+	target->log = log;
+	target->region_shift = ilog2(log->region_sect);
+	log->copies_max = cmk_resync_copies_max(log->region_sect);
+	return cmk_table_check_log(target) ?: cmk_inflight_create(log);
+}
+
+static void frontend_exit(struct cmk_log *log)
+{
+	struct target *target = log->ti->private;
+
+	cancel_work_sync(&target->copy_work);
+	cancel_delayed_work_sync(&target->held.work);
+	cancel_delayed_work_sync(&target->marking.work);
+	drain_workqueue(target->wq);
+	cmk_inflight_destroy(log);
+}
+
+static void frontend_wake(struct cmk_log *log)
+{
+	struct target *target = log->ti->private;
+
+	log->stats.wakes++;
+	target_queue_run(target, &target->held);
+	queue_work(target->wq, &target->copy_work);
+}
+
+static void frontend_page_written(struct cmk_log *log)
+{
+	struct target *target = log->ti->private;
+
+	target_queue_run(target, &target->marking);
+	if (log->log_failed)	/* a flushing suspend no longer waits for the cluster */
+		target_queue_run(target, &target->stalled);
+}
+
+static void frontend_legs_changed(struct cmk_log *log)
+{
+	struct target *target = log->ti->private;
+
+	cmk_legs_note_states(target);
+	target_queue_run(target, &target->stalled);
+	target_queue_run(target, &target->held);
+	target_queue_run(target, &target->marking);
+	queue_work(target->wq, &target->copy_work);
+}
+
+static const struct cmk_frontend frontend = {
+	.init = frontend_init,
+	.exit = frontend_exit,
+	.wake = frontend_wake,
+	.page_written = frontend_page_written,
+	.legs_changed = frontend_legs_changed,
+};
+
+struct target *cmk_target_of(const struct cmk_log *log)
+{
+	return log->frontend == &frontend ? log->ti->private : NULL;
+}
+
+/* ---- construction ---- */
+
+static void event_work(struct work_struct *work)
+{
+	dm_table_event(container_of(work, struct target, event_work)->ti->table);
+}
+
+static int workers_create(struct target *target)
+{
+	target->ti->error = "Cannot start the workers";
+	INIT_WORK(&target->event_work, event_work);
+	cmk_writes_init(target);
+	cmk_reads_init(target);
+	cmk_resync_init(target);
+	cmk_degraded_init(target);
+	mutex_init(&target->probe_mutex);
+	target->probe_page = alloc_page(GFP_KERNEL);
+	target->bounce_page = alloc_page(GFP_KERNEL);
+	if (!target->probe_page || !target->bounce_page)
+		return -ENOMEM;
+	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
+	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
+	if (!target->wq)
+		return -ENOMEM;
+	target->kcopyd = dm_kcopyd_client_create(&dm_kcopyd_throttle);
+	return PTR_ERR_OR_ZERO(target->kcopyd);
+}
+
+static void target_free(struct target *target)
+{
+	if (!IS_ERR_OR_NULL(target->kcopyd))
+		dm_kcopyd_client_destroy(target->kcopyd);
+	if (target->wq)
+		destroy_workqueue(target->wq);
+	if (target->probe_page)
+		__free_page(target->probe_page);
+	if (target->bounce_page)
+		__free_page(target->bounce_page);
+	cmk_table_release(target);
+	kfree(target);
+}
+
+static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
+{
+	struct target *target = kzalloc(sizeof(*target), GFP_KERNEL);
+	struct log_args log;
+	int r;
+
+	if (!target) {
+		ti->error = "Cannot allocate the target";
+		return -ENOMEM;
+	}
+	target->ti = ti;
+	ti->private = target;
+	r = cmk_table_parse(target, argc, argv, &log);
+	if (!r)
+		r = workers_create(target);
+	/* Last, so that cmirrord never hears of a table that is invalid. */
+	if (!r)
+		r = PTR_ERR_OR_ZERO(cmk_create(&frontend, ti, log.argc, log.argv, log.is_core));
+	if (r) {
+		target_free(target);
+		return r;
+	}
+	ti->num_flush_bios = 1;
+	/* A leg that is missing now may return with a write cache. */
+	ti->flush_supported = cmk_has_leg_states(target->log);
+	ti->num_discard_bios = 1;
+	ti->num_write_zeroes_bios = 1;
+	ti->per_io_data_size = sizeof(struct target_io) + target->leg_count * sizeof(struct bio);
+	ti->type = &reported_type;
+	return 0;
+}
+
+static void target_dtr(struct dm_target *ti)
+{
+	struct target *target = ti->private;
+
+	cmk_destroy(target->log);
+	target_free(target);
+}
+
+/* ---- I/O ---- */
+
+/*
+ * A read ends where the sync state changes: only the part that is in sync may use another leg.
+ * Flushes and discards have no regions, because they need no dirty bit.
+ */
+static void regions_set(struct target_io *io)
+{
+	const struct target *target = io->target;
+	const unsigned long *oos = target->log->oos;
+	sector_t start = target_io_sector(io);
+	u32 lo = 0, hi = 0, end;
+
+	if (bio_sectors(io->bio) && bio_op(io->bio) != REQ_OP_DISCARD) {
+		lo = start >> target->region_shift;
+		hi = ((start + bio_sectors(io->bio) - 1) >> target->region_shift) + 1;
+	}
+	if (hi - lo <= 1)
+		end = hi;
+	else if (bio_op(io->bio) != REQ_OP_READ)
+		end = min(hi, lo + WRITE_REGIONS_MAX);
+	else if (test_bit(lo, oos))
+		end = find_next_zero_bit(oos, hi, lo + 1);
+	else
+		end = find_next_bit(oos, hi, lo + 1);
+	if (end < hi)
+		dm_accept_partial_bio(io->bio, ((sector_t)end << target->region_shift) - start);
+	io->write.lo = lo;
+	io->write.hi = end;
+}
+
+static int target_map(struct dm_target *ti, struct bio *bio)
+{
+	struct target_io *io = target_io_of(ti->private, bio);
+
+	io->target = ti->private;
+	io->bio = bio;
+	io->failed_legs = 0;
+	io->reached_legs = 0;
+	io->tries = 0;
+	regions_set(io);
+	if (bio_op(bio) == REQ_OP_READ)
+		cmk_map_read(io);
+	else
+		cmk_map_write(io);
+	return DM_MAPIO_SUBMITTED;
+}
+
+static int target_iterate_devices(struct dm_target *ti, iterate_devices_callout_fn fn, void *data)
+{
+	struct target *target = ti->private;
+	int r = 0;
+	u32 i;
+
+	for (i = 0; !r && i < target->leg_count; i++)
+		r = fn(ti, target->leg[i].dev, target->leg[i].offset, ti->len, data);
+	return r;
+}
+
+/* ---- suspend and resume ---- */
+
+static void suspend_set(struct target *target, enum suspend_kind kind)
+{
+	spin_lock_irq(&target->log->lock);
+	target->suspend = kind;
+	target_queue_run(target, &target->stalled);
+	target_queue_run(target, &target->held);
+	spin_unlock_irq(&target->log->lock);
+}
+
+static void target_presuspend(struct dm_target *ti)
+{
+	struct target *target = ti->private;
+
+	cmk_resync_stop(target);
+	cmk_presuspend(target->log);
+	suspend_set(target, dm_noflush_suspending(ti) ? SUSPEND_NOFLUSH : SUSPEND_FLUSH);
+}
+
+/* I/O continues. The log stays presuspended, so resync waits for the next suspend and resume. */
+static void target_presuspend_undo(struct dm_target *ti)
+{
+	suspend_set(ti->private, SUSPEND_NONE);
+}
+
+static void target_postsuspend(struct dm_target *ti)
+{
+	struct target *target = ti->private;
+
+	cmk_postsuspend(target->log);
+}
+
+/* If the log does not start, writes are held until another table replaces this one. */
+static void target_resume(struct dm_target *ti)
+{
+	struct target *target = ti->private;
+
+	cmk_stable_writes_resume(ti);
+	target->was_open = disk_openers(dm_disk(dm_table_get_md(ti->table)));
+	suspend_set(target, SUSPEND_NONE);
+	if (!cmk_resume(target->log))
+		cmk_resync_start(target);
+}
+
+static struct target_type registered_type = {
+	.name = "cmirror",
+	.version = { 1, 0, 0 },
+	.module = THIS_MODULE,
+	.ctr = target_ctr,
+	.dtr = target_dtr,
+	.map = target_map,
+	.presuspend = target_presuspend,
+	.presuspend_undo = target_presuspend_undo,
+	.postsuspend = target_postsuspend,
+	.resume = target_resume,
+	.status = cmk_target_status,
+	.message = cmk_target_message,
+	.iterate_devices = target_iterate_devices,
+	/* The legs read a page at different times, so it must not change during writeback. */
+	.io_hints = cmk_stable_writes_hint,
+};
+
+int cmk_target_register(void)
+{
+	int r = cmk_proc_register();
+
+	if (r)
+		return r;
+	reported_type = registered_type;
+	reported_type.name = "mirror";
+	r = dm_register_target(&registered_type);
+	if (r)
+		cmk_proc_unregister();
+	return r;
+}
+
+void cmk_target_unregister(void)
+{
+	dm_unregister_target(&registered_type);
+	cmk_proc_unregister();
+}

@@ -1,0 +1,297 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * target.h - the device-mapper target "cmirror". dm-log-cmirror(4) describes its interface.
+ *
+ *	target.c	what device-mapper calls
+ *	target_table.c	parsing the table line
+ *	target_write.c	writes, flushes and discards
+ *	target_bounce.c	repeating a write whose buffer a leg has rejected
+ *	target_read.c	read balancing and retries
+ *	target_resync.c	copying the regions that this node has claimed
+ *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
+ *	target_probe.c	telling a dead leg from a bad range
+ *	target_leg.c	I/O to one leg, and the leg's state
+ *	target_status.c	status lines, messages and /proc/cmirror
+ *
+ * log->lock guards whatever changes here, unless a comment says otherwise. The bios for the legs
+ * are part of device-mapper's per-bio data, so mapping allocates nothing.
+ */
+#ifndef CMK_TARGET_H
+#define CMK_TARGET_H
+
+#include <linux/dm-io.h>
+#include <linux/dm-kcopyd.h>
+
+#include "mirror/cmk.h"
+#include "compat/block.h"
+
+#define TARGET_LEGS_MAX		8
+#define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
+#define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
+
+/*
+ * The worst error since the table was loaded. From LEG_SYNC_FAILED on, the leg has failed. Log
+ * format 2 uses only the first two, and keeps failures in log->states.
+ */
+enum leg_state {
+	LEG_OK,
+	LEG_READ_FAILED,
+	LEG_SYNC_FAILED,
+	LEG_WRITE_FAILED,
+	LEG_FLUSH_FAILED,
+};
+
+/* Best first. */
+enum read_policy {
+	READ_PREFERRED,
+	READ_NORMAL,
+	READ_WRITEMOSTLY,
+};
+
+/* What user space has found of a bad range. */
+enum range_result {
+	RANGE_REWRITTEN,
+	RANGE_READABLE,
+	RANGE_FAILED,
+};
+
+struct leg_stats {
+	u64 reads;
+	u64 timed_reads;
+	u64 timed_ns;
+};
+
+struct sector_range {
+	sector_t start;		/* in the mirror */
+	u32 count;
+};
+
+struct target_leg {
+	struct dm_dev *dev;
+	sector_t offset;
+	struct leg_stats __percpu *stats;
+	enum leg_state state;		/* read without the lock */
+	u64 read_errors, write_errors, rewrites;
+	bool has_lost_range;		/* one that could not be rewritten */
+	u32 bad_count;
+	struct sector_range bad[TARGET_BAD_RANGES];	/* unreadable here, read elsewhere */
+
+	/* Hints for read balancing; no lock. */
+	enum read_policy policy;
+	unsigned long read_error_at;	/* jiffies */
+	atomic_t reads_pending ____cacheline_aligned_in_smp;
+	sector_t next_sector;
+};
+
+enum copy_state {
+	COPY_FREE,
+	COPY_DRAINING,		/* waits for writes in flight */
+	COPY_RUNNING,
+	COPY_READ_FAILED,	/* log format 2: the source is to be tested */
+};
+
+struct target_copy {
+	struct target *target;
+	enum copy_state state;
+	u64 region;
+	bool is_outdated;	/* the written legs have changed since it was handed out */
+	u32 source;
+	unsigned long destinations;
+	u32 bad_sources;	/* legs on which the region is unreadable */
+};
+
+enum verdict {
+	IO_SUBMIT,
+	IO_QUEUED,
+	IO_REQUEUE,
+	IO_FAIL,
+};
+
+enum suspend_kind {
+	SUSPEND_NONE,
+	SUSPEND_FLUSH,
+	SUSPEND_NOFLUSH,
+};
+
+/* Bios that wait, and the work that looks at them again. */
+struct target_queue {
+	struct bio_list bios;
+	struct delayed_work work;
+};
+
+struct target {
+	struct dm_target *ti;
+	struct cmk_log *log;
+	u32 region_shift;
+	u32 leg_count;
+	struct workqueue_struct *wq;
+	struct dm_kcopyd_client *kcopyd;
+	struct target_leg leg[TARGET_LEGS_MAX];
+
+	enum suspend_kind suspend;
+	struct target_queue marking;	/* writes whose dirty bits are not on disk yet */
+	struct target_queue held;	/* writes that wait for a resync, the cluster or a table */
+	struct target_queue rewriting;	/* writes that a leg may accept in another form */
+	struct page *bounce_page;	/* belongs to the work of that queue */
+	struct target_queue rereading;	/* reads that failed on a leg */
+	struct work_struct event_work;
+
+	/* Log format 2 */
+	struct target_queue stalled;	/* I/O that waits for a change of the leg states */
+	struct target_queue probing;	/* I/O whose error may be a bad range */
+	struct mutex probe_mutex;	/* of probe_page */
+	struct page *probe_page;
+	u32 dropped_legs;
+	bool was_open;			/* at the last resume */
+
+	bool may_copy;
+	struct target_copy copy[CMK_COPIES_MAX];
+	struct work_struct copy_work;
+};
+
+/* Per-bio data. It is followed by one bio per leg. */
+struct target_io {
+	struct target *target;
+	struct bio *bio;
+	struct cmk_write write;		/* its regions, of a read too */
+	atomic_t pending;
+	unsigned long failed_legs;
+	blk_status_t status[TARGET_LEGS_MAX];	/* of these */
+	u32 reached_legs;		/* that have the write, or have it in flight */
+	u8 read_leg;
+	u8 tries;			/* that ended in a bad range on every leg */
+	u64 start_ns;			/* of a timed read, else 0 */
+} __aligned(__alignof__(struct bio));
+
+/* The log's part of a table line. */
+struct log_args {
+	bool is_core;
+	unsigned int argc;
+	char **argv;
+};
+
+/* ---- target.c ---- */
+/* NULL when dm-mirror uses the log. */
+struct target *cmk_target_of(const struct cmk_log *log);
+/* Both take log->lock; the first in any context. */
+void cmk_queue_add(struct target_io *io, struct target_queue *queue);
+struct bio_list cmk_queue_take(struct target *target, struct target_queue *queue);
+
+/* ---- target_table.c: 0, or a negative errno with ti->error set ---- */
+/* Opens the legs; cmk_table_release() closes them, also after an error. */
+int cmk_table_parse(struct target *target, unsigned int argc, char **argv, struct log_args *log);
+int cmk_table_check_log(struct target *target);
+void cmk_table_release(struct target *target);
+
+/* ---- target_write.c, target_read.c ---- */
+void cmk_writes_init(struct target *target);
+void cmk_map_write(struct target_io *io);
+/* For a write that has started: send it to the legs that it has not reached, or end it. */
+void cmk_write_submit(struct target_io *io);
+void cmk_write_complete(struct target_io *io, blk_status_t status);
+/* Ask this before looking at the out-of-sync bits. */
+bool cmk_may_balance(const struct cmk_log *log);
+void cmk_reads_init(struct target *target);
+void cmk_map_read(struct target_io *io);
+
+/* ---- target_bounce.c: for a write whose clones have ended ---- */
+bool cmk_write_needs_bounce(const struct target_io *io);
+/* Sleeps. Updates io->failed_legs. */
+void cmk_write_bounce(struct target_io *io);
+
+/* ---- target_degraded.c ---- */
+void cmk_degraded_init(struct target *target);
+/* Under log->lock. Queues I/O that a failed leg holds up, unless a suspend has to end it. */
+enum verdict cmk_stall(struct target_io *io, struct target_queue *queue);
+/* Any context. Takes over a write whose clones have ended without reaching every written leg. */
+void cmk_write_missed(struct target_io *io);
+
+/* ---- target_probe.c: both sleep. @sector is where the error was. ---- */
+/* Those of @legs that do not work elsewhere either, or may not be read. */
+u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write);
+/* Returns true for a bad range. Otherwise the leg has been reported, or is no longer current. */
+bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector);
+
+/* ---- target_resync.c ---- */
+void cmk_resync_init(struct target *target);
+u32 cmk_resync_copies_max(u32 region_sect);
+void cmk_resync_start(struct target *target);
+void cmk_resync_stop(struct target *target);	/* waits for running copies */
+
+/* ---- target_leg.c ---- */
+/* Sends a clone of the bio to a leg. @end must call cmk_leg_complete(). */
+void cmk_leg_submit(struct target_io *io, u32 leg_nr, bio_end_io_t *end);
+/* Records an error in the target_io. Returns the leg's number. */
+u32 cmk_leg_complete(struct bio *clone);
+/* Reads or writes the first @bytes of @page at @sector of the mirror, and sleeps until it ends. */
+blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector_t sector,
+			     struct page *page, u32 bytes);
+/* Those of io->failed_legs whose status @matches. */
+unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t));
+/* The result of I/O that no leg has served: the status that the legs agree on, or BLK_STS_IOERR. */
+blk_status_t cmk_legs_error(const struct target_io *io);
+/* Under log->lock. @legs has a bit per leg. */
+void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state);
+void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct sector_range range);
+/* Under log->lock. Acts on the legs that the cluster has dropped or taken back. */
+void cmk_legs_note_states(struct target *target);
+/* Under log->lock. 0, or -ENOENT if no bad range begins at @start. */
+int cmk_leg_resolve_bad_range(struct target_leg *leg, sector_t start, enum range_result result);
+
+/* ---- target_status.c ---- */
+void cmk_target_status(struct dm_target *ti, status_type_t type, unsigned int flags, char *result,
+		       unsigned int maxlen);
+int cmk_target_message(struct dm_target *ti, unsigned int argc, char **argv, char *result,
+		       unsigned int maxlen);
+int cmk_proc_register(void);
+void cmk_proc_unregister(void);
+
+static inline struct target_io *target_io_of(const struct target *target, struct bio *bio)
+{
+	return dm_per_bio_data(bio, target->ti->per_io_data_size);
+}
+
+static inline sector_t target_io_sector(const struct target_io *io)
+{
+	return dm_target_offset(io->target->ti, io->bio->bi_iter.bi_sector);
+}
+
+static inline u32 target_all_legs(const struct target *target)
+{
+	return BIT(target->leg_count) - 1;
+}
+
+/* The legs that a write has yet to reach. */
+static inline u32 target_io_missing(const struct target_io *io)
+{
+	return cmk_written(io->target->log) & target_all_legs(io->target) & ~io->reached_legs;
+}
+
+/* Device-mapper turns a requeue into an error once its suspend has been interrupted. */
+static inline bool target_may_requeue(const struct target *target)
+{
+	return target->suspend == SUSPEND_NOFLUSH && dm_noflush_suspending(target->ti);
+}
+
+static inline blk_status_t verdict_status(enum verdict verdict)
+{
+	return verdict == IO_REQUEUE ? BLK_STS_DM_REQUEUE : BLK_STS_IOERR;
+}
+
+static inline void target_io_end(struct target_io *io, blk_status_t status)
+{
+	io->bio->bi_status = status;
+	bio_endio(io->bio);
+}
+
+static inline void target_queue_run(struct target *target, struct target_queue *queue)
+{
+	mod_delayed_work(target->wq, &queue->work, 0);
+}
+
+static inline bool leg_has_failed(const struct target_leg *leg)
+{
+	return READ_ONCE(leg->state) >= LEG_SYNC_FAILED;
+}
+
+#endif

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* target_leg.c - I/O to one leg, and the errors that a leg has had. */
+#include "mirror/target.h"
+
+static struct bio *clones_of(struct target_io *io)
+{
+	return (struct bio *)(io + 1);
+}
+
+void cmk_leg_submit(struct target_io *io, u32 leg_nr, bio_end_io_t *end)
+{
+	const struct target_leg *leg = &io->target->leg[leg_nr];
+	struct bio *clone = &clones_of(io)[leg_nr];
+	int r = bio_init_clone(leg->dev->bdev, clone, io->bio, GFP_NOIO);
+
+	/* Device-mapper polls only its own bio, and uses REQ_DRV to track that. */
+	clone->bi_opf &= ~(REQ_POLLED | REQ_DRV);
+	clone->bi_iter.bi_sector = bio_sectors(io->bio) ? leg->offset + target_io_sector(io) : 0;
+	clone->bi_end_io = end;
+	clone->bi_private = io;
+	if (r)
+		bio_io_error(clone);
+	else
+		submit_bio_noacct(clone);
+}
+
+u32 cmk_leg_complete(struct bio *clone)
+{
+	struct target_io *io = clone->bi_private;
+	u32 leg_nr = clone - clones_of(io);
+
+	if (unlikely(clone->bi_status)) {
+		io->status[leg_nr] = clone->bi_status;
+		set_bit(leg_nr, &io->failed_legs);
+	}
+	bio_uninit(clone);
+	return leg_nr;
+}
+
+blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector_t sector,
+			     struct page *page, u32 bytes)
+{
+	struct bio_vec vec;
+	struct bio bio;
+	int r;
+
+	bio_init(&bio, leg->dev->bdev, &vec, 1, opf);
+	bio.bi_iter.bi_sector = leg->offset + sector;
+	__bio_add_page(&bio, page, bytes, 0);
+	r = submit_bio_wait(&bio);
+	bio_uninit(&bio);
+	return errno_to_blk_status(r);
+}
+
+unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t))
+{
+	unsigned long legs = 0, nr;
+
+	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX)
+		if (matches(io->status[nr]))
+			legs |= BIT(nr);
+	return legs;
+}
+
+blk_status_t cmk_legs_error(const struct target_io *io)
+{
+	blk_status_t status = BLK_STS_OK;
+	unsigned long nr;
+
+	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX)
+		status = !status || status == io->status[nr] ? io->status[nr] : BLK_STS_IOERR;
+	return status ?: BLK_STS_IOERR;
+}
+
+static void state_raise(struct target *target, unsigned long nr, enum leg_state state)
+{
+	static const char *const operation[] = {
+		[LEG_READ_FAILED] = "read", [LEG_SYNC_FAILED] = "resync",
+		[LEG_WRITE_FAILED] = "write", [LEG_FLUSH_FAILED] = "flush",
+	};
+	struct target_leg *leg = &target->leg[nr];
+
+	if (state <= leg->state)
+		return;
+	WRITE_ONCE(leg->state, state);
+	DMERR("%s: %s failed on leg %lu (%s)", dm_table_device_name(target->ti->table),
+	      operation[state], nr, leg->dev->name);
+	queue_work(target->wq, &target->event_work);
+}
+
+void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		/* A resync only reads the primary leg. */
+		if (state == LEG_READ_FAILED ||
+		    (state == LEG_SYNC_FAILED && nr == TARGET_PRIMARY)) {
+			leg->read_errors++;
+			WRITE_ONCE(leg->read_error_at, jiffies);
+		} else {
+			leg->write_errors++;
+		}
+		state_raise(target, nr, state);
+	}
+}
+
+void cmk_legs_note_states(struct target *target)
+{
+	u32 dropped = target_all_legs(target) & ~cmk_written(target->log);
+	unsigned long changed = dropped ^ target->dropped_legs, nr;
+
+	target->dropped_legs = dropped;
+	for (nr = 0; changed && nr < CMK_COPIES_MAX; nr++)
+		target->copy[nr].is_outdated = true;
+	for_each_set_bit(nr, &changed, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		/* The outage may have caused them. A later read finds the real ones again. */
+		leg->bad_count = 0;
+		leg->has_lost_range = false;
+		WRITE_ONCE(leg->state, LEG_OK);
+		DMWARN("%s: %s leg %lu (%s)", dm_table_device_name(target->ti->table),
+		       dropped & BIT(nr) ? "continuing without" : "writing again to", nr,
+		       leg->dev->name);
+		queue_work(target->wq, &target->event_work);
+	}
+}
+
+static bool is_known(const struct target_leg *leg, struct sector_range range)
+{
+	const struct sector_range *bad;
+
+	for (bad = leg->bad; bad < leg->bad + leg->bad_count; bad++)
+		if (bad->start <= range.start &&
+		    range.start + range.count <= bad->start + bad->count)
+			return true;
+	return false;
+}
+
+void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct sector_range range)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		state_raise(target, nr, LEG_READ_FAILED);
+		if (leg->bad_count < TARGET_BAD_RANGES && !is_known(leg, range))
+			leg->bad[leg->bad_count++] = range;
+	}
+}
+
+int cmk_leg_resolve_bad_range(struct target_leg *leg, sector_t start, enum range_result result)
+{
+	u32 i = 0;
+
+	while (i < leg->bad_count && leg->bad[i].start != start)
+		i++;
+	if (i == leg->bad_count)
+		return -ENOENT;
+	leg->bad_count--;
+	memmove(&leg->bad[i], &leg->bad[i + 1], (leg->bad_count - i) * sizeof(*leg->bad));
+	leg->rewrites += result == RANGE_REWRITTEN;
+	leg->has_lost_range |= result == RANGE_FAILED;
+	if (!leg->bad_count && !leg->has_lost_range && leg->state == LEG_READ_FAILED)
+		WRITE_ONCE(leg->state, LEG_OK);
+	return 0;
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * target_probe.c - telling a dead leg from a bad range (log format 2).
+ *
+ * I/O waits for a dead leg until the cluster drops it, and the cluster never drops the last current
+ * leg. A bad range must therefore not count as a dead leg.
+ */
+#include "mirror/target.h"
+
+#define PROBE_PARTS 4	/* test reads lie a quarter of the leg apart */
+
+static bool block_is_readable(struct target *target, const struct target_leg *leg, sector_t sector)
+{
+	u32 bytes = min_t(u32, bdev_logical_block_size(leg->dev->bdev), PAGE_SIZE);
+	blk_status_t status;
+
+	mutex_lock(&target->probe_mutex);
+	status = cmk_leg_page_io(leg, REQ_OP_READ, round_down(sector, bytes >> SECTOR_SHIFT),
+				 target->probe_page, bytes);
+	mutex_unlock(&target->probe_mutex);
+	return !status;
+}
+
+static bool leg_responds(struct target *target, u32 leg_nr, sector_t sector, bool is_write)
+{
+	const struct target_leg *leg = &target->leg[leg_nr];
+	sector_t len = target->ti->len;
+	u32 i;
+
+	for (i = 1; i < PROBE_PARTS && cmk_readable(target->log) & BIT(leg_nr); i++) {
+		sector += len / PROBE_PARTS;
+		if (sector >= len)
+			sector -= len;
+		if (block_is_readable(target, leg, sector))
+			return !is_write || !blkdev_issue_flush(leg->dev->bdev);
+	}
+	return false;
+}
+
+u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write)
+{
+	unsigned long nr;
+	u32 dead = 0;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX)
+		if (!leg_responds(target, nr, sector, is_write))
+			dead |= BIT(nr);
+	return dead;
+}
+
+bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector)
+{
+	struct cmk_log *log = target->log;
+	u32 dead = BIT(leg_nr);
+
+	if (leg_responds(target, leg_nr, sector, false))
+		return true;
+	if (!(cmk_readable(log) & dead))
+		return false;
+	/* A node that has lost all its paths must not make the cluster drop the first leg. */
+	dead |= cmk_probe_dead_legs(target, cmk_readable(log) & ~dead, sector, false);
+	spin_lock_irq(&log->lock);
+	cmk_states_fail(log, dead);
+	spin_unlock_irq(&log->lock);
+	return false;
+}

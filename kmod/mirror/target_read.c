@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * target_read.c - choosing a leg for a read, and another one when it fails.
+ *
+ * Regions that are in sync are balanced while cmirrord allows it. It does not while the legs may
+ * differ in unknown places, as after a node failure: then all nodes try the legs in table order,
+ * and so read the same data. They do the same in a region that is out of sync, where log format 2
+ * allows any current leg and format 1 only the primary leg.
+ */
+#include <linux/hash.h>
+#include <linux/moduleparam.h>
+
+#include "mirror/target.h"
+
+#define NO_LEG			TARGET_LEGS_MAX
+#define AVOID_AFTER_ERROR	(5 * HZ)
+#define SEQUENTIAL_BONUS	8	/* a run stays on its leg unless that is this much busier */
+#define TIMED_EVERY		16	/* reading the clock is slow on some machines */
+#define AFFINITY_SHIFT		11	/* 1 MiB */
+
+static bool balance_reads = true;
+module_param(balance_reads, bool, 0644);
+MODULE_PARM_DESC(balance_reads, "Spread reads over the legs");
+
+bool cmk_may_balance(const struct cmk_log *log)
+{
+	if (!READ_ONCE(balance_reads) || !cmk_membership_is_handled())
+		return false;
+	return smp_load_acquire(&log->may_balance);	/* pairs with do_mode() */
+}
+
+/* A failed resync leaves in-sync regions intact, and other nodes go on reading them. */
+static bool has_missed_writes(const struct target_leg *leg)
+{
+	return READ_ONCE(leg->state) >= LEG_WRITE_FAILED;
+}
+
+static bool had_recent_error(const struct target_leg *leg)
+{
+	unsigned long at = READ_ONCE(leg->read_error_at);
+
+	return READ_ONCE(leg->state) != LEG_OK &&
+	       time_in_range(jiffies, at, at + AVOID_AFTER_ERROR);
+}
+
+/* Lower is better: health counts first, then the policy, then the load. */
+static u64 leg_cost(const struct target_leg *leg, sector_t sector)
+{
+	u64 rank = had_recent_error(leg) ? READ_WRITEMOSTLY + 1 : READ_ONCE(leg->policy);
+	u32 load = atomic_read(&leg->reads_pending);
+
+	if (READ_ONCE(leg->next_sector) != sector)
+		load += SEQUENTIAL_BONUS;
+	return rank << 32 | load;
+}
+
+/* Among equals the address decides, so that the arrays' caches hold different data. */
+static u32 cheapest_leg(const struct target *target, unsigned long legs, sector_t sector)
+{
+	u32 first = hash_64(sector >> AFFINITY_SHIFT, 16), best = NO_LEG, i;
+	u64 best_cost = U64_MAX;
+
+	for (i = 0; i < target->leg_count; i++) {
+		u32 nr = (first + i) % target->leg_count;
+		u64 cost = legs & BIT(nr) ? leg_cost(&target->leg[nr], sector) : U64_MAX;
+
+		if (cost < best_cost) {
+			best = nr;
+			best_cost = cost;
+		}
+	}
+	return best;
+}
+
+/* Log format 1. */
+static u32 intact_legs(const struct target_io *io, bool is_in_sync)
+{
+	u32 legs = 0, i;
+
+	for (i = 0; is_in_sync && i < io->target->leg_count; i++)
+		if (!has_missed_writes(&io->target->leg[i]))
+			legs |= BIT(i);
+	return legs & ~io->failed_legs ? legs : BIT(TARGET_PRIMARY);
+}
+
+static u32 leg_choose(const struct target_io *io)
+{
+	const struct cmk_log *log = io->target->log;
+	bool may_balance = cmk_may_balance(log);
+	bool is_in_sync = !cmk_any_set(log->oos, io->write.lo, io->write.hi);
+	unsigned long legs;
+
+	legs = cmk_has_leg_states(log) ? cmk_readable(log) : intact_legs(io, is_in_sync);
+	legs &= ~io->failed_legs;
+	if (!legs)
+		return NO_LEG;
+	if (may_balance && is_in_sync)
+		return cheapest_leg(io->target, legs, target_io_sector(io));
+	return __ffs(legs);
+}
+
+/* A read that is rejected as invalid counts against no leg. Another leg may still accept it. */
+static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
+{
+	struct sector_range range = { target_io_sector(io), bio_sectors(io->bio) };
+	struct target *target = io->target;
+	unsigned long bad = io->failed_legs & ~cmk_legs_failed_with(io, cmk_status_is_invalid);
+	unsigned long flags;
+
+	spin_lock_irqsave(&target->log->lock, flags);
+	if (status)
+		cmk_legs_fail(target, bad & BIT(leg_nr), LEG_READ_FAILED);
+	else
+		cmk_legs_add_bad_range(target, bad, range);
+	spin_unlock_irqrestore(&target->log->lock, flags);
+}
+
+/* Log format 2. Returns whether the read has been queued for another attempt. */
+static bool read_is_repeated(struct target_io *io, blk_status_t status)
+{
+	struct target *target = io->target;
+
+	/* A leg that has failed meanwhile may have lost its cache. */
+	if (likely(!status && cmk_readable(target->log) & BIT(io->read_leg)))
+		return false;
+	if (io->bio->bi_opf & REQ_RAHEAD) {	/* its failure says nothing about the leg */
+		io->bio->bi_opf &= ~(REQ_RAHEAD | REQ_FAILFAST_MASK);
+		io->failed_legs = 0;
+		status = BLK_STS_OK;
+	}
+	if (status && !cmk_status_is_invalid(status))
+		cmk_queue_add(io, &target->probing);
+	else
+		cmk_queue_add(io, &target->stalled);
+	return true;
+}
+
+static void read_end(struct bio *clone)
+{
+	struct target_io *io = clone->bi_private;
+	blk_status_t status = clone->bi_status;
+	u32 leg_nr = cmk_leg_complete(clone);
+	struct target_leg *leg = &io->target->leg[leg_nr];
+
+	atomic_dec(&leg->reads_pending);
+	if (io->start_ns && !status) {
+		this_cpu_add(leg->stats->timed_ns, ktime_get_ns() - io->start_ns);
+		this_cpu_inc(leg->stats->timed_reads);
+	}
+	if (cmk_has_leg_states(io->target->log) && read_is_repeated(io, status))
+		return;
+	/* A healthy device may refuse read-ahead. The caller asks again if it needs the data. */
+	if (unlikely(io->failed_legs) && !(io->bio->bi_opf & REQ_RAHEAD)) {
+		retry_record(io, leg_nr, status);
+		if (status) {
+			cmk_queue_add(io, &io->target->rereading);
+			return;
+		}
+	}
+	target_io_end(io, status);
+}
+
+void cmk_map_read(struct target_io *io)
+{
+	u32 leg_nr = leg_choose(io);
+	struct target_leg *leg;
+
+	if (leg_nr == NO_LEG) {
+		if (cmk_has_leg_states(io->target->log))
+			cmk_queue_add(io, &io->target->stalled);
+		else
+			target_io_end(io, cmk_legs_error(io));
+		return;
+	}
+	io->read_leg = leg_nr;
+	leg = &io->target->leg[leg_nr];
+	atomic_inc(&leg->reads_pending);
+	WRITE_ONCE(leg->next_sector, target_io_sector(io) + bio_sectors(io->bio));
+	io->start_ns = 0;
+	if (this_cpu_inc_return(leg->stats->reads) % TIMED_EVERY == 1)
+		io->start_ns = ktime_get_ns();
+	cmk_leg_submit(io, leg_nr, read_end);
+}
+
+static void rereading_work(struct work_struct *work)
+{
+	struct target *target = container_of(to_delayed_work(work), struct target, rereading.work);
+	struct bio_list bios = cmk_queue_take(target, &target->rereading);
+	struct bio *bio;
+
+	while ((bio = bio_list_pop(&bios)))
+		cmk_map_read(target_io_of(target, bio));
+}
+
+void cmk_reads_init(struct target *target)
+{
+	INIT_DELAYED_WORK(&target->rereading.work, rereading_work);
+}

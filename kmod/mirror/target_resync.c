@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * target_resync.c - copying claimed regions from the source leg, several at a time.
+ *
+ * The claim keeps other nodes away. This node's new writes wait for log->copying, and the copy
+ * waits for those that were already in flight.
+ */
+#include <linux/moduleparam.h>
+#include <linux/sizes.h>
+
+#include "mirror/target.h"
+
+#define INFLIGHT_SECT (SZ_8M >> SECTOR_SHIFT)
+
+static unsigned int max_copies = CMK_COPIES_MAX;
+module_param(max_copies, uint, 0644);
+MODULE_PARM_DESC(max_copies, "Regions that a new table resynchronizes at a time (1 to 16)");
+
+u32 cmk_resync_copies_max(u32 region_sect)
+{
+	u32 wanted = max_t(u32, INFLIGHT_SECT / region_sect, 2);
+
+	wanted = min_t(u32, wanted, READ_ONCE(max_copies));
+	return clamp_t(u32, wanted, 1, CMK_COPIES_MAX);
+}
+
+/* Under log->lock, after cmk_work_done() or cmk_work_stop(). */
+static void copy_free(struct target_copy *copy)
+{
+	struct target *target = copy->target;
+
+	copy->state = COPY_FREE;
+	if (!bio_list_empty(&target->held.bios))
+		target_queue_run(target, &target->held);
+	queue_work(target->wq, &target->copy_work);
+	wake_up(&target->log->wait);
+}
+
+/* dm-kcopyd numbers its errors by destination. */
+static unsigned long failed_destinations(const struct target_copy *copy, unsigned long errors)
+{
+	unsigned long legs = 0, nr;
+
+	for_each_set_bit(nr, &copy->destinations, TARGET_LEGS_MAX) {
+		legs |= (errors & 1) << nr;
+		errors >>= 1;
+	}
+	return legs;
+}
+
+static void copy_end_format1(struct target_copy *copy, unsigned long failed)
+{
+	struct cmk_log *log = copy->target->log;
+
+	cmk_work_done(log, copy->region, !failed);
+	if (failed) {
+		cmk_legs_fail(copy->target, failed, LEG_SYNC_FAILED);
+		cmk_failed(log, copy->region);
+	}
+	copy_free(copy);
+}
+
+static void copy_end_format2(struct target_copy *copy, bool read_failed, unsigned long failed)
+{
+	struct target *target = copy->target;
+	struct cmk_log *log = target->log;
+	bool is_valid = !copy->is_outdated && cmk_readable(log) & BIT(copy->source);
+	unsigned long nr;
+
+	for_each_set_bit(nr, &failed, TARGET_LEGS_MAX)
+		target->leg[nr].write_errors++;
+	target->leg[copy->source].read_errors += read_failed;
+	/* The source is tested first, so that a loss of all paths is reported as one. */
+	if (read_failed) {
+		copy->state = COPY_READ_FAILED;
+		queue_work(target->wq, &target->copy_work);
+		return;
+	}
+	cmk_states_fail(log, failed);
+	cmk_work_done(log, copy->region, is_valid && !failed);
+	copy_free(copy);
+}
+
+static void copy_end(int read_error, unsigned long write_errors, void *context)
+{
+	struct target_copy *copy = context;
+	struct cmk_log *log = copy->target->log;
+	unsigned long failed = failed_destinations(copy, write_errors);
+
+	spin_lock_irq(&log->lock);
+	if (cmk_has_leg_states(log))
+		copy_end_format2(copy, read_error, failed);
+	else
+		copy_end_format1(copy, failed | (read_error ? BIT(copy->source) : 0));
+	spin_unlock_irq(&log->lock);
+}
+
+static struct dm_io_region region_on(const struct target_copy *copy, u32 leg_nr)
+{
+	const struct target *target = copy->target;
+	sector_t start = copy->region << target->region_shift;
+
+	return (struct dm_io_region){
+		.bdev = target->leg[leg_nr].dev->bdev,
+		.sector = target->leg[leg_nr].offset + start,
+		.count = min_t(sector_t, target->log->region_sect, target->ti->len - start),
+	};
+}
+
+static void copy_submit(struct target_copy *copy)
+{
+	struct dm_io_region from = region_on(copy, copy->source), to[TARGET_LEGS_MAX];
+	unsigned long nr;
+	u32 count = 0;
+
+	for_each_set_bit(nr, &copy->destinations, TARGET_LEGS_MAX)
+		to[count++] = region_on(copy, nr);
+	dm_kcopyd_copy(copy->target->kcopyd, &from, count, to, 0, copy_end, copy);
+}
+
+/* The next attempt reads another leg and writes to this one, which repairs a bad sector. */
+static void source_probe(struct target_copy *copy)
+{
+	struct target *target = copy->target;
+
+	if (cmk_probe_read_error(target, copy->source, copy->region << target->region_shift))
+		DMERR_LIMIT("%s: resync cannot read region %llu on leg %u",
+			    dm_table_device_name(target->ti->table), copy->region, copy->source);
+	spin_lock_irq(&target->log->lock);
+	copy->bad_sources |= BIT(copy->source);
+	copy->state = COPY_DRAINING;
+	spin_unlock_irq(&target->log->lock);
+}
+
+static bool any_leg_has_failed(const struct target *target)
+{
+	u32 i;
+
+	for (i = 0; i < target->leg_count; i++)
+		if (leg_has_failed(&target->leg[i]))
+			return true;
+	return false;
+}
+
+static bool can_copy(const struct target *target)
+{
+	const struct cmk_log *log = target->log;
+
+	if (!cmk_has_leg_states(log))
+		return !any_leg_has_failed(target);
+	return cmk_daemon() && !(log->states.failed & log->data_legs) &&
+	       hweight32(cmk_written(log) & log->data_legs) > 1;
+}
+
+/* Returns false if no leg can be the source. */
+static bool legs_choose(struct target_copy *copy)
+{
+	struct cmk_log *log = copy->target->log;
+	u32 skipped = cmk_work_skipped_legs(log, copy->region) & ~copy->bad_sources;
+	u32 sources = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
+
+	sources &= ~copy->bad_sources;
+	if (!sources)
+		return false;
+	copy->source = __ffs(sources);
+	copy->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(copy->source);
+	if (copy->destinations & ~(unsigned long)skipped)
+		copy->destinations &= ~(unsigned long)skipped;
+	return true;
+}
+
+/* Under log->lock. Returns whether the caller is to submit the copy. */
+static bool copy_advance(struct target_copy *copy)
+{
+	struct target *target = copy->target;
+	struct cmk_log *log = target->log;
+
+	if (copy->state == COPY_FREE && target->may_copy && cmk_work_next(log, &copy->region)) {
+		copy->state = COPY_DRAINING;
+		copy->is_outdated = false;
+		copy->bad_sources = 0;
+	}
+	if (copy->state != COPY_DRAINING)
+		return false;
+	if (!target->may_copy || !can_copy(target) || copy->is_outdated) {
+		cmk_work_stop(log, copy->region);
+		if (target->may_copy && !cmk_has_leg_states(log))
+			cmk_failed(log, copy->region);	/* cmirrord stops claiming */
+		copy_free(copy);
+		return false;
+	}
+	if (!legs_choose(copy)) {
+		cmk_work_done(log, copy->region, false);
+		copy_free(copy);
+		return false;
+	}
+	cmk_dirty_refresh(log, copy->region, copy->region + 1);
+	if (test_bit(copy->region, log->dirty))
+		return false;
+	copy->state = COPY_RUNNING;
+	return true;
+}
+
+static void copy_work(struct work_struct *work)
+{
+	struct target *target = container_of(work, struct target, copy_work);
+	struct target_copy *copy;
+	bool is_ready;
+
+	for (copy = target->copy; copy < target->copy + target->log->copies_max; copy++) {
+		if (READ_ONCE(copy->state) == COPY_READ_FAILED)
+			source_probe(copy);
+		spin_lock_irq(&target->log->lock);
+		is_ready = copy_advance(copy);
+		spin_unlock_irq(&target->log->lock);
+		if (is_ready)
+			copy_submit(copy);
+	}
+}
+
+void cmk_resync_init(struct target *target)
+{
+	u32 i;
+
+	INIT_WORK(&target->copy_work, copy_work);
+	for (i = 0; i < CMK_COPIES_MAX; i++)
+		target->copy[i].target = target;
+}
+
+void cmk_resync_start(struct target *target)
+{
+	spin_lock_irq(&target->log->lock);
+	target->may_copy = true;
+	spin_unlock_irq(&target->log->lock);
+	queue_work(target->wq, &target->copy_work);
+}
+
+static bool is_idle(const struct target *target)
+{
+	u32 i;
+
+	for (i = 0; i < CMK_COPIES_MAX; i++)
+		if (target->copy[i].state != COPY_FREE)
+			return false;
+	return true;
+}
+
+void cmk_resync_stop(struct target *target)
+{
+	struct cmk_log *log = target->log;
+
+	spin_lock_irq(&log->lock);
+	target->may_copy = false;
+	queue_work(target->wq, &target->copy_work);
+	wait_event_lock_irq(log->wait, is_idle(target), log->lock);
+	spin_unlock_irq(&log->lock);
+}

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * target_write.c - writes, write-zeroes, flushes and discards. All go to every written leg.
+ *
+ * A hot write is submitted by its caller. Any other waits in a queue and is judged again from the
+ * start whenever its obstacle may have gone, so it holds nothing while it waits.
+ *
+ * A write that fails on only some legs is not acknowledged, because other nodes may still read
+ * those legs. With log format 1 it is held until a suspend hands it to the next table. With format
+ * 2, target_degraded.c takes it over.
+ */
+#include "mirror/target.h"
+
+#define RECHECK_MS 100	/* for what depends on time: a freeze's patience, a log write's retry */
+
+static bool has_regions(const struct target_io *io)
+{
+	return io->write.lo < io->write.hi;
+}
+
+/* ---- completion ---- */
+
+static void failure_record(struct target_io *io)
+{
+	struct cmk_log *log = io->target->log;
+	unsigned long flags;
+	u32 r;
+
+	spin_lock_irqsave(&log->lock, flags);
+	cmk_legs_fail(io->target, io->failed_legs,
+		      has_regions(io) ? LEG_WRITE_FAILED : LEG_FLUSH_FAILED);
+	if (!has_regions(io))
+		cmk_flush_failed(log);
+	for (r = io->write.lo; r < io->write.hi; r++)
+		cmk_failed(log, r);
+	spin_unlock_irqrestore(&log->lock, flags);
+}
+
+static void inflight_leave(struct target_io *io)
+{
+	struct target *target = io->target;
+
+	if (has_regions(io) && cmk_write_end(target->log, &io->write))
+		queue_work(target->wq, &target->copy_work);
+}
+
+void cmk_write_complete(struct target_io *io, blk_status_t status)
+{
+	inflight_leave(io);
+	target_io_end(io, status);
+}
+
+/* Log format 1. */
+static void write_failed(struct target_io *io)
+{
+	/* While the write still counts as in flight, so that its dirty bits cannot be cleared. */
+	failure_record(io);
+	inflight_leave(io);
+	if (io->failed_legs == target_all_legs(io->target))
+		target_io_end(io, cmk_legs_error(io));
+	else
+		cmk_queue_add(io, &io->target->held);
+}
+
+static void write_finish(struct target_io *io)
+{
+	if (likely(!io->failed_legs && !target_io_missing(io)))
+		cmk_write_complete(io, BLK_STS_OK);
+	else if (bio_op(io->bio) == REQ_OP_DISCARD)	/* only a hint: as dm-mirror does */
+		target_io_end(io, io->failed_legs ? BLK_STS_NOTSUPP : BLK_STS_OK);
+	else if (cmk_has_leg_states(io->target->log))
+		cmk_write_missed(io);
+	else
+		write_failed(io);
+}
+
+static void write_end(struct bio *clone)
+{
+	struct target_io *io = clone->bi_private;
+
+	cmk_leg_complete(clone);
+	if (!atomic_dec_and_test(&io->pending))
+		return;
+	if (unlikely(io->failed_legs) &&
+	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || cmk_write_needs_bounce(io)))
+		cmk_queue_add(io, &io->target->rewriting);
+	else
+		write_finish(io);
+}
+
+/* SCSI disks may advertise write-zeroes and then reject it. Such a leg gets ordinary writes. */
+static void zeroes_write(struct target_io *io)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX) {
+		const struct target_leg *leg = &io->target->leg[nr];
+		int r = blkdev_issue_zeroout(leg->dev->bdev, leg->offset + target_io_sector(io),
+					     bio_sectors(io->bio), GFP_NOIO, BLKDEV_ZERO_NOUNMAP);
+
+		io->status[nr] = errno_to_blk_status(r);
+		if (!r)
+			clear_bit(nr, &io->failed_legs);
+	}
+}
+
+static void rewriting_work(struct work_struct *work)
+{
+	struct target *target = container_of(to_delayed_work(work), struct target, rewriting.work);
+	struct bio_list bios = cmk_queue_take(target, &target->rewriting);
+	struct bio *bio;
+
+	while ((bio = bio_list_pop(&bios))) {
+		struct target_io *io = target_io_of(target, bio);
+
+		if (bio_has_data(bio))
+			cmk_write_bounce(io);
+		else
+			zeroes_write(io);
+		write_finish(io);
+	}
+}
+
+/* ---- submission ---- */
+
+void cmk_write_submit(struct target_io *io)
+{
+	u32 all = target_all_legs(io->target);
+	u32 legs = cmk_writable(io->target->log) & all & ~io->reached_legs;
+
+	/* A discard has no dirty bit, so a leg that missed it would differ for good. */
+	if (unlikely(legs != all) && bio_op(io->bio) == REQ_OP_DISCARD)
+		legs = 0;
+	io->failed_legs = 0;
+	io->reached_legs |= legs;
+	atomic_set(&io->pending, (int)hweight32(legs));
+	if (unlikely(!legs))
+		write_finish(io);
+	for (; legs; legs &= legs - 1)
+		cmk_leg_submit(io, __ffs(legs), write_end);
+}
+
+static bool log_is_usable(const struct cmk_log *log)
+{
+	return cmk_is_live(log) && !READ_ONCE(log->log_failed);
+}
+
+/* Asks about every region, so that each frozen one is requested back from its claim. */
+static bool is_held(struct cmk_log *log, const struct cmk_write *write)
+{
+	bool is_held = cmk_any_set(log->copying, write->lo, write->hi);
+	u32 r;
+
+	for (r = write->lo; r < write->hi; r++)
+		is_held |= cmk_region_is_held(log, r);
+	return is_held;
+}
+
+static enum verdict hold(struct target_io *io, bool needs_new_table)
+{
+	struct target *target = io->target;
+
+	if (target_may_requeue(target))
+		return IO_REQUEUE;
+	if (target->suspend == SUSPEND_FLUSH && needs_new_table)
+		return IO_FAIL;
+	bio_list_add(&target->held.bios, io->bio);
+	if (!needs_new_table) {
+		target->log->stats.held++;
+		queue_delayed_work(target->wq, &target->held.work, msecs_to_jiffies(RECHECK_MS));
+	}
+	return IO_QUEUED;
+}
+
+/* Under log->lock. */
+static enum verdict judge(struct target_io *io)
+{
+	struct target *target = io->target;
+	struct cmk_write *write = &io->write;
+	struct cmk_log *log = target->log;
+	u64 gen = log->set_gen;
+
+	if (io->failed_legs || !log_is_usable(log))
+		return hold(io, true);
+	if (!has_regions(io))
+		return IO_SUBMIT;
+	if (is_held(log, write))
+		return hold(io, false);
+	cmk_mark_range(log, write->lo, write->hi);
+	if (cmk_all_set(log->durable, write->lo, write->hi)) {
+		cmk_write_start(log, write);
+		return IO_SUBMIT;
+	}
+	if (cmk_log_is_stalled(log))
+		return cmk_stall(io, &target->held);
+	bio_list_add(&target->marking.bios, io->bio);
+	if (gen != log->set_gen)
+		target_queue_run(target, &target->marking);
+	else
+		queue_delayed_work(target->wq, &target->marking.work, msecs_to_jiffies(RECHECK_MS));
+	return IO_QUEUED;
+}
+
+static void write_slow(struct target_io *io)
+{
+	struct cmk_log *log = io->target->log;
+	enum verdict verdict;
+
+	spin_lock_irq(&log->lock);
+	verdict = judge(io);
+	spin_unlock_irq(&log->lock);
+	if (verdict == IO_SUBMIT)
+		cmk_write_submit(io);
+	else if (verdict != IO_QUEUED)
+		target_io_end(io, verdict_status(verdict));
+}
+
+void cmk_map_write(struct target_io *io)
+{
+	struct cmk_log *log = io->target->log;
+
+	if (has_regions(io) ? cmk_write_try_start(log, &io->write) : log_is_usable(log))
+		cmk_write_submit(io);
+	else
+		write_slow(io);
+}
+
+static void queue_judge(struct target *target, struct target_queue *queue)
+{
+	struct bio_list bios = cmk_queue_take(target, queue);
+	struct blk_plug plug;
+	struct bio *bio;
+
+	blk_start_plug(&plug);
+	while ((bio = bio_list_pop(&bios))) {
+		write_slow(target_io_of(target, bio));
+		cond_resched();
+	}
+	blk_finish_plug(&plug);
+}
+
+static void marking_work(struct work_struct *work)
+{
+	struct target *target = container_of(to_delayed_work(work), struct target, marking.work);
+
+	cmk_pages_write(target->log);
+	queue_judge(target, &target->marking);
+}
+
+static void held_work(struct work_struct *work)
+{
+	struct target *target = container_of(to_delayed_work(work), struct target, held.work);
+
+	queue_judge(target, &target->held);
+}
+
+void cmk_writes_init(struct target *target)
+{
+	INIT_DELAYED_WORK(&target->marking.work, marking_work);
+	INIT_DELAYED_WORK(&target->held.work, held_work);
+	INIT_DELAYED_WORK(&target->rewriting.work, rewriting_work);
+}

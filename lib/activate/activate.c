@@ -1,0 +1,498 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* activate.c - see activate.h. */
+#include "lib/activate/activate.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/activate/write_filter.h"
+#include "lib/device/pvdev.h"
+#include "lib/mirror/mir_legs.h"
+
+#define SEG_PARAMS_BYTES	4096u		/* 128 stripes of at most 30 characters */
+#define PART_RETRY_MS 10000u /* udev's probes, and cmirrord's last flush of a leg */
+#define VG_PREFIX_BYTES		36u		/* "LVM-" and the VG's 32 characters */
+
+static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err);
+static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,
+		     struct cm_errmsg *err);
+static int plain_load(const struct act *act, struct cm_errmsg *err);
+
+static void read_ahead_set(const struct mir *mir, struct mir_dev dev)
+{
+	if (mir->read_ahead_sect >= 0)
+		dmdev_read_ahead(dev, (uint32_t)mir->read_ahead_sect);
+}
+
+void act_init(struct act *act, const struct mir *mir)
+{
+	memset(act, 0, sizeof(*act));
+	act->mir = mir;
+}
+
+static struct mir_dev *sub_dev(struct act *act, uint32_t index)
+{
+	uint32_t legs = act->mir->leg_count;
+
+	return index < legs ? &act->devs.leg[index] : &act->devs.log_copy[index - legs];
+}
+
+int act_log_up(struct act *act, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	while (!r && act->logs_up < act->mir->log_count) {
+		r = part_up(act, act->mir->leg_count + act->logs_up, err);
+		if (!r)
+			act->logs_up++;
+	}
+	return r;
+}
+
+int act_legs_up(struct act *act, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	while (!r && act->legs_up < act->mir->leg_count) {
+		r = part_up(act, act->legs_up, err);
+		if (!r)
+			act->legs_up++;
+	}
+	return r;
+}
+
+static int table_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+{
+	act->table.dm_uuid = act->mir->dm_uuid;
+	act->table.len_sect = act->mir->len_sect;
+	act->table.is_read_only = act->mir->is_read_only;
+	mir_live_describe(act->mir, &act->devs, gen, client, &act->table.live);
+	return mirror_table_load(&act->table, &act->cookie, err);
+}
+
+int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+{
+	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid };
+	int r = act->mir->snapshot_count ? data_layer_create(act->mir, err) :
+					   dmdev_create_empty(&create, err);
+
+	act->table.device = data_device_for(act->mir);
+	act->is_mirror_up = !r;
+	if (!r && act->mir->is_plain)
+		return plain_load(act, err);
+	return r ? r : table_load(act, gen, client, err);
+}
+
+int act_mirror_start(struct act *act, struct cm_errmsg *err)
+{
+	struct dmdev_create create = {
+		.dm_name = act->mir->dm_name, .is_hidden = !act->mir->is_visible,
+		.cookie = &act->cookie,
+	};
+	struct mir_dev dev;
+	int r;
+
+	if (data_device_is_layer(&act->table.device))
+		return dmdev_resume(act->table.device.uuid, &act->cookie, err);
+	r = dmdev_start(&create, &dev, err);
+	if (!r)
+		read_ahead_set(act->mir, dev);
+	return r;
+}
+
+uint32_t act_missing_legs(const struct act *act)
+{
+	struct mir_legs legs;
+	uint32_t missing;
+
+	mir_legs_get(act->mir, &legs);
+	missing = act->missing & legs.set.images;
+	for_each_leg(nr, legs.set.logs)
+		if (act->missing & 1u << (act->mir->leg_count + legs.copy[nr]))
+			missing |= leg_bit(nr);
+	return missing;
+}
+
+/* Each holds its leg and the source leg open. */
+static void write_only_down(const struct mir_dev *leg, uint32_t count, uint32_t *cookie)
+{
+	struct cm_errmsg ignored;	/* the removal of the leg reports it */
+
+	for (uint32_t i = 0; i < count; i++)
+		if (leg[i].major)
+			(void)!leg_write_only_remove(leg[i], PART_RETRY_MS, cookie, &ignored);
+}
+
+void act_settle(struct act *act)
+{
+	dmdev_udev_wait(&act->cookie);
+}
+
+static void keep_first(int *first, int r)
+{
+	if (!*first)
+		*first = r;
+}
+
+int act_undo(struct act *act, struct cm_errmsg *err)
+{
+	const struct mir *mir = act->mir;
+	struct cm_errmsg ignored;
+	int first = 0;
+
+	act_settle(act);
+	if (act->is_mirror_up)
+		keep_first(&first, dmdev_remove(act->table.device.uuid, PART_RETRY_MS,
+						&act->cookie, err));
+	if (first) {	/* udev may hang with it open: it runs on, and needs its failed legs too */
+		act_settle(act);
+		return first;
+	}
+	act->is_mirror_up = false;
+	write_only_down(act->devs.leg, act->legs_up, &act->cookie);
+	for (; act->legs_up; act->legs_up--)
+		keep_first(&first, dmdev_remove(mir->leg[act->legs_up - 1].dm_uuid, PART_RETRY_MS,
+						&act->cookie, first ? &ignored : err));
+	for (; act->logs_up; act->logs_up--) {
+		struct data_device log = data_device_of_sub(mir, &mir->log_copy[act->logs_up - 1]);
+
+		keep_first(&first, dmdev_remove(log.uuid, PART_RETRY_MS, &act->cookie,
+						first ? &ignored : err));
+	}
+	act_settle(act);
+	if (mir && mir->has_temporary_leg)
+		write_filter_tidy(mir->dm_name, mir->dm_uuid);
+	return first;
+}
+
+/* ---- one part ---- */
+
+/* Without @act, no write filter is set up, and the line of a temporary leg must not be loaded. */
+static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
+		       struct cm_errmsg *err)
+{
+	struct mir_dev *dev = calloc(seg->area_count, sizeof(*dev));
+	int r = dev ? 0 : -ENOMEM;
+
+	for (uint32_t i = 0; !r && i < seg->area_count; i++) {
+		const struct mir_area *area = &seg->area[i];
+
+		r = pvdev_find(area->pv_device, area->pv_uuid, &dev[i], err);
+		if (!r && act && area->is_staying)
+			r = write_filter_get(act->mir, area->pv_uuid, &dev[i], &act->cookie, err);
+	}
+	if (!r)
+		r = mir_seg_line_build(seg, dev, params, SEG_PARAMS_BYTES);
+	free(dev);
+	return r;
+}
+
+/* Tables of a part, or of a plain LV. */
+struct tables {
+	struct dmdev_target *target;
+	char *params;
+	uint32_t count;
+};
+
+static void tables_free(struct tables *t)
+{
+	free(t->params);
+	free(t->target);
+}
+
+/* 0, or as seg_resolve(); to be freed in any case. */
+static int tables_build(struct act *act, const struct mir_sub *sub, struct tables *t,
+			struct cm_errmsg *err)
+{
+	int r;
+
+	t->count = sub->seg_count;
+	t->target = calloc(sub->seg_count, sizeof(*t->target));
+	t->params = calloc(sub->seg_count, SEG_PARAMS_BYTES);
+	r = t->target && t->params ? 0 : -ENOMEM;
+	for (uint32_t i = 0; !r && i < sub->seg_count; i++) {
+		char *p = t->params + (size_t)i * SEG_PARAMS_BYTES;
+
+		t->target[i] = (struct dmdev_target){
+			.start_sect = sub->seg[i].start_sect, .len_sect = sub->seg[i].len_sect,
+			.type = mir_seg_target(&sub->seg[i]), .params = p,
+		};
+		r = seg_resolve(act, &sub->seg[i], p, err);
+	}
+	return r;
+}
+
+static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
+			    struct cm_errmsg *err)
+{
+	const struct mir_sub *sub = mir_sub_at(act->mir, index);
+	/* Without its destination a move runs, fails and is aborted. */
+	bool is_temporary = act->mir->has_temporary_leg && index + 1 == act->mir->leg_count;
+	int r = tables_build(act, sub, t, err);
+
+	act->missing &= ~(1u << index);
+	if (!r || r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
+		return r;
+	if (act->allows_missing)
+		act->missing |= 1u << index;
+	t->target[0] = (struct dmdev_target){ 0, sub->len_sect, "error", "" };
+	t->count = 1;
+	return 0;
+}
+
+static int part_make(struct act *act, const struct mir_sub *sub, const struct tables *t,
+		     struct mir_dev *dev, struct cm_errmsg *err)
+{
+	struct data_device device = data_device_of_sub(act->mir, sub);
+	struct dmdev_create create = {
+		.dm_name = sub->dm_name, .dm_uuid = device.uuid, .is_hidden = true,
+		.is_read_only = sub->is_read_only, .target_count = t->count,
+		.target = t->target, .cookie = &act->cookie,
+	};
+
+	return dmdev_create(&create, dev, err);
+}
+
+/* A part left by somebody who died half way is not trusted: its table may be of older metadata. */
+static int part_remove_stale(struct act *act, const struct mir_sub *sub, struct cm_errmsg *err)
+{
+	struct data_device device = data_device_of_sub(act->mir, sub);
+	struct dmdev_info info;
+	int r = dmdev_info(device.uuid, &info, err);
+
+	if (r || !info.exists)
+		return r;
+	return dmdev_remove(device.uuid, PART_RETRY_MS, &act->cookie, err);
+}
+
+static int part_up(struct act *act, uint32_t index, struct cm_errmsg *err)
+{
+	const struct mir_sub *sub = mir_sub_at(act->mir, index);
+	struct tables t = { .count = 0 };
+	int r = part_remove_stale(act, sub, err);
+
+	if (!r)
+		r = sub_tables_build(act, index, &t, err);
+	if (!r)
+		r = part_make(act, sub, &t, sub_dev(act, index), err);
+	tables_free(&t);
+	return r;
+}
+
+int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct dmdev_target error = { 0, store->len_sect, "error", "" };
+	struct dmdev_create create = { .dm_name = store->dm_name, .dm_uuid = store->dm_uuid,
+				       .is_hidden = true, .cookie = cookie };
+	struct dmdev_info info;
+	struct tables t;
+	int r = tables_build(NULL, store, &t, err);
+	bool is_missing = r && r != -ENOMEM && r != -ENOSPC;
+
+	create.target = is_missing ? &error : t.target;
+	create.target_count = is_missing ? 1 : t.count;
+	if (!r || is_missing)
+		r = dmdev_info(store->dm_uuid, &info, err);
+	if (!r && !info.exists)
+		r = dmdev_create(&create, &info.dev, err);
+	else if (!r && (!is_missing || !info.has_live_table || info.is_suspended))
+		r = dmdev_renew(store->dm_uuid, create.target, create.target_count, false, cookie,
+				err);
+	tables_free(&t);
+	return r;
+}
+
+bool act_sub_is_visible(const struct mir_sub *sub)
+{
+	struct cm_errmsg ignored;
+	struct tables t;
+	int r = tables_build(NULL, sub, &t, &ignored);
+
+	tables_free(&t);
+	return !r;
+}
+
+bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub)
+{
+	char uuid[DMDEV_UUID_BYTES], type[32], has[DMDEV_PARAMS_BYTES], wants[SEG_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+	uint64_t len_sect;
+
+	return !dmdev_info_by_dev(dev, &info, uuid, &ignored) && info.exists &&
+	       !dmdev_table(uuid, type, has, &len_sect, &ignored) &&
+	       !seg_resolve(NULL, &sub->seg[0], wants, &ignored) && !strcmp(has, wants);
+}
+
+/* ---- another shape ---- */
+
+static void device_rename(struct act *act, const struct dmdev_info *info, const char *dm_name,
+			  const char *dm_uuid, bool is_hidden)
+{
+	struct cm_errmsg err;
+
+	if (dmdev_rename(info, dm_name, dm_uuid, is_hidden, &act->cookie, &err))
+		act->old_name = err;
+}
+
+int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
+{
+	const struct mir_sub *sub = mir_sub_at(act->mir, index);
+	struct mir_dev *dev = sub_dev(act, index);
+	struct tables t = { .count = 0 };
+	struct data_device device = data_device_of_sub(act->mir, sub);
+	struct dmdev_info info;
+	int r = dmdev_info(device.uuid, &info, err);
+
+	if (!r && act->keeps_lost && !mir_sub_is_complete(sub) && info.exists &&
+	    info.has_live_table && !info.is_suspended) {
+		*dev = info.dev;
+		return 0;
+	}
+	if (!r)
+		r = sub_tables_build(act, index, &t, err);
+	if (!r && info.exists) {
+		device_rename(act, &info, sub->dm_name, device.uuid, true);
+		*dev = info.dev;
+		r = dmdev_renew(device.uuid, t.target, t.count, sub->is_read_only, &act->cookie,
+				err);
+	} else if (!r) {
+		/* What it replaces may have had its name, and is in the old table yet. */
+		r = dmdev_name_free(sub->dm_name, device.uuid, &act->cookie, err);
+		if (!r)
+			r = part_make(act, sub, &t, dev, err);
+	}
+	tables_free(&t);
+	return r;
+}
+
+static int plain_load(const struct act *act, struct cm_errmsg *err)
+{
+	const struct mir *mir = act->mir;
+	struct tables t;
+	int r = tables_build(NULL, &mir->self, &t, err);
+
+	if (!r)
+		r = dmdev_load(act->table.device.uuid, t.target, t.count, mir->is_read_only, err);
+	tables_free(&t);
+	return r;
+}
+
+int act_log_reshape(struct act *act, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < act->mir->log_count; i++)
+		r = act_sub_reshape(act, act->mir->leg_count + i, err);
+	return r;
+}
+
+/* Before its new table: cmirrord asks for the name when that is made. */
+static int mirror_rename(struct act *act, struct cm_errmsg *err)
+{
+	const struct mir *mir = act->mir;
+	struct dmdev_info info;
+	int r = dmdev_info(mir->dm_uuid, &info, err);
+
+	if (r || !info.exists)
+		return r;
+	read_ahead_set(mir, info.dev);
+	device_rename(act, &info, mir->dm_name, mir->dm_uuid, !mir->is_visible);
+	return 0;
+}
+
+int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+{
+	const struct mir *mir = act->mir;
+	int r = mirror_rename(act, err);
+
+	if (!r && mir->is_plain)
+		return plain_load(act, err);
+	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
+		r = act_sub_reshape(act, i, err);
+	return r ? r : table_load(act, gen, client, err);
+}
+
+static bool has_part(struct act *act, struct mir_dev dev)
+{
+	for (uint32_t i = 0; i < mir_sub_count(act->mir); i++)
+		if (mir_dev_equal(*sub_dev(act, i), dev))
+			return true;
+	return false;
+}
+
+int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	int first = 0;
+
+	act_settle(act);
+	for (uint32_t i = 0; i < before->leg_count; i++)
+		if (!has_part(act, before->leg[i]) || !act->table.live.legs.set.count)
+			write_only_down(&before->leg[i], 1, &act->cookie);
+	for (uint32_t i = 0; i < mir_live_sub_count(before); i++)
+		if (!has_part(act, mir_live_sub_at(before, i)))
+			keep_first(&first, part_down(mir_live_sub_at(before, i), act->mir->dm_uuid,
+						     &act->cookie, first ? &ignored : err));
+	act_settle(act);
+	return first;
+}
+
+/* ---- down ---- */
+
+int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *live,
+	      struct cm_errmsg *err)
+{
+	struct mirror_table table = { .device = data_device_of(dm_uuid) };
+	int r = dmdev_info(table.device.uuid, info, err);
+
+	memset(live, 0, sizeof(*live));
+	if (r || !info->exists || !info->has_live_table)
+		return r;
+	r = mirror_table_fill(dm_uuid, info, &table, err);
+	if (!r)
+		*live = table.live;
+	return r == -EBADMSG && data_device_is_layer(&table.device) ? 0 : r;
+}
+
+static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cookie,
+		     struct cm_errmsg *err)
+{
+	char uuid[DMDEV_UUID_BYTES];
+	struct dmdev_info info;
+	int r;
+
+	if (!dev.major)
+		return 0;
+	r = dmdev_info_by_dev(dev, &info, uuid, err);
+	if (r || !info.exists || strncmp(uuid, mirror_uuid, VG_PREFIX_BYTES))
+		return r;
+	return dmdev_remove(uuid, PART_RETRY_MS, cookie, err);
+}
+
+int act_down(const char *dm_uuid, uint32_t retry_ms, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	struct cm_errmsg ignored;
+	struct mir_live live;
+	uint32_t cookie = 0;
+	int first;
+
+	first = act_probe(dm_uuid, &info, &live, err);
+	if (!first)
+		first = dmdev_remove(dm_uuid, retry_ms, &cookie, err);
+	if (!first)
+		first = data_layer_remove(dm_uuid, &cookie, err);
+	if (!first) {
+		/* The parts' nodes must not be probed by udev any more when they go. */
+		dmdev_udev_wait(&cookie);
+		write_only_down(live.leg, live.leg_count, &cookie);
+		for (uint32_t i = 0; i < mir_live_sub_count(&live); i++)
+			keep_first(&first, part_down(mir_live_sub_at(&live, i), dm_uuid, &cookie,
+						     first ? &ignored : err));
+	}
+	dmdev_udev_wait(&cookie);
+	return first;
+}

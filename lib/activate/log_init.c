@@ -1,0 +1,351 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* log_init.c - see log_init.h. */
+#include "lib/activate/log_init.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/bits.h"
+#include "lib/activate/activate.h"
+#include "lib/format/disk.h"
+
+#define ZERO_BYTES	(1u << 20)
+#define SECTOR_BYTES	512u
+
+static int write_all(int fd, const uint8_t *buf, size_t len_bytes, uint64_t off)
+{
+	while (len_bytes) {
+		ssize_t n = pwrite(fd, buf, len_bytes, (off_t)off);
+
+		if (n < 0 && errno == EINTR)
+			continue;
+		if (n <= 0)
+			return n < 0 ? -errno : -EIO;
+		buf += n;
+		off += (uint64_t)n;
+		len_bytes -= (size_t)n;
+	}
+	return 0;
+}
+
+static int zero_all(int fd, uint64_t dev_bytes)
+{
+	uint64_t range[2] = { 0, dev_bytes };
+	uint8_t *zero;
+	int r = 0;
+
+	if (!ioctl(fd, BLKZEROOUT, range))
+		return 0;
+	if (posix_memalign((void **)&zero, DISK_PAGE_BYTES, ZERO_BYTES))
+		return -ENOMEM;
+	memset(zero, 0, ZERO_BYTES);
+	for (uint64_t off = 0; !r && off < dev_bytes; off += ZERO_BYTES) {
+		uint64_t left = dev_bytes - off;
+
+		r = write_all(fd, zero, left < ZERO_BYTES ? (size_t)left : ZERO_BYTES, off);
+	}
+	free(zero);
+	return r;
+}
+
+static int classic_write(int fd, const struct disk_geom *geom, const struct bits *oos)
+{
+	uint8_t *block;
+	int r = 0;
+
+	if (posix_memalign((void **)&block, DISK_PAGE_BYTES, DISK_PAGE_BYTES))
+		return -ENOMEM;
+	/* The header is in block 0: it goes last, so that a torn write leaves no valid log. */
+	for (uint32_t b = geom->classic_pages; !r && b-- > 0;) {
+		disk_classic_encode(geom, b, oos, false, 0, "", block);
+		if (!b)
+			r = fsync(fd) ? -errno : 0;
+		if (!r)
+			r = write_all(fd, block, DISK_PAGE_BYTES, (uint64_t)b * DISK_PAGE_BYTES);
+	}
+	free(block);
+	return r;
+}
+
+static int records_erase(int fd, const struct disk_geom *geom)
+{
+	uint8_t zero[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES))) = { 0 };
+	int r = 0;
+
+	for (uint32_t place = 2; !r && place-- > 0;)
+		r = write_all(fd, zero, sizeof(zero), leg_record_off(geom, place));
+	return r || !fsync(fd) ? r : -errno;
+}
+
+static int write_fd(int fd, uint64_t dev_bytes, uint32_t region_size_sect, const struct bits *oos,
+		    enum log_erase erase, struct cm_errmsg *err)
+{
+	struct disk_geom geom;
+	int r = disk_geom_init(&geom, dev_bytes, oos->count, region_size_sect, DISK_SLOTS_MAX, err);
+
+	if (r)
+		return r;
+	if (erase == LOG_ERASE_ALL) {
+		r = zero_all(fd, dev_bytes);
+		if (!r)
+			r = fsync(fd) ? -errno : 0;
+	}
+	if (!r)
+		r = classic_write(fd, &geom, oos);
+	if (!r)
+		r = fsync(fd) ? -errno : 0;
+	if (!r && erase == LOG_ERASE_RECORDS)
+		r = records_erase(fd, &geom);
+	if (r)
+		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
+	return r;
+}
+
+static int uniform_bits(uint64_t region_count, bool is_in_sync, struct bits *oos,
+			struct cm_errmsg *err)
+{
+	int r = region_count && region_count <= DISK_REGIONS_MAX ? bits_alloc(oos, region_count) :
+								   CM_E_DISK_GEOMETRY;
+
+	if (r)
+		cm_err_set(err, "a log of %llu regions: %s", (unsigned long long)region_count,
+			   cm_strerror(r));
+	else
+		bits_fill(oos, !is_in_sync);
+	return r;
+}
+
+int log_init_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t region_size_sect,
+		bool is_in_sync, struct cm_errmsg *err)
+{
+	struct bits oos;
+	int r = uniform_bits(region_count, is_in_sync, &oos, err);
+
+	if (r)
+		return r;
+	r = write_fd(fd, dev_bytes, region_size_sect, &oos, LOG_ERASE_ALL, err);
+	bits_free(&oos);
+	return r;
+}
+
+static int check_inactive(const char *dm_uuid, const char *lv_name, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	int r = dmdev_info(dm_uuid, &info, err);
+
+	if (r || !info.exists)
+		return r;
+	cm_err_set(err, "%s is active: its log cannot be reinitialized", lv_name);
+	return -EBUSY;
+}
+
+/* An fd, or negative errno with @err. */
+static int copy_open(const struct mir *mir, uint32_t index, struct cm_errmsg *err)
+{
+	const struct mir_sub *copy = &mir->log_copy[index];
+	struct dmdev_info info;
+	char path[64];
+	int fd, r = dmdev_info(data_device_of_sub(mir, copy).uuid, &info, err);
+
+	if (r)
+		return r;
+	if (!info.exists) {
+		cm_err_set(err, "the log %s/%s has no device", mir->vg_name, copy->lv_name);
+		return -ENODEV;
+	}
+	/* devtmpfs makes this node before the ioctl returns; /dev/mapper waits for udev. */
+	(void)snprintf(path, sizeof(path), "/dev/dm-%u", info.dev.minor);
+	fd = open(path, O_RDWR | O_DIRECT | O_CLOEXEC);
+	if (fd >= 0)
+		return fd;
+	r = -errno;
+	cm_err_set(err, "cannot open the log %s/%s as %s: %s", mir->vg_name, copy->lv_name, path,
+		   cm_strerror(r));
+	return r;
+}
+
+/* ---- what is in sync ---- */
+
+static int classic_read(int fd, const struct disk_geom *geom, struct bits *oos)
+{
+	struct disk_classic classic = { .kind = DISK_CLASSIC_FOREIGN };
+	uint8_t *block;
+	int r = 0;
+
+	if (posix_memalign((void **)&block, DISK_PAGE_BYTES, DISK_PAGE_BYTES))
+		return -ENOMEM;
+	for (uint32_t b = 0; !r && b < geom->classic_pages; b++) {
+		ssize_t n = pread(fd, block, DISK_PAGE_BYTES, (off_t)b * DISK_PAGE_BYTES);
+
+		r = n == DISK_PAGE_BYTES ? 0 : n < 0 ? -errno : -EIO;
+		if (!r && !b)
+			disk_classic_decode(block, "", &classic);
+		if (r || classic.kind != DISK_CLASSIC_VALID)
+			break;
+		disk_classic_import(block, b, classic.region_count, oos);
+	}
+	free(block);
+	return r;
+}
+
+int log_look_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t region_size_sect,
+		struct bits *oos, struct cm_errmsg *err)
+{
+	struct disk_geom geom;
+	int r = disk_geom_init(&geom, dev_bytes, region_count, region_size_sect, DISK_SLOTS_MAX,
+			       err);
+
+	if (!r)
+		r = bits_alloc(oos, region_count);
+	if (r)
+		return r;
+	bits_fill(oos, true);
+	r = classic_read(fd, &geom, oos);
+	if (r) {
+		bits_free(oos);
+		cm_err_set(err, "the log cannot be read: %s", cm_strerror(r));
+	}
+	return r;
+}
+
+static int copy_look(const struct mir *mir, uint32_t index, struct bits *oos, struct cm_errmsg *err)
+{
+	int r, fd = copy_open(mir, index, err);
+	struct bits own;
+
+	if (fd < 0)
+		return fd;
+	r = log_look_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir_region_count(mir),
+			mir->region_size_sect, &own, err);
+	(void)close(fd);
+	if (r)
+		return r;
+	bits_or(oos, &own);
+	bits_free(&own);
+	return 0;
+}
+
+int log_look(const struct mir *mir, uint32_t copies, struct bits *oos, struct cm_errmsg *err)
+{
+	int r = bits_alloc(oos, mir_region_count(mir));
+
+	if (r)
+		return r;
+	bits_fill(oos, !copies);
+	for (uint32_t i = 0; !r && i < mir->log_count; i++)
+		if (copies & leg_bit(i))
+			r = copy_look(mir, i, oos, err);
+	if (r)
+		bits_free(oos);
+	return r;
+}
+
+/* The first copy goes last: a leg that alone has lost its records would count as stale. */
+int log_tell(const struct mir *mir, uint32_t copies, const struct bits *oos, enum log_erase erase,
+	     struct cm_errmsg *err)
+{
+	int r = 0;
+
+	for (uint32_t i = mir->log_count; !r && i-- > 0;) {
+		int fd;
+
+		if (!(copies & leg_bit(i)))
+			continue;
+		fd = copy_open(mir, i, err);
+		if (fd < 0)
+			return fd;
+		r = write_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir->region_size_sect, oos,
+			     erase, err);
+		(void)close(fd);
+	}
+	return r;
+}
+
+int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum log_erase erase,
+		 struct cm_errmsg *err)
+{
+	struct bits oos;
+	int r = uniform_bits(mir_region_count(mir), is_in_sync, &oos, err);
+
+	if (r)
+		return r;
+	r = log_tell(mir, copies, &oos, erase, err);
+	bits_free(&oos);
+	return r;
+}
+
+int log_set_legs_equal(const struct mir *mir, struct cm_errmsg *err)
+{
+	uint8_t block[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < mir->log_count; i++) {
+		int fd = copy_open(mir, i, err);
+
+		if (fd < 0)
+			return fd;
+		r = -EIO;
+		if (pread(fd, block, sizeof(block), 0) == DISK_PAGE_BYTES) {
+			disk_classic_set_legs_equal(block);
+			r = write_all(fd, block, sizeof(block), 0);
+		}
+		(void)close(fd);
+	}
+	if (r)
+		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
+	return r;
+}
+
+int log_check_room(const struct mir *mir, struct cm_errmsg *err)
+{
+	struct disk_geom geom;
+
+	if (mir_region_count(mir) > DISK_REGIONS_MAX) {
+		cm_err_set(err, "%s/%s would have %llu regions, and the maximum is %u: increase "
+			   "the region size first (lvconvert -R)", mir->vg_name, mir->lv_name,
+			   (unsigned long long)mir_region_count(mir), DISK_REGIONS_MAX);
+		return -E2BIG;
+	}
+	return mir->has_log ? disk_geom_init(&geom, mir->log.len_sect * SECTOR_BYTES,
+					     mir_region_count(mir), mir->region_size_sect,
+					     DISK_SLOTS_MAX, err) : 0;
+}
+
+/* ---- a log that was never used ---- */
+
+int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
+{
+	struct cm_errmsg undo_err;
+	struct act act;
+	int r, u;
+
+	if (!mir->is_new) {
+		cm_err_set(err, "%s/%s has no tag %s: its log cannot be "
+			   "reinitialized", mir->vg_name,
+			   mir->lv_name, MIR_TAG_NEW);
+		return -EPERM;
+	}
+	if (!mir->has_log)
+		return 0;
+	r = check_inactive(mir->dm_uuid, mir->lv_name, err);
+	for (uint32_t i = 0; !r && i < mir->log_count; i++)
+		r = check_inactive(data_device_of_sub(mir, &mir->log_copy[i]).uuid,
+				   mir->log_copy[i].lv_name, err);
+	if (r)
+		return r;
+	act_init(&act, mir);
+	r = act_log_up(&act, err);
+	if (!r) {
+		act_settle(&act);
+		r = log_tell_all(mir, LOG_COPIES_ALL, is_in_sync, LOG_ERASE_ALL, err);
+	}
+	u = act_undo(&act, r ? &undo_err : err);
+	return r ? r : u;
+}

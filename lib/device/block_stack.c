@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/device/block_stack.h"
+
+#include <glob.h>
+#include <limits.h>
+#include <mntent.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/assert.h"
+
+typedef bool device_test(const char *path, const void *ctx);
+
+/* Does @test hold for the node in /dev of this device, or of any device above it? */
+static bool any_above(const char *dir, device_test *test, const void *ctx)
+{
+	const char *name = basename(dir);
+	char path[PATH_MAX];
+	bool is_found = false;
+	glob_t above;
+
+	(void)snprintf(path, sizeof(path), "/dev/%s", name);
+	if (test(path, ctx))
+		return true;
+	(void)snprintf(path, sizeof(path), "%s/{holders/,%s}*", dir, name);
+	if (glob(path, GLOB_BRACE, NULL, &above))
+		return false;
+	for (size_t i = 0; i < above.gl_pathc && !is_found; i++)
+		is_found = any_above(above.gl_pathv[i], test, ctx);
+	globfree(&above);
+	return is_found;
+}
+
+static bool is_accepted(const char *path, const void *filter)
+{
+	return device_filter_accepts(filter, path);
+}
+
+bool block_stack_is_scanned(const char *dir, const struct device_filter *filter)
+{
+	return any_above(dir, is_accepted, filter);
+}
+
+/* Is @path the device @dev, or a file on it? */
+static bool is_on(const char *path, dev_t dev)
+{
+	struct stat st;
+
+	return *path == '/' && !stat(path, &st) &&
+	       (S_ISBLK(st.st_mode) ? st.st_rdev : st.st_dev) == dev;
+}
+
+/* Does the table in @file have @dev as the source of @mount_point, or with NULL of any entry? */
+static bool is_listed(const char *file, const char *mount_point, dev_t dev)
+{
+	FILE *table = setmntent(file, "re");
+	bool is_found = false;
+
+	if (!table)
+		return false;
+	for (const struct mntent *entry; !is_found && (entry = getmntent(table));)
+		if (!mount_point || !strcmp(entry->mnt_dir, mount_point))
+			is_found = is_on(entry->mnt_fsname, dev);
+	endmntent(table);
+	return is_found;
+}
+
+static bool is_system(const char *path, const void *ctx)
+{
+	static const char *const dirs[] = { "/", "/etc", "/usr", "/var", CM_STATE_DIR };
+	struct stat st;
+
+	(void)ctx;
+	if (stat(path, &st))
+		return false;
+	/* Btrfs reports an anonymous device, and the mount table may only say /dev/root. */
+	for (size_t i = 0; i < CM_ARRAY_COUNT(dirs); i++)
+		if (is_on(dirs[i], st.st_rdev) ||
+		    is_listed("/proc/self/mounts", dirs[i], st.st_rdev))
+			return true;
+	return is_listed("/proc/swaps", NULL, st.st_rdev);
+}
+
+bool block_stack_has_system(const char *dir)
+{
+	return any_above(dir, is_system, NULL);
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * block_stack.h - what depends on a block device, directly or through partitions and other layers.
+ * @dir is the device's directory in sysfs. No disk is read.
+ */
+#ifndef CM_MIRROR_BLOCK_STACK_H
+#define CM_MIRROR_BLOCK_STACK_H
+
+#include "lib/device/device_filter.h"
+
+/* Do LVM commands read it when they scan for PV labels? */
+bool block_stack_is_scanned(const char *dir, const struct device_filter *filter);
+/* Does it hold swap, or a file system without which neither LVM nor the daemons can run? */
+bool block_stack_has_system(const char *dir);
+
+#endif

@@ -1,0 +1,717 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* dmdev.c - one dm_task per question or order. */
+#include "lib/device/dmdev.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/sem.h>
+#include <unistd.h>
+#include <sys/statvfs.h>
+#include <time.h>
+
+#include <libdevmapper.h>
+
+#define RETRY_STEP_MS	100u
+#define UDEV_WAIT_S	15u
+#define UDEV_LATE_WAIT_S 1u
+#define UDEV_ROOM_BYTES	(64u << 10)	/* a few devices, each with a record of a page */
+
+static unsigned int udev_wait_s = UDEV_WAIT_S;
+static bool is_udev_late;
+static void (*dm_line_fn)(const char *line);
+static char dm_last_error[160]; /* libdevmapper's last complaint, for the caller's one line */
+
+static CM_PRINTF(5, 6) void on_dm_log(int level, const char *file, int line, int dm_errno,
+				      const char *fmt, ...)
+{
+	char text[256];
+	va_list args;
+
+	(void)file;
+	(void)line;
+	(void)dm_errno;
+	if ((level & 7) > 4)	/* above a warning */
+		return;
+	va_start(args, fmt);
+	(void)vsnprintf(text, sizeof(text), fmt, args);
+	va_end(args);
+	if ((level & 7) <= 3)
+		(void)snprintf(dm_last_error, sizeof(dm_last_error), "%.150s", text);
+	if (dm_line_fn)
+		dm_line_fn(text);
+}
+
+void dmdev_log_to(void (*fn)(const char *line))
+{
+	dm_line_fn = fn;
+	dm_log_with_errno_init(on_dm_log);
+}
+
+static int failed(struct cm_errmsg *err, const char *what, const char *which)
+{
+	cm_err_set(err, "cannot %s %s%s%s", what, which, *dm_last_error ? ": " : "", dm_last_error);
+	return -EIO;
+}
+
+static struct dm_task *task_by_uuid(int type, const char *dm_uuid)
+{
+	struct dm_task *dmt;
+
+	dm_last_error[0] = '\0';
+	dmt = dm_task_create(type);
+	if (dmt && !dm_task_set_uuid(dmt, dm_uuid)) {
+		dm_task_destroy(dmt);
+		return NULL;
+	}
+	return dmt;
+}
+
+bool dmdev_uuid_has_suffix(const char *dm_uuid)
+{
+	return !strncmp(dm_uuid, "LVM-", 4) && strchr(dm_uuid + 4, '-');
+}
+
+static void info_fill(struct dm_task *dmt, const struct dm_info *got, struct dmdev_info *info)
+{
+	const char *name = dm_task_get_name(dmt);
+
+	memset(info, 0, sizeof(*info));
+	if (!got->exists)
+		return;
+	info->exists = true;
+	info->dev.major = got->major;
+	info->dev.minor = got->minor;
+	info->open_count = got->open_count > 0 ? (uint32_t)got->open_count : 0;
+	info->event_nr = got->event_nr;
+	info->is_suspended = got->suspended;
+	info->is_read_only = got->read_only;
+	info->has_live_table = got->live_table;
+	(void)snprintf(info->name, sizeof(info->name), "%.127s", name ? name : "");
+}
+
+int dmdev_info(const char *dm_uuid, struct dmdev_info *info, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_INFO, dm_uuid);
+	struct dm_info got;
+	int r = 0;
+
+	if (!dmt || !dm_task_run(dmt) || !dm_task_get_info(dmt, &got))
+		r = failed(err, "ask device-mapper for", dm_uuid);
+	else
+		info_fill(dmt, &got, info);
+	if (dmt)
+		dm_task_destroy(dmt);
+	return r;
+}
+
+int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMDEV_UUID_BYTES],
+		      struct cm_errmsg *err)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_INFO);
+	struct dm_info got;
+	const char *dm_uuid;
+	int r = 0;
+
+	dm_last_error[0] = '\0';
+	if (!dmt || !dm_task_set_major(dmt, (int)dev.major) ||
+	    !dm_task_set_minor(dmt, (int)dev.minor) || !dm_task_run(dmt) ||
+	    !dm_task_get_info(dmt, &got)) {
+		r = failed(err, "ask device-mapper for", "a sub-LV of the mirror");
+		goto out;
+	}
+	info_fill(dmt, &got, info);
+	dm_uuid = info->exists ? dm_task_get_uuid(dmt) : "";
+	(void)snprintf(uuid, DMDEV_UUID_BYTES, "%.128s", dm_uuid ? dm_uuid : "");
+out:
+	if (dmt)
+		dm_task_destroy(dmt);
+	return r;
+}
+
+int dmdev_table(const char *dm_uuid, char type[32], char params[DMDEV_PARAMS_BYTES],
+		uint64_t *len_sect, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TABLE, dm_uuid);
+	uint64_t start, len;
+	char *t, *p;
+	struct dm_info got;
+	int r = 0;
+
+	if (!dmt || !dm_task_run(dmt) || !dm_task_get_info(dmt, &got)) {
+		r = failed(err, "read the table of", dm_uuid);
+		goto out;
+	}
+	if (!got.exists || !got.live_table) {
+		cm_err_set(err, "no active device %s", dm_uuid);
+		r = -ENOENT;
+		goto out;
+	}
+	(void)dm_get_next_target(dmt, NULL, &start, &len, &t, &p);
+	if (!t || !p || strlen(t) >= 32 || strlen(p) >= DMDEV_PARAMS_BYTES) {
+		r = failed(err, "read the table of", dm_uuid);
+		goto out;
+	}
+	memcpy(type, t, strlen(t) + 1);
+	memcpy(params, p, strlen(p) + 1);
+	*len_sect = len;
+out:
+	if (dmt)
+		dm_task_destroy(dmt);
+	return r;
+}
+
+static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *write_errors)
+{
+	struct dm_pool *mem = dm_pool_create("status", 512);
+	struct dm_status_mirror *status;
+
+	if (mem && dm_get_status_mirror(mem, params, &status))
+		for (uint32_t i = 0; i < status->dev_count; i++) {
+			if (status->devs[i].health == DM_STATUS_MIRROR_READ_FAILED)
+				*read_errors |= 1u << i;
+			else if (status->devs[i].health != DM_STATUS_MIRROR_ALIVE)
+				*write_errors |= 1u << i;
+		}
+	if (mem)
+		dm_pool_destroy(mem);
+}
+
+bool dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
+	char *type = NULL, *params = NULL;
+	uint64_t start, len;
+	bool is_mirror = false;
+
+	*read_errors = *write_errors = 0;
+	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt)) {
+		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &params);
+		is_mirror = type && params && !strcmp(type, "mirror");
+		if (is_mirror)
+			errors_parse(params, read_errors, write_errors);
+	}
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_mirror;
+}
+
+enum dmdev_legs dmdev_legs_look(const char *dm_uuid)
+{
+	uint32_t read_errors, write_errors;
+
+	dmdev_leg_errors(dm_uuid, &read_errors, &write_errors);
+	if (write_errors)
+		return DMDEV_LEGS_BAD;
+	return read_errors ? DMDEV_LEGS_READ_ERROR : DMDEV_LEGS_GOOD;
+}
+
+/* "striped N CHUNK ...": N areas, a chunk apart; else one. */
+static uint32_t areas_add(const char *type, const char *params, uint64_t at_sect,
+			  uint64_t *start_sect, uint32_t room)
+{
+	unsigned long long chunk_sect = 0;
+	unsigned int stripes = 1;
+	uint32_t n = 0;
+
+	if (strcmp(type, "striped") || sscanf(params, "%u %llu", &stripes, &chunk_sect) != 2)
+		stripes = 1;
+	while (n < stripes && n < room) {
+		start_sect[n] = at_sect + n * chunk_sect;
+		n++;
+	}
+	return n;
+}
+
+uint32_t dmdev_areas(struct mir_dev dev, uint64_t *start_sect, uint32_t count)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_TABLE);
+	char *type = NULL, *params = NULL;
+	uint64_t start, len;
+	void *next = NULL;
+	uint32_t n = 0;
+
+	if (dmt && dm_task_set_major(dmt, (int)dev.major) &&
+	    dm_task_set_minor(dmt, (int)dev.minor) && dm_task_run(dmt)) {
+		do {
+			next = dm_get_next_target(dmt, next, &start, &len, &type, &params);
+			if (type && params)
+				n += areas_add(type, params, start, start_sect + n, count - n);
+		} while (next && n < count);
+	}
+	if (dmt)
+		dm_task_destroy(dmt);
+	if (!n)
+		start_sect[n++] = 0;
+	return n;
+}
+
+/* LVM's choice (lib/activate/dev_manager.c): parts of an LV get their /dev/mapper node and nothing
+ * else. */
+static uint16_t udev_flags(bool is_hidden)
+{
+	uint16_t flags = 0;
+
+	if (is_hidden)
+		flags |= DM_UDEV_DISABLE_SUBSYSTEM_RULES_FLAG | DM_UDEV_DISABLE_DISK_RULES_FLAG |
+			 DM_UDEV_DISABLE_OTHER_RULES_FLAG;
+	if (dm_udev_get_sync_support())
+		flags |= DM_UDEV_DISABLE_LIBRARY_FALLBACK;
+	return flags;
+}
+
+static bool targets_add(struct dm_task *dmt, const struct dmdev_target *target, uint32_t count)
+{
+	for (uint32_t i = 0; i < count; i++)
+		if (!dm_task_add_target(dmt, target[i].start_sect, target[i].len_sect,
+					target[i].type, target[i].params))
+			return false;
+	return true;
+}
+
+static struct dm_task *create_task(const struct dmdev_create *c)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, c->dm_uuid);
+	uint16_t priority = c->is_snapshot ? DM_UDEV_LOW_PRIORITY_FLAG : 0;
+
+	if (!dmt)
+		return NULL;
+	if (!dm_task_set_name(dmt, c->dm_name) ||
+	    !dm_task_set_cookie(dmt, c->cookie, udev_flags(c->is_hidden) | priority) ||
+	    (c->is_read_only && !dm_task_set_ro(dmt)) ||
+	    !targets_add(dmt, c->target, c->target_count)) {
+		dm_task_destroy(dmt);
+		return NULL;
+	}
+	return dmt;
+}
+
+int dmdev_create(const struct dmdev_create *create, struct mir_dev *dev, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = create_task(create);
+	struct dm_info got;
+	int r = 0;
+
+	if (!dmt)
+		return failed(err, "prepare device", create->dm_name);
+	if (!dm_task_run(dmt)) {
+		r = dm_task_get_errno(dmt) == EEXIST ? -EEXIST : -EIO;
+		(void)failed(err, "activate device", create->dm_name);
+	} else if (!dm_task_get_info(dmt, &got) || !got.exists) {
+		r = failed(err, "activate device", create->dm_name);
+	} else {
+		dev->major = got.major;
+		dev->minor = got.minor;
+	}
+	dm_task_destroy(dmt);
+	return r;
+}
+
+int dmdev_create_empty(const struct dmdev_create *create, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, create->dm_uuid);
+	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, "activate device", create->dm_name);
+}
+
+/* By name: without udev, the library creates the node of that name. */
+int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_RESUME);
+	struct dm_info got;
+	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) &&
+		       dm_task_set_cookie(dmt, create->cookie, udev_flags(create->is_hidden)) &&
+		       dm_task_run(dmt) && dm_task_get_info(dmt, &got);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	if (!is_done)
+		return failed(err, "activate device", create->dm_name);
+	*dev = (struct mir_dev){ got.major, got.minor };
+	return 0;
+}
+
+static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES]);
+
+static bool rename_to(const char *name, const char *to, bool is_hidden, uint32_t *cookie)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_RENAME);
+	bool is_done;
+
+	dm_last_error[0] = '\0';
+	is_done = dmt && dm_task_set_name(dmt, name) && dm_task_set_newname(dmt, to) &&
+		  dm_task_set_cookie(dmt, cookie, udev_flags(is_hidden)) && dm_task_run(dmt);
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done;
+}
+
+int dmdev_name_free(const char *dm_name, const char *dm_uuid, uint32_t *cookie,
+		    struct cm_errmsg *err)
+{
+	char uuid[DMDEV_UUID_BYTES], to[DMDEV_NAME_BYTES];
+
+	if (uuid_of(dm_name, uuid) || !strcmp(uuid, dm_uuid))
+		return 0;
+	for (unsigned int i = 1; i < 10; i++) {
+		if (i == 1)
+			(void)snprintf(to, sizeof(to), "%.120s-old", dm_name);
+		else
+			(void)snprintf(to, sizeof(to), "%.120s-old%u", dm_name, i);
+		if (uuid_of(to, uuid) && rename_to(dm_name, to, true, cookie))
+			return 0;
+	}
+	return failed(err, "rename device", dm_name);
+}
+
+int dmdev_rename(const struct dmdev_info *info, const char *dm_name, const char *dm_uuid,
+		 bool is_hidden, uint32_t *cookie, struct cm_errmsg *err)
+{
+	int r;
+
+	if (!strcmp(info->name, dm_name))
+		return 0;
+	r = dmdev_name_free(dm_name, dm_uuid, cookie, err);
+	if (!r && !rename_to(info->name, dm_name, is_hidden, cookie))
+		r = failed(err, "rename device", info->name);
+	return r;
+}
+
+static FILE *read_ahead_open(struct mir_dev dev, const char *mode)
+{
+	char path[64];
+
+	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/queue/read_ahead_kb", dev.major,
+		       dev.minor);
+	return fopen(path, mode);
+}
+
+void dmdev_read_ahead(struct mir_dev dev, uint32_t read_ahead_sect)
+{
+	FILE *file = read_ahead_open(dev, "we");
+
+	if (!file)
+		return;
+	(void)fprintf(file, "%u", read_ahead_sect / 2);
+	(void)fclose(file);
+}
+
+/* False: unknown. */
+static bool read_ahead_get(const char *dm_uuid, struct mir_dev *dev, uint32_t *read_ahead_sect)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+	unsigned int kib = 0;
+	bool is_known;
+	FILE *file;
+
+	if (dmdev_info(dm_uuid, &info, &ignored) || !info.exists)
+		return false;
+	file = read_ahead_open(info.dev, "re");
+	if (!file)
+		return false;
+	is_known = fscanf(file, "%u", &kib) == 1;
+	(void)fclose(file);
+	*dev = info.dev;
+	*read_ahead_sect = kib * 2;
+	return is_known;
+}
+
+static void sleep_ms(uint32_t ms)
+{
+	struct timespec ts = { .tv_sec = ms / 1000, .tv_nsec = (long)(ms % 1000) * 1000000 };
+
+	(void)nanosleep(&ts, NULL);
+}
+
+/* By the name that was just seen for the uuid: without udev the library removes the node of that
+ * name. */
+static bool remove_once(const char *name, bool is_deferred, uint32_t *cookie)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_REMOVE);
+	bool is_done;
+
+	dm_last_error[0] = '\0';
+	is_done = dmt && dm_task_set_name(dmt, name) &&
+		  (!is_deferred || dm_task_deferred_remove(dmt)) &&
+		  dm_task_set_cookie(dmt, cookie, udev_flags(false)) && dm_task_run(dmt);
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done;
+}
+
+int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+
+	for (uint32_t waited_ms = 0;; waited_ms += RETRY_STEP_MS) {
+		int r = dmdev_info(dm_uuid, &info, err);
+
+		if (r || !info.exists)
+			return r;
+		if (!info.open_count && remove_once(info.name, false, cookie))
+			return 0;
+		if (waited_ms >= retry_ms)
+			break;
+		sleep_ms(RETRY_STEP_MS);
+	}
+	if (info.open_count) {
+		cm_err_set(err, "device %s is in use (open count %u)", info.name, info.open_count);
+		return -EBUSY;
+	}
+	return failed(err, "remove device", info.name);
+}
+
+int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct dmdev_target error = { .type = "error", .params = "" };
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct dmdev_info info;
+	int r = dmdev_remove(dm_uuid, 0, cookie, err);
+
+	if (r != -EBUSY)
+		return r;
+	r = dmdev_info(dm_uuid, &info, err);
+	if (!r)
+		r = dmdev_table(dm_uuid, type, params, &error.len_sect, err);
+	if (!r)
+		r = dmdev_renew(dm_uuid, &error, 1, info.is_read_only, cookie, err);
+	if (!r && !remove_once(info.name, true, cookie))
+		r = failed(err, "remove device", info.name);
+	return r;
+}
+
+bool dmdev_has_target(const char *type)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_GET_TARGET_VERSION);
+	bool is_known = dmt && dm_task_set_name(dmt, type) && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_known;
+}
+
+int dmdev_udev_has_room(struct cm_errmsg *err)
+{
+	struct statvfs run;
+
+	if (statvfs("/run", &run))
+		return 0;	/* no udev, then */
+	if ((uint64_t)run.f_bfree * run.f_frsize >= UDEV_ROOM_BYTES &&
+	    (run.f_ffree || !run.f_files))
+		return 0;
+	cm_err_set(err, "No space left on /run: udev cannot create devices until you free some");
+	return -ENOSPC;
+}
+
+void dmdev_udev_limit(unsigned int wait_s)
+{
+	udev_wait_s = wait_s;
+}
+
+bool dmdev_udev_is_late(void)
+{
+	return is_udev_late;
+}
+
+/* The link of a removed device would lead to the next device that gets its number. */
+static void dangling_links_remove(void)
+{
+	static const char prefix[] = "../dm-";
+	char target[sizeof(prefix)] = "";
+	glob_t links;
+
+	if (glob("/dev/*/*", GLOB_NOSORT, NULL, &links))
+		return;
+	for (char **path = links.gl_pathv; *path; path++)
+		if (readlink(*path, target, strlen(prefix)) == (ssize_t)strlen(prefix) &&
+		    !strcmp(target, prefix) && access(*path, F_OK) && errno == ENOENT)
+			(void)unlink(*path);
+	globfree(&links);
+}
+
+/* A cookie is the key of a semaphore that counts its owner and the unfinished events. */
+static bool udev_events_wait(int semaphore)
+{
+	struct timespec limit = { .tv_sec = is_udev_late ? UDEV_LATE_WAIT_S : udev_wait_s };
+	struct sembuf only_owner[] = { { .sem_op = -1 }, { .sem_op = 0 } };
+
+	while (semtimedop(semaphore, only_owner, CM_ARRAY_COUNT(only_owner), &limit))
+		if (errno != EINTR)
+			return errno != EAGAIN;
+	return true;
+}
+
+void dmdev_udev_wait(uint32_t *cookie)
+{
+	int semaphore;
+
+	if (!*cookie)
+		return;
+	semaphore = semget((key_t)*cookie, 1, 0);
+	*cookie = 0;
+	if (!udev_events_wait(semaphore) && !is_udev_late) {
+		is_udev_late = true;
+		if (dm_line_fn)
+			dm_line_fn("udev has not answered in time: its links in /dev may be late");
+	}
+	(void)semctl(semaphore, 0, IPC_RMID);
+	if (is_udev_late)
+		dangling_links_remove();
+	dm_task_update_nodes();
+}
+
+/* *is_new: there is an inactive table now; without @may_be_same there always is. */
+static int load(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
+		bool is_read_only, bool may_be_same, bool *is_new, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_RELOAD, dm_uuid);
+	struct dm_info got = { .inactive_table = 0 };
+	bool is_done = dmt && (!is_read_only || dm_task_set_ro(dmt)) &&
+		       (!may_be_same || dm_task_suppress_identical_reload(dmt)) &&
+		       targets_add(dmt, target, target_count) && dm_task_run(dmt) &&
+		       dm_task_get_info(dmt, &got);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	*is_new = got.inactive_table;
+	return is_done ? 0 : failed(err, "load a table for", dm_uuid);
+}
+
+int dmdev_load(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
+	       bool is_read_only, struct cm_errmsg *err)
+{
+	bool is_new;
+
+	return load(dm_uuid, target, target_count, is_read_only, false, &is_new, err);
+}
+
+static int simple(int type, const char *what, const char *dm_uuid, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(type, dm_uuid);
+	bool is_done = dmt && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, what, dm_uuid);
+}
+
+int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TARGET_MSG, dm_uuid);
+	bool is_done = dmt && dm_task_set_sector(dmt, 0) && dm_task_set_message(dmt, text) &&
+		       dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, "send a message to", dm_uuid);
+}
+
+int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err)
+{
+	return simple(DM_DEVICE_CLEAR, "clear the inactive table of", dm_uuid, err);
+}
+
+int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_SUSPEND, dm_uuid);
+	bool is_done = dmt && dm_task_no_flush(dmt) && dm_task_skip_lockfs(dmt) && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, "suspend", dm_uuid);
+}
+
+void dmdev_cookie_create(uint32_t *cookie)
+{
+	*cookie = 0;
+	if (!dm_udev_create_cookie(cookie))
+		*cookie = 0;
+}
+
+static int resume(const char *dm_uuid, bool is_hidden, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_RESUME, dm_uuid);
+	bool is_done =
+		dmt && dm_task_set_cookie(dmt, cookie, udev_flags(is_hidden)) && dm_task_run(dmt);
+
+	if (dmt)
+		dm_task_destroy(dmt);
+	return is_done ? 0 : failed(err, "resume", dm_uuid);
+}
+
+int dmdev_resume(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct mir_dev dev;
+	uint32_t ahead_sect;
+	bool is_known = read_ahead_get(dm_uuid, &dev, &ahead_sect);
+	int r = resume(dm_uuid, dmdev_uuid_has_suffix(dm_uuid), cookie, err);
+
+	if (!r && is_known)
+		dmdev_read_ahead(dev, ahead_sect);
+	return r;
+}
+
+int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
+		bool is_read_only, uint32_t *cookie, struct cm_errmsg *err)
+{
+	bool is_new = false;
+	int r = load(dm_uuid, target, target_count, is_read_only, true, &is_new, err);
+
+	if (!r && is_new)
+		r = dmdev_suspend(dm_uuid, err);
+	/* Also when it was found suspended. */
+	return r ? r : resume(dm_uuid, true, cookie, err);
+}
+
+static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES])
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_INFO);
+	const char *found = NULL;
+
+	if (dmt && dm_task_set_name(dmt, name) && dm_task_run(dmt))
+		found = dm_task_get_uuid(dmt);
+	(void)snprintf(uuid, DMDEV_UUID_BYTES, "%.128s", found ? found : "");
+	if (dmt)
+		dm_task_destroy(dmt);
+	return *uuid ? 0 : -ENOENT;
+}
+
+int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, const char *uuid),
+	       void *ctx, struct cm_errmsg *err)
+{
+	return dmdev_each_named("", uuid_prefix, fn, ctx, err);
+}
+
+int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
+		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+		     struct cm_errmsg *err)
+{
+	struct dm_task *dmt = dm_task_create(DM_DEVICE_LIST);
+	struct dm_names *names = NULL;
+	char uuid[DMDEV_UUID_BYTES];
+	uint32_t next = 0;
+
+	if (dmt && dm_task_run(dmt))
+		names = dm_task_get_names(dmt);
+	if (!names) {
+		if (dmt)
+			dm_task_destroy(dmt);
+		return failed(err, "list", "the device-mapper devices");
+	}
+	for (; names->dev; names = (struct dm_names *)(void *)((char *)names + next)) {
+		if (!strncmp(names->name, name_prefix, strlen(name_prefix)) &&
+		    !uuid_of(names->name, uuid) && !strncmp(uuid, uuid_prefix, strlen(uuid_prefix)))
+			fn(ctx, names->name, uuid);
+		next = names->next;
+		if (!next)
+			break;
+	}
+	dm_task_destroy(dmt);
+	return 0;
+}

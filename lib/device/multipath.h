@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* multipath.h - dm-multipath maps. Reads sysfs and asks device-mapper, so no disk can block it. */
+#ifndef CM_MIRROR_MULTIPATH_H
+#define CM_MIRROR_MULTIPATH_H
+
+#include "lib/device/device_id.h"
+
+struct multipath_state {
+	bool has_path;
+	bool queues;	/* queue_if_no_path */
+};
+
+/* Returns false if there is no multipath map of this name. */
+bool multipath_read(const char *name, struct multipath_state *state);
+/* Returns whether it succeeded. Turning it off fails the I/O that is queued. */
+bool multipath_set_queueing(const char *name, bool queues);
+
+struct multipath_map {
+	const char *name;
+	const char *dir;	/* in sysfs */
+	struct multipath_state state;
+};
+
+/* @map is valid during the call. */
+typedef void multipath_fn(void *ctx, const struct multipath_map *map);
+/* Calls @fn for each map of this node. */
+void multipath_each(multipath_fn *fn, void *ctx);
+/* Calls @fn for each map below @dev, also through partitions and other layers. */
+void multipath_each_below(struct mir_dev dev, multipath_fn *fn, void *ctx);
+
+#endif

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* mir_add_snapshot.c - LVM joins an origin and a COW LV by a third LV with a snapshot segment. */
+#include "lib/edit/mir_add_snapshot.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/edit/mir_edit_int.h"
+#include "lib/format/snap_store.h"
+
+struct request {
+	const char *cow_lv, *name;
+	uint32_t chunk_sect;
+};
+
+static int cow_check(struct mir_edit *e, const struct request *request,
+		     const struct dm_config_node *cow)
+{
+	struct mir_sub sub;
+	int r;
+
+	if (!cow || !mir_src_has_word(cow, "tags", MIR_TAG_NEW) ||
+	    !strcmp(cow->key, e->mir->lv_name) || mir_src_is_in_use(&e->src, cow->key)) {
+		cm_err_set(e->src.err, "%s/%s cannot become a snapshot: it is not a new, unused LV",
+			   e->src.vg_name, request->cow_lv);
+		return cow ? -EPERM : -ENOENT;
+	}
+	r = mir_src_sub(&e->src, cow->key, &sub);
+	if (r)
+		return r;
+	return snap_geometry_check(request->chunk_sect, e->mir->len_sect, sub.len_sect, e->src.err);
+}
+
+static void new_tag_drop(struct dm_config_node *cow)
+{
+	struct dm_config_node *tags = mir_edit_child(cow, "tags", true);
+	struct dm_config_value **at = &tags->v;
+
+	if (!tags->v->next) {
+		mir_edit_value_drop(cow, "tags");
+		return;
+	}
+	while (*at && ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, MIR_TAG_NEW) != 0))
+		at = &(*at)->next;
+	if (*at)
+		*at = (*at)->next;
+	dm_config_value_set_format_flags(tags->v, DM_CONFIG_VALUE_FMT_COMMON_ARRAY);
+}
+
+static int segment_lv_add(struct mir_edit *e, const struct request *request)
+{
+	struct dm_config_node *lv, **end = &e->lvs->child;
+	char name[32], text[1024];
+	unsigned int nr = 0;
+
+	do
+		(void)snprintf(name, sizeof(name), "snapshot%u", nr++);
+	while (mir_edit_child(e->lvs, name, false));
+	(void)snprintf(text, sizeof(text),
+		       "%s { id = \"new\" status = [\"READ\", \"WRITE\", \"VISIBLE\"] flags = [] "
+		       "segment_count = 1 segment1 { start_extent = 0 extent_count = %" PRIu64
+		       " type = \"snapshot\" chunk_size = %u origin = \"%s\" "
+		       "cow_store = \"%s\" } }",
+		       name, e->mir->len_sect / e->src.extent_sect, request->chunk_sect,
+		       e->mir->lv_name, request->name);
+	lv = mir_edit_parse(e, text);
+	if (!lv)
+		return -ENOMEM;
+	while (*end)
+		end = &(*end)->sib;
+	lv->parent = e->lvs;
+	*end = lv;
+	return mir_edit_id_renew(e, lv);
+}
+
+static int snapshot_add(struct mir_edit *e, const void *arg)
+{
+	static const char *const visible[] = { "VISIBLE", NULL };
+	const struct request *request = arg;
+	struct dm_config_node *cow = mir_edit_child(e->lvs, request->cow_lv, false);
+	int r = cow_check(e, request, cow);
+
+	if (!r)
+		r = mir_edit_name_check(e, request->name);
+	if (r)
+		return r;
+	cow->key = request->name;
+	new_tag_drop(cow);
+	mir_edit_value_drop(cow, "lock_args");	/* the origin's lock covers it */
+	r = mir_edit_filter(e, cow, visible, false);
+	return r ? r : segment_lv_add(e, request);
+}
+
+int mir_edit_snapshot(const char *text, const char *vg_name, const char *origin, const char *cow_lv,
+		      const char *name, uint32_t chunk_sect, char **out, struct cm_errmsg *err)
+{
+	const struct request request = { cow_lv, name, chunk_sect };
+	struct mir *mir;
+	int r = mir_any_from_text(text, vg_name, origin, &mir, err);
+
+	if (r)
+		return r;
+	r = mir_edit_run_on(text, mir, snapshot_add, &request, out, err);
+	mir_free(mir);
+	return r;
+}

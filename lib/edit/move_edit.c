@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/edit/move_edit.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/edit/mir_edit_int.h"
+
+#define REGION_SECT	4096U		/* LVM's default */
+#define REGIONS_WANTED	(1U << 20)	/* at most */
+
+static void tag_drop(struct dm_config_node *lv, const char *tag)
+{
+	struct dm_config_node *tags = mir_edit_child(lv, "tags", true);
+
+	for (struct dm_config_value **at = tags ? &tags->v : NULL; at && *at; at = &(*at)->next) {
+		if ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, tag) != 0)
+			continue;
+		if (tags->v->next)
+			*at = (*at)->next;
+		else
+			mir_edit_value_drop(lv, "tags");
+		return;
+	}
+}
+
+static int tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *tag)
+{
+	struct dm_config_node *tags = mir_edit_parse(e, "tags=[\"tag\"]");
+	const struct dm_config_node *old = mir_edit_child(lv, "tags", true);
+
+	if (!tags)
+		return -ENOMEM;
+	tags->v->v.str = tag;
+	if (mir_src_list(lv, "tags"))
+		tags->v->next = old->v;
+	mir_edit_value_drop(lv, "tags");
+	tags->parent = lv;
+	tags->sib = lv->child;
+	lv->child = tags;
+	return 0;
+}
+
+/* ---- start ---- */
+
+static int start(struct mir_edit *e, const void *tag)
+{
+	static const char *const kept[] = { "READ", "WRITE", "WRITE_LOCKED", NULL };
+	const char *name = mir_src_join(&e->src, e->mir->lv_name, MOVE_NEW_SUFFIX);
+	struct dm_config_node *lv = name ? mir_edit_child(e->lvs, name, false) : NULL;
+
+	if (!lv || !mir_src_has_word(lv, "tags", MIR_TAG_NEW)) {
+		cm_err_set(e->src.err, "no extents are reserved for moving %s/%s", e->src.vg_name,
+			   e->mir->lv_name);
+		return -ENOENT;
+	}
+	lv->key = mir_src_join(&e->src, e->mir->lv_name, MOVE_SUFFIX);
+	tag_drop(lv, MIR_TAG_NEW);
+	mir_edit_value_drop(lv, "lock_args");
+	if (!lv->key || mir_edit_filter(e, lv, kept, true))
+		return -ENOMEM;
+	return tag_add(e, mir_edit_child(e->lvs, e->mir->lv_name, false), tag);
+}
+
+static uint32_t region_size(uint64_t len_sect)
+{
+	uint32_t sect = REGION_SECT;
+
+	while (sect > len_sect)
+		sect /= 2;
+	while (len_sect / sect > REGIONS_WANTED && sect < 1U << 30)
+		sect *= 2;
+	return sect;
+}
+
+static int start_check(const char *text, const struct mir *before, struct cm_errmsg *err)
+{
+	struct mir *mir = NULL;
+	int r = mir_from_text(text, before->vg_name, before->lv_name, &mir, err);
+
+	if (!r && !mir->move->range_count) {
+		cm_err_set(err, "the extents of %s/%s have changed: try again", mir->vg_name,
+			   mir->lv_name);
+		r = -EINVAL;
+	}
+	mir_free(mir);
+	return r;
+}
+
+int move_edit_start(const char *text, const char *vg_name, const char *lv_name, char **out,
+		    struct cm_errmsg *err)
+{
+	char *wrapped = NULL, *edited = NULL;
+	struct mir *mir = NULL;
+	int r = mir_any_from_text(text, vg_name, lv_name, &mir, err);
+
+	if (!r && mir->move) {
+		cm_err_set(err, "%s/%s is already being moved", vg_name, lv_name);
+		r = -EBUSY;
+	}
+	if (!r && mir->is_plain)
+		r = mir_edit_wrap(text, vg_name, lv_name, region_size(mir->len_sect), &wrapped,
+				  err);
+	if (!r)
+		r = mir_edit_run(wrapped ? wrapped : text, vg_name, lv_name, start,
+				 wrapped ? MOVE_TAG_PLAIN : MOVE_TAG, &edited, err);
+	if (!r)
+		r = start_check(edited, mir, err);
+	if (r)
+		free(edited);
+	else
+		*out = edited;
+	free(wrapped);
+	mir_free(mir);
+	return r;
+}
+
+/* ---- finish ---- */
+
+/* NULL without memory. */
+static struct dm_config_node *segment_make(struct mir_edit *e, const struct mir_seg *seg,
+					   uint32_t number)
+{
+	uint64_t extent_sect = e->src.extent_sect;
+	struct dm_config_node *node;
+	char *text = NULL;
+	size_t size = 0;
+	FILE *out = open_memstream(&text, &size);
+
+	if (!out)
+		return NULL;
+	(void)fprintf(out, "segment%u { start_extent=%" PRIu64 " extent_count=%" PRIu64
+		      " type=\"striped\" stripe_count=%u ", number, seg->start_sect / extent_sect,
+		      seg->len_sect / extent_sect, seg->area_count);
+	if (seg->area_count > 1)
+		(void)fprintf(out, "stripe_size=%u ", seg->stripe_sect);
+	for (uint32_t i = 0; i < seg->area_count; i++) {
+		const struct dm_config_node *pv = mir_src_pv(&e->src, seg->area[i].pv_uuid);
+		uint64_t base = (uint64_t)dm_config_find_int64(pv->child, "pe_start", 0);
+
+		(void)fprintf(out, "%s\"%s\", %" PRIu64, i ? ", " : "stripes=[", pv->key,
+			      (seg->area[i].off_sect - base) / extent_sect);
+	}
+	(void)fputs("] }", out);
+	node = fclose(out) ? NULL : mir_edit_parse(e, text);
+	free(text);
+	return node;
+}
+
+/* Gives @lv the segments that @sub has after the move. */
+static int segments_write(struct mir_edit *e, const struct mir_sub *sub, struct dm_config_node *lv)
+{
+	struct dm_config_node *last = NULL;
+	struct mir_sub moved;
+
+	if (move_map(e->mir, sub, &moved) < 0)
+		return -ENOMEM;
+	for (uint32_t i = 0; i < moved.seg_count; i++) {
+		struct dm_config_node *seg = segment_make(e, &moved.seg[i], i + 1);
+
+		if (!seg)
+			return -ENOMEM;
+		if (last)
+			last->sib = seg;
+		else
+			mir_edit_segments_replace(lv, seg);
+		seg->parent = lv;
+		last = seg;
+	}
+	mir_edit_child(lv, "segment_count", true)->v->v.i = moved.seg_count;
+	return 0;
+}
+
+static int finish(struct mir_edit *e, const void *unused)
+{
+	const struct mir *mir = e->mir;
+	struct dm_config_node *lv = mir_edit_child(e->lvs, mir->lv_name, false);
+	int r = 0;
+
+	(void)unused;
+	if (!mir->move) {
+		cm_err_set(e->src.err, "%s/%s is not being moved", mir->vg_name, mir->lv_name);
+		return -EALREADY;
+	}
+	tag_drop(lv, mir->move->tag);
+	if (mir->move->destination_lv)
+		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->move->destination_lv, false));
+	if (mir_real_leg_count(mir) == 1) {
+		mir_edit_log_unlink(e);
+		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->leg[0].lv_name, false));
+		return segments_write(e, &mir->leg[0], lv);
+	}
+	for (uint32_t i = 0; !r && i < mir_sub_count(mir); i++) {
+		const struct mir_sub *sub = mir_sub_at(mir, i);
+
+		if (i < mir_real_leg_count(mir) || i >= mir->leg_count)
+			r = segments_write(e, sub, mir_edit_child(e->lvs, sub->lv_name, false));
+	}
+	return r;
+}
+
+int move_edit_finish(const char *text, const char *vg_name, const char *lv_name, char **out,
+		     struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, finish, NULL, out, err);
+}

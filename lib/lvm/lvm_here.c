@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* lvm_here.c - see lvm_here.h. */
+#include "lib/lvm/lvm_here.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <lvm2cmd.h>
+
+/* The log function gets no argument of ours. */
+static struct {
+	void (*line)(void *ctx, const char *text);
+	void *ctx;
+	void (*observer)(void *ctx, const char *text);
+	void *observer_ctx;
+	struct lvm_size *size;
+	char complaint[256];		/* the first */
+	char disks[LVM_DISKS_BYTES + 16];	/* a word; "" = all */
+	bool is_disks_config;		/* that word is a --config */
+} here;
+
+static void on_message(int level, const char *file, int line, int dm_errno, const char *text)
+{
+	struct lvm_size said;
+
+	(void)file;
+	(void)line;
+	(void)dm_errno;
+	level &= 7;	/* higher bits route the text inside lvm */
+	if (here.observer)
+		here.observer(here.observer_ctx, text);
+	if (here.size && lvm_said_size(text, &said))
+		*here.size = said;
+	if (level > LVM2_LOG_PRINT)
+		return;
+	if (level <= LVM2_LOG_ERROR && !*here.complaint)
+		(void)snprintf(here.complaint, sizeof(here.complaint), "%.255s", text);
+	if (here.line)
+		here.line(here.ctx, text);
+}
+
+/* 'word' 'word' ...: free() it. NULL with *bad = the word that cannot be said so, or without
+ * memory. */
+static char *quote(const char *const *word, size_t count, const char **bad)
+{
+	size_t size = strlen(here.disks) + 2;
+	bool adds_disks = *here.disks;
+	char *all, *at;
+
+	*bad = NULL;
+	for (size_t i = 0; i < count; i++) {
+		if (strchr(word[i], '\'') && strchr(word[i], '"')) {
+			*bad = word[i];
+			return NULL;
+		}
+		size += strlen(word[i]) + 3;
+		if (!strncmp(word[i], "--config", 8) && here.is_disks_config)
+			adds_disks = false;	/* lvm takes one only */
+	}
+	all = at = malloc(size);
+	for (size_t i = 0; all && i < count; i++) {
+		char q = strchr(word[i], '\'') ? '"' : '\'';
+
+		at += snprintf(at, size - (size_t)(at - all), "%s%c%s%c", i ? " " : "", q, word[i],
+			       q);
+	}
+	if (all && adds_disks)
+		(void)snprintf(at, size - (size_t)(at - all), " %s", here.disks);
+	return all;
+}
+
+void lvm_here_observe(void (*fn)(void *ctx, const char *text), void *ctx)
+{
+	here.observer = fn;
+	here.observer_ctx = ctx;
+}
+
+void lvm_here_disks(const char *list)
+{
+	here.is_disks_config = !*list;
+	(void)snprintf(here.disks, sizeof(here.disks), "%s%s",
+		       *list ? "--devices=" : "--config=devices/ignore_suspended_devices=1", list);
+}
+
+/*
+ * LVM asks some questions despite --yes, as when it extends a mirror created with --nosync. It must
+ * not wait for the answer on our standard input. Returns a copy of that input, or a negative errno.
+ */
+static int input_replace(const char *const *word, size_t count)
+{
+	int r = 0, answer[2], saved = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+	bool is_yes = false;
+
+	if (saved < 0)
+		return -errno;
+	for (size_t i = 0; i < count; i++)
+		is_yes |= !strcmp(word[i], "--yes");
+	if (pipe(answer)) {
+		r = -errno;
+	} else {
+		if (write(answer[1], is_yes ? "y\n" : "n\n", 2) < 0 ||
+		    dup2(answer[0], STDIN_FILENO) < 0)
+			r = -errno;
+		(void)close(answer[0]);
+		(void)close(answer[1]);
+	}
+	if (r)
+		(void)close(saved);
+	return r ? r : saved;
+}
+
+int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
+		 void *ctx, struct lvm_size *size, struct cm_errmsg *err)
+{
+	const char *bad;
+	char *all = quote(word, count, &bad);
+	mode_t mask = umask(022);
+	void *handle;
+	int code, input;
+
+	(void)umask(mask);
+	if (!all) {
+		cm_err_set(err, "%s%s", bad ? bad : "a command",
+			   bad ? ": an argument with both kinds of quotes cannot be passed on" :
+				 ": no memory");
+		return bad ? -EINVAL : -ENOMEM;
+	}
+	input = input_replace(word, count);
+	if (input < 0) {
+		cm_err_set(err, "cannot run %s: %s", word[0], cm_strerror(input));
+		free(all);
+		return input;
+	}
+	here.line = line;
+	here.ctx = ctx;
+	here.size = size;
+	if (size)
+		memset(size, 0, sizeof(*size));
+	here.complaint[0] = '\0';
+	lvm2_log_fn(on_message);
+	handle = lvm2_init();
+	code = handle ? lvm2_run(handle, all) : LVM2_PROCESSING_FAILED;
+	if (handle)
+		lvm2_exit(handle);
+	(void)dup2(input, STDIN_FILENO);
+	(void)close(input);
+	clearerr(stdin);
+	(void)umask(mask);	/* the library has its own */
+	free(all);
+	if (code == LVM2_COMMAND_SUCCEEDED)
+		return 0;
+	if (*here.complaint)
+		cm_err_set(err, "%s", here.complaint);
+	else
+		cm_err_set(err, "%s failed without a message", word[0]);
+	return code == LVM2_INVALID_PARAMETERS ? -EINVAL : -EIO;
+}

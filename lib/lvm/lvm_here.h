@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * lvm_here.h - a stock lvm command in this process, by liblvm2cmd.
+ *
+ * It leaves things behind in the process (memory, file descriptors, settings of its handle), so it
+ * is for processes that end with their work. Why at all: the second run needs neither exec nor page
+ * faults, and writers may be waiting for it. One thread: the library has one log function for the
+ * process.
+ */
+#ifndef CM_MIRROR_LVM_HERE_H
+#define CM_MIRROR_LVM_HERE_H
+
+#include <stddef.h>
+
+#include "base/assert.h"
+#include "base/err.h"
+#include "lib/lvm/lvm_said.h"
+
+#define LVM_DISKS_BYTES 65536u	/* of the list of lvm_here_disks() */
+
+/*
+ * Run a command. @word: its name and arguments, @count of them; the library wants them in quotes,
+ * so a word with both kinds of quotes is refused. @line: each line that it prints, answers and
+ * complaints, in their order; NULL = nobody. @size: what it said of an LV's new size, or zero;
+ * log/silent=1 in lvm.conf keeps that from @line only, and nothing can switch it off. NULL =
+ * nobody.
+ *
+ * Returns 0; -EINVAL (such a word, or an argument that lvm does not take) or -EIO with its first
+ * complaint in @err; -ENOMEM.
+ */
+int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
+		 void *ctx, struct lvm_size *size, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * From now on commands of this process may read these disks only. @list: of pvlist_build(), copied;
+ * "" = all that lvm.conf allows and, unless the command has a --config, that are not suspended.
+ * With a list lvm refuses commands that say --devices or --devicesfile themselves.
+ */
+void lvm_here_disks(const char *list);
+
+/* Pass every message of later commands to @fn, including debug messages. NULL ends that. */
+void lvm_here_observe(void (*fn)(void *ctx, const char *text), void *ctx);
+
+#endif

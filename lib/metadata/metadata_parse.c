@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/metadata/metadata_parse.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SHORT_TEXT_BYTES 16384U
+
+struct dm_config_tree *metadata_parse(const char *text)
+{
+	struct dm_config_tree *tree = dm_config_create();
+
+	if (!tree || dm_config_parse_without_dup_node_check(tree, text, text + strlen(text)))
+		return tree;
+	dm_config_destroy(tree);
+	return NULL;
+}
+
+struct dm_config_tree *metadata_parse_head(const char *text)
+{
+	/* A description could quote any of these words, but without a bare quotation mark. */
+	const char *pv = strstr(text, "device = \"");
+	const char *lvs = pv ? strstr(pv, "logical_volumes {\n") : NULL;
+	struct dm_config_tree *tree = NULL;
+	char *head;
+
+	if (lvs && strlen(lvs) > SHORT_TEXT_BYTES &&
+	    asprintf(&head, "%.*s}", (int)(lvs - text), text) > 0) {
+		tree = metadata_parse(head);
+		free(head);
+	}
+	return tree ? tree : metadata_parse(text);
+}

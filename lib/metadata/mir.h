@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * mir.h - one clustered mirror as the metadata of its volume group describes it.
+ *
+ * The text is what `lvm vgcfgbackup -f FILE VG` writes on this node: names, uuids, segments, tags;
+ * the device paths of the physical volumes in it are this node's own. Names and dm uuids are those
+ * of LVM 2.03.16, so that stock lvs and lvchange -an know our devices. But a leg's uuid has a layer
+ * of its own behind it, as LVM itself marks what lies below an LV ("-real", "-tpool"): stock lvm,
+ * which would load the kernel's own log under the others' writes, finds no leg, tries to make it,
+ * and fails on the name before it loads anything.
+ *
+ * One thread per struct mir. Allocates; not for the I/O path.
+ */
+#ifndef CM_MIRROR_MIR_H
+#define CM_MIRROR_MIR_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/assert.h"
+#include "base/err.h"
+#include "lib/device/device_id.h"
+
+#define MIR_LEGS_MAX		8u	/* LVM's own limit of images */
+#define MIR_LOGS_MAX		MIR_LEGS_MAX	/* a mirrored log is a mirror too */
+#define MIR_LEG_LAYER		"cm"	/* in the dm uuids of legs: "LVM-...-cm" */
+#define MIR_TAG_NEW		"cmirror_new"	/* being made: nobody activates it */
+#define MIR_NEW_LEG		"_newleg_"	/* LV_newleg_N, so tagged, is to become a leg */
+#define MIR_NEW_LOG		"_newlog_"
+#define MIR_NEW_COW		"_newcow_"
+#define MIR_TAG_INVALID		"cmirror_invalid"	/* on a snapshot */
+#define MIR_STORE_LAYER		"cmcow"	/* in the dm uuid of VG-SNAPSHOT-cow */
+#define MIR_SNAPSHOTS_MAX	16u
+#define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
+#define MIR_DM_NAME_BYTES	128u
+#define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
+#define MIR_GEN_FIRST 1u /* generation of the leg set until something changes legs online */
+
+/* See lib/mirror/stale_mark.h. */
+#define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */
+#define STALE_TAG_SKIP	"cmirror_skip"		/* on the LV: clvmd has set activation skip */
+#define STALE_TAG_PV	"cmirror_missing_"	/* on the VG, with the UUID of a PV to restore */
+
+struct mir_area {
+	const char *pv_uuid;	/* dashed */
+	const char *pv_device;	/* path on this node; "[unknown]" or the like when is_missing */
+	bool is_missing;
+	bool is_staying;	/* of a temporary leg: a real leg owns these extents */
+	const char **pv_tag;	/* ends with NULL */
+	uint64_t off_sect;	/* from the start of the device */
+};
+
+struct mir_seg {
+	uint64_t start_sect, len_sect;
+	uint32_t stripe_sect;	/* chunk; 0 with one stripe */
+	uint32_t area_count;	/* 1 = linear */
+	struct mir_area *area;
+};
+
+/* A hidden LV of the mirror: a leg or the log. Only linear and striped segments. */
+struct mir_sub {
+	const char *lv_name;
+	char uuid[MIR_UUID_BYTES];
+	const char *dm_name, *dm_uuid;
+	uint64_t len_sect;
+	bool is_read_only;
+	uint32_t seg_count;
+	struct mir_seg *seg;
+};
+
+struct mir_snapshot {
+	const char *dm_name, *dm_uuid;
+	uint32_t chunk_sect;
+	bool is_read_only;
+	bool is_marked_invalid;
+	struct mir_sub store;	/* the snapshot LV's own extents, as its -cow device */
+};
+
+struct mir {
+	const char *vg_name, *lv_name;
+	char vg_uuid[MIR_UUID_BYTES], lv_uuid[MIR_UUID_BYTES];
+	const char *lock_type;		/* "dlm", "sanlock", ...; "none" for a local VG */
+	const char *vg_lock_args;	/* "" when there are none */
+	const char *lv_lock_args;
+	uint64_t seqno;
+	bool requires_reservation;	/* the VG has vgchange --setpersist require */
+	bool is_new;			/* has the tag MIR_TAG_NEW */
+	bool is_read_only;
+	bool is_visible;
+	int64_t read_ahead_sect;	/* -1: as the kernel has it */
+	bool may_autoactivate;		/* neither the LV nor the VG says NOAUTOACTIVATE */
+	uint32_t tag_count;		/* of the LV and of the VG together */
+	const char **tag;
+	const char *dm_name, *dm_uuid;
+	const char *log_uuid; /* first word of the table's log: dm uuid of the log LV, or the
+				 mirror's (core) */
+	uint64_t len_sect;
+	uint32_t region_size_sect;
+	uint32_t leg_count;		/* 1..MIR_LEGS_MAX */
+	struct mir_sub leg[MIR_LEGS_MAX];
+	const struct move *move;	/* a pvmove in progress (move.h), or NULL */
+	bool has_temporary_leg;		/* the last leg belongs to it, and is unknown to LVM */
+	bool has_log;			/* false: core log */
+	uint32_t log_count;		/* 0: core log; 1: disk log; more: mirrored log */
+	union {
+		struct mir_sub log;	/* the first or only copy */
+		struct mir_sub log_copy[MIR_LOGS_MAX];
+	};
+	const char *log_name;		/* LV_mlog, which has no device if it is mirrored */
+	uint32_t lvm_version;		/* that printed the text; unknown once it is edited */
+	bool is_plain;			/* no mirror, but linear or striped itself: `self` */
+	struct mir_sub self;
+	uint32_t snapshot_count;
+	struct mir_snapshot snapshot[MIR_SNAPSHOTS_MAX];
+	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
+	 * are they wanted. */
+	uint32_t stray_count;
+	const char *stray[MIR_STRAYS_MAX];
+	/* Not of the text: what is loaded is in sync, says who loads it. Of a core log alone, which
+	 * has no other place for it. */
+	bool is_synced;
+	void *mem;			/* everything above lives here */
+};
+
+/*
+ * Find mirror @lv_name in the text of volume group @vg_name.
+ *
+ * Returns 0 and *out (mir_free()), or with one line in @err:
+ *   -ENOENT    no such VG in the text, or no such LV in the VG
+ *   -EBADMSG   the text is no metadata, or contradicts itself: names the field
+ *   -ENOTSUP   not a mirror, or one of a shape we do not activate (merging origin, ...)
+ *   -ENOMEM
+ */
+int mir_from_text(const char *text, const char *vg_name, const char *lv_name, struct mir **out,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, and an LV that is linear or striped will do, too: is_plain. What a mirror was before it
+ * was converted, or becomes. */
+int mir_any_from_text(const char *text, const char *vg_name, const char *lv_name, struct mir **out,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+void mir_free(struct mir *mir);
+
+/*
+ * What is the LV with this uuid (dashed) called there? It may have been renamed.
+ * Returns 0 and *lv_name, or -ENOENT: not in that VG, or no such VG in the text; -ENAMETOOLONG.
+ */
+int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
+		       size_t size_bytes) CM_MUST_CHECK;
+
+/* By its LV name or its dm uuid; NULL if @mir has no such snapshot. */
+const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid);
+
+static inline uint32_t mir_real_leg_count(const struct mir *mir)
+{
+	return mir->leg_count - mir->has_temporary_leg;
+}
+
+/* The sub-LVs that have extents: the legs, then the log copies. */
+static inline uint32_t mir_sub_count(const struct mir *mir)
+{
+	return mir->leg_count + mir->log_count;
+}
+
+static inline const struct mir_sub *mir_sub_at(const struct mir *mir, uint32_t index)
+{
+	return index < mir->leg_count ? &mir->leg[index] : &mir->log_copy[index - mir->leg_count];
+}
+
+/* Hash of the ordered leg uuids, as in `legs=` of the table line; never 0. */
+uint64_t mir_legs_hash(const struct mir *mir);
+
+/* 0 < regions: the length divided by the region size, rounded up. */
+uint64_t mir_region_count(const struct mir *mir);
+
+/* Is every physical volume of the mirror there? Otherwise -ENODEV and @err names the first missing
+ * one. */
+int mir_check_complete(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Those of one part. */
+bool mir_sub_is_complete(const struct mir_sub *sub);
+
+#endif

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* mir_origin.c - the snapshots of an LV. LVM describes each by a hidden LV with one segment. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/metadata/mir_sub.h"
+
+static const char *with_layer(struct mir_src *src, const char *base, const char *layer)
+{
+	size_t size = strlen(base) + strlen(layer) + 2;
+	char *text = dm_pool_alloc(src->mem, size);
+
+	if (text)
+		(void)snprintf(text, size, "%s-%s", base, layer);
+	return text;
+}
+
+static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
+			 struct mir_snapshot *snapshot)
+{
+	const char *name = dm_config_find_str(seg->child, "cow_store", "");
+	struct mir_sub *store = &snapshot->store;
+	uint64_t chunk_sect;
+	int r = mir_src_u64(src, seg, "chunk_size", &chunk_sect);
+
+	if (!r)
+		r = mir_src_sub(src, name, store);
+	if (r)
+		return r;
+	if (!chunk_sect || chunk_sect > UINT32_MAX) {
+		cm_err_set(src->err, "%s/%s: chunk size in the metadata is out of range",
+			   src->vg_name, name);
+		return -EBADMSG;
+	}
+	snapshot->chunk_sect = (uint32_t)chunk_sect;
+	snapshot->dm_name = store->dm_name;
+	snapshot->dm_uuid = store->dm_uuid;
+	snapshot->is_read_only = store->is_read_only;
+	snapshot->is_marked_invalid =
+		mir_src_has_word(mir_src_lv(src, name), "tags", MIR_TAG_INVALID);
+	store->is_read_only = false;
+	store->dm_name = with_layer(src, snapshot->dm_name, "cow");
+	store->dm_uuid = with_layer(src, snapshot->dm_uuid, MIR_STORE_LAYER);
+	return store->dm_name && store->dm_uuid ? 0 : -ENOMEM;
+}
+
+int mir_src_snapshots(struct mir_src *src, struct mir *mir)
+{
+	int r = 0;
+
+	for (const struct dm_config_node *lv = src->lvs->child; !r && lv; lv = lv->sib) {
+		const struct dm_config_node *seg = mir_src_child(lv, "segment1");
+
+		if (!seg || strcmp(dm_config_find_str(seg->child, "origin", ""), mir->lv_name))
+			continue;
+		r = -ENOTSUP;
+		if (dm_config_find_node(seg->child, "merging_store"))
+			cm_err_set(src->err, "a snapshot is being merged into %s/%s: activate it "
+				   "exclusively until that has finished", src->vg_name,
+				   mir->lv_name);
+		else if (strcmp(dm_config_find_str(seg->child, "type", ""), "snapshot"))
+			cm_err_set(src->err, "%s/%s is part of %s", src->vg_name, mir->lv_name,
+				   lv->key);
+		else if (mir->snapshot_count == MIR_SNAPSHOTS_MAX)
+			cm_err_set(src->err, "%s/%s can have at most %u snapshots in shared mode",
+				   src->vg_name, mir->lv_name, MIR_SNAPSHOTS_MAX);
+		else
+			r = snapshot_fill(src, seg, &mir->snapshot[mir->snapshot_count++]);
+	}
+	return r;
+}
+
+const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid)
+{
+	for (uint32_t i = 0; i < mir->snapshot_count; i++)
+		if (!strcmp(mir->snapshot[i].store.lv_name, name_or_uuid) ||
+		    !strcmp(mir->snapshot[i].dm_uuid, name_or_uuid))
+			return &mir->snapshot[i];
+	return NULL;
+}

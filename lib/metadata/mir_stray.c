@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* mir_stray.c - LVs that a change has left which was cut short. They are removed without a
+ * question, so none that a user can make by accident may be taken for one. */
+#include <errno.h>
+#include <string.h>
+
+#include "lib/metadata/mir_sub.h"
+
+static bool is_numbered(const char *suffix, const char *kind)
+{
+	size_t len = strlen(kind);
+
+	return !strncmp(suffix, kind, len) && suffix[len] &&
+	       !suffix[len + strspn(suffix + len, "0123456789")];
+}
+
+/* What stock lvm has taken out keeps its name, which it gives to no LV of a user's. */
+static bool has_stray_name(const struct dm_config_node *lv, const char *suffix)
+{
+	if (is_numbered(suffix, MIR_NEW_LEG) || is_numbered(suffix, MIR_NEW_LOG) ||
+	    is_numbered(suffix, MIR_NEW_COW))
+		return mir_src_has_word(lv, "tags", MIR_TAG_NEW);
+	return is_numbered(suffix, "_mimage_") || !strcmp(suffix, "_mlog") ||
+	       is_numbered(suffix, "_mlog_mimage_");
+}
+
+/* "error": the last leg, when its extents have become the LV's own. */
+static bool has_stray_type(const struct dm_config_node *lv)
+{
+	const struct dm_config_node *seg = mir_src_child(lv, "segment1");
+	const char *type = seg ? dm_config_find_str(seg->child, "type", "") : "";
+
+	return !strcmp(type, "striped") || !strcmp(type, "error") ||
+	       (!strcmp(type, "mirror") && strstr(lv->key, "_mlog"));
+}
+
+int mir_src_strays(struct mir_src *src, struct mir *mir)
+{
+	size_t len = strlen(mir->lv_name);
+	const struct dm_config_node *lv;
+
+	for (lv = src->lvs->child; lv && mir->stray_count < MIR_STRAYS_MAX; lv = lv->sib) {
+		if (strncmp(lv->key, mir->lv_name, len) || !has_stray_name(lv, lv->key + len) ||
+		    !mir_src_has_word(lv, "status", "VISIBLE") || !has_stray_type(lv) ||
+		    mir_src_is_in_use(src, lv->key))
+			continue;
+		mir->stray[mir->stray_count] = dm_pool_strdup(src->mem, lv->key);
+		if (!mir->stray[mir->stray_count++])
+			return -ENOMEM;
+	}
+	return 0;
+}

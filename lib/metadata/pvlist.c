@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* pvlist.c - see pvlist.h. */
+#include "lib/metadata/pvlist.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/device/device_filter.h"
+
+#define NO_DEVICE	"/dev/null"	/* an empty list would mean every device */
+#define BY_LABEL	"/dev/disk/by-id/lvm-pv-uuid-*"
+#define SYSFS		"/sys/class/block/"
+#define LEVELS_MAX	16u	/* of devices on devices */
+
+/* The first line of a file of the device @name; "" = there is none. */
+static void attr_read(const char *name, const char *attr, char *out, size_t size)
+{
+	char path[PATH_MAX];
+	ssize_t n = 0;
+	int fd;
+
+	(void)snprintf(path, sizeof(path), SYSFS "%.255s/%s", name, attr);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd >= 0) {
+		n = read(fd, out, size - 1);
+		(void)close(fd);
+	}
+	out[n > 0 ? n : 0] = '\0';
+	out[strcspn(out, "\n")] = '\0';
+}
+
+static bool is_empty(const char *name)
+{
+	char text[2];
+
+	attr_read(name, "size", text, sizeof(text));
+	return *text == '0';
+}
+
+static bool is_suspended(const char *name)
+{
+	char text[2];
+
+	attr_read(name, "dm/suspended", text, sizeof(text));
+	return *text == '1';
+}
+
+/* @files_too: sysfs does not say what the file behind a device lies on; take it for the mirror. */
+static bool would_wait(const char *name, const char *dm_uuid, bool files_too, unsigned int level)
+{
+	char path[PATH_MAX], text[256];
+	struct dirent *entry;
+	bool is_it;
+	DIR *dir;
+
+	attr_read(name, "dm/uuid", text, sizeof(text));
+	is_it = (*text && !strcmp(text, dm_uuid)) || is_suspended(name) ||
+		(files_too && (!strncmp(name, "loop", 4) || !strncmp(name, "nbd", 3)));
+	attr_read(name, "partition", text, sizeof(text));
+	(void)snprintf(path, sizeof(path), SYSFS "%.255s/%sslaves", name, *text ? "../" : "");
+	dir = is_it || level == LEVELS_MAX ? NULL : opendir(path);
+	while (dir && !is_it && (entry = readdir(dir)))
+		is_it = *entry->d_name != '.' &&
+			would_wait(entry->d_name, dm_uuid, files_too, level + 1);
+	if (dir)
+		(void)closedir(dir);
+	return is_it;
+}
+
+static bool holds(const char *list, const char *path)
+{
+	size_t len = strlen(path);
+
+	for (const char *at = list; (at = strstr(at, path)) != NULL; at += len)
+		if ((at == list || at[-1] == ',') && (at[len] == ',' || !at[len]))
+			return true;
+	return false;
+}
+
+static void add(const char *path, const char *dm_uuid, char *out, size_t size)
+{
+	char real[PATH_MAX];
+	size_t len = strlen(out);
+
+	if (!realpath(path, real) || strncmp(real, "/dev/", 5) != 0 || holds(out, real) ||
+	    would_wait(strrchr(real, '/') + 1, dm_uuid, false, 0) || len + strlen(real) + 2 > size)
+		return;
+	(void)snprintf(out + len, size - len, "%s%s", len ? "," : "", real);
+}
+
+/*
+ * Not by udev's links alone. t0: another node makes a disk a physical volume, which is no event
+ * here; t1: the mirror gets a leg on it; t2: this node misses that disk until it boots again.
+ * Returns whether a device had to be left out that lvm would read.
+ */
+static bool add_all(const char *dm_uuid, char *out, size_t size)
+{
+	DIR *dir = opendir(SYSFS);
+	bool has_left_out = !dir;
+	char path[PATH_MAX];
+	struct dirent *entry;
+
+	while (dir && (entry = readdir(dir))) {
+		const char *name = entry->d_name;
+
+		if (*name == '.' || is_empty(name) || is_suspended(name))
+			continue;
+		if (would_wait(name, dm_uuid, true, 0)) {
+			has_left_out = true;
+			continue;
+		}
+		(void)snprintf(path, sizeof(path), "/dev/%.255s", name);
+		add(path, dm_uuid, out, size);
+	}
+	if (dir)
+		(void)closedir(dir);
+	return has_left_out;
+}
+
+static void add_labelled(const char *dm_uuid, char *out, size_t size)
+{
+	glob_t found;
+
+	if (glob(BY_LABEL, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		add(found.gl_pathv[i], dm_uuid, out, size);
+	globfree(&found);
+}
+
+/* lvm applies none of its filters to a list given with --devices. */
+static void remove_filtered(char *list, size_t size)
+{
+	struct device_filter *filter = device_filter_load();
+	char *rest = list, *end = list;
+
+	while (rest) {
+		const char *path = strsep(&rest, ",");
+		size_t len = strlen(path);
+
+		if (!device_filter_accepts(filter, path))
+			continue;
+		if (end != list)
+			*end++ = ',';
+		memmove(end, path, len + 1);
+		end += len;
+	}
+	if (end == list)
+		(void)snprintf(list, size, NO_DEVICE);
+	device_filter_free(filter);
+}
+
+void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhere, char *out,
+		  size_t size)
+{
+	*out = '\0';
+	for (uint32_t i = 0; pvs && i < pvs->count; i++)
+		if (*pvs->pv[i].path == '/')
+			add(pvs->pv[i].path, dm_uuid, out, size);
+	if (!anywhere)
+		return;
+	add_labelled(dm_uuid, out, size);	/* they may be files */
+	if (add_all(dm_uuid, out, size))
+		remove_filtered(out, size);
+	else
+		*out = '\0';
+}

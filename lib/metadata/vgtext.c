@@ -1,0 +1,320 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* vgtext.c - metadata areas of physical volumes. */
+#include "lib/metadata/vgtext.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <libdevmapper.h>
+
+#include "base/buf.h"
+#include "lib/device/pvdev.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
+
+#define ALIGN_BYTES	4096u	/* of direct reads; see pvdev.h */
+#define READ_BYTES	(32u << 10)
+#define HEADER_BYTES	512u
+#define MAGIC		" LVM2 x[5A%r0N*>"
+#define MAGIC_BYTES	16u
+#define FLAG_IGNORED	1u
+
+/* What all physical volumes are searched for. */
+struct search {
+	const char *vg_name, *vg_uuid;
+	char *text;		/* the best so far, or NULL */
+	uint64_t seqno;
+	uint64_t text_bytes;	/* as its header says */
+	uint32_t text_crc;
+	bool has_older;		/* one was seen that is not the best */
+	uint64_t *stamp;	/* not NULL: only the headers are read */
+};
+
+struct device {
+	int fd;
+	uint64_t len_bytes;
+};
+
+/* Header of a metadata area. After mda_decode() all of it lies within the device. */
+struct mda {
+	uint64_t start_bytes, len_bytes;
+	uint64_t text_off, text_bytes;
+	uint32_t text_crc;
+};
+
+static int device_search(const struct vgtext_pv *pv, struct search *search, struct cm_errmsg *err);
+static int mda_search(const struct device *dev, const struct pvdev_area *area,
+		      struct search *search);
+static int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda);
+static int text_read(const struct device *dev, const struct mda *mda, char **out);
+static int text_check(const char *text, const struct search *search, uint64_t *seqno);
+
+static int pvs_search(const struct vgtext_pvs *pvs, struct search *search, struct cm_errmsg *err)
+{
+	struct cm_errmsg one_err;
+	int r = CM_E_LVM_NO_TEXT, one;
+
+	cm_err_set(err, "volume group %s: no physical volume with metadata", search->vg_name);
+	for (uint32_t i = 0; i < pvs->count; i++) {
+		if (pvs->pv[i].path[0] != '/')
+			continue;
+		one = device_search(&pvs->pv[i], search, &one_err);
+		if (one && r == CM_E_LVM_NO_TEXT) {
+			r = one;
+			cm_err_set(err, "volume group %s: %s", search->vg_name, one_err.text);
+		}
+	}
+	return search->text ? 0 : r;
+}
+
+int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid, char **text,
+		uint64_t *seqno, struct cm_errmsg *err)
+{
+	struct search search = { .vg_name = vg_name, .vg_uuid = vg_uuid };
+	int r = pvs_search(pvs, &search, err);
+
+	if (r)
+		return r;
+	*text = search.text;
+	*seqno = search.seqno;
+	return 0;
+}
+
+int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid,
+		  struct vgtext_survey *survey, struct cm_errmsg *err)
+{
+	struct search search = { .vg_name = vg_name, .vg_uuid = vg_uuid };
+	struct vgtext_pvs *committed;
+	int r = pvs_search(pvs, &search, err);
+
+	if (!r)
+		r = vgtext_pvs_from_text(search.text, vg_name, &committed, err);
+	free(search.text);
+	if (r)
+		return r;
+	*survey = (struct vgtext_survey){ .has_older = search.has_older };
+	for (uint32_t i = 0; i < committed->count; i++) {
+		const char *path = vgtext_pvs_path(pvs, committed->pv[i].uuid);
+
+		survey->lacks_path |= !committed->pv[i].is_flagged && (!path || *path != '/');
+	}
+	vgtext_pvs_free(committed);
+	return 0;
+}
+
+int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp)
+{
+	struct cm_errmsg ignored;
+	uint64_t found = 0;
+	int r = device_search(pv, &(struct search){ .stamp = &found }, &ignored);
+
+	if (r && !found)
+		return r;
+	*stamp = found;
+	return 0;
+}
+
+/* Both areas of a physical volume. 0 also when it has none in use. */
+static int device_search(const struct vgtext_pv *pv, struct search *search, struct cm_errmsg *err)
+{
+	struct pvdev_area area[PVDEV_AREAS_MAX];
+	uint8_t head[PVDEV_LABEL_BYTES];
+	struct device dev;
+	uint32_t count;
+	off_t end;
+	int r, one;
+
+	r = pvdev_open(pv->path, pv->uuid, head, &dev.fd, err);
+	if (r)
+		return r;
+	end = lseek(dev.fd, 0, SEEK_END);
+	if (end < 0)
+		r = -errno;
+	else if (pvdev_label_areas(head, area, &count))
+		r = CM_E_LVM_LABEL;
+	if (r) {
+		cm_err_set(err, "%s: %s", pv->path, cm_strerror(r));
+		goto out;
+	}
+	dev.len_bytes = (uint64_t)end;
+	for (uint32_t i = 0; i < count; i++) {
+		one = mda_search(&dev, &area[i], search);
+		if (!one || one == CM_E_LVM_NO_TEXT || r)
+			continue;
+		r = one;
+		cm_err_set(err, "%s: %s", pv->path, cm_strerror(r));
+	}
+out:
+	(void)close(dev.fd);
+	return r;
+}
+
+/* Any part of the device, by way of an aligned buffer. */
+static int device_read(const struct device *dev, uint64_t off, void *out, size_t len_bytes)
+{
+	uint8_t block[READ_BYTES] __attribute__((aligned(ALIGN_BYTES)));
+	uint8_t *at = out;
+	size_t skip, want, part;
+	ssize_t got;
+
+	while (len_bytes) {
+		skip = off % ALIGN_BYTES;
+		want = (skip + len_bytes + ALIGN_BYTES - 1) / ALIGN_BYTES * ALIGN_BYTES;
+		got = pread(dev->fd, block, want < sizeof(block) ? want : sizeof(block),
+			    (off_t)(off - skip));
+		if (got < 0)
+			return -errno;
+		if ((size_t)got <= skip)
+			return -ENODATA;
+		part = (size_t)got - skip;
+		if (part > len_bytes)
+			part = len_bytes;
+		memcpy(at, block + skip, part);
+		at += part;
+		off += part;
+		len_bytes -= part;
+	}
+	return 0;
+}
+
+static int mda_search(const struct device *dev, const struct pvdev_area *area,
+		      struct search *search)
+{
+	uint8_t header[HEADER_BYTES];
+	struct mda mda = { .start_bytes = area->start_bytes };
+	uint64_t seqno;
+	char *text;
+	int r;
+
+	if (dev->len_bytes < HEADER_BYTES || mda.start_bytes > dev->len_bytes - HEADER_BYTES)
+		return CM_E_LVM_AREA;
+	r = device_read(dev, mda.start_bytes, header, sizeof(header));
+	if (!r)
+		r = mda_decode(header, dev, &mda);
+	if (r)
+		return r;
+	if (search->stamp) {
+		uint64_t stamp = mda.text_bytes << 32 | mda.text_crc;
+
+		*search->stamp += *search->stamp == stamp ? 0 : stamp;
+		return 0;
+	}
+	/* All areas of a VG have the same text, most of the time. */
+	if (search->text && mda.text_bytes == search->text_bytes &&
+	    mda.text_crc == search->text_crc)
+		return 0;
+	r = text_read(dev, &mda, &text);
+	if (r)
+		return r;
+	r = text_check(text, search, &seqno);
+	search->has_older |= !r && search->text && seqno != search->seqno;
+	if (r || (search->text && seqno <= search->seqno)) {
+		free(text);
+		return r;
+	}
+	free(search->text);
+	search->text = text;
+	search->seqno = seqno;
+	search->text_bytes = mda.text_bytes;
+	search->text_crc = mda.text_crc;
+	return 0;
+}
+
+/* Entry of four bits in the table of the polynomial: the xor of the entries of its bits. */
+#define CRC_BIT(i, nr, entry) ((i) >> (nr) & 1 ? (entry) : 0u)
+#define CRC_1(i) (CRC_BIT(i, 0, 0x1db71064u) ^ CRC_BIT(i, 1, 0x3b6e20c8u) ^ \
+		  CRC_BIT(i, 2, 0x76dc4190u) ^ CRC_BIT(i, 3, 0xedb88320u))
+#define CRC_4(i) CRC_1(i), CRC_1((i) + 1), CRC_1((i) + 2), CRC_1((i) + 3)
+
+static uint32_t lvm_crc(const void *data, size_t len_bytes)
+{
+	static const uint32_t table[16] = { CRC_4(0), CRC_4(4), CRC_4(8), CRC_4(12) };
+	const uint8_t *at = data;
+	uint32_t crc = 0xf597a6cfu;
+
+	for (size_t i = 0; i < len_bytes; i++) {
+		crc ^= at[i];
+		crc = crc >> 4 ^ table[crc & 0xf];
+		crc = crc >> 4 ^ table[crc & 0xf];
+	}
+	return crc;
+}
+
+/* @mda has the start that the label tells. */
+static int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda)
+{
+	uint8_t magic[MAGIC_BYTES];
+	uint32_t version, flags;
+	uint64_t start_bytes;
+	struct buf_rd rd;
+
+	rd_init(&rd, header, HEADER_BYTES);
+	if (rd_u32(&rd) != lvm_crc(header + 4, HEADER_BYTES - 4))
+		return CM_E_LVM_AREA_CSUM;
+	rd_bytes(&rd, magic, sizeof(magic));
+	version = rd_u32(&rd);
+	start_bytes = rd_u64(&rd);
+	mda->len_bytes = rd_u64(&rd);
+	mda->text_off = rd_u64(&rd);
+	mda->text_bytes = rd_u64(&rd);
+	mda->text_crc = rd_u32(&rd);
+	flags = rd_u32(&rd);
+	if (memcmp(magic, MAGIC, sizeof(magic)) || version != 1)
+		return CM_E_LVM_AREA_KIND;
+	if (start_bytes != mda->start_bytes || mda->len_bytes <= HEADER_BYTES ||
+	    mda->len_bytes > dev->len_bytes - mda->start_bytes)
+		return CM_E_LVM_AREA;
+	if (flags & FLAG_IGNORED || !mda->text_off)
+		return CM_E_LVM_NO_TEXT;
+	if (mda->text_off < HEADER_BYTES || mda->text_off >= mda->len_bytes || !mda->text_bytes ||
+	    mda->text_bytes > mda->len_bytes - HEADER_BYTES || mda->text_bytes >= VGTEXT_BYTES_MAX)
+		return CM_E_LVM_TEXT_SIZE;
+	return 0;
+}
+
+/* The text in one piece, with a NUL at its end. */
+static int text_read(const struct device *dev, const struct mda *mda, char **out)
+{
+	uint64_t first = mda->len_bytes - mda->text_off;	/* before it wraps */
+	char *text = malloc(mda->text_bytes + 1);
+	int r;
+
+	if (!text)
+		return -ENOMEM;
+	if (first > mda->text_bytes)
+		first = mda->text_bytes;
+	r = device_read(dev, mda->start_bytes + mda->text_off, text, first);
+	if (!r)
+		r = device_read(dev, mda->start_bytes + HEADER_BYTES, text + first,
+				mda->text_bytes - first);
+	if (!r && lvm_crc(text, mda->text_bytes) != mda->text_crc)
+		r = CM_E_LVM_TEXT_CSUM;
+	if (r) {
+		free(text);
+		return r;
+	}
+	text[mda->text_bytes] = '\0';
+	*out = text;
+	return 0;
+}
+
+/* Is it of our VG, and which seqno has it? */
+static int text_check(const char *text, const struct search *search, uint64_t *seqno)
+{
+	struct mir_src src = { .vg_name = search->vg_name };
+	struct dm_config_tree *tree = metadata_parse_head(text);
+	int r = CM_E_LVM_TEXT;
+
+	if (!tree)
+		return r;
+	src.vg = mir_src_vg(tree, src.vg_name);
+	if (!src.vg)
+		r = CM_E_LVM_OTHER_VG;
+	else if (!mir_src_uuid(&src, src.vg, src.vg_uuid) &&
+		 !mir_src_u64(&src, src.vg, "seqno", seqno))
+		r = strcmp(src.vg_uuid, search->vg_uuid) ? CM_E_LVM_OTHER_VG : 0;
+	dm_config_destroy(tree);
+	return r;
+}

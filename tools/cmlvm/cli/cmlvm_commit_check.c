@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "lib/daemon/alarm.h"
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+
+#define DEVICE_OPTIONS		"config commandprofile devices devicesfile nohints"
+#define NO_COMMIT_OPTIONS	"activate refresh monitor poll lockstart lockstop"
+/* These can be combined with the former. */
+#define COMMIT_OPTIONS		OPTS_LV_PROPERTIES " resync cachemode cachepolicy cachesettings " \
+	"compression deduplication discards errorwhenfull integritysettings maxrecoveryrate " \
+	"minrecoveryrate vdosettings writebehind writemostly zero"
+
+/* LVM itself refuses the commits of all other commands while a PV is missing. */
+static const struct {
+	const char *name;
+	const struct opt_def *defs;	/* at least the options that are examined here */
+} commands[] = {
+	{ "lvchange", opt_defs_lvchange }, { "lvconvert", opt_defs_lvconvert },
+	{ "lvremove", opt_defs_lvremove }, { "vgchange", opt_defs_vgchange },
+	{ "vgck", opt_defs_vgreduce }, { "vgextend", opt_defs_vgreduce },
+	{ "vgimport", opt_defs_vgremove }, { "vgreduce", opt_defs_vgreduce },
+	{ "vgremove", opt_defs_vgremove },
+};
+
+static char *check_arg_build(const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	size_t size = sizeof("words=");
+	char *arg, *end;
+
+	opts_emit_only(opts, DEVICE_OPTIONS, &words);
+	for (size_t i = 0; i < words.count; i++)
+		size += strlen(words.word[i]) + 1;
+	arg = cmlvm_alloc(size, 1);
+	end = stpcpy(arg, "words=");
+	for (size_t i = 0; i < words.count; i++)
+		end = stpcpy(stpcpy(end, words.word[i]), "\f");
+	args_free(&words);
+	return arg;
+}
+
+/* Returns whether the command needs the proxy. */
+static bool relay_plan(char *const *argv, struct lock_relay *relay)
+{
+	const struct opt_def *defs = NULL;
+	bool is_vgck = !strcmp(argv[0], "vgck"), is_forked, is_test;
+	char unknown[64], **copy;
+	struct alarm alarm;
+	struct opts opts;
+	size_t argc = 0;
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(commands); i++)
+		if (!strcmp(argv[0], commands[i].name))
+			defs = commands[i].defs;
+	is_forked = alarm_find_in_vg(ALARM_METADATA_FORKED, NULL, &alarm);
+	if (!defs && !is_forked)
+		return false;
+	for (; argv[argc]; argc++)	/* --updatemetadata */
+		relay->commits_under_shared_lock |= is_vgck && !strncmp(argv[argc], "--u", 3);
+	copy = cmlvm_alloc(argc + 1, sizeof(*copy));
+	memcpy(copy, argv, argc * sizeof(*copy));
+	opts_parse_known(defs ? defs : opt_defs_vgreduce, (int)argc, copy, &opts, unknown,
+			 sizeof(unknown));
+	is_test = defs && opts_has(&opts, "test");
+	relay->may_commit = !opts_has_any(&opts, NO_COMMIT_OPTIONS) || *unknown ||
+			    opts_has_any(&opts, COMMIT_OPTIONS);
+	relay->check_arg = check_arg_build(&opts);
+	opts_free(&opts);
+	free(copy);
+	return !is_test && (relay->may_commit || is_forked);
+}
+
+bool commit_check_arm(char *const *argv)
+{
+	struct lock_relay relay = { .check_arg = NULL };
+	bool is_ready = !relay_plan(argv, &relay) || lock_proxy_start(relay);
+
+	free(relay.check_arg);
+	return is_ready;
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+
+#include <signal.h>
+#include <stddef.h>
+
+static volatile sig_atomic_t is_interrupted;
+
+static void interrupt_note(int signum)
+{
+	(void)signum;
+	is_interrupted = 1;
+}
+
+void interrupts_defer(void)
+{
+	struct sigaction action = { .sa_handler = interrupt_note, .sa_flags = SA_RESTART };
+
+	sigaction(SIGINT, &action, NULL);
+	sigaction(SIGTERM, &action, NULL);
+	sigaction(SIGHUP, &action, NULL);
+	/* ^C ends the `tee` behind us, too: what we say then is lost, and no reason to stop. */
+	action.sa_handler = SIG_IGN;
+	sigaction(SIGPIPE, &action, NULL);
+}
+
+bool interrupts_seen(void)
+{
+	return is_interrupted;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_metadata.h - a VG's metadata text, read and restored by LVM with the command's settings.
+ *
+ * The functions return STOCK_OK, or an exit code after a message.
+ */
+#ifndef CMLVM_METADATA_H
+#define CMLVM_METADATA_H
+
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* Takes no locks. free() the text. */
+int metadata_read(const char *vg, const struct opts *opts, char **text);
+
+/* Sets *@edited to a text from malloc(), or leaves it NULL to change nothing. */
+typedef int metadata_edit_fn(void *ctx, const char *text, char **edited);
+
+/* Reads, edits and commits under the VG lock. The edit must affect no active LV. */
+int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx);
+
+#endif

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "lib/lvm/lvm_config.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+static struct dm_config_tree *effective, *overrides;
+
+static void settings_free(void)
+{
+	if (effective)
+		dm_config_destroy(effective);
+	if (overrides)
+		dm_config_destroy(overrides);
+}
+
+/* Starting lvm would cost about half as much as a whole plain command. NULL on any error. */
+static struct dm_config_tree *read_in_process(void)
+{
+	int fd = memfd_create("lvmconfig", MFD_CLOEXEC);
+	struct dm_config_tree *tree = NULL;
+	struct args words = ARGS_EMPTY;
+	off_t len;
+
+	if (fd < 0)
+		return NULL;
+	args_add(&words, "lvmconfig");
+	args_add(&words, "--typeconfig=full");
+	args_addf(&words, "--file=/proc/self/fd/%d", fd);
+	len = stock_run_quietly(&words) == STOCK_OK ? lseek(fd, 0, SEEK_END) : 0;
+	if (len > 0) {
+		char *text = cmlvm_alloc((size_t)len + 1, 1);
+
+		if (pread(fd, text, (size_t)len, 0) == len)
+			tree = dm_config_from_string(text);
+		free(text);
+	}
+	args_free(&words);
+	(void)close(fd);
+	return tree;
+}
+
+int settings_load(const struct opts *opts)
+{
+	const char *config = opts_value(opts, "config");
+	struct dm_config_tree *tree;
+	struct cm_errmsg err;
+
+	if (opts_has(opts, "commandprofile")) /* every LVM command of ours gets the option too */
+		(void)setenv("LVM_COMMAND_PROFILE", opts_value(opts, "commandprofile"), 1);
+	tree = config ? NULL : read_in_process(); /* the library cannot take every quoting */
+	if (!tree && lvm_config_read(config, &tree, &err)) {
+		(void)fprintf(stderr, "  Cannot read LVM's configuration: %s\n", err.text);
+		return STOCK_FAILED;
+	}
+	if (!effective) /* libdevmapper reports pools that are left at exit */
+		(void)atexit(settings_free);
+	settings_free();
+	effective = tree;
+	overrides = config ? dm_config_from_string(config) : NULL;
+	return STOCK_OK;
+}
+
+static const struct dm_config_node *node_find(const struct dm_config_tree *tree, const char *path)
+{
+	return tree ? dm_config_find_node(tree->root, path) : NULL;
+}
+
+bool settings_bool(const char *path, bool unset)
+{
+	return effective ? dm_config_find_bool(effective->root, path, unset) : unset;
+}
+
+int64_t settings_int(const char *path, int64_t unset)
+{
+	return effective ? dm_config_find_int64(effective->root, path, unset) : unset;
+}
+
+const char *settings_string(const char *path, const char *unset)
+{
+	return effective ? dm_config_find_str(effective->root, path, unset) : unset;
+}
+
+void settings_list(const char *path, struct args *items)
+{
+	const struct dm_config_node *node = node_find(effective, path);
+
+	for (const struct dm_config_value *item = node ? node->v : NULL; item; item = item->next)
+		if (item->type == DM_CFG_STRING)
+			args_add(items, item->v.str);
+}
+
+bool settings_is_overridden(const char *path)
+{
+	return node_find(overrides, path) != NULL;
+}
+
+static int line_append(const char *line, void *ctx)
+{
+	char **text = ctx;
+	size_t size = strlen(*text) + strlen(line) + 2;
+	char *longer = cmlvm_alloc(size, 1);
+
+	(void)snprintf(longer, size, "%s%s\n", *text, line);
+	free(*text);
+	*text = longer;
+	return 1;
+}
+
+char *settings_section_text(const char *section)
+{
+	const struct dm_config_node *node = node_find(effective, section);
+	char *text = cmlvm_strdup("");
+
+	if (node && node->child)
+		(void)dm_config_write_node(node->child, line_append, (void *)&text);
+	return text;
+}
+
+void settings_emit(const struct opts *opts, const char *more, struct args *words)
+{
+	const char *config = opts_value(opts, "config");
+
+	/* The newline ends a comment in the user's text. */
+	args_addf(words, "--config=%s\n%s", config ? config : "", more);
+}

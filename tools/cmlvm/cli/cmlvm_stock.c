@@ -1,0 +1,307 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libdevmapper.h>
+#include <lvm2cmd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
+#include "tools/cmlvm/cli/cmlvm_output.h"
+#include "tools/cmlvm/cli/cmlvm_test_locks.h"
+
+#ifndef LVM_PATH
+#error "LVM_PATH (absolute path of the stock lvm) comes from configure"
+#endif
+
+#define WORDS_MAX 64 /* of liblvm2cmd, which drops the rest */
+
+struct message {
+	int level;
+	char *text;
+};
+
+static struct {
+	unsigned int verbose_count;
+	struct message *message;
+	size_t message_count;
+} stock;
+
+static void messages_forget(void)
+{
+	for (size_t i = 0; i < stock.message_count; i++)
+		free(stock.message[i].text);
+	free(stock.message);
+	stock.message = NULL;
+	stock.message_count = 0;
+}
+
+/* The log function of liblvm2cmd: one call per line, no context argument, hence the static above.
+ */
+static void message_keep(int level, const char *file, int line, int dm_errno, const char *text)
+{
+	struct message *grown;
+
+	(void)file;
+	(void)line;
+	(void)dm_errno;
+	level &= 7; /* higher bits route the text inside lvm */
+	if (level > LVM2_LOG_PRINT) {
+		if (level - LVM2_LOG_PRINT <= (int)stock.verbose_count)
+			fprintf(stderr, "    %s\n", text);
+		return;
+	}
+	grown = realloc(stock.message, (stock.message_count + 1) * sizeof(*grown));
+	if (!grown)
+		return;
+	stock.message = grown;
+	grown[stock.message_count].level = level;
+	grown[stock.message_count++].text = cmlvm_strdup(text);
+}
+
+void stock_set_verbose(unsigned int verbose_count)
+{
+	stock.verbose_count = verbose_count;
+}
+
+/*
+ * A handle lives for one command only. Some options of a command stay behind in it: after a look
+ * with
+ * --nolocking the next command, an activation, would take no locks either.
+ */
+static void *handle_open(void)
+{
+	void *handle;
+
+	/* Newer LVM prints reports through our libdevmapper, and keeps a log function of ours. */
+	dm_log_with_errno_init(NULL);
+	lvm2_log_fn(message_keep);
+	handle = lvm2_init();
+	if (!handle) {
+		fputs("  Cannot initialize the LVM library (liblvm2cmd).\n", stderr);
+		return NULL;
+	}
+	/* A clustered mirror is not for stock lvm's own monitoring, whose repair knows nothing of
+	 * other nodes. */
+	lvm2_disable_dmeventd_monitoring(handle);
+	messages_forget();
+	return handle;
+}
+
+void stock_close(void)
+{
+	messages_forget();
+}
+
+static int run_once(const char *primer, const struct args *words);
+
+/* At the start of a message, because other messages may quote the user's words. */
+static bool message_begins(const char *text)
+{
+	for (size_t i = 0; i < stock.message_count; i++)
+		if (!strncmp(stock.message[i].text, text, strlen(text)))
+			return true;
+	return false;
+}
+
+static bool is_test_refused(void)
+{
+	return message_begins(TEST_LOCKS_REFUSAL);
+}
+
+static void probe(char *const *argv, const char *option)
+{
+	struct args words = ARGS_EMPTY;
+	const char *bad_word;
+	char *line;
+
+	args_add(&words, argv[0]);
+	args_add(&words, option);
+	while (*++argv)
+		args_add(&words, *argv);
+	messages_forget();
+	line = args_line(&words, &bad_word);
+	if (line && words.count < WORDS_MAX)
+		(void)run_once(NULL, &words);
+	free(line);
+	args_free(&words);
+}
+
+/* In a child without output, because LVM prints usage texts and questions directly. */
+static bool would_refuse_test(char *const *argv)
+{
+	bool may_be_test = false;
+	int status = 1;
+	pid_t pid;
+
+	for (char *const *word = argv + 1; *word; word++)
+		may_be_test |= !strncmp(*word, "--te", 4) || strstr(*word, "test=") ||
+			       (**word == '-' && (*word)[1] != '-' && strchr(*word, 't'));
+	fflush(NULL);
+	pid = may_be_test ? fork() : -1;
+	if (!pid) {
+		for (int fd = 0, null_fd = open("/dev/null", O_RDWR); fd <= STDERR_FILENO; fd++)
+			(void)dup2(null_fd, fd);
+		probe(argv, "--version"); /* parses the options, and runs nothing */
+		if (message_begins("TEST MODE: "))
+			probe(argv, "--quiet");
+		_exit(!is_test_refused());
+	}
+	return pid > 0 && waitpid(pid, &status, 0) == pid && !status;
+}
+
+int stock_exec(char *const *argv)
+{
+	struct args test = ARGS_EMPTY;
+
+	if (would_refuse_test(argv) && test_locks_start(argv, &test))
+		argv = test.word;
+	if (test.count && test_locks_primer(argv[0])) {
+		int code = run_once(test_locks_primer(argv[0]), &test);
+
+		test_locks_stop();
+		stock_messages_print(STOCK_SHOW_ALL);
+		fflush(NULL);
+		args_free(&test);
+		return code;
+	}
+	if (!test.count && !commit_check_arm(argv))
+		return STOCK_FAILED;
+	output_end(STOCK_OK);
+	stock_close();
+	/* Or lvm warns of a descriptor that it has inherited, /dev/mapper/control. */
+	dm_hold_control_dev(0);
+	dm_lib_release();
+	fflush(NULL);
+	execv(LVM_PATH, argv);
+	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", LVM_PATH,
+		strerror(errno));
+	args_free(&test);
+	return 127;
+}
+
+int stock_spawn(const struct args *words)
+{
+	int status;
+	pid_t pid;
+
+	fflush(NULL);
+	pid = fork();
+	if (!pid)
+		_exit(stock_exec(words->word));
+	while (pid > 0 && waitpid(pid, &status, 0) < 0)
+		if (errno != EINTR)
+			pid = -1;
+	if (pid < 0) {
+		fprintf(stderr, "  Cannot run lvm: %s.\n", strerror(errno));
+		return STOCK_FAILED;
+	}
+	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;
+}
+
+static int run_once(const char *primer, const struct args *words)
+{
+	mode_t umask_before = umask(022);
+	const char *bad_word;
+	void *handle = NULL;
+	char *line;
+	int code;
+
+	umask(umask_before);
+	messages_forget();
+	line = args_line(words, &bad_word);
+	if (!line) {
+		fprintf(stderr, "  Argument with both kinds of quotes cannot be passed on: %s\n",
+			bad_word);
+		return STOCK_INVALID;
+	}
+	handle = handle_open();
+	if (handle && primer) {
+		(void)lvm2_run(handle, primer);
+		messages_forget();
+	}
+	code = handle ? lvm2_run(handle, line) : LVM2_PROCESSING_FAILED;
+	if (handle)
+		lvm2_exit(handle);
+	umask(umask_before); /* the library has its own */
+	free(line);
+	return code == LVM2_COMMAND_SUCCEEDED ? STOCK_OK : code;
+}
+
+int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
+{
+	struct args again = ARGS_EMPTY;
+	int code = commit_check_arm(words->word) ? run_once(NULL, words) : STOCK_FAILED;
+
+	lock_proxy_stop();
+	if (is_test_refused() && test_locks_start(words->word, &again)) {
+		code = run_once(test_locks_primer(again.word[0]), &again);
+		test_locks_stop();
+	}
+	args_free(&again);
+	if (row && code == STOCK_OK)
+		stock_rows(row, ctx);
+	return code;
+}
+
+int stock_run_quietly(const struct args *words)
+{
+	unsigned int verbose_count = stock.verbose_count;
+	int code;
+
+	stock.verbose_count = 0;
+	code = run_once(NULL, words);
+	stock.verbose_count = verbose_count;
+	return code;
+}
+
+void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
+{
+	for (size_t i = 0; i < stock.message_count; i++)
+		if (stock.message[i].level == LVM2_LOG_PRINT)
+			row(ctx, stock.message[i].text);
+}
+
+bool stock_messages_hold(const char *text)
+{
+	for (size_t i = 0; i < stock.message_count; i++)
+		if (strstr(stock.message[i].text, text))
+			return true;
+	return false;
+}
+
+/* Stock lvm prints its answers on stdout, errors and warnings on stderr; the library tells them
+ * apart no more. */
+static void message_print(const struct message *message)
+{
+	bool is_answer = message->level == LVM2_LOG_PRINT &&
+			 strncmp(message->text, "WARNING: ", 9) != 0 &&
+			 strncmp(message->text, "TEST MODE: ", 11) != 0;
+
+	fprintf(is_answer ? stdout : stderr, "  %s\n", message->text);
+}
+
+void stock_messages_print(enum stock_show show)
+{
+	for (size_t i = 0; i < stock.message_count; i++)
+		if (show == STOCK_SHOW_ALL || stock.message[i].level <= LVM2_LOG_ERROR)
+			message_print(&stock.message[i]);
+}
+
+void stock_messages_print_except(const char *const *skip, size_t skip_count)
+{
+	for (size_t i = 0; i < stock.message_count; i++) {
+		bool is_skipped = false;
+
+		for (size_t k = 0; k < skip_count; k++)
+			is_skipped |= strstr(stock.message[i].text, skip[k]) != NULL;
+		if (!is_skipped)
+			message_print(&stock.message[i]);
+	}
+}

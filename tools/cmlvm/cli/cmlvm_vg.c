@@ -1,0 +1,613 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+#include <libdevmapper.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "lib/activate/data_device.h"
+#include "lib/daemon/paths.h"
+#include "lib/device/dmdev.h"
+#include "lib/locking/lvmlockd.h"
+#include "lib/metadata/move.h"
+#include "lib/mirror/mir_line.h"
+#include "lib/mirror/stale_mark.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+/* No name or value lvm prints holds it. */
+#define SEPARATOR '|'
+
+static enum vg_lock lock_from_word(const char *word)
+{
+	if (!strcmp(word, "dlm"))
+		return VG_LOCK_DLM;
+	return !*word || !strcmp(word, "none") ? VG_LOCK_NONE : VG_LOCK_OTHER;
+}
+
+bool vg_row_split(char *line, char **field, unsigned int want)
+{
+	unsigned int got = 0;
+
+	while (*line == ' ')
+		line++;
+	for (field[got++] = line; *line; line++) {
+		if (*line != SEPARATOR)
+			continue;
+		*line = '\0';
+		if (got == want)
+			return false;
+		field[got++] = line + 1;
+	}
+	return got == want;
+}
+
+char *vg_brackets_drop(char *name)
+{
+	char *to = name;
+
+	for (const char *from = name; *from; from++)
+		if (*from != '[' && *from != ']')
+			*to++ = *from;
+	*to = '\0';
+	return name;
+}
+
+struct lock_answer {
+	char *type_name;
+	bool is_found;
+};
+
+static void lock_row(void *ctx, const char *line)
+{
+	struct lock_answer *answer = ctx;
+	char copy[512], *field[2];
+
+	snprintf(copy, sizeof(copy), "%s", line);
+	if (!vg_row_split(copy, field, 2))
+		return;
+	snprintf(answer->type_name, 32, "%s", field[1]);
+	answer->is_found = true;
+}
+
+/*
+ * lvm.conf may give reports another form, which nobody here could read: every mirror would look
+ * like an LV that is not ours. lvm takes one --config only, so what the user says there comes
+ * first, and ours, the last value, counts. Quotes of the user's kind: a word cannot hold both.
+ */
+void vg_report_words(const struct opts *opts, struct args *words)
+{
+	const char *given = opts_value(opts, "config");
+	char quote = given && strchr(given, '\'') ? '\'' : '"';
+
+	args_addf(words,
+		  "--config=%s%sreport/prefixes=0 report/compact_output=0 "
+		  "report/compact_output_cols=%c%c report/binary_values_as_numeric=0 "
+		  "report/columns_as_rows=0 report/list_item_separator=%c,%c "
+		  "log/report_command_log=0",
+		  given ? given : "", given ? " " : "", quote, quote, quote, quote);
+	args_add(words, "--reportformat=basic");
+}
+
+static void report_words(struct args *words, const char *fields, const struct opts *opts)
+{
+	args_add(words, "--noheadings");
+	args_add(words, "--units=b");
+	args_add(words, "--nosuffix");
+	args_addf(words, "--separator=%c", SEPARATOR);
+	args_addf(words, "--options=%s", fields);
+	vg_report_words(opts, words);
+	opts_emit_only(opts, OPTS_BUT_CONFIG, words);
+}
+
+/* No lock makes a name right that is not there. */
+static bool is_name_wrong(void)
+{
+	return stock_messages_hold(" not found") ||
+	       stock_messages_hold("Failed to find logical volume");
+}
+
+/*
+ * Reports read without locks first: a node without quorum would wait for the DLM here, and it must
+ * be able to deactivate its mirrors. A commit of another node in the same moment can make such a
+ * reading fail; then it is made again under the VG lock.
+ */
+static int report_run(const char *command, const char *fields, const struct opts *opts,
+		      const struct args *targets, void (*row)(void *ctx, const char *line),
+		      void *ctx)
+{
+	int code = STOCK_FAILED;
+
+	for (int locking = 0; locking <= 1 && code != STOCK_OK && !(locking && is_name_wrong());
+	     locking++) {
+		struct args words = ARGS_EMPTY;
+
+		args_add(&words, command);
+		if (!locking)
+			args_add(&words, "--nolocking");
+		report_words(&words, fields, opts);
+		for (size_t i = 0; i < targets->count; i++)
+			args_add(&words, targets->word[i]);
+		code = stock_run(&words, row, ctx);
+		args_free(&words);
+	}
+	return code;
+}
+
+int vg_report(const char *command, const char *fields, const char *target, const struct opts *opts,
+	      void (*row)(void *ctx, const char *line), void *ctx)
+{
+	struct args targets = ARGS_EMPTY;
+	int code;
+
+	if (!strcmp(command, "lvs") && !strchr(target, '/'))
+		args_add(&targets, "--all");
+	/* With a default VG, lvs takes a bare name for an LV. */
+	args_addf(&targets, "%s%s", targets.count && getenv("LVM_VG_NAME") ? "/dev/" : "", target);
+	code = report_run(command, fields, opts, &targets, row, ctx);
+	args_free(&targets);
+	return code;
+}
+
+int vg_lock_type(const char *vg, const struct opts *opts, enum vg_lock *lock, char *type_name)
+{
+	struct lock_answer answer = { type_name, false };
+	int code = vg_report("vgs", "vg_name,vg_lock_type", vg, opts, lock_row, &answer);
+
+	if (code == STOCK_OK && !answer.is_found)
+		code = STOCK_FAILED;
+	if (code == STOCK_OK)
+		*lock = lock_from_word(type_name);
+	return code;
+}
+
+void vg_lock_refusal_print(const char *vg, const char *lock_name, const char *instead)
+{
+	fprintf(stderr,
+		"  VG %s has %s locks: a clustered mirror needs dlm locks (vgchange --lock-type "
+		"none %s, then --lock-type dlm); %s.\n",
+		vg, lock_name, vg, instead);
+}
+
+enum lv_field {
+	F_VG,
+	F_LV,
+	F_LAYOUT,
+	F_LOCK,
+	F_ACTIVE,
+	F_SKIP,
+	F_AUTO,
+	F_PATH,
+	F_TAGS,
+	F_LOG,
+	F_ROLE,
+	F_VG_UUID,
+	F_UUID,
+	F_ORIGIN,
+	F_COUNT
+};
+#define LV_FIELDS                                                                      \
+	"vg_name,lv_name,lv_layout,vg_lock_type,lv_active_locally,lv_skip_activation," \
+	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role,vg_uuid,lv_uuid,origin"
+
+bool vg_tags_hold(const char *tags, const char *tag)
+{
+	size_t len = strlen(tag);
+
+	for (const char *at = tags; (at = strstr(at, tag)) != NULL; at += len)
+		if ((at == tags || at[-1] == ',') && (at[len] == ',' || !at[len]))
+			return true;
+	return false;
+}
+
+static void uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid)
+{
+	char both[2 * sizeof(lv->uuid)], *end = stpcpy(lv->dm_uuid, "LVM-");
+
+	snprintf(lv->uuid, sizeof(lv->uuid), "%s", lv_uuid);
+	snprintf(both, sizeof(both), "%s%s", vg_uuid, lv_uuid);
+	for (const char *at = both; *at && end < lv->dm_uuid + sizeof(lv->dm_uuid) - 1; at++)
+		if (*at != '-')
+			*end++ = *at;
+	*end = '\0';
+}
+
+static void lv_row(void *ctx, const char *line)
+{
+	struct vg_lvs *lvs = ctx;
+	char *copy = cmlvm_strdup(line), *field[F_COUNT];
+	struct vg_lv *grown, *lv;
+	const char *dm_name;
+
+	if (!vg_row_split(copy, field, F_COUNT))
+		goto out;
+	grown = realloc(lvs->lv, (lvs->count + 1) * sizeof(*grown));
+	if (!grown)
+		goto out;
+	lvs->lv = grown;
+	lv = &grown[lvs->count++];
+	memset(lv, 0, sizeof(*lv));
+	dm_name = strrchr(field[F_PATH], '/');
+	snprintf(lv->vg, sizeof(lv->vg), "%s", field[F_VG]);
+	snprintf(lv->lv, sizeof(lv->lv), "%s", field[F_LV]);
+	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", dm_name ? dm_name + 1 : "");
+	uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
+	lv->lock = lock_from_word(field[F_LOCK]);
+	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", field[F_LOCK]);
+	if (!vg_tags_hold(field[F_ROLE], "private")) {
+		lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
+		lv->is_linear = words_hold("linear striped linear,striped", field[F_LAYOUT]);
+	} else if (vg_tags_hold(field[F_ROLE], "log")) {
+		lv->is_mirrored_log = !strcmp(field[F_LAYOUT], "mirror");
+	}
+	lv->is_moving_plain = vg_tags_hold(field[F_TAGS], MOVE_TAG_PLAIN);
+	lv->is_moving = lv->is_moving_plain || vg_tags_hold(field[F_TAGS], MOVE_TAG);
+	lv->is_active_here = *field[F_ACTIVE] != '\0';
+	lv->skips_activation = *field[F_SKIP] && !vg_tags_hold(field[F_TAGS], STALE_TAG_SKIP);
+	lv->autoactivates = *field[F_AUTO] != '\0';
+	lv->is_half_made = vg_tags_hold(field[F_TAGS], VG_TAG_HALF_MADE);
+	lv->is_core_log = *field[F_LOG] == '\0';
+	lv->has_snapshots = vg_tags_hold(field[F_ROLE], "origin");
+	lv->is_snapshot = vg_tags_hold(field[F_ROLE], "thicksnapshot");
+	lv->is_cow_origin = (lv->is_mirror || lv->is_linear) &&
+			    vg_tags_hold(field[F_ROLE], "thickorigin");
+	snprintf(lv->origin, sizeof(lv->origin), "%s", field[F_ORIGIN]);
+out:
+	free(copy);
+}
+
+/* liblvm2cmd takes 64 words. */
+#define NAMES_AT_ONCE 40
+
+/* No @name: all there are. Of several looks that fail the last one's messages are kept, the others'
+ * are printed. */
+static int lvs_of(const struct opts *opts, const char *with, const char *const *name, size_t count,
+		  struct vg_lvs *lvs)
+{
+	const char *activate = opts_value(opts, "activate");
+	int one, code = STOCK_OK;
+	size_t at = 0;
+
+	*lvs = (struct vg_lvs){ NULL, 0 };
+	do {
+		struct args targets = ARGS_EMPTY;
+
+		opts_emit_only(opts, with, &targets);
+		for (size_t n = 0; n < NAMES_AT_ONCE && at < count; n++)
+			args_add(&targets, name[at++]);
+		one = report_run("lvs", LV_FIELDS, opts, &targets, lv_row, lvs);
+		args_free(&targets);
+		if (one != STOCK_OK)
+			stock_rows(lv_row, lvs);
+		if (one != STOCK_OK && at < count)
+			stock_messages_print(STOCK_SHOW_ERRORS);
+		code = one > code ? one : code;
+	} while (at < count);
+	/* Decided once: a command must not pass on an LV that it has already handled. */
+	for (size_t i = 0; i < lvs->count; i++) {
+		struct vg_lv *lv = &lvs->lv[i];
+
+		lv->is_asked_shared = activate && strchr(activate, 's');
+		lv->was_plain = vg_lv_is_origin_or_snapshot(lv) &&
+				vg_lv_mode_here(lv) == VG_LV_STOCK;
+	}
+	return code;
+}
+
+int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs)
+{
+	return lvs_of(opts, "select", opts->positional, opts->positional_count, lvs);
+}
+
+static void vg_row(void *ctx, const char *line)
+{
+	struct args *names = ctx;
+	char copy[512], *field[2];
+
+	snprintf(copy, sizeof(copy), "%s", line);
+	if (vg_row_split(copy, field, 2) && !args_hold(names, field[0]))
+		args_add(names, field[0]);
+}
+
+/* A tag or a selection may be of LVs, which lvs takes by themselves, and out of any VG. */
+static bool names_vgs_only(const struct opts *opts)
+{
+	for (size_t i = 0; i < opts->positional_count; i++)
+		if (*opts->positional[i] == '@')
+			return false;
+	return !opts_has(opts, "select");
+}
+
+int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
+{
+	struct args targets = ARGS_EMPTY, names = ARGS_EMPTY;
+	int one, code;
+
+	if (opts->positional_count) /* lvs would take the VG names for LV names */
+		(void)unsetenv("LVM_VG_NAME");
+	if (names_vgs_only(opts))
+		return vg_lvs_find(opts, lvs);
+	opts_emit_only(opts, "select", &targets);
+	for (size_t i = 0; i < opts->positional_count; i++)
+		args_add(&targets, opts->positional[i]);
+	code = report_run("vgs", "vg_name,vg_uuid", opts, &targets, vg_row, &names);
+	if (code != STOCK_OK)
+		stock_rows(vg_row, &names);
+	if (code != STOCK_OK && names.count)
+		stock_messages_print(STOCK_SHOW_ERRORS);	/* the next command forgets them */
+	*lvs = (struct vg_lvs){ NULL, 0 };
+	one = names.count ? lvs_of(opts, "", (const char *const *)names.word, names.count, lvs) :
+			    STOCK_OK;
+	args_free(&targets);
+	args_free(&names);
+	return one > code ? one : code;
+}
+
+void vg_lvs_free(struct vg_lvs *lvs)
+{
+	free(lvs->lv);
+	lvs->lv = NULL;
+	lvs->count = 0;
+}
+
+#define DM_NAME_BYTES 128 /* with its NUL: DM_NAME_LEN of linux/dm-ioctl.h */
+
+char *vg_top_name(char *parent)
+{
+	char *name = vg_brackets_drop(parent), *suffix = strstr(name, "_mlog");
+
+	if (suffix)
+		*suffix = '\0';
+	return name;
+}
+
+bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
+{
+	size_t len = strlen(lv->vg) + 1 + strlen(name) + strlen("_mimage_00");
+
+	for (const char *at = lv->vg; *at; at++)
+		len += *at == '-';
+	for (const char *at = name; *at; at++)
+		len += *at == '-';
+	if (len < DM_NAME_BYTES)
+		return false;
+	fprintf(stderr,
+		"  New logical volume name \"%s\" is too long for the devices of a mirror.\n",
+		name);
+	return true;
+}
+
+bool vg_lv_is_ours(const struct vg_lv *lv)
+{
+	if (lv->is_former_mirror)
+		return true;
+	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
+		return lv->is_asked_shared || !lv->was_plain;
+	return lv->is_mirror && lv->lock == VG_LOCK_DLM &&
+	       (!lv->has_snapshots || vg_lv_mode_here(lv) == VG_LV_CLUSTERED);
+}
+
+bool vg_lvs_hold_ours(const struct vg_lvs *lvs)
+{
+	for (size_t i = 0; i < lvs->count; i++)
+		if (vg_lv_is_ours(&lvs->lv[i]))
+			return true;
+	return false;
+}
+
+/* What lvmlockd wants to know of an LV. */
+struct lock_args {
+	char vg_args[128], lv_args[128], uuid[64];
+	bool is_found;
+};
+
+static void lock_args_row(void *ctx, const char *line)
+{
+	struct lock_args *args = ctx;
+	char copy[512], *field[3];
+
+	snprintf(copy, sizeof(copy), "%s", line);
+	if (!vg_row_split(copy, field, 3))
+		return;
+	snprintf(args->vg_args, sizeof(args->vg_args), "%s", field[0]);
+	snprintf(args->lv_args, sizeof(args->lv_args), "%s", field[1]);
+	snprintf(args->uuid, sizeof(args->uuid), "%s", field[2]);
+	args->is_found = true;
+}
+
+bool vg_lv_is_locked_shared(const struct vg_lv *lv, const struct opts *opts)
+{
+	enum lvmlockd_mode mode = LVMLOCKD_UN;
+	struct lock_args args = { .is_found = false };
+	char name[2 * VG_NAME_MAX + 2];
+	struct cm_errmsg err;
+	struct lvmlockd_lv asked = {
+		.vg_name = lv->vg, .vg_lock_args = args.vg_args, .lv_name = lv->lv,
+		.lv_uuid = args.uuid, .lv_lock_args = args.lv_args,
+	};
+
+	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	if (vg_report("lvs", "vg_lock_args,lv_lockargs,lv_uuid", name, opts, lock_args_row,
+		      &args) != STOCK_OK || !args.is_found || !*args.lv_args)
+		return false;
+	return !lvmlockd_query_lv(&asked, &mode, &err) && mode == LVMLOCKD_SH;
+}
+
+/* That a device is not there is an answer, not an error to print. */
+static void dm_log_nothing(int level, const char *file, int line, int dm_errno, const char *fmt,
+			   ...)
+{
+	(void)level;
+	(void)file;
+	(void)line;
+	(void)dm_errno;
+	(void)fmt;
+}
+
+/* Run a dm task by name; NULL when the device does not exist or device-mapper does not answer. */
+static struct dm_task *dm_ask(int type, const char *dm_name, struct dm_info *info)
+{
+	struct dm_task *task;
+
+	dm_log_with_errno_init(dm_log_nothing);
+	task = dm_task_create(type);
+	if (!task)
+		return NULL;
+	if (dm_task_set_name(task, dm_name) && dm_task_no_open_count(task) && dm_task_run(task) &&
+	    dm_task_get_info(task, info) && info->exists)
+		return task;
+	dm_task_destroy(task);
+	return NULL;
+}
+
+/* The same for the device that has the LV's own table, or that of a snapshot's origin. */
+static struct dm_task *data_device_ask(int type, const struct vg_lv *lv, struct dm_info *info)
+{
+	char name[sizeof(lv->dm_name) + sizeof(DATA_LAYER_NAME)];
+	struct vg_lv top = *lv;
+	struct dm_task *task;
+
+	if (!vg_lv_is_origin_or_snapshot(lv))
+		return dm_ask(type, lv->dm_name, info);
+	memcpy(top.lv, vg_lv_top(lv), sizeof(top.lv));
+	vg_dm_name(&top);
+	snprintf(name, sizeof(name), "%s" DATA_LAYER_NAME, top.dm_name);
+	task = dm_ask(type, name, info);
+	return task || lv->is_snapshot ? task : dm_ask(type, top.dm_name, info);
+}
+
+/* Neither table nor UUID tells, once a repair has made the origin linear. */
+static bool is_shared_origin(const struct dm_task *data_device)
+{
+	char path[sizeof(CLVMD_ORIGIN_FORMAT) + DMDEV_UUID_BYTES];
+	struct stat st;
+
+	snprintf(path, sizeof(path), CLVMD_ORIGIN_FORMAT, dm_task_get_uuid(data_device));
+	return !stat(path, &st);
+}
+
+static enum vg_lv_mode live_look(const struct vg_lv *lv, struct mir_live *live)
+{
+	enum vg_lv_mode mode = VG_LV_INACTIVE;
+	char *type = NULL, *params = NULL;
+	uint64_t start, length;
+	struct dm_info info;
+	struct dm_task *task = data_device_ask(DM_DEVICE_TABLE, lv, &info);
+	bool is_ours;
+
+	if (!task)
+		return VG_LV_INACTIVE;
+	*live = (struct mir_live){ .is_ours = false };
+	if (info.live_table) {
+		dm_get_next_target(task, NULL, &start, &length, &type, &params);
+		is_ours = type && params && !strcmp(type, "mirror") &&
+			  !mir_line_parse(params, live) && live->is_ours;
+		mode = is_ours || is_shared_origin(task) ? VG_LV_CLUSTERED : VG_LV_STOCK;
+	}
+	dm_task_destroy(task);
+	return mode;
+}
+
+enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
+{
+	struct mir_live live;
+
+	return live_look(lv, &live);
+}
+
+#define OPEN_LOOKS 10 /* 50 ms apart */
+
+/* udev opens a device for a moment after it was written. */
+bool vg_lv_is_open_here(const struct vg_lv *lv)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	for (unsigned int i = 0; i < OPEN_LOOKS; i++) {
+		if (!*lv->dm_uuid || dmdev_info(lv->dm_uuid, &info, &ignored) || !info.open_count)
+			return false;
+		(void)nanosleep(&(struct timespec){ .tv_nsec = 50L * 1000000 }, NULL);
+	}
+	return true;
+}
+
+bool vg_lv_move_refuses(const struct vg_lv *lv)
+{
+	if (lv->is_moving)
+		fprintf(stderr, "  %s/%s is being moved: wait for pvmove, or run pvmove --abort.\n",
+			lv->vg, lv->lv);
+	return lv->is_moving;
+}
+
+bool vg_lv_is_read_only_here(const struct vg_lv *lv)
+{
+	struct dm_info info;
+	struct dm_task *task = dm_ask(DM_DEVICE_INFO, lv->dm_name, &info);
+
+	if (!task)
+		return false;
+	dm_task_destroy(task);
+	return info.read_only;
+}
+
+bool vg_lv_asks_daemon(const struct vg_lv *lv)
+{
+	struct mir_live live;
+
+	return live_look(lv, &live) == VG_LV_CLUSTERED && live.client == MIR_CLIENT_STOCK;
+}
+
+bool vg_lv_log_uuid(const struct vg_lv *lv, char *uuid, size_t size)
+{
+	struct mir_live live;
+
+	return live_look(lv, &live) == VG_LV_CLUSTERED &&
+	       (size_t)snprintf(uuid, size, "%s", live.log_uuid) < size;
+}
+
+/* "2 253:1 253:2 17/64 1 AA 3 ...": the legs, then how far it is. */
+static bool status_read(const char *params, uint64_t *done, uint64_t *all)
+{
+	unsigned long long got_done, got_all;
+	unsigned long leg_count;
+	char *at;
+
+	leg_count = strtoul(params, &at, 10);
+	for (; *at == ' ' && leg_count; leg_count--)
+		at += 1 + strcspn(at + 1, " ");
+	if (leg_count || sscanf(at, " %llu/%llu ", &got_done, &got_all) != 2 || !got_all ||
+	    got_done > got_all)
+		return false;
+	*done = got_done;
+	*all = got_all;
+	return true;
+}
+
+bool vg_lv_sync(const struct vg_lv *lv, uint64_t *done, uint64_t *all)
+{
+	char *type = NULL, *params = NULL;
+	uint64_t start, length;
+	struct dm_info info;
+	struct dm_task *task = data_device_ask(DM_DEVICE_STATUS, lv, &info);
+	bool is_known;
+
+	if (!task)
+		return false;
+	dm_get_next_target(task, NULL, &start, &length, &type, &params);
+	is_known = info.live_table && type && params && !strcmp(type, "mirror") &&
+		   status_read(params, done, all);
+	dm_task_destroy(task);
+	return is_known;
+}
+
+void vg_dm_name(struct vg_lv *lv)
+{
+	struct dm_pool *mem = dm_pool_create("vg_dm_name", 1024);
+	char *name = mem ? dm_build_dm_name(mem, lv->vg, lv->lv, "") : NULL;
+
+	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", name ? name : "");
+	if (mem)
+		dm_pool_destroy(mem);
+}

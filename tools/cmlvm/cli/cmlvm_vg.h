@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_vg.h - facts about volume groups and logical volumes, asked of stock lvm (vgs, lvs) in this
+ * process, and about a device that is active here, asked of the kernel.
+ */
+#ifndef CMLVM_VG_H
+#define CMLVM_VG_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "tools/cmlvm/cli/cmlvm_args.h"
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+
+#define VG_NAME_MAX 128
+
+enum vg_lock {
+	VG_LOCK_NONE, /* not shared */
+	VG_LOCK_DLM,
+	VG_LOCK_OTHER, /* sanlock, idm */
+};
+
+/*
+ * The lock type of VG @vg. @opts: its OPTS_EVERYWHERE options go along. @type_name (>= 32 bytes)
+ * receives lvm's word for it. Returns STOCK_OK, or lvm's exit code with its messages kept
+ * (cmlvm_stock.h).
+ */
+int vg_lock_type(const char *vg, const struct opts *opts, enum vg_lock *lock, char *type_name);
+
+/* One line on stderr: VG @vg with locks @lock_name can hold no clustered mirror; the cure, and what
+ * can be had @instead. */
+void vg_lock_refusal_print(const char *vg, const char *lock_name, const char *instead);
+
+struct vg_lv {
+	char vg[VG_NAME_MAX];
+	char lv[VG_NAME_MAX];
+	char dm_name[2 * VG_NAME_MAX];
+	char uuid[40], dm_uuid[72]; /* "" unless the LV was looked up */
+	enum vg_lock lock;
+	char lock_name[32]; /* lvm's word for it */
+	bool is_mirror; /* segment type `mirror`, not raid1 */
+	bool is_mirrored_log;
+	bool is_linear; /* or striped */
+	bool is_moving, is_moving_plain; /* by pvmove; and a mirror only for that time */
+	bool is_former_mirror; /* lib/activate/former_mirror.h; set only for -an and lvremove */
+	bool is_active_here;
+	bool skips_activation; /* -k y */
+	bool autoactivates; /* not --setautoactivation n */
+	bool is_half_made; /* tagged by an lvcreate that has not come to its end */
+	bool is_core_log;
+	bool has_snapshots;
+	bool is_snapshot; /* a classic one, with its own extents */
+	bool is_cow_origin; /* a mirror or linear LV that has such snapshots */
+	char origin[VG_NAME_MAX]; /* of a snapshot */
+	bool is_asked_shared; /* the command has -asy */
+	bool was_plain; /* an origin or snapshot that plain LVM ran here at the lookup */
+};
+
+struct vg_lvs {
+	struct vg_lv *lv;
+	size_t count;
+};
+
+/*
+ * All visible LVs that the positional arguments and --select of @opts mean (none: all LVs of all
+ * VGs), exactly as lvm's own commands understand them. Returns STOCK_OK, or lvm's exit code with
+ * its messages kept when not all of them were found. In both cases @lvs are those that were, to be
+ * freed with vg_lvs_free().
+ */
+int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs);
+/* The same for a command that takes VGs: all visible LVs of the VGs that are meant. */
+int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs);
+void vg_lvs_free(struct vg_lvs *lvs);
+
+/*
+ * Run the report @command (vgs, lvs) with @fields of the VG or LV @target; of a VG lvs reports the
+ * hidden LVs, too. @row gets each line, whose fields vg_row_split() finds. Returns as
+ * vg_lvs_find().
+ */
+int vg_report(const char *command, const char *fields, const char *target, const struct opts *opts,
+	      void (*row)(void *ctx, const char *line), void *ctx);
+/* Append what makes a report's form ours, whatever lvm.conf says, and the user's --config. */
+void vg_report_words(const struct opts *opts, struct args *words);
+/* Split a copy of a report line in place. False unless it has exactly @want fields: it is a message
+ * then, and no line of the report. */
+bool vg_row_split(char *line, char **field, unsigned int want);
+/* "[data_mimage_0]" -> "data_mimage_0", in place: hidden ones are in brackets. */
+char *vg_brackets_drop(char *name);
+/* The same for an lv_parent, and "data_mlog" -> "data": the parent of a log copy is the log. */
+char *vg_top_name(char *parent);
+/* Is @tag in a report's list of tags, which has commas between? */
+bool vg_tags_hold(const char *tags, const char *tag);
+
+/*
+ * Does this host hold the LV's lock in shared mode, as after `lvchange -asy`? For what is no
+ * mirror, and active without clvmd. False also when lvmlockd does not answer.
+ */
+bool vg_lv_is_locked_shared(const struct vg_lv *lv, const struct opts *opts);
+
+/*
+ * Is it for us: a `mirror` LV of a VG shared with dlm locks? So are snapshots and their origins
+ * there, unless plain LVM runs them on this node and the command does not ask to share them.
+ */
+bool vg_lv_is_ours(const struct vg_lv *lv);
+static inline bool vg_lv_is_origin_or_snapshot(const struct vg_lv *lv)
+{
+	return lv->is_cow_origin || lv->is_snapshot;
+}
+/* The name under which it is locked and activated: its own, or its origin's. */
+static inline const char *vg_lv_top(const struct vg_lv *lv)
+{
+	return lv->is_snapshot ? lv->origin : lv->lv;
+}
+/* Is any of them? */
+bool vg_lvs_hold_ours(const struct vg_lvs *lvs);
+
+enum vg_lv_mode {
+	VG_LV_INACTIVE, /* on this node */
+	VG_LV_STOCK, /* with a log of the kernel's own: exclusive */
+	VG_LV_CLUSTERED, /* with our log */
+};
+/* How the kernel of this node has it, by its live table. */
+enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv);
+/* CLUSTERED here, and its log is the stock kernel client. */
+bool vg_lv_asks_daemon(const struct vg_lv *lv);
+
+bool vg_lv_is_open_here(const struct vg_lv *lv);
+/* Is it being moved? Then print that it cannot be changed. */
+bool vg_lv_move_refuses(const struct vg_lv *lv);
+
+/* Is it active here with a read-only table? */
+bool vg_lv_is_read_only_here(const struct vg_lv *lv);
+
+/* By what cmirrord knows its log. False: not CLUSTERED here. */
+bool vg_lv_log_uuid(const struct vg_lv *lv, char *uuid, size_t size);
+
+/* How many regions of the mirror are in sync, of how many, as the kernel of this node says. False:
+ * it is not active here. */
+bool vg_lv_sync(const struct vg_lv *lv, uint64_t *done, uint64_t *all);
+
+/* Is @name, of a mirror in the VG of @lv, too long for its devices? lvm looks at the name alone,
+ * and device-mapper has each dash twice. Prints a line when it is. */
+bool vg_name_is_too_long(const struct vg_lv *lv, const char *name);
+/* Fill in @lv->dm_name, LVM's device-mapper name for vg and lv. */
+void vg_dm_name(struct vg_lv *lv);
+
+/* The tag of an LV that lvcreate has not finished; clvmd and cmirrord refuse to serve such an LV.
+ */
+#define VG_TAG_HALF_MADE "cmirror_new"
+
+#endif

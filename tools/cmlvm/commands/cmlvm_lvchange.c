@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/commands/cmlvm_lvchange.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "tools/cmlvm/commands/cmlvm_writemostly.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_act_shared.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
+#include "tools/cmlvm/ops/cmlvm_run.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/common/cmlvm_ask.h"
+
+/* Stock lvm would load a new table for these, with the kernel's own log, beside the other nodes'
+ * ours. What is in LIVE clvmd changes for all of them. */
+#define RELOADING LIVE " " OF_DEVICE
+#define LIVE "permission readahead"
+#define OF_DEVICE "persistent major minor"
+#define OF_RAID "rebuild raidrebuild syncaction raidsyncaction"
+/* Here ours is needed; other options touch metadata only, and stock lvm does that. */
+#define CONCERNING \
+	"activate refresh resync monitor poll " OF_RAID " " RELOADING " " WRITEMOSTLY_OPTS
+
+static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	args_add(&words, "lvchange");
+	opts_emit_only(opts, OPTS_LV_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
+		       &words);
+	args_addf(&words, "%s/%s", lv->vg, lv->lv);
+	code = stock_run(&words, NULL, NULL);
+	args_free(&words);
+	stock_messages_print(STOCK_SHOW_ALL);
+	if (code == STOCK_OK && opts_has(opts, "minor"))
+		fprintf(stderr, "  WARNING: --minor: %s/%s gets that device number only when it is "
+			"activated exclusively (-aey).\n", lv->vg, lv->lv);
+	return code;
+}
+
+static int tag_half_made(const struct vg_lv *lv, bool is_on, const struct opts *opts)
+{
+	return act_stock("lvchange",
+			 is_on ? "--addtag=" VG_TAG_HALF_MADE : "--deltag=" VG_TAG_HALF_MADE, lv,
+			 opts);
+}
+
+/* A change like others, and so whoever dies in it, the mirror runs on. */
+static int resync_live(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct clvmd_change change = {
+		.vg = lv->vg, .lv = lv->lv, .is_empty = true, .brings_new_legs = true,
+		.config = opts_value(opts, "config"),
+	};
+
+	if (opts_has(opts, "yes") ||
+	    ask_yes("Do you really want to resynchronize all of %s/%s from its first leg", lv->vg,
+		    lv->lv))
+		return clvmd_change(&change) ? STOCK_FAILED : STOCK_OK;
+	fprintf(stderr, "  Logical volume %s/%s not resynced.\n", lv->vg, lv->lv);
+	return STOCK_FAILED;
+}
+
+/* All regions out of sync: a fresh log while nobody has it open. A core log starts that way by
+ * itself. */
+static int resync(const struct vg_lv *lv, const struct opts *opts)
+{
+	enum clvmd_scope scope = clvmd_is_exclusive(lv->vg, lv->lv) ? CLVMD_EXCLUSIVE : CLVMD_ALL;
+	bool was_active, is_done = false;
+	int code = STOCK_OK;
+
+	if (precheck_dm_is_refused(lv, opts) ||
+	    precheck_devices_are_refused(lv, opts, DEVICES_OF_VG))
+		return STOCK_FAILED;
+	if (opts_has(opts, "test"))
+		return STOCK_OK;
+	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
+		return act_stock("lvchange", "--resync", lv, opts);
+	/* cmirrord remembers a core log for as long as it has a table of that shape. */
+	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made && !lv->is_core_log)
+		return resync_live(lv, opts);
+	if (states_refuse(lv, opts, "resync"))
+		return STOCK_FAILED;
+	was_active = clvmd_is_active(lv->vg, lv->lv);
+	if (was_active && !opts_has(opts, "yes") &&
+	    !ask_yes("Do you really want to deactivate logical volume %s/%s on all nodes to resync "
+		     "it",
+		     lv->vg, lv->lv)) {
+		fprintf(stderr, "  Logical volume %s/%s not resynced.\n", lv->vg, lv->lv);
+		return STOCK_FAILED;
+	}
+	interrupts_defer();
+	/* First, while nothing has happened yet. With it no node activates the mirror in between;
+	 * if this dies here, it stays inactive. */
+	if (!lv->is_core_log && tag_half_made(lv, true, opts) != STOCK_OK)
+		return STOCK_FAILED;
+	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
+		was_active = false;	/* nothing to bring back: it is as it was */
+	else if (!lv->is_core_log &&	/* only now are the states final */
+		 (states_refuse(lv, opts, "resync") || clvmd_initlog(lv->vg, lv->lv, false)))
+		code = STOCK_FAILED;
+	else
+		is_done = true;
+	if (!lv->is_core_log && tag_half_made(lv, false, opts) != STOCK_OK)
+		code = STOCK_FAILED;
+	else if (was_active && act_shared(lv, scope, opts))
+		code = STOCK_FAILED;
+	return is_done ? code : STOCK_FAILED;
+}
+
+static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!lv->is_mirror && opts_has_any(opts, "resync " OF_RAID " " WRITEMOSTLY_OPTS)) {
+		fprintf(stderr, "  Command not permitted on LV %s/%s: it is not a mirror.\n",
+			lv->vg, lv->lv);
+		return true;
+	}
+	if (opts_has_any(opts, RELOADING) && snapshot_refuses(lv, "change this property of"))
+		return true;
+	if (opts_has_any(opts, OF_RAID)) {
+		fprintf(stderr,
+			"  %s/%s is a mirror: --syncaction and --rebuild are for raid LVs; "
+			"lvchange --resync resynchronizes it.\n",
+			lv->vg, lv->lv);
+		return true;
+	}
+	if (opts_has_any(opts, OF_DEVICE) && change_is_live(lv)) {
+		fprintf(stderr,
+			"  --persistent, --major, --minor: %s/%s is active on several nodes: its "
+			"device number changes only while it is inactive (lvchange -an %s/%s).\n",
+			lv->vg, lv->lv, lv->vg, lv->lv);
+		return true;
+	}
+	/* LVM takes no LV lock for this, and the other node's table would keep its permission. */
+	if (opts_has(opts, "permission") && !change_is_live(lv) && in_use_check(lv, opts, false)) {
+		fprintf(stderr, "  %s/%s is active on another node: change its permission there.\n",
+			lv->vg, lv->lv);
+		return true;
+	}
+	return false;
+}
+
+/* What is done to the LV itself. */
+static int properties_change(const struct vg_lv *lv, const struct opts *opts)
+{
+	static const struct change_edit edit = {
+		.without = "activate refresh resync monitor poll ignoremonitoring select",
+	};
+
+	struct opts one = *opts;	/* its other arguments are LVs, no PVs */
+
+	one.positional_count = 0;
+	if (!opts_has_any(opts, LIVE) || !change_is_live(lv))
+		return metadata_change(lv, opts);
+	if (change_is_refused(lv, opts))
+		return STOCK_FAILED;
+	return change_run("lvchange", &one, &edit, lv, (struct clvmd_change){ 0 });
+}
+
+static int change_one(const struct vg_lv *lv, const struct opts *opts)
+{
+	bool has_policy = opts_has_any(opts, WRITEMOSTLY_OPTS);
+	enum opt_activation activation;
+	int code = STOCK_OK;
+
+	if (is_refused(lv, opts))
+		return STOCK_FAILED;
+	if (has_policy)
+		code = writemostly_change(lv, opts);
+	if (code == STOCK_OK && opts_has_any(opts, OPTS_LV_PROPERTIES))
+		code = properties_change(lv, opts);
+	if (code == STOCK_OK && opts_has(opts, "resync"))
+		code = resync(lv, opts);
+	if (code == STOCK_OK && (opts_has(opts, "refresh") || (has_policy && change_is_live(lv))))
+		code = act_refresh(lv, opts);
+	if (code == STOCK_OK && opts_has(opts, "activate"))
+		code = opts_activation(opts_value(opts, "activate"), &activation) ?
+			       STOCK_INVALID : snapshot_activation_change(lv, activation, opts);
+	return code == STOCK_OK ? act_monitor(lv, opts) : code;
+}
+
+static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	int code = STOCK_OK, one;
+
+	for (size_t i = 0; i < lvs->count; i++) {
+		if (!vg_lv_is_ours(&lvs->lv[i]))
+			continue;
+		one = change_one(&lvs->lv[i], opts);
+		if (one > code)
+			code = one;
+	}
+	one = act_stock_rest("lvchange", opts, "select", lvs);
+	return one > code ? one : code;
+}
+
+static bool is_stock(const struct opts *opts)
+{
+	return !opts_has_any(opts, CONCERNING) ||
+	       (!opts->positional_count && !opts_has(opts, "select"));
+}
+
+/*
+ * -asy of a mirror whose VG has other locks: stock lvm would speak of its lock manager only.
+ * Without locks it would activate it, with a log that knows of no other node.
+ */
+static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	const char *activate = opts_value(opts, "activate");
+
+	if (!activate || *activate != 's')
+		return false;
+	for (size_t i = 0; i < lvs->count; i++) {
+		const struct vg_lv *lv = &lvs->lv[i];
+
+		if (lv->is_mirror && lv->lock == VG_LOCK_NONE) {
+			fprintf(stderr, "  VG %s is not shared, so %s/%s is for one node (-ay); "
+				"for several: vgchange --lock-type dlm %s\n", lv->vg, lv->vg,
+				lv->lv, lv->vg);
+			return true;
+		}
+		if (!lv->is_mirror || lv->lock != VG_LOCK_OTHER)
+			continue;
+		vg_lock_refusal_print(lv->vg, lv->lock_name, "use -aey to activate it on one node");
+		return true;
+	}
+	return false;
+}
+
+static bool any_is_refused(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	for (size_t i = 0; opts_has(opts, "resync") && i < lvs->count; i++)
+		if (change_refuses_log(lvs->lv[i]))
+			return true;
+	return is_unsharable(lvs, opts);
+}
+
+/* Stock lvm monitors and polls what is active by itself; clustered mirrors are clvmd's. */
+static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	if (!opts_has_any(opts, "monitor poll") ||
+	    opts_has_any(opts, "activate refresh resync " OF_RAID " " RELOADING))
+		return false;
+	for (size_t i = 0; i < lvs->count; i++)
+		if (vg_lv_is_ours(&lvs->lv[i]) && vg_lv_mode_here(&lvs->lv[i]) != VG_LV_STOCK)
+			return false;
+	return true;
+}
+
+int cmd_lvchange(int argc, char **argv)
+{
+	static const struct run_command command = {
+		.defs = opt_defs_lvchange, .is_stock = is_stock, .is_refused = any_is_refused,
+		.leaves = is_monitoring_of_stock, .run = change_all,
+	};
+
+	return run_command(&command, argc, argv);
+}

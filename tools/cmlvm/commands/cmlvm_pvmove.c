@@ -1,0 +1,292 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/commands/cmlvm_pvmove.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_allocator.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_guard.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
+#include "tools/cmlvm/ops/cmlvm_progress.h"
+
+#define POLL_NS		(100L * 1000000)
+#define REFUSALS_MAX	6U
+#define BY_PLAIN_LVM	(-1)
+
+#define for_each_job(at, move) \
+	for (struct move_job *(at) = (move)->job; (at) < (move)->job + (move)->job_count; (at)++)
+
+/* ---- what the command line means ---- */
+
+static void source_row(void *ctx, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[4];
+	struct pvmove *move = ctx;
+
+	if (vg_row_split(copy, field, 4) && !strcmp(field[2], "dlm")) {
+		(void)snprintf(move->vg, sizeof(move->vg), "%s", field[0]);
+		(void)snprintf(move->pv_uuid, sizeof(move->pv_uuid), "%s", field[1]);
+		(void)snprintf(move->pv_name, sizeof(move->pv_name), "%s", field[3]);
+	}
+	free(copy);
+}
+
+/* False if the arguments are wrong, or name nothing in a VG with DLM locks. */
+static bool arguments_read(struct pvmove *move)
+{
+	const struct opts *opts = move->opts;
+	const char *name = opts_value(opts, "name");
+	struct lv_path path;
+
+	if (opts->positional_count) {
+		char *device = cmlvm_strdup(opts->positional[0]);
+
+		move->ranges = resolve_pv_ranges(opts->positional[0]);
+		device[strlen(device) - strlen(move->ranges)] = '\0';
+		if (*device != '@')
+			(void)vg_report("pvs", "vg_name,pv_uuid,vg_lock_type,pv_name", device, opts,
+					source_row, move);
+		free(device);
+		if (!*move->vg)
+			return false;
+	}
+	if (!name)
+		return true;
+	if (!resolve_lv(name, *move->vg ? move->vg : NULL, &path))
+		return false;
+	memcpy(move->vg, path.vg, sizeof(move->vg));
+	memcpy(move->name, path.lv, sizeof(move->name));
+	return true;
+}
+
+/* Adds a job if the move of @lv is from the source. An aborted move has no source any more. */
+static int running_add(struct pvmove *move, const struct vg_lv *lv)
+{
+	struct move_job job = { .lv = *lv, .state = MOVE_RUNNING };
+	int code = move_job_read(lv, move->opts, &job.mir);
+	const struct move *found = job.mir ? job.mir->move : NULL;
+
+	if (!found || (!found->range_count && !opts_has(move->opts, "abort")) ||
+	    (*move->pv_uuid && *found->source_pv && strcmp(move->pv_uuid, found->source_pv) != 0)) {
+		mir_free(job.mir);
+		return code;
+	}
+	memcpy(job.source_pv, found->source_pv, sizeof(job.source_pv));
+	job.source_sect = found->range_count ? found->range->source_sect : 0;
+	job.extent_count = found->extent_count;
+	move->job[move->job_count++] = job;
+	return STOCK_OK;
+}
+
+/* Plain LVM moves a named LV that it has active, or can activate. */
+static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
+{
+	if (!*move->pv_uuid || opts_has(move->opts, "abort"))
+		return false;
+	for (const struct vg_lv *lv = lvs->lv; *move->name && lv < lvs->lv + lvs->count; lv++)
+		if (pvmove_selects(move, lv))
+			return lv->is_moving || in_use_check(lv, move->opts, false);
+	return !*move->name;
+}
+
+/* ---- running the jobs ---- */
+
+static void progress_print(const struct pvmove *move)
+{
+	double done = 0, all = 0;
+
+	for_each_job(job, move) {
+		done += job->fraction * (double)job->extent_count;
+		all += (double)job->extent_count;
+		if (!*move->pv_name)
+			(void)printf("  %s/%s: Moved: %.2f%%\n", job->lv.vg, job->lv.lv,
+				     100 * job->fraction);
+	}
+	if (*move->pv_name && all > 0)
+		(void)printf("  %s: Moved: %.2f%%\n", move->pv_name, 100 * done / all);
+	(void)fflush(stdout);
+}
+
+static int jobs_wait(struct pvmove *move)
+{
+	uint64_t interval_ms = 1000ULL * progress_interval_s(move->opts), print_at_ms = 0;
+
+	for (;; (void)nanosleep(&(struct timespec){ .tv_nsec = POLL_NS }, NULL)) {
+		bool is_due = cm_clock_ms() >= print_at_ms, is_running = false, is_stuck = false;
+		int code = STOCK_OK;
+
+		for_each_job(job, move) {
+			move_job_poll(job, move->opts, is_due);
+			is_running |= job->state == MOVE_RUNNING;
+			is_stuck |= job->refusals >= REFUSALS_MAX;
+			if (job->state == MOVE_FAILED ||
+			    (job->state == MOVE_RUNNING && job->refusals))
+				code = STOCK_FAILED;
+		}
+		if (opts_has(move->opts, "background"))
+			return code;
+		if (is_running ? is_due : code == STOCK_OK) {
+			progress_print(move);
+			print_at_ms = cm_clock_ms() + interval_ms;
+		}
+		if (!is_running)
+			return code;
+		if (is_stuck || interrupts_seen())
+			break;
+	}
+	(void)fputs("  The move continues in the background. Run pvmove to follow it, or pvmove "
+		    "--abort.\n", stderr);
+	return STOCK_FAILED;
+}
+
+/* Either all new moves start, or none. */
+static int jobs_start(struct pvmove *move)
+{
+	int code = STOCK_OK;
+
+	interrupts_defer();
+	for_each_job(job, move)
+		if (code == STOCK_OK)
+			code = interrupts_seen() ? STOCK_FAILED : move_job_start(job, move->opts);
+	for_each_job(job, move)
+		if (code != STOCK_OK && job->create.count && job->state == MOVE_RUNNING)
+			(void)move_job_abort(job, move->opts);
+	return code;
+}
+
+static int jobs_test(const struct pvmove *move)
+{
+	for_each_job(job, move) {
+		struct allocation found = { NULL, 0 };
+
+		if (job->create.count && !allocator_try(&job->create, move->opts, "", &found)) {
+			if (!allocator_explain(&job->create, move->opts))
+				stock_messages_print(STOCK_SHOW_ERRORS);
+			return STOCK_FAILED;
+		}
+		free(found.area);
+	}
+	return STOCK_OK;
+}
+
+static int jobs_abort(struct pvmove *move)
+{
+	int code = STOCK_OK;
+
+	for_each_job(job, move)
+		if (!opts_has(move->opts, "test") && move_job_abort(job, move->opts) != STOCK_OK)
+			code = STOCK_FAILED;
+	return code;
+}
+
+/* Plain LVM runs one move per PV, so only the last can go to the background. */
+static int plain_lvs_move(const struct pvmove *move)
+{
+	int code = STOCK_OK;
+
+	for (size_t i = 0; code == STOCK_OK && i < move->plain_lvs.count; i++) {
+		struct args words = ARGS_EMPTY;
+
+		args_add(&words, "pvmove");
+		opts_emit_without(move->opts, i + 1 < move->plain_lvs.count ?
+				  "name ignoreactivationskip background" :
+				  "name ignoreactivationskip", &words);
+		args_addf(&words, "--name=%s", move->plain_lvs.word[i]);
+		for (size_t k = 0; k < move->opts->positional_count; k++)
+			args_add(&words, move->opts->positional[k]);
+		code = stock_spawn(&words);
+		args_free(&words);
+	}
+	return code;
+}
+
+static int jobs_run(struct pvmove *move, const struct vg_lvs *lvs)
+{
+	const struct opts *opts = move->opts;
+	int code = STOCK_OK;
+
+	if (move->job_count && *move->pv_name)
+		(void)printf("  Detected pvmove in progress for %s.\n", move->pv_name);
+	/* With a destination, a repeated command also starts what the first did not reach. */
+	if (!move->job_count || opts->positional_count > 1)
+		code = pvmove_plan(move, lvs);
+	if (code != STOCK_OK)
+		return code;
+	if (!move->job_count && !move->plain_lvs.count) {
+		(void)fprintf(stderr, "  No data to move for %s.\n", move->vg);
+		return STOCK_FAILED;
+	}
+	if (move->job_count && (change_is_refused(&move->job->lv, opts) || clvmd_ping()))
+		return STOCK_FAILED;
+	code = opts_has(opts, "test") ? jobs_test(move) : jobs_start(move);
+	if (code == STOCK_OK && !opts_has(opts, "test"))
+		code = jobs_wait(move);
+	return code == STOCK_OK ? plain_lvs_move(move) : code;
+}
+
+static int dispatch(struct pvmove *move, const struct vg_lvs *lvs)
+{
+	int code = STOCK_OK;
+
+	for (size_t i = 0; code == STOCK_OK && i < lvs->count; i++)
+		if (lvs->lv[i].is_moving && pvmove_selects(move, &lvs->lv[i]))
+			code = running_add(move, &lvs->lv[i]);
+	if (code != STOCK_OK)
+		return code;
+	if (!move->job_count && !needs_cluster(move, lvs))
+		return BY_PLAIN_LVM;
+	code = precheck_command("pvmove", move->opts);
+	if (code != STOCK_OK)
+		return code;
+	opts_add_flag(move->opts, "ignoreactivationskip");
+	return opts_has(move->opts, "abort") ? jobs_abort(move) : jobs_run(move, lvs);
+}
+
+static int run(struct opts *opts)
+{
+	struct pvmove move = { .opts = opts, .ranges = "" };
+	struct vg_lvs lvs = { NULL, 0 };
+	const char *vg = move.vg;
+	struct opts of_vg = *opts;
+	int code;
+
+	if (opts_has_any(opts, "help longhelp version") || !arguments_read(&move))
+		return BY_PLAIN_LVM;
+	of_vg.positional = &vg;
+	of_vg.positional_count = *vg != '\0';
+	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG's name for an LV's */
+	(void)vg_lvs_find(&of_vg, &lvs);
+	move.job = cmlvm_alloc(lvs.count + 1, sizeof(*move.job));
+	code = dispatch(&move, &lvs);
+	for_each_job(job, &move)
+		if (move_job_close(job, opts) != STOCK_OK)
+			code = STOCK_FAILED;
+	free(move.job);
+	args_free(&move.plain_lvs);
+	vg_lvs_free(&lvs);
+	return code;
+}
+
+int cmd_pvmove(int argc, char **argv)
+{
+	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
+	struct opts opts = { 0 };
+	int code = BY_PLAIN_LVM;
+
+	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+	if (!opts_parse(opt_defs_pvmove, argc, copy, &opts))
+		code = run(&opts);
+	opts_free(&opts);
+	free(copy);
+	if (code != BY_PLAIN_LVM)
+		return code;
+	return guard_refuses(argc, argv) ? STOCK_FAILED : stock_exec(argv);
+}

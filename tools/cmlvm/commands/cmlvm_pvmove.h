@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_pvmove.h - pvmove in a shared VG (doc/internals/pvmove.md).
+ * Functions that return int return STOCK_OK, or an exit code after a message.
+ */
+#ifndef CMLVM_PVMOVE_H
+#define CMLVM_PVMOVE_H
+
+#include "lib/metadata/move.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* The move of one LV. */
+struct move_job {
+	struct vg_lv lv;
+	struct mir *mir;		/* as last read, which may be before the start */
+	char source_pv[MIR_UUID_BYTES];
+	uint64_t source_sect;		/* of the first extent that moves */
+	struct args create;		/* the lvcreate of the new extents; empty if resumed */
+	uint64_t extent_count;
+	bool was_activated;		/* by this command */
+	enum { MOVE_PLANNED, MOVE_RUNNING, MOVE_FINISHED, MOVE_FAILED } state;
+	double fraction;		/* of the copy that is done */
+	unsigned int refusals;		/* of its finish */
+	uint64_t check_at_ms;
+};
+
+struct pvmove {
+	struct opts *opts;
+	char vg[VG_NAME_MAX];		/* "" if no PV or LV is named */
+	char name[VG_NAME_MAX];		/* of --name, which may be a sub-LV; or "" */
+	char pv_uuid[MIR_UUID_BYTES];	/* of the source, or "" */
+	char pv_name[256];
+	const char *ranges;
+	struct move_job *job;
+	size_t job_count;
+	struct args plain_lvs;		/* that plain LVM moves */
+};
+
+int cmd_pvmove(int argc, char **argv);
+
+/* ---- cmlvm_pvmove_plan.c ---- */
+
+/* Is @lv the LV of --name, or the mirror that has this sub-LV? True without --name. */
+bool pvmove_selects(const struct pvmove *move, const struct vg_lv *lv);
+/* Adds jobs for the extents of @lvs on the source that are not moving yet. Changes nothing. */
+int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs);
+
+/* ---- cmlvm_pvmove_job.c ---- */
+
+/* Reads the LV from the current metadata; mir_free() it. */
+int move_job_read(const struct vg_lv *lv, const struct opts *opts, struct mir **mir);
+/* Activates the LV here if necessary, and starts the move if it is planned. */
+int move_job_start(struct move_job *job, const struct opts *opts);
+/* Updates the state, and finishes a completed copy. @rereads: also notice an abort. */
+void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads);
+int move_job_abort(struct move_job *job, const struct opts *opts);
+/* Deactivates what was activated for a move that has ended, and frees the job. */
+int move_job_close(struct move_job *job, const struct opts *opts);
+
+#endif

@@ -1,0 +1,259 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_pvmove_job.c - starts, follows, finishes and aborts the move of one LV. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "lib/edit/move_edit.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_pvmove.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
+
+#define RETRY_MS 5000U
+
+int move_job_read(const struct vg_lv *lv, const struct opts *opts, struct mir **mir)
+{
+	struct cm_errmsg err;
+	char *text = NULL;
+	int code = metadata_read(lv->vg, opts, &text);
+
+	if (code == STOCK_OK && mir_any_from_text(text, lv->vg, lv->lv, mir, &err)) {
+		(void)fprintf(stderr, "  %s.\n", err.text);
+		code = STOCK_FAILED;
+	}
+	free(text);
+	return code;
+}
+
+/* Another node may have taken the step already. */
+static int step_run(const struct move_job *job, const char *action, const struct opts *opts)
+{
+	struct clvmd_change change = {
+		.vg = job->lv.vg, .lv = job->lv.lv, .kind = "move", .action = action,
+		.make = job->state == MOVE_PLANNED ? &job->create : NULL, .may_be_done = true,
+	};
+
+	return edit_commit(&job->lv, opts, change) ? STOCK_FAILED : STOCK_OK;
+}
+
+static int activate(struct move_job *job, const struct opts *opts)
+{
+	int code = job->lv.is_active_here ? STOCK_OK : inactive_activate(&job->lv, opts);
+
+	job->was_activated |= !job->lv.is_active_here && code == STOCK_OK;
+	job->lv.is_active_here = code == STOCK_OK;
+	return code;
+}
+
+int move_job_start(struct move_job *job, const struct opts *opts)
+{
+	/* clvmd polls in this way, and must not undo a deactivation. */
+	bool only_polls = !opts->positional_count && opts_has(opts, "background");
+	int code = only_polls ? STOCK_OK : activate(job, opts);
+
+	if (code != STOCK_OK || job->state != MOVE_PLANNED)
+		return code;
+	code = step_run(job, "start", opts);
+	if (code != STOCK_OK)
+		return code;
+	job->state = MOVE_RUNNING;
+	return STOCK_OK;
+}
+
+/* ---- progress ---- */
+
+/* With a disk log, the regions that stay are in sync from the start. */
+static double fraction_of(const struct mir *mir, uint64_t done, uint64_t all)
+{
+	uint64_t left = all - done;
+	struct bits moving;
+
+	if (mir->move && mir->has_log && !bits_alloc(&moving, mir_region_count(mir))) {
+		move_regions(mir, &moving);
+		all = bits_weight(&moving);
+		bits_free(&moving);
+	}
+	return left < all ? 1 - (double)left / (double)all : !left;
+}
+
+static const struct mir_sub *sub_get(const struct mir *mir, uint32_t index)
+{
+	uint32_t legs = mir_real_leg_count(mir);
+
+	if (mir->is_plain)
+		return index ? NULL : &mir->self;
+	if (index < legs)
+		return &mir->leg[index];
+	return index - legs < mir->log_count ? &mir->log_copy[index - legs] : NULL;
+}
+
+/* Does the LV still use the first extent that was to move? Either all have moved, or none. */
+static bool uses_source(const struct move_job *job, const struct mir *mir)
+{
+	const struct mir_sub *sub;
+
+	for (uint32_t index = 0; (sub = sub_get(mir, index)) != NULL; index++)
+		for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				if (!strcmp(seg->area[i].pv_uuid, job->source_pv) &&
+				    job->source_sect - seg->area[i].off_sect <
+					    seg->len_sect / seg->area_count)
+					return true;
+	return false;
+}
+
+static void state_read(struct move_job *job, const struct opts *opts)
+{
+	struct mir *mir = NULL;
+
+	if (move_job_read(&job->lv, opts, &mir) != STOCK_OK) {
+		job->refusals++;
+		return;
+	}
+	mir_free(job->mir);
+	job->mir = mir;
+	if (mir->move && mir->move->range_count)
+		return;
+	job->state = mir->move || uses_source(job, mir) ? MOVE_FAILED : MOVE_FINISHED;
+	if (job->state == MOVE_FINISHED)
+		job->fraction = 1;
+	else
+		(void)fprintf(stderr, "  The move of %s/%s was aborted, by pvmove --abort or after "
+			      "a device failure. The LV keeps its extents.\n", job->lv.vg,
+			      job->lv.lv);
+}
+
+void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads)
+{
+	uint64_t done = 0, all = 0;
+	bool is_active;
+
+	if (job->state != MOVE_RUNNING || cm_clock_ms() < job->check_at_ms)
+		return;
+	is_active = vg_lv_sync(&job->lv, &done, &all);
+	if (is_active && done == all)
+		job->refusals += step_run(job, "finish", opts) != STOCK_OK;
+	if (rereads || done == all)
+		state_read(job, opts);
+	if (job->state != MOVE_RUNNING)
+		return;
+	if (done == all)
+		job->check_at_ms = cm_clock_ms() + RETRY_MS;
+	if (!is_active) {
+		(void)fprintf(stderr, "  %s/%s is not active in shared mode on this node.\n",
+			      job->lv.vg, job->lv.lv);
+		job->refusals++;
+	} else if (rereads) {
+		job->fraction = fraction_of(job->mir, done, all);
+	}
+}
+
+/* ---- abort ---- */
+
+static int unwrap(void *ctx, const char *text, char **edited)
+{
+	const struct vg_lv *lv = ctx;
+	struct cm_errmsg err;
+
+	if (!move_edit_finish(text, lv->vg, lv->lv, edited, &err))
+		return STOCK_OK;
+	(void)fprintf(stderr, "  %s.\n", err.text);
+	return STOCK_FAILED;
+}
+
+static int plain_run(const char *command, const char *option, const char *vg, const char *lv,
+		     const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	args_add(&words, command);
+	args_add(&words, option);
+	args_add(&words, "--lockopt=skiplv");
+	opts_emit_only(opts, "autobackup " OPTS_EVERYWHERE, &words);
+	args_addf(&words, "%s/%s", vg, lv);
+	code = stock_run(&words, NULL, NULL);
+	if (code != STOCK_OK)
+		stock_messages_print(STOCK_SHOW_ERRORS);
+	args_free(&words);
+	return code;
+}
+
+static int destination_remove(struct move_job *job, bool is_live, const struct opts *opts)
+{
+	const char *name = job->mir->move ? job->mir->move->destination_lv : "";
+
+	if (!name)
+		return STOCK_OK;
+	return is_live ? step_run(job, "abort", opts) :
+			 plain_run("lvremove", "--yes", job->lv.vg, name, opts);
+}
+
+static void missing_row(void *is_partial, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[2];
+
+	if (vg_row_split(copy, field, 2))
+		*(bool *)is_partial = strcmp(field[1], "0") != 0;
+	free(copy);
+}
+
+static int layout_restore(struct move_job *job, bool is_live, const struct opts *opts)
+{
+	struct vg_lv *lv = &job->lv;
+	bool is_partial = false;
+	int code;
+
+	(void)vg_report("vgs", "vg_name,vg_missing_pv_count", lv->vg, opts, missing_row,
+			&is_partial);
+	if (is_partial) {
+		(void)fprintf(stderr, "  WARNING: %s/%s remains a mirror with one leg while a PV "
+			      "is missing. Restore the PV or run vgreduce --removemissing %s, then "
+			      "pvmove --abort.\n", lv->vg, lv->lv, lv->vg);
+		return STOCK_OK;
+	}
+	if (is_live)
+		return step_run(job, "unwrap", opts);
+	code = metadata_edit(lv->vg, opts, unwrap, lv);
+	if (code == STOCK_OK && lv->is_active_here)
+		code = act_stock("lvchange", "--refresh", lv, opts);
+	return code;
+}
+
+/* An LV that no node runs needs no daemon, and stays locked until this process ends. */
+int move_job_abort(struct move_job *job, const struct opts *opts)
+{
+	const struct mir *mir = job->mir;
+	bool is_live = !mir->move || (!mir->is_plain && in_use_check(&job->lv, opts, true));
+	int code = is_live ? activate(job, opts) : STOCK_OK;
+
+	if (code == STOCK_OK)
+		code = destination_remove(job, is_live, opts);
+	if (code != STOCK_OK)
+		return code;
+	job->state = MOVE_FAILED;
+	if (mir->move ? mir_real_leg_count(mir) == 1 : mir->is_plain)
+		return layout_restore(job, is_live, opts);
+	return plain_run("lvchange", job->lv.is_moving_plain ? "--deltag=" MOVE_TAG_PLAIN :
+							       "--deltag=" MOVE_TAG,
+			 job->lv.vg, job->lv.lv, opts);
+}
+
+int move_job_close(struct move_job *job, const struct opts *opts)
+{
+	int code = STOCK_OK;
+
+	if (job->was_activated && job->state == MOVE_RUNNING)
+		(void)printf("  %s/%s was activated on this node for the move, and stays active.\n",
+			     job->lv.vg, job->lv.lv);
+	else if (job->was_activated)
+		code = inactive_deactivate(&job->lv, opts);
+	mir_free(job->mir);
+	args_free(&job->create);
+	return code;
+}

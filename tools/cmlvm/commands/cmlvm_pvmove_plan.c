@@ -1,0 +1,431 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_pvmove_plan.c - which extents move, and the PVs on which LVM may allocate for them. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/metadata/free_extents.h"
+#include "lib/metadata/vgtext.h"
+#include "lib/mirror/mir_legs.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_pvmove.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
+#include "tools/cmlvm/ops/cmlvm_placement.h"
+
+enum { PV_NAME, PV_UUID, PV_TAGS, PV_SIZE, PV_USED, PV_ATTR, PV_POLICY, PV_FIELD_COUNT };
+#define PV_FIELDS "pv_name,pv_uuid,pv_tags,pv_pe_count,pv_pe_alloc_count,pv_attr," \
+		  "vg_allocation_policy"
+
+struct candidate {
+	char *line, *field[PV_FIELD_COUNT];
+	bool is_offered;	/* to some job */
+};
+
+struct planner {
+	struct pvmove *move;
+	const struct vg_lvs *lvs;
+	char *text;
+	struct vgtext_pvs *pvs;
+	const struct vgtext_pv *source;
+	struct bits selected;		/* extents of the source */
+	struct candidate *pv;
+	size_t pv_count;
+	struct args owners;		/* LVs with selected extents */
+	const char *policy;
+};
+
+static bool is_sub_lv_name(const char *name, const struct vg_lv *lv)
+{
+	size_t len = strlen(lv->lv);
+
+	return lv->is_mirror && !strncmp(name, lv->lv, len) &&
+	       (!strncmp(name + len, "_mimage_", 8) || !strncmp(name + len, "_mlog", 5));
+}
+
+bool pvmove_selects(const struct pvmove *move, const struct vg_lv *lv)
+{
+	return !*move->name || !strcmp(move->name, lv->lv) || is_sub_lv_name(move->name, lv);
+}
+
+/* ---- the source ---- */
+
+static int ranges_read(struct planner *p)
+{
+	const char *ranges = *p->move->ranges ? p->move->ranges : ":-";
+	uint64_t count = (p->source->end_sect - p->source->start_sect) / p->pvs->extent_sect;
+
+	if (!count || bits_alloc(&p->selected, count))
+		return STOCK_FAILED;
+	for (const char *at = ranges; at; at = strchr(at + 1, ':')) {
+		const int64_t open_end = INT64_MAX / 2;
+		struct extent_range range = extent_range_parse(at + 1, open_end);
+		uint64_t end = range.end == open_end ? count : (uint64_t)range.end;
+
+		if ((uint64_t)range.start >= end || end > count || !at[1]) {
+			(void)fprintf(stderr, "  Invalid extent range %s: %s has the extents 0-%"
+				      PRIu64 ".\n", ranges + 1, p->source->path, count - 1);
+			return STOCK_FAILED;
+		}
+		bits_set_range(&p->selected, (uint64_t)range.start, end);
+	}
+	return STOCK_OK;
+}
+
+static void owner_row(void *ctx, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[4];
+	struct planner *p = ctx;
+
+	if (vg_row_split(copy, field, 4) && *field[0]) {
+		const char *name = *field[1] ? vg_top_name(field[1]) : vg_brackets_drop(field[0]);
+		uint64_t start = strtoull(field[2], NULL, 10);
+		uint64_t end = MIN(start + strtoull(field[3], NULL, 10), p->selected.count);
+
+		if (start < end && bits_any_range(&p->selected, start, end) &&
+		    !args_hold(&p->owners, name))
+			args_add(&p->owners, name);
+	}
+	free(copy);
+}
+
+/* Appends the selected extents of @seg to @tag, unless that is NULL. Returns their number. */
+static uint64_t segment_select(const struct planner *p, const struct mir_seg *seg, FILE *tag)
+{
+	uint64_t extent_sect = p->pvs->extent_sect, count = 0;
+
+	for (const struct mir_area *area = seg->area; area < seg->area + seg->area_count; area++) {
+		uint64_t at = (area->off_sect - p->source->start_sect) / extent_sect;
+		uint64_t end = at + seg->len_sect / seg->area_count / extent_sect;
+
+		if (strcmp(area->pv_uuid, p->source->uuid) != 0)
+			continue;
+		end = MIN(end, p->selected.count);
+		while ((at = bits_next_set(&p->selected, at)) < end) {
+			uint64_t next = bits_next_zero(&p->selected, at), len = MIN(next, end) - at;
+
+			if (tag)
+				(void)fprintf(tag, ":%" PRIu64 "+%" PRIu64, at, len);
+			count += len;
+			at += len;
+		}
+	}
+	return count;
+}
+
+/* A linear or striped LV counts as its own only leg. */
+static uint32_t leg_count(const struct mir *mir)
+{
+	return mir->is_plain ? 1 : mir->leg_count;
+}
+
+static const struct mir_sub *sub_at(const struct mir *mir, uint32_t index)
+{
+	return mir->is_plain ? &mir->self : mir_sub_at(mir, index);
+}
+
+static bool is_named(const char *name, const struct mir *mir, uint32_t index)
+{
+	return !*name || !strcmp(name, mir->lv_name) ||
+	       !strcmp(name, sub_at(mir, index)->lv_name) ||
+	       (index >= leg_count(mir) && !strcmp(name, mir->log_name));
+}
+
+/* Returns the mask of the sub-LVs that move. The log comes last, so it lands beside the leg. */
+static uint32_t subs_select(const struct planner *p, struct move_job *job, FILE *tag)
+{
+	const struct mir *mir = job->mir;
+	uint32_t moving = 0;
+
+	for (uint32_t index = 0; index < leg_count(mir) + mir->log_count; index++) {
+		const struct mir_sub *sub = sub_at(mir, index);
+		uint64_t before = job->extent_count;
+
+		for (uint32_t i = 0; i < sub->seg_count && is_named(p->move->name, mir, index); i++)
+			job->extent_count += segment_select(p, &sub->seg[i], tag);
+		if (job->extent_count > before)
+			moving |= 1U << index;
+	}
+	return moving;
+}
+
+/* ---- the destination ---- */
+
+static void candidate_row(void *ctx, const char *line)
+{
+	struct candidate pv = { .line = cmlvm_strdup(line) };
+	struct planner *p = ctx;
+
+	if (p->pv_count < p->pvs->count && vg_row_split(pv.line, pv.field, PV_FIELD_COUNT))
+		p->pv[p->pv_count++] = pv;
+	else
+		free(pv.line);
+}
+
+static uint64_t free_count(const struct candidate *pv)
+{
+	if (*pv->field[PV_ATTR] != 'a')
+		return 0;
+	return strtoull(pv->field[PV_SIZE], NULL, 10) - strtoull(pv->field[PV_USED], NULL, 10);
+}
+
+static bool holds_other_stripe(const struct planner *p, const struct mir_sub *sub, const char *uuid)
+{
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		for (uint32_t i = 0; i < seg->area_count; i++)
+			if (!strcmp(seg->area[i].pv_uuid, uuid) && segment_select(p, seg, NULL))
+				return true;
+	return false;
+}
+
+static bool shares_site(const struct planner *p, const struct mir_sub *leg,
+			const struct candidate *pv)
+{
+	for (const struct candidate *other = p->pv; other < p->pv + p->pv_count; other++)
+		if (mir_sub_uses_pv(leg, other->field[PV_UUID]) &&
+		    placement_is_same_site(pv->field[PV_TAGS], other->field[PV_TAGS]))
+			return true;
+	return false;
+}
+
+/* Legs stay apart, as do log copies and stripes. Only a named PV may be at another leg's site. */
+static bool keeps_apart(const struct planner *p, const struct mir *mir, uint32_t moving,
+			const struct candidate *pv)
+{
+	uint32_t legs = (1U << leg_count(mir)) - 1;
+	const char *uuid = pv->field[PV_UUID];
+
+	for (uint32_t index = 0; index < leg_count(mir) + mir->log_count; index++) {
+		const struct mir_sub *sub = sub_at(mir, index);
+		bool is_leg = legs & 1U << index;
+
+		if (moving & 1U << index) {
+			if (holds_other_stripe(p, sub, uuid))
+				return false;
+		} else if (mir->log_count == 1 || (moving & (is_leg ? legs : ~legs))) {
+			if (mir_sub_uses_pv(sub, uuid) ||
+			    (is_leg && (moving & legs) && p->move->opts->positional_count < 2 &&
+			     shares_site(p, sub, pv)))
+				return false;
+		}
+	}
+	return strcmp(uuid, p->source->uuid) != 0;
+}
+
+static void destinations_add(struct planner *p, struct move_job *job, uint32_t moving)
+{
+	const struct opts *opts = p->move->opts;
+
+	for (struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++) {
+		const char *name = pv->field[PV_NAME];
+		size_t before = job->create.count;
+
+		if (!free_count(pv) ||
+		    (strcmp(p->policy, "anywhere") != 0 && !keeps_apart(p, job->mir, moving, pv)))
+			continue;
+		if (opts->positional_count < 2 &&
+		    (*p->move->ranges || strcmp(pv->field[PV_UUID], p->source->uuid) != 0))
+			resolve_pv_emit(name, "", &job->create);
+		for (size_t i = 1; i < opts->positional_count; i++)
+			if (resolve_pv_matches(opts->positional[i], name, pv->field[PV_TAGS]))
+				resolve_pv_emit(name, resolve_pv_ranges(opts->positional[i]),
+						&job->create);
+		pv->is_offered |= job->create.count > before;
+	}
+}
+
+static int destinations_check(const struct planner *p)
+{
+	const struct opts *opts = p->move->opts;
+
+	for (size_t i = 1; i < opts->positional_count; i++) {
+		bool is_found = false;
+
+		for (const struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++)
+			is_found |= resolve_pv_matches(opts->positional[i], pv->field[PV_NAME],
+						       pv->field[PV_TAGS]);
+		if (is_found)
+			continue;
+		(void)fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group "
+			      "\"%s\".\n", opts->positional[i], p->move->vg);
+		return STOCK_FAILED;
+	}
+	return STOCK_OK;
+}
+
+static int space_check(const struct planner *p)
+{
+	uint64_t needed = 0, available = 0;
+
+	for (size_t i = 0; i < p->move->job_count; i++)
+		if (p->move->job[i].state == MOVE_PLANNED)
+			needed += p->move->job[i].extent_count;
+	for (const struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++)
+		available += pv->is_offered ? free_count(pv) : 0;
+	if (needed <= available)
+		return STOCK_OK;
+	(void)fprintf(stderr, "  Insufficient free space: %" PRIu64 " extents needed, but only %"
+		      PRIu64 " available\n", needed, available);
+	return STOCK_FAILED;
+}
+
+/* ---- jobs ---- */
+
+static int refuse(const struct planner *p, const char *lv, const char *reason)
+{
+	(void)fprintf(stderr, "  Cannot move %s/%s: %s.\n", p->move->vg, lv, reason);
+	return STOCK_FAILED;
+}
+
+static int create_build(struct planner *p, struct move_job *job, uint32_t moving, const char *list)
+{
+	static const char *const fixed[] = {
+		"lvcreate", "--type=linear", "--activate=n", "--setactivationskip=y", "--zero=n",
+		"--wipesignatures=n",
+	};
+	uint32_t legs = moving & ((1U << leg_count(job->mir)) - 1);
+	struct args *words = &job->create;
+	size_t before;
+
+	if (legs_are_several(legs))
+		return refuse(p, job->lv.lv, "several legs are on this PV; select one with --name");
+	if (legs && job->mir->leg_count == MIR_LEGS_MAX)
+		return refuse(p, job->lv.lv, "it has 8 legs, and the copy needs one more");
+	if (strlen(job->mir->dm_name) + strlen(MOVE_SUFFIX) >= MIR_DM_NAME_BYTES - 4)
+		return refuse(p, job->lv.lv, "its name is too long for the temporary leg");
+	for (size_t i = 0; i < CM_ARRAY_COUNT(fixed); i++)
+		args_add(words, fixed[i]);
+	args_addf(words, "--alloc=%s", p->policy);
+	args_add(words, "--addtag=" MIR_TAG_NEW);
+	args_addf(words, "--addtag=" MOVE_TAG_FROM "%s%s", p->source->uuid, list);
+	args_addf(words, "--extents=%" PRIu64, job->extent_count);
+	args_addf(words, "--name=%s" MOVE_NEW_SUFFIX, job->lv.lv);
+	opts_emit_only(p->move->opts, "autobackup", words);
+	args_add(words, job->lv.vg);
+	before = words->count;
+	destinations_add(p, job, moving);
+	if (words->count == before)
+		return refuse(p, job->lv.lv, "no extents are available on a PV that keeps its "
+			      "legs, logs and stripes apart");
+	memcpy(job->source_pv, p->move->pv_uuid, sizeof(job->source_pv));
+	job->source_sect = p->source->start_sect +
+			   strtoull(list + 1, NULL, 10) * p->pvs->extent_sect;
+	return STOCK_OK;
+}
+
+static int job_add(struct planner *p, const struct vg_lv *lv, struct mir *mir)
+{
+	struct move_job job = { .lv = *lv, .mir = mir };
+	char *list = NULL;
+	size_t size = 0;
+	FILE *tag = open_memstream(&list, &size);
+	uint32_t moving = subs_select(p, &job, tag);
+	int code = tag && !fclose(tag) ? STOCK_OK : refuse(p, lv->lv, "out of memory");
+
+	if (code == STOCK_OK && moving) {
+		code = create_build(p, &job, moving, list);
+		p->move->job[p->move->job_count++] = job;
+	} else {
+		mir_free(mir);
+	}
+	free(list);
+	return code;
+}
+
+static int owner_plan(struct planner *p, const char *name)
+{
+	const struct vg_lv *lv = NULL;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+
+	for (size_t i = 0; i < p->lvs->count; i++)
+		if (!strcmp(p->lvs->lv[i].lv, name))
+			lv = &p->lvs->lv[i];
+	if (lv ? !pvmove_selects(p->move, lv) : *p->move->name)
+		return STOCK_OK;
+	for (size_t i = 0; i < p->move->job_count; i++)
+		if (!strcmp(p->move->job[i].lv.lv, name))
+			return STOCK_OK;
+	if (lv ? lv->is_moving : strstr(name, MOVE_SUFFIX) != NULL)
+		return refuse(p, name, "another pvmove is in progress; wait for it, or abort it");
+	if (!lv && !strstr(name, "_pmspare"))
+		return refuse(p, name, "it is part of another LV; move that one with --name first");
+	if (lv && !lv->has_snapshots && !lv->is_snapshot &&
+	    (!lv->is_mirror || vg_lv_mode_here(lv) != VG_LV_STOCK) &&
+	    !mir_any_from_text(p->text, lv->vg, name, &mir, &ignored))
+		return job_add(p, lv, mir);
+	if (lv && in_use_check(lv, p->move->opts, false))
+		return refuse(p, name, "it is active in shared mode or on another node, and is not "
+			      "a linear, striped or mirror LV without snapshots");
+	args_add(&p->move->plain_lvs, name);
+	return STOCK_OK;
+}
+
+static int source_find(struct planner *p)
+{
+	struct cm_errmsg err;
+
+	if (vgtext_pvs_from_text(p->text, p->move->vg, &p->pvs, &err)) {
+		(void)fprintf(stderr, "  %s.\n", err.text);
+		return STOCK_FAILED;
+	}
+	for (const struct vgtext_pv *pv = p->pvs->pv; pv < p->pvs->pv + p->pvs->count; pv++) {
+		if (pv->is_flagged || *pv->path != '/') {
+			(void)fprintf(stderr, "  Cannot change VG %s while PVs are missing.\n",
+				      p->move->vg);
+			return STOCK_FAILED;
+		}
+		if (!strcmp(pv->uuid, p->move->pv_uuid))
+			p->source = pv;
+	}
+	return p->source ? ranges_read(p) : STOCK_FAILED;
+}
+
+static int reports_read(struct planner *p)
+{
+	const struct opts *opts = p->move->opts;
+	struct args source = ARGS_EMPTY;
+	int code;
+
+	p->pv = cmlvm_alloc(p->pvs->count, sizeof(*p->pv));
+	resolve_pv_emit(p->source->path, "", &source);
+	code = vg_report("pvs", "lv_name,lv_parent,pvseg_start,pvseg_size", source.word[0], opts,
+			 owner_row, p);
+	args_free(&source);
+	if (code == STOCK_OK)
+		code = vg_report("vgs", PV_FIELDS, p->move->vg, opts, candidate_row, p);
+	if (code != STOCK_OK || !p->pv_count) {
+		stock_messages_print(STOCK_SHOW_ERRORS);
+		return STOCK_FAILED;
+	}
+	p->policy = opts_value(opts, "alloc");
+	if (!p->policy || !strcmp(p->policy, "inherit"))
+		p->policy = p->pv->field[PV_POLICY];
+	return destinations_check(p);
+}
+
+int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs)
+{
+	struct planner p = { .move = move, .lvs = lvs };
+	int code = metadata_read(move->vg, move->opts, &p.text);
+
+	if (code == STOCK_OK)
+		code = source_find(&p);
+	if (code == STOCK_OK)
+		code = reports_read(&p);
+	for (size_t i = 0; code == STOCK_OK && i < p.owners.count; i++)
+		code = owner_plan(&p, p.owners.word[i]);
+	if (code == STOCK_OK)
+		code = space_check(&p);
+	for (size_t i = 0; i < p.pv_count; i++)
+		free(p.pv[i].line);
+	free(p.pv);
+	args_free(&p.owners);
+	bits_free(&p.selected);
+	vgtext_pvs_free(p.pvs);
+	free(p.text);
+	return code;
+}

@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/commands/cmlvm_resize.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/activate/log_init.h"
+#include "lib/format/disk.h"
+#include "lib/lvm/lvm_said.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_convert.h"
+#include "tools/cmlvm/commands/cmlvm_fs_grow.h"
+#include "tools/cmlvm/commands/cmlvm_resize_trial.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/common/cmlvm_ask.h"
+
+static const struct opt_def *defs_of(const char *command)
+{
+	return !strcmp(command, "lvextend") ? opt_defs_lvextend :
+	       !strcmp(command, "lvreduce") ? opt_defs_lvreduce : opt_defs_lvresize;
+}
+
+/* clvmd implements --fs checksize and --fs ignore, and cmlvm_fs_grow.h --fs resize. */
+static bool has_bad_fs_options(const struct opts *opts)
+{
+	const char *fs = opts_value(opts, "fs");
+
+	return opts_has_any(opts, "resizefs fsmode") || opts_count(opts, "fs") > 1 ||
+	       (fs && strcmp(fs, "checksize") != 0 && strcmp(fs, "ignore") != 0);
+}
+
+/* What cannot be had while other nodes write the mirror. Prints why. */
+static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (has_bad_fs_options(opts)) {
+		fputs("  --resizefs, --fs: give one of --fs checksize, ignore or resize. --fsmode "
+		      "goes with --fs resize.\n", stderr);
+		return true;
+	}
+	return change_is_refused(lv, opts);
+}
+
+enum resize_said resize_line_read(const char *line, char *size)
+{
+	struct lvm_size said;
+	const char *after = lvm_said_size(line, &said);
+	int len;
+
+	if (!after)
+		return RESIZE_UNSAID;
+	if (said.after_extents >= said.before_extents)
+		return RESIZE_NOT_SMALLER;
+	for (len = (int)strcspn(after, "("); len > 0 && after[len - 1] == ' ';)
+		len--;
+	snprintf(size, 32, "%.*s", len, after);
+	return RESIZE_SMALLER;
+}
+
+struct trial {
+	enum resize_said said;
+	char size[32];
+};
+
+static void trial_line(void *ctx, const char *line)
+{
+	struct trial *trial = ctx;
+	enum resize_said said = resize_line_read(line, trial->size);
+
+	if (said != RESIZE_UNSAID)
+		trial->said = said;
+}
+
+/* Could it get smaller? What is said with a plus does not, nor what is only made on given PVs. */
+static bool may_shrink(const char *command, const struct opts *opts)
+{
+	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
+	const char *value = size ? size : extents;
+
+	return strcmp(command, "lvextend") != 0 && value && *value != '+';
+}
+
+static void shrink_warn(const struct vg_lv *lv, const char *size)
+{
+	if (*size)
+		fprintf(stderr, "  WARNING: Reducing active logical volume to %s.\n", size);
+	else
+		fprintf(stderr, "  WARNING: This may reduce active logical volume %s/%s.\n",
+			lv->vg, lv->lv);
+	fputs("  THIS MAY DESTROY YOUR DATA (filesystem etc.)\n", stderr);
+}
+
+/*
+ * Stock lvm's question. It is asked before anything is done, and only a dry run knows what a size
+ * means: a percentage, another unit, less or more than now. What is not said to be a growth
+ * counts as none.
+ *
+ * What is one is run as lvextend. t0: 40 MiB are more than it has, and nobody is asked; t1: another
+ * node makes it 80 MiB long; t2: lvresize to 40 MiB would cut off what is in there.
+ */
+static int shrink_ask(const char **command, const struct opts *opts, const struct vg_lv *lv)
+{
+	static const struct change_edit aloud = {
+		.word = STOCK_NOT_SILENT, .config = "global/suffix=1",
+	};
+	struct trial trial = { RESIZE_UNSAID, "" };
+	struct clvmd_room room = { 0 };
+	struct clvmd_change how = {
+		.is_test = true, .line = trial_line, .ctx = &trial, .room = &room,
+	};
+	int code;
+
+	if (!may_shrink(*command, opts) || opts_has_any(opts, "yes force test"))
+		return STOCK_OK;
+	code = change_run(*command, opts, &aloud, lv, how);
+	if (room.len_sect || (code == STOCK_OK && trial.said == RESIZE_NOT_SMALLER)) {
+		*command = "lvextend";
+		return STOCK_OK;
+	}
+	if (code != STOCK_OK)
+		return code;
+	shrink_warn(lv, trial.size);
+	if (ask_yes("Do you really want to reduce %s/%s", lv->vg, lv->lv))
+		return STOCK_OK;
+	fprintf(stderr, "  Logical volume %s/%s NOT reduced.\n", lv->vg, lv->lv);
+	return STOCK_FAILED;
+}
+
+/* A log has room for a mirror as long as it was when the log was made, and somewhat more. */
+static int resize(const char *command, struct opts *opts, const struct vg_lv *lv)
+{
+	struct clvmd_room room = { 0 };
+	struct clvmd_change how = { .room = &room };
+	bool lost_copies = false;
+	int code = precheck_command(command, opts);
+
+	if (code != STOCK_OK)
+		return code;
+	if (is_refused(lv, opts))
+		return STOCK_FAILED;
+	opts_set(opts, "nosync", NULL);
+	code = shrink_ask(&command, opts, lv);
+	if (code == STOCK_OK)
+		code = change_run(command, opts, NULL, lv, how);
+	if (room.len_sect > (uint64_t)room.region_sect * DISK_REGIONS_MAX) {
+		code = convert_regions_enlarge(lv, opts, &room);
+		room.len_sect = 0;
+		if (code == STOCK_OK && !opts_has(opts, "test"))
+			code = change_run(command, opts, NULL, lv, how);
+	}
+	if (!room.len_sect)
+		return code;
+	code = convert_log_enlarge(lv, opts, &room, &lost_copies);
+	if (code != STOCK_OK || opts_has(opts, "test"))
+		return code;
+	how.room = NULL;
+	code = change_run(command, opts, NULL, lv, how);
+	if (lost_copies)
+		convert_log_remirror(lv, opts);
+	return code;
+}
+
+/*
+ * Active here by stock lvm, and once made with --nosync: then lvm takes all for in sync when it
+ * makes the mirror longer, also a leg that is just being copied (hazard L14).
+ */
+static void attr_row(void *ctx, const char *line)
+{
+	char copy[VG_NAME_MAX + 64], *field[2];
+
+	snprintf(copy, sizeof(copy), "%s", line);
+	if (vg_row_split(copy, field, 2))
+		*(bool *)ctx = *field[1] == 'M';
+}
+
+static bool would_skip_copy(const char *command, const struct opts *opts, const struct vg_lv *lv)
+{
+	char name[2 * VG_NAME_MAX + 2];
+	uint64_t done, all;
+	bool is_it = false;
+
+	if (!strcmp(command, "lvreduce") || vg_lv_mode_here(lv) != VG_LV_STOCK ||
+	    !vg_lv_sync(lv, &done, &all) || done == all)
+		return false;
+	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	(void)vg_report("lvs", "lv_name,lv_attr", name, opts, attr_row, &is_it);
+	if (is_it)
+		fprintf(stderr,
+			"  Cannot extend %s while it is synchronizing: it was created with "
+			"--nosync. Retry when Cpy%%Sync is 100.\n",
+			name);
+	return is_it;
+}
+
+/* Would plain LVM extend the mirror so far that it cannot be activated in shared mode any more? */
+static bool outgrows_log(const char *command, const struct opts *opts, const struct vg_lv *lv)
+{
+	struct mirror_states states = { 0 };
+	struct cm_errmsg ignored;
+	struct lvm_size size;
+	bool is_too_large = false;
+
+	if (vg_lv_is_ours(lv) && !opts_has_any(opts, "test nolocking lockopt") &&
+	    states_read(lv, opts, &states) == STOCK_OK && states.mir &&
+	    !log_check_room(states.mir, &ignored) &&
+	    resize_trial(command, opts, &size) == RESIZE_GROWS) {
+		states.mir->len_sect = states.mir->len_sect / size.before_extents *
+				       size.after_extents;
+		is_too_large = log_check_room(states.mir, &ignored);
+	}
+	mir_free(states.mir);
+	return is_too_large;
+}
+
+/* Only clvmd can replace a log and keep its contents. */
+static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *lv)
+{
+	int code, down;
+
+	if (!outgrows_log(argv[0], opts, lv))
+		return stock_exec(argv);
+	if (lv->is_active_here || opts_has_any(opts, RESIZE_FS_OPTIONS)) {
+		fprintf(stderr, "  WARNING: The log of %s/%s will be too small for shared "
+			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
+		return stock_exec(argv);
+	}
+	interrupts_defer();
+	code = inactive_activate(lv, opts);
+	if (code != STOCK_OK)
+		return code;
+	code = resize("lvextend", opts, lv);
+	down = inactive_deactivate(lv, opts);
+	return code != STOCK_OK ? code : down;
+}
+
+static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
+{
+	int code = snapshot_resize(argv[0], lv, opts);
+
+	if (code != SNAPSHOT_PASS)
+		return code;
+	if (fs_grow_is_needed(lv, opts))
+		return fs_grow_run(argv[0], opts, lv);
+	if (change_is_live(lv))
+		return resize(argv[0], opts, lv);
+	if (vg_lv_is_ours(lv) && !lv->is_active_here && states_refuse(lv, opts, "resize"))
+		return STOCK_FAILED;
+	return would_skip_copy(argv[0], opts, lv) ? STOCK_FAILED : resize_not_live(argv, opts, lv);
+}
+
+int cmd_resize(int argc, char **argv)
+{
+	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
+	struct opts opts = { 0 };
+	struct vg_lv lv;
+	int code;
+
+	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+	if (opts_parse(defs_of(argv[0]), argc, copy, &opts)) {
+		code = unread_run(defs_of(argv[0]), argc, argv);
+	} else if (opts_has_any(&opts, "help longhelp version") || !opts.positional_count) {
+		code = stock_exec(argv);
+	} else {
+		stock_set_verbose(opts_count(&opts, "verbose"));
+		ask_set_quiet(opts_count(&opts, "quiet"));
+		code = change_find(&opts, 0, &lv) ? dispatch(argv, &opts, &lv) : stock_exec(argv);
+	}
+	opts_free(&opts);
+	free(copy);
+	return code;
+}

@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_act_shared.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+
+#include "lib/activate/autoact.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+#define READ_ONLY_LIST "activation/" AUTOACT_READ_ONLY_LIST
+
+struct lv_facts {
+	struct args tags; /* of the LV and its VG */
+	bool is_forced_read_only; /* its device is, although its metadata allow writes */
+};
+
+static void facts_row(void *ctx, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[3], *rest = NULL;
+	struct lv_facts *facts = ctx;
+
+	if (vg_row_split(copy, field, 3)) {
+		facts->is_forced_read_only = !strcmp(field[0], "read-only-override");
+		for (int i = 1; i <= 2; i++)
+			for (char *tag = strtok_r(field[i], ",", &rest); tag;
+			     tag = strtok_r(NULL, ",", &rest))
+				args_add(&facts->tags, tag);
+	}
+	free(copy);
+}
+
+static int facts_read(const struct vg_lv *lv, const struct opts *opts, struct lv_facts *facts)
+{
+	char name[2 * VG_NAME_MAX + 2];
+
+	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	if (vg_report("lvs", "lv_permissions,lv_tags,vg_tags", name, opts, facts_row, facts) ==
+	    STOCK_OK)
+		return 0;
+	stock_messages_print(STOCK_SHOW_ERRORS);
+	return -EIO;
+}
+
+static int host_tags_read(const struct opts *opts, struct hosttags *tags)
+{
+	struct utsname host = { 0 };
+	struct cm_errmsg err;
+	int r;
+
+	(void)uname(&host);
+	r = hosttags_read(hosttags_dir(), host.nodename, tags, &err);
+	if (!r && settings_is_overridden("tags"))
+		r = hosttags_add(opts_value(opts, "config"), host.nodename, tags, &err);
+	if (r)
+		(void)fprintf(stderr, "  %s\n", err.text);
+	return r;
+}
+
+static int lists_apply(const struct vg_lv *lv, const struct opts *opts,
+		       struct shared_activation *plan)
+{
+	struct autoact_lists lists = { .text = settings_section_text("activation") };
+	struct mir mir = { .vg_name = lv->vg, .lv_name = lv->lv };
+	struct lv_facts facts = { ARGS_EMPTY, false };
+	struct cm_errmsg why;
+	int r = host_tags_read(opts, &lists.host);
+
+	if (!r)
+		r = facts_read(lv, opts, &facts);
+	mir.tag = (const char **)facts.tags.word;
+	mir.tag_count = (uint32_t)facts.tags.count;
+	plan->is_excluded = !autoact_allows(&lists, AUTOACT_LIST, &mir, &why) ||
+			    (plan->scope == CLVMD_LOCAL_AUTO &&
+			     !autoact_allows(&lists, AUTOACT_AUTO_LIST, &mir, &why));
+	plan->is_read_only = !plan->is_excluded && autoact_is_read_only(&lists, &mir);
+	args_free(&facts.tags);
+	autoact_free(&lists);
+	return r;
+}
+
+static bool is_overridden(const char *list)
+{
+	return settings_is_overridden(list) || settings_is_overridden("tags") ||
+	       getenv("LVM_SYSTEM_DIR");
+}
+
+int act_shared_plan(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts,
+		    struct shared_activation *plan)
+{
+	bool has_own_lists =
+		is_overridden("activation/" AUTOACT_LIST) || is_overridden(READ_ONLY_LIST) ||
+		(scope == CLVMD_LOCAL_AUTO && is_overridden("activation/" AUTOACT_AUTO_LIST));
+	int r = 0;
+
+	*plan = (struct shared_activation){ .scope = scope, .access = CLVMD_BY_LISTS };
+	if (precheck_devices_are_refused(lv, opts, DEVICES_OF_LV))
+		return -EINVAL;
+	if (has_own_lists || settings_string(READ_ONLY_LIST, NULL))
+		r = lists_apply(lv, opts, plan);
+	plan->is_excluded &= has_own_lists; /* lvm.conf speaks for this node only */
+	if (r || !has_own_lists)
+		return r;
+	plan->access = plan->is_read_only ? CLVMD_READ_ONLY : CLVMD_READ_WRITE;
+	if (scope == CLVMD_ALL && plan->is_read_only && is_overridden(READ_ONLY_LIST)) {
+		plan->scope = CLVMD_LOCAL;
+		(void)printf("  Activating %s/%s read-only, on this node only.\n", lv->vg, lv->lv);
+	}
+	return 0;
+}
+
+/* Stock LVM reloads an active LV whose access differs from the list. clvmd does not. */
+static int access_check(const struct vg_lv *lv, bool wants_read_only, const struct opts *opts)
+{
+	struct lv_facts facts = { ARGS_EMPTY, false };
+
+	if (vg_lv_is_read_only_here(lv) == wants_read_only)
+		return 0;
+	if (wants_read_only) {
+		(void)fprintf(stderr, "  " READ_ONLY_LIST ": %s/%s is active and writable on this "
+			      "node. Deactivate it first (lvchange -aln).\n", lv->vg, lv->lv);
+		return -EBUSY;
+	}
+	if (!facts_read(lv, opts, &facts) && facts.is_forced_read_only)
+		(void)fprintf(stderr, "  WARNING: %s/%s stays read-only on this node until it is "
+			      "deactivated (lvchange -aln).\n", lv->vg, lv->lv);
+	args_free(&facts.tags);
+	return 0;
+}
+
+static bool starts_unmonitored(const struct opts *opts)
+{
+	return !opts_has(opts, "monitor") && settings_is_overridden("activation/monitoring") &&
+	       !settings_bool("activation/monitoring", true);
+}
+
+/* Cluster agents pass "partial" routinely, so it allows no more than "degraded". */
+static const char *activation_mode(const struct opts *opts)
+{
+	const char *mode = opts_value(opts, "activationmode");
+
+	if (!mode && opts_has(opts, "partial"))
+		mode = "partial";
+	if (!mode && settings_is_overridden("activation/activation_mode"))
+		mode = settings_string("activation/activation_mode", NULL);
+	return mode && !strcmp(mode, "partial") ? "degraded" : mode;
+}
+
+int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,
+		   const struct opts *opts)
+{
+	bool was_active = vg_lv_mode_here(lv) == VG_LV_CLUSTERED;
+	int r;
+
+	if (plan->is_excluded)
+		return 0;
+	if (plan->is_active && was_active)
+		return access_check(lv, plan->is_read_only, opts);
+	r = clvmd_activate(lv, plan->scope, plan->access, activation_mode(opts));
+	if (r || vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
+		return r;
+	r = access_check(lv, plan->is_read_only, opts);
+	if (r || was_active || !starts_unmonitored(opts))
+		return r;
+	(void)fprintf(stderr, "  WARNING: %s/%s is not monitored. It is not repaired automatically "
+		      "until you run lvchange --monitor y on this node.\n", lv->vg, lv->lv);
+	return clvmd_monitor(lv->vg, lv->lv, false);
+}
+
+int act_shared(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
+{
+	struct shared_activation plan;
+	int r = act_shared_plan(lv, scope, opts, &plan);
+
+	return r ? r : act_shared_run(lv, &plan, opts);
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_allocator.h - ask LVM's allocator where a command would put new extents.
+ *
+ * The command runs with --test. LVM reports the result only in its debug log (class "allocation"),
+ * so this is the one place that reads that log.
+ */
+#ifndef CMLVM_ALLOCATOR_H
+#define CMLVM_ALLOCATOR_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+
+struct allocated_area {
+	unsigned int index; /* the stripes of the first new leg, those of the next, then the log */
+	char pv[256];
+	uint64_t extent_count;
+};
+
+struct allocation {
+	struct allocated_area *area; /* in the order of allocation; free() it */
+	size_t count;
+};
+
+/*
+ * Try the LVM command @command with the configuration options of @opts and the settings @config.
+ * Changes nothing. Returns false, with an empty @result, if it fails or allocates nothing.
+ */
+bool allocator_try(const struct args *command, const struct opts *opts, const char *config,
+		   struct allocation *result);
+
+/* Print why allocator_try() failed and return true, unless the cause is a lack of space. */
+bool allocator_explain(const struct args *command, const struct opts *opts);
+
+/* Extract the areas from the debug log @text. */
+void allocator_log_parse(const char *text, struct allocation *result);
+
+#endif

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_change.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+/* clvmd says these itself, or runs the command where nobody looks. */
+#define DECIDED_THERE "config yes test verbose debug quiet background interval reportformat "
+
+bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
+{
+	const char *name = opts->positional[index];
+	struct lv_path path;
+	struct args word = ARGS_EMPTY;
+	struct opts one = *opts;
+	struct vg_lvs lvs = { NULL, 0 };
+	bool is_found;
+
+	/* "lv" alone is one of the default VG; lvs would take it for a VG. */
+	if (resolve_lv(name, NULL, &path))
+		args_addf(&word, "%s/%s", path.vg, path.lv);
+	else
+		args_add(&word, name);
+	one.positional = (const char **)word.word;
+	one.positional_count = 1;
+	is_found = strchr(word.word[0], '/') && !resolve_vg(word.word[0], path.vg) &&
+		   vg_lvs_find(&one, &lvs) == STOCK_OK && lvs.count == 1;
+	if (is_found)
+		*lv = lvs.lv[0];
+	vg_lvs_free(&lvs);
+	args_free(&word);
+	return is_found;
+}
+
+bool change_is_live(const struct vg_lv *lv)
+{
+	return vg_lv_is_ours(lv) &&
+	       (vg_lv_mode_here(lv) == VG_LV_CLUSTERED || clvmd_is_active(lv->vg, vg_lv_top(lv)));
+}
+
+/* Plain LVM takes no lock, and could free a log copy that is in use or the only current one. */
+bool change_refuses_log(struct vg_lv lv)
+{
+	if (!lv.is_mirrored_log || lv.lock != VG_LOCK_DLM)
+		return false;
+	fprintf(stderr, "  The log of %s/%s cannot be changed by itself: name the mirror, for "
+		"example in lvconvert --mirrorlog.\n", lv.vg, vg_top_name(lv.lv));
+	return true;
+}
+
+/* The command itself, and the configuration, which clvmd adds to its own. */
+static void words_build(const char *command, const struct opts *opts,
+			const struct change_edit *edit, struct args *words, struct args *config)
+{
+	struct args without = ARGS_EMPTY;
+
+	args_addf(&without, DECIDED_THERE "%s", edit->without ? edit->without : "");
+	args_add(words, command);
+	opts_emit_without(opts, without.word[0], words);
+	if (edit->word)
+		args_add(words, edit->word);
+	args_free(&without);
+	if (opts_has(opts, "config") && edit->config)
+		args_addf(config, "%s %s", opts_value(opts, "config"), edit->config);
+	else if (opts_has(opts, "config") || edit->config)
+		args_add(config, edit->config ? edit->config : opts_value(opts, "config"));
+}
+
+int change_run(const char *command, const struct opts *opts, const struct change_edit *edit,
+	       const struct vg_lv *lv, struct clvmd_change how)
+{
+	static const struct change_edit as_typed;
+	struct args words = ARGS_EMPTY, config = ARGS_EMPTY;
+	int rc;
+
+	words_build(command, opts, edit ? edit : &as_typed, &words, &config);
+	args_addf(&words, "%s/%s", lv->vg, lv->lv);
+	for (size_t i = 1; i < opts->positional_count; i++) {
+		if (!strcmp(command, "lvrename"))
+			args_add(&words, opts->positional[i]);
+		else
+			resolve_pv_forward(opts->positional[i], &words);
+	}
+	how.vg = lv->vg;
+	how.lv = vg_lv_top(lv);
+	how.words = &words;
+	how.config = config.count ? config.word[0] : NULL;
+	how.is_test |= opts_has(opts, "test");
+	rc = clvmd_change(&how);
+	args_free(&words);
+	args_free(&config);
+	return !rc ? STOCK_OK : rc == -EINVAL ? STOCK_INVALID : STOCK_FAILED;
+}
+
+bool change_is_refused(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!opts_has_any(opts, "nolocking lockopt"))
+		return precheck_dm_is_refused(lv, opts) ||
+		       precheck_devices_are_refused(lv, opts, DEVICES_OF_VG);
+	fprintf(stderr,
+		"  --nolocking, --lockopt: %s/%s is active on several nodes and is changed under "
+		"the locks of lvmlockd only; leave the option out.\n",
+		lv->vg, lv->lv);
+	return true;
+}

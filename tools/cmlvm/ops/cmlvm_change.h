@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_change.h - what the commands that change an LV's size or layout have in common: is it about
+ * a mirror that is active in shared mode, and how is the stock command handed to clvmd.
+ *
+ * The first argument names the LV, all others PVs, as in lvextend(8) and lvconvert(8).
+ */
+#ifndef CMLVM_CHANGE_H
+#define CMLVM_CHANGE_H
+
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
+
+/* Find the LV that argument @index of the command line names. False: there is none, or not only
+ * one; stock lvm has words for that. */
+bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv);
+
+/* Is it a mirror with dlm locks that is active in shared mode on some node? */
+bool change_is_live(const struct vg_lv *lv);
+/* Is @lv a mirrored log in a shared VG? Then it prints why that cannot be changed. */
+bool change_refuses_log(struct vg_lv lv);
+
+/* How the command that clvmd runs differs from the one that was typed. */
+struct change_edit {
+	const char *without; /* options that are left out, apart by spaces, or NULL */
+	const char *word; /* one more, or NULL */
+	const char *config; /* added to the user's --config, or NULL */
+};
+
+/*
+ * Have clvmd run the stock command @command with the options of @opts as changed by @edit (NULL:
+ * not) on @lv and the PVs. @how: its flags, line and ctx; the rest is filled in here. Returns
+ * STOCK_OK; or STOCK_INVALID (clvmd's -EINVAL) or STOCK_FAILED after it was printed.
+ */
+int change_run(const char *command, const struct opts *opts, const struct change_edit *edit,
+	       const struct vg_lv *lv, struct clvmd_change how);
+
+/*
+ * Print why options of @opts that say how lvm itself works make the change impossible, and return
+ * true; false when there is none.
+ */
+bool change_is_refused(const struct vg_lv *lv, const struct opts *opts);
+
+#endif

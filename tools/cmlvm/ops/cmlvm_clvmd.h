@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_clvmd.h - ask this node's clvmd for something done to one mirror, here or on every node.
+ *
+ * On error one line says what failed, on which nodes and what to do; nodes that failed for another
+ * reason get a line each. Blocking; one thread.
+ */
+#ifndef CMLVM_CLVMD_H
+#define CMLVM_CLVMD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/err.h"
+#include "tools/cmlvm/cli/cmlvm_args.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+enum clvmd_scope {
+	CLVMD_LOCAL,
+	CLVMD_ALL,
+	CLVMD_LOCAL_AUTO, /* activation here, within activation/auto_activation_volume_list */
+	CLVMD_EXCLUSIVE, /* activation here, with the exclusive LV lock */
+};
+
+/* Of an activation, on this node. */
+enum clvmd_access {
+	CLVMD_BY_LISTS, /* clvmd applies the activation lists of lvm.conf */
+	CLVMD_READ_WRITE, /* the caller has applied its own, with this result */
+	CLVMD_READ_ONLY,
+};
+
+/*
+ * Does clvmd answer on this node, do all of them speak one protocol, and has the node quorum?
+ * Without, stock lvm would wait for a lock for as long. Returns 0; -ECONNREFUSED,
+ * CM_E_CLU_NO_QUORUM, CM_E_CLU_VERSION or another negative number after one line on stderr that
+ * names the node and the cure.
+ */
+int clvmd_ping(void) CM_MUST_CHECK;
+
+/*
+ * Is the mirror active in shared mode on any node, as clvmd knows? False also when clvmd does not
+ * answer: then nothing of what follows from it can be done either.
+ */
+bool clvmd_is_active(const char *vg, const char *lv);
+/* Does clvmd run it exclusively on this node? With NULL names: any mirror. */
+bool clvmd_is_exclusive(const char *vg, const char *lv);
+bool clvmd_is_running(void);
+
+/*
+ * The verbs of the daemon's control protocol, clvmd(8). Each returns 0, or the daemon's negative
+ * number after its text went to stderr. @mode is "degraded" or "complete"; with NULL each node
+ * applies its own activation/activation_mode.
+ */
+int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope,
+		   enum clvmd_access access, const char *mode) CM_MUST_CHECK;
+int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope) CM_MUST_CHECK;
+/* Any verb; @more is " key=value"... */
+int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more) CM_MUST_CHECK;
+/* While it is off on any node, the mirror is not repaired by policy. */
+int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;
+/* Suspend and resume, node by node. */
+int clvmd_refresh(const char *vg, const char *lv) CM_MUST_CHECK;
+/* A fresh log on the hidden, inactive log LV; @is_synced: every region counts as in sync
+ * (--nosync). */
+int clvmd_initlog(const char *vg, const char *lv, bool is_synced) CM_MUST_CHECK;
+
+/* The mirror that a log would need room for. */
+struct clvmd_room {
+	uint64_t len_sect; /* 0: the log that is there will do */
+	uint32_t region_sect;
+};
+
+/* A change of a mirror while it is active and written on all nodes: its size, legs or log. */
+struct clvmd_change {
+	const char *vg, *lv;
+	/* The stock command that makes it, name first, as it would be typed; clvmd adds what keeps
+	 * it from touching devices and locks. NULL with @adopt, @log, @leave or @region_sect. */
+	const struct args *words;
+	const char *config; /* what the user gave with --config, or NULL */
+	const struct args *adopt; /* inactive LVs of its length that become legs, or NULL */
+	const char *log; /* an inactive LV that becomes its log, in place of any that it has */
+	const struct args *make; /* the stock commands that make these, a word ";" between two */
+	uint32_t wrap_region_sect; /* with @adopt: a linear LV becomes a mirror with such regions */
+	const struct args *leave; /* legs (the first: with @needs_sync) or the log, or NULL */
+	uint32_t region_sect; /* regions of so many sectors from now on; 0: as they are */
+	const char *split; /* the LV that the only one of them becomes, or NULL */
+	bool needs_log_copies, wants_log_copies; /* a mirrored log; or one if it fits */
+	const struct args *log_pvs; /* that the user has named for it, or NULL */
+	uint32_t log_extents; /* the least size of a copy */
+	bool drops_failed; /* a repair that may remove only legs in the failed state */
+	bool brings_new_legs; /* ones without data: every region goes out of sync */
+	bool needs_sync; /* refuse unless all is in sync at that moment */
+	bool is_unasked; /* by policy: only about what every node has lost */
+	bool drops_first_leg; /* a repair, and that leg's disk is missing here */
+	bool is_test; /* the dry run only */
+	/* Called with each line that the stock command printed, in order, when all went well.
+	 * NULL: they are printed as stock lvm does. Of a failure they are printed always. */
+	void (*line)(void *ctx, const char *text);
+	void *ctx;
+	/* NULL: that the log has no room for the mirror as it would be is a failure like others.
+	 * Else it is said here, zeroed before, and nowhere else. */
+	struct clvmd_room *room;
+	/* No command and no edit: strays are removed; with @brings_new_legs all is copied anew. */
+	bool is_empty;
+	const char *kind, *action; /* a step of that kind of LV, clvmd(8); or NULL */
+	bool may_be_done; /* -EALREADY is a success */
+};
+
+/*
+ * Unless it is a trial, ^C is only noted from then on (cmlvm_interrupt.h).
+ * Returns 0; -EINVAL for a word with a tab or newline; -ENOSPC for a command too long for one
+ * request; the daemon's negative number; all after one line, or the stock command's, on stderr.
+ */
+int clvmd_change(const struct clvmd_change *change) CM_MUST_CHECK;
+
+#endif

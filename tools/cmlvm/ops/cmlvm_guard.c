@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_guard.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
+
+#define SEGMENT_FIELDS "vg_name,lv_name,lv_parent,pv_name,pv_missing,pvseg_start,lv_role"
+enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_ROLE, SEG_FIELD_COUNT };
+
+/* What a command affects. */
+struct scope {
+	struct opts opts;		/* for reports */
+	const char *only_vg, *only_lv;	/* restrict the PV segments that are added; or NULL */
+	bool only_missing;
+	struct args pvs;		/* of those segments */
+	struct args names;		/* VG/LV of the LVs that have a sub-LV in one */
+	bool is_by_vg;			/* instead: all LVs of the VGs on the command line */
+	bool lvm_locks;			/* lvm needs the LV locks itself */
+	bool allows_shared;		/* the command goes through clvmd, if that knows the LV */
+	bool only_origins;
+};
+
+static void add_once(struct args *list, const char *word)
+{
+	if (!args_hold(list, word))
+		args_add(list, word);
+}
+
+static void segment_add(void *ctx, const char *line)
+{
+	char copy[2048], name[2 * VG_NAME_MAX + 2], *field[SEG_FIELD_COUNT];
+	struct scope *s = ctx;
+	const char *lv, *parent;
+	bool is_meant;
+
+	(void)snprintf(copy, sizeof(copy), "%s", line);
+	if (!vg_row_split(copy, field, SEG_FIELD_COUNT))
+		return;
+	lv = vg_brackets_drop(field[SEG_LV]);
+	parent = vg_brackets_drop(field[SEG_PARENT]);
+	is_meant = !s->only_lv || !strcmp(s->only_lv, lv) || !strcmp(s->only_lv, parent);
+	parent = vg_top_name(field[SEG_PARENT]);
+	if ((s->only_vg && strcmp(s->only_vg, field[SEG_VG]) != 0) ||
+	    (!is_meant && strcmp(s->only_lv, parent) != 0) ||
+	    (s->only_missing && !*field[SEG_MISSING]))
+		return;
+	add_once(&s->pvs, field[SEG_PV]);
+	if (!*parent && (vg_tags_hold(field[SEG_ROLE], "thickorigin") ||
+			 vg_tags_hold(field[SEG_ROLE], "thicksnapshot")))
+		parent = lv;
+	(void)snprintf(name, sizeof(name), "%s/%s", field[SEG_VG], parent);
+	if (*parent)
+		add_once(&s->names, name);
+}
+
+/* @target is an argument of pvs, or NULL for all PVs. */
+static void segments_add(struct scope *s, const char *target)
+{
+	struct args words = ARGS_EMPTY;
+
+	args_add(&words, "pvs");
+	args_add(&words, "--nolocking");
+	args_add(&words, "--noheadings");
+	args_add(&words, "--separator=|");
+	args_add(&words, "--options=" SEGMENT_FIELDS);
+	vg_report_words(&s->opts, &words);
+	opts_emit_only(&s->opts, OPTS_BUT_CONFIG, &words);
+	if (target)
+		args_add(&words, target);
+	/* A read without locks can collide with a commit. Lasting errors are left to lvm. */
+	if (stock_run(&words, NULL, NULL) != STOCK_OK)
+		(void)stock_run(&words, NULL, NULL);
+	stock_rows(segment_add, s);
+	args_free(&words);
+}
+
+static void named_pvs_add(struct scope *s, size_t first)
+{
+	for (size_t i = first; i < s->opts.positional_count; i++)
+		segments_add(s, s->opts.positional[i]);
+}
+
+/* lvm locks the named LV, but a sub-LV has no lock. In a shared VG it requires a name. */
+static void pvmove_scope(struct scope *s)
+{
+	const char *name = opts_value(&s->opts, "name");
+	char *pv, *end;
+
+	if (!name || !s->opts.positional_count || opts_has(&s->opts, "abort"))
+		return;
+	s->only_lv = basename(name);
+	s->lvm_locks = !strstr(s->only_lv, "_mimage") && !strstr(s->only_lv, "_mlog");
+	pv = cmlvm_strdup(s->opts.positional[0]);
+	for (end = pv; *end && *end != ':'; end++)	/* extent ranges follow a colon */
+		end += end[0] == '\\' && end[1] == ':';
+	*end = '\0';
+	segments_add(s, pv);
+	free(pv);
+}
+
+/* With --name, the PVs of that LV move, and with them every other LV on those PVs. */
+static void vgsplit_scope(struct scope *s)
+{
+	const char *name = opts_value(&s->opts, "name");
+
+	named_pvs_add(s, 2);
+	if (!name || !s->opts.positional_count)
+		return;
+	s->only_vg = basename(s->opts.positional[0]);
+	s->only_lv = basename(name);
+	segments_add(s, NULL);
+	s->only_lv = NULL;
+	for (size_t i = 0; i < s->pvs.count; i++)
+		segments_add(s, s->pvs.word[i]);
+}
+
+static void pvchange_scope(struct scope *s)
+{
+	struct args select = ARGS_EMPTY;
+
+	if (!opts_has(&s->opts, "uuid"))
+		return;
+	named_pvs_add(s, 0);
+	opts_emit_only(&s->opts, "select", &select);
+	if (select.count || opts_has(&s->opts, "all"))
+		segments_add(s, select.count ? select.word[0] : NULL);
+	args_free(&select);
+}
+
+/* lvm overwrites a PV that is in a VG only with -ff. */
+static void forced_pv_scope(struct scope *s)
+{
+	if (opts_count(&s->opts, "force") > 1)
+		named_pvs_add(s, 0);
+}
+
+static void vgcreate_scope(struct scope *s)
+{
+	if (opts_count(&s->opts, "force") > 1)
+		named_pvs_add(s, 1);
+}
+
+static void pvck_scope(struct scope *s)
+{
+	if (opts_has_any(&s->opts, "repair repairtype"))
+		named_pvs_add(s, 0);
+}
+
+/* Its options may show lvm only the clones. The originals are the devices that lvm usually sees. */
+static void vgimportclone_scope(struct scope *s)
+{
+	s->opts.given_count = 0;
+	named_pvs_add(s, 0);
+}
+
+static void vgchange_scope(struct scope *s)
+{
+	const char *type = opts_value(&s->opts, "locktype");
+
+	s->is_by_vg = opts_has(&s->opts, "uuid") || (type && strcmp(type, "dlm") != 0);
+	s->lvm_locks = type != NULL;
+	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
+}
+
+static void vgreduce_scope(struct scope *s)
+{
+	if (!opts_has(&s->opts, "removemissing") || !opts_has(&s->opts, "force") ||
+	    !s->opts.positional_count)
+		return;
+	s->only_vg = basename(s->opts.positional[0]);
+	s->only_missing = s->lvm_locks = s->allows_shared = true;
+	segments_add(s, NULL);
+}
+
+/* lvm removes a snapshot without the lock of its origin. */
+static void vgremove_scope(struct scope *s)
+{
+	s->is_by_vg = s->opts.positional_count || opts_has(&s->opts, "select");
+	s->only_origins = s->lvm_locks = true;
+}
+
+#define OR_REPLACE ", or move it off the PV with lvconvert (see cmirror(7))"
+
+static const struct rule {
+	const char *command;
+	const struct opt_def *defs;
+	void (*scope_find)(struct scope *s);
+	const char *action, *alternative;
+} rules[] = {
+	{ "pvchange", opt_defs_pvchange, pvchange_scope, "change the UUID of a PV of", "" },
+	{ "pvck", opt_defs_pvck, pvck_scope, "rewrite a PV of", OR_REPLACE },
+	{ "pvcreate", opt_defs_pvcreate, forced_pv_scope, "overwrite a PV of", OR_REPLACE },
+	{ "pvmove", opt_defs_pvmove, pvmove_scope, "move extents of", OR_REPLACE },
+	{ "pvremove", opt_defs_pvremove, forced_pv_scope, "remove a PV of", OR_REPLACE },
+	{ "vgchange", opt_defs_vgchange, vgchange_scope, "change the VG UUID or lock type of", "" },
+	{ "vgcreate", opt_defs_vgcreate, vgcreate_scope, "overwrite a PV of", OR_REPLACE },
+	{ "vgimportclone", opt_defs_vgimportclone, vgimportclone_scope, "import a PV of",
+	  "; if the device is a clone, run lvm vgimportclone" },
+	{ "vgreduce", opt_defs_vgreduce, vgreduce_scope, "remove a PV of",
+	  ", or run the command on a node where it is active" },
+	{ "vgremove", opt_defs_vgremove, vgremove_scope, "remove the snapshots of",
+	  ", or use lvremove" },
+	{ "vgsplit", opt_defs_vgsplit, vgsplit_scope, "split off a PV of", "" },
+};
+
+static bool scope_refuses(const struct rule *rule, const struct scope *s)
+{
+	struct vg_lvs lvs = { NULL, 0 };
+	bool is_refused = false;
+	struct opts named;
+
+	opts_without(&s->opts, "select", &named);
+	named.positional = (const char **)s->names.word;
+	named.positional_count = s->names.count;
+	if (s->is_by_vg)
+		(void)vg_lvs_of_vgs_find(&s->opts, &lvs);
+	else if (s->names.count)
+		(void)vg_lvs_find(&named, &lvs);
+	for (size_t i = 0; i < lvs.count && !is_refused; i++) {
+		const struct vg_lv *lv = &lvs.lv[i];
+
+		if (!vg_lv_is_ours(lv) || (s->only_origins && !lv->is_cow_origin) ||
+		    (s->allows_shared && lv->is_mirror && change_is_live(lv)))
+			continue;
+		is_refused = in_use_check(lv, &s->opts, !s->lvm_locks);
+		if (is_refused)
+			(void)fprintf(stderr, "  Cannot %s %s/%s while it is active in shared mode "
+				      "or on another node. Deactivate it first (lvchange -an "
+				      "%s/%s)%s.\n", rule->action, lv->vg, lv->lv, lv->vg, lv->lv,
+				      rule->alternative);
+	}
+	free(named.given);
+	vg_lvs_free(&lvs);
+	return is_refused;
+}
+
+static bool rule_refuses(const struct rule *rule, int argc, char **argv)
+{
+	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy)), unknown[64];
+	struct scope s = { .only_vg = NULL };
+	bool is_refused;
+
+	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+	/* An option of a newer lvm must not switch the check off. */
+	opts_parse_known(rule->defs, argc, copy, &s.opts, unknown, sizeof(unknown));
+	if (!opts_has_any(&s.opts, "help longhelp version"))
+		rule->scope_find(&s);
+	is_refused = scope_refuses(rule, &s) || !in_use_keep_across_exec();
+	args_free(&s.names);
+	args_free(&s.pvs);
+	opts_free(&s.opts);
+	free(copy);
+	stock_close();
+	return is_refused;
+}
+
+bool guard_refuses(int argc, char **argv)
+{
+	for (size_t i = 0; i < CM_ARRAY_COUNT(rules); i++)
+		if (!strcmp(argv[0], rules[i].command))
+			return rule_refuses(&rules[i], argc, argv);
+	return false;
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_log_copies.h"
+#include "tools/cmlvm/ops/cmlvm_origin.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
+
+static bool has_value(const struct opts *opts, const char *name, const char *value)
+{
+	const char *given = opts_value(opts, name);
+
+	return given && !strcmp(given, value);
+}
+
+static bool changes_shape(const struct opts *opts)
+{
+	if (opts_has(opts, "type"))
+		return has_value(opts, "type", "mirror") || has_value(opts, "type", "linear");
+	return opts_has_any(opts, "mirrors mirrorlog corelog splitmirrors");
+}
+
+/* The way back to a single log or a linear LV needs no cmirror daemon. */
+static bool chooses_copies(const struct opts *opts)
+{
+	if (has_value(opts, "mirrors", "0") || has_value(opts, "type", "linear"))
+		return false;
+	return opts_has_any(opts, "mirrors splitmirrors") || opts->positional_count > 1;
+}
+
+static enum inactive_route mirror_route(const struct mirror_states *states, const struct opts *opts)
+{
+	const struct leg_view *view = &states->view;
+	struct cm_errmsg err;
+
+	if (!states->mir)
+		return INACTIVE_BY_STOCK;
+	if (opts_has(opts, "repair")) /* clvmd cannot activate it without a log */
+		return (!leg_view_down(view) || leg_view_lacks_log(view)) &&
+		       states_allow_stock_repair(states) ? INACTIVE_BY_STOCK : INACTIVE_BY_CLVMD;
+	if (changes_shape(opts) && states->mir->log_count > 1 && chooses_copies(opts))
+		return INACTIVE_BY_CLVMD;
+	if (states_allow_stock(states, &err))
+		return INACTIVE_BY_STOCK;
+	if (changes_shape(opts))
+		return INACTIVE_BY_CLVMD;
+	(void)fprintf(stderr, "  %s.\n", err.text);
+	return INACTIVE_REFUSED;
+}
+
+static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
+{
+	return !lv->skips_activation && !opts_has_any(opts, "test nolocking lockopt") &&
+	       settings_load(opts) == STOCK_OK && !precheck_dm_disabled_by(opts);
+}
+
+/* Without --type, stock LVM makes it a raid1 LV. */
+static bool linear_gets_copies(const struct vg_lv *lv, const struct opts *opts)
+{
+	return has_value(opts, "type", "mirror") && log_copies_asked(opts) == LOG_COPIES_WANTED &&
+	       may_activate(lv, opts) && log_copies_are_supported();
+}
+
+enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts)
+{
+	bool needs_copies = log_copies_asked(opts) == LOG_COPIES_NEEDED && changes_shape(opts);
+	struct mirror_states states;
+	enum inactive_route route;
+
+	if (lv->has_snapshots && vg_lv_is_ours(lv) && states_refuse(lv, opts, "convert it"))
+		return INACTIVE_REFUSED;
+	if (lv->is_snapshot)
+		return INACTIVE_BY_STOCK;
+	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
+		return INACTIVE_BY_STOCK;
+	if (lv->is_active_here && needs_copies) {
+		(void)fprintf(stderr, "  --mirrorlog mirrored: %s/%s is active exclusively; "
+			      "deactivate it or activate it in shared mode first.\n", lv->vg,
+			      lv->lv);
+		return INACTIVE_REFUSED;
+	}
+	if (lv->is_active_here)
+		return INACTIVE_BY_STOCK;
+	if (needs_copies || (lv->is_linear && linear_gets_copies(lv, opts)))
+		return INACTIVE_BY_CLVMD;
+	if (states_read(lv, opts, &states) != STOCK_OK)
+		return INACTIVE_REFUSED;
+	route = mirror_route(&states, opts);
+	mir_free(states.mir);
+	return route;
+}
+
+bool inactive_origin_refuses(const struct opts *opts)
+{
+	struct origin origin;
+	struct vg_lv lv;
+
+	return opts->positional_count && !opts_has_any(opts, "help longhelp version") &&
+	       change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) && !lv.is_active_here &&
+	       (origin_read(&lv, opts, &origin) != STOCK_OK ||
+		origin_refuses_plain(&origin, opts, "use it as an origin"));
+}
+
+int inactive_activate(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!lv->is_mirror)
+		return act_stock("lvchange", "-asy", lv, opts);
+	if (clvmd_activate(lv, CLVMD_LOCAL, CLVMD_READ_WRITE, "degraded"))
+		return STOCK_FAILED;
+	return STOCK_OK;
+}
+
+int inactive_deactivate(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
+		return act_stock("lvchange", "-an", lv, opts);
+	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
+}

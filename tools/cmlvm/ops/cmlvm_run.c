@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_run.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/activate/former_mirror.h"
+#include "lib/daemon/paths.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/common/cmlvm_ask.h"
+
+/* Stock lvm has words for an activation given twice, or one that does not exist. */
+static bool is_bad_activation(const struct opts *opts)
+{
+	const char *monitor = opts_value(opts, "monitor");
+	enum opt_activation activation;
+
+	if (monitor && strcmp(monitor, "y") && strcmp(monitor, "n"))
+		return true;
+	return opts_count(opts, "activate") > 1 ||
+	       (opts_has(opts, "activate") &&
+		opts_activation(opts_value(opts, "activate"), &activation));
+}
+
+/* Only its deactivation and removal concern other nodes. */
+static void former_mirrors_mark(const char *command, const struct opts *opts, struct vg_lvs *lvs)
+{
+	enum opt_activation activation;
+
+	if (strcmp(command, "lvremove") != 0 &&
+	    (opts_activation(opts_value(opts, "activate"), &activation) ||
+	     activation != OPT_ACT_OFF))
+		return;
+	for (struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		lv->is_former_mirror = !lv->is_mirror && !lv->has_snapshots && !vg_lv_is_ours(lv) &&
+				       former_mirror_is_noted(FORMER_MIRROR_DIR, lv->dm_uuid);
+}
+
+static int run_found(const struct run_command *command, struct opts *opts, char **argv)
+{
+	struct vg_lvs lvs = { NULL, 0 };
+	int missing = command->takes_vgs ? vg_lvs_of_vgs_find(opts, &lvs) :
+					   vg_lvs_find(opts, &lvs);
+	int code;
+
+	former_mirrors_mark(argv[0], opts, &lvs);
+	if (command->is_refused && command->is_refused(&lvs, opts)) {
+		code = STOCK_FAILED;
+	} else if (!command->run || !vg_lvs_hold_ours(&lvs) ||
+		   (command->leaves && command->leaves(&lvs, opts))) {
+		code = stock_exec(argv);
+	} else {
+		if (missing != STOCK_OK)
+			stock_messages_print(STOCK_SHOW_ERRORS);
+		code = precheck_command(argv[0], opts);
+		if (code == STOCK_OK)
+			code = command->run(&lvs, opts);
+		if (missing > code)
+			code = missing;
+	}
+	vg_lvs_free(&lvs);
+	return code;
+}
+
+int run_command(const struct run_command *command, int argc, char **argv)
+{
+	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
+	struct opts opts = { 0 };
+	int code;
+
+	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+	if (opts_parse(command->defs, argc, copy, &opts)) {
+		code = unread_run(command->defs, argc, argv);
+	} else if (opts_has_any(&opts, "help longhelp version") || is_bad_activation(&opts) ||
+		   command->is_stock(&opts)) {
+		code = stock_exec(argv);
+	} else {
+		stock_set_verbose(opts_count(&opts, "verbose"));
+		ask_set_quiet(opts_count(&opts, "quiet"));
+		code = run_found(command, &opts, argv);
+	}
+	opts_free(&opts);
+	free(copy);
+	return code;
+}

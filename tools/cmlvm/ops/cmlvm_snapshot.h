@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_snapshot.h - LVM commands on snapshots and origins in a VG with dlm locks.
+ *
+ * clvmd runs them in shared mode. While they are inactive or exclusive they are plain LVM's, after
+ * the checks of cmlvm_origin.h. The functions return an exit code and have printed any error, or
+ * return SNAPSHOT_PASS if the command is to take its usual course.
+ */
+#ifndef CMLVM_SNAPSHOT_H
+#define CMLVM_SNAPSHOT_H
+
+#include "tools/cmlvm/ops/cmlvm_origin.h"
+
+#define SNAPSHOT_PASS (-1)
+
+/* ---- cmlvm_snapshot_create.c ---- */
+
+/* @unknown is an option that could not be parsed, or "". */
+int snapshot_create(struct opts *opts, const char *unknown);
+
+/* ---- cmlvm_snapshot_change.c; @lv may be of any kind ---- */
+
+int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts);
+/* @lvs are all LVs that the command removes. */
+int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts);
+/* Is @lv a snapshot or origin in shared mode? Then print "Cannot @action". */
+bool snapshot_refuses(const struct vg_lv *lv, const char *action);
+
+/* ---- cmlvm_snapshot_activate.c ---- */
+
+/* act_change() for any LV. */
+int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activation,
+			       const struct opts *opts);
+
+/* ---- cmlvm_snapshot_merge.c ---- */
+
+int snapshot_merge(struct opts *opts);
+/* Run a pending merge to its end on this node, and leave @origin inactive and up to date. */
+int snapshot_merge_finish(struct origin *origin, const struct opts *opts);
+
+#endif

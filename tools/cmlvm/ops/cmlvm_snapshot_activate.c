@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_snapshot_activate.c - lvchange -a of an origin or snapshot.
+ *
+ * The option means what it would without snapshots. For a linear or striped origin it therefore
+ * concerns this node only, and only -asy is shared.
+ */
+#include <stdio.h>
+#include <unistd.h>
+
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/common/cmlvm_ask.h"
+
+#define MODULE_DIR "/sys/module/dm_log_cmirror"
+
+static int plain_change(const struct origin *origin, const struct opts *opts)
+{
+	char option[16];
+
+	(void)snprintf(option, sizeof(option), "-a%s", opts_value(opts, "activate"));
+	return act_stock("lvchange", option, &origin->lv, opts);
+}
+
+static bool wants_shared(const struct origin *origin, enum opt_activation activation)
+{
+	if (origin->lv.is_asked_shared)
+		return true;
+	if (!origin->lv.is_mirror || activation == OPT_ACT_EXCLUSIVE ||
+	    (origin->is_merging && activation == OPT_ACT_AUTO))	/* the boot must not wait */
+		return false;
+	return !access(MODULE_DIR, F_OK) || change_is_live(&origin->lv);
+}
+
+static int activate_exclusive(struct origin *origin, const struct opts *opts)
+{
+	const char *action = "activate it exclusively";
+
+	if (origin_refuses_plain(origin, opts, action))
+		return STOCK_FAILED;
+	if (!origin->lv.is_mirror && change_is_live(&origin->lv)) {
+		(void)fprintf(stderr, "  %s is active in shared mode. Use lvchange -asy, or "
+			      "deactivate it on all nodes first.\n", origin->name);
+		return STOCK_FAILED;
+	}
+	/* A leg or a store can fail until the last node has deactivated it. */
+	if (change_is_live(&origin->lv) &&
+	    (act_change(&origin->lv, OPT_ACT_OFF, opts) != STOCK_OK ||
+	     origin_read(&origin->lv, opts, origin) != STOCK_OK ||
+	     origin_refuses_plain(origin, opts, action)))
+		return STOCK_FAILED;
+	return plain_change(origin, opts);
+}
+
+static int origin_change(struct origin *origin, enum opt_activation activation,
+			 const struct opts *opts)
+{
+	const struct vg_lv *lv = &origin->lv;
+
+	if (!vg_lv_is_ours(lv))
+		return plain_change(origin, opts);
+	if (opt_activation_is_off(activation) && !change_is_live(lv))
+		return plain_change(origin, opts);
+	if (opt_activation_is_off(activation))
+		return act_change(lv, lv->is_mirror ? activation : OPT_ACT_OFF_LOCAL, opts);
+	if (!wants_shared(origin, activation))
+		return activate_exclusive(origin, opts);
+	if (!origin->is_merging && access(MODULE_DIR, F_OK) && vg_lv_mode_here(lv) == VG_LV_STOCK) {
+		(void)fprintf(stderr, "  %s has snapshots, which need the kernel module in shared "
+			      "mode: install cmirror-dkms, or remove them.\n", origin->name);
+		return STOCK_FAILED;
+	}
+	if (origin->is_merging && snapshot_merge_finish(origin, opts) != STOCK_OK)
+		return STOCK_FAILED;
+	if (!lv->is_mirror && !lv->is_cow_origin)	/* that was its last snapshot */
+		return plain_change(origin, opts);
+	return act_change(lv, lv->is_mirror ? activation : OPT_ACT_LOCAL, opts);
+}
+
+static bool is_confirmed(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (opts_has(opts, "yes") ||
+	    ask_yes("Change of snapshot %s/%s will also change its origin %s/%s. Proceed", lv->vg,
+		    lv->lv, lv->vg, lv->origin))
+		return true;
+	(void)fprintf(stderr, "  Logical volume %s/%s not changed.\n", lv->vg, lv->lv);
+	return false;
+}
+
+int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activation,
+			       const struct opts *opts)
+{
+	bool is_off = opt_activation_is_off(activation);
+	struct origin origin;
+	int code;
+
+	if (!vg_lv_is_origin_or_snapshot(lv))
+		return act_change(lv, activation, opts);
+	if (lv->is_snapshot &&
+	    (!act_is_named(opts, lv) || (!is_off && activation != OPT_ACT_EXCLUSIVE &&
+					 vg_lv_mode_here(lv) == VG_LV_CLUSTERED)))
+		return STOCK_OK;
+	if (lv->is_snapshot && !is_confirmed(lv, opts))
+		return STOCK_FAILED;
+	code = origin_read(lv, opts, &origin);
+	if (code != STOCK_OK || act_is_skipped(&origin.lv, activation, opts) ||
+	    opts_has(opts, "test") || precheck_dm_disabled_by(opts))
+		return code;
+	return origin_change(&origin, activation, opts);
+}

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_snapshot_change.c - lvextend and lvremove of a snapshot. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/lvm/autoextend.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/common/cmlvm_ask.h"
+
+bool snapshot_refuses(const struct vg_lv *lv, const char *action)
+{
+	if (!vg_lv_is_origin_or_snapshot(lv) || !change_is_live(lv))
+		return false;
+	if (lv->is_snapshot)
+		(void)fprintf(stderr, "  Cannot %s snapshot %s/%s in shared mode. Deactivate %s/%s "
+			      "on all nodes first.\n", action, lv->vg, lv->lv, lv->vg, lv->origin);
+	else
+		(void)fprintf(stderr, "  Cannot %s %s/%s while it has snapshots in shared mode. "
+			      "Remove them, or deactivate it on all nodes.\n", action, lv->vg,
+			      lv->lv);
+	return true;
+}
+
+static int inactive_check(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct origin origin;
+
+	return origin_read(lv, opts, &origin) != STOCK_OK || origin_refuses_in_use(&origin, opts) ?
+	       STOCK_FAILED : SNAPSHOT_PASS;
+}
+
+/* @command is lvextend or lvremove. */
+static int action_run(const char *command, const struct vg_lv *lv, const struct opts *opts,
+		      const struct change_edit *edit)
+{
+	char action[VG_NAME_MAX + 16];
+
+	(void)snprintf(action, sizeof(action), "%s %s", command + strlen("lv"), lv->lv);
+	return change_run(command, opts, edit, lv,
+			  (struct clvmd_change){ .kind = "snapshot", .action = action });
+}
+
+/* The size is absolute, so that two nodes which decide at once extend the store only once. */
+static int extend_by_policy(const struct vg_lv *lv, const struct report_snapshot *status,
+			    const struct opts *opts)
+{
+	const struct autoextend_policy policy = {
+		settings_int(AUTOEXTEND_THRESHOLD, 100), settings_int(AUTOEXTEND_PERCENT, 20),
+	};
+	const struct store_usage usage = {
+		.chunk_sect = (uint32_t)(status->chunk_bytes / 512),
+		.origin_sect = status->size_bytes / 512, .store_sect = status->store_bytes / 512,
+		.used_sect = status->used_bytes / 512,
+	};
+	uint64_t size_sect = autoextend_size_sect(&policy, &usage);
+	char size[48];
+
+	if (!size_sect)
+		return STOCK_OK;
+	(void)snprintf(size, sizeof(size), "--size=%" PRIu64 "s", size_sect);
+	return action_run("lvextend", lv, opts,
+			  &(struct change_edit){ .without = "usepolicies", .word = size });
+}
+
+static int extend(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct report_snapshot status;
+	const char *reason = NULL;
+
+	if (change_is_refused(lv, opts))
+		return STOCK_FAILED;
+	if (opts_has_any(opts, "resizefs fs fsmode"))
+		reason = "only its store grows, so leave out --resizefs and --fs";
+	else if (!lv->is_active_here)
+		reason = "it is not active on this node";
+	else if (!snapshot_status_get(lv, &status))
+		reason = "csnapd does not serve it on this node (systemctl status csnapd)";
+	else if (status.cause != SNAP_CAUSE_NONE)
+		reason = "it is invalid, and can only be removed";
+	if (reason) {
+		(void)fprintf(stderr, "  Cannot extend snapshot %s/%s: %s.\n", lv->vg, lv->lv,
+			      reason);
+		return STOCK_FAILED;
+	}
+	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &status, opts) :
+					       action_run("lvextend", lv, opts, NULL);
+}
+
+int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts)
+{
+	const char *size = opts_value(opts, opts_has(opts, "size") ? "size" : "extents");
+	int code;
+
+	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
+		return snapshot_refuses(lv, "resize") ? STOCK_FAILED : SNAPSHOT_PASS;
+	if (!change_is_live(lv))
+		return inactive_check(lv, opts);
+	if (!strcmp(command, "lvreduce") || (size && *size == '-')) {
+		(void)fprintf(stderr, "  Cannot reduce snapshot %s/%s in shared mode.\n", lv->vg,
+			      lv->lv);
+		return STOCK_FAILED;
+	}
+	code = precheck_command(command, opts);
+	return code == STOCK_OK ? extend(lv, opts) : code;
+}
+
+static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)
+{
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		if (!strcmp(lv->vg, snapshot->vg) && !strcmp(lv->lv, snapshot->origin))
+			return true;
+	return false;
+}
+
+int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts)
+{
+	struct opts one = *opts;
+
+	if (!vg_lv_is_origin_or_snapshot(lv))
+		return SNAPSHOT_PASS;
+	if (lv->is_snapshot && holds_origin(lvs, lv))
+		return STOCK_OK;
+	/* LVM removes the snapshots before it asks for the lock of their origin. */
+	if (!change_is_live(lv))
+		return inactive_check(lv, opts);
+	if (!lv->is_snapshot)
+		return SNAPSHOT_PASS;
+	if (change_is_refused(lv, opts))
+		return STOCK_FAILED;
+	if (!opts_has_any(opts, "yes force") &&
+	    !ask_yes("Do you really want to remove active logical volume %s/%s", lv->vg, lv->lv)) {
+		(void)fprintf(stderr, "  Logical volume %s/%s not removed.\n", lv->vg, lv->lv);
+		return STOCK_FAILED;
+	}
+	one.positional_count = 0;
+	return action_run("lvremove", lv, &one, &(struct change_edit){ .without = "select" });
+}

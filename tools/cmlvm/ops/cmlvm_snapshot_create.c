@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_snapshot_create.c - lvcreate -s of an LV in shared mode.
+ *
+ * LVM's own command needs the origin's exclusive lock, even with --test. So clvmd has LVM allocate
+ * an ordinary LV, and makes that the store by editing the metadata.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/format/snap_size.h"
+#include "lib/metadata/mir.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_allocator.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+
+#define DEFAULT_CHUNK_BYTES 4096u
+#define STORE_OPTIONS "addtag alloc contiguous permission readahead setactivationskip " \
+		      "setautoactivation stripes metadataprofile profile"
+#define OTHER_OPTIONS "activate autobackup chunksize debug driverloaded extents " \
+		      "ignoreactivationskip ignoremonitoring major minor monitor name noudevsync " \
+		      "persistent quiet reportformat size snapshot stripesize test type verbose " \
+		      "yes " OPTS_EVERYWHERE
+
+struct creation {
+	const struct opts *opts;
+	struct origin origin;
+	struct vg_lv lv;
+	uint32_t chunk_sect;
+	uint64_t extents;	/* of the store; 0: as given */
+};
+
+static bool asks_for_snapshot(const struct opts *opts)
+{
+	const char *type = opts_value(opts, "type");
+
+	return (type ? !strcmp(type, "snapshot") : opts_has(opts, "snapshot")) &&
+	       opts->positional_count && opts_has_any(opts, "size extents") &&
+	       !opts_has_any(opts, "help longhelp version thin thinpool virtualsize");
+}
+
+static bool is_shared(const struct vg_lv *lv, const struct opts *opts)
+{
+	return change_is_live(lv) || (lv->lock == VG_LOCK_DLM && lv->is_linear &&
+				      lv->is_active_here && vg_lv_is_locked_shared(lv, opts));
+}
+
+static bool options_are_refused(const struct opts *opts, const char *unknown)
+{
+	const char *persistent = opts_value(opts, "persistent");
+	enum opt_activation activation = OPT_ACT_SHARED;
+
+	for (size_t i = 0; i < opts->given_count; i++) {
+		if (words_hold(STORE_OPTIONS " " OTHER_OPTIONS, opts->given[i].name))
+			continue;
+		(void)fprintf(stderr, "  Option --%s is unsupported with snapshots.\n",
+			      opts->given[i].name);
+		return true;
+	}
+	if (opts_has(opts, "activate") &&
+	    opts_activation(opts_value(opts, "activate"), &activation))
+		activation = OPT_ACT_OFF;
+	if (*unknown)
+		(void)fprintf(stderr, "  %s: not known to cmirror; leave the option out to create "
+			      "a cluster snapshot.\n", unknown);
+	else if (opts_has_any(opts, "major minor") || (persistent && *persistent == 'y'))
+		(void)fputs("  --persistent, --major, --minor: a cluster snapshot has no fixed "
+			    "device number.\n", stderr);
+	else if (activation == OPT_ACT_EXCLUSIVE || opt_activation_is_off(activation))
+		(void)fputs("  --activate: a snapshot is active wherever its origin is. Leave the "
+			    "option out.\n", stderr);
+	else
+		return false;
+	return true;
+}
+
+static bool name_choose(struct creation *c)
+{
+	const char *name = opts_value(c->opts, "name");
+	struct lv_path path;
+
+	c->lv = c->origin.lv;
+	if (!name)
+		(void)snprintf(path.lv, sizeof(path.lv), "lvol%lu", c->origin.next_lvol);
+	else if (!resolve_lv(name, c->lv.vg, &path))
+		return false;
+	memcpy(c->lv.lv, path.lv, sizeof(c->lv.lv));
+	vg_dm_name(&c->lv);
+	return strlen(c->lv.dm_name) + strlen("-cow") < MIR_DM_NAME_BYTES &&
+	       strlen(c->origin.lv.dm_name) + strlen(MIR_NEW_COW "0") < MIR_DM_NAME_BYTES;
+}
+
+static int plan(struct creation *c)
+{
+	const char *chunk = opts_value(c->opts, "chunksize");
+	uint64_t chunk_bytes = DEFAULT_CHUNK_BYTES;
+
+	if ((chunk && (*chunk == '-' || !resolve_size(chunk, 'k', &chunk_bytes))) ||
+	    chunk_bytes / 512 < CSNAP_CHUNK_SECT_MIN || chunk_bytes / 512 > CSNAP_CHUNK_SECT_MAX ||
+	    (chunk_bytes & (chunk_bytes - 1))) {
+		(void)fputs("  Chunk size must be a power of 2 in the range 4K to 512K.\n", stderr);
+		return STOCK_INVALID;
+	}
+	c->chunk_sect = (uint32_t)(chunk_bytes / 512);
+	if (!name_choose(c)) {
+		(void)fprintf(stderr, "  The snapshot needs a valid name in the VG of %s, and both "
+			      "names must be short enough for their devices.\n", c->origin.name);
+		return STOCK_FAILED;
+	}
+	if (c->origin.snapshot_count < MIR_SNAPSHOTS_MAX)
+		return STOCK_OK;
+	(void)fprintf(stderr, "  %s has %u snapshots, which is the maximum in shared mode.\n",
+		      c->origin.name, c->origin.snapshot_count);
+	return STOCK_FAILED;
+}
+
+static void size_option_emit(const struct opts *opts, const char *name, struct args *words)
+{
+	if (!opts_has(opts, name))
+		return;
+	args_addf(words, "--%s", name);
+	resolve_size_forward(opts_value(opts, name), words);
+}
+
+/* The lvcreate of an ordinary LV called @name that can become the store. */
+static void store_command(const struct creation *c, const char *name, struct args *words)
+{
+	args_add(words, "lvcreate");
+	args_add(words, "--activate=n");
+	args_add(words, "--zero=n");
+	args_add(words, "--wipesignatures=n");
+	args_add(words, "--addtag=" MIR_TAG_NEW);
+	args_addf(words, "--name=%s", name);
+	if (c->extents) {
+		args_addf(words, "--extents=%" PRIu64, c->extents);
+	} else {
+		opts_emit_only(c->opts, "extents", words);
+		size_option_emit(c->opts, "size", words);
+	}
+	size_option_emit(c->opts, "stripesize", words);
+	opts_emit_only(c->opts, STORE_OPTIONS, words);
+	args_add(words, c->lv.vg);
+	for (size_t i = 1; i < c->opts->positional_count; i++)
+		resolve_pv_forward(c->opts->positional[i], words);
+}
+
+/* 0 if the size is invalid, which the test run reports. */
+static uint64_t extents_asked(const struct creation *c)
+{
+	const char *size = opts_value(c->opts, "size"), *extents = opts_value(c->opts, "extents");
+	uint64_t bytes, count = 0, extent_sect = c->origin.extent_sect;
+	struct args words = ARGS_EMPTY;
+	struct allocation allocation;
+	char *end;
+
+	if (size)
+		return !extents && *size != '-' && resolve_size(size, 'm', &bytes) ?
+		       (bytes / 512 + extent_sect - 1) / extent_sect : 0;
+	if (!strchr(extents, '%')) {
+		count = strtoull(extents, &end, 10);
+		return *end || *extents == '-' ? 0 : count;
+	}
+	store_command(c, c->lv.lv, &words);
+	(void)allocator_try(&words, c->opts, "", &allocation);
+	for (size_t i = 0; i < allocation.count; i++)
+		count += allocation.area[i].extent_count;
+	free(allocation.area);
+	args_free(&words);
+	return count;
+}
+
+/* As in LVM, a percentage of the origin comes on top of the metadata of a full store. */
+static int size_choose(struct creation *c)
+{
+	const char *extents = opts_value(c->opts, "extents");
+	uint64_t extent_sect = c->origin.extent_sect, origin = c->origin.size_sect / extent_sect;
+	uint64_t full = (snap_full_store_sect(c->chunk_sect, c->origin.size_sect) + extent_sect -
+			 1) / extent_sect;
+	char *unit = NULL;
+	uint64_t count, percent = extents ? strtoull(extents, &unit, 10) : 0;
+	struct cm_errmsg err;
+
+	if (percent && percent <= UINT32_MAX && !opts_has(c->opts, "size") &&
+	    (!strcasecmp(unit, "%ORIGIN") || !strcasecmp(unit, "%OR") || !strcasecmp(unit, "%O")))
+		count = c->extents = full - origin + (origin * percent + 99) / 100;
+	else
+		count = extents_asked(c);
+	if (count > full) {
+		(void)printf("  Reducing COW size down to maximum usable size of %" PRIu64
+			     " extents.\n", full);
+		count = c->extents = full;
+	}
+	if (!count ||
+	    !snap_geometry_check(c->chunk_sect, c->origin.size_sect, count * extent_sect, &err))
+		return STOCK_OK;
+	(void)fprintf(stderr, "  Cannot create a snapshot of %s: %s.\n", c->origin.name, err.text);
+	return STOCK_FAILED;
+}
+
+static void size_note_print(void *ctx, const char *line)
+{
+	(void)ctx;
+	if (strstr(line, "Rounding ") || strstr(line, "Reducing ") || strstr(line, "Using default"))
+		(void)printf("  %s\n", line + strspn(line, " "));
+}
+
+/* LVM checks the name, the size and the PVs before any node is involved. */
+static int test_run(const struct creation *c)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	store_command(c, c->lv.lv, &words);
+	args_add(&words, "--test");
+	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
+	args_add(&words, "--yes");
+	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
+	code = stock_run(&words, size_note_print, NULL);
+	if (code != STOCK_OK)
+		stock_messages_print(STOCK_SHOW_ERRORS);
+	args_free(&words);
+	return code;
+}
+
+static int commit(const struct creation *c)
+{
+	char action[VG_NAME_MAX + 32], temporary[VG_NAME_MAX + 16];
+	struct args make = ARGS_EMPTY;
+	int r;
+
+	(void)snprintf(temporary, sizeof(temporary), "%s" MIR_NEW_COW "0", c->origin.lv.lv);
+	store_command(c, temporary, &make);
+	opts_emit_only(c->opts, OPTS_BUT_CONFIG, &make);
+	(void)snprintf(action, sizeof(action), "create %s %u", c->lv.lv, c->chunk_sect);
+	r = edit_commit(&c->origin.lv, c->opts, (struct clvmd_change){
+		.vg = c->lv.vg, .lv = c->origin.lv.lv, .kind = "snapshot", .action = action,
+		.make = &make,
+	});
+	args_free(&make);
+	return r ? STOCK_FAILED : STOCK_OK;
+}
+
+int snapshot_create(struct opts *opts, const char *unknown)
+{
+	struct creation c = { .opts = opts };
+	struct vg_lv lv;
+	int code;
+
+	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot ||
+	    !is_shared(&lv, opts))
+		return SNAPSHOT_PASS;
+	if (options_are_refused(opts, unknown))
+		return STOCK_INVALID;
+	code = precheck_command("lvcreate", opts);
+	if (code == STOCK_OK && (change_is_refused(&lv, opts) || clvmd_ping()))
+		code = STOCK_FAILED;
+	if (code == STOCK_OK)
+		code = origin_read(&lv, opts, &c.origin);
+	if (code == STOCK_OK)
+		code = plan(&c);
+	if (code == STOCK_OK)
+		code = size_choose(&c);
+	if (code == STOCK_OK)
+		code = test_run(&c);
+	if (code == STOCK_OK && !opts_has(opts, "test"))
+		code = commit(&c);
+	if (code == STOCK_OK)
+		(void)printf("  Logical volume \"%s\" created.\n", c.lv.lv);
+	return code;
+}

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_states.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "lib/daemon/legs_ctl.h"
+#include "lib/daemon/witness.h"
+#include "lib/mirror/stale_mark.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+#define FAIL_WAIT_STEPS 200u /* 100 ms apart */
+
+static uint32_t tagged_stale(const struct mir *mir)
+{
+	size_t len = strlen(STALE_TAG_LEG);
+	uint32_t stale = 0;
+
+	for (uint32_t tag = 0; tag < mir->tag_count; tag++)
+		for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+			if (!strncmp(mir->tag[tag], STALE_TAG_LEG, len) &&
+			    !strcmp(mir->tag[tag] + len, mir->leg[nr].uuid))
+				stale |= leg_bit(nr);
+	return stale;
+}
+
+/* Without the log, this node's witness file and the tags are all that is left. */
+static void view_estimate(const struct mir *mir, struct leg_view *view)
+{
+	uint32_t stale = tagged_stale(mir);
+	struct leg_record witness;
+	struct cm_errmsg ignored;
+
+	if (!witness_read(WITNESS_DIRS, mir->log_uuid, &witness, &ignored))
+		leg_view_assume(view, &witness);
+	if (stale && !view->states.gen)
+		view->states.gen = 1;
+	view->states.current &= ~stale;
+	view->states.returned |= stale;
+}
+
+int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
+{
+	struct cm_errmsg err;
+	char *text;
+	int code, r;
+
+	*states = (struct mirror_states){ 0 };
+	if (!lv->is_mirror || lv->is_core_log)
+		return STOCK_OK;
+	code = metadata_read(lv->vg, opts, &text);
+	r = code == STOCK_OK ? mir_from_text(text, lv->vg, lv->lv, &states->mir, &err) : 0;
+	free(text);
+	if (r && r != -ENOTSUP) {
+		(void)fprintf(stderr, "  %s\n", err.text);
+		return STOCK_FAILED;
+	}
+	if (!states->mir)
+		return code;
+	leg_view_read(states->mir, &states->view);
+	if (leg_view_lacks_log(&states->view))
+		view_estimate(states->mir, &states->view);
+	return code;
+}
+
+/* Stock LVM has finished the first copy and then removed its source. It updates no record. */
+static bool is_outdated(const struct leg_view *view)
+{
+	return !view->is_diverged && !view->unconfirmed && !view->is_restored &&
+	       !leg_view_down(view) &&
+	       !((view->states.current | view->states.returned) & view->legs.set.images);
+}
+
+bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *err)
+{
+	const struct leg_change change = { .needs_all = true };
+
+	return !states->mir || is_outdated(&states->view) ||
+	       !leg_change_check(states->mir, &states->view, &change, err);
+}
+
+/* LVM also treats a visible PV as missing while it is flagged. */
+static bool has_visible_leg(const struct mir *mir)
+{
+	for (const struct mir_sub *leg = mir->leg; leg < mir->leg + mir->leg_count; leg++) {
+		bool is_visible = true;
+
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				is_visible &= *seg->area[i].pv_device == '/';
+		if (is_visible)
+			return true;
+	}
+	return false;
+}
+
+bool states_allow_stock_repair(const struct mirror_states *states)
+{
+	struct leg_change change = { 0 };
+	struct cm_errmsg ignored;
+
+	if (!states->mir)
+		return true;
+	leg_change_of_repair(states->mir, &change);
+	return !has_visible_leg(states->mir) ||
+	       !leg_change_check(states->mir, &states->view, &change, &ignored);
+}
+
+bool states_refuse(const struct vg_lv *lv, const struct opts *opts, const char *action)
+{
+	struct mirror_states states;
+	struct cm_errmsg err;
+	bool is_refused = states_read(lv, opts, &states) != STOCK_OK;
+
+	if (!is_refused && !states_allow_stock(&states, &err)) {
+		(void)fprintf(stderr, "  Cannot %s: %s. Legs are rebuilt in shared mode (lvchange "
+			      "-asy %s/%s).\n", action, err.text, lv->vg, lv->lv);
+		is_refused = true;
+	}
+	mir_free(states.mir);
+	return is_refused;
+}
+
+/* If this does not succeed, clvmd refuses to remove them. */
+void states_fail_unreadable(const struct mirror_states *states)
+{
+	static const struct timespec step = { .tv_nsec = 100L * 1000000 };
+	const struct leg_view *view = &states->view;
+	uint32_t legs = view->unconfirmed;
+	struct legs_report report;
+	struct cm_errmsg ignored;
+
+	if (!legs || !(view->states.current & view->legs.set.images & ~legs) ||
+	    legs_ctl_failed(CMIRRORD_SOCKET, states->mir->log_uuid, legs, &ignored))
+		return;
+	for (uint32_t i = 0; i < FAIL_WAIT_STEPS; i++) {
+		if (legs_ctl_status(CMIRRORD_SOCKET, states->mir->log_uuid, &report, &ignored) ||
+		    !(legs_written(&report.status.states) & legs))
+			return;
+		(void)nanosleep(&step, NULL);
+	}
+}

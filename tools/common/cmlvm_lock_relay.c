@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/common/cmlvm_lock_relay.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "lib/daemon/alarm.h"
+#include "lib/locking/lvmlockd.h"
+#include "tools/common/cmlvm_worker.h"
+
+/* LVM has no special handling for EPERM, and so fails the command. */
+#define REFUSAL "response=\"OK\"\nop_result=-1\nlock_type=\"dlm\"\nresult_flags=\"none\"" \
+		LVMLOCKD_END
+#define CHUNK_BYTES	4096U
+#define VALUE_BYTES	160U
+#define LOCK_RETRIES	10
+#define LOCK_RETRY_MS	1000
+
+/* Neither side sends a second message before it has a reply. free() the result; NULL at the end. */
+static char *message_read(int fd)
+{
+	char *message = NULL, *grown;
+	size_t len = 0;
+
+	while ((grown = realloc(message, len + CHUNK_BYTES + 1))) {
+		ssize_t n = recv(fd, grown + len, CHUNK_BYTES, 0);
+
+		message = grown;
+		if (n <= 0)
+			break;
+		len += (size_t)n;
+		message[len] = '\0';
+		if (strstr(message, LVMLOCKD_END))
+			return message;
+	}
+	free(message);
+	return NULL;
+}
+
+static bool message_write(int fd, const char *message)
+{
+	return send(fd, message, strlen(message), MSG_NOSIGNAL) == (ssize_t)strlen(message);
+}
+
+/* Where the value of @key starts, after any quote; the end of @message if there is none. */
+static char *value_find(char *message, const char *key)
+{
+	size_t len = strlen(key);
+
+	for (; *message; message += strcspn(message, "\n")) {
+		message += strspn(message, "\n\t ");
+		if (!strncmp(message, key, len) && strspn(message + len, " ="))
+			return message + len + strspn(message + len, " =\"");
+	}
+	return message;
+}
+
+static bool value_is(char *message, const char *key, const char *wanted)
+{
+	const char *value = value_find(message, key);
+
+	return strcspn(value, "\"\n") == strlen(wanted) && !strncmp(value, wanted, strlen(wanted));
+}
+
+static void mode_set(char *request, const char mode[2])
+{
+	memcpy(value_find(request, "mode"), mode, 2);
+}
+
+static char *forward(const struct lock_relay *relay, const char *request)
+{
+	return message_write(relay->daemon_fd, request) ? message_read(relay->daemon_fd) : NULL;
+}
+
+static bool is_granted(char *reply)
+{
+	return reply && value_is(reply, "op_result", "0") && value_is(reply, "lock_type", "dlm");
+}
+
+static bool is_busy(char *reply)
+{
+	return reply && strtol(value_find(reply, "op_result"), NULL, 10) == -EAGAIN;
+}
+
+static char *vg_lock(const struct lock_relay *relay, struct worker_client *check, const char *vg,
+		     char *request)
+{
+	bool is_upgraded = relay->commits_under_shared_lock && value_is(request, "mode", "sh");
+	struct cm_errmsg err = { .text = "another command holds its lock" };
+	char *reply;
+
+	worker_client_end(check);	/* it announces the commits while the lock is still held */
+	if (is_upgraded)
+		mode_set(request, "ex");
+	reply = forward(relay, request);
+	for (int i = 0; is_upgraded && is_busy(reply) && i < LOCK_RETRIES; i++) {
+		free(reply);
+		(void)poll(NULL, 0, LOCK_RETRY_MS);
+		reply = forward(relay, request);
+	}
+	if (!(is_upgraded && is_busy(reply)) &&
+	    (!(is_granted(reply) || is_upgraded) || !value_is(request, "mode", "ex") ||
+	     !worker_client_start(check, "commit-check", vg, relay->check_arg, &err)))
+		return reply;
+	(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
+	free(reply);
+	mode_set(request, "un");
+	free(forward(relay, request));
+	/* LVM carries on without a shared lock. It has not touched this VG yet. */
+	if (is_upgraded && getppid() == relay->command_pid)
+		(void)kill(relay->command_pid, SIGKILL);
+	return strdup(REFUSAL);
+}
+
+static char *request_handle(const struct lock_relay *relay, struct worker_client *check,
+			    char *request)
+{
+	const char *name = value_find(request, "vg_name");
+	char vg[VALUE_BYTES];
+	struct alarm alarm;
+
+	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(name, "\"\n"), name);
+	if (relay->may_commit && value_is(request, "request", "lock_vg"))
+		return vg_lock(relay, check, vg, request);
+	if (!value_is(request, "request", "lock_lv") || value_is(request, "mode", "un") ||
+	    !alarm_find_in_vg(ALARM_METADATA_FORKED, vg, &alarm))
+		return forward(relay, request);
+	(void)fprintf(stderr, "  Cannot use LVs of %s: %s: %s.\n", vg, alarm.text, alarm.remedy);
+	return strdup(REFUSAL);
+}
+
+void lock_relay_run(const struct lock_relay *relay)
+{
+	struct worker_client check = { .channel = NULL };
+	bool is_open = true;
+
+	while (is_open) {
+		char *request = message_read(relay->command_fd);
+		char *reply = request ? request_handle(relay, &check, request) : NULL;
+
+		is_open = reply && message_write(relay->command_fd, reply);
+		free(request);
+		free(reply);
+	}
+	worker_client_end(&check);
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/common/cmlvm_worker.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lib/daemon/paths.h"
+
+#define CLVMD_PATH CM_SBIN_DIR "/clvmd"
+
+static int result_read(FILE *channel, struct cm_errmsg *said)
+{
+	char line[1024], *text;
+
+	while (fgets(line, sizeof(line), channel)) {
+		int code;
+
+		if (strncmp(line, "ready ", 6) != 0 && strncmp(line, "done ", 5) != 0)
+			continue;
+		line[strcspn(line, "\n")] = '\0';
+		code = (int)strtol(line + 5, &text, 10);
+		cm_err_set(said, "%s", text + (*text == ' '));
+		return code;
+	}
+	cm_err_set(said, CLVMD_PATH " --worker has ended without a result");
+	return -EIO;
+}
+
+int worker_client_start(struct worker_client *worker, const char *verb, const char *vg,
+			const char *arg, struct cm_errmsg *said)
+{
+	char vg_arg[256];
+	int fd[2];
+
+	*worker = (struct worker_client){ .pid = -1 };
+	(void)snprintf(vg_arg, sizeof(vg_arg), "vg=%s", vg);
+	if (!socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fd)) {
+		worker->channel = fdopen(fd[0], "r");
+		if (worker->channel)
+			worker->pid = fork();
+		else
+			(void)close(fd[0]);
+		if (!worker->pid) {
+			if (dup2(fd[1], STDIN_FILENO) >= 0 && dup2(fd[1], STDOUT_FILENO) >= 0)
+				execl(CLVMD_PATH, "clvmd", "--worker", verb, vg_arg, arg, NULL);
+			_exit(127);
+		}
+		(void)close(fd[1]);
+	}
+	if (worker->pid > 0)
+		return result_read(worker->channel, said);
+	cm_err_set(said, "cannot run " CLVMD_PATH ": %s", cm_strerror(-errno));
+	return -EIO;
+}
+
+void worker_client_end(struct worker_client *worker)
+{
+	if (!worker->channel)
+		return;
+	(void)fclose(worker->channel);
+	worker->channel = NULL;
+	while (worker->pid > 0 && waitpid(worker->pid, NULL, 0) < 0 && errno == EINTR)
+		;
+}
