@@ -7,6 +7,7 @@
 #include <glob.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -75,6 +76,22 @@ void attribute_set(struct attribute_dir *dir, const char *name, const char *fmt,
 
 	FORMAT(value, fmt);
 	attribute_write(dir, name, value, strlen(value));
+}
+
+unsigned long attribute_read_hex(struct attribute_dir *dir, const char *name)
+{
+	char path[sizeof(dir->path) + 64], value[32] = "";
+	int fd;
+
+	if (dir->result)
+		return 0;
+	snprintf(path, sizeof(path), "%s/%s", dir->path, name);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0 || read(fd, value, sizeof(value) - 1) < 0)
+		fail(dir, "read", path);
+	if (fd >= 0)
+		close(fd);
+	return strtoul(value, NULL, 16);
 }
 
 size_t attribute_count(const char *pattern)

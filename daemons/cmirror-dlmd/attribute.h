@@ -25,6 +25,8 @@ void attribute_remove(struct attribute_dir *dir, const char *fmt, ...) CM_PRINTF
 void attribute_write(struct attribute_dir *dir, const char *name, const void *value, size_t len);
 void attribute_set(struct attribute_dir *dir, const char *name, const char *fmt, ...)
 	CM_PRINTF(3, 4);
+/* 0 after an error. */
+unsigned long attribute_read_hex(struct attribute_dir *dir, const char *name);
 
 /* How many paths match a glob pattern. */
 size_t attribute_count(const char *pattern);

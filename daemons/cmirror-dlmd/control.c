@@ -88,10 +88,18 @@ int control_leave(struct control *c, const char *name, bool is_withdrawal)
 		/* A node that takes this for a member's entry stops, and cannot start again. */
 		ls->entry.is_withdrawn = true;
 		ls->entry.round++;
-		ls->entry.members_hash = ls->entry.members = ls->withdrawn = 0;
+		ls->entry.members_hash = ls->entry.members = 0;
+		ls->withdrawn = ls->former_withdrawn = 0;
 	}
 	c->version++;
 	return 0;
+}
+
+void control_confirm_start(struct control *c, struct lockspace *ls)
+{
+	CM_ASSERT(ls->state == LOCKSPACE_RUNNING);
+	c->version += ls->former_withdrawn != 0;
+	ls->former = ls->former_withdrawn = 0;
 }
 
 static const struct control_entry *entry_of(const struct control_input *in, uint32_t node,
@@ -291,16 +299,17 @@ bool control_publish(const struct control *c, struct o2cb_value *table)
 		return false;
 	wr_init(&wr, table->data, sizeof(table->data));
 	for (uint32_t i = 0; i < CONTROL_LOCKSPACES; i++) {
-		const struct control_entry *entry = &c->lockspace[i].entry;
+		const struct lockspace *ls = &c->lockspace[i];
+		const struct control_entry *entry = &ls->entry;
 
-		if (!is_listed(&c->lockspace[i]) && !entry->is_withdrawn)
+		if (!is_listed(ls) && !entry->is_withdrawn)
 			continue;
 		wr_u64(&wr, entry->key);
 		wr_u64(&wr, entry->region_id);
 		wr_u64(&wr, entry->join_version);
 		wr_u64(&wr, entry->round);
 		wr_u64(&wr, entry->members_hash);
-		wr_u32(&wr, entry->members | c->lockspace[i].withdrawn);
+		wr_u32(&wr, entry->members | ls->withdrawn | ls->former_withdrawn);
 		trailer[count / 8] |= (uint8_t)(entry->is_withdrawn << count % 8);
 		count++;
 	}

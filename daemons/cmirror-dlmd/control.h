@@ -54,8 +54,8 @@ struct lockspace {
 	uint64_t started[HB_NODES];	/* the same, as the kernel has it */
 	uint32_t waiting_for;		/* suspects, or members in another round */
 	uint32_t withdrawn;		/* of the kernel's members; published as members */
-	uint32_t former;		/* removed by an earlier start, and not members again */
-	uint32_t former_withdrawn;	/* of those */
+	uint32_t former;		/* removed by a start that the kernel may yet discard */
+	uint32_t former_withdrawn;	/* of those; published as members */
 	uint64_t recoveries;
 };
 
@@ -91,6 +91,8 @@ struct control {
 int control_join(struct control *c, const char *name, uint64_t region_id) CM_MUST_CHECK;
 /* The kernel asks to leave. @is_withdrawal: the others must recover. Returns 0 or -ENOENT. */
 int control_leave(struct control *c, const char *name, bool is_withdrawal) CM_MUST_CHECK;
+/* The kernel has applied the last start of this running lockspace. A step is then due. */
+void control_confirm_start(struct control *c, struct lockspace *ls);
 struct lockspace *control_find(struct control *c, const char *name);
 uint32_t control_count(const struct control *c);
 /* The nodes that list this lockspace. */

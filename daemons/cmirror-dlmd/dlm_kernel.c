@@ -20,6 +20,7 @@
 #define ONLINE			"online@/kernel/dlm/"
 #define OFFLINE			"offline@/kernel/dlm/"
 #define RECOVER			"RELEASE_RECOVER="
+#define STATUS_NODES		0x1u	/* DLM_RS_NODES in recover_status; a stop clears it */
 #define DRAIN_MS		200
 #define DLM_PORT		21064
 #define CONNECT_MS		1000
@@ -201,7 +202,7 @@ static void add_member(struct attribute_dir *dir, const struct lockspace *ls, ui
 
 /*
  * Recent kernels pass a removal to one recovery only, and discard that if the next start comes
- * before it has begun. All later recoveries would fail, so each start repeats the earlier removals.
+ * before it has begun. All later recoveries would fail, so a start repeats unconfirmed removals.
  */
 static void start(struct attribute_dir *dir, const struct control_effect *effect)
 {
@@ -262,6 +263,14 @@ int dlm_kernel_apply(const struct o2cb_conf *conf, const struct control_effect *
 		return -ENOTSUP;
 	}
 	return dir.result;
+}
+
+bool dlm_kernel_has_applied(const struct lockspace *ls)
+{
+	struct attribute_dir dir = { 0 };
+
+	attribute_enter(&dir, SYSFS "/%s", ls->name);
+	return attribute_read_hex(&dir, "recover_status") & STATUS_NODES;
 }
 
 uint32_t dlm_kernel_refuse_plock(const struct dlm_kernel *dlm)

@@ -32,6 +32,8 @@ void dlm_kernel_answer(const char *name, int result);
 /* May block for seconds. After an error, the caller must reset the node. */
 int dlm_kernel_apply(const struct o2cb_conf *conf, const struct control_effect *effect,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* Has the recovery thread taken over the members of the last start? False if unknown. */
+bool dlm_kernel_has_applied(const struct lockspace *ls);
 /* Fails one pending POSIX lock request with ENOLCK. Returns the pid of its sender, or 0. */
 uint32_t dlm_kernel_refuse_plock(const struct dlm_kernel *dlm);
 

@@ -65,10 +65,18 @@ static void update_regions(struct dlmd *d)
 	}
 }
 
+static void confirm_starts(struct control *c)
+{
+	for (struct lockspace *ls = c->lockspace; ls < c->lockspace + CONTROL_LOCKSPACES; ls++)
+		if (ls->state == LOCKSPACE_RUNNING && ls->former && dlm_kernel_has_applied(ls))
+			control_confirm_start(c, ls);
+}
+
 void lockspaces_step(struct dlmd *d)
 {
 	struct heartbeat *hb = &d->hb;
 
+	confirm_starts(&d->control);
 	heartbeat_lock(hb);
 	while (hb->member.phase == O2CB_MEMBER) {
 		control_input_read(&d->input, &hb->exchange, &hb->member);

@@ -78,6 +78,10 @@ static void start(struct machine *m, uint32_t s, const struct control_effect *ef
 
 	CM_ASSERT(effect->lockspace);
 	require(!space->is_running, "a running lockspace was started");
+	for (uint32_t n = 0; n < MACHINES; n++)
+		require(!(space->replayed & effect->added & hb_bit(n)) ||
+			space->dirty[n] >> 32 != input.node[n].epoch,
+			"a rejoin discards the replay of a journal");
 	space->removed &= ~effect->added;
 	space->replayed &= ~effect->added;
 	require(effect->lockspace->former == space->removed &&
@@ -108,7 +112,20 @@ static void start(struct machine *m, uint32_t s, const struct control_effect *ef
 	}
 	space->is_running = true;
 	space->started_at = ++sim->events;
+	space->applied_ms = after_delay() + STEP_MS;
 	sim->starts++;
+}
+
+static void confirm_starts(struct machine *m)
+{
+	for (uint32_t s = 0; s < SPACES; s++) {
+		struct kernel_space *space = &m->space[s];
+
+		if (!space->is_running || sim->now_ms < space->applied_ms || m->is_recovery_stalled)
+			continue;
+		space->removed = space->replayed = 0;
+		control_confirm_start(&m->control, control_find(&m->control, space_names[s]));
+	}
 }
 
 static void apply(void *ctx, const struct control_effect *effect)
@@ -174,6 +191,7 @@ static void send_all(struct machine *m)
 
 static void step_control(struct machine *m)
 {
+	confirm_starts(m);
 	while (m->member.phase == O2CB_MEMBER) {
 		m->was_member = true;
 		control_input_read(&input, &m->exchange, &m->member);

@@ -21,6 +21,7 @@ struct kernel_space {
 	uint64_t member[MACHINES];		/* epoch and join version */
 	uint64_t dirty[MACHINES];		/* the same, of a member that has withdrawn */
 	uint32_t removed, replayed;		/* by starts that the kernel may have discarded */
+	uint64_t applied_ms;			/* when its recovery thread takes the last start */
 };
 
 struct disk_io {
@@ -34,6 +35,7 @@ struct machine {
 	/* Faults and settings; a boot clears them. */
 	uint32_t failed_regions, stopped_regions;	/* I/O fails; o2hb was stopped */
 	bool is_daemon_dead, is_kernel_hung, is_watchdog_broken;
+	bool is_recovery_stalled;
 	bool resets_late;	/* the daemon hangs instead, and is killed at the last moment */
 
 	bool is_up, was_member;

@@ -275,6 +275,21 @@ static void test_withdrawal(void)
 	OK(survive(14) && !machine[0].is_up, "beside an older member, a withdrawal is a reset");
 }
 
+static void test_rejoin_after_withdrawal(void)
+{
+	start_cluster(1, MACHINES);
+	machine[1].is_recovery_stalled = true;
+	sim_withdraw(&machine[0], 0);
+	sim_run(2000);
+	sim_join(&machine[0], 0, 0);
+	sim_run(2000);
+	OK(sim_runs_on(0, 14), "a withdrawn node waits until every kernel has removed it");
+	machine[1].is_recovery_stalled = false;
+	sim_run(2000);
+	sim_join(&machine[0], 0, 0);
+	OK(survive(ALL), "and can then join again");
+}
+
 static void reboot_stopped(uint32_t n)
 {
 	const struct machine *m = &machine[n];
@@ -348,6 +363,7 @@ int main(int argc, char **argv)
 	test_interrupted_joins();
 	test_groups();
 	test_withdrawal();
+	test_rejoin_after_withdrawal();
 	do {
 		run_seed(++seed);
 		starts += sim->starts;
