@@ -104,7 +104,8 @@ crash() {
 # start N: boots a dead node afresh: same id, same disks, nothing else of its former life.
 start() {
 	rig_need_node "${1-}" || return
-	node_boot "$1"
+	# The fence server would take the new machine for a remnant of the one that it has killed.
+	{ flock 9 && node_boot "$1"; } 9> "$RIG_DIR/fence/lock" || return
 	node_wait "$1"
 }
 
