@@ -63,8 +63,16 @@ class Cluster:
         self.booting.clear()
         return nodes
 
+    async def _await_disconnection(self, node):
+        """dlm_controld can miss the failure of a node that returns at once (doc/limits.md)."""
+        command = f'test -e /sys/kernel/config/dlm/cluster/comms/{node}'
+        for survivor in self.nodes:
+            while (await rig.on(survivor, command))[0] == 0:
+                await asyncio.sleep(1)
+
     async def _boot_node(self, node):
         while not rig.is_alive(node):  # after a partition, the DLM may fence it once more
+            await self._await_disconnection(node)
             await rig.host(f'start {node}')
             for array in disks.ARRAYS:
                 table = _table(array, self.paths[node, array])
