@@ -504,6 +504,8 @@ static void req_ctr(struct sim_node *nd, const struct kabi_req *req)
 		return;
 	if (cml_instance_known(nd->log, req->luid))
 		cml_instance_again(nd->log, req->luid);
+	else if (!req->is_replay)
+		cml_instance_forget(nd->log, req->luid);
 	answer(nd, req, cml_instance_add(nd->log, req->luid, &ctr, &err));
 	timer_arm(nd);
 	sim_host_orphans(nd);

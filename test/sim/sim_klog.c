@@ -214,6 +214,7 @@ int sim_rpc_safe(struct sim_th *th, struct sim_mirror *m, struct kabi_req *req,
 		do {
 			sim_th_sleep(th, 2 * US_S);
 			sim_klog_fill(m, &again, KABI_CTR);
+			again.is_replay = true;
 			r = sim_rpc(th, m, &again, NULL);
 		} while (r);
 		sim_mark(m->nd->s, MARK_esrch_replays);

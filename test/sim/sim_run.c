@@ -7,6 +7,8 @@
 
 #include <stdio.h>
 
+#include "lib/core/cml_int.h"
+
 #define REQUEST_MAX_US	(90 * US_S)	/* without faults, no request waits longer */
 #define CALM_MAX_US	(600 * US_S)
 #define CLOSE_MAX_US	(120 * US_S)
@@ -44,6 +46,9 @@ static const char *node_lacks(const struct sim_node *nd)
 		return "has a log that is not active";
 	if (st.unproven_count)
 		return "knows of slots that are not merged";
+	/* The disk may have out-of-sync bits that the last coordinator could not clear. */
+	if (cml_is_coordinator(nd->log) && !nd->log->oos_ready)
+		return "has not finished taking over as coordinator";
 	if (nd->s->degraded && !host_legs_are(nd, leg_set_all(&nd->s->set)))
 		return "has legs that are not current";
 	if (st.in_sync_count != st.region_count)
