@@ -179,6 +179,9 @@ uint8_t cml_client(const struct cml *log)
 	uint8_t client = log->legs.is_pinned ? log->legs.pin.client : log->cmn->cfg.client;
 	uint32_t i;
 
+	/* Whatever older tables are left: with another client, this pin would rejoin forever. */
+	if (log->legs.is_pinned && log->legs.pin.wants_layout)
+		return client;
 	for (i = 0; i < CML_LUIDS_MAX; i++) {
 		if (!log->inst[i].is_used || log->inst[i].state == CML_INST_NEW ||
 		    log->inst[i].state == CML_INST_SUSPENDED)
