@@ -68,6 +68,7 @@ static void take_newest(const struct leg_set *set, const struct legs_survey *sur
 /*
  * A witness above this generation overrules the record about leg @nr. An unseen copy may have gone
  * on from its own last record, so with numbers that are not above those of an uncommitted record.
+ * If it is not known to have had a record, it may have used any number.
  */
 static uint64_t undisputed_gen(const struct leg_states *states, uint32_t nr, uint32_t unseen)
 {
@@ -75,7 +76,7 @@ static uint64_t undisputed_gen(const struct leg_states *states, uint32_t nr, uin
 
 	if (states->current & leg_bit(nr))
 		for_each_leg(copy, unseen & legs_written(states) & ~states->joining)
-			if (states->min_gen[copy] && states->min_gen[copy] < gen)
+			if (states->min_gen[copy] < gen)
 				gen = states->min_gen[copy];
 	return gen;
 }
