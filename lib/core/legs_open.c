@@ -35,7 +35,6 @@ void legs_survey_done(struct cml *log, const struct cml_io *io, int result)
 {
 	uint32_t nr = legs_record_arg_leg(io->arg);
 	struct legs_open *open = &log->legs.open;
-	struct leg_states *states = &open->survey.record[nr];
 	struct leg_record record;
 	int r;
 
@@ -44,9 +43,8 @@ void legs_survey_done(struct cml *log, const struct cml_io *io, int result)
 	open->readable |= leg_bit(nr);
 	r = leg_record_decode(io->page, log->cfg.uuid, &record);
 	open->has_newer_version |= r == CM_E_DISK_VERSION;
-	/* The first place is written first, so it is never the older one. */
-	if (!r && (!states->gen || io->arg == legs_record_arg(nr, 0)))
-		legs_survey_add(&open->survey, &log->legs.set, nr, &record);
+	if (!r)
+		legs_survey_add_place(&open->survey, &log->legs.set, nr, io->arg % 2, &record);
 }
 
 static void survey_finish(struct cml *log)

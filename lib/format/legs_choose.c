@@ -5,6 +5,16 @@
 /* More than a missing copy can be ahead of the visible ones without a witness knowing. */
 #define UNSEEN_GENS 1000u
 
+/*
+ * A record cannot state that it has reached the other copies. Its second place shows that, because
+ * it is written only when all live copies have the first.
+ */
+static void confirm(struct legs_survey *survey, uint32_t nr)
+{
+	if (survey->record[nr].gen == survey->second_gen[nr])
+		legs_recorded(&survey->record[nr]);
+}
+
 void legs_survey_add(struct legs_survey *survey, const struct leg_set *set, uint32_t nr,
 		     const struct leg_record *record)
 {
@@ -14,6 +24,19 @@ void legs_survey_add(struct legs_survey *survey, const struct leg_set *set, uint
 	    __builtin_popcount(legs_written(&survey->record[nr])) ==
 		    __builtin_popcount(legs_written(&record->states)))
 		survey->repaired |= leg_bit(nr);
+	confirm(survey, nr);
+}
+
+void legs_survey_add_place(struct legs_survey *survey, const struct leg_set *set, uint32_t nr,
+			   uint32_t place, const struct leg_record *record)
+{
+	if (place)
+		survey->second_gen[nr] = record->states.gen;
+	/* The first place is never the older one. */
+	if (place && survey->record[nr].gen)
+		confirm(survey, nr);
+	else
+		legs_survey_add(survey, set, nr, record);
 }
 
 /* The visible copies with a record of these legs. */

@@ -42,6 +42,7 @@ bool legs_is_restored(const struct leg_states *states, uint32_t nr, const struct
 /* What the first member knows of the legs. */
 struct legs_survey {
 	struct leg_states record[LEGS_MAX];	/* on each log copy, renumbered; gen 0 = none */
+	uint64_t second_gen[LEGS_MAX];		/* in the second place of that copy */
 	uint32_t known[LEGS_MAX];		/* the legs that this record names */
 	uint32_t repaired;			/* its record has further legs, all failed */
 	uint32_t missing;			/* not visible, or its record is unreadable */
@@ -74,6 +75,9 @@ struct legs_log_facts {
 /* Enters the record of log copy @nr. */
 void legs_survey_add(struct legs_survey *survey, const struct leg_set *set, uint32_t nr,
 		     const struct leg_record *record);
+/* The same for each of the copy's two places that is valid, in any order. */
+void legs_survey_add_place(struct legs_survey *survey, const struct leg_set *set, uint32_t nr,
+			   uint32_t place, const struct leg_record *record);
 /* Chooses a record. The log is then read from its complete copies that are not lost. */
 enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey *survey,
 			     struct legs_choice *choice);

@@ -61,6 +61,17 @@ static bool start_judge(const struct sim *s, struct legs_survey *survey, struct 
 	return true;
 }
 
+static void copy_survey(const struct sim *s, uint32_t leg, struct legs_survey *survey)
+{
+	for (uint32_t place = 0; place < 2; place++) {
+		const uint8_t *page = s->log[leg]->mem + leg_record_off(&s->geom, place);
+		struct leg_record record;
+
+		if (!leg_record_decode(page, SIM_UUID, &record))
+			legs_survey_add_place(survey, &s->set, leg, place, &record);
+	}
+}
+
 static void starts_refresh(struct sim *s)
 {
 	struct legs_survey survey = { .witnesses.is_complete = true };
@@ -73,7 +84,7 @@ static void starts_refresh(struct sim *s)
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
 		leg_witnesses_add(&survey.witnesses, &s->set, &s->node[nr].witness);
 	for_each_leg(leg, s->set.logs)
-		legs_survey_add(&survey, &s->set, leg, &degraded->array[leg].record);
+		copy_survey(s, leg, &survey);
 	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {
 		struct start start = { .visible = visible };
 
