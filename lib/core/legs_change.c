@@ -83,6 +83,8 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 
 	run->is_committed = false;
 	run->skipped &= ~back;
+	run->back.verified &= ~back;
+	run->back.cancel_view = 0;
 	run->member.reachable &= ~(lost | back);
 	if ((lost | back) & log->legs.set.images)
 		cml_claims_spoil(log);

@@ -82,7 +82,8 @@ void legs_commit_pump(struct cml *log)
 	struct wire_msg msg = { .type = WIRE_LEG_COMMIT };
 
 	if (!cml_has_legs(log) || run->is_committed || !legs_coordinates(log) ||
-	    run->commit.commit_view == log->cmn->view_nr || legs_commit_blocker(log, false))
+	    run->commit.commit_view == log->cmn->view_nr || legs_commit_blocker(log, false) ||
+	    !legs_return_verify(log))
 		return;
 	if (legs_commit_blocker(log, true)) {
 		if (legs_is_removing(log))

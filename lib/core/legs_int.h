@@ -60,11 +60,12 @@ struct legs_commit {
 };
 
 struct legs_return {
-	uint64_t change_view;
+	uint64_t change_view, cancel_view;
 	uint64_t tick_ms;
 	uint64_t check_gen;	/* in which a returning leg's record is being read */
 	uint64_t copy_gen;	/* for which the log is being copied; 0 = not begun */
 	uint32_t copy_next;
+	uint32_t verified;	/* joining legs whose record was read again after the RETURN */
 };
 
 /* Forgotten when this node leaves the log. */
@@ -175,6 +176,8 @@ void legs_commit_pump(struct cml *log);
 /* A member that has not said that it reaches the leg, or 0. */
 uint32_t legs_unreached_by(const struct cml *log, uint32_t nr);
 void legs_backoff(struct cml *log, uint32_t nr);
+/* Returns true once the old records of the returning legs may be overwritten. */
+bool legs_return_verify(struct cml *log);
 void legs_return_pump(struct cml *log);
 void legs_check_done(struct cml *log, const struct cml_io *io, int result);
 

@@ -47,40 +47,77 @@ uint32_t legs_unreached_by(const struct cml *log, uint32_t nr)
 	return 0;
 }
 
-static void check_start(struct cml *log, uint32_t nr, uint32_t place)
+static bool check_start(struct cml *log, uint32_t nr, uint32_t place)
 {
 	struct cml_io *io = cml_io_get(log, CML_IO_CHECK, legs_record_arg(nr, place));
 
 	if (!io)
-		return;
+		return false;
 	log->legs.run.back.check_gen = legs_states(log)->gen;
 	cml_io_read(log, io, leg_record_off(&log->geom, place));
+	return true;
+}
+
+/* The leg keeps its record, which decides how it returns the next time. */
+static void return_cancel(struct cml *log, uint32_t nr)
+{
+	log->legs.run.back.cancel_view = log->cmn->view_nr;
+	legs_change_send(log, WIRE_LEG_FAIL, leg_bit(nr));
+}
+
+/* A RETURN can be delayed for long, and until its delivery no node would notice a restore. */
+bool legs_return_verify(struct cml *log)
+{
+	const struct leg_states *states = legs_states(log);
+	const struct legs_return *back = &log->legs.run.back;
+	uint32_t legs = states->joining & ~states->committed & ~states->untracked &
+			log->legs.set.images & log->legs.set.logs & ~back->verified;
+	uint32_t nr = leg_next(legs, 0);
+
+	if (!legs || back->cancel_view == log->cmn->view_nr || cml_io_has(log, CML_IO_CHECK))
+		return !legs;
+	/* All buffers may be taken by writes that wait for this commit. */
+	if (!check_start(log, nr, 0) && legs_is_removing(log))
+		return_cancel(log, nr);
+	return false;
+}
+
+/* @own is the record on the leg's log copy. */
+static enum wire_leg_op return_op(const struct cml *log, uint32_t nr, const struct leg_states *own)
+{
+	const struct leg_states *states = legs_states(log);
+
+	if (legs_ran_without(states, nr, own, states->current & log->legs.set.images))
+		return own->joining & leg_bit(nr) ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_DIVERGED;
+	return legs_is_restored(states, nr, own) ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_RETURN;
 }
 
 void legs_check_done(struct cml *log, const struct cml_io *io, int result)
 {
 	const struct leg_states *states = legs_states(log);
 	uint32_t nr = legs_record_arg_leg(io->arg);
-	enum wire_leg_op op = WIRE_LEG_RETURN;
+	bool is_joining = states->joining & leg_bit(nr);
 	struct leg_states own = { 0 };
 	struct leg_record record;
 
-	if (!may_decide(log) || log->legs.run.back.check_gen != states->gen)
+	if (!(is_joining ? legs_coordinates(log) : may_decide(log)) ||
+	    log->legs.run.back.check_gen != states->gen)
 		return;
 	if (!result && !leg_record_decode(io->page, log->cfg.uuid, &record)) {
 		(void)leg_record_map(&record, &log->legs.set, &own);
 	} else if (io->arg == legs_record_arg(nr, 0)) {
-		check_start(log, nr, 1);
-		return;
-	} else if (result) {
-		legs_backoff(log, nr);
+		if (!check_start(log, nr, 1) && is_joining)
+			return_cancel(log, nr);
 		return;
 	}
-	if (legs_ran_without(states, nr, &own, states->current & log->legs.set.images))
-		op = own.joining & leg_bit(nr) ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_DIVERGED;
-	else if (legs_is_restored(states, nr, &own))
-		op = WIRE_LEG_RETURN_UNTRACKED;
-	propose(log, op, leg_bit(nr));
+	if (is_joining && !result && return_op(log, nr, &own) == WIRE_LEG_RETURN)
+		log->legs.run.back.verified |= leg_bit(nr);
+	else if (is_joining)
+		return_cancel(log, nr);
+	else if (result)
+		legs_backoff(log, nr);
+	else
+		propose(log, return_op(log, nr, &own), leg_bit(nr));
 }
 
 /* Returns whether a leg is on its way back. */
@@ -95,7 +132,7 @@ static bool return_pump(struct cml *log)
 		if (!(set->images & set->logs & leg_bit(nr)))
 			propose(log, WIRE_LEG_RETURN, leg_bit(nr));
 		else if (!cml_io_has(log, CML_IO_CHECK))
-			check_start(log, nr, 0);
+			(void)check_start(log, nr, 0);
 		return true;
 	}
 	return false;
