@@ -147,8 +147,9 @@ void legs_missed_pump(struct cml *log, bool is_applied)
 	    (cml_km_writes(log) && !log->km.luid) || log->cmn->now_ms < missed->retry_ms ||
 	    cmn_is_crowded(log->cmn))
 		return;
+	/* Until the commit, another node's flush may miss our writes to a joining leg. */
 	if (states->joining && missed->joined_gen != states->gen && is_applied &&
-	    feeds_joining(log)) {
+	    feeds_joining(log) && log->legs.run.is_committed) {
 		if (is_tracking(log))
 			pass_start(log, states->gen);
 		else
