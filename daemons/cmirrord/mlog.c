@@ -87,6 +87,9 @@ static int mlog_ctr_stock(void *ctx, const struct kabi_req *req, void **log_out,
 	bool is_replay;
 	int r;
 
+	/* The luid is an address: any earlier table that had it is gone, with or without a DTR. */
+	if (!req->is_replay)
+		orphan_dtr(ctx, req->uuid, req->luid);
 	r = mlog_ctr(ctx, req, cml_instance_add, &mlog, &is_replay, err);
 	if (r)
 		return r;

@@ -184,6 +184,19 @@ static void test_waited(const char *args)
 	IS_INT(ask(&dtr).error, 0, "DTR");
 }
 
+/* The file in /run lists a running table whose DTR no daemon has received. */
+static void test_reused_luid(struct host *host)
+{
+	struct kabi_req dtr = {.type = KABI_DTR, .luid = LUID + 16};
+	struct persist *persist = &mlog_find(host, "LVM-test")->persist;
+
+	CM_ASSERT(!persist_luid_add(persist, dtr.luid));
+	persist_running_set(persist, dtr.luid, true);
+	IS_INT(ctr_of("LVM-test", dtr.luid, 3, usual).error, 0, "a new table at an old address");
+	IS_U64(persist_running_count(persist->head), 0, "does not count as running");
+	IS_INT(ask(&dtr).error, 0, "DTR");
+}
+
 static void test_life(struct host *host)
 {
 	struct kabi_req req = {.type = KABI_GET_REGION_SIZE};
@@ -195,6 +208,7 @@ static void test_life(struct host *host)
 	IS_U64(reply.data_bytes, 0, "no device is named: the log device is ours alone");
 	IS_INT(ctr_replay(LUID, usual), 0, "the same again");
 	test_waited(usual);
+	test_reused_luid(host);
 	reply = ask(&req);
 	memcpy(&size, reply.data, sizeof(size));
 	IS_U64(size, 1024, "region size");
