@@ -567,12 +567,14 @@ static const struct known_seed {
 	{ CLASS_DAEMON, SIM_STOCK, 56 },	/* a joining node dropped its slot write */
 	{ CLASS_SPLIT, SIM_MIXED, 134 },	/* a RESUME was replayed during a suspend */
 	{ CLASS_PARTITION, SIM_MIXED, 376 },	/* the client changed under a pin */
+	{ CLASS_DAEMON, SIM_STOCK, 819803741 },	/* a new table got the luid of a removed one */
 };
 
 static const struct known_seed found_by_move[] = {
 	{ CLASS_PARTITION, SIM_MIXED, 13 },	/* reports of one failed write filled the queue */
 	{ CLASS_CRASH, SIM_MIXED, 143 },	/* a flush began before a table's last write */
 	{ CLASS_DAEMON, SIM_MIXED, 81 },	/* a forgotten copy failed, and held all writes */
+	{ CLASS_LOG, SIM_TARGET, 819804705 },	/* a slow takeover was taken for the end */
 };
 
 static void seeds_start(struct plan plan, const struct known_seed *seed, size_t count,

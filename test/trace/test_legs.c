@@ -13,6 +13,7 @@
 #define REACH(legs) "cut 1 0\ncut 2 0\n" DO("reach 1 " #legs) DO("reach 2 " #legs)
 #define JOINED(legs) DO("ksays 1 0 " #legs) DO("ksays 2 0 " #legs)
 #define SUSPEND(n) "presuspend " #n " ...\n" DO("postsuspend " #n)
+#define RETRY DO("wait 500")
 #define POWER_CUT(boot, cut) \
 	"stop 1\nstop 2\nlock free\nstart 1 " #boot "\nstart 2 " #boot "\n" \
 	DO("view " #boot " 1 2") "cut 1 " #cut "\nctr 1 ...\n"
@@ -49,6 +50,14 @@ static const char missed[] =
 	IS("states 1", "current rebuilding, missed 3")
 	IS("klegs 1", "writes 3, reads 1");
 
+/* Node 2 still flushes only leg A when node 1 writes region 2 to both legs. */
+static const char missed_flush[] =
+	NEW TARGET(1) DO("ksays 1 2") "ctr 2 ...\n" DO("pin 2") DO("wait 2000") REACH(2)
+	DO("ksays 1 0 2")
+	IS("states 1", "current rebuilding, waits for 2")
+	"kmarks 1 4\n" DO("pin 2")
+	IS("states 1", "current rebuilding, missed 1");
+
 static const char flaps[] =
 	TWO_MODULES LOSE(2) DO("wait 2000") REACH(2) LOSE(2) REACH(2) DO("wait 3000")
 	IS("states 1", "current failed")
@@ -80,8 +89,23 @@ static const char daemon_away[] =
 	"kctr 1 100 ...\n" DO("klook 1 100 3 0 0")
 	IS("klegs 1", "writes 2, reads 2, keeps marks");
 
+#define OLD_SNAPSHOT TWO_MODULES "snapshot 1\n" DO("wait 300000")
+
 static const char restored[] =
-	TWO_MODULES "snapshot 1\n" DO("wait 300000") LOSE(2) "restore 1\n" DO("wait 2000") REACH(2)
+	OLD_SNAPSHOT LOSE(2) "restore 1\n" DO("wait 2000") REACH(2)
+	IS("states 1", "current rebuilding, missed 16");
+
+static const char restored_while_stopped[] =
+	OLD_SNAPSHOT POWER_CUT(2, 0) "restore 1\n" DO("pin 1")
+	IS("states 1", "current failed, missed 16");
+
+static const char restored_during_return[] =
+	OLD_SNAPSHOT DO("ksays 2 2") DO("wait 2000") DO("reach 1 2")
+	"reach 2 2 ...\ndeliver ...\n"
+	IS("disk 1", "1 send LEG_CHANGE")
+	DO("restore 1")
+	IS("states 1", "current failed")
+	DO("wait 4000") REACH(2)
 	IS("states 1", "current rebuilding, missed 16");
 
 static const char maintenance[] =
@@ -101,6 +125,14 @@ static const char needs_witnesses[] =
 	TWO_MODULES
 	POWER_CUT(2, 2) DO("pin 1") IS("pinned 1", "refused: no witness")
 	DO("pin 1 1") IS("pinned 1", "layout 1, source 0, write-only 0");
+
+/* Node 1 writes the first record of a new log to A and gives up. Node 2 then runs on B. */
+static const char abandoned_first_record[] =
+	NEW "cut 1 2\ncut 2 1\nctr 1 ...\nctr 2 ...\npin 1 1 ...\npin 2 1 ...\n"
+	"deliver ...\ndeliver ...\nown 1 ...\ndisk 1 5 ...\nwitnessed 1 ...\ndisk 1 ...\n"
+	DO("cut 1 3") RETRY RETRY RETRY RETRY RETRY RETRY RETRY
+	IS("states 2", "failed current")
+	POWER_CUT(2, 2) DO("pin 1 1") IS("pinned 1", "refused: stale");
 
 #define FORCED_ON_A \
 	TWO_MODULES LOSE(1) POWER_CUT(2, 2) DO("pin 1 1 1") IS("states 1", "current failed")
@@ -153,9 +185,20 @@ static const char joins_without_current[] =
 	IS("pinned 2", "refused: stale")
 	IS("states 1", "current failed");
 
+static const char module_refused[] =
+	NEW "kctr 1 100 ...\nklook 1 100 2 2 0 ...\n" DO("wait 60000") DO("pin 1")
+	IS("pinned 1", "layout 3, source 0, write-only 0");
+
 static const char count_after_error[] =
 	TWO_STOCK DO("mark 2 3") "setsync 2 3 0 ...\n"
 	IS("count 2", "2 reply GET_SYNC_COUNT 0 15");
+
+/* The flush for region 0 begins while region 1 is written, and ends after the table. */
+static const char flush_before_suspend[] =
+	TWO_STOCK DO("legs 1") DO("mark 1 0 1") DO("clear 1 0") DO("wait 1000") DO("wait 5000")
+	IS("wait 5000", "1 flush")
+	"hold 1 ...\n" SUSPEND(1)
+	IS("show 1", "slot0 1\n> oos");
 
 /* The only member is told to copy region 0, and its cmirrord restarts. */
 #define FORGOTTEN_COPY \
@@ -193,5 +236,11 @@ int main(void)
 	trace_play("dm-mirror is not made to forget a leg error", count_after_error);
 	trace_play("a failed copy no longer holds the first commit", forgotten_copy_fails);
 	trace_play("nor does a copy that the kernel never heard of", forgotten_copy_not_begun);
+	trace_play("a write that another node's flush has missed is copied", missed_flush);
+	trace_play("a start recognizes a restore by one generation", restored_while_stopped);
+	trace_play("a restore during the RETURN gets a full copy", restored_during_return);
+	trace_play("a witness overrules the first record of a new log", abandoned_first_record);
+	trace_play("dm-mirror gets a layout after the module was refused", module_refused);
+	trace_play("a flush does not cover a write that ends with its table", flush_before_suspend);
 	return tap_done();
 }

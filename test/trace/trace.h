@@ -60,6 +60,7 @@
  *	error reach offline online N LEGS	the events of these names
  *	pin N [1 [FORCE]]	with 1, all witnesses answer; later tables get the layout given
  *	hold N			a pin without a layout, as before a suspend
+ *	witnessed N		its witness file is written
  *	pinned N | states N	the result of the pin; the legs according to N
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
  *	unrecord N LEGS		these copies lose their leg records

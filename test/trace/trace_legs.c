@@ -126,6 +126,8 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		pin(n, first, second);
 	else if (!strcmp(cmd, "hold"))
 		step(n, (struct cmn_event){ .type = CMN_EV_PIN, .pin = &hold });
+	else if (!strcmp(cmd, "witnessed"))
+		(void)trace_legs_complete(n);
 	else if (!strcmp(cmd, "pinned"))
 		pin_show(n);
 	else if (!strcmp(cmd, "states"))
