@@ -11,7 +11,7 @@
 #ifndef CM_CLVMD_ABOUT_H
 #define CM_CLVMD_ABOUT_H
 
-#include "daemons/clvmd/cvw.h"
+#include "daemons/clvmd/common/cvw.h"
 
 /* Reads both files. */
 void about_make(const char *conf_path, const char *machine_id_path, char about[CVW_TEXT_BYTES]);

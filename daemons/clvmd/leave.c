@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemons/clvmd/host.h"
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/loop/host.h"
+#include "daemons/clvmd/worker/work.h"
 #include "lib/daemon/paths.h"
 
 #define STATUS_TIMEOUT_S	20

@@ -13,9 +13,9 @@
 
 #include "daemons/clvmd/about.h"
 #include "daemons/clvmd/await.h"
-#include "daemons/clvmd/host.h"
 #include "daemons/clvmd/leave.h"
-#include "daemons/clvmd/work.h"
+#include "daemons/clvmd/loop/host.h"
+#include "daemons/clvmd/workers.h"
 #include "lib/daemon/conf.h"
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
@@ -127,7 +127,7 @@ static int conf_take(struct host *h, struct cm_errmsg *err)
 
 	conf_defaults(&conf);
 	r = conf_read(CM_CONF_FILE, &conf, err);
-	h->services.no_path_timeout_s = conf.no_path_timeout_s;
+	h->no_path_timeout_s = conf.no_path_timeout_s;
 	h->allow_no_fencing = conf.allow_no_fencing;
 	h->is_repair_delay_set = conf.is_repair_delay_set;
 	h->repair_delay_s = conf.repair_delay_s;
@@ -201,7 +201,6 @@ static int start(struct host *h, struct cm_errmsg *err)
 		return r;
 	lock_adopt_all(h);
 	host_cluster_watch(h);
-	auto_watch_start(h);
 	h->tick.fn = host_tick;
 	h->tick.ctx = h;
 	loop_timer_set(h->loop, &h->tick, 0);
@@ -277,7 +276,7 @@ int main(int argc, char **argv)
 
 	dmdev_log_to(NULL);	/* libdevmapper's own lines would go to the terminal */
 	if (argc > 2 && !strcmp(argv[1], "--worker"))
-		return work_main(argc - 2, argv + 2);
+		return work_main(worker_find(argv[2]), argc - 2, argv + 2);
 	r = options_read(argc, argv, &options);
 	return r >= 0 ? r : daemon_run(&options);
 }

@@ -3,7 +3,7 @@
  * activate.h - the devices of one mirror on this node: up in steps that can each be undone, and
  * down.
  *
- * The order, and who speaks to cmirrord in between, is the caller's (daemons/clvmd/work_up.c):
+ * The order, and who speaks to cmirrord in between, is the caller's (clvmd's work_up.c):
  * log LV - preflight - legs - mirror. For worker processes; blocks.
  */
 #ifndef CM_MIRROR_ACTIVATE_H

@@ -105,14 +105,29 @@ static void status_line(void *ctx, const char *key, const char *value)
 	memset(&reply->status, 0, sizeof(reply->status));
 }
 
+static int status_end(const char *path, int r, const struct status_reply *reply,
+		      struct cm_errmsg *err)
+{
+	if (r || (!reply->is_bad && !reply->status.store.id[0]))
+		return r;
+	cm_err_set(err, "%s: invalid snapshot status in the reply", path);
+	return -EPROTO;
+}
+
 int csnapd_status(const char *path, int timeout_s, csnapd_status_fn *fn, void *ctx,
 		  struct cm_errmsg *err)
 {
 	struct status_reply reply = { .fn = fn, .ctx = ctx };
 	int r = call(path, "status", timeout_s, status_line, &reply, err);
 
-	if (r || (!reply.is_bad && !reply.status.store.id[0]))
-		return r;
-	cm_err_set(err, "%s: invalid snapshot status in the reply", path);
-	return -EPROTO;
+	return status_end(path, r, &reply, err);
+}
+
+int csnapd_status_receive(const char *path, int fd, csnapd_status_fn *fn, void *ctx,
+			  struct cm_errmsg *err)
+{
+	struct status_reply reply = { .fn = fn, .ctx = ctx };
+	int r = ctl_client_receive(path, fd, status_line, &reply, err);
+
+	return status_end(path, r, &reply, err);
 }

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/sysmacros.h>
 
 #include <libdevmapper.h>
 
@@ -118,10 +119,11 @@ static void slaves_walk(const char *dir, multipath_fn *fn, void *ctx)
 	globfree(&found);
 }
 
-void multipath_each_below(struct mir_dev dev, multipath_fn *fn, void *ctx)
+void multipath_each_at(dev_t dev, multipath_fn *fn, void *ctx)
 {
 	char dir[64];
 
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", dev.major, dev.minor);
-	slaves_walk(dir, fn, ctx);
+	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+	if (!map_visit(dir, fn, ctx))
+		slaves_walk(dir, fn, ctx);
 }

@@ -3,6 +3,8 @@
 #ifndef CM_MIRROR_MULTIPATH_H
 #define CM_MIRROR_MULTIPATH_H
 
+#include <sys/types.h>
+
 #include "lib/device/device_id.h"
 
 struct multipath_state {
@@ -25,7 +27,7 @@ struct multipath_map {
 typedef void multipath_fn(void *ctx, const struct multipath_map *map);
 /* Calls @fn for each map of this node. */
 void multipath_each(multipath_fn *fn, void *ctx);
-/* Calls @fn for each map below @dev, also through partitions and other layers. */
-void multipath_each_below(struct mir_dev dev, multipath_fn *fn, void *ctx);
+/* Calls @fn for each map at or below @dev, also through partitions and other layers. */
+void multipath_each_at(dev_t dev, multipath_fn *fn, void *ctx);
 
 #endif

@@ -39,4 +39,18 @@ struct cml_legs_status {
 	const char *refusal_text;	/* one phrase; static */
 };
 
+/* The legs that have missed writes. */
+static inline uint32_t legs_behind(const struct cml_legs_status *status)
+{
+	uint32_t stale = 0;
+
+	for_each_leg(nr, status->states.gen ? leg_set_all(&status->set) : 0) {
+		enum leg_condition condition = leg_condition(&status->states, nr);
+
+		if (condition != LEG_CURRENT && condition != LEG_SYNCING)
+			stale |= leg_bit(nr);
+	}
+	return stale & ~leg_set_temporary(&status->set);	/* plain LVM does not see it */
+}
+
 #endif

@@ -147,6 +147,13 @@ void mir_free(struct mir *mir);
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
 		       size_t size_bytes) CM_MUST_CHECK;
 
+/* For many LVs of one text, which metadata_parse() has parsed. lvm_version stays unknown. */
+struct dm_config_tree;
+int mir_any_from_tree(const struct dm_config_tree *tree, const char *vg_name, const char *lv_name,
+		      struct mir **out, struct cm_errmsg *err) CM_MUST_CHECK;
+const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_name,
+			     const char *lv_uuid);
+
 /* By its LV name or its dm uuid; NULL if @mir has no such snapshot. */
 const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid);
 

@@ -44,42 +44,51 @@ static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 	return r ? r : mir_src_strays(src, mir);
 }
 
-static int from_text(const char *text, const char *vg_name, const char *lv_name, bool may_be_plain,
-		     struct mir **out, struct cm_errmsg *err)
+static int from_tree(const struct dm_config_tree *tree, const char *vg_name, const char *lv_name,
+		     bool may_be_plain, struct mir **out, struct cm_errmsg *err)
 {
 	struct mir_src src = { .vg_name = vg_name, .err = err, .may_be_plain = may_be_plain };
-	struct dm_config_tree *tree;
 	struct mir *mir;
-	int r = -ENOMEM;
+	int r;
 
 	cm_err_set(err, "out of memory");
 	src.mem = dm_pool_create("mir", 4096);
 	if (!src.mem)
 		return -ENOMEM;
 	mir = dm_pool_zalloc(src.mem, sizeof(*mir));
-	tree = metadata_parse(text);
-	if (!mir || !tree) {
-		if (!tree) {
-			r = -EBADMSG;
-			cm_err_set(err, "the metadata of volume group %s cannot be parsed",
-				   vg_name);
-		}
-		goto out;
-	}
-	r = mir_src_open(&src, tree);
+	r = mir ? mir_src_open(&src, tree) : -ENOMEM;
 	if (!r)
 		r = fill(&src, lv_name, mir);
-out:
-	if (tree)
-		dm_config_destroy(tree);
 	if (r) {
 		dm_pool_destroy(src.mem);
 		return r;
 	}
-	mir->lvm_version = lvm_version_of_metadata(text);
 	mir->mem = src.mem;
 	*out = mir;
 	return 0;
+}
+
+static int from_text(const char *text, const char *vg_name, const char *lv_name, bool may_be_plain,
+		     struct mir **out, struct cm_errmsg *err)
+{
+	struct dm_config_tree *tree = metadata_parse(text);
+	int r;
+
+	if (!tree) {
+		cm_err_set(err, "the metadata of volume group %s cannot be parsed", vg_name);
+		return -EBADMSG;
+	}
+	r = from_tree(tree, vg_name, lv_name, may_be_plain, out, err);
+	if (!r)
+		(*out)->lvm_version = lvm_version_of_metadata(text);
+	dm_config_destroy(tree);
+	return r;
+}
+
+int mir_any_from_tree(const struct dm_config_tree *tree, const char *vg_name, const char *lv_name,
+		      struct mir **out, struct cm_errmsg *err)
+{
+	return from_tree(tree, vg_name, lv_name, true, out, err);
 }
 
 int mir_from_text(const char *text, const char *vg_name, const char *lv_name, struct mir **out,
@@ -94,24 +103,27 @@ int mir_any_from_text(const char *text, const char *vg_name, const char *lv_name
 	return from_text(text, vg_name, lv_name, true, out, err);
 }
 
+const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_name,
+			     const char *lv_uuid)
+{
+	const struct dm_config_node *vg = mir_src_vg(tree, vg_name);
+	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
+
+	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib)
+		if (!strcmp(dm_config_find_str(lv->child, "id", ""), lv_uuid))
+			return lv->key;
+	return NULL;
+}
+
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
 		       size_t size_bytes)
 {
 	struct dm_config_tree *tree = metadata_parse(text);
-	const struct dm_config_node *vg = tree ? mir_src_vg(tree, vg_name) : NULL;
-	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
-	int r = -ENOENT;
+	const char *name = tree ? mir_name_in_tree(tree, vg_name, lv_uuid) : NULL;
+	int r = !name ? -ENOENT : strlen(name) < size_bytes ? 0 : -ENAMETOOLONG;
 
-	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv && r; lv = lv->sib) {
-		if (strcmp(dm_config_find_str(lv->child, "id", ""), lv_uuid))
-			continue;
-		if (strlen(lv->key) >= size_bytes) {
-			r = -ENAMETOOLONG;
-			break;
-		}
-		memcpy(lv_name, lv->key, strlen(lv->key) + 1);
-		r = 0;
-	}
+	if (!r)
+		memcpy(lv_name, name, strlen(name) + 1);
 	if (tree)
 		dm_config_destroy(tree);
 	return r;

@@ -58,17 +58,10 @@ struct label {
 
 static struct label labels[LABELS_MAX];
 static uint32_t label_count;
-static bool has_unreadable;
 
 void extent_map_forget_labels(void)
 {
 	label_count = 0;
-	has_unreadable = false;
-}
-
-bool extent_map_has_unreadable_pv(void)
-{
-	return has_unreadable;
 }
 
 static const struct label *label_get(dev_t dev)
@@ -154,38 +147,21 @@ static uint64_t table_walk(struct mir_dev dev, area_visit *visit, void *ctx)
 	return len_sect;
 }
 
-static void area_stamp(void *ctx, const struct live_area *area)
-{
-	const struct label *label = label_get(area->dev);
-	uint64_t *stamp = ctx;
-
-	has_unreadable |= !label->is_readable;
-	*stamp = cm_hash64(*stamp + label->is_readable, area, sizeof(*area));
-	*stamp = cm_hash64(*stamp, label->uuid, strlen(label->uuid));
-}
-
-uint64_t extent_map_stamp(uint64_t seed, struct mir_dev dev)
-{
-	(void)table_walk(dev, area_stamp, &seed);
-	return seed;
-}
-
-struct pv_visit {
-	extent_map_pv_fn *fn;
+struct device_visit {
+	void (*fn)(void *ctx, dev_t device);
 	void *ctx;
 };
 
-static void area_visit_pv(void *ctx, const struct live_area *area)
+static void area_visit_device(void *ctx, const struct live_area *area)
 {
-	const struct label *label = label_get(area->dev);
-	const struct pv_visit *visit = ctx;
+	const struct device_visit *visit = ctx;
 
-	visit->fn(visit->ctx, label->path, label->is_readable ? label->uuid : NULL);
+	visit->fn(visit->ctx, area->dev);
 }
 
-void extent_map_each_pv(struct mir_dev dev, extent_map_pv_fn *fn, void *ctx)
+void extent_map_each_device(struct mir_dev dev, void (*fn)(void *ctx, dev_t device), void *ctx)
 {
-	(void)table_walk(dev, area_visit_pv, &(struct pv_visit){ fn, ctx });
+	(void)table_walk(dev, area_visit_device, &(struct device_visit){ fn, ctx });
 }
 
 static void area_check(void *is_readable, const struct live_area *area)

@@ -6,14 +6,13 @@
 #ifndef CM_MIRROR_EXTENT_MAP_H
 #define CM_MIRROR_EXTENT_MAP_H
 
-#include "lib/mirror/mir_line.h"
+#include <sys/types.h>
 
-#define EXTENT_MAP_UNKNOWN	0U
-#define EXTENT_MAP_DIVERGED	1U	/* unknown, but different from the metadata */
+#include "lib/mirror/mir_line.h"
 
 /*
  * Hash of the PV UUIDs, offsets and lengths of the legs, in order, and of the log. It is the same
- * on every node and in every release, and never one of the two values above.
+ * on every node and in every release, and never 0 or 1.
  */
 uint64_t extent_map_hash(const struct mir *mir);
 
@@ -30,16 +29,11 @@ enum extent_map_result {
  */
 enum extent_map_result extent_map_compare(struct mir_dev dev, const struct mir_sub *sub,
 					  bool by_label);
-/* A hash, chained from @seed, that changes with the live table of @dev and its PV labels. */
-uint64_t extent_map_stamp(uint64_t seed, struct mir_dev dev);
-/* Call @fn for each area in the live table of @dev. @uuid is NULL if the label cannot be read. */
-typedef void extent_map_pv_fn(void *ctx, const char *path, const char *uuid);
-void extent_map_each_pv(struct mir_dev dev, extent_map_pv_fn *fn, void *ctx);
+/* Call @fn for each area in the live table of @dev. This reads no label. */
+void extent_map_each_device(struct mir_dev dev, void (*fn)(void *ctx, dev_t device), void *ctx);
 /* Can the start of each device in that table be read? */
 bool extent_map_is_readable(struct mir_dev dev);
 /* Labels are cached until this is called. */
 void extent_map_forget_labels(void);
-/* Has extent_map_stamp() met one since then? */
-bool extent_map_has_unreadable_pv(void);
 
 #endif

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
 
@@ -22,6 +23,7 @@ struct pv_use {
 
 struct planner {
 	const struct stale_input *in;
+	const struct dm_config_tree *tree;
 	struct mir_src src;
 	struct stale_plan *plan;
 	struct stale_step **tail;
@@ -242,7 +244,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
 	if (!is_marked && !(running && running->stale))
 		return;
-	r = mir_any_from_text(p->in->text, p->in->vg_name, lv->key, &mir, p->src.err);
+	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
 	if (r) {
 		/* Plain LVM has converted it to another type. That must not block other LVs. */
 		p->error = r == -ENOTSUP ? p->error : r;
@@ -357,8 +359,8 @@ static void vg_plan(struct planner *p)
 int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
 		    struct cm_errmsg *err)
 {
-	struct planner p = { .in = input, .plan = plan, .tail = &plan->first };
-	struct dm_config_tree *tree = dm_config_from_string(input->text);
+	struct dm_config_tree *tree = metadata_parse(input->text);
+	struct planner p = { .in = input, .tree = tree, .plan = plan, .tail = &plan->first };
 
 	*plan = (struct stale_plan){ .mem = dm_pool_create("stale marks", 4096) };
 	p.src = (struct mir_src){ .vg_name = input->vg_name, .err = err, .mem = plan->mem };

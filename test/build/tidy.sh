@@ -78,7 +78,7 @@ done
 finds_in_c 'calls with a limit' \
 	'	waitpid(-1, f(s), WNOHANG); flock(f, LOCK_EX | LOCK_NB); poll(p, 1, 5);' '' \
 	daemons/a.c
-finds_in_c 'a reviewed wait' '	waitpid(p, &s, 0);' '' daemons/clvmd/child.c
+finds_in_c 'a reviewed wait' '	waitpid(p, &s, 0);' '' daemons/clvmd/loop/child.c
 finds_in_c 'a macro without parentheses' '#define A 1 << 2' \
 	'macro without parentheses around its value'
 finds_in_c 'a macro with them' '#define A (1 << 2)' ''

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemons/clvmd/cmq.h"
+#include "daemons/clvmd/worker/cmq.h"
 
 static void needs_resume(void *ctx, const char *uuid)
 {

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "daemons/clvmd/cvw.h"
+#include "daemons/clvmd/common/cvw.h"
 
 #define VERSION_OFF	4u
 

@@ -2,7 +2,7 @@
 /* What clvmd remembers of a mirror, in a file of /run. The folder is put elsewhere. */
 #undef CM_RUN_DIR
 #define CM_RUN_DIR	"/proc/self/fd/900"
-#include "daemons/clvmd/record.c"
+#include "daemons/clvmd/common/record.c"
 
 #include "test/fuzz/fuzz.h"
 

@@ -29,7 +29,7 @@ lvm_hangs
 echo "an idle leg fails and returns"
 array_fail b 2
 legs_wait 'current failed'
-wait_for 30 "the search for its PV" on 2 '! flock -n /run/cmirror/*/*.pvs true'
+wait_for 30 "the search for its PV" on 2 '! flock -n /run/cmirror/*/vg.pvs true'
 array_restore b 2
 legs_wait 'current current'
 load_start

@@ -45,7 +45,7 @@ static struct dm_info look(const char *name, char uuid[129])
 	return info;
 }
 
-/* Whoever works on a mirror on this node holds its file (daemons/clvmd/record.h). */
+/* Whoever works on a mirror on this node holds its file (daemons/clvmd/common/record.h). */
 static bool is_in_hand(const char *uuid)
 {
 	char path[256];

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/err.h"
-#include "daemons/clvmd/cvw.h"
-#include "daemons/clvmd/record.h"
+#include "daemons/clvmd/common/cvw.h"
+#include "daemons/clvmd/common/record.h"
 #include "test/lib/tap.h"
 
 #define UUID "LVM-8uPrffqdQzQTUm14hrfAUGWxdkE5oCovndlw9hRi2VBMAaAs1NxnXcLmzWFYQIXe"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemons/clvmd/device_limits.h"
+#include "daemons/clvmd/common/device_limits.h"
 #include "lib/lvm/lvm_said.h"
 #include "lib/mirror/extent_map.h"
 #include "test/lib/tap.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_io_stall.c - which histories of a device's counters count as hung I/O. */
-#include "daemons/clvmd/io_stall.h"
+#include "daemons/clvmd/planner/io_stall.h"
 #include "test/lib/tap.h"
 
 static const struct history {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_log_format.c - which log format a table gets. */
-#include "daemons/clvmd/log_format.h"
+#include "daemons/clvmd/worker/log_format.h"
 #include "test/lib/tap.h"
 
 #define ABSENT LOG_FORMAT_UNKNOWN

@@ -9,7 +9,7 @@
 
 #include "base/bits.h"
 #include "base/err.h"
-#include "daemons/clvmd/cmq.h"
+#include "daemons/clvmd/worker/cmq.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/log_init.h"
 #include "lib/device/dmdev.h"

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemons/clvmd/work_lvm_checks.h"
+#include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "test/lib/tap.h"
 
 static bool is_started;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * cmlvm_worker.h - runs one of clvmd's workers as a child of a command. This works while the
- * daemon is down. daemons/clvmd/work.h describes what a worker prints.
+ * daemon is down. daemons/clvmd/worker/work.h describes what a worker prints.
  */
 #ifndef CMLVM_WORKER_H
 #define CMLVM_WORKER_H

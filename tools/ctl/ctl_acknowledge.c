@@ -17,7 +17,7 @@ struct outcome {
 	bool has_effect;	/* some node has replied with a count above 0 */
 };
 
-/* See daemons/clvmd/host_request.h. @failure introduces the error of a node. */
+/* See daemons/clvmd/loop/host_request.h. @failure introduces the error of a node. */
 static int all_nodes_ask(const char *text, const char *failure, struct outcome *outcome,
 			 struct cm_errmsg *err)
 {

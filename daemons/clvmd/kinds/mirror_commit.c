@@ -1,0 +1,631 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * mirror_commit.c - the leader's rules for a change of a mirror or a plain LV (lv_kind.h).
+ *
+ * While the mirror runs nowhere its log is one of the kernel's own `disk` logs. A leg without data
+ * is told to that log before it is told to the metadata, so that a loss of power in between costs a
+ * copy, no data (hazard L12). A new log, too, is written before the metadata name it: its extents
+ * may hold an older one, valid and clean (L17). It gets what the old one has said (L24).
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "daemons/clvmd/kinds/commit_legs.h"
+#include "daemons/clvmd/kinds/commit_log.h"
+#include "daemons/clvmd/metadata/work_lvm_checks.h"
+#include "daemons/clvmd/metadata/work_redundancy.h"
+#include "daemons/clvmd/transaction/commit_steps.h"
+#include "daemons/clvmd/transaction/lv_kind.h"
+#include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/transaction/work_limits.h"
+#include "daemons/clvmd/worker/metadata_read.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/log_init.h"
+#include "lib/edit/mir_edit.h"
+
+#define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
+
+static struct {
+	struct mir_live live;
+	bool is_behind;			/* the tables have parts that the metadata have not */
+	bool was_synced;		/* of a core log, which cannot be asked later */
+	struct mir *next;		/* by an edited text */
+	struct new_copies new_copies;
+	struct commit_legs legs;
+	uint32_t copies;		/* of the present log that are in use, once suspended */
+	struct act act;			/* with the log's device, made here; it stays */
+	struct lvm_size size;		/* that the trial has said; zero = nothing */
+} commit;
+
+/* NULL for "", too: an argument that was not given. */
+static const char *given(const char *arg)
+{
+	return arg && *arg ? arg : NULL;
+}
+
+static bool is_repair(const struct work *w)
+{
+	return strstr(w->words, "\t--repair");
+}
+
+static bool is_resync(const struct work *w)
+{
+	return w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
+}
+
+/* ---- legs and logs that an edited text makes part of the mirror, or takes out of it ---- */
+
+/* It may be the only good one: who has asked without `insync` has meant another. */
+static bool has_first_leg(const struct mir *mir, const char *const *leg, uint32_t count)
+{
+	for (uint32_t i = 0; i < count && mir->leg_count; i++)
+		if (!strcmp(leg[i], mir->leg[0].lv_name))
+			return true;
+	return false;
+}
+
+static int text_edit(const struct work *w, const char *text, char **edited, struct cm_errmsg *err)
+{
+	const char *leaving = given(w->leave), *adopted = given(w->adopt), *leg[MIR_LEGS_MAX];
+	char *names = strdup(leaving ? leaving : adopted ? adopted : ""), *at = NULL;
+	uint32_t count = 0;
+	int r = 0;
+
+	if (!names)
+		return -ENOMEM;
+	for (char *name = strtok_r(names, "\t", &at); name && count < MIR_LEGS_MAX;
+	     name = strtok_r(NULL, "\t", &at))
+		leg[count++] = name;
+	if (leaving && !w->wants_sync && !commit_legs_drops_stale(&commit.legs, w) &&
+	    has_first_leg(w->mir, leg, count)) {
+		cm_err_set(err, "the legs of %s/%s changed during the command: try again",
+			   w->vg, w->lv);
+		free(names);
+		return -EAGAIN;
+	}
+	if (w->region_sect)
+		r = mir_edit_regions(text, w->vg, w->lv, w->region_sect, edited, err);
+	else if (leaving)
+		r = mir_edit_leave(text, w->vg, w->lv, leg, count, given(w->split), edited, err);
+	else if (count || given(w->log))
+		r = mir_edit_adopt(text, w->vg, w->lv, leg, count, given(w->log), edited, err);
+	else
+		*edited = strdup(text);
+	free(names);
+	return r ? r : *edited ? commit_log_edit(w, edited, err) : -ENOMEM;
+}
+
+/*
+ * It must fit. t0: all have suspended the mirror; t1: the metadata are others, and there is no way
+ * back; t2: no node can load the new table, and all writers wait for ever.
+ */
+static int room_check(const struct mir *next, struct cm_errmsg *err)
+{
+	int r = log_check_room(next, err);
+
+	if (r != CM_E_DISK_SPACE && r != -E2BIG)
+		return r;
+	work_say("room %" PRIu64 " %" PRIu32, next->len_sect, next->region_size_sect);
+	cm_err_wrap(err, "%s/%s needs a larger log", next->vg_name, next->lv_name);
+	return r;
+}
+
+/* What only stock lvm knows before it is done, it has said in its trial. */
+static int size_check(const struct work *w, struct cm_errmsg *err)
+{
+	struct mir next = *w->mir;
+
+	if (next.is_plain)
+		return 0;
+	if (!commit.size.before_extents) {
+		if (strncmp(w->words, "lvextend", 8) != 0 && strncmp(w->words, "lvresize", 8) != 0)
+			return 0;
+		cm_err_set(err, "LVM did not report the new size of %s/%s", w->vg, w->lv);
+		return -EIO;
+	}
+	next.len_sect = next.len_sect / commit.size.before_extents * commit.size.after_extents;
+	return room_check(&next, err);
+}
+
+static int edit_check(const struct work *w, const char *text, struct cm_errmsg *err)
+{
+	int r = mir_any_from_text(text, w->vg, w->lv, &commit.next, err);
+
+	if (!r)
+		r = commit_legs_check(&commit.legs, w, commit.next, err);
+	if (!r)
+		r = work_disks_check(w, commit.next, false, err);
+	if (!r)
+		r = work_limits_check(w, commit.next, err);
+	return r || !w->region_sect ? r : room_check(commit.next, err);
+}
+
+/* The command is then to restore that text. */
+static int edit_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *text = NULL, *wrapped = NULL, *edited = NULL;
+	int r;
+
+	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect &&
+	    !w->needs_log_copies)
+		return 0;
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	if (!r && w->wrap_region_sect)
+		r = mir_edit_wrap(text, w->vg, w->lv, w->wrap_region_sect, &wrapped, err);
+	if (!r)
+		r = text_edit(w, wrapped ? wrapped : text, &edited, err);
+	if (!r)
+		r = edit_check(w, edited, err);
+	if (!r)
+		r = commit_edit_set(w, text, edited, err);
+	free(edited);
+	free(wrapped);
+	free(text);
+	return r;
+}
+
+/* ---- prepare ---- */
+
+/* A second time does nothing. */
+static void edit_drop(bool is_committed)
+{
+	struct cm_errmsg err;
+
+	if (commit.new_copies.mir.log_count && !is_committed &&
+	    act_undo(&commit.new_copies.act, &err))
+		work_say("log %s", err.text);
+	commit.new_copies.mir.log_count = 0;
+	mir_free(commit.next);
+	commit.next = NULL;
+}
+
+/* Does our cmirrord know of everybody who runs it? While its log opens it knows of nobody. */
+static bool is_accounted(const struct cmq_status *s)
+{
+	return !s->unproven_count &&
+	       (!strcasecmp(s->state, "active") || !strcasecmp(s->state, "failed"));
+}
+
+/*
+ * t0: both daemons of a node are being restarted; t1: it is in no view, takes no part, and its
+ * kernel writes by the old table; t2: what it writes to is somebody else's. The log knows of it: as
+ * a member, or as one that is gone without proof. (With a log that has failed none comes, and a
+ * repair is what helps.)
+ */
+static int check_members(const struct work *w, struct cmq_status *s, struct cm_errmsg *err)
+{
+	static const struct timespec second = { .tv_sec = 1 };
+	const char *uuid = commit.live.log_uuid;
+	bool is_urgent = commit.is_behind || is_repair(w);
+	int r = cmq_status(uuid, s, err);
+
+	for (uint32_t i = 0; !r && !is_urgent && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
+		(void)nanosleep(&second, NULL);
+		r = cmq_status(uuid, s, err);
+	}
+	if (r)
+		return r;
+	if (work_check_log_members(w, s, err)) {
+		cm_err_wrap(err, "%s/%s is active on a node without clvmd", w->vg, w->lv);
+		return -EAGAIN;
+	}
+	if (is_urgent || is_accounted(s))
+		return 0;
+	cm_err_set(err, "%s/%s may be active on a node that is awaiting fencing: start cmirrord "
+		   "and clvmd there, or have it fenced", w->vg, w->lv);
+	return -EAGAIN;
+}
+
+/* 0 or as work_table_check() and check_members(). */
+static int running_look(struct work *w, struct cm_errmsg *err)
+{
+	struct cmq_status s;
+	int r = work_table_check(w, &commit.live, &commit.is_behind, err);
+
+	if (r || (w->mir->is_plain && !commit.is_behind))
+		return r;
+	commit_legs_open(&commit.legs, w, &commit.live);
+	r = check_members(w, &s, err);
+	commit.was_synced = !r && s.region_count && s.in_sync_count == s.region_count &&
+			    !s.unproven_count && !commit.is_behind;
+	return r;
+}
+
+/*
+ * t0: a change is committed; t1: a disk dies, and the mirror is parked (work_change.c) with the
+ * table of before; t2: this repair. The log of that table may be somebody else's extents by now.
+ */
+static int parked_look(struct work *w, struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+	struct cmq_status s;
+	struct act act;
+	int r;
+
+	if (!is_repair(w)) {
+		cm_err_set(err, "%s/%s lacks a disk here: lvconvert --repair %s/%s first", w->vg,
+			   w->lv, w->vg, w->lv);
+		return -ENODEV;
+	}
+	(void)snprintf(commit.live.log_uuid, sizeof(commit.live.log_uuid), "%s", mir->log_uuid);
+	r = work_disks_check_first(w, err);
+	if (!r)
+		r = check_members(w, &s, err);
+	if (r)
+		return r;
+	commit_legs_open(&commit.legs, w, NULL);
+	act_init(&act, mir);
+	for_each_leg(copy, commit_legs_copies(&commit.legs, mir))
+		if (!r)
+			r = act_sub_reshape(&act, mir->leg_count + copy, err);
+	act_settle(&act);
+	return r;
+}
+
+static int check_here(struct work *w, struct cm_errmsg *err)
+{
+	struct record rec;
+	int r;
+
+	r = !record_read(w->dm_uuid, &rec) && rec.phase == RECORD_CHANGING ? parked_look(w, err) :
+									     running_look(w, err);
+	if (r || (w->mir->is_plain && !commit.is_behind))
+		return r;
+	w->wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
+	r = commit_legs_check(&commit.legs, w, NULL, err);
+	if (r || !w->wants_sync || commit.was_synced)
+		return r;
+	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
+		   w->region_sect ? "" : ", and a leg to be removed may be the only good one");
+	return -EAGAIN;
+}
+
+/*
+ * Nobody has asked for this repair. It may take out what no node can read, and nothing else: what
+ * lvm misses here may be a path of this node. And the first leg only if the others have all that it
+ * had: it is the one that new legs are copied from.
+ */
+static int check_lost(const struct work *w, struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+	char missing[CVW_TEXT_BYTES];
+
+	if (!given(w->lost) || (w->drops_failed && commit.legs.has_states))
+		return 0;
+	work_parts_missing(mir, missing);
+	if (strcmp(missing, w->lost)) {
+		cm_err_set(err, "the nodes cannot read %s, and LVM cannot find the disks of %s",
+			   w->lost,
+			   *missing ? missing : "nothing");
+		return -EAGAIN;
+	}
+	if (commit.legs.has_states || w->was_whole || !mir->leg_count ||
+	    mir_sub_is_complete(&mir->leg[0]))
+		return 0;
+	cm_err_set(err,
+		   "%s/%s has lost its first leg, and the others may lack data: they were not in "
+		   "sync, or a node has died. If it does not come back: lvconvert --repair %s/%s",
+		   w->vg, w->lv, w->vg, w->lv);
+	return -EUCLEAN;
+}
+
+/* Of a stock command: where new extents come to lie only lvm knows, and what lvconvert takes out is
+ * no matter. A repair goes on without one node's path: all writers may be waiting for it. */
+static int result_check(const struct work *w, struct cm_errmsg *err)
+{
+	bool has_new_extents = w->has_new_legs ||
+			       commit.size.after_extents > commit.size.before_extents;
+
+	if (is_repair(w) || (!has_new_extents && !strncmp(w->words, "lvconvert", 9)))
+		return 0;
+	return work_disks_check(w, w->mir, has_new_extents, err);
+}
+
+/* With nothing in sync no other leg would be read any more. */
+static int check_source(const struct work *w, struct cm_errmsg *err)
+{
+	if (!w->has_new_legs || is_repair(w) || !work_parts_first_fails(&commit.live))
+		return 0;
+	cm_err_set(err, "the first leg of %s/%s fails, and it would be the source of the resync: "
+		   "lvconvert --repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
+	return -EIO;
+}
+
+/* An edited text must follow the tag, or its commit would repeat the tag's sequence number. */
+static int loss_announce(struct work *w, struct cm_errmsg *err)
+{
+	if (!w->drops_failed || !given(w->leave) || w->is_test ||
+	    !work_redundancy_tag(w->mir, w->mir->leg_count))
+		return 0;
+	return work_read_any(w, true, err);
+}
+
+static int check(struct work *w, struct cm_errmsg *err)
+{
+	int r = check_here(w, err);
+
+	if (!r)
+		r = check_lost(w, err);
+	return r ? r : check_source(w, err);
+}
+
+static int prepare(struct work *w, struct cm_errmsg *err)
+{
+	int r = loss_announce(w, err);
+
+	if (!r)
+		r = edit_prepare(w, err);
+	if (!r)
+		r = commit_test(w, &commit.size, err);
+	if (!r)
+		r = size_check(w, err);
+	if (!r)
+		r = work_check_file_system(w, &commit.size, err);
+	if (!r && !commit.next)
+		r = result_check(w, err);
+	if (!r && commit.next && !w->is_test)	/* the trial has shown that the extents are free */
+		r = commit_log_prepare(&commit.new_copies, w->mir, commit.next, err);
+	return r;
+}
+
+/* ---- go ---- */
+
+/* What the mirror was; the struct mir is another one when it has changed. */
+struct before {
+	uint64_t seqno;
+	char log_uuid[RECORD_LOG_UUID_BYTES];	/* "" without a log device */
+	uint64_t len_sect;
+	uint32_t leg_count;
+	char leg[MIR_LEGS_MAX][MIR_UUID_BYTES];
+	struct bits oos;
+};
+
+static void before_fill(const struct mir *mir, struct before *before)
+{
+	before->seqno = mir->seqno;
+	(void)snprintf(before->log_uuid, sizeof(before->log_uuid), "%s",
+		       mir->has_log ? mir->log_uuid : "");
+	before->len_sect = mir->len_sect;
+	before->leg_count = mir->leg_count;
+	for (uint32_t i = 0; i < mir->leg_count; i++)
+		memcpy(before->leg[i], mir->leg[i].uuid, MIR_UUID_BYTES);
+}
+
+/* What is out of sync, with everything suspended. A log that cannot be read is what is to be
+ * repaired, maybe: it says nothing. */
+static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+	int r;
+
+	if (commit.copies && !log_look(mir, commit.copies, oos, err))
+		return 0;
+	r = bits_alloc(oos, mir->is_plain ? 1 : mir_region_count(mir));
+	if (!r)
+		bits_fill(oos, mir->is_plain || mir->has_log || !commit.was_synced);
+	return r;
+}
+
+/*
+ * Does the log say what will not be so when the metadata are others: that there are data in a new
+ * leg, or what is in sync by the count of regions that have another size then?
+ */
+static bool log_would_lie(const struct work *w)
+{
+	/* The first leg may be stale, so no dm-log header; the records know no new leg. */
+	if (is_repair(w) && commit.legs.has_states)
+		return false;
+	/* One that is lost is not read any more, and goes with this repair. */
+	return (w->has_new_legs || w->region_sect) && commit.copies;
+}
+
+/* The last region is no whole one, and gets a new part, which its bit knows nothing of. */
+static bool last_region_grows(const struct work *w)
+{
+	return !w->mir->is_plain && w->mir->has_log &&
+	       w->mir->len_sect % w->mir->region_size_sect &&
+	       commit.size.after_extents > commit.size.before_extents;
+}
+
+static int log_doubt_last(const struct mir *mir, const struct bits *oos, struct cm_errmsg *err)
+{
+	struct bits more;
+	int r = bits_alloc(&more, oos->count);
+
+	if (r)
+		return r;
+	bits_or(&more, oos);
+	bits_set(&more, more.count - 1);
+	r = log_tell(mir, commit.copies, &more, LOG_ERASE_NOTHING, err);
+	bits_free(&more);
+	return r;
+}
+
+/* The copies that become part of another log, which would refuse this one's invalidation marker. */
+static uint32_t copies_reused(const struct mir *mir, const struct mir *next)
+{
+	uint32_t copies = 0;
+
+	if (!next || !strcmp(mir->log_uuid, next->log_uuid))
+		return 0;
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		if (mir_sub_is_among(&mir->log_copy[i], next->log_copy, next->log_count))
+			copies |= leg_bit(i);
+	return copies;
+}
+
+static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_errmsg *err)
+{
+	int r;
+
+	if (log_would_lie(w))
+		r = log_tell_all(w->mir, commit.copies, false,
+				 is_resync(w) ? LOG_ERASE_RECORDS : LOG_ERASE_NOTHING, err);
+	else if (last_region_grows(w))
+		r = log_doubt_last(w->mir, oos, err);
+	else
+		r = log_tell(w->mir, copies_reused(w->mir, commit.next), oos, LOG_ERASE_NOTHING,
+			     err);
+	if (r || w->has_new_legs)	/* new copies start with nothing in sync */
+		return r;
+	return log_tell(&commit.new_copies.mir, LOG_COPIES_ALL, oos, LOG_ERASE_NOTHING, err);
+}
+
+/* The metadata are what they were. */
+static void log_restore(const struct work *w, const struct bits *oos)
+{
+	struct cm_errmsg err;
+
+	if ((log_would_lie(w) || last_region_grows(w)) &&
+	    log_tell(w->mir, commit.copies, oos, LOG_ERASE_NOTHING, &err))
+		work_say("log %s/%s needs a full resync: %s", w->vg, w->lv, err.text);
+}
+
+static bool has_other_legs(const struct mir *mir, const struct before *before)
+{
+	for (uint32_t i = 0; i < mir->leg_count; i++) {
+		uint32_t k = 0;
+
+		while (k < before->leg_count && strcmp(mir->leg[i].uuid, before->leg[k]))
+			k++;
+		if (k == before->leg_count)
+			return true;
+	}
+	return false;
+}
+
+/* Legs and logs that nobody has announced are told late, yet before anybody loads the mirror. */
+static int log_after(const struct work *w, struct before *before, struct cm_errmsg *err)
+{
+	const struct mir *mir = w->mir;
+	bool has_news = !w->has_new_legs && has_other_legs(mir, before);
+	bool is_new = mir->has_log && !commit.next && strcmp(before->log_uuid, mir->log_uuid);
+	bool is_recut = mir->has_log && w->region_sect;
+	int r;
+
+	if (has_news || w->has_new_legs)
+		bits_fill(&before->oos, true);
+	if (!is_new && !is_recut && !(has_news && mir->has_log))
+		return 0;
+	act_init(&commit.act, mir);
+	r = is_new || has_news ? act_log_reshape(&commit.act, err) : 0;
+	if (!r)	/* the region size changes only while all is in sync */
+		r = log_tell_all(mir, LOG_COPIES_ALL, is_recut,
+				 is_new ? LOG_ERASE_ALL : LOG_ERASE_NOTHING, err);
+	/* One that is only cut anew says that nothing is in sync; and its disk may be dead. */
+	return is_new || has_news ? r : 0;
+}
+
+static int change_metadata(struct work *w, struct before *before, struct cm_errmsg *err)
+{
+	int r = commit_run(w, err);
+	struct cm_errmsg why;
+
+	commit_reread(w, before->seqno);
+	if (w->mir->seqno == before->seqno && (r || !is_resync(w))) {
+		log_restore(w, &before->oos);
+		/* -ECANCELED: nothing was to be done */
+		return r || commit.is_behind || w->is_reformat ? r : -ECANCELED;
+	}
+	if (r)
+		work_say("line %s", err->text);
+	if (w->mir->stray_count)
+		work_say(WORK_LINE_STRAYS);
+	while (!w->mir->is_plain && log_after(w, before, &why))
+		commit_retry_wait(w, &why);
+	return 0;
+}
+
+/* If this change removes lost legs, or follows stock LVM in that: the legs there were. Else 0. */
+static uint32_t legs_before_loss(const struct work *w)
+{
+	if (commit.is_behind && commit.live.leg_count > w->mir->leg_count)
+		return commit.live.leg_count;
+	for (uint32_t i = 0; is_repair(w) && i < mir_real_leg_count(w->mir); i++)
+		if (!mir_sub_is_complete(&w->mir->leg[i]))
+			return mir_real_leg_count(w->mir);
+	return 0;
+}
+
+/* The loss is recorded first, so that a crash cannot leave the LV with fewer legs and no record. */
+static int change_recording_loss(struct work *w, struct before *before, struct cm_errmsg *err)
+{
+	uint32_t had = legs_before_loss(w), legs;
+	int r;
+
+	if (work_redundancy_tag(w->mir, had)) {
+		commit_reread(w, before->seqno);
+		before->seqno = w->mir->seqno;
+	}
+	r = change_metadata(w, before, err);
+	if (r)
+		return r;
+	if (w->drops_failed && !had)	/* see loss_announce() */
+		had = before->leg_count;
+	legs = mir_real_leg_count(w->mir);
+	if (legs < had)	/* again: an edited text was made before the tag */
+		(void)work_redundancy_tag(w->mir, had);
+	else	/* legs that are removed on purpose are not lost */
+		work_redundancy_untag(w->mir, legs > before->leg_count ? legs : before->leg_count);
+	return 0;
+}
+
+/* A late write to a log on a disk that is there lands in another LV, or undoes logs_prepare(). */
+static int check_log_left(const struct work *w, struct cm_errmsg *err)
+{
+	bool has_all_copies = w->mir->has_log;
+
+	for (uint32_t i = 0; i < w->mir->log_count; i++)
+		has_all_copies &= mir_sub_is_complete(&w->mir->log_copy[i]);
+	if (!w->has_doubt || !has_all_copies)
+		return 0;
+	cm_err_set(err, "a node has not left the log of %s/%s: check that all nodes can reach its "
+		   "disk, and try again", w->vg, w->lv);
+	return -EAGAIN;
+}
+
+static int commit_go(struct work *w, bool *is_synced, struct cm_errmsg *err)
+{
+	struct before before;
+	int r;
+
+	commit.was_synced &= !w->has_doubt;
+	r = check_log_left(w, err);
+	if (!r)
+		r = commit_legs_confirm(&commit.legs, w, err);
+	commit.copies = commit_legs_copies(&commit.legs, w->mir);
+	if (!r)
+		r = log_before(w, &before.oos, err);
+	if (r)
+		return r;
+	before_fill(w->mir, &before);
+	if (w->wants_sync && bits_weight(&before.oos)) {
+		cm_err_set(err, "%s/%s went out of sync during the change: try again", w->vg,
+			   w->lv);
+		r = -EAGAIN;
+	}
+	if (!r && !strncmp(w->words, "vgck\t", 5) && !commit.is_behind)
+		work_rewrite_ranges(w, &commit.live, &before.oos);
+	if (!r)
+		r = logs_prepare(w, &before.oos, err);
+	if (!r)
+		r = change_recording_loss(w, &before, err);
+	*is_synced = !bits_weight(&before.oos) && !w->mir->is_plain &&
+		     w->mir->len_sect <= before.len_sect;
+	bits_free(&before.oos);
+	return r;
+}
+
+static void settle(void)
+{
+	act_settle(&commit.act);
+}
+
+const struct commit_ops mirror_commit_ops = {
+	.check = check, .prepare = prepare, .commit = commit_go, .release = edit_drop,
+	.settle = settle,
+};

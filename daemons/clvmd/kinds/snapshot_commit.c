@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* snapshot_commit.c - the leader's rules for a change of an origin (snapshot_kind.h). */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/kinds/snapshot_stack.h"
+#include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/work_vg.h"
+#include "daemons/clvmd/transaction/commit_steps.h"
+#include "daemons/clvmd/transaction/work_limits.h"
+#include "daemons/clvmd/worker/metadata_read.h"
+#include "lib/device/pvdev.h"
+#include "lib/edit/mir_add_snapshot.h"
+#include "lib/format/snap_store.h"
+#include "lib/store/bdev.h"
+
+static const struct commit_ops *const data_ops = &mirror_commit_ops;
+static struct snapshot_action action;
+
+static bool runs(const struct work *w, const char *command)
+{
+	return !strncmp(w->words, command, strlen(command));
+}
+
+/* The mirror's rules apply whenever its table is replaced. */
+static bool involves_data(void)
+{
+	return action.type == ACTION_NONE || (action.moves_data && action.type != ACTION_PRUNE);
+}
+
+/* The origin target and the stores depend on the LV's size, name and permission. */
+static int data_change_check(const struct work *w, struct cm_errmsg *err)
+{
+	const char *change = NULL;
+
+	if (runs(w, "lvextend") || work_vg_may_reduce(w->words))
+		change = "resize";
+	else if (runs(w, "lvrename"))
+		change = "rename";
+	else if (strstr(w->words, "\t--permission") || strstr(w->words, "\t-p"))
+		change = "change the permission of";
+	else if (w->wrap_region_sect)
+		change = "make a mirror of";
+	if (!change)
+		return 0;
+	cm_err_set(err, "cannot %s %s/%s while it is active with snapshots: remove them, or "
+		   "deactivate it on all nodes", change, w->vg, w->lv);
+	return -EBUSY;
+}
+
+static int creation_check(const struct work *w, struct cm_errmsg *err)
+{
+	const struct lv_kind *kind = lv_kind_of(w->mir);
+
+	if (kind == &mirror_kind || kind == &snapshot_kind)
+		return work_disks_check(w, w->mir, true, err);
+	cm_err_set(err, "cannot take a snapshot of %s/%s during a %s", w->vg, w->lv, kind->name);
+	return -EBUSY;
+}
+
+static int check(struct work *w, struct cm_errmsg *err)
+{
+	int r = snapshot_action_parse(w->action, w->mir, &action, err);
+
+	if (r)
+		return r;
+	if (action.type == ACTION_NONE)
+		r = data_change_check(w, err);
+	else if (action.type == ACTION_CREATE)
+		r = creation_check(w, err);
+	else if (action.type == ACTION_EXTEND)
+		r = work_disks_check(w, w->mir, true, err);
+	else if (action.type == ACTION_REMOVE)
+		r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
+	return r || !involves_data() ? r : data_ops->check(w, err);
+}
+
+/* ---- prepare ---- */
+
+/* The extents may hold an older store. The server initializes one whose header is zero. */
+static int header_zero(const struct mir_sub *store, struct cm_errmsg *err)
+{
+	static const _Alignas(SNAP_BLOCK_BYTES) uint8_t zeroes[SNAP_BLOCK_BYTES];
+	const struct mir_area *area = &store->seg[0].area[0];
+	struct mir_dev dev;
+	int fd, r = pvdev_find(area->pv_device, area->pv_uuid, &dev, err);
+
+	if (!r)
+		r = bdev_open(area->pv_device, O_WRONLY | O_DIRECT | O_DSYNC, &fd, err);
+	if (r)
+		return r;
+	if (pwrite(fd, zeroes, sizeof(zeroes), (off_t)(area->off_sect * 512)) != sizeof(zeroes)) {
+		cm_err_set(err, "cannot write to %s: %s", area->pv_device, cm_strerror(-errno));
+		r = -EIO;
+	}
+	(void)close(fd);
+	return r;
+}
+
+static int store_prepare(const struct work *w, const char *edited, struct cm_errmsg *err)
+{
+	const struct mir_sub *store;
+	struct mir *next;
+	int r = mir_any_from_text(edited, w->vg, w->lv, &next, err);
+
+	if (r)
+		return r;
+	store = &mir_snapshot_find(next, action.name)->store;
+	r = work_limits_check(w, next, err);
+	if (strlen(store->dm_name) >= DMDEV_NAME_BYTES ||
+	    strlen(next->dm_name) + strlen(DATA_LAYER_NAME) >= DMDEV_NAME_BYTES) {
+		cm_err_set(err, "the name of the snapshot or its origin is too long");
+		r = -ENAMETOOLONG;
+	}
+	if (!r && !w->is_test)
+		r = header_zero(store, err);
+	mir_free(next);
+	return r;
+}
+
+static int creation_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *text = NULL, *edited = NULL;
+	const char *cow = NULL;
+	int r;
+
+	for (uint32_t i = 0; i < w->mir->stray_count; i++)
+		if (strstr(w->mir->stray[i], MIR_NEW_COW) && strstr(w->make, w->mir->stray[i]))
+			cow = w->mir->stray[i];
+	if (!cow) {
+		cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
+		return -EINVAL;
+	}
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	if (!r)
+		r = mir_edit_snapshot(text, w->vg, w->lv, cow, action.name, action.chunk_sect,
+				      &edited, err);
+	if (!r)
+		r = store_prepare(w, edited, err);
+	if (!r)
+		r = commit_edit_set(w, text, edited, err);
+	(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_FREEZE);
+	free(edited);
+	free(text);
+	return r;
+}
+
+static int extension_check(const struct work *w, const struct lvm_size *size, struct cm_errmsg *err)
+{
+	const struct mir_snapshot *snapshot = mir_snapshot_find(w->mir, action.name);
+
+	if (size->after_extents < size->before_extents) {
+		cm_err_set(err, "cannot reduce the active snapshot %s/%s", w->vg, action.name);
+		return -EINVAL;
+	}
+	if (!size->after_extents)
+		return 0;
+	return snap_geometry_check(snapshot->chunk_sect, w->mir->len_sect,
+				   size->after_extents * w->pvs->extent_sect, err);
+}
+
+/* Every node asks for it, and only the first request has anything to do. */
+static int prune_check(const struct work *w, struct cm_errmsg *err)
+{
+	struct snapshot_list list;
+
+	stack_list(w->dm_uuid, &list);
+	if (stack_exists(w->dm_uuid) && (!list.count || list.count != w->mir->snapshot_count))
+		return 0;
+	cm_err_set(err, "the snapshots of %s/%s match the metadata", w->vg, w->lv);
+	return -EALREADY;
+}
+
+static int prepare(struct work *w, struct cm_errmsg *err)
+{
+	static char config[2048];
+	struct lvm_size size;
+	int r = 0;
+
+	if (action.type == ACTION_NONE)
+		return data_ops->prepare(w, err);
+	if (action.type == ACTION_PRUNE)
+		return prune_check(w, err);
+	/* Writers wait for lvremove, and a discard can take minutes. */
+	(void)snprintf(config, sizeof(config), "%s\ndevices/issue_discards=0", w->config);
+	w->config = config;
+	if (action.type == ACTION_CREATE)
+		r = creation_prepare(w, err);
+	if (!r)
+		r = commit_test(w, &size, err);
+	return r || action.type != ACTION_EXTEND ? r : extension_check(w, &size, err);
+}
+
+/* ---- commit ---- */
+
+static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
+{
+	uint64_t seqno = w->mir->seqno;
+	int r;
+
+	if (involves_data())
+		return data_ops->commit(w, is_synced, err);
+	if (action.type == ACTION_PRUNE)
+		return 0;
+	r = commit_run(w, err);
+	commit_reread(w, seqno);
+	if (w->mir->seqno == seqno)
+		return r ? r : -ECANCELED;
+	if (r)
+		work_say("line %s", err->text);
+	return 0;
+}
+
+static void release(bool is_committed)
+{
+	data_ops->release(is_committed);
+}
+
+static void settle(void)
+{
+	data_ops->settle();
+}
+
+const struct commit_ops snapshot_commit_ops = {
+	.check = check, .prepare = prepare, .commit = commit, .release = release, .settle = settle,
+};

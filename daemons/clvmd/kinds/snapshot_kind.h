@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * snapshot_kind.h - an origin with its snapshots, as a kind of LV. The actions of its changes:
+ *
+ *	create NAME CHUNK_SECT	make= allocates the store as ORIGIN_newcow_N
+ *	remove NAME		words= is the lvremove command
+ *	extend NAME		words= is the lvextend command
+ *	prune			drops the snapshots that plain LVM has taken out of the metadata
+ *
+ * A change without an action is the mirror's, and leaves the devices above it alone.
+ */
+#ifndef CM_CLVMD_SNAPSHOT_KIND_H
+#define CM_CLVMD_SNAPSHOT_KIND_H
+
+#include "daemons/clvmd/transaction/lv_kind.h"
+
+#define SNAPSHOT_KIND_NAME "snapshot"
+
+struct snapshot_action {
+	enum { ACTION_NONE, ACTION_CREATE, ACTION_REMOVE, ACTION_EXTEND, ACTION_PRUNE } type;
+	char name[CVW_NAME_BYTES];
+	uint32_t chunk_sect;
+	bool moves_data;	/* the origin's segments move into the data layer, or back */
+};
+
+/* Parses @text for the origin @mir. 0, -EINVAL, -ENOENT (no such snapshot) or -E2BIG. */
+int snapshot_action_parse(const char *text, const struct mir *mir, struct snapshot_action *action,
+			  struct cm_errmsg *err) CM_MUST_CHECK;
+
+extern const struct lv_kind snapshot_kind;
+extern const struct change_ops snapshot_change_ops;
+extern const struct commit_ops snapshot_commit_ops;
+
+/* Reads or, with w->is_sync, sets the invalidation mark of the snapshot "VG/DM_UUID" in words=. */
+extern const struct work_ops work_snapshot_mark_ops;
+/* Sets it for a node that lacks a PV. */
+extern const struct work_ops work_snapshot_invalidate_ops;
+
+#endif

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * snapshot_stack.h - the devices of an origin and its snapshots on this node.
+ *
+ *	VG-LV (origin target)	VG-SNAP (snapshot target)
+ *	        |              /       |
+ *	    VG-LV-real -------+    VG-SNAP-cow		csnapd has both open
+ *
+ * The directory DM_UUID.snapshots exists for as long as any of this may. It has an entry for each
+ * snapshot that may have a device, so the stack can be removed without the metadata. The caller
+ * holds the origin's lock file. Each step can be repeated.
+ */
+#ifndef CM_CLVMD_SNAPSHOT_STACK_H
+#define CM_CLVMD_SNAPSHOT_STACK_H
+
+#include "daemons/clvmd/worker/work.h"
+
+struct snapshot_list {
+	uint32_t count;
+	char dm_uuid[MIR_SNAPSHOTS_MAX][CVW_DM_UUID_BYTES];
+};
+
+/* Does this node have the module, and a csnapd with room for @new_count more stores? */
+int stack_check_node(uint32_t new_count, struct cm_errmsg *err) CM_MUST_CHECK;
+
+int stack_begin(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;
+bool stack_exists(const char *origin);
+void stack_list(const char *origin, struct snapshot_list *list);
+/* Removes the snapshots that are left, and the directory. No origin target may be running. */
+int stack_end(const char *origin, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * Runs the origin with the stores of @mir and no others. It must be suspended or absent, and its
+ * data layer running. This waits for no server; the first writes do.
+ */
+int stack_origin_start(const struct mir *mir, uint32_t *cookie,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
+/* Extends the stores that have grown, waits for their servers, and creates the snapshot devices. */
+int stack_snapshots_start(const struct mir *mir, uint32_t *cookie,
+			  struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* 0, or -EBUSY if the snapshot stays open for longer than udev would need. */
+int stack_check_closed(const char *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
+/*
+ * Ends this node's use of a store. The origin must be suspended or absent. If the snapshot is open,
+ * its I/O fails from now on, and its device goes when it is closed.
+ */
+int stack_store_stop(const char *origin, const char *snapshot, uint32_t *cookie,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* Likewise of all stores but those of @kept, which may be NULL. */
+int stack_stores_stop(const char *origin, const struct mir *kept, uint32_t *cookie,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

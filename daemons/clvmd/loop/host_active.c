@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* host_active.c - follows this node's records, and tells the others what is active here. */
+#include <string.h>
+
+#include "daemons/clvmd/loop/host_notice.h"
+
+void host_mirror_announce(struct host *h, const struct mirror *m, bool has_resumed)
+{
+	struct cvw_msg msg = { .type = CVW_ACTIVE };
+	bool is_shared = m->is_mine && !m->is_exclusive;
+
+	msg.flags = (uint8_t)((is_shared ? CVW_F_ON : 0) | (has_resumed ? CVW_F_RESUMED : 0) |
+			      (m->is_mine && m->is_mine_all ? CVW_F_ALL : 0));
+	memcpy(msg.vg, m->vg, sizeof(msg.vg));
+	memcpy(msg.lv, m->lv, sizeof(msg.lv));
+	memcpy(msg.dm_uuid, m->dm_uuid, sizeof(msg.dm_uuid));
+	host_send(h, &msg);
+	if (is_shared)
+		notice_send_extents(h, m);
+}
+
+void host_mirror_drop_if_unused(struct mirror *m)
+{
+	if (!m->is_mine && !m->node_count)
+		memset(m, 0, sizeof(*m));
+}
+
+void host_mirror_update(struct host *h, const char *dm_uuid)
+{
+	struct mirror *m = host_mirror_find(h, dm_uuid);
+	struct record rec;
+	bool is_mine = false, was_mine = m && m->is_mine, was_all = m && m->is_mine_all;
+	bool is_renamed = false, was_running = m && m->is_running, has_resumed;
+	bool was_exclusive = m && m->is_exclusive;
+	uint64_t old_extents = m ? m->extents : 0;
+
+	if (!record_read(dm_uuid, &rec)) {
+		is_mine = rec.phase == RECORD_ACTIVE || rec.phase == RECORD_STOPPING ||
+			  rec.phase == RECORD_CHANGING;
+		h->is_rescan_due |= rec.phase == RECORD_UNLOCKING;
+	}
+	/* In the middle of a change the record has an old name, maybe; others have told the new. */
+	if (is_mine && !(m && rec.phase == RECORD_CHANGING)) {
+		is_renamed = m && strcmp(m->lv, rec.lv);
+		m = host_mirror_get(h, rec.vg, rec.lv, dm_uuid);
+	}
+	if (!m)
+		return;
+	m->is_mine = is_mine;
+	m->is_exclusive = is_mine && rec.is_exclusive;
+	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
+	m->extents = m->is_running ? rec.extents : 0;
+	m->log_format = m->is_running ? rec.log_format : 0;
+	m->log_count = m->is_running ? rec.log_count : 0;
+	m->is_parked &= is_mine && !m->is_running;
+	has_resumed = m->is_running && !was_running;
+	m->is_mine_all = is_mine && rec.is_all;
+	if (is_mine) {
+		memcpy(m->log_uuid, rec.log_uuid, sizeof(m->log_uuid));
+		m->retry_at_ms = 0;
+		m->is_declined = false;
+	}
+	if (h->has_view &&
+	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed ||
+	     m->is_exclusive != was_exclusive))
+		host_mirror_announce(h, m, has_resumed);
+	else if (h->has_view && m->extents != old_extents)
+		notice_send_extents(h, m);
+	host_mirror_drop_if_unused(m);
+}

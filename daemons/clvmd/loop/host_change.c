@@ -1,0 +1,392 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * host_change.c - what the leader of a change does besides: a worker with the VG's lock in its
+ * hands tries the stock command, and runs it while every node has suspended the mirror
+ * (work_commit.c).
+ *
+ *	all READY	-> try		-> FREEZE, if the worker asks for it, and GO
+ *	all suspended	-> commit	-> RESUME, or UNDO: then the metadata are as they were
+ *
+ * From the commit on no node's failure matters: the metadata decide, for the dead and the late,
+ * too.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/loop/host.h"
+#include "lib/daemon/lg.h"
+
+#define SUSPEND_S 30u	/* the others wait for the slowest */
+
+static void on_line(void *ctx, char *line);
+static void on_end(void *ctx);
+
+static void failed(struct change *c, int code, const char *text)
+{
+	if (c->code)
+		return;
+	c->code = code;
+	(void)snprintf(c->text, sizeof(c->text), "%.479s", text);
+}
+
+/* "KEY=VALUE" into @arg, which must hold it. */
+static const char *arg_build(char *arg, size_t size, const char *key, const char *value)
+{
+	int n = snprintf(arg, size, "%s=%s", key, value);
+
+	CM_ASSERT(n > 0 && (size_t)n < size);
+	return arg;
+}
+
+static const char *number_build(char *arg, size_t size, const char *key, uint32_t value)
+{
+	char text[16];
+
+	(void)snprintf(text, sizeof(text), "%u", value);
+	return arg_build(arg, size, key, text);
+}
+
+/* Who takes part. */
+static const char *view_build(char *arg, size_t size, const struct op *op)
+{
+	(void)snprintf(arg, size, "view=");
+	for (uint32_t i = 0; i < op->node_count; i++)
+		host_view_arg_add(arg, size, op->node[i].nodeid);
+	return arg;
+}
+
+static int worker_start(struct host *h, struct op *op)
+{
+	struct change *c = op->change;
+	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
+	char provider[64], config[sizeof(c->config) + 8], adopt[sizeof(c->adopt) + 8];
+	char log[sizeof(c->log) + 8], leave[sizeof(c->leave) + 8], split[sizeof(c->split) + 8];
+	static char words[sizeof(c->words) + 8], missing[sizeof(c->missing) + 16];
+	static char make[sizeof(c->make) + 8], limits[sizeof(c->limits) + 8];
+	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
+	static char log_pvs[sizeof(c->log_pvs) + 8];
+	char log_extents[32], kind[sizeof(c->kind) + 8], action[sizeof(c->action) + 8];
+	const char *const args[] = {
+		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
+		arg_build(lv, sizeof(lv), "lv", op->lv),
+		arg_build(uuid, sizeof(uuid), "dm_uuid", op->dm_uuid),
+		arg_build(provider, sizeof(provider), "provider", h->provider),
+		arg_build(kind, sizeof(kind), "kind", c->kind),
+		arg_build(action, sizeof(action), "action", c->action),
+		arg_build(words, sizeof(words), "words", c->words),
+		arg_build(config, sizeof(config), "config", c->config),
+		arg_build(make, sizeof(make), "make", c->make),
+		arg_build(adopt, sizeof(adopt), "adopt", c->adopt),
+		arg_build(log, sizeof(log), "log", c->log),
+		arg_build(leave, sizeof(leave), "leave", c->leave),
+		arg_build(split, sizeof(split), "split", c->split),
+		arg_build(lost, sizeof(lost), "lost", c->lost),
+		arg_build(missing, sizeof(missing), "missing", c->missing),
+		arg_build(limits, sizeof(limits), "limits", c->limits),
+		number_build(regions, sizeof(regions), "regions", c->region_sect),
+		number_build(wrap, sizeof(wrap), "wrap", c->wrap_region_sect),
+		arg_build(log_pvs, sizeof(log_pvs), "logpvs", c->log_pvs),
+		number_build(log_extents, sizeof(log_extents), "logextents", c->log_extents),
+		c->needs_log_copies ? "mirrorlog=1" : "mirrorlog=0",
+		c->wants_log_copies ? "trymirrorlog=1" : "trymirrorlog=0",
+		op->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0",
+		c->drops_failed ? "failed=1" : "failed=0",
+		view_build(view, sizeof(view), op),
+		c->has_new_legs ? "newlegs=1" : "newlegs=0",
+		c->wants_sync ? "insync=1" : "insync=0", c->is_test ? "test=1" : "test=0",
+		c->was_whole ? "whole=1" : "whole=0", NULL,
+	};
+
+	c->op = op;
+	c->host = h;
+	c->has_made = *c->make;
+	return child_start(&c->commit, h->loop, args, on_line, on_end, c);
+}
+
+/* "PARTS" or "PARTS (the other legs have all data)", of which that is cut off. */
+static bool lost_take(const struct op_node *node, char parts[CVW_TEXT_BYTES])
+{
+	char *whole;
+
+	memcpy(parts, node->text, CVW_TEXT_BYTES);
+	whole = strstr(parts, WORK_NOTE_WHOLE);
+	if (whole)
+		*whole = '\0';
+	return whole;
+}
+
+/*
+ * What nobody has asked for is done only about parts that every node has lost: one that a single
+ * node cannot read is that node's path, and the others' only copy, maybe.
+ */
+static int lost_agree(struct host *h, struct op *op)
+{
+	const struct op_node *first = NULL;
+	struct change *c = op->change;
+	char parts[CVW_TEXT_BYTES];
+
+	c->was_whole = true;
+	for (uint32_t i = 0; i < op->node_count; i++) {
+		const struct op_node *node = &op->node[i];
+
+		if (!strcmp(node->text, WORK_NOTE_ABSENT))
+			continue;
+		c->was_whole &= lost_take(node, first ? parts : c->lost);
+		if (!first)
+			first = node;
+		if (first == node || !strcmp(parts, c->lost))
+			continue;
+		(void)snprintf(c->text, sizeof(c->text),
+			       "%.99s has lost %.99s, and %.99s %.99s: a leg or log is removed "
+			       "only when all nodes have lost it",
+			       clu_node_name(h->clu, first->nodeid), *c->lost ? c->lost : "nothing",
+			       clu_node_name(h->clu, node->nodeid), *parts ? parts : "nothing");
+		return -EAGAIN;
+	}
+	if (*c->lost || c->drops_failed)	/* a failed leg may still be readable */
+		return 0;
+	(void)snprintf(c->text, sizeof(c->text), "every node can read its legs and log");
+	return -EAGAIN;
+}
+
+/* For a repair also the nodes that miss none. */
+static void missing_collect(struct host *h, struct op *op)
+{
+	struct change *c = op->change;
+	bool is_repair = strstr(c->words, "\t--repair");
+	size_t len = 0;
+
+	for (uint32_t i = 0; i < op->node_count; i++) {
+		const struct op_node *node = &op->node[i];
+
+		if ((!*node->text && !is_repair) || !strcmp(node->text, WORK_NOTE_ABSENT) ||
+		    len + CVW_TEXT_BYTES + 128 > sizeof(c->missing))
+			continue;
+		len += (size_t)snprintf(c->missing + len, sizeof(c->missing) - len, "%.99s %s;",
+					clu_node_name(h->clu, node->nodeid), node->text);
+	}
+}
+
+void change_try(struct host *h, struct op *op)
+{
+	struct change *c = op->change;
+
+	op_stage(h, op, OP_TRY, 0);
+	op->deadline_ms = LOOP_NEVER;	/* the worker has its own */
+	if (c->is_unasked && !c->code)
+		c->code = lost_agree(h, op);
+	else
+		missing_collect(h, op);
+	if (!c->code && !worker_start(h, op))
+		return;
+	failed(c, -EAGAIN, "cannot start a process to change the metadata");
+	op_undo(h, op);
+}
+
+static void suspend_all(struct host *h, struct op *op)
+{
+	op_go(h, op);
+	op_stage(h, op, OP_GO, SUSPEND_S);
+}
+
+/* In turn, because a second freeze of GFS2 would wait for the end of the first. */
+void change_freeze(struct host *h, struct op *op)
+{
+	struct change *c = op->change;
+	struct op_node *next = &op->node[c->freeze_count];
+
+	if (c->freeze_count && !strcmp(next[-1].text, WORK_NOTE_FROZEN))
+		c->freezer = next[-1].nodeid;
+	if (c->freezer || c->freeze_count == op->node_count) {
+		suspend_all(h, op);
+		return;
+	}
+	c->freeze_count++;
+	next->state = NODE_PREPARING;
+	host_send(h, &(struct cvw_msg){ .type = CVW_FREEZE, .op = op->id, .target = next->nodeid });
+	op_stage(h, op, OP_FREEZE, op->timeout_s);
+}
+
+/*
+ * A write that hangs may land on the old log's extents later (work_change.c): they must not become
+ * somebody else's. On a disk that is lost nobody gets any: of a repair, commit_go() decides.
+ */
+static bool is_safe_to_commit(const struct host *h, struct op *op)
+{
+	char text[CVW_TEXT_BYTES];
+
+	if (op->change->freezer && !host_in_view(h, op->change->freezer)) {
+		failed(op->change, -EAGAIN, "the node that froze the file system has left");
+		return false;
+	}
+	if (strstr(op->change->words, "\t--repair"))
+		return true;
+	for (uint32_t i = 0; i < op->node_count; i++) {
+		if (strcmp(op->node[i].text, WORK_NOTE_HANGING) != 0)
+			continue;
+		(void)snprintf(text, sizeof(text),
+			       "%.99s: the disk with the log of %.127s/%.127s does not answer",
+			       clu_node_name(h->clu, op->node[i].nodeid), op->vg, op->lv);
+		failed(op->change, -EAGAIN, text);
+		return false;
+	}
+	return true;
+}
+
+void change_commit(struct host *h, struct op *op)
+{
+	bool has_doubt = false;
+
+	if (!child_is_running(&op->change->commit)) {	/* on_end() has left it to us */
+		failed(op->change, -EIO, "the worker died before it changed anything");
+		op_undo(h, op);
+		return;
+	}
+	if (!is_safe_to_commit(h, op)) {
+		op_undo(h, op);
+		return;
+	}
+	op_stage(h, op, OP_COMMIT, 0);
+	op->deadline_ms = LOOP_NEVER;
+	for (uint32_t i = 0; i < op->node_count; i++)
+		has_doubt |= !strcmp(op->node[i].text, WORK_NOTE_DOUBT) ||
+			     !strcmp(op->node[i].text, WORK_NOTE_HANGING);
+	child_order(&op->change->commit, has_doubt ? "go 1" : "go");
+}
+
+/* ---- what the worker says ---- */
+
+static void resume_all(struct host *h, struct op *op, bool is_synced, uint64_t seqno)
+{
+	struct cvw_msg msg = { .type = CVW_RESUME, .op = op->id, .seqno = seqno,
+			       .flags = is_synced ? CVW_F_SYNC : 0 };
+
+	op_move_all(op, NODE_DONE, NODE_GOING);
+	host_send(h, &msg);
+	op_stage(h, op, OP_RESUME, op->timeout_s);
+}
+
+static void on_ready(struct change *c, int code, const char *text)
+{
+	struct op *op = c->op;
+
+	if (op->state != OP_TRY)
+		return;
+	if (code)
+		failed(c, code, text);
+	if (code == WORK_E_ABSENT)
+		host_absent_explain(c->host, c->text);
+	if (code == WORK_E_FOREIGN)
+		host_mirror_note(c->host, op->dm_uuid, "not changed: %s", text);
+	c->has_made &= !code;		/* then it has removed them, or said so */
+	if (code || c->is_test) {
+		op_undo(c->host, op);
+		return;
+	}
+	if (!strcmp(text, WORK_NOTE_FREEZE))
+		change_freeze(c->host, op);
+	else
+		suspend_all(c->host, op);
+}
+
+static void on_done(struct change *c, int code, const char *text)
+{
+	unsigned long long seqno = 0;
+	struct op *op = c->op;
+	int is_synced = 0;
+
+	if (op->state != OP_COMMIT)
+		return;
+	if (!code) {
+		(void)sscanf(text, "%d %llu", &is_synced, &seqno);
+		resume_all(c->host, op, is_synced, seqno);
+		return;
+	}
+	if (code != -ECANCELED)		/* else the command found nothing to do */
+		failed(c, code, text);
+	op_undo(c->host, op);
+}
+
+static void line_keep(struct change *c, const char *text)
+{
+	size_t len = strlen(text) + 1;
+
+	if (len > sizeof(c->lines) - c->lines_bytes)
+		return;
+	memcpy(c->lines + c->lines_bytes, text, len);
+	c->lines_bytes += len;
+}
+
+static void on_line(void *ctx, char *line)
+{
+	struct change *c = ctx;
+	char stage[16];
+	int code, at = 0;
+
+	if (!strncmp(line, "log ", 4)) {
+		lg_info("%s", line + 4);
+	} else if (!strncmp(line, "line ", 5)) {
+		line_keep(c, line + 5);
+	} else if (!strcmp(line, WORK_LINE_STRAYS)) {
+		sweep_want(c->host, c->op->vg, c->op->lv, c->op->dm_uuid);
+	} else if (sscanf(line, "room %" SCNu64 " %" SCNu32, &c->room_sect,
+			  &c->room_region_sect) == 2) {
+		return;
+	} else if (sscanf(line, "%15s %d%n", stage, &code, &at) == 2) {
+		const char *text = line + at + (line[at] == ' ');
+
+		if (!strcmp(stage, "ready"))
+			on_ready(c, code, text);
+		else if (!strcmp(stage, "done"))
+			on_done(c, code, text);
+	}
+}
+
+/*
+ * Killed in the middle of it: the command went with it, and whether it had done its work is for the
+ * metadata to say, which RESUME has everybody read.
+ */
+static void on_end(void *ctx)
+{
+	struct change *c = ctx;
+
+	if (c->op->state != OP_UNDO && c->op->state != OP_RESUME)
+		sweep_want(c->host, c->op->vg, c->op->lv, c->op->dm_uuid);
+	if (c->op->state == OP_TRY) {
+		failed(c, -EIO, "the worker died");
+		op_undo(c->host, c->op);
+	} else if (c->op->state == OP_COMMIT) {
+		failed(c, -EIO, "the worker died while it changed the metadata: check the result "
+		       "with lvs -a");
+		resume_all(c->host, c->op, false, 0);
+	}
+}
+
+/* ---- the end ---- */
+
+void change_reply(const struct op *op)
+{
+	const struct change *c = op->change;
+
+	if (!c)
+		return;
+	for (size_t at = 0; at < c->lines_bytes; at += strlen(c->lines + at) + 1)
+		ctl_put(op->conn, "line", "%s", c->lines + at);
+	if (c->room_region_sect)
+		ctl_put(op->conn, "room", "%" PRIu64 " %" PRIu32, c->room_sect,
+			c->room_region_sect);
+	if (c->lines_bytes || c->room_region_sect)
+		ctl_next_object(op->conn);
+}
+
+void change_free(struct op *op)
+{
+	if (!op->change)
+		return;
+	child_forget(&op->change->commit);
+	free(op->change);
+	op->change = NULL;
+}

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* host_format.c - see host_format.h. */
+#include "daemons/clvmd/loop/host_format.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/loop/host_notice.h"
+#include "lib/daemon/lg.h"
+
+#define RETRY_MS	15000U
+#define RETRY_MAX_MS	1800000U	/* an attempt may pause all writers */
+
+void format_announce(struct host *h)
+{
+	if (h->has_view && *h->format_offer)
+		notice_send_format(h, h->format_offer);
+}
+
+void format_offer_set(struct host *h, const char *offer)
+{
+	if (!strcmp(h->format_offer, offer))
+		return;
+	(void)snprintf(h->format_offer, sizeof(h->format_offer), "%s", offer);
+	format_announce(h);
+}
+
+static uint32_t format_of_peer(const struct host *h, const struct peer *peer,
+			       struct cm_errmsg *reason)
+{
+	const char *name = clu_node_name(h->clu, peer->nodeid);
+	char *rest = NULL;
+	uint32_t format = (uint32_t)strtoul(peer->format_offer, &rest, 10);
+	unsigned long configured = strtoul(rest, &rest, 10);
+
+	if (peer->proto_max < CVW_PROTO_REQUEST) {
+		cm_err_set(reason, "%s: clvmd runs an older release", name);
+		return 1;
+	}
+	if (format < 2) {
+		cm_err_set(reason, "%s:%s", name, *rest ? rest : " clvmd is starting");
+		return format;
+	}
+	if (h->peer_count >= configured)
+		return 2;
+	cm_err_set(reason, "clvmd runs on only %u of %lu configured nodes", h->peer_count,
+		   configured);
+	return LOG_FORMAT_UNKNOWN;
+}
+
+uint32_t format_of_cluster(const struct host *h, struct cm_errmsg *reason)
+{
+	bool is_agreed = h->peer_count && h->peer_count == h->view.member_count;
+
+	cm_err_set(reason, "the membership is changing");
+	for (uint32_t i = 0; i < h->peer_count; i++) {
+		uint32_t format = format_of_peer(h, &h->peer[i], reason);
+
+		if (format == 1)
+			return 1;
+		is_agreed &= format == 2;
+	}
+	return is_agreed ? 2 : LOG_FORMAT_UNKNOWN;
+}
+
+void format_put(const struct host *h, struct ctl_conn *conn, const struct mirror *m)
+{
+	struct cm_errmsg reason;
+	uint32_t cluster = format_of_cluster(h, &reason), format = m ? m->log_format : cluster;
+
+	if (m && !format)
+		return;
+	ctl_put(conn, "log_format", "%u", format == 2 ? 2 : 1);
+	if (format != 2)
+		ctl_put(conn, "format_reason", "%s", cluster != 2 ? reason.text :
+			"the upgrade waits until the mirror is healthy and in sync");
+}
+
+static int reformat_start(struct host *h, const struct mirror *m, struct ctl_conn *conn)
+{
+	struct op_ask ask = {
+		.verb = CVW_CHANGE, .flags = CVW_F_ALL | CVW_F_REFORMAT, .conn = conn,
+		.vg = m->vg, .lv = m->lv, .dm_uuid = m->dm_uuid,
+		.change = calloc(1, sizeof(struct change)),
+	};
+	struct cm_errmsg ignored;
+
+	if (!ask.change)
+		return -1;
+	(void)snprintf(ask.change->words, sizeof(ask.change->words), "vgck\t%s", m->vg);
+	ask.change->wants_sync = m->log_format == 1;
+	lg_info("%s/%s: changing to log format %u", m->vg, m->lv, m->log_format == 1 ? 2 : 1);
+	if (!op_start(h, &ask, &ignored))
+		return 0;
+	free(ask.change);
+	return -1;
+}
+
+/* The lowest node that runs a mirror upgrades it. */
+static bool may_upgrade(struct host *h, const struct mirror *m, uint64_t now_ms)
+{
+	if (!m->is_running || m->log_format != 1 || now_ms < m->upgrade.next_ms || m->has_lost_part)
+		return false;
+	for (uint32_t i = 0; i < m->node_count; i++)
+		if (m->node[i].nodeid < clu_nodeid(h->clu))
+			return false;
+	return repair_was_whole(h, m->dm_uuid) && !part_is_on(h, m->dm_uuid);
+}
+
+void format_tick(struct host *h, uint64_t now_ms)
+{
+	struct cm_errmsg reason;
+
+	if (now_ms < h->upgrade_at_ms || !host_is_quorate(h) || format_of_cluster(h, &reason) != 2)
+		return;
+	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
+		if (h->op[i].state != OP_FREE)
+			return;
+	for (struct mirror *m = h->mirror; m < h->mirror + HOST_MIRRORS_MAX; m++) {
+		if (m->log_format == 2)
+			m->upgrade = (struct host_pace){ 0, 0 };
+		if (!may_upgrade(h, m, now_ms))
+			continue;
+		if (m->upgrade.wait_ms < RETRY_MAX_MS)
+			m->upgrade.wait_ms = 2 * m->upgrade.wait_ms + RETRY_MS;
+		m->upgrade.next_ms = now_ms + m->upgrade.wait_ms;
+		(void)reformat_start(h, m, NULL);
+		return;
+	}
+}
+
+void format_after_refresh(struct host *h, struct op *op)
+{
+	const struct mirror *m = host_mirror_find(h, op->dm_uuid);
+	struct cm_errmsg reason;
+
+	if (op->verb == CVW_REFRESH && op->conn && (op->flags & CVW_F_ALL) && m && m->is_running &&
+	    m->log_format == 2 && m->log_count == 1 && !m->is_degraded &&
+	    format_of_cluster(h, &reason) == 1 && !reformat_start(h, m, op->conn))
+		op->conn = NULL;
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * host_request.h - a request that every node carries out on its own: one REQUEST, and one REPLY
+ * from each node. Unlike an operation it names no mirror, takes no lock and is never undone, so it
+ * must be safe to repeat. The text of a request is a worker's verb and at most two words:
+ *
+ *	confirm-off NODEID	work_confirm.c
+ *	metadata-seen VG VERSION	metadata_peers.c
+ *	redundancy		work_redundancy.c
+ *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
+ *	visible-pvs VG [VG_UUID]	metadata_peers.c
+ *	witness LOG_UUID	work_witness.c
+ */
+#ifndef CM_CLVMD_HOST_REQUEST_H
+#define CM_CLVMD_HOST_REQUEST_H
+
+#include "daemons/clvmd/common/cvw.h"
+#include "daemons/clvmd/loop/child.h"
+#include "lib/cluster/clu.h"
+#include "lib/daemon/ctl.h"
+
+#define REQUESTS_MAX		4U
+#define REQUEST_JOBS_MAX	16U
+
+struct host;
+
+struct request_job {		/* free while its child is not running */
+	struct host *host;
+	struct child child;
+	struct cvw_msg reply;
+};
+
+/* One that was made on this node. */
+struct request {
+	struct ctl_conn *conn;	/* NULL = free */
+	uint64_t id, deadline_ms;
+	uint32_t pending_count, pending[CLU_NODES_MAX];	/* nodes that have not replied */
+};
+
+/* Zero at first. */
+struct requests {
+	uint64_t last_number;
+	struct request made[REQUESTS_MAX];
+	struct request_job job[REQUEST_JOBS_MAX];
+};
+
+/* The control verb "request text=...". Answers node=, nodeid=, code= and text= for each node. */
+void request_start(struct host *h, struct ctl_conn *conn, const char *text);
+/* A REQUEST or a REPLY. */
+void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg);
+void request_tick(struct host *h, uint64_t now_ms);
+
+#endif

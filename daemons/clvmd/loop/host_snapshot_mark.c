@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* host_snapshot_mark.c - runs csnapd's request "snapshot-mark" in a worker. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/loop/host.h"
+#include "lib/daemon/lg.h"
+
+#define JOBS_MAX 16U	/* csnapd repeats a request that is refused */
+
+static struct job {
+	struct child child;
+	struct ctl_conn *conn;	/* NULL once it is answered */
+} jobs[JOBS_MAX];
+
+static void answer(struct ctl_conn **conn, int code, const char *text)
+{
+	if (!*conn)
+		return;
+	if (code) {
+		ctl_error(*conn, code, "%s", text);
+	} else {
+		ctl_ok(*conn);
+		ctl_put(*conn, "marked", "%s", text);
+	}
+	ctl_end(*conn);
+	*conn = NULL;
+}
+
+static void on_line(void *ctx, char *line)
+{
+	struct job *job = ctx;
+	const char *text = NULL;
+	int code = 0;
+
+	if (!strncmp(line, "log ", 4))
+		lg_warn("%s", line + 4);
+	else if (child_line_is_done(line, &code, &text))
+		answer(&job->conn, code, text);
+}
+
+static void on_end(void *ctx)
+{
+	struct job *job = ctx;
+
+	answer(&job->conn, -EIO, "the worker died");
+}
+
+void snapshot_mark_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	const char *vg = ctl_req_get(req, "vg"), *store = ctl_req_get(req, "store");
+	const char *set = ctl_req_get(req, "set");
+	char words[CVW_TEXT_BYTES];
+	const char *const args[] = {
+		"snapshot-mark", words, set && !strcmp(set, "1") ? "sync=1" : "sync=0", NULL,
+	};
+	struct job *job = jobs;
+
+	(void)snprintf(words, sizeof(words), "words=%s/%s", vg ? vg : "", store ? store : "");
+	while (job < jobs + JOBS_MAX && child_is_running(&job->child))
+		job++;
+	if (job == jobs + JOBS_MAX || child_start(&job->child, h->loop, args, on_line, on_end, job))
+		answer(&conn, -EBUSY, "too many requests at a time: try again");
+	else
+		job->conn = conn;
+}

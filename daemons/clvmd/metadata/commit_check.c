@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/metadata/commit_check.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/common/vg_lockspace.h"
+#include "daemons/clvmd/metadata/metadata_fork.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/pvlist.h"
+
+/* Leaves *@highest_seqno alone if there is nothing to ask. */
+static int verdict(const struct metadata_view *view, unsigned int flags, uint64_t *highest_seqno,
+		   struct cm_errmsg *err)
+{
+	static struct metadata_peers peers;
+	struct metadata_witness version;
+	int r = metadata_fork_check(view, err);
+
+	if (r || !view->lacks_pv)
+		return r;
+	if (!view->newest) {
+		cm_err_set(err, "the metadata of %s cannot be read on this node", view->vg);
+		return -ENODEV;
+	}
+	r = metadata_peers_ask(view, &peers, err);
+	if (r) {
+		cm_err_wrap(err, "a PV of %s is missing, so all nodes must be asked", view->vg);
+		return r;
+	}
+	version = metadata_view_version(view);
+	return commit_rules_apply(&(struct commit_request){
+		.vg = view->vg, .pv = view->newest->path, .flags = flags, .seqno = version.seqno,
+		.content = version.content, .lacks_written_pv = view->lacks_written_pv },
+		peers.voter, peers.count, highest_seqno, err);
+}
+
+int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int flags,
+		     struct cm_errmsg *err)
+{
+	struct metadata_view view = { .pv_count = 0 };
+	uint64_t highest_seqno;
+	int r;
+
+	if (!vg_lockspace_instance(vg))
+		return 0;
+	r = metadata_view_open(&view, vg, pvs, err);
+	if (!r)
+		r = verdict(&view, flags, &highest_seqno, err);
+	metadata_view_close(&view);
+	return r;
+}
+
+/* One commit of @chosen: to the PVs that hold it, or with @is_final to all. */
+static int copy_commit(struct metadata_view *view, const struct metadata_copy *chosen,
+		       bool is_final, struct cm_errmsg *err)
+{
+	static char devices[PVLIST_BYTES];
+	const char *const argv[] = { "lvm", "vgck", "--updatemetadata", "--nolocking", "--devices",
+				     devices + 1, view->vg, NULL };
+	uint64_t seqno = chosen->seqno;
+	size_t len = 0;
+	int r;
+
+	for (uint32_t i = 0; i < view->copies.count && len < sizeof(devices); i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+
+		if (!copy->is_missing && (is_final || !view->fork || !copy->text ||
+					  copy->stamp == chosen->stamp))
+			len += (size_t)snprintf(devices + len, sizeof(devices) - len, ",%s",
+						copy->path);
+	}
+	r = lvm_cmd_run((char *const *)argv, WORK_TEXT_WAIT_S, NULL, err);
+	(void)metadata_copies_read(&view->copies);
+	if (r || chosen->seqno > seqno)
+		return r;
+	cm_err_set(err, "the metadata of %s cannot be written to %s", view->vg, chosen->path);
+	return -EIO;
+}
+
+int commit_check_supersede(struct metadata_view *view, const struct metadata_copy *chosen,
+			   uint64_t seqno, struct cm_errmsg *err)
+{
+	uint64_t base = metadata_content_hash(chosen->text, view->vg);
+	int r = 0;
+
+	/* With a PV missing, LVM offers no other way to set the sequence number. */
+	while (!r && chosen->seqno <= seqno)
+		r = copy_commit(view, chosen, false, err);
+	if (!r && view->fork)
+		r = copy_commit(view, chosen, true, err);
+	view->newest = NULL;
+	(void)metadata_view_refresh(view);
+	if (!r)
+		metadata_peers_announce(view, base);
+	return r;
+}
+
+int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm_errmsg *err)
+{
+	uint64_t highest_seqno = 0;
+	int r = verdict(view, flags, &highest_seqno, err);
+
+	if (r || highest_seqno <= view->newest->seqno)
+		return r;
+	r = commit_check_supersede(view, view->newest, highest_seqno, err);
+	return r ? r : 1;
+}
+
+void commit_check_end(struct metadata_view *view)
+{
+	bool lacked_pv = view->lacks_pv;
+
+	if (metadata_view_refresh(view) && view->newest &&
+	    (lacked_pv || view->lacks_pv || view->has_older))
+		metadata_peers_announce(view, 0);
+}
+
+/* ---- for a command of cmlvm, which holds the VG lock from before "ready" until its end ---- */
+
+static struct metadata_view command_view;
+
+/* w->words: the command's options that select devices, each followed by a form feed. */
+static int command_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
+	size_t count = 0;
+	int r;
+
+	while (rest && *rest && count < LVM_CMD_OPTIONS_MAX)
+		option[count++] = strsep(&rest, "\f");
+	r = metadata_view_scan(&command_view, w->vg, option, err);
+	if (!vg_lockspace_instance(w->vg) &&
+	    (!command_view.newest || !strstr(command_view.newest->text, "lock_type = \"dlm\""))) {
+		metadata_view_close(&command_view);
+		return 0;
+	}
+	if (!r)
+		r = w->is_test ? verdict(&command_view, 0, &(uint64_t){ 0 }, err) :
+				 commit_check_begin(&command_view, 0, err);
+	return r < 0 ? r : 0;
+}
+
+static int command_run(struct work *w)
+{
+	(void)w;
+	(void)work_order_read();
+	commit_check_end(&command_view);
+	metadata_view_close(&command_view);
+	return 0;
+}
+
+const struct work_ops work_commit_check_ops = {
+	.verb = "commit-check", .prepare = command_prepare, .run = command_run,
+};

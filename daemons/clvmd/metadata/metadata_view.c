@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/metadata/metadata_view.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/worker/work.h"
+#include "lib/device/pvdev.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/pvlist.h"
+
+#define OUTDATED_WARNING	"WARNING: outdated PV "
+#define CONFIRM_MS		1000
+
+struct metadata_witness metadata_view_version(const struct metadata_view *view)
+{
+	if (!view->newest)
+		return (struct metadata_witness){ 0, 0, 0 };
+	return (struct metadata_witness){
+		view->newest->seqno, metadata_content_hash(view->newest->text, view->vg), 0 };
+}
+
+static void view_evaluate(struct metadata_view *view)
+{
+	struct cm_errmsg ignored;
+	struct vgtext_pvs *listed;
+
+	view->newest = metadata_copies_newest(&view->copies);
+	view->fork = metadata_copies_fork(&view->copies, metadata_witness_read(view->vg_uuid).base);
+	view->has_older = view->has_other_pvs = false;
+	view->lacks_pv = view->lacks_written_pv = true;
+	if (!view->newest || vgtext_pvs_from_text(view->newest->text, view->vg, &listed, &ignored))
+		return;
+	view->lacks_pv = view->lacks_written_pv = false;
+	view->has_other_pvs = vgtext_pvs_hash(listed) != view->pvs_hash;
+	for (const struct vgtext_pv *pv = listed->pv; pv < listed->pv + listed->count; pv++) {
+		const struct metadata_copy *copy = metadata_copies_find(&view->copies, pv->uuid);
+
+		if (copy && !copy->is_missing) {
+			view->has_older |= copy->text && copy->stamp != view->newest->stamp;
+		} else {
+			view->lacks_pv = true;
+			view->lacks_written_pv |= *pv->path == '/';
+		}
+	}
+	vgtext_pvs_free(listed);
+}
+
+bool metadata_view_refresh(struct metadata_view *view)
+{
+	/* Before the PVs, so that a slow read cannot undo a later announcement. */
+	uint64_t recorded = metadata_witness_read(view->vg_uuid).seqno;
+	bool is_uniform;
+
+	if (!metadata_copies_read(&view->copies) && view->newest)
+		return false;
+	view_evaluate(view);
+	/* A vgcfgrestore that is half way through its PVs can look like a fork. */
+	if (view->fork && !poll(NULL, 0, CONFIRM_MS) && metadata_copies_read(&view->copies))
+		view_evaluate(view);
+	is_uniform = !view->lacks_pv && !view->has_older && !view->fork;
+	if (is_uniform)
+		metadata_witness_set_informed(view->vg);
+	/* vgcfgrestore can lower the sequence number: what all PVs hold replaces the record. */
+	if (view->newest && (recorded || !is_uniform))
+		(void)metadata_witness_update(view->vg_uuid, metadata_view_version(view),
+					      is_uniform ? recorded : 0);
+	return true;
+}
+
+void metadata_view_close(struct metadata_view *view)
+{
+	metadata_copies_free(&view->copies);
+	free(view->lvm_text);
+	memset(view, 0, sizeof(*view));
+}
+
+/* After vgreduce --removemissing, only LVM's @warnings lead to the other side of a fork. */
+static int removed_pvs_add(struct metadata_view *view, const char *warnings)
+{
+	char path[PATH_MAX], uuid[MIR_UUID_BYTES];
+	int r = 0;
+
+	for (const char *at = warnings; !r && (at = strcasestr(at, OUTDATED_WARNING));) {
+		at += strlen(OUTDATED_WARNING);
+		(void)snprintf(path, sizeof(path), "%.*s", (int)strcspn(at, " "), at);
+		if (!pvdev_uuid(path, uuid) && !metadata_copies_find(&view->copies, uuid))
+			r = metadata_copies_add(&view->copies, uuid, path);
+	}
+	return r;
+}
+
+void metadata_view_init(struct metadata_view *view, const char *vg, const char *vg_uuid,
+			uint64_t pvs_hash)
+{
+	metadata_view_close(view);
+	(void)snprintf(view->vg, sizeof(view->vg), "%s", vg);
+	(void)snprintf(view->vg_uuid, sizeof(view->vg_uuid), "%s", vg_uuid);
+	view->copies.vg_name = view->vg;
+	view->copies.vg_uuid = view->vg_uuid;
+	view->pvs_hash = pvs_hash;
+}
+
+static int view_fill(struct metadata_view *view, const char *vg, const struct vgtext_pvs *pvs,
+		     const char *warnings, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	metadata_view_init(view, vg, pvs->vg_uuid, vgtext_pvs_hash(pvs));
+	view->pv_count = pvs->count;
+	for (uint32_t i = 0; !r && i < pvs->count; i++)
+		r = metadata_copies_add(&view->copies, pvs->pv[i].uuid, pvs->pv[i].path);
+	if (!r)
+		r = removed_pvs_add(view, warnings);
+	if (r) {
+		metadata_view_close(view);
+		cm_err_set(err, "out of memory");
+		return r;
+	}
+	(void)metadata_view_refresh(view);
+	return 0;
+}
+
+int metadata_view_open(struct metadata_view *view, const char *vg, const struct vgtext_pvs *pvs,
+		       struct cm_errmsg *err)
+{
+	return view_fill(view, vg, pvs, "", err);
+}
+
+int metadata_view_scan(struct metadata_view *view, const char *vg, char *const *options,
+		       struct cm_errmsg *err)
+{
+	static char devices[PVLIST_BYTES];
+	char *defaults[] = { (char *)"--config=devices/ignore_suspended_devices=1", NULL, devices,
+			     NULL };
+	char *text = NULL, *warnings = NULL;
+	struct vgtext_pvs *pvs = NULL;
+	int r = record_dir_create(err);
+
+	if (!options) {	/* a device on a suspended mirror may be waiting for us */
+		pvlist_build(NULL, "", true, devices, sizeof(devices));
+		defaults[1] = *devices ? (char *)"--devices" : NULL;
+	}
+	if (!r)
+		r = lvm_cmd_vg_scan(RECORD_DIR, vg, options ? options : defaults, WORK_TEXT_WAIT_S,
+				    &text, &warnings, err);
+	if (!r)
+		r = vgtext_pvs_from_text(text, vg, &pvs, err);
+	if (!r)
+		r = view_fill(view, vg, pvs, warnings, err);
+	vgtext_pvs_free(pvs);
+	free(warnings);
+	if (r)
+		free(text);
+	else
+		view->lvm_text = text;
+	return r;
+}

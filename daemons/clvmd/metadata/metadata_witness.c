@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/metadata/metadata_witness.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "daemons/clvmd/common/vg_lockspace.h"
+#include "lib/daemon/paths.h"
+
+#define RUN_DIR		CM_RUN_DIR "/metadata"
+#define RECORD		"metadata-%s"
+#define LOCK_TRIES	200
+#define LOCK_RETRY_MS	10
+
+const char *metadata_witness_parse(const char *text, struct metadata_witness *witness)
+{
+	uint64_t number[3];
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(number); i++) {
+		char *end;
+
+		number[i] = strtoull(text, &end, 16);
+		if (end == text || *end != ',')
+			return NULL;
+		text = end + 1;
+	}
+	*witness = (struct metadata_witness){ number[0], number[1], number[2] };
+	return text;
+}
+
+static struct metadata_witness file_read(const char *dir, const char *vg_uuid)
+{
+	struct metadata_witness witness = { 0, 0, 0 };
+	char path[PATH_MAX], line[64];
+	FILE *file;
+
+	(void)snprintf(path, sizeof(path), "%s/" RECORD, dir, vg_uuid);
+	file = fopen(path, "re");
+	if (!file)
+		return witness;
+	if (fgets(line, sizeof(line), file))
+		(void)metadata_witness_parse(line, &witness);
+	(void)fclose(file);
+	return witness;
+}
+
+static int file_write(int dir_fd, const char *vg_uuid, struct metadata_witness witness)
+{
+	char name[NAME_MAX], temp[NAME_MAX];
+	int fd, r = 0;
+
+	(void)snprintf(name, sizeof(name), RECORD, vg_uuid);
+	(void)snprintf(temp, sizeof(temp), RECORD ".new", vg_uuid);
+	fd = openat(dir_fd, temp, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return -errno;
+	if (dprintf(fd, METADATA_WITNESS_FORMAT "\n", METADATA_WITNESS_VALUES(witness)) < 0 ||
+	    fsync(fd) || renameat(dir_fd, temp, dir_fd, name) || fsync(dir_fd))
+		r = -errno;
+	(void)close(fd);
+	return r;
+}
+
+/* Returns a descriptor or a negative errno. */
+static int dir_lock(const char *dir)
+{
+	int fd;
+
+	(void)mkdir(dir, 0700);
+	fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
+		return -errno;
+	for (int i = 0; i < LOCK_TRIES; i++) {
+		if (!flock(fd, LOCK_EX | LOCK_NB))
+			return fd;
+		(void)poll(NULL, 0, LOCK_RETRY_MS);
+	}
+	(void)close(fd);
+	return -ETIMEDOUT;
+}
+
+struct metadata_witness metadata_witness_read(const char *vg_uuid)
+{
+	struct metadata_witness witness = file_read(RUN_DIR, vg_uuid);
+
+	return witness.seqno ? witness : file_read(CM_STATE_DIR, vg_uuid);
+}
+
+int metadata_witness_update(const char *vg_uuid, struct metadata_witness seen, uint64_t replaces)
+{
+	struct metadata_witness old;
+	int r = 0, fd = dir_lock(RUN_DIR);
+
+	if (fd < 0)
+		return fd;
+	old = metadata_witness_read(vg_uuid);
+	if (seen.seqno <= old.seqno && old.seqno != replaces) {
+		seen.seqno = old.seqno;
+		seen.content = old.content;
+	}
+	if (!seen.base)
+		seen.base = old.base;
+	if (memcmp(&seen, &old, sizeof(seen)) != 0)
+		r = file_write(fd, vg_uuid, seen);
+	(void)close(fd);
+	return r;
+}
+
+int metadata_witness_store(const char *vg_uuid)
+{
+	struct metadata_witness cached = file_read(RUN_DIR, vg_uuid), stored;
+	int r, fd;
+
+	if (!cached.seqno)
+		return 0;
+	stored = file_read(CM_STATE_DIR, vg_uuid);
+	if (!memcmp(&cached, &stored, sizeof(cached)))
+		return 0;
+	fd = dir_lock(CM_STATE_DIR);
+	if (fd < 0)
+		return fd;
+	r = file_write(fd, vg_uuid, metadata_witness_read(vg_uuid));
+	(void)close(fd);
+	return r;
+}
+
+uint64_t metadata_witness_generation(void)
+{
+	struct stat dir;
+
+	if (stat(RUN_DIR, &dir))
+		return 0;
+	return (uint64_t)dir.st_mtim.tv_sec * 1000000000 + (uint64_t)dir.st_mtim.tv_nsec;
+}
+
+/* The name changes when the lockspace or clvmd restarts. False while either is stopped. */
+static bool informed_path(const char *vg, char path[PATH_MAX])
+{
+	uint64_t lockspace = vg_lockspace_instance(vg);
+	struct stat daemon;
+
+	if (!lockspace || stat(CLVMD_SOCKET, &daemon))
+		return false;
+	(void)snprintf(path, PATH_MAX, RUN_DIR "/informed-%" PRIu64 "-%" PRIu64, lockspace,
+		       (uint64_t)daemon.st_ino);
+	return true;
+}
+
+void metadata_witness_set_informed(const char *vg)
+{
+	char path[PATH_MAX];
+
+	(void)mkdir(RUN_DIR, 0700);
+	if (informed_path(vg, path))
+		(void)mknod(path, S_IFREG | 0600, 0);
+}
+
+bool metadata_witness_is_informed(const char *vg)
+{
+	char path[PATH_MAX];
+
+	return informed_path(vg, path) && !access(path, F_OK);
+}

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_marks.c - updates the marks of one VG. Everything that can hang on a disk or another node is
+ * tried without the VG lock first. The first node to get the lock does the work.
+ */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/work_vg.h"
+#include "daemons/clvmd/worker/marks.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_here.h"
+
+static int plan_from_text(const struct work *w, const char *text, bool may_hide,
+			  struct stale_plan *plan, struct cm_errmsg *err)
+{
+	static struct running_mirrors running;
+	struct vgtext_pvs *committed = NULL;
+	struct vgtext_survey survey;
+	char *on_disk = NULL;
+	uint64_t seqno;
+	int r = vgtext_read(w->pvs, w->vg, w->pvs->vg_uuid, &on_disk, &seqno, err);
+
+	if (!r)
+		r = vgtext_pvs_from_text(on_disk, w->vg, &committed, err);
+	if (!r)
+		r = vgtext_survey(w->pvs, w->vg, w->pvs->vg_uuid, &survey, err);
+	if (!r) {
+		marks_running_read(w->vg, &running);
+		r = stale_plan_make(&(struct stale_input){
+			.vg_name = w->vg, .text = text, .pvs = w->pvs, .committed = committed,
+			.has_older_copy = survey.has_older,
+			/* The hidden PV must not be the only one with the newest metadata. */
+			.may_hide = may_hide && !survey.has_older,
+			.owns_flags = marks_own_flags(w->pvs->vg_uuid),
+			.running = running.mirror, .running_count = running.count }, plan, err);
+	}
+	vgtext_pvs_free(committed);
+	free(on_disk);
+	return r;
+}
+
+static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
+{
+	struct vgtext_pvs *pvs = NULL;
+	char *text = NULL;
+	int r = record_dir_create(err);
+
+	if (!r)
+		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
+	if (!r)
+		r = vgtext_pvs_from_text(text, w->vg, &pvs, err);
+	stale_plan_free(plan);
+	vgtext_pvs_free(w->pvs);
+	w->pvs = pvs;
+	if (!r)
+		r = plan_from_text(w, text, may_hide, plan, err);
+	free(text);
+	return r;
+}
+
+/* Under the VG lock. */
+static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
+{
+	int r = plan_read(w, may_hide, plan, err);
+
+	for (const struct stale_step *step = plan->first; step && !r; step = step->next) {
+		lvm_here_disks(step->devices);
+		r = work_vg_run(&(struct work_command){ .words = step->words }, err);
+		if (!r && step->message)
+			work_say("log %s", step->message);
+	}
+	return r;
+}
+
+static int marks_commit(struct work *w, struct stale_plan *plan, struct cm_errmsg *err)
+{
+	int r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
+
+	if (!r && plan->lock_args)
+		r = work_vg_hold(w, plan->lock_args, COMMIT_ANY_NODE, err);
+	if (r)
+		return r;
+	r = plan_run(w, true, plan, err);
+	if (r == -EIO) {	/* the hidden PVs may have the only metadata areas */
+		work_vg_recheck();
+		r = plan_run(w, false, plan, err);
+	}
+	work_vg_unlock();
+	return r;
+}
+
+static int marks_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct stale_plan plan = { .mem = NULL };
+	int r = plan_read(w, true, &plan, err);
+	bool is_gone = r == -ENOENT;
+
+	if (!r && plan.first)
+		r = marks_commit(w, &plan, err);
+	if (r && !is_gone)
+		work_say(MARKS_LINE_RETRY "%s", err->text);
+	else if (plan.obstacle)
+		work_say(MARKS_LINE_OBSTACLE "%s", plan.obstacle);
+	else if (!plan.leaves_marks)
+		work_say(MARKS_LINE_CLEAN);
+	stale_plan_free(&plan);
+	return 0;
+}
+
+const struct work_ops work_marks_ops = { .verb = "marks", .prepare = marks_prepare };

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* work_redundancy.h - keeps the tag of lib/mirror/redundancy.h, and the alarm that follows it. */
+#ifndef CM_CLVMD_WORK_REDUNDANCY_H
+#define CM_CLVMD_WORK_REDUNDANCY_H
+
+#include "daemons/clvmd/worker/work.h"
+
+/* The worker "redundancy": makes the alarms of this node agree with the tags in all VGs. */
+extern const struct work_ops work_redundancy_ops;
+/* The same for one LV whose metadata have just been read. */
+void work_redundancy_alarm(const struct mir *mir);
+
+/*
+ * These write metadata under work_vg_lock(), and do not update @mir. A failure is only logged:
+ * writers are waiting for the change.
+ */
+/* Record that the LV should have @legs. Returns whether the metadata may have changed. */
+bool work_redundancy_tag(const struct mir *mir, uint32_t legs);
+/* Remove the record, if @legs are as many as it asks for. */
+void work_redundancy_untag(const struct mir *mir, uint32_t legs);
+
+#endif

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* work_vg.c - the VG's lock in a worker's hands, and stock commands that change metadata only. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/work_lvm_checks.h"
+#include "daemons/clvmd/metadata/work_vg.h"
+#include "daemons/clvmd/worker/work.h"
+#include "lib/locking/lvmlockd.h"
+#include "lib/lvm/lvm_here.h"
+#include "lib/lvm/lvm_version.h"
+
+#define VG_WAIT_S	30u	/* for another command that has the VG */
+#define WORDS_MAX	64
+
+static struct {
+	char vg[CVW_NAME_BYTES], lock_args[128];
+	int fd;		/* -1: nothing */
+	const struct work *work;
+	unsigned int commit_flags;
+	bool is_checked;
+	struct metadata_view view;	/* that has passed the check */
+} held = { .fd = -1 };
+
+int work_vg_hold(const struct work *w, const char *lock_args, unsigned int commit_flags,
+		 struct cm_errmsg *err)
+{
+	held.work = w;
+	held.commit_flags = commit_flags;
+	(void)snprintf(held.vg, sizeof(held.vg), "%s", w->vg);
+	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", lock_args);
+	return lvmlockd_vg_hold(held.vg, held.lock_args, LVMLOCKD_EX, VG_WAIT_S, &held.fd, err);
+}
+
+int work_vg_lock(struct work *w, struct cm_errmsg *err)
+{
+	int r;
+
+	if (!strcmp(w->mir->lock_type, "none"))
+		return 0;
+	r = work_vg_hold(w, w->mir->vg_lock_args, 0, err);
+	/* What was read without the lock may be old. */
+	if (!r)
+		r = work_read_any(w, true, err);
+	if (r)
+		return r;
+	work_disks_only(w, false);
+	return work_check_reservation(w, err);
+}
+
+/* Before the first command that could write, which in an online change precedes the suspend. */
+static int commit_permit(const char *words, struct cm_errmsg *err)
+{
+	const struct work *w = held.work;
+	bool only_reads = !strncmp(words, "vgck\t", 5) && words[5] != '-';
+	int r;
+
+	if (held.fd < 0 || held.is_checked || only_reads)
+		return 0;
+	if (w->is_test)
+		return commit_check_try(held.vg, w->pvs, held.commit_flags, err);
+	r = metadata_view_open(&held.view, held.vg, w->pvs, err);
+	if (!r)
+		r = commit_check_begin(&held.view, held.commit_flags, err);
+	/* An online change tells by the sequence number whether it has committed. */
+	if (r > 0 && !(held.commit_flags & COMMIT_ANY_NODE)) {
+		cm_err_set(err, "the metadata of %s had to be renumbered: try again", held.vg);
+		return -EAGAIN;
+	}
+	held.is_checked = r >= 0;
+	return r < 0 ? r : 0;
+}
+
+void work_vg_recheck(void)
+{
+	if (held.is_checked)
+		commit_check_end(&held.view);
+	held.is_checked = false;
+	metadata_view_close(&held.view);
+}
+
+void work_vg_unlock(void)
+{
+	work_vg_recheck();
+	if (held.fd >= 0)
+		lvmlockd_vg_release(held.vg, held.lock_args, held.fd);
+	held.fd = -1;
+}
+
+/*
+ * The VG's lock is ours, so the global one, which comes first in lvm's own order, must not be asked
+ * for any more. t0: this has the VG; t1: somebody types `lvs` here, which takes the global lock and
+ * waits for the VG; t2: all have suspended the mirror, and vgcfgrestore waits for the global lock,
+ * and with it for t1. The half of that lock that is a file cannot be left out: it gets a folder of
+ * its own.
+ */
+static int config_build(const struct work_command *command, char *config, size_t size,
+			struct cm_errmsg *err)
+{
+	const char *own = command->config ? command->config : "";
+	char q = strchr(own, '\'') ? '\'' : '"', locks[64] = "";
+
+	if (held.fd >= 0)
+		(void)snprintf(locks, sizeof(locks), "\nglobal/locking_dir=%c%s%c", q,
+			       RECORD_DIR "/lvm", q);
+	/* Of two values for one setting the last counts, and a comment ends with its line. */
+	if (snprintf(config, size, "--config=%s\nglobal/activation=%d%s", own,
+		     command->trial && command->checks_fs, locks) < (int)size)
+		return 0;
+	cm_err_set(err, "--config is too long");
+	return -E2BIG;
+}
+
+bool work_vg_may_reduce(const char *words)
+{
+	return !strncmp(words, "lvreduce\t", 9) || !strncmp(words, "lvresize\t", 9);
+}
+
+/* These options are handled by work_disks_only() and work_check_file_system(). */
+static bool is_handled(const struct work_command *command, const char *word)
+{
+	return !strncmp(word, "--devices", 9) || !strcmp(word, "--fs=ignore") ||
+	       (!command->checks_fs && !strcmp(word, "--fs=checksize"));
+}
+
+/* @copy is cut into its words. */
+static int words_run(const struct work_command *command, char *copy, struct cm_errmsg *err)
+{
+	const char *word[WORDS_MAX + 5];
+	char config[1024];
+	size_t n = 0;
+	int r = config_build(command, config, sizeof(config), err);
+
+	if (r)
+		return r;
+	while (copy && n < WORDS_MAX) {	/* an empty word is for lvm to refuse */
+		word[n] = strsep(&copy, "\t");
+		n += !is_handled(command, word[n]);
+	}
+	if (copy) {
+		cm_err_set(err, "more than %d words", WORDS_MAX);
+		return -E2BIG;
+	}
+	/* Without device-mapper, lvm takes the LV for inactive and would refuse to reduce it. */
+	if (work_vg_may_reduce(command->words) && !command->checks_fs && lvm_has(LVM_FS_CHECK))
+		word[n++] = "--fs=ignore";
+	word[n++] = "--yes";
+	word[n++] = config;
+	word[n++] = "--lockopt=skiplv,skipvg,skipgl";
+	if (command->trial)
+		word[n++] = "--test";
+	return lvm_here_run(word, n, command->line, NULL, command->trial, err);
+}
+
+int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
+{
+	char *copy = strdup(command->words);
+	int r = copy ? commit_permit(command->words, err) : -ENOMEM;
+
+	if (!r)
+		r = words_run(command, copy, err);
+	free(copy);
+	return r;
+}

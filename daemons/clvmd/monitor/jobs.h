@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* jobs.h - what each kind of job does. The planner decides when, and runner.c where. */
+#ifndef CM_CLVMD_JOBS_H
+#define CM_CLVMD_JOBS_H
+
+#include "daemons/clvmd/planner/planner.h"
+#include "daemons/clvmd/worker/work.h"
+
+struct job_run {
+	const struct model *model;	/* as it was when the job started */
+	const struct job *job;
+	union {
+		const void *object;
+		const struct model_lv *lv;
+		const struct model_pv *pv;
+		const struct model_vg *vg;
+		const struct model_map *map;
+	};
+	struct cm_errmsg note;		/* for the journal, unless it repeats a failure */
+	uint32_t cookie;		/* for udev; awaited after the job has ended */
+};
+
+/* Returns 0, JOB_DEFERRED or a negative code. */
+typedef int job_fn(struct job_run *run);
+
+/* In a child: passes @fact about @uuid to the planner. */
+void job_tell(const char *uuid, struct fact fact);
+
+job_fn job_reload, job_errors, job_cleanup;			/* jobs_tables.c */
+job_fn job_probe, job_fail_legs, job_test_legs, job_reachable;	/* jobs_legs.c */
+job_fn job_search, job_metadata, job_witness, job_expire;	/* jobs_vg.c */
+job_fn job_settings, job_marks, job_redundancy, job_end_move;	/* jobs_lvm.c */
+job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */
+job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */
+job_fn job_stalls;						/* stalls.c */
+
+/* jobs_legs.c: the node of @pv in /dev, or "[unknown]". */
+#define PV_PATH_BYTES 64U
+void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES]);
+
+/* jobs_vg.c: finds @lv by its own UUID, whatever its name is. Returns as mir_any_from_text(). */
+int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
+		struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* jobs_legs.c: reloads the sub-LVs of lost legs with the paths in LVM's @text. 0 or -EAGAIN. */
+int legs_relocate(struct job_run *run, const char *text);
+
+/*
+ * verify.c: raises or clears the alarm for an active mirror that differs from its metadata @mir, or
+ * that has none because of @problem. Returns false if this has to be repeated.
+ */
+bool mirror_verify(const struct model_lv *lv, const struct mir *mir, const char *problem);
+bool mirror_is_running(const char *dm_uuid, struct mir_live *live);
+
+#endif

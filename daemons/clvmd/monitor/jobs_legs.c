@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* jobs_legs.c - the jobs that probe a PV, and that fail or return the legs on it. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/worker/leg_io.h"
+#include "daemons/clvmd/worker/pin.h"
+#include "lib/activate/activate.h"
+#include "lib/daemon/legs_ctl.h"
+#include "lib/device/pvdev.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/mirror/extent_map.h"
+#include "lib/mirror/mir_legs.h"
+
+void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES])
+{
+	char link[PV_PATH_BYTES], target[PATH_MAX] = "";
+
+	/* Not /dev/block, whose links come only when udev has read the device. */
+	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(pv->dev), minor(pv->dev));
+	if (!pv->dev || readlink(link, target, sizeof(target) - 1) < 0) {
+		(void)snprintf(path, PV_PATH_BYTES, "[unknown]");
+		return;
+	}
+	(void)snprintf(path, PV_PATH_BYTES, "/dev/%.48s", basename(target));
+	for (char *at = path; (at = strchr(at, '!'));)
+		*at = '/';
+}
+
+int job_probe(struct job_run *run)
+{
+	struct pv_probe found = { .stamp = 0 };
+	char path[PV_PATH_BYTES];
+	int r;
+
+	pv_path(run->pv, path);
+	r = pvdev_uuid(path, found.label);
+	found.is_unreadable = r && r != -EBADMSG;
+	if (!r)
+		(void)!vgtext_stamp(&(struct vgtext_pv){ .uuid = found.label, .path = path },
+				    &found.stamp);
+	job_tell("", (struct fact){ .type = FACT_PROBE, .probe = found });
+	return 0;
+}
+
+/* An idle mirror would not notice. The label may be a single bad sector, so each leg is read. */
+int job_fail_legs(struct job_run *run)
+{
+	const struct model_lv *lv;
+	struct mir_live live;
+
+	dm_list_iterate_items(lv, &run->model->lvs) {
+		uint32_t legs = legs_live_on(lv, run->pv);
+
+		if (!legs || !mirror_is_running(lv->dm_uuid, &live))
+			continue;
+		legs = leg_io_unreadable(&live, legs);
+		if (record_generation(lv->dm_uuid) == lv->generation)
+			legs_report_failed(&live, legs);
+	}
+	return 0;
+}
+
+/* ---- a leg in the metadata ---- */
+
+/* The indexes, for mir_sub_at(), of the leg's data and log copy. Returns how many there are. */
+static uint32_t subs_of(const struct mir *mir, uint32_t nr, uint32_t index[2])
+{
+	struct mir_legs legs;
+	uint32_t count = 0;
+
+	mir_legs_get(mir, &legs);
+	if (legs.set.images & leg_bit(nr))
+		index[count++] = nr;
+	if (legs.set.logs & leg_bit(nr))
+		index[count++] = mir->leg_count + legs.copy[nr];
+	return count;
+}
+
+/* NULL if @tree gives the mirror other extents than it runs on: another LV may own those now. */
+static struct mir *mirror_parse(const struct model_lv *lv, const struct dm_config_tree *tree)
+{
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+
+	if (!tree || mirror_find(lv, tree, &mir, &ignored))
+		return NULL;
+	if (extent_map_hash(mir) == lv->record.extents)
+		return mir;
+	mir_free(mir);
+	return NULL;
+}
+
+/* ---- its PVs answer again ---- */
+
+/* Parsing a large VG takes long, and most mirrors have their current legs on the same PVs. */
+struct metadata {
+	const struct model_pv *source;
+	struct dm_config_tree *tree;
+};
+
+static bool metadata_load(struct metadata *metadata, const struct model_lv *lv,
+			  const struct model_pv *source)
+{
+	char path[PV_PATH_BYTES], vg_uuid[MIR_UUID_BYTES], *text;
+	struct vgtext_pv pv = { .uuid = source->found.label, .path = path };
+	struct cm_errmsg ignored;
+	uint64_t seqno;
+
+	if (metadata->source == source)
+		return true;
+	pv_path(source, path);
+	record_vg_uuid(lv->dm_uuid, vg_uuid);
+	if (!source->found.stamp || source->sum.is_hung ||
+	    vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, lv->vg->name, vg_uuid, &text,
+			&seqno, &ignored))
+		return false;
+	if (metadata->tree)
+		dm_config_destroy(metadata->tree);
+	*metadata = (struct metadata){ source, metadata_parse(text) };
+	free(text);
+	return true;
+}
+
+/* From a current leg if possible: other PVs may have an old copy, or hang by now. */
+static struct mir *mirror_read(struct metadata *metadata, const struct model_lv *lv)
+{
+	const struct model_pv *pv;
+
+	for (const struct model_area *area = lv->area; area < lv->area + lv->area_count; area++)
+		if ((area->images & lv->legs.states.current) &&
+		    metadata_load(metadata, lv, area->pv))
+			return mirror_parse(lv, metadata->tree);
+	dm_list_iterate_items(pv, &lv->vg->pvs)
+		if (pv->found.stamp == lv->vg->newest_stamp && metadata_load(metadata, lv, pv))
+			return mirror_parse(lv, metadata->tree);
+	return NULL;
+}
+
+static bool is_in_place(const struct mir *mir, const struct mir_live *live, uint32_t nr)
+{
+	uint32_t index[2], count = subs_of(mir, nr, index);
+	char uuid[DMDEV_UUID_BYTES];
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+	struct mir_dev dev;
+
+	/* A relocation that was killed can leave a sub-LV suspended, and a read would hang. */
+	for (uint32_t i = 0; i < count; i++)
+		if (!work_table_find(live, mir_sub_at(mir, index[i]), &dev) ||
+		    dmdev_info_by_dev(dev, &info, uuid, &ignored) || info.is_suspended ||
+		    !extent_map_is_readable(dev) ||
+		    extent_map_compare(dev, mir_sub_at(mir, index[i]), true) != EXTENT_MAP_SAME)
+			return false;
+	return true;
+}
+
+static bool leg_test(void *metadata, const struct model_lv *lv, uint32_t nr)
+{
+	struct mir *mir = mirror_read(metadata, lv);
+	struct mirror_table table;
+	struct cm_errmsg ignored;
+	bool works;
+
+	extent_map_forget_labels();
+	works = mir && !mirror_table_read(lv->dm_uuid, &table, &ignored) &&
+		nr < table.live.legs.set.count && is_in_place(mir, &table.live, nr) &&
+		!leg_io_unreadable(&table.live, leg_bit(nr)) &&
+		record_generation(lv->dm_uuid) == lv->generation &&
+		!((table.live.legs.set.logs & leg_bit(nr)) && leg_io_write_scratch(&table, nr));
+	mir_free(mir);
+	job_tell(lv->dm_uuid,
+		 (struct fact){ .type = FACT_LEG, .leg = { lv->legs.states.gen, nr, works } });
+	return works;
+}
+
+int job_test_legs(struct job_run *run)
+{
+	static struct metadata metadata;
+
+	legs_test_each(run->model, run->pv, leg_test, &metadata);
+	return 0;
+}
+
+int job_reachable(struct job_run *run)
+{
+	struct legs_report report;
+	const struct model_lv *lv;
+	struct cm_errmsg ignored;
+	int result = 0;
+
+	dm_list_iterate_items(lv, &run->model->lvs) {
+		const char *log = lv->record.log_uuid;
+
+		if (lv->failed.is_reporting &&
+		    (legs_ctl_status(CMIRRORD_SOCKET, log, &report, &ignored) ||
+		     report.status.states.gen != lv->failed.gen ||
+		     legs_ctl_reachable(CMIRRORD_SOCKET, log, lv->failed.reachable, &ignored)))
+			result = -EAGAIN;
+	}
+	return result;
+}
+
+/* ---- LVM finds them elsewhere ---- */
+
+static int leg_relocate(const struct model_lv *lv, const struct mir *mir, uint32_t nr)
+{
+	uint32_t index[2], count = subs_of(mir, nr, index);
+	struct cm_errmsg ignored;
+	struct act act;
+	int fd, r;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (!act_sub_is_visible(mir_sub_at(mir, index[i])))
+			return 0;
+	fd = record_lock(mir->dm_uuid, 0);
+	if (fd < 0)
+		return fd;
+	act_init(&act, mir);
+	r = record_generation(mir->dm_uuid) == lv->generation ? 0 : -EAGAIN;
+	for (uint32_t i = 0; !r && i < count; i++)
+		r = act_sub_reshape(&act, index[i], &ignored);
+	(void)close(fd);
+	act_settle(&act);
+	return r;
+}
+
+int legs_relocate(struct job_run *run, const char *text)
+{
+	struct dm_config_tree *tree = run->vg->sum.lost_legs ? metadata_parse(text) : NULL;
+	const struct model_lv *lv;
+	int result = 0;
+
+	if (!tree)
+		return 0;
+	dm_list_iterate_items(lv, &run->model->lvs) {
+		uint32_t legs = lv->vg == run->vg ? legs_lost(lv) : 0;
+		struct mir *mir = legs ? mirror_parse(lv, tree) : NULL;
+
+		for_each_leg(nr, mir ? legs : 0)
+			if (leg_relocate(lv, mir, nr))
+				result = -EAGAIN;
+		mir_free(mir);
+	}
+	dm_config_destroy(tree);
+	return result;
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* jobs_lvm.c - the jobs that consist of an LVM command. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "daemons/clvmd/metadata/work_redundancy.h"
+#include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/worker/marks.h"
+#include "lib/lvm/fault_policy.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_config.h"
+
+#define COMMAND_S 300
+
+int job_settings(struct job_run *run)
+{
+	struct dm_config_tree *config;
+	struct cm_errmsg err;
+	int r = lvm_config_read(NULL, &config, &err);
+
+	if (r) {
+		cm_err_set(&run->note, "cannot read the policies in lvm.conf: %s", err.text);
+		return r;
+	}
+	job_tell("", (struct fact){ .type = FACT_SETTINGS, .settings = {
+		.is_monitoring = dm_config_tree_find_bool(config, "activation/monitoring", 1),
+		/* "remove" is LVM's default, so it does not show a wish for a repair. */
+		.replaces_legs = fault_policy_replaces(
+			dm_config_tree_find_str(config, FAULT_POLICY_LEG, "remove")),
+		.autoextend = { dm_config_tree_find_int64(config, AUTOEXTEND_THRESHOLD, 100),
+				dm_config_tree_find_int64(config, AUTOEXTEND_PERCENT, 0) },
+	} });
+	dm_config_destroy(config);
+	return 0;
+}
+
+int job_marks(struct job_run *run)
+{
+	int r = marks_update(run->vg->name, COMMAND_S, &run->note);
+
+	return !r && *run->note.text ? JOB_DEFERRED : r;
+}
+
+int job_redundancy(struct job_run *run)
+{
+	struct cm_errmsg err;
+	int r = work_redundancy_ops.prepare(NULL, &err);
+
+	if (r)
+		cm_err_set(&run->note, "cannot look for LVs that have lost legs: %s", err.text);
+	return r;
+}
+
+/* Runs pvmove as an administrator would. */
+int job_end_move(struct job_run *run)
+{
+	const struct record *record = &run->lv->record;
+	bool aborts = run->job->option;
+	char name[2 * CVW_NAME_BYTES + 16], *out = NULL;
+	char *const argv[] = { (char *)"pvmove", (char *)(aborts ? "--abort" : "--background"),
+			       name, NULL };
+	struct cm_errmsg err = { .text = "" };
+	int r;
+
+	(void)snprintf(name, sizeof(name), "--name=%s/%s", record->vg, record->lv);
+	r = lvm_cmd_run_at(CMLVM_PATH, argv, COMMAND_S, &out, &err);
+	cm_err_set(&run->note, "the move of %s/%s %s %s. %s", record->vg, record->lv,
+		   r ? "cannot yet be" : "was", aborts ? "aborted" : "finished",
+		   !r && out ? out : err.text);
+	free(out);
+	return r;
+}

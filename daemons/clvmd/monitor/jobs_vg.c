@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* jobs_vg.c - the jobs that read a VG's metadata. They take no VG lock, because a PV may hang. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include "base/hash.h"
+#include "daemons/clvmd/common/vg_lockspace.h"
+#include "daemons/clvmd/metadata/metadata_fork.h"
+#include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/worker/marks.h"
+#include "lib/daemon/alarm.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
+#include "lib/mirror/extent_map.h"
+#include "lib/mirror/redundancy.h"
+
+#define NOT_IN_VG "the LV is no longer in this VG"
+
+/* ---- the search, by LVM ---- */
+
+/* LVM also finds no VG when its devices have failed, which is reported elsewhere. */
+static void gone_verify(const struct job_run *run)
+{
+	const struct model_lv *lv;
+	struct mir_live live;
+
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv->vg == run->vg && lv_is_active(lv) &&
+		    mirror_is_running(lv->dm_uuid, &live) && !work_parts_first_fails(&live))
+			(void)mirror_verify(lv, NULL, NOT_IN_VG);
+}
+
+static void pvs_tell(const struct metadata_view *view)
+{
+	for (uint32_t i = 0; i < view->pv_count; i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+		struct stat st;
+		dev_t dev = *copy->path != '/' || stat(copy->path, &st) ? 0 : st.st_rdev;
+
+		job_tell(copy->uuid, (struct fact){ .type = FACT_PV, .dev = dev });
+	}
+	job_tell(view->vg_uuid, (struct fact){ .type = FACT_VG, .pvs_hash = view->pvs_hash });
+}
+
+int job_search(struct job_run *run)
+{
+	static struct metadata_view view;
+	char path[sizeof(RECORD_DIR) + CVW_NAME_BYTES + 8];
+	struct cm_errmsg ignored;
+	int r, fd;
+
+	/* Until the process ends. The search of an earlier monitor may still hang. */
+	(void)snprintf(path, sizeof(path), RECORD_DIR "/%s.pvs", run->vg->name);
+	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB))
+		return -EAGAIN;
+	r = metadata_view_scan(&view, run->vg->name, NULL, &ignored);
+	if (r == -ENOENT && !run->vg->newest_stamp)
+		gone_verify(run);
+	if (r)
+		return r == -ENOENT ? 0 : r;
+	pvs_tell(&view);
+	/* Only LVM knows its filters, so it confirms the start and the end of this alarm. */
+	if (view.fork && run->vg->lockspace)
+		(void)metadata_fork_check(&view, &ignored);
+	else if (view.newest)
+		metadata_fork_clear(view.vg);
+	return legs_relocate(run, view.lvm_text);
+}
+
+/* ---- the metadata, straight from the PVs ---- */
+
+int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
+		struct cm_errmsg *err)
+{
+	char lv_uuid[MIR_UUID_BYTES];
+	const char *name;
+
+	record_lv_uuid(lv->dm_uuid, lv_uuid);
+	name = mir_name_in_tree(tree, lv->vg->name, lv_uuid);
+	cm_err_set(err, NOT_IN_VG);
+	return name ? mir_any_from_tree(tree, lv->vg->name, name, mir, err) : -ENOENT;
+}
+
+/* Of all that mirror_verify() looks at. Each search makes it look again, as a backstop. */
+static uint64_t inputs_hash(const struct model_lv *lv, const struct mir *mir)
+{
+	const uint64_t numbers[] = { lv->serial, lv->vg->search.ended_ms, extent_map_hash(mir),
+				     mir_legs_hash(mir), mir->len_sect, mir->region_size_sect,
+				     mir->is_read_only };
+	const char *const texts[] = { mir->lv_name, mir->lock_type, mir->log_uuid };
+	uint64_t hash = cm_hash64(0, numbers, sizeof(numbers));
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(texts); i++)
+		hash = cm_hash64(hash, texts[i], strlen(texts[i]));
+	for (uint32_t i = 0; i < lv->area_count; i++)
+		hash = cm_hash64(hash + lv->area[i].pv->found.is_unreadable,
+				 lv->area[i].pv->found.label, MODEL_UUID_BYTES);
+	return hash;
+}
+
+struct listing_pass {
+	const struct job_run *run;
+	const struct dm_config_tree *tree;
+	struct mir_src src;
+	struct dm_hash_table *verified;		/* by dm UUID */
+	bool is_complete;
+};
+
+static void listing_fill(struct listing_pass *pass, const struct mir *mir,
+			 struct lv_listing *listing)
+{
+	struct model_lv *lv = model_lv_find(pass->run->model, mir->dm_uuid);
+	struct redundancy redundancy = redundancy_of(mir);
+
+	listing->is_understood = true;
+	listing->snapshot_count = mir->snapshot_count;
+	listing->legs = redundancy.legs;
+	listing->legs_wanted = redundancy.legs_wanted;
+	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
+		return;
+	(void)dm_hash_insert(pass->verified, lv->dm_uuid, lv);
+	listing->verified = inputs_hash(lv, mir);
+	if (listing->verified != lv->listing.verified && !mirror_verify(lv, mir, NULL))
+		listing->verified = pass->is_complete = false;
+}
+
+/* Reading one LV visits all others, and a VG may have thousands of plain ones. */
+static bool is_of_interest(const struct model_lv *lv, const struct dm_config_node *node)
+{
+	for (const struct dm_config_value *tag = mir_src_list(node, "tags"); tag; tag = tag->next)
+		if (tag->type == DM_CFG_STRING && strstr(tag->v.str, REDUNDANCY_TAG))
+			return true;
+	return (lv && lv_is_active(lv)) ||
+	       !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror");
+}
+
+static void lv_tell(struct listing_pass *pass, const struct dm_config_node *node)
+{
+	struct fact fact = { .type = FACT_LV, .listing = { .name = "" } };
+	const char *dm_name, *dm_uuid;
+	char uuid[MIR_UUID_BYTES];
+	struct mir *mir = NULL;
+
+	if (!mir_src_has_word(node, "status", "VISIBLE") || mir_src_uuid(&pass->src, node, uuid) ||
+	    mir_src_dm_names(&pass->src, node->key, uuid, &dm_name, &dm_uuid) ||
+	    !cvw_dm_uuid_is_valid(dm_uuid))
+		return;
+	(void)snprintf(fact.listing.name, sizeof(fact.listing.name), "%s", node->key);
+	if (is_of_interest(model_lv_find(pass->run->model, dm_uuid), node) &&
+	    !mir_any_from_tree(pass->tree, pass->src.vg_name, node->key, &mir, pass->src.err))
+		listing_fill(pass, mir, &fact.listing);
+	mir_free(mir);
+	job_tell(dm_uuid, fact);
+}
+
+/* The active LVs that the metadata lacks, hides, or has with another type or VG UUID. */
+static void strangers_verify(struct listing_pass *pass)
+{
+	const struct model_lv *lv;
+
+	dm_list_iterate_items(lv, &pass->run->model->lvs) {
+		struct mir *mir = NULL;
+
+		if (lv->vg != pass->run->vg || !lv_is_active(lv) ||
+		    dm_hash_lookup(pass->verified, lv->dm_uuid))
+			continue;
+		pass->is_complete &= mirror_find(lv, pass->tree, &mir, pass->src.err) != -ENOMEM &&
+				     mirror_verify(lv, mir, pass->src.err->text);
+		mir_free(mir);
+	}
+}
+
+/* The process ends after this, and frees what it has allocated. */
+static int lvs_list(const struct job_run *run, const char *text)
+{
+	struct cm_errmsg err;
+	struct listing_pass pass = {
+		.run = run, .tree = metadata_parse(text), .is_complete = true,
+		.verified = dm_hash_create(CMQ_LOGS_MAX),
+		.src = { .vg_name = run->vg->name, .err = &err,
+			 .mem = dm_pool_create("lvs", 4096) },
+	};
+
+	if (!pass.tree || !pass.verified || !pass.src.mem)
+		return -ENOMEM;
+	if (!mir_src_open(&pass.src, pass.tree) && pass.src.lvs)
+		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
+			lv_tell(&pass, lv);
+	strangers_verify(&pass);
+	job_tell("", (struct fact){ .type = FACT_LVS_END });
+	return pass.is_complete ? 0 : -EAGAIN;
+}
+
+int job_metadata(struct job_run *run)
+{
+	static struct metadata_view view;
+	const struct model_vg *vg = run->vg;
+	struct fact fact = { .type = FACT_COPIES };
+	const struct model_pv *pv;
+	char path[PV_PATH_BYTES];
+	struct alarm alarm;
+
+	metadata_view_init(&view, vg->name, vg->uuid, vg->pvs_hash);
+	dm_list_iterate_items(pv, &vg->pvs) {
+		pv_path(pv, path);
+		if (*pv->uuid && !pv->sum.is_hung &&
+		    metadata_copies_add(&view.copies, pv->uuid, path))
+			return -ENOMEM;
+	}
+	(void)metadata_view_refresh(&view);
+	fact.copies.newest_stamp = view.newest ? view.newest->stamp : 0;
+	fact.copies.are_in_doubt = !view.newest || view.has_other_pvs || view.fork ||
+				   alarm_find_in_vg(ALARM_METADATA_FORKED, vg->name, &alarm);
+	job_tell("", fact);
+	if (!view.newest)
+		return 0;
+	marks_notice_commit(vg->name, vg->uuid, view.newest->text);
+	return lvs_list(run, view.newest->text);
+}
+
+int job_witness(struct job_run *run)
+{
+	return metadata_witness_store(run->vg->uuid);
+}
+
+/* ---- alarms whose LV or VG has left this node ---- */
+
+static void alarm_expire(void *ctx, const struct alarm *alarm)
+{
+	char vg[sizeof(alarm->lv)];
+	struct mir_live live;
+
+	(void)ctx;
+	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(alarm->lv, "/"), alarm->lv);
+	if ((!strcmp(alarm->kind, ALARM_METADATA_FORKED) && !vg_lockspace_instance(vg)) ||
+	    (!strcmp(alarm->kind, ALARM_TABLE_MISMATCH) &&
+	     !mirror_is_running(alarm->dm_uuid, &live)))
+		(void)alarm_clear(alarm->kind, alarm->dm_uuid);
+}
+
+int job_expire(struct job_run *run)
+{
+	alarm_each(NULL, alarm_expire, run);
+	return 0;
+}

@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * runner.c - a job is forked without an exec, so that hundreds can start at once, each with a copy
+ * of the model. Its output passes through the monitor, whose end clvmd therefore notices even while
+ * a job hangs.
+ */
+#include "daemons/clvmd/monitor/runner.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/hash.h"
+#include "daemons/clvmd/monitor/jobs.h"
+#include "lib/device/dmdev.h"
+#include "lib/lvm/reap.h"
+
+#define URGENT_NICE (-18)	/* as LVM while devices are suspended */
+
+static const struct {
+	enum {
+		IN_MAIN_LOOP,	/* it needs the cluster */
+		IN_MONITOR,	/* it cannot block */
+		IN_CHILD,
+		IN_URGENT_CHILD	/* writers wait for it */
+	} place;
+	job_fn *run;
+} kinds[JOB_KIND_COUNT] = {
+	[JOB_RELOAD]	   = { IN_URGENT_CHILD, job_reload },
+	[JOB_CLEANUP]	   = { IN_CHILD, job_cleanup },
+	[JOB_REFRESH]	   = { IN_MAIN_LOOP, NULL },
+	[JOB_REWRITE]	   = { IN_MAIN_LOOP, NULL },
+	[JOB_REPAIR]	   = { IN_MAIN_LOOP, NULL },
+	[JOB_END_MOVE]	   = { IN_CHILD, job_end_move },
+	[JOB_EXTEND]	   = { IN_CHILD, job_extend },
+	[JOB_UNMOUNT]	   = { IN_CHILD, job_unmount },
+	[JOB_PRUNE]	   = { IN_CHILD, job_prune },
+	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
+	[JOB_PROBE]	   = { IN_CHILD, job_probe },
+	[JOB_FAIL_LEGS]	   = { IN_CHILD, job_fail_legs },
+	[JOB_TEST_LEGS]	   = { IN_CHILD, job_test_legs },
+	[JOB_SEARCH]	   = { IN_CHILD, job_search },
+	[JOB_METADATA]	   = { IN_CHILD, job_metadata },
+	[JOB_MARKS]	   = { IN_CHILD, job_marks },
+	[JOB_WITNESS]	   = { IN_CHILD, job_witness },
+	[JOB_MAP_FILTER]   = { IN_CHILD, job_map_filter },
+	[JOB_MAP_QUEUEING] = { IN_MONITOR, job_map_queueing },
+	[JOB_ERRORS]	   = { IN_CHILD, job_errors },
+	[JOB_REACHABLE]	   = { IN_CHILD, job_reachable },
+	[JOB_SETTINGS]	   = { IN_CHILD, job_settings },
+	[JOB_REDUNDANCY]   = { IN_CHILD, job_redundancy },
+	[JOB_STALLS]	   = { IN_MONITOR, job_stalls },
+	[JOB_EXPIRE]	   = { IN_MONITOR, job_expire },
+};
+
+/* From a child. A line of work_say() differs from the other two by its first byte. */
+union message {
+	char line[WORK_LINE_BYTES];
+	struct report {
+		char zero;
+		bool is_end;
+		pid_t pid;
+		int result;
+		union {
+			struct fact fact;
+			struct cm_errmsg note;
+		};
+	} report;
+};
+
+enum { MONITOR_END, CHILD_END };
+static int channel[2];
+
+int runner_open(int *fd)
+{
+	struct cm_errmsg err;
+
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel))
+		return -errno;
+	*fd = channel[MONITOR_END];
+	/* Writers wait for this process, and memory fills up with their dirty pages. */
+	if (work_protect(&err))
+		work_say("log the monitor may stall when memory is short: %s", err.text);
+	/* Otherwise the last reloads wait behind the udev workers that the first ones start. */
+	(void)setpriority(PRIO_PROCESS, 0, URGENT_NICE);
+	return 0;
+}
+
+/* ---- in a child ---- */
+
+static void report_send(struct report *report)
+{
+	report->pid = getpid();
+	(void)!write(channel[CHILD_END], report, sizeof(*report));
+}
+
+void job_tell(const char *uuid, struct fact fact)
+{
+	(void)snprintf(fact.uuid, sizeof(fact.uuid), "%s", uuid);
+	report_send(&(struct report){ .fact = fact });
+}
+
+/* LVM and other slow work must not inherit what is meant for the I/O path. */
+static void urgency_drop(void)
+{
+	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+	sigset_t none;
+
+	(void)!write(fd, "0", 1);
+	(void)close(fd);
+	(void)sigemptyset(&none);
+	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+	(void)setpriority(PRIO_PROCESS, 0, 0);
+}
+
+static _Noreturn void child_main(struct job_run *run)
+{
+	struct report end = { .is_end = true };
+
+	(void)close(channel[MONITOR_END]);
+	(void)dup2(channel[CHILD_END], STDOUT_FILENO);
+	/* The rest of work_protect() is inherited, and the monitor keeps the code in memory. */
+	if (kinds[run->job->kind].place == IN_URGENT_CHILD)
+		(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+	else
+		urgency_drop();
+	end.result = kinds[run->job->kind].run(run);
+	end.note = run->note;
+	reap_hung_wait();	/* or each run would add a hung LVM */
+	report_send(&end);
+	dmdev_udev_wait(&run->cookie);
+	_exit(0);
+}
+
+/* ---- in the monitor ---- */
+
+static void finish(struct model *model, struct job *job, int result, const char *note)
+{
+	uint64_t hash = cm_hash64(0, note, strlen(note));
+
+	if (*note && (!result || hash != job->note_hash))
+		work_say("log %s", note);
+	job->note_hash = hash;
+	job->pid = 0;
+	planner_job_ended(model, job, result, cm_clock_ms());
+}
+
+static void launch(struct model *model, struct job *job)
+{
+	struct job_run run = { .model = model, .job = job, .object = job->object };
+
+	job->state = JOB_RUNNING;
+	if (kinds[job->kind].place == IN_MAIN_LOOP) {
+		work_say("%s %d %s", job_limits[job->kind].name, job->option, run.lv->dm_uuid);
+	} else if (kinds[job->kind].place == IN_MONITOR) {
+		finish(model, job, kinds[job->kind].run(&run), run.note.text);
+	} else {
+		job->pid = fork();
+		if (!job->pid)
+			child_main(&run);
+		if (job->pid < 0)
+			finish(model, job, -errno, "cannot start a job: fork has failed");
+	}
+}
+
+/* A child that hangs in the kernel keeps its job until it has gone. */
+static void overdue_kill(struct model *model, struct job *job)
+{
+	work_say("log a %s job has not ended within %u s", job_limits[job->kind].name,
+		 job_limits[job->kind].deadline_s);
+	job->state = JOB_KILLED;
+	if (job->pid)
+		(void)kill(job->pid, SIGKILL);
+	else
+		finish(model, job, -ETIMEDOUT, "");
+}
+
+void runner_dispatch(struct model *model)
+{
+	struct job *job, *next;
+
+	(void)fflush(stdout);	/* a child would print it again */
+	dm_list_iterate_items_safe(job, next, &model->running) {
+		if (job->state == JOB_STARTING)
+			launch(model, job);
+		else if (job->state == JOB_OVERDUE)
+			overdue_kill(model, job);
+	}
+}
+
+static struct job *job_of(struct model *model, pid_t pid)
+{
+	struct job *job;
+
+	dm_list_iterate_items(job, &model->running)
+		if (job->pid == pid)
+			return job;
+	return NULL;
+}
+
+static void messages_read(struct model *model)
+{
+	union message message;
+	ssize_t len;
+
+	while ((len = recv(channel[MONITOR_END], &message, sizeof(message), MSG_DONTWAIT)) > 0) {
+		const struct report *report = &message.report;
+		struct job *job = report->zero ? NULL : job_of(model, report->pid);
+
+		if (report->zero)
+			work_say("%.*s", (int)len - 1, message.line);
+		else if (job && report->is_end)
+			finish(model, job, report->result, report->note.text);
+		else if (job)
+			planner_fact(model, job, &report->fact);
+	}
+}
+
+void runner_collect(struct model *model)
+{
+	for (;;) {
+		pid_t pid = waitpid(-1, NULL, WNOHANG);
+		struct job *job;
+
+		messages_read(model);	/* a child's report comes before its exit */
+		if (pid <= 0)
+			return;
+		job = job_of(model, pid);
+		if (job)
+			finish(model, job, -ECHILD, "a job of the monitor has died");
+	}
+}
+
+void runner_answered(struct model *model, const char *name, const struct model_lv *lv, int result)
+{
+	struct job *job, *next;
+
+	dm_list_iterate_items_safe(job, next, &model->running)
+		if (job->object == lv && !strcmp(job_limits[job->kind].name, name))
+			finish(model, job, result, "");
+}

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* facts.c - enters what jobs have found in the model. */
+#include <string.h>
+
+#include "daemons/clvmd/planner/rules.h"
+
+static void pv_probed(struct model_pv *pv, const struct fact *fact, uint64_t at_ms)
+{
+	pv->found = fact->probe;
+	pv->found_ms = at_ms;
+}
+
+/* A missing PV keeps its device, because that is where it usually returns. */
+static void pv_listed(struct model_vg *vg, const struct fact *fact, uint64_t at_ms)
+{
+	struct model_pv *pv = model_pv_get(vg, fact->dev, fact->uuid);
+
+	if (!pv)
+		return;
+	memcpy(pv->uuid, fact->uuid, sizeof(pv->uuid));
+	pv->is_missing = !fact->dev;
+	pv->listed_ms = at_ms;
+}
+
+static void vg_listed(struct model_vg *vg, const struct fact *fact, uint64_t at_ms)
+{
+	struct model_pv *pv;
+
+	memcpy(vg->uuid, fact->uuid, sizeof(vg->uuid));
+	vg->pvs_hash = fact->pvs_hash;
+	dm_list_iterate_items(pv, &vg->pvs)
+		if (pv->listed_ms != at_ms)
+			pv->uuid[0] = '\0';
+}
+
+static void copies_read(struct model_vg *vg, const struct fact *fact)
+{
+	vg->newest_stamp = fact->copies.newest_stamp;
+	vg->is_in_doubt = fact->copies.are_in_doubt;
+}
+
+static void lv_listed(struct model *model, const struct job *job, const struct fact *fact)
+{
+	struct model_lv *lv = model_lv_get(model, job->object, fact->uuid);
+
+	if (!lv)
+		return;
+	if (!lv_may_have_devices(lv))	/* the VG may have been renamed */
+		lv->vg = job->object;
+	lv->listing = fact->listing;
+	lv->listed_ms = job->started_ms;
+}
+
+static void unlisted_forget(struct model *model, const struct job *job)
+{
+	struct model_lv *lv;
+
+	dm_list_iterate_items(lv, &model->lvs)
+		if (lv->vg == job->object && lv->listed_ms != job->started_ms)
+			lv->listed_ms = lv->listing.verified = 0;
+}
+
+void planner_fact(struct model *model, const struct job *job, const struct fact *fact)
+{
+	struct model_lv *lv = model_lv_find(model, fact->uuid);
+
+	switch (fact->type) {
+	case FACT_PROBE:
+		pv_probed(job->object, fact, job->started_ms);
+		break;
+	case FACT_PV:
+		pv_listed(job->object, fact, job->started_ms);
+		break;
+	case FACT_VG:
+		vg_listed(job->object, fact, job->started_ms);
+		break;
+	case FACT_COPIES:
+		copies_read(job->object, fact);
+		break;
+	case FACT_LV:
+		lv_listed(model, job, fact);
+		break;
+	case FACT_LVS_END:
+		unlisted_forget(model, job);
+		break;
+	case FACT_LEG:
+		if (lv)
+			leg_tested(lv, fact, job->started_ms);
+		break;
+	case FACT_ERRORS:
+		if (!lv)
+			break;
+		lv->errors.kind = fact->errors;
+		lv->errors.input = lv->errors.asked;
+		lv->errors.seen_ms = job->started_ms;
+		break;
+	case FACT_SETTINGS:
+		model->lvm = fact->settings;
+	}
+}

@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * model.h - what this node knows of its VGs, their PVs and their LVs, active or not. Pure.
+ *
+ * The monitor writes what it observes, jobs report facts (planner.h), and the rules keep their own
+ * state here. All times are of one monotonic clock, which starts above 0. An observation carries
+ * the time at which it was requested, so a rule can tell that it is newer than the end of a job.
+ */
+#ifndef CM_CLVMD_MODEL_H
+#define CM_CLVMD_MODEL_H
+
+#include "daemons/clvmd/common/record.h"
+#include "daemons/clvmd/planner/job.h"
+#include "lib/format/legs_status.h"
+#include "lib/lvm/autoextend.h"
+
+#define MODEL_UUID_BYTES	39U
+#define MODEL_SUBS_MAX		(2 * LEGS_MAX)
+#define MODEL_PLAIN_LOG		(1U << LEGS_MAX)	/* in a mask of legs: a log of format 1 */
+
+struct model_vg {
+	struct dm_list list, pvs;
+	char name[CVW_NAME_BYTES];
+	uint64_t lockspace;		/* its instance; 0 = not started */
+	bool has_marks;			/* or may have (marks.h) */
+	/* From LVM */
+	char uuid[MODEL_UUID_BYTES];	/* "" = not found yet */
+	uint64_t pvs_hash;
+	/* From the PVs */
+	uint64_t newest_stamp;
+	bool is_in_doubt;		/* the PVs hold what only LVM can explain */
+	/* Summed up over its LVs in each pass */
+	struct vg_summary {
+		uint32_t lv_count;
+		bool is_used, has_origin, has_stale;
+		uint64_t tables, leg_states, lost_legs;	/* hashes */
+	} sum;
+	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
+	struct job search, metadata, marks, witness;
+};
+
+/* A PV that LVM lists, a device below an active mirror, or usually both. */
+struct model_pv {
+	struct dm_list list;
+	struct model_vg *vg;
+	dev_t dev;			/* the last known one; 0 = none */
+	uint32_t area_count;
+	/* From LVM */
+	char uuid[MODEL_UUID_BYTES];	/* "" = it is not listed */
+	bool is_missing;
+	uint64_t listed_ms;
+	/* From the last probe */
+	struct pv_probe {
+		bool is_unreadable;
+		char label[MODEL_UUID_BYTES];
+		uint64_t stamp;		/* of its metadata */
+	} found;
+	uint64_t found_ms;
+	/* Derived in each pass */
+	struct pv_summary {
+		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
+		bool is_pathless, queues, is_needed;
+	} sum;
+	struct job probe, fail_legs, test_legs;
+};
+
+/* What an active mirror has on one PV. */
+struct model_area {
+	struct model_pv *pv;
+	uint32_t images, logs;		/* masks of legs */
+};
+
+/* An LV as the metadata has it. */
+struct lv_listing {
+	char name[CVW_NAME_BYTES];
+	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
+	uint32_t snapshot_count, legs, legs_wanted;
+	uint64_t verified;		/* a hash of what was last compared with its tables */
+};
+
+enum table_errors { ERRORS_NONE, ERRORS_READ, ERRORS_BAD_SECTORS, ERRORS_WRITE };
+enum move_verdict { MOVE_WAIT, MOVE_FINISH, MOVE_ABORT };
+
+/* Of what can be wanted again although it has succeeded. */
+struct pace {
+	uint64_t next_ms;
+	uint32_t wait_ms;
+};
+
+struct model_lv {
+	struct dm_list list;
+	struct model_vg *vg;
+	char dm_uuid[CVW_DM_UUID_BYTES];
+	struct lv_listing listing;
+	uint64_t listed_ms;		/* 0 = it is not in the metadata */
+
+	/* From the files of record.h */
+	struct record record;		/* phase 0 = none */
+	uint64_t generation, changed_ms;
+	bool is_changing, is_origin, is_frozen, is_lock_outdated;
+	bool has_reload_marker, has_reload_error;
+	uint32_t snapshot_count;
+
+	/* From device-mapper */
+	dev_t dev, data_dev, sub[MODEL_SUBS_MAX];
+	uint32_t event_nr;		/* of the data device */
+	uint64_t serial;		/* counts the changes of its record and its devices */
+	bool has_leg_states;
+	uint32_t images, table_legs;	/* masks: all data legs, and those that the table reads */
+	uint32_t area_count;
+	struct model_area *area;
+	bool are_files_stale, are_tables_stale;	/* the monitor has to read them again */
+
+	/* From cmirrord and csnapd */
+	struct cml_legs_status legs;
+	uint64_t legs_ms;
+	struct lv_log {
+		bool is_active, is_copied, is_synced, wants_refresh;
+		bool has_failed_leg, has_failed_leg_anywhere;
+		uint32_t rank;		/* the number of lower nodes that run it */
+	} log;
+	struct lv_store {
+		uint64_t seen_ms;	/* 0 = it is not an attached snapshot */
+		bool is_served_here, is_invalid;
+		struct store_usage usage;
+	} store;
+
+	/* The state of the rules */
+	struct {
+		enum table_errors kind;
+		uint64_t seen_ms, input, asked;	/* asked: the input of the running job, or 0 */
+	} errors;
+	struct {
+		uint64_t gen, gen_ms, tested_ms[LEGS_MAX];
+		uint32_t reachable, reported;	/* masks of failed legs */
+		bool is_report_due, is_reporting;
+	} failed;
+	struct {
+		uint64_t lost_ms, lost_due_ms, degraded_due_ms;
+		uint32_t legs;
+	} fault;
+	struct {
+		enum move_verdict verdict;
+		uint64_t extents, due_ms;
+	} move;
+	struct pace refresh_pace, heal_pace, rewrite_pace;
+
+	struct job reload, cleanup, rewrite, extend, unmount, prune, relock;
+	struct job refresh;		/* option: no writer waits for it */
+	struct job repair;		/* option: likewise */
+	struct job end_move;		/* option: abort it */
+};
+
+/* A multipath map, while it has no path or clvmd has turned off its queueing. */
+struct model_map {
+	struct dm_list list;
+	char name[CVW_NAME_BYTES];
+	dev_t dev;
+	uint64_t seen_ms;
+	bool has_path, queues, is_failing;
+	uint32_t pv_count;
+	struct model_pv **pv;		/* those that lie on it */
+	/* The state of the rules */
+	uint64_t due_ms;
+	bool has_mirror, is_needed;
+	struct job filter;		/* succeeds if LVM scans it and the system can spare it */
+	struct job queueing;		/* option: turn it on */
+};
+
+struct lvm_settings {
+	bool is_monitoring, replaces_legs;
+	struct autoextend_policy autoextend;
+};
+
+struct model {
+	struct dm_list vgs, lvs, maps, running;
+	struct dm_hash_table *by_uuid, *by_log;
+	/* From cmirror.conf and lvm.conf */
+	uint32_t no_path_timeout_s, repair_delay_s;
+	bool is_repair_delay_set;
+	struct lvm_settings lvm;
+	/* Observed */
+	bool has_cmirrord, is_quorate, has_stall, has_redundancy_alarm;
+	uint32_t nodeid, rank;		/* rank: the number of lower nodes */
+	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
+	uint64_t logs_ms;		/* likewise the logs */
+	uint64_t uevents, cluster_changes, witness_generation;
+	struct job errors, reachable, settings, redundancy, stalls, expire;
+};
+
+/* 0 or -ENOMEM. */
+int model_init(struct model *model) CM_MUST_CHECK;
+void model_free(struct model *model);
+
+/* These find an object or add it. NULL: no memory, and the next poll tries again. */
+struct model_vg *model_vg_get(struct model *model, const char *name);
+struct model_lv *model_lv_get(struct model *model, struct model_vg *vg, const char *dm_uuid);
+struct model_map *model_map_get(struct model *model, const char *name);
+/* By @dev, or by @uuid if @dev is 0. */
+struct model_pv *model_pv_get(struct model_vg *vg, dev_t dev, const char *uuid);
+
+struct model_lv *model_lv_find(const struct model *model, const char *dm_uuid);
+struct model_lv *model_lv_by_log(const struct model *model, const char *log_uuid);
+void model_record_set(struct model *model, struct model_lv *lv, const struct record *record);
+void model_areas_clear(struct model_lv *lv);
+void model_area_add(struct model_lv *lv, dev_t dev, uint32_t images, uint32_t logs);
+void model_map_link(struct model_map *map, struct model_pv *pv);
+/* Removes what is gone and has no running job, and begins each VG's summary. */
+void model_collect(struct model *model);
+
+static inline bool lv_is_active(const struct model_lv *lv)
+{
+	return lv->record.phase == RECORD_ACTIVE;
+}
+
+/* Also while it is being activated, changed or deactivated. */
+static inline bool lv_may_have_devices(const struct model_lv *lv)
+{
+	return lv->record.phase && lv->record.phase != RECORD_DOWN &&
+	       lv->record.phase != RECORD_UNLOCKING;
+}
+
+#endif

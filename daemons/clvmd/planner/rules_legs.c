@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* rules_legs.c - probes each PV, and looks at its legs only if that contradicts their states. */
+#include <stdlib.h>
+
+#include "daemons/clvmd/planner/rules.h"
+
+#define PROBE_MS	5000U
+#define PROBE_FAST_MS	2000U
+#define SETTLE_MS	1000U	/* after a failure, the reloads come first */
+
+uint32_t legs_awaited(const struct model_lv *lv)
+{
+	if (!lv_is_active(lv) || !lv->legs.states.gen)
+		return 0;
+	return leg_set_all(&lv->legs.set) & ~lv->legs.states.live & ~lv->legs.states.offline;
+}
+
+uint32_t legs_lost(const struct model_lv *lv)
+{
+	/* The last current leg never fails, but its PV can return on another device too. */
+	if (lv_is_active(lv) && (lv->legs.is_cut_off || lv->reload.failures))
+		return leg_set_all(&lv->legs.set) & ~lv->legs.states.offline;
+	return legs_awaited(lv) & ~lv->failed.reachable;
+}
+
+uint32_t legs_live_on(const struct model_lv *lv, const struct model_pv *pv)
+{
+	uint32_t logs = legs_are_several(lv->legs.set.logs) ? lv->legs.set.logs : 0;
+
+	for (uint32_t i = 0; lv_is_active(lv) && i < lv->area_count; i++)
+		if (lv->area[i].pv == pv)
+			return (lv->area[i].images | (lv->area[i].logs & logs)) &
+			       lv->legs.states.live;
+	return 0;
+}
+
+/* The first PV of a failed leg, if all its PVs have answered since the failure. */
+static struct model_pv *leg_tester(const struct model_lv *lv, uint32_t nr)
+{
+	struct model_pv *first = NULL;
+
+	for (uint32_t i = lv->area_count; i--;) {
+		if (!((lv->area[i].images | lv->area[i].logs) & leg_bit(nr)))
+			continue;
+		first = lv->area[i].pv;
+		if (first->found.is_unreadable || first->sum.is_hung ||
+		    first->found_ms < lv->failed.gen_ms + SETTLE_MS)
+			return NULL;
+	}
+	return first;
+}
+
+void rule_failed_legs(struct plan *plan, struct model_lv *lv)
+{
+	uint32_t awaited = legs_awaited(lv);
+
+	if (lv->failed.gen != lv->legs.states.gen) {
+		lv->failed.gen = lv->legs.states.gen;
+		lv->failed.gen_ms = plan->schedule.now_ms;
+	}
+	for (uint32_t i = 0; i < lv->area_count; i++) {
+		struct model_pv *pv = lv->area[i].pv;
+
+		pv->sum.has_live_leg |= legs_live_on(lv, pv) != 0;
+		pv->sum.has_failed_leg |= ((lv->area[i].images | lv->area[i].logs) & awaited) != 0;
+	}
+	for_each_leg(nr, awaited) {
+		struct model_pv *pv = leg_tester(lv, nr);
+
+		if (pv)
+			pv->sum.has_leg_to_test = true;
+		else
+			lv->failed.reachable &= ~leg_bit(nr);
+	}
+	lv->failed.reachable &= awaited;
+	lv->failed.reported &= awaited;
+	lv->failed.is_report_due |= lv->failed.reachable != lv->failed.reported;
+	plan->has_report |= lv->failed.is_report_due;
+}
+
+void rule_probe(struct plan *plan, struct model_pv *pv)
+{
+	/* Plain LVM can free a snapshot's extents, which only the metadata shows. */
+	uint64_t every_ms = pv->sum.has_failed_leg || pv->vg->sum.has_origin ? PROBE_FAST_MS :
+									       PROBE_MS;
+	struct job *next = pv->found.is_unreadable ? &pv->fail_legs : &pv->test_legs;
+
+	if (!pv->dev)
+		return;
+	if ((pv->found.is_unreadable ? pv->sum.has_live_leg : pv->sum.has_leg_to_test) &&
+	    pv->found_ms > next->started_ms)
+		(void)job_start_at(&plan->schedule, next, 0);
+	/* In step, so that one commit shows on all PVs at once. */
+	(void)job_start_at(&plan->schedule, &pv->probe,
+			   pv->probe.ended_ms ? (pv->probe.ended_ms / every_ms + 1) * every_ms : 0);
+}
+
+struct candidate {
+	const struct model_lv *lv;
+	uint32_t nr;
+	bool is_known;		/* to work, also by cmirrord */
+};
+
+static int candidate_compare(const void *left, const void *right)
+{
+	const struct candidate *a = left, *b = right;
+	uint64_t a_ms = a->lv->failed.tested_ms[a->nr], b_ms = b->lv->failed.tested_ms[b->nr];
+
+	return a->is_known != b->is_known ? a->is_known - b->is_known :
+					    (a_ms > b_ms) - (a_ms < b_ms);
+}
+
+void legs_test_each(const struct model *model, const struct model_pv *pv, leg_test_fn *test,
+		    void *ctx)
+{
+	struct candidate *all = calloc((size_t)pv->area_count * LEGS_MAX + 1, sizeof(*all));
+	const struct model_lv *lv;
+	size_t count = 0;
+
+	if (!all)
+		return;
+	dm_list_iterate_items(lv, &model->lvs)
+		for_each_leg(nr, legs_awaited(lv))
+			if (leg_tester(lv, nr) == pv)
+				all[count++] = (struct candidate){
+					lv, nr, (lv->failed.reachable & leg_bit(nr)) &&
+						lv->legs.unreached_by[nr] != model->nodeid };
+	qsort(all, count, sizeof(*all), candidate_compare);
+	for (size_t i = 0; i < count; i++)
+		if (!test(ctx, all[i].lv, all[i].nr) || all[i].is_known)
+			break;
+	free(all);
+}
+
+void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms)
+{
+	lv->failed.tested_ms[fact->leg.nr] = at_ms;
+	lv->failed.reachable &= ~leg_bit(fact->leg.nr);
+	/* In a later generation the leg may have returned and failed again. */
+	if (!fact->leg.works || fact->leg.gen != lv->legs.states.gen)
+		return;
+	lv->failed.reachable |= leg_bit(fact->leg.nr);
+	lv->failed.is_report_due = true;
+}
+
+void rule_reachable(struct plan *plan)
+{
+	struct job *job = &plan->model->reachable;
+	struct model_lv *lv;
+
+	if (!(plan->has_report || job->failures) || !job_start_at(&plan->schedule, job, 0))
+		return;
+	dm_list_iterate_items(lv, &plan->model->lvs) {
+		lv->failed.is_reporting = legs_awaited(lv) &&
+			(lv->failed.is_report_due || (lv->failed.is_reporting && job->failures));
+		lv->failed.reported = lv->failed.reachable;
+		lv->failed.is_report_due = false;
+	}
+}

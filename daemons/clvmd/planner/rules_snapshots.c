@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* rules_snapshots.c - what dmeventd does for LVM's snapshots, and the guards against plain LVM. */
+#include "daemons/clvmd/planner/rules.h"
+
+#define REPEAT_MS 3000U
+
+void rule_store(struct plan *plan, struct model_lv *lv)
+{
+	const struct store_usage *usage = &lv->store.usage;
+	bool is_filling = lv->store.is_served_here &&
+			  usage->used_sect * 100 > usage->store_sect * AUTOEXTEND_THRESHOLD_MIN;
+	bool is_unusable = lv->store.is_invalid && lv->dev;
+	const struct lvm_settings *lvm;
+
+	if (!is_unusable || lv->unmount.failures)
+		lv->unmount.input = 0;
+	if (!is_filling && (!is_unusable || lv->unmount.input))
+		return;
+	lvm = plan_settings(plan);
+	if (!lvm || !lvm->is_monitoring)
+		return;
+	if (is_unusable)
+		lv->unmount.input = job_start_at(&plan->schedule, &lv->unmount, 0);
+	else if (lv->store.seen_ms > lv->extend.ended_ms &&
+		 autoextend_size_sect(&lvm->autoextend, usage))
+		(void)job_start_at(&plan->schedule, &lv->extend, 0);
+}
+
+/*
+ * A snapshot has no lock in LVM, so plain lvremove or vgreduce can free its extents while the
+ * server still writes to them. And lvmlockd may purge the origins' locks when it restarts.
+ */
+void rule_origin(struct plan *plan, struct model_lv *lv)
+{
+	if (!lv_is_active(lv) || !lv->is_origin || lv->is_changing)
+		return;
+	if (lv->is_lock_outdated)
+		(void)job_start_at(&plan->schedule, &lv->relock, lv->relock.ended_ms + REPEAT_MS);
+	/* Metadata from before our own last change would lack a new snapshot too. */
+	if (lv->listed_ms > lv->changed_ms && lv->listing.is_understood &&
+	    lv->listing.snapshot_count < MAX(lv->snapshot_count, 1))
+		(void)job_start_at(&plan->schedule, &lv->prune, lv->prune.ended_ms + REPEAT_MS);
+}

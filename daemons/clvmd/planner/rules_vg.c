@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * rules_vg.c - when a VG's metadata is read, and when LVM runs on it. Plain LVM commits without an
+ * event, so the probes of the PVs stand in for one.
+ */
+#include <string.h>
+
+#include "daemons/clvmd/planner/rules.h"
+
+#define SEARCH_DELAY_MS		2000U	/* the reloads come first */
+#define SEARCH_GAP_MS		3000U
+#define SEARCH_LEGS_MS		15000U
+#define RECHECK_MS		30000U
+#define BACKSTOP_MS		300000U
+#define PER_LV_MS		1000U
+#define METADATA_DELAY_MS	200U	/* for the probes of the other PVs */
+#define TABLES_GAP_MS		5000U
+#define MARKS_DELAY_MS		500U
+#define TURN_MS			2000U	/* for each lower node */
+#define COMMITS_QUIET_MS	6000U	/* longer than between two probes */
+#define YIELD_MAX_MS		20000U
+
+static uint64_t hash_text(uint64_t hash, const char *text)
+{
+	return cm_hash64(hash, text, strlen(text));
+}
+
+void vg_summarize(struct plan *plan, struct model_lv *lv)
+{
+	const struct cml_legs_status *legs = &lv->legs;
+	struct vg_summary *sum = &lv->vg->sum;
+	uint64_t id;
+
+	if (lv->listed_ms && lv->listing.legs < lv->listing.legs_wanted)
+		plan->redundancy_input += hash_text(lv->listing.legs, lv->listing.name);
+	if (!lv_is_active(lv))
+		return;
+	id = hash_text(0, lv->dm_uuid);
+	sum->has_origin |= lv->is_origin;
+	sum->tables += hash_add(id, lv->serial);
+	if (legs_lost(lv))
+		sum->lost_legs += hash_add(id, legs_lost(lv));
+	if (legs->set.count && !(legs->states.gen && legs->is_committed))
+		return;
+	sum->has_stale |= legs_behind(legs) != 0;
+	sum->leg_states += hash_add(hash_add(cm_hash64(id, &legs->set, sizeof(legs->set)),
+					     legs_behind(legs)), legs->states.live);
+}
+
+/* LVM takes longer with each LV, so this keeps its share of the processor constant. */
+static uint64_t lvm_period_ms(const struct model_vg *vg, uint64_t least_ms)
+{
+	return MIN(least_ms + (uint64_t)vg->sum.lv_count * PER_LV_MS, BACKSTOP_MS);
+}
+
+struct pv_survey {
+	uint64_t absent;	/* a hash of the PVs that are not where LVM had them; 0 = none */
+	uint64_t labels, stamps;
+};
+
+static struct pv_survey pvs_survey(const struct model_vg *vg)
+{
+	struct pv_survey survey = { 0, 0, 0 };
+	const struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &vg->pvs) {
+		uint64_t label = hash_text(hash_add(pv->dev, pv->found.is_unreadable),
+					   pv->found.label);
+
+		survey.labels += label + pv->sum.is_hung;
+		survey.stamps += pv->found.stamp;
+		if (*pv->uuid &&
+		    (pv->is_missing || (pv->found_ms && strcmp(pv->found.label, pv->uuid) != 0)))
+			survey.absent += label;
+	}
+	return survey;
+}
+
+/* Only LVM knows its filters, so only it can say which device is a PV now. */
+static void search_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
+{
+	struct cadence cadence = { vg->search.ended_ms ? SEARCH_DELAY_MS : 0, SEARCH_GAP_MS,
+				   BACKSTOP_MS };
+	uint64_t input = hash_add(1, vg->lockspace);
+
+	if (vg->sum.lost_legs || pvs->absent || vg->is_in_doubt ||
+	    (vg->search.ended_ms && !*vg->uuid)) {
+		input = hash_add(input + vg->sum.lost_legs + pvs->absent, plan->model->uevents);
+		input += vg->is_in_doubt ? hash_add(1, pvs->stamps) : 0;
+		cadence.period_ms = lvm_period_ms(vg, vg->sum.lost_legs ? SEARCH_LEGS_MS :
+									  RECHECK_MS);
+	}
+	(void)job_follow(&plan->schedule, &vg->search, input, cadence);
+}
+
+static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
+{
+	bool is_new = MAX(vg->stamps_ms, vg->search.ended_ms) > vg->metadata.started_ms;
+
+	(void)job_follow(&plan->schedule, &vg->metadata,
+			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables, vg->search.ended_ms),
+			 (struct cadence){ METADATA_DELAY_MS, is_new ? 0 : TABLES_GAP_MS, NEVER });
+}
+
+/* The nodes take turns, so that all but the first usually find nothing to do. */
+static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
+{
+	struct cadence cadence = { MARKS_DELAY_MS + (uint64_t)plan->model->rank * TURN_MS, 0,
+				   lvm_period_ms(vg, RECHECK_MS) };
+	uint64_t quiet_ms = vg->stamps_ms + COMMITS_QUIET_MS;
+	struct job *job = &vg->marks;
+
+	if (!vg->has_marks && !vg->sum.has_stale) {
+		job->input = job->changed_ms = job->ended_ms = job->failures = 0;
+		return;
+	}
+	/* While the metadata keeps changing, a lower node is probably at work. */
+	if (plan->model->rank && job->changed_ms && vg->stamps_ms > job->changed_ms)
+		cadence.delay_ms += MIN(quiet_ms - job->changed_ms,
+					lvm_period_ms(vg, YIELD_MAX_MS));
+	(void)job_follow(&plan->schedule, job,
+			 hash_add(vg->sum.leg_states + pvs->absent, vg->sum.lv_count), cadence);
+}
+
+void rule_vg(struct plan *plan, struct model_vg *vg)
+{
+	struct pv_survey pvs = pvs_survey(vg);
+
+	if (pvs.stamps != vg->stamps) {
+		vg->stamps = pvs.stamps;
+		vg->stamps_ms = plan->schedule.now_ms;
+	}
+	plan->redundancy_input += vg->lockspace;
+	search_plan(plan, vg, &pvs);
+	marks_plan(plan, vg, &pvs);
+	if (!*vg->uuid)
+		return;
+	metadata_plan(plan, vg, &pvs);
+	(void)job_follow(&plan->schedule, &vg->witness, plan->model->witness_generation,
+			 (struct cadence){ 0, TABLES_GAP_MS, BACKSTOP_MS });
+}

@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* commit_steps.c - see commit_steps.h. */
+#include "daemons/clvmd/transaction/commit_steps.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/metadata/work_vg.h"
+#include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/transaction/work_limits.h"
+#include "lib/lvm/archive.h"
+
+#define MAKE_NEXT	"\t;\t"	/* between two commands */
+
+static struct {
+	bool has_made;		/* temporary LVs */
+	char path[64];		/* of an edited text; "" = none */
+	char words[256];
+	struct lvm_size size;
+} commit;
+
+static void say_line(void *ctx, const char *text)
+{
+	(void)ctx;
+	work_say("line %s", text);
+}
+
+static int words_run(const struct work *w, bool is_test, struct cm_errmsg *err)
+{
+	/* What vgcfgrestore says of active volumes is not for those who know what they do. */
+	bool is_quiet = (is_test && !w->is_test) || *commit.path;
+	struct work_command command = {
+		.words = w->words, .config = w->config, .line = is_quiet ? NULL : say_line,
+		.trial = is_test ? &commit.size : NULL,
+	};
+
+	return work_vg_run(&command, err);
+}
+
+static int words_try(const struct work *w, struct cm_errmsg *err)
+{
+	return words_run(w, true, err);
+}
+
+/*
+ * New parts are ordinary LVs for a while, and only while the VG's lock is ours. So whoever else has
+ * it, and sees one, knows that it is of no use any more (work_sweep.c).
+ */
+static int parts_make(struct work *w, struct cm_errmsg *err)
+{
+	struct work_command command = { .config = w->config };
+	char *copy, *next;
+	int r = 0;
+
+	if (!w->make || !*w->make)
+		return 0;
+	/* t0: the change is taken back; t1: the sweep finds nothing; t2: we get the lock. */
+	if (work_order_waits()) {
+		cm_err_set(err, "the change was rolled back");
+		return -ECANCELED;
+	}
+	copy = next = strdup(w->make);
+	if (!copy)
+		return -ENOMEM;
+	commit.has_made = true;
+	while (!r && next) {
+		command.words = next;
+		next = strstr(next, MAKE_NEXT);
+		if (next) {
+			*next = '\0';
+			next += strlen(MAKE_NEXT);
+		}
+		r = work_vg_run(&command, err);
+	}
+	free(copy);
+	return r ? r : work_read_any(w, true, err);
+}
+
+/* Their names and extents may be wanted. If they stay, the change may succeed all the same. */
+static int strays_remove(struct work *w, struct cm_errmsg *err)
+{
+	if (!w->mir->stray_count || w->is_test)
+		return 0;
+	if (work_sweep(w, err))
+		work_say("log %s", err->text);
+	return work_read_any(w, true, err);
+}
+
+static int text_write(const char *text, struct cm_errmsg *err)
+{
+	size_t len = strlen(text);
+	FILE *file;
+
+	(void)snprintf(commit.path, sizeof(commit.path), "%s/edited.%ld", RECORD_DIR,
+		       (long)getpid());
+	file = fopen(commit.path, "we");
+	if (file && fwrite(text, 1, len, file) == len && !fclose(file))
+		return 0;
+	cm_err_set(err, "cannot write %s: %s", commit.path, cm_strerror(-errno));
+	return -EIO;
+}
+
+/*
+ * The command was run: from here on there is no way back, for the metadata may be others. What has
+ * to be known or written now is tried until it succeeds; all writers wait.
+ */
+void commit_retry_wait(const struct work *w, const struct cm_errmsg *err)
+{
+	static const struct timespec second = { .tv_sec = 1 };
+	static struct cm_errmsg last;
+
+	if (strcmp(last.text, err->text))
+		work_say("log %s/%s stays suspended everywhere, trying again: %s", w->vg, w->lv,
+			 err->text);
+	last = *err;
+	(void)nanosleep(&second, NULL);
+}
+
+void commit_reread(struct work *w, uint64_t seqno)
+{
+	struct cm_errmsg why;
+
+	while (work_read_disks(w, seqno, &why) && work_read_any(w, true, &why))
+		commit_retry_wait(w, &why);
+}
+
+int commit_allocate(struct work *w, struct cm_errmsg *err)
+{
+	int r = strays_remove(w, err);
+
+	return r ? r : parts_make(w, err);
+}
+
+void commit_deallocate(struct work *w)
+{
+	struct cm_errmsg ignored;
+
+	if (commit.has_made && work_sweep(w, &ignored))
+		work_say(WORK_LINE_STRAYS);
+}
+
+int commit_edit_set(struct work *w, const char *text, const char *edited, struct cm_errmsg *err)
+{
+	int r = text_write(edited, err);
+
+	if (!r && !w->is_test && !commit.has_made)	/* else lvcreate has archived */
+		r = archive_write(text, w->vg, w->lv, w->config, err);
+	if (r)
+		return r;
+	/* --force: stock lvm warns of thin pools, which are not what is changed. */
+	(void)snprintf(commit.words, sizeof(commit.words), "vgcfgrestore\t--force\t--file\t%s\t%s",
+		       commit.path, w->vg);
+	w->words = commit.words;
+	return 0;
+}
+
+void commit_edit_drop(void)
+{
+	if (*commit.path)
+		(void)unlink(commit.path);
+	commit.path[0] = '\0';
+}
+
+int commit_test(struct work *w, struct lvm_size *size, struct cm_errmsg *err)
+{
+	int r = work_limits_try(w, words_try, &commit.size, err);
+
+	*size = commit.size;
+	return r;
+}
+
+int commit_run(const struct work *w, struct cm_errmsg *err)
+{
+	return words_run(w, false, err);
+}

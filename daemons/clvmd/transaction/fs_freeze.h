@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * fs_freeze.h - freezes the file system on an LV for the length of a change.
+ *
+ * A freeze cannot be interrupted, and may wait for a repair that needs the worker's lock file. A
+ * child process therefore does it, and thaws when the worker says so or ends. It holds a lock on
+ * the file DM_UUID.frozen meanwhile, so a file without a lock shows that it was killed.
+ */
+#ifndef CM_CLVMD_FS_FREEZE_H
+#define CM_CLVMD_FS_FREEZE_H
+
+#include <stdbool.h>
+
+#include "base/assert.h"
+#include "base/err.h"
+
+/*
+ * On every node, before any of them freezes. GFS2 counts free blocks per node, and its freeze does
+ * not add them to the total that fsck checks. This has it do so repeatedly until fs_thaw(). Blocks
+ * that are allocated in the last moment can still be missing from it.
+ */
+void fs_freeze_prepare(const char *dm_uuid);
+/*
+ * Writes back the device's page cache, and freezes the file system if it is mounted writable here.
+ * One that the administrator has frozen stays so. Returns 0, -ETIMEDOUT or another errno.
+ */
+int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Only flushes the device, with the same time limit. Not during a freeze. */
+int fs_flush(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Ends this process's freeze, if any. A thaw needs I/O, so this does not wait for it. */
+void fs_thaw(const char *dm_uuid);
+/* Likewise for every freeze whose process was killed. */
+void fs_thaw_abandoned(void);
+/* Has a change kept the file system frozen for more than @ms? Reads only /run. */
+bool fs_is_frozen_for(const char *dm_uuid, unsigned int ms);
+bool fs_is_frozen(const char *dm_uuid);
+
+#endif

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_commit.c - the leader's own part in a change: the VG's lock, and the command that changes
+ * the metadata. The rules are those of the LV's kind (lv_kind.h).
+ *
+ *	prepare		VG lock ex; new parts; the command with --test		"ready 0"
+ *	"go"		every node has suspended the mirror: the command	"done 0"
+ *	anything else	the lock goes back, nothing has happened
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/common/vg_lockspace.h"
+#include "daemons/clvmd/metadata/work_vg.h"
+#include "daemons/clvmd/transaction/commit_steps.h"
+#include "daemons/clvmd/transaction/lv_kind.h"
+#include "daemons/clvmd/transaction/transaction.h"
+
+static const struct lv_kind *kind = &mirror_kind;
+
+/*
+ * t0: `lvreduce vg/data` waits for the operation lock; t1: that mirror is renamed, and another LV
+ * is called so; t2: all have suspended the mirror, and the command, which knows names only, reduces
+ * the other one. So the name has to be what it was when somebody typed it.
+ */
+static int find_by_name(struct work *w, struct cm_errmsg *err)
+{
+	char typed[CVW_NAME_BYTES];
+	int r;
+
+	memcpy(typed, w->lv, sizeof(typed));
+	r = work_read_any(w, false, err);
+	if (!r)
+		r = work_vg_lock(w, err);
+	if (r || !strcmp(typed, w->lv))
+		return r;
+	cm_err_set(err, "%s/%s has been renamed to %s meanwhile", w->vg, typed, w->lv);
+	return -ESTALE;
+}
+
+static int check_active(const struct work *w, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	int r = dmdev_info(w->dm_uuid, &info, err);
+
+	if (r || info.has_live_table)
+		return r;
+	cm_err_set(err, "%s/%s is not active on this node: run the command on a node where it is "
+		   "active", w->vg, w->lv);
+	return -ENODEV;
+}
+
+/* Only a mirror's log knows its users. Otherwise any member of the VG's lockspace may be one. */
+static int check_lockspace(const struct work *w, struct cm_errmsg *err)
+{
+	struct cmq_status users = { .member_count = 0 };
+	int r;
+
+	if ((!w->mir->is_plain && !*w->kind) || strcmp(w->mir->lock_type, "dlm"))
+		return 0;
+	r = vg_lockspace_members(w->vg, users.member, CMQ_NODES_MAX, &users.member_count, err);
+	return r ? r : work_check_view(w, &users, err);
+}
+
+static void release(bool is_committed)
+{
+	commit_edit_drop();
+	if (kind->commit->release)
+		kind->commit->release(is_committed);
+}
+
+static int commit_prepare(struct work *w, struct cm_errmsg *err)
+{
+	int r = lv_kind_for_change(w, &kind, err);
+
+	if (!r)
+		r = find_by_name(w, err);
+	if (!r)
+		r = check_active(w, err);
+	if (!r)
+		r = check_lockspace(w, err);
+	if (!r)
+		r = kind->commit->check(w, err);
+	if (!r)
+		r = commit_allocate(w, err);
+	if (!r)
+		r = kind->commit->prepare(w, err);
+	/* Memory that the command wants must not wait for writes to the mirror (hazard D10). */
+	if (!r)
+		r = work_protect(err);
+	if (!r)
+		return 0;
+	/* Later writers may be waiting for the VG's lock, and new parts are left to op_undo(). */
+	release(false);
+	commit_deallocate(w);
+	work_vg_unlock();
+	return r;
+}
+
+static int commit_go(struct work *w, struct cm_errmsg *err)
+{
+	bool is_synced = false;
+	int r = kind->commit->commit(w, &is_synced, err);
+
+	if (r)		/* released when that is said, and all are resumed: commit_settle() */
+		return r;
+	(void)snprintf(w->note, sizeof(w->note), "%d %llu", is_synced,
+		       (unsigned long long)w->mir->seqno);
+	release(true);
+	work_vg_unlock();
+	return 0;
+}
+
+static int commit_undo(struct work *w, struct cm_errmsg *err)
+{
+	(void)w;
+	(void)err;
+	release(false);
+	work_vg_unlock();
+	return 0;
+}
+
+/* Nothing is suspended any more: now udev may take its time. */
+static void commit_settle(void)
+{
+	if (kind->commit->settle)
+		kind->commit->settle();
+	release(false);
+	work_vg_unlock();
+}
+
+const struct work_ops work_commit_ops = {
+	.verb = "commit", .prepare = commit_prepare, .go = commit_go, .undo = commit_undo,
+	.settle = commit_settle,
+};

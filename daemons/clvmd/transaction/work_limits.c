@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/transaction/work_limits.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "daemons/clvmd/common/device_limits.h"
+#include "lib/lvm/lvm_here.h"
+
+/* ---- each node ---- */
+
+/* Returns 0 if the attribute cannot be read. */
+static uint64_t attr_read(dev_t dev, const char *attr)
+{
+	char path[128], text[32];
+	uint64_t value = 0;
+	FILE *file;
+
+	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(dev), minor(dev), attr);
+	file = fopen(path, "re");
+	if (!file)
+		return 0;
+	if (fgets(text, sizeof(text), file))
+		value = strtoull(text, NULL, 10);
+	(void)fclose(file);
+	return value;
+}
+
+static uint64_t sector_bytes(dev_t dev)
+{
+	return attr_read(dev, attr_read(dev, "partition") ? "../queue/logical_block_size" :
+							    "queue/logical_block_size");
+}
+
+static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t value)
+{
+	work_say(WORK_LINE_DEVICE "%s %s %" PRIu64 " %.255s", kind, pv->uuid, value,
+		 *pv->path == '/' ? pv->path : "-");
+}
+
+void work_limits_report(const struct work *w, struct mir_dev lv)
+{
+	uint64_t lv_sector_bytes = sector_bytes(makedev(lv.major, lv.minor));
+
+	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
+	for (uint32_t i = 0; i < w->pvs->count; i++) {
+		const struct vgtext_pv *pv = &w->pvs->pv[i];
+		struct stat st;
+
+		if (*pv->path != '/' || stat(pv->path, &st)) {
+			entry_say("missing", pv, 0);
+			continue;
+		}
+		if (attr_read(st.st_rdev, "size") < pv->end_sect)
+			entry_say("size", pv, attr_read(st.st_rdev, "size"));
+		if (sector_bytes(st.st_rdev) > lv_sector_bytes)
+			entry_say("sector", pv, sector_bytes(st.st_rdev));
+		if (attr_read(st.st_rdev, "ro"))
+			entry_say("read-only", pv, 0);
+	}
+}
+
+/* ---- the leader ---- */
+
+static int use_check(const struct work *w, const struct device_use *use, struct cm_errmsg *err)
+{
+	const char *limits = w->limits ? w->limits : "";
+	int r = device_limits_check_current(limits, vgtext_pvs_hash(w->pvs), err);
+
+	return r ? r : device_limits_check(limits, use, err);
+}
+
+static bool has_sub(const struct mir *mir, const struct mir_sub *sub)
+{
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (!strcmp(mir_sub_at(mir, i)->uuid, sub->uuid))
+			return true;
+	return false;
+}
+
+static int sub_check(const struct work *w, const struct mir_sub *sub, bool is_log,
+		     struct cm_errmsg *err)
+{
+	int r = 0;
+
+	if (has_sub(w->mir, sub))
+		return 0;
+	for (const struct mir_seg *seg = sub->seg; !r && seg < sub->seg + sub->seg_count; seg++) {
+		for (uint32_t i = 0; !r && i < seg->area_count; i++) {
+			struct device_use use = {
+				.pv_uuid = seg->area[i].pv_uuid, .path = seg->area[i].pv_device,
+				.end_sect = seg->area[i].off_sect + seg->len_sect / seg->area_count,
+				.is_log = is_log,
+			};
+
+			r = use_check(w, &use, err);
+		}
+	}
+	return r;
+}
+
+int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
+		r = sub_check(w, mir_sub_at(next, i), i >= next->leg_count, err);
+	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
+		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
+			r = sub_check(w, &next->snapshot[i].store, false, err);
+	return r;
+}
+
+static int pv_check(const struct work *w, const struct vgtext_pv *pv, uint64_t end_sect,
+		    struct cm_errmsg *err)
+{
+	struct device_use use = { .pv_uuid = pv->uuid, .path = pv->path, .end_sect = end_sect };
+
+	return use_check(w, &use, err);
+}
+
+struct allocations {
+	const struct work *work;
+	uint32_t count;
+	int refusal;
+	struct cm_errmsg err;
+};
+
+static void allocation_check(void *ctx, const char *message)
+{
+	struct allocations *seen = ctx;
+	const struct vgtext_pvs *pvs = seen->work->pvs;
+	struct lvm_allocation area;
+	struct stat want, have;
+
+	if (seen->refusal || !lvm_said_allocation(message, &area) || stat(area.path, &want))
+		return;
+	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
+		if (*pv->path != '/' || stat(pv->path, &have) || have.st_rdev != want.st_rdev)
+			continue;
+		seen->count++;
+		seen->refusal = pv_check(seen->work, pv,
+					 pv->start_sect + area.end_extent * pvs->extent_sect,
+					 &seen->err);
+	}
+}
+
+static bool repair_without_replacement(struct work *w, const struct cm_errmsg *reason)
+{
+	static char config[4096];
+
+	if (!w->has_new_legs || !strstr(w->words, "\t--repair") ||
+	    snprintf(config, sizeof(config), "%s\nactivation/mirror_image_fault_policy=\"remove\"",
+		     w->config ? w->config : "") >= (int)sizeof(config))
+		return false;
+	work_say("line WARNING: The failed leg is removed but not replaced. %s.", reason->text);
+	w->config = config;
+	w->has_new_legs = false;
+	return true;
+}
+
+int work_limits_try(struct work *w, int (*trial)(const struct work *w, struct cm_errmsg *err),
+		    const struct lvm_size *size, struct cm_errmsg *err)
+{
+	struct allocations seen;
+	int r;
+
+	do {
+		seen = (struct allocations){ .work = w };
+		lvm_here_observe(allocation_check, &seen);
+		r = trial(w, err);
+		lvm_here_observe(NULL, NULL);
+	} while (!r && seen.refusal && repair_without_replacement(w, &seen.err));
+	if (!r && seen.refusal) {
+		*err = seen.err;
+		return seen.refusal;
+	}
+	/* A version of lvm that does not say where it allocates may have used any PV. */
+	if (!seen.count && size->after_extents > size->before_extents)
+		for (uint32_t i = 0; !r && i < w->pvs->count; i++)
+			r = pv_check(w, &w->pvs->pv[i], w->pvs->pv[i].end_sect, err);
+	return r;
+}

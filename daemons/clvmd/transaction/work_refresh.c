@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_refresh.c - refresh: suspend and resume a mirror here, with a new table where the old one
+ * has lost a leg or its log.
+ *
+ * A new table sends every write that the old one held to the legs again, and what was marked goes
+ * out of sync. While the leg or the log still fails that is for nothing, so they are asked first.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/log_format.h"
+#include "daemons/clvmd/worker/reload.h"
+#include "daemons/clvmd/worker/work.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/refresh.h"
+#include "lib/device/dmdev.h"
+
+#define LAYOUT_WAIT_MS 30000u
+#define UDEV_WAIT_S 2u
+
+static struct {
+	bool is_active, with_reload, was_late;
+	struct data_device device;
+	uint32_t cookie;		/* of udev */
+	struct mir_live live;
+} refresh;
+
+/* The stock client takes a refused resume for a success, and runs on with errors for answers. */
+static bool was_refused(const struct cmq_status *s)
+{
+	return !strcasecmp(s->state, "refused");
+}
+
+/* The kernel remembers a failed leg, the regions it writes past a leg, and errors of the log, per
+ * table. */
+static bool needs_new_table(const struct cmq_status *s)
+{
+	uint32_t read_errors, write_errors;
+
+	if (s->has_failed_leg || s->needs_reload || was_refused(s))
+		return true;
+	dmdev_leg_errors(refresh.device.uuid, &read_errors, &write_errors);
+	return read_errors || (write_errors && !refresh.live.legs.set.count);
+}
+
+/* With the mirror suspended. A new table is always right, so also when nobody can say. */
+static bool look_again(void)
+{
+	struct cm_errmsg ignored;
+	struct cmq_status s;
+	bool is_needed =
+		cmq_status(refresh.live.log_uuid, &s, &ignored) || needs_new_table(&s);
+
+	refresh.was_late = is_needed && !refresh.with_reload;
+	return is_needed || refresh.with_reload;
+}
+
+static const char *reload_reason(const struct cmq_status *s)
+{
+	if (s->has_failed_log)
+		return "the log has failed";
+	if (was_refused(s))
+		return "the log was not served";
+	return s->needs_reload && !s->has_failed_leg ? "writes bypass a leg" : "a leg has failed";
+}
+
+/* ---- do its parts answer? ---- */
+
+static void part_failed(void *ctx, struct mir_dev dev, const char *dm_name, int r)
+{
+	struct cm_errmsg *err = ctx;
+
+	if (!*err->text)
+		cm_err_set(err, "%s (%u:%u) still fails: %s; nothing is changed, refresh when it "
+			   "is back", dm_name, dev.major, dev.minor, cm_strerror(r));
+}
+
+/* Reads may block for as long as the device likes: nothing is suspended yet. */
+static int check_parts(const struct mir_live *live, struct cm_errmsg *err)
+{
+	struct mir_live needed = *live;
+	int r;
+
+	/* Log format 2 needs only one log copy, and its reload checks the legs. */
+	if (live->legs.set.count) {
+		if (live->log_count > 1)
+			return 0;
+		needed.leg_count = 0;
+	}
+	err->text[0] = '\0';
+	r = work_parts_read(&needed, part_failed, err);
+	return r ? r : *err->text ? WORK_E_LOST : 0;
+}
+
+/* ---- the stages ---- */
+
+/* A log that has failed does not take the mirror back after a suspend either, while it fails. */
+static int decide_reload(struct work *w, const struct cmq_status *s, struct cm_errmsg *err)
+{
+	refresh.with_reload = needs_new_table(s);
+	if (refresh.with_reload)
+		(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_RELOAD ": %s", reload_reason(s));
+	return refresh.with_reload || s->has_failed_log ? check_parts(&refresh.live, err) : 0;
+}
+
+static void read_policy_renew(struct work *w)
+{
+	struct cm_errmsg err;
+
+	if (work_read_mir(w, &err))
+		work_say("log %s/%s keeps its read policy: %s", w->vg, w->lv, err.text);
+	else
+		work_read_policy_apply(w->mir);
+}
+
+/* This node and the others ended an interrupted change differently. A scan ends it again. */
+static int format_catch_up(const struct work *w, struct cm_errmsg *err)
+{
+	struct record record;
+
+	cm_err_set(err, "%s/%s is being switched to the log format of the other nodes", w->vg,
+		   w->lv);
+	if (record_read(w->dm_uuid, &record))
+		return -EAGAIN;
+	record.phase = RECORD_CHANGING;
+	if (!record_write(&record, err))
+		work_say("later %s", err->text);
+	return -EAGAIN;
+}
+
+static int refresh_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct cmq_status s;
+	struct dmdev_info info;
+	struct record record;
+	int r = record_dir_create(err);
+
+	if (!r)
+		r = work_lock(w, err);
+	if (r)
+		return r;
+	r = act_probe(w->dm_uuid, &info, &refresh.live, err);
+	if (r)
+		return r;
+	refresh.device = data_device_of(w->dm_uuid);
+	/* Its table is not what the metadata say any more, maybe: nobody resumes it as it was. */
+	if (!record_read(w->dm_uuid, &record) && record.phase == RECORD_CHANGING) {
+		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd will "
+			   "complete", w->vg, w->lv);
+		return -EBUSY;
+	}
+	refresh.is_active = info.exists && refresh.live.is_ours;
+	if (!refresh.is_active) {
+		(void)snprintf(w->note, sizeof(w->note), "not active there");
+		return 0;
+	}
+	/* Without cmirrord the RESUME would wait for it: nothing is suspended then. */
+	r = cmq_status(refresh.live.log_uuid, &s, err);
+	if (!r)
+		r = decide_reload(w, &s, err);
+	if (!r && (was_refused(&s) || record_reload_is_due(w->dm_uuid, NULL)) &&
+	    log_format_is_outdated(w->dm_uuid))
+		return format_catch_up(w, err);
+	if (!r && w->is_all)
+		log_format_announce(&s, w->is_local_provider);
+	/* lvchange --refresh applies new PV tags and settings. Recovery must not wait for lvm. */
+	if (!r && w->is_all && !refresh.with_reload && refresh.live.client == MIR_CLIENT_MODULE)
+		read_policy_renew(w);
+	return r;
+}
+
+static int refresh_go(struct work *w, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	int r;
+
+	if (!refresh.is_active)
+		return 0;
+	r = work_protect(err);
+	if (r)
+		return r;
+	if (refresh.live.legs.set.count)
+		return reload_run(&(struct reload){ w->dm_uuid, LAYOUT_WAIT_MS, look_again,
+						    &refresh.cookie }, err);
+	if (cmq_quiesce(refresh.live.log_uuid, true, &ignored))
+		work_say("log cmirrord does not answer");
+	r = refresh_mirror(refresh.device.uuid, refresh.with_reload, look_again, &refresh.cookie,
+			   err);
+	if (refresh.was_late)
+		(void)snprintf(w->note, sizeof(w->note),
+			       WORK_NOTE_RELOAD ": a leg or the log failed meanwhile");
+	if (cmq_quiesce(refresh.live.log_uuid, false, &ignored))
+		work_say("log cmirrord does not answer");
+	return r;
+}
+
+/* udev finds nothing new, and its read of the mirror may need the next refresh to complete. */
+static void refresh_settle(void)
+{
+	dmdev_udev_limit(UDEV_WAIT_S);
+	dmdev_udev_wait(&refresh.cookie);
+}
+
+const struct work_ops work_refresh_ops = {
+	.verb = "refresh", .prepare = refresh_prepare, .go = refresh_go, .settle = refresh_settle,
+};

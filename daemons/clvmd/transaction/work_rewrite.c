@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_rewrite.c - rewriting ranges that one leg could not read, so that its disk remaps them.
+ *
+ * A rewrite must not overtake another node's write. A resync claim does not ensure that: a waiting
+ * writer can cancel it while the copy is in flight, which is safe only for regions that are out of
+ * sync. So the ranges are rewritten during an empty change, while every node has suspended the
+ * mirror. The worker "rewrite" first drops the ranges that are not worth that pause.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/bits.h"
+#include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/leg_io.h"
+#include "daemons/clvmd/worker/pin.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/target.h"
+#include "lib/daemon/legs_ctl.h"
+#include "lib/daemon/witness.h"
+#include "lib/store/bdev.h"
+
+#define BLOCK_SECT	8u	/* a disk remaps whole physical sectors only */
+#define BLOCK_BYTES	4096u
+
+struct bad_range {
+	const struct work *w;
+	const struct mir_live *live;
+	const struct bits *oos;		/* NULL while the mirror runs */
+	uint64_t mirror_sect;
+	uint32_t leg, current;		/* a number, and the mask of the legs to read */
+	struct target_range blocks;
+	void *buf;			/* large enough for them */
+};
+
+/* Returns the result for the kernel, or NULL to keep the range. */
+typedef const char *range_fn(const struct bad_range *bad);
+
+static int leg_io(struct mir_dev dev, struct target_range range, void *buf, bool is_write)
+{
+	off_t offset = (off_t)(range.start_sect * 512);
+	size_t bytes = range.len_sect * 512;
+	struct cm_errmsg ignored;
+	char number[32];
+	ssize_t done;
+	int fd, r;
+
+	(void)snprintf(number, sizeof(number), "%u:%u", dev.major, dev.minor);
+	r = bdev_open(number, O_DIRECT | (is_write ? O_WRONLY | O_DSYNC : O_RDONLY), &fd, &ignored);
+	if (r)
+		return r;
+	done = is_write ? pwrite(fd, buf, bytes, offset) : pread(fd, buf, bytes, offset);
+	r = done < 0 ? -errno : (size_t)done < bytes ? -EIO : 0;
+	(void)close(fd);
+	return r;
+}
+
+static struct target_range whole_blocks(struct target_range range, uint64_t mirror_sect)
+{
+	uint64_t start = range.start_sect / BLOCK_SECT * BLOCK_SECT;
+	uint64_t end = ((range.start_sect + range.len_sect - 1) / BLOCK_SECT + 1) * BLOCK_SECT;
+
+	return (struct target_range){ start, (end < mirror_sect ? end : mirror_sect) - start };
+}
+
+/* Returns how many ranges are kept. */
+static uint32_t ranges_each(struct bad_range bad, range_fn *fn)
+{
+	struct target_status status;
+	struct cm_errmsg err;
+	uint32_t kept = 0;
+
+	target_status_by_uuid(bad.w->dm_uuid, &status);
+	for (bad.leg = 0; bad.leg < status.leg_count && bad.leg < bad.live->leg_count; bad.leg++) {
+		for (uint32_t i = 0; i < status.leg[bad.leg].bad_count; i++) {
+			struct target_range range = status.leg[bad.leg].bad[i];
+			const char *result = NULL;
+
+			bad.blocks = whole_blocks(range, bad.mirror_sect);
+			if (!posix_memalign(&bad.buf, BLOCK_BYTES,
+					    bad.blocks.len_sect * 512 + BLOCK_BYTES)) {
+				result = fn(&bad);
+				free(bad.buf);
+			}
+			kept += !result;
+			if (result && target_resolve_range(bad.w->dm_uuid, bad.leg, range, result,
+							   &err))
+				work_say("log %s", err.text);
+		}
+	}
+	return kept;
+}
+
+/* The legs that this node does not know as stale. */
+static uint32_t legs_current(const struct mir_live *live)
+{
+	struct cm_errmsg ignored;
+	struct legs_report report;
+	struct leg_record record;
+	struct leg_states states;
+
+	if (!live->legs.set.count)
+		return leg_bit(live->leg_count) - 1;
+	if (!legs_ctl_status(CMIRRORD_SOCKET, live->log_uuid, &report, &ignored) &&
+	    report.status.states.gen)
+		return report.status.states.current;
+	if (witness_read(WITNESS_DIRS, live->log_uuid, &record, &ignored) || !record.count)
+		return leg_set_all(&live->legs.set);
+	(void)leg_record_map(&record, &live->legs.set, &states);
+	return states.current;
+}
+
+static uint32_t sources_of(const struct bad_range *bad)
+{
+	return bad->current & (leg_bit(bad->live->leg_count) - 1) & ~leg_bit(bad->leg);
+}
+
+/* ---- while every node has suspended the mirror ---- */
+
+static const char *range_rewrite(const struct bad_range *bad)
+{
+	uint64_t first = bad->blocks.start_sect, last = first + bad->blocks.len_sect - 1;
+	uint32_t region_sect = bad->w->mir->region_size_sect;
+	const struct mir_dev *leg = bad->live->leg;
+	int r = -EIO;
+
+	/* The other legs may be stale. A current leg of log format 2 never is. */
+	if (!sources_of(bad) ||
+	    (!bad->live->legs.set.count &&
+	     bits_next_set(bad->oos, first / region_sect) <= last / region_sect))
+		return NULL;
+	for_each_leg(nr, sources_of(bad))
+		if (r)
+			r = leg_io(leg[nr], bad->blocks, bad->buf, false);
+	if (!r)
+		r = leg_io(leg[bad->leg], bad->blocks, bad->buf, true);
+	if (!r)
+		r = leg_io(leg[bad->leg], bad->blocks, bad->buf, false);
+	work_say("log %s/%s: unreadable sectors %" PRIu64 " to %" PRIu64 " %s%s", bad->w->vg,
+		 bad->w->mir->leg[bad->leg].lv_name, first, last,
+		 r ? "cannot be rewritten, replace the disk: " : "were rewritten from another leg",
+		 r ? cm_strerror(r) : "");
+	return r ? "failed" : "rewritten";
+}
+
+void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos)
+{
+	struct bad_range bad = { .w = w, .live = live, .oos = oos,
+				 .mirror_sect = w->mir->len_sect, .current = legs_current(live) };
+	struct mirror_table table = { .len_sect = w->mir->len_sect, .live = *live };
+	struct leg_states states;
+	struct log_state log;
+
+	/* A leg may have failed after this node suspended. Each copy must confirm the states. */
+	for_each_leg(nr, live->legs.set.logs & bad.current) {
+		(void)leg_io_log_state(&table, mir_live_log_of(live, nr), &log);
+		(void)leg_record_map(&log.record, &live->legs.set, &states);
+		bad.current &= states.current;
+	}
+	(void)ranges_each(bad, range_rewrite);
+}
+
+/* ---- while it runs ---- */
+
+/* A path that is back needs no rewrite, and a leg that is gone cannot take one. */
+static const char *range_probe(const struct bad_range *bad)
+{
+	struct target_range first = { 0, BLOCK_SECT };
+	struct target_range last = { bad->mirror_sect - BLOCK_SECT, BLOCK_SECT };
+	struct mir_dev dev = bad->live->leg[bad->leg];
+
+	if (!leg_io(dev, bad->blocks, bad->buf, false))
+		return "readable";
+	if (!sources_of(bad) || !(bad->current & leg_bit(bad->leg)))
+		return "failed";
+	if (leg_io(dev, first, bad->buf, false) && leg_io(dev, last, bad->buf, false))
+		return "failed";
+	return NULL;
+}
+
+static bool is_pending(const struct target_leg *leg, struct target_range range)
+{
+	for (uint32_t i = 0; i < leg->bad_count; i++)
+		if (leg->bad[i].start_sect == range.start_sect)
+			return true;
+	return false;
+}
+
+static bool is_readable(const struct bad_range *bad, uint32_t nr, struct target_range range)
+{
+	struct target_range blocks = whole_blocks(range, bad->mirror_sect);
+	void *buf;
+	int r;
+
+	if (posix_memalign(&buf, BLOCK_BYTES, blocks.len_sect * 512 + BLOCK_BYTES))
+		return true;
+	r = leg_io(bad->live->leg[nr], blocks, buf, false);
+	free(buf);
+	return !r;
+}
+
+/* Log format 2: a leg fails if its rewrite was tried, and did not help. */
+static void failures_report(const struct bad_range *bad, const struct target_status *before)
+{
+	struct target_status now;
+	uint32_t failed = 0;
+
+	target_status_by_uuid(bad->w->dm_uuid, &now);
+	for_each_leg(nr, bad->live->legs.set.images)
+		for (uint32_t i = 0; i < before->leg[nr].bad_count; i++)
+			if (!is_pending(&now.leg[nr], before->leg[nr].bad[i]) &&
+			    !is_readable(bad, nr, before->leg[nr].bad[i]))
+				failed |= leg_bit(nr);
+	if (legs_current(bad->live) & bad->live->legs.set.images & ~failed)
+		legs_report_failed(bad->live, failed);
+}
+
+static int rewrite_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct mirror_table table, after;
+	struct bad_range bad = { .w = w, .live = &table.live };
+	struct target_status before;
+	int r = mirror_table_read(w->dm_uuid, &table, err);
+
+	if (r)
+		return r;
+	bad.mirror_sect = table.len_sect;
+	bad.current = legs_current(&table.live);
+	if (!ranges_each(bad, range_probe))
+		return 0;
+	target_status_by_uuid(w->dm_uuid, &before);
+	r = work_empty_change(w, err);
+	if (!r)
+		r = mirror_table_read(w->dm_uuid, &after, err);
+	if (!r && after.live.legs_hash == table.live.legs_hash && after.len_sect == table.len_sect)
+		failures_report(&bad, &before);
+	return r;
+}
+
+const struct work_ops work_rewrite_ops = { .verb = "rewrite", .prepare = rewrite_prepare };

@@ -1,0 +1,474 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_up.c - activate: prepare asks everything that can say no (metadata, lists, lvmlockd,
+ * cmirrord), go loads.
+ *
+ * The LV lock is held from before the first device exists until after the last is gone (hazard
+ * L16).
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/clvmd/metadata/metadata_fork.h"
+#include "daemons/clvmd/metadata/work_lvm_checks.h"
+#include "daemons/clvmd/transaction/lv_kind.h"
+#include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/transaction/work_degraded.h"
+#include "daemons/clvmd/worker/log_format.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/autoact.h"
+#include "lib/activate/leftover.h"
+#include "lib/locking/lvmlockd.h"
+
+#define LEFTOVER_RETRY_MS 1000u /* udev's probes */
+#define UDEV_WAIT_S	75u	/* it is busy at boot; less than HOST_TIMEOUT_S */
+#define STALE_MAX	5u	/* other LVs are made at the same time */
+
+struct up {
+	struct mir *mir;
+	const struct layer_ops *layer;	/* of its kind, or NULL */
+	bool is_layer_started;
+	struct act act;
+	struct pin pin;
+	bool is_daemon_old;		/* cmirrord knows only log format 1 */
+	enum mir_client client;		/* that its table is loaded with */
+	struct record record;
+	struct record before;		/* what was known of it; phase 0 = nothing */
+	bool was_active;		/* already, ours: nothing to do, nothing to take back */
+	bool is_skipped;		/* the lists do not want it here */
+	bool is_locked, may_be_locked;
+	bool is_stale;			/* the metadata have changed since they were read */
+};
+
+static struct up up;
+
+static int check_metadata(struct work *w, const struct mir *mir, struct cm_errmsg *err)
+{
+	if (mir->is_new) {
+		cm_err_set(err,
+			   "%s/%s is still being created or resynchronized (tag " MIR_TAG_NEW
+			   "); if that command was interrupted: lvchange --resync %s/%s, or "
+			   "lvremove if it is empty",
+			   w->vg, w->lv, w->vg, w->lv);
+		return -EBUSY;
+	}
+	if (!strcmp(mir->lock_type, "none") && w->is_local_provider)
+		return 0;
+	if (!strcmp(mir->lock_type, "none")) {
+		cm_err_set(err, "volume group %s is not shared: vgchange --lock-type dlm %s", w->vg,
+			   w->vg);
+		return -ENOTSUP;
+	}
+	if (strcmp(mir->lock_type, "dlm")) {
+		cm_err_set(err,
+			   "volume group %s has lock type %s: clustered mirrors need lock type dlm "
+			   "(vgchange --lock-type none %s, then --lock-type dlm)",
+			   w->vg, mir->lock_type, w->vg);
+		return -ENOTSUP;
+	}
+	return mir->has_log ? 0 : mir_check_complete(mir, err);
+}
+
+/* activation/volume_list holds for everybody, the other list for automatic activation. */
+static int check_lists(struct work *w, const struct mir *mir, struct cm_errmsg *err)
+{
+	struct autoact_lists lists;
+	int r = autoact_read(&lists, err);
+
+	if (r)
+		return r;
+	up.is_skipped = !autoact_allows(&lists, AUTOACT_LIST, mir, err) ||
+			(w->is_auto && !autoact_allows(&lists, AUTOACT_AUTO_LIST, mir, err));
+	w->mir->is_read_only |= autoact_is_read_only(&lists, mir);
+	autoact_free(&lists);
+	return 0;
+}
+
+static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	struct mir_live live;
+	uint32_t cookie = 0;
+	bool has_layer = lv_kind_running(mir->dm_uuid)->layer;
+	int r = dmdev_info(mir->dm_uuid, &info, err);
+
+	if (!r && has_layer && !info.has_live_table)	/* plain LVM has removed only the top */
+		return lv_devices_remove(mir->dm_uuid, LEFTOVER_RETRY_MS, err);
+	if (!r)
+		r = act_probe(mir->dm_uuid, &info, &live, err);
+	if (r || !info.exists)
+		return r;
+	if (!info.has_live_table) {	/* left by a worker that was killed */
+		r = dmdev_remove(mir->dm_uuid, 1000, &cookie, err);
+		dmdev_udev_wait(&cookie);
+		return r;
+	}
+	if (!live.is_ours && !has_layer) {
+		cm_err_set(err, "%s/%s is active exclusively here: lvchange -an %s/%s first", w->vg,
+			   w->lv, w->vg, w->lv);
+		return WORK_E_EXCLUSIVE;
+	}
+	up.was_active = true;
+	if (w->force) {
+		cm_err_set(err, "%s/%s is already active, so no leg can be forced", w->vg, w->lv);
+		return -EBUSY;
+	}
+	return 0;
+}
+
+/* Only a request on this node for this node changes the mode of the lock. */
+static int mode_choose(const struct work *w, struct cm_errmsg *err)
+{
+	bool was_exclusive = up.was_active && up.before.phase && up.before.is_exclusive;
+
+	up.record.is_exclusive = (w->own && !strcmp(w->own, "exclusive")) ||
+				 (was_exclusive && w->is_auto);
+	up.record.is_all &= !up.record.is_exclusive;
+	if (up.record.is_exclusive && up.layer) {
+		cm_err_set(err, "%s/%s has snapshots: deactivate it first", w->vg, w->lv);
+		return -ENOTSUP;
+	}
+	if (!was_exclusive || !w->is_all)
+		return 0;
+	cm_err_set(err, "%s/%s is active exclusively here: run lvchange -asy on this node", w->vg,
+		   w->lv);
+	return WORK_E_EXCLUSIVE;
+}
+
+static int check_cmirrord(struct work *w, struct cm_errmsg *err)
+{
+	struct cmq_status s;
+	int r = cmq_status(NULL, &s, err);
+
+	if (r)
+		return r;
+	log_format_announce(&s, w->is_local_provider);
+	up.is_daemon_old = !s.log_format_max;
+	if (!s.is_quorate) {
+		cm_err_set(err, "no quorum: start more nodes of the cluster");
+		return CM_E_CLU_NO_QUORUM;
+	}
+	return w->is_all ? work_check_view(w, &s, err) : 0;
+}
+
+static int lock_take(struct cm_errmsg *err)
+{
+	struct record *rec = &up.record;
+	struct lvmlockd_lv lv = {
+		.vg_name = rec->vg, .vg_lock_args = rec->vg_lock_args, .lv_name = rec->lv,
+		.lv_uuid = up.mir->lv_uuid, .lv_lock_args = rec->lv_lock_args,
+	};
+	int r;
+
+	/* Written first: whoever finds the record without a worker knows what to take away. */
+	rec->phase = up.was_active ? RECORD_ACTIVE : RECORD_STARTING;
+	if (up.was_active) {	/* its tables stay, whatever the metadata says now */
+		rec->extents = up.before.extents;
+		rec->log_format = up.before.log_format;
+	}
+	/* An active mirror counts as exclusive only once the lock is. */
+	r = up.was_active && rec->is_exclusive ? 0 : record_write(rec, err);
+	if (r)
+		return r;
+	if (*rec->lv_lock_args && rec->is_exclusive)
+		r = lvmlockd_lock_lv(&lv, LVMLOCKD_EX, err);
+	else if (*rec->lv_lock_args)
+		r = up.layer ? up.layer->lock(rec, err) : lvmlockd_lock_lv(&lv, LVMLOCKD_SH, err);
+	up.is_locked = !r;
+	up.may_be_locked = r == -ETIMEDOUT || r == -EPROTO;
+	return !r && up.was_active && rec->is_exclusive ? record_write(rec, err) : r;
+}
+
+/*
+ * t0: this has read the metadata; t1: a stock lvreduce on another node is through, for nobody had
+ * the LV; t2: its lock is ours, which keeps others out from now on; t3: tables would be loaded over
+ * extents that are somebody else's. (Disks that have other names now lvm alone finds: then what it
+ * has read has to do.)
+ */
+static int check_unchanged(struct work *w, struct cm_errmsg *err)
+{
+	struct metadata_view view = { .pv_count = 0 };
+	int r = metadata_view_open(&view, w->vg, w->pvs, err);
+
+	if (!r && *up.mir->vg_lock_args)
+		r = metadata_fork_check(&view, err);
+	up.is_stale = !r && view.newest && view.newest->seqno != up.mir->seqno;
+	metadata_view_close(&view);
+	if (!up.is_stale)
+		return r;
+	cm_err_set(err, "the metadata of volume group %s keeps changing: try again", w->vg);
+	return -EAGAIN;
+}
+
+/* What was not active before is gone, lock last. */
+static int take_down(struct cm_errmsg *err)
+{
+	struct cm_errmsg second;
+	int r = 0, u = 0;
+
+	if (up.was_active || up.is_skipped)
+		return 0;
+	if (up.is_layer_started)
+		r = up.layer->stop(up.mir->dm_uuid, err);
+	if (!r)
+		r = act_undo(&up.act, err);
+	if (r)
+		return r;	/* the record stays: the next start tries again */
+	/* t0: a node is being fenced, and the DLM waits; t1: we do not, any more; t2: it is fenced,
+	 * and lvmlockd gets the lock, for nobody. A scan gives it back. */
+	if (up.may_be_locked) {
+		work_unlock_later(&up.record, true);
+		return 0;
+	}
+	if (up.is_locked)
+		u = work_unlock(&up.record, true, &second);
+	if (u)
+		cm_err_set(err, "%s", second.text);
+	else if (up.before.phase)
+		u = record_write(&up.before, err);
+	else
+		record_remove(up.record.dm_uuid);
+	up.is_locked = false;
+	return u;
+}
+
+static int format_check(const struct work *w, uint32_t format, struct cm_errmsg *err)
+{
+	if (format == 2 && up.is_daemon_old)
+		cm_err_set(err, "%s/%s needs log format 2, but cmirrord runs an older release: "
+			   "systemctl restart cmirrord", w->vg, w->lv);
+	else if (format == 1 && w->force)
+		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
+			   w->lv);
+	else
+		return format == 1 ? degraded_check_format_1(&up.act, err) : 0;
+	return -ENOTSUP;
+}
+
+/* The cluster's format comes with "go". Until then, assume the one that this node needs. */
+static int prepare_sub_lvs(const struct work *w, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	uint32_t format;
+	int r;
+
+	up.act.allows_missing = up.mir->has_log;
+	r = act_log_up(&up.act, err);
+	if (!r)
+		r = act_legs_up(&up.act, err);
+	if (r)
+		return r;
+	format = !up.is_daemon_old && format_check(w, 1, &ignored) ? 2 : 1;
+	format = log_format_for(up.mir, &up.act.devs, format);
+	r = format_check(w, format, err);
+	if (!r)
+		r = degraded_prepare(w, &up.act, &up.pin, err);
+	return r ? r : cmq_preflight(up.mir, &up.act.devs, format, &up.client, err);
+}
+
+static int prepare_devices(struct work *w, struct cm_errmsg *err)
+{
+	int r = check_cmirrord(w, err);
+
+	if (!r && !up.was_active)
+		r = dmdev_udev_has_room(err);
+	if (!r && !up.was_active && up.layer)
+		r = up.layer->check(w, err);
+	if (!r)
+		r = lock_take(err);
+	if (!r)
+		r = check_unchanged(w, err);
+	if (r || up.was_active)
+		return r;
+	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
+		work_say("log %s", err->text);	/* what is in the way has its own error */
+	return up.mir->is_plain ? 0 : prepare_sub_lvs(w, err);
+}
+
+/* Cheap questions before the costly ones: this one is asked every few seconds until locking is
+ * started. */
+static int check_started(struct work *w, struct cm_errmsg *err)
+{
+	bool is_started;
+	int r;
+
+	if (!w->is_auto || w->is_local_provider)
+		return 0;
+	r = lvmlockd_vg_started(w->vg, &is_started, err);
+	if (!r && !is_started) {
+		cm_err_set(err,
+			   "locking of volume group %s is not started: vgchange --lockstart %s",
+			   w->vg, w->vg);
+		return WORK_E_NOT_YET;
+	}
+	return r;
+}
+
+static int find_mirror(struct work *w, struct cm_errmsg *err)
+{
+	int r = work_read_mir_cached(w, err);
+
+	up.mir = w->mir;
+	if (!r)
+		r = check_metadata(w, up.mir, err);
+	if (!r && w->access)
+		w->mir->is_read_only |= !strcmp(w->access, "ro");
+	else if (!r)
+		r = check_lists(w, up.mir, err);
+	if (!r && !up.is_skipped && w->is_auto && !up.mir->may_autoactivate) {
+		up.is_skipped = true;
+		cm_err_set(err, "autoactivation of %s/%s is switched off", w->vg, w->lv);
+	}
+	if (!r && !up.is_skipped)
+		r = work_check_reservation(w, err);
+	if (!r && up.mir->stray_count)	/* all who knew have died */
+		work_say(WORK_LINE_STRAYS);
+	return r;
+}
+
+static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
+{
+	struct cm_errmsg undo_err;
+	int r = find_mirror(w, err);
+
+	if (r)
+		return r;
+	if (up.is_skipped) {
+		(void)snprintf(w->note, sizeof(w->note), "not activated: %.400s", err->text);
+		return 0;
+	}
+	if (record_read(w->dm_uuid, &up.before))
+		up.before.phase = 0;
+	/* Its table is not what the metadata say any more, maybe: nobody calls it active. */
+	if (up.before.phase && record_is_changing(&up.before)) {
+		cm_err_set(err, "%s/%s is in the middle of a change here, which clvmd will "
+			   "complete", w->vg, w->lv);
+		return -EBUSY;
+	}
+	up.layer = lv_kind_of(up.mir)->layer;
+	act_init(&up.act, up.mir);
+	work_record_fill(up.mir, w->is_all || w->is_auto, &up.record);
+	r = check_device(w, up.mir, err);
+	if (!r)
+		r = mode_choose(w, err);
+	if (!r)
+		r = prepare_devices(w, err);
+	if (r && take_down(&undo_err))
+		work_say("log undo: %s", undo_err.text);
+	return r;
+}
+
+static int up_prepare(struct work *w, struct cm_errmsg *err)
+{
+	unsigned int tries = 0;
+	int r = record_dir_create(err);
+
+	dmdev_udev_limit(UDEV_WAIT_S);
+	if (!r && w->force && record_reload_is_due(w->dm_uuid, err) && *err->text) {
+		up.was_active = true;
+		return degraded_force_resume(w, err);
+	}
+	if (!r)
+		r = check_started(w, err);
+	if (!r)
+		r = work_lock(w, err);
+	if (r)
+		return r;
+	do {
+		memset(&up, 0, sizeof(up));
+		r = prepare_by_metadata(w, err);
+	} while (up.is_stale && ++tries < STALE_MAX);
+	return r;
+}
+
+/* The RESUME ioctl succeeds whatever the log's server said: ask the server. */
+static int check_served(struct cm_errmsg *err)
+{
+	struct cmq_status s;
+	int r = cmq_status(up.mir->log_uuid, &s, err);
+
+	if (r)
+		return r;
+	if (!s.has_log) {
+		cm_err_set(err, "cmirrord does not know the log of %s/%s", up.record.vg,
+			   up.record.lv);
+		return -ENOENT;
+	}
+	if (!strcasecmp(s.state, "REFUSED") || !strcasecmp(s.state, "FAILED")) {
+		cm_err_set(err, "cmirrord refuses %s/%s: %s", up.record.vg, up.record.lv,
+			   *s.why && strcasecmp(s.why, s.state) ? s.why : "see its journal");
+		return -EIO;
+	}
+	return 0;
+}
+
+static int mirror_start(const struct work *w, struct cm_errmsg *err)
+{
+	uint32_t format = log_format_for(up.mir, &up.act.devs, w->cluster_format);
+	int r = format_check(w, format, err);
+
+	if (!r)
+		r = act_mirror_load(&up.act, format, up.client, err);
+	if (!r)
+		r = degraded_admit(&up.act, &up.pin, err);
+	up.record.log_format = log_format_of(&up.act.table.live);
+	if (!r)
+		r = act_mirror_start(&up.act, err);
+	if (!r)
+		r = check_served(err);
+	if (!r)
+		r = cmq_legs(up.mir->log_uuid, up.act.devs.leg, up.mir->leg_count, err);
+	if (!r)
+		work_read_policy_apply(up.mir);
+	return r;
+}
+
+static int plain_start(struct cm_errmsg *err)
+{
+	int r = act_mirror_load(&up.act, 0, up.client, err);
+
+	return r ? r : act_mirror_start(&up.act, err);
+}
+
+static int up_go(struct work *w, struct cm_errmsg *err)
+{
+	struct cm_errmsg undo_err;
+	int r;
+
+	if (up.is_skipped)
+		return 0;
+	if (up.was_active) {
+		(void)snprintf(w->note, sizeof(w->note), "was active");
+		return 0;
+	}
+	r = up.mir->is_plain ? plain_start(err) : mirror_start(w, err);
+	up.is_layer_started = !r && up.layer;
+	if (up.is_layer_started)
+		r = up.layer->start(w, err);
+	if (!r) {
+		up.record.phase = RECORD_ACTIVE;
+		r = record_write(&up.record, err);
+	}
+	act_settle(&up.act);
+	/* The caller would open a link that is missing, or that still leads to another device. */
+	if (!r && dmdev_udev_is_late()) {
+		cm_err_set(err, "udev has not created /dev/%s/%s within %u s: check systemd-udevd",
+			   w->vg, w->lv, UDEV_WAIT_S);
+		r = -EIO;
+	}
+	if (r && take_down(&undo_err))
+		work_say("log undo: %s", undo_err.text);
+	return r;
+}
+
+static int up_undo(struct work *w, struct cm_errmsg *err)
+{
+	(void)w;
+	return take_down(err);
+}
+
+const struct work_ops work_up_ops = {
+	.verb = "activate", .prepare = up_prepare, .go = up_go, .undo = up_undo,
+};

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * marks_pending.c - each pending VG has a file, which survives a restart of clvmd and holds a hash
+ * of the leg states at its last update. An update runs in a process of its own, because liblvm2cmd
+ * leaks and can hang.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/hash.h"
+#include "daemons/clvmd/worker/marks.h"
+#include "lib/daemon/legs_ctl.h"
+#include "lib/lvm/lvm_cmd.h"
+
+#define PENDING_DIR		CM_RUN_DIR "/marks"
+#define COMMAND_S		600	/* from its check to its commit */
+#define DEACTIVATION_TIMEOUT_S	20
+
+struct running_search {
+	const char *vg;
+	struct running_mirrors *running;
+};
+
+static void running_add(void *ctx, const struct record *record)
+{
+	const struct running_search *search = ctx;
+	struct stale_mirror *mirror;
+	struct legs_report report;
+	struct cm_errmsg ignored;
+
+	if (record->phase != RECORD_ACTIVE || strcmp(record->vg, search->vg) ||
+	    search->running->count == CMQ_LOGS_MAX ||
+	    legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored))
+		return;
+	if (report.status.set.count && !(report.status.states.gen && report.status.is_committed))
+		return;
+	mirror = &search->running->mirror[search->running->count++];
+	memset(mirror, 0, sizeof(*mirror));	/* the padding is hashed */
+	record_lv_uuid(record->dm_uuid, mirror->lv_uuid);
+	mirror->set = report.status.set;
+	mirror->stale = legs_behind(&report.status);
+	mirror->down = mirror->stale & ~report.status.states.live;
+}
+
+void marks_running_read(const char *vg, struct running_mirrors *running)
+{
+	running->count = 0;
+	record_each(running_add, &(struct running_search){ vg, running });
+}
+
+static uint64_t states_hash(const char *vg, bool *has_stale)
+{
+	static struct running_mirrors running;
+	uint64_t hash = 1;
+
+	marks_running_read(vg, &running);
+	*has_stale = false;
+	for (uint32_t i = 0; i < running.count; i++) {
+		hash += cm_hash64(0, &running.mirror[i], sizeof(running.mirror[i]));
+		*has_stale |= running.mirror[i].stale != 0;
+	}
+	return hash;
+}
+
+static const char *pending_path(const char *vg)
+{
+	static char path[sizeof(PENDING_DIR) + NAME_MAX + 1];
+
+	(void)snprintf(path, sizeof(path), PENDING_DIR "/%s", vg);
+	return path;
+}
+
+static void pending_add(const char *vg)
+{
+	(void)mkdir(PENDING_DIR, 0700);
+	(void)mknod(pending_path(vg), S_IFREG | 0600, 0);
+}
+
+void marks_notice(const char *vg, const char *text)
+{
+	if (stale_text_has_marks(text))
+		pending_add(vg);
+}
+
+static const char *flags_note_path(const char *vg_uuid)
+{
+	static char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), CM_STATE_DIR "/flagged-%s", vg_uuid);
+	return path;
+}
+
+void marks_expect_flags(const char *vg_uuid)
+{
+	if (mknod(flags_note_path(vg_uuid), S_IFREG | 0600, 0))
+		(void)utimensat(AT_FDCWD, flags_note_path(vg_uuid), NULL, 0);
+}
+
+bool marks_own_flags(const char *vg_uuid)
+{
+	return !access(flags_note_path(vg_uuid), F_OK);
+}
+
+void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text)
+{
+	struct stat note;
+
+	marks_notice(vg, text);
+	if (stat(flags_note_path(vg_uuid), &note))
+		return;
+	if (strstr(text, "\"MISSING\""))
+		pending_add(vg);
+	else if (time(NULL) - note.st_mtime > COMMAND_S)
+		(void)unlink(flags_note_path(vg_uuid));
+}
+
+void marks_each_pending(void (*fn)(void *ctx, const char *vg), void *ctx)
+{
+	DIR *dir = opendir(PENDING_DIR);
+
+	if (!dir)
+		return;
+	for (const struct dirent *entry; (entry = readdir(dir));)
+		if (entry->d_type != DT_DIR)
+			fn(ctx, entry->d_name);
+	(void)closedir(dir);
+}
+
+static int update_run(const char *vg, int timeout_s, bool *is_clean, struct cm_errmsg *problem)
+{
+	char arg[NAME_MAX + 4], *out = NULL;
+	const char *const argv[] = { "clvmd", "--worker", "marks", arg, NULL };
+	struct cm_errmsg err;
+	int r;
+
+	(void)snprintf(arg, sizeof(arg), "vg=%s", vg);
+	r = lvm_cmd_run_at("/proc/self/exe", (char *const *)argv, timeout_s, &out, &err);
+	for (char *rest = out; rest;) {
+		const char *line = strsep(&rest, "\n");
+
+		if (!strncmp(line, "log ", 4)) {
+			work_say("%s", line);
+		} else if (!strncmp(line, MARKS_LINE_RETRY, strlen(MARKS_LINE_RETRY))) {
+			cm_err_set(&err, "%s", line + strlen(MARKS_LINE_RETRY));
+			r = -EAGAIN;
+		} else if (!strncmp(line, MARKS_LINE_OBSTACLE, strlen(MARKS_LINE_OBSTACLE))) {
+			cm_err_set(problem, "%s: %s", vg, line + strlen(MARKS_LINE_OBSTACLE));
+		}
+		*is_clean |= !strcmp(line, MARKS_LINE_CLEAN);
+	}
+	free(out);
+	if (r)
+		cm_err_set(problem, "%s: cannot update the record of stale legs in the metadata "
+			   "yet: %s", vg, err.text);
+	return r;
+}
+
+int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
+{
+	bool has_stale, is_clean = false;
+	uint64_t hash = states_hash(vg, &has_stale);
+	int r, fd;
+
+	pending_add(vg);
+	fd = open(pending_path(vg), O_WRONLY | O_TRUNC | O_CLOEXEC);
+	r = update_run(vg, timeout_s, &is_clean, problem);
+	if (is_clean && !has_stale)
+		(void)unlink(pending_path(vg));
+	else if (!r)
+		(void)!write(fd, &hash, sizeof(hash));
+	(void)close(fd);
+	return r;
+}
+
+void marks_before_deactivation(const struct record *record)
+{
+	struct cm_errmsg ignored, problem = { .text = "" };
+	struct legs_report report;
+	uint64_t updated = 0;
+	bool has_stale;
+	int fd;
+
+	if (!legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored) &&
+	    legs_behind(&report.status))
+		pending_add(record->vg);
+	fd = open(pending_path(record->vg), O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return;
+	(void)!read(fd, &updated, sizeof(updated));
+	(void)close(fd);
+	if (updated != states_hash(record->vg, &has_stale) &&
+	    marks_update(record->vg, DEACTIVATION_TIMEOUT_S, &problem))
+		work_say("log %s", problem.text);
+}

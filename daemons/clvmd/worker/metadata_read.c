@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* The child sends a struct reply and the text. A late one is not killed, so that it cleans up. */
+#include "daemons/clvmd/worker/metadata_read.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <libdevmapper.h>
+
+#include "base/clock.h"
+#include "daemons/clvmd/worker/metadata_cache.h"
+#include "daemons/clvmd/worker/work.h"
+#include "lib/daemon/fds.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/reap.h"
+
+#define TIMEOUT_S	60	/* more than WORK_TEXT_WAIT_S, less than HOST_TIMEOUT_S */
+#define EXIT_WAIT_MS	1000U
+/*
+ * Each child that was left behind holds a lock on one byte of this file. There is one per VG and
+ * source, because other reads may avoid the disk that hangs.
+ */
+#define HUNG_FILE	CM_RUN_DIR "/hung-reads.%s.%d"
+#define HUNG_MAX	32
+
+enum { REPLY_FD = STDERR_FILENO + 1, HUNG_FD };
+
+struct reply {
+	int code;
+	size_t text_bytes;
+	struct cm_errmsg err;
+};
+
+static int source_read(const char *vg, enum metadata_source source, char **text,
+		       struct cm_errmsg *err)
+{
+	int r;
+
+	if (source == METADATA_LIBRARY || source == METADATA_NO_LOCK)
+		return lvm_here_vg_text(RECORD_DIR, vg, source == METADATA_NO_LOCK, text, err);
+	*text = source == METADATA_CACHE ? metadata_cache_get(vg) : NULL;
+	if (*text)
+		return 0;
+	r = lvm_cmd_vg_text(RECORD_DIR, vg, WORK_TEXT_WAIT_S, text, err);
+	if (!r && source == METADATA_CACHE)
+		metadata_cache_put(vg, *text);
+	return r;
+}
+
+static _Noreturn void child_main(const char *vg, enum metadata_source source, int fd, int hung_fd)
+{
+	int null_fd = open("/dev/null", O_RDWR);
+	const int kept[] = { null_fd, null_fd, null_fd, [REPLY_FD] = fd, [HUNG_FD] = hung_fd };
+	FILE *out = fds_keep(kept, CM_ARRAY_COUNT(kept)) ? NULL : fdopen(REPLY_FD, "w");
+	struct reply reply;
+	char *text = NULL;
+
+	if (!out)
+		_exit(1);
+	(void)prctl(PR_SET_NAME, "cm-metadata");
+	memset(&reply, 0, sizeof(reply));
+	reply.code = source_read(vg, source, &text, &reply.err);
+	reply.text_bytes = reply.code ? 0 : strlen(text);
+	if (fwrite(&reply, sizeof(reply), 1, out) == 1 && !reply.code)
+		(void)fputs(text, out);
+	(void)fclose(out);
+	reap_hung_wait();
+	_exit(0);
+}
+
+static int receive(int fd, void *buf, size_t bytes)
+{
+	for (size_t done = 0; done < bytes;) {
+		ssize_t got = recv(fd, (char *)buf + done, bytes - done, 0);
+
+		if (got > 0)
+			done += (size_t)got;
+		else if (!got)
+			return -ECHILD;
+		else if (errno != EINTR)
+			return errno == EAGAIN ? -ETIMEDOUT : -errno;
+	}
+	return 0;
+}
+
+static int explain(int r, const char *vg, struct cm_errmsg *err)
+{
+	if (r == -ETIMEDOUT)
+		cm_err_set(err, "a disk or the VG lock has not answered for %d s", TIMEOUT_S);
+	else if (r == -EBUSY)
+		cm_err_set(err, "%d earlier reads still hang: restore the disk that they wait for, "
+			   "or make its I/O fail", HUNG_MAX);
+	else
+		cm_err_set(err, "%s", r == -ECHILD ? "the reading process died" : cm_strerror(r));
+	cm_err_wrap(err, "cannot read the metadata of volume group %s", vg);
+	return r;
+}
+
+static int reply_read(int fd, const char *vg, char **text, struct cm_errmsg *err)
+{
+	const struct timeval limit = { .tv_sec = TIMEOUT_S };
+	struct reply reply = { .code = 0 };
+	char *buf;
+	int r;
+
+	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
+	r = receive(fd, &reply, sizeof(reply));
+	if (r)
+		return explain(r, vg, err);
+	if (reply.code) {
+		*err = reply.err;
+		return reply.code;
+	}
+	buf = calloc(1, reply.text_bytes + 1);
+	r = buf ? receive(fd, buf, reply.text_bytes) : -ENOMEM;
+	if (r) {
+		free(buf);
+		return explain(r, vg, err);
+	}
+	*text = buf;
+	return 0;
+}
+
+/* @command: F_OFD_GETLK finds a free byte, and F_OFD_SETLK takes it. */
+static bool hung_slot(int hung_fd, int command)
+{
+	for (off_t slot = 0; slot < HUNG_MAX; slot++) {
+		struct flock lock = { .l_type = F_WRLCK, .l_start = slot, .l_len = 1 };
+
+		if (!fcntl(hung_fd, command, &lock) &&
+		    (command == F_OFD_SETLK || lock.l_type == F_UNLCK))
+			return true;
+	}
+	return false;
+}
+
+static int child_read(const char *vg, enum metadata_source source, int hung_fd, char **text,
+		      struct cm_errmsg *err)
+{
+	int r, pair[2];
+	pid_t pid;
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair))
+		return explain(-errno, vg, err);
+	dm_lib_release();	/* it caches a descriptor that the child closes */
+	pid = fork();
+	if (!pid)
+		child_main(vg, source, pair[1], hung_fd);
+	r = pid < 0 ? -errno : 0;
+	(void)close(pair[1]);
+	r = r ? explain(r, vg, err) : reply_read(pair[0], vg, text, err);
+	(void)close(pair[0]);
+	if (pid > 0 && !reap_until(pid, cm_clock_ms() + EXIT_WAIT_MS, NULL))
+		(void)hung_slot(hung_fd, F_OFD_SETLK);
+	return r;
+}
+
+int metadata_read(const char *vg, enum metadata_source source, char **text, struct cm_errmsg *err)
+{
+	int hung_fd, r = record_dir_create(err);
+	char path[sizeof(HUNG_FILE) + CVW_NAME_BYTES + 16];
+
+	if (r)
+		return r;
+	(void)snprintf(path, sizeof(path), HUNG_FILE, basename(vg), source);
+	hung_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (hung_fd < 0)
+		return explain(-errno, vg, err);
+	r = hung_slot(hung_fd, F_OFD_GETLK) ? child_read(vg, source, hung_fd, text, err) :
+					      explain(-EBUSY, vg, err);
+	(void)close(hung_fd);
+	return r;
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* origin_lock.c - see origin_lock.h. The file DM_UUID.origin_lock spans the locks. */
+#include "daemons/clvmd/worker/origin_lock.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <utime.h>
+
+#include "base/clock.h"
+#include "lib/locking/lvmlockd.h"
+#include "lib/locking/vg_lockspace.h"
+#include "lib/metadata/mir.h"
+
+#define MARKER		".origin_lock"
+#define SWITCH_WAIT_MS	15000U
+#define SWITCH_STEP_MS	20
+
+struct lock {
+	char uuid[MIR_UUID_BYTES], alias_uuid[MIR_UUID_BYTES];
+	/* lvmlockd stops a lockspace in which it holds no LV lock, so it gets one on an alias. */
+	struct lvmlockd_lv lv, alias;
+	struct record_path marker;
+};
+
+static void lock_init(struct lock *lock, const struct record *record)
+{
+	record_lv_uuid(record->dm_uuid, lock->uuid);
+	record_lv_uuid(record->dm_uuid, lock->alias_uuid);
+	lock->alias_uuid[6] = '_';	/* in place of the first dash */
+	lock->lv = (struct lvmlockd_lv){
+		.vg_name = record->vg, .vg_lock_args = record->vg_lock_args, .lv_name = record->lv,
+		.lv_uuid = lock->uuid, .lv_lock_args = record->lv_lock_args,
+	};
+	lock->alias = lock->lv;
+	lock->alias.lv_uuid = lock->alias_uuid;
+	lock->marker = record_path(record->dm_uuid, MARKER);
+}
+
+static int explain(const struct lock *lock, int r, struct cm_errmsg *err)
+{
+	if (r == -EAGAIN)
+		cm_err_set(err, "%s/%s is active on another node, exclusively or through plain "
+			   "LVM: deactivate it there first", lock->lv.vg_name, lock->lv.lv_name);
+	else if (r)
+		cm_err_set(err, "cannot change the lock of %s/%s: %s", lock->lv.vg_name,
+			   lock->lv.lv_name, cm_strerror(r));
+	return r;
+}
+
+static int mode_take(const struct lock *lock, enum vg_lockspace_mode mode, struct cm_errmsg *err)
+{
+	return explain(lock, vg_lockspace_lock(lock->lv.vg_name, lock->uuid, mode), err);
+}
+
+static int mode_drop(const struct lock *lock, enum vg_lockspace_mode mode, struct cm_errmsg *err)
+{
+	return explain(lock, vg_lockspace_unlock(lock->lv.vg_name, lock->uuid, mode), err);
+}
+
+static bool should_retry(int r, uint64_t end_ms)
+{
+	if (r != -EAGAIN || cm_clock_ms() >= end_ms)
+		return false;
+	(void)poll(NULL, 0, SWITCH_STEP_MS);
+	return true;
+}
+
+static int acquire(const struct lock *lock, uint64_t end_ms, struct cm_errmsg *err)
+{
+	int r;
+
+	if (mknod(lock->marker.text, S_IFREG | 0600, 0) && errno != EEXIST)
+		return explain(lock, -errno, err);
+	r = lvmlockd_lock_lv(&lock->alias, LVMLOCKD_SH, err);
+	if (!r)
+		r = mode_take(lock, VG_LOCKSPACE_CR, err);
+	if (!r)
+		r = lvmlockd_lock_lv(&lock->lv, LVMLOCKD_UN, err);
+	if (r)
+		return r;
+	do
+		r = mode_take(lock, VG_LOCKSPACE_CW, err);
+	while (should_retry(r, end_ms));
+	if (!r)
+		(void)utime(lock->marker.text, NULL);
+	return r;
+}
+
+bool origin_lock_is_outdated(const struct record *record)
+{
+	struct stat marker, socket;
+
+	return !stat(record_path(record->dm_uuid, MARKER).text, &marker) &&
+	       !stat(LVMLOCKD_SOCKET, &socket) && socket.st_mtime >= marker.st_mtime;
+}
+
+int origin_lock_take(const struct record *record, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	struct lock lock;
+	bool was_held;
+	int r;
+
+	lock_init(&lock, record);
+	was_held = !access(lock.marker.text, F_OK);
+	/* Plain LVM keeps its exclusive lock after some commands on an inactive LV. */
+	r = lvmlockd_lock_lv(&lock.lv, LVMLOCKD_UN, err);
+	if (!r)
+		r = acquire(&lock, 0, err);
+	if (r && !was_held)
+		(void)!origin_lock_release(record, &ignored);
+	return r;
+}
+
+int origin_lock_release(const struct record *record, struct cm_errmsg *err)
+{
+	struct lock lock;
+	int r;
+
+	lock_init(&lock, record);
+	if (access(lock.marker.text, F_OK))
+		return 0;
+	/* First, because it has a timeout if the DLM is blocked. */
+	r = lvmlockd_lock_lv(&lock.alias, LVMLOCKD_UN, err);
+	if (!r)
+		r = mode_drop(&lock, VG_LOCKSPACE_CW, err);
+	if (!r)
+		r = mode_drop(&lock, VG_LOCKSPACE_CR, err);
+	if (!r)
+		(void)unlink(lock.marker.text);
+	return r;
+}
+
+int origin_lock_from_shared(const struct record *record, struct cm_errmsg *err)
+{
+	enum lvmlockd_mode mode;
+	struct lock lock;
+	int r;
+
+	if (!*record->lv_lock_args)
+		return 0;
+	lock_init(&lock, record);
+	r = lvmlockd_query_lv(&lock.lv, &mode, err);
+	return r || mode == LVMLOCKD_EX ? r : acquire(&lock, cm_clock_ms() + SWITCH_WAIT_MS, err);
+}
+
+int origin_lock_to_shared(const struct record *record, struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + SWITCH_WAIT_MS;
+	struct lock lock;
+	int r;
+
+	lock_init(&lock, record);
+	if (access(lock.marker.text, F_OK))
+		return 0;
+	r = mode_drop(&lock, VG_LOCKSPACE_CW, err);
+	if (r)
+		return r;
+	do
+		r = lvmlockd_lock_lv(&lock.lv, LVMLOCKD_SH, err);
+	while (should_retry(r, end_ms));
+	if (r == -EAGAIN)
+		cm_err_set(err, "%s/%s runs here, but another node has yet to complete the change",
+			   record->vg, record->lv);
+	return r ? r : origin_lock_release(record, err);
+}

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_disks.c - does every node see the disks of what a mirror is to become?
+ *
+ * t0: a disk is new in the VG, and not zoned to one node; or that node has lost its path to a leg,
+ * and has not noticed, for it only reads; t1: a change is committed; t2: that node cannot load the
+ * new table, so all its I/O waits, and so does every further change, the one that would help, too.
+ *
+ * So each node says with "ready 0" which physical volumes its lvm misses. The leader's worker
+ * knows what the change makes of the mirror.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/worker/work.h"
+#include "lib/lvm/lvm_here.h"
+#include "lib/metadata/pvlist.h"
+
+void work_disks_only(const struct work *w, bool anywhere)
+{
+	static char list[PVLIST_BYTES];
+
+	pvlist_build(w->pvs, w->dm_uuid, anywhere, list, sizeof(list));
+	lvm_here_disks(list);
+}
+
+void work_disks_note(struct work *w)
+{
+	size_t len = 0;
+
+	for (uint32_t i = 0; w->pvs && i < w->pvs->count; i++) {
+		const struct vgtext_pv *pv = &w->pvs->pv[i];
+
+		if (*pv->path == '/' || len + strlen(pv->uuid) + 2 > sizeof(w->note))
+			continue;
+		len += (size_t)snprintf(w->note + len, sizeof(w->note) - len, "%s%s",
+					len ? " " : "", pv->uuid);
+	}
+}
+
+/* @missing: "NODE UUID UUID;NODE UUID;". The node that @uuid follows; "" = none misses it. */
+static void node_of(const char *missing, const char *uuid, char node[128])
+{
+	const char *at = strstr(missing, uuid);
+
+	*node = '\0';
+	if (!at)
+		return;
+	while (at > missing && at[-1] != ';')
+		at--;
+	(void)snprintf(node, 128, "%.*s", (int)strcspn(at, " "), at);
+}
+
+static int sub_check(const struct work *w, const struct mir_sub *sub, struct cm_errmsg *err)
+{
+	char node[128];
+
+	for (uint32_t i = 0; i < sub->seg_count; i++)
+		for (uint32_t k = 0; k < sub->seg[i].area_count; k++) {
+			const struct mir_area *area = &sub->seg[i].area[k];
+
+			node_of(w->missing, area->pv_uuid, node);
+			if (!*node)
+				continue;
+			cm_err_set(err, "%s does not see the disk %s with %s/%s: restore the disk "
+				   "on that node, or remove that leg or log", node,
+				   *area->pv_device == '/' ? area->pv_device : area->pv_uuid, w->vg,
+				   sub->lv_name);
+			return -ENODEV;
+		}
+	return 0;
+}
+
+int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
+		     struct cm_errmsg *err)
+{
+	int r = 0;
+
+	if (!w->missing || !*w->missing)
+		return 0;
+	if (has_new) {	/* anywhere, for all that is known before it is done */
+		cm_err_set(err, "%.*s does not see all disks of %s: bring them back there first",
+			   (int)strcspn(w->missing, " "), w->missing, w->vg);
+		return -ENODEV;
+	}
+	if (next->is_plain)
+		return sub_check(w, &next->self, err);
+	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
+		r = sub_check(w, mir_sub_at(next, i), err);
+	return r;
+}
+
+static bool misses_any(const char *entry, size_t len, const struct mir_sub *sub)
+{
+	for (uint32_t i = 0; i < sub->seg_count; i++)
+		for (uint32_t k = 0; k < sub->seg[i].area_count; k++) {
+			const char *uuid = sub->seg[i].area[k].pv_uuid;
+
+			if (memmem(entry, len, uuid, strlen(uuid)))
+				return true;
+		}
+	return false;
+}
+
+int work_disks_check_first(const struct work *w, struct cm_errmsg *err)
+{
+	const struct mir_sub *first = &w->mir->leg[0];
+	const char *end;
+
+	if (!w->missing || w->mir->is_plain || mir_sub_is_complete(first))
+		return 0;
+	for (const char *at = w->missing; (end = strchr(at, ';')); at = end + 1) {
+		if (misses_any(at, (size_t)(end - at), first))
+			continue;
+		cm_err_set(err, "%.*s sees the first leg of %s/%s, which may be the only good one: "
+			   "bring its disk back here (if pvs still calls it missing: vgextend "
+			   "--restoremissing), or hide it from lvm there, too",
+			   (int)strcspn(at, " "), at, w->vg, w->lv);
+		return -ENODEV;
+	}
+	return 0;
+}

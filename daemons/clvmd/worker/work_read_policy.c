@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* work_read_policy.c - telling a running mirror which legs this node should read. */
+#include "daemons/clvmd/worker/work.h"
+#include "lib/activate/target.h"
+#include "lib/daemon/conf.h"
+#include "lib/daemon/paths.h"
+
+void work_read_policy_apply(const struct mir *mir)
+{
+	struct target_status status;
+	struct cm_errmsg err;
+	struct conf conf;
+
+	target_status_by_uuid(mir->dm_uuid, &status);
+	if (!status.leg_count || status.leg_count != mir->leg_count)
+		return;
+	conf_defaults(&conf);
+	if (conf_read(CM_CONF_FILE, &conf, &err))
+		work_say("log %s/%s has no preferred leg: %s", mir->vg_name, mir->lv_name,
+			 err.text);
+	for (uint32_t i = 0; i < mir->leg_count; i++)
+		status.leg[i].policy = read_policy_of(mir, i, conf.preferred_pv_tag);
+	if (target_set_policies(mir->dm_uuid, &status, &err))
+		work_say("log %s/%s keeps its read policy: %s", mir->vg_name, mir->lv_name,
+			 err.text);
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_witness.h - asks all nodes what they last knew of a mirror's legs (Witnesses in
+ * doc/internals/degraded.md). The reply to the request "witness LOG_UUID" (host_request.h) is a
+ * list of hex numbers: whether the node runs the log, the generation, the masks of the current and
+ * live legs, and the leg ids. Without a record there are no ids.
+ */
+#ifndef CM_CLVMD_WORK_WITNESS_H
+#define CM_CLVMD_WORK_WITNESS_H
+
+#include "daemons/clvmd/worker/work.h"
+
+extern const struct work_ops work_witness_ops;
+
+struct testimony {
+	struct leg_witnesses witnesses;
+	struct cm_errmsg gap;	/* why it is not complete */
+	uint32_t in_use;	/* the legs that a running node writes to */
+};
+
+/* For workers; needs this node's clvmd and quorum. Any failure leaves @testimony incomplete. */
+void witnesses_gather(const struct mir_live *live, struct testimony *testimony);
+
+#endif

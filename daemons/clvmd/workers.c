@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/workers.h"
+
+#include <string.h>
+
+#include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/work_redundancy.h"
+#include "daemons/clvmd/monitor/monitor.h"
+#include "daemons/clvmd/transaction/plain_lvm.h"
+#include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/marks.h"
+#include "daemons/clvmd/worker/work_witness.h"
+
+static const struct work_ops *const workers[] = {
+	/* This node's part in an operation */
+	&work_up_ops, &work_down_ops, &work_refresh_ops, &work_initlog_ops, &work_change_ops,
+	&work_take_over_ops, &work_hand_over_ops,
+	/* The leader's part */
+	&work_resolve_ops, &work_commit_ops,
+	/* Recovery */
+	&work_monitor_ops, &work_scan_ops, &work_sweep_ops, &work_repair_ops, &work_rewrite_ops,
+	&work_marks_ops,
+	/* Requests of other nodes, and of commands */
+	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
+	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
+	&work_commit_check_ops, &work_force_metadata_ops,
+};
+
+const struct work_ops *worker_find(const char *verb)
+{
+	for (size_t i = 0; i < CM_ARRAY_COUNT(workers); i++)
+		if (!strcmp(workers[i]->verb, verb))
+			return workers[i];
+	return NULL;
+}
