@@ -266,7 +266,7 @@ static void log_note(struct work *w)
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
 }
 
-/* Legs may have failed meanwhile. If it cannot run now, the leg monitor keeps trying. */
+/* Legs may have failed meanwhile. If it cannot run now, the monitor keeps trying. */
 static void undo_with_pin(const struct work *w, bool (*needs_table)(void))
 {
 	struct reload reload = { w->dm_uuid, PIN_WAIT_MS, needs_table, &change.t->cookie };

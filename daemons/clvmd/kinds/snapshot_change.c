@@ -278,7 +278,7 @@ static bool is_parked(struct transaction *t, struct cm_errmsg *state)
 	return change.data == DATA_SUSPENDED && data_ops->is_parked(t, state);
 }
 
-/* A plain LV loses its record in data_ops->finish(), and a mirror's leg monitor waits for that. */
+/* A plain LV loses its record in data_ops->finish(), and a mirror's reload waits for that. */
 static int unstacked_finish(struct transaction *t, struct cm_errmsg *err)
 {
 	int r = layer_discard(t, err);

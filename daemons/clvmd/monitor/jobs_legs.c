@@ -99,48 +99,53 @@ static struct mir *mirror_parse(const struct model_lv *lv, const struct dm_confi
 
 /* ---- its PVs answer again ---- */
 
-/* Parsing a large VG takes long, and most mirrors have their current legs on the same PVs. */
+/* Parsing a large VG takes long, so the last text serves for as long as its stamp is the same. */
 struct metadata {
-	const struct model_pv *source;
+	uint64_t stamp;
 	struct dm_config_tree *tree;
 };
 
-static bool metadata_load(struct metadata *metadata, const struct model_lv *lv,
-			  const struct model_pv *source)
+/* Returns the stamp of the text on @source, which is then in @metadata; or 0. */
+static uint64_t metadata_load(struct metadata *metadata, const struct model_lv *lv,
+			      const struct model_pv *source)
 {
 	char path[PV_PATH_BYTES], vg_uuid[MIR_UUID_BYTES], *text;
-	struct vgtext_pv pv = { .uuid = source->found.label, .path = path };
+	struct vgtext_pv pv = { .uuid = source->label, .path = path };
 	struct cm_errmsg ignored;
-	uint64_t seqno;
+	uint64_t seqno, stamp;
 
-	if (metadata->source == source)
-		return true;
 	pv_path(source, path);
 	record_vg_uuid(lv->dm_uuid, vg_uuid);
-	if (!source->found.stamp || source->sum.is_hung ||
-	    vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, lv->vg->name, vg_uuid, &text,
+	if (vgtext_stamp(&pv, &stamp))
+		return 0;
+	if (stamp == metadata->stamp)
+		return stamp;
+	if (vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, lv->vg->name, vg_uuid, &text,
 			&seqno, &ignored))
-		return false;
+		return 0;
 	if (metadata->tree)
 		dm_config_destroy(metadata->tree);
-	*metadata = (struct metadata){ source, metadata_parse(text) };
+	*metadata = (struct metadata){ stamp, metadata_parse(text) };
 	free(text);
-	return true;
+	return stamp;
 }
 
-/* From a current leg if possible: other PVs may have an old copy, or hang by now. */
-static struct mir *mirror_read(struct metadata *metadata, const struct model_lv *lv)
+/* A PV of a current leg, or one that had the newest copy; if possible both. */
+static const struct model_pv *source_choose(const struct model_lv *lv)
 {
-	const struct model_pv *pv;
+	const struct model_pv *pv, *best = NULL;
+	uint32_t best_score = 0;
 
-	for (const struct model_area *area = lv->area; area < lv->area + lv->area_count; area++)
-		if ((area->images & lv->legs.states.current) &&
-		    metadata_load(metadata, lv, area->pv))
-			return mirror_parse(lv, metadata->tree);
-	dm_list_iterate_items(pv, &lv->vg->pvs)
-		if (pv->found.stamp == lv->vg->newest_stamp && metadata_load(metadata, lv, pv))
-			return mirror_parse(lv, metadata->tree);
-	return NULL;
+	dm_list_iterate_items(pv, &lv->vg->pvs) {
+		uint32_t score = (legs_live_on(lv, pv) & lv->legs.states.current ? 2 : 0) +
+				 (pv->found.stamp == lv->vg->newest_stamp);
+
+		if (pv->found.stamp && !pv->sum.is_hung && score > best_score) {
+			best = pv;
+			best_score = score;
+		}
+	}
+	return best;
 }
 
 static bool is_in_place(const struct mir *mir, const struct mir_live *live, uint32_t nr)
@@ -161,9 +166,24 @@ static bool is_in_place(const struct mir *mir, const struct mir_live *live, uint
 	return true;
 }
 
-static bool leg_test(void *metadata, const struct model_lv *lv, uint32_t nr)
+/* Reading the leg may have taken long, and plain LVM may have given its extents away since. */
+static bool is_still_ours(struct metadata *metadata, const struct model_lv *lv,
+			  const struct model_pv *source)
 {
-	struct mir *mir = mirror_read(metadata, lv);
+	uint64_t before = metadata->stamp, stamp = metadata_load(metadata, lv, source);
+	struct mir *mir = stamp && stamp != before ? mirror_parse(lv, metadata->tree) : NULL;
+	bool is_ours = stamp == before || mir;
+
+	mir_free(mir);
+	return is_ours;
+}
+
+static bool leg_test(void *ctx, const struct model_lv *lv, uint32_t nr)
+{
+	const struct model_pv *source = source_choose(lv);
+	struct metadata *metadata = ctx;
+	uint64_t stamp = source ? metadata_load(metadata, lv, source) : 0;
+	struct mir *mir = stamp ? mirror_parse(lv, metadata->tree) : NULL;
 	struct mirror_table table;
 	struct cm_errmsg ignored;
 	bool works;
@@ -172,6 +192,7 @@ static bool leg_test(void *metadata, const struct model_lv *lv, uint32_t nr)
 	works = mir && !mirror_table_read(lv->dm_uuid, &table, &ignored) &&
 		nr < table.live.legs.set.count && is_in_place(mir, &table.live, nr) &&
 		!leg_io_unreadable(&table.live, leg_bit(nr)) &&
+		is_still_ours(metadata, lv, source) &&
 		record_generation(lv->dm_uuid) == lv->generation &&
 		!((table.live.legs.set.logs & leg_bit(nr)) && leg_io_write_scratch(&table, nr));
 	mir_free(mir);

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/target.h"
@@ -92,4 +93,13 @@ int job_cleanup(struct job_run *run)
 	if (r)
 		run->note = err;
 	return r;
+}
+
+/* It asks corosync, which may hang. */
+int job_format(struct job_run *run)
+{
+	log_format_announce(&(struct cmq_status){ .protocol = run->model->protocol,
+						  .log_format_max = run->model->log_format_max },
+			    run->model->is_local_provider);
+	return 0;
 }

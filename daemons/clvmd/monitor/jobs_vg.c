@@ -120,6 +120,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 
 	listing->is_understood = true;
 	listing->snapshot_count = mir->snapshot_count;
+	listing->extents = extent_map_hash(mir);
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))

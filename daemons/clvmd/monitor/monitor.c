@@ -72,7 +72,7 @@ static bool events_read(struct observer *observer)
 static int monitor_run(struct work *w, struct cm_errmsg *err)
 {
 	static struct model model;
-	struct observer observer = { .model = &model, .is_local_provider = w->is_local_provider };
+	struct observer observer = { .model = &model };
 	int r = model_init(&model);
 
 	for (size_t i = 0; i < FD_COUNT; i++)
@@ -84,6 +84,7 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "%s", cm_strerror(r));
 		return r;
 	}
+	model.is_local_provider = w->is_local_provider;
 	conf_take(&model, w->words ? w->words : "");
 	dmdev_log_to(NULL);	/* a device may be removed at any time */
 	while (events_read(&observer)) {

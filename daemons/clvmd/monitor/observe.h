@@ -18,7 +18,6 @@ enum { FD_ORDERS, FD_JOBS, FD_RECORDS, FD_DM, FD_UEVENTS, FD_LEGS, FD_LOGS, FD_S
 struct observer {
 	struct model *model;
 	struct pollfd fd[FD_COUNT];
-	bool is_local_provider;
 	uint64_t now_ms;
 	bool is_tick;			/* the first pass of a second */
 	uint32_t ticks;

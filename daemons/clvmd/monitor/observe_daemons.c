@@ -11,7 +11,6 @@
 
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/planner/planner.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/daemon/csnapd_ctl.h"
 
@@ -55,7 +54,8 @@ static void cmirrord_announce(struct observer *observer, const struct cmq_status
 	if (observer->was_cmirrord_up != (status != NULL))
 		work_say(MONITOR_LINE_CMIRRORD " %d", status != NULL);
 	observer->was_cmirrord_up = status != NULL;
-	log_format_announce(status, observer->is_local_provider);
+	observer->model->protocol = status ? status->protocol : 0;
+	observer->model->log_format_max = status ? status->log_format_max : 0;
 }
 
 static void cmirrord_forget(struct observer *observer)

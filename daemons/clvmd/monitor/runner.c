@@ -60,6 +60,7 @@ static const struct {
 	[JOB_REDUNDANCY]   = { IN_CHILD, job_redundancy },
 	[JOB_STALLS]	   = { IN_MONITOR, job_stalls },
 	[JOB_EXPIRE]	   = { IN_MONITOR, job_expire },
+	[JOB_FORMAT]	   = { IN_CHILD, job_format },
 };
 
 /* From a child. A line of work_say() differs from the other two by its first byte. */
@@ -119,6 +120,7 @@ static void urgency_drop(void)
 	(void)close(fd);
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+	(void)prctl(PR_SET_IO_FLUSHER, 0, 0, 0, 0);
 	(void)setpriority(PRIO_PROCESS, 0, 0);
 }
 

@@ -29,6 +29,7 @@ static struct busy_device {
 	bool is_seen, is_hung, stays_suspended;
 } busy[DEVICES_MAX];
 static size_t busy_count;
+static bool is_starting;	/* too few samples to clear an earlier monitor's alarms */
 
 enum stat_field { READ_MS = 3, WRITE_MS = 7, IN_FLIGHT = 8, DISCARD_MS = 14, FIELD_COUNT };
 
@@ -145,7 +146,8 @@ void stalls_sample(struct observer *observer)
 		busy[kept++] = busy[i];
 	}
 	busy_count = kept;
-	observer->model->has_stall = has_stall;
+	is_starting = observer->ticks <= IDLE_TICKS + (kept ? IO_STALL_MS / 1000 + 1 : 0);
+	observer->model->has_stall = has_stall || is_starting;
 }
 
 /* ---- alarms ---- */
@@ -347,8 +349,10 @@ int job_stalls(struct job_run *run)
 		return -ENOMEM;
 	if (run->model->has_stall)
 		stalls_raise(&search);
-	alarm_each(ALARM_IO_HUNG, ended_clear, search.raised);
-	alarm_each(ALARM_IO_HELD, ended_clear, search.raised);
+	if (!is_starting) {
+		alarm_each(ALARM_IO_HUNG, ended_clear, search.raised);
+		alarm_each(ALARM_IO_HELD, ended_clear, search.raised);
+	}
 	dm_hash_destroy(search.raised);
 	return 0;
 }

@@ -6,6 +6,10 @@
 
 static void pv_probed(struct model_pv *pv, const struct fact *fact, uint64_t at_ms)
 {
+	if (pv->found.stamp && fact->probe.stamp && pv->found.stamp != fact->probe.stamp)
+		pv->vg->commit_ms = at_ms;
+	if (!fact->probe.is_unreadable)
+		memcpy(pv->label, fact->probe.label, sizeof(pv->label));
 	pv->found = fact->probe;
 	pv->found_ms = at_ms;
 }

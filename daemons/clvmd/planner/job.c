@@ -31,6 +31,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_REDUNDANCY]   = { "redundancy",     1,  60,  300, 20, 20 },
 	[JOB_STALLS]	   = { "stalls",         1,   1,   60,  0,  0 },
 	[JOB_EXPIRE]	   = { "expire",         1,   1,   60,  0,  0 },
+	[JOB_FORMAT]	   = { "format",         1,  60,  120,  2,  2 },
 };
 
 bool schedule_is_due(struct schedule *schedule, uint64_t at_ms)

@@ -16,6 +16,7 @@ int model_init(struct model *model)
 		.errors = JOB_OF(model, JOB_ERRORS), .reachable = JOB_OF(model, JOB_REACHABLE),
 		.settings = JOB_OF(model, JOB_SETTINGS), .stalls = JOB_OF(model, JOB_STALLS),
 		.redundancy = JOB_OF(model, JOB_REDUNDANCY), .expire = JOB_OF(model, JOB_EXPIRE),
+		.format = JOB_OF(model, JOB_FORMAT),
 	};
 	dm_list_init(&model->vgs);
 	dm_list_init(&model->lvs);

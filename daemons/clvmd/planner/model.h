@@ -36,6 +36,7 @@ struct model_vg {
 		uint64_t tables, leg_states, lost_legs;	/* hashes */
 	} sum;
 	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
+	uint64_t commit_ms;		/* when a probe last found another text on its PV */
 	struct job search, metadata, marks, witness;
 };
 
@@ -56,6 +57,7 @@ struct model_pv {
 		uint64_t stamp;		/* of its metadata */
 	} found;
 	uint64_t found_ms;
+	char label[MODEL_UUID_BYTES];	/* when it was last readable */
 	/* Derived in each pass */
 	struct pv_summary {
 		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
@@ -75,6 +77,7 @@ struct lv_listing {
 	char name[CVW_NAME_BYTES];
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
+	uint64_t extents;		/* as in its record */
 	uint64_t verified;		/* a hash of what was last compared with its tables */
 };
 
@@ -131,7 +134,8 @@ struct model_lv {
 		uint64_t seen_ms, input, asked;	/* asked: the input of the running job, or 0 */
 	} errors;
 	struct {
-		uint64_t gen, gen_ms, tested_ms[LEGS_MAX];
+		uint64_t gen, basis, gen_ms;	/* gen_ms: when either changed */
+		uint64_t tested_ms[LEGS_MAX];
 		uint32_t reachable, reported;	/* masks of failed legs */
 		bool is_report_due, is_reporting;
 	} failed;
@@ -177,15 +181,16 @@ struct model {
 	struct dm_hash_table *by_uuid, *by_log;
 	/* From cmirror.conf and lvm.conf */
 	uint32_t no_path_timeout_s, repair_delay_s;
-	bool is_repair_delay_set;
+	bool is_repair_delay_set, is_local_provider;
 	struct lvm_settings lvm;
 	/* Observed */
 	bool has_cmirrord, is_quorate, has_stall, has_redundancy_alarm;
 	uint32_t nodeid, rank;		/* rank: the number of lower nodes */
+	uint32_t protocol, log_format_max;	/* of cmirrord; 0 = it does not answer */
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
-	uint64_t uevents, cluster_changes, witness_generation;
-	struct job errors, reachable, settings, redundancy, stalls, expire;
+	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
+	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 };
 
 /* 0 or -ENOMEM. */

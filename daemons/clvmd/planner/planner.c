@@ -12,7 +12,7 @@ static void (*const lv_rules[])(struct plan *plan, struct model_lv *lv) = {
 };
 
 static void (*const node_rules[])(struct plan *plan) = {
-	rule_no_path, rule_reachable, rule_errors, rule_alarms,
+	rule_no_path, rule_reachable, rule_errors, rule_format, rule_alarms,
 };
 
 const struct lvm_settings *plan_settings(struct plan *plan)

@@ -52,8 +52,9 @@ uint32_t legs_lost(const struct model_lv *lv);
 uint32_t legs_live_on(const struct model_lv *lv, const struct model_pv *pv);
 
 /*
- * JOB_TEST_LEGS: calls @test for the failed legs that begin on @pv, until one does not work or was
- * known to. So a PV that stays half usable costs one test per run, however many legs it has.
+ * JOB_TEST_LEGS: calls @test for the failed legs that begin on @pv. Among those that are known to
+ * work, and among the others, it stops at the first result that is no news. So a PV that stays half
+ * usable costs at most two tests per run, however many legs it has.
  */
 typedef bool leg_test_fn(void *ctx, const struct model_lv *lv, uint32_t nr);
 void legs_test_each(const struct model *model, const struct model_pv *pv, leg_test_fn *test,

@@ -50,11 +50,23 @@ static struct model_pv *leg_tester(const struct model_lv *lv, uint32_t nr)
 	return first;
 }
 
+/* A test holds only while the leg states, the extents and the PV labels stay the same. */
+static uint64_t test_basis(const struct model_lv *lv)
+{
+	uint64_t hash = hash_add(lv->legs.states.gen, lv->listed_ms ? lv->listing.extents : 0);
+
+	for (uint32_t i = 0; i < lv->area_count; i++)
+		hash = cm_hash64(hash, lv->area[i].pv->label, MODEL_UUID_BYTES);
+	return hash;
+}
+
 void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 {
 	uint32_t awaited = legs_awaited(lv);
+	uint64_t basis = awaited ? test_basis(lv) : lv->legs.states.gen;
 
-	if (lv->failed.gen != lv->legs.states.gen) {
+	if (lv->failed.basis != basis) {
+		lv->failed.basis = basis;
 		lv->failed.gen = lv->legs.states.gen;
 		lv->failed.gen_ms = plan->schedule.now_ms;
 	}
@@ -115,6 +127,7 @@ void legs_test_each(const struct model *model, const struct model_pv *pv, leg_te
 {
 	struct candidate *all = calloc((size_t)pv->area_count * LEGS_MAX + 1, sizeof(*all));
 	const struct model_lv *lv;
+	bool is_confirmed[2] = { false, false };
 	size_t count = 0;
 
 	if (!all)
@@ -126,9 +139,9 @@ void legs_test_each(const struct model *model, const struct model_pv *pv, leg_te
 					lv, nr, (lv->failed.reachable & leg_bit(nr)) &&
 						lv->legs.unreached_by[nr] != model->nodeid };
 	qsort(all, count, sizeof(*all), candidate_compare);
-	for (size_t i = 0; i < count; i++)
-		if (!test(ctx, all[i].lv, all[i].nr) || all[i].is_known)
-			break;
+	for (const struct candidate *leg = all; leg < all + count; leg++)
+		if (!is_confirmed[leg->is_known])
+			is_confirmed[leg->is_known] = test(ctx, leg->lv, leg->nr) == leg->is_known;
 	free(all);
 }
 
@@ -137,7 +150,7 @@ void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms)
 	lv->failed.tested_ms[fact->leg.nr] = at_ms;
 	lv->failed.reachable &= ~leg_bit(fact->leg.nr);
 	/* In a later generation the leg may have returned and failed again. */
-	if (!fact->leg.works || fact->leg.gen != lv->legs.states.gen)
+	if (!fact->leg.works || fact->leg.gen != lv->legs.states.gen || at_ms < lv->failed.gen_ms)
 		return;
 	lv->failed.reachable |= leg_bit(fact->leg.nr);
 	lv->failed.is_report_due = true;

@@ -107,7 +107,7 @@ static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_s
 {
 	struct cadence cadence = { MARKS_DELAY_MS + (uint64_t)plan->model->rank * TURN_MS, 0,
 				   lvm_period_ms(vg, RECHECK_MS) };
-	uint64_t quiet_ms = vg->stamps_ms + COMMITS_QUIET_MS;
+	uint64_t quiet_ms = vg->commit_ms + COMMITS_QUIET_MS;
 	struct job *job = &vg->marks;
 
 	if (!vg->has_marks && !vg->sum.has_stale) {
@@ -115,7 +115,7 @@ static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_s
 		return;
 	}
 	/* While the metadata keeps changing, a lower node is probably at work. */
-	if (plan->model->rank && job->changed_ms && vg->stamps_ms > job->changed_ms)
+	if (plan->model->rank && job->changed_ms && vg->commit_ms > job->changed_ms)
 		cadence.delay_ms += MIN(quiet_ms - job->changed_ms,
 					lvm_period_ms(vg, YIELD_MAX_MS));
 	(void)job_follow(&plan->schedule, job,

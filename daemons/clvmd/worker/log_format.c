@@ -2,13 +2,11 @@
 /* log_format.c - see log_format.h. */
 #include "daemons/clvmd/worker/log_format.h"
 
-#include "base/clock.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/cluster/nodelist.h"
 #include "lib/daemon/conf.h"
 
 #define LEGS_PROTOCOL	4U	/* of cmirrord */
-#define NODELIST_MS	10000U
 
 static const char *obstacle_of(const struct cmq_status *status)
 {
@@ -22,15 +20,9 @@ static const char *obstacle_of(const struct cmq_status *status)
 /* 0 = unknown. */
 static uint32_t configured_count(void)
 {
-	static uint64_t read_at_ms;
-	static uint32_t count;
 	struct nodelist list;
 
-	if (cm_clock_ms() >= read_at_ms && !nodelist_read(&list)) {
-		count = list.count;
-		read_at_ms = cm_clock_ms() + NODELIST_MS;
-	}
-	return count;
+	return nodelist_read(&list) ? 0 : list.count;
 }
 
 void log_format_announce(const struct cmq_status *status, bool is_local_provider)
@@ -46,7 +38,7 @@ void log_format_announce(const struct cmq_status *status, bool is_local_provider
 	} else if (conf.log_format == 1) {
 		reason = "cmirror.conf sets log_format = 1";
 		format = 1;
-	} else if (!status || !status->protocol) {
+	} else if (!status->protocol) {
 		reason = "cmirrord is not ready";
 	} else if (!nodes) {
 		reason = "corosync's nodelist cannot be read";

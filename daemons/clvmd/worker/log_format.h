@@ -12,7 +12,7 @@
 #include "daemons/clvmd/worker/cmq.h"
 #include "daemons/clvmd/worker/leg_io.h"
 
-/* Tells clvmd what this node accepts. @status: of cmirrord, or NULL if it does not answer. */
+/* Tells clvmd what this node accepts. @status: of cmirrord, zeroed if it does not answer. */
 void log_format_announce(const struct cmq_status *status, bool is_local_provider);
 
 /* @wanted is a format or LOG_FORMAT_UNKNOWN, and applies if the log leaves a choice. Pure. */

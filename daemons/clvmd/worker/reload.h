@@ -3,7 +3,7 @@
  * reload.h - suspends and resumes a mirror of log format 2 on this node, with the layout that
  * cmirrord gives. It runs no LVM command and takes no cluster lock.
  *
- * A marker (record.h) exists from before the pin until after the resume. The leg monitor repeats
+ * A marker (record.h) exists from before the pin until after the resume. The monitor repeats
  * any reload whose marker it finds, so a process may give up or be killed at any step.
  */
 #ifndef CM_CLVMD_RELOAD_H
