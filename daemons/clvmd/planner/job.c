@@ -73,10 +73,30 @@ static uint64_t retry_at_ms(const struct job *job)
 	return job->ended_ms + MIN(delay_s, limits->retry_max_s) * 1000ULL;
 }
 
+/* First come, first served, or the first LVs would keep the later ones out. */
+static bool has_turn(struct schedule *schedule, struct job *job)
+{
+	bool has_room = schedule->load[job->kind] < job_limits[job->kind].concurrency;
+	uint64_t head_ms = schedule->before.queued_ms[job->kind];
+	uint64_t *next_head_ms = &schedule->after.queued_ms[job->kind];
+
+	if (!job->queued_ms)
+		job->queued_ms = schedule->now_ms;
+	if (has_room && (!head_ms || job->queued_ms <= head_ms)) {
+		job->queued_ms = 0;
+		return true;
+	}
+	if (!*next_head_ms || job->queued_ms < *next_head_ms)
+		*next_head_ms = job->queued_ms;
+	if (has_room)
+		(void)schedule_is_due(schedule, schedule->now_ms + 1);
+	return false;
+}
+
 bool job_start_at(struct schedule *schedule, struct job *job, uint64_t at_ms)
 {
 	if (job->state != JOB_IDLE || !schedule_is_due(schedule, MAX(at_ms, retry_at_ms(job))) ||
-	    schedule->load[job->kind] >= job_limits[job->kind].concurrency)
+	    !has_turn(schedule, job))
 		return false;
 	job->state = JOB_STARTING;
 	job->started_ms = schedule->now_ms;

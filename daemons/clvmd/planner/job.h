@@ -55,8 +55,14 @@ struct job {
 	uint32_t failures;		/* in a row */
 	uint64_t started_ms, ended_ms;	/* 0 = never */
 	uint64_t input, changed_ms;	/* of the last run, and since when it has differed */
+	uint64_t queued_ms;		/* since when it waits for other jobs; 0 = it does not */
 	pid_t pid;			/* these two are the runner's */
 	uint64_t note_hash;
+};
+
+/* The earliest queued_ms of each kind, or 0. */
+struct queue_heads {
+	uint64_t queued_ms[JOB_KIND_COUNT];
 };
 
 /* One pass of the planner. */
@@ -64,6 +70,7 @@ struct schedule {
 	struct dm_list *running;
 	uint64_t now_ms, next_ms;
 	uint32_t load[JOB_KIND_COUNT];
+	struct queue_heads before, after;	/* of the last pass, and of this one */
 };
 
 /* Also marks the jobs that are past their deadlines. */

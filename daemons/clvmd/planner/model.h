@@ -178,6 +178,7 @@ struct lvm_settings {
 
 struct model {
 	struct dm_list vgs, lvs, maps, running;
+	struct queue_heads queue_heads;
 	struct dm_hash_table *by_uuid, *by_log;
 	/* From cmirror.conf and lvm.conf */
 	uint32_t no_path_timeout_s, repair_delay_s;

@@ -51,6 +51,7 @@ uint64_t planner_run(struct model *model, uint64_t now_ms)
 
 	model_collect(model);
 	schedule_begin(&plan.schedule, &model->running, now_ms);
+	plan.schedule.before = model->queue_heads;
 	pvs_each(&plan, pv_summary_begin);
 	dm_list_iterate_items(lv, &model->lvs)
 		for (size_t i = 0; i < CM_ARRAY_COUNT(lv_rules); i++)
@@ -60,6 +61,7 @@ uint64_t planner_run(struct model *model, uint64_t now_ms)
 		rule_vg(&plan, vg);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(node_rules); i++)
 		node_rules[i](&plan);
+	model->queue_heads = plan.schedule.after;
 	return plan.schedule.next_ms;
 }
 

@@ -66,6 +66,8 @@ void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 	uint64_t basis = awaited ? test_basis(lv) : lv->legs.states.gen;
 
 	if (lv->failed.basis != basis) {
+		/* An earlier monitor's report may still stand. */
+		lv->failed.is_report_due |= awaited && !lv->failed.gen;
 		lv->failed.basis = basis;
 		lv->failed.gen = lv->legs.states.gen;
 		lv->failed.gen_ms = plan->schedule.now_ms;

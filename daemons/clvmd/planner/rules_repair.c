@@ -32,6 +32,7 @@ void planner_parked(struct model *model, struct model_lv *lv, bool is_new, uint6
 void repair_job_ended(const struct model *model, const struct job *job)
 {
 	struct model_lv *lv = job->object;
+	uint64_t *due_ms;
 
 	switch (job->kind) {
 	case JOB_REFRESH:
@@ -46,8 +47,8 @@ void repair_job_ended(const struct model *model, const struct job *job)
 			part_lost(model, lv, job->started_ms, job->ended_ms);
 		break;
 	case JOB_REPAIR:
-		*(job->option ? &lv->fault.degraded_due_ms : &lv->fault.lost_due_ms) =
-			job->ended_ms + RETRY_MS;
+		due_ms = job->option ? &lv->fault.degraded_due_ms : &lv->fault.lost_due_ms;
+		*due_ms = MAX(*due_ms, job->ended_ms + RETRY_MS);
 		break;
 	default:
 		break;

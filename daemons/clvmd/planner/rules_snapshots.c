@@ -12,7 +12,7 @@ void rule_store(struct plan *plan, struct model_lv *lv)
 	bool is_unusable = lv->store.is_invalid && lv->dev;
 	const struct lvm_settings *lvm;
 
-	if (!is_unusable || lv->unmount.failures)
+	if (!is_unusable || (lv->unmount.failures && lv->unmount.state == JOB_IDLE))
 		lv->unmount.input = 0;
 	if (!is_filling && (!is_unusable || lv->unmount.input))
 		return;

@@ -39,7 +39,7 @@ void rule_cleanup(struct plan *plan, struct model_lv *lv)
 		(void)job_follow(&plan->schedule, &lv->cleanup, lv->generation,
 				 (struct cadence){ CLEANUP_DELAY_MS, 0, NEVER });
 	else
-		lv->cleanup.changed_ms = 0;
+		lv->cleanup.changed_ms = lv->cleanup.input = lv->cleanup.failures = 0;
 }
 
 /* 0 if the status of the table cannot be read: the kernel would wait for cmirrord. */
