@@ -114,7 +114,7 @@ bool job_follow(struct schedule *schedule, struct job *job, uint64_t input, stru
 		job->failures = 0;	/* their cause may be gone */
 	}
 	if (job->changed_ms)
-		at_ms = MIN(at_ms, job->changed_ms + cadence.delay_ms);
+		at_ms = job->changed_ms + cadence.delay_ms;
 	if (job->failures)
 		at_ms = 0;
 	if (job->ended_ms)
