@@ -119,9 +119,11 @@ void rule_no_path(struct plan *plan)
 		 * After a node has lost all paths, they return one by one. The first map to return
 		 * makes the others dispensable, and they get the whole timeout from then on.
 		 */
-		if (!map->due_ms || map->has_path ||
-		    (map->has_mirror ? map->is_needed : is_any_needed))
+		if (map->has_path || map->seen_ms != model->tick_ms)
+			map->due_ms = 0;
+		else if (!map->due_ms || (map->has_mirror ? map->is_needed : is_any_needed))
 			map->due_ms = model->tick_ms + model->no_path_timeout_s * 1000ULL;
-		map_plan(plan, map, mirror_queues);
+		if (map->seen_ms == model->tick_ms)	/* or only a job keeps it */
+			map_plan(plan, map, mirror_queues);
 	}
 }
