@@ -36,6 +36,7 @@ trap 'rm -rf "$dir"' EXIT
 (cd "$top" && cp --parents test/long/*.sh test/all/lib.sh test/shell/lib/sample.sh "$dir")
 install -D /bin/false "$dir/scripts/kernel-tree"
 install -D /bin/true "$dir/test/sim/sim"
+install -D /bin/true "$dir/test/planner/planner"
 # shellcheck disable=SC2016
 install /dev/stdin "$dir/test/shell/run" <<< '#!/bin/bash
 if [ "$1" = -n ]; then echo "${@:2}"; else printf "ok 1 - %s\n" "$@"; fi'

@@ -28,6 +28,8 @@ mutant() { changes "$1" "$2" "$3"; }
 . "$CM_TOP_SRCDIR/test/fuzz/mutants"
 mutant() { changes "$1" "lib/snapshot/$2" "$3"; }
 . "$CM_TOP_SRCDIR/test/snapsim/mutants"
+mutant() { changes "$1" "daemons/clvmd/planner/$2" "$3"; }
+. "$CM_TOP_SRCDIR/test/planner/mutants"
 is 'mutants that change nothing' "$stale" ''
 is 'tests in place of mutants that are not there' "$gone" ''
 ok "$count mutants" test "$count" -gt 200

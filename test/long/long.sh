@@ -58,6 +58,7 @@ seeds_run() {
 			"$build/test/sim/sim" $options --seeds 20 --start $start
 		start=$((start + 20))
 	done
+	all_one "planner 500 $start" "$build/test/planner/planner" 500 $start
 }
 
 [[ -z ${CM_FROM-} || -e $top/test/shell/$CM_FROM.sh ]] || bail_out "unknown test: $CM_FROM"
