@@ -324,7 +324,7 @@ static void pvs_claim(struct planner *p)
 		use->is_hidden = !was_flagged && use->areas && use->areas == use->down_areas &&
 				 p->in->may_hide;
 		if (use->stale_areas || (*pv->path != '/' && !was_flagged && p->plan->first) ||
-		    (was_flagged && use->areas && p->in->owns_flags))
+		    (was_flagged && (use->areas || *pv->path == '/') && p->in->owns_flags))
 			options = format(p, "%s\t--addtag=" STALE_TAG_PV "%s", options, pv->uuid);
 		else
 			continue;

@@ -30,7 +30,7 @@ static const struct scenario {
 	const char *name, *expected;
 	const char *vg, *lv, *other_lv;		/* additions to the metadata */
 	bool is_absent, is_flagged, is_outdated;	/* PV A */
-	bool is_inactive, owns_flags;
+	bool is_inactive, is_unused, owns_flags;
 	uint32_t stale, down;
 } scenarios[] = {
 	{ "healthy", "clean", .stale = 0 },
@@ -48,6 +48,10 @@ static const struct scenario {
 	{ "current again", UNMARK ON_BOTH RESTORE ON_BOTH RELEASE ON_BOTH "clean", MARKED },
 	{ "flagged by a checked command", CLAIM ON_BOTH "marked", .is_flagged = true,
 	  .owns_flags = true },
+	{ "likewise, and unused", CLAIM ON_BOTH "marked", .is_flagged = true, .owns_flags = true,
+	  .is_unused = true },
+	{ "unused and still away", "clean", .is_flagged = true, .owns_flags = true,
+	  .is_unused = true, .is_absent = true },
 	{ "inactive", "obstacle", MARKED, .is_inactive = true },
 	{ "beside a RAID LV", UNMARK ON_BOTH "obstacle", MARKED,
 	  .other_lv = LINEAR("r_rimage_0", "5", "pv0") },
@@ -72,10 +76,10 @@ static void text_make(const struct scenario *s, bool is_flagged, char *text, siz
 		"segment_count=1 segment1 { start_extent=0 extent_count=1 type='mirror' "
 		"mirror_count=2 mirror_log='m_mlog' region_size=1024 "
 		"mirrors=['m_mimage_0',0,'m_mimage_1',0] } }\n"
-		LINEAR("m_mimage_0", "0", "pv0") LINEAR("m_mimage_1", "1", "pv1")
+		LINEAR("m_mimage_0", "0", "%s") LINEAR("m_mimage_1", "1", "pv1")
 		LINEAR("m_mlog", "2", "pv1") "%s } }\n", s->vg ? s->vg : "",
 		s->is_absent ? "[unknown]" : "/a", is_flagged ? "'MISSING'" : "",
-		s->lv ? s->lv : "", s->other_lv ? s->other_lv : "");
+		s->lv ? s->lv : "", s->is_unused ? "pv1" : "pv0", s->other_lv ? s->other_lv : "");
 }
 
 static void plan_print(const struct stale_plan *plan, char *out, size_t size)

@@ -94,6 +94,7 @@ static int metadata_seen_reply(struct work *w, struct cm_errmsg *err)
 	if (w->words && vg_uuid && is_uuid(vg_uuid))
 		r = metadata_witness_update(vg_uuid, seen, 0);
 	if (!r) {
+		marks_expect_flags(vg_uuid);	/* the PV may have gone after the check */
 		metadata_witness_set_informed(w->words);
 		if (seen.base == seen.content)	/* it is raised again if the fork remains */
 			metadata_fork_clear(w->words);
