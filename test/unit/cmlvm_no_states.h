@@ -24,14 +24,6 @@ bool states_allow_stock_repair(const struct mirror_states *states)
 	return !states->mir;
 }
 
-bool states_refuse(const struct vg_lv *lv, const struct opts *opts, const char *action)
-{
-	(void)lv;
-	(void)opts;
-	(void)action;
-	return false;
-}
-
 void states_fail_unreadable(const struct mirror_states *states)
 {
 	(void)states;

@@ -163,14 +163,6 @@ int vg_lock_type(const char *vg, const struct opts *opts, enum vg_lock *lock, ch
 	return code;
 }
 
-void vg_lock_refusal_print(const char *vg, const char *lock_name, const char *instead)
-{
-	fprintf(stderr,
-		"  VG %s has %s locks: a clustered mirror needs dlm locks (vgchange --lock-type "
-		"none %s, then --lock-type dlm); %s.\n",
-		vg, lock_name, vg, instead);
-}
-
 enum lv_field {
 	F_VG,
 	F_LV,
@@ -531,14 +523,6 @@ bool vg_lv_is_open_here(const struct vg_lv *lv)
 		(void)nanosleep(&(struct timespec){ .tv_nsec = 50L * 1000000 }, NULL);
 	}
 	return true;
-}
-
-bool vg_lv_move_refuses(const struct vg_lv *lv)
-{
-	if (lv->is_moving)
-		fprintf(stderr, "  %s/%s is being moved: wait for pvmove, or run pvmove --abort.\n",
-			lv->vg, lv->lv);
-	return lv->is_moving;
 }
 
 bool vg_lv_is_read_only_here(const struct vg_lv *lv)

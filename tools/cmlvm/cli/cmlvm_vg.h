@@ -28,10 +28,6 @@ enum vg_lock {
  */
 int vg_lock_type(const char *vg, const struct opts *opts, enum vg_lock *lock, char *type_name);
 
-/* One line on stderr: VG @vg with locks @lock_name can hold no clustered mirror; the cure, and what
- * can be had @instead. */
-void vg_lock_refusal_print(const char *vg, const char *lock_name, const char *instead);
-
 struct vg_lv {
 	char vg[VG_NAME_MAX];
 	char lv[VG_NAME_MAX];
@@ -126,8 +122,6 @@ enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv);
 bool vg_lv_asks_daemon(const struct vg_lv *lv);
 
 bool vg_lv_is_open_here(const struct vg_lv *lv);
-/* Is it being moved? Then print that it cannot be changed. */
-bool vg_lv_move_refuses(const struct vg_lv *lv);
 
 /* Is it active here with a read-only table? */
 bool vg_lv_is_read_only_here(const struct vg_lv *lv);

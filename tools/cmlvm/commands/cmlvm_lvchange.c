@@ -13,10 +13,9 @@
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
-#include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
-#include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 /* Stock lvm would load a new table for these, with the kernel's own log, beside the other nodes'
@@ -88,7 +87,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	/* cmirrord remembers a core log for as long as it has a table of that shape. */
 	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made && !lv->is_core_log)
 		return resync_live(lv, opts);
-	if (states_refuse(lv, opts, "resync"))
+	if (lv_refuses(lv, opts, DO_RESET_LOG))
 		return STOCK_FAILED;
 	was_active = clvmd_is_active(lv->vg, lv->lv);
 	if (was_active && !opts_has(opts, "yes") &&
@@ -106,7 +105,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
 		was_active = false;	/* nothing to bring back: it is as it was */
 	else if (!lv->is_core_log &&	/* only now are the states final */
-		 (states_refuse(lv, opts, "resync") || clvmd_initlog(lv->vg, lv->lv, false)))
+		 (lv_refuses(lv, opts, DO_RESET_LOG) || clvmd_initlog(lv->vg, lv->lv, false)))
 		code = STOCK_FAILED;
 	else
 		is_done = true;
@@ -119,34 +118,12 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 
 static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (!lv->is_mirror && opts_has_any(opts, "resync " OF_RAID " " WRITEMOSTLY_OPTS)) {
-		fprintf(stderr, "  Command not permitted on LV %s/%s: it is not a mirror.\n",
-			lv->vg, lv->lv);
-		return true;
-	}
-	if (opts_has_any(opts, RELOADING) && snapshot_refuses(lv, "change this property of"))
-		return true;
-	if (opts_has_any(opts, OF_RAID)) {
-		fprintf(stderr,
-			"  %s/%s is a mirror: --syncaction and --rebuild are for raid LVs; "
-			"lvchange --resync resynchronizes it.\n",
-			lv->vg, lv->lv);
-		return true;
-	}
-	if (opts_has_any(opts, OF_DEVICE) && change_is_live(lv)) {
-		fprintf(stderr,
-			"  --persistent, --major, --minor: %s/%s is active on several nodes: its "
-			"device number changes only while it is inactive (lvchange -an %s/%s).\n",
-			lv->vg, lv->lv, lv->vg, lv->lv);
-		return true;
-	}
-	/* LVM takes no LV lock for this, and the other node's table would keep its permission. */
-	if (opts_has(opts, "permission") && !change_is_live(lv) && in_use_check(lv, opts, false)) {
-		fprintf(stderr, "  %s/%s is active on another node: change its permission there.\n",
-			lv->vg, lv->lv);
-		return true;
-	}
-	return false;
+	return (opts_has_any(opts, "resync " OF_RAID " " WRITEMOSTLY_OPTS) &&
+		lv_refuses(lv, opts, DO_MIRROR_OPTION)) ||
+	       (opts_has_any(opts, RELOADING) && lv_refuses(lv, opts, DO_RELOAD)) ||
+	       (opts_has_any(opts, OF_RAID) && lv_refuses(lv, opts, DO_RAID_OPTION)) ||
+	       (opts_has_any(opts, OF_DEVICE) && lv_refuses(lv, opts, DO_SET_NUMBER)) ||
+	       (opts_has_any(opts, "permission") && lv_refuses(lv, opts, DO_SET_PERMISSION));
 }
 
 /* What is done to the LV itself. */
@@ -209,39 +186,17 @@ static bool is_stock(const struct opts *opts)
 	       (!opts->positional_count && !opts_has(opts, "select"));
 }
 
-/*
- * -asy of a mirror whose VG has other locks: stock lvm would speak of its lock manager only.
- * Without locks it would activate it, with a log that knows of no other node.
- */
-static bool is_unsharable(const struct vg_lvs *lvs, const struct opts *opts)
+static bool any_is_refused(const struct vg_lvs *lvs, const struct opts *opts)
 {
 	const char *activate = opts_value(opts, "activate");
 
-	if (!activate || *activate != 's')
-		return false;
-	for (size_t i = 0; i < lvs->count; i++) {
-		const struct vg_lv *lv = &lvs->lv[i];
-
-		if (lv->is_mirror && lv->lock == VG_LOCK_NONE) {
-			fprintf(stderr, "  VG %s is not shared, so %s/%s is for one node (-ay); "
-				"for several: vgchange --lock-type dlm %s\n", lv->vg, lv->vg,
-				lv->lv, lv->vg);
-			return true;
-		}
-		if (!lv->is_mirror || lv->lock != VG_LOCK_OTHER)
-			continue;
-		vg_lock_refusal_print(lv->vg, lv->lock_name, "use -aey to activate it on one node");
-		return true;
-	}
-	return false;
-}
-
-static bool any_is_refused(const struct vg_lvs *lvs, const struct opts *opts)
-{
 	for (size_t i = 0; opts_has(opts, "resync") && i < lvs->count; i++)
-		if (change_refuses_log(lvs->lv[i]))
+		if (lv_refuses(&lvs->lv[i], opts, DO_RESYNC))
 			return true;
-	return is_unsharable(lvs, opts);
+	for (size_t i = 0; activate && *activate == 's' && i < lvs->count; i++)
+		if (lv_refuses(&lvs->lv[i], opts, DO_ACTIVATE_SHARED))
+			return true;
+	return false;
 }
 
 /* Stock lvm monitors and polls what is active by itself; clustered mirrors are clvmd's. */

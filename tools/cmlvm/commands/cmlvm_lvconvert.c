@@ -25,6 +25,7 @@
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 #define REGION_MIN_BYTES 4096u
@@ -137,15 +138,11 @@ static int strays_remove(const struct convert *c)
 
 int convert_adopt_run(struct convert *c)
 {
+	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .legs = &c->legs };
 	struct newlegs new;
 	int code;
 
-	if (c->legs.is_vg_partial) {
-		fprintf(stderr, "  Cannot add to %s/%s while PVs are missing: bring them back, or "
-			"vgreduce --removemissing %s\n", c->lv.vg, c->lv.lv, c->lv.vg);
-		return STOCK_FAILED;
-	}
-	if (strays_remove(c) != STOCK_OK)
+	if (lv_check_refuses(&check, DO_ADD_SUB_LV) || strays_remove(c) != STOCK_OK)
 		return STOCK_FAILED;
 	code = newlegs_plan(&c->lv, &c->legs, c->plan.new_leg_count, c->plan.brings_new_log,
 			    c->opts, &new);
@@ -454,9 +451,10 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 	if (code != SNAPSHOT_PASS)
 		return code;
 	if (find_live(opts, &c->lv))
-		return !c->lv.is_mirror && snapshot_refuses(&c->lv, "convert") ?
+		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
-	if (change_refuses_log(c->lv) || (takes_lvs(opts) && inactive_origin_refuses(opts)))
+	if (lv_refuses(&c->lv, opts, DO_CONVERT) ||
+	    (takes_lvs(opts) && inactive_origin_refuses(opts)))
 		return STOCK_FAILED;
 	if (*c->lv.lv)
 		route = inactive_route(&c->lv, opts);

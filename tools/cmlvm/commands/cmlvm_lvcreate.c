@@ -24,6 +24,7 @@
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 #define UUID_BYTES 64
@@ -480,9 +481,8 @@ static int exec_exclusive(const struct create *create, int argc, char **argv)
 
 static int in_vg(struct create *create, int argc, char **argv)
 {
-	enum vg_lock lock;
-	char lock_name[32];
-	int code = vg_lock_type(create->lv.vg, &create->opts, &lock, lock_name);
+	struct vg_lv lv = create->lv;
+	int code = vg_lock_type(lv.vg, &create->opts, &lv.lock, lv.lock_name);
 
 	if (code != STOCK_OK && *create->unknown) /* a syntax error comes before a missing VG */
 		return stock_exec(argv);
@@ -490,13 +490,10 @@ static int in_vg(struct create *create, int argc, char **argv)
 		stock_messages_print(STOCK_SHOW_ALL);
 		return code;
 	}
-	if (lock == VG_LOCK_NONE)
+	if (lv.lock == VG_LOCK_NONE)
 		return stock_exec(argv);
-	if (lock == VG_LOCK_OTHER) {
-		vg_lock_refusal_print(create->lv.vg, lock_name,
-				      "use --type raid1 for an LV on a single node");
+	if (lv_refuses(&lv, &create->opts, DO_CREATE_MIRROR))
 		return STOCK_FAILED;
-	}
 	if (*create->unknown) { /* a newer stock lvcreate would make an LV for one node */
 		fprintf(stderr, "  %s: not known to cmirror; leave the option out to create a "
 			"clustered mirror.\n", create->unknown);

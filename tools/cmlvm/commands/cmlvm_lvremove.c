@@ -13,6 +13,7 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
@@ -49,7 +50,7 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 			 clvmd_is_active(lv->vg, lv->lv);
 	int code;
 
-	if (vg_lv_move_refuses(lv))
+	if (lv_refuses(lv, opts, DO_REMOVE))
 		return STOCK_FAILED;
 	if (is_shared && !opts_has(opts, "test") && !may_remove_active(lv, opts))
 		return STOCK_FAILED;

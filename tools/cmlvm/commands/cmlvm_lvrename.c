@@ -11,8 +11,8 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
-#include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 /* lvrename takes the VG from a path, and its last component for the LV, even under /dev/mapper. */
@@ -56,7 +56,7 @@ static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const c
 
 static int rename_it(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (snapshot_refuses(lv, "rename"))
+	if (lv_refuses(lv, opts, DO_RENAME_LIVE))
 		return STOCK_FAILED;
 	if (change_is_refused(lv, opts) || is_too_long(lv, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
@@ -76,7 +76,7 @@ static int rename_live(struct opts *opts)
 		two.positional_count = 2;
 		if (change_find(&two, 0, &lv) && change_is_live(&lv))
 			code = precheck_command("lvrename", opts);
-		else if (vg_lv_move_refuses(&lv))
+		else if (lv_refuses(&lv, opts, DO_RENAME_PLAIN))
 			code = STOCK_FAILED;
 		two.given = opts->given; /* which may have grown */
 		two.given_count = opts->given_count;

@@ -13,8 +13,8 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
-#include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 enum { PV_NAME, PV_UUID, PV_TAGS, PV_SIZE, PV_USED, PV_ATTR, PV_POLICY, PV_FIELD_COUNT };
 #define PV_FIELDS "pv_name,pv_uuid,pv_tags,pv_pe_count,pv_pe_alloc_count,pv_attr," \
@@ -337,6 +337,7 @@ static int job_add(struct planner *p, const struct vg_lv *lv, struct mir *mir)
 
 static int owner_plan(struct planner *p, const char *name)
 {
+	struct vg_lv hidden = { .is_moving = strstr(name, MOVE_SUFFIX) != NULL };
 	const struct vg_lv *lv = NULL;
 	struct cm_errmsg ignored;
 	struct mir *mir = NULL;
@@ -349,17 +350,18 @@ static int owner_plan(struct planner *p, const char *name)
 	for (size_t i = 0; i < p->move->job_count; i++)
 		if (!strcmp(p->move->job[i].lv.lv, name))
 			return STOCK_OK;
-	if (lv ? lv->is_moving : strstr(name, MOVE_SUFFIX) != NULL)
-		return refuse(p, name, "another pvmove is in progress; wait for it, or abort it");
+	(void)snprintf(hidden.vg, sizeof(hidden.vg), "%s", p->move->vg);
+	(void)snprintf(hidden.lv, sizeof(hidden.lv), "%s", name);
+	if (lv_refuses(lv ? lv : &hidden, p->move->opts, DO_PVMOVE))
+		return STOCK_FAILED;
 	if (!lv && !strstr(name, "_pmspare"))
 		return refuse(p, name, "it is part of another LV; move that one with --name first");
 	if (lv && !lv->has_snapshots && !lv->is_snapshot &&
 	    (!lv->is_mirror || vg_lv_mode_here(lv) != VG_LV_STOCK) &&
 	    !mir_any_from_text(p->text, lv->vg, name, &mir, &ignored))
 		return job_add(p, lv, mir);
-	if (lv && in_use_check(lv, p->move->opts, false))
-		return refuse(p, name, "it is active in shared mode or on another node, and is not "
-			      "a linear, striped or mirror LV without snapshots");
+	if (lv && lv_refuses(lv, p->move->opts, DO_PVMOVE_OTHER_TYPE))
+		return STOCK_FAILED;
 	args_add(&p->move->plain_lvs, name);
 	return STOCK_OK;
 }

@@ -13,6 +13,7 @@
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 #define STATUS_TIMEOUT_S 10
@@ -49,6 +50,7 @@ static int states_apply(struct convert *c, const struct mirror_states *states)
 {
 	const struct leg_view *view = &states->view;
 	uint32_t failed = leg_view_down(view) & ~view->states.offline;
+	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .states = states };
 	struct leg_change lost = { 0 };
 
 	leg_change_of_repair(states->mir, &lost);
@@ -64,11 +66,9 @@ static int states_apply(struct convert *c, const struct mirror_states *states)
 	c->legs.lacks_log = lost.dropped_logs;
 	c->legs.has_log_left = lost.dropped_logs != view->legs.set.logs;
 	c->drops_failed = failed && c->legs.has_log_left && opts_has(c->opts, "usepolicies");
-	if (lost.dropped || lost.dropped_logs || !view->states.offline)
+	if (lost.dropped || lost.dropped_logs)
 		return STOCK_OK;
-	fprintf(stderr, "  %s/%s has an offline leg, and a repair does not remove it: bring it "
-		"online with cmirrorctl first.\n", c->lv.vg, c->lv.lv);
-	return STOCK_FAILED;
+	return lv_check_refuses(&check, DO_REPAIR_UNDAMAGED) ? STOCK_FAILED : STOCK_OK;
 }
 
 static int lost_find(struct convert *c)

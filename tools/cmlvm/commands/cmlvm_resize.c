@@ -19,6 +19,7 @@
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 static const struct opt_def *defs_of(const char *command)
@@ -166,38 +167,6 @@ static int resize(const char *command, struct opts *opts, const struct vg_lv *lv
 	return code;
 }
 
-/*
- * Active here by stock lvm, and once made with --nosync: then lvm takes all for in sync when it
- * makes the mirror longer, also a leg that is just being copied (hazard L14).
- */
-static void attr_row(void *ctx, const char *line)
-{
-	char copy[VG_NAME_MAX + 64], *field[2];
-
-	snprintf(copy, sizeof(copy), "%s", line);
-	if (vg_row_split(copy, field, 2))
-		*(bool *)ctx = *field[1] == 'M';
-}
-
-static bool would_skip_copy(const char *command, const struct opts *opts, const struct vg_lv *lv)
-{
-	char name[2 * VG_NAME_MAX + 2];
-	uint64_t done, all;
-	bool is_it = false;
-
-	if (!strcmp(command, "lvreduce") || vg_lv_mode_here(lv) != VG_LV_STOCK ||
-	    !vg_lv_sync(lv, &done, &all) || done == all)
-		return false;
-	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	(void)vg_report("lvs", "lv_name,lv_attr", name, opts, attr_row, &is_it);
-	if (is_it)
-		fprintf(stderr,
-			"  Cannot extend %s while it is synchronizing: it was created with "
-			"--nosync. Retry when Cpy%%Sync is 100.\n",
-			name);
-	return is_it;
-}
-
 /* Would plain LVM extend the mirror so far that it cannot be activated in shared mode any more? */
 static bool outgrows_log(const char *command, const struct opts *opts, const struct vg_lv *lv)
 {
@@ -249,9 +218,10 @@ static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 		return fs_grow_run(argv[0], opts, lv);
 	if (change_is_live(lv))
 		return resize(argv[0], opts, lv);
-	if (vg_lv_is_ours(lv) && !lv->is_active_here && states_refuse(lv, opts, "resize"))
+	if (lv_refuses(lv, opts, DO_RESIZE_PLAIN) ||
+	    (strcmp(argv[0], "lvreduce") != 0 && lv_refuses(lv, opts, DO_EXTEND_PLAIN)))
 		return STOCK_FAILED;
-	return would_skip_copy(argv[0], opts, lv) ? STOCK_FAILED : resize_not_live(argv, opts, lv);
+	return resize_not_live(argv, opts, lv);
 }
 
 int cmd_resize(int argc, char **argv)

@@ -5,8 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_worker.h"
 
 static bool is_stock(const struct opts *opts)
@@ -17,19 +18,14 @@ static bool is_stock(const struct opts *opts)
 /* Stock lvm asks for no lock of an LV, and sees what is active on this node only. */
 static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	(void)opts;
 	for (size_t i = 0; i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 
 		/* Nobody else here knows of other nodes. */
 		if (vg_lv_is_ours(lv) && lv->lock == VG_LOCK_DLM && clvmd_ping())
 			return true;
-		if (!change_is_live(lv))
-			continue;
-		fprintf(stderr, "  %s/%s is active in shared mode, and would keep writing to its "
-			"present extents: lvchange -an %s/%s "
-			"first.\n", lv->vg, lv->lv, lv->vg, lv->lv);
-		return true;
+		if (lv_refuses(lv, opts, DO_VGCFGRESTORE))
+			return true;
 	}
 	return false;
 }

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -15,7 +14,7 @@
 #include "tools/cmlvm/ops/cmlvm_activity.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
-#include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	      const struct opts *opts)
@@ -141,27 +140,6 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 	return exit_code(rc);
 }
 
-static void tags_row(void *has_stale_leg, const char *line)
-{
-	*(bool *)has_stale_leg |= strstr(line, STALE_TAG_LEG) != NULL;
-}
-
-/* Plain LVM knows no leg states. It would skip the LV without saying why. */
-static bool stale_leg_refuses(const struct vg_lv *lv, const struct opts *opts)
-{
-	char name[2 * VG_NAME_MAX + 2];
-	bool has_stale_leg = false;
-
-	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	(void)vg_report("lvs", "lv_uuid,lv_tags", name, opts, tags_row, &has_stale_leg);
-	if (has_stale_leg)
-		fprintf(stderr, "  Cannot activate %s exclusively while it has a stale leg. Use "
-			"lvchange -asy or -aly until the leg is rebuilt or removed.\n", name);
-	/* After a crash, the log may know more than the tags. */
-	return has_stale_leg || (vg_lv_mode_here(lv) != VG_LV_STOCK &&
-				 states_refuse(lv, opts, "activate it exclusively"));
-}
-
 static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
 {
 	enum clvmd_scope scope = usual_scope(lv);
@@ -170,10 +148,11 @@ static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
 	if (exclusive_needs_clvmd(lv, opts))
 		return exit_code(exclusive_activate(lv, scope, opts));
 	if (vg_lv_mode_here(lv) != VG_LV_STOCK &&
-	    (stale_leg_refuses(lv, opts) || clvmd_deactivate(lv->vg, lv->lv, scope)))
+	    (lv_refuses(lv, opts, DO_ACTIVATE_PLAIN) || clvmd_deactivate(lv->vg, lv->lv, scope)))
 		return STOCK_FAILED;
 	/* The deactivation records a leg that has only just failed. */
-	code = stale_leg_refuses(lv, opts) ? STOCK_FAILED : act_stock("lvchange", "-aey", lv, opts);
+	code = lv_refuses(lv, opts, DO_ACTIVATE_PLAIN) ? STOCK_FAILED :
+	       act_stock("lvchange", "-aey", lv, opts);
 	if (code != STOCK_OK && scope == CLVMD_ALL)
 		fprintf(stderr, "  %s/%s was deactivated on all nodes and is not active now.\n",
 			lv->vg, lv->lv);
@@ -219,14 +198,8 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 {
 	if (act_is_skipped(lv, activation, opts))
 		return STOCK_OK;
-	if (lv->is_half_made && !opt_activation_is_off(activation)) {
-		fprintf(stderr,
-			"  %s/%s is left over from an lvcreate, or an lvchange --resync, that was "
-			"interrupted. If it holds data: lvchange --resync %s/%s; if not: lvremove "
-			"%s/%s\n",
-			lv->vg, lv->lv, lv->vg, lv->lv, lv->vg, lv->lv);
+	if (!opt_activation_is_off(activation) && lv_refuses(lv, opts, DO_ACTIVATE))
 		return STOCK_FAILED;
-	}
 	if (is_dry_run(lv, opts))
 		return STOCK_OK;
 	/* For a linear LV, every form of activation without an "s" is exclusive. */

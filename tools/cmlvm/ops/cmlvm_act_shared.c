@@ -11,6 +11,7 @@
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 #define READ_ONLY_LIST "activation/" AUTOACT_READ_ONLY_LIST
 
@@ -118,13 +119,10 @@ static int access_check(const struct vg_lv *lv, bool wants_read_only, const stru
 {
 	struct lv_facts facts = { ARGS_EMPTY, false };
 
-	if (vg_lv_is_read_only_here(lv) == wants_read_only)
+	if (wants_read_only)
+		return lv_refuses(lv, opts, DO_ACTIVATE_READ_ONLY) ? -EBUSY : 0;
+	if (!vg_lv_is_read_only_here(lv))
 		return 0;
-	if (wants_read_only) {
-		(void)fprintf(stderr, "  " READ_ONLY_LIST ": %s/%s is active and writable on this "
-			      "node. Deactivate it first (lvchange -aln).\n", lv->vg, lv->lv);
-		return -EBUSY;
-	}
 	if (!facts_read(lv, opts, &facts) && facts.is_forced_read_only)
 		(void)fprintf(stderr, "  WARNING: %s/%s stays read-only on this node until it is "
 			      "deactivated (lvchange -aln).\n", lv->vg, lv->lv);

@@ -44,16 +44,6 @@ bool change_is_live(const struct vg_lv *lv)
 	       (vg_lv_mode_here(lv) == VG_LV_CLUSTERED || clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
-/* Plain LVM takes no lock, and could free a log copy that is in use or the only current one. */
-bool change_refuses_log(struct vg_lv lv)
-{
-	if (!lv.is_mirrored_log || lv.lock != VG_LOCK_DLM)
-		return false;
-	fprintf(stderr, "  The log of %s/%s cannot be changed by itself: name the mirror, for "
-		"example in lvconvert --mirrorlog.\n", lv.vg, vg_top_name(lv.lv));
-	return true;
-}
-
 /* The command itself, and the configuration, which clvmd adds to its own. */
 static void words_build(const char *command, const struct opts *opts,
 			const struct change_edit *edit, struct args *words, struct args *config)

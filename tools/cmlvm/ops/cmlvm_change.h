@@ -18,8 +18,6 @@ bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv);
 
 /* Is it a mirror with dlm locks that is active in shared mode on some node? */
 bool change_is_live(const struct vg_lv *lv);
-/* Is @lv a mirrored log in a shared VG? Then it prints why that cannot be changed. */
-bool change_refuses_log(struct vg_lv lv);
 
 /* How the command that clvmd runs differs from the one that was typed. */
 struct change_edit {

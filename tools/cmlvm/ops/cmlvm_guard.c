@@ -9,6 +9,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 #define SEGMENT_FIELDS "vg_name,lv_name,lv_parent,pv_name,pv_missing,pvseg_start,lv_role"
 enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_ROLE, SEG_FIELD_COUNT };
@@ -22,8 +23,6 @@ struct scope {
 	struct args names;		/* VG/LV of the LVs that have a sub-LV in one */
 	bool is_by_vg;			/* instead: all LVs of the VGs on the command line */
 	bool lvm_locks;			/* lvm needs the LV locks itself */
-	bool allows_shared;		/* the command goes through clvmd, if that knows the LV */
-	bool only_origins;
 };
 
 static void add_once(struct args *list, const char *word)
@@ -174,7 +173,7 @@ static void vgreduce_scope(struct scope *s)
 	    !s->opts.positional_count)
 		return;
 	s->only_vg = basename(s->opts.positional[0]);
-	s->only_missing = s->lvm_locks = s->allows_shared = true;
+	s->only_missing = s->lvm_locks = true;
 	segments_add(s, NULL);
 }
 
@@ -182,31 +181,26 @@ static void vgreduce_scope(struct scope *s)
 static void vgremove_scope(struct scope *s)
 {
 	s->is_by_vg = s->opts.positional_count || opts_has(&s->opts, "select");
-	s->only_origins = s->lvm_locks = true;
+	s->lvm_locks = true;
 }
-
-#define OR_REPLACE ", or move it off the PV with lvconvert (see cmirror(7))"
 
 static const struct rule {
 	const char *command;
 	const struct opt_def *defs;
 	void (*scope_find)(struct scope *s);
-	const char *action, *alternative;
+	enum lv_action action;
 } rules[] = {
-	{ "pvchange", opt_defs_pvchange, pvchange_scope, "change the UUID of a PV of", "" },
-	{ "pvck", opt_defs_pvck, pvck_scope, "rewrite a PV of", OR_REPLACE },
-	{ "pvcreate", opt_defs_pvcreate, forced_pv_scope, "overwrite a PV of", OR_REPLACE },
-	{ "pvmove", opt_defs_pvmove, pvmove_scope, "move extents of", OR_REPLACE },
-	{ "pvremove", opt_defs_pvremove, forced_pv_scope, "remove a PV of", OR_REPLACE },
-	{ "vgchange", opt_defs_vgchange, vgchange_scope, "change the VG UUID or lock type of", "" },
-	{ "vgcreate", opt_defs_vgcreate, vgcreate_scope, "overwrite a PV of", OR_REPLACE },
-	{ "vgimportclone", opt_defs_vgimportclone, vgimportclone_scope, "import a PV of",
-	  "; if the device is a clone, run lvm vgimportclone" },
-	{ "vgreduce", opt_defs_vgreduce, vgreduce_scope, "remove a PV of",
-	  ", or run the command on a node where it is active" },
-	{ "vgremove", opt_defs_vgremove, vgremove_scope, "remove the snapshots of",
-	  ", or use lvremove" },
-	{ "vgsplit", opt_defs_vgsplit, vgsplit_scope, "split off a PV of", "" },
+	{ "pvchange", opt_defs_pvchange, pvchange_scope, DO_PVCHANGE },
+	{ "pvck", opt_defs_pvck, pvck_scope, DO_PVCK },
+	{ "pvcreate", opt_defs_pvcreate, forced_pv_scope, DO_PVCREATE },
+	{ "pvmove", opt_defs_pvmove, pvmove_scope, DO_PVMOVE_PLAIN },
+	{ "pvremove", opt_defs_pvremove, forced_pv_scope, DO_PVREMOVE },
+	{ "vgchange", opt_defs_vgchange, vgchange_scope, DO_VGCHANGE },
+	{ "vgcreate", opt_defs_vgcreate, vgcreate_scope, DO_PVCREATE },
+	{ "vgimportclone", opt_defs_vgimportclone, vgimportclone_scope, DO_VGIMPORTCLONE },
+	{ "vgreduce", opt_defs_vgreduce, vgreduce_scope, DO_VGREDUCE },
+	{ "vgremove", opt_defs_vgremove, vgremove_scope, DO_VGREMOVE },
+	{ "vgsplit", opt_defs_vgsplit, vgsplit_scope, DO_VGSPLIT },
 };
 
 static bool scope_refuses(const struct rule *rule, const struct scope *s)
@@ -223,17 +217,9 @@ static bool scope_refuses(const struct rule *rule, const struct scope *s)
 	else if (s->names.count)
 		(void)vg_lvs_find(&named, &lvs);
 	for (size_t i = 0; i < lvs.count && !is_refused; i++) {
-		const struct vg_lv *lv = &lvs.lv[i];
+		struct lv_check check = { &lvs.lv[i], &s->opts, .keeps_lock = !s->lvm_locks };
 
-		if (!vg_lv_is_ours(lv) || (s->only_origins && !lv->is_cow_origin) ||
-		    (s->allows_shared && lv->is_mirror && change_is_live(lv)))
-			continue;
-		is_refused = in_use_check(lv, &s->opts, !s->lvm_locks);
-		if (is_refused)
-			(void)fprintf(stderr, "  Cannot %s %s/%s while it is active in shared mode "
-				      "or on another node. Deactivate it first (lvchange -an "
-				      "%s/%s)%s.\n", rule->action, lv->vg, lv->lv, lv->vg, lv->lv,
-				      rule->alternative);
+		is_refused = vg_lv_is_ours(check.lv) && lv_check_refuses(&check, rule->action);
 	}
 	free(named.given);
 	vg_lvs_free(&lvs);

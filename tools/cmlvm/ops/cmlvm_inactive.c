@@ -12,6 +12,7 @@
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 static bool has_value(const struct opts *opts, const char *name, const char *value)
 {
@@ -35,8 +36,10 @@ static bool chooses_copies(const struct opts *opts)
 	return opts_has_any(opts, "mirrors splitmirrors") || opts->positional_count > 1;
 }
 
-static enum inactive_route mirror_route(const struct mirror_states *states, const struct opts *opts)
+static enum inactive_route mirror_route(const struct vg_lv *lv, const struct mirror_states *states,
+					const struct opts *opts)
 {
+	struct lv_check check = { .lv = lv, .opts = opts, .states = states };
 	const struct leg_view *view = &states->view;
 	struct cm_errmsg err;
 
@@ -47,12 +50,10 @@ static enum inactive_route mirror_route(const struct mirror_states *states, cons
 		       states_allow_stock_repair(states) ? INACTIVE_BY_STOCK : INACTIVE_BY_CLVMD;
 	if (changes_shape(opts) && states->mir->log_count > 1 && chooses_copies(opts))
 		return INACTIVE_BY_CLVMD;
-	if (states_allow_stock(states, &err))
-		return INACTIVE_BY_STOCK;
-	if (changes_shape(opts))
+	if (changes_shape(opts) && !states_allow_stock(states, &err))
 		return INACTIVE_BY_CLVMD;
-	(void)fprintf(stderr, "  %s.\n", err.text);
-	return INACTIVE_REFUSED;
+	return lv_check_refuses(&check, DO_CHANGE_TYPE_PLAIN) ? INACTIVE_REFUSED :
+								INACTIVE_BY_STOCK;
 }
 
 static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
@@ -74,25 +75,21 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	struct mirror_states states;
 	enum inactive_route route;
 
-	if (lv->has_snapshots && vg_lv_is_ours(lv) && states_refuse(lv, opts, "convert it"))
+	if (lv_refuses(lv, opts, DO_CONVERT_PLAIN))
 		return INACTIVE_REFUSED;
 	if (lv->is_snapshot)
 		return INACTIVE_BY_STOCK;
 	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
 		return INACTIVE_BY_STOCK;
-	if (lv->is_active_here && needs_copies) {
-		(void)fprintf(stderr, "  --mirrorlog mirrored: %s/%s is active exclusively; "
-			      "deactivate it or activate it in shared mode first.\n", lv->vg,
-			      lv->lv);
+	if (needs_copies && lv_refuses(lv, opts, DO_MIRROR_LOG))
 		return INACTIVE_REFUSED;
-	}
 	if (lv->is_active_here)
 		return INACTIVE_BY_STOCK;
 	if (needs_copies || (lv->is_linear && linear_gets_copies(lv, opts)))
 		return INACTIVE_BY_CLVMD;
 	if (states_read(lv, opts, &states) != STOCK_OK)
 		return INACTIVE_REFUSED;
-	route = mirror_route(&states, opts);
+	route = mirror_route(lv, &states, opts);
 	mir_free(states.mir);
 	return route;
 }
@@ -105,7 +102,7 @@ bool inactive_origin_refuses(const struct opts *opts)
 	return opts->positional_count && !opts_has_any(opts, "help longhelp version") &&
 	       change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) && !lv.is_active_here &&
 	       (origin_read(&lv, opts, &origin) != STOCK_OK ||
-		origin_refuses_plain(&origin, opts, "use it as an origin"));
+		origin_refuses(&origin, opts, DO_STACK_PLAIN));
 }
 
 int inactive_activate(const struct vg_lv *lv, const struct opts *opts)

@@ -8,8 +8,6 @@
 #include "lib/metadata/mir_sub.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_in_use.h"
-#include "tools/cmlvm/ops/cmlvm_states.h"
 
 #define STATUS_TIMEOUT_S 10
 
@@ -92,26 +90,6 @@ int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *
 	free(one.given);
 	vg_lvs_free(&lvs);
 	return code;
-}
-
-bool origin_refuses_plain(const struct origin *origin, const struct opts *opts, const char *action)
-{
-	if (!*origin->invalid)
-		return vg_lv_mode_here(&origin->lv) != VG_LV_STOCK &&
-		       states_refuse(&origin->lv, opts, action);
-	(void)fprintf(stderr, "  Cannot %s: snapshot %s of %s is invalid. Remove it first: "
-		      "lvremove %s/%s\n", action, origin->invalid, origin->name, origin->lv.vg,
-		      origin->invalid);
-	return true;
-}
-
-bool origin_refuses_in_use(const struct origin *origin, const struct opts *opts)
-{
-	if (!in_use_check(&origin->lv, opts, false))
-		return false;
-	(void)fprintf(stderr, "  %s is active on another node. Run the command there.\n",
-		      origin->name);
-	return true;
 }
 
 bool snapshot_status_get(const struct vg_lv *lv, struct report_snapshot *status)

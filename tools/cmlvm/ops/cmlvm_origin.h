@@ -6,6 +6,8 @@
 #include "lib/report/snapshots.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
+#define MODULE_DIR "/sys/module/dm_log_cmirror"	/* shared snapshots need the module */
+
 struct origin {
 	struct vg_lv lv;
 	char name[2 * VG_NAME_MAX];	/* VG/LV */
@@ -18,17 +20,6 @@ struct origin {
 
 /* The origin of the snapshot @lv, or else @lv itself. STOCK_OK, or an exit code after a message. */
 int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *origin);
-
-/*
- * Plain LVM knows neither stale legs nor the mark of an invalid snapshot. If it would be misled,
- * print "Cannot @action" with the reason, and return true.
- */
-bool origin_refuses_plain(const struct origin *origin, const struct opts *opts, const char *action);
-/*
- * Plain LVM changes a snapshot without taking a lock. If another node uses the origin, print a
- * refusal and return true.
- */
-bool origin_refuses_in_use(const struct origin *origin, const struct opts *opts);
 
 /* What this node's csnapd knows of @lv. False if it does not serve it. */
 bool snapshot_status_get(const struct vg_lv *lv, struct report_snapshot *status);

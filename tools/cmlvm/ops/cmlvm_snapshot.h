@@ -3,7 +3,7 @@
  * cmlvm_snapshot.h - LVM commands on snapshots and origins in a VG with dlm locks.
  *
  * clvmd runs them in shared mode. While they are inactive or exclusive they are plain LVM's, after
- * the checks of cmlvm_origin.h. The functions return an exit code and have printed any error, or
+ * the checks of lv_rules.h. The functions return an exit code and have printed any error, or
  * return SNAPSHOT_PASS if the command is to take its usual course.
  */
 #ifndef CMLVM_SNAPSHOT_H
@@ -23,8 +23,6 @@ int snapshot_create(struct opts *opts, const char *unknown);
 int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts);
 /* @lvs are all LVs that the command removes. */
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts);
-/* Is @lv a snapshot or origin in shared mode? Then print "Cannot @action". */
-bool snapshot_refuses(const struct vg_lv *lv, const char *action);
 
 /* ---- cmlvm_snapshot_activate.c ---- */
 

@@ -13,9 +13,8 @@
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
-
-#define MODULE_DIR "/sys/module/dm_log_cmirror"
 
 static int plain_change(const struct origin *origin, const struct opts *opts)
 {
@@ -37,20 +36,13 @@ static bool wants_shared(const struct origin *origin, enum opt_activation activa
 
 static int activate_exclusive(struct origin *origin, const struct opts *opts)
 {
-	const char *action = "activate it exclusively";
-
-	if (origin_refuses_plain(origin, opts, action))
+	if (origin_refuses(origin, opts, DO_ACTIVATE_ORIGIN_PLAIN))
 		return STOCK_FAILED;
-	if (!origin->lv.is_mirror && change_is_live(&origin->lv)) {
-		(void)fprintf(stderr, "  %s is active in shared mode. Use lvchange -asy, or "
-			      "deactivate it on all nodes first.\n", origin->name);
-		return STOCK_FAILED;
-	}
 	/* A leg or a store can fail until the last node has deactivated it. */
 	if (change_is_live(&origin->lv) &&
 	    (act_change(&origin->lv, OPT_ACT_OFF, opts) != STOCK_OK ||
 	     origin_read(&origin->lv, opts, origin) != STOCK_OK ||
-	     origin_refuses_plain(origin, opts, action)))
+	     origin_refuses(origin, opts, DO_ACTIVATE_ORIGIN_PLAIN)))
 		return STOCK_FAILED;
 	return plain_change(origin, opts);
 }
@@ -68,11 +60,8 @@ static int origin_change(struct origin *origin, enum opt_activation activation,
 		return act_change(lv, lv->is_mirror ? activation : OPT_ACT_OFF_LOCAL, opts);
 	if (!wants_shared(origin, activation))
 		return activate_exclusive(origin, opts);
-	if (!origin->is_merging && access(MODULE_DIR, F_OK) && vg_lv_mode_here(lv) == VG_LV_STOCK) {
-		(void)fprintf(stderr, "  %s has snapshots, which need the kernel module in shared "
-			      "mode: install cmirror-dkms, or remove them.\n", origin->name);
+	if (origin_refuses(origin, opts, DO_ACTIVATE_ORIGIN_LIVE))
 		return STOCK_FAILED;
-	}
 	if (origin->is_merging && snapshot_merge_finish(origin, opts) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!lv->is_mirror && !lv->is_cow_origin)	/* that was its last snapshot */

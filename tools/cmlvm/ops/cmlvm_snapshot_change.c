@@ -10,27 +10,15 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
-
-bool snapshot_refuses(const struct vg_lv *lv, const char *action)
-{
-	if (!vg_lv_is_origin_or_snapshot(lv) || !change_is_live(lv))
-		return false;
-	if (lv->is_snapshot)
-		(void)fprintf(stderr, "  Cannot %s snapshot %s/%s in shared mode. Deactivate %s/%s "
-			      "on all nodes first.\n", action, lv->vg, lv->lv, lv->vg, lv->origin);
-	else
-		(void)fprintf(stderr, "  Cannot %s %s/%s while it has snapshots in shared mode. "
-			      "Remove them, or deactivate it on all nodes.\n", action, lv->vg,
-			      lv->lv);
-	return true;
-}
 
 static int inactive_check(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct origin origin;
 
-	return origin_read(lv, opts, &origin) != STOCK_OK || origin_refuses_in_use(&origin, opts) ?
+	return origin_read(lv, opts, &origin) != STOCK_OK ||
+	       origin_refuses(&origin, opts, DO_CHANGE_SNAPSHOT_PLAIN) ?
 	       STOCK_FAILED : SNAPSHOT_PASS;
 }
 
@@ -69,25 +57,18 @@ static int extend_by_policy(const struct vg_lv *lv, const struct report_snapshot
 
 static int extend(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct report_snapshot status;
-	const char *reason = NULL;
+	struct lv_check check = { .lv = lv, .opts = opts };
 
 	if (change_is_refused(lv, opts))
 		return STOCK_FAILED;
-	if (opts_has_any(opts, "resizefs fs fsmode"))
-		reason = "only its store grows, so leave out --resizefs and --fs";
-	else if (!lv->is_active_here)
-		reason = "it is not active on this node";
-	else if (!snapshot_status_get(lv, &status))
-		reason = "csnapd does not serve it on this node (systemctl status csnapd)";
-	else if (status.cause != SNAP_CAUSE_NONE)
-		reason = "it is invalid, and can only be removed";
-	if (reason) {
-		(void)fprintf(stderr, "  Cannot extend snapshot %s/%s: %s.\n", lv->vg, lv->lv,
-			      reason);
+	if (opts_has_any(opts, "resizefs fs fsmode")) {
+		(void)fprintf(stderr, "  Cannot extend snapshot %s/%s: only its store grows, so "
+			      "leave out --resizefs and --fs.\n", lv->vg, lv->lv);
 		return STOCK_FAILED;
 	}
-	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &status, opts) :
+	if (lv_check_refuses(&check, DO_EXTEND_SNAPSHOT_LIVE))
+		return STOCK_FAILED;
+	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &check.snapshot, opts) :
 					       action_run("lvextend", lv, opts, NULL);
 }
 
@@ -97,14 +78,12 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	int code;
 
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
-		return snapshot_refuses(lv, "resize") ? STOCK_FAILED : SNAPSHOT_PASS;
+		return lv_refuses(lv, opts, DO_RESIZE) ? STOCK_FAILED : SNAPSHOT_PASS;
 	if (!change_is_live(lv))
 		return inactive_check(lv, opts);
-	if (!strcmp(command, "lvreduce") || (size && *size == '-')) {
-		(void)fprintf(stderr, "  Cannot reduce snapshot %s/%s in shared mode.\n", lv->vg,
-			      lv->lv);
+	if ((!strcmp(command, "lvreduce") || (size && *size == '-')) &&
+	    lv_refuses(lv, opts, DO_REDUCE_LIVE))
 		return STOCK_FAILED;
-	}
 	code = precheck_command(command, opts);
 	return code == STOCK_OK ? extend(lv, opts) : code;
 }

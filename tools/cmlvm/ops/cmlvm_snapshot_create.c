@@ -19,6 +19,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 #define DEFAULT_CHUNK_BYTES 4096u
 #define STORE_OPTIONS "addtag alloc contiguous permission readahead setactivationskip " \
@@ -113,11 +114,7 @@ static int plan(struct creation *c)
 			      "names must be short enough for their devices.\n", c->origin.name);
 		return STOCK_FAILED;
 	}
-	if (c->origin.snapshot_count < MIR_SNAPSHOTS_MAX)
-		return STOCK_OK;
-	(void)fprintf(stderr, "  %s has %u snapshots, which is the maximum in shared mode.\n",
-		      c->origin.name, c->origin.snapshot_count);
-	return STOCK_FAILED;
+	return origin_refuses(&c->origin, c->opts, DO_SNAPSHOT_LIVE) ? STOCK_FAILED : STOCK_OK;
 }
 
 static void size_option_emit(const struct opts *opts, const char *name, struct args *words)

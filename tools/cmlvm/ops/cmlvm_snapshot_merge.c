@@ -17,6 +17,7 @@
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 #define STATUS_TIMEOUT_S 10
 
@@ -62,7 +63,7 @@ int snapshot_merge_finish(struct origin *origin, const struct opts *opts)
 	struct args words = ARGS_EMPTY;
 
 	/* LVM starts a delayed merge only when it activates the origin anew. */
-	if (origin_refuses_plain(origin, opts, "merge") ||
+	if (origin_refuses(origin, opts, DO_MERGE) ||
 	    (origin->lv.is_active_here && plain_activate(origin, "-an", opts) != STOCK_OK) ||
 	    plain_activate(origin, "-aey", opts) != STOCK_OK)
 		return STOCK_FAILED;
@@ -122,7 +123,7 @@ static int share_again(struct origin *origin, enum clvmd_scope scope, const stru
 static int merge_exclusively(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
 {
 	if (origin_read(lv, opts, origin) != STOCK_OK ||
-	    origin_refuses_plain(origin, opts, "merge") ||
+	    origin_refuses(origin, opts, DO_MERGE) ||
 	    plain_activate(origin, "-aey", opts) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!interrupts_seen())
@@ -178,10 +179,11 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
 		return plain_merge(lv, opts);
 	if (origin_read(lv, opts, &origin) != STOCK_OK ||
-	    origin_refuses_plain(&origin, opts, "merge"))
+	    origin_refuses(&origin, opts, DO_MERGE))
 		return STOCK_FAILED;
 	if (!lv->is_active_here)
-		return origin_refuses_in_use(&origin, opts) ? STOCK_FAILED : plain_merge(lv, opts);
+		return origin_refuses(&origin, opts, DO_CHANGE_SNAPSHOT_PLAIN) ?
+		       STOCK_FAILED : plain_merge(lv, opts);
 	if (change_is_refused(lv, opts) || clvmd_ping())
 		return STOCK_FAILED;
 	code = test_run(lv, opts);

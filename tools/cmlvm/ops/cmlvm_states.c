@@ -110,21 +110,6 @@ bool states_allow_stock_repair(const struct mirror_states *states)
 	       !leg_change_check(states->mir, &states->view, &change, &ignored);
 }
 
-bool states_refuse(const struct vg_lv *lv, const struct opts *opts, const char *action)
-{
-	struct mirror_states states;
-	struct cm_errmsg err;
-	bool is_refused = states_read(lv, opts, &states) != STOCK_OK;
-
-	if (!is_refused && !states_allow_stock(&states, &err)) {
-		(void)fprintf(stderr, "  Cannot %s: %s. Legs are rebuilt in shared mode (lvchange "
-			      "-asy %s/%s).\n", action, err.text, lv->vg, lv->lv);
-		is_refused = true;
-	}
-	mir_free(states.mir);
-	return is_refused;
-}
-
 /* If this does not succeed, clvmd refuses to remove them. */
 void states_fail_unreadable(const struct mirror_states *states)
 {

@@ -18,8 +18,6 @@ int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_s
 bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *err);
 /* May it remove the sub-LVs on missing PVs? */
 bool states_allow_stock_repair(const struct mirror_states *states);
-/* Reads the states, and prints "Cannot @action" with the reason unless states_allow_stock(). */
-bool states_refuse(const struct vg_lv *lv, const struct opts *opts, const char *action);
 
 /* Has the cluster fail the legs whose log copy is unreadable here: the mirror may be idle. */
 void states_fail_unreadable(const struct mirror_states *states);

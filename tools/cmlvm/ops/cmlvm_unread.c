@@ -8,6 +8,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 /* Is one live of those that the words of @opts mean, VGs among them? */
 static bool any_is_live(const struct opts *opts, struct vg_lv *live)
@@ -59,7 +60,7 @@ int unread_run(const struct opt_def *defs, int argc, char **argv)
 	is_refused = *unknown && !opts_has_any(&opts, "help longhelp version") &&
 		     touches_lvs(argv[0], &opts) && names_live(&opts, &live);
 	is_log = !is_refused && defs == opt_defs_lvconvert && opts.positional_count &&
-		 change_find(&opts, 0, &live) && change_refuses_log(live);
+		 change_find(&opts, 0, &live) && lv_refuses(&live, &opts, DO_CONVERT);
 	opts_free(&opts);
 	free(copy);
 	if (is_log)

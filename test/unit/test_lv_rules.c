@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* test_lv_rules.c - which states refuse each action, which refusal wins, and how it is printed. */
+#include <stdio.h>
+#include <string.h>
+
+#include "test/lib/tap.h"
+#include "tools/cmlvm/ops/lv_check.h"
+
+#define S(state) (1ULL << LV_##state)
+
+struct fake {
+	uint64_t states, failing, probed;
+};
+
+/* Every state of @refused is needed for the refusal, and any one of @unless lifts it. */
+static const struct refusal {
+	enum lv_action action;
+	uint64_t refused, unless;
+	const char *words;
+} refusals[] = {
+	{ DO_ACTIVATE, S(HALF_MADE), 0, "left over" },
+	{ DO_ACTIVATE_SHARED, S(MIRROR) | S(VG_LOCAL), 0, "not shared" },
+	{ DO_ACTIVATE_SHARED, S(MIRROR) | S(VG_OTHER_LOCKS), 0, "use -aey" },
+	{ DO_ACTIVATE_READ_ONLY, 0, S(READ_ONLY_HERE), "writable" },
+	{ DO_ACTIVATE_PLAIN, S(TAGGED_STALE), 0, "stale leg" },
+	{ DO_ACTIVATE_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
+	{ DO_ACTIVATE_ORIGIN_LIVE, S(PLAIN_HERE), S(MERGING) | S(MODULE_HERE), "kernel module" },
+	{ DO_ACTIVATE_ORIGIN_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
+	{ DO_ACTIVATE_ORIGIN_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
+	{ DO_ACTIVATE_ORIGIN_PLAIN, S(LIVE), S(MIRROR), "is active in shared mode" },
+	{ DO_MIRROR_OPTION, 0, S(MIRROR), "not a mirror" },
+	{ DO_RAID_OPTION, S(MIRROR), 0, "for raid LVs" },
+	{ DO_RELOAD, S(SNAPSHOT) | S(LIVE), 0, "property of snapshot" },
+	{ DO_RELOAD, S(ORIGIN) | S(LIVE), 0, "has snapshots" },
+	{ DO_SET_NUMBER, S(LIVE), 0, "device number" },
+	{ DO_SET_PERMISSION, S(IN_USE), S(LIVE), "permission there" },
+	{ DO_RESYNC, S(VG_DLM) | S(MIRRORED_LOG), 0, "by itself" },
+	{ DO_RESET_LOG, S(DEGRADED), 0, "Cannot resync" },
+	{ DO_CREATE_MIRROR, S(VG_OTHER_LOCKS), 0, "raid1" },
+	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS), 0, "maximum" },
+	{ DO_STACK_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
+	{ DO_STACK_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
+	{ DO_CONVERT, S(VG_DLM) | S(MIRRORED_LOG), 0, "by itself" },
+	{ DO_CONVERT_LIVE, S(SNAPSHOT) | S(LIVE), S(MIRROR), "convert snapshot" },
+	{ DO_CONVERT_LIVE, S(ORIGIN) | S(LIVE), S(MIRROR), "has snapshots" },
+	{ DO_CONVERT_PLAIN, S(ANY_ORIGIN) | S(OURS) | S(DEGRADED), 0, "Cannot convert it" },
+	{ DO_CHANGE_TYPE_PLAIN, S(DEGRADED), 0, "{detail}" },
+	{ DO_MIRROR_LOG, S(ACTIVE_HERE), 0, "active exclusively" },
+	{ DO_ADD_SUB_LV, S(VG_PARTIAL), 0, "PVs are missing" },
+	{ DO_REPAIR_UNDAMAGED, S(OFFLINE_LEG), 0, "offline leg" },
+	{ DO_MERGE, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
+	{ DO_MERGE, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
+	{ DO_RESIZE, S(ORIGIN) | S(LIVE), 0, "has snapshots" },
+	{ DO_RESIZE_PLAIN, S(OURS) | S(DEGRADED), S(ACTIVE_HERE), "Cannot resize" },
+	{ DO_EXTEND_PLAIN, S(PLAIN_HERE) | S(SYNCING) | S(CREATED_NOSYNC), 0, "--nosync" },
+	{ DO_EXTEND_SNAPSHOT_LIVE, 0, S(ACTIVE_HERE), "not active" },
+	{ DO_EXTEND_SNAPSHOT_LIVE, S(ACTIVE_HERE), S(SERVED), "does not serve" },
+	{ DO_EXTEND_SNAPSHOT_LIVE, S(ACTIVE_HERE) | S(SERVED) | S(INVALID), 0, "is invalid" },
+	{ DO_REDUCE_LIVE, S(SNAPSHOT), 0, "reduce snapshot" },
+	{ DO_RENAME_LIVE, S(SNAPSHOT) | S(LIVE), 0, "rename snapshot" },
+	{ DO_RENAME_LIVE, S(ORIGIN) | S(LIVE), 0, "has snapshots" },
+	{ DO_RENAME_PLAIN, S(MOVING), 0, "being moved" },
+	{ DO_REMOVE, S(MOVING), 0, "being moved" },
+	{ DO_CHANGE_SNAPSHOT_PLAIN, S(IN_USE), 0, "command there" },
+	{ DO_PVMOVE, S(MOVING), 0, "another pvmove" },
+	{ DO_PVMOVE_OTHER_TYPE, S(IN_USE), 0, "not a linear" },
+	{ DO_PVMOVE_PLAIN, S(IN_USE), 0, "move extents" },
+	{ DO_PVCHANGE, S(IN_USE), 0, "UUID of a PV" },
+	{ DO_PVCK, S(IN_USE), 0, "rewrite" },
+	{ DO_PVCREATE, S(IN_USE), 0, "overwrite" },
+	{ DO_PVREMOVE, S(IN_USE), 0, "remove a PV" },
+	{ DO_VGCFGRESTORE, S(LIVE), 0, "keep writing" },
+	{ DO_VGCHANGE, S(IN_USE), 0, "lock type" },
+	{ DO_VGIMPORTCLONE, S(IN_USE), 0, "import a PV" },
+	{ DO_VGREDUCE, S(IN_USE), S(LIVE), "remove a PV" },
+	{ DO_VGREDUCE, S(IN_USE), S(MIRROR), "remove a PV" },
+	{ DO_VGREMOVE, S(ORIGIN) | S(IN_USE), 0, "remove the snapshots" },
+	{ DO_VGSPLIT, S(IN_USE), 0, "split off" },
+};
+
+static int probe(void *ctx, enum lv_state state)
+{
+	struct fake *fake = ctx;
+
+	fake->probed |= 1ULL << state;
+	return fake->failing >> state & 1 ? -1 : (int)(fake->states >> state & 1);
+}
+
+static bool is_as_expected(enum lv_action action, struct fake *fake)
+{
+	const char *message = lv_rules_refusal(action, probe, fake);
+
+	for (const struct refusal *r = refusals; r < refusals + CM_ARRAY_COUNT(refusals); r++)
+		if (r->action == action && (fake->states & (r->refused | r->unless)) == r->refused)
+			return message && strstr(message, r->words);
+	return !message;
+}
+
+static void test_all_combinations(enum lv_action action)
+{
+	struct fake fake = { 0 };
+	uint64_t relevant = 0;
+	bool is_right = true;
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(refusals); i++)
+		if (refusals[i].action == action)
+			relevant |= refusals[i].refused | refusals[i].unless;
+	do {
+		is_right &= is_as_expected(action, &fake);
+		fake.states = (fake.states - relevant) & relevant;	/* the next subset */
+	} while (fake.states);
+	OK(relevant && is_right, "action %d: every combination of its states", action);
+	IS_U64(fake.probed, relevant, "and no other state is probed");
+}
+
+static void test_probes(void)
+{
+	struct fake fake = { .failing = S(DEGRADED) };
+
+	IS_STR(lv_rules_refusal(DO_MERGE, probe, &fake), "", "an unknown state refuses");
+	fake.failing = S(PLAIN_HERE);
+	IS_STR(lv_rules_refusal(DO_MERGE, probe, &fake), "", "also a negated one");
+	fake = (struct fake){ .states = S(MIRROR) | S(LIVE), .failing = S(IN_USE) };
+	OK(!lv_rules_refusal(DO_VGREDUCE, probe, &fake), "vgreduce tries no lock of a live mirror");
+	OK(!lv_rules_refusal(DO_VGREMOVE, probe, &fake), "nor does vgremove");
+}
+
+static void prints(const struct origin *origin, enum lv_action action, const char *expected)
+{
+	char text[512] = "";
+	FILE *saved = stderr;
+	bool is_refused;
+
+	stderr = fmemopen(text, sizeof(text), "w");
+	CM_ASSERT(stderr);
+	is_refused = origin_refuses(origin, NULL, action);
+	(void)fclose(stderr);
+	stderr = saved;
+	IS_STR(text, expected, "action %d: the message", action);
+	IS_INT(is_refused, *expected != '\0', "and the result");
+}
+
+static void test_messages(void)
+{
+	struct origin origin = {
+		.lv = { .vg = "vg", .lv = "data", .lock = VG_LOCK_DLM },
+		.invalid = "snap", .snapshot_count = 15,
+	};
+
+	prints(&origin, DO_SNAPSHOT_LIVE, "");
+	origin.snapshot_count++;
+	prints(&origin, DO_SNAPSHOT_LIVE,
+	       "  vg/data has 16 snapshots, which is the maximum in shared mode.\n");
+	prints(&origin, DO_MERGE, "  Cannot merge: snapshot snap of vg/data is invalid. Remove it "
+	       "first: lvremove vg/snap\n");
+	origin.lv.is_mirrored_log = true;
+	(void)snprintf(origin.lv.lv, sizeof(origin.lv.lv), "data_mlog");
+	prints(&origin, DO_CONVERT, "  The log of vg/data cannot be changed by itself: name the "
+	       "mirror, for example in lvconvert --mirrorlog.\n");
+}
+
+int main(void)
+{
+	for (enum lv_action action = 0; action < LV_ACTION_COUNT; action++)
+		test_all_combinations(action);
+	test_probes();
+	test_messages();
+	return tap_done();
+}

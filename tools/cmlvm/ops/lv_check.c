@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/lv_check.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
+#include "tools/cmlvm/ops/cmlvm_legs.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
+
+static void stale_tag_row(void *is_found, const char *line)
+{
+	*(bool *)is_found |= strstr(line, STALE_TAG_LEG) != NULL;
+}
+
+static void nosync_row(void *is_found, const char *line)
+{
+	char copy[VG_NAME_MAX + 64], *field[2];
+
+	(void)snprintf(copy, sizeof(copy), "%s", line);
+	*(bool *)is_found |= vg_row_split(copy, field, 2) && *field[1] == 'M';
+}
+
+static bool probe_lvs(struct lv_check *check, const char *fields, void (*row)(void *, const char *))
+{
+	char name[2 * VG_NAME_MAX];
+	bool is_found = false;
+
+	(void)snprintf(name, sizeof(name), "%s/%s", check->lv->vg, check->lv->lv);
+	(void)vg_report("lvs", fields, name, check->opts, row, &is_found);
+	return is_found;
+}
+
+static int probe_leg_states(struct lv_check *check, enum lv_state state)
+{
+	struct mirror_states own = { 0 };
+	const struct mirror_states *states = check->states ? check->states : &own;
+	int holds = -1;
+
+	if (check->states || states_read(check->lv, check->opts, &own) == STOCK_OK)
+		holds = state == LV_OFFLINE_LEG ? states->view.states.offline != 0 :
+						  !states_allow_stock(states, &check->detail);
+	mir_free(own.mir);
+	return holds;
+}
+
+static int probe_partial(struct lv_check *check)
+{
+	struct legs own = { 0 };
+	int holds;
+
+	if (check->legs)
+		return check->legs->is_vg_partial;
+	holds = legs_read(check->lv, check->opts, &own) == STOCK_OK ? own.is_vg_partial : -1;
+	legs_free(&own);
+	return holds;
+}
+
+static int probe_origin(struct lv_check *check, enum lv_state state)
+{
+	struct origin own;
+	const struct origin *origin = check->origin ? check->origin : &own;
+
+	if (!check->origin && origin_read(check->lv, check->opts, &own) != STOCK_OK)
+		return -1;
+	if (state == LV_HAS_MAX_SNAPSHOTS) {
+		cm_err_set(&check->detail, "%u", origin->snapshot_count);
+		return origin->snapshot_count >= MIR_SNAPSHOTS_MAX;
+	}
+	cm_err_set(&check->detail, "%s", origin->invalid);
+	return state == LV_MERGING ? origin->is_merging : *origin->invalid != '\0';
+}
+
+static int probe(void *ctx, enum lv_state state)
+{
+	struct lv_check *check = ctx;
+	const struct vg_lv *lv = check->lv;
+	uint64_t done, all;
+
+	switch (state) {
+	case LV_MIRROR:		return lv->is_mirror;
+	case LV_SNAPSHOT:	return lv->is_snapshot;
+	case LV_ORIGIN:		return lv->is_cow_origin;
+	case LV_ANY_ORIGIN:	return lv->has_snapshots;
+	case LV_OURS:		return vg_lv_is_ours(lv);
+	case LV_MOVING:		return lv->is_moving;
+	case LV_HALF_MADE:	return lv->is_half_made;
+	case LV_VG_LOCAL:	return lv->lock == VG_LOCK_NONE;
+	case LV_VG_DLM:		return lv->lock == VG_LOCK_DLM;
+	case LV_VG_PARTIAL:	return probe_partial(check);
+	case LV_LIVE:		return change_is_live(lv);
+	case LV_IN_USE:		return in_use_check(lv, check->opts, check->keeps_lock);
+	case LV_ACTIVE_HERE:	return lv->is_active_here;
+	case LV_PLAIN_HERE:	return vg_lv_mode_here(lv) == VG_LV_STOCK;
+	case LV_READ_ONLY_HERE:	return vg_lv_is_read_only_here(lv);
+	case LV_MODULE_HERE:	return !access(MODULE_DIR, F_OK);
+	case LV_TAGGED_STALE:	return probe_lvs(check, "lv_uuid,lv_tags", stale_tag_row);
+	case LV_SYNCING:	return vg_lv_sync(lv, &done, &all) && done != all;
+	case LV_CREATED_NOSYNC:	return probe_lvs(check, "lv_name,lv_attr", nosync_row);
+	case LV_SERVED:		return snapshot_status_get(lv, &check->snapshot);
+	case LV_INVALID:	return check->snapshot.cause != SNAP_CAUSE_NONE;
+	case LV_DEGRADED:
+	case LV_OFFLINE_LEG:	return probe_leg_states(check, state);
+	case LV_HAS_INVALID_SNAPSHOT:
+	case LV_HAS_MAX_SNAPSHOTS:
+	case LV_MERGING:	return probe_origin(check, state);
+	case LV_VG_OTHER_LOCKS:
+		cm_err_set(&check->detail, "%s", lv->lock_name);
+		return lv->lock == VG_LOCK_OTHER;
+	case LV_MIRRORED_LOG:
+		cm_err_set(&check->detail, "%s", vg_top_name(strdupa(lv->lv)));
+		return lv->is_mirrored_log;
+	}
+	return -1;
+}
+
+static bool skip_prefix(const char **text, const char *prefix)
+{
+	bool has_it = !strncmp(*text, prefix, strlen(prefix));
+
+	*text += has_it ? strlen(prefix) : 0;
+	return has_it;
+}
+
+bool lv_check_refuses(struct lv_check *check, enum lv_action action)
+{
+	const char *message = lv_rules_refusal(action, probe, check);
+	const struct vg_lv *lv = check->lv;
+	char line[2048] = "";
+
+	for (char *end = line; message && *message; end += strlen(end)) {
+		size_t room = sizeof(line) - (size_t)(end - line);
+
+		if (skip_prefix(&message, "{vg}"))
+			(void)snprintf(end, room, "%s", lv->vg);
+		else if (skip_prefix(&message, "{lv}"))
+			(void)snprintf(end, room, "%s/%s", lv->vg, lv->lv);
+		else if (skip_prefix(&message, "{origin}"))
+			(void)snprintf(end, room, "%s/%s", lv->vg, vg_lv_top(lv));
+		else if (skip_prefix(&message, "{detail}"))
+			(void)snprintf(end, room, "%s", check->detail.text);
+		else
+			(void)snprintf(end, room, "%c", *message++);
+	}
+	if (*line)
+		(void)fprintf(stderr, "  %s\n", line);
+	return message != NULL;
+}
+
+bool lv_refuses(const struct vg_lv *lv, const struct opts *opts, enum lv_action action)
+{
+	return lv_check_refuses(&(struct lv_check){ .lv = lv, .opts = opts }, action);
+}
+
+bool origin_refuses(const struct origin *origin, const struct opts *opts, enum lv_action action)
+{
+	struct lv_check check = { .lv = &origin->lv, .opts = opts, .origin = origin };
+
+	return lv_check_refuses(&check, action);
+}

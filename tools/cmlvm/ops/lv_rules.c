@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * lv_rules.c - an action is allowed unless a rule refuses it, and the first such rule wins. A rule
+ * applies if all its states hold. They are probed in order, so put the costly ones last.
+ */
+#include "tools/cmlvm/ops/lv_rules.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+
+#include "base/assert.h"
+
+#define STATES_MAX 3
+#define NOT(state) (-(state))
+
+#define MOVING "{lv} is being moved: wait for pvmove, or run pvmove --abort."
+#define NEEDS_DLM "VG {vg} has {detail} locks: a clustered mirror needs dlm locks (vgchange " \
+	"--lock-type none {vg}, then --lock-type dlm); "
+/* Plain LVM takes no lock, and could free a log copy that is in use or the only current one. */
+#define LOG_ALONE "The log of {vg}/{detail} cannot be changed by itself: name the mirror, for " \
+	"example in lvconvert --mirrorlog."
+#define SNAPSHOT(verb) "Cannot " verb " snapshot {lv} in shared mode. Deactivate {origin} on all " \
+	"nodes first."
+#define ORIGIN(verb) "Cannot " verb " {lv} while it has snapshots in shared mode. Remove them, " \
+	"or deactivate it on all nodes."
+/* Plain LVM knows neither leg states nor the mark of an invalid snapshot. */
+#define DEGRADED(verb) "Cannot " verb ": {detail}. Legs are rebuilt in shared mode (lvchange " \
+	"-asy {lv})."
+#define INVALID(verb) "Cannot " verb ": snapshot {detail} of {lv} is invalid. Remove it first: " \
+	"lvremove {vg}/{detail}"
+#define IN_USE(verb, alternative) "Cannot " verb " {lv} while it is active in shared mode or on " \
+	"another node. Deactivate it first (lvchange -an {lv})" alternative "."
+#define OR_REPLACE ", or move it off the PV with lvconvert (see cmirror(7))"
+#define OR_THERE ", or run the command on a node where it is active"
+#define EXCLUSIVE "activate it exclusively"
+
+static const struct lv_rule {
+	enum lv_action action;
+	int states[STATES_MAX];
+	const char *message;
+} rules[] = {
+	/* lvchange -a, vgchange -a */
+	{ DO_ACTIVATE, { LV_HALF_MADE },
+	  "{lv} is left over from an lvcreate, or an lvchange --resync, that was interrupted. If "
+	  "it holds data: lvchange --resync {lv}; if not: lvremove {lv}" },
+	/* Plain LVM would activate it, with a log that knows of no other node. */
+	{ DO_ACTIVATE_SHARED, { LV_MIRROR, LV_VG_LOCAL },
+	  "VG {vg} is not shared, so {lv} is for one node (-ay); for several: vgchange --lock-type "
+	  "dlm {vg}" },
+	{ DO_ACTIVATE_SHARED, { LV_MIRROR, LV_VG_OTHER_LOCKS },
+	  NEEDS_DLM "use -aey to activate it on one node." },
+	{ DO_ACTIVATE_READ_ONLY, { NOT(LV_READ_ONLY_HERE) },
+	  "activation/read_only_volume_list: {lv} is active and writable on this node. Deactivate "
+	  "it first (lvchange -aln)." },
+	/* Plain LVM would skip the LV silently. After a crash, the log knows more than the tags. */
+	{ DO_ACTIVATE_PLAIN, { LV_TAGGED_STALE },
+	  "Cannot activate {lv} exclusively while it has a stale leg. Use lvchange -asy or -aly "
+	  "until the leg is rebuilt or removed." },
+	{ DO_ACTIVATE_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED(EXCLUSIVE) },
+	{ DO_ACTIVATE_ORIGIN_LIVE, { NOT(LV_MERGING), NOT(LV_MODULE_HERE), LV_PLAIN_HERE },
+	  "{lv} has snapshots, which need the kernel module in shared mode: install cmirror-dkms, "
+	  "or remove them." },
+	{ DO_ACTIVATE_ORIGIN_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID(EXCLUSIVE) },
+	{ DO_ACTIVATE_ORIGIN_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED(EXCLUSIVE) },
+	{ DO_ACTIVATE_ORIGIN_PLAIN, { NOT(LV_MIRROR), LV_LIVE },
+	  "{lv} is active in shared mode. Use lvchange -asy, or deactivate it on all nodes "
+	  "first." },
+
+	/* lvchange */
+	{ DO_MIRROR_OPTION, { NOT(LV_MIRROR) },
+	  "Command not permitted on LV {lv}: it is not a mirror." },
+	{ DO_RAID_OPTION, { LV_MIRROR },
+	  "{lv} is a mirror: --syncaction and --rebuild are for raid LVs; lvchange --resync "
+	  "resynchronizes it." },
+	{ DO_RELOAD, { LV_SNAPSHOT, LV_LIVE }, SNAPSHOT("change this property of") },
+	{ DO_RELOAD, { LV_ORIGIN, LV_LIVE }, ORIGIN("change this property of") },
+	{ DO_SET_NUMBER, { LV_LIVE },
+	  "--persistent, --major, --minor: {lv} is active on several nodes: its device number "
+	  "changes only while it is inactive (lvchange -an {lv})." },
+	/* LVM takes no LV lock for this, and the other node's table would keep its permission. */
+	{ DO_SET_PERMISSION, { NOT(LV_LIVE), LV_IN_USE },
+	  "{lv} is active on another node: change its permission there." },
+	{ DO_RESYNC, { LV_VG_DLM, LV_MIRRORED_LOG }, LOG_ALONE },
+	{ DO_RESET_LOG, { LV_DEGRADED }, DEGRADED("resync") },
+
+	/* lvcreate */
+	{ DO_CREATE_MIRROR, { LV_VG_OTHER_LOCKS },
+	  NEEDS_DLM "use --type raid1 for an LV on a single node." },
+	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS },
+	  "{lv} has {detail} snapshots, which is the maximum in shared mode." },
+	{ DO_STACK_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID("use it as an origin") },
+	{ DO_STACK_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("use it as an origin") },
+
+	/* lvconvert */
+	{ DO_CONVERT, { LV_VG_DLM, LV_MIRRORED_LOG }, LOG_ALONE },
+	{ DO_CONVERT_LIVE, { NOT(LV_MIRROR), LV_SNAPSHOT, LV_LIVE }, SNAPSHOT("convert") },
+	{ DO_CONVERT_LIVE, { NOT(LV_MIRROR), LV_ORIGIN, LV_LIVE }, ORIGIN("convert") },
+	{ DO_CONVERT_PLAIN, { LV_ANY_ORIGIN, LV_OURS, LV_DEGRADED }, DEGRADED("convert it") },
+	{ DO_CHANGE_TYPE_PLAIN, { LV_DEGRADED }, "{detail}." },
+	{ DO_MIRROR_LOG, { LV_ACTIVE_HERE },
+	  "--mirrorlog mirrored: {lv} is active exclusively; deactivate it or activate it in "
+	  "shared mode first." },
+	{ DO_ADD_SUB_LV, { LV_VG_PARTIAL },
+	  "Cannot add to {lv} while PVs are missing: bring them back, or vgreduce --removemissing "
+	  "{vg}" },
+	{ DO_REPAIR_UNDAMAGED, { LV_OFFLINE_LEG },
+	  "{lv} has an offline leg, and a repair does not remove it: bring it online with "
+	  "cmirrorctl first." },
+	{ DO_MERGE, { LV_HAS_INVALID_SNAPSHOT }, INVALID("merge") },
+	{ DO_MERGE, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("merge") },
+
+	/* lvextend, lvreduce, lvresize */
+	{ DO_RESIZE, { LV_ORIGIN, LV_LIVE }, ORIGIN("resize") },
+	{ DO_RESIZE_PLAIN, { LV_OURS, NOT(LV_ACTIVE_HERE), LV_DEGRADED }, DEGRADED("resize") },
+	/* LVM would declare all of it in sync, also a leg that is being copied (hazard L14). */
+	{ DO_EXTEND_PLAIN, { LV_PLAIN_HERE, LV_SYNCING, LV_CREATED_NOSYNC },
+	  "Cannot extend {lv} while it is synchronizing: it was created with --nosync. Retry when "
+	  "Cpy%Sync is 100." },
+	{ DO_EXTEND_SNAPSHOT_LIVE, { NOT(LV_ACTIVE_HERE) },
+	  "Cannot extend snapshot {lv}: it is not active on this node." },
+	{ DO_EXTEND_SNAPSHOT_LIVE, { NOT(LV_SERVED) },
+	  "Cannot extend snapshot {lv}: csnapd does not serve it on this node (systemctl status "
+	  "csnapd)." },
+	{ DO_EXTEND_SNAPSHOT_LIVE, { LV_INVALID },
+	  "Cannot extend snapshot {lv}: it is invalid, and can only be removed." },
+	{ DO_REDUCE_LIVE, { LV_SNAPSHOT }, "Cannot reduce snapshot {lv} in shared mode." },
+
+	/* lvrename, lvremove. clvmd itself refuses to rename a live LV that is being moved. */
+	{ DO_RENAME_LIVE, { LV_SNAPSHOT, LV_LIVE }, SNAPSHOT("rename") },
+	{ DO_RENAME_LIVE, { LV_ORIGIN, LV_LIVE }, ORIGIN("rename") },
+	{ DO_RENAME_PLAIN, { LV_MOVING }, MOVING },
+	{ DO_REMOVE, { LV_MOVING }, MOVING },
+	/* Plain LVM removes, resizes and merges a snapshot without the lock of its origin. */
+	{ DO_CHANGE_SNAPSHOT_PLAIN, { LV_IN_USE },
+	  "{origin} is active on another node. Run the command there." },
+
+	/* Commands on PVs and VGs, for each LV that they affect */
+	{ DO_PVMOVE, { LV_MOVING },
+	  "Cannot move {lv}: another pvmove is in progress; wait for it, or abort it." },
+	{ DO_PVMOVE_OTHER_TYPE, { LV_IN_USE },
+	  "Cannot move {lv}: it is active in shared mode or on another node, and is not a linear, "
+	  "striped or mirror LV without snapshots." },
+	{ DO_PVMOVE_PLAIN, { LV_IN_USE }, IN_USE("move extents of", OR_REPLACE) },
+	{ DO_PVCHANGE, { LV_IN_USE }, IN_USE("change the UUID of a PV of", "") },
+	{ DO_PVCK, { LV_IN_USE }, IN_USE("rewrite a PV of", OR_REPLACE) },
+	{ DO_PVCREATE, { LV_IN_USE }, IN_USE("overwrite a PV of", OR_REPLACE) },
+	{ DO_PVREMOVE, { LV_IN_USE }, IN_USE("remove a PV of", OR_REPLACE) },
+	{ DO_VGCFGRESTORE, { LV_LIVE },
+	  "{lv} is active in shared mode, and would keep writing to its present extents: lvchange "
+	  "-an {lv} first." },
+	{ DO_VGCHANGE, { LV_IN_USE }, IN_USE("change the VG UUID or lock type of", "") },
+	{ DO_VGIMPORTCLONE, { LV_IN_USE },
+	  IN_USE("import a PV of", "; if the device is a clone, run lvm vgimportclone") },
+	/* vgreduce has clvmd repair a live mirror first. */
+	{ DO_VGREDUCE, { LV_MIRROR, NOT(LV_LIVE), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
+	{ DO_VGREDUCE, { NOT(LV_MIRROR), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
+	{ DO_VGREMOVE, { LV_ORIGIN, LV_IN_USE },
+	  IN_USE("remove the snapshots of", ", or use lvremove") },
+	{ DO_VGSPLIT, { LV_IN_USE }, IN_USE("split off a PV of", "") },
+};
+
+const char *lv_rules_refusal(enum lv_action action, lv_probe_fn *probe, void *ctx)
+{
+	for (const struct lv_rule *rule = rules; rule < rules + CM_ARRAY_COUNT(rules); rule++) {
+		bool applies = rule->action == action;
+
+		for (size_t i = 0; applies && i < STATES_MAX && rule->states[i]; i++) {
+			int holds = probe(ctx, (enum lv_state)abs(rule->states[i]));
+
+			if (holds < 0)
+				return "";
+			applies = holds == (rule->states[i] > 0);
+		}
+		if (applies)
+			return rule->message;
+	}
+	return NULL;
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* lv_rules.h - what each command may do in each state of an LV. Pure; see lv_check.h. */
+#ifndef CMLVM_LV_RULES_H
+#define CMLVM_LV_RULES_H
+
+/* A command, or a step of one. With _PLAIN, plain LVM is about to run it; with _LIVE, clvmd. */
+enum lv_action {
+	DO_ACTIVATE, DO_ACTIVATE_SHARED, DO_ACTIVATE_READ_ONLY, DO_ACTIVATE_PLAIN,
+	DO_ACTIVATE_ORIGIN_LIVE, DO_ACTIVATE_ORIGIN_PLAIN,
+	DO_MIRROR_OPTION, DO_RAID_OPTION, DO_RELOAD, DO_SET_NUMBER, DO_SET_PERMISSION,
+	DO_RESYNC, DO_RESET_LOG,
+	DO_CREATE_MIRROR, DO_SNAPSHOT_LIVE, DO_STACK_PLAIN,
+	DO_CONVERT, DO_CONVERT_LIVE, DO_CONVERT_PLAIN, DO_CHANGE_TYPE_PLAIN, DO_MIRROR_LOG,
+	DO_ADD_SUB_LV, DO_REPAIR_UNDAMAGED, DO_MERGE,
+	DO_RESIZE, DO_RESIZE_PLAIN, DO_EXTEND_PLAIN, DO_EXTEND_SNAPSHOT_LIVE, DO_REDUCE_LIVE,
+	DO_RENAME_LIVE, DO_RENAME_PLAIN, DO_REMOVE, DO_CHANGE_SNAPSHOT_PLAIN,
+	DO_PVMOVE, DO_PVMOVE_OTHER_TYPE, DO_PVMOVE_PLAIN,
+	DO_PVCHANGE, DO_PVCK, DO_PVCREATE, DO_PVREMOVE,
+	DO_VGCFGRESTORE, DO_VGCHANGE, DO_VGIMPORTCLONE, DO_VGREDUCE, DO_VGREMOVE, DO_VGSPLIT,
+	LV_ACTION_COUNT
+};
+
+/* An LV is in several of these at once. */
+enum lv_state {
+	LV_MIRROR = 1, LV_MIRRORED_LOG, LV_SNAPSHOT,
+	LV_ORIGIN,		/* of classic snapshots */
+	LV_ANY_ORIGIN,		/* also of thin ones */
+	LV_OURS,		/* vg_lv_is_ours() */
+	LV_MOVING, LV_MERGING, LV_HALF_MADE,
+	LV_VG_LOCAL, LV_VG_DLM, LV_VG_OTHER_LOCKS, LV_VG_PARTIAL,
+	LV_LIVE,		/* clvmd runs it on some node */
+	LV_IN_USE,		/* shared anywhere, or exclusive on another node */
+	LV_ACTIVE_HERE, LV_PLAIN_HERE, LV_READ_ONLY_HERE, LV_MODULE_HERE,
+	LV_DEGRADED,		/* by its log, plain LVM cannot trust all legs */
+	LV_TAGGED_STALE, LV_OFFLINE_LEG, LV_SYNCING, LV_CREATED_NOSYNC,
+	LV_HAS_INVALID_SNAPSHOT, LV_HAS_MAX_SNAPSHOTS,
+	LV_SERVED,		/* a snapshot, by this node's csnapd */
+	LV_INVALID,		/* a snapshot; ask LV_SERVED first */
+};
+
+/* 1 if the LV is in @state, 0 if not, negative if that cannot be determined. */
+typedef int lv_probe_fn(void *ctx, enum lv_state state);
+
+/*
+ * NULL if @action is allowed, "" if a probe failed, or else the message of the refusal. It may hold
+ * {vg}, {lv} and {origin} (both as VG/LV), and {detail} from the probe of the rule's last state.
+ */
+const char *lv_rules_refusal(enum lv_action action, lv_probe_fn *probe, void *ctx);
+
+#endif
