@@ -56,4 +56,5 @@ for state in healthy degraded; do
 	[ "${forks[$state,$many]}" -le $((${forks[$state,1]} + 4)) ] || die "$state: more forks"
 	[ "${reads[$state,$many]}" -le $((${reads[$state,1]} + 4)) ] || die "$state: more reads"
 done
+on 1 lvremove -qq -y vg
 arrays_remove

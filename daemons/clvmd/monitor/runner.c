@@ -24,13 +24,16 @@
 #include "lib/device/dmdev.h"
 #include "lib/lvm/reap.h"
 
-#define URGENT_NICE (-18)	/* as LVM while devices are suspended */
+#define SIG_REPEAT	SIGURG
+#define REPEAT_WAIT_S	30
+#define URGENT_NICE	(-18)	/* as LVM while devices are suspended */
 
 static const struct {
 	enum {
 		IN_MAIN_LOOP,	/* it needs the cluster */
 		IN_MONITOR,	/* it cannot block */
 		IN_CHILD,
+		IN_SAME_CHILD,	/* it repeats often, and reads no part of the model that changes */
 		IN_URGENT_CHILD	/* writers wait for it */
 	} place;
 	job_fn *run;
@@ -45,7 +48,7 @@ static const struct {
 	[JOB_UNMOUNT]	   = { IN_CHILD, job_unmount },
 	[JOB_PRUNE]	   = { IN_CHILD, job_prune },
 	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
-	[JOB_PROBE]	   = { IN_CHILD, job_probe },
+	[JOB_PROBE]	   = { IN_SAME_CHILD, job_probe },
 	[JOB_FAIL_LEGS]	   = { IN_CHILD, job_fail_legs },
 	[JOB_TEST_LEGS]	   = { IN_CHILD, job_test_legs },
 	[JOB_SEARCH]	   = { IN_CHILD, job_search },
@@ -124,6 +127,22 @@ static void urgency_drop(void)
 	(void)setpriority(PRIO_PROCESS, 0, 0);
 }
 
+/* A fork costs many times more than a probe. */
+static _Noreturn void child_repeat(struct job_run *run)
+{
+	sigset_t repeat;
+
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+	(void)sigemptyset(&repeat);
+	(void)sigaddset(&repeat, SIG_REPEAT);
+	(void)sigprocmask(SIG_BLOCK, &repeat, NULL);
+	do
+		report_send(&(struct report){ .is_end = true,
+					      .result = kinds[run->job->kind].run(run) });
+	while (sigtimedwait(&repeat, NULL, &(struct timespec){ .tv_sec = REPEAT_WAIT_S }) > 0);
+	_exit(0);
+}
+
 static _Noreturn void child_main(struct job_run *run)
 {
 	struct report end = { .is_end = true };
@@ -135,6 +154,8 @@ static _Noreturn void child_main(struct job_run *run)
 		(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 	else
 		urgency_drop();
+	if (kinds[run->job->kind].place == IN_SAME_CHILD)
+		child_repeat(run);
 	end.result = kinds[run->job->kind].run(run);
 	end.note = run->note;
 	reap_hung_wait();	/* or each run would add a hung LVM */
@@ -152,7 +173,8 @@ static void finish(struct model *model, struct job *job, int result, const char 
 	if (*note && (!result || hash != job->note_hash))
 		work_say("log %s", note);
 	job->note_hash = hash;
-	job->pid = 0;
+	if (result || kinds[job->kind].place != IN_SAME_CHILD)
+		job->pid = 0;
 	planner_job_ended(model, job, result, cm_clock_ms());
 }
 
@@ -165,7 +187,7 @@ static void launch(struct model *model, struct job *job)
 		work_say("%s %d %s", job_limits[job->kind].name, job->option, run.lv->dm_uuid);
 	} else if (kinds[job->kind].place == IN_MONITOR) {
 		finish(model, job, kinds[job->kind].run(&run), run.note.text);
-	} else {
+	} else if (!job->pid || waitpid(job->pid, NULL, WNOHANG) || kill(job->pid, SIG_REPEAT)) {
 		job->pid = fork();
 		if (!job->pid)
 			child_main(&run);
