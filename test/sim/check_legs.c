@@ -202,6 +202,9 @@ static void check_readable(struct sim *s, const struct sim_node *nd, uint32_t go
 	uint32_t legs = m->is_target ? module_readable(m) :
 				       m->layout.legs & ~m->layout.write_only & ~m->new_legs;
 
+	/* dm-mirror passes each read to kmirrord, which needs an answer before it issues one. */
+	if (m->awaits_replay)
+		return;
 	for_each_leg(leg, legs & ~good)
 		for (uint32_t nr = 0; nr < s->block_count; nr++)
 			if (s->leg[leg].cur[nr] < s->block[nr].min)

@@ -199,6 +199,7 @@ struct sim_mirror {			/* dm-raid1.c: struct mirror_set, and its log_c */
 	struct leg_layout layout;
 	uint32_t default_leg;
 	bool has_lost_error;		/* reset before cmirrord could know of it: gap G19 */
+	bool awaits_replay;		/* resumed unknown to cmirrord, and not answered since */
 	uint32_t new_legs;		/* in their first copy when the layout was given */
 	uint32_t error_legs;		/* error_count is not 0 */
 	uint32_t unreported_legs;	/* clvmd has yet to see these errors */

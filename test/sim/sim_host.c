@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/core/cml_int.h"
+
 static void timer_arm(struct sim_node *nd);
 
 /* ---- effects ---- */
@@ -678,6 +680,8 @@ void sim_host_request(struct sim_node *nd, const struct kabi_req *in)
 			 cm_strerror(r));
 		return;
 	}
+	if (nd->cmn->is_self_fenced && nd->s->opts.mutant != MUT_NO_SELF_FENCE)
+		return;		/* as host_kernel_ready() does */
 	if (req.type == KABI_CTR) {
 		req_ctr(nd, &req);
 		return;

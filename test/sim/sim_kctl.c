@@ -158,6 +158,7 @@ static void resume(struct sim_th *th, struct sim_node *nd, struct sim_mirror *m)
 	m->in_sync_hint = 0;
 	m->is_resumed = true;
 	simple(th, m, KABI_RESUME);
+	m->awaits_replay = m->layout.legs && !(nd->log && cml_instance_known(nd->log, m->luid));
 	m->recovery_count++;
 	m->may_copy = m->is_target;
 	sim_kern_wakeup(m);

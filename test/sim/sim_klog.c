@@ -209,6 +209,7 @@ int sim_rpc_safe(struct sim_th *th, struct sim_mirror *m, struct kabi_req *req,
 
 	for (;;) {
 		r = sim_rpc(th, m, req, reply);
+		m->awaits_replay &= r == -ESRCH;
 		if (r != -ESRCH)
 			return r;
 		do {
