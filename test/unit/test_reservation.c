@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
+#include "daemons/clvmd/metadata/work_vg.h"
 #include "test/lib/tap.h"
 
 static bool is_started;
