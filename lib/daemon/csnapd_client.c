@@ -7,13 +7,6 @@
 
 #define REPLY_S	20	/* on top of the request's own timeout */
 
-struct status_reply {
-	struct csnapd_status status;
-	csnapd_status_fn *fn;
-	void *ctx;
-	bool is_bad;
-};
-
 static int call(const char *path, const char *request, int timeout_s, ctl_line_fn *line, void *ctx,
 		struct cm_errmsg *err)
 {
@@ -92,9 +85,9 @@ int csnapd_detach(const char *path, const char *id, struct cm_errmsg *err)
 }
 
 /* An empty line follows every store. */
-static void status_line(void *ctx, const char *key, const char *value)
+void csnapd_reply_line(void *ctx, const char *key, const char *value)
 {
-	struct status_reply *reply = ctx;
+	struct csnapd_reply *reply = ctx;
 
 	if (*key) {
 		reply->is_bad |= csnapd_status_decode(&reply->status, key, value) != 0;
@@ -105,29 +98,14 @@ static void status_line(void *ctx, const char *key, const char *value)
 	memset(&reply->status, 0, sizeof(reply->status));
 }
 
-static int status_end(const char *path, int r, const struct status_reply *reply,
-		      struct cm_errmsg *err)
-{
-	if (r || (!reply->is_bad && !reply->status.store.id[0]))
-		return r;
-	cm_err_set(err, "%s: invalid snapshot status in the reply", path);
-	return -EPROTO;
-}
-
 int csnapd_status(const char *path, int timeout_s, csnapd_status_fn *fn, void *ctx,
 		  struct cm_errmsg *err)
 {
-	struct status_reply reply = { .fn = fn, .ctx = ctx };
-	int r = call(path, "status", timeout_s, status_line, &reply, err);
+	struct csnapd_reply reply = { .fn = fn, .ctx = ctx };
+	int r = call(path, "status", timeout_s, csnapd_reply_line, &reply, err);
 
-	return status_end(path, r, &reply, err);
-}
-
-int csnapd_status_receive(const char *path, int fd, csnapd_status_fn *fn, void *ctx,
-			  struct cm_errmsg *err)
-{
-	struct status_reply reply = { .fn = fn, .ctx = ctx };
-	int r = ctl_client_receive(path, fd, status_line, &reply, err);
-
-	return status_end(path, r, &reply, err);
+	if (r || (!reply.is_bad && !reply.status.store.id[0]))
+		return r;
+	cm_err_set(err, "%s: invalid snapshot status in the reply", path);
+	return -EPROTO;
 }

@@ -80,9 +80,15 @@ typedef void csnapd_status_fn(void *ctx, const struct csnapd_status *status);
 /* Calls @fn for each attached store. */
 int csnapd_status(const char *path, int timeout_s, csnapd_status_fn *fn, void *ctx,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same after ctl_client_send() of "status". Closes @fd. */
-int csnapd_status_receive(const char *path, int fd, csnapd_status_fn *fn, void *ctx,
-			  struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* The same line by line, for ctl_client_receive() of "status". */
+struct csnapd_reply {
+	struct csnapd_status status;
+	csnapd_status_fn *fn;
+	void *ctx;
+	bool is_bad;
+};
+void csnapd_reply_line(void *ctx, const char *key, const char *value);
 
 /* "joining", "standby", "candidate", "server", "leaving"; "valid", "failed", "invalid". */
 const char *csnapd_role_name(enum snap_role role);

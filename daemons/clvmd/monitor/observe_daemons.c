@@ -206,12 +206,13 @@ static void on_store(void *ctx, const struct csnapd_status *status)
 static void stores_observe(struct observer *observer)
 {
 	struct pollfd *request = &observer->fd[FD_STORES];
+	struct csnapd_reply reply = { .fn = on_store, .ctx = observer };
 	bool has_origin = false, is_listed;
 	struct cm_errmsg ignored;
 	struct model_lv *lv;
 
-	is_listed = request->revents && !csnapd_status_receive(CSNAPD_SOCKET, reply_take(request),
-							       on_store, observer, &ignored);
+	is_listed = request->revents && !ctl_client_receive(CSNAPD_SOCKET, reply_take(request),
+							    csnapd_reply_line, &reply, &ignored);
 	dm_list_iterate_items(lv, &observer->model->lvs)
 		has_origin |= lv->is_origin;
 	dm_list_iterate_items(lv, &observer->model->lvs)
