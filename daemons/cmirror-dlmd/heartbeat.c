@@ -292,7 +292,7 @@ int heartbeat_start(struct heartbeat *hb, struct cm_errmsg *err)
 	/* Without a watchdog, o2hb must time out, which it does not while it is alone. */
 	hb->registered = hb->watchdog.path ? hb_bit(hb->conf.self) : hb->conf.nodes;
 	if (!r)
-		r = o2cb_kernel_register(&hb->conf, hb->registered, err);
+		r = o2cb_kernel_register(&hb->conf, hb->registered, !hb->watchdog.path, err);
 	if (r)
 		return r;
 	hb->main_ms = heartbeat_now_ms();

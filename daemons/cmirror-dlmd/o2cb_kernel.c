@@ -22,6 +22,11 @@
  * o2net does not connect nodes whose idle timeouts differ. It tries again after that time.
  */
 #define IDLE_MS(node)	(7u * 24 * 3600 * 1000 + (node))
+/*
+ * o2hb's write timeout counts only the regions in which it has seen all live nodes, so it can reset
+ * a node that has a majority. It has no switch either. These 23 days still fit its milliseconds.
+ */
+#define LONG_THRESHOLD	1000000u
 
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node, struct cm_errmsg *err)
 {
@@ -45,7 +50,8 @@ int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node, struct cm_
 	return dir.result;
 }
 
-int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, struct cm_errmsg *err)
+int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, bool must_fence,
+			 struct cm_errmsg *err)
 {
 	struct attribute_dir dir = { .err = err };
 
@@ -63,7 +69,8 @@ int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, struct cm
 	}
 	attribute_create(&dir, ROOT "/%s", conf->cluster);
 	attribute_set(&dir, "idle_timeout_ms", "%u", IDLE_MS(conf->self));
-	attribute_set(&dir, "heartbeat/dead_threshold", "%u", conf->threshold);
+	attribute_set(&dir, "heartbeat/dead_threshold", "%u",
+		      must_fence ? conf->threshold : LONG_THRESHOLD);
 	attribute_set(&dir, "heartbeat/mode", "global");
 	for (uint32_t n = 0; !dir.result && n < HB_NODES; n++)
 		if (nodes & hb_bit(n))

@@ -7,9 +7,9 @@
 
 /*
  * Registers the cluster and @nodes. Replaces what an earlier daemon left, but refuses if another
- * program runs a heartbeat.
+ * program runs a heartbeat. @must_fence: o2hb is to reset the node after the dead time.
  */
-int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes,
+int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, bool must_fence,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
 /* Can be repeated after a failure. */
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node,

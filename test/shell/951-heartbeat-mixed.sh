@@ -24,7 +24,8 @@ hb_settle
 echo "the release's o2hb accepts the slot that the current daemon writes in a lockspace region"
 hb_wait_region 4 'n1 n2'
 hb_says 2 'dmesg | grep -c "is now a quorum device"' '^4$'
-fails on 2 'dmesg | grep -E "bad crc|dead count"'
+device=$(on 2 dmsetup info -c --noheadings -o blkdevname hb4)
+fails on 2 "dmesg | grep -E 'bad crc|device $device has a dead count'"
 on 1 cmirrorctl region leave shared
 hb_wait_log 2 'region shared: n1 left'
 on 2 cmirrorctl region leave shared
