@@ -249,19 +249,14 @@ async def monitor(step, lv):
 
 # ---- legs and logs
 
-def is_converted_by_lvm(lv):
-    return lv.is_plain or not lv.writers and lv.log != 'mirrored'
-
-
-@command(3, on=lambda lv: lv.is_mirror and len(lv.legs) < 3 and not is_converted_by_lvm(lv),
-         traits='copy')
+@command(3, on=lambda lv: lv.is_mirror and len(lv.legs) < 3 and not lv.is_plain, traits='copy')
 async def add_leg(step, lv):
     legs = len(lv.legs) + 1
     await step.run(f'lvconvert -y -b --type mirror -m{legs - 1} {lv}')
     step.expect(len(lv.legs) == legs)
 
 
-@command(3, on=lambda lv: len(lv.legs) == 2 and is_converted_by_lvm(lv), traits='copy stacked')
+@command(3, on=lambda lv: len(lv.legs) == 2 and lv.is_plain, traits='copy stacked')
 async def add_leg_by_lvm(step, lv):
     await add_leg(step, lv)
 

@@ -10,7 +10,7 @@ LEFT_OUT = {
     'array loss under plain LVM': {'plain', 'storage'},
     'array loss during a merge': {'merge', 'storage'},
     'crash during a merge': {'merge', 'node'},
-    'third leg added by plain LVM, as a stacked mirror': {'stacked'},
+    'third leg added while plain LVM runs the mirror': {'stacked'},
     'changes through "lvm COMMAND"': {'bypass'},
     # Failures are handled for each active mirror, not for each array.
     'array loss with an inactive mirror': {'inactive', 'storage'},

@@ -2,6 +2,7 @@
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -9,6 +10,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
@@ -36,6 +38,31 @@ static bool chooses_copies(const struct opts *opts)
 	return opts_has_any(opts, "mirrors splitmirrors") || opts->positional_count > 1;
 }
 
+/* Stock LVM adds a leg beside a disk log by stacking a temporary mirror, which only it can run. */
+static bool stacks_mirror(const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *mirrors = opts_value(opts, "mirrors");
+	struct legs legs = { 0 };
+	bool adds_leg;
+
+	if (!lv->is_mirror || !mirrors || !changes_shape(opts) || opts_has(opts, "corelog"))
+		return false;
+	if (opts_has(opts, "mirrorlog") ? has_value(opts, "mirrorlog", "core") : lv->is_core_log)
+		return false;
+	if (strtol(mirrors, NULL, 10) < 1)
+		return false;
+	adds_leg = *mirrors == '+' || legs_read(lv, opts, &legs) != STOCK_OK ||
+		   strtoul(mirrors, NULL, 10) >= legs.leg_count;
+	legs_free(&legs);
+	return adds_leg;
+}
+
+static bool options_allow_activation(const struct opts *opts)
+{
+	return !opts_has_any(opts, "test nolocking lockopt") && settings_load(opts) == STOCK_OK &&
+	       !precheck_dm_disabled_by(opts);
+}
+
 static enum inactive_route mirror_route(const struct vg_lv *lv, const struct mirror_states *states,
 					const struct opts *opts)
 {
@@ -56,17 +83,12 @@ static enum inactive_route mirror_route(const struct vg_lv *lv, const struct mir
 								INACTIVE_BY_STOCK;
 }
 
-static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
-{
-	return !lv->skips_activation && !opts_has_any(opts, "test nolocking lockopt") &&
-	       settings_load(opts) == STOCK_OK && !precheck_dm_disabled_by(opts);
-}
-
 /* Without --type, stock LVM makes it a raid1 LV. */
 static bool linear_gets_copies(const struct vg_lv *lv, const struct opts *opts)
 {
 	return has_value(opts, "type", "mirror") && log_copies_asked(opts) == LOG_COPIES_WANTED &&
-	       may_activate(lv, opts) && log_copies_are_supported();
+	       !lv->skips_activation && options_allow_activation(opts) &&
+	       log_copies_are_supported();
 }
 
 enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts)
@@ -86,6 +108,8 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	if (lv->is_active_here)
 		return INACTIVE_BY_STOCK;
 	if (needs_copies || (lv->is_linear && linear_gets_copies(lv, opts)))
+		return INACTIVE_BY_CLVMD;
+	if (stacks_mirror(lv, opts) && options_allow_activation(opts) && clvmd_is_running())
 		return INACTIVE_BY_CLVMD;
 	if (states_read(lv, opts, &states) != STOCK_OK)
 		return INACTIVE_REFUSED;
