@@ -700,6 +700,7 @@ bool cml_has_failed_log(const struct cml *log);
  * and would keep that alive for ever if it were reported as one. */
 #define CML_NOSYNC_TOLD   1u
 #define CML_NOSYNC_FAILED 2u
+#define CML_NOSYNC_READ   4u	/* told for a read, which leaves no hash entry in the kernel */
 void cml_inst_has_nosync(struct cml *log, struct cml_inst *inst, uint32_t why);
 uint8_t cml_client(const struct cml *log); /* of its instances; one of the stock client counts */
 /* By the table of a RESUME that waits ("nosync"), or by what this node knows of a core log that it

@@ -147,12 +147,13 @@ static void req_in_sync(struct cml *log, struct cml_inst *inst, const struct kab
 {
 	const struct cml_token *token = cml_token_find(inst, req->region_nr[0]);
 	bool answer = token ? token->in_sync : tokenless_answer(log, inst, req->region_nr[0]);
+	uint32_t why = token || inst->has_tokenless_write ? CML_NOSYNC_TOLD : CML_NOSYNC_READ;
 	uint64_t v = answer || routes_write;
 
 	if (!token && inst->bound > req->region_nr[0])
 		cml_token_open(inst, req->region_nr[0], answer);
 	if (!answer)
-		cml_inst_has_nosync(log, inst, CML_NOSYNC_TOLD);
+		cml_inst_has_nosync(log, inst, why);
 	cml_reply_u64(log, req, &v, 1);
 }
 

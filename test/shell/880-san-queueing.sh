@@ -54,7 +54,6 @@ legs_wait 'current failed'
 mark_wait
 write='dd if=/dev/zero bs=4k count=1 oflag=direct status=none'
 finishes 2 "$write of=/dev/vg/single"	# after an automatic repair
-finishes 1 lvconvert -f --repair vg/core
 finishes 2 "$write of=/dev/vg/core"
 ! grep 'queues I/O again' "$RIG_DIR"/log/syslog-* || die "a dead map queued during a repair"
 queues b4 2

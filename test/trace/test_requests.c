@@ -266,6 +266,19 @@ static const char failed_count[] =
 	"count 1\n"
 	"> 1 reply GET_SYNC_COUNT 0 15\n";
 
+/* clvmd removes a lost first leg by itself only if no write can have reached that leg alone. */
+static const char only_read[] =
+	ACTIVE_2
+	LEG_FAILS
+	"insync 2 5\n"
+	"> 2 reply IN_SYNC 0 0\n"
+	"bypassed 2\n"
+	"> 2 bypassed 0\n"
+	"remote 2 5 ...\n"
+	"insync 2 5 ...\n"
+	"bypassed 2\n"
+	"> 2 bypassed 1\n";
+
 int main(void)
 {
 	trace_play("while all legs are good everything is in sync", good_legs);
@@ -286,5 +299,6 @@ int main(void)
 	trace_play("a failed write is marked before it is answered", failed);
 	trace_play("and lowers the sync count before its report is delivered", failed_count);
 	trace_play("the first write of an out-of-sync region goes to all legs", routed);
+	trace_play("a read of such a region bypasses no leg", only_read);
 	return tap_done();
 }

@@ -106,6 +106,14 @@ static bool play_disk(struct trace_node *n, const struct line *l, int result)
 	return true;
 }
 
+static void play_bypassed(struct trace_node *n)
+{
+	struct cml_status status;
+
+	cml_status(n->log, &status);
+	trace_out(n->t, "%u bypassed %d\n", n->nodeid, status.has_passed_by);
+}
+
 static void play_reload(struct trace_node *n)
 {
 	struct cml_status status;
@@ -293,6 +301,8 @@ static bool play(struct trace *t, const struct line *l)
 		return trace_flushed(n, (uint32_t)number(l, 2), *cmd == 'f' ? 0 : -EIO);
 	else if (!strcmp(cmd, "legs"))
 		trace_legs(n);
+	else if (!strcmp(cmd, "bypassed"))
+		play_bypassed(n);
 	else if (!strcmp(cmd, "reload"))
 		play_reload(n);
 	else if (!strcmp(cmd, "roles"))

@@ -32,6 +32,7 @@
  *	own N | dead N M | legs N	completions
  *	flushed unflushed N [SKIP]	of the oldest flush but SKIP; the second: in vain
  *	reload N		does its table need to be loaded anew, or to be resumed?
+ *	bypassed N		may it have written to the first leg alone?
  *	roles N			who is coordinator by N's tables, and whose log has failed
  *	orphans N COUNT		kernel instances of a former daemon that have not come back
  *	kctr N LUID		a table with the module is made
