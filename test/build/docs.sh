@@ -11,7 +11,7 @@ cd "$CM_TOP_SRCDIR" || exit 1
 export LC_ALL=C
 
 # Made by a build, or a name for many.
-not_files='^(test/(logs|sim/sim|.*[A-Z]{4}.*)|kmod/(ko|cmk_compat\.h))'
+not_files='^(test/(logs|sim/sim|planner/planner|.*[A-Z]{4}.*)|kmod/(ko|cmk_compat\.h))'
 
 code=(base daemons kmod lib tools)
 # Hazards, known gaps and invariants.
