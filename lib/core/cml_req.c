@@ -282,19 +282,24 @@ static void req_clear(struct cml *log, struct cml_inst *inst, const struct kabi_
 
 /*
  * A DTR without a POSTSUSPEND (it was lost while no daemon ran): the table is gone, nobody writes
- * through it.
+ * through it. If writes of it may have failed unreported, its marks go out of sync (hazard L27).
  */
 static void req_dtr(struct cml *log, struct cml_inst *inst)
 {
 	struct cml_persist_inst *kept = &log->persist->inst[inst - log->inst];
+	bool has_failed = inst->client == WIRE_CLIENT_CONNECTOR && kept->is_running &&
+			  (kept->has_nosync || kept->has_failed_log || inst->is_replay);
 
 	cml_km_gone(log, inst);
 	inst->is_used = false;
 	kept->is_used = 0;
 	kept->is_running = 0;
 	legs_table_removed(log);
-	if (!cml_has_running(log))
-		cml_clear_all(log);
+	log->unswept_failed |= has_failed;
+	if (cml_has_running(log))
+		return;
+	log->is_unswept |= has_failed;
+	cml_clear_all(log);
 }
 
 static bool regions_ok(const struct cml *log, const struct kabi_req *req)

@@ -569,6 +569,7 @@ static const struct known_seed {
 	{ CLASS_PARTITION, SIM_MIXED, 376 },	/* the client changed under a pin */
 	{ CLASS_DAEMON, SIM_STOCK, 819803741 },	/* a new table got the luid of a removed one */
 	{ CLASS_RARE, SIM_MIXED, 1688851393 },	/* cmirrord restarted between pin and resume */
+	{ CLASS_RARE, SIM_STOCK, 1688854770 },	/* a failed table went without a POSTSUSPEND */
 };
 
 static const struct known_seed found_by_move[] = {

@@ -115,6 +115,20 @@ static const char gone[] =
 	"flushed 1\n"
 	"> 1 write slot0\n";
 
+/* But one that was told of a log failure has not reported its failed writes (L27). */
+static const char gone_failed[] =
+	"nosync\n"
+	START_1 ACTIVATE(1)
+	"legs 1 ...\n"
+	"mark 1 3 ...\n"
+	FAILS_IN_VAIN
+	"fail 1 ...\n"
+	"wait 5000 ...\n"
+	"flow ...\n"
+	"dtr 1 ...\n"
+	"flushed 1\n"
+	"> 1 send OOS_SET 0x8\n";
+
 /* A core log, and the module hands nothing back: any of its writes may have failed (L27). */
 static const char core_gone[] =
 	"core\n"
@@ -242,5 +256,6 @@ int main(void)
 	trace_play("half an export does not count", half_exported);
 	trace_play("the lock goes after the last write", under_way);
 	trace_play("who leaves has written all", out_of_sync_under_way);
+	trace_play("a failed table goes without a suspend: out of sync", gone_failed);
 	return tap_done();
 }
