@@ -26,21 +26,31 @@ static bool record_read(const struct mir_sub *copy, uint64_t off_sect, uint8_t *
 	return got >= (ssize_t)LEG_RECORD_BYTES;
 }
 
-/* The first place is written first, so it is never the older one. */
-static void copy_survey(const struct mir *mir, const struct mir_legs *legs,
-			const struct disk_geom *geom, uint32_t nr, struct legs_survey *survey)
+/*
+ * A commit writes the first place on all copies, and then the second. Reading them in the opposite
+ * order keeps the commit of a running mirror from looking like a restored array.
+ */
+static void copies_survey(const struct mir *mir, const struct mir_legs *legs,
+			  const struct disk_geom *geom, struct legs_survey *survey)
 {
 	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
-	const struct mir_sub *copy = &mir->log_copy[legs->copy[nr]];
-	struct leg_record record;
+	struct leg_record record[2][LEGS_MAX];
+	uint32_t valid[2] = { 0, 0 };
 
-	for (uint32_t place = 0; place < 2 && !survey->record[nr].gen; place++) {
-		if (!record_read(copy, leg_record_off(geom, place) / 512, page))
-			continue;
-		survey->missing &= ~leg_bit(nr);
-		if (!leg_record_decode(page, mir->log_uuid, &record))
-			legs_survey_add(survey, &legs->set, nr, &record);
+	survey->missing = legs->set.logs;
+	for (uint32_t place = 2; place--;) {
+		for_each_leg(nr, legs->set.logs) {
+			if (!record_read(&mir->log_copy[legs->copy[nr]],
+					 leg_record_off(geom, place) / 512, page))
+				continue;
+			survey->missing &= ~leg_bit(nr);
+			if (!leg_record_decode(page, mir->log_uuid, &record[place][nr]))
+				valid[place] |= leg_bit(nr);
+		}
 	}
+	for (uint32_t place = 0; place < 2; place++)
+		for_each_leg(nr, valid[place])
+			legs_survey_add_place(survey, &legs->set, nr, place, &record[place][nr]);
 }
 
 void leg_view_read(const struct mir *mir, struct leg_view *view)
@@ -57,9 +67,7 @@ void leg_view_read(const struct mir *mir, struct leg_view *view)
 	if (!set->count || disk_geom_init(&geom, mir->log.len_sect * 512, 1, mir->region_size_sect,
 					  1, &ignored))
 		return;
-	survey.missing = set->logs;
-	for_each_leg(nr, set->logs)
-		copy_survey(mir, &view->legs, &geom, nr, &survey);
+	copies_survey(mir, &view->legs, &geom, &survey);
 	view->is_diverged = legs_choose(set, &survey, &choice) == LEG_REFUSAL_DIVERGED;
 	view->states = choice.states;
 	view->states.current &= ~choice.restored;

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "lib/edit/mir_edit.h"
 #include "lib/mirror/leg_view.h"
@@ -183,6 +185,56 @@ static void rules(const char *text)
 	mir_free(mir);
 }
 
+/* Puts log copy @nr on a PV in memory, with records of these generations in its two places. */
+static int copy_write(struct mir *mir, uint32_t nr, const uint64_t gen[2], char path[32])
+{
+	uint8_t page[DISK_PAGE_BYTES] = "LABELONE............ \0\0\0LVM2 001", *id = page + 32;
+	struct mir_area *area = mir->log_copy[nr].seg->area;
+	int fd = memfd_create("pv", 0);
+	struct disk_geom geom;
+	struct mir_legs legs;
+
+	for (const char *c = area->pv_uuid; *c; c++)
+		if (*c != '-')
+			*id++ = (uint8_t)*c;
+	CM_ASSERT(write(fd, page, sizeof(page)) > 0);
+	CM_ASSERT(!disk_geom_init(&geom, mir->log.len_sect * 512, 1, mir->region_size_sect, 1,
+				  &err));
+	mir_legs_get(mir, &legs);
+	for (uint32_t place = 0; place < 2; place++) {
+		uint64_t before = gen[place] - 1;
+		struct leg_record record = { .count = 3, .states = {
+			.gen = gen[place], .live = 7, .current = 7, .committed = 7,
+			.min_gen = { before, before, before } } };
+
+		memcpy(record.id, legs.set.id, sizeof(record.id));
+		leg_record_encode(&record, mir->log_uuid, page);
+		CM_ASSERT(pwrite(fd, page, sizeof(page),
+				 (off_t)(area->off_sect * 512 + leg_record_off(&geom, place))) > 0);
+	}
+	(void)snprintf(path, 32, "/proc/self/fd/%d", fd);
+	area->pv_device = path;
+	return fd;
+}
+
+/* The first copy has generation 4, and the others have 5 in their first place. */
+static uint32_t current_legs(const char *text, uint64_t second_place)
+{
+	struct mir *mir = parsed(text, "c-1");
+	struct leg_view view;
+	char path[3][32];
+	int fd[3];
+
+	for (uint32_t nr = 0; nr < 3; nr++)
+		fd[nr] = copy_write(mir, nr, (uint64_t[]){ nr ? 5 : 4, nr ? second_place : 4 },
+				    path[nr]);
+	leg_view_read(mir, &view);
+	for (uint32_t nr = 0; nr < 3; nr++)
+		(void)close(fd[nr]);
+	mir_free(mir);
+	return view.states.current;
+}
+
 int main(void)
 {
 	char *text = metadata_load("vg-new-mirror.txt"), *three_legs = mirrored(text, "c-1");
@@ -191,6 +243,8 @@ int main(void)
 	leg_sets(text);
 	removal(three_legs);
 	rules(three_legs);
+	IS_U64(current_legs(three_legs, 4), 7, "an unfinished commit leaves no leg behind");
+	IS_U64(current_legs(three_legs, 5), 6, "an array that is restored by one commit is stale");
 	free(three_legs);
 	free(text);
 	return tap_done();
