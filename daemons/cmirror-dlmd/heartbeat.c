@@ -302,7 +302,7 @@ int heartbeat_start(struct heartbeat *hb, struct cm_errmsg *err)
 	if (!r)
 		r = heartbeat_thread(peers_register, hb, STACK_BYTES, err);
 	if (r)
-		o2cb_kernel_unregister(hb->conf.cluster);
+		o2cb_kernel_unregister(&hb->conf);
 	return r;
 }
 
@@ -362,6 +362,6 @@ bool heartbeat_stop(struct heartbeat *hb, uint64_t limit_ms)
 				"daemon exits when that I/O completes or fails", region->path);
 	heartbeat_unlock(hb);
 	if (has_stopped)
-		o2cb_kernel_unregister(hb->conf.cluster);
+		o2cb_kernel_unregister(&hb->conf);
 	return has_stopped;
 }

@@ -61,7 +61,7 @@ int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, bool must
 	}
 	if (attribute_count(ROOT "/*/heartbeat/*/dev") ==
 	    attribute_count(ROOT "/*/heartbeat/cmirror_*/dev"))
-		o2cb_kernel_unregister(conf->cluster);
+		o2cb_kernel_unregister(conf);
 	if (attribute_count(ROOT "/*/node")) {
 		cm_err_set(err, "another program uses O2CB: unmount the OCFS2 file systems that "
 			   "use the o2cb stack, and stop o2cb.service");
@@ -76,15 +76,21 @@ int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, bool must
 		if (nodes & hb_bit(n))
 			dir.result = o2cb_kernel_add_node(conf, n, err);
 	if (dir.result)
-		o2cb_kernel_unregister(conf->cluster);
+		o2cb_kernel_unregister(conf);
 	return dir.result;
 }
 
-void o2cb_kernel_unregister(const char *cluster)
+void o2cb_kernel_unregister(const struct o2cb_conf *conf)
 {
+	struct cm_errmsg ignored;
+	struct attribute_dir dir = { .err = &ignored };
+
 	/* Regions first, because they pin the local node. The directory itself stays. */
-	attribute_remove(&(struct attribute_dir){ 0 }, ROOT "/%s/heartbeat", cluster);
-	attribute_remove(&(struct attribute_dir){ 0 }, ROOT "/%s", cluster);
+	attribute_remove(&(struct attribute_dir){ 0 }, ROOT "/%s/heartbeat", conf->cluster);
+	/* The threshold belongs to the module, and the next cluster would inherit it. */
+	attribute_enter(&dir, ROOT "/%s", conf->cluster);
+	attribute_set(&dir, "heartbeat/dead_threshold", "%u", conf->threshold);
+	attribute_remove(&(struct attribute_dir){ 0 }, ROOT "/%s", conf->cluster);
 }
 
 int o2cb_kernel_start(const char *cluster, const struct hb_header *header, int fd,

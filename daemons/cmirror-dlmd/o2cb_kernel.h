@@ -14,7 +14,7 @@ int o2cb_kernel_register(const struct o2cb_conf *conf, uint32_t nodes, bool must
 /* Can be repeated after a failure. */
 int o2cb_kernel_add_node(const struct o2cb_conf *conf, uint32_t node,
 			 struct cm_errmsg *err) CM_MUST_CHECK;
-void o2cb_kernel_unregister(const char *cluster);
+void o2cb_kernel_unregister(const struct o2cb_conf *conf);
 
 /* Blocks until the heartbeat is steady, for 6 s or more. */
 int o2cb_kernel_start(const char *cluster, const struct hb_header *header, int fd,

@@ -29,3 +29,9 @@ hb_wait_reset 2
 hb_wait_log 1 'n2 failed and is fenced'
 hb_survives 10 1
 hb_shows 1 '^work running [0-9]+ n1$'
+
+echo "the next O2CB cluster does not inherit a threshold of weeks"
+on 1 dlm_tool leave work
+hb_stop 1
+on 1 'cd /sys/kernel/config/cluster; mkdir next; [ "$(cat next/heartbeat/dead_threshold)" -lt 100 ]'
+on 1 rmdir /sys/kernel/config/cluster/next
