@@ -141,6 +141,21 @@ static void errors_begin(enum table_errors errors)
 	mirror->event_nr++;
 }
 
+static void module_events(void)
+{
+	struct model_lv *lv;
+
+	begin(200);
+	dm_list_iterate_items(lv, &node.model.lvs)
+		lv->uses_module = true;
+	for_each_volume(volume)
+		volume->event_nr++;
+	STARTS(RELOAD, 10, "", "none for an event of the module's target");
+	mirror->errors = ERRORS_READ;
+	mirror->event_nr++;
+	STARTS(RELOAD, 12, "11.1", "unless a read has failed");
+}
+
 static void refreshes(void)
 {
 	errors_begin(ERRORS_WRITE);
@@ -524,6 +539,7 @@ void traces_run(void)
 	node_start(0);
 	scheduler();
 	reloads();
+	module_events();
 	refreshes();
 	legs();
 	leg_tests();

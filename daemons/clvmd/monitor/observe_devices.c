@@ -99,10 +99,11 @@ static void tables_read(struct model_lv *lv)
 
 	model_areas_clear(lv);
 	memset(lv->sub, 0, sizeof(lv->sub));
-	lv->images = lv->table_legs = lv->are_tables_stale = false;
+	lv->images = lv->table_legs = lv->uses_module = lv->are_tables_stale = false;
 	if (!lv_may_have_devices(lv) || act_probe(lv->dm_uuid, &info, &live, &ignored) ||
 	    !live.is_ours)
 		return;
+	lv->uses_module = live.client == MIR_CLIENT_MODULE;
 	lv->has_leg_states = live.legs.set.count;
 	lv->images = leg_bit(live.leg_count) - 1;
 	for (uint32_t i = 0; i < live.entry_count; i++)

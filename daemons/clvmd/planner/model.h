@@ -108,7 +108,7 @@ struct model_lv {
 	dev_t dev, data_dev, sub[MODEL_SUBS_MAX];
 	uint32_t event_nr;		/* of the data device */
 	uint64_t serial;		/* counts the changes of its record and its devices */
-	bool has_leg_states;
+	bool has_leg_states, uses_module;
 	uint32_t images, table_legs;	/* masks: all data legs, and those that the table reads */
 	uint32_t area_count;
 	struct model_area *area;

@@ -22,11 +22,13 @@ void rule_reload(struct plan *plan, struct model_lv *lv)
 	struct job *job = &lv->reload;
 	uint64_t input = hash_add(lv->generation, lv->event_nr);
 	bool is_repeated = job->result || lv->legs.is_cut_off;
+	/* The module reports its write errors, and its writers should not wait behind forks. */
+	bool has_news = input != job->input && (!lv->uses_module || lv->errors.kind);
 
 	if (!lv_is_active(lv) || !lv->data_dev || !plan->model->has_cmirrord)
 		return;
 	if (!lv->has_reload_marker &&
-	    !(lv->legs.set.count && (lv->legs.needs_table || is_repeated || input != job->input)))
+	    !(lv->legs.set.count && (lv->legs.needs_table || is_repeated || has_news)))
 		return;
 	if (job_start_at(&plan->schedule, job, is_repeated ? job->started_ms + RELOAD_RETRY_MS : 0))
 		job->input = input;
@@ -100,6 +102,8 @@ void rule_refresh(struct plan *plan, struct model_lv *lv)
 	plan->has_errors |= lv->errors.kind != ERRORS_NONE;
 	if (log_wants_refresh(lv))
 		paced_start(plan, &lv->refresh, plan->model->logs_ms, next_ms, false);
+	else if (lv->uses_module && lv->reload.started_ms >= lv->errors.seen_ms)
+		return;		/* it may find that the whole leg has failed */
 	else if (lv->errors.kind == ERRORS_BAD_SECTORS)
 		paced_start(plan, &lv->rewrite, lv->errors.seen_ms, lv->rewrite_pace.next_ms,
 			    false);
