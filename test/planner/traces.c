@@ -491,6 +491,15 @@ static void vgs(void)
 	STARTS(SEARCH, 43, "42", "after a uevent");
 	STARTS(REACHABLE, 50, "43.1", "a leg returns on another device");
 
+	begin(200);
+	node.rank = 2;
+	for_each_volume(volume)
+		volume->log.rank = 1;
+	run_until(2);
+	leg_fail(mirror, 0);
+	disk[0].state = DISK_FAILED;
+	STARTS(MARKS, 40, "29.5", "a turn is long in a large VG, and needs the mirror");
+
 	begin(1);
 	node.rank = 2;
 	run_until(2);

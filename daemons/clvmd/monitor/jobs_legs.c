@@ -264,7 +264,9 @@ int legs_relocate(struct job_run *run, const char *text)
 		uint32_t legs = lv->vg == run->vg ? legs_lost(lv) : 0;
 		struct mir *mir = legs ? mirror_parse(lv, tree) : NULL;
 
-		for_each_leg(nr, mir ? legs : 0)
+		if (!mir)
+			continue;
+		for_each_leg(nr, legs)
 			if (leg_relocate(lv, mir, nr))
 				result = -EAGAIN;
 		mir_free(mir);

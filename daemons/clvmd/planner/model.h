@@ -32,6 +32,7 @@ struct model_vg {
 	/* Summed up over its LVs in each pass */
 	struct vg_summary {
 		uint32_t lv_count;
+		uint32_t stale_rank;	/* the least rank of a log with a stale leg */
 		bool is_used, has_origin, has_stale;
 		uint64_t tables, leg_states, lost_legs;	/* hashes */
 	} sum;

@@ -13,6 +13,7 @@
 #define RECHECK_MS		30000U
 #define BACKSTOP_MS		300000U
 #define PER_LV_MS		1000U
+#define LVS_PER_S		8U
 #define METADATA_DELAY_MS	200U	/* for the probes of the other PVs */
 #define TABLES_GAP_MS		5000U
 #define MARKS_DELAY_MS		500U
@@ -42,7 +43,10 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 		sum->lost_legs += hash_add(id, legs_lost(lv));
 	if (legs->set.count && !(legs->states.gen && legs->is_committed))
 		return;
-	sum->has_stale |= legs_behind(legs) != 0;
+	if (legs_behind(legs)) {
+		sum->stale_rank = MIN(lv->log.rank, sum->has_stale ? sum->stale_rank : UINT32_MAX);
+		sum->has_stale = true;
+	}
 	sum->leg_states += hash_add(hash_add(cm_hash64(id, &legs->set, sizeof(legs->set)),
 					     legs_behind(legs)), legs->states.live);
 }
@@ -51,6 +55,12 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 static uint64_t lvm_period_ms(const struct model_vg *vg, uint64_t least_ms)
 {
 	return MIN(least_ms + (uint64_t)vg->sum.lv_count * PER_LV_MS, BACKSTOP_MS);
+}
+
+/* Likewise for what follows a series of events. */
+static uint64_t size_ms(const struct model_vg *vg)
+{
+	return vg->sum.lv_count / LVS_PER_S * 1000ULL;
 }
 
 struct pv_survey {
@@ -79,8 +89,8 @@ static struct pv_survey pvs_survey(const struct model_vg *vg)
 /* Only LVM knows its filters, so only it can say which device is a PV now. */
 static void search_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
 {
-	struct cadence cadence = { vg->search.ended_ms ? SEARCH_DELAY_MS : 0, SEARCH_GAP_MS,
-				   BACKSTOP_MS };
+	struct cadence cadence = { vg->search.ended_ms ? SEARCH_DELAY_MS : 0,
+				   SEARCH_GAP_MS + size_ms(vg), BACKSTOP_MS };
 	uint64_t input = hash_add(1, vg->lockspace);
 
 	if (vg->sum.lost_legs || pvs->absent || vg->is_in_doubt ||
@@ -96,16 +106,19 @@ static void search_plan(struct plan *plan, struct model_vg *vg, const struct pv_
 static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
 {
 	bool is_new = MAX(vg->stamps_ms, vg->search.ended_ms) > vg->metadata.started_ms;
+	/* The extents of a snapshot that plain LVM has removed are at risk until it is seen. */
+	uint64_t gap_ms = (is_new ? 0 : TABLES_GAP_MS) + (vg->sum.has_origin ? 0 : size_ms(vg));
 
 	(void)job_follow(&plan->schedule, &vg->metadata,
 			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables, vg->search.ended_ms),
-			 (struct cadence){ METADATA_DELAY_MS, is_new ? 0 : TABLES_GAP_MS, NEVER });
+			 (struct cadence){ METADATA_DELAY_MS, gap_ms, NEVER });
 }
 
 /* The nodes take turns, so that all but the first usually find nothing to do. */
 static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
 {
-	struct cadence cadence = { MARKS_DELAY_MS + (uint64_t)plan->model->rank * TURN_MS, 0,
+	uint32_t rank = vg->sum.has_stale ? vg->sum.stale_rank : plan->model->rank;
+	struct cadence cadence = { MARKS_DELAY_MS + rank * (TURN_MS + size_ms(vg)), 0,
 				   lvm_period_ms(vg, RECHECK_MS) };
 	uint64_t quiet_ms = vg->commit_ms + COMMITS_QUIET_MS;
 	struct job *job = &vg->marks;
@@ -115,7 +128,7 @@ static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_s
 		return;
 	}
 	/* While the metadata keeps changing, a lower node is probably at work. */
-	if (plan->model->rank && job->changed_ms && vg->commit_ms > job->changed_ms)
+	if (rank && job->changed_ms && vg->commit_ms > job->changed_ms)
 		cadence.delay_ms += MIN(quiet_ms - job->changed_ms,
 					lvm_period_ms(vg, YIELD_MAX_MS));
 	(void)job_follow(&plan->schedule, job,
