@@ -65,13 +65,15 @@ check_stock() {
 # check_handover [VG]: that; and each mirror, taken down on all nodes, is activated by stock lvm
 # with the kernel's own log and no failed part, read, and taken down again.
 check_handover() {
-	local vg=${1:-vg} node lv
+	local vg=${1:-vg} node lv dm
 	node=$(first_node)
 	check_stock "$vg" || return 1
 	for lv in $(on "$node" lvs --noheadings -o lv_full_name -S segtype=mirror "$vg"); do
+		dm=$(get_dm "$lv")
 		on "$node" "lvchange -an $lv && /usr/sbin/lvm lvchange -K -aey $lv &&
 			dd if=/dev/$lv of=/dev/null bs=4k count=1 iflag=direct status=none &&
-			dmsetup status $(get_dm "$lv") | grep -E ' A+ (3 disk \S+ A|1 core) *\$' &&
+			{ dmsetup status $dm-real 2> /dev/null || dmsetup status $dm; } |
+			grep -E ' A+ (3 disk \S+ A|1 core) *\$' &&
 			/usr/sbin/lvm lvchange -an $lv" ||
 			check_say "stock lvm cannot take over $lv" || return 1
 	done
