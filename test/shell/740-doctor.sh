@@ -127,7 +127,9 @@ wait_for 60 "the mirror to heal" comes_to 1 ok mirrors 'in sync'
 on_all "cmirrorctl log | grep 'vg-data .*leg 1 has failed'"
 
 echo "== daemons stand still, and a disk keeps lvm in the kernel"
-daemons='pidof dlm_controld lvmlockd cmirrord clvmd'
+# Not the monitor's jobs, which come and go.
+daemons='echo $(pidof dlm_controld lvmlockd cmirrord; pgrep -x clvmd
+	pgrep -o -f "^clvmd --worker monitor")'
 pids=$(on 1 "$daemons")
 # lvm looks at no device that is suspended, but it does at one above that.
 on 1 "dmsetup create below --table '0 16384 zero'
