@@ -86,11 +86,11 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
 		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
-		     "log_format=%u\nlog_count=%u\nexclusive=%d\nmove=%d\n",
+		     "log_format=%u\nlog_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\n",
 		     (int)record->phase, record->is_all, record->vg, record->lv, record->dm_uuid,
 		     record->log_uuid, record->vg_lock_args, record->lv_lock_args,
 		     (unsigned long long)record->extents, record->log_format, record->log_count,
-		     record->is_exclusive, (int)record->move);
+		     record->is_exclusive, (int)record->move, (int)record->rollback);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
 	r = file_write(temp, text);
 	if (!r && rename(temp, path) < 0)
@@ -126,6 +126,8 @@ static void line_take(struct record *r, const char *key, const char *value)
 		r->is_exclusive = !strcmp(value, "1");
 	else if (!strcmp(key, "move"))
 		r->move = (enum record_move)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "rollback"))
+		r->rollback = (enum record_rollback)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "extents"))
 		r->extents = strtoull(value, NULL, 16);
 	else if (!strcmp(key, "log_format"))

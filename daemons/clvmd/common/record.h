@@ -38,11 +38,15 @@ enum record_phase {
 
 enum record_move { RECORD_MOVE_NONE, RECORD_MOVE_COPYING, RECORD_MOVE_ABORTED };
 
+/* A failed activation whose devices are still in use; KEEP_DOWN ends in RECORD_DOWN. */
+enum record_rollback { RECORD_ROLLBACK_NONE, RECORD_ROLLBACK_FORGET, RECORD_ROLLBACK_KEEP_DOWN };
+
 struct record {
 	enum record_phase phase;
 	bool is_all;		/* activated on all nodes, joiners too */
 	bool is_exclusive;	/* its LV lock is, and other nodes are not told of it */
 	enum record_move move;
+	enum record_rollback rollback;
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES];
 	char dm_uuid[CVW_DM_UUID_BYTES];
 	char log_uuid[RECORD_LOG_UUID_BYTES];

@@ -370,6 +370,7 @@ static void record_renew(const struct mir *mir, const struct mir_live *live)
 
 	work_record_fill(mir, change.t->record.phase && change.t->record.is_all, &rec);
 	rec.is_exclusive = change.t->record.phase && change.t->record.is_exclusive;
+	rec.rollback = change.t->record.phase ? change.t->record.rollback : RECORD_ROLLBACK_NONE;
 	rec.phase = RECORD_ACTIVE;
 	rec.log_format = log_format_of(live);
 	record_reload_set(mir->dm_uuid, NULL);

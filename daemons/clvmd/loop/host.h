@@ -165,6 +165,7 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 	char log_uuid[RECORD_LOG_UUID_BYTES];	/* "" when not active here */
 	bool is_mine, is_mine_all;	/* active here; joiners shall have it */
 	bool is_exclusive;		/* here */
+	bool awaits_rollback;		/* of a failed activation here */
 	bool is_declined; /* the lists do not want it here, or it was taken down here alone */
 	uint32_t node_count;		/* others that have it */
 	struct {

@@ -48,6 +48,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 		return;
 	m->is_mine = is_mine;
 	m->is_exclusive = is_mine && rec.is_exclusive;
+	m->awaits_rollback = is_mine && rec.rollback;
 	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
 	m->extents = m->is_running ? rec.extents : 0;
 	m->log_format = m->is_running ? rec.log_format : 0;

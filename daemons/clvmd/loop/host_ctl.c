@@ -363,6 +363,8 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 	ctl_put(conn, "since", "%lld", (long long)m->since_s);
 	ctl_put(conn, "exclusive", "%d", m->is_exclusive);
 	ctl_put(conn, "parked", "%d", m->is_parked);
+	if (m->awaits_rollback)
+		ctl_put(conn, "rollback", "1");
 	format_put(h, conn, m);
 	if (m->is_mine && record_reload_is_due(m->dm_uuid, &stuck) && *stuck.text)
 		ctl_put(conn, "note", "%lld %s", (long long)time(NULL), stuck.text);

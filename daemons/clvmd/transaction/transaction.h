@@ -15,6 +15,10 @@ extern const struct work_ops work_rewrite_ops;
 /* Every node has suspended w->mir, whose table is @live: rewrite this node's bad ranges. */
 void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos);
 
+/* ---- work_down.c ---- */
+/* Deactivates the LV here if its record still asks for that. -EBUSY while it is in use. */
+int work_rollback_finish(const struct record *listed, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* ---- work_repair.c ---- */
 /* Have clvmd run a change of the mirror that changes no metadata, and wait for its end. */
 int work_empty_change(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -88,23 +88,13 @@ static int quiesce_begin(struct cm_errmsg *err)
 	return 0;
 }
 
-static int down_prepare(struct work *w, struct cm_errmsg *err)
+/* With the lock file held. */
+static int down_check(struct work *w, struct cm_errmsg *err)
 {
 	const struct layer_ops *layer;
 	struct dmdev_info info;
-	int r = record_dir_create(err);
+	int r;
 
-	down.is_kept = w->own && !strcmp(w->own, "keep");
-	if (down.is_kept)
-		return r;
-	/* Before the lock file, without which no table can be reloaded for a failed leg. */
-	if (!r && !w->is_alone && !record_read(w->dm_uuid, &down.record) &&
-	    down.record.phase == RECORD_ACTIVE)
-		marks_before_deactivation(&down.record);
-	if (!r)
-		r = work_lock(w, err);
-	if (r)
-		return r;
 	down.has_record = !record_read(w->dm_uuid, &down.record);
 	r = act_probe(w->dm_uuid, &info, &down.live, err);
 	/* The probe refuses a linear table. */
@@ -141,6 +131,22 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 	if (r && quiesce(false))
 		work_say("log cmirrord does not answer");
 	return r;
+}
+
+static int down_prepare(struct work *w, struct cm_errmsg *err)
+{
+	int r = record_dir_create(err);
+
+	down.is_kept = w->own && !strcmp(w->own, "keep");
+	if (down.is_kept)
+		return r;
+	/* Before the lock file, without which no table can be reloaded for a failed leg. */
+	if (!r && !w->is_alone && !record_read(w->dm_uuid, &down.record) &&
+	    down.record.phase == RECORD_ACTIVE)
+		marks_before_deactivation(&down.record);
+	if (!r)
+		r = work_lock(w, err);
+	return r ? r : down_check(w, err);
 }
 
 /* The mirror is gone; when its lock cannot be given back now, a scan does it later. */
@@ -229,6 +235,40 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 	if (!down.has_record || down.record.phase == RECORD_DOWN)
 		return 0;
 	return lock_drop(w, err);
+}
+
+static int rollback_run(const struct record *record, struct cm_errmsg *err)
+{
+	struct work w = { .own = "", .is_all = record->rollback == RECORD_ROLLBACK_FORGET };
+	int r;
+
+	memcpy(w.vg, record->vg, sizeof(w.vg));
+	memcpy(w.lv, record->lv, sizeof(w.lv));
+	memcpy(w.dm_uuid, record->dm_uuid, sizeof(w.dm_uuid));
+	memset(&down, 0, sizeof(down));
+	r = down_check(&w, err);
+	return r ? r : down_go(&w, err);
+}
+
+int work_rollback_finish(const struct record *listed, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	struct record record;
+	int lock_fd, r = dmdev_info(listed->dm_uuid, &info, err);
+
+	if (r)
+		return r;
+	cm_err_set(err, "it is in use");
+	if (info.open_count)
+		return -EBUSY;
+	marks_before_deactivation(listed);
+	lock_fd = record_lock(listed->dm_uuid, 0);
+	if (lock_fd < 0)
+		return -EBUSY;
+	if (!record_read(listed->dm_uuid, &record) && record.rollback)
+		r = record_is_changing(&record) ? -EBUSY : rollback_run(&record, err);
+	(void)close(lock_fd);
+	return r;
 }
 
 static int down_undo(struct work *w, struct cm_errmsg *err)

@@ -292,6 +292,19 @@ out:
 	(void)close(lock_fd);
 }
 
+static void scan_rollback(void *ctx, const struct record *rec)
+{
+	struct cm_errmsg err = { "no quorum" };
+	const struct work *w = ctx;
+
+	if (!rec->rollback || rec->phase == RECORD_UNLOCKING)
+		return;
+	if (w->is_alone || work_rollback_finish(rec, &err))
+		work_say("later the failed activation of %s/%s is not rolled back yet: %s", rec->vg,
+			 rec->lv, err.text);
+	say_mirror(rec);
+}
+
 static int scan_prepare(struct work *w, struct cm_errmsg *err)
 {
 	static struct found_list list;
@@ -305,6 +318,7 @@ static int scan_prepare(struct work *w, struct cm_errmsg *err)
 		scan_device(&list.at[i], w->is_first);
 	fs_thaw_abandoned();
 	record_each(scan_layered, NULL);
+	record_each(scan_rollback, w);
 	record_each(scan_record, w);
 	return 0;
 }

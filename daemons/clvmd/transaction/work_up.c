@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
@@ -118,6 +119,18 @@ static int check_device(struct work *w, const struct mir *mir, struct cm_errmsg 
 	return 0;
 }
 
+/* An activation replaces the record, and so cancels the rollback of an earlier one. */
+static int check_rollback(const struct work *w, struct cm_errmsg *err)
+{
+	char link[2 * CVW_NAME_BYTES + 8];
+
+	(void)snprintf(link, sizeof(link), "/dev/%s/%s", w->vg, w->lv);
+	if (!up.was_active || !up.before.phase || !up.before.rollback || !access(link, F_OK))
+		return 0;
+	cm_err_set(err, "udev has still not created %s: check systemd-udevd", link);
+	return -EBUSY;
+}
+
 /* Only a request on this node for this node changes the mode of the lock. */
 static int mode_choose(const struct work *w, struct cm_errmsg *err)
 {
@@ -202,6 +215,19 @@ static int check_unchanged(struct work *w, struct cm_errmsg *err)
 	return -EAGAIN;
 }
 
+/* udev may hang with a device open. Scans then retry, and no other node follows this one. */
+static void rollback_postpone(const struct cm_errmsg *reason)
+{
+	struct cm_errmsg err;
+
+	up.record.is_all = false;
+	up.record.rollback = up.before.phase == RECORD_DOWN ? RECORD_ROLLBACK_KEEP_DOWN :
+							      RECORD_ROLLBACK_FORGET;
+	if (record_write(&up.record, &err))
+		work_say("log %s", err.text);
+	work_say("later %s", reason->text);
+}
+
 /* What was not active before is gone, lock last. */
 static int take_down(struct cm_errmsg *err)
 {
@@ -214,8 +240,10 @@ static int take_down(struct cm_errmsg *err)
 		r = up.layer->stop(up.mir->dm_uuid, err);
 	if (!r)
 		r = act_undo(&up.act, err);
-	if (r)
-		return r;	/* the record stays: the next start tries again */
+	if (r) {
+		rollback_postpone(err);
+		return r;
+	}
 	/* t0: a node is being fenced, and the DLM waits; t1: we do not, any more; t2: it is fenced,
 	 * and lvmlockd gets the lock, for nobody. A scan gives it back. */
 	if (up.may_be_locked) {
@@ -351,6 +379,8 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 	act_init(&up.act, up.mir);
 	work_record_fill(up.mir, w->is_all || w->is_auto, &up.record);
 	r = check_device(w, up.mir, err);
+	if (!r)
+		r = check_rollback(w, err);
 	if (!r)
 		r = mode_choose(w, err);
 	if (!r)

@@ -500,6 +500,7 @@ void work_forget(const struct record *record, bool stays_down)
 
 	down.phase = RECORD_DOWN;
 	down.is_exclusive = false;
+	down.rollback = RECORD_ROLLBACK_NONE;
 	(void)record_monitor(record->dm_uuid, true);
 	record_reload_set(record->dm_uuid, NULL);
 	(void)record_change_set(record->dm_uuid, NULL);

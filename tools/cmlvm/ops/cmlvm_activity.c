@@ -66,7 +66,7 @@ static void clvmd_line(void *ctx, const char *key, const char *value)
 	struct reader *reader = ctx;
 
 	kind_track(reader, key);
-	cluster.is_doubtful |= words_hold("op warning", *key ? key : "-") ||
+	cluster.is_doubtful |= words_hold("op warning rollback", *key ? key : "-") ||
 			       cluster.count == MIRRORS_MAX;
 	if (!strcmp(reader->kind, "clvmd"))
 		node_line(key, value);

@@ -65,12 +65,10 @@ int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope, const str
 	r = act_shared_plan(lv, CLVMD_EXCLUSIVE, opts, &plan);
 	if (r || plan.is_excluded)
 		return r;
-	if (!clvmd_is_exclusive(lv->vg, lv->lv)) {
-		if (scope == CLVMD_ALL)
-			r = clvmd_request("deactivate", lv->vg, lv->lv, " scope=all own=keep");
-		if (!r)
-			r = act_shared_run(lv, &plan, opts);
-	}
+	if (scope == CLVMD_ALL && !clvmd_is_exclusive(lv->vg, lv->lv))
+		r = clvmd_request("deactivate", lv->vg, lv->lv, " scope=all own=keep");
+	if (!r)		/* also if it is exclusive already: that cancels a pending rollback */
+		r = act_shared_run(lv, &plan, opts);
 	return !r && exclusive_prefers_plain() ? exclusive_hand_over(lv) : r;
 }
 
