@@ -40,7 +40,7 @@ on 2 lvchange -asy vg/data
 disk_dies "$(leg 2)"
 write_start
 bg_wait write 90
-legs_are 1
+wait_for 90 'the repair, which no write waits for' legs_are 1
 for n in 1 2; do alarms_wait $n $lost; done
 crash 2
 wait_for 60 'fencing of node 2' fenced 2
