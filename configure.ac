@@ -122,7 +122,13 @@ AC_ARG_WITH([lvm],
 		[the stock lvm program, absolute [found in PATH, /usr/sbin, /sbin]])],
 	[], [with_lvm=])
 if test -z "$with_lvm" || test "$with_lvm" = yes; then
-	AC_PATH_PROG([LVM], [lvm], [], [$PATH:/usr/sbin:/sbin])
+	# An installed cmirror has its own lvm, which leads to plain LVM only by a diversion.
+	AC_PATH_PROGS_FEATURE_CHECK([LVM], [lvm],
+		[AS_CASE([$ac_path_LVM:$(readlink "$ac_path_LVM")],
+			[/sbin/* | /usr/sbin/*], [ac_path_LVM_found=:],
+			[*:lvm.cmirror], [], [ac_path_LVM_found=:])
+		 $ac_path_LVM_found && ac_cv_path_LVM=$ac_path_LVM], [:], [$PATH:/usr/sbin:/sbin])
+	LVM=$ac_cv_path_LVM
 	if test -z "$LVM"; then
 		CM_MISSING([program lvm (or name it with --with-lvm=PATH)], [lvm2])
 	fi

@@ -51,7 +51,7 @@ on_all lvchange -asy vg/linear
 on 1 lvcreate -qq -y -m1 --nosync -L$mib -n mirrored vg /dev/ubd{a,b}
 from=ubda to=ubdc
 for ((round = 0; round < rounds; round++)); do
-	measure plain lvm pvmove
+	measure plain lvm.plain pvmove
 	measure linear pvmove
 	measure mirrored pvmove
 	echo

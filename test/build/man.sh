@@ -9,7 +9,7 @@ set -u
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 export LC_ALL=C
-ours='\b(cmirror[a-z.-]*|clvmd|csnapd|cmlvm|dm-log-cmirror|org\.cmirror\.[A-Za-z0-9.]*)\([1-8]\)'
+ours='\b(cmirror[a-z.-]*|clvmd|csnapd|cmlvm|lvm\.cmirror|dm-log-cmirror|org\.cmirror\.[A-Za-z0-9.]*)\([1-8]\)'
 
 ok 'make install' make -s -C "$CM_TOP_BUILDDIR" install DESTDIR="$dir/root"
 mkdir "$dir/text"
@@ -55,6 +55,7 @@ done
 while read -r program; do
 	name=${program##*/}
 	ok "$name has a page" test -e "$dir/text/$name.8"
+	[ "$name" != lvm.cmirror ] || continue	# it has no options, and prints LVM's help
 	"$program" --help > "$dir/help" 2>&1
 	mapfile -t options < <(grep -oE '(^|[ [|])--?[a-zA-Z][a-z-]*' "$dir/help" | tr -d ' [|')
 	ok "$name --help names options" test ${#options[@]} -gt 1

@@ -25,7 +25,7 @@ for c in "lvcreate --nonsense" "lvcreate" "lvchange -an vg/none" "lvremove vg/no
 	"vgchange -ay none" "lvcreate -L 1M" "lvcreate -L8T -n x vg" "lvchange -aqq vg/data" \
 	"vgchange --help" "lvremove --version"; do
 	a=$(on 2 "$c < /dev/null 2>&1; echo status \$?") || true
-	b=$(on 2 "lvm $c < /dev/null 2>&1; echo status \$?") || true
+	b=$(on 2 "lvm.plain $c < /dev/null 2>&1; echo status \$?") || true
 	[ "${a/lvcreate: /}" = "${b/lvcreate: /}" ] || die "$c: ours: $a; stock: $b"
 done
 # a signal ends our question like that of stock lvm

@@ -21,7 +21,7 @@ dead_refused() {
 	local before
 	before=$(on 1 dmsetup table vg-data)
 	daemon_kill 1
-	bg 1 refresh "lvm lvchange --refresh vg/data"
+	bg 1 refresh "lvm.plain lvchange --refresh vg/data"
 	sleep 4
 	[ "$(on 1 dmsetup table vg-data)" = "$before" ] || die "a new table while cmirrord is dead"
 	daemon_start 1

@@ -46,7 +46,7 @@ table() {
 	has -E "$busy" <<< "$stock_said"
 	refused "$busy" vgexport vg
 	refused . vgsplit -n data vg other
-	check_refusal 1 "$locked" /usr/sbin/lvremove -f vg/data
+	check_refusal 1 "$locked" lvm.plain lvremove -f vg/data
 	harmless "<<< 'lvremove -f vg/data' 2>&1; :"	# lvm's shell, as lvmdbusd has it
 	has -E "$locked" <<< "$stock_said"
 	check_refusal 1 'active in shared mode' vgcfgrestore -y vg
@@ -73,7 +73,7 @@ writers_check 2 /dev/vg/data
 
 # stock lvm may end it here: in order, and the others go on
 writers_start /dev/vg/data 20 1000 20 "2 3"
-on 1 lvm lvchange -an vg/data
+on 1 lvm.plain lvchange -an vg/data
 wait_for 20 "the removal of the log copies" check_inactive vg/data 1
 stock_noted 1 'vg/data: plain LVM lvchange.* has deactivated it here'
 ! on 2 cmirrorctl status | has Recent || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"

@@ -38,12 +38,12 @@ writers_start /dev/vg/data 600 2048 100
 check_refusal 1 'active in shared mode' vgcfgrestore -y -f /tmp/older vg
 on 1 vgcfgrestore --list -f /tmp/older vg
 for text in linear regions older; do
-	on 1 lvm vgcfgrestore -y -f /tmp/$text vg
+	on 1 lvm.plain vgcfgrestore -y -f /tmp/$text vg
 	check_refusal 2 'differs from its metadata' lvconvert -m+1 vg/data
 	stock_noted 1 'vg: plain LVM vgcfgrestore.* has replaced the metadata'
 	stock_noted 2 'vg/data: not changed: .*differs from its metadata'
 done
-on 1 lvm vgcfgrestore -y -f /tmp/newer vg
+on 1 lvm.plain vgcfgrestore -y -f /tmp/newer vg
 step lvextend -l+1 vg/data
 writers_good /dev/vg/data
 
@@ -65,7 +65,7 @@ check_refusal 3 'clvmd does not run' vgcfgrestore -y -f /tmp/now vg
 on 3 clvmd
 lose data_mimage_1 "1 2"
 stock_harmless vg/data vgreduce --removemissing --force vg
-on 3 lvm vgreduce --removemissing --force vg
+on 3 lvm.plain vgreduce --removemissing --force vg
 writers_stop /dev/vg/data
 # Writes go on before the repair has ended and says so.
 wait_for 30 "the repair's last word" grep -q 'done: plain LVM had removed the missing' \

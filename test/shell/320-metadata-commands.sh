@@ -119,7 +119,7 @@ while read -ru 3 active active_lvm idle idle_lvm row; do
 	IFS=';' read -r command undo <<< "$row"
 	try "$active" 1 "$command" "$undo"
 	[[ $command != vgremove* ]] || on 2 'lvchange -aly vg/m && lvchange -aln vg/m'
-	try "$active_lvm" 1 "lvm $command" "$undo"
+	try "$active_lvm" 1 "lvm.plain $command" "$undo"
 	# On the only active node, these convert the lock to exclusive before they fail.
 	[[ ! $command =~ ^(lvremove|vgremove|pvmove|lvcreate) ]] || on 1 lvchange -aly vg/m
 	# A failed pvmove leaves its temporary devices behind. Nothing may still use them.
@@ -127,12 +127,12 @@ while read -ru 3 active active_lvm idle idle_lvm row; do
 		on 1 "dmsetup ls | grep -o '^vg-pvmove\\S*' | sort |
 			xargs -r dmsetup remove --retry"
 	try "$idle" 2 "$command" "$undo"
-	try "$idle_lvm" 2 "lvm $command" "$undo"
+	try "$idle_lvm" 2 "lvm.plain $command" "$undo"
 	[ "$(layout)" = "$before" ] || die "$command: $(diff <(echo "$before") <(layout))"
 done 3< "$RIG_DIR/commands"
 echo "with that exclusive lock, stock lvm still cannot load a table"
 for command in 'lvremove -f' 'lvextend -l+1' 'lvreduce -f -l-1' 'lvchange -y --resync'; do
-	try R 1 "lvm $command vg/m" ''
+	try R 1 "lvm.plain $command vg/m" ''
 	[ "$(layout)" = "$before" ] || die "$command: $(diff <(echo "$before") <(layout))"
 done
 on 1 lvchange -aly vg/m

@@ -10,7 +10,7 @@
 says() { on 1 'cmirrorctl status || :' | has -E "differs from the metadata: .*$1"; }
 expect_alarm() { wait_for 60 "the alarm '$1'" says "$1"; }
 restore() {
-	on 1 lvm vgcfgrestore -y -f /host/vg.txt vg
+	on 1 lvm.plain vgcfgrestore -y -f /host/vg.txt vg
 	wait_for 60 "the end of the alarm" alarm_is_clear
 }
 join_is_refused() {
@@ -41,7 +41,7 @@ on 1 vgcfgbackup -f /host/vg.txt vg
 on_all 'pgrep -x lvmpolld > /dev/null || lvmpolld'
 put 1 old
 
-on 2 'lvm pvmove -i1 -n m_mimage_0 /dev/ubda /dev/ubdd && lvm lvchange -an vg/m'
+on 2 'lvm.plain pvmove -i1 -n m_mimage_0 /dev/ubda /dev/ubdd && lvm.plain lvchange -an vg/m'
 put 1 new
 join_is_refused 'on other extents'
 expect_alarm 'm_mimage_0 is on other extents'
@@ -60,7 +60,7 @@ on 2 lvchange -aln vg/m
 
 echo "the log at another offset of the same PV"
 sed 's/"pv2", 0/"pv2", 3/' "$RIG_DIR/vg.txt" > "$RIG_DIR/moved.txt"
-on 2 lvm vgcfgrestore -y -f /host/moved.txt vg
+on 2 lvm.plain vgcfgrestore -y -f /host/moved.txt vg
 expect_alarm 'm_mlog is on other extents'
 fails on 2 lvchange -aly vg/m
 restore
@@ -69,7 +69,7 @@ for disk in a b c d e; do
 	on 1 dd if=/dev/ubd$disk of=/tmp/header-$disk bs=1M count=1 iflag=direct status=none
 done
 while IFS='|' read -ru 3 command alarm; do
-	on 2 "lvm $command"
+	on 2 "lvm.plain $command"
 	expect_alarm "$alarm"
 	case $command in
 	lvchange*) ;;
@@ -94,13 +94,13 @@ vgchange -y --locktype none --lockopt force vg|no longer shared
 END
 
 echo "a new PV UUID moves no data"
-on 2 lvm pvchange -u /dev/ubda
+on 2 lvm.plain pvchange -u /dev/ubda
 wait_for 60 "node 2 to join" on 2 lvchange -aly vg/m
 wait_for 30 "no alarm" alarm_is_clear
 check_text 2 new
 
 echo "extents of a mirror that stock lvm has deactivated block nothing"
-on_all lvm lvchange -an vg/m
+on_all lvm.plain lvchange -an vg/m
 on 2 'lvchange -aey vg/m && pvmove -i1 -n m /dev/ubda /dev/ubdd && lvchange -asy vg/m'
 check_text 1 new
 on 2 vgchange --lockstop second

@@ -40,7 +40,7 @@ on 1 vgextend vg /dev/mapper/leg
 on 1 lvcreate -y -L 8M -asy -n m vg /dev/mapper/leg
 on 2 lvchange -asy vg/m
 on 1 lvconvert -i1 -m1 vg/m
-on 2 lvm vgimportdevices --devicesfile test.devices vg
+on 2 lvm.plain vgimportdevices --devicesfile test.devices vg
 put 1 old
 on 2 "dmsetup create top --table '0 8192 linear /dev/vg/m 8192' &&
 	dmsetup create clone --uuid mpath-clone --table '0 65536 linear /dev/ubde 4096' &&

@@ -12,7 +12,7 @@ check_extents() {
 mirror data 24M
 wait_sync vg/data
 
-if on 1 lvm lvreduce --longhelp | has ' --fs '; then
+if on 1 lvm.plain lvreduce --longhelp | has ' --fs '; then
 	# Node 1 has the empty device in its page cache when node 2 creates the file system.
 	bg 1 reader 'exec < /dev/vg/data; head -c 1M > /dev/null; touch /tmp/cached
 		while [ -e /tmp/cached ]; do sleep 0.5; done'
@@ -37,6 +37,6 @@ check_tables vg/data
 
 # Status lists only events from later seconds than the last change.
 sleep 1
-fails on 1 lvm lvremove -y vg/data
+fails on 1 lvm.plain lvremove -y vg/data
 on 1 cmirrorctl status | has 'plain LVM lvremove.* was refused its lock' ||
 	die "the refused lvremove is missing from status"

@@ -24,7 +24,7 @@ for state in "active everywhere" inactive; do
 	echo "$state"
 	# Newer LVM reduces no inactive LV unless it is told to skip its file system check.
 	fs=()
-	if [ "$state" = inactive ] && on 1 lvm lvreduce --longhelp | has ' --fs '; then
+	if [ "$state" = inactive ] && on 1 lvm.plain lvreduce --longhelp | has ' --fs '; then
 		fs=(--fs ignore)
 	fi
 	size 8 lvextend -l+2

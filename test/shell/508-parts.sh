@@ -31,9 +31,9 @@ for state in "active everywhere" inactive; do
 	done
 done
 # Stock lvm activates a part alone, read-only, to look into it. The mirror waits for its end.
-on 1 "lvm lvchange -y -aey vg/data_mimage_1 2>&1" || :
+on 1 "lvm.plain lvchange -y -aey vg/data_mimage_1 2>&1" || :
 on 1 lvs -a vg
-on 1 "lvm lvchange -y -an vg/data_mimage_1 2>&1" || :
+on 1 "lvm.plain lvchange -y -an vg/data_mimage_1 2>&1" || :
 on 1 lvchange -asy vg/data
 check_active vg/data "1 2 3"
 check_synced vg/data

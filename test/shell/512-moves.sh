@@ -13,7 +13,7 @@ on 1 lvcreate -y -l2 -m1 -n data vg /dev/ubda /dev/ubdb /dev/ubdc
 wait_sync vg/data
 written /dev/vg/data
 on_all "pgrep -x lvmpolld > /dev/null || lvmpolld"
-check_refusal 1 'lock|shared|exclusive' lvm pvmove -n data /dev/ubda /dev/ubdd
+check_refusal 1 'lock|shared|exclusive' lvm.plain pvmove -n data /dev/ubda /dev/ubdd
 check_legs_on vg/data /dev/ubda /dev/ubdb
 on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 on 1 pvmove -i1 -n data /dev/ubda /dev/ubdd

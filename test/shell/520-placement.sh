@@ -14,10 +14,10 @@ layout() { parts vg/data devices | sed 's/([0-9]*)//g' | sort; }
 
 as_stock() { # as_stock ARGUMENT...: converts a linear LV both ways
 	local stock ours
-	on 1 lvm lvcreate -qq -an -Zn -l2 -n data vg /dev/ubda
-	on 1 lvm lvconvert -y -b --mirrorlog disk --type mirror vg/data "$@"
+	on 1 lvm.plain lvcreate -qq -an -Zn -l2 -n data vg /dev/ubda
+	on 1 lvm.plain lvconvert -y -b --mirrorlog disk --type mirror vg/data "$@"
 	stock=$(layout)
-	on 1 'lvm lvconvert -y -m0 vg/data && lvchange -asy vg/data'
+	on 1 'lvm.plain lvconvert -y -m0 vg/data && lvchange -asy vg/data'
 	on 1 lvconvert -b --mirrorlog disk --type mirror vg/data "$@"
 	ours=$(layout)
 	[ "$ours" = "$stock" ] || die "$*: stock LVM makes $stock, and cmirror $ours"

@@ -15,17 +15,17 @@ check_suffix() {
 }
 
 arrays_vg a b c d
-on 1 lvm lvcreate -aey --type mirror -m1 -l2 --nosync -n data vg /dev/mapper/{a,b,c:0}
+on 1 lvm.plain lvcreate -aey --type mirror -m1 -l2 --nosync -n data vg /dev/mapper/{a,b,c:0}
 plain=$(suffix 1)
-echo "== $(on 1 lvm version | sed -n 1p), suffix '$plain'"
-on 1 'lvm lvchange -an vg/data && lvchange -ay vg/data'
+echo "== $(on 1 lvm.plain version | sed -n 1p), suffix '$plain'"
+on 1 'lvm.plain lvchange -an vg/data && lvchange -ay vg/data'
 check_suffix 1 2
 stamp kept
 
 echo "== plain LVM cannot reload the mirror, and leaves no device when it deactivates it"
-fails on 2 lvm lvchange --refresh vg/data
+fails on 2 lvm.plain lvchange --refresh vg/data
 check_active vg/data 2
-on 2 lvm lvchange -an vg/data
+on 2 lvm.plain lvchange -an vg/data
 check_inactive vg/data 2
 on 2 lvchange -aly vg/data
 
@@ -38,6 +38,6 @@ gives ab/d lvconvert --mirrorlog disk vg/data /dev/mapper/d
 check_suffix 1 2
 check_stamp kept
 on 2 lvchange -aln vg/data
-on 1 lvm lvremove -y vg/data
+on 1 lvm.plain lvremove -y vg/data
 check_gone vg/data
 arrays_remove

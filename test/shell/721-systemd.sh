@@ -76,7 +76,7 @@ on 1 /sbin/lvcreate -y -m1 -R 4m -L 16M -n data vg
 check_active vg/data "1 2 3"
 wait_sync vg/data
 on 2 /usr/sbin/lvextend -L 24M vg/data
-check_refusal 3 'locked' lvm lvextend -L 32M vg/data
+check_refusal 3 'locked' lvm.plain lvextend -L 32M vg/data
 wait_sync vg/data
 plant 1 vg/data_mimage_1 3
 log_disk=$(get_lv 1 vg/data_mlog_mimage_0 seg_pe_ranges)

@@ -70,7 +70,7 @@ on 1 lvconvert -b --type mirror -m1 vg/data
 wait_sync vg/data
 on 2 lvchange -aln vg/data
 disk_dies "$(leg 2)"
-on 2 lvm vgreduce --removemissing --force vg
+on 2 lvm.plain vgreduce --removemissing --force vg
 write_start
 bg_wait write 120
 for n in 1 2; do alarms_wait $n $lost; done

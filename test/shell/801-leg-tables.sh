@@ -29,7 +29,7 @@ on 1 lvchange --refresh vg/data
 on 2 'pkill -KILL -x clvmd; dmsetup suspend --noflush --nolockfs vg-data; sleep 1; clvmd'
 block_is 2 degraded
 layout_is 2 2,1,0
-on 2 lvm lvs -a vg
+on 2 lvm.plain lvs -a vg
 
 echo "== a device without the PV's label is not taken back"
 array_target a zero
@@ -77,7 +77,7 @@ heals
 check_legs vg/data
 
 echo "== plain LVM can deactivate it on one node"
-on 2 lvm lvchange -an vg/data
+on 2 lvm.plain lvchange -an vg/data
 wait_for 20 "the removal of the log copies" check_inactive vg/data 2
 on 2 lvchange -aly vg/data
 on 1 lvchange -an vg/data

@@ -29,7 +29,8 @@ refused lvconvert -y -s vg/data vg/other
 check_inactive vg/data "1 2"
 
 echo "== without the tags, as after a crash, the log still tells"
-on 1 lvm lvchange --deltag "$(get_lv 1 vg/data lv_tags | grep -o 'cmirror_stale[^,]*')" vg/data
+on 1 lvm.plain lvchange --deltag \
+	"$(get_lv 1 vg/data lv_tags | grep -o 'cmirror_stale[^,]*')" vg/data
 check_refusal 1 'data_mimage_0 is not in sync' \
 	env CMIRROR_EXCLUSIVE=plain lvchange -K -aey vg/data
 

@@ -31,8 +31,9 @@ done
 
 echo "== after plain LVM, the refusal says how to finish"
 inactive_mirror disk
-on 1 lvm lvconvert -y -m2 vg/data
+on 1 lvm.plain lvconvert -y -m2 vg/data
 check_refusal 1 'being converted by plain LVM' lvchange -asy vg/data
-on 1 'lvm lvchange -aey --poll n vg/data && lvm lvconvert vg/data && lvchange -an vg/data'
+on 1 'lvm.plain lvchange -aey --poll n vg/data && lvm.plain lvconvert vg/data &&
+	lvchange -an vg/data'
 check_three_legs disk
 arrays_remove

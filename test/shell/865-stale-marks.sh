@@ -24,7 +24,7 @@ mirror second 8M
 on 1 lvcreate -qq -an -Zn -L 4M -n linear vg /dev/mapper/a
 wait_sync vg/second
 on 1 'cmirrorctl leg offline /dev/mapper/a vg/second && lvchange -an vg/second'
-on 2 /usr/sbin/lvm lvchange -aey vg/second vg/linear
+on 2 lvm.plain lvchange -aey vg/second vg/linear
 check_inactive vg/second 2
 write linear
 on 2 lvchange -an vg/linear

@@ -36,7 +36,7 @@ wait_sync vg/data
 on 1 'lvcreate -qq -L 4M -n plain vg /dev/mapper/a && lvchange -an vg/data'
 
 echo "== both sides have the same sequence number"
-fork 'lvm vgchange --addtag a1 vg' 'lvm vgchange --addtag b1 vg'
+fork 'lvm.plain vgchange --addtag a1 vg' 'lvm.plain vgchange --addtag b1 vg'
 wait_for 60 "the alarm" is_reported
 on 1 'grep -l \"a1\" /var/lib/cmirror/forked-* && grep -l \"b1\" /var/lib/cmirror/forked-*'
 check_refusal 1 'has forked' vgck --updatemetadata vg
@@ -54,7 +54,8 @@ keep b b1
 
 echo "== the newer side has removed the other's PV"
 on 1 lvremove -y vg/data
-fork 'lvm vgchange --addtag a2 vg && lvm vgreduce --removemissing vg' 'lvm vgchange --addtag b2 vg'
+fork 'lvm.plain vgchange --addtag a2 vg && lvm.plain vgreduce --removemissing vg' \
+	'lvm.plain vgchange --addtag b2 vg'
 check_refusal 1 'has forked' vgck --updatemetadata vg
 keep b b1,b2
 

@@ -31,8 +31,8 @@ wait_for 20 "the user of vg/kept" on 1 test -e /run/in-use
 on 1 'pkill -KILL -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd'
 on 1 "rm /run/hold $rule; udevadm control --reload; udevadm settle"
 wait_for 30 "the rollback" on 1 '! dmsetup ls | grep vg-data'
-wait_for 10 "the release of the LV lock" on 2 lvm lvchange -aey vg/data
-on 2 lvm lvchange -an vg/data
+wait_for 10 "the release of the LV lock" on 2 lvm.plain lvchange -aey vg/data
+on 2 lvm.plain lvchange -an vg/data
 
 echo "a successful activation cancels the rollback"
 on 1 'lvchange -aly vg/kept && rm /run/in-use'

@@ -5,7 +5,7 @@
 # long
 # rig: --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
-lvm=/usr/sbin/lvm
+lvm=lvm.plain
 
 # Slow enough to be still copying at the crash, and different for each SEED.
 scatter_start() { # scatter_start NODE SEED

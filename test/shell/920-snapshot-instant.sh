@@ -40,9 +40,9 @@ load_verify
 echo "reactivation, and dm-snapshot's view"
 on 1 lvchange -an vg/data
 check_inactive vg/data "1 2 3"
-on 2 /usr/sbin/lvm lvchange -aey vg/data
+on 2 lvm.plain lvchange -aey vg/data
 [ "$(on 2 "$(sum_command two)")" = "${snapshot_sums[two]}" ] || die "dm-snapshot reads other data"
-on 2 /usr/sbin/lvm lvchange -an vg/data
+on 2 lvm.plain lvchange -an vg/data
 on 1 lvchange -asy vg/data
 load_start
 snapshot_check one two

@@ -6,7 +6,7 @@
 # rig: --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
-lvm=/usr/sbin/lvm
+lvm=lvm.plain
 
 on 1 $lvm lvcreate -y -an -i 2 -L 8M -n data vg
 on_all $lvm lvchange -asy vg/data

@@ -28,7 +28,7 @@ lose() { # lose NODES COMMAND...
 	"${@:2}"
 	wait_for 20 "a new corosync membership" on 3 \
 		'corosync-cmapctl -g runtime.members.1.status | grep -w left'
-	on 3 lvm vgchange -qq --addtag "after$SECONDS" vg
+	on 3 lvm.plain vgchange -qq --addtag "after$SECONDS" vg
 	grep -q 'is fenced$' "$RIG_DIR/log/syslog-3" || die "a lock was granted before fencing"
 	for n in $1; do
 		hb_wait_log 3 "cluster rig: n$n failed and is fenced"

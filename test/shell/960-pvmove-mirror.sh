@@ -11,7 +11,7 @@ arrays_vg a b c d
 on 1 lvcreate -y -m1 -l10 -n data vg $pv/{a,b}
 wait_sync vg/data
 move_fill
-ids=$(on 1 lvm lvs -a -o lv_name,lv_uuid vg)
+ids=$(on 1 lvm.plain lvs -a -o lv_name,lv_uuid vg)
 load_start
 
 seqno=$(get_lv 1 vg/data vg_seqno)
@@ -30,7 +30,7 @@ moves 'c b d b c b' -n /dev/vg/data $pv/b:2+6 $pv/d
 moves 'c b d b c d' -n data_mlog $pv/b $pv/d
 moves 'c b c d' -n data_mimage_1 $pv/d $pv/b:2-7
 legs_wait 'current current*'
-[ "$(on 1 lvm lvs -a -o lv_name,lv_uuid vg)" = "$ids" ] || die "names or UUIDs have changed"
+[ "$(on 1 lvm.plain lvs -a -o lv_name,lv_uuid vg)" = "$ids" ] || die "names or UUIDs have changed"
 on 2 lvconvert --mirrorlog disk vg/data $pv/d
 moves 'c b a' $pv/d
 on 2 lvconvert --mirrorlog core vg/data

@@ -32,7 +32,7 @@ failures() {
 	slow_move
 	array_fail c
 	load_continues
-	wait_for 60 "the abort" fails on 1 lvm lvs vg/data_mimage_move
+	wait_for 60 "the abort" fails on 1 lvm.plain lvs vg/data_mimage_move
 	load_continues
 	on 1 vgreduce -qq --removemissing vg
 	move_wait
@@ -47,12 +47,12 @@ failures() {
 	on_all lvchange -aln vg/data
 	array_fast c
 	check_stock
-	check_refusal 2 'Shared activation not compatible' lvm lvchange -asy vg/data
-	on 1 lvm lvchange -aey vg/data
+	check_refusal 2 'Shared activation not compatible' lvm.plain lvchange -asy vg/data
+	on 1 lvm.plain lvchange -aey vg/data
 	check_filled
 	move_fill
 	[ "$1" = a ] || wait_for 60 "the resync by plain LVM" check_synced vg/data 1
-	on 1 lvm lvchange -an vg/data
+	on 1 lvm.plain lvchange -an vg/data
 	on 2 lvchange -asy vg/data
 	move_wait
 	check_places "$2"

@@ -25,7 +25,7 @@ done
 [ "$(state)" = "$before" ] || die "--test has changed something"
 
 needs_no_operation vgchange -ay vg
-for command in 'lvchange -aln' 'lvm lvchange -an'; do
+for command in 'lvchange -aln' 'lvm.plain lvchange -an'; do
 	on 2 "$command vg/data"
 	on 1 vgchange -ay vg
 	check_active vg/data "1 2"

@@ -431,7 +431,7 @@ async def remove_snapshot(step, lv, prefix=''):
 
 @command(1, on=is_snapshot, traits='bypass')
 async def lvm_remove_snapshot(step, lv):
-    await remove_snapshot(step, lv, 'lvm ')
+    await remove_snapshot(step, lv, 'lvm.plain ')
 
 
 @command(2, on=lambda lv: is_snapshot(lv) and lv.writers, traits='merge')

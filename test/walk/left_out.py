@@ -11,7 +11,7 @@ LEFT_OUT = {
     'array loss during a merge': {'merge', 'storage'},
     'crash during a merge': {'merge', 'node'},
     'third leg added while plain LVM runs the mirror': {'stacked'},
-    'changes through "lvm COMMAND"': {'bypass'},
+    'changes through lvm.plain': {'bypass'},
     # Failures are handled for each active mirror, not for each array.
     'array loss with an inactive mirror': {'inactive', 'storage'},
     'offline leg of an inactive mirror': {'inactive', 'offline'},

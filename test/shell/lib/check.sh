@@ -58,7 +58,7 @@ check_legs() {
 # check_stock [VG]: stock lvm finds nothing to complain about, and warns of nothing.
 check_stock() {
 	local vg=${1:-vg} said
-	said=$(on "$(first_node)" "/usr/sbin/vgck $vg && /usr/sbin/lvs -a $vg > /dev/null" 2>&1) &&
+	said=$(on "$(first_node)" "lvm.plain vgck $vg && lvm.plain lvs -a $vg > /dev/null" 2>&1) &&
 		[ -z "$said" ] || check_say "stock lvm about $vg: $said"
 }
 
@@ -70,11 +70,11 @@ check_handover() {
 	check_stock "$vg" || return 1
 	for lv in $(on "$node" lvs --noheadings -o lv_full_name -S segtype=mirror "$vg"); do
 		dm=$(get_dm "$lv")
-		on "$node" "lvchange -an $lv && /usr/sbin/lvm lvchange -K -aey $lv &&
+		on "$node" "lvchange -an $lv && lvm.plain lvchange -K -aey $lv &&
 			dd if=/dev/$lv of=/dev/null bs=4k count=1 iflag=direct status=none &&
 			{ dmsetup status $dm-real 2> /dev/null || dmsetup status $dm; } |
 			grep -E ' A+ (3 disk \S+ A|1 core) *\$' &&
-			/usr/sbin/lvm lvchange -an $lv" ||
+			lvm.plain lvchange -an $lv" ||
 			check_say "stock lvm cannot take over $lv" || return 1
 	done
 }

@@ -15,7 +15,8 @@ stores_define() { # stores_define COUNT
 	else
 		on 1 vgcreate -qq --shared vg /dev/ubda
 		on_all vgchange -qq --lock-start vg
-		seq -f 'lvcreate -qq -an -Zn -l1 -n s%02g vg' "$1" | on 1 -i lvm > /dev/null 2>&1
+		seq -f 'lvcreate -qq -an -Zn -l1 -n s%02g vg' "$1" |
+			on 1 -i lvm.plain > /dev/null 2>&1
 		on 1 lvs --noheadings -o vg_uuid,lv_uuid vg | tr -d ' -' > "$RIG_DIR/store-ids"
 	fi
 	on 1 "$csnap_node format {1..$1}"

@@ -4,7 +4,7 @@
 
 # layout: the mirror's identity, sub-LVs and extents in the metadata, and node 1's tables.
 layout() {
-	on 1 "lvm pvs --nolocking --noheadings -S 'vg_name=vg && lv_parent=m' \
+	on 1 "lvm.plain pvs --nolocking --noheadings -S 'vg_name=vg && lv_parent=m' \
 		-O lv_name --separator , \
 		-o vg_uuid,vg_lock_type,pv_uuid,lv_name,lv_uuid,pvseg_start,pvseg_size 2> /dev/null
 		dmsetup table | grep '^vg-m[_:]' | sort

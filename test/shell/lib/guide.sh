@@ -197,17 +197,17 @@ scene_cluster_md_is_gone() {
 scene_clvm_vg_exists() {
 	on 1 'set -e
 		vgcreate -qq legacy /dev/mapper/legacy[12]
-		lvm lvcreate -qq --type mirror -m1 -L 64M -n web legacy
+		lvm.plain lvcreate -qq --type mirror -m1 -L 64M -n web legacy
 		mkfs.gfs2 -q -O -p lock_dlm -t former:web -j 3 /dev/legacy/web
 		mount -o lockproto=lock_nolock /dev/legacy/web /mnt
 		cp /bin/bash /mnt
 		umount /mnt'
 	wait_sync legacy/web
 	on 1 'set -e
-		lvm vgchange -qq -an legacy
+		lvm.plain vgchange -qq -an legacy
 		vgcfgbackup -qq -f /tmp/vg legacy
 		sed -i "s/\"RESIZEABLE\",/& \"CLUSTERED\",/" /tmp/vg
-		lvm vgcfgrestore -qq -f /tmp/vg legacy'
+		lvm.plain vgcfgrestore -qq -f /tmp/vg legacy'
 	check_refusal 2 'clustered' vgs legacy
 }
 

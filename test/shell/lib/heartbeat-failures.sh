@@ -13,7 +13,7 @@ fault_network() { cut "$1"; }
 fault_daemon() { on "$1" pkill -KILL -x cmirror-dlmd; }
 
 activate() { # activate NODES
-	on_each "$1" 'vgchange -qq --lock-start vg && lvm lvchange -asy vg/data &&
+	on_each "$1" 'vgchange -qq --lock-start vg && lvm.plain lvchange -asy vg/data &&
 		dlm_tool join test > /dev/null'
 }
 
@@ -61,7 +61,8 @@ failures_story() {
 	hb_create
 	hb_start
 	on_all lvmlockd
-	on 1 'vgcreate -qq --shared vg /dev/ubda && lvm lvcreate -qq -an -Zn -L 128M -n data vg'
+	on 1 'vgcreate -qq --shared vg /dev/ubda &&
+		lvm.plain lvcreate -qq -an -Zn -L 128M -n data vg'
 	activate "1 2 3"
 	fs_make
 	for n in 1 2 3; do fs_mount $n; done

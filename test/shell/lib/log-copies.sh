@@ -8,7 +8,7 @@
 # The arrays of the legs and of the log copies, in order: "ab/abc"; "ab/" with a core log. Any
 # other LV named like a sub-LV is appended.
 get_layout() {
-	on "$(first_node)" lvm lvs -a --noheadings -o lv_name,devices vg 2> /dev/null |
+	on "$(first_node)" lvm.plain lvs -a --noheadings -o lv_name,devices vg 2> /dev/null |
 		sed -E 's/[][]|\([0-9]+\)|\/dev\/mapper\///g' | awk '
 		function arrays(name,   count, i, image, all) {
 			if (!(name in on)) return name ~ /^data/ ? "" : name

@@ -7,13 +7,13 @@ log_format 1 # with format 2 the mirror resumes without the disk
 
 holders() { on_each "$2" "pkill -$1 -f '^clvmd --worker change'"; }
 committer() { on 1 "pkill -$1 -f '^clvmd --worker commit'"; }
-seqno() { on 1 lvm vgs --nolocking --noheadings -o vg_seqno vg; }
+seqno() { on 1 lvm.plain vgs --nolocking --noheadings -o vg_seqno vg; }
 has_committed() { [ "$(seqno)" -gt "$1" ]; }
 
 # The disk of PART, which need not have a device yet, nor the VG be free: 1, 2, ... the legs, then
 # the log.
 part_dies() {
-	local lvs='lvm lvs -a --nolocking --noheadings' part disk
+	local lvs='lvm.plain lvs -a --nolocking --noheadings' part disk
 	part=$(on 1 "$lvs -o devices,mirror_log vg/data" | grep -oE 'data_\w+' | sed -n "$1p")
 	disk=$(on 1 "$lvs -o devices vg/$part" | grep -om1 '/dev/ubd.')
 	on 1 "dd if=/dev/zero of=$disk bs=4k count=1 oflag=direct conv=notrunc status=none"
@@ -41,7 +41,7 @@ lost_when_committed() {
 	seqno=$(seqno)
 	committer CONT
 	wait_for 30 "the commit" has_committed "$seqno"
-	on 1 lvm vgck vg	# waits for the lock
+	on 1 lvm.plain vgck vg	# waits for the lock
 	part_dies "$1"
 	holders CONT "1 2 3"
 }

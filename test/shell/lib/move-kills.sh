@@ -27,7 +27,9 @@ fs_join() {
 	fs_write "$1"
 }
 check_gfs2() { ! on_all dmesg -c | grep -iE 'gfs2.*(withdraw|fatal|error)' || die "GFS2 failed"; }
-is_empty() { ! on "$(first_node)" lvm lvs -a -o devices vg 2> /dev/null | has "/dev/mapper/$1("; }
+is_empty() {
+	! on "$(first_node)" lvm.plain lvs -a -o devices vg 2> /dev/null | has "/dev/mapper/$1("
+}
 
 # strike VICTIM PHASE: in the background, as the job "victim".
 strike() {
@@ -53,7 +55,7 @@ disk_loss() {
 	bg_wait victim 100
 	array_fail "$to"
 	[ "$1" = finish ] ||
-		wait_for 60 "the abort" fails on 1 lvm lvs vg/data_mimage_move
+		wait_for 60 "the abort" fails on 1 lvm.plain lvs vg/data_mimage_move
 	[ "$1" = finish ] || fs_goes_on "without the destination"
 	array_fast "$to"
 	bg_wait move 200 || :

@@ -6,7 +6,7 @@
 # check_places PATTERN: the arrays of all segments of vg/data, ordered by sub-LV, such as "ab cb".
 check_places() {
 	local places
-	places=$(on "$(first_node)" lvm lvs -a --noheadings -o devices -O lv_name,seg_start \
+	places=$(on "$(first_node)" lvm.plain lvs -a --noheadings -o devices -O lv_name,seg_start \
 		-S 'lv_name=~^data' vg | sed -nE 's/\([0-9]+\)|,//g; s|/dev/mapper/||gp' | xargs)
 	# shellcheck disable=SC2053 # a pattern is meant
 	[[ $places == $1 ]] || check_say "vg/data is on '$places', not '$1'"
@@ -15,7 +15,7 @@ check_places() {
 # Nothing of a move is left in the metadata or on any node.
 check_no_move() {
 	local left
-	left=$(on "$(first_node)" lvm lvs -a -o lv_name,lv_tags vg 2>&1
+	left=$(on "$(first_node)" lvm.plain lvs -a -o lv_name,lv_tags vg 2>&1
 		on_all dmsetup info -c --noheadings -o name,suspended)
 	left=$(grep -E 'move|newleg|_mimage-|-old|Suspended' <<< "$left") || return 0
 	check_say "left behind: $left"

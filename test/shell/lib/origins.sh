@@ -66,7 +66,7 @@ snapshot_take() {
 }
 
 snapshots_listed() {
-	on "$(first_node)" /usr/sbin/lvm lvs --noheadings -o lv_name -S origin=data vg | xargs
+	on "$(first_node)" lvm.plain lvs --noheadings -o lv_name -S origin=data vg | xargs
 }
 
 # stack_is [SNAPSHOT...]: every node runs the origin with exactly these, and nothing is unfinished.

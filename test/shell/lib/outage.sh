@@ -118,6 +118,6 @@ site_fail() {
 
 # stock_refuses NODE. Plain LVM keeps the LV lock after a failed activation.
 stock_refuses() {
-	check_refusal "$1" 'partial LV' /usr/sbin/lvm lvchange -K -aey vg/data
-	on "$1" /usr/sbin/lvm lvchange -an vg/data
+	check_refusal "$1" 'partial LV' lvm.plain lvchange -K -aey vg/data
+	on "$1" lvm.plain lvchange -an vg/data
 }

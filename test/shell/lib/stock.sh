@@ -21,10 +21,10 @@ stock_harmless() {
 	local lv=$1 before
 	shift
 	before=$(stock_state "$lv")
-	stock_said=$(on 1 "lvm $* < /dev/null 2>&1; echo status \$?")
-	echo "lvm $*: $stock_said"
+	stock_said=$(on 1 "lvm.plain $* < /dev/null 2>&1; echo status \$?")
+	echo "lvm.plain $*: $stock_said"
 	[ "$(stock_state "$lv")" = "$before" ] ||
-		die "lvm $* changed $lv: $(diff <(echo "$before") <(stock_state "$lv"))"
+		die "lvm.plain $* changed $lv: $(diff <(echo "$before") <(stock_state "$lv"))"
 }
 
 # stock_refused VG/LV TEXT COMMAND...: besides, it fails, and says TEXT.
@@ -33,7 +33,7 @@ stock_refused() {
 	shift 2
 	stock_harmless "$lv" "$@"
 	[[ $stock_said != *"status 0" ]] && has -E "$text" <<< "$stock_said" ||
-		die "lvm $* should be refused with '$text'"
+		die "lvm.plain $* should be refused with '$text'"
 }
 
 # stock_noted NODE TEXT: it is the last line of the status there.
