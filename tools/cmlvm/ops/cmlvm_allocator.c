@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
@@ -70,7 +71,7 @@ bool allocator_try(const struct args *command, const struct opts *opts, const ch
 	args_add(&words, "lvm");
 	words_build(command, opts, settings.word[0], &words);
 	args_add(&words, "-vvvv");
-	if (!lvm_cmd_run_at(LVM_PATH, words.word, TIMEOUT_S, &log, &err))
+	if (!lvm_cmd_run_at(lvm_plain_path(), words.word, TIMEOUT_S, &log, &err))
 		allocator_log_parse(log, result);
 	free(log);
 	args_free(&settings);
