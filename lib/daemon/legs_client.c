@@ -140,13 +140,6 @@ int legs_ctl_online(const char *path, const char *uuid, uint32_t legs, uint32_t 
 	return call_with_legs(path, "legs-online", uuid, legs, timeout_ms, err);
 }
 
-int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
-		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err)
-{
-	return legs_ctl_watch_receive(path, legs_ctl_watch_send(path, cursor, timeout_ms, err),
-				      cursor, changed, ctx, err);
-}
-
 int legs_ctl_watch_send(const char *path, const struct legs_cursor *cursor, uint32_t timeout_ms,
 			struct cm_errmsg *err)
 {

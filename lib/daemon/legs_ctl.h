@@ -111,10 +111,8 @@ typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_repo
  * Waits until a format 2 log changes its generation, is_committed, needs_table, is_cut_off, pin or
  * write_errors. Calls @changed for each log that has changed since @cursor, and advances @cursor.
  * With a new cursor or a restarted cmirrord, that is every log. Returns 0 on a timeout too.
+ * The first function returns a socket to poll(), and the second closes it.
  */
-int legs_ctl_watch(const char *path, struct legs_cursor *cursor, uint32_t timeout_ms,
-		   legs_changed_fn *changed, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same in two halves: the first returns a socket to poll(), and the second closes it. */
 int legs_ctl_watch_send(const char *path, const struct legs_cursor *cursor, uint32_t timeout_ms,
 			struct cm_errmsg *err) CM_MUST_CHECK;
 int legs_ctl_watch_receive(const char *path, int fd, struct legs_cursor *cursor,

@@ -150,8 +150,9 @@ static void failure_and_return(void)
 	struct legs_cursor cursor = { .life = 0 };
 	int count = 0;
 
-	OK(!legs_ctl_watch(sock[0], &cursor, WAIT_MS, change_count, &count, &err) && count == 1,
-	   "a new watcher gets the log");
+	watch.fd = legs_ctl_watch_send(sock[0], &cursor, WAIT_MS, &err);
+	OK(!legs_ctl_watch_receive(sock[0], watch.fd, &cursor, change_count, &count, &err) &&
+	   count == 1, "a new watcher gets the log");
 	for (uint32_t i = 0; i < 2 * CTL_CONNS_MAX; i++, fk_pause_ms(2))
 		close(legs_ctl_watch_send(sock[0], &cursor, 10 * WAIT_MS, &err));
 	watch.fd = legs_ctl_watch_send(sock[0], &cursor, 10 * WAIT_MS, &err);
