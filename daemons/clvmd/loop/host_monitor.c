@@ -82,11 +82,17 @@ static void on_rewrite_end(void *ctx)
 
 static bool rewrite_start(struct host *h, struct mirror *m, bool is_optional)
 {
+	int r;
+
 	(void)is_optional;
 	if (!is_available(h, m) || child_is_running(&h->rewriter))
 		return false;
 	memcpy(h->rewritten, m->dm_uuid, sizeof(h->rewritten));
-	return !host_worker_start(h, &h->rewriter, "rewrite", m, on_rewrite_line, on_rewrite_end);
+	r = host_worker_start(h, &h->rewriter, "rewrite", m, on_rewrite_line, on_rewrite_end);
+	if (r)
+		lg_warn("%s/%s: cannot start rewriting unreadable sectors: %s", m->vg, m->lv,
+			cm_strerror(r));
+	return !r;
 }
 
 /* ---- the monitor's lines ---- */

@@ -196,10 +196,28 @@ static void launch(struct model *model, struct job *job)
 	}
 }
 
+static void object_name(const struct job *job, char *name, size_t size)
+{
+	const struct job_run of = { .object = job->object };
+
+	if (job->kind < JOB_PROBE)
+		(void)snprintf(name, size, "%s/%s", of.lv->vg->name,
+			       of.lv->listed_ms ? of.lv->listing.name : of.lv->record.lv);
+	else if (job->kind < JOB_SEARCH)
+		pv_path(of.pv, name);
+	else if (job->kind < JOB_MAP_FILTER)
+		(void)snprintf(name, size, "%s", of.vg->name);
+	else
+		(void)snprintf(name, size, "%s", job->kind < JOB_ERRORS ? of.map->name : "clvmd");
+}
+
 /* A child that hangs in the kernel keeps its job until it has gone. */
 static void overdue_kill(struct model *model, struct job *job)
 {
-	work_say("log a %s job has not ended within %u s", job_limits[job->kind].name,
+	char name[2 * CVW_NAME_BYTES];
+
+	object_name(job, name, sizeof(name));
+	work_say("log %s: the %s job has not ended within %u s", name, job_limits[job->kind].name,
 		 job_limits[job->kind].deadline_s);
 	job->state = JOB_KILLED;
 	if (job->pid)
