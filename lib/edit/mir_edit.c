@@ -199,23 +199,6 @@ static int check_text(struct mir_edit *e, const char *text)
 	return 0;
 }
 
-/* vgcfgrestore refuses such a text: say so before anybody has stopped writing for it. */
-static int check_pvs(struct mir_edit *e)
-{
-	const struct dm_config_node *pv;
-
-	for (pv = e->src.pvs->child; pv; pv = pv->sib) {
-		if (pv->v || !mir_src_has_word(pv, "flags", "MISSING"))
-			continue;
-		cm_err_set(e->src.err,
-			   "volume group %s lacks physical volume %s: bring it back, or remove it "
-			   "with vgreduce --removemissing, before its legs or its log are changed",
-			   e->src.vg_name, dm_config_find_str(pv->child, "id", pv->key));
-		return -ENODEV;
-	}
-	return 0;
-}
-
 /*
  * Our logs say what is in sync. In the metadata the word stays for good, and makes stock lvm call
  * all of it in sync whenever it makes the mirror longer (hazard L14).
@@ -240,9 +223,6 @@ static int edit_text(struct mir_edit *e, mir_edit_fn *fn, const void *arg, char 
 			   "requires dlm", e->src.vg_name, e->mir->lock_type);
 		return -ENOTSUP;
 	}
-	r = check_pvs(e);
-	if (r)
-		return r;
 	find_mirror(e);
 	r = fn(e, arg);
 	if (!r)

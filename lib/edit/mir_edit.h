@@ -61,7 +61,6 @@
  *   -EPERM     a part without the tag
  *   -EBUSY     a part that another LV is made of or belongs to (a snapshot, its origin)
  *   -EINVAL    a leg of another length
- *   -ENODEV    a physical volume of the VG is missing: vgcfgrestore would refuse, --force or not
  *   -E2BIG     more than MIR_LEGS_MAX legs
  *   -ENOMEM
  */
@@ -74,7 +73,7 @@ int mir_edit_adopt(const char *text, const char *vg_name, const char *lv_name,
  * log, and one leg: its extents. *@out is for mir_edit_adopt(), so that one commit does it all.
  *
  * Returns 0, or with one line in @err:
- *   -ENOENT, -EBADMSG, -ENOTSUP, -ENODEV, -ENOMEM   as above
+ *   -ENOENT, -EBADMSG, -ENOTSUP, -ENOMEM   as above
  *   -EBUSY     it is a mirror, or hidden, or another LV uses it
  *   -EEXIST    an LV has the name of that leg
  *   -EINVAL    as mir_edit_regions()
@@ -101,7 +100,7 @@ int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, ui
  *
  * Returns 0, or with one line in @err:
  *   -ENOENT    no such VG or mirror in the text, or no such leg
- *   -EBADMSG, -ENOTSUP, -ENODEV, -ENOMEM   as above
+ *   -EBADMSG, -ENOTSUP, -ENOMEM   as above
  *   -EINVAL    the last leg; or @new_lv is no name for an LV
  *   -EEXIST    an LV has the name @new_lv, or a leg of it cannot have its own
  *   -EAGAIN    the kernel has no random numbers yet
@@ -126,7 +125,7 @@ struct log_request {
  * fit. The caller writes the new ones before the commit.
  *
  * Returns 0, or with one line in @err:
- *   -ENOENT, -EBADMSG, -ENOTSUP, -ENODEV, -EEXIST, -EAGAIN, -ENOMEM   as above
+ *   -ENOENT, -EBADMSG, -ENOTSUP, -EEXIST, -EAGAIN, -ENOMEM   as above
  *   -ENOSPC, -ENAMETOOLONG   no room for a copy, or for its name
  *   -EALREADY                nothing would change
  *   CM_E_DISK_GEOMETRY       too many regions
@@ -142,7 +141,7 @@ int mir_edit_log_copies(const char *text, const char *vg_name, const char *lv_na
  *
  * Returns 0, or with one line in @err:
  *   -ENOENT    no such VG or mirror in the text
- *   -EBADMSG, -ENOTSUP, -ENODEV, -ENOMEM   as above
+ *   -EBADMSG, -ENOTSUP, -ENOMEM   as above
  *   -EINVAL    no power of two, smaller than a page, larger than the mirror, or so small that
  *              there are too many
  *   -EALREADY  they are so large

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,32 +34,38 @@ static unsigned long next_index(DIR *dir, const char *vg)
 }
 
 /* vgcfgrestore --list shows the description, so it has to name the change. */
-static int text_write(int fd, const char *text, const char *vg, const char *lv)
+static int text_write(int fd, const char *text, const char *when, const char *command)
 {
-	const char *line = strstr(text, "\ndescription = ");
-	const char *rest = line ? strchr(line + 1, '\n') : NULL;
+	const char *line = strstr(text, "\ndescription = \"");
+	const char *rest = line ? strchr(line, '"') + 1 : "";
 
-	if (!rest)
+	while (*rest && *rest != '"')
+		rest += *rest == '\\' && rest[1] ? 2 : 1;
+	if (!*rest)
 		return -EBADMSG;
-	if (dprintf(fd, "%.*s\ndescription = \"Created *before* executing 'lvconvert %s/%s'\"%s",
-		    (int)(line - text), text, vg, lv, rest) < 0 || fsync(fd))
+	if (dprintf(fd, "%.*s\ndescription = \"Created *%s* executing '%s'%s", (int)(line - text),
+		    text, when, command, rest) < 0 || fsync(fd))
 		return -errno;
 	return 0;
 }
 
-static int file_add(DIR *dir, const char *text, const char *vg, const char *lv)
+static int file_add(DIR *dir, bool is_backup, const char *text, const char *vg, const char *command)
 {
 	char name[NAME_MAX + 1], temporary[NAME_MAX + 1];
 	int r, fd, dir_fd = dirfd(dir);
 
 	if (dir_fd < 0)
 		return -errno;
-	(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, next_index(dir, vg), getpid());
+	if (is_backup)
+		(void)snprintf(name, sizeof(name), "%s", vg);
+	else
+		(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, next_index(dir, vg),
+			       getpid());
 	(void)snprintf(temporary, sizeof(temporary), ".%s.tmp", vg);
 	fd = openat(dir_fd, temporary, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
-	r = text_write(fd, text, vg, lv);
+	r = text_write(fd, text, is_backup ? "after" : "before", command);
 	(void)close(fd);
 	if (!r && renameat(dir_fd, temporary, dir_fd, name))
 		r = -errno;
@@ -69,27 +76,40 @@ static int file_add(DIR *dir, const char *text, const char *vg, const char *lv)
 	return r;
 }
 
+int archive_store(const struct dm_config_tree *config, enum archive_kind kind, const char *text,
+		  const char *vg, const char *command, struct cm_errmsg *err)
+{
+	bool is_backup = kind == ARCHIVE_AFTER;
+	const char *setting = is_backup ? "backup/backup_dir" : "backup/archive_dir";
+	const char *path = dm_config_find_str_allow_empty(config->root, setting, "");
+	DIR *dir;
+	int r;
+
+	if (!*path ||
+	    !dm_config_find_bool(config->root, is_backup ? "backup/backup" : "backup/archive", 1))
+		return 0;
+	(void)dm_create_dir(path); /* opendir() reports a failure */
+	dir = opendir(path);
+	r = dir ? file_add(dir, is_backup, text, vg, command) : -errno;
+	if (dir)
+		(void)closedir(dir);
+	if (r)
+		cm_err_set(err, "cannot %s the metadata of %s in %s (%s): %s",
+			   is_backup ? "back up" : "archive", vg, path, setting, cm_strerror(r));
+	return r;
+}
+
 int archive_write(const char *text, const char *vg, const char *lv, const char *override,
 		  struct cm_errmsg *err)
 {
 	struct dm_config_tree *config;
-	const char *path;
-	DIR *dir;
+	char command[2 * NAME_MAX];
 	int r = lvm_config_read(override, &config, err);
 
 	if (r)
 		return r;
-	path = dm_config_find_str_allow_empty(config->root, "backup/archive_dir", "");
-	if (*path && dm_config_find_bool(config->root, "backup/archive", 1)) {
-		(void)dm_create_dir(path); /* opendir() reports a failure */
-		dir = opendir(path);
-		r = dir ? file_add(dir, text, vg, lv) : -errno;
-		if (dir)
-			(void)closedir(dir);
-	}
-	if (r)
-		cm_err_set(err, "cannot archive the metadata of %s in %s (backup/archive_dir): %s",
-			   vg, path, cm_strerror(r));
+	(void)snprintf(command, sizeof(command), "lvconvert %s/%s", vg, lv);
+	r = archive_store(config, ARCHIVE_BEFORE, text, vg, command, err);
 	dm_config_destroy(config);
 	return r;
 }

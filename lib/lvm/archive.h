@@ -19,4 +19,11 @@
 int archive_write(const char *text, const char *vg, const char *lv, const char *override,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 
+enum archive_kind { ARCHIVE_BEFORE, ARCHIVE_AFTER };	/* LVM's archive, and its backup */
+struct dm_config_tree;
+
+/* The same for any @command, with the settings of lvm_config_read(). */
+int archive_store(const struct dm_config_tree *config, enum archive_kind kind, const char *text,
+		  const char *vg, const char *command, struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

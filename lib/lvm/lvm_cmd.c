@@ -17,6 +17,7 @@
 
 #include "base/clock.h"
 #include "lib/lvm/lvm_here.h"
+#include "lib/lvm/lvm_plain.h"
 #include "lib/lvm/reap.h"
 
 #define PATH_BYTES	256
@@ -204,7 +205,7 @@ static int run_take(const char *path, char *const argv[], int timeout_s, bool wi
 
 int lvm_cmd_run(char *const argv[], int timeout_s, char **out, struct cm_errmsg *err)
 {
-	return run_take(LVM_PATH, argv, timeout_s, false, out, err);
+	return run_take(lvm_plain_path(), argv, timeout_s, false, out, err);
 }
 
 int lvm_cmd_run_at(const char *path, char *const argv[], int timeout_s, char **out,
@@ -286,7 +287,7 @@ int lvm_cmd_vg_scan(const char *dir, const char *vg_name, char *const *options, 
 		return r;
 	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && options[i]; i++)
 		argv[FIXED + i] = options[i];
-	r = lvm_cmd_run_at(LVM_PATH, (char *const *)argv, timeout_s, warnings, err);
+	r = lvm_cmd_run_at(lvm_plain_path(), (char *const *)argv, timeout_s, warnings, err);
 	(void)snprintf(not_found, sizeof(not_found), "\"%s\" not found", vg_name);
 	r = text_take(r, path, text, err);
 	if (r && strstr(err->text, not_found))

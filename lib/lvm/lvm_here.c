@@ -15,6 +15,7 @@
 
 /* The log function gets no argument of ours. */
 static struct {
+	lvm_message_fn *message;
 	void (*line)(void *ctx, const char *text);
 	void *ctx;
 	void (*observer)(void *ctx, const char *text);
@@ -25,14 +26,19 @@ static struct {
 	bool is_disks_config;		/* that word is a --config */
 } here;
 
-static void on_message(int level, const char *file, int line, int dm_errno, const char *text)
+static void on_log(int level, const char *file, int line, int dm_errno, const char *text)
 {
-	struct lvm_size said;
-
 	(void)file;
 	(void)line;
 	(void)dm_errno;
-	level &= 7;	/* higher bits route the text inside lvm */
+	if (here.message)	/* libdevmapper keeps this function after the command */
+		here.message(level & 7, text);	/* higher bits route the text inside lvm */
+}
+
+static void on_message(int level, const char *text)
+{
+	struct lvm_size said;
+
 	if (here.observer)
 		here.observer(here.observer_ctx, text);
 	if (here.size && lvm_said_size(text, &said))
@@ -62,6 +68,8 @@ static char *quote(const char *const *word, size_t count, const char **bad)
 		size += strlen(word[i]) + 3;
 		if (!strncmp(word[i], "--config", 8) && here.is_disks_config)
 			adds_disks = false;	/* lvm takes one only */
+		if (!strncmp(word[i], "--devices=", 10))
+			adds_disks = false;
 	}
 	all = at = malloc(size);
 	for (size_t i = 0; all && i < count; i++) {
@@ -115,8 +123,8 @@ static int input_replace(const char *const *word, size_t count)
 	return r ? r : saved;
 }
 
-int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
-		 void *ctx, struct lvm_size *size, struct cm_errmsg *err)
+int lvm_here_exec(const char *const *word, size_t count, lvm_message_fn *message,
+		  struct cm_errmsg *err)
 {
 	const char *bad;
 	char *all = quote(word, count, &bad);
@@ -137,17 +145,13 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 		free(all);
 		return input;
 	}
-	here.line = line;
-	here.ctx = ctx;
-	here.size = size;
-	if (size)
-		memset(size, 0, sizeof(*size));
-	here.complaint[0] = '\0';
-	lvm2_log_fn(on_message);
+	here.message = message;
+	lvm2_log_fn(on_log);
 	handle = lvm2_init();
 	code = handle ? lvm2_run(handle, all) : LVM2_PROCESSING_FAILED;
 	if (handle)
 		lvm2_exit(handle);
+	here.message = NULL;
 	(void)dup2(input, STDIN_FILENO);
 	(void)close(input);
 	clearerr(stdin);
@@ -155,9 +159,30 @@ int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, 
 	free(all);
 	if (code == LVM2_COMMAND_SUCCEEDED)
 		return 0;
-	if (*here.complaint)
-		cm_err_set(err, "%s", here.complaint);
-	else
-		cm_err_set(err, "%s failed without a message", word[0]);
+	cm_err_set(err, "%s failed without a message", word[0]);
 	return code == LVM2_INVALID_PARAMETERS ? -EINVAL : -EIO;
+}
+
+int lvm_here_run_by(lvm_exec_fn *exec, const char *const *word, size_t count,
+		    void (*line)(void *ctx, const char *text), void *ctx, struct lvm_size *size,
+		    struct cm_errmsg *err)
+{
+	int r;
+
+	here.line = line;
+	here.ctx = ctx;
+	here.size = size;
+	if (size)
+		memset(size, 0, sizeof(*size));
+	here.complaint[0] = '\0';
+	r = exec(word, count, on_message, err);
+	if (r && *here.complaint)
+		cm_err_set(err, "%s", here.complaint);
+	return r;
+}
+
+int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
+		 void *ctx, struct lvm_size *size, struct cm_errmsg *err)
+{
+	return lvm_here_run_by(lvm_here_exec, word, count, line, ctx, size, err);
 }

@@ -31,10 +31,21 @@
 int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
 		 void *ctx, struct lvm_size *size, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Receives every message of a command, with its LVM2_LOG_* level. */
+typedef void lvm_message_fn(int level, const char *text);
+typedef int lvm_exec_fn(const char *const *word, size_t count, lvm_message_fn *message,
+			struct cm_errmsg *err);
+
+/* The two halves of lvm_here_run(): running the command, and interpreting its messages. */
+lvm_exec_fn lvm_here_exec;
+int lvm_here_run_by(lvm_exec_fn *exec, const char *const *word, size_t count,
+		    void (*line)(void *ctx, const char *text), void *ctx, struct lvm_size *size,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+
 /*
  * From now on commands of this process may read these disks only. @list: of pvlist_build(), copied;
  * "" = all that lvm.conf allows and, unless the command has a --config, that are not suspended.
- * With a list lvm refuses commands that say --devices or --devicesfile themselves.
+ * A command's own --devices= takes precedence. With a list lvm refuses --devicesfile.
  */
 void lvm_here_disks(const char *list);
 

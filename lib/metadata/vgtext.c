@@ -13,13 +13,9 @@
 #include "lib/device/pvdev.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
+#include "lib/metadata/vgtext_area.h"
 
-#define ALIGN_BYTES	4096u	/* of direct reads; see pvdev.h */
 #define READ_BYTES	(32u << 10)
-#define HEADER_BYTES	512u
-#define MAGIC		" LVM2 x[5A%r0N*>"
-#define MAGIC_BYTES	16u
-#define FLAG_IGNORED	1u
 
 /* What all physical volumes are searched for. */
 struct search {
@@ -32,22 +28,9 @@ struct search {
 	uint64_t *stamp;	/* not NULL: only the headers are read */
 };
 
-struct device {
-	int fd;
-	uint64_t len_bytes;
-};
-
-/* Header of a metadata area. After mda_decode() all of it lies within the device. */
-struct mda {
-	uint64_t start_bytes, len_bytes;
-	uint64_t text_off, text_bytes;
-	uint32_t text_crc;
-};
-
 static int device_search(const struct vgtext_pv *pv, struct search *search, struct cm_errmsg *err);
 static int mda_search(const struct device *dev, const struct pvdev_area *area,
 		      struct search *search);
-static int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda);
 static int text_read(const struct device *dev, const struct mda *mda, char **out);
 static int text_check(const char *text, const struct search *search, uint64_t *seqno);
 
@@ -152,7 +135,7 @@ out:
 }
 
 /* Any part of the device, by way of an aligned buffer. */
-static int device_read(const struct device *dev, uint64_t off, void *out, size_t len_bytes)
+int mda_read(const struct device *dev, uint64_t off, void *out, size_t len_bytes)
 {
 	uint8_t block[READ_BYTES] __attribute__((aligned(ALIGN_BYTES)));
 	uint8_t *at = out;
@@ -190,7 +173,7 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 
 	if (dev->len_bytes < HEADER_BYTES || mda.start_bytes > dev->len_bytes - HEADER_BYTES)
 		return CM_E_LVM_AREA;
-	r = device_read(dev, mda.start_bytes, header, sizeof(header));
+	r = mda_read(dev, mda.start_bytes, header, sizeof(header));
 	if (!r)
 		r = mda_decode(header, dev, &mda);
 	if (r)
@@ -228,7 +211,7 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 		  CRC_BIT(i, 2, 0x76dc4190u) ^ CRC_BIT(i, 3, 0xedb88320u))
 #define CRC_4(i) CRC_1(i), CRC_1((i) + 1), CRC_1((i) + 2), CRC_1((i) + 3)
 
-static uint32_t lvm_crc(const void *data, size_t len_bytes)
+uint32_t lvm_crc(const void *data, size_t len_bytes)
 {
 	static const uint32_t table[16] = { CRC_4(0), CRC_4(4), CRC_4(8), CRC_4(12) };
 	const uint8_t *at = data;
@@ -243,7 +226,7 @@ static uint32_t lvm_crc(const void *data, size_t len_bytes)
 }
 
 /* @mda has the start that the label tells. */
-static int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda)
+int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda)
 {
 	uint8_t magic[MAGIC_BYTES];
 	uint32_t version, flags;
@@ -285,10 +268,10 @@ static int text_read(const struct device *dev, const struct mda *mda, char **out
 		return -ENOMEM;
 	if (first > mda->text_bytes)
 		first = mda->text_bytes;
-	r = device_read(dev, mda->start_bytes + mda->text_off, text, first);
+	r = mda_read(dev, mda->start_bytes + mda->text_off, text, first);
 	if (!r)
-		r = device_read(dev, mda->start_bytes + HEADER_BYTES, text + first,
-				mda->text_bytes - first);
+		r = mda_read(dev, mda->start_bytes + HEADER_BYTES, text + first,
+			     mda->text_bytes - first);
 	if (!r && lvm_crc(text, mda->text_bytes) != mda->text_crc)
 		r = CM_E_LVM_TEXT_CSUM;
 	if (r) {

@@ -36,7 +36,15 @@ struct vgtext_pv {
 	const char *path;	/* "[unknown]" or the like: missing here */
 	bool is_flagged;	/* MISSING, says the text */
 	uint64_t start_sect, end_sect;	/* of its extents on the device */
+	bool is_allocatable;
 };
+
+/* Does LVM treat it as missing? */
+static inline bool vgtext_pv_is_absent(const struct vgtext_pv *pv)
+{
+	return pv->is_flagged || *pv->path != '/';
+}
+
 struct vgtext_pvs {
 	const char *vg_uuid;	/* dashed */
 	uint32_t count;

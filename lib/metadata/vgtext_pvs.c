@@ -34,6 +34,7 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 		pv->uuid = dm_pool_strdup(src->mem, uuid);
 		pv->path = dm_pool_strdup(src->mem, dm_config_find_str(node->child, "device", ""));
 		pv->is_flagged = mir_src_has_word(node, "flags", "MISSING");
+		pv->is_allocatable = mir_src_has_word(node, "status", "ALLOCATABLE");
 		pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
 		pv->end_sect = pv->start_sect + pvs->extent_sect *
 			       (uint64_t)dm_config_find_int64(node->child, "pe_count", 0);

@@ -181,7 +181,6 @@ static void refusals(const char *text)
 	refused("", "leg", -EBADMSG, "empty text");
 	refused_with(text, "\"cmirror_new\"", "\"mine\"", -EPERM, "no tag: it may have data");
 	refused_with(text, "lock_type = \"dlm\"", "lock_type = \"sanlock\"", -ENOTSUP, "sanlock");
-	refused_with(text, "flags = []", "flags = [\"MISSING\"]", -ENODEV, "a missing PV");
 	refused_with(text, "type = \"mirror\"", "type = \"snapshot\"\norigin = \"leg\"", -EBUSY,
 		     "an origin");
 	refused_with(text, "type = \"mirror\"", "type = \"x\"\nparts = [ 1, \"leg\" ]", -EBUSY,
@@ -517,7 +516,8 @@ static void leave_refusals(const char *text)
 	not_left(text, both[0], "a b", -EINVAL, "a blank");
 	not_left(text, both[0], "x_mlog", -EINVAL, "a name for parts");
 	not_left(text, both[0], "pvmove0", -EINVAL, "a name for moves");
-	not_left(lacks_pv, both[0], NULL, -ENODEV, "a missing PV");
+	IS_INT(mir_edit_leave(lacks_pv, VG, LV, both, 1, NULL, &out, &err), 0, "a missing PV");
+	free(out);
 	free(lacks_pv);
 }
 

@@ -12,6 +12,7 @@
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_version.h"
+#include "lib/metadata/shadow_vg.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
 #define WORDS_MAX	64
@@ -39,6 +40,7 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err)
 {
 	int r;
 
+	held.work = w;
 	if (!strcmp(w->mir->lock_type, "none"))
 		return 0;
 	r = work_vg_hold(w, w->mir->vg_lock_args, 0, err);
@@ -152,7 +154,12 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
 	word[n++] = "--lockopt=skiplv,skipvg,skipgl";
 	if (command->trial)
 		word[n++] = "--test";
-	return lvm_here_run(word, n, command->line, NULL, command->trial, err);
+	/* LVM can check the file system only on the real LV. */
+	if (!held.work || command->checks_fs || strstr(command->words, "\t--repair") ||
+	    !shadow_vg_is_needed(held.work->pvs, word[0]))
+		return lvm_here_run(word, n, command->line, NULL, command->trial, err);
+	shadow_vg_select(held.work->vg, held.work->pvs);
+	return lvm_here_run_by(shadow_vg_exec, word, n, command->line, NULL, command->trial, err);
 }
 
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err)

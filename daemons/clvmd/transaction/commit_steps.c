@@ -152,7 +152,7 @@ int commit_edit_set(struct work *w, const char *text, const char *edited, struct
 	if (r)
 		return r;
 	/* --force: stock lvm warns of thin pools, which are not what is changed. */
-	(void)snprintf(commit.words, sizeof(commit.words), "vgcfgrestore\t--force\t--file\t%s\t%s",
+	(void)snprintf(commit.words, sizeof(commit.words), "vgcfgrestore\t--force\t--file=%s\t%s",
 		       commit.path, w->vg);
 	w->words = commit.words;
 	return 0;

@@ -16,6 +16,7 @@
 #include "daemons/clvmd/worker/work.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/pvlist.h"
+#include "lib/mirror/leg_view.h"
 
 void work_disks_only(const struct work *w, bool anywhere)
 {
@@ -72,22 +73,48 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, struct cm_
 	return 0;
 }
 
+/* New extents may be on any PV that LVM does not treat as missing. */
+static int present_pvs_check(const struct work *w, struct cm_errmsg *err)
+{
+	char node[128];
+
+	for (uint32_t i = 0; i < w->pvs->count; i++) {
+		node_of(w->missing, w->pvs->pv[i].uuid, node);
+		if (!*node || vgtext_pv_is_absent(&w->pvs->pv[i]))
+			continue;
+		cm_err_set(err, "%s does not see all disks of %s: bring them back there first",
+			   node, w->vg);
+		return -ENODEV;
+	}
+	return 0;
+}
+
+/* A table needs no device for a failed or offline leg. */
+static bool is_down(const struct mir *mir, const struct leg_view *view, const struct mir_sub *sub)
+{
+	for_each_leg(nr, leg_view_down(view))
+		if (mir_sub_is_among(sub, mir_legs_sub(mir, &view->legs, nr), 1) ||
+		    ((view->legs.set.logs & leg_bit(nr)) &&
+		     mir_subs_share_pv(sub, &mir->log_copy[view->legs.copy[nr]])))
+			return true;
+	return false;
+}
+
 int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
 		     struct cm_errmsg *err)
 {
-	int r = 0;
+	struct leg_view view;
+	int r;
 
 	if (!w->missing || !*w->missing)
 		return 0;
-	if (has_new) {	/* anywhere, for all that is known before it is done */
-		cm_err_set(err, "%.*s does not see all disks of %s: bring them back there first",
-			   (int)strcspn(w->missing, " "), w->missing, w->vg);
-		return -ENODEV;
-	}
-	if (next->is_plain)
-		return sub_check(w, &next->self, err);
+	r = has_new ? present_pvs_check(w, err) : 0;
+	if (r || next->is_plain)
+		return r ? r : sub_check(w, &next->self, err);
+	leg_view_read(w->mir, &view);
 	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
-		r = sub_check(w, mir_sub_at(next, i), err);
+		if (!is_down(w->mir, &view, mir_sub_at(next, i)))
+			r = sub_check(w, mir_sub_at(next, i), err);
 	return r;
 }
 

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* shadow_text.h - the metadata texts of shadow_vg.h. No I/O; allocates. */
+#ifndef CM_MIRROR_SHADOW_TEXT_H
+#define CM_MIRROR_SHADOW_TEXT_H
+
+#include "lib/metadata/vgtext.h"
+
+/*
+ * Moves @text from one VG to another with as many PVs: the VG's UUID, and the UUID, device name,
+ * status and flags of each PV, become those of @to. free() *@out.
+ * Returns 0; -ESTALE if @text does not have exactly the PVs of @from; or -ENOMEM. With @err.
+ */
+int shadow_text_move(const char *text, const struct vgtext_pvs *from, const struct vgtext_pvs *to,
+		     char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * Checks what a command has allocated on the absent ones of @pvs. Those may only extend a leg that
+ * is absent already, or hold sub-LVs of a new mirror that also has a present leg.
+ * Returns 0, or -ENOSPC or -EBADMSG with @err.
+ */
+int shadow_text_check(const char *before, const char *after, const char *vg_name,
+		      const struct vgtext_pvs *pvs, struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

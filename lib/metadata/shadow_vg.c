@@ -1,0 +1,294 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/metadata/shadow_vg.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <lvm2cmd.h>
+
+#include "lib/device/memory_disk.h"
+#include "lib/lvm/archive.h"
+#include "lib/lvm/lvm_config.h"
+#include "lib/metadata/shadow_command.h"
+#include "lib/metadata/shadow_text.h"
+#include "lib/metadata/vgtext_write.h"
+
+/* Below the default of devices/pv_min_size, so that other LVM commands ignore the devices. */
+#define DISK_BYTES	((2U << 20) - 4096)
+#define UUID_PREFIX	"cmirro-rsha-dow0-0000-0000-0000-"
+
+struct shadow_pv {
+	struct memory_disk disk;
+	char uuid[MIR_UUID_BYTES];
+};
+
+static struct {
+	const char *vg_name;
+	const struct vgtext_pvs *real;
+	struct vgtext_pvs pvs;		/* in the order of @real */
+	struct shadow_pv *pv;
+} shadow = { .pvs.vg_uuid = UUID_PREFIX "VG0000" };
+
+/* One command. The texts are those of the real VG. */
+struct run {
+	struct shadow_command command;
+	char *before, *after;		/* @after is NULL if nothing has changed */
+	uint64_t seqno;			/* of @before */
+	bool has_lvm_failed;		/* so LVM's messages give the reason */
+};
+
+static bool may_extend(const char *command)
+{
+	return !strcmp(command, "lvextend") || !strcmp(command, "lvresize");
+}
+
+bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *command)
+{
+	static const char *const refused[] = { "lvconvert", "lvcreate", "lvextend", "lvreduce",
+					       "lvrename", "lvresize", "vgcfgrestore" };
+	bool is_refused = false, is_partial = false;
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(refused); i++)
+		is_refused |= !strcmp(command, refused[i]);
+	for (uint32_t i = 0; pvs && i < pvs->count; i++)
+		is_partial |= vgtext_pv_is_absent(&pvs->pv[i]);
+	return is_refused && is_partial;
+}
+
+void shadow_vg_select(const char *vg_name, const struct vgtext_pvs *pvs)
+{
+	shadow.vg_name = vg_name;
+	shadow.real = pvs;
+}
+
+/* ---- the devices ---- */
+
+void shadow_vg_close(void)
+{
+	while (shadow.pvs.count)
+		memory_disk_close(&shadow.pv[--shadow.pvs.count].disk);
+	free(shadow.pv);
+	free(shadow.pvs.pv);
+	shadow.pv = NULL;
+	shadow.pvs.pv = NULL;
+}
+
+static int disks_open(struct cm_errmsg *err)
+{
+	if (shadow.pvs.count == shadow.real->count)
+		return 0;
+	shadow_vg_close();
+	shadow.pv = calloc(shadow.real->count, sizeof(*shadow.pv));
+	shadow.pvs.pv = calloc(shadow.real->count, sizeof(*shadow.pvs.pv));
+	if (!shadow.pv || !shadow.pvs.pv) {
+		cm_err_set(err, "out of memory");
+		return -ENOMEM;
+	}
+	for (uint32_t i = 0; i < shadow.real->count; i++, shadow.pvs.count++) {
+		struct shadow_pv *pv = &shadow.pv[i];
+		int r = memory_disk_open(&pv->disk, DISK_BYTES, err);
+
+		if (r)
+			return r;
+		(void)snprintf(pv->uuid, sizeof(pv->uuid), UUID_PREFIX "%06u", i % 1000000);
+		shadow.pvs.pv[i] = (struct vgtext_pv){ .uuid = pv->uuid, .path = pv->disk.path };
+	}
+	return 0;
+}
+
+static int disks_fill(const char *real_text, struct cm_errmsg *err)
+{
+	char *text;
+	int r = shadow_text_move(real_text, shadow.real, &shadow.pvs, &text, err);
+
+	if (r)
+		return r;
+	for (uint32_t i = 0; !r && i < shadow.pvs.count; i++)
+		r = vgtext_format(shadow.pv[i].disk.memory_fd, DISK_BYTES, shadow.pv[i].uuid,
+				  i ? NULL : text);
+	if (r)
+		cm_err_set(err, "cannot change %s while PVs are missing: %s", shadow.vg_name,
+			   r == -ENOSPC ? "its metadata exceeds 1 MiB" : cm_strerror(r));
+	free(text);
+	return r;
+}
+
+/* ---- which PVs LVM may allocate from ---- */
+
+static bool holds_leg(const struct mir *mir, const char *pv_uuid)
+{
+	for (const struct mir_sub *leg = mir->leg; leg < mir->leg + mir->leg_count; leg++)
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				if (!strcmp(seg->area[i].pv_uuid, pv_uuid))
+					return true;
+	return false;
+}
+
+/* At first the present PVs, and those of a mirror that is extended. */
+static void allocation_restrict(const struct run *run)
+{
+	const char *const *word = run->command.word;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+
+	for (size_t i = 1; may_extend(word[0]) && i < run->command.count; i++)
+		if (*word[i] != '-' &&
+		    !mir_from_text(run->before, shadow.vg_name, basename(word[i]), &mir, &ignored))
+			break;
+	for (uint32_t i = 0; i < shadow.pvs.count; i++) {
+		const struct vgtext_pv *pv = &shadow.real->pv[i];
+
+		shadow.pvs.pv[i].is_allocatable = pv->is_allocatable &&
+			(!vgtext_pv_is_absent(pv) || (mir && holds_leg(mir, pv->uuid)));
+	}
+	mir_free(mir);
+}
+
+/* Adds one absent PV at a time, so that as many legs as possible are present. */
+static bool allocation_widen(const struct shadow_command *command)
+{
+	if (!may_extend(command->word[0]) &&
+	    (strcmp(command->word[0], "lvcreate") != 0 ||
+	     !shadow_command_option(command, "--type=mirror")))
+		return false;
+	for (uint32_t i = 0; i < shadow.pvs.count; i++) {
+		if (shadow.pvs.pv[i].is_allocatable || !shadow.real->pv[i].is_allocatable)
+			continue;
+		shadow.pvs.pv[i].is_allocatable = true;
+		return true;
+	}
+	return false;
+}
+
+/* ---- a command ---- */
+
+static int attempt(struct run *run, struct cm_errmsg *err)
+{
+	char *text = NULL;
+	uint64_t seqno;
+	int r = disks_fill(run->before, err);
+
+	free(run->after);
+	run->after = NULL;
+	run->has_lvm_failed = false;
+	if (r)
+		return r;
+	r = shadow_command_run(&run->command, err);
+	run->has_lvm_failed = r == -EIO || r == -EINVAL;
+	if (!r)
+		r = vgtext_read(&shadow.pvs, shadow.vg_name, shadow.pvs.vg_uuid, &text, &seqno,
+				err);
+	if (!r && seqno > run->seqno)
+		r = shadow_text_move(text, &shadow.pvs, shadow.real, &run->after, err);
+	free(text);
+	return r;
+}
+
+static int allocate(struct run *run, struct cm_errmsg *err)
+{
+	int r;
+
+	run->command.drops_test = true;	/* only the result shows where the extents are */
+	do {
+		r = attempt(run, err);
+		if (!r && run->after)
+			r = shadow_text_check(run->before, run->after, shadow.vg_name, shadow.real,
+					      err);
+	} while (r && allocation_widen(&run->command));
+	return r;
+}
+
+/* The file of vgcfgrestore is moved to the shadow too. */
+static int restore(struct run *run, const char *path, struct cm_errmsg *err)
+{
+	char *text = NULL, *moved = NULL, moved_path[32];
+	int r = -EIO, fd = memfd_create("cmirror", MFD_CLOEXEC);
+	FILE *file = fopen(path, "re");
+	size_t size = 0;
+
+	cm_err_set(err, "cannot copy %s", path);
+	if (fd >= 0 && file && getdelim(&text, &size, '\0', file) > 0)
+		r = shadow_text_move(text, shadow.real, &shadow.pvs, &moved, err);
+	(void)snprintf(moved_path, sizeof(moved_path), "/proc/self/fd/%d", fd);
+	run->command.file = moved_path;
+	if (!r)
+		r = dprintf(fd, "%s", moved) < 0 ? -ENOMEM : attempt(run, err);
+	run->command.file = NULL;
+	if (!r && !run->after && !shadow_command_option(&run->command, "--test")) {
+		cm_err_set(err, "%s has changed during the command: try again", shadow.vg_name);
+		r = -ESTALE;
+	}
+	if (file)
+		(void)fclose(file);
+	if (fd >= 0)
+		(void)close(fd);
+	free(moved);
+	free(text);
+	return r;
+}
+
+/* With the archive and the backup that LVM would have written. */
+static int commit(const struct run *run, lvm_message_fn *message, struct cm_errmsg *err)
+{
+	const struct shadow_command *command = &run->command;
+	const char *name = command->word[0];
+	struct dm_config_tree *config = NULL;
+	int r = 0;
+
+	if (!shadow_command_option(command, "--autobackup=n"))
+		r = lvm_config_read(shadow_command_option(command, "--config="), &config, err);
+	if (config && strcmp(name, "vgcfgrestore") != 0)
+		r = archive_store(config, ARCHIVE_BEFORE, run->before, shadow.vg_name, name, err);
+	if (!r)
+		r = vgtext_write(shadow.real, run->after, err);
+	if (!r && config &&
+	    archive_store(config, ARCHIVE_AFTER, run->after, shadow.vg_name, name, err)) {
+		cm_err_wrap(err, "WARNING");
+		message(LVM2_LOG_PRINT, err->text);
+	}
+	if (config)
+		dm_config_destroy(config);
+	return r;
+}
+
+static int change_shadow(struct run *run, struct cm_errmsg *err)
+{
+	const char *file = shadow_command_option(&run->command, "--file=");
+
+	allocation_restrict(run);
+	if (file)
+		return restore(run, file, err);
+	if (may_extend(run->command.word[0]) || !strcmp(run->command.word[0], "lvcreate"))
+		return allocate(run, err);
+	return attempt(run, err);
+}
+
+int shadow_vg_exec(const char *const *word, size_t count, lvm_message_fn *message,
+		   struct cm_errmsg *err)
+{
+	struct run run = { .command = { .word = word, .count = count, .real = shadow.real,
+					.shadow = &shadow.pvs } };
+	bool is_test = shadow_command_option(&run.command, "--test");
+	int r = disks_open(err);
+
+	if (!r)
+		r = vgtext_read(shadow.real, shadow.vg_name, shadow.real->vg_uuid, &run.before,
+				&run.seqno, err);
+	if (!r)
+		r = change_shadow(&run, err);
+	if (!r && run.after && !is_test)
+		r = commit(&run, message, err);
+	if (is_test && run.command.drops_test)
+		message(LVM2_LOG_PRINT, "TEST MODE: Metadata will NOT be updated.");
+	shadow_command_report(!r || run.has_lvm_failed ? message : NULL);
+	if (r && !run.has_lvm_failed)
+		message(LVM2_LOG_ERROR, err->text);
+	free(run.before);
+	free(run.after);
+	return r;
+}

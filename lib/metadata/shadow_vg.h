@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * shadow_vg.h - runs the commands that LVM refuses while a PV is missing.
+ *
+ * LVM gets a complete copy of the VG's metadata on loop devices, under other UUIDs. Its result is
+ * then committed to the real PVs in one step, with their MISSING flags. See
+ * doc/internals/metadata-commits.md. One thread; blocks.
+ */
+#ifndef CM_MIRROR_SHADOW_VG_H
+#define CM_MIRROR_SHADOW_VG_H
+
+#include <stdbool.h>
+
+#include "lib/lvm/lvm_here.h"
+#include "lib/metadata/vgtext.h"
+
+/* Would LVM refuse @command for a VG with these PVs, and can it run on the shadow? */
+bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *command);
+
+/* Names the VG for shadow_vg_exec(). @pvs, from vgcfgbackup on this node, is borrowed. */
+void shadow_vg_select(const char *vg_name, const struct vgtext_pvs *pvs);
+
+/*
+ * As lvm_here_exec(); every failure also comes as a message. The command takes no locks and touches
+ * no LV's device. Unless it has --test, the caller holds the VG lock and has passed the commit
+ * check. --config, --file and similar options must be long, and joined to their values by "=".
+ */
+lvm_exec_fn shadow_vg_exec;
+
+/* Removes the loop devices, which otherwise serve later commands until the process ends. */
+void shadow_vg_close(void);
+
+#endif

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/metadata/vgtext_write.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "base/buf.h"
+#include "lib/device/pvdev.h"
+#include "lib/metadata/vgtext_area.h"
+
+#define SECTOR_BYTES		512U
+#define LABEL_CRC_OFF		16U
+#define LABEL_HEADER_BYTES	32U
+#define PV_HEADER_VERSION	2U
+#define PV_IN_USE		1U
+
+/* A PV, and the headers that will commit the new text on it. */
+struct target {
+	struct device dev;
+	uint32_t count;
+	struct mda mda[PVDEV_AREAS_MAX];
+};
+
+static uint64_t round_up(uint64_t value, uint64_t unit)
+{
+	return (value + unit - 1) / unit * unit;
+}
+
+/* Rewrites no more than the logical blocks concerned: extents may follow the area directly. */
+static int bytes_write(const struct device *dev, uint64_t off, const void *data, size_t len_bytes)
+{
+	unsigned int block_bytes = SECTOR_BYTES;
+	size_t skip, span;
+	uint8_t *blocks;
+	int r;
+
+	if (!len_bytes)
+		return 0;
+	(void)ioctl(dev->fd, BLKSSZGET, &block_bytes);
+	skip = off % block_bytes;
+	span = round_up(skip + len_bytes, block_bytes);
+	if (posix_memalign((void **)&blocks, ALIGN_BYTES, span))
+		return -ENOMEM;
+	r = mda_read(dev, off - skip, blocks, span);
+	memcpy(blocks + skip, data, len_bytes);
+	errno = EIO;
+	if (!r && pwrite(dev->fd, blocks, span, (off_t)(off - skip)) != (ssize_t)span)
+		r = -errno;
+	free(blocks);
+	return r;
+}
+
+/* The checksum at @crc_off covers the rest of the sector. */
+static int sector_write(const struct device *dev, uint64_t off, uint8_t *sector, size_t crc_off)
+{
+	struct buf_wr wr;
+
+	wr_init(&wr, sector + crc_off, 4);
+	wr_u32(&wr, lvm_crc(sector + crc_off + 4, SECTOR_BYTES - crc_off - 4));
+	return bytes_write(dev, off, sector, SECTOR_BYTES);
+}
+
+static int header_write(const struct device *dev, const struct mda *mda)
+{
+	uint8_t header[HEADER_BYTES] = { 0 };
+	struct buf_wr wr;
+
+	wr_init(&wr, header + 4, sizeof(header) - 4);
+	wr_bytes(&wr, MAGIC, MAGIC_BYTES);
+	wr_u32(&wr, 1);
+	wr_u64(&wr, mda->start_bytes);
+	wr_u64(&wr, mda->len_bytes);
+	wr_u64(&wr, mda->text_off);
+	wr_u64(&wr, mda->text_bytes);
+	wr_u32(&wr, mda->text_crc);
+	return sector_write(dev, mda->start_bytes, header, 0);
+}
+
+/* Writes @text behind the one that @mda describes, and makes @mda describe it. */
+static int text_append(const struct device *dev, struct mda *mda, const char *text)
+{
+	uint64_t ring = mda->len_bytes - HEADER_BYTES, bytes = strlen(text) + 1, first;
+	uint64_t end = round_up(mda->text_off + mda->text_bytes, SECTOR_BYTES);
+	int r;
+
+	/* The first limit is LVM's, which leaves room for the next commit. */
+	if (bytes + SECTOR_BYTES > ring / 2 || end - mda->text_off + bytes > ring)
+		return -ENOSPC;
+	mda->text_off = HEADER_BYTES + (end - HEADER_BYTES) % ring;
+	mda->text_bytes = bytes;
+	mda->text_crc = lvm_crc(text, bytes);
+	first = mda->len_bytes - mda->text_off < bytes ? mda->len_bytes - mda->text_off : bytes;
+	r = bytes_write(dev, mda->start_bytes + mda->text_off, text, first);
+	if (r)
+		return r;
+	return bytes_write(dev, mda->start_bytes + HEADER_BYTES, text + first, bytes - first);
+}
+
+static int target_open(const struct vgtext_pv *pv, struct device *dev, uint8_t *head)
+{
+	struct cm_errmsg ignored;
+	char path[32];
+	int fd, r = pvdev_open(pv->path, pv->uuid, head, &fd, &ignored);
+
+	if (r)
+		return r;
+	/* The device whose label was checked, even if its name has passed to another. */
+	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+	dev->fd = open(path, O_RDWR | O_DSYNC | O_CLOEXEC | (fcntl(fd, F_GETFL) & O_DIRECT));
+	r = dev->fd < 0 ? -errno : 0;
+	dev->len_bytes = (uint64_t)lseek(fd, 0, SEEK_END);
+	(void)close(fd);
+	return r;
+}
+
+static int target_prepare(const struct vgtext_pv *pv, struct target *target, const char *text)
+{
+	struct pvdev_area area[PVDEV_AREAS_MAX];
+	uint8_t head[PVDEV_LABEL_BYTES];
+	uint32_t count = 0;
+	int r = target_open(pv, &target->dev, head);
+
+	if (!r && pvdev_label_areas(head, area, &count))
+		r = CM_E_LVM_LABEL;
+	for (uint32_t i = 0; !r && i < count; i++) {
+		struct mda mda = { .start_bytes = area[i].start_bytes };
+
+		r = mda_read(&target->dev, mda.start_bytes, head, HEADER_BYTES);
+		if (r || mda_decode(head, &target->dev, &mda))	/* LVM skips such an area too */
+			continue;
+		r = text_append(&target->dev, &mda, text);
+		if (!r)
+			target->mda[target->count++] = mda;
+	}
+	return r;
+}
+
+/* Returns whether an area has taken the commit. */
+static bool targets_commit(const struct vgtext_pvs *pvs, const struct target *target, bool flagged)
+{
+	bool is_committed = false;
+
+	for (uint32_t i = 0; i < pvs->count; i++)
+		for (uint32_t k = 0; pvs->pv[i].is_flagged == flagged && k < target[i].count; k++)
+			is_committed |= !header_write(&target[i].dev, &target[i].mda[k]);
+	return is_committed;
+}
+
+int vgtext_write(const struct vgtext_pvs *pvs, const char *text, struct cm_errmsg *err)
+{
+	struct target *target = calloc(pvs->count + 1, sizeof(*target));
+	uint32_t count = 0, reliable_areas = 0;
+	int r = target ? 0 : -ENOMEM;
+	bool is_committed;
+
+	cm_err_set(err, "no physical volume has accepted the new metadata");
+	for (; !r && count < pvs->count; count++) {
+		const struct vgtext_pv *pv = &pvs->pv[count];
+
+		target[count].dev.fd = -1;
+		if (*pv->path == '/')
+			r = target_prepare(pv, &target[count], text);
+		if (pv->is_flagged)
+			r = 0;
+		else
+			reliable_areas += target[count].count;
+		if (r)
+			cm_err_set(err, "cannot write to the metadata area of %s: %s", pv->path,
+				   cm_strerror(r));
+	}
+	/* A flagged PV may be switched off next, so it must not be alone with the newest text. */
+	is_committed = !r && targets_commit(pvs, target, false);
+	if (!r && (is_committed || !reliable_areas))
+		is_committed |= targets_commit(pvs, target, true);
+	while (count--)
+		if (target[count].dev.fd >= 0)
+			(void)close(target[count].dev.fd);
+	free(target);
+	return r || is_committed ? r : -EIO;
+}
+
+int vgtext_format(int fd, uint64_t len_bytes, const char *uuid, const char *text)
+{
+	struct mda mda = { ALIGN_BYTES, len_bytes - ALIGN_BYTES, .text_off = HEADER_BYTES };
+	const struct device dev = { fd, len_bytes };
+	uint8_t label[SECTOR_BYTES] = { 0 };
+	struct buf_wr wr;
+	int r;
+
+	wr_init(&wr, label, sizeof(label));
+	wr_bytes(&wr, "LABELONE", 8);
+	wr_u64(&wr, 1);		/* its sector */
+	wr_u32(&wr, 0);		/* the checksum */
+	wr_u32(&wr, LABEL_HEADER_BYTES);
+	wr_bytes(&wr, "LVM2 001", 8);
+	for (; *uuid; uuid++)
+		if (*uuid != '-')
+			wr_u8(&wr, (uint8_t)*uuid);
+	wr_u64(&wr, len_bytes);
+	wr_u64(&wr, len_bytes);	/* an empty data area, and the end of that list */
+	wr_zero(&wr, 8 + 16);
+	if (text) {
+		wr_u64(&wr, mda.start_bytes);
+		wr_u64(&wr, mda.len_bytes);
+	}
+	wr_zero(&wr, 16);
+	wr_u32(&wr, PV_HEADER_VERSION);
+	wr_u32(&wr, PV_IN_USE);
+	r = sector_write(&dev, SECTOR_BYTES, label, LABEL_CRC_OFF);
+	if (!r && text)
+		r = text_append(&dev, &mda, text);
+	return r || !text ? r : header_write(&dev, &mda);
+}
