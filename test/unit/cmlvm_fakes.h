@@ -28,6 +28,23 @@ int stock_run_quietly(const struct args *words)
 	return STOCK_FAILED;
 }
 
+int stock_run_by(lvm_exec_fn *exec, const struct args *words)
+{
+	(void)exec;
+	return stock_run(words, NULL, NULL);
+}
+
+void stock_observe(lvm_message_fn *observer)
+{
+	(void)observer;
+}
+
+const char *stock_message_find(const char *start)
+{
+	(void)start;
+	return NULL;
+}
+
 void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)
 {
 	(void)row;

@@ -75,6 +75,10 @@ bool stock_messages_hold(const char *text)
 	return false;
 }
 
+void stock_close(void)
+{
+}
+
 void stock_set_verbose(unsigned int verbose_count)
 {
 	if (verbose_count)

@@ -44,6 +44,18 @@ static char *check_arg_build(const struct opts *opts)
 	return arg;
 }
 
+bool commit_check_start(struct worker_client *check, const char *vg, const struct opts *opts)
+{
+	char *arg = check_arg_build(opts);
+	struct cm_errmsg err;
+	int r = worker_client_start(check, "commit-check", vg, arg, &err);
+
+	if (r)
+		(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
+	free(arg);
+	return !r;
+}
+
 /* Returns whether the command needs the proxy. */
 static bool relay_plan(char *const *argv, struct lock_relay *relay)
 {

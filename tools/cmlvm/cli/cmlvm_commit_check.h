@@ -3,9 +3,17 @@
 #ifndef CMLVM_COMMIT_CHECK_H
 #define CMLVM_COMMIT_CHECK_H
 
+#include "tools/cmlvm/cli/cmlvm_opts.h"
 #include "tools/common/cmlvm_lock_proxy.h"
+#include "tools/common/cmlvm_worker.h"
 
 /* Calls lock_proxy_start() if the command @argv could commit with a PV missing, or use a fork. */
 bool commit_check_arm(char *const *argv);
+
+/*
+ * The check itself, for a caller that holds the VG lock. Returns false after a message. Call
+ * worker_client_end() in any case, before releasing the lock.
+ */
+bool commit_check_start(struct worker_client *check, const char *vg, const struct opts *opts);
 
 #endif

@@ -10,11 +10,14 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/metadata/shadow_vg.h"
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 #define VG_WAIT_S 300u
 #define LOCK_ARGS_BYTES 128u
+#define OWN_LOCKING_DIR "global/locking_dir=" CM_RUN_DIR "/lvm"
 
 static const char *text_path(void)
 {
@@ -76,6 +79,33 @@ int metadata_read(const char *vg, const struct opts *opts, char **text)
 	return code;
 }
 
+/* The PVs of @text if @command needs the shadow VG, else NULL. */
+static struct vgtext_pvs *partial_pvs(const char *vg, const char *text, const char *command)
+{
+	struct vgtext_pvs *pvs = NULL;
+	struct cm_errmsg ignored;
+
+	if (!vgtext_pvs_from_text(text, vg, &pvs, &ignored) && shadow_vg_is_needed(pvs, command))
+		return pvs;
+	vgtext_pvs_free(pvs);
+	return NULL;
+}
+
+/* Runs @words on the shadow VG if the PVs of @text require that. Its messages are kept. */
+static int words_run(const char *vg, const char *text, const struct args *words)
+{
+	struct vgtext_pvs *pvs = partial_pvs(vg, text, words->word[0]);
+	int code;
+
+	if (!pvs)
+		return stock_run(words, NULL, NULL);
+	shadow_vg_select(vg, pvs);
+	code = stock_run_by(shadow_vg_exec, words);
+	shadow_vg_close();
+	vgtext_pvs_free(pvs);
+	return code;
+}
+
 /* The global lock precedes the VG lock in LVM's order, so neither half of it may be requested. */
 static int restore(const char *vg, const struct opts *opts, const char *text)
 {
@@ -88,11 +118,11 @@ static int restore(const char *vg, const struct opts *opts, const char *text)
 	args_add(&words, "--yes");
 	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	args_addf(&words, "--file=%s", path);
-	settings_emit(opts, "global/locking_dir=" CM_RUN_DIR "/lvm", &words);
+	settings_emit(opts, OWN_LOCKING_DIR, &words);
 	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
 	args_add(&words, vg);
 	if (code == STOCK_OK)
-		code = stock_run(&words, NULL, NULL);
+		code = words_run(vg, text, &words);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	(void)unlink(path);
@@ -109,27 +139,98 @@ static void lock_args_row(void *lock_args, const char *line)
 	free(copy);
 }
 
-int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx)
-{
-	char lock_args[LOCK_ARGS_BYTES] = "", *text, *edited = NULL;
-	int fd, code = vg_report("vgs", "vg_name,vg_lock_args", vg, opts, lock_args_row, lock_args);
-	struct cm_errmsg err;
+/* The VG lock, and what was read under it. */
+struct locked_vg {
+	const char *vg;
+	char lock_args[LOCK_ARGS_BYTES];
+	int fd;
+	struct worker_client check;
+	char *text;
+};
 
+/* Call vg_unlock() in any case. */
+static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *opts)
+{
+	struct cm_errmsg err;
+	int code;
+
+	*locked = (struct locked_vg){ .vg = vg, .fd = -1 };
+	code = vg_report("vgs", "vg_name,vg_lock_args", vg, opts, lock_args_row, locked->lock_args);
 	if (code != STOCK_OK) {
 		stock_messages_print(STOCK_SHOW_ERRORS);
 		return code;
 	}
-	if (lvmlockd_vg_hold(vg, lock_args, LVMLOCKD_EX, VG_WAIT_S, &fd, &err)) {
+	if (lvmlockd_vg_hold(vg, locked->lock_args, LVMLOCKD_EX, VG_WAIT_S, &locked->fd, &err)) {
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
-	code = metadata_read(vg, opts, &text);
+	code = metadata_read(vg, opts, &locked->text);
+	if (code != STOCK_OK || !strstr(locked->text, "\"MISSING\""))
+		return code;
+	if (!commit_check_start(&locked->check, vg, opts))
+		return STOCK_FAILED;
+	free(locked->text); /* the check can raise the sequence number */
+	return metadata_read(vg, opts, &locked->text);
+}
+
+static void vg_unlock(struct locked_vg *locked)
+{
+	worker_client_end(&locked->check);
+	if (locked->fd >= 0)
+		lvmlockd_vg_release(locked->vg, locked->lock_args, locked->fd);
+	free(locked->text);
+}
+
+int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx)
+{
+	struct locked_vg locked;
+	char *edited = NULL;
+	int code = vg_lock(&locked, vg, opts);
+
 	if (code == STOCK_OK)
-		code = edit(ctx, text, &edited);
+		code = edit(ctx, locked.text, &edited);
 	if (code == STOCK_OK && edited)
 		code = restore(vg, opts, edited);
-	lvmlockd_vg_release(vg, lock_args, fd);
+	vg_unlock(&locked);
 	free(edited);
-	free(text);
+	return code;
+}
+
+static int run_partial(const char *vg, const struct opts *opts, const struct args *given)
+{
+	struct locked_vg locked = { .fd = -1 };
+	struct args words = ARGS_EMPTY;
+	const char *config = "";
+	int code = args_hold(given, "--test") ? metadata_read(vg, opts, &locked.text) :
+						vg_lock(&locked, vg, opts);
+
+	for (char *const *word = given->word; *word; word++)
+		if (!strncmp(*word, "--config=", 9))
+			config = *word + 9;
+		else if (strncmp(*word, "--lockopt=", 10) != 0)
+			args_add(&words, *word);
+	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
+	args_addf(&words, "--config=%s\n" OWN_LOCKING_DIR, config);
+	stock_close();
+	if (code == STOCK_OK)
+		code = words_run(vg, locked.text, &words);
+	vg_unlock(&locked);
+	args_free(&words);
+	return code;
+}
+
+int metadata_run(const struct args *words, const struct opts *opts,
+		 void (*row)(void *ctx, const char *line), void *ctx)
+{
+	int end = 0, code = stock_run(words, row, ctx);
+	const char *refusal = stock_message_find("Cannot change VG ");
+	char vg[129];
+
+	if (code == STOCK_OK || !refusal ||
+	    sscanf(refusal, "Cannot change VG %128s while PVs are missing%n", vg, &end) < 1 || !end)
+		return code;
+	code = run_partial(vg, opts, words);
+	if (row && code == STOCK_OK)
+		stock_rows(row, ctx);
 	return code;
 }

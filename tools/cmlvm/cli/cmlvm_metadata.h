@@ -9,6 +9,9 @@
 
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
+/* clvmd has a function of this name too, and the fuzzers link both. */
+#define metadata_read cmlvm_metadata_read
+
 /* Takes no locks. free() the text. */
 int metadata_read(const char *vg, const struct opts *opts, char **text);
 
@@ -17,5 +20,12 @@ typedef int metadata_edit_fn(void *ctx, const char *text, char **edited);
 
 /* Reads, edits and commits under the VG lock. The edit must affect no active LV. */
 int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx);
+
+/*
+ * As stock_run(), but it also works while PVs are missing (shadow_vg.h). The command must have
+ * --test, or need neither the device nor the lock of an LV in a shared VG.
+ */
+int metadata_run(const struct args *words, const struct opts *opts,
+		 void (*row)(void *ctx, const char *line), void *ctx);
 
 #endif

@@ -29,6 +29,7 @@ struct message {
 
 static struct {
 	unsigned int verbose_count;
+	lvm_message_fn *observer;
 	struct message *message;
 	size_t message_count;
 } stock;
@@ -52,6 +53,8 @@ static void message_keep(int level, const char *file, int line, int dm_errno, co
 	(void)line;
 	(void)dm_errno;
 	level &= 7; /* higher bits route the text inside lvm */
+	if (stock.observer)
+		stock.observer(level, text);
 	if (level > LVM2_LOG_PRINT) {
 		if (level - LVM2_LOG_PRINT <= (int)stock.verbose_count)
 			fprintf(stderr, "    %s\n", text);
@@ -102,17 +105,17 @@ void stock_close(void)
 static int run_once(const char *primer, const struct args *words);
 
 /* At the start of a message, because other messages may quote the user's words. */
-static bool message_begins(const char *text)
+const char *stock_message_find(const char *start)
 {
 	for (size_t i = 0; i < stock.message_count; i++)
-		if (!strncmp(stock.message[i].text, text, strlen(text)))
-			return true;
-	return false;
+		if (!strncmp(stock.message[i].text, start, strlen(start)))
+			return stock.message[i].text;
+	return NULL;
 }
 
 static bool is_test_refused(void)
 {
-	return message_begins(TEST_LOCKS_REFUSAL);
+	return stock_message_find(TEST_LOCKS_REFUSAL);
 }
 
 static void probe(char *const *argv, const char *option)
@@ -149,7 +152,7 @@ static bool would_refuse_test(char *const *argv)
 		for (int fd = 0, null_fd = open("/dev/null", O_RDWR); fd <= STDERR_FILENO; fd++)
 			(void)dup2(null_fd, fd);
 		probe(argv, "--version"); /* parses the options, and runs nothing */
-		if (message_begins("TEST MODE: "))
+		if (stock_message_find("TEST MODE: "))
 			probe(argv, "--quiet");
 		_exit(!is_test_refused());
 	}
@@ -259,6 +262,26 @@ int stock_run_quietly(const struct args *words)
 	code = run_once(NULL, words);
 	stock.verbose_count = verbose_count;
 	return code;
+}
+
+static void message_take(int level, const char *text)
+{
+	message_keep(level, "", 0, 0, text);
+}
+
+int stock_run_by(lvm_exec_fn *exec, const struct args *words)
+{
+	struct cm_errmsg err;
+	int r;
+
+	messages_forget();
+	r = exec((const char *const *)words->word, words->count, message_take, &err);
+	return !r ? STOCK_OK : r == -EINVAL ? STOCK_INVALID : STOCK_FAILED;
+}
+
+void stock_observe(lvm_message_fn *observer)
+{
+	stock.observer = observer;
 }
 
 void stock_rows(void (*row)(void *ctx, const char *line), void *ctx)

@@ -16,6 +16,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "lib/lvm/lvm_here.h"
 #include "tools/cmlvm/cli/cmlvm_args.h"
 
 /* Exit codes of lvm commands, lvm(8). */
@@ -49,6 +50,11 @@ int stock_spawn(const struct args *words);
  */
 int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx);
 
+/* The same through @exec, without the commit check. */
+int stock_run_by(lvm_exec_fn *exec, const struct args *words);
+/* Pass every message of later runs to @observer, including debug messages. NULL ends that. */
+void stock_observe(lvm_message_fn *observer);
+
 /* Call @row with those lines of the last run, also when it failed. */
 void stock_rows(void (*row)(void *ctx, const char *line), void *ctx);
 
@@ -67,6 +73,8 @@ void stock_messages_print_except(const char *const *skip, size_t skip_count);
 
 /* Does a message of the last run contain @text? */
 bool stock_messages_hold(const char *text);
+/* The first one that begins with @start, or NULL. */
+const char *stock_message_find(const char *start);
 
 /* Print verbose messages of stock commands as they come (-v given @verbose_count times). */
 void stock_set_verbose(unsigned int verbose_count);

@@ -2,6 +2,7 @@
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
 
 #include "lib/lvm/lvm_version.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
@@ -30,7 +31,7 @@ enum resize_outcome resize_trial(const char *command, const struct opts *opts,
 	opts_emit_without(opts, "test yes quiet lockopt config " RESIZE_FS_OPTIONS, &words);
 	for (size_t i = 0; i < opts->positional_count; i++)
 		args_add(&words, opts->positional[i]);
-	(void)stock_run(&words, size_row, size);
+	(void)metadata_run(&words, opts, size_row, size);
 	args_free(&words);
 	if (size->after_extents != size->before_extents)
 		return size->after_extents > size->before_extents ? RESIZE_GROWS : RESIZE_SHRINKS;

@@ -7,6 +7,7 @@
 
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_plain.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
@@ -59,6 +60,36 @@ static void words_build(const struct args *command, const struct opts *opts, con
 		args_add(words, command->word[i]);
 }
 
+static FILE *partial_log;
+
+static void partial_log_add(int level, const char *text)
+{
+	(void)level;
+	(void)fprintf(partial_log, "%s\n", text);
+}
+
+/* With PVs missing, the test has to run in this process. */
+static void partial_try(const struct args *command, const struct opts *opts, const char *config,
+			struct allocation *result)
+{
+	struct args words = ARGS_EMPTY;
+	char *log = NULL;
+	size_t size;
+	int code;
+
+	partial_log = open_memstream(&log, &size);
+	if (!partial_log)
+		return;
+	words_build(command, opts, config, &words);
+	stock_observe(partial_log_add);
+	code = metadata_run(&words, opts, NULL, NULL);
+	stock_observe(NULL);
+	if (!fclose(partial_log) && code == STOCK_OK)
+		allocator_log_parse(log, result);
+	free(log);
+	args_free(&words);
+}
+
 bool allocator_try(const struct args *command, const struct opts *opts, const char *config,
 		   struct allocation *result)
 {
@@ -73,6 +104,8 @@ bool allocator_try(const struct args *command, const struct opts *opts, const ch
 	args_add(&words, "-vvvv");
 	if (!lvm_cmd_run_at(lvm_plain_path(), words.word, TIMEOUT_S, &log, &err))
 		allocator_log_parse(log, result);
+	else
+		partial_try(command, opts, settings.word[0], result);
 	free(log);
 	args_free(&settings);
 	args_free(&words);
@@ -85,7 +118,7 @@ bool allocator_explain(const struct args *command, const struct opts *opts)
 	int code;
 
 	words_build(command, opts, NO_DEVICES, &words);
-	code = stock_run(&words, NULL, NULL);
+	code = metadata_run(&words, opts, NULL, NULL);
 	args_free(&words);
 	if (stock_messages_hold("nsufficient"))
 		return false;

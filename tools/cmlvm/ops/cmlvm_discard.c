@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lib/metadata/mir.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
@@ -77,7 +78,7 @@ static int ranges_discard(const struct vg_lv *lv, const struct opts *opts, char 
 		args_add(&create, range[i]);
 	command_begin("lvremove", opts, &remove);
 	args_addf(&remove, "%s/%s" MIR_NEW_LEG "%d", lv->vg, lv->lv, getpid());
-	code = stock_run(&create, NULL, NULL);
+	code = metadata_run(&create, opts, NULL, NULL);
 	/* LVM skips a PV after pvchange -x n, and uses the others. */
 	if (code == STOCK_OK && stock_messages_hold("not allocatable"))
 		failure_print(lv);

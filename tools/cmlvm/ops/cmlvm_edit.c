@@ -18,7 +18,8 @@ static void backup_renew(const struct vg_lv *lv, const struct opts *opts)
 	args_add(&words, "vgcfgbackup");
 	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
 	args_add(&words, lv->vg);
-	if (stock_run(&words, NULL, NULL) != STOCK_OK)
+	/* With PVs missing, the commit has written the backup (shadow_vg.h). */
+	if (stock_run(&words, NULL, NULL) != STOCK_OK && !stock_messages_hold("with missing PVs"))
 		(void)fprintf(stderr, "  WARNING: This change is not backed up: vgcfgbackup %s\n",
 			      lv->vg);
 	args_free(&words);

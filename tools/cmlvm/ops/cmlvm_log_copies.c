@@ -142,7 +142,7 @@ static bool legs_shorten(const struct vg_lv *lv, const struct opts *opts)
 		args_add(&words, "--fs=ignore");
 	opts_emit_only(opts, "autobackup " OPTS_EVERYWHERE, &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	is_done = is_done && stock_run(&words, NULL, NULL) == STOCK_OK;
+	is_done = is_done && metadata_run(&words, opts, NULL, NULL) == STOCK_OK;
 	args_free(&words);
 	legs_free(&legs);
 	return is_done;

@@ -12,6 +12,7 @@
 
 #include "lib/format/snap_size.h"
 #include "lib/metadata/mir.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -218,7 +219,7 @@ static int test_run(const struct creation *c)
 	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	args_add(&words, "--yes");
 	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
-	code = stock_run(&words, size_note_print, NULL);
+	code = metadata_run(&words, c->opts, size_note_print, NULL);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	args_free(&words);
