@@ -26,6 +26,7 @@ static const struct leg_verb verbs[] = {
 	{ "unpin", WAIT_UNPIN, false, true, CMN_EV_UNPIN },
 	{ "legs-failed", WAIT_NONE, true, true, CMN_EV_LEGS_FAILED },
 	{ "legs-reachable", WAIT_NONE, true, true, CMN_EV_LEGS_REACHABLE },
+	{ "legs-domains", WAIT_NONE, false, true, CMN_EV_LEG_DOMAINS },
 	{ "legs-offline", WAIT_COMMIT, true, true, CMN_EV_LEGS_OFFLINE },
 	{ "legs-online", WAIT_COMMIT, true, true, CMN_EV_LEGS_ONLINE },
 };
@@ -255,6 +256,7 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 	struct cmn_event ev = { .type = request->verb->event, .legs = request->legs };
 	const struct mlog *mlog = mlog_find(host, request->uuid);
 	int r = log_check(mlog, request, err);
+	struct leg_domains domains;
 	struct cml_pin pin;
 
 	if (r)
@@ -271,6 +273,12 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 		if (!mlog->inst_count)	/* the log is closing */
 			return log_check(NULL, request, err);
 		ev.pin = &pin;
+	}
+	if (ev.type == CMN_EV_LEG_DOMAINS) {
+		if (legs_placement_parse(req, &mlog->persist.head->placement, err))
+			return -EINVAL;
+		domains = legs_placement_map(&mlog->persist.head->placement, &mlog->ctr.legs.set);
+		ev.domains = &domains;
 	}
 	ev.log = mlog->cml;
 	if (request->verb->wait == WAIT_COMMIT)

@@ -345,6 +345,7 @@ static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err)
 		.dev_bytes = log_copies_size_bytes(&mlog->copies),
 		.has_run = has_run,
 		.ctr = mlog->ctr,
+		.domains = legs_placement_map(&mlog->persist.head->placement, &mlog->ctr.legs.set),
 		.persist = mlog->persist.core,
 		.persist_is_old = mlog->persist.is_old,
 	};

@@ -51,8 +51,10 @@ int persist_open(const char *dir, const char *uuid, const char *args, size_t cor
 		memset(got.head, 0, got.bytes);
 		got.head->core_bytes = core_bytes;
 		memcpy(got.head->uuid, uuid, strlen(uuid) + 1);
-		if (has_former)
+		if (has_former) {
 			suspended_keep(got.head, &former);
+			got.head->placement = former.placement;
+		}
 		got.head->magic = MAGIC;
 	}
 	memset(got.head->args, 0, sizeof(got.head->args));

@@ -109,6 +109,7 @@ int cml_create(const struct cml_config *config, struct cml **out, struct cm_errm
 	log->legs_known = false;
 	log->legs.set = config->ctr.legs.set;
 	log->legs.witness = config->witness;
+	log->legs.domains = config->domains;
 	log->legs.has_run = config->has_run && cml_has_legs(log);
 	r = geom_init(log, err);
 	if (!r)

@@ -38,6 +38,7 @@
 #include "lib/core/cml_recent.h"
 #include "lib/core/cmn.h"
 #include "lib/core/cmn_index.h"
+#include "lib/core/domains.h"
 #include "lib/core/legs_int.h"
 #include "lib/format/wire_tables.h"
 
@@ -150,6 +151,7 @@ enum cml_io_kind {
 	CML_IO_CHECK,  /* the same of a returning leg */
 	CML_IO_RECORD, /* write; arg = place */
 	CML_IO_COPY,   /* to the joining log copies; arg as for MERGE_CLEAR */
+	CML_IO_TEST,   /* write of the scratch block; arg = leg */
 };
 
 struct cml_io {
@@ -187,7 +189,9 @@ struct cml_mem {
 	bool is_kept;
 	/* not replicated */
 	struct wire_leg_ack leg_ack;
+	struct wire_leg_tested tested;
 	uint64_t cut_off_until_ms;
+	bool is_reserved_out;
 };
 
 struct cml_claim {
@@ -585,6 +589,7 @@ struct cmn {
 	uint32_t log_count;
 	struct cmn_index dir_index, log_index;
 	struct cmn_due due;
+	struct domains domains;
 	struct cmn_pool pool;
 	uint8_t *send_buf; /* WIRE_MSG_MAX */
 	uint8_t *blob_buf; /* WIRE_BLOB_MAX */
@@ -637,6 +642,7 @@ void cmn_self_fence(struct cmn *cmn, const char *why);
 /* ---- cmn_pump.c ---- */
 void cmn_pump_log(struct cmn *cmn, struct cml *log);
 void cmn_pump_all(struct cmn *cmn, bool is_timer);
+void cmn_pump_soon(struct cmn *cmn); /* all logs, by the timer */
 void cmn_pump_forget(struct cmn *cmn, const struct cml *log); /* it is being detached */
 bool cmn_is_room_back(const struct cmn *cmn); /* for a log that has found it crowded */
 

@@ -322,7 +322,7 @@ static void write_ended(struct cml *log, struct cml_io *io)
 		finish(log, io, 0);
 		return;
 	}
-	switch (legs_write_failed(log, io->failed)) {
+	switch (legs_write_failed(log, io->failed, io->error)) {
 	case LEGS_IO_FAILED:
 		finish(log, io, io->error);
 		break;
@@ -344,6 +344,11 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 	copy = leg_bit((uint32_t)(id / CML_IO_MAX));
 	CM_ASSERT(io->is_used && (io->pending & copy));
 	io->pending &= ~copy;
+	if (io->kind == CML_IO_TEST) {
+		io_put(log, io);
+		legs_test_done(log, io->arg, result);
+		return;
+	}
 	if (result) {
 		io->failed |= copy;
 		io->error = result;

@@ -93,7 +93,8 @@ static bool is_change(uint8_t type)
 {
 	return type != WIRE_ACK && type != WIRE_STATE && type != WIRE_STATE_DONE &&
 	       type != WIRE_MERGED_ACK && type != WIRE_MARKS && type != WIRE_MARKS_ACK &&
-	       type != WIRE_MERGE_KEPT && type != WIRE_THROTTLE && type != WIRE_LEG_ACK;
+	       type != WIRE_MERGE_KEPT && type != WIRE_THROTTLE && type != WIRE_LEG_ACK &&
+	       type != WIRE_LEG_TESTED;
 }
 
 static void msg_shared(struct cml *log, const struct wire_msg *msg)

@@ -305,6 +305,7 @@ static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg 
 	}
 	if (log)
 		cml_msg(log, msg);
+	domains_deliver(cmn, msg);
 	cmn_whole_deliver(cmn, msg);
 	if (msg->type == WIRE_LEAVE)
 		cmn_leave_deliver(cmn, msg);

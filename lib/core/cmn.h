@@ -98,6 +98,7 @@ struct cml_config {
 	bool persist_is_old;
 	/* Log format 2: what this node's witness file holds; count 0 = nothing. */
 	struct leg_record witness;
+	struct leg_domains domains;
 	/* This log replaces one of another shape, of which cml_has_run() was true. */
 	bool has_run;
 };
@@ -185,7 +186,9 @@ enum cmn_ev_type {
 	/* The next ones are for a @log of format 2 only. */
 	CMN_EV_PIN,		/* @pin; poll cml_legs_status() for the result */
 	CMN_EV_UNPIN,
-	CMN_EV_LEGS_FAILED,	/* I/O to @legs has failed here; the module reports by itself */
+	/* I/O to @legs has failed here, with @result if known. The module reports by itself. */
+	CMN_EV_LEGS_FAILED,
+	CMN_EV_LEG_DOMAINS,	/* @domains replaces those of cml_config */
 	CMN_EV_LEGS_REACHABLE,	/* of the failed legs, exactly @legs work here; repeat at will */
 	/* @legs, when cml_may_offline() or cml_may_online() has just returned 0. A new view can
 	 * cancel it: watch cml_legs_status(), and ask again. */
@@ -220,6 +223,7 @@ struct cmn_event {
 	enum wire_throttle_kind throttle;
 	uint32_t legs; /* a mask */
 	const struct cml_pin *pin;
+	const struct leg_domains *domains;
 	/* time(2), or 0. It orders THROTTLEs of different nodes, and dates changes of legs. */
 	uint32_t time_s;
 	/* Messages that SEND has handed over and the cluster has not taken yet. There must be room

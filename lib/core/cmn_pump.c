@@ -38,6 +38,11 @@ void cmn_pump_all(struct cmn *cmn, bool is_timer)
 	}
 }
 
+void cmn_pump_soon(struct cmn *cmn)
+{
+	cmn->due.others_ms = cmn->now_ms;
+}
+
 void cmn_pump_forget(struct cmn *cmn, const struct cml *log)
 {
 	if (cmn->due.log != log)

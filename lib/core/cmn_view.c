@@ -275,6 +275,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 	cmn->view_nr = ev->view.nr;
 	cmn->view_since_ms = cmn->now_ms;
 	cmn->is_settled = false;
+	domains_view_changed(cmn);
 	for (i = 0; i < CMN_NODES_MAX; i++) {
 		peer = &cmn->peer[i];
 		if (!peer->is_used || !peer->in_view || view_has(ev, peer->nodeid))
@@ -431,6 +432,7 @@ void cmn_settle_check(struct cmn *cmn)
 	}
 	cmn->is_settled = true;
 	version_agree(cmn);
+	domains_view_settled(cmn);
 	for (i = 0; i < CML_LOGS_MAX; i++)
 		if (cmn->log[i])
 			cml_settled(cmn->log[i]);

@@ -92,8 +92,14 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 		cml_oos_set_all(log);
 	for_each_leg(nr, lost)
 		legs_backoff(log, nr);
-	for_each_leg(nr, back)
+	for_each_leg(nr, back) {
 		log->legs.backoff[nr].returned_ms = log->cmn->now_ms;
+		domains_leg_returned(log->cmn, log->legs.domains.of[nr]);
+	}
+	for_each_leg(nr, old->current)
+		log->legs.failure[nr] = (struct legs_failure){ 0 };
+	for_each_leg(nr, lost & ~run->states.offline)
+		log->legs.failure[nr].count++;
 	if (msg->u.leg_change.op == WIRE_LEG_FAIL && (lost & log->legs.set.images))
 		cml_notice(log, CMN_NOTICE_LEG_FAILED, msg->sender, 0);
 	for_each_leg(nr, leg_set_all(&log->legs.set))
@@ -144,6 +150,58 @@ static void change_deliver(struct cml *log, struct cml_mem *sender, const struct
 	}
 }
 
+static void yield_note(struct cml *log, struct cml_mem *sender)
+{
+	if (log->cmn->now_ms >= sender->cut_off_until_ms)
+		cmn_journal(log->cmn, log, CMN_LG_WARN, "node %u holds its I/O: %s", sender->nodeid,
+			    sender->is_reserved_out ? "a SCSI reservation excludes it" :
+			    "it does not reach the site that the volume group keeps");
+	sender->cut_off_until_ms = log->cmn->now_ms + LEGS_POLL_MS + CUT_OFF_MS;
+}
+
+/* A failed copy has no error code, and must not replace the reason that the array gave before. */
+static void cause_note(struct legs_failure *failure, enum leg_cause cause)
+{
+	bool is_explained = failure->cause == LEG_CAUSE_NO_SPACE ||
+			    failure->cause == LEG_CAUSE_MEDIUM;
+
+	if (!is_explained || (cause != LEG_CAUSE_UNKNOWN && cause != LEG_CAUSE_REJECTED))
+		failure->cause = cause;
+}
+
+static void report_apply(struct cml *log, struct cml_mem *sender, const struct wire_msg *msg)
+{
+	const struct wire_leg_report *report = &msg->u.leg_report;
+	uint32_t failing = legs_failing(&log->legs.set, legs_states(log), report->legs);
+	struct wire_msg fail = {
+		.sender = msg->sender,
+		.u.leg_change = { .op = WIRE_LEG_FAIL, .legs = report->legs,
+				  .time_s = report->time_s },
+	};
+
+	if (failing)
+		sender->cut_off_until_ms = 0;
+	change_deliver(log, sender, &fail);
+	for_each_leg(nr, failing)
+		cause_note(&log->legs.failure[nr], report->cause[nr]);
+}
+
+static void report_deliver(struct cml *log, struct cml_mem *sender, const struct wire_msg *msg)
+{
+	const struct wire_leg_report *report = &msg->u.leg_report;
+
+	legs_equal_forget(log);
+	if (legs_with_cause(report->cause, report->legs, LEG_CAUSE_UNKNOWN) != report->legs)
+		sender->is_reserved_out =
+			legs_with_cause(report->cause, report->legs, LEG_CAUSE_RESERVATION);
+	if (report->yields)
+		yield_note(log, sender);
+	else if (!domains_report_is_outdated(log->cmn, report))
+		report_apply(log, sender, msg);
+	else if (msg->sender == log->cmn->cfg.nodeid)
+		log->legs.run.member.report_view = 0;
+}
+
 static void commit_deliver(struct cml *log, const struct wire_msg *msg)
 {
 	struct legs_run *run = &log->legs.run;
@@ -169,6 +227,12 @@ void legs_deliver(struct cml *log, const struct wire_msg *msg)
 		change_deliver(log, sender, msg);
 	else if (msg->type == WIRE_LEG_COMMIT)
 		commit_deliver(log, msg);
+	else if (msg->type == WIRE_LEG_REPORT)
+		report_deliver(log, sender, msg);
+	else if (msg->type == WIRE_LEG_POLL)
+		legs_poll_deliver(log, msg);
+	else if (msg->type == WIRE_LEG_TESTED)
+		legs_tested_deliver(log, sender, msg);
 	else
 		sender->leg_ack = msg->u.leg_ack;
 }
@@ -184,7 +248,10 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 		legs_unpin(log);
 		break;
 	case CMN_EV_LEGS_FAILED:
-		legs_error(log, ev->legs);
+		legs_error(log, ev->legs, ev->result);
+		break;
+	case CMN_EV_LEG_DOMAINS:
+		log->legs.domains = *ev->domains;
 		break;
 	case CMN_EV_LEGS_REACHABLE:
 		log->legs.run.member.reachable = ev->legs & leg_set_all(&log->legs.set);

@@ -5,7 +5,10 @@
  *
  *	legs_change.c	the replicated states: deliveries, and what follows from the states
  *	legs_equal.c	whether a copy can leave out the current legs
- *	legs_member.c	every member: reports errors, tells its kernel, acknowledges
+ *	legs_member.c	every member: tells its kernel, acknowledges
+ *	legs_report.c	every member: reports its errors, or yields
+ *	legs_dispute.c	whether other members need the legs that fail here
+ *	legs_poll.c	the test writes that tell so
  *	legs_missed.c	every member: sets its dirty regions out of sync
  *	legs_commit.c	the coordinator: writes the record and commits
  *	legs_return.c	the coordinator: takes legs back
@@ -24,12 +27,18 @@
 
 struct cml_inst;
 struct cml_io;
+struct cml_mem;
+
+#define LEGS_POLL_MS 5000u	/* a node that has yielded asks again this often */
 
 /* Fields named *_view hold the view in which a message was sent that is not delivered yet. */
 struct legs_member {
 	uint32_t errors;	/* written legs on which our I/O has failed */
 	uint32_t refused;	/* of these, reported in vain; tried again at retry_ms */
 	uint64_t retry_ms, report_view;
+	uint8_t cause[LEGS_MAX];	/* of @errors */
+	uint64_t error_ms;	/* when @errors last grew */
+	uint64_t yielded_ms;	/* when we last said that we withhold their report; 0 = never */
 	uint32_t reachable;
 	bool has_witnessed;	/* in this membership of the log */
 	struct kmod_legs pushed;
@@ -37,6 +46,17 @@ struct legs_member {
 	bool has_looked;
 	struct wire_leg_ack acked;
 	uint64_t acked_view;	/* 0 = say it again */
+};
+
+struct legs_tests {
+	uint32_t wanted;	/* legs whose test write has yet to start */
+	int error[LEGS_MAX];	/* of those that have ended while others run */
+	uint64_t asked_view;
+	/* The last LEG_POLL */
+	uint64_t view, since_ms;
+	struct wire_leg_tested own;
+	bool is_partial;	/* some node that runs the mirror could not take part */
+	bool is_awaited;	/* by another log */
 };
 
 struct legs_missed {
@@ -79,6 +99,7 @@ struct legs_run {
 	uint32_t skipped;	/* copies that our own record names as failed */
 	uint32_t unwritable;	/* while we open the log */
 	struct legs_member member;
+	struct legs_tests tests;
 	struct legs_missed missed;
 	struct legs_commit commit;
 	struct legs_return back;
@@ -96,8 +117,16 @@ struct legs_backoff {
 	uint64_t returned_ms, due_ms, delay_ms;
 };
 
+/* For status only. */
+struct legs_failure {
+	enum leg_cause cause;
+	uint32_t count;		/* since the leg was last current */
+};
+
 struct cml_legs {
 	struct leg_set set;
+	struct leg_domains domains;
+	struct legs_failure failure[LEGS_MAX];
 	struct legs_run run;
 	struct legs_open open;
 	struct legs_backoff backoff[LEGS_MAX];
@@ -145,14 +174,44 @@ uint32_t legs_needing_no_copy(const struct cml *log);
 
 /* ---- legs_member.c ---- */
 void legs_member_pump(struct cml *log);
-void legs_error(struct cml *log, uint32_t legs);
-void legs_report(struct cml *log);
 void legs_report_delivered(struct cml *log, uint32_t legs);
 /* Returns whether the witness file is up to date. */
 bool legs_witness(struct cml *log);
 void legs_witness_done(struct cml *log, int result);
 void legs_kernel_start(struct cml *log);
 void legs_kernel_look(struct cml *log, const struct kmod_look *look);
+
+/* ---- legs_report.c ---- */
+/* @error is a negative errno, or 0 if it is not known. */
+void legs_error(struct cml *log, uint32_t legs, int error);
+uint32_t legs_with_cause(const uint8_t cause[LEGS_MAX], uint32_t legs, enum leg_cause wanted);
+void legs_report(struct cml *log);
+bool legs_has_yielded(const struct cml *log);
+
+/* ---- legs_dispute.c ---- */
+struct legs_dispute {
+	uint32_t reserved;	/* legs that fail here with a reservation conflict */
+	uint32_t favored;	/* legs that fail here, in a domain that the VG would rather keep */
+	uint64_t since_ms;	/* an earlier poll does not count */
+	uint64_t yielded_ms;
+};
+
+/* Of the verdicts for several members, the highest counts. */
+enum legs_verdict { LEGS_REPORT, LEGS_WAIT, LEGS_YIELD_SITE, LEGS_YIELD_RESERVED };
+
+/* Starts the polls that it needs. */
+enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute dispute);
+/* The current data legs of @log that share a known domain with one of @other's @other_legs. */
+uint32_t legs_in_domains(const struct cml *log, const struct cml *other, uint32_t other_legs);
+
+/* ---- legs_poll.c ---- */
+uint32_t legs_testable(const struct cml *log);
+void legs_tests_pump(struct cml *log);
+void legs_test_done(struct cml *log, uint32_t nr, int result);
+bool legs_poll_is_valid(const struct cml *log);
+void legs_poll_ask(struct cml *log);
+void legs_poll_deliver(struct cml *log, const struct wire_msg *msg);
+void legs_tested_deliver(struct cml *log, struct cml_mem *sender, const struct wire_msg *msg);
 
 /* ---- legs_missed.c ---- */
 /* No dirty bit of an in-sync region may be cleared. */
@@ -197,7 +256,7 @@ enum legs_io_verdict {
 	LEGS_IO_HELD,		/* until those copies are no longer written */
 	LEGS_IO_DROPPED,
 };
-enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies);
+enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies, int error);
 
 /* ---- legs_table.c ---- */
 /* No kernel of this node runs, or is about to run, with other legs than the present ones. */

@@ -25,6 +25,8 @@ uint32_t legs_io_copies(const struct cml *log, const struct cml_io *io)
 		return leg_bit(0);
 	if (io->kind == CML_IO_SURVEY || io->kind == CML_IO_CHECK)
 		return leg_bit(legs_record_arg_leg(io->arg));
+	if (io->kind == CML_IO_TEST)
+		return leg_bit(io->arg);
 	if (!complete) /* left over from a membership, or a probe before the first */
 		return io->is_write ? io->sent : set->logs;
 	switch (io->kind) {
@@ -52,7 +54,7 @@ uint32_t legs_io_next_read(const struct cml *log, const struct cml_io *io)
 	return left & leg_bit(leg_next(left, 0));
 }
 
-enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies)
+enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies, int error)
 {
 	struct legs_run *run = &log->legs.run;
 	bool is_opening = log->open.step != CML_OPEN_NONE;
@@ -60,7 +62,7 @@ enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies)
 	if (!legs_are_several(log->legs.set.logs))
 		return LEGS_IO_FAILED;
 	if (!is_opening && log->has_tables) /* a joining node already writes its slot */
-		legs_error(log, copies);
+		legs_error(log, copies, legs_are_several(copies) ? 0 : error);
 	if (!legs_can_lose(&log->legs.set, &run->states, copies | run->unwritable))
 		return LEGS_IO_FAILED;
 	if (is_opening) {
@@ -71,5 +73,6 @@ enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies)
 	/* The commit may be waiting for us to release the lock, or to leave. */
 	if (log->log_failed || log->own_drop || log->leave.is_answered)
 		return LEGS_IO_FAILED;
-	return LEGS_IO_HELD;
+	/* After a yield the copies stay, so a coordinator has to hand over. */
+	return legs_has_yielded(log) ? LEGS_IO_FAILED : LEGS_IO_HELD;
 }

@@ -1,24 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* legs_member.c - a member reports its errors, applies each generation, and acknowledges it. */
+/* legs_member.c - a member applies each generation, and acknowledges it. */
 #include "lib/core/cml_int.h"
 
 #define RETRY_MS 1000u
-
-void legs_error(struct cml *log, uint32_t legs)
-{
-	log->legs.run.member.errors |= legs & leg_set_all(&log->legs.set);
-}
-
-void legs_report(struct cml *log)
-{
-	struct legs_member *member = &log->legs.run.member;
-	uint32_t legs = member->errors & legs_states(log)->live;
-
-	if (!(legs & ~member->refused) || member->report_view == log->cmn->view_nr)
-		return;
-	member->report_view = log->cmn->view_nr;
-	legs_change_send(log, WIRE_LEG_FAIL, legs);
-}
 
 void legs_report_delivered(struct cml *log, uint32_t legs)
 {
@@ -81,7 +65,8 @@ void legs_kernel_look(struct cml *log, const struct kmod_look *look)
 	if (!cml_has_legs(log))
 		return;
 	if (log->km.luid == look->luid || (look->ask & CMIRROR_ASK_STOP))
-		legs_error(log, look->failed_legs);
+		for_each_leg(nr, look->failed_legs)
+			legs_error(log, leg_bit(nr), look->leg_error[nr]);
 	if (log->km.luid != look->luid)
 		return;
 	member->has_looked = true;
@@ -159,6 +144,7 @@ void legs_member_pump(struct cml *log)
 		kernel_update(log, retry);
 	if (!cmn_can_serve(log->cmn))
 		return;
+	legs_tests_pump(log);
 	legs_report(log);
 	is_applied = legs_tables_follow(log);
 	legs_missed_pump(log, is_applied);

@@ -15,6 +15,7 @@ static void cut_off_find(const struct cml *log, struct cml_legs_status *status)
 		if (!mem->is_used || log->cmn->now_ms >= mem->cut_off_until_ms)
 			continue;
 		status->cut_off = mem->nodeid;
+		status->is_reserved_out = mem->is_reserved_out;
 		status->is_cut_off |= mem->nodeid == log->cmn->cfg.nodeid;
 	}
 }
@@ -27,6 +28,7 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	*status = (struct cml_legs_status){ .set = legs->set, .refusal_text = "" };
 	if (!cml_has_legs(log))
 		return;
+	status->domains = legs->domains;
 	status->pin = legs_pin_state(log);
 	status->layout = legs->run.promise;
 	status->refusal = legs->refusal;
@@ -46,6 +48,10 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	for_each_leg(nr, legs->set.images & ~states->current)
 		status->missed[nr] = states->untracked & leg_bit(nr) ? log->region_count
 								     : log->oos_count;
+	for_each_leg(nr, leg_set_all(&legs->set) & ~states->current) {
+		status->cause[nr] = legs->failure[nr].cause;
+		status->failures[nr] = legs->failure[nr].count;
+	}
 	for_each_leg(nr, leg_set_all(&legs->set) & ~states->live)
 		status->unreached_by[nr] = legs_unreached_by(log, nr);
 }

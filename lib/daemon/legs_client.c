@@ -128,6 +128,29 @@ int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, struct
 	return call_with_legs(path, "legs-reachable", uuid, legs, 0, err);
 }
 
+static void list_append(char words[WORDS_BYTES], const char *key, const uint32_t list[LEGS_MAX])
+{
+	int len = (int)strlen(words);
+
+	len += snprintf(words + len, WORDS_BYTES - (size_t)len, " %s=\"", key);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		len += snprintf(words + len, WORDS_BYTES - (size_t)len, "%u%c", list[nr],
+				nr + 1 < LEGS_MAX ? ' ' : '"');
+}
+
+int legs_ctl_domains(const char *path, const char *uuid, const struct legs_placement *placement,
+		     struct cm_errmsg *err)
+{
+	struct legs_report ignored;
+	char words[WORDS_BYTES];
+
+	(void)snprintf(words, sizeof(words), "legs-domains preferred=%u",
+		       placement->domains.preferred);
+	list_append(words, "ids", placement->id);
+	list_append(words, "domains", placement->domains.of);
+	return call_for_report(path, words, uuid, 0, &ignored, err);
+}
+
 int legs_ctl_offline(const char *path, const char *uuid, uint32_t legs, uint32_t timeout_ms,
 		     struct cm_errmsg *err)
 {

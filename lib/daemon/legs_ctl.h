@@ -11,6 +11,7 @@
  *	legs-reachable uuid= legs=
  *	legs-offline uuid= legs= timeout_ms=
  *	legs-online uuid= legs= timeout_ms=
+ *	legs-domains uuid= ids="ID ..." domains="DOMAIN ..." [preferred=DOMAIN]
  *	legs-watch [life= after=] timeout_ms=
  *
  * Numbers and masks are decimal. A reply has log=UUID and the keys of legs_report_put(), which
@@ -51,6 +52,12 @@ int legs_report_take(struct legs_report *report, const char *key, const char *va
 int legs_pin_parse(const struct ctl_req *req, const struct leg_set *set, struct cml_pin *pin,
 		   struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The arguments of `legs-domains`. 0, or -EINVAL with @err. */
+int legs_placement_parse(const struct ctl_req *req, struct legs_placement *placement,
+			 struct cm_errmsg *err) CM_MUST_CHECK;
+struct leg_domains legs_placement_map(const struct legs_placement *placement,
+				      const struct leg_set *set);
+
 /*
  * What `preflight` has found, whichever format was requested; these lines also follow an error. To
  * request format 2, pass gen=2 and leg_args= with the text of kabi_legs_print().
@@ -90,6 +97,10 @@ int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* cmirrord keeps the domains across its restarts, for as long as the mirror is active. */
+int legs_ctl_domains(const char *path, const char *uuid, const struct legs_placement *placement,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * These return when the change is committed; a leg that is online may not have returned yet.

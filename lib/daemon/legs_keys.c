@@ -53,10 +53,15 @@ static const struct field report_fields[] = {
 	LIST("legs_since_s", status.states.since_s[0], UINT64_MAX),
 	LIST("legs_missed", status.missed[0], UINT64_MAX),
 	LIST("legs_unreached_by", status.unreached_by[0], UINT32_MAX),
+	LIST("legs_causes", status.cause[0], UINT8_MAX),
+	LIST("legs_failures", status.failures[0], UINT32_MAX),
+	LIST("legs_domains", status.domains.of[0], UINT32_MAX),
+	NUMBER("preferred_domain", status.domains.preferred, UINT32_MAX),
 	NUMBER("is_committed", status.is_committed, 1),
 	NUMBER("commit_waits_for", status.waits_for, UINT32_MAX),
 	NUMBER("cut_off_node", status.cut_off, UINT32_MAX),
 	NUMBER("is_cut_off", status.is_cut_off, 1),
+	NUMBER("is_reserved_out", status.is_reserved_out, 1),
 	NUMBER("needs_table", status.needs_table, 1),
 	NUMBER("write_errors", write_errors, UINT64_MAX),
 	NUMBER("witness_failed", witness_failed, 1),
@@ -84,6 +89,13 @@ static const struct field pin_fields[] = {
 	FIELD(struct cml_pin, "force", force, 1, MASK_MAX, NULL),
 	FIELD(struct cml_pin, "witnesses_complete", witnesses.is_complete, 1, 1, NULL),
 	FIELD(struct cml_pin, "stale_gen", witnesses.stale_gen[0], LEGS_MAX, INT64_MAX / 2, NULL),
+	{ .key = NULL },
+};
+
+static const struct field placement_fields[] = {
+	FIELD(struct legs_placement, "ids", id[0], LEGS_MAX, UINT32_MAX, NULL),
+	FIELD(struct legs_placement, "domains", domains.of[0], LEGS_MAX, UINT32_MAX, NULL),
+	FIELD(struct legs_placement, "preferred", domains.preferred, 1, UINT32_MAX, NULL),
 	{ .key = NULL },
 };
 
@@ -196,6 +208,41 @@ void log_survey_put(struct ctl_conn *conn, const struct log_survey *survey)
 	fields_put(conn, survey_fields, survey, 1);
 }
 
+static int arguments_take(const struct field *fields, void *object, const struct ctl_req *req,
+			  struct cm_errmsg *err)
+{
+	for (unsigned int i = 0; i < req->arg_count; i++) {
+		if (fields_take(fields, object, req->key[i], req->value[i]) >= 0)
+			continue;
+		cm_err_set(err, "%s=%.40s: invalid value", req->key[i], req->value[i]);
+		return -EINVAL;
+	}
+	return 0;
+}
+
+int legs_placement_parse(const struct ctl_req *req, struct legs_placement *placement,
+			 struct cm_errmsg *err)
+{
+	struct legs_placement parsed = { .id = { 0 } };
+	int r = arguments_take(placement_fields, &parsed, req, err);
+
+	if (!r)
+		*placement = parsed;
+	return r;
+}
+
+struct leg_domains legs_placement_map(const struct legs_placement *placement,
+				      const struct leg_set *set)
+{
+	struct leg_domains domains = { .preferred = placement->domains.preferred };
+
+	for_each_leg(nr, set->images)
+		for (uint32_t i = 0; i < LEGS_MAX; i++)
+			if (placement->id[i] == set->id[nr])
+				domains.of[nr] = placement->domains.of[i];
+	return domains;
+}
+
 int legs_pin_parse(const struct ctl_req *req, const struct leg_set *set, struct cml_pin *pin,
 		   struct cm_errmsg *err)
 {
@@ -203,12 +250,8 @@ int legs_pin_parse(const struct ctl_req *req, const struct leg_set *set, struct 
 	bool is_kmod = client && !strcmp(client, "kmod");
 
 	*pin = (struct cml_pin){ .client = is_kmod ? WIRE_CLIENT_KMOD : WIRE_CLIENT_CONNECTOR };
-	for (unsigned int i = 0; i < req->arg_count; i++) {
-		if (fields_take(pin_fields, pin, req->key[i], req->value[i]) >= 0)
-			continue;
-		cm_err_set(err, "%s=%.40s: invalid value", req->key[i], req->value[i]);
+	if (arguments_take(pin_fields, pin, req, err))
 		return -EINVAL;
-	}
 	if (!is_kmod && (!client || strcmp(client, "connector") != 0))
 		cm_err_set(err, "pin needs client=kmod or client=connector");
 	else if (pin->missing & ~leg_set_all(set))

@@ -14,6 +14,7 @@
 
 #include "base/assert.h"
 #include "kmod/uapi/cmirror.h"
+#include "lib/format/legs.h"
 
 #define KMOD_CLAIM_BYTES	(CMIRROR_CLAIM_MAX / 8u)
 
@@ -41,6 +42,7 @@ struct kmod_look {
 	uint64_t flush_id;	/* with CMIRROR_ASK_FLUSHED */
 	int flush_error;
 	uint32_t failed_legs, joined_legs;	/* log format 2 */
+	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
 	struct cmirror_stats stats;
 };
 

@@ -2,6 +2,7 @@
 /* legs.c - see legs.h. */
 #include "lib/format/legs.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "base/hash.h"
@@ -37,6 +38,38 @@ const char *leg_condition_name(enum leg_condition condition)
 #define MASKS_OF(states) { \
 	&(states)->live, &(states)->current, &(states)->joining, &(states)->committed, \
 	&(states)->returned, &(states)->untracked, &(states)->offline, &(states)->diverged }
+
+enum leg_cause leg_cause_of(int error)
+{
+	switch (-error) {
+	case 0:
+		return LEG_CAUSE_UNKNOWN;
+	case EBADE:
+		return LEG_CAUSE_RESERVATION;
+	case ENOSPC:
+		return LEG_CAUSE_NO_SPACE;
+	case ENODATA:
+	case EILSEQ:
+		return LEG_CAUSE_MEDIUM;
+	case EIO:	/* all that dm-multipath says when its last path has failed */
+	case ENOLINK:
+	case ETIMEDOUT:
+	case ENODEV:
+	case ENXIO:
+		return LEG_CAUSE_NO_PATH;
+	default:
+		return LEG_CAUSE_REJECTED;
+	}
+}
+
+const char *leg_cause_name(enum leg_cause cause)
+{
+	static const char *const name[LEG_CAUSE_END] = {
+		"unknown", "no-path", "reservation", "no-space", "medium", "rejected",
+	};
+
+	return name[cause < LEG_CAUSE_END ? cause : LEG_CAUSE_UNKNOWN];
+}
 
 void leg_states_put(const struct leg_states *states, struct buf_wr *wr)
 {

@@ -102,6 +102,27 @@ enum leg_condition {
 enum leg_condition leg_condition(const struct leg_states *states, uint32_t nr);
 const char *leg_condition_name(enum leg_condition condition);
 
+/* Why I/O to a leg has failed. The numbers are part of the protocol. */
+enum leg_cause {
+	LEG_CAUSE_UNKNOWN,
+	LEG_CAUSE_NO_PATH,
+	LEG_CAUSE_RESERVATION,
+	LEG_CAUSE_NO_SPACE,
+	LEG_CAUSE_MEDIUM,
+	LEG_CAUSE_REJECTED,	/* the device responds, and gave none of these reasons */
+	LEG_CAUSE_END
+};
+
+/* @error is the block layer's negative errno, or 0 if that is not known. */
+enum leg_cause leg_cause_of(int error);
+const char *leg_cause_name(enum leg_cause cause);
+
+/* Where the data legs are. A domain's number is the same for all mirrors of one VG. */
+struct leg_domains {
+	uint32_t of[LEGS_MAX];	/* 0 = unknown */
+	uint32_t preferred;	/* the domain to keep when the storage link splits, or 0 */
+};
+
 void leg_states_put(const struct leg_states *states, struct buf_wr *wr);
 void leg_states_get(struct buf_rd *rd, struct leg_states *states);
 /* Are the masks consistent, within @all, and is some leg current? */

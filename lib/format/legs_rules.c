@@ -18,18 +18,25 @@ static void fail(struct leg_states *states, uint32_t legs)
 	states->returned |= legs;
 }
 
+uint32_t legs_failing(const struct leg_set *set, const struct leg_states *states, uint32_t legs)
+{
+	uint32_t logs = legs_complete_logs(set, states);
+
+	/* A failure of the last log is handled as in format 1, beside that of a leg. */
+	if (!(logs & ~legs))
+		legs &= ~logs | set->images;
+	return legs_can_lose(set, states, legs) ? legs & states->live : 0;
+}
+
 /* The legs to which @change applies. */
 static uint32_t affected(const struct leg_set *set, const struct leg_states *states,
 			 const struct wire_leg_change *change)
 {
-	uint32_t legs = change->legs & leg_set_all(set), logs = legs_complete_logs(set, states);
+	uint32_t legs = change->legs & leg_set_all(set);
 
 	switch (change->op) {
 	case WIRE_LEG_FAIL:
-		/* A failure of the last log is handled as in format 1, beside that of a leg. */
-		if (!(logs & ~legs))
-			legs &= ~logs | set->images;
-		return legs_can_lose(set, states, legs) ? legs & states->live : 0;
+		return legs_failing(set, states, legs);
 	case WIRE_LEG_OFFLINE:
 		return legs_can_lose(set, states, legs) ? legs & ~states->offline : 0;
 	case WIRE_LEG_ONLINE:

@@ -23,6 +23,8 @@ static inline uint32_t legs_rebuilding(const struct leg_states *states)
 
 /* Would a current data leg and a complete log copy remain without @legs? */
 bool legs_can_lose(const struct leg_set *set, const struct leg_states *states, uint32_t legs);
+/* The legs that a FAIL of @legs would drop. */
+uint32_t legs_failing(const struct leg_set *set, const struct leg_states *states, uint32_t legs);
 /* Returns whether @change had an effect, and so began a generation. */
 bool legs_apply(const struct leg_set *set, struct leg_states *states,
 		const struct wire_leg_change *change);

@@ -20,6 +20,12 @@ struct cml_pin {
 	struct leg_witnesses witnesses;
 };
 
+/* Domains by leg id, because a change of the mirror may renumber its legs. */
+struct legs_placement {
+	uint32_t id[LEGS_MAX];
+	struct leg_domains domains;
+};
+
 enum cml_pin_state { CML_PIN_NONE, CML_PIN_WAITING, CML_PIN_READY, CML_PIN_REFUSED };
 
 struct cml_legs_status {
@@ -29,6 +35,11 @@ struct cml_legs_status {
 	uint32_t waits_for;		/* a node that the commit waits for, or 0 */
 	uint32_t cut_off;		/* a node that reaches no current leg, or 0 */
 	bool is_cut_off;		/* this node is one */
+	bool is_reserved_out;		/* @cut_off gets reservation conflicts */
+	struct leg_domains domains;
+	/* Of a leg that is not current, as far as this cmirrord has seen it fail: */
+	uint32_t cause[LEGS_MAX];	/* enum leg_cause */
+	uint32_t failures[LEGS_MAX];	/* since it was last current */
 	uint64_t missed[LEGS_MAX];	/* regions still to be copied to the leg */
 	uint32_t unreached_by[LEGS_MAX];	/* of a failed leg: a member that lacks it, or 0 */
 	/* The running dm-log-userspace table is outdated; other nodes' writes may wait for it. */

@@ -2,8 +2,8 @@
 /*
  * wire.h - messages between the cmirrord of a cluster: layout, encode, decode.
  *
- * One group, ordered multicast; every message carries the uuid of its log. Only HELLO, which speaks
- * of a node, carries "".
+ * One group, ordered multicast; every message carries the uuid of its log. Only HELLO and DOMAIN,
+ * which concern no single log, carry "".
  * Little endian, no padding. Header, WIRE_HDR_BYTES before the uuid:
  *
  *	 0 u32 magic "cMwm"     4 u8 version    5 u8 type    6 u8 uuid length (0..128)    7 u8 zero
@@ -32,11 +32,12 @@
 
 #include "base/assert.h"
 #include "base/err.h"
+#include "lib/format/legs.h"
 
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
 #define WIRE_VERSION_MIN	1u
-#define WIRE_VERSION		4u	/* what each has brought: doc/internals/protocol.md */
+#define WIRE_VERSION		5u	/* what each has brought: doc/internals/protocol.md */
 #endif
 #define WIRE_HDR_BYTES		32u
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */
@@ -56,6 +57,7 @@ enum wire_type {
 	WIRE_RESUMED, WIRE_PRESUSPENDED, WIRE_POSTSUSPENDED, WIRE_HEALTH,
 	WIRE_LOG_HEALTH, WIRE_MARKS, WIRE_MARKS_ACK, WIRE_MERGE_KEPT, WIRE_THROTTLE,
 	WIRE_LEG_CHANGE, WIRE_LEG_ACK, WIRE_LEG_COMMIT,
+	WIRE_LEG_REPORT, WIRE_LEG_POLL, WIRE_LEG_TESTED, WIRE_DOMAIN,
 	WIRE_TYPE_END
 };
 
@@ -256,6 +258,29 @@ struct wire_leg_commit {
 	uint64_t gen;
 };
 
+/* I/O to @legs has failed on the sender (doc/internals/sites.md). */
+struct wire_leg_report {
+	bool yields;			/* it holds its I/O; otherwise this is a FAIL */
+	uint16_t legs;
+	uint64_t seen;			/* reports that the sender had counted in this view */
+	uint64_t time_s;
+	uint8_t cause[LEGS_MAX];	/* enum leg_cause, by leg */
+	uint32_t domain[LEGS_MAX];	/* by leg */
+	uint16_t lost, kept;		/* legs whose domains the VG gives up, and relies on */
+};
+
+/* The results so far of the sender's test writes, as masks of legs. LEG_POLL has no body. */
+struct wire_leg_tested {
+	uint64_t poll;		/* sender << 32 | low half of the seq, of the LEG_POLL */
+	uint16_t works, failed;
+	uint16_t reserved;		/* of @failed: with a reservation conflict */
+};
+
+struct wire_domain {
+	uint32_t domain;		/* not 0 */
+	uint32_t lost_ms;		/* it counts as lost for this long; 0 = it has returned */
+};
+
 struct wire_msg {
 	uint8_t version;		/* as decoded; wire_encode() takes that of the type */
 	uint8_t type;			/* enum wire_type */
@@ -292,6 +317,9 @@ struct wire_msg {
 		struct wire_leg_change leg_change;
 		struct wire_leg_ack leg_ack;
 		struct wire_leg_commit leg_commit;
+		struct wire_leg_report leg_report;
+		struct wire_leg_tested leg_tested;
+		struct wire_domain domain;
 	} u;
 	const uint8_t *blob;		/* into the caller's buffer; NULL when blob_bytes is 0 */
 	uint32_t blob_bytes;		/* 0..WIRE_BLOB_MAX */

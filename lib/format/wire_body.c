@@ -575,6 +575,91 @@ static bool leg_commit_ok(const struct wire_msg *msg)
 	return msg->u.leg_commit.gen;
 }
 
+static void leg_report_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	const struct wire_leg_report *report = &msg->u.leg_report;
+
+	wr_u8(wr, report->yields);
+	wr_u16(wr, report->legs);
+	wr_u64(wr, report->seen);
+	wr_u64(wr, report->time_s);
+	wr_bytes(wr, report->cause, LEGS_MAX);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		wr_u32(wr, report->domain[nr]);
+	wr_u16(wr, report->lost);
+	wr_u16(wr, report->kept);
+}
+
+static void leg_report_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	struct wire_leg_report *report = &msg->u.leg_report;
+
+	report->yields = wire_get_bool(rd);
+	report->legs = rd_u16(&rd->rd);
+	report->seen = rd_u64(&rd->rd);
+	report->time_s = rd_u64(&rd->rd);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		report->cause[nr] = rd_u8(&rd->rd);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		report->domain[nr] = rd_u32(&rd->rd);
+	report->lost = rd_u16(&rd->rd);
+	report->kept = rd_u16(&rd->rd);
+}
+
+static bool leg_report_ok(const struct wire_msg *msg)
+{
+	const struct wire_leg_report *report = &msg->u.leg_report;
+	uint32_t named = report->lost | report->kept;
+
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		if (report->cause[nr] >= LEG_CAUSE_END ||
+		    (named & leg_bit(nr) && !report->domain[nr]))
+			return false;
+	return report->legs && (report->legs | named) < leg_bit(LEGS_MAX) &&
+	       !(report->lost & report->kept);
+}
+
+static void leg_tested_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u64(wr, msg->u.leg_tested.poll);
+	wr_u16(wr, msg->u.leg_tested.works);
+	wr_u16(wr, msg->u.leg_tested.failed);
+	wr_u16(wr, msg->u.leg_tested.reserved);
+}
+
+static void leg_tested_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.leg_tested.poll = rd_u64(&rd->rd);
+	msg->u.leg_tested.works = rd_u16(&rd->rd);
+	msg->u.leg_tested.failed = rd_u16(&rd->rd);
+	msg->u.leg_tested.reserved = rd_u16(&rd->rd);
+}
+
+static bool leg_tested_ok(const struct wire_msg *msg)
+{
+	const struct wire_leg_tested *tested = &msg->u.leg_tested;
+
+	return tested->poll && !((tested->works | tested->failed) >> LEGS_MAX) &&
+	       !(tested->works & tested->failed) && !(tested->reserved & ~tested->failed);
+}
+
+static void domain_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u32(wr, msg->u.domain.domain);
+	wr_u32(wr, msg->u.domain.lost_ms);
+}
+
+static void domain_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.domain.domain = rd_u32(&rd->rd);
+	msg->u.domain.lost_ms = rd_u32(&rd->rd);
+}
+
+static bool domain_ok(const struct wire_msg *msg)
+{
+	return msg->u.domain.domain;
+}
+
 #define ROW(number, version, word, fixed, blob_min, blob_max, ok_fn) \
 	[WIRE_##number] = { #number, version, fixed, blob_min, blob_max, false, \
 			    word##_put, word##_get, ok_fn }
@@ -613,6 +698,10 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 	ROW(LEG_CHANGE, 4, leg_change, 27, 0, 0, leg_change_ok),
 	ROW(LEG_ACK, 4, leg_ack, 11, 0, 0, leg_ack_ok),
 	ROW(LEG_COMMIT, 4, leg_commit, 8, 0, 0, leg_commit_ok),
+	ROW(LEG_REPORT, 5, leg_report, 68, 0, 0, leg_report_ok),
+	ROW_EMPTY(LEG_POLL, 5),
+	ROW(LEG_TESTED, 5, leg_tested, 14, 0, 0, leg_tested_ok),
+	[WIRE_DOMAIN] = { "DOMAIN", 5, 8, 0, 0, true, domain_put, domain_get, domain_ok },
 };
 
 const struct wire_body *wire_body(uint32_t type)

@@ -82,6 +82,13 @@ static const struct sample samples[] = {
 			      .u.leg_change = { WIRE_LEG_PROMOTE, 0x102, U64_4, U64_5, 7 } }, 0 },
 	{ "leg_ack.hex", { .type = WIRE_LEG_ACK, .u.leg_ack = { U64_4, 0x102, true } }, 0 },
 	{ "leg_commit.hex", { .type = WIRE_LEG_COMMIT, .u.leg_commit = { U64_4 } }, 0 },
+	{ "leg_report.hex", { .type = WIRE_LEG_REPORT, .u.leg_report = {
+		true, 0x102, U64_4, 7, { [1] = LEG_CAUSE_RESERVATION, [8] = LEG_CAUSE_REJECTED },
+		{ 17, 34 }, 1, 2 } }, 0 },
+	{ "leg_poll.hex", { .type = WIRE_LEG_POLL }, 0 },
+	{ "leg_tested.hex", { .type = WIRE_LEG_TESTED,
+			      .u.leg_tested = { U64_4, 1, 0x102, 2 } }, 0 },
+	{ "domain.hex", { .type = WIRE_DOMAIN, .u.domain = { 17, 1000 } }, 0 },
 };
 
 static struct golden image_read(const struct sample *sample)
@@ -129,7 +136,7 @@ static void test_image(const struct sample *sample)
 	msg.sender = SENDER;
 	msg.view = VIEW;
 	msg.seq = SEQ;
-	if (msg.type != WIRE_HELLO)
+	if (msg.type != WIRE_HELLO && msg.type != WIRE_DOMAIN)
 		snprintf(msg.uuid, sizeof(msg.uuid), "LVM-a1");
 	msg.blob_bytes = (uint32_t)sample->blob_bytes;
 	msg.blob = sample->blob_bytes ? image.bytes + image.len_bytes - sample->blob_bytes : NULL;

@@ -36,7 +36,7 @@ programs() {
 all_one 'build with address, leak and undefined' built address --enable-asan --enable-ubsan
 if cd "$build/sanitize-address/test"; then
 	programs address unit abi
-	ASAN_OPTIONS+=:detect_leaks=0 programs address trace fleet
+	ASAN_OPTIONS+=:detect_leaks=0 programs address trace fleet sites
 	all_one 'inputs of the fuzzers, address' ./fuzz/replay
 	for class in steady crash daemon power partition legs mix rare; do
 		ASAN_OPTIONS+=:detect_leaks=0 all_one "simulator, $class, 20 seeds, address" \

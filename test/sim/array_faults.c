@@ -85,6 +85,9 @@ void array_fault(struct sim *s)
 	case 3:
 		maintain(s, leg);
 		return;
+	case 4:
+		array_reserve(s, leg, (uint32_t)sim_between(s, 1, ALL_NODES));
+		break;
 	default:
 		array_break(s, leg);
 	}

@@ -3,6 +3,7 @@
 #include "test/sim/degraded.h"
 
 #include <errno.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -75,6 +76,13 @@ bool array_fails(const struct sim_node *nd, uint32_t leg, bool is_write)
 	return (is_write ? array->no_writes : array->no_reads) >> nd->nr & 1;
 }
 
+int array_error(const struct sim_node *nd, uint32_t leg)
+{
+	const struct array *array = &nd->s->degraded->array[leg];
+
+	return (array->reserved_out & ~array->no_reads) >> nd->nr & 1 ? -EBADE : -EIO;
+}
+
 uint32_t arrays_writable(const struct sim_node *nd)
 {
 	uint32_t legs = 0;
@@ -95,6 +103,16 @@ void array_lose(struct sim *s, uint32_t leg, uint32_t nodes)
 	array->no_writes |= nodes;
 	array->outages++;
 	array->has_lost_power |= nodes == ALL_NODES && sim_chance(s, 2);
+}
+
+void array_reserve(struct sim *s, uint32_t leg, uint32_t nodes)
+{
+	struct array *array = &s->degraded->array[leg];
+
+	sim_trace(s, NULL, "ARRAY %u is reserved against nodes 0x%x", leg, nodes);
+	array->no_writes |= nodes;
+	array->reserved_out |= nodes;
+	array->outages++;
 }
 
 void array_refuse_writes(struct sim *s, uint32_t leg)
@@ -186,7 +204,7 @@ void arrays_return(struct sim *s, uint32_t legs)
 			sim_leg_cache_lose(s, leg);
 		}
 		sim_trace(s, NULL, "ARRAY %u is back", leg);
-		array->no_reads = array->no_writes = 0;
+		array->no_reads = array->no_writes = array->reserved_out = 0;
 		array->has_lost_power = false;
 	}
 }

@@ -15,6 +15,7 @@ struct array_snapshot;
 
 struct array {
 	uint32_t no_reads, no_writes;	/* nodes that get errors */
+	uint32_t reserved_out;		/* of no_writes: with a reservation conflict */
 	uint32_t outages;		/* identifies the present one */
 	bool has_lost_power;		/* in this outage */
 	bool is_restored;		/* from the snapshot, and not current since */
@@ -73,8 +74,10 @@ void arrays_draw(struct sim *s);
 void arrays_configure(struct sim *s);	/* once the geometry is known */
 uint32_t leg_draw(struct sim *s, uint32_t legs);
 bool array_fails(const struct sim_node *nd, uint32_t leg, bool is_write);
+int array_error(const struct sim_node *nd, uint32_t leg);	/* of a failed write */
 uint32_t arrays_writable(const struct sim_node *nd);
 void array_lose(struct sim *s, uint32_t leg, uint32_t nodes);
+void array_reserve(struct sim *s, uint32_t leg, uint32_t nodes);	/* against these */
 void array_refuse_writes(struct sim *s, uint32_t leg);
 void arrays_return(struct sim *s, uint32_t legs);
 void arrays_return_after(struct sim *s, uint32_t legs, uint64_t delay_us);
@@ -107,6 +110,7 @@ bool scenario_run(struct sim *s);			/* false: the run is over */
 
 /* ---- host_legs.c ---- */
 void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs);
+struct leg_domains host_domains(const struct sim_node *nd);
 void host_witness_store(struct sim_node *nd, const struct leg_record *record);
 void host_marks_fetch(struct sim_node *nd, uint64_t luid);
 void host_legs_observe(struct sim_node *nd);		/* after each step of the core */

@@ -15,6 +15,20 @@ void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs)
 		sim_host_event(nd, &ev);
 }
 
+/* Safety must not depend on these, so in every other random run each cmirrord has its own. */
+struct leg_domains host_domains(const struct sim_node *nd)
+{
+	struct sim *s = nd->s;
+	struct leg_domains domains = { .preferred = (uint32_t)(s->opts.seed % 3) };
+	bool is_wrong = s->degraded && !is_scripted(s) && s->opts.seed % 2;
+
+	for_each_leg(leg, s->set.images)
+		domains.of[leg] = is_wrong ? (uint32_t)sim_rand(s, 4) : 1 + leg % 2;
+	if (is_wrong)
+		domains.preferred = (uint32_t)sim_rand(s, 4);
+	return domains;
+}
+
 static struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
 				void (*fn)(struct sim *, const struct sim_ev *))
 {
@@ -128,7 +142,9 @@ bool host_legs_are(const struct sim_node *nd, uint32_t legs)
 	const struct leg_states *states = &nd->legs.states;
 	uint32_t temporary = legs_rebuilding(states) & leg_set_temporary(&nd->s->set);
 
-	return nd->legs.is_committed && (states->current | temporary) == legs;
+	/* A node that has yielded is still going to report its error. */
+	return nd->legs.is_committed && !nd->legs.is_cut_off &&
+	       (states->current | temporary) == legs;
 }
 
 static enum sim_change change_between(const struct leg_states *old, const struct leg_states *now)

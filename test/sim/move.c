@@ -111,7 +111,8 @@ void move_check_sent(const struct sim_node *nd, const struct wire_msg *msg)
 {
 	bool *has_reported = &nd->s->degraded->has_reported[nd->nr];
 
-	if (msg->type == WIRE_LEG_CHANGE && msg->u.leg_change.op == WIRE_LEG_FAIL)
+	if (msg->type == WIRE_LEG_REPORT || msg->type == WIRE_LEG_POLL ||
+	    (msg->type == WIRE_LEG_CHANGE && msg->u.leg_change.op == WIRE_LEG_FAIL))
 		*has_reported = true;
 	if (msg->type == WIRE_ACK && !*has_reported && is_skipping(nd) &&
 	    nd->log->legs.run.member.errors & legs_needing_no_copy(nd->log))

@@ -41,7 +41,7 @@ static void done_ev(struct sim *s, const struct sim_ev *ev)
 		return;
 	dio_end(d);
 	if (array_fails(nd, d->leg, d->is_write))	/* although it may have landed */
-		d->result = -EIO;
+		d->result = array_error(nd, d->leg);
 	if (d->is_kernel) {
 		kernel_done(nd, d);
 		return;

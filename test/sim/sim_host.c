@@ -467,6 +467,7 @@ static void log_open(struct sim_node *nd, const struct kabi_ctr *ctr)
 	cfg.has_run = s->opts.is_move && !nd->log_gen;
 	nd->log_gen++;
 	cfg.witness = nd->witness;
+	cfg.domains = host_domains(nd);
 	cfg.persist = nd->persist;
 	cfg.persist_is_old = nd->persist_is_old;
 	if (cml_create(&cfg, &nd->log, &err) || cmn_attach(nd->cmn, nd->log))

@@ -124,6 +124,8 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 	look->mode = km->want_mode;
 	look->ask = km->ask;
 	look->failed_legs = km->failed_legs;
+	for_each_leg(leg, m->nd->nr == 1 ? 0 : km->failed_legs)	/* node 2 has an older module */
+		look->leg_error[leg] = array_error(m->nd, leg);
 	look->joined_legs = km->joined_legs;
 	look->stats.held = km->held;
 	look->stats.writes = km->writes;

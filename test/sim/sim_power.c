@@ -38,10 +38,12 @@ static uint16_t release_of(struct sim_node *nd)
 {
 	uint64_t v[] = { nd->nr, nd->daemon_gen };
 
-	if (nd->s->small || nd->s->degraded || nd->s->opts.seed % 4 ||
+	if (nd->s->small || nd->s->opts.seed % 4 ||
 	    cm_hash64(nd->s->opts.seed, v, sizeof(v)) % 2)
 		return WIRE_VERSION;
 	sim_mark(nd->s, MARK_older_daemons);
+	if (nd->s->degraded)
+		return wire_type_version(WIRE_LEG_CHANGE);
 	check_core_disturbed(nd->s);
 	return nd->s->opts.has_admin ? 2 : 1;
 }

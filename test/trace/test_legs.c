@@ -21,7 +21,7 @@
 static const char three_steps[] =
 	TWO_MODULES
 	"cut 1 1\n"
-	IS("ksays 2 1", "2 send LEG_CHANGE")
+	IS("ksays 2 1", "2 send LEG_REPORT")
 	"deliver 2 ...\n"
 	IS("klegs 2", "writes 3, reads 2, keeps marks")
 	IS("states 2", "failed current, waits for 1")

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* trace_legs.c - the commands for a mirror of two legs, each with a log copy; see trace.h. */
+#include <errno.h>
 #include <string.h>
 
 #include "test/trace/trace_int.h"
@@ -83,7 +84,8 @@ static void states_show(struct trace_node *n)
 
 static void kernel_says(struct trace_node *n, uint32_t failed, uint32_t joined)
 {
-	static struct kmod_look look = { .luid = TRACE_LUID, .state = CMIRROR_RUNNING };
+	static struct kmod_look look = { .luid = TRACE_LUID, .state = CMIRROR_RUNNING,
+					 .leg_error = { -EIO, -EIO } };
 
 	look.failed_legs = failed;
 	look.joined_legs = joined;

@@ -70,10 +70,18 @@ static struct wire_msg good_of(uint8_t type)
 		msg.u.leg_change = (struct wire_leg_change){ .op = WIRE_LEG_TICK, .gen = 1 };
 		break;
 	case WIRE_LEG_ACK:
-		msg.u.leg_ack.gen = 1;
-		break;
 	case WIRE_LEG_COMMIT:
-		msg.u.leg_commit.gen = 1;
+		msg.u.leg_ack.gen = 1;	/* the first member of both */
+		break;
+	case WIRE_LEG_REPORT:
+		msg.u.leg_report.legs = 1;
+		break;
+	case WIRE_LEG_TESTED:
+		msg.u.leg_tested.poll = 1;
+		break;
+	case WIRE_DOMAIN:
+		msg.u.domain.domain = 1;
+		memset(msg.uuid, 0, sizeof(msg.uuid));
 		break;
 	case WIRE_THROTTLE:
 		msg.u.throttle = (struct wire_throttle){ .serial = 1, .origin = 1 };

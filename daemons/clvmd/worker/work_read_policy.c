@@ -1,9 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* work_read_policy.c - telling a running mirror which legs this node should read. */
+/* work_read_policy.c - telling a running mirror which legs to read, and which to keep. */
+#include "daemons/clvmd/worker/cmq.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/target.h"
 #include "lib/daemon/conf.h"
+#include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/mirror/leg_placement.h"
+
+static void domains_send(const struct mir *mir)
+{
+	struct legs_placement placement = leg_placement_of(mir);
+	struct cm_errmsg ignored;	/* the monitor repeats it */
+
+	if (placement.id[0])
+		(void)!legs_ctl_domains(CMIRRORD_SOCKET, mir->log_uuid, &placement, &ignored);
+}
 
 void work_read_policy_apply(const struct mir *mir)
 {
@@ -11,6 +23,7 @@ void work_read_policy_apply(const struct mir *mir)
 	struct cm_errmsg err;
 	struct conf conf;
 
+	domains_send(mir);
 	target_status_by_uuid(mir->dm_uuid, &status);
 	if (!status.leg_count || status.leg_count != mir->leg_count)
 		return;

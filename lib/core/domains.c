@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* domains.c - see domains.h. */
+#include "lib/core/cml_int.h"
+
+/* Longer than the other mirrors take to meet the same fault, with the usual path timeouts. */
+#define LOST_MS 300000u
+
+static uint64_t map_get(const struct domain_map *map, uint32_t domain)
+{
+	for (uint32_t i = 0; i < DOMAINS_MAX; i++)
+		if (map->domain[i] == domain)
+			return map->value[i];
+	return 0;
+}
+
+static void map_put(struct domain_map *map, uint32_t domain, uint64_t value)
+{
+	uint32_t at = 0;
+
+	for (uint32_t i = 1; i < DOMAINS_MAX && map->domain[at] != domain; i++)
+		if (map->domain[i] == domain || map->value[i] < map->value[at])
+			at = i;
+	map->domain[at] = domain;
+	map->value[at] = value;
+}
+
+static bool is_lost(const struct cmn *cmn, uint32_t domain)
+{
+	return map_get(&cmn->domains.lost_until_ms, domain) > cmn->now_ms;
+}
+
+static void lost_set(struct cmn *cmn, uint32_t domain, uint32_t lost_ms)
+{
+	map_put(&cmn->domains.lost_until_ms, domain, cmn->now_ms + lost_ms);
+}
+
+static void domain_send(struct cmn *cmn, uint32_t domain, uint64_t lost_ms)
+{
+	struct wire_msg msg = { .type = WIRE_DOMAIN, .u.domain = { domain, (uint32_t)lost_ms } };
+
+	if (domains_are_spoken(cmn))
+		cmn_send(cmn, NULL, &msg);
+}
+
+bool domains_are_spoken(const struct cmn *cmn)
+{
+	return cmn->is_settled && cmn_version(cmn) >= wire_type_version(WIRE_LEG_REPORT);
+}
+
+void domains_view_changed(struct cmn *cmn)
+{
+	cmn->domains = (struct domains){ .lost_until_ms = cmn->domains.lost_until_ms };
+}
+
+/* A cmirrord that has just started knows of no decision. */
+void domains_view_settled(struct cmn *cmn)
+{
+	const struct domain_map *lost = &cmn->domains.lost_until_ms;
+
+	for (uint32_t i = 0; i < DOMAINS_MAX; i++)
+		if (lost->value[i] > cmn->now_ms)
+			domain_send(cmn, lost->domain[i], lost->value[i] - cmn->now_ms);
+}
+
+uint32_t domains_lost(const struct cmn *cmn, const uint32_t domain[LEGS_MAX], uint32_t legs)
+{
+	uint32_t lost = 0;
+
+	for_each_leg(nr, legs)
+		if (is_lost(cmn, domain[nr]))
+			lost |= leg_bit(nr);
+	return lost;
+}
+
+bool domains_report_is_outdated(const struct cmn *cmn, const struct wire_leg_report *report)
+{
+	for_each_leg(nr, report->kept)
+		if (map_get(&cmn->domains.last_report, report->domain[nr]) > report->seen)
+			return true;
+	return false;
+}
+
+static void report_deliver(struct cmn *cmn, const struct wire_leg_report *report)
+{
+	struct domains *domains = &cmn->domains;
+
+	if (domains_report_is_outdated(cmn, report))
+		return;
+	domains->report_count++;
+	/* No member has defended the earlier decision, so this one replaces it. */
+	if (domains_lost(cmn, report->domain, report->kept) == report->kept)
+		for_each_leg(nr, report->kept)
+			lost_set(cmn, report->domain[nr], 0);
+	for_each_leg(nr, report->lost) {
+		map_put(&domains->last_report, report->domain[nr], domains->report_count);
+		lost_set(cmn, report->domain[nr], LOST_MS);
+	}
+}
+
+void domains_deliver(struct cmn *cmn, const struct wire_msg *msg)
+{
+	if (msg->type == WIRE_LEG_REPORT)
+		report_deliver(cmn, &msg->u.leg_report);
+	else if (msg->type == WIRE_DOMAIN)
+		lost_set(cmn, msg->u.domain.domain, msg->u.domain.lost_ms);
+}
+
+void domains_leg_returned(struct cmn *cmn, uint32_t domain)
+{
+	if (!is_lost(cmn, domain))
+		return;
+	lost_set(cmn, domain, 0);
+	domain_send(cmn, domain, 0);
+}

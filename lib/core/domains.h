@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * domains.h - the failure domains that the mirrors of a VG have given up (doc/internals/sites.md).
+ * Every node follows the reports of all logs, including those that it does not run.
+ */
+#ifndef CM_CORE_DOMAINS_H
+#define CM_CORE_DOMAINS_H
+
+#include "lib/core/cmn.h"
+
+#define DOMAINS_MAX 64u		/* part of the protocol */
+
+/* A missing domain has the value 0. When the map is full, the lowest value is replaced. */
+struct domain_map {
+	uint32_t domain[DOMAINS_MAX];
+	uint64_t value[DOMAINS_MAX];
+};
+
+struct domains {
+	/* Replicated: a function of the messages of this view. */
+	uint64_t report_count;
+	struct domain_map last_report;	/* the number of the last that gave up the domain */
+
+	struct domain_map lost_until_ms;	/* decides only what this node sends */
+};
+
+/* All nodes of this view know the messages of the site decision. */
+bool domains_are_spoken(const struct cmn *cmn);
+void domains_view_changed(struct cmn *cmn);
+void domains_view_settled(struct cmn *cmn);
+/* Those of @legs whose entry in @domain counts as lost. */
+uint32_t domains_lost(const struct cmn *cmn, const uint32_t domain[LEGS_MAX], uint32_t legs);
+/* The report relies on a domain that was given up after it was sent. It then has no effect. */
+bool domains_report_is_outdated(const struct cmn *cmn, const struct wire_leg_report *report);
+/* For every message, after its log has had it. */
+void domains_deliver(struct cmn *cmn, const struct wire_msg *msg);
+void domains_leg_returned(struct cmn *cmn, uint32_t domain);
+
+#endif

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * legs_report.c - a member reports its errors, unless other members need those legs.
+ *
+ * Everything here only delays a report. The error stays, and the I/O that met it stays held, so a
+ * wrong domain or preference cannot lose data (doc/internals/sites.md).
+ */
+#include "lib/core/cml_int.h"
+
+#include <string.h>
+
+#define CAUSE_MS 1000u	/* the longest wait for the test write that tells the cause */
+
+void legs_error(struct cml *log, uint32_t legs, int error)
+{
+	struct legs_member *member = &log->legs.run.member;
+	uint32_t added = legs & leg_set_all(&log->legs.set) & ~member->errors;
+
+	if (!added)
+		return;
+	if (!(member->errors & legs_states(log)->live))
+		member->yielded_ms = 0;
+	member->errors |= added;
+	member->error_ms = log->cmn->now_ms;
+	for_each_leg(nr, added)
+		member->cause[nr] = leg_cause_of(error);
+	if (!error)
+		log->legs.run.tests.wanted |= added;
+}
+
+uint32_t legs_with_cause(const uint8_t cause[LEGS_MAX], uint32_t legs, enum leg_cause wanted)
+{
+	uint32_t found = 0;
+
+	for_each_leg(nr, legs)
+		if (cause[nr] == wanted)
+			found |= leg_bit(nr);
+	return found;
+}
+
+/* A domain is given up when the mirror loses its last current leg there. */
+static struct wire_leg_report report_make(const struct cml *log, uint32_t legs, uint32_t failing)
+{
+	struct wire_leg_report report = {
+		.legs = (uint16_t)legs, .seen = log->cmn->domains.report_count,
+		.time_s = log->cmn->time_s,
+	};
+	uint32_t current = legs_states(log)->current & log->legs.set.images;
+	uint32_t kept = legs_in_domains(log, log, current & ~failing);
+
+	memcpy(report.cause, log->legs.run.member.cause, sizeof(report.cause));
+	memcpy(report.domain, log->legs.domains.of, sizeof(report.domain));
+	report.lost = (uint16_t)(legs_in_domains(log, log, current) & ~kept);
+	report.kept = report.lost ? (uint16_t)kept : 0;
+	return report;
+}
+
+/* The legs that the VG would rather keep. An earlier decision outranks the preference. */
+static uint32_t favored(const struct cml *log, const struct wire_leg_report *report)
+{
+	uint32_t legs = report->lost & ~domains_lost(log->cmn, report->domain, report->lost);
+	uint32_t preferred = 0;
+
+	for_each_leg(nr, legs)
+		if (report->domain[nr] == log->legs.domains.preferred)
+			preferred |= leg_bit(nr);
+	return domains_lost(log->cmn, report->domain, report->kept) ? legs : preferred;
+}
+
+/* Admitting a node takes log writes, which no other member could make. */
+static bool blocks_a_join(const struct cml *log)
+{
+	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
+		if (mem->is_used && mem->is_whole && mem->nodeid != log->cmn->cfg.nodeid)
+			return false;
+	return cml_transfer_open(log);
+}
+
+static enum legs_verdict report_judge(struct cml *log, const struct wire_leg_report *report,
+				      uint32_t failing)
+{
+	const struct legs_member *member = &log->legs.run.member;
+	uint32_t reserved = legs_with_cause(member->cause, failing, LEG_CAUSE_RESERVATION);
+
+	if (legs_with_cause(member->cause, failing & legs_testable(log), LEG_CAUSE_UNKNOWN) &&
+	    log->leave.step == CML_LEAVE_NONE && log->cmn->now_ms < member->error_ms + CAUSE_MS)
+		return LEGS_WAIT;
+	if (reserved && blocks_a_join(log))
+		return LEGS_REPORT;
+	return legs_dispute_judge(log, (struct legs_dispute){
+		.reserved = reserved,
+		.favored = favored(log, report),
+		.since_ms = member->error_ms,
+		.yielded_ms = member->yielded_ms,
+	});
+}
+
+/* Giving up its own site settles a dispute in which each side favors the other. */
+static void yield_send(struct cml *log, struct wire_msg *msg, bool gives_up_site)
+{
+	struct legs_member *member = &log->legs.run.member;
+	struct wire_leg_report *report = &msg->u.leg_report;
+	uint16_t winners = (uint16_t)favored(log, report);
+
+	if (member->yielded_ms && log->cmn->now_ms < member->yielded_ms + LEGS_POLL_MS)
+		return;
+	member->yielded_ms = log->cmn->now_ms;
+	report->yields = true;
+	report->lost = gives_up_site ? report->kept : 0;
+	report->kept = gives_up_site ? winners : 0;
+	cmn_send(log->cmn, log, msg);
+}
+
+/* Returns whether it has sent the report. */
+static bool report_try(struct cml *log, uint32_t legs)
+{
+	uint32_t failing = legs_failing(&log->legs.set, legs_states(log), legs);
+	struct wire_msg msg = { .type = WIRE_LEG_REPORT,
+				.u.leg_report = report_make(log, legs, failing) };
+	enum legs_verdict verdict = report_judge(log, &msg.u.leg_report, failing);
+
+	if (verdict == LEGS_REPORT) {
+		cmn_send(log->cmn, log, &msg);
+		return true;
+	}
+	if (log->legs.run.are_equal)	/* a move must learn of the error at once */
+		legs_poll_ask(log);
+	if (verdict != LEGS_WAIT)
+		yield_send(log, &msg, verdict == LEGS_YIELD_SITE);
+	return false;
+}
+
+void legs_report(struct cml *log)
+{
+	struct legs_member *member = &log->legs.run.member;
+	uint32_t legs = member->errors & legs_states(log)->live;
+
+	if (!(legs & ~member->refused) || member->report_view == log->cmn->view_nr)
+		return;
+	if (!domains_are_spoken(log->cmn))
+		legs_change_send(log, WIRE_LEG_FAIL, legs);
+	else if (!report_try(log, legs))
+		return;
+	member->report_view = log->cmn->view_nr;
+	member->yielded_ms = 0;
+}
+
+bool legs_has_yielded(const struct cml *log)
+{
+	const struct legs_member *member = &log->legs.run.member;
+
+	return member->yielded_ms && (member->errors & legs_states(log)->live);
+}
