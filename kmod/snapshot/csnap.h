@@ -104,9 +104,12 @@ struct csnap_store {
 	u64 requests, answers, sends, connections;
 };
 
+/* How a user's size may differ from that of the store. An origin can outgrow its snapshots. */
+enum csnap_fit { CSNAP_FIT_SMALLER = -1, CSNAP_FIT_EXACT, CSNAP_FIT_LARGER };
+
 /* Finds or creates a store. Otherwise returns an ERR_PTR() and sets @reason. */
 struct csnap_store *csnap_store_get(const char *id, u32 chunk_sect, sector_t origin_sect,
-				    char **reason);
+				    enum csnap_fit fit, char **reason);
 void csnap_store_put(struct csnap_store *store);
 void csnap_store_state(struct csnap_store *store, struct csnap_state *state);
 
@@ -139,6 +142,7 @@ struct csnap_target {
 	struct dm_dev *cow;		/* only in a snapshot, like @link and @bios */
 	u32 store_count;
 	struct csnap_store *store[CSNAP_STORES_PER_ORIGIN];
+	sector_t size_sect[CSNAP_STORES_PER_ORIGIN];	/* of each store's snapshot */
 	/* Submits a bio's requests, and continues the bio once all are answered. */
 	void (*ask)(struct csnap_bio *io);
 	void (*proceed)(struct csnap_bio *io);
@@ -155,7 +159,7 @@ struct csnap_target {
 /* @parse fills in the devices, stores and methods. */
 int csnap_target_ctr(struct dm_target *ti, unsigned int argc, char **argv,
 		     int (*parse)(struct csnap_target *target, unsigned int argc, char **argv));
-int csnap_target_add_store(struct csnap_target *target, const char *id, const char *chunk_sect);
+int csnap_target_add_store(struct csnap_target *target, const char *id, char *geometry);
 void csnap_target_dtr(struct dm_target *ti);
 void csnap_target_presuspend(struct dm_target *ti);
 void csnap_target_resume(struct dm_target *ti);

@@ -20,7 +20,8 @@ static int store_claim(struct agent *agent, const struct csnap_attach *args, str
 	struct csnap_store *store;
 	char *reason;
 
-	store = csnap_store_get(args->id, args->chunk_sect, args->origin_sect, &reason);
+	store = csnap_store_get(args->id, args->chunk_sect, args->origin_sect, CSNAP_FIT_LARGER,
+				&reason);
 	if (IS_ERR(store))
 		return PTR_ERR(store);
 	agent->copier = csnap_copier_open(args, lock_file, store);

@@ -11,11 +11,12 @@ struct origin_bio {
 
 struct target_type csnap_origin_reported __ro_after_init;
 
-static bool needs_copy(const struct csnap_store *store, struct bio *bio)
+static bool needs_copy(const struct csnap_target *target, u32 i, struct bio *bio)
 {
+	const struct csnap_store *store = target->store[i];
 	u64 chunk = bio->bi_iter.bi_sector >> store->chunk_shift;
 
-	return !READ_ONCE(store->is_invalid) &&
+	return bio->bi_iter.bi_sector < target->size_sect[i] && !READ_ONCE(store->is_invalid) &&
 	       !csnap_cache_is_preserved(&store->cache, chunk, csnap_chunk_count(store, bio));
 }
 
@@ -26,7 +27,7 @@ static void origin_ask(struct csnap_bio *io)
 	u32 i;
 
 	for (i = 0; i < target->store_count; i++)
-		if (needs_copy(target->store[i], io->bio))
+		if (needs_copy(target, i, io->bio))
 			csnap_request_submit(target->store[i], &request[i], io, CSNAP_PRESERVE);
 }
 
@@ -49,8 +50,13 @@ static void first_write(struct csnap_target *target, struct bio *bio)
 		bio_wouldblock_error(bio);
 		return;
 	}
-	for (i = 0; i < target->store_count; i++)
+	for (i = 0; i < target->store_count; i++) {
+		sector_t start = bio->bi_iter.bi_sector, end = target->size_sect[i];
+
 		csnap_bio_limit(bio, target->store[i], CSNAP_RANGE_MAX);
+		if (start < end && end < bio_end_sector(bio))
+			dm_accept_partial_bio(bio, end - start);
+	}
 	bio->bi_opf &= ~REQ_POLLED;
 	write->io.target = target;
 	write->io.bio = bio;
@@ -66,7 +72,7 @@ static int origin_map(struct dm_target *ti, struct bio *bio)
 	if (bio_op(bio) == REQ_OP_READ || !bio_sectors(bio))
 		return DM_MAPIO_REMAPPED;
 	for (i = 0; i < target->store_count; i++) {
-		if (needs_copy(target->store[i], bio)) {
+		if (needs_copy(target, i, bio)) {
 			first_write(target, bio);
 			return DM_MAPIO_SUBMITTED;
 		}
@@ -116,7 +122,7 @@ static void origin_status(struct dm_target *ti, status_type_t type, unsigned int
 
 struct target_type csnap_origin_type = {
 	.name = "csnap-origin",
-	.version = { 1, 0, 0 },
+	.version = { 1, 1, 0 },
 	.features = DM_TARGET_SINGLETON | DM_TARGET_NOWAIT,
 	.module = THIS_MODULE,
 	.ctr = origin_ctr,

@@ -64,8 +64,14 @@ static struct csnap_store *store_find(const char *id)
 	return NULL;
 }
 
+static bool size_fits(const struct csnap_store *store, sector_t size, enum csnap_fit fit)
+{
+	return size == store->origin_sect ||
+	       fit == (size < store->origin_sect ? CSNAP_FIT_SMALLER : CSNAP_FIT_LARGER);
+}
+
 struct csnap_store *csnap_store_get(const char *id, u32 chunk_sect, sector_t origin_sect,
-				    char **reason)
+				    enum csnap_fit fit, char **reason)
 {
 	struct csnap_store *store;
 	unsigned int noio;
@@ -81,7 +87,7 @@ struct csnap_store *csnap_store_get(const char *id, u32 chunk_sect, sector_t ori
 	if (!store) {
 		*reason = "Cannot allocate the store";
 		store = ERR_PTR(-ENOMEM);
-	} else if (store->chunk_shift != ilog2(chunk_sect) || store->origin_sect != origin_sect) {
+	} else if (store->chunk_shift != ilog2(chunk_sect) || !size_fits(store, origin_sect, fit)) {
 		*reason = "The store is in use with another chunk size or origin size";
 		store = ERR_PTR(-EINVAL);
 	} else {

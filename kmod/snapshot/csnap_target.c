@@ -100,14 +100,23 @@ void csnap_target_resume(struct dm_target *ti)
 
 /* ---- construction ---- */
 
-int csnap_target_add_store(struct csnap_target *target, const char *id, const char *chunk_sect)
+/* @geometry is the chunk size. An origin can append ":" and the size of the snapshot. */
+int csnap_target_add_store(struct csnap_target *target, const char *id, char *geometry)
 {
+	const char *chunk_sect = strsep(&geometry, ":");
+	enum csnap_fit fit = geometry || target->cow ? CSNAP_FIT_SMALLER : CSNAP_FIT_EXACT;
 	struct dm_target *ti = target->ti;
+	u64 size_sect = ti->len;
 	struct csnap_store *store;
 	u32 sectors, i;
 
 	if (kstrtou32(chunk_sect, 10, &sectors)) {
 		ti->error = "The chunk size is not a number";
+		return -EINVAL;
+	}
+	if (geometry &&
+	    (target->cow || kstrtou64(geometry, 10, &size_sect) || size_sect > ti->len)) {
+		ti->error = "Invalid snapshot size";
 		return -EINVAL;
 	}
 	for (i = 0; i < target->store_count; i++) {
@@ -116,9 +125,10 @@ int csnap_target_add_store(struct csnap_target *target, const char *id, const ch
 			return -EINVAL;
 		}
 	}
-	store = csnap_store_get(id, sectors, ti->len, &ti->error);
+	store = csnap_store_get(id, sectors, size_sect, fit, &ti->error);
 	if (IS_ERR(store))
 		return PTR_ERR(store);
+	target->size_sect[target->store_count] = size_sect;
 	target->store[target->store_count++] = store;
 	return 0;
 }
@@ -185,8 +195,11 @@ static void table_emit(const struct csnap_target *target, char *result, unsigned
 		return;
 	}
 	DMEMIT("csnap-origin %s %u", target->origin->name, target->store_count);
-	for (i = 0; i < target->store_count; i++)
+	for (i = 0; i < target->store_count; i++) {
 		DMEMIT(" %s %u", target->store[i]->id, 1u << target->store[i]->chunk_shift);
+		if (target->size_sect[i] != target->ti->len)
+			DMEMIT(":%llu", target->size_sect[i]);
+	}
 }
 
 static void stats_emit(const struct csnap_target *target, char *result, unsigned int maxlen)

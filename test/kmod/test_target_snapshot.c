@@ -93,10 +93,11 @@ static void bad_tables(void)
 	static const char *const origins[] = {
 		"", REAL, REAL " 1", REAL " x", REAL " 1 b 8 c 8", REAL " 2147483648",
 		REAL " 1 b 4", REAL " 1 b 24", REAL " 1 b 2048", REAL " 1 b x", REAL " 2 b 8 b 8",
-		REAL " 1 a 16", "/dev/none 0",
+		REAL " 1 a 16", "/dev/none 0", REAL " 1 a 8:", REAL " 1 a 8:0", REAL " 1 a 8:x",
+		REAL " 1 b 8:999999999",
 	}, *const snapshots[] = {
 		REAL " " COW " P 8", REAL " " COW " N 8 a", REAL " " REAL " P 8 a",
-		REAL " /dev/none P 8 a",
+		REAL " /dev/none P 8 a", REAL " " COW " P 8:8 a",
 	};
 	char line[256];
 
