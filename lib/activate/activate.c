@@ -74,7 +74,8 @@ static int table_load(struct act *act, uint32_t gen, enum mir_client client, str
 
 int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
 {
-	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid };
+	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid,
+				       .has_minor = act->mir->has_minor, .minor = act->mir->minor };
 	int r = act->mir->snapshot_count ? data_layer_create(act->mir, err) :
 					   dmdev_create_empty(&create, err);
 

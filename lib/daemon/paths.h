@@ -30,6 +30,8 @@
 /* Exists while clvmd runs the LV with this dm uuid as an origin. */
 #define CLVMD_ORIGIN_SUFFIX	".snapshots"
 #define CLVMD_ORIGIN_FORMAT	CM_RUN_DIR "/clvmd/%.68s" CLVMD_ORIGIN_SUFFIX
+#define CLVMD_ORIGIN_MERGE	"merge"		/* in there, while a merge runs */
+#define CLVMD_LOCAL_STORES	CM_RUN_DIR "/local-stores"	/* lib/activate/local_store.h */
 #define CLVMD_SOCKET		CM_RUN_DIR "/clvmd.sock"
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"

@@ -163,6 +163,21 @@ out:
 	return r;
 }
 
+bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES])
+{
+	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
+	char *type = NULL, *line = NULL;
+	uint64_t start, len;
+	bool has_line;
+
+	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt))
+		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &line);
+	has_line = line && snprintf(params, DMDEV_PARAMS_BYTES, "%s", line) > 0;
+	if (dmt)
+		dm_task_destroy(dmt);
+	return has_line;
+}
+
 static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *write_errors)
 {
 	struct dm_pool *mem = dm_pool_create("status", 512);
@@ -271,15 +286,25 @@ static bool targets_add(struct dm_task *dmt, const struct dmdev_target *target, 
 	return true;
 }
 
+static uint16_t create_flags(const struct dmdev_create *c)
+{
+	return udev_flags(c->is_hidden) | (c->is_snapshot ? DM_UDEV_LOW_PRIORITY_FLAG : 0);
+}
+
+/* The library replaces the major number with that of device-mapper. */
+static bool identity_set(struct dm_task *dmt, const struct dmdev_create *c)
+{
+	return dm_task_set_name(dmt, c->dm_name) &&
+	       (!c->has_minor || dm_task_set_major_minor(dmt, 1, (int)c->minor, 1));
+}
+
 static struct dm_task *create_task(const struct dmdev_create *c)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, c->dm_uuid);
-	uint16_t priority = c->is_snapshot ? DM_UDEV_LOW_PRIORITY_FLAG : 0;
 
 	if (!dmt)
 		return NULL;
-	if (!dm_task_set_name(dmt, c->dm_name) ||
-	    !dm_task_set_cookie(dmt, c->cookie, udev_flags(c->is_hidden) | priority) ||
+	if (!identity_set(dmt, c) || !dm_task_set_cookie(dmt, c->cookie, create_flags(c)) ||
 	    (c->is_read_only && !dm_task_set_ro(dmt)) ||
 	    !targets_add(dmt, c->target, c->target_count)) {
 		dm_task_destroy(dmt);
@@ -312,7 +337,7 @@ int dmdev_create(const struct dmdev_create *create, struct mir_dev *dev, struct 
 int dmdev_create_empty(const struct dmdev_create *create, struct cm_errmsg *err)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, create->dm_uuid);
-	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) && dm_task_run(dmt);
+	bool is_done = dmt && identity_set(dmt, create) && dm_task_run(dmt);
 
 	if (dmt)
 		dm_task_destroy(dmt);
@@ -325,7 +350,7 @@ int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev, struct c
 	struct dm_task *dmt = dm_task_create(DM_DEVICE_RESUME);
 	struct dm_info got;
 	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) &&
-		       dm_task_set_cookie(dmt, create->cookie, udev_flags(create->is_hidden)) &&
+		       dm_task_set_cookie(dmt, create->cookie, create_flags(create)) &&
 		       dm_task_run(dmt) && dm_task_get_info(dmt, &got);
 
 	if (dmt)
@@ -486,14 +511,21 @@ int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg 
 	return r;
 }
 
-bool dmdev_has_target(const char *type)
+bool dmdev_has_target_version(const char *type, uint32_t major, uint32_t minor)
 {
 	struct dm_task *dmt = dm_task_create(DM_DEVICE_GET_TARGET_VERSION);
 	bool is_known = dmt && dm_task_set_name(dmt, type) && dm_task_run(dmt);
+	const uint32_t *version = is_known ? dm_task_get_versions(dmt)->version : NULL;
 
+	is_known = version && (version[0] == major ? version[1] >= minor : version[0] > major);
 	if (dmt)
 		dm_task_destroy(dmt);
 	return is_known;
+}
+
+bool dmdev_has_target(const char *type)
+{
+	return dmdev_has_target_version(type, 0, 0);
 }
 
 int dmdev_udev_has_room(struct cm_errmsg *err)

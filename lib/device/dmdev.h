@@ -49,6 +49,9 @@ int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMD
 int dmdev_table(const char *dm_uuid, char type[32], char params[DMDEV_PARAMS_BYTES],
 		uint64_t *len_sect, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The status line of the first target. It waits for no I/O. */
+bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES]);
+
 enum dmdev_legs { DMDEV_LEGS_GOOD, DMDEV_LEGS_READ_ERROR, DMDEV_LEGS_BAD };
 
 /*
@@ -80,6 +83,8 @@ struct dmdev_create {
 	bool is_hidden;		/* a part: /dev/mapper only, no scanning rules */
 	bool is_snapshot;	/* links such as /dev/disk/by-uuid stay with the origin */
 	bool is_read_only;
+	bool has_minor;
+	uint32_t minor;
 	uint32_t target_count;
 	const struct dmdev_target *target;
 	uint32_t *cookie; /* udev cookie shared by a group of calls, 0 at first; wait with
@@ -127,6 +132,8 @@ int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg 
 
 /* Does the kernel have this target? It loads the module if it can. */
 bool dmdev_has_target(const char *type);
+/* In this version or a later one? */
+bool dmdev_has_target_version(const char *type, uint32_t major, uint32_t minor);
 
 /*
  * To be asked before a device is made: udev answers for none, and everybody who waits for it hangs,

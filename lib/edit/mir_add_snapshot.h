@@ -14,4 +14,8 @@ int mir_edit_snapshot(const char *text, const char *vg_name, const char *origin,
 		      const char *name, uint32_t chunk_sect, char **out,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Flags the snapshot @name as merging, which LVM does only with device-mapper. Also -EPERM. */
+int mir_edit_merge(const char *text, const char *vg_name, const char *origin, const char *name,
+		   char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

@@ -68,7 +68,8 @@ static int wrap(struct mir_edit *e, const void *arg)
 	const uint32_t *region_sect = arg;
 	int r;
 
-	if (!e->mir->is_plain || !e->mir->is_visible || mir_src_is_in_use(&e->src, lv->key)) {
+	if (!e->mir->is_plain || !e->mir->is_visible ||
+	    (!e->mir->snapshot_count && mir_src_is_in_use(&e->src, lv->key))) {
 		cm_err_set(e->src.err, "%s/%s is %s", e->src.vg_name, lv->key,
 			   e->mir->is_plain ? "used by another logical volume" : "already a "
 										 "mirror");

@@ -31,7 +31,7 @@
 #define MIR_NEW_COW		"_newcow_"
 #define MIR_TAG_INVALID		"cmirror_invalid"	/* on a snapshot */
 #define MIR_STORE_LAYER		"cmcow"	/* in the dm uuid of VG-SNAPSHOT-cow */
-#define MIR_SNAPSHOTS_MAX	16u
+#define MIR_SNAPSHOTS_MAX	256u
 #define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
 #define MIR_DM_NAME_BYTES	128u
 #define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
@@ -72,6 +72,8 @@ struct mir_sub {
 struct mir_snapshot {
 	const char *dm_name, *dm_uuid;
 	uint32_t chunk_sect;
+	uint64_t len_sect;	/* of the origin when it was taken */
+	int64_t read_ahead_sect;
 	bool is_read_only;
 	bool is_marked_invalid;
 	struct mir_sub store;	/* the snapshot LV's own extents, as its -cow device */
@@ -89,6 +91,8 @@ struct mir {
 	bool is_read_only;
 	bool is_visible;
 	int64_t read_ahead_sect;	/* -1: as the kernel has it */
+	bool has_minor;			/* lvchange --persistent y */
+	uint32_t minor;
 	bool may_autoactivate;		/* neither the LV nor the VG says NOAUTOACTIVATE */
 	uint32_t tag_count;		/* of the LV and of the VG together */
 	const char **tag;
@@ -112,7 +116,8 @@ struct mir {
 	bool is_plain;			/* no mirror, but linear or striped itself: `self` */
 	struct mir_sub self;
 	uint32_t snapshot_count;
-	struct mir_snapshot snapshot[MIR_SNAPSHOTS_MAX];
+	struct mir_snapshot *snapshot;
+	const struct mir_snapshot *merging;	/* one of them, or NULL */
 	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
 	 * are they wanted. */
 	uint32_t stray_count;
@@ -129,7 +134,7 @@ struct mir {
  * Returns 0 and *out (mir_free()), or with one line in @err:
  *   -ENOENT    no such VG in the text, or no such LV in the VG
  *   -EBADMSG   the text is no metadata, or contradicts itself: names the field
- *   -ENOTSUP   not a mirror, or one of a shape we do not activate (merging origin, ...)
+ *   -ENOTSUP   not a mirror, or one of a shape we do not activate
  *   -ENOMEM
  */
 int mir_from_text(const char *text, const char *vg_name, const char *lv_name, struct mir **out,

@@ -19,21 +19,27 @@ static const char *with_layer(struct mir_src *src, const char *base, const char 
 static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 			 struct mir_snapshot *snapshot)
 {
-	const char *name = dm_config_find_str(seg->child, "cow_store", "");
+	const char *name = dm_config_find_str(seg->child, "merging_store",
+					      dm_config_find_str(seg->child, "cow_store", ""));
 	struct mir_sub *store = &snapshot->store;
-	uint64_t chunk_sect;
+	uint64_t chunk_sect, extents;
 	int r = mir_src_u64(src, seg, "chunk_size", &chunk_sect);
 
+	if (!r)
+		r = mir_src_u64(src, seg, "extent_count", &extents);
 	if (!r)
 		r = mir_src_sub(src, name, store);
 	if (r)
 		return r;
-	if (!chunk_sect || chunk_sect > UINT32_MAX) {
-		cm_err_set(src->err, "%s/%s: chunk size in the metadata is out of range",
+	if (!chunk_sect || chunk_sect > UINT32_MAX || !extents ||
+	    extents > (UINT64_MAX >> 20) / src->extent_sect) {
+		cm_err_set(src->err, "%s/%s: size or chunk size in the metadata is out of range",
 			   src->vg_name, name);
 		return -EBADMSG;
 	}
 	snapshot->chunk_sect = (uint32_t)chunk_sect;
+	snapshot->len_sect = extents * src->extent_sect;
+	snapshot->read_ahead_sect = mir_src_read_ahead(mir_src_lv(src, name));
 	snapshot->dm_name = store->dm_name;
 	snapshot->dm_uuid = store->dm_uuid;
 	snapshot->is_read_only = store->is_read_only;
@@ -43,6 +49,18 @@ static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 	store->dm_name = with_layer(src, snapshot->dm_name, "cow");
 	store->dm_uuid = with_layer(src, snapshot->dm_uuid, MIR_STORE_LAYER);
 	return store->dm_name && store->dm_uuid ? 0 : -ENOMEM;
+}
+
+static int snapshot_add(struct mir_src *src, const struct dm_config_node *seg, struct mir *mir)
+{
+	if (!mir->snapshot)
+		mir->snapshot = dm_pool_alloc(src->mem, MIR_SNAPSHOTS_MAX * sizeof(*mir->snapshot));
+	if (!mir->snapshot)
+		return -ENOMEM;
+	memset(&mir->snapshot[mir->snapshot_count], 0, sizeof(*mir->snapshot));
+	if (dm_config_find_node(seg->child, "merging_store"))
+		mir->merging = &mir->snapshot[mir->snapshot_count];
+	return snapshot_fill(src, seg, &mir->snapshot[mir->snapshot_count++]);
 }
 
 int mir_src_snapshots(struct mir_src *src, struct mir *mir)
@@ -55,18 +73,14 @@ int mir_src_snapshots(struct mir_src *src, struct mir *mir)
 		if (!seg || strcmp(dm_config_find_str(seg->child, "origin", ""), mir->lv_name))
 			continue;
 		r = -ENOTSUP;
-		if (dm_config_find_node(seg->child, "merging_store"))
-			cm_err_set(src->err, "a snapshot is being merged into %s/%s: activate it "
-				   "exclusively until that has finished", src->vg_name,
-				   mir->lv_name);
-		else if (strcmp(dm_config_find_str(seg->child, "type", ""), "snapshot"))
+		if (strcmp(dm_config_find_str(seg->child, "type", ""), "snapshot"))
 			cm_err_set(src->err, "%s/%s is part of %s", src->vg_name, mir->lv_name,
 				   lv->key);
 		else if (mir->snapshot_count == MIR_SNAPSHOTS_MAX)
-			cm_err_set(src->err, "%s/%s can have at most %u snapshots in shared mode",
+			cm_err_set(src->err, "%s/%s can have at most %u snapshots",
 				   src->vg_name, mir->lv_name, MIR_SNAPSHOTS_MAX);
 		else
-			r = snapshot_fill(src, seg, &mir->snapshot[mir->snapshot_count++]);
+			r = snapshot_add(src, seg, mir);
 	}
 	return r;
 }

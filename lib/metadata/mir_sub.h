@@ -41,6 +41,8 @@ bool mir_src_has_word(const struct dm_config_node *node, const char *key, const 
 /* WRITE in status; in a shared VG LVM writes WRITE_LOCKED in flags instead, to keep old versions
  * out. */
 bool mir_src_is_writable(const struct dm_config_node *lv);
+/* In sectors; -1 if the kernel chooses. */
+int64_t mir_src_read_ahead(const struct dm_config_node *lv);
 /* Does a segment of any LV name @lv_name: as its origin, its store, a part? */
 bool mir_src_is_in_use(const struct mir_src *src, const char *lv_name);
 

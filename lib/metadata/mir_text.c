@@ -136,7 +136,7 @@ void mir_free(struct mir *mir)
 }
 
 /* LVM writes nothing for "auto", and -1 for none. */
-static int64_t read_ahead(const struct dm_config_node *lv)
+int64_t mir_src_read_ahead(const struct dm_config_node *lv)
 {
 	int64_t sect;
 
@@ -170,7 +170,9 @@ static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, s
 		return r;
 	mir->is_read_only = !mir_src_is_writable(lv);
 	mir->is_visible = mir_src_has_word(lv, "status", "VISIBLE");
-	mir->read_ahead_sect = read_ahead(lv);
+	mir->read_ahead_sect = mir_src_read_ahead(lv);
+	mir->has_minor = mir_src_has_word(lv, "status", "FIXED_MINOR");
+	mir->minor = (uint32_t)dm_config_find_int(lv->child, "minor", 0);
 	mir->may_autoactivate = !mir_src_has_word(lv, "flags", "NOAUTOACTIVATE") &&
 				!mir_src_has_word(src->vg, "flags", "NOAUTOACTIVATE");
 	return 0;

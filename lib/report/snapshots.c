@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/activate/local_store.h"
 #include "lib/format/snap_size.h"
 #include "lib/report/report_int.h"
 
@@ -28,6 +29,7 @@ unsigned int report_snapshot_fill_level(const struct report_snapshot *snapshot)
 	uint64_t origin_sect = snapshot->size_bytes / 512;
 
 	if (percent < CSNAPD_WARN_PERCENT || snapshot->cause != SNAP_CAUSE_NONE ||
+	    snapshot->is_merging ||
 	    snapshot->store_bytes / 512 >= snap_full_store_sect(chunk_sect, origin_sect))
 		return 0;
 	return percent < LEVEL_MAX ? percent - percent % LEVEL_STEP : LEVEL_MAX;
@@ -88,6 +90,36 @@ void report_snapshot_fill(struct report_snapshot *snapshot, const struct csnapd_
 	health_set(snapshot, status);
 }
 
+void report_snapshot_fill_local(struct report_snapshot *snapshot, const struct local_store *store)
+{
+	const char *problem = "";
+
+	*snapshot = (struct report_snapshot){
+		.size_bytes = store->size_sect * 512, .chunk_bytes = store->chunk_sect * 512ULL,
+		.store_bytes = store->store_sect * 512, .used_bytes = store->used_sect * 512,
+		.is_local = true, .is_merging = store->is_merging,
+		.has_merge_failed = store->has_merge_failed,
+	};
+	if (store->chunk_sect)
+		snapshot->exceptions = (store->used_sect - store->metadata_sect) /
+				       store->chunk_sect;
+	report_text(snapshot->uuid, sizeof(snapshot->uuid), store->dm_uuid);
+	name_set(snapshot->name, store->vg, store->lv);
+	name_set(snapshot->origin, store->vg, store->origin);
+	if (store->is_invalid) {
+		snapshot->health = SNAPSHOT_HEALTH_INVALID;
+		snapshot->cause = SNAP_CAUSE_HEADER_FLAG;
+		problem = "its store is full or has failed";
+	} else if (store->is_held || store->has_merge_failed) {
+		snapshot->health = SNAPSHOT_HEALTH_STORE_FAILED;
+		problem = store->has_merge_failed ? "its merge has stopped until a new activation" :
+			  store->is_merging ? "its merge waits for the store" : "its store fails";
+	} else if (report_snapshot_fill_level(snapshot)) {
+		snapshot->health = SNAPSHOT_HEALTH_FILLING;
+	}
+	report_text(snapshot->problem, sizeof(snapshot->problem), problem);
+}
+
 const struct report_snapshot *report_snapshot_find(const struct report *report, const char *uuid)
 {
 	REPORT_EACH_SNAPSHOT(snapshot, report)
@@ -129,8 +161,8 @@ bool report_snapshot_advice(const struct report_snapshot *snapshot, struct advic
 		return true;
 	case SNAPSHOT_HEALTH_STORE_FAILED:
 		FORMAT(advice->text, "%s; writes to %s may wait", problem, origin);
-		FORMAT(advice->remedy, "restore the paths to the PVs of %s; see journalctl -u "
-		       "csnapd", name);
+		FORMAT(advice->remedy, "restore the paths to the PVs of %s; see journalctl -u %s",
+		       name, snapshot->is_local ? "clvmd" : "csnapd");
 		return true;
 	case SNAPSHOT_HEALTH_INVALID:
 		FORMAT(advice->text, "the snapshot is invalid: %s", problem);

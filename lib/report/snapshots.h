@@ -32,6 +32,8 @@ struct report_snapshot {
 	/* On this node. */
 	uint32_t port;
 	uint64_t memory_bytes, requests, copies, commits;
+	bool is_local, is_merging;	/* dm-snapshot runs it, so it has no server */
+	bool has_merge_failed;
 };
 
 #define REPORT_EACH_SNAPSHOT(snapshot_, report) \
@@ -48,6 +50,8 @@ int report_snapshots_read(struct report *report, const char *run_dir, int timeou
 /* ---- pure ---- */
 
 void report_snapshot_fill(struct report_snapshot *snapshot, const struct csnapd_status *status);
+struct local_store;
+void report_snapshot_fill_local(struct report_snapshot *snapshot, const struct local_store *store);
 const struct report_snapshot *report_snapshot_find(const struct report *report, const char *uuid);
 /* 0 to 100, rounded down to hundredths. */
 double report_snapshot_percent(const struct report_snapshot *snapshot);

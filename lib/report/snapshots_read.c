@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* snapshots_read.c - get the snapshots from csnapd, or from its records. */
+/* snapshots_read.c - get the snapshots from csnapd or its records, and from dm-snapshot. */
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>
@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/local_store.h"
 #include "lib/report/report_int.h"
 #include "lib/report/snapshots.h"
 
@@ -16,26 +17,42 @@ struct collector {
 	int result;
 };
 
-static void collect(void *ctx, const struct csnapd_status *status)
+static void snapshot_add(struct collector *collector, const struct report_snapshot *snapshot)
 {
-	struct collector *collector = ctx;
 	struct report *report = collector->report;
-	struct report_snapshot snapshot, *all;
+	struct report_snapshot *all;
 
-	report_snapshot_fill(&snapshot, status);
-	if (report_snapshot_find(report, snapshot.uuid))
+	if (report_snapshot_find(report, snapshot->uuid))
 		return;
-	if (collector->failure) {
-		snapshot.health = SNAPSHOT_HEALTH_UNKNOWN;
-		report_text(snapshot.problem, sizeof(snapshot.problem), collector->failure);
-	}
 	all = reallocarray(report->snapshot, report->snapshot_count + 1, sizeof(*all));
 	if (!all) {
 		collector->result = -ENOMEM;
 		return;
 	}
-	all[report->snapshot_count++] = snapshot;
+	all[report->snapshot_count++] = *snapshot;
 	report->snapshot = all;
+}
+
+static void collect(void *ctx, const struct csnapd_status *status)
+{
+	struct collector *collector = ctx;
+	struct report_snapshot snapshot;
+
+	report_snapshot_fill(&snapshot, status);
+	if (collector->failure) {
+		snapshot.health = SNAPSHOT_HEALTH_UNKNOWN;
+		report_text(snapshot.problem, sizeof(snapshot.problem), collector->failure);
+	}
+	snapshot_add(collector, &snapshot);
+}
+
+static void local_collect(void *collector, struct local_store *store)
+{
+	struct report_snapshot snapshot;
+
+	local_store_read_status(store);
+	report_snapshot_fill_local(&snapshot, store);
+	snapshot_add(collector, &snapshot);
 }
 
 static void record_collect(struct collector *collector, const char *dir, const char *id)
@@ -95,6 +112,8 @@ int report_snapshots_read(struct report *report, const char *run_dir, int timeou
 		(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CSNAPD_RECORD_DIR));
 		records_collect(&collector, path);
 	}
+	(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CLVMD_LOCAL_STORES));
+	local_store_each(path, local_collect, &collector);
 	if (report->snapshot_count)
 		qsort(report->snapshot, report->snapshot_count, sizeof(*report->snapshot), by_name);
 	return collector.result;

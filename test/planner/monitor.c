@@ -38,6 +38,7 @@ static void devices_observe(const struct volume *volume, struct model_lv *lv)
 	if (volume->has_device && volume->store.usage.store_sect) {
 		lv->store = volume->store;
 		lv->store.seen_ms = node.now_ms;
+		lv->store.local_ms = volume->store.local_ms ? node.now_ms : 0;
 	}
 }
 

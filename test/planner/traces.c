@@ -409,6 +409,32 @@ static void snapshots(void)
 	STARTS(RELOCK, 40, "", "not during a change");
 }
 
+static void local_stores(void)
+{
+	begin(1);
+	volume_fill_store(mirror, 0);
+	mirror->store.is_invalid = true;
+	STARTS(HELD_STORE, 5, "", "not for a store of csnapd");
+	mirror->store.local_ms = 1;
+	jobs[JOB_HELD_STORE].result = -EIO;
+	STARTS(LOCAL_STORES, 7, "6 7", "every second, with dm-snapshot");
+	jobs[JOB_HELD_STORE].result = 0;
+	STARTS(HELD_STORE, 20, "6 8.1", "until an invalidation is on disk");
+	run_until(22);
+	mirror->store.is_invalid = false;
+	mirror->store.is_held = true;
+	STARTS(HELD_STORE, 24, "23 24", "once for each time that it is seen held");
+	STARTS(END_MERGE, 26, "", "not before the merge is complete");
+	mirror->store.is_merged = true;
+	STARTS(END_MERGE, 28, "27 28", "then until the snapshot is gone");
+
+	begin(1);
+	STARTS(PLAIN_LVM, 10, "", "not while nothing changes");
+	volume_set_phase(mirror, 0);
+	mirror->has_device = true;
+	STARTS(PLAIN_LVM, 20, "10", "when an LV has a device without a record");
+}
+
 static void no_path_begin(uint32_t index)
 {
 	begin(1);
@@ -556,6 +582,7 @@ void traces_run(void)
 	repairs_of_lost_parts();
 	moves();
 	snapshots();
+	local_stores();
 	maps();
 	vgs();
 	alarms();

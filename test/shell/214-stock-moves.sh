@@ -4,7 +4,7 @@
 # legs planted by hand stays.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
-on 1 lvcreate -qq -y --type mirror -m1 -L 16M -aey -n data vg
+on 1 env CMIRROR_EXCLUSIVE=plain lvcreate -qq -y --type mirror -m1 -L 16M -aey -n data vg
 [[ "$(get_table 1 vg/data)" == *"mirror disk"* ]] || die "-aey: $(get_table 1 vg/data)"
 wait_for 60 "sync by stock lvm" check_synced vg/data 1
 
@@ -18,7 +18,7 @@ on 3 dd if=/dev/urandom of=/dev/vg/data bs=64k count=4 oflag=direct status=none
 sleep 2
 planted 2 || die "the mirror was resynced"
 
-on 2 lvchange -aey vg/data
+on 2 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 check_inactive vg/data "1 3"
 [[ "$(get_table 2 vg/data)" == *"mirror disk"* ]] || die "-aey on 2: $(get_table 2 vg/data)"
 check_synced vg/data 2

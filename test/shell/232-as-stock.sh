@@ -22,7 +22,7 @@ compare() { # compare NAME LVCREATE-OPTIONS
 	local name=$1 stock ours
 	shift
 	on 1 lvcreate -y -an -L 16M -n "$name" "$@" vg
-	on 1 lvchange -aey "vg/$name"
+	on 1 lvm.plain lvchange -aey "vg/$name"
 	stock=$(look "$name")
 	on 1 lvchange -an "vg/$name"
 	on 1 lvchange -asy "vg/$name"

@@ -182,7 +182,7 @@ done
 
 # A mirror of stock lvm, with the kernel's own log: its failed leg is not in Health either.
 wait_sync vg/data
-on 1 lvchange -aey vg/data
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 on 1 lvm.plain lvchange --monitor n vg/data	# dmeventd would remove the leg before lvs sees it
 leg=$(part_table data_mimage_1)
 breaks 1 data_mimage_1

@@ -25,9 +25,7 @@ load_start
 on 1 lvremove -y vg/small
 
 echo "changes of the origin"
-check_refusal 1 snapshot lvextend -l +1 vg/data
-check_refusal 1 snapshot lvrename vg/data other
-check_refusal 1 snapshot lvchange -p r vg/data
+on 1 'lvextend -l +1 vg/data && lvrename vg/data other && lvrename vg/other data'
 on 2 lvchange --refresh vg/data
 on 2 lvconvert -y --mirrorlog disk vg/data
 

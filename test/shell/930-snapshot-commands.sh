@@ -25,10 +25,8 @@ refusals() {
 	check_refusal 1 'wherever its origin' lvcreate -s -l1 -aey vg/data
 	check_refusal 1 'Cannot reduce' lvreduce -y -l -1 vg/snap
 	check_refusal 1 'not larger' lvresize -y -l 1 vg/snap
-	check_refusal 1 'Cannot rename' lvrename vg/snap other
-	check_refusal 1 'Cannot resize' lvextend -l +1 vg/data
-	check_refusal 1 'Cannot convert' lvconvert -y -m1 vg/data
-	check_refusal 1 'shared mode' lvchange -aey vg/data
+	check_refusal 1 'Cannot convert' lvconvert -y -m1 vg/snap
+	check_refusal 1 'active on another node' lvchange -aey vg/data
 	check_refusal 1 'not removed' lvremove vg/snap
 	check_refusal 1 'not changed' lvchange -an vg/snap
 	on 1 'lvcreate -t -s -l1 vg/data && lvremove -t -y vg/snap && lvchange -ay vg/snap'

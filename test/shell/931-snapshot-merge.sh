@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # lvconvert --merge restores the origin on all legs and returns it to shared mode, also after it
-# was killed. An open origin, a stale leg and an invalid snapshot are refused.
+# was killed. A leg may be stale. An open origin and an invalid snapshot are refused.
 # long
 # rig: --nodes 2 --two-node --module all
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
@@ -17,14 +17,14 @@ while_open() {
 
 with_stale_leg() {
 	on 1 cmirrorctl leg offline vg/data_mimage_0 vg/data
-	check_refusal 1 'Cannot merge.*not in sync' lvconvert --merge vg/one
-	check_refusal 1 'not in sync' lvchange -aey vg/data
+	check_refusal 1 'stale leg|not in sync' env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
+	on 2 lvconvert --merge -i 1 vg/one
 	on 1 cmirrorctl leg online vg/data_mimage_0 vg/data
 	wait_for 60 'the rebuild' on 1 cmirrorctl health
 }
 
 beside_another() {
-	on 2 lvconvert --merge -i 1 vg/one
+	check_legs vg/data
 	lvs_are data two
 	holds data first
 	holds two second
@@ -33,10 +33,10 @@ beside_another() {
 
 killed() {
 	# shellcheck disable=SC2016 # expanded on the node
-	on 1 'setsid lvconvert --merge -i +300 --config global/use_lvmpolld=0 vg/two &
-		until dmsetup table | grep -q snapshot-merge; do kill -0 $! || exit; sleep 1; done
-		sleep 2; kill -KILL -- -$!'
-	check_refusal 2 'locked by other host' lvchange -asy vg/data
+	on 1 'setsid lvconvert --merge vg/two &
+		until dmsetup table | grep -q snapshot-merge; do kill -0 $! || exit; done
+		kill -KILL -- -$!'
+	check_refusal 2 'exclusively' lvchange -asy vg/data
 	on 1 lvchange -asy vg/data
 	lvs_are data
 	check_active vg/data "1 2"

@@ -48,11 +48,11 @@ load_end 1
 on 2 lvchange -aey vg/data
 check_exclusive 2 1
 
-echo "== a snapshot, by plain LVM"
+echo "== a snapshot, without the module"
 load_start 2
 on 2 lvcreate -s -l4 -n snap vg/data
 on 2 lvremove -f vg/snap
-check_plain 2 disk
+check_exclusive 2 1
 on 2 lvchange -asy vg/data
 load_end 2
 on 2 pkill -xf 'sleep 900'

@@ -24,41 +24,32 @@ static const struct refusal {
 	{ DO_ACTIVATE_READ_ONLY, 0, S(READ_ONLY_HERE), "writable" },
 	{ DO_ACTIVATE_PLAIN, S(TAGGED_STALE), 0, "stale leg" },
 	{ DO_ACTIVATE_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
+	{ DO_ACTIVATE_PLAIN, S(ORIGIN) | S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_ACTIVATE_ORIGIN_LIVE, S(PLAIN_HERE), S(MERGING) | S(MODULE_HERE), "kernel module" },
-	{ DO_ACTIVATE_ORIGIN_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
-	{ DO_ACTIVATE_ORIGIN_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
-	{ DO_ACTIVATE_ORIGIN_PLAIN, S(LIVE), S(MIRROR), "is active in shared mode" },
 	{ DO_MIRROR_OPTION, 0, S(MIRROR), "not a mirror" },
 	{ DO_RAID_OPTION, S(MIRROR), 0, "for raid LVs" },
-	{ DO_RELOAD, S(SNAPSHOT) | S(LIVE), 0, "property of snapshot" },
-	{ DO_RELOAD, S(ORIGIN) | S(LIVE), 0, "has snapshots" },
-	{ DO_SET_NUMBER, S(LIVE), 0, "device number" },
+	{ DO_SET_NUMBER, S(LIVE), S(EXCLUSIVE_HERE), "device number" },
 	{ DO_SET_PERMISSION, S(IN_USE), S(LIVE), "permission there" },
 	{ DO_RESYNC, S(VG_DLM) | S(MIRRORED_LOG), 0, "by itself" },
 	{ DO_RESET_LOG, S(DEGRADED), 0, "Cannot resync" },
 	{ DO_CREATE_MIRROR, S(VG_OTHER_LOCKS), 0, "raid1" },
-	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS), 0, "maximum" },
+	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS), S(EXCLUSIVE_HERE), "maximum" },
 	{ DO_STACK_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_STACK_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
 	{ DO_CONVERT, S(VG_DLM) | S(MIRRORED_LOG), 0, "by itself" },
 	{ DO_CONVERT_LIVE, S(SNAPSHOT) | S(LIVE), S(MIRROR), "convert snapshot" },
-	{ DO_CONVERT_LIVE, S(ORIGIN) | S(LIVE), S(MIRROR), "has snapshots" },
 	{ DO_CONVERT_PLAIN, S(ANY_ORIGIN) | S(OURS) | S(DEGRADED), 0, "Cannot convert it" },
 	{ DO_CHANGE_TYPE_PLAIN, S(DEGRADED), 0, "{detail}" },
 	{ DO_MIRROR_LOG, S(ACTIVE_HERE), 0, "active exclusively" },
 	{ DO_ADD_SUB_LV, S(VG_PARTIAL), 0, "PVs are missing" },
 	{ DO_REPAIR_UNDAMAGED, S(OFFLINE_LEG), 0, "offline leg" },
-	{ DO_MERGE, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
-	{ DO_MERGE, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
-	{ DO_RESIZE, S(ORIGIN) | S(LIVE), 0, "has snapshots" },
+	{ DO_MERGE_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_RESIZE_PLAIN, S(OURS) | S(DEGRADED), S(ACTIVE_HERE), "Cannot resize" },
 	{ DO_EXTEND_PLAIN, S(PLAIN_HERE) | S(SYNCING) | S(CREATED_NOSYNC), 0, "--nosync" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, 0, S(ACTIVE_HERE), "not active" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, S(ACTIVE_HERE), S(SERVED), "does not serve" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, S(ACTIVE_HERE) | S(SERVED) | S(INVALID), 0, "is invalid" },
 	{ DO_REDUCE_LIVE, S(SNAPSHOT), 0, "reduce snapshot" },
-	{ DO_RENAME_LIVE, S(SNAPSHOT) | S(LIVE), 0, "rename snapshot" },
-	{ DO_RENAME_LIVE, S(ORIGIN) | S(LIVE), 0, "has snapshots" },
 	{ DO_RENAME_PLAIN, S(MOVING), 0, "being moved" },
 	{ DO_REMOVE, S(MOVING), 0, "being moved" },
 	{ DO_CHANGE_SNAPSHOT_PLAIN, S(IN_USE), 0, "command there" },
@@ -117,9 +108,9 @@ static void test_probes(void)
 {
 	struct fake fake = { .failing = S(DEGRADED) };
 
-	IS_STR(lv_rules_refusal(DO_MERGE, probe, &fake), "", "an unknown state refuses");
+	IS_STR(lv_rules_refusal(DO_STACK_PLAIN, probe, &fake), "", "an unknown state refuses");
 	fake.failing = S(PLAIN_HERE);
-	IS_STR(lv_rules_refusal(DO_MERGE, probe, &fake), "", "also a negated one");
+	IS_STR(lv_rules_refusal(DO_STACK_PLAIN, probe, &fake), "", "also a negated one");
 	fake = (struct fake){ .states = S(MIRROR) | S(LIVE), .failing = S(IN_USE) };
 	OK(!lv_rules_refusal(DO_VGREDUCE, probe, &fake), "vgreduce tries no lock of a live mirror");
 	OK(!lv_rules_refusal(DO_VGREMOVE, probe, &fake), "nor does vgremove");
@@ -151,7 +142,8 @@ static void test_messages(void)
 	origin.snapshot_count++;
 	prints(&origin, DO_SNAPSHOT_LIVE,
 	       "  vg/data has 16 snapshots, which is the maximum in shared mode.\n");
-	prints(&origin, DO_MERGE, "  Cannot merge: snapshot snap of vg/data is invalid. Remove it "
+	prints(&origin, DO_MERGE_PLAIN,
+	       "  Cannot merge: snapshot snap of vg/data is invalid. Remove it "
 	       "first: lvremove vg/snap\n");
 	origin.lv.is_mirrored_log = true;
 	(void)snprintf(origin.lv.lv, sizeof(origin.lv.lv), "data_mlog");

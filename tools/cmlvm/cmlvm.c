@@ -22,8 +22,8 @@
 #include "tools/cmlvm/commands/cmlvm_vgchange.h"
 #include "tools/cmlvm/commands/cmlvm_vgreduce.h"
 #include "tools/cmlvm/commands/cmlvm_vgremove.h"
-#include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 
 /* In a child, because the lock proxy can refuse it only by a signal. */
 static int cmd_vgck(int argc, char **argv)
@@ -110,7 +110,7 @@ int main(int argc, char **argv)
 	/* pvmove asks the guard only about what it leaves to stock lvm. */
 	if (strcmp(argv[0], "pvmove") != 0 && guard_refuses(argc, argv))
 		return STOCK_FAILED;
-	code = exclusive_run_plain(argc, argv);
+	code = hand_over_run(argc, argv);
 	if (code >= 0)
 		return code;
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {

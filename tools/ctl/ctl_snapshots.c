@@ -32,7 +32,8 @@ static void row_print(const struct screen *screen, const struct report_snapshot 
 		snapshot->store_bytes ? size_text(snapshot->store_bytes).text : "-", used);
 	screen_ink(screen, ink, "%-*s", width->health,
 		   report_snapshot_health_word(snapshot->health));
-	fprintf(screen->out, "  %s\n", snapshot->server ? snapshot->server_name : "-");
+	fprintf(screen->out, "  %s\n", snapshot->server ? snapshot->server_name :
+				       snapshot->is_merging ? "(merging)" : "-");
 	if (!has_advice)
 		return;
 	screen_note(screen, INDENT, ink, "WARNING: %s", advice.text);

@@ -51,7 +51,9 @@ int lv_kind_for_change(const struct work *w, const struct lv_kind **kind, struct
 		cm_err_set(err, "a change of a mirror has no action=");
 		return -EINVAL;
 	}
-	if (running != &mirror_kind && running != *asked) {
+	/* A move changes only the data device, so it works below a layer. */
+	if (running != &mirror_kind && running != *asked &&
+	    !(running->layer && *asked == &move_kind)) {
 		cm_err_set(err, "%s/%s has a %s, which excludes a %s", w->vg, w->lv, running->name,
 			   name);
 		return -ENOTSUP;

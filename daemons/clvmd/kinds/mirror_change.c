@@ -11,6 +11,7 @@
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/log_format.h"
+#include "daemons/clvmd/worker/origin_lock.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/activate.h"
@@ -25,6 +26,7 @@
 static struct {
 	struct transaction *t;
 	bool was_plain;			/* a linear LV becomes a mirror */
+	bool is_exclusive;
 	bool has_passed_by;		/* a leg, with some writes (cmq.h) */
 	bool is_refused;		/* by cmirrord, at the last attempt to resume */
 	struct mir_live before;
@@ -169,6 +171,7 @@ static int probe(struct transaction *t, struct cm_errmsg *err)
 
 	memset(&change, 0, sizeof(change));
 	change.t = t;
+	change.is_exclusive = t->record.phase && t->record.is_exclusive;
 	t->device = data_device_of(t->w->dm_uuid);
 	r = check_table(t->w, err);
 	return r ? r : check_cmirrord(t->w, err);
@@ -177,7 +180,12 @@ static int probe(struct transaction *t, struct cm_errmsg *err)
 static int prepare(struct transaction *t, struct cm_errmsg *err)
 {
 	int r = check_record(t->w, err);
+	struct record rec;
 
+	if (!r && change.was_plain && t->record.phase != RECORD_ACTIVE) {
+		work_record_fill(t->w->mir, false, &rec);
+		r = origin_lock_query(&rec, &change.is_exclusive, err);
+	}
 	return r ? r : parts_look(t->w);
 }
 
@@ -207,6 +215,7 @@ static int note_changing(struct work *w, struct cm_errmsg *err)
 	if (!rec.phase)
 		work_record_fill(w->mir, false, &rec);
 	rec.phase = RECORD_CHANGING;
+	rec.is_exclusive = change.is_exclusive;
 	change.log_format = log_format_of(&change.before);
 	if (!change.log_format || (w->is_reformat && w->cluster_format))
 		change.log_format = w->cluster_format;
@@ -369,7 +378,7 @@ static void record_renew(const struct mir *mir, const struct mir_live *live)
 	struct record rec;
 
 	work_record_fill(mir, change.t->record.phase && change.t->record.is_all, &rec);
-	rec.is_exclusive = change.t->record.phase && change.t->record.is_exclusive;
+	rec.is_exclusive = change.is_exclusive;
 	rec.rollback = change.t->record.phase ? change.t->record.rollback : RECORD_ROLLBACK_NONE;
 	rec.phase = RECORD_ACTIVE;
 	rec.log_format = log_format_of(live);

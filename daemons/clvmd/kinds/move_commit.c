@@ -154,6 +154,13 @@ static bool may_change(const struct work *w)
 	return !strncmp(w->words, "lvchange\t", 9) || !strncmp(w->words, "vgck\t", 5);
 }
 
+int move_check_change(const struct work *w, struct cm_errmsg *err)
+{
+	if (move_state_of(w->mir) == RECORD_MOVE_NONE || may_change(w))
+		return 0;
+	return refuse(w, -EBUSY, "is being moved: wait for pvmove, or run pvmove --abort", err);
+}
+
 static int check(struct work *w, struct cm_errmsg *err)
 {
 	for (size_t i = 0; i < CM_ARRAY_COUNT(steps); i++)
@@ -163,10 +170,7 @@ static int check(struct work *w, struct cm_errmsg *err)
 		return step->check(w, err);
 	if (*w->action)
 		return refuse(w, -EINVAL, "cannot be moved: unknown action", err);
-	if (!may_change(w))
-		return refuse(w, -EBUSY, "is being moved: wait for pvmove, or run pvmove --abort",
-			      err);
-	return mirror_commit_ops.check(w, err);
+	return move_check_change(w, err) ? -EBUSY : mirror_commit_ops.check(w, err);
 }
 
 static int edit_prepare(struct work *w, struct cm_errmsg *err)

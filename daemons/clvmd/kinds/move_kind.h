@@ -9,4 +9,7 @@
 #include "daemons/clvmd/transaction/lv_kind.h"
 
 extern const struct lv_kind move_kind;
+
+/* -EBUSY if the LV is being moved, and the command in @w would change its layout. */
+int move_check_change(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 #endif

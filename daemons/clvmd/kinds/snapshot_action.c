@@ -10,41 +10,48 @@ static int creation_check(const struct mir *mir, struct cm_errmsg *err)
 {
 	if (mir->snapshot_count < MIR_SNAPSHOTS_MAX)
 		return 0;
-	cm_err_set(err, "%s/%s already has %u snapshots, which is the limit in shared mode",
+	cm_err_set(err, "%s/%s already has %u snapshots, which is the limit",
 		   mir->vg_name, mir->lv_name, MIR_SNAPSHOTS_MAX);
 	return -E2BIG;
 }
 
+static const struct {
+	const char *word;
+	enum snapshot_action_type type;
+	int word_count;
+} actions[] = {
+	{ "create", ACTION_CREATE, 3 }, { "remove", ACTION_REMOVE, 2 },
+	{ "extend", ACTION_EXTEND, 2 }, { "update", ACTION_UPDATE, 2 },
+	{ "reload", ACTION_RELOAD, 1 }, { "grow", ACTION_GROW, 1 }, { "merge", ACTION_MERGE, 2 },
+	{ "merged", ACTION_REMOVE, 1 }, { "prune", ACTION_PRUNE, 1 },
+};
+
 int snapshot_action_parse(const char *text, const struct mir *mir, struct snapshot_action *action,
 			  struct cm_errmsg *err)
 {
-	char excess;
+	char word[16] = "", excess;
+	int count, end = 0;
 
 	*action = (struct snapshot_action){ .type = ACTION_NONE };
 	if (!*text)
 		return 0;
-	if (!strcmp(text, "prune")) {
-		action->type = ACTION_PRUNE;
-		action->moves_data = !mir->snapshot_count;
-		return 0;
-	}
-	if (sscanf(text, "create %127s%*[ ]%9u%c", action->name, &action->chunk_sect,
-		   &excess) == 2) {
-		action->type = ACTION_CREATE;
-		action->moves_data = !mir->snapshot_count;
-		return creation_check(mir, err);
-	}
-	if (sscanf(text, "remove %127s%c", action->name, &excess) == 1) {
-		action->type = ACTION_REMOVE;
-		action->moves_data = mir->snapshot_count == 1;
-	} else if (sscanf(text, "extend %127s%c", action->name, &excess) == 1) {
-		action->type = ACTION_EXTEND;
-	} else {
-		cm_err_set(err, "action=%s: create NAME CHUNK, remove NAME, extend NAME or prune",
-			   text);
+	count = sscanf(text, "%15s%n %127s%n%*[ ]%9u%n%c", word, &end, action->name, &end,
+		       &action->chunk_sect, &end, &excess);
+	for (size_t i = 0; !text[end] && i < CM_ARRAY_COUNT(actions); i++)
+		if (!strcmp(word, actions[i].word) && count == actions[i].word_count)
+			action->type = actions[i].type;
+	if (!action->type) {
+		cm_err_set(err, "action=%s: not an action on snapshots; see clvmd(8)", text);
 		return -EINVAL;
 	}
-	if (mir_snapshot_find(mir, action->name))
+	action->moves_data = mir->snapshot_count == (action->type == ACTION_REMOVE);
+	if (action->type == ACTION_CREATE)
+		return creation_check(mir, err);
+	if (action->type == ACTION_REMOVE && count == 1 && mir->merging)
+		(void)snprintf(action->name, sizeof(action->name), "%s",
+			       mir->merging->store.lv_name);
+	if (action->type == ACTION_PRUNE || mir_snapshot_find(mir, action->name) ||
+	    (snapshot_action_reloads(action) && mir->snapshot_count))
 		return 0;
 	cm_err_set(err, "%s/%s has no snapshot %s", mir->vg_name, mir->lv_name, action->name);
 	return -ENOENT;

@@ -6,17 +6,17 @@
  * gets the table that the metadata describes, so recovery need not know the action.
  */
 #include <errno.h>
-#include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/activate/activate.h"
+#include "lib/format/snap_wire.h"
 
-#define DRAIN_WAIT_S	20U
 #define REMOVE_RETRY_MS	3000U
 
 static const struct change_ops *const data_ops = &mirror_change_ops;
@@ -41,7 +41,7 @@ static int top_read(const char *dm_uuid, struct top *top, struct cm_errmsg *err)
 
 	if (!r)
 		r = dmdev_table(dm_uuid, type, params, &len_sect, err);
-	top->is_origin = !r && !strcmp(type, "snapshot-origin");
+	top->is_origin = !r && !strncmp(type, "snapshot-", strlen("snapshot-"));
 	top->is_suspended = !r && info.is_suspended;
 	return r;
 }
@@ -103,6 +103,39 @@ static const char *named_snapshot(const struct mir *mir)
 	return mir_snapshot_find(mir, change.action.name)->dm_uuid;
 }
 
+static bool suspends_data(void)
+{
+	return change.action.moves_data || snapshot_action_reloads(&change.action);
+}
+
+static int driver_check(const struct transaction *t, struct cm_errmsg *err)
+{
+	bool is_exclusive = t->record.phase && t->record.is_exclusive;
+	bool is_creation = change.action.type == ACTION_CREATE;
+	const struct work *w = t->w;
+	int r;
+
+	if (change.action.type == ACTION_MERGE ||
+	    (is_creation && w->mir->snapshot_count >= CSNAP_STORES_PER_ORIGIN)) {
+		if (is_exclusive)
+			return local_check_node(err);
+		cm_err_set(err, "%s/%s must be active exclusively for a merge, or for more than %u "
+			   "snapshots", w->vg, w->lv, CSNAP_STORES_PER_ORIGIN);
+		return -E2BIG;
+	}
+	if (!is_creation && change.action.moves_data)
+		return 0;
+	r = stack_check_node(w->dm_uuid, is_exclusive, is_creation, err);
+	if (!r && is_creation && !is_exclusive)
+		return client_check(w, err);
+	if (r || change.action.type != ACTION_GROW || stack_is_local(w->dm_uuid) ||
+	    cluster_can_grow())
+		return r;
+	cm_err_set(err, "the loaded kernel module is too old to extend an origin: reboot, or "
+		   "deactivate %s/%s here", w->vg, w->lv);
+	return -ENOTSUP;
+}
+
 static int prepare(struct transaction *t, struct cm_errmsg *err)
 {
 	const struct snapshot_action *action = &change.action;
@@ -115,41 +148,17 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 		cm_err_set(err, "%s/%s is suspended here: see cmirrorctl status", w->vg, w->lv);
 		return -EBUSY;
 	}
-	if (action->type == ACTION_CREATE || !action->moves_data)
-		r = stack_check_node(action->type == ACTION_CREATE, err);
-	if (!r && action->type == ACTION_CREATE)
-		r = client_check(w, err);
+	r = driver_check(t, err);
 	if (!r && action->type == ACTION_CREATE)
 		fs_freeze_prepare(w->dm_uuid);
 	if (!r && action->type == ACTION_REMOVE)
 		r = stack_check_closed(named_snapshot(w->mir), err);
-	return r || !action->moves_data ? r : data_ops->prepare(t, err);
+	if (!r && (action->type == ACTION_REMOVE || action->type == ACTION_MERGE))
+		r = local_store_record_invalid(named_snapshot(w->mir), err);
+	return r || !suspends_data() ? r : data_ops->prepare(t, err);
 }
 
 /* ---- suspend ---- */
-
-static void on_alarm(int signal_nr)
-{
-	(void)signal_nr;
-}
-
-/* The mirror below may hold writes until a repair, which needs this worker's lock file. */
-static int origin_suspend(const struct work *w, struct cm_errmsg *err)
-{
-	sigset_t only_alarm;
-	int r;
-
-	(void)sigemptyset(&only_alarm);
-	(void)sigaddset(&only_alarm, SIGALRM);
-	(void)sigaction(SIGALRM, &(struct sigaction){ .sa_handler = on_alarm }, NULL);
-	(void)sigprocmask(SIG_UNBLOCK, &only_alarm, NULL);
-	(void)alarm(DRAIN_WAIT_S);
-	r = dmdev_suspend(w->dm_uuid, err);
-	if (!alarm(0) && r)
-		cm_err_set(err, "I/O to %s/%s does not complete: see cmirrorctl status", w->vg,
-			   w->lv);
-	return r;
-}
 
 /* The servers' copies read the data device, so the stores go first. */
 static int data_suspend(struct transaction *t, bool stops_stores, struct cm_errmsg *err)
@@ -174,25 +183,52 @@ static int first_suspend(struct transaction *t, struct cm_errmsg *err)
 	return r ? r : origin_lock_from_shared(&record, err);
 }
 
-/* A removal frees the store's extents, so no server may be left when it is committed. */
-static int action_suspend(struct transaction *t, struct cm_errmsg *err)
+/*
+ * A removal frees the store's extents, so no server may be left when it is committed. dm-snapshot
+ * stops preserving a snapshot with its device, which would spoil it for a rollback.
+ */
+static int removal_suspend(struct transaction *t, struct cm_errmsg *err)
 {
 	const struct work *w = t->w;
-	bool is_removal = change.action.type == ACTION_REMOVE;
-	struct top top;
-	int r = top_read(w->dm_uuid, &top, err);
+	int r = stack_is_local(w->dm_uuid) ? stack_origin_suspend(w, err) : 0;
 
-	if (r || change.action.type == ACTION_EXTEND)
+	if (!r)
+		r = dmdev_remove(named_snapshot(w->mir), REMOVE_RETRY_MS, &t->cookie, err);
+	if (!r)
+		r = stack_origin_suspend(w, err);
+	return r ? r : stack_store_stop(w->dm_uuid, named_snapshot(w->mir), &t->cookie, err);
+}
+
+/* As in LVM, a merge that would change the data of an open device waits for the next activation. */
+static int merge_suspend(struct transaction *t, struct cm_errmsg *err)
+{
+	const struct work *w = t->w;
+	int r = stack_check_closed(named_snapshot(w->mir), err);
+
+	if (!r)
+		r = stack_check_closed(w->dm_uuid, err);
+	if (r)
+		return r == -EBUSY ? 0 : r;
+	r = stack_origin_suspend(w, err);
+	if (!r)
+		r = dmdev_remove(named_snapshot(w->mir), REMOVE_RETRY_MS, &t->cookie, err);
+	return r ? r : stack_merge_allow(w->dm_uuid, err);
+}
+
+static int action_suspend(struct transaction *t, struct cm_errmsg *err)
+{
+	enum snapshot_action_type type = change.action.type;
+	struct top top;
+	int r = top_read(t->w->dm_uuid, &top, err);
+
+	if (r || type == ACTION_EXTEND || type == ACTION_UPDATE)
 		return r;
 	if (!top.is_origin)
 		return first_suspend(t, err);
-	if (is_removal)
-		r = dmdev_remove(named_snapshot(w->mir), REMOVE_RETRY_MS, &t->cookie, err);
-	if (!r)
-		r = origin_suspend(w, err);
-	if (!r && is_removal)
-		r = stack_store_stop(w->dm_uuid, named_snapshot(w->mir), &t->cookie, err);
-	return r || !change.action.moves_data ? r : data_suspend(t, true, err);
+	if (type == ACTION_MERGE)
+		return merge_suspend(t, err);
+	r = type == ACTION_REMOVE ? removal_suspend(t, err) : stack_origin_suspend(t->w, err);
+	return r || !suspends_data() ? r : data_suspend(t, change.action.moves_data, err);
 }
 
 static int undo(struct transaction *t, struct cm_errmsg *err)
@@ -219,7 +255,8 @@ static int suspend(struct transaction *t, struct cm_errmsg *err)
 	struct cm_errmsg ignored;
 	int r = change.action.type ? action_suspend(t, err) : data_suspend(t, false, err);
 
-	if (r && !undo(t, &ignored))
+	/* dm-snapshot may need a mark to restart, and the leader has the VG lock for that. */
+	if (r && !(change.action.type && stack_is_local(t->w->dm_uuid)) && !undo(t, &ignored))
 		(void)record_change_set(t->w->dm_uuid, NULL);
 	return r;
 }
@@ -232,6 +269,12 @@ static int recover(struct transaction *t, struct cm_errmsg *err)
 	memset(&change, 0, sizeof(change));
 	if (!r && !top.is_origin)
 		r = layer_discard(t, err);
+	/* A take-over from plain LVM has not got far. */
+	if (!r && top.is_origin && !stack_exists(t->w->dm_uuid)) {
+		r = stack_origin_suspend(t->w, err);
+		if (!r)
+			r = stack_begin(t->w->dm_uuid, err);
+	}
 	if (r || t->record.phase != RECORD_CHANGING)
 		return r;
 	change.data = DATA_SUSPENDED;
@@ -252,7 +295,10 @@ static int data_resume(struct transaction *t, bool may_move, struct cm_errmsg *e
 			return r;
 		t->device = data_device_for(mir);
 	}
-	r = data_ops->resume(t, err);
+	if (needs_layer && data_device_is_layer(&t->device))	/* cmirrord reads that name */
+		r = device_layer_rename(t->device.uuid, mir->dm_name, "real", &t->cookie, err);
+	if (!r)
+		r = data_ops->resume(t, err);
 	if (!r)
 		change.data = DATA_RESUMED;
 	return r;
@@ -304,7 +350,10 @@ static int finish(struct transaction *t, struct cm_errmsg *err)
 	/* A new snapshot includes writes that may still be in a volatile cache. */
 	if (change.action.type == ACTION_CREATE || t->is_scan)
 		r = fs_flush(data_device_of(t->w->dm_uuid).uuid, err);
-	return r ? r : stack_snapshots_start(t->w->mir, &t->cookie, err);
+	if (!r)
+		r = stack_snapshots_start(t->w->mir, &t->cookie, err);
+	t->record.phase = RECORD_ACTIVE;
+	return r || !t->is_scan || !*t->record.lv_lock_args ? r : origin_lock_take(&t->record, err);
 }
 
 const struct change_ops snapshot_change_ops = {

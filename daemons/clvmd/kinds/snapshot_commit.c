@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/kinds/move_kind.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/metadata/commit_check.h"
@@ -14,6 +15,7 @@
 #include "daemons/clvmd/transaction/commit_steps.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
+#include "lib/activate/local_store.h"
 #include "lib/device/pvdev.h"
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/format/snap_store.h"
@@ -27,39 +29,76 @@ static bool runs(const struct work *w, const char *command)
 	return !strncmp(w->words, command, strlen(command));
 }
 
+static bool is_data_change(void)
+{
+	return action.type == ACTION_NONE || snapshot_action_reloads(&action);
+}
+
 /* The mirror's rules apply whenever its table is replaced. */
 static bool involves_data(void)
 {
-	return action.type == ACTION_NONE || (action.moves_data && action.type != ACTION_PRUNE);
+	return is_data_change() || (action.moves_data && action.type != ACTION_PRUNE);
 }
 
-/* The origin target and the stores depend on the LV's size, name and permission. */
+/* The origin target depends on the LV's size, name and permission, so those need their action. */
 static int data_change_check(const struct work *w, struct cm_errmsg *err)
 {
-	const char *change = NULL;
+	enum snapshot_action_type needed = action.type;
 
 	if (runs(w, "lvextend") || work_vg_may_reduce(w->words))
-		change = "resize";
-	else if (runs(w, "lvrename"))
-		change = "rename";
-	else if (strstr(w->words, "\t--permission") || strstr(w->words, "\t-p"))
-		change = "change the permission of";
-	else if (w->wrap_region_sect)
-		change = "make a mirror of";
-	if (!change)
-		return 0;
-	cm_err_set(err, "cannot %s %s/%s while it is active with snapshots: remove them, or "
-		   "deactivate it on all nodes", change, w->vg, w->lv);
+		needed = ACTION_GROW;
+	else if (runs(w, "lvrename") || strstr(w->words, "\t--permission") ||
+		 strstr(w->words, "\t-p"))
+		needed = ACTION_RELOAD;
+	if (needed == action.type)
+		return move_check_change(w, err);
+	cm_err_set(err, "%s/%s has got a snapshot during the command: try again", w->vg, w->lv);
 	return -EBUSY;
+}
+
+/* The kernel cannot reload a merge, and a suspend of one waits for every store. */
+static int merge_check(const struct work *w, struct cm_errmsg *err)
+{
+	const struct mir_snapshot *merging = w->mir->merging;
+	struct local_store store = { .is_merging = false };
+	bool is_allowed;
+
+	if (!merging || action.type == ACTION_NONE || action.type == ACTION_PRUNE)
+		return 0;
+	(void)local_store_read(CLVMD_LOCAL_STORES, merging->dm_uuid, &store);
+	local_store_read_status(&store);
+	if (action.type == ACTION_CREATE || action.type == ACTION_MERGE)
+		is_allowed = false;
+	else if (!stack_merging(w->mir))
+		is_allowed = strcmp(w->action, "merged") != 0;
+	else if (mir_snapshot_find(w->mir, action.name) == merging)
+		is_allowed = action.type == ACTION_REMOVE &&
+			     (local_store_is_merged(&store) || store.is_invalid);
+	else
+		is_allowed = action.type == ACTION_EXTEND || action.type == ACTION_UPDATE;
+	if (is_allowed)
+		return 0;
+	cm_err_set(err, "snapshot %s is being merged into %s/%s: wait until that has finished",
+		   merging->store.lv_name, w->vg, w->lv);
+	return -EBUSY;
+}
+
+static int removal_check(struct work *w, struct cm_errmsg *err)
+{
+	static char words[3 * CVW_NAME_BYTES];
+
+	if (!strcmp(w->action, "merged")) {
+		(void)snprintf(words, sizeof(words), "lvremove\t%s/%s", w->vg, action.name);
+		w->words = words;
+	}
+	return commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
 }
 
 static int creation_check(const struct work *w, struct cm_errmsg *err)
 {
-	const struct lv_kind *kind = lv_kind_of(w->mir);
-
-	if (kind == &mirror_kind || kind == &snapshot_kind)
+	if (move_state_of(w->mir) == RECORD_MOVE_NONE)
 		return work_disks_check(w, w->mir, true, err);
-	cm_err_set(err, "cannot take a snapshot of %s/%s during a %s", w->vg, w->lv, kind->name);
+	cm_err_set(err, "cannot take a snapshot of %s/%s during a move", w->vg, w->lv);
 	return -EBUSY;
 }
 
@@ -67,16 +106,18 @@ static int check(struct work *w, struct cm_errmsg *err)
 {
 	int r = snapshot_action_parse(w->action, w->mir, &action, err);
 
+	if (!r)
+		r = merge_check(w, err);
 	if (r)
 		return r;
-	if (action.type == ACTION_NONE)
+	if (is_data_change())
 		r = data_change_check(w, err);
 	else if (action.type == ACTION_CREATE)
 		r = creation_check(w, err);
 	else if (action.type == ACTION_EXTEND)
 		r = work_disks_check(w, w->mir, true, err);
 	else if (action.type == ACTION_REMOVE)
-		r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
+		r = removal_check(w, err);
 	return r || !involves_data() ? r : data_ops->check(w, err);
 }
 
@@ -150,6 +191,20 @@ static int creation_prepare(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
+static int merge_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *text = NULL, *edited = NULL;
+	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+
+	if (!r)
+		r = mir_edit_merge(text, w->vg, w->lv, action.name, &edited, err);
+	if (!r)
+		r = commit_edit_set(w, text, edited, err);
+	free(edited);
+	free(text);
+	return r;
+}
+
 static int extension_check(const struct work *w, const struct lvm_size *size, struct cm_errmsg *err)
 {
 	const struct mir_snapshot *snapshot = mir_snapshot_find(w->mir, action.name);
@@ -160,7 +215,7 @@ static int extension_check(const struct work *w, const struct lvm_size *size, st
 	}
 	if (!size->after_extents)
 		return 0;
-	return snap_geometry_check(snapshot->chunk_sect, w->mir->len_sect,
+	return snap_geometry_check(snapshot->chunk_sect, snapshot->len_sect,
 				   size->after_extents * w->pvs->extent_sect, err);
 }
 
@@ -182,7 +237,7 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 	struct lvm_size size;
 	int r = 0;
 
-	if (action.type == ACTION_NONE)
+	if (is_data_change())
 		return data_ops->prepare(w, err);
 	if (action.type == ACTION_PRUNE)
 		return prune_check(w, err);
@@ -191,6 +246,8 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 	w->config = config;
 	if (action.type == ACTION_CREATE)
 		r = creation_prepare(w, err);
+	else if (action.type == ACTION_MERGE)
+		r = merge_prepare(w, err);
 	if (!r)
 		r = commit_test(w, &size, err);
 	return r || action.type != ACTION_EXTEND ? r : extension_check(w, &size, err);

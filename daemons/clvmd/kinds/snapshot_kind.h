@@ -5,6 +5,11 @@
  *	create NAME CHUNK_SECT	make= allocates the store as ORIGIN_newcow_N
  *	remove NAME		words= is the lvremove command
  *	extend NAME		words= is the lvextend command
+ *	update NAME		words= renames the snapshot, or changes a property
+ *	reload			words= does so to the origin
+ *	grow			words= extends the origin
+ *	merge NAME		starts the merge, or delays it if a device is open
+ *	merged			removes the snapshot whose merge is complete
  *	prune			drops the snapshots that plain LVM has taken out of the metadata
  *
  * A change without an action is the mirror's, and leaves the devices above it alone.
@@ -17,11 +22,20 @@
 #define SNAPSHOT_KIND_NAME "snapshot"
 
 struct snapshot_action {
-	enum { ACTION_NONE, ACTION_CREATE, ACTION_REMOVE, ACTION_EXTEND, ACTION_PRUNE } type;
+	enum snapshot_action_type {
+		ACTION_NONE, ACTION_CREATE, ACTION_REMOVE, ACTION_EXTEND, ACTION_UPDATE,
+		ACTION_RELOAD, ACTION_GROW, ACTION_MERGE, ACTION_PRUNE,
+	} type;
 	char name[CVW_NAME_BYTES];
 	uint32_t chunk_sect;
 	bool moves_data;	/* the origin's segments move into the data layer, or back */
 };
+
+/* Is it a change of the mirror, for which the origin target gets a new table too? */
+static inline bool snapshot_action_reloads(const struct snapshot_action *action)
+{
+	return action->type == ACTION_RELOAD || action->type == ACTION_GROW;
+}
 
 /* Parses @text for the origin @mir. 0, -EINVAL, -ENOENT (no such snapshot) or -E2BIG. */
 int snapshot_action_parse(const char *text, const struct mir *mir, struct snapshot_action *action,

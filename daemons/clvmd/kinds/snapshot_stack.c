@@ -5,60 +5,23 @@
 #include <dirent.h>
 #include <errno.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "lib/activate/activate.h"
-#include "lib/daemon/csnapd_ctl.h"
+#include "lib/activate/local_store.h"
 
 #define DIRECTORY	CLVMD_ORIGIN_SUFFIX
-#define ORIGIN_TARGET	"csnap-origin"
-#define SNAPSHOT_TARGET	"csnap"
-#define STATUS_WAIT_S	20
-#define SERVER_WAIT_S	60U
-#define OPEN_WAIT_MS	3000U
+#define FLAG_LOCAL	"local"
+#define FLAG_MERGE	CLVMD_ORIGIN_MERGE
+#define PLAIN_LVM_STORE	"cow"	/* the layer of a store that plain LVM has activated */
+#define OPEN_WAIT_MS	DEVICE_OPEN_WAIT_MS
 #define OPEN_STEP_MS	100U
-
-_Static_assert(MIR_SNAPSHOTS_MAX == CSNAP_STORES_PER_ORIGIN, "one limit");
-
-static const char *store_id(const char *snapshot)
-{
-	return snapshot + strlen("LVM-");
-}
-
-static int csnapd_explain(int r, struct cm_errmsg *err)
-{
-	if (r == -ECONNREFUSED)
-		cm_err_set(err, "csnapd is not running, and snapshots need it: systemctl start "
-			   "csnapd");
-	return r;
-}
-
-static void store_count(void *ctx, const struct csnapd_status *status)
-{
-	uint32_t *count = ctx;
-
-	(void)status;
-	++*count;
-}
-
-int stack_check_node(uint32_t new_count, struct cm_errmsg *err)
-{
-	int r;
-
-	if (!dmdev_has_target(ORIGIN_TARGET)) {
-		cm_err_set(err, "snapshots need the kernel module of this cmirror release: install "
-			   "cmirror-dkms, and reboot if an older module is loaded");
-		return -ENOTSUP;
-	}
-	r = csnapd_status(CSNAPD_SOCKET, STATUS_WAIT_S, store_count, &new_count, err);
-	if (r || new_count <= CSNAPD_STORES_MAX)
-		return csnapd_explain(r, err);
-	cm_err_set(err, "at most %u snapshots can be active on a node", CSNAPD_STORES_MAX);
-	return -E2BIG;
-}
+#define DRAIN_WAIT_S	20U
 
 /* ---- the directory ---- */
 
@@ -88,6 +51,27 @@ bool stack_exists(const char *origin)
 	return !access(record_path(origin, DIRECTORY).text, F_OK);
 }
 
+static bool entry_exists(const char *origin, const char *name)
+{
+	return !access(entry_path(origin, name).text, F_OK);
+}
+
+bool stack_is_local(const char *origin)
+{
+	return entry_exists(origin, FLAG_LOCAL);
+}
+
+int stack_merge_allow(const char *origin, struct cm_errmsg *err)
+{
+	return entry_create(entry_path(origin, FLAG_MERGE).text, err);
+}
+
+const struct mir_snapshot *stack_merging(const struct mir *mir)
+{
+	return mir->merging && !mir->merging->is_marked_invalid &&
+	       entry_exists(mir->dm_uuid, FLAG_MERGE) ? mir->merging : NULL;
+}
+
 void stack_list(const char *origin, struct snapshot_list *list)
 {
 	DIR *dir = opendir(record_path(origin, DIRECTORY).text);
@@ -103,6 +87,29 @@ void stack_list(const char *origin, struct snapshot_list *list)
 }
 
 /* ---- down ---- */
+
+static void on_alarm(int signal_nr)
+{
+	(void)signal_nr;
+}
+
+/* The mirror below may hold writes until a repair, which needs this worker's lock file. */
+int stack_origin_suspend(const struct work *w, struct cm_errmsg *err)
+{
+	sigset_t only_alarm;
+	int r;
+
+	(void)sigemptyset(&only_alarm);
+	(void)sigaddset(&only_alarm, SIGALRM);
+	(void)sigaction(SIGALRM, &(struct sigaction){ .sa_handler = on_alarm }, NULL);
+	(void)sigprocmask(SIG_UNBLOCK, &only_alarm, NULL);
+	(void)alarm(DRAIN_WAIT_S);
+	r = dmdev_suspend(w->dm_uuid, err);
+	if (!alarm(0) && r)
+		cm_err_set(err, "I/O to %s/%s does not complete: see cmirrorctl status", w->vg,
+			   w->lv);
+	return r;
+}
 
 int stack_check_closed(const char *snapshot, struct cm_errmsg *err)
 {
@@ -120,17 +127,30 @@ int stack_check_closed(const char *snapshot, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
+static int layer_remove(const char *snapshot, const char *layer, uint32_t *cookie,
+			struct cm_errmsg *err)
+{
+	return dmdev_remove(device_layer(snapshot, layer).uuid, OPEN_WAIT_MS, cookie, err);
+}
+
 int stack_store_stop(const char *origin, const char *snapshot, uint32_t *cookie,
 		     struct cm_errmsg *err)
 {
-	char store[DMDEV_UUID_BYTES];
-	int r = dmdev_remove_forced(snapshot, cookie, err);
+	struct local_store store;
+	int r;
 
-	(void)snprintf(store, sizeof(store), "%.68s-" MIR_STORE_LAYER, snapshot);
+	/* The suspended origin still has it open, so it goes after that table. */
+	if (local_store_read(CLVMD_LOCAL_STORES, snapshot, &store) && store.is_merging)
+		return 0;
+	r = dmdev_remove_forced(snapshot, cookie, err);
 	if (!r)
-		r = csnapd_detach(CSNAPD_SOCKET, store_id(snapshot), err);
+		r = cluster_driver.store_release(snapshot, cookie, err);
 	if (!r)
-		r = dmdev_remove(store, OPEN_WAIT_MS, cookie, err);
+		r = local_driver.store_release(snapshot, cookie, err);
+	if (!r)
+		r = layer_remove(snapshot, PLAIN_LVM_STORE, cookie, err);
+	if (!r)
+		r = layer_remove(snapshot, MIR_STORE_LAYER, cookie, err);
 	if (!r)
 		(void)rmdir(entry_path(origin, snapshot).text);
 	return r;
@@ -153,133 +173,148 @@ int stack_end(const char *origin, uint32_t *cookie, struct cm_errmsg *err)
 {
 	int r = stack_stores_stop(origin, NULL, cookie, err);
 
+	if (r)
+		return r;
+	(void)rmdir(entry_path(origin, FLAG_MERGE).text);
+	(void)rmdir(entry_path(origin, FLAG_LOCAL).text);
+	(void)rmdir(record_path(origin, DIRECTORY).text);
+	return 0;
+}
+
+/* ---- choosing the driver ---- */
+
+static bool uses_cluster_driver(const char *origin)
+{
+	struct snapshot_list list;
+
+	stack_list(origin, &list);
+	return list.count && !stack_is_local(origin);
+}
+
+int stack_check_node(const char *origin, bool is_exclusive, uint32_t new_count,
+		     struct cm_errmsg *err)
+{
+	int r = cluster_check_node(new_count, err);
+
+	return r && is_exclusive && !uses_cluster_driver(origin) ? local_check_node(err) : r;
+}
+
+static bool needs_local_driver(const struct stack *stack)
+{
+	const struct mir *mir = stack->mir;
+	struct cm_errmsg ignored;
+	struct record record;
+
+	if (record_read(mir->dm_uuid, &record) || !record.is_exclusive)
+		return false;
+	if (stack->merging || cluster_check_limits(mir, &ignored))
+		return true;
+	return !uses_cluster_driver(mir->dm_uuid) &&
+	       cluster_check_node(mir->snapshot_count, &ignored);
+}
+
+/* Afterwards the disk has all that the target knew, or the snapshot is marked. */
+static int snapshot_suspend(const struct mir *mir, const char *snapshot, bool is_foreign,
+			    struct cm_errmsg *err)
+{
+	char status[DMDEV_PARAMS_BYTES];
+	struct dmdev_info info;
+	int r = dmdev_info(snapshot, &info, err);
+
+	if (r || !info.has_live_table)
+		return r;
+	r = dmdev_suspend(snapshot, err);
+	if (!r && is_foreign && dmdev_status(snapshot, status) && !strcmp(status, "Invalid"))
+		r = local_store_invalidate(mir->vg_name, snapshot, err);
+	return r ? r : local_store_record_invalid(snapshot, err);
+}
+
+/* The flag changes only while no target of the other driver runs. */
+static int driver_select(const struct stack *stack, bool is_local, struct cm_errmsg *err)
+{
+	const struct mir *mir = stack->mir;
+	bool is_switch = is_local != stack_is_local(mir->dm_uuid);
+	struct dmdev_info foreign;
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++) {
+		const char *snapshot = mir->snapshot[i].dm_uuid;
+
+		r = dmdev_info(device_layer(snapshot, PLAIN_LVM_STORE).uuid, &foreign, err);
+		if (!r && (is_switch || foreign.exists))
+			r = snapshot_suspend(mir, snapshot, foreign.exists, err);
+		if (!r && is_switch && is_local)
+			r = cluster_driver.store_release(snapshot, stack->cookie, err);
+	}
+	if (!r && is_local)
+		return entry_create(entry_path(mir->dm_uuid, FLAG_LOCAL).text, err);
 	if (!r)
-		(void)rmdir(record_path(origin, DIRECTORY).text);
+		(void)rmdir(entry_path(mir->dm_uuid, FLAG_LOCAL).text);
 	return r;
 }
 
 /* ---- up ---- */
 
-static int number_get(const char *dm_uuid, char number[CSNAPD_NAME_BYTES], struct cm_errmsg *err)
+static int store_start(const struct stack *stack, const struct mir_snapshot *snapshot,
+		       struct cm_errmsg *err)
 {
+	const struct mir_sub *store = &snapshot->store;
 	struct dmdev_info info;
-	int r = dmdev_info(dm_uuid, &info, err);
+	int r = entry_create(entry_path(stack->mir->dm_uuid, snapshot->dm_uuid).text, err);
 
 	if (!r)
-		(void)snprintf(number, CSNAPD_NAME_BYTES, "%u:%u", info.dev.major, info.dev.minor);
-	return r;
-}
-
-/* Creates the store's device if necessary, and fills in @store. */
-static int store_start(const struct mir *mir, const struct mir_snapshot *snapshot,
-		       struct csnapd_store *store, uint32_t *cookie, struct cm_errmsg *err)
-{
-	struct dmdev_info info;
-	int r = entry_create(entry_path(mir->dm_uuid, snapshot->dm_uuid).text, err);
-
-	*store = (struct csnapd_store){ .chunk_sect = snapshot->chunk_sect,
-					.origin_sect = mir->len_sect };
-	memcpy(store->id, store_id(snapshot->dm_uuid), sizeof(store->id));
-	memcpy(store->origin_uuid, mir->dm_uuid + RECORD_VG_ID_LEN, sizeof(store->origin_uuid));
-	(void)snprintf(store->vg, sizeof(store->vg), "%s", mir->vg_name);
-	(void)snprintf(store->lv, sizeof(store->lv), "%s", snapshot->store.lv_name);
-	(void)snprintf(store->origin, sizeof(store->origin), "%s", mir->lv_name);
-	if (!r)
-		r = dmdev_info(snapshot->store.dm_uuid, &info, err);
-	if (!r && !info.has_live_table)
-		r = act_store_up(&snapshot->store, cookie, err);
-	if (!r)
-		r = number_get(snapshot->store.dm_uuid, store->store_dev, err);
-	if (!r)
-		r = number_get(data_device_of(mir->dm_uuid).uuid, store->origin_dev, err);
-	if (r)
+		r = dmdev_info(store->dm_uuid, &info, err);
+	if (r || info.has_live_table)
 		return r;
-	r = csnapd_attach(CSNAPD_SOCKET, store, err);
-	return r == -EEXIST ? 0 : csnapd_explain(r, err);
-}
-
-/* A device that is running stays as it is. */
-static int device_start(const struct dmdev_create *create, int64_t read_ahead_sect,
-			struct cm_errmsg *err)
-{
-	struct dmdev_info info;
-	int r = dmdev_info(create->dm_uuid, &info, err);
-
-	if (r || (info.has_live_table && !info.is_suspended))
-		return r;
-	if (info.has_live_table) {
-		r = dmdev_load(create->dm_uuid, create->target, 1, create->is_read_only, err);
-		return r ? r : dmdev_resume(create->dm_uuid, create->cookie, err);
-	}
-	r = dmdev_remove(create->dm_uuid, OPEN_WAIT_MS, create->cookie, err);
-	if (!r)
-		r = dmdev_name_free(create->dm_name, create->dm_uuid, create->cookie, err);
-	if (!r)
-		r = dmdev_create(create, &info.dev, err);
-	if (!r && read_ahead_sect >= 0)
-		dmdev_read_ahead(info.dev, (uint32_t)read_ahead_sect);
-	return r;
+	r = dmdev_name_free(store->dm_name, store->dm_uuid, stack->cookie, err);
+	return r ? r : act_store_up(store, stack->cookie, err);
 }
 
 int stack_origin_start(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
 {
-	char params[DMDEV_PARAMS_BYTES];
-	struct dmdev_target target = { 0, mir->len_sect, ORIGIN_TARGET, params };
-	struct dmdev_create create = {
-		.dm_name = mir->dm_name, .dm_uuid = mir->dm_uuid, .is_read_only = mir->is_read_only,
-		.target_count = 1, .target = &target, .cookie = cookie,
-	};
-	struct csnapd_store store;
-	int len, r = stack_stores_stop(mir->dm_uuid, mir, cookie, err);
+	const struct stack stack = { mir, stack_merging(mir), cookie };
+	bool is_local = needs_local_driver(&stack);
+	int r = stack_stores_stop(mir->dm_uuid, mir, cookie, err);
 
+	if (!stack.merging)
+		(void)rmdir(entry_path(mir->dm_uuid, FLAG_MERGE).text);
 	if (!r)
-		r = number_get(data_device_of(mir->dm_uuid).uuid, store.origin_dev, err);
-	if (r)
-		return r;
-	len = snprintf(params, sizeof(params), "%s %u", store.origin_dev, mir->snapshot_count);
-	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++) {
-		r = store_start(mir, &mir->snapshot[i], &store, cookie, err);
-		len += snprintf(params + len, sizeof(params) - (size_t)len, " %s %u", store.id,
-				store.chunk_sect);
-	}
-	return r ? r : device_start(&create, mir->read_ahead_sect, err);
+		r = driver_select(&stack, is_local, err);
+	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
+		r = store_start(&stack, &mir->snapshot[i], err);
+	if (!r)
+		r = (is_local ? &local_driver : &cluster_driver)->origin_start(&stack, err);
+	return r ? r : stack_stores_stop(mir->dm_uuid, mir, cookie, err);
 }
 
-static int snapshot_start(const struct mir *mir, const struct mir_snapshot *snapshot,
-			  uint32_t *cookie, struct cm_errmsg *err)
+static int snapshot_update(const struct stack *stack, const struct mir_snapshot *snapshot,
+			   struct cm_errmsg *err)
 {
-	char params[DMDEV_PARAMS_BYTES];
-	struct dmdev_target target = { 0, mir->len_sect, SNAPSHOT_TARGET, params };
-	struct dmdev_create create = {
-		.dm_name = snapshot->dm_name, .dm_uuid = snapshot->dm_uuid, .is_snapshot = true,
-		.is_read_only = snapshot->is_read_only,
-		.target_count = 1, .target = &target, .cookie = cookie,
-	};
-	struct csnapd_store store;
-	int r = act_store_up(&snapshot->store, cookie, err);
+	bool is_local = stack_is_local(stack->mir->dm_uuid);
+	const struct snapshot_driver *driver = is_local ? &local_driver : &cluster_driver;
+	int r = device_layer_rename(snapshot->store.dm_uuid, snapshot->dm_name, "cow",
+				    stack->cookie, err);
 
 	if (!r)
-		r = store_start(mir, snapshot, &store, cookie, err);
+		r = act_store_up(&snapshot->store, stack->cookie, err);
 	if (!r)
-		r = csnapd_resize(CSNAPD_SOCKET, store.id, err);
-	if (!r)		/* or udev, which reads the new device, would wait without a limit */
-		r = csnapd_wait(CSNAPD_SOCKET, store.id, SERVER_WAIT_S, err);
-	if (r)
-		return r;
-	(void)snprintf(params, sizeof(params), "%s %s P %u %s", store.origin_dev, store.store_dev,
-		       store.chunk_sect, store.id);
-	return device_start(&create, mir->read_ahead_sect, err);
+		r = driver->snapshot_update(stack, snapshot, err);
+	if (!r && !is_local)
+		r = local_driver.store_release(snapshot->dm_uuid, stack->cookie, err);
+	return r ? r : layer_remove(snapshot->dm_uuid, PLAIN_LVM_STORE, stack->cookie, err);
 }
 
 int stack_snapshots_start(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
 {
+	const struct stack stack = { mir, stack_merging(mir), cookie };
+
 	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
 		const struct mir_snapshot *snapshot = &mir->snapshot[i];
 		int r;
 
-		if (access(entry_path(mir->dm_uuid, snapshot->dm_uuid).text, F_OK))
+		if (!entry_exists(mir->dm_uuid, snapshot->dm_uuid))
 			continue;	/* the origin does not preserve it */
-		r = snapshot_start(mir, snapshot, cookie, err);
+		r = snapshot_update(&stack, snapshot, err);
 		if (r) {
 			cm_err_wrap(err, "snapshot %s/%s is not ready", mir->vg_name,
 				    snapshot->store.lv_name);

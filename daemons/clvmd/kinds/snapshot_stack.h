@@ -4,10 +4,11 @@
  *
  *	VG-LV (origin target)	VG-SNAP (snapshot target)
  *	        |              /       |
- *	    VG-LV-real -------+    VG-SNAP-cow		csnapd has both open
+ *	    VG-LV-real -------+    VG-SNAP-cow
  *
  * The directory DM_UUID.snapshots exists for as long as any of this may. It has an entry for each
- * snapshot that may have a device, so the stack can be removed without the metadata. The caller
+ * snapshot that may have a device, so the stack can be removed without the metadata. Two further
+ * entries are flags: dm-snapshot runs it (snapshot_driver.h), and a merge may run. The caller
  * holds the origin's lock file. Each step can be repeated.
  */
 #ifndef CM_CLVMD_SNAPSHOT_STACK_H
@@ -20,18 +21,23 @@ struct snapshot_list {
 	char dm_uuid[MIR_SNAPSHOTS_MAX][CVW_DM_UUID_BYTES];
 };
 
-/* Does this node have the module, and a csnapd with room for @new_count more stores? */
-int stack_check_node(uint32_t new_count, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Has this node a driver for @origin, with room for @new_count more stores? */
+int stack_check_node(const char *origin, bool is_exclusive, uint32_t new_count,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 int stack_begin(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;
 bool stack_exists(const char *origin);
+bool stack_is_local(const char *origin);
+/* The origin is closed, so its next table may be that of a merge. Until then a merge is delayed. */
+int stack_merge_allow(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;
+const struct mir_snapshot *stack_merging(const struct mir *mir);
 void stack_list(const char *origin, struct snapshot_list *list);
 /* Removes the snapshots that are left, and the directory. No origin target may be running. */
 int stack_end(const char *origin, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * Runs the origin with the stores of @mir and no others. It must be suspended or absent, and its
- * data layer running. This waits for no server; the first writes do.
+ * data layer running. This chooses the driver.
  */
 int stack_origin_start(const struct mir *mir, uint32_t *cookie,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
@@ -39,6 +45,8 @@ int stack_origin_start(const struct mir *mir, uint32_t *cookie,
 int stack_snapshots_start(const struct mir *mir, uint32_t *cookie,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Gives up if I/O does not complete. */
+int stack_origin_suspend(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 /* 0, or -EBUSY if the snapshot stays open for longer than udev would need. */
 int stack_check_closed(const char *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
 /*

@@ -17,6 +17,8 @@
 
 #define REQUEST_TIMEOUT_S 60
 
+static bool is_merging;	/* in the metadata that was read last */
+
 static int snapshot_take(struct work *w, struct cm_errmsg *err)
 {
 	if (!w->words || sscanf(w->words, "%127[^/]/%68s", w->vg, w->dm_uuid) != 2 ||
@@ -31,7 +33,7 @@ static int snapshot_take(struct work *w, struct cm_errmsg *err)
 /* Without a lock. A snapshot that is no longer in the metadata counts as marked. */
 static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 {
-	char lv_uuid[MIR_UUID_BYTES], *text;
+	char lv_uuid[MIR_UUID_BYTES], flag[CVW_NAME_BYTES + 32], *text;
 	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 
 	if (r)
@@ -47,6 +49,8 @@ static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 		r = mir_any_from_text(text, w->vg, w->lv, &w->mir, err);
 	for (uint32_t i = 0; w->mir && i < w->mir->tag_count; i++)
 		*is_marked |= !strcmp(w->mir->tag[i], MIR_TAG_INVALID);
+	(void)snprintf(flag, sizeof(flag), "merging_store = \"%s\"", w->lv);
+	is_merging = strstr(text, flag);
 	free(text);
 	return r;
 }
@@ -55,11 +59,18 @@ static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 static int tag_add(struct work *w, struct cm_errmsg *err)
 {
 	char words[2 * CVW_NAME_BYTES + 64];
+	struct dmdev_info info;
 	bool is_marked;
 	int r = mark_read(w, &is_marked, err);
 
 	if (r || is_marked)
 		return r;
+	/* A late request. Only while its merge is delayed does a snapshot keep its device. */
+	if (is_merging && (dmdev_info(w->dm_uuid, &info, err) || !info.has_live_table)) {
+		cm_err_set(err, "%s/%s is being merged, so it holds data of its origin", w->vg,
+			   w->lv);
+		return -EBUSY;
+	}
 	(void)snprintf(words, sizeof(words), "lvchange\t--addtag\t" MIR_TAG_INVALID "\t%s/%s",
 		       w->vg, w->lv);
 	work_disks_only(w, false);

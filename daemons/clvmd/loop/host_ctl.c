@@ -147,7 +147,8 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		r = ctl_req_get_u64(req, "auto", 1, &is_auto, err);
 		ask->flags |= is_auto ? CVW_F_AUTO : 0;
 	}
-	if (!r && ask->verb == CVW_INITLOG) {
+	if (!r && (ask->verb == CVW_INITLOG ||
+		   (ask->verb == CVW_ACTIVATE && ctl_req_get(req, "sync")))) {
 		r = ctl_req_get_u64(req, "sync", 1, &sync, err);
 		ask->flags |= sync ? CVW_F_SYNC : 0;
 	}

@@ -2,17 +2,23 @@
 /* jobs_snapshots.c - the jobs on snapshots and their origins. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/sysmacros.h>
 
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/worker/metadata_read.h"
 #include "daemons/clvmd/worker/mounts.h"
 #include "daemons/clvmd/worker/origin_lock.h"
+#include "lib/activate/local_store.h"
 #include "lib/daemon/ctl.h"
 #include "lib/lvm/lvm_cmd.h"
 
 #define EXTEND_TIMEOUT_S	600
-#define PRUNE_TIMEOUT_S		300
+#define CHANGE_TIMEOUT_S	300
 
 int job_extend(struct job_run *run)
 {
@@ -54,15 +60,101 @@ int job_unmount(struct job_run *run)
 	return 0;
 }
 
-int job_prune(struct job_run *run)
+static bool action_run(const char *vg, const char *origin, const char *action)
 {
-	char request[CTL_REQ_MAX] = "change kind=" SNAPSHOT_KIND_NAME " action=prune";
-	const struct record *record = &run->lv->record;
+	char request[CTL_REQ_MAX] = "change kind=" SNAPSHOT_KIND_NAME;
 	struct cm_errmsg ignored;	/* clvmd logs it */
 
-	if (ctl_req_add(request, sizeof(request), "vg", record->vg) ||
-	    ctl_req_add(request, sizeof(request), "lv", record->lv) ||
-	    ctl_client_call(CLVMD_SOCKET, request, PRUNE_TIMEOUT_S, NULL, NULL, &ignored))
+	return !ctl_req_add(request, sizeof(request), "action", action) &&
+	       !ctl_req_add(request, sizeof(request), "vg", vg) &&
+	       !ctl_req_add(request, sizeof(request), "lv", origin) &&
+	       !ctl_client_call(CLVMD_SOCKET, request, CHANGE_TIMEOUT_S, NULL, NULL, &ignored);
+}
+
+static void status_tell(void *ctx, struct local_store *store)
+{
+	(void)ctx;
+	local_store_read_status(store);
+	job_tell(store->dm_uuid, (struct fact){ .type = FACT_STORE, .store = {
+		.is_served_here = !store->is_invalid && !store->is_merging,
+		.is_invalid = store->is_invalid, .is_merged = local_store_is_merged(store),
+		.usage = { .chunk_sect = store->chunk_sect, .origin_sect = store->size_sect,
+			   .store_sect = store->store_sect, .used_sect = store->used_sect },
+	} });
+}
+
+int job_local_stores(struct job_run *run)
+{
+	local_store_each(CLVMD_LOCAL_STORES, status_tell, run);
+	return 0;
+}
+
+int job_end_merge(struct job_run *run)
+{
+	struct local_store store;
+
+	if (!local_store_read(CLVMD_LOCAL_STORES, run->lv->dm_uuid, &store))
+		return 0;
+	return action_run(store.vg, store.origin, "merged") ? 0 : -EAGAIN;
+}
+
+/* A merging store holds data of the origin. The tables may not show yet that it is one. */
+static int held_store_settle(struct job_run *run, const struct local_store *store,
+			     const struct mir *origin)
+{
+	const struct mir_snapshot *merging = stack_merging(origin);
+	struct cm_errmsg err;
+	int r;
+
+	if (merging && merging == mir_snapshot_find(origin, store->dm_uuid)) {
+		r = local_store_retry(merging, &run->cookie, &err);
+		if (r)
+			cm_err_set(&run->note, "the merge of %s/%s waits: %s", store->vg, store->lv,
+				   err.text);
+		return r;
+	}
+	r = local_store_invalidate(store->vg, store->dm_uuid, &err);
+	if (r)
+		cm_err_set(&run->note, "cannot invalidate snapshot %s/%s, retrying: %s", store->vg,
+			   store->lv, err.text);
+	return r;
+}
+
+int job_held_store(struct job_run *run)
+{
+	struct local_store store;
+	struct cm_errmsg err;
+	struct record record;
+	struct work w = { .verb = "held-store" };
+	struct mir *origin = NULL;
+	char *text = NULL;
+	int r;
+
+	if (!local_store_read(CLVMD_LOCAL_STORES, run->lv->dm_uuid, &store) ||
+	    record_read(store.origin_uuid, &record))
+		return 0;
+	if (!store.is_held)
+		return local_store_record_invalid(store.dm_uuid, &run->note);
+	memcpy(w.vg, record.vg, sizeof(w.vg));
+	memcpy(w.dm_uuid, record.dm_uuid, sizeof(w.dm_uuid));
+	work_disks_only(&w, true);	/* reads of a device on the origin wait for us */
+	r = metadata_read(record.vg, METADATA_NO_LOCK, &text, &err);
+	if (!r)
+		r = mir_any_from_text(text, record.vg, record.lv, &origin, &err);
+	if (r)
+		run->note = err;
+	else
+		r = held_store_settle(run, &store, origin);
+	mir_free(origin);
+	free(text);
+	return r;
+}
+
+int job_prune(struct job_run *run)
+{
+	const struct record *record = &run->lv->record;
+
+	if (!action_run(record->vg, record->lv, "prune"))
 		return -EAGAIN;
 	cm_err_set(&run->note, "plain LVM has removed a snapshot of %s/%s while it was active: its "
 		   "extents were in use until now", record->vg, record->lv);

@@ -12,6 +12,7 @@
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/planner/planner.h"
 #include "daemons/clvmd/worker/work.h"
+#include "lib/activate/local_store.h"
 #include "lib/daemon/csnapd_ctl.h"
 
 #define POLL_MS		2000U
@@ -202,6 +203,29 @@ static void on_store(void *ctx, const struct csnapd_status *status)
 	};
 }
 
+static void on_local_store(void *ctx, struct local_store *store)
+{
+	const struct observer *observer = ctx;
+	struct model *model = observer->model;
+	struct model_lv *lv = model_lv_get(model, model_vg_get(model, store->vg), store->dm_uuid);
+
+	if (!lv)
+		return;
+	if (!lv->listed_ms)
+		memcpy(lv->listing.name, store->lv, sizeof(lv->listing.name));
+	if (!lv->store.local_ms)	/* the rest comes from a job */
+		lv->store = (struct lv_store){ .seen_ms = observer->now_ms };
+	lv->store.local_ms = observer->now_ms;
+	lv->store.is_held = store->is_held;
+}
+
+static bool is_outdated(const struct observer *observer, const struct lv_store *store,
+			bool is_listed)
+{
+	return store->local_ms ? observer->is_tick && store->local_ms != observer->now_ms :
+				 is_listed && store->seen_ms != observer->stores_asked_ms;
+}
+
 /* While csnapd is away its stores are remembered, because their I/O is then held. */
 static void stores_observe(struct observer *observer)
 {
@@ -215,8 +239,10 @@ static void stores_observe(struct observer *observer)
 							    csnapd_reply_line, &reply, &ignored);
 	dm_list_iterate_items(lv, &observer->model->lvs)
 		has_origin |= lv->is_origin;
+	if (has_origin && observer->is_tick)
+		local_store_each(CLVMD_LOCAL_STORES, on_local_store, observer);
 	dm_list_iterate_items(lv, &observer->model->lvs)
-		if (!has_origin || (is_listed && lv->store.seen_ms != observer->stores_asked_ms))
+		if (!has_origin || is_outdated(observer, &lv->store, is_listed))
 			memset(&lv->store, 0, sizeof(lv->store));
 	if (!has_origin || !observer->is_tick || request->fd >= 0)
 		return;

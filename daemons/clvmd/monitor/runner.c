@@ -48,6 +48,8 @@ static const struct {
 	[JOB_UNMOUNT]	   = { IN_CHILD, job_unmount },
 	[JOB_PRUNE]	   = { IN_CHILD, job_prune },
 	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
+	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
+	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },
 	[JOB_PROBE]	   = { IN_SAME_CHILD, job_probe },
 	[JOB_FAIL_LEGS]	   = { IN_CHILD, job_fail_legs },
 	[JOB_TEST_LEGS]	   = { IN_CHILD, job_test_legs },
@@ -63,6 +65,8 @@ static const struct {
 	[JOB_REDUNDANCY]   = { IN_CHILD, job_redundancy },
 	[JOB_STALLS]	   = { IN_MONITOR, job_stalls },
 	[JOB_EXPIRE]	   = { IN_MONITOR, job_expire },
+	[JOB_PLAIN_LVM]	   = { IN_MONITOR, job_plain_lvm },
+	[JOB_LOCAL_STORES] = { IN_CHILD, job_local_stores },
 	[JOB_FORMAT]	   = { IN_CHILD, job_format },
 };
 

@@ -64,6 +64,14 @@ static void unlisted_forget(struct model *model, const struct job *job)
 			lv->listed_ms = lv->listing.verified = 0;
 }
 
+static void store_read(struct lv_store *store, struct lv_store status, uint64_t at_ms)
+{
+	status.seen_ms = at_ms;
+	status.local_ms = store->local_ms;
+	status.is_held = store->is_held;
+	*store = status;
+}
+
 void planner_fact(struct model *model, const struct job *job, const struct fact *fact)
 {
 	struct model_lv *lv = model_lv_find(model, fact->uuid);
@@ -90,6 +98,10 @@ void planner_fact(struct model *model, const struct job *job, const struct fact 
 	case FACT_LEG:
 		if (lv)
 			leg_tested(lv, fact, job->started_ms);
+		break;
+	case FACT_STORE:
+		if (lv && lv->store.local_ms)
+			store_read(&lv->store, fact->store, job->started_ms);
 		break;
 	case FACT_ERRORS:
 		if (!lv)

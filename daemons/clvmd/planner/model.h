@@ -126,6 +126,8 @@ struct model_lv {
 	struct lv_store {
 		uint64_t seen_ms;	/* 0 = it is not an attached snapshot */
 		bool is_served_here, is_invalid;
+		uint64_t local_ms;	/* when it was last seen with dm-snapshot, or 0 */
+		bool is_held, is_merged;	/* local_store.h */
 		struct store_usage usage;
 	} store;
 
@@ -150,7 +152,7 @@ struct model_lv {
 	} move;
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
-	struct job reload, cleanup, rewrite, extend, unmount, prune, relock;
+	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
 	struct job refresh;		/* option: no writer waits for it */
 	struct job repair;		/* option: likewise */
 	struct job end_move;		/* option: abort it */
@@ -193,6 +195,7 @@ struct model {
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
+	struct job plain_lvm, local_stores;
 };
 
 /* 0 or -ENOMEM. */
@@ -225,6 +228,13 @@ static inline bool lv_may_have_devices(const struct model_lv *lv)
 {
 	return lv->record.phase && lv->record.phase != RECORD_DOWN &&
 	       lv->record.phase != RECORD_UNLOCKING;
+}
+
+/* Plain LVM has activated it, in a shared VG. */
+static inline bool lv_is_foreign(const struct model_lv *lv)
+{
+	return lv->data_dev && lv->listed_ms && lv->vg->lockspace && !lv_may_have_devices(lv) &&
+	       !lv->store.seen_ms;
 }
 
 #endif

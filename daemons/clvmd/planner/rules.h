@@ -12,7 +12,7 @@ struct plan {
 	struct model *model;
 	struct schedule schedule;
 	/* Summed up over the LVs */
-	uint64_t errors_input, redundancy_input;
+	uint64_t errors_input, redundancy_input, foreign_input;
 	bool has_errors, has_report;
 };
 
@@ -50,6 +50,8 @@ void rule_vg(struct plan *plan, struct model_vg *vg);
 /* rules_moves.c, rules_snapshots.c, rules_no_path.c, rules_alarms.c */
 void rule_move(struct plan *plan, struct model_lv *lv);
 void rule_store(struct plan *plan, struct model_lv *lv);
+void rule_local_store(struct plan *plan, struct model_lv *lv);
+void rule_foreign(struct plan *plan, struct model_lv *lv);
 void rule_origin(struct plan *plan, struct model_lv *lv);
 void rule_no_path(struct plan *plan);
 void rule_alarms(struct plan *plan);

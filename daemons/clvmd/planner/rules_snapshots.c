@@ -26,6 +26,25 @@ void rule_store(struct plan *plan, struct model_lv *lv)
 		(void)job_start_at(&plan->schedule, &lv->extend, 0);
 }
 
+/* Only an observation from after the last run counts, which may have ended the condition. */
+void rule_local_store(struct plan *plan, struct model_lv *lv)
+{
+	struct job *job = &lv->held_store;	/* input: the invalidation is on disk */
+
+	if (!lv->store.is_invalid || (job->failures && job->state == JOB_IDLE))
+		job->input = 0;
+	if (!lv->store.local_ms)
+		return;
+	(void)job_follow(&plan->schedule, &plan->model->local_stores, lv->store.local_ms,
+			 (struct cadence){ 0, 0, NEVER });
+	if (lv->store.is_invalid && !job->input)
+		job->input = job_start_at(&plan->schedule, job, 0);
+	else if (lv->store.is_held && lv->store.local_ms > job->ended_ms)
+		(void)job_start_at(&plan->schedule, job, 0);
+	if (lv->store.is_merged && lv->store.seen_ms > lv->end_merge.ended_ms)
+		(void)job_start_at(&plan->schedule, &lv->end_merge, 0);
+}
+
 /*
  * A snapshot has no lock in LVM, so plain lvremove or vgreduce can free its extents while the
  * server still writes to them. And lvmlockd may purge the origins' locks when it restarts.

@@ -59,11 +59,15 @@ struct commit_ops {
 /* The devices that a kind stacks on the LV's segments, in activation and deactivation. */
 struct layer_ops {
 	/* Can this node run it? */
-	int (*check)(struct work *w, struct cm_errmsg *err);
-	/* Takes the LV's lock, in place of lvmlockd's shared one. work_unlock() releases it. */
+	int (*check)(struct work *w, bool is_exclusive, struct cm_errmsg *err);
+	/* Takes or converts the LV's lock, as the record says. work_unlock() releases it. */
 	int (*lock)(const struct record *record, struct cm_errmsg *err);
 	/* The data device runs. After an error stop() is called. */
 	int (*start)(struct work *w, struct cm_errmsg *err);
+	/* Replaces plain LVM's devices, which may be open. After an error the scan does it. */
+	int (*take_over)(struct work *w, struct cm_errmsg *err);
+	/* It runs exclusively, and is about to be shared. */
+	int (*share)(struct work *w, struct cm_errmsg *err);
 	/* -EBUSY if one of its devices is in use. */
 	int (*check_closed)(const char *dm_uuid, struct cm_errmsg *err);
 	/* Removes whatever exists above the data device, without reading the metadata. */

@@ -7,11 +7,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/log_init.h"
+#include "lib/daemon/alarm.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/mirror/leg_view.h"
@@ -22,7 +24,9 @@
 
 static struct {
 	struct mir_live live;	/* before */
+	struct data_device device;
 	struct record record;
+	const struct layer_ops *layer;
 	struct act act;
 	enum mir_client client;
 } swap;
@@ -85,7 +89,7 @@ static int intermediate_load(const struct mir *mir, struct cm_errmsg *err)
 		len += (size_t)snprintf(line + len, sizeof(line) - len, " %u:%u 0",
 					swap.live.leg[i].major, swap.live.leg[i].minor);
 	(void)snprintf(line + len, sizeof(line) - len, " 1 handle_errors");
-	return dmdev_load(mir->dm_uuid, &target, 1, mir->is_read_only, err);
+	return dmdev_load(swap.device.uuid, &target, 1, mir->is_read_only, err);
 }
 
 /* The first pass frees the copies below LVM's mirrored log. */
@@ -118,9 +122,9 @@ static int plain_restore(const struct record *lv, struct cm_errmsg *err)
 	int r;
 
 	(void)!legs_ctl_unpin(CMIRRORD_SOCKET, lv->log_uuid, err);
-	r = dmdev_clear(lv->dm_uuid, err);
+	r = dmdev_clear(swap.device.uuid, err);
 	if (!r)
-		r = dmdev_resume(lv->dm_uuid, &swap.act.cookie, err);
+		r = dmdev_resume(swap.device.uuid, &swap.act.cookie, err);
 	if (!r)
 		r = act_probe(lv->dm_uuid, &info, &live, err);
 	if (r)
@@ -146,6 +150,7 @@ bool plain_lvm_recover(const struct record *record)
 	    (record->phase != RECORD_STARTING && record->phase != RECORD_STOPPING) ||
 	    act_probe(record->dm_uuid, &info, &live, &err) || !live.leg_count || live.is_ours)
 		return false;
+	swap.device = data_device_of(record->dm_uuid);
 	if (plain_restore(record, &err))
 		work_say("log %s/%s: %s", record->vg, record->lv, err.text);
 	return true;
@@ -157,7 +162,7 @@ static int legs_check(const struct work *w, struct cm_errmsg *err)
 {
 	struct leg_view view;
 
-	if (dmdev_legs_look(w->dm_uuid) == DMDEV_LEGS_BAD)
+	if (dmdev_legs_look(swap.device.uuid) == DMDEV_LEGS_BAD)
 		return refuse(w, "has a failed leg: restore or repair it first", err);
 	leg_view_read(w->mir, &view);
 	return leg_change_check(w->mir, &view, &(struct leg_change){ .needs_all = true }, err);
@@ -174,15 +179,15 @@ static int swap_prepare(struct work *w, struct cm_errmsg *err)
 		r = act_probe(w->dm_uuid, &info, &swap.live, err);
 	if (r)
 		return r;
-	if (w->mir->snapshot_count || w->mir->move)
-		return refuse(w, "has snapshots or is being moved: close and deactivate it first",
-			      err);
-	if (swap.live.leg_count != w->mir->leg_count || info.is_suspended)
+	swap.device = data_device_of(w->dm_uuid);
+	if (w->mir->merging || w->mir->move)
+		return refuse(w, "is being merged or moved: close and deactivate it first", err);
+	if (swap.live.leg_count != w->mir->leg_count || info.is_suspended || !info.has_live_table)
 		return refuse(w, "is not running here as its metadata describes it", err);
 	w->mir->is_read_only = info.is_read_only;
 	act_init(&swap.act, w->mir);
 	r = mir_check_complete(w->mir, err);
-	return r ? r : legs_check(w, err);
+	return r || w->mir->is_plain ? r : legs_check(w, err);
 }
 
 /* ---- from plain LVM ---- */
@@ -192,9 +197,14 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 	struct cmq_status status;
 	int r = swap_prepare(w, err);
 
-	if (!r && swap.live.is_ours)
+	if (r)
+		return r;
+	if (swap.live.is_ours || lv_kind_running(w->dm_uuid)->layer)
 		return refuse(w, "is not run by plain LVM", err);
-	if (!r)
+	swap.layer = lv_kind_of(w->mir)->layer;
+	if (swap.layer)
+		r = swap.layer->check(w, true, err);
+	if (!r && !w->mir->is_plain)
 		r = log_check_room(w->mir, err);
 	if (!r)
 		r = cmq_status(NULL, &status, err);
@@ -204,7 +214,8 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 	work_record_fill(w->mir, false, &swap.record);
 	swap.record.is_exclusive = true;
 	swap.record.phase = RECORD_STARTING;
-	return 0;
+	/* Plain LVM also runs a linear origin under a shared lock. */
+	return w->mir->is_plain ? swap.layer->lock(&swap.record, err) : 0;
 }
 
 static int clustered_load(const struct work *w, struct cm_errmsg *err)
@@ -214,9 +225,9 @@ static int clustered_load(const struct work *w, struct cm_errmsg *err)
 	int r = intermediate_load(w->mir, err);
 
 	if (!r)
-		r = dmdev_suspend(w->dm_uuid, err);
+		r = dmdev_suspend(swap.device.uuid, err);
 	if (!r)
-		r = dmdev_resume(w->dm_uuid, &act->cookie, err);
+		r = dmdev_resume(swap.device.uuid, &act->cookie, err);
 	if (!r)
 		r = unused_remove(&swap.record, err);
 	for (uint32_t i = 0; !r && i < mir_sub_count(w->mir); i++)
@@ -226,7 +237,7 @@ static int clustered_load(const struct work *w, struct cm_errmsg *err)
 		return r;
 	format = log_format_for(w->mir, &act->devs, w->cluster_format);
 	r = cmq_preflight(w->mir, &act->devs, format, &swap.client, err);
-	act->table.device = data_device_for(w->mir);
+	act->table.device = swap.device;
 	return r ? r : act_reshape(act, format, swap.client, err);
 }
 
@@ -250,7 +261,7 @@ static int clustered_resume(const struct work *w, struct cm_errmsg *err)
 {
 	struct pin pin = { .table = &swap.act.table, .cookie = &swap.act.cookie,
 			   .timeout_ms = PIN_WAIT_MS };
-	int r = dmdev_suspend(w->dm_uuid, err);
+	int r = dmdev_suspend(swap.device.uuid, err);
 
 	if (!r)
 		r = legs_check(w, err);
@@ -258,10 +269,10 @@ static int clustered_resume(const struct work *w, struct cm_errmsg *err)
 		r = log_copies_update(w->mir, err);
 	if (!r)
 		r = pin_prepare_resume(&pin, err);
-	return r ? r : dmdev_resume(w->dm_uuid, &swap.act.cookie, err);
+	return r ? r : dmdev_resume(swap.device.uuid, &swap.act.cookie, err);
 }
 
-static int take_go(struct work *w, struct cm_errmsg *err)
+static int mirror_take(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg second;
 	int r = record_write(&swap.record, err);
@@ -290,6 +301,28 @@ static int take_go(struct work *w, struct cm_errmsg *err)
 	return r ? r : unused_remove(&swap.record, err);
 }
 
+static int linear_take(struct cm_errmsg *err)
+{
+	int r = lvchange(&swap.record, "--monitor=n", err);
+
+	swap.record.phase = RECORD_ACTIVE;
+	return r ? r : record_write(&swap.record, err);
+}
+
+static int take_go(struct work *w, struct cm_errmsg *err)
+{
+	int r;
+
+	if (swap.layer)		/* from here on, a scan completes the layer */
+		(void)record_change_set(w->dm_uuid, lv_kind_of(w->mir)->name);
+	r = w->mir->is_plain ? linear_take(err) : mirror_take(w, err);
+	if (!r)
+		(void)alarm_clear(ALARM_PLAIN_LVM, w->dm_uuid);
+	else if (swap.layer)
+		work_say("later %s", err->text);
+	return r || !swap.layer ? r : swap.layer->take_over(w, err);
+}
+
 const struct work_ops work_take_over_ops = {
 	.verb = "take-over", .prepare = take_prepare, .go = take_go,
 };
@@ -305,6 +338,10 @@ static int hand_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r && (record_read(w->dm_uuid, &swap.record) || !swap.record.is_exclusive ||
 		   swap.record.phase != RECORD_ACTIVE || !swap.live.is_ours))
 		return refuse(w, "is not active exclusively here", err);
+	if (!r && w->mir->snapshot_count)
+		return refuse(w, "has snapshots: close and deactivate it first", err);
+	if (!r && w->mir->log_count > 1)
+		return refuse(w, "has a mirrored log, on which plain LVM can deadlock", err);
 	if (!r)
 		r = work_table_check(w, &swap.live, &is_behind, err);
 	if (!r)
@@ -318,14 +355,14 @@ static void hand_undo(const struct work *w)
 {
 	struct cm_errmsg ignored;
 
-	(void)!dmdev_clear(w->dm_uuid, &ignored);
+	(void)!dmdev_clear(swap.device.uuid, &ignored);
 	(void)!cmq_rest(swap.live.log_uuid, false, &ignored);
 	swap.record.phase = RECORD_ACTIVE;
 	(void)!record_write(&swap.record, &ignored);
 	if (swap.live.legs.set.count)	/* the layout may have changed */
 		record_reload_set(w->dm_uuid, "");
 	else
-		(void)!dmdev_resume(w->dm_uuid, &swap.act.cookie, &ignored);
+		(void)!dmdev_resume(swap.device.uuid, &swap.act.cookie, &ignored);
 	(void)!cmq_quiesce(swap.live.log_uuid, false, &ignored);
 	act_settle(&swap.act);
 }
@@ -334,7 +371,7 @@ static void hand_undo(const struct work *w)
 static int log_stop(const struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_status status;
-	int r = dmdev_suspend(w->dm_uuid, err);
+	int r = dmdev_suspend(swap.device.uuid, err);
 
 	if (r)
 		return r;
@@ -363,7 +400,7 @@ static int hand_go(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = log_stop(w, err);
 	if (!r)
-		r = dmdev_resume(w->dm_uuid, &swap.act.cookie, err);
+		r = dmdev_resume(swap.device.uuid, &swap.act.cookie, err);
 	if (r)
 		hand_undo(w);
 	(void)close(fd);

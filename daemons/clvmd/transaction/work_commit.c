@@ -55,9 +55,11 @@ static int check_active(const struct work *w, struct cm_errmsg *err)
 static int check_lockspace(const struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_status users = { .member_count = 0 };
+	struct record record;
 	int r;
 
-	if ((!w->mir->is_plain && !*w->kind) || strcmp(w->mir->lock_type, "dlm"))
+	if ((!w->mir->is_plain && !*w->kind) || strcmp(w->mir->lock_type, "dlm") ||
+	    (!record_read(w->dm_uuid, &record) && record.is_exclusive))
 		return 0;
 	r = vg_lockspace_members(w->vg, users.member, CMQ_NODES_MAX, &users.member_count, err);
 	return r ? r : work_check_view(w, &users, err);

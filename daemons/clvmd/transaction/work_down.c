@@ -180,8 +180,13 @@ static void stays_active(const struct record *former)
 
 static int devices_remove(const char *dm_uuid, struct cm_errmsg *err)
 {
-	int r, fd = record_lock_table(dm_uuid, err);
+	const struct layer_ops *layer = lv_kind_running(dm_uuid)->layer;
+	int fd, r = layer ? layer->stop(dm_uuid, err) : 0;
 
+	if (r)
+		return r;
+	/* Only now: the layer's last I/O may have needed a reload for a failed leg. */
+	fd = record_lock_table(dm_uuid, err);
 	if (fd < 0)
 		return fd;
 	r = lv_devices_remove(dm_uuid, REMOVE_RETRY_MS, err);

@@ -252,13 +252,13 @@ static void scan_record(void *ctx, const struct record *rec)
 			(void)close(lock_fd);
 		return;
 	}
-	/* @rec was read without the lock: its worker may have ended the change since. */
-	if (in_change && (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
-		goto out;
 	if (!w->is_alone && plain_lvm_recover(rec)) {
 		say_mirror(rec);
 		goto out;
 	}
+	/* @rec was read without the lock: its worker may have ended the change since. */
+	if (in_change && (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
+		goto out;
 	if (rec->phase == RECORD_DOWN || dmdev_info(rec->dm_uuid, &info, &err) ||
 	    info.has_live_table)
 		goto out;

@@ -139,10 +139,8 @@ static int mode_choose(const struct work *w, struct cm_errmsg *err)
 	up.record.is_exclusive = (w->own && !strcmp(w->own, "exclusive")) ||
 				 (was_exclusive && w->is_auto);
 	up.record.is_all &= !up.record.is_exclusive;
-	if (up.record.is_exclusive && up.layer) {
-		cm_err_set(err, "%s/%s has snapshots: deactivate it first", w->vg, w->lv);
-		return -ENOTSUP;
-	}
+	w->mir->is_synced = w->is_sync && up.record.is_exclusive;
+	w->mir->has_minor &= up.record.is_exclusive;
 	if (!was_exclusive || !w->is_all)
 		return 0;
 	cm_err_set(err, "%s/%s is active exclusively here: run lvchange -asy on this node", w->vg,
@@ -185,10 +183,10 @@ static int lock_take(struct cm_errmsg *err)
 	r = up.was_active && rec->is_exclusive ? 0 : record_write(rec, err);
 	if (r)
 		return r;
-	if (*rec->lv_lock_args && rec->is_exclusive)
-		r = lvmlockd_lock_lv(&lv, LVMLOCKD_EX, err);
+	if (*rec->lv_lock_args && up.layer)
+		r = up.layer->lock(rec, err);
 	else if (*rec->lv_lock_args)
-		r = up.layer ? up.layer->lock(rec, err) : lvmlockd_lock_lv(&lv, LVMLOCKD_SH, err);
+		r = lvmlockd_lock_lv(&lv, rec->is_exclusive ? LVMLOCKD_EX : LVMLOCKD_SH, err);
 	up.is_locked = !r;
 	up.may_be_locked = r == -ETIMEDOUT || r == -EPROTO;
 	return !r && up.was_active && rec->is_exclusive ? record_write(rec, err) : r;
@@ -303,7 +301,9 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 	if (!r && !up.was_active)
 		r = dmdev_udev_has_room(err);
 	if (!r && !up.was_active && up.layer)
-		r = up.layer->check(w, err);
+		r = up.layer->check(w, up.record.is_exclusive, err);
+	if (!r && up.was_active && up.layer && up.before.is_exclusive && !up.record.is_exclusive)
+		r = up.layer->share(w, err);
 	if (!r)
 		r = lock_take(err);
 	if (!r)

@@ -96,20 +96,59 @@ bool origin_lock_is_outdated(const struct record *record)
 	       !stat(LVMLOCKD_SOCKET, &socket) && socket.st_mtime >= marker.st_mtime;
 }
 
-int origin_lock_take(const struct record *record, struct cm_errmsg *err)
+/* Each step keeps a mode that excludes another node's exclusive lock. */
+static int exclusive_take(const struct lock *lock, const struct record *record,
+			  struct cm_errmsg *err)
 {
 	struct cm_errmsg ignored;
+	int r;
+
+	if (access(lock->marker.text, F_OK))
+		return lvmlockd_lock_lv(&lock->lv, LVMLOCKD_EX, err);
+	r = mode_drop(lock, VG_LOCKSPACE_CW, err);
+	if (!r)
+		r = lvmlockd_lock_lv(&lock->lv, LVMLOCKD_SH, err);
+	if (!r)
+		r = origin_lock_release(record, err);
+	if (!r)
+		r = lvmlockd_lock_lv(&lock->lv, LVMLOCKD_EX, err);
+	if (r == -EAGAIN)
+		cm_err_set(err, "%s/%s is active on another node: deactivate it there first",
+			   record->vg, record->lv);
+	return r && acquire(lock, cm_clock_ms() + SWITCH_WAIT_MS, &ignored) ? -ENOLCK : r;
+}
+
+int origin_lock_query(const struct record *record, bool *is_exclusive, struct cm_errmsg *err)
+{
+	enum lvmlockd_mode mode = LVMLOCKD_UN;
 	struct lock lock;
-	bool was_held;
 	int r;
 
 	lock_init(&lock, record);
+	r = *record->lv_lock_args ? lvmlockd_query_lv(&lock.lv, &mode, err) : 0;
+	if (!r)
+		*is_exclusive = mode == LVMLOCKD_EX;
+	return r;
+}
+
+int origin_lock_take(const struct record *record, struct cm_errmsg *err)
+{
+	bool was_held, was_exclusive = false;
+	struct cm_errmsg ignored;
+	struct lock lock;
+	int r;
+
+	lock_init(&lock, record);
+	if (record->is_exclusive)
+		return exclusive_take(&lock, record, err);
 	was_held = !access(lock.marker.text, F_OK);
-	/* Plain LVM keeps its exclusive lock after some commands on an inactive LV. */
-	r = lvmlockd_lock_lv(&lock.lv, LVMLOCKD_UN, err);
+	/* Plain LVM also keeps its exclusive lock after some commands on an inactive LV. */
+	r = origin_lock_query(record, &was_exclusive, err);
+	if (!r && was_exclusive)
+		r = lvmlockd_lock_lv(&lock.lv, LVMLOCKD_SH, err);
 	if (!r)
 		r = acquire(&lock, 0, err);
-	if (r && !was_held)
+	if (r && !was_held && record->phase != RECORD_ACTIVE)
 		(void)!origin_lock_release(record, &ignored);
 	return r;
 }

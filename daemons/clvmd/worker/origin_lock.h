@@ -13,7 +13,10 @@
 
 #include "daemons/clvmd/common/record.h"
 
-/* For an activation. -EAGAIN: plain LVM has the LV active on some node. */
+/* Does this node hold the lock of any LV exclusively? */
+int origin_lock_query(const struct record *record, bool *is_exclusive,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+/* For an activation, or a change to the record's mode. -EAGAIN: another node's lock conflicts. */
 int origin_lock_take(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
 int origin_lock_release(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Has lvmlockd been restarted since it was taken? Then take it again. */

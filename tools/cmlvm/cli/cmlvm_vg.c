@@ -240,6 +240,7 @@ static void lv_row(void *ctx, const char *line)
 	lv->skips_activation = *field[F_SKIP] && !vg_tags_hold(field[F_TAGS], STALE_TAG_SKIP);
 	lv->autoactivates = *field[F_AUTO] != '\0';
 	lv->is_half_made = vg_tags_hold(field[F_TAGS], VG_TAG_HALF_MADE);
+	lv->had_mirrored_log = vg_tags_hold(field[F_TAGS], VG_TAG_MIRRORED_LOG);
 	lv->is_core_log = *field[F_LOG] == '\0';
 	lv->has_snapshots = vg_tags_hold(field[F_ROLE], "origin");
 	lv->is_snapshot = vg_tags_hold(field[F_ROLE], "thicksnapshot");
@@ -282,6 +283,7 @@ static int lvs_of(const struct opts *opts, const char *with, const char *const *
 		struct vg_lv *lv = &lvs->lv[i];
 
 		lv->is_asked_shared = activate && strchr(activate, 's');
+		lv->is_asked_exclusive = activate && strchr(activate, 'e');
 		lv->was_plain = vg_lv_is_origin_or_snapshot(lv) &&
 				vg_lv_mode_here(lv) == VG_LV_STOCK;
 	}
@@ -376,7 +378,8 @@ bool vg_lv_is_ours(const struct vg_lv *lv)
 	if (lv->is_former_mirror)
 		return true;
 	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
-		return lv->is_asked_shared || !lv->was_plain;
+		return lv->is_asked_shared || (lv->is_mirror && lv->is_asked_exclusive) ||
+		       !lv->was_plain;
 	return lv->is_mirror && lv->lock == VG_LOCK_DLM &&
 	       (!lv->has_snapshots || vg_lv_mode_here(lv) == VG_LV_CLUSTERED);
 }

@@ -45,11 +45,13 @@ struct vg_lv {
 	bool autoactivates; /* not --setautoactivation n */
 	bool is_half_made; /* tagged by an lvcreate that has not come to its end */
 	bool is_core_log;
+	bool had_mirrored_log; /* before it was handed to plain LVM */
 	bool has_snapshots;
 	bool is_snapshot; /* a classic one, with its own extents */
 	bool is_cow_origin; /* a mirror or linear LV that has such snapshots */
 	char origin[VG_NAME_MAX]; /* of a snapshot */
 	bool is_asked_shared; /* the command has -asy */
+	bool is_asked_exclusive; /* or -aey */
 	bool was_plain; /* an origin or snapshot that plain LVM ran here at the lookup */
 };
 
@@ -96,7 +98,7 @@ bool vg_lv_is_locked_shared(const struct vg_lv *lv, const struct opts *opts);
 
 /*
  * Is it for us: a `mirror` LV of a VG shared with dlm locks? So are snapshots and their origins
- * there, unless plain LVM runs them on this node and the command does not ask to share them.
+ * there, unless plain LVM runs them on this node and the command does not take them over.
  */
 bool vg_lv_is_ours(const struct vg_lv *lv);
 static inline bool vg_lv_is_origin_or_snapshot(const struct vg_lv *lv)
@@ -142,5 +144,6 @@ void vg_dm_name(struct vg_lv *lv);
 /* The tag of an LV that lvcreate has not finished; clvmd and cmirrord refuse to serve such an LV.
  */
 #define VG_TAG_HALF_MADE "cmirror_new"
+#define VG_TAG_MIRRORED_LOG "cmirror_mirrored_log"
 
 #endif

@@ -12,6 +12,7 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_spawn.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_fs_resize.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 
@@ -134,6 +135,7 @@ static int fs_extend(const struct vg_lv *lv, const struct mount *mount)
 
 int fs_grow_run(const char *command, struct opts *opts, const struct vg_lv *lv)
 {
+	const char *mode = opts_value(opts, "fsmode");
 	bool may_grow = strcmp(command, "lvreduce") != 0;
 	int code = precheck_command(command, opts);
 	enum resize_outcome outcome;
@@ -142,6 +144,10 @@ int fs_grow_run(const char *command, struct opts *opts, const struct vg_lv *lv)
 
 	if (code != STOCK_OK)
 		return code;
+	/* fsadm knows no cluster file system, and would unmount against --fsmode nochange. */
+	if (clvmd_is_exclusive(lv->vg, lv->lv) && (!mode || strcmp(mode, "nochange") != 0) &&
+	    !(mount_find(lv, &mount) && mount.grower->is_clustered))
+		return fs_resize_run(command, opts, lv);
 	if (may_grow && !is_possible(lv, opts, &mount))
 		return STOCK_FAILED;
 	outcome = may_grow ? resize_trial(command, opts, &size) : RESIZE_SHRINKS;

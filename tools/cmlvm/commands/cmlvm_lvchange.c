@@ -120,10 +120,27 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
 	return (opts_has_any(opts, "resync " OF_RAID " " WRITEMOSTLY_OPTS) &&
 		lv_refuses(lv, opts, DO_MIRROR_OPTION)) ||
-	       (opts_has_any(opts, RELOADING) && lv_refuses(lv, opts, DO_RELOAD)) ||
 	       (opts_has_any(opts, OF_RAID) && lv_refuses(lv, opts, DO_RAID_OPTION)) ||
 	       (opts_has_any(opts, OF_DEVICE) && lv_refuses(lv, opts, DO_SET_NUMBER)) ||
 	       (opts_has_any(opts, "permission") && lv_refuses(lv, opts, DO_SET_PERMISSION));
+}
+
+/* As in LVM, a device gets a new number by being activated again. */
+static int number_change(const struct vg_lv *lv, const struct opts *opts)
+{
+	int code;
+
+	if (!opts_has_any(opts, "yes force") &&
+	    !ask_yes("Logical volume %s/%s will be deactivated temporarily. Continue", lv->vg,
+		     lv->lv)) {
+		fprintf(stderr, "  %s/%s device number not changed.\n", lv->vg, lv->lv);
+		return STOCK_FAILED;
+	}
+	interrupts_defer();
+	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
+		return STOCK_FAILED;
+	code = metadata_change(lv, opts);
+	return act_shared(lv, CLVMD_EXCLUSIVE, opts) ? STOCK_FAILED : code;
 }
 
 /* What is done to the LV itself. */
@@ -136,6 +153,8 @@ static int properties_change(const struct vg_lv *lv, const struct opts *opts)
 	struct opts one = *opts;	/* its other arguments are LVs, no PVs */
 
 	one.positional_count = 0;
+	if (opts_has(opts, "minor") && !opts_has(opts, "test") && change_is_live(lv))
+		return number_change(lv, opts);
 	if (!opts_has_any(opts, LIVE) || !change_is_live(lv))
 		return metadata_change(lv, opts);
 	if (change_is_refused(lv, opts))

@@ -17,6 +17,7 @@
 #include "tools/cmlvm/commands/cmlvm_convert.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
@@ -420,7 +421,7 @@ static bool is_live_linear(const struct vg_lv *lv, const struct opts *opts)
 
 	return lv->is_linear && lv->lock == VG_LOCK_DLM &&
 	       (type ? !strcmp(type, "mirror") : opts_has(opts, "mirrors")) &&
-	       vg_lv_is_locked_shared(lv, opts);
+	       (vg_lv_is_locked_shared(lv, opts) || (type && exclusive_keeps_new_mirror(lv, opts)));
 }
 
 /* Are the arguments after the first LVs, too? */

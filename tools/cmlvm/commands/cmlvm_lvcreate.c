@@ -22,6 +22,7 @@
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
@@ -98,8 +99,9 @@ static bool is_possible(const struct create *create)
 		fputs("  --mirrorlog mirrored: give only one log type.\n", stderr);
 		return false;
 	}
-	if (opts_has_any(&create->opts, "major minor") ||
-	    yes_value(&create->opts, "persistent", false)) {
+	if (create->activation != OPT_ACT_EXCLUSIVE &&
+	    (opts_has_any(&create->opts, "major minor") ||
+	     yes_value(&create->opts, "persistent", false))) {
 		fputs("  --persistent, --major, --minor: a clustered mirror has no fixed device "
 		      "number.\n",
 		      stderr);
@@ -117,6 +119,8 @@ static bool is_possible(const struct create *create)
 /* Where would "in sync" be written down? Each new activation of a core log copies everything. */
 static bool nosync_has_a_place(const struct create *create)
 {
+	if (create->activation == OPT_ACT_EXCLUSIVE)	/* it is activated only once */
+		return true;
 	if (create->is_core_log && create->is_nosync)
 		fputs("  --nosync with a core log: a core log is not persistent; use a disk log.\n",
 		      stderr);
@@ -152,7 +156,8 @@ static bool is_for_stock(const struct create *create)
 {
 	return create->activation == OPT_ACT_EXCLUSIVE &&
 	       (!create->is_nosync || create->is_core_log) &&
-	       create->log_copies != LOG_COPIES_NEEDED;
+	       create->log_copies != LOG_COPIES_NEEDED &&
+	       (hand_over_is_requested() || !clvmd_is_running());
 }
 
 static bool create_read(struct create *create)
@@ -271,8 +276,7 @@ static int log_init_and_show(const struct create *create)
 	const struct vg_lv *lv = &create->lv;
 	int code;
 
-	if ((!create->is_core_log || create->is_nosync) &&
-	    clvmd_initlog(lv->vg, lv->lv, create->is_nosync))
+	if (!create->is_core_log && clvmd_initlog(lv->vg, lv->lv, create->is_nosync))
 		return STOCK_FAILED;
 	code = interrupted(create);
 	if (code == STOCK_OK)
@@ -304,15 +308,21 @@ static int activate_rest(const struct create *create)
 	if (create->activation == OPT_ACT_LOCAL)
 		return STOCK_OK;
 	if (create->activation == OPT_ACT_EXCLUSIVE)
-		return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ?
-			       STOCK_FAILED :
-			       act_stock("lvchange", "-aey", lv, &create->opts);
+		return hand_over_is_requested() ? act_exclusive(lv, CLVMD_LOCAL, &create->opts) :
+						  STOCK_OK;
 	if (create->activation == OPT_ACT_AUTO)
 		return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ||
 				       act_shared(lv, CLVMD_LOCAL_AUTO, &create->opts) ?
 			       STOCK_FAILED :
 			       STOCK_OK;
 	return act_shared(lv, CLVMD_ALL, &create->opts) ? STOCK_FAILED : STOCK_OK;
+}
+
+static enum clvmd_scope first_scope(const struct create *create)
+{
+	if (create->activation != OPT_ACT_EXCLUSIVE)
+		return CLVMD_LOCAL;
+	return create->is_core_log && create->is_nosync ? CLVMD_EXCLUSIVE_NOSYNC : CLVMD_EXCLUSIVE;
 }
 
 /*
@@ -328,7 +338,7 @@ static int activate_and_wipe(const struct create *create)
 		return STOCK_OK;
 	snprintf(path, sizeof(path), "/dev/mapper/%s", lv->dm_name);
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);
-	if (act_shared(lv, CLVMD_LOCAL, &create->opts) || is_kept_off(create))
+	if (act_shared(lv, first_scope(create), &create->opts) || is_kept_off(create))
 		return STOCK_FAILED;
 	if (create->wipes && wipe_signatures(path, shown, opts_has(&create->opts, "yes")))
 		return STOCK_FAILED;
@@ -444,6 +454,7 @@ static int create_run(struct create *create)
 	if (code != STOCK_OK)
 		return code;
 	create->lv.is_mirror = true;
+	create->lv.lock = VG_LOCK_DLM;
 	vg_dm_name(&create->lv);
 	(void)new_lv_read(create, &create->made);
 	code = interrupted(create);
@@ -464,8 +475,7 @@ static int create_run(struct create *create)
 	return code;
 }
 
-/* Active on one node only is stock lvm's own way; the word mirror has to be said, -m alone is raid1
- * there. */
+/* The word mirror has to be said: -m alone is raid1 there. */
 static int exec_exclusive(const struct create *create, int argc, char **argv)
 {
 	struct args words = ARGS_EMPTY;
@@ -477,6 +487,8 @@ static int exec_exclusive(const struct create *create, int argc, char **argv)
 		if (i == 0)
 			geometry_emit_region(create->lv.vg, &create->opts, &words);
 	}
+	if (!hand_over_is_requested())
+		fputs("  WARNING: clvmd is not running, so plain LVM runs this mirror.\n", stderr);
 	return stock_exec(words.word);
 }
 

@@ -56,8 +56,6 @@ static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const c
 
 static int rename_it(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (lv_refuses(lv, opts, DO_RENAME_LIVE))
-		return STOCK_FAILED;
 	if (change_is_refused(lv, opts) || is_too_long(lv, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
 	return change_run("lvrename", opts, NULL, lv, (struct clvmd_change){ 0 });

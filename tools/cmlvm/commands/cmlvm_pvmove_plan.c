@@ -13,6 +13,7 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
@@ -356,7 +357,7 @@ static int owner_plan(struct planner *p, const char *name)
 		return STOCK_FAILED;
 	if (!lv && !strstr(name, "_pmspare"))
 		return refuse(p, name, "it is part of another LV; move that one with --name first");
-	if (lv && !lv->has_snapshots && !lv->is_snapshot &&
+	if (lv && (!lv->has_snapshots || change_is_live(lv)) && !lv->is_snapshot &&
 	    (!lv->is_mirror || vg_lv_mode_here(lv) != VG_LV_STOCK) &&
 	    !mir_any_from_text(p->text, lv->vg, name, &mir, &ignored))
 		return job_add(p, lv, mir);

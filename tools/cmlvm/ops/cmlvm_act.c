@@ -14,6 +14,7 @@
 #include "tools/cmlvm/ops/cmlvm_activity.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
@@ -34,8 +35,8 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 		opts_emit_only(opts, "ignoreactivationskip sysinit ignorelockingfailure", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	/* Active by stock lvm, it is dmeventd's to watch, and not by liblvm2cmd. */
-	if (!strncmp(option, "-a", 2) || !strcmp(option, "--refresh") ||
-	    !strcmp(option, "--resync")) {
+	if (!strncmp(option, "-a", 2) || !strncmp(option, "-Ka", 3) ||
+	    !strcmp(option, "--refresh") || !strcmp(option, "--resync")) {
 		code = stock_spawn(&words);
 	} else {
 		code = stock_run(&words, NULL, NULL);
@@ -123,7 +124,7 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 			"%s/%s: use lvchange --readahead.\n", lv->vg, lv->lv);
 	if (act_shared_plan(lv, scope, opts, &plan))
 		return STOCK_FAILED;
-	if (was_exclusive && !plan.is_excluded && !lv->has_snapshots && vg_lv_is_open_here(lv))
+	if (was_exclusive && !plan.is_excluded && (lv->has_snapshots || vg_lv_is_open_here(lv)))
 		return exit_code(exclusive_take_over(lv) || exclusive_share(lv, &plan, opts));
 	if (was_exclusive && !plan.is_excluded) {
 		code = act_stock("lvchange", "-an", lv, opts);
@@ -140,23 +141,11 @@ static int activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 	return exit_code(rc);
 }
 
-static int activate_exclusively(const struct vg_lv *lv, const struct opts *opts)
+int act_exclusive(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
-	enum clvmd_scope scope = usual_scope(lv);
-	int code;
-
 	if (exclusive_needs_clvmd(lv, opts))
 		return exit_code(exclusive_activate(lv, scope, opts));
-	if (vg_lv_mode_here(lv) != VG_LV_STOCK &&
-	    (lv_refuses(lv, opts, DO_ACTIVATE_PLAIN) || clvmd_deactivate(lv->vg, lv->lv, scope)))
-		return STOCK_FAILED;
-	/* The deactivation records a leg that has only just failed. */
-	code = lv_refuses(lv, opts, DO_ACTIVATE_PLAIN) ? STOCK_FAILED :
-	       act_stock("lvchange", "-aey", lv, opts);
-	if (code != STOCK_OK && scope == CLVMD_ALL)
-		fprintf(stderr, "  %s/%s was deactivated on all nodes and is not active now.\n",
-			lv->vg, lv->lv);
-	return code;
+	return hand_over_activate(lv, scope, scope == CLVMD_LOCAL_AUTO ? "-aay" : "-aey", opts);
 }
 
 static int deactivate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
@@ -194,8 +183,30 @@ static bool is_dry_run(const struct vg_lv *lv, const struct opts *opts)
 	return cause || opts_has(opts, "test");
 }
 
+static int state_change(const struct vg_lv *lv, enum opt_activation activation,
+			const struct opts *opts)
+{
+	switch (activation) {
+	case OPT_ACT_SHARED:
+		return activate(lv, usual_scope(lv), opts);
+	case OPT_ACT_AUTO:
+		return activate(lv, CLVMD_LOCAL_AUTO, opts);
+	case OPT_ACT_LOCAL:
+		return activate(lv, CLVMD_LOCAL, opts);
+	case OPT_ACT_EXCLUSIVE:
+		return act_exclusive(lv, usual_scope(lv), opts);
+	case OPT_ACT_OFF:
+		return deactivate(lv, usual_scope(lv), opts);
+	case OPT_ACT_OFF_LOCAL:
+		return deactivate(lv, CLVMD_LOCAL, opts);
+	}
+	return STOCK_INVALID;
+}
+
 int act_change(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts)
 {
+	int code;
+
 	if (act_is_skipped(lv, activation, opts))
 		return STOCK_OK;
 	if (!opt_activation_is_off(activation) && lv_refuses(lv, opts, DO_ACTIVATE))
@@ -209,21 +220,10 @@ int act_change(const struct vg_lv *lv, enum opt_activation activation, const str
 			return STOCK_OK;
 		activation = OPT_ACT_EXCLUSIVE;
 	}
-	switch (activation) {
-	case OPT_ACT_SHARED:
-		return activate(lv, usual_scope(lv), opts);
-	case OPT_ACT_AUTO:
-		return activate(lv, CLVMD_LOCAL_AUTO, opts);
-	case OPT_ACT_LOCAL:
-		return activate(lv, CLVMD_LOCAL, opts);
-	case OPT_ACT_EXCLUSIVE:
-		return activate_exclusively(lv, opts);
-	case OPT_ACT_OFF:
-		return deactivate(lv, usual_scope(lv), opts);
-	case OPT_ACT_OFF_LOCAL:
-		return deactivate(lv, CLVMD_LOCAL, opts);
-	}
-	return STOCK_INVALID;
+	code = state_change(lv, activation, opts);
+	if (code == STOCK_OK)
+		hand_over_restore_log(lv, opts);
+	return code;
 }
 
 int act_monitor(const struct vg_lv *lv, const struct opts *opts)

@@ -2,16 +2,13 @@
 /*
  * cmlvm_act.h - activate, deactivate and refresh one clustered mirror, the part lvchange, vgchange
  * and lvremove share.
- *
- * A mirror is inactive, or active by stock lvm on one node with the kernel's own log, or active in
- * shared mode with ours on any number of nodes. Going from one to another passes through inactive,
- * never through a reload: two kernels must not own the log at once (doc/internals/architecture.md).
  */
 #ifndef CMLVM_ACT_H
 #define CMLVM_ACT_H
 
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
 
 /*
  * Bring @lv into the state @activation. @opts: the command's options; those that configure lvm as
@@ -20,6 +17,9 @@
  * @activation concerns this node only.
  */
 int act_change(const struct vg_lv *lv, enum opt_activation activation, const struct opts *opts);
+
+/* The exclusive activation, after deactivating the other nodes only with CLVMD_ALL. */
+int act_exclusive(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts);
 
 /* Does the LV's own setting keep this command from activating it? */
 bool act_is_skipped(const struct vg_lv *lv, enum opt_activation activation,

@@ -62,11 +62,27 @@ static void words_build(const char *command, const struct opts *opts,
 		args_add(config, edit->config ? edit->config : opts_value(opts, "config"));
 }
 
+/* The devices above an origin follow its size, and the names and properties of all. */
+static bool snapshot_action_find(const char *command, const struct vg_lv *lv, char *action,
+				 size_t size)
+{
+	bool is_property = words_hold("lvrename lvchange", command);
+
+	if (lv->is_snapshot && is_property)
+		(void)snprintf(action, size, "update %s", lv->lv);
+	else if (lv->is_cow_origin && strcmp(command, "lvconvert") != 0)
+		(void)snprintf(action, size, "%s", is_property ? "reload" : "grow");
+	else
+		return false;
+	return true;
+}
+
 int change_run(const char *command, const struct opts *opts, const struct change_edit *edit,
 	       const struct vg_lv *lv, struct clvmd_change how)
 {
 	static const struct change_edit as_typed;
 	struct args words = ARGS_EMPTY, config = ARGS_EMPTY;
+	char action[VG_NAME_MAX + 16];
 	int rc;
 
 	words_build(command, opts, edit ? edit : &as_typed, &words, &config);
@@ -76,6 +92,10 @@ int change_run(const char *command, const struct opts *opts, const struct change
 			args_add(&words, opts->positional[i]);
 		else
 			resolve_pv_forward(opts->positional[i], &words);
+	}
+	if (!how.kind && snapshot_action_find(command, lv, action, sizeof(action))) {
+		how.kind = "snapshot";
+		how.action = action;
 	}
 	how.vg = lv->vg;
 	how.lv = vg_lv_top(lv);

@@ -244,6 +244,8 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 		[CLVMD_ALL] = " mode=shared scope=all",
 		[CLVMD_LOCAL_AUTO] = " mode=shared scope=local auto=1",
 		[CLVMD_EXCLUSIVE] = " scope=local own=exclusive",
+		[CLVMD_EXCLUSIVE_AUTO] = " scope=local own=exclusive auto=1",
+		[CLVMD_EXCLUSIVE_NOSYNC] = " scope=local own=exclusive sync=1",
 	};
 	static const char *const access_arg[] = {
 		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",

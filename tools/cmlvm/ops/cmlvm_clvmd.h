@@ -20,6 +20,8 @@ enum clvmd_scope {
 	CLVMD_ALL,
 	CLVMD_LOCAL_AUTO, /* activation here, within activation/auto_activation_volume_list */
 	CLVMD_EXCLUSIVE, /* activation here, with the exclusive LV lock */
+	CLVMD_EXCLUSIVE_AUTO,
+	CLVMD_EXCLUSIVE_NOSYNC, /* a new core log starts in sync */
 };
 
 /* Of an activation, on this node. */

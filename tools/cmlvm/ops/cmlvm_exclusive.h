@@ -5,10 +5,10 @@
 
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 
-/* Does the environment ask for plain LVM's tables? */
-bool exclusive_prefers_plain(void);
-/* Is -aey of @lv for clvmd? It is with a mirrored log, in a move, or while open in shared mode. */
+/* Is -aey of @lv for clvmd? If not, see cmlvm_hand_over.h. */
 bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts);
+/* Is clvmd to run the mirror that this linear LV, which is not shared, becomes? */
+bool exclusive_keeps_new_mirror(const struct vg_lv *lv, const struct opts *opts);
 
 /* These return 0, or a negative errno after a message. CLVMD_ALL deactivates the other nodes. */
 int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope,
@@ -17,12 +17,5 @@ int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope,
 int exclusive_share(const struct vg_lv *lv, const struct shared_activation *plan,
 		    const struct opts *opts) CM_MUST_CHECK;
 int exclusive_take_over(const struct vg_lv *lv) CM_MUST_CHECK;
-int exclusive_hand_over(const struct vg_lv *lv) CM_MUST_CHECK;
-
-/*
- * If the command argv[0] needs plain LVM's table for an exclusive mirror, hands the mirror over,
- * runs the plain command, and takes the mirror back if it can. Returns the exit code; otherwise -1.
- */
-int exclusive_run_plain(int argc, char **argv);
 
 #endif

@@ -25,6 +25,8 @@ static void segment_note(struct origin *origin, const struct mir_src *src,
 		return;
 	origin->snapshot_count++;
 	origin->is_merging |= merging != NULL;
+	if (merging)
+		(void)snprintf(origin->merging, sizeof(origin->merging), "%s", merging);
 	if (mir_src_has_word(cow, "tags", MIR_TAG_INVALID))
 		(void)snprintf(origin->invalid, sizeof(origin->invalid), "%s", store);
 }
@@ -41,7 +43,7 @@ static void default_name_note(struct origin *origin, const char *name)
 		origin->next_lvol = nr + 1;
 }
 
-/* struct mir would not do: it describes only what clvmd can activate, and so no merge. */
+/* struct mir would not do: it describes only what clvmd can activate. */
 static int metadata_scan(const char *text, struct origin *origin)
 {
 	struct cm_errmsg err = { "cannot parse the metadata" };

@@ -14,6 +14,7 @@ struct origin {
 	uint64_t size_sect, extent_sect;
 	unsigned int snapshot_count;
 	bool is_merging;
+	char merging[VG_NAME_MAX];	/* that snapshot */
 	char invalid[VG_NAME_MAX];	/* a snapshot that is marked in the metadata, or "" */
 	unsigned long next_lvol;	/* the number in LVM's next default name */
 };
@@ -21,7 +22,7 @@ struct origin {
 /* The origin of the snapshot @lv, or else @lv itself. STOCK_OK, or an exit code after a message. */
 int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *origin);
 
-/* What this node's csnapd knows of @lv. False if it does not serve it. */
+/* The state of @lv on this node. False if neither csnapd nor dm-snapshot serves it. */
 bool snapshot_status_get(const struct vg_lv *lv, struct report_snapshot *status);
 
 #endif

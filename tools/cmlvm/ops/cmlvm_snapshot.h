@@ -2,7 +2,7 @@
 /*
  * cmlvm_snapshot.h - LVM commands on snapshots and origins in a VG with dlm locks.
  *
- * clvmd runs them in shared mode. While they are inactive or exclusive they are plain LVM's, after
+ * clvmd runs them, unless the origin is inactive or plain LVM has it. They then go to LVM after
  * the checks of lv_rules.h. The functions return an exit code and have printed any error, or
  * return SNAPSHOT_PASS if the command is to take its usual course.
  */
@@ -33,7 +33,7 @@ int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activ
 /* ---- cmlvm_snapshot_merge.c ---- */
 
 int snapshot_merge(struct opts *opts);
-/* Run a pending merge to its end on this node, and leave @origin inactive and up to date. */
+/* Run a pending merge to its end on this node, and leave @origin exclusive and up to date. */
 int snapshot_merge_finish(struct origin *origin, const struct opts *opts);
 
 #endif

@@ -28,23 +28,23 @@ static bool wants_shared(const struct origin *origin, enum opt_activation activa
 {
 	if (origin->lv.is_asked_shared)
 		return true;
-	if (!origin->lv.is_mirror || activation == OPT_ACT_EXCLUSIVE ||
+	if (!origin->lv.is_mirror || origin->lv.is_moving_plain ||
+	    activation == OPT_ACT_EXCLUSIVE ||
 	    (origin->is_merging && activation == OPT_ACT_AUTO))	/* the boot must not wait */
 		return false;
-	return !access(MODULE_DIR, F_OK) || change_is_live(&origin->lv);
+	return !access(MODULE_DIR, F_OK) ||
+	       (change_is_live(&origin->lv) && !clvmd_is_exclusive(origin->lv.vg, origin->lv.lv));
 }
 
-static int activate_exclusive(struct origin *origin, const struct opts *opts)
+/* Only an explicit -aey of a mirror takes it from the other nodes. */
+static int activate_exclusive(const struct vg_lv *lv, enum opt_activation activation,
+			      const struct opts *opts)
 {
-	if (origin_refuses(origin, opts, DO_ACTIVATE_ORIGIN_PLAIN))
-		return STOCK_FAILED;
-	/* A leg or a store can fail until the last node has deactivated it. */
-	if (change_is_live(&origin->lv) &&
-	    (act_change(&origin->lv, OPT_ACT_OFF, opts) != STOCK_OK ||
-	     origin_read(&origin->lv, opts, origin) != STOCK_OK ||
-	     origin_refuses(origin, opts, DO_ACTIVATE_ORIGIN_PLAIN)))
-		return STOCK_FAILED;
-	return plain_change(origin, opts);
+	if (activation == OPT_ACT_AUTO)
+		return lv->is_active_here ? STOCK_OK : act_exclusive(lv, CLVMD_LOCAL_AUTO, opts);
+	if (activation == OPT_ACT_EXCLUSIVE && lv->is_mirror)
+		return act_change(lv, activation, opts);
+	return act_exclusive(lv, CLVMD_LOCAL, opts);
 }
 
 static int origin_change(struct origin *origin, enum opt_activation activation,
@@ -59,7 +59,7 @@ static int origin_change(struct origin *origin, enum opt_activation activation,
 	if (opt_activation_is_off(activation))
 		return act_change(lv, lv->is_mirror ? activation : OPT_ACT_OFF_LOCAL, opts);
 	if (!wants_shared(origin, activation))
-		return activate_exclusive(origin, opts);
+		return activate_exclusive(lv, activation, opts);
 	if (origin_refuses(origin, opts, DO_ACTIVATE_ORIGIN_LIVE))
 		return STOCK_FAILED;
 	if (origin->is_merging && snapshot_merge_finish(origin, opts) != STOCK_OK)

@@ -78,7 +78,7 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	int code;
 
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
-		return lv_refuses(lv, opts, DO_RESIZE) ? STOCK_FAILED : SNAPSHOT_PASS;
+		return SNAPSHOT_PASS;
 	if (!change_is_live(lv))
 		return inactive_check(lv, opts);
 	if ((!strcmp(command, "lvreduce") || (size && *size == '-')) &&

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmlvm_snapshot_create.c - lvcreate -s of an LV in shared mode.
+ * cmlvm_snapshot_create.c - lvcreate -s of an LV that is shared, or that clvmd runs.
  *
  * LVM's own command needs the origin's exclusive lock, even with --test. So clvmd has LVM allocate
  * an ordinary LV, and makes that the store by editing the metadata.
@@ -53,7 +53,8 @@ static bool is_shared(const struct vg_lv *lv, const struct opts *opts)
 				      lv->is_active_here && vg_lv_is_locked_shared(lv, opts));
 }
 
-static bool options_are_refused(const struct opts *opts, const char *unknown)
+static bool options_are_refused(const struct vg_lv *lv, const struct opts *opts,
+				const char *unknown)
 {
 	const char *persistent = opts_value(opts, "persistent");
 	enum opt_activation activation = OPT_ACT_SHARED;
@@ -74,7 +75,8 @@ static bool options_are_refused(const struct opts *opts, const char *unknown)
 	else if (opts_has_any(opts, "major minor") || (persistent && *persistent == 'y'))
 		(void)fputs("  --persistent, --major, --minor: a cluster snapshot has no fixed "
 			    "device number.\n", stderr);
-	else if (activation == OPT_ACT_EXCLUSIVE || opt_activation_is_off(activation))
+	else if (opt_activation_is_off(activation) ||
+		 (activation == OPT_ACT_EXCLUSIVE && !clvmd_is_exclusive(lv->vg, lv->lv)))
 		(void)fputs("  --activate: a snapshot is active wherever its origin is. Leave the "
 			    "option out.\n", stderr);
 	else
@@ -253,7 +255,7 @@ int snapshot_create(struct opts *opts, const char *unknown)
 	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot ||
 	    !is_shared(&lv, opts))
 		return SNAPSHOT_PASS;
-	if (options_are_refused(opts, unknown))
+	if (options_are_refused(&lv, opts, unknown))
 		return STOCK_INVALID;
 	code = precheck_command("lvcreate", opts);
 	if (code == STOCK_OK && (change_is_refused(&lv, opts) || clvmd_ping()))

@@ -2,41 +2,32 @@
 /*
  * cmlvm_snapshot_merge.c - lvconvert --merge of a cluster snapshot.
  *
- * The origin is deactivated on all nodes, merged by plain LVM on this one, and shared again. The
- * only state is LVM's own merge flag, so lvchange -asy completes an interrupted command.
+ * The origin becomes exclusive, clvmd merges and removes the snapshot, and the command shares the
+ * origin again. The only state on disk is LVM's merge flag, so any activation continues a merge.
  */
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/clock.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
-#include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define STATUS_TIMEOUT_S 10
-
-static int plain_activate(const struct origin *origin, const char *option, const struct opts *opts)
-{
-	struct args words = ARGS_EMPTY;
-	int code;
-
-	args_add(&words, "lvchange");
-	args_add(&words, option);
-	args_add(&words, "--ignoreactivationskip");
-	if (!strcmp(option, "-aey"))
-		args_add(&words, "--poll=n");
-	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
-	args_add(&words, origin->name);
-	code = stock_spawn(&words);
-	args_free(&words);
-	return code;
-}
+#define POLL_MS 500
+#define OPEN_WAIT_MS 3000U
 
 static int plain_merge(const struct vg_lv *lv, const struct opts *opts)
 {
@@ -51,34 +42,67 @@ static int plain_merge(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
-static void unfinished_print(const struct origin *origin)
+static bool merge_runs(const struct vg_lv *origin)
 {
-	(void)fprintf(stderr, "  The merge into %s is not finished. To complete it and return to "
-		      "shared mode, run on this node: lvchange -asy %s\n", origin->name,
-		      origin->name);
+	char path[sizeof(CLVMD_ORIGIN_FORMAT) + sizeof(origin->dm_uuid) + 16];
+
+	(void)snprintf(path, sizeof(path), CLVMD_ORIGIN_FORMAT "/" CLVMD_ORIGIN_MERGE,
+		       origin->dm_uuid);
+	return !access(path, F_OK);
+}
+
+/* Returns false if the merge cannot go on. */
+static bool progress_print(const struct origin *origin)
+{
+	struct vg_lv snapshot = origin->lv;
+	struct report_snapshot status;
+
+	memcpy(snapshot.lv, origin->merging, sizeof(snapshot.lv));
+	if (!snapshot_status_get(&snapshot, &status) || !status.is_merging)
+		return true;
+	if (*status.problem)
+		(void)fprintf(stderr, "  Snapshot %s: %s.\n", status.name, status.problem);
+	else
+		(void)printf("  %s: Merged: %.2f%%\n", origin->name,
+			     100 - report_snapshot_percent(&status));
+	(void)fflush(stdout);
+	return !status.has_merge_failed && status.health != SNAPSHOT_HEALTH_INVALID;
+}
+
+static int merge_wait(struct origin *origin, const struct opts *opts)
+{
+	uint64_t next_ms = 0;
+
+	while (merge_runs(&origin->lv) && !interrupts_seen()) {
+		if (cm_clock_ms() >= next_ms) {
+			next_ms = cm_clock_ms() + progress_interval_s(opts) * 1000ULL;
+			if (!progress_print(origin))
+				break;
+		}
+		(void)poll(NULL, 0, POLL_MS);
+	}
+	if (origin_read(&origin->lv, opts, origin) != STOCK_OK || origin->is_merging) {
+		(void)fprintf(stderr, "  The merge into %s is not finished: see cmirrorctl "
+			      "status.\n", origin->name);
+		return STOCK_FAILED;
+	}
+	(void)printf("  %s: Merged: 100.00%%\n", origin->name);
+	return STOCK_OK;
 }
 
 int snapshot_merge_finish(struct origin *origin, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	const struct vg_lv *lv = &origin->lv;
 
-	/* LVM starts a delayed merge only when it activates the origin anew. */
-	if (origin_refuses(origin, opts, DO_MERGE) ||
-	    (origin->lv.is_active_here && plain_activate(origin, "-an", opts) != STOCK_OK) ||
-	    plain_activate(origin, "-aey", opts) != STOCK_OK)
+	if (merge_runs(lv))
+		return merge_wait(origin, opts);
+	/* A delayed merge starts only with a new activation. */
+	if ((lv->is_active_here && act_change(lv, OPT_ACT_OFF_LOCAL, opts) != STOCK_OK) ||
+	    origin_read(lv, opts, origin) != STOCK_OK)
 		return STOCK_FAILED;
-	args_add(&words, "lvpoll");
-	args_add(&words, "--polloperation=merge");
-	args_add(&words, "--interval=2");
-	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
-	args_add(&words, origin->name);
-	(void)stock_spawn(&words);	/* it fails if another poller finishes first */
-	args_free(&words);
-	if (origin_read(&origin->lv, opts, origin) != STOCK_OK || origin->is_merging) {
-		unfinished_print(origin);
-		return STOCK_FAILED;
-	}
-	return plain_activate(origin, "-an", opts);
+	if (!origin->is_merging)
+		return STOCK_OK;
+	return exclusive_activate(lv, CLVMD_LOCAL, opts) ? STOCK_FAILED : merge_wait(origin, opts);
 }
 
 static bool is_active_everywhere(const struct vg_lv *lv)
@@ -99,16 +123,13 @@ static bool is_active_everywhere(const struct vg_lv *lv)
 static int share_again(struct origin *origin, enum clvmd_scope scope, const struct opts *opts)
 {
 	const struct vg_lv *lv = &origin->lv;
+	struct shared_activation plan;
 	int code = STOCK_OK;
 
-	if (origin->is_merging)
-		code = snapshot_merge_finish(origin, opts);
-	else if (lv->is_active_here)
-		code = plain_activate(origin, "-an", opts);
-	if (code == STOCK_OK && (lv->is_mirror || lv->is_cow_origin))
-		code = act_shared(lv, scope, opts) ? STOCK_FAILED : STOCK_OK;
-	else if (code == STOCK_OK)
-		code = plain_activate(origin, "-asy", opts);
+	if (!lv->is_mirror && !lv->is_cow_origin)
+		code = act_stock("lvchange", "-Kasy", lv, opts);
+	else if (act_shared_plan(lv, scope, opts, &plan) || exclusive_share(lv, &plan, opts))
+		code = STOCK_FAILED;
 	if (code != STOCK_OK)
 		(void)fprintf(stderr, "  %s is not back in shared mode: lvchange -asy %s\n",
 			      origin->name, origin->name);
@@ -119,38 +140,62 @@ static int share_again(struct origin *origin, enum clvmd_scope scope, const stru
 	return code;
 }
 
-/* A leg or a store can fail until the last node has deactivated the origin, so check again. */
-static int merge_exclusively(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
+static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
 {
-	if (origin_read(lv, opts, origin) != STOCK_OK ||
-	    origin_refuses(origin, opts, DO_MERGE) ||
-	    plain_activate(origin, "-aey", opts) != STOCK_OK)
+	char action[VG_NAME_MAX + 16];
+	struct clvmd_change change = {
+		.vg = lv->vg, .lv = lv->origin, .kind = "snapshot", .action = action,
+	};
+
+	(void)snprintf(action, sizeof(action), "merge %s", lv->lv);
+	if (edit_commit(&origin->lv, opts, change) || origin_read(lv, opts, origin) != STOCK_OK)
 		return STOCK_FAILED;
-	if (!interrupts_seen())
-		return plain_merge(lv, opts);
-	(void)fprintf(stderr, "  Interrupted: %s/%s is not merged.\n", lv->vg, lv->lv);
-	return STOCK_FAILED;
+	if (origin->is_merging && !merge_runs(&origin->lv) &&
+	    origin_read(lv, opts, origin) == STOCK_OK && origin->is_merging) {
+		(void)printf("  Delaying merge since %s is open.\n  Merging of snapshot %s/%s will "
+			     "occur on next activation of %s.\n",
+			     vg_lv_is_open_here(&origin->lv) ? "origin" : "snapshot", lv->vg,
+			     lv->lv, origin->name);
+		return STOCK_OK;
+	}
+	(void)printf("  Merging of volume %s/%s started.\n", lv->vg, lv->lv);
+	return opts_has(opts, "background") ? STOCK_OK : merge_wait(origin, opts);
+}
+
+/* udev can take seconds to close a device that was just written. */
+static bool stays_open(const struct vg_lv *lv)
+{
+	uint64_t end_ms = cm_clock_ms() + OPEN_WAIT_MS;
+
+	while (cm_clock_ms() < end_ms)
+		if (!vg_lv_is_open_here(lv))
+			return false;
+	(void)fprintf(stderr, "  %s/%s is in use on this node.\n", lv->vg, lv->lv);
+	return true;
 }
 
 static int merge_shared(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
 {
 	enum clvmd_scope scope = origin->lv.is_mirror && is_active_everywhere(&origin->lv) ?
 				 CLVMD_ALL : CLVMD_LOCAL;
-	int code;
+	int code = STOCK_FAILED;
 
 	interrupts_defer();
-	if (clvmd_deactivate(lv->vg, lv->origin, CLVMD_ALL)) {
+	if (stays_open(&origin->lv) || stays_open(lv) ||
+	    exclusive_activate(&origin->lv, CLVMD_ALL, opts)) {
 		(void)fprintf(stderr, "  Cannot merge %s/%s: %s and its snapshots must be closed "
 			      "on all nodes.\n", lv->vg, lv->lv, origin->name);
 		return STOCK_FAILED;
 	}
-	code = merge_exclusively(lv, origin, opts);
-	if (origin_read(lv, opts, origin) != STOCK_OK ||
-	    (origin->is_merging && (code != STOCK_OK || opts_has(opts, "background")))) {
-		unfinished_print(origin);
-		return opts_has(opts, "background") ? code : STOCK_FAILED;
-	}
-	return share_again(origin, scope, opts) == STOCK_OK ? code : STOCK_FAILED;
+	if (interrupts_seen())
+		(void)fprintf(stderr, "  Interrupted: %s/%s is not merged.\n", lv->vg, lv->lv);
+	else
+		code = merge_exclusive(lv, origin, opts);
+	if (!origin->is_merging)
+		return share_again(origin, scope, opts) == STOCK_OK ? code : STOCK_FAILED;
+	(void)fprintf(stderr, "  %s stays exclusive. To wait for the merge and return to shared "
+		      "mode, run on this node: lvchange -asy %s\n", origin->name, origin->name);
+	return code;
 }
 
 /* LVM checks the options, the origin's permission and the kernel's status of the snapshot. */
@@ -164,7 +209,7 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	opts_emit_without(opts, "test verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = stock_run(&words, NULL, NULL);
+	code = metadata_run(&words, opts, NULL, NULL);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	args_free(&words);
@@ -178,16 +223,19 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
 		return plain_merge(lv, opts);
-	if (origin_read(lv, opts, &origin) != STOCK_OK ||
-	    origin_refuses(&origin, opts, DO_MERGE))
+	if (origin_read(lv, opts, &origin) != STOCK_OK)
 		return STOCK_FAILED;
-	if (!lv->is_active_here)
-		return origin_refuses(&origin, opts, DO_CHANGE_SNAPSHOT_PLAIN) ?
+	if (!origin.lv.is_active_here)
+		return origin_refuses(&origin, opts, DO_MERGE_PLAIN) ||
+		       origin_refuses(&origin, opts, DO_CHANGE_SNAPSHOT_PLAIN) ?
 		       STOCK_FAILED : plain_merge(lv, opts);
 	if (change_is_refused(lv, opts) || clvmd_ping())
 		return STOCK_FAILED;
 	code = test_run(lv, opts);
-	return code != STOCK_OK || opts_has(opts, "test") ? code : merge_shared(lv, &origin, opts);
+	if (code != STOCK_OK || opts_has(opts, "test"))
+		return code;
+	return clvmd_is_exclusive(lv->vg, lv->origin) ? merge_exclusive(lv, &origin, opts) :
+							merge_shared(lv, &origin, opts);
 }
 
 static int lvs_find(const struct opts *opts, size_t index, struct vg_lvs *lvs)

@@ -68,7 +68,7 @@ static int probe_origin(struct lv_check *check, enum lv_state state)
 		return -1;
 	if (state == LV_HAS_MAX_SNAPSHOTS) {
 		cm_err_set(&check->detail, "%u", origin->snapshot_count);
-		return origin->snapshot_count >= MIR_SNAPSHOTS_MAX;
+		return origin->snapshot_count >= CSNAP_STORES_PER_ORIGIN;
 	}
 	cm_err_set(&check->detail, "%s", origin->invalid);
 	return state == LV_MERGING ? origin->is_merging : *origin->invalid != '\0';
@@ -92,6 +92,7 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_VG_DLM:		return lv->lock == VG_LOCK_DLM;
 	case LV_VG_PARTIAL:	return probe_partial(check);
 	case LV_LIVE:		return change_is_live(lv);
+	case LV_EXCLUSIVE_HERE:	return clvmd_is_exclusive(lv->vg, lv->lv);
 	case LV_IN_USE:		return in_use_check(lv, check->opts, check->keeps_lock);
 	case LV_ACTIVE_HERE:	return lv->is_active_here;
 	case LV_PLAIN_HERE:	return vg_lv_mode_here(lv) == VG_LV_STOCK;

@@ -19,10 +19,6 @@
 /* Plain LVM takes no lock, and could free a log copy that is in use or the only current one. */
 #define LOG_ALONE "The log of {vg}/{detail} cannot be changed by itself: name the mirror, for " \
 	"example in lvconvert --mirrorlog."
-#define SNAPSHOT(verb) "Cannot " verb " snapshot {lv} in shared mode. Deactivate {origin} on all " \
-	"nodes first."
-#define ORIGIN(verb) "Cannot " verb " {lv} while it has snapshots in shared mode. Remove them, " \
-	"or deactivate it on all nodes."
 /* Plain LVM knows neither leg states nor the mark of an invalid snapshot. */
 #define DEGRADED(verb) "Cannot " verb ": {detail}. Legs are rebuilt in shared mode (lvchange " \
 	"-asy {lv})."
@@ -32,7 +28,7 @@
 	"another node. Deactivate it first (lvchange -an {lv})" alternative "."
 #define OR_REPLACE ", or move it off the PV with lvconvert (see cmirror(7))"
 #define OR_THERE ", or run the command on a node where it is active"
-#define EXCLUSIVE "activate it exclusively"
+#define HAND_OVER "hand it to plain LVM"
 
 static const struct lv_rule {
 	enum lv_action action;
@@ -54,17 +50,13 @@ static const struct lv_rule {
 	  "it first (lvchange -aln)." },
 	/* Plain LVM would skip the LV silently. After a crash, the log knows more than the tags. */
 	{ DO_ACTIVATE_PLAIN, { LV_TAGGED_STALE },
-	  "Cannot activate {lv} exclusively while it has a stale leg. Use lvchange -asy or -aly "
+	  "Cannot hand {lv} to plain LVM while it has a stale leg. Use lvchange -asy or -aly "
 	  "until the leg is rebuilt or removed." },
-	{ DO_ACTIVATE_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED(EXCLUSIVE) },
+	{ DO_ACTIVATE_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED(HAND_OVER) },
+	{ DO_ACTIVATE_PLAIN, { LV_ORIGIN, LV_HAS_INVALID_SNAPSHOT }, INVALID(HAND_OVER) },
 	{ DO_ACTIVATE_ORIGIN_LIVE, { NOT(LV_MERGING), NOT(LV_MODULE_HERE), LV_PLAIN_HERE },
 	  "{lv} has snapshots, which need the kernel module in shared mode: install cmirror-dkms, "
 	  "or remove them." },
-	{ DO_ACTIVATE_ORIGIN_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID(EXCLUSIVE) },
-	{ DO_ACTIVATE_ORIGIN_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED(EXCLUSIVE) },
-	{ DO_ACTIVATE_ORIGIN_PLAIN, { NOT(LV_MIRROR), LV_LIVE },
-	  "{lv} is active in shared mode. Use lvchange -asy, or deactivate it on all nodes "
-	  "first." },
 
 	/* lvchange */
 	{ DO_MIRROR_OPTION, { NOT(LV_MIRROR) },
@@ -72,9 +64,7 @@ static const struct lv_rule {
 	{ DO_RAID_OPTION, { LV_MIRROR },
 	  "{lv} is a mirror: --syncaction and --rebuild are for raid LVs; lvchange --resync "
 	  "resynchronizes it." },
-	{ DO_RELOAD, { LV_SNAPSHOT, LV_LIVE }, SNAPSHOT("change this property of") },
-	{ DO_RELOAD, { LV_ORIGIN, LV_LIVE }, ORIGIN("change this property of") },
-	{ DO_SET_NUMBER, { LV_LIVE },
+	{ DO_SET_NUMBER, { LV_LIVE, NOT(LV_EXCLUSIVE_HERE) },
 	  "--persistent, --major, --minor: {lv} is active on several nodes: its device number "
 	  "changes only while it is inactive (lvchange -an {lv})." },
 	/* LVM takes no LV lock for this, and the other node's table would keep its permission. */
@@ -86,15 +76,15 @@ static const struct lv_rule {
 	/* lvcreate */
 	{ DO_CREATE_MIRROR, { LV_VG_OTHER_LOCKS },
 	  NEEDS_DLM "use --type raid1 for an LV on a single node." },
-	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS },
+	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS, NOT(LV_EXCLUSIVE_HERE) },
 	  "{lv} has {detail} snapshots, which is the maximum in shared mode." },
 	{ DO_STACK_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID("use it as an origin") },
 	{ DO_STACK_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("use it as an origin") },
 
 	/* lvconvert */
 	{ DO_CONVERT, { LV_VG_DLM, LV_MIRRORED_LOG }, LOG_ALONE },
-	{ DO_CONVERT_LIVE, { NOT(LV_MIRROR), LV_SNAPSHOT, LV_LIVE }, SNAPSHOT("convert") },
-	{ DO_CONVERT_LIVE, { NOT(LV_MIRROR), LV_ORIGIN, LV_LIVE }, ORIGIN("convert") },
+	{ DO_CONVERT_LIVE, { NOT(LV_MIRROR), LV_SNAPSHOT, LV_LIVE },
+	  "Cannot convert snapshot {lv} while it is active. Deactivate {origin} first." },
 	{ DO_CONVERT_PLAIN, { LV_ANY_ORIGIN, LV_OURS, LV_DEGRADED }, DEGRADED("convert it") },
 	{ DO_CHANGE_TYPE_PLAIN, { LV_DEGRADED }, "{detail}." },
 	{ DO_MIRROR_LOG, { LV_ACTIVE_HERE },
@@ -106,11 +96,9 @@ static const struct lv_rule {
 	{ DO_REPAIR_UNDAMAGED, { LV_OFFLINE_LEG },
 	  "{lv} has an offline leg, and a repair does not remove it: bring it online with "
 	  "cmirrorctl first." },
-	{ DO_MERGE, { LV_HAS_INVALID_SNAPSHOT }, INVALID("merge") },
-	{ DO_MERGE, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("merge") },
+	{ DO_MERGE_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID("merge") },
 
 	/* lvextend, lvreduce, lvresize */
-	{ DO_RESIZE, { LV_ORIGIN, LV_LIVE }, ORIGIN("resize") },
 	{ DO_RESIZE_PLAIN, { LV_OURS, NOT(LV_ACTIVE_HERE), LV_DEGRADED }, DEGRADED("resize") },
 	/* LVM would declare all of it in sync, also a leg that is being copied (hazard L14). */
 	{ DO_EXTEND_PLAIN, { LV_PLAIN_HERE, LV_SYNCING, LV_CREATED_NOSYNC },
@@ -123,11 +111,9 @@ static const struct lv_rule {
 	  "csnapd)." },
 	{ DO_EXTEND_SNAPSHOT_LIVE, { LV_INVALID },
 	  "Cannot extend snapshot {lv}: it is invalid, and can only be removed." },
-	{ DO_REDUCE_LIVE, { LV_SNAPSHOT }, "Cannot reduce snapshot {lv} in shared mode." },
+	{ DO_REDUCE_LIVE, { LV_SNAPSHOT }, "Cannot reduce snapshot {lv} while it is active." },
 
 	/* lvrename, lvremove. clvmd itself refuses to rename a live LV that is being moved. */
-	{ DO_RENAME_LIVE, { LV_SNAPSHOT, LV_LIVE }, SNAPSHOT("rename") },
-	{ DO_RENAME_LIVE, { LV_ORIGIN, LV_LIVE }, ORIGIN("rename") },
 	{ DO_RENAME_PLAIN, { LV_MOVING }, MOVING },
 	{ DO_REMOVE, { LV_MOVING }, MOVING },
 	/* Plain LVM removes, resizes and merges a snapshot without the lock of its origin. */
@@ -139,7 +125,7 @@ static const struct lv_rule {
 	  "Cannot move {lv}: another pvmove is in progress; wait for it, or abort it." },
 	{ DO_PVMOVE_OTHER_TYPE, { LV_IN_USE },
 	  "Cannot move {lv}: it is active in shared mode or on another node, and is not a linear, "
-	  "striped or mirror LV without snapshots." },
+	  "striped or mirror LV." },
 	{ DO_PVMOVE_PLAIN, { LV_IN_USE }, IN_USE("move extents of", OR_REPLACE) },
 	{ DO_PVCHANGE, { LV_IN_USE }, IN_USE("change the UUID of a PV of", "") },
 	{ DO_PVCK, { LV_IN_USE }, IN_USE("rewrite a PV of", OR_REPLACE) },

@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * snapshot_local.c - runs snapshots and merges with the kernel's dm-snapshot.
+ *
+ * On a store error, dm-snapshot fails the I/O of a merging origin, and drops any other snapshot
+ * even if it cannot record that. It therefore reaches each store through VG-SNAPSHOT-que, a
+ * multipath map with one path, which queues failed I/O until the monitor has decided.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/kinds/snapshot_driver.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/local_store.h"
+#include "lib/daemon/ctl.h"
+#include "lib/format/snap_store.h"
+#include "lib/store/bdev.h"
+
+#define QUEUE_NAME	"que"
+#define MARK_TIMEOUT_S	120
+#define LINE_BYTES	128U
+
+int local_check_node(struct cm_errmsg *err)
+{
+	if (dmdev_has_target("snapshot") && dmdev_has_target("multipath"))
+		return 0;
+	cm_err_set(err, "this kernel lacks dm-snapshot or dm-multipath, which merges and snapshots "
+		   "without csnapd need");
+	return -ENOTSUP;
+}
+
+/* ---- the queue ---- */
+
+static struct data_device queue_of(const char *snapshot)
+{
+	return device_layer(snapshot, LOCAL_STORE_QUEUE_LAYER);
+}
+
+/* A new table would reinstate a failed path, so it is loaded only if the store has grown. */
+static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, struct cm_errmsg *err)
+{
+	char name[DMDEV_NAME_BYTES], path[DEVICE_NUMBER_BYTES], type[32], line[DMDEV_PARAMS_BYTES];
+	struct dmdev_target target = { 0, snapshot->store.len_sect, "multipath", line };
+	struct data_device queue = queue_of(snapshot->dm_uuid);
+	struct dmdev_create create = { .dm_name = name, .dm_uuid = queue.uuid, .is_hidden = true,
+				       .target_count = 1, .target = &target, .cookie = cookie };
+	struct dmdev_info info;
+	uint64_t len_sect = 0;
+	int r = dmdev_info(queue.uuid, &info, err);
+
+	if (!r && info.has_live_table && !info.is_suspended)
+		r = dmdev_table(queue.uuid, type, line, &len_sect, err);
+	if (!r)
+		r = device_number(snapshot->store.dm_uuid, path, err);
+	if (r || len_sect == target.len_sect)
+		return r;
+	(void)snprintf(name, sizeof(name), "%s-" QUEUE_NAME, snapshot->dm_name);
+	(void)snprintf(line, sizeof(line),
+		       "3 queue_if_no_path queue_mode bio 0 1 1 round-robin 0 1 1 %s 1", path);
+	return info.exists ? dmdev_renew(queue.uuid, &target, 1, false, cookie, err) :
+			     dmdev_create(&create, &info.dev, err);
+}
+
+int local_store_abort(const char *snapshot, struct cm_errmsg *err)
+{
+	struct data_device queue = queue_of(snapshot);
+	struct dmdev_info info;
+	int r = dmdev_info(queue.uuid, &info, err);
+
+	return r || !info.has_live_table ? r : dmdev_message(queue.uuid, "fail_if_no_path", err);
+}
+
+int local_store_invalidate(const char *vg, const char *snapshot, struct cm_errmsg *err)
+{
+	char request[CTL_REQ_MAX];
+	int r;
+
+	(void)snprintf(request, sizeof(request), "snapshot-mark vg=%s store=%s set=1", vg,
+		       snapshot);
+	r = ctl_client_call(CLVMD_SOCKET, request, MARK_TIMEOUT_S, NULL, NULL, err);
+	return r ? r : local_store_abort(snapshot, err);
+}
+
+/* Clears the header's valid flag, unless the header is not ours. */
+static bool header_invalidate(const char *origin, const char *snapshot, uint32_t chunk_sect)
+{
+	static _Alignas(SNAP_BLOCK_BYTES) uint8_t block[SNAP_BLOCK_BYTES];
+	char number[DEVICE_NUMBER_BYTES];
+	struct cm_errmsg ignored;
+	struct snap_label label;
+	enum snap_cause cause;
+	bool is_done;
+	int fd;
+
+	memcpy(label.store_uuid, snapshot + RECORD_VG_ID_LEN, SNAP_UUID_BYTES);
+	memcpy(label.origin_uuid, origin + RECORD_VG_ID_LEN, SNAP_UUID_BYTES);
+	if (device_number(device_layer(snapshot, MIR_STORE_LAYER).uuid, number, &ignored) ||
+	    bdev_open(number, O_RDWR | O_DIRECT | O_DSYNC, &fd, &ignored))
+		return false;
+	is_done = pread(fd, block, sizeof(block), 0) == sizeof(block) &&
+		  snap_header_decode(block, &label, chunk_sect, &cause) != SNAP_HEADER_UNKNOWN;
+	snap_header_encode(block, &label, chunk_sect, SNAP_CAUSE_HEADER_FLAG);
+	is_done = is_done && pwrite(fd, block, sizeof(block), 0) == sizeof(block);
+	(void)close(fd);
+	return is_done;
+}
+
+int local_store_record_invalid(const char *snapshot, struct cm_errmsg *err)
+{
+	struct local_store store;
+
+	/* One that is invalid even without the status has the mark. */
+	if (!local_store_read(CLVMD_LOCAL_STORES, snapshot, &store) || store.is_invalid ||
+	    store.is_merging)
+		return 0;
+	local_store_read_status(&store);
+	if (!store.is_invalid || header_invalidate(store.origin_uuid, snapshot, store.chunk_sect))
+		return 0;
+	return local_store_invalidate(store.vg, snapshot, err);
+}
+
+int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct data_device queue = queue_of(snapshot->dm_uuid);
+	char path[DEVICE_NUMBER_BYTES], message[LINE_BYTES];
+	int r;
+
+	if (!act_sub_is_visible(&snapshot->store)) {
+		cm_err_set(err, "a PV of its store is missing");
+		return -ENODEV;
+	}
+	r = dmdev_message(queue.uuid, "queue_if_no_path", err);
+	if (!r)		/* the PV may have another device now */
+		r = act_store_up(&snapshot->store, cookie, err);
+	if (!r)
+		r = device_number(snapshot->store.dm_uuid, path, err);
+	if (r)
+		return r;
+	(void)snprintf(message, sizeof(message), "reinstate_path %s", path);
+	return dmdev_message(queue.uuid, message, err);
+}
+
+/* ---- the targets ---- */
+
+static struct record_path link_path(const char *snapshot)
+{
+	struct record_path path;
+
+	(void)snprintf(path.text, sizeof(path.text), CLVMD_LOCAL_STORES "/%.68s", snapshot);
+	return path;
+}
+
+static int link_create(const char *origin, const char *snapshot, struct cm_errmsg *err)
+{
+	(void)mkdir(CLVMD_LOCAL_STORES, 0755);
+	if (!symlink(origin, link_path(snapshot).text) || errno == EEXIST)
+		return 0;
+	cm_err_set(err, "cannot write to " CLVMD_LOCAL_STORES ": %s", cm_strerror(-errno));
+	return -EIO;
+}
+
+/* The line of both the snapshot and the snapshot-merge target. */
+static int line_prepare(const struct stack *stack, const struct mir_snapshot *snapshot,
+			char line[LINE_BYTES], struct cm_errmsg *err)
+{
+	char data[DEVICE_NUMBER_BYTES], queue[DEVICE_NUMBER_BYTES];
+	int r = queue_start(snapshot, stack->cookie, err);
+
+	if (!r)
+		r = device_number(data_device_of(stack->mir->dm_uuid).uuid, data, err);
+	if (!r)
+		r = device_number(queue_of(snapshot->dm_uuid).uuid, queue, err);
+	if (!r)
+		(void)snprintf(line, LINE_BYTES, "%s %s P %u", data, queue, snapshot->chunk_sect);
+	return r;
+}
+
+static int snapshot_run(const struct stack *stack, const struct mir_snapshot *snapshot,
+			bool is_invalid, struct cm_errmsg *err)
+{
+	const char *type = is_invalid ? "error" : "snapshot";
+	char line[LINE_BYTES] = "";
+	struct dmdev_target target = { 0, snapshot->len_sect, type, line };
+	int r = is_invalid ? 0 : line_prepare(stack, snapshot, line, err);
+
+	return r ? r : device_start(stack, snapshot, &target, err);
+}
+
+static int snapshot_start(const struct stack *stack, const struct mir_snapshot *snapshot,
+			  struct cm_errmsg *err)
+{
+	bool is_invalid = snapshot->is_marked_invalid;
+	struct dmdev_info info;
+	int r = link_create(stack->mir->dm_uuid, snapshot->dm_uuid, err);
+
+	if (!r && snapshot == stack->merging)
+		return dmdev_remove_forced(snapshot->dm_uuid, stack->cookie, err);
+	if (!r)
+		r = dmdev_info(snapshot->dm_uuid, &info, err);
+	if (r || (info.has_live_table && !info.is_suspended))
+		return r;
+	if (!is_invalid && !act_sub_is_visible(&snapshot->store)) {
+		is_invalid = true;
+		r = local_store_invalidate(stack->mir->vg_name, snapshot->dm_uuid, err);
+	}
+	if (r || !is_invalid)
+		return r ? r : snapshot_run(stack, snapshot, false, err);
+	/* lvs knows only dm-snapshot's own word for it, and warns of an error table. */
+	if (!info.has_live_table &&
+	    header_invalidate(stack->mir->dm_uuid, snapshot->dm_uuid, snapshot->chunk_sect) &&
+	    !snapshot_run(stack, snapshot, false, err))
+		return 0;
+	return snapshot_run(stack, snapshot, true, err);
+}
+
+static int merge_start(const struct stack *stack, struct cm_errmsg *err)
+{
+	char line[LINE_BYTES];
+	struct dmdev_target target = { 0, stack->mir->len_sect, "snapshot-merge", line };
+	struct local_store store;
+	int r = line_prepare(stack, stack->merging, line, err);
+
+	if (r)
+		return r;
+	/* The kernel refuses a second table for a merge. */
+	if (local_store_read(CLVMD_LOCAL_STORES, stack->merging->dm_uuid, &store) &&
+	    store.is_merging)
+		return dmdev_resume(stack->mir->dm_uuid, stack->cookie, err);
+	return device_start(stack, NULL, &target, err);
+}
+
+/* The origin preserves only the snapshots that have a device, so those come first. */
+static int origin_start(const struct stack *stack, struct cm_errmsg *err)
+{
+	const struct mir *mir = stack->mir;
+	char data[DEVICE_NUMBER_BYTES];
+	struct dmdev_target target = { 0, mir->len_sect, "snapshot-origin", data };
+	int r = device_number(data_device_of(mir->dm_uuid).uuid, data, err);
+
+	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
+		r = snapshot_start(stack, &mir->snapshot[i], err);
+	if (r)
+		return r;
+	return stack->merging ? merge_start(stack, err) : device_start(stack, NULL, &target, err);
+}
+
+static int snapshot_update(const struct stack *stack, const struct mir_snapshot *snapshot,
+			   struct cm_errmsg *err)
+{
+	struct local_store store;
+	int r = device_layer_rename(queue_of(snapshot->dm_uuid).uuid, snapshot->dm_name, QUEUE_NAME,
+				    stack->cookie, err);
+
+	if (r || snapshot == stack->merging ||
+	    !local_store_read(CLVMD_LOCAL_STORES, snapshot->dm_uuid, &store))
+		return r;
+	/* Without a target it has missed writes. */
+	if (!store.chunk_sect && !store.is_invalid)
+		r = local_store_invalidate(stack->mir->vg_name, snapshot->dm_uuid, err);
+	return r ? r : snapshot_run(stack, snapshot, store.is_invalid || !store.chunk_sect, err);
+}
+
+static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err)
+{
+	int r = dmdev_remove(queue_of(snapshot).uuid, DEVICE_OPEN_WAIT_MS, cookie, err);
+
+	if (!r)
+		(void)unlink(link_path(snapshot).text);
+	return r;
+}
+
+const struct snapshot_driver local_driver = {
+	.origin_start = origin_start, .snapshot_update = snapshot_update,
+	.store_release = store_release,
+};

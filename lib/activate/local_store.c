@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/activate/local_store.h"
+
+#include <dirent.h>
+#include <libdevmapper.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/device/multipath.h"
+#include "lib/metadata/mir.h"
+
+static bool device_find(const char *dm_uuid, const char *suffix, struct dmdev_info *info)
+{
+	char uuid[DMDEV_UUID_BYTES];
+	struct cm_errmsg ignored;
+
+	(void)snprintf(uuid, sizeof(uuid), "%.68s%s", dm_uuid, suffix);
+	return !dmdev_info(uuid, info, &ignored) && info->exists;
+}
+
+static bool names_read(struct dm_pool *mem, struct local_store *store)
+{
+	struct dmdev_info info;
+	char *vg, *lv, *layer;
+
+	if (device_find(store->origin_uuid, "", &info) &&
+	    dm_split_lvm_name(mem, info.name, &vg, &lv, &layer))
+		(void)snprintf(store->origin, sizeof(store->origin), "%s", lv);
+	if (!device_find(store->dm_uuid, "-" MIR_STORE_LAYER, &info) ||
+	    !dm_split_lvm_name(mem, info.name, &vg, &lv, &layer))
+		return false;
+	(void)snprintf(store->vg, sizeof(store->vg), "%s", vg);
+	(void)snprintf(store->lv, sizeof(store->lv), "%s", lv);
+	return true;
+}
+
+/* Returns whether the device @dm_uuid has a table "ORIGIN STORE P CHUNK" with the store @queue. */
+static bool target_read(const char *dm_uuid, struct mir_dev queue, struct local_store *store)
+{
+	char type[32], params[DMDEV_PARAMS_BYTES], middle[32];
+	int len = snprintf(middle, sizeof(middle), " %u:%u P ", queue.major, queue.minor);
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+	uint64_t len_sect;
+
+	if (!device_find(dm_uuid, "", &info) || !info.has_live_table ||
+	    dmdev_table(dm_uuid, type, params, &len_sect, &ignored))
+		return false;
+	store->is_invalid |= !strcmp(type, "error");
+	if (!strstr(params, middle))
+		return false;
+	store->chunk_sect = (uint32_t)strtoul(strstr(params, middle) + len, NULL, 10);
+	store->size_sect = len_sect;
+	return true;
+}
+
+static void state_read(struct local_store *store)
+{
+	struct multipath_state path = { .has_path = true };
+	struct dmdev_info queue = { .exists = false };
+
+	if (device_find(store->dm_uuid, "-" LOCAL_STORE_QUEUE_LAYER, &queue))
+		(void)multipath_read(queue.name, &path);
+	if (!target_read(store->dm_uuid, queue.dev, store))
+		store->is_merging = target_read(store->origin_uuid, queue.dev, store);
+	store->is_held = !path.has_path && (path.queues || store->is_merging);
+	store->is_invalid |= !path.has_path && !store->is_held;
+}
+
+bool local_store_read(const char *dir, const char *dm_uuid, struct local_store *store)
+{
+	char path[PATH_MAX];
+	struct dm_pool *mem;
+	bool exists;
+
+	memset(store, 0, sizeof(*store));
+	(void)snprintf(store->dm_uuid, sizeof(store->dm_uuid), "%.68s", dm_uuid);
+	(void)snprintf(path, sizeof(path), "%s/%s", dir, dm_uuid);
+	if (readlink(path, store->origin_uuid, sizeof(store->origin_uuid) - 1) < 0)
+		return false;
+	mem = dm_pool_create("local_store", 1024);
+	if (!mem)
+		return false;
+	exists = names_read(mem, store);
+	if (exists)
+		state_read(store);
+	dm_pool_destroy(mem);
+	return exists;
+}
+
+void local_store_read_status(struct local_store *store)
+{
+	const char *device = store->is_merging ? store->origin_uuid : store->dm_uuid;
+	struct dm_pool *mem = dm_pool_create("local_store", 256);
+	struct dm_status_snapshot *status;
+	char line[DMDEV_PARAMS_BYTES];
+
+	if (!mem)
+		return;
+	if (store->chunk_sect && !store->is_held && dmdev_status(device, line) &&
+	    dm_get_status_snapshot(mem, line, &status)) {
+		store->is_invalid |= status->invalid || status->overflow;
+		store->has_merge_failed = status->merge_failed;
+		store->store_sect = status->total_sectors;
+		store->used_sect = status->used_sectors;
+		store->metadata_sect = status->metadata_sectors;
+	}
+	dm_pool_destroy(mem);
+}
+
+void local_store_each(const char *dir, local_store_fn *fn, void *ctx)
+{
+	DIR *links = opendir(dir);
+	struct local_store store;
+
+	if (!links)
+		return;
+	for (const struct dirent *entry = readdir(links); entry; entry = readdir(links))
+		if (*entry->d_name != '.' && local_store_read(dir, entry->d_name, &store))
+			fn(ctx, &store);
+	(void)closedir(links);
+}

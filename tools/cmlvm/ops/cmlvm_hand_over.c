@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/cmlvm/cli/cmlvm_spawn.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_plan.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/lv_check.h"
+
+bool hand_over_is_requested(void)
+{
+	const char *value = getenv("CMIRROR_EXCLUSIVE");
+
+	return value && !strcmp(value, "plain");
+}
+
+/* ---- the log ---- */
+
+static int log_convert(const struct vg_lv *lv, const char *type, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	args_add(&words, "lvconvert");
+	args_add(&words, "-qq");
+	args_add(&words, "--yes");
+	args_addf(&words, "--mirrorlog=%s", type);
+	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
+	args_addf(&words, "%s/%s", lv->vg, lv->lv);
+	code = spawn_wait("/proc/self/exe", &words);
+	args_free(&words);
+	return code;
+}
+
+static int log_make_single(struct vg_lv *lv, const struct opts *opts)
+{
+	struct mirror_states states;
+	int code = states_read(lv, opts, &states);
+	bool is_mirrored = states.mir && states.mir->log_count > 1;
+
+	mir_free(states.mir);
+	if (code != STOCK_OK || !is_mirrored)
+		return code;
+	code = act_stock("lvchange", "--addtag=" VG_TAG_MIRRORED_LOG, lv, opts);
+	lv->had_mirrored_log |= code == STOCK_OK;
+	return code == STOCK_OK ? log_convert(lv, "disk", opts) : code;
+}
+
+void hand_over_restore_log(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!lv->had_mirrored_log || (lv->is_mirror && vg_lv_mode_here(lv) != VG_LV_CLUSTERED))
+		return;
+	if (!lv->is_mirror || lv->is_core_log || log_convert(lv, "mirrored", opts) == STOCK_OK)
+		(void)act_stock("lvchange", "--deltag=" VG_TAG_MIRRORED_LOG, lv, opts);
+	else
+		(void)fprintf(stderr, "  WARNING: The log is not mirrored again yet. Run: "
+			      "lvconvert --mirrorlog mirrored %s/%s\n", lv->vg, lv->lv);
+}
+
+/* ---- the mirror ---- */
+
+static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
+{
+	return lv_refuses(lv, opts, DO_ACTIVATE_PLAIN);
+}
+
+static int hand_over_running(struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
+{
+	if (exclusive_activate(lv, scope, opts))
+		return STOCK_FAILED;
+	if (log_make_single(lv, opts) == STOCK_OK &&
+	    !clvmd_request("deactivate", lv->vg, lv->lv, " scope=local own=hand-over"))
+		return STOCK_OK;
+	hand_over_restore_log(lv, opts);
+	return STOCK_FAILED;
+}
+
+int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const char *option,
+		       const struct opts *opts)
+{
+	bool was_live = change_is_live(lv);
+	struct vg_lv mirror = *lv;
+	int code;
+
+	if (is_refused(lv, opts))
+		return STOCK_FAILED;
+	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
+		return act_stock("lvchange", option, lv, opts);
+	if (!lv->has_snapshots && (clvmd_is_exclusive(lv->vg, lv->lv) || vg_lv_is_open_here(lv)))
+		return hand_over_running(&mirror, scope, opts);
+	if (was_live && clvmd_deactivate(lv->vg, lv->lv, scope == CLVMD_ALL ? scope : CLVMD_LOCAL))
+		return STOCK_FAILED;
+	/* A leg or a store can fail until the last node has deactivated it. */
+	code = was_live && is_refused(lv, opts) ? STOCK_FAILED : STOCK_OK;
+	if (code == STOCK_OK && !change_is_live(lv))	/* or LVM refuses for the lock */
+		code = log_make_single(&mirror, opts);
+	if (code == STOCK_OK)
+		code = act_stock("lvchange", option, lv, opts);
+	if (code != STOCK_OK && was_live && scope == CLVMD_ALL)
+		(void)fprintf(stderr, "  %s/%s was deactivated on all nodes and is not active "
+			      "now.\n", lv->vg, lv->lv);
+	return code;
+}
+
+/* ---- conversions ---- */
+
+/* lvcreate puts a cache on the LV that it names. */
+static bool changes_type(const char *command, const struct opts *opts)
+{
+	const char *type = opts_value(opts, "type");
+
+	if (!opts->positional_count ||
+	    opts_has_any(opts, "help longhelp version merge mergesnapshot"))
+		return false;
+	if (!strcmp(command, "lvconvert"))
+		return plan_needs_plain(opts);
+	return opts_has(opts, "cache") || (type && strstr(type, "cache"));
+}
+
+static int conversion_run(struct vg_lv *lv, const struct opts *opts, const struct args *words)
+{
+	int code;
+
+	if (opts_has(opts, "test"))
+		return stock_spawn(words);
+	code = hand_over_activate(lv, CLVMD_LOCAL, "-Kaey", opts);
+	if (code == STOCK_OK)
+		code = stock_spawn(words);
+	if (!change_find(opts, 0, lv))
+		return code;
+	if (lv->is_mirror && (lv->is_active_here || code != STOCK_OK) &&
+	    exclusive_needs_clvmd(lv, opts))
+		(void)!exclusive_activate(lv, CLVMD_LOCAL, opts);
+	hand_over_restore_log(lv, opts);
+	return code;
+}
+
+int hand_over_run(int argc, char **argv)
+{
+	const struct opt_def *defs = !strcmp(argv[0], "lvconvert") ? opt_defs_lvconvert :
+				     !strcmp(argv[0], "lvcreate") ? opt_defs_lvcreate : NULL;
+	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
+	struct opts opts = { 0 };
+	struct vg_lv lv;
+	int code = -1;
+
+	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+	if (defs && !opts_parse(defs, argc, copy, &opts) && changes_type(argv[0], &opts) &&
+	    clvmd_is_exclusive(NULL, NULL) && change_find(&opts, 0, &lv) &&
+	    clvmd_is_exclusive(lv.vg, lv.lv))
+		code = conversion_run(&lv, &opts, &(struct args){ argv, (size_t)argc });
+	opts_free(&opts);
+	free(copy);
+	return code;
+}

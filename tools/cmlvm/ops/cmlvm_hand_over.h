@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_hand_over.h - gives a mirror to plain LVM: on request, or for a conversion to another type.
+ *
+ * dmeventd can deadlock on a mirrored log, so plain LVM gets a single one. A tag records that.
+ */
+#ifndef CMLVM_HAND_OVER_H
+#define CMLVM_HAND_OVER_H
+
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
+
+/* Does the environment ask for plain LVM's tables? */
+bool hand_over_is_requested(void);
+
+/* Plain lvchange @option, after deactivating @scope unless @lv is open. Returns an exit code. */
+int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const char *option,
+		       const struct opts *opts);
+/* Mirrors the log again if @lv has the tag, and clvmd runs it here. A failure is a warning. */
+void hand_over_restore_log(const struct vg_lv *lv, const struct opts *opts);
+
+/*
+ * If the command argv[0] converts an exclusive mirror to another type, hands the mirror over, runs
+ * the plain command, and takes the mirror back if it still is one. Returns the exit code, or -1.
+ */
+int hand_over_run(int argc, char **argv);
+
+#endif
