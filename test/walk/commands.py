@@ -68,7 +68,7 @@ def activated(lv, nodes):
 async def create_mirror(step, options, legs=2):
     lv, arrays = step.new_volume(), step.walk.volumes.metadata.arrays
     lv.is_nosync = '--nosync' in options
-    lv.is_exclusive = lv.is_plain = '-aey' in options
+    lv.is_exclusive = '-aey' in options
     # A further PV gets a separate log copy.
     count = min(len(arrays), legs + step.pick(0, 0, 1))
     pvs = ' '.join(map(path, step.random.sample(arrays, count)))
@@ -84,7 +84,7 @@ async def create(step):
     await create_mirror(step, options, step.pick(2, 2, 2, 3))
 
 
-@command(1, when=has_room, traits='copy plain')
+@command(3, when=has_room, traits='copy')
 async def create_exclusive(step):
     await create_mirror(step, '-aey')
 
@@ -112,8 +112,6 @@ async def activate(step, lv):
     nodes = step.walk.cluster.nodes
     if lv.is_exclusive:
         move_to_user(step, lv)
-        if lv.snapshots:
-            await close(lv)
     await step.run(f'lvchange -asy {lv}')
     lv.is_exclusive = lv.is_plain = False
     if not lv.is_mirror:
@@ -153,14 +151,16 @@ async def force_activate(step, lv):
 
 
 async def make_exclusive(step, lv, prefix=''):
-    await close(lv, rig.NODES if lv.snapshots else set(rig.NODES) - {step.node})
+    await close(lv, rig.NODES if prefix and lv.snapshots else set(rig.NODES) - {step.node})
     lv.is_exclusive = True
     await step.run(f'{prefix}lvchange -aey {lv}')
     activated(lv, [step.node])
 
 
-@command(2, on=lambda lv: is_lone_mirror(lv) and lv.log == 'mirrored')
+@command(4, on=is_mirror)
 async def exclusive(step, lv):
+    if lv.is_exclusive:
+        move_to_user(step, lv)
     await make_exclusive(step, lv)
 
 
@@ -189,7 +189,7 @@ async def refresh(step, lv):
 
 # ---- size and attributes
 
-@command(4, on=lambda lv: is_lone_mirror(lv) and lv.extents < EXTENTS_MAX)
+@command(4, on=lambda lv: lv.is_mirror and lv.extents < EXTENTS_MAX)
 async def extend(step, lv):
     extents = lv.extents + 1
     await step.run(f'{step.pick("lvextend", "lvresize")} -l{extents} {lv}')
@@ -205,7 +205,7 @@ async def reduce(step, lv):
     step.expect(lv.extents == extents)
 
 
-@command(3, on=is_lone_mirror)
+@command(3, on=lambda lv: lv.is_mirror or len(lv.family) > 1)
 async def rename(step, lv):
     await step.run(f'lvrename {lv} lv{step.number}')
     step.expect(lv.name == f'lv{step.number}')
@@ -219,13 +219,13 @@ async def make_read_only(step, lv):
     step.expect(lv.is_read_only)
 
 
-@command(15, on=lambda lv: is_lone_mirror(lv) and lv.is_read_only)
+@command(15, on=lambda lv: lv.is_mirror and lv.is_read_only)
 async def make_writable(step, lv):
     await step.run(f'lvchange -prw {lv}')
     step.expect(not lv.is_read_only)
 
 
-@command(1, on=is_lone_mirror)
+@command(1, on=is_mirror)
 async def readahead(step, lv):
     await step.run(f'lvchange -r {512 if lv.fields.get("read_ahead") == 256 else 256} {lv}')
 
@@ -261,7 +261,7 @@ async def add_leg_by_lvm(step, lv):
     await add_leg(step, lv)
 
 
-@command(12, on=lambda lv: is_linear(lv) and not lv.snapshots, traits='copy')
+@command(12, on=is_linear, traits='copy')
 async def make_mirror(step, lv):
     await add_leg(step, lv)
 
@@ -314,7 +314,7 @@ async def resync(step, lv):
 
 
 def is_movable(lv):
-    return is_lv(lv) and lv.writers and not lv.snapshots and not lv.is_plain
+    return is_lv(lv) and lv.writers and not lv.is_plain
 
 
 @command(1, on=is_lv, when=lambda walk: is_idle(walk) and all(map(is_movable, walk.volumes)))
@@ -391,10 +391,10 @@ async def leg_online(step, lv):
 
 def can_snapshot(lv):
     return (is_lv(lv) and len(lv.snapshots) < 2 and not lv.is_nosync and lv.writers and
-            all(map(rig.has_module, rig.NODES)))
+            (lv.is_exclusive or all(map(rig.has_module, rig.NODES))))
 
 
-@command(4, on=lambda lv: can_snapshot(lv) and not lv.is_exclusive)
+@command(6, on=lambda lv: can_snapshot(lv) and not lv.is_plain)
 async def snapshot(step, lv):
     move_to_user(step, lv)
     copy = step.new_volume(lv.image.begin_copy(), lv)
@@ -406,9 +406,8 @@ async def snapshot(step, lv):
     copy.must_run_on = set(lv.must_run_on)
 
 
-@command(2, on=lambda lv: can_snapshot(lv) and lv.is_exclusive, traits='plain')
-async def snapshot_exclusive(step, lv):
-    lv.is_plain = True
+@command(2, on=lambda lv: can_snapshot(lv) and lv.is_plain, traits='plain')
+async def snapshot_by_lvm(step, lv):
     await snapshot(step, lv)
 
 
@@ -421,28 +420,23 @@ async def extend_snapshot(step, lv):
 
 
 @command(4, on=is_snapshot)
-async def remove_snapshot(step, lv, prefix=''):
+async def remove_snapshot(step, lv):
     move_to_user(step, lv)
     await lv.close()
     lv.may_vanish = True
-    await step.run(f'{prefix}lvremove -y {lv}')
+    await step.run(f'lvremove -y {lv}')
     step.expect(lv not in step.walk.volumes)
 
 
-@command(1, on=is_snapshot, traits='bypass')
-async def lvm_remove_snapshot(step, lv):
-    await remove_snapshot(step, lv, 'lvm.plain ')
-
-
-@command(2, on=lambda lv: is_snapshot(lv) and lv.writers, traits='merge')
+@command(5, on=lambda lv: is_snapshot(lv) and lv.writers, traits='merge')
 async def merge(step, lv):
     move_to_user(step, lv)
     await close(lv)
     lv.is_merging = lv.may_vanish = True
     origin, was_exclusive = lv.origin, lv.origin.is_exclusive
-    origin.is_exclusive = origin.is_plain = True  # and stays so if the command is interrupted
+    origin.is_exclusive = True  # and stays so if the command is interrupted
     await step.run(f'lvconvert --merge -i1 {lv}')
-    origin.is_exclusive = origin.is_plain = was_exclusive
+    origin.is_exclusive = was_exclusive
     step.expect(lv not in step.walk.volumes)
 
 

@@ -115,8 +115,9 @@ async def daemon_stays_down(step):
 @fault(4, when=lambda walk: walk.running, traits='daemon')
 async def command_is_killed(step):
     victim, signal = step.pick(*step.walk.running), step.pick('INT', 'KILL')
+    text = ' '.join(victim.text.removeprefix('lvm ').split())
     step.say(f'SIG{signal} for step {victim.number}')
-    await rig.on(victim.node, f'pkill -{signal} -xf "{" ".join(victim.text.split())}"')
+    await rig.on(victim.node, f'pkill -{signal} -xf "(lvm )?{text}"')
 
 
 # ---- nodes and the network

@@ -52,7 +52,9 @@ async def finish_interrupted_command(volume, status):
     if volume.has_tag('cmirror_new'):
         volume.may_vanish = True
         return f'lvremove -y {volume}'
-    if volume.name in volume.walk.volumes.metadata.merging:
+    # clvmd finishes a merge by itself, unless a crash has left the origin inactive.
+    if (volume.name in volume.walk.volumes.metadata.merging and
+            volume.walk.round.traits & {'node', 'daemon', 'plain'}):
         return f'lvchange -asy {volume.origin}'
 
 
@@ -102,7 +104,11 @@ def require_clean_metadata(walk):
 
 
 async def require_healthy_node(walk, node):
-    await ask(node, 'cmirrorctl health')
+    code, output = await rig.on(node, 'cmirrorctl health')
+    findings = [line for line in output.splitlines() if line.startswith(('CRITICAL', 'WARNING'))]
+    handed_over = [f'{volume}: plain LVM runs' for volume in walk.volumes if volume.is_plain]
+    if code and not all(any(text in line for text in handed_over) for line in findings or [output]):
+        raise Unhealed(f'n{node}# cmirrorctl health\n{output}')
     names = {volume.name for volume in walk.volumes}
     for line in (await ask(node, 'dmsetup info -c --noheadings -o name,suspended')).split():
         name, state = line.split(':')
@@ -116,7 +122,7 @@ async def require_running(walk, volume):
     await volume.open()
     for node in volume.must_run_on - set(volume.writers):
         raise Unhealed(f'{volume} is not active on n{node}')
-    if volume.is_mirror and len(volume.writers) == 1:  # health does not cover plain LVM
+    if volume.is_mirror and len(volume.writers) == 1:  # health knows no sync state of plain LVM
         text = f'lvs --noheadings -o copy_percent {volume}'
         if '100.00' not in await ask(min(volume.writers), text):
             raise Unhealed(f'{volume} is not in sync')

@@ -6,12 +6,9 @@ takes no step that would give it every trait of a row.
 """
 
 LEFT_OUT = {
-    # Plain LVM runs the mirror, without leg states.
+    # On request, plain LVM runs the mirror, without leg states.
     'array loss under plain LVM': {'plain', 'storage'},
-    'array loss during a merge': {'merge', 'storage'},
-    'crash during a merge': {'merge', 'node'},
     'third leg added while plain LVM runs the mirror': {'stacked'},
-    'changes through lvm.plain': {'bypass'},
     # Failures are handled for each active mirror, not for each array.
     'array loss with an inactive mirror': {'inactive', 'storage'},
     'offline leg of an inactive mirror': {'inactive', 'offline'},
@@ -27,5 +24,5 @@ def traits_of(volume):
     """The traits of a state that outlasts the step which caused it."""
     if volume.is_mirror and not volume.is_busy and not volume.writers and not volume.must_run_on:
         yield 'inactive'
-    if volume.is_exclusive and (volume.is_plain or volume.snapshots):
+    if volume.is_exclusive and volume.is_plain and (volume.is_mirror or volume.snapshots):
         yield 'plain'

@@ -65,6 +65,8 @@ class Step:
 
     async def run(self, text, node=None, statuses=(0,)):
         """Types a command. The step ends if it is refused."""
+        if re.match('lv|vg|pv', text):
+            text = self.pick('', 'lvm ') + text
         node, self.text, start = node or self.node, text, time.monotonic()
         self.say(f'n{node}# {text}')
         status, output = await rig.on(node, text)

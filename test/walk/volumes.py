@@ -41,7 +41,7 @@ class Volume:
         self.is_mirror = self.legs != [name] and not self.has_tag('cmirror_move_plain')
         log = self.fields['segment1'].get('mirror_log')
         self.log = 'core' if not log else 'disk' if metadata.legs(log) == [log] else 'mirrored'
-        self.is_plain |= self.is_exclusive and not self.is_mirror
+        self.is_plain |= self.is_exclusive and not self.is_mirror and not self.snapshots
         if not log:
             self.unprotected_on.update(self.arrays)
         if not self.origin:
@@ -124,7 +124,7 @@ class Volumes:
         if not volume.may_vanish:
             raise rig.Failure(f'{volume} has vanished from the metadata')
         if volume.is_merging:
-            volume.origin.image = volume.image
+            volume.origin.image.blocks[:len(volume.image.blocks)] = volume.image.blocks
         self.known.remove(volume)
 
     def end_round(self):
