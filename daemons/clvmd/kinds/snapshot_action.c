@@ -41,7 +41,7 @@ int snapshot_action_parse(const char *text, const struct mir *mir, struct snapsh
 		if (!strcmp(word, actions[i].word) && count == actions[i].word_count)
 			action->type = actions[i].type;
 	if (!action->type) {
-		cm_err_set(err, "action=%s: not an action on snapshots; see clvmd(8)", text);
+		cm_err_set(err, "action=%s: not an action on snapshots", text);
 		return -EINVAL;
 	}
 	action->moves_data = mir->snapshot_count == (action->type == ACTION_REMOVE);
