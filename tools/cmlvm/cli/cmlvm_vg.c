@@ -244,6 +244,8 @@ static void lv_row(void *ctx, const char *line)
 	lv->is_core_log = *field[F_LOG] == '\0';
 	lv->has_snapshots = vg_tags_hold(field[F_ROLE], "origin");
 	lv->is_snapshot = vg_tags_hold(field[F_ROLE], "thicksnapshot");
+	if (lv->is_snapshot)	/* it is hidden during its merge */
+		(void)vg_brackets_drop(lv->lv);
 	lv->is_cow_origin = (lv->is_mirror || lv->is_linear) &&
 			    vg_tags_hold(field[F_ROLE], "thickorigin");
 	snprintf(lv->origin, sizeof(lv->origin), "%s", field[F_ORIGIN]);
