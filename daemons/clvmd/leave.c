@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/loop/host.h"
+#include "daemons/clvmd/worker/heal_pause.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/daemon/paths.h"
 
@@ -101,8 +102,10 @@ int leave_all(void)
 	struct cm_errmsg err = { .text = "" };
 	bool is_blocked = false;
 	int failed_count = 0;
-	int r = ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, status_line, &list, &err);
+	int r;
 
+	heal_pause(HEAL_PAUSE_SHUTDOWN_S);
+	r = ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, status_line, &list, &err);
 	if (r) {
 		(void)fprintf(stderr, "clvmd: nothing was deactivated: %s\n",
 			      r == -ECONNREFUSED ?

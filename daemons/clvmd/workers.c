@@ -9,6 +9,7 @@
 #include "daemons/clvmd/monitor/monitor.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
 #include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/heal_pause.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/work_witness.h"
 
@@ -24,7 +25,8 @@ static const struct work_ops *const workers[] = {
 	/* Requests of other nodes, and of commands */
 	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
-	&work_commit_check_ops, &work_force_metadata_ops,
+	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
+	&work_leg_change_ops,
 };
 
 const struct work_ops *worker_find(const char *verb)

@@ -66,7 +66,10 @@ void check_start(const struct job *job)
 			node.now_ms < run->started_ms + limits->slow_s * 1000ULL;
 	}
 	REQUIRE(load < limits->concurrency, "too many jobs of one kind run");
-	if (job->kind == JOB_REACHABLE)
+	if (job->kind == JOB_END_HEAL)
+		REQUIRE(volume_of(((const struct model_lv *)job->object)->dm_uuid)->is_temporary,
+			"a user's activation is ended");
+	else if (job->kind == JOB_REACHABLE)
 		check_reachable();
 	else if (job->kind == JOB_MAP_QUEUEING && !job->option)
 		check_map_failure(job->object);

@@ -157,6 +157,13 @@ static int volume_act(struct volume *volume, enum job_kind kind)
 		volume->snapshot_count = volume->listing.snapshot_count;
 		volume->generation++;
 		break;
+	case JOB_HEAL:
+	case JOB_END_HEAL:
+		volume->is_temporary = kind == JOB_HEAL;
+		volume_set_phase(volume, volume->is_temporary ? RECORD_ACTIVE : 0);
+		if (!legs_behind(&volume->legs))
+			volume->listing.stale = STALE_NONE;
+		break;
 	case JOB_RELOCK:
 		volume->is_lock_outdated = false;
 		break;

@@ -12,6 +12,7 @@ static void files_observe(const struct volume *volume, struct model_lv *lv)
 {
 	lv->has_reload_marker = volume->has_reload_marker;
 	lv->is_lock_outdated = volume->is_lock_outdated;
+	lv->is_temporary = volume->is_temporary;
 	lv->dev = lv->data_dev = volume->has_device;
 	lv->event_nr = volume->event_nr;
 	if (lv->generation == volume->generation)

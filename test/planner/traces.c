@@ -540,6 +540,60 @@ static void vgs(void)
 	STARTS(WITNESS, 90, "70 75.1", "after each change, with a pause");
 }
 
+static void stale_begin(uint32_t mirrors, enum staleness stale)
+{
+	begin(mirrors);
+	for_each_volume(volume) {
+		leg_fail(volume, 1);
+		volume_set_phase(volume, 0);
+		volume->listing.stale = stale;
+	}
+}
+
+static void healing(void)
+{
+	stale_begin(1, STALE_HEALABLE);
+	STARTS(HEAL, 100, "15.3", "once, when the user has had time to activate the mirror");
+	STARTS(END_HEAL, 100, "22", "as soon as the leg is current");
+	STARTS(STALE_ALARMS, 100, "0.3 15.4 22.1 26", "at each step, and not in between");
+
+	stale_begin(1, STALE_HEALABLE);
+	node.rank = 2;
+	STARTS(HEAL, 36, "35.3", "after the turns of two lower nodes");
+	mirror->is_temporary = false;
+	STARTS(END_HEAL, 100, "", "not after a user's activation");
+
+	stale_begin(1, STALE_HEALABLE);
+	mirror->has_bad_leg = true;
+	STARTS(END_HEAL, 50, "46", "when the leg does not return");
+	STARTS(HEAL, 500, "15.3 61.1 121.2 241.3 481.4", "then ever more rarely");
+
+	begin(1);
+	mirror->is_temporary = true;
+	mirror->log.is_copied = false;
+	mirror->generation++;
+	run_until(99);
+	mirror->log.is_copied = true;
+	STARTS(END_HEAL, 110, "100", "not before the copy that a killed command has started");
+}
+
+static void healing_limits(void)
+{
+	stale_begin(1, STALE_OFFLINE);
+	STARTS(HEAL, 100, "", "not for an offline leg");
+
+	stale_begin(1, STALE_HEALABLE);
+	node.is_quorate = false;
+	STARTS(HEAL, 100, "", "not without quorum");
+
+	stale_begin(1, STALE_HEALABLE);
+	jobs[JOB_HEAL].result = JOB_DEFERRED;
+	STARTS(HEAL, 50, "15.3 30.4 45.5", "at a steady pace while another node has the mirror");
+
+	stale_begin(6, STALE_HEALABLE);
+	STARTS(HEAL, 100, "15.3 15.4 15.5 15.6 22.1 22.2", "four mirrors at a time");
+}
+
 static void alarms(void)
 {
 	begin(1);
@@ -585,6 +639,8 @@ void traces_run(void)
 	local_stores();
 	maps();
 	vgs();
+	healing();
+	healing_limits();
 	alarms();
 	log_format();
 	node_stop();

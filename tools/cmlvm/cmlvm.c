@@ -24,6 +24,7 @@
 #include "tools/cmlvm/commands/cmlvm_vgremove.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
+#include "tools/cmlvm/ops/cmlvm_healing.h"
 
 /* In a child, because the lock proxy can refuse it only by a signal. */
 static int cmd_vgck(int argc, char **argv)
@@ -107,6 +108,7 @@ int main(int argc, char **argv)
 		argv++;
 	}
 	argv[0] = basename(argv[0]);
+	healing_yield(argc, argv);
 	/* pvmove asks the guard only about what it leaves to stock lvm. */
 	if (strcmp(argv[0], "pvmove") != 0 && guard_refuses(argc, argv))
 		return STOCK_FAILED;

@@ -93,7 +93,8 @@ static void assess(struct summary *summary, const struct report *report)
 				"%s: %s", snapshot->name, advice.text);
 	}
 	REPORT_EACH_ALARM(alarm, report, NULL)
-		finding(summary, PLUGIN_CRITICAL, "%s: %s", alarm->lv, alarm->text);
+		finding(summary, strcmp(alarm->kind, ALARM_INACTIVE_STALE) ? PLUGIN_CRITICAL :
+			PLUGIN_WARNING, "%s: %s", alarm->lv, alarm->text);
 }
 
 static void label_put(FILE *out, const char *name, const char *what)

@@ -9,6 +9,7 @@
 
 #include "daemons/clvmd/loop/host.h"
 #include "lib/daemon/paths.h"
+#include "lib/daemon/temporary.h"
 
 #define ANNOUNCE_MS 5000u	/* after its HELLO, a node lists the mirrors that it runs */
 
@@ -82,6 +83,7 @@ static int own_get(const struct ctl_req *req, struct op_ask *ask, struct cm_errm
 	} known[] = {
 		{ "exclusive", CVW_ACTIVATE, 0 }, { "take-over", CVW_ACTIVATE, 0 },
 		{ "keep", CVW_DEACTIVATE, CVW_F_ALL }, { "hand-over", CVW_DEACTIVATE, 0 },
+		{ TEMPORARY_OWN, CVW_ACTIVATE, 0 }, { TEMPORARY_OWN, CVW_DEACTIVATE, 0 },
 	};
 	const char *given = ctl_req_get(req, "own");
 

@@ -48,7 +48,8 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 		     action + strlen(action));
 	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0 &&
 	    strcmp(verb, "snapshot-invalidate") != 0 && strcmp(verb, "metadata-seen") != 0 &&
-	    strcmp(verb, "visible-pvs") != 0 && strcmp(verb, "witness") != 0)
+	    strcmp(verb, "visible-pvs") != 0 && strcmp(verb, "witness") != 0 &&
+	    strcmp(verb, "heal-yield") != 0 && strcmp(verb, "leg-change") != 0)
 		return -EOPNOTSUPP;
 	/* A hung PV must leave room for the requests that read none. */
 	for (uint32_t i = strcmp(verb, "visible-pvs") ? 0 : REQUEST_JOBS_MAX / 2;

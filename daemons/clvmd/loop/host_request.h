@@ -5,6 +5,8 @@
  * must be safe to repeat. The text of a request is a worker's verb and at most two words:
  *
  *	confirm-off NODEID	work_confirm.c
+ *	heal-yield VG		heal_pause.c
+ *	leg-change DM_UUID ACTION	work_leg_change.c
  *	metadata-seen VG VERSION	metadata_peers.c
  *	redundancy		work_redundancy.c
  *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c

@@ -34,6 +34,7 @@ job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */
 job_fn job_local_stores, job_held_store, job_end_merge;
 job_fn job_plain_lvm;						/* jobs_plain_lvm.c */
 job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */
+job_fn job_heal, job_end_heal, job_stale_alarms;		/* jobs_healing.c */
 job_fn job_stalls;						/* stalls.c */
 
 /* jobs_legs.c: the node of @pv in /dev, or "[unknown]". */
@@ -43,6 +44,11 @@ void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES]);
 /* jobs_vg.c: finds @lv by its own UUID, whatever its name is. Returns as mir_any_from_text(). */
 int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
 		struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* jobs_healing.c: may give @mir this node's paths from @copies, and read its log. @lv: or NULL. */
+struct metadata_copies;
+enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
+			      const struct metadata_copies *copies);
 
 /* jobs_legs.c: reloads the sub-LVs of lost legs with the paths in LVM's @text. 0 or -EAGAIN. */
 int legs_relocate(struct job_run *run, const char *text);

@@ -107,6 +107,7 @@ static uint64_t inputs_hash(const struct model_lv *lv, const struct mir *mir)
 struct listing_pass {
 	const struct job_run *run;
 	const struct dm_config_tree *tree;
+	const struct metadata_copies *copies;
 	struct mir_src src;
 	struct dm_hash_table *verified;		/* by dm UUID */
 	bool is_complete;
@@ -123,6 +124,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->extents = extent_map_hash(mir);
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
+	listing->stale = staleness_read(lv, mir, pass->copies);
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;
 	(void)dm_hash_insert(pass->verified, lv->dm_uuid, lv);
@@ -178,12 +180,12 @@ static void strangers_verify(struct listing_pass *pass)
 }
 
 /* The process ends after this, and frees what it has allocated. */
-static int lvs_list(const struct job_run *run, const char *text)
+static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 {
 	struct cm_errmsg err;
 	struct listing_pass pass = {
-		.run = run, .tree = metadata_parse(text), .is_complete = true,
-		.verified = dm_hash_create(CMQ_LOGS_MAX),
+		.run = run, .tree = metadata_parse(view->newest->text), .is_complete = true,
+		.copies = &view->copies, .verified = dm_hash_create(CMQ_LOGS_MAX),
 		.src = { .vg_name = run->vg->name, .err = &err,
 			 .mem = dm_pool_create("lvs", 4096) },
 	};
@@ -222,7 +224,7 @@ int job_metadata(struct job_run *run)
 	if (!view.newest)
 		return 0;
 	marks_notice_commit(vg->name, vg->uuid, view.newest->text);
-	return lvs_list(run, view.newest->text);
+	return lvs_list(run, &view);
 }
 
 int job_witness(struct job_run *run)

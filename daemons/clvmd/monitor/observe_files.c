@@ -13,6 +13,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/temporary.h"
 
 #define RECORD_EVENTS (IN_CREATE | IN_DELETE | IN_MODIFY | IN_MOVED_TO)
 
@@ -27,6 +28,7 @@ static void lv_read(struct observer *observer, struct model_lv *lv)
 	lv->are_files_stale = false;
 	lv->has_reload_marker = record_reload_is_due(lv->dm_uuid, &error);
 	lv->has_reload_error = lv->has_reload_marker && *error.text;
+	lv->is_temporary = !record.is_exclusive && temporary_mark_get(lv->dm_uuid);
 	lv->is_frozen = fs_is_frozen(lv->dm_uuid);
 	lv->is_origin = stack_exists(lv->dm_uuid);
 	if (lv->is_origin)

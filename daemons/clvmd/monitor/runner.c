@@ -50,6 +50,8 @@ static const struct {
 	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
 	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
 	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },
+	[JOB_HEAL]	   = { IN_CHILD, job_heal },
+	[JOB_END_HEAL]	   = { IN_CHILD, job_end_heal },
 	[JOB_PROBE]	   = { IN_SAME_CHILD, job_probe },
 	[JOB_FAIL_LEGS]	   = { IN_CHILD, job_fail_legs },
 	[JOB_TEST_LEGS]	   = { IN_CHILD, job_test_legs },
@@ -67,6 +69,7 @@ static const struct {
 	[JOB_EXPIRE]	   = { IN_MONITOR, job_expire },
 	[JOB_PLAIN_LVM]	   = { IN_MONITOR, job_plain_lvm },
 	[JOB_LOCAL_STORES] = { IN_CHILD, job_local_stores },
+	[JOB_STALE_ALARMS] = { IN_MONITOR, job_stale_alarms },
 	[JOB_FORMAT]	   = { IN_CHILD, job_format },
 };
 

@@ -18,6 +18,8 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_RELOCK]	   = { "relock",         4,   5,  600,  3,  3 },
 	[JOB_HELD_STORE]   = { "held-store",     4,   5,  300,  2,  8 },
 	[JOB_END_MERGE]	   = { "end-merge",      4,   5,  360,  3, 10 },
+	[JOB_HEAL]	   = { "heal",           1, 240,  240,  0,  0 },
+	[JOB_END_HEAL]	   = { "end-heal",       1,  30,  240, 10, 60 },
 	[JOB_PROBE]	   = { "probe",         16,   1,  300,  2,  5 },
 	[JOB_FAIL_LEGS]	   = { "fail-legs",     16,   1,  300,  0,  0 },
 	[JOB_TEST_LEGS]	   = { "test-legs",      8,   2,  300,  0,  0 },
@@ -35,6 +37,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_EXPIRE]	   = { "expire",         1,   1,   60,  0,  0 },
 	[JOB_PLAIN_LVM]	   = { "plain-lvm",      1,  60,  120,  5, 60 },
 	[JOB_LOCAL_STORES] = { "local-stores",   1,  60,  120,  0,  0 },
+	[JOB_STALE_ALARMS] = { "stale-alarms",   1,   1,   60,  5, 60 },
 	[JOB_FORMAT]	   = { "format",         1,  60,  120,  2,  2 },
 };
 

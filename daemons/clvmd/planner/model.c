@@ -18,6 +18,7 @@ int model_init(struct model *model)
 		.redundancy = JOB_OF(model, JOB_REDUNDANCY), .expire = JOB_OF(model, JOB_EXPIRE),
 		.format = JOB_OF(model, JOB_FORMAT), .plain_lvm = JOB_OF(model, JOB_PLAIN_LVM),
 		.local_stores = JOB_OF(model, JOB_LOCAL_STORES),
+		.stale_alarms = JOB_OF(model, JOB_STALE_ALARMS),
 	};
 	dm_list_init(&model->vgs);
 	dm_list_init(&model->lvs);
@@ -90,6 +91,7 @@ struct model_lv *model_lv_get(struct model *model, struct model_vg *vg, const ch
 		.extend = JOB_OF(lv, JOB_EXTEND), .unmount = JOB_OF(lv, JOB_UNMOUNT),
 		.prune = JOB_OF(lv, JOB_PRUNE), .relock = JOB_OF(lv, JOB_RELOCK),
 		.held_store = JOB_OF(lv, JOB_HELD_STORE), .end_merge = JOB_OF(lv, JOB_END_MERGE),
+		.heal = JOB_OF(lv, JOB_HEAL), .end_heal = JOB_OF(lv, JOB_END_HEAL),
 	};
 	(void)snprintf(lv->dm_uuid, sizeof(lv->dm_uuid), "%s", dm_uuid);
 	if (!dm_hash_insert(model->by_uuid, lv->dm_uuid, lv)) {

@@ -73,11 +73,20 @@ struct model_area {
 	uint32_t images, logs;		/* masks of legs */
 };
 
+/* Of a mirror that has a stale mark. */
+enum staleness {
+	STALE_NONE,
+	STALE_ABSENT,	/* a PV is unreadable, or the mirror was active and so was not examined */
+	STALE_OFFLINE,	/* or diverged: it waits for the administrator */
+	STALE_HEALABLE,
+};
+
 /* An LV as the metadata has it. */
 struct lv_listing {
 	char name[CVW_NAME_BYTES];
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
+	enum staleness stale;
 	uint64_t extents;		/* as in its record */
 	uint64_t verified;		/* a hash of what was last compared with its tables */
 };
@@ -103,6 +112,7 @@ struct model_lv {
 	uint64_t generation, changed_ms;
 	bool is_changing, is_origin, is_frozen, is_lock_outdated;
 	bool has_reload_marker, has_reload_error;
+	bool is_temporary;		/* lib/daemon/temporary.h */
 	uint32_t snapshot_count;
 
 	/* From device-mapper */
@@ -150,9 +160,15 @@ struct model_lv {
 		enum move_verdict verdict;
 		uint64_t extents, due_ms;
 	} move;
+	struct {
+		uint64_t ready_ms;	/* since when it could be healed; 0 = it cannot */
+		uint64_t stalled_ms;	/* since when its activation has copied nothing */
+		uint32_t attempts;
+	} healing;
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
+	struct job heal, end_heal;
 	struct job refresh;		/* option: no writer waits for it */
 	struct job repair;		/* option: likewise */
 	struct job end_move;		/* option: abort it */
@@ -194,6 +210,7 @@ struct model {
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
+	struct job stale_alarms;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
 };

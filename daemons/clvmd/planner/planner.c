@@ -12,7 +12,7 @@ static void (*const lv_rules[])(struct plan *plan, struct model_lv *lv) = {
 };
 
 static void (*const node_rules[])(struct plan *plan) = {
-	rule_no_path, rule_reachable, rule_errors, rule_format, rule_alarms,
+	rule_no_path, rule_reachable, rule_errors, rule_format, rule_alarms, rule_healing,
 };
 
 const struct lvm_settings *plan_settings(struct plan *plan)
@@ -74,5 +74,7 @@ void planner_job_ended(struct model *model, struct job *job, int result, uint64_
 		refresh_ended(job->object);
 	else if (job->kind == JOB_REWRITE)
 		rewrite_ended(job->object);
+	else if (job->kind == JOB_HEAL)
+		heal_ended(job->object);
 	repair_job_ended(model, job);
 }

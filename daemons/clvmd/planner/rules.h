@@ -43,6 +43,10 @@ void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms);
 void rule_repair(struct plan *plan, struct model_lv *lv);
 void repair_job_ended(const struct model *model, const struct job *job);
 
+/* rules_healing.c */
+void rule_healing(struct plan *plan);
+void heal_ended(struct model_lv *lv);
+
 /* rules_vg.c */
 void vg_summarize(struct plan *plan, struct model_lv *lv);
 void rule_vg(struct plan *plan, struct model_vg *vg);

@@ -14,6 +14,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/former_mirror.h"
 #include "lib/activate/leftover.h"
+#include "lib/daemon/temporary.h"
 #include "lib/lvm/lvm_cmd.h"
 
 #define OPEN_WAIT_MS 3000u /* udev's probes of a device that was just written to or activated */
@@ -133,6 +134,11 @@ static int down_check(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
+static bool ends_temporary(const struct work *w)
+{
+	return w->own && !strcmp(w->own, TEMPORARY_OWN);
+}
+
 static int down_prepare(struct work *w, struct cm_errmsg *err)
 {
 	int r = record_dir_create(err);
@@ -146,20 +152,24 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 		marks_before_deactivation(&down.record);
 	if (!r)
 		r = work_lock(w, err);
-	return r ? r : down_check(w, err);
+	down.is_kept = ends_temporary(w) &&
+		       (!temporary_mark_get(w->dm_uuid) || temporary_is_leased(w->dm_uuid));
+	return r || down.is_kept ? r : down_check(w, err);
 }
 
 /* The mirror is gone; when its lock cannot be given back now, a scan does it later. */
 static int lock_drop(struct work *w, struct cm_errmsg *err)
 {
+	bool stays_down = ends_temporary(w) ? temporary_mark_get(w->dm_uuid) == TEMPORARY_WAS_DOWN :
+					      !w->is_all;
 	bool must_wait = w->is_alone && *down.record.lv_lock_args;
 	int r = must_wait ? -EAGAIN : work_unlock(&down.record, down.is_active, err);
 
 	if (!r) {
-		work_forget(&down.record, !w->is_all);
+		work_forget(&down.record, stays_down);
 		return 0;
 	}
-	work_unlock_later(&down.record, w->is_all);
+	work_unlock_later(&down.record, !stays_down);
 	if (!w->is_alone)
 		return r;
 	(void)snprintf(w->note, sizeof(w->note),

@@ -21,6 +21,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
+#include "lib/daemon/temporary.h"
 #include "lib/locking/lvmlockd.h"
 
 #define LEFTOVER_RETRY_MS 1000u /* udev's probes */
@@ -242,6 +243,7 @@ static int take_down(struct cm_errmsg *err)
 		rollback_postpone(err);
 		return r;
 	}
+	(void)temporary_mark_set(up.mir->dm_uuid, TEMPORARY_NO, &second);
 	/* t0: a node is being fenced, and the DLM waits; t1: we do not, any more; t2: it is fenced,
 	 * and lvmlockd gets the lock, for nobody. A scan gives it back. */
 	if (up.may_be_locked) {
@@ -356,6 +358,18 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
+/* A temporary activation leaves an active mirror as it is. Any other makes it permanent. */
+static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
+{
+	if (!w->own || strcmp(w->own, TEMPORARY_OWN) != 0)
+		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
+	up.is_skipped = up.was_active;
+	if (up.is_skipped)
+		return 0;
+	return temporary_mark_set(w->dm_uuid, up.before.phase == RECORD_DOWN ?
+				  TEMPORARY_WAS_DOWN : TEMPORARY_YES, err);
+}
+
 static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
@@ -384,6 +398,8 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = mode_choose(w, err);
 	if (!r)
+		r = lifetime_choose(w, err);
+	if (!r && !up.is_skipped)
 		r = prepare_devices(w, err);
 	if (r && take_down(&undo_err))
 		work_say("log undo: %s", undo_err.text);

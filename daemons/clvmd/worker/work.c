@@ -18,6 +18,7 @@
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/memlock.h"
+#include "lib/daemon/temporary.h"
 #include "lib/device/dmdev.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/reap.h"
@@ -502,6 +503,7 @@ void work_forget(const struct record *record, bool stays_down)
 	down.is_exclusive = false;
 	down.rollback = RECORD_ROLLBACK_NONE;
 	(void)record_monitor(record->dm_uuid, true);
+	(void)temporary_mark_set(record->dm_uuid, TEMPORARY_NO, &err);
 	record_reload_set(record->dm_uuid, NULL);
 	(void)record_change_set(record->dm_uuid, NULL);
 	(void)alarm_clear(ALARM_TABLE_MISMATCH, record->dm_uuid);

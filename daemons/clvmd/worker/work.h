@@ -80,7 +80,7 @@ struct work_ops {
 	bool is_recovery;	/* it ends although a child of it hangs */
 };
 
-extern const struct work_ops work_confirm_ops;
+extern const struct work_ops work_confirm_ops, work_leg_change_ops;
 
 /* The process. @argv: VERB key=value ...; @ops: of that verb, or NULL. Returns the exit status. */
 int work_main(const struct work_ops *ops, int argc, char **argv);

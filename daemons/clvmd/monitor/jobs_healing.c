@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* jobs_healing.c - the jobs for mirrors that have a stale leg and are not active on this node. */
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/worker/heal_pause.h"
+#include "lib/daemon/alarm.h"
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/temporary.h"
+#include "lib/metadata/metadata_copies.h"
+#include "lib/mirror/leg_view.h"
+
+#define STATUS_S	10
+#define SECOND_LOOK_MS	3000
+
+static bool is_marked(const struct mir *mir, const struct mir_sub *sub)
+{
+	size_t len = strlen(STALE_TAG_LEG);
+
+	for (const char **tag = mir->tag; *tag; tag++)
+		if (!strncmp(*tag, STALE_TAG_LEG, len) && !strcmp(*tag + len, sub->uuid))
+			return true;
+	return false;
+}
+
+/* A PV that is only flagged as missing counts as present. */
+static void sub_locate(const struct mir_sub *sub, const struct metadata_copies *copies)
+{
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++) {
+		for (struct mir_area *at = seg->area; at < seg->area + seg->area_count; at++) {
+			const struct metadata_copy *pv = metadata_copies_find(copies, at->pv_uuid);
+
+			at->is_missing = !pv || pv->is_missing;
+			at->pv_device = at->is_missing ? "[unknown]" : pv->path;
+		}
+	}
+}
+
+enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
+			      const struct metadata_copies *copies)
+{
+	uint32_t marked = 0, missing;
+	struct leg_view view;
+
+	mir_legs_get(mir, &view.legs);
+	for_each_leg(nr, leg_set_all(&view.legs.set))
+		if (is_marked(mir, mir_legs_sub(mir, &view.legs, nr)))
+			marked |= leg_bit(nr);
+	if (!marked)
+		return STALE_NONE;
+	if (lv && lv_is_active(lv))
+		return lv->is_temporary ? STALE_HEALABLE : STALE_ABSENT;
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		sub_locate(mir_sub_at(mir, i), copies);
+	missing = mir_legs_missing(mir, &view.legs);
+	/* An activation would fail a current leg that is missing. */
+	if ((missing & ~marked) || missing == marked)
+		return STALE_ABSENT;
+	leg_view_read(mir, &view);
+	return !view.is_diverged && (marked & ~missing & ~view.states.offline) ? STALE_HEALABLE :
+										 STALE_OFFLINE;
+}
+
+/* ---- the temporary activation ---- */
+
+struct lookup {
+	const char *dm_uuid;
+	bool is_found;
+};
+
+static void status_line(void *ctx, const char *key, const char *value)
+{
+	struct lookup *lookup = ctx;
+
+	lookup->is_found |= !strcmp(key, "mirror") && !strcmp(value, lookup->dm_uuid);
+}
+
+/* An exclusive activation is not announced. Its LV lock refuses ours. */
+static bool may_be_shared(const struct model_lv *lv)
+{
+	struct lookup lookup = { lv->dm_uuid, false };
+	struct cm_errmsg ignored;
+
+	return ctl_client_call(CLVMD_SOCKET, "status", STATUS_S, status_line, &lookup, &ignored) ||
+	       lookup.is_found;
+}
+
+int job_heal(struct job_run *run)
+{
+	const struct model_lv *lv = run->lv;
+	struct cm_errmsg err;
+	int r;
+
+	if (may_be_shared(lv))
+		return JOB_DEFERRED;
+	/* A command may just have deactivated it on another node, in order to remove it. */
+	if (run->job->result == JOB_DEFERRED)
+		(void)poll(NULL, 0, SECOND_LOOK_MS);
+	if (!heal_may_begin() || may_be_shared(lv))
+		return JOB_DEFERRED;
+	r = temporary_activate(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
+	if (r)
+		cm_err_set(&run->note, "%s/%s: cannot rebuild its stale leg on this node: %s",
+			   lv->vg->name, lv->listing.name, err.text);
+	else if (temporary_mark_get(lv->dm_uuid))
+		work_say("info %s/%s: activated until its stale leg is rebuilt", lv->vg->name,
+			 lv->listing.name);
+	return r;
+}
+
+int job_end_heal(struct job_run *run)
+{
+	const struct record *record = &run->lv->record;
+	struct cm_errmsg err;
+	int r;
+
+	if (temporary_is_leased(record->dm_uuid))
+		return JOB_DEFERRED;
+	r = temporary_end(record->vg, record->lv, &err);
+	if (r)
+		cm_err_set(&run->note, "%s/%s: cannot end its temporary activation yet: %s",
+			   record->vg, record->lv, err.text);
+	return r;
+}
+
+/* ---- the alarm ---- */
+
+static void alarm_expire(void *ctx, const struct alarm *alarm)
+{
+	const struct job_run *run = ctx;
+	const struct model_lv *lv = model_lv_find(run->model, alarm->dm_uuid);
+	const struct model_vg *vg;
+
+	dm_list_iterate_items(vg, &run->model->vgs)
+		if (!vg->metadata.ended_ms && alarm_is_in_vg(alarm, vg->name))
+			return;
+	if (!lv || !lv_is_left_stale(lv))
+		(void)alarm_clear(alarm->kind, alarm->dm_uuid);
+}
+
+int job_stale_alarms(struct job_run *run)
+{
+	static const char *const remedy[] = {
+		[STALE_ABSENT] = "restore the missing PV, or replace it: cmirrorctl replace",
+		[STALE_OFFLINE] = "the leg is offline or has diverged: cmirrorctl leg online",
+		[STALE_HEALABLE] = "wait for the rebuild; if none starts, see clvmd's journal",
+	};
+	const struct model_lv *lv;
+	int r = 0;
+
+	alarm_each(ALARM_INACTIVE_STALE, alarm_expire, run);
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv_is_left_stale(lv) &&
+		    alarm_raise(ALARM_INACTIVE_STALE, lv->dm_uuid, lv->vg->name, lv->listing.name,
+				lv->is_temporary ? "has a stale leg, and is active temporarily" :
+						   "has a stale leg, and is inactive on this node",
+				remedy[lv->listing.stale]) < 0)
+			r = -EIO;
+	return r;
+}

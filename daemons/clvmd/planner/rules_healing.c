@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* rules_healing.c - activates inactive mirrors for as long as a stale leg needs to catch up. */
+#include <string.h>
+
+#include "daemons/clvmd/planner/rules.h"
+
+#define DELAY_MS	15000U	/* a user's own activation comes first, as after a boot */
+#define TURN_MS		10000U	/* for each lower node */
+#define RETRY_MS	15000U	/* doubles with each attempt, to about an hour */
+#define DOUBLINGS_MAX	8U
+#define STALL_MS	30000U
+#define AT_ONCE		4U
+
+bool lv_is_left_stale(const struct model_lv *lv)
+{
+	return lv->listed_ms && lv->listing.stale && lv->vg->lockspace &&
+	       (lv->is_temporary || !lv_may_have_devices(lv));
+}
+
+void heal_ended(struct model_lv *lv)
+{
+	lv->healing.attempts = MIN(lv->healing.attempts + 1, DOUBLINGS_MAX);
+}
+
+static void begin_plan(struct plan *plan, struct model_lv *lv, bool has_room)
+{
+	bool is_healable = lv_is_left_stale(lv) && lv->listing.stale == STALE_HEALABLE;
+	uint64_t at_ms;
+
+	if (!is_healable)
+		lv->healing.attempts = 0;
+	if (!is_healable || lv_may_have_devices(lv) || !plan->model->is_quorate) {
+		lv->healing.ready_ms = 0;
+		return;
+	}
+	if (!lv->healing.ready_ms)
+		lv->healing.ready_ms = plan->schedule.now_ms;
+	at_ms = lv->healing.ready_ms + DELAY_MS + (uint64_t)plan->model->rank * TURN_MS;
+	if (lv->heal.ended_ms)
+		at_ms = MAX(at_ms, lv->heal.ended_ms + (RETRY_MS << lv->healing.attempts));
+	if (has_room)
+		(void)job_start_at(&plan->schedule, &lv->heal, at_ms);
+}
+
+static bool is_copying(const struct model_lv *lv)
+{
+	const struct leg_states *states = &lv->legs.states;
+
+	if (lv->record.move || (states->live & ~states->current))
+		return true;
+	return !lv->log.is_copied && states->live == leg_set_all(&lv->legs.set);
+}
+
+static void end_plan(struct plan *plan, struct model_lv *lv)
+{
+	uint64_t at_ms;
+
+	if (!lv->is_temporary || !lv_is_active(lv) || !plan->model->is_quorate ||
+	    plan->model->logs_ms <= lv->changed_ms || is_copying(lv)) {
+		lv->healing.stalled_ms = 0;
+		return;
+	}
+	if (!lv->healing.stalled_ms)
+		lv->healing.stalled_ms = plan->schedule.now_ms;
+	at_ms = lv->healing.stalled_ms + (legs_awaited(lv) ? STALL_MS : 0);
+	if (lv->end_heal.ended_ms)
+		at_ms = MAX(at_ms, lv->end_heal.ended_ms + RETRY_MS);
+	(void)job_start_at(&plan->schedule, &lv->end_heal, at_ms);
+}
+
+void rule_healing(struct plan *plan)
+{
+	struct model *model = plan->model;
+	const struct model_vg *vg;
+	struct model_lv *lv;
+	uint64_t alarms = 1;
+	uint32_t count = 0;
+
+	dm_list_iterate_items(lv, &model->lvs)
+		count += lv->is_temporary && lv_may_have_devices(lv);
+	dm_list_iterate_items(lv, &model->lvs) {
+		begin_plan(plan, lv, count < AT_ONCE);
+		end_plan(plan, lv);
+		if (lv_is_left_stale(lv))
+			alarms += cm_hash64(hash_add(lv->listing.stale, lv->is_temporary),
+					    lv->listing.name, strlen(lv->listing.name));
+	}
+	/* An earlier monitor's alarms stand until their VG has been read. */
+	dm_list_iterate_items(vg, &model->vgs)
+		alarms += !vg->metadata.ended_ms;
+	(void)job_follow(&plan->schedule, &model->stale_alarms, alarms,
+			 (struct cadence){ 0, 0, NEVER });
+}

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/daemon/temporary.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
+
+#define TIMEOUT_S 200
+
+struct path {
+	char text[sizeof(CM_RUN_DIR) + 96];
+};
+
+static struct path path_of(const char *dm_uuid, const char *suffix)
+{
+	struct path path;
+
+	(void)snprintf(path.text, sizeof(path.text), CM_RUN_DIR "/clvmd/%.68s.%.16s", dm_uuid,
+		       suffix);
+	return path;
+}
+
+static int request_send(const char *verb, const char *vg, const char *lv, const char *dm_uuid,
+			struct cm_errmsg *err)
+{
+	char request[CTL_REQ_MAX];
+
+	(void)snprintf(request, sizeof(request),
+		       "%s scope=local own=" TEMPORARY_OWN " vg=%s lv=%s%s%s", verb, vg, lv,
+		       *dm_uuid ? " dm_uuid=" : "", dm_uuid);
+	return ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, NULL, NULL, err);
+}
+
+int temporary_activate(const char *vg, const char *lv, const char *dm_uuid, struct cm_errmsg *err)
+{
+	return request_send("activate", vg, lv, dm_uuid, err);
+}
+
+int temporary_end(const char *vg, const char *lv, struct cm_errmsg *err)
+{
+	return request_send("deactivate", vg, lv, "", err);
+}
+
+int temporary_lease(const char *dm_uuid)
+{
+	int fd = open(path_of(dm_uuid, "lease").text, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	if (fd >= 0)
+		(void)fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK });
+	return fd;
+}
+
+bool temporary_is_leased(const char *dm_uuid)
+{
+	int fd = open(path_of(dm_uuid, "lease").text, O_RDONLY | O_CLOEXEC);
+	struct flock lock = { .l_type = F_WRLCK };
+	bool is_leased;
+
+	if (fd < 0)
+		return false;
+	is_leased = !fcntl(fd, F_OFD_GETLK, &lock) && lock.l_type != F_UNLCK;
+	(void)close(fd);
+	return is_leased;
+}
+
+/* The mark is the size of the file, which changes atomically and needs no free space. */
+int temporary_mark_set(const char *dm_uuid, enum temporary_mark mark, struct cm_errmsg *err)
+{
+	struct path path = path_of(dm_uuid, "temporary");
+	int r;
+
+	if (mark)
+		(void)mknod(path.text, S_IFREG | 0600, 0);
+	if (mark ? !truncate(path.text, mark) : !unlink(path.text) || errno == ENOENT)
+		return 0;
+	r = -errno;
+	cm_err_set(err, "cannot write %s: %s", path.text, cm_strerror(r));
+	return r;
+}
+
+enum temporary_mark temporary_mark_get(const char *dm_uuid)
+{
+	struct stat st;
+
+	return stat(path_of(dm_uuid, "temporary").text, &st) ? TEMPORARY_NO :
+							       (enum temporary_mark)st.st_size;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * temporary.h - activations on this node that no user has asked for (doc/internals/healing.md).
+ *
+ * clvmd ends one by itself when the mirror has nothing left to copy and no process has a lease on
+ * it. Any other activation makes it permanent.
+ */
+#ifndef CM_DAEMON_TEMPORARY_H
+#define CM_DAEMON_TEMPORARY_H
+
+#include <stdbool.h>
+
+#include "base/assert.h"
+#include "base/err.h"
+
+#define TEMPORARY_OWN "temporary"	/* the own= of clvmd's requests */
+
+/* These ask clvmd, and return as ctl_client_call(). Neither changes a permanent activation. */
+int temporary_activate(const char *vg, const char *lv, const char *dm_uuid,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
+int temporary_end(const char *vg, const char *lv, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Returns a descriptor whose close() ends the lease, or -1. Take it before the activation. */
+int temporary_lease(const char *dm_uuid);
+
+/* ---- for clvmd ---- */
+
+enum temporary_mark {
+	TEMPORARY_NO,
+	TEMPORARY_YES,
+	TEMPORARY_WAS_DOWN,	/* and afterwards it again counts as deactivated locally */
+};
+
+/* Under the mirror's lock file. 0 or a negative errno with @err. */
+int temporary_mark_set(const char *dm_uuid, enum temporary_mark mark, struct cm_errmsg *err);
+enum temporary_mark temporary_mark_get(const char *dm_uuid);
+bool temporary_is_leased(const char *dm_uuid);
+
+#endif

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_healing.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/alarm.h"
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+
+#define TIMEOUT_S 60
+
+static const struct command {
+	const char *name;
+	const struct opt_def *defs;	/* its own, or similar ones */
+	bool takes_many;		/* by a VG, by a tag or without an argument */
+} commands[] = {
+	{ "lvchange", opt_defs_lvchange, true }, { "lvconvert", opt_defs_lvconvert, false },
+	{ "lvcreate", opt_defs_lvcreate, false }, { "lvextend", opt_defs_lvextend, false },
+	{ "lvreduce", opt_defs_lvreduce, false }, { "lvremove", opt_defs_lvremove, true },
+	{ "lvrename", opt_defs_lvrename, true }, { "lvresize", opt_defs_lvresize, false },
+	{ "vgcfgrestore", opt_defs_vgcfgrestore, true }, { "vgchange", opt_defs_vgchange, true },
+	{ "vgexport", opt_defs_vgremove, true }, { "vgmerge", opt_defs_vgremove, true },
+	{ "vgreduce", opt_defs_vgreduce, true }, { "vgremove", opt_defs_vgremove, true },
+	{ "vgrename", opt_defs_vgremove, true }, { "vgsplit", opt_defs_vgsplit, true },
+};
+
+struct yield {
+	const struct command *command;
+	struct opts opts;
+	struct args done;	/* VGs */
+};
+
+static bool may_concern(const struct yield *yield, const struct lv_path *lv)
+{
+	for (size_t i = 0; i < yield->opts.positional_count; i++) {
+		const char *word = yield->opts.positional[i];
+		struct lv_path named;
+
+		if (resolve_lv(word, lv->vg, &named) && !strcmp(named.lv, lv->lv))
+			return true;
+		if (yield->command->takes_many &&
+		    (*word == '@' || (resolve_vg(word, named.vg) && !strcmp(named.vg, lv->vg))))
+			return true;
+	}
+	return yield->command->takes_many && !yield->opts.positional_count;
+}
+
+static void mirror_yield(void *ctx, const struct alarm *alarm)
+{
+	struct yield *yield = ctx;
+	char request[CTL_REQ_MAX];
+	struct cm_errmsg ignored;
+	struct lv_path lv;
+
+	if (!resolve_lv(alarm->lv, NULL, &lv) || args_hold(&yield->done, lv.vg) ||
+	    !may_concern(yield, &lv))
+		return;
+	args_add(&yield->done, lv.vg);
+	(void)snprintf(request, sizeof(request), "request text=\"heal-yield %s\"", lv.vg);
+	(void)!ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, NULL, NULL, &ignored);
+}
+
+void healing_yield(int argc, char **argv)
+{
+	struct yield yield = { .command = NULL };
+	char unknown[64], **copy;
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(commands); i++)
+		if (!strcmp(argv[0], commands[i].name))
+			yield.command = &commands[i];
+	if (!yield.command)
+		return;
+	copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
+	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
+	opts_parse_known(yield.command->defs, argc, copy, &yield.opts, unknown, sizeof(unknown));
+	if (!opts_has_any(&yield.opts, "help longhelp version test"))
+		alarm_each(ALARM_INACTIVE_STALE, mirror_yield, &yield);
+	opts_free(&yield.opts);
+	args_free(&yield.done);
+	free(copy);
+}
