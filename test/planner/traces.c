@@ -540,6 +540,21 @@ static void vgs(void)
 	STARTS(WITNESS, 90, "70 75.1", "after each change, with a pause");
 }
 
+static void domains(void)
+{
+	struct legs_placement *placement = &mirror->listing.placement;
+
+	begin(1);
+	*placement = (struct legs_placement){ .id = { 11, 12 } };
+	node.stamp++;
+	STARTS(DOMAINS, 10, "", "not with an older cmirrord");
+	node.model.protocol = 5;
+	STARTS(DOMAINS, 20, "10", "once after its upgrade");
+	memset(&placement->domains, 1, sizeof(placement->domains));
+	node.stamp++;
+	STARTS(DOMAINS, 60, "25.4", "once after a change of the tags");
+}
+
 static void stale_begin(uint32_t mirrors, enum staleness stale)
 {
 	begin(mirrors);
@@ -639,6 +654,7 @@ void traces_run(void)
 	local_stores();
 	maps();
 	vgs();
+	domains();
 	healing();
 	healing_limits();
 	alarms();

@@ -28,6 +28,7 @@ void job_tell(const char *uuid, struct fact fact);
 
 job_fn job_reload, job_errors, job_cleanup, job_format;		/* jobs_tables.c */
 job_fn job_probe, job_fail_legs, job_test_legs, job_reachable;	/* jobs_legs.c */
+job_fn job_domains;						/* jobs_legs.c */
 job_fn job_search, job_metadata, job_witness, job_expire;	/* jobs_vg.c */
 job_fn job_settings, job_marks, job_redundancy, job_end_move;	/* jobs_lvm.c */
 job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */

@@ -274,3 +274,16 @@ int legs_relocate(struct job_run *run, const char *text)
 	dm_config_destroy(tree);
 	return result;
 }
+
+int job_domains(struct job_run *run)
+{
+	const struct model_lv *lv;
+	struct cm_errmsg ignored;
+	int r = 0;
+
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv_has_placement(lv) && legs_ctl_domains(CMIRRORD_SOCKET, lv->record.log_uuid,
+							     &lv->listing.placement, &ignored))
+			r = -EAGAIN;
+	return r;
+}

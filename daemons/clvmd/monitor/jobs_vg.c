@@ -17,6 +17,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/extent_map.h"
+#include "lib/mirror/leg_placement.h"
 #include "lib/mirror/redundancy.h"
 
 #define NOT_IN_VG "the LV is no longer in this VG"
@@ -124,6 +125,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->extents = extent_map_hash(mir);
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
+	listing->placement = leg_placement_of(mir);
 	listing->stale = staleness_read(lv, mir, pass->copies);
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;

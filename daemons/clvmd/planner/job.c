@@ -38,6 +38,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_PLAIN_LVM]	   = { "plain-lvm",      1,  60,  120,  5, 60 },
 	[JOB_LOCAL_STORES] = { "local-stores",   1,  60,  120,  0,  0 },
 	[JOB_STALE_ALARMS] = { "stale-alarms",   1,   1,   60,  5, 60 },
+	[JOB_DOMAINS]	   = { "domains",        1,  60,  120,  1, 30 },
 	[JOB_FORMAT]	   = { "format",         1,  60,  120,  2,  2 },
 };
 

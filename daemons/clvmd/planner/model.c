@@ -19,6 +19,7 @@ int model_init(struct model *model)
 		.format = JOB_OF(model, JOB_FORMAT), .plain_lvm = JOB_OF(model, JOB_PLAIN_LVM),
 		.local_stores = JOB_OF(model, JOB_LOCAL_STORES),
 		.stale_alarms = JOB_OF(model, JOB_STALE_ALARMS),
+		.domains = JOB_OF(model, JOB_DOMAINS),
 	};
 	dm_list_init(&model->vgs);
 	dm_list_init(&model->lvs);

@@ -87,6 +87,7 @@ struct lv_listing {
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
 	enum staleness stale;
+	struct legs_placement placement;
 	uint64_t extents;		/* as in its record */
 	uint64_t verified;		/* a hash of what was last compared with its tables */
 };
@@ -210,7 +211,7 @@ struct model {
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
-	struct job stale_alarms;
+	struct job stale_alarms, domains;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
 };

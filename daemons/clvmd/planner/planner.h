@@ -43,6 +43,8 @@ void planner_job_ended(struct model *model, struct job *job, int result, uint64_
 /* A change has left @lv suspended for want of a disk. The scan repeats this every few seconds. */
 void planner_parked(struct model *model, struct model_lv *lv, bool is_new, uint64_t now_ms);
 
+/* JOB_DOMAINS: it runs with the legs whose failure domains the metadata gives. */
+bool lv_has_placement(const struct model_lv *lv);
 /* JOB_STALE_ALARMS: it has a stale leg, and no user has activated it on this node. */
 bool lv_is_left_stale(const struct model_lv *lv);
 

@@ -37,6 +37,7 @@ void rewrite_ended(struct model_lv *lv);
 void rule_failed_legs(struct plan *plan, struct model_lv *lv);
 void rule_probe(struct plan *plan, struct model_pv *pv);
 void rule_reachable(struct plan *plan);
+void rule_domains(struct plan *plan);
 void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms);
 
 /* rules_repair.c */

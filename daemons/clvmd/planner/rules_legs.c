@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* rules_legs.c - probes each PV, and looks at its legs only if that contradicts their states. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "daemons/clvmd/planner/rules.h"
 
 #define PROBE_MS	5000U
 #define PROBE_FAST_MS	2000U
 #define SETTLE_MS	1000U	/* after a failure, the reloads come first */
+#define DOMAINS_PROTOCOL 5U	/* of cmirrord */
 
 uint32_t legs_awaited(const struct model_lv *lv)
 {
@@ -171,4 +173,31 @@ void rule_reachable(struct plan *plan)
 		lv->failed.reported = lv->failed.reachable;
 		lv->failed.is_report_due = false;
 	}
+}
+
+bool lv_has_placement(const struct model_lv *lv)
+{
+	const struct leg_set *set = &lv->legs.set;
+
+	return lv_is_active(lv) && lv->listed_ms && set->count &&
+	       !memcmp(lv->listing.placement.id, set->id, set->count * sizeof(*set->id));
+}
+
+/* A tag changes without any operation on the mirror. */
+void rule_domains(struct plan *plan)
+{
+	struct model *model = plan->model;
+	const struct model_lv *lv;
+	uint64_t input = 0;
+
+	if (model->protocol < DOMAINS_PROTOCOL) {
+		model->domains.input = 0;
+		return;
+	}
+	dm_list_iterate_items(lv, &model->lvs)
+		if (lv_has_placement(lv))
+			input += cm_hash64(lv->generation, &lv->listing.placement,
+					   sizeof(lv->listing.placement));
+	(void)job_follow(&plan->schedule, &model->domains, input,
+			 (struct cadence){ 0, PROBE_MS, NEVER });
 }
