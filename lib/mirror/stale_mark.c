@@ -94,17 +94,18 @@ static const char *devices_list(struct planner *p)
 	return list;
 }
 
-static void step_add(struct planner *p, const char *words, const char *message)
+static struct stale_step *step_add(struct planner *p, const char *words, const char *message)
 {
 	struct stale_step *step = dm_pool_alloc(p->src.mem, sizeof(*step));
 
 	if (!step) {
 		out_of_memory(p);
-		return;
+		return NULL;
 	}
-	*step = (struct stale_step){ *p->tail, words, devices_list(p), message };
+	*step = (struct stale_step){ *p->tail, words, devices_list(p), message, NULL };
 	*p->tail = step;
 	p->tail = &step->next;
+	return step;
 }
 
 /* ---- LVs ---- */
@@ -207,6 +208,7 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 		      const char *stale)
 {
 	const char *options = "";
+	struct stale_step *step;
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next) {
 		const char *uuid = tag_suffix(tag, STALE_TAG_LEG);
@@ -225,11 +227,14 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 	if (!*stale && has_tag(p, lv, STALE_TAG_SKIP, ""))
 		options = format(p, "%s\t-kn\t--deltag=" STALE_TAG_SKIP, options);
 	p->plan->leaves_marks |= *stale != '\0';
-	if (*options)
-		step_add(p, format(p, "lvchange%s\t%s/%s", options, mir->vg_name, lv->key),
-			 format(p, "%s/%s: %s", mir->vg_name, lv->key, *stale ?
-				"recorded a stale leg in the metadata; plain LVM will not activate "
-				"the LV" : "removed the record of stale legs from the metadata"));
+	if (!*options)
+		return;
+	step = step_add(p, format(p, "lvchange%s\t%s/%s", options, mir->vg_name, lv->key),
+			format(p, "%s/%s: %s", mir->vg_name, lv->key, *stale ?
+			       "recorded a stale leg in the metadata; plain LVM will not activate "
+			       "the LV" : "removed the record of stale legs from the metadata"));
+	if (step)
+		step->lv = format(p, "%s", lv->key);
 }
 
 static void lv_plan(struct planner *p, const struct dm_config_node *lv)
@@ -272,7 +277,7 @@ static bool pv_restore(struct planner *p, const struct vgtext_pv *pv, const stru
 		return false;
 	if (pv->is_flagged && use->inactive_lv)
 		p->plan->obstacle = format(p, "%s stays marked as missing until %s/%s has been "
-					   "activated and rebuilt", pv->path, vg, use->inactive_lv);
+					   "rebuilt", pv->path, vg, use->inactive_lv);
 	if (use->stale_areas || !pv->is_flagged)
 		return !use->stale_areas;
 	if (use->raid_lv) {

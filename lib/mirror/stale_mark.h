@@ -36,6 +36,7 @@ struct stale_step {
 	const char *words;	/* an LVM command, with tabs between its words */
 	const char *devices;	/* for its --devices */
 	const char *message;	/* for the journal once it has run, or NULL */
+	const char *lv;		/* if it is an lvchange; those follow each other */
 };
 
 struct stale_plan {

@@ -4,13 +4,21 @@
  * tried without the VG lock first. The first node to get the lock does the work.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/marks.h"
+#include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
+
+#define BATCH_MIN 4U	/* LVs; fewer are quicker by lvchange */
+
+static char *planned_text;
 
 static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			  struct stale_plan *plan, struct cm_errmsg *err)
@@ -56,7 +64,64 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 	w->pvs = pvs;
 	if (!r)
 		r = plan_from_text(w, text, may_hide, plan, err);
-	free(text);
+	free(planned_text);
+	planned_text = text;
+	return r;
+}
+
+static int text_commit(const char *vg, const char *text, struct cm_errmsg *err)
+{
+	int r = -ENOMEM, fd = memfd_create("marks", MFD_CLOEXEC);
+	char words[CVW_NAME_BYTES + 64];
+
+	cm_err_set(err, "out of memory");
+	if (fd < 0)
+		return r;
+	(void)snprintf(words, sizeof(words), "vgcfgrestore\t--force\t--file=/proc/self/fd/%d\t%s",
+		       fd, vg);
+	if (dprintf(fd, "%s", text) > 0)
+		r = work_vg_run(&(struct work_command){ .words = words }, err);
+	(void)close(fd);
+	return r;
+}
+
+/* The last LV is left to lvchange, which also writes LVM's archive and backup. NULL: too few. */
+static const struct stale_step *batch_end(const struct stale_step *step)
+{
+	uint32_t count = 1;
+
+	for (; step && step->lv && step->next && step->next->lv; step = step->next)
+		count++;
+	return count >= BATCH_MIN ? step : NULL;
+}
+
+/* @step is the first of its plan. Returns the step with which to continue. */
+static const struct stale_step *batch_run(const char *vg, const struct stale_step *step)
+{
+	const struct stale_step *end = batch_end(step);
+	struct cm_errmsg err;
+	char *edited = NULL;
+
+	if (!end)
+		return step;
+	lvm_here_disks(step->devices);
+	if (marks_edit(planned_text, vg, step, end, &edited, &err) || text_commit(vg, edited, &err))
+		work_say("log %s: updating the record of stale legs LV by LV: %s", vg, err.text);
+	else
+		for (; step != end; step = step->next)
+			work_say("log %s", step->message);
+	free(edited);
+	return step;
+}
+
+static int step_run(const struct stale_step *step, struct cm_errmsg *err)
+{
+	int r;
+
+	lvm_here_disks(step->devices);
+	r = work_vg_run(&(struct work_command){ .words = step->words }, err);
+	if (!r && step->message)
+		work_say("log %s", step->message);
 	return r;
 }
 
@@ -64,13 +129,18 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
 {
 	int r = plan_read(w, may_hide, plan, err);
+	const struct stale_step *step = plan->first;
 
-	for (const struct stale_step *step = plan->first; step && !r; step = step->next) {
-		lvm_here_disks(step->devices);
-		r = work_vg_run(&(struct work_command){ .words = step->words }, err);
-		if (!r && step->message)
-			work_say("log %s", step->message);
-	}
+	for (; !r && step && !batch_end(step); step = step->next)
+		r = step_run(step, err);
+	if (r || !step)
+		return r;
+	/* The edit needs the text after those steps and after the check, which may renumber it. */
+	r = work_vg_check(err);
+	if (!r)
+		r = plan_read(w, may_hide, plan, err);
+	for (step = r ? NULL : batch_run(w->vg, plan->first); !r && step; step = step->next)
+		r = step_run(step, err);
 	return r;
 }
 

@@ -76,6 +76,11 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 	return r < 0 ? r : 0;
 }
 
+int work_vg_check(struct cm_errmsg *err)
+{
+	return commit_permit("", err);
+}
+
 void work_vg_recheck(void)
 {
 	if (held.is_checked)

@@ -12,6 +12,8 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
  * w->pvs and @commit_flags. */
 int work_vg_hold(const struct work *w, const char *lock_args, unsigned int commit_flags,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* Makes that check now. */
+int work_vg_check(struct cm_errmsg *err) CM_MUST_CHECK;
 /* The next command is checked again, because it may use other PVs. */
 void work_vg_recheck(void);
 void work_vg_unlock(void);
