@@ -26,6 +26,7 @@
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_spread.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -458,6 +459,8 @@ static int create_run(struct create *create)
 	vg_dm_name(&create->lv);
 	(void)new_lv_read(create, &create->made);
 	code = interrupted(create);
+	if (code == STOCK_OK)
+		code = spread_new(&create->lv, create->log_copies != LOG_COPIES_NONE, opts);
 	if (code == STOCK_OK && create->made.is_large)
 		code = geometry_fit_regions(&create->lv, opts);
 	if (code == STOCK_OK)

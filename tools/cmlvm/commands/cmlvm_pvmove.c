@@ -19,7 +19,6 @@
 
 #define POLL_NS		(100L * 1000000)
 #define REFUSALS_MAX	6U
-#define BY_PLAIN_LVM	(-1)
 
 #define for_each_job(at, move) \
 	for (struct move_job *(at) = (move)->job; (at) < (move)->job + (move)->job_count; (at)++)
@@ -283,7 +282,8 @@ int cmd_pvmove(int argc, char **argv)
 
 	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
 	if (!opts_parse(opt_defs_pvmove, argc, copy, &opts))
-		code = run(&opts);
+		code = opts.positional_count && **opts.positional == '@' ?
+		       pvmove_by_tag(&opts, run) : run(&opts);
 	opts_free(&opts);
 	free(copy);
 	if (code != BY_PLAIN_LVM)

@@ -57,4 +57,9 @@ int move_job_abort(struct move_job *job, const struct opts *opts);
 /* Deactivates what was activated for a move that has ended, and frees the job. */
 int move_job_close(struct move_job *job, const struct opts *opts);
 
+/* cmlvm_pvmove_tag.c: calls @run for each source. Both return an exit code or BY_PLAIN_LVM. */
+#define BY_PLAIN_LVM (-1)
+typedef int pvmove_fn(struct opts *opts);
+int pvmove_by_tag(const struct opts *opts, pvmove_fn *run);
+
 #endif

@@ -14,6 +14,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
@@ -182,17 +183,20 @@ static bool holds_other_stripe(const struct planner *p, const struct mir_sub *su
 	return false;
 }
 
+/* Naming a PV overrides cling_tag_list, but not a failure domain. */
 static bool shares_site(const struct planner *p, const struct mir_sub *leg,
 			const struct candidate *pv)
 {
 	for (const struct candidate *other = p->pv; other < p->pv + p->pv_count; other++)
 		if (mir_sub_uses_pv(leg, other->field[PV_UUID]) &&
-		    placement_is_same_site(pv->field[PV_TAGS], other->field[PV_TAGS]))
+		    (domains_are_shared(pv->field[PV_NAME], other->field[PV_NAME]) ||
+		     (p->move->opts->positional_count < 2 &&
+		      placement_is_same_site(pv->field[PV_TAGS], other->field[PV_TAGS]))))
 			return true;
 	return false;
 }
 
-/* Legs stay apart, as do log copies and stripes. Only a named PV may be at another leg's site. */
+/* Legs stay apart, as do log copies and stripes. */
 static bool keeps_apart(const struct planner *p, const struct mir *mir, uint32_t moving,
 			const struct candidate *pv)
 {
@@ -208,8 +212,7 @@ static bool keeps_apart(const struct planner *p, const struct mir *mir, uint32_t
 				return false;
 		} else if (mir->log_count == 1 || (moving & (is_leg ? legs : ~legs))) {
 			if (mir_sub_uses_pv(sub, uuid) ||
-			    (is_leg && (moving & legs) && p->move->opts->positional_count < 2 &&
-			     shares_site(p, sub, pv)))
+			    (is_leg && (moving & legs) && shares_site(p, sub, pv)))
 				return false;
 		}
 	}
@@ -404,6 +407,7 @@ static int reports_read(struct planner *p)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 		return STOCK_FAILED;
 	}
+	(void)domains_load(p->move->vg, opts);
 	p->policy = opts_value(opts, "alloc");
 	if (!p->policy || !strcmp(p->policy, "inherit"))
 		p->policy = p->pv->field[PV_POLICY];

@@ -17,6 +17,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_spread.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -210,8 +211,12 @@ static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *l
 
 static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 {
-	int code = snapshot_resize(argv[0], lv, opts);
+	int code;
 
+	argv = spread_extension(argv, opts, lv);
+	if (!argv)
+		return STOCK_FAILED;
+	code = snapshot_resize(argv[0], lv, opts);
 	if (code != SNAPSHOT_PASS)
 		return code;
 	if (fs_grow_is_needed(lv, opts))

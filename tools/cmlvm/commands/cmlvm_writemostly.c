@@ -9,6 +9,7 @@
 #include "lib/mirror/read_policy.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 
 struct plan {
@@ -41,7 +42,8 @@ static void row_note(void *ctx, const char *line)
 static bool leg_is_on(const struct legs *legs, unsigned int leg, const char *path)
 {
 	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
-		if (resolve_is_same_device(legs->leg_pv.word[i], path))
+		if (*path == '@' ? domains_pv_has_tag(legs->leg_pv.word[i], path + 1) :
+				   resolve_is_same_device(legs->leg_pv.word[i], path))
 			return true;
 	return false;
 }
@@ -106,6 +108,7 @@ static int plan_read(struct plan *plan, const struct opts *opts)
 	int code;
 
 	no_pvs.positional_count = 0;
+	(void)domains_load(plan->lv->vg, opts);
 	code = legs_read(plan->lv, &no_pvs, &plan->legs);
 	if (code != STOCK_OK)
 		return code;

@@ -10,6 +10,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
@@ -91,6 +92,18 @@ static bool linear_gets_copies(const struct vg_lv *lv, const struct opts *opts)
 	       log_copies_are_supported();
 }
 
+/* Stock LVM knows no failure domains. */
+static bool allocates_in_domains(const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *mirrors = opts_value(opts, "mirrors");
+	bool may_add_leg = has_value(opts, "type", "mirror");
+
+	if (lv->is_mirror)
+		may_add_leg = (mirrors && changes_shape(opts) && strtol(mirrors, NULL, 10) > 0) ||
+			      (opts_has(opts, "repair") && !opts_has(opts, "force"));
+	return may_add_leg && domains_load(lv->vg, opts)->count;
+}
+
 enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts)
 {
 	bool needs_copies = log_copies_asked(opts) == LOG_COPIES_NEEDED && changes_shape(opts);
@@ -107,6 +120,8 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 		return INACTIVE_REFUSED;
 	if (lv->is_active_here)
 		return INACTIVE_BY_STOCK;
+	if (allocates_in_domains(lv, opts))
+		return INACTIVE_BY_CLVMD;
 	if (needs_copies || (lv->is_linear && linear_gets_copies(lv, opts)))
 		return INACTIVE_BY_CLVMD;
 	if (stacks_mirror(lv, opts) && options_allow_activation(opts) && clvmd_is_running())

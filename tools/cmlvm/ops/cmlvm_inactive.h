@@ -2,9 +2,9 @@
 /*
  * cmlvm_inactive.h - lvconvert of an LV that is not active in shared mode.
  *
- * Stock LVM does it, unless it would have to place log copies, would stack a temporary mirror or
- * could keep a stale leg. The LV is then activated on this node for the change, so that the checks
- * of an activation apply too.
+ * Stock LVM does it, unless it would have to place log copies or observe failure domains, would
+ * stack a temporary mirror or could keep a stale leg. The LV is then activated on this node for the
+ * change, so that the checks of an activation apply too.
  */
 #ifndef CMLVM_INACTIVE_H
 #define CMLVM_INACTIVE_H

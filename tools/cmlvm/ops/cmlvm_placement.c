@@ -9,10 +9,11 @@
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
 
 #define SITE_TAGS "allocation/cling_tag_list"
 
-/* How far a PV is from a sub-LV. A site is the PVs that share a tag of SITE_TAGS. */
+/* How far a PV is from a sub-LV. A site is a failure domain, or a tag of SITE_TAGS. */
 enum distance { SAME_PV, SAME_SITE, OTHER_SITE };
 
 static struct placement_pv *pv_find(const struct placement *p, const char *name)
@@ -23,7 +24,17 @@ static struct placement_pv *pv_find(const struct placement *p, const char *name)
 	return NULL;
 }
 
-/* Unless the policy is "anywhere", no PV holds extents of two legs: its loss would fail both. */
+static bool is_in_other_leg_domain(const struct placement *p, const struct placement_pv *pv,
+				   const struct args *leg)
+{
+	for (const struct placement_pv *other = p->pv; other < p->pv + p->pv_count; other++)
+		if (other->holds_leg && !(other->word && args_hold(leg, other->word)) &&
+		    (other == pv || domains_are_shared(pv->name, other->name)))
+			return true;
+	return false;
+}
+
+/* Unless the policy is "anywhere", no domain holds two legs: its loss would fail both. */
 static bool leg_area_take(struct placement *p, const struct allocated_area *area, struct args *leg)
 {
 	struct placement_pv *pv = pv_find(p, area->pv);
@@ -31,7 +42,7 @@ static bool leg_area_take(struct placement *p, const struct allocated_area *area
 	if (!pv || pv->free_count < area->extent_count)
 		return false;
 	if (!args_hold(leg, pv->word)) {
-		if (pv->holds_leg && !p->is_anywhere)
+		if (!p->is_anywhere && is_in_other_leg_domain(p, pv, leg))
 			return false;
 		args_add(leg, pv->word);
 	}
@@ -133,6 +144,9 @@ static bool is_apart(const struct placement *p, const struct placement_pv *pv,
 		if (other != pv)
 			distance = placement_is_same_site(pv->tags, other->tags) ? SAME_SITE :
 										   OTHER_SITE;
+		if (from_legs == OTHER_SITE && other->holds_leg &&
+		    domains_are_shared(pv->name, other->name))
+			return false;
 		if ((other->holds_leg && distance < from_legs) ||
 		    (other->holds_log && distance < from_log))
 			return false;
@@ -202,7 +216,8 @@ static void leg_shortage_print(const struct placement *p)
 	(void)fprintf(stderr,
 		      "  Insufficient suitable allocatable extents for logical volume %s: more "
 		      "physical volumes are required. Each leg needs %" PRIu64 " extents on PVs of "
-		      "its own%s%s.\n", p->lv->lv, p->legs->extent_count,
+		      "its own%s%s%s.\n", p->lv->lv, p->legs->extent_count,
+		      domains_load(p->lv->vg, p->opts)->count ? ", in its own failure domain" : "",
 		      sites.count ? ", sharing no tag of " SITE_TAGS " with another leg" : "",
 		      log_distance_min(p) ? ", apart from the log (" SEPARATE_LOG ")" : "");
 	args_free(&sites);
@@ -253,6 +268,8 @@ static bool log_place(struct placement *p)
 
 int placement_find(struct placement *p)
 {
+	if (p->leg_count)
+		(void)domains_load(p->lv->vg, p->opts);
 	if (p->leg_count || p->lv->is_core_log)
 		conversion_place(p);
 	for (unsigned int i = 0; i < p->leg_count; i++)

@@ -5,7 +5,8 @@
  * They go where stock lvconvert would put them. Stock lvconvert cannot replace a log, enlarge one,
  * add a leg beside the log, or add one to a mirror created with --nosync. In those cases LVM
  * allocates each sub-LV separately, among the PVs that allocation/cling_tag_list and
- * allocation/mirror_logs_require_separate_pvs allow.
+ * allocation/mirror_logs_require_separate_pvs allow. The same applies if it would put two legs into
+ * one failure domain.
  */
 #ifndef CMLVM_PLACEMENT_H
 #define CMLVM_PLACEMENT_H

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/edit/mir_spread.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/bits.h"
+#include "lib/edit/mir_edit_int.h"
+#include "lib/metadata/free_extents.h"
+#include "lib/mirror/failure_domain.h"
+#include "lib/mirror/mir_legs.h"
+
+#define PRESENT_BONUS (1ULL << 48)	/* more than the extents of any domain */
+
+struct pv_space {
+	struct pv_space *next;
+	const char *key, *domain;
+	bool is_missing;
+	const struct mir_sub *leg;	/* that owns its domain */
+	struct bits free;
+	uint64_t run_start, run_len;	/* its longest free run */
+	bool is_chosen;			/* for the next segment */
+};
+
+struct spread {
+	struct mir_edit *edit;
+	const struct spread_request *request;
+	struct pv_space *pvs;
+};
+
+#define for_each_pv(pv, s) for (struct pv_space *(pv) = (s)->pvs; (pv); (pv) = (pv)->next)
+
+/* ---- the space that the legs may use, which includes their present extents ---- */
+
+static int pv_add(struct spread *s, const struct dm_config_node *node)
+{
+	const struct log_request *named = &s->request->named;
+	const char *ranges = named->pv_count ? mir_edit_named_ranges(named, node) : "";
+	const char *uuid = dm_config_find_str(node->child, "id", "");
+	const char **tags = mir_src_tags(&s->edit->src, &node, 1);
+	int64_t count = dm_config_find_int64(node->child, "pe_count", 0);
+	struct pv_space *pv = dm_pool_zalloc(s->edit->src.mem, sizeof(*pv)), **end = &s->pvs;
+
+	if (!ranges || count <= 0 || !mir_src_has_word(node, "status", "ALLOCATABLE") ||
+	    (!s->request->allows_missing && mir_src_has_word(node, "flags", "MISSING")) ||
+	    (s->request->avoids_log && mir_sub_uses_pv(&s->edit->mir->log, uuid)))
+		return 0;
+	if (!pv || !tags || bits_alloc(&pv->free, (uint64_t)count))
+		return -ENOMEM;
+	pv->key = node->key;
+	pv->domain = domain_of_pv(s->edit->mir->tag, tags, uuid);
+	pv->is_missing = mir_src_has_word(node, "flags", "MISSING");
+	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
+		struct extent_range range = extent_range_parse(ranges + 1, count);
+
+		if (range.start < range.end)
+			bits_set_range(&pv->free, (uint64_t)range.start, (uint64_t)range.end);
+	}
+	while (*end)
+		end = &(*end)->next;
+	*end = pv;
+	return 0;
+}
+
+static void segment_reserve(struct spread *s, const struct dm_config_node *seg)
+{
+	const struct dm_config_value *v = mir_src_list(seg, "stripes");
+	int64_t len = dm_config_find_int64(seg->child, "extent_count", 0);
+	int64_t stripes = dm_config_find_int64(seg->child, "stripe_count", 1);
+
+	for (v = v ? v : mir_src_list(seg, "mirrors"); v && v->next; v = v->next->next) {
+		uint64_t start = (uint64_t)v->next->v.i;
+		uint64_t end = start + (uint64_t)(len / MAX(stripes, 1));
+
+		for_each_pv(pv, s)
+			if (v->type == DM_CFG_STRING && !strcmp(v->v.str, pv->key) &&
+			    start < end && end <= pv->free.count)
+				bits_clear_range(&pv->free, start, end);
+	}
+}
+
+static int space_read(struct spread *s)
+{
+	const struct mir *mir = s->edit->mir;
+	int r = 0;
+
+	for (const struct dm_config_node *pv = s->edit->src.pvs->child; pv && !r; pv = pv->sib)
+		r = pv->child ? pv_add(s, pv) : 0;
+	for (const struct dm_config_node *lv = s->edit->lvs->child; lv; lv = lv->sib) {
+		bool is_leg = false;
+
+		for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+			is_leg |= !strcmp(lv->key, mir->leg[nr].lv_name);
+		for (const struct dm_config_node *seg = lv->child; seg && !is_leg; seg = seg->sib)
+			if (seg->child)
+				segment_reserve(s, seg);
+	}
+	return r;
+}
+
+/* ---- allocation ---- */
+
+static bool domain_take(struct spread *s, const struct mir_sub *leg)
+{
+	const char *best = NULL;
+	uint64_t best_score = 0;
+
+	for_each_pv(pv, s) {
+		uint64_t score = pv->is_missing ? 0 : PRESENT_BONUS;
+
+		if (pv->leg || !bits_weight(&pv->free))
+			continue;
+		for_each_pv(other, s)
+			score += strcmp(other->domain, pv->domain) ? 0 : bits_weight(&other->free);
+		if (score > best_score) {
+			best_score = score;
+			best = pv->domain;
+		}
+	}
+	for_each_pv(pv, s)
+		if (best && !strcmp(pv->domain, best))
+			pv->leg = leg;
+	return best;
+}
+
+static void run_find(struct pv_space *pv)
+{
+	pv->run_len = 0;
+	for (uint64_t at = 0, end; (at = bits_next_set(&pv->free, at)) < pv->free.count; at = end) {
+		end = bits_next_zero(&pv->free, at);
+		if (end - at > pv->run_len) {
+			pv->run_start = at;
+			pv->run_len = end - at;
+		}
+	}
+}
+
+static bool is_better(const struct pv_space *pv, const struct pv_space *best)
+{
+	return pv->is_missing != best->is_missing ? best->is_missing : pv->run_len > best->run_len;
+}
+
+/* Chooses a PV for each stripe. Returns how many of @len extents fit on each, or 0. */
+static uint64_t stripes_choose(struct spread *s, const struct mir_sub *leg, uint64_t len)
+{
+	for_each_pv(pv, s) {
+		run_find(pv);
+		pv->is_chosen = false;
+	}
+	for (uint32_t i = 0; i < leg->seg->area_count; i++) {
+		struct pv_space *best = NULL;
+
+		for_each_pv(pv, s)
+			if (pv->leg == leg && pv->run_len && !pv->is_chosen &&
+			    (!best || is_better(pv, best)))
+				best = pv;
+		/* The first leg is the source of the first copy. */
+		if (!best || (best->is_missing && leg == s->edit->mir->leg))
+			return 0;
+		best->is_chosen = true;
+		len = MIN(len, best->run_len);
+	}
+	return len;
+}
+
+static void stripes_write(struct spread *s, const struct mir_seg *like, uint64_t len, FILE *out)
+{
+	const char *separator = "stripes=[";
+
+	(void)fprintf(out, "type=\"striped\" stripe_count=%u ", like->area_count);
+	if (like->area_count > 1)
+		(void)fprintf(out, "stripe_size=%u ", like->stripe_sect);
+	for_each_pv(pv, s) {
+		if (!pv->is_chosen)
+			continue;
+		(void)fprintf(out, "%s\"%s\", %" PRIu64, separator, pv->key, pv->run_start);
+		bits_clear_range(&pv->free, pv->run_start, pv->run_start + len);
+		separator = ", ";
+	}
+	(void)fputs("] } ", out);
+}
+
+/* Returns the number of segments, or 0 if the leg does not fit. */
+static uint32_t segments_write(struct spread *s, const struct mir_sub *leg, FILE *out)
+{
+	uint32_t stripes = leg->seg->area_count, count = 0;
+	uint64_t total = leg->len_sect / s->edit->src.extent_sect / stripes;
+
+	(void)fputs("lv { ", out);
+	for (uint64_t done = 0; done < total;) {
+		uint64_t len = stripes_choose(s, leg, total - done);
+
+		if (len < (s->request->is_contiguous ? total : 1)) {
+			if (!domain_take(s, leg))
+				return 0;
+			continue;
+		}
+		(void)fprintf(out, "segment%u { start_extent=%" PRIu64 " extent_count=%" PRIu64 " ",
+			      ++count, done * stripes, len * stripes);
+		stripes_write(s, leg->seg, len, out);
+		done += len;
+	}
+	(void)fputs("}", out);
+	return count;
+}
+
+static int leg_allocate(struct spread *s, const struct mir_sub *leg)
+{
+	struct dm_config_node *lv = mir_edit_child(s->edit->lvs, leg->lv_name, false), *made, *rest;
+	char *text = NULL;
+	size_t size = 0;
+	FILE *out = open_memstream(&text, &size);
+	uint32_t count;
+
+	if (!out)
+		return -ENOMEM;
+	count = segments_write(s, leg, out);
+	made = fclose(out) || !count ? NULL : mir_edit_parse(s->edit, text);
+	free(text);
+	if (!made)
+		return count ? -ENOMEM : -ENOSPC;
+	rest = made->child->sib;
+	mir_edit_segments_replace(lv, made->child);
+	made->child->sib = rest;
+	mir_edit_child(lv, "segment_count", true)->v->v.i = count;
+	return 0;
+}
+
+static bool are_apart(const struct mir *mir)
+{
+	for (uint32_t nr = 1; nr < mir->leg_count; nr++)
+		for (uint32_t other = 0; other < nr; other++)
+			if (domain_shared(mir, &mir->leg[nr], &mir->leg[other]))
+				return false;
+	return true;
+}
+
+static int legs_spread(struct mir_edit *e, const void *request)
+{
+	struct spread s = { .edit = e, .request = request };
+	const struct mir *mir = e->mir;
+	int r;
+
+	if (!mir->is_new) {
+		cm_err_set(e->src.err, "another command has changed it");
+		return -ESTALE;
+	}
+	r = are_apart(mir) ? -EALREADY : space_read(&s);
+	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
+		r = domain_take(&s, &mir->leg[nr]) ? 0 : -ENOSPC;
+	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
+		r = leg_allocate(&s, &mir->leg[nr]);
+	if (r == -ENOSPC)
+		cm_err_set(e->src.err, "each of its %u legs needs %" PRIu64 " free extents in a "
+			   "failure domain of its own", mir->leg_count,
+			   mir->len_sect / e->src.extent_sect);
+	for_each_pv(pv, &s)
+		bits_free(&pv->free);
+	return r;
+}
+
+int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
+		    const struct spread_request *request, char **out, struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, legs_spread, request, out, err);
+}

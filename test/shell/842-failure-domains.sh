@@ -1,0 +1,63 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# No command puts two legs into one declared domain unless asked, and other PV tags mean nothing.
+# long
+# rig: --nodes 2 --two-node --cluster --disks 5 --size 64M --module all
+. "$RIG_SRC/test/shell/lib/domains.sh"
+
+create() { on 1 lvcreate -qq -y -m1 -n m "$@"; }
+remove() { on 1 lvremove -qq -y vg/m; }
+
+arrays_vg a b c d e	# 14 extents each
+on 1 pvchange -qq --addtag ssd /dev/mapper/{a,b,c,d,e}
+echo '== an unrelated tag'
+create -an -l1 vg @ssd
+on 1 lvextend -qq -l+1 vg/m
+remove
+domain east a b c
+domain west d e
+
+echo '== creation'
+for shape in -l2 -l20 '-l4 -i2'; do
+	# shellcheck disable=SC2086 # several options
+	create -an $shape vg
+	check_domains m 'east west'
+	check_stock vg
+	remove
+done
+check_refusal 1 'failure domain of its own' lvcreate -m1 -l15 -n m vg @east /dev/mapper/d
+check_refusal 1 'failure domain of its own' lvcreate -m1 -l1 -n m vg @east
+create -an -l1 --alloc anywhere vg @east
+check_domains m 'east east'
+remove
+
+echo '== extension, inactive and active'
+create -an -l2 vg
+on 1 lvextend -l+13 vg/m
+check_domains m 'east west'
+on 1 'lvreduce -f -l2 vg/m && lvchange -asy vg/m'
+check_refusal 2 'share a failure domain' lvextend -l+1 vg/m @east
+on 2 lvextend -l+13 vg/m
+check_domains m 'east west'
+on 1 lvreduce -f -l2 vg/m
+wait_sync vg/m
+
+echo '== conversion'
+check_refusal 1 'own failure domain' lvconvert -y -m2 vg/m
+on 1 'lvconvert -y -m0 vg/m @west && lvconvert -y --type mirror -m1 vg/m'
+check_domains m 'east west'
+on_all lvchange -an vg/m
+check_refusal 1 'own failure domain' lvconvert -y -m2 --corelog vg/m
+on 1 'lvchange -asy vg/m && lvchange --writemostly @west vg/m'
+get_lv 1 vg/m lv_tags | has writemostly
+on 1 lvchange --writemostly @west:n vg/m
+
+echo '== moves'
+check_refusal 1 'apart' pvmove @west
+check_refusal 1 'apart' pvmove @west @east
+on 1 pvchange -qq --deltag east /dev/mapper/c
+domain north c
+on 1 pvmove @west
+check_domains m 'east north'
+check_legs vg/m
+arrays_remove

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_domains.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/mirror/failure_domain.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+static struct {
+	char vg[VG_NAME_MAX];
+	struct args declared, pv_name, pv_tags;
+} loaded;
+
+static void pv_row(void *ctx, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[3];
+
+	(void)ctx;
+	if (vg_row_split(copy, field, 3)) {
+		args_add(&loaded.pv_name, field[0]);
+		args_add(&loaded.pv_tags, field[1]);
+		while (field[2]) {
+			const char *domain = domain_declared_by(strsep(&field[2], ","));
+
+			if (domain && !args_hold(&loaded.declared, domain))
+				args_add(&loaded.declared, domain);
+		}
+	}
+	free(copy);
+}
+
+const struct args *domains_load(const char *vg, const struct opts *opts)
+{
+	if (!strcmp(loaded.vg, vg))
+		return &loaded.declared;
+	args_free(&loaded.declared);
+	args_free(&loaded.pv_name);
+	args_free(&loaded.pv_tags);
+	(void)snprintf(loaded.vg, sizeof(loaded.vg), "%s", vg);
+	(void)vg_report("vgs", "pv_name,pv_tags,vg_tags", vg, opts, pv_row, NULL);
+	return &loaded.declared;
+}
+
+bool domains_pv_has_tag(const char *pv, const char *tag)
+{
+	for (size_t i = 0; *tag && i < loaded.pv_name.count; i++)
+		if (!strcmp(loaded.pv_name.word[i], pv) &&
+		    vg_tags_hold(loaded.pv_tags.word[i], tag))
+			return true;
+	return false;
+}
+
+bool domains_are_shared(const char *pv, const char *other)
+{
+	for (size_t i = 0; i < loaded.declared.count; i++)
+		if (domains_pv_has_tag(pv, loaded.declared.word[i]) &&
+		    domains_pv_has_tag(other, loaded.declared.word[i]))
+			return true;
+	return false;
+}

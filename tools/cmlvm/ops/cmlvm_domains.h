@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_domains.h - the PV tags and failure domains (lib/mirror/failure_domain.h) of one VG. */
+#ifndef CMLVM_DOMAINS_H
+#define CMLVM_DOMAINS_H
+
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+
+#define DOMAINS_OVERRIDE "--alloc anywhere lets legs share a domain"
+
+/*
+ * Asks LVM, unless @vg is already loaded. Returns the PV tags that it declares as domains. If LVM
+ * cannot read the VG there are none, and the command fails at its next step.
+ */
+const struct args *domains_load(const char *vg, const struct opts *opts);
+
+/* These take pv_name, as LVM reports it. A missing PV is in every missing PV's domain. */
+bool domains_are_shared(const char *pv, const char *other);
+bool domains_pv_has_tag(const char *pv, const char *tag);
+
+#endif

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_spread.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/edit/mir_spread.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_allocator.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
+#include "tools/cmlvm/ops/cmlvm_newlegs.h"
+#include "tools/cmlvm/ops/cmlvm_placement.h"
+
+static bool has_policy(const struct legs *legs, const struct opts *opts, const char *policy)
+{
+	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
+
+	return !strcmp(strcmp(alloc, "inherit") ? alloc : legs->vg_alloc, policy);
+}
+
+/* ---- creation ---- */
+
+struct creation {
+	const struct vg_lv *lv;
+	struct spread_request request;
+};
+
+static int creation_edit(void *ctx, const char *text, char **edited)
+{
+	const struct creation *c = ctx;
+	struct cm_errmsg err;
+	int r = mir_edit_spread(text, c->lv->vg, c->lv->lv, &c->request, edited, &err);
+
+	if (!r || r == -EALREADY)
+		return STOCK_OK;
+	(void)fprintf(stderr, "  Cannot create %s/%s: %s%s.\n", c->lv->vg, c->lv->lv, err.text,
+		      r == -ENOSPC ? "; " DOMAINS_OVERRIDE : "");
+	return STOCK_FAILED;
+}
+
+int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *opts)
+{
+	struct creation c = { lv, { .avoids_log = settings_bool(SEPARATE_LOG, false) } };
+	struct args named = ARGS_EMPTY;
+	struct legs legs;
+	int code;
+
+	if (!domains_load(lv->vg, opts)->count)
+		return STOCK_OK;
+	code = legs_read(lv, opts, &legs);
+	if (code == STOCK_OK)
+		code = newlegs_named_pvs(lv, opts, &named);
+	if (code == STOCK_OK && !has_policy(&legs, opts, "anywhere")) {
+		c.request.named.pv = (const char *const *)named.word;
+		c.request.named.pv_count = (uint32_t)named.count;
+		c.request.allows_missing = gets_log_copies;
+		c.request.is_contiguous = has_policy(&legs, opts, "contiguous");
+		code = metadata_edit(lv->vg, opts, creation_edit, &c);
+	}
+	args_free(&named);
+	legs_free(&legs);
+	return code;
+}
+
+/* ---- extension ---- */
+
+static void cling_tags_set(struct opts *opts, const struct args *domains)
+{
+	const char *given = opts_has(opts, "config") ? opts_value(opts, "config") : "";
+	char quote = strchr(given, '\'') ? '\'' : '"';
+	struct args text = ARGS_EMPTY;
+
+	args_addf(&text, "%s allocation/cling_tag_list=[", given);
+	for (size_t i = 0; i < domains->count; i++)
+		args_addf(&text, "%s%c@%s%c%c", text.word[i], quote, domains->word[i], quote,
+			  i + 1 < domains->count ? ',' : ']');
+	opts_set(opts, "config", text.word[domains->count]);
+	args_free(&text);
+}
+
+static bool is_same_domain(const char *pv, const char *other)
+{
+	return !strcmp(pv, other) || domains_are_shared(pv, other);
+}
+
+static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char *pv)
+{
+	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
+		if (is_same_domain(legs->leg_pv.word[i], pv))
+			return true;
+	return false;
+}
+
+/* Does a leg enter a domain in which another leg has or gets extents? */
+static bool joins_legs(const struct legs *legs, const struct allocation *found)
+{
+	const struct allocated_area *end = found->area + found->count;
+	unsigned int stripes = 1;
+
+	for (const struct allocated_area *area = found->area; area < end; area++)
+		stripes = MAX(stripes, area->index / legs->leg_count + 1);
+	for (const struct allocated_area *area = found->area; area < end; area++) {
+		unsigned int leg = area->index / stripes;
+
+		if (leg_is_beside(legs, leg, area->pv))
+			continue;
+		for (unsigned int other = 0; other < legs->leg_count; other++)
+			if (leg_is_beside(legs, other, area->pv))
+				return true;
+		for (const struct allocated_area *other = found->area; other < end; other++)
+			if (other->index / stripes != leg && is_same_domain(other->pv, area->pv))
+				return true;
+	}
+	return false;
+}
+
+enum trial { NO_EXTENSION, LEGS_APART, LEGS_JOINED };
+
+static enum trial extension_try(const struct legs *legs, const struct opts *opts, const char *alloc)
+{
+	struct args command = ARGS_EMPTY;
+	enum trial result = NO_EXTENSION;
+	struct allocation found;
+
+	args_add(&command, "lvextend");
+	args_addf(&command, "--alloc=%s", alloc);
+	opts_emit_only(opts, "size extents stripes stripesize", &command);
+	for (size_t i = 0; i < opts->positional_count; i++)
+		args_add(&command, opts->positional[i]);
+	if (allocator_try(&command, opts, "", &found))
+		result = joins_legs(legs, &found) ? LEGS_JOINED : LEGS_APART;
+	free(found.area);
+	args_free(&command);
+	return result;
+}
+
+/* "cling" holds whatever is allocated in the meantime. Only "normal" can enter a new domain. */
+static bool policy_choose(const struct legs *legs, struct opts *opts)
+{
+	enum trial trial = extension_try(legs, opts, "cling");
+
+	if (trial == NO_EXTENSION && has_policy(legs, opts, "normal")) {
+		trial = extension_try(legs, opts, "normal");
+		if (trial == LEGS_APART)
+			return true;
+	}
+	opts_set(opts, "alloc", "cling");
+	return trial != LEGS_JOINED;
+}
+
+char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
+{
+	static struct args words;
+	struct legs legs;
+	bool is_allowed;
+
+	if (!lv->is_mirror || lv->lock != VG_LOCK_DLM || !strcmp(argv[0], "lvreduce") ||
+	    !domains_load(lv->vg, opts)->count)
+		return argv;
+	cling_tags_set(opts, domains_load(lv->vg, opts));
+	is_allowed = legs_read(lv, opts, &legs) == STOCK_OK;
+	if (is_allowed && !has_policy(&legs, opts, "anywhere") &&
+	    !has_policy(&legs, opts, "contiguous") && !policy_choose(&legs, opts)) {
+		(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure "
+			      "domain. Add a PV to the domain that is full; " DOMAINS_OVERRIDE
+			      ".\n", lv->vg, lv->lv);
+		is_allowed = false;
+	}
+	legs_free(&legs);
+	args_free(&words);
+	args_add(&words, argv[0]);
+	opts_emit_without(opts, "", &words);
+	for (size_t i = 0; i < opts->positional_count; i++)
+		args_add(&words, opts->positional[i]);
+	return is_allowed ? words.word : NULL;
+}

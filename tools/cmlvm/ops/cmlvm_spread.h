@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_spread.h - keeps the legs of a new or extended mirror in separate failure domains. Nothing
+ * changes in a VG that declares none, or with the policy "anywhere".
+ */
+#ifndef CMLVM_SPREAD_H
+#define CMLVM_SPREAD_H
+
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* For a mirror that LVM has just allocated. STOCK_OK, or an exit code after a message. */
+int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *opts);
+
+/*
+ * Adds to @opts what confines the resize command @argv. Returns the same as a command line, which
+ * stays valid, or NULL after printing a refusal.
+ */
+char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv);
+
+#endif
