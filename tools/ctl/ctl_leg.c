@@ -7,15 +7,18 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include "lib/daemon/legs_ctl.h"
-#include "lib/daemon/paths.h"
-#include "tools/ctl/ctl.h"
+#include "lib/metadata/pv_match.h"
+#include "tools/ctl/ctl_leg_remote.h"
 
-#define CLVMD_TIMEOUT_S 2
+#define HUNG_LVM_S 5	/* the PV may hang, and writers wait until its legs are offline */
 
 struct selection {
-	const struct report *report;
+	const struct call *call;
+	struct report *report;			/* the mirrors that are active on this node */
+	struct inventory inventory;		/* only the others get selected legs */
 	uint32_t legs[REPORT_MIRRORS_MAX];	/* a mask for each mirror */
 	unsigned int match_count;
 	char other_user[REPORT_NAME_BYTES];	/* a device on the PVs that is not selected */
@@ -70,6 +73,68 @@ static void pv_select(struct selection *selection, dev_t pv)
 	globfree(&holders);
 }
 
+static bool is_named(const struct call *call, const struct inventory_mirror *mirror)
+{
+	for (char **name = call->names; *name; name++)
+		if (!strcmp(name_as_lv(*name).text, mirror->name))
+			return true;
+	return false;
+}
+
+static bool sub_matches(const char *word, const struct mir *mir, const struct mir_sub *sub)
+{
+	struct name_lv name;
+
+	(void)snprintf(name.text, sizeof(name.text), "%s/%s", mir->vg_name, sub->lv_name);
+	return !strcmp(word, name.text) || pv_matches_sub(word, sub);
+}
+
+static uint32_t legs_matching(const struct inventory_mirror *mirror, const char *word)
+{
+	const struct mir *mir = mirror->mir;
+	uint32_t legs = 0;
+
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+		if (sub_matches(word, mir, &mir->leg[nr]))
+			legs |= leg_bit(nr);
+	for_each_leg(nr, mirror->legs.set.logs)
+		if (sub_matches(word, mir, &mir->log_copy[mirror->legs.copy[nr]]))
+			legs |= leg_bit(nr);
+	return legs;
+}
+
+/* Returns whether @word names a PV or sub-LV in the metadata. */
+static bool inventory_select(struct selection *selection, const char *word)
+{
+	const struct report *report = selection->report;
+	bool is_known = false;
+	struct stat st;
+
+	INVENTORY_EACH(pv, selection->inventory.pvs) {
+		if (!pv_matches(word, &pv->id))
+			continue;
+		is_known = true;
+		if (!stat(pv->id.pv_device, &st))
+			pv_select(selection, st.st_rdev);
+	}
+	INVENTORY_EACH(mirror, selection->inventory.mirrors) {
+		const char *log_uuid = mirror->mir->log_uuid;
+		const struct report_mirror *local = report_mirror_find(report, log_uuid);
+		uint32_t legs = legs_matching(mirror, word);
+
+		if (local)	/* its table may be older than the metadata */
+			REPORT_EACH_LEG(leg, local)
+				selection->legs[local - report->mirror] |= legs & leg_bit(leg->nr);
+		else if (!*selection->call->names || is_named(selection->call, mirror))
+			mirror->selected |= legs;
+		else
+			continue;
+		is_known |= legs != 0;
+		selection->match_count += legs != 0;
+	}
+	return is_known;
+}
+
 static int legs_select(struct selection *selection, const char *list, struct cm_errmsg *err)
 {
 	char word[PATH_MAX];
@@ -77,15 +142,17 @@ static int legs_select(struct selection *selection, const char *list, struct cm_
 
 	do {
 		int len = (int)strcspn(list, ",");
+		bool is_known;
 
 		(void)snprintf(word, sizeof(word), "%.*s", len, list);
 		list += len;
+		is_known = inventory_select(selection, word);
 		if (!stat(word, &st) && S_ISBLK(st.st_mode)) {
 			if (!sub_lv_select(selection, name_as_lv(word).text))
 				pv_select(selection, st.st_rdev);
-		} else if (!sub_lv_select(selection, word)) {
-			cm_err_set(err, "\"%s\" is neither a block device nor a leg of an active "
-				   "mirror, such as vg/data_mimage_1", word);
+		} else if (!sub_lv_select(selection, word) && !is_known) {
+			cm_err_set(err, "\"%s\" is neither a block device, the UUID or @tag of a "
+				   "PV, nor a leg such as vg/data_mimage_1", word);
 			return -ENOENT;
 		}
 	} while (*list++);
@@ -99,20 +166,20 @@ static const char *offline_obstacle(const struct report_mirror *mirror, uint32_t
 	uint32_t remaining = report_legs_in(mirror, LEG_CURRENT) & ~legs;
 
 	if (!(remaining & (leg_bit(mirror->leg_count) - 1)))
-		return "no current leg would remain";
+		return OBSTACLE_LAST_LEG;
 	for_each_leg(nr, remaining)
 		if (report_log_copy_of(mirror, nr))
 			return NULL;
-	return "no current log copy would remain; see lvconvert --mirrorlog mirrored";
+	return OBSTACLE_LAST_LOG;
 }
 
 const char *leg_change_obstacle(const struct report_mirror *mirror, uint32_t legs,
 				enum leg_request request)
 {
 	if (mirror->is_core)
-		return "it has a core log, and cannot run without a leg; see lvconvert --mirrorlog";
+		return OBSTACLE_CORE_LOG;
 	if (mirror->log_format < 2)
-		return "it uses log format 1, and cannot run without a leg; see cmirrorctl doctor";
+		return OBSTACLE_FORMAT_1;
 	if (mirror->health == REPORT_HEALTH_NO_QUORUM)
 		return "this node has no quorum";
 	if (!mirror->has_leg_states || strcmp(mirror->state, "active") != 0)
@@ -122,16 +189,47 @@ const char *leg_change_obstacle(const struct report_mirror *mirror, uint32_t leg
 	if (request == LEG_REQUEST_OFFLINE)
 		return offline_obstacle(mirror, legs);
 	if (request != LEG_REQUEST_OVERWRITE && legs & report_legs_in(mirror, LEG_DIVERGED))
-		return "the leg has diverged, and may hold writes that the current legs lack; to "
-		       "discard them, add --overwrite";
+		return OBSTACLE_DIVERGED;
 	return NULL;
+}
+
+/* An inactive mirror does no I/O, so it stops the command only if it was named. */
+static bool is_essential(const struct call *call, const struct inventory_mirror *mirror)
+{
+	return mirror->is_active_elsewhere || *call->names;
+}
+
+static int remotes_check(const struct selection *selection, enum leg_request request)
+{
+	int r = 0;
+
+	INVENTORY_EACH(mirror, selection->inventory.mirrors) {
+		const char *obstacle = NULL;
+
+		if (mirror->selected)
+			obstacle = remote_leg_check(mirror, request);
+		else if (is_named(selection->call, mirror) &&
+			 !report_mirror_find(selection->report, mirror->mir->log_uuid))
+			obstacle = "it has no leg or log copy there";
+		if (!obstacle)
+			continue;
+		mirror->selected = 0;
+		if (is_essential(selection->call, mirror)) {
+			fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, obstacle);
+			r = -EBUSY;
+		} else {
+			fprintf(stderr, "WARNING: %s is skipped: %s\n", mirror->name, obstacle);
+		}
+	}
+	return r;
 }
 
 static int selection_check(const struct call *call, const struct selection *selection,
 			   enum leg_request request, struct cm_errmsg *err)
 {
-	int r = 0;
+	int r = remotes_check(selection, request);
 
+	cm_err_set(err, "nothing was changed");
 	for (uint32_t i = 0; i < selection->report->mirror_count; i++) {
 		const struct report_mirror *mirror = &selection->report->mirror[i];
 		const char *obstacle = NULL;
@@ -147,14 +245,12 @@ static int selection_check(const struct call *call, const struct selection *sele
 			obstacle = "it has no leg or log copy there";
 		if (obstacle) {
 			fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, obstacle);
-			cm_err_set(err, "nothing was changed");
 			r = -EBUSY;
 		}
 	}
 	if (r || selection->match_count)
 		return r;
-	cm_err_set(err, "no mirror that is active on this node uses %s; see cmirrorctl status",
-		   call->devices);
+	cm_err_set(err, "no mirror in a shared VG uses %s; see lvs -a -o +devices", call->devices);
 	return -ENOENT;
 }
 
@@ -184,50 +280,87 @@ static int mirror_change(const struct call *call, const struct report_mirror *mi
 	return 0;
 }
 
-/* The administrator is about to switch the array off. */
-static void other_users_warn(const struct selection *selection)
+static int selection_change(const struct selection *selection, enum leg_request request,
+			    struct cm_errmsg *err)
 {
-	struct reply reply = { .count = 0 };
-	struct cm_errmsg ignored;
-	int r = reply_ask(&reply, CLVMD_SOCKET, "status", CLVMD_TIMEOUT_S, &ignored);
+	const struct report *report = selection->report;
+	const struct call *call = selection->call;
+	int r = 0;
 
-	if (*selection->other_user)
-		fprintf(stderr, "WARNING: other devices, such as %s, still use that storage.\n",
-			selection->other_user);
-	for (size_t i = 0; !r && i < reply.count; i++) {
-		const struct object *mirror = &reply.object[i];
+	for (uint32_t i = 0; !r && i < report->mirror_count; i++) {
+		const struct report_mirror *mirror = &report->mirror[i];
 
-		if (object_is(mirror, "mirror") && !object_number(mirror, "active") &&
-		    *object_get(mirror, "nodes"))
-			fprintf(stderr, "WARNING: %s/%s is active only on other nodes (%s). If it "
-				"uses that storage, repeat the command there.\n",
-				object_get(mirror, "vg"), object_get(mirror, "lv"),
-				object_get(mirror, "nodes"));
+		if (selection->legs[i])
+			r = mirror_change(call, mirror, selection->legs[i], request, err);
+		(void)fflush(stdout);
+		if (r)
+			cm_err_wrap(err, "stopped at %s", mirror->name);
 	}
-	reply_free(&reply);
+	INVENTORY_EACH(mirror, selection->inventory.mirrors) {
+		if (r || !mirror->selected || !remote_leg_change(mirror, request, err))
+			continue;
+		if (is_essential(call, mirror)) {
+			cm_err_wrap(err, "stopped at %s", mirror->name);
+			return -EIO;
+		}
+		fprintf(stderr, "WARNING: %s is skipped: %s\n", mirror->name, err->text);
+	}
+	return r;
+}
+
+static bool is_remote(const struct selection *selection, const char *name)
+{
+	char uuid[REPORT_UUID_BYTES];
+	struct cm_errmsg ignored;
+
+	INVENTORY_EACH(mirror, selection->inventory.mirrors)
+		if (!strcmp(name_as_lv(name).text, mirror->name))
+			return name_resolve(mirror->name, uuid, sizeof(uuid), &ignored) == -ENOENT;
+	return false;
+}
+
+static int mirrors_find(struct selection *selection, struct cm_errmsg *err)
+{
+	const struct call *call = selection->call;
+	int timeout_s = strchr(call->devices, '@') ? INVENTORY_TIMEOUT_S : HUNG_LVM_S;
+	char *names[REPORT_MIRRORS_MAX + 1] = { NULL };
+	struct call local = *call;
+	size_t count = 0;
+	int r;
+
+	if (!geteuid() && inventory_add_all(&selection->inventory, timeout_s, err))
+		fprintf(stderr, "WARNING: only the mirrors that are active on this node are "
+			"covered, because LVM has failed: %s\n", err->text);
+	for (char **name = call->names; *name && count < REPORT_MIRRORS_MAX; name++)
+		if (!is_remote(selection, *name))
+			names[count++] = *name;
+	local.names = names;
+	r = call_report_settled(&local, selection->report, err);
+	if (!r && *call->names && !count)
+		selection->report->mirror_count = 0;
+	return r;
 }
 
 static int request_run(const struct call *call, enum leg_request request, struct cm_errmsg *err)
 {
 	struct report report;
-	struct selection selection = { .report = &report };
-	int r = call_report_settled(call, &report, err);
+	struct selection selection = { .call = call, .report = &report };
+	int r = mirrors_find(&selection, err);
 
 	if (r)
-		return r;
+		goto out;
 	r = legs_select(&selection, call->devices, err);
 	if (!r)
 		r = selection_check(call, &selection, request, err);
-	for (uint32_t i = 0; !r && i < report.mirror_count; i++) {
-		if (selection.legs[i])
-			r = mirror_change(call, &report.mirror[i], selection.legs[i], request, err);
-		(void)fflush(stdout);
-		if (r)
-			cm_err_wrap(err, "stopped at %s", report.mirror[i].name);
-	}
-	if (!r && request == LEG_REQUEST_OFFLINE && !*call->names)
-		other_users_warn(&selection);
+	if (!r)
+		r = selection_change(&selection, request, err);
+	/* The administrator is about to switch the array off. */
+	if (!r && request == LEG_REQUEST_OFFLINE && !*call->names && *selection.other_user)
+		fprintf(stderr, "WARNING: other devices, such as %s, still use that storage.\n",
+			selection.other_user);
 	report_free(&report);
+out:
+	inventory_free(&selection.inventory);
 	return r;
 }
 

@@ -11,11 +11,36 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 
-/* @pv: a path or UUID; NULL for the newest visible copy. */
+static bool copy_has_tag(const struct metadata_copy *copy, const char *vg_name, const char *tag)
+{
+	struct dm_config_tree *tree = copy->text ? metadata_parse_head(copy->text) : NULL;
+	const struct dm_config_node *vg = tree ? mir_src_vg(tree, vg_name) : NULL;
+	const struct mir_src src = { .pvs = vg ? mir_src_child(vg, "physical_volumes") : NULL };
+	const struct dm_config_node *pv = src.pvs ? mir_src_pv(&src, copy->uuid) : NULL;
+	bool has_it = pv && mir_src_has_word(pv, "tags", tag);
+
+	if (tree)
+		dm_config_destroy(tree);
+	return has_it;
+}
+
+static const struct metadata_copy *newest_tagged(const struct metadata_view *view, const char *tag)
+{
+	const struct metadata_copy *newest = NULL, *copy = view->copies.copy;
+
+	for (; copy < view->copies.copy + view->copies.count; copy++)
+		if (copy_has_tag(copy, view->vg, tag) && (!newest || copy->seqno > newest->seqno))
+			newest = copy;
+	return newest;
+}
+
+/* @pv: a path, UUID or tag; NULL for the newest visible copy. */
 static const struct metadata_copy *copy_find(const struct metadata_view *view, const char *pv)
 {
 	struct stat wanted, st;
 
+	if (pv && *pv == '@')
+		return newest_tagged(view, pv + 1);
 	for (uint32_t i = 0; pv && i < view->copies.count; i++) {
 		const struct metadata_copy *copy = &view->copies.copy[i];
 

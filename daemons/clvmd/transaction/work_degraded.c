@@ -5,10 +5,10 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/clock.h"
 #include "lib/lvm/lvm_config.h"
+#include "lib/metadata/pv_match.h"
 #include "lib/mirror/mir_legs.h"
 
 #define ADMIT_MS	30000U
@@ -36,24 +36,13 @@ int degraded_check_format_1(const struct act *act, struct cm_errmsg *err)
 
 /* ---- the forced leg ---- */
 
-static bool is_same_pv(const struct mir_area *area, const char *pv)
-{
-	struct stat named, used;
-
-	return !strcmp(area->pv_uuid, pv) ||
-	       (!stat(pv, &named) && S_ISBLK(named.st_mode) && !stat(area->pv_device, &used) &&
-		named.st_rdev == used.st_rdev);
-}
-
 static uint32_t legs_on_pv(const struct mir *mir, const char *pv)
 {
 	uint32_t legs = 0;
 
 	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
-		for (uint32_t seg = 0; seg < mir->leg[nr].seg_count; seg++)
-			for (uint32_t i = 0; i < mir->leg[nr].seg[seg].area_count; i++)
-				if (is_same_pv(&mir->leg[nr].seg[seg].area[i], pv))
-					legs |= leg_bit(nr);
+		if (pv_matches_sub(pv, &mir->leg[nr]))
+			legs |= leg_bit(nr);
 	return legs;
 }
 

@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/ctl/ctl_inventory.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/paths.h"
+#include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/mirror/failure_domain.h"
+
+static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
+{
+	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
+		if (mir_src_has_word(seg, "stripes", pv_key) ||
+		    mir_src_has_word(seg, "mirrors", pv_key))
+			return true;
+	return false;
+}
+
+static int pv_add(struct inventory *inventory, struct mir_src *src,
+		  const struct dm_config_node *node)
+{
+	struct inventory_pv *pv = dm_pool_zalloc(src->mem, sizeof(*pv)), **end = &inventory->pvs;
+	const struct mir_area id = {
+		.pv_uuid = mir_src_join(src, dm_config_find_str(node->child, "id", ""), ""),
+		.pv_device = mir_src_join(src, dm_config_find_str(node->child, "device", ""), ""),
+		.pv_tag = mir_src_tags(src, &node, 1),
+		.is_missing = mir_src_has_word(node, "flags", "MISSING"),
+	};
+
+	if (!pv || !id.pv_uuid || !id.pv_device || !id.pv_tag)
+		return -ENOMEM;
+	pv->id = id;
+	pv->domain = domain_of_pv(inventory->vg_tag, id.pv_tag, id.pv_uuid);
+	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
+		pv->is_used |= lv_uses(lv, node->key);
+	while (*end)
+		end = &(*end)->next;
+	*end = pv;
+	return 0;
+}
+
+static int mirror_add(struct inventory *inventory, struct mir_src *src,
+		      const struct dm_config_tree *tree, const char *lv)
+{
+	struct inventory_mirror *mirror = dm_pool_zalloc(src->mem, sizeof(*mirror));
+	struct inventory_mirror **end = &inventory->mirrors;
+	const char *prefix = mir_src_join(src, src->vg_name, "/");
+	const char *name = prefix ? mir_src_join(src, prefix, lv) : NULL;
+	int r = mirror && name ? mir_any_from_tree(tree, src->vg_name, lv, &mirror->mir, src->err) :
+				 -ENOMEM;
+
+	if (r)
+		return r == -ENOTSUP ? 0 : r;
+	mirror->name = name;
+	mir_legs_get(mirror->mir, &mirror->legs);
+	while (*end)
+		end = &(*end)->next;
+	*end = mirror;
+	return 0;
+}
+
+static int tree_add(struct inventory *inventory, const struct dm_config_tree *tree, const char *vg,
+		    struct cm_errmsg *err)
+{
+	struct mir_src src = { .vg_name = vg, .err = err, .mem = inventory->mem,
+			       .vg = mir_src_vg(tree, vg) };
+	const struct dm_config_node *node;
+	int r;
+
+	src.pvs = src.vg ? mir_src_child(src.vg, "physical_volumes") : NULL;
+	if (!src.pvs || strcmp(dm_config_find_str(src.vg->child, "lock_type", ""), "dlm") != 0) {
+		cm_err_set(err, "%s is not a volume group with DLM locks", vg);
+		return -EINVAL;
+	}
+	src.lvs = mir_src_child(src.vg, "logical_volumes");
+	inventory->vg_tag = mir_src_tags(&src, &src.vg, 1);
+	r = inventory->vg_tag ? 0 : -ENOMEM;
+	for (node = src.pvs->child; node && !r; node = node->sib)
+		r = pv_add(inventory, &src, node);
+	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
+		if (mir_src_has_word(node, "status", "VISIBLE") &&
+		    !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror"))
+			r = mirror_add(inventory, &src, tree, node->key);
+	return r;
+}
+
+int inventory_add_vg(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
+{
+	struct dm_config_tree *tree;
+	char *text = NULL;
+	int r = lvm_cmd_vg_text_unlocked(CM_RUN_DIR, vg, INVENTORY_TIMEOUT_S, &text, err);
+
+	/* Without the lock, another node's commit can spoil a read. */
+	if (r == -EIO)
+		r = lvm_cmd_vg_text_unlocked(CM_RUN_DIR, vg, INVENTORY_TIMEOUT_S, &text, err);
+	if (r)
+		return r;
+	if (!inventory->mem)
+		inventory->mem = dm_pool_create("inventory", 4096);
+	tree = metadata_parse(text);
+	r = tree && inventory->mem ? tree_add(inventory, tree, vg, err) : -ENOMEM;
+	if (r == -ENOMEM)
+		cm_err_set(err, "out of memory");
+	if (tree)
+		dm_config_destroy(tree);
+	free(text);
+	return r;
+}
+
+int inventory_add_all(struct inventory *inventory, int timeout_s, struct cm_errmsg *err)
+{
+	static const char *const argv[] = {
+		"lvm", "vgs", "--nolocking", "--shared", "--noheadings", "--reportformat=basic",
+		"--options=vg_name", "--select=vg_lock_type=dlm",
+		"--config=report/prefixes=0 report/columns_as_rows=0 log/report_command_log=0", NULL
+	};
+	char *names = NULL, *rest = NULL;
+	int r = lvm_cmd_run((char *const *)argv, timeout_s, &names, err);
+
+	for (char *vg = r ? NULL : strtok_r(names, " \n", &rest); vg && !r;
+	     vg = strtok_r(NULL, " \n", &rest))
+		r = inventory_add_vg(inventory, vg, err);
+	free(names);
+	return r;
+}
+
+void inventory_free(struct inventory *inventory)
+{
+	INVENTORY_EACH(mirror, inventory->mirrors)
+		mir_free(mirror->mir);
+	if (inventory->mem)
+		dm_pool_destroy(inventory->mem);
+	*inventory = (struct inventory){ .mem = NULL };
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_inventory.h - the PVs and mirrors of shared VGs, active or not, as LVM reads them here. */
+#ifndef CM_TOOLS_CTL_INVENTORY_H
+#define CM_TOOLS_CTL_INVENTORY_H
+
+#include "lib/metadata/mir_sub.h"
+#include "lib/mirror/mir_legs.h"
+
+#define INVENTORY_TIMEOUT_S 120
+
+struct inventory_pv {
+	struct inventory_pv *next;
+	struct mir_area id;	/* without an offset */
+	const char *domain;
+	bool is_used;
+	bool is_old, is_new;	/* for the caller */
+};
+
+struct inventory_mirror {
+	struct inventory_mirror *next;
+	struct mir *mir;
+	const char *name;	/* VG/LV */
+	struct mir_legs legs;
+	uint32_t selected;	/* these two are for the caller */
+	bool is_active_elsewhere;
+};
+
+/* Zero at first. */
+struct inventory {
+	struct inventory_pv *pvs;
+	struct inventory_mirror *mirrors;
+	const char **vg_tag;	/* of the VG that was added last */
+	struct dm_pool *mem;
+};
+
+#define INVENTORY_EACH(at, first) for (__auto_type (at) = (first); (at); (at) = (at)->next)
+
+/* These take no lock. They return 0, or errors of lvm_cmd.h; free @inventory in any case. */
+int inventory_add_vg(struct inventory *inventory, const char *vg,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* A device that hangs ends this after @timeout_s. */
+int inventory_add_all(struct inventory *inventory, int timeout_s,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+void inventory_free(struct inventory *inventory);
+
+#endif

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/ctl/ctl_leg_remote.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/daemon/paths.h"
+#include "lib/daemon/temporary.h"
+#include "lib/mirror/leg_view.h"
+
+#define TIMEOUT_S 60
+
+/* Succeeds if some node runs the mirror, and has committed the change for all. */
+static int nodes_ask(const struct inventory_mirror *mirror, enum leg_request request, uint32_t legs,
+		     struct cm_errmsg *err)
+{
+	static const char *const action[] = {
+		[LEG_REQUEST_OFFLINE] = "offline", [LEG_REQUEST_ONLINE] = "online",
+		[LEG_REQUEST_OVERWRITE] = "overwrite",
+	};
+	char ids[LEGS_MAX * 9 + 1] = "", text[512];
+	struct reply reply = { .count = 0 };
+	bool is_done = false;
+
+	for_each_leg(nr, legs)
+		(void)snprintf(ids + strlen(ids), 10, ",%x", mirror->legs.set.id[nr]);
+	(void)snprintf(text, sizeof(text), "request text=\"leg-change %s %s%s\"",
+		       mirror->mir->dm_uuid, action[request], ids);
+	if (!reply_ask(&reply, CLVMD_SOCKET, text, TIMEOUT_S, err))
+		cm_err_set(err, "it is not active on any node");
+	for (const struct object *node = reply.object; node < reply.object + reply.count; node++)
+		if (!strcmp(object_get(node, "code"), "0"))
+			is_done |= object_number(node, "text") != 0;
+		else
+			cm_err_set(err, "%s: %s", object_get(node, "node"),
+				   object_get(node, "text"));
+	reply_free(&reply);
+	return is_done ? 0 : -EIO;
+}
+
+const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request request)
+{
+	struct cm_errmsg ignored;
+	struct leg_view view;
+	uint32_t remaining;
+
+	leg_view_read(mirror->mir, &view);
+	if (request != LEG_REQUEST_OFFLINE)
+		mirror->selected &= view.states.offline;
+	if (!mirror->selected)
+		return NULL;
+	mirror->is_active_elsewhere = !nodes_ask(mirror, request, 0, &ignored);
+	if (request == LEG_REQUEST_ONLINE && (mirror->selected & view.states.diverged))
+		return OBSTACLE_DIVERGED;
+	if (request != LEG_REQUEST_OFFLINE)
+		return NULL;
+	if (!mirror->mir->has_log)
+		return OBSTACLE_CORE_LOG;
+	if (!view.states.gen)	/* an activation may start format 2, and cmirrord checks the rest */
+		return mirror->is_active_elsewhere ? OBSTACLE_FORMAT_1 : NULL;
+	remaining = view.states.current & ~mirror->selected;
+	if (!(remaining & view.legs.set.images))
+		return OBSTACLE_LAST_LEG;
+	return remaining & view.legs.set.logs ? NULL : OBSTACLE_LAST_LOG;
+}
+
+static int inactive_change(const struct inventory_mirror *mirror, enum leg_request request,
+			   struct cm_errmsg *err)
+{
+	const struct mir *mir = mirror->mir;
+	int lease = temporary_lease(mir->dm_uuid);
+	int r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
+	struct cm_errmsg ignored;
+
+	if (!r)
+		r = nodes_ask(mirror, request, mirror->selected, err);
+	(void)close(lease);
+	/* Otherwise, or if this fails, clvmd ends the activation after the rebuild. */
+	if (request == LEG_REQUEST_OFFLINE)
+		(void)!temporary_end(mir->vg_name, mir->lv_name, &ignored);
+	return r;
+}
+
+int remote_leg_change(const struct inventory_mirror *mirror, enum leg_request request,
+		      struct cm_errmsg *err)
+{
+	int r = mirror->is_active_elsewhere ? nodes_ask(mirror, request, mirror->selected, err) :
+					      inactive_change(mirror, request, err);
+
+	for_each_leg(nr, r ? 0 : mirror->selected)
+		printf("%s: leg %u %s is %s.\n", mirror->name, nr,
+		       mir_legs_sub(mirror->mir, &mirror->legs, nr)->seg->area->pv_device,
+		       request == LEG_REQUEST_OFFLINE ? "offline on all nodes" :
+			"online, and returns when all nodes reach it");
+	(void)fflush(stdout);
+	return r;
+}

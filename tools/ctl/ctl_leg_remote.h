@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_leg_remote.h - leg offline and leg online for a mirror that is not active on this node. */
+#ifndef CM_TOOLS_CTL_LEG_REMOTE_H
+#define CM_TOOLS_CTL_LEG_REMOTE_H
+
+#include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_inventory.h"
+
+#define OBSTACLE_CORE_LOG \
+	"it has a core log, and cannot run without a leg; see lvconvert --mirrorlog"
+#define OBSTACLE_FORMAT_1 \
+	"it uses log format 1, and cannot run without a leg; see cmirrorctl doctor"
+#define OBSTACLE_LAST_LEG "no current leg would remain"
+#define OBSTACLE_LAST_LOG "no current log copy would remain; see lvconvert --mirrorlog mirrored"
+#define OBSTACLE_DIVERGED "the leg has diverged, and may hold writes that the current legs lack; " \
+			  "to discard them, add --overwrite"
+
+/*
+ * Reduces mirror->selected to the legs that need the change, and sets is_active_elsewhere.
+ * Returns why @request is impossible, or NULL.
+ */
+const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request request);
+
+/* The nodes that run the mirror make the change. If there are none, it is activated temporarily. */
+int remote_leg_change(const struct inventory_mirror *mirror, enum leg_request request,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif
