@@ -25,7 +25,7 @@ diversions_add() {
 			path=$folder/$command
 			! is_diverted "$path" || continue
 			if exists "$path" && echo "$lvm2_files" | grep -qxF "$path"; then
-				cp -PT --remove-destination "$DPKG_ROOT$path" \
+				cp -pPT --remove-destination "$DPKG_ROOT$path" \
 					"$DPKG_ROOT$stock$path"
 			fi
 			dpkg-divert --quiet --package cmirror --no-rename --divert "$stock$path" \
@@ -65,4 +65,27 @@ added_commands_remove() (
 		path=$DPKG_ROOT/usr/sbin/$command
 		[ "$(readlink "$path")" != cmlvm ] || rm "$path"
 	done
+)
+
+is_our_lvm() { grep -qsF "$stock" "$DPKG_ROOT/usr/sbin/lvm"; }
+
+# lvm_install PROGRAM. Like an added command, lvm is no file of the package. It is a copy, because
+# the boot may need it before PROGRAM is mounted. A crash at any point leaves an lvm that works.
+lvm_install() (
+	commands=lvm new=$DPKG_ROOT/usr/sbin/lvm.cmirror-new
+	if ! is_our_lvm; then
+		diversions_remove	# of an interrupted run
+		diversions_add
+		exists $stock/sbin/lvm || exists $stock/usr/sbin/lvm || return 0
+		find "$DPKG_ROOT$stock" ! -type l -exec sync {} +
+	fi
+	install "$DPKG_ROOT$1" "$new"
+	sync "$new"
+	mv -fT "$new" "$DPKG_ROOT/usr/sbin/lvm"
+)
+
+lvm_remove() (
+	commands=lvm
+	diversions_remove
+	! is_our_lvm || rm "$DPKG_ROOT/usr/sbin/lvm"	# lvm2 was removed first
 )

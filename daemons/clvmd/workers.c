@@ -5,6 +5,7 @@
 
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/monitor.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
@@ -26,7 +27,7 @@ static const struct work_ops *const workers[] = {
 	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
-	&work_leg_change_ops,
+	&work_leg_change_ops, &work_freed_stores_ops,
 };
 
 const struct work_ops *worker_find(const char *verb)

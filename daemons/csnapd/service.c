@@ -241,7 +241,7 @@ int service_start(struct service *service, struct mark_backend *marks, uint32_t 
 	int r;
 
 	/* Both names are part of the protocol. The whole id is too long for a lock. */
-	(void)snprintf(name, sizeof(name), "csnap/%s", id);
+	(void)snprintf(name, sizeof(name), CSNAPD_GROUP_PREFIX "%s", id);
 	(void)snprintf(service->lock_name, sizeof(service->lock_name), "%016" PRIx64 ":%.32s",
 		       cm_hash64(0, id, SNAP_UUID_BYTES), id + SNAP_UUID_BYTES);
 	r = clu_group_join(instance->clu, &config, &instance->group, err);

@@ -13,6 +13,7 @@
 #include "lib/format/snap_wire.h"
 
 #define CSNAPD_PIDFILE		CM_PID_DIR "/csnapd.pid"
+#define CSNAPD_GROUP_PREFIX	"csnap/"	/* followed by the store's id */
 #define CSNAPD_SOCKET		CM_RUN_DIR "/csnapd.sock"
 /* One file per attached store, named by its id. */
 #define CSNAPD_RECORD_DIR	CM_RUN_DIR "/csnapd"

@@ -61,3 +61,14 @@ bool lvm_plain_is_inherited(void)
 			return true;
 	return false;
 }
+
+bool lvm_plain_reuses_extents(const char *command)
+{
+	static const char *const names[] = { "lvconvert", "lvcreate", "lvextend", "lvresize",
+					     "pvmove", "vgreduce", "vgsplit", NULL };
+
+	for (const char *const *name = names; *name; name++)
+		if (!strcmp(*name, command))
+			return true;
+	return false;
+}

@@ -5,6 +5,9 @@
 
 #include <stdbool.h>
 
+#define LVM_NAME "lvm"
+#define LVM_PLAIN_NAME "lvm.plain"
+
 /*
  * The diverted program, or LVM_PATH if there is none. Do not keep the result: diversions change
  * under a running daemon. LVM takes its mode from argv[0], which must be "lvm" or a command.
@@ -18,5 +21,8 @@ const char *lvm_plain_path(void);
  */
 void lvm_plain_set_inherited(void);
 bool lvm_plain_is_inherited(void);
+
+/* Can @command give free extents to an LV, or take them out of their VG? */
+bool lvm_plain_reuses_extents(const char *command);
 
 #endif

@@ -334,7 +334,7 @@ static int fill_images(struct mir_src *src, const struct dm_config_node *seg, co
 					   "has a leg that does not begin at its first extent");
 		if (strstr(v->v.str, "_mimagetmp_"))
 			return unsupported(src, mir, "is being converted by plain LVM: finish that "
-					   "with lvm lvchange -aey and lvm lvconvert");
+					   "with lvm.plain lvchange -aey and lvm.plain lvconvert");
 		if (*count == MIR_LEGS_MAX)
 			return unsupported(src, mir, "has more legs than are supported (8)");
 		r = fill_leg(src, v->v.str, &image[*count]);

@@ -9,7 +9,8 @@ set -u
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 export LC_ALL=C
-ours='\b(cmirror[a-z.-]*|clvmd|csnapd|cmlvm|lvm\.cmirror|dm-log-cmirror|org\.cmirror\.[A-Za-z0-9.]*)\([1-8]\)'
+ours='\b(cmirror[a-z.-]*|clvmd|csnapd|cmlvm|lvm\.cmirror|dm-log-cmirror|'
+ours+='org\.cmirror\.[A-Za-z0-9.]*)\([1-8]\)'
 
 ok 'make install' make -s -C "$CM_TOP_BUILDDIR" install DESTDIR="$dir/root"
 mkdir "$dir/text"

@@ -1,7 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# lvmdbusd runs stock lvm behind our back, while all nodes write to the mirror: refused by a lock.
+# lvmdbusd, while other nodes write to the mirror. With plain LVM as /sbin/lvm, a lock refuses its
+# changes. With the diversion, it extends the mirror and takes a snapshot.
 # long
+# rig: --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
@@ -45,5 +47,14 @@ writers_start /dev/vg/data 600 1000 20 "2 3"
 table
 on 1 lvchange -aln vg/data
 table
+
+on 1 'lvchange -aly vg/data && /src/scripts/divert-lvm add /usr/local/sbin/lvm.cmirror'
+call "$lv" Lv Resize 'ta(ott)ia{sv}' $((32 << 20)) 0 -1 0
+on_all "blockdev --getsize64 /dev/vg/data | grep -x $((32 << 20))"
+call "$lv" Lv Snapshot 'stia{sv}' snap $((36 << 20)) -1 0
+on_all test -b /dev/vg/snap
+call "$(object vg/snap)" Lv Remove 'ia{sv}' -1 0
+on_all test ! -e /dev/vg/snap
+on 1 /src/scripts/divert-lvm remove
 writers_stop /dev/vg/data
 on 1 "pkill -KILL -x lvmdbusd; kill $bus_pid"

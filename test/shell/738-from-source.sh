@@ -14,7 +14,8 @@ metrics=/var/lib/prometheus/node-exporter/cmirror.prom
 
 nothing_is_installed() {
 	on_all '! find /usr/local/{sbin,lib/systemd} ! -type d | grep . &&
-		[ "$(command -v lvcreate)" -ef /sbin/lvm ]' || die "something of ours is installed"
+		[ "$(command -v lvcreate)" -ef /sbin/lvm ] && ! grep -q cmlvm /sbin/lvm' ||
+		die "something of ours is installed"
 }
 
 # The rig has brought the build under test; here it is to come by the document.
@@ -35,7 +36,7 @@ metric_is() {
 
 scene_mirror_is_made() {
 	vg_up
-	on 1 lvcreate -m1 -L 16M -n data vg
+	on 1 /sbin/lvm lvcreate -m1 -L 16M -n data vg
 	check_active vg/data "1 2 3"
 	wait_sync vg/data
 

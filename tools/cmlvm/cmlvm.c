@@ -9,8 +9,10 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/cli/cmlvm_streams.h"
 #include "tools/cmlvm/commands/cmlvm_lvchange.h"
 #include "tools/cmlvm/commands/cmlvm_lvconvert.h"
 #include "tools/cmlvm/commands/cmlvm_lvcreate.h"
@@ -58,9 +60,8 @@ static void usage_print(FILE *out)
 	      "  lvcreate lvremove lvchange vgchange lvextend lvreduce lvresize lvconvert "
 	      "lvrename\n  vgreduce vgremove vgcfgrestore vgck vgextend vgimport\n"
 	      "  pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit\n"
-	      "What does not concern a clustered mirror, and any other command, is run by the "
-	      "stock lvm:\n"
-	      "  " LVM_PATH "\n"
+	      "What does not concern a clustered mirror, and any other command, is run by "
+	      "plain LVM.\n"
 	      "  -h, --help       this text\n"
 	      "  -V, --version    the version\n"
 	      "See cmlvm(8) and cmirror(7).\n",
@@ -95,6 +96,10 @@ int main(int argc, char **argv)
 
 	if (argc < 1)
 		return STOCK_INVALID;
+	lvm_plain_set_inherited();
+	streams_adopt();
+	if (argc > 1 && !strcmp(argv[0], LVM_PLAIN_NAME))
+		return stock_exec_plain(argv);
 	if (!strcmp(basename(argv[0]), "cmlvm")) {
 		code = own_word(argv[1]);
 		if (code >= 0)

@@ -20,6 +20,8 @@
 #define VALUE_BYTES	160U
 #define LOCK_RETRIES	10
 #define LOCK_RETRY_MS	1000
+#define EXTENTS_RETRIES	15
+#define EXTENTS_RETRY_MS 2000
 
 /* Neither side sends a second message before it has a reply. free() the result; NULL at the end. */
 static char *message_read(int fd)
@@ -87,6 +89,42 @@ static bool is_busy(char *reply)
 	return reply && strtol(value_find(reply, "op_result"), NULL, 10) == -EAGAIN;
 }
 
+int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_errmsg *err)
+{
+	struct worker_client worker;
+	int r = worker_client_start(&worker, "freed-stores", vg, check_arg, err);
+
+	worker_client_end(&worker);
+	return r;
+}
+
+/* clvmd needs the VG lock to stop a removed snapshot, so the command waits without it. */
+static char *lock_for_reuse(const struct lock_relay *relay, const char *vg, char *request)
+{
+	struct pollfd command = { .fd = relay->command_fd, .events = POLLRDHUP };
+	struct cm_errmsg err;
+	int r = -EBUSY;
+
+	for (int i = 0; r == -EBUSY && i < EXTENTS_RETRIES; i++) {
+		char *reply;
+
+		if (i && poll(&command, 1, EXTENTS_RETRY_MS) > 0)
+			break;
+		reply = forward(relay, request);
+		if (!i || !is_busy(reply))
+			r = is_granted(reply) ?
+			    lock_relay_check_extents(vg, relay->check_arg, &err) : 0;
+		if (!r)
+			return reply;
+		free(reply);
+		mode_set(request, "un");
+		free(forward(relay, request));
+		mode_set(request, "ex");
+	}
+	(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
+	return strdup(REFUSAL);
+}
+
 static char *vg_lock(const struct lock_relay *relay, struct worker_client *check, const char *vg,
 		     char *request)
 {
@@ -97,7 +135,10 @@ static char *vg_lock(const struct lock_relay *relay, struct worker_client *check
 	worker_client_end(check);	/* it announces the commits while the lock is still held */
 	if (is_upgraded)
 		mode_set(request, "ex");
-	reply = forward(relay, request);
+	reply = relay->reuses_extents && value_is(request, "mode", "ex") ?
+		lock_for_reuse(relay, vg, request) : forward(relay, request);
+	if (!relay->may_commit)
+		return reply;
 	for (int i = 0; is_upgraded && is_busy(reply) && i < LOCK_RETRIES; i++) {
 		free(reply);
 		(void)poll(NULL, 0, LOCK_RETRY_MS);
@@ -125,10 +166,10 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	struct alarm alarm;
 
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(name, "\"\n"), name);
-	if (relay->may_commit && value_is(request, "request", "lock_vg"))
+	if ((relay->may_commit || relay->reuses_extents) && value_is(request, "request", "lock_vg"))
 		return vg_lock(relay, check, vg, request);
 	if (!value_is(request, "request", "lock_lv") || value_is(request, "mode", "un") ||
-	    !alarm_find_in_vg(ALARM_METADATA_FORKED, vg, &alarm))
+	    relay->is_plain || !alarm_find_in_vg(ALARM_METADATA_FORKED, vg, &alarm))
 		return forward(relay, request);
 	(void)fprintf(stderr, "  Cannot use LVs of %s: %s: %s.\n", vg, alarm.text, alarm.remedy);
 	return strdup(REFUSAL);

@@ -6,15 +6,21 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "base/err.h"
+
 struct lock_relay {
 	pid_t command_pid;
 	int command_fd, daemon_fd;
 	bool may_commit;
+	bool reuses_extents;
+	bool is_plain;		/* lvm.plain, which may use a forked VG */
 	bool commits_under_shared_lock;
 	char *check_arg;	/* for the commit-check worker */
 };
 
 /* Returns when either side has closed its connection. */
 void lock_relay_run(const struct lock_relay *relay);
+/* Under the VG lock. -EBUSY while a node writes to free extents; see clvmd's freed_stores.h. */
+int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_errmsg *err);
 
 #endif

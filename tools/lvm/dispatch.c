@@ -2,13 +2,16 @@
 #include "tools/lvm/dispatch.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "lib/daemon/paths.h"
-#include "lib/lvm/lvm_plain.h"
+#include "lib/locking/lvmlockd.h"
 
 /* CMLVM_LINKS of tools/Makefile.in; test/build/lvm.sh compares the two. */
 static const char *const cmlvm_commands[] = {
@@ -18,14 +21,43 @@ static const char *const cmlvm_commands[] = {
 	"vgremove", "vgsplit", NULL
 };
 
-bool dispatch_is_for_cmlvm(char *const *command)
+static bool holds(const char *const *words, const char *word)
 {
-	const char *const *name = cmlvm_commands;
+	while (*words && strcmp(*words, word) != 0)
+		words++;
+	return *words;
+}
 
-	while (*name && strcmp(*name, basename(command[0])) != 0)
-		name++;
-	/* Early in the boot, cmlvm's file system may not be mounted. Nor do our daemons run. */
-	return *name && !(access(CMLVM_PATH, F_OK) && errno == ENOENT);
+static bool is_absent(const char *path)
+{
+	return access(path, F_OK) && errno == ENOENT;
+}
+
+bool dispatch_has_cmlvm(void)
+{
+	return !is_absent(CMLVM_PATH);
+}
+
+/* During an upgrade, processes of an earlier release still take /sbin/lvm for plain LVM. */
+static bool is_called_by_cmirror(void)
+{
+	static const char *const programs[] = { "clvmd", "cmirrorctl", "cmlvm", NULL };
+	char link[32], path[PATH_MAX] = "", *name;
+
+	(void)snprintf(link, sizeof(link), "/proc/%ld/exe", (long)getppid());
+	(void)!readlink(link, path, sizeof(path) - 1);
+	name = basename(path);
+	return holds(programs, strsep(&name, " .")); /* " (deleted)" */
+}
+
+bool dispatch_is_for_cmlvm(char *const *argv)
+{
+	if (!holds(cmlvm_commands, argv[1]) || !dispatch_has_cmlvm() || is_called_by_cmirror())
+		return false;
+	if (!strcmp(argv[0], LVM_PLAIN_NAME)) /* see stock_exec_plain() */
+		return lvm_plain_reuses_extents(argv[1]) && !is_absent(LVMLOCKD_SOCKET);
+	/* udev activates the local VGs at boot, which must not depend on cmlvm's libraries. */
+	return !holds((const char *const *)argv, "--autoactivation") || !is_absent(LVMLOCKD_SOCKET);
 }
 
 static _Noreturn void exec_or_exit(const char *path, char *const *argv)
@@ -33,12 +65,7 @@ static _Noreturn void exec_or_exit(const char *path, char *const *argv)
 	lvm_plain_set_inherited();
 	(void)execv(path, argv);
 	(void)fprintf(stderr, "  Cannot run %s: %s.\n", path, strerror(errno));
-	_exit(127);
-}
-
-void dispatch_cmlvm(char *const *command)
-{
-	exec_or_exit(CMLVM_PATH, command);
+	_exit(LVM_CANNOT_RUN);
 }
 
 static bool is_this_program(const char *path)
@@ -49,13 +76,46 @@ static bool is_this_program(const char *path)
 	       self.st_dev == other.st_dev && self.st_ino == other.st_ino;
 }
 
-void dispatch_plain(char *const *argv)
+void dispatch_exec_plain(char **argv)
 {
 	const char *path = lvm_plain_path();
 
 	if (is_this_program(path)) {
 		(void)fputs("  Cannot find plain LVM. Reinstall the package lvm2.\n", stderr);
-		_exit(127);
+		_exit(LVM_CANNOT_RUN);
 	}
+	if (!strcmp(argv[0], LVM_PLAIN_NAME))
+		argv[0] = (char *)LVM_NAME; /* LVM takes any other name for a command */
 	exec_or_exit(path, argv);
+}
+
+void dispatch_exec(char **argv)
+{
+	if (dispatch_is_for_cmlvm(argv))
+		exec_or_exit(CMLVM_PATH, strcmp(argv[0], LVM_PLAIN_NAME) ? argv + 1 : argv);
+	dispatch_exec_plain(argv);
+}
+
+/* As in system(3), an interrupt is for the command, which may have a change to complete. */
+int dispatch_wait(char **argv, void (*prepare)(void))
+{
+	sighandler_t on_child = signal(SIGCHLD, SIG_DFL), on_interrupt;
+	int status = 0;
+	pid_t pid;
+
+	(void)fflush(stdout);
+	pid = fork();
+	if (!pid) {
+		if (prepare)
+			prepare();
+		dispatch_exec(argv);
+	}
+	on_interrupt = signal(SIGINT, SIG_IGN);
+	if (pid < 0 || TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) < 0) {
+		(void)fprintf(stderr, "  Cannot run %s: %s.\n", argv[1], strerror(errno));
+		status = W_EXITCODE(LVM_FAILED, 0);
+	}
+	(void)signal(SIGINT, on_interrupt);
+	(void)signal(SIGCHLD, on_child);
+	return WIFEXITED(status) ? WEXITSTATUS(status) : LVM_FAILED;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/work.h"
@@ -65,6 +66,9 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 	if (w->is_test)
 		return commit_check_try(held.vg, w->pvs, held.commit_flags, err);
 	r = metadata_view_open(&held.view, held.vg, w->pvs, err);
+	/* Marks use no extents, and writes may be waiting for them. */
+	if (!r && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
+		r = freed_stores_check(held.view.newest->text, err);
 	if (!r)
 		r = commit_check_begin(&held.view, held.commit_flags, err);
 	/* An online change tells by the sequence number whether it has committed. */

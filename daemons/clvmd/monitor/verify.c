@@ -13,7 +13,8 @@
 #include "lib/mirror/extent_map.h"
 
 #define RESTORE "Keep the LV active and allocate nothing in the VG. Restore the earlier metadata " \
-		"(lvm vgcfgrestore) or copy the data; see METADATA MISMATCH in cmirror(7)."
+		"(lvm.plain vgcfgrestore) or copy the data; " \
+		"see METADATA MISMATCH in cmirror(7)."
 #define REVERT	"Undo the change, or deactivate the LV on all nodes and activate it again."
 #define RELABEL	"Replace the device (lvconvert --repair) before you deactivate the LV."
 

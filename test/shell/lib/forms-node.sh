@@ -4,6 +4,15 @@
 # the status, output and resulting state of row N in DIR/N.SIDE.*.
 side=$1 dir=$2 number=0
 [ "$side" = cmirror ] || PATH=/usr/sbin:/usr/bin
+# Every COMMAND runs as "lvm COMMAND". That covers both, because lvm starts cmlvm as the link does.
+if [ "$side" = cmirror ]; then
+	mkdir -p /tmp/through-lvm
+	while read -r name; do
+		printf '#!/bin/sh\nexec lvm %s "$@"\n' "$name" > "/tmp/through-lvm/$name"
+	done < <(find /usr/local/sbin -lname cmlvm -printf '%f\n')
+	chmod +x /tmp/through-lvm/* || exit
+	PATH=/tmp/through-lvm:$PATH
+fi
 export A=/dev/ubda B=/dev/ubdb C=/dev/ubdc D=/dev/ubdd E=/dev/ubde LOCPATH=/host/locale
 
 # Without copies of the log, both sides have the same free extents.

@@ -15,7 +15,7 @@ stock_state() {
 	on "$(first_node)" lvs -a --noheadings -o lv_name,lv_size,devices,mirror_log "${1%/*}"
 }
 
-# stock_harmless VG/LV COMMAND...: whatever `lvm COMMAND` says, nothing is changed. What it said is
+# stock_harmless VG/LV COMMAND...: whatever plain LVM says, nothing is changed. What it said is
 # $stock_said, with its exit status as the last line.
 stock_harmless() {
 	local lv=$1 before

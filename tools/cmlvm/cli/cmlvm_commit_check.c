@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "lib/daemon/alarm.h"
+#include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
 #define DEVICE_OPTIONS		"config commandprofile devices devicesfile nohints"
@@ -70,7 +72,8 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 		if (!strcmp(argv[0], commands[i].name))
 			defs = commands[i].defs;
 	is_forked = alarm_find_in_vg(ALARM_METADATA_FORKED, NULL, &alarm);
-	if (!defs && !is_forked)
+	relay->reuses_extents = lvm_plain_reuses_extents(argv[0]);
+	if (!defs && !is_forked && !relay->reuses_extents)
 		return false;
 	for (; argv[argc]; argc++)	/* --updatemetadata */
 		relay->commits_under_shared_lock |= is_vgck && !strncmp(argv[argc], "--u", 3);
@@ -81,17 +84,39 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	is_test = defs && opts_has(&opts, "test");
 	relay->may_commit = !opts_has_any(&opts, NO_COMMIT_OPTIONS) || *unknown ||
 			    opts_has_any(&opts, COMMIT_OPTIONS);
+	relay->may_commit &= (defs || is_forked) && !relay->is_plain;
 	relay->check_arg = check_arg_build(&opts);
 	opts_free(&opts);
 	free(copy);
-	return !is_test && (relay->may_commit || is_forked);
+	return !is_test && (relay->may_commit || relay->reuses_extents || is_forked);
 }
 
-bool commit_check_arm(char *const *argv)
+static bool arm(char *const *argv, struct lock_relay relay)
 {
-	struct lock_relay relay = { .check_arg = NULL };
 	bool is_ready = !relay_plan(argv, &relay) || lock_proxy_start(relay);
 
 	free(relay.check_arg);
 	return is_ready;
+}
+
+bool commit_check_arm(char *const *argv)
+{
+	return arm(argv, (struct lock_relay){ .is_plain = false });
+}
+
+bool commit_check_arm_plain(char *const *argv)
+{
+	return arm(argv, (struct lock_relay){ .is_plain = true });
+}
+
+bool commit_check_extents(const char *vg, const struct opts *opts)
+{
+	char *arg = check_arg_build(opts);
+	struct cm_errmsg err;
+	int r = lock_relay_check_extents(vg, arg, &err);
+
+	if (r)
+		(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
+	free(arg);
+	return !r;
 }

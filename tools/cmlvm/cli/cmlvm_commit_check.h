@@ -7,8 +7,15 @@
 #include "tools/common/cmlvm_lock_proxy.h"
 #include "tools/common/cmlvm_worker.h"
 
-/* Calls lock_proxy_start() if the command @argv could commit with a PV missing, or use a fork. */
+/*
+ * Calls lock_proxy_start() if the command @argv could commit with a PV missing, use a fork, or
+ * reuse the extents of a removed snapshot.
+ */
 bool commit_check_arm(char *const *argv);
+/* Only for the last of these. */
+bool commit_check_arm_plain(char *const *argv);
+/* For a caller that holds the VG lock: may it use free extents? If not, this prints why. */
+bool commit_check_extents(const char *vg, const struct opts *opts);
 
 /*
  * The check itself, for a caller that holds the VG lock. Returns false after a message. Call

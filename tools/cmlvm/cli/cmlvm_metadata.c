@@ -164,6 +164,8 @@ static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
+	if (!commit_check_extents(vg, opts))
+		return STOCK_FAILED;
 	code = metadata_read(vg, opts, &locked->text);
 	if (code != STOCK_OK || !strstr(locked->text, "\"MISSING\""))
 		return code;

@@ -61,7 +61,7 @@ static const struct option_rule rules[] = {
 	{ CHANGE, "nolocking lockopt", deactivates, OPTION_SATISFIED, "no new LV lock is needed" },
 	{ CHANGE, "nolocking lockopt", ALWAYS, OPTION_WARNED,
 	  "they are always activated and changed under the locks of lvmlockd" },
-	/* The "lvm vgchange --monitor y" that follows these during boot does not reach clvmd. */
+	/* lvm2-monitor.service, which follows these during boot, does not reach clvmd. */
 	{ ANY, "ignoremonitoring sysinit", ALWAYS, OPTION_SATISFIED, "dmeventd is never used" },
 	{ CHANGE, "readonly", is_boot_activation, OPTION_SATISFIED, "it writes no metadata" },
 	{ CHANGE, "readonly", keeps_metadata, OPTION_WARNED,

@@ -13,6 +13,7 @@
 #include "tools/cmlvm/cli/cmlvm_command_log.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/cli/cmlvm_streams.h"
 #include "tools/common/cmlvm_ask.h"
 
 #define PROBE_TIMEOUT_S 30
@@ -159,12 +160,14 @@ void output_end(int code)
 		return;
 	output.owner = 0;
 	if (!output.log) {
+		streams_begin_report();
 		(void)puts(EMPTY_JSON);
 		return;
 	}
 	(void)fflush(NULL);
 	capture_close(STDERR_FILENO, &output.err);
 	capture_close(STDOUT_FILENO, &output.out);
+	streams_begin_report();
 	command_log_close(output.log, code);
 	output.log = NULL;
 }

@@ -12,13 +12,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
+#include "tools/cmlvm/cli/cmlvm_streams.h"
 #include "tools/cmlvm/cli/cmlvm_test_locks.h"
-
-#ifndef LVM_PATH
-#error "LVM_PATH (absolute path of the stock lvm) comes from configure"
-#endif
 
 #define WORDS_MAX 64 /* of liblvm2cmd, which drops the rest */
 
@@ -159,6 +157,25 @@ static bool would_refuse_test(char *const *argv)
 	return pid > 0 && waitpid(pid, &status, 0) == pid && !status;
 }
 
+static void become_lvm(char *const *argv)
+{
+	const char *path = lvm_plain_path();
+
+	streams_pass_on();
+	execv(path, argv);
+	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", path,
+		strerror(errno));
+}
+
+int stock_exec_plain(char **argv)
+{
+	if (!commit_check_arm_plain(argv + 1))
+		return STOCK_FAILED;
+	argv[0] = (char *)LVM_NAME;
+	become_lvm(argv);
+	return 127;
+}
+
 int stock_exec(char *const *argv)
 {
 	struct args test = ARGS_EMPTY;
@@ -182,9 +199,7 @@ int stock_exec(char *const *argv)
 	dm_hold_control_dev(0);
 	dm_lib_release();
 	fflush(NULL);
-	execv(LVM_PATH, argv);
-	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", LVM_PATH,
-		strerror(errno));
+	become_lvm(argv);
 	args_free(&test);
 	return 127;
 }

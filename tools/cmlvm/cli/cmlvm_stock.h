@@ -2,7 +2,7 @@
 /*
  * cmlvm_stock.h - the stock lvm: become it, or run one of its commands in this process.
  *
- * Becoming it (execv of the path found at configure time) is how everything that does not concern a
+ * Becoming it (execv of lvm_plain_path()) is how everything that does not concern a
  * clustered mirror is served: arguments, output, exit status and signals are stock's own because it
  * *is* stock. Running a command in this process (liblvm2cmd) is for the steps of our own commands:
  * its messages are kept back, so that the user sees one line of ours when all is well and stock's
@@ -33,6 +33,8 @@
  * line on stderr.
  */
 int stock_exec(char *const *argv);
+/* The same for `lvm.plain COMMAND`, which only waits for removed snapshots still in use. */
+int stock_exec_plain(char **argv);
 
 /*
  * Run a stock command as somebody types it, and wait for it: its words are as many as they are, it

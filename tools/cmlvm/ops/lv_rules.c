@@ -136,7 +136,7 @@ static const struct lv_rule {
 	  "-an {lv} first." },
 	{ DO_VGCHANGE, { LV_IN_USE }, IN_USE("change the VG UUID or lock type of", "") },
 	{ DO_VGIMPORTCLONE, { LV_IN_USE },
-	  IN_USE("import a PV of", "; if the device is a clone, run lvm vgimportclone") },
+	  IN_USE("import a PV of", "; if the device is a clone, run lvm.plain vgimportclone") },
 	/* vgreduce has clvmd repair a live mirror first. */
 	{ DO_VGREDUCE, { LV_MIRROR, NOT(LV_LIVE), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
 	{ DO_VGREDUCE, { NOT(LV_MIRROR), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },

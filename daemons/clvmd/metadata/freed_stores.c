@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/metadata/freed_stores.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/cluster/group_list.h"
+#include "lib/daemon/csnapd_ctl.h"
+#include "lib/lvm/lvm_cmd.h"
+
+struct search {
+	char *text;
+	const struct work *command;	/* for reading @text, which most searches do not need */
+	struct cm_errmsg *err;
+};
+
+static int text_read(struct search *search)
+{
+	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)search->command->words;
+	int r = record_dir_create(search->err);
+
+	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && rest && *rest; i++)
+		option[i] = strsep(&rest, "\f");
+	return r ? r : lvm_cmd_vg_scan(RECORD_DIR, search->command->vg, option, WORK_TEXT_WAIT_S,
+				       &search->text, NULL, search->err);
+}
+
+static bool has_id(const char *text, const char *uuid)
+{
+	char line[MIR_UUID_BYTES + 8];
+
+	(void)snprintf(line, sizeof(line), "id = \"%s\"", uuid);
+	return strstr(text, line);
+}
+
+static int member_check(void *ctx, const char *group, unsigned int nodeid)
+{
+	char dm_uuid[CVW_DM_UUID_BYTES], vg_uuid[MIR_UUID_BYTES], lv_uuid[MIR_UUID_BYTES];
+	struct search *search = ctx;
+	int r;
+
+	if (strncmp(group, CSNAPD_GROUP_PREFIX, strlen(CSNAPD_GROUP_PREFIX)) != 0)
+		return 0;
+	(void)snprintf(dm_uuid, sizeof(dm_uuid), "LVM-%s", group + strlen(CSNAPD_GROUP_PREFIX));
+	if (!cvw_dm_uuid_is_valid(dm_uuid))
+		return 0;
+	r = search->command && !search->text ? text_read(search) : 0;
+	if (r)
+		return r;
+	record_vg_uuid(dm_uuid, vg_uuid);
+	record_lv_uuid(dm_uuid, lv_uuid);
+	if (!has_id(search->text, vg_uuid) || has_id(search->text, lv_uuid))
+		return 0;
+	cm_err_set(search->err, "node %u still writes to a snapshot that plain LVM has removed: "
+		   "retry when clvmd there has stopped it, or deactivate its origin", nodeid);
+	return -EBUSY;
+}
+
+int freed_stores_check(const char *text, struct cm_errmsg *err)
+{
+	return group_list(member_check, &(struct search){ .text = (char *)text, .err = err }, err);
+}
+
+static int command_check(struct work *w, struct cm_errmsg *err)
+{
+	struct search search = { .command = w, .err = err };
+	int r = group_list(member_check, &search, err);
+
+	free(search.text);
+	return r == -ENOENT ? 0 : r;	/* the command will not find the VG either */
+}
+
+const struct work_ops work_freed_stores_ops = { .verb = "freed-stores", .prepare = command_check };
