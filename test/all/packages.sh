@@ -25,7 +25,7 @@ else
 fi
 all_one 'the source package has every file' source_is_whole
 all_one 'lintian has no error and no warning' lint
-for name in contents diversions dkms by-hand tests; do
+for name in contents diversions boot dkms by-hand tests; do
 	all_one "installed: $name" "$top/test/packages/in-root" "$debs" $name
 done
 all_finish

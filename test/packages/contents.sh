@@ -27,5 +27,6 @@ for unit in $(dpkg -L cmirror cmirror-dbus | grep -E '/systemd/system/.*\.(servi
 done
 
 ok 'both are purged' dpkg -P cmirror-dbus cmirror
-is 'nothing is left' "$(find /etc /usr/{lib,sbin,share} /var/lib/systemd -iname '*cmirror*')" ''
+is 'nothing is left' \
+	"$(find /etc /usr/{lib,sbin,share} /var/lib/systemd | grep -iE '\bcmirror')" ''
 tap_done

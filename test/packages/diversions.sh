@@ -9,23 +9,21 @@ commands='lvchange lvconvert lvcreate lvextend lvreduce lvremove lvrename lvresi
 links() {
 	for c in $commands; do readlink "/sbin/$c" || echo "no $c"; done | sort | uniq -c | xargs
 }
-are_ours() { is "$1: the commands are ours" "$(links)" '20 cmlvm'; }
+stock_sum=$(cksum < /sbin/lvm)
+lvm_is_ours() {
+	ok "$1: lvm is ours" cmp /sbin/lvm "${2:-/sbin/lvm.cmirror}"
+	like "$1: lvs finds plain LVM" "$(help_of lvs)" 'lvs - Display'
+}
+are_ours() {
+	is "$1: the commands are ours" "$(links)" '23 cmlvm'
+	lvm_is_ours "$1"
+}
 are_stock() {
-	is "$1: the commands are lvm2's" "$(links)" '20 lvm'
+	is "$1: the commands are lvm2's" "$(links)" '23 lvm'
+	is "$1: and so is lvm" "$(cksum < /sbin/lvm)" "$stock_sum"
 	is "$1: no diversion is left" "$(dpkg-divert --list cmirror; ls -d /usr/lib/cmirror*)" ''
 	is "$1: lvm2 misses nothing" "$(dpkg --verify lvm2 | grep sbin/)" ''
 } 2> /dev/null
-
-# lvm2_deb FOLDER: lvm2 as it is installed, as a package that has its commands in FOLDER.
-lvm2_deb() {
-	local dir=/tmp/lvm2-${1//\//-}
-	mkdir -p "$dir/DEBIAN" "$dir$1"
-	dpkg -L lvm2 | sed -n 's,^/,,p' | grep -vxE '\.|s?bin|lib' | grep -v '^\(usr/\)\?sbin/' |
-		tar -C / --no-recursion --ignore-failed-read -T - -c 2> /dev/null | tar -C "$dir" -x
-	dpkg -L lvm2 | grep 'sbin/' | xargs cp -P -t "$dir$1"
-	dpkg -s lvm2 | sed '/^Status:/d; /^Conffiles:/d; /^ \//d' > "$dir/DEBIAN/control"
-	dpkg-deb -Znone -b "$dir" "$dir.deb" > /dev/null && echo "$dir.deb"
-}
 
 # broken NAME COMMAND...: cmirror, changed by COMMAND in its unpacked folder.
 broken() {
@@ -49,15 +47,24 @@ are_stock 'after it'
 ok 'installed' dpkg -i "$(deb cmirror)"
 are_ours installed
 is 'ours finds the stock command, and ends' "$(help_of /sbin/lvcreate)" "$stock_help"
-is 'lvm lvcreate is the stock command' "$(help_of lvm lvcreate)" "$stock_help"
+is 'so does lvm' "$(help_of lvm lvcreate)" "$stock_help"
+is 'and lvm.plain' "$(help_of lvm.plain lvcreate)" "$stock_help"
+like 'and the shell' "$(lvm <<< 'lvcreate --help' 2>&1)" "$stock_help"
+ok 'configured again' dpkg-reconfigure cmirror
+cp /sbin/lvm.cmirror /tmp
+mv "$(find /usr/lib/cmirror-diverted -name lvm)" /sbin/lvm
+ok 'and after a removal that was interrupted' \
+	env DPKG_MAINTSCRIPT_PACKAGE=cmirror /var/lib/dpkg/info/cmirror.postinst configure
+are_ours 'after both'
 ok 'upgraded' dpkg -i "$(deb cmirror)"
 ok 'an upgrade that cannot be unpacked' fails dpkg -i "$clash"
 is 'leaves it installed' "$(state cmirror)" installed
 are_ours 'after both'
 ok 'replaced by a version without the added commands' \
-	dpkg -i "$(broken older sed -i "s/^added_commands=.*/added_commands=''/" \
+	dpkg -i "$(broken older sed -i "/^\tlvm_install /d; s/^folders=/added_commands=\n&/" \
 		DEBIAN/{preinst,postinst,prerm,postrm})"
-is "which are lvm2's again" "$(links)" '11 cmlvm 9 lvm'
+is "which are lvm2's again" "$(links)" '11 cmlvm 12 lvm'
+is 'like lvm' "$(cksum < /sbin/lvm)" "$stock_sum"
 ok 'upgraded from that version' dpkg -i "$(deb cmirror)"
 ok 'lvm2 is upgraded' dpkg -i "$lvm2_sbin"
 are_ours 'after it'
@@ -70,7 +77,7 @@ are_ours 'after it'
 ok 'purged' dpkg -P cmirror
 are_stock purged
 is 'nothing of it is left' \
-	"$(find /etc /usr/lib /usr/sbin /var/lib/systemd -name '*cmirror*' -o -name 'clvmd*')" ''
+	"$(find /etc /usr/lib /usr/sbin /var/lib/systemd | grep -E '\b(cmirror|clvmd)')" ''
 
 ok 'installed beside that lvm2' dpkg -i "$(deb cmirror)"
 are_ours installed
@@ -84,4 +91,12 @@ ok 'configured' dpkg --configure cmirror
 are_ours 'after it'
 ok 'purged' dpkg -P cmirror
 are_stock purged
+
+for round in first second; do
+	ok "the $round make install" /mnt/src/scripts/divert-lvm add /tmp/lvm.cmirror
+done
+ok 'lvm2 is upgraded' dpkg -i "$lvm2_usr"
+lvm_is_ours 'from source' /tmp/lvm.cmirror
+ok 'make uninstall' /mnt/src/scripts/divert-lvm remove
+are_stock 'after it'
 tap_done

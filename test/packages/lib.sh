@@ -8,3 +8,14 @@ set -u
 deb() { echo /mnt/debs/"$1"_*.deb; }
 state() { dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null; }
 fails() { ! "$@"; }
+
+# lvm2_deb FOLDER: lvm2 as it is installed, as a package that has its commands in FOLDER.
+lvm2_deb() {
+	local dir=/tmp/lvm2-${1//\//-}
+	mkdir -p "$dir/DEBIAN" "$dir$1"
+	dpkg -L lvm2 | sed -n 's,^/,,p' | grep -vxE '\.|s?bin|lib' | grep -v '^\(usr/\)\?sbin/' |
+		tar -C / --no-recursion --ignore-failed-read -T - -c 2> /dev/null | tar -C "$dir" -x
+	dpkg -L lvm2 | grep 'sbin/' | xargs cp -P -t "$dir$1"
+	dpkg -s lvm2 | sed '/^Status:/d; /^Conffiles:/d; /^ \//d' > "$dir/DEBIAN/control"
+	dpkg-deb -Znone -b "$dir" "$dir.deb" > /dev/null && echo "$dir.deb"
+}

@@ -14,6 +14,8 @@ install_installed() {
 	mkdir -p "$ours" "$stock" "$work/dest/etc/cmirror"
 	: > "$work/dest/etc/cmirror/cmirror.conf"
 	cp /usr/sbin/{cmlvm,cmirrorctl,cmirror-logdump,cmirrord,clvmd,csnapd} "$ours/"
+	cp -P /usr/sbin/{lvm,lvm.cmirror,lvm.plain} "$ours/"
+	find /usr/lib/cmirror-diverted -name lvm -exec cp -t "$stock" {} +
 	for path in /usr/sbin/{lv,vg}*; do
 		[ "$(readlink "$path")" = cmlvm ] || continue
 		cp -P "$path" "$ours/"
