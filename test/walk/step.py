@@ -37,6 +37,8 @@ class Step:
         self.walk, self.row, self.volume, self.random = walk, row, volume, random
         self.number = walk.tally.steps
         self.node = self.pick(*walk.cluster.nodes)
+        if volume and volume.family[0].is_exclusive and random.random() < 0.8:
+            self.node = min(volume.writers, default=self.node)  # other nodes must refuse
         self.held = []
         self.text = ''
         self.hold(volume.family if volume else [])
