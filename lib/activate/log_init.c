@@ -10,11 +10,14 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/bits.h"
 #include "lib/activate/activate.h"
 #include "lib/format/disk.h"
+#include "lib/format/legs_rules.h"
+#include "lib/mirror/mir_legs.h"
 
 #define ZERO_BYTES	(1u << 20)
 #define SECTOR_BYTES	512u
@@ -215,6 +218,75 @@ int log_look_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t regi
 	return r;
 }
 
+static bool page_read(int fd, uint64_t off, uint8_t *page)
+{
+	return pread(fd, page, DISK_PAGE_BYTES, (off_t)off) == DISK_PAGE_BYTES;
+}
+
+/* The epoch of a log that all nodes have left without exporting it; otherwise 0. */
+static uint64_t idle_epoch(int fd, const struct disk_geom *geom, const char *uuid, uint8_t *page)
+{
+	struct disk_classic classic;
+	struct disk_sb sb[2], *newest;
+
+	if (!page_read(fd, 0, page))
+		return 0;
+	disk_classic_decode(page, uuid, &classic);
+	if (classic.kind != DISK_CLASSIC_POISONED)
+		return 0;
+	for (uint32_t i = 0; i < 2; i++)
+		if (!page_read(fd, geom->sb_off[i], page) || disk_sb_decode(page, &sb[i]) ||
+		    disk_sb_match(&sb[i], geom, uuid) || sb[i].epoch != classic.epoch)
+			return 0;
+	newest = &sb[sb[1].seq > sb[0].seq];
+	for (uint32_t i = 0; i < DISK_SLOTS_MAX; i++)
+		if (newest->slot[i].state == DISK_SLOT_RUNNING)
+			return 0;
+	return newest->state == DISK_SB_ACTIVE ? classic.epoch : 0;
+}
+
+static int geom_of(const struct mir *mir, struct disk_geom *geom, struct cm_errmsg *err)
+{
+	return disk_geom_init(geom, mir->log.len_sect * SECTOR_BYTES, mir_region_count(mir),
+			      mir->region_size_sect, DISK_SLOTS_MAX, err);
+}
+
+static bool unexported_read(const struct mir *mir, uint32_t index, struct bits *oos)
+{
+	struct disk_page_id id = { .uuid_hash = disk_uuid_hash(mir->log_uuid),
+				   .area = DISK_AREA_OOS };
+	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	struct cm_errmsg ignored;
+	struct disk_geom geom;
+	int fd = geom_of(mir, &geom, &ignored) ? -1 : copy_open(mir, index, &ignored);
+
+	if (fd < 0)
+		return false;
+	id.epoch = idle_epoch(fd, &geom, mir->log_uuid, page);
+	for (; id.epoch && id.page_nr < geom.map_pages; id.page_nr++) {
+		if (!page_read(fd, disk_oos_off(&geom, id.page_nr), page) ||
+		    disk_page_check(&geom, &id, page))
+			break;
+		(void)disk_page_or(&geom, id.page_nr, page, oos);
+	}
+	(void)close(fd);
+	return id.page_nr == geom.map_pages;
+}
+
+bool log_look_unexported(const struct mir *mir, uint32_t copies, struct bits *oos)
+{
+	if (!copies || bits_alloc(oos, mir_region_count(mir)))
+		return false;
+	bits_fill(oos, false);
+	for (uint32_t i = 0; i < mir->log_count; i++) {
+		if ((copies & leg_bit(i)) && !unexported_read(mir, i, oos)) {
+			bits_free(oos);
+			return false;
+		}
+	}
+	return true;
+}
+
 static int copy_look(const struct mir *mir, uint32_t index, struct bits *oos, struct cm_errmsg *err)
 {
 	int r, fd = copy_open(mir, index, err);
@@ -320,7 +392,75 @@ int log_check_room(const struct mir *mir, struct cm_errmsg *err)
 
 /* ---- a log that was never used ---- */
 
-int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
+static int record_write(const struct mir *mir, uint32_t index, const struct leg_record *record,
+			struct cm_errmsg *err)
+{
+	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	struct disk_geom geom;
+	int r = geom_of(mir, &geom, err), fd = r ? r : copy_open(mir, index, err);
+
+	if (fd < 0)
+		return fd;
+	leg_record_encode(record, mir->log_uuid, page);
+	for (uint32_t place = 0; !r && place < 2; place++)
+		r = write_all(fd, page, sizeof(page), leg_record_off(&geom, place));
+	if (!r && fsync(fd))
+		r = -errno;
+	if (r)
+		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
+	(void)close(fd);
+	return r;
+}
+
+static struct leg_record first_record(const struct leg_set *set, bool is_in_sync, uint32_t absent,
+				      uint32_t offline)
+{
+	struct wire_leg_change change = { .op = WIRE_LEG_FAIL, .legs = (uint16_t)absent,
+					  .time_s = (uint64_t)time(NULL) };
+	struct leg_record record = { .count = set->count };
+	struct leg_states *states = &record.states;
+
+	memcpy(record.id, set->id, sizeof(record.id));
+	states->gen = change.time_s;	/* as legs_first_generation() */
+	states->live = leg_set_all(set);
+	states->current = is_in_sync ? states->live : (states->live & ~set->images) | leg_bit(0);
+	(void)legs_apply(set, states, &change);
+	change.op = WIRE_LEG_OFFLINE;
+	change.legs = (uint16_t)(offline & absent);
+	(void)legs_apply(set, states, &change);
+	states->committed = states->live;
+	legs_recorded(states);
+	return record;
+}
+
+/* An absent copy keeps its old contents. The record keeps those from being read. */
+static int copies_init(const struct act *act, bool is_in_sync, uint32_t offline,
+		       struct cm_errmsg *err)
+{
+	const struct mir *mir = act->mir;
+	struct leg_record record;
+	struct mir_legs legs;
+	uint32_t absent;
+	int r = 0;
+
+	if (!act->allows_missing)
+		return log_tell_all(mir, LOG_COPIES_ALL, is_in_sync, LOG_ERASE_ALL, err);
+	mir_legs_get(mir, &legs);
+	absent = mir_legs_missing(mir, &legs);
+	if (!(legs.set.logs & ~absent & leg_bit(0)))
+		return mir_check_complete(mir, err);
+	record = first_record(&legs.set, is_in_sync, absent, offline);
+	for_each_leg(nr, legs.set.logs & ~absent) {
+		if (!r)
+			r = log_tell_all(mir, leg_bit(legs.copy[nr]), is_in_sync, LOG_ERASE_ALL,
+					 err);
+		if (!r)
+			r = record_write(mir, legs.copy[nr], &record, err);
+	}
+	return r;
+}
+
+int log_init(const struct mir *mir, bool is_in_sync, uint32_t offline, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
 	struct act act;
@@ -341,10 +481,11 @@ int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err)
 	if (r)
 		return r;
 	act_init(&act, mir);
+	act.allows_missing = mir->log_count > 1 && mir_check_complete(mir, err);
 	r = act_log_up(&act, err);
 	if (!r) {
 		act_settle(&act);
-		r = log_tell_all(mir, LOG_COPIES_ALL, is_in_sync, LOG_ERASE_ALL, err);
+		r = copies_init(&act, is_in_sync, offline, err);
 	}
 	u = act_undo(&act, r ? &undo_err : err);
 	return r ? r : u;

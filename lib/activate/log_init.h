@@ -17,7 +17,8 @@
  * Activate the hidden log LV alone, zero the whole device, write a classic log (the kernel's `disk`
  * format) whose regions are all in sync (@is_in_sync: a --nosync creation, said once here and
  * nowhere else, L14) or all out of sync, flush, deactivate. The caller holds the LV's operation
- * lock.
+ * lock. With a mirrored log, legs on missing PVs start as failed, or as offline if they are in the
+ * mask @offline. The first leg must be present.
  *
  * Returns 0 (a core log has nothing to write: 0), or with @err:
  *   -EPERM     not tagged MIR_TAG_NEW: its bits may be somebody's truth
@@ -26,7 +27,8 @@
  *   -ENODEV, -ESTALE, -EIO  the devices
  * On an error the log LV is inactive again.
  */
-int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err) CM_MUST_CHECK;
+int log_init(const struct mir *mir, bool is_in_sync, uint32_t offline,
+	     struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Below, @copies is a mask of mir->log_copy. Their devices must exist. */
 #define LOG_COPIES_ALL UINT32_MAX
@@ -39,6 +41,11 @@ int log_init(const struct mir *mir, bool is_in_sync, struct cm_errmsg *err) CM_M
  */
 int log_look(const struct mir *mir, uint32_t copies, struct bits *oos,
 	     struct cm_errmsg *err) CM_MUST_CHECK;
+/*
+ * The same from cmirrord's own bitmap, for a log that a stale leg has kept from being exported.
+ * Returns false, without *oos, unless all nodes have left it cleanly and every page is valid.
+ */
+bool log_look_unexported(const struct mir *mir, uint32_t copies, struct bits *oos);
 
 enum log_erase {
 	LOG_ERASE_NOTHING,

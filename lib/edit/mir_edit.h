@@ -149,4 +149,12 @@ int mir_edit_log_copies(const char *text, const char *vg_name, const char *lv_na
 int mir_edit_regions(const char *text, const char *vg_name, const char *lv_name,
 		     uint32_t region_sect, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Records that the mirror should have @legs legs (redundancy.h). Errors as above. */
+int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
+			 char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Makes a leg without a missing PV the first one. The mirror must hold no data yet. */
+int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,
+			   struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

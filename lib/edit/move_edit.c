@@ -12,38 +12,6 @@
 #define REGION_SECT	4096U		/* LVM's default */
 #define REGIONS_WANTED	(1U << 20)	/* at most */
 
-static void tag_drop(struct dm_config_node *lv, const char *tag)
-{
-	struct dm_config_node *tags = mir_edit_child(lv, "tags", true);
-
-	for (struct dm_config_value **at = tags ? &tags->v : NULL; at && *at; at = &(*at)->next) {
-		if ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, tag) != 0)
-			continue;
-		if (tags->v->next)
-			*at = (*at)->next;
-		else
-			mir_edit_value_drop(lv, "tags");
-		return;
-	}
-}
-
-static int tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *tag)
-{
-	struct dm_config_node *tags = mir_edit_parse(e, "tags=[\"tag\"]");
-	const struct dm_config_node *old = mir_edit_child(lv, "tags", true);
-
-	if (!tags)
-		return -ENOMEM;
-	tags->v->v.str = tag;
-	if (mir_src_list(lv, "tags"))
-		tags->v->next = old->v;
-	mir_edit_value_drop(lv, "tags");
-	tags->parent = lv;
-	tags->sib = lv->child;
-	lv->child = tags;
-	return 0;
-}
-
 /* ---- start ---- */
 
 static int start(struct mir_edit *e, const void *tag)
@@ -58,11 +26,11 @@ static int start(struct mir_edit *e, const void *tag)
 		return -ENOENT;
 	}
 	lv->key = mir_src_join(&e->src, e->mir->lv_name, MOVE_SUFFIX);
-	tag_drop(lv, MIR_TAG_NEW);
+	mir_edit_tag_drop(lv, MIR_TAG_NEW);
 	mir_edit_value_drop(lv, "lock_args");
 	if (!lv->key || mir_edit_filter(e, lv, kept, true))
 		return -ENOMEM;
-	return tag_add(e, mir_edit_child(e->lvs, e->mir->lv_name, false), tag);
+	return mir_edit_tag_add(e, mir_edit_child(e->lvs, e->mir->lv_name, false), tag);
 }
 
 static uint32_t region_size(uint64_t len_sect)
@@ -185,7 +153,7 @@ static int finish(struct mir_edit *e, const void *unused)
 		cm_err_set(e->src.err, "%s/%s is not being moved", mir->vg_name, mir->lv_name);
 		return -EALREADY;
 	}
-	tag_drop(lv, mir->move->tag);
+	mir_edit_tag_drop(lv, mir->move->tag);
 	if (mir->move->destination_lv)
 		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->move->destination_lv, false));
 	if (mir_real_leg_count(mir) == 1) {

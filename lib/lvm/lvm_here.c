@@ -123,6 +123,31 @@ static int input_replace(const char *const *word, size_t count)
 	return r ? r : saved;
 }
 
+/* lvcreate rejects --lockopt for a mirror, but a handle keeps that of an earlier command. */
+static void lock_options_move(void *handle, const char *const *word, size_t count, char *line)
+{
+	const char *primer[4] = { "vgs", "--devices=/dev/null", "--quiet" }, *bad;
+	bool is_mirror = false;
+	char *text, *option;
+
+	for (size_t i = 1; i < count; i++) {
+		is_mirror |= !strcmp(word[i], "--type=mirror");
+		if (!strncmp(word[i], "--config=", 9))
+			primer[2] = word[i];
+		if (!strncmp(word[i], "--lockopt=", 10))
+			primer[3] = word[i];
+	}
+	option = strstr(line, "'--lockopt=");
+	if (strcmp(word[0], "lvcreate") != 0 || !is_mirror || !option || !primer[3])
+		return;
+	text = quote(primer, CM_ARRAY_COUNT(primer), &bad);
+	if (!text)
+		return;
+	(void)lvm2_run(handle, text);
+	memset(option, ' ', strlen(primer[3]) + 2);
+	free(text);
+}
+
 int lvm_here_exec(const char *const *word, size_t count, lvm_message_fn *message,
 		  struct cm_errmsg *err)
 {
@@ -148,6 +173,10 @@ int lvm_here_exec(const char *const *word, size_t count, lvm_message_fn *message
 	here.message = message;
 	lvm2_log_fn(on_log);
 	handle = lvm2_init();
+	here.message = NULL;
+	if (handle)
+		lock_options_move(handle, word, count, all);
+	here.message = message;
 	code = handle ? lvm2_run(handle, all) : LVM2_PROCESSING_FAILED;
 	if (handle)
 		lvm2_exit(handle);

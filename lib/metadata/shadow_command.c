@@ -9,9 +9,15 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "lib/metadata/shadow_vg.h"
+
 #define WORDS_MAX 63U	/* liblvm2cmd drops the rest */
-/* Without quotes, because the caller's settings may use either kind. */
-#define SETTINGS "global/activation=0 backup/backup=0 backup/archive=0 devices/pv_min_size=512 " \
+/*
+ * Without quotes, because the caller's settings may use either kind. A command that waits for the
+ * caller's VG lock may hold LVM's lock files, so the shadow has its own.
+ */
+#define SETTINGS "global/locking_dir=/run/lvm/cmirror-shadow " \
+	"backup/backup=0 backup/archive=0 devices/pv_min_size=512 " \
 	"devices/issue_discards=0 devices/obtain_device_list_from_udev=0 " \
 	"devices/external_device_info_source=none metadata/check_pv_device_sizes=0"
 
@@ -90,9 +96,12 @@ static void argument_write(const struct shadow_command *command, const char *wor
 static void words_write(const struct shadow_command *command, FILE *out)
 {
 	const char *config = shadow_command_option(command, "--config=");
+	/* LVM insists on it for a new mirror, but activates nothing if that has a core log. */
+	bool needs_driver = !strcmp(command->word[0], "lvcreate") &&
+			    shadow_command_option(command, "--type=mirror");
 
-	(void)fprintf(out, "%s%c--config=%s\n" SETTINGS "%c", command->word[0], '\0',
-		      config ? config : "", '\0');
+	(void)fprintf(out, "%s%c--config=%s\n" SETTINGS " global/activation=%d%c", command->word[0],
+		      '\0', config ? config : "", needs_driver, '\0');
 	(void)fprintf(out, "--lockopt=skiplv,skipvg,skipgl%c--devices=", '\0');
 	for (uint32_t i = 0; i < command->shadow->count; i++)
 		(void)fprintf(out, "%s%c", command->shadow->pv[i].path,
@@ -104,6 +113,7 @@ static void words_write(const struct shadow_command *command, FILE *out)
 			(void)fprintf(out, "--file=%s%c", command->file, '\0');
 		else if (!begins(word, "--config=") && !begins(word, "--lockopt=") &&
 			 !begins(word, "--devices") && !begins(word, "--autobackup=") &&
+			 !begins(word, SHADOW_ABSENT_LEGS) &&
 			 !(command->drops_test && !strcmp(word, "--test")))
 			argument_write(command, word, out);
 	}

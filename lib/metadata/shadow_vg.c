@@ -152,9 +152,7 @@ static void allocation_restrict(const struct run *run)
 /* Adds one absent PV at a time, so that as many legs as possible are present. */
 static bool allocation_widen(const struct shadow_command *command)
 {
-	if (!may_extend(command->word[0]) &&
-	    (strcmp(command->word[0], "lvcreate") != 0 ||
-	     !shadow_command_option(command, "--type=mirror")))
+	if (!may_extend(command->word[0]) && !shadow_command_option(command, SHADOW_ABSENT_LEGS))
 		return false;
 	for (uint32_t i = 0; i < shadow.pvs.count; i++) {
 		if (shadow.pvs.pv[i].is_allocatable || !shadow.real->pv[i].is_allocatable)

@@ -14,6 +14,12 @@
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/vgtext.h"
 
+/*
+ * A further option of lvcreate: all legs but one may be on missing PVs. A new mirror must be
+ * inactive and have a core log, because the shadow has no extents to write a log to.
+ */
+#define SHADOW_ABSENT_LEGS "--absent-legs"
+
 /* Would LVM refuse @command for a VG with these PVs, and can it run on the shadow? */
 bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *command);
 

@@ -19,18 +19,42 @@ void leg_change_of_edit(const struct mir *mir, const struct mir *next, struct le
 			change->dropped_logs |= leg_bit(nr);
 }
 
-void leg_change_of_repair(const struct mir *mir, struct leg_change *change)
+uint32_t leg_subs(const struct mir *mir, uint32_t legs)
+{
+	uint32_t subs = legs & (leg_bit(mir->leg_count) - 1);
+	struct mir_legs all;
+
+	mir_legs_get(mir, &all);
+	for_each_leg(nr, legs & all.set.logs)
+		subs |= 1u << (mir->leg_count + all.copy[nr]);
+	return subs;
+}
+
+uint32_t leg_subs_missing(const struct mir *mir)
+{
+	uint32_t subs = 0;
+
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (!mir_sub_is_complete(mir_sub_at(mir, i)))
+			subs |= 1u << i;
+	return subs;
+}
+
+void leg_change_of_subs(const struct mir *mir, uint32_t subs, struct leg_change *change)
 {
 	struct mir_legs legs;
 
 	mir_legs_get(mir, &legs);
-	change->is_repair = true;
-	for_each_leg(nr, legs.set.images)
-		if (!mir_sub_is_complete(&mir->leg[nr]))
-			change->dropped |= leg_bit(nr);
+	change->dropped |= subs & legs.set.images;
 	for_each_leg(nr, legs.set.logs)
-		if (!mir_sub_is_complete(&mir->log_copy[legs.copy[nr]]))
+		if (subs & 1u << (mir->leg_count + legs.copy[nr]))
 			change->dropped_logs |= leg_bit(nr);
+}
+
+void leg_change_of_repair(const struct mir *mir, struct leg_change *change)
+{
+	change->is_repair = true;
+	leg_change_of_subs(mir, leg_subs_missing(mir), change);
 }
 
 struct check {
@@ -102,7 +126,7 @@ int leg_change_check(const struct mir *mir, const struct leg_view *view,
 	uint32_t leaving = change->dropped | change->dropped_logs;
 	int r;
 
-	if (!leaving && !change->needs_first && !change->needs_all)
+	if (!leaving && !change->needs_first && !change->needs_all && !change->needs_records)
 		return 0;
 	r = records_check(&check);
 	if (r || !states->gen)
@@ -121,7 +145,10 @@ int leg_change_check(const struct mir *mir, const struct leg_view *view,
 	if (change->is_split && (change->dropped & ~states->current))
 		return refuse(&check, change->dropped & ~states->current,
 			      "the new LV would have stale data");
-	if (change->is_repair && (leaving & states->offline))
+	if (change->is_replace && (change->dropped & states->current & ~view->unreadable) &&
+	    (kept & states->returned))
+		return refuse(&check, kept & states->returned, "the old leg is still needed");
+	if (change->is_repair && !change->is_replace && (leaving & states->offline))
 		return refuse(&check, leaving & states->offline, "a repair does not remove it");
 	return legs_are_several(kept) ? remainder_check(&check, change) : 0;
 }

@@ -44,14 +44,22 @@ struct leg_change {
 	uint32_t dropped_logs;	/* legs whose log copy leaves */
 	bool is_split;		/* the dropped legs become an LV */
 	bool is_repair;
+	bool is_replace;	/* may drop an offline leg, but costs no redundancy */
+	bool needs_records;	/* the bitmap is rewritten, and the states stay */
 	bool needs_first;	/* only the first leg is sure to stay */
 	bool needs_all;		/* the bitmap is rewritten or the records are discarded */
 };
 
 /* Fills in the masks from the mirror that an edit produces. */
 void leg_change_of_edit(const struct mir *mir, const struct mir *next, struct leg_change *change);
+/* Likewise from the sub-LVs that leave, as a mask of mir_sub_at(). */
+void leg_change_of_subs(const struct mir *mir, uint32_t subs, struct leg_change *change);
 /* Likewise for LVM's repair, which removes the sub-LVs on missing PVs. */
 void leg_change_of_repair(const struct mir *mir, struct leg_change *change);
+
+/* Masks of mir_sub_at(): the images and log copies of @legs, and the sub-LVs on missing PVs. */
+uint32_t leg_subs(const struct mir *mir, uint32_t legs);
+uint32_t leg_subs_missing(const struct mir *mir);
 
 /* 0, or -EUCLEAN with the reason in @err. */
 int leg_change_check(const struct mir *mir, const struct leg_view *view,

@@ -24,7 +24,7 @@ check_repairs() { # check_repairs DISKS
 	[ "$(repairs)" = "$1" ] || die "$(repairs) repairs of $1 lost disks"
 }
 is_linear() { [ "$(get_lv 1 vg/data segtype)" = linear ]; }
-has_no_log() { [ -z "$(get_lv 1 vg/data mirror_log)" ]; }
+has_new_log() { get_lv 1 vg/data_mlog devices | has /dev/; }
 
 configure 'repair_delay = 5'
 mirror data 40M
@@ -47,7 +47,7 @@ writers_end /dev/vg/data
 check_tables vg/data
 check_repairs 1
 
-# The log: lvm has no disk for another one while one is missing.
+# The log is replaced.
 on 1 vgreduce --removemissing vg
 check_stock
 on 1 lvconvert --type mirror -m1 vg/data
@@ -57,7 +57,7 @@ on 2 lvchange --monitor n vg/data
 disk_dies data_mlog
 journal_says 'is not repaired: .*n2: vg/data is not monitored'
 on 2 vgchange --monitor y vg
-wait_for 120 "the repair" has_no_log
+wait_for 120 "the repair" has_new_log
 writers_end /dev/vg/data
 check_repairs 2
 wait_sync vg/data

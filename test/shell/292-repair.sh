@@ -21,9 +21,7 @@ lose() { # lose PART...: all on one disk
 	check_tables vg/data
 	check_legs vg/data
 	on 1 vgreduce --removemissing vg
-	# The repair leaves it in memory: no LV can be made while the VG lacks a disk.
-	[ -n "$(get_lv 1 vg/data mirror_log)" ] || on 1 lvconvert --mirrorlog disk vg/data
-	check_synced vg/data || die "the new log has cost a copy"
+	[ -n "$(get_lv 1 vg/data mirror_log)" ] || die "the repair has left a core log"
 	check_stock
 	rm -f "$RIG_DIR/writers"
 }
@@ -45,17 +43,18 @@ done
 lose data_mlog $leg
 
 # a disk that can be read, and fails writes: lvm finds it, and the words say what helps
-table=$(part_table data_mimage_1)
+leg=$(get_lv 1 vg/data devices | grep -oE 'data_\w+' | tail -1)
+table=$(part_table "$leg")
 [ "$(wc -l <<< "$table")" = 1 ]
 read -r _ _ _ at <<< "$table"
 on_all modprobe dm-flakey
 writers_start /dev/vg/data 40 2048 100
-part_is "$(rig_live)" data_mimage_1 \
-	"0 $(part_sectors data_mimage_1) flakey $at 0 3600 1 error_writes"
+part_is "$(rig_live)" "$leg" \
+	"0 $(part_sectors "$leg") flakey $at 0 3600 1 error_writes"
 wait_for 30 "the failure" check_refusal 1 'one of them fails on n[123]: hide that one' \
 	lvconvert -y --repair vg/data
 hide() { on_all "echo 'devices { global_filter = [ $1 ] }' > /etc/lvm/lvmlocal.conf"; }
-bad=$(disk_of data_mimage_1)
+bad=$(disk_of "$leg")
 hide "\"r|^$bad\$|\""
 on 1 lvconvert -y --repair vg/data
 writers_wait 120

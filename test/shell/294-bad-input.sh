@@ -55,10 +55,10 @@ on 2 lvchange -asy $lv
 echo "partial VG"
 on 1 lvcreate -qq -an -Zn -l1 -n lost vg /dev/ubdd
 on 1 dd if=/dev/zero of=/dev/ubdd bs=4k count=1 oflag=direct status=none
-refused 1 'missing' lvconvert -m+1 $lv
-refused 1 'missing' lvconvert -R 1m $lv
-refused 1 'missing' lvextend -l+1 $lv
-refused 1 'missing' lvrename $lv other
+refused 1 'nsufficient' lvconvert -m+2 $lv
+refused 1 'nsufficient' lvextend -L+4G $lv
+refused 1 'single disk log' lvcreate -m1 -l1 --mirrorlog disk vg
+on 1 "lvrename $lv other && lvrename vg/other $lv"
 on 1 vgreduce --removemissing --force vg
 
 echo "VG not shared"

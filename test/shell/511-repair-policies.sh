@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# lvconvert --repair --use-policies of a live mirror: what lvm.conf says of legs and of logs. What
-# cannot be had while the VG lacks a disk is there after the commands that it says to type.
+# lvconvert --repair --use-policies of a live mirror: what lvm.conf says of legs and of logs.
 # long
 # rig: --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
@@ -22,7 +21,6 @@ repaired() { # repaired PART POLICY LEGS LOG [full]
 	on 1 lvconvert -y --repair --use-policies --config "activation { $2 }" vg/data 2>&1 |
 		tee "$RIG_DIR/said"
 	! has 'not backed up' "$RIG_DIR/said" || die "a warning without a reason"
-	on 1 "$(sed -n 's/.* until you run: //p' "$RIG_DIR/said")" || [ -n "${5-}" ]
 	on 1 vgreduce --removemissing vg
 	check_shape vg/data "$3" "$4"
 	writers_stop /dev/vg/data
@@ -33,8 +31,8 @@ repaired() { # repaired PART POLICY LEGS LOG [full]
 	disks_renew
 }
 
-repaired data_mimage_1 'mirror_image_fault_policy="remove"' 2 disk
-repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 3 disk
+repaired data_mimage_1 'mirror_image_fault_policy="remove"' 2 mirrored
+repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 3 mirrored
 repaired data_mlog 'mirror_log_fault_policy="remove"' 3 core
-repaired data_mlog 'mirror_log_fault_policy="allocate"' 3 disk
-repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 2 disk full
+repaired data_mlog 'mirror_log_fault_policy="allocate"' 3 mirrored
+repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 2 mirrored full

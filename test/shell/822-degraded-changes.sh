@@ -22,7 +22,7 @@ for state in active inactive; do
 	refused lvconvert -y --repair vg/data
 	refused lvchange -y --resync vg/data
 	refused env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
-	refused lvextend -l+1 vg/data
+	gives ab/ab lvextend -l+1 vg/data
 done
 refused lvcreate -s -l1 -n snap vg/data
 refused lvconvert -y -s vg/data vg/other

@@ -27,11 +27,10 @@ check_layout unknownb/unknownb
 echo "== the allocate policy"
 on_all 'cp /etc/lvm/lvm.conf /tmp/lvm.conf
 	echo activation/mirror_image_fault_policy=\"allocate\" >> /etc/lvm/lvm.conf'
-wait_for 120 "a replacement" check_layout bc/
+wait_for 120 "a replacement" check_layout bc/bc
 on_all 'mv /tmp/lvm.conf /etc/lvm/lvm.conf && lvchange -an vg/single'
 wait_sync vg/data
 array_replace a
-gives bc/bc lvconvert --mirrorlog mirrored vg/data
 check_stamp waits
 
 echo "== repair_delay removes a failed leg, but no offline one"
@@ -42,7 +41,7 @@ array_fail c
 stamp delay
 sleep 12
 [ "$(legs_of data)" = 2 ] || die "an offline leg was removed"
-on 1 cmirrorctl leg online vg/data_mimage_1
+on 1 cmirrorctl leg online vg/data_mimage_2
 wait_for 60 "the repair" check_layout b/
 check_stamp delay
 on_all 'rm /etc/cmirror/cmirror.conf && lvchange -an vg'

@@ -1,31 +1,31 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The commit worker dies between LVM's commits in the repair of a first leg with a mirrored log.
+# The commit worker dies after each commit of the repair of a first leg with a mirrored log.
 # long
 # rig: --cluster --nodes 2 --two-node --disks 4
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
-repaired() {
-	[ "$(get_lv 1 vg/data segtype)" = linear ] || on 2 lvconvert -f --repair vg/data
-	check_layout b/
-}
+repaired() { on 2 lvconvert -y -i1 --repair vg/data && check_layout bc/bc; }
 is_marked() { get_lv 1 vg/data lv_tags | has cmirror_stale; }
 
-arrays_vg a b
-for ms in 0 100; do
+arrays_vg a b c
+# The temporary LV of the killed repair takes the only room.
+on 1 lvcreate -qq -an -Zn -l100%PVS -n filler vg /dev/mapper/c:5-
+for phase in committed recommitted; do
 	gives ab/ab lvcreate -y -m1 -l4 --nosync -n data vg /dev/mapper/{a,b}
 	writers_start /dev/vg/data 900 1024 10
 	array_fail a
 	wait_for 30 "the stale mark" is_marked
-	bg 1 victim env ATPHASE_PV=/dev/mapper/b atphase vg-data recommitted $ms \
+	bg 1 victim env ATPHASE_PV=/dev/mapper/b atphase vg-data $phase \
 		sh -c "$(victim_command commit1 committed:0)"
-	on 1 lvconvert -f --repair vg/data || :
+	on 1 lvconvert -y -b --repair vg/data || :
 	bg_wait victim 100
 	echo "left as $(get_layout)"
 	writers_stop /dev/vg/data
 	wait_for 60 "the next repair" repaired
 	wait_for 60 "the cleanup" check_swept
-	on_all lvchange -an vg
+	wait_sync vg/data
+	check_legs vg/data
 	on 1 lvremove -qq -f vg/data
 	array_replace a
 done

@@ -23,7 +23,7 @@ bg 1 victim atphase vg-data suspended sh -c "$(victim_command commit1 -)"
 fails on 1 lvconvert -f --repair vg/data
 bg_wait victim 60
 bg_wait writer 150
-check_layout ab/
+check_layout ab/ab
 check_stamp new
 array_replace c
 arrays_remove

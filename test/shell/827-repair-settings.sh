@@ -25,11 +25,10 @@ echo "== any policy but remove replaces a leg"
 warnings 0 lvcreate -y -m1 -l2 --nosync -n data vg /dev/mapper/{a,b}
 array_fail a
 stamp kept
-gives bc/ lvconvert -b --repair --use-policies \
+gives bc/bc lvconvert -b --repair --use-policies \
 	--config 'activation/mirror_image_fault_policy="replace"' vg/data /dev/mapper/c
 wait_sync vg/data
 array_replace a
-gives bc/bc lvconvert --mirrorlog mirrored vg/data
 
 echo "== also automatically, and under the setting's former name"
 on 1 pvchange -xn /dev/mapper/a
@@ -37,7 +36,7 @@ on_all 'cp /etc/lvm/lvm.conf /tmp/lvm.conf
 	echo activation/mirror_device_fault_policy=\"replace\" >> /etc/lvm/lvm.conf'
 array_fail c
 stamp kept
-wait_for 120 "a replacement" check_layout bd/
+wait_for 120 "a replacement" check_layout bd/bd
 on_all mv /tmp/lvm.conf /etc/lvm/lvm.conf
 wait_sync vg/data
 check_stamp kept

@@ -6,7 +6,7 @@
  *
  * PHASE: prepared   a change has it in hand (and its lock file), and it runs
  *        committed  the VG has other metadata than at first
- *        recommitted  likewise a second time: a repair commits a tag first
+ *        recommitted  likewise a second time: a repair creates its new leg first
  *        suspended  it is suspended
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again

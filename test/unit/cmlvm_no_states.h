@@ -13,6 +13,11 @@ int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_s
 	return 0;
 }
 
+int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
+{
+	return states_read(lv, opts, states);
+}
+
 bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *err)
 {
 	(void)err;

@@ -7,25 +7,11 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.c" /* for the request alone */
 #undef reply
 
-#define newlegs_one_pv one_pv_found
 #include "tools/cmlvm/commands/cmlvm_lvconvert.c"
 #include "tools/cmlvm/commands/cmlvm_repair.c"
 
 #include "test/lib/tap.h"
 #include "test/unit/cmlvm_no_states.h"
-
-static const char *the_one_pv;
-
-int one_pv_found(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
-		 struct args *on)
-{
-	(void)lv;
-	(void)legs;
-	(void)opts;
-	if (the_one_pv)
-		args_add(on, the_one_pv);
-	return STOCK_OK;
-}
 
 static void test_request(void)
 {
@@ -100,6 +86,7 @@ static void test_no_command(void)
 	static const struct vg_lv disk = { .vg = "v", .lv = "a", .is_mirror = true };
 	static const char *const no[] = {
 		"--type linear -m0 v/a", "-m1 -m1 v/a", "--startpoll -m2 v/a",
+		"--replace x --repair v/a", "--replace x -m1 v/a",
 		"--usepolicies -m2 v/a", "--repair -m1 v/a", "--mirrorlog core --corelog v/a",
 		"--type linear --corelog v/a",
 	};
@@ -128,44 +115,24 @@ static void test_region_units(void)
 static void test_repair(void)
 {
 	static const struct {
-		unsigned int legs, lost;
-		bool is_core, lacks_log;
-		const char *pv, *config;
-		bool brings, restores_legs, restores_log;
-		const char *what;
+		const char *command;
+		bool is_log_lost, replaces;
 	} all[] = {
-		{ 2, 0, false, true, NULL, LEGS_REMOVE LOG_REMOVE, false, false, true, "log" },
-		{ 2, 1, false, false, "x", LEGS_REPLACE LOG_REMOVE LOG_APART, true, true, true,
-		  "leg, a PV has room" },
-		{ 2, 1, false, false, NULL, LEGS_REMOVE LOG_REMOVE, false, true, true,
-		  "leg, none has" },
-		{ 3, 1, false, false, "x", LEGS_REMOVE LOG_REMOVE, false, true, true,
-		  "leg of three" },
-		{ 3, 1, false, true, "x", LEGS_REPLACE LOG_REMOVE, true, true, true,
-		  "leg and log" },
-		{ 2, 1, true, false, "x", LEGS_REPLACE LOG_REMOVE, true, true, false,
-		  "leg beside a core log" },
+		{ "-y --repair v/a", false, true }, { "-y --repair v/a", true, true },
+		{ "-f --repair v/a", false, false }, { "-f --repair v/a", true, false },
 	};
+	struct mirror_states states = { .mir = &(struct mir){ .leg_count = 2 } };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(all); i++) {
+		struct repair r = { .states = &states, .kept = 1, .wanted = 2,
+				    .is_log_lost = all[i].is_log_lost };
 		struct opts opts;
-		struct convert c = {
-			.opts = &opts, .lv = { .is_mirror = true, .is_core_log = all[i].is_core },
-			.legs = { .leg_count = all[i].legs, .lost_count = all[i].lost,
-				  .lacks_log = all[i].lacks_log,
-				  .has_log_left = !all[i].is_core && !all[i].lacks_log },
-		};
 
-		the_one_pv = all[i].pv;
-		if (!opts_of("-y --repair v/a", &opts))
+		if (!opts_of(all[i].command, &opts))
 			continue;
-		IS_INT(repair_plan(&c), STOCK_OK, "lost: %s", all[i].what);
-		IS_STR(c.edit.config, all[i].config, "policies");
-		IS_STR(c.edit.word, "--usepolicies", "are obeyed");
-		OK(c.plan.brings_new_legs == all[i].brings && c.plan.copies == all[i].brings &&
-		   c.restores_legs == all[i].restores_legs &&
-		   c.restores_log == all[i].restores_log, "what comes now, and later");
-		args_free(&c.only_pv);
+		repair_ask(&opts, &r);
+		OK(r.replaces_legs == all[i].replaces && r.replaces_log == all[i].replaces,
+		   "what is replaced");
 		opts_free(&opts);
 	}
 }

@@ -41,7 +41,6 @@ static const struct refusal {
 	{ DO_CONVERT_PLAIN, S(ANY_ORIGIN) | S(OURS) | S(DEGRADED), 0, "Cannot convert it" },
 	{ DO_CHANGE_TYPE_PLAIN, S(DEGRADED), 0, "{detail}" },
 	{ DO_MIRROR_LOG, S(ACTIVE_HERE), 0, "active exclusively" },
-	{ DO_ADD_SUB_LV, S(VG_PARTIAL), 0, "PVs are missing" },
 	{ DO_REPAIR_UNDAMAGED, S(OFFLINE_LEG), 0, "offline leg" },
 	{ DO_MERGE_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_RESIZE_PLAIN, S(OURS) | S(DEGRADED), S(ACTIVE_HERE), "Cannot resize" },

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "daemons/clvmd/kinds/commit_repair.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/daemon/witness.h"
 
@@ -29,15 +30,16 @@ static bool runs(const struct work *w, const char *command)
 
 static struct leg_change change_of_request(const struct work *w)
 {
-	struct leg_change change = { .is_split = is_set(w->split), .is_repair = w->drops_failed };
+	struct leg_change change = { .is_split = is_set(w->split), .is_repair = w->is_repair,
+				     .is_replace = w->is_replace };
 
-	if (strstr(w->words, "\t--repair")) {
-		leg_change_of_repair(w->mir, &change);
+	if (w->is_repair) {
+		leg_change_of_subs(w->mir, commit_repair_subs(w), &change);
 		return change;
 	}
 	change.needs_first = runs(w, "lvconvert");
-	change.needs_all = w->has_new_legs || w->region_sect || runs(w, "lvextend") ||
-			   work_vg_may_reduce(w->words) || strstr(w->words, "\t--corelog") ||
+	change.needs_records = runs(w, "lvextend") || work_vg_may_reduce(w->words);
+	change.needs_all = w->has_new_legs || w->region_sect || strstr(w->words, "\t--corelog") ||
 			   strstr(w->words, "\t--mirrorlog");
 	return change;
 }

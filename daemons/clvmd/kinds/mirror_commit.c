@@ -16,6 +16,7 @@
 
 #include "daemons/clvmd/kinds/commit_legs.h"
 #include "daemons/clvmd/kinds/commit_log.h"
+#include "daemons/clvmd/kinds/commit_repair.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/transaction/commit_steps.h"
@@ -37,6 +38,7 @@ static struct {
 	struct new_copies new_copies;
 	struct commit_legs legs;
 	uint32_t copies;		/* of the present log that are in use, once suspended */
+	bool exports_log;		/* the nodes have not, because of a stale leg */
 	struct act act;			/* with the log's device, made here; it stays */
 	struct lvm_size size;		/* that the trial has said; zero = nothing */
 } commit;
@@ -45,11 +47,6 @@ static struct {
 static const char *given(const char *arg)
 {
 	return arg && *arg ? arg : NULL;
-}
-
-static bool is_repair(const struct work *w)
-{
-	return strstr(w->words, "\t--repair");
 }
 
 static bool is_resync(const struct work *w)
@@ -137,7 +134,7 @@ static int edit_check(const struct work *w, const char *text, struct cm_errmsg *
 
 	if (!r)
 		r = commit_legs_check(&commit.legs, w, commit.next, err);
-	if (!r)
+	if (!r && !w->is_repair)	/* which goes on without one node's path: writers wait */
 		r = work_disks_check(w, commit.next, false, err);
 	if (!r)
 		r = work_limits_check(w, commit.next, err);
@@ -157,7 +154,8 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r && w->wrap_region_sect)
 		r = mir_edit_wrap(text, w->vg, w->lv, w->wrap_region_sect, &wrapped, err);
 	if (!r)
-		r = text_edit(w, wrapped ? wrapped : text, &edited, err);
+		r = w->is_repair ? commit_repair_edit(w, text, &edited, err) :
+				   text_edit(w, wrapped ? wrapped : text, &edited, err);
 	if (!r)
 		r = edit_check(w, edited, err);
 	if (!r)
@@ -200,7 +198,10 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 {
 	static const struct timespec second = { .tv_sec = 1 };
 	const char *uuid = commit.live.log_uuid;
-	bool is_urgent = commit.is_behind || is_repair(w);
+	/* A new leg must get every node's writes, and a failed leg holds none up. */
+	bool can_wait = w->has_new_legs && commit.legs.has_states &&
+			!leg_view_lacks_log(&commit.legs.view);
+	bool is_urgent = commit.is_behind || (w->is_repair && !can_wait);
 	int r = cmq_status(uuid, s, err);
 
 	for (uint32_t i = 0; !r && !is_urgent && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
@@ -246,7 +247,7 @@ static int parked_look(struct work *w, struct cm_errmsg *err)
 	struct act act;
 	int r;
 
-	if (!is_repair(w)) {
+	if (!w->is_repair) {
 		cm_err_set(err, "%s/%s lacks a disk here: lvconvert --repair %s/%s first", w->vg,
 			   w->lv, w->vg, w->lv);
 		return -ENODEV;
@@ -314,13 +315,13 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 }
 
 /* Of a stock command: where new extents come to lie only lvm knows, and what lvconvert takes out is
- * no matter. A repair goes on without one node's path: all writers may be waiting for it. */
+ * no matter. */
 static int result_check(const struct work *w, struct cm_errmsg *err)
 {
 	bool has_new_extents = w->has_new_legs ||
 			       commit.size.after_extents > commit.size.before_extents;
 
-	if (is_repair(w) || (!has_new_extents && !strncmp(w->words, "lvconvert", 9)))
+	if (!has_new_extents && !strncmp(w->words, "lvconvert", 9))
 		return 0;
 	return work_disks_check(w, w->mir, has_new_extents, err);
 }
@@ -328,20 +329,11 @@ static int result_check(const struct work *w, struct cm_errmsg *err)
 /* With nothing in sync no other leg would be read any more. */
 static int check_source(const struct work *w, struct cm_errmsg *err)
 {
-	if (!w->has_new_legs || is_repair(w) || !work_parts_first_fails(&commit.live))
+	if (!w->has_new_legs || w->is_repair || !work_parts_first_fails(&commit.live))
 		return 0;
 	cm_err_set(err, "the first leg of %s/%s fails, and it would be the source of the resync: "
 		   "lvconvert --repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
 	return -EIO;
-}
-
-/* An edited text must follow the tag, or its commit would repeat the tag's sequence number. */
-static int loss_announce(struct work *w, struct cm_errmsg *err)
-{
-	if (!w->drops_failed || !given(w->leave) || w->is_test ||
-	    !work_redundancy_tag(w->mir, w->mir->leg_count))
-		return 0;
-	return work_read_any(w, true, err);
 }
 
 static int check(struct work *w, struct cm_errmsg *err)
@@ -350,15 +342,36 @@ static int check(struct work *w, struct cm_errmsg *err)
 
 	if (!r)
 		r = check_lost(w, err);
+	if (!r && w->is_repair)
+		r = commit_repair_check(w, leg_view_down(&commit.legs.view), err);
 	return r ? r : check_source(w, err);
+}
+
+/* @err: why the replacements cannot be used. @asked: the change before their edit. */
+static int removal_prepare(struct work *w, const struct leg_change *asked, struct cm_errmsg *err)
+{
+	struct cm_errmsg reason = *err;
+	int r;
+
+	edit_drop(false);
+	commit.legs.change = *asked;
+	commit_deallocate(w);
+	r = work_read_any(w, true, err);
+	if (!r)
+		r = edit_prepare(w, err);
+	if (!r)
+		work_say("line WARNING: The failed leg or log is removed but not replaced. %s.",
+			 reason.text);
+	return r;
 }
 
 static int prepare(struct work *w, struct cm_errmsg *err)
 {
-	int r = loss_announce(w, err);
+	const struct leg_change asked = commit.legs.change;
+	int r = edit_prepare(w, err);
 
-	if (!r)
-		r = edit_prepare(w, err);
+	if (r && commit_repair_drop_replacements(w))
+		r = removal_prepare(w, &asked, err);
 	if (!r)
 		r = commit_test(w, &commit.size, err);
 	if (!r)
@@ -402,6 +415,12 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 	const struct mir *mir = w->mir;
 	int r;
 
+	/* cmirrord discards its own bitmap when the size changes. */
+	commit.exports_log = commit.size.after_extents != commit.size.before_extents &&
+			     commit.legs.has_states && !commit.legs.view.states.joining &&
+			     log_look_unexported(mir, commit.copies, oos);
+	if (commit.exports_log)
+		return 0;
 	if (commit.copies && !log_look(mir, commit.copies, oos, err))
 		return 0;
 	r = bits_alloc(oos, mir->is_plain ? 1 : mir_region_count(mir));
@@ -416,9 +435,6 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
  */
 static bool log_would_lie(const struct work *w)
 {
-	/* The first leg may be stale, so no dm-log header; the records know no new leg. */
-	if (is_repair(w) && commit.legs.has_states)
-		return false;
 	/* One that is lost is not read any more, and goes with this repair. */
 	return (w->has_new_legs || w->region_sect) && commit.copies;
 }
@@ -467,6 +483,8 @@ static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_
 				 is_resync(w) ? LOG_ERASE_RECORDS : LOG_ERASE_NOTHING, err);
 	else if (last_region_grows(w))
 		r = log_doubt_last(w->mir, oos, err);
+	else if (commit.exports_log)
+		r = log_tell(w->mir, commit.copies, oos, LOG_ERASE_NOTHING, err);
 	else
 		r = log_tell(w->mir, copies_reused(w->mir, commit.next), oos, LOG_ERASE_NOTHING,
 			     err);
@@ -540,15 +558,11 @@ static int change_metadata(struct work *w, struct before *before, struct cm_errm
 	return 0;
 }
 
-/* If this change removes lost legs, or follows stock LVM in that: the legs there were. Else 0. */
+/* If this change follows stock LVM in removing lost legs: the legs there were. Else 0. */
 static uint32_t legs_before_loss(const struct work *w)
 {
-	if (commit.is_behind && commit.live.leg_count > w->mir->leg_count)
-		return commit.live.leg_count;
-	for (uint32_t i = 0; is_repair(w) && i < mir_real_leg_count(w->mir); i++)
-		if (!mir_sub_is_complete(&w->mir->leg[i]))
-			return mir_real_leg_count(w->mir);
-	return 0;
+	return commit.is_behind && commit.live.leg_count > w->mir->leg_count ?
+	       commit.live.leg_count : 0;
 }
 
 /* The loss is recorded first, so that a crash cannot leave the LV with fewer legs and no record. */
@@ -557,18 +571,19 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 	uint32_t had = legs_before_loss(w), legs;
 	int r;
 
-	if (work_redundancy_tag(w->mir, had)) {
+	/* An edited text would repeat the sequence number of the tag. */
+	if (!commit.next && work_redundancy_tag(w->mir, had)) {
 		commit_reread(w, before->seqno);
 		before->seqno = w->mir->seqno;
 	}
 	r = change_metadata(w, before, err);
 	if (r)
 		return r;
-	if (w->drops_failed && !had)	/* see loss_announce() */
-		had = before->leg_count;
 	legs = mir_real_leg_count(w->mir);
-	if (legs < had)	/* again: an edited text was made before the tag */
+	if (legs < had)
 		(void)work_redundancy_tag(w->mir, had);
+	else if (w->is_repair)	/* its edit has recorded any loss */
+		work_redundancy_untag(w->mir, legs);
 	else	/* legs that are removed on purpose are not lost */
 		work_redundancy_untag(w->mir, legs > before->leg_count ? legs : before->leg_count);
 	return 0;
@@ -577,11 +592,11 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 /* A late write to a log on a disk that is there lands in another LV, or undoes logs_prepare(). */
 static int check_log_left(const struct work *w, struct cm_errmsg *err)
 {
-	bool has_all_copies = w->mir->has_log;
+	uint32_t missing = leg_subs_missing(w->mir) >> w->mir->leg_count;
+	bool is_rewritten = w->has_new_legs || w->wants_log_copies;
 
-	for (uint32_t i = 0; i < w->mir->log_count; i++)
-		has_all_copies &= mir_sub_is_complete(&w->mir->log_copy[i]);
-	if (!w->has_doubt || !has_all_copies)
+	if (!w->has_doubt || missing == leg_bit(w->mir->log_count) - 1 ||
+	    (missing && !is_rewritten))
 		return 0;
 	cm_err_set(err, "a node has not left the log of %s/%s: check that all nodes can reach its "
 		   "disk, and try again", w->vg, w->lv);

@@ -149,8 +149,8 @@ static const struct move_step steps[] = {
 /* Properties, empty changes, and repairs that keep a real leg. */
 static bool may_change(const struct work *w)
 {
-	if (strstr(w->words, "\t--repair"))
-		return mir_real_leg_count(w->mir) > 1;
+	if (w->is_repair)
+		return mir_real_leg_count(w->mir) > 1 && !*w->make && !w->wants_log_copies;
 	return !strncmp(w->words, "lvchange\t", 9) || !strncmp(w->words, "vgck\t", 5);
 }
 

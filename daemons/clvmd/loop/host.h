@@ -87,7 +87,7 @@ struct change {
 	bool needs_log_copies, wants_log_copies;	/* these five: as in struct work */
 	char log_pvs[CTL_REQ_MAX];
 	uint32_t log_extents;
-	bool drops_failed;
+	bool is_repair, is_replace, drops_failed;
 	bool is_unasked;		/* by policy: of what all nodes have lost, and no more */
 	char lost[CVW_TEXT_BYTES];	/* these parts */
 	bool was_whole;			/* and the others have all that they had */

@@ -93,6 +93,7 @@ static int worker_start(struct host *h, struct op *op)
 		c->needs_log_copies ? "mirrorlog=1" : "mirrorlog=0",
 		c->wants_log_copies ? "trymirrorlog=1" : "trymirrorlog=0",
 		op->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0",
+		c->is_repair ? "repair=1" : "repair=0", c->is_replace ? "replace=1" : "replace=0",
 		c->drops_failed ? "failed=1" : "failed=0",
 		view_build(view, sizeof(view), op),
 		c->has_new_legs ? "newlegs=1" : "newlegs=0",
@@ -156,13 +157,12 @@ static int lost_agree(struct host *h, struct op *op)
 static void missing_collect(struct host *h, struct op *op)
 {
 	struct change *c = op->change;
-	bool is_repair = strstr(c->words, "\t--repair");
 	size_t len = 0;
 
 	for (uint32_t i = 0; i < op->node_count; i++) {
 		const struct op_node *node = &op->node[i];
 
-		if ((!*node->text && !is_repair) || !strcmp(node->text, WORK_NOTE_ABSENT) ||
+		if ((!*node->text && !c->is_repair) || !strcmp(node->text, WORK_NOTE_ABSENT) ||
 		    len + CVW_TEXT_BYTES + 128 > sizeof(c->missing))
 			continue;
 		len += (size_t)snprintf(c->missing + len, sizeof(c->missing) - len, "%.99s %s;",
@@ -222,7 +222,7 @@ static bool is_safe_to_commit(const struct host *h, struct op *op)
 		failed(op->change, -EAGAIN, "the node that froze the file system has left");
 		return false;
 	}
-	if (strstr(op->change->words, "\t--repair"))
+	if (op->change->is_repair)
 		return true;
 	for (uint32_t i = 0; i < op->node_count; i++) {
 		if (strcmp(op->node[i].text, WORK_NOTE_HANGING) != 0)

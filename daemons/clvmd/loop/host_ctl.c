@@ -190,6 +190,9 @@ static int regions_get(const struct ctl_req *req, const char *key, uint32_t *reg
 
 static bool is_one_change(const struct change *c)
 {
+	if (c->is_repair)
+		return *c->leave && !*c->words && !*c->split && !c->region_sect &&
+		       !c->wrap_region_sect;
 	if ((*c->split && !*c->leave) || (c->wrap_region_sect && !*c->adopt) ||
 	    ((*c->make || c->wants_log_copies) && !*c->adopt && !*c->log))
 		return false;
@@ -266,6 +269,8 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 		r = log_copies_get(req, change, err);
 	if (!r)
 		r = kind_get(h, req, change, err);
+	if (!r)
+		change->is_repair = is_set(req, "repair");
 	/* For what every change does besides: it sweeps, and tables follow the metadata. */
 	if (!r && !*change->words && is_set(req, "empty"))
 		(void)snprintf(change->words, sizeof(change->words), "vgck\t%s",
@@ -286,6 +291,7 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	change->has_new_legs = *change->adopt || is_set(req, "newlegs");
 	change->wants_sync = *change->split || change->region_sect || is_set(req, "insync");
 	change->is_test = is_set(req, "test");
+	change->is_replace = is_set(req, "replace");
 	change->drops_failed = is_set(req, "failed");
 	change->is_unasked = is_set(req, "unasked");
 	return change;

@@ -164,8 +164,7 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
 	if (command->trial)
 		word[n++] = "--test";
 	/* LVM can check the file system only on the real LV. */
-	if (!held.work || command->checks_fs || strstr(command->words, "\t--repair") ||
-	    !shadow_vg_is_needed(held.work->pvs, word[0]))
+	if (!held.work || command->checks_fs || !shadow_vg_is_needed(held.work->pvs, word[0]))
 		return lvm_here_run(word, n, command->line, NULL, command->trial, err);
 	shadow_vg_select(held.work->vg, held.work->pvs);
 	return lvm_here_run_by(shadow_vg_exec, word, n, command->line, NULL, command->trial, err);

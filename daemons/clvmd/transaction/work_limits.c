@@ -149,32 +149,15 @@ static void allocation_check(void *ctx, const char *message)
 	}
 }
 
-static bool repair_without_replacement(struct work *w, const struct cm_errmsg *reason)
-{
-	static char config[4096];
-
-	if (!w->has_new_legs || !strstr(w->words, "\t--repair") ||
-	    snprintf(config, sizeof(config), "%s\nactivation/mirror_image_fault_policy=\"remove\"",
-		     w->config ? w->config : "") >= (int)sizeof(config))
-		return false;
-	work_say("line WARNING: The failed leg is removed but not replaced. %s.", reason->text);
-	w->config = config;
-	w->has_new_legs = false;
-	return true;
-}
-
 int work_limits_try(struct work *w, int (*trial)(const struct work *w, struct cm_errmsg *err),
 		    const struct lvm_size *size, struct cm_errmsg *err)
 {
-	struct allocations seen;
+	struct allocations seen = { .work = w };
 	int r;
 
-	do {
-		seen = (struct allocations){ .work = w };
-		lvm_here_observe(allocation_check, &seen);
-		r = trial(w, err);
-		lvm_here_observe(NULL, NULL);
-	} while (!r && seen.refusal && repair_without_replacement(w, &seen.err));
+	lvm_here_observe(allocation_check, &seen);
+	r = trial(w, err);
+	lvm_here_observe(NULL, NULL);
 	if (!r && seen.refusal) {
 		*err = seen.err;
 		return seen.refusal;

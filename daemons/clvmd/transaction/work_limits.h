@@ -17,8 +17,7 @@ void work_limits_report(const struct work *w, struct mir_dev lv);
 int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err);
 /*
  * Call @trial, which runs w->words with --test and fills @size, and check the extents that lvm
- * allocates. Writers wait for a repair, so one with an unusable replacement is not refused:
- * @w is changed so that it only removes the failed leg. Also returns the errors of @trial.
+ * allocates. Also returns the errors of @trial.
  */
 int work_limits_try(struct work *w, int (*trial)(const struct work *w, struct cm_errmsg *err),
 		    const struct lvm_size *size, struct cm_errmsg *err);

@@ -76,7 +76,8 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		{ "alone", &w->is_alone }, { "newlegs", &w->has_new_legs },
 		{ "insync", &w->wants_sync }, { "test", &w->is_test },
 		{ "mirrorlog", &w->needs_log_copies }, { "trymirrorlog", &w->wants_log_copies },
-		{ "failed", &w->drops_failed },
+		{ "failed", &w->drops_failed }, { "repair", &w->is_repair },
+		{ "replace", &w->is_replace },
 		{ "whole", &w->was_whole }, { "first", &w->is_first },
 		{ "reformat", &w->is_reformat },
 	};

@@ -57,6 +57,8 @@ struct work {
 	bool needs_log_copies, wants_log_copies;	/* a mirrored log; or one if it fits */
 	const char *log_pvs;	/* that the user has named for it, with tabs between them */
 	uint32_t log_extents;	/* the least size of a copy */
+	bool is_repair;		/* `leave` names lost sub-LVs (commit_repair.h) */
+	bool is_replace;	/* a step of lvconvert --replace (struct leg_change) */
 	bool drops_failed;	/* a repair that may remove only legs in the failed state */
 	bool has_doubt;		/* a node has said WORK_NOTE_DOUBT or WORK_NOTE_HANGING */
 	bool was_whole;		/* all was in sync until a part was lost */

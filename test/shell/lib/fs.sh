@@ -69,7 +69,7 @@ fs_leg_lost() {
 	on 2 lvconvert -y --repair vg/data
 	fs_goes_on "after the repair of leg $1"
 	on 2 vgreduce --removemissing vg
-	[ -n "$(get_lv 1 vg/data mirror_log)" ] || on 2 lvconvert --mirrorlog mirrored vg/data
+	[ -n "$(get_lv 1 vg/data mirror_log)" ] || die "the repair has left a core log"
 	[ "$(get_lv 1 vg/data stripes)" = 2 ] || die "the leg was not replaced"
 	wait_sync vg/data 300
 }

@@ -79,7 +79,7 @@ fault_table_cell() { # fault_table_cell VICTIM PHASE MS
 phases_of() {
 	echo prepared:0 suspended:0 suspended:50 resumed:0
 	case $1 in commit1 | workers1 | clvmd1 | leader) echo committed:0 ;; esac
-	# The first commit of a leg's repair is its tag; the repair itself follows.
+	# The first commit of a leg's repair creates the new leg; the repair itself follows.
 	case $1,$table_lost in commit1,[12] | workers1,[12] | clvmd1,[12] | leader,[12])
 		echo recommitted:0 ;;
 	esac

@@ -17,7 +17,6 @@
 
 #define VG_WAIT_S 300u
 #define LOCK_ARGS_BYTES 128u
-#define OWN_LOCKING_DIR "global/locking_dir=" CM_RUN_DIR "/lvm"
 
 static const char *text_path(void)
 {
@@ -79,26 +78,21 @@ int metadata_read(const char *vg, const struct opts *opts, char **text)
 	return code;
 }
 
-/* The PVs of @text if @command needs the shadow VG, else NULL. */
-static struct vgtext_pvs *partial_pvs(const char *vg, const char *text, const char *command)
+static bool is_partial(const char *text)
 {
-	struct vgtext_pvs *pvs = NULL;
-	struct cm_errmsg ignored;
-
-	if (!vgtext_pvs_from_text(text, vg, &pvs, &ignored) && shadow_vg_is_needed(pvs, command))
-		return pvs;
-	vgtext_pvs_free(pvs);
-	return NULL;
+	return strstr(text, "\"MISSING\"");
 }
 
-/* Runs @words on the shadow VG if the PVs of @text require that. Its messages are kept. */
-static int words_run(const char *vg, const char *text, const struct args *words)
+static int shadow_run(const char *vg, const char *text, const struct args *words)
 {
-	struct vgtext_pvs *pvs = partial_pvs(vg, text, words->word[0]);
+	struct vgtext_pvs *pvs;
+	struct cm_errmsg err;
 	int code;
 
-	if (!pvs)
-		return stock_run(words, NULL, NULL);
+	if (vgtext_pvs_from_text(text, vg, &pvs, &err)) {
+		(void)fprintf(stderr, "  %s\n", err.text);
+		return STOCK_FAILED;
+	}
 	shadow_vg_select(vg, pvs);
 	code = stock_run_by(shadow_vg_exec, words);
 	shadow_vg_close();
@@ -118,11 +112,12 @@ static int restore(const char *vg, const struct opts *opts, const char *text)
 	args_add(&words, "--yes");
 	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	args_addf(&words, "--file=%s", path);
-	settings_emit(opts, OWN_LOCKING_DIR, &words);
+	settings_emit(opts, "global/locking_dir=" CM_RUN_DIR "/lvm", &words);
 	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
 	args_add(&words, vg);
 	if (code == STOCK_OK)
-		code = words_run(vg, text, &words);
+		code = is_partial(text) ? shadow_run(vg, text, &words) :
+					  stock_run(&words, NULL, NULL);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	(void)unlink(path);
@@ -167,7 +162,7 @@ static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *
 	if (!commit_check_extents(vg, opts))
 		return STOCK_FAILED;
 	code = metadata_read(vg, opts, &locked->text);
-	if (code != STOCK_OK || !strstr(locked->text, "\"MISSING\""))
+	if (code != STOCK_OK || !is_partial(locked->text))
 		return code;
 	if (!commit_check_start(&locked->check, vg, opts))
 		return STOCK_FAILED;
@@ -198,41 +193,38 @@ int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edi
 	return code;
 }
 
-static int run_partial(const char *vg, const struct opts *opts, const struct args *given)
+int metadata_run_partial(const char *vg, const struct args *words, const struct opts *opts,
+			 void (*row)(void *ctx, const char *line), void *ctx)
 {
 	struct locked_vg locked = { .fd = -1 };
-	struct args words = ARGS_EMPTY;
-	const char *config = "";
-	int code = args_hold(given, "--test") ? metadata_read(vg, opts, &locked.text) :
+	int code = args_hold(words, "--test") ? metadata_read(vg, opts, &locked.text) :
 						vg_lock(&locked, vg, opts);
 
-	for (char *const *word = given->word; *word; word++)
-		if (!strncmp(*word, "--config=", 9))
-			config = *word + 9;
-		else if (strncmp(*word, "--lockopt=", 10) != 0)
-			args_add(&words, *word);
-	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
-	args_addf(&words, "--config=%s\n" OWN_LOCKING_DIR, config);
 	stock_close();
 	if (code == STOCK_OK)
-		code = words_run(vg, locked.text, &words);
+		code = shadow_run(vg, locked.text, words);
 	vg_unlock(&locked);
-	args_free(&words);
+	if (row && code == STOCK_OK)
+		stock_rows(row, ctx);
 	return code;
+}
+
+const char *metadata_refused_vg(void)
+{
+	const char *refusal = stock_message_find("Cannot change VG ");
+	static char vg[129];
+	int end = 0;
+
+	if (refusal)
+		(void)sscanf(refusal, "Cannot change VG %128s while PVs are missing%n", vg, &end);
+	return end ? vg : NULL;
 }
 
 int metadata_run(const struct args *words, const struct opts *opts,
 		 void (*row)(void *ctx, const char *line), void *ctx)
 {
-	int end = 0, code = stock_run(words, row, ctx);
-	const char *refusal = stock_message_find("Cannot change VG ");
-	char vg[129];
+	int code = stock_run(words, row, ctx);
+	const char *vg = metadata_refused_vg();
 
-	if (code == STOCK_OK || !refusal ||
-	    sscanf(refusal, "Cannot change VG %128s while PVs are missing%n", vg, &end) < 1 || !end)
-		return code;
-	code = run_partial(vg, opts, words);
-	if (row && code == STOCK_OK)
-		stock_rows(row, ctx);
-	return code;
+	return vg ? metadata_run_partial(vg, words, opts, row, ctx) : code;
 }

@@ -27,5 +27,9 @@ int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edi
  */
 int metadata_run(const struct args *words, const struct opts *opts,
 		 void (*row)(void *ctx, const char *line), void *ctx);
+/* Its parts: the VG whose missing PVs have made the last run fail, or NULL; and the second run. */
+const char *metadata_refused_vg(void);
+int metadata_run_partial(const char *vg, const struct args *words, const struct opts *opts,
+			 void (*row)(void *ctx, const char *line), void *ctx);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cmlvm_convert.h - an lvconvert of a live mirror under way; --repair is in cmlvm_repair.c. */
+/* cmlvm_convert.h - an lvconvert of a live mirror under way. */
 #ifndef CMLVM_CONVERT_H
 #define CMLVM_CONVERT_H
 
@@ -9,26 +9,21 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
+#include "tools/cmlvm/ops/cmlvm_states.h"
 
 struct convert {
 	const struct opts *opts;
 	struct vg_lv lv;
 	struct legs legs;
 	struct plan plan;
-	struct change_edit edit;
-	/* --repair: what is to be as before, and the only PV that the stock command may use. */
-	bool restores_legs, restores_log, is_whole;
-	struct args only_pv;
-	bool drops_failed; /* the leg states are the reason for it */
-	struct args failed_lv; /* failed sub-LVs that LVM does not miss, which an edit removes */
 };
 
 /* These carry something out, print what comes of it, and return an exit code. */
 
-/* The stock command as typed and edited, by clvmd. */
-int convert_words_run(const struct convert *c, const struct opts *opts);
 /* The new parts that the plan has are made and adopted. */
 int convert_adopt_run(struct convert *c);
+/* The same for a linear LV. */
+int convert_linear_run(struct convert *c);
 
 /* Give live mirror @lv a log with @room, on any PV, whatever @opts name; for a command that found
  * the one that is there too small. With --test it only looks whether there is space.
@@ -41,9 +36,17 @@ int convert_regions_enlarge(const struct vg_lv *lv, const struct opts *opts,
 /* After that: mirror the log again if there is space by now, or else warn. */
 void convert_log_remirror(const struct vg_lv *lv, const struct opts *opts);
 
-/* What a --repair will replace, after asking; into c->plan and c->edit. */
-int repair_plan(struct convert *c);
-/* Do it, bring back what can be had now, and say what is left to be typed. */
+/* lvconvert --repair (cmlvm_repair.c) and --replace (cmlvm_replace.c). */
 int repair_run(struct convert *c);
+int replace_run(struct convert *c);
+
+/* ---- what --replace uses of a repair; sets of sub-LVs are masks of mir_sub_at() ---- */
+
+/* Replaces c->lv, c->legs and @states, which is zero at first, with the present state. */
+int repair_reread(struct convert *c, struct mirror_states *states);
+/* Keeps new sub-LVs off the PVs of @subs, and lets them use their failure domains. */
+void repair_avoid(struct convert *c, const struct mir *mir, uint32_t subs);
+/* Replaces all of the lost @subs in one commit, or changes nothing. */
+int repair_replace_lost(struct convert *c, const struct mirror_states *states, uint32_t subs);
 
 #endif

@@ -33,31 +33,13 @@
 
 /* ---- carrying it out ---- */
 
-/* What stock lvm says of the log that it is kept from making. */
-static void line_print(void *ctx, const char *line)
-{
-	static const char *const noise[] = {
-		"Trying to up-convert", "Not enough PVs with free space",
-		"Consider --alloc anywhere", "Unable to allocate extents for mirror",
-	};
-
-	(void)ctx;
-	for (size_t i = 0; i < CM_ARRAY_COUNT(noise); i++)
-		if (strstr(line, noise[i]))
-			return;
-	fprintf(strncmp(line, "WARNING: ", 9) ? stdout : stderr, "  %s\n", line);
-}
-
-int convert_words_run(const struct convert *c, const struct opts *opts)
+static int words_run(const struct convert *c)
 {
 	struct clvmd_change how = {
 		.brings_new_legs = c->plan.brings_new_legs, .needs_sync = c->plan.needs_sync,
-		.is_unasked = opts_has(opts, "usepolicies"), .drops_failed = c->drops_failed,
-		.drops_first_leg = opts_has(opts, "repair") && c->legs.lacks_first_leg,
-		.line = c->only_pv.count ? line_print : NULL,
 	};
 
-	return change_run("lvconvert", opts, &c->edit, &c->lv, how);
+	return change_run("lvconvert", c->opts, NULL, &c->lv, how);
 }
 
 /* Nothing has happened to the mirror yet. */
@@ -78,7 +60,8 @@ static int copies_commit(const struct convert *c, struct clvmd_change change)
 	change.needs_log_copies = c->plan.log_copies == LOG_COPIES_NEEDED;
 	change.wants_log_copies = c->plan.log_copies == LOG_COPIES_WANTED;
 	/* The PVs of a repair are spares, which may include the failed one. */
-	if ((c->plan.log_copies || c->legs.log_copy.count) && !opts_has(c->opts, "repair") &&
+	if ((c->plan.log_copies || c->legs.log_copy.count) &&
+	    !opts_has_any(c->opts, "repair replace") &&
 	    newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
 		rc = -EINVAL;
 	change.log_pvs = named.count ? &named : NULL;
@@ -139,11 +122,10 @@ static int strays_remove(const struct convert *c)
 
 int convert_adopt_run(struct convert *c)
 {
-	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .legs = &c->legs };
 	struct newlegs new;
 	int code;
 
-	if (lv_check_refuses(&check, DO_ADD_SUB_LV) || strays_remove(c) != STOCK_OK)
+	if (strays_remove(c) != STOCK_OK)
 		return STOCK_FAILED;
 	code = newlegs_plan(&c->lv, &c->legs, c->plan.new_leg_count, c->plan.brings_new_log,
 			    c->opts, &new);
@@ -282,7 +264,7 @@ int convert_regions_enlarge(const struct vg_lv *lv, const struct opts *opts,
 }
 
 /* As with stock lvm, the regions are made smaller until the LV has whole ones only. */
-static int linear_run(struct convert *c)
+int convert_linear_run(struct convert *c)
 {
 	uint64_t bytes = geometry_region_bytes(c->opts), lv_bytes = c->legs.lv_bytes;
 
@@ -344,8 +326,10 @@ static int carry_out(struct convert *c)
 	interrupts_defer();
 	if (opts_has(c->opts, "repair"))
 		code = repair_run(c);
+	else if (opts_has(c->opts, "replace"))
+		code = replace_run(c);
 	else if (c->plan.step == PLAN_ADOPT)
-		code = c->lv.is_mirror ? convert_adopt_run(c) : linear_run(c);
+		code = c->lv.is_mirror ? convert_adopt_run(c) : convert_linear_run(c);
 	else if (c->plan.step == PLAN_LOG_COPIES)
 		code = log_copies_run(c, 0) ? STOCK_FAILED : STOCK_OK;
 	else if (c->plan.step == PLAN_REGIONS)
@@ -353,7 +337,7 @@ static int carry_out(struct convert *c)
 	else if (c->plan.step == PLAN_LEAVE)
 		code = leave_run(c);
 	else if (c->plan.step == PLAN_WORDS)
-		code = convert_words_run(c, c->opts);
+		code = words_run(c);
 	else if (c->plan.step == PLAN_LEGS_THEN_LOG)
 		code = legs_then_log_run(c);
 	return code;
@@ -368,13 +352,9 @@ static int convert(struct convert *c)
 		code = plan_make(&c->lv, &c->legs, c->opts, &c->plan);
 	if (code == STOCK_OK)
 		code = log_copies_check(&c->plan.log_copies, c->opts);
-	if (code == STOCK_OK && opts_has(c->opts, "repair"))
-		code = repair_plan(c);
 	if (code == STOCK_OK)
 		code = carry_out(c);
 	legs_free(&c->legs);
-	args_free(&c->only_pv);
-	args_free(&c->failed_lv);
 	return code;
 }
 
@@ -420,8 +400,9 @@ static bool is_live_linear(const struct vg_lv *lv, const struct opts *opts)
 	const char *type = opts_value(opts, "type");
 
 	return lv->is_linear && lv->lock == VG_LOCK_DLM &&
-	       (type ? !strcmp(type, "mirror") : opts_has(opts, "mirrors")) &&
-	       (vg_lv_is_locked_shared(lv, opts) || (type && exclusive_keeps_new_mirror(lv, opts)));
+	       (type ? !strcmp(type, "mirror") : opts_has_any(opts, "mirrors repair")) &&
+	       (vg_lv_is_locked_shared(lv, opts) ||
+		(opts_has_any(opts, "type repair") && exclusive_keeps_new_mirror(lv, opts)));
 }
 
 /* Are the arguments after the first LVs, too? */

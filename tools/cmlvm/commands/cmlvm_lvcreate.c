@@ -10,7 +10,6 @@
 #include "lib/device/dmdev.h"
 #include "lib/edit/log_size.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
-#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -246,7 +245,7 @@ static int stock_create(struct create *create)
 	args_addf(&words, "--addtag=%s", VG_TAG_HALF_MADE);
 	for (size_t i = 0; i < create->opts.positional_count; i++)
 		args_add(&words, create->opts.positional[i]);
-	code = metadata_run(&words, &create->opts, name_row, create);
+	code = log_copies_lvcreate(&words, &create->log_copies, &create->opts, name_row, create);
 	args_free(&words);
 	if (code == STOCK_OK)
 		name_given(create);

@@ -7,9 +7,12 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/lvm/fault_policy.h"
+#include "lib/mirror/redundancy.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
@@ -18,176 +21,222 @@
 
 #define STATUS_TIMEOUT_S 10
 
-/* What is to be replaced? clvmd answers stock lvm's questions with yes, so they are asked here. */
-static void repair_ask(const struct convert *c, bool *leg, bool *log)
-{
-	bool asks = !opts_has(c->opts, "force");
+struct repair {
+	const struct mirror_states *states;
+	uint32_t lost;			/* mask of mir_sub_at() */
+	unsigned int kept, wanted;	/* legs */
+	bool is_log_lost;		/* every copy */
+	bool replaces_legs, replaces_log;
+	bool is_replace;		/* it must replace everything */
+};
 
-	*leg = *log = true;
-	if (opts_has(c->opts, "usepolicies")) {
-		*leg = fault_policy_replaces(settings_string(FAULT_POLICY_LEG, "remove"));
-		*log = fault_policy_replaces(settings_string(FAULT_POLICY_LOG, "allocate"));
-	} else if (!opts_has_any(c->opts, "yes test")) {
-		if (c->legs.lacks_log && !c->legs.has_log_left)
-			*log = asks && ask_yes("Attempt to replace failed mirror log");
-		if (c->legs.lost_count)
-			*leg = asks && ask_yes("Attempt to replace failed mirror images (requires "
-					       "full device resync)");
+static struct repair repair_of(const struct mirror_states *states, uint32_t subs)
+{
+	const struct mir *mir = states->mir;
+	struct redundancy redundancy = redundancy_of(mir);
+	unsigned int had = mir->is_plain ? 1 : mir_real_leg_count(mir);
+	uint32_t legs = subs & (leg_bit(had) - 1), copies = subs >> mir->leg_count;
+	struct repair r = {
+		.states = states, .lost = leg_subs(mir, legs) | copies << mir->leg_count,
+		.kept = had - (unsigned int)__builtin_popcount(legs), .wanted = had,
+	};
+
+	if (redundancy.legs_wanted > had && redundancy.legs_wanted <= MIR_LEGS_MAX)
+		r.wanted = redundancy.legs_wanted;
+	r.is_log_lost = mir->has_log && r.lost >> mir->leg_count == leg_bit(mir->log_count) - 1;
+	return r;
+}
+
+static void repair_ask(const struct opts *opts, struct repair *r)
+{
+	bool leg = true, log = true, asks = !opts_has(opts, "force");
+
+	if (opts_has(opts, "usepolicies")) {
+		leg = fault_policy_replaces(settings_string(FAULT_POLICY_LEG, "remove"));
+		log = fault_policy_replaces(settings_string(FAULT_POLICY_LOG, "allocate"));
+	} else if (!opts_has_any(opts, "yes test")) {
+		log = asks && r->is_log_lost && ask_yes("Attempt to replace failed mirror log");
+		leg = asks && r->kept < r->wanted &&
+		      ask_yes("Attempt to replace failed mirror images (requires full device "
+			      "resync)");
+		log |= leg && !r->is_log_lost;
 	}
-	*leg &= c->legs.lost_count > 0;
+	/* A move allows no other change of the layout. */
+	r->replaces_legs = leg && !r->states->mir->move;
+	r->replaces_log = log && !r->states->mir->move;
 }
 
-static void failed_sub_add(struct convert *c, const struct mir_sub *sub)
-{
-	args_add(&c->failed_lv, sub->lv_name);
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			args_add(&c->legs.failed_pv, seg->area[i].pv_device);
-}
-
-/* What is lost: the sub-LVs on PVs that LVM misses or has flagged, or else the failed legs. */
-static int states_apply(struct convert *c, const struct mirror_states *states)
-{
-	const struct leg_view *view = &states->view;
-	uint32_t failed = leg_view_down(view) & ~view->states.offline;
-	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .states = states };
-	struct leg_change lost = { 0 };
-
-	leg_change_of_repair(states->mir, &lost);
-	if (!lost.dropped && !lost.dropped_logs) {
-		lost.dropped = failed & view->legs.set.images;
-		lost.dropped_logs = failed & view->legs.set.logs;
-		for_each_leg(nr, failed)
-			failed_sub_add(c, mir_legs_sub(states->mir, &view->legs, nr));
-	} else if (!opts_has_any(c->opts, "usepolicies test")) {
-		states_fail_unreadable(states);
-	}
-	c->legs.lost_count = (unsigned int)__builtin_popcount(lost.dropped);
-	c->legs.lacks_log = lost.dropped_logs;
-	c->legs.has_log_left = lost.dropped_logs != view->legs.set.logs;
-	c->drops_failed = failed && c->legs.has_log_left && opts_has(c->opts, "usepolicies");
-	if (lost.dropped || lost.dropped_logs)
-		return STOCK_OK;
-	return lv_check_refuses(&check, DO_REPAIR_UNDAMAGED) ? STOCK_FAILED : STOCK_OK;
-}
-
-static int lost_find(struct convert *c)
-{
-	struct mirror_states states;
-	int code = states_read(&c->lv, c->opts, &states);
-
-	if (code == STOCK_OK && states.view.states.gen)
-		code = states_apply(c, &states);
-	mir_free(states.mir);
-	return code;
-}
-
-#define LEGS_REMOVE  "activation/mirror_image_fault_policy=\"remove\" "
-#define LEGS_REPLACE "activation/mirror_image_fault_policy=\"allocate\" "
-#define LOG_REMOVE   "activation/mirror_log_fault_policy=\"remove\""
-#define LOG_APART    " allocation/mirror_logs_require_separate_pvs=1"
-
-/*
- * The stock command must make no log: nobody would have written it before it is believed (hazard
- * L17). Its policy for logs is about a lost one only. With a log that is not lost (2.03.16, tried):
- *
- * - one leg is left: it makes that a linear LV, and a mirror of it again, with a new log. Not if it
- *   may use a single PV, and a log needs one of its own: then it is content with a core log
- * - more are left: it stacks a layer for the new legs. They have to come afterwards, as others do
- */
-int repair_plan(struct convert *c)
-{
-	int code = lost_find(c);
-	bool leg, log, keeps_log = c->legs.has_log_left;
-	const char *alloc = opts_value(c->opts, "alloc");
-
-	c->is_whole = !c->legs.lost_count && !c->legs.lacks_log;
-	if (code != STOCK_OK || c->is_whole)
-		return code;
-	repair_ask(c, &leg, &log);
-	c->restores_legs = leg;
-	c->restores_log = !c->lv.is_core_log && (log || keeps_log);
-	if (c->failed_lv.count)
-		return code;
-	c->edit.config = leg ? LEGS_REPLACE LOG_REMOVE : LEGS_REMOVE LOG_REMOVE;
-	c->edit.word = opts_has(c->opts, "usepolicies") ? NULL : "--usepolicies";
-	if (leg && keeps_log) {
-		if (c->legs.leg_count - c->legs.lost_count == 1)
-			code = newlegs_one_pv(&c->lv, &c->legs, c->opts, &c->only_pv);
-		leg = c->only_pv.count;
-		c->edit.config = leg ? LEGS_REPLACE LOG_REMOVE LOG_APART : LEGS_REMOVE LOG_REMOVE;
-		if (alloc && !strcmp(alloc, "anywhere")) {
-			c->edit.without = "alloc"; /* it would make a log beside the leg */
-			fputs("  WARNING: --alloc anywhere: a repair keeps legs apart. If it finds "
-			      "no room, add a leg afterwards with that option.\n", stderr);
-		}
-	}
-	c->plan.brings_new_legs = leg;
-	c->plan.copies = leg;
-	return code;
-}
-
-/* What is not as it was, and what to type. */
-static void later_print(const struct convert *c, unsigned int leg_count, bool lacks_pv)
-{
-	const struct vg_lv *lv = &c->lv;
-	bool legs = c->plan.new_leg_count, log = c->plan.brings_new_log && lv->is_mirror;
-
-	fprintf(stderr, "  %s/%s is repaired; %s%s%s until you run: ", lv->vg, lv->lv,
-		log ? "its log is in memory" : "", legs && log ? " and " : "",
-		!legs ? "" : lv->is_mirror ? "it has fewer legs" : "it is linear");
-	if (lacks_pv)
-		fprintf(stderr, "vgreduce --removemissing %s; ", lv->vg);
-	if (legs)
-		fprintf(stderr, "lvconvert %s-m%u %s/%s%s", lv->is_mirror ? "" : "--type mirror ",
-			leg_count - 1, lv->vg, lv->lv, log ? "; " : "");
-	if (log)
-		fprintf(stderr, "lvconvert --mirrorlog %s %s/%s",
-			c->plan.log_copies ? "mirrored" : "disk", lv->vg, lv->lv);
-	fputc('\n', stderr);
-}
-
-/* Keeps what the repaired LV no longer shows. */
-static bool legs_reread(struct convert *c)
+int repair_reread(struct convert *c, struct mirror_states *states)
 {
 	struct args failed_pv = c->legs.failed_pv;
-	uint64_t region_bytes = c->legs.region_bytes;
-	bool is_read;
+	int code = STOCK_OK;
 
-	c->legs.failed_pv = (struct args)ARGS_EMPTY;
-	legs_free(&c->legs);
-	is_read = change_find(c->opts, 0, &c->lv) &&
-		  legs_read(&c->lv, c->opts, &c->legs) == STOCK_OK;
-	c->legs.failed_pv = failed_pv;
-	c->legs.region_bytes = region_bytes;
-	return is_read;
+	if (states->mir) {
+		c->legs.failed_pv = (struct args)ARGS_EMPTY;
+		legs_free(&c->legs);
+		code = change_find(c->opts, 0, &c->lv) ? legs_read(&c->lv, c->opts, &c->legs) :
+							 STOCK_FAILED;
+		c->legs.failed_pv = failed_pv;
+	}
+	mir_free(states->mir);
+	states->mir = NULL;
+	if (code == STOCK_OK)
+		code = states_read_any(&c->lv, c->opts, states);
+	if (code == STOCK_OK && states->mir)
+		return STOCK_OK;
+	fprintf(stderr, "  Cannot read the layout of %s/%s.\n", c->lv.vg, c->lv.lv);
+	return STOCK_FAILED;
 }
 
-/* What the stock command has not brought back, if that can be done now. The repair itself has
- * succeeded, whatever comes of this. */
-static void restore(struct convert *c)
+void repair_avoid(struct convert *c, const struct mir *mir, uint32_t subs)
 {
-	unsigned int leg_count = c->legs.leg_count;
-	bool copies = c->plan.copies, lacks_pv, had_log_copies = c->legs.log_copy.count;
+	for (; subs; subs &= subs - 1) {
+		const struct mir_sub *sub = mir_sub_at(mir, (uint32_t)__builtin_ctz(subs));
 
-	if (!legs_reread(c))
-		return;
-	memset(&c->plan, 0, sizeof(c->plan));
-	c->plan.step = PLAN_ADOPT;
-	c->plan.copies = copies;
-	if (c->restores_legs && leg_count > c->legs.leg_count)
-		c->plan.new_leg_count = leg_count - c->legs.leg_count;
-	c->plan.brings_new_log = c->restores_log && c->lv.is_core_log &&
-				 (c->lv.is_mirror || c->plan.new_leg_count);
-	if (had_log_copies && c->plan.brings_new_log)
-		c->plan.log_copies = LOG_COPIES_WANTED;
-	if (!c->plan.new_leg_count && !c->plan.brings_new_log)
-		return;
-	lacks_pv = c->legs.is_vg_partial;
-	if (lacks_pv || convert_adopt_run(c) != STOCK_OK)
-		later_print(c, leg_count, lacks_pv);
+		for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				args_add(&c->legs.failed_pv, seg->area[i].pv_device);
+	}
+}
+
+/* ---- the commit that removes and replaces ---- */
+
+/* As many legs as there is room for. A lost log comes before a further leg. */
+static int replacements_plan(struct convert *c, const struct repair *r, struct newlegs *new)
+{
+	unsigned int count = r->replaces_legs ? r->wanted - r->kept : 0;
+	unsigned int slots = MIR_LEGS_MAX - r->states->mir->leg_count;
+	bool with_log = r->is_log_lost && r->replaces_log;
+
+	for (count = count < slots ? count : slots; count || (with_log && r->kept > 1); count--) {
+		int code = newlegs_plan(&c->lv, &c->legs, count, with_log, c->opts, new);
+
+		if (code != STOCK_FAILED || r->is_replace)
+			return code;
+		if (!count)
+			break;
+	}
+	return STOCK_OK;
+}
+
+static bool wants_log_copies(const struct convert *c, const struct repair *r,
+			     const struct newlegs *new)
+{
+	const struct mir *mir = r->states->mir;
+	int left = (int)mir->log_count - __builtin_popcount(r->lost >> mir->leg_count);
+	enum log_copies copies = LOG_COPIES_WANTED;
+
+	if (!r->replaces_log || left > 1 || r->kept + new->leg.count < 2)
+		return false;
+	return mir->log_count > 1 || (log_copies_check(&copies, c->opts) == STOCK_OK && copies);
+}
+
+static int lost_commit(struct convert *c, const struct repair *r, const struct newlegs *new)
+{
+	const struct mir *mir = r->states->mir;
+	struct args leaving = ARGS_EMPTY;
+	struct clvmd_change change = {
+		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .is_repair = true,
+		.is_replace = r->is_replace, .is_unasked = opts_has(c->opts, "usepolicies"),
+		.drops_first_leg = r->lost & 1, .is_test = opts_has(c->opts, "test"),
+	};
+	int rc;
+
+	change.drops_failed = !(r->lost & leg_subs_missing(mir)) ||
+		(change.is_unasked && leg_view_down(&r->states->view) && !r->is_log_lost);
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (r->lost & 1u << i)
+			args_add(&leaving, mir_sub_at(mir, i)->lv_name);
+	if (!change.is_test) { /* nothing can be tried with sub-LVs that are not made */
+		change.make = new->make.count ? &new->make : NULL;
+		change.adopt = new->leg.count ? &new->leg : NULL;
+		change.log = new->log.count ? new->log.word[0] : NULL;
+		change.wants_log_copies = wants_log_copies(c, r, new);
+	}
+	rc = edit_commit(&c->lv, c->opts, change);
+	if (rc == -EIO && *c->legs.failed_pv.word[0] == '/')
+		fprintf(stderr, "  If LVM cannot write to %s, hide it from LVM on all nodes "
+			"(devices/global_filter in lvm.conf) and retry.\n",
+			c->legs.failed_pv.word[0]);
+	for (size_t i = 0; !rc && !change.is_test && i < leaving.count; i++)
+		printf("  Removed %s/%s, which was out of use.\n", c->lv.vg, leaving.word[i]);
+	args_free(&leaving);
+	return rc ? STOCK_FAILED : STOCK_OK;
+}
+
+/*
+ * The temporary LVs of a killed repair may take the only room. clvmd removes them at the start of a
+ * change, which is too late for the placement. It creates and adopts them under one VG lock.
+ */
+static void leftovers_remove(const struct convert *c, const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir->stray_count && !opts_has(c->opts, "test"); i++) {
+		struct vg_lv stray = c->lv;
+
+		snprintf(stray.lv, sizeof(stray.lv), "%s", mir->stray[i]);
+		(void)act_stock("lvremove", "--force", &stray, c->opts);
+	}
+}
+
+static int lost_replace(struct convert *c, const struct repair *r)
+{
+	struct newlegs new = { .leg = ARGS_EMPTY };
+	int code;
+
+	if (!opts_has_any(c->opts, "usepolicies test"))
+		states_fail_unreadable(r->states);
+	repair_avoid(c, r->states->mir, r->lost);
+	if (r->replaces_legs || r->replaces_log)
+		leftovers_remove(c, r->states->mir);
+	code = replacements_plan(c, r, &new);
+	if (interrupts_seen()) {
+		fprintf(stderr, "  Interrupted: %s/%s is not repaired.\n", c->lv.vg, c->lv.lv);
+		code = STOCK_FAILED;
+	}
+	if (code == STOCK_OK)
+		code = lost_commit(c, r, &new);
+	newlegs_free(&new);
+	return code;
+}
+
+int repair_replace_lost(struct convert *c, const struct mirror_states *states, uint32_t subs)
+{
+	struct repair r = repair_of(states, subs);
+
+	r.wanted = mir_real_leg_count(states->mir);
+	r.is_replace = r.replaces_legs = r.replaces_log = true;
+	c->plan.copies |= r.kept < r.wanted;
+	return lost_replace(c, &r);
+}
+
+/* ---- legs that an earlier commit has removed ---- */
+
+static int legs_restore(struct convert *c, unsigned int wanted)
+{
+	int code = STOCK_FAILED;
+
+	c->plan.brings_new_log = !c->lv.is_mirror;
+	c->plan.log_copies = c->legs.log_copy.count ? LOG_COPIES_NONE : LOG_COPIES_WANTED;
+	(void)log_copies_check(&c->plan.log_copies, c->opts);
+	for (c->plan.new_leg_count = wanted - c->legs.leg_count;
+	     code == STOCK_FAILED && c->plan.new_leg_count; c->plan.new_leg_count--)
+		code = c->lv.is_mirror ? convert_adopt_run(c) : convert_linear_run(c);
+	return code;
+}
+
+static void result_print(const struct convert *c, const struct repair *r)
+{
+	const struct vg_lv *lv = &c->lv;
+
+	if (r->replaces_legs && c->legs.leg_count < r->wanted)
+		fprintf(stderr, "  WARNING: %s/%s has %u of %u legs. Add a PV, then run: lvconvert "
+			"-y --repair %s/%s\n", lv->vg, lv->lv, c->legs.leg_count, r->wanted, lv->vg,
+			lv->lv);
+	else if (r->replaces_log && r->is_log_lost && lv->is_mirror && lv->is_core_log)
+		fprintf(stderr, "  WARNING: %s/%s has a core log. Make room, then run: lvconvert "
+			"--mirrorlog mirrored %s/%s\n", lv->vg, lv->lv, lv->vg, lv->lv);
 	else
-		c->plan.copies |= c->plan.new_leg_count > 0;
+		printf("  Logical volume %s/%s repaired.\n", lv->vg, lv->lv);
 }
 
 /* ---- a disk that is there, and fails ---- */
@@ -234,40 +283,43 @@ static int whole_say(const struct convert *c)
 	return STOCK_OK;
 }
 
-static int failed_remove(const struct convert *c)
+/* Lost are the sub-LVs on PVs that LVM misses or has flagged, and the failed legs. */
+static int repair(struct convert *c, struct mirror_states *states)
 {
-	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &c->failed_lv, .drops_failed = true,
-		.is_unasked = opts_has(c->opts, "usepolicies"),
-		.is_test = opts_has(c->opts, "test"),
-	};
-	int rc = edit_commit(&c->lv, c->opts, change);
+	uint32_t failed = leg_view_down(&states->view) & ~states->view.states.offline;
+	struct repair r = repair_of(states, leg_subs_missing(states->mir) |
+					    leg_subs(states->mir, failed));
+	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .states = states };
+	bool lacks_slots = states->mir->leg_count + r.wanted - r.kept > MIR_LEGS_MAX;
+	int code;
 
-	if (rc == -EIO)
-		fprintf(stderr, "  If LVM cannot write to %s, hide it from LVM on all nodes "
-			"(devices/global_filter in lvm.conf) and retry.\n",
-			c->legs.failed_pv.word[0]);
-	for (size_t i = 0; !rc && !change.is_test && i < c->failed_lv.count; i++)
-		printf("  Removed %s/%s, which has failed.\n", c->lv.vg, c->failed_lv.word[i]);
-	return rc ? STOCK_FAILED : STOCK_OK;
+	if (r.wanted == 1 && !c->lv.is_mirror) {
+		fprintf(stderr, "  Command not permitted on LV %s/%s: it is not a mirror.\n",
+			c->lv.vg, c->lv.lv);
+		return STOCK_FAILED;
+	}
+	if (!r.lost && lv_check_refuses(&check, DO_REPAIR_UNDAMAGED))
+		return STOCK_FAILED;
+	repair_ask(c->opts, &r);
+	if (!r.lost && (r.kept == r.wanted || !r.replaces_legs))
+		return whole_say(c);
+	code = r.lost ? lost_replace(c, &r) : legs_restore(c, r.wanted);
+	if (code != STOCK_OK || opts_has(c->opts, "test") || repair_reread(c, states) != STOCK_OK)
+		return code;
+	if (lacks_slots && r.replaces_legs && legs_restore(c, r.wanted) == STOCK_OK)
+		(void)repair_reread(c, states);
+	c->plan.copies = c->legs.leg_count > r.kept;
+	result_print(c, &r);
+	return STOCK_OK;
 }
 
 int repair_run(struct convert *c)
 {
-	const char *positional[] = { c->opts->positional[0], NULL };
-	struct opts opts = *c->opts;
-	int code;
+	struct mirror_states states = { 0 };
+	int code = repair_reread(c, &states);
 
-	if (c->is_whole)	/* as stock lvm says it, but nobody has to stop writing for it */
-		return whole_say(c);
-	if (c->only_pv.count) {
-		positional[1] = c->only_pv.word[0];
-		opts.positional = positional;
-		opts.positional_count = 2;
-	}
-	code = c->failed_lv.count ? failed_remove(c) : convert_words_run(c, &opts);
-	if (code == STOCK_OK && (c->restores_legs || c->restores_log) &&
-	    !opts_has(c->opts, "test"))
-		restore(c);
+	if (code == STOCK_OK)
+		code = repair(c, &states);
+	mir_free(states.mir);
 	return code;
 }

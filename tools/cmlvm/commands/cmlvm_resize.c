@@ -9,6 +9,7 @@
 #include "lib/format/disk.h"
 #include "lib/lvm/lvm_said.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
@@ -188,11 +189,37 @@ static bool outgrows_log(const char *command, const struct opts *opts, const str
 	return is_too_large;
 }
 
-/* Only clvmd can replace a log and keep its contents. */
-static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *lv)
+static int resize_activated(const char *command, struct opts *opts, const struct vg_lv *lv)
 {
 	int code, down;
 
+	interrupts_defer();
+	code = inactive_activate(lv, opts);
+	if (code != STOCK_OK)
+		return code;
+	code = resize(command, opts, lv);
+	down = inactive_deactivate(lv, opts);
+	return code != STOCK_OK ? code : down;
+}
+
+/* Plain LVM resizes nothing while a PV is missing, and knows no stale legs. */
+static bool is_inactive_degraded(const struct vg_lv *lv, const struct opts *opts)
+{
+	bool is_degraded;
+	char *text;
+
+	if (!lv->is_mirror || !vg_lv_is_ours(lv) || lv->is_active_here ||
+	    opts_has_any(opts, "test nolocking lockopt resizefs") ||
+	    metadata_read(lv->vg, opts, &text) != STOCK_OK)
+		return false;
+	is_degraded = strstr(text, "\"MISSING\"") || strstr(text, "\"" STALE_TAG_LEG);
+	free(text);
+	return is_degraded && clvmd_is_running();
+}
+
+/* Only clvmd can replace a log and keep its contents. */
+static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *lv)
+{
 	if (!outgrows_log(argv[0], opts, lv))
 		return stock_exec(argv);
 	if (lv->is_active_here || opts_has_any(opts, RESIZE_FS_OPTIONS)) {
@@ -200,13 +227,7 @@ static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *l
 			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
 		return stock_exec(argv);
 	}
-	interrupts_defer();
-	code = inactive_activate(lv, opts);
-	if (code != STOCK_OK)
-		return code;
-	code = resize("lvextend", opts, lv);
-	down = inactive_deactivate(lv, opts);
-	return code != STOCK_OK ? code : down;
+	return resize_activated("lvextend", opts, lv);
 }
 
 static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
@@ -223,6 +244,8 @@ static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 		return fs_grow_run(argv[0], opts, lv);
 	if (change_is_live(lv))
 		return resize(argv[0], opts, lv);
+	if (is_inactive_degraded(lv, opts))
+		return resize_activated(argv[0], opts, lv);
 	if (lv_refuses(lv, opts, DO_RESIZE_PLAIN) ||
 	    (strcmp(argv[0], "lvreduce") != 0 && lv_refuses(lv, opts, DO_EXTEND_PLAIN)))
 		return STOCK_FAILED;

@@ -7,7 +7,6 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_lvconvert.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 
@@ -22,18 +21,13 @@ static bool is_stock(const struct opts *opts)
 static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, bool *is_needed)
 {
 	struct mirror_states states;
-	struct legs legs = { 0 };
-	int code = states_read(lv, opts, &states);
+	bool is_live = change_is_live(lv);
+	int code = is_live ? states_read_any(lv, opts, &states) : states_read(lv, opts, &states);
 
-	if (!change_is_live(lv)) {
+	if (is_live)
+		*is_needed = states.mir && leg_subs_missing(states.mir);
+	else
 		*is_needed = !lv->is_active_here && !states_allow_stock_repair(&states);
-	} else if (states.view.states.gen) {
-		*is_needed = mir_legs_missing(states.mir, &states.view.legs);
-	} else if (code == STOCK_OK) {
-		code = legs_read(lv, opts, &legs);
-		*is_needed = legs.lost_count || legs.lacks_log;
-	}
-	legs_free(&legs);
 	mir_free(states.mir);
 	return code;
 }

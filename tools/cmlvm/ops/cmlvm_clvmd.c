@@ -366,6 +366,10 @@ static int change_request(const struct clvmd_change *change, char *request)
 	if (!rc)
 		rc = number_add(request, "logextents", change->log_extents);
 	if (!rc)
+		rc = number_add(request, "repair", change->is_repair);
+	if (!rc)
+		rc = number_add(request, "replace", change->is_replace);
+	if (!rc)
 		rc = number_add(request, "failed", change->drops_failed);
 	if (!rc)
 		rc = number_add(request, "newlegs", change->brings_new_legs);

@@ -89,6 +89,8 @@ struct clvmd_change {
 	bool needs_log_copies, wants_log_copies; /* a mirrored log; or one if it fits */
 	const struct args *log_pvs; /* that the user has named for it, or NULL */
 	uint32_t log_extents; /* the least size of a copy */
+	bool is_repair; /* @leave names lost sub-LVs; @adopt and @log may replace them */
+	bool is_replace; /* a step of lvconvert --replace */
 	bool drops_failed; /* a repair that may remove only legs in the failed state */
 	bool brings_new_legs; /* ones without data: every region goes out of sync */
 	bool needs_sync; /* refuse unless all is in sync at that moment */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -104,12 +105,36 @@ static bool allocates_in_domains(const struct vg_lv *lv, const struct opts *opts
 	return may_add_leg && domains_load(lv->vg, opts)->count;
 }
 
+/* Stock LVM has no --replace for mirrors, and its repair gives no mirrored log. */
+static bool replaces_legs(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct mirror_states states;
+	bool has_work;
+
+	if (lv->lock != VG_LOCK_DLM || lv->is_active_here || lv->is_snapshot ||
+	    !(lv->is_mirror || lv->is_linear))
+		return false;
+	if (opts_has(opts, "replace"))
+		return lv->is_mirror;
+	if (!opts_has(opts, "repair") || !options_allow_activation(opts) || !clvmd_is_running() ||
+	    states_read_any(lv, opts, &states) != STOCK_OK || !states.mir)
+		return false;
+	if (leg_subs_missing(states.mir) || leg_view_down(&states.view))
+		has_work = states.view.states.gen && !leg_view_lacks_log(&states.view);
+	else
+		has_work = redundancy_of(states.mir).legs < redundancy_of(states.mir).legs_wanted;
+	mir_free(states.mir);
+	return has_work;
+}
+
 enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts)
 {
 	bool needs_copies = log_copies_asked(opts) == LOG_COPIES_NEEDED && changes_shape(opts);
 	struct mirror_states states;
 	enum inactive_route route;
 
+	if (replaces_legs(lv, opts))
+		return INACTIVE_BY_CLVMD;
 	if (lv_refuses(lv, opts, DO_CONVERT_PLAIN))
 		return INACTIVE_REFUSED;
 	if (lv->is_snapshot)

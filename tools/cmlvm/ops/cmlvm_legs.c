@@ -10,9 +10,6 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
-/* What stock lvs shows as the device of a part whose PV is missing. */
-#define PV_MISSING "unknown"
-
 /* ---- where they are ---- */
 
 /* Rows of lvs -a: an LV, or one segment of it, and what it lies on. */
@@ -68,24 +65,18 @@ static void devices_split(const char *devices, struct args *to)
 	}
 }
 
-/* The PVs under LV @name. Returns whether one is missing. */
-static bool pvs_add(const struct rows *rows, const char *name, struct args *to)
+/* The PVs under LV @name. */
+static void pvs_add(const struct rows *rows, const char *name, struct args *to)
 {
-	size_t before = to->count;
-	bool is_missing = false;
-
 	for (size_t i = 0; i < rows->count; i++)
 		if (!strcmp(rows->row[i].name, name))
 			devices_split(rows->row[i].devices, to);
-	for (size_t i = before; i < to->count; i++)
-		is_missing |= !strncmp(to->word[i], PV_MISSING, strlen(PV_MISSING));
-	return is_missing;
 }
 
 /* A linear LV is the only leg of what it may become. */
 static void linear_read(const struct rows *rows, const struct vg_lv *lv, struct legs *legs)
 {
-	legs->lost_count = pvs_add(rows, lv->lv, &legs->leg_pv);
+	pvs_add(rows, lv->lv, &legs->leg_pv);
 	legs->pv_end[0] = legs->leg_pv.count;
 	legs->leg_count = 1;
 }
@@ -95,18 +86,13 @@ static void log_read(const struct rows *rows, const struct vg_lv *lv, struct leg
 	char name[VG_NAME_MAX + 8];
 
 	snprintf(name, sizeof(name), "%s_mlog", lv->lv);
-	legs->lacks_log = pvs_add(rows, name, &legs->log_pv);
-	legs->has_log_left = !legs->lacks_log;
+	pvs_add(rows, name, &legs->log_pv);
 	if (!legs->log_pv.count || strncmp(legs->log_pv.word[0], name, strlen(name)) != 0)
 		return;
 	legs->log_copy = legs->log_pv;
 	legs->log_pv = (struct args)ARGS_EMPTY;
-	legs->lacks_log = legs->has_log_left = false;
 	for (size_t i = 0; i < legs->log_copy.count && i < MIR_LOGS_MAX; i++) {
-		bool is_missing = pvs_add(rows, legs->log_copy.word[i], &legs->log_pv);
-
-		legs->lacks_log |= is_missing;
-		legs->has_log_left |= !is_missing;
+		pvs_add(rows, legs->log_copy.word[i], &legs->log_pv);
 		legs->log_pv_end[i] = legs->log_pv.count;
 	}
 }
@@ -127,25 +113,22 @@ static void rows_read(const struct rows *rows, const struct vg_lv *lv, struct le
 	if (lv->is_linear)
 		linear_read(rows, lv, legs);
 	for (size_t i = 0; i < leg->count && i < MIR_LEGS_MAX; i++) {
-		legs->lost_count += pvs_add(rows, leg->word[i], &legs->leg_pv);
-		legs->lacks_first_leg |= !i && legs->lost_count;
+		pvs_add(rows, leg->word[i], &legs->leg_pv);
 		legs->pv_end[i] = legs->leg_pv.count;
 	}
 	if (!lv->is_core_log)
 		log_read(rows, lv, legs);
 }
 
-/* "inherit normal 0 4194304 41943040 2097152": without regions there is no last number, or 0. */
+/* "inherit normal 4194304 41943040 2097152": without regions there is no last number, or 0. */
 static void sizes_row(void *ctx, const char *line)
 {
 	struct legs *legs = ctx;
 	unsigned long long size[3] = { 0 };
-	unsigned int missing_count;
 
-	if (sscanf(line, " %15s %15s %u %llu %llu %llu", legs->lv_alloc, legs->vg_alloc,
-		   &missing_count, &size[0], &size[1], &size[2]) < 5)
+	if (sscanf(line, " %15s %15s %llu %llu %llu", legs->lv_alloc, legs->vg_alloc,
+		   &size[0], &size[1], &size[2]) < 4)
 		return;
-	legs->is_vg_partial = missing_count != 0;
 	legs->extent_bytes = size[0];
 	legs->lv_bytes = size[1];
 	legs->region_bytes = size[2];
@@ -165,7 +148,7 @@ static void sizes_read(const struct vg_lv *lv, const struct opts *opts, struct l
 		args_add(&words, "--nosuffix");
 		args_add(&words, "--separator= ");
 		args_add(&words, "--options=lv_allocation_policy,vg_allocation_policy,"
-				 "vg_missing_pv_count,vg_extent_size,lv_size,regionsize");
+				 "vg_extent_size,lv_size,regionsize");
 		vg_report_words(opts, &words);
 		opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
 		args_addf(&words, "%s/%s", lv->vg, lv->lv);

@@ -17,17 +17,13 @@
 struct legs {
 	unsigned int leg_count;
 	uint64_t extent_count; /* of the mirror, and so of each leg */
-	unsigned int lost_count; /* legs on PVs that are missing */
-	bool lacks_first_leg, lacks_log;
-	bool is_vg_partial; /* any PV is missing: no edited text can be restored */
 	struct args leg_lv; /* names, in order; a linear LV is its own */
 	struct args leg_pv; /* device names; a PV that holds parts of two legs is there twice */
 	size_t pv_end[MIR_LEGS_MAX]; /* leg i has leg_pv from pv_end[i - 1] to before pv_end[i] */
 	struct args log_pv;
 	struct args log_copy; /* names of the copies of a mirrored log */
 	size_t log_pv_end[MIR_LOGS_MAX]; /* as pv_end */
-	bool has_log_left; /* some copy is not missing; lacks_log: some is */
-	struct args failed_pv; /* present, but not to be allocated from */
+	struct args failed_pv; /* of the sub-LVs that are being replaced; not allocated from */
 	struct args named; /* PVs that the arguments mean */
 	const char *unknown; /* the last argument that means none, or NULL */
 	uint64_t extent_bytes, lv_bytes;

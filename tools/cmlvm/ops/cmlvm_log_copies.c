@@ -12,6 +12,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/edit/mir_edit.h"
 #include "lib/lvm/lvm_version.h"
+#include "lib/metadata/shadow_vg.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -97,9 +98,31 @@ void log_copies_warn_not_separate(const struct vg_lv *lv)
 			      "--mirrorlog disk.\n", lv->vg, lv->lv);
 }
 
+int log_copies_lvcreate(struct args *words, enum log_copies *copies, const struct opts *opts,
+			void (*row)(void *ctx, const char *line), void *ctx)
+{
+	int code = stock_run(words, row, ctx);
+	const char *vg = metadata_refused_vg();
+
+	if (!vg)
+		return code;
+	if (*copies) {
+		*copies = LOG_COPIES_NEEDED;
+		args_add(words, "--corelog");
+		args_add(words, SHADOW_ABSENT_LEGS);
+	} else if (!args_hold(words, "--corelog") && !args_hold(words, "--mirrorlog=core")) {
+		(void)fputs("  While PVs are missing, a new mirror cannot have a single disk log: "
+			    "use --mirrorlog mirrored.\n", stderr);
+		stock_close();
+		return code;
+	}
+	return metadata_run_partial(vg, words, opts, row, ctx);
+}
+
 struct creation {
 	const struct vg_lv *lv;
 	struct log_request request;
+	bool is_degraded;
 	int result;
 	struct cm_errmsg err;
 };
@@ -108,15 +131,20 @@ static int creation_edit(void *ctx, const char *text, char **edited)
 {
 	struct creation *c = ctx;
 	struct mir *mir = NULL;
+	char *ordered = NULL;
 
 	c->result = mir_from_text(text, c->lv->vg, c->lv->lv, &mir, &c->err);
 	if (!c->result && !mir->is_new) {
 		cm_err_set(&c->err, "another command has changed %s/%s", c->lv->vg, c->lv->lv);
 		c->result = -ESTALE;
 	}
+	if (!c->result && !mir_sub_is_complete(&mir->leg[0]))
+		c->result = mir_edit_present_first(text, c->lv->vg, c->lv->lv, &ordered, &c->err);
+	c->is_degraded = !c->result && mir_check_complete(mir, &c->err);
 	if (!c->result)
-		c->result = mir_edit_log_copies(text, c->lv->vg, c->lv->lv, &c->request, edited,
-						&c->err);
+		c->result = mir_edit_log_copies(ordered ? ordered : text, c->lv->vg, c->lv->lv,
+						&c->request, edited, &c->err);
+	free(ordered);
 	mir_free(mir);
 	return STOCK_OK;
 }
@@ -166,5 +194,8 @@ int log_copies_create(const struct vg_lv *lv, enum log_copies copies, const stru
 	args_free(&named);
 	if (code == STOCK_OK && !c.result)
 		log_copies_warn_not_separate(lv);
+	if (code == STOCK_OK && !c.result && c.is_degraded)
+		(void)fprintf(stderr, "  WARNING: %s/%s has a leg on a missing PV, and is degraded "
+			      "until that PV is back.\n", lv->vg, lv->lv);
 	return code == STOCK_OK && c.result ? obstacle_report(copies, opts, c.err.text) : code;
 }

@@ -29,4 +29,11 @@ void log_copies_warn_not_separate(const struct vg_lv *lv);
 /* Mirrors the log of @lv, which is new, inactive and not initialized. Returns an exit code. */
 int log_copies_create(const struct vg_lv *lv, enum log_copies copies, const struct opts *opts);
 
+/*
+ * Runs the lvcreate @words of an inactive mirror, as stock_run(). While PVs are missing, the mirror
+ * gets its log only from log_copies_create(), so *@copies becomes LOG_COPIES_NEEDED.
+ */
+int log_copies_lvcreate(struct args *words, enum log_copies *copies, const struct opts *opts,
+			void (*row)(void *ctx, const char *line), void *ctx);
+
 #endif

@@ -82,6 +82,7 @@ static void pv_row(void *ctx, const char *line)
 	struct pvs *pvs = ctx;
 	char *copy = cmlvm_strdup(line), *field[F_COUNT];
 	struct placement_pv *grown, *pv;
+	bool is_failed;
 
 	if (!vg_row_split(copy, field, F_COUNT))
 		goto out;
@@ -93,11 +94,11 @@ static void pv_row(void *ctx, const char *line)
 	memset(pv, 0, sizeof(*pv));
 	pv->name = string_keep(pvs, field[F_NAME]);
 	pv->tags = string_keep(pvs, field[F_TAGS]);
-	pv->holds_log = args_hold(&pvs->legs->log_pv, pv->name);
-	pv->holds_leg = args_hold(&pvs->legs->leg_pv, pv->name);
+	is_failed = args_hold(&pvs->legs->failed_pv, pv->name);
+	pv->holds_log = !is_failed && args_hold(&pvs->legs->log_pv, pv->name);
+	pv->holds_leg = !is_failed && args_hold(&pvs->legs->leg_pv, pv->name);
 	pv->word = word_for(pvs, pv->name, pv->tags);
-	if (!pv->word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm') ||
-	    args_hold(&pvs->legs->failed_pv, pv->name))
+	if (!pv->word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm') || is_failed)
 		goto out;
 	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
 	if (ranges_count(resolve_pv_ranges(pv->word)) < pv->free_count)
@@ -236,20 +237,6 @@ static void pvs_close(struct pvs *pvs)
 	free(pvs->pv);
 	free(pvs->found);
 	args_free(&pvs->words);
-}
-
-int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
-		struct args *on)
-{
-	struct pvs pvs;
-	int code = pvs_open(lv, legs, opts, &pvs);
-	struct placement p = placement_of(lv, &pvs);
-
-	if (code == STOCK_OK)
-		placement_find_replacement(&p);
-	*on = p.leg[0];
-	pvs_close(&pvs);
-	return code;
 }
 
 int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct args *named)

@@ -31,13 +31,6 @@ int newlegs_plan(const struct vg_lv *lv, const struct legs *legs, unsigned int l
 		 bool with_log, const struct opts *opts, struct newlegs *new);
 void newlegs_free(struct newlegs *new);
 
-/*
- * The one PV, of those that the arguments of @opts name or else of all without a leg, that has room
- * for a whole leg: its word goes to @on, or nothing. STOCK_OK, or an exit code after one line.
- */
-int newlegs_one_pv(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
-		struct args *on);
-
 /* The PVs that the arguments name, each once, by LVM's name and with its ranges. As above. */
 int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct args *named);
 

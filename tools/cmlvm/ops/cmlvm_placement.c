@@ -270,48 +270,13 @@ int placement_find(struct placement *p)
 {
 	if (p->leg_count)
 		(void)domains_load(p->lv->vg, p->opts);
-	if (p->leg_count || p->lv->is_core_log)
+	/* Stock lvconvert would keep away from the sub-LVs that are being replaced. */
+	if ((p->leg_count || p->lv->is_core_log) && !p->legs->failed_pv.count)
 		conversion_place(p);
 	for (unsigned int i = 0; i < p->leg_count; i++)
 		if (!p->leg[i].count && !leg_place(p, &p->leg[i]))
 			return STOCK_FAILED;
 	return !p->log_extent_count || p->log.count || log_place(p) ? STOCK_OK : STOCK_FAILED;
-}
-
-static void replacement_try(struct placement *p, bool on_log_pv)
-{
-	static const char policy[] = "activation/mirror_image_fault_policy=\"allocate\"";
-	struct allocation found = { NULL, 0 };
-	struct args command = ARGS_EMPTY;
-	size_t first_pv;
-
-	args_add(&command, "lvconvert");
-	args_add(&command, "--repair");
-	args_add(&command, "--usepolicies");
-	args_add(&command, "--background");
-	opts_emit_only(p->opts, "alloc", &command);
-	args_addf(&command, "%s/%s", p->lv->vg, p->lv->lv);
-	first_pv = command.count;
-	for (const struct placement_pv *pv = p->pv; pv < p->pv + p->pv_count; pv++)
-		if (!pv->holds_leg && pv->holds_log == on_log_pv &&
-		    pv->free_count >= p->legs->extent_count)
-			args_add(&command, pv->word);
-	if (command.count > first_pv && allocator_try(&command, p->opts, policy, &found)) {
-		const struct placement_pv *pv = pv_find(p, found.area[0].pv);
-
-		if (pv)
-			args_add(&p->leg[0], pv->word);
-	}
-	free(found.area);
-	args_free(&command);
-}
-
-/* The repair drops the log. Its PV is used last, so that the log can return to it. */
-void placement_find_replacement(struct placement *p)
-{
-	replacement_try(p, false);
-	if (!p->leg[0].count)
-		replacement_try(p, true);
 }
 
 void placement_free(struct placement *p)

@@ -42,9 +42,6 @@ struct placement {
 /* Fill in the result. Changes no metadata. Returns STOCK_OK, or STOCK_FAILED after a message. */
 int placement_find(struct placement *p);
 
-/* Put in leg[0] the PV that lvconvert --repair chooses among those with room for a whole leg. */
-void placement_find_replacement(struct placement *p);
-
 /* Do two PVs with these pv_tags share a tag of allocation/cling_tag_list? */
 bool placement_is_same_site(const char *pv_tags, const char *other_tags);
 

@@ -15,7 +15,7 @@
 /* What can be done to a live mirror, and what says how. All else of lvconvert(8) is refused. */
 #define POSSIBLE                                                                               \
 	" mirrors type mirrorlog corelog repair usepolicies startpoll splitmirrors name "       \
-	"regionsize "                                                                           \
+	"regionsize replace "                                                                   \
 	"background interval alloc force stripes stripesize noudevsync autobackup debug quiet " \
 	"verbose yes test profile reportformat driverloaded " OPTS_EVERYWHERE " "
 
@@ -76,6 +76,8 @@ static bool is_no_command(const struct opts *opts)
 		{ "regionsize", "repair usepolicies startpoll" },
 		{ "usepolicies", "mirrors type mirrorlog corelog" },
 		{ "repair", "mirrors type mirrorlog corelog" },
+		{ "replace", "mirrors type mirrorlog corelog repair usepolicies splitmirrors "
+			     "regionsize startpoll" },
 		{ "mirrorlog", "corelog" },
 	};
 	const char *type = opts_value(opts, "type");
@@ -271,23 +273,14 @@ static int plan_split(const struct vg_lv *lv, const struct legs *legs, const str
 
 /*
  * Stock lvm takes out others when it finds none where it was told, and never the first: it wants
- * to see that all is in sync, and sees only devices of its own. It needs two commits, so it is
- * asked only where no edit is possible.
+ * to see that all is in sync, and sees only devices of its own.
  */
 static int plan_fewer(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts,
 		      unsigned int count, struct plan *plan)
 {
-	struct args leaving = ARGS_EMPTY;
-	bool is_first;
-
 	if (named_check(lv, legs, 1) != STOCK_OK)
 		return STOCK_FAILED;
-	legs_leaving(legs, count, &leaving);
-	is_first = args_hold(&leaving, legs->leg_lv.word[0]);
-	args_free(&leaving);
 	plan->needs_sync = opts->positional_count > 1;
-	if (!is_first && legs->is_vg_partial)
-		return STOCK_OK;
 	plan->step = PLAN_LEAVE;
 	plan->leaving_count = count;
 	return STOCK_OK;
@@ -338,7 +331,7 @@ static int plan_shape(const struct vg_lv *lv, const struct legs *legs, const str
 	plan->new_leg_count = wanted - now;
 	if (plan->new_leg_count)
 		plan_more(lv, legs, opts, plan);
-	else if (changes_log(lv, legs, opts) && !legs->is_vg_partial && !legs->unknown)
+	else if (changes_log(lv, legs, opts) && !legs->unknown)
 		plan->step = PLAN_LEAVE;
 	return STOCK_OK;
 }
@@ -351,10 +344,10 @@ int plan_make(const struct vg_lv *lv, const struct legs *legs, const struct opts
 	memset(plan, 0, sizeof(*plan));
 	if (code != STOCK_OK)
 		return code;
+	if (opts_has_any(opts, "repair replace"))
+		return legs->unknown ? named_check(lv, legs, 0) : STOCK_OK;
 	if (!lv->is_mirror)
 		return plan_linear(lv, opts, plan);
-	if (opts_has(opts, "repair"))
-		return STOCK_OK;
 	if (opts_has(opts, "splitmirrors"))
 		return plan_split(lv, legs, opts, plan);
 	if (opts_has(opts, "regionsize") &&

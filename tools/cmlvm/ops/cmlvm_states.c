@@ -45,15 +45,19 @@ static void view_estimate(const struct mir *mir, struct leg_view *view)
 
 int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
 {
+	*states = (struct mirror_states){ 0 };
+	return !lv->is_mirror || lv->is_core_log ? STOCK_OK : states_read_any(lv, opts, states);
+}
+
+int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
+{
 	struct cm_errmsg err;
 	char *text;
 	int code, r;
 
 	*states = (struct mirror_states){ 0 };
-	if (!lv->is_mirror || lv->is_core_log)
-		return STOCK_OK;
 	code = metadata_read(lv->vg, opts, &text);
-	r = code == STOCK_OK ? mir_from_text(text, lv->vg, lv->lv, &states->mir, &err) : 0;
+	r = code == STOCK_OK ? mir_any_from_text(text, lv->vg, lv->lv, &states->mir, &err) : 0;
 	free(text);
 	if (r && r != -ENOTSUP) {
 		(void)fprintf(stderr, "  %s\n", err.text);

@@ -13,6 +13,8 @@ struct mirror_states {
 
 /* Returns STOCK_OK, or an exit code after a message. */
 int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states);
+/* The same, but it also sets states->mir for a core log and for a linear LV. */
+int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states);
 
 /* May stock LVM run or change the mirror, trusting its first leg? If not, @err says why. */
 bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *err);

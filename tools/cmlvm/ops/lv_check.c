@@ -8,7 +8,6 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
-#include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 
 static void stale_tag_row(void *is_found, const char *line)
@@ -47,18 +46,6 @@ static int probe_leg_states(struct lv_check *check, enum lv_state state)
 	return holds;
 }
 
-static int probe_partial(struct lv_check *check)
-{
-	struct legs own = { 0 };
-	int holds;
-
-	if (check->legs)
-		return check->legs->is_vg_partial;
-	holds = legs_read(check->lv, check->opts, &own) == STOCK_OK ? own.is_vg_partial : -1;
-	legs_free(&own);
-	return holds;
-}
-
 static int probe_origin(struct lv_check *check, enum lv_state state)
 {
 	struct origin own;
@@ -90,7 +77,6 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_HALF_MADE:	return lv->is_half_made;
 	case LV_VG_LOCAL:	return lv->lock == VG_LOCK_NONE;
 	case LV_VG_DLM:		return lv->lock == VG_LOCK_DLM;
-	case LV_VG_PARTIAL:	return probe_partial(check);
 	case LV_LIVE:		return change_is_live(lv);
 	case LV_EXCLUSIVE_HERE:	return clvmd_is_exclusive(lv->vg, lv->lv);
 	case LV_IN_USE:		return in_use_check(lv, check->opts, check->keeps_lock);

@@ -12,7 +12,6 @@ struct lv_check {
 	/* What the command has read already. A probe reads what it needs and finds NULL. */
 	const struct origin *origin;
 	const struct mirror_states *states;
-	const struct legs *legs;
 	bool keeps_lock;			/* LV_IN_USE leaves an inactive LV locked */
 	struct report_snapshot snapshot;	/* set by LV_SERVED */
 	struct cm_errmsg detail;

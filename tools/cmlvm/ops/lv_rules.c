@@ -90,9 +90,6 @@ static const struct lv_rule {
 	{ DO_MIRROR_LOG, { LV_ACTIVE_HERE },
 	  "--mirrorlog mirrored: {lv} is active exclusively; deactivate it or activate it in "
 	  "shared mode first." },
-	{ DO_ADD_SUB_LV, { LV_VG_PARTIAL },
-	  "Cannot add to {lv} while PVs are missing: bring them back, or vgreduce --removemissing "
-	  "{vg}" },
 	{ DO_REPAIR_UNDAMAGED, { LV_OFFLINE_LEG },
 	  "{lv} has an offline leg, and a repair does not remove it: bring it online with "
 	  "cmirrorctl first." },

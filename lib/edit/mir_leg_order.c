@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* mir_leg_order.c - a mirror that is created with a PV missing starts with a present leg. */
+#include "lib/edit/mir_edit_int.h"
+
+static int present_first(struct mir_edit *e, const void *unused)
+{
+	struct dm_config_value *first = mir_edit_child(e->count->parent, "mirrors", true)->v;
+	struct dm_config_value *name = first;
+
+	(void)unused;
+	for (const struct mir_sub *leg = e->mir->leg; name; name = name->next->next, leg++) {
+		if (!mir_sub_is_complete(leg))
+			continue;
+		name->v.str = first->v.str;
+		first->v.str = leg->lv_name;
+		break;
+	}
+	return 0;
+}
+
+int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,
+			   struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, present_first, NULL, out, err);
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* mir_tags.c - edits of an LV's tags. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/edit/mir_edit_int.h"
+#include "lib/mirror/redundancy.h"
+
+#define TAG_BYTES (sizeof(REDUNDANCY_TAG) + 10)
+
+void mir_edit_tag_drop(struct dm_config_node *lv, const char *tag)
+{
+	struct dm_config_node *tags = mir_edit_child(lv, "tags", true);
+
+	for (struct dm_config_value **at = tags ? &tags->v : NULL; at && *at; at = &(*at)->next) {
+		if ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, tag) != 0)
+			continue;
+		if (tags->v->next)
+			*at = (*at)->next;
+		else
+			mir_edit_value_drop(lv, "tags");
+		return;
+	}
+}
+
+int mir_edit_tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *tag)
+{
+	struct dm_config_node *tags = mir_edit_parse(e, "tags=[\"tag\"]");
+	const struct dm_config_node *old = mir_edit_child(lv, "tags", true);
+
+	if (!tags)
+		return -ENOMEM;
+	tags->v->v.str = tag;
+	if (mir_src_list(lv, "tags"))
+		tags->v->next = old->v;
+	mir_edit_value_drop(lv, "tags");
+	tags->parent = lv;
+	tags->sib = lv->child;
+	lv->child = tags;
+	return 0;
+}
+
+static int wanted_set(struct mir_edit *e, const void *tag)
+{
+	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	char old[TAG_BYTES];
+
+	(void)snprintf(old, sizeof(old), REDUNDANCY_TAG "%u", redundancy_of(e->mir).legs_wanted);
+	mir_edit_tag_drop(lv, old);
+	return mir_edit_tag_add(e, lv, tag);
+}
+
+int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
+			 char **out, struct cm_errmsg *err)
+{
+	char tag[TAG_BYTES];
+
+	(void)snprintf(tag, sizeof(tag), REDUNDANCY_TAG "%u", legs);
+	return mir_edit_run(text, vg_name, lv_name, wanted_set, tag, out, err);
+}

@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_replace.c - lvconvert --replace of a live mirror.
+ *
+ * Lost sub-LVs are replaced as in a repair. A working leg is removed only when its replacement is
+ * in sync. Until then a tag records the number of legs, so that the command can be repeated.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_convert.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_newlegs.h"
+#include "tools/cmlvm/ops/cmlvm_progress.h"
+
+#define REPLACE_TAG "cmirror_replace_"	/* then the number of legs, "_", and an old leg's UUID */
+
+struct replace {
+	struct convert *convert;
+	struct mirror_states states;
+	struct args old_pv;		/* UUIDs */
+	const char *argument;		/* being resolved */
+};
+
+/* ---- what is to be replaced; masks are of mir_sub_at() ---- */
+
+static void pv_row(void *ctx, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[3];
+	struct replace *r = ctx;
+
+	if (vg_row_split(copy, field, 3) && (!strcmp(r->argument, field[0]) ||
+					     resolve_pv_matches(r->argument, field[1], field[2]))) {
+		args_add(&r->old_pv, field[0]);
+		args_add(&r->convert->legs.failed_pv, field[1]);
+	}
+	free(copy);
+}
+
+static int old_pvs_find(struct replace *r)
+{
+	const struct opts *opts = r->convert->opts;
+	const char *vg = r->convert->lv.vg;
+
+	for (size_t i = 0; i < opts->given_count; i++) {
+		size_t before = r->old_pv.count;
+
+		if (strcmp(opts->given[i].name, "replace") != 0)
+			continue;
+		r->argument = opts->given[i].value;
+		if (vg_report("vgs", "pv_uuid,pv_name,pv_tags", vg, opts, pv_row, r) != STOCK_OK) {
+			stock_messages_print(STOCK_SHOW_ERRORS);
+			return STOCK_FAILED;
+		}
+		if (r->old_pv.count > before)
+			continue;
+		(void)fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group \"%s\". "
+			      "Name a missing PV by its UUID or a tag.\n", r->argument, vg);
+		return STOCK_FAILED;
+	}
+	return STOCK_OK;
+}
+
+static uint32_t old_subs(const struct replace *r)
+{
+	uint32_t subs = 0;
+
+	for (uint32_t i = 0; i < mir_sub_count(r->states.mir); i++)
+		for (size_t pv = 0; pv < r->old_pv.count; pv++)
+			if (mir_sub_uses_pv(mir_sub_at(r->states.mir, i), r->old_pv.word[pv]))
+				subs |= 1U << i;
+	return subs;
+}
+
+static uint32_t old_legs(const struct replace *r)
+{
+	return old_subs(r) & (leg_bit(r->states.mir->leg_count) - 1);
+}
+
+/* A leg that works again is not lost, although its PV is still flagged. */
+static uint32_t old_lost(const struct replace *r)
+{
+	const struct leg_view *view = &r->states.view;
+	const struct mir *mir = r->states.mir;
+	uint32_t back = view->states.live & view->legs.set.logs & ~view->unreadable;
+
+	return old_subs(r) & (leg_subs(mir, leg_view_down(view)) |
+			      (leg_subs_missing(mir) & ~leg_subs(mir, back)));
+}
+
+/* ---- the tag ---- */
+
+/* The number of legs in @tag if it names one of @legs, else 0. */
+static unsigned int tag_parse(const char *tag, const struct mir *mir, uint32_t legs)
+{
+	unsigned long count;
+	char *uuid;
+
+	if (strncmp(tag, REPLACE_TAG, strlen(REPLACE_TAG)) != 0)
+		return 0;
+	count = strtoul(tag + strlen(REPLACE_TAG), &uuid, 10);
+	for_each_leg(nr, legs)
+		if (count <= MIR_LEGS_MAX && *uuid == '_' && !strcmp(uuid + 1, mir->leg[nr].uuid))
+			return (unsigned int)count;
+	return 0;
+}
+
+/* How many replacements has an earlier run added? */
+static unsigned int added_count(const struct replace *r)
+{
+	const struct mir *mir = r->states.mir;
+	unsigned int before = 0;
+
+	for (uint32_t i = 0; i < mir->tag_count; i++)
+		if (tag_parse(mir->tag[i], mir, old_legs(r)) > before)
+			before = tag_parse(mir->tag[i], mir, old_legs(r));
+	return before && before < mir->leg_count ? mir->leg_count - before : 0;
+}
+
+static unsigned int needed_count(const struct replace *r)
+{
+	unsigned int count = (unsigned int)__builtin_popcount(old_legs(r));
+
+	return count > added_count(r) ? count - added_count(r) : 0;
+}
+
+static int tag_change(const struct replace *r, const char *verb, const char *tag)
+{
+	struct args option = ARGS_EMPTY;
+	int code = STOCK_OK;
+
+	args_addf(&option, "--%stag=%s", verb, tag);
+	if (!opts_has(r->convert->opts, "test"))
+		code = act_stock("lvchange", option.word[0], &r->convert->lv, r->convert->opts);
+	args_free(&option);
+	return code;
+}
+
+/* Removes the tags whose legs are gone. */
+static int tags_remove(struct replace *r)
+{
+	const struct mir *mir = r->states.mir;
+	int code = STOCK_OK;
+
+	for (uint32_t i = 0; code == STOCK_OK && i < mir->tag_count; i++)
+		if (!strncmp(mir->tag[i], REPLACE_TAG, strlen(REPLACE_TAG)) &&
+		    !tag_parse(mir->tag[i], mir, leg_bit(mir->leg_count) - 1))
+			code = tag_change(r, "del", mir->tag[i]);
+	return code;
+}
+
+/* ---- the steps, each of which may find its work done ---- */
+
+static int step_end(struct replace *r, int code)
+{
+	return code == STOCK_OK ? repair_reread(r->convert, &r->states) : code;
+}
+
+static int legs_remove(struct replace *r)
+{
+	const struct convert *c = r->convert;
+	struct args leaving = ARGS_EMPTY;
+	int rc;
+
+	for_each_leg(nr, old_legs(r))
+		args_add(&leaving, r->states.mir->leg[nr].lv_name);
+	rc = edit_commit(&c->lv, c->opts, (struct clvmd_change){
+		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .needs_sync = true,
+		.is_replace = true, .is_test = opts_has(c->opts, "test") });
+	args_free(&leaving);
+	return step_end(r, rc ? STOCK_FAILED : STOCK_OK);
+}
+
+static int lost_replace(struct replace *r)
+{
+	if (!old_lost(r))
+		return STOCK_OK;
+	if (!(old_legs(r) & old_lost(r)) || needed_count(r))
+		return step_end(r, repair_replace_lost(r->convert, &r->states, old_lost(r)));
+	/* The old leg has failed since its replacement was added. */
+	states_fail_unreadable(&r->states);
+	r->convert->plan.copies = true;
+	return legs_remove(r);
+}
+
+/* A single log, or a copy that lies beside no leg. */
+static int log_replace(struct replace *r)
+{
+	struct convert *c = r->convert;
+	struct clvmd_change change = { .vg = c->lv.vg, .lv = c->lv.lv };
+	struct newlegs new;
+	struct args pv;
+	int code;
+
+	if (!(old_subs(r) & ~leg_subs(r->states.mir, old_legs(r))))
+		return STOCK_OK;
+	code = newlegs_plan(&c->lv, &c->legs, 0, true, c->opts, &new);
+	if (code == STOCK_OK && r->states.mir->log_count > 1) {
+		pv = (struct args){ &new.make.word[new.make.count - 1], 1 };
+		change.needs_log_copies = true;
+		change.log_pvs = &pv;
+	} else if (code == STOCK_OK) {
+		change.make = &new.make;
+		change.log = new.log.word[0];
+	}
+	if (code == STOCK_OK && !opts_has(c->opts, "test") && edit_commit(&c->lv, c->opts, change))
+		code = STOCK_FAILED;
+	newlegs_free(&new);
+	return step_end(r, code);
+}
+
+static int legs_add(struct replace *r)
+{
+	const struct mir *mir = r->states.mir;
+	struct convert *c = r->convert;
+	char tag[sizeof(REPLACE_TAG) + 12 + MIR_UUID_BYTES];
+	int code;
+
+	c->plan.new_leg_count = needed_count(r);
+	if (!c->plan.new_leg_count)
+		return STOCK_OK;
+	(void)snprintf(tag, sizeof(tag), REPLACE_TAG "%u_%s", mir->leg_count - added_count(r),
+		       mir->leg[leg_next(old_legs(r), 0)].uuid);
+	repair_avoid(c, mir, old_legs(r));
+	code = tag_change(r, "add", tag);
+	if (code != STOCK_OK)
+		return code;
+	code = convert_adopt_run(c);
+	if (repair_reread(c, &r->states) != STOCK_OK)
+		return STOCK_FAILED;
+	if (code != STOCK_OK && !added_count(r))
+		(void)tag_change(r, "del", tag);
+	return code;
+}
+
+static int legs_finish(struct replace *r)
+{
+	const struct convert *c = r->convert;
+	uint64_t done, all;
+	int code;
+
+	if (!old_legs(r) || opts_has(c->opts, "test"))
+		return STOCK_OK;
+	if (opts_has(c->opts, "background") &&
+	    (c->plan.new_leg_count || (vg_lv_sync(&c->lv, &done, &all) && done != all)))
+		return STOCK_OK;
+	code = step_end(r, progress_wait(&c->lv, progress_interval_s(c->opts)));
+	if (code != STOCK_OK || !old_legs(r))
+		return code;
+	if (!needed_count(r))
+		return legs_remove(r);
+	(void)fprintf(stderr, "  The legs of %s/%s changed during the command: try again.\n",
+		      c->lv.vg, c->lv.lv);
+	return STOCK_FAILED;
+}
+
+static int replace(struct replace *r)
+{
+	static int (*const steps[])(struct replace *) = {
+		lost_replace, log_replace, legs_add, legs_finish, tags_remove,
+	};
+	const struct vg_lv *lv = &r->convert->lv;
+	bool had_work = old_subs(r);
+	int code = STOCK_OK;
+
+	if (r->states.mir->move || r->states.mir->leg_count + needed_count(r) > MIR_LEGS_MAX) {
+		(void)fprintf(stderr, "  Cannot replace legs of %s/%s: %s.\n", lv->vg, lv->lv,
+			      r->states.mir->move ? "wait for pvmove, or run pvmove --abort" :
+			      "with the new ones it would have too many, so remove one first");
+		return STOCK_FAILED;
+	}
+	for (size_t i = 0; code == STOCK_OK && i < CM_ARRAY_COUNT(steps); i++)
+		code = steps[i](r);
+	if (code != STOCK_OK || opts_has(r->convert->opts, "test"))
+		return code;
+	(void)printf("  %s/%s %s.\n", lv->vg, lv->lv,
+		     !had_work ? "does not contain devices specified to replace" :
+		     old_subs(r) ? "keeps its old leg until you repeat this command" :
+				   "no longer uses the replaced devices");
+	return STOCK_OK;
+}
+
+int replace_run(struct convert *c)
+{
+	struct replace r = { .convert = c };
+	int code = old_pvs_find(&r);
+
+	if (code == STOCK_OK)
+		code = repair_reread(c, &r.states);
+	if (code == STOCK_OK)
+		code = replace(&r);
+	args_free(&r.old_pv);
+	mir_free(r.states.mir);
+	return code;
+}
