@@ -120,7 +120,7 @@ async def activate(step, lv):
     activated(lv, nodes)
 
 
-@command(1.5, on=lambda lv: is_lv(lv) and lv.writers, traits='inactive')
+@command(1.5, on=lambda lv: is_lv(lv) and lv.writers)
 async def deactivate(step, lv):
     if lv.is_exclusive:
         move_to_user(step, lv)
@@ -170,7 +170,7 @@ async def hand_over(step, lv):
     await make_exclusive(step, lv, 'env CMIRROR_EXCLUSIVE=plain ')
 
 
-@command(0.5, when=is_idle, traits='inactive')
+@command(0.5, when=is_idle)
 async def restart_vg(step):
     step.hold(step.walk.volumes)
     await rig.each(close, step.held)

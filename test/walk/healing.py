@@ -10,7 +10,7 @@ import time
 
 import checks
 import rig
-from left_out import is_left_out
+from disks import path
 from rig import Failure
 
 
@@ -23,6 +23,10 @@ def entries(status, key, volume):
 
 
 async def end_maintenance(volume, status):
+    for alarm in entries(status, 'alarms', volume):
+        if alarm['kind'] == 'inactive-stale' and 'offline' in str(alarm) and \
+                'offline' in volume.walk.round.traits:
+            return f'cmirrorctl leg online {",".join(map(path, volume.arrays))}'
     for mirror in entries(status, 'mirrors', volume):
         for leg in mirror['legs'] + mirror['log']['copies']:
             if leg['state'] == 'offline' and 'offline' in volume.walk.round.traits:
@@ -58,15 +62,7 @@ async def finish_interrupted_command(volume, status):
         return f'lvchange -asy {volume.origin}'
 
 
-async def escape_left_out(volume, status):
-    """A command that fails halfway can leave a mirror inactive."""
-    if (volume.has_tag('cmirror_stale') and not volume.writers and not volume.must_run_on and
-            is_left_out(volume.walk.round.traits | {'inactive'})):
-        return f'lvchange -asy {volume}'
-
-
-FOLLOW_UPS = (end_maintenance, accept_repair, remove_lost_snapshot, finish_interrupted_command,
-              escape_left_out)
+FOLLOW_UPS = (end_maintenance, accept_repair, remove_lost_snapshot, finish_interrupted_command)
 
 
 async def follow_up(walk, node, status):
@@ -99,7 +95,8 @@ def require_clean_metadata(walk):
         if copy and copy['seqno'] == metadata.vg['seqno'] and copy != metadata.vg:
             raise Unhealed(f'the metadata has forked at number {copy["seqno"]}')
     for volume in walk.volumes:
-        if volume.writers and volume.has_tag(('cmirror_stale', 'cmirror_skip', 'cmirror_move')):
+        if (volume.has_tag(('cmirror_stale', 'cmirror_skip')) or
+                volume.writers and volume.has_tag('cmirror_move')):
             raise Unhealed(f'{volume} has the tags {volume.tags}')
 
 

@@ -10,8 +10,6 @@ LEFT_OUT = {
     'array loss under plain LVM': {'plain', 'storage'},
     'third leg added while plain LVM runs the mirror': {'stacked'},
     # Failures are handled for each active mirror, not for each array.
-    'array loss with an inactive mirror': {'inactive', 'storage'},
-    'offline leg of an inactive mirror': {'inactive', 'offline'},
     'second failure after a repair': {'repair', 'second-storage'},
 }
 
@@ -22,7 +20,5 @@ def is_left_out(traits):
 
 def traits_of(volume):
     """The traits of a state that outlasts the step which caused it."""
-    if volume.is_mirror and not volume.is_busy and not volume.writers and not volume.must_run_on:
-        yield 'inactive'
     if volume.is_exclusive and volume.is_plain and (volume.is_mirror or volume.snapshots):
         yield 'plain'

@@ -75,11 +75,17 @@ class Volume:
         self.usable_blocks = len(self.image.blocks)
         self.is_writable = not self.is_read_only
         for node in self.walk.cluster.nodes:
-            if node not in self.writers:
+            if node not in self.writers and not await self.is_healed_by(node):
                 self.writers[node] = Writer(self.walk, self, node)
         await rig.each(lambda writer: writer.tried_open.wait(), self.writers.values())
         if len(self.writers) > 1:
             self.is_exclusive = self.is_plain = False
+
+    async def is_healed_by(self, node):
+        """clvmd's temporary activation is not for users."""
+        uuid = self.family[0].uuid.replace('-', '')
+        return (node not in self.must_run_on and
+                f'{uuid}.temporary' in (await rig.on(node, 'ls /run/cmirror/clvmd'))[1])
 
     async def close(self, nodes=rig.NODES):
         self.must_run_on -= set(nodes)
