@@ -132,7 +132,7 @@ static void check_legs_hidden(const struct found *found, const struct mir_live *
 	    strlen(uuid) > strlen(found->uuid))
 		return;
 	work_say("log %s was activated by an older release: until it is reactivated or changed, "
-		 "never run `lvm.plain lvchange --refresh` on it, nor vgchange --refresh in that way",
+		 "never run `lvm.plain lvchange --refresh` on it, nor on its VG",
 		 found->name);
 }
 
