@@ -75,6 +75,7 @@
 
 /* The write of a page to one log copy. */
 struct cmk_page_io {
+	blk_status_t status;	/* of its last write */
 	struct cmk_page *page;
 	struct bio_vec vec;
 	struct bio bio;
@@ -102,6 +103,7 @@ struct cmk_leg_states {
 	u32 written;		/* 0 until cmirrord has sent the states; all with log format 1 */
 	u32 readable;		/* CMIRROR_A_CURRENT; "current" is a macro in the kernel */
 	u32 failed;		/* of written */
+	s32 error[CMK_LEGS_MAX];	/* of failed: the negative errno, or 0 if unknown */
 	u32 abandoned;		/* of written: missed a write that a suspend has ended */
 	u32 joining, joined;
 	u32 join_gen;		/* advances when a leg starts to join */
@@ -307,6 +309,8 @@ void cmk_states_reset(struct cmk_log *log);
 /* Takes written, readable, joining and keep_marks from @to. */
 void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 retry);
 void cmk_states_fail(struct cmk_log *log, u32 legs);	/* does nothing with log format 1 */
+/* The same for one leg, whose error is known. */
+void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status);
 void cmk_states_check_join(struct cmk_log *log);
 bool cmk_states_keep_marks(const struct cmk_log *log);
 

@@ -190,6 +190,7 @@ static void durable_update(struct cmk_log *log, const struct cmk_page *page)
 static void page_write_done(struct cmk_log *log, struct cmk_page *page)
 {
 	u32 copies = cmk_written(log) & log->log_legs;
+	unsigned long failed = page->failed_legs, nr;
 
 	page->is_inflight = false;
 	if (!(copies & ~page->reached_legs)) {
@@ -200,7 +201,8 @@ static void page_write_done(struct cmk_log *log, struct cmk_page *page)
 	} else if (copies & ~page->failed_legs) {
 		page->is_wanted = true;
 		page->tries = 0;
-		cmk_states_fail(log, page->failed_legs);
+		for_each_set_bit(nr, &failed, CMK_LEGS_MAX)
+			cmk_states_fail_with(log, nr, page->io[nr].status);
 	} else {
 		page->is_wanted = true;
 		page->retry_at = jiffies + msecs_to_jiffies(CMK_RETRY_MS);
@@ -227,6 +229,7 @@ static void page_write_end(struct bio *bio)
 	unsigned long flags;
 
 	spin_lock_irqsave(&log->lock, flags);
+	io->status = bio->bi_status;
 	if (bio->bi_status)
 		page->failed_legs |= leg;
 	else

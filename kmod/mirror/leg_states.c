@@ -49,14 +49,25 @@ void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 re
 void cmk_states_fail(struct cmk_log *log, u32 legs)
 {
 	struct cmk_leg_states *states = &log->states;
+	u32 nr;
 
 	legs &= states->written & ~states->failed;
 	if (!legs || !cmk_has_leg_states(log))
 		return;
+	for (nr = 0; nr < CMK_LEGS_MAX; nr++)
+		if (legs & BIT(nr))
+			states->error[nr] = 0;
 	WRITE_ONCE(states->failed, states->failed | legs);
 	log->batch_flushed = false;
 	cmk_ask(log, CMIRROR_ASK_LEGS);
 	log->frontend->legs_changed(log);
+}
+
+void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status)
+{
+	cmk_states_fail(log, BIT(leg_nr));
+	if (!log->states.error[leg_nr])
+		log->states.error[leg_nr] = blk_status_to_errno(status);
 }
 
 static bool has_older_copy(const struct cmk_log *log)

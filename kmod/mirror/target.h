@@ -7,6 +7,7 @@
  *	target_write.c	writes, flushes and discards
  *	target_bounce.c	repeating a write whose buffer a leg has rejected
  *	target_read.c	read balancing and retries
+ *	target_latency.c	timing reads, and telling which legs are slow
  *	target_resync.c	copying the regions that this node has claimed
  *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
  *	target_probe.c	telling a dead leg from a bad range
@@ -61,6 +62,14 @@ struct leg_stats {
 	u64 timed_ns;
 };
 
+struct leg_latency {
+	u32 recent_us;			/* a moving average; 0 = no read was timed */
+	u8 score;			/* while it is not 0, every read is timed */
+	u8 long_streak;			/* timed reads in a row that took long */
+	bool is_slow;
+	unsigned long sampled_at, pause;	/* jiffies */
+};
+
 struct sector_range {
 	sector_t start;		/* in the mirror */
 	u32 count;
@@ -81,6 +90,7 @@ struct target_leg {
 	unsigned long read_error_at;	/* jiffies */
 	atomic_t reads_pending ____cacheline_aligned_in_smp;
 	sector_t next_sector;
+	struct leg_latency latency;
 };
 
 enum copy_state {
@@ -161,6 +171,7 @@ struct target_io {
 	u8 read_leg;
 	u8 tries;			/* that ended in a bad range on every leg */
 	u64 start_ns;			/* of a timed read, else 0 */
+	unsigned long start_jiffies;	/* of any read */
 } __aligned(__alignof__(struct bio));
 
 /* The log's part of a table line. */
@@ -193,6 +204,14 @@ void cmk_write_complete(struct target_io *io, blk_status_t status);
 bool cmk_may_balance(const struct cmk_log *log);
 void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
+
+/* ---- target_latency.c: any context ---- */
+void cmk_latency_reset(struct leg_latency *latency);
+void cmk_latency_start(struct target_io *io, struct target_leg *leg, bool is_sample);
+void cmk_latency_end(struct target_io *io);	/* of a successful read */
+/* Should @leg get this one read in place of @chosen, to be measured again? */
+bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *chosen);
+bool cmk_latency_is_recent(const struct leg_latency *latency);
 
 /* ---- target_bounce.c: for a write whose clones have ended ---- */
 bool cmk_write_needs_bounce(const struct target_io *io);
@@ -287,6 +306,11 @@ static inline void target_io_end(struct target_io *io, blk_status_t status)
 static inline void target_queue_run(struct target *target, struct target_queue *queue)
 {
 	mod_delayed_work(target->wq, &queue->work, 0);
+}
+
+static inline bool leg_is_slow(const struct target_leg *leg)
+{
+	return READ_ONCE(leg->latency.is_slow);
 }
 
 static inline bool leg_has_failed(const struct target_leg *leg)

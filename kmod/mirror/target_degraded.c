@@ -46,6 +46,15 @@ enum verdict cmk_stall(struct target_io *io, struct target_queue *queue)
 
 /* ---- writes ---- */
 
+/* Under log->lock. @legs are among io->failed_legs. */
+static void write_report(struct target_io *io, unsigned long legs)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX)
+		cmk_states_fail_with(io->target->log, nr, io->status[nr]);
+}
+
 void cmk_write_missed(struct target_io *io)
 {
 	struct target *target = io->target;
@@ -61,7 +70,7 @@ void cmk_write_missed(struct target_io *io)
 	may_be_bad_range = bio_sectors(io->bio) && io->failed_legs &&
 			   !(io->reached_legs & log->states.readable);
 	if (!may_be_bad_range)
-		cmk_states_fail(log, io->failed_legs);
+		write_report(io, io->failed_legs);
 	spin_unlock_irqrestore(&log->lock, flags);
 	cmk_queue_add(io, may_be_bad_range ? &target->probing : &target->stalled);
 }
@@ -98,13 +107,13 @@ static void write_probe(struct target_io *io)
 			    ++io->tries >= BAD_RANGE_TRIES;
 
 	spin_lock_irq(&log->lock);
-	cmk_states_fail(log, dead);
+	write_report(io, dead);
 	/*
 	 * The legs may have taken different parts of it. The cluster cannot drop all current legs,
 	 * so it has them tried again and resynchronizes this node's dirty regions.
 	 */
 	if (is_bad_range && hweight32(cmk_written(log) & log->data_legs) > 1)
-		cmk_states_fail(log, io->failed_legs);
+		write_report(io, io->failed_legs);
 	spin_unlock_irq(&log->lock);
 	if (is_bad_range)
 		cmk_write_complete(io, cmk_legs_error(io));

@@ -15,7 +15,6 @@
 #define NO_LEG			TARGET_LEGS_MAX
 #define AVOID_AFTER_ERROR	(5 * HZ)
 #define SEQUENTIAL_BONUS	8	/* a run stays on its leg unless that is this much busier */
-#define TIMED_EVERY		16	/* reading the clock is slow on some machines */
 #define AFFINITY_SHIFT		11	/* 1 MiB */
 
 static bool balance_reads = true;
@@ -43,10 +42,20 @@ static bool had_recent_error(const struct target_leg *leg)
 	       time_in_range(jiffies, at, at + AVOID_AFTER_ERROR);
 }
 
-/* Lower is better: health counts first, then the policy, then the load. */
+/* A slow leg ranks between the normal and the write-mostly ones. */
+static u32 leg_rank(const struct target_leg *leg)
+{
+	u32 policy = READ_ONCE(leg->policy);
+
+	if (had_recent_error(leg))
+		return 2 * (READ_WRITEMOSTLY + 1);
+	return leg_is_slow(leg) ? 2 * max_t(u32, policy, READ_NORMAL) + 1 : 2 * policy;
+}
+
+/* Lower is better: the rank counts first, then the load. */
 static u64 leg_cost(const struct target_leg *leg, sector_t sector)
 {
-	u64 rank = had_recent_error(leg) ? READ_WRITEMOSTLY + 1 : READ_ONCE(leg->policy);
+	u64 rank = leg_rank(leg);
 	u32 load = atomic_read(&leg->reads_pending);
 
 	if (READ_ONCE(leg->next_sector) != sector)
@@ -72,6 +81,20 @@ static u32 cheapest_leg(const struct target *target, unsigned long legs, sector_
 	return best;
 }
 
+static u32 sample_or_chosen(struct target *target, unsigned long others, u32 chosen)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &others, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		if (READ_ONCE(leg->policy) <= READ_ONCE(target->leg[chosen].policy) &&
+		    !had_recent_error(leg) && cmk_latency_claim_sample(leg, &target->leg[chosen]))
+			return nr;
+	}
+	return chosen;
+}
+
 /* Log format 1. */
 static u32 intact_legs(const struct target_io *io, bool is_in_sync)
 {
@@ -83,7 +106,8 @@ static u32 intact_legs(const struct target_io *io, bool is_in_sync)
 	return legs & ~io->failed_legs ? legs : BIT(TARGET_PRIMARY);
 }
 
-static u32 leg_choose(const struct target_io *io)
+/* Sets @allowed to the legs among which the read is balanced, if it is. */
+static u32 leg_choose(const struct target_io *io, u32 *allowed)
 {
 	const struct cmk_log *log = io->target->log;
 	bool may_balance = cmk_may_balance(log);
@@ -94,9 +118,10 @@ static u32 leg_choose(const struct target_io *io)
 	legs &= ~io->failed_legs;
 	if (!legs)
 		return NO_LEG;
-	if (may_balance && is_in_sync)
-		return cheapest_leg(io->target, legs, target_io_sector(io));
-	return __ffs(legs);
+	if (!may_balance || !is_in_sync)
+		return __ffs(legs);
+	*allowed = legs;
+	return cheapest_leg(io->target, legs, target_io_sector(io));
 }
 
 /* A read that is rejected as invalid counts against no leg. Another leg may still accept it. */
@@ -143,10 +168,8 @@ static void read_end(struct bio *clone)
 	struct target_leg *leg = &io->target->leg[leg_nr];
 
 	atomic_dec(&leg->reads_pending);
-	if (io->start_ns && !status) {
-		this_cpu_add(leg->stats->timed_ns, ktime_get_ns() - io->start_ns);
-		this_cpu_inc(leg->stats->timed_reads);
-	}
+	if (!status)
+		cmk_latency_end(io);
 	if (cmk_has_leg_states(io->target->log) && read_is_repeated(io, status))
 		return;
 	/* A healthy device may refuse read-ahead. The caller asks again if it needs the data. */
@@ -162,7 +185,7 @@ static void read_end(struct bio *clone)
 
 void cmk_map_read(struct target_io *io)
 {
-	u32 leg_nr = leg_choose(io);
+	u32 allowed = 0, leg_nr = leg_choose(io, &allowed);
 	struct target_leg *leg;
 
 	if (leg_nr == NO_LEG) {
@@ -172,14 +195,14 @@ void cmk_map_read(struct target_io *io)
 			target_io_end(io, cmk_legs_error(io));
 		return;
 	}
-	io->read_leg = leg_nr;
+	/* A sample does not take a sequential run with it. */
 	leg = &io->target->leg[leg_nr];
-	atomic_inc(&leg->reads_pending);
 	WRITE_ONCE(leg->next_sector, target_io_sector(io) + bio_sectors(io->bio));
-	io->start_ns = 0;
-	if (this_cpu_inc_return(leg->stats->reads) % TIMED_EVERY == 1)
-		io->start_ns = ktime_get_ns();
-	cmk_leg_submit(io, leg_nr, read_end);
+	io->read_leg = sample_or_chosen(io->target, allowed & ~BIT(leg_nr), leg_nr);
+	leg = &io->target->leg[io->read_leg];
+	atomic_inc(&leg->reads_pending);
+	cmk_latency_start(io, leg, io->read_leg != leg_nr);
+	cmk_leg_submit(io, io->read_leg, read_end);
 }
 
 static void rereading_work(struct work_struct *work)
@@ -194,5 +217,9 @@ static void rereading_work(struct work_struct *work)
 
 void cmk_reads_init(struct target *target)
 {
+	u32 i;
+
+	for (i = 0; i < TARGET_LEGS_MAX; i++)
+		cmk_latency_reset(&target->leg[i].latency);
 	INIT_DELAYED_WORK(&target->rereading.work, rereading_work);
 }

@@ -167,6 +167,9 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 		seq_printf(out, " state=%s", state_name(&target->log->states, BIT(leg_nr)));
 	seq_printf(out, " reads=%llu timed_reads=%llu timed_ns=%llu", stats.reads,
 		   stats.timed_reads, stats.timed_ns);
+	if (cmk_latency_is_recent(&leg->latency))
+		seq_printf(out, " recent_us=%u slow=%d", READ_ONCE(leg->latency.recent_us),
+			   leg_is_slow(leg));
 	seq_printf(out, " read_errors=%llu write_errors=%llu rewrites=%llu", leg->read_errors,
 		   leg->write_errors, leg->rewrites);
 	for (i = 0; i < leg->bad_count; i++)

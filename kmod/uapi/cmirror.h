@@ -114,6 +114,7 @@
  *	Writes, flushes and slot pages go to the WRITTEN legs, and count only once they have reached
  *	every leg that is still WRITTEN. Reads go to CURRENT legs; the lowest is the source.
  *	An error puts a leg into FAILED_LEGS (ASK_LEGS), until it leaves WRITTEN or is in RETRY.
+ *	LEG_ERRORS has its negative errno, or 0 if that is unknown. Older modules leave it out.
  *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
  *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
  *	ended, and every slot page has been written to it.
@@ -199,6 +200,7 @@ enum cmirror_attr {
 	CMIRROR_A_JOINED_LEGS,
 	CMIRROR_A_KEEP_MARKS,	/* u8 */
 	CMIRROR_A_SKIPPED_LEGS,	/* u32: bit i is leg i */
+	CMIRROR_A_LEG_ERRORS,	/* binary: s32 for each leg */
 	__CMIRROR_A_END
 };
 

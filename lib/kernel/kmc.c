@@ -521,6 +521,7 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	look->ask = u32_of(&attrs, CMIRROR_A_ASK);
 	look->mark_count = u64_of(&attrs, CMIRROR_A_COUNT);
 	look->failed_legs = u32_of(&attrs, CMIRROR_A_FAILED_LEGS);
+	(void)bytes_of(attrs.at[CMIRROR_A_LEG_ERRORS], look->leg_error, sizeof(look->leg_error));
 	look->joined_legs = u32_of(&attrs, CMIRROR_A_JOINED_LEGS);
 	look->flush_id = u64_of(&attrs, CMIRROR_A_FLUSH);
 	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);

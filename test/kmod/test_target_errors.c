@@ -100,6 +100,7 @@ static void test_rejected_copy(struct kt *kt)
 	IS_INT(kt_cover_reject(kt, "LEG1", 'w', EILSEQ, 0), 0, "a leg rejects every write");
 	writer = kt_write_start(2, 1);
 	IS_U64(kt_legs_await(kt, 2, 0)->failed_legs, 2, "it is reported");
+	IS_INT(kt->look.leg_error[1], -EILSEQ, "with its error");
 	IS_INT(kt_wait(kt, writer, 100), -1, "and the write waits");
 	legs_restore(kt);
 	OK(!kt_legs_retry(kt) && !kt_wait(kt, writer, LONG_MS), "until the leg works again");
