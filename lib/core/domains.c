@@ -2,6 +2,8 @@
 /* domains.c - see domains.h. */
 #include "lib/core/cml_int.h"
 
+#include <sys/param.h>
+
 /* Longer than the other mirrors take to meet the same fault, with the usual path timeouts. */
 #define LOST_MS 300000u
 
@@ -77,7 +79,7 @@ bool domains_report_is_outdated(const struct cmn *cmn, const struct wire_leg_rep
 	for_each_leg(nr, report->kept)
 		if (map_get(&cmn->domains.last_report, report->domain[nr]) > report->seen)
 			return true;
-	return false;
+	return report->seen > cmn->domains.report_count;
 }
 
 static void report_deliver(struct cmn *cmn, const struct wire_leg_report *report)
@@ -102,7 +104,7 @@ void domains_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	if (msg->type == WIRE_LEG_REPORT)
 		report_deliver(cmn, &msg->u.leg_report);
 	else if (msg->type == WIRE_DOMAIN)
-		lost_set(cmn, msg->u.domain.domain, msg->u.domain.lost_ms);
+		lost_set(cmn, msg->u.domain.domain, MIN(msg->u.domain.lost_ms, LOST_MS));
 }
 
 void domains_leg_returned(struct cmn *cmn, uint32_t domain)

@@ -10,7 +10,6 @@
 #include <sys/param.h>
 
 #define ANSWER_MS	3000u	/* a test write that takes longer counts as failed */
-#define ABSENCE_MS	60000u	/* for the return of a cmirrord that we may have yielded to */
 
 uint32_t legs_in_domains(const struct cml *log, const struct cml *other, uint32_t other_legs)
 {
@@ -58,7 +57,16 @@ static enum legs_verdict site_judge(const struct cml *log, uint32_t legs,
 	return legs & ~own->works & ~peer->failed ? LEGS_YIELD_SITE : LEGS_REPORT;
 }
 
-static enum legs_verdict peer_judge(const struct cml *log, const struct legs_dispute *dispute,
+/* LEGS_REPORT is final. Any other verdict may change with the results that are still missing. */
+static enum legs_verdict results_judge(const struct cml *log, struct legs_at_stake legs,
+				       const struct wire_leg_tested *peer)
+{
+	enum legs_verdict verdict = reservation_judge(log, legs.reserved, peer);
+
+	return verdict == LEGS_REPORT ? site_judge(log, legs.favored, peer) : verdict;
+}
+
+static enum legs_verdict peer_judge(const struct cml *log, struct legs_at_stake legs,
 				    struct wire_leg_tested peer)
 {
 	const struct legs_tests *tests = &log->legs.run.tests;
@@ -67,81 +75,113 @@ static enum legs_verdict peer_judge(const struct cml *log, const struct legs_dis
 
 	if (is_over)
 		peer.failed |= (uint16_t)unanswered(log, &peer);
-	verdict = reservation_judge(log, dispute->reserved, &peer);
-	if (verdict == LEGS_REPORT)
-		verdict = site_judge(log, dispute->favored, &peer);
+	verdict = results_judge(log, legs, &peer);
 	if (verdict == LEGS_REPORT || is_over)
 		return verdict;
 	return unanswered(log, &peer) || unanswered(log, &tests->own) ? LEGS_WAIT : verdict;
 }
 
-/* Counts the nodes that await fencing too: their cmirrord may only be restarting. */
-static uint32_t node_count(const struct cml *log)
+static bool is_peer(const struct cml *log, const struct cml_mem *mem)
 {
-	uint32_t count = 0;
-
-	for (uint32_t slot = 0; slot < DISK_SLOTS_MAX; slot++)
-		count += log->slots[slot].state == DISK_SLOT_RUNNING;
-	return count;
+	return mem->is_used && mem->is_whole && mem->nodeid != log->cmn->cfg.nodeid;
 }
 
-static enum legs_verdict poll_judge(struct cml *log, struct legs_dispute dispute)
+/* Returns whether @log has a member that no earlier poll of this dispute has asked. */
+static bool asked_add(const struct cml *log, struct legs_dispute *dispute)
+{
+	uint32_t before = dispute->asked_count;
+
+	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++) {
+		uint32_t i = 0;
+
+		if (!is_peer(log, mem))
+			continue;
+		while (i < dispute->asked_count && dispute->asked[i] != mem->nodeid)
+			i++;
+		if (i == dispute->asked_count && i < CMN_NODES_MAX)
+			dispute->asked[dispute->asked_count++] = mem->nodeid;
+	}
+	return dispute->asked_count > before;
+}
+
+static enum legs_verdict peers_judge(const struct cml *log, struct legs_at_stake legs,
+				     struct legs_dispute *dispute)
+{
+	enum legs_verdict worst = LEGS_REPORT;
+
+	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++) {
+		enum legs_verdict verdict;
+
+		if (!is_peer(log, mem))
+			continue;
+		verdict = peer_judge(log, legs, mem->tested);
+		if (verdict > LEGS_WAIT)
+			dispute->rival = mem->nodeid;
+		else if (mem->nodeid == dispute->rival &&
+			 results_judge(log, legs, &mem->tested) == LEGS_REPORT)
+			dispute->rival = 0;
+		worst = MAX(worst, verdict);
+	}
+	return worst;
+}
+
+static enum legs_verdict poll_judge(struct cml *log, struct legs_at_stake legs,
+				    struct legs_dispute *dispute)
 {
 	const struct legs_tests *tests = &log->legs.run.tests;
-	enum legs_verdict verdict = LEGS_REPORT;
-	uint64_t now_ms = log->cmn->now_ms;
+	enum legs_verdict verdict;
 
 	/* A single leg cannot show that the peer is being fenced too. */
-	dispute.reserved &= legs_are_several(legs_testable(log)) ? legs_testable(log) : 0;
-	dispute.favored &= legs_testable(log);
-	if (!(dispute.reserved | dispute.favored) || node_count(log) < 2)
+	legs.reserved &= legs_are_several(legs_testable(log)) ? legs_testable(log) : 0;
+	legs.favored &= legs_testable(log);
+	if (!(legs.reserved | legs.favored) || !asked_add(log, dispute))
 		return LEGS_REPORT;
-	if (!legs_poll_is_valid(log) || tests->since_ms < dispute.since_ms) {
+	if (!legs_poll_is_valid(log) || tests->since_ms < dispute->since_ms) {
 		legs_poll_ask(log);
 		return LEGS_WAIT;
 	}
-	if (tests->is_partial && dispute.yielded_ms && now_ms < dispute.yielded_ms + ABSENCE_MS)
-		verdict = LEGS_WAIT;
-	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
-		if (mem->is_used && mem->is_whole && mem->nodeid != log->cmn->cfg.nodeid)
-			verdict = MAX(verdict, peer_judge(log, &dispute, mem->tested));
-	if (verdict != LEGS_REPORT && now_ms >= tests->since_ms + LEGS_POLL_MS)
+	verdict = peers_judge(log, legs, dispute);
+	if (cml_mem_find(log, dispute->rival) && log->cmn->now_ms >= tests->since_ms + LEGS_POLL_MS)
 		legs_poll_ask(log);
 	return verdict;
 }
 
-/* The mirror with which the most nodes can test the domains of @legs, or NULL if @log is one. */
-static struct cml *sibling_find(const struct cml *log, uint32_t legs)
+static uint32_t other_node_count(const struct cmn *cmn)
 {
-	uint32_t best_count = legs & legs_testable(log) ? node_count(log) : 0;
-	struct cml *best = NULL;
+	uint32_t count = 0;
 
-	for (uint32_t i = 0; legs && i < CML_LOGS_MAX; i++) {
-		struct cml *other = log->cmn->log[i];
-
-		if (!other || other == log || !cml_is_whole(other) ||
-		    other->leave.step != CML_LEAVE_NONE || node_count(other) <= best_count ||
-		    !(legs_in_domains(other, log, legs) & legs_testable(other)))
-			continue;
-		best = other;
-		best_count = node_count(other);
-	}
-	return best;
+	for (const struct cmn_peer *peer = cmn->peer; peer < cmn->peer + CMN_NODES_MAX; peer++)
+		count += peer->is_used && peer->in_view && peer->nodeid != cmn->cfg.nodeid;
+	return count;
 }
 
-enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute dispute)
+/* Nodes that cannot test the legs of @log test those of another mirror in the same domains. */
+static enum legs_verdict sibling_judge(struct cml *sibling, const struct cml *log,
+				       struct legs_dispute *dispute)
 {
-	enum legs_verdict verdict = poll_judge(log, dispute);
-	struct cml *sibling;
+	enum legs_verdict verdict;
 
-	if (verdict != LEGS_REPORT)
-		return verdict;
-	sibling = sibling_find(log, dispute.reserved | dispute.favored);
-	if (!sibling)
+	if (!sibling || !cml_is_whole(sibling) || sibling->leave.step != CML_LEAVE_NONE)
 		return LEGS_REPORT;
-	dispute.reserved = legs_in_domains(sibling, log, dispute.reserved);
-	dispute.favored = legs_in_domains(sibling, log, dispute.favored);
-	verdict = poll_judge(sibling, dispute);
+	verdict = poll_judge(sibling, (struct legs_at_stake){
+		.reserved = legs_in_domains(sibling, log, dispute->legs.reserved),
+		.favored = legs_in_domains(sibling, log, dispute->legs.favored),
+	}, dispute);
 	sibling->legs.run.tests.is_awaited |= verdict == LEGS_WAIT;
 	return verdict;
+}
+
+enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute *dispute)
+{
+	uint32_t others = other_node_count(log->cmn);
+	enum legs_verdict verdict;
+
+	if (!(dispute->legs.reserved | dispute->legs.favored))
+		return LEGS_REPORT;
+	verdict = poll_judge(log, dispute->legs, dispute);
+	for (uint32_t i = 0; i < CML_LOGS_MAX && dispute->asked_count < others; i++)
+		if (verdict == LEGS_REPORT)
+			verdict = sibling_judge(log->cmn->log[i], log, dispute);
+	dispute->is_partial = dispute->asked_count < others;
+	return verdict == LEGS_REPORT && dispute->rival ? LEGS_WAIT : verdict;
 }

@@ -39,6 +39,7 @@ struct legs_member {
 	uint8_t cause[LEGS_MAX];	/* of @errors */
 	uint64_t error_ms;	/* when @errors last grew */
 	uint64_t yielded_ms;	/* when we last said that we withhold their report; 0 = never */
+	uint32_t rival;		/* the member to which we yielded then */
 	uint32_t reachable;
 	bool has_witnessed;	/* in this membership of the log */
 	struct kmod_legs pushed;
@@ -55,7 +56,6 @@ struct legs_tests {
 	/* The last LEG_POLL */
 	uint64_t view, since_ms;
 	struct wire_leg_tested own;
-	bool is_partial;	/* some node that runs the mirror could not take part */
 	bool is_awaited;	/* by another log */
 };
 
@@ -189,18 +189,26 @@ void legs_report(struct cml *log);
 bool legs_has_yielded(const struct cml *log);
 
 /* ---- legs_dispute.c ---- */
-struct legs_dispute {
+struct legs_at_stake {
 	uint32_t reserved;	/* legs that fail here with a reservation conflict */
 	uint32_t favored;	/* legs that fail here, in a domain that the VG would rather keep */
+};
+
+struct legs_dispute {
+	struct legs_at_stake legs;
 	uint64_t since_ms;	/* an earlier poll does not count */
-	uint64_t yielded_ms;
+	/* In and out: the member that needs the legs, or 0. Its silence does not clear this. */
+	uint32_t rival;
+	/* Out */
+	uint32_t asked[CMN_NODES_MAX], asked_count;
+	bool is_partial;	/* some node has not been asked */
 };
 
 /* Of the verdicts for several members, the highest counts. */
 enum legs_verdict { LEGS_REPORT, LEGS_WAIT, LEGS_YIELD_SITE, LEGS_YIELD_RESERVED };
 
 /* Starts the polls that it needs. */
-enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute dispute);
+enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute *dispute);
 /* The current data legs of @log that share a known domain with one of @other's @other_legs. */
 uint32_t legs_in_domains(const struct cml *log, const struct cml *other, uint32_t other_legs);
 

@@ -90,7 +90,7 @@ void legs_test_done(struct cml *log, uint32_t nr, int result)
 		*cause = (uint8_t)(result ? leg_cause_of(result) : LEG_CAUSE_REJECTED);
 	tests->error[nr] = result;
 	result_send(log, (uint16_t)leg_bit(nr), result);
-	if (!tests->wanted && !tests_in_flight(log))
+	if (!tests->wanted && !(tests_in_flight(log) & legs_testable(log)))
 		errors_raise(log);
 }
 
@@ -114,7 +114,6 @@ void legs_poll_deliver(struct cml *log, const struct wire_msg *msg)
 		tests->asked_view = 0;
 	tests->view = log->cmn->view_nr;
 	tests->since_ms = log->cmn->now_ms;
-	tests->is_partial = cml_unproven_count(log) || cml_transfer_open(log);
 	tests->own = (struct wire_leg_tested){ .poll = cmn_msg_id(msg->sender, msg->seq) };
 	tests->wanted = legs_testable(log);
 	for (struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)

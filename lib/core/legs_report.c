@@ -2,7 +2,7 @@
 /*
  * legs_report.c - a member reports its errors, unless other members need those legs.
  *
- * Everything here only delays a report. The error stays, and the I/O that met it stays held, so a
+ * The I/O that met the error stays held until it has reached the leg or the leg has failed, so a
  * wrong domain or preference cannot lose data (doc/internals/sites.md).
  */
 #include "lib/core/cml_int.h"
@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define CAUSE_MS 1000u	/* the longest wait for the test write that tells the cause */
+#define ABSENCE_MS 60000u	/* and for news from the member to which we have yielded */
 
 void legs_error(struct cml *log, uint32_t legs, int error)
 {
@@ -71,28 +72,37 @@ static uint32_t favored(const struct cml *log, const struct wire_leg_report *rep
 static bool blocks_a_join(const struct cml *log)
 {
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
-		if (mem->is_used && mem->is_whole && mem->nodeid != log->cmn->cfg.nodeid)
+		if (mem->is_used && mem->is_whole && mem->nodeid != log->cmn->cfg.nodeid &&
+		    log->cmn->now_ms >= mem->cut_off_until_ms)
 			return false;
 	return cml_transfer_open(log);
 }
 
-static enum legs_verdict report_judge(struct cml *log, const struct wire_leg_report *report,
+static enum legs_verdict report_judge(struct cml *log, struct wire_leg_report *report,
 				      uint32_t failing)
 {
-	const struct legs_member *member = &log->legs.run.member;
-	uint32_t reserved = legs_with_cause(member->cause, failing, LEG_CAUSE_RESERVATION);
+	struct legs_member *member = &log->legs.run.member;
+	struct legs_dispute dispute = {
+		.legs.reserved = legs_with_cause(member->cause, failing, LEG_CAUSE_RESERVATION),
+		.legs.favored = favored(log, report),
+		.since_ms = member->error_ms,
+	};
+	enum legs_verdict verdict;
 
 	if (legs_with_cause(member->cause, failing & legs_testable(log), LEG_CAUSE_UNKNOWN) &&
 	    log->leave.step == CML_LEAVE_NONE && log->cmn->now_ms < member->error_ms + CAUSE_MS)
 		return LEGS_WAIT;
-	if (reserved && blocks_a_join(log))
+	if (dispute.legs.reserved && blocks_a_join(log))
 		return LEGS_REPORT;
-	return legs_dispute_judge(log, (struct legs_dispute){
-		.reserved = reserved,
-		.favored = favored(log, report),
-		.since_ms = member->error_ms,
-		.yielded_ms = member->yielded_ms,
-	});
+	if (member->yielded_ms && log->cmn->now_ms < member->yielded_ms + ABSENCE_MS)
+		dispute.rival = member->rival;
+	verdict = legs_dispute_judge(log, &dispute);
+	member->rival = dispute.rival;
+	/* The nodes that could not be asked may rely on the decision, so it stands. */
+	if (verdict == LEGS_REPORT && dispute.is_partial &&
+	    domains_lost(log->cmn, report->domain, report->kept))
+		report->lost = report->kept = 0;
+	return verdict;
 }
 
 /* Giving up its own site settles a dispute in which each side favors the other. */
@@ -114,11 +124,18 @@ static void yield_send(struct cml *log, struct wire_msg *msg, bool gives_up_site
 /* Returns whether it has sent the report. */
 static bool report_try(struct cml *log, uint32_t legs)
 {
+	struct legs_member *member = &log->legs.run.member;
 	uint32_t failing = legs_failing(&log->legs.set, legs_states(log), legs);
 	struct wire_msg msg = { .type = WIRE_LEG_REPORT,
 				.u.leg_report = report_make(log, legs, failing) };
 	enum legs_verdict verdict = report_judge(log, &msg.u.leg_report, failing);
 
+	/* The error is old, and the fault may be over. dm-mirror may have lost track of it. */
+	if (verdict == LEGS_REPORT && failing && member->yielded_ms && log->km.luid) {
+		member->refused = legs;
+		member->retry_ms = member->yielded_ms = 0;
+		return false;
+	}
 	if (verdict == LEGS_REPORT) {
 		cmn_send(log->cmn, log, &msg);
 		return true;

@@ -15,7 +15,8 @@ static void cut_off_find(const struct cml *log, struct cml_legs_status *status)
 		if (!mem->is_used || log->cmn->now_ms >= mem->cut_off_until_ms)
 			continue;
 		status->cut_off = mem->nodeid;
-		status->is_reserved_out = mem->is_reserved_out;
+		if (!status->is_cut_off)
+			status->is_reserved_out = mem->is_reserved_out;
 		status->is_cut_off |= mem->nodeid == log->cmn->cfg.nodeid;
 	}
 }

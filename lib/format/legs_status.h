@@ -35,7 +35,7 @@ struct cml_legs_status {
 	uint32_t waits_for;		/* a node that the commit waits for, or 0 */
 	uint32_t cut_off;		/* a node that reaches no current leg, or 0 */
 	bool is_cut_off;		/* this node is one */
-	bool is_reserved_out;		/* @cut_off gets reservation conflicts */
+	bool is_reserved_out;		/* by SCSI; this node if it is one, else @cut_off */
 	struct leg_domains domains;
 	/* Of a leg that is not current, as far as this cmirrord has seen it fail: */
 	uint32_t cause[LEGS_MAX];	/* enum leg_cause */

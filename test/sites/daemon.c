@@ -26,7 +26,8 @@ static struct event *answer(struct table *table, uint64_t delay_ms, enum cmn_ev_
 
 uint64_t io_delay_ms(const struct table *table, uint32_t leg)
 {
-	uint64_t until_ms = table->fault[leg] == -EIO ? table->node->hangs_until_ms : 0;
+	uint64_t until_ms = table->fault[leg] == -EIO ? table->node->hangs_until_ms :
+							table->node->slow_until_ms;
 
 	return 1 + draw(5) + (until_ms > world.now_ms ? until_ms - world.now_ms : 0);
 }

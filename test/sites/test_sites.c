@@ -60,6 +60,39 @@ static uint32_t preferred_sites(void)
 	return legs_are_several(sites) ? ALL : sites;
 }
 
+/* Every site has a node, and the first mirror is active on all. Nodes may differ in preference. */
+static void cluster_draw(void)
+{
+	uint32_t sites = draw(5) ? 2 : 3, preferred = draw(sites + 1), offset = draw(sites);
+	bool is_agreed = draw(5);
+
+	world.sites = leg_bit(sites) - 1;
+	world.nodes = leg_bit(sites + draw(NODES_MAX - sites + 1)) - 1;
+	world.mirrors = leg_bit(2 + draw(MIRRORS_MAX - 1)) - 1;
+	for_each_bit(nr, world.nodes) {
+		struct node *node = &world.node[nr];
+
+		*node = (struct node){ .nr = nr, .site = (nr + offset) % sites,
+				       .proto_max = WIRE_VERSION, .hides_errors = !draw(3) };
+		node->preferred = is_agreed ? preferred : draw(sites + 1);
+		trace("node %u is at site %u, prefers %d", nr + 1, node->site,
+		      (int)node->preferred - 1);
+		for_each_bit(mirror, world.mirrors)
+			node->table[mirror] = (struct table){ .node = node,
+							      .mirror = &world.mirror[mirror] };
+	}
+	for_each_bit(nr, world.mirrors) {
+		struct mirror *mirror = &world.mirror[nr];
+
+		mirror->nodes = nr && draw(2) ? 1 + draw(world.nodes) : world.nodes;
+		offset = draw(sites);
+		for_each_leg(leg, world.sites)
+			mirror->site[leg] = (leg + offset) % sites;
+		trace("mirror %u is on nodes %#x, with leg 0 at site %u", nr, mirror->nodes,
+		      offset);
+	}
+}
+
 /* ---- steps ---- */
 
 static void fault_set(uint32_t nodes, uint32_t mirrors, uint32_t sites, int error)
@@ -129,13 +162,13 @@ static void heal(void)
 	uint64_t end_ms = world.now_ms + PROGRESS_MS;
 
 	fault_set(ALL, ALL, ALL, 0);
-	writes_await(ALL, ALL, "I13");
 	for (; complete_sites() != world.sites; world_run(1000)) {
 		expect(world.now_ms < end_ms, "I13", "all legs return");
 		for_each_table(table, ALL, ALL)
 			core_step(table->node, (struct cmn_event){
 				.type = CMN_EV_LEGS_REACHABLE, .log = table->log, .legs = ALL });
 	}
+	writes_await(ALL, ALL, "I13");
 }
 
 /* Returns the site that continues. */
@@ -326,6 +359,52 @@ static void fencing(void)
 	writes_check(~victim, ALL, "I29");
 }
 
+/* The other nodes' I/O stalls through a whole poll, and then the key is registered again. */
+static void key_returns(void)
+{
+	uint32_t victim = leg_bit(draw_of(world.nodes));
+
+	fault_set(victim, ALL, leg_bit(draw_of(world.sites)), -EBADE);
+	writes_start(ALL, ALL);
+	world_run(2500);
+	for_each_bit(nr, draw(2) ? world.nodes & ~victim : 0)
+		world.node[nr].slow_until_ms = world.now_ms + 15000;
+	world_run(draw(16000));
+	fault_set(ALL, ALL, ALL, 0);
+	writes_await(ALL, ALL, "I29");
+	expect(complete_sites() == world.sites, "I29", "no leg has failed");
+}
+
+/* No mirror is on all nodes: the first is on nodes 0 and 1, and the others are on 1 and 3, or 3. */
+static void chain_shape(void)
+{
+	while (world.sites != 0x3 || world.nodes != 0xf || world.mirrors != 0x7)
+		cluster_draw();
+	world.mirror[0].nodes = 0x3;
+	world.mirror[1].nodes = 0xa;
+	world.mirror[2].nodes = 0x8;
+}
+
+/* Node 3 shares no mirror with the other site, so it continues alone. */
+static void chain_split(void)
+{
+	uint32_t site = world.node[0].site;
+
+	fault_set(nodes_at(site), ALL, ~leg_bit(site), -EIO);
+	writes_check(1, 1, "I30");
+	fault_set(8, 4, leg_bit(site), -EIO);
+	writes_check(8, 4, "I30");
+	fault_set(2, ALL, leg_bit(site), -EIO);
+	writes_start(2, 2);
+	world_run(4000);
+	expect(world.node[1].table[1].has_yielded, "I28", "node 1 follows the first mirror");
+}
+
+static void older_node_shape(void)
+{
+	world.node[draw_of(world.nodes)].proto_max = 4;
+}
+
 /* The sites have taken each other's keys, each on its own array. */
 static void fence_race(void)
 {
@@ -340,55 +419,24 @@ static void fence_race(void)
 static const struct scenario {
 	const char *name;
 	void (*run)(void);
-	bool has_older_node;
+	void (*shape)(void);	/* changes the cluster that was drawn */
 } scenarios[] = {
-	{ "a split", split, false },
-	{ "a gradual split", gradual_split, false },
-	{ "a fault after an outage", fault_after_outage, false },
-	{ "a split, at times long after the loss of a LUN", split_after_lun_loss, false },
-	{ "a split after losses in both sites", reversal, false },
-	{ "the loss of an array", array_loss, false },
-	{ "losses of single LUNs", lun_losses, false },
-	{ "the loss of one node's paths", path_loss, false },
-	{ "the same with a node of protocol 4", path_loss, true },
-	{ "a bystander without paths", blind_bystander, false },
-	{ "a bystander whose paths hang", silent_bystander, false },
-	{ "fencing by reservation", fencing, false },
-	{ "a fence race", fence_race, false },
+	{ "a split", split, NULL },
+	{ "a gradual split", gradual_split, NULL },
+	{ "a fault after an outage", fault_after_outage, NULL },
+	{ "a split, at times long after the loss of a LUN", split_after_lun_loss, NULL },
+	{ "a split after losses in both sites", reversal, NULL },
+	{ "the loss of an array", array_loss, NULL },
+	{ "losses of single LUNs", lun_losses, NULL },
+	{ "the loss of one node's paths", path_loss, NULL },
+	{ "the same with a node of protocol 4", path_loss, older_node_shape },
+	{ "a bystander without paths", blind_bystander, NULL },
+	{ "a bystander whose paths hang", silent_bystander, NULL },
+	{ "fencing by reservation", fencing, NULL },
+	{ "a key that returns", key_returns, NULL },
+	{ "a split without a mirror on all nodes", chain_split, chain_shape },
+	{ "a fence race", fence_race, NULL },
 };
-
-/* Every site has a node, and the first mirror is active on all. Nodes may differ in preference. */
-static void cluster_draw(void)
-{
-	uint32_t sites = draw(5) ? 2 : 3, preferred = draw(sites + 1), offset = draw(sites);
-	bool is_agreed = draw(5);
-
-	world.sites = leg_bit(sites) - 1;
-	world.nodes = leg_bit(sites + draw(NODES_MAX - sites + 1)) - 1;
-	world.mirrors = leg_bit(2 + draw(MIRRORS_MAX - 1)) - 1;
-	for_each_bit(nr, world.nodes) {
-		struct node *node = &world.node[nr];
-
-		*node = (struct node){ .nr = nr, .site = (nr + offset) % sites,
-				       .proto_max = WIRE_VERSION, .hides_errors = !draw(3) };
-		node->preferred = is_agreed ? preferred : draw(sites + 1);
-		trace("node %u is at site %u, prefers %d", nr + 1, node->site,
-		      (int)node->preferred - 1);
-		for_each_bit(mirror, world.mirrors)
-			node->table[mirror] = (struct table){ .node = node,
-							      .mirror = &world.mirror[mirror] };
-	}
-	for_each_bit(nr, world.mirrors) {
-		struct mirror *mirror = &world.mirror[nr];
-
-		mirror->nodes = nr && draw(2) ? 1 + draw(world.nodes) : world.nodes;
-		offset = draw(sites);
-		for_each_leg(leg, world.sites)
-			mirror->site[leg] = (leg + offset) % sites;
-		trace("mirror %u is on nodes %#x, with leg 0 at site %u", nr, mirror->nodes,
-		      offset);
-	}
-}
 
 static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_traced)
 {
@@ -396,8 +444,8 @@ static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_tra
 				.now_ms = 1, .is_traced = is_traced };
 	trace("%s", scenario->name);
 	cluster_draw();
-	if (scenario->has_older_node)
-		world.node[draw_of(world.nodes)].proto_max = 4;
+	if (scenario->shape)
+		scenario->shape();
 	for_each_bit(nr, world.nodes)
 		daemon_start(&world.node[nr]);
 	network_new_view();

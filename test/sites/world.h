@@ -52,6 +52,7 @@ struct node {
 	uint32_t preferred;		/* site + 1, or 0 */
 	bool hides_errors;		/* like dm-mirror and older modules */
 	uint64_t hangs_until_ms;	/* I/O without a path fails no sooner */
+	uint64_t slow_until_ms;		/* other I/O ends no sooner */
 	uint64_t timer_ms, network_ms;
 	struct table table[MIRRORS_MAX];
 };
