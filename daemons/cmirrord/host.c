@@ -402,10 +402,21 @@ static void view_came(void *ctx, const struct clu_view *view)
 	host_view_changed(host);
 }
 
+/* The only log whose leg status the message can change, or NULL. JOIN can settle a membership. */
+static struct cml *message_log(const struct host *host, const uint8_t *buf, size_t len_bytes)
+{
+	struct wire_msg msg;
+
+	if (wire_decode(buf, len_bytes, &msg) || msg.type == WIRE_JOIN)
+		return NULL;
+	return cmn_find(host->cmn, msg.uuid);
+}
+
 static void message_came(void *ctx, uint32_t from_nodeid, const uint8_t *buf, size_t len_bytes)
 {
 	struct cmn_event ev = {
 		.type = CMN_EV_MSG, .nodeid = from_nodeid, .buf = buf, .len_bytes = len_bytes,
+		.log = message_log(ctx, buf, len_bytes),
 	};
 
 	host_step(ctx, &ev);

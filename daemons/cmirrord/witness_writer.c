@@ -11,7 +11,7 @@
 #include "base/list.h"
 #include "lib/daemon/lg.h"
 
-#define THREADS_MAX	4u	/* an array failure hits all mirrors at once */
+#define THREADS_MAX	16u	/* an array failure hits all mirrors, which can share a flush */
 #define RETRY_MS	5000u
 
 struct witness_writer {
@@ -37,12 +37,27 @@ struct witness {
 	uint64_t limit_ms;		/* LOOP_NEVER = no callback is due */
 	struct {			/* the thread's while is_writing */
 		struct leg_record record;
+		dev_t checked_dev;	/* of the state directory, when it last passed */
 		int result;
 		struct cm_errmsg err;
 	} job;
 };
 
 static void writes_advance(void *ctx, uint64_t now_ms);
+
+/* Writers wait for this, and the full check reads the mount table. */
+static int dir_check(struct witness *witness)
+{
+	const char *dir = witness->writer->dirs.state;
+	struct stat st = { .st_dev = 0 };
+	int r;
+
+	if (!stat(dir, &st) && st.st_dev == witness->job.checked_dev)
+		return 0;
+	r = witness_dir_check(dir, &witness->job.err);
+	witness->job.checked_dev = r ? 0 : st.st_dev;
+	return r;
+}
 
 static void write_run(void *job)
 {
@@ -53,7 +68,7 @@ static void write_run(void *job)
 	if (r)
 		cm_err_set(&witness->job.err, "%s: %s", dirs->state, cm_strerror(r));
 	else if (!dirs->may_be_volatile)
-		r = witness_dir_check(dirs->state, &witness->job.err);
+		r = dir_check(witness);
 	witness->job.result = r;
 }
 
