@@ -30,6 +30,7 @@ static void word_parse(const char *key, const char *value, struct target_status 
 		{ "reads", &leg->reads }, { "timed_reads", &leg->timed_reads },
 		{ "timed_ns", &leg->timed_ns }, { "read_errors", &leg->read_errors },
 		{ "write_errors", &leg->write_errors }, { "rewrites", &leg->rewrites },
+		{ "recent_us", &leg->recent_us },
 	};
 	char *end;
 	uint64_t number = strtoull(value, &end, 10);
@@ -39,6 +40,8 @@ static void word_parse(const char *key, const char *value, struct target_status 
 			*counts[i].to = number;
 	if (!strcmp(key, "policy"))
 		leg->policy = read_policy_from_name(value);
+	else if (!strcmp(key, "slow"))
+		leg->is_slow = number;
 	else if (!strcmp(key, "balanced"))
 		status->is_balancing = number;
 	else if (!strcmp(key, "bad") && *end == '+' && leg->bad_count < TARGET_BAD_RANGES)

@@ -4,6 +4,10 @@
 
 #include <stdio.h>
 
+/* The kernel avoids a leg sooner. An array in another site alone should raise no warning. */
+#define SLOW_FACTOR	10u
+#define SLOW_MIN_US	5000u
+
 #define SET(field, ...) ((void)snprintf(field, sizeof(field), __VA_ARGS__))
 
 static struct advice *advice_add(struct advice_list *list, bool is_critical)
@@ -18,7 +22,15 @@ static void cut_off_advise(const struct report *report, const struct report_mirr
 {
 	struct report_label node = report_node_label(report, mirror->cut_off_node);
 
-	SET(advice->text, "%s cannot reach any current leg, and holds its I/O", node.text);
+	if (mirror->is_reserved_out) {
+		SET(advice->text, "%s is excluded by a SCSI reservation, and holds its I/O",
+		    node.text);
+		SET(advice->remedy, "if %s is being fenced, reboot it; otherwise register its key "
+		    "on all arrays again", node.text);
+		return;
+	}
+	SET(advice->text, "%s cannot reach any current leg%s, and holds its I/O", node.text,
+	    report_current_legs(mirror) > 1 ? " that it may continue with" : "");
 	SET(advice->remedy, "restore the storage paths of %s; if other nodes wait for its locks, "
 	    "fence it", node.text);
 }
@@ -53,11 +65,45 @@ static void commit_advise(const struct report *report, const struct report_mirro
 	    "until it is committed", cause);
 }
 
+/* Returns false unless the array responds and refuses writes, which waiting does not cure. */
+static bool refusal_advise(const struct report_mirror *mirror, const struct report_leg *leg,
+			   struct advice *advice)
+{
+	static const struct {
+		const char *fact, *action;
+	} texts[LEG_CAUSE_END] = {
+		[LEG_CAUSE_RESERVATION] = { "a SCSI reservation blocks writes to it",
+			"check the reservation with sg_persist, and register every node's key" },
+		[LEG_CAUSE_NO_SPACE] = { "its array is out of space",
+			"add space to the array's thin pool" },
+		[LEG_CAUSE_MEDIUM] = { "its array reports medium errors",
+			"check the array's disks and the free space of its thin pool" },
+		[LEG_CAUSE_REJECTED] = { "its array responds, but rejects writes",
+			"check the kernel log, the array's free space and its write protection" },
+	};
+	enum leg_cause cause = leg->cause;
+
+	/* A short outage looks like a rejection once, and some arrays reject with a plain EIO. */
+	if (cause == LEG_CAUSE_REJECTED && leg->failures < 2 && !leg->unreached_by)
+		return false;
+	if (!texts[cause].fact && leg->failures > 2 && !leg->unreached_by)
+		cause = LEG_CAUSE_REJECTED;
+	if (!texts[cause].fact)
+		return false;
+	SET(advice->text, "%s has failed: %s", report_leg_label(mirror, leg).text,
+	    texts[cause].fact);
+	SET(advice->remedy, "%s; the leg then returns within 2 minutes. To replace it: "
+	    "lvconvert --repair %s", texts[cause].action, mirror->name);
+	return true;
+}
+
 static void failed_advise(const struct report *report, const struct report_mirror *mirror,
 			  const struct report_leg *leg, struct advice *advice)
 {
 	struct report_label label = report_leg_label(mirror, leg);
 
+	if (refusal_advise(mirror, leg, advice))
+		return;
 	if (!leg->unreached_by) {
 		SET(advice->text, "%s has failed, and responds again", label.text);
 		SET(advice->remedy, "wait: it returns by itself, after up to 2 minutes if it has "
@@ -90,6 +136,25 @@ static void leg_advise(const struct report *report, const struct report_mirror *
 	}
 }
 
+static void slow_advise(const struct report_mirror *mirror, const struct report_leg *leg,
+			struct advice_list *list)
+{
+	uint64_t best_us = UINT64_MAX;
+	struct advice *advice;
+
+	for (uint32_t i = 0; i < mirror->leg_count; i++)
+		if (mirror->leg[i].condition == LEG_CURRENT &&
+		    mirror->leg[i].recent_read_us < best_us)
+			best_us = mirror->leg[i].recent_read_us;
+	if (leg->recent_read_us < SLOW_MIN_US || leg->recent_read_us / SLOW_FACTOR < best_us)
+		return;
+	advice = advice_add(list, false);
+	SET(advice->text, "%s is slow: its reads take %.0f ms", report_leg_label(mirror, leg).text,
+	    (double)leg->recent_read_us / 1000);
+	SET(advice->remedy, "check the array and its paths. Writes still wait for it; to continue "
+	    "without it: cmirrorctl leg offline %s", report_leg_lv(mirror, leg).text);
+}
+
 void advice_collect(const struct report *report, const struct report_mirror *mirror,
 		    struct advice_list *list)
 {
@@ -108,6 +173,8 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 	REPORT_EACH_LEG(leg, mirror)
 		if (report_leg_is_out(leg))
 			leg_advise(report, mirror, leg, list);
+		else if (leg->is_slow)
+			slow_advise(mirror, leg, list);
 	if (mirror->is_witness_behind) {
 		advice = advice_add(list, false);
 		SET(advice->text, "this node cannot store the leg states in its witness file");

@@ -132,12 +132,16 @@ struct report_leg {
 	bool is_joining;		/* not all that it has missed is out of sync yet */
 	bool needs_full_copy;
 	uint32_t unreached_by;		/* a node that still lacks this failed leg, or 0 */
+	enum leg_cause cause;		/* of its last failure, until it is current again */
+	uint32_t failures;		/* since it was last current */
 	uint64_t since_s;		/* time(2); 0 = unknown */
 	uint64_t missed_bytes;
 	/* With the module's target, on this node since the table was loaded; else "" and 0. */
 	char read_policy[16];
 	uint64_t reads, read_errors, write_errors, rewrites;
 	uint64_t timed_reads, timed_read_us;	/* a sample of the reads, and their total time */
+	uint64_t recent_read_us;	/* 0 = no read was timed lately */
+	bool is_slow;			/* compared with another leg, so that reads avoid it */
 };
 
 /* Counters of this node. They begin anew with the device (io) or with cmirrord (the others). */
@@ -175,6 +179,7 @@ struct report_mirror {
 	bool is_uncommitted;		/* the last change of leg states */
 	uint32_t commit_waits_for;	/* a node, or 0 */
 	uint32_t cut_off_node;		/* one that reaches no current leg, or 0 */
+	bool is_reserved_out;		/* that node gets SCSI reservation conflicts */
 	bool needs_table;		/* clvmd has yet to load the present layout here */
 	bool is_witness_behind;		/* this node cannot write its witness file */
 

@@ -26,6 +26,8 @@ static struct report_leg leg_from(const struct cml_legs_status *status, uint32_t
 		.has_state = true,
 		.condition = leg_condition(&status->states, nr),
 		.since_s = status->states.since_s[nr],
+		.cause = status->cause[nr] < LEG_CAUSE_END ? status->cause[nr] : LEG_CAUSE_UNKNOWN,
+		.failures = status->failures[nr],
 		.is_joining = status->states.joining & leg_bit(nr),
 	};
 
@@ -42,6 +44,7 @@ static void states_take(const struct cml_legs_status *status, struct report_mirr
 	mirror->is_uncommitted = !status->is_committed;
 	mirror->commit_waits_for = status->is_committed ? 0 : status->waits_for;
 	mirror->cut_off_node = status->cut_off;
+	mirror->is_reserved_out = status->is_reserved_out;
 	for_each_leg(nr, status->set.images) {
 		struct report_leg *leg = &mirror->leg[mirror->leg_count++];
 		uint64_t missed = status->missed[nr];

@@ -104,6 +104,7 @@ static void device_put(struct json *json, const struct report_leg *leg)
 	text(json, "name", leg->name);
 	text(json, "device", leg->major ? device : "");
 	text(json, "disks", leg->disks);
+	text(json, "failure_cause", leg->cause ? leg_cause_name(leg->cause) : "");
 	text(json, "state", report_leg_state_word(leg));
 	nonzero(json, "since", leg->since_s);
 	nonzero(json, "unreachable_from", leg->unreached_by);
@@ -120,6 +121,8 @@ static void leg_put(struct json *json, const struct report_leg *leg)
 	number_if(json, "reads", leg->reads, *leg->read_policy);
 	number_if(json, "read_latency_us",
 		  leg->timed_reads ? leg->timed_read_us / leg->timed_reads : 0, leg->timed_reads);
+	nonzero(json, "recent_read_latency_us", leg->recent_read_us);
+	flag(json, "slow", leg->is_slow);
 	number_if(json, "read_errors", leg->read_errors, *leg->read_policy);
 	number_if(json, "write_errors", leg->write_errors, *leg->read_policy);
 	number_if(json, "rewrites", leg->rewrites, *leg->read_policy);

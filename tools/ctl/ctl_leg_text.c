@@ -28,6 +28,8 @@ static void state_append(struct leg_text *line, const struct report_mirror *mirr
 	append(line, "%s", report_leg_state_word(leg));
 	if (since_s && localtime_r(&since_s, &tm) && strftime(when, sizeof(when), "%b %d %T", &tm))
 		append(line, " since %s", when);
+	if (leg->cause && leg->condition == LEG_FAILED)
+		append(line, " (%s)", leg_cause_name(leg->cause));
 	if (copy == leg)
 		return;
 	if (leg->needs_full_copy)
@@ -47,6 +49,8 @@ static void reads_append(struct leg_text *line, const struct report_leg *leg)
 	if (leg->timed_reads)
 		append(line, ", latency %.2f ms",
 		       (double)leg->timed_read_us / (double)leg->timed_reads / 1000);
+	if (leg->is_slow)
+		append(line, ", slow (lately %.2f ms)", (double)leg->recent_read_us / 1000);
 	append(line, ", errors %" PRIu64, leg->read_errors + leg->write_errors);
 	if (leg->rewrites)
 		append(line, ", rewrites %" PRIu64, leg->rewrites);

@@ -1,0 +1,36 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Random and sequential reads leave a slow leg, health warns, and both end when the leg recovers.
+# long
+# rig: --nodes 2 --two-node --cluster --module all
+. "$RIG_SRC/test/shell/lib/outage.sh"
+
+leg() { on 1 cmirrorctl status --json vg/data | jq ".mirrors[0].legs[$1].$2"; }
+# reads_of LEG PATTERN: how many of 1000 reads it serves.
+reads_of() {
+	local before
+	before=$(leg "$1" reads)
+	on 1 fio --name=r --filename=/dev/vg/data --rw="$2" --direct=1 --number_ios=1000 > /dev/null
+	echo $(($(leg "$1" reads) - before))
+}
+is_shared() { [ "$(reads_of "$1" randread)" -gt 250 ]; }
+is_avoided() { [ "$(reads_of "$1" "$2")" -lt 20 ]; }
+
+outage_mirror 32M
+names=(a b)
+for pattern in read randread; do
+	for nr in 0 1; do
+		array=${names[nr]}
+		array_target "$array" "delay /dev/ubd$array $array_offset 40" 1
+		reads_of $nr $pattern
+		is_avoided $nr $pattern || die "$pattern stays on the slow leg $nr"
+		if [ $pattern = randread ]; then
+			[ "$(leg $nr slow)" = true ]
+			{ on 1 cmirrorctl health || :; } | has "WARNING.*leg $nr .* is slow"
+		fi
+		array_restore "$array" 1
+		wait_for 30 "reads of the recovered leg" is_shared $nr
+		on 1 cmirrorctl health
+	done
+done
+arrays_remove
