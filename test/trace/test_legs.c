@@ -126,6 +126,10 @@ static const char needs_witnesses[] =
 	POWER_CUT(2, 2) DO("pin 1") IS("pinned 1", "refused: no witness")
 	DO("pin 1 1") IS("pinned 1", "layout 1, source 0, write-only 0");
 
+static const char witnesses_expire[] =
+	TWO_MODULES POWER_CUT(2, 2) "pin 1 1 ...\n" DO("view 3 1 2")
+	IS("pinned 1", "refused: no witness");
+
 /* Node 1 writes the first record of a new log to A and gives up. Node 2 then runs on B. */
 static const char abandoned_first_record[] =
 	NEW "cut 1 2\ncut 2 1\nctr 1 ...\nctr 2 ...\npin 1 1 ...\npin 2 1 ...\n"
@@ -226,6 +230,7 @@ int main(void)
 	trace_play("an offline leg stays out until it is brought online", maintenance);
 	trace_play("after a run on B, only B can start", ran_on_b);
 	trace_play("a start without a current leg needs the witnesses", needs_witnesses);
+	trace_play("their answers expire with the membership", witnesses_expire);
 	trace_play("a diverged leg is overwritten only on request", diverged_returns);
 	trace_play("diverged legs start only by force", diverged_starts);
 	trace_play("dm-mirror gets its new table after the commit", reload);
