@@ -429,6 +429,12 @@ static void local_stores(void)
 	STARTS(END_MERGE, 28, "27 28", "then until the snapshot is gone");
 
 	begin(1);
+	volume_fill_store(mirror, 0);
+	STARTS(FIND_STORE, 5, "", "not for a readable store");
+	mirror->store.is_unreadable = true;
+	STARTS(FIND_STORE, 30, "6 21.1", "while csnapd cannot read it");
+
+	begin(1);
 	STARTS(PLAIN_LVM, 10, "", "not while nothing changes");
 	volume_set_phase(mirror, 0);
 	mirror->has_device = true;

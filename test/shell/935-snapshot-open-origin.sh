@@ -54,6 +54,19 @@ mirror_origin() {
 	snapshot_end
 }
 
+late_store() {
+	on 1 lvcreate -y -aly -m1 -L 8M -n data vg /dev/mapper/{a,b}
+	snapshot_begin
+	scatter data
+	array_fail d 2
+	on 2 lvchange -aly vg/data
+	fails sum_of snap 2
+	array_restore d 2
+	health_wait
+	change 'lvchange -asy vg/data'
+	snapshot_end
+}
+
 without_csnapd() {
 	on 1 lvcreate -y -aey -m1 -L 8M -n data vg /dev/mapper/{a,b}
 	on 1 pkill -x csnapd
@@ -95,5 +108,7 @@ seventeen() {
 }
 
 arrays_vg a b c d
-for part in ${CM_PARTS:-mirror_origin without_csnapd linear_origin seventeen}; do $part; done
+for part in ${CM_PARTS:-mirror_origin late_store without_csnapd linear_origin seventeen}; do
+	$part
+done
 arrays_remove

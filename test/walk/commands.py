@@ -286,6 +286,14 @@ async def split_leg(step, lv):
     step.expect(copy.uuid)
 
 
+@command(3, on=is_active_mirror, traits='copy')
+async def replace_leg(step, lv):
+    legs = len(lv.legs)
+    array = step.walk.volumes.metadata.arrays_of(step.pick(*lv.legs))[0]
+    await step.run(f'lvconvert -y -i1 --replace {path(array)} {lv}')
+    step.expect(len(lv.legs) >= min(legs, 2))
+
+
 async def convert_log(step, lv, log):
     await step.run(f'lvconvert -y --mirrorlog {log} {lv}')
     step.expect(lv.log == log)

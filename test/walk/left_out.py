@@ -9,8 +9,6 @@ LEFT_OUT = {
     # On request, plain LVM runs the mirror, without leg states.
     'array loss under plain LVM': {'plain', 'storage'},
     'third leg added while plain LVM runs the mirror': {'stacked'},
-    # Failures are handled for each active mirror, not for each array.
-    'second failure after a repair': {'repair', 'second-storage'},
 }
 
 

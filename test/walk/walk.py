@@ -38,8 +38,7 @@ class Round:
         return bool(self.traits & {'fault', 'offline'})
 
     def traits_with(self, row):
-        repeated = {f'second-{trait}' for trait in row.traits & self.traits}
-        return self.traits | row.traits | repeated | ({'fault'} if row in FAULTS else set())
+        return self.traits | row.traits | ({'fault'} if row in FAULTS else set())
 
     async def lift_one(self, random):
         step, undo = self.lifts.pop(random.randrange(len(self.lifts)))

@@ -51,14 +51,14 @@ bool stack_exists(const char *origin)
 	return !access(record_path(origin, DIRECTORY).text, F_OK);
 }
 
-static bool entry_exists(const char *origin, const char *name)
+bool stack_has(const char *origin, const char *name)
 {
 	return !access(entry_path(origin, name).text, F_OK);
 }
 
 bool stack_is_local(const char *origin)
 {
-	return entry_exists(origin, FLAG_LOCAL);
+	return stack_has(origin, FLAG_LOCAL);
 }
 
 int stack_merge_allow(const char *origin, struct cm_errmsg *err)
@@ -69,7 +69,7 @@ int stack_merge_allow(const char *origin, struct cm_errmsg *err)
 const struct mir_snapshot *stack_merging(const struct mir *mir)
 {
 	return mir->merging && !mir->merging->is_marked_invalid &&
-	       entry_exists(mir->dm_uuid, FLAG_MERGE) ? mir->merging : NULL;
+	       stack_has(mir->dm_uuid, FLAG_MERGE) ? mir->merging : NULL;
 }
 
 void stack_list(const char *origin, struct snapshot_list *list)
@@ -312,7 +312,7 @@ int stack_snapshots_start(const struct mir *mir, uint32_t *cookie, struct cm_err
 		const struct mir_snapshot *snapshot = &mir->snapshot[i];
 		int r;
 
-		if (!entry_exists(mir->dm_uuid, snapshot->dm_uuid))
+		if (!stack_has(mir->dm_uuid, snapshot->dm_uuid))
 			continue;	/* the origin does not preserve it */
 		r = snapshot_update(&stack, snapshot, err);
 		if (r) {

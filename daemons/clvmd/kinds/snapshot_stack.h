@@ -27,6 +27,8 @@ int stack_check_node(const char *origin, bool is_exclusive, uint32_t new_count,
 
 int stack_begin(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;
 bool stack_exists(const char *origin);
+/* Has its directory the entry @name, such as the dm uuid of a snapshot? */
+bool stack_has(const char *origin, const char *name);
 bool stack_is_local(const char *origin);
 /* The origin is closed, so its next table may be that of a merge. Until then a merge is delayed. */
 int stack_merge_allow(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -13,6 +13,7 @@
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "daemons/clvmd/worker/mounts.h"
 #include "daemons/clvmd/worker/origin_lock.h"
+#include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
 #include "lib/daemon/ctl.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -98,6 +99,54 @@ int job_end_merge(struct job_run *run)
 	return action_run(store.vg, store.origin, "merged") ? 0 : -EAGAIN;
 }
 
+static int origin_read(const struct record *record, struct mir **origin, struct cm_errmsg *err)
+{
+	struct work w = { .verb = "monitor" };
+	char *text = NULL;
+	int r;
+
+	memcpy(w.vg, record->vg, sizeof(w.vg));
+	memcpy(w.dm_uuid, record->dm_uuid, sizeof(w.dm_uuid));
+	work_disks_only(&w, true);	/* reads of a device on the origin may wait for us */
+	r = metadata_read(record->vg, METADATA_NO_LOCK, &text, err);
+	if (!r)
+		r = mir_any_from_text(text, record->vg, record->lv, origin, err);
+	free(text);
+	return r;
+}
+
+/* Under the lock file, so that no change makes the metadata outdated. */
+static int store_reload(struct job_run *run, const struct record *record)
+{
+	const struct mir_snapshot *snapshot;
+	struct mir *origin;
+	struct cm_errmsg err;
+	int r;
+
+	if (record_lock(record->dm_uuid, 0) < 0 || !stack_has(record->dm_uuid, run->lv->dm_uuid))
+		return JOB_DEFERRED;
+	r = origin_read(record, &origin, &err);
+	if (!r) {
+		snapshot = mir_snapshot_find(origin, run->lv->dm_uuid);
+		r = snapshot ? act_store_up(&snapshot->store, &run->cookie, &err) : 0;
+		mir_free(origin);
+	}
+	if (r)
+		run->note = err;
+	return r;
+}
+
+/* Its PV was missing at the activation, or has returned as another device. */
+int job_find_store(struct job_run *run)
+{
+	const struct model_lv *lv;
+
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv->is_origin && lv_is_active(lv) && stack_has(lv->dm_uuid, run->lv->dm_uuid))
+			return store_reload(run, &lv->record);
+	return 0;
+}
+
 /* A merging store holds data of the origin. The tables may not show yet that it is one. */
 static int held_store_settle(struct job_run *run, const struct local_store *store,
 			     const struct mir *origin)
@@ -125,9 +174,7 @@ int job_held_store(struct job_run *run)
 	struct local_store store;
 	struct cm_errmsg err;
 	struct record record;
-	struct work w = { .verb = "held-store" };
 	struct mir *origin = NULL;
-	char *text = NULL;
 	int r;
 
 	if (!local_store_read(CLVMD_LOCAL_STORES, run->lv->dm_uuid, &store) ||
@@ -135,18 +182,12 @@ int job_held_store(struct job_run *run)
 		return 0;
 	if (!store.is_held)
 		return local_store_record_invalid(store.dm_uuid, &run->note);
-	memcpy(w.vg, record.vg, sizeof(w.vg));
-	memcpy(w.dm_uuid, record.dm_uuid, sizeof(w.dm_uuid));
-	work_disks_only(&w, true);	/* reads of a device on the origin wait for us */
-	r = metadata_read(record.vg, METADATA_NO_LOCK, &text, &err);
-	if (!r)
-		r = mir_any_from_text(text, record.vg, record.lv, &origin, &err);
+	r = origin_read(&record, &origin, &err);
 	if (r)
 		run->note = err;
 	else
 		r = held_store_settle(run, &store, origin);
 	mir_free(origin);
-	free(text);
 	return r;
 }
 

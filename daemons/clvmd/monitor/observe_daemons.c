@@ -197,6 +197,7 @@ static void on_store(void *ctx, const struct csnapd_status *status)
 		.seen_ms = observer->stores_asked_ms,
 		.is_served_here = status->role == SNAP_SERVER && status->health == SNAP_VALID,
 		.is_invalid = status->health == SNAP_INVALID,
+		.is_unreadable = status->is_unreadable && status->health == SNAP_VALID,
 		.usage = { .chunk_sect = store->chunk_sect, .origin_sect = store->origin_sect,
 			   .store_sect = status->store_chunks * store->chunk_sect,
 			   .used_sect = status->used_chunks * store->chunk_sect },

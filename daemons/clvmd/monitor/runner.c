@@ -49,6 +49,7 @@ static const struct {
 	[JOB_PRUNE]	   = { IN_CHILD, job_prune },
 	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
 	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
+	[JOB_FIND_STORE]   = { IN_CHILD, job_find_store },
 	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },
 	[JOB_HEAL]	   = { IN_CHILD, job_heal },
 	[JOB_END_HEAL]	   = { IN_CHILD, job_end_heal },

@@ -136,7 +136,7 @@ struct model_lv {
 	} log;
 	struct lv_store {
 		uint64_t seen_ms;	/* 0 = it is not an attached snapshot */
-		bool is_served_here, is_invalid;
+		bool is_served_here, is_invalid, is_unreadable;
 		uint64_t local_ms;	/* when it was last seen with dm-snapshot, or 0 */
 		bool is_held, is_merged;	/* local_store.h */
 		struct store_usage usage;
@@ -170,6 +170,7 @@ struct model_lv {
 
 	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
 	struct job heal, end_heal;
+	struct job find_store;
 	struct job refresh;		/* option: no writer waits for it */
 	struct job repair;		/* option: likewise */
 	struct job end_move;		/* option: abort it */

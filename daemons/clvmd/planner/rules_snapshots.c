@@ -3,6 +3,7 @@
 #include "daemons/clvmd/planner/rules.h"
 
 #define REPEAT_MS 3000U
+#define FIND_STORE_MS 15000U
 
 void rule_store(struct plan *plan, struct model_lv *lv)
 {
@@ -12,6 +13,9 @@ void rule_store(struct plan *plan, struct model_lv *lv)
 	bool is_unusable = lv->store.is_invalid && lv->dev;
 	const struct lvm_settings *lvm;
 
+	if (lv->store.is_unreadable)
+		(void)job_start_at(&plan->schedule, &lv->find_store,
+				   lv->find_store.ended_ms + FIND_STORE_MS);
 	if (!is_unusable || (lv->unmount.failures && lv->unmount.state == JOB_IDLE))
 		lv->unmount.input = 0;
 	if (!is_filling && (!is_unusable || lv->unmount.input))
