@@ -62,7 +62,7 @@ is_merging() { [[ $(on 1 dmsetup table "vg-$1") == *snapshot-merge* ]]; }
 is_merged() { ! is_merging "$1"; }
 health_says() {
 	local said
-	! said=$(on 1 cmirrorctl health) && [[ $said =~ $1 ]] || check_say "health: $said"
+	if said=$(on 1 cmirrorctl health) || [[ ! $said =~ $1 ]]; then check_say "health: $said"; fi
 }
 health_wait() { wait_for 120 "good health" on_all cmirrorctl health; }
 no_devices() { on_all '! dmsetup ls | grep ^vg-'; }
