@@ -29,7 +29,11 @@ gives bc/bc "${replace[@]}" $pv/a
 is_untagged
 
 echo "== a separate log copy, and an offline leg"
-gives bc/bca lvconvert --mirrorlog mirrored vg/data $pv/a
+gives bc/bcd lvconvert --mirrorlog mirrored vg/data $pv/d
+lost=$(uuid d)
+array_fail d
+gives bc/bca "${replace[@]}" "$lost" $pv/a
+array_replace d
 gives bc/bcd "${replace[@]}" $pv/a $pv/d
 on 1 cmirrorctl leg offline $pv/b
 gives ca/cad "${replace[@]}" $pv/b $pv/a

@@ -172,10 +172,10 @@ static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *
 
 static void vg_unlock(struct locked_vg *locked)
 {
+	free(locked->text);
 	worker_client_end(&locked->check);
 	if (locked->fd >= 0)
 		lvmlockd_vg_release(locked->vg, locked->lock_args, locked->fd);
-	free(locked->text);
 }
 
 int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx)

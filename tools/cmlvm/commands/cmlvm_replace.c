@@ -176,12 +176,17 @@ static int legs_remove(struct replace *r)
 
 static int lost_replace(struct replace *r)
 {
-	if (!old_lost(r))
+	uint32_t lost = old_lost(r);
+
+	if (!lost)
 		return STOCK_OK;
-	if (!(old_legs(r) & old_lost(r)) || needed_count(r))
-		return step_end(r, repair_replace_lost(r->convert, &r->states, old_lost(r)));
+	if (old_legs(r) & lost ? needed_count(r) : r->states.mir->log_count == 1)
+		return step_end(r, repair_replace_lost(r->convert, &r->states, lost));
+	if (!opts_has(r->convert->opts, "test"))
+		states_fail_unreadable(&r->states);
+	if (!(old_legs(r) & lost))	/* a separate copy, which the next step moves */
+		return STOCK_OK;
 	/* The old leg has failed since its replacement was added. */
-	states_fail_unreadable(&r->states);
 	r->convert->plan.copies = true;
 	return legs_remove(r);
 }
