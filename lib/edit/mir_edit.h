@@ -153,7 +153,7 @@ int mir_edit_regions(const char *text, const char *vg_name, const char *lv_name,
 int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
 			 char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Makes a leg without a missing PV the first one. The mirror must hold no data yet. */
+/* Makes a present leg the first one, and tags the absent ones as stale. For a new mirror only. */
 int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,
 			   struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -116,8 +116,33 @@ static int64_t absent_extents(const struct dm_config_node *vg, const struct dm_c
 	return count;
 }
 
+/* A flag alone says nothing of a leg: it stays until all legs on that PV are current. */
+static bool is_stale(const char *text, const struct dm_config_node *vg,
+		     const struct dm_config_node *leg, const struct vgtext_pvs *pvs)
+{
+	char tag[sizeof(STALE_TAG_LEG) + MIR_UUID_BYTES + 2];
+
+	for (struct vgtext_pvs one = { .count = 1, .pv = pvs->pv }; one.pv < pvs->pv + pvs->count;
+	     one.pv++)
+		if (*one.pv->path != '/' && absent_extents(vg, leg, &one))
+			return true;
+	(void)snprintf(tag, sizeof(tag), "\"" STALE_TAG_LEG "%.38s\"",
+		       dm_config_find_str(leg->child, "id", ""));
+	return strstr(text, tag);
+}
+
+static bool gains_absent_pv(const struct dm_config_node *vg, const struct dm_config_node *old,
+			    const struct dm_config_node *lv, const struct vgtext_pvs *pvs)
+{
+	for (struct vgtext_pvs one = { .count = 1, .pv = pvs->pv }; one.pv < pvs->pv + pvs->count;
+	     one.pv++)
+		if (absent_extents(vg, lv, &one) && !absent_extents(vg, old, &one))
+			return true;
+	return false;
+}
+
 /* The name of an LV that has wrongly gained absent extents, or NULL. */
-static const char *misplaced_find(const struct dm_config_node *before,
+static const char *misplaced_find(const char *text, const struct dm_config_node *before,
 				  const struct dm_config_node *after, const struct vgtext_pvs *pvs)
 {
 	const struct dm_config_node *old_lvs = mir_src_child(before, "logical_volumes");
@@ -131,7 +156,9 @@ static const char *misplaced_find(const struct dm_config_node *before,
 		int64_t has = absent_extents(after, lv, pvs);
 		bool is_leg = strstr(lv->key, "_mimage_");
 
-		if (old && has > had && !(had && is_leg))
+		if (old && has > had &&
+		    (!had || !is_leg ||
+		     (gains_absent_pv(after, old, lv, pvs) && !is_stale(text, before, old, pvs))))
 			return lv->key;
 		if (!old && has)
 			new_absent = lv->key;
@@ -147,7 +174,7 @@ int shadow_text_check(const char *before, const char *after, const char *vg_name
 	const struct dm_config_node *old_vg = old ? mir_src_vg(old, vg_name) : NULL;
 	const struct dm_config_node *new_vg = new ? mir_src_vg(new, vg_name) : NULL;
 	int r = old_vg && new_vg ? 0 : -EBADMSG;
-	const char *lv = r ? NULL : misplaced_find(old_vg, new_vg, pvs);
+	const char *lv = r ? NULL : misplaced_find(before, old_vg, new_vg, pvs);
 
 	if (r)
 		cm_err_set(err, "the metadata of volume group %s cannot be parsed", vg_name);

@@ -40,6 +40,27 @@ uint32_t leg_subs_missing(const struct mir *mir)
 	return subs;
 }
 
+static bool is_visible(const struct mir_sub *sub)
+{
+	bool has_paths = true;
+
+	for (uint32_t seg = 0; seg < sub->seg_count; seg++)
+		for (uint32_t i = 0; i < sub->seg[seg].area_count; i++)
+			has_paths &= *sub->seg[seg].area[i].pv_device == '/';
+	return has_paths;
+}
+
+uint32_t leg_subs_unusable(const struct mir *mir, const struct leg_view *view)
+{
+	uint32_t live = view->states.gen ? view->states.live & ~view->unreadable : 0;
+	uint32_t subs = leg_subs_missing(mir), working = leg_subs(mir, live);
+
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if ((working & 1u << i) && is_visible(mir_sub_at(mir, i)))
+			subs &= ~(1u << i);
+	return subs;
+}
+
 void leg_change_of_subs(const struct mir *mir, uint32_t subs, struct leg_change *change)
 {
 	struct mir_legs legs;
@@ -146,8 +167,12 @@ int leg_change_check(const struct mir *mir, const struct leg_view *view,
 		return refuse(&check, change->dropped & ~states->current,
 			      "the new LV would have stale data");
 	if (change->is_replace && (change->dropped & states->current & ~view->unreadable) &&
-	    (kept & states->returned))
-		return refuse(&check, kept & states->returned, "the old leg is still needed");
+	    states->returned && (kept & ~states->current))
+		return refuse(&check, kept & ~states->current, "the old leg is still needed");
+	/* Such a leg could grow onto the PV of a copy, and would then share its state. */
+	if (change->needs_records && leg_view_down(view) && mir->log_count > 1 &&
+	    (kept & ~view->legs.set.logs))
+		return refuse(&check, leg_view_down(view), "not every leg has a log copy");
 	if (change->is_repair && !change->is_replace && (leaving & states->offline))
 		return refuse(&check, leaving & states->offline, "a repair does not remove it");
 	return legs_are_several(kept) ? remainder_check(&check, change) : 0;

@@ -60,6 +60,8 @@ void leg_change_of_repair(const struct mir *mir, struct leg_change *change);
 /* Masks of mir_sub_at(): the images and log copies of @legs, and the sub-LVs on missing PVs. */
 uint32_t leg_subs(const struct mir *mir, uint32_t legs);
 uint32_t leg_subs_missing(const struct mir *mir);
+/* The latter, without those that work again while their PV is still flagged. */
+uint32_t leg_subs_unusable(const struct mir *mir, const struct leg_view *view);
 
 /* 0, or -EUCLEAN with the reason in @err. */
 int leg_change_check(const struct mir *mir, const struct leg_view *view,

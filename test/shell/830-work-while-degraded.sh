@@ -23,6 +23,9 @@ work() {
 
 	on 2 lvextend -l+1 vg/data
 	fill data $(($(on 1 blockdev --getsize64 /dev/vg/data) / 1048576 - 1))
+	on 2 lvcreate -an -m1 -l1 -n idle vg
+	is_marked vg/idle || die "an inactive new mirror has no stale mark"
+	on 2 lvremove -y vg/idle
 	on 2 lvcreate -y -m1 -l2 -n new vg
 	legs_wait "current $2" vg/new
 	fill new 5

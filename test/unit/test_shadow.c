@@ -59,6 +59,11 @@ static void test_check(const char *text, const struct vgtext_pvs *pvs)
 	allocation_is(text, pvs, "m_mimage_1 {", "m_mimage_1 {" ON("pv1"), 0, "an absent leg");
 	allocation_is(text, pvs, "m_mimage_0 {", "m_mimage_0 {" ON("pv1"), -ENOSPC,
 		      "a present leg");
+	pvs->pv[0].is_flagged = true;
+	allocation_is(text, pvs, "m_mimage_0 {", "m_mimage_0 {" ON("pv1"), -ENOSPC,
+		      "a current leg whose PV is still flagged");
+	allocation_is(text, pvs, "m_mimage_0 {", "m_mimage_0 {" ON("pv0"), 0, "on that PV");
+	pvs->pv[0].is_flagged = false;
 	allocation_is(text, pvs, "lin {", "lin {" ON("pv1"), -ENOSPC, "a linear LV");
 	allocation_is(text, pvs, "lin {", "new {" ON("pv1") "} lin {", -ENOSPC, "a new one");
 	allocation_is(text, pvs, "lin {", "n_mimage_0 {" ON("pv1") "} n_mimage_1 {" ON("pv1")

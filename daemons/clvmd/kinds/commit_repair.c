@@ -48,10 +48,11 @@ static uint32_t kept_leg_count(const struct mir *mir, uint32_t subs)
 	return (uint32_t)__builtin_popcount((leg_bit(mir_real_leg_count(mir)) - 1) & ~subs);
 }
 
-int commit_repair_check(const struct work *w, uint32_t down, struct cm_errmsg *err)
+int commit_repair_check(const struct work *w, const struct leg_view *view, struct cm_errmsg *err)
 {
 	const struct mir *mir = w->mir;
-	uint32_t subs = commit_repair_subs(w), missing = leg_subs_missing(mir);
+	uint32_t subs = commit_repair_subs(w), missing = leg_subs_unusable(mir, view);
+	uint32_t down = leg_view_down(view);
 	uint32_t lost = missing | leg_subs(mir, down | (missing & (leg_bit(mir->leg_count) - 1)));
 	struct names names;
 
@@ -67,17 +68,30 @@ int commit_repair_check(const struct work *w, uint32_t down, struct cm_errmsg *e
 	return -EUCLEAN;
 }
 
+int commit_repair_check_disks(const struct work *w, const struct mir *next, struct cm_errmsg *err)
+{
+	struct mir added = { .leg_count = 0 };
+
+	for (uint32_t i = 0; i < next->leg_count; i++)
+		if (!mir_sub_is_among(&next->leg[i], w->mir->leg, w->mir->leg_count))
+			added.leg[added.leg_count++] = next->leg[i];
+	for (uint32_t i = 0; i < next->log_count; i++)
+		if (!mir_sub_is_among(&next->log_copy[i], w->mir->log_copy, w->mir->log_count))
+			added.log_copy[added.log_count++] = next->log_copy[i];
+	return work_disks_check(w, &added, false, err);
+}
+
 /* Each step takes the result of the one before. */
 struct chain {
-	char *text, *next;
+	char **text, *next;
 };
 
 static int chain_step(struct chain *chain, int r)
 {
 	if (r)
 		return r;
-	free(chain->text);
-	chain->text = chain->next;
+	free(*chain->text);
+	*chain->text = chain->next;
 	return 0;
 }
 
@@ -92,10 +106,10 @@ static int legs_add(const struct work *w, uint32_t subs, struct chain *c, uint32
 	names_split(w->adopt, &new);
 	*leg_count = kept_leg_count(w->mir, subs) + new.count;
 	if (*leg_count < had && had > redundancy_of(w->mir).legs_wanted)
-		r = chain_step(c, mir_edit_legs_wanted(c->text, w->vg, w->lv, had, &c->next, err));
+		r = chain_step(c, mir_edit_legs_wanted(*c->text, w->vg, w->lv, had, &c->next, err));
 	if (r || !new.count)
 		return r;
-	return chain_step(c, mir_edit_adopt(c->text, w->vg, w->lv, new.name, new.count, NULL,
+	return chain_step(c, mir_edit_adopt(*c->text, w->vg, w->lv, new.name, new.count, NULL,
 					    &c->next, err));
 }
 
@@ -107,14 +121,14 @@ static int subs_remove(const struct work *w, uint32_t subs, bool with_log, struc
 	int r = 0;
 
 	if (with_log)
-		r = chain_step(c, mir_edit_leave(c->text, w->vg, w->lv, &w->mir->log_name, 1, NULL,
+		r = chain_step(c, mir_edit_leave(*c->text, w->vg, w->lv, &w->mir->log_name, 1, NULL,
 						 &c->next, err));
 	for (uint32_t i = 0; i < (with_log ? w->mir->leg_count : mir_sub_count(w->mir)); i++)
 		if (subs & 1U << i)
 			name[count++] = mir_sub_at(w->mir, i)->lv_name;
 	if (r || !count)
 		return r;
-	return chain_step(c, mir_edit_leave(c->text, w->vg, w->lv, name, count, NULL, &c->next,
+	return chain_step(c, mir_edit_leave(*c->text, w->vg, w->lv, name, count, NULL, &c->next,
 					    err));
 }
 
@@ -125,19 +139,20 @@ int commit_repair_edit(const struct work *w, const char *text, char **edited, st
 	bool is_log_lost = mir->has_log && subs >> mir->leg_count == leg_bit(mir->log_count) - 1;
 	/* A mirrored log keeps its UUID, and with that the leg states. */
 	bool extends_log = mir->log_count > 1 && !is_log_lost && *w->adopt;
-	struct chain c = { strdup(text), NULL };
-	int r = c.text ? legs_add(w, subs, &c, &leg_count, err) : -ENOMEM;
+	struct chain c = { edited, NULL };
+	int r;
 
+	*edited = strdup(text);
+	r = *edited ? legs_add(w, subs, &c, &leg_count, err) : -ENOMEM;
 	if (!r && extends_log)
-		r = commit_log_edit(w, &c.text, err);
+		r = commit_log_edit(w, edited, err);
 	if (!r)
 		r = subs_remove(w, subs, is_log_lost, &c, err);
 	if (!r && *w->log)
-		r = chain_step(&c, mir_edit_adopt(c.text, w->vg, w->lv, NULL, 0, w->log, &c.next,
+		r = chain_step(&c, mir_edit_adopt(*edited, w->vg, w->lv, NULL, 0, w->log, &c.next,
 						  err));
 	if (!r && !extends_log && leg_count > 1 && w->wants_log_copies)
-		r = commit_log_edit(w, &c.text, err);
-	*edited = c.text;
+		r = commit_log_edit(w, edited, err);
 	return r;
 }
 

@@ -39,6 +39,7 @@ static struct {
 	struct commit_legs legs;
 	uint32_t copies;		/* of the present log that are in use, once suspended */
 	bool exports_log;		/* the nodes have not, because of a stale leg */
+	bool keeps_log;			/* unexported, for the same reason */
 	struct act act;			/* with the log's device, made here; it stays */
 	struct lvm_size size;		/* that the trial has said; zero = nothing */
 } commit;
@@ -134,8 +135,9 @@ static int edit_check(const struct work *w, const char *text, struct cm_errmsg *
 
 	if (!r)
 		r = commit_legs_check(&commit.legs, w, commit.next, err);
-	if (!r && !w->is_repair)	/* which goes on without one node's path: writers wait */
-		r = work_disks_check(w, commit.next, false, err);
+	if (!r)
+		r = w->is_repair ? commit_repair_check_disks(w, commit.next, err) :
+				   work_disks_check(w, commit.next, false, err);
 	if (!r)
 		r = work_limits_check(w, commit.next, err);
 	return r || !w->region_sect ? r : room_check(commit.next, err);
@@ -343,7 +345,7 @@ static int check(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = check_lost(w, err);
 	if (!r && w->is_repair)
-		r = commit_repair_check(w, leg_view_down(&commit.legs.view), err);
+		r = commit_repair_check(w, &commit.legs.view, err);
 	return r ? r : check_source(w, err);
 }
 
@@ -408,6 +410,17 @@ static void before_fill(const struct mir *mir, struct before *before)
 		memcpy(before->leg[i], mir->leg[i].uuid, MIR_UUID_BYTES);
 }
 
+/* A dm-log header invites plain LVM to copy from the first leg, unless a stale mark bars it. */
+static bool may_export(const struct mir *mir)
+{
+	bool is_marked = false;
+
+	for (uint32_t i = 0; i < mir->tag_count; i++)
+		is_marked |= !strncmp(mir->tag[i], STALE_TAG_LEG, strlen(STALE_TAG_LEG));
+	return is_marked || !commit.legs.has_states ||
+	       (commit.legs.view.states.current & leg_bit(0));
+}
+
 /* What is out of sync, with everything suspended. A log that cannot be read is what is to be
  * repaired, maybe: it says nothing. */
 static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *err)
@@ -418,8 +431,13 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 	/* cmirrord discards its own bitmap when the size changes. */
 	commit.exports_log = commit.size.after_extents != commit.size.before_extents &&
 			     commit.legs.has_states && !commit.legs.view.states.joining &&
-			     log_look_unexported(mir, commit.copies, oos);
-	if (commit.exports_log)
+			     may_export(mir) && log_look_unexported(mir, commit.copies, oos);
+	/* It does so for a new leg too, so a repair need not export such a log. */
+	commit.keeps_log = w->is_repair && w->has_new_legs && commit.legs.has_states &&
+			   log_look_unexported(mir, commit.copies, oos);
+	if (commit.keeps_log)
+		bits_fill(oos, true);
+	if (commit.exports_log || commit.keeps_log)
 		return 0;
 	if (commit.copies && !log_look(mir, commit.copies, oos, err))
 		return 0;
@@ -436,7 +454,7 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 static bool log_would_lie(const struct work *w)
 {
 	/* One that is lost is not read any more, and goes with this repair. */
-	return (w->has_new_legs || w->region_sect) && commit.copies;
+	return (w->has_new_legs || w->region_sect) && commit.copies && !commit.keeps_log;
 }
 
 /* The last region is no whole one, and gets a new part, which its bit knows nothing of. */
@@ -478,6 +496,11 @@ static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_
 {
 	int r;
 
+	if (last_region_grows(w) && !may_export(w->mir)) {
+		cm_err_set(err, "the stale leg of %s/%s is not recorded yet: try again", w->vg,
+			   w->lv);
+		return -EAGAIN;
+	}
 	if (log_would_lie(w))
 		r = log_tell_all(w->mir, commit.copies, false,
 				 is_resync(w) ? LOG_ERASE_RECORDS : LOG_ERASE_NOTHING, err);

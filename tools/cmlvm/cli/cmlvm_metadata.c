@@ -164,9 +164,10 @@ static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *
 	code = metadata_read(vg, opts, &locked->text);
 	if (code != STOCK_OK || !is_partial(locked->text))
 		return code;
+	free(locked->text); /* the check can raise the sequence number */
+	locked->text = NULL;
 	if (!commit_check_start(&locked->check, vg, opts))
 		return STOCK_FAILED;
-	free(locked->text); /* the check can raise the sequence number */
 	return metadata_read(vg, opts, &locked->text);
 }
 

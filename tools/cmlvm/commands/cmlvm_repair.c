@@ -287,7 +287,7 @@ static int whole_say(const struct convert *c)
 static int repair(struct convert *c, struct mirror_states *states)
 {
 	uint32_t failed = leg_view_down(&states->view) & ~states->view.states.offline;
-	struct repair r = repair_of(states, leg_subs_missing(states->mir) |
+	struct repair r = repair_of(states, leg_subs_unusable(states->mir, &states->view) |
 					    leg_subs(states->mir, failed));
 	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .states = states };
 	bool lacks_slots = states->mir->leg_count + r.wanted - r.kept > MIR_LEGS_MAX;

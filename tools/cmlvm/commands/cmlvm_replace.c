@@ -80,15 +80,12 @@ static uint32_t old_legs(const struct replace *r)
 	return old_subs(r) & (leg_bit(r->states.mir->leg_count) - 1);
 }
 
-/* A leg that works again is not lost, although its PV is still flagged. */
 static uint32_t old_lost(const struct replace *r)
 {
 	const struct leg_view *view = &r->states.view;
 	const struct mir *mir = r->states.mir;
-	uint32_t back = view->states.live & view->legs.set.logs & ~view->unreadable;
 
-	return old_subs(r) & (leg_subs(mir, leg_view_down(view)) |
-			      (leg_subs_missing(mir) & ~leg_subs(mir, back)));
+	return old_subs(r) & (leg_subs(mir, leg_view_down(view)) | leg_subs_unusable(mir, view));
 }
 
 /* ---- the tag ---- */
@@ -139,6 +136,22 @@ static int tag_change(const struct replace *r, const char *verb, const char *tag
 	return code;
 }
 
+/* One for each, because any of them may fail and be removed first. */
+static int old_legs_tag(const struct replace *r, const char *verb)
+{
+	char tag[sizeof(REPLACE_TAG) + 12 + MIR_UUID_BYTES];
+	const struct mir *mir = r->states.mir;
+	int code = STOCK_OK;
+
+	for_each_leg(nr, old_legs(r)) {
+		(void)snprintf(tag, sizeof(tag), REPLACE_TAG "%u_%s",
+			       mir->leg_count - added_count(r), mir->leg[nr].uuid);
+		if (code == STOCK_OK)
+			code = tag_change(r, verb, tag);
+	}
+	return code;
+}
+
 /* Removes the tags whose legs are gone. */
 static int tags_remove(struct replace *r)
 {
@@ -159,13 +172,13 @@ static int step_end(struct replace *r, int code)
 	return code == STOCK_OK ? repair_reread(r->convert, &r->states) : code;
 }
 
-static int legs_remove(struct replace *r)
+static int legs_remove(struct replace *r, uint32_t legs)
 {
 	const struct convert *c = r->convert;
 	struct args leaving = ARGS_EMPTY;
 	int rc;
 
-	for_each_leg(nr, old_legs(r))
+	for_each_leg(nr, legs)
 		args_add(&leaving, r->states.mir->leg[nr].lv_name);
 	rc = edit_commit(&c->lv, c->opts, (struct clvmd_change){
 		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .needs_sync = true,
@@ -188,7 +201,7 @@ static int lost_replace(struct replace *r)
 		return STOCK_OK;
 	/* The old leg has failed since its replacement was added. */
 	r->convert->plan.copies = true;
-	return legs_remove(r);
+	return legs_remove(r, old_legs(r) & lost);
 }
 
 /* A single log, or a copy that lies beside no leg. */
@@ -221,23 +234,20 @@ static int legs_add(struct replace *r)
 {
 	const struct mir *mir = r->states.mir;
 	struct convert *c = r->convert;
-	char tag[sizeof(REPLACE_TAG) + 12 + MIR_UUID_BYTES];
 	int code;
 
 	c->plan.new_leg_count = needed_count(r);
 	if (!c->plan.new_leg_count)
 		return STOCK_OK;
-	(void)snprintf(tag, sizeof(tag), REPLACE_TAG "%u_%s", mir->leg_count - added_count(r),
-		       mir->leg[leg_next(old_legs(r), 0)].uuid);
 	repair_avoid(c, mir, old_legs(r));
-	code = tag_change(r, "add", tag);
+	code = old_legs_tag(r, "add");
 	if (code != STOCK_OK)
 		return code;
 	code = convert_adopt_run(c);
 	if (repair_reread(c, &r->states) != STOCK_OK)
 		return STOCK_FAILED;
 	if (code != STOCK_OK && !added_count(r))
-		(void)tag_change(r, "del", tag);
+		(void)old_legs_tag(r, "del");
 	return code;
 }
 
@@ -256,7 +266,7 @@ static int legs_finish(struct replace *r)
 	if (code != STOCK_OK || !old_legs(r))
 		return code;
 	if (!needed_count(r))
-		return legs_remove(r);
+		return legs_remove(r, old_legs(r));
 	(void)fprintf(stderr, "  The legs of %s/%s changed during the command: try again.\n",
 		      c->lv.vg, c->lv.lv);
 	return STOCK_FAILED;

@@ -28,6 +28,13 @@ static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, boo
 		*is_needed = states.mir && leg_subs_missing(states.mir);
 	else
 		*is_needed = !lv->is_active_here && !states_allow_stock_repair(&states);
+	/* A repair keeps such a leg, and stock LVM would then remove it. */
+	if (*is_needed &&
+	    leg_subs_missing(states.mir) != leg_subs_unusable(states.mir, &states.view)) {
+		fprintf(stderr, "  A leg of %s/%s is working again, but its PV is still marked as "
+			"missing: wait until all mirrors are in sync.\n", lv->vg, lv->lv);
+		code = STOCK_FAILED;
+	}
 	mir_free(states.mir);
 	return code;
 }

@@ -138,9 +138,9 @@ static int creation_edit(void *ctx, const char *text, char **edited)
 		cm_err_set(&c->err, "another command has changed %s/%s", c->lv->vg, c->lv->lv);
 		c->result = -ESTALE;
 	}
-	if (!c->result && !mir_sub_is_complete(&mir->leg[0]))
-		c->result = mir_edit_present_first(text, c->lv->vg, c->lv->lv, &ordered, &c->err);
 	c->is_degraded = !c->result && mir_check_complete(mir, &c->err);
+	if (c->is_degraded)
+		c->result = mir_edit_present_first(text, c->lv->vg, c->lv->lv, &ordered, &c->err);
 	if (!c->result)
 		c->result = mir_edit_log_copies(ordered ? ordered : text, c->lv->vg, c->lv->lv,
 						&c->request, edited, &c->err);
