@@ -39,7 +39,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	map) echo --svg ;;
 	check) echo --repair --rate ;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
-	force-*) echo --yes ;;
+	force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
 	esac
@@ -63,18 +63,18 @@ _cmirrorctl() {
 		return
 	fi
 	case ${said[0]-}:${#said[@]} in
-	leg:2 | force-*:2) _filedir; return ;;
+	leg:2 | force-*:2 | replace:[23]) _filedir; return ;;
 	esac
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check confirm-off dismiss \
-		doctor stats log dump health leg force-activate force-metadata region ;;
+		doctor stats log dump health leg force-activate force-metadata region replace ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
 	region*) ;;
 	leg) _cmirror_offer offline online ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
-	log | doctor | confirm-off* | force-*) ;;
+	log | doctor | confirm-off* | force-* | replace*) ;;
 	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
 	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
 	esac

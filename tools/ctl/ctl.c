@@ -58,6 +58,7 @@ static const struct verb {
 	{"health", NULL, verb_health, NAMES_ANY, 0},
 	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
+	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
@@ -88,6 +89,8 @@ static const char help[] =
 	"  leg offline PV[,PV...]    stop using the legs on these PVs, on all nodes\n"
 	"  leg online PV[,PV...]     take them back, and copy what they have missed;\n"
 	"        [--overwrite]       --overwrite discards the data of a diverged leg\n"
+	"  replace VG PV[,PV...]     replace these PVs, dead or alive, for all LVs of the\n"
+	"        [NEW[,NEW...]]      VG; a PV can be @tag, here and in the other commands\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"
 	"  force-metadata VG PV      continue with the LVM metadata on PV, although\n"
@@ -251,6 +254,9 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("which mirror", "VG/LV");
 	if (verb->run == verb_force_activate && (!call->names[1] || call->names[2]))
 		usage_error("force-activate takes two arguments", "VG/LV PV");
+	if (verb->run == verb_replace &&
+	    (!*call->names || !call->names[1] || (call->names[2] && call->names[3])))
+		usage_error("replace takes two or three arguments", "VG PV[,PV...] [NEW[,NEW...]]");
 	if (verb->run == verb_force_metadata &&
 	    (!*call->names || !call->names[1] || call->names[2]))
 		usage_error("force-metadata takes two arguments", "VG PV");

@@ -6,7 +6,7 @@
  *	ctl_show.c	the verbs that show and end; ctl_live.c watch and top
  *	ctl_resync.c	resync; ctl_check.c check; ../doctor doctor
  *	ctl_acknowledge.c	confirm-off and dismiss
- *	ctl_leg.c	leg offline and online; ctl_force_activate.c; ctl_health.c
+ *	ctl_leg.c	leg offline and online; ctl_replace.c; ctl_force_activate.c; ctl_health.c
  *	ctl_screen.h	colours, widths, sizes and times in words
  *	ctl_map.h	the picture of a mirror; ctl_compare.h its legs, compared
  */
@@ -44,6 +44,7 @@ typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
 verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
+verb_fn verb_replace;
 /* With a @pv of "", the newest visible copy is chosen, but a fork is not resolved. */
 int metadata_force(const char *vg, const char *pv, struct cm_errmsg *said);
 

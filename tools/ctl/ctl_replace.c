@@ -1,0 +1,448 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl_replace.c - replace: takes an array out of a VG, by the LVM commands that an administrator
+ * would run. Each step is derived from the metadata, so a repeated command does what is left.
+ */
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lib/daemon/paths.h"
+#include "lib/daemon/temporary.h"
+#include "lib/metadata/pv_match.h"
+#include "lib/mirror/failure_domain.h"
+#include "lib/mirror/leg_view.h"
+#include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_inventory.h"
+
+#define WORDS_MAX	1024U
+#define ALL_MISSING	"missing"
+
+struct words {
+	size_t count;
+	const char *word[WORDS_MAX + 1];
+};
+
+struct replacement {
+	const char *vg;
+	struct words old, new;
+	bool is_confirmed;
+	struct inventory inventory;
+	unsigned int failures;		/* that have been printed */
+	struct cm_errmsg *err;
+};
+
+static void word_add(struct words *words, const char *word)
+{
+	if (words->count < WORDS_MAX)
+		words->word[words->count] = word;
+	words->count++;
+}
+
+static bool command_run(const struct words *command)
+{
+	pid_t pid;
+	int status;
+
+	(void)fflush(stdout);
+	errno = E2BIG;
+	pid = command->count <= WORDS_MAX ? fork() : -1;
+	if (!pid) {
+		(void)prctl(PR_SET_PDEATHSIG, SIGINT);
+		execv(CMLVM_PATH, (char *const *)command->word);
+	}
+	if (pid <= 0)
+		perror("cmirrorctl: " CMLVM_PATH);
+	if (!pid)
+		_exit(127);
+	return pid > 0 && waitpid(pid, &status, 0) == pid && !status;
+}
+
+/* ---- the old and the new PVs ---- */
+
+static bool word_names(const char *word, const struct inventory_pv *pv)
+{
+	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->id.is_missing;
+}
+
+static bool words_name(const struct words *words, const struct inventory_pv *pv)
+{
+	for (const char *const *word = words->word; *word; word++)
+		if (word_names(*word, pv))
+			return true;
+	return false;
+}
+
+static bool vg_has(const struct replacement *job, const char *word)
+{
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (word_names(word, pv))
+			return true;
+	return false;
+}
+
+/* A new PV may have the tag of the old ones. */
+static int vg_read(struct replacement *job)
+{
+	int r;
+
+	inventory_free(&job->inventory);
+	r = inventory_add_vg(&job->inventory, job->vg, job->err);
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		bool is_named = words_name(&job->new, pv) && !pv->id.is_missing;
+
+		pv->is_old = !is_named && words_name(&job->old, pv);
+		pv->is_new = job->new.count ? is_named : !pv->is_old && !pv->id.is_missing;
+	}
+	return r;
+}
+
+static bool is_device(const char *word)
+{
+	struct stat st;
+
+	return !stat(word, &st) && S_ISBLK(st.st_mode);
+}
+
+static bool is_domain(const struct replacement *job, const char *word)
+{
+	return *word == '@' &&
+	       domain_of_pv(job->inventory.vg_tag, (const char *[]){ word + 1, NULL }, NULL);
+}
+
+/* An earlier run may have removed an old PV already, but a typing error must not pass as that. */
+static int arguments_check(const struct replacement *job)
+{
+	const char *const *word;
+
+	for (word = job->old.word; *word; word++)
+		if (!vg_has(job, *word) && !is_device(*word) && !is_domain(job, *word) &&
+		    strcmp(*word, ALL_MISSING) != 0)
+			break;
+	if (!*word)
+		for (word = job->new.word; *word && (vg_has(job, *word) || is_device(*word));)
+			word++;
+	if (*word) {
+		cm_err_set(job->err, "%s has no PV \"%s\"; see pvs -o +uuid,tags", job->vg, *word);
+		return -ENOENT;
+	}
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->id.is_missing || pv->is_old)
+			continue;
+		cm_err_set(job->err, "PV %s of %s is missing: restore it, or list it among the old "
+			   "PVs by its UUID, its @tag or the word \"" ALL_MISSING "\"",
+			   pv->id.pv_uuid, job->vg);
+		return -ENODEV;
+	}
+	return 0;
+}
+
+/* For a step on which the later ones depend. */
+static int vg_change(struct replacement *job, const struct words *command)
+{
+	if (command_run(command))
+		return vg_read(job);
+	cm_err_set(job->err, "%s has failed; remove the cause and repeat the command",
+		   command->word[0]);
+	return -EIO;
+}
+
+static int new_pvs_add(struct replacement *job)
+{
+	struct words command = { 2, { "vgextend", job->vg } };
+
+	for (const char **word = job->new.word; *word; word++)
+		if (!vg_has(job, *word))
+			word_add(&command, *word);
+	if (command.count == 2)
+		return 0;
+	if (job->is_confirmed)
+		word_add(&command, "--yes");
+	return vg_change(job, &command);
+}
+
+/* Last, because LVM changes no PV while another is missing. */
+static int domain_inherit(struct replacement *job)
+{
+	struct words command = { 3, { "pvchange", "--addtag", job->old.word[0] } };
+
+	if (job->old.count > 1 || !job->new.count || !is_domain(job, job->old.word[0]))
+		return 0;
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_new && pv->domain == pv->id.pv_uuid)
+			word_add(&command, pv->id.pv_device);
+	return command.count > 3 ? vg_change(job, &command) : 0;
+}
+
+static int old_pvs_remove(struct replacement *job, bool are_missing)
+{
+	struct words command = { 2, { "vgreduce", job->vg } };
+
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_old || pv->id.is_missing != are_missing)
+			continue;
+		if (pv->is_used) {
+			cm_err_set(job->err, "LVs still use PV %s (%s); see lvs -a -o +devices %s, "
+				   "and repeat the command when they can be moved or are removed",
+				   pv->id.pv_uuid, pv->id.pv_device, job->vg);
+			return -EBUSY;
+		}
+		if (!are_missing || command.count == 2)
+			word_add(&command, are_missing ? "--removemissing" : pv->id.pv_device);
+	}
+	return command.count > 2 ? vg_change(job, &command) : 0;
+}
+
+/* A colon in an argument for allocation would begin an extent range. */
+static void device_add(const struct replacement *job, const struct inventory_pv *pv,
+		       struct words *command)
+{
+	char *word = dm_pool_zalloc(job->inventory.mem, 2 * strlen(pv->id.pv_device) + 1);
+
+	word_add(command, word ? word : pv->id.pv_device);
+	for (const char *at = pv->id.pv_device; word && *at; *word++ = *at++)
+		if (*at == ':')
+			*word++ = '\\';
+}
+
+/* Without any destination, LVM could choose another old PV. */
+static bool allocation_run(const struct replacement *job, struct words *command)
+{
+	size_t before = command->count;
+
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_new)
+			device_add(job, pv, command);
+	if (command->count > before)
+		return command_run(command);
+	(void)fprintf(stderr, "cmirrorctl: %s has no other PV; name a new one\n", job->vg);
+	return false;
+}
+
+/* ---- the steps for each mirror ---- */
+
+static bool mirror_uses(const struct mir *mir, const struct inventory_pv *pv)
+{
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		if (mir_sub_uses_pv(mir_sub_at(mir, i), pv->id.pv_uuid))
+			return true;
+	return false;
+}
+
+/* Is a leg on an old PV of no use as the source of a copy? */
+static bool needs_new_leg(const struct replacement *job, const struct mir *mir)
+{
+	struct leg_view view;
+
+	leg_view_read(mir, &view);
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (pv->is_old && pv->id.is_missing && mirror_uses(mir, pv))
+			return true;
+		for_each_leg(nr, pv->is_old ? leg_view_down(&view) : 0)
+			if (mir_sub_uses_pv(mir_legs_sub(mir, &view.legs, nr), pv->id.pv_uuid))
+				return true;
+	}
+	return false;
+}
+
+static bool leg_replace(const struct replacement *job, const struct inventory_mirror *mirror)
+{
+	struct words command = { 4, { "lvconvert", "--yes", "--background", mirror->name } };
+	bool is_log_disk = mirror->mir->log_count > 1 && job->new.count;
+
+	/* The array has died during its replacement. */
+	if (mirror->mir->move &&
+	    !command_run(&(struct words){ 4, { "pvmove", "--abort", "--name", mirror->name } }))
+		return false;
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
+			continue;
+		word_add(&command, "--replace");
+		word_add(&command, pv->id.pv_uuid);
+		for (uint32_t nr = 0; nr < mirror->mir->leg_count; nr++)
+			is_log_disk &= !mir_sub_uses_pv(&mirror->mir->leg[nr], pv->id.pv_uuid);
+	}
+	if (!allocation_run(job, &command))
+		return false;
+	/* --replace only drops a lost copy that lies beside no leg. */
+	command = (struct words){ 3, { "lvconvert", "--mirrorlog=mirrored", mirror->name } };
+	return !is_log_disk || allocation_run(job, &command);
+}
+
+static bool needs_sync(const struct replacement *job, const struct mir *mir)
+{
+	struct leg_view view;
+	bool is_concerned = false;
+
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		is_concerned |= pv->is_new && mirror_uses(mir, pv);
+	if (!is_concerned || mir->move || mir->is_new || !mir->has_log)
+		return false;
+	leg_view_read(mir, &view);
+	/* Nothing is copied while a leg is away. */
+	return !leg_view_down(&view) && (view.legs.set.images & ~view.states.current);
+}
+
+static bool sync_await(const struct replacement *job, const struct inventory_mirror *mirror)
+{
+	(void)job;
+	return command_run(&(struct words){ 2, { "lvconvert", mirror->name } });
+}
+
+static bool needs_move(const struct replacement *job, const struct mir *mir)
+{
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_old && mirror_uses(mir, pv))
+			return true;
+	return false;
+}
+
+/* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
+static bool leg_move(const struct replacement *job, const struct inventory_mirror *mirror)
+{
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		struct words command = { 3, { "pvmove", "--name", mirror->name } };
+
+		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
+			continue;
+		device_add(job, pv, &command);
+		if (!allocation_run(job, &command))
+			return false;
+	}
+	return true;
+}
+
+struct step {
+	const char *text;
+	bool (*is_needed)(const struct replacement *job, const struct mir *mir);
+	bool (*run)(const struct replacement *job, const struct inventory_mirror *mirror);
+};
+
+/* If this process dies, clvmd completes the copy and ends the activation. */
+static bool mirror_step(const struct replacement *job, const struct step *step,
+			const struct inventory_mirror *mirror)
+{
+	const struct mir *mir = mirror->mir;
+	int lease = temporary_lease(mir->dm_uuid);
+	struct cm_errmsg err;
+	int r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, &err);
+	bool is_done = step->run(job, mirror);
+
+	(void)close(lease);
+	if (r && !is_done)
+		(void)fprintf(stderr, "cmirrorctl: %s: %s. If it is active exclusively on another "
+			      "node, repeat the command there.\n", mirror->name, err.text);
+	if (!r && is_done && temporary_mark_get(mir->dm_uuid))
+		(void)!temporary_end(mir->vg_name, mir->lv_name, &err);
+	return is_done;
+}
+
+/* One mirror's failure must not leave the others without redundancy. */
+static int mirrors_step(struct replacement *job, struct step step)
+{
+	unsigned int count = 0, number = 0;
+
+	job->failures = 0;
+	INVENTORY_EACH(mirror, job->inventory.mirrors) {
+		mirror->selected = step.is_needed(job, mirror->mir);
+		count += mirror->selected;
+	}
+	INVENTORY_EACH(mirror, job->inventory.mirrors) {
+		if (!mirror->selected)
+			continue;
+		printf("%s: %s (%u of %u).\n", mirror->name, step.text, ++number, count);
+		job->failures += !mirror_step(job, &step, mirror);
+	}
+	return count ? vg_read(job) : 0;
+}
+
+/* ---- the whole ---- */
+
+static int dead_replace(struct replacement *job)
+{
+	const struct step replace = { "replacing", needs_new_leg, leg_replace };
+	int r = mirrors_step(job, replace);
+	bool has_failed = job->failures;
+
+	if (!r)
+		r = mirrors_step(job, (struct step){ "synchronizing", needs_sync, sync_await });
+	if (!r && job->failures) {
+		cm_err_set(job->err, "some mirrors are not in sync yet; repeat the command");
+		return -EIO;
+	}
+	/* An old leg that had returned stays until its replacement is in sync. */
+	if (!r && !has_failed)
+		r = mirrors_step(job, replace);
+	return r ? r : old_pvs_remove(job, true);
+}
+
+static int live_replace(struct replacement *job)
+{
+	const struct step move = { "moving", needs_move, leg_move };
+	int r = mirrors_step(job, move);
+
+	/* A move of an interrupted run may have been starting or ending at that moment. */
+	if (!r && job->failures)
+		r = mirrors_step(job, move);
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		struct words command = { 1, { "pvmove" } };
+
+		if (r || job->failures || !pv->is_old || !pv->is_used)
+			continue;
+		printf("%s: moving the other LVs.\n", pv->id.pv_device);
+		device_add(job, pv, &command);
+		job->failures += !allocation_run(job, &command);
+	}
+	if (!r)
+		r = vg_read(job);
+	return r ? r : old_pvs_remove(job, false);
+}
+
+static int replacement_run(struct replacement *job)
+{
+	unsigned int old_count = 0;
+	int r = vg_read(job);
+
+	if (!r)
+		r = arguments_check(job);
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		old_count += pv->is_old;
+	if (!r && old_count)
+		r = new_pvs_add(job);
+	if (!r && old_count)
+		r = dead_replace(job);
+	if (!r && old_count)
+		r = live_replace(job);
+	if (!r)
+		r = domain_inherit(job);
+	if (!r && old_count)
+		printf("%s no longer uses the old PV%s.\n", job->vg, old_count > 1 ? "s" : "");
+	else if (!r)
+		printf("%s has no such old PV: nothing to replace.\n", job->vg);
+	return r;
+}
+
+int verb_replace(const struct call *call, struct cm_errmsg *err)
+{
+	struct replacement job = { .vg = call->names[0], .is_confirmed = call->is_confirmed,
+				   .err = err };
+	int r;
+
+	if (geteuid() || *job.vg == '-' || strchr(job.vg, '/')) {
+		cm_err_set(err, "%s", geteuid() ? "only root may change a volume group" :
+						  "replace needs the name of a VG first");
+		return -EINVAL;
+	}
+	for (char *list = call->names[1]; list;)
+		word_add(&job.old, strsep(&list, ","));
+	for (char *list = call->names[2]; list;)
+		word_add(&job.new, strsep(&list, ","));
+	r = replacement_run(&job);
+	inventory_free(&job.inventory);
+	return r;
+}
