@@ -407,7 +407,8 @@ static int reports_read(struct planner *p)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 		return STOCK_FAILED;
 	}
-	(void)domains_load(p->move->vg, opts);
+	if (!domains_load(p->move->vg, opts))
+		return STOCK_FAILED;
 	p->policy = opts_value(opts, "alloc");
 	if (!p->policy || !strcmp(p->policy, "inherit"))
 		p->policy = p->pv->field[PV_POLICY];

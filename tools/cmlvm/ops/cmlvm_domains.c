@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/mirror/failure_domain.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 static struct {
@@ -38,8 +39,12 @@ const struct args *domains_load(const char *vg, const struct opts *opts)
 	args_free(&loaded.declared);
 	args_free(&loaded.pv_name);
 	args_free(&loaded.pv_tags);
+	*loaded.vg = '\0';
+	if (vg_report("vgs", "pv_name,pv_tags,vg_tags", vg, opts, pv_row, NULL) != STOCK_OK) {
+		stock_messages_print(STOCK_SHOW_ERRORS);
+		return NULL;
+	}
 	(void)snprintf(loaded.vg, sizeof(loaded.vg), "%s", vg);
-	(void)vg_report("vgs", "pv_name,pv_tags,vg_tags", vg, opts, pv_row, NULL);
 	return &loaded.declared;
 }
 

@@ -8,8 +8,8 @@
 #define DOMAINS_OVERRIDE "--alloc anywhere lets legs share a domain"
 
 /*
- * Asks LVM, unless @vg is already loaded. Returns the PV tags that it declares as domains. If LVM
- * cannot read the VG there are none, and the command fails at its next step.
+ * Asks LVM, unless @vg is already loaded. Returns the PV tags that it declares as domains, or NULL
+ * after printing an error.
  */
 const struct args *domains_load(const char *vg, const struct opts *opts);
 

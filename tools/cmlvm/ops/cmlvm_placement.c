@@ -268,8 +268,8 @@ static bool log_place(struct placement *p)
 
 int placement_find(struct placement *p)
 {
-	if (p->leg_count)
-		(void)domains_load(p->lv->vg, p->opts);
+	if (p->leg_count && !domains_load(p->lv->vg, p->opts))
+		return STOCK_FAILED;
 	/* Stock lvconvert would keep away from the sub-LVs that are being replaced. */
 	if ((p->leg_count || p->lv->is_core_log) && !p->legs->failed_pv.count)
 		conversion_place(p);

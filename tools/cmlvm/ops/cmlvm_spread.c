@@ -46,12 +46,13 @@ static int creation_edit(void *ctx, const char *text, char **edited)
 int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *opts)
 {
 	struct creation c = { lv, { .avoids_log = settings_bool(SEPARATE_LOG, false) } };
+	const struct args *domains = domains_load(lv->vg, opts);
 	struct args named = ARGS_EMPTY;
 	struct legs legs;
 	int code;
 
-	if (!domains_load(lv->vg, opts)->count)
-		return STOCK_OK;
+	if (!domains || !domains->count)
+		return domains ? STOCK_OK : STOCK_FAILED;
 	code = legs_read(lv, opts, &legs);
 	if (code == STOCK_OK)
 		code = newlegs_named_pvs(lv, opts, &named);
@@ -156,13 +157,16 @@ static bool policy_choose(const struct legs *legs, struct opts *opts)
 char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
 {
 	static struct args words;
+	const struct args *domains;
 	struct legs legs;
 	bool is_allowed;
 
-	if (!lv->is_mirror || lv->lock != VG_LOCK_DLM || !strcmp(argv[0], "lvreduce") ||
-	    !domains_load(lv->vg, opts)->count)
+	if (!lv->is_mirror || lv->lock != VG_LOCK_DLM || !strcmp(argv[0], "lvreduce"))
 		return argv;
-	cling_tags_set(opts, domains_load(lv->vg, opts));
+	domains = domains_load(lv->vg, opts);
+	if (!domains || !domains->count)
+		return domains ? argv : NULL;
+	cling_tags_set(opts, domains);
 	is_allowed = legs_read(lv, opts, &legs) == STOCK_OK;
 	if (is_allowed && !has_policy(&legs, opts, "anywhere") &&
 	    !has_policy(&legs, opts, "contiguous") && !policy_choose(&legs, opts)) {
