@@ -21,8 +21,8 @@ struct inventory_mirror {
 	struct mir *mir;
 	const char *name;	/* VG/LV */
 	struct mir_legs legs;
-	uint32_t selected;	/* these two are for the caller */
-	bool is_active_elsewhere;
+	uint32_t selected;	/* the rest is for the caller */
+	bool is_active_elsewhere, may_be_in_use;
 };
 
 /* Zero at first. */

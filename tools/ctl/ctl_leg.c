@@ -196,7 +196,7 @@ const char *leg_change_obstacle(const struct report_mirror *mirror, uint32_t leg
 /* An inactive mirror does no I/O, so it stops the command only if it was named. */
 static bool is_essential(const struct call *call, const struct inventory_mirror *mirror)
 {
-	return mirror->is_active_elsewhere || *call->names;
+	return mirror->may_be_in_use || *call->names;
 }
 
 static int remotes_check(const struct selection *selection, enum leg_request request)

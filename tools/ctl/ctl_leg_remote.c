@@ -11,7 +11,7 @@
 
 #define TIMEOUT_S 60
 
-/* Succeeds if some node runs the mirror, and has committed the change for all. */
+/* Succeeds if a node has committed the change for all. -ENOENT: no node runs the mirror. */
 static int nodes_ask(const struct inventory_mirror *mirror, enum leg_request request, uint32_t legs,
 		     struct cm_errmsg *err)
 {
@@ -21,22 +21,27 @@ static int nodes_ask(const struct inventory_mirror *mirror, enum leg_request req
 	};
 	char ids[LEGS_MAX * 9 + 1] = "", text[512];
 	struct reply reply = { .count = 0 };
-	bool is_done = false;
+	bool is_done = false, has_failed;
 
 	for_each_leg(nr, legs)
 		(void)snprintf(ids + strlen(ids), 10, ",%x", mirror->legs.set.id[nr]);
 	(void)snprintf(text, sizeof(text), "request text=\"leg-change %s %s%s\"",
 		       mirror->mir->dm_uuid, action[request], ids);
-	if (!reply_ask(&reply, CLVMD_SOCKET, text, TIMEOUT_S, err))
+	has_failed = reply_ask(&reply, CLVMD_SOCKET, text, TIMEOUT_S, err) != 0;
+	if (!has_failed)
 		cm_err_set(err, "it is not active on any node");
-	for (const struct object *node = reply.object; node < reply.object + reply.count; node++)
-		if (!strcmp(object_get(node, "code"), "0"))
+	for (const struct object *node = reply.object; node < reply.object + reply.count; node++) {
+		if (!strcmp(object_get(node, "code"), "0")) {
 			is_done |= object_number(node, "text") != 0;
-		else
-			cm_err_set(err, "%s: %s", object_get(node, "node"),
-				   object_get(node, "text"));
+			continue;
+		}
+		has_failed = true;
+		cm_err_set(err, "%s: %s", object_get(node, "node"), object_get(node, "text"));
+	}
 	reply_free(&reply);
-	return is_done ? 0 : -EIO;
+	if (is_done)
+		return 0;
+	return has_failed ? -EIO : -ENOENT;
 }
 
 const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request request)
@@ -44,13 +49,16 @@ const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request r
 	struct cm_errmsg ignored;
 	struct leg_view view;
 	uint32_t remaining;
+	int r;
 
 	leg_view_read(mirror->mir, &view);
 	if (request != LEG_REQUEST_OFFLINE)
 		mirror->selected &= view.states.offline;
 	if (!mirror->selected)
 		return NULL;
-	mirror->is_active_elsewhere = !nodes_ask(mirror, request, 0, &ignored);
+	r = nodes_ask(mirror, request, 0, &ignored);
+	mirror->is_active_elsewhere = !r;
+	mirror->may_be_in_use = r != -ENOENT;
 	if (request == LEG_REQUEST_ONLINE && (mirror->selected & view.states.diverged))
 		return OBSTACLE_DIVERGED;
 	if (request != LEG_REQUEST_OFFLINE)
@@ -65,7 +73,7 @@ const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request r
 	return remaining & view.legs.set.logs ? NULL : OBSTACLE_LAST_LOG;
 }
 
-static int inactive_change(const struct inventory_mirror *mirror, enum leg_request request,
+static int inactive_change(struct inventory_mirror *mirror, enum leg_request request,
 			   struct cm_errmsg *err)
 {
 	const struct mir *mir = mirror->mir;
@@ -73,6 +81,8 @@ static int inactive_change(const struct inventory_mirror *mirror, enum leg_reque
 	int r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
 	struct cm_errmsg ignored;
 
+	/* Plain LVM runs it, here or under another node's lock. */
+	mirror->may_be_in_use |= r == -ETXTBSY || r == -EBUSY || r == -EAGAIN;
 	if (!r)
 		r = nodes_ask(mirror, request, mirror->selected, err);
 	(void)close(lease);
@@ -82,7 +92,7 @@ static int inactive_change(const struct inventory_mirror *mirror, enum leg_reque
 	return r;
 }
 
-int remote_leg_change(const struct inventory_mirror *mirror, enum leg_request request,
+int remote_leg_change(struct inventory_mirror *mirror, enum leg_request request,
 		      struct cm_errmsg *err)
 {
 	int r = mirror->is_active_elsewhere ? nodes_ask(mirror, request, mirror->selected, err) :

@@ -16,13 +16,13 @@
 			  "to discard them, add --overwrite"
 
 /*
- * Reduces mirror->selected to the legs that need the change, and sets is_active_elsewhere.
+ * Reduces mirror->selected to the legs that need the change, and finds out who uses it.
  * Returns why @request is impossible, or NULL.
  */
 const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request request);
 
 /* The nodes that run the mirror make the change. If there are none, it is activated temporarily. */
-int remote_leg_change(const struct inventory_mirror *mirror, enum leg_request request,
+int remote_leg_change(struct inventory_mirror *mirror, enum leg_request request,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif
