@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/daemon/temporary.h"
 
 #define PATH_BYTES	256
 #define TEXT_BYTES	2048
@@ -200,6 +201,7 @@ void record_remove(const char *dm_uuid)
 	record_reload_set(dm_uuid, NULL);
 	record_events_set(dm_uuid, 0);
 	(void)record_change_set(dm_uuid, NULL);
+	(void)temporary_mark_set(dm_uuid, TEMPORARY_NO, &(struct cm_errmsg){ "" });
 }
 
 int record_monitor(const char *dm_uuid, bool is_on)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* jobs_healing.c - the jobs for mirrors that have a stale leg and are not active on this node. */
 #include <errno.h>
+#include <glob.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "lib/mirror/leg_view.h"
 
 #define STATUS_S	10
+#define REQUEST_S	60
 #define SECOND_LOOK_MS	3000
 
 static bool is_marked(const struct mir *mir, const struct mir_sub *sub)
@@ -78,7 +80,6 @@ static void status_line(void *ctx, const char *key, const char *value)
 	lookup->is_found |= !strcmp(key, "mirror") && !strcmp(value, lookup->dm_uuid);
 }
 
-/* An exclusive activation is not announced. Its LV lock refuses ours. */
 static bool may_be_shared(const struct model_lv *lv)
 {
 	struct lookup lookup = { lv->dm_uuid, false };
@@ -88,13 +89,53 @@ static bool may_be_shared(const struct model_lv *lv)
 	       lookup.is_found;
 }
 
+static void reply_line(void *objects, const char *key, const char *value)
+{
+	*(bool *)objects |= (!strcmp(key, "code") && strcmp(value, "0") != 0) ||
+			    (!strcmp(key, "text") && *value);
+}
+
+/* A node may run it exclusively, or have an older release, whose commands send no heal-yield. */
+static bool some_node_objects(const struct model_lv *lv)
+{
+	char request[CVW_DM_UUID_BYTES + 64];
+	struct cm_errmsg ignored;
+	bool objects = false;
+
+	(void)snprintf(request, sizeof(request), "request text=\"leg-change %s online\"",
+		       lv->dm_uuid);
+	return ctl_client_call(CLVMD_SOCKET, request, REQUEST_S, reply_line, &objects, &ignored) ||
+	       objects;
+}
+
+/* Its agent LVM-activate takes any existing device for a started resource. */
+static bool pacemaker_runs(void)
+{
+	bool runs = false;
+	glob_t names;
+
+	if (glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &names))
+		return false;
+	for (size_t i = 0; i < names.gl_pathc && !runs; i++) {
+		FILE *file = fopen(names.gl_pathv[i], "re");
+		char name[32];
+
+		if (!file)
+			continue;
+		runs = fgets(name, sizeof(name), file) && !strncmp(name, "pacemaker", 9);
+		(void)fclose(file);
+	}
+	globfree(&names);
+	return runs;
+}
+
 int job_heal(struct job_run *run)
 {
 	const struct model_lv *lv = run->lv;
 	struct cm_errmsg err;
 	int r;
 
-	if (may_be_shared(lv))
+	if (may_be_shared(lv) || pacemaker_runs() || some_node_objects(lv))
 		return JOB_DEFERRED;
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
@@ -146,7 +187,7 @@ int job_stale_alarms(struct job_run *run)
 	static const char *const remedy[] = {
 		[STALE_ABSENT] = "restore the missing PV, or replace it: cmirrorctl replace",
 		[STALE_OFFLINE] = "the leg is offline or has diverged: cmirrorctl leg online",
-		[STALE_HEALABLE] = "wait for the rebuild; if none starts, see clvmd's journal",
+		[STALE_HEALABLE] = "wait for the rebuild; if none starts, activate the LV",
 	};
 	const struct model_lv *lv;
 	int r = 0;

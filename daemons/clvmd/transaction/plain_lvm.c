@@ -15,6 +15,7 @@
 #include "lib/activate/log_init.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/legs_ctl.h"
+#include "lib/daemon/temporary.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/mirror/leg_view.h"
 
@@ -279,7 +280,9 @@ static int mirror_take(struct work *w, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	r = lvchange(&swap.record, "--monitor=n", err);
+	r = temporary_mark_set(swap.record.dm_uuid, TEMPORARY_NO, err);
+	if (!r)
+		r = lvchange(&swap.record, "--monitor=n", err);
 	if (!r)
 		r = work_protect(err);
 	if (!r)

@@ -39,6 +39,7 @@ struct up {
 	struct record record;
 	struct record before;		/* what was known of it; phase 0 = nothing */
 	bool was_active;		/* already, ours: nothing to do, nothing to take back */
+	enum temporary_mark old_mark;	/* of an active one; a failure restores it */
 	bool is_skipped;		/* the lists do not want it here */
 	bool is_locked, may_be_locked;
 	bool is_stale;			/* the metadata have changed since they were read */
@@ -233,6 +234,8 @@ static int take_down(struct cm_errmsg *err)
 	struct cm_errmsg second;
 	int r = 0, u = 0;
 
+	if (up.old_mark)
+		return temporary_mark_set(up.mir->dm_uuid, up.old_mark, err);
 	if (up.was_active || up.is_skipped)
 		return 0;
 	if (up.is_layer_started)
@@ -361,6 +364,7 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 /* A temporary activation leaves an active mirror as it is. Any other makes it permanent. */
 static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 {
+	up.old_mark = up.was_active ? temporary_mark_get(w->dm_uuid) : TEMPORARY_NO;
 	if (!w->own || strcmp(w->own, TEMPORARY_OWN) != 0)
 		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
 	up.is_skipped = up.was_active;
