@@ -59,5 +59,18 @@ on 1 pvchange -qq --deltag east /dev/mapper/c
 domain north c
 on 1 pvmove @west
 check_domains m 'east north'
-check_legs vg/m
+
+echo '== with a domain missing'
+array_fail c
+mark_wait vg/m
+on 1 'lvextend -l+1 vg/m && lvcreate -y -m1 -l1 -n k vg @east @north'
+for lv in m k; do check_domains $lv 'east north'; done
+on 1 'lvchange -an vg/k && cmirrorctl force-activate --yes vg/k @east'
+on 1 cmirrorctl force-metadata --yes vg @east
+on 1 lvconvert -y --repair vg/m
+on 1 cmirrorctl replace vg @north
+for lv in m k; do
+	check_domains $lv 'east west'
+	check_legs vg/$lv
+done
 arrays_remove
