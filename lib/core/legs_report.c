@@ -94,7 +94,9 @@ static enum legs_verdict report_judge(struct cml *log, struct wire_leg_report *r
 		return LEGS_WAIT;
 	if (dispute.legs.reserved && blocks_a_join(log))
 		return LEGS_REPORT;
-	if (member->yielded_ms && log->cmn->now_ms < member->yielded_ms + ABSENCE_MS)
+	/* Once the VG has given up the domain, the rival may have no leg left there to test. */
+	if (member->yielded_ms && log->cmn->now_ms < member->yielded_ms + ABSENCE_MS &&
+	    (dispute.legs.favored || !domains_lost(log->cmn, report->domain, report->lost)))
 		dispute.rival = member->rival;
 	verdict = legs_dispute_judge(log, &dispute);
 	member->rival = dispute.rival;

@@ -12,15 +12,16 @@
 
 #define ALL		(~0u)
 #define SEEDS		1200u
+#define RARE_SEED	14519u	/* a node yields just as its own site wins */
 #define PROGRESS_MS	40000u
 #define PROMPT_MS	90u	/* some messages and test writes, but no timeout */
 
-/* Of the mirrors that are active on those nodes. */
-#define for_each_table(table, node_mask, mirror_mask) \
+/* Sets `table` to each of those mirrors on each of those nodes where it is active. */
+#define for_each_table(node_mask, mirror_mask) \
 	for_each_bit(mirror_nr, world.mirrors & (mirror_mask)) \
 		for_each_bit(node_nr, world.mirror[mirror_nr].nodes & (node_mask)) \
 			for (struct table *table = &world.node[node_nr].table[mirror_nr]; \
-			     (table); (table) = NULL)
+			     table; table = NULL)
 
 static uint32_t draw_of(uint32_t mask)
 {
@@ -44,7 +45,7 @@ static uint32_t complete_sites(void)
 {
 	uint32_t sites = world.sites;
 
-	for_each_table(table, ALL, ALL)
+	for_each_table(ALL, ALL)
 		for_each_leg(leg, world.sites & ~table->legs.current)
 			sites &= ~leg_bit(table->mirror->site[leg]);
 	return sites;
@@ -99,7 +100,7 @@ static void fault_set(uint32_t nodes, uint32_t mirrors, uint32_t sites, int erro
 {
 	trace("FAULT %d: nodes %#x, mirrors %#x, sites %#x", error, nodes & world.nodes,
 	      mirrors & world.mirrors, sites & world.sites);
-	for_each_table(table, nodes, mirrors)
+	for_each_table(nodes, mirrors)
 		for_each_leg(leg, world.sites)
 			if (sites & leg_bit(table->mirror->site[leg]))
 				table->fault[leg] = error;
@@ -116,7 +117,7 @@ static void writes_start(uint32_t nodes, uint32_t mirrors)
 {
 	uint32_t spread_ms = draw(2) ? 5 : 2000;
 
-	for_each_table(table, nodes, mirrors)
+	for_each_table(nodes, mirrors)
 		module_write(table, draw(spread_ms));
 }
 
@@ -124,7 +125,7 @@ static void writes_await(uint32_t nodes, uint32_t mirrors, const char *rule)
 {
 	uint64_t end_ms = world.now_ms + PROGRESS_MS;
 
-	for_each_table(table, nodes, mirrors)
+	for_each_table(nodes, mirrors)
 		for (; table->is_writing; world_run(50))
 			expect(world.now_ms < end_ms, rule, "the writes complete");
 }
@@ -164,7 +165,7 @@ static void heal(void)
 	fault_set(ALL, ALL, ALL, 0);
 	for (; complete_sites() != world.sites; world_run(1000)) {
 		expect(world.now_ms < end_ms, "I13", "all legs return");
-		for_each_table(table, ALL, ALL)
+		for_each_table(ALL, ALL)
 			core_step(table->node, (struct cmn_event){
 				.type = CMN_EV_LEGS_REACHABLE, .log = table->log, .legs = ALL });
 	}
@@ -199,10 +200,10 @@ static void array_loss(void)
 
 	fault_set(ALL, ALL, leg_bit(site), -EIO);
 	paths_may_hang();
-	for_each_table(table, ALL, ALL)
+	for_each_table(ALL, ALL)
 		table->error_ms = table->report_ms = 0;
 	writes_check(ALL, ALL, "I30");
-	for_each_table(table, ALL, ALL) {
+	for_each_table(ALL, ALL) {
 		bool may_test = table->node->hides_errors || table->node->preferred == site + 1;
 
 		expect(!table->has_yielded, "I30", "no node yields");
@@ -279,7 +280,7 @@ static void lun_losses(void)
 		if (draw(2))
 			continue;
 		writes_await(ALL, leg_bit(mirror), "I30");
-		for_each_table(table, ALL, leg_bit(mirror)) {
+		for_each_table(ALL, leg_bit(mirror)) {
 			cml_legs_status(table->log, &status);
 			expect(status.cause[leg_next(~status.states.live, 0)] ==
 			       leg_cause_of(error), "I31", "every member knows the cause");
@@ -344,10 +345,10 @@ static void fencing(void)
 	if (!draw(3)) {
 		daemon_restart(~victim);
 		world_run(12000);
-		for_each_table(table, ALL, ALL)
+		for_each_table(ALL, ALL)
 			expect(cml_is_whole(table->log), "I29", "a restarted cmirrord is admitted");
 		/* That costs a leg if the victim was the only other member. */
-		for_each_table(table, victim, ALL)
+		for_each_table(victim, ALL)
 			if (__builtin_popcount(table->mirror->nodes) == 2)
 				return;
 	}
@@ -470,6 +471,8 @@ int main(int argc, char **argv)
 		seed_run(seed, &scenarios[nr], count == 1);
 		runs[nr]++;
 	}
+	if (argc == 1)
+		seed_run(RARE_SEED, &scenarios[RARE_SEED % CM_ARRAY_COUNT(scenarios)], false);
 	for (size_t nr = 0; nr < CM_ARRAY_COUNT(scenarios); nr++)
 		if (runs[nr])
 			OK(true, "%s: %u seeds", scenarios[nr].name, runs[nr]);
