@@ -22,7 +22,7 @@ md_create() {
 }
 
 measure_array() { # measure_array CONTENDER ARRAY
-	local before intact
+	local before intact verb
 	rm -f "$RIG_DIR/writers"
 	writers_start "${device[$1]}" 3600 "$outage_blocks" 50
 	sleep 2
@@ -36,6 +36,8 @@ measure_array() { # measure_array CONTENDER ARRAY
 		on 1 mdadm /dev/md0 --remove "/dev/mapper/$2" --re-add "/dev/mapper/$2"
 		wait_for 60 "the recovery of MD" on_all grep -qF '[UU]' /proc/mdstat
 	else
+		# This ends the delay that grows with each round.
+		for verb in offline online; do on 1 cmirrorctl leg $verb "/dev/mapper/$2"; done
 		legs_wait 'current current'
 		wait_for 60 "clean metadata" metadata_is_clean
 	fi
