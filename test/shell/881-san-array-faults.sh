@@ -40,6 +40,7 @@ san_fill b
 load_start
 wait_for 120 "a failed rebuild" has_failed_twice
 load_continues
+wait_for 30 "advice about the array" on 2 "cmirrorctl status | grep -q -e '-> .*space'"
 san_grow b
 heals
 

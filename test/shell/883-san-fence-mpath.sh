@@ -73,6 +73,8 @@ echo "== node 3 loses its key while it is a member"
 load_start
 agent 2 off 3
 writes_stop 3 '1 2'
+legs_are 'current current'
+on 1 cmirrorctl status | has 'n3 is excluded by a SCSI reservation'
 agent 3 on 3
 load_continues
 load_stop
