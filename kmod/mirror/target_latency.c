@@ -63,8 +63,12 @@ static void sample_add(struct target_io *io, struct leg_latency *latency, u32 to
 	u32 us = total_us / (1 + (bio_sectors(io->bio) >> SIZE_SHIFT)) + 1;
 	u32 recent_us = READ_ONCE(latency->recent_us), streak = READ_ONCE(latency->long_streak);
 	bool was_slow = leg_is_slow(&io->target->leg[io->read_leg]);
+	bool is_late = us > slow_limit_us(io->target, io->read_leg);
 
-	score_update(latency, us > slow_limit_us(io->target, io->read_leg));
+	/* One stall delays all reads in flight, and must count only once. */
+	if (is_late && time_before(io->start_jiffies, READ_ONCE(latency->sampled_at)))
+		return;
+	score_update(latency, is_late);
 	/* The history of a leg that has just changed says nothing about it. */
 	if (!recent_us || was_slow != READ_ONCE(latency->is_slow))
 		recent_us = us;
