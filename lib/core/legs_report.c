@@ -102,7 +102,7 @@ static enum legs_verdict report_judge(struct cml *log, struct wire_leg_report *r
 	member->rival = dispute.rival;
 	/* The nodes that could not be asked may rely on the decision, so it stands. */
 	if (verdict == LEGS_REPORT && dispute.is_partial &&
-	    domains_lost(log->cmn, report->domain, report->kept))
+	    domains_lost(log->cmn, report->domain, report->kept) == report->kept)
 		report->lost = report->kept = 0;
 	return verdict;
 }
@@ -131,9 +131,19 @@ static bool report_try(struct cml *log, uint32_t legs)
 	struct wire_msg msg = { .type = WIRE_LEG_REPORT,
 				.u.leg_report = report_make(log, legs, failing) };
 	enum legs_verdict verdict = report_judge(log, &msg.u.leg_report, failing);
+	bool has_yielded = verdict == LEGS_REPORT && failing && member->yielded_ms && log->km.luid;
+	uint32_t unreached = failing & ~legs_with_cause(member->cause, failing,
+							LEG_CAUSE_RESERVATION);
+	uint32_t current = legs_states(log)->current & log->legs.set.images;
 
+	/* The source may have lost its cache meanwhile, and a resync would spread that loss. */
+	if (has_yielded && (unreached & leg_bit(leg_next(current, 0)))) {
+		msg.u.leg_report.lost = msg.u.leg_report.kept = 0;
+		cmn_send(log->cmn, log, &msg);
+		return true;
+	}
 	/* The error is old, and the fault may be over. dm-mirror may have lost track of it. */
-	if (verdict == LEGS_REPORT && failing && member->yielded_ms && log->km.luid) {
+	if (has_yielded) {
 		member->refused = legs;
 		member->retry_ms = member->yielded_ms = 0;
 		return false;

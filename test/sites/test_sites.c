@@ -399,6 +399,12 @@ static void chain_split(void)
 	writes_start(2, 2);
 	world_run(4000);
 	expect(world.node[1].table[1].has_yielded, "I28", "node 1 follows the first mirror");
+	if (world.mirror[1].site[0] != site)
+		return;
+	/* The array of the source may have lost its cache in that time. */
+	fault_set(2, ALL, ALL, 0);
+	writes_await(2, 2, "I28");
+	expect(!(world.node[1].table[1].legs.current & 1), "I28", "an unreached source is rebuilt");
 }
 
 static void older_node_shape(void)
