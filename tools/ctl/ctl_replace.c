@@ -253,7 +253,6 @@ static bool needs_new_leg(const struct replacement *job, const struct mir *mir)
 static bool leg_replace(const struct replacement *job, const struct inventory_mirror *mirror)
 {
 	struct words command = { 4, { "lvconvert", "--yes", "--background", mirror->name } };
-	bool is_log_disk = mirror->mir->log_count > 1 && job->new.count;
 
 	/* The array has died during its replacement. */
 	if (mirror->mir->move &&
@@ -264,14 +263,8 @@ static bool leg_replace(const struct replacement *job, const struct inventory_mi
 			continue;
 		word_add(&command, "--replace");
 		word_add(&command, pv->id.pv_uuid);
-		for (uint32_t nr = 0; nr < mirror->mir->leg_count; nr++)
-			is_log_disk &= !mir_sub_uses_pv(&mirror->mir->leg[nr], pv->id.pv_uuid);
 	}
-	if (!allocation_run(job, &command))
-		return false;
-	/* --replace only drops a lost copy that lies beside no leg. */
-	command = (struct words){ 3, { "lvconvert", "--mirrorlog=mirrored", mirror->name } };
-	return !is_log_disk || allocation_run(job, &command);
+	return allocation_run(job, &command);
 }
 
 static bool needs_sync(const struct replacement *job, const struct mir *mir)
