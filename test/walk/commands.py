@@ -377,6 +377,19 @@ async def add_pv(step):
     await step.run(f'vgextend -y vg {path(array)}')
 
 
+def can_replace_array(walk):
+    return (is_idle(walk) and unused_arrays(walk) and
+            all(lv.is_mirror and lv.log == 'mirrored' and not lv.is_plain for lv in walk.volumes))
+
+
+@command(4, on=is_mirror, when=can_replace_array, traits='copy')
+async def replace_array(step, lv):
+    step.hold(other for other in step.walk.volumes if other is not lv)
+    old, new = step.pick(*lv.arrays), step.pick(*unused_arrays(step.walk))
+    await step.run(f'cmirrorctl replace vg {path(old)} {path(new)}')
+    step.expect(not any(old in other.arrays for other in step.held))
+
+
 @command(1)
 async def tag_pv(step):
     array = step.pick(*step.walk.volumes.metadata.arrays)
