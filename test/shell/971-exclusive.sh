@@ -73,6 +73,24 @@ snapshots() {
 	health_wait
 }
 
+degraded_merge() {
+	local sum
+	sum=$(sum_of data)
+	on 1 lvcreate -s -L 4M -n undo vg/data /dev/mapper/b
+	scatter data
+	on 1 lvcreate -s -L 4M -n away vg/data /dev/mapper/a
+	array_fail a
+	legs_wait 'failed current'
+	check_refusal 1 'PV of it is missing' lvconvert --merge vg/away
+	on 1 lvconvert --merge -i 1 vg/undo
+	same "$(sum_of data)" "$sum" "the origin"
+	health_says 'vg/away: the snapshot is invalid'
+	on 1 lvremove -y vg/away
+	array_restore a
+	health_wait
+	wait_for 90 "clean metadata" metadata_is_clean
+}
+
 crash_in_merge() {
 	local sum later
 	sum=$(half_sum_of data)
@@ -127,7 +145,7 @@ arrays_vg a b
 lun_add c
 on 1 lvcreate -y -aey -m1 -L 8M -n data vg /dev/mapper/{a,b}
 health_wait
-for part in ${CM_PARTS:-snapshots hand_over resizefs crash_in_merge}; do
+for part in ${CM_PARTS:-snapshots hand_over resizefs degraded_merge crash_in_merge}; do
 	echo "== $part"
 	$part
 done

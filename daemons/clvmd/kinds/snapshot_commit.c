@@ -15,6 +15,7 @@
 #include "daemons/clvmd/transaction/commit_steps.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
+#include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
 #include "lib/device/pvdev.h"
 #include "lib/edit/mir_add_snapshot.h"
@@ -194,8 +195,13 @@ static int creation_prepare(struct work *w, struct cm_errmsg *err)
 static int merge_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *text = NULL, *edited = NULL;
-	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	int r;
 
+	if (!act_sub_is_visible(&mir_snapshot_find(w->mir, action.name)->store)) {
+		cm_err_set(err, "cannot merge %s/%s: a PV of it is missing", w->vg, action.name);
+		return -ENODEV;
+	}
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 	if (!r)
 		r = mir_edit_merge(text, w->vg, w->lv, action.name, &edited, err);
 	if (!r)

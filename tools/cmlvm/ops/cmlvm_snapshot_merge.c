@@ -209,8 +209,11 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	opts_emit_without(opts, "test verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = metadata_run(&words, opts, NULL, NULL);
-	if (code != STOCK_OK)
+	code = stock_run(&words, NULL, NULL);
+	/* With a PV missing, LVM gets no further than the options. */
+	if (code != STOCK_OK && metadata_refused_vg())
+		code = lv_refuses(lv, opts, DO_MERGE_LIVE) ? STOCK_FAILED : STOCK_OK;
+	else if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	args_free(&words);
 	return code;

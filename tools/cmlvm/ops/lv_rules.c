@@ -93,6 +93,7 @@ static const struct lv_rule {
 	{ DO_REPAIR_UNDAMAGED, { LV_OFFLINE_LEG },
 	  "{lv} has an offline leg, and a repair does not remove it: bring it online with "
 	  "cmirrorctl first." },
+	{ DO_MERGE_LIVE, { LV_SERVED, LV_INVALID }, "Cannot merge snapshot {lv}: it is invalid." },
 	{ DO_MERGE_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID("merge") },
 
 	/* lvextend, lvreduce, lvresize */
