@@ -35,7 +35,7 @@ snapshot_end() {
 mirror_origin() {
 	on 1 lvcreate -y -m1 -L 8M -n data vg /dev/mapper/{a,b}
 	snapshot_begin
-	change 'lvchange -aey vg/data' 1
+	change 'lvchange -aey vg/data && lvchange -ay vg/data' 1
 	fails on 2 lvchange -aly vg/data
 	change 'lvchange -asy vg/data'
 	on 2 'lvrename vg/snap old && lvrename vg/data disk && lvchange -pr vg/old'

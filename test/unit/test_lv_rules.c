@@ -26,6 +26,7 @@ static const struct refusal {
 	{ DO_ACTIVATE_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
 	{ DO_ACTIVATE_PLAIN, S(ORIGIN) | S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_ACTIVATE_ORIGIN_LIVE, S(PLAIN_HERE), S(MERGING) | S(MODULE_HERE), "kernel module" },
+	{ DO_ACTIVATE_ORIGIN_LIVE, S(EXCLUSIVE_HERE), S(MERGING) | S(MODULE_HERE), "module" },
 	{ DO_MIRROR_OPTION, 0, S(MIRROR), "not a mirror" },
 	{ DO_RAID_OPTION, S(MIRROR), 0, "for raid LVs" },
 	{ DO_SET_NUMBER, S(LIVE), S(EXCLUSIVE_HERE), "device number" },

@@ -32,8 +32,8 @@ static bool wants_shared(const struct origin *origin, enum opt_activation activa
 	    activation == OPT_ACT_EXCLUSIVE ||
 	    (origin->is_merging && activation == OPT_ACT_AUTO))	/* the boot must not wait */
 		return false;
-	return !access(MODULE_DIR, F_OK) ||
-	       (change_is_live(&origin->lv) && !clvmd_is_exclusive(origin->lv.vg, origin->lv.lv));
+	return !clvmd_is_exclusive(origin->lv.vg, origin->lv.lv) &&
+	       (!access(MODULE_DIR, F_OK) || change_is_live(&origin->lv));
 }
 
 /* Only an explicit -aey of a mirror takes it from the other nodes. */

@@ -28,6 +28,8 @@
 	"another node. Deactivate it first (lvchange -an {lv})" alternative "."
 #define OR_REPLACE ", or move it off the PV with lvconvert (see cmirror(7))"
 #define OR_THERE ", or run the command on a node where it is active"
+#define NEEDS_MODULE "{lv} has snapshots, which need the kernel module in shared mode: install " \
+	"cmirror-dkms, or remove them."
 #define HAND_OVER "hand it to plain LVM"
 
 static const struct lv_rule {
@@ -55,8 +57,9 @@ static const struct lv_rule {
 	{ DO_ACTIVATE_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED(HAND_OVER) },
 	{ DO_ACTIVATE_PLAIN, { LV_ORIGIN, LV_HAS_INVALID_SNAPSHOT }, INVALID(HAND_OVER) },
 	{ DO_ACTIVATE_ORIGIN_LIVE, { NOT(LV_MERGING), NOT(LV_MODULE_HERE), LV_PLAIN_HERE },
-	  "{lv} has snapshots, which need the kernel module in shared mode: install cmirror-dkms, "
-	  "or remove them." },
+	  NEEDS_MODULE },
+	{ DO_ACTIVATE_ORIGIN_LIVE, { NOT(LV_MERGING), NOT(LV_MODULE_HERE), LV_EXCLUSIVE_HERE },
+	  NEEDS_MODULE },
 
 	/* lvchange */
 	{ DO_MIRROR_OPTION, { NOT(LV_MIRROR) },
