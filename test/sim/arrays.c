@@ -3,7 +3,6 @@
 #include "test/sim/degraded.h"
 
 #include <errno.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
