@@ -136,14 +136,11 @@ static bool report_try(struct cml *log, uint32_t legs)
 							LEG_CAUSE_RESERVATION);
 	uint32_t current = legs_states(log)->current & log->legs.set.images;
 
-	/* The source may have lost its cache meanwhile, and a resync would spread that loss. */
-	if (has_yielded && (unreached & leg_bit(leg_next(current, 0)))) {
-		msg.u.leg_report.lost = msg.u.leg_report.kept = 0;
-		cmn_send(log->cmn, log, &msg);
-		return true;
-	}
-	/* The error is old, and the fault may be over. dm-mirror may have lost track of it. */
-	if (has_yielded) {
+	/*
+	 * The error is old, and the fault may be over. But dm-mirror may have lost track of it, and
+	 * an unreached source may have lost its cache, which a resync would spread.
+	 */
+	if (has_yielded && !(unreached & leg_bit(leg_next(current, 0)))) {
 		member->refused = legs;
 		member->retry_ms = member->yielded_ms = 0;
 		return false;

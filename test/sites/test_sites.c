@@ -469,6 +469,7 @@ int main(int argc, char **argv)
 {
 	uint64_t count = argc > 1 ? strtoull(argv[1], NULL, 10) : SEEDS;
 	uint64_t first = argc > 2 ? strtoull(argv[2], NULL, 10) : 0;
+	static const uint64_t rare[] = { RARE_SEED, 4848 };
 	unsigned int runs[CM_ARRAY_COUNT(scenarios)] = { 0 };
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
@@ -477,8 +478,8 @@ int main(int argc, char **argv)
 		seed_run(seed, &scenarios[nr], count == 1);
 		runs[nr]++;
 	}
-	if (argc == 1)
-		seed_run(RARE_SEED, &scenarios[RARE_SEED % CM_ARRAY_COUNT(scenarios)], false);
+	for (size_t i = 0; argc == 1 && i < CM_ARRAY_COUNT(rare); i++)
+		seed_run(rare[i], &scenarios[rare[i] % CM_ARRAY_COUNT(scenarios)], false);
 	for (size_t nr = 0; nr < CM_ARRAY_COUNT(scenarios); nr++)
 		if (runs[nr])
 			OK(true, "%s: %u seeds", scenarios[nr].name, runs[nr]);
