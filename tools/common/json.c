@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/common/json.h"
 
-void json_string(FILE *out, const char *text)
+void json_quote(FILE *out, const char *text)
 {
 	const unsigned char *c;
 

@@ -6,6 +6,6 @@
 #include <stdio.h>
 
 /* Prints @text quoted and escaped. */
-void json_string(FILE *out, const char *text);
+void json_quote(FILE *out, const char *text);
 
 #endif

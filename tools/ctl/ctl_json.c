@@ -78,7 +78,7 @@ static void text(struct json *json, const char *key, const char *value)
 {
 	key_put(json, key);
 	if (*value)
-		json_string(json->out, value);
+		json_quote(json->out, value);
 	else
 		fputs("null", json->out);
 }

@@ -55,7 +55,7 @@ static void family(FILE *out, const char *name, const char *type, const char *he
 static void label(FILE *out, char before, const char *key, const char *value)
 {
 	fprintf(out, "%c%s=", before, key);
-	json_string(out, value);
+	json_quote(out, value);
 }
 
 /* @key NULL: no second label. */

@@ -63,7 +63,7 @@ static void object_print(FILE *out, const struct object *object, size_t first)
 			continue;
 		fprintf(out, "%s", has_pair ? "," : "");
 		has_pair = true;
-		json_string(out, object->pair[k].key);
+		json_quote(out, object->pair[k].key);
 		fprintf(out, ":");
 		values_print(out, object, k);
 	}
@@ -99,7 +99,7 @@ static void values_print(FILE *out, const struct object *object, size_t at)
 	for (k = at; k < object->count; k++)
 		if (!strcmp(object->pair[k].key, key)) {
 			fprintf(out, "%s", k > at ? "," : "");
-			json_string(out, object->pair[k].value);
+			json_quote(out, object->pair[k].value);
 		}
 	fprintf(out, "]");
 }
@@ -127,7 +127,7 @@ static void value_print(FILE *out, const char *key, const char *value)
 	else if (is_number && !key_is_text(key))
 		fprintf(out, "%s", value);
 	else
-		json_string(out, value);
+		json_quote(out, value);
 }
 
 void print_raw(FILE *out, const struct reply *reply)

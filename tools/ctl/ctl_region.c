@@ -146,7 +146,7 @@ static void json_value(const char *key, char *value)
 	if (!strcmp(key, "members") || !strcmp(key, "waiting_for")) {
 		putchar('[');
 		while (value && *value) {
-			json_string(stdout, strsep(&value, " "));
+			json_quote(stdout, strsep(&value, " "));
 			fputs(value ? "," : "", stdout);
 		}
 		putchar(']');
@@ -156,7 +156,7 @@ static void json_value(const char *key, char *value)
 		   !strcmp(key, "recoveries") || !strcmp(key, "cluster_regions")) {
 		fputs(value, stdout);
 	} else {
-		json_string(stdout, value);
+		json_quote(stdout, value);
 	}
 }
 

@@ -94,7 +94,7 @@ void findings_print(const struct screen *screen, const struct findings *findings
 static void member_print(FILE *out, const char *front, const char *key, const char *text)
 {
 	fprintf(out, "%s\"%s\":", front, key);
-	json_string(out, text);
+	json_quote(out, text);
 }
 
 void findings_print_json(FILE *out, const struct findings *findings)
