@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* vg_policy.h - the settings of a shared VG, which are tags in its metadata (doc/policy.md). */
+#ifndef CM_MIRROR_VG_POLICY_H
+#define CM_MIRROR_VG_POLICY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define POLICY_TAG_MIRRORS	"cmirror_mirrors="	/* followed by the value of -m */
+#define POLICY_TAG_ACTIVATION	"cmirror_activation="
+#define POLICY_TAG_LOCAL	POLICY_TAG_ACTIVATION "local"
+#define POLICY_TAG_EXEMPT	"cmirror_exempt"	/* of an LV that has opted out */
+
+/* Zero for a VG without a policy. */
+struct vg_policy {
+	uint32_t mirrors;	/* a new LV gets one leg more than this */
+	bool is_local;		/* activation concerns only the node of the command */
+};
+
+/* Ignores other tags and invalid values. Of several mirror counts, the highest applies. */
+void vg_policy_add_tag(struct vg_policy *policy, const char *tag);
+/* @tags ends with NULL. */
+struct vg_policy vg_policy_of(const char *const *tags);
+
+static inline bool vg_policy_is_set(struct vg_policy policy)
+{
+	return policy.mirrors || policy.is_local;
+}
+
+#endif

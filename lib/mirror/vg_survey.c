@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/mirror/vg_survey.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/format/disk.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
+#include "lib/metadata/move.h"
+#include "lib/mirror/failure_domain.h"
+
+/* What lvcreate chooses by default. */
+#define REGION_SECT	4096U
+#define REGIONS_MAX	(1U << 22)
+
+#define for_each_section(node, parent) \
+	for (const struct dm_config_node *(node) = section_from((parent)->child); (node); \
+	     (node) = section_from((node)->sib))
+
+struct scan_pv {
+	uint32_t domain;
+	bool is_allocatable;
+};
+
+struct scan {
+	struct mir_src src;
+	struct vg_survey survey;
+	uint32_t legs;
+	struct dm_hash_table *pvs, *lvs, *stores;	/* by their keys in the text */
+	const struct dm_config_node **leg_in;		/* for each domain */
+};
+
+static const struct dm_config_node *section_from(const struct dm_config_node *node)
+{
+	while (node && !node->child)
+		node = node->sib;
+	return node;
+}
+
+static void *array_for(struct scan *s, const struct dm_config_node *parent, size_t item_bytes)
+{
+	size_t count = 1;
+
+	for_each_section(node, parent)
+		count++;
+	return dm_pool_zalloc(s->src.mem, count * item_bytes);
+}
+
+/* LVM's counts have 32 bits. */
+static uint32_t count_of(const struct dm_config_node *node, const char *path)
+{
+	return (uint32_t)dm_config_find_int64(node->child, path, 0);
+}
+
+static const char *type_of(const struct dm_config_node *lv)
+{
+	return lv ? dm_config_find_str(lv->child, "segment1/type", "") : "";
+}
+
+static void *named_by(struct dm_hash_table *table, const struct dm_config_value *value)
+{
+	return value && value->type == DM_CFG_STRING ? dm_hash_lookup(table, value->v.str) : NULL;
+}
+
+/* ---- space ---- */
+
+static bool pv_add(struct scan *s, const struct dm_config_node *node)
+{
+	const char *uuid = mir_src_join(&s->src, dm_config_find_str(node->child, "id", ""), "");
+	const char *path = mir_src_join(&s->src, dm_config_find_str(node->child, "device", ""), "");
+	const char **tags = mir_src_tags(&s->src, &node, 1), *name;
+	struct scan_pv *pv = dm_pool_zalloc(s->src.mem, sizeof(*pv));
+	struct survey_domain *domain = s->survey.domain;
+
+	if (!uuid || !path || !tags || !pv)
+		return false;
+	name = domain_of_pv(s->survey.tag, tags, uuid);
+	for (; domain->name && strcmp(domain->name, name) != 0; domain++)
+		pv->domain++;
+	s->survey.domain_count += !domain->name;
+	s->survey.extent_count += count_of(node, "pe_count");
+	pv->is_allocatable = mir_src_has_word(node, "status", "ALLOCATABLE");
+	domain->name = name;
+	domain->device = name == uuid ? path : NULL;
+	domain->has_missing_pv |= mir_src_has_word(node, "flags", "MISSING");
+	domain->free_extents += pv->is_allocatable ? count_of(node, "pe_count") : 0;
+	return dm_hash_insert(s->pvs, node->key, pv);
+}
+
+static void segment_subtract(struct scan *s, const struct dm_config_node *seg)
+{
+	const struct dm_config_value *area = mir_src_list(seg, "stripes");
+	uint64_t len = count_of(seg, "extent_count") / MAX(count_of(seg, "stripe_count"), 1);
+
+	/* The mirror of a plain pvmove lies directly on PVs. */
+	for (area = area ? area : mir_src_list(seg, "mirrors"); area; area = area->next) {
+		const struct scan_pv *pv = named_by(s->pvs, area);
+		struct survey_domain *domain = pv ? &s->survey.domain[pv->domain] : NULL;
+
+		if (pv && pv->is_allocatable)
+			domain->free_extents -= MIN(len, domain->free_extents);
+	}
+}
+
+static uint64_t without_log(const struct vg_survey *survey, uint64_t extents)
+{
+	uint64_t len_sect = extents * (survey->extent_bytes / 512);
+	uint64_t regions = MIN(len_sect / REGION_SECT + 1, REGIONS_MAX);
+	struct cm_errmsg ignored;
+	struct disk_geom geom;
+
+	for (uint64_t log = 1; log < extents; log++)
+		if (disk_geom_init(&geom, log * survey->extent_bytes, regions, REGION_SECT,
+				   DISK_SLOTS_MAX, &ignored) != CM_E_DISK_SPACE)
+			return extents - log;
+	return 0;
+}
+
+static int by_free_space(const void *one, const void *other)
+{
+	const struct survey_domain *a = one, *b = other;
+
+	if (a->free_extents == b->free_extents)
+		return strcmp(a->name, b->name);
+	return a->free_extents < b->free_extents ? 1 : -1;
+}
+
+/* The i largest domains hold at most i legs of each mirror, so the others must hold the rest. */
+static void space_sum(struct vg_survey *survey, uint32_t legs)
+{
+	uint64_t rest = 0, extents = UINT64_MAX;
+
+	qsort(survey->domain, survey->domain_count, sizeof(*survey->domain), by_free_space);
+	for (uint32_t i = 0; i < survey->domain_count; i++)
+		rest += survey->domain[i].free_extents;
+	survey->free_extents = rest;
+	for (uint32_t i = 0; i < legs; i++) {
+		extents = MIN(extents, rest / (legs - i));
+		rest -= i < survey->domain_count ? survey->domain[i].free_extents : 0;
+	}
+	survey->mirror_free_bytes = without_log(survey, extents) * survey->extent_bytes;
+}
+
+uint64_t vg_survey_largest(const struct vg_survey *survey, uint32_t legs)
+{
+	if (!legs || legs > survey->domain_count)
+		return 0;
+	return without_log(survey, survey->domain[legs - 1].free_extents);
+}
+
+/* ---- LVs ---- */
+
+static bool lv_index(struct scan *s, const struct dm_config_node *lv)
+{
+	const char *store = dm_config_find_str(lv->child, "segment1/cow_store", NULL);
+	void *node = (void *)(uintptr_t)lv; /* NOLINT(performance-no-int-to-ptr): drops const */
+
+	for_each_section(seg, lv)
+		segment_subtract(s, seg);
+	store = dm_config_find_str(lv->child, "segment1/merging_store", store);
+	return dm_hash_insert(s->lvs, lv->key, node) &&
+	       (!store || dm_hash_insert(s->stores, store, node));
+}
+
+/* Returns false if another leg has entered one of its domains. */
+static bool leg_enter(struct scan *s, const struct dm_config_node *leg)
+{
+	for_each_section(seg, leg) {
+		const struct dm_config_value *area = mir_src_list(seg, "stripes");
+
+		for (; area; area = area->next) {
+			const struct scan_pv *pv = named_by(s->pvs, area);
+
+			if (pv && s->leg_in[pv->domain] && s->leg_in[pv->domain] != leg)
+				return false;
+			if (pv)
+				s->leg_in[pv->domain] = leg;
+		}
+	}
+	return true;
+}
+
+static enum policy_state mirror_judge(struct scan *s, const struct dm_config_node *seg)
+{
+	if (count_of(seg, "mirror_count") < s->legs)
+		return POLICY_FEW_LEGS;
+	if (strcmp(type_of(named_by(s->lvs, mir_src_list(seg, "mirror_log"))), "mirror") != 0)
+		return POLICY_SINGLE_LOG;
+	for (uint32_t i = 0; i < s->survey.domain_count; i++)
+		s->leg_in[i] = NULL;
+	for (const struct dm_config_value *v = mir_src_list(seg, "mirrors"); v; v = v->next) {
+		const struct dm_config_node *leg = named_by(s->lvs, v);
+
+		if (leg && !leg_enter(s, leg))
+			return POLICY_SHARED_DOMAIN;
+	}
+	return POLICY_MET;
+}
+
+static bool lv_add(struct scan *s, const struct dm_config_node *node)
+{
+	const struct dm_config_node *seg = mir_src_child(node, "segment1");
+	struct survey_lv lv = { .legs = 1, .state = POLICY_OTHER_TYPE };
+	const char *type = type_of(node);
+
+	if (dm_hash_lookup(s->stores, node->key)) {
+		lv.state = POLICY_SNAPSHOT;
+	} else if (!seg || !mir_src_has_word(node, "status", "VISIBLE") ||
+		   mir_src_has_word(node, "tags", MIR_TAG_NEW) || !strcmp(type, "snapshot") ||
+		   strstr(node->key, MOVE_SUFFIX)) {
+		return true;
+	} else if (!strcmp(type, "striped") || mir_src_has_word(node, "tags", MOVE_TAG_PLAIN)) {
+		lv.state = POLICY_UNMIRRORED;
+	} else if (!strcmp(type, "mirror")) {
+		lv.legs = count_of(seg, "mirror_count");
+		lv.state = mirror_judge(s, seg);
+	}
+	if (policy_state_violates(lv.state) && mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT))
+		lv.state = POLICY_EXEMPT;
+	lv.name = mir_src_join(&s->src, node->key, "");
+	s->survey.violation_count += s->survey.policy.mirrors && policy_state_violates(lv.state);
+	s->survey.lv[s->survey.lv_count++] = lv;
+	return lv.name;
+}
+
+const char *policy_state_name(enum policy_state state)
+{
+	static const char *const names[] = {
+		[POLICY_MET] = "mirrored", [POLICY_EXEMPT] = "exempt",
+		[POLICY_SNAPSHOT] = "snapshot", [POLICY_UNMIRRORED] = "unmirrored",
+		[POLICY_FEW_LEGS] = "too-few-legs", [POLICY_SINGLE_LOG] = "log-not-mirrored",
+		[POLICY_SHARED_DOMAIN] = "shared-domain", [POLICY_OTHER_TYPE] = "other-type",
+	};
+
+	return names[state];
+}
+
+/* ---- the VG ---- */
+
+static bool vg_scan(struct scan *s)
+{
+	struct vg_survey *survey = &s->survey;
+	bool is_ok = true;
+
+	survey->tag = mir_src_tags(&s->src, &s->src.vg, 1);
+	survey->domain = array_for(s, s->src.pvs, sizeof(*survey->domain));
+	survey->lv = array_for(s, s->src.lvs, sizeof(*survey->lv));
+	s->leg_in = array_for(s, s->src.pvs, sizeof(void *));
+	if (!survey->tag || !survey->domain || !survey->lv || !s->leg_in)
+		return false;
+	survey->has_dlm_locks = mir_src_has_word(s->src.vg, "lock_type", "dlm");
+	if (survey->has_dlm_locks)
+		survey->policy = vg_policy_of(survey->tag);
+	s->legs = MAX(survey->policy.mirrors, 1) + 1;
+	for_each_section(pv, s->src.pvs)
+		is_ok = is_ok && pv_add(s, pv);
+	for_each_section(lv, s->src.lvs)
+		is_ok = is_ok && lv_index(s, lv);
+	for_each_section(lv, s->src.lvs)
+		is_ok = is_ok && lv_add(s, lv);
+	space_sum(survey, s->legs);
+	return is_ok;
+}
+
+int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
+			struct vg_survey *survey, struct cm_errmsg *err)
+{
+	static const struct dm_config_node no_lvs;
+	struct scan s = { .src.vg = mir_src_vg(tree, vg_name) };
+	struct dm_hash_table **table[] = { &s.pvs, &s.lvs, &s.stores };
+	bool is_ok;
+
+	s.src.pvs = s.src.vg ? mir_src_child(s.src.vg, "physical_volumes") : NULL;
+	if (!s.src.pvs || !count_of(s.src.vg, "extent_size")) {
+		cm_err_set(err, "no valid metadata of volume group %s", vg_name);
+		return s.src.vg ? -EBADMSG : -ENOENT;
+	}
+	s.src.lvs = mir_src_child(s.src.vg, "logical_volumes");
+	if (!s.src.lvs)
+		s.src.lvs = &no_lvs;
+	s.survey.extent_bytes = count_of(s.src.vg, "extent_size") * 512ULL;
+	s.survey.mem = s.src.mem = dm_pool_create("survey", 4096);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(table); i++)
+		*table[i] = dm_hash_create(4096);
+	is_ok = s.src.mem && s.pvs && s.lvs && s.stores && vg_scan(&s);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(table); i++)
+		if (*table[i])
+			dm_hash_destroy(*table[i]);
+	if (!is_ok) {
+		vg_survey_free(&s.survey);
+		cm_err_set(err, "out of memory");
+		return -ENOMEM;
+	}
+	*survey = s.survey;
+	return 0;
+}
+
+int vg_survey_from_text(const char *text, const char *vg_name, struct vg_survey *survey,
+			struct cm_errmsg *err)
+{
+	struct dm_config_tree *tree = metadata_parse(text);
+	int r;
+
+	if (!tree) {
+		cm_err_set(err, "cannot parse the metadata of volume group %s", vg_name);
+		return -EBADMSG;
+	}
+	r = vg_survey_from_tree(tree, vg_name, survey, err);
+	dm_config_destroy(tree);
+	return r;
+}
+
+void vg_survey_free(struct vg_survey *survey)
+{
+	if (survey->mem)
+		dm_pool_destroy(survey->mem);
+	*survey = (struct vg_survey){ .mem = NULL };
+}
