@@ -24,7 +24,7 @@ for state in active inactive; do
 	refused env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 	gives ab/ab lvextend -l+1 vg/data
 done
-refused lvcreate -s -l1 -n snap vg/data
+on 1 'lvcreate -s -l1 -n snap vg/data && lvremove -y vg/snap'
 refused lvconvert -y -s vg/data vg/other
 check_inactive vg/data "1 2"
 

@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "lib/metadata/mir.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -28,6 +29,14 @@
 #define CONCERNING \
 	"activate refresh resync monitor poll " OF_RAID " " RELOADING " " WRITEMOSTLY_OPTS
 
+/* The flag becomes the user's: clvmd clears it with the stale marks while the LV has this tag. */
+static const char *skip_tag_removal(const struct opts *opts)
+{
+	const char *skip = opts_value(opts, "setactivationskip");
+
+	return skip && *skip == 'y' ? "--deltag=" STALE_TAG_SKIP : NULL;
+}
+
 static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
@@ -36,6 +45,8 @@ static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
 	args_add(&words, "lvchange");
 	opts_emit_only(opts, OPTS_LV_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
 		       &words);
+	if (skip_tag_removal(opts))
+		args_add(&words, skip_tag_removal(opts));
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
 	args_free(&words);
@@ -146,8 +157,9 @@ static int number_change(const struct vg_lv *lv, const struct opts *opts)
 /* What is done to the LV itself. */
 static int properties_change(const struct vg_lv *lv, const struct opts *opts)
 {
-	static const struct change_edit edit = {
+	const struct change_edit edit = {
 		.without = "activate refresh resync monitor poll ignoremonitoring select",
+		.word = skip_tag_removal(opts),
 	};
 
 	struct opts one = *opts;	/* its other arguments are LVs, no PVs */
@@ -201,7 +213,7 @@ static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 
 static bool is_stock(const struct opts *opts)
 {
-	return !opts_has_any(opts, CONCERNING) ||
+	return (!opts_has_any(opts, CONCERNING) && !skip_tag_removal(opts)) ||
 	       (!opts->positional_count && !opts_has(opts, "select"));
 }
 

@@ -10,6 +10,7 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_degraded.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -54,32 +55,36 @@ static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const c
 	return is_refused;
 }
 
-static int rename_it(const struct vg_lv *lv, const struct opts *opts)
+static int rename_it(const struct vg_lv *lv, const struct opts *opts, bool is_live)
 {
 	if (change_is_refused(lv, opts) || is_too_long(lv, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
+	if (!is_live)
+		return degraded_change("lvrename", lv, opts);
 	return change_run("lvrename", opts, NULL, lv, (struct clvmd_change){ 0 });
 }
 
-/* -1: not a mirror that is active in shared mode, so stock lvm's. */
+/* -1: neither live nor degraded, so stock lvm's. */
 static int rename_live(struct opts *opts)
 {
 	struct args names = ARGS_EMPTY;
 	struct opts two = *opts;
 	struct vg_lv lv = { 0 };
+	bool is_live;
 	int code = -1;
 
 	if (names_take(opts, &names)) {
 		two.positional = (const char **)names.word;
 		two.positional_count = 2;
-		if (change_find(&two, 0, &lv) && change_is_live(&lv))
-			code = precheck_command("lvrename", opts);
-		else if (lv_refuses(&lv, opts, DO_RENAME_PLAIN))
+		is_live = change_find(&two, 0, &lv) && change_is_live(&lv);
+		if (!is_live && lv_refuses(&lv, opts, DO_RENAME_PLAIN))
 			code = STOCK_FAILED;
+		else if (is_live || degraded_is_inactive(&lv, opts))
+			code = precheck_command("lvrename", opts);
 		two.given = opts->given; /* which may have grown */
 		two.given_count = opts->given_count;
 		if (code == STOCK_OK)
-			code = rename_it(&lv, &two);
+			code = rename_it(&lv, &two, is_live);
 	}
 	args_free(&names);
 	return code;

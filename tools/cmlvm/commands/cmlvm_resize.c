@@ -9,13 +9,13 @@
 #include "lib/format/disk.h"
 #include "lib/lvm/lvm_said.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
-#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
 #include "tools/cmlvm/commands/cmlvm_fs_grow.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_degraded.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_spread.h"
@@ -202,21 +202,6 @@ static int resize_activated(const char *command, struct opts *opts, const struct
 	return code != STOCK_OK ? code : down;
 }
 
-/* Plain LVM resizes nothing while a PV is missing, and knows no stale legs. */
-static bool is_inactive_degraded(const struct vg_lv *lv, const struct opts *opts)
-{
-	bool is_degraded;
-	char *text;
-
-	if (!lv->is_mirror || !vg_lv_is_ours(lv) || lv->is_active_here ||
-	    opts_has_any(opts, "test nolocking lockopt resizefs") ||
-	    metadata_read(lv->vg, opts, &text) != STOCK_OK)
-		return false;
-	is_degraded = strstr(text, "\"MISSING\"") || strstr(text, "\"" STALE_TAG_LEG);
-	free(text);
-	return is_degraded && clvmd_is_running();
-}
-
 /* Only clvmd can replace a log and keep its contents. */
 static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *lv)
 {
@@ -244,7 +229,7 @@ static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 		return fs_grow_run(argv[0], opts, lv);
 	if (change_is_live(lv))
 		return resize(argv[0], opts, lv);
-	if (is_inactive_degraded(lv, opts))
+	if (lv->is_mirror && degraded_is_inactive(lv, opts))
 		return resize_activated(argv[0], opts, lv);
 	if (lv_refuses(lv, opts, DO_RESIZE_PLAIN) ||
 	    (strcmp(argv[0], "lvreduce") != 0 && lv_refuses(lv, opts, DO_EXTEND_PLAIN)))

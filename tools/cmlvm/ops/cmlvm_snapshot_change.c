@@ -9,6 +9,7 @@
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_degraded.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
@@ -75,17 +76,21 @@ static int extend(const struct vg_lv *lv, const struct opts *opts)
 int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts)
 {
 	const char *size = opts_value(opts, opts_has(opts, "size") ? "size" : "extents");
+	bool is_live;
 	int code;
 
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
 		return SNAPSHOT_PASS;
-	if (!change_is_live(lv))
+	is_live = change_is_live(lv);
+	if (!is_live && !degraded_is_inactive(lv, opts))
 		return inactive_check(lv, opts);
-	if ((!strcmp(command, "lvreduce") || (size && *size == '-')) &&
+	if (is_live && (!strcmp(command, "lvreduce") || (size && *size == '-')) &&
 	    lv_refuses(lv, opts, DO_REDUCE_LIVE))
 		return STOCK_FAILED;
 	code = precheck_command(command, opts);
-	return code == STOCK_OK ? extend(lv, opts) : code;
+	if (code != STOCK_OK)
+		return code;
+	return is_live ? extend(lv, opts) : degraded_change(command, lv, opts);
 }
 
 static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)

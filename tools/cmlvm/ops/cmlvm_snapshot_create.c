@@ -12,13 +12,16 @@
 
 #include "lib/format/snap_size.h"
 #include "lib/metadata/mir.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_degraded.h"
 #include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
@@ -246,14 +249,30 @@ static int commit(const struct creation *c)
 	return r ? STOCK_FAILED : STOCK_OK;
 }
 
+/* Only clvmd can add a snapshot to a degraded mirror, and only to one that it runs. */
+static int commit_activated(const struct creation *c)
+{
+	int code, down;
+
+	interrupts_defer();
+	if (clvmd_activate(&c->origin.lv, CLVMD_EXCLUSIVE, CLVMD_READ_WRITE, "degraded"))
+		return STOCK_FAILED;
+	code = commit(c);
+	down = inactive_deactivate(&c->origin.lv, c->opts);
+	return code != STOCK_OK ? code : down;
+}
+
 int snapshot_create(struct opts *opts, const char *unknown)
 {
 	struct creation c = { .opts = opts };
 	struct vg_lv lv;
+	bool is_active;
 	int code;
 
-	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot ||
-	    !is_shared(&lv, opts))
+	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot)
+		return SNAPSHOT_PASS;
+	is_active = is_shared(&lv, opts);
+	if (!is_active && !degraded_is_inactive(&lv, opts))
 		return SNAPSHOT_PASS;
 	if (options_are_refused(&lv, opts, unknown))
 		return STOCK_INVALID;
@@ -262,6 +281,8 @@ int snapshot_create(struct opts *opts, const char *unknown)
 		code = STOCK_FAILED;
 	if (code == STOCK_OK)
 		code = origin_read(&lv, opts, &c.origin);
+	if (!is_active && c.origin.is_merging) /* refused there; an activation would merge */
+		return SNAPSHOT_PASS;
 	if (code == STOCK_OK)
 		code = plan(&c);
 	if (code == STOCK_OK)
@@ -269,7 +290,7 @@ int snapshot_create(struct opts *opts, const char *unknown)
 	if (code == STOCK_OK)
 		code = test_run(&c);
 	if (code == STOCK_OK && !opts_has(opts, "test"))
-		code = commit(&c);
+		code = is_active ? commit(&c) : commit_activated(&c);
 	if (code == STOCK_OK)
 		(void)printf("  Logical volume \"%s\" created.\n", c.lv.lv);
 	return code;
