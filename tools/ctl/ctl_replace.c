@@ -4,29 +4,20 @@
  * would run. Each step is derived from the metadata, so a repeated command does what is left.
  */
 #include <errno.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
 #include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_inventory.h"
 
-#define WORDS_MAX	1024U
 #define ALL_MISSING	"missing"
-
-struct words {
-	size_t count;
-	const char *word[WORDS_MAX + 1];
-};
 
 struct replacement {
 	const char *vg;
@@ -36,32 +27,6 @@ struct replacement {
 	unsigned int failures;		/* that have been printed */
 	struct cm_errmsg *err;
 };
-
-static void word_add(struct words *words, const char *word)
-{
-	if (words->count < WORDS_MAX)
-		words->word[words->count] = word;
-	words->count++;
-}
-
-static bool command_run(const struct words *command)
-{
-	pid_t pid;
-	int status;
-
-	(void)fflush(stdout);
-	errno = E2BIG;
-	pid = command->count <= WORDS_MAX ? fork() : -1;
-	if (!pid) {
-		(void)prctl(PR_SET_PDEATHSIG, SIGINT);
-		execv(CMLVM_PATH, (char *const *)command->word);
-	}
-	if (pid <= 0)
-		perror("cmirrorctl: " CMLVM_PATH);
-	if (!pid)
-		_exit(127);
-	return pid > 0 && waitpid(pid, &status, 0) == pid && !status;
-}
 
 /* ---- the old and the new PVs ---- */
 
