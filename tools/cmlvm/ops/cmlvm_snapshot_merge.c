@@ -5,6 +5,7 @@
  * The origin becomes exclusive, clvmd merges and removes the snapshot, and the command shares the
  * origin again. The only state on disk is LVM's merge flag, so any activation continues a merge.
  */
+#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +13,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/activate/activate.h"
+#include "lib/edit/mir_add_snapshot.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -19,6 +22,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_degraded.h"
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
@@ -219,6 +223,51 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
+static int merge_flag_set(void *ctx, const char *text, char **edited)
+{
+	const struct vg_lv *lv = ctx;
+	const struct mir_snapshot *snapshot;
+	struct mir *mir = NULL;
+	struct cm_errmsg err;
+	int r = mir_any_from_text(text, lv->vg, lv->origin, &mir, &err);
+
+	snapshot = r ? NULL : mir_snapshot_find(mir, lv->lv);
+	if (snapshot && (mir->merging || !act_sub_is_visible(&snapshot->store))) {
+		cm_err_set(&err, "%s", mir->merging ? "its origin already has a merge pending" :
+						      "a PV of it is missing");
+		r = -EBUSY;
+	}
+	if (!r)
+		r = mir_edit_merge(text, lv->vg, lv->origin, lv->lv, edited, &err);
+	if (r)
+		(void)fprintf(stderr, "  Cannot merge %s/%s: %s.\n", lv->vg, lv->lv, err.text);
+	mir_free(mir);
+	return r ? STOCK_FAILED : STOCK_OK;
+}
+
+/* LVM only sets a flag for the next activation, but not even that while a PV is missing. */
+static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
+			  const struct opts *opts)
+{
+	bool is_degraded = origin->lv.is_mirror && degraded_is_inactive(lv, opts);
+	struct lv_check check = { .lv = &origin->lv, .opts = opts, .keeps_lock = is_degraded };
+	struct vg_lv snapshot = *lv;
+	int code;
+
+	if (origin_refuses(origin, opts, DO_MERGE_PLAIN) ||
+	    lv_check_refuses(&check, DO_CHANGE_SNAPSHOT_PLAIN))
+		return STOCK_FAILED;
+	if (!is_degraded)
+		return plain_merge(lv, opts);
+	code = test_run(lv, opts);
+	if (code == STOCK_OK)
+		code = metadata_edit(lv->vg, opts, merge_flag_set, &snapshot);
+	if (code == STOCK_OK)
+		(void)printf("  Merging of snapshot %s/%s will occur on next activation of %s.\n",
+			     lv->vg, lv->lv, origin->name);
+	return code;
+}
+
 static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct origin origin;
@@ -229,9 +278,7 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 	if (origin_read(lv, opts, &origin) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!origin.lv.is_active_here)
-		return origin_refuses(&origin, opts, DO_MERGE_PLAIN) ||
-		       origin_refuses(&origin, opts, DO_CHANGE_SNAPSHOT_PLAIN) ?
-		       STOCK_FAILED : plain_merge(lv, opts);
+		return merge_inactive(lv, &origin, opts);
 	if (change_is_refused(lv, opts) || clvmd_ping())
 		return STOCK_FAILED;
 	code = test_run(lv, opts);
