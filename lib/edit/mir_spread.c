@@ -184,6 +184,20 @@ static void stripes_write(struct spread *s, const struct mir_seg *like, uint64_t
 	(void)fputs("] } ", out);
 }
 
+/* Would @len extents leave no room for a log copy, which another PV of the domain has? */
+static bool crowds_out_log(struct spread *s, const struct mir_sub *leg, uint64_t len)
+{
+	bool has_other = false;
+
+	for_each_pv(pv, s) {
+		if (pv->is_chosen && pv->run_len - len >= s->request->log_extents)
+			return false;
+		has_other |= pv->leg == leg && !pv->is_chosen &&
+			     pv->run_len > s->request->log_extents;
+	}
+	return has_other && len > 1 && !s->request->is_contiguous;
+}
+
 /* Returns the number of segments, or 0 if the leg does not fit. */
 static uint32_t segments_write(struct spread *s, const struct mir_sub *leg, FILE *out)
 {
@@ -199,6 +213,8 @@ static uint32_t segments_write(struct spread *s, const struct mir_sub *leg, FILE
 				return 0;
 			continue;
 		}
+		if (done + len == total && crowds_out_log(s, leg, len))
+			len--;
 		(void)fprintf(out, "segment%u { start_extent=%" PRIu64 " extent_count=%" PRIu64 " ",
 			      ++count, done * stripes, len * stripes);
 		stripes_write(s, leg->seg, len, out);
@@ -239,21 +255,43 @@ static bool are_apart(const struct mir *mir)
 	return true;
 }
 
+static bool has_log_room(const struct spread *s, const struct mir_sub *leg)
+{
+	const struct mir_src *src = &s->edit->src;
+	uint64_t count = s->request->log_extents;
+	const struct mir_sub *log = &s->edit->mir->log;
+
+	for (const struct dm_config_node *pv = src->pvs->child; pv && count; pv = pv->sib) {
+		const char *uuid = dm_config_find_str(pv->child, "id", "");
+
+		if (mir_sub_uses_pv(leg, uuid) &&
+		    ((mir_sub_uses_pv(log, uuid) && log->len_sect >= count * src->extent_sect) ||
+		     free_extents_find(src, pv, "", (int64_t)count) >= 0))
+			return true;
+	}
+	return !count;
+}
+
 static int legs_spread(struct mir_edit *e, const void *request)
 {
 	struct spread s = { .edit = e, .request = request };
 	const struct mir *mir = e->mir;
+	bool is_placed = are_apart(mir);
 	int r;
 
 	if (!mir->is_new) {
 		cm_err_set(e->src.err, "another command has changed it");
 		return -ESTALE;
 	}
-	r = are_apart(mir) ? -EALREADY : space_read(&s);
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+		is_placed = is_placed && has_log_room(&s, &mir->leg[nr]);
+	r = is_placed ? -EALREADY : space_read(&s);
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
 		r = domain_take(&s, &mir->leg[nr]) ? 0 : -ENOSPC;
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
 		r = leg_allocate(&s, &mir->leg[nr]);
+	if (r == -ENOSPC && are_apart(mir))
+		r = -EALREADY;
 	if (r == -ENOSPC)
 		cm_err_set(e->src.err, "each of its %u legs needs %" PRIu64 " free extents in a "
 			   "failure domain of its own", mir->leg_count,

@@ -13,12 +13,13 @@ struct spread_request {
 	struct log_request named;	/* only its PVs count */
 	bool is_contiguous;
 	bool avoids_log;
+	uint64_t log_extents;		/* to be left free on a PV of each leg, if possible */
 	bool allows_missing;		/* the mirror will be able to run degraded */
 };
 
 /*
  * Each leg takes the domain with the most free space, and further ones if that is not enough.
- * Domains that are missing come last. Returns 0; -EALREADY if no two legs share a domain; -ENOSPC;
+ * Domains that are missing come last. Returns 0; -EALREADY if the legs are well placed; -ENOSPC;
  * -ESTALE if the mirror is not new; or as the other edits.
  */
 int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,

@@ -7,8 +7,9 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	char *text = fuzz_text(data, size), type_name[32] = "", *line, *at;
-	struct lock_answer answer = { type_name, false };
+	char *text = fuzz_text(data, size), *line, *at;
+	struct vg_lv vg = { 0 };
+	struct lock_answer answer = { &vg, false };
 	struct vg_lvs lvs = { NULL, 0 };
 	uint64_t done, all;
 
@@ -17,7 +18,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		lv_row(&lvs, line);
 		CM_ASSERT(!status_read(line, &done, &all) || done <= all);
 	}
-	CM_ASSERT(memchr(type_name, 0, sizeof(type_name)));
+	CM_ASSERT(memchr(vg.lock_name, 0, sizeof(vg.lock_name)));
+	CM_ASSERT(vg.policy.mirrors < MIR_LEGS_MAX);
 	for (size_t i = 0; i < lvs.count; i++) {
 		const struct vg_lv *lv = &lvs.lv[i];
 

@@ -54,7 +54,7 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 			 words->word[i]);
 	}
 	if (is_known && row)
-		row(ctx, is_vgs ? "v|dlm" : fake.row);
+		row(ctx, is_vgs ? "v|dlm|" : fake.row);
 	return is_known ? STOCK_OK : STOCK_FAILED;
 }
 
@@ -160,7 +160,7 @@ int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 
 /* ---- the commands ---- */
 
-#define ROW "v|a|mirror|dlm|active|||/dev/mapper/v-a||a_mlog|public|V|A|"
+#define ROW "v|a|mirror|dlm|active|||/dev/mapper/v-a||a_mlog|public|V|A||"
 #define SIZE "Size of logical volume v/a changed from "
 
 /* Run "lvreduce -L1G v/a". What it prints is in @said. */

@@ -52,8 +52,8 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 {
 	static const char *const rows[][2] = {
 		{ "lv_layout",
-		  "v|a|mirror|dlm|active||enabled|/dev/mapper/v-a||a_mlog|public|V|A|" },
-		{ "vg_name,vg_lock_type", "v|dlm" },
+		  "v|a|mirror|dlm|active||enabled|/dev/mapper/v-a||a_mlog|public|V|A||" },
+		{ "vg_name,vg_lock_type", "v|dlm|" },
 		{ "vg_name,vg_uuid", "v|id" },
 		{ "seg_size_pe", "a|2|a_mimage_0(0),a_mimage_1(0),a_mimage_2(0)" },
 		{ "vg_extent_size", "inherit normal 4194304 8388608 2097152" },

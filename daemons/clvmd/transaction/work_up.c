@@ -23,6 +23,7 @@
 #include "lib/activate/leftover.h"
 #include "lib/daemon/temporary.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/mirror/vg_policy.h"
 
 #define LEFTOVER_RETRY_MS 1000u /* udev's probes */
 #define UDEV_WAIT_S	75u	/* it is busy at boot; less than HOST_TIMEOUT_S */
@@ -374,6 +375,11 @@ static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 				  TEMPORARY_WAS_DOWN : TEMPORARY_YES, err);
 }
 
+static bool invites_others(const struct work *w)
+{
+	return w->is_all || (w->is_auto && !vg_policy_of(up.mir->tag).is_local);
+}
+
 static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
@@ -395,7 +401,7 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 	}
 	up.layer = lv_kind_of(up.mir)->layer;
 	act_init(&up.act, up.mir);
-	work_record_fill(up.mir, w->is_all || w->is_auto, &up.record);
+	work_record_fill(up.mir, invites_others(w), &up.record);
 	r = check_device(w, up.mir, err);
 	if (!r)
 		r = check_rollback(w, err);

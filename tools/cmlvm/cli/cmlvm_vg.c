@@ -55,21 +55,29 @@ char *vg_brackets_drop(char *name)
 	return name;
 }
 
+static void vg_fields_take(struct vg_lv *lv, const char *lock_type, char *tags)
+{
+	lv->lock = lock_from_word(lock_type);
+	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", lock_type);
+	while (tags && lv->lock == VG_LOCK_DLM)
+		vg_policy_add_tag(&lv->policy, strsep(&tags, ","));
+}
+
 struct lock_answer {
-	char *type_name;
+	struct vg_lv *lv;
 	bool is_found;
 };
 
 static void lock_row(void *ctx, const char *line)
 {
 	struct lock_answer *answer = ctx;
-	char copy[512], *field[2];
+	char *copy = cmlvm_strdup(line), *field[3];
 
-	snprintf(copy, sizeof(copy), "%s", line);
-	if (!vg_row_split(copy, field, 2))
-		return;
-	snprintf(answer->type_name, 32, "%s", field[1]);
-	answer->is_found = true;
+	if (vg_row_split(copy, field, 3)) {
+		vg_fields_take(answer->lv, field[1], field[2]);
+		answer->is_found = true;
+	}
+	free(copy);
 }
 
 /*
@@ -151,16 +159,13 @@ int vg_report(const char *command, const char *fields, const char *target, const
 	return code;
 }
 
-int vg_lock_type(const char *vg, const struct opts *opts, enum vg_lock *lock, char *type_name)
+int vg_look_up(struct vg_lv *lv, const struct opts *opts)
 {
-	struct lock_answer answer = { type_name, false };
-	int code = vg_report("vgs", "vg_name,vg_lock_type", vg, opts, lock_row, &answer);
+	struct lock_answer answer = { lv, false };
+	int code = vg_report("vgs", "vg_name,vg_lock_type,vg_tags", lv->vg, opts, lock_row,
+			     &answer);
 
-	if (code == STOCK_OK && !answer.is_found)
-		code = STOCK_FAILED;
-	if (code == STOCK_OK)
-		*lock = lock_from_word(type_name);
-	return code;
+	return code == STOCK_OK && !answer.is_found ? STOCK_FAILED : code;
 }
 
 enum lv_field {
@@ -178,11 +183,12 @@ enum lv_field {
 	F_VG_UUID,
 	F_UUID,
 	F_ORIGIN,
+	F_VG_TAGS,
 	F_COUNT
 };
 #define LV_FIELDS                                                                      \
 	"vg_name,lv_name,lv_layout,vg_lock_type,lv_active_locally,lv_skip_activation," \
-	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role,vg_uuid,lv_uuid,origin"
+	"lv_autoactivation,lv_dm_path,lv_tags,mirror_log,lv_role,vg_uuid,lv_uuid,origin,vg_tags"
 
 bool vg_tags_hold(const char *tags, const char *tag)
 {
@@ -226,8 +232,7 @@ static void lv_row(void *ctx, const char *line)
 	snprintf(lv->lv, sizeof(lv->lv), "%s", field[F_LV]);
 	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", dm_name ? dm_name + 1 : "");
 	uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
-	lv->lock = lock_from_word(field[F_LOCK]);
-	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", field[F_LOCK]);
+	vg_fields_take(lv, field[F_LOCK], field[F_VG_TAGS]);
 	if (!vg_tags_hold(field[F_ROLE], "private")) {
 		lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
 		lv->is_linear = words_hold("linear striped linear,striped", field[F_LAYOUT]);

@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "lib/mirror/vg_policy.h"
 #include "tools/cmlvm/cli/cmlvm_args.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
@@ -21,13 +22,6 @@ enum vg_lock {
 	VG_LOCK_OTHER, /* sanlock, idm */
 };
 
-/*
- * The lock type of VG @vg. @opts: its OPTS_EVERYWHERE options go along. @type_name (>= 32 bytes)
- * receives lvm's word for it. Returns STOCK_OK, or lvm's exit code with its messages kept
- * (cmlvm_stock.h).
- */
-int vg_lock_type(const char *vg, const struct opts *opts, enum vg_lock *lock, char *type_name);
-
 struct vg_lv {
 	char vg[VG_NAME_MAX];
 	char lv[VG_NAME_MAX];
@@ -35,6 +29,7 @@ struct vg_lv {
 	char uuid[40], dm_uuid[72]; /* "" unless the LV was looked up */
 	enum vg_lock lock;
 	char lock_name[32]; /* lvm's word for it */
+	struct vg_policy policy; /* only with dlm locks */
 	bool is_mirror; /* segment type `mirror`, not raid1 */
 	bool is_mirrored_log;
 	bool is_linear; /* or striped */
@@ -54,6 +49,12 @@ struct vg_lv {
 	bool is_asked_exclusive; /* or -aey */
 	bool was_plain; /* an origin or snapshot that plain LVM ran here at the lookup */
 };
+
+/*
+ * Fills in the lock type and the policy of the VG @lv->vg. @opts: its OPTS_EVERYWHERE options go
+ * along. Returns STOCK_OK, or lvm's exit code with its messages kept (cmlvm_stock.h).
+ */
+int vg_look_up(struct vg_lv *lv, const struct opts *opts);
 
 struct vg_lvs {
 	struct vg_lv *lv;

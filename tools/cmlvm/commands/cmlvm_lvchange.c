@@ -84,7 +84,8 @@ static int resync_live(const struct vg_lv *lv, const struct opts *opts)
  * itself. */
 static int resync(const struct vg_lv *lv, const struct opts *opts)
 {
-	enum clvmd_scope scope = clvmd_is_exclusive(lv->vg, lv->lv) ? CLVMD_EXCLUSIVE : CLVMD_ALL;
+	enum clvmd_scope shared = lv->policy.is_local ? CLVMD_LOCAL : CLVMD_ALL;
+	enum clvmd_scope scope = clvmd_is_exclusive(lv->vg, lv->lv) ? CLVMD_EXCLUSIVE : shared;
 	bool was_active, is_done = false;
 	int code = STOCK_OK;
 

@@ -19,6 +19,7 @@
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
@@ -425,6 +426,25 @@ static bool find_live(const struct opts *opts, struct vg_lv *lv)
 	return false;
 }
 
+/*
+ * Under a mirror policy, -m means a clustered mirror also for an LV that plain LVM runs or would
+ * convert. Returns whether clvmd is to change it while it stays active.
+ */
+static bool policy_takes_over(struct vg_lv *lv, struct opts *opts)
+{
+	const char *type = opts_value(opts, "type"), *mirrors = opts_value(opts, "mirrors");
+
+	if (!lv->policy.mirrors || !mirrors || strtol(mirrors, NULL, 10) < 1 ||
+	    (type && strcmp(type, "mirror") != 0) || opts_has(opts, "test") || lv->is_snapshot ||
+	    !(lv->is_linear || lv->is_mirror) || plan_needs_plain(opts))
+		return false;
+	opts_set(opts, "type", "mirror");
+	if (!lv->is_mirror && !lv->is_cow_origin)
+		return is_live_linear(lv, opts);
+	return lv->is_active_here && !hand_over_is_requested() && !exclusive_take_over(lv) &&
+	       find_live(opts, lv);
+}
+
 static int dispatch(struct convert *c, struct opts *opts, char **argv)
 {
 	enum inactive_route route = INACTIVE_BY_STOCK;
@@ -432,7 +452,7 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 
 	if (code != SNAPSHOT_PASS)
 		return code;
-	if (find_live(opts, &c->lv))
+	if (find_live(opts, &c->lv) || policy_takes_over(&c->lv, opts))
 		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
 	if (lv_refuses(&c->lv, opts, DO_CONVERT) ||

@@ -24,6 +24,7 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
+#include "tools/cmlvm/ops/cmlvm_policy.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_spread.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -45,6 +46,7 @@ struct create {
 	bool is_nosync;
 	bool zeroes;
 	bool wipes;
+	bool skips_autoactivation;
 	char unknown[64]; /* the first option that is not in the table, or "" */
 	struct new_lv made;
 };
@@ -160,6 +162,17 @@ static bool is_for_stock(const struct create *create)
 	       (hand_over_is_requested() || !clvmd_is_running());
 }
 
+/* LVM takes this option for a linear LV, but not for the mirror that a policy makes of it. */
+static void autoactivation_take(struct create *create)
+{
+	const char *value = opts_value(&create->opts, "setautoactivation");
+
+	if (!vg_policy_is_set(create->lv.policy) || !value || !words_hold("y n", value))
+		return;
+	create->skips_autoactivation = *value == 'n';
+	opts_set(&create->opts, "setautoactivation", NULL);
+}
+
 static bool create_read(struct create *create)
 {
 	const struct opts *opts = &create->opts;
@@ -176,6 +189,7 @@ static bool create_read(struct create *create)
 		opts_has(opts, "corelog") || (mirrorlog && !strcmp(mirrorlog, "core"));
 	create->log_copies = log_copies_asked(opts);
 	create->is_nosync = opts_has(opts, "nosync");
+	autoactivation_take(create);
 	return (is_for_stock(create) && !opts_has(opts, "nolocking")) ||
 	       (is_possible(create) && nosync_has_a_place(create));
 }
@@ -279,6 +293,8 @@ static int log_init_and_show(const struct create *create)
 	if (!create->is_core_log && clvmd_initlog(lv->vg, lv->lv, create->is_nosync))
 		return STOCK_FAILED;
 	code = interrupted(create);
+	if (code == STOCK_OK && create->skips_autoactivation)
+		code = act_stock("lvchange", "--setautoactivation=n", lv, &create->opts);
 	if (code == STOCK_OK)
 		code = act_stock("lvchange", "--deltag=" VG_TAG_HALF_MADE, lv, &create->opts);
 	return code;
@@ -305,7 +321,8 @@ static int activate_rest(const struct create *create)
 
 	if (opt_activation_is_off(create->activation))
 		return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
-	if (create->activation == OPT_ACT_LOCAL)
+	if (create->activation == OPT_ACT_LOCAL ||
+	    (create->activation == OPT_ACT_SHARED && lv->policy.is_local))
 		return STOCK_OK;
 	if (create->activation == OPT_ACT_EXCLUSIVE)
 		return hand_over_is_requested() ? act_exclusive(lv, CLVMD_LOCAL, &create->opts) :
@@ -494,20 +511,9 @@ static int exec_exclusive(const struct create *create, int argc, char **argv)
 	return stock_exec(words.word);
 }
 
-static int in_vg(struct create *create, int argc, char **argv)
+static int mirror_create(struct create *create, int argc, char **argv)
 {
-	struct vg_lv lv = create->lv;
-	int code = vg_lock_type(lv.vg, &create->opts, &lv.lock, lv.lock_name);
-
-	if (code != STOCK_OK && *create->unknown) /* a syntax error comes before a missing VG */
-		return stock_exec(argv);
-	if (code != STOCK_OK) {
-		stock_messages_print(STOCK_SHOW_ALL);
-		return code;
-	}
-	if (lv.lock == VG_LOCK_NONE)
-		return stock_exec(argv);
-	if (lv_refuses(&lv, &create->opts, DO_CREATE_MIRROR))
+	if (lv_refuses(&create->lv, &create->opts, DO_CREATE_MIRROR))
 		return STOCK_FAILED;
 	if (*create->unknown) { /* a newer stock lvcreate would make an LV for one node */
 		fprintf(stderr, "  %s: not known to cmirror; leave the option out to create a "
@@ -519,6 +525,54 @@ static int in_vg(struct create *create, int argc, char **argv)
 	if (is_for_stock(create))
 		return exec_exclusive(create, argc, argv);
 	return create_run(create);
+}
+
+static int create_as_given(struct create *create, int argc, char **argv)
+{
+	int code;
+
+	if (create->lv.lock != VG_LOCK_NONE && asks_for_mirror(&create->opts))
+		return mirror_create(create, argc, argv);
+	code = snapshot_create(&create->opts, create->unknown);
+	if (code != SNAPSHOT_PASS)
+		return code;
+	return inactive_origin_refuses(&create->opts) ? STOCK_FAILED : stock_exec(argv);
+}
+
+static int create_by_policy(struct create *create, int argc, char **argv)
+{
+	enum policy_verdict verdict = policy_judge(&create->lv, &create->opts);
+	int code;
+
+	if (verdict == POLICY_AS_GIVEN)
+		return create_as_given(create, argc, argv);
+	if (verdict == POLICY_OPT_OUT && !inactive_origin_refuses(&create->opts))
+		return policy_exec_exempt(argv);
+	if (verdict != POLICY_MIRROR)
+		return STOCK_FAILED;
+	code = mirror_create(create, argc, argv);
+	if (code == STOCK_FAILED)
+		policy_explain_space(&create->lv, &create->opts);
+	return code;
+}
+
+static int dispatch(struct create *create, int argc, char **argv)
+{
+	int code = STOCK_OK;
+
+	if (!asks_for_mirror(&create->opts))
+		policy_find(&create->opts, &create->lv);
+	stock_set_verbose(opts_count(&create->opts, "verbose"));
+	if (asks_for_mirror(&create->opts) && vg_name_find(&create->opts, create->lv.vg))
+		code = vg_look_up(&create->lv, &create->opts);
+	if (code != STOCK_OK && *create->unknown) /* a syntax error comes before a missing VG */
+		return stock_exec(argv);
+	if (code != STOCK_OK) {
+		stock_messages_print(STOCK_SHOW_ALL);
+		return code;
+	}
+	return create->lv.policy.mirrors ? create_by_policy(create, argc, argv) :
+					   create_as_given(create, argc, argv);
 }
 
 int cmd_lvcreate(int argc, char **argv)
@@ -535,14 +589,8 @@ int cmd_lvcreate(int argc, char **argv)
 		if (!*create.unknown) /* a value is missing: stock lvm reports that */
 			opts_free(&create.opts);
 	}
-	stock_set_verbose(opts_count(&create.opts, "verbose"));
 	ask_set_quiet(opts_count(&create.opts, "quiet"));
-	if (asks_for_mirror(&create.opts) && vg_name_find(&create.opts, create.lv.vg))
-		code = in_vg(&create, argc, argv);
-	else
-		code = snapshot_create(&create.opts, create.unknown);
-	if (code == SNAPSHOT_PASS)
-		code = inactive_origin_refuses(&create.opts) ? STOCK_FAILED : stock_exec(argv);
+	code = dispatch(&create, argc, argv);
 	opts_free(&create.opts);
 	free(copy);
 	return code;

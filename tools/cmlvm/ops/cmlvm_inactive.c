@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -139,6 +140,9 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 		return INACTIVE_REFUSED;
 	if (lv->is_snapshot)
 		return INACTIVE_BY_STOCK;
+	if (lv->policy.mirrors && !lv->is_active_here && has_value(opts, "type", "mirror") &&
+	    (lv->is_cow_origin || (lv->is_linear && !lv->has_snapshots)))
+		return INACTIVE_BY_CLVMD;
 	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
 		return INACTIVE_BY_STOCK;
 	if (needs_copies && lv_refuses(lv, opts, DO_MIRROR_LOG))
@@ -171,9 +175,13 @@ bool inactive_origin_refuses(const struct opts *opts)
 
 int inactive_activate(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (!lv->is_mirror)
-		return act_stock("lvchange", "-asy", lv, opts);
-	if (clvmd_activate(lv, CLVMD_LOCAL, CLVMD_READ_WRITE, "degraded"))
+	/* Without the module, only an exclusive origin can have snapshots. */
+	bool is_exclusive = lv->is_cow_origin && access(MODULE_DIR, F_OK);
+
+	if (!lv->is_mirror && !lv->is_cow_origin)
+		return act_stock("lvchange", "-Kasy", lv, opts);
+	if (clvmd_activate(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, CLVMD_READ_WRITE,
+			   "degraded"))
 		return STOCK_FAILED;
 	return STOCK_OK;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/edit/log_size.h"
 #include "lib/edit/mir_spread.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -43,6 +44,15 @@ static int creation_edit(void *ctx, const char *text, char **edited)
 	return STOCK_FAILED;
 }
 
+static uint64_t log_extents_of(const struct legs *legs)
+{
+	uint64_t region_sect = log_size_region(legs->lv_bytes / 512,
+					       (uint32_t)(legs->region_bytes / 512));
+	struct cm_errmsg ignored;
+
+	return newlegs_log_extents(legs->extent_bytes, legs->lv_bytes, region_sect * 512, &ignored);
+}
+
 int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *opts)
 {
 	struct creation c = { lv, { .avoids_log = settings_bool(SEPARATE_LOG, false) } };
@@ -60,6 +70,8 @@ int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *
 		c.request.named.pv = (const char *const *)named.word;
 		c.request.named.pv_count = (uint32_t)named.count;
 		c.request.allows_missing = gets_log_copies;
+		if (gets_log_copies && lv->policy.mirrors)
+			c.request.log_extents = log_extents_of(&legs);
 		c.request.is_contiguous = has_policy(&legs, opts, "contiguous");
 		code = metadata_edit(lv->vg, opts, creation_edit, &c);
 	}

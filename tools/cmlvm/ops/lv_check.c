@@ -77,6 +77,7 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_HALF_MADE:	return lv->is_half_made;
 	case LV_VG_LOCAL:	return lv->lock == VG_LOCK_NONE;
 	case LV_VG_DLM:		return lv->lock == VG_LOCK_DLM;
+	case LV_NODE_LOCAL:	return lv->policy.is_local;
 	case LV_LIVE:		return change_is_live(lv);
 	case LV_EXCLUSIVE_HERE:	return clvmd_is_exclusive(lv->vg, lv->lv);
 	case LV_IN_USE:		return in_use_check(lv, check->opts, check->keeps_lock);

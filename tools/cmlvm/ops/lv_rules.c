@@ -30,6 +30,7 @@
 #define OR_THERE ", or run the command on a node where it is active"
 #define NEEDS_MODULE "{lv} has snapshots, which need the kernel module in shared mode: install " \
 	"cmirror-dkms, or remove them."
+#define MAX_SNAPSHOTS "{lv} has {detail} snapshots, which is the maximum in shared mode."
 #define HAND_OVER "hand it to plain LVM"
 
 static const struct lv_rule {
@@ -75,12 +76,16 @@ static const struct lv_rule {
 	  "{lv} is active on another node: change its permission there." },
 	{ DO_RESYNC, { LV_VG_DLM, LV_MIRRORED_LOG }, LOG_ALONE },
 	{ DO_RESET_LOG, { LV_DEGRADED }, DEGRADED("resync") },
+	{ DO_RESET_LOG, { LV_NODE_LOCAL, NOT(LV_ACTIVE_HERE), LV_LIVE },
+	  "{lv} is active on another node. Run the command there." },
 
 	/* lvcreate */
 	{ DO_CREATE_MIRROR, { LV_VG_OTHER_LOCKS },
 	  NEEDS_DLM "use --type raid1 for an LV on a single node." },
-	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS, NOT(LV_EXCLUSIVE_HERE) },
-	  "{lv} has {detail} snapshots, which is the maximum in shared mode." },
+	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS, NOT(LV_EXCLUSIVE_HERE) }, MAX_SNAPSHOTS },
+	/* Incus takes a snapshot in exclusive mode, and could not start the guest afterwards. */
+	{ DO_SNAPSHOT_LIVE, { LV_NODE_LOCAL, LV_HAS_MAX_SNAPSHOTS }, MAX_SNAPSHOTS },
+	{ DO_STACK_PLAIN, { LV_NODE_LOCAL, LV_HAS_MAX_SNAPSHOTS }, MAX_SNAPSHOTS },
 	{ DO_STACK_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID("use it as an origin") },
 	{ DO_STACK_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("use it as an origin") },
 

@@ -28,6 +28,7 @@ enum lv_state {
 	LV_OURS,		/* vg_lv_is_ours() */
 	LV_MOVING, LV_MERGING, LV_HALF_MADE,
 	LV_VG_LOCAL, LV_VG_DLM, LV_VG_OTHER_LOCKS,
+	LV_NODE_LOCAL,		/* its VG has the policy --activation local */
 	LV_LIVE,		/* clvmd runs it on some node */
 	LV_EXCLUSIVE_HERE,	/* and that is this one, exclusively */
 	LV_IN_USE,		/* shared anywhere, or exclusive on another node */

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_policy.h - what the mirror policy of a VG (lib/mirror/vg_policy.h) makes of an lvcreate. */
+#ifndef CMLVM_POLICY_H
+#define CMLVM_POLICY_H
+
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+enum policy_verdict {
+	POLICY_AS_GIVEN,
+	POLICY_MIRROR,	/* the options now ask for a mirror */
+	POLICY_OPT_OUT,	/* run policy_exec_exempt() */
+	POLICY_REFUSED,	/* the reason was printed */
+};
+
+/* For an lvcreate of any kind: vg_look_up() of its VG. A failure is left to LVM to report. */
+void policy_find(const struct opts *opts, struct vg_lv *vg);
+
+enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
+
+/* As stock_exec(), and the new LV is tagged as exempt. */
+int policy_exec_exempt(char *const *argv);
+
+/* After a failure to create the mirror: prints the space that is left, if that is too little. */
+void policy_explain_space(const struct vg_lv *vg, const struct opts *opts);
+
+#endif
