@@ -9,6 +9,7 @@
 
 #include "lib/daemon/paths.h"
 #include "tools/ctl/ctl_doctor.h"
+#include "tools/ctl/ctl_policy.h"
 #include "tools/ctl/ctl_region.h"
 
 #define NAME		"cmirrorctl"
@@ -17,6 +18,7 @@
 /* Of long options: below any letter. */
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
+	OPT_MIRRORS, OPT_ACTIVATION, OPT_APPLY,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
 };
 #define TAKES(name)	(1u << OPT_##name)
@@ -31,6 +33,9 @@ static const struct option longs[] = {
 	{"rate", required_argument, NULL, OPT_RATE},
 	{"interval", required_argument, NULL, OPT_INTERVAL},
 	{"count", required_argument, NULL, OPT_COUNT},
+	{"mirrors", required_argument, NULL, OPT_MIRRORS},
+	{"activation", required_argument, NULL, OPT_ACTIVATION},
+	{"apply", no_argument, NULL, OPT_APPLY},
 	{"overwrite", no_argument, NULL, OPT_OVERWRITE},
 	{"yes", no_argument, NULL, OPT_YES},
 	{"lockspace", required_argument, NULL, OPT_LOCKSPACE},
@@ -59,6 +64,8 @@ static const struct verb {
 	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
+	{"policy", NULL, verb_policy, NAMES_ANY,
+	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(APPLY)},
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
@@ -91,6 +98,10 @@ static const char help[] =
 	"        [--overwrite]       --overwrite discards the data of a diverged leg\n"
 	"  replace VG PV[,PV...]     replace these PVs, dead or alive, for all LVs of the\n"
 	"        [NEW[,NEW...]]      VG; a PV can be @tag, here and in the other commands\n"
+	"  policy VG [--json]        the VG's settings, and its space for mirrors\n"
+	"        [--mirrors N]       mirror each new LV as with -m N; 0 ends that\n"
+	"        [--activation HOW]  lvchange -a acts on the local node or the cluster\n"
+	"        [--apply]           mirror the existing LVs, online\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"
 	"  force-metadata VG PV      continue with the LVM metadata on PV, although\n"
@@ -150,6 +161,22 @@ static void rate_read(const char *text, struct call *call)
 		usage_error("a rate is like 50M, from 1K to 1T, or unlimited", text);
 }
 
+static void policy_option_take(int nr, struct call *call)
+{
+	call->applies |= nr == OPT_APPLY;
+	if (nr == OPT_MIRRORS) {
+		call->sets_mirrors = true;
+		call->mirrors = (unsigned int)(*optarg - '0');
+		if (call->mirrors >= MIR_LEGS_MAX || optarg[1])
+			usage_error("--mirrors is from 0 to 7", optarg);
+	}
+	if (nr == OPT_ACTIVATION) {
+		call->activation = optarg;
+		if (strcmp(optarg, "local") != 0 && strcmp(optarg, "cluster") != 0)
+			usage_error("--activation is local or cluster", optarg);
+	}
+}
+
 static void option_take(int nr, struct call *call)
 {
 	call->as_json |= nr == OPT_JSON;
@@ -192,6 +219,7 @@ static unsigned int options_read(int argc, char **argv, struct call *call)
 			usage_error("unknown option", optopt >= OPT_END ? letter :
 				    argv[optind - 1]);
 		option_take(c, call);
+		policy_option_take(c, call);
 		given |= 1u << c;
 	}
 	return given;
@@ -257,6 +285,11 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 	if (verb->run == verb_replace &&
 	    (!*call->names || !call->names[1] || (call->names[2] && call->names[3])))
 		usage_error("replace takes two or three arguments", "VG PV[,PV...] [NEW[,NEW...]]");
+	if (verb->run == verb_policy &&
+	    (!*call->names || call->names[1] || **call->names == '-' || strchr(*call->names, '/')))
+		usage_error("policy takes one argument", "VG");
+	if (call->as_json && call->applies)
+		usage_error("one of them", "--json, --apply");
 	if (verb->run == verb_force_metadata &&
 	    (!*call->names || !call->names[1] || call->names[2]))
 		usage_error("force-metadata takes two arguments", "VG PV");

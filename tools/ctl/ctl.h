@@ -30,6 +30,9 @@ struct call {
 	struct screen screen;
 	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
 	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
+	const char *activation;		/* of policy, or NULL */
+	unsigned int mirrors;
+	bool sets_mirrors, applies;
 	const char *lockspace;		/* of region create, or NULL */
 	const char *svg, *output;	/* files, or NULL */
 	uint64_t rate_bytes_s;		/* 0 = no limit */

@@ -77,7 +77,8 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 	}
 	src.lvs = mir_src_child(src.vg, "logical_volumes");
 	inventory->vg_tag = mir_src_tags(&src, &src.vg, 1);
-	r = inventory->vg_tag ? 0 : -ENOMEM;
+	vg_survey_free(&inventory->survey);
+	r = inventory->vg_tag ? vg_survey_from_tree(tree, vg, &inventory->survey, err) : -ENOMEM;
 	for (node = src.pvs->child; node && !r; node = node->sib)
 		r = pv_add(inventory, &src, node);
 	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
@@ -131,6 +132,7 @@ void inventory_free(struct inventory *inventory)
 {
 	INVENTORY_EACH(mirror, inventory->mirrors)
 		mir_free(mirror->mir);
+	vg_survey_free(&inventory->survey);
 	if (inventory->mem)
 		dm_pool_destroy(inventory->mem);
 	*inventory = (struct inventory){ .mem = NULL };

@@ -5,6 +5,7 @@
 
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/vg_survey.h"
 
 #define INVENTORY_TIMEOUT_S 120
 
@@ -30,6 +31,7 @@ struct inventory {
 	struct inventory_pv *pvs;
 	struct inventory_mirror *mirrors;
 	const char **vg_tag;	/* of the VG that was added last */
+	struct vg_survey survey;	/* likewise */
 	struct dm_pool *mem;
 };
 

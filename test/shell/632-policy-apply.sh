@@ -1,0 +1,56 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# policy --apply mirrors LVs in every state of activation, and can be killed and repeated.
+# long
+# rig: --nodes 2 --two-node --cluster --disks 4 --size 64M --module all
+. "$RIG_SRC/test/shell/lib/policy.sh"
+
+volumes=(shared idle origin running remote single)
+is_mirror() { [ "$(get_lv 2 "vg/$1" segtype)" = mirror ]; }
+
+policy_vg
+for lv in "${volumes[@]}"; do
+	options=()
+	[ "$lv" != single ] || options=(-m1 --mirrorlog disk)
+	on 1 lvcreate -qq -y -l1 -n "$lv" "${options[@]}" vg
+	fill 1 "$lv" "$lv"
+done
+on 1 'lvcreate -qq -s -l1 -n cold vg/origin && lvcreate -qq -s -l1 -n hot vg/running'
+on 1 'lvchange -an vg/shared vg/idle vg/origin vg/remote && lvchange -ky vg/idle vg/origin'
+on_all lvchange -asy vg/shared
+on 2 lvchange -aey vg/remote
+bg 1 guest 'exec 3< /dev/vg/shared 4< /dev/vg/running; until [ -e /tmp/stop ]; do sleep 1; done'
+on 1 'cmirrorctl policy vg --mirrors 1 --activation local && lvcreate -an -m0 -l1 -n scratch vg'
+policy_is .violations 6
+
+echo '== killed'
+bg 1 apply 'echo $$ > /tmp/apply; exec cmirrorctl policy vg --apply'
+wait_for 60 'the second conversion' is_mirror idle
+on 1 'kill -9 $(cat /tmp/apply)'
+fails bg_wait apply 30
+wait_for 60 'the end of the activation' is_active_on idle ''
+
+echo '== repeated'
+check_refusal 1 'vg/remote .* repeat the command there' cmirrorctl policy vg --apply
+policy_is .violations 1
+on 2 cmirrorctl policy vg --apply | has 'vg/remote: mirroring .1 of 1.'
+state_is scratch exempt
+is_active_on shared '1 2'
+is_active_on running 1
+is_active_on remote 2
+for lv in idle origin; do wait_for 30 "an inactive vg/$lv" is_active_on $lv ''; done
+on 1 touch /tmp/stop
+bg_wait guest 10
+
+on 2 vgchange -an vg
+on 1 'lvremove -f vg/scratch && vgchange -K -asy vg'
+for lv in "${volumes[@]}"; do
+	check_domains "$lv" 'east west'
+	outage_nodes=1 legs_are 'current current' "vg/$lv"
+	holds 1 "$lv" "$lv"
+	on 1 cmirrorctl check "vg/$lv"
+done
+holds 1 cold origin
+holds 1 hot running
+on 1 'rm /tmp/stop && lvremove -f vg'
+arrays_remove

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_policy.c - policy: shows and sets the settings of a VG. */
+#include "tools/ctl/ctl_policy.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tools/common/json.h"
+#include "tools/ctl/ctl_command.h"
+
+static const char *activation_name(struct vg_policy policy)
+{
+	return policy.is_local ? "local" : "cluster";
+}
+
+static void json_print(const char *vg, const struct vg_survey *survey)
+{
+	printf("{\"vg\": ");
+	json_quote(stdout, vg);
+	printf(", \"mirrors\": %u, \"activation\": \"%s\", \"mirror_free_bytes\": %" PRIu64
+	       ", \"violations\": %u, \"domains\": [", survey->policy.mirrors,
+	       activation_name(survey->policy), survey->mirror_free_bytes, survey->violation_count);
+	for (uint32_t i = 0; i < survey->domain_count; i++) {
+		const struct survey_domain *domain = &survey->domain[i];
+
+		printf("%s{\"name\": ", i ? ", " : "");
+		json_quote(stdout, domain->name);
+		printf(", \"free_bytes\": %" PRIu64 ", \"missing\": %s}",
+		       domain->free_extents * survey->extent_bytes,
+		       domain->has_missing_pv ? "true" : "false");
+	}
+	printf("], \"lvs\": [");
+	for (uint32_t i = 0; i < survey->lv_count; i++) {
+		printf("%s{\"name\": ", i ? ", " : "");
+		json_quote(stdout, survey->lv[i].name);
+		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
+	}
+	puts("]}");
+}
+
+static void lvs_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)
+{
+	static const char *const advice[] = {
+		[POLICY_UNMIRRORED] = "is not mirrored; use --apply",
+		[POLICY_FEW_LEGS] = "has too few legs; use --apply",
+		[POLICY_SINGLE_LOG] = "has no mirrored log; use --apply",
+		[POLICY_SHARED_DOMAIN] = "has two legs in one failure domain; use pvmove",
+		[POLICY_OTHER_TYPE] = "has a type that cannot be a clustered mirror",
+	};
+	const struct survey_lv *end = survey->lv + survey->lv_count;
+	unsigned int count[CM_ARRAY_COUNT(advice)] = { 0 };
+
+	for (const struct survey_lv *lv = survey->lv; lv < end; lv++)
+		count[lv->state]++;
+	printf("LVs:                %u mirrored, %u exempt, %u against the policy\n",
+	       count[POLICY_MET], count[POLICY_EXEMPT], survey->violation_count);
+	for (const struct survey_lv *lv = survey->lv; lv < end; lv++)
+		if (advice[lv->state])
+			screen_note(screen, 2, INK_BAD, "%s/%s %s", vg, lv->name,
+				    advice[lv->state]);
+	if (count[POLICY_SNAPSHOT])
+		printf("Snapshots:          %u, not mirrored\n", count[POLICY_SNAPSHOT]);
+}
+
+static void text_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)
+{
+	uint32_t mirrors = survey->policy.mirrors, undeclared = 0;
+
+	if (mirrors)
+		printf("Mirrors:            %u (a new LV gets %u legs)\n", mirrors, mirrors + 1);
+	else
+		puts("Mirrors:            0 (a new LV is mirrored only with -m)");
+	printf("Activation:         %s\n", activation_name(survey->policy));
+	printf("Space for mirrors:  %s\n", size_text(survey->mirror_free_bytes).text);
+	for (uint32_t i = 0; i < survey->domain_count; i++) {
+		const struct survey_domain *domain = &survey->domain[i];
+
+		undeclared += domain->device != NULL;
+		printf("  %-17s %s free%s\n", domain->device ? domain->device : domain->name,
+		       size_text(domain->free_extents * survey->extent_bytes).text,
+		       domain->has_missing_pv ? "; a PV is missing" : "");
+	}
+	if (!mirrors)
+		return;
+	if (undeclared && survey->domain_count > mirrors + 1)
+		screen_note(screen, 2, INK_BUSY, "Each PV named here counts as an array of its "
+			    "own; see FAILURE DOMAINS in cmlvm(8).");
+	lvs_print(screen, vg, survey);
+}
+
+/* Leaves @wanted, which may be NULL, as the only tag with @prefix. */
+static void tag_replace(const char *const *tags, const char *prefix, const char *wanted,
+			struct words *command)
+{
+	for (; *tags; tags++) {
+		if (wanted && !strcmp(*tags, wanted)) {
+			wanted = NULL;
+		} else if (!strncmp(*tags, prefix, strlen(prefix))) {
+			word_add(command, "--deltag");
+			word_add(command, *tags);
+		}
+	}
+	if (wanted) {
+		word_add(command, "--addtag");
+		word_add(command, wanted);
+	}
+}
+
+int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
+{
+	inventory_free(inventory);
+	return inventory_add_vg(inventory, vg, err);
+}
+
+static int settings_change(const struct call *call, struct inventory *inventory,
+			   struct cm_errmsg *err)
+{
+	const struct vg_survey *survey = &inventory->survey;
+	const char *vg = call->names[0];
+	struct words command = { 3, { "vgchange", "-qq", vg } };
+	char tag[sizeof(POLICY_TAG_MIRRORS) + 10];
+
+	if (call->mirrors >= survey->domain_count) {
+		cm_err_set(err, "--mirrors %u needs %u failure domains, and %s has %u",
+			   call->mirrors, call->mirrors + 1, vg, survey->domain_count);
+		return -EINVAL;
+	}
+	(void)snprintf(tag, sizeof(tag), POLICY_TAG_MIRRORS "%u", call->mirrors);
+	if (call->sets_mirrors)
+		tag_replace(survey->tag, POLICY_TAG_MIRRORS, call->mirrors ? tag : NULL, &command);
+	if (call->activation)
+		tag_replace(survey->tag, POLICY_TAG_ACTIVATION,
+			    strcmp(call->activation, "local") ? NULL : POLICY_TAG_LOCAL, &command);
+	if (command.count == 3)
+		return 0;
+	if (command_run(&command))
+		return policy_read(inventory, vg, err);
+	cm_err_set(err, "the policy of %s was not changed", vg);
+	return -EIO;
+}
+
+int verb_policy(const struct call *call, struct cm_errmsg *err)
+{
+	struct inventory inventory = { .mem = NULL };
+	const char *vg = call->names[0];
+	int r;
+
+	if (geteuid()) {
+		cm_err_set(err, "only root may read or change a volume group");
+		return -EINVAL;
+	}
+	r = policy_read(&inventory, vg, err);
+	if (!r)
+		r = settings_change(call, &inventory, err);
+	if (!r && call->applies)
+		r = policy_apply(&inventory, vg, err);
+	if (r >= 0 && call->as_json)
+		json_print(vg, &inventory.survey);
+	else if (r >= 0)
+		text_print(&call->screen, vg, &inventory.survey);
+	inventory_free(&inventory);
+	return r;
+}

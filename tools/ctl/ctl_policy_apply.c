@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ctl_policy_apply.c - policy --apply: runs lvconvert on one LV at a time. The work is derived
+ * from the metadata and the logs, so a repeated command does what is left.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "lib/daemon/temporary.h"
+#include "lib/mirror/leg_view.h"
+#include "tools/ctl/ctl_command.h"
+#include "tools/ctl/ctl_policy.h"
+
+#define RECORD_WAIT_MS	10000U	/* from the end of a copy until the log calls the leg current */
+#define POLL_MS		100
+
+static bool needs_conversion(const struct survey_lv *lv)
+{
+	return lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS ||
+	       lv->state == POLICY_SINGLE_LOG;
+}
+
+static const struct inventory_mirror *mirror_find(const struct inventory *inventory, const char *lv)
+{
+	INVENTORY_EACH(mirror, inventory->mirrors)
+		if (!strcmp(mirror->mir->lv_name, lv))
+			return mirror;
+	return NULL;
+}
+
+enum legs { ALL_CURRENT, SYNCHRONIZING, DEGRADED };
+
+static enum legs legs_of(const struct inventory_mirror *mirror)
+{
+	struct leg_view view;
+
+	if (!mirror || mirror->mir->move)
+		return ALL_CURRENT;
+	leg_view_read(mirror->mir, &view);
+	if (view.unreadable || leg_view_down(&view))
+		return DEGRADED;
+	return view.legs.set.images & ~view.states.current ? SYNCHRONIZING : ALL_CURRENT;
+}
+
+/* If this process dies, clvmd completes the copy and ends the activation. */
+static void synchronize(const struct inventory_mirror *mirror)
+{
+	const struct mir *mir = mirror->mir;
+	int lease = temporary_lease(mir->dm_uuid);
+	struct cm_errmsg err;
+
+	if (temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, &err))
+		(void)fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, err.text);
+	else if (command_run(&(struct words){ 2, { "lvconvert", mirror->name } }))
+		for (unsigned int ms = 0; ms < RECORD_WAIT_MS && legs_of(mirror) == SYNCHRONIZING;
+		     ms += POLL_MS)
+			(void)poll(NULL, 0, POLL_MS);
+	(void)close(lease);
+	if (temporary_mark_get(mir->dm_uuid) && legs_of(mirror) == ALL_CURRENT)
+		(void)!temporary_end(mir->vg_name, mir->lv_name, &err);
+}
+
+static bool convert(const char *vg, const struct survey_lv *lv, uint32_t mirrors)
+{
+	char name[sizeof(struct name_lv)], count[32];
+
+	(void)snprintf(name, sizeof(name), "%s/%s", vg, lv->name);
+	(void)snprintf(count, sizeof(count), "--mirrors=%u", MAX(mirrors, lv->legs - 1));
+	return command_run(&(struct words){ 8, { "lvconvert", "-qq", "--yes", "--background",
+						 "--type=mirror", "--mirrorlog=mirrored", count,
+						 name } });
+}
+
+/* Hours can pass before its turn, so the LV may have been removed or exempted. */
+static int lv_apply(struct inventory *now, const char *vg, const char *name, struct cm_errmsg *err)
+{
+	const struct inventory_mirror *mirror;
+	int r = policy_read(now, vg, err);
+	const struct survey_lv *lv = NULL;
+
+	for (uint32_t i = 0; !r && i < now->survey.lv_count; i++)
+		if (!strcmp(now->survey.lv[i].name, name))
+			lv = &now->survey.lv[i];
+	if (!lv || lv->state == POLICY_EXEMPT || !now->survey.policy.mirrors)
+		return r;
+	if (needs_conversion(lv))
+		r = convert(vg, lv, now->survey.policy.mirrors) ? policy_read(now, vg, err) :
+								  EXIT_FAILED;
+	mirror = r ? NULL : mirror_find(now, name);
+	if (!mirror)
+		return r;
+	if (legs_of(mirror) == SYNCHRONIZING)
+		synchronize(mirror);
+	return legs_of(mirror) == ALL_CURRENT ? EXIT_OK : EXIT_FAILED;
+}
+
+/* Reduces the LVs of the survey to those with work left. */
+static uint32_t work_select(struct inventory *inventory)
+{
+	struct vg_survey *survey = &inventory->survey;
+	uint32_t count = 0;
+
+	for (const struct survey_lv *lv = survey->lv; lv < survey->lv + survey->lv_count; lv++)
+		if (needs_conversion(lv) || (lv->state == POLICY_MET &&
+		    legs_of(mirror_find(inventory, lv->name)) != ALL_CURRENT))
+			survey->lv[count++] = *lv;
+	return survey->lv_count = count;
+}
+
+int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
+{
+	struct inventory now = { .mem = NULL };
+	bool has_failed = false;
+	int r = 0;
+
+	if (!inventory->survey.policy.mirrors) {
+		cm_err_set(err, "%s has no mirror policy: set one with --mirrors 1", vg);
+		return -EINVAL;
+	}
+	for (uint32_t i = 0, count = work_select(inventory); i < count && r >= 0; i++) {
+		const char *name = inventory->survey.lv[i].name;
+
+		printf("%s/%s: mirroring (%u of %u).\n", vg, name, i + 1, count);
+		(void)fflush(stdout);
+		r = lv_apply(&now, vg, name, err);
+		has_failed |= r > 0;
+		if (r > 0)
+			(void)fprintf(stderr, "cmirrorctl: %s/%s lacks a current leg or log copy. "
+				      "If it is active exclusively on another node, repeat the "
+				      "command there.\n", vg, name);
+	}
+	inventory_free(&now);
+	if (r >= 0)
+		r = policy_read(inventory, vg, err);
+	if (r)
+		return r;
+	return has_failed || inventory->survey.violation_count ? EXIT_FAILED : EXIT_OK;
+}
