@@ -35,6 +35,7 @@
 struct new_lv {
 	char uuid[UUID_BYTES];
 	bool is_large; /* for its regions, or for a log of one extent */
+	uint64_t bytes, extent_bytes;
 };
 
 struct create {
@@ -380,8 +381,10 @@ static void new_lv_row(void *ctx, const char *line)
 		return;
 	snprintf(made->uuid, UUID_BYTES, "%s", field[0]);
 	region_sect = (uint32_t)(strtoull(field[2], NULL, 10) / 512);
-	made->is_large = log_size_region_within(strtoull(field[1], NULL, 10) / 512, region_sect,
-						strtoull(field[3], NULL, 10) / 512) != region_sect;
+	made->bytes = strtoull(field[1], NULL, 10);
+	made->extent_bytes = strtoull(field[3], NULL, 10);
+	made->is_large = log_size_region_within(made->bytes / 512, region_sect,
+						made->extent_bytes / 512) != region_sect;
 }
 
 static bool new_lv_read(const struct create *create, struct new_lv *made)
@@ -475,6 +478,9 @@ static int create_run(struct create *create)
 	vg_dm_name(&create->lv);
 	(void)new_lv_read(create, &create->made);
 	code = interrupted(create);
+	if (code == STOCK_OK)
+		code = policy_check_size(&create->lv, create->made.bytes, create->made.extent_bytes,
+					 opts);
 	if (code == STOCK_OK)
 		code = spread_new(&create->lv, create->log_copies != LOG_COPIES_NONE, opts);
 	if (code == STOCK_OK && create->made.is_large)

@@ -123,6 +123,18 @@ static void percentage_limit(const char *vg, struct opts *opts)
 	vg_survey_free(&survey);
 }
 
+int policy_check_size(const struct vg_lv *lv, uint64_t bytes, uint64_t extent_bytes,
+		      const struct opts *opts)
+{
+	const struct vg_survey empty = { .extent_bytes = extent_bytes }; /* any percentage is 0 */
+
+	if (!lv->policy.mirrors || !extent_bytes ||
+	    bytes / extent_bytes >= extents_asked(opts, &empty))
+		return STOCK_OK;
+	(void)fprintf(stderr, "  Insufficient free space for %s/%s and its log.\n", lv->vg, lv->lv);
+	return STOCK_FAILED;
+}
+
 void policy_explain_space(const struct vg_lv *vg, const struct opts *opts)
 {
 	uint32_t legs = number_of(opts, "mirrors") + 1;

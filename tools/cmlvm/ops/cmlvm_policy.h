@@ -20,6 +20,13 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
 /* As stock_exec(), and the new LV is tagged as exempt. */
 int policy_exec_exempt(char *const *argv);
 
+/*
+ * LVM silently shortens a mirror that would fill the VG. Under a policy, this prints a refusal and
+ * returns STOCK_FAILED if the @bytes of the new @lv are less than the command asks for.
+ */
+int policy_check_size(const struct vg_lv *lv, uint64_t bytes, uint64_t extent_bytes,
+		      const struct opts *opts);
+
 /* After a failure to create the mirror: prints the space that is left, if that is too little. */
 void policy_explain_space(const struct vg_lv *vg, const struct opts *opts);
 
