@@ -22,7 +22,7 @@ md_create() {
 }
 
 measure_array() { # measure_array CONTENDER ARRAY
-	local before intact verb
+	local before intact
 	rm -f "$RIG_DIR/writers"
 	writers_start "${device[$1]}" 3600 "$outage_blocks" 50
 	sleep 2
@@ -31,13 +31,15 @@ measure_array() { # measure_array CONTENDER ARRAY
 	sleep 3
 	row slowest-io-ms "$1" "$2" "$(load_stop | awk '{ print $5 }' | sort -n | tail -n 1)"
 	before=$(array_written_kib "$2")
-	array_restore "$2"
 	if [ "$1" = md ]; then
+		array_restore "$2"
 		on 1 mdadm /dev/md0 --remove "/dev/mapper/$2" --re-add "/dev/mapper/$2"
 		wait_for 60 "the recovery of MD" on_all grep -qF '[UU]' /proc/mdstat
 	else
 		# This ends the delay that grows with each round.
-		for verb in offline online; do on 1 cmirrorctl leg $verb "/dev/mapper/$2"; done
+		on 1 cmirrorctl leg offline "/dev/mapper/$2"
+		array_restore "$2"
+		on 1 cmirrorctl leg online "/dev/mapper/$2"
 		legs_wait 'current current'
 		wait_for 60 "clean metadata" metadata_is_clean
 	fi
