@@ -10,7 +10,7 @@ static int __init cmk_init(void)
 	int r;
 
 	cmk_luids_init();
-	cmk_wq = alloc_workqueue("cmirror", WQ_MEM_RECLAIM | WQ_UNBOUND, 0);
+	cmk_wq = alloc_workqueue("cmirror", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_UNBOUND, 0);
 	if (!cmk_wq)
 		return -ENOMEM;
 	r = cmk_nl_register();

@@ -210,6 +210,7 @@ static int early_start(struct early *early, struct cm_errmsg *err)
 {
 	int r;
 
+	memlock_priority_raise();
 	r = privileges_drop(err);
 	if (!r)
 		r = places_enter(&places, err);

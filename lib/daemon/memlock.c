@@ -16,6 +16,8 @@
 #define PR_SET_IO_FLUSHER	57	/* linux/prctl.h since 5.6 */
 #endif
 
+#define URGENT_NICE	(-18)	/* as LVM while devices are suspended */
+
 static void stack_touch(size_t bytes);
 static int heap_touch(size_t bytes);
 static int oom_exempt(void);
@@ -86,4 +88,9 @@ static int oom_exempt(void)
 		r = -EIO;
 	close(fd);
 	return r;
+}
+
+void memlock_priority_raise(void)
+{
+	(void)setpriority(PRIO_PROCESS, 0, URGENT_NICE);
 }

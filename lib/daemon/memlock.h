@@ -22,4 +22,10 @@
  */
 int memlock_all(size_t stack_bytes, size_t heap_bytes, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * Schedules the caller and its later threads before ordinary processes, such as the udev workers
+ * that a storage failure starts. Best effort; needs CAP_SYS_NICE.
+ */
+void memlock_priority_raise(void);
+
 #endif

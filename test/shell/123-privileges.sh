@@ -22,6 +22,10 @@ for p in $(pgrep -x 'cmirrord|cm-holder|cm-offside'); do
 done
 [ $count -ge 3 ] || die "$count processes; cmirrord, its holder and its offside were expected"
 
+# Writers wait for its threads, which could not raise their priority any more.
+levels=$(ps -L -o ni= -p "$(cat /run/cmirrord.pid)" | sort -u | xargs)
+[ "$levels" = -18 ] || die "cmirrord's threads have the nice values $levels"
+
 open=$(find /run/cmirror /run/cmirrord.pid ! -user root -o -perm /022 ! -type l)
 [ -z "$open" ] || die "others may write: $open"
 [ "$(stat -c %a /run/cmirror)" = 700 ] || die "/run/cmirror is open to others"

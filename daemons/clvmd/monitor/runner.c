@@ -21,12 +21,12 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "daemons/clvmd/monitor/jobs.h"
+#include "lib/daemon/memlock.h"
 #include "lib/device/dmdev.h"
 #include "lib/lvm/reap.h"
 
 #define SIG_REPEAT	SIGURG
 #define REPEAT_WAIT_S	30
-#define URGENT_NICE	(-18)	/* as LVM while devices are suspended */
 
 static const struct {
 	enum {
@@ -104,7 +104,7 @@ int runner_open(int *fd)
 	if (work_protect(&err))
 		work_say("log the monitor may stall when memory is short: %s", err.text);
 	/* Otherwise the last reloads wait behind the udev workers that the first ones start. */
-	(void)setpriority(PRIO_PROCESS, 0, URGENT_NICE);
+	memlock_priority_raise();
 	return 0;
 }
 
