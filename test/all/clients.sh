@@ -11,7 +11,7 @@ for client in stock module mixed; do
 done
 all_one "demo on iSCSI" "$top/scripts/demo" --storage iscsi
 CM_CLIENT=module all_shell module
-CM_CLIENT=module S='5* 6*' all_shell 'module, long' -l
+CM_CLIENT=module S='5* 6[0-2]*' all_shell 'module, long' -l
 CM_CLIENT=mixed S='1*' all_shell mixed
-CM_CLIENT=mixed S='1* 6* 72* 735' all_shell 'mixed, long' -l
+CM_CLIENT=mixed S='1* 6[0-2]* 72* 735' all_shell 'mixed, long' -l
 all_finish

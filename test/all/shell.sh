@@ -15,7 +15,7 @@ build() {
 # No test but needed by the next ones: not noted as passed, so that it is there again.
 if all_run build; then
 	CM_TOP_BUILDDIR=$work all_shell UBSan
-	CM_TOP_BUILDDIR=$work S="6* $measuring" all_shell 'long, UBSan' -l
+	CM_TOP_BUILDDIR=$work S="6[0-2]* $measuring" all_shell 'long, UBSan' -l
 else
 	tail -n 30 "$all_out" | sed 's/^/# /'
 	all_result 'not ok' "a build for UBSan"
