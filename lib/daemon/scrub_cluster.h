@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * scrub_cluster.h - requests about scrubs, which clvmd passes to all nodes. They need root and
+ * quorum, and block until every node has replied. They return 0, or a negative code with @err.
+ */
+#ifndef CM_DAEMON_SCRUB_CLUSTER_H
+#define CM_DAEMON_SCRUB_CLUSTER_H
+
+#include "base/err.h"
+#include "lib/daemon/scrub_store.h"
+
+/* Calls @fn for each node that has carried out the request @text. Fails if none has. */
+typedef void scrub_reply_fn(void *ctx, uint32_t nodeid, const char *text);
+int scrub_ask(const char *text, scrub_reply_fn *fn, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Merges *@record and the replicas of all nodes into each other. */
+int scrub_exchange(const char *dm_uuid, struct scrub_record *record,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* As scrub_mirror_find(), but waits some seconds for clvmd to notice a new mirror. */
+int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Queues or cancels a scrub for a user. -EBUSY: a check would replace a repair. */
+int scrub_request(const char *dm_uuid, enum scrub_action action,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
+int scrub_request_by_name(const char *name, enum scrub_action action,
+			  struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

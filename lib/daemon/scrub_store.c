@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/daemon/scrub_store.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <time.h>
+#include <unistd.h>
+
+#define TEMP_NAME ".new"
+
+struct scrub_record scrub_store_read(const char *dm_uuid)
+{
+	char path[PATH_MAX], text[SCRUB_TEXT_BYTES + 1] = "";
+	struct scrub_record record;
+	int fd;
+
+	(void)snprintf(path, sizeof(path), SCRUB_RECORD_DIR "/%s", dm_uuid);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd >= 0) {
+		(void)!read(fd, text, sizeof(text) - 1);
+		(void)close(fd);
+	}
+	text[strcspn(text, "\n")] = '\0';
+	return scrub_record_decode(text, &record) ? (struct scrub_record){ 0 } : record;
+}
+
+static int file_write(int dir_fd, const char *dm_uuid, const struct scrub_record *record)
+{
+	char text[SCRUB_TEXT_BYTES];
+	int fd, r = scrub_record_encode(record, text);
+
+	if (r)
+		return r;
+	fd = openat(dir_fd, TEMP_NAME, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return -errno;
+	if (dprintf(fd, "%s\n", text) < 0 || fsync(fd) ||
+	    renameat(dir_fd, TEMP_NAME, dir_fd, dm_uuid) || fsync(dir_fd))
+		r = -errno;
+	(void)close(fd);
+	return r;
+}
+
+static void dir_create(void)
+{
+	(void)mkdir(CM_STATE_DIR, 0700);
+	(void)mkdir(SCRUB_RECORD_DIR, 0700);
+}
+
+static int merge_locked(int dir_fd, const char *dm_uuid, struct scrub_record *record)
+{
+	struct scrub_record stored = scrub_store_read(dm_uuid);
+	struct scrub_request before = stored.request;
+	bool is_changed = scrub_record_merge(&stored, record);
+	int r = is_changed ? file_write(dir_fd, dm_uuid, &stored) : 0;
+
+	if (r)
+		return r;
+	if (is_changed)
+		scrub_stamp_advance(SCRUB_STAMP_RECORDS);
+	if (before.id != stored.request.id || before.is_manual != stored.request.is_manual)
+		scrub_stamp_advance(SCRUB_STAMP_REQUESTS);
+	*record = stored;
+	return 0;
+}
+
+int scrub_store_merge(const char *dm_uuid, struct scrub_record *record)
+{
+	int fd, r;
+
+	dir_create();
+	fd = open(SCRUB_RECORD_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
+		return -errno;
+	r = flock(fd, LOCK_EX) ? -errno : merge_locked(fd, dm_uuid, record);
+	(void)close(fd);
+	return r;
+}
+
+bool scrub_store_is_writable(void)
+{
+	struct statvfs fs;
+
+	dir_create();
+	return !access(SCRUB_RECORD_DIR, W_OK) && !statvfs(SCRUB_RECORD_DIR, &fs) &&
+	       (fs.f_bfree || !fs.f_blocks);
+}
+
+/* ---- stamps ---- */
+
+uint64_t scrub_stamp(const char *stamp)
+{
+	struct stat st;
+
+	if (stat(stamp, &st))
+		return 0;
+	return (uint64_t)st.st_mtim.tv_sec << 30 | (uint64_t)st.st_mtim.tv_nsec;
+}
+
+/* The file system's own clock is too coarse. */
+void scrub_stamp_advance(const char *stamp)
+{
+	struct timespec times[2] = { { .tv_nsec = UTIME_OMIT } };
+
+	(void)mknod(stamp, S_IFREG | 0600, 0);
+	(void)clock_gettime(CLOCK_MONOTONIC, &times[1]);
+	(void)utimensat(AT_FDCWD, stamp, times, 0);
+}
+
+/* ---- names ---- */
+
+static void replace_all(char *text, char from, char to)
+{
+	while ((text = strchr(text, from)))
+		*text = to;
+}
+
+static void link_path(const char *name, char path[PATH_MAX])
+{
+	(void)snprintf(path, PATH_MAX, SCRUB_NAME_DIR "/%s", name);
+	replace_all(path + sizeof(SCRUB_NAME_DIR), '/', ':');
+}
+
+bool scrub_mirror_find(const char *name, struct scrub_mirror *mirror)
+{
+	char path[PATH_MAX];
+
+	memset(mirror, 0, sizeof(*mirror));
+	(void)snprintf(mirror->name, sizeof(mirror->name), "%s", name);
+	link_path(name, path);
+	return readlink(path, mirror->dm_uuid, sizeof(mirror->dm_uuid) - 1) > 0;
+}
+
+void scrub_mirror_each(void (*fn)(void *ctx, const struct scrub_mirror *mirror), void *ctx)
+{
+	struct dirent **entry = NULL;
+	int count = scandir(SCRUB_NAME_DIR, &entry, NULL, alphasort);
+
+	for (int i = 0; i < count; i++) {
+		struct scrub_mirror mirror;
+
+		replace_all(entry[i]->d_name, ':', '/');
+		if (scrub_mirror_find(entry[i]->d_name, &mirror))
+			fn(ctx, &mirror);
+		free(entry[i]);
+	}
+	free(entry);
+}
+
+int scrub_mirror_set(const char *name, const char *dm_uuid)
+{
+	struct scrub_mirror old;
+	char path[PATH_MAX];
+
+	if (dm_uuid && scrub_mirror_find(name, &old) && !strcmp(old.dm_uuid, dm_uuid))
+		return 0;
+	link_path(name, path);
+	(void)mkdir(SCRUB_NAME_DIR, 0700);
+	(void)unlink(path);
+	return dm_uuid && symlink(dm_uuid, path) ? -errno : 0;
+}
