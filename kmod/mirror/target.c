@@ -6,8 +6,6 @@
 #include "compat/workqueue.h"
 #include "mirror/target.h"
 
-#define WRITE_REGIONS_MAX 64	/* bounds the time under a lock, and the wait for a resync */
-
 DECLARE_DM_KCOPYD_THROTTLE_WITH_MODULE_PARM(resync_throttle,
 					    "Percentage of time that resync I/O may take");
 
@@ -193,7 +191,7 @@ static void target_dtr(struct dm_target *ti)
 
 /*
  * A read ends where the sync state changes: only the part that is in sync may use another leg.
- * Flushes and discards have no regions, because they need no dirty bit.
+ * A flush has no regions, because it needs no dirty bit.
  */
 static void regions_set(struct target_io *io)
 {
@@ -202,11 +200,11 @@ static void regions_set(struct target_io *io)
 	sector_t start = target_io_sector(io);
 	u32 lo = 0, hi = 0, end;
 
-	if (bio_sectors(io->bio) && bio_op(io->bio) != REQ_OP_DISCARD) {
+	if (bio_sectors(io->bio)) {
 		lo = start >> target->region_shift;
 		hi = ((start + bio_sectors(io->bio) - 1) >> target->region_shift) + 1;
 	}
-	if (hi - lo <= 1)
+	if (hi - lo <= 1 || bio_op(io->bio) == REQ_OP_DISCARD)
 		end = hi;
 	else if (bio_op(io->bio) != REQ_OP_READ)
 		end = min(hi, lo + WRITE_REGIONS_MAX);
@@ -229,6 +227,10 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->failed_legs = 0;
 	io->reached_legs = 0;
 	io->tries = 0;
+	if (unlikely(bio_op(bio) == REQ_OP_DISCARD) && !cmk_discard_accept(io)) {
+		bio_endio(bio);
+		return DM_MAPIO_SUBMITTED;
+	}
 	regions_set(io);
 	if (bio_op(bio) == REQ_OP_READ)
 		cmk_map_read(io);

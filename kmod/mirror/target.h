@@ -5,6 +5,7 @@
  *	target.c	what device-mapper calls
  *	target_table.c	parsing the table line
  *	target_write.c	writes, flushes and discards
+ *	target_discard.c	which parts of a discard reach the legs
  *	target_bounce.c	repeating a write whose buffer a leg has rejected
  *	target_read.c	read balancing and retries
  *	target_latency.c	timing reads, and telling which legs are slow
@@ -27,6 +28,7 @@
 #include "compat/block.h"
 
 #define TARGET_LEGS_MAX		8
+#define WRITE_REGIONS_MAX	64	/* bounds the time under a lock, and resync waits */
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
 #define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
 
@@ -197,6 +199,8 @@ void cmk_table_release(struct target *target);
 /* ---- target_write.c, target_read.c ---- */
 void cmk_writes_init(struct target *target);
 void cmk_map_write(struct target_io *io);
+/* May shorten the discard. Returns false if that part is to be ignored. */
+bool cmk_discard_accept(struct target_io *io);
 /* For a write that has started: send it to the legs that it has not reached, or end it. */
 void cmk_write_submit(struct target_io *io);
 void cmk_write_complete(struct target_io *io, blk_status_t status);

@@ -67,7 +67,7 @@ static void write_finish(struct target_io *io)
 	if (likely(!io->failed_legs && !target_io_missing(io)))
 		cmk_write_complete(io, BLK_STS_OK);
 	else if (bio_op(io->bio) == REQ_OP_DISCARD)	/* only a hint: as dm-mirror does */
-		target_io_end(io, io->failed_legs ? BLK_STS_NOTSUPP : BLK_STS_OK);
+		cmk_write_complete(io, io->failed_legs ? BLK_STS_NOTSUPP : BLK_STS_OK);
 	else if (cmk_has_leg_states(io->target->log))
 		cmk_write_missed(io);
 	else
@@ -128,9 +128,6 @@ void cmk_write_submit(struct target_io *io)
 	u32 all = target_all_legs(io->target);
 	u32 legs = cmk_writable(io->target->log) & all & ~io->reached_legs;
 
-	/* A discard has no dirty bit, so a leg that missed it would differ for good. */
-	if (unlikely(legs != all) && bio_op(io->bio) == REQ_OP_DISCARD)
-		legs = 0;
 	io->failed_legs = 0;
 	io->reached_legs |= legs;
 	atomic_set(&io->pending, (int)hweight32(legs));

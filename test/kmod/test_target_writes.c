@@ -58,6 +58,9 @@ static void test_zeroes(struct kt *kt)
 	OK(kt_put(2, 2) && kt_put(3, 3) && kt_put(90, 9), "data");
 	IS_INT(kt_sh(kt, "blkdiscard -f -o 128k -l 64k /dev/mapper/kt"), 0, "a discard");
 	OK(legs_have(2, 0) && legs_have(3, 3), "reaches both legs");
+	IS_INT(kt_disk_mark(120), 0, "a clean region");
+	IS_INT(kt_sh(kt, "blkdiscard -f -o 7680k -l 64k /dev/mapper/kt"), 0, "is discarded");
+	IS_INT(kt_disk_mark(120), 1, "and marked");
 	IS_INT(kt_sh(kt, "fallocate -p -o 192k -l 6m /dev/mapper/kt"), 0, "write-zeroes");
 	OK(legs_have(3, 0) && legs_have(90, 0) && legs_have(100, 1), "reach both legs");
 	IS_INT(kt_disk_mark(75), 1, "and are marked");
