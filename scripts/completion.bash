@@ -38,6 +38,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	watch | top) echo --interval --count ;;
 	map) echo --svg ;;
 	check) echo --repair --rate ;;
+	scrub) case $2 in start) echo --wait --older-than ;; status) echo --json ;; esac ;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
 	force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
@@ -54,10 +55,10 @@ _cmirrorctl() {
 	--color) _cmirror_offer auto always never; return ;;
 	--svg | --output) _filedir; return ;;
 	--rate) _cmirror_offer "$rates"; return ;;
-	--interval | --count | --lockspace) return ;;
+	--interval | --count | --lockspace | --older-than) return ;;
 	esac
 	! "$split" || return
-	_cmirror_said '--color --svg --output --rate --interval --count --lockspace'
+	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than'
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return
@@ -66,12 +67,13 @@ _cmirrorctl() {
 	leg:2 | force-*:2 | replace:[23]) _filedir; return ;;
 	esac
 	case ${said[*]-} in
-	'') _cmirror_offer status watch top map resync check confirm-off dismiss \
+	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss \
 		doctor stats log dump health leg force-activate force-metadata region replace ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
 	region*) ;;
 	leg) _cmirror_offer offline online ;;
+	scrub) _cmirror_offer start cancel status ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
 	log | doctor | confirm-off* | force-* | replace*) ;;

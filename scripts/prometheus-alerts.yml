@@ -144,8 +144,25 @@ groups:
           summary: "The health of the snapshot {{ $labels.snapshot }} is {{ $labels.health }}"
           description: "Run cmirrorctl status on {{ $labels.instance }} for the remedy."
 
+      - alert: CmirrorScrubFoundDamage
+        expr: cmirror_alarm{kind="scrub"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "A scrub has found differing legs or bad sectors in {{ $labels.lv }}"
+          description: "Run cmirrorctl status on {{ $labels.instance }} for the remedy."
+
+      - alert: CmirrorScrubOverdue
+        expr: time() - cmirror_scrub_finished_timestamp_seconds > 40 * 86400
+        for: 7d
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mirror }} has no recent scrub"
+          description: "Check cmirror-scrub.timer, and run cmirrorctl scrub status."
+
       - alert: CmirrorAlarm
-        expr: cmirror_alarm == 1
+        expr: cmirror_alarm{kind!="scrub"} == 1
         labels:
           severity: critical
         annotations:

@@ -8,6 +8,8 @@
 #include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/monitor.h"
+#include "daemons/clvmd/scrub/pace.h"
+#include "daemons/clvmd/scrub/replicas.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/heal_pause.h"
@@ -26,6 +28,7 @@ static const struct work_ops *const workers[] = {
 	/* Requests of other nodes, and of commands */
 	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
+	&work_scrub_record_ops, &work_scrub_digest_ops, &work_scrub_load_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
 	&work_leg_change_ops, &work_freed_stores_ops,
 };

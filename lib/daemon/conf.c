@@ -25,6 +25,7 @@ void conf_defaults(struct conf *conf)
 	*conf = (struct conf){.daemon_return_timeout_s = 60,
 			      .daemon_return_timeout_module_s = 300,
 			      .log_format = 2,
+			      .scrub_percent = 3,
 			      .self_fence = CONF_FENCE_REBOOT,
 			      .repair_delay_s = CONF_REPAIR_DELAY_S};
 }
@@ -102,6 +103,18 @@ static int tag_apply(const struct conf_token *value, struct conf *conf, struct c
 	return 0;
 }
 
+static int scrub_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
+{
+	int64_t number = 0;
+
+	if (number_apply(node, 100, &number, err) || !number) {
+		cm_err_set(err, "scrub_percent: must be from 1 to 100, without quotes");
+		return -EINVAL;
+	}
+	conf->scrub_percent = (uint32_t)number;
+	return 0;
+}
+
 static int format_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
 {
 	int64_t number = 0;
@@ -153,14 +166,16 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 	}
 	if (!strcmp(key, "log_format"))
 		return format_apply(node, conf, err);
+	if (!strcmp(key, "scrub_percent"))
+		return scrub_apply(node, conf, err);
 	if (!strcmp(key, "preferred_pv_tag"))
 		return tag_apply(&node->value, conf, err);
 	if (!strcmp(key, "clvmd") || !strncmp(key, "clvmd/", 6))
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
-		   "log_format, no_path_timeout, preferred_pv_tag, repair_delay, self_fence",
-		   key);
+		   "log_format, no_path_timeout, preferred_pv_tag, repair_delay, scrub_percent, "
+		   "self_fence", key);
 	return -EINVAL;
 }
 

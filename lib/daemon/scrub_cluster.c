@@ -2,12 +2,10 @@
 #include "lib/daemon/scrub_cluster.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -51,14 +49,14 @@ static void reply_line(void *ctx, const char *key, const char *value)
 /* One at a time: clvmd has room for few requests, and LVM commands need the others. */
 static int request_send(const char *text, struct replies *replies, struct cm_errmsg *err)
 {
-	int r, lock = open(SCRUB_NAME_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int r, lock = scrub_lock(SCRUB_NAME_DIR);
 	char request[CTL_REQ_MAX];
 
 	(void)snprintf(request, sizeof(request), "request text=\"%s\"", text);
 	memset(replies, 0, sizeof(*replies));
-	(void)flock(lock, LOCK_EX);
 	r = ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, reply_line, replies, err);
-	(void)close(lock);
+	if (lock >= 0)
+		(void)close(lock);
 	return r;
 }
 

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,24 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TEMP_NAME ".new"
+#define TEMP_NAME	".new"
+#define LOCK_WAIT_MS	30000
+#define LOCK_STEP_MS	10
+
+int scrub_lock(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return -errno;
+	for (int ms = 0; ms < LOCK_WAIT_MS; ms += LOCK_STEP_MS) {
+		if (!flock(fd, LOCK_EX | LOCK_NB))
+			return fd;
+		(void)poll(NULL, 0, LOCK_STEP_MS);
+	}
+	(void)close(fd);
+	return -ETIMEDOUT;
+}
 
 struct scrub_record scrub_store_read(const char *dm_uuid)
 {
@@ -68,6 +86,8 @@ static int merge_locked(int dir_fd, const char *dm_uuid, struct scrub_record *re
 		scrub_stamp_advance(SCRUB_STAMP_RECORDS);
 	if (before.id != stored.request.id || before.is_manual != stored.request.is_manual)
 		scrub_stamp_advance(SCRUB_STAMP_REQUESTS);
+	if (stored.state.has_activated)
+		scrub_stamp_advance(SCRUB_STAMP_ACTIVATIONS);
 	*record = stored;
 	return 0;
 }
@@ -77,10 +97,10 @@ int scrub_store_merge(const char *dm_uuid, struct scrub_record *record)
 	int fd, r;
 
 	dir_create();
-	fd = open(SCRUB_RECORD_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	fd = scrub_lock(SCRUB_RECORD_DIR);
 	if (fd < 0)
-		return -errno;
-	r = flock(fd, LOCK_EX) ? -errno : merge_locked(fd, dm_uuid, record);
+		return fd;
+	r = merge_locked(fd, dm_uuid, record);
 	(void)close(fd);
 	return r;
 }

@@ -12,15 +12,19 @@
 #define SCRUB_RECORD_DIR	CM_STATE_DIR "/scrub"	/* a file for each dm UUID */
 #define SCRUB_NAME_DIR		CM_RUN_DIR "/mirrors"	/* a link VG:LV to each dm UUID */
 
+/* Locks a file or directory within 30 s. Returns a descriptor to close, or a negative errno. */
+int scrub_lock(const char *path);
+
 /* A missing or damaged file gives an empty record, which any other replica replaces. */
 struct scrub_record scrub_store_read(const char *dm_uuid);
 /* Merges *@record and the stored one into both. 0 or a negative errno. */
 int scrub_store_merge(const char *dm_uuid, struct scrub_record *record) CM_MUST_CHECK;
 bool scrub_store_is_writable(void);
 
-/* A stamp changes with each new request, or with any record. It is 0 after a boot. */
+/* Stamps change with each new request, record or temporary activation, and are 0 after a boot. */
 #define SCRUB_STAMP_REQUESTS	CM_RUN_DIR "/scrub-requests"
 #define SCRUB_STAMP_RECORDS	CM_RUN_DIR "/scrub-records"
+#define SCRUB_STAMP_ACTIVATIONS	CM_RUN_DIR "/scrub-activations"
 uint64_t scrub_stamp(const char *stamp);
 void scrub_stamp_advance(const char *stamp);
 

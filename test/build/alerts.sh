@@ -64,8 +64,11 @@ for health in no-server store-failed invalid unknown; do
 	fires SnapshotFailed "snapshot_health{health=\"$health\"}" 1 1
 done
 fires Alarm 'alarm{kind="io-hung"}' 1 0
+fires ScrubFoundDamage 'alarm{kind="scrub"}' 1 0
 
-tested+=(LegFlapping MetricsStale)
+tested+=(LegFlapping MetricsStale ScrubOverdue)
+ok 'ScrubOverdue: 47 days after the last scrub' evaluate scrub_finished_timestamp_seconds \
+	"-$((40 * 86400 - 600))+0x10100 606000" 10085: 10095:ScrubOverdue 10101:
 ok 'LegFlapping: the third failure within an hour' evaluate 'mirror_leg_state{state="failed"}' \
 	'0 1 0 1 0 1 0+0x70' 4: 6:LegFlapping 70:
 ok 'MetricsStale: the file is no longer written' evaluate collected_timestamp_seconds \

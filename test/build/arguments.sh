@@ -45,6 +45,8 @@ says 2 '^cmirrorctl: which mirror' cmirrorctl dismiss
 says 2 '^cmirrorctl: which rate' cmirrorctl resync rate
 says 2 '^cmirrorctl: a rate is like 50M.*: vg/x$' cmirrorctl resync rate vg/x
 says 2 '^cmirrorctl: which mirror' cmirrorctl check --repair
+says 2 'needs a subcommand' cmirrorctl scrub
+says 2 'from 1 to 3650' cmirrorctl scrub start --older-than 0
 says 2 '^cmirrorctl: --repair is not an option of: status$' cmirrorctl status --repair
 says 2 '^cmirrorctl: a value is missing: --svg$' cmirrorctl map --svg
 says 2 '^cmirrorctl: --color is auto, always or never: red$' cmirrorctl --color=red status

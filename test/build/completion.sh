@@ -33,7 +33,7 @@ tab() {
 	printf '%s\n' "${COMPREPLY[@]}" | sort | xargs
 }
 commands_of() { "$1" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | sort -u | xargs; }
-options_of() { "$1" --help | grep -oE -- '--[a-z]+' | sort -u | xargs; }
+options_of() { "$1" --help | grep -oE -- '--[a-z][a-z-]*' | sort -u | xargs; }
 
 for program in cmirrorctl cmirror-logdump; do
 	is "the commands of $program" "$(tab "$program ")" "$(commands_of $program)"
@@ -47,6 +47,7 @@ taken_by() {
 	for option in $(options_of cmirrorctl); do
 		case $option in
 		--version) continue ;;
+		--older-than) value=1 ;;
 		--color) value=never ;;
 		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;
 		*) value='' ;;
@@ -58,6 +59,7 @@ taken_by() {
 for command in $(commands_of cmirrorctl); do
 	words=("$command")
 	[ "$command" != resync ] || words+=(pause)
+	[ "$command" != scrub ] || words+=(start)
 	[ "$command" != leg ] || words+=(online /)
 	[ "$command" != region ] || words+=(status)
 	is "the options of $command" "$(tab "cmirrorctl ${words[*]} -")" "$(taken_by "${words[@]}")"

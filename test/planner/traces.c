@@ -615,6 +615,21 @@ static void healing_limits(void)
 	STARTS(HEAL, 100, "15.3 15.4 15.5 15.6 22.1 22.2", "four mirrors at a time");
 }
 
+static void scrubs(void)
+{
+	begin(1);
+	STARTS(SCRUB, 100, "", "not before the first request");
+	node.model.scrub_requests++;
+	STARTS(SCRUB, 4000, "101 3701.1", "after a request, and then hourly");
+	jobs[JOB_SCRUB].result = JOB_DEFERRED;
+	node.model.scrub_requests++;
+	STARTS(SCRUB, 4040, "4001 4002.12 4032.42", "often while a scrub waits");
+	node.model.cluster_changes++;
+	STARTS(SCRUB, 4050, "4041", "and when its node may have failed");
+	node.is_quorate = false;
+	STARTS(SCRUB, 4200, "", "not without quorum");
+}
+
 static void alarms(void)
 {
 	begin(1);
@@ -661,6 +676,7 @@ void traces_run(void)
 	maps();
 	vgs();
 	domains();
+	scrubs();
 	healing();
 	healing_limits();
 	alarms();

@@ -11,7 +11,7 @@ on 2 lvchange --refresh vg/data
 writers_wait
 check_active vg/data "1 2 3"
 check_synced vg/data 1
-check_refusal 2 'raid' lvchange --syncaction check vg/data
+check_refusal 2 'raid' lvchange --rebuild /dev/ubda vg/data
 fails on 2 "lvchange --resync vg/data < /dev/null"
 check_synced vg/data 1
 resync() { # resync [NODES]: that join afterwards

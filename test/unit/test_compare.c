@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/mirror/compare.h"
 #include "test/lib/tap.h"
-#include "tools/ctl/ctl_compare.h"
 
 #define SIZE_BYTES	(9u * 1048576 + 512)	/* three chunks, and an odd end */
 #define NONE		UINT64_MAX
@@ -152,11 +152,41 @@ static void test_errors(void)
 	OK(pass(&leg) == -EIO && leg == 1 && compare.count == 64, "a dead leg is given up");
 }
 
+static bool block_note(void *text, const struct compare_bad_block *block)
+{
+	snprintf(strchr(text, 0), 32, "%llu?%u%s ", (unsigned long long)block->off, block->unread,
+		 block->has_copy ? "" : "!");
+	return true;
+}
+
+static void test_damage(void)
+{
+	struct compare_sectors sectors;
+	char text[256] = "";
+
+	begin(2, 8u << 20);
+	legs[0][0] = legs[0][511] = legs[0][5000000] = legs[1][512] = 1;
+	disks.hot = 2000;
+	all();
+	IS_INT(compare_count(&compare, compare.suspect).differing, 3, "no write is counted");
+	compare.zeroed_legs = 1;
+	sectors = compare_count(&compare, compare.suspect);
+	OK(sectors.differing == 2 && sectors.zeroed == 1, "zeros are excused only on that leg");
+	begin(3, 8u << 20);
+	disks.bad_from[0] = 409600 + 4000;
+	disks.bad_to[0] = 409600 + 4100;
+	legs[2][409600] = 1;
+	all();
+	compare_bad_blocks(&compare, compare.suspect, block_note, text);
+	IS_STR(text, "409600?1! 413696?1 ", "a bad block has a copy only if the others agree");
+}
+
 int main(void)
 {
 	test_bytes();
 	test_writes();
 	test_errors();
+	test_damage();
 	compare_free(&compare);
 	return tap_done();
 }

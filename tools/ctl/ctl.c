@@ -11,6 +11,7 @@
 #include "tools/ctl/ctl_doctor.h"
 #include "tools/ctl/ctl_policy.h"
 #include "tools/ctl/ctl_region.h"
+#include "tools/ctl/ctl_scrub.h"
 
 #define NAME		"cmirrorctl"
 #define TIMEOUT_S	30
@@ -19,6 +20,7 @@
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
 	OPT_MIRRORS, OPT_ACTIVATION, OPT_APPLY,
+	OPT_WAIT, OPT_OLDER_THAN,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
 };
 #define TAKES(name)	(1u << OPT_##name)
@@ -31,6 +33,8 @@ static const struct option longs[] = {
 	{"svg", required_argument, NULL, OPT_SVG},
 	{"repair", no_argument, NULL, OPT_REPAIR},
 	{"rate", required_argument, NULL, OPT_RATE},
+	{"wait", no_argument, NULL, OPT_WAIT},
+	{"older-than", required_argument, NULL, OPT_OLDER_THAN},
 	{"interval", required_argument, NULL, OPT_INTERVAL},
 	{"count", required_argument, NULL, OPT_COUNT},
 	{"mirrors", required_argument, NULL, OPT_MIRRORS},
@@ -59,6 +63,9 @@ static const struct verb {
 	{"resync", "pause", verb_pause, NAMES_ANY, 0},
 	{"resync", "resume", verb_resume, NAMES_ANY, 0},
 	{"resync", "rate", verb_rate, NAMES_ANY, 0},
+	{"scrub", "start", verb_scrub_start, NAMES_ANY, TAKES(WAIT) | TAKES(OLDER_THAN)},
+	{"scrub", "cancel", verb_scrub_cancel, NAMES_ANY, 0},
+	{"scrub", "status", verb_scrub_status, NAMES_ANY, TAKES(JSON)},
 	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
 	{"health", NULL, verb_health, NAMES_ANY, 0},
 	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
@@ -93,6 +100,10 @@ static const char help[] =
 	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
 	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
 	"        [--rate RATE]       differ copied from the first current leg\n"
+	"  scrub start [--wait]      have clvmd compare the legs and rewrite bad sectors,\n"
+	"        [--older-than DAYS] also of mirrors that are not active on this node\n"
+	"  scrub cancel              stop that\n"
+	"  scrub status [--json]     progress, and the last result with its date\n"
 	"  leg offline PV[,PV...]    stop using the legs on these PVs, on all nodes\n"
 	"  leg online PV[,PV...]     take them back, and copy what they have missed;\n"
 	"        [--overwrite]       --overwrite discards the data of a diverged leg\n"
@@ -190,6 +201,11 @@ static void option_take(int nr, struct call *call)
 		call->output = optarg;
 	if (nr == OPT_LOCKSPACE)
 		call->lockspace = optarg;
+	if (nr == OPT_WAIT)
+		call->waits = true;
+	if (nr == OPT_OLDER_THAN)
+		call->older_than_days = (unsigned int)number_read(optarg, 1, 3650,
+					"--older-than is from 1 to 3650 days");
 	if (nr == OPT_SVG)
 		call->svg = optarg;
 	if (nr == OPT_RATE)
@@ -241,6 +257,8 @@ static const struct verb *verb_read(struct call *call)
 		usage_error("resync what", "pause, resume or rate");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "leg"))
 		usage_error("leg needs a subcommand", "offline or online");
+	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "scrub"))
+		usage_error("scrub needs a subcommand", "start, cancel or status");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "region"))
 		usage_error("region needs a subcommand", "create, join, leave or status");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs))

@@ -8,7 +8,7 @@
  *	ctl_acknowledge.c	confirm-off and dismiss
  *	ctl_leg.c	leg offline and online; ctl_replace.c; ctl_force_activate.c; ctl_health.c
  *	ctl_screen.h	colours, widths, sizes and times in words
- *	ctl_map.h	the picture of a mirror; ctl_compare.h its legs, compared
+ *	ctl_map.h	the picture of a mirror
  */
 #ifndef CM_TOOLS_CTL_H
 #define CM_TOOLS_CTL_H
@@ -35,6 +35,8 @@ struct call {
 	bool sets_mirrors, applies;
 	const char *lockspace;		/* of region create, or NULL */
 	const char *svg, *output;	/* files, or NULL */
+	bool waits;			/* for the end of a scrub */
+	unsigned int older_than_days;	/* of scrub start; 0 = all */
 	uint64_t rate_bytes_s;		/* 0 = no limit */
 	unsigned int interval_ms, count;	/* of frames; 0 = without end */
 };

@@ -21,8 +21,6 @@
 
 #define LOOK_MS		1000u
 #define STRICT_TRIES	50u	/* a fifth of a second apart: a table is suspended for a moment */
-#define ROUND_MS	500u
-#define ROUNDS_MAX	20u
 #define WINDOW		16384u	/* regions of which cmirrord is asked at a time */
 
 /* Before @len_bytes more are read of the first leg. */
@@ -232,13 +230,13 @@ static int rounds_run(struct check *check, struct cm_errmsg *err)
 	bool is_any = true;
 	int r = 0;
 
-	for (unsigned int round = 0; is_any && round < ROUNDS_MAX; round++) {
+	for (unsigned int round = 0; is_any && round < COMPARE_ROUNDS_MAX; round++) {
 		is_any = false;
 		for (size_t i = 0; !r && i < compare->count; i++) {
 			if (compare->suspect[i].verdict != COMPARE_OPEN)
 				continue;
 			if (!is_any)
-				(void)poll(NULL, 0, ROUND_MS);
+				(void)poll(NULL, 0, COMPARE_ROUND_MS);
 			is_any = true;
 			compare_again(compare, &compare->suspect[i]);
 			r = look_if_due(check, err);

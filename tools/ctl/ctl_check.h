@@ -6,8 +6,8 @@
 #ifndef CM_TOOLS_CTL_CHECK_H
 #define CM_TOOLS_CTL_CHECK_H
 
+#include "lib/mirror/compare.h"
 #include "tools/ctl/ctl.h"
-#include "tools/ctl/ctl_compare.h"
 
 struct check {
 	const struct call *call;

@@ -5,10 +5,12 @@
  */
 #include <inttypes.h>
 
+#include "lib/daemon/scrub_summary.h"
 #include "lib/report/advice.h"
 #include "lib/report/snapshots.h"
 #include "tools/common/json.h"
 #include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_scrub.h"
 
 #define FORMAT	1
 
@@ -202,6 +204,36 @@ static void advice_put(struct json *json, const struct report *report,
 	end(json, ']');
 }
 
+static void scrub_put(struct json *json, const char *name)
+{
+	struct scrub_summary scrub;
+
+	scrub_summary_get(name, &scrub);
+	begin(json, "scrub", '{');
+	text(json, "state", scrub.state);
+	text(json, "action", scrub.action);
+	number_if(json, "percent", scrub.percent, *scrub.action);
+	nonzero(json, "node", scrub.nodeid);
+	text(json, "result", scrub.result);
+	nonzero(json, "finished", scrub.finished_s);
+	number(json, "differing_bytes", scrub.differing_bytes);
+	number(json, "unreadable_bytes", scrub.unreadable_bytes);
+	number(json, "repaired_bytes", scrub.repaired_bytes);
+	number(json, "unsynced_bytes", scrub.unused_bytes);
+	number(json, "skipped_bytes", scrub.skipped_bytes);
+	end(json, '}');
+}
+
+void print_scrub_json(FILE *out, const char *name)
+{
+	struct json json = {.out = out};
+
+	begin(&json, NULL, '{');
+	text(&json, "name", name);
+	scrub_put(&json, name);
+	end(&json, '}');
+}
+
 static void mirror_put(struct json *json, const struct report *report,
 		       const struct report_mirror *mirror)
 {
@@ -225,6 +257,7 @@ static void mirror_put(struct json *json, const struct report *report,
 	nonzero(json, "cut_off_node", mirror->cut_off_node);
 	log_put(json, mirror);
 	resync_put(json, mirror);
+	scrub_put(json, mirror->name);
 	flag(json, "read_balancing", mirror->is_balancing);
 	begin(json, "legs", '[');
 	for (uint32_t i = 0; i < mirror->leg_count; i++)

@@ -4,9 +4,12 @@
  * counters: node_exporter's textfile collector reads the older format, which has no other types.
  */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "lib/daemon/scrub_store.h"
+#include "lib/daemon/scrub_summary.h"
 #include "lib/report/snapshots.h"
 #include "tools/common/json.h"
 #include "tools/ctl/ctl.h"
@@ -255,6 +258,51 @@ static void snapshots_print(FILE *out, const struct report *report)
 	SNAPSHOT_METRIC(commits, "counter", "_total", "Metadata commits made by this node.");
 }
 
+struct scrubs {
+	size_t count;
+	struct named_scrub {
+		struct scrub_mirror mirror;
+		struct scrub_summary summary;
+	} *at;
+};
+
+static void scrub_add(void *ctx, const struct scrub_mirror *mirror)
+{
+	struct scrubs *scrubs = ctx;
+	struct named_scrub *all = reallocarray(scrubs->at, scrubs->count + 1, sizeof(*all));
+
+	if (!all)
+		return;
+	scrubs->at = all;
+	all[scrubs->count].mirror = *mirror;
+	scrub_summary_get(mirror->name, &all[scrubs->count++].summary);
+}
+
+#define SCRUB_METRIC(metric, field, help) do { \
+	family(out, "scrub_" metric, "gauge", help); \
+	for (size_t i = 0; i < scrubs.count; i++) { \
+		fputs("cmirror_scrub_" metric, out); \
+		label(out, '{', "mirror", scrubs.at[i].mirror.name); \
+		fprintf(out, "} %" PRIu64 "\n", (uint64_t)scrubs.at[i].summary.field); \
+	} \
+} while (0)
+
+/* Also of the mirrors that are not active on this node. */
+static void scrubs_print(FILE *out)
+{
+	struct scrubs scrubs = {.count = 0};
+
+	scrub_mirror_each(scrub_add, &scrubs);
+	SCRUB_METRIC("finished_timestamp_seconds", finished_s, "End of the last scrub, or 0.");
+	SCRUB_METRIC("queued_timestamp_seconds", requested_s, "Of the unfinished scrub, or 0.");
+	SCRUB_METRIC("progress_percent", percent, "Of the unfinished scrub.");
+	SCRUB_METRIC("differing_bytes", differing_bytes, "Data that differs between the legs.");
+	SCRUB_METRIC("unreadable_bytes", unreadable_bytes, "Bad sectors that were not repaired.");
+	SCRUB_METRIC("repaired_bytes", repaired_bytes, "Rewritten by the last scrub.");
+	SCRUB_METRIC("unsynced_bytes", unused_bytes, "Differences in blocks that may be unused.");
+	free(scrubs.at);
+}
+
 static void alarms_print(FILE *out, const struct report *report)
 {
 	gauge(out, "alarms", "Number of alarms on this node.", report->alarm_count);
@@ -294,6 +342,7 @@ void print_metrics(FILE *out, const struct report *report, const struct reply *s
 		leg_states_print(out, report);
 		reads_print(out, report);
 		snapshots_print(out, report);
+		scrubs_print(out);
 		alarms_print(out, report);
 	}
 	for (size_t i = 0; report && stats->count && i < CM_ARRAY_COUNT(of_daemon); i++) {

@@ -2,6 +2,7 @@
 /* ctl_status.c - the table of status: a line for each mirror, and below it what is amiss. */
 #include <string.h>
 
+#include "lib/daemon/scrub_summary.h"
 #include "lib/report/advice.h"
 #include "tools/ctl/ctl.h"
 
@@ -135,6 +136,16 @@ static void advice_print(const struct screen *screen, const struct report *repor
 	}
 }
 
+static void scrub_note(const struct screen *screen, const struct report_mirror *mirror)
+{
+	struct scrub_summary scrub;
+
+	scrub_summary_get(mirror->name, &scrub);
+	if (*scrub.text)
+		screen_note(screen, INDENT, scrub_has_damage(&scrub) ? INK_BAD : INK_PLAIN,
+			    "scrub: %s", scrub.text);
+}
+
 static void notes_print(const struct screen *screen, const struct report *report,
 			const struct report_mirror *mirror)
 {
@@ -149,6 +160,7 @@ static void notes_print(const struct screen *screen, const struct report *report
 			screen_note(screen, INDENT, INK_BAD, "WARNING: %s", mirror->warning[i]);
 	print_legs(screen, INDENT, mirror, true);
 	reads_note(screen, mirror);
+	scrub_note(screen, mirror);
 	advice_print(screen, report, mirror);
 	legs_note(screen, mirror);
 	members_note(screen, mirror);

@@ -15,8 +15,6 @@
 #include "tools/ctl/ctl_check.h"
 
 #define LINES_MAX	20u	/* on a terminal */
-#define BATCH_COUNT	512u	/* regions in one request, */
-#define BATCH_SPAN	32760u	/* and no further apart (daemons/cmirrord/host_admin.c) */
 
 static bool is_bad(const struct compare_suspect *suspect)
 {
@@ -74,38 +72,17 @@ static int batch_send(struct check *check, const char *request, struct cm_errmsg
 	return r;
 }
 
-/* From suspect *@at on, which is mendable, and then the next one that is, or the count. */
-static int batch_mark(struct check *check, size_t *at, struct cm_errmsg *err)
-{
-	const struct compare_suspect *suspect = check->compare.suspect;
-	uint32_t first = suspect[*at].region_nr, count = 0;
-	char request[BATCH_COUNT * 9 + 64];
-	int len = snprintf(request, sizeof(request), "suspect region_size_sect=%" PRIu64 " regions",
-			   check->mirror->region_bytes / 512);
-
-	for (; *at < check->compare.count; ++*at) {
-		if (!is_mendable(&suspect[*at]))
-			continue;
-		if (count == BATCH_COUNT || suspect[*at].region_nr - first >= BATCH_SPAN)
-			break;
-		len += snprintf(request + len, sizeof(request) - (size_t)len, "%c%u",
-				count++ ? ',' : '=', suspect[*at].region_nr);
-	}
-	return batch_send(check, request, err);
-}
-
 static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
 {
 	const struct report_mirror *now = report_mirror_find(&check->now, check->mirror->uuid);
 	uint64_t life = check->now.life;
 	bool is_paused = now->is_paused;
+	char request[COMPARE_REQUEST_BYTES];
 	size_t at = 0;
 	int r = 0;
 
-	while (!is_mendable(&check->compare.suspect[at]))
-		at++;
-	while (!r && at < check->compare.count)
-		r = batch_mark(check, &at, err);
+	while (!r && compare_resync_request(&check->compare, is_mendable, &at, request))
+		r = batch_send(check, request, err);
 	if (!r)
 		r = check_look(check, false, err);
 	if (!r && check->now.life != life) {

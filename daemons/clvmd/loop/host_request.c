@@ -39,21 +39,38 @@ static void on_end(void *ctx)
 	host_send(job->host, &job->reply);
 }
 
+/* A hung PV, or the scrubs of many nodes, must leave room for the other requests. */
+static uint32_t first_slot(const char *verb)
+{
+	if (!strncmp(verb, "scrub-", 6))
+		return REQUEST_JOBS_MAX * 3 / 4;
+	return strcmp(verb, "visible-pvs") ? 0 : REQUEST_JOBS_MAX / 2;
+}
+
+static bool is_request(const char *verb)
+{
+	static const char *const known[] = {
+		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
+		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "visible-pvs",
+		"witness",
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)
+		if (!strcmp(verb, known[i]))
+			return true;
+	return false;
+}
+
 static int job_start(struct host *h, const struct cvw_msg *msg)
 {
-	char verb[32] = "", words[256] = "words=", action[128] = "action=";
+	char verb[32] = "", words[256] = "words=", action[408] = "action=";
 	const char *const args[] = { verb, words, action, NULL };
 
-	(void)sscanf(msg->text, "%31s %240s %120s", verb, words + strlen(words),
+	(void)sscanf(msg->text, "%31s %240s %400s", verb, words + strlen(words),
 		     action + strlen(action));
-	if (strcmp(verb, "confirm-off") != 0 && strcmp(verb, "redundancy") != 0 &&
-	    strcmp(verb, "snapshot-invalidate") != 0 && strcmp(verb, "metadata-seen") != 0 &&
-	    strcmp(verb, "visible-pvs") != 0 && strcmp(verb, "witness") != 0 &&
-	    strcmp(verb, "heal-yield") != 0 && strcmp(verb, "leg-change") != 0)
+	if (!is_request(verb))
 		return -EOPNOTSUPP;
-	/* A hung PV must leave room for the requests that read none. */
-	for (uint32_t i = strcmp(verb, "visible-pvs") ? 0 : REQUEST_JOBS_MAX / 2;
-	     i < REQUEST_JOBS_MAX; i++) {
+	for (uint32_t i = first_slot(verb); i < REQUEST_JOBS_MAX; i++) {
 		struct request_job *job = &h->requests.job[i];
 
 		if (child_is_running(&job->child))

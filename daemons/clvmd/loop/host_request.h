@@ -9,6 +9,8 @@
  *	leg-change DM_UUID ACTION	work_leg_change.c
  *	metadata-seen VG VERSION	metadata_peers.c
  *	redundancy		work_redundancy.c
+ *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c
+ *	scrub-load		pace.c
  *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
  *	visible-pvs VG [VG_UUID]	metadata_peers.c
  *	witness LOG_UUID	work_witness.c

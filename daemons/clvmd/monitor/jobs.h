@@ -36,6 +36,7 @@ job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
 job_fn job_plain_lvm;						/* jobs_plain_lvm.c */
 job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */
 job_fn job_heal, job_end_heal, job_stale_alarms;		/* jobs_healing.c */
+job_fn job_scrub, job_scrub_list;				/* jobs_scrub*.c */
 job_fn job_stalls;						/* stalls.c */
 
 /* jobs_legs.c: the node of @pv in /dev, or "[unknown]". */
@@ -50,6 +51,9 @@ int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, st
 struct metadata_copies;
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 			      const struct metadata_copies *copies);
+
+/* jobs_healing.c: a temporary activation, under the rules of healing. -EAGAIN: not now. */
+int healing_activate(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* jobs_legs.c: reloads the sub-LVs of lost legs with the paths in LVM's @text. 0 or -EAGAIN. */
 int legs_relocate(struct job_run *run, const char *text);

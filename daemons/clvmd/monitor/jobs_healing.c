@@ -5,14 +5,17 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/heal_pause.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/ctl.h"
+#include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
 #include "lib/metadata/metadata_copies.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/sub_read.h"
 
 #define STATUS_S	10
 #define REQUEST_S	60
@@ -26,19 +29,6 @@ static bool is_marked(const struct mir *mir, const struct mir_sub *sub)
 		if (!strncmp(*tag, STALE_TAG_LEG, len) && !strcmp(*tag + len, sub->uuid))
 			return true;
 	return false;
-}
-
-/* A PV that is only flagged as missing counts as present. */
-static void sub_locate(const struct mir_sub *sub, const struct metadata_copies *copies)
-{
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++) {
-		for (struct mir_area *at = seg->area; at < seg->area + seg->area_count; at++) {
-			const struct metadata_copy *pv = metadata_copies_find(copies, at->pv_uuid);
-
-			at->is_missing = !pv || pv->is_missing;
-			at->pv_device = at->is_missing ? "[unknown]" : pv->path;
-		}
-	}
 }
 
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
@@ -55,8 +45,7 @@ enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 		return STALE_NONE;
 	if (lv && lv_is_active(lv))
 		return lv->is_temporary ? STALE_HEALABLE : STALE_ABSENT;
-	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
-		sub_locate(mir_sub_at(mir, i), copies);
+	mir_locate(mir, copies);
 	missing = mir_legs_missing(mir, &view.legs);
 	/* An activation would fail a current leg that is missing. */
 	if ((missing & ~marked) || missing == marked)
@@ -80,9 +69,9 @@ static void status_line(void *ctx, const char *key, const char *value)
 	lookup->is_found |= !strcmp(key, "mirror") && !strcmp(value, lookup->dm_uuid);
 }
 
-static bool may_be_shared(const struct model_lv *lv)
+static bool may_be_shared(const char *dm_uuid)
 {
-	struct lookup lookup = { lv->dm_uuid, false };
+	struct lookup lookup = { dm_uuid, false };
 	struct cm_errmsg ignored;
 
 	return ctl_client_call(CLVMD_SOCKET, "status", STATUS_S, status_line, &lookup, &ignored) ||
@@ -96,14 +85,13 @@ static void reply_line(void *objects, const char *key, const char *value)
 }
 
 /* A node may run it exclusively, or have an older release, whose commands send no heal-yield. */
-static bool some_node_objects(const struct model_lv *lv)
+static bool some_node_objects(const char *dm_uuid)
 {
 	char request[CVW_DM_UUID_BYTES + 64];
 	struct cm_errmsg ignored;
 	bool objects = false;
 
-	(void)snprintf(request, sizeof(request), "request text=\"leg-change %s online\"",
-		       lv->dm_uuid);
+	(void)snprintf(request, sizeof(request), "request text=\"leg-change %s online\"", dm_uuid);
 	return ctl_client_call(CLVMD_SOCKET, request, REQUEST_S, reply_line, &objects, &ignored) ||
 	       objects;
 }
@@ -135,12 +123,12 @@ int job_heal(struct job_run *run)
 	struct cm_errmsg err;
 	int r;
 
-	if (may_be_shared(lv) || pacemaker_runs() || some_node_objects(lv))
+	if (may_be_shared(lv->dm_uuid) || pacemaker_runs() || some_node_objects(lv->dm_uuid))
 		return JOB_DEFERRED;
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
 		(void)poll(NULL, 0, SECOND_LOOK_MS);
-	if (!heal_may_begin() || may_be_shared(lv))
+	if (!heal_may_begin() || may_be_shared(lv->dm_uuid))
 		return JOB_DEFERRED;
 	r = temporary_activate(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
 	if (r)
@@ -152,13 +140,33 @@ int job_heal(struct job_run *run)
 	return r;
 }
 
+int healing_activate(const struct mir *mir, struct cm_errmsg *err)
+{
+	int r = -EAGAIN;
+
+	cm_err_set(err, "it is inactive, and Pacemaker or an older release may manage it");
+	if (pacemaker_runs() || (!may_be_shared(mir->dm_uuid) && some_node_objects(mir->dm_uuid)))
+		return -EPERM;
+	(void)poll(NULL, 0, SECOND_LOOK_MS);
+	cm_err_set(err, "a command is using the mirror");
+	if (heal_may_begin() && !may_be_shared(mir->dm_uuid)) {
+		r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
+		if (r == -EAGAIN)	/* plain LVM has its lock */
+			r = -EBUSY;
+	}
+	heal_begun();
+	return r;
+}
+
 int job_end_heal(struct job_run *run)
 {
 	const struct record *record = &run->lv->record;
+	struct scrub_record scrub = scrub_store_read(record->dm_uuid);
 	struct cm_errmsg err;
 	int r;
 
-	if (temporary_is_leased(record->dm_uuid))
+	if (temporary_is_leased(record->dm_uuid) ||
+	    (scrub.state.has_activated && scrub_is_running(&scrub, (uint64_t)time(NULL))))
 		return JOB_DEFERRED;
 	r = temporary_end(record->vg, record->lv, &err);
 	if (r)

@@ -13,6 +13,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
 
 #define RECORD_EVENTS (IN_CREATE | IN_DELETE | IN_MODIFY | IN_MOVED_TO)
@@ -131,6 +132,8 @@ static void node_read(struct model *model)
 	model->conf_generation = stat(CM_CONF_FILE, &conf) ? 0 :
 				 (uint64_t)(conf.st_mtim.tv_sec ^ conf.st_mtim.tv_nsec);
 	model->witness_generation = metadata_witness_generation();
+	model->scrub_requests = scrub_stamp(SCRUB_STAMP_REQUESTS);
+	model->scrub_records = scrub_stamp(SCRUB_STAMP_RECORDS);
 	model->has_redundancy_alarm = alarm_find_in_vg(ALARM_REDUNDANCY_LOST, NULL, &alarm);
 }
 

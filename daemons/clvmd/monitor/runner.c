@@ -70,6 +70,8 @@ static const struct {
 	[JOB_EXPIRE]	   = { IN_MONITOR, job_expire },
 	[JOB_PLAIN_LVM]	   = { IN_MONITOR, job_plain_lvm },
 	[JOB_LOCAL_STORES] = { IN_CHILD, job_local_stores },
+	[JOB_SCRUB_LIST]   = { IN_CHILD, job_scrub_list },
+	[JOB_SCRUB]	   = { IN_CHILD, job_scrub },
 	[JOB_STALE_ALARMS] = { IN_MONITOR, job_stale_alarms },
 	[JOB_DOMAINS]	   = { IN_CHILD, job_domains },
 	[JOB_FORMAT]	   = { IN_CHILD, job_format },

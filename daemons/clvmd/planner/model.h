@@ -212,6 +212,8 @@ struct model {
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
+	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
+	struct job scrub_list, scrub;
 	struct job stale_alarms, domains;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;

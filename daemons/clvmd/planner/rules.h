@@ -48,6 +48,9 @@ void repair_job_ended(const struct model *model, const struct job *job);
 void rule_healing(struct plan *plan);
 void heal_ended(struct model_lv *lv);
 
+/* rules_scrub.c */
+void rule_scrub(struct plan *plan);
+
 /* rules_vg.c */
 void vg_summarize(struct plan *plan, struct model_lv *lv);
 void rule_vg(struct plan *plan, struct model_vg *vg);

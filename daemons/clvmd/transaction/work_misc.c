@@ -8,6 +8,7 @@
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/log_init.h"
+#include "lib/daemon/scrub_store.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
@@ -64,6 +65,16 @@ static int initlog_prepare(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
+/* The other nodes get this record with the first request for a scrub. */
+static void nosync_record(const struct mir *mir)
+{
+	struct scrub_record record = { .state.serial = 1 };
+
+	scrub_unwritten_init(&record.state, mir->len_sect, mir->region_size_sect);
+	if (scrub_store_merge(mir->dm_uuid, &record))
+		work_say("log cannot write to " SCRUB_RECORD_DIR);
+}
+
 /* Another node may have the mirror exclusively, by stock lvm: only its lock tells. */
 static int initlog_go(struct work *w, struct cm_errmsg *err)
 {
@@ -79,6 +90,8 @@ static int initlog_go(struct work *w, struct cm_errmsg *err)
 		r = log_init(mir, w->is_sync, offline_legs, err);
 	if (fd >= 0)
 		(void)close(fd);
+	if (!r && w->is_sync)
+		nosync_record(mir);
 	return r;
 }
 

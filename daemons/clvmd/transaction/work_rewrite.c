@@ -15,6 +15,7 @@
 
 #include "base/bits.h"
 #include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/bad_ranges.h"
 #include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
@@ -120,6 +121,8 @@ static uint32_t sources_of(const struct bad_range *bad)
 
 /* ---- while every node has suspended the mirror ---- */
 
+static const char rewritten[] = "rewritten";
+
 static const char *range_rewrite(const struct bad_range *bad)
 {
 	uint64_t first = bad->blocks.start_sect, last = first + bad->blocks.len_sect - 1;
@@ -143,7 +146,27 @@ static const char *range_rewrite(const struct bad_range *bad)
 		 bad->w->mir->leg[bad->leg].lv_name, first, last,
 		 r ? "cannot be rewritten, replace the disk: " : "were rewritten from another leg",
 		 r ? cm_strerror(r) : "");
-	return r ? "failed" : "rewritten";
+	return r ? "failed" : rewritten;
+}
+
+/* A scrub reads the PVs, so the kernel does not know its ranges. */
+static void scrubbed_rewrite(struct bad_range bad)
+{
+	struct bad_ranges found = bad_ranges_take(bad.w->mir);
+
+	/* The scrub has seen all legs current. It repeats the ranges if one has failed since. */
+	if (!found.count || bad.live->leg_count != bad.w->mir->leg_count ||
+	    (~bad.current & (leg_bit(bad.live->leg_count) - 1)) ||
+	    posix_memalign(&bad.buf, BLOCK_BYTES, BAD_RANGE_MAX_SECT * 512UL))
+		return;
+	for (const struct leg_range *at = found.range; at < found.range + found.count; at++) {
+		bad.leg = at->leg;
+		bad.blocks = (struct target_range){ at->start_sect, at->len_sect };
+		/* Writers are waiting, and each failure can take long. */
+		if (range_rewrite(&bad) != rewritten)
+			break;
+	}
+	free(bad.buf);
 }
 
 void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos)
@@ -161,6 +184,7 @@ void work_rewrite_ranges(const struct work *w, const struct mir_live *live, cons
 		bad.current &= states.current;
 	}
 	(void)ranges_each(bad, range_rewrite);
+	scrubbed_rewrite(bad);
 }
 
 /* ---- while it runs ---- */

@@ -36,11 +36,19 @@ void heal_pause(unsigned int seconds)
 	(void)close(fd);
 }
 
+static int begin_fd = -1;
+
 bool heal_may_begin(void)
 {
-	int fd = open(PAUSE_FILE, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	begin_fd = open(PAUSE_FILE, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	return begin_fd >= 0 && !flock(begin_fd, LOCK_SH | LOCK_NB) &&
+	       cm_clock_ms() >= pause_end_ms(begin_fd);
+}
 
-	return fd >= 0 && !flock(fd, LOCK_SH | LOCK_NB) && cm_clock_ms() >= pause_end_ms(fd);
+void heal_begun(void)
+{
+	(void)close(begin_fd);
+	begin_fd = -1;
 }
 
 static void activation_end(void *ctx, const struct record *record)

@@ -12,6 +12,8 @@
 void heal_pause(unsigned int seconds);
 /* False during a pause. Otherwise heal_pause() waits until this process has ended. */
 bool heal_may_begin(void);
+/* Ends that wait early, for a process that lives on. */
+void heal_begun(void);
 
 /* The request "heal-yield VG": a pause, and the end of the VG's temporary activations. */
 extern const struct work_ops work_heal_yield_ops;

@@ -9,6 +9,7 @@
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "tools/cmlvm/commands/cmlvm_syncaction.h"
 #include "tools/cmlvm/commands/cmlvm_writemostly.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
@@ -24,7 +25,8 @@
 #define RELOADING LIVE " " OF_DEVICE
 #define LIVE "permission readahead"
 #define OF_DEVICE "persistent major minor"
-#define OF_RAID "rebuild raidrebuild syncaction raidsyncaction"
+#define REBUILD "rebuild raidrebuild"
+#define OF_RAID REBUILD " " SYNCACTION_OPTS
 /* Here ours is needed; other options touch metadata only, and stock lvm does that. */
 #define CONCERNING \
 	"activate refresh resync monitor poll " OF_RAID " " RELOADING " " WRITEMOSTLY_OPTS
@@ -132,7 +134,7 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
 	return (opts_has_any(opts, "resync " OF_RAID " " WRITEMOSTLY_OPTS) &&
 		lv_refuses(lv, opts, DO_MIRROR_OPTION)) ||
-	       (opts_has_any(opts, OF_RAID) && lv_refuses(lv, opts, DO_RAID_OPTION)) ||
+	       (opts_has_any(opts, REBUILD) && lv_refuses(lv, opts, DO_RAID_OPTION)) ||
 	       (opts_has_any(opts, OF_DEVICE) && lv_refuses(lv, opts, DO_SET_NUMBER)) ||
 	       (opts_has_any(opts, "permission") && lv_refuses(lv, opts, DO_SET_PERMISSION));
 }
@@ -183,6 +185,8 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
+	if (opts_has_any(opts, SYNCACTION_OPTS))
+		return syncaction_start(lv, opts);
 	if (has_policy)
 		code = writemostly_change(lv, opts);
 	if (code == STOCK_OK && opts_has_any(opts, OPTS_LV_PROPERTIES))

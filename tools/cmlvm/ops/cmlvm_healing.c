@@ -8,6 +8,7 @@
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/daemon/scrub_store.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 
 #define TIMEOUT_S 60
@@ -48,19 +49,32 @@ static bool may_concern(const struct yield *yield, const struct lv_path *lv)
 	return yield->command->takes_many && !yield->opts.positional_count;
 }
 
-static void mirror_yield(void *ctx, const struct alarm *alarm)
+static void mirror_yield(struct yield *yield, const char *name)
 {
-	struct yield *yield = ctx;
 	char request[CTL_REQ_MAX];
 	struct cm_errmsg ignored;
 	struct lv_path lv;
 
-	if (!resolve_lv(alarm->lv, NULL, &lv) || args_hold(&yield->done, lv.vg) ||
+	if (!resolve_lv(name, NULL, &lv) || args_hold(&yield->done, lv.vg) ||
 	    !may_concern(yield, &lv))
 		return;
 	args_add(&yield->done, lv.vg);
 	(void)snprintf(request, sizeof(request), "request text=\"heal-yield %s\"", lv.vg);
 	(void)!ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, NULL, NULL, &ignored);
+}
+
+static void stale_yield(void *yield, const struct alarm *alarm)
+{
+	mirror_yield(yield, alarm->lv);
+}
+
+static void scrubbed_yield(void *yield, const struct scrub_mirror *mirror)
+{
+	struct lv_path lv;
+
+	if (resolve_lv(mirror->name, NULL, &lv) && may_concern(yield, &lv) &&
+	    scrub_store_read(mirror->dm_uuid).state.has_activated)
+		mirror_yield(yield, mirror->name);
 }
 
 void healing_yield(int argc, char **argv)
@@ -76,8 +90,11 @@ void healing_yield(int argc, char **argv)
 	copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
 	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
 	opts_parse_known(yield.command->defs, argc, copy, &yield.opts, unknown, sizeof(unknown));
-	if (!opts_has_any(&yield.opts, "help longhelp version test"))
-		alarm_each(ALARM_INACTIVE_STALE, mirror_yield, &yield);
+	if (!opts_has_any(&yield.opts, "help longhelp version test")) {
+		alarm_each(ALARM_INACTIVE_STALE, stale_yield, &yield);
+		if (scrub_stamp(SCRUB_STAMP_ACTIVATIONS))
+			scrub_mirror_each(scrubbed_yield, &yield);
+	}
 	opts_free(&yield.opts);
 	args_free(&yield.done);
 	free(copy);

@@ -66,8 +66,7 @@ static const struct lv_rule {
 	{ DO_MIRROR_OPTION, { NOT(LV_MIRROR) },
 	  "Command not permitted on LV {lv}: it is not a mirror." },
 	{ DO_RAID_OPTION, { LV_MIRROR },
-	  "{lv} is a mirror: --syncaction and --rebuild are for raid LVs; lvchange --resync "
-	  "resynchronizes it." },
+	  "{lv} is a mirror: --rebuild is for raid LVs; lvchange --resync resynchronizes it." },
 	{ DO_SET_NUMBER, { LV_LIVE, NOT(LV_EXCLUSIVE_HERE) },
 	  "--persistent, --major, --minor: {lv} is active on several nodes: its device number "
 	  "changes only while it is inactive (lvchange -an {lv})." },

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/ctl/ctl_compare.h"
+#include "lib/mirror/compare.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +11,10 @@
 
 #define BLOCK_BYTES	4096u
 #define FAILS_MAX	64u	/* each may take a disk half a minute */
+#define SECTOR_BYTES	512u
+#define COUNT_READS	3u
+#define BATCH_COUNT	512u	/* regions in one request, */
+#define BATCH_SPAN	32760u	/* and no further apart (daemons/cmirrord/host_admin.c) */
 
 /* What one region, or a part of it, is like. */
 struct finding {
@@ -143,7 +149,7 @@ int compare_next(struct compare *compare, uint32_t *leg)
 		found.unread = legs_read(compare, off + at, at, piece_bytes, unread);
 		piece_compare(compare, off + at, at, piece_bytes, &found);
 		r = suspect_note(compare, (off + at) / compare->region_bytes, &found);
-		if (!r)
+		if (!r && !compare->never_gives_up)
 			r = fails_count(compare, found.unread, leg);
 	}
 	compare->done_bytes += len_bytes;
@@ -153,7 +159,7 @@ int compare_next(struct compare *compare, uint32_t *leg)
 /* ---- later rounds ---- */
 
 /* Another block than last time, if there is one: a busy one must not hide those behind it. */
-static void region_compare(struct compare *compare, struct compare_suspect *suspect)
+void compare_region(struct compare *compare, struct compare_suspect *suspect)
 {
 	uint64_t off = suspect->region_nr * compare->region_bytes;
 	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
@@ -182,14 +188,121 @@ void compare_again(struct compare *compare, struct compare_suspect *suspect)
 	CM_ASSERT(suspect->verdict == COMPARE_OPEN);
 	if (legs_read(compare, off, 0, len_bytes, 0xff) ||
 	    block_hash(compare, 0, len_bytes) != suspect->hash)
-		region_compare(compare, suspect);
+		compare_region(compare, suspect);
 	else if (++suspect->same_count == COMPARE_ROUNDS_SAME)
 		suspect->verdict = COMPARE_DIFFER;
 }
 
+/* ---- the extent of the damage ---- */
+
+static bool legs_agree(const struct compare *compare, size_t at, size_t len_bytes, uint8_t ignored)
+{
+	const uint8_t *first = NULL;
+
+	for (uint32_t leg = 0; leg < compare->leg_count; leg++) {
+		if (ignored >> leg & 1)
+			continue;
+		if (!first)
+			first = compare->buf[leg] + at;
+		else if (memcmp(first, compare->buf[leg] + at, len_bytes))
+			return false;
+	}
+	return first;
+}
+
+static bool is_zeroed(const struct compare *compare, size_t at)
+{
+	static const uint8_t zeros[SECTOR_BYTES];
+	uint8_t legs = 0;
+
+	for (uint32_t leg = 0; leg < compare->leg_count; leg++)
+		if (!memcmp(compare->buf[leg] + at, zeros, SECTOR_BYTES))
+			legs |= (uint8_t)(1u << leg);
+	return legs_agree(compare, at, SECTOR_BYTES, legs & compare->zeroed_legs);
+}
+
+static void chunk_count(struct compare *compare, uint64_t off, size_t len_bytes,
+			struct compare_sectors *sectors)
+{
+	uint64_t hash[COMPARE_CHUNK_BYTES / SECTOR_BYTES];	/* 0: equal, or changing */
+	size_t count = len_bytes / SECTOR_BYTES;
+
+	for (uint32_t pass = 0; pass < COUNT_READS; pass++) {
+		if (legs_read(compare, off, 0, len_bytes, 0xff))
+			return;
+		for (size_t i = 0; i < count; i++) {
+			uint64_t now = legs_agree(compare, i * SECTOR_BYTES, SECTOR_BYTES, 0) ? 0 :
+				       block_hash(compare, i * SECTOR_BYTES, SECTOR_BYTES) | 1;
+
+			hash[i] = !pass || hash[i] == now ? now : 0;
+		}
+	}
+	for (size_t i = 0; i < count; i++) {
+		if (hash[i] && is_zeroed(compare, i * SECTOR_BYTES))
+			sectors->zeroed++;
+		else if (hash[i])
+			sectors->differing++;
+	}
+}
+
+struct compare_sectors compare_count(struct compare *compare, const struct compare_suspect *suspect)
+{
+	uint64_t off = suspect->region_nr * compare->region_bytes;
+	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
+	struct compare_sectors sectors = {0, 0};
+
+	for (; off < end; off += COMPARE_CHUNK_BYTES)
+		chunk_count(compare, off, least(COMPARE_CHUNK_BYTES, end - off), &sectors);
+	return sectors;
+}
+
+void compare_bad_blocks(struct compare *compare, const struct compare_suspect *suspect,
+			bool (*fn)(void *ctx, const struct compare_bad_block *block), void *ctx)
+{
+	struct compare_bad_block block = {.off = suspect->region_nr * compare->region_bytes};
+	uint64_t end = least(block.off + compare->region_bytes, compare->size_bytes);
+
+	/* The step doubles over good blocks, so that a large region takes few reads. */
+	for (uint64_t step = BLOCK_BYTES; block.off < end;) {
+		block.len_bytes = least(step, end - block.off);
+		block.unread = legs_read(compare, block.off, 0, block.len_bytes, 0xff);
+		step = block.unread ? BLOCK_BYTES : least(2 * step, COMPARE_CHUNK_BYTES);
+		if (block.unread && block.len_bytes > BLOCK_BYTES)
+			continue;
+		block.has_copy = legs_agree(compare, 0, block.len_bytes, block.unread);
+		if (block.unread && !fn(ctx, &block))
+			return;
+		block.off += block.len_bytes;
+	}
+}
+
+bool compare_resync_request(const struct compare *compare,
+			    bool (*is_wanted)(const struct compare_suspect *suspect), size_t *at,
+			    char request[COMPARE_REQUEST_BYTES])
+{
+	int len = snprintf(request, COMPARE_REQUEST_BYTES,
+			   "suspect region_size_sect=%" PRIu64 " regions",
+			   compare->region_bytes / SECTOR_BYTES);
+	uint32_t first = 0, count = 0;
+
+	for (; *at < compare->count; ++*at) {
+		uint32_t region_nr = compare->suspect[*at].region_nr;
+
+		if (!is_wanted(&compare->suspect[*at]))
+			continue;
+		if (!count)
+			first = region_nr;
+		if (count == BATCH_COUNT || region_nr - first >= BATCH_SPAN)
+			break;
+		len += snprintf(request + len, COMPARE_REQUEST_BYTES - (size_t)len, "%c%u",
+				count++ ? ',' : '=', region_nr);
+	}
+	return count;
+}
+
 void compare_free(struct compare *compare)
 {
-	for (uint32_t leg = 0; leg < REPORT_LEGS_MAX; leg++)
+	for (uint32_t leg = 0; leg < MIR_LEGS_MAX; leg++)
 		free(compare->buf[leg]);
 	free(compare->suspect);
 }

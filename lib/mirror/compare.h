@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * ctl_compare.h - where the legs of a mirror differ, while any node may write to it.
+ * compare.h - where the legs of a mirror differ, while any node may write to it.
  *
  * A write does not reach all legs at the same moment, nor are they read so. So a first pass only
  * finds suspects, and notes of each region one block that differs: one in which the first leg is
@@ -10,13 +10,16 @@
  *
  * No clock, no device: the caller reads, and lets time pass between the rounds.
  */
-#ifndef CM_TOOLS_CTL_COMPARE_H
-#define CM_TOOLS_CTL_COMPARE_H
+#ifndef CM_MIRROR_COMPARE_H
+#define CM_MIRROR_COMPARE_H
 
-#include "lib/report/report.h"
+#include "lib/metadata/mir.h"
 
 #define COMPARE_CHUNK_BYTES	(4u << 20)
 #define COMPARE_ROUNDS_SAME	2u
+#define COMPARE_ROUNDS_MAX	20u
+#define COMPARE_ROUND_MS	500
+#define COMPARE_REQUEST_BYTES	4800u
 
 enum compare_verdict {
 	COMPARE_OPEN,		/* for ever, when writes never rest there */
@@ -39,24 +42,60 @@ struct compare_suspect {
 
 struct compare {
 	/* the caller's */
-	uint32_t leg_count;			/* 2 to REPORT_LEGS_MAX */
+	uint32_t leg_count;			/* 2 to MIR_LEGS_MAX */
 	uint64_t size_bytes, region_bytes;	/* multiples of 512; the second a power of two */
 	/* @buf is aligned to 4 KiB. Returns 0, or negative errno. */
 	int (*read)(void *ctx, uint32_t leg, uint64_t off, uint8_t *buf, size_t len_bytes);
 	void *ctx;
+	bool never_gives_up;			/* on a leg that seems dead */
+	uint8_t zeroed_legs;			/* bit i: a discard may have zeroed leg i alone */
 
 	/* zero at first */
 	uint64_t done_bytes;			/* by the first pass */
 	struct compare_suspect *suspect;	/* by region */
 	size_t count, room;
-	uint8_t *buf[REPORT_LEGS_MAX];
-	uint32_t fails[REPORT_LEGS_MAX];	/* reads in a row */
+	uint8_t *buf[MIR_LEGS_MAX];
+	uint32_t fails[MIR_LEGS_MAX];	/* reads in a row */
 };
 
 /* The next chunk of the first pass. Returns 0, -ENOMEM, or -EIO: leg *@leg is dead. */
 int compare_next(struct compare *compare, uint32_t *leg) CM_MUST_CHECK;
 /* One round of one suspect that is open. */
 void compare_again(struct compare *compare, struct compare_suspect *suspect);
+/* Compares the region of any suspect anew. */
+void compare_region(struct compare *compare, struct compare_suspect *suspect);
 void compare_free(struct compare *compare);
+
+#define COMPARE_EACH(at, compare) \
+	for (struct compare_suspect *(at) = (compare)->suspect; \
+	     (at) && (at) < (compare)->suspect + (compare)->count; (at)++)
+
+struct compare_sectors {
+	uint64_t differing;
+	uint64_t zeroed;	/* instead, if zeros on zeroed_legs are the only difference */
+};
+
+/* The sectors of that region that differ, and do not change over several reads. */
+struct compare_sectors compare_count(struct compare *compare,
+				     const struct compare_suspect *suspect);
+
+struct compare_bad_block {
+	uint64_t off;
+	size_t len_bytes;
+	uint8_t unread;
+	bool has_copy;	/* there are other legs, and they agree */
+};
+
+/* Calls @fn for the unreadable blocks of that region, until it returns false. */
+void compare_bad_blocks(struct compare *compare, const struct compare_suspect *suspect,
+			bool (*fn)(void *ctx, const struct compare_bad_block *block), void *ctx);
+
+/*
+ * The next request, without uuid=, that has cmirrord resynchronize the wanted suspects from number
+ * *@at on. Returns false if none is left.
+ */
+bool compare_resync_request(const struct compare *compare,
+			    bool (*is_wanted)(const struct compare_suspect *suspect), size_t *at,
+			    char request[COMPARE_REQUEST_BYTES]);
 
 #endif

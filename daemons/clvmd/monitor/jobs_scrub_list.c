@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* jobs_scrub_list.c - makes the names, alarms and records of scrubs follow the LVs. */
+#include <dirent.h>
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/monitor/jobs.h"
+#include "lib/daemon/alarm.h"
+#include "lib/daemon/scrub_store.h"
+#include "lib/daemon/scrub_summary.h"
+
+#define NAME_BYTES	(2 * CVW_NAME_BYTES)
+#define KEEP_S		(7L * SCRUB_DAY_S)	/* the record of a removed LV */
+
+static void name_make(const struct model_lv *lv, char name[NAME_BYTES])
+{
+	(void)snprintf(name, (size_t)NAME_BYTES, "%s/%s", lv->vg->name, lv->listing.name);
+}
+
+/* An earlier monitor's names stand until their VG has been read. */
+static void name_expire(void *ctx, const struct scrub_mirror *mirror)
+{
+	const struct job_run *run = ctx;
+	const struct model_lv *lv = model_lv_find(run->model, mirror->dm_uuid);
+	const struct model_vg *vg;
+	char name[NAME_BYTES] = "";
+
+	dm_list_iterate_items(vg, &run->model->vgs)
+		if (!vg->metadata.ended_ms && !strncmp(mirror->name, vg->name, strlen(vg->name)) &&
+		    mirror->name[strlen(vg->name)] == '/')
+			return;
+	if (lv && lv_can_be_scrubbed(lv))
+		name_make(lv, name);
+	else
+		(void)alarm_clear(ALARM_SCRUB, mirror->dm_uuid);
+	if (strcmp(name, mirror->name) != 0)
+		(void)scrub_mirror_set(mirror->name, NULL);
+}
+
+static int alarm_update(const struct model_lv *lv, const struct scrub_record *record)
+{
+	struct scrub_summary summary;
+	char text[ALARM_TEXT_BYTES];
+
+	scrub_summarize(record, 0, &summary);
+	if (!scrub_has_damage(&summary)) {
+		(void)alarm_clear(ALARM_SCRUB, lv->dm_uuid);
+		return 0;
+	}
+	(void)snprintf(text, sizeof(text), "a scrub has found %s", summary.findings);
+	return alarm_raise(ALARM_SCRUB, lv->dm_uuid, lv->vg->name, lv->listing.name, text,
+			   "locate them with cmirrorctl check; replace the bad leg and scrub "
+			   "again, or copy the first leg with lvchange --syncaction repair");
+}
+
+static int mirror_list(const struct model_lv *lv)
+{
+	struct scrub_record record = scrub_store_read(lv->dm_uuid);
+	struct scrub_mirror old;
+	char name[NAME_BYTES];
+	bool is_new;
+
+	name_make(lv, name);
+	is_new = !scrub_mirror_find(name, &old);
+	if (scrub_mirror_set(name, lv->dm_uuid))
+		return -EIO;
+	/* After a boot, or if the request has come before the metadata. */
+	if (is_new && record.request.id)
+		scrub_stamp_advance(SCRUB_STAMP_REQUESTS);
+	return alarm_update(lv, &record) < 0 ? -EIO : 0;
+}
+
+static bool is_removed(const struct model *model, const char *dm_uuid)
+{
+	const struct model_lv *lv;
+
+	if (!cvw_dm_uuid_is_valid(dm_uuid) || model_lv_find(model, dm_uuid))
+		return false;
+	dm_list_iterate_items(lv, &model->lvs)
+		if (lv->listed_ms && !strncmp(lv->dm_uuid, dm_uuid, RECORD_VG_ID_LEN))
+			return lv->vg->metadata.state == JOB_IDLE && !lv->vg->metadata.result;
+	return false;
+}
+
+static void records_prune(const struct model *model)
+{
+	DIR *dir = opendir(SCRUB_RECORD_DIR);
+	const struct dirent *entry;
+	struct stat st;
+
+	if (!dir)
+		return;
+	while ((entry = readdir(dir)))
+		if (is_removed(model, entry->d_name) &&
+		    !fstatat(dirfd(dir), entry->d_name, &st, 0) &&
+		    st.st_mtime + KEEP_S < time(NULL))
+			(void)unlinkat(dirfd(dir), entry->d_name, 0);
+	(void)closedir(dir);
+}
+
+int job_scrub_list(struct job_run *run)
+{
+	const struct model_lv *lv;
+	int r = 0;
+
+	scrub_mirror_each(name_expire, run);
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv_can_be_scrubbed(lv) && mirror_list(lv))
+			r = -EIO;
+	records_prune(run->model);
+	return r;
+}

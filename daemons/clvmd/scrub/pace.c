@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/scrub/pace.h"
+
+#include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/common/vg_lockspace.h"
+#include "lib/daemon/scrub_cluster.h"
+
+#define RUNNING_FILE	CM_RUN_DIR "/scrub-running"	/* locked until the job ends */
+#define SECOND_US	1000000ULL
+#define IDLE_SAMPLE_US	SECOND_US
+#define BUSY_SAMPLE_US	(10 * SECOND_US)
+#define REST_MAX_US	(10 * SECOND_US)
+#define IDLE_IOS_PER_S	5U	/* heartbeats and monitoring */
+
+static uint64_t now_us(void)
+{
+	struct timespec now;
+
+	(void)clock_gettime(CLOCK_MONOTONIC, &now);
+	return (uint64_t)now.tv_sec * SECOND_US + (uint64_t)now.tv_nsec / 1000;
+}
+
+static void load_add(void *ctx, uint32_t nodeid, const char *text)
+{
+	struct scrub_pace *pace = ctx;
+	char *rest;
+
+	(void)nodeid;
+	pace->ios += strtoull(text, &rest, 10);
+	pace->scrub_count += strtoul(rest, NULL, 10) != 0;
+}
+
+/* A count that falls, as after a deactivation, wraps around and so means load. */
+static void load_sample(struct scrub_pace *pace)
+{
+	uint64_t before = pace->ios, elapsed_us = now_us() - pace->sampled_us;
+	bool is_first = !pace->sampled_us, is_known;
+	struct cm_errmsg ignored;
+
+	if (is_first) {
+		(void)mknod(RUNNING_FILE, S_IFREG | 0600, 0);
+		(void)scrub_lock(RUNNING_FILE);
+	}
+	pace->ios = pace->scrub_count = 0;
+	is_known = !scrub_ask("scrub-load", load_add, pace, &ignored) && !is_first;
+	pace->is_idle = is_known && pace->ios - before <= IDLE_IOS_PER_S * elapsed_us / SECOND_US;
+	pace->sampled_us = now_us();
+	pace->next_sample_us = pace->sampled_us +
+			       (pace->is_idle || is_first ? IDLE_SAMPLE_US : BUSY_SAMPLE_US);
+}
+
+void scrub_pace_begin(struct scrub_pace *pace)
+{
+	pace->begun_us = now_us();
+}
+
+void scrub_pace_end(struct scrub_pace *pace)
+{
+	pace->worked_us += now_us() - pace->begun_us;
+}
+
+void scrub_pace_rest(struct scrub_pace *pace)
+{
+	uint64_t cycle_us;
+
+	if (now_us() >= pace->next_sample_us)
+		load_sample(pace);
+	cycle_us = pace->worked_us * 100 * MAX(pace->scrub_count, 1) / pace->percent;
+	if (!pace->is_idle)
+		(void)poll(NULL, 0, (int)(MIN(cycle_us - pace->worked_us, REST_MAX_US) / 1000));
+	pace->worked_us = 0;
+}
+
+/* ---- on every node ---- */
+
+/* Reads and writes: the first and the fifth field. */
+static uint64_t device_ios(dev_t dev)
+{
+	char path[64], text[256] = "", *at = text;
+	uint64_t field[5];
+	int fd;
+
+	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/stat", major(dev), minor(dev));
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	(void)!read(fd, text, sizeof(text) - 1);
+	(void)close(fd);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(field); i++)
+		field[i] = strtoull(at, &at, 10);
+	return field[0] + field[4];
+}
+
+/* Scrubs read the PVs, so they do not count. */
+static void vg_ios_add(void *ios, const char *vg)
+{
+	char pattern[PATH_MAX];
+	struct stat st;
+	glob_t lvs;
+
+	(void)snprintf(pattern, sizeof(pattern), "/dev/%s/*", vg);
+	if (glob(pattern, GLOB_NOSORT, NULL, &lvs))
+		return;
+	for (size_t i = 0; i < lvs.gl_pathc; i++)
+		if (!stat(lvs.gl_pathv[i], &st) && S_ISBLK(st.st_mode))
+			*(uint64_t *)ios += device_ios(st.st_rdev);
+	globfree(&lvs);
+}
+
+static void mirror_ios_add(void *ios, const struct record *record)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	(void)snprintf(path, sizeof(path), "/dev/%s/%s", record->vg, record->lv);
+	if (!stat(path, &st))
+		*(uint64_t *)ios += device_ios(st.st_rdev);
+}
+
+static int load_tell(struct work *w, struct cm_errmsg *err)
+{
+	int fd = open(RUNNING_FILE, O_RDONLY | O_CLOEXEC);
+	bool is_scrubbing = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB);
+	uint64_t ios = 0;
+
+	(void)err;
+	(void)close(fd);
+	vg_lockspace_each(vg_ios_add, &ios);
+	if (!ios)	/* a single node may have no lockspace */
+		record_each(mirror_ios_add, &ios);
+	(void)snprintf(w->note, sizeof(w->note), "%" PRIu64 " %d", ios, is_scrubbing);
+	return 0;
+}
+
+const struct work_ops work_scrub_load_ops = { .verb = "scrub-load", .prepare = load_tell };

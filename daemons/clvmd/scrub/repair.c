@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * repair.c - has bad sectors rewritten and differing regions resynchronized. The scrub never writes
+ * to a leg itself, because it cannot exclude the writes of other nodes.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/scrub/scrub.h"
+#include "daemons/clvmd/worker/bad_ranges.h"
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/temporary.h"
+
+#define CHANGE_S	600
+#define CHANGE_TRIES	3U
+#define CHANGE_RETRY_MS	3000
+#define BAD_BLOCKS_MAX	1024U	/* in one pause of all writers */
+#define SENT_STEP_MS	50
+#define SENT_STEPS	600U
+
+static void give_up(struct scrub *scrub)
+{
+	work_say("log %s/%s: the scrub cannot repair it: %s", scrub->mir->vg_name,
+		 scrub->mir->lv_name, scrub->err.text);
+	scrub->cannot_write = true;
+}
+
+/* Publishing notices a cancellation, and makes commands on all nodes end the activation first. */
+static int writing_prepare(struct scrub *scrub)
+{
+	int r = scrub_await(scrub);
+
+	if (r)
+		return r;
+	scrub->record.state.has_activated |= !scrub->active_count;
+	r = scrub_publish(scrub);
+	if (r || scrub->active_count)
+		return r;
+	r = scrub->activate(scrub, &scrub->err);
+	if (r && r != -EAGAIN)
+		give_up(scrub);
+	return r == -EAGAIN ? r : scrub_await(scrub);
+}
+
+void scrub_deactivate(struct scrub *scrub)
+{
+	/* If this fails, the monitor tries again. */
+	if (scrub->record.state.has_activated && temporary_mark_get(scrub->dm_uuid) &&
+	    !temporary_is_leased(scrub->dm_uuid))
+		(void)!temporary_end(scrub->mir->vg_name, scrub->mir->lv_name, &scrub->err);
+	scrub->record.state.has_activated = false;
+}
+
+/* ---- unreadable sectors ---- */
+
+struct batch {
+	struct bad_ranges ranges;
+	uint32_t block_count;
+	bool is_full;
+};
+
+static bool block_add(void *ctx, const struct compare_bad_block *block)
+{
+	struct batch *batch = ctx;
+
+	for_each_leg(leg, block->has_copy ? block->unread : 0)
+		batch->is_full |= !bad_ranges_add(&batch->ranges, leg, block->off / 512,
+						  block->len_bytes / 512);
+	batch->is_full |= ++batch->block_count == BAD_BLOCKS_MAX;
+	return !batch->is_full;
+}
+
+static int change_run(struct scrub *scrub, const struct bad_ranges *ranges)
+{
+	int r = bad_ranges_put(scrub->mir, ranges, &scrub->err);
+	char request[CTL_REQ_MAX];
+
+	(void)snprintf(request, sizeof(request), "change empty=1 vg=%s lv=%s", scrub->mir->vg_name,
+		       scrub->mir->lv_name);
+	if (!r)
+		r = ctl_client_call(CLVMD_SOCKET, request, CHANGE_S, NULL, NULL, &scrub->err);
+	bad_ranges_drop();
+	return r;
+}
+
+static int ranges_rewrite(struct scrub *scrub, const struct bad_ranges *ranges)
+{
+	for (uint32_t tries = 1;; tries++) {
+		int r = writing_prepare(scrub);
+
+		if (r || scrub->cannot_write || !change_run(scrub, ranges))
+			return r;
+		if (tries == CHANGE_TRIES) {
+			give_up(scrub);
+			return 0;
+		}
+		(void)poll(NULL, 0, CHANGE_RETRY_MS);
+	}
+}
+
+static uint64_t readable_sect(struct compare *compare, const struct bad_ranges *ranges)
+{
+	uint64_t sum = 0;
+
+	for (const struct leg_range *at = ranges->range; at < ranges->range + ranges->count; at++)
+		if (!compare->read(compare->ctx, at->leg, at->start_sect * 512, compare->buf[0],
+				   at->len_sect * 512))
+			sum += at->len_sect;
+	return sum;
+}
+
+static void suspects_renew(struct compare *compare, enum compare_verdict verdict)
+{
+	COMPARE_EACH(suspect, compare)
+		if (suspect->verdict == verdict)
+			compare_region(compare, suspect);
+}
+
+int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
+{
+	struct batch batch = { .is_full = true };
+
+	while (batch.is_full && !scrub->cannot_write) {
+		uint64_t readable;
+		int r;
+
+		batch = (struct batch){ .is_full = false };
+		COMPARE_EACH(suspect, &scrub->compare)
+			if (suspect->verdict == COMPARE_UNREADABLE && !batch.is_full)
+				compare_bad_blocks(&scrub->compare, suspect, block_add, &batch);
+		if (!batch.ranges.count)
+			break;
+		r = ranges_rewrite(scrub, &batch.ranges);
+		if (r)
+			return r;
+		readable = readable_sect(&scrub->compare, &batch.ranges);
+		*repaired_sect += readable;
+		/* A disk that remaps nothing is not worth more pauses. */
+		scrub->cannot_write |= !readable;
+	}
+	suspects_renew(&scrub->compare, COMPARE_UNREADABLE);
+	return 0;
+}
+
+/* ---- differing regions ---- */
+
+static bool needs_resync(const struct compare_suspect *suspect)
+{
+	return suspect->verdict == COMPARE_DIFFER && !suspect->is_outvoted;
+}
+
+static void level_line(void *is_sent, const char *key, const char *value)
+{
+	*(bool *)is_sent |= !strcmp(key, "suspect_sent") && strcmp(value, "0") != 0;
+}
+
+static int cmirrord_ask(struct scrub *scrub, const char *text, bool *is_sent)
+{
+	char request[CTL_REQ_MAX];
+
+	(void)snprintf(request, sizeof(request), "%s uuid=%s", text, scrub->mir->log_uuid);
+	*is_sent = false;
+	return ctl_client_call(CMIRRORD_SOCKET, request, CMQ_TIMEOUT_S, level_line, is_sent,
+			       &scrub->err);
+}
+
+/* Returns when all nodes have these regions out of sync. */
+static int regions_mark(struct scrub *scrub, const char *request)
+{
+	bool is_sent;
+	int r = cmirrord_ask(scrub, request, &is_sent);
+
+	for (uint32_t i = 0; !r && i < SENT_STEPS; i++) {
+		(void)poll(NULL, 0, SENT_STEP_MS);
+		r = cmirrord_ask(scrub, "levels", &is_sent);
+		if (!is_sent)
+			return r;
+		cm_err_set(&scrub->err, "the cluster has not confirmed the repair");
+	}
+	return -EAGAIN;
+}
+
+int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect)
+{
+	char request[COMPARE_REQUEST_BYTES];
+	uint64_t differing = 0;
+	size_t at = 0;
+	int r;
+
+	COMPARE_EACH(suspect, &scrub->compare)
+		if (needs_resync(suspect) && !scrub->cannot_write)
+			differing += compare_count(&scrub->compare, suspect).differing;
+	if (!differing)
+		return 0;
+	r = writing_prepare(scrub);
+	if (r || scrub->cannot_write)
+		return r;
+	while (!r && compare_resync_request(&scrub->compare, needs_resync, &at, request))
+		r = regions_mark(scrub, request);
+	if (r)
+		return r;
+	*repaired_sect += differing;
+	r = scrub_await(scrub);
+	if (!r)
+		suspects_renew(&scrub->compare, COMPARE_DIFFER);
+	return r;
+}

@@ -1,0 +1,61 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# long
+# rig: --cluster --disks 4
+# Scrubs of mirrors that are exclusive, inactive, degraded, striped or created with --nosync.
+. "$RIG_SRC/test/shell/lib/scrub.sh"
+
+arrays_vg a b
+mirror data 16M
+wait_sync vg/data
+check_refusal 2 'syncaction' lvchange --syncaction idle vg/data
+on 2 lvchange --test --syncaction repair vg/data
+scrub_is 2 data '.state == "idle" and .result == "none"'
+
+on 3 lvchange -aey vg/data
+bad_sector 3 data_mimage_0 5
+leg_spoil data_mimage_1 9
+syncaction 2 check data '.differing_bytes == 4096 and .repaired_bytes == 4096'
+
+on 3 lvchange -an vg/data
+bad_sector 1 data_mimage_1 6
+syncaction 2 repair data '.result == "repaired" and .repaired_bytes == 8192'
+check_inactive vg/data '1 2 3'
+
+on 1 lvchange -asy vg/data
+leg_target data_mimage_1 6 1 error 1
+syncaction 2 check data '.result == "unreadable" and .unreadable_bytes == 1048576'
+array_restore "$leg_array" 1
+
+on 1 cmirrorctl leg offline /dev/mapper/b
+on 1 dd if=/dev/urandom of=/dev/vg/data bs=1M count=4 oflag=direct status=none
+on 2 cmirrorctl scrub start
+sleep 5
+scrub_is 2 data '.state == "waiting" and .differing_bytes == 0'
+on 1 cmirrorctl leg online /dev/mapper/b
+scrub_ends 2 data '.result == "clean"'
+
+leg_spoil data_mimage_1 5
+on 1 lvremove -y vg/data
+on 2 lvcreate -y -m1 --nosync -L16M -n new vg
+syncaction 3 check new '.result == "unsynced" and .unsynced_bytes == 4096'
+syncaction 3 check new '.result == "unsynced"'
+leg_spoil new_mimage_1 6
+syncaction 3 check new '.differing_bytes == 4096 and .unsynced_bytes == 4096'
+syncaction 3 repair new '.result == "repaired"'
+leg_spoil new_mimage_1 5
+syncaction 3 check new '.differing_bytes == 4096 and .unsynced_bytes == 0'
+on 1 lvremove -y vg/new
+wait_for 20 'the end of the alarm' on 3 cmirrorctl health
+
+# One striped leg and one linear leg, of two segments each, with a core log.
+for array in c d; do array_create $array; done
+arrays+=(c d)
+on 1 "vgextend vg /dev/mapper/[cd] && lvcreate -y -i2 -L8M -n odd vg /dev/mapper/[ab] &&
+	lvextend -i1 -L16M vg/odd /dev/mapper/a && lvchange -an vg/odd &&
+	lvconvert -y --type mirror -m1 --corelog --stripes 1 vg/odd /dev/mapper/{c,d}:0-1 &&
+	lvchange -asy vg/odd"
+wait_sync vg/odd
+on 1 dd if=/dev/urandom of=/dev/vg/odd bs=1M count=16 oflag=direct status=none
+syncaction 2 check odd '.result == "clean"'
+arrays_remove

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/scrub_summary.h"
+#include "test/lib/tap.h"
+
+#define NOW_S	1800000000ULL
+#define ZONE	8192ULL
+#define GOLDEN	"1,5,1,3,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28"
+
+static void test_format(void)
+{
+	static const char *const bad[] = { "", "1", "2,5", "1,-1", (GOLDEN ","), (GOLDEN "x"),
+					   (GOLDEN "000000000000") };
+	struct scrub_record decoded, record = {
+		.request = { .id = 5, .is_manual = 1, .time_s = 3 },
+		.state = { .serial = 4, .started_id = 5, .finished_id = 6, .nodeid = 7,
+			   .updated_s = 8, .done_sect = 10, .size_sect = 11,
+			   .found = { 12, 13, 14, 15, 16 }, .finished_s = 17,
+			   .last = { .differing_sect = 18, .unreadable_sect = 19,
+				     .repaired_sect = 20, .unused_sect = 21, .skipped_sect = 22 },
+			   .zone_sect = 23, .zone_found_sect = 24,
+			   .unwritten_sect = { 25, [15] = 40 } },
+	};
+	char text[SCRUB_TEXT_BYTES];
+
+	IS_INT(scrub_record_encode(&record, text), 0, "a record is encoded");
+	IS_STR(text, GOLDEN, "as version 1");
+	OK(!scrub_record_decode(text, &decoded) && !memcmp(&record, &decoded, sizeof(record)),
+	   "and decoded");
+	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++)
+		IS_INT(scrub_record_decode(bad[i], &decoded), -EBADMSG, "bad text %zu", i);
+	memset(&record, 0xff, sizeof(record));
+	IS_INT(scrub_record_encode(&record, text), -E2BIG, "too long");
+}
+
+static const char *text_of(const struct scrub_record *record)
+{
+	static struct scrub_summary summary;
+
+	scrub_summarize(record, NOW_S, &summary);
+	return summary.text;
+}
+
+static void test_requests(void)
+{
+	struct scrub_record record = { 0 }, late = { 0 };
+
+	OK(scrub_is_due(&record, 30, NOW_S), "a new mirror is due");
+	scrub_request_set(&record, SCRUB_CHECK, false, NOW_S);
+	scrub_begin(&record, 100);
+	scrub_advance(&record.state, 40, 0, NOW_S);
+	scrub_request_set(&record, SCRUB_CHECK, true, NOW_S);
+	scrub_begin(&record, 200);
+	IS_STR(text_of(&record), "check waiting at 20%", "a request or a resize keeps progress");
+	record.state.found.differing_sect = 1;
+	scrub_advance(&record.state, 200, 0, NOW_S);
+	scrub_request_set(&late, SCRUB_CHECK, false, NOW_S + 1);
+	OK(scrub_record_merge(&late, &record) && !scrub_pending(&late),
+	   "the timer of a node that was away starts no second scrub");
+	OK(!scrub_record_merge(&record, &late), "the replicas are equal");
+	OK(!scrub_is_due(&record, 30, NOW_S + 29ULL * SCRUB_DAY_S), "not due after 29 days");
+	OK(scrub_is_due(&record, 30, NOW_S + 30ULL * SCRUB_DAY_S - 7200), "but in the 30th night");
+	OK(scrub_is_due(&record, 30, NOW_S / 2), "and if its date lies in the future");
+	scrub_request_set(&record, SCRUB_REPAIR, true, NOW_S);
+	scrub_begin(&record, 200);
+	scrub_request_set(&record, SCRUB_CANCEL, true, NOW_S);
+	IS_STR(text_of(&record), "differs on 2027-01-15 (1 differing sector)",
+	       "a cancelled scrub keeps the last result");
+}
+
+static void test_unwritten(void)
+{
+	struct scrub_record record = { 0 };
+	struct scrub_state *state = &record.state;
+
+	scrub_unwritten_init(state, 2 * ZONE, 128);
+	scrub_request_set(&record, SCRUB_CHECK, true, NOW_S);
+	scrub_begin(&record, 3 * ZONE);
+	IS_INT(scrub_unwritten_left(state), ZONE, "at first everything may differ");
+	scrub_advance(state, scrub_zone_end_sect(state), 70, NOW_S);
+	scrub_advance(state, scrub_zone_end_sect(state), 0, NOW_S);
+	IS_INT(scrub_unwritten_left(state), 0, "except an extension");
+	scrub_advance(state, scrub_zone_end_sect(state), 0, NOW_S);
+	scrub_request_set(&record, SCRUB_CHECK, true, NOW_S);
+	scrub_begin(&record, 3 * ZONE);
+	scrub_advance(state, 128, 30, NOW_S);
+	IS_INT(scrub_unwritten_left(state), 40, "then only as much as before");
+	scrub_advance(state, ZONE, 50, NOW_S);
+	IS_INT(state->unwritten_sect[0], 70, "damage is not excused the next time");
+	IS_INT(scrub_unwritten_left(state), 0, "a zone that was equal must stay so");
+}
+
+int main(void)
+{
+	CM_ASSERT(!setenv("TZ", "UTC", 1));
+	test_format();
+	test_requests();
+	test_unwritten();
+	return tap_done();
+}

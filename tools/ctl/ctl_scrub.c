@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/ctl/ctl_scrub.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <time.h>
+
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/scrub_cluster.h"
+#include "lib/daemon/scrub_summary.h"
+
+#define WAIT_STEP_MS 500
+
+struct visit {
+	const struct call *call;
+	/* Returns an exit code, or a negative code with @err. */
+	int (*fn)(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err);
+	unsigned int shown_count;
+	int code;
+};
+
+static void result_note(struct visit *visit, const char *name, int r, const struct cm_errmsg *err)
+{
+	(void)fflush(stdout);
+	if (r < 0)
+		fprintf(stderr, "cmirrorctl: %s: %s\n", name, err->text);
+	if (r && visit->code != EXIT_DIFFER)
+		visit->code = r < 0 ? EXIT_FAILED : r;
+}
+
+static void mirror_visit(void *ctx, const struct scrub_mirror *mirror)
+{
+	struct visit *visit = ctx;
+	struct cm_errmsg err = { .text = "" };
+
+	result_note(visit, mirror->name, visit->fn(visit, mirror, &err), &err);
+}
+
+/* The named mirrors, or all. Returns the exit code. */
+static int mirrors_visit(struct visit *visit)
+{
+	if (!*visit->call->names)
+		scrub_mirror_each(mirror_visit, visit);
+	for (char **name = visit->call->names; *name; name++) {
+		struct scrub_mirror mirror;
+		struct cm_errmsg err;
+		int r = scrub_mirror_await(name_as_lv(*name).text, &mirror, &err);
+
+		if (r)
+			result_note(visit, *name, r, &err);
+		else
+			mirror_visit(visit, &mirror);
+	}
+	return visit->code;
+}
+
+/* Without clvmd, the list of mirrors is empty or outdated. */
+static int clvmd_check(const struct call *call, struct cm_errmsg *err)
+{
+	int r = ctl_client_call(CLVMD_SOCKET, "peers", call->timeout_s, NULL, NULL, err);
+
+	if (r != -ECONNREFUSED)
+		return r;
+	cm_err_set(err, "clvmd is not running: start it (systemctl start clvmd)");
+	return -ENOTCONN;
+}
+
+static int start(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err)
+{
+	int r = scrub_request(mirror->dm_uuid, SCRUB_CHECK, err);
+
+	(void)visit;
+	if (!r)
+		printf("%s: a scrub is queued.\n", mirror->name);
+	return r;
+}
+
+/* The timers of all nodes derive the same request from the same record, so it runs only once. */
+static int start_if_due(struct visit *visit, const struct scrub_mirror *mirror,
+			struct cm_errmsg *err)
+{
+	struct scrub_record record = scrub_store_read(mirror->dm_uuid);
+	uint64_t now_s = (uint64_t)time(NULL);
+	int r;
+
+	if (!scrub_is_due(&record, visit->call->older_than_days, now_s))
+		return 0;
+	scrub_request_set(&record, SCRUB_CHECK, false, now_s);
+	r = scrub_exchange(mirror->dm_uuid, &record, err);
+	if (!r && scrub_pending(&record))
+		printf("%s: a scrub is queued.\n", mirror->name);
+	return r;
+}
+
+static int cancel(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err)
+{
+	struct scrub_record record = scrub_store_read(mirror->dm_uuid);
+	int r;
+
+	if (!*visit->call->names && !scrub_pending(&record))
+		return 0;
+	r = scrub_request(mirror->dm_uuid, SCRUB_CANCEL, err);
+	if (!r)
+		printf("%s: %s.\n", mirror->name,
+		       scrub_pending(&record) ? "the scrub is cancelled" : "no scrub is queued");
+	return r;
+}
+
+static int end_await(const struct call *call, const struct scrub_mirror *mirror,
+		     struct cm_errmsg *err)
+{
+	struct scrub_record record = scrub_store_read(mirror->dm_uuid);
+	bool was_pending = scrub_pending(&record) || !call->older_than_days;
+	struct scrub_mirror now;
+
+	for (; scrub_pending(&record); record = scrub_store_read(mirror->dm_uuid)) {
+		if (!scrub_mirror_find(mirror->name, &now) ||
+		    strcmp(now.dm_uuid, mirror->dm_uuid) != 0) {
+			cm_err_set(err, "it was renamed or removed during the scrub");
+			return -ESTALE;
+		}
+		(void)poll(NULL, 0, WAIT_STEP_MS);
+	}
+	cm_err_set(err, "the scrub was cancelled");
+	return was_pending && record.request.id != record.state.finished_id ? -ECANCELED : 0;
+}
+
+static int show(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err)
+{
+	int r = visit->call->waits ? end_await(visit->call, mirror, err) : 0;
+	struct scrub_summary summary;
+
+	if (r)
+		return r;
+	scrub_summary_get(mirror->name, &summary);
+	if (visit->call->as_json) {
+		fputs(visit->shown_count++ ? ",\n" : "\n", stdout);
+		print_scrub_json(stdout, mirror->name);
+	} else {
+		printf("%s: %s\n", mirror->name, *summary.text ? summary.text : "never scrubbed");
+	}
+	return visit->call->waits && scrub_has_damage(&summary) ? EXIT_DIFFER : EXIT_OK;
+}
+
+int verb_scrub_status(const struct call *call, struct cm_errmsg *err)
+{
+	struct visit visit = { .call = call, .fn = show };
+	int r = clvmd_check(call, err);
+
+	if (r || !call->as_json)
+		return r ? r : mirrors_visit(&visit);
+	fputs("{\"mirrors\": [", stdout);
+	r = mirrors_visit(&visit);
+	puts("]}");
+	return r;
+}
+
+int verb_scrub_start(const struct call *call, struct cm_errmsg *err)
+{
+	struct visit visit = { .call = call, .fn = call->older_than_days ? start_if_due : start };
+	int r = clvmd_check(call, err);
+
+	if (!r)
+		r = mirrors_visit(&visit);
+	return r || !call->waits ? r : verb_scrub_status(call, err);
+}
+
+int verb_scrub_cancel(const struct call *call, struct cm_errmsg *err)
+{
+	int r = clvmd_check(call, err);
+
+	return r ? r : mirrors_visit(&(struct visit){ .call = call, .fn = cancel });
+}
