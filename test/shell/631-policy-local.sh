@@ -65,11 +65,20 @@ is_active_on data 1
 on 1 lvremove -f /dev/vg/one
 
 echo '== the east is away'
+fill 1 data before
+for site in east west; do on 1 lvcreate -qq -s -l 100%ORIGIN -n in_$site vg/data @$site; done
 for array in a b; do array_fail $array; done
 fill 1 data word
 mark_wait
 policy_is '.domains[] | select(.missing).name' east
+holds 1 in_west before
+get_lv 1 vg/in_east lv_tags | has cmirror_invalid
+activate 1 n data
+on 2 lvremove -f /dev/vg/in_east /dev/vg/in_west
+activate 1 sy data
+holds 1 data word
 volume_life two
+on 1 lvresize -L 4194304b -f /dev/vg/two
 
 echo '== it returns'
 for array in a b; do array_restore $array; done

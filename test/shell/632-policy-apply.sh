@@ -8,6 +8,15 @@
 volumes=(shared idle origin running remote single)
 is_mirror() { [ "$(get_lv 2 "vg/$1" segtype)" = mirror ]; }
 
+# data_delay ARRAY: slows the writes to its first ten extents, but not to the metadata or the log.
+data_delay() {
+	local disk=/dev/ubd$1 start=$((array_offset + 2048)) end=$((2048 + 81920))
+	on_all "printf '%s\n' '0 2048 linear $disk $array_offset' \
+		'2048 81920 delay $disk $start 0 $disk $start 4000' \
+		'$end $((array_sectors - end)) linear $disk $((array_offset + end))' |
+		dmsetup load $1 && dmsetup resume --nolockfs $1"
+}
+
 policy_vg
 for lv in "${volumes[@]}"; do
 	options=()
@@ -53,4 +62,21 @@ done
 holds 1 cold origin
 holds 1 hot running
 on 1 'rm /tmp/stop && lvremove -f vg'
+
+echo '== killed during a copy'
+on 1 lvm.plain lvcreate -qq -y -l10 -n slow vg /dev/mapper/a
+on 1 dd if=/dev/urandom of=/dev/vg/slow bs=4M count=10 oflag=direct status=none
+on 1 lvchange -an vg/slow
+for array in c d; do data_delay $array; done
+bg 1 apply 'echo $$ > /tmp/apply; exec cmirrorctl policy vg --apply'
+wait_for 90 'the progress' grep -q 'vg/slow: Converted' "$RIG_DIR/log/bg-apply"
+on 1 'kill -9 $(cat /tmp/apply)'
+fails bg_wait apply 30
+bg 2 again cmirrorctl policy vg --apply
+wait_for 30 'the rest of the copy' grep -q 'vg/slow: mirroring' "$RIG_DIR/log/bg-again"
+for array in c d; do array_restore $array; done
+bg_wait again 60
+wait_for 60 'the end of the activations' is_active_on slow ''
+on 1 'lvchange -asy vg/slow && cmirrorctl check vg/slow'
+outage_nodes=1 legs_are 'current current' vg/slow
 arrays_remove
