@@ -553,7 +553,7 @@ static int create_by_policy(struct create *create, int argc, char **argv)
 	if (verdict == POLICY_AS_GIVEN)
 		return create_as_given(create, argc, argv);
 	if (verdict == POLICY_OPT_OUT && !inactive_origin_refuses(&create->opts))
-		return policy_exec_exempt(argv);
+		return policy_exec_exempt(argv, *create->unknown ? NULL : &create->opts);
 	if (verdict != POLICY_MIRROR)
 		return STOCK_FAILED;
 	code = mirror_create(create, argc, argv);

@@ -218,15 +218,21 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts)
 	return POLICY_MIRROR;
 }
 
-int policy_exec_exempt(char *const *argv)
+int policy_exec_exempt(char *const *argv, const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
 	int code;
 
 	args_add(&words, *argv);
 	args_add(&words, "--addtag=" POLICY_TAG_EXEMPT);
-	while (*++argv)
-		args_add(&words, *argv);
+	if (opts && opts_count(opts, "mirrors") == 1 && has_value(opts, "mirrors", "0")) {
+		opts_emit_without(opts, "mirrors", &words); /* LVM rejects -m0 for some types */
+		for (size_t i = 0; i < opts->positional_count; i++)
+			args_add(&words, opts->positional[i]);
+	} else {
+		while (*++argv)
+			args_add(&words, *argv);
+	}
 	code = stock_exec(words.word);
 	args_free(&words);
 	return code;

@@ -17,8 +17,8 @@ void policy_find(const struct opts *opts, struct vg_lv *vg);
 
 enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
 
-/* As stock_exec(), and the new LV is tagged as exempt. */
-int policy_exec_exempt(char *const *argv);
+/* As stock_exec(), and the new LV is tagged as exempt. @opts is NULL if it lacks part of @argv. */
+int policy_exec_exempt(char *const *argv, const struct opts *opts);
 
 /*
  * LVM silently shortens a mirror that would fill the VG. Under a policy, this prints a refusal and
