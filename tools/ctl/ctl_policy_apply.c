@@ -127,8 +127,11 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		(void)fflush(stdout);
 		r = lv_apply(&now, vg, name, err);
 		has_failed |= r > 0;
-		if (r > 0)
-			(void)fprintf(stderr, "cmirrorctl: %s/%s lacks a current leg or log copy. "
+		if (r > 0 && legs_of(mirror_find(&now, name)) == DEGRADED)
+			(void)fprintf(stderr, "cmirrorctl: %s/%s has a failed or offline leg: "
+				      "restore or replace its PV.\n", vg, name);
+		else if (r > 0)
+			(void)fprintf(stderr, "cmirrorctl: %s/%s is not fully mirrored yet. "
 				      "If it is active exclusively on another node, repeat the "
 				      "command there.\n", vg, name);
 	}
