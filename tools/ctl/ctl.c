@@ -111,7 +111,7 @@ static const char help[] =
 	"        [NEW[,NEW...]]      VG; a PV can be @tag, here and in the other commands\n"
 	"  policy VG [--json]        the VG's settings, and its space for mirrors\n"
 	"        [--mirrors N]       mirror each new LV as with -m N; 0 ends that\n"
-	"        [--activation HOW]  lvchange -a acts on the local node or the cluster\n"
+	"        [--activation HOW]  local: on one node; cluster: on all nodes\n"
 	"        [--apply]           mirror the existing LVs, online\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"

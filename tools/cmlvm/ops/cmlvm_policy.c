@@ -107,6 +107,7 @@ static uint64_t extents_asked(const struct opts *opts, const struct vg_survey *s
 static void percentage_limit(const char *vg, struct opts *opts)
 {
 	const char *extents = opts_value(opts, "extents");
+	uint32_t stripes = number_of(opts, "stripes");
 	bool has_declared_domain = false;
 	struct vg_survey survey;
 	uint64_t largest;
@@ -117,7 +118,7 @@ static void percentage_limit(const char *vg, struct opts *opts)
 	for (uint32_t i = 0; i < survey.domain_count; i++)
 		has_declared_domain |= !survey.domain[i].device;
 	largest = vg_survey_largest(&survey, number_of(opts, "mirrors") + 1);
-	largest -= largest % MAX(number_of(opts, "stripes"), 1);
+	largest -= largest % MAX(stripes, 1);
 	if (has_declared_domain && largest && extents_asked(opts, &survey) > largest)
 		number_set(opts, "extents", largest);
 	vg_survey_free(&survey);
