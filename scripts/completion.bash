@@ -17,11 +17,11 @@ _cmirror_dismissable() {
 }
 
 # Sets the caller's `said` to the words before the cursor that are no option and no option's value.
-_cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE
+_cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE...
 	local i
 	said=()
 	for ((i = 1; i < cword; i++)); do
-		if [[ " $1 " == *" ${words[i]} "* ]]; then
+		if [[ " $* " == *" ${words[i]} "* ]]; then
 			((++i))
 		elif [[ ${words[i]} != -* ]]; then
 			said+=("${words[i]}")
@@ -40,6 +40,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	check) echo --repair --rate ;;
 	scrub) case $2 in start) echo --wait --older-than ;; status) echo --json ;; esac ;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
+	policy) echo --mirrors --activation --apply --json ;;
 	force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
@@ -53,12 +54,15 @@ _cmirrorctl() {
 
 	case $prev in
 	--color) _cmirror_offer auto always never; return ;;
+	--activation) _cmirror_offer local cluster; return ;;
+	--mirrors) _cmirror_offer {0..7}; return ;;
 	--svg | --output) _filedir; return ;;
 	--rate) _cmirror_offer "$rates"; return ;;
 	--interval | --count | --lockspace | --older-than) return ;;
 	esac
 	! "$split" || return
-	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than'
+	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than' \
+		--mirrors --activation
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return
@@ -67,7 +71,7 @@ _cmirrorctl() {
 	leg:2 | force-*:2 | replace:[23]) _filedir; return ;;
 	esac
 	case ${said[*]-} in
-	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss \
+	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
 		doctor stats log dump health leg force-activate force-metadata region replace ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
@@ -76,7 +80,7 @@ _cmirrorctl() {
 	scrub) _cmirror_offer start cancel status ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
-	log | doctor | confirm-off* | force-* | replace*) ;;
+	log | doctor | confirm-off* | force-* | replace* | policy*) ;;
 	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
 	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
 	esac

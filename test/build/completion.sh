@@ -48,6 +48,8 @@ taken_by() {
 		case $option in
 		--version) continue ;;
 		--older-than) value=1 ;;
+		--activation) value=local ;;
+		--mirrors) value=1 ;;
 		--color) value=never ;;
 		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;
 		*) value='' ;;
@@ -73,6 +75,7 @@ done <<-END
 	cmirrorctl status |my-vg/a-b vg/data
 	cmirrorctl check --rate 1M v|vg/data
 	cmirrorctl log |
+	cmirrorctl policy vg --activation |cluster local
 	cmirrorctl region create --l|--lockspace
 	cmirrorctl leg |offline online
 	cmirrorctl leg offline $dir/pi|$dir/picture.svg
