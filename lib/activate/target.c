@@ -3,6 +3,7 @@
 #include "lib/activate/target.h"
 
 #include <inttypes.h>
+#include <libdevmapper.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -80,6 +81,40 @@ void target_status_read(struct mir_dev mirror, struct target_status *status)
 	FILE *file = fopen(PROC_FILE, "re");
 
 	*status = (struct target_status){ .leg_count = 0 };
+	if (!file)
+		return;
+	target_status_parse(file, mirror, status);
+	(void)fclose(file);
+}
+
+/* "MAJOR:MINOR" -> its lines */
+struct dm_hash_table *target_index_read(void)
+{
+	FILE *file = fopen(PROC_FILE, "re");
+	struct dm_hash_table *index = file ? dm_hash_create(1024) : NULL;
+	char line[1024], key[32], *lines;
+
+	while (index && fgets(line, sizeof(line), file) && sscanf(line, "%31s", key) == 1) {
+		char *before = dm_hash_lookup(index, key);
+
+		if (asprintf(&lines, "%s%s", before ?: "", line) >= 0)
+			free(dm_hash_insert(index, key, lines) ? before : lines);
+	}
+	if (file)
+		(void)fclose(file);
+	return index;
+}
+
+void target_status_find(struct dm_hash_table *index, struct mir_dev mirror,
+			struct target_status *status)
+{
+	char key[32], *lines;
+	FILE *file;
+
+	*status = (struct target_status){ .leg_count = 0 };
+	(void)snprintf(key, sizeof(key), "%u:%u", mirror.major, mirror.minor);
+	lines = index ? dm_hash_lookup(index, key) : NULL;
+	file = lines ? fmemopen(lines, strlen(lines), "r") : NULL;
 	if (!file)
 		return;
 	target_status_parse(file, mirror, status);

@@ -42,6 +42,10 @@ void target_status_read(struct mir_dev mirror, struct target_status *status);
 void target_status_by_uuid(const char *dm_uuid, struct target_status *status);
 /* The same from the text in @file. Unknown words are skipped. */
 void target_status_parse(FILE *file, struct mir_dev mirror, struct target_status *status);
+/* For many mirrors, in a process that ends soon: the index is never freed. It may be NULL. */
+struct dm_hash_table *target_index_read(void);
+void target_status_find(struct dm_hash_table *index, struct mir_dev mirror,
+			struct target_status *status);
 bool target_has_bad_ranges(const struct target_status *status);
 
 /* Messages. Each returns 0, or -EIO with @err. */

@@ -10,10 +10,10 @@
 
 #define SET(field, ...) ((void)snprintf(field, sizeof(field), __VA_ARGS__))
 
-static struct advice *advice_add(struct advice_list *list, bool is_critical)
+static struct advice *advice_add(struct advice_list *list, const char *kind, bool is_critical)
 {
 	CM_ASSERT(list->count < CM_ARRAY_COUNT(list->at));
-	list->at[list->count].is_critical = is_critical;
+	list->at[list->count] = (struct advice){ .is_critical = is_critical, .kind = kind };
 	return &list->at[list->count++];
 }
 
@@ -22,6 +22,7 @@ static void cut_off_advise(const struct report *report, const struct report_mirr
 {
 	struct report_label node = report_node_label(report, mirror->cut_off_node);
 
+	advice->nodeid = mirror->cut_off_node;
 	if (mirror->is_reserved_out) {
 		SET(advice->text, "%s is excluded by a SCSI reservation, and holds its I/O",
 		    node.text);
@@ -49,6 +50,7 @@ static void commit_advise(const struct report *report, const struct report_mirro
 	struct report_label node = report_node_label(report, mirror->commit_waits_for);
 	const char *cause = node.text;
 
+	advice->nodeid = mirror->commit_waits_for;
 	if (!report->is_quorate) {
 		cause = "quorum";
 		SET(advice->remedy, "start more nodes of the cluster");
@@ -90,6 +92,7 @@ static bool refusal_advise(const struct report_mirror *mirror, const struct repo
 		cause = LEG_CAUSE_REJECTED;
 	if (!texts[cause].fact)
 		return false;
+	advice->kind = "leg-refused";
 	SET(advice->text, "%s has failed: %s", report_leg_label(mirror, leg).text,
 	    texts[cause].fact);
 	SET(advice->remedy, "%s; the leg then returns within 2 minutes. To replace it: "
@@ -119,16 +122,19 @@ static void failed_advise(const struct report *report, const struct report_mirro
 static void leg_advise(const struct report *report, const struct report_mirror *mirror,
 		       const struct report_leg *leg, struct advice_list *list)
 {
-	struct advice *advice = advice_add(list, leg->nr < mirror->leg_count &&
-						 leg->condition != LEG_OFFLINE);
+	struct advice *advice = advice_add(list, "leg-failed", leg->nr < mirror->leg_count &&
+							       leg->condition != LEG_OFFLINE);
 	struct report_label label = report_leg_label(mirror, leg), lv = report_leg_lv(mirror, leg);
 
+	advice->leg = leg;
 	if (leg->condition == LEG_FAILED) {
 		failed_advise(report, mirror, leg, advice);
 	} else if (leg->condition == LEG_OFFLINE) {
+		advice->kind = "leg-offline";
 		SET(advice->text, "%s was taken offline", label.text);
 		SET(advice->remedy, "to bring it back: cmirrorctl leg online %s", lv.text);
 	} else {
+		advice->kind = "leg-diverged";
 		SET(advice->text, "%s has diverged: it may hold writes that the current legs lack",
 		    label.text);
 		SET(advice->remedy, "save what you need from it; to discard its data: cmirrorctl "
@@ -148,7 +154,8 @@ static void slow_advise(const struct report_mirror *mirror, const struct report_
 			best_us = mirror->leg[i].recent_read_us;
 	if (leg->recent_read_us < SLOW_MIN_US || leg->recent_read_us / SLOW_FACTOR < best_us)
 		return;
-	advice = advice_add(list, false);
+	advice = advice_add(list, "leg-slow", false);
+	advice->leg = leg;
 	SET(advice->text, "%s is slow: its reads take %.0f ms", report_leg_label(mirror, leg).text,
 	    (double)leg->recent_read_us / 1000);
 	SET(advice->remedy, "check the array and its paths. Writes still wait for it; to continue "
@@ -162,11 +169,11 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 
 	list->count = 0;
 	if (mirror->cut_off_node)
-		cut_off_advise(report, mirror, advice_add(list, true));
+		cut_off_advise(report, mirror, advice_add(list, "cut-off", true));
 	if (report_is_commit_waiting(mirror))
-		commit_advise(report, mirror, advice_add(list, false));
+		commit_advise(report, mirror, advice_add(list, "commit-waiting", false));
 	if (mirror->needs_table && report_is_degraded(mirror)) {
-		advice = advice_add(list, false);
+		advice = advice_add(list, "reload-waiting", false);
 		SET(advice->text, "clvmd has yet to reload the table on this node");
 		SET(advice->remedy, "if this lasts: systemctl status clvmd");
 	}
@@ -176,7 +183,7 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 		else if (leg->is_slow)
 			slow_advise(mirror, leg, list);
 	if (mirror->is_witness_behind) {
-		advice = advice_add(list, false);
+		advice = advice_add(list, "witness", false);
 		SET(advice->text, "this node cannot store the leg states in its witness file");
 		SET(advice->remedy, "fix its local disk before it reboots; see cmirrorctl doctor");
 	}

@@ -12,6 +12,10 @@ struct advice {
 	bool is_critical;	/* I/O is held, or a copy of the data is lost unintentionally */
 	char text[768];		/* without the name of the mirror */
 	char remedy[768];
+	/* From advice_collect(), as in struct report_finding */
+	const char *kind;
+	const struct report_leg *leg;
+	uint32_t nodeid;
 };
 
 struct advice_list {

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
@@ -51,7 +52,8 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 	if (r)
 		return r;
 	if (report_alarms_read(report) ||
-	    report_snapshots_read(report, dirname(strdupa(ask->socket)), SNAPSHOTS_WAIT_S)) {
+	    report_snapshots_read(report, dirname(strdupa(ask->socket)),
+				  MIN(ask->timeout_s, SNAPSHOTS_WAIT_S))) {
 		report_free(report);
 		cm_err_set(err, "no memory for the alarms and snapshots");
 		return -ENOMEM;

@@ -11,6 +11,7 @@
  *	report_leg_states.c	the states of legs and log copies; advice.h what to do (pure)
  *	report_alarms.c	the alarms that clvmd has raised
  *	snapshots.h	the snapshots that csnapd serves
+ *	findings.h	what is wrong; overview/ the same for the whole cluster
  *	report.c	asking
  *
  * Strings end in NUL and are printable ASCII: any other byte has become '?'. No struct but struct
@@ -228,6 +229,7 @@ struct report {
 	char node_name[REPORT_NAME_BYTES];
 	bool is_quorate, is_usable;	/* the second: and it has settled in the cluster */
 	bool has_fencing, has_module;
+	bool is_kernel_silent;		/* device-mapper has not described all mirrors in time */
 	uint32_t protocol, protocol_max;	/* that all nodes speak; that this one could */
 	uint32_t orphan_count;		/* mirrors of a former cmirrord that are not back yet */
 	uint64_t event_last;		/* nr of the newest event; 0 = there was none */
@@ -252,6 +254,9 @@ struct report_ask {
 	const struct report *last;
 	bool wants_all_events;	/* also those that @last had */
 	int kernel_wait_ms;	/* for device-mapper, on top of @timeout_s; 0 = 2000 */
+	bool skips_devices;	/* no names and disks of legs, and no I/O counters: much faster */
+	/* A path that is locked while the kernel is asked, so that few processes hang; or NULL. */
+	const char *kernel_lock;
 };
 
 /*

@@ -8,12 +8,15 @@
  * shared copy, and says of each mirror when it is done with it.
  */
 #include <dirent.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <libdevmapper.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
@@ -23,7 +26,8 @@
 #define WAIT_MS		2000
 
 struct shared {
-	const struct report *report, *last;
+	const struct report *report;
+	const struct report_ask *ask;
 	struct {
 		_Atomic bool has_table, has_health;
 		struct report_mirror mirror;
@@ -99,7 +103,7 @@ static void leg_read(struct mir_dev dev, struct report_leg *leg)
 		dm_pool_destroy(mem);
 }
 
-static void legs_read(struct report_mirror *mirror, const struct mir_live *live)
+static void legs_read(struct report_mirror *mirror, const struct mir_live *live, bool with_devices)
 {
 	uint32_t logs = live->legs.set.logs;
 
@@ -108,7 +112,7 @@ static void legs_read(struct report_mirror *mirror, const struct mir_live *live)
 	mirror->leg_count = live->leg_count;
 	for (uint32_t nr = 0; nr < live->leg_count; nr++) {
 		mirror->leg[nr].nr = nr;
-		if (live->leg[nr].major)
+		if (with_devices && live->leg[nr].major)
 			leg_read(live->leg[nr], &mirror->leg[nr]);
 	}
 	mirror->log_copy_count = 0;
@@ -116,6 +120,8 @@ static void legs_read(struct report_mirror *mirror, const struct mir_live *live)
 		uint32_t copy = mirror->log_copy_count++;
 
 		mirror->log_copy[copy].nr = nr;
+		if (!with_devices)
+			continue;
 		leg_read(live->log_copy[copy], &mirror->log_copy[copy]);
 		disks_read(live->log_copy[copy], mirror->log_disks);
 	}
@@ -134,11 +140,11 @@ static void counts_read(struct report_mirror *mirror)
 	counts->write_bytes *= 512;
 }
 
-static void leg_counts_read(struct report_mirror *mirror)
+static void leg_counts_read(struct report_mirror *mirror, struct dm_hash_table *targets)
 {
 	struct target_status status;
 
-	target_status_read((struct mir_dev){ mirror->major, mirror->minor }, &status);
+	target_status_find(targets, (struct mir_dev){ mirror->major, mirror->minor }, &status);
 	if (status.leg_count != mirror->leg_count)
 		return;
 	mirror->is_balancing = status.is_balancing;
@@ -185,7 +191,8 @@ static bool target_get(int type, const char *dm_name, struct target *target)
 }
 
 /* Returns whether it runs. The table is the kernel's own memory: nobody is asked. */
-static bool table_read(struct report_mirror *mirror, struct mir_live *live)
+static bool table_read(struct report_mirror *mirror, struct mir_live *live, bool with_devices,
+		       struct dm_hash_table *targets)
 {
 	struct target target;
 	bool is_it = target_get(DM_DEVICE_TABLE, mirror->dm_name, &target) &&
@@ -195,7 +202,7 @@ static bool table_read(struct report_mirror *mirror, struct mir_live *live)
 	/* After a change of the mirror, cmirrord's states may be those of other legs. */
 	if (is_it && mirror->has_leg_states)
 		is_it = !memcmp(&live->legs.set, &mirror->leg_set, sizeof(mirror->leg_set));
-	if (is_it)
+	if (is_it && with_devices)
 		leg_devices_find(dm_task_get_uuid(target.task), live);
 	if (target.task)
 		dm_task_destroy(target.task);
@@ -206,9 +213,10 @@ static bool table_read(struct report_mirror *mirror, struct mir_live *live)
 	mirror->minor = target.info.minor;
 	mirror->has_offsets = live->has_offsets;
 	mirror->event_nr = target.info.event_nr;
-	legs_read(mirror, live);
-	counts_read(mirror);
-	leg_counts_read(mirror);
+	legs_read(mirror, live, with_devices);
+	if (with_devices)
+		counts_read(mirror);
+	leg_counts_read(mirror, targets);
 	return !target.info.suspended;
 }
 
@@ -272,14 +280,21 @@ static void silent(int level, const char *file, int line, int dm_errno, const ch
 static void child_run(void *ctx)
 {
 	struct shared *shared = ctx;
-	const struct report *report = shared->report, *last = shared->last;
+	const struct report *report = shared->report, *last = shared->ask->last;
+	struct dm_hash_table *targets;
+	int lock_fd = shared->ask->kernel_lock ? open(shared->ask->kernel_lock, O_RDONLY) : -1;
 	static struct mir_live live[REPORT_MIRRORS_MAX];
 	bool runs[REPORT_MIRRORS_MAX];
 
+	if (lock_fd >= 0 && flock(lock_fd, LOCK_EX | LOCK_NB))
+		_exit(1);
 	dm_log_with_errno_init(silent);
+	targets = target_index_read();
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		shared->at[i].mirror = report->mirror[i];
-		runs[i] = *report->mirror[i].dm_name && table_read(&shared->at[i].mirror, &live[i]);
+		runs[i] = *report->mirror[i].dm_name &&
+			  table_read(&shared->at[i].mirror, &live[i], !shared->ask->skips_devices,
+				     targets);
 		shared->at[i].has_table = true;
 	}
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
@@ -316,9 +331,10 @@ void report_legs_look(struct report *report, const struct report_ask *ask)
 	if (!shared)
 		return;
 	shared->report = report;
-	shared->last = ask->last;
+	shared->ask = ask;
 	dm_lib_release();	/* its descriptor would be gone in the child */
-	(void)aside_run(&aside, child_run, shared, ask->kernel_wait_ms ?: WAIT_MS);
+	report->is_kernel_silent = !aside_run(&aside, child_run, shared,
+					      ask->kernel_wait_ms ?: WAIT_MS);
 	results_take(report, shared);
 	aside_free(shared, sizeof(*shared));
 }

@@ -14,6 +14,7 @@
 #include "lib/locking/lvmlockd_log.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_version.h"
+#include "lib/report/findings.h"
 
 #define TIMEOUT_S	2
 #define EVENTS_MAX	8u	/* the newest */
@@ -147,35 +148,14 @@ static bool clvmd_collect(const struct screen *screen, struct events *events)
 
 static void own_collect(struct events *events, const struct report *report)
 {
-	static const char *const what[] = {
-		[REPORT_EVENT_LEG_FAILED] = "a leg failed on ",
-		[REPORT_EVENT_LOG_FAILED] = "the log device failed on ",
-		[REPORT_EVENT_NODE_LOST] = "lost", [REPORT_EVENT_NODE_FENCED] = "fenced",
-		[REPORT_EVENT_RESYNC_STARTED] = "resync started",
-		[REPORT_EVENT_RESYNC_FINISHED] = "in sync",
-	};
-	char text[2 * REPORT_TEXT_BYTES];
-
 	for (uint32_t i = 0; i < report->event_count; i++) {
 		const struct report_event *event = &report->event[i];
 		const struct report_mirror *mirror = report_mirror_find(report, event->uuid);
-		const struct report_node *node = report_node_find(report, event->nodeid);
 		const struct report_label who = report_node_label(report, event->nodeid);
 
-		if (event->kind != REPORT_EVENT_LEG_CHANGED)
-			(void)snprintf(text, sizeof(text), "%s%s", what[event->kind],
-				       mirror && event->nodeid ? who.text :
-				       node && node->state == REPORT_NODE_UP ? " (back since)" :
-				       "");
-		else if (mirror && event->leg >= mirror->leg_count &&
-			 report_log_copy_of(mirror, event->leg))
-			(void)snprintf(text, sizeof(text), "log: %s", event->leg_state);
-		else
-			(void)snprintf(text, sizeof(text), "leg %u: %s", event->leg,
-				       event->leg_state);
 		if (mirror || !*event->uuid)
 			event_add(events, (int64_t)event->time_s, mirror ? mirror->name : who.text,
-				  text);
+				  report_event_text(report, event, mirror).text);
 	}
 }
 
