@@ -4,12 +4,24 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <corosync/cmap.h>
 
 #include "lib/cluster/clu_corosync.h"
 
 #define RETRY_MS 3000U
+
+static bool is_member(cmap_handle_t map, uint32_t id)
+{
+	char key[CMAP_KEYNAME_MAXLEN + 1], *status = NULL;
+	bool has_joined;
+
+	(void)snprintf(key, sizeof(key), "runtime.members.%u.status", id);
+	has_joined = cmap_get_string(map, key, &status) == CS_OK && !strcmp(status, "joined");
+	free(status);
+	return has_joined;
+}
 
 static cs_error_t node_add(cmap_handle_t map, struct nodelist *list)
 {
@@ -21,6 +33,7 @@ static cs_error_t node_add(cmap_handle_t map, struct nodelist *list)
 	result = cmap_get_uint32(map, key, id);
 	if (result != CS_OK)
 		return result;
+	list->node[list->count].is_member = is_member(map, *id);
 	(void)snprintf(key, sizeof(key), "nodelist.node.%u.name", list->count++);
 	if (cmap_get_string(map, key, &name) == CS_OK)
 		(void)snprintf(out, sizeof(list->node[0].name), "%s", name);

@@ -10,6 +10,7 @@ struct nodelist {
 	struct {
 		uint32_t id;
 		char name[64];
+		bool is_member;		/* of corosync's present membership */
 	} node[CLU_NODES_MAX];
 };
 

@@ -32,6 +32,16 @@ struct planner {
 	int error;
 };
 
+bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub)
+{
+	size_t len = strlen(STALE_TAG_LEG);
+
+	for (const char **tag = mir->tag; *tag; tag++)
+		if (!strncmp(*tag, STALE_TAG_LEG, len) && !strcmp(*tag + len, sub->uuid))
+			return true;
+	return false;
+}
+
 bool stale_text_has_marks(const char *text)
 {
 	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||

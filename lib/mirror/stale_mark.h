@@ -47,6 +47,7 @@ struct stale_plan {
 	void *mem;
 };
 
+bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub);
 /* Could this metadata text contain a mark? */
 bool stale_text_has_marks(const char *text);
 

@@ -32,11 +32,12 @@
 #endif
 /* The newest protocol that this daemon speaks, in its HELLO. 2: CHANGE, RESUME; the rest is as in
  * 1, and the header says 1. 3: REQUEST, REPLY. 4: FREEZE; the OP of a CHANGE may end with a text,
- * "KIND ACTION" (lv_kind.h). */
+ * "KIND ACTION" (lv_kind.h). 5: the notice "survey" is answered (host_survey.h). */
 #define CVW_PROTO_CHANGE 2u
 #define CVW_PROTO_REQUEST 3u
 #define CVW_PROTO_KIND	4u
-#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_KIND ? CVW_VERSION : CVW_PROTO_KIND)
+#define CVW_PROTO_SURVEY 5u
+#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_SURVEY ? CVW_VERSION : CVW_PROTO_SURVEY)
 #define CVW_HELLO_ABOUT	2u
 #define CVW_HDR_BYTES	16u
 #define CVW_MSG_MAX	1024u

@@ -175,7 +175,7 @@ static void on_message(void *ctx, uint32_t from, const uint8_t *buf, size_t len_
 	}
 	if (msg.type == CVW_RESUME)
 		monitor_tell(h, MONITOR_ORDER_CHANGED, 0, "");
-	if (notice_receive(h, from, &msg))
+	if (survey_receive(h, from, &msg) || notice_receive(h, from, &msg))
 		return;
 	switch (msg.type) {
 	case CVW_HELLO:

@@ -14,6 +14,7 @@
  *	host_format.c the log format that all nodes accept
  *	host_monitor.c the monitor, and its jobs that need the cluster
  *	host_request.c requests that every node carries out on its own
+ *	host_survey.c the reports of all nodes, for the cluster view
  *	host_ctl.c   the control socket
  *	host_scan.c, host_active.c, host_stage.c, host_state.c  what those are built on
  *
@@ -40,6 +41,7 @@
 #include "daemons/clvmd/loop/child.h"
 #include "daemons/clvmd/loop/host_format.h"
 #include "daemons/clvmd/loop/host_request.h"
+#include "daemons/clvmd/loop/host_survey.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/loop.h"
@@ -244,6 +246,7 @@ struct host {
 	struct mirror mirror[HOST_MIRRORS_MAX];
 	struct repair repair;
 	struct requests requests;
+	struct survey survey;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
 	struct child monitor, scan, sweeper, rewriter;
 	char rewritten[CVW_DM_UUID_BYTES];
@@ -277,6 +280,8 @@ struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, c
 /* For status, in place of the note before. Nothing for a mirror that is not known. */
 void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...) CM_PRINTF(3, 4);
 bool host_in_view(const struct host *h, uint32_t nodeid);
+/* Has its HELLO shown that it lacks @protocol? */
+bool host_peer_is_older(const struct host *h, uint32_t nodeid, uint32_t protocol);
 /* Turns the text of WORK_E_ABSENT into a sentence. */
 void host_absent_explain(struct host *h, char text[CVW_TEXT_BYTES]);
 /* Is there a view yet, and has it quorum? */

@@ -482,6 +482,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		request_start(h, conn, ctl_req_get(req, "text"));
 		return;
 	}
+	if (!strcmp(req->verb, "survey")) {
+		survey_start(h, conn);
+		return;
+	}
 	if (!strcmp(req->verb, "snapshot-mark")) {
 		snapshot_mark_start(h, conn, req);
 		return;
@@ -497,5 +501,5 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		}
 	}
 	refuse(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
-	       "change, monitor, peers, request, snapshot-mark, status");
+	       "change, monitor, peers, request, snapshot-mark, status, survey");
 }

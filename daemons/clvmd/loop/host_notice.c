@@ -12,12 +12,26 @@
 
 #define SETTLE_MS	5000U	/* a node that has just joined activates its mirrors first */
 
-static void notice_send(struct host *h, const char *kind, uint64_t number, const char *text)
+void notice_send(struct host *h, const char *kind, uint64_t number, const char *text)
 {
 	struct cvw_msg msg = { .type = CVW_READY, .op = NOTICE_OP };
 
-	(void)snprintf(msg.text, sizeof(msg.text), "%s %" PRIx64 " %.400s", kind, number, text);
+	(void)snprintf(msg.text, sizeof(msg.text), "%s %" PRIx64 " %.*s", kind, number,
+		       NOTICE_TEXT_BYTES, text);
 	host_send(h, &msg);
+}
+
+bool notice_is(const struct cvw_msg *msg, const char *kind, uint64_t *number, const char **text)
+{
+	size_t len = strlen(kind);
+	char *rest;
+
+	if (msg->type != CVW_READY || msg->op != NOTICE_OP || strncmp(msg->text, kind, len) != 0 ||
+	    msg->text[len] != ' ')
+		return false;
+	*number = strtoull(msg->text + len, &rest, 16);
+	*text = rest + strspn(rest, " ");
+	return true;
 }
 
 static uint64_t extents_here(const struct mirror *m)
@@ -81,7 +95,7 @@ static bool is_same_lv(const struct mirror *m, const char *dm_uuid)
 bool notice_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
 	uint64_t number;
-	char *rest;
+	const char *rest;
 
 	if (msg->type == CVW_OP && msg->verb == CVW_ACTIVATE)
 		for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)
@@ -89,13 +103,11 @@ bool notice_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 				notice_send_extents(h, &h->mirror[i]);
 	if (msg->type != CVW_READY || msg->op != NOTICE_OP)
 		return false;
-	number = strtoull(msg->text + strcspn(msg->text, " "), &rest, 16);
-	rest += strspn(rest, " ");
-	if (!strncmp(msg->text, "extents ", 8))
+	if (notice_is(msg, "extents", &number, &rest))
 		extents_receive(h, from, number, rest);
-	else if (!strncmp(msg->text, "device ", 7))
+	else if (notice_is(msg, "device", &number, &rest))
 		device_receive(h, from, number, rest);
-	else if (!strncmp(msg->text, "format ", 7))
+	else if (notice_is(msg, "format", &number, &rest))
 		format_receive(h, from, rest);
 	return true;
 }

@@ -8,6 +8,7 @@
  *	extents HASH DM_UUID	the sender runs this mirror on these extents (extent_map.h)
  *	device OPERATION ENTRY	before its READY of a change: an entry of device_limits.h
  *	format 0 OFFER		the log format that the sender accepts (host_format.h)
+ *	survey 0, report OFFSET PIECE	for the cluster view (host_survey.h)
  */
 #ifndef CM_CLVMD_HOST_NOTICE_H
 #define CM_CLVMD_HOST_NOTICE_H
@@ -15,6 +16,12 @@
 #include "daemons/clvmd/loop/host.h"
 
 #define NOTICE_OP 2U
+#define NOTICE_TEXT_BYTES 400
+
+/* Sends the first NOTICE_TEXT_BYTES of @text. */
+void notice_send(struct host *h, const char *kind, uint64_t number, const char *text);
+/* Is @msg a notice of @kind? Then *@text points into it. */
+bool notice_is(const struct cvw_msg *msg, const char *kind, uint64_t *number, const char **text);
 
 void notice_send_extents(struct host *h, const struct mirror *m);
 void notice_send_device(struct host *h, uint64_t op, const char *entry);

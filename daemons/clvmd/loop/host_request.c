@@ -152,21 +152,12 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	}
 }
 
-/* Such a clvmd drops the request, with a line in its journal. */
-static bool is_older(const struct host *h, uint32_t nodeid)
-{
-	for (uint32_t i = 0; i < h->peer_count; i++)
-		if (h->peer[i].nodeid == nodeid)
-			return h->peer[i].proto_max < CVW_PROTO_REQUEST;
-	return false;
-}
-
 static void request_expire(struct host *h, struct request *request, uint64_t now_ms)
 {
 	for (uint32_t i = request->pending_count; i-- > 0;) {
 		if (!host_in_view(h, request->pending[i]))
 			node_finish(h, request, i, -EHOSTDOWN, "clvmd has left the membership");
-		else if (is_older(h, request->pending[i]))
+		else if (host_peer_is_older(h, request->pending[i], CVW_PROTO_REQUEST))
 			node_finish(h, request, i, CM_E_CLU_VERSION, "it runs an older release");
 		else if (now_ms >= request->deadline_ms)
 			node_finish(h, request, i, -ETIMEDOUT, "clvmd has not replied in time");

@@ -26,6 +26,14 @@ bool host_in_view(const struct host *h, uint32_t nodeid)
 	return false;
 }
 
+bool host_peer_is_older(const struct host *h, uint32_t nodeid, uint32_t protocol)
+{
+	for (uint32_t i = 0; i < h->peer_count; i++)
+		if (h->peer[i].nodeid == nodeid)
+			return h->peer[i].proto_max < protocol;
+	return false;
+}
+
 void host_view_arg_add(char *arg, size_t size, uint32_t nodeid)
 {
 	size_t len = strlen(arg);

@@ -16,20 +16,11 @@
 #include "lib/metadata/metadata_copies.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/sub_read.h"
+#include "lib/mirror/stale_mark.h"
 
 #define STATUS_S	10
 #define REQUEST_S	60
 #define SECOND_LOOK_MS	3000
-
-static bool is_marked(const struct mir *mir, const struct mir_sub *sub)
-{
-	size_t len = strlen(STALE_TAG_LEG);
-
-	for (const char **tag = mir->tag; *tag; tag++)
-		if (!strncmp(*tag, STALE_TAG_LEG, len) && !strcmp(*tag + len, sub->uuid))
-			return true;
-	return false;
-}
 
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 			      const struct metadata_copies *copies)
@@ -39,7 +30,7 @@ enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 
 	mir_legs_get(mir, &view.legs);
 	for_each_leg(nr, leg_set_all(&view.legs.set))
-		if (is_marked(mir, mir_legs_sub(mir, &view.legs, nr)))
+		if (stale_leg_is_marked(mir, mir_legs_sub(mir, &view.legs, nr)))
 			marked |= leg_bit(nr);
 	if (!marked)
 		return STALE_NONE;

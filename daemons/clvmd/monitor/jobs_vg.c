@@ -12,6 +12,7 @@
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/alarm.h"
 #include "lib/metadata/metadata_parse.h"
@@ -111,6 +112,7 @@ struct listing_pass {
 	const struct metadata_copies *copies;
 	struct mir_src src;
 	struct dm_hash_table *verified;		/* by dm UUID */
+	json_t *inventory;
 	bool is_complete;
 };
 
@@ -120,6 +122,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	struct model_lv *lv = model_lv_find(pass->run->model, mir->dm_uuid);
 	struct redundancy redundancy = redundancy_of(mir);
 
+	inventory_add(pass->inventory, mir);
 	listing->is_understood = true;
 	listing->snapshot_count = mir->snapshot_count;
 	listing->extents = extent_map_hash(mir);
@@ -190,6 +193,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 		.copies = &view->copies, .verified = dm_hash_create(CMQ_LOGS_MAX),
 		.src = { .vg_name = run->vg->name, .err = &err,
 			 .mem = dm_pool_create("lvs", 4096) },
+		.inventory = json_object(),
 	};
 
 	if (!pass.tree || !pass.verified || !pass.src.mem)
@@ -199,6 +203,8 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 			lv_tell(&pass, lv);
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
+	inventory_complete(pass.inventory, &pass.src, pass.tree);
+	pass.is_complete &= !inventory_save(pass.inventory, run->vg->name);
 	return pass.is_complete ? 0 : -EAGAIN;
 }
 

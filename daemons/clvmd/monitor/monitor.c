@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/monitor/runner.h"
+#include "daemons/clvmd/survey/inventory.h"
 #include "lib/device/dmdev.h"
 
 #define TICK_MS		1000U
@@ -91,6 +92,8 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 		uint64_t next_ms = planner_run(&model, cm_clock_ms()), now_ms;
 
 		runner_dispatch(&model);
+		if (observer.is_tick)
+			probes_save(&model);
 		(void)poll(NULL, 0, GATHER_MS);
 		now_ms = cm_clock_ms();
 		next_ms = MIN(next_ms, (model.tick_ms / TICK_MS + 1) * TICK_MS);

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* inventory.c - a VG's metadata, reduced to what the cluster view shows. */
+#include "daemons/clvmd/survey/inventory.h"
+
+#include <limits.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/metadata/move.h"
+#include "lib/mirror/failure_domain.h"
+#include "lib/mirror/mir_legs.h"
+#include "lib/mirror/stale_mark.h"
+#include "lib/mirror/vg_survey.h"
+
+static json_t *lv_add(json_t *lvs, const char *dm_uuid, const struct mir *mir, const char *name)
+{
+	json_t *lv = doc_child(lvs, dm_uuid);
+
+	doc_printf(lv, "name", "%s/%s", mir->vg_name, name);
+	doc_set_text(lv, "vg", mir->vg_uuid);
+	return lv;
+}
+
+static json_t *pvs_of(const struct mir_sub *sub)
+{
+	json_auto_t *seen = json_object();
+	json_t *pvs = json_array();
+
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		for (uint32_t i = 0; i < seg->area_count; i++)
+			doc_set_add(seen, seg->area[i].pv_uuid);
+	DOC_EACH_MEMBER(pv, seen)
+		doc_append(pvs, json_incref(pv));
+	return pvs;
+}
+
+static json_t *legs_of(const struct mir *mir)
+{
+	json_t *list = json_array();
+	struct mir_legs legs;
+
+	mir_legs_get(mir, &legs);
+	for (uint32_t nr = 0; nr < mir->leg_count || nr < legs.set.count; nr++) {
+		bool is_log = nr >= mir->leg_count;
+		const struct mir_sub *sub = is_log ? mir_legs_sub(mir, &legs, nr) : &mir->leg[nr];
+		const char *role = nr < mir_real_leg_count(mir) ? "data" : "move";
+		json_t *leg = doc_append(list, json_object());
+
+		doc_set_number(leg, "index", nr);
+		doc_set_text(leg, "role", is_log ? "log" : role);
+		doc_set(leg, "pvs", pvs_of(sub));
+		doc_set_number(leg, "id", legs.set.id[nr]);
+		doc_set_text(leg, "name", sub->lv_name);
+		if (stale_leg_is_marked(mir, sub))
+			doc_set_text(leg, "state", "stale");
+	}
+	return list;
+}
+
+static json_t *move_of(const struct move *move)
+{
+	json_t *plan = json_object();
+	uint64_t sect = 0;
+
+	for (uint32_t i = 0; i < move->range_count; i++)
+		sect += move->range[i].len_sect;
+	doc_set_number(plan, "size_bytes", sect * 512);
+	doc_set_text(plan, "from", move->source_pv);
+	doc_set_text(plan, "to", move->range_count ? move->range->destination.pv_uuid : NULL);
+	doc_set(plan, "plain", json_boolean(!strcmp(move->tag, MOVE_TAG_PLAIN)));
+	return plan;
+}
+
+void inventory_add(json_t *inventory, const struct mir *mir)
+{
+	json_t *lv;
+
+	doc_set_add(doc_child(inventory, "added"), mir->lv_name);
+	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
+		const struct mir_snapshot *snapshot = &mir->snapshot[i];
+
+		lv = lv_add(doc_child(inventory, "snapshots"), snapshot->dm_uuid, mir,
+			    snapshot->store.lv_name);
+		doc_printf(lv, "origin", "%s/%s", mir->vg_name, mir->lv_name);
+		doc_set_number(lv, "store_bytes", snapshot->store.len_sect * 512);
+		doc_set(lv, "merging", json_boolean(snapshot == mir->merging));
+		doc_set(lv, "invalid", json_boolean(snapshot->is_marked_invalid));
+	}
+	if (mir->is_plain)
+		return;
+	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
+	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
+	doc_set(lv, "legs", legs_of(mir));
+	if (mir->move)
+		doc_set(lv, "move", move_of(mir->move));
+}
+
+/* The monitor itself has no use for an inactive linear origin. */
+static void origin_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree,
+		       const struct dm_config_node *lv)
+{
+	const char *origin = dm_config_find_str(lv->child, "segment1/origin", "");
+	struct mir *mir = NULL;
+
+	if (!strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "snapshot") &&
+	    !doc_get(doc_get(inventory, "added"), origin) &&
+	    !mir_any_from_tree(tree, src->vg_name, origin, &mir, src->err))
+		inventory_add(inventory, mir);
+	mir_free(mir);
+}
+
+static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
+{
+	struct vg_survey survey;
+
+	if (vg_survey_from_tree(tree, src->vg_name, &survey, src->err))
+		return;
+	doc_set_number(doc_get(inventory, "vg"), "mirror_free_bytes", survey.mirror_free_bytes);
+	for (uint32_t i = 0; survey.violation_count && i < survey.lv_count; i++)
+		if (policy_state_violates(survey.lv[i].state))
+			doc_set_add(doc_child(inventory, "violations"), survey.lv[i].name);
+	vg_survey_free(&survey);
+}
+
+void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
+{
+	json_t *vg = doc_child(inventory, "vg");
+	const struct dm_config_node *node;
+	const char **vg_tags;
+
+	if (!src->vg || !src->pvs)
+		return;
+	doc_set_text(vg, "name", src->vg_name);
+	doc_set_text(vg, "uuid", dm_config_find_str(src->vg->child, "id", ""));
+	doc_set_number(vg, "seqno", dm_config_find_int64(src->vg->child, "seqno", 0));
+	vg_tags = mir_src_tags(src, &src->vg, 1);
+	for (node = src->pvs->child; node; node = node->sib) {
+		const char *uuid = dm_config_find_str(node->child, "id", "");
+		const char **tags = mir_src_tags(src, &node, 1);
+
+		doc_set_text(doc_child(doc_child(vg, "pvs"), uuid), "domain",
+			     vg_tags && tags ? domain_of_pv(vg_tags, tags, NULL) : NULL);
+	}
+	for (node = src->lvs ? src->lvs->child : NULL; node; node = node->sib)
+		origin_add(inventory, src, tree, node);
+	policy_add(inventory, src, tree);
+	(void)json_object_del(inventory, "added");
+}
+
+int inventory_save(const json_t *inventory, const char *vg)
+{
+	char path[PATH_MAX];
+	int r;
+
+	(void)snprintf(path, sizeof(path), INVENTORY_VG_FORMAT, vg);
+	r = doc_save(inventory, path);
+	if (r)
+		(void)unlink(path);
+	return r;
+}

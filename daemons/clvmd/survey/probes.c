@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* probes.c - publishes which PVs the monitor reaches. */
+#include <string.h>
+
+#include "daemons/clvmd/survey/inventory.h"
+
+/* A probe is more recent than LVM's search, which may itself hang. */
+static const char *reach_of(const struct model_pv *pv, const char *uuid)
+{
+	if (!pv->dev || pv->sum.is_pathless)
+		return "unreachable";
+	if (pv->sum.is_hung)
+		return "hung";
+	if (!pv->found_ms)
+		return "unknown";
+	return pv->found.is_unreadable || strcmp(pv->found.label, uuid) != 0 ? "unreachable" : "ok";
+}
+
+static void vg_add(json_t *vgs, const struct model_vg *vg)
+{
+	json_t *entry = doc_child(vgs, vg->name), *pvs = doc_child(entry, "pvs");
+	const struct model_pv *pv;
+
+	doc_set_text(entry, "uuid", vg->uuid);
+	doc_set(entry, "is_read", json_boolean(vg->metadata.ended_ms));
+	dm_list_iterate_items(pv, &vg->pvs) {
+		const char *uuid = *pv->uuid ? pv->uuid : pv->label;
+
+		if (!*pv->uuid && (!*uuid || doc_get(pvs, uuid)))
+			continue;
+		doc_set_text(doc_child(pvs, uuid), "reach", reach_of(pv, uuid));
+		doc_set_number(doc_child(pvs, uuid), "dev", pv->dev);
+	}
+}
+
+void probes_save(const struct model *model)
+{
+	json_auto_t *probes = json_object();
+	const struct model_vg *vg;
+
+	doc_set_number(probes, "time_ms", model->tick_ms);
+	dm_list_iterate_items(vg, &model->vgs)
+		if (vg->lockspace || vg->sum.is_used)
+			vg_add(doc_child(probes, "vgs"), vg);
+	(void)doc_save(probes, INVENTORY_PROBES);	/* an old file is reported as such */
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* survey_storage.c - the VGs, PVs and LVs, from the files of inventory.h. */
+#include <limits.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "daemons/clvmd/survey/inventory.h"
+#include "daemons/clvmd/survey/survey.h"
+
+#define PROBES_MAX_AGE_MS	10000U
+
+static void device_set(json_t *pv, dev_t dev)
+{
+	char dir[64], name[PATH_MAX] = "";
+
+	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+	report_sysfs_line(name, sizeof(name), "%s/dm/name", dir);
+	if (*name)
+		doc_printf(pv, "device", "/dev/mapper/%s", name);
+	else if (readlink(dir, name, sizeof(name) - 1) > 0)
+		doc_printf(pv, "device", "/dev/%s", basename(name));
+}
+
+static void violation_add(json_t *doc, const char *vg, const char *lv)
+{
+	json_t *finding = survey_finding(doc, "policy", SEVERITY_WARNING,
+					 "not mirrored as the VG's policy requires", NULL);
+
+	doc_printf(finding, "advice", "see cmirrorctl policy %s", vg);
+	doc_printf(finding, "lv", "%s/%s", vg, lv);
+}
+
+/* Returns false unless the running monitor has read the VG. */
+static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_recent)
+{
+	json_auto_t *inventory = NULL;
+	char path[PATH_MAX];
+	json_t *vg;
+
+	(void)snprintf(path, sizeof(path), INVENTORY_VG_FORMAT, name);
+	inventory = json_load_file(path, 0, NULL);
+	vg = doc_get(inventory, "vg");
+	if (!doc_number(vg, "seqno") ||
+	    (*doc_text(probed, "uuid") && !doc_is(vg, "uuid", doc_text(probed, "uuid"))))
+		return false;
+	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
+		const json_t *probe = doc_get(doc_get(probed, "pvs"), DOC_KEY(pv));
+
+		doc_copy(pv, is_recent ? probe : NULL, "reach", NULL);
+		device_set(pv, doc_number(probe, "dev"));
+	}
+	doc_set(doc_child(doc, "vgs"), doc_text(vg, "uuid"), json_incref(vg));
+	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
+	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
+	DOC_EACH_MEMBER(lv, doc_get(inventory, "violations"))
+		violation_add(doc, name, doc_string(lv));
+	return doc_flag(probed, "is_read");
+}
+
+void survey_storage(json_t *doc)
+{
+	json_auto_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
+	bool is_recent = probes &&
+			 cm_clock_ms() < doc_number(probes, "time_ms") + PROBES_MAX_AGE_MS;
+
+	doc_set(doc, "lists_all_vgs", json_boolean(is_recent));
+	if (!is_recent)
+		survey_daemon_failed(doc, "clvmd's monitor", "clvmd", 0);
+	DOC_EACH_MEMBER(probed, doc_get(probes, "vgs")) {
+		if (vg_add(doc, DOC_KEY(probed), probed, is_recent))
+			continue;
+		doc_set(doc, "lists_all_vgs", json_false());
+		doc_printf(survey_finding(doc, "vg-unknown", SEVERITY_UNKNOWN, NULL,
+					  "if this lasts, check whether pvs hangs or fails there"),
+			   "text", "clvmd has not read VG %s yet", DOC_KEY(probed));
+	}
+}

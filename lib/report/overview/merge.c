@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/report/overview/merge.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define EVENTS_MAX	100U
+#define EVENT_SKEW_S	3U
+
+/* Each node that runs a mirror records its events, by its own clock. */
+static bool is_recorded(const json_t *times, uint64_t time_s)
+{
+	for (uint64_t i = 0; i <= 2ULL * EVENT_SKEW_S; i++)
+		if (doc_get(times, merge_key("%" PRIu64, time_s + i - EVENT_SKEW_S).text))
+			return true;
+	return false;
+}
+
+static json_t *events_merge(const struct merge *merge)
+{
+	json_auto_t *by_age = json_object();
+	json_auto_t *seen = json_object();
+	json_t *events;
+
+	DOC_EACH_MEMBER(report, merge->reports) {
+		json_auto_t *own = json_object();
+
+		DOC_EACH(event, doc_get(report, "events")) {
+			struct merge_key what = merge_key("%s %s", doc_text(event, "subject"),
+							  doc_text(event, "text"));
+			uint64_t time_s = doc_number(event, "time");
+
+			if (is_recorded(doc_get(seen, what.text), time_s))
+				continue;
+			doc_set_add(doc_child(own, what.text), merge_key("%" PRIu64, time_s).text);
+			doc_set(by_age, merge_key("%" PRIu64 " %zu", ~time_s,
+						  ~json_object_size(by_age)).text,
+				json_incref(event));
+		}
+		(void)json_object_update_recursive(seen, own);
+	}
+	events = doc_sorted(by_age);
+	while (json_array_size(events) > EVENTS_MAX)
+		(void)json_array_remove(events, json_array_size(events) - 1);
+	return events;
+}
+
+static void vgs_choose(struct merge *merge)
+{
+	DOC_EACH_MEMBER(report, merge->reports)
+		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
+			if (doc_number(vg, "seqno") >
+			    doc_number(doc_get(merge->vgs, DOC_KEY(vg)), "seqno"))
+				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
+}
+
+static json_t *vgs_list(const struct merge *merge)
+{
+	json_auto_t *by_name = json_object();
+
+	DOC_EACH_MEMBER(vg, merge->vgs) {
+		struct merge_key key = merge_key("%s %s", doc_text(vg, "name"), DOC_KEY(vg));
+
+		doc_copy(doc_child(by_name, key.text), vg, "name", "uuid", "seqno",
+			 "mirror_free_bytes", NULL);
+	}
+	return doc_sorted(by_name);
+}
+
+json_t *overview_merge(const json_t *answers, uint64_t time_s)
+{
+	json_auto_t *indexes = json_object();
+	struct merge merge = {
+		.reports = doc_child(indexes, "reports"), .nodes = doc_child(indexes, "nodes"),
+		.vgs = doc_child(indexes, "vgs"), .arrays = doc_child(indexes, "arrays"),
+		.pv_arrays = doc_child(indexes, "pvs"), .mirrors = doc_child(indexes, "mirrors"),
+		.problems = doc_child(indexes, "problems"), .causes = doc_child(indexes, "causes"),
+	};
+	json_t *view = json_object();
+
+	doc_set_number(view, "format", OVERVIEW_FORMAT);
+	doc_set_number(view, "time", time_s);
+	doc_set_text(view, "node", doc_text(json_array_get(answers, 0), "name"));
+	/* Members keep the order in which they were first set. */
+	doc_copy(view, NULL, "health", "summary", "problems", NULL);
+	merge_nodes(&merge, answers);
+	doc_set(view, "nodes", doc_sorted(merge.nodes));
+	vgs_choose(&merge);
+	merge_arrays(&merge);
+	doc_set(view, "arrays", doc_sorted(merge.arrays));
+	doc_set(view, "vgs", vgs_list(&merge));
+	merge_volumes(&merge, view);
+	merge_array_states(&merge);
+	merge_findings(&merge);
+	merge_problems(&merge, view);
+	doc_set(view, "events", events_merge(&merge));
+	return view;
+}

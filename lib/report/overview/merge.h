@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* merge.h - the steps of overview_merge(), in their order. */
+#ifndef CM_OVERVIEW_MERGE_H
+#define CM_OVERVIEW_MERGE_H
+
+#include "lib/report/overview/overview.h"
+
+/* Each member is an object that serves as an index. */
+struct merge {
+	json_t *reports;	/* node name -> its report; the asking node first */
+	json_t *nodes;		/* node id -> node of the view */
+	json_t *vgs;		/* VG UUID -> the newest description in any report */
+	json_t *arrays;		/* selector -> array of the view */
+	json_t *pv_arrays;	/* PV UUID -> array of the view */
+	json_t *mirrors;	/* VG/LV -> mirror of the view */
+	json_t *problems;	/* cause -> problem */
+	json_t *causes;		/* PV UUID or node id -> the problem that explains its failure */
+	bool has_unknown;	/* a node may run LVs that no report shows */
+};
+
+void merge_nodes(struct merge *merge, const json_t *answers);
+void merge_arrays(struct merge *merge);
+/* Adds the mirrors, moves and snapshots to @view. */
+void merge_volumes(struct merge *merge, json_t *view);
+void merge_array_states(struct merge *merge);
+void merge_findings(struct merge *merge);
+/* Adds the problems, the health and the summary to @view. */
+void merge_problems(struct merge *merge, json_t *view);
+
+/*
+ * Finds or adds the problem of @kind and @cause, and raises it to @severity. It has the sets
+ * "nodes", "lvs" and "arrays". Its "text" is later prefixed with the set that "subject" names.
+ */
+json_t *problem_get(struct merge *merge, const char *kind, const char *cause,
+		    enum severity severity);
+void problem_describe(json_t *problem, const char *subject, const char *text, const char *advice);
+void problem_add(json_t *problem, const char *set, const char *name);
+
+struct merge_key {
+	char text[1024];
+};
+/* To be used in the expression that makes it. */
+struct merge_key merge_key(const char *fmt, ...) CM_PRINTF(1, 2);
+struct merge_key merge_node_key(const json_t *object, const char *key);
+
+#endif

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* merge_nodes.c - the nodes, and why some have sent no report. */
+#include <string.h>
+
+#include "lib/report/overview/merge.h"
+
+static const struct absence {
+	const char *word, *state, *kind;
+	enum severity severity;
+	const char *reason, *advice;
+} absences[] = {
+	{ "invalid", "unknown", "node-unknown", SEVERITY_UNKNOWN, "clvmd sent no usable report",
+	  "run cmirrorctl health there, and see journalctl -u clvmd" },
+	{ "silent", "unknown", "node-unknown", SEVERITY_UNKNOWN, "no answer",
+	  "if this lasts, check the cluster network, and run cmirrorctl doctor there" },
+	{ "older", "unknown", "node-unknown", SEVERITY_UNKNOWN, "clvmd is from an older release",
+	  "upgrade cmirror and restart clvmd there; until then, run cmirrorctl health there" },
+	{ "stopped", "unknown", "daemon-down", SEVERITY_CRITICAL, "clvmd is not running",
+	  "start it there: systemctl start clvmd" },
+	{ "lost", "unknown", "node-lost", SEVERITY_CRITICAL, "left the cluster, awaiting fencing",
+	  "if this lasts, check the fencing: cmirrorctl doctor" },
+	{ "apart", "unknown", "node-unknown", SEVERITY_UNKNOWN, "outside this partition",
+	  "start the node, or restore the cluster network" },
+	{ "off", "down", "node-down", SEVERITY_WARNING, "not in the cluster",
+	  "start the node; if it is retired, remove it from corosync.conf" },
+};
+
+static const struct absence *absence_find(const char *word)
+{
+	for (size_t i = 0; i < CM_ARRAY_COUNT(absences); i++)
+		if (!strcmp(absences[i].word, word))
+			return &absences[i];
+	return absences;
+}
+
+static json_t *node_add(struct merge *merge, const json_t *named, const json_t *report)
+{
+	json_t *node = doc_child(merge->nodes, merge_node_key(named, "id").text);
+
+	doc_copy(node, named, "id", "name", NULL);
+	doc_set_text(node, "state", "up");
+	doc_set(node, "reason", NULL);
+	doc_copy(node, report, "version", "quorate", NULL);
+	doc_set(node, "mirrors", json_incref(doc_get(report, "mirror_count")));
+	return node;
+}
+
+static void absent_add(struct merge *merge, const json_t *named, const char *word)
+{
+	const struct absence *absence = absence_find(word);
+	json_t *problem = problem_get(merge, absence->kind, absence->word, absence->severity);
+	json_t *node = node_add(merge, named, NULL);
+
+	doc_set_text(node, "state", absence->state);
+	doc_set_text(node, "reason", absence->reason);
+	merge->has_unknown |= doc_is(node, "state", "unknown");
+	problem_describe(problem, "nodes", absence->reason, absence->advice);
+	problem_add(problem, "nodes", doc_text(node, "name"));
+	if (!strcmp(word, "lost"))
+		doc_set(merge->causes, merge_node_key(node, "id").text, json_incref(problem));
+}
+
+/* By what the others know of a node that is not in clvmd's group. */
+static const char *outsider_word(const struct merge *merge, const char *id)
+{
+	bool is_lost = false, is_quorate = false;
+
+	DOC_EACH_MEMBER(report, merge->reports) {
+		const json_t *peer = doc_get(doc_get(report, "peers"), id);
+
+		if (doc_flag(peer, "member"))
+			return "stopped";
+		is_lost |= doc_flag(peer, "lost");
+		is_quorate |= doc_flag(report, "quorate");
+	}
+	if (!is_quorate)
+		return "apart";
+	return is_lost ? "lost" : "off";
+}
+
+void merge_nodes(struct merge *merge, const json_t *answers)
+{
+	DOC_EACH(answer, answers) {
+		json_t *report = doc_get(answer, "report");
+
+		if (doc_number(report, "format") != OVERVIEW_REPORT_FORMAT ||
+		    !json_is_array(doc_get(report, "findings")) ||
+		    doc_get(merge->reports, doc_text(answer, "name"))) {
+			absent_add(merge, answer, doc_text(answer, "error"));
+			continue;
+		}
+		node_add(merge, answer, report);
+		doc_set(merge->reports, doc_text(answer, "name"), json_incref(report));
+		merge->has_unknown |= !doc_get(report, "mirror_count");
+	}
+	DOC_EACH_MEMBER(report, merge->reports)
+		DOC_EACH_MEMBER(peer, doc_get(report, "peers"))
+			if (!doc_get(merge->nodes, DOC_KEY(peer)))
+				absent_add(merge, peer, outsider_word(merge, DOC_KEY(peer)));
+}

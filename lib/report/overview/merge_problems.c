@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* merge_problems.c - collects the problems, and puts them in words and in order. */
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/report/overview/merge.h"
+
+#define NAMES_SHOWN	4
+
+const char *severity_word(enum severity severity)
+{
+	static const char *const words[] = { "ok", "warning", "unknown", "critical" };
+
+	return words[severity];
+}
+
+enum severity severity_of(const char *word)
+{
+	for (enum severity severity = SEVERITY_OK; severity <= SEVERITY_CRITICAL; severity++)
+		if (!strcmp(word, severity_word(severity)))
+			return severity;
+	return SEVERITY_UNKNOWN;
+}
+
+struct merge_key merge_key(const char *fmt, ...)
+{
+	struct merge_key key;
+	va_list args;
+
+	va_start(args, fmt);
+	(void)vsnprintf(key.text, sizeof(key.text), fmt, args);
+	va_end(args);
+	return key;
+}
+
+struct merge_key merge_node_key(const json_t *object, const char *key)
+{
+	return merge_key("%" PRIu64, doc_number(object, key));
+}
+
+json_t *problem_get(struct merge *merge, const char *kind, const char *cause,
+		    enum severity severity)
+{
+	json_t *problem = doc_child(merge->problems, merge_key("%s %s", kind, cause).text);
+
+	doc_set_text(problem, "kind", kind);
+	doc_set_number(problem, "severity", MAX(doc_number(problem, "severity"), severity));
+	return problem;
+}
+
+void problem_describe(json_t *problem, const char *subject, const char *text, const char *advice)
+{
+	doc_set_text(problem, "subject", subject);
+	doc_set_text(problem, "text", text);
+	doc_set_text(problem, "advice", advice);
+}
+
+void problem_add(json_t *problem, const char *set, const char *name)
+{
+	if (problem)
+		doc_set_add(doc_child(problem, set), name);
+}
+
+static const char *plural(size_t count)
+{
+	return count == 1 ? "" : "s";
+}
+
+static void text_compose(json_t *entry, const json_t *problem, const json_t *arrays)
+{
+	const json_t *lvs = doc_get(entry, "lvs");
+	struct doc_list nodes = doc_list(doc_get(entry, "nodes"), NAMES_SHOWN);
+	const char *text = doc_text(problem, "text");
+	size_t count = json_array_size(lvs);
+
+	if (doc_is(problem, "subject", "lvs")) {
+		doc_printf(entry, "text", "%s%s%s%s%s: %s", doc_list(lvs, 1).text,
+			   *nodes.text ? " on " : "", nodes.text,
+			   doc_get(entry, "array") ? ", array " : "", doc_text(entry, "array"),
+			   text);
+		return;
+	}
+	if (doc_is(problem, "subject", "arrays"))
+		doc_printf(entry, "text", "array%s %s: %s", plural(json_array_size(arrays)),
+			   doc_list(arrays, NAMES_SHOWN).text, text);
+	else
+		doc_printf(entry, "text", "%s: %s", nodes.text, text);
+	if (count)
+		doc_printf(entry, "text", "%s; affects %zu mirror%s", doc_text(entry, "text"),
+			   count, plural(count));
+}
+
+static json_t *entry_of(const json_t *problem)
+{
+	json_auto_t *arrays = doc_sorted(doc_get(problem, "arrays"));
+	const char *advice = doc_text(problem, "advice"), *example = doc_text(problem, "example");
+	json_t *entry = json_object();
+
+	doc_copy(entry, problem, "kind", "severity", "text", "advice", NULL);
+	doc_set_text(entry, "severity",
+		     severity_word((enum severity)doc_number(problem, "severity")));
+	doc_set(entry, "array", json_incref(json_array_get(arrays, 0)));
+	doc_set(entry, "nodes", doc_sorted(doc_get(problem, "nodes")));
+	doc_set(entry, "lvs", doc_sorted(doc_get(problem, "lvs")));
+	text_compose(entry, problem, arrays);
+	if (json_array_size(doc_get(entry, "lvs")) > 1 && *example && strstr(advice, example))
+		doc_printf(entry, "advice", "%s (likewise for the others)", advice);
+	return entry;
+}
+
+static void healthy_summarize(json_t *view)
+{
+	size_t nodes = json_array_size(doc_get(view, "nodes"));
+	size_t arrays = json_array_size(doc_get(view, "arrays"));
+	size_t mirrors = json_array_size(doc_get(view, "mirrors"));
+
+	doc_printf(view, "summary", "%zu node%s, %zu array%s, %zu mirror%s", nodes, plural(nodes),
+		   arrays, plural(arrays), mirrors, plural(mirrors));
+}
+
+void merge_problems(struct merge *merge, json_t *view)
+{
+	json_auto_t *in_order = json_object();
+	size_t count = json_object_size(merge->problems);
+	const json_t *worst;
+
+	/* Within a severity, the problems of nodes and arrays precede their effects on LVs. */
+	DOC_EACH_MEMBER(problem, merge->problems)
+		doc_set(in_order, merge_key("%" PRIu64 " %d %zu",
+					    SEVERITY_CRITICAL - doc_number(problem, "severity"),
+					    doc_is(problem, "subject", "lvs"),
+					    json_object_size(in_order)).text, entry_of(problem));
+	worst = json_array_get(doc_set(view, "problems", doc_sorted(in_order)), 0);
+	doc_set_text(view, "health", worst ? doc_text(worst, "severity") : "ok");
+	if (count > 1)
+		doc_printf(view, "summary", "%s (and %zu more)", doc_text(worst, "text"),
+			   count - 1);
+	else if (count)
+		doc_set_text(view, "summary", doc_text(worst, "text"));
+	else
+		healthy_summarize(view);
+}
