@@ -225,8 +225,10 @@ void call_take(void *service, DBusMessage *msg)
 	error = resolve(&call);
 	if (error)
 		bus_reply(&s->bus, &call.caller, error);
+	else if (call.method->id == METHOD_GET_CLUSTER)
+		objects_ask(s, &s->cluster.waiters, &call.caller);
 	else if (call.method->id == METHOD_GET_OBJECTS)
-		objects_ask(s, &call.caller);
+		objects_ask(s, &s->waiters, &call.caller);
 	else if (!answers[call.method->id])
 		action_begin(s, &call.caller, call.method, call.item->mirror, msg);
 	else if (call.caller.wants_reply)

@@ -82,6 +82,7 @@ const struct iface iface_manager = {
 		{},
 	},
 	.method = (const struct method[]){
+		{ "GetClusterView", METHOD_GET_CLUSTER, .out = { "s", "json" } },
 		{ "LookUpByLvmId", METHOD_LOOK_UP, { { "s", "key" } }, { "o", "mirror" } },
 		{},
 	},

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* main.c - options; one process becomes two, of which this one gives up root; end. */
+/* main.c - options; one process becomes three, of which this one gives up root; end. */
 #include <errno.h>
 #include <getopt.h>
 #include <grp.h>
@@ -31,7 +31,7 @@ struct options {
 };
 
 static struct service service;
-static pid_t reader_pid;
+static pid_t reader_pid, cluster_reader_pid;
 
 static int usage(void)
 {
@@ -146,11 +146,11 @@ static int user_become(uid_t uid, gid_t gid, struct cm_errmsg *err)
 	return privs_keep(none, err);	/* securebits may have let them stay */
 }
 
-static void reader_look(void)
+static void reader_look(pid_t pid)
 {
 	int status;
 
-	if (waitpid(reader_pid, &status, WNOHANG) != reader_pid)
+	if (waitpid(pid, &status, WNOHANG) != pid)
 		return;
 	/* Sent to both of us, it may be there first. */
 	if (WIFSIGNALED(status) && (WTERMSIG(status) == SIGTERM || WTERMSIG(status) == SIGINT)) {
@@ -169,17 +169,19 @@ static void reader_look(void)
 
 static void on_signal(void *ctx, int signo)
 {
-	if (signo == SIGCHLD)
-		reader_look();
-	else
+	if (signo == SIGCHLD) {
+		reader_look(reader_pid);
+		reader_look(cluster_reader_pid);
+	} else {
 		loop_stop(ctx, 0);
+	}
 }
 
 static int start(const struct options *o, struct cm_errmsg *err)
 {
 	static const int signos[] = { SIGTERM, SIGINT, SIGCHLD, 0 };
 	struct loop *loop;
-	int fd, r;
+	int fd, cluster_fd, r;
 	uid_t uid;
 	gid_t gid;
 
@@ -189,6 +191,9 @@ static int start(const struct options *o, struct cm_errmsg *err)
 	if (!r)
 		r = reader_start(o->socket, o->is_foreground, &reader_pid, &fd, err);
 	if (!r)
+		r = reader_start(o->socket, o->is_foreground, &cluster_reader_pid, &cluster_fd,
+				 err);
+	if (!r)
 		r = user_become(uid, gid, err);
 	if (r)
 		return r;
@@ -197,6 +202,8 @@ static int start(const struct options *o, struct cm_errmsg *err)
 		r = loop_signals(loop, signos, on_signal, loop);
 	if (!r)
 		r = service_open(&service, loop, fd);
+	if (!r)
+		r = feed_open(&service.cluster.feed, loop, cluster_fd);
 	if (!r)
 		r = lg_open(NAME, o->is_foreground, o->level);
 	if (r) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * objects.c - GetManagedObjects, the one answer that is large. It is made once for each scene, and
- * sent only when the bus has taken what was before: else whoever asks for it without end would
- * keep all other calls waiting for seconds.
+ * objects.c - GetManagedObjects and GetClusterView, the answers that are large. Each is made once a
+ * second at most, and sent only when the bus has taken what was before: else whoever asks for it
+ * without end would keep all other calls waiting for seconds.
  */
 #include "daemons/cmirror-dbusd/service.h"
 
@@ -30,12 +30,49 @@ static DBusMessage *objects_make(const struct scene *scene, const struct caller 
 	return reply;
 }
 
-static void first_end(struct service *s)
+static void first_end(struct list *waiters)
 {
-	struct waiter *waiter = list_entry(s->waiters.next, struct waiter, link);
+	struct waiter *waiter = list_entry(waiters->next, struct waiter, link);
 
 	list_del(&waiter->link);
 	free(waiter);
+}
+
+static void on_cluster(void *service, const struct answer *answer, void *body)
+{
+	struct service *s = service;
+
+	free(s->cluster.json);
+	s->cluster.json = body;
+	s->cluster.err = answer->err;
+	s->cluster.expiry_ms = answer->made_ms + ORDER_REPORT_EVERY_MS;
+	objects_send(s);
+}
+
+/* Returns whether it has answered a caller. */
+static bool cluster_send(struct service *s)
+{
+	static const struct order order = { .kind = ORDER_CLUSTER };
+	const struct caller *caller;
+	DBusMessageIter iter;
+	DBusMessage *reply;
+
+	if (list_empty(&s->cluster.waiters) || feed_is_busy(&s->cluster.feed))
+		return false;
+	if (loop_now_ms(s->loop) >= s->cluster.expiry_ms) {
+		feed_order(&s->cluster.feed, &order, on_cluster, s);
+		return false;
+	}
+	caller = &list_entry(s->cluster.waiters.next, struct waiter, link)->caller;
+	if (s->cluster.json) {
+		reply = msg_return(caller, &iter);
+		msg_put_text(&iter, s->cluster.json);
+	} else {
+		reply = msg_error(caller, IFACE_ERROR_UNAVAILABLE, "%s", s->cluster.err.text);
+	}
+	(void)bus_send(&s->bus, reply);
+	first_end(&s->cluster.waiters);
+	return true;
 }
 
 void objects_send(void *service)
@@ -48,11 +85,14 @@ void objects_send(void *service)
 		if (!s->objects)
 			s->objects = objects_make(s->scene, caller);
 		(void)bus_send(&s->bus, msg_return_again(caller, s->objects));
-		first_end(s);
+		first_end(&s->waiters);
+		(void)cluster_send(s);	/* in turns */
 	}
+	while (bus_is_idle(&s->bus) && cluster_send(s))
+		continue;
 }
 
-void objects_ask(struct service *s, const struct caller *caller)
+void objects_ask(struct service *s, struct list *waiters, const struct caller *caller)
 {
 	unsigned int all_count = 0, own_count = 0;
 	struct waiter *waiter;
@@ -60,7 +100,7 @@ void objects_ask(struct service *s, const struct caller *caller)
 
 	if (!caller->wants_reply)
 		return;
-	list_for_each(link, &s->waiters) {
+	list_for_each(link, waiters) {
 		waiter = list_entry(link, struct waiter, link);
 		own_count += !strcmp(waiter->caller.name, caller->name);
 		all_count++;
@@ -73,7 +113,7 @@ void objects_ask(struct service *s, const struct caller *caller)
 	waiter = malloc(sizeof(*waiter));
 	must(waiter);
 	waiter->caller = *caller;
-	list_add_tail(&s->waiters, &waiter->link);
+	list_add_tail(waiters, &waiter->link);
 	objects_send(s);
 }
 
@@ -87,5 +127,7 @@ void objects_forget(struct service *s)
 void objects_drop(struct service *s)
 {
 	while (!list_empty(&s->waiters))
-		first_end(s);
+		first_end(&s->waiters);
+	while (!list_empty(&s->cluster.waiters))
+		first_end(&s->cluster.waiters);
 }

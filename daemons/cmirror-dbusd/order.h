@@ -19,7 +19,7 @@
 #define ORDER_RATE_MIN_BYTES_S	1024u
 #define ORDER_DUMP_MAX_BYTES	(4u << 20)
 
-enum order_kind { ORDER_REPORT, ORDER_PAUSE, ORDER_RESUME, ORDER_LIMIT, ORDER_DUMP };
+enum order_kind { ORDER_REPORT, ORDER_CLUSTER, ORDER_PAUSE, ORDER_RESUME, ORDER_LIMIT, ORDER_DUMP };
 
 struct order {
 	uint32_t kind;			/* enum order_kind */
@@ -29,7 +29,7 @@ struct order {
 
 /*
  * Its body follows. ORDER_REPORT: struct report, its mirrors, its events. ORDER_DUMP: text with its
- * NUL. After an error there is none.
+ * NUL; likewise ORDER_CLUSTER, with the cluster view. After an error there is none.
  */
 struct answer {
 	int result;		/* of report.h; -EFBIG: a dump is too large */

@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
 #include <linux/capability.h>
 #include <poll.h>
 #include <stdio.h>
@@ -16,7 +18,9 @@
 #include "daemons/cmirror-dbusd/order.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/fds.h"
+#include "lib/daemon/paths.h"
 #include "lib/daemon/privs.h"
+#include "lib/report/overview/overview.h"
 #include "lib/report/snapshots.h"
 
 #define READER_FD	3
@@ -91,6 +95,21 @@ static void do_report(struct reader *reader, struct answer *answer)
 	put(reader->last.event, event_bytes);
 	put(reader->last.alarm, alarm_bytes);
 	put(reader->last.snapshot, snapshot_bytes);
+}
+
+/* clvmd's socket is beside that of cmirrord. */
+static void do_cluster(const struct reader *reader, struct answer *answer)
+{
+	json_auto_t *view = NULL;
+	char path[PATH_MAX], *text;
+
+	(void)snprintf(path, sizeof(path), "%s%s", dirname(strdupa(reader->ask.socket)),
+		       strrchr(CLVMD_SOCKET, '/'));
+	answer->result = overview_get(path, &view, &answer->err);
+	text = view ? json_dumps(view, DOC_DUMP_FLAGS) : NULL;
+	put_head(answer, text ? strlen(text) + 1 : 0);
+	put(text, answer->body_bytes);
+	free(text);
 }
 
 static void dump_line(void *file, const char *key, const char *value)
@@ -173,6 +192,9 @@ static _Noreturn void serve(const char *socket)
 		if (order.kind == ORDER_REPORT) {
 			pace(&reader.report_ms, ORDER_REPORT_EVERY_MS);
 			do_report(&reader, &answer);
+		} else if (order.kind == ORDER_CLUSTER) {
+			pace(&reader.report_ms, ORDER_REPORT_EVERY_MS);
+			do_cluster(&reader, &answer);
 		} else {
 			pace(&reader.other_ms, ORDER_OTHER_EVERY_MS);
 			do_other(&reader, &order, &answer);

@@ -146,6 +146,7 @@ int service_open(struct service *s, struct loop *loop, int fd)
 	*s = (struct service){ .loop = loop, .tick = { .fn = on_tick, .ctx = s },
 			       .stale = { .fn = on_stale, .ctx = s } };
 	list_init(&s->waiters);
+	list_init(&s->cluster.waiters);
 	actions_open(s);
 	loop_timer_set(loop, &s->tick, 0);
 	loop_timer_set(loop, &s->stale, cm_clock_ms() + SERVICE_FRESH_MS);
@@ -158,5 +159,7 @@ void service_close(struct service *s)
 	feed_close(&s->feed);
 	objects_forget(s);
 	scene_free(s->scene);
+	feed_close(&s->cluster.feed);
+	free(s->cluster.json);
 	free(s->next.report);
 }

@@ -5,7 +5,7 @@
  *	service.c	a report every second, and a scene of it
  *	announce.c	signals: what has changed and happened
  *	call.c		calls, and the answers to those that only read
- *	objects.c	of these, the one that is large
+ *	objects.c	of these, the two that are large
  *	action.c	the others, on their way through the reader
  *	action_auth.c	may the caller? Root, or whom polkit allows
  */
@@ -29,6 +29,13 @@ struct service {
 	struct scene *scene;
 	DBusMessage *objects;	/* the answer to GetManagedObjects of this scene, or NULL */
 	struct list waiters;	/* for it, oldest first */
+	struct {
+		struct feed feed;	/* a reader of its own: other nodes may be slow */
+		struct list waiters;
+		char *json;		/* or NULL, because of @err */
+		struct cm_errmsg err;
+		uint64_t expiry_ms;
+	} cluster;
 
 	struct loop_timer tick;		/* from now on the next scene may be shown */
 	struct loop_timer stale;
@@ -68,7 +75,7 @@ void call_take(void *service, DBusMessage *call);
 
 /* ---- objects.c ---- */
 
-void objects_ask(struct service *s, const struct caller *caller);
+void objects_ask(struct service *s, struct list *waiters, const struct caller *caller);
 /* To those who wait, as long as the bus is idle. */
 void objects_send(void *service);
 void objects_forget(struct service *s);	/* the scene is another */

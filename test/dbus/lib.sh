@@ -72,7 +72,7 @@ service_start() {
 	"$dbusd" -f --socket $fake/socket 2>> service.log &
 	service_pid=$!
 	within 15 has_owner $NAME || { echo "Bail out! $(cat service.log bus.log)"; exit 1; }
-	reader_pid=$(pgrep -P $service_pid)
+	reader_pid=$(pgrep -o -P $service_pid)
 }
 
 fake_start() {

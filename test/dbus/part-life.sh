@@ -46,6 +46,8 @@ is 'and no socket but that to the other' "$(find "/proc/$reader_pid/fd" -lname '
 kill -CONT $service_pid
 like 'without cmirrord nobody knows which mirrors there are' \
 	"$(call 0 $top/Manager .Manager.LookUpByLvmId vg/data)" 'Unavailable: cmirrord is not'
+like 'without clvmd the cluster view says so, to any user' \
+	"$(call 65534 $top/Manager .Manager.GetClusterView)" '"critical".*clvmd is not running'
 client listen > heard &
 within 10 grep -q State=not-running heard
 fake_start

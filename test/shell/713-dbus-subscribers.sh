@@ -15,7 +15,8 @@ deaf_s=${CM_DEAF_S:-600} client=/host/bin/dbus-client all='1 2 3'
 
 # Of both processes. Pages of files come and go as the node likes.
 memory_kib() { on "$1" 'p=$(pgrep -x cmirror-dbusd)
-	cat /proc/{$p,$(pgrep -P $p)}/status' | awk '/^RssAnon/ { kib += $2 } END { print kib }'; }
+	for p in $p $(pgrep -P $p); do cat /proc/$p/status; done' |
+	awk '/^RssAnon/ { kib += $2 } END { print kib }'; }
 heard() { grep -cE "$2" "$RIG_DIR/log/bg-heard$1" || :; }
 
 mirror data 24M
