@@ -35,6 +35,8 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	case $1 in
 	'') echo --version ;;
 	status | log | dump | doctor) echo --json ;;
+	cluster) echo --all --json ;;
+	health) echo --cluster ;;
 	watch | top) echo --interval --count ;;
 	map) echo --svg ;;
 	check) echo --repair --rate ;;
@@ -72,7 +74,8 @@ _cmirrorctl() {
 	esac
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
-		doctor stats log dump health leg force-activate force-metadata region replace ;;
+		doctor stats log dump health leg force-activate force-metadata region replace \
+		cluster ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
 	region*) ;;
@@ -80,7 +83,7 @@ _cmirrorctl() {
 	scrub) _cmirror_offer start cancel status ;;
 	resync) _cmirror_offer pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
-	log | doctor | confirm-off* | force-* | replace* | policy*) ;;
+	cluster | log | doctor | confirm-off* | force-* | replace* | policy*) ;;
 	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
 	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
 	esac

@@ -42,6 +42,8 @@ says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync
 says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync vg/x
 says 2 '^cmirrorctl: which node' cmirrorctl confirm-off
 says 2 '^cmirrorctl: which mirror' cmirrorctl dismiss
+says 2 '^cmirrorctl: unexpected argument' cmirrorctl cluster vg/data
+says 3 '^cmirrorctl: unexpected argument' cmirrorctl health --cluster vg/data
 says 2 '^cmirrorctl: which rate' cmirrorctl resync rate
 says 2 '^cmirrorctl: a rate is like 50M.*: vg/x$' cmirrorctl resync rate vg/x
 says 2 '^cmirrorctl: which mirror' cmirrorctl check --repair

@@ -21,12 +21,15 @@ enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
 	OPT_MIRRORS, OPT_ACTIVATION, OPT_APPLY,
 	OPT_WAIT, OPT_OLDER_THAN,
+	OPT_ALL, OPT_CLUSTER,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
 };
 #define TAKES(name)	(1u << OPT_##name)
 
 static const struct option longs[] = {
 	{"json", no_argument, NULL, OPT_JSON},
+	{"all", no_argument, NULL, OPT_ALL},
+	{"cluster", no_argument, NULL, OPT_CLUSTER},
 	{"color", required_argument, NULL, OPT_COLOR},
 	{"openmetrics", no_argument, NULL, OPT_METRICS},
 	{"output", required_argument, NULL, OPT_OUTPUT},
@@ -57,6 +60,7 @@ static const struct verb {
 	unsigned int options;	/* besides --color */
 } verbs[] = {
 	{"status", NULL, verb_status, NAMES_ANY, TAKES(JSON)},
+	{"cluster", NULL, verb_cluster, NAMES_NONE, TAKES(JSON) | TAKES(ALL)},
 	{"watch", NULL, verb_watch, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
 	{"top", NULL, verb_top, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
 	{"map", NULL, verb_map, NAMES_ANY, TAKES(SVG)},
@@ -67,7 +71,7 @@ static const struct verb {
 	{"scrub", "cancel", verb_scrub_cancel, NAMES_ANY, 0},
 	{"scrub", "status", verb_scrub_status, NAMES_ANY, TAKES(JSON)},
 	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
-	{"health", NULL, verb_health, NAMES_ANY, 0},
+	{"health", NULL, verb_health, NAMES_ANY, TAKES(CLUSTER)},
 	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
@@ -92,7 +96,8 @@ static const char help[] =
 	"Monitors and controls the clustered mirrors that are active on this node: those\n"
 	"that you name, or all of them.\n\n"
 	"  status [--json]           health, sync, legs, nodes and recent events\n"
-	"  health                    one line and an exit status, for Nagios or Icinga\n"
+	"  cluster [--all] [--json]  problems, nodes, arrays and LVs of the whole cluster\n"
+	"  health [--cluster]        one line and an exit status, for Nagios or Icinga\n"
 	"  watch                     status and map, live\n"
 	"  top                       rates of nodes and mirrors, live\n"
 	"  map [--svg FILE]          regions: in sync, synchronizing or dirty, by node\n"
@@ -191,6 +196,8 @@ static void policy_option_take(int nr, struct call *call)
 static void option_take(int nr, struct call *call)
 {
 	call->as_json |= nr == OPT_JSON;
+	call->shows_all |= nr == OPT_ALL;
+	call->is_cluster_wide |= nr == OPT_CLUSTER;
 	call->as_metrics |= nr == OPT_METRICS;
 	call->repairs |= nr == OPT_REPAIR;
 	call->overwrites |= nr == OPT_OVERWRITE;
@@ -292,7 +299,7 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 	if (call->output && !call->as_metrics)
 		usage_error("--output needs", "--openmetrics");
 	/* The file would go on saying that it is well, when that mirror has gone. */
-	if ((verb->names == NAMES_NONE || call->output) && *call->names)
+	if ((verb->names == NAMES_NONE || call->output || call->is_cluster_wide) && *call->names)
 		usage_error("unexpected argument", *call->names);
 	if (verb->run == verb_confirm_off && !*call->names)
 		usage_error("which node", "its name or id");

@@ -34,6 +34,7 @@ struct call {
 	unsigned int mirrors;
 	bool sets_mirrors, applies;
 	const char *lockspace;		/* of region create, or NULL */
+	bool is_cluster_wide, shows_all;
 	const char *svg, *output;	/* files, or NULL */
 	bool waits;			/* for the end of a scrub */
 	unsigned int older_than_days;	/* of scrub start; 0 = all */
@@ -46,7 +47,7 @@ struct call {
  * Each returns an exit code that it has explained; or negative errno with @err.
  */
 typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
-verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top;
+verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top, verb_cluster;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
 verb_fn verb_replace;

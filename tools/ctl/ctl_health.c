@@ -2,12 +2,12 @@
 /* ctl_health.c - health: a monitoring plugin for Nagios, Icinga and compatible systems. */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
-#include "lib/report/advice.h"
+#include "lib/daemon/paths.h"
+#include "lib/report/findings.h"
 #include "lib/report/snapshots.h"
-#include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_cluster.h"
 
 #define TIMEOUT_S 6	/* with 2 s for the kernel, within the usual plugin timeout of 10 s */
 
@@ -27,15 +27,14 @@ static void text_put(FILE *out, const char *text, const char *reserved)
 		fputc((unsigned char)*text < ' ' || strchr(reserved, *text) ? '?' : *text, out);
 }
 
-static void CM_PRINTF(3, 4) finding(struct summary *summary, enum plugin_state state,
-				    const char *fmt, ...)
+static void finding_add(void *ctx, const struct report_finding *finding)
 {
+	enum plugin_state state = finding->is_critical ? PLUGIN_CRITICAL : PLUGIN_WARNING;
+	struct summary *summary = ctx;
 	char text[sizeof(summary->text)];
-	va_list args;
 
-	va_start(args, fmt);
-	(void)vsnprintf(text, sizeof(text), fmt, args);
-	va_end(args);
+	(void)snprintf(text, sizeof(text), "%s%s%s", finding->lv ?: "", finding->lv ? ": " : "",
+		       finding->text);
 	summary->count++;
 	if (state > summary->worst) {
 		summary->worst = state;
@@ -46,55 +45,6 @@ static void CM_PRINTF(3, 4) finding(struct summary *summary, enum plugin_state s
 		text_put(summary->details, text, "|");
 		fputc('\n', summary->details);
 	}
-}
-
-static void mirror_assess(struct summary *summary, const struct report *report,
-			  const struct report_mirror *mirror)
-{
-	enum plugin_state state = mirror->health > REPORT_HEALTH_STOPPED ? PLUGIN_CRITICAL :
-									   PLUGIN_WARNING;
-	bool is_explained = mirror->health == REPORT_HEALTH_IN_SYNC ||
-			    mirror->health == REPORT_HEALTH_DEGRADED;
-	struct advice_list list;
-
-	advice_collect(report, mirror, &list);
-	for (uint32_t i = 0; i < list.count; i++) {
-		finding(summary, list.at[i].is_critical ? PLUGIN_CRITICAL : PLUGIN_WARNING,
-			"%s: %s", mirror->name, list.at[i].text);
-		is_explained |= list.at[i].is_critical &&
-				mirror->health != REPORT_HEALTH_LOG_FAILED;
-	}
-	if (!is_explained)
-		finding(summary, state, "%s: %s%s%s", mirror->name,
-			report_health_word(mirror->health), *mirror->wait_reason ? ": " : "",
-			mirror->wait_reason);
-	if (mirror->is_paused && mirror->health != REPORT_HEALTH_PAUSED)
-		finding(summary, PLUGIN_WARNING, "%s: the resync is paused", mirror->name);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning) && *mirror->warning[i]; i++)
-		finding(summary, PLUGIN_WARNING, "%s: %s", mirror->name, mirror->warning[i]);
-}
-
-static void assess(struct summary *summary, const struct report *report)
-{
-	if (!report->is_quorate)
-		finding(summary, PLUGIN_CRITICAL, "this node has no quorum");
-	else if (*report->warning)
-		finding(summary, PLUGIN_WARNING, "%s", report->warning);
-	if (report->orphan_count)
-		finding(summary, PLUGIN_WARNING, "mirrors not reconnected to cmirrord: %u",
-			report->orphan_count);
-	for (uint32_t i = 0; i < report->mirror_count; i++)
-		mirror_assess(summary, report, &report->mirror[i]);
-	REPORT_EACH_SNAPSHOT(snapshot, report) {
-		struct advice advice;
-
-		if (report_snapshot_advice(snapshot, &advice))
-			finding(summary, advice.is_critical ? PLUGIN_CRITICAL : PLUGIN_WARNING,
-				"%s: %s", snapshot->name, advice.text);
-	}
-	REPORT_EACH_ALARM(alarm, report, NULL)
-		finding(summary, strcmp(alarm->kind, ALARM_INACTIVE_STALE) ? PLUGIN_CRITICAL :
-			PLUGIN_WARNING, "%s: %s", alarm->lv, alarm->text);
 }
 
 static void label_put(FILE *out, const char *name, const char *what)
@@ -151,7 +101,7 @@ enum plugin_state print_plugin(FILE *out, const struct report *report)
 {
 	struct summary summary = { .worst = PLUGIN_OK };
 
-	assess(&summary, report);
+	report_findings_each(report, finding_add, &summary);
 	fprintf(out, "CMIRROR %s - ", state_name[summary.worst]);
 	text_put(out, summary.text, "|");
 	if (summary.count > 1)
@@ -160,8 +110,62 @@ enum plugin_state print_plugin(FILE *out, const struct report *report)
 		healthy_put(out, report);
 	perfdata_put(out, report);
 	if (summary.count > 1)
-		assess(&(struct summary){ .details = out }, report);
+		report_findings_each(report, finding_add, &(struct summary){ .details = out });
 	return summary.worst;
+}
+
+static enum plugin_state state_of(const char *severity)
+{
+	static const enum plugin_state states[] = {
+		[SEVERITY_OK] = PLUGIN_OK, [SEVERITY_WARNING] = PLUGIN_WARNING,
+		[SEVERITY_UNKNOWN] = PLUGIN_UNKNOWN, [SEVERITY_CRITICAL] = PLUGIN_CRITICAL,
+	};
+
+	return states[severity_of(severity)];
+}
+
+const char *severity_label(const char *word)
+{
+	return state_name[state_of(word)];
+}
+
+static void count_put(FILE *out, const json_t *items, const char *label, const char *key,
+		      const char *value)
+{
+	size_t count = 0;
+
+	DOC_EACH(item, items)
+		count += doc_is(item, key, value);
+	fprintf(out, " %s=%zu;;;0;%zu", label, count, json_array_size(items));
+}
+
+enum plugin_state print_cluster_plugin(FILE *out, const json_t *view)
+{
+	fprintf(out, "CMIRROR %s - ", severity_label(doc_text(view, "health")));
+	text_put(out, doc_text(view, "summary"), "|");
+	fprintf(out, " | problems=%zu;;;0", json_array_size(doc_get(view, "problems")));
+	count_put(out, doc_get(view, "nodes"), "nodes_up", "state", "up");
+	count_put(out, doc_get(view, "arrays"), "arrays_ok", "state", "ok");
+	count_put(out, doc_get(view, "mirrors"), "mirrors_in_sync", "health", "in-sync");
+	DOC_EACH(problem, doc_get(view, "problems")) {
+		fprintf(out, "\n%s: ", severity_label(doc_text(problem, "severity")));
+		text_put(out, doc_text(problem, "text"), "|");
+		fputs(". Advice: ", out);
+		text_put(out, doc_text(problem, "advice"), "|");
+	}
+	fputc('\n', out);
+	return state_of(doc_text(view, "health"));
+}
+
+static int cluster_health(struct cm_errmsg *err)
+{
+	json_auto_t *view = NULL;
+	int r = overview_get(CLVMD_SOCKET, &view, err);
+
+	if (!r)
+		return (int)print_cluster_plugin(stdout, view);
+	printf("CMIRROR UNKNOWN - %s\n", call_error(r, err));
+	return PLUGIN_UNKNOWN;
 }
 
 int verb_health(const struct call *call, struct cm_errmsg *err)
@@ -171,6 +175,8 @@ int verb_health(const struct call *call, struct cm_errmsg *err)
 	struct report report;
 	int r;
 
+	if (call->is_cluster_wide)
+		return cluster_health(err);
 	quick.timeout_s = TIMEOUT_S;
 	r = call_report(&quick, NULL, &report, err);
 	if (!r) {

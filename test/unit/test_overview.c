@@ -1,0 +1,337 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* test_overview.c - the cluster view from the reports of three nodes with two arrays. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/report/overview/merge.h"
+#include "lib/report/overview/packing.h"
+#include "test/lib/tap.h"
+#include "tools/ctl/ctl_cluster.h"
+
+#define NODES 3
+#define EACH_NODE(n) for (int (n) = 0; (n) < NODES; (n)++)
+
+static json_t *answers, *view;
+
+/* JSON with single quotes. */
+static json_t *parse(const char *text)
+{
+	char *copy = strdupa(text);
+	json_t *value;
+
+	for (char *c = copy; (c = strchr(c, '\''));)
+		*c = '"';
+	value = json_loads(copy, JSON_DECODE_ANY, NULL);
+	CM_ASSERT(value);
+	return value;
+}
+
+#define PARSE(...) parse(merge_key(__VA_ARGS__).text)
+
+/* "nodes.0.name" */
+static json_t *at(json_t *value, const char *path)
+{
+	for (char *rest = strdupa(path), *key; (key = strsep(&rest, ".")) && *key;)
+		value = json_is_array(value) ? json_array_get(value, strtoul(key, NULL, 10)) :
+					       doc_get(value, key);
+	return value;
+}
+
+static json_t *report(int n, const char *path)
+{
+	return at(doc_get(json_array_get(answers, n), "report"), path);
+}
+
+static void set(int n, const char *path, const char *members)
+{
+	CM_ASSERT(!json_object_update_new(report(n, path), parse(members)));
+}
+
+static void cluster(int mirrors)
+{
+	json_decref(answers);
+	answers = json_array();
+	EACH_NODE(n) {
+		doc_append(answers, PARSE("{'id':%d, 'name':'n%d', 'report':{'format':1,"
+			"'quorate':true, 'mirror_count':1, 'lists_all_vgs':true, 'findings':[],"
+			"'mirrors':{}, 'peers':{'3':{'id':3, 'name':'n3'}},"
+			"'vgs':{'V':{'name':'vg', 'uuid':'V', 'seqno':5, 'pvs':{"
+			"'A':{'domain':'east', 'reach':'ok'}, 'B':{'domain':'west', 'reach':'ok'}"
+			"}}}}}", n + 1, n + 1));
+		for (int m = 0; m < mirrors; m++)
+			doc_set(report(n, "mirrors"), merge_key("%d", m).text,
+				PARSE("{'name':'vg/m%d', 'vg':'V', 'legs':["
+				      "{'pvs':['A'], 'state':'current'},"
+				      "{'pvs':['B'], 'state':'current'}],"
+				      "'live':{'health':'in-sync', 'sync_percent':100.0}}", m));
+	}
+}
+
+static json_t *finding(int n, const char *kind, const char *severity, const char *lv)
+{
+	return doc_append(report(n, "findings"),
+			  PARSE("{'kind':'%s', 'severity':'%s', 'lv':'%s', 'text':'bad',"
+				"'advice':'fix %s'}", kind, severity, lv, lv));
+}
+
+static void east_legs(const char *state, const char *kind, const char *severity)
+{
+	EACH_NODE(n) {
+		DOC_EACH_MEMBER(lv, report(n, "mirrors")) {
+			doc_set_text(at(lv, "legs.0"), "state", state);
+			doc_set_text(at(lv, "live"), "health", "leg-failed");
+			doc_set(finding(n, kind, severity, doc_text(lv, "name")), "pvs",
+				parse("['A']"));
+		}
+	}
+}
+
+static void east_down(void)
+{
+	EACH_NODE(n)
+		set(n, "vgs.V.pvs.A", "{'reach':'unreachable'}");
+}
+
+static void deactivate(int n)
+{
+	set(n, "mirrors.0", "{'live':null, 'legs':[{'pvs':['A']}, {'pvs':['B']}]}");
+}
+
+static void merge(void)
+{
+	json_decref(view);
+	view = overview_merge(answers, 0);
+}
+
+/* @want: the health, and the kinds of the problems. */
+static void verdict(const char *want, const char *name)
+{
+	json_auto_t *before = json_deep_copy(answers);
+	struct merge_key got;
+
+	merge();
+	CM_ASSERT(json_equal(before, answers));
+	got = merge_key("%s", doc_text(view, "health"));
+	DOC_EACH(problem, doc_get(view, "problems"))
+		got = merge_key("%s %s", got.text, doc_text(problem, "kind"));
+	IS_STR(got.text, want, "%s", name);
+}
+
+static void shows(const char *path, const char *want)
+{
+	json_auto_t *value = parse(want);
+	char *got = json_dumps(at(view, path) ?: json_null(), JSON_ENCODE_ANY);
+
+	OK(json_equal(at(view, path) ?: json_null(), value), "%s is %s", path, got);
+	free(got);
+}
+
+/* Returns the rows that the text fills on a terminal with 80 columns. */
+static size_t text_rows(bool shows_all, enum plugin_state *state)
+{
+	struct screen screen = { .is_terminal = true, .columns = 80 };
+	size_t bytes, rows = 0;
+	char *text;
+
+	screen.out = open_memstream(&text, &bytes);
+	print_cluster(&screen, view, shows_all);
+	(void)fflush(screen.out);
+	for (const char *line = text; *line; line = strchr(line, '\n') + 1)
+		rows += 1 + strcspn(line, "\n") / 81;
+	*state = print_cluster_plugin(screen.out, view);
+	(void)fclose(screen.out);
+	free(text);
+	return rows;
+}
+
+static void test_many(void)
+{
+	enum plugin_state state;
+
+	cluster(1024);
+	verdict("ok", "a healthy cluster");
+	shows("summary", "'3 nodes, 2 arrays, 1024 mirrors'");
+	shows("mirrors.10.name", "'vg/m10'");
+	east_down();
+	east_legs("failed", "leg-failed", "critical");
+	verdict("critical array-down", "1024 failed legs on 3 nodes are one problem");
+	shows("summary", "'array east: down, unreachable from n1, n2, n3; affects 1024 mirrors'");
+	shows("arrays.0.legs", "{'failed':1024}");
+	shows("arrays.1.state", "'ok'");
+	OK(text_rows(false, &state) <= 24, "the text fits a screen");
+	OK(text_rows(true, &state) > 1024, "unless all is asked for");
+	IS_INT(state, PLUGIN_CRITICAL, "the exit status");
+	finding(1, "io-held", "critical", "vg/m1");
+	doc_set(finding(1, "leg-failed", "critical", "vg/m2"), "pvs", parse("['B']"));
+	verdict("critical array-down io-held leg-failed", "the array hides no other problem");
+}
+
+static void test_arrays(void)
+{
+	cluster(2);
+	set(1, "vgs.V.pvs.A", "{'reach':'hung'}");
+	set(2, "", "{'vgs':{}}");
+	verdict("critical array-unreachable", "an array hangs on one node, and no leg has failed");
+	shows("arrays.0.reach", "{'n1':'ok', 'n2':'hung', 'n3':'unused'}");
+	set(1, "vgs.V.pvs.A", "{'reach':null}");
+	verdict("unknown array-unknown", "a PV without a probe");
+
+	cluster(2);
+	east_legs("failed", "leg-refused", "critical");
+	EACH_NODE(n)
+		set(n, "vgs.V.pvs", "{'C':{'domain':'east', 'reach':'unreachable'}}");
+	verdict("critical array-unreachable leg-refused", "a lost PV explains only its own legs");
+	shows("arrays.0.reach.n1", "'partial'");
+	shows("problems.1.text", "'vg/m0 and 1 more on n1, n2, n3, array east: bad'");
+	shows("problems.1.advice", "'fix vg/m0 (likewise for the others)'");
+
+	cluster(2);
+	east_legs("offline", "leg-offline", "warning");
+	east_down();
+	verdict("warning array-offline", "planned maintenance");
+	EACH_NODE(n)
+		set(n, "mirrors.1.legs.0", "{'state':'current'}");
+	verdict("critical array-down leg-offline", "but one leg was still in use");
+
+	cluster(0);
+	EACH_NODE(n)
+		set(n, "vgs.V.pvs", "{'C':{'reach':'hung'}, 'D':{'reach':'hung', 'device':'/y'}}");
+	set(1, "vgs.V.pvs.C", "{'device':'/x'}");
+	verdict("critical array-down", "PVs without a domain fail together");
+	shows("summary", "'arrays /y, C: down, not responding on n1, n2, n3'");
+}
+
+static void test_nodes(void)
+{
+	static const char *const unusable[] = {
+		"'error':'silent'", "'error':'older'", "'report':7", "'report':{'format':1}",
+		"'report':{'format':2, 'findings':[]}",
+	};
+	enum plugin_state state;
+
+	cluster(1);
+	EACH_NODE(n)
+		deactivate(n);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(unusable); i++) {
+		(void)json_array_set_new(answers, 2, PARSE("{'id':3,'name':'n3',%s}", unusable[i]));
+		verdict("unknown node-unknown", unusable[i]);
+	}
+	shows("mirrors.0.health", "'unknown'");
+	shows("arrays.0.reach.n3", "'unknown'");
+	(void)text_rows(false, &state);
+	IS_INT(state, PLUGIN_UNKNOWN, "the exit status");
+
+	(void)json_array_remove(answers, 2);
+	verdict("warning node-down", "a node is off");
+	shows("mirrors.0.health", "'inactive'");
+	set(1, "peers.3", "{'member':true}");
+	verdict("critical daemon-down", "it runs without clvmd");
+	set(1, "peers.3", "{'member':false, 'lost':true}");
+	doc_set_number(finding(1, "node-lost", "critical", "vg/m0"), "node", 3);
+	verdict("critical node-lost", "it awaits fencing");
+	shows("problems.0.lvs", "['vg/m0']");
+	(void)json_array_remove(answers, 1);
+	set(0, "", "{'quorate':false}");
+	finding(0, "resyncing", "warning", "vg/m0");
+	finding(0, "no-quorum", "critical", "vg/m0");
+	verdict("critical no-quorum node-unknown resyncing", "a minority knows nothing of it");
+
+	cluster(1);
+	finding(2, "novel", "novel", "vg/m0");
+	verdict("unknown novel", "a finding of a later release");
+}
+
+static void test_volumes(void)
+{
+	cluster(1);
+	deactivate(0);
+	finding(0, "inactive-stale", "warning", "vg/m0");
+	set(2, "mirrors.0.live", "{'health':'resyncing', 'map':'09', 'left_bytes':25}");
+	finding(2, "resyncing", "warning", "vg/m0");
+	set(0, "mirrors.0", "{'move':{'from':'A', 'to':'B', 'size_bytes':100}}");
+	verdict("warning resyncing", "a mirror that runs only on other nodes");
+	shows("mirrors.0.active_on", "['n2', 'n3']");
+	shows("mirrors.0.map", "'09'");
+	shows("moves.0.percent", "75.0");
+	shows("moves.0.to", "'west'");
+
+	cluster(1);
+	EACH_NODE(n)
+		deactivate(n);
+	verdict("ok", "an inactive mirror");
+	set(0, "mirrors.0.legs.0", "{'state':'stale'}");
+	finding(0, "inactive-stale", "warning", "vg/m0");
+	verdict("warning inactive-stale", "with a stale leg");
+	east_down();
+	verdict("critical array-down", "on an array that is down");
+
+	cluster(1);
+	EACH_NODE(n)
+		deactivate(n);
+	set(1, "vgs.V", "{'seqno':6}");
+	set(1, "", "{'mirrors':{}, 'snapshots':{'S':{'name':'vg/s', 'vg':'V', 'invalid':true}}}");
+	verdict("critical snapshot-invalid", "the newest metadata counts");
+	shows("mirrors", "[]");
+}
+
+static void test_events(void)
+{
+	cluster(0);
+	set(0, "", "{'events':[{'time':10,'text':'a'}, {'time':11,'text':'a'}]}");
+	set(1, "", "{'events':[{'time':12,'text':'a'}, {'time':12,'text':'b'}]}");
+	merge();
+	shows("events", "[{'time':12,'text':'b'}, {'time':11,'text':'a'}, {'time':10,'text':'a'}]");
+}
+
+/* Gives each member below @value every type in turn. Returns the number of merges. */
+static unsigned int types_vary(json_t *value)
+{
+	json_auto_t *others = parse("[null, -1, 'x', [[1]], {'k':{'k':1}}]");
+	enum plugin_state state;
+	unsigned int count = 0;
+
+	DOC_EACH(element, value)
+		count += types_vary(element);
+	DOC_EACH_MEMBER(member, value) {
+		count += types_vary(json_incref(member));
+		DOC_EACH(other, others) {
+			doc_set(value, DOC_KEY(member), json_incref(other));
+			merge();
+			count += text_rows(true, &state) > 0;
+		}
+		doc_set(value, DOC_KEY(member), member);
+	}
+	return count;
+}
+
+static void test_damage(void)
+{
+	json_auto_t *unpacked = NULL;
+	size_t accepted = 0;
+	char *text;
+
+	cluster(1);
+	east_down();
+	east_legs("failed", "leg-failed", "critical");
+	OK(types_vary(answers) > 500, "values of the wrong type do no harm");
+	text = doc_pack(answers);
+	unpacked = doc_unpack(text);
+	OK(json_equal(unpacked, answers), "packing keeps a document");
+	for (size_t len = strlen(text); len--;) {
+		text[len] = '\0';
+		accepted += doc_unpack(text) != NULL;
+	}
+	IS_U64(accepted, 0, "a truncated one is refused");
+	free(text);
+}
+
+int main(void)
+{
+	test_many();
+	test_arrays();
+	test_nodes();
+	test_volumes();
+	test_events();
+	test_damage();
+	return tap_done();
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_cluster.h - the cluster view in cmirrorctl. */
+#ifndef CM_TOOLS_CTL_CLUSTER_H
+#define CM_TOOLS_CTL_CLUSTER_H
+
+#include "lib/report/overview/overview.h"
+#include "tools/ctl/ctl.h"
+
+void print_cluster(const struct screen *screen, const json_t *view, bool shows_all);
+
+/* ctl_health.c */
+enum plugin_state print_cluster_plugin(FILE *out, const json_t *view);
+const char *severity_label(const char *word);	/* "CRITICAL" */
+
+#endif
