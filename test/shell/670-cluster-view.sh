@@ -25,6 +25,14 @@ view_health 2 0 '^CMIRROR OK - 3 nodes, 3 arrays, 3 mirrors \| problems=0'
 on 1 lvchange -an vg/plain
 view_wait 2 'verdict, (.snapshots[] | .origin, .health)' 'ok vg/plain inactive'
 
+echo '== a scrub'
+on 1 lvcreate -y -m1 -n bad -L 4M vg /dev/mapper/{a,b}
+wait_sync vg/bad
+on 1 dd if=/dev/urandom of=/dev/mapper/vg-bad_mimage_1 bs=4k count=1 oflag=direct status=none
+on 1 cmirrorctl scrub start vg/bad
+view_wait 2 'verdict, (lv("bad").scrub | .result, .time > 0)' 'critical scrub differs true'
+on 1 lvremove -qq -f vg/bad
+
 echo '== a policy'
 on 1 cmirrorctl policy --mirrors 1 vg
 view_wait 2 'verdict, .problems[].lvs, .vgs[].mirror_free_bytes > 0' 'warning policy vg/plain true'

@@ -4,7 +4,7 @@
 # It answers within 3 s while that array, and therefore lvs, hangs.
 # long
 # breaks its node
-# rig: --nodes 2 --two-node --cluster --module all --size 128M --mem 1G --script-time 900
+# rig: --nodes 2 --two-node --cluster --module all --size 256M --mem 1G --script-time 900
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

@@ -109,14 +109,14 @@ static void progress_print(const struct printer *p, const json_t *lv, const char
 			time_text(doc_number(lv, "left_seconds")).text);
 }
 
-static struct word date_text(const json_t *object, const char *format)
+static struct word date_text(const json_t *object)
 {
 	time_t time_s = (time_t)doc_number(object, "time");
 	struct word word = { "" };
 	struct tm tm;
 
 	if (localtime_r(&time_s, &tm))
-		(void)strftime(word.text, sizeof(word.text), format, &tm);
+		(void)strftime(word.text, sizeof(word.text), "%b %e %T", &tm);
 	return word;
 }
 
@@ -133,8 +133,7 @@ static void mirror_print(const struct printer *p, const json_t *mirror)
 			doc_get(leg, "array") ? doc_text(leg, "array") : "?",
 			doc_text(leg, "state"));
 	if (p->shows_all && scrub)
-		fprintf(out, "; scrub %s %s", date_text(scrub, "%F").text,
-			doc_text(scrub, "result"));
+		fprintf(out, "; scrub: %s", doc_text(scrub, "text"));
 	fputc('\n', out);
 }
 
@@ -252,7 +251,7 @@ void print_cluster(const struct screen *screen, const json_t *view, bool shows_a
 	DOC_EACH(event, shows_all ? doc_get(view, "events") : NULL) {
 		if (!event_nr)
 			screen_ink(screen, INK_HEAD, "Recent events:\n");
-		screen_note(screen, 2, INK_PLAIN, "%s  %s: %s", date_text(event, "%b %e %T").text,
+		screen_note(screen, 2, INK_PLAIN, "%s  %s: %s", date_text(event).text,
 			    doc_text(event, "subject"), doc_text(event, "text"));
 	}
 }

@@ -3,11 +3,14 @@
 #include <limits.h>
 #include <string.h>
 #include <sys/sysmacros.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
+#include "lib/daemon/scrub_store.h"
+#include "lib/daemon/scrub_summary.h"
 
 #define PROBES_MAX_AGE_MS	10000U
 
@@ -21,6 +24,25 @@ static void device_set(json_t *pv, dev_t dev)
 		doc_printf(pv, "device", "/dev/mapper/%s", name);
 	else if (readlink(dir, name, sizeof(name) - 1) > 0)
 		doc_printf(pv, "device", "/dev/%s", basename(name));
+}
+
+/* A bad result also raises an alarm, which becomes the finding. */
+static void scrub_add(json_t *lv, const char *dm_uuid)
+{
+	struct scrub_record record = scrub_store_read(dm_uuid);
+	struct scrub_summary summary;
+	json_t *scrub;
+
+	scrub_summarize(&record, (uint64_t)time(NULL), &summary);
+	if (!*summary.text)
+		return;
+	scrub = doc_child(lv, "scrub");
+	doc_set_text(scrub, "state", summary.state);
+	doc_set(scrub, "percent", *summary.action ? json_integer(summary.percent) : NULL);
+	doc_set_text(scrub, "result", summary.result);
+	doc_set(scrub, "time",
+		summary.finished_s ? json_integer((json_int_t)summary.finished_s) : NULL);
+	doc_set_text(scrub, "text", summary.text);
 }
 
 static void violation_add(json_t *doc, const char *vg, const char *lv)
@@ -54,6 +76,8 @@ static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_
 	doc_set(doc_child(doc, "vgs"), doc_text(vg, "uuid"), json_incref(vg));
 	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
+	DOC_EACH_MEMBER(lv, doc_get(inventory, "mirrors"))
+		scrub_add(lv, DOC_KEY(lv));
 	DOC_EACH_MEMBER(lv, doc_get(inventory, "violations"))
 		violation_add(doc, name, doc_string(lv));
 	return doc_flag(probed, "is_read");
