@@ -14,7 +14,6 @@
 
 #define LOCKSPACE	"csnapd"
 #define COROSYNC_CONF	"/etc/corosync/corosync.conf"
-#define STACK_BYTES	(1280u << 10)	/* corosync's libraries keep a 1 MiB buffer there */
 #define HEAP_BYTES	(1u << 20)
 #define RETRY_MS	1000u
 /* Leaving stops the lockspace on all nodes for a moment, so let a new server get its lock first. */
@@ -123,7 +122,7 @@ static void connect_start(struct cluster *cluster)
 {
 	cluster->has_stale_lockspace = false;
 	cluster->error = 0;
-	cluster->job.result = memlock_all(STACK_BYTES, HEAP_BYTES, &cluster->job.err);
+	cluster->job.result = memlock_all(CLUSTER_STACK_BYTES, HEAP_BYTES, &cluster->job.err);
 	if (cluster->job.result)
 		connect_done(cluster);
 	else if (helper_start(cluster->helper, connect_job, connect_done, cluster))

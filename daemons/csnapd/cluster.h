@@ -9,6 +9,9 @@
 #include "lib/cluster/clu.h"
 #include "lib/daemon/helper.h"
 
+/* For the loop and the helper: corosync's libraries keep a 1 MiB buffer on the stack. */
+#define CLUSTER_STACK_BYTES (1280U << 10)
+
 struct cluster {
 	/* Set by the caller; the rest starts as zero. */
 	struct loop *loop;

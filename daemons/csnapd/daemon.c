@@ -122,7 +122,8 @@ static int threads_start(struct daemon *daemon, const struct daemon_options *opt
 	if (!r)
 		r = helpers_create(daemon->loop, &daemon->helpers);
 	if (!r)
-		r = helper_create(daemon->helpers, "csnap-cluster", &all->cluster.helper);
+		r = helper_create_sized(daemon->helpers, "csnap-cluster", CLUSTER_STACK_BYTES,
+					&all->cluster.helper);
 	if (!r)
 		r = helper_create(daemon->helpers, "csnap-open", &all->helper);
 	if (!r)

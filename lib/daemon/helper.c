@@ -21,6 +21,9 @@
 
 #include "base/thread_stack.h"
 
+/* Address space only. A frame of corosync's libraries would jump over a guard of one page. */
+#define GUARD_BYTES (2U << 20)
+
 struct helpers {
 	struct loop *loop;
 	pthread_mutex_t lock;
@@ -86,6 +89,12 @@ void helpers_destroy(struct helpers *helpers)
 
 int helper_create(struct helpers *helpers, const char *name, struct helper **out)
 {
+	return helper_create_sized(helpers, name, HELPER_STACK_BYTES, out);
+}
+
+int helper_create_sized(struct helpers *helpers, const char *name, size_t stack_bytes,
+			struct helper **out)
+{
 	struct helper *helper;
 	pthread_attr_t attr;
 	int r;
@@ -98,7 +107,9 @@ int helper_create(struct helpers *helpers, const char *name, struct helper **out
 	r = pthread_attr_init(&attr);
 	if (r)
 		goto out_free;
-	r = pthread_attr_setstacksize(&attr, cm_thread_stack_bytes(HELPER_STACK_BYTES));
+	r = pthread_attr_setstacksize(&attr, cm_thread_stack_bytes(stack_bytes));
+	if (!r)
+		r = pthread_attr_setguardsize(&attr, GUARD_BYTES);
 	if (!r)
 		r = pthread_create(&helper->thread, &attr, helper_main, helper);
 	pthread_attr_destroy(&attr);

@@ -11,6 +11,7 @@
 #define CM_DAEMON_HELPER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "base/assert.h"
 #include "lib/daemon/loop.h"
@@ -30,6 +31,9 @@ void helpers_destroy(struct helpers *helpers);
 
 /* Start a thread. @name: at most 15 characters, shown by ps. Returns 0 or negative errno. */
 int helper_create(struct helpers *helpers, const char *name, struct helper **out) CM_MUST_CHECK;
+/* The same with a larger stack. */
+int helper_create_sized(struct helpers *helpers, const char *name, size_t stack_bytes,
+			struct helper **out) CM_MUST_CHECK;
 
 /* Returns 0, or -EBUSY while a job runs or its done() has not been called. @job is the caller's
  * until done(). */
