@@ -2,8 +2,10 @@
 /* cmlvm_snapshot_change.c - lvextend and lvremove of a snapshot. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "lib/format/snap_size.h"
 #include "lib/lvm/autoextend.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -56,6 +58,41 @@ static int extend_by_policy(const struct vg_lv *lv, const struct report_snapshot
 			  &(struct change_edit){ .without = "usepolicies", .word = size });
 }
 
+static void sizes_row(void *is_maximal, const char *line)
+{
+	char *copy = cmlvm_strdup(line), *field[3];
+
+	if (vg_row_split(copy, field, 3)) {
+		uint64_t store_sect = strtoull(field[0], NULL, 10) / 512;
+		uint64_t origin_sect = strtoull(field[1], NULL, 10) / 512;
+		uint32_t chunk_sect = (uint32_t)(strtoull(field[2], NULL, 10) / 512);
+
+		*(bool *)is_maximal = chunk_sect && origin_sect &&
+				      store_sect >= snap_full_store_sect(chunk_sect, origin_sect);
+	}
+	free(copy);
+}
+
+/*
+ * "-l +100%ORIGIN" asks for a store that cannot fill, as Incus does before every restore. If the
+ * store has that size already, LVM 2.03.16 succeeds, but 2.03.31 fails without a reason.
+ */
+static bool stays_maximal(const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *extents = opts_value(opts, "extents");
+	char name[2 * VG_NAME_MAX];
+	bool is_maximal = false;
+
+	if (!extents || strcasecmp(extents, "+100%ORIGIN") != 0 || opts_has(opts, "size"))
+		return false;
+	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	(void)vg_report("lvs", "lv_size,origin_size,chunk_size", name, opts, sizes_row,
+			&is_maximal);
+	if (is_maximal)
+		(void)printf("  Snapshot %s already has its maximum size.\n", name);
+	return is_maximal;
+}
+
 static int extend(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct lv_check check = { .lv = lv, .opts = opts };
@@ -69,6 +106,8 @@ static int extend(const struct vg_lv *lv, const struct opts *opts)
 	}
 	if (lv_check_refuses(&check, DO_EXTEND_SNAPSHOT_LIVE))
 		return STOCK_FAILED;
+	if (stays_maximal(lv, opts))
+		return STOCK_OK;
 	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &check.snapshot, opts) :
 					       action_run("lvextend", lv, opts, NULL);
 }
@@ -82,6 +121,8 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
 		return SNAPSHOT_PASS;
 	is_live = change_is_live(lv);
+	if (!is_live && strcmp(command, "lvreduce") != 0 && stays_maximal(lv, opts))
+		return STOCK_OK;
 	if (!is_live && !degraded_is_inactive(lv, opts))
 		return inactive_check(lv, opts);
 	if (is_live && (!strcmp(command, "lvreduce") || (size && *size == '-')) &&
