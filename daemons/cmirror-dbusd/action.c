@@ -5,9 +5,11 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/cmirror-dbusd/command.h"
 #include "lib/daemon/lg.h"
 
 /* Less than the 25 s of most clients: what they have given up is not begun later. */
@@ -28,6 +30,8 @@ static void action_end(struct action *action, DBusMessage *reply)
 		bus_reply(&s->bus, &action->caller, reply);
 	if (s->ordered == action)
 		s->ordered = NULL;
+	if (s->running == action)
+		s->running = NULL;
 	list_del(&action->link);
 	s->action_count--;
 	free(action);
@@ -57,6 +61,8 @@ void action_enter(struct action *action, enum action_stage stage)
 		action->until_ms = now_ms + WAIT_MS;
 	else if (stage == ACTION_ORDERED)
 		action->until_ms = now_ms + SERVICE_FRESH_MS;
+	else if (stage == ACTION_RUNNING)
+		action->until_ms = now_ms + COMMAND_TIMEOUT_S * 1000ull + WAIT_MS;
 	action->stage = stage;
 }
 
@@ -67,6 +73,7 @@ static void on_timer(void *ctx, uint64_t now_ms)
 		[ACTION_POLKIT] = "polkit does not answer; nothing was done",
 		[ACTION_QUEUED] = "the request timed out in the queue; nothing was done",
 		[ACTION_ORDERED] = "cmirrord does not answer; the request may still take effect",
+		[ACTION_RUNNING] = "cmirrorctl does not finish; the request may still take effect",
 	};
 	struct service *s = ctx;
 	struct list *link, *ahead;
@@ -118,6 +125,17 @@ static bool forbids_interaction(DBusMessageIter *iter)
 	return is_set;
 }
 
+/* A name that does not fit leaves the target empty, and so invalid. */
+static void target_take(struct action *action, DBusMessageIter *iter)
+{
+	const char *target;
+
+	dbus_message_iter_get_basic(iter, &target);
+	(void)dbus_message_iter_next(iter);
+	if (snprintf(action->name, sizeof(action->name), "%s", target) < (int)sizeof(action->name))
+		memcpy(action->order.target, action->name, sizeof(action->order.target));
+}
+
 static void arguments_take(struct action *action, enum method_id id, DBusMessage *call)
 {
 	static const enum order_kind kinds[METHOD_COUNT] = {
@@ -125,6 +143,9 @@ static void arguments_take(struct action *action, enum method_id id, DBusMessage
 		[METHOD_RESUME] = ORDER_RESUME,
 		[METHOD_LIMIT] = ORDER_LIMIT,
 		[METHOD_DUMP] = ORDER_DUMP,
+		[METHOD_OFFLINE] = ORDER_OFFLINE,
+		[METHOD_ONLINE] = ORDER_ONLINE,
+		[METHOD_SCRUB] = ORDER_SCRUB,
 	};
 	DBusMessageIter iter;
 
@@ -134,6 +155,8 @@ static void arguments_take(struct action *action, enum method_id id, DBusMessage
 	if (id == METHOD_LIMIT) {
 		dbus_message_iter_get_basic(&iter, &action->order.bytes_s);
 		(void)dbus_message_iter_next(&iter);
+	} else if (order_is_command(&action->order)) {
+		target_take(action, &iter);
 	}
 	action->is_interactive = dbus_message_get_allow_interactive_authorization(call) &&
 				 !forbids_interaction(&iter);
@@ -158,8 +181,10 @@ void action_begin(struct service *s, const struct caller *caller, const struct m
 	action->service = s;
 	action->caller = *caller;
 	action->method = method->name;
-	memcpy(action->name, mirror->name, sizeof(action->name));
-	memcpy(action->order.uuid, mirror->uuid, sizeof(action->order.uuid));
+	if (mirror) {
+		memcpy(action->name, mirror->name, sizeof(mirror->name));
+		memcpy(action->order.uuid, mirror->uuid, sizeof(action->order.uuid));
+	}
 	arguments_take(action, method->id, call);
 	if (!s->action_count++)
 		loop_timer_set(s->loop, &s->action_timer, loop_now_ms(s->loop) + LOOK_EVERY_MS);
@@ -169,6 +194,9 @@ void action_begin(struct service *s, const struct caller *caller, const struct m
 		action_fail(action, DBUS_ERROR_INVALID_ARGS, "the rate must be 0 (no limit), or %u "
 			    "to %llu bytes a second", ORDER_RATE_MIN_BYTES_S,
 			    REPORT_RATE_MAX_BYTES_S);
+	else if (order_is_command(&action->order) && !command_is_valid(&action->order))
+		action_fail(action, DBUS_ERROR_INVALID_ARGS, "expected %s",
+			    method->id == METHOD_SCRUB ? "VG/LV" : "one @tag, PV path or PV UUID");
 	else if (s->action_count > SERVICE_WAIT_MAX ||
 		 count_of(s, caller) > SERVICE_WAIT_PER_CALLER)
 		action_fail(action, DBUS_ERROR_LIMITS_EXCEEDED, "too many calls are pending");
@@ -176,7 +204,7 @@ void action_begin(struct service *s, const struct caller *caller, const struct m
 		auth_begin(action);
 }
 
-/* ---- the reader ---- */
+/* ---- the reader and the runner ---- */
 
 static const char *error_name(int result)
 {
@@ -208,7 +236,7 @@ static void action_answered(struct action *action, const struct answer *answer, 
 
 	if (answer->result) {
 		action_fail(action, error_name(answer->result), "%s", answer->err.text);
-	} else if (action->order.kind == ORDER_DUMP) {
+	} else if (action->order.kind == ORDER_DUMP || order_is_command(&action->order)) {
 		reply = msg_return(&action->caller, &iter);
 		text_mend(text);
 		msg_put_text(&iter, text);
@@ -230,25 +258,54 @@ static void on_answer(void *ctx, const struct answer *answer, void *body)
 	service_pump(s);
 }
 
-void actions_order(struct service *s)
+/* The oldest that waits for the runner, or for the reader; or NULL. It is logged as begun. */
+static struct action *queued_take(struct service *s, bool is_command)
 {
 	struct action *action;
 	struct list *link;
 
 	list_for_each(link, &s->actions) {
 		action = action_at(link);
-		if (action->stage != ACTION_QUEUED)
+		if (action->stage != ACTION_QUEUED ||
+		    order_is_command(&action->order) != is_command)
 			continue;
 		if (action->order.kind == ORDER_LIMIT)
 			lg_info("user %u: %s of %s to %" PRIu64, action->uid, action->method,
 				action->name, action->order.bytes_s);
 		else
 			lg_info("user %u: %s of %s", action->uid, action->method, action->name);
-		action_enter(action, ACTION_ORDERED);
-		s->ordered = action;
-		feed_order(&s->feed, &action->order, on_answer, s);
-		return;
+		action_enter(action, is_command ? ACTION_RUNNING : ACTION_ORDERED);
+		return action;
 	}
+	return NULL;
+}
+
+void actions_order(struct service *s)
+{
+	s->ordered = queued_take(s, false);
+	if (s->ordered)
+		feed_order(&s->feed, &s->ordered->order, on_answer, s);
+}
+
+static void on_command_end(void *ctx, const struct answer *answer, void *body)
+{
+	struct service *s = ctx;
+
+	if (answer->result)
+		lg_warn("cmirrorctl: %s", answer->err.text);
+	if (s->running)
+		action_answered(s->running, answer, body);
+	free(body);
+	actions_run(s);
+}
+
+void actions_run(struct service *s)
+{
+	if (feed_is_busy(&s->runner))
+		return;
+	s->running = queued_take(s, true);
+	if (s->running)
+		feed_order(&s->runner, &s->running->order, on_command_end, s);
 }
 
 void actions_shown(struct service *s)

@@ -21,7 +21,17 @@
 
 static const char *polkit_action(const struct action *action)
 {
-	return action->order.kind == ORDER_DUMP ? "org.cmirror.dump" : "org.cmirror.resync";
+	switch (action->order.kind) {
+	case ORDER_DUMP:
+		return "org.cmirror.dump";
+	case ORDER_OFFLINE:
+	case ORDER_ONLINE:
+		return "org.cmirror.array";
+	case ORDER_SCRUB:
+		return "org.cmirror.scrub";
+	default:
+		return "org.cmirror.resync";
+	}
 }
 
 static void cancel_id_put(DBusMessageIter *iter, const struct action *action)
@@ -59,6 +69,7 @@ static void detail_put(DBusMessageIter *details, const char *key, const char *va
 
 static void polkit_ask(struct action *action)
 {
+	bool is_array = action->order.kind == ORDER_OFFLINE || action->order.kind == ORDER_ONLINE;
 	dbus_uint32_t flags = action->is_interactive ? POLKIT_MAY_ASK_USER : 0;
 	DBusMessageIter iter, details;
 	DBusMessage *msg = msg_call(POLKIT_NAME, POLKIT_PATH, POLKIT_IFACE, "CheckAuthorization",
@@ -67,8 +78,9 @@ static void polkit_ask(struct action *action)
 	subject_put(&iter, action->caller.name);
 	msg_put_text(&iter, polkit_action(action));
 	msg_open(&iter, DBUS_TYPE_ARRAY, "{ss}", &details);
-	detail_put(&details, "mirror", action->name);
-	detail_put(&details, "uuid", action->order.uuid);
+	detail_put(&details, is_array ? "array" : "mirror", action->name);
+	if (*action->order.uuid)
+		detail_put(&details, "uuid", action->order.uuid);
 	detail_put(&details, "method", action->method);
 	msg_close(&iter, &details);
 	msg_put(&iter, DBUS_TYPE_UINT32, &flags);
@@ -103,6 +115,7 @@ void auth_begin(struct action *action)
 static void allow(struct action *action)
 {
 	action_enter(action, ACTION_QUEUED);
+	actions_run(action->service);
 	service_pump(action->service);
 }
 

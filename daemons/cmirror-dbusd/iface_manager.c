@@ -55,6 +55,7 @@ static void get_alarms(const struct item *item, struct values *values)
 #define OF_SNAPSHOT	{ "o", "snapshot" }, { "s", "name" }
 #define OF_NODE		{ "u", "node_id" }, { "s", "node_name" }
 #define WHEN		{ "t", "time" }
+#define COMMAND(target)	{ { "s", target }, { "a{sv}", "options" } }, { "s", "output" }
 
 const struct iface iface_manager = {
 	.name = IFACE_NAME ".Manager",
@@ -84,6 +85,9 @@ const struct iface iface_manager = {
 	.method = (const struct method[]){
 		{ "GetClusterView", METHOD_GET_CLUSTER, .out = { "s", "json" } },
 		{ "LookUpByLvmId", METHOD_LOOK_UP, { { "s", "key" } }, { "o", "mirror" } },
+		{ "SetArrayOffline", METHOD_OFFLINE, COMMAND("array") },
+		{ "SetArrayOnline", METHOD_ONLINE, COMMAND("array") },
+		{ "StartScrub", METHOD_SCRUB, COMMAND("mirror") },
 		{},
 	},
 	.signal = (const struct signal[]){

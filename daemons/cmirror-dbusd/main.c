@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* main.c - options; one process becomes three, of which this one gives up root; end. */
+/* main.c - options; one process becomes four, of which this one gives up root; end. */
 #include <errno.h>
 #include <getopt.h>
 #include <grp.h>
@@ -31,7 +31,7 @@ struct options {
 };
 
 static struct service service;
-static pid_t reader_pid, cluster_reader_pid;
+static pid_t reader_pid, cluster_reader_pid, runner_pid;
 
 static int usage(void)
 {
@@ -148,6 +148,7 @@ static int user_become(uid_t uid, gid_t gid, struct cm_errmsg *err)
 
 static void reader_look(pid_t pid)
 {
+	const char *who = pid == runner_pid ? "runner" : "reader";
 	int status;
 
 	if (waitpid(pid, &status, WNOHANG) != pid)
@@ -158,12 +159,11 @@ static void reader_look(pid_t pid)
 		return;
 	}
 	if (WIFSIGNALED(status))
-		cm_err_set(&service.why, "the reader has died: %s", strsignal(WTERMSIG(status)));
+		cm_err_set(&service.why, "the %s has died: %s", who, strsignal(WTERMSIG(status)));
 	else if (WEXITSTATUS(status) == READER_END_START)
-		cm_err_set(&service.why, "the reader cannot give up its privileges");
+		cm_err_set(&service.why, "the %s cannot give up its privileges", who);
 	else
-		cm_err_set(&service.why, "the reader exited with status %d",
-			   WEXITSTATUS(status));
+		cm_err_set(&service.why, "the %s exited with status %d", who, WEXITSTATUS(status));
 	loop_stop(service.loop, 1);
 }
 
@@ -172,6 +172,7 @@ static void on_signal(void *ctx, int signo)
 	if (signo == SIGCHLD) {
 		reader_look(reader_pid);
 		reader_look(cluster_reader_pid);
+		reader_look(runner_pid);
 	} else {
 		loop_stop(ctx, 0);
 	}
@@ -181,7 +182,7 @@ static int start(const struct options *o, struct cm_errmsg *err)
 {
 	static const int signos[] = { SIGTERM, SIGINT, SIGCHLD, 0 };
 	struct loop *loop;
-	int fd, cluster_fd, r;
+	int fd, cluster_fd, runner_fd, r;
 	uid_t uid;
 	gid_t gid;
 
@@ -194,6 +195,8 @@ static int start(const struct options *o, struct cm_errmsg *err)
 		r = reader_start(o->socket, o->is_foreground, &cluster_reader_pid, &cluster_fd,
 				 err);
 	if (!r)
+		r = runner_start(o->is_foreground, &runner_pid, &runner_fd, err);
+	if (!r)
 		r = user_become(uid, gid, err);
 	if (r)
 		return r;
@@ -204,6 +207,8 @@ static int start(const struct options *o, struct cm_errmsg *err)
 		r = service_open(&service, loop, fd);
 	if (!r)
 		r = feed_open(&service.cluster.feed, loop, cluster_fd);
+	if (!r)
+		r = feed_open(&service.runner, loop, runner_fd);
 	if (!r)
 		r = lg_open(NAME, o->is_foreground, o->level);
 	if (r) {

@@ -19,17 +19,21 @@
 #define ORDER_RATE_MIN_BYTES_S	1024u
 #define ORDER_DUMP_MAX_BYTES	(4u << 20)
 
-enum order_kind { ORDER_REPORT, ORDER_CLUSTER, ORDER_PAUSE, ORDER_RESUME, ORDER_LIMIT, ORDER_DUMP };
+enum order_kind {
+	ORDER_REPORT, ORDER_CLUSTER, ORDER_PAUSE, ORDER_RESUME, ORDER_LIMIT, ORDER_DUMP,
+	ORDER_OFFLINE, ORDER_ONLINE, ORDER_SCRUB,	/* only for the runner (command.h) */
+};
 
 struct order {
 	uint32_t kind;			/* enum order_kind */
 	char uuid[REPORT_UUID_BYTES];	/* of a mirror in the last report; not for ORDER_REPORT */
 	uint64_t bytes_s;		/* ORDER_LIMIT */
+	char target[REPORT_TEXT_BYTES];	/* of a command: an array, or VG/LV */
 };
 
 /*
  * Its body follows. ORDER_REPORT: struct report, its mirrors, its events. ORDER_DUMP: text with its
- * NUL; likewise ORDER_CLUSTER, with the cluster view. After an error there is none.
+ * NUL; likewise ORDER_CLUSTER, and a command with its output. After an error there is none.
  */
 struct answer {
 	int result;		/* of report.h; -EFBIG: a dump is too large */

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "daemons/cmirror-dbusd/order.h"
+#include "daemons/cmirror-dbusd/command.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/fds.h"
 #include "lib/daemon/paths.h"
@@ -162,7 +162,13 @@ static void do_other(const struct reader *reader, const struct order *order, str
 	free(text);
 }
 
-static void order_take(struct order *order)
+static bool is_for_reader(const struct order *order)
+{
+	return order->kind <= ORDER_DUMP && memchr(order->uuid, '\0', sizeof(order->uuid)) &&
+	       order_is_rate(order->bytes_s);
+}
+
+static void order_take(struct order *order, bool (*is_valid)(const struct order *order))
 {
 	char *at = (char *)order, *end = at + sizeof(*order);
 	ssize_t got;
@@ -175,8 +181,7 @@ static void order_take(struct order *order)
 			_exit(READER_END_ALONE);
 		at += got;
 	}
-	if (order->kind > ORDER_DUMP || !memchr(order->uuid, '\0', sizeof(order->uuid)) ||
-	    !order_is_rate(order->bytes_s))
+	if (!is_valid(order))
 		_exit(READER_END_NONSENSE);
 }
 
@@ -187,7 +192,7 @@ static _Noreturn void serve(const char *socket)
 	struct order order;
 
 	for (;;) {
-		order_take(&order);
+		order_take(&order, is_for_reader);
 		memset(&answer, 0, sizeof(answer));
 		if (order.kind == ORDER_REPORT) {
 			pace(&reader.report_ms, ORDER_REPORT_EVERY_MS);
@@ -202,6 +207,30 @@ static _Noreturn void serve(const char *socket)
 	}
 }
 
+static _Noreturn void serve_commands(void)
+{
+	static const int none[] = { -1 };
+	uint64_t next_ms = 0;
+	struct answer answer;
+	struct order order;
+
+	if (command_uses_systemd() && privs_keep(none, NULL))
+		_exit(READER_END_START);
+	(void)prctl(PR_SET_NAME, "cmirror-runner");
+	for (;;) {
+		char *output = NULL;
+
+		order_take(&order, command_is_valid);
+		pace(&next_ms, ORDER_OTHER_EVERY_MS);
+		memset(&answer, 0, sizeof(answer));
+		answer.result = command_run(&order, &output, &answer.err);
+		put_head(&answer, output ? strlen(output) + 1 : 0);
+		put(output, answer.body_bytes);
+		free(output);
+	}
+}
+
+/* The runner has no @socket. */
 static _Noreturn void child(const char *socket, bool keeps_stderr, int fd)
 {
 	/* Even to look, device-mapper wants it. cmirrord's socket only wants the user id. */
@@ -209,8 +238,12 @@ static _Noreturn void child(const char *socket, bool keeps_stderr, int fd)
 	int null_fd = open("/dev/null", O_RDWR);
 	const int fds[] = { null_fd, null_fd, keeps_stderr ? STDERR_FILENO : null_fd, fd };
 
-	if (null_fd < 0 || fds_keep(fds, CM_ARRAY_COUNT(fds)) || privs_keep(kept, NULL) ||
+	if (null_fd < 0 || fds_keep(fds, CM_ARRAY_COUNT(fds)) ||
 	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
+		_exit(READER_END_START);
+	if (!socket)
+		serve_commands();
+	if (privs_keep(kept, NULL))
 		_exit(READER_END_START);
 	(void)prctl(PR_SET_NAME, "cmirror-reader");
 	serve(socket);
@@ -240,4 +273,9 @@ out:
 	if (r)
 		cm_err_set(err, "cannot start the reader: %s", cm_strerror(r));
 	return r;
+}
+
+int runner_start(bool keeps_stderr, pid_t *pid, int *fd, struct cm_errmsg *err)
+{
+	return reader_start(NULL, keeps_stderr, pid, fd, err);
 }

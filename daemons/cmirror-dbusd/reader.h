@@ -23,5 +23,7 @@ enum reader_end { READER_END_ALONE, READER_END_START, READER_END_NONSENSE };
  */
 int reader_start(const char *socket, bool keeps_stderr, pid_t *pid, int *fd,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* Likewise the runner, which takes only the orders of command.h. These can take minutes. */
+int runner_start(bool keeps_stderr, pid_t *pid, int *fd, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -157,6 +157,7 @@ void service_close(struct service *s)
 {
 	bus_close(&s->bus);
 	feed_close(&s->feed);
+	feed_close(&s->runner);
 	objects_forget(s);
 	scene_free(s->scene);
 	feed_close(&s->cluster.feed);

@@ -6,7 +6,7 @@
  *	announce.c	signals: what has changed and happened
  *	call.c		calls, and the answers to those that only read
  *	objects.c	of these, the two that are large
- *	action.c	the others, on their way through the reader
+ *	action.c	the others, on their way through the reader or the runner
  *	action_auth.c	may the caller? Root, or whom polkit allows
  */
 #ifndef CM_DBUSD_SERVICE_H
@@ -52,6 +52,8 @@ struct service {
 	struct list actions;	/* oldest first */
 	size_t action_count;
 	struct action *ordered;	/* with the reader; NULL also when its caller has gone */
+	struct feed runner;
+	struct action *running;	/* likewise, with the runner */
 	struct loop_timer action_timer;
 
 	bool was_ready;
@@ -88,6 +90,7 @@ enum action_stage {
 	ACTION_POLKIT,	/* and polkit whether that one may */
 	ACTION_QUEUED,
 	ACTION_ORDERED,
+	ACTION_RUNNING,	/* a command, in place of ACTION_ORDERED and ACTION_DONE */
 	ACTION_DONE,	/* its reply waits for a scene that shows what it did */
 };
 
@@ -96,7 +99,7 @@ struct action {
 	struct service *service;
 	struct caller caller;
 	const char *method;		/* its name */
-	char name[REPORT_NAME_BYTES];	/* of the mirror */
+	char name[REPORT_TEXT_BYTES];	/* of the mirror or array */
 	struct order order;
 	bool is_interactive;
 	uint32_t uid;			/* after ACTION_USER */
@@ -108,11 +111,13 @@ struct action {
 void actions_open(struct service *s);
 /* Forget all, without a reply. */
 void actions_drop(struct service *s);
-/* @call is one of @method, with the right signature. */
+/* @call is one of @method, with the right signature. A command has no @mirror. */
 void action_begin(struct service *s, const struct caller *caller, const struct method *method,
 		  const struct report_mirror *mirror, DBusMessage *call);
 /* The reader is idle. */
 void actions_order(struct service *s);
+/* Give the runner its next command, if it has none. */
+void actions_run(struct service *s);
 /* There is a new scene. */
 void actions_shown(struct service *s);
 

@@ -36,6 +36,40 @@ kill -CONT "$reader_pid"
 wait $!
 is 'of 20 at once' "$(uniq -c many | xargs)" "1 sent 12 $error.LimitsExceeded 8 ok"
 
+# A cmirrorctl that records its arguments, in the place of the real one.
+cat > cmirrorctl <<-'END'
+	#!/bin/sh
+	echo "$*" | tee -a /run/commands
+	case $3 in
+	@last) echo 'cmirrorctl: vg/data: its last leg' >&2; exit 1 ;;
+	@used) echo 'WARNING: in use' >&2 ;;
+	@slow) read -r _ < /run/gate ;;
+	esac
+END
+chmod +x cmirrorctl
+cover "$(dirname "${dbusd#"$dest"}")" cmirrorctl
+manage() { call "$1" $top/Manager ".Manager.$2" "'$3'" '{}'; }
+is 'root takes an array offline' "$(manage 0 SetArrayOffline @used)" \
+	"('leg offline @used\\nWARNING: in use\\n',)"
+is 'and online' "$(manage 0 SetArrayOnline /dev/sdb)" "('leg online /dev/sdb\\n',)"
+like 'cmirrorctl refuses' "$(manage 0 SetArrayOffline @last)" \
+	'Failed: SetArrayOffline of @last: vg/data: its last leg$'
+mkfifo gate
+manage 0 SetArrayOffline @slow > /dev/null &
+within 10 grep -q @slow commands
+manage 0 StartScrub vg/next > queued &
+is 'a slow command does not hold the reader' "$(act 0 Dump)" "('log=a\\n',)"
+is 'the next command waits for it' "$(grep -c next commands)" 0
+echo 1<> gate
+soon 'and then runs' grep -q 'scrub start vg/next' queued
+: > commands
+for bad in '' @ --overwrite @a,@b '@a b' '$HOME' "$(printf %0300d 0)"; do
+	like "'${bad:0:12}' is no array" "$(manage 0 SetArrayOnline "$bad")" InvalidArgs
+done
+for bad in '' vg vg/ /lv vg/../other/lv -x/lv; do
+	like "'$bad' is no mirror" "$(manage 0 StartScrub "$bad")" 'InvalidArgs: .*VG/LV'
+done
+
 before=$(asked '^[dt]')
 like 'without polkit nobody else may' "$(act 65534 ResumeResync)" \
 	'AccessDenied: ResumeResync of vg/data: only root is authorized, because polkit'
@@ -47,6 +81,9 @@ cat > /etc/polkit-1/rules.d/10-test.rules <<-'END'
 		if (subject.user == "daemon" && action.id == "org.cmirror.resync" &&
 		    action.lookup("mirror") == "vg/data" && action.lookup("uuid") == "LVM-data" &&
 		    action.lookup("method") == "ResumeResync")
+			return polkit.Result.YES;
+		if (subject.user == "daemon" && action.id == "org.cmirror.array" &&
+		    action.lookup("array") == "@east")
 			return polkit.Result.YES;
 		if (subject.user == "bin")
 			return action.id == "org.cmirror.dump" ? "yes" : "no";
@@ -67,6 +104,12 @@ is 'none of these has reached cmirrord' "$(asked '^[dt]')" "$before"
 is 'polkit says yes' "$(act 1 ResumeResync)" '()'
 ok 'and it is done' shows "$data ResyncPaused=false"
 is 'to a dump' "$(act 2 Dump)" "('log=a\\n',)"
+for method in SetArrayOffline SetArrayOnline; do
+	like "$method of another array" "$(manage 1 $method @west)" 'password for org.cmirror.array'
+done
+like 'a scrub has its own action' "$(manage 1 StartScrub vg/data)" 'password for org.cmirror.scrub'
+manage 1 SetArrayOffline @east > /dev/null
+is 'only the valid and allowed command has run' "$(cat commands)" 'leg offline @east'
 
 kill -STOP $polkit_pid
 before=$(asked ^throttle)

@@ -158,7 +158,7 @@ static void test_reader(void)
 	IS_INT(answer.result, -ECONNREFUSED, "it has asked cmirrord");
 	OK(answer.made_ms >= begin_ms + 1000, "once a second, whatever it is told");
 
-	order = (struct order){ ORDER_DUMP, "any", 0 };
+	order = (struct order){ .kind = ORDER_DUMP, .uuid = "any" };
 	begin_ms = cm_clock_ms();
 	(void)reader_try(&order, 4, &answer);
 	IS_INT(answer.result, -ENOENT, "it does not ask about a mirror that it has not seen");
@@ -166,7 +166,7 @@ static void test_reader(void)
 
 	order.kind = ORDER_DUMP + 1;
 	IS_INT(reader_try(&order, 1, &answer), READER_END_NONSENSE, "an unknown order ends it");
-	order = (struct order){ ORDER_LIMIT, "any", 1 };
+	order = (struct order){ .kind = ORDER_LIMIT, .uuid = "any", .bytes_s = 1 };
 	IS_INT(reader_try(&order, 1, &answer), READER_END_NONSENSE, "a rate out of range");
 	order.bytes_s = 0;
 	memset(order.uuid, 'x', sizeof(order.uuid));
