@@ -51,6 +51,12 @@ like 'clang-tidy in the module' "$out" 'kmod/.*new.c:4:.*redundant-expression'
 like 'and in its header' "$out" 'kmod/.*new.h:1:.*macro-parentheses'
 
 like 'a named file is read even if exempt' "$(env -C test ../scripts/lint old.sh)" SC2164
+mkdir page && cp "$CM_TOP_SRCDIR"/cockpit/{tsconfig,.eslintrc}.json page
+echo 'document.body.innerHTML = 1;' > page/new.js
+out=$(scripts/lint page/new.js 2>&1)
+is 'findings in JavaScript fail the run' "$?" 1
+like 'tsc' "$out" 'new.js.1,1.: error TS2322'
+like 'eslint' "$out" 'new.js:1:.*must stay text'
 out=$(scripts/lint absent.c 2>&1)
 is 'a missing file' "$?, $out" '2, lint: absent.c: no such file'
 out=$(CLANG_TIDY=absent scripts/lint test/good.c 2>&1)

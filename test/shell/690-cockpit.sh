@@ -1,0 +1,218 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# The Cockpit page in Chromium, on the Cockpit of node 1. CM_SCREENSHOTS=DIR keeps the pictures.
+# long
+# rig: --systemd --cluster --module all --disks 2 --size 512M --mem 768M --script-time 1200
+. "$RIG_SRC/test/shell/lib/domains.sh"
+. "$RIG_SRC/test/shell/lib/browser.sh"
+. "$RIG_SRC/test/shell/lib/many-mirrors.sh"
+frame='iframe[name$="/cmirror"]'
+east='#arrays [data-key="@east"]' west='#arrays [data-key="@west"]'
+data='#mirrors [data-key="vg/data"]' guest='#mirrors [data-key="vg/guest"]'
+password=secret-$SRANDOM
+
+storage_up() {
+	arrays_vg a b
+	domain east a
+	domain west b
+	mirror data 128M
+	mirror home 32M
+	mirror guest 16M
+	for lv in data home guest; do wait_sync vg/$lv; done
+	on 1 lvchange -aln vg/guest
+	on 1 lvcreate -s -L 16M -n nightly vg/home /dev/mapper/b
+	on 2 dd if=/dev/urandom of=/dev/vg/home bs=1M count=4 oflag=direct status=none
+}
+
+cockpit_up() {
+	on 1 "useradd -m -G sudo alice && useradd -m bob &&
+		printf '%s:$password\n' alice bob | chpasswd && systemd-sysusers &&
+		systemctl start dbus systemd-user-sessions cockpit.socket && systemctl reload dbus"
+	browser_start
+}
+
+log_in() {
+	browser_call DELETE /cookie
+	browser_call POST /url '{url: "https://10.78.1.2:9090/cmirror"}'
+	browser_wait '#login-button' 'Log in'
+	browser_type '#login-user-input' "$1"
+	browser_type '#login-password-input' "$password"
+	# Where Cockpit remembers that the user has turned on administrative access.
+	browser_js 'localStorage.setItem("superuser:alice", "any")'
+	browser_click '#login-button'
+	browser_frame "$frame"
+	browser_wait "$east" 'east OK .*current reachable reachable reachable'
+	browser_js 'window.sameDocument = true'
+}
+
+# act ROW METHOD RESULT
+act() {
+	browser_click "$1 [data-method=$2]"
+	browser_click '#confirm'
+	result_is "$3"
+}
+result_is() {
+	browser_wait '#results' Dismiss
+	browser_screenshot result
+	browser_shows '#results' "$1"
+	browser_click '#results button'
+}
+count_is() { [ "$(browser_count "$1")" = "$2" ] || die "$(browser_count "$1") times $1, not $2"; }
+
+unprivileged_user() {
+	log_in bob
+	browser_shows "$guest" 'in sync.* n2, n3 never'
+	browser_shows '#snapshots' 'vg/nightly OK vg/home 2[0-9.]+% of 16 MiB'
+	act "$east" SetArrayOffline 'Take east offline: failed You are not authorized'
+	act "$data" StartScrub 'not authorized'
+	legs_are 'current current'
+	browser_shows "$data" 'never Scrub'
+}
+
+polkit_rule() {
+	on 1 sh -c 'echo "$0" > /etc/polkit-1/rules.d/50-test.rules && systemctl restart polkit' \
+		'polkit.addRule(function(action, subject) {
+			if (action.id == "org.cmirror.scrub" && subject.user == "bob")
+				return "yes";
+		});'
+	act "$guest" StartScrub 'A scrub of vg/guest was requested'
+	browser_wait "$guest" clean
+	act "$east" SetArrayOffline 'not authorized'
+}
+
+array_fails() {
+	log_in alice
+	act "$data" StartScrub requested
+	browser_wait "$data" clean
+	array_fail a
+	on 2 'for at in 8 40 48 80 112; do
+		dd if=/dev/urandom of=/dev/vg/data bs=1M seek=$at count=8 oflag=direct status=none
+	done'
+	browser_wait "$east" 'east down .* unreachable unreachable unreachable'
+	browser_wait "$data" 'east: failed west: current'
+	browser_wait '#problems' east
+	browser_wait '#events' 'vg/data.*failed'
+	browser_shows '#health' critical
+	browser_screenshot failed
+}
+
+array_heals() {
+	on 1 cmirrorctl resync rate 256K vg/data
+	array_restore a
+	browser_wait "$data" 'east: rebuilding .*% in sync, [0-9]+ (s|min) left'
+	[ "$(browser_count "$data .map .synced")" -gt 2 ] || die "the map shows no gaps"
+	browser_screenshot rebuilding
+	on 1 cmirrorctl resync rate unlimited vg/data
+	browser_wait "$east" 'east OK'
+	browser_wait '#health' OK
+	count_is "$data .map rect" 1
+}
+
+offline_by_keyboard() {
+	browser_js 'document.querySelector("#filter").focus()'
+	browser_press shift-tab shift-tab enter
+	browser_shows '#dialog' 'Take east offline\?'
+	browser_screenshot dialog
+	browser_press escape
+	count_is '#results *' 0
+	browser_press enter shift-tab enter
+	browser_wait "$east" 'east offline'
+	browser_shows "$east :focus" 'Bring online'
+	result_is 'The legs on east were taken offline'
+	legs_are 'offline current'
+	outage_nodes='2 3' legs_are 'offline current' vg/guest
+	act "$west" SetArrayOffline 'Take west offline: failed vg/.*leg'
+	act "$east" SetArrayOnline 'brought online'
+	browser_wait '#health' OK
+	legs_wait 'current current'
+}
+
+# The snapshot's store is on this array, so the administrator must not switch it off.
+offline_with_warning() {
+	act "$west" SetArrayOffline 'with warnings WARNING: other devices'
+	browser_wait "$west" 'Bring online'
+	act "$west" SetArrayOnline 'brought online'
+	browser_wait '#health' OK
+}
+
+dark_style() {
+	local background='return getComputedStyle(document.body).backgroundColor'
+	[[ $(browser_js "$background") == rgb?2??,* ]] || die "the page is not light"
+	browser_frame
+	browser_click '#toggle-menu'
+	browser_click '#dark'
+	browser_frame "$frame"
+	browser_click h1
+	[[ $(browser_js "$background") == rgb???,* ]] || die "the page is not dark"
+	browser_screenshot dark
+}
+
+is_outdated() {
+	browser_wait '#connection' "out of date.*$1"
+	browser_shows '#health' unknown
+	count_is '[aria-disabled=false]' 0
+}
+
+service_fails() {
+	on 1 systemctl kill -s STOP cmirror-dbusd
+	is_outdated answer
+	on 1 systemctl kill -s CONT cmirror-dbusd
+	browser_wait '#health' OK
+	on 1 systemctl mask --now cmirror-dbusd
+	is_outdated 'cmirror-dbusd'
+	browser_screenshot outdated
+	on 1 systemctl unmask cmirror-dbusd
+	browser_wait '#health' OK
+	count_is '#connection *' 0
+	on 3 systemctl stop clvmd
+	browser_wait "$east" 'reachable reachable unknown'
+	browser_screenshot unknown
+}
+
+# LVM allows no markup in names, so this adds some to every string that the page receives.
+text_stays_text() {
+	local id
+	browser_js 'window.parse = JSON.parse;
+		const mark = (key, item) => typeof item === "string" ? item + arguments[0] : item;
+		JSON.parse = text => parse(text, parse(text).mirrors && mark)' '"><b>&amp;'
+	for id in health problems arrays mirrors snapshots events; do
+		browser_wait "#$id" '"><b>&amp;'
+	done
+	browser_click '#arrays button'
+	browser_shows '#dialog' '"><b>&amp;'
+	browser_click '#confirm'
+	browser_wait '#results' Dismiss
+	count_is b 0
+	result_is '"><b>&amp; offline: failed expected one @tag'
+	browser_js 'JSON.parse = parse'
+}
+
+many_mirrors() {
+	on 3 systemctl start clvmd
+	browser_wait '#health' OK
+	on 1 lvremove -qy vg/nightly
+	on 1 vgchange -an vg
+	mirrors_generate 200
+	on 1 lvchange -ay vg/m150
+	browser_wait '#mirrors' 'Actions vg/m150 .*Show all 200 mirrors'
+	count_is '#mirrors tbody tr' 10
+	browser_screenshot many
+	browser_click '#mirrors [data-expand]'
+	count_is '#mirrors tbody tr' 200
+	browser_type '#filter' 'm15 inactive'
+	count_is '#mirrors tbody tr' 10
+}
+
+storage_up
+cockpit_up
+for step in unprivileged_user polkit_rule array_fails array_heals offline_by_keyboard \
+	offline_with_warning dark_style service_fails text_stays_text many_mirrors; do
+	$step
+	[ "$(browser_js 'return window.sameDocument')" = true ] || die "the page was reloaded"
+	errors=$(browser_errors)
+	! grep -E '/cmirror/[a-z]+\.|static/fonts/.* 404 ' <<< "$errors" || die "browser errors"
+	echo "part: ok ${step//_/ }"
+done
+browser_stop
+on 1 vgchange -an vg
+mirrors_generate 1	# removing each would take minutes
