@@ -9,7 +9,8 @@ enabled() {
 ok 'cmirror is installed' dpkg -i "$(deb cmirror)"
 is 'it has nothing of D-Bus' "$(dpkg -L cmirror | grep -i 'dbus\|polkit\|org\.cmirror')" ''
 is 'nor needs its library' "$(dpkg-query -W -f '${Depends}' cmirror | grep dbus)" ''
-is 'its daemons are enabled, and no more' "$(enabled | xargs)" 'clvmd.service cmirrord.service'
+is 'its daemons and the scrub are enabled, and no more' "$(enabled | xargs)" \
+	'clvmd.service cmirror-scrub.timer cmirrord.service'
 rm -rf /run/cmirror
 ok 'tmpfiles' systemd-tmpfiles --create cmirror.conf
 is 'makes its folder' "$(stat -c '%a %U' /run/cmirror)" '700 root'
@@ -26,7 +27,12 @@ for unit in $(dpkg -L cmirror cmirror-dbus | grep -E '/systemd/system/.*\.(servi
 		"$(systemd-analyze verify "$unit" 2>&1 | grep -E 'cmirror|clvmd|cycle')" ''
 done
 
-ok 'both are purged' dpkg -P cmirror-dbus cmirror
+ok 'cockpit-cmirror is installed' dpkg -i "$(deb cockpit-cmirror)"
+like 'Cockpit finds the page' "$(cockpit-bridge --packages)" '^cmirror .*Clustered mirrors'
+is 'no other package has a part of it' "$(dpkg -S /usr/share/cockpit/cmirror)" \
+	'cockpit-cmirror: /usr/share/cockpit/cmirror'
+
+ok 'all are purged' dpkg -P cockpit-cmirror cmirror-dbus cmirror
 is 'nothing is left' \
 	"$(find /etc /usr/{lib,sbin,share} /var/lib/systemd | grep -iE '\bcmirror')" ''
 tap_done
