@@ -19,12 +19,12 @@
 #define NAME_TRIES	25U
 
 struct replies {
-	uint32_t count;
+	uint32_t count, accepted_count;
 	struct node_reply {
 		uint32_t nodeid;
+		long code;
 		char text[REPLY_BYTES];
 	} node[NODES_MAX];
-	long code;		/* of the reply that is being read */
 	bool is_any_busy;
 };
 
@@ -38,11 +38,12 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	if (!strcmp(key, "nodeid")) {
 		node->nodeid = (uint32_t)strtoul(value, NULL, 10);
 	} else if (!strcmp(key, "code")) {
-		replies->code = strtol(value, NULL, 10);
-		replies->is_any_busy |= replies->code == -EBUSY;
+		node->code = strtol(value, NULL, 10);
+		replies->is_any_busy |= node->code == -EBUSY;
 	} else if (!strcmp(key, "text")) {
 		(void)snprintf(node->text, sizeof(node->text), "%s", value);
-		replies->count += !replies->code;
+		replies->accepted_count += !node->code;
+		replies->count++;
 	}
 }
 
@@ -73,12 +74,12 @@ int scrub_ask(const char *text, scrub_reply_fn *fn, void *ctx, struct cm_errmsg 
 		cm_err_set(err, "clvmd is not running: start it (systemctl start clvmd)");
 		return -ENOTCONN;
 	}
-	if (!r && !replies.count) {
+	if (!r && !replies.accepted_count) {
 		cm_err_set(err, "no node has accepted the request: %s", replies.node->text);
 		return -EIO;
 	}
 	for (uint32_t i = 0; !r && i < replies.count; i++)
-		fn(ctx, replies.node[i].nodeid, replies.node[i].text);
+		fn(ctx, replies.node[i].nodeid, replies.node[i].code ? NULL : replies.node[i].text);
 	return r;
 }
 
@@ -87,7 +88,7 @@ static void record_merge(void *record, uint32_t nodeid, const char *text)
 	struct scrub_record other;
 
 	(void)nodeid;
-	if (!scrub_record_decode(text, &other))
+	if (text && !scrub_record_decode(text, &other))
 		(void)scrub_record_merge(record, &other);
 }
 
@@ -126,7 +127,8 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror, struct cm_
 	return -ENOENT;
 }
 
-int scrub_request(const char *dm_uuid, enum scrub_action action, struct cm_errmsg *err)
+int scrub_request(const char *dm_uuid, enum scrub_action action, uint32_t source_id,
+		  struct cm_errmsg *err)
 {
 	struct scrub_record record = { 0 };
 	int r = record_send(dm_uuid, &record, err);
@@ -137,7 +139,7 @@ int scrub_request(const char *dm_uuid, enum scrub_action action, struct cm_errms
 		cm_err_set(err, "a repair is in progress: wait, or run cmirrorctl scrub cancel");
 		return -EBUSY;
 	}
-	scrub_request_set(&record, action, true, (uint64_t)time(NULL));
+	scrub_request_set(&record, action, true, source_id, (uint64_t)time(NULL));
 	return scrub_exchange(dm_uuid, &record, err);
 }
 
@@ -146,5 +148,5 @@ int scrub_request_by_name(const char *name, enum scrub_action action, struct cm_
 	struct scrub_mirror mirror;
 	int r = scrub_mirror_await(name, &mirror, err);
 
-	return r ? r : scrub_request(mirror.dm_uuid, action, err);
+	return r ? r : scrub_request(mirror.dm_uuid, action, 0, err);
 }

@@ -9,7 +9,7 @@
 #include "base/err.h"
 #include "lib/daemon/scrub_store.h"
 
-/* Calls @fn for each node that has carried out the request @text. Fails if none has. */
+/* Calls @fn with each node's reply, or NULL for a refusal. Fails if all nodes refuse. */
 typedef void scrub_reply_fn(void *ctx, uint32_t nodeid, const char *text);
 int scrub_ask(const char *text, scrub_reply_fn *fn, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
 
@@ -22,8 +22,9 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Queues or cancels a scrub for a user. -EBUSY: a check would replace a repair. */
-int scrub_request(const char *dm_uuid, enum scrub_action action,
+int scrub_request(const char *dm_uuid, enum scrub_action action, uint32_t source_id,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
+/* Not for a repair. */
 int scrub_request_by_name(const char *name, enum scrub_action action,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/hash.h"
+
 #define VERSION		'1'
 #define FIELDS		(sizeof(struct scrub_record) / sizeof(uint64_t))
 #define DIGITS_MAX	13U	/* so that sums and sizes in bytes cannot overflow */
@@ -101,16 +103,21 @@ bool scrub_is_due(const struct scrub_record *record, uint32_t days, uint64_t now
 	       last_s + (uint64_t)days * SCRUB_DAY_S <= now_s + SCRUB_DAY_S / 2;
 }
 
+uint32_t scrub_source_id(const char *leg_uuid)
+{
+	return (uint32_t)cm_hash64(0, leg_uuid, strlen(leg_uuid));
+}
+
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
-		       uint64_t now_s)
+		       uint32_t source_id, uint64_t now_s)
 {
 	uint64_t serial = record->request.id / SCRUB_ACTION_COUNT + 1;
 
-	if (scrub_pending(record) == action)
+	if (scrub_pending(record) == action && record->request.source_id == source_id)
 		record->request.is_manual |= is_manual;
 	else
 		record->request = (struct scrub_request){ serial * SCRUB_ACTION_COUNT + action,
-							  is_manual, now_s };
+							  is_manual, now_s, source_id };
 }
 
 /* ---- progress ---- */
@@ -149,6 +156,13 @@ uint64_t scrub_unwritten_left(const struct scrub_state *state)
 	return allowed - MIN(allowed, state->zone_found_sect);
 }
 
+/* Only a scrub that has compared everything may end the alarm. */
+static void damage_keep(struct scrub_counts *to, const struct scrub_counts *from)
+{
+	to->differing_sect = MAX(to->differing_sect, from->differing_sect);
+	to->unreadable_sect = MAX(to->unreadable_sect, from->unreadable_sect);
+}
+
 void scrub_begin(struct scrub_record *record, uint64_t size_sect)
 {
 	struct scrub_state *state = &record->state;
@@ -156,6 +170,7 @@ void scrub_begin(struct scrub_record *record, uint64_t size_sect)
 	if (state->started_id != record->request.id) {
 		state->started_id = record->request.id;
 		state->done_sect = state->zone_found_sect = 0;
+		damage_keep(&state->last, &state->found);
 		state->found = (struct scrub_counts){ 0 };
 	}
 	state->size_sect = size_sect;
@@ -182,6 +197,8 @@ void scrub_advance(struct scrub_state *state, uint64_t to_sect, uint64_t unwritt
 		state->zone_sect = 0;
 	state->finished_id = state->started_id;
 	state->finished_s = now_s;
+	if (state->found.skipped_sect)
+		damage_keep(&state->found, &state->last);
 	state->last = state->found;
 	state->found = (struct scrub_counts){ 0 };
 }

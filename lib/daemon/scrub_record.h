@@ -32,6 +32,7 @@ struct scrub_record {
 	struct scrub_request {
 		uint64_t id;		/* a serial number * SCRUB_ACTION_COUNT + the action */
 		uint64_t is_manual, time_s;
+		uint64_t source_id;	/* of a repair: scrub_source_id() of the first leg */
 	} request;
 	/* Written by the node that scrubs */
 	struct scrub_state {
@@ -60,9 +61,10 @@ bool scrub_record_merge(struct scrub_record *record, const struct scrub_record *
 enum scrub_action scrub_pending(const struct scrub_record *record);
 bool scrub_is_running(const struct scrub_record *record, uint64_t now_s);
 bool scrub_is_due(const struct scrub_record *record, uint32_t days, uint64_t now_s);
-/* A pending scrub with the same action keeps its progress. */
+uint32_t scrub_source_id(const char *leg_uuid);
+/* A pending scrub with the same action and source keeps its progress. */
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
-		       uint64_t now_s);
+		       uint32_t source_id, uint64_t now_s);
 
 /* Until the first scrub has counted them, all sectors may differ. */
 void scrub_unwritten_init(struct scrub_state *state, uint64_t size_sect, uint64_t region_sect);

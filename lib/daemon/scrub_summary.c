@@ -18,8 +18,10 @@ static const char *result_word(const struct scrub_summary *summary)
 		return "differs";
 	if (summary->unreadable_bytes)
 		return "unreadable";
+	if (summary->skipped_bytes)
+		return "partial";
 	if (summary->unused_bytes)
-		return "unsynced";
+		return "unused-differ";
 	if (summary->repaired_bytes)
 		return "repaired";
 	return summary->finished_s ? "clean" : "none";
@@ -41,7 +43,7 @@ static void text_fill(struct scrub_summary *summary)
 	finding_add(summary, summary->differing_bytes, "differing");
 	finding_add(summary, summary->unreadable_bytes, "unreadable");
 	finding_add(summary, summary->repaired_bytes, "repaired");
-	finding_add(summary, summary->unused_bytes, "unsynchronized");
+	finding_add(summary, summary->unused_bytes, "possibly unused");
 	finding_add(summary, summary->skipped_bytes, "skipped");
 	if (finished || *summary->findings)
 		APPEND(summary->text, "%s", summary->result);

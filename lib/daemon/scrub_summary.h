@@ -9,7 +9,7 @@
 struct scrub_summary {
 	char state[16];		/* idle, waiting, running */
 	char action[16];	/* check, repair; "" while idle */
-	char result[16];	/* none, clean, repaired, unsynced, differs, unreadable */
+	char result[16];
 	uint32_t percent, nodeid;
 	uint64_t requested_s;	/* 0 while idle */
 	uint64_t finished_s;	/* 0 = never */

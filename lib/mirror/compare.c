@@ -228,8 +228,10 @@ static void chunk_count(struct compare *compare, uint64_t off, size_t len_bytes,
 	size_t count = len_bytes / SECTOR_BYTES;
 
 	for (uint32_t pass = 0; pass < COUNT_READS; pass++) {
-		if (legs_read(compare, off, 0, len_bytes, 0xff))
+		if (legs_read(compare, off, 0, len_bytes, 0xff)) {
+			sectors->is_unread = true;
 			return;
+		}
 		for (size_t i = 0; i < count; i++) {
 			uint64_t now = legs_agree(compare, i * SECTOR_BYTES, SECTOR_BYTES, 0) ? 0 :
 				       block_hash(compare, i * SECTOR_BYTES, SECTOR_BYTES) | 1;
@@ -238,6 +240,8 @@ static void chunk_count(struct compare *compare, uint64_t off, size_t len_bytes,
 		}
 	}
 	for (size_t i = 0; i < count; i++) {
+		if (hash[i] && !sectors->differing)
+			sectors->off = off + i * SECTOR_BYTES;
 		if (hash[i] && is_zeroed(compare, i * SECTOR_BYTES))
 			sectors->zeroed++;
 		else if (hash[i])
@@ -249,11 +253,23 @@ struct compare_sectors compare_count(struct compare *compare, const struct compa
 {
 	uint64_t off = suspect->region_nr * compare->region_bytes;
 	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
-	struct compare_sectors sectors = {0, 0};
+	struct compare_sectors sectors = {0};
 
 	for (; off < end; off += COMPARE_CHUNK_BYTES)
 		chunk_count(compare, off, least(COMPARE_CHUNK_BYTES, end - off), &sectors);
 	return sectors;
+}
+
+void compare_skip_writes(struct compare *compare, struct compare_suspect *suspect)
+{
+	struct compare_sectors sectors = compare_count(compare, suspect);
+
+	if (!sectors.differing && !sectors.zeroed && !sectors.is_unread) {
+		suspect->verdict = COMPARE_EQUAL;
+		return;
+	}
+	suspect->off = sectors.off - sectors.off % BLOCK_BYTES - 1;	/* the next is preferred */
+	compare_region(compare, suspect);
 }
 
 void compare_bad_blocks(struct compare *compare, const struct compare_suspect *suspect,

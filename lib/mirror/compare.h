@@ -73,11 +73,15 @@ void compare_free(struct compare *compare);
 struct compare_sectors {
 	uint64_t differing;
 	uint64_t zeroed;	/* instead, if zeros on zeroed_legs are the only difference */
+	uint64_t off;		/* of the first that differs, or else of one that is zeroed */
+	bool is_unread;		/* so the counts may be too low */
 };
 
 /* The sectors of that region that differ, and do not change over several reads. */
 struct compare_sectors compare_count(struct compare *compare,
 				     const struct compare_suspect *suspect);
+/* For a region with many writes: notes a block with such a sector, or finds the region equal. */
+void compare_skip_writes(struct compare *compare, struct compare_suspect *suspect);
 
 struct compare_bad_block {
 	uint64_t off;

@@ -628,6 +628,11 @@ static void scrubs(void)
 	STARTS(SCRUB, 4050, "4041", "and when its node may have failed");
 	node.is_quorate = false;
 	STARTS(SCRUB, 4200, "", "not without quorum");
+
+	begin(1);
+	run_until(10);
+	node.model.scrub_records++;
+	STARTS(SCRUB, 4000, "3610", "to spread the record of a new mirror");
 }
 
 static void alarms(void)

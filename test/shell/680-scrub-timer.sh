@@ -15,6 +15,7 @@ has_refreshed() { (($(refreshes) > before)); }
 seqno() { on 1 vgs --noheadings -o seqno vg; }
 
 arrays_vg a b
+on 1 'mkdir -p /etc/cmirror && echo scrub_percent = 30 >> /etc/cmirror/cmirror.conf'
 mirror data 64M
 wait_sync vg/data
 writers_start /dev/vg/data 900 64 50
@@ -70,4 +71,5 @@ syncaction 2 check data '.differing_bytes == 4096 and .repaired_bytes == 4096'
 syncaction 2 repair data '.result == "repaired"'
 on 1 lvremove -y vg/snap
 check_legs vg/data
+on 1 sed -i /^scrub_percent/d /etc/cmirror/cmirror.conf
 arrays_remove

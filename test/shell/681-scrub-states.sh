@@ -38,13 +38,13 @@ scrub_ends 2 data '.result == "clean"'
 leg_spoil data_mimage_1 5
 on 1 lvremove -y vg/data
 on 2 lvcreate -y -m1 --nosync -L16M -n new vg
-syncaction 3 check new '.result == "unsynced" and .unsynced_bytes == 4096'
-syncaction 3 check new '.result == "unsynced"'
+syncaction 3 check new '.result == "unused-differ" and .unused_bytes == 4096'
+syncaction 3 check new '.result == "unused-differ"'
 leg_spoil new_mimage_1 6
-syncaction 3 check new '.differing_bytes == 4096 and .unsynced_bytes == 4096'
+syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 4096'
 syncaction 3 repair new '.result == "repaired"'
 leg_spoil new_mimage_1 5
-syncaction 3 check new '.differing_bytes == 4096 and .unsynced_bytes == 0'
+syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 0'
 on 1 lvremove -y vg/new
 wait_for 20 'the end of the alarm' on 3 cmirrorctl health
 
@@ -58,4 +58,13 @@ on 1 "vgextend vg /dev/mapper/[cd] && lvcreate -y -i2 -L8M -n odd vg /dev/mapper
 wait_sync vg/odd
 on 1 dd if=/dev/urandom of=/dev/vg/odd bs=1M count=16 oflag=direct status=none
 syncaction 2 check odd '.result == "clean"'
+
+# A repair does not copy from a leg that has become the first since the request.
+on 1 lvcreate -y -m2 -L8M -n three vg /dev/mapper/{a,b,c}
+wait_sync vg/three
+leg_spoil three_mimage_1 5
+on 1 cmirrorctl leg offline /dev/mapper/a vg/three
+on 1 lvchange --syncaction repair vg/three
+on 1 lvconvert -y -m1 vg/three /dev/mapper/a
+scrub_ends 2 three '.differing_bytes == 4096 and .repaired_bytes == 0'
 arrays_remove

@@ -34,4 +34,12 @@ scrub_wait 3 data '.state == "running"'
 on 2 lvremove -y vg/data
 fails bg_wait waiter 30
 has 'removed during the scrub' "$RIG_DIR/log/bg-waiter"
+array_restore "$leg_array"
+
+# Plain LVM runs a mirror on another node than the one that scrubs.
+on 2 lvm.plain lvcreate -y --type mirror -m1 --alloc anywhere -L8M -n plain vg
+wait_sync vg/plain 60 2
+leg_spoil plain_mimage_1 5
+syncaction 3 check plain '.differing_bytes == 4096'
+on 2 lvremove -y vg/plain
 arrays_remove

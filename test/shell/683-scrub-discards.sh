@@ -34,7 +34,7 @@ syncaction 1 check data '.result == "clean"'
 leg_spoil data_mimage_1 44
 syncaction 1 check data '.differing_bytes == 4096'
 on 1 vgchange --addtag cmirror_uneven_discards vg
-syncaction 1 check data '.result == "unsynced"'
+syncaction 1 check data '.result == "unused-differ"'
 on 1 vgchange --deltag cmirror_uneven_discards vg
 syncaction 1 repair data '.result == "repaired"'
 
@@ -46,7 +46,7 @@ client_set() {
 }
 client_set connector
 trim
-syncaction 1 check data '.result == "unsynced"'
+syncaction 1 check data '.result == "unused-differ"'
 leg_spoil data_mimage_0 44
 syncaction 1 check data '.differing_bytes == 4096'
 client_set auto

@@ -172,6 +172,15 @@ static void test_damage(void)
 	compare.zeroed_legs = 1;
 	sectors = compare_count(&compare, compare.suspect);
 	OK(sectors.differing == 2 && sectors.zeroed == 1, "zeros are excused only on that leg");
+	begin(2, 65536);
+	disks.hot = 2000;
+	all();
+	legs[1][9000] = 1;
+	compare_skip_writes(&compare, compare.suspect);
+	IS_STR(rounds(2), "0:differ:2@9000", "a difference among writes takes two rounds");
+	legs[1][9000] = 0;
+	compare_skip_writes(&compare, compare.suspect);
+	IS_INT(compare.suspect->verdict, COMPARE_EQUAL, "writes alone take none");
 	begin(3, 8u << 20);
 	disks.bad_from[0] = 409600 + 4000;
 	disks.bad_to[0] = 409600 + 4100;

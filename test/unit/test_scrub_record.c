@@ -8,14 +8,14 @@
 
 #define NOW_S	1800000000ULL
 #define ZONE	8192ULL
-#define GOLDEN	"1,5,1,3,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28"
+#define GOLDEN	"1,5,1,3,2,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28"
 
 static void test_format(void)
 {
 	static const char *const bad[] = { "", "1", "2,5", "1,-1", (GOLDEN ","), (GOLDEN "x"),
 					   (GOLDEN "000000000000") };
 	struct scrub_record decoded, record = {
-		.request = { .id = 5, .is_manual = 1, .time_s = 3 },
+		.request = { .id = 5, .is_manual = 1, .time_s = 3, .source_id = 2 },
 		.state = { .serial = 4, .started_id = 5, .finished_id = 6, .nodeid = 7,
 			   .updated_s = 8, .done_sect = 10, .size_sect = 11,
 			   .found = { 12, 13, 14, 15, 16 }, .finished_s = 17,
@@ -49,26 +49,40 @@ static void test_requests(void)
 	struct scrub_record record = { 0 }, late = { 0 };
 
 	OK(scrub_is_due(&record, 30, NOW_S), "a new mirror is due");
-	scrub_request_set(&record, SCRUB_CHECK, false, NOW_S);
+	scrub_request_set(&record, SCRUB_CHECK, false, 0, NOW_S);
 	scrub_begin(&record, 100);
 	scrub_advance(&record.state, 40, 0, NOW_S);
-	scrub_request_set(&record, SCRUB_CHECK, true, NOW_S);
+	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(&record, 200);
 	IS_STR(text_of(&record), "check waiting at 20%", "a request or a resize keeps progress");
 	record.state.found.differing_sect = 1;
 	scrub_advance(&record.state, 200, 0, NOW_S);
-	scrub_request_set(&late, SCRUB_CHECK, false, NOW_S + 1);
+	scrub_request_set(&late, SCRUB_CHECK, false, 0, NOW_S + 1);
 	OK(scrub_record_merge(&late, &record) && !scrub_pending(&late),
 	   "the timer of a node that was away starts no second scrub");
 	OK(!scrub_record_merge(&record, &late), "the replicas are equal");
 	OK(!scrub_is_due(&record, 30, NOW_S + 29ULL * SCRUB_DAY_S), "not due after 29 days");
 	OK(scrub_is_due(&record, 30, NOW_S + 30ULL * SCRUB_DAY_S - 7200), "but in the 30th night");
 	OK(scrub_is_due(&record, 30, NOW_S / 2), "and if its date lies in the future");
-	scrub_request_set(&record, SCRUB_REPAIR, true, NOW_S);
+	scrub_request_set(&record, SCRUB_REPAIR, true, 0, NOW_S);
 	scrub_begin(&record, 200);
-	scrub_request_set(&record, SCRUB_CANCEL, true, NOW_S);
+	scrub_request_set(&record, SCRUB_CANCEL, true, 0, NOW_S);
 	IS_STR(text_of(&record), "differs on 2027-01-15 (1 differing sector)",
 	       "a cancelled scrub keeps the last result");
+}
+
+static void test_alarm_lasts(void)
+{
+	struct scrub_record record = { .state.found.differing_sect = 8 };
+
+	scrub_request_set(&record, SCRUB_REPAIR, true, 1, NOW_S);
+	scrub_begin(&record, 100);
+	IS_INT(record.state.last.differing_sect, 8, "a new scrub keeps the damage of a cut one");
+	record.state.found.skipped_sect = 50;
+	scrub_advance(&record.state, 100, 0, NOW_S);
+	IS_INT(record.state.last.differing_sect, 8, "and so does one that skips regions");
+	record.state.last.differing_sect = 0;
+	IS_STR(text_of(&record), "partial on 2027-01-15 (50 skipped sectors)", "it is not clean");
 }
 
 static void test_unwritten(void)
@@ -77,14 +91,14 @@ static void test_unwritten(void)
 	struct scrub_state *state = &record.state;
 
 	scrub_unwritten_init(state, 2 * ZONE, 128);
-	scrub_request_set(&record, SCRUB_CHECK, true, NOW_S);
+	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(&record, 3 * ZONE);
 	IS_INT(scrub_unwritten_left(state), ZONE, "at first everything may differ");
 	scrub_advance(state, scrub_zone_end_sect(state), 70, NOW_S);
 	scrub_advance(state, scrub_zone_end_sect(state), 0, NOW_S);
 	IS_INT(scrub_unwritten_left(state), 0, "except an extension");
 	scrub_advance(state, scrub_zone_end_sect(state), 0, NOW_S);
-	scrub_request_set(&record, SCRUB_CHECK, true, NOW_S);
+	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(&record, 3 * ZONE);
 	scrub_advance(state, 128, 30, NOW_S);
 	IS_INT(scrub_unwritten_left(state), 40, "then only as much as before");
@@ -98,6 +112,7 @@ int main(void)
 	CM_ASSERT(!setenv("TZ", "UTC", 1));
 	test_format();
 	test_requests();
+	test_alarm_lasts();
 	test_unwritten();
 	return tap_done();
 }

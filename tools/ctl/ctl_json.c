@@ -219,7 +219,7 @@ static void scrub_put(struct json *json, const char *name)
 	number(json, "differing_bytes", scrub.differing_bytes);
 	number(json, "unreadable_bytes", scrub.unreadable_bytes);
 	number(json, "repaired_bytes", scrub.repaired_bytes);
-	number(json, "unsynced_bytes", scrub.unused_bytes);
+	number(json, "unused_bytes", scrub.unused_bytes);
 	number(json, "skipped_bytes", scrub.skipped_bytes);
 	end(json, '}');
 }

@@ -299,7 +299,7 @@ static void scrubs_print(FILE *out)
 	SCRUB_METRIC("differing_bytes", differing_bytes, "Data that differs between the legs.");
 	SCRUB_METRIC("unreadable_bytes", unreadable_bytes, "Bad sectors that were not repaired.");
 	SCRUB_METRIC("repaired_bytes", repaired_bytes, "Rewritten by the last scrub.");
-	SCRUB_METRIC("unsynced_bytes", unused_bytes, "Differences in blocks that may be unused.");
+	SCRUB_METRIC("unused_bytes", unused_bytes, "Differences in blocks that may be unused.");
 	free(scrubs.at);
 }
 

@@ -68,7 +68,7 @@ static int clvmd_check(const struct call *call, struct cm_errmsg *err)
 
 static int start(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err)
 {
-	int r = scrub_request(mirror->dm_uuid, SCRUB_CHECK, err);
+	int r = scrub_request(mirror->dm_uuid, SCRUB_CHECK, 0, err);
 
 	(void)visit;
 	if (!r)
@@ -86,7 +86,7 @@ static int start_if_due(struct visit *visit, const struct scrub_mirror *mirror,
 
 	if (!scrub_is_due(&record, visit->call->older_than_days, now_s))
 		return 0;
-	scrub_request_set(&record, SCRUB_CHECK, false, now_s);
+	scrub_request_set(&record, SCRUB_CHECK, false, 0, now_s);
 	r = scrub_exchange(mirror->dm_uuid, &record, err);
 	if (!r && scrub_pending(&record))
 		printf("%s: a scrub is queued.\n", mirror->name);
@@ -100,7 +100,7 @@ static int cancel(struct visit *visit, const struct scrub_mirror *mirror, struct
 
 	if (!*visit->call->names && !scrub_pending(&record))
 		return 0;
-	r = scrub_request(mirror->dm_uuid, SCRUB_CANCEL, err);
+	r = scrub_request(mirror->dm_uuid, SCRUB_CANCEL, 0, err);
 	if (!r)
 		printf("%s: %s.\n", mirror->name,
 		       scrub_pending(&record) ? "the scrub is cancelled" : "no scrub is queued");

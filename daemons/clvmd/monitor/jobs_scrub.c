@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/monitor/jobs.h"
@@ -12,7 +11,6 @@
 #include "lib/daemon/conf.h"
 
 #define TURN_MS	600000U	/* then a new job continues, with a new copy of the model */
-#define NICE	10
 
 struct queue {
 	size_t count;
@@ -118,7 +116,6 @@ int job_scrub(struct job_run *run)
 	size_t nr = 0;
 
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);	/* the next monitor resumes it */
-	(void)setpriority(PRIO_PROCESS, 0, NICE);
 	vgs = calloc(dm_list_size(&run->model->vgs) + 1, sizeof(*vgs));
 	queue.entry = calloc(dm_list_size(&run->model->lvs) + 1, sizeof(*queue.entry));
 	if (!vgs || !queue.entry)

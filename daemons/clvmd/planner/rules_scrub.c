@@ -36,11 +36,12 @@ void rule_scrub(struct plan *plan)
 		vgs += hash_add(vg->lockspace, vg->metadata.ended_ms != 0);
 	(void)job_follow(&plan->schedule, &model->scrub_list, names + vgs + model->scrub_records,
 			 (struct cadence){ 0, GAP_MS, NEVER });
-	if (!model->scrub_requests || !model->is_quorate)
+	if (!(model->scrub_requests || model->scrub_records) || !model->is_quorate)
 		return;
-	/* The delay lets the list catch up. */
+	/* The short delay lets the list catch up. Without requests it only spreads records. */
 	(void)job_follow(&plan->schedule, &model->scrub,
 			 model->scrub_requests + vgs + (is_waiting ? states : 0),
-			 (struct cadence){ GAP_MS, GAP_MS + extra_ms,
+			 (struct cadence){ model->scrub_requests ? GAP_MS : IDLE_MS,
+					   GAP_MS + extra_ms,
 					   is_waiting ? WAITING_MS + 10 * extra_ms : IDLE_MS });
 }

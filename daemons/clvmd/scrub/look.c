@@ -88,7 +88,7 @@ static int active_look(struct scrub *scrub, const struct cmq_status *status)
 		return refuse(scrub, -EAGAIN, "the mirror is suspended");
 	if (scrub_nodes_lowest(&scrub->vg->nodes, status->log_member, status->log_member_count) !=
 	    status->nodeid)
-		return refuse(scrub, -EREMOTE, "a lower node runs the mirror");
+		return refuse(scrub, -EREMOTE, "a node with a lower id runs the mirror");
 	if (legs_ctl_status(CMIRRORD_SOCKET, scrub->mir->log_uuid, &legs, &scrub->err))
 		return -EAGAIN;
 	r = states_check(scrub, &legs.status.set, &legs.status.states);
@@ -116,7 +116,7 @@ static int bitmap_read(struct scrub *scrub)
 		if (!nr)
 			disk_classic_decode(block, "", &header);
 		if (header.kind != DISK_CLASSIC_VALID)
-			return refuse(scrub, -EREMOTE, "another node runs the mirror");
+			return refuse(scrub, -EREMOTE, "the log is in use elsewhere, or unclean");
 		disk_classic_import(block, nr, header.region_count, &scrub->oos);
 	}
 	return 0;

@@ -39,6 +39,10 @@ static void load_add(void *ctx, uint32_t nodeid, const char *text)
 	char *rest;
 
 	(void)nodeid;
+	/* The load of a node with an older release is unknown. */
+	pace->is_idle &= text != NULL;
+	if (!text)
+		return;
 	pace->ios += strtoull(text, &rest, 10);
 	pace->scrub_count += strtoul(rest, NULL, 10) != 0;
 }
@@ -55,8 +59,9 @@ static void load_sample(struct scrub_pace *pace)
 		(void)scrub_lock(RUNNING_FILE);
 	}
 	pace->ios = pace->scrub_count = 0;
+	pace->is_idle = true;
 	is_known = !scrub_ask("scrub-load", load_add, pace, &ignored) && !is_first;
-	pace->is_idle = is_known && pace->ios - before <= IDLE_IOS_PER_S * elapsed_us / SECOND_US;
+	pace->is_idle &= is_known && pace->ios - before <= IDLE_IOS_PER_S * elapsed_us / SECOND_US;
 	pace->sampled_us = now_us();
 	pace->next_sample_us = pace->sampled_us +
 			       (pace->is_idle || is_first ? IDLE_SAMPLE_US : BUSY_SAMPLE_US);

@@ -79,6 +79,17 @@ static int window_read(struct scrub *scrub)
 	return r;
 }
 
+static bool may_repair(const struct scrub *scrub)
+{
+	if (scrub_pending(&scrub->record) != SCRUB_REPAIR)
+		return false;
+	if (scrub->record.request.source_id == scrub_source_id(scrub->mir->leg->uuid))
+		return true;
+	work_say("log %s/%s: the first leg has changed since the repair was requested, so the "
+		 "scrub only checks", scrub->mir->vg_name, scrub->mir->lv_name);
+	return false;
+}
+
 static int begin(struct scrub *scrub)
 {
 	struct scrub_state *state = &scrub->record.state;
@@ -89,7 +100,8 @@ static int begin(struct scrub *scrub)
 		.region_bytes = mir->region_size_sect * 512ULL, .read = leg_read, .ctx = scrub,
 		.never_gives_up = true,
 	};
-	if (scrub_pending(&scrub->record) == SCRUB_CHECK)
+	scrub->repairs = may_repair(scrub);
+	if (!scrub->repairs)
 		scrub->compare.zeroed_legs = discards_uneven(mir, scrub->vg->nodes.lacks_module);
 	if (scrub->is_nosync && !state->serial)
 		scrub_unwritten_init(state, mir->len_sect, mir->region_size_sect);

@@ -29,7 +29,7 @@ struct scrub {
 
 	struct scrub_record record;
 	struct compare compare;
-	bool has_lost_pv, cannot_write;
+	bool repairs, has_lost_pv, cannot_write;
 	uint32_t logged_count;
 	struct cm_errmsg err;
 	/* From scrub_look() */

@@ -11,6 +11,8 @@
 #include "lib/daemon/ctl.h"
 
 #define REFRESH_S	600
+#define REFRESH_TRIES	3U
+#define RETRY_MS	10000
 #define LOGGED_MAX	20U
 #define BAD_BLOCKS_MAX	256U	/* that are counted one by one; each may take a disk seconds */
 
@@ -25,6 +27,7 @@ static int excuse(struct scrub *scrub)
 
 	COMPARE_EACH(suspect, &scrub->compare)
 		if (!r && !scrub->active_count && suspect->verdict != COMPARE_EQUAL &&
+		    suspect->verdict != COMPARE_UNREADABLE &&
 		    bits_test(&scrub->oos, suspect->region_nr))
 			suspect->verdict = COMPARE_EXCUSED;
 	return r;
@@ -43,6 +46,8 @@ static int rounds_run(struct scrub *scrub)
 				(void)poll(NULL, 0, COMPARE_ROUND_MS);
 			is_any = true;
 			compare_again(&scrub->compare, suspect);
+			if (suspect->verdict == COMPARE_OPEN && !suspect->same_count)
+				compare_skip_writes(&scrub->compare, suspect);
 		}
 	}
 	return excuse(scrub);
@@ -58,13 +63,12 @@ static bool bad_block_count(void *ctx, const struct compare_bad_block *block)
 
 static int tally_make(struct scrub *scrub, struct tally *tally)
 {
-	bool is_check = scrub_pending(&scrub->record) == SCRUB_CHECK;
-	uint64_t allowed = is_check ? scrub_unwritten_left(&scrub->record.state) : 0, excused;
+	uint64_t allowed = scrub->repairs ? 0 : scrub_unwritten_left(&scrub->record.state), excused;
 	struct scrub_counts *counts = &tally->counts;
 
 	*tally = (struct tally){ .unwritten_sect = 0 };
 	COMPARE_EACH(suspect, &scrub->compare) {
-		struct compare_sectors sectors = { 0, 0 };
+		struct compare_sectors sectors = { 0 };
 
 		if (suspect->verdict == COMPARE_EQUAL)
 			continue;
@@ -91,32 +95,38 @@ static int tally_make(struct scrub *scrub, struct tally *tally)
 /*
  * A write can hang on one leg for minutes, or its node may have failed unnoticed. A refresh ends
  * only when every node has completed its writes. Plain LVM's are covered by its bitmap.
+ * If the refresh keeps failing, a false alarm is better than none.
  */
-static int writes_drain(struct scrub *scrub)
+static void writes_drain(struct scrub *scrub)
 {
 	char request[CTL_REQ_MAX];
 
 	if (!scrub->active_count)
-		return 0;
+		return;
 	(void)snprintf(request, sizeof(request), "refresh scope=%s vg=%s lv=%s",
 		       scrub->active_count > 1 ? "all" : "local", scrub->mir->vg_name,
 		       scrub->mir->lv_name);
-	return ctl_client_call(CLVMD_SOCKET, request, REFRESH_S, NULL, NULL, &scrub->err) ? -EIO :
-											    0;
+	for (uint32_t i = 0; i < REFRESH_TRIES; i++) {
+		if (!ctl_client_call(CLVMD_SOCKET, request, REFRESH_S, NULL, NULL, &scrub->err))
+			return;
+		work_say("log %s/%s: the scrub cannot rule out a write in flight: %s",
+			 scrub->mir->vg_name, scrub->mir->lv_name, scrub->err.text);
+		(void)poll(NULL, 0, RETRY_MS);
+	}
 }
 
 static int differences_confirm(struct scrub *scrub, struct tally *tally)
 {
-	int r = writes_drain(scrub);
+	int r;
 
+	writes_drain(scrub);
 	COMPARE_EACH(suspect, &scrub->compare) {
 		if (suspect->verdict != COMPARE_DIFFER)
 			continue;
 		suspect->verdict = COMPARE_OPEN;
 		suspect->same_count = 0;
 	}
-	if (!r)
-		r = scrub_await(scrub);
+	r = scrub_await(scrub);
 	if (!r)
 		r = rounds_run(scrub);
 	return r ? r : tally_make(scrub, tally);
@@ -148,7 +158,7 @@ int scrub_judge(struct scrub *scrub)
 		r = scrub_rewrite_unreadable(scrub, &found->repaired_sect);
 	if (!r)
 		r = rounds_run(scrub);
-	if (!r && scrub_pending(&scrub->record) == SCRUB_REPAIR) {
+	if (!r && scrub->repairs) {
 		r = scrub_resync_differing(scrub, &found->repaired_sect);
 		if (!r)
 			r = rounds_run(scrub);

@@ -65,7 +65,7 @@ static int initlog_prepare(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
-/* The other nodes get this record with the first request for a scrub. */
+/* The other nodes get this record within an hour, or with the first request for a scrub. */
 static void nosync_record(const struct mir *mir)
 {
 	struct scrub_record record = { .state.serial = 1 };
