@@ -10,6 +10,7 @@
 
 signal() { on "$1" "kill -$2 \$(cat /run/$3.pid)"; }
 
+view_wait 2 verdict 'warning no-vg'
 arrays_vg a b c
 domain east a
 domain west b
@@ -78,7 +79,8 @@ view_wait 2 'verdict, .moves' ok
 
 echo '== silent and stopped daemons'
 signal 3 STOP clvmd
-for n in 2 3; do view_health $n 3 'n3: no answer'; done
+view_health 2 3 'n3: no answer'
+view_health 3 3 'n3: clvmd is busy or hangs'
 view_is 2 '.nodes[].state, lv("idle").health' 'up up unknown unknown'
 signal 3 CONT clvmd
 view_wait 2 verdict ok

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A node with a released clvmd is unknown in the cluster view, and logs nothing about the questions.
+# A node with a released clvmd is unknown in the cluster view, and logs nothing about the requests.
 # long
 # release 7047565
 # rig: --bare
@@ -22,3 +22,11 @@ view_health 3 3 'n3: clvmd is from an older release'
 daemon_stop 3 clvmd
 on 3 'clvmd && { pgrep -x csnapd || csnapd; }'
 view_wait 1 'verdict, lv("data").active_on' 'ok n1 n2 n3'
+
+echo '== a node that ran no mirror also stops all locks until it is fenced'
+on 3 lvchange -aln vg/data
+fence_mode fail
+crash 3
+view_wait 1 verdict 'critical node-lost'
+fence_mode ok
+view_wait 1 verdict 'warning node-down' 90

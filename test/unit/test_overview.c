@@ -199,6 +199,9 @@ static void test_arrays(void)
 	set(1, "vgs.V.pvs.C", "{'device':'/x'}");
 	verdict("critical array-down", "PVs without a domain fail together");
 	shows("summary", "'arrays /y, C: down, not responding on n1, n2, n3'");
+	EACH_NODE(n)
+		set(n, "", "{'vgs':{}}");
+	verdict("warning no-vg", "no lockspace has started");
 }
 
 static void test_nodes(void)

@@ -77,7 +77,7 @@ static void piece_take(struct host *h, uint32_t from, uint64_t offset, const cha
 	for (uint32_t i = 0; i < survey->node_count; i++) {
 		struct survey_node *node = &survey->node[i];
 
-		/* The offset skips the rest of a report that had begun before the question. */
+		/* The offset skips the rest of a report that had begun before the request. */
 		if (node->nodeid == from && !node->is_complete && offset == node->report.bytes) {
 			text_append(&node->report, piece);
 			node->is_complete = !*piece;
@@ -98,7 +98,7 @@ static void on_line(void *ctx, char *line)
 		text_append(&h->survey.own, line + strlen(WORK_LINE_REPORT));
 }
 
-/* All pieces are queued at once, so a question that finds the worker running precedes them all. */
+/* All pieces are queued at once, so a request that finds the worker running precedes them all. */
 static void on_end(void *ctx)
 {
 	struct host *h = ctx;

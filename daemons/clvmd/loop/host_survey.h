@@ -36,7 +36,7 @@ struct survey {
 		struct survey_text report;
 	} node[CLU_NODES_MAX];
 	struct loop_timer deadline;
-	bool is_in_flight;	/* our question has not been delivered yet */
+	bool is_in_flight;	/* our request has not been delivered yet */
 };
 
 /* The control verb "survey". Answers node= and name= for each node, and error= or data= lines. */

@@ -2,6 +2,7 @@
 /* survey_daemons.c - the other daemons of this node, and the nodes that they know. */
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/cluster/nodelist.h"
@@ -11,6 +12,7 @@
 
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
+#define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"
 
 json_t *survey_finding(json_t *doc, const char *kind, enum severity severity, const char *text,
 		       const char *advice)
@@ -86,6 +88,18 @@ static void heartbeat_judge(json_t *doc, const struct object *object)
 			   state);
 }
 
+/* dlm_controld keeps a node in the lockspaces until it is fenced, even if it ran no mirror. */
+static void unfenced_mark(json_t *doc)
+{
+	char path[sizeof(DLM_MEMBER_FORMAT) + 16];
+
+	DOC_EACH_MEMBER(peer, doc_get(doc, "peers")) {
+		(void)snprintf(path, sizeof(path), DLM_MEMBER_FORMAT, DOC_KEY(peer));
+		if (!doc_flag(peer, "member") && !access(path, F_OK))
+			doc_set(peer, "lost", json_true());
+	}
+}
+
 static void dlm_control_check(json_t *doc)
 {
 	struct reply reply = { .count = 0 };
@@ -99,6 +113,8 @@ static void dlm_control_check(json_t *doc)
 		survey_daemon_failed(doc, "cmirror-dlmd", "cmirror-dlmd", r);
 	else if (r && !pidfile_holder(DLM_CONTROLD_PIDFILE))
 		survey_daemon_failed(doc, "the DLM control daemon", "dlm cmirror-dlmd", r);
+	else if (r)
+		unfenced_mark(doc);
 }
 
 void survey_daemons(json_t *doc)

@@ -54,6 +54,23 @@ static void vgs_choose(struct merge *merge)
 				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
 }
 
+/* After a power failure, for example, nothing may have started, and so nothing can fail. */
+static void no_vg_report(struct merge *merge)
+{
+	if (json_object_size(merge->vgs) || merge->has_unknown)
+		return;
+	DOC_EACH_MEMBER(report, merge->reports) {
+		json_t *problem;
+
+		if (!doc_flag(report, "lists_all_vgs"))
+			continue;
+		problem = problem_get(merge, "no-vg", "", SEVERITY_WARNING);
+		problem_describe(problem, "nodes", "no shared VG is started",
+				 "check that pvs finds the PVs, and run vgchange --lock-start");
+		problem_add(problem, "nodes", DOC_KEY(report));
+	}
+}
+
 static json_t *vgs_list(const struct merge *merge)
 {
 	json_auto_t *by_name = json_object();
@@ -86,6 +103,7 @@ json_t *overview_merge(const json_t *answers, uint64_t time_s)
 	merge_nodes(&merge, answers);
 	doc_set(view, "nodes", doc_sorted(merge.nodes));
 	vgs_choose(&merge);
+	no_vg_report(&merge);
 	merge_arrays(&merge);
 	doc_set(view, "arrays", doc_sorted(merge.arrays));
 	doc_set(view, "vgs", vgs_list(&merge));

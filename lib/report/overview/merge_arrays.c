@@ -170,11 +170,11 @@ static json_t *failure_problem(struct merge *merge, const json_t *array, const j
 		   has_reach(array, "hung") ? "not responding on" : "unreachable from",
 		   doc_list(nodes, NAMES_SHOWN).text);
 	if (is_down)
-		doc_printf(problem, "advice", "restore it, and its legs return by themselves; if "
-			   "it is lost for good: cmirrorctl replace %s %s",
+		doc_printf(problem, "advice", "restore it, and active mirrors heal by themselves; "
+			   "if it is lost for good: cmirrorctl replace %s %s",
 			   json_array_size(vgs) == 1 ? doc_list(vgs, 1).text : "VG", what);
 	else
-		doc_printf(problem, "advice", "restore %s, and the legs return by themselves",
+		doc_printf(problem, "advice", "restore %s, and active mirrors heal by themselves",
 			   is_partial ? "the PVs that cmirrorctl cluster --all shows as failing" :
 					"the storage paths there");
 	return problem;

@@ -13,6 +13,8 @@ static const struct absence {
 	  "run cmirrorctl health there, and see journalctl -u clvmd" },
 	{ "silent", "unknown", "node-unknown", SEVERITY_UNKNOWN, "no answer",
 	  "if this lasts, check the cluster network, and run cmirrorctl doctor there" },
+	{ "busy", "unknown", "daemon-silent", SEVERITY_UNKNOWN, "clvmd is busy or hangs",
+	  "ask on another node; if this lasts, run cmirrorctl doctor on this one" },
 	{ "older", "unknown", "node-unknown", SEVERITY_UNKNOWN, "clvmd is from an older release",
 	  "upgrade cmirror and restart clvmd there; until then, run cmirrorctl health there" },
 	{ "stopped", "unknown", "daemon-down", SEVERITY_CRITICAL, "clvmd is not running",

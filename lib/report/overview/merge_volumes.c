@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* merge_volumes.c - each mirror, move and snapshot once, as the node with the worst news has it. */
+/* merge_volumes.c - each mirror, move and snapshot once, from the node with the worst health. */
 #include <string.h>
 #include <sys/param.h>
 

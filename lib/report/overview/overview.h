@@ -26,7 +26,7 @@ int overview_get(const char *socket, json_t **view, struct cm_errmsg *err) CM_MU
 
 /*
  * The view from an array with an answer for each member of clvmd's group, the asking node first:
- * { id, name, report }, or { id, name, error } with "silent", "older", "stopped" or "invalid".
+ * { id, name, report }, or { id, name, error } with "silent", "busy", "older" or "stopped".
  * Pure; the result shares values with @answers.
  */
 json_t *overview_merge(const json_t *answers, uint64_t time_s);

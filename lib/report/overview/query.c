@@ -61,7 +61,7 @@ static json_t *failure_of(int result)
 
 	(void)gethostname(name, sizeof(name) - 1);
 	doc_set_text(answer, "name", name);
-	doc_set_text(answer, "error", result == -EOPNOTSUPP ? "older" : "silent");
+	doc_set_text(answer, "error", result == -EOPNOTSUPP ? "older" : "busy");
 	if (result == -ECONNREFUSED)
 		doc_set_text(answer, "error", "stopped");
 	return answer;
