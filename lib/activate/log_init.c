@@ -15,6 +15,7 @@
 
 #include "base/bits.h"
 #include "lib/activate/activate.h"
+#include "lib/activate/leg_wipe.h"
 #include "lib/format/disk.h"
 #include "lib/format/legs_rules.h"
 #include "lib/mirror/mir_legs.h"
@@ -353,26 +354,47 @@ int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum l
 	return r;
 }
 
-int log_set_legs_equal(const struct mir *mir, struct cm_errmsg *err)
+static int headers_edit(const struct mir *mir, uint32_t copies, void (*edit)(uint8_t *block0),
+			struct cm_errmsg *err)
 {
 	uint8_t block[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
 	int r = 0;
 
 	for (uint32_t i = 0; !r && i < mir->log_count; i++) {
-		int fd = copy_open(mir, i, err);
+		int fd;
 
+		if (!(copies & leg_bit(i)))
+			continue;
+		fd = copy_open(mir, i, err);
 		if (fd < 0)
 			return fd;
 		r = -EIO;
-		if (pread(fd, block, sizeof(block), 0) == DISK_PAGE_BYTES) {
-			disk_classic_set_legs_equal(block);
+		if (page_read(fd, 0, block)) {
+			edit(block);
 			r = write_all(fd, block, sizeof(block), 0);
 		}
+		if (!r && fsync(fd))
+			r = -errno;
 		(void)close(fd);
 	}
 	if (r)
 		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
 	return r;
+}
+
+int log_set_legs_equal(const struct mir *mir, struct cm_errmsg *err)
+{
+	return headers_edit(mir, LOG_COPIES_ALL, disk_classic_set_legs_equal, err);
+}
+
+static void seal_all(uint8_t *block0)
+{
+	disk_classic_seal(block0, DISK_SEAL_ALL);
+}
+
+int log_set_legs_current(const struct mir *mir, uint32_t copies, struct cm_errmsg *err)
+{
+	return headers_edit(mir, copies, seal_all, err);
 }
 
 int log_check_room(const struct mir *mir, struct cm_errmsg *err)
@@ -412,8 +434,8 @@ static int record_write(const struct mir *mir, uint32_t index, const struct leg_
 	return r;
 }
 
-static struct leg_record first_record(const struct leg_set *set, bool is_in_sync, uint32_t absent,
-				      uint32_t offline)
+static struct leg_record first_record(const struct leg_set *set, enum log_start start,
+				      uint32_t absent, uint32_t offline)
 {
 	struct wire_leg_change change = { .op = WIRE_LEG_FAIL, .legs = (uint16_t)absent,
 					  .time_s = (uint64_t)time(NULL) };
@@ -423,7 +445,9 @@ static struct leg_record first_record(const struct leg_set *set, bool is_in_sync
 	memcpy(record.id, set->id, sizeof(record.id));
 	states->gen = change.time_s;	/* as legs_first_generation() */
 	states->live = leg_set_all(set);
-	states->current = is_in_sync ? states->live : (states->live & ~set->images) | leg_bit(0);
+	states->current = states->live;
+	if (start == LOG_START_RESYNC)
+		states->current &= ~set->images | leg_bit(0);
 	(void)legs_apply(set, states, &change);
 	change.op = WIRE_LEG_OFFLINE;
 	change.legs = (uint16_t)(offline & absent);
@@ -433,8 +457,16 @@ static struct leg_record first_record(const struct leg_set *set, bool is_in_sync
 	return record;
 }
 
+static int copies_write(const struct mir *mir, uint32_t copies, enum log_start start,
+			struct cm_errmsg *err)
+{
+	int r = log_tell_all(mir, copies, start == LOG_START_NOSYNC, LOG_ERASE_ALL, err);
+
+	return r || start != LOG_START_EMPTY ? r : log_set_legs_current(mir, copies, err);
+}
+
 /* An absent copy keeps its old contents. The record keeps those from being read. */
-static int copies_init(const struct act *act, bool is_in_sync, uint32_t offline,
+static int copies_init(const struct act *act, enum log_start start, uint32_t offline,
 		       struct cm_errmsg *err)
 {
 	const struct mir *mir = act->mir;
@@ -444,23 +476,22 @@ static int copies_init(const struct act *act, bool is_in_sync, uint32_t offline,
 	int r = 0;
 
 	if (!act->allows_missing)
-		return log_tell_all(mir, LOG_COPIES_ALL, is_in_sync, LOG_ERASE_ALL, err);
+		return copies_write(mir, LOG_COPIES_ALL, start, err);
 	mir_legs_get(mir, &legs);
 	absent = mir_legs_missing(mir, &legs);
 	if (!(legs.set.logs & ~absent & leg_bit(0)))
 		return mir_check_complete(mir, err);
-	record = first_record(&legs.set, is_in_sync, absent, offline);
+	record = first_record(&legs.set, start, absent, offline);
 	for_each_leg(nr, legs.set.logs & ~absent) {
 		if (!r)
-			r = log_tell_all(mir, leg_bit(legs.copy[nr]), is_in_sync, LOG_ERASE_ALL,
-					 err);
+			r = copies_write(mir, leg_bit(legs.copy[nr]), start, err);
 		if (!r)
 			r = record_write(mir, legs.copy[nr], &record, err);
 	}
 	return r;
 }
 
-int log_init(const struct mir *mir, bool is_in_sync, uint32_t offline, struct cm_errmsg *err)
+int log_init(const struct mir *mir, enum log_start start, uint32_t offline, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
 	struct act act;
@@ -478,6 +509,9 @@ int log_init(const struct mir *mir, bool is_in_sync, uint32_t offline, struct cm
 	for (uint32_t i = 0; !r && i < mir->log_count; i++)
 		r = check_inactive(data_device_of_sub(mir, &mir->log_copy[i]).uuid,
 				   mir->log_copy[i].lv_name, err);
+	for (uint32_t i = 1; !r && start == LOG_START_EMPTY && i < mir->leg_count; i++)
+		if (mir_sub_is_complete(&mir->leg[i]))
+			r = leg_wipe(&mir->leg[i], err);
 	if (r)
 		return r;
 	act_init(&act, mir);
@@ -485,7 +519,7 @@ int log_init(const struct mir *mir, bool is_in_sync, uint32_t offline, struct cm
 	r = act_log_up(&act, err);
 	if (!r) {
 		act_settle(&act);
-		r = copies_init(&act, is_in_sync, offline, err);
+		r = copies_init(&act, start, offline, err);
 	}
 	u = act_undo(&act, r ? &undo_err : err);
 	return r ? r : u;

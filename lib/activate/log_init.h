@@ -13,10 +13,15 @@
 #include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
 
+enum log_start {
+	LOG_START_RESYNC,	/* the first leg has data that the others need */
+	LOG_START_EMPTY,	/* never written: all legs are current, but no region is in sync */
+	LOG_START_NOSYNC,	/* all regions are in sync; said once here and nowhere else (L14) */
+};
+
 /*
  * Activate the hidden log LV alone, zero the whole device, write a classic log (the kernel's `disk`
- * format) whose regions are all in sync (@is_in_sync: a --nosync creation, said once here and
- * nowhere else, L14) or all out of sync, flush, deactivate. The caller holds the LV's operation
+ * format) as @start says, flush, deactivate. The caller holds the LV's operation
  * lock. With a mirrored log, legs on missing PVs start as failed, or as offline if they are in the
  * mask @offline. The first leg must be present.
  *
@@ -27,7 +32,7 @@
  *   -ENODEV, -ESTALE, -EIO  the devices
  * On an error the log LV is inactive again.
  */
-int log_init(const struct mir *mir, bool is_in_sync, uint32_t offline,
+int log_init(const struct mir *mir, enum log_start start, uint32_t offline,
 	     struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Below, @copies is a mask of mir->log_copy. Their devices must exist. */
@@ -65,6 +70,9 @@ int log_tell_all(const struct mir *mir, uint32_t copies, bool is_in_sync, enum l
 
 /* After log_tell(): records that the present legs are equal in the out-of-sync regions too. */
 int log_set_legs_equal(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
+/* After log_tell(): records that every leg has every write, for a log without leg records. */
+int log_set_legs_current(const struct mir *mir, uint32_t copies,
+			 struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Has the log of @mir room for its regions? 0, or with @err: -E2BIG (more than any log takes),
  * CM_E_DISK_SPACE (than its log LV), CM_E_DISK_GEOMETRY. Pure. */

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -14,20 +13,7 @@
 /* Returns a descriptor, or a negative errno with @err. */
 static int area_open(const struct mir_area *area, int flags, struct cm_errmsg *err)
 {
-	uint8_t head[PVDEV_LABEL_BYTES];
-	int checked = -1, fd = pvdev_open(area->pv_device, area->pv_uuid, head, &checked, err);
-	char path[32];
-
-	if (fd)
-		return fd;
-	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", checked);
-	fd = open(path, flags | O_DIRECT | O_CLOEXEC);
-	if (fd < 0) {
-		fd = -errno;
-		cm_err_set(err, "cannot open %s: %s", area->pv_device, cm_strerror(fd));
-	}
-	(void)close(checked);
-	return fd;
+	return pvdev_open_with(area->pv_device, area->pv_uuid, flags, err);
 }
 
 /* @to is part of the segment @from, on other extents. */

@@ -20,6 +20,7 @@
 
 #define LEAVE_TOGETHER_MS 2000u
 #define LEAVE_MAX_MS 10000u /* a POSTSUSPEND is never held longer by a disk */
+#define SEAL_PROTOCOL 5u /* older releases take a seal for part of the region count */
 
 enum export_step { EXPORT_BITMAP, EXPORT_BLOCK0, EXPORT_HEADER, EXPORT_SB, EXPORT_DONE };
 
@@ -260,6 +261,13 @@ static uint32_t export_size(const struct cml *log)
 	return log->leave.export_step == EXPORT_BITMAP ? log->geom.classic_pages - 1 : 1;
 }
 
+/* Without a seal, the next start would keep only the first leg current. */
+static bool needs_seal(const struct cml *log)
+{
+	return cml_has_legs(log) && log->oos_count && legs_copy_to_current(log) &&
+	       cmn_version(log->cmn) >= SEAL_PROTOCOL;
+}
+
 static void export_submit(struct cml *log, struct cml_io *io, uint32_t nr)
 {
 	uint32_t block = log->leave.export_step == EXPORT_BITMAP ? nr + 1 : 0;
@@ -272,6 +280,8 @@ static void export_submit(struct cml *log, struct cml_io *io, uint32_t nr)
 	}
 	disk_classic_encode(&log->geom, block, &log->oos, is_poison, log->epoch, log->cfg.uuid,
 			    io->page);
+	if (log->leave.export_step == EXPORT_HEADER && needs_seal(log))
+		disk_classic_seal(io->page, DISK_SEAL_RECORDED);
 	cml_io_write(log, io, (uint64_t)block * DISK_PAGE_BYTES);
 }
 

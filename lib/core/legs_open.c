@@ -104,7 +104,22 @@ static bool has_running_slot(const struct cml *log)
 	return false;
 }
 
-/* Plain LVM leaves a valid header, and format 1 its own superblocks. */
+/* A header knows nothing of the writes of a table that was already running. */
+static bool header_counts(const struct cml *log)
+{
+	return log->open.classic.kind == DISK_CLASSIC_VALID && !cml_is_replayed(log);
+}
+
+/* The kernel's log stores its region count before any write, so later regions are unwritten. */
+static bool are_all_written(const struct cml *log)
+{
+	const struct disk_classic *header = &log->open.classic;
+
+	return header_counts(log) && (header->seal == DISK_SEAL_ALL ||
+				      bits_next_set(&log->oos, 0) >= header->region_count);
+}
+
+/* Plain LVM leaves a valid header without a seal, and format 1 its own superblocks. */
 static bool is_continuous(const struct cml *log)
 {
 	const struct cml_open *open = &log->open;
@@ -113,7 +128,7 @@ static bool is_continuous(const struct cml *log)
 		if (!open->sb_result[i] && !open->sb[i].has_legs)
 			return false;
 	return log->legs.has_run || open->classic.kind == DISK_CLASSIC_POISONED ||
-	       has_running_slot(log);
+	       has_running_slot(log) || (header_counts(log) && open->classic.seal);
 }
 
 static bool had_record(const struct cml *log)
@@ -142,6 +157,7 @@ static void first_generation(struct cml *log)
 		.is_import = log->open.is_import,
 		.is_clean = !log->oos_count && !has_running_slot(log),
 		.is_continuous = is_continuous(log),
+		.are_all_written = are_all_written(log),
 		.was_kept_active = log->legs.has_run || cml_is_replayed(log),
 		.had_record = had_record(log),
 		.time_s = log->cmn->time_s,

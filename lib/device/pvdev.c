@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -157,6 +158,24 @@ int pvdev_uuid(const char *path, char uuid[MIR_UUID_BYTES])
 	r = head_read(fd, head);
 	(void)close(fd);
 	return r ? r : pvdev_label_uuid(head, uuid);
+}
+
+int pvdev_open_with(const char *path, const char *pv_uuid, int flags, struct cm_errmsg *err)
+{
+	uint8_t head[PVDEV_LABEL_BYTES];
+	int checked = -1, fd = pvdev_open(path, pv_uuid, head, &checked, err);
+	char link[32];
+
+	if (fd)
+		return fd;
+	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", checked);
+	fd = open(link, flags | O_DIRECT | O_CLOEXEC);
+	if (fd < 0) {
+		fd = -errno;
+		cm_err_set(err, "cannot open %s: %s", path, cm_strerror(fd));
+	}
+	(void)close(checked);
+	return fd;
 }
 
 int pvdev_find(const char *path, const char *pv_uuid, struct mir_dev *dev, struct cm_errmsg *err)

@@ -50,6 +50,9 @@ int pvdev_label_areas(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MA
  */
 int pvdev_open(const char *path, const char *pv_uuid, uint8_t head[PVDEV_LABEL_BYTES], int *fd,
 	       struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same with the open(2) @flags. Returns the descriptor, or a negative errno with @err. */
+int pvdev_open_with(const char *path, const char *pv_uuid, int flags,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * Open @path, compare its label with @pv_uuid (dashed), return its number.

@@ -173,10 +173,18 @@ enum disk_classic_kind {
 	DISK_CLASSIC_FOREIGN,	/* anything else, also poison of another log: all out of sync */
 };
 
+/* A seal shows that the kernel's own log has not run since the header was written. */
+enum disk_seal {
+	DISK_SEAL_NONE,
+	DISK_SEAL_RECORDED,	/* the current legs of the leg record have every write */
+	DISK_SEAL_ALL,		/* the same; without a record, all legs have */
+};
+
 struct disk_classic {
 	enum disk_classic_kind kind;
 	uint64_t region_count;	/* VALID: as stored; 2^64-1 is LVM's "bits valid" of a new log */
 	uint64_t epoch;		/* POISONED */
+	enum disk_seal seal;	/* VALID; it is not part of region_count */
 	bool are_legs_equal;	/* VALID: only the temporary leg of a move lacks regions */
 };
 
@@ -185,6 +193,7 @@ struct disk_classic {
 void disk_classic_decode(const uint8_t *block0, const char *uuid, struct disk_classic *out);
 /* In a valid header. */
 void disk_classic_set_legs_equal(uint8_t *block0);
+void disk_classic_seal(uint8_t *block0, enum disk_seal seal);
 
 /*
  * Clear in @oos (count = region_count bits) every region that block @block_nr of a VALID classic

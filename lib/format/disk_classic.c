@@ -20,6 +20,12 @@
 
 CM_STATIC_ASSERT((DISK_PAGE_BYTES - DISK_CLASSIC_BITS_OFF) % CHUNK_BYTES == 0);
 
+/* In the upper half of the region count, which the kernel ignores, and rewrites at each resume. */
+static const uint32_t seal_magic[] = {
+	[DISK_SEAL_RECORDED] = 0x63724d63u,	/* "cMrc" */
+	[DISK_SEAL_ALL] = 0x6c614d63u,		/* "cMal" */
+};
+
 static uint64_t block_first_region(uint32_t block_nr);
 static bool poison_ok(const struct disk_classic_le *le, const char *uuid);
 static void header_encode(const struct disk_geom *geom, bool poison, uint64_t epoch,
@@ -36,6 +42,11 @@ void disk_classic_decode(const uint8_t *block0, const char *uuid, struct disk_cl
 	if (magic == DISK_CLASSIC_MAGIC && (version == 1 || version == DISK_CLASSIC_VERSION)) {
 		out->kind = DISK_CLASSIC_VALID;
 		out->region_count = le64_get(&le->region_count);
+		for (uint32_t seal = DISK_SEAL_RECORDED; seal <= DISK_SEAL_ALL; seal++)
+			if (out->region_count >> 32 == seal_magic[seal])
+				out->seal = seal;
+		if (out->seal)
+			out->region_count &= UINT32_MAX;
 		out->are_legs_equal = le32_get(&le->legs_equal) == LEGS_EQUAL;
 	} else if (magic == DISK_POISON_MAGIC && poison_ok(le, uuid)) {
 		out->kind = DISK_CLASSIC_POISONED;
@@ -46,6 +57,13 @@ void disk_classic_decode(const uint8_t *block0, const char *uuid, struct disk_cl
 void disk_classic_set_legs_equal(uint8_t *block0)
 {
 	le32_set(&((struct disk_classic_le *)block0)->legs_equal, LEGS_EQUAL);
+}
+
+void disk_classic_seal(uint8_t *block0, enum disk_seal seal)
+{
+	struct le64 *count = &((struct disk_classic_le *)block0)->region_count;
+
+	le64_set(count, (uint64_t)seal_magic[seal] << 32 | (le64_get(count) & UINT32_MAX));
 }
 
 void disk_classic_import(const uint8_t *block, uint32_t block_nr, uint64_t stored_count,

@@ -200,6 +200,8 @@ static bool may_have_run_plain(const struct leg_set *set, const struct legs_log_
 {
 	uint32_t failed = set->images & ~states->live & ~leg_set_temporary(set);
 
+	if (facts->are_all_written)
+		return false;
 	return !states->gen || (!facts->is_continuous && !failed);
 }
 

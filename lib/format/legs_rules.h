@@ -69,6 +69,7 @@ struct legs_log_facts {
 	bool is_import;
 	bool is_clean;		/* nothing is dirty or out of sync */
 	bool is_continuous;	/* only format 2 has run the mirror since the record was written */
+	bool are_all_written;	/* nothing was written to the first leg alone, record or not */
 	bool was_kept_active;	/* by this node, since it last ran the log */
 	bool had_record;	/* format 2 left it without an export */
 	uint64_t time_s;

@@ -77,6 +77,38 @@ void leg_view_read(const struct mir *mir, struct leg_view *view)
 		view->unconfirmed = survey.missing & legs_written(&view->states);
 }
 
+bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view)
+{
+	uint32_t nr = leg_next(view->legs.set.logs & ~view->unreadable, 0);
+	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	struct disk_classic header;
+	const struct mir_sub *copy;
+	struct cm_errmsg ignored;
+	struct disk_geom geom;
+	struct bits oos;
+	bool is_needed;
+
+	if (!view->states.gen || nr == LEGS_MAX || leg_view_down(view))
+		return false;
+	copy = &mir->log_copy[view->legs.copy[nr]];
+	if (!record_read(copy, 0, page))
+		return true;
+	disk_classic_decode(page, mir->log_uuid, &header);
+	if (header.kind != DISK_CLASSIC_VALID || header.seal)
+		return header.kind == DISK_CLASSIC_FOREIGN;
+	if (disk_geom_init(&geom, copy->len_sect * 512, mir_region_count(mir),
+			   mir->region_size_sect, 1, &ignored) ||
+	    bits_alloc(&oos, geom.region_count))
+		return true;
+	bits_fill(&oos, true);
+	for (uint32_t block = 0; block < geom.classic_pages; block++)
+		if (record_read(copy, (uint64_t)block * DISK_PAGE_BYTES / 512, page))
+			disk_classic_import(page, block, header.region_count, &oos);
+	is_needed = bits_weight(&oos);
+	bits_free(&oos);
+	return is_needed;
+}
+
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness)
 {
 	struct leg_states states;

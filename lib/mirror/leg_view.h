@@ -28,6 +28,9 @@ static inline bool leg_view_lacks_log(const struct leg_view *view)
 	return view->unreadable && view->unreadable == view->legs.set.logs;
 }
 
+/* May plain LVM have left writes on the first leg alone, unknown to the record? Blocks. */
+bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view);
+
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness);
 
 /* The legs that get no I/O, offline ones included. */

@@ -206,6 +206,25 @@ static void test_classic_image(const char *name, bool poison)
 	golden_free(&image);
 }
 
+static void test_classic_seal(void)
+{
+	struct golden sealed = golden_read("disk/classic_sealed.hex");
+	struct golden image = golden_read("disk/classic_valid.hex");
+	struct disk_classic got;
+
+	disk_classic_decode(image.bytes, UUID, &got);
+	IS_INT(got.seal, DISK_SEAL_NONE, "the kernel's header has no seal");
+	disk_classic_seal(image.bytes, DISK_SEAL_RECORDED);
+	IS_MEM(image.bytes + 12, "cMrc", 4, "the seal of an export");
+	disk_classic_seal(image.bytes, DISK_SEAL_ALL);
+	IS_MEM(image.bytes, sealed.bytes, DISK_PAGE_BYTES, "the seal of a new mirror");
+	disk_classic_decode(sealed.bytes, UUID, &got);
+	OK(got.kind == DISK_CLASSIC_VALID && got.seal == DISK_SEAL_ALL &&
+	   got.region_count == CLASSIC_REGIONS, "it is not part of the region count");
+	golden_free(&image);
+	golden_free(&sealed);
+}
+
 /* No wrong byte makes one kind out of the other, and none of the poison is believed. */
 static void test_classic_wrong_bytes(const char *name, bool poison)
 {
@@ -262,6 +281,7 @@ int main(void)
 		test_torn(pages[i].name, pages[i].check, 0);
 		test_torn(pages[i].name, pages[i].check, 0xff);
 	}
+	test_classic_seal();
 	test_classic_image("disk/classic_valid.hex", false);
 	test_classic_image("disk/classic_poisoned.hex", true);
 	test_classic_wrong_bytes("disk/classic_valid.hex", false);

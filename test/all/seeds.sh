@@ -27,6 +27,7 @@ all_one 'format 2, stock, 200 seeds' "$sim" --format 2 --client stock --seeds 20
 all_one 'format 2, mixed, 400 seeds' "$sim" --format 2 --client mixed --seeds 400
 all_one 'format 2, any, 100 seeds with an administrator' \
 	"$sim" --format 2 --client any --seeds 100 --admin
+all_one 'a first copy, mixed, 500 seeds' "$sim" --first-copy --client mixed --seeds 500
 all_one 'a move, target, 1,000 seeds' "$sim" --move --client target --seeds 1000
 all_one 'a move, mixed, 200 seeds' "$sim" --move --client mixed --seeds 200
 all_one 'the site decision, 52,000 seeds' "${CM_TOP_BUILDDIR:-.}/test/sites/test_sites" 52000

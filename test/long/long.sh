@@ -52,7 +52,7 @@ plan() {
 seeds_run() {
 	local options start=$((10#$CM_SEED * 1000))
 	for options in '--client '{stock,module,mixed,target,'any --admin','any --core'} \
-		'--format 2 --client '{stock,mixed,target} '--move --client mixed'; do
+		'--format 2 --client '{stock,mixed,target} --{move,first-copy}' --client mixed'; do
 		# shellcheck disable=SC2086 # options are words
 		all_one "sim $options --seeds 20 --start $start" \
 			"$build/test/sim/sim" $options --seeds 20 --start $start

@@ -12,7 +12,9 @@ left() { ctl_get 1 .resync.left_bytes; }
 
 log_format "${format:=2}"
 throttle 1
-mirror data 200M -R 128k
+# After --resync, only the first leg is current.
+mirror data 200M -R 128k -an
+on 1 'lvchange -y --resync vg/data && lvchange -asy vg/data'
 ctl_says 2 0 'paused on all nodes' resync pause vg/data
 throttle 100
 for n in 1 2 3; do ctl_must $n .health paused; done

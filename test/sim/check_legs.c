@@ -45,12 +45,14 @@ void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr)
 /* False: refused. A clean log would make rebuilding legs current too; I22 covers those. */
 static bool start_judge(const struct sim *s, struct legs_survey *survey, struct start *start)
 {
-	const struct legs_log_facts facts = { .is_continuous = true };
+	struct legs_log_facts facts = { 0 };
 	struct legs_choice choice;
 
 	survey->missing = s->set.logs & ~start->visible;
-	if (legs_choose(&s->set, survey, &choice) ||
-	    legs_first_generation(&s->set, &facts, &choice))
+	if (legs_choose(&s->set, survey, &choice))
+		return false;
+	facts.is_continuous = !first_copy_is_outdated(s, choice.states.gen);
+	if (legs_first_generation(&s->set, &facts, &choice))
 		return false;
 	start->current = choice.states.current & s->set.images;
 	start->logs = legs_complete_logs(&s->set, &choice.states);

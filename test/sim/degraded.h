@@ -96,6 +96,12 @@ void storage_split(struct sim *s);
 void aim_set(struct sim *s, uint32_t aim);		/* below SIM_AIMS */
 void aim_step(struct sim_node *nd, enum sim_change_step step);
 
+/* ---- first_copy.c ---- */
+void first_copy_devices_draw(struct sim *s);
+/* Has plain LVM run the mirror since the record of generation @gen was written? */
+bool first_copy_is_outdated(const struct sim *s, uint64_t gen);
+void first_copy_check(struct sim *s, const struct leg_states *states);
+
 /* ---- move.c ---- */
 void move_legs_draw(struct sim *s);
 void move_devices_draw(struct sim *s);

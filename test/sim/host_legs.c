@@ -215,6 +215,7 @@ void host_legs_observe(struct sim_node *nd)
 	sim_trace(s, nd, "LEGS %llu: live 0x%x current 0x%x joining 0x%x untracked 0x%x%s",
 		  (unsigned long long)now->gen, now->live, now->current, now->joining,
 		  now->untracked, nd->legs.is_committed ? ", committed" : "");
+	first_copy_check(s, now);
 	if (now->gen > s->degraded->states.gen || !old_gen)
 		change_count(s, now);
 	if (nd->legs.is_committed)

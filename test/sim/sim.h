@@ -512,6 +512,7 @@ struct sim_opts {
 	bool is_core, trace;
 	bool is_format2;
 	bool is_move;			/* move.c */
+	bool is_first_copy;		/* first_copy.c */
 	bool has_admin;			/* sim_admin.c */
 	enum sim_client client;
 	uint64_t steps_max;

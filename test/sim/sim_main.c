@@ -83,7 +83,7 @@ static void usage(void)
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
 		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed|target|any] "
 		"[--format 1|2] [--mutant NAME] "
-		"[--admin] [--move] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
+		"[--admin] [--move|--first-copy] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
 		"       sim --stream FILE [--mutant NAME] [--trace]\nclasses:", SIM_NODES);
@@ -173,6 +173,7 @@ static const struct option longs[] = {
 	{ "class", 1, NULL, 'c' }, { "nodes", 1, NULL, 'n' },
 	{ "core", 0, NULL, 'C' }, { "disk", 0, NULL, 'D' }, { "client", 1, NULL, 'k' },
 	{ "mutant", 1, NULL, 'm' }, { "admin", 0, NULL, 'A' }, { "move", 0, NULL, 'M' },
+	{ "first-copy", 0, NULL, 'N' },
 	{ "steps", 1, NULL, 'x' }, { "trace", 0, NULL, 't' },
 	{ "all-mutants", 0, NULL, 'a' }, { "world", 1, NULL, 'w' },
 	{ "path", 1, NULL, 'p' }, { "overtakes", 1, NULL, 'o' },
@@ -213,7 +214,7 @@ static void option_of_cluster(int c, struct plan *plan)
 
 static uint32_t class_count(const struct sim_opts *opts)
 {
-	if (opts->is_move)	/* the scripts begin with a mirror that is in sync */
+	if (opts->is_move || opts->is_first_copy)	/* scripts begin with a mirror in sync */
 		return CLASS_OUTAGE;
 	return opts->is_format2 ? CLASS_END : CLASS_ARRAYS;
 }
@@ -245,7 +246,10 @@ static void options(int argc, char **argv, struct plan *plan)
 			*(c == 'a' ? &plan->all_mutants : &plan->opts.has_admin) = true;
 			break;
 		case 'M':
-			plan->opts.is_move = plan->opts.is_format2 = true;
+		case 'N':
+			plan->opts.is_move = c == 'M';
+			plan->opts.is_first_copy = c == 'N';
+			plan->opts.is_format2 = true;
 			break;
 		case 'w':
 			choose_worlds(plan, optarg);
@@ -272,8 +276,12 @@ static void options(int argc, char **argv, struct plan *plan)
 			option_of_cluster(c, plan);
 		}
 	}
-	if (plan->opts.is_move && plan->class >= CLASS_OUTAGE) {
-		fprintf(stderr, "sim: --move excludes the scripted classes\n");
+}
+
+static void options_check(struct plan *plan)
+{
+	if ((plan->opts.is_move || plan->opts.is_first_copy) && plan->class >= CLASS_OUTAGE) {
+		fprintf(stderr, "sim: --move and --first-copy exclude the scripted classes\n");
 		exit(2);
 	}
 	plan->opts.is_format2 |= plan->class >= CLASS_ARRAYS;
@@ -300,6 +308,7 @@ static void tell_failure(const struct sim_job *job)
 		       WIFSIGNALED(job->status) ? WTERMSIG(job->status) : WEXITSTATUS(job->status));
 	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s --client %s%s%s --trace\n",
 	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
+	       o->is_first_copy ? " --first-copy" :
 	       o->is_core ? " --core" : o->is_move ? " --move" : o->is_format2 ? " --format 2" : "",
 	       o->has_admin ? " --admin" : "",
 	       client_name[o->client], o->mutant ? " --mutant " : "",
@@ -388,7 +397,7 @@ static void run_client(const struct plan *plan)
 		failures = run_class(plan, class);
 		tell(!failures, "%s%s%s, %s: seeds %llu to %llu, %u failed",
 		     client_name[plan->opts.client],
-		     plan->opts.is_move ? ", a move" :
+		     plan->opts.is_move ? ", a move" : plan->opts.is_first_copy ? ", a first copy" :
 		     plan->opts.is_core ? ", core log" : plan->opts.is_format2 ? ", format 2" : "",
 		     plan->opts.has_admin ? ", an administrator" : "", sim_class_name(class),
 		     (unsigned long long)plan->first,
@@ -605,6 +614,9 @@ static void run_format2(const struct plan *defaults)
 	plan.opts.is_move = true;
 	run_client(&plan);
 	plan.opts.is_move = false;
+	plan.opts.is_first_copy = true;
+	run_client(&plan);
+	plan.opts.is_first_copy = false;
 	plan.first += SEEDS_FORMAT2;
 	plan.count = SEEDS_SCRIPTED;
 	for (plan.class = CLASS_OUTAGE; plan.class < CLASS_END; plan.class++)
@@ -649,6 +661,7 @@ int main(int argc, char **argv)
 	bool is_default = argc == 1;
 
 	options(argc, argv, &plan);
+	options_check(&plan);
 	sim_jobs_init(plan.opts.trace ? 1 : plan.jobs);
 	if (plan.all_mutants)
 		run_mutants(&plan);

@@ -322,7 +322,10 @@ struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 	if (s->degraded)
 		arrays_configure(s);
 	logs_create(s, dev_mem);
-	(opts->is_move ? move_devices_draw : device_draw)(s);
+	if (opts->is_first_copy)
+		first_copy_devices_draw(s);
+	else
+		(opts->is_move ? move_devices_draw : device_draw)(s);
 	for (i = 0; i <= SIM_NODES; i++)
 		s->lock[i].owner = -1;
 	for (i = 0; i < SIM_NODES; i++) {

@@ -492,6 +492,19 @@ static uint32_t copies_reused(const struct mir *mir, const struct mir *next)
 	return copies;
 }
 
+/* A new log has no leg records, and would keep only the first leg current during a resync. */
+static int new_log_keep_current(const struct work *w, const struct bits *oos, struct cm_errmsg *err)
+{
+	const struct leg_view *view = &commit.legs.view;
+	int r;
+
+	if (!commit.legs.has_states || !view->states.gen || w->is_repair || w->has_doubt ||
+	    !bits_weight(oos) || (view->legs.set.images & ~view->states.current))
+		return 0;
+	r = log_set_legs_current(w->mir, copies_reused(w->mir, commit.next), err);
+	return r ? r : log_set_legs_current(&commit.new_copies.mir, LOG_COPIES_ALL, err);
+}
+
 static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_errmsg *err)
 {
 	int r;
@@ -513,7 +526,8 @@ static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_
 			     err);
 	if (r || w->has_new_legs)	/* new copies start with nothing in sync */
 		return r;
-	return log_tell(&commit.new_copies.mir, LOG_COPIES_ALL, oos, LOG_ERASE_NOTHING, err);
+	r = log_tell(&commit.new_copies.mir, LOG_COPIES_ALL, oos, LOG_ERASE_NOTHING, err);
+	return r ? r : new_log_keep_current(w, oos, err);
 }
 
 /* The metadata are what they were. */

@@ -128,7 +128,7 @@ static int dm_uuid_get(const struct ctl_req *req, const char **dm_uuid, struct c
 
 static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_errmsg *err)
 {
-	uint64_t timeout_s = 0, sync = 0, is_auto = 0;
+	uint64_t timeout_s = 0, sync = 0, is_auto = 0, is_empty = 0;
 	int r = name_get(req, "vg", &ask->vg, err);
 
 	if (!r)
@@ -153,6 +153,10 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		   (ask->verb == CVW_ACTIVATE && ctl_req_get(req, "sync")))) {
 		r = ctl_req_get_u64(req, "sync", 1, &sync, err);
 		ask->flags |= sync ? CVW_F_SYNC : 0;
+	}
+	if (!r && ask->verb == CVW_INITLOG && ctl_req_get(req, "empty")) {
+		r = ctl_req_get_u64(req, "empty", 1, &is_empty, err);
+		ask->flags |= is_empty ? CVW_F_EMPTY : 0;
 	}
 	if (!r && ctl_req_get(req, "timeout_s"))
 		r = ctl_req_get_u64(req, "timeout_s", 3600, &timeout_s, err);

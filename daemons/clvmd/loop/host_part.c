@@ -63,6 +63,8 @@ static const char *mode_arg(const struct cvw_msg *msg)
 {
 	if (msg->verb == CVW_CHANGE)
 		return msg->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0";
+	if (msg->verb == CVW_INITLOG)
+		return msg->flags & CVW_F_EMPTY ? "empty=1" : "empty=0";
 	if (msg->flags & CVW_F_COMPLETE)
 		return "mode=complete";
 	return msg->flags & CVW_F_DEGRADED ? "mode=degraded" : "mode=";

@@ -75,6 +75,13 @@ static void nosync_record(const struct mir *mir)
 		work_say("log cannot write to " SCRUB_RECORD_DIR);
 }
 
+static enum log_start log_start_of(const struct work *w)
+{
+	if (w->is_sync)
+		return LOG_START_NOSYNC;
+	return w->is_empty ? LOG_START_EMPTY : LOG_START_RESYNC;
+}
+
 /* Another node may have the mirror exclusively, by stock lvm: only its lock tells. */
 static int initlog_go(struct work *w, struct cm_errmsg *err)
 {
@@ -87,7 +94,7 @@ static int initlog_go(struct work *w, struct cm_errmsg *err)
 	int fd = -1, r = strcmp(mir->lock_type, "dlm") ? 0 : lvmlockd_lv_hold(&lv, &fd, err);
 
 	if (!r)
-		r = log_init(mir, w->is_sync, offline_legs, err);
+		r = log_init(mir, log_start_of(w), offline_legs, err);
 	if (fd >= 0)
 		(void)close(fd);
 	if (!r && w->is_sync)

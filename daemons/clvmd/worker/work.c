@@ -79,7 +79,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		{ "failed", &w->drops_failed }, { "repair", &w->is_repair },
 		{ "replace", &w->is_replace },
 		{ "whole", &w->was_whole }, { "first", &w->is_first },
-		{ "reformat", &w->is_reformat },
+		{ "reformat", &w->is_reformat }, { "empty", &w->is_empty },
 	};
 	const struct {
 		const char *key;

@@ -38,6 +38,7 @@ struct work {
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	bool is_auto, is_all, is_sync, is_local_provider;
 	bool is_alone;		/* no quorum, or not known: do not wait for the lock manager */
+	bool is_empty;		/* initlog: the mirror holds no data */
 	bool is_first;		/* scan: since clvmd was started */
 	const char *access;	/* activate: "rw" or "ro" in place of the activation lists */
 	const char *own;	/* the request's own= if it was made on this node; else NULL */

@@ -285,13 +285,31 @@ static int interrupted(const struct create *create)
 	return STOCK_FAILED;
 }
 
+/* Extent ranges without zeroing are the way to get a removed LV back. */
+static bool may_hold_data(const struct create *create)
+{
+	for (size_t i = 1; !create->zeroes && i < create->opts.positional_count; i++)
+		if (*resolve_pv_ranges(create->opts.positional[i]))
+			return true;
+	return false;
+}
+
+static int log_create(const struct create *create)
+{
+	const struct vg_lv *lv = &create->lv;
+
+	if (create->is_nosync || may_hold_data(create))
+		return clvmd_initlog(lv->vg, lv->lv, create->is_nosync);
+	return clvmd_initlog_empty(lv->vg, lv->lv);
+}
+
 /* From hidden to a mirror that may be activated. */
 static int log_init_and_show(const struct create *create)
 {
 	const struct vg_lv *lv = &create->lv;
 	int code;
 
-	if (!create->is_core_log && clvmd_initlog(lv->vg, lv->lv, create->is_nosync))
+	if (!create->is_core_log && log_create(create))
 		return STOCK_FAILED;
 	code = interrupted(create);
 	if (code == STOCK_OK && create->skips_autoactivation)

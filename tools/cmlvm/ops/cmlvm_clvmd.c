@@ -280,6 +280,11 @@ int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
 	return clvmd_request("initlog", vg, lv, is_synced ? " sync=1" : " sync=0");
 }
 
+int clvmd_initlog_empty(const char *vg, const char *lv)
+{
+	return clvmd_request("initlog", vg, lv, " sync=0 empty=1");
+}
+
 /* The words with a tab between each two; the caller frees it. NULL after one line when a word has a
  * tab or newline of its own. */
 static char *words_join(const struct args *words)

@@ -110,8 +110,11 @@ bool states_allow_stock_repair(const struct mirror_states *states)
 	if (!states->mir)
 		return true;
 	leg_change_of_repair(states->mir, &change);
-	return !has_visible_leg(states->mir) ||
-	       !leg_change_check(states->mir, &states->view, &change, &ignored);
+	if (!has_visible_leg(states->mir))
+		return true;
+	if ((change.dropped & leg_bit(0)) && leg_view_needs_first(states->mir, &states->view))
+		return false;
+	return !leg_change_check(states->mir, &states->view, &change, &ignored);
 }
 
 /* If this does not succeed, clvmd refuses to remove them. */
