@@ -6,9 +6,6 @@
 #include "compat/workqueue.h"
 #include "mirror/target.h"
 
-DECLARE_DM_KCOPYD_THROTTLE_WITH_MODULE_PARM(resync_throttle,
-					    "Percentage of time that resync I/O may take");
-
 /*
  * lvs shows the state of a mirror LV only if the kernel calls its target "mirror". Tables are
  * loaded as "cmirror", and the constructor then points ti->type at this unregistered copy, which
@@ -118,7 +115,6 @@ static int workers_create(struct target *target)
 	INIT_WORK(&target->event_work, event_work);
 	cmk_writes_init(target);
 	cmk_reads_init(target);
-	cmk_resync_init(target);
 	cmk_degraded_init(target);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
@@ -129,14 +125,12 @@ static int workers_create(struct target *target)
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
 	if (!target->wq)
 		return -ENOMEM;
-	target->kcopyd = dm_kcopyd_client_create(&dm_kcopyd_throttle);
-	return PTR_ERR_OR_ZERO(target->kcopyd);
+	return cmk_resync_init(target);
 }
 
 static void target_free(struct target *target)
 {
-	if (!IS_ERR_OR_NULL(target->kcopyd))
-		dm_kcopyd_client_destroy(target->kcopyd);
+	cmk_copier_exit(&target->copier);
 	if (target->wq)
 		destroy_workqueue(target->wq);
 	if (target->probe_page)

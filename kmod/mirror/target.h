@@ -21,14 +21,12 @@
 #ifndef CMK_TARGET_H
 #define CMK_TARGET_H
 
-#include <linux/dm-io.h>
-#include <linux/dm-kcopyd.h>
-
 #include "mirror/cmk.h"
+#include "mirror/copier.h"
 #include "compat/block.h"
 
-#define TARGET_LEGS_MAX		8
 #define WRITE_REGIONS_MAX	64	/* bounds the time under a lock, and resync waits */
+#define TARGET_LEGS_MAX		COPIER_LEGS_MAX
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
 #define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
 
@@ -107,8 +105,7 @@ struct target_copy {
 	enum copy_state state;
 	u64 region;
 	bool is_outdated;	/* the written legs have changed since it was handed out */
-	u32 source;
-	unsigned long destinations;
+	struct copier_job job;
 	u32 bad_sources;	/* legs on which the region is unreadable */
 };
 
@@ -137,7 +134,6 @@ struct target {
 	u32 region_shift;
 	u32 leg_count;
 	struct workqueue_struct *wq;
-	struct dm_kcopyd_client *kcopyd;
 	struct target_leg leg[TARGET_LEGS_MAX];
 
 	enum suspend_kind suspend;
@@ -157,6 +153,7 @@ struct target {
 	bool was_open;			/* at the last resume */
 
 	bool may_copy;
+	struct copier copier;
 	struct target_copy copy[CMK_COPIES_MAX];
 	struct work_struct copy_work;
 };
@@ -236,7 +233,7 @@ u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sect
 bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector);
 
 /* ---- target_resync.c ---- */
-void cmk_resync_init(struct target *target);
+int cmk_resync_init(struct target *target);	/* 0 or -ENOMEM */
 u32 cmk_resync_copies_max(u32 region_sect);
 void cmk_resync_start(struct target *target);
 void cmk_resync_stop(struct target *target);	/* waits for running copies */

@@ -36,18 +36,6 @@ static void copy_free(struct target_copy *copy)
 	wake_up(&target->log->wait);
 }
 
-/* dm-kcopyd numbers its errors by destination. */
-static unsigned long failed_destinations(const struct target_copy *copy, unsigned long errors)
-{
-	unsigned long legs = 0, nr;
-
-	for_each_set_bit(nr, &copy->destinations, TARGET_LEGS_MAX) {
-		legs |= (errors & 1) << nr;
-		errors >>= 1;
-	}
-	return legs;
-}
-
 static void copy_end_format1(struct target_copy *copy, unsigned long failed)
 {
 	struct cmk_log *log = copy->target->log;
@@ -64,12 +52,12 @@ static void copy_end_format2(struct target_copy *copy, bool read_failed, unsigne
 {
 	struct target *target = copy->target;
 	struct cmk_log *log = target->log;
-	bool is_valid = !copy->is_outdated && cmk_readable(log) & BIT(copy->source);
+	bool is_valid = !copy->is_outdated && cmk_readable(log) & BIT(copy->job.source);
 	unsigned long nr;
 
 	for_each_set_bit(nr, &failed, TARGET_LEGS_MAX)
 		target->leg[nr].write_errors++;
-	target->leg[copy->source].read_errors += read_failed;
+	target->leg[copy->job.source].read_errors += read_failed;
 	/* The source is tested first, so that a loss of all paths is reported as one. */
 	if (read_failed) {
 		copy->state = COPY_READ_FAILED;
@@ -81,41 +69,28 @@ static void copy_end_format2(struct target_copy *copy, bool read_failed, unsigne
 	copy_free(copy);
 }
 
-static void copy_end(int read_error, unsigned long write_errors, void *context)
+static void copy_end(struct copier_job *job)
 {
-	struct target_copy *copy = context;
+	struct target_copy *copy = container_of(job, struct target_copy, job);
 	struct cmk_log *log = copy->target->log;
-	unsigned long failed = failed_destinations(copy, write_errors);
 
 	spin_lock_irq(&log->lock);
 	if (cmk_has_leg_states(log))
-		copy_end_format2(copy, read_error, failed);
+		copy_end_format2(copy, job->read_failed, job->failed);
 	else
-		copy_end_format1(copy, failed | (read_error ? BIT(copy->source) : 0));
+		copy_end_format1(copy, job->failed | (job->read_failed ? BIT(job->source) : 0));
 	spin_unlock_irq(&log->lock);
-}
-
-static struct dm_io_region region_on(const struct target_copy *copy, u32 leg_nr)
-{
-	const struct target *target = copy->target;
-	sector_t start = copy->region << target->region_shift;
-
-	return (struct dm_io_region){
-		.bdev = target->leg[leg_nr].dev->bdev,
-		.sector = target->leg[leg_nr].offset + start,
-		.count = min_t(sector_t, target->log->region_sect, target->ti->len - start),
-	};
 }
 
 static void copy_submit(struct target_copy *copy)
 {
-	struct dm_io_region from = region_on(copy, copy->source), to[TARGET_LEGS_MAX];
-	unsigned long nr;
-	u32 count = 0;
+	struct target *target = copy->target;
+	sector_t start = copy->region << target->region_shift;
 
-	for_each_set_bit(nr, &copy->destinations, TARGET_LEGS_MAX)
-		to[count++] = region_on(copy, nr);
-	dm_kcopyd_copy(copy->target->kcopyd, &from, count, to, 0, copy_end, copy);
+	copy->job.start = start;
+	copy->job.end = start + min_t(sector_t, target->log->region_sect, target->ti->len - start);
+	copy->job.done = copy_end;
+	cmk_copier_submit(&target->copier, &copy->job);
 }
 
 /* The next attempt reads another leg and writes to this one, which repairs a bad sector. */
@@ -123,11 +98,12 @@ static void source_probe(struct target_copy *copy)
 {
 	struct target *target = copy->target;
 
-	if (cmk_probe_read_error(target, copy->source, copy->region << target->region_shift))
+	if (cmk_probe_read_error(target, copy->job.source, copy->region << target->region_shift))
 		DMERR_LIMIT("%s: resync cannot read region %llu on leg %u",
-			    dm_table_device_name(target->ti->table), copy->region, copy->source);
+			    dm_table_device_name(target->ti->table), copy->region,
+			    copy->job.source);
 	spin_lock_irq(&target->log->lock);
-	copy->bad_sources |= BIT(copy->source);
+	copy->bad_sources |= BIT(copy->job.source);
 	copy->state = COPY_DRAINING;
 	spin_unlock_irq(&target->log->lock);
 }
@@ -158,14 +134,17 @@ static bool legs_choose(struct target_copy *copy)
 	struct cmk_log *log = copy->target->log;
 	u32 skipped = cmk_work_skipped_legs(log, copy->region) & ~copy->bad_sources;
 	u32 sources = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
+	struct copier_job *job = &copy->job;
 
 	sources &= ~copy->bad_sources;
 	if (!sources)
 		return false;
-	copy->source = __ffs(sources);
-	copy->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(copy->source);
-	if (copy->destinations & ~(unsigned long)skipped)
-		copy->destinations &= ~(unsigned long)skipped;
+	job->source = __ffs(sources);
+	job->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(job->source);
+	if (job->destinations & ~(unsigned long)skipped)
+		job->destinations &= ~(unsigned long)skipped;
+	job->similar = cmk_has_leg_states(log) ? sources : job->destinations;
+	job->forced = copy->bad_sources;
 	return true;
 }
 
@@ -218,17 +197,23 @@ static void copy_work(struct work_struct *work)
 	}
 }
 
-void cmk_resync_init(struct target *target)
+int cmk_resync_init(struct target *target)
 {
 	u32 i;
 
 	INIT_WORK(&target->copy_work, copy_work);
 	for (i = 0; i < CMK_COPIES_MAX; i++)
 		target->copy[i].target = target;
+	for (i = 0; i < target->leg_count; i++) {
+		target->copier.leg[i].bdev = target->leg[i].dev->bdev;
+		target->copier.leg[i].offset = target->leg[i].offset;
+	}
+	return cmk_copier_init(&target->copier);
 }
 
 void cmk_resync_start(struct target *target)
 {
+	cmk_copier_set_urgent(&target->copier, false);
 	spin_lock_irq(&target->log->lock);
 	target->may_copy = true;
 	spin_unlock_irq(&target->log->lock);
@@ -251,6 +236,7 @@ void cmk_resync_stop(struct target *target)
 
 	spin_lock_irq(&log->lock);
 	target->may_copy = false;
+	cmk_copier_set_urgent(&target->copier, true);
 	queue_work(target->wq, &target->copy_work);
 	wait_event_lock_irq(log->wait, is_idle(target), log->lock);
 	spin_unlock_irq(&log->lock);

@@ -49,6 +49,9 @@ serve() {
 	on_all "mkdir -p /run/udev/rules.d &&
 		echo 'OPTIONS:=\"nowatch\"' > /run/udev/rules.d/99-bench.rules &&
 		udevadm control --reload"
+	# The disks hold mostly zeros, and every contender is to write what it copies.
+	on_all 'file=/sys/module/dm_log_cmirror/parameters/resync_compare
+		[ ! -e $file ] || echo 0 > $file'
 	exec 3> "$1.answers"
 	echo ready >&3
 	while read -r secs device copy nodes how args <&4; do

@@ -30,6 +30,7 @@ measure_array() { # measure_array CONTENDER ARRAY
 	load_continues
 	sleep 3
 	row slowest-io-ms "$1" "$2" "$(load_stop | awk '{ print $5 }' | sort -n | tail -n 1)"
+	resync_compare 0
 	before=$(array_written_kib "$2")
 	if [ "$1" = md ]; then
 		array_restore "$2"

@@ -44,6 +44,7 @@ for disk in a b c; do
 	on 1 dd if=/dev/zero of=/dev/ubd$disk bs=4M seek=1 count=$((3 * mib / 4)) oflag=direct \
 		status=none
 done
+on_all 'echo 0 > /sys/module/dm_log_cmirror/parameters/resync_compare'	# the data is zeros
 on 1 lvmpolld
 on 1 lvcreate -qq -y -L$mib -n plain vg /dev/ubda
 on 1 lvcreate -qq -y -asy -L$mib -n linear vg /dev/ubda

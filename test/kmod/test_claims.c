@@ -40,8 +40,10 @@ static void test_copy(struct kt *kt)
 /* The regions from @lo to before @hi are out of sync, and the copy of each takes @delay_ms. */
 static void slow_copy_begin(struct kt *kt, uint32_t lo, uint32_t hi, uint32_t delay_ms)
 {
-	while (lo < hi)
-		kt_oos(kt, CMIRROR_OP_SET, lo++);
+	for (; lo < hi; lo++) {
+		kt_fill(kt_dev("LEG1"), lo, (uint8_t)~kt_byte(kt_dev("LEG0"), lo));
+		kt_oos(kt, CMIRROR_OP_SET, lo);
+	}
 	kt_cover_set(kt, "LEG1", KT_SLOW_WRITES, delay_ms);
 }
 

@@ -384,9 +384,41 @@ static void test_bad_ranges(struct kt *kt)
 	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
 	OK(!copy(kt, 1) && reports_failed(kt, B), "a copy reports a dead source");
 	repair(kt, "LEG1");
+	legs_fill(1);
 	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
 	OK(!copy(kt, 1) && reports_failed(kt, A), "and a failed destination");
 	repair(kt, "LEG0");
+}
+
+/* Does the copy of a region with these bytes try to write to leg B? */
+static bool copy_writes(struct kt *kt, uint8_t a, uint8_t b)
+{
+	int copied;
+
+	kt_fill(kt_dev("LEG0"), 2, a);
+	kt_fill(kt_dev("LEG1"), 2, b);
+	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
+	copied = copy(kt, 2);
+	repair(kt, "LEG1");
+	return copied != 1;
+}
+
+static void test_needless_writes(struct kt *kt)
+{
+	restart(kt, 0);
+	OK(!copy_writes(kt, 'a', 'a'), "a current leg does not get data that it has");
+	OK(copy_writes(kt, 'a', 'b'), "but data that differs");
+	states_set(kt, (struct kmod_legs){ .written = BOTH, .current = A });
+	OK(!copy_writes(kt, 0, 0), "a new leg does not get zeros over zeros");
+	OK(copy_writes(kt, 0, 'b'), "but over old data");
+	kt_parameter(kt, "resync_compare", 0);
+	OK(copy_writes(kt, 0, 0), "and with resync_compare=0");
+	kt_parameter(kt, "resync_compare", 1);
+	kt_fill(kt_dev("LEG0"), 0, 0);
+	kt_fill(kt_dev("LEG1"), 0, 0);
+	kt_cover_set(kt, "LEG1", KT_BAD_SECTOR, 0);
+	OK(copy(kt, 2) == 1 && copy(kt, 0) == 1 && legs_have(0, 0, 0), "and over a bad sector");
+	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
 }
 
 static void test_copies_stop(struct kt *kt)
@@ -495,6 +527,7 @@ int main(void)
 	test_late_read(&kt);
 	test_refused_start(&kt);
 	test_bad_ranges(&kt);
+	test_needless_writes(&kt);
 	test_copies_stop(&kt);
 	test_clears(&kt);
 	test_clear_is_delayed(&kt);

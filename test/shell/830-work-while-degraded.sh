@@ -49,6 +49,7 @@ stock_refuses_new() {
 # heal ARRAY COMMAND...: the unwritten part of vg/data is not copied.
 heal() {
 	local before copied
+	resync_compare 0
 	before=$(array_written_kib "$1")
 	"${@:2}"
 	legs_wait 'current current' vg/new

@@ -28,6 +28,7 @@ load_start
 arrays_power_cycle a b
 load_lost '1 2'
 stock_refuses 1
+resync_compare 0
 on_all lvchange -aay vg/data
 healed_check
 copy_check "$(array_written_kib a)"

@@ -32,7 +32,7 @@ outage() {	# ARRAY FAULT REMEDY
 
 has_failed_twice() { [ "$(grep -c 'leg 1 has failed' "$RIG_DIR/log/syslog-1")" -ge 2 ]; }
 
-# The LUNs read as zeros, and an initial copy would allocate the legs.
+# The LUNs read as zeros, and dm-mirror's initial copy would allocate the legs.
 outage_mirror 16M --nosync
 
 echo "== array b is full: it still answers, so a rebuild starts and fails"

@@ -15,12 +15,14 @@ arrays_vg a b c
 on 1 lvcreate -y -m1 -L80M -n data vg $pv/{a,b}
 wait_sync vg/data
 move_fill
+resync_compare 0
 before=$(array_written_kib b)
 moves 'c b c b' $pv/a $pv/c
 written=$(($(array_written_kib b) - before))
 ((written < 8192)) || die "the move wrote $written KiB to the other leg"
 check_legs vg/data
 
+resync_compare 1
 echo "== a region is out of sync at the start"
 on 1 cmirrorctl resync pause vg/data
 damage_second_leg

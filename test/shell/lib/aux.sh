@@ -24,12 +24,21 @@ log_format() {
 		[ -s cmirror.conf ] || rm -f cmirror.conf"
 }
 
+# resync_compare 0|1: until the script ends. With 0, the module writes everything that it copies, so
+# that a copy of zeros can be counted, delayed or failed.
+resync_compare() {
+	aux_resync_compare=$1
+	on_all "file=/sys/module/dm_log_cmirror/parameters/resync_compare
+		[ ! -e \$file ] || echo $1 > \$file"
+}
+
 # A script that failed may leave nodes that can only be switched off; the next one gets fresh ones.
 aux_cleanup() {
 	local status=$? n
 	trap - EXIT ERR
 	set +e
 	[ $status != 0 ] || [ "${aux_log_format-2}" = 2 ] || log_format 2 || status=1
+	[ $status != 0 ] || [ "${aux_resync_compare-1}" = 1 ] || resync_compare 1 || status=1
 	[ $status != 0 ] || aux_handover || status=1
 	if [ $status != 0 ] && [ $status != 77 ]; then
 		collect_logs

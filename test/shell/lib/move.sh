@@ -37,10 +37,12 @@ array_slow() {
 		'$head $((${array_sectors:?} - head)) delay $disk $((offset + head)) 0 \
 		$disk $((offset + head)) 100' | dmsetup load $1 && dmsetup resume $1"
 	throttle 1
+	resync_compare 0
 }
 array_fast() {
 	array_restore "$1"
 	throttle 100
+	resync_compare 1
 }
 
 # Random data from 24 MiB on, which is beyond the writers.

@@ -95,6 +95,7 @@ array_outage() {
 	legs_wait "$(without "$1")"
 	mark_wait
 	load_stop
+	resync_compare 0
 	before=$(array_written_kib "$1")
 	array_restore "$1"
 	healed_check

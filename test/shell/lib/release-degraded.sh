@@ -31,6 +31,7 @@ release_degraded_up() {
 # The writers use the first 8 MiB. A full copy would hide a log that was not understood.
 stale_leg_returns() {
 	local before kib
+	resync_compare 0
 	before=$(array_written_kib a)
 	array_restore a
 	healed_check
