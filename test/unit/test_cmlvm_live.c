@@ -142,6 +142,11 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 	return clvmd_deactivate(lv->vg, lv->lv, scope);
 }
 
+int clvmd_initlog_empty(const char *vg, const char *lv)
+{
+	return clvmd_deactivate(vg, lv, CLVMD_ALL);
+}
+
 int clvmd_refresh(const char *vg, const char *lv)
 {
 	return clvmd_deactivate(vg, lv, CLVMD_ALL);
