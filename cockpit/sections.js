@@ -39,6 +39,12 @@ function arrayButtons({ selector, name, legs, mirrors: count, state: word }, isE
 	];
 }
 
+function reachCell(word = "unknown") {
+	if (word === "partial")
+		return state("unreachable", "partly reachable");
+	return state(word, word === "ok" ? "reachable" : word);
+}
+
 /** @type {Section} */
 function arrays(view, { isCurrent, expanded }) {
 	const sorted = [...view.arrays].sort((a, b) => rank(a.state) - rank(b.state));
@@ -46,8 +52,7 @@ function arrays(view, { isCurrent, expanded }) {
 	const nodes = view.nodes.map(node => [node.name, state(node.state), note(node.reason)]);
 	const rows = shown.map(array => row(array.selector, array.name, state(array.state),
 		Object.entries(array.legs).map(([word, count]) => `${count} ${word}`).join(", "),
-		...view.nodes.map(node => array.reach[node.name] || "unknown")
-			.map(word => state(word, word === "ok" ? "reachable" : word)),
+		...view.nodes.map(node => reachCell(array.reach[node.name])),
 		arrayButtons(array, isCurrent)));
 	const headings = ["Array", "State", "Legs", ...nodes, actionsHeading()];
 
@@ -75,7 +80,8 @@ function scrubCell({ scrub }) {
 	if (!scrub)
 		return note("never");
 	return [
-		scrub.result === "none" ? note("never") : state(scrub.result),
+		scrub.result === "none" ? note("never") :
+			state(scrub.result, scrub.result.replace("unused-", "unused blocks ")),
 		note(scrub.time ? date(scrub.time) : null),
 		scrub.state === "waiting" && h("div", {}, state("waiting")),
 		scrub.state === "running" &&

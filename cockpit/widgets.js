@@ -5,13 +5,13 @@ import { h } from "./dom.js";
 // Worst first. A word that is not listed is shown as it is, without a color.
 const TONES = Object.entries({
 	danger: ["critical", "cut-off", "differs", "diverged", "down", "failed", "hung", "invalid",
-		"leg-failed", "log-failed", "no-quorum", "no-server", "node-lost", "partial",
+		"leg-failed", "log-failed", "no-quorum", "no-server", "node-lost",
 		"store-failed", "unreachable", "unreadable"],
 	warning: ["warning", "aborting", "degraded", "filling", "offline", "paused", "stale",
-		"stopped", "unsynced"],
+		"stopped"],
 	unknown: ["unknown"],
 	busy: ["copying", "rebuilding", "resyncing", "running", "syncing", "waiting"],
-	good: ["clean", "current", "in-sync", "ok", "repaired", "up"],
+	good: ["clean", "current", "in-sync", "ok", "repaired", "unused-differ", "up"],
 });
 
 /**

@@ -109,7 +109,7 @@ array_heals() {
 }
 
 offline_by_keyboard() {
-	browser_js 'document.querySelector("#filter").focus()'
+	browser_click '#filter'
 	browser_press shift-tab shift-tab enter
 	browser_shows '#dialog' 'Take east offline\?'
 	browser_screenshot dialog
