@@ -4,6 +4,7 @@
 # long
 # rig: --nodes 1 --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/libvirt.sh"
 
 # lvol OUTCOME ARGUMENTS
 lvol() {
@@ -13,14 +14,6 @@ lvol() {
 	has "^localhost | $1 " <<< "$result" || die "lvol $2: $result"
 }
 virsh() { on 1 virsh -q -c storage:///system "$@"; }
-
-# Only the storage driver: the others need users and programs that the node lacks.
-libvirtd_start() {
-	on 1 'mkdir -p /tmp/libvirt /var/log/libvirt && cd /tmp/libvirt &&
-		ln -s /usr/lib/*/libvirt/connection-driver/libvirt_driver_storage.so . &&
-		echo auth_unix_rw = \"none\" > conf &&
-		LIBVIRT_DRIVER_DIR=/tmp/libvirt libvirtd -d -f /tmp/libvirt/conf'
-}
 
 lvol CHANGED 'size=8m opts=-m1'
 check_active vg/data 1
@@ -35,7 +28,7 @@ virsh 'pool-define-as vg logical --target /dev/vg; pool-start vg; vol-list vg' |
 	has 'data */dev/vg/data' || die "the pool does not list the mirror"
 check_active vg/data 1
 virsh pool-destroy vg
-on 1 pkill -x libvirtd
+libvirtd_stop
 on 1 'test ! -e /dev/vg/data && lvchange -ay vg/data && ln -sf lvm /usr/sbin/vgchange'
 
 lvol CHANGED 'state=absent force=true'
