@@ -114,10 +114,6 @@ int scrub_exchange(const char *dm_uuid, struct scrub_record *record, struct cm_e
 
 int scrub_mirror_await(const char *name, struct scrub_mirror *mirror, struct cm_errmsg *err)
 {
-	int r = ctl_client_call(CLVMD_SOCKET, "peers", TIMEOUT_S, NULL, NULL, err);
-
-	if (r)
-		return r;
 	for (uint32_t i = 0; i < NAME_TRIES; i++) {
 		if (scrub_mirror_find(name, mirror))
 			return 0;
@@ -141,12 +137,4 @@ int scrub_request(const char *dm_uuid, enum scrub_action action, uint32_t source
 	}
 	scrub_request_set(&record, action, true, source_id, (uint64_t)time(NULL));
 	return scrub_exchange(dm_uuid, &record, err);
-}
-
-int scrub_request_by_name(const char *name, enum scrub_action action, struct cm_errmsg *err)
-{
-	struct scrub_mirror mirror;
-	int r = scrub_mirror_await(name, &mirror, err);
-
-	return r ? r : scrub_request(mirror.dm_uuid, action, 0, err);
 }

@@ -24,8 +24,5 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
 /* Queues or cancels a scrub for a user. -EBUSY: a check would replace a repair. */
 int scrub_request(const char *dm_uuid, enum scrub_action action, uint32_t source_id,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
-/* Not for a repair. */
-int scrub_request_by_name(const char *name, enum scrub_action action,
-			  struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

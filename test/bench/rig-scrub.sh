@@ -6,6 +6,7 @@
 #
 # The writers run throughout, and the turns alternate. Each turn with a scrub is compared with the
 # mean of the turns before and after it.
+# rig: --vg --size 64G
 rounds=${1:-7} seconds=${2:-15}
 
 # The time in microseconds, the writes to the mirror, and the sectors read from the first leg.
