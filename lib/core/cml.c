@@ -212,6 +212,11 @@ bool cml_is_idle(const struct cml *log)
 	       (!log->cmn || !cml_mem_find_c(log, log->cmn->cfg.nodeid)) && !log->join_sent;
 }
 
+void *cml_owner(const struct cml *log)
+{
+	return log->cfg.owner;
+}
+
 const char *cml_uuid(const struct cml *log)
 {
 	return log->cfg.uuid;

@@ -577,6 +577,7 @@ struct cmn {
 	bool was_last; /* alone in its view while there was quorum, and ever since */
 	bool is_settled;
 	bool is_self_fenced;
+	bool bars_old_nodes; /* see cmn_capacity.c */
 	uint64_t orphan_count;
 	bool hello_has_lock, hello_has_orphans; /* as last sent */
 	struct cmn_peer peer[CMN_NODES_MAX];
@@ -586,7 +587,8 @@ struct cmn {
 	struct cmn_dir dir[CML_LOGS_MAX];
 	struct cmn_proof proof[CMN_NODES_MAX];
 	struct cml *log[CML_LOGS_MAX];
-	uint32_t log_count;
+	uint32_t log_count, dir_count;
+	uint32_t log_end, dir_end; /* no place from here on is in use */
 	struct cmn_index dir_index, log_index;
 	struct cmn_due due;
 	struct domains domains;
@@ -638,6 +640,12 @@ bool cmn_is_crowded(const struct cmn *cmn);
 /* A number for a message that no other message of these times has. Node ids use all of 32 bits. */
 uint64_t cmn_msg_id(uint32_t sender, uint64_t seq);
 void cmn_self_fence(struct cmn *cmn, const char *why);
+
+/* ---- cmn_capacity.c ---- */
+#define PROTOCOL_MANY_LOGS 5u
+void cmn_capacity_view_ends(struct cmn *cmn);
+bool cmn_dir_is_full(const struct cmn *cmn);
+bool cmn_dir_admits(struct cmn *cmn, const char *uuid);
 
 /* ---- cmn_pump.c ---- */
 void cmn_pump_log(struct cmn *cmn, struct cml *log);

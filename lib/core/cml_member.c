@@ -264,6 +264,11 @@ void cml_join_pump(struct cml *log)
 			cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
 		return;
 	}
+	if (!cmn_dir_admits(log->cmn, log->cfg.uuid)) {
+		if (log->state == CML_ST_IDLE || log->state == CML_ST_OPENING)
+			cml_state_set(log, CML_ST_OPENING, "too many mirrors are active");
+		return;
+	}
 	log->log_failed = false;
 	join_send(log);
 }

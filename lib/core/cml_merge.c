@@ -165,7 +165,7 @@ static bool is_confirmed_off(const struct cmn *cmn, const struct disk_slot *entr
  */
 void cmn_confirm_off(struct cmn *cmn, uint32_t nodeid)
 {
-	for (uint32_t i = 0; i < CML_LOGS_MAX; i++) {
+	for (uint32_t i = 0; i < cmn->log_end; i++) {
 		const struct cml *log = cmn->log[i];
 
 		for (uint32_t slot = 0; log && slot < DISK_SLOTS_MAX; slot++) {

@@ -73,6 +73,7 @@ int cmn_attach(struct cmn *cmn, struct cml *log)
 		return -ENOSPC;
 	cmn->log[i] = log;
 	cmn->log_count++;
+	cmn->log_end += i == cmn->log_end;
 	cmn_index_add(&cmn->log_index, log->cfg.uuid, i);
 	log->cmn = cmn;
 	/*
@@ -89,7 +90,7 @@ void cmn_detach(struct cmn *cmn, struct cml *log)
 	uint32_t i;
 
 	CM_ASSERT(cml_is_idle(log));
-	for (i = 0; i < CML_LOGS_MAX; i++) {
+	for (i = 0; i < cmn->log_end; i++) {
 		if (cmn->log[i] != log)
 			continue;
 		cmn->log[i] = NULL;
@@ -117,7 +118,7 @@ bool cmn_has_live(const struct cmn *cmn)
 {
 	uint32_t i;
 
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i] &&
 		    (cml_has_running(cmn->log[i]) || cml_runs_unjoined(cmn->log[i])))
 			return true;
@@ -235,7 +236,7 @@ bool cmn_proof_is_wanted(const struct cmn *cmn, uint32_t nodeid)
 {
 	uint32_t i;
 
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i] && cml_merge_wants_proof(cmn->log[i], nodeid))
 			return true;
 	return false;

@@ -30,6 +30,7 @@
 #include <stdint.h>
 
 #include "base/assert.h"
+#include "base/capacity.h"
 #include "base/err.h"
 #include "lib/format/disk.h"
 #include "lib/format/kabi.h"
@@ -37,9 +38,7 @@
 #include "lib/format/legs_status.h"
 #include "lib/format/wire.h"
 
-#ifndef CML_LOGS_MAX /* as DISK_SLOTS_MAX */
-#define CML_LOGS_MAX    256u
-#endif
+#define CML_LOGS_MAX    CM_LOGS_MAX /* part of the protocol; see cmn_capacity.c */
 #define CML_LUIDS_MAX   4u
 #define CML_PENDING_MAX 8u /* requests of one luid without an answer */
 #define CMN_NODES_MAX   WIRE_NODES_MAX
@@ -101,6 +100,7 @@ struct cml_config {
 	struct leg_domains domains;
 	/* This log replaces one of another shape, of which cml_has_run() was true. */
 	bool has_run;
+	void *owner; /* for cml_owner() */
 };
 
 size_t cml_persist_bytes(uint64_t region_count);
@@ -114,6 +114,8 @@ int cml_create(const struct cml_config *config, struct cml **out,
 	       struct cm_errmsg *err) CM_MUST_CHECK;
 /* Only when detached. */
 void cml_destroy(struct cml *log);
+
+void *cml_owner(const struct cml *log);
 
 /* 0, or -ENOSPC (CML_LOGS_MAX), -EEXIST (uuid known). */
 int cmn_attach(struct cmn *cmn, struct cml *log) CM_MUST_CHECK;
@@ -487,6 +489,9 @@ bool cml_region_is_covered(const struct cml *log, const uint8_t boot_id[16], uin
  * -EAGAIN (settling, ask again).
  */
 int cmn_check(const struct cmn *cmn, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* May the log @uuid be activated? "" stands for a new one. Returns 0, or -ENOSPC with @err. */
+int cmn_check_room(struct cmn *cmn, const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * The protocol that all nodes of this view speak: the highest one common to them, known when the

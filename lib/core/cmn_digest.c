@@ -47,7 +47,7 @@ uint64_t cmn_digest(const struct cmn *cmn)
 				    offsetof(struct cmn, dir) - offsetof(struct cmn, seq));
 	uint32_t i;
 
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->dir_end; i++)
 		if (cmn->dir[i].is_used)
 			hash = cm_digest64(hash, &cmn->dir[i], sizeof(cmn->dir[i]));
 	hash = cm_digest64(hash, cmn->proof, sizeof(cmn->proof));

@@ -122,7 +122,7 @@ static bool dir_add(struct cmn *cmn, const char *uuid, uint32_t nodeid)
 	struct cmn_dir *dir = cmn_dir_find(cmn, uuid);
 	uint32_t i;
 
-	for (i = 0; !dir && i < CML_LOGS_MAX; i++) {
+	for (i = cmn->dir_count == cmn->dir_end ? cmn->dir_end : 0; !dir && i < CML_LOGS_MAX; i++) {
 		if (cmn->dir[i].is_used)
 			continue;
 		dir = &cmn->dir[i];
@@ -130,6 +130,8 @@ static bool dir_add(struct cmn *cmn, const char *uuid, uint32_t nodeid)
 		dir->is_used = true;
 		memcpy(dir->uuid, uuid, sizeof(dir->uuid));
 		cmn_index_add(&cmn->dir_index, uuid, i);
+		cmn->dir_count++;
+		cmn->dir_end += i == cmn->dir_end;
 	}
 	if (!dir || dir_has(dir, nodeid) || dir->node_count == CMN_NODES_MAX)
 		return false;
@@ -165,6 +167,9 @@ static void dir_del(struct cmn *cmn, struct cmn_dir *dir, uint32_t nodeid)
 		(dir->node_count - i - 1) * sizeof(dir->has_state[0]));
 	if (--dir->node_count)
 		return;
+	if (cmn_dir_is_full(cmn))
+		cmn_pump_soon(cmn); /* another log may be waiting for the place */
+	cmn->dir_count--;
 	dir->is_used = false;
 	cmn_index_del(&cmn->dir_index, dir->uuid, (uint32_t)(dir - cmn->dir));
 }
@@ -184,10 +189,10 @@ static void node_gone(struct cmn *cmn, uint32_t nodeid)
 {
 	uint32_t i;
 
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])
 			cml_node_gone(cmn->log[i], nodeid);
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->dir_end; i++)
 		if (cmn->dir[i].is_used)
 			dir_del(cmn, &cmn->dir[i], nodeid);
 }
@@ -215,7 +220,7 @@ static bool has_orphans(const struct cmn *cmn)
 
 	if (cmn->orphan_count)
 		return true;
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i] && cml_runs_unjoined(cmn->log[i]))
 			return true;
 	return false;
@@ -232,7 +237,7 @@ static void hello_send(struct cmn *cmn)
 	struct wire_hello *hello = &msg.u.hello;
 	uint32_t i;
 
-	hello->proto_min = WIRE_VERSION_MIN;
+	hello->proto_min = cmn->bars_old_nodes ? PROTOCOL_MANY_LOGS : WIRE_VERSION_MIN;
 	hello->proto_max = proto_max(cmn);
 	memcpy(hello->boot_id, cmn->cfg.boot_id, 16);
 	memcpy(hello->machine_id, cmn->cfg.machine_id, 16);
@@ -242,7 +247,7 @@ static void hello_send(struct cmn *cmn)
 	hello->prev_view = cmn->prev_view;
 	hello->lost_quorum = cmn->lost_quorum;
 	hello->has_orphans = has_orphans(cmn);
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i] && cml_joins_again(cmn->log[i]))
 			hello->log_count++;
 	cmn->hello_has_lock = cmn->has_node_lock;
@@ -272,6 +277,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 	uint32_t i, gone_count = 0;
 	struct cmn_peer *peer;
 
+	cmn_capacity_view_ends(cmn);
 	cmn->view_nr = ev->view.nr;
 	cmn->view_since_ms = cmn->now_ms;
 	cmn->is_settled = false;
@@ -296,13 +302,14 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 		peer->joins_left = 0;
 	}
 	/* Rebuilt from this view's JOINs: its order is then the same for two sides that met. */
-	memset(cmn->dir, 0, sizeof(cmn->dir));
+	memset(cmn->dir, 0, cmn->dir_end * sizeof(cmn->dir[0]));
+	cmn->dir_count = cmn->dir_end = 0;
 	memset(&cmn->dir_index, 0, sizeof(cmn->dir_index));
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])
 			cml_view_changed(cmn->log[i], gone_count);
 	hello_send(cmn);
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i] && cml_joins_again(cmn->log[i]))
 			again_send(cmn, cmn->log[i]);
 }
@@ -433,7 +440,7 @@ void cmn_settle_check(struct cmn *cmn)
 	cmn->is_settled = true;
 	version_agree(cmn);
 	domains_view_settled(cmn);
-	for (i = 0; i < CML_LOGS_MAX; i++)
+	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])
 			cml_settled(cmn->log[i]);
 	if (cmn->quorate)
@@ -473,6 +480,11 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	}
 	if (msg->view != cmn->view_nr)
 		return; /* sent before its sender knew this view: it sends again */
+	if (!cmn_dir_admits(cmn, msg->uuid)) {
+		if (log && msg->sender == cmn->cfg.nodeid)
+			log->join_sent = false;
+		return;
+	}
 	is_first = dir_add(cmn, msg->uuid, msg->sender);
 	if (log)
 		cml_join_deliver(log, msg, is_first);

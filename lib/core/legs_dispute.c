@@ -179,7 +179,7 @@ enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute *dispu
 	if (!(dispute->legs.reserved | dispute->legs.favored))
 		return LEGS_REPORT;
 	verdict = poll_judge(log, dispute->legs, dispute);
-	for (uint32_t i = 0; i < CML_LOGS_MAX && dispute->asked_count < others; i++)
+	for (uint32_t i = 0; i < log->cmn->log_end && dispute->asked_count < others; i++)
 		if (verdict == LEGS_REPORT)
 			verdict = sibling_judge(log->cmn->log[i], log, dispute);
 	dispute->is_partial = dispute->asked_count < others;

@@ -246,19 +246,29 @@ void fleet_kill(struct fleet *fleet, uint32_t nodeid)
 	fleet_settle(fleet);
 }
 
-static void node_start(struct fleet *fleet, uint32_t nodeid)
+static void node_start(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max)
 {
 	struct fleet_node *node = &fleet->node[nodeid];
 	struct cmn_config config;
 
 	cmn_config_defaults(&config);
 	config.nodeid = nodeid;
+	config.proto_max = proto_max;
 	if (fleet->shape.has_no_pool)
 		config.pool_pages = 0;
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)nodeid;
+	config.boot_id[1] = (uint8_t)fleet->view_nr;
 	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid, .deadline_ms = UINT64_MAX };
 	node->table = calloc(fleet->shape.mirror_count, sizeof(*node->table));
 	CM_ASSERT(node->table && !cmn_create(&config, &node->cmn));
+}
+
+void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max)
+{
+	fleet_kill(fleet, nodeid);
+	node_start(fleet, nodeid, proto_max);
+	fleet_view_begin(fleet);
+	fleet_settle(fleet);
 }
 
 static uint64_t dev_bytes_for(const struct fleet_shape *shape)
@@ -292,7 +302,7 @@ struct fleet *fleet_create(const struct fleet_shape *shape)
 		CM_ASSERT(fleet->mirror[i].dev != MAP_FAILED);
 	}
 	for (uint32_t id = 1; id <= shape->node_count; id++)
-		node_start(fleet, id);
+		node_start(fleet, id, 0);
 	fleet_view_begin(fleet);
 	fleet_settle(fleet);
 	return fleet;

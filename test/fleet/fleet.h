@@ -48,18 +48,22 @@ struct fleet *fleet_create(const struct fleet_shape *shape);
 struct fleet_counts fleet_take_counts(struct fleet *fleet);
 
 void fleet_activate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror);
+/* Sends the RESUME, and leaves it under way. */
+void fleet_activate_begin(struct fleet *fleet, uint32_t nodeid, uint32_t mirror);
 void fleet_deactivate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror);
 /* What the kernel says before a write to an idle region of a mirror in sync; and after it. */
 void fleet_mark(struct fleet *fleet, uint32_t nodeid, uint32_t mirror, uint64_t region_nr);
 void fleet_clear(struct fleet *fleet, uint32_t nodeid, uint32_t mirror, uint64_t region_nr);
 /* Every kernel that has the mirror copies a region each millisecond, until all is in sync. */
 void fleet_resync(struct fleet *fleet, uint32_t mirror);
-/* The only call that leaves something under way: a new view of the same nodes, not settled. */
+/* Leaves something under way: a new view of the same nodes, not settled. */
 void fleet_view_begin(struct fleet *fleet);
 /* From now on the node finds so much more in its queue of messages than it has sent. */
 void fleet_crowd(struct fleet *fleet, uint32_t nodeid, size_t more_bytes);
 /* The node loses its power and is fenced at once; the others merge its slots. */
 void fleet_kill(struct fleet *fleet, uint32_t nodeid);
+/* The same, and it returns without mirrors. @proto_max is that of cmn_config. */
+void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max);
 void fleet_wait(struct fleet *fleet, uint64_t wait_ms);
 /* What the node says of a mirror that it has. */
 struct cml_status fleet_status(const struct fleet *fleet, uint32_t nodeid, uint32_t mirror);

@@ -92,6 +92,16 @@ void fleet_activate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
 	CM_ASSERT(fleet_status(fleet, nodeid, mirror).state == CML_ST_ACTIVE);
 }
 
+void fleet_activate_begin(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
+{
+	struct fleet_node *node = &fleet->node[nodeid];
+	struct kabi_req req = { .type = KABI_RESUME, .luid = LUID, .seq = ++node->seq };
+
+	table_load(node, mirror);
+	fleet_step(node, &(struct cmn_event){ .type = CMN_EV_KERNEL, .req = &req,
+					      .log = node->table[mirror].log });
+}
+
 void fleet_deactivate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
 {
 	struct fleet_node *node = &fleet->node[nodeid];

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* test_capacity.c - the limit on active mirrors, also beside a node that can hold only 256. */
+#include <errno.h>
+#include <string.h>
+
+#include "test/fleet/fleet_int.h"
+#include "test/lib/tap.h"
+
+#define OLD_PROTOCOL	4
+#define OLD_LIMIT	256U
+
+static struct cm_errmsg err;
+
+/* Nodes 1 and 2 each run half of the mirrors. */
+static struct fleet *fleet_with(uint32_t count, uint16_t protocol_of_3)
+{
+	struct fleet *fleet = fleet_create(&(struct fleet_shape){
+		.node_count = 3, .mirror_count = count + 2, .region_count = 8,
+		.region_size_sect = 1024, .is_in_sync = true });
+
+	fleet_reboot(fleet, 3, protocol_of_3);
+	for (uint32_t mirror = 0; mirror < count; mirror++)
+		fleet_activate(fleet, 1 + mirror % 2, mirror);
+	return fleet;
+}
+
+static int room(struct fleet *fleet, uint32_t nodeid, const char *uuid)
+{
+	return cmn_check_room(fleet->node[nodeid].cmn, uuid, &err);
+}
+
+static void test_limit(void)
+{
+	struct fleet *fleet = fleet_with(CM_MIRRORS_MAX, 0);
+
+	IS_INT(room(fleet, 3, ""), -ENOSPC, "the limit counts the mirrors of all nodes");
+	IS_INT(room(fleet, 3, FLEET_UUID_PREFIX "7"), 0, "a running mirror can still be joined");
+	fleet_deactivate(fleet, 1, 0);
+	IS_INT(room(fleet, 3, ""), 0, "a deactivation makes room");
+}
+
+static void test_old_member(void)
+{
+	struct fleet *fleet = fleet_with(OLD_LIMIT - 1, OLD_PROTOCOL);
+
+	fleet_activate_begin(fleet, 1, OLD_LIMIT - 1);
+	fleet_activate_begin(fleet, 2, OLD_LIMIT);
+	fleet_settle(fleet);
+	IS_INT(fleet_status(fleet, 1, OLD_LIMIT - 1).state, CML_ST_ACTIVE, "the last place");
+	IS_INT(fleet_status(fleet, 2, OLD_LIMIT).state, CML_ST_OPENING, "the later JOIN waits");
+	OK(room(fleet, 1, "") == -ENOSPC && strstr(err.text, "node 3"), "the old node is named");
+	fleet_deactivate(fleet, 1, 0);
+	fleet_wait(fleet, 1);
+	IS_INT(fleet_status(fleet, 2, OLD_LIMIT).state, CML_ST_ACTIVE, "it gets the next place");
+	fleet_view_begin(fleet);
+	fleet_settle(fleet);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), 0, "the old node still takes part");
+	fleet_reboot(fleet, 3, 0);
+	IS_INT(room(fleet, 1, ""), 0, "its upgrade raises the limit");
+}
+
+static void test_old_arrival(void)
+{
+	struct fleet *fleet = fleet_with(OLD_LIMIT + 1, 0);
+
+	fleet_reboot(fleet, 3, OLD_PROTOCOL);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "an old node is barred");
+	for (uint32_t mirror = 1; mirror <= OLD_LIMIT; mirror += 2)
+		fleet_activate(fleet, 1, mirror);
+	fleet_reboot(fleet, 2, 0);
+	for (uint32_t mirror = 0; mirror <= OLD_LIMIT + 1; mirror++)
+		fleet_activate(fleet, 2, mirror);
+	fleet_kill(fleet, 1);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "also by a later node");
+	fleet_deactivate(fleet, 2, 0);
+	fleet_deactivate(fleet, 2, 1);
+	fleet_reboot(fleet, 3, OLD_PROTOCOL);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), 0, "but not with 256 mirrors");
+}
+
+int main(void)
+{
+	test_limit();
+	test_old_member();
+	test_old_arrival();
+	return tap_done();
+}
