@@ -7,7 +7,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
 
+#include "lib/activate/data_device.h"
 #include "lib/daemon/lg.h"
 
 static const char *tables_file;		/* NULL: the kernel's */
@@ -151,10 +153,9 @@ static bool targets_add(struct dmtabs *tabs, struct dm_task *task, struct dmtab 
 	return true;
 }
 
-static bool device_read(struct dmtabs *tabs, const struct dm_names *name)
+/* By @dev, which a rename does not change; or if that is 0, by @name. */
+static bool device_read(struct dmtabs *tabs, const char *name, dev_t dev)
 {
-	int major = (int)(name->dev >> 8 & 0xfff);
-	int minor = (int)((name->dev & 0xff) | (name->dev >> 12 & 0xfff00));
 	struct dm_task *task = dm_task_create(DM_DEVICE_TABLE);
 	struct dmtab tab = {.leg_count = 0};
 	struct dm_info info;
@@ -162,11 +163,12 @@ static bool device_read(struct dmtabs *tabs, const struct dm_names *name)
 
 	if (!task)
 		return false;
-	if (dm_task_set_major(task, major) && dm_task_set_minor(task, minor) &&
-	    dm_task_no_open_count(task) && dm_task_run(task)) {
-		(void)snprintf(tab.name, sizeof(tab.name), "%s", name->name);
-		(void)snprintf(tab.dev, sizeof(tab.dev), "%d:%d", major, minor);
-		tab.is_suspended = dm_task_get_info(task, &info) && info.suspended;
+	if ((dev ? dm_task_set_major_minor(task, (int)major(dev), (int)minor(dev), 0) :
+		   dm_task_set_name(task, name)) &&
+	    dm_task_no_open_count(task) && dm_task_run(task) && dm_task_get_info(task, &info)) {
+		(void)snprintf(tab.name, sizeof(tab.name), "%s", name);
+		(void)snprintf(tab.dev, sizeof(tab.dev), "%u:%u", info.major, info.minor);
+		tab.is_suspended = info.suspended;
 		is_read = targets_add(tabs, task, &tab);
 	} else {
 		is_read = dm_task_get_errno(task) == ENXIO;	/* gone since the list was made */
@@ -186,7 +188,8 @@ static bool devices_read(struct dmtabs *tabs, const struct dm_names *names)
 {
 	if (!names->dev)
 		return true;	/* there are none */
-	while ((tabs->skips_sub_lvs && is_sub_lv(names->name)) || device_read(tabs, names)) {
+	while ((tabs->skips_sub_lvs && is_sub_lv(names->name)) ||
+	       device_read(tabs, names->name, names->dev)) {
 		if (!names->next)
 			return true;
 		names = (const void *)((const char *)names + names->next);
@@ -233,6 +236,47 @@ void dmtabs_read(struct dmtabs *tabs, bool skips_sub_lvs)
 {
 	*tabs = (struct dmtabs){.skips_sub_lvs = skips_sub_lvs};
 	tabs->is_whole = tables_file ? file_read(tabs) : kernel_read(tabs);
+}
+
+/* The name of the device of the LV; "" if unknown. */
+static void lv_name_find(const struct dmtab_hint *hint, char name[DMTAB_NAME_MAX])
+{
+	struct dm_task *task = dm_task_create(DM_DEVICE_INFO);
+	char *suffix = NULL;
+
+	*name = '\0';
+	if (!task)
+		return;
+	if ((hint->log_dev ? dm_task_set_major_minor(task, (int)major(hint->log_dev),
+						     (int)minor(hint->log_dev), 0) :
+			     dm_task_set_uuid(task, hint->uuid)) && dm_task_run(task))
+		(void)snprintf(name, DMTAB_NAME_MAX, "%s", dm_task_get_name(task));
+	dm_task_destroy(task);
+	for (char *at = name; hint->log_dev && (at = strstr(at, "_mlog")); at++)
+		suffix = at;
+	if (suffix)
+		*suffix = '\0';
+}
+
+static bool lv_read(struct dmtabs *tabs, const struct dmtab_hint *hint)
+{
+	char name[DMTAB_NAME_MAX], layer[DMTAB_NAME_MAX];
+
+	lv_name_find(hint, name);
+	return *name &&
+	       snprintf(layer, sizeof(layer), "%s" DATA_LAYER_NAME, name) < (int)sizeof(layer) &&
+	       device_read(tabs, name, 0) && device_read(tabs, layer, 0) &&
+	       tab_of(tabs, hint->uuid);
+}
+
+bool dmtabs_read_near(struct dmtabs *tabs, const struct dmtab_hint *hint, uint32_t count)
+{
+	*tabs = (struct dmtabs){.is_whole = !tables_file};
+	for (uint32_t i = 0; tabs->is_whole && i < count; i++)
+		tabs->is_whole = lv_read(tabs, &hint[i]);
+	if (!tabs->is_whole)
+		dmtabs_free(tabs);
+	return tabs->is_whole;
 }
 
 void dmtabs_free(struct dmtabs *tabs)

@@ -55,6 +55,17 @@ struct dmtabs {
 void dmtabs_read(struct dmtabs *tabs, bool skips_sub_lvs);
 void dmtabs_free(struct dmtabs *tabs);
 
+struct dmtab_hint {
+	char uuid[KABI_UUID_BYTES];
+	dev_t log_dev;		/* 0: a core log, which has the uuid of its LV */
+};
+
+/*
+ * Reads only the tables of the LVs after which these logs are named, with three ioctls for each.
+ * Returns false, and nothing to free, unless that finds them all.
+ */
+bool dmtabs_read_near(struct dmtabs *tabs, const struct dmtab_hint *hint, uint32_t count);
+
 /*
  * The table whose log is @uuid; one device should have one. Returns 0, or, and @tab is untouched,
  * -ENOENT (no such table, for sure) or -EIO (nobody knows: @tabs is not whole).

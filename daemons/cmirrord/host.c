@@ -24,6 +24,7 @@ static void cluster_ready(void *ctx, int fd, uint32_t events);
 static void cluster_dispatch(struct host *host);
 static void cluster_timer(void *ctx, uint64_t now_ms);
 static void core_timer(void *ctx, uint64_t now_ms);
+static void late_timer(void *ctx, uint64_t now_ms);
 static void late_run(struct host *host);
 static const struct clu_callbacks cluster_callbacks;
 
@@ -91,6 +92,7 @@ int host_create(const struct host_config *config, struct host **out, struct cm_e
 	host->may_reboot = !strcmp(config->provider, "corosync");
 	host->kch_ops = config->kch_ops;
 	host->core_timer = (struct loop_timer){core_timer, host, LOOP_NEVER, false};
+	host->late_timer = (struct loop_timer){.fn = late_timer, .ctx = host};
 	host->clu_timer = (struct loop_timer){.fn = cluster_timer, .ctx = host};
 	host->orphan_timer = (struct loop_timer){.fn = orphan_tick, .ctx = host};
 	host->doubts.timer = (struct loop_timer){phantom_tick, host, LOOP_NEVER, false};
@@ -153,6 +155,7 @@ void host_destroy(struct host *host)
 	helpers_destroy(host->helpers);
 	registry_destroy(host->registry);
 	loop_timer_del(host->loop, &host->core_timer);
+	loop_timer_del(host->loop, &host->late_timer);
 	loop_timer_del(host->loop, &host->clu_timer);
 	loop_timer_del(host->loop, &host->orphan_timer);
 	loop_timer_del(host->loop, &host->doubts.timer);
@@ -238,8 +241,8 @@ void host_step(struct host *host, struct cmn_event *ev)
 	ev->time_s = (uint32_t)time(NULL);
 	if (!ev->log)
 		host->legs.are_all_touched = true;
-	else if (ev->type != CMN_EV_KERNEL)	/* mlog_request() needs no search */
-		mlog_of(host, ev->log)->watch.is_touched = true;
+	else
+		host_legs_touch(mlog_of(ev->log));
 	ev->queued_bytes = host->queue_bytes - clu_send_room(host->clu);
 	host->is_stepping = true;
 	cmn_step(host->cmn, ev, host_emit, host);
@@ -280,7 +283,7 @@ void host_late(struct host *host, const struct late *late)
 	CM_ASSERT(host->late_count < HOST_LATE_MAX);
 	host->late[(host->late_first + host->late_count++) % HOST_LATE_MAX] = *late;
 	/* Whoever is not inside a round of events now: one comes. */
-	loop_timer_set(host->loop, &host->core_timer, 0);
+	loop_timer_set(host->loop, &host->late_timer, 0);
 }
 
 /* Also what the steps in here add. It ends: an effect is late only once per request of the core. */
@@ -316,6 +319,13 @@ static void core_timer(void *ctx, uint64_t now_ms)
 
 	(void)now_ms;
 	host_step(ctx, &ev);
+	host_settle(ctx);
+}
+
+/* Not the core's timer, which visits every log. */
+static void late_timer(void *ctx, uint64_t now_ms)
+{
+	(void)now_ms;
 	host_settle(ctx);
 }
 

@@ -50,7 +50,7 @@
 #include "lib/kernel/kmc.h"
 #include "lib/store/store.h"
 
-#define HOST_LATE_MAX		2048u
+#define HOST_LATE_MAX		(8 * CML_LOGS_MAX)
 #define HOST_OWN_NAME_BYTES	24u
 #define HOST_KMOD_FOUND		REGISTRY_INSTS_MAX
 #define HOST_DOUBTS_MAX		CML_LOGS_MAX
@@ -134,7 +134,7 @@ struct host {
 	uint32_t mlog_count;
 	bool has_chores;		/* a log waits for mlog_chores() */
 
-	struct loop_timer core_timer, clu_timer, orphan_timer;
+	struct loop_timer core_timer, late_timer, clu_timer, orphan_timer;
 	int clu_fd[CLU_FDS_MAX];
 	uint32_t clu_fd_count;
 	struct clu_view view;		/* nr 0 = none yet */
@@ -251,7 +251,7 @@ void host_show_dump(struct host *host, struct ctl_conn *conn, const char *uuid);
 /* ---- mlog.c ---- */
 void mlog_types_init(struct host *host);
 struct mlog *mlog_find(struct host *host, const char *uuid);
-struct mlog *mlog_of(struct host *host, const struct cml *cml);	/* never NULL */
+struct mlog *mlog_of(const struct cml *cml);	/* never NULL */
 /* CTR of an instance of the module; @req as the stock client's would be. Returns 0 or negative
  * errno with @err. */
 int mlog_ctr_kmod(struct host *host, const struct kabi_req *req, struct mlog **out,

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "daemons/cmirrord/node_names.h"
 #include "lib/daemon/lg.h"
 
 static struct mlog *mlog_named(struct host *host, struct ctl_conn *conn,
@@ -14,6 +15,7 @@ static struct mlog *mlog_named(struct host *host, struct ctl_conn *conn,
 static void verb_legs(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
+static void verb_room(struct host *host, struct ctl_conn *conn);
 static void verb_log(struct ctl_conn *conn);
 
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
@@ -33,6 +35,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		verb_quiesce(host, conn, req);
 	} else if (!strcmp(req->verb, "rest")) {
 		verb_rest(host, conn, req);
+	} else if (!strcmp(req->verb, "room")) {
+		verb_room(host, conn);
 	} else if (!strcmp(req->verb, "log")) {
 		verb_log(conn);
 	} else if (!strcmp(req->verb, "map") || !strcmp(req->verb, "throttle") ||
@@ -57,8 +61,9 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
-			  "rest, confirm-off, pin, pin-wait, unpin, legs-status, legs-watch, "
-			  "legs-failed, legs-reachable, legs-offline, legs-online", req->verb);
+			  "rest, room, confirm-off, pin, pin-wait, unpin, legs-status, "
+			  "legs-watch, legs-failed, legs-reachable, legs-offline, legs-online",
+			  req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);
@@ -129,6 +134,17 @@ static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl
 	if (on && rest_begin(mlog))
 		ctl_error(conn, -EBUSY, "the log of %s is still busy on this node: try again",
 			  mlog->subject);
+	else
+		ctl_ok(conn);
+}
+
+/* Could one more mirror be activated? */
+static void verb_room(struct host *host, struct ctl_conn *conn)
+{
+	struct cm_errmsg err;
+
+	if (cmn_check_room(host->cmn, "", &err))
+		ctl_error(conn, -ENOSPC, "%s", node_names_expand(host->clu, err.text).text);
 	else
 		ctl_ok(conn);
 }

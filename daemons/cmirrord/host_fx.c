@@ -20,7 +20,7 @@ CM_STATIC_ASSERT((int)CMN_LG_ERR == (int)LG_ERR && (int)CMN_LG_DBG == (int)LG_DB
 static void do_reply(struct host *host, const struct cmn_effect *fx);
 static void do_send(struct host *host, const struct cmn_effect *fx);
 static void do_disk(struct host *host, const struct cmn_effect *fx);
-static void do_witness(struct host *host, const struct cmn_effect *fx);
+static void do_witness(const struct cmn_effect *fx);
 static void do_own(struct host *host, const struct cmn_effect *fx);
 static void do_prove_dead(struct host *host, const struct cmn_effect *fx);
 static void do_kill_node(struct host *host, const struct cmn_effect *fx);
@@ -49,7 +49,7 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		do_own(host, fx);
 		break;
 	case CMN_FX_DISOWN:
-		clu_disown(host->clu, mlog_of(host, fx->log)->own_name);
+		clu_disown(host->clu, mlog_of(fx->log)->own_name);
 		break;
 	case CMN_FX_PROVE_DEAD:
 		do_prove_dead(host, fx);
@@ -58,10 +58,10 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		clu_proof_release(host->clu, fx->nodeid);
 		break;
 	case CMN_FX_FLUSH_LEGS:
-		outside_flush(mlog_of(host, fx->log)->outside, fx->id, fx->legs);
+		outside_flush(mlog_of(fx->log)->outside, fx->id, fx->legs);
 		break;
 	case CMN_FX_WAKE_KERNEL:
-		outside_wake(mlog_of(host, fx->log)->outside);
+		outside_wake(mlog_of(fx->log)->outside);
 		break;
 	case CMN_FX_KILL_NODE:
 		do_kill_node(host, fx);
@@ -73,11 +73,11 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		do_journal(host, fx);
 		break;
 	case CMN_FX_WITNESS:
-		do_witness(host, fx);
+		do_witness(fx);
 		break;
 	case CMN_FX_FETCH_MARKS:
 		host_late(host, &(struct late){.type = CMN_EV_MARKS_FETCHED,
-					       .mlog = mlog_of(host, fx->log), .id = fx->luid});
+					       .mlog = mlog_of(fx->log), .id = fx->luid});
 		break;
 	case CMN_FX_NOTICE:
 		do_notice(host, fx);
@@ -91,7 +91,7 @@ static void do_reply(struct host *host, const struct cmn_effect *fx)
 
 	if (fx->log && !fx->reply->error &&
 	    (fx->reply->type == KABI_RESUME || fx->reply->type == KABI_POSTSUSPEND)) {
-		mlog = mlog_of(host, fx->log);
+		mlog = mlog_of(fx->log);
 		mlog_note_running(mlog, fx->reply->luid, fx->reply->type == KABI_RESUME);
 		if (fx->reply->type == KABI_RESUME)
 			mlog->must_rescan = host->has_chores = true;
@@ -120,7 +120,7 @@ static void do_send(struct host *host, const struct cmn_effect *fx)
 
 static void do_disk(struct host *host, const struct cmn_effect *fx)
 {
-	struct mlog *mlog = mlog_of(host, fx->log);
+	struct mlog *mlog = mlog_of(fx->log);
 	struct store *store = mlog->copies.store[mlog->ctr.legs.set.count ? fx->leg : 0];
 	int r;
 
@@ -142,16 +142,16 @@ static void witness_done(void *ctx, int result)
 					     .result = result});
 }
 
-static void do_witness(struct host *host, const struct cmn_effect *fx)
+static void do_witness(const struct cmn_effect *fx)
 {
-	struct mlog *mlog = mlog_of(host, fx->log);
+	struct mlog *mlog = mlog_of(fx->log);
 
 	witness_store(mlog->witness, fx->record, witness_done, mlog);
 }
 
 static void do_own(struct host *host, const struct cmn_effect *fx)
 {
-	struct mlog *mlog = mlog_of(host, fx->log);
+	struct mlog *mlog = mlog_of(fx->log);
 	int r = clu_own(host->clu, mlog->own_name);
 
 	if (r)
@@ -184,14 +184,14 @@ static void do_kill_node(struct host *host, const struct cmn_effect *fx)
 
 static void do_journal(struct host *host, const struct cmn_effect *fx)
 {
-	lg_line((enum lg_level)fx->level, fx->log ? mlog_of(host, fx->log)->subject : NULL, "%s",
+	lg_line((enum lg_level)fx->level, fx->log ? mlog_of(fx->log)->subject : NULL, "%s",
 		node_names_expand(host->clu, fx->text).text);
 }
 
 static void do_notice(struct host *host, const struct cmn_effect *fx)
 {
 	struct notice_now now = {loop_now_ms(host->loop), (uint64_t)time(NULL), host->view.nr};
-	struct mlog *mlog = mlog_of(host, fx->log);
+	struct mlog *mlog = mlog_of(fx->log);
 	struct cml_legs_status legs;
 
 	if (fx->notice.kind == CMN_NOTICE_LEG_CHANGED) {

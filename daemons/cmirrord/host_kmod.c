@@ -88,12 +88,7 @@ void host_kmod_hold(struct host *host)
 
 static struct reg_inst *inst_of(struct host *host, uint64_t luid)
 {
-	uint32_t i;
-
-	for (i = 0; i < host->kmod_count; i++)
-		if (host->kmod[i]->luid == luid)
-			return host->kmod[i];
-	return NULL;
+	return registry_find_kmod(host->registry, luid);
 }
 
 bool host_kmod_knows(const struct host *host, uint64_t luid)
@@ -145,6 +140,7 @@ static int instance_add(struct host *host, const struct kmc_instance *inst)
 	CM_ASSERT(!r);
 	/* Under a former process. Else a table of another shape would be refused for ever. */
 	mlog->has_run |= inst->state == CMIRROR_STOPPED;
+	reg->is_kmod = true;
 	host->kmod[host->kmod_count++] = reg;
 	return 0;
 }
@@ -159,6 +155,7 @@ static struct reg_inst *instance_take(struct host *host, uint64_t luid)
 	if (i == host->kmod_count)
 		return NULL;
 	inst = host->kmod[i];
+	inst->is_kmod = false;
 	host->kmod[i] = host->kmod[--host->kmod_count];
 	return inst;
 }
@@ -185,7 +182,10 @@ static void instance_found(void *ctx, const struct kmc_instance *inst)
 {
 	struct host *host = ctx;
 	struct kmc_instance *list = host->kmod_found;
+	struct reg_inst *known = inst_of(host, inst->luid);
 
+	if (known)
+		known->is_listed = true;
 	if (host->kmod_found_count < HOST_KMOD_FOUND)
 		list[host->kmod_found_count++] = *inst;
 }
@@ -204,18 +204,16 @@ static void instances_scan(struct host *host, bool looks_at_known)
 
 	membership_watch(host);	/* before any instance can be told to balance */
 	host->kmod_found_count = 0;
+	for (i = 0; i < host->kmod_count; i++)
+		host->kmod[i]->is_listed = false;
 	r = kmc_instances(host->kmc, instance_found, host);
 	if (r) {
 		lg_err("module dm-log-cmirror: %s", cm_strerror(r));
 		return;
 	}
-	for (i = host->kmod_count; i-- > 0;) {
-		for (k = 0; k < host->kmod_found_count; k++)
-			if (host->kmod_found[k].luid == host->kmod[i]->luid)
-				break;
-		if (k == host->kmod_found_count)
+	for (i = host->kmod_count; i-- > 0;)
+		if (!host->kmod[i]->is_listed)
 			instance_del(host, host->kmod[i]->luid);
-	}
 	for (k = 0; k < host->kmod_found_count; k++) {
 		const struct kmc_instance *inst = &host->kmod_found[k];
 		bool is_known = inst_of(host, inst->luid);

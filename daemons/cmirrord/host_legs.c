@@ -73,6 +73,14 @@ bool host_legs_is_pinned(const struct mlog *mlog)
 
 /* ---- legs-watch ---- */
 
+void host_legs_touch(struct mlog *mlog)
+{
+	if (mlog->watch.is_touched || !mlog->ctr.legs.set.count)
+		return;
+	mlog->watch.is_touched = true;
+	list_add_tail(&mlog->host->legs.touched, &mlog->watch.link);
+}
+
 static void change_detect(struct mlog *mlog)
 {
 	struct leg_watch *watch = &mlog->watch;
@@ -80,6 +88,7 @@ static void change_detect(struct mlog *mlog)
 	struct leg_watch_values now;
 
 	watch->is_touched = false;
+	list_del(&watch->link);
 	cml_legs_status(mlog->cml, &status);
 	now = (struct leg_watch_values){
 		status.states.gen, status.is_committed, status.needs_table, status.is_cut_off,
@@ -322,12 +331,10 @@ void host_legs_settle(struct host *host)
 	struct leg_requests *all = &host->legs;
 	uint64_t next_ms = LOOP_NEVER;
 
-	for (uint32_t i = 0; i < host->mlog_count; i++) {
-		struct mlog *mlog = host->mlog[i];
-
-		if ((all->are_all_touched || mlog->watch.is_touched) && mlog->ctr.legs.set.count)
-			change_detect(mlog);
-	}
+	for (uint32_t i = 0; all->are_all_touched && i < host->mlog_count; i++)
+		host_legs_touch(host->mlog[i]);
+	while (!list_empty(&all->touched))
+		change_detect(list_entry(all->touched.next, struct mlog, watch.link));
 	all->are_all_touched = false;
 	for (uint32_t i = all->count; i-- > 0;) {
 		struct leg_request *request = &all->waiting[i];
@@ -357,5 +364,6 @@ static void timer_run(void *ctx, uint64_t now_ms)
 
 void host_legs_init(struct host *host)
 {
+	list_init(&host->legs.touched);
 	host->legs.timer = (struct loop_timer){ timer_run, host, LOOP_NEVER, false };
 }

@@ -3,6 +3,7 @@
 #ifndef CM_CMIRRORD_HOST_LEGS_H
 #define CM_CMIRRORD_HOST_LEGS_H
 
+#include "base/list.h"
 #include "lib/daemon/legs_ctl.h"
 
 #define LEG_REQUESTS_MAX (CTL_CONNS_MAX - 8)	/* the other connections stay free for status */
@@ -26,12 +27,14 @@ struct leg_requests {
 	uint32_t count;
 	struct loop_timer timer;
 	uint64_t serial;	/* counts the changes that wake a watcher */
+	struct list touched;	/* of leg_watch */
 	bool are_all_touched;	/* as leg_watch.is_touched, for every log */
 };
 
 /* Of one log. */
 struct leg_watch {
 	bool is_touched;	/* by a step, since the last comparison with @seen */
+	struct list link;	/* while it is touched */
 	uint64_t write_errors;
 	uint64_t serial;	/* of its last change */
 	struct leg_watch_values {
@@ -42,6 +45,8 @@ struct leg_watch {
 void host_legs_init(struct host *host);
 /* False if @req has another verb. Otherwise it is answered, now or later. */
 bool host_legs_request(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
+/* Its leg states may have changed. */
+void host_legs_touch(struct mlog *mlog);
 /* After steps: answers the requests that are done. Makes no step itself. */
 void host_legs_settle(struct host *host);
 

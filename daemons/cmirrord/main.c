@@ -34,6 +34,8 @@
 #define NAME		"cmirrord"
 #define STACK_BYTES	(256u << 10)
 #define HEAP_BYTES	(8u << 20)
+#define WATCHES_MAX	(CML_LOGS_MAX * LEGS_MAX + 256)
+#define FILES_MAX	(3 * (rlim_t)WATCHES_MAX)
 
 struct options {
 	bool in_foreground;
@@ -263,12 +265,13 @@ static void start_failed(const struct options *options, const struct early *earl
 		pidfile_unlock(places.pidfile, early->pid_fd);
 }
 
-/* Each log copy takes two descriptors, so the usual soft limit of 1024 is too low. */
+/* Each log copy takes two descriptors, so even the usual hard limit of 4096 is too low. */
 static void file_limit_raise(void)
 {
 	struct rlimit limit;
 
-	if (getrlimit(RLIMIT_NOFILE, &limit))
+	if (!setrlimit(RLIMIT_NOFILE, &(struct rlimit){ FILES_MAX, FILES_MAX }) ||
+	    getrlimit(RLIMIT_NOFILE, &limit))
 		return;
 	limit.rlim_cur = limit.rlim_max;
 	(void)setrlimit(RLIMIT_NOFILE, &limit);
@@ -295,7 +298,7 @@ static int start(const struct options *options, const struct conf *conf,
 
 	(void)signal(SIGPIPE, SIG_IGN);
 	file_limit_raise();
-	r = loop_create(&loop);
+	r = loop_create_sized(WATCHES_MAX, &loop);
 	if (!r)
 		r = loop_signals(loop, signos, signal_came, NULL);
 	if (r) {

@@ -60,22 +60,14 @@ void mlog_types_init(struct host *host)
 
 struct mlog *mlog_find(struct host *host, const char *uuid)
 {
-	uint32_t i;
+	const struct cml *cml = cmn_find(host->cmn, uuid);
 
-	for (i = 0; i < host->mlog_count; i++)
-		if (!strcmp(host->mlog[i]->uuid, uuid))
-			return host->mlog[i];
-	return NULL;
+	return cml ? mlog_of(cml) : NULL;
 }
 
-struct mlog *mlog_of(struct host *host, const struct cml *cml)
+struct mlog *mlog_of(const struct cml *cml)
 {
-	uint32_t i;
-
-	for (i = 0; i < host->mlog_count; i++)
-		if (host->mlog[i]->cml == cml)
-			return host->mlog[i];
-	CM_UNREACHABLE();
+	return cml_owner(cml);
 }
 
 /* ---- the type's operations ---- */
@@ -163,7 +155,7 @@ static int mlog_ctr(struct host *host, const struct kabi_req *req, instance_add_
 		return r;
 	}
 	mlog->inst_count++;
-	mlog->watch.is_touched = true;
+	host_legs_touch(mlog);
 	outside_quiet(mlog->outside, false);
 	orphan_luid_gone(host, req->uuid, req->luid);
 	lg_line(LG_INFO, mlog->subject, "%s: %llu regions of %u KiB%s%s",
@@ -238,7 +230,7 @@ static void mlog_dtr(void *ctx, struct reg_inst *inst)
 	host->is_stepping = false;
 	persist_luid_del(&mlog->persist, inst->luid);
 	mlog->inst_count--;
-	mlog->watch.is_touched = true;
+	host_legs_touch(mlog);
 	if (!mlog->inst_count)
 		outside_quiet(mlog->outside, true);
 	host->has_chores = true;
@@ -249,7 +241,7 @@ static void mlog_request(void *ctx, struct reg_inst *inst, const struct kabi_req
 	struct mlog *mlog = inst->log;
 	struct cmn_event ev = {.type = CMN_EV_KERNEL, .log = mlog->cml, .req = req};
 
-	mlog->watch.is_touched = true;
+	host_legs_touch(mlog);
 	mlog->watch.write_errors += req->type == KABI_SET_REGION_SYNC && !req->in_sync;
 	if (!rest_answers(ctx, inst, req))
 		host_step(ctx, &ev);
@@ -344,6 +336,7 @@ static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err)
 		.is_core = !mlog->copies.legs,
 		.dev_bytes = log_copies_size_bytes(&mlog->copies),
 		.has_run = has_run,
+		.owner = mlog,
 		.ctr = mlog->ctr,
 		.domains = legs_placement_map(&mlog->persist.head->placement, &mlog->ctr.legs.set),
 		.persist = mlog->persist.core,
@@ -382,6 +375,8 @@ void mlog_free(struct mlog *mlog)
 {
 	struct host *host = mlog->host;
 
+	if (mlog->watch.is_touched)
+		list_del(&mlog->watch.link);
 	if (mlog->witness)
 		witness_close(mlog->witness);
 	if (mlog->outside)
@@ -407,7 +402,7 @@ void mlog_chores(struct host *host)
 		mlog = host->mlog[i];
 		if (mlog->must_rescan) {
 			mlog->must_rescan = false;
-			outside_resumed(mlog->outside);
+			outside_resumed(mlog->outside, mlog->ctr.dev);
 		}
 		if (mlog->inst_count) {
 			i++;

@@ -13,12 +13,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/capacity.h"
 #include "daemons/cmirrord/holder.h"
 #include "lib/daemon/fds.h"
 #include "lib/daemon/lg.h"
 #include "lib/store/bdev.h"
 
-#define JOBS_MAX	1024u	/* two per log, and some that nobody waits for */
+#define JOBS_MAX	(4 * CM_LOGS_MAX)	/* two per log, and some that nobody waits for */
 #define JOBS_FD		0	/* in the process */
 #define CHANNEL_FD	1
 
@@ -208,6 +209,8 @@ int offside_create(struct loop *loop, int fd, struct offside **out)
 		return -ENOMEM;
 	off->loop = loop;
 	off->fd = fd;
+	/* All logs may flush at once, and the kernel charges about a kilobyte for each job. */
+	(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &(int){ JOBS_MAX << 10 }, sizeof(int));
 	r = loop_fd_add(loop, fd, EPOLLIN, answers_take, off);
 	if (r) {
 		free(off);

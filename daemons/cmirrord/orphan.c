@@ -261,7 +261,7 @@ static void look(struct host *host, struct orphan *orphan)
 	orphan->ticks = 0;
 	orphan->is_looking = true;
 	orphan->known_before = known_running(host, orphan);
-	outside_resumed(orphan->outside);
+	outside_resumed(orphan->outside, NULL);
 }
 
 /* A look has ended: does none of what is left of @orphan run, for sure? */

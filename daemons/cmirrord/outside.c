@@ -16,6 +16,7 @@
 #include "lib/daemon/lg.h"
 #include "lib/store/bdev.h"
 
+#define HINTS_MAX	64u	/* more logs share a read of all tables */
 #define FIND_TRIES	10u
 #define FIND_EVERY_MS	1000u
 #define WAKE_EVERY_MS	50u	/* marks far apart are copied at two for each */
@@ -25,6 +26,9 @@ struct find_job {
 	bool is_retry;			/* for some log */
 	struct outside_hub *hub;	/* NULL: it is gone */
 	struct dmtabs tabs;
+	bool reads_all;
+	uint32_t hint_count;
+	struct dmtab_hint hint[HINTS_MAX];
 };
 
 struct outside_hub {
@@ -42,6 +46,7 @@ struct outside {
 	const struct outside_callbacks *callbacks;
 	void *ctx;
 	char uuid[KABI_UUID_BYTES];
+	const char *log_dev;
 	uint64_t flush_job, wake_job;	/* of the offside process; 0 = none */
 
 	struct dmtab tab;		/* dev "" = not known */
@@ -186,8 +191,9 @@ uint32_t outside_device_count(const struct outside *out)
 
 /* ---- finding the table ---- */
 
-void outside_resumed(struct outside *out)
+void outside_resumed(struct outside *out, const char *log_dev)
 {
+	out->log_dev = log_dev;
 	out->legs_are_told = false;
 	legs_set_known(out, false);
 	out->tab.dev[0] = 0;
@@ -260,6 +266,25 @@ static bool due_are_sought(struct outside_hub *hub, bool *is_retry)
 	return is_any;
 }
 
+static void hints_collect(struct outside_hub *hub, struct find_job *job)
+{
+	struct list *at;
+
+	list_for_each(at, &hub->all) {
+		const struct outside *out = list_entry(at, struct outside, link);
+		struct dmtab_hint *hint;
+
+		if (!out->is_sought)
+			continue;
+		job->reads_all = job->is_retry || !out->log_dev || job->hint_count == HINTS_MAX;
+		if (job->reads_all)
+			return;
+		hint = &job->hint[job->hint_count++];
+		memcpy(hint->uuid, out->uuid, sizeof(hint->uuid));
+		(void)!bdev_number_parse(out->log_dev, &hint->log_dev);
+	}
+}
+
 static void find_next(struct outside_hub *hub)
 {
 	bool is_retry = false;
@@ -272,6 +297,7 @@ static void find_next(struct outside_hub *hub)
 		return;		/* the tick tries again */
 	job->hub = hub;
 	job->is_retry = is_retry;
+	hints_collect(hub, job);
 	if (helper_start(hub->finder, find_run, find_done, job)) {
 		free(job);
 		return;
@@ -283,7 +309,8 @@ static void find_run(void *arg)
 {
 	struct find_job *job = arg;
 
-	dmtabs_read(&job->tabs, !job->is_retry);
+	if (job->reads_all || !dmtabs_read_near(&job->tabs, job->hint, job->hint_count))
+		dmtabs_read(&job->tabs, !job->is_retry);
 }
 
 static void find_ended(struct outside *out, const struct dmtabs *tabs)

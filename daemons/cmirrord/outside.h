@@ -49,8 +49,9 @@ int outside_create(struct outside_hub *hub, const char *uuid,
 /* No callback comes after it. What a helper is doing is left to end by itself. */
 void outside_destroy(struct outside *out);
 
-/* A table with this log was resumed: forget the legs, find the table, and learn them from it. */
-void outside_resumed(struct outside *out);
+/* A table with this log was resumed: forget the legs, find the table, and learn them from it.
+ * @log_dev, as in the table line, leads to it and is borrowed. With NULL, all tables are read. */
+void outside_resumed(struct outside *out, const char *log_dev);
 /* No instance runs any more: forget the legs, wake nobody. */
 void outside_stopped(struct outside *out);
 

@@ -167,6 +167,8 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 	int r;
 
 	r = cmn_check(host->cmn, err);
+	if (!r)
+		r = cmn_check_room(host->cmn, uuid, err);
 	if (r) {
 		*err = node_names_expand(host->clu, err->text);
 		return r;
@@ -177,13 +179,8 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 			   "reload it, or reboot this node");
 		return CM_E_CLU_VERSION;
 	}
-	if (!mlog) {
-		if (host->mlog_count < CML_LOGS_MAX)
-			return 0;
-		cm_err_set(err, "%u logs are active on this node, which is the maximum",
-			   CML_LOGS_MAX);
-		return -ENOSPC;
-	}
+	if (!mlog)
+		return 0;
 	*is_known = true;
 	if (mlog->ctr.region_count == ctr->region_count &&
 	    mlog->ctr.region_size_sect == ctr->region_size_sect && !strcmp(mlog->ctr.dev, ctr->dev))

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHAINS	2048u	/* a power of two, twice the instances */
+#define CHAINS	8192u	/* a power of two, about twice the instances */
 
 CM_STATIC_ASSERT(CHAINS >= REGISTRY_INSTS_MAX);
 
@@ -21,10 +21,10 @@ struct registry {
 /* The luid is a kernel address: its low bits are alike, the multiplication spreads the others. */
 static uint32_t chain_of(uint64_t luid)
 {
-	return (uint32_t)(luid * 0x9e3779b97f4a7c15ull >> 53);
+	return (uint32_t)(luid * 0x9e3779b97f4a7c15ull >> 51);
 }
 
-CM_STATIC_ASSERT(CHAINS == 1u << (64 - 53));
+CM_STATIC_ASSERT(CHAINS == 1u << (64 - 51));
 
 int registry_create(struct registry **out)
 {
@@ -71,6 +71,14 @@ struct reg_inst *registry_find(struct registry *reg, const char *uuid, uint64_t 
 
 	for (at = reg->chain[chain_of(luid)]; at; at = reg->inst[at - 1].next)
 		if (reg->inst[at - 1].luid == luid && !strcmp(reg->inst[at - 1].uuid, uuid))
+			return &reg->inst[at - 1];
+	return NULL;
+}
+
+struct reg_inst *registry_find_kmod(struct registry *reg, uint64_t luid)
+{
+	for (uint32_t at = reg->chain[chain_of(luid)]; at; at = reg->inst[at - 1].next)
+		if (reg->inst[at - 1].luid == luid && reg->inst[at - 1].is_kmod)
 			return &reg->inst[at - 1];
 	return NULL;
 }

@@ -35,6 +35,8 @@ enum reg_state {
 /* A kernel instance: one loaded table. */
 struct reg_inst {
 	bool is_used;
+	bool is_kmod;			/* of the module */
+	bool is_listed;			/* by the module, in the scan under way */
 	char uuid[KABI_UUID_BYTES];
 	uint64_t luid;
 	const struct log_type *type;
@@ -77,6 +79,7 @@ const struct log_type *registry_type_find(const struct registry *reg, const char
 
 /* NULL when not known. Constant time. */
 struct reg_inst *registry_find(struct registry *reg, const char *uuid, uint64_t luid);
+struct reg_inst *registry_find_kmod(struct registry *reg, uint64_t luid);
 
 /* Add what registry_find() does not find (asserted). Returns 0 or -ENOSPC. */
 int registry_add(struct registry *reg, const char *uuid, uint64_t luid, const struct log_type *type,

@@ -25,6 +25,7 @@
 #include <stdint.h>
 
 #include "base/assert.h"
+#include "base/capacity.h"
 #include "base/err.h"
 
 #define CLU_NODES_MAX	128u
@@ -32,7 +33,7 @@
 #define CLU_MSG_MAX	65536u
 #define CLU_FDS_MAX	8u
 #define CLU_OWN_NAME_MAX 60u	/* characters of a resource name given to clu_own() */
-#define CLU_OWN_MAX	512u	/* resources asked for or held at a time */
+#define CLU_OWN_MAX	(2 * CM_LOGS_MAX)	/* resources asked for or held at a time */
 #define CLU_CREATE_MS	10000u
 #define CLU_STOP_MS	2000u
 #define CLU_LEAVE_MS	60000u	/* a dead node may have to be fenced first */

@@ -88,6 +88,7 @@ struct clu_dlm {
 	uint64_t fencing_off_ms;
 	uint64_t hold_until_ms;
 	uint64_t round_ms;	/* the thread was in our code, not in the kernel's */
+	uint32_t lock_end;	/* no later place has ever been used */
 	struct lock lock[CLU_DLM_LOCKS_MAX];
 	/* the thread's own */
 	dlm_lshandle_t ls;
@@ -256,7 +257,7 @@ bool clu_dlm_next(struct clu_dlm *dlm, struct clu_dlm_event *event)
 	uint32_t i;
 
 	pthread_mutex_lock(&dlm->mutex);
-	for (i = 0; i < CLU_DLM_LOCKS_MAX && !found; i++) {
+	for (i = 0; i < dlm->lock_end && !found; i++) {
 		if (!dlm->lock[i].has_event)
 			continue;
 		dlm->lock[i].has_event = false;
@@ -383,7 +384,7 @@ static struct lock *find_lock(struct clu_dlm *dlm, const char *name)
 {
 	uint32_t i;
 
-	for (i = 0; i < CLU_DLM_LOCKS_MAX; i++)
+	for (i = 0; i <= dlm->lock_end && i < CLU_DLM_LOCKS_MAX; i++)
 		if (dlm->lock[i].is_used ? strcmp(dlm->lock[i].name, name) == 0 : !name[0])
 			return &dlm->lock[i];
 	return NULL;
@@ -399,6 +400,7 @@ static struct lock *new_lock(struct clu_dlm *dlm, const char *name, enum clu_dlm
 	memcpy(lock->name, name, strlen(name) + 1);
 	lock->kind = kind;
 	lock->is_used = true;
+	dlm->lock_end += lock == &dlm->lock[dlm->lock_end];
 	return lock;
 }
 
@@ -514,12 +516,13 @@ static bool work(struct clu_dlm *dlm, int *timeout_ms)
 	bool is_wanted, is_used, was_busy = true, is_dropping, is_stopping, is_any_used = false;
 	int hold_ms = hold_left_ms(dlm);
 	uint64_t wish;
-	uint32_t i;
+	uint32_t i, end = 0;
 
 	*timeout_ms = TICK_MS;
-	for (i = 0; i < CLU_DLM_LOCKS_MAX; i++) {
+	for (i = 0; i <= end && i < CLU_DLM_LOCKS_MAX; i++) {
 		pthread_mutex_lock(&dlm->mutex);
-		/* Time goes by only over a lock in use; most places are empty. */
+		end = dlm->lock_end;
+		/* Time goes by only over a lock that changes; most are held or unused. */
 		if (was_busy)
 			dlm->round_ms = cm_clock_ms();
 		is_stopping = dlm->is_stopping;
@@ -530,7 +533,7 @@ static bool work(struct clu_dlm *dlm, int *timeout_ms)
 		pthread_mutex_unlock(&dlm->mutex);
 		if (is_stopping && !is_dropping)
 			return false;
-		was_busy = is_used;
+		was_busy = is_used && !(is_wanted && dlm->lock[i].answered == wish);
 		if (!is_used)
 			continue;
 		if (is_wanted)

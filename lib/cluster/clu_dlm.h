@@ -29,9 +29,10 @@
 
 #include "base/assert.h"
 #include "base/err.h"
+#include "lib/cluster/clu.h"
 
 #define CLU_DLM_NAME_MAX	64u	/* bytes of a resource name, without a NUL */
-#define CLU_DLM_LOCKS_MAX	704u	/* CLU_OWN_MAX, a proof per node, the node lock, spare */
+#define CLU_DLM_LOCKS_MAX	(CLU_OWN_MAX + 192u)	/* a proof per node, the node lock, spare */
 
 enum clu_dlm_kind { CLU_DLM_KEPT, CLU_DLM_PASSING, CLU_DLM_PROCESS };
 

@@ -22,7 +22,7 @@
 #define CTL_REQ_MAX	8192u
 #define CTL_ARGS_MAX	32u
 #define CTL_CONNS_MAX	32u
-#define CTL_REPLY_MAX (16u << 20) /* bytes of one reply; more ends the connection without it */
+#define CTL_REPLY_MAX (64u << 20) /* bytes of one reply; more ends the connection without it */
 
 /* ---- request ---- */
 

@@ -15,7 +15,7 @@
 
 #include "base/assert.h"
 
-#define LOOP_FDS_MAX	2560u	/* cmirrord: 256 logs with up to 9 copies */
+#define LOOP_FDS_MAX	2560u
 #define LOOP_TIMERS_MAX	64u
 #define LOOP_NEVER	UINT64_MAX
 #define LOOP_HOLD_MS	4u

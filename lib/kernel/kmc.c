@@ -9,9 +9,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/capacity.h"
+
 #define BUF_BYTES	(CMIRROR_BITS_MAX + 16384u)	/* one message, either way */
-#define NEWS_MAX	1024u	/* instances: 256 logs of 4 */
-#define RCVBUF_BYTES	(1 << 20)
+#define NEWS_MAX	(4 * CM_LOGS_MAX)	/* instances */
+#define RCVBUF_BYTES	(4 << 20)
 
 struct news {
 	uint64_t luid;

@@ -23,6 +23,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/capacity.h"
 #include "lib/daemon/alarm.h"
 #include "lib/format/legs.h"
 #include "lib/report/reply.h"
@@ -31,7 +32,7 @@
 #define REPORT_MEMBERS_MAX	32u
 #define REPORT_CLAIMS_MAX	64u
 #define REPORT_LEGS_MAX		8u
-#define REPORT_MIRRORS_MAX	256u
+#define REPORT_MIRRORS_MAX	CM_LOGS_MAX
 #define REPORT_EVENTS_MAX	1024u
 #define REPORT_UUID_BYTES	129u
 #define REPORT_NAME_BYTES	130u

@@ -38,6 +38,12 @@
 
 #define ALIGN_BYTES		4096u
 #define THREAD_STACK_BYTES	(64u << 10)
+/*
+ * What a context is charged against fs.aio-max-nr, which is 65536 for the whole host, LVM and
+ * virtual machines included. The kernel rounds the ring up to a page of 127 events, and keeps half
+ * of them available on any number of processors. The core has at most 32 requests under way.
+ */
+#define AIO_EVENTS		4
 #define SUBMIT_TRIES		1000	/* of -EAGAIN, 1 ms apart */
 #define CLOSE_IDLE_MS		2000
 #define CLOSE_BUSY_MS		100
@@ -119,7 +125,7 @@ int store_open(const char *dev, struct store **out, struct cm_errmsg *err)
 		r = -errno;
 		goto out_close;
 	}
-	r = io_setup((int)STORE_DEPTH, &store->aio);
+	r = io_setup(AIO_EVENTS, &store->aio);
 	if (r)
 		goto out_close;
 	r = thread_start(store);

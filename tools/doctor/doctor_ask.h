@@ -13,7 +13,7 @@
 #include <stdio.h>
 
 #define ASK_COUNT_MAX	32u
-#define ASK_TEXT_MAX	(4u << 20)	/* bytes of an answer; who says more has failed */
+#define ASK_TEXT_MAX	(64u << 20)	/* bytes of an answer; who says more has failed */
 #define ASK_ABSENT	127		/* as a shell has it: no such program */
 #define ASK_STUCK	(-1)
 

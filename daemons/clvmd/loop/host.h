@@ -34,6 +34,7 @@
 #ifndef CM_CLVMD_HOST_H
 #define CM_CLVMD_HOST_H
 
+#include "base/capacity.h"
 #include "base/err.h"
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/common/device_limits.h"
@@ -50,7 +51,7 @@
 #define HOST_PARTS_MAX		64u	/* worked on at a time */
 #define HOST_ALONE_MAX		8u	/* taken down without quorum at a time */
 #define HOST_SWEEPS_MAX		32u	/* wanted at a time */
-#define HOST_MIRRORS_MAX	512u	/* known in the cluster */
+#define HOST_MIRRORS_MAX	(2 * CM_MIRRORS_MAX)	/* in the cluster, with linear origins */
 #define HOST_NODES_MAX		32u	/* of one mirror, of one operation */
 #define HOST_TIMEOUT_S 90u /* of one stage of an operation, when the caller names none */
 #define HOST_LOCK_TIMEOUT_S	60u

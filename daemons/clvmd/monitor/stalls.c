@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "base/capacity.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/planner/io_stall.h"
@@ -19,8 +20,8 @@
 #include "lib/daemon/alarm.h"
 
 #define IDLE_TICKS	4U	/* between two looks at whether an idle LV is suspended */
-#define DEVICES_MAX	4096U
-#define LOGS_MAX	512U
+#define DEVICES_MAX	(8 * CM_LOGS_MAX)
+#define LOGS_MAX	(2 * CM_LOGS_MAX)
 
 /* The mapped devices that had I/O in flight, or were suspended, at the last tick. */
 static struct busy_device {

@@ -3,9 +3,11 @@
 
 #include <sys/param.h>
 
+#include "base/capacity.h"
+
 const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	/* A reload waits for that of the same mirror on other nodes, so all must run at once. */
-	[JOB_RELOAD]	   = { "reload",       256,   5,  600,  0,  0 },
+	[JOB_RELOAD]	   = { "reload", CM_LOGS_MAX, 5, 600,  0,  0 },
 	[JOB_CLEANUP]	   = { "cleanup",        4,   5,  120,  5, 60 },
 	/* The main loop runs these three, and has shorter deadlines. */
 	[JOB_REFRESH]	   = { "refresh",       24,   2, 1200,  0,  0 },

@@ -14,6 +14,7 @@
 
 #include <libdevmapper.h>
 
+#include "base/capacity.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
@@ -22,7 +23,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/leftover.h"
 
-#define FOUND_MAX	512u
+#define FOUND_MAX	(2 * CM_MIRRORS_MAX)
 
 struct found {
 	char name[DMDEV_NAME_BYTES], uuid[DMDEV_UUID_BYTES];

@@ -13,13 +13,14 @@
 #include <stdint.h>
 
 #include "base/assert.h"
+#include "base/capacity.h"
 #include "base/err.h"
 #include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
 
 #define CMQ_TIMEOUT_S	20
 #define CMQ_NODES_MAX	128u
-#define CMQ_LOGS_MAX	256u	/* of one node, as cmirrord has it */
+#define CMQ_LOGS_MAX	CM_LOGS_MAX	/* of one node, as cmirrord has it */
 
 struct cmq_status {
 	uint32_t nodeid;

@@ -7,13 +7,14 @@
 
 #include <libdevmapper.h>
 
+#include "base/capacity.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 
 #define TIMEOUT_S 10
 #define UUID_BYTES 129
-#define MIRRORS_MAX 512U
+#define MIRRORS_MAX (2 * CM_MIRRORS_MAX)
 
 struct known_mirror {
 	char dm_uuid[UUID_BYTES], log_uuid[UUID_BYTES];
