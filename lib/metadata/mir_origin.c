@@ -67,11 +67,10 @@ int mir_src_snapshots(struct mir_src *src, struct mir *mir)
 {
 	int r = 0;
 
-	for (const struct dm_config_node *lv = src->lvs->child; !r && lv; lv = lv->sib) {
-		const struct dm_config_node *seg = mir_src_child(lv, "segment1");
+	for (const struct lv_entry *at = lv_index_seek(src->index, LV_BY_ORIGIN, mir->lv_name);
+	     !r && at->lv && !strcmp(at->key, mir->lv_name); at++) {
+		const struct dm_config_node *lv = at->lv, *seg = mir_src_child(lv, "segment1");
 
-		if (!seg || strcmp(dm_config_find_str(seg->child, "origin", ""), mir->lv_name))
-			continue;
 		r = -ENOTSUP;
 		if (strcmp(dm_config_find_str(seg->child, "type", ""), "snapshot"))
 			cm_err_set(src->err, "%s/%s is part of %s", src->vg_name, mir->lv_name,

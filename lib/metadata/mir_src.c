@@ -76,7 +76,8 @@ const struct dm_config_node *mir_src_child(const struct dm_config_node *node, co
 
 const struct dm_config_node *mir_src_lv(const struct mir_src *src, const char *lv_name)
 {
-	return mir_src_child(src->lvs, lv_name);
+	return src->index ? lv_index_find(src->index, LV_BY_NAME, lv_name) :
+			    mir_src_child(src->lvs, lv_name);
 }
 
 static const struct dm_config_value *value_of(const struct dm_config_node *node, const char *key)

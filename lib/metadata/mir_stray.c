@@ -37,10 +37,12 @@ static bool has_stray_type(const struct dm_config_node *lv)
 int mir_src_strays(struct mir_src *src, struct mir *mir)
 {
 	size_t len = strlen(mir->lv_name);
-	const struct dm_config_node *lv;
 
-	for (lv = src->lvs->child; lv && mir->stray_count < MIR_STRAYS_MAX; lv = lv->sib) {
-		if (strncmp(lv->key, mir->lv_name, len) || !has_stray_name(lv, lv->key + len) ||
+	for (const struct lv_entry *at = lv_index_seek(src->index, LV_BY_NAME, mir->lv_name);
+	     at->lv && !strncmp(at->key, mir->lv_name, len); at++) {
+		const struct dm_config_node *lv = at->lv;
+
+		if (mir->stray_count == MIR_STRAYS_MAX || !has_stray_name(lv, lv->key + len) ||
 		    !mir_src_has_word(lv, "status", "VISIBLE") || !has_stray_type(lv) ||
 		    mir_src_is_in_use(src, lv->key))
 			continue;

@@ -57,8 +57,10 @@ static int from_tree(const struct dm_config_tree *tree, const char *vg_name, con
 		return -ENOMEM;
 	mir = dm_pool_zalloc(src.mem, sizeof(*mir));
 	r = mir ? mir_src_open(&src, tree) : -ENOMEM;
-	if (!r)
-		r = fill(&src, lv_name, mir);
+	if (!r) {
+		src.index = lv_index_of(tree, src.lvs);
+		r = src.index ? fill(&src, lv_name, mir) : -ENOMEM;
+	}
 	if (r) {
 		dm_pool_destroy(src.mem);
 		return r;
@@ -108,11 +110,10 @@ const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_n
 {
 	const struct dm_config_node *vg = mir_src_vg(tree, vg_name);
 	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
+	const struct lv_index *index = lvs ? lv_index_of(tree, lvs) : NULL;
+	const struct dm_config_node *lv = index ? lv_index_find(index, LV_BY_UUID, lv_uuid) : NULL;
 
-	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib)
-		if (!strcmp(dm_config_find_str(lv->child, "id", ""), lv_uuid))
-			return lv->key;
-	return NULL;
+	return lv ? lv->key : NULL;
 }
 
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,

@@ -166,8 +166,10 @@ static bool is_visible(const struct mir_sub *sub)
 
 static const struct stale_mirror *running_find(struct planner *p, const struct dm_config_node *lv)
 {
+	const char *uuid = dm_config_find_str(lv->child, "id", "");
+
 	for (uint32_t i = 0; i < p->in->running_count; i++)
-		if (!strcmp(p->in->running[i].lv_uuid, dm_config_find_str(lv->child, "id", "")))
+		if (!strcmp(p->in->running[i].lv_uuid, uuid))
 			return &p->in->running[i];
 	return NULL;
 }
