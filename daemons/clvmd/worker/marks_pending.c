@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * marks_pending.c - each pending VG has a file, which survives a restart of clvmd and holds a hash
- * of the leg states at its last update. An update runs in a process of its own, because liblvm2cmd
+ * marks_pending.c - each pending VG has a file, which survives a restart of clvmd and holds
+ * the leg states at its last update. An update runs in a process of its own, because liblvm2cmd
  * leaks and can hang.
  */
 #include <dirent.h>
@@ -15,7 +15,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/hash.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -29,45 +28,35 @@ struct running_search {
 	struct running_mirrors *running;
 };
 
+static bool states_take(const struct record *record, const struct cml_legs_status *status,
+			struct stale_mirror *mirror)
+{
+	memset(mirror, 0, sizeof(*mirror));	/* the padding is compared too */
+	record_lv_uuid(record->dm_uuid, mirror->lv_uuid);
+	mirror->set = status->set;
+	mirror->stale = legs_behind(status);
+	mirror->down = mirror->stale & ~status->states.live;
+	return !status->set.count || (status->states.gen && status->is_committed);
+}
+
 static void running_add(void *ctx, const struct record *record)
 {
 	const struct running_search *search = ctx;
-	struct stale_mirror *mirror;
+	struct running_mirrors *running = search->running;
 	struct legs_report report;
 	struct cm_errmsg ignored;
 
-	if (record->phase != RECORD_ACTIVE || strcmp(record->vg, search->vg) ||
-	    search->running->count == CMQ_LOGS_MAX ||
-	    legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored))
-		return;
-	if (report.status.set.count && !(report.status.states.gen && report.status.is_committed))
-		return;
-	mirror = &search->running->mirror[search->running->count++];
-	memset(mirror, 0, sizeof(*mirror));	/* the padding is hashed */
-	record_lv_uuid(record->dm_uuid, mirror->lv_uuid);
-	mirror->set = report.status.set;
-	mirror->stale = legs_behind(&report.status);
-	mirror->down = mirror->stale & ~report.status.states.live;
+	if (record->phase == RECORD_ACTIVE && !strcmp(record->vg, search->vg) &&
+	    running->count < CMQ_LOGS_MAX &&
+	    !legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored) &&
+	    states_take(record, &report.status, &running->mirror[running->count]))
+		running->count++;
 }
 
 void marks_running_read(const char *vg, struct running_mirrors *running)
 {
 	running->count = 0;
 	record_each(running_add, &(struct running_search){ vg, running });
-}
-
-static uint64_t states_hash(const char *vg, bool *has_stale)
-{
-	static struct running_mirrors running;
-	uint64_t hash = 1;
-
-	marks_running_read(vg, &running);
-	*has_stale = false;
-	for (uint32_t i = 0; i < running.count; i++) {
-		hash += cm_hash64(0, &running.mirror[i], sizeof(running.mirror[i]));
-		*has_stale |= running.mirror[i].stale != 0;
-	}
-	return hash;
 }
 
 static const char *pending_path(const char *vg)
@@ -165,38 +154,51 @@ static int update_run(const char *vg, int timeout_s, bool *is_clean, struct cm_e
 
 int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
 {
-	bool has_stale, is_clean = false;
-	uint64_t hash = states_hash(vg, &has_stale);
+	bool has_stale = false, is_clean = false;
+	static struct running_mirrors running;
 	int r, fd;
 
+	marks_running_read(vg, &running);
+	for (uint32_t i = 0; i < running.count; i++)
+		has_stale |= running.mirror[i].stale != 0;
 	pending_add(vg);
 	fd = open(pending_path(vg), O_WRONLY | O_TRUNC | O_CLOEXEC);
 	r = update_run(vg, timeout_s, &is_clean, problem);
 	if (is_clean && !has_stale)
 		(void)unlink(pending_path(vg));
 	else if (!r)
-		(void)!write(fd, &hash, sizeof(hash));
+		(void)!write(fd, running.mirror, running.count * sizeof(*running.mirror));
 	(void)close(fd);
 	return r;
+}
+
+/* Only this mirror counts, or each deactivation would call for an update before the next. */
+static bool is_outdated(const char *vg, const struct stale_mirror *mirror)
+{
+	FILE *file = fopen(pending_path(vg), "re");
+	char updated[sizeof(*mirror)];
+	bool is_found = false;
+
+	if (!file)
+		return false;
+	while (!is_found && fread(updated, sizeof(updated), 1, file) == 1)
+		is_found = !memcmp(updated, (const char *)mirror, sizeof(updated));
+	(void)fclose(file);
+	return !is_found;
 }
 
 void marks_before_deactivation(const struct record *record)
 {
 	struct cm_errmsg ignored, problem = { .text = "" };
 	struct legs_report report;
-	uint64_t updated = 0;
-	bool has_stale;
-	int fd;
+	struct stale_mirror mirror;
 
-	if (!legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored) &&
-	    legs_behind(&report.status))
-		pending_add(record->vg);
-	fd = open(pending_path(record->vg), O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
+	if (legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored))
 		return;
-	(void)!read(fd, &updated, sizeof(updated));
-	(void)close(fd);
-	if (updated != states_hash(record->vg, &has_stale) &&
+	(void)states_take(record, &report.status, &mirror);
+	if (mirror.stale)
+		pending_add(record->vg);
+	if (is_outdated(record->vg, &mirror) &&
 	    marks_update(record->vg, DEACTIVATION_TIMEOUT_S, &problem))
 		work_say("log %s", problem.text);
 }
