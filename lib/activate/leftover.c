@@ -120,11 +120,13 @@ static int search_and_remove(const char *dm_name, const char *dm_uuid, bool just
 	int r = live_read(dm_uuid, &live, err);
 
 	(void)snprintf(vg_prefix, sizeof(vg_prefix), "%s", dm_uuid);
+	dmdev_list_hold();
 	if (!r)
 		r = dmdev_each_named(dm_name, vg_prefix, collect, &search, err);
 	if (!r)
 		r = remove_found(&search, &live, just_legs, retry_ms, err);
 	write_filter_tidy(dm_name, dm_uuid);
+	dmdev_list_release();
 	return r;
 }
 

@@ -714,28 +714,57 @@ static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES])
 	return *uuid ? 0 : -ENOENT;
 }
 
+static struct dm_task *held_list;
+static unsigned int hold_count;
+
+void dmdev_list_hold(void)
+{
+	hold_count++;
+}
+
+void dmdev_list_release(void)
+{
+	if (--hold_count || !held_list)
+		return;
+	dm_task_destroy(held_list);
+	held_list = NULL;
+}
+
+static struct dm_names *list_get(void)
+{
+	if (!held_list && (held_list = dm_task_create(DM_DEVICE_LIST)) && !dm_task_run(held_list)) {
+		dm_task_destroy(held_list);
+		held_list = NULL;
+	}
+	return held_list ? dm_task_get_names(held_list) : NULL;
+}
+
 int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, const char *uuid),
 	       void *ctx, struct cm_errmsg *err)
 {
-	return dmdev_each_named("", uuid_prefix, fn, ctx, err);
+	struct dm_task *list = held_list;
+	unsigned int count = hold_count;
+	int r;
+
+	held_list = NULL;
+	hold_count = 0;
+	r = dmdev_each_named("", uuid_prefix, fn, ctx, err);
+	held_list = list;
+	hold_count = count;
+	return r;
 }
 
 int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
 		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
 		     struct cm_errmsg *err)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_LIST);
-	struct dm_names *names = NULL;
+	struct dm_names *names = list_get();
 	char uuid[DMDEV_UUID_BYTES];
 	uint32_t next = 0;
 
-	if (dmt && dm_task_run(dmt))
-		names = dm_task_get_names(dmt);
-	if (!names) {
-		if (dmt)
-			dm_task_destroy(dmt);
+	if (!names)
 		return failed(err, "list", "the device-mapper devices");
-	}
+	dmdev_list_hold();
 	for (; names->dev; names = (struct dm_names *)(void *)((char *)names + next)) {
 		if (!strncmp(names->name, name_prefix, strlen(name_prefix)) &&
 		    !uuid_of(names->name, uuid) && !strncmp(uuid, uuid_prefix, strlen(uuid_prefix)))
@@ -744,6 +773,6 @@ int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
 		if (!next)
 			break;
 	}
-	dm_task_destroy(dmt);
+	dmdev_list_release();
 	return 0;
 }

@@ -187,6 +187,9 @@ int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, 
 int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
 		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* In between, dmdev_each_named() reuses one list, and misses newer devices. Calls may nest. */
+void dmdev_list_hold(void);
+void dmdev_list_release(void);
 
 /* Send @text to the first target of the live table. 0, or -EIO with @err. */
 int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;

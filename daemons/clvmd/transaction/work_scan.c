@@ -315,8 +315,10 @@ static int scan_prepare(struct work *w, struct cm_errmsg *err)
 		r = dmdev_each("LVM-", collect, &list, err);
 	if (r)
 		return r;
+	dmdev_list_hold();
 	for (uint32_t i = 0; i < list.count; i++)
 		scan_device(&list.at[i], w->is_first);
+	dmdev_list_release();
 	fs_thaw_abandoned();
 	record_each(scan_layered, NULL);
 	record_each(scan_rollback, w);
