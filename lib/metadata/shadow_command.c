@@ -18,6 +18,7 @@
  */
 #define SETTINGS "global/locking_dir=/run/lvm/cmirror-shadow " \
 	"backup/backup=0 backup/archive=0 devices/pv_min_size=512 " \
+	"devices/md_component_detection=0 " \
 	"devices/issue_discards=0 devices/obtain_device_list_from_udev=0 " \
 	"devices/external_device_info_source=none metadata/check_pv_device_sizes=0"
 

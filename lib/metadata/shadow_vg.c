@@ -17,8 +17,12 @@
 #include "lib/metadata/shadow_text.h"
 #include "lib/metadata/vgtext_write.h"
 
-/* Below the default of devices/pv_min_size, so that other LVM commands ignore the devices. */
-#define DISK_BYTES	((2U << 20) - 4096)
+/*
+ * Other LVM commands must ignore the devices, so they are below the default of devices/pv_min_size.
+ * One that needs more room for the metadata begins like a member of an MD array instead.
+ */
+#define SMALL_BYTES	((2U << 20) - 4096)
+#define MD_MAGIC	"\xfc\x4e\x2b\xa9"
 #define UUID_PREFIX	"cmirro-rsha-dow0-0000-0000-0000-"
 
 struct shadow_pv {
@@ -31,6 +35,7 @@ static struct {
 	const struct vgtext_pvs *real;
 	struct vgtext_pvs pvs;		/* in the order of @real */
 	struct shadow_pv *pv;
+	uint64_t first_bytes;		/* of the PV with the metadata */
 } shadow = { .pvs.vg_uuid = UUID_PREFIX "VG0000" };
 
 /* One command. The texts are those of the real VG. */
@@ -77,11 +82,20 @@ void shadow_vg_close(void)
 	shadow.pvs.pv = NULL;
 }
 
-static int disks_open(struct cm_errmsg *err)
+static uint64_t disk_bytes(uint32_t index)
 {
-	if (shadow.pvs.count == shadow.real->count)
+	return index ? SMALL_BYTES : shadow.first_bytes;
+}
+
+/* An area holds two versions of the text, which has room to double. */
+static int disks_open(const char *text, struct cm_errmsg *err)
+{
+	uint64_t bytes = (4 * strlen(text) / SMALL_BYTES + 1) * SMALL_BYTES;
+
+	if (shadow.pvs.count == shadow.real->count && shadow.first_bytes >= bytes)
 		return 0;
 	shadow_vg_close();
+	shadow.first_bytes = bytes;
 	shadow.pv = calloc(shadow.real->count, sizeof(*shadow.pv));
 	shadow.pvs.pv = calloc(shadow.real->count, sizeof(*shadow.pvs.pv));
 	if (!shadow.pv || !shadow.pvs.pv) {
@@ -90,7 +104,7 @@ static int disks_open(struct cm_errmsg *err)
 	}
 	for (uint32_t i = 0; i < shadow.real->count; i++, shadow.pvs.count++) {
 		struct shadow_pv *pv = &shadow.pv[i];
-		int r = memory_disk_open(&pv->disk, DISK_BYTES, err);
+		int r = memory_disk_open(&pv->disk, disk_bytes(i), err);
 
 		if (r)
 			return r;
@@ -107,12 +121,15 @@ static int disks_fill(const char *real_text, struct cm_errmsg *err)
 
 	if (r)
 		return r;
+	if (shadow.first_bytes > SMALL_BYTES &&
+	    pwrite(shadow.pv->disk.memory_fd, MD_MAGIC, strlen(MD_MAGIC), 0) < 0)
+		r = -errno;
 	for (uint32_t i = 0; !r && i < shadow.pvs.count; i++)
-		r = vgtext_format(shadow.pv[i].disk.memory_fd, DISK_BYTES, shadow.pv[i].uuid,
+		r = vgtext_format(shadow.pv[i].disk.memory_fd, disk_bytes(i), shadow.pv[i].uuid,
 				  i ? NULL : text);
 	if (r)
 		cm_err_set(err, "cannot change %s while PVs are missing: %s", shadow.vg_name,
-			   r == -ENOSPC ? "its metadata exceeds 1 MiB" : cm_strerror(r));
+			   cm_strerror(r));
 	free(text);
 	return r;
 }
@@ -272,11 +289,11 @@ int shadow_vg_exec(const char *const *word, size_t count, lvm_message_fn *messag
 	struct run run = { .command = { .word = word, .count = count, .real = shadow.real,
 					.shadow = &shadow.pvs } };
 	bool is_test = shadow_command_option(&run.command, "--test");
-	int r = disks_open(err);
+	int r = vgtext_read(shadow.real, shadow.vg_name, shadow.real->vg_uuid, &run.before,
+			    &run.seqno, err);
 
 	if (!r)
-		r = vgtext_read(shadow.real, shadow.vg_name, shadow.real->vg_uuid, &run.before,
-				&run.seqno, err);
+		r = disks_open(run.before, err);
 	if (!r)
 		r = change_shadow(&run, err);
 	if (!r && run.after && !is_test)
