@@ -25,7 +25,7 @@ struct dm_config_tree *metadata_parse_head(const char *text)
 	struct dm_config_tree *tree = NULL;
 	char *head;
 
-	if (lvs && strlen(lvs) > SHORT_TEXT_BYTES &&
+	if (lvs && strnlen(lvs, SHORT_TEXT_BYTES + 1) > SHORT_TEXT_BYTES &&
 	    asprintf(&head, "%.*s}", (int)(lvs - text), text) > 0) {
 		tree = metadata_parse(head);
 		free(head);

@@ -74,6 +74,23 @@ static bool would_wait(const char *name, const char *dm_uuid, bool files_too, un
 	return is_it;
 }
 
+bool pvlist_is_suspended(const char *path)
+{
+	char real[PATH_MAX];
+
+	return realpath(path, real) && !strncmp(real, "/dev/dm-", 8) &&
+	       would_wait(basename(real), "", false, 0);
+}
+
+/* LVM takes no leg or log copy for a PV, and thousands of them would fill the list. */
+static bool is_sub_lv(const char *name)
+{
+	char uuid[256];
+
+	attr_read(name, "dm/uuid", uuid, sizeof(uuid));
+	return !strncmp(uuid, "LVM-", 4) && !strcmp(strrchr(uuid, '-') + 1, MIR_LEG_LAYER);
+}
+
 static bool holds(const char *list, const char *path)
 {
 	size_t len = strlen(path);
@@ -110,7 +127,7 @@ static bool add_all(const char *dm_uuid, char *out, size_t size)
 	while (dir && (entry = readdir(dir))) {
 		const char *name = entry->d_name;
 
-		if (*name == '.' || is_empty(name) || is_suspended(name))
+		if (*name == '.' || is_sub_lv(name) || is_empty(name) || is_suspended(name))
 			continue;
 		if (would_wait(name, dm_uuid, true, 0)) {
 			has_left_out = true;

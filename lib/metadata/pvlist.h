@@ -32,4 +32,7 @@
 void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhere, char *out,
 		  size_t size);
 
+/* Is the device suspended, or one below it? */
+bool pvlist_is_suspended(const char *path);
+
 #endif

@@ -143,7 +143,7 @@ static int ask_fill(const struct ctl_req *req, struct op_ask *ask, struct cm_err
 		r = access_get(req, &ask->access, err);
 	if (!r && ask->verb == CVW_ACTIVATE)
 		r = degraded_get(req, ask, err);
-	if (!r && ask->verb == CVW_ACTIVATE)
+	if (!r && (ask->verb == CVW_ACTIVATE || ask->verb == CVW_INITLOG))
 		r = dm_uuid_get(req, &ask->dm_uuid, err);
 	if (!r && ask->verb == CVW_ACTIVATE && ctl_req_get(req, "auto")) {
 		r = ctl_req_get_u64(req, "auto", 1, &is_auto, err);

@@ -11,6 +11,7 @@
 #include "daemons/clvmd/worker/work.h"
 #include "lib/device/pvdev.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/pvlist.h"
 
 #define OUTDATED_WARNING	"WARNING: outdated PV "
@@ -131,6 +132,18 @@ int metadata_view_open(struct metadata_view *view, const char *vg, const struct 
 	return view_fill(view, vg, pvs, "", err);
 }
 
+int metadata_view_open_known(struct metadata_view *view, const char *vg,
+			     const struct vgtext_pvs *pvs, uint64_t seqno, struct cm_errmsg *err)
+{
+	uint64_t recorded = metadata_witness_read(pvs->vg_uuid).seqno;
+
+	if ((recorded && recorded != seqno) || !metadata_cache_is_current(vg, seqno))
+		return metadata_view_open(view, vg, pvs, err);
+	metadata_view_init(view, vg, pvs->vg_uuid, vgtext_pvs_hash(pvs));
+	metadata_witness_set_informed(vg);
+	return 0;
+}
+
 int metadata_view_scan(struct metadata_view *view, const char *vg, char *const *options,
 		       struct cm_errmsg *err)
 {
@@ -138,6 +151,7 @@ int metadata_view_scan(struct metadata_view *view, const char *vg, char *const *
 	char *defaults[] = { (char *)"--config=devices/ignore_suspended_devices=1", NULL, devices,
 			     NULL };
 	char *text = NULL, *warnings = NULL;
+	uint64_t setup = options ? 0 : metadata_cache_setup();
 	struct vgtext_pvs *pvs = NULL;
 	int r = record_dir_create(err);
 
@@ -152,6 +166,8 @@ int metadata_view_scan(struct metadata_view *view, const char *vg, char *const *
 		r = vgtext_pvs_from_text(text, vg, &pvs, err);
 	if (!r)
 		r = view_fill(view, vg, pvs, warnings, err);
+	if (!r && !options && !*devices)
+		metadata_cache_put(vg, text, setup);
 	vgtext_pvs_free(pvs);
 	free(warnings);
 	if (r)

@@ -43,4 +43,9 @@ void metadata_view_close(struct metadata_view *view);
 /* The version of view->newest, with a base of 0. */
 struct metadata_witness metadata_view_version(const struct metadata_view *view);
 
+/* As metadata_view_open(), but the view may be empty if all PVs still hold version @seqno. */
+int metadata_view_open_known(struct metadata_view *view, const char *vg,
+			     const struct vgtext_pvs *pvs, uint64_t seqno,
+			     struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

@@ -9,10 +9,10 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "daemons/clvmd/monitor/dm_events.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/data_device.h"
+#include "lib/device/dm_events.h"
 #include "lib/device/multipath.h"
 #include "lib/mirror/extent_map.h"
 

@@ -55,7 +55,7 @@ static void offline_find(const struct mir *mir, const char *text)
 static int initlog_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *text = NULL;
-	int r = work_read_mir(w, err);
+	int r = work_read_mir_cached(w, err);
 
 	if (!r && leg_subs_missing(w->mir))
 		r = metadata_read(w->vg, METADATA_PROGRAM, &text, err);
@@ -110,7 +110,7 @@ const struct work_ops work_initlog_ops = {
 
 static int resolve_prepare(struct work *w, struct cm_errmsg *err)
 {
-	int r = work_read_any(w, false, err);	/* a linear LV may become a mirror */
+	int r = work_read_any_cached(w, err);	/* a linear LV may become a mirror */
 
 	if (!r)
 		work_say("found %s", w->mir->dm_uuid);

@@ -204,7 +204,7 @@ static int lock_take(struct cm_errmsg *err)
 static int check_unchanged(struct work *w, struct cm_errmsg *err)
 {
 	struct metadata_view view = { .pv_count = 0 };
-	int r = metadata_view_open(&view, w->vg, w->pvs, err);
+	int r = metadata_view_open_known(&view, w->vg, w->pvs, up.mir->seqno, err);
 
 	if (!r && *up.mir->vg_lock_args)
 		r = metadata_fork_check(&view, err);

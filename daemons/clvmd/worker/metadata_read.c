@@ -14,11 +14,14 @@
 #include <libdevmapper.h>
 
 #include "base/clock.h"
-#include "daemons/clvmd/worker/metadata_cache.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/daemon/fds.h"
+#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/reap.h"
+#include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/mir_sub.h"
 
 #define TIMEOUT_S	60	/* more than WORK_TEXT_WAIT_S, less than HOST_TIMEOUT_S */
 #define EXIT_WAIT_MS	1000U
@@ -37,23 +40,49 @@ struct reply {
 	struct cm_errmsg err;
 };
 
-static int source_read(const char *vg, enum metadata_source source, char **text,
-		       struct cm_errmsg *err)
+struct request {
+	const char *vg;
+	const char *lv;		/* not NULL: try the cache first */
+	enum metadata_source source;
+};
+
+/* A command that holds the VG lock may be about to commit. Then LVM has to wait for it. */
+static bool is_unlocked(const char *vg, const char *text)
 {
+	struct dm_config_tree *tree = metadata_parse_head(text);
+	const struct dm_config_node *node = tree ? mir_src_vg(tree, vg) : NULL;
+	const char *args = node ? dm_config_find_str(node->child, "lock_args", NULL) : NULL;
+	struct cm_errmsg ignored;
+	int fd, r = args ? lvmlockd_vg_hold(vg, args, LVMLOCKD_SH, 0, &fd, &ignored) : -ENOENT;
+
+	if (!r)
+		lvmlockd_vg_release(vg, args, fd);
+	if (tree)
+		dm_config_destroy(tree);
+	return !r;
+}
+
+static int source_read(const struct request *request, char **text, struct cm_errmsg *err)
+{
+	const char *vg = request->vg;
+	uint64_t setup;
 	int r;
 
-	if (source == METADATA_LIBRARY || source == METADATA_NO_LOCK)
-		return lvm_here_vg_text(RECORD_DIR, vg, source == METADATA_NO_LOCK, text, err);
-	*text = source == METADATA_CACHE ? metadata_cache_get(vg) : NULL;
-	if (*text)
+	*text = request->lv ? metadata_cache_get(vg, request->lv) : NULL;
+	if (*text && is_unlocked(vg, *text))
 		return 0;
+	free(*text);
+	if (request->source != METADATA_PROGRAM)
+		return lvm_here_vg_text(RECORD_DIR, vg, request->source == METADATA_NO_LOCK, text,
+					err);
+	setup = metadata_cache_setup();
 	r = lvm_cmd_vg_text(RECORD_DIR, vg, WORK_TEXT_WAIT_S, text, err);
-	if (!r && source == METADATA_CACHE)
-		metadata_cache_put(vg, *text);
+	if (!r)
+		metadata_cache_put(vg, *text, setup);
 	return r;
 }
 
-static _Noreturn void child_main(const char *vg, enum metadata_source source, int fd, int hung_fd)
+static _Noreturn void child_main(const struct request *request, int fd, int hung_fd)
 {
 	int null_fd = open("/dev/null", O_RDWR);
 	const int kept[] = { null_fd, null_fd, null_fd, [REPLY_FD] = fd, [HUNG_FD] = hung_fd };
@@ -65,7 +94,7 @@ static _Noreturn void child_main(const char *vg, enum metadata_source source, in
 		_exit(1);
 	(void)prctl(PR_SET_NAME, "cm-metadata");
 	memset(&reply, 0, sizeof(reply));
-	reply.code = source_read(vg, source, &text, &reply.err);
+	reply.code = source_read(request, &text, &reply.err);
 	reply.text_bytes = reply.code ? 0 : strlen(text);
 	if (fwrite(&reply, sizeof(reply), 1, out) == 1 && !reply.code)
 		(void)fputs(text, out);
@@ -140,9 +169,10 @@ static bool hung_slot(int hung_fd, int command)
 	return false;
 }
 
-static int child_read(const char *vg, enum metadata_source source, int hung_fd, char **text,
+static int child_read(const struct request *request, int hung_fd, char **text,
 		      struct cm_errmsg *err)
 {
+	const char *vg = request->vg;
 	int r, pair[2];
 	pid_t pid;
 
@@ -151,7 +181,7 @@ static int child_read(const char *vg, enum metadata_source source, int hung_fd, 
 	dm_lib_release();	/* it caches a descriptor that the child closes */
 	pid = fork();
 	if (!pid)
-		child_main(vg, source, pair[1], hung_fd);
+		child_main(request, pair[1], hung_fd);
 	r = pid < 0 ? -errno : 0;
 	(void)close(pair[1]);
 	r = r ? explain(r, vg, err) : reply_read(pair[0], vg, text, err);
@@ -163,6 +193,13 @@ static int child_read(const char *vg, enum metadata_source source, int hung_fd, 
 
 int metadata_read(const char *vg, enum metadata_source source, char **text, struct cm_errmsg *err)
 {
+	return metadata_read_lv(vg, NULL, source, text, err);
+}
+
+int metadata_read_lv(const char *vg, const char *lv, enum metadata_source source, char **text,
+		     struct cm_errmsg *err)
+{
+	const struct request request = { vg, lv, source };
 	int hung_fd, r = record_dir_create(err);
 	char path[sizeof(HUNG_FILE) + CVW_NAME_BYTES + 16];
 
@@ -172,7 +209,7 @@ int metadata_read(const char *vg, enum metadata_source source, char **text, stru
 	hung_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (hung_fd < 0)
 		return explain(-errno, vg, err);
-	r = hung_slot(hung_fd, F_OFD_GETLK) ? child_read(vg, source, hung_fd, text, err) :
+	r = hung_slot(hung_fd, F_OFD_GETLK) ? child_read(&request, hung_fd, text, err) :
 					      explain(-EBUSY, vg, err);
 	(void)close(hung_fd);
 	return r;

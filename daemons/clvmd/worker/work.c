@@ -369,6 +369,21 @@ static int mir_read(struct work *w, enum metadata_source source, mir_parse *pars
 	return r;
 }
 
+/* Only the whole text can show that the LV is absent, or has been renamed. */
+static int mir_read_cached(struct work *w, enum metadata_source source, mir_parse *parse,
+			   struct cm_errmsg *err)
+{
+	char *text, name[sizeof(w->lv)];
+	int r = metadata_read_lv(w->vg, w->lv, source, &text, err);
+
+	if (r)
+		return r;
+	memcpy(name, w->lv, sizeof(name));
+	r = text_take(w, text, parse, err);
+	free(text);
+	return r || strcmp(name, w->lv) ? mir_read(w, source, parse, err) : 0;
+}
+
 int work_read_mir(struct work *w, struct cm_errmsg *err)
 {
 	return mir_read(w, METADATA_PROGRAM, managed_from_text, err);
@@ -376,7 +391,12 @@ int work_read_mir(struct work *w, struct cm_errmsg *err)
 
 int work_read_mir_cached(struct work *w, struct cm_errmsg *err)
 {
-	return mir_read(w, METADATA_CACHE, managed_from_text, err);
+	return mir_read_cached(w, METADATA_PROGRAM, managed_from_text, err);
+}
+
+int work_read_any_cached(struct work *w, struct cm_errmsg *err)
+{
+	return mir_read_cached(w, METADATA_LIBRARY, mir_any_from_text, err);
 }
 
 int work_read_any(struct work *w, bool has_lock, struct cm_errmsg *err)

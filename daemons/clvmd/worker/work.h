@@ -108,6 +108,7 @@ bool work_order_waits(void);
 int work_read_mir(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same through metadata_cache.h. */
 int work_read_mir_cached(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+int work_read_any_cached(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same of a mirror or an LV that is plain. @has_lock: this process holds the VG lock. */
 int work_read_any(struct work *w, bool has_lock, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Once more, straight from the disks, while writers wait: metadata of @seqno or later. Errors as

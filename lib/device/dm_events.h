@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* dm_events.h - the events of all mapped devices, without an ioctl for each device. */
-#ifndef CM_CLVMD_DM_EVENTS_H
-#define CM_CLVMD_DM_EVENTS_H
+#ifndef CM_DM_EVENTS_H
+#define CM_DM_EVENTS_H
 
 #include <stdbool.h>
 #include <stdint.h>

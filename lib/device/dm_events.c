@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "daemons/clvmd/monitor/dm_events.h"
+#include "lib/device/dm_events.h"
 
 #include <fcntl.h>
 #include <linux/dm-ioctl.h>
@@ -29,7 +29,7 @@ static const char *list_read(int fd)
 	static uint32_t size = LIST_MIN_BYTES;	/* the kernel allocates as much */
 	static struct dm_ioctl *list;
 
-	for (;; size *= 2) {
+	for (;; size *= 4) {
 		struct dm_ioctl *larger = realloc(list, size);
 
 		if (!larger)
@@ -57,7 +57,7 @@ void dm_events_each(int fd, dm_events_fn *fn, void *ctx)
 
 	for (const char *at = list_read(fd); at; at = entry.next ? at + entry.next : NULL) {
 		const char *name = at + name_offset;
-		const char *rest = at + roundup(name_offset + strlen(name) + 1, 8);
+		const char *rest = at + roundup(name_offset + strlen(name) + 1, 8UL);
 
 		memcpy(&entry, at, name_offset);
 		memcpy(&tail, rest, sizeof(tail));
