@@ -15,7 +15,7 @@ mirrors_text() {
 		lv(name, "type=\"striped\" stripe_count=1 stripes=[\"pv" pv "\"," extent "]")
 	}
 	function mirror(name, extent, more) {
-		lv(name, "type=\"mirror\" mirror_count=2 region_size=512 " more \
+		lv(name, "type=\"mirror\" mirror_count=2 region_size=1024 " more \
 			" mirrors=[\"" name "_mimage_0\",0,\"" name "_mimage_1\",0]")
 		linear(name "_mimage_0", 0, extent)
 		linear(name "_mimage_1", 1, extent)
@@ -34,14 +34,14 @@ mirrors_text() {
 }
 
 # mirrors_generate COUNT [mirrored|disk] [VG]: replaces all LVs, which must be inactive, by the
-# inactive mirrors m1 to mCOUNT of 256 KiB, with their legs on the first two PVs. Those need 512 KiB
+# inactive mirrors m1 to mCOUNT of 512 KiB, with their legs on the first two PVs. Those need 1 MiB
 # for each mirror, and for more than 200 of them vgcreate --metadatasize 8m.
 mirrors_generate() {
 	local vg=${3:-vg}
 	on 1 "lvm.plain vgcfgbackup -qq -f /host/mirrors.old $vg"
 	{
 		awk '/^\tlogical_volumes|^}/ { exit }
-			$1 == "extent_size" { factor = $3 / 512; $3 = 512 }
+			$1 == "extent_size" { factor = $3 / 1024; $3 = 1024 }
 			$1 == "pe_count" { $3 *= factor }
 			{ print }' "$RIG_DIR/mirrors.old"
 		mirrors_text "$1" "${2:-mirrored}"
@@ -50,7 +50,7 @@ mirrors_generate() {
 	# A blank log is that of a new mirror.
 	on 1 "$(awk -v count="$1" '$1 == "device" { device = $3 }
 		$1 == "pe_start" && ++pvs <= 2 {
-			print "dd if=/dev/zero bs=512k oflag=direct,seek_bytes status=none",
+			print "dd if=/dev/zero bs=1M oflag=direct,seek_bytes status=none",
 				"of=" device, "seek=" $3 * 512, "count=" count, "&&"
 		}' "$RIG_DIR/mirrors.old")
 		lvm.plain vgcfgrestore -qq -y -f /host/mirrors.new $vg"
