@@ -26,6 +26,7 @@ struct search {
 	uint32_t text_crc;
 	bool has_older;		/* one was seen that is not the best */
 	uint64_t *stamp;	/* not NULL: only the headers are read */
+	struct vgtext_room room;
 };
 
 static int device_search(const struct vgtext_pv *pv, struct search *search, struct cm_errmsg *err);
@@ -97,6 +98,15 @@ int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp)
 		return r;
 	*stamp = found;
 	return 0;
+}
+
+struct vgtext_room vgtext_room(const struct vgtext_pvs *pvs)
+{
+	struct search search = { .vg_name = "", .stamp = &(uint64_t){ 0 } };
+	struct cm_errmsg ignored;
+
+	(void)pvs_search(pvs, &search, &ignored);
+	return search.room;
 }
 
 /* Both areas of a physical volume. 0 also when it has none in use. */
@@ -178,6 +188,10 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 		r = mda_decode(header, dev, &mda);
 	if (r)
 		return r;
+	if (!search->room.area_bytes || mda.len_bytes < search->room.area_bytes)
+		search->room.area_bytes = mda.len_bytes;
+	if (mda.text_bytes > search->room.text_bytes)
+		search->room.text_bytes = mda.text_bytes;
 	if (search->stamp) {
 		uint64_t stamp = mda.text_bytes << 32 | mda.text_crc;
 

@@ -95,6 +95,13 @@ int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *v
 /* Identifies the text on @pv by the headers alone; 0 if it has no area in use. Errors as above. */
 int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp) CM_MUST_CHECK;
 
+struct vgtext_room {
+	uint64_t area_bytes, text_bytes;
+};
+
+/* The smallest area in use and the longest text, by the headers that can be read; or zeros. */
+struct vgtext_room vgtext_room(const struct vgtext_pvs *pvs);
+
 struct vgtext_survey {
 	bool has_older;		/* some area: lvm commits disk by disk, and may die in between */
 	bool lacks_path;	/* to a physical volume that the newest text does not miss */

@@ -154,13 +154,14 @@ int clvmd_refresh(const char *vg, const char *lv)
 
 int clvmd_monitor(const char *vg, const char *lv, bool is_on)
 {
-	return clvmd_initlog(vg, lv, is_on);
+	(void)is_on;
+	return clvmd_deactivate(vg, lv, CLVMD_ALL);
 }
 
-int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
+int clvmd_initlog(const struct vg_lv *lv, bool is_synced)
 {
 	(void)is_synced;
-	return clvmd_deactivate(vg, lv, CLVMD_ALL);
+	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL);
 }
 
 /* ---- the commands ---- */

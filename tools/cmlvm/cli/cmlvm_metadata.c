@@ -11,6 +11,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/shadow_vg.h"
+#include "tools/cmlvm/cli/cmlvm_cached.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -58,7 +59,9 @@ int metadata_read(const char *vg, const struct opts *opts, char **text)
 	const char *path = text_path();
 	int code;
 
-	*text = NULL;
+	*text = cached_text(vg, NULL, opts);
+	if (*text)
+		return STOCK_OK;
 	args_add(&words, "vgcfgbackup");
 	args_add(&words, "--nolocking");
 	args_add(&words, "--foreign");

@@ -15,6 +15,7 @@
 #include "lib/metadata/move.h"
 #include "lib/mirror/mir_line.h"
 #include "lib/mirror/stale_mark.h"
+#include "tools/cmlvm/cli/cmlvm_cached.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 /* No name or value lvm prints holds it. */
@@ -128,6 +129,10 @@ static int report_run(const char *command, const char *fields, const struct opts
 {
 	int code = STOCK_FAILED;
 
+	if (targets->count == 1 && cached_report(command, fields, *targets->word, opts, row, ctx)) {
+		stock_close();
+		return STOCK_OK;
+	}
 	for (int locking = 0; locking <= 1 && code != STOCK_OK && !(locking && is_name_wrong());
 	     locking++) {
 		struct args words = ARGS_EMPTY;
@@ -200,7 +205,7 @@ bool vg_tags_hold(const char *tags, const char *tag)
 	return false;
 }
 
-static void uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid)
+void vg_lv_uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid)
 {
 	char both[2 * sizeof(lv->uuid)], *end = stpcpy(lv->dm_uuid, "LVM-");
 
@@ -231,7 +236,7 @@ static void lv_row(void *ctx, const char *line)
 	snprintf(lv->vg, sizeof(lv->vg), "%s", field[F_VG]);
 	snprintf(lv->lv, sizeof(lv->lv), "%s", field[F_LV]);
 	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", dm_name ? dm_name + 1 : "");
-	uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
+	vg_lv_uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
 	vg_fields_take(lv, field[F_LOCK], field[F_VG_TAGS]);
 	if (!vg_tags_hold(field[F_ROLE], "private")) {
 		lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");

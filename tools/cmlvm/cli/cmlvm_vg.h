@@ -141,6 +141,8 @@ bool vg_lv_sync(const struct vg_lv *lv, uint64_t *done, uint64_t *all);
 bool vg_name_is_too_long(const struct vg_lv *lv, const char *name);
 /* Fill in @lv->dm_name, LVM's device-mapper name for vg and lv. */
 void vg_dm_name(struct vg_lv *lv);
+/* Sets uuid and dm_uuid from the UUIDs as LVM prints them. */
+void vg_lv_uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid);
 
 /* The tag of an LV that lvcreate has not finished; clvmd and cmirrord refuse to serve such an LV.
  */

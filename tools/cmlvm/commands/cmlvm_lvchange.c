@@ -119,7 +119,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
 		was_active = false;	/* nothing to bring back: it is as it was */
 	else if (!lv->is_core_log &&	/* only now are the states final */
-		 (lv_refuses(lv, opts, DO_RESET_LOG) || clvmd_initlog(lv->vg, lv->lv, false)))
+		 (lv_refuses(lv, opts, DO_RESET_LOG) || clvmd_initlog(lv, false)))
 		code = STOCK_FAILED;
 	else
 		is_done = true;

@@ -15,6 +15,7 @@
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
+#include "tools/cmlvm/ops/cmlvm_capacity.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
@@ -324,6 +325,9 @@ static int carry_out(struct convert *c)
 {
 	int code = STOCK_OK;
 
+	if (c->plan.step == PLAN_ADOPT && !c->lv.is_mirror && !opts_has(c->opts, "repair") &&
+	    (capacity_lacks_log() || capacity_lacks_metadata(&c->lv, 2, c->opts)))
+		return STOCK_FAILED;
 	interrupts_defer();
 	if (opts_has(c->opts, "repair"))
 		code = repair_run(c);

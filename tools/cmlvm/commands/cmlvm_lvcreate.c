@@ -19,6 +19,7 @@
 #include "tools/cmlvm/commands/cmlvm_wipe.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
+#include "tools/cmlvm/ops/cmlvm_capacity.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
@@ -33,7 +34,7 @@
 #define UUID_BYTES 64
 
 struct new_lv {
-	char uuid[UUID_BYTES];
+	char uuid[UUID_BYTES], vg_uuid[UUID_BYTES];
 	bool is_large; /* for its regions, or for a log of one extent */
 	uint64_t bytes, extent_bytes;
 };
@@ -299,8 +300,8 @@ static int log_create(const struct create *create)
 	const struct vg_lv *lv = &create->lv;
 
 	if (create->is_nosync || may_hold_data(create))
-		return clvmd_initlog(lv->vg, lv->lv, create->is_nosync);
-	return clvmd_initlog_empty(lv->vg, lv->lv);
+		return clvmd_initlog(lv, create->is_nosync);
+	return clvmd_initlog_empty(lv);
 }
 
 /* From hidden to a mirror that may be activated. */
@@ -354,6 +355,11 @@ static int activate_rest(const struct create *create)
 	return act_shared(lv, CLVMD_ALL, &create->opts) ? STOCK_FAILED : STOCK_OK;
 }
 
+static bool needs_device(const struct create *create)
+{
+	return !opt_activation_is_off(create->activation) || create->zeroes || create->wipes;
+}
+
 static enum clvmd_scope first_scope(const struct create *create)
 {
 	if (create->activation != OPT_ACT_EXCLUSIVE)
@@ -370,7 +376,7 @@ static int activate_and_wipe(const struct create *create)
 	char path[sizeof(lv->dm_name) + 16], shown[sizeof(lv->vg) + sizeof(lv->lv) + 8];
 	int code;
 
-	if (opt_activation_is_off(create->activation) && !create->zeroes && !create->wipes)
+	if (!needs_device(create))
 		return STOCK_OK;
 	snprintf(path, sizeof(path), "/dev/mapper/%s", lv->dm_name);
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);
@@ -391,13 +397,14 @@ static int activate_and_wipe(const struct create *create)
 static void new_lv_row(void *ctx, const char *line)
 {
 	struct new_lv *made = ctx;
-	char copy[256], *field[4];
+	char copy[256], *field[5];
 	uint32_t region_sect;
 
 	snprintf(copy, sizeof(copy), "%s", line);
-	if (!vg_row_split(copy, field, 4))
+	if (!vg_row_split(copy, field, 5))
 		return;
 	snprintf(made->uuid, UUID_BYTES, "%s", field[0]);
+	snprintf(made->vg_uuid, UUID_BYTES, "%s", field[4]);
 	region_sect = (uint32_t)(strtoull(field[2], NULL, 10) / 512);
 	made->bytes = strtoull(field[1], NULL, 10);
 	made->extent_bytes = strtoull(field[3], NULL, 10);
@@ -411,8 +418,8 @@ static bool new_lv_read(const struct create *create, struct new_lv *made)
 
 	snprintf(name, sizeof(name), "%s/%s", create->lv.vg, create->lv.lv);
 	*made->uuid = '\0';
-	return vg_report("lvs", "lv_uuid,lv_size,regionsize,vg_extent_size", name, &create->opts,
-			 new_lv_row, made) == STOCK_OK && *made->uuid;
+	return vg_report("lvs", "lv_uuid,lv_size,regionsize,vg_extent_size,vg_uuid", name,
+			 &create->opts, new_lv_row, made) == STOCK_OK && *made->uuid;
 }
 
 /* Leave nothing behind. The reason was printed already. */
@@ -485,7 +492,8 @@ static int create_run(struct create *create)
 			printf("  Logical volume \"%s\" created.\n", create->lv.lv);
 		return code;
 	}
-	if (clvmd_ping() || !udev_has_room() || log_copies_check(&create->log_copies, opts))
+	if (clvmd_ping() || !udev_has_room() || log_copies_check(&create->log_copies, opts) ||
+	    (needs_device(create) && capacity_lacks_log()))
 		return STOCK_FAILED;
 	interrupts_defer();
 	code = stock_create(create);
@@ -494,7 +502,8 @@ static int create_run(struct create *create)
 	create->lv.is_mirror = true;
 	create->lv.lock = VG_LOCK_DLM;
 	vg_dm_name(&create->lv);
-	(void)new_lv_read(create, &create->made);
+	if (new_lv_read(create, &create->made))
+		vg_lv_uuids_set(&create->lv, create->made.vg_uuid, create->made.uuid);
 	code = interrupted(create);
 	if (code == STOCK_OK)
 		code = policy_check_size(&create->lv, create->made.bytes, create->made.extent_bytes,
@@ -595,6 +604,9 @@ static int dispatch(struct create *create, int argc, char **argv)
 		stock_messages_print(STOCK_SHOW_ALL);
 		return code;
 	}
+	if (capacity_lacks_metadata(&create->lv, asks_for_mirror(&create->opts) ? 2 : 1,
+				    &create->opts))
+		return STOCK_FAILED;
 	return create->lv.policy.mirrors ? create_by_policy(create, argc, argv) :
 					   create_as_given(create, argc, argv);
 }

@@ -275,14 +275,23 @@ int clvmd_refresh(const char *vg, const char *lv)
 	return clvmd_request("refresh", vg, lv, "");
 }
 
-int clvmd_initlog(const char *vg, const char *lv, bool is_synced)
+static int initlog_request(const struct vg_lv *lv, const char *state)
 {
-	return clvmd_request("initlog", vg, lv, is_synced ? " sync=1" : " sync=0");
+	char args[128];
+
+	snprintf(args, sizeof(args), " %s%s%s", state, *lv->dm_uuid ? " dm_uuid=" : "",
+		 lv->dm_uuid);
+	return clvmd_request("initlog", lv->vg, lv->lv, args);
 }
 
-int clvmd_initlog_empty(const char *vg, const char *lv)
+int clvmd_initlog(const struct vg_lv *lv, bool is_synced)
 {
-	return clvmd_request("initlog", vg, lv, " sync=0 empty=1");
+	return initlog_request(lv, is_synced ? "sync=1" : "sync=0");
+}
+
+int clvmd_initlog_empty(const struct vg_lv *lv)
+{
+	return initlog_request(lv, "sync=0 empty=1");
 }
 
 /* The words with a tab between each two; the caller frees it. NULL after one line when a word has a

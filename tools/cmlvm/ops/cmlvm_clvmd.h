@@ -64,9 +64,9 @@ int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;
 int clvmd_refresh(const char *vg, const char *lv) CM_MUST_CHECK;
 /* A fresh log on the hidden, inactive log LV; @is_synced: every region counts as in sync
  * (--nosync). */
-int clvmd_initlog(const char *vg, const char *lv, bool is_synced) CM_MUST_CHECK;
+int clvmd_initlog(const struct vg_lv *lv, bool is_synced) CM_MUST_CHECK;
 /* The same for a mirror that holds no data: all its legs are current at once. */
-int clvmd_initlog_empty(const char *vg, const char *lv) CM_MUST_CHECK;
+int clvmd_initlog_empty(const struct vg_lv *lv) CM_MUST_CHECK;
 
 /* The mirror that a log would need room for. */
 struct clvmd_room {
