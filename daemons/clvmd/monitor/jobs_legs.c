@@ -282,8 +282,8 @@ int job_domains(struct job_run *run)
 	int r = 0;
 
 	dm_list_iterate_items(lv, &run->model->lvs)
-		if (lv_has_placement(lv) && legs_ctl_domains(CMIRRORD_SOCKET, lv->record.log_uuid,
-							     &lv->listing.placement, &ignored))
+		if (lv->sends_domains && legs_ctl_domains(CMIRRORD_SOCKET, lv->record.log_uuid,
+							  &lv->listing.placement, &ignored))
 			r = -EAGAIN;
 	return r;
 }

@@ -70,6 +70,12 @@ static bool events_read(struct observer *observer)
 	return true;
 }
 
+/* The passes keep the same share of the processor as the LVs get more. */
+static int gather_ms(const struct model *model)
+{
+	return MIN(MAX((int)dm_hash_get_num_entries(model->by_log) / 10, GATHER_MS), 100);
+}
+
 static int monitor_run(struct work *w, struct cm_errmsg *err)
 {
 	static struct model model;
@@ -94,7 +100,7 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 		runner_dispatch(&model);
 		if (observer.is_tick)
 			probes_save(&model);
-		(void)poll(NULL, 0, GATHER_MS);
+		(void)poll(NULL, 0, gather_ms(&model));
 		now_ms = cm_clock_ms();
 		next_ms = MIN(next_ms, (model.tick_ms / TICK_MS + 1) * TICK_MS);
 		(void)poll(observer.fd, FD_COUNT, next_ms > now_ms ? (int)(next_ms - now_ms) : 0);

@@ -174,6 +174,8 @@ struct model_lv {
 	struct job refresh;		/* option: no writer waits for it */
 	struct job repair;		/* option: likewise */
 	struct job end_move;		/* option: abort it */
+	uint64_t domains_input;		/* when the domains job last started */
+	bool sends_domains;		/* in that run */
 };
 
 /* A multipath map, while it has no path or clvmd has turned off its queueing. */

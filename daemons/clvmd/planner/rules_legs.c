@@ -184,10 +184,18 @@ bool lv_has_placement(const struct model_lv *lv)
 }
 
 /* A tag changes without any operation on the mirror. */
+static uint64_t domains_input(const struct model_lv *lv)
+{
+	if (!lv_has_placement(lv))
+		return 0;
+	return cm_hash64(lv->generation, &lv->listing.placement, sizeof(lv->listing.placement));
+}
+
 void rule_domains(struct plan *plan)
 {
 	struct model *model = plan->model;
-	const struct model_lv *lv;
+	bool sends_all = !model->domains.input || model->domains.result;
+	struct model_lv *lv;
 	uint64_t input = 0;
 
 	if (model->protocol < DOMAINS_PROTOCOL) {
@@ -195,9 +203,13 @@ void rule_domains(struct plan *plan)
 		return;
 	}
 	dm_list_iterate_items(lv, &model->lvs)
-		if (lv_has_placement(lv))
-			input += cm_hash64(lv->generation, &lv->listing.placement,
-					   sizeof(lv->listing.placement));
-	(void)job_follow(&plan->schedule, &model->domains, input,
-			 (struct cadence){ 0, PROBE_MS, NEVER });
+		input += domains_input(lv);
+	if (!job_follow(&plan->schedule, &model->domains, input,
+			(struct cadence){ 0, PROBE_MS, NEVER }))
+		return;
+	dm_list_iterate_items(lv, &model->lvs) {
+		input = domains_input(lv);
+		lv->sends_domains = input && (sends_all || input != lv->domains_input);
+		lv->domains_input = input;
+	}
 }
