@@ -644,6 +644,7 @@ void cmn_self_fence(struct cmn *cmn, const char *why);
 /* ---- cmn_capacity.c ---- */
 #define PROTOCOL_MANY_LOGS 5u
 void cmn_capacity_view_ends(struct cmn *cmn);
+bool cmn_is_barred(const struct cmn *cmn, const struct cmn_peer *peer);
 bool cmn_dir_is_full(const struct cmn *cmn);
 bool cmn_dir_admits(struct cmn *cmn, const char *uuid);
 

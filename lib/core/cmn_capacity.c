@@ -16,27 +16,42 @@ static bool is_old(const struct cmn_peer *peer)
 	return peer->in_view && peer->has_hello && peer->hello.proto_max < PROTOCOL_MANY_LOGS;
 }
 
-/* An old node that is not barred, or 0. All nodes of a settled membership agree on that. */
-static uint32_t old_participant(const struct cmn *cmn)
+/* All new nodes of a settled membership agree on this. */
+bool cmn_is_barred(const struct cmn *cmn, const struct cmn_peer *peer)
 {
-	uint32_t nodeid = 0;
-
-	for (const struct cmn_peer *peer = cmn->peer; peer < cmn->peer + CMN_NODES_MAX; peer++) {
-		if (is_old(peer))
-			nodeid = peer->nodeid;
-		else if (peer->in_view && peer->has_hello &&
-			 peer->hello.proto_min == PROTOCOL_MANY_LOGS)
-			return 0;
-	}
-	return nodeid;
+	for (uint32_t i = 0; is_old(peer) && i < CMN_NODES_MAX; i++)
+		if (cmn->peer[i].in_view && cmn->peer[i].has_hello &&
+		    cmn->peer[i].hello.proto_min == PROTOCOL_MANY_LOGS)
+			return true;
+	return false;
 }
 
-/* A barred node ignores our messages, so one that may be a member of a log is never barred. */
+static const struct cmn_peer *old_peer(const struct cmn *cmn)
+{
+	for (const struct cmn_peer *peer = cmn->peer; peer < cmn->peer + CMN_NODES_MAX; peer++)
+		if (is_old(peer))
+			return peer;
+	return NULL;
+}
+
+/* An old node that is not barred, or 0. */
+static uint32_t old_participant(const struct cmn *cmn)
+{
+	const struct cmn_peer *old = old_peer(cmn);
+
+	return old && !cmn_is_barred(cmn, old) ? old->nodeid : 0;
+}
+
+/*
+ * A barred node ignores our messages, so one that takes part is never barred. One that is barred
+ * stays so, because the logs of a restarting cmirrord only seem to be gone.
+ */
 void cmn_capacity_view_ends(struct cmn *cmn)
 {
-	if (cmn->is_settled)
-		cmn->bars_old_nodes = cmn->dir_count > OLD_LOGS_MAX && !old_participant(cmn) &&
-				      !is_old(cmn_peer(cmn, cmn->cfg.nodeid));
+	const struct cmn_peer *old = old_peer(cmn), *self = cmn_peer(cmn, cmn->cfg.nodeid);
+
+	if (cmn->is_settled && self && !is_old(self))
+		cmn->bars_old_nodes = old ? cmn_is_barred(cmn, old) : cmn->dir_count > OLD_LOGS_MAX;
 }
 
 bool cmn_dir_is_full(const struct cmn *cmn)

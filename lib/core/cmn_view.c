@@ -377,7 +377,7 @@ static void version_agree(struct cmn *cmn)
 		const struct cmn_peer *peer = &cmn->peer[i];
 
 		if (!peer->is_used || !peer->in_view || !speaks(cmn, &peer->hello) ||
-		    peer->hello.proto_max >= version)
+		    peer->hello.proto_max >= version || cmn_is_barred(cmn, peer))
 			continue;
 		version = peer->hello.proto_max;
 		oldest = peer->nodeid;

@@ -65,6 +65,7 @@ static void test_old_arrival(void)
 
 	fleet_reboot(fleet, 3, OLD_PROTOCOL);
 	IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "an old node is barred");
+	IS_U64(cmn_version(fleet->node[1].cmn), WIRE_VERSION, "and turns no feature off");
 	for (uint32_t mirror = 1; mirror <= OLD_LIMIT; mirror += 2)
 		fleet_activate(fleet, 1, mirror);
 	fleet_reboot(fleet, 2, 0);
@@ -74,6 +75,8 @@ static void test_old_arrival(void)
 	IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "also by a later node");
 	fleet_deactivate(fleet, 2, 0);
 	fleet_deactivate(fleet, 2, 1);
+	fleet_reboot(fleet, 1, 0);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "and until it restarts");
 	fleet_reboot(fleet, 3, OLD_PROTOCOL);
 	IS_INT(cmn_check(fleet->node[3].cmn, &err), 0, "but not with 256 mirrors");
 }
