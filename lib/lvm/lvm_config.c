@@ -2,10 +2,16 @@
 #include "lib/lvm/lvm_config.h"
 
 #include <errno.h>
+#include <glob.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
+#include "base/hash.h"
+#include "lib/lvm/hosttags.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_plain.h"
 
 #define TIMEOUT_S 30
 
@@ -33,4 +39,28 @@ int lvm_config_read(const char *override, struct dm_config_tree **tree, struct c
 	}
 	*tree = parsed;
 	return 0;
+}
+
+static uint64_t file_hash(const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st))
+		return 0;
+	return cm_hash64(st.st_ino + (uint64_t)st.st_size, &st.st_ctim, sizeof(st.st_ctim));
+}
+
+uint64_t lvm_config_hash(void)
+{
+	uint64_t sum = file_hash(lvm_plain_path());
+	char pattern[PATH_MAX];
+	glob_t files;
+
+	(void)snprintf(pattern, sizeof(pattern), "%s/{*.conf,devices/*}", hosttags_dir());
+	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &files))
+		return sum;
+	for (char **path = files.gl_pathv; *path; path++)
+		sum += file_hash(*path);
+	globfree(&files);
+	return sum;
 }

@@ -4,6 +4,7 @@
 #define CM_MIRROR_LVM_CONFIG_H
 
 #include <libdevmapper.h>
+#include <stdint.h>
 
 #include "base/assert.h"
 #include "base/err.h"
@@ -15,5 +16,8 @@
  */
 int lvm_config_read(const char *override, struct dm_config_tree **tree,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Changes with LVM's program, its configuration files and its devices files. */
+uint64_t lvm_config_hash(void);
 
 #endif

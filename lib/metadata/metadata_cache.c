@@ -4,7 +4,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,8 +14,7 @@
 
 #include "base/hash.h"
 #include "lib/device/dm_events.h"
-#include "lib/lvm/hosttags.h"
-#include "lib/lvm/lvm_plain.h"
+#include "lib/lvm/lvm_config.h"
 #include "lib/metadata/metadata_excerpt.h"
 #include "lib/metadata/pvlist.h"
 #include "lib/metadata/shadow_text.h"
@@ -35,31 +33,7 @@ struct entry {
 	struct vgtext_pvs *pvs;
 };
 
-/* ---- the node's setup: sums, because no listing has a fixed order ---- */
-
-static uint64_t file_hash(const char *path)
-{
-	struct stat st;
-
-	if (stat(path, &st))
-		return 0;
-	return cm_hash64(st.st_ino + (uint64_t)st.st_size, &st.st_ctim, sizeof(st.st_ctim));
-}
-
-static uint64_t configuration_hash(void)
-{
-	uint64_t sum = file_hash(lvm_plain_path());
-	char pattern[PATH_MAX];
-	glob_t files;
-
-	(void)snprintf(pattern, sizeof(pattern), "%s/{*.conf,devices/*}", hosttags_dir());
-	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &files))
-		return sum;
-	for (char **path = files.gl_pathv; *path; path++)
-		sum += file_hash(*path);
-	globfree(&files);
-	return sum;
-}
+/* ---- the node's setup: a sum, because no listing has a fixed order ---- */
 
 /* For example, a multipath map that takes the place of its paths. */
 static void map_add(void *sum, const struct dm_events_device *device)
@@ -70,7 +44,7 @@ static void map_add(void *sum, const struct dm_events_device *device)
 
 uint64_t metadata_cache_setup(void)
 {
-	uint64_t sum = configuration_hash();
+	uint64_t sum = lvm_config_hash();
 	DIR *disks = opendir("/sys/class/block");
 	int fd = dm_events_arm(-1);
 

@@ -158,7 +158,8 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	log_format_announce(&s, w->is_local_provider);
+	if (up.mir->log_count == 1)	/* other logs leave no choice */
+		log_format_announce(&s, w->is_local_provider);
 	up.is_daemon_old = !s.log_format_max;
 	if (!s.is_quorate) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");

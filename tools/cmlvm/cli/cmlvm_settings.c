@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 
+#include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +11,8 @@
 
 #include "lib/lvm/lvm_config.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+
+#define KEPT_FILE CM_RUN_DIR "/lvm-settings"
 
 static struct dm_config_tree *effective, *overrides;
 
@@ -20,30 +24,88 @@ static void settings_free(void)
 		dm_config_destroy(overrides);
 }
 
+/* The first line of the kept file. The host's name selects its tags, and those their files. */
+static void key_make(char *key, size_t size)
+{
+	char host[HOST_NAME_MAX + 1] = "";
+
+	(void)gethostname(host, sizeof(host) - 1);
+	(void)snprintf(key, size, "# %llx %s\n", (unsigned long long)lvm_config_hash(), host);
+}
+
+static char *text_read(int fd)
+{
+	off_t len = lseek(fd, 0, SEEK_END);
+	char *text = cmlvm_alloc(len > 0 ? (size_t)len + 1 : 1, 1);
+
+	if (len > 0 && pread(fd, text, (size_t)len, 0) != len)
+		*text = '\0';
+	return text;
+}
+
+static struct dm_config_tree *kept_read(const char *key)
+{
+	int fd = open(KEPT_FILE, O_RDONLY | O_CLOEXEC);
+	struct dm_config_tree *tree;
+	char *text;
+
+	if (fd < 0)
+		return NULL;
+	text = text_read(fd);
+	tree = strncmp(text, key, strlen(key)) ? NULL : dm_config_from_string(text);
+	free(text);
+	(void)close(fd);
+	return tree;
+}
+
+static void kept_write(const char *key, const char *text)
+{
+	char path[] = KEPT_FILE ".XXXXXX";
+	int fd = mkostemp(path, O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	if (dprintf(fd, "%s%s", key, text) < 0 || rename(path, KEPT_FILE))
+		(void)unlink(path);
+	(void)close(fd);
+}
+
 /* Starting lvm would cost about half as much as a whole plain command. NULL on any error. */
-static struct dm_config_tree *read_in_process(void)
+static struct dm_config_tree *read_in_process(const char *key)
 {
 	int fd = memfd_create("lvmconfig", MFD_CLOEXEC);
 	struct dm_config_tree *tree = NULL;
 	struct args words = ARGS_EMPTY;
-	off_t len;
 
 	if (fd < 0)
 		return NULL;
 	args_add(&words, "lvmconfig");
 	args_add(&words, "--typeconfig=full");
 	args_addf(&words, "--file=/proc/self/fd/%d", fd);
-	len = stock_run_quietly(&words) == STOCK_OK ? lseek(fd, 0, SEEK_END) : 0;
-	if (len > 0) {
-		char *text = cmlvm_alloc((size_t)len + 1, 1);
+	if (stock_run_quietly(&words) == STOCK_OK) {
+		char *text = text_read(fd);
 
-		if (pread(fd, text, (size_t)len, 0) == len)
-			tree = dm_config_from_string(text);
+		tree = *text ? dm_config_from_string(text) : NULL;
+		if (tree && key)
+			kept_write(key, text);
 		free(text);
 	}
 	args_free(&words);
 	(void)close(fd);
 	return tree;
+}
+
+/* The node's usual settings are kept in /run, so that an activation need not load LVM at all. */
+static struct dm_config_tree *read_usual(void)
+{
+	struct dm_config_tree *tree;
+	char key[HOST_NAME_MAX + 32];
+
+	if (getenv("LVM_COMMAND_PROFILE") || getenv("LVM_SYSTEM_DIR"))
+		return read_in_process(NULL);
+	key_make(key, sizeof(key));
+	tree = kept_read(key);
+	return tree ? tree : read_in_process(key);
 }
 
 int settings_load(const struct opts *opts)
@@ -54,7 +116,7 @@ int settings_load(const struct opts *opts)
 
 	if (opts_has(opts, "commandprofile")) /* every LVM command of ours gets the option too */
 		(void)setenv("LVM_COMMAND_PROFILE", opts_value(opts, "commandprofile"), 1);
-	tree = config ? NULL : read_in_process(); /* the library cannot take every quoting */
+	tree = config ? NULL : read_usual(); /* the library cannot take every quoting */
 	if (!tree && lvm_config_read(config, &tree, &err)) {
 		(void)fprintf(stderr, "  Cannot read LVM's configuration: %s\n", err.text);
 		return STOCK_FAILED;
