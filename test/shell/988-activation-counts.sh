@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# An activation exchanges no messages with the module about the other active mirrors.
+# An activation exchanges no messages with the module about the other active mirrors, and
+# cmirrord does not read their tables.
 # long
 # rig: --nodes 1 --disks 5 --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
@@ -17,6 +18,12 @@ activation_messages() {
 		echo $(($(messages) - before))
 	done | sort -n | sed -n 1p
 }
+# shellcheck disable=SC2016 # expanded in the node
+tables_read() {
+	on 1 'lvchange -an vg/data
+		strace -qq -e ioctl -o /tmp/ioctls -p $(pgrep -wx cm-devmapper) & sleep 1
+		lvchange -ay vg/data && sleep 1; kill $!; wait; grep -c DM_TABLE_STATUS /tmp/ioctls'
+}
 
 on 1 'modprobe nlmon && ip link add nlmon0 type nlmon && ip link set nlmon0 up'
 mirror data 4M --nosync
@@ -26,5 +33,8 @@ crowded=$(activation_messages)
 on 1 ip link del nlmon0
 echo "netlink messages: $alone alone, $crowded beside $others mirrors"
 [ "$alone" -gt 0 ] || die "nlmon counts nothing"
+tables=$(tables_read)
+echo "tables read: $tables"
+[ "$tables" -le 4 ] || die "cmirrord reads the tables of other mirrors"
 # A query takes three messages.
 [ $((crowded - alone)) -lt $((2 * others)) ] || die "the count grows with the number of mirrors"

@@ -55,3 +55,7 @@ mirrors_generate() {
 		}' "$RIG_DIR/mirrors.old")
 		lvm.plain vgcfgrestore -qq -y -f /host/mirrors.new $vg"
 }
+
+# udev takes three quarters of an activation's time. Without it, LVs appear only in /dev/mapper.
+udev_stop() { on 1 'udevadm control --exit && rm -f /run/udev/control'; }
+udev_start() { on 1 '/lib/systemd/systemd-udevd --daemon &> /dev/null && udevadm control --ping'; }
