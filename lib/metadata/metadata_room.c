@@ -48,8 +48,8 @@ int metadata_room_check(const char *text, const char *vg, struct vgtext_room roo
 		return 0;
 	cm_err_set(err, "the metadata of %s uses %" PRIu64 " of %" PRIu64 " KiB, and the rest is "
 		   "kept for failures and repairs. Add a small PV on each array with vgextend "
-		   "--metadatasize %" PRIu64 "m, then run pvchange --metadataignore y on the "
-		   "other PVs", vg, room.text_bytes >> 10, room.area_bytes >> 11,
-		   16 * ((room.area_bytes >> 22) + 1));
+		   "--metadatasize %" PRIu64 "m, then run pvchange -x n on those and pvchange "
+		   "--metadataignore y on the others", vg, room.text_bytes >> 10,
+		   room.area_bytes >> 11, 16 * ((room.area_bytes >> 22) + 1));
 	return -ENOSPC;
 }
