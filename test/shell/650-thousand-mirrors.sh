@@ -46,7 +46,8 @@ on 1 "lvchange -an vg/m1 && lvchange -aey vg/$extra && lvchange -an vg/$extra &&
 
 echo "== restarts"
 for daemon in cmirrord clvmd; do
-	slowly "pkill -KILL -x $daemon; while pgrep -x $daemon > /dev/null; do sleep 1; done; $daemon"
+	slowly "pkill -KILL -x $daemon
+		while pgrep -x $daemon > /dev/null; do sleep 1; done; $daemon"
 done
 wait_for 200 "current legs" legs_counted current $((2 * count))
 
