@@ -62,6 +62,12 @@ void stock_messages_print_except(const char *const *skip, size_t skip_count)
 	(void)skip_count;
 }
 
+/* Never the same, so that no settings of an earlier run are used. */
+uint64_t lvm_config_hash(void)
+{
+	return arc4random();
+}
+
 int lvm_config_read(const char *override, struct dm_config_tree **tree, struct cm_errmsg *err)
 {
 	(void)err;
