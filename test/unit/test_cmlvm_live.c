@@ -142,9 +142,9 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 	return clvmd_deactivate(lv->vg, lv->lv, scope);
 }
 
-int clvmd_initlog_empty(const char *vg, const char *lv)
+int clvmd_initlog_empty(const struct vg_lv *lv)
 {
-	return clvmd_deactivate(vg, lv, CLVMD_ALL);
+	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL);
 }
 
 int clvmd_refresh(const char *vg, const char *lv)
