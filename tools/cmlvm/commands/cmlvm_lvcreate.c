@@ -594,7 +594,7 @@ static int dispatch(struct create *create, int argc, char **argv)
 	int code = STOCK_OK;
 
 	if (!asks_for_mirror(&create->opts))
-		policy_find(&create->opts, &create->lv);
+		code = policy_find(&create->opts, &create->lv);
 	stock_set_verbose(opts_count(&create->opts, "verbose"));
 	if (asks_for_mirror(&create->opts) && vg_name_find(&create->opts, create->lv.vg))
 		code = vg_look_up(&create->lv, &create->opts);

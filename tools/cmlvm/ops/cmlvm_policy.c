@@ -36,22 +36,34 @@ static bool vg_name_find(const struct opts *opts, char vg[VG_NAME_MAX])
 	return vg_of_lv(first, vg) || resolve_vg(first, vg);
 }
 
-void policy_find(const struct opts *opts, struct vg_lv *vg)
+static bool has_lockspace(const char *vg)
+{
+	char path[VG_NAME_MAX + 32];
+
+	(void)snprintf(path, sizeof(path), "/sys/kernel/dlm/lvm_%s", vg);
+	return !access(path, F_OK);
+}
+
+int policy_find(const struct opts *opts, struct vg_lv *vg)
 {
 	const char *config = opts_value(opts, "config");
 	struct opts usable;
+	int code;
 
 	if (!opts->given_count || opts_has_any(opts, "help longhelp version") ||
 	    access(LVMLOCKD_SOCKET, F_OK) || !vg_name_find(opts, vg->vg))
-		return;
+		return STOCK_OK;
 	/* liblvm2cmd takes no word with both kinds of quotes. */
 	opts_without(opts, config && strchr(config, '"') && strchr(config, '\'') ? "config" : "",
 		     &usable);
+	code = vg_look_up(vg, &usable);
 	/* A bare name can also be a pool or an origin in the default VG. */
-	if (vg_look_up(vg, &usable) != STOCK_OK && opts_has_any(opts, "snapshot thin cache") &&
+	if (code != STOCK_OK && opts_has_any(opts, "snapshot thin cache") &&
 	    resolve_vg(NULL, vg->vg))
-		(void)vg_look_up(vg, &usable);
+		code = vg_look_up(vg, &usable);
 	free(usable.given);
+	/* If a path has only flapped, LVM would go on to create an unmirrored LV. */
+	return code == STOCK_FAILED && has_lockspace(vg->vg) ? code : STOCK_OK;
 }
 
 /* ---- sizes ---- */
@@ -211,7 +223,7 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts)
 		return has_value(opts, "type", "mirror") ? POLICY_AS_GIVEN : POLICY_OPT_OUT;
 	if (kind) {
 		(void)fprintf(stderr, "  VG %s has a mirror policy, and a %s LV cannot be a "
-			      "clustered mirror. To create it anyway, add --addtag "
+			      "clustered mirror. To create it anyway, add -m0 or --addtag "
 			      POLICY_TAG_EXEMPT ".\n", vg->vg, kind);
 		return POLICY_REFUSED;
 	}

@@ -12,8 +12,8 @@ enum policy_verdict {
 	POLICY_REFUSED,	/* the reason was printed */
 };
 
-/* For an lvcreate of any kind: vg_look_up() of its VG. A failure is left to LVM to report. */
-void policy_find(const struct opts *opts, struct vg_lv *vg);
+/* For an lvcreate of any kind: vg_look_up() of its VG. Fails only if that has a DLM lockspace. */
+int policy_find(const struct opts *opts, struct vg_lv *vg);
 
 enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
 
