@@ -51,18 +51,23 @@ volume_life() {
 	holds 2 "$1" first
 	activate 2 n "$1"
 }
-is_healed() { ! is_marked "$1"; }
 
 policy_vg
+on 1 lvcreate -qq -y -m1 -an -l1 -n early vg
+on 2 vgchange -qq --lock-stop vg
+on 1 lvchange -aay vg/early	# node 2 would follow as soon as it can
 on 1 cmirrorctl policy vg --mirrors 1 --activation local
+on 2 vgchange -qq --lock-start vg
 echo '== both domains'
 on 1 lvcreate -y -aay -l1 -n data vg
 volume_life one
 is_active_on data 1	# node 2 has had time to follow
+is_active_on early 1
+on 1 lvremove -f vg/early
 check_refusal 2 'command there' lvchange -y --resync vg/data
 on 2 vgchange -an vg
 is_active_on data 1
-on 1 lvremove -f /dev/vg/one
+on 1 lvresize -L 16777216b -f /dev/vg/one	# and no activation follows before the outage
 
 echo '== the east is away'
 fill 1 data before
@@ -71,6 +76,10 @@ for array in a b; do array_fail $array; done
 fill 1 data word
 mark_wait
 policy_is '.domains[] | select(.missing).name' east
+check_refusal 1 'vg/data has a failed' cmirrorctl policy vg --apply
+activate 2 sy one
+holds 2 one first
+on 1 lvremove -f /dev/vg/one
 holds 1 in_west before
 get_lv 1 vg/in_east lv_tags | has cmirror_invalid
 activate 1 n data

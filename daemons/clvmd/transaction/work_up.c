@@ -356,6 +356,11 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 		up.is_skipped = true;
 		cm_err_set(err, "autoactivation of %s/%s is switched off", w->vg, w->lv);
 	}
+	/* No command has asked: other nodes have run it since before the policy was set. */
+	if (!r && w->is_auto && !w->own && vg_policy_of(up.mir->tag).is_local) {
+		up.is_skipped = true;
+		cm_err_set(err, "%s has node-local activation", w->vg);
+	}
 	if (!r && !up.is_skipped)
 		r = work_check_reservation(w, err);
 	if (!r && up.mir->stray_count)	/* all who knew have died */

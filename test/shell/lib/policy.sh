@@ -16,6 +16,7 @@ policy_is() {
 	[ "$found" = "$2" ] || check_say "$1 is '$found', not '$2'"
 }
 state_is() { policy_is ".lvs[] | select(.name == \"$1\").state" "$2"; }
+is_healed() { sleep 2; ! is_marked "$1"; }	# each look runs LVM
 
 # Both take NODE LV WORD, and concern the first 4 MiB.
 fill() {
