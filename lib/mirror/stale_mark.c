@@ -10,6 +10,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/vg_policy.h"
 
 #define TAGS_PER_COMMAND 48U	/* liblvm2cmd takes 64 words */
 
@@ -178,10 +179,11 @@ static const struct stale_mirror *running_find(struct planner *p, const struct d
 static const char *stale_by_state(struct planner *p, const struct mir *mir,
 				  const struct mir_legs *legs, const struct stale_mirror *running)
 {
-	bool sees_current = !running->stale;
+	uint32_t stale = running->stale | (vg_policy_of(mir->tag).mirrors ? running->added : 0);
+	bool sees_current = !stale;
 	const char *uuids = "";
 
-	for_each_leg(nr, running->stale) {
+	for_each_leg(nr, stale) {
 		bool is_down = running->down & leg_bit(nr);
 
 		uuids = format(p, "%s %s", uuids, mir_legs_sub(mir, legs, nr)->uuid);
@@ -191,7 +193,7 @@ static const char *stale_by_state(struct planner *p, const struct mir *mir,
 			stale_areas_count(p, &mir->log_copy[legs->copy[nr]], is_down, NULL);
 		p->is_rebuilding |= !is_down;
 	}
-	for_each_leg(nr, legs->set.images & ~running->stale)
+	for_each_leg(nr, legs->set.images & ~stale)
 		sees_current |= is_visible(&mir->leg[nr]);
 	if (!sees_current) {
 		cm_err_set(p->src.err, "this node sees no current leg of %s", mir->lv_name);
@@ -259,7 +261,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
-	if (!is_marked && !(running && running->stale))
+	if (!is_marked && !(running && (running->stale || running->added)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
 	if (r) {

@@ -17,6 +17,7 @@ struct stale_mirror {
 	struct leg_set set;	/* count 0 = log format 1 */
 	uint32_t stale;		/* legs that have missed writes */
 	uint32_t down;		/* of @stale: not being rebuilt */
+	uint32_t added;		/* in their first copy; marked only under a mirror policy */
 };
 
 struct stale_input {

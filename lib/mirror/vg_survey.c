@@ -233,6 +233,7 @@ const char *policy_state_name(enum policy_state state)
 		[POLICY_SNAPSHOT] = "snapshot", [POLICY_UNMIRRORED] = "unmirrored",
 		[POLICY_FEW_LEGS] = "too-few-legs", [POLICY_SINGLE_LOG] = "log-not-mirrored",
 		[POLICY_SHARED_DOMAIN] = "shared-domain", [POLICY_OTHER_TYPE] = "other-type",
+		[POLICY_SYNCHRONIZING] = "synchronizing",
 	};
 
 	return names[state];

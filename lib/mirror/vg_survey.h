@@ -20,6 +20,7 @@ enum policy_state {
 	POLICY_FEW_LEGS,
 	POLICY_SINGLE_LOG,	/* or a core log */
 	POLICY_SHARED_DOMAIN,
+	POLICY_SYNCHRONIZING,	/* only the log tells, so this is for callers to set */
 	POLICY_OTHER_TYPE,
 };
 

@@ -79,4 +79,16 @@ bg_wait again 60
 wait_for 60 'the end of the activations' is_active_on slow ''
 on 1 'lvchange -asy vg/slow && cmirrorctl check vg/slow'
 outage_nodes=1 legs_are 'current current' vg/slow
+
+echo '== deactivated during a copy'
+on 1 lvconvert -y -m0 vg/slow @west
+on 1 dd if=/dev/urandom of=/dev/vg/slow bs=4M count=10 oflag=direct status=none
+for array in c d; do data_delay $array; done
+on 1 'lvconvert -y -b -m1 vg/slow && cmirrorctl resync pause vg/slow && lvchange -an vg/slow'
+is_marked vg/slow
+state_is slow synchronizing
+for array in c d; do array_restore $array; done
+wait_for 120 'clvmd to complete the copy' is_healed vg/slow
+state_is slow mirrored
+wait_for 60 'the end of its activation' is_active_on slow ''
 arrays_remove

@@ -31,7 +31,7 @@ static const struct scenario {
 	const char *vg, *lv, *other_lv;		/* additions to the metadata */
 	bool is_absent, is_flagged, is_outdated;	/* PV A */
 	bool is_inactive, is_unused, owns_flags;
-	uint32_t stale, down;
+	uint32_t stale, down, added;
 } scenarios[] = {
 	{ "healthy", "clean", .stale = 0 },
 	{ "array lost", CLAIM ON_B MARK ON_B "marked", .is_absent = true, .stale = 1, .down = 1 },
@@ -39,6 +39,9 @@ static const struct scenario {
 	{ "offline beside another LV", CLAIM ON_BOTH MARK ON_BOTH "marked", .stale = 1, .down = 1,
 	  .other_lv = LINEAR("other", "5", "pv0") },
 	{ "already rebuilding", CLAIM ON_BOTH MARK ON_BOTH "marked", .stale = 1 },
+	{ "an added leg", "clean", .added = 1 },
+	{ "an added leg under a policy", CLAIM ON_BOTH MARK ON_BOTH "marked", .added = 1,
+	  .vg = "tags=['cmirror_mirrors=1']" },
 	{ "only the stale leg is visible", "this node sees no current leg of m", .is_absent = true,
 	  .stale = 2, .down = 2 },
 	{ "still away", "marked", MARKED, .is_absent = true, .stale = 1, .down = 1 },
@@ -112,6 +115,7 @@ static void scenario_run(const struct scenario *s)
 	if (!r) {
 		mir_legs_get(mir, &legs);
 		running.set = legs.set;
+		running.added = s->added;
 		r = stale_plan_make(&(struct stale_input){
 			.vg_name = "vg", .text = text, .pvs = pvs, .committed = committed,
 			.has_older_copy = s->is_outdated, .may_hide = true, .running = &running,

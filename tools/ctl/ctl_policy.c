@@ -47,6 +47,7 @@ static void lvs_print(const struct screen *screen, const char *vg, const struct 
 		[POLICY_FEW_LEGS] = "has too few legs; use --apply",
 		[POLICY_SINGLE_LOG] = "has no mirrored log; use --apply",
 		[POLICY_SHARED_DOMAIN] = "has two legs in one failure domain; use pvmove",
+		[POLICY_SYNCHRONIZING] = "has a leg that is not synchronized yet; use --apply",
 		[POLICY_OTHER_TYPE] = "has a type that cannot be a clustered mirror",
 	};
 	const struct survey_lv *end = survey->lv + survey->lv_count;
@@ -54,7 +55,7 @@ static void lvs_print(const struct screen *screen, const char *vg, const struct 
 
 	for (const struct survey_lv *lv = survey->lv; lv < end; lv++)
 		count[lv->state]++;
-	printf("LVs:                %u mirrored, %u exempt, %u against the policy\n",
+	printf("LVs:                %u mirrored, %u exempt, %u in violation\n",
 	       count[POLICY_MET], count[POLICY_EXEMPT], survey->violation_count);
 	for (const struct survey_lv *lv = survey->lv; lv < end; lv++)
 		if (advice[lv->state])
@@ -156,6 +157,8 @@ int verb_policy(const struct call *call, struct cm_errmsg *err)
 		r = settings_change(call, &inventory, err);
 	if (!r && call->applies)
 		r = policy_apply(&inventory, vg, err);
+	if (r >= 0)
+		policy_check_copies(&inventory);
 	if (r >= 0 && call->as_json)
 		json_print(vg, &inventory.survey);
 	else if (r >= 0)

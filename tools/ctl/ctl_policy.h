@@ -11,6 +11,9 @@ verb_fn verb_policy;
 /* Replaces the contents of @inventory. */
 int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Reads the logs, and adds the mirrors with an unfinished copy to the violations. */
+void policy_check_copies(struct inventory *inventory);
+
 /* Mirrors the LVs that violate the policy, and leaves @inventory up to date. */
 int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *err) CM_MUST_CHECK;
 

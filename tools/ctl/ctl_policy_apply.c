@@ -42,7 +42,22 @@ static enum legs legs_of(const struct inventory_mirror *mirror)
 	leg_view_read(mirror->mir, &view);
 	if (view.unreadable || leg_view_down(&view))
 		return DEGRADED;
+	if (!view.states.gen)	/* it has never been active */
+		return ALL_CURRENT;
 	return view.legs.set.images & ~view.states.current ? SYNCHRONIZING : ALL_CURRENT;
+}
+
+void policy_check_copies(struct inventory *inventory)
+{
+	struct vg_survey *survey = &inventory->survey;
+
+	for (struct survey_lv *lv = survey->lv; lv < survey->lv + survey->lv_count; lv++) {
+		if (!survey->policy.mirrors || lv->state != POLICY_MET ||
+		    legs_of(mirror_find(inventory, lv->name)) != SYNCHRONIZING)
+			continue;
+		lv->state = POLICY_SYNCHRONIZING;
+		survey->violation_count++;
+	}
 }
 
 /* If this process dies, clvmd completes the copy and ends the activation. */

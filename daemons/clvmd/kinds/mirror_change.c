@@ -11,6 +11,7 @@
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/log_format.h"
+#include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "daemons/clvmd/worker/reload.h"
@@ -403,6 +404,7 @@ static void tidy(struct act *act)
 		mirror_table_tidy(&act->table, &act->cookie);
 		record_renew(mir, &act->table.live);
 		quiesce(mir->log_uuid, false);
+		marks_notice_change(mir);
 	}
 	if (act_tidy(act, &change.before, &err) ||
 	    leftover_remove(mir->dm_name, mir->dm_uuid, 0, &err))

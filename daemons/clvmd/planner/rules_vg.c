@@ -48,7 +48,8 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 		sum->has_stale = true;
 	}
 	sum->leg_states += hash_add(hash_add(cm_hash64(id, &legs->set, sizeof(legs->set)),
-					     legs_behind(legs)), legs->states.live);
+					     legs_behind(legs)),
+				    (uint64_t)legs->states.current << 32 | legs->states.live);
 }
 
 /* LVM takes longer with each LV, so this keeps its share of the processor constant. */

@@ -22,6 +22,8 @@ struct running_mirrors {
 void marks_running_read(const char *vg, struct running_mirrors *running);
 /* Makes @vg pending if its metadata @text has marks. */
 void marks_notice(const char *vg, const char *text);
+/* Likewise if a change has given the running @mir a leg that needs a mark. */
+void marks_notice_change(const struct mir *mir);
 /*
  * A command is about to commit without a PV, which LVM will flag as missing. Every node notes that
  * beforehand, so that the flag is cleared later even if the command or its node dies.

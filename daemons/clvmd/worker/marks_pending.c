@@ -18,10 +18,17 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/mirror/vg_policy.h"
 
 #define PENDING_DIR		CM_RUN_DIR "/marks"
 #define COMMAND_S		600	/* from its check to its commit */
 #define DEACTIVATION_TIMEOUT_S	20
+
+static uint32_t legs_added(const struct cml_legs_status *status)
+{
+	return status->set.images & ~status->states.current & ~legs_behind(status) &
+	       ~leg_set_temporary(&status->set);
+}
 
 struct running_search {
 	const char *vg;
@@ -35,6 +42,7 @@ static bool states_take(const struct record *record, const struct cml_legs_statu
 	record_lv_uuid(record->dm_uuid, mirror->lv_uuid);
 	mirror->set = status->set;
 	mirror->stale = legs_behind(status);
+	mirror->added = legs_added(status);
 	mirror->down = mirror->stale & ~status->states.live;
 	return !status->set.count || (status->states.gen && status->is_committed);
 }
@@ -77,6 +85,17 @@ void marks_notice(const char *vg, const char *text)
 {
 	if (stale_text_has_marks(text))
 		pending_add(vg);
+}
+
+void marks_notice_change(const struct mir *mir)
+{
+	struct legs_report report;
+	struct cm_errmsg ignored;
+
+	if (vg_policy_of(mir->tag).mirrors &&
+	    (legs_ctl_status(CMIRRORD_SOCKET, mir->log_uuid, &report, &ignored) ||
+	     legs_added(&report.status)))
+		pending_add(mir->vg_name);
 }
 
 static const char *flags_note_path(const char *vg_uuid)
