@@ -555,6 +555,8 @@ static int mirror_create(struct create *create, int argc, char **argv)
 	}
 	if (!create_read(create))
 		return STOCK_INVALID;
+	if (capacity_lacks_metadata(&create->lv, 2, &create->opts))
+		return STOCK_FAILED;
 	if (is_for_stock(create))
 		return exec_exclusive(create, argc, argv);
 	return create_run(create);
@@ -604,8 +606,8 @@ static int dispatch(struct create *create, int argc, char **argv)
 		stock_messages_print(STOCK_SHOW_ALL);
 		return code;
 	}
-	if (capacity_lacks_metadata(&create->lv, asks_for_mirror(&create->opts) ? 2 : 1,
-				    &create->opts))
+	if (!asks_for_mirror(&create->opts) &&
+	    capacity_lacks_metadata(&create->lv, 1, &create->opts))
 		return STOCK_FAILED;
 	return create->lv.policy.mirrors ? create_by_policy(create, argc, argv) :
 					   create_as_given(create, argc, argv);
