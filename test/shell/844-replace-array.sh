@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl replace under 20 written mirrors, for a live and then a dead array. The command or its
 # node is killed in each phase, at one mirror after another. CM_NODE_KILLS: only in these phases.
+# CM_LIVE_PHASES: the phases for the live array, which may be none.
 # long
 # weight: 3
 # rig: --nodes 2 --two-node --cluster --disks 4 --size 256M --module all --script-time 6000
@@ -94,7 +95,8 @@ for n in 1 2; do writes_start $n; done
 echo '== a live array'
 phases='prepared prepared+committed suspended suspended+committed resumed'
 bg 2 watch 'until [ -e /run/moved ]; do cmirrorctl status --json; sleep 5; done'
-replace_killed "$phases resumed+suspended resumed+suspended+committed" @west /dev/mapper/c
+replace_killed "${CM_LIVE_PHASES-$phases resumed+suspended resumed+suspended+committed}" \
+	@west /dev/mapper/c
 on 2 touch /run/moved
 least=$(bg_wait watch 60 | jq -s '[.[].mirrors[] | [.legs[] | select(.state == "current")] |
 	length | select(. > 0)] | min')
