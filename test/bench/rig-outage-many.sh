@@ -3,7 +3,8 @@
 # rig-outage-many.sh SAMPLES ROUNDS CONTENDER MIRRORS: test/bench/outage -m. Each mirror gets four
 # writes a second from one of two nodes.
 . "$RIG_SRC/test/shell/lib/outage.sh"
-trap - EXIT	# removing the mirrors would take as long as creating them
+. "$RIG_SRC/test/shell/lib/many-mirrors.sh"
+trap - EXIT	# removing the mirrors would take long
 samples=$1 rounds=$2 contender=$3 mirrors=$4
 
 all_in_sync() { [ "$(on 1 'sleep 1; cmirrorctl status' | grep -c ' in-sync ')" = "$mirrors" ]; }
@@ -11,7 +12,7 @@ all_in_sync() { [ "$(on 1 'sleep 1; cmirrorctl status' | grep -c ' in-sync ')" =
 writers_run() { # writers_run NODE
 	local i jobs=()
 	for ((i = $1; i <= mirrors; i += 2)); do jobs+=("--name=m$i" "--filename=/dev/vg/m$i"); done
-	bg "$1" "fio$1" fio --thread --rw=randwrite --direct=1 --rate_iops=4 --size=1M \
+	bg "$1" "fio$1" fio --thread --rw=randwrite --direct=1 --rate_iops=4 \
 		--ramp_time=3 --runtime=10 --time_based --group_reporting --output-format=json \
 		"--output=/host/fio$1" "${jobs[@]}"
 }
@@ -32,7 +33,8 @@ measure_array() { # measure_array ARRAY
 }
 
 arrays_vg a b
-for ((nr = 1; nr <= mirrors; nr++)); do on 1 lvcreate -qq -m1 -L 4M -n "m$nr" vg; done
+mirrors_generate "$mirrors"
+on 1 vgchange -qq -ay vg
 for ((round = 0; round < rounds; round++)); do
 	for array in a b; do measure_array $array; done
 done
