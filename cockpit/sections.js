@@ -10,8 +10,16 @@ import { banner, note, rank, regionMap, row, shorten, state, table } from "./wid
 
 const actionsHeading = () => h("span", { class: "screen-reader" }, "Actions");
 
-/** @type {(names: string[]) => string} */
-const nodeList = names => names.join(", ") || "none";
+/**
+ * A node that has not answered may use the LV too.
+ * @type {(view: ClusterView, names: string[]) => Content[]}
+ */
+function activeCell(view, names) {
+	const unknown = view.nodes.filter(node => node.state === "unknown")
+		.map(node => node.name).filter(name => !names.includes(name)).join(", ");
+
+	return [names.join(", ") || !unknown && "none", note(unknown && `${unknown} unknown`)];
+}
 
 /**
  * A list is also empty when no node has answered.
@@ -111,7 +119,7 @@ function mirrors(view, { isCurrent, filter, expanded }) {
 	const rows = shown.map(({ mirror }) => row(mirror.name,
 		[mirror.name, note(size(mirror.size_bytes))], state(mirror.health),
 		legsCell(mirror), syncCell(mirror),
-		[nodeList(mirror.active_on), note(mirror.exclusive && "exclusive")],
+		[...activeCell(view, mirror.active_on), note(mirror.exclusive && "exclusive")],
 		scrubCell(mirror), actionButton("StartScrub", mirror.name, mirror.name,
 			isCurrent && (!mirror.scrub || mirror.scrub.state === "idle"))));
 
@@ -146,7 +154,7 @@ function snapshots(view, { expanded }) {
 	const rows = shown.map(snapshot => row(snapshot.name, snapshot.name,
 		[state(snapshot.health), note(snapshot.merging && "merging")], snapshot.origin,
 		progress(snapshot.used_percent, "Used", ` of ${size(snapshot.store_bytes)}`),
-		nodeList(snapshot.active_on)));
+		activeCell(view, snapshot.active_on)));
 
 	return [rows.length ? table(["Snapshot", "State", "Origin", "Used", "Active on"], rows) :
 		emptyNote(view, "snapshots"), more];

@@ -166,6 +166,7 @@ service_fails() {
 	count_is '#connection *' 0
 	on 3 systemctl stop clvmd
 	browser_wait "$east" 'reachable reachable unknown'
+	browser_shows "$guest" 'n3( unknown)? clean'
 	browser_screenshot unknown
 }
 
@@ -216,3 +217,5 @@ done
 browser_stop
 on 1 vgchange -an vg
 mirrors_generate 1	# removing each would take minutes
+aux_vgs_remove
+arrays_unmap
