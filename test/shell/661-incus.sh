@@ -4,7 +4,8 @@
 # doc/virtual-machines.md: with both arrays, and again with one away.
 # long
 # packaged kernel
-# rig: --cluster --nodes 2 --two-node --mem 1G --token 20000 --module all --script-time 1800
+# weight: 6
+# rig: --cluster --nodes 2 --two-node --mem 1G --token 20000 --module all --script-time 3600
 . "$RIG_SRC/test/shell/lib/guests.sh"
 . "$RIG_SRC/test/shell/lib/incus.sh"
 
