@@ -26,6 +26,18 @@ view_health 2 0 '^CMIRROR OK - 3 nodes, 3 arrays, 3 mirrors \| problems=0'
 on 1 lvchange -an vg/plain
 view_wait 2 'verdict, (.snapshots[] | .origin, .health)' 'ok vg/plain inactive'
 
+echo '== a mirror is deactivated during its first copy'
+array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 300" 1
+on 1 'lvcreate -y -aey -m1 -n half -L 160M vg /dev/mapper/a /dev/mapper/b &&
+	cmirrorctl resync pause vg/half && lvchange -an vg/half'
+array_restore b 1
+view_wait 2 'verdict, lv("half").legs[].state' 'warning inactive-unsynced inactive stale'
+on 3 lvchange -aey vg/half
+view_wait 2 'lv("half").health' in-sync 90
+on 3 lvchange -an vg/half
+view_wait 2 'verdict, lv("half").health' 'ok inactive'
+on 1 lvremove -qq vg/half
+
 echo '== a scrub'
 on 1 lvcreate -y -m1 -n bad -L 4M vg /dev/mapper/{a,b}
 wait_sync vg/bad

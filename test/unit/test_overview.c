@@ -262,6 +262,12 @@ static void test_volumes(void)
 	EACH_NODE(n)
 		deactivate(n);
 	verdict("ok", "an inactive mirror");
+	set(0, "mirrors.0", "{'log':{'behind':0, 'age_ms':9}}");
+	set(1, "mirrors.0", "{'log':{'behind':2, 'age_ms':5}}");
+	verdict("warning inactive-unsynced", "deactivated during its first copy");
+	shows("mirrors.0.legs.1.state", "'stale'");
+	set(2, "mirrors.0", "{'log':{'behind':0, 'age_ms':1}}");
+	verdict("ok", "another node has completed it");
 	set(0, "mirrors.0.legs.0", "{'state':'stale'}");
 	finding(0, "inactive-stale", "warning", "vg/m0");
 	verdict("warning inactive-stale", "with a stale leg");

@@ -112,7 +112,7 @@ struct listing_pass {
 	const struct metadata_copies *copies;
 	struct mir_src src;
 	struct dm_hash_table *verified;		/* by dm UUID */
-	json_t *inventory;
+	json_t *inventory, *previous;
 	bool is_complete;
 };
 
@@ -130,6 +130,8 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->legs_wanted = redundancy.legs_wanted;
 	listing->placement = leg_placement_of(mir);
 	listing->stale = staleness_read(lv, mir, pass->copies);
+	if (!listing->stale)
+		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies);
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;
 	(void)dm_hash_insert(pass->verified, lv->dm_uuid, lv);
@@ -193,7 +195,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 		.copies = &view->copies, .verified = dm_hash_create(CMQ_LOGS_MAX),
 		.src = { .vg_name = run->vg->name, .err = &err,
 			 .mem = dm_pool_create("lvs", 4096) },
-		.inventory = json_object(),
+		.inventory = json_object(), .previous = inventory_load(run->vg->name),
 	};
 
 	if (!pass.tree || !pass.verified || !pass.src.mem)

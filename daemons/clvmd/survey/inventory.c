@@ -158,3 +158,11 @@ int inventory_save(const json_t *inventory, const char *vg)
 		(void)unlink(path);
 	return r;
 }
+
+json_t *inventory_load(const char *vg)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), INVENTORY_VG_FORMAT, vg);
+	return json_load_file(path, 0, NULL);
+}

@@ -16,10 +16,15 @@
 
 /* Adds a mirror or an origin to the object @inventory. Pure. */
 void inventory_add(json_t *inventory, const struct mir *mir);
+/* If @mir is inactive here, adds its leg states from @previous or from its log. @lv: or NULL. */
+struct metadata_copies;
+void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
+		       const struct model_lv *lv, const struct metadata_copies *copies);
 /* Adds the VG, its PVs and the remaining LVs. @src is open, or has failed for lack of LVs. Pure. */
 void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree);
 /* On failure the old file is removed, so that the VG is reported as unknown. 0 or -EIO. */
 int inventory_save(const json_t *inventory, const char *vg);
+json_t *inventory_load(const char *vg);	/* or NULL */
 
 /* The VGs of the model, and the last probe of each PV. Called every second; never blocks. */
 void probes_save(const struct model *model);

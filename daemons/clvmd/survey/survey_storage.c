@@ -45,6 +45,20 @@ static void scrub_add(json_t *lv, const char *dm_uuid)
 	doc_set_text(scrub, "text", summary.text);
 }
 
+/* As an age, which other nodes can compare with theirs. */
+static void logs_add(const json_t *inventory)
+{
+	uint64_t now_ms = cm_clock_ms();
+
+	DOC_EACH_MEMBER(from, doc_get(inventory, "logs")) {
+		json_t *lv = doc_get(doc_get(inventory, "mirrors"), DOC_KEY(from));
+		json_t *log = doc_child(lv, "log");
+
+		doc_copy(log, from, "behind", NULL);
+		doc_set_number(log, "age_ms", now_ms - doc_number(from, "read_ms"));
+	}
+}
+
 static void violation_add(json_t *doc, const char *vg, const char *lv)
 {
 	json_t *finding = survey_finding(doc, "policy", SEVERITY_WARNING,
@@ -57,13 +71,9 @@ static void violation_add(json_t *doc, const char *vg, const char *lv)
 /* Returns false unless the running monitor has read the VG. */
 static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_recent)
 {
-	json_auto_t *inventory = NULL;
-	char path[PATH_MAX];
-	json_t *vg;
+	json_auto_t *inventory = inventory_load(name);
+	json_t *vg = doc_get(inventory, "vg");
 
-	(void)snprintf(path, sizeof(path), INVENTORY_VG_FORMAT, name);
-	inventory = json_load_file(path, 0, NULL);
-	vg = doc_get(inventory, "vg");
 	if (!doc_number(vg, "seqno") ||
 	    (*doc_text(probed, "uuid") && !doc_is(vg, "uuid", doc_text(probed, "uuid"))))
 		return false;
@@ -76,6 +86,7 @@ static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_
 	doc_set(doc_child(doc, "vgs"), doc_text(vg, "uuid"), json_incref(vg));
 	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
+	logs_add(inventory);
 	DOC_EACH_MEMBER(lv, doc_get(inventory, "mirrors"))
 		scrub_add(lv, DOC_KEY(lv));
 	DOC_EACH_MEMBER(lv, doc_get(inventory, "violations"))

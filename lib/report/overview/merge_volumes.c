@@ -31,6 +31,20 @@ static bool has_newest_metadata(const struct merge *merge, const json_t *report,
 	return vg && vg == doc_get(merge->vgs, doc_text(lv, "vg"));
 }
 
+/* The most recent read of an inactive mirror's log, by any node. */
+static const json_t *newest_log(const struct merge *merge, const char *uuid)
+{
+	const json_t *newest = NULL;
+
+	DOC_EACH_MEMBER(report, merge->reports) {
+		const json_t *log = doc_get(doc_get(doc_get(report, "mirrors"), uuid), "log");
+
+		if (log && (!newest || doc_number(log, "age_ms") < doc_number(newest, "age_ms")))
+			newest = log;
+	}
+	return newest;
+}
+
 /* UUID -> { listed, running, nodes }: the LVs that run anywhere or are in the newest metadata. */
 static json_t *sightings_collect(const struct merge *merge, const char *kind)
 {
@@ -106,7 +120,7 @@ static void leg_count(struct merge *merge, const json_t *leg, json_t *mirror_arr
 	(void)json_object_update(mirror_arrays, arrays);
 }
 
-static json_t *legs_list(struct merge *merge, const struct volume *volume)
+static json_t *legs_list(struct merge *merge, const struct volume *volume, uint64_t behind)
 {
 	const char *stateless = volume->live ? "unknown" : volume->health;
 	json_auto_t *arrays = json_object();
@@ -118,7 +132,8 @@ static json_t *legs_list(struct merge *merge, const struct volume *volume)
 		doc_copy(leg, from, "index", "role", "pvs", "state", NULL);
 		doc_set(leg, "array", array_name(merge, json_array_get(doc_get(leg, "pvs"), 0)));
 		if (!doc_get(leg, "state"))
-			doc_set_text(leg, "state", stateless);
+			doc_set_text(leg, "state", behind & 1 ? "stale" : stateless);
+		behind >>= 1;
 		leg_count(merge, leg, arrays);
 	}
 	DOC_EACH_MEMBER(array, arrays)
@@ -126,18 +141,33 @@ static json_t *legs_list(struct merge *merge, const struct volume *volume)
 	return legs;
 }
 
+static void lv_problem(struct merge *merge, const json_t *lv, const char *kind,
+		       enum severity severity, const char *text, const char *advice)
+{
+	json_t *problem = problem_get(merge, kind, "", severity);
+
+	problem_describe(problem, "lvs", text, advice);
+	problem_add(problem, "lvs", doc_text(lv, "name"));
+}
+
 static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume *volume)
 {
 	json_t *mirror = entry_add(mirrors, volume);
+	uint64_t behind = strcmp(volume->health, "inactive") ? 0 :
+			  doc_number(newest_log(merge, volume->uuid), "behind");
 
 	doc_copy(mirror, volume->lv, "size_bytes", NULL);
 	doc_set_text(mirror, "health", volume->health);
 	doc_set(mirror, "exclusive", json_boolean(doc_flag(volume->live, "exclusive")));
 	doc_copy(mirror, volume->live, "sync_percent", "bytes_per_second", "left_seconds",
 		 "map", NULL);
-	doc_set(mirror, "legs", legs_list(merge, volume));
+	doc_set(mirror, "legs", legs_list(merge, volume, behind));
 	doc_copy(mirror, volume->listed, "scrub", NULL);
 	doc_set(merge->mirrors, doc_text(mirror, "name"), json_incref(mirror));
+	if (behind)
+		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
+			   "inactive, with a leg that is not fully copied",
+			   "activate it until it is in sync: lvchange -ay");
 }
 
 static const char *move_state(const struct volume *volume, const json_t *plan)
@@ -155,7 +185,7 @@ static void move_add(struct merge *merge, json_t *moves, const struct volume *vo
 	const json_t *plan = doc_get(volume->listed, "move");
 	uint64_t size = doc_number(plan, "size_bytes");
 	uint64_t done = size - MIN(size, doc_number(volume->live, "left_bytes"));
-	json_t *move = entry_add(moves, volume), *problem;
+	json_t *move = entry_add(moves, volume);
 
 	doc_set(move, "from", array_name(merge, doc_get(plan, "from")));
 	doc_set(move, "to", array_name(merge, doc_get(plan, "to")));
@@ -164,17 +194,15 @@ static void move_add(struct merge *merge, json_t *moves, const struct volume *vo
 	doc_set(move, "percent", size && doc_get(volume->live, "sync_percent") ?
 		json_real((int)(10000 * (double)done / (double)size) / 100.0) : NULL);
 	doc_copy(move, volume->live, "left_seconds", NULL);
-	if (!doc_is(move, "state", "inactive"))
-		return;
-	problem = problem_get(merge, "move-stopped", "", SEVERITY_WARNING);
-	problem_describe(problem, "lvs", "inactive, with an unfinished move",
-			 "to continue: pvmove; to give up: pvmove --abort");
-	problem_add(problem, "lvs", doc_text(move, "name"));
+	if (doc_is(move, "state", "inactive"))
+		lv_problem(merge, move, "move-stopped", SEVERITY_WARNING,
+			   "inactive, with an unfinished move",
+			   "to continue: pvmove; to give up: pvmove --abort");
 }
 
 static void snapshot_add(struct merge *merge, json_t *snapshots, const struct volume *volume)
 {
-	json_t *snapshot = entry_add(snapshots, volume), *problem;
+	json_t *snapshot = entry_add(snapshots, volume);
 
 	doc_copy(snapshot, volume->lv, "origin", "store_bytes", "merging", NULL);
 	doc_set_text(snapshot, "health", volume->health);
@@ -182,10 +210,8 @@ static void snapshot_add(struct merge *merge, json_t *snapshots, const struct vo
 	if (volume->live || !doc_flag(volume->listed, "invalid"))
 		return;
 	doc_set_text(snapshot, "health", "invalid");
-	problem = problem_get(merge, "snapshot-invalid", "", SEVERITY_CRITICAL);
-	problem_describe(problem, "lvs", "the snapshot is invalid",
-			 "it cannot be recovered: remove it with lvremove");
-	problem_add(problem, "lvs", doc_text(snapshot, "name"));
+	lv_problem(merge, snapshot, "snapshot-invalid", SEVERITY_CRITICAL,
+		   "the snapshot is invalid", "it cannot be recovered: remove it with lvremove");
 }
 
 void merge_volumes(struct merge *merge, json_t *view)
