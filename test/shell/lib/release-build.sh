@@ -20,10 +20,13 @@ release_adapt() { # release_adapt SOURCE_DIR COMMIT
 }
 
 release_build() { # release_build DIR COMMIT
+	local lvm	# the first one in the PATH is ours
+	lvm=$(sed -n 's/^LVM = //p' "$CM_TOP_BUILDDIR/make.tmpl")
 	if [ ! -e "$1/configured" ]; then
 		rm -rf "$1" && mkdir -p "$1"/{source,build} &&
 			git -C "$top" archive "$2" | tar -x -C "$1/source" &&
-			release_adapt "$1/source" "$2" && env -C "$1/build" ../source/configure &&
+			release_adapt "$1/source" "$2" &&
+			env -C "$1/build" ../source/configure --with-lvm="$lvm" &&
 			touch "$1/configured" || return
 	fi
 	make -C "$1/build" -j"$(nproc)"
