@@ -37,7 +37,7 @@ fill() { # fill DISK FILE
 }
 
 measure() { # measure COMMAND...: that loads the module
-	on 1 "modprobe -r dm-log-cmirror; modprobe dm-log && $*"
+	on 1 "modprobe dm-log-cmirror && rmmod dm-log-cmirror && $*"
 	on 1 cmirrord --cluster local
 	fill a "$RIG_DIR/random"
 	on 1 'bash /host/copy && bash /host/copy'
