@@ -99,4 +99,5 @@ with_lv 2 "$(lv_of second)" check_sum "${sums[second]}"
 incus 2 delete web
 for name in copy second; do volume 1 delete guests $name; done
 incus_stop
+on_all vgchange -qq --lock-start vg # Incus stops the lockspace when it shuts down
 guests_end
