@@ -44,6 +44,7 @@ measure() { # measure COMMAND...: that loads the module
 	fill a /dev/zero
 	fill b /dev/zero
 	on 1 bash /host/copy
+	# shellcheck disable=SC2016 # expanded in the node
 	on 1 'kill $(< /run/cmirrord.pid); while pidof -q cmirrord; do sleep 0.1; done'
 }
 

@@ -11,6 +11,7 @@ rounds=${1:-7} seconds=${2:-15}
 
 # The time in microseconds, the writes to the mirror, and the sectors read from the first leg.
 sample() {
+	# shellcheck disable=SC2016 # expanded in the node
 	on_all 'echo $(cat "/sys/block/$(basename "$(readlink /dev/vg/data)")/stat") \
 		$(cat /sys/block/ubda/stat)' |
 		awk -v now="${EPOCHREALTIME/./}" '{ writes += $6; read += $21 }

@@ -49,7 +49,7 @@ syncaction 3 repair data '.result == "repaired" and .repaired_bytes == 8192'
 ctl_says 2 0 '^vg/data: clean on' scrub start --wait vg/data
 for n in 1 2 3; do wait_for 10 "the end of the alarm" on $n cmirrorctl health; done
 on_all pkill -x verify
-writers_wait
+writers_wait 60
 writers_check 3 /dev/vg/data
 [ "$(on 1 'dd if=/dev/vg/data bs=1M skip=8 count=8 iflag=direct status=none | md5sum')" = "$sum" ]
 

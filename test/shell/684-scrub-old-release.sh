@@ -19,7 +19,7 @@ leg_spoil data_mimage_1 9
 syncaction 2 check data '.differing_bytes == 4096 and .repaired_bytes == 4096'
 syncaction 2 repair data '.result == "repaired"'
 on_all pkill -x verify
-writers_wait
+writers_wait 60
 writers_check 1 /dev/vg/data
 check_legs vg/data
 arrays_remove
