@@ -256,6 +256,14 @@ void opts_without(const struct opts *opts, const char *without, struct opts *out
 			out->given[out->given_count++] = opts->given[i];
 }
 
+void opts_for_query(const struct opts *opts, struct opts *out)
+{
+	const char *config = opts_value(opts, "config");
+
+	opts_without(opts, config && strchr(config, '"') && strchr(config, '\'') ? "config" : "",
+		     out);
+}
+
 static void given_emit(const struct opt_given *given, struct args *args)
 {
 	if (given->value)

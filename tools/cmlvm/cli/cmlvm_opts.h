@@ -93,6 +93,8 @@ bool opts_has_any(const struct opts *opts, const char *names);
 void opts_emit_without(const struct opts *opts, const char *without, struct args *args);
 /* @out is @opts but these. free(out->given); all else belongs to @opts. */
 void opts_without(const struct opts *opts, const char *without, struct opts *out);
+/* Likewise, without a --config that liblvm2cmd cannot take: one with both kinds of quotes. */
+void opts_for_query(const struct opts *opts, struct opts *out);
 /* Append only those in @with. */
 void opts_emit_only(const struct opts *opts, const char *with, struct args *args);
 

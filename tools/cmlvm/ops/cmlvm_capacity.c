@@ -28,10 +28,16 @@ bool capacity_lacks_metadata(const struct vg_lv *lv, uint32_t legs, const struct
 {
 	struct vgtext_pvs *pvs = NULL;
 	struct cm_errmsg err;
+	struct opts usable;
 	char *text;
 	int r;
 
-	if (lv->lock != VG_LOCK_DLM || metadata_read(lv->vg, opts, &text) != STOCK_OK)
+	if (lv->lock != VG_LOCK_DLM)
+		return false;
+	opts_for_query(opts, &usable);
+	r = metadata_read(lv->vg, &usable, &text);
+	free(usable.given);
+	if (r != STOCK_OK)
 		return false;
 	r = vgtext_pvs_from_text(text, lv->vg, &pvs, &err);
 	if (!r)

@@ -46,16 +46,13 @@ static bool has_lockspace(const char *vg)
 
 int policy_find(const struct opts *opts, struct vg_lv *vg)
 {
-	const char *config = opts_value(opts, "config");
 	struct opts usable;
 	int code;
 
 	if (!opts->given_count || opts_has_any(opts, "help longhelp version") ||
 	    access(LVMLOCKD_SOCKET, F_OK) || !vg_name_find(opts, vg->vg))
 		return STOCK_OK;
-	/* liblvm2cmd takes no word with both kinds of quotes. */
-	opts_without(opts, config && strchr(config, '"') && strchr(config, '\'') ? "config" : "",
-		     &usable);
+	opts_for_query(opts, &usable);
 	code = vg_look_up(vg, &usable);
 	/* A bare name can also be a pool or an origin in the default VG. */
 	if (code != STOCK_OK && opts_has_any(opts, "snapshot thin cache") &&
