@@ -87,6 +87,9 @@ for array in c d; do data_delay $array; done
 on 1 'lvconvert -y -b -m1 vg/slow && cmirrorctl resync pause vg/slow && lvchange -an vg/slow'
 is_marked vg/slow
 state_is slow synchronizing
+array_fail a
+state_is slow synchronizing
+array_restore a
 for array in c d; do array_restore $array; done
 wait_for 120 'clvmd to complete the copy' is_healed vg/slow
 state_is slow mirrored

@@ -47,13 +47,24 @@ static enum legs legs_of(const struct inventory_mirror *mirror)
 	return view.legs.set.images & ~view.states.current ? SYNCHRONIZING : ALL_CURRENT;
 }
 
+/* Also while an array is away, which may hold the only complete leg. */
+static bool is_incomplete(const struct inventory_mirror *mirror)
+{
+	struct leg_view view;
+
+	if (!mirror || mirror->mir->move)
+		return false;
+	leg_view_read(mirror->mir, &view);
+	return view.states.gen && (view.legs.set.images & view.states.live & ~view.states.current);
+}
+
 void policy_check_copies(struct inventory *inventory)
 {
 	struct vg_survey *survey = &inventory->survey;
 
 	for (struct survey_lv *lv = survey->lv; lv < survey->lv + survey->lv_count; lv++) {
 		if (!survey->policy.mirrors || lv->state != POLICY_MET ||
-		    legs_of(mirror_find(inventory, lv->name)) != SYNCHRONIZING)
+		    !is_incomplete(mirror_find(inventory, lv->name)))
 			continue;
 		lv->state = POLICY_SYNCHRONIZING;
 		survey->violation_count++;

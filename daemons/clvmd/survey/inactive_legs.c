@@ -32,16 +32,17 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
 		       const struct model_lv *lv, const struct metadata_copies *copies)
 {
-	json_t *log = doc_get(doc_get(previous, "logs"), mir->dm_uuid);
+	json_t *known = doc_get(doc_get(previous, "logs"), mir->dm_uuid), *log = NULL;
 	uint64_t input = extent_map_hash(mir) + (lv ? lv->serial : 0);
+	bool is_unchanged = doc_number(known, "input") == input;
 
 	if (!mir->has_log || mir->is_new || (lv && lv_may_have_devices(lv)))
 		return;
 	/* Current legs stay so until the mirror changes or runs; a node that ran it reads again. */
-	if (doc_number(log, "input") == input && !doc_number(log, "behind"))
-		json_incref(log);
-	else
+	if (!is_unchanged || doc_number(known, "behind"))
 		log = log_read(mir, copies);
+	if (!log && is_unchanged)
+		log = json_incref(known);
 	if (log)
 		doc_set_number(doc_set(doc_child(inventory, "logs"), mir->dm_uuid, log), "input",
 			       input);

@@ -179,7 +179,7 @@ int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
 
 	marks_running_read(vg, &running);
 	for (uint32_t i = 0; i < running.count; i++)
-		has_stale |= running.mirror[i].stale != 0;
+		has_stale |= running.mirror[i].stale || running.mirror[i].added;
 	pending_add(vg);
 	fd = open(pending_path(vg), O_WRONLY | O_TRUNC | O_CLOEXEC);
 	r = update_run(vg, timeout_s, &is_clean, problem);
@@ -215,7 +215,7 @@ void marks_before_deactivation(const struct record *record)
 	if (legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored))
 		return;
 	(void)states_take(record, &report.status, &mirror);
-	if (mirror.stale)
+	if (mirror.stale || mirror.added)
 		pending_add(record->vg);
 	if (is_outdated(record->vg, &mirror) &&
 	    marks_update(record->vg, DEACTIVATION_TIMEOUT_S, &problem))
