@@ -7,8 +7,10 @@ size_mib=512 size_sect=$((512 * 2048)) area_mib=64	# these disks take the node's
 
 # measure_slow MS DEPTH HOW ARGUMENTS...: each disk takes MS for a request, DEPTH at a time.
 measure_slow() {
-	on 1 "echo $(($1 * 1000000)) > /sys/bus/pseudo/drivers/scsi_debug/ndelay &&
-		echo $2 | tee /sys/block/sd?/device/queue_depth > /dev/null"
+	# It refuses while a request is queued, such as a probe from clvmd.
+	wait_for 30 "idle disks" \
+		on 1 "echo $(($1 * 1000000)) > /sys/bus/pseudo/drivers/scsi_debug/ndelay"
+	on 1 "echo $2 | tee /sys/block/sd?/device/queue_depth > /dev/null"
 	"measure_$3" "${@:4}"
 }
 
