@@ -5,33 +5,22 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/daemon/file_lock.h"
+
 #define TEMP_NAME	".new"
 #define LOCK_WAIT_MS	30000
-#define LOCK_STEP_MS	10
 
 int scrub_lock(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-
-	if (fd < 0)
-		return -errno;
-	for (int ms = 0; ms < LOCK_WAIT_MS; ms += LOCK_STEP_MS) {
-		if (!flock(fd, LOCK_EX | LOCK_NB))
-			return fd;
-		(void)poll(NULL, 0, LOCK_STEP_MS);
-	}
-	(void)close(fd);
-	return -ETIMEDOUT;
+	return file_lock_wait(path, O_RDONLY, LOCK_WAIT_MS);
 }
 
 struct scrub_record scrub_store_read(const char *dm_uuid)

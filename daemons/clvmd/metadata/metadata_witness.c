@@ -4,22 +4,20 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/assert.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
+#include "lib/daemon/file_lock.h"
 #include "lib/daemon/paths.h"
 
 #define RUN_DIR		CM_RUN_DIR "/metadata"
 #define RECORD		"metadata-%s"
-#define LOCK_TRIES	200
-#define LOCK_RETRY_MS	10
+#define LOCK_WAIT_MS	2000
 
 const char *metadata_witness_parse(const char *text, struct metadata_witness *witness)
 {
@@ -73,19 +71,8 @@ static int file_write(int dir_fd, const char *vg_uuid, struct metadata_witness w
 /* Returns a descriptor or a negative errno. */
 static int dir_lock(const char *dir)
 {
-	int fd;
-
 	(void)mkdir(dir, 0700);
-	fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return -errno;
-	for (int i = 0; i < LOCK_TRIES; i++) {
-		if (!flock(fd, LOCK_EX | LOCK_NB))
-			return fd;
-		(void)poll(NULL, 0, LOCK_RETRY_MS);
-	}
-	(void)close(fd);
-	return -ETIMEDOUT;
+	return file_lock_wait(dir, O_RDONLY | O_DIRECTORY, LOCK_WAIT_MS);
 }
 
 struct metadata_witness metadata_witness_read(const char *vg_uuid)
