@@ -15,7 +15,7 @@ scrub_ends() { scrub_wait "$1" "$2" '.state == "idle"' && scrub_is "$@"; }
 
 # syncaction NODE ACTION LV FILTER: it ends with such a result.
 syncaction() {
-	on "$1" lvchange --syncaction "$2" "vg/$3"
+	on "$1" lvchange --syncaction "$2" "vg/$3" | has -F "cmirrorctl scrub status vg/$3"
 	scrub_ends "$1" "$3" "$4"
 }
 

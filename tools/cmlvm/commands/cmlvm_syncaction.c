@@ -34,9 +34,15 @@ int syncaction_start(const struct vg_lv *lv, const struct opts *opts)
 	}
 	if (is_repair && source_find(lv, opts, &source_id) != STOCK_OK)
 		return STOCK_FAILED;
-	if (opts_has(opts, "test") ||
-	    !scrub_request(lv->dm_uuid, is_repair ? SCRUB_REPAIR : SCRUB_CHECK, source_id, &err))
+	if (opts_has(opts, "test"))
 		return STOCK_OK;
-	fprintf(stderr, "  Cannot %s %s/%s: %s.\n", action, lv->vg, lv->lv, err.text);
-	return STOCK_FAILED;
+	if (scrub_request(lv->dm_uuid, is_repair ? SCRUB_REPAIR : SCRUB_CHECK, source_id, &err)) {
+		fprintf(stderr, "  Cannot %s %s/%s: %s.\n", action, lv->vg, lv->lv, err.text);
+		return STOCK_FAILED;
+	}
+	/* lvs is plain LVM's, and fills its raid fields only for raid segments. */
+	printf("  Queued a %s of %s/%s. For its progress and result, run "
+	       "\"cmirrorctl scrub status %s/%s\"; lvs does not show them.\n",
+	       action, lv->vg, lv->lv, lv->vg, lv->lv);
+	return STOCK_OK;
 }
