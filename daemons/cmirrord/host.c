@@ -37,7 +37,7 @@ static int kernel_open(struct host *host, int channel, struct cm_errmsg *err)
 		return -ENOMEM;
 	}
 	if (host->kch_ops->take_over) {
-		r = persist_inbox(host->run_dir, KCH_INBOX_BYTES, &host->inbox);
+		r = persist_open_plain(host->run_dir, "inbox", KCH_INBOX_BYTES, &host->inbox);
 		if (r)
 			lg_warn("%s/inbox: %s: if this process dies, a write may wait 15 s longer",
 				host->run_dir, cm_strerror(r));
@@ -149,6 +149,7 @@ void host_destroy(struct host *host)
 	if (!are_dropped)
 		return;		/* a thread may hang with a device; the process ends now */
 	cmn_destroy(host->cmn);
+	persist_close(&host->usage, false);
 	outside_hub_destroy(host->outside_hub);
 	offside_destroy(host->off);
 	witness_writer_destroy(host->witnesses);
@@ -205,6 +206,10 @@ static int cluster_open(struct host *host, const struct host_config *config,
 			CLU_CAP_PROVE_DEAD, err);
 	if (r)
 		return r;
+	r = persist_open_plain(host->run_dir, "usage", sizeof(struct cmn_usage), &host->usage);
+	if (r)
+		lg_warn("%s/usage: %s: after a restart beside an older release, mirrors may wait",
+			host->run_dir, cm_strerror(r));
 	core_config(host, &cmn);
 	r = cmn_create(&cmn, &host->cmn);
 	if (!r)
@@ -223,6 +228,7 @@ static void core_config(const struct host *host, struct cmn_config *config)
 	config->nodeid = clu_nodeid(host->clu);
 	memcpy(config->boot_id, host->id.boot_id, sizeof(config->boot_id));
 	memcpy(config->machine_id, host->id.machine_id, sizeof(config->machine_id));
+	config->usage = host->usage.core;
 	config->is_local = host->is_local;
 	config->client = host->kmc ? WIRE_CLIENT_KMOD : WIRE_CLIENT_CONNECTOR;
 	config->fencing = clu_fencing_on(host->clu) ? WIRE_FENCING_ON : WIRE_FENCING_OFF_ALLOWED;

@@ -112,6 +112,7 @@ struct host {
 	const struct kch_ops *kch_ops;
 	struct kch *kch;
 	struct persist inbox;
+	struct persist usage;		/* struct cmn_usage */
 	struct kmc *kmc;		/* to the module; NULL: not loaded, or not wanted */
 	struct reg_inst *kmod[REGISTRY_INSTS_MAX];	/* its instances */
 	uint32_t kmod_count;

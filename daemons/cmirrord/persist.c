@@ -63,17 +63,17 @@ int persist_open(const char *dir, const char *uuid, const char *args, size_t cor
 	return 0;
 }
 
-int persist_inbox(const char *dir, size_t bytes, struct persist *inbox)
+int persist_open_plain(const char *dir, const char *name, size_t bytes, struct persist *out)
 {
 	struct persist file = {.bytes = bytes};
 	bool is_new;
 	int r;
 
-	(void)snprintf(file.path, sizeof(file.path), "%s/inbox", dir);
+	(void)snprintf(file.path, sizeof(file.path), "%s/%s", dir, name);
 	r = file_map(&file, &is_new);
 	file.core = file.head;
 	if (!r)
-		*inbox = file;
+		*out = file;
 	return r;
 }
 

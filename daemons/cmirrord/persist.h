@@ -49,11 +49,9 @@ struct persist {
 int persist_open(const char *dir, const char *uuid, const char *args, size_t core_bytes,
 		 struct persist *persist, struct cm_errmsg *err) CM_MUST_CHECK;
 
-/*
- * The one file in @dir that is of no log: @bytes for the requests that the daemon has in hand
- * (kch.h, take_over). They are @inbox->core, all of the file. Returns 0 or negative errno.
- */
-int persist_inbox(const char *dir, size_t bytes, struct persist *inbox) CM_MUST_CHECK;
+/* A file in @dir that is of no log. @out->core is all of it. Returns 0 or negative errno. */
+int persist_open_plain(const char *dir, const char *name, size_t bytes,
+		       struct persist *out) CM_MUST_CHECK;
 
 /* Unmap. @keep: leave the file for the next process. */
 void persist_close(struct persist *persist, bool keep);

@@ -521,6 +521,7 @@ static inline const struct leg_states *legs_states(const struct cml *log)
 struct cmn_peer {
 	bool is_used, in_view, has_hello;
 	bool is_ours; /* with us in the last view that settled, and ever since */
+	bool came_with_logs; /* by its first HELLO in this view */
 	uint32_t nodeid;
 	uint32_t joins_left;
 	struct wire_hello hello;
@@ -541,6 +542,7 @@ struct cmn_dir {
 struct cmn_proof {       /* a node whose death is asked for or proven */
 	uint32_t nodeid; /* 0 = free */
 	bool is_asked, is_proven;
+	bool is_for_capacity; /* cmn_capacity.c waits for it */
 	uint64_t again_ms; /* the last request failed: not before */
 	uint8_t boot_id[16]; /* zero = not known */
 };
@@ -577,7 +579,6 @@ struct cmn {
 	bool was_last; /* alone in its view while there was quorum, and ever since */
 	bool is_settled;
 	bool is_self_fenced;
-	bool bars_old_nodes; /* see cmn_capacity.c */
 	uint64_t orphan_count;
 	bool hello_has_lock, hello_has_orphans; /* as last sent */
 	struct cmn_peer peer[CMN_NODES_MAX];
@@ -590,6 +591,7 @@ struct cmn {
 	uint32_t log_count, dir_count;
 	uint32_t log_end, dir_end; /* no place from here on is in use */
 	struct cmn_index dir_index, log_index;
+	struct cmn_usage usage; /* unless cfg.usage is set */
 	struct cmn_due due;
 	struct domains domains;
 	struct cmn_pool pool;
@@ -611,6 +613,7 @@ struct cmn_peer *cmn_peer(struct cmn *cmn, uint32_t nodeid); /* known or NULL */
 bool cmn_is_of_us(const struct cmn *cmn, const struct cmn_peer *peer);
 /* By its own JOIN in this view. */
 bool cmn_runs_log(struct cmn *cmn, const char *uuid, uint32_t nodeid);
+bool cmn_runs_any_log(const struct cmn *cmn, uint32_t nodeid);
 bool cmn_in_view(const struct cmn *cmn, uint32_t nodeid);
 bool cmn_can_serve(const struct cmn *cmn); /* usable and settled */
 /*
@@ -644,6 +647,12 @@ void cmn_self_fence(struct cmn *cmn, const char *why);
 /* ---- cmn_capacity.c ---- */
 #define PROTOCOL_MANY_LOGS 5u
 void cmn_capacity_view_ends(struct cmn *cmn);
+/* Before the JOIN enters the directory. */
+void cmn_capacity_joins(struct cmn *cmn, const struct cmn_peer *peer, const struct wire_msg *msg);
+void cmn_capacity_log_ended(struct cmn *cmn); /* its last member has left */
+void cmn_capacity_pump(struct cmn *cmn);
+bool cmn_bars_old_nodes(struct cmn *cmn);
+bool cmn_bar_withdraw(struct cmn *cmn); /* when the view settles; true: send HELLO again */
 bool cmn_is_barred(const struct cmn *cmn, const struct cmn_peer *peer);
 bool cmn_dir_is_full(const struct cmn *cmn);
 bool cmn_dir_admits(struct cmn *cmn, const char *uuid);
@@ -651,7 +660,7 @@ bool cmn_dir_admits(struct cmn *cmn, const char *uuid);
 /* ---- cmn_pump.c ---- */
 void cmn_pump_log(struct cmn *cmn, struct cml *log);
 void cmn_pump_all(struct cmn *cmn, bool is_timer);
-void cmn_pump_soon(struct cmn *cmn); /* all logs, by the timer */
+void cmn_pump_at(struct cmn *cmn, uint64_t at_ms); /* all logs, by the timer */
 void cmn_pump_forget(struct cmn *cmn, const struct cml *log); /* it is being detached */
 bool cmn_is_room_back(const struct cmn *cmn); /* for a log that has found it crowded */
 

@@ -248,7 +248,7 @@ void cmn_proof_drop(struct cmn *cmn, uint32_t nodeid)
 	struct cmn_proof *proof = cmn_proof_find(cmn, nodeid);
 	bool was_asked;
 
-	if (!proof || cmn_proof_is_wanted(cmn, nodeid))
+	if (!proof || proof->is_for_capacity || cmn_proof_is_wanted(cmn, nodeid))
 		return;
 	was_asked = proof->is_asked;
 	memset(proof, 0, sizeof(*proof));
@@ -315,6 +315,7 @@ static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg 
 static void msg_event(struct cmn *cmn, const struct cmn_event *ev)
 {
 	bool was_settled = cmn->is_settled, is_for_all;
+	uint32_t dir_count = cmn->dir_count;
 	struct wire_msg msg;
 	struct cml *log;
 
@@ -328,6 +329,8 @@ static void msg_event(struct cmn *cmn, const struct cmn_event *ev)
 		cmn_pump_all(cmn, false);
 	else if (log)
 		cmn_pump_log(cmn, log);
+	if (cmn->is_settled && cmn->dir_count != dir_count)
+		cmn_capacity_pump(cmn);
 	/* An own JOIN may have made orphans members, or the other way round. */
 	if (is_for_all || cmn->hello_has_orphans || (log && cml_runs_unjoined(log)))
 		cmn_hello_update(cmn);

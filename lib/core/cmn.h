@@ -48,6 +48,16 @@ struct cml;
 
 /* ---- the node ---- */
 
+/* How many logs run in the cluster, and on which nodes. Fixed layout: the next process reads it. */
+struct cmn_usage {
+	uint32_t bars_old_nodes;
+	uint32_t log_count;        /* including those whose cmirrord is down */
+	struct cmn_log_user {
+		uint32_t nodeid;   /* 0 = free */
+		uint32_t is_old;
+	} user[CMN_NODES_MAX];
+};
+
 struct cmn_config {
 	uint32_t nodeid;           /* > 0 */
 	uint8_t boot_id[16];       /* /proc/sys/kernel/random/boot_id */
@@ -72,6 +82,8 @@ struct cmn_config {
 	uint32_t pool_pages;
 	/* A log with several copies advances its generation this often; 0 = never. 300000 */
 	uint32_t leg_tick_ms;
+	/* Memory that survives the daemon but not the boot, zeroed when new; or NULL. Borrowed. */
+	struct cmn_usage *usage;
 };
 
 void cmn_config_defaults(struct cmn_config *config); /* as said above; the rest zero */

@@ -36,11 +36,13 @@ void cmn_pump_all(struct cmn *cmn, bool is_timer)
 			cml_timer(cmn->log[i]);
 		cmn_pump_log(cmn, cmn->log[i]);
 	}
+	cmn_capacity_pump(cmn);
 }
 
-void cmn_pump_soon(struct cmn *cmn)
+void cmn_pump_at(struct cmn *cmn, uint64_t at_ms)
 {
-	cmn->due.others_ms = cmn->now_ms;
+	if (at_ms < cmn->due.others_ms)
+		cmn->due.others_ms = at_ms;
 }
 
 void cmn_pump_forget(struct cmn *cmn, const struct cml *log)

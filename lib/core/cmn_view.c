@@ -147,6 +147,14 @@ bool cmn_runs_log(struct cmn *cmn, const char *uuid, uint32_t nodeid)
 	return dir && dir_has(dir, nodeid);
 }
 
+bool cmn_runs_any_log(const struct cmn *cmn, uint32_t nodeid)
+{
+	for (uint32_t i = 0; i < cmn->dir_end; i++)
+		if (dir_has(&cmn->dir[i], nodeid))
+			return true;
+	return false;
+}
+
 bool cmn_is_log_run(struct cmn *cmn, const char *uuid)
 {
 	const struct cmn_dir *dir = cmn_dir_find(cmn, uuid);
@@ -168,7 +176,7 @@ static void dir_del(struct cmn *cmn, struct cmn_dir *dir, uint32_t nodeid)
 	if (--dir->node_count)
 		return;
 	if (cmn_dir_is_full(cmn))
-		cmn_pump_soon(cmn); /* another log may be waiting for the place */
+		cmn_pump_at(cmn, cmn->now_ms); /* another log may be waiting for the place */
 	cmn->dir_count--;
 	dir->is_used = false;
 	cmn_index_del(&cmn->dir_index, dir->uuid, (uint32_t)(dir - cmn->dir));
@@ -237,7 +245,7 @@ static void hello_send(struct cmn *cmn)
 	struct wire_hello *hello = &msg.u.hello;
 	uint32_t i;
 
-	hello->proto_min = cmn->bars_old_nodes ? PROTOCOL_MANY_LOGS : WIRE_VERSION_MIN;
+	hello->proto_min = cmn_bars_old_nodes(cmn) ? PROTOCOL_MANY_LOGS : WIRE_VERSION_MIN;
 	hello->proto_max = proto_max(cmn);
 	memcpy(hello->boot_id, cmn->cfg.boot_id, 16);
 	memcpy(hello->machine_id, cmn->cfg.machine_id, 16);
@@ -414,6 +422,7 @@ void cmn_hello_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	peer->has_hello = true;
 	if (is_first) {
 		peer->joins_left = speaks(cmn, &msg->u.hello) ? msg->u.hello.log_count : 0;
+		peer->came_with_logs = peer->joins_left;
 		peer->not_returned_since_ms = cmn->now_ms;
 	}
 	if (!speaks(cmn, &msg->u.hello))
@@ -438,6 +447,8 @@ void cmn_settle_check(struct cmn *cmn)
 			return;
 	}
 	cmn->is_settled = true;
+	if (cmn_bar_withdraw(cmn))
+		hello_send(cmn);
 	version_agree(cmn);
 	domains_view_settled(cmn);
 	for (i = 0; i < cmn->log_end; i++)
@@ -467,6 +478,7 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	if (msg->u.join.again) {
 		if (msg->view != cmn->view_nr || !peer->joins_left)
 			return;
+		cmn_capacity_joins(cmn, peer, msg);
 		dir_add(cmn, msg->uuid, msg->sender);
 		if (msg->u.join.has_state)
 			dir_state_set(cmn, msg->uuid, msg->sender, true);
@@ -485,6 +497,7 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 			log->join_sent = false;
 		return;
 	}
+	cmn_capacity_joins(cmn, peer, msg);
 	is_first = dir_add(cmn, msg->uuid, msg->sender);
 	if (log)
 		cml_join_deliver(log, msg, is_first);
@@ -497,6 +510,8 @@ void cmn_leave_deliver(struct cmn *cmn, const struct wire_msg *msg)
 
 	if (dir)
 		dir_del(cmn, dir, msg->sender);
+	if (dir && !dir->is_used)
+		cmn_capacity_log_ended(cmn);
 	if (log && msg->sender != cmn->cfg.nodeid)
 		cml_founder_check(log);
 }

@@ -128,6 +128,6 @@ void legs_tested_deliver(struct cml *log, struct cml_mem *sender, const struct w
 		return;
 	sender->tested = msg->u.leg_tested;
 	if (tests->is_awaited)
-		cmn_pump_soon(log->cmn);
+		cmn_pump_at(log->cmn, log->cmn->now_ms);
 	tests->is_awaited = false;
 }

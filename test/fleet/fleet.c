@@ -82,15 +82,22 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_DISK_READ:
 	case CMN_FX_DISK_WRITE:
 	case CMN_FX_FLUSH_LEGS:
-	case CMN_FX_PROVE_DEAD:
 		job_add(node, fx);
+		return;
+	case CMN_FX_PROVE_DEAD:
+		if (node->fleet->node[fx->nodeid].is_up)
+			node->wants_proof[fx->nodeid] = true;
+		else
+			job_add(node, fx);
+		return;
+	case CMN_FX_PROOF_RELEASE:
+		node->wants_proof[fx->nodeid] = false;
 		return;
 	case CMN_FX_JOURNAL:
 		if (fx->level == CMN_LG_ERR)
 			fprintf(stderr, "node %u: %s\n", node->nodeid, fx->text);
 		return;
 	case CMN_FX_NOTICE:
-	case CMN_FX_PROOF_RELEASE:
 	case CMN_FX_WAKE_KERNEL:	/* these kernels never sleep */
 		return;
 	case CMN_FX_WITNESS:
@@ -237,11 +244,34 @@ void fleet_crowd(struct fleet *fleet, uint32_t nodeid, size_t more_bytes)
 }
 
 /* Its memory stays taken: a core that runs cannot be destroyed. */
-void fleet_kill(struct fleet *fleet, uint32_t nodeid)
+void fleet_daemon_kill(struct fleet *fleet, uint32_t nodeid)
 {
 	fleet->node[nodeid].cmn = NULL;
 	for (uint32_t mirror = 0; mirror < fleet->shape.mirror_count; mirror++)
 		lock_want(&fleet->node[nodeid], mirror, false);
+	fleet_view_begin(fleet);
+	fleet_settle(fleet);
+}
+
+void fleet_kill(struct fleet *fleet, uint32_t nodeid)
+{
+	struct cmn_effect fx = { .type = CMN_FX_PROVE_DEAD, .nodeid = nodeid };
+
+	fleet->node[nodeid].is_up = false;
+	for (uint32_t id = 1; id <= fleet->shape.node_count; id++)
+		if (fleet->node[id].cmn && fleet->node[id].wants_proof[nodeid])
+			job_add(&fleet->node[id], &fx);
+	fleet_settle(fleet);
+	fleet_daemon_kill(fleet, nodeid);
+}
+
+void fleet_daemon_start(struct fleet *fleet, uint32_t nodeid)
+{
+	struct fleet_node *node = &fleet->node[nodeid];
+
+	memset(node->wants_proof, 0, sizeof(node->wants_proof));
+	CM_ASSERT(!cmn_create(&node->config, &node->cmn));
+	fleet_step(node, &(struct cmn_event){ .type = CMN_EV_ORPHANS, .id = 1 });
 	fleet_view_begin(fleet);
 	fleet_settle(fleet);
 }
@@ -258,7 +288,9 @@ static void node_start(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max)
 		config.pool_pages = 0;
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)nodeid;
 	config.boot_id[1] = (uint8_t)fleet->view_nr;
-	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid, .deadline_ms = UINT64_MAX };
+	config.usage = &node->usage;
+	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid, .deadline_ms = UINT64_MAX,
+				     .config = config, .is_up = true };
 	node->table = calloc(fleet->shape.mirror_count, sizeof(*node->table));
 	CM_ASSERT(node->table && !cmn_create(&config, &node->cmn));
 }

@@ -64,6 +64,10 @@ void fleet_crowd(struct fleet *fleet, uint32_t nodeid, size_t more_bytes);
 void fleet_kill(struct fleet *fleet, uint32_t nodeid);
 /* The same, and it returns without mirrors. @proto_max is that of cmn_config. */
 void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max);
+/* Only the daemon dies. Its successor has orphans until fleet_replay() has joined their logs. */
+void fleet_daemon_kill(struct fleet *fleet, uint32_t nodeid);
+void fleet_daemon_start(struct fleet *fleet, uint32_t nodeid);
+void fleet_replay(struct fleet *fleet, uint32_t nodeid);
 void fleet_wait(struct fleet *fleet, uint64_t wait_ms);
 /* What the node says of a mirror that it has. */
 struct cml_status fleet_status(const struct fleet *fleet, uint32_t nodeid, uint32_t mirror);

@@ -17,6 +17,10 @@ struct fleet_node {
 	uint32_t nodeid;
 	struct cmn *cmn;	/* NULL: dead */
 	struct fleet_table *table;	/* by mirror */
+	struct cmn_config config;
+	struct cmn_usage usage;
+	bool is_up;		/* its kernel */
+	bool wants_proof[CMN_NODES_MAX + 1];	/* of a node that is up */
 	uint64_t deadline_ms;
 	size_t crowd_bytes;
 	uint32_t seq;		/* of its kernel's last request */

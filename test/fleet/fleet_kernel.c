@@ -70,9 +70,14 @@ static void table_load(struct fleet_node *node, uint32_t mirror)
 		       shape->region_count * shape->region_size_sect, shape->region_size_sect,
 		       shape->is_in_sync ? " nosync" : "");
 	(void)snprintf(config.uuid, sizeof(config.uuid), FLEET_UUID_PREFIX "%u", mirror);
-	config.persist = table->persist = aligned_alloc(DISK_PAGE_BYTES, pages * DISK_PAGE_BYTES);
-	CM_ASSERT(table->persist && !kabi_ctr_parse(line, &config.ctr, &err));
-	memset(table->persist, 0, pages * DISK_PAGE_BYTES);
+	config.persist_is_old = table->persist;
+	if (!table->persist) {
+		table->persist = aligned_alloc(DISK_PAGE_BYTES, pages * DISK_PAGE_BYTES);
+		CM_ASSERT(table->persist);
+		memset(table->persist, 0, pages * DISK_PAGE_BYTES);
+	}
+	config.persist = table->persist;
+	CM_ASSERT(!kabi_ctr_parse(line, &config.ctr, &err));
 	CM_ASSERT(!cml_create(&config, &table->log, &err) && !cmn_attach(node->cmn, table->log));
 	CM_ASSERT(!cml_instance_add(table->log, LUID, &config.ctr, &err));
 	node->fleet->counts.requests += 2;	/* CTR, GET_REGION_SIZE */
@@ -90,6 +95,15 @@ void fleet_activate(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)
 	fleet_settle(fleet);
 	/* A RESUME that is refused says 0, too. */
 	CM_ASSERT(fleet_status(fleet, nodeid, mirror).state == CML_ST_ACTIVE);
+}
+
+void fleet_replay(struct fleet *fleet, uint32_t nodeid)
+{
+	for (uint32_t mirror = 0; mirror < fleet->shape.mirror_count; mirror++)
+		if (fleet->node[nodeid].table[mirror].persist)
+			fleet_activate(fleet, nodeid, mirror);
+	fleet_step(&fleet->node[nodeid], &(struct cmn_event){ .type = CMN_EV_ORPHANS });
+	fleet_settle(fleet);
 }
 
 void fleet_activate_begin(struct fleet *fleet, uint32_t nodeid, uint32_t mirror)

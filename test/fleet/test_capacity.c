@@ -8,6 +8,7 @@
 
 #define OLD_PROTOCOL	4
 #define OLD_LIMIT	256U
+#define OLD_ADMITTED	248U
 
 static struct cm_errmsg err;
 
@@ -35,6 +36,10 @@ static void test_limit(void)
 
 	IS_INT(room(fleet, 3, ""), -ENOSPC, "the limit counts the mirrors of all nodes");
 	IS_INT(room(fleet, 3, FLEET_UUID_PREFIX "7"), 0, "a running mirror can still be joined");
+	fleet_daemon_kill(fleet, 2);
+	IS_INT(room(fleet, 3, ""), -ENOSPC, "tables keep their places while cmirrord is down");
+	fleet_daemon_start(fleet, 2);
+	fleet_replay(fleet, 2);
 	fleet_deactivate(fleet, 1, 0);
 	IS_INT(room(fleet, 3, ""), 0, "a deactivation makes room");
 }
@@ -81,10 +86,60 @@ static void test_old_arrival(void)
 	IS_INT(cmn_check(fleet->node[3].cmn, &err), 0, "but not with 256 mirrors");
 }
 
+static void test_restart(void)
+{
+	struct fleet *fleet = fleet_with(OLD_LIMIT + 1, 0);
+
+	fleet_daemon_kill(fleet, 1);
+	fleet_reboot(fleet, 3, OLD_PROTOCOL);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "absent logs keep the bar");
+	fleet_daemon_kill(fleet, 2);
+	for (uint32_t nodeid = 1; nodeid <= 2; nodeid++) {
+		fleet_daemon_start(fleet, nodeid);
+		IS_INT(cmn_check(fleet->node[3].cmn, &err), CM_E_CLU_VERSION, "so does a restart");
+		fleet_replay(fleet, nodeid);
+	}
+	IS_INT(fleet_status(fleet, 2, OLD_LIMIT - 1).state, CML_ST_ACTIVE, "all mirrors rejoin");
+
+	fleet_daemon_kill(fleet, 1);
+	fleet_daemon_kill(fleet, 2);
+	fleet_activate(fleet, 3, OLD_LIMIT + 1);
+	fleet_daemon_start(fleet, 1);
+	IS_INT(cmn_check(fleet->node[3].cmn, &err), 0, "a member of a log is never barred");
+	IS_U64(cmn_version(fleet->node[1].cmn), OLD_PROTOCOL, "and its protocol is used");
+	fleet_activate(fleet, 1, OLD_LIMIT + 1);
+	IS_U64(fleet_status(fleet, 3, OLD_LIMIT + 1).member_count, 2, "it hears the new node");
+}
+
+static void test_old_absence(void)
+{
+	struct fleet *fleet = fleet_with(OLD_ADMITTED - 1, OLD_PROTOCOL);
+
+	IS_INT(room(fleet, 1, ""), 0, "the last mirror is admitted");
+	fleet_activate(fleet, 3, OLD_ADMITTED);
+	IS_INT(room(fleet, 1, ""), -ENOSPC, "places stay free for suspended mirrors");
+	fleet_daemon_kill(fleet, 3);
+	IS_INT(room(fleet, 1, ""), -ENOSPC, "an old node's tables keep the limit");
+	fleet_daemon_kill(fleet, 1);
+	fleet_daemon_start(fleet, 1);
+	fleet_replay(fleet, 1);
+	IS_INT(room(fleet, 1, ""), -ENOSPC, "also after a restart");
+	fleet_daemon_start(fleet, 3);
+	OK(!fleet->node[1].wants_proof[3], "its return ends the wait for fencing");
+	fleet_replay(fleet, 3);
+	fleet_daemon_kill(fleet, 3);
+	fleet_kill(fleet, 3);
+	fleet_activate(fleet, 1, OLD_ADMITTED - 1);
+	IS_INT(room(fleet, 1, ""), 0, "its fencing raises the limit");
+	OK(!fleet->node[1].wants_proof[3], "and its node lock is released");
+}
+
 int main(void)
 {
 	test_limit();
 	test_old_member();
 	test_old_arrival();
+	test_restart();
+	test_old_absence();
 	return tap_done();
 }

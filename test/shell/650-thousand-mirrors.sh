@@ -13,11 +13,6 @@ slowly() {
 	bg 1 slow "$@"
 	bg_wait slow 1500
 }
-legs_counted() { # legs_counted STATE NUMBER
-	sleep 5
-	[ "$(on 1 cmirrorctl status --json |
-		jq "[.mirrors[].legs[] | select(.state == \"$1\")] | length")" = "$2" ]
-}
 marks_counted() {
 	sleep 15
 	[ "$(on 1 'vgcfgbackup -qq --nolocking -f /tmp/vg vg; grep -c _stale_ /tmp/vg')" = "$1" ]

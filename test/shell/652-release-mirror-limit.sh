@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A node of the second release limits the cluster to 256 mirrors, and cannot join one that has more.
+# A node of the second release limits the cluster to 248 mirrors, and cannot join one with 257.
 # long
 # weight: 2
 # release 7047565
@@ -9,6 +9,10 @@
 . "$RIG_SRC/test/shell/lib/release.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 
+cmirrord_kill() {
+	on "$1" 'pkill -KILL -x cmirrord; while pgrep -x cmirrord > /dev/null; do sleep 1; done'
+}
+
 version_copy 1 current
 version_copy 2 release
 cluster_up
@@ -16,16 +20,29 @@ on 1 'vgcreate -qq -y --shared --metadatasize 8m vg /dev/ubd[ab]'
 on_all vgchange -qq --lock-start vg
 mirrors_generate 257
 udev_stop
-bg 1 activation lvchange -aly -S 'lv_name != m257' vg
+bg 1 activation lvchange -aly vg/m{1..248}
 bg_wait activation 600
-udev_start
-check_refusal 1 '256 mirrors are active, the maximum while n2 runs an older' lvchange -aly vg/m257
-on 2 'lvchange -aly vg/m256 && lvchange -aln vg/m256'
+limit='248 mirrors are active, the maximum while n2 runs an older'
+check_refusal 1 "$limit" lvchange -aly vg/m249
+on 2 lvchange -aly vg/m248
 
+echo "== the limit stays while the old node has tables"
+cmirrord_kill 2
+wait_for 20 "a refusal" check_refusal 1 "$limit" lvchange -aly vg/m249
+on 2 cmirrord
+wait_for 20 "the deactivation" on 2 lvchange -aln vg/m248
 daemon_stop 2 cmirrord
-wait_for 20 "the next mirror" on 1 lvchange -aly vg/m257
+wait_for 20 "the next mirrors" on 1 lvchange -aly vg/m{249..256}
+udev_start
+on 1 lvchange -aly vg/m257
+
+echo "== the old node is barred, also after a restart of the only new cmirrord"
 on 2 cmirrord
 wait_for 20 "a refusal" check_refusal 2 'speaks protocol 5 to' lvchange -aly vg/m257
+cmirrord_kill 1
+on 1 cmirrord
+wait_for 60 "all mirrors" legs_counted current $((2 * 257))
+check_refusal 2 'speaks protocol 5 to' lvchange -aly vg/m257
 on 1 'lvchange -aln vg/m257 && lvchange -aly vg/m257 && echo data > /dev/vg/m257'
 
 daemon_stop 2 cmirrord

@@ -56,6 +56,12 @@ mirrors_generate() {
 		lvm.plain vgcfgrestore -qq -y -f /host/mirrors.new $vg"
 }
 
+legs_counted() { # legs_counted STATE NUMBER
+	sleep 5
+	[ "$(on 1 cmirrorctl status --json |
+		jq "[.mirrors[].legs[] | select(.state == \"$1\")] | length")" = "$2" ]
+}
+
 # udev takes three quarters of an activation's time. Without it, LVs appear only in /dev/mapper.
 udev_stop() { on 1 'udevadm control --exit && rm -f /run/udev/control'; }
 udev_start() { on 1 '/lib/systemd/systemd-udevd --daemon &> /dev/null && udevadm control --ping'; }
