@@ -28,4 +28,5 @@ all_one 'lintian has no error and no warning' lint
 for name in contents diversions boot dkms by-hand tests; do
 	all_one "installed: $name" "$top/test/packages/in-root" "$debs" $name
 done
+all_shell 'under systemd' 724-scrub-service
 all_finish
