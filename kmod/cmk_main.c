@@ -3,6 +3,7 @@
 #include <linux/module.h>
 
 #include "mirror/cmk.h"
+#include "mirror/sparse_devices.h"
 #include "snapshot/csnap.h"
 
 static int __init cmk_init(void)
@@ -41,6 +42,7 @@ err_wq:
 /* No instance is left: each holds the module by its type; nor legs that one has left behind. */
 static void __exit cmk_exit(void)
 {
+	cmk_sparse_devices_exit();
 	csnap_unregister();
 	cmk_target_unregister();
 	cmk_types_unregister();

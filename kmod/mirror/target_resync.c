@@ -8,6 +8,7 @@
 #include <linux/moduleparam.h>
 #include <linux/sizes.h>
 
+#include "mirror/sparse_devices.h"
 #include "mirror/target.h"
 
 #define INFLIGHT_SECT (SZ_8M >> SECTOR_SHIFT)
@@ -128,6 +129,16 @@ static bool can_copy(const struct target *target)
 	       hweight32(cmk_written(log) & log->data_legs) > 1;
 }
 
+static u32 sparse_legs(const struct target *target)
+{
+	u32 i, legs = 0;
+
+	for (i = 0; i < target->leg_count; i++)
+		if (cmk_is_sparse_device(target->leg[i].dev->bdev))
+			legs |= BIT(i);
+	return legs;
+}
+
 /* Returns false if no leg can be the source. */
 static bool legs_choose(struct target_copy *copy)
 {
@@ -144,7 +155,8 @@ static bool legs_choose(struct target_copy *copy)
 	if (job->destinations & ~(unsigned long)skipped)
 		job->destinations &= ~(unsigned long)skipped;
 	job->similar = cmk_has_leg_states(log) ? sources : job->destinations;
-	job->forced = copy->bad_sources;
+	/* Only a current leg is sure to have stored the zeroes that an application wrote. */
+	job->forced = copy->bad_sources | ~(sources | sparse_legs(copy->target));
 	return true;
 }
 

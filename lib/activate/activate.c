@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/sparse_leg.h"
 #include "lib/activate/write_filter.h"
 #include "lib/device/pvdev.h"
 #include "lib/mirror/mir_legs.h"
@@ -170,8 +171,11 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 
 /* ---- one part ---- */
 
-/* Without @act, no write filter is set up, and the line of a temporary leg must not be loaded. */
-static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
+/*
+ * Without @act, no write filter is set up, and the line of a temporary leg must not be loaded.
+ * Clears @is_sparse, which may be NULL, if a PV needs its zeros written.
+ */
+static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params, bool *is_sparse,
 		       struct cm_errmsg *err)
 {
 	struct mir_dev *dev = calloc(seg->area_count, sizeof(*dev));
@@ -181,6 +185,8 @@ static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
 		const struct mir_area *area = &seg->area[i];
 
 		r = pvdev_find(area->pv_device, area->pv_uuid, &dev[i], err);
+		if (is_sparse && *is_sparse)
+			*is_sparse = !r && sparse_area_is_safe(area, dev[i]);
 		if (!r && act && area->is_staying)
 			r = write_filter_get(act->mir, area->pv_uuid, &dev[i], &act->cookie, err);
 	}
@@ -195,6 +201,7 @@ struct tables {
 	struct dmdev_target *target;
 	char *params;
 	uint32_t count;
+	bool is_sparse;		/* of a leg */
 };
 
 static void tables_free(struct tables *t)
@@ -220,7 +227,7 @@ static int tables_build(struct act *act, const struct mir_sub *sub, struct table
 			.start_sect = sub->seg[i].start_sect, .len_sect = sub->seg[i].len_sect,
 			.type = mir_seg_target(&sub->seg[i]), .params = p,
 		};
-		r = seg_resolve(act, &sub->seg[i], p, err);
+		r = seg_resolve(act, &sub->seg[i], p, act ? &t->is_sparse : NULL, err);
 	}
 	return r;
 }
@@ -231,8 +238,10 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 	const struct mir_sub *sub = mir_sub_at(act->mir, index);
 	/* Without its destination a move runs, fails and is aborted. */
 	bool is_temporary = act->mir->has_temporary_leg && index + 1 == act->mir->leg_count;
-	int r = tables_build(act, sub, t, err);
+	int r;
 
+	t->is_sparse = index < act->mir->leg_count;
+	r = tables_build(act, sub, t, err);
 	act->missing &= ~(1u << index);
 	if (!r || r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
 		return r;
@@ -252,8 +261,11 @@ static int part_make(struct act *act, const struct mir_sub *sub, const struct ta
 		.is_read_only = sub->is_read_only, .target_count = t->count,
 		.target = t->target, .cookie = &act->cookie,
 	};
+	int r = dmdev_create(&create, dev, err);
 
-	return dmdev_create(&create, dev, err);
+	if (!r)
+		sparse_leg_set(*dev, t->is_sparse);
+	return r;
 }
 
 /* A part left by somebody who died half way is not trusted: its table may be of older metadata. */
@@ -324,7 +336,7 @@ bool act_begins_as(struct mir_dev dev, const struct mir_sub *sub)
 
 	return !dmdev_info_by_dev(dev, &info, uuid, &ignored) && info.exists &&
 	       !dmdev_table(uuid, type, has, &len_sect, &ignored) &&
-	       !seg_resolve(NULL, &sub->seg[0], wants, &ignored) && !strcmp(has, wants);
+	       !seg_resolve(NULL, &sub->seg[0], wants, NULL, &ignored) && !strcmp(has, wants);
 }
 
 /* ---- another shape ---- */
@@ -357,8 +369,12 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 	if (!r && info.exists) {
 		device_rename(act, &info, sub->dm_name, device.uuid, true);
 		*dev = info.dev;
+		if (!t.is_sparse)
+			sparse_leg_set(*dev, false);
 		r = dmdev_renew(device.uuid, t.target, t.count, sub->is_read_only, &act->cookie,
 				err);
+		if (!r && t.is_sparse)
+			sparse_leg_set(*dev, true);
 	} else if (!r) {
 		/* What it replaces may have had its name, and is in the old table yet. */
 		r = dmdev_name_free(sub->dm_name, device.uuid, &act->cookie, err);

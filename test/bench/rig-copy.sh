@@ -14,6 +14,8 @@ cp "$1" "$RIG_DIR/other.ko"
 cat > "$RIG_DIR/copy" << END
 set -e
 exec 3<> <(:)
+sparse=/sys/module/dm_log_cmirror/parameters/sparse_device
+[ ! -e \$sparse ] || echo "\$(< /sys/block/ubdb/dev) \$(< /sys/block/ubdb/diskseq)" > \$sparse
 dmsetup create --notable copy
 dmsetup load copy --table '0 $((mib * 2048)) cmirror cmirror-core 2 copy 4096 \
 	2 /dev/ubda 0 /dev/ubdb 0 1 handle_errors'

@@ -403,13 +403,23 @@ static bool copy_writes(struct kt *kt, uint8_t a, uint8_t b)
 	return copied != 1;
 }
 
+static int sparse_set(struct kt *kt, const char *value)
+{
+	return kt_sh(kt, "dev=$(stat -Lc %%Hr:%%Lr %s) && seq=$(cat /sys/dev/block/$dev/diskseq) &&"
+		     " echo $dev %s > /sys/module/dm_log_cmirror/parameters/sparse_device",
+		     kt_dev("LEG1"), value);
+}
+
 static void test_needless_writes(struct kt *kt)
 {
 	restart(kt, 0);
 	OK(!copy_writes(kt, 'a', 'a'), "a current leg does not get data that it has");
 	OK(copy_writes(kt, 'a', 'b'), "but data that differs");
 	states_set(kt, (struct kmod_legs){ .written = BOTH, .current = A });
-	OK(!copy_writes(kt, 0, 0), "a new leg does not get zeros over zeros");
+	OK(copy_writes(kt, 0, 0), "a new leg gets zeros");
+	OK(sparse_set(kt, "-1") && sparse_set(kt, "1 1") && sparse_set(kt, ""), "bad values fail");
+	OK(!sparse_set(kt, "$((seq - 1))") && copy_writes(kt, 0, 0), "also with a reused number");
+	OK(!sparse_set(kt, "$seq") && !copy_writes(kt, 0, 0), "a sparse one not over zeros");
 	OK(copy_writes(kt, 0, 'b'), "but over old data");
 	kt_parameter(kt, "resync_compare", 0);
 	OK(copy_writes(kt, 0, 0), "and with resync_compare=0");
@@ -419,6 +429,7 @@ static void test_needless_writes(struct kt *kt)
 	kt_cover_set(kt, "LEG1", KT_BAD_SECTOR, 0);
 	OK(copy(kt, 2) == 1 && copy(kt, 0) == 1 && legs_have(0, 0, 0), "and over a bad sector");
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	OK(!sparse_set(kt, "0") && copy_writes(kt, 0, 0), "and once it is no longer sparse");
 }
 
 static void test_copies_stop(struct kt *kt)
