@@ -101,6 +101,9 @@ typedef void ctl_line_fn(void *ctx, const char *key, const char *value);
  */
 int ctl_client_call(const char *path, const char *request, int timeout_s, ctl_line_fn *line,
 		    void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, but the whole call ends by @end_ms of cm_clock_ms(), even if the reply trickles. */
+int ctl_client_call_by(const char *path, const char *request, uint64_t end_ms, ctl_line_fn *line,
+		       void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same in two halves, for poll(). The first returns a socket; the second closes it. */
 int ctl_client_send(const char *path, const char *request, int timeout_s,
 		    struct cm_errmsg *err) CM_MUST_CHECK;

@@ -5,6 +5,7 @@
 #include "lib/daemon/ctl.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/daemon/unix_addr.h"
 
 #define LINE_MAX_BYTES	8192u
@@ -20,12 +22,13 @@ struct reply {
 	ctl_line_fn *line;
 	void *ctx;
 	struct cm_errmsg *err;
+	uint64_t end_ms;	/* of a socket that does not block; else 0 */
 	bool has_status;
 	int result;
 	bool is_bad;
 };
 
-static int connect_to(const char *path, int timeout_s);
+static int connect_to(const char *path, int timeout_s, int flags);
 static int request_send(int fd, const char *request);
 static int reply_read(int fd, struct reply *reply);
 static void reply_line(struct reply *reply, char *text);
@@ -39,9 +42,10 @@ int ctl_client_call(const char *path, const char *request, int timeout_s, ctl_li
 	return fd < 0 ? fd : ctl_client_receive(path, fd, line, ctx, err);
 }
 
-int ctl_client_send(const char *path, const char *request, int timeout_s, struct cm_errmsg *err)
+static int call_begin(const char *path, const char *request, int timeout_s, int flags,
+		      struct cm_errmsg *err)
 {
-	int fd = connect_to(path, timeout_s);
+	int fd = connect_to(path, timeout_s, flags);
 	int r = fd < 0 ? fd : request_send(fd, request);
 
 	if (!r)
@@ -52,15 +56,13 @@ int ctl_client_send(const char *path, const char *request, int timeout_s, struct
 	return r;
 }
 
-int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,
-		       struct cm_errmsg *err)
+static int call_end(const char *path, int fd, struct reply reply)
 {
-	struct reply reply = {.line = line, .ctx = ctx, .err = err};
 	int r = reply_read(fd, &reply);
 
 	close(fd);
 	if (r) {
-		cm_err_set(err, "%s: %s", path,
+		cm_err_set(reply.err, "%s: %s", path,
 			   r == -EPROTO ? "the daemon exited in the middle of its answer"
 					: cm_strerror(r));
 		return r;
@@ -68,8 +70,30 @@ int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,
 	return reply.result;
 }
 
+int ctl_client_send(const char *path, const char *request, int timeout_s, struct cm_errmsg *err)
+{
+	return call_begin(path, request, timeout_s, 0, err);
+}
+
+int ctl_client_receive(const char *path, int fd, ctl_line_fn *line, void *ctx,
+		       struct cm_errmsg *err)
+{
+	return call_end(path, fd, (struct reply){.line = line, .ctx = ctx, .err = err});
+}
+
+int ctl_client_call_by(const char *path, const char *request, uint64_t end_ms, ctl_line_fn *line,
+		       void *ctx, struct cm_errmsg *err)
+{
+	struct reply reply = {.line = line, .ctx = ctx, .err = err, .end_ms = end_ms};
+	int fd = call_begin(path, request, 0, SOCK_NONBLOCK, err);
+
+	if (fd == -EAGAIN)	/* its backlog is full */
+		return -ETIMEDOUT;
+	return fd < 0 ? fd : call_end(path, fd, reply);
+}
+
 /* Returns a fd or negative errno. */
-static int connect_to(const char *path, int timeout_s)
+static int connect_to(const char *path, int timeout_s, int flags)
 {
 	struct sockaddr_un addr;
 	struct timeval timeout = {.tv_sec = timeout_s};
@@ -78,7 +102,7 @@ static int connect_to(const char *path, int timeout_s)
 	r = unix_addr(path, &addr);
 	if (r)
 		return r;
-	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | flags, 0);
 	if (fd < 0)
 		return -errno;
 	if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) ||
@@ -112,6 +136,14 @@ static int request_send(int fd, const char *request)
 	return 0;
 }
 
+static bool input_await(int fd, uint64_t end_ms)
+{
+	uint64_t now_ms = cm_clock_ms();
+
+	return now_ms < end_ms &&
+	       poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, (int)(end_ms - now_ms));
+}
+
 static int reply_read(int fd, struct reply *reply)
 {
 	char buf[LINE_MAX_BYTES + 1];
@@ -122,6 +154,8 @@ static int reply_read(int fd, struct reply *reply)
 	for (;;) {
 		got = recv(fd, buf + have, LINE_MAX_BYTES - have, 0);
 		if (got < 0 && errno == EINTR)
+			continue;
+		if (got < 0 && errno == EAGAIN && input_await(fd, reply->end_ms))
 			continue;
 		if (got < 0)
 			return errno == EAGAIN ? -ETIMEDOUT : -errno;

@@ -10,6 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "test/lib/tap.h"
 
@@ -234,6 +235,17 @@ static void test_gone_client(struct fixture *fx)
 	IS_INT(fx->result, 0, "the next one is served");
 }
 
+/* The server's loop does not run, so its backlog fills up too. */
+static void test_deadline(struct fixture *fx)
+{
+	unsigned int late = 0;
+
+	for (unsigned int i = 0; i < 2 * CTL_CONNS_MAX; i++)
+		late += ctl_client_call_by(fx->path, "ask", cm_clock_ms() + 2, NULL, NULL,
+					   &fx->err) == -ETIMEDOUT;
+	IS_INT(late, 2 * CTL_CONNS_MAX, "calls to a hung daemon end by their deadlines");
+}
+
 int main(void)
 {
 	static struct fixture fx;
@@ -252,6 +264,7 @@ int main(void)
 	test_bad_clients(&fx, "as", "do not end their request");
 	test_bad_clients(&fx, "big\n", "do not read");
 	test_gone_client(&fx);
+	test_deadline(&fx);
 	ctl_server_destroy(fx.server);
 	IS_INT(ctl_client_call(fx.path, "ask", 5, NULL, NULL, &fx.err), -ECONNREFUSED,
 	       "nobody there");
