@@ -14,9 +14,12 @@
 /* Static: a struct cml_status is some KiB. One thread. */
 static struct cml_status show;
 
+/* Each adds to the one before. The module's counters cost a request for each log. */
+enum detail { DETAIL_LEVELS, DETAIL_LEGS, DETAIL_MODULE };
+
 static void show_node(struct host *host, struct ctl_conn *conn);
 static void show_peers(struct host *host, struct ctl_conn *conn);
-static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_kernel);
+static void show_log(struct ctl_conn *conn, const struct mlog *mlog, enum detail detail);
 static void show_member(struct host *host, struct ctl_conn *conn, const struct mlog *mlog,
 			const struct cml_member *member);
 static void show_log_stats(struct ctl_conn *conn, const struct mlog *mlog);
@@ -51,7 +54,7 @@ void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid
 		if (!is_wanted(host->mlog[i], uuid))
 			continue;
 		cml_status(host->mlog[i]->cml, &show);
-		show_log(conn, host->mlog[i], asks_kernel);
+		show_log(conn, host->mlog[i], asks_kernel ? DETAIL_MODULE : DETAIL_LEVELS);
 		for (m = 0; m < show.member_count; m++)
 			show_member(host, conn, host->mlog[i], &show.member[m]);
 	}
@@ -112,7 +115,7 @@ static void show_peers(struct host *host, struct ctl_conn *conn)
 		show_peer(host, conn, host->view.member[i], "up");
 }
 
-static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_kernel)
+static void show_log(struct ctl_conn *conn, const struct mlog *mlog, enum detail detail)
 {
 	struct cmirror_stats module = {.slot_writes = 0};
 	uint64_t marks = show.mark_count;
@@ -137,7 +140,7 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	put_u64(conn, "claims", show.claim_count);
 	put_u64(conn, "own_claims", show.own_claim_count);
 	put_u64(conn, "unproven", show.unproven_count);
-	if (asks_kernel)
+	if (detail == DETAIL_MODULE)
 		marks += host_kmod_stats(mlog->host, mlog, &module);
 	put_u64(conn, "marks", marks);
 	put_u64(conn, "instances", mlog->inst_count);
@@ -147,7 +150,7 @@ static void show_log(struct ctl_conn *conn, const struct mlog *mlog, bool asks_k
 	put_u64(conn, "paused", cml_throttle(mlog->cml, WIRE_THROTTLE_PAUSE));
 	put_u64(conn, "limit_kib_s", cml_throttle(mlog->cml, WIRE_THROTTLE_RATE));
 	put_u64(conn, "suspect_sent", show.is_suspect_sent);
-	if (asks_kernel)	/* levels is polled, and these keys would double its size */
+	if (detail >= DETAIL_LEGS)	/* levels is polled, and these keys would double its size */
 		host_legs_show(conn, mlog);
 	host_show_wait(conn, mlog);
 	if (mlog->host->conf.allow_no_fencing && !clu_fencing_on(mlog->host->clu))
@@ -199,14 +202,15 @@ static void report_lost(struct host *host, struct ctl_conn *conn, const struct n
 		show_peer(host, conn, fate->nodeid, fate->is_fenced ? "fenced" : "lost");
 }
 
-static void report_log(struct host *host, struct ctl_conn *conn, const struct mlog *mlog)
+static void report_log(struct host *host, struct ctl_conn *conn, const struct mlog *mlog,
+		       enum detail detail)
 {
 	const struct notice_copier *copier;
 	uint64_t region_bytes;
 
 	cml_status(mlog->cml, &show);
 	region_bytes = show.region_size_sect * 512ull;
-	show_log(conn, mlog, true);
+	show_log(conn, mlog, detail);
 	put_u64(conn, "whole", show.is_whole);
 	put_u64(conn, "sent_msgs", show.stats.sent_msgs);
 	put_u64(conn, "resync_since_s", mlog->resync.since_s);
@@ -259,7 +263,8 @@ void host_show_report(struct host *host, struct ctl_conn *conn, const struct ctl
 	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
 		report_lost(host, conn, &host->notices.fate[i]);
 	for (uint32_t i = 0; i < host->mlog_count; i++)
-		report_log(host, conn, host->mlog[i]);
+		report_log(host, conn, host->mlog[i],
+			   ctl_req_get(req, "brief") ? DETAIL_LEGS : DETAIL_MODULE);
 	report_events(&host->notices, conn, after);
 }
 
@@ -353,7 +358,7 @@ void host_show_dump(struct host *host, struct ctl_conn *conn, const char *uuid)
 		if (!is_wanted(mlog, uuid))
 			continue;
 		cml_status(mlog->cml, &show);
-		show_log(conn, mlog, true);
+		show_log(conn, mlog, DETAIL_MODULE);
 		ctl_put(conn, "hash", "%016llx", (unsigned long long)cml_hash(mlog->cml));
 		ctl_put(conn, "args", "%s", mlog->persist.head->args);
 		for (n = 0; n < CML_LUIDS_MAX; n++)
