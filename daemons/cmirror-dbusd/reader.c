@@ -105,7 +105,7 @@ static void do_cluster(const struct reader *reader, struct answer *answer)
 
 	(void)snprintf(path, sizeof(path), "%s%s", dirname(strdupa(reader->ask.socket)),
 		       strrchr(CLVMD_SOCKET, '/'));
-	answer->result = overview_get(path, &view, &answer->err);
+	answer->result = overview_get(path, 0, &view, &answer->err);
 	text = view ? json_dumps(view, DOC_DUMP_FLAGS) : NULL;
 	put_head(answer, text ? strlen(text) + 1 : 0);
 	put(text, answer->body_bytes);

@@ -41,6 +41,8 @@ static void word_parse(const char *key, const char *value, struct target_status 
 			*counts[i].to = number;
 	if (!strcmp(key, "policy"))
 		leg->policy = read_policy_from_name(value);
+	else if (!strcmp(key, "health"))
+		leg->is_alive = *value == 'A';
 	else if (!strcmp(key, "slow"))
 		leg->is_slow = number;
 	else if (!strcmp(key, "balanced"))
@@ -93,7 +95,10 @@ struct dm_hash_table *target_index_read(void)
 	FILE *file = fopen(PROC_FILE, "re");
 	struct dm_hash_table *index = file ? dm_hash_create(1024) : NULL;
 	char line[1024], key[32], *lines;
+	static char buffer[65536];	/* stdio reads /proc in pieces of 1 KiB */
 
+	if (file)
+		(void)setvbuf(file, buffer, _IOFBF, sizeof(buffer));
 	while (index && fgets(line, sizeof(line), file) && sscanf(line, "%31s", key) == 1) {
 		char *before = dm_hash_lookup(index, key);
 

@@ -4,12 +4,45 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/daemon/ctl.h"
 
+#define BLOCK_BYTES	65536u
+#define GROW_ITEMS	16u
+
+/* A reply can have 100,000 lines, so their texts share a few allocations. */
+struct reply_block {
+	struct reply_block *previous;
+	size_t used;
+	char text[];
+};
+
+static char *text_keep(struct reply *reply, const char *text)
+{
+	struct reply_block *block = reply->block;
+	size_t bytes = strlen(text) + 1;
+
+	if (!block || block->used + bytes > BLOCK_BYTES) {
+		block = malloc(sizeof(*block) + MAX(bytes, BLOCK_BYTES));
+		if (!block)
+			return NULL;
+		*block = (struct reply_block){.previous = reply->block};
+		reply->block = block;
+	}
+	block->used += bytes;
+	return memcpy(block->text + block->used - bytes, text, bytes);
+}
+
+/* Makes room for one more than @count items. */
+static void *array_grow(void *array, size_t count, size_t item_bytes)
+{
+	return count % GROW_ITEMS ? array : reallocarray(array, count + GROW_ITEMS, item_bytes);
+}
+
 static bool object_begin(struct reply *reply)
 {
-	struct object *all = reallocarray(reply->object, reply->count + 1, sizeof(*all));
+	struct object *all = array_grow(reply->object, reply->count, sizeof(*all));
 
 	if (!all)
 		return false;
@@ -19,20 +52,18 @@ static bool object_begin(struct reply *reply)
 	return true;
 }
 
-static bool pair_add(struct object *object, const char *key, const char *value)
+static bool pair_add(struct reply *reply, const char *key, const char *value)
 {
-	struct pair *all = reallocarray(object->pair, object->count + 1, sizeof(*all));
-	struct pair pair = {strdup(key), strdup(value)};
+	struct object *object = &reply->object[reply->count - 1];
+	struct pair *all = array_grow(object->pair, object->count, sizeof(*all));
+	struct pair pair = {text_keep(reply, key), text_keep(reply, value)};
 
 	if (all)
 		object->pair = all;
-	if (all && pair.key && pair.value) {
-		all[object->count++] = pair;
-		return true;
-	}
-	free(pair.key);
-	free(pair.value);
-	return false;
+	if (!all || !pair.key || !pair.value)
+		return false;
+	all[object->count++] = pair;
+	return true;
 }
 
 void reply_add(void *ctx, const char *key, const char *value)
@@ -41,35 +72,44 @@ void reply_add(void *ctx, const char *key, const char *value)
 
 	if (!*key)
 		reply->is_open = false;
-	else if ((!reply->is_open && !object_begin(reply)) ||
-		 !pair_add(&reply->object[reply->count - 1], key, value))
+	else if ((!reply->is_open && !object_begin(reply)) || !pair_add(reply, key, value))
 		reply->is_short = true;
+}
+
+static int reply_check(const struct reply *reply, const char *path, struct cm_errmsg *err)
+{
+	if (!reply->is_short)
+		return 0;
+	cm_err_set(err, "no memory for the answer of %s", path);
+	return -ENOMEM;
 }
 
 int reply_ask(struct reply *reply, const char *path, const char *request, int timeout_s,
 	      struct cm_errmsg *err)
 {
-	int r;
-
 	reply->is_open = false;
-	r = ctl_client_call(path, request, timeout_s, reply_add, reply, err);
-	if (r || !reply->is_short)
-		return r;
-	cm_err_set(err, "no memory for the answer of %s", path);
-	return -ENOMEM;
+	return ctl_client_call(path, request, timeout_s, reply_add, reply, err) ?:
+	       reply_check(reply, path, err);
+}
+
+int reply_ask_by(struct reply *reply, const char *path, const char *request, uint64_t end_ms,
+		 struct cm_errmsg *err)
+{
+	reply->is_open = false;
+	return ctl_client_call_by(path, request, end_ms, reply_add, reply, err) ?:
+	       reply_check(reply, path, err);
 }
 
 void reply_free(struct reply *reply)
 {
-	size_t i, k;
+	while (reply->block) {
+		struct reply_block *block = reply->block;
 
-	for (i = 0; i < reply->count; i++) {
-		for (k = 0; k < reply->object[i].count; k++) {
-			free(reply->object[i].pair[k].key);
-			free(reply->object[i].pair[k].value);
-		}
-		free(reply->object[i].pair);
+		reply->block = block->previous;
+		free(block);
 	}
+	for (size_t i = 0; i < reply->count; i++)
+		free(reply->object[i].pair);
 	free(reply->object);
 	*reply = (struct reply){.count = 0};
 }
@@ -79,7 +119,7 @@ const char *object_get(const struct object *object, const char *key)
 	size_t i;
 
 	for (i = 0; i < object->count; i++)
-		if (!strcmp(object->pair[i].key, key))
+		if (*object->pair[i].key == *key && !strcmp(object->pair[i].key, key))
 			return object->pair[i].value;
 	return "";
 }

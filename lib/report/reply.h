@@ -27,6 +27,7 @@ struct object {
 struct reply {
 	size_t count;
 	struct object *object;
+	struct reply_block *block;	/* holds the keys and values */
 	bool is_open;		/* the last object takes more pairs */
 	bool is_short;		/* of memory: lines are missing */
 };
@@ -35,6 +36,9 @@ struct reply {
  * -ENOMEM. */
 int reply_ask(struct reply *reply, const char *path, const char *request, int timeout_s,
 	      struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same with the deadline of ctl_client_call_by(). */
+int reply_ask_by(struct reply *reply, const char *path, const char *request, uint64_t end_ms,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
 /* Append one line, as a ctl_line_fn: @reply is a struct reply. */
 void reply_add(void *reply, const char *key, const char *value);
 void reply_free(struct reply *reply);

@@ -32,34 +32,50 @@ static void names_keep(struct report *report, const struct report *last)
 	}
 }
 
+static void kernel_ask(struct report *report, const struct report_ask *ask,
+		       const struct report_targets *targets)
+{
+	names_keep(report, ask->last);
+	if (ask->is_brief && !targets)
+		report->is_kernel_silent = report->mirror_count;
+	else
+		report_legs_look(report, ask, targets);
+}
+
 int report_get(const struct report_ask *ask, struct report *report, struct cm_errmsg *err)
 {
 	struct reply reply = {.count = 0};
+	struct report_targets *targets = NULL;
 	char request[96] = "report";
 	int r;
 
 	if (ask->last && !ask->wants_all_events)
 		(void)snprintf(request, sizeof(request), "report life=%" PRIu64 " after=%" PRIu64,
 			       ask->last->life, ask->last->event_last);
-	r = reply_ask(&reply, ask->socket, request, ask->timeout_s, err);
+	r = ask->is_brief ? reply_ask_by(&reply, ask->socket, "report brief=1", ask->end_ms, err) :
+			    reply_ask(&reply, ask->socket, request, ask->timeout_s, err);
 	if (r == -EINVAL) {
 		cm_err_set(err, "cmirrord runs an older release: systemctl restart cmirrord");
 		r = -EPROTO;
 	}
+	/* A fork costs much more once the report is in memory. An idle node needs none. */
+	if (!r && ask->is_brief && reply.count && object_number(reply.object, "logs"))
+		targets = report_targets_read(ask);
 	if (!r)
 		r = report_parse(&reply, report, err);
 	reply_free(&reply);
+	if (!r)
+		kernel_ask(report, ask, targets);
+	report_targets_free(targets);
 	if (r)
 		return r;
 	if (report_alarms_read(report) ||
-	    report_snapshots_read(report, dirname(strdupa(ask->socket)),
-				  MIN(ask->timeout_s, SNAPSHOTS_WAIT_S))) {
+	    (!ask->is_brief && report_snapshots_read(report, dirname(strdupa(ask->socket)),
+						     MIN(ask->timeout_s, SNAPSHOTS_WAIT_S)))) {
 		report_free(report);
 		cm_err_set(err, "no memory for the alarms and snapshots");
 		return -ENOMEM;
 	}
-	names_keep(report, ask->last);
-	report_legs_look(report, ask);
 	report_conclude(report);
 	return 0;
 }

@@ -255,7 +255,13 @@ struct report_ask {
 	const struct report *last;
 	bool wants_all_events;	/* also those that @last had */
 	int kernel_wait_ms;	/* for device-mapper, on top of @timeout_s; 0 = 2000 */
-	bool skips_devices;	/* no names and disks of legs, and no I/O counters: much faster */
+	/*
+	 * Only what health depends on: no names and disks of legs, no counters, no snapshots, and
+	 * no size of a mirror whose table need not be read. It ends by @end_ms of cm_clock_ms(),
+	 * which replaces both timeouts.
+	 */
+	bool is_brief;
+	uint64_t end_ms;
 	/* A path that is locked while the kernel is asked, so that few processes hang; or NULL. */
 	const char *kernel_lock;
 };

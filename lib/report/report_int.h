@@ -9,8 +9,21 @@
 void report_text(char *to, size_t size, const char *from);
 /* Put everything in its order, and fill in what follows from the rest. May be done again. */
 void report_conclude(struct report *report);
-/* Add what device-mapper and sysfs know; what they do not say in time stays unknown. */
-void report_legs_look(struct report *report, const struct report_ask *ask);
+/* The module's legs, read at once. NULL if the kernel has not answered in time. */
+struct report_targets *report_targets_read(const struct report_ask *ask);
+void report_targets_free(struct report_targets *targets);
+/* Would the table and the status of @mirror leave its health as it is? */
+bool report_targets_confirm(const struct report_targets *targets,
+			    const struct report_mirror *mirror);
+/*
+ * Add what device-mapper and sysfs know; what they do not say in time stays unknown. Skips the
+ * mirrors that @targets confirms, unless that is NULL.
+ */
+void report_legs_look(struct report *report, const struct report_ask *ask,
+		      const struct report_targets *targets);
+int report_kernel_wait_ms(const struct report_ask *ask);
+/* In a child, which it ends if an earlier one still hangs. */
+void report_kernel_lock(const struct report_ask *ask);
 /* From the log's @object on node @nodeid, after the geometry. False if it is inconsistent. */
 bool report_leg_states_read(const struct object *object, uint32_t nodeid,
 			    struct report_mirror *mirror);

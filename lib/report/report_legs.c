@@ -18,16 +18,19 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
 #define WAIT_MS		2000
+#define LEAST_WAIT_MS	300	/* so that a slow cmirrord is not blamed on the kernel */
 
 struct shared {
 	const struct report *report;
 	const struct report_ask *ask;
+	const bool *is_skipped;
 	struct {
 		_Atomic bool has_table, has_health;
 		struct report_mirror mirror;
@@ -276,30 +279,40 @@ static void silent(int level, const char *file, int line, int dm_errno, const ch
 	(void)level, (void)file, (void)line, (void)dm_errno, (void)fmt;
 }
 
+void report_kernel_lock(const struct report_ask *ask)
+{
+	int fd = ask->kernel_lock ? open(ask->kernel_lock, O_RDONLY) : -1;
+
+	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB))
+		_exit(1);
+}
+
 /* All tables before any status, which may hang. */
 static void child_run(void *ctx)
 {
 	struct shared *shared = ctx;
 	const struct report *report = shared->report, *last = shared->ask->last;
 	struct dm_hash_table *targets;
-	int lock_fd = shared->ask->kernel_lock ? open(shared->ask->kernel_lock, O_RDONLY) : -1;
 	static struct mir_live live[REPORT_MIRRORS_MAX];
 	bool runs[REPORT_MIRRORS_MAX];
 
-	if (lock_fd >= 0 && flock(lock_fd, LOCK_EX | LOCK_NB))
-		_exit(1);
+	report_kernel_lock(shared->ask);
 	dm_log_with_errno_init(silent);
 	targets = target_index_read();
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		if (shared->is_skipped[i])
+			continue;
 		shared->at[i].mirror = report->mirror[i];
 		runs[i] = *report->mirror[i].dm_name &&
-			  table_read(&shared->at[i].mirror, &live[i], !shared->ask->skips_devices,
+			  table_read(&shared->at[i].mirror, &live[i], !shared->ask->is_brief,
 				     targets);
 		shared->at[i].has_table = true;
 	}
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		struct report_mirror *mirror = &shared->at[i].mirror;
 
+		if (shared->is_skipped[i])
+			continue;
 		if (runs[i] &&
 		    is_well_still(mirror, last ? report_mirror_find(last, mirror->uuid) : NULL))
 			for (uint32_t leg = 0; leg < mirror->leg_count; leg++)
@@ -314,27 +327,47 @@ static void child_run(void *ctx)
 
 static void results_take(struct report *report, const struct shared *shared)
 {
-	for (uint32_t i = 0; i < report->mirror_count && shared->at[i].has_table; i++) {
-		bool has_health = shared->at[i].has_health;
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		bool has_health;
 
+		if (shared->is_skipped[i] || !shared->at[i].has_table)
+			continue;
+		has_health = shared->at[i].has_health;
 		report->mirror[i] = shared->at[i].mirror;
 		for (uint32_t leg = 0; !has_health && leg < REPORT_LEGS_MAX; leg++)
 			report->mirror[i].leg[leg].health = REPORT_LEG_UNKNOWN;
 	}
 }
 
-void report_legs_look(struct report *report, const struct report_ask *ask)
+int report_kernel_wait_ms(const struct report_ask *ask)
+{
+	uint64_t now_ms = cm_clock_ms();
+
+	if (!ask->is_brief)
+		return ask->kernel_wait_ms ?: WAIT_MS;
+	return ask->end_ms > now_ms + LEAST_WAIT_MS ? (int)(ask->end_ms - now_ms) : LEAST_WAIT_MS;
+}
+
+void report_legs_look(struct report *report, const struct report_ask *ask,
+		      const struct report_targets *targets)
 {
 	static struct aside aside;
-	struct shared *shared = report->mirror_count ? aside_alloc(sizeof(*shared)) : NULL;
+	bool is_skipped[REPORT_MIRRORS_MAX], skips_all = true;
+	struct shared *shared;
 
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		is_skipped[i] = targets && report_targets_confirm(targets, &report->mirror[i]);
+		skips_all &= is_skipped[i];
+	}
+	shared = skips_all ? NULL : aside_alloc(sizeof(*shared));
 	if (!shared)
 		return;
 	shared->report = report;
 	shared->ask = ask;
+	shared->is_skipped = is_skipped;
 	dm_lib_release();	/* its descriptor would be gone in the child */
 	report->is_kernel_silent = !aside_run(&aside, child_run, shared,
-					      ask->kernel_wait_ms ?: WAIT_MS);
+					      report_kernel_wait_ms(ask));
 	results_take(report, shared);
 	aside_free(shared, sizeof(*shared));
 }

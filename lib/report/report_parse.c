@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "lib/activate/real_layer.h"
 #include "lib/report/report_int.h"
@@ -228,6 +230,14 @@ static uint32_t count_of(const struct reply *reply, const char *kind)
 	return count;
 }
 
+/* One call in place of four page faults for each mirror. */
+static void prefault(void *memory, size_t bytes)
+{
+	size_t offset = (uintptr_t)memory % (size_t)getpagesize();
+
+	(void)madvise((char *)memory - offset, offset + bytes, MADV_POPULATE_WRITE);
+}
+
 int report_parse(const struct reply *reply, struct report *report, struct cm_errmsg *err)
 {
 	uint32_t mirrors = count_of(reply, "log"), events = count_of(reply, "event");
@@ -242,6 +252,7 @@ int report_parse(const struct reply *reply, struct report *report, struct cm_err
 			cm_err_set(err, "no memory for the report of cmirrord");
 			return -ENOMEM;
 		}
+		prefault(report->mirror, mirrors * sizeof(*report->mirror));
 	}
 	is_good = is_good && head_read(reply->object, report);
 	for (size_t i = 1; is_good && i < reply->count; i++)

@@ -46,6 +46,8 @@ struct report_snapshot {
  * within @timeout_s, they are listed from its records, with unknown health. Returns 0 or -ENOMEM.
  */
 int report_snapshots_read(struct report *report, const char *run_dir, int timeout_s) CM_MUST_CHECK;
+/* The same without asking csnapd, which has just failed with the error @result. */
+int report_snapshots_recall(struct report *report, const char *run_dir, int result) CM_MUST_CHECK;
 
 /* ---- pure ---- */
 

@@ -97,18 +97,16 @@ static int by_name(const void *a, const void *b)
 	return strverscmp(x->name, y->name);
 }
 
-int report_snapshots_read(struct report *report, const char *run_dir, int timeout_s)
+/* @result and @why are those of the request to csnapd. */
+static int collect_rest(struct collector collector, const char *run_dir, int result,
+			const char *why)
 {
-	struct collector collector = { .report = report };
-	struct cm_errmsg err;
+	struct report *report = collector.report;
 	char path[PATH_MAX];
-	int r;
 
-	(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CSNAPD_SOCKET));
-	r = csnapd_status(path, timeout_s, collect, &collector, &err);
-	if (r) {
-		collector.failure = r == -ECONNREFUSED ? "csnapd is not running" :
-				    r == -ETIMEDOUT ? "csnapd does not answer" : err.text;
+	if (result) {
+		collector.failure = result == -ECONNREFUSED ? "csnapd is not running" :
+				    result == -ETIMEDOUT ? "csnapd does not answer" : why;
 		(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CSNAPD_RECORD_DIR));
 		records_collect(&collector, path);
 	}
@@ -117,4 +115,22 @@ int report_snapshots_read(struct report *report, const char *run_dir, int timeou
 	if (report->snapshot_count)
 		qsort(report->snapshot, report->snapshot_count, sizeof(*report->snapshot), by_name);
 	return collector.result;
+}
+
+int report_snapshots_read(struct report *report, const char *run_dir, int timeout_s)
+{
+	struct collector collector = { .report = report };
+	struct cm_errmsg err = { .text = "" };
+	char path[PATH_MAX];
+	int r;
+
+	(void)snprintf(path, sizeof(path), "%s/%s", run_dir, basename(CSNAPD_SOCKET));
+	r = csnapd_status(path, timeout_s, collect, &collector, &err);
+	return collect_rest(collector, run_dir, r, err.text);
+}
+
+int report_snapshots_recall(struct report *report, const char *run_dir, int result)
+{
+	return collect_rest((struct collector){ .report = report }, run_dir, result,
+			    cm_strerror(result));
 }

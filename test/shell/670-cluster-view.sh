@@ -8,8 +8,6 @@
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 
-signal() { on "$1" "kill -$2 \$(cat /run/$3.pid)"; }
-
 view_wait 2 verdict 'warning no-vg'
 arrays_vg a b c
 domain east a

@@ -52,7 +52,7 @@ static void cluster(int mirrors)
 	json_decref(answers);
 	answers = json_array();
 	EACH_NODE(n) {
-		doc_append(answers, PARSE("{'id':%d, 'name':'n%d', 'report':{'format':1,"
+		doc_append(answers, PARSE("{'id':%d, 'name':'n%d', 'report':{'format':2,"
 			"'quorate':true, 'mirror_count':1, 'lists_all_vgs':true, 'findings':[],"
 			"'mirrors':{}, 'peers':{'3':{'id':3, 'name':'n3'}},"
 			"'vgs':{'V':{'name':'vg', 'uuid':'V', 'seqno':5, 'pvs':{"
@@ -207,8 +207,8 @@ static void test_arrays(void)
 static void test_nodes(void)
 {
 	static const char *const unusable[] = {
-		"'error':'silent'", "'error':'older'", "'report':7", "'report':{'format':1}",
-		"'report':{'format':2, 'findings':[]}",
+		"'error':'silent'", "'error':'older'", "'report':7", "'report':{'format':2}",
+		"'report':{'format':3, 'findings':[]}",
 	};
 	enum plugin_state state;
 
@@ -283,6 +283,62 @@ static void test_volumes(void)
 	shows("mirrors", "[]");
 }
 
+static void test_hidden(void)
+{
+	static const char *const faults[] = { "core", "unreadable", "unsynced" };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(faults); i++) {
+		cluster(1);
+		deactivate(0);
+		doc_set_text(doc_child(report(0, "mirrors.0"), "log"), "fault", faults[i]);
+		verdict("ok", "the nodes that run a mirror know better than its log");
+		deactivate(1);
+		deactivate(2);
+		verdict("warning inactive-unsynced", faults[i]);
+	}
+
+	cluster(1);
+	set(1, "", "{'shared_vgs':{'V':{'name':'vg'}, 'W':{'name':'two', 'age_ms':9}}}");
+	verdict("warning vg-stopped", "one of two VGs is stopped");
+	shows("summary", "'VG two: not started on any node'");
+	set(2, "", "{'shared_vgs':{'W':{'age_ms':5}}}");
+	verdict("ok", "another node has removed it");
+	finding(0, "locks-blocked", "warning", "");
+	verdict("warning locks-blocked", "a lockspace recovers");
+	(void)json_array_remove(answers, 2);
+	set(1, "peers.3", "{'lost':true}");
+	verdict("critical node-lost", "because a node awaits fencing");
+
+	cluster(1);
+	finding(0, "policy", "warning", "vg/a");
+	finding(0, "policy", "warning", "two/a");
+	set(0, "", "{'snapshots':{'S':{'name':'vg/s', 'vg':'V', 'pvs':['A']}}}");
+	east_down();
+	verdict("critical array-down policy policy", "each VG has its own policy");
+	shows("problems.0.lvs", "['vg/m0', 'vg/s']");
+	OK(strstr(doc_text(view, "summary"), "1 mirror and 1 snapshot"), "snapshots are counted");
+}
+
+static void test_sharing(void)
+{
+	json_auto_t *shared = NULL;
+	json_auto_t *unpacked = NULL;
+	char *text;
+
+	cluster(1024);
+	set(0, "mirrors.7.legs.0", "{'state':'failed'}");
+	doc_set(finding(0, "leg-slow", "warning", "vg/m0"), "more", parse("['vg/m5']"));
+	shared = json_deep_copy(report(0, ""));
+	doc_share(shared);
+	IS_U64(json_array_size(at(shared, "shared")), 4, "mirrors that are alike share values");
+	text = doc_pack(shared);
+	unpacked = doc_unpack(text);
+	OK(json_equal(unpacked, report(0, "")), "unpacking restores them");
+	free(text);
+	merge();
+	shows("problems.0.lvs", "['vg/m0', 'vg/m5']");
+}
+
 static void test_events(void)
 {
 	cluster(0);
@@ -340,6 +396,8 @@ int main(void)
 	test_arrays();
 	test_nodes();
 	test_volumes();
+	test_hidden();
+	test_sharing();
 	test_events();
 	test_damage();
 	return tap_done();

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "lib/daemon/paths.h"
 #include "lib/report/findings.h"
 #include "lib/report/snapshots.h"
 #include "tools/ctl/ctl_cluster.h"
@@ -160,7 +159,7 @@ enum plugin_state print_cluster_plugin(FILE *out, const json_t *view)
 static int cluster_health(struct cm_errmsg *err)
 {
 	json_auto_t *view = NULL;
-	int r = overview_get(CLVMD_SOCKET, &view, err);
+	int r = cluster_view_get(&view, err);
 
 	if (!r)
 		return (int)print_cluster_plugin(stdout, view);

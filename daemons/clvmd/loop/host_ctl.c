@@ -487,7 +487,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		return;
 	}
 	if (!strcmp(req->verb, "survey")) {
-		survey_start(h, conn);
+		survey_start(h, conn, req);
 		return;
 	}
 	if (!strcmp(req->verb, "snapshot-mark")) {

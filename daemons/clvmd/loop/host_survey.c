@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "daemons/clvmd/loop/host_notice.h"
 #include "lib/daemon/lg.h"
 
-#define WAIT_MS		2400U
+#define WAIT_MS		2300U
+#define WORKER_WAIT_MS	1400U	/* for all that it asks; it then needs time to report */
+#define WORKER_NICE	(-10)	/* before applications and LVM, and behind the I/O path */
 #define REPORT_MAX_BYTES (448U << 10)	/* those of 32 nodes fit in CTL_REPLY_MAX */
 #define SEND_ROOM_BYTES	(2U << 20)	/* reports must not crowd out operations */
 #define LINE_BYTES	4000U
@@ -121,17 +125,20 @@ static void on_end(void *ctx)
 static void worker_start(struct host *h)
 {
 	struct survey *survey = &h->survey;
-	char provider[128];
-	const char *const args[] = { "survey", provider, NULL };
+	char words[128];
+	const char *const args[] = { "survey", words, NULL };
 	int r;
 
 	if (child_is_running(&survey->worker))
 		return;
-	(void)snprintf(provider, sizeof(provider), "words=%s", h->provider);
 	survey->started_ms = loop_now_ms(h->loop);
+	(void)snprintf(words, sizeof(words), "words=%" PRIu64 " %s",
+		       survey->started_ms + WORKER_WAIT_MS, h->provider);
 	r = child_start(&survey->worker, h->loop, args, on_line, on_end, h);
 	if (r)
 		lg_warn("cannot report for the cluster view: %s", cm_strerror(r));
+	else
+		(void)setpriority(PRIO_PROCESS, (id_t)survey->worker.pid, WORKER_NICE);
 }
 
 bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
@@ -156,7 +163,25 @@ bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	return true;
 }
 
-void survey_start(struct host *h, struct ctl_conn *conn)
+/* The request may have waited in the socket, so the client states its deadline. */
+static void deadline_set(struct host *h, const struct ctl_req *req)
+{
+	struct survey *survey = &h->survey;
+	struct cm_errmsg ignored;
+	uint64_t end_ms;
+
+	if (!survey->node_count)
+		survey->end_ms = loop_now_ms(h->loop) + WAIT_MS;
+	/* A client that has given up must not end the survey of the others. */
+	if (!ctl_req_get_u64(req, "end_ms", survey->end_ms, &end_ms, &ignored) &&
+	    end_ms > loop_now_ms(h->loop))
+		survey->end_ms = end_ms;
+	survey->deadline.fn = survey_finish;
+	survey->deadline.ctx = h;
+	loop_timer_set(h->loop, &survey->deadline, survey->end_ms);
+}
+
+void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	struct survey *survey = &h->survey;
 	uint32_t self = clu_nodeid(h->clu);
@@ -167,6 +192,7 @@ void survey_start(struct host *h, struct ctl_conn *conn)
 		return;
 	}
 	survey->client[survey->client_count++] = conn;
+	deadline_set(h, req);
 	if (survey->node_count)
 		return;
 	survey->node[survey->node_count++] = (struct survey_node){ .nodeid = self };
@@ -174,9 +200,6 @@ void survey_start(struct host *h, struct ctl_conn *conn)
 		if (h->view.member[i] != self)
 			survey->node[survey->node_count++] =
 				(struct survey_node){ .nodeid = h->view.member[i] };
-	survey->deadline.fn = survey_finish;
-	survey->deadline.ctx = h;
-	loop_timer_set(h->loop, &survey->deadline, loop_now_ms(h->loop) + WAIT_MS);
 	survey->is_in_flight = true;
 	if (clu_send_room(h->clu) > SEND_ROOM_BYTES)
 		notice_send(h, "survey", 0, "");

@@ -36,11 +36,15 @@ struct survey {
 		struct survey_text report;
 	} node[CLU_NODES_MAX];
 	struct loop_timer deadline;
+	uint64_t end_ms;
 	bool is_in_flight;	/* our request has not been delivered yet */
 };
 
-/* The control verb "survey". Answers node= and name= for each node, and error= or data= lines. */
-void survey_start(struct host *h, struct ctl_conn *conn);
+/*
+ * The control verb "survey [end_ms=TIME]", by cm_clock_ms(). Answers node= and name= for each node,
+ * and error= or data= lines.
+ */
+void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req);
 /* Returns whether @msg was the notice "survey" or "report". */
 bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg);
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* jobs_lvm.c - the jobs that consist of an LVM command. */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/lvm/fault_policy.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -48,6 +50,11 @@ int job_redundancy(struct job_run *run)
 
 	if (r)
 		cm_err_set(&run->note, "cannot look for LVs that have lost legs: %s", err.text);
+	/* This is the one job that also covers the VGs that are not started. */
+	if (shared_vgs_update(run->model, &err) && !r) {
+		cm_err_set(&run->note, "cannot list the shared VGs: %s", err.text);
+		r = -EIO;
+	}
 	return r;
 }
 

@@ -1,31 +1,100 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * inactive_legs.c - the legs of an inactive mirror that are not current. A leg whose first copy was
- * interrupted may have no stale mark, so that only the log shows it.
+ * inactive_legs.c - whether an inactive mirror is in sync. An interrupted copy may leave no stale
+ * mark, so that only the log shows it.
  */
+#include <errno.h>
+
 #include "base/clock.h"
 #include "daemons/clvmd/survey/inventory.h"
+#include "lib/format/disk.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/sub_read.h"
 
-/* NULL if a part of the mirror is out of reach. */
+/* Page @nr of the bitmap that counts: dm-log's, or ours while a node runs it or after a crash. */
+static int page_import(const struct mir *mir, const struct mir_sub *copy,
+		       const struct disk_geom *geom, const struct disk_classic *header, uint32_t nr,
+		       struct bits *oos)
+{
+	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	struct disk_page_id id = { header->epoch, disk_uuid_hash(mir->log_uuid), DISK_AREA_OOS,
+				   nr };
+	bool is_classic = header->kind == DISK_CLASSIC_VALID;
+	int r = sub_read(copy, is_classic ? (uint64_t)nr * sizeof(page) : disk_oos_off(geom, nr),
+			 page, sizeof(page));
+
+	if (r)
+		return r;
+	if (is_classic)
+		disk_classic_import(page, nr, header->region_count, oos);
+	else if (disk_page_check(geom, &id, page))
+		bits_fill(oos, true);
+	else
+		(void)disk_page_or(geom, nr, page, oos);
+	return 0;
+}
+
+/*
+ * Returns 1 if some region is out of sync, 0 if none is, or an error of sub_read(). Dirty bits do
+ * not count: all current legs have every write that was acknowledged.
+ */
+static int bitmap_check(const struct mir *mir, const struct mir_sub *copy)
+{
+	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
+	int r = sub_read(copy, 0, page, sizeof(page));
+	struct disk_classic header;
+	struct cm_errmsg ignored;
+	struct disk_geom geom;
+	struct bits oos;
+	bool is_classic;
+
+	if (r)
+		return r;
+	disk_classic_decode(page, mir->log_uuid, &header);
+	if (header.kind == DISK_CLASSIC_FOREIGN ||
+	    disk_geom_init(&geom, copy->len_sect * 512, mir_region_count(mir),
+			   mir->region_size_sect, 1, &ignored))
+		return 1;
+	if (bits_alloc(&oos, geom.region_count))
+		return -ENOMEM;
+	is_classic = header.kind == DISK_CLASSIC_VALID;
+	bits_fill(&oos, is_classic);
+	for (uint32_t nr = 0; !r && nr < (is_classic ? geom.classic_pages : geom.map_pages); nr++)
+		r = page_import(mir, copy, &geom, &header, nr, &oos);
+	if (!r)
+		r = bits_weight(&oos) != 0;
+	bits_free(&oos);
+	return r;
+}
+
+/* NULL if a PV of the mirror is out of reach, which is a problem of its own. */
 static json_t *log_read(const struct mir *mir, const struct metadata_copies *copies)
 {
+	uint32_t behind = 0, nr;
 	struct leg_view view;
 	json_t *log;
+	int r = 0;
 
 	mir_locate(mir, copies);
 	if (leg_subs_missing(mir))
 		return NULL;
 	leg_view_read(mir, &view);
-	if (view.unreadable)
+	if (view.states.gen)
+		behind = (leg_bit(mir_real_leg_count(mir)) - 1) & ~view.states.current;
+	nr = leg_next(view.unreadable ?: view.legs.set.logs & view.states.current, 0);
+	/* The bitmap of a move also has what its temporary leg lacks. */
+	if (view.unreadable || (!behind && !mir->move))
+		r = bitmap_check(mir, &mir->log_copy[nr < LEGS_MAX ? view.legs.copy[nr] : 0]);
+	if (r == -ENODEV)
 		return NULL;
 	log = json_object();
 	doc_set_number(log, "read_ms", cm_clock_ms());
-	if (view.states.gen)
-		doc_set_number(log, "behind",
-			       (leg_bit(mir_real_leg_count(mir)) - 1) & ~view.states.current);
+	doc_set_number(log, "behind", behind);
+	if (r < 0 || view.unreadable)
+		doc_set_text(log, "fault", "unreadable");
+	else if (r || behind)
+		doc_set_text(log, "fault", "unsynced");
 	return log;
 }
 
@@ -38,8 +107,8 @@ void inventory_add_log(json_t *inventory, const json_t *previous, const struct m
 
 	if (!mir->has_log || mir->is_new || (lv && lv_may_have_devices(lv)))
 		return;
-	/* Current legs stay so until the mirror changes or runs; a node that ran it reads again. */
-	if (!is_unchanged || doc_number(known, "behind"))
+	/* A mirror stays in sync until it changes or runs; a node that ran it reads again. */
+	if (!is_unchanged || doc_get(known, "fault"))
 		log = log_read(mir, copies);
 	if (!log && is_unchanged)
 		log = json_incref(known);

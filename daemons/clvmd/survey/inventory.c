@@ -83,6 +83,7 @@ void inventory_add(json_t *inventory, const struct mir *mir)
 			    snapshot->store.lv_name);
 		doc_printf(lv, "origin", "%s/%s", mir->vg_name, mir->lv_name);
 		doc_set_number(lv, "store_bytes", snapshot->store.len_sect * 512);
+		doc_set(lv, "pvs", pvs_of(&snapshot->store));
 		doc_set(lv, "merging", json_boolean(snapshot == mir->merging));
 		doc_set(lv, "invalid", json_boolean(snapshot->is_marked_invalid));
 	}
@@ -91,6 +92,8 @@ void inventory_add(json_t *inventory, const struct mir *mir)
 	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
 	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
 	doc_set(lv, "legs", legs_of(mir));
+	if (!mir->has_log)
+		doc_set_text(doc_child(lv, "log"), "fault", "core");
 	if (mir->move)
 		doc_set(lv, "move", move_of(mir->move));
 }

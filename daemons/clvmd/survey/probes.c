@@ -23,6 +23,7 @@ static void vg_add(json_t *vgs, const struct model_vg *vg)
 
 	doc_set_text(entry, "uuid", vg->uuid);
 	doc_set(entry, "is_read", json_boolean(vg->metadata.ended_ms));
+	doc_set(entry, "lacks_metadata", json_boolean(vg->metadata.ended_ms && !vg->newest_stamp));
 	dm_list_iterate_items(pv, &vg->pvs) {
 		const char *uuid = *pv->uuid ? pv->uuid : pv->label;
 

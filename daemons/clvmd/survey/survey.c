@@ -2,11 +2,13 @@
 #include "daemons/clvmd/survey/survey.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "daemons/clvmd/survey/inventory.h"
+#include "lib/daemon/csnapd_ctl.h"
 #include "lib/report/findings.h"
 #include "lib/report/overview/packing.h"
 #include "lib/report/report_int.h"
@@ -14,12 +16,7 @@
 
 #define EVENTS_MAX	100U
 #define PIECE_BYTES	1000
-
-/* One silent daemon leaves time to report the rest. */
-static const struct report_ask ask = {
-	.socket = CMIRRORD_SOCKET, .timeout_s = 1, .kernel_wait_ms = 1200,
-	.skips_devices = true, .kernel_lock = INVENTORY_DIR,
-};
+#define HEAP_STEP_BYTES	(4 << 20)
 
 static void node_add(json_t *doc, const struct report *report)
 {
@@ -57,34 +54,61 @@ static void events_add(json_t *doc, const struct report *report)
 	}
 }
 
-static void status_add(json_t *doc)
+static int csnapd_check(const char *socket, json_t *answer)
 {
-	struct report report = { .life = 0 };
+	struct cm_errmsg ignored;
+
+	(void)answer;
+	return ctl_client_call(socket, "status", 0, NULL, NULL, &ignored);
+}
+
+static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
+{
+	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .is_brief = true,
+					.end_ms = checks->end_ms, .kernel_lock = INVENTORY_DIR };
+	static struct report report;
 	struct cm_errmsg ignored;
 	int r = report_get(&ask, &report, &ignored);
 
 	if (r) {
 		survey_daemon_failed(doc, "cmirrord", "cmirrord", r);
 		(void)!report_alarms_read(&report);
-		(void)!report_snapshots_read(&report, CM_RUN_DIR, ask.timeout_s);
 	} else {
 		node_add(doc, &report);
 	}
-	survey_volumes(doc, &report);
+	survey_storage(doc, probes);
+	r = checks_result(checks, "csnapd");
+	if (r && r != -ECONNREFUSED)
+		survey_daemon_failed(doc, "csnapd", "csnapd", r);
+	r = r ? report_snapshots_recall(&report, CM_RUN_DIR, r) :
+		report_snapshots_read(&report, CM_RUN_DIR, 1);
+	CM_ASSERT(!r);	/* no memory, as in doc.h */
+	survey_volumes(doc, &report, checks->end_ms);
 	events_add(doc, &report);
-	report_free(&report);
 }
 
+/* The words are the deadline and the provider. The end of the process frees the documents. */
 static int survey_run(struct work *w, struct cm_errmsg *err)
 {
-	json_auto_t *doc = json_pack("{si ss s[]}", "format", OVERVIEW_REPORT_FORMAT,
-				     "version", CM_VERSION, "findings");
+	json_t *doc = json_pack("{si ss s[]}", "format", OVERVIEW_REPORT_FORMAT,
+				"version", CM_VERSION, "findings");
+	const json_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 	char *text;
+	struct checks checks = { INVENTORY_DIR, .end_ms = strtoull(w->words ?: "", &text, 10) };
+	bool is_clustered = !strcmp(text, " corosync");
 
-	if (w->words && !strcmp(w->words, "corosync"))
-		survey_daemons(doc);
-	survey_storage(doc);
-	status_add(doc);
+	(void)mallopt(M_TOP_PAD, HEAP_STEP_BYTES);
+	survey_pvs_ask(&checks, probes);
+	checks_add(&checks, "csnapd", csnapd_check, CSNAPD_SOCKET);
+	if (is_clustered)
+		survey_daemons_ask(&checks);
+	checks_start(&checks);
+	status_add(doc, &checks, probes);
+	doc_share(doc);
+	survey_shared_vgs(doc);
+	survey_pvs(doc, &checks);
+	if (is_clustered)
+		survey_daemons(doc, &checks);
 	text = doc_pack(doc);
 	if (!text) {
 		cm_err_set(err, "no memory for the report");

@@ -3,17 +3,30 @@
 #ifndef CM_CLVMD_SURVEY_H
 #define CM_CLVMD_SURVEY_H
 
+#include "daemons/clvmd/survey/checks.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/report.h"
 
 extern const struct work_ops work_survey_ops;
 
-/* Each adds its part to the report @doc. */
-void survey_storage(json_t *doc);
-void survey_daemons(json_t *doc);
-/* After survey_storage(). @report has no life if cmirrord has not answered. */
-void survey_volumes(json_t *doc, struct report *report);
+/* These add the checks that the functions below wait for. @probes is INVENTORY_PROBES. */
+void survey_pvs_ask(struct checks *checks, const json_t *probes);
+void survey_daemons_ask(struct checks *checks);
+
+/* Each adds its part to the report @doc, in this order. */
+void survey_storage(json_t *doc, const json_t *probes);
+/* @report has no life if cmirrord has not answered. Region maps are left out after @end_ms. */
+void survey_volumes(json_t *doc, struct report *report, uint64_t end_ms);
+void survey_shared_vgs(json_t *doc);
+void survey_pvs(json_t *doc, struct checks *checks);
+void survey_daemons(json_t *doc, struct checks *checks);
+
+/*
+ * Returns a new object with @load's value for each file in @dir that is named by a dm UUID. It is
+ * kept in @cache until the directory changes, so the files must be written by renaming.
+ */
+json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const char *dm_uuid));
 
 json_t *survey_finding(json_t *doc, const char *kind, enum severity severity, const char *text,
 		       const char *advice);

@@ -1,23 +1,30 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_daemons.c - the other daemons of this node, and the nodes that they know. */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/survey.h"
+#include "lib/cluster/clu_dlmcontrol.h"
 #include "lib/cluster/nodelist.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/daemon/pidfile.h"
+#include "lib/locking/lvmlockd.h"
 
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"
+#define DLM_RECOVERY_FORMAT	"/sys/kernel/dlm/lvm_%s/recover_status"
+#define DLM_RS_DONE		0x40UL	/* fs/dlm/dlm_internal.h */
 
 json_t *survey_finding(json_t *doc, const char *kind, enum severity severity, const char *text,
 		       const char *advice)
 {
-	json_t *finding = doc_append(doc_get(doc, "findings"), json_object());
+	json_t *finding = doc_append(doc_get(doc, "findings") ?:
+				     doc_set(doc, "findings", json_array()), json_object());
 
 	doc_set_text(finding, "kind", kind);
 	doc_set_text(finding, "severity", severity_word(severity));
@@ -55,10 +62,13 @@ json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name)
 	return peer;
 }
 
-static void nodelist_add(json_t *doc)
+/* ---- the checks, whose answers are parts of a report ---- */
+
+static int corosync_check(const char *unused, json_t *doc)
 {
 	struct nodelist list;
 
+	(void)unused;
 	if (nodelist_read(&list))
 		survey_finding(doc, "daemon-silent", SEVERITY_UNKNOWN,
 			       "corosync's nodelist cannot be read",
@@ -66,6 +76,7 @@ static void nodelist_add(json_t *doc)
 	for (uint32_t i = 0; i < list.count; i++)
 		doc_set(survey_peer(doc, list.node[i].id, list.node[i].name), "member",
 			json_boolean(list.node[i].is_member));
+	return 0;
 }
 
 static void heartbeat_judge(json_t *doc, const struct object *object)
@@ -88,6 +99,94 @@ static void heartbeat_judge(json_t *doc, const struct object *object)
 			   state);
 }
 
+/* A thread answers, under a mutex that the main loop holds while it works. */
+static int dlm_controld_ask(void)
+{
+	char *scratch = malloc(CLU_DLMCONTROL_BYTES);
+	bool is_fencing;
+	int r = scratch ? clu_dlmcontrol_fencing(scratch, &is_fencing) : -ENOMEM;
+
+	free(scratch);
+	return r;
+}
+
+static int dlm_control_check(const char *socket, json_t *doc)
+{
+	struct reply reply = { .count = 0 };
+	struct cm_errmsg ignored;
+	int r = reply_ask(&reply, socket, "status", 0, &ignored);
+
+	for (size_t i = 0; !r && i < reply.count; i++)
+		heartbeat_judge(doc, &reply.object[i]);
+	reply_free(&reply);
+	return r == -ECONNREFUSED && pidfile_holder(DLM_CONTROLD_PIDFILE) ? dlm_controld_ask() : r;
+}
+
+static bool is_recovering(const char *vg)
+{
+	char status[16];
+
+	report_sysfs_line(status, sizeof(status), DLM_RECOVERY_FORMAT, vg);
+	return *status && !(strtoul(status, NULL, 16) & DLM_RS_DONE);
+}
+
+struct lockspace_walk {
+	json_t *doc;
+	int result;
+};
+
+/* Each lockspace has its own thread in lvmlockd, which may wait for the DLM's recovery. */
+static void lockspace_check(void *ctx, const char *vg)
+{
+	struct lockspace_walk *walk = ctx;
+	struct cm_errmsg ignored;
+	bool is_started = true;
+
+	if (!walk->result && !is_recovering(vg))
+		walk->result = lvmlockd_vg_started(vg, &is_started, &ignored);
+	if (!is_started)
+		doc_printf(survey_finding(walk->doc, "locks-blocked", SEVERITY_WARNING, NULL,
+					  "if this lasts, run vgchange --lock-start there"),
+			   "text", "lvmlockd does not serve the lockspace of VG %s", vg);
+}
+
+static int lvmlockd_check(const char *pidfile, json_t *doc)
+{
+	struct lockspace_walk walk = { doc, -ECONNREFUSED };
+	struct cm_errmsg ignored;
+	bool is_started;
+
+	/* No VG has this name, so only the main threads are asked. */
+	if (pidfile_holder(pidfile))
+		walk.result = lvmlockd_vg_started(".", &is_started, &ignored);
+	vg_lockspace_each(lockspace_check, &walk);
+	return walk.result;
+}
+
+void survey_daemons_ask(struct checks *checks)
+{
+	checks_add(checks, "corosync", corosync_check, NULL);
+	checks_add(checks, "dlm", dlm_control_check, DLMD_SOCKET);
+	checks_add(checks, "lvmlockd", lvmlockd_check, LVMLOCKD_PIDFILE);
+}
+
+/* ---- the report ---- */
+
+static void answer_take(json_t *doc, struct checks *checks, const char *check, const char *name,
+			const char *unit)
+{
+	int r = checks_result(checks, check);
+	const json_t *answer = checks_answer(checks, check);
+
+	if (r)
+		survey_daemon_failed(doc, name, unit, r);
+	(void)json_array_extend(doc_get(doc, "findings"), doc_get(answer, "findings"));
+	/* What cmirrord has said of a node stays. */
+	DOC_EACH_MEMBER(peer, doc_get(answer, "peers"))
+		(void)json_object_update_missing(doc_child(doc_child(doc, "peers"), DOC_KEY(peer)),
+						 peer);
+}
+
 /* dlm_controld keeps a node in the lockspaces until it is fenced, even if it ran no mirror. */
 static void unfenced_mark(json_t *doc)
 {
@@ -100,29 +199,26 @@ static void unfenced_mark(json_t *doc)
 	}
 }
 
-static void dlm_control_check(json_t *doc)
+static void recovery_report(void *doc, const char *vg)
 {
-	struct reply reply = { .count = 0 };
-	struct cm_errmsg ignored;
-	int r = reply_ask(&reply, DLMD_SOCKET, "status", 1, &ignored);
-
-	for (size_t i = 0; !r && i < reply.count; i++)
-		heartbeat_judge(doc, &reply.object[i]);
-	reply_free(&reply);
-	if (r && r != -ECONNREFUSED)
-		survey_daemon_failed(doc, "cmirror-dlmd", "cmirror-dlmd", r);
-	else if (r && !pidfile_holder(DLM_CONTROLD_PIDFILE))
-		survey_daemon_failed(doc, "the DLM control daemon", "dlm cmirror-dlmd", r);
-	else if (r)
-		unfenced_mark(doc);
+	if (is_recovering(vg))
+		doc_printf(survey_finding(doc, "locks-blocked", SEVERITY_WARNING, NULL,
+					  "if this lasts, run cmirrorctl doctor there"),
+			   "text", "the DLM grants no lock in lvm_%s while it recovers", vg);
 }
 
-void survey_daemons(json_t *doc)
+void survey_daemons(json_t *doc, struct checks *checks)
 {
-	nodelist_add(doc);
-	dlm_control_check(doc);
-	if (!pidfile_holder(LVMLOCKD_PIDFILE))
-		survey_daemon_failed(doc, "lvmlockd", "lvmlockd", -ECONNREFUSED);
+	bool has_controld = pidfile_holder(DLM_CONTROLD_PIDFILE);
+
+	answer_take(doc, checks, "corosync", "corosync", "corosync");
+	answer_take(doc, checks, "dlm", has_controld ? "dlm_controld" : "the DLM control daemon",
+		    "dlm cmirror-dlmd");
+	answer_take(doc, checks, "lvmlockd", "lvmlockd", "lvmlockd");
+	if (has_controld)
+		unfenced_mark(doc);
+	recovery_report(doc, "global");
+	vg_lockspace_each(recovery_report, doc);
 	/* Each active snapshot has a critical finding of its own. */
 	if (!pidfile_holder(CSNAPD_PIDFILE))
 		survey_finding(doc, "daemon-down", SEVERITY_WARNING, "csnapd is not running",

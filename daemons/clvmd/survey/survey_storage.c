@@ -13,6 +13,7 @@
 #include "lib/daemon/scrub_summary.h"
 
 #define PROBES_MAX_AGE_MS	10000U
+#define SCRUB_OVERDUE_S		(30 * 86400ULL)
 
 static void device_set(json_t *pv, dev_t dev)
 {
@@ -26,14 +27,29 @@ static void device_set(json_t *pv, dev_t dev)
 		doc_printf(pv, "device", "/dev/%s", basename(name));
 }
 
-/* A bad result also raises an alarm, which becomes the finding. */
-static void scrub_add(json_t *lv, const char *dm_uuid)
+static json_t *scrub_load(const char *dm_uuid)
 {
 	struct scrub_record record = scrub_store_read(dm_uuid);
+	char text[SCRUB_TEXT_BYTES];
+
+	return scrub_record_encode(&record, text) ? NULL : json_string(text);
+}
+
+/* A bad result also raises an alarm, which becomes the finding. */
+static void scrub_add(json_t *doc, json_t *lv, const char *text, uint64_t now_s)
+{
 	struct scrub_summary summary;
+	struct scrub_record record;
 	json_t *scrub;
 
-	scrub_summarize(&record, (uint64_t)time(NULL), &summary);
+	if (!lv || scrub_record_decode(text, &record))
+		return;
+	scrub_summarize(&record, now_s, &summary);
+	if (summary.requested_s && summary.requested_s + SCRUB_OVERDUE_S < now_s)
+		doc_set_text(survey_finding(doc, "scrub-overdue", SEVERITY_WARNING,
+					    "its scrub has not ended within 30 days",
+					    "see cmirrorctl scrub status"),
+			     "lv", doc_text(lv, "name"));
 	if (!*summary.text)
 		return;
 	scrub = doc_child(lv, "scrub");
@@ -45,6 +61,16 @@ static void scrub_add(json_t *lv, const char *dm_uuid)
 	doc_set_text(scrub, "text", summary.text);
 }
 
+static void scrubs_add(json_t *doc)
+{
+	json_auto_t *texts = dir_cache_load(SCRUB_RECORD_DIR, INVENTORY_DIR "/scrubs", scrub_load);
+	uint64_t now_s = (uint64_t)time(NULL);
+
+	DOC_EACH_MEMBER(text, texts)
+		scrub_add(doc, doc_get(doc_get(doc, "mirrors"), DOC_KEY(text)), doc_string(text),
+			  now_s);
+}
+
 /* As an age, which other nodes can compare with theirs. */
 static void logs_add(const json_t *inventory)
 {
@@ -54,7 +80,7 @@ static void logs_add(const json_t *inventory)
 		json_t *lv = doc_get(doc_get(inventory, "mirrors"), DOC_KEY(from));
 		json_t *log = doc_child(lv, "log");
 
-		doc_copy(log, from, "behind", NULL);
+		doc_copy(log, from, "behind", "fault", NULL);
 		doc_set_number(log, "age_ms", now_ms - doc_number(from, "read_ms"));
 	}
 }
@@ -66,6 +92,19 @@ static void violation_add(json_t *doc, const char *vg, const char *lv)
 
 	doc_printf(finding, "advice", "see cmirrorctl policy %s", vg);
 	doc_printf(finding, "lv", "%s/%s", vg, lv);
+}
+
+/* If no PV works, the arrays are the problem. */
+static void metadata_loss_add(json_t *doc, const json_t *vg)
+{
+	bool has_pv = false;
+
+	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+		has_pv |= doc_is(pv, "reach", "ok");
+	if (has_pv)
+		doc_printf(survey_finding(doc, "metadata-unreadable", SEVERITY_CRITICAL, NULL,
+					  "restore any missing PV, and check the others with pvck"),
+			   "text", "no PV has readable metadata of VG %s", doc_text(vg, "name"));
 }
 
 /* Returns false unless the running monitor has read the VG. */
@@ -87,16 +126,15 @@ static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_
 	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
 	logs_add(inventory);
-	DOC_EACH_MEMBER(lv, doc_get(inventory, "mirrors"))
-		scrub_add(lv, DOC_KEY(lv));
+	if (doc_flag(probed, "lacks_metadata"))
+		metadata_loss_add(doc, vg);
 	DOC_EACH_MEMBER(lv, doc_get(inventory, "violations"))
 		violation_add(doc, name, doc_string(lv));
 	return doc_flag(probed, "is_read");
 }
 
-void survey_storage(json_t *doc)
+void survey_storage(json_t *doc, const json_t *probes)
 {
-	json_auto_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 	bool is_recent = probes &&
 			 cm_clock_ms() < doc_number(probes, "time_ms") + PROBES_MAX_AGE_MS;
 
@@ -111,4 +149,5 @@ void survey_storage(json_t *doc)
 					  "if this lasts, check whether pvs hangs or fails there"),
 			   "text", "clvmd has not read VG %s yet", DOC_KEY(probed));
 	}
+	scrubs_add(doc);
 }

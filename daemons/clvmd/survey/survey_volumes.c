@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/daemon/ctl.h"
 #include "lib/report/findings.h"
@@ -18,6 +19,7 @@ struct pass {
 	json_t *doc;
 	struct report *report;
 	json_t *records;	/* log UUID -> { uuid, name, exclusive } */
+	json_t *groups;		/* kind -> severity -> each PV -> { more } of a finding */
 };
 
 static void unknown_set(const struct pass *pass, const char *dm_uuid)
@@ -28,19 +30,31 @@ static void unknown_set(const struct pass *pass, const char *dm_uuid)
 		doc_set_text(doc_child(lv, "live"), "health", "unknown");
 }
 
-static void record_add(void *ctx, const struct record *record)
+static json_t *record_load(const char *dm_uuid)
 {
-	struct pass *pass = ctx;
+	struct record record;
 	json_t *entry;
 
-	if (record->phase == RECORD_DOWN || record->phase == RECORD_UNLOCKING)
-		return;
-	entry = doc_child(pass->records, record->log_uuid);
-	doc_set_text(entry, "uuid", record->dm_uuid);
-	doc_printf(entry, "name", "%s/%s", record->vg, record->lv);
-	doc_set(entry, "exclusive", json_boolean(record->is_exclusive));
-	if (!pass->report->life || pass->report->orphan_count)
-		unknown_set(pass, record->dm_uuid);
+	if (record_read(dm_uuid, &record) || record.phase == RECORD_DOWN ||
+	    record.phase == RECORD_UNLOCKING)
+		return NULL;
+	entry = json_object();
+	doc_set_text(entry, "log", record.log_uuid);
+	doc_printf(entry, "name", "%s/%s", record.vg, record.lv);
+	doc_set(entry, "exclusive", json_boolean(record.is_exclusive));
+	return entry;
+}
+
+static void records_add(const struct pass *pass)
+{
+	json_auto_t *records = dir_cache_load(RECORD_DIR, INVENTORY_DIR "/records", record_load);
+
+	DOC_EACH_MEMBER(record, records) {
+		doc_set_text(record, "uuid", DOC_KEY(record));
+		doc_set(pass->records, doc_text(record, "log"), json_incref(record));
+		if (!pass->report->life || pass->report->orphan_count)
+			unknown_set(pass, DOC_KEY(record));
+	}
 }
 
 /* A table that clvmd has not loaded is known only by its log. */
@@ -104,6 +118,15 @@ static json_t *legs_describe(const json_t *lv, struct report_mirror *mirror)
 	return legs;
 }
 
+/* The inventory may be from before a resize, and the last region may be partial. */
+static uint64_t size_of(const json_t *lv, const struct report_mirror *mirror)
+{
+	uint64_t bytes = mirror->size_bytes ?: doc_number(lv, "size_bytes");
+
+	return howmany(bytes, mirror->region_bytes) == mirror->region_count ?
+	       bytes : mirror->region_count * mirror->region_bytes;
+}
+
 static void mirror_add(const struct pass *pass, struct report_mirror *mirror)
 {
 	const json_t *record = doc_get(pass->records, mirror->uuid);
@@ -112,8 +135,8 @@ static void mirror_add(const struct pass *pass, struct report_mirror *mirror)
 	if (record)
 		(void)snprintf(mirror->name, sizeof(mirror->name), "%s", doc_text(record, "name"));
 	doc_set_text(lv, "name", mirror->name);
-	doc_set_number(lv, "size_bytes",
-		       mirror->size_bytes ?: mirror->region_count * mirror->region_bytes);
+	mirror->size_bytes = size_of(lv, mirror);
+	doc_set_number(lv, "size_bytes", mirror->size_bytes);
 	if (mirror->leg_count)
 		doc_set(lv, "legs", legs_describe(lv, mirror));
 	doc_set_text(live, "health", report_health_word(mirror->health));
@@ -150,7 +173,7 @@ static void cell_take(void *ctx, const char *key, const char *value)
 	map->cell[nr] = (char)('1' + 8 * MIN(count, size) / size);
 }
 
-static void map_add(json_t *live, const struct report_mirror *mirror)
+static void map_add(json_t *live, const struct report_mirror *mirror, uint64_t end_ms)
 {
 	struct region_map map = { mirror->region_count, howmany(mirror->region_count, MAP_CELLS),
 				  "" };
@@ -161,7 +184,7 @@ static void map_add(json_t *live, const struct report_mirror *mirror)
 	(void)snprintf(request, sizeof(request), "map first=0 step=%" PRIu64 " cells=%u", map.step,
 		       MAP_CELLS);
 	if (!ctl_req_add(request, sizeof(request), "uuid", mirror->uuid) &&
-	    !ctl_client_call(CMIRRORD_SOCKET, request, 1, cell_take, &map, &ignored))
+	    !ctl_client_call_by(CMIRRORD_SOCKET, request, end_ms, cell_take, &map, &ignored))
 		doc_set_text(live, "map", map.cell);
 }
 
@@ -173,7 +196,7 @@ static void maps_add(const struct pass *pass, bool is_copying, uint64_t end_ms)
 
 		if (mirror->is_sync_known && !doc_get(live, "map") &&
 		    (mirror->copy_bytes_s != 0) == is_copying && cm_clock_ms() < end_ms)
-			map_add(live, mirror);
+			map_add(live, mirror, end_ms);
 	}
 }
 
@@ -193,22 +216,42 @@ static void snapshot_add(json_t *doc, const struct report_snapshot *snapshot)
 		doc_set(live, "used_percent", json_real(report_snapshot_percent(snapshot)));
 }
 
+/* Legs that fail alike on the same PVs are one problem, which shows only the first text. */
+static json_t *group_of(const struct pass *pass, const struct report_finding *from,
+			const json_t *pvs)
+{
+	json_t *group = doc_child(doc_child(pass->groups, from->kind),
+				  from->is_critical ? "critical" : "warning");
+
+	DOC_EACH(pv, pvs)
+		group = doc_child(group, doc_string(pv));
+	return group;
+}
+
 static void finding_add(void *ctx, const struct report_finding *from)
 {
 	const struct pass *pass = ctx;
-	json_t *finding;
+	json_t *finding, *pvs = NULL, *group;
 
 	if (!from->lv && !pass->report->life)	/* only cmirrord knows the quorum */
 		return;
+	if (from->leg)
+		pvs = doc_get(json_array_get(doc_get(lv_of(pass, from->mirror), "legs"),
+					     from->leg->nr), "pvs");
+	group = pvs && !from->nodeid ? group_of(pass, from, pvs) : NULL;
+	if (doc_get(group, "more")) {
+		doc_append(doc_get(group, "more"), json_string(from->lv));
+		return;
+	}
 	finding = survey_finding(pass->doc, from->kind,
 				 from->is_critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
 				 from->text, from->remedy);
 	doc_set_text(finding, "lv", from->lv);
 	if (from->nodeid)
 		doc_set_number(finding, "node", from->nodeid);
-	if (from->leg)
-		doc_copy(finding, json_array_get(doc_get(lv_of(pass, from->mirror), "legs"),
-						 from->leg->nr), "pvs", NULL);
+	doc_set(finding, "pvs", json_incref(pvs));
+	if (group)
+		doc_set(group, "more", json_incref(doc_set(finding, "more", json_array())));
 }
 
 /* Other nodes do not need them, and they compress badly. */
@@ -222,19 +265,19 @@ static void leg_ids_remove(json_t *doc)
 	}
 }
 
-void survey_volumes(json_t *doc, struct report *report)
+void survey_volumes(json_t *doc, struct report *report, uint64_t end_ms)
 {
+	json_auto_t *groups = json_object();
 	json_auto_t *records = json_object();
-	struct pass pass = { doc, report, records };
-	uint64_t end_ms;
+	struct pass pass = { doc, report, records, groups };
 
-	record_each(record_add, &pass);
+	records_add(&pass);
 	REPORT_EACH_ALARM(alarm, report, NULL)
 		if (!strcmp(alarm->kind, ALARM_PLAIN_LVM))
 			unknown_set(&pass, alarm->dm_uuid);
 	for (uint32_t i = 0; i < report->mirror_count; i++)
 		mirror_add(&pass, &report->mirror[i]);
-	end_ms = cm_clock_ms() + MAPS_MS;
+	end_ms = MIN(end_ms, cm_clock_ms() + MAPS_MS);
 	maps_add(&pass, true, end_ms);
 	maps_add(&pass, false, end_ms);
 	REPORT_EACH_SNAPSHOT(snapshot, report)

@@ -13,6 +13,7 @@ struct merge {
 	json_t *arrays;		/* selector -> array of the view */
 	json_t *pv_arrays;	/* PV UUID -> array of the view */
 	json_t *mirrors;	/* VG/LV -> mirror of the view */
+	json_t *stores;		/* VG/LV of a snapshot -> its PVs */
 	json_t *problems;	/* cause -> problem */
 	json_t *causes;		/* PV UUID or node id -> the problem that explains its failure */
 	bool has_unknown;	/* a node may run LVs that no report shows */
@@ -29,7 +30,8 @@ void merge_problems(struct merge *merge, json_t *view);
 
 /*
  * Finds or adds the problem of @kind and @cause, and raises it to @severity. It has the sets
- * "nodes", "lvs" and "arrays". Its "text" is later prefixed with the set that "subject" names.
+ * "nodes", "arrays", "vgs", "lvs" and, of these, "snapshots". Its "text" is later prefixed
+ * with the set that "subject" names.
  */
 json_t *problem_get(struct merge *merge, const char *kind, const char *cause,
 		    enum severity severity);

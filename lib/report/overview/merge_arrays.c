@@ -190,7 +190,7 @@ static void unprobed_report(struct merge *merge, const json_t *array)
 		    !doc_is(doc_get(array, "reach"), DOC_KEY(report), "unknown"))
 			continue;
 		problem = problem_get(merge, "array-unknown", "", SEVERITY_UNKNOWN);
-		problem_describe(problem, "nodes", "clvmd has not probed all PVs yet",
+		problem_describe(problem, "nodes", "a PV has not answered yet",
 				 "if this lasts, check whether pvs hangs there");
 		problem_add(problem, "nodes", DOC_KEY(report));
 		problem_add(problem, "arrays", doc_text(array, "name"));
@@ -235,4 +235,12 @@ void merge_array_states(struct merge *merge)
 		array_judge(merge, array);
 	DOC_EACH_MEMBER(mirror, merge->mirrors)
 		mirror_attribute(merge, mirror);
+	DOC_EACH_MEMBER(pvs, merge->stores) {
+		DOC_EACH(pv, pvs) {
+			json_t *cause = doc_get(merge->causes, doc_string(pv));
+
+			problem_add(cause, "lvs", DOC_KEY(pvs));
+			problem_add(cause, "snapshots", DOC_KEY(pvs));
+		}
+	}
 }

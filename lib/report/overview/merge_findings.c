@@ -24,6 +24,15 @@ static json_t *storage_cause(const struct merge *merge, const json_t *finding, c
 	return NULL;
 }
 
+/* The DLM grants no lock while a node awaits fencing or quorum is lost. */
+static json_t *locks_cause(const struct merge *merge)
+{
+	DOC_EACH_MEMBER(problem, merge->problems)
+		if (doc_is(problem, "kind", "node-lost") || doc_is(problem, "kind", "no-quorum"))
+			return problem;
+	return NULL;
+}
+
 /* The problem whose remedy also ends @finding, or NULL. Held I/O always stays a problem itself. */
 static json_t *cause_of(const struct merge *merge, const json_t *finding, const json_t *mirror)
 {
@@ -32,6 +41,8 @@ static json_t *cause_of(const struct merge *merge, const json_t *finding, const 
 
 	if (doc_is(finding, "kind", "node-lost"))
 		return doc_get(merge->causes, merge_node_key(finding, "node").text);
+	if (doc_is(finding, "kind", "locks-blocked"))
+		return locks_cause(merge);
 	if (doc_is(finding, "kind", ALARM_INACTIVE_STALE))
 		return cause;
 	if (doc_is(finding, "kind", "leg-offline"))
@@ -47,6 +58,8 @@ static struct merge_key group_of(const json_t *finding, const json_t *array)
 {
 	if (doc_is(finding, "kind", "no-quorum"))
 		return merge_key("%s", "");
+	if (doc_is(finding, "kind", "policy"))	/* its advice names the VG */
+		return merge_key("%s", doc_text(finding, "advice"));
 	if (!doc_get(finding, "lv") || doc_is(finding, "kind", "warning"))
 		return merge_key("%s", doc_text(finding, "text"));
 	return merge_key("%s %s", doc_text(array, "selector"),
@@ -76,12 +89,15 @@ static json_t *own_problem(struct merge *merge, const char *node, const json_t *
 static void finding_assign(struct merge *merge, const char *node, const json_t *finding)
 {
 	const json_t *mirror = doc_get(merge->mirrors, doc_text(finding, "lv"));
+	json_t *problem;
 
 	/* The nodes that run the mirror know its leg states. */
 	if (doc_is(finding, "kind", ALARM_INACTIVE_STALE) && doc_get(mirror, "sync_percent"))
 		return;
-	problem_add(cause_of(merge, finding, mirror) ?: own_problem(merge, node, finding), "lvs",
-		    doc_text(finding, "lv"));
+	problem = cause_of(merge, finding, mirror) ?: own_problem(merge, node, finding);
+	problem_add(problem, "lvs", doc_text(finding, "lv"));
+	DOC_EACH(lv, doc_get(finding, "more"))
+		problem_add(problem, "lvs", doc_string(lv));
 }
 
 void merge_findings(struct merge *merge)

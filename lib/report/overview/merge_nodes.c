@@ -13,6 +13,8 @@ static const struct absence {
 	  "run cmirrorctl health there, and see journalctl -u clvmd" },
 	{ "silent", "unknown", "node-unknown", SEVERITY_UNKNOWN, "no answer",
 	  "if this lasts, check the cluster network, and run cmirrorctl doctor there" },
+	{ "late", "unknown", "node-unknown", SEVERITY_UNKNOWN, "its report was not read in time",
+	  "ask on a node that is less busy" },
 	{ "busy", "unknown", "daemon-silent", SEVERITY_UNKNOWN, "clvmd is busy or hangs",
 	  "ask on another node; if this lasts, run cmirrorctl doctor on this one" },
 	{ "older", "unknown", "node-unknown", SEVERITY_UNKNOWN, "clvmd is from an older release",

@@ -72,7 +72,9 @@ static void text_compose(json_t *entry, const json_t *problem, const json_t *arr
 	const json_t *lvs = doc_get(entry, "lvs");
 	struct doc_list nodes = doc_list(doc_get(entry, "nodes"), NAMES_SHOWN);
 	const char *text = doc_text(problem, "text");
-	size_t count = json_array_size(lvs);
+	json_auto_t *vgs = doc_sorted(doc_get(problem, "vgs"));
+	size_t snapshots = json_object_size(doc_get(problem, "snapshots"));
+	size_t count = json_array_size(lvs) - snapshots;
 
 	if (doc_is(problem, "subject", "lvs")) {
 		doc_printf(entry, "text", "%s%s%s%s%s: %s", doc_list(lvs, 1).text,
@@ -84,11 +86,17 @@ static void text_compose(json_t *entry, const json_t *problem, const json_t *arr
 	if (doc_is(problem, "subject", "arrays"))
 		doc_printf(entry, "text", "array%s %s: %s", plural(json_array_size(arrays)),
 			   doc_list(arrays, NAMES_SHOWN).text, text);
+	else if (doc_is(problem, "subject", "vgs"))
+		doc_printf(entry, "text", "VG%s %s: %s", plural(json_array_size(vgs)),
+			   doc_list(vgs, NAMES_SHOWN).text, text);
 	else
 		doc_printf(entry, "text", "%s: %s", nodes.text, text);
 	if (count)
 		doc_printf(entry, "text", "%s; affects %zu mirror%s", doc_text(entry, "text"),
 			   count, plural(count));
+	if (snapshots)
+		doc_printf(entry, "text", "%s%s %zu snapshot%s", doc_text(entry, "text"),
+			   count ? " and" : "; affects", snapshots, plural(snapshots));
 }
 
 static json_t *entry_of(const json_t *problem)

@@ -144,30 +144,47 @@ static json_t *legs_list(struct merge *merge, const struct volume *volume, uint6
 static void lv_problem(struct merge *merge, const json_t *lv, const char *kind,
 		       enum severity severity, const char *text, const char *advice)
 {
-	json_t *problem = problem_get(merge, kind, "", severity);
+	json_t *problem = problem_get(merge, kind, text, severity);
 
 	problem_describe(problem, "lvs", text, advice);
 	problem_add(problem, "lvs", doc_text(lv, "name"));
 }
 
+static void log_judge(struct merge *merge, const json_t *mirror, const json_t *log)
+{
+	const char *advice = "activate it until it is in sync: lvchange -ay";
+
+	if (doc_is(log, "fault", "core"))
+		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
+			   "inactive with a core log, so only its first leg counts as current",
+			   "activate it, or give it a log on disk with lvconvert --mirrorlog");
+	else if (doc_is(log, "fault", "unreadable"))
+		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
+			   "inactive, with a log that cannot be read",
+			   "check the kernel log for errors on its PVs, and activate it");
+	else if (doc_number(log, "behind"))
+		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
+			   "inactive, with a leg that is not fully copied", advice);
+	else if (doc_get(log, "fault"))
+		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
+			   "inactive, with regions that are not in sync", advice);
+}
+
 static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume *volume)
 {
 	json_t *mirror = entry_add(mirrors, volume);
-	uint64_t behind = strcmp(volume->health, "inactive") ? 0 :
-			  doc_number(newest_log(merge, volume->uuid), "behind");
+	const json_t *log = strcmp(volume->health, "inactive") ? NULL :
+			    newest_log(merge, volume->uuid);
 
 	doc_copy(mirror, volume->lv, "size_bytes", NULL);
 	doc_set_text(mirror, "health", volume->health);
 	doc_set(mirror, "exclusive", json_boolean(doc_flag(volume->live, "exclusive")));
 	doc_copy(mirror, volume->live, "sync_percent", "bytes_per_second", "left_seconds",
 		 "map", NULL);
-	doc_set(mirror, "legs", legs_list(merge, volume, behind));
+	doc_set(mirror, "legs", legs_list(merge, volume, doc_number(log, "behind")));
 	doc_copy(mirror, volume->listed, "scrub", NULL);
 	doc_set(merge->mirrors, doc_text(mirror, "name"), json_incref(mirror));
-	if (behind)
-		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
-			   "inactive, with a leg that is not fully copied",
-			   "activate it until it is in sync: lvchange -ay");
+	log_judge(merge, mirror, log);
 }
 
 static const char *move_state(const struct volume *volume, const json_t *plan)
@@ -207,6 +224,8 @@ static void snapshot_add(struct merge *merge, json_t *snapshots, const struct vo
 	doc_copy(snapshot, volume->lv, "origin", "store_bytes", "merging", NULL);
 	doc_set_text(snapshot, "health", volume->health);
 	doc_copy(snapshot, volume->live, "used_percent", NULL);
+	doc_set(merge->stores, doc_text(snapshot, "name"),
+		json_incref(doc_get(volume->listed, "pvs")));
 	if (volume->live || !doc_flag(volume->listed, "invalid"))
 		return;
 	doc_set_text(snapshot, "health", "invalid");

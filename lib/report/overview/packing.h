@@ -10,4 +10,10 @@ char *doc_pack(const json_t *doc);
 /* NULL if @text is damaged, incomplete or too large. */
 json_t *doc_unpack(const char *text);
 
+/*
+ * Most mirrors differ only in their names. This moves the legs and the state of each into the
+ * table "shared", and leaves their indexes, which doc_unpack() resolves.
+ */
+void doc_share(json_t *report);
+
 #endif

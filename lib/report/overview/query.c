@@ -1,29 +1,31 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* query.c - gets the nodes' reports from clvmd. */
 #include <errno.h>
-#include <poll.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "lib/daemon/ctl.h"
+#include "base/clock.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/overview/packing.h"
 #include "lib/report/reply.h"
 
-#define WAIT_MS	2700	/* a little longer than clvmd waits for the nodes */
+/* Each counts from the start of the command. The rest of the 3 s is for merging and printing. */
+#define NODES_MS	2300U	/* clvmd waits for the nodes */
+#define REPLY_MS	2550U	/* we wait for clvmd */
+#define UNPACK_MS	2700U
+#define SPENT_MAX_MS	500U	/* the nodes need the rest to report a daemon that hangs */
 
-static int survey_ask(const char *socket, struct reply *reply, struct cm_errmsg *err)
+static int survey_ask(const char *socket, uint64_t start_ms, struct reply *reply,
+		      struct cm_errmsg *err)
 {
-	int fd = ctl_client_send(socket, "survey", 2, err);
+	char request[48];
 
-	if (fd < 0)
-		return fd;
-	if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, WAIT_MS) > 0)
-		return ctl_client_receive(socket, fd, reply_add, reply, err);
-	(void)close(fd);
-	return -ETIMEDOUT;
+	(void)snprintf(request, sizeof(request), "survey end_ms=%" PRIu64, start_ms + NODES_MS);
+	return reply_ask_by(reply, socket, request, start_ms + REPLY_MS, err);
 }
 
 static json_t *report_unpack(const struct object *node)
@@ -42,14 +44,17 @@ static json_t *report_unpack(const struct object *node)
 	return report;
 }
 
-static json_t *answer_of(const struct object *node)
+static json_t *answer_of(const struct object *node, uint64_t end_ms)
 {
 	json_t *answer = json_object();
 
 	doc_set_number(answer, "id", object_number(node, "node"));
 	doc_set_text(answer, "name", object_get(node, "name"));
 	doc_set_text(answer, "error", object_get(node, "error"));
-	doc_set(answer, "report", report_unpack(node));
+	if (cm_clock_ms() < end_ms)
+		doc_set(answer, "report", report_unpack(node));
+	else if (!*object_get(node, "error"))
+		doc_set_text(answer, "error", "late");
 	return answer;
 }
 
@@ -67,17 +72,18 @@ static json_t *failure_of(int result)
 	return answer;
 }
 
-int overview_get(const char *socket, json_t **view, struct cm_errmsg *err)
+int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm_errmsg *err)
 {
+	uint64_t start_ms = cm_clock_ms() - MIN(spent_ms, SPENT_MAX_MS);
 	json_auto_t *answers = json_array();
 	struct reply reply = { .count = 0 };
-	int r = survey_ask(socket, &reply, err);
+	int r = survey_ask(socket, start_ms, &reply, err);
 
-	if (r || reply.is_short || !reply.count)
+	if (r || !reply.count)
 		doc_append(answers, failure_of(r));
 	else
 		for (size_t i = 0; i < reply.count; i++)
-			doc_append(answers, answer_of(&reply.object[i]));
+			doc_append(answers, answer_of(&reply.object[i], start_ms + UNPACK_MS));
 	reply_free(&reply);
 	if (r == -EACCES)
 		return r;

@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The cluster view. Sourced after aux.sh.
 
+# signal NODE SIGNAL DAEMON
+signal() { on "$1" "kill -$2 \$(cat /run/$3.pid)"; }
+
 # view_is NODE FILTER VALUE: by jq. `verdict` is the health and the kinds of the problems.
 view_is() {
 	local found file=$RIG_DIR/log/view

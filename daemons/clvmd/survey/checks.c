@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/survey/checks.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <malloc.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/param.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "lib/daemon/fds.h"
+
+#define ANSWER_FD	3
+#define ANSWER_BYTES	65536
+#define LEAST_WAIT_MS	200U	/* in all: until the caller sleeps, a daemon may not get to run */
+#define STACK_BYTES	(256U << 10)
+
+struct check {
+	struct check *next;
+	const char *lock_dir, *name, *argument;
+	check_fn *fn;
+	pthread_t thread;
+	bool has_thread;
+};
+
+void checks_add(struct checks *checks, const char *name, check_fn *fn, const char *argument)
+{
+	struct check *check = malloc(sizeof(*check));
+
+	if (!check)
+		return;
+	*check = (struct check){ checks->first, checks->lock_dir, name, argument, .fn = fn };
+	checks->first = check;
+}
+
+static void *check_run(void *ctx)
+{
+	const struct check *check = ctx;
+	json_auto_t *answer = json_object();
+	char path[PATH_MAX], *text;
+	int fd, r = -ETIMEDOUT;
+
+	(void)snprintf(path, sizeof(path), "%s/%s.check", check->lock_dir, check->name);
+	fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	if (fd >= 0 && !flock(fd, LOCK_EX | LOCK_NB))
+		r = check->fn(check->argument, answer);
+	if (fd >= 0)
+		(void)close(fd);	/* before the answer, which lets the next survey begin */
+	doc_set_text(answer, "name", check->name);
+	doc_set(answer, "result", json_integer(r));
+	text = json_dumps(answer, DOC_DUMP_FLAGS);
+	if (text)
+		(void)send(ANSWER_FD, text, strlen(text), MSG_NOSIGNAL);
+	free(text);
+	return NULL;
+}
+
+/* It keeps no descriptor of the worker, whose end clvmd waits for. */
+static _Noreturn void child_run(const struct checks *checks, int fd)
+{
+	int null_fd = open("/dev/null", O_RDWR);
+	const int fds[] = { null_fd, null_fd, null_fd, [ANSWER_FD] = fd };
+	pthread_attr_t attr;
+	struct rlimit files;
+
+	if (fds_keep(fds, CM_ARRAY_COUNT(fds)) || getrlimit(RLIMIT_NOFILE, &files) ||
+	    pthread_attr_init(&attr) || pthread_attr_setstacksize(&attr, STACK_BYTES))
+		_exit(1);
+	files.rlim_cur = files.rlim_max;	/* two for each PV */
+	(void)setrlimit(RLIMIT_NOFILE, &files);
+	(void)mallopt(M_ARENA_MAX, 1);
+	(void)mkdir(checks->lock_dir, 0700);
+	for (struct check *check = checks->first; check; check = check->next)
+		check->has_thread = !pthread_create(&check->thread, &attr, check_run, check);
+	for (struct check *check = checks->first; check; check = check->next)
+		if (check->has_thread)
+			(void)pthread_join(check->thread, NULL);
+	_exit(0);
+}
+
+void checks_start(struct checks *checks)
+{
+	int fd[2];
+
+	checks->answers = json_object();
+	checks->fd = -1;
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fd))
+		return;
+	if (!fork())
+		child_run(checks, fd[1]);
+	(void)close(fd[1]);
+	checks->fd = fd[0];
+}
+
+static bool answer_await(struct checks *checks)
+{
+	struct pollfd ready = { .fd = checks->fd, .events = POLLIN };
+	uint64_t now_ms = cm_clock_ms();
+	uint64_t end_ms = now_ms + LEAST_WAIT_MS - MIN(checks->waited_ms, LEAST_WAIT_MS);
+	int count = poll(&ready, 1, (int)(MAX(end_ms, checks->end_ms) - now_ms));
+
+	checks->waited_ms += cm_clock_ms() - now_ms;
+	return count > 0;
+}
+
+static bool answer_receive(struct checks *checks)
+{
+	static char text[ANSWER_BYTES];
+	json_t *answer;
+	ssize_t bytes;
+
+	if (!answer_await(checks))
+		return false;
+	bytes = recv(checks->fd, text, sizeof(text), 0);
+	if (bytes <= 0)
+		return false;
+	answer = json_loadb(text, (size_t)bytes, 0, NULL);
+	doc_set(checks->answers, doc_text(answer, "name"), answer);
+	return true;
+}
+
+json_t *checks_answer(const struct checks *checks, const char *name)
+{
+	return doc_get(checks->answers, name);
+}
+
+int checks_result(struct checks *checks, const char *name)
+{
+	while (!checks_answer(checks, name))
+		if (!answer_receive(checks))
+			return -ETIMEDOUT;
+	return (int)json_integer_value(doc_get(checks_answer(checks, name), "result"));
+}

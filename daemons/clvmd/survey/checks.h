@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * checks.h - asks daemons and PVs all at once, in the threads of a child process.
+ *
+ * A check that hangs is left running: a read cannot be killed, and dlm_controld does not ignore
+ * SIGPIPE. It holds a lock, so that further checks of that name fail at once until it has ended.
+ */
+#ifndef CM_CLVMD_CHECKS_H
+#define CM_CLVMD_CHECKS_H
+
+#include "lib/report/overview/doc.h"
+
+/* Returns 0 or a negative code, and may add members to @answer. */
+typedef int check_fn(const char *argument, json_t *answer);
+
+/* Zero at first, but for the first two members. For a process that ends soon: nothing is freed. */
+struct checks {
+	const char *lock_dir;
+	uint64_t end_ms;	/* of cm_clock_ms() */
+	struct check *first;
+	json_t *answers;
+	uint64_t waited_ms;
+	int fd;
+};
+
+/* @name is a file name. The strings are borrowed until checks_start(). */
+void checks_add(struct checks *checks, const char *name, check_fn *fn, const char *argument);
+void checks_start(struct checks *checks);
+/* Returns the result of the check, or -ETIMEDOUT at most 200 ms after the deadline. */
+int checks_result(struct checks *checks, const char *name);
+/* After checks_result(). NULL if there is none. */
+json_t *checks_answer(const struct checks *checks, const char *name);
+
+#endif

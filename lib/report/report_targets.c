@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * report_targets.c - finds the mirrors that a brief report need not ask the kernel about, from
+ * /proc/cmirror and one list of the mapped devices.
+ */
+#include <libdevmapper.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+
+#include "lib/activate/target.h"
+#include "lib/device/dm_events.h"
+#include "lib/report/aside.h"
+#include "lib/report/report_int.h"
+
+struct report_targets {
+	const struct report_ask *ask;
+	struct dm_hash_table *index;	/* in the child */
+	uint32_t count;
+	struct target_summary {
+		char dm_name[REPORT_NAME_BYTES];	/* first, for by_name() */
+		uint32_t sound;		/* a mask of the legs that are neither failed nor slow */
+	} at[REPORT_MIRRORS_MAX];
+};
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
+static void device_add(void *ctx, const struct dm_events_device *device)
+{
+	struct report_targets *targets = ctx;
+	struct target_summary *summary;
+	struct target_status status;
+
+	target_status_find(targets->index,
+			   (struct mir_dev){ major(device->dev), minor(device->dev) }, &status);
+	if (!status.leg_count || targets->count == REPORT_MIRRORS_MAX)
+		return;
+	summary = &targets->at[targets->count++];
+	report_text(summary->dm_name, sizeof(summary->dm_name), device->name);
+	for (uint32_t i = 0; i < status.leg_count; i++)
+		if (status.leg[i].is_alive && !status.leg[i].is_slow)
+			summary->sound |= leg_bit(i);
+}
+
+static void child_run(void *ctx)
+{
+	struct report_targets *targets = ctx;
+
+	report_kernel_lock(targets->ask);
+	targets->index = target_index_read();
+	if (targets->index)
+		dm_events_each(dm_events_arm(-1), device_add, targets);
+	qsort(targets->at, targets->count, sizeof(*targets->at), by_name);
+}
+
+struct report_targets *report_targets_read(const struct report_ask *ask)
+{
+	struct report_targets *targets = aside_alloc(sizeof(*targets));
+	static struct aside aside;
+
+	if (!targets)
+		return NULL;
+	targets->ask = ask;
+	if (aside_run(&aside, child_run, targets, report_kernel_wait_ms(ask)))
+		return targets;
+	report_targets_free(targets);
+	return NULL;
+}
+
+void report_targets_free(struct report_targets *targets)
+{
+	aside_free(targets, sizeof(*targets));
+}
+
+bool report_targets_confirm(const struct report_targets *targets,
+			    const struct report_mirror *mirror)
+{
+	const struct target_summary *summary = bsearch(mirror->dm_name, targets->at, targets->count,
+						       sizeof(*targets->at), by_name);
+
+	if (!mirror->has_leg_states)
+		return false;
+	if (!summary)	/* dm-mirror */
+		return mirror->health >= REPORT_HEALTH_LEG_FAILED;
+	for (uint32_t i = 0; i < mirror->leg_count; i++)
+		if (!report_leg_is_out(&mirror->leg[i]) && !(summary->sound & leg_bit(i)))
+			return false;
+	return true;
+}
