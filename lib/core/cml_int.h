@@ -542,7 +542,7 @@ struct cmn_dir {
 struct cmn_proof {       /* a node whose death is asked for or proven */
 	uint32_t nodeid; /* 0 = free */
 	bool is_asked, is_proven;
-	bool is_for_capacity; /* cmn_capacity.c waits for it */
+	bool is_for_usage; /* cmn_usage.c waits for it */
 	uint64_t again_ms; /* the last request failed: not before */
 	uint8_t boot_id[16]; /* zero = not known */
 };
@@ -613,7 +613,6 @@ struct cmn_peer *cmn_peer(struct cmn *cmn, uint32_t nodeid); /* known or NULL */
 bool cmn_is_of_us(const struct cmn *cmn, const struct cmn_peer *peer);
 /* By its own JOIN in this view. */
 bool cmn_runs_log(struct cmn *cmn, const char *uuid, uint32_t nodeid);
-bool cmn_runs_any_log(const struct cmn *cmn, uint32_t nodeid);
 bool cmn_in_view(const struct cmn *cmn, uint32_t nodeid);
 bool cmn_can_serve(const struct cmn *cmn); /* usable and settled */
 /*
@@ -646,16 +645,22 @@ void cmn_self_fence(struct cmn *cmn, const char *why);
 
 /* ---- cmn_capacity.c ---- */
 #define PROTOCOL_MANY_LOGS 5u
-void cmn_capacity_view_ends(struct cmn *cmn);
-/* Before the JOIN enters the directory. */
-void cmn_capacity_joins(struct cmn *cmn, const struct cmn_peer *peer, const struct wire_msg *msg);
-void cmn_capacity_log_ended(struct cmn *cmn); /* its last member has left */
-void cmn_capacity_pump(struct cmn *cmn);
-bool cmn_bars_old_nodes(struct cmn *cmn);
+void cmn_bar_update(struct cmn *cmn, bool view_ends);
 bool cmn_bar_withdraw(struct cmn *cmn); /* when the view settles; true: send HELLO again */
 bool cmn_is_barred(const struct cmn *cmn, const struct cmn_peer *peer);
 bool cmn_dir_is_full(const struct cmn *cmn);
 bool cmn_dir_admits(struct cmn *cmn, const char *uuid);
+bool cmn_join_is_admitted(struct cmn *cmn, const struct cmn_peer *sender, const char *uuid);
+
+/* ---- cmn_usage.c; @with_held: also logs that another node has left within the last minute ---- */
+struct cmn_usage *cmn_usage(struct cmn *cmn);
+uint32_t cmn_usage_count(struct cmn *cmn, bool with_held);
+bool cmn_usage_has(struct cmn *cmn, const char *uuid, bool with_held);
+uint32_t cmn_usage_old_node(struct cmn *cmn); /* one before protocol 5 that has tables, or 0 */
+void cmn_usage_join(struct cmn *cmn, const struct cmn_peer *peer, const char *uuid);
+void cmn_usage_leave(struct cmn *cmn, uint32_t nodeid, const char *uuid);
+void cmn_usage_view_ends(struct cmn *cmn);
+void cmn_usage_pump(struct cmn *cmn);
 
 /* ---- cmn_pump.c ---- */
 void cmn_pump_log(struct cmn *cmn, struct cml *log);

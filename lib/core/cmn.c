@@ -248,7 +248,7 @@ void cmn_proof_drop(struct cmn *cmn, uint32_t nodeid)
 	struct cmn_proof *proof = cmn_proof_find(cmn, nodeid);
 	bool was_asked;
 
-	if (!proof || proof->is_for_capacity || cmn_proof_is_wanted(cmn, nodeid))
+	if (!proof || proof->is_for_usage || cmn_proof_is_wanted(cmn, nodeid))
 		return;
 	was_asked = proof->is_asked;
 	memset(proof, 0, sizeof(*proof));
@@ -329,8 +329,10 @@ static void msg_event(struct cmn *cmn, const struct cmn_event *ev)
 		cmn_pump_all(cmn, false);
 	else if (log)
 		cmn_pump_log(cmn, log);
-	if (cmn->is_settled && cmn->dir_count != dir_count)
-		cmn_capacity_pump(cmn);
+	if (cmn->is_settled && cmn->dir_count != dir_count) {
+		cmn_usage_pump(cmn);
+		cmn_bar_update(cmn, false);
+	}
 	/* An own JOIN may have made orphans members, or the other way round. */
 	if (is_for_all || cmn->hello_has_orphans || (log && cml_runs_unjoined(log)))
 		cmn_hello_update(cmn);

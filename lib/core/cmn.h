@@ -48,14 +48,20 @@ struct cml;
 
 /* ---- the node ---- */
 
-/* How many logs run in the cluster, and on which nodes. Fixed layout: the next process reads it. */
+/* The logs that have tables in the cluster. Fixed layout: the next process reads it. */
 struct cmn_usage {
 	uint32_t bars_old_nodes;
-	uint32_t log_count;        /* including those whose cmirrord is down */
-	struct cmn_log_user {
-		uint32_t nodeid;   /* 0 = free */
-		uint32_t is_old;
+	uint32_t place_count;
+	struct {
+		uint32_t nodeid;        /* 0 = free */
+		uint16_t is_old;
+		uint16_t is_confirmed;  /* the directory has all its logs */
 	} user[CMN_NODES_MAX];
+	struct cmn_place {
+		uint64_t uuid_hash;
+		uint64_t held_until_ms; /* also without users */
+		uint8_t users[(CMN_NODES_MAX + 7) / 8]; /* bits, by index in user */
+	} place[CML_LOGS_MAX];
 };
 
 struct cmn_config {

@@ -36,7 +36,8 @@ void cmn_pump_all(struct cmn *cmn, bool is_timer)
 			cml_timer(cmn->log[i]);
 		cmn_pump_log(cmn, cmn->log[i]);
 	}
-	cmn_capacity_pump(cmn);
+	cmn_usage_pump(cmn);
+	cmn_bar_update(cmn, false);
 }
 
 void cmn_pump_at(struct cmn *cmn, uint64_t at_ms)

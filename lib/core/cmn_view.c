@@ -147,14 +147,6 @@ bool cmn_runs_log(struct cmn *cmn, const char *uuid, uint32_t nodeid)
 	return dir && dir_has(dir, nodeid);
 }
 
-bool cmn_runs_any_log(const struct cmn *cmn, uint32_t nodeid)
-{
-	for (uint32_t i = 0; i < cmn->dir_end; i++)
-		if (dir_has(&cmn->dir[i], nodeid))
-			return true;
-	return false;
-}
-
 bool cmn_is_log_run(struct cmn *cmn, const char *uuid)
 {
 	const struct cmn_dir *dir = cmn_dir_find(cmn, uuid);
@@ -245,7 +237,7 @@ static void hello_send(struct cmn *cmn)
 	struct wire_hello *hello = &msg.u.hello;
 	uint32_t i;
 
-	hello->proto_min = cmn_bars_old_nodes(cmn) ? PROTOCOL_MANY_LOGS : WIRE_VERSION_MIN;
+	hello->proto_min = cmn_usage(cmn)->bars_old_nodes ? PROTOCOL_MANY_LOGS : WIRE_VERSION_MIN;
 	hello->proto_max = proto_max(cmn);
 	memcpy(hello->boot_id, cmn->cfg.boot_id, 16);
 	memcpy(hello->machine_id, cmn->cfg.machine_id, 16);
@@ -285,7 +277,8 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 	uint32_t i, gone_count = 0;
 	struct cmn_peer *peer;
 
-	cmn_capacity_view_ends(cmn);
+	cmn_bar_update(cmn, true);
+	cmn_usage_view_ends(cmn);
 	cmn->view_nr = ev->view.nr;
 	cmn->view_since_ms = cmn->now_ms;
 	cmn->is_settled = false;
@@ -478,7 +471,7 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	if (msg->u.join.again) {
 		if (msg->view != cmn->view_nr || !peer->joins_left)
 			return;
-		cmn_capacity_joins(cmn, peer, msg);
+		cmn_usage_join(cmn, peer, msg->uuid);
 		dir_add(cmn, msg->uuid, msg->sender);
 		if (msg->u.join.has_state)
 			dir_state_set(cmn, msg->uuid, msg->sender, true);
@@ -492,12 +485,12 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	}
 	if (msg->view != cmn->view_nr)
 		return; /* sent before its sender knew this view: it sends again */
-	if (!cmn_dir_admits(cmn, msg->uuid)) {
+	if (!cmn_join_is_admitted(cmn, peer, msg->uuid)) {
 		if (log && msg->sender == cmn->cfg.nodeid)
 			log->join_sent = false;
 		return;
 	}
-	cmn_capacity_joins(cmn, peer, msg);
+	cmn_usage_join(cmn, peer, msg->uuid);
 	is_first = dir_add(cmn, msg->uuid, msg->sender);
 	if (log)
 		cml_join_deliver(log, msg, is_first);
@@ -510,8 +503,7 @@ void cmn_leave_deliver(struct cmn *cmn, const struct wire_msg *msg)
 
 	if (dir)
 		dir_del(cmn, dir, msg->sender);
-	if (dir && !dir->is_used)
-		cmn_capacity_log_ended(cmn);
+	cmn_usage_leave(cmn, msg->sender, msg->uuid);
 	if (log && msg->sender != cmn->cfg.nodeid)
 		cml_founder_check(log);
 }

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A node of the second release limits the cluster to 248 mirrors, and cannot join one with 257.
+# A node of the second release limits the cluster to 256 mirrors, and cannot join one with 257.
 # long
 # weight: 2
 # release 7047565
@@ -20,21 +20,20 @@ on 1 'vgcreate -qq -y --shared --metadatasize 8m vg /dev/ubd[ab]'
 on_all vgchange -qq --lock-start vg
 mirrors_generate 257
 udev_stop
-bg 1 activation lvchange -aly vg/m{1..248}
+bg 1 activation lvchange -aly vg/m{1..256}
 bg_wait activation 600
-limit='248 mirrors are active, the maximum while n2 runs an older'
-check_refusal 1 "$limit" lvchange -aly vg/m249
-on 2 lvchange -aly vg/m248
+udev_start
+limit='256 mirrors are active, the maximum while n2 runs an older'
+check_refusal 1 "$limit" lvchange -aly vg/m257
+on 2 lvchange -aly vg/m256
 
 echo "== the limit stays while the old node has tables"
 cmirrord_kill 2
-wait_for 20 "a refusal" check_refusal 1 "$limit" lvchange -aly vg/m249
+wait_for 20 "a refusal" check_refusal 1 "$limit" lvchange -aly vg/m257
 on 2 cmirrord
-wait_for 20 "the deactivation" on 2 lvchange -aln vg/m248
+wait_for 20 "the deactivation" on 2 lvchange -aln vg/m256
 daemon_stop 2 cmirrord
-wait_for 20 "the next mirrors" on 1 lvchange -aly vg/m{249..256}
-udev_start
-on 1 lvchange -aly vg/m257
+wait_for 20 "the next mirror" on 1 lvchange -aly vg/m257
 
 echo "== the old node is barred, also after a restart of the only new cmirrord"
 on 2 cmirrord
