@@ -35,6 +35,7 @@
 #include "daemons/cmirrord/host_legs.h"
 #include "daemons/cmirrord/identity.h"
 #include "daemons/cmirrord/log_copies.h"
+#include "daemons/cmirrord/log_news.h"
 #include "daemons/cmirrord/notice.h"
 #include "daemons/cmirrord/outside.h"
 #include "daemons/cmirrord/persist.h"
@@ -68,6 +69,7 @@ struct mlog {
 	struct log_copies copies;
 	struct witness *witness;	/* NULL unless the log has format 2 */
 	struct leg_watch watch;
+	struct log_news news;
 	struct outside *outside;
 	struct persist persist;
 	char own_name[HOST_OWN_NAME_BYTES];
@@ -243,7 +245,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req);
 void host_admin(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req);
 /* Not @asks_kernel: the module is not asked how many marks it has; no leg states are shown. */
 void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid,
-		      bool asks_kernel);
+		      bool asks_kernel, uint64_t since_ms);
 /* All that lib/report reads. With life= of this process, the events after number after=. */
 void host_show_report(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 void host_show_stats(struct host *host, struct ctl_conn *conn, const char *uuid);

@@ -15,6 +15,7 @@ static struct mlog *mlog_named(struct host *host, struct ctl_conn *conn,
 static void verb_legs(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
+static void verb_levels(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_room(struct host *host, struct ctl_conn *conn);
 static void verb_log(struct ctl_conn *conn);
 
@@ -50,10 +51,9 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else if (uuid && !mlog_named(host, conn, req)) {
 		/* it has answered */
 	} else if (!strcmp(req->verb, "status")) {
-		host_show_status(host, conn, uuid, true);
+		host_show_status(host, conn, uuid, true, 0);
 	} else if (!strcmp(req->verb, "levels")) {
-		/* Unlike uuid=, only= may name a log that does not exist. */
-		host_show_status(host, conn, uuid ? uuid : ctl_req_get(req, "only"), false);
+		verb_levels(host, conn, req);
 	} else if (!strcmp(req->verb, "stats")) {
 		host_show_stats(host, conn, uuid);
 	} else if (!strcmp(req->verb, "dump")) {
@@ -136,6 +136,18 @@ static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl
 			  mlog->subject);
 	else
 		ctl_ok(conn);
+}
+
+/* Unlike uuid=, only= may name a log that does not exist. since_ms= is for log_has_news(). */
+static void verb_levels(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	const char *uuid = ctl_req_get(req, "uuid");
+	struct cm_errmsg ignored;
+	uint64_t since_ms;
+
+	if (ctl_req_get_u64(req, "since_ms", UINT64_MAX, &since_ms, &ignored))
+		since_ms = 0;
+	host_show_status(host, conn, uuid ? uuid : ctl_req_get(req, "only"), false, since_ms);
 }
 
 /* Could one more mirror be activated? */

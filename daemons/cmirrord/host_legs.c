@@ -103,7 +103,12 @@ static void changes_put(const struct host *host, const struct leg_request *reque
 {
 	ctl_ok(request->conn);
 	for (uint32_t i = 0; i < host->mlog_count; i++) {
-		if (host->mlog[i]->watch.serial <= request->after)
+		struct mlog *mlog = host->mlog[i];
+
+		if (mlog->watch.serial <= request->after &&
+		    !(request->since_ms && mlog->watch.serial &&
+		      log_has_news(&mlog->news, mlog->cml, request->since_ms,
+				   loop_now_ms(host->loop))))
 			continue;
 		ctl_put(request->conn, "log", "%s", host->mlog[i]->uuid);
 		host_legs_show(request->conn, host->mlog[i]);
@@ -244,6 +249,7 @@ static int request_parse(const struct host *host, const struct ctl_req *req,
 
 	if (optional_get(req, "timeout_ms", LEGS_TIMEOUT_MAX_MS, &timeout_ms, err) ||
 	    optional_get(req, "life", UINT64_MAX, &life, err) ||
+	    optional_get(req, "since_ms", UINT64_MAX, &request->since_ms, err) ||
 	    optional_get(req, "after", UINT64_MAX, &request->after, err) ||
 	    (request->verb->has_legs && ctl_req_get_u64(req, "legs", UINT32_MAX, &legs, err)))
 		return -EINVAL;

@@ -19,6 +19,7 @@ struct leg_request {
 	char uuid[KABI_UUID_BYTES];
 	uint32_t legs;
 	uint64_t after;		/* legs-watch */
+	uint64_t since_ms;	/* legs-watch: also list the logs with other news; 0 = do not */
 	uint64_t resend_ms, due_ms;
 };
 

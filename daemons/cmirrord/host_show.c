@@ -42,7 +42,7 @@ static const char *fencing_name(const struct host *host)
 }
 
 void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid,
-		      bool asks_kernel)
+		      bool asks_kernel, uint64_t since_ms)
 {
 	uint32_t i, m;
 
@@ -51,7 +51,9 @@ void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid
 	if (asks_kernel)
 		show_peers(host, conn);
 	for (i = 0; i < host->mlog_count; i++) {
-		if (!is_wanted(host->mlog[i], uuid))
+		if (!is_wanted(host->mlog[i], uuid) ||
+		    !log_has_news(&host->mlog[i]->news, host->mlog[i]->cml, since_ms,
+				  loop_now_ms(host->loop)))
 			continue;
 		cml_status(host->mlog[i]->cml, &show);
 		show_log(conn, host->mlog[i], asks_kernel ? DETAIL_MODULE : DETAIL_LEVELS);

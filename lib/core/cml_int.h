@@ -393,6 +393,7 @@ struct cml_admin {
 
 struct cml {
 	struct cmn *cmn;
+	uint64_t due_ms; /* its earliest deadline since its last timer */
 	struct cml_config cfg;
 	uint64_t region_count;
 	uint64_t uuid_hash;
@@ -552,6 +553,7 @@ struct cmn_due {
 	const struct cml *log; /* the last one */
 	uint64_t log_ms;       /* its deadline */
 	uint64_t others_ms;    /* no other one has an earlier one */
+	uint64_t all_ms;       /* from then on, the timer also visits logs that are not due */
 	bool was_crowded;      /* one may wait for room */
 };
 #define CMN_DUE_NEVER ((struct cmn_due){ .log_ms = UINT64_MAX, .others_ms = UINT64_MAX })

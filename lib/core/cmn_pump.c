@@ -8,6 +8,11 @@
  */
 #include "lib/core/cml_int.h"
 
+/* One busy log wants the timer ten times a second. Many idle ones are not visited that often. */
+#define FEW_LOGS	64U
+#define IDLE_VISIT_MS	2000U
+#define EARLY_MS	500U	/* logs that are due soon share a pass */
+
 static uint64_t soonest_ms(const struct cmn_due *due)
 {
 	return due->log_ms < due->others_ms ? due->log_ms : due->others_ms;
@@ -20,21 +25,38 @@ void cmn_pump_log(struct cmn *cmn, struct cml *log)
 		cmn->due.others_ms = soonest_ms(&cmn->due);
 	cmn->due.log = log;
 	cmn->due.log_ms = cml_deadline_ms(log);
+	if (cmn->due.log_ms < log->due_ms)
+		log->due_ms = cmn->due.log_ms;
 	cmn->due.was_crowded |= cmn_is_crowded(cmn);
+}
+
+static void log_timer(struct cmn *cmn, struct cml *log, bool visits_idle)
+{
+	if (visits_idle || log->due_ms <= cmn->now_ms + EARLY_MS) {
+		log->due_ms = UINT64_MAX;
+		cml_timer(log);
+		cmn_pump_log(cmn, log);
+	} else if (log->due_ms < cmn->due.others_ms) {
+		cmn->due.others_ms = log->due_ms;
+	}
 }
 
 void cmn_pump_all(struct cmn *cmn, bool is_timer)
 {
 	uint32_t i, left = cmn->log_count;
+	uint64_t all_ms = cmn->due.all_ms;
+	bool visits_idle = left <= FEW_LOGS || cmn->now_ms >= all_ms;
 
 	cmn->due = CMN_DUE_NEVER;
+	cmn->due.all_ms = is_timer && visits_idle ? cmn->now_ms + IDLE_VISIT_MS : all_ms;
 	for (i = 0; left; i++) {
 		if (!cmn->log[i])
 			continue;
 		left--;
 		if (is_timer)
-			cml_timer(cmn->log[i]);
-		cmn_pump_log(cmn, cmn->log[i]);
+			log_timer(cmn, cmn->log[i], visits_idle);
+		else
+			cmn_pump_log(cmn, cmn->log[i]);
 	}
 	cmn_usage_pump(cmn);
 	cmn_bar_update(cmn, false);
@@ -44,6 +66,8 @@ void cmn_pump_at(struct cmn *cmn, uint64_t at_ms)
 {
 	if (at_ms < cmn->due.others_ms)
 		cmn->due.others_ms = at_ms;
+	if (at_ms < cmn->due.all_ms)
+		cmn->due.all_ms = at_ms;
 }
 
 void cmn_pump_forget(struct cmn *cmn, const struct cml *log)

@@ -22,6 +22,8 @@
 #include "lib/mirror/redundancy.h"
 
 #define NOT_IN_VG "the LV is no longer in this VG"
+#define FEW_LVS		64U
+#define ROUND_MS	300000U	/* between two checks of all unchanged tables of a larger VG */
 
 /* ---- the search, by LVM ---- */
 
@@ -89,10 +91,11 @@ int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, st
 	return name ? mir_any_from_tree(tree, lv->vg->name, name, mir, err) : -ENOENT;
 }
 
-/* Of all that mirror_verify() looks at. Each search makes it look again, as a backstop. */
+/* Of all that mirror_verify() looks at. Searches make it look again, as a backstop. */
 static uint64_t inputs_hash(const struct model_lv *lv, const struct mir *mir)
 {
-	const uint64_t numbers[] = { lv->serial, lv->vg->search.ended_ms, extent_map_hash(mir),
+	uint64_t round = lv->vg->search.ended_ms / (lv->vg->sum.lv_count > FEW_LVS ? ROUND_MS : 1);
+	const uint64_t numbers[] = { lv->serial, round, extent_map_hash(mir),
 				     mir_legs_hash(mir), mir->len_sect, mir->region_size_sect,
 				     mir->is_read_only };
 	const char *const texts[] = { mir->lv_name, mir->lock_type, mir->log_uuid };

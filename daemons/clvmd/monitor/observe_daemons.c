@@ -2,8 +2,10 @@
 /*
  * observe_daemons.c - cmirrord reports changes of leg states at once. Every two seconds it is asked
  * for the states of all logs, and then for their other facts, which have no event. At most one
- * request of each kind is open, so a daemon that hangs delays only its own news.
+ * request of each kind is open, so a daemon that hangs delays only its own news. Of many logs,
+ * most polls ask only for those that have changed.
  */
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -16,6 +18,9 @@
 #include "lib/daemon/csnapd_ctl.h"
 
 #define POLL_MS		2000U
+#define ALL_LOGS_MS	30000U
+#define OVERLAP_MS	5000U	/* clvmd counts several polls before it takes a mirror for synced */
+#define NEWS_PROTOCOL	5U
 #define WATCH_MS	600000U
 #define REPLY_S		5	/* between two parts of a reply */
 
@@ -63,6 +68,7 @@ static void cmirrord_forget(struct observer *observer)
 {
 	struct model_lv *lv;
 
+	observer->all_logs_due_ms = 0;
 	observer->model->has_cmirrord = observer->model->is_quorate = false;
 	dm_list_iterate_items(lv, &observer->model->lvs) {
 		memset(&lv->legs, 0, sizeof(lv->legs));
@@ -109,8 +115,11 @@ static void logs_receive(struct observer *observer)
 	struct cmq_status status;
 	struct model_lv *lv;
 
-	dm_list_iterate_items(lv, &model->lvs)
-		memset(&lv->log, 0, sizeof(lv->log));
+	dm_list_iterate_items(lv, &model->lvs) {
+		if (!observer->news_since_ms)
+			memset(&lv->log, 0, sizeof(lv->log));
+		lv->log.wants_refresh = false;
+	}
 	if (cmq_look_receive(reply_take(&observer->fd[FD_LOGS]), &watch, &status)) {
 		cmirrord_forget(observer);
 		return;
@@ -150,19 +159,44 @@ static void legs_receive(struct observer *observer)
 	if (!observer->asks_all_legs)
 		return;
 	observer->asks_all_legs = false;
-	dm_list_iterate_items(lv, &observer->model->lvs)
-		if (lv->legs_ms != observer->logs_asked_ms)
+	dm_list_iterate_items(lv, &observer->model->lvs) {
+		if (observer->news_since_ms && observer->model->has_cmirrord)
+			lv->legs_ms = observer->logs_asked_ms;
+		else if (lv->legs_ms != observer->logs_asked_ms)
 			memset(&lv->legs, 0, sizeof(lv->legs));
-	observer->fd[FD_LOGS].fd = cmq_look_send(REPLY_S);
+	}
+	observer->fd[FD_LOGS].fd = cmq_look_send(observer->news_since_ms, REPLY_S);
 	if (observer->fd[FD_LOGS].fd < 0)
 		cmirrord_forget(observer);
+}
+
+static int legs_ask(struct observer *observer)
+{
+	const struct model *model = observer->model;
+	struct cm_errmsg ignored;
+	char request[160];
+
+	if (observed_logs(observer) <= FEW_LOGS || observer->now_ms >= observer->all_logs_due_ms ||
+	    !model->has_cmirrord || model->protocol < NEWS_PROTOCOL ||
+	    model->logs_ms <= OVERLAP_MS) {
+		observer->all_logs_due_ms = observer->now_ms + ALL_LOGS_MS;
+		observer->news_since_ms = 0;
+		return legs_ctl_watch_send(CMIRRORD_SOCKET, &(struct legs_cursor){ 0, 0 }, 0,
+					   &ignored);
+	}
+	observer->news_since_ms = model->logs_ms - OVERLAP_MS;
+	(void)snprintf(request, sizeof(request),
+		       "legs-watch life=%" PRIu64 " after=%" PRIu64 " since_ms=%" PRIu64,
+		       observer->cursor.life, observer->cursor.serial, observer->news_since_ms);
+	return ctl_client_send(CMIRRORD_SOCKET, request, REPLY_S, &ignored);
 }
 
 static void cmirrord_poll(struct observer *observer)
 {
 	struct pollfd *request = &observer->fd[FD_LEGS];
-	struct cm_errmsg ignored;
 
+	if (!observer->logs_due_ms)	/* after a change */
+		observer->all_logs_due_ms = 0;
 	observer->logs_due_ms = (observer->now_ms / POLL_MS + 1) * POLL_MS;
 	if (observer->asks_all_legs || observer->fd[FD_LOGS].fd >= 0) {
 		if (observer->now_ms > observer->logs_asked_ms + CMQ_TIMEOUT_S * 1000ULL)
@@ -171,8 +205,7 @@ static void cmirrord_poll(struct observer *observer)
 	}
 	request_cancel(request);
 	observer->logs_asked_ms = observer->now_ms;
-	request->fd = legs_ctl_watch_send(CMIRRORD_SOCKET, &(struct legs_cursor){ 0, 0 }, 0,
-					  &ignored);
+	request->fd = legs_ask(observer);
 	observer->asks_all_legs = request->fd >= 0;
 	if (request->fd < 0)
 		cmirrord_forget(observer);

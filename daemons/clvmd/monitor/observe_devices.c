@@ -18,6 +18,7 @@
 
 #define UEVENT_GROUP_KERNEL	1
 #define RELOAD_YIELD_TICKS	4U
+#define LIST_GAP_MS		1000U
 
 /* ---- uevents, which every resume raises ---- */
 
@@ -217,23 +218,41 @@ static void devices_list(struct observer *observer)
 	struct model_lv *lv;
 
 	*fd = dm_events_arm(*fd);
-	observer->has_new_lv = false;
+	observer->fd[FD_DM].events = POLLIN;
+	observer->is_list_stale = false;
 	dm_list_iterate_items(lv, &observer->model->lvs)
 		lv->dev = lv->data_dev = 0;
 	dm_events_each(*fd, device_note, observer);
+}
+
+/* Each activation changes the list several times, so a long one is read at most twice a second. */
+static void devices_follow(struct observer *observer)
+{
+	uint32_t logs = observed_logs(observer);
+
+	if (observer->fd[FD_DM].revents) {
+		observer->fd[FD_DM].events = 0;
+		observer->is_list_stale = true;
+	}
+	if (observer->is_tick && (observer->model->no_path_timeout_s || observer->is_list_stale ||
+				  observer->ticks % period_scaled(observer, 1) == 0)) {
+		devices_list(observer);
+	} else if (observer->is_list_stale && observer->now_ms >= observer->list_next_ms) {
+		observer->list_next_ms = logs > FEW_LOGS ? observer->now_ms + LIST_GAP_MS : 0;
+		devices_list(observer);
+	}
 }
 
 void observe_devices(struct observer *observer)
 {
 	struct pollfd *uevents = &observer->fd[FD_UEVENTS];
 	struct model *model = observer->model;
-	uint32_t turn = observer->ticks;
+	uint32_t turn = observer->ticks, backstop = backstop_ticks(observer);
 	bool is_reloading = false;
 	const struct job *job;
 	struct model_lv *lv;
 
-	if (observer->is_tick || observer->has_new_lv || observer->fd[FD_DM].revents)
-		devices_list(observer);
+	devices_follow(observer);
 	if (uevents->revents)
 		uevents_read(model, uevents->fd);
 	if (!observer->is_tick)
@@ -248,7 +267,7 @@ void observe_devices(struct observer *observer)
 		is_reloading |= job->kind == JOB_RELOAD && dm_list_empty(&model->maps) &&
 				observer->ticks % RELOAD_YIELD_TICKS;
 	dm_list_iterate_items(lv, &model->lvs)
-		if ((++turn % BACKSTOP_TICKS == 0 || lv->are_tables_stale) && !is_reloading)
+		if ((++turn % backstop == 0 || lv->are_tables_stale) && !is_reloading)
 			tables_read(lv);
 	if (!dm_list_empty(&model->maps))
 		maps_link(model);

@@ -46,7 +46,7 @@ static void lv_read(struct observer *observer, struct model_lv *lv)
 	lv->snapshot_count = snapshots.count;
 	lv->changed_ms = observer->now_ms;
 	lv->serial++;
-	lv->are_tables_stale = observer->has_new_lv = true;
+	lv->are_tables_stale = observer->is_list_stale = true;
 }
 
 static void record_note(void *model, const char *dm_uuid)
@@ -96,7 +96,7 @@ static bool records_watch(struct observer *observer)
 	if (*fd >= 0 && !events_read(observer->model, *fd))
 		fd_close(fd);
 	if (*fd >= 0 || !observer->is_tick)
-		return observer->is_tick && observer->ticks % BACKSTOP_TICKS == 0;
+		return observer->is_tick && observer->ticks % backstop_ticks(observer) == 0;
 	*fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	if (*fd >= 0 && inotify_add_watch(*fd, RECORD_DIR, RECORD_EVENTS) < 0)
 		fd_close(fd);

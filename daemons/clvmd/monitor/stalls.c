@@ -118,21 +118,25 @@ static void line_sample(char *line, uint64_t now_ms)
 
 void stalls_sample(struct observer *observer)
 {
-	FILE *file = fopen("/proc/diskstats", "re");
-	uint32_t turn = observer->ticks;
+	uint32_t turn = observer->ticks, idle_ticks = period_scaled(observer, IDLE_TICKS);
 	char line[512], buffer[BUFSIZ];
 	const struct model_lv *lv;
 	bool has_stall = false;
 	size_t kept = 0;
+	FILE *file;
 
 	dm_list_iterate_items(lv, &observer->model->lvs) {
 		has_stall |= lv->is_frozen && fs_is_frozen_for(lv->dm_uuid, IO_STALL_MS);
-		if (++turn % IDLE_TICKS || !(lv_may_have_devices(lv) || lv->store.seen_ms))
+		if (++turn % (lv->is_changing || lv->has_reload_marker ? IDLE_TICKS : idle_ticks) ||
+		    !(lv_may_have_devices(lv) || lv->store.seen_ms))
 			continue;
 		suspension_check(lv->dm_uuid);
 		if (lv->data_dev != lv->dev)
 			suspension_check(data_device_of(lv->dm_uuid).uuid);
 	}
+	if (!busy_count && observer->ticks % period_scaled(observer, 1))
+		return;
+	file = fopen("/proc/diskstats", "re");
 	if (!file)
 		return;
 	setbuf(file, buffer);	/* four times fewer reads */
@@ -147,7 +151,7 @@ void stalls_sample(struct observer *observer)
 		busy[kept++] = busy[i];
 	}
 	busy_count = kept;
-	is_starting = observer->ticks <= IDLE_TICKS + (kept ? IO_STALL_MS / 1000 + 1 : 0);
+	is_starting = observer->ticks <= idle_ticks + (kept ? IO_STALL_MS / 1000 + 1 : 0);
 	observer->model->has_stall = has_stall || is_starting;
 }
 
@@ -324,13 +328,25 @@ static void ended_clear(void *raised, const struct alarm *alarm)
 			 strcmp(alarm->kind, ALARM_IO_HUNG) != 0 ? "held" : "hung");
 }
 
+static void mirrors_check(struct search *search)
+{
+	const struct model_lv *lv;
+	bool has_hung = false;
+
+	for (size_t i = 0; i < busy_count; i++)
+		has_hung |= busy[i].is_hung;
+	if (!has_hung)
+		return;
+	devices_each("/sys/class/block/dm-*", log_find, search);
+	dm_list_iterate_items(lv, &search->model->lvs)
+		mirror_check(search, lv);
+}
+
 static void stalls_raise(struct search *search)
 {
 	const struct model_lv *lv;
 
-	devices_each("/sys/class/block/dm-*", log_find, search);
-	dm_list_iterate_items(lv, &search->model->lvs)
-		mirror_check(search, lv);
+	mirrors_check(search);
 	for (size_t i = 0; i < busy_count; i++)
 		held_check(search, &busy[i]);
 	for (size_t i = 0; i < busy_count; i++)

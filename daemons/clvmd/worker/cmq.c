@@ -206,11 +206,14 @@ int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *er
 	return r ? r : call(request, cmq_reader_line, &reader, err);
 }
 
-int cmq_look_send(int timeout_s)
+int cmq_look_send(uint64_t since_ms, int timeout_s)
 {
 	struct cm_errmsg ignored;
+	char request[64] = "levels";
 
-	return ctl_client_send(CMIRRORD_SOCKET, "levels", timeout_s, &ignored);
+	if (since_ms)
+		(void)snprintf(request, sizeof(request), "levels since_ms=%" PRIu64, since_ms);
+	return ctl_client_send(CMIRRORD_SOCKET, request, timeout_s, &ignored);
 }
 
 int cmq_look_receive(int fd, const struct cmq_watch *watch, struct cmq_status *node)

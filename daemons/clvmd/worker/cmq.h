@@ -77,7 +77,7 @@ struct cmq_watch {
 	void *ctx;
 };
 /* Look at all logs once: the first returns a socket to poll(), and the second closes it. */
-int cmq_look_send(int timeout_s) CM_MUST_CHECK;
+int cmq_look_send(uint64_t since_ms, int timeout_s) CM_MUST_CHECK; /* leaves out older news */
 int cmq_look_receive(int fd, const struct cmq_watch *watch, struct cmq_status *node) CM_MUST_CHECK;
 
 /* Lines of a status reply, one by one, for cmq_status() and tests. @key "" between objects; a log's
