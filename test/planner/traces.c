@@ -530,7 +530,12 @@ static void vgs(void)
 	run_until(2);
 	leg_fail(mirror, 0);
 	disk[0].state = DISK_FAILED;
-	STARTS(MARKS, 40, "29.5", "a turn is long in a large VG, and needs the mirror");
+	STARTS(MARKS, 40, "4.8", "a turn is longer in a large VG, and needs the mirror");
+	jobs[JOB_SEARCH].takes_ms = 1500;
+	node.model.uevents++;
+	run_until(43);
+	disk_renumber(&disk[0]);
+	STARTS(SEARCH, 49, "4 42 48", "with a pause as long as the last search");
 
 	begin(1);
 	node.rank = 2;
@@ -610,6 +615,16 @@ static void healing_limits(void)
 	stale_begin(1, STALE_HEALABLE);
 	jobs[JOB_HEAL].result = JOB_DEFERRED;
 	STARTS(HEAL, 50, "15.3 30.4 45.5", "at a steady pace while another node has the mirror");
+
+	stale_begin(6, STALE_HEALABLE);
+	jobs[JOB_END_HEAL].result = -EBUSY;
+	STARTS(HEAL, 100, "15.3 15.4 15.5 15.6 22.1 22.2", "also beside mirrors that stay open");
+
+	stale_begin(2, STALE_HEALABLE);
+	run_until(10);
+	planner_fact(&node.model, &(struct job){ .started_ms = node.now_ms },
+		     &(struct fact){ .type = FACT_SHARED, .uuid = "1" });
+	STARTS(HEAL, 30, "15.3 25", "later if another job has seen the mirror running");
 
 	stale_begin(6, STALE_HEALABLE);
 	STARTS(HEAL, 100, "15.3 15.4 15.5 15.6 22.1 22.2", "four mirrors at a time");

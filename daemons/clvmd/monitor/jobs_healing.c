@@ -50,19 +50,26 @@ enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 
 struct lookup {
 	const char *dm_uuid;
+	const struct model *model;	/* NULL, or tell it of the other mirrors that wait */
 	bool is_found;
 };
 
 static void status_line(void *ctx, const char *key, const char *value)
 {
 	struct lookup *lookup = ctx;
+	const struct model_lv *lv;
 
-	lookup->is_found |= !strcmp(key, "mirror") && !strcmp(value, lookup->dm_uuid);
+	if (strcmp(key, "mirror") != 0)
+		return;
+	lookup->is_found |= !strcmp(value, lookup->dm_uuid);
+	lv = lookup->model ? model_lv_find(lookup->model, value) : NULL;
+	if (lv && lv->healing.ready_ms)
+		job_tell(value, (struct fact){ .type = FACT_SHARED });
 }
 
-static bool may_be_shared(const char *dm_uuid)
+static bool may_be_shared(const char *dm_uuid, const struct model *model)
 {
-	struct lookup lookup = { dm_uuid, false };
+	struct lookup lookup = { dm_uuid, model, false };
 	struct cm_errmsg ignored;
 
 	return ctl_client_call(CLVMD_SOCKET, "status", STATUS_S, status_line, &lookup, &ignored) ||
@@ -114,12 +121,13 @@ int job_heal(struct job_run *run)
 	struct cm_errmsg err;
 	int r;
 
-	if (may_be_shared(lv->dm_uuid) || pacemaker_runs() || some_node_objects(lv->dm_uuid))
+	if (may_be_shared(lv->dm_uuid, run->model) || pacemaker_runs() ||
+	    some_node_objects(lv->dm_uuid))
 		return JOB_DEFERRED;
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
 		(void)poll(NULL, 0, SECOND_LOOK_MS);
-	if (!heal_may_begin() || may_be_shared(lv->dm_uuid))
+	if (!heal_may_begin() || may_be_shared(lv->dm_uuid, NULL))
 		return JOB_DEFERRED;
 	r = temporary_activate(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
 	if (r)
@@ -136,11 +144,12 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err)
 	int r = -EAGAIN;
 
 	cm_err_set(err, "it is inactive, and Pacemaker or an older release may manage it");
-	if (pacemaker_runs() || (!may_be_shared(mir->dm_uuid) && some_node_objects(mir->dm_uuid)))
+	if (pacemaker_runs() ||
+	    (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid)))
 		return -EPERM;
 	(void)poll(NULL, 0, SECOND_LOOK_MS);
 	cm_err_set(err, "a command is using the mirror");
-	if (heal_may_begin() && !may_be_shared(mir->dm_uuid)) {
+	if (heal_may_begin() && !may_be_shared(mir->dm_uuid, NULL)) {
 		r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
 		if (r == -EAGAIN)	/* plain LVM has its lock */
 			r = -EBUSY;

@@ -110,6 +110,10 @@ void planner_fact(struct model *model, const struct job *job, const struct fact 
 		lv->errors.input = lv->errors.asked;
 		lv->errors.seen_ms = job->started_ms;
 		break;
+	case FACT_SHARED:
+		if (lv)
+			lv->healing.shared_ms = job->started_ms;
+		break;
 	case FACT_SETTINGS:
 		model->lvm = fact->settings;
 	}

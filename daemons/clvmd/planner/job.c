@@ -146,4 +146,5 @@ void job_end(struct job *job, int result, uint64_t now_ms)
 	job->result = result;
 	job->failures = result < 0 ? job->failures + 1 : 0;
 	job->ended_ms = now_ms;
+	job->took_ms = now_ms - job->started_ms;
 }

@@ -164,6 +164,7 @@ struct model_lv {
 	struct {
 		uint64_t ready_ms;	/* since when it could be healed; 0 = it cannot */
 		uint64_t stalled_ms;	/* since when its activation has copied nothing */
+		uint64_t shared_ms;	/* when a job last saw it running in the cluster */
 		uint32_t attempts;
 	} healing;
 	struct pace refresh_pace, heal_pace, rewrite_pace;

@@ -15,7 +15,7 @@ uint64_t planner_run(struct model *model, uint64_t now_ms);
 struct fact {
 	enum {
 		FACT_PROBE, FACT_VG, FACT_PV, FACT_COPIES, FACT_LV, FACT_LVS_END, FACT_LEG,
-		FACT_STORE, FACT_ERRORS, FACT_SETTINGS
+		FACT_STORE, FACT_ERRORS, FACT_SETTINGS, FACT_SHARED
 	} type;
 	char uuid[CVW_DM_UUID_BYTES];	/* of the VG or PV, or the dm UUID of the LV */
 	union {

@@ -38,6 +38,7 @@ static void begin_plan(struct plan *plan, struct model_lv *lv, bool has_room)
 	at_ms = lv->healing.ready_ms + DELAY_MS + (uint64_t)plan->model->rank * TURN_MS;
 	if (lv->heal.ended_ms)
 		at_ms = MAX(at_ms, lv->heal.ended_ms + (RETRY_MS << lv->healing.attempts));
+	at_ms = MAX(at_ms, lv->healing.shared_ms + RETRY_MS);
 	if (has_room)
 		(void)job_start_at(&plan->schedule, &lv->heal, at_ms);
 }
@@ -68,6 +69,12 @@ static void end_plan(struct plan *plan, struct model_lv *lv)
 	(void)job_start_at(&plan->schedule, &lv->end_heal, at_ms);
 }
 
+/* Its copy is over, and a guest may keep it for months. */
+static bool is_held_open(const struct model_lv *lv)
+{
+	return lv->healing.stalled_ms && lv->end_heal.failures;
+}
+
 void rule_healing(struct plan *plan)
 {
 	struct model *model = plan->model;
@@ -77,7 +84,7 @@ void rule_healing(struct plan *plan)
 	uint32_t count = 0;
 
 	dm_list_iterate_items(lv, &model->lvs)
-		count += lv->is_temporary && lv_may_have_devices(lv);
+		count += lv->is_temporary && lv_may_have_devices(lv) && !is_held_open(lv);
 	dm_list_iterate_items(lv, &model->lvs) {
 		begin_plan(plan, lv, count < AT_ONCE);
 		end_plan(plan, lv);

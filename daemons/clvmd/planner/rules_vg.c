@@ -13,7 +13,9 @@
 #define RECHECK_MS		30000U
 #define BACKSTOP_MS		300000U
 #define PER_LV_MS		1000U
-#define LVS_PER_S		8U
+#define LVS_PER_S		100U	/* that even a slow node reads */
+#define MARKS_READS		3U	/* a commit of the marks costs this many searches */
+#define TABLES_PAUSES		10U	/* activations leave the reads a tenth of the time */
 #define METADATA_DELAY_MS	200U	/* for the probes of the other PVs */
 #define TABLES_GAP_MS		5000U
 #define MARKS_DELAY_MS		500U
@@ -58,10 +60,10 @@ static uint64_t lvm_period_ms(const struct model_vg *vg, uint64_t least_ms)
 	return MIN(least_ms + (uint64_t)vg->sum.lv_count * PER_LV_MS, BACKSTOP_MS);
 }
 
-/* Likewise for what follows a series of events. */
-static uint64_t size_ms(const struct model_vg *vg)
+/* The work in the last run of @job. Any more time than the VG's size explains was a hung PV. */
+static uint64_t cost_ms(const struct model_vg *vg, const struct job *job)
 {
-	return vg->sum.lv_count / LVS_PER_S * 1000ULL;
+	return MIN(job->took_ms, vg->sum.lv_count / LVS_PER_S * 1000ULL);
 }
 
 struct pv_survey {
@@ -91,7 +93,7 @@ static struct pv_survey pvs_survey(const struct model_vg *vg)
 static void search_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
 {
 	struct cadence cadence = { vg->search.ended_ms ? SEARCH_DELAY_MS : 0,
-				   SEARCH_GAP_MS + size_ms(vg), BACKSTOP_MS };
+				   SEARCH_GAP_MS + cost_ms(vg, &vg->search), BACKSTOP_MS };
 	uint64_t input = hash_add(1, vg->lockspace);
 
 	if (vg->sum.lost_legs || pvs->absent || vg->is_in_doubt ||
@@ -108,7 +110,8 @@ static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct p
 {
 	bool is_new = MAX(vg->stamps_ms, vg->search.ended_ms) > vg->metadata.started_ms;
 	/* The extents of a snapshot that plain LVM has removed are at risk until it is seen. */
-	uint64_t gap_ms = (is_new ? 0 : TABLES_GAP_MS) + (vg->sum.has_origin ? 0 : size_ms(vg));
+	uint64_t pause_ms = vg->sum.has_origin ? 0 : cost_ms(vg, &vg->metadata);
+	uint64_t gap_ms = is_new ? pause_ms : TABLES_GAP_MS + TABLES_PAUSES * pause_ms;
 
 	(void)job_follow(&plan->schedule, &vg->metadata,
 			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables, vg->search.ended_ms),
@@ -119,7 +122,8 @@ static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct p
 static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
 {
 	uint32_t rank = vg->sum.has_stale ? vg->sum.stale_rank : plan->model->rank;
-	struct cadence cadence = { MARKS_DELAY_MS + rank * (TURN_MS + size_ms(vg)), 0,
+	uint64_t turn_ms = TURN_MS + MARKS_READS * cost_ms(vg, &vg->search);
+	struct cadence cadence = { MARKS_DELAY_MS + rank * turn_ms, 0,
 				   lvm_period_ms(vg, RECHECK_MS) };
 	uint64_t quiet_ms = vg->commit_ms + COMMITS_QUIET_MS;
 	struct job *job = &vg->marks;
