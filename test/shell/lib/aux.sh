@@ -167,6 +167,13 @@ throttle() {
 		echo $1 | tee /sys/module/dm_*mirror/parameters/*resync_throttle > /dev/null"
 }
 
+power_cycle() {
+	local n
+	for n in $(rig_live); do crash "$n"; done
+	for n in $(rig_ids); do node_boot "$n"; done
+	for n in $(rig_ids); do node_wait "$n"; done
+}
+
 # writers_check NODE DEV: what they were told is written is there, seen from NODE.
 writers_check() {
 	local node=$1 dev=$2 n

@@ -51,13 +51,6 @@ check_cluster_version() {
 	check_version 3 "$1" none
 }
 
-power_cycle() {
-	local n
-	for n in $(rig_live); do crash "$n"; done
-	for n in $(rig_ids); do node_boot "$n"; done
-	for n in $(rig_ids); do node_wait "$n"; done
-}
-
 release_cluster_up() {
 	version_copy "$(rig_ids)" release
 	cluster_up
