@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "lib/device/memory_disk.h"
 #include "lib/metadata/shadow_vg.h"
 
 #define WORDS_MAX 63U	/* liblvm2cmd drops the rest */
@@ -18,9 +19,9 @@
  */
 #define SETTINGS "global/locking_dir=/run/lvm/cmirror-shadow " \
 	"backup/backup=0 backup/archive=0 devices/pv_min_size=512 " \
-	"devices/md_component_detection=0 " \
 	"devices/issue_discards=0 devices/obtain_device_list_from_udev=0 " \
 	"devices/external_device_info_source=none metadata/check_pv_device_sizes=0"
+#define SCAN_HIDDEN " devices/scan=[ /dev , " MEMORY_DISK_DIR " ]"
 
 /* Each message is a byte with its level, the text, and a NUL. */
 static struct {
@@ -97,12 +98,14 @@ static void argument_write(const struct shadow_command *command, const char *wor
 static void words_write(const struct shadow_command *command, FILE *out)
 {
 	const char *config = shadow_command_option(command, "--config=");
+	bool is_hidden = begins(command->shadow->pv->path, MEMORY_DISK_DIR);
 	/* LVM insists on it for a new mirror, but activates nothing if that has a core log. */
 	bool needs_driver = !strcmp(command->word[0], "lvcreate") &&
 			    shadow_command_option(command, "--type=mirror");
 
-	(void)fprintf(out, "%s%c--config=%s\n" SETTINGS " global/activation=%d%c", command->word[0],
-		      '\0', config ? config : "", needs_driver, '\0');
+	(void)fprintf(out, "%s%c--config=%s\n" SETTINGS "%s global/activation=%d%c",
+		      command->word[0], '\0', config ? config : "", is_hidden ? SCAN_HIDDEN : "",
+		      needs_driver, '\0');
 	(void)fprintf(out, "--lockopt=skiplv,skipvg,skipgl%c--devices=", '\0');
 	for (uint32_t i = 0; i < command->shadow->count; i++)
 		(void)fprintf(out, "%s%c", command->shadow->pv[i].path,

@@ -19,10 +19,9 @@
 
 /*
  * Other LVM commands must ignore the devices, so they are below the default of devices/pv_min_size.
- * One that needs more room for the metadata begins like a member of an MD array instead.
+ * One that needs more room for the metadata has no device node that they scan.
  */
 #define SMALL_BYTES	((2U << 20) - 4096)
-#define MD_MAGIC	"\xfc\x4e\x2b\xa9"
 #define UUID_PREFIX	"cmirro-rsha-dow0-0000-0000-0000-"
 
 struct shadow_pv {
@@ -104,7 +103,9 @@ static int disks_open(const char *text, struct cm_errmsg *err)
 	}
 	for (uint32_t i = 0; i < shadow.real->count; i++, shadow.pvs.count++) {
 		struct shadow_pv *pv = &shadow.pv[i];
-		int r = memory_disk_open(&pv->disk, disk_bytes(i), err);
+		int r = disk_bytes(i) > SMALL_BYTES ?
+			memory_disk_open_hidden(&pv->disk, disk_bytes(i), err) :
+			memory_disk_open(&pv->disk, disk_bytes(i), err);
 
 		if (r)
 			return r;
@@ -121,9 +122,6 @@ static int disks_fill(const char *real_text, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	if (shadow.first_bytes > SMALL_BYTES &&
-	    pwrite(shadow.pv->disk.memory_fd, MD_MAGIC, strlen(MD_MAGIC), 0) < 0)
-		r = -errno;
 	for (uint32_t i = 0; !r && i < shadow.pvs.count; i++)
 		r = vgtext_format(shadow.pv[i].disk.memory_fd, disk_bytes(i), shadow.pv[i].uuid,
 				  i ? NULL : text);
