@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/metadata/mir.h"
+
 #define LV_BYTES	512U	/* of an LV or sub-LV with one segment */
 #define TAG_BYTES	60U	/* that names a stale leg or a missing PV */
 #define FLAGS_BYTES	80U	/* the activation skip, and the tags for it and for lost legs */
@@ -41,7 +43,9 @@ int metadata_room_check(const char *text, const char *vg, struct vgtext_room roo
 {
 	uint64_t marks = marks_bytes(text), new_lvs = 2 + 2 * (uint64_t)legs;
 	uint64_t reserve = marks + count_of(text, "pe_start = ") * 2 * TAG_BYTES + SPARE_BYTES;
+	uint64_t marked = count_of(text, "\"" STALE_TAG_LEG) * TAG_BYTES;
 
+	reserve -= marked < marks ? marked : marks;	/* those are part of the text already */
 	/* An area holds two versions of the text. */
 	if (!room.area_bytes || (!marks && legs < 2) ||
 	    room.text_bytes + new_lvs * LV_BYTES + reserve <= room.area_bytes / 2)
