@@ -73,7 +73,9 @@ static bool events_read(struct observer *observer)
 /* The passes keep the same share of the processor as the LVs get more. */
 static int gather_ms(const struct model *model)
 {
-	return MIN(MAX((int)dm_hash_get_num_entries(model->by_log) / 10, GATHER_MS), 100);
+	int count = (int)dm_hash_get_num_entries(model->by_uuid);
+
+	return MIN(MAX(count / 5, GATHER_MS), 200);
 }
 
 static int monitor_run(struct work *w, struct cm_errmsg *err)
