@@ -255,6 +255,10 @@ void observe_devices(struct observer *observer)
 	devices_follow(observer);
 	if (uevents->revents)
 		uevents_read(model, uevents->fd);
+	/* Otherwise the planner takes a new table for dm-mirror's, and forks a job to check it. */
+	dm_list_iterate_items(lv, &model->lvs)
+		if (!observer->is_tick && lv->are_tables_stale && !lv->images && lv_is_active(lv))
+			tables_read(lv);
 	if (!observer->is_tick)
 		return;
 	if (uevents->fd < 0) {
