@@ -4,6 +4,7 @@
 #include <linux/moduleparam.h>
 #include <linux/slab.h>
 
+#include "compat/gfp.h"
 #include "compat/workqueue.h"
 #include "mirror/copier.h"
 
@@ -98,7 +99,7 @@ static struct copier_chunk *buffer_add(struct copier *copier, sector_t count)
 	struct copier_chunk *chunk = NULL;
 
 	if (atomic_long_read(&buffer_pages) < totalram_pages() / MEMORY_SHARE)
-		chunk = chunk_alloc(copier, grains, GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC);
+		chunk = chunk_alloc(copier, grains, CMK_GFP_NOWAIT | __GFP_NOMEMALLOC);
 	if (chunk)
 		atomic_long_add(pages_for(grains), &buffer_pages);
 	return chunk;

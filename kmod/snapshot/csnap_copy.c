@@ -10,6 +10,7 @@
 #include <linux/slab.h>
 #include <linux/uaccess.h>
 
+#include "compat/gfp.h"
 #include "snapshot/csnap.h"
 
 #define JOB_COUNT	(CSNAP_COPIES_MAX + 1)	/* the last one reads and writes metadata */
@@ -201,7 +202,7 @@ static int job_copy(struct job *job)
 	int r = 0;
 
 	/* If memory is short, the copy takes several passes. */
-	buffer_grow(job, len_bytes, GFP_NOWAIT | __GFP_NOWARN);
+	buffer_grow(job, len_bytes, CMK_GFP_NOWAIT);
 	for (first = 0; !r && first < job->len_sect; first += job->page_count * PAGE_SECTORS) {
 		job->event.type = CSNAP_EVENT_ORIGIN_ERROR;
 		r = transfer(job, job->copier->origin, REQ_OP_READ, first) ?:
