@@ -31,31 +31,23 @@ static const struct inventory_mirror *mirror_find(const struct inventory *invent
 	return NULL;
 }
 
-enum legs { ALL_CURRENT, SYNCHRONIZING, DEGRADED };
+/* Both flags are set if the array that is away may hold the only complete leg. */
+enum { ALL_CURRENT = 0, SYNCHRONIZING = 1, DEGRADED = 2 };
 
-static enum legs legs_of(const struct inventory_mirror *mirror)
+static unsigned int legs_of(const struct inventory_mirror *mirror)
 {
+	unsigned int state = ALL_CURRENT;
 	struct leg_view view;
 
 	if (!mirror || mirror->mir->move)
-		return ALL_CURRENT;
+		return state;
 	leg_view_read(mirror->mir, &view);
 	if (view.unreadable || leg_view_down(&view))
-		return DEGRADED;
-	if (!view.states.gen)	/* it has never been active */
-		return ALL_CURRENT;
-	return view.legs.set.images & ~view.states.current ? SYNCHRONIZING : ALL_CURRENT;
-}
-
-/* Also while an array is away, which may hold the only complete leg. */
-static bool is_incomplete(const struct inventory_mirror *mirror)
-{
-	struct leg_view view;
-
-	if (!mirror || mirror->mir->move)
-		return false;
-	leg_view_read(mirror->mir, &view);
-	return view.states.gen && (view.legs.set.images & view.states.live & ~view.states.current);
+		state |= DEGRADED;
+	/* A mirror that has never been active has no generation. */
+	if (view.states.gen && (view.legs.set.images & view.states.live & ~view.states.current))
+		state |= SYNCHRONIZING;
+	return state;
 }
 
 void policy_check_copies(struct inventory *inventory)
@@ -64,7 +56,7 @@ void policy_check_copies(struct inventory *inventory)
 
 	for (struct survey_lv *lv = survey->lv; lv < survey->lv + survey->lv_count; lv++) {
 		if (!survey->policy.mirrors || lv->state != POLICY_MET ||
-		    !is_incomplete(mirror_find(inventory, lv->name)))
+		    !(legs_of(mirror_find(inventory, lv->name)) & SYNCHRONIZING))
 			continue;
 		lv->state = POLICY_SYNCHRONIZING;
 		survey->violation_count++;
@@ -153,7 +145,7 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		(void)fflush(stdout);
 		r = lv_apply(&now, vg, name, err);
 		has_failed |= r > 0;
-		if (r > 0 && legs_of(mirror_find(&now, name)) == DEGRADED)
+		if (r > 0 && (legs_of(mirror_find(&now, name)) & DEGRADED))
 			(void)fprintf(stderr, "cmirrorctl: %s/%s has a failed or offline leg: "
 				      "restore or replace its PV.\n", vg, name);
 		else if (r > 0)
