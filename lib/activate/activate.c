@@ -130,6 +130,10 @@ static void write_only_down(const struct mir_dev *leg, uint32_t count, uint32_t 
 void act_settle(struct act *act)
 {
 	dmdev_udev_wait(&act->cookie);
+	for (uint32_t i = 0; act->awaits_links && i < act->logs_up; i++)
+		dmdev_link_wait(act->mir->log_copy[i].dm_name, act->devs.log_copy[i]);
+	for (uint32_t i = 0; act->awaits_links && i < act->legs_up; i++)
+		dmdev_link_wait(act->mir->leg[i].dm_name, act->devs.leg[i]);
 }
 
 static void keep_first(int *first, int r)
@@ -259,7 +263,7 @@ static int part_make(struct act *act, const struct mir_sub *sub, const struct ta
 	struct dmdev_create create = {
 		.dm_name = sub->dm_name, .dm_uuid = device.uuid, .is_hidden = true,
 		.is_read_only = sub->is_read_only, .target_count = t->count,
-		.target = t->target, .cookie = &act->cookie,
+		.target = t->target, .cookie = act->awaits_links ? NULL : &act->cookie,
 	};
 	int r = dmdev_create(&create, dev, err);
 

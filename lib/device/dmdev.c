@@ -9,12 +9,17 @@
 #include <string.h>
 #include <sys/sem.h>
 #include <unistd.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/sysmacros.h>
 #include <time.h>
 
 #include <libdevmapper.h>
 
+#include "base/clock.h"
+
 #define RETRY_STEP_MS	100u
+#define LINK_STEP_MS	10u
 #define UDEV_WAIT_S	15u
 #define UDEV_LATE_WAIT_S 1u
 #define UDEV_ROOM_BYTES	(64u << 10)	/* a few devices, each with a record of a page */
@@ -298,13 +303,27 @@ static bool identity_set(struct dm_task *dmt, const struct dmdev_create *c)
 	       (!c->has_minor || dm_task_set_major_minor(dmt, 1, (int)c->minor, 1));
 }
 
+/* Without synchronization, the library sends the flags alone. */
+static bool cookie_set(struct dm_task *dmt, uint32_t *cookie, uint16_t flags)
+{
+	bool pauses_sync = !cookie && dm_udev_get_sync_support(), is_set;
+	uint32_t none = 0;
+
+	if (pauses_sync)
+		dm_udev_set_sync_support(0);
+	is_set = dm_task_set_cookie(dmt, cookie ? cookie : &none, flags);
+	if (pauses_sync)
+		dm_udev_set_sync_support(1);
+	return is_set;
+}
+
 static struct dm_task *create_task(const struct dmdev_create *c)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, c->dm_uuid);
 
 	if (!dmt)
 		return NULL;
-	if (!identity_set(dmt, c) || !dm_task_set_cookie(dmt, c->cookie, create_flags(c)) ||
+	if (!identity_set(dmt, c) || !cookie_set(dmt, c->cookie, create_flags(c)) ||
 	    (c->is_read_only && !dm_task_set_ro(dmt)) ||
 	    !targets_add(dmt, c->target, c->target_count)) {
 		dm_task_destroy(dmt);
@@ -579,6 +598,28 @@ static bool udev_events_wait(int semaphore)
 	return true;
 }
 
+static void udev_set_late(void)
+{
+	if (!is_udev_late && dm_line_fn)
+		dm_line_fn("udev has not answered in time: its links in /dev may be late");
+	is_udev_late = true;
+}
+
+void dmdev_link_wait(const char *dm_name, struct mir_dev dev)
+{
+	uint64_t deadline_ms = cm_clock_ms() + udev_wait_s * 1000ULL;
+	char path[DMDEV_NAME_BYTES + 16];
+	struct stat st;
+
+	(void)snprintf(path, sizeof(path), "/dev/mapper/%s", dm_name);
+	while (dm_udev_get_sync_support() && !is_udev_late &&
+	       (stat(path, &st) || st.st_rdev != makedev(dev.major, dev.minor))) {
+		if (cm_clock_ms() >= deadline_ms)
+			udev_set_late();
+		sleep_ms(LINK_STEP_MS);
+	}
+}
+
 void dmdev_udev_wait(uint32_t *cookie)
 {
 	int semaphore;
@@ -587,11 +628,8 @@ void dmdev_udev_wait(uint32_t *cookie)
 		return;
 	semaphore = semget((key_t)*cookie, 1, 0);
 	*cookie = 0;
-	if (!udev_events_wait(semaphore) && !is_udev_late) {
-		is_udev_late = true;
-		if (dm_line_fn)
-			dm_line_fn("udev has not answered in time: its links in /dev may be late");
-	}
+	if (!udev_events_wait(semaphore))
+		udev_set_late();
 	(void)semctl(semaphore, 0, IPC_RMID);
 	if (is_udev_late)
 		dangling_links_remove();

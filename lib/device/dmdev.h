@@ -88,7 +88,7 @@ struct dmdev_create {
 	uint32_t target_count;
 	const struct dmdev_target *target;
 	uint32_t *cookie; /* udev cookie shared by a group of calls, 0 at first; wait with
-			     dmdev_udev_wait() */
+			     dmdev_udev_wait(). For NULL, see dmdev_link_wait(). */
 };
 
 /*
@@ -149,6 +149,11 @@ int dmdev_udev_has_room(struct cm_errmsg *err) CM_MUST_CHECK;
  * this process, and gets one second per call.
  */
 void dmdev_udev_wait(uint32_t *cookie);
+/*
+ * The same for a hidden device that dmdev_create() has made without a cookie, which is less work
+ * for udev (scripts/09-cmirror.rules). It waits for the link in /dev/mapper.
+ */
+void dmdev_link_wait(const char *dm_name, struct mir_dev dev);
 void dmdev_udev_limit(unsigned int wait_s);
 bool dmdev_udev_is_late(void);
 

@@ -288,6 +288,7 @@ static int prepare_sub_lvs(const struct work *w, struct cm_errmsg *err)
 	int r;
 
 	up.act.allows_missing = up.mir->has_log;
+	up.act.awaits_links = true;
 	r = act_log_up(&up.act, err);
 	if (!r)
 		r = act_legs_up(&up.act, err);
