@@ -8,6 +8,7 @@
 #include <sys/random.h>
 
 #include "lib/edit/mir_edit_int.h"
+#include "lib/metadata/metadata_parse.h"
 
 const char *const mir_edit_words[2] = { "status", "flags" };
 
@@ -247,7 +248,7 @@ int mir_edit_run_on(const char *text, const struct mir *mir, mir_edit_fn *fn, co
 
 	cm_err_set(err, "out of memory");
 	e.src.mem = dm_pool_create("edit", 4096);
-	e.tree = dm_config_from_string(text);
+	e.tree = metadata_parse(text);
 	if (e.src.mem && e.tree)
 		r = edit_text(&e, fn, arg, out);
 	if (e.tree)

@@ -5,10 +5,15 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-/* The start of an area of @seg on PV @pv_key that overlaps @wanted, or -1. */
-static int64_t segment_overlap(const struct dm_config_node *seg, const char *pv_key,
-			       struct extent_range wanted)
+/* The areas that are in use on one PV. */
+struct areas {
+	size_t count;
+	struct extent_range *at;	/* NULL while they are counted */
+};
+
+static void segment_add(const struct dm_config_node *seg, const char *pv_key, struct areas *used)
 {
 	const struct dm_config_value *area = mir_src_list(seg, "stripes");
 	int64_t len = dm_config_find_int64(seg->child, "extent_count", 0);
@@ -18,36 +23,39 @@ static int64_t segment_overlap(const struct dm_config_node *seg, const char *pv_
 		area = mir_src_list(seg, "mirrors");
 	else if (stripes > 1)
 		len /= stripes;
-	for (; area && area->next; area = area->next->next)
-		if (area->type == DM_CFG_STRING && area->next->type == DM_CFG_INT &&
-		    !strcmp(area->v.str, pv_key) && area->next->v.i >= 0 &&
-		    area->next->v.i < wanted.end && len > wanted.start - area->next->v.i)
-			return area->next->v.i;
-	return -1;
-}
+	for (; area && area->next; area = area->next->next) {
+		int64_t start = area->next->type == DM_CFG_INT ? area->next->v.i : -1;
 
-static int64_t overlap(const struct mir_src *src, const char *pv_key, struct extent_range wanted)
-{
-	int64_t start = -1;
-
-	for (const struct dm_config_node *lv = src->lvs->child; lv && start < 0; lv = lv->sib)
-		for (const struct dm_config_node *seg = lv->child; seg && start < 0; seg = seg->sib)
-			if (seg->child)
-				start = segment_overlap(seg, pv_key, wanted);
-	return start;
-}
-
-static int64_t range_search(const struct mir_src *src, const char *pv_key,
-			    struct extent_range range, int64_t count)
-{
-	while (range.end - range.start >= count) {
-		int64_t start = range.end - count;
-
-		range.end = overlap(src, pv_key, (struct extent_range){ start, range.end });
-		if (range.end < 0)
-			return start;
+		if (area->type != DM_CFG_STRING || start < 0 || strcmp(area->v.str, pv_key) != 0)
+			continue;
+		if (used->at)
+			used->at[used->count] =
+				(struct extent_range){ start, start + MIN(len, INT64_MAX - start) };
+		used->count++;
 	}
-	return -1;
+}
+
+static void areas_list(const struct mir_src *src, const char *pv_key, struct areas *used)
+{
+	used->count = 0;
+	for (const struct dm_config_node *lv = src->lvs->child; lv; lv = lv->sib)
+		for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
+			if (seg->child)
+				segment_add(seg, pv_key, used);
+}
+
+static int last_first(const void *left, const void *right)
+{
+	const struct extent_range *a = left, *b = right;
+
+	return (a->end < b->end) - (a->end > b->end);
+}
+
+static int64_t range_search(const struct areas *used, struct extent_range range, int64_t count)
+{
+	for (size_t i = 0; i < used->count && used->at[i].end > range.end - count; i++)
+		range.end = MIN(range.end, used->at[i].start);
+	return range.end - range.start >= count ? range.end - count : -1;
 }
 
 static int64_t number_take(const char **text, int64_t otherwise)
@@ -81,15 +89,23 @@ int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node
 			  const char *ranges, int64_t count)
 {
 	int64_t extent_count = dm_config_find_int64(pv->child, "pe_count", 0), last = -1;
+	struct areas used = { 0, NULL };
 
 	if (extent_count <= 0 || !mir_src_has_word(pv, "status", "ALLOCATABLE"))
 		return -1;
+	areas_list(src, pv->key, &used);
+	used.at = calloc(used.count + 1, sizeof(*used.at));
+	if (!used.at)
+		return -1;
+	areas_list(src, pv->key, &used);
+	qsort(used.at, used.count, sizeof(*used.at), last_first);
 	for (const char *at = *ranges ? ranges : ":-"; at; at = strchr(at + 1, ':')) {
 		struct extent_range range = extent_range_parse(at + 1, extent_count);
-		int64_t start = range_search(src, pv->key, range, count);
+		int64_t start = range_search(&used, range, count);
 
 		if (start > last)
 			last = start;
 	}
+	free(used.at);
 	return last;
 }
