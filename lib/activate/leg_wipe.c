@@ -26,10 +26,16 @@ static size_t nonzero_bytes(const uint8_t *data, size_t len)
 	return MIN(run, len);
 }
 
+struct wipe {
+	uint8_t *buffer;	/* of CHUNK_SECT */
+	bool is_trial;		/* fail instead of writing */
+};
+
 /* udev scans a PV again after it was open for writing, so @out is opened only when needed. */
 struct pv_io {
 	const struct mir_area *area;
 	int in, out;
+	bool is_trial;
 	struct cm_errmsg *err;
 };
 
@@ -41,6 +47,8 @@ static int write_failed(const struct pv_io *io)
 
 static int zeroes_write(struct pv_io *io, uint64_t off, size_t len, uint8_t *buffer)
 {
+	if (io->is_trial)
+		return -ENOTEMPTY;
 	if (io->out < 0)
 		io->out = pvdev_open_with(io->area->pv_device, io->area->pv_uuid, O_WRONLY,
 					  io->err);
@@ -64,10 +72,10 @@ static int chunk_wipe(struct pv_io *io, uint64_t off, size_t len, uint8_t *buffe
 	return r;
 }
 
-static int area_wipe(const struct mir_area *area, uint64_t from, uint64_t to, uint8_t *buffer,
+static int area_wipe(const struct mir_area *area, uint64_t from, uint64_t to, struct wipe wipe,
 		     struct cm_errmsg *err)
 {
-	struct pv_io io = { .area = area, .out = -1, .err = err };
+	struct pv_io io = { .area = area, .out = -1, .is_trial = wipe.is_trial, .err = err };
 	int r = 0;
 
 	io.in = pvdev_open_with(area->pv_device, area->pv_uuid, O_RDONLY, err);
@@ -75,7 +83,7 @@ static int area_wipe(const struct mir_area *area, uint64_t from, uint64_t to, ui
 		return io.in;
 	for (; !r && from < to; from += CHUNK_SECT)
 		r = chunk_wipe(&io, (area->off_sect + from) * 512, MIN(CHUNK_SECT, to - from) * 512,
-			       buffer);
+			       wipe.buffer);
 	(void)close(io.in);
 	if (io.out < 0)
 		return r;
@@ -86,7 +94,7 @@ static int area_wipe(const struct mir_area *area, uint64_t from, uint64_t to, ui
 }
 
 /* Sectors of the leg; widened to whole rows of stripes. */
-static int range_wipe(const struct mir_sub *leg, uint64_t from, uint64_t to, uint8_t *buffer,
+static int range_wipe(const struct mir_sub *leg, uint64_t from, uint64_t to, struct wipe wipe,
 		      struct cm_errmsg *err)
 {
 	int r = 0;
@@ -102,24 +110,36 @@ static int range_wipe(const struct mir_sub *leg, uint64_t from, uint64_t to, uin
 		hi = MIN(howmany(hi - seg->start_sect, row) * unit,
 			 seg->len_sect / seg->area_count);
 		for (uint32_t i = 0; !r && i < seg->area_count; i++)
-			r = area_wipe(&seg->area[i], lo, hi, buffer, err);
+			r = area_wipe(&seg->area[i], lo, hi, wipe, err);
 	}
+	return r;
+}
+
+static int ends_wipe(const struct mir_sub *leg, bool is_trial, struct cm_errmsg *err)
+{
+	uint64_t tail = MAX(leg->len_sect, HEAD_SECT + TAIL_SECT) - TAIL_SECT;
+	struct wipe wipe = { aligned_alloc(BLOCK_BYTES, (size_t)CHUNK_SECT * 512), is_trial };
+	int r;
+
+	if (!wipe.buffer) {
+		cm_err_set(err, "out of memory");
+		return -ENOMEM;
+	}
+	r = range_wipe(leg, 0, HEAD_SECT, wipe, err);
+	if (!r)
+		r = range_wipe(leg, tail, leg->len_sect, wipe, err);
+	free(wipe.buffer);
 	return r;
 }
 
 int leg_wipe(const struct mir_sub *leg, struct cm_errmsg *err)
 {
-	uint64_t tail = MAX(leg->len_sect, HEAD_SECT + TAIL_SECT) - TAIL_SECT;
-	uint8_t *buffer = aligned_alloc(BLOCK_BYTES, (size_t)CHUNK_SECT * 512);
-	int r;
+	return ends_wipe(leg, false, err);
+}
 
-	if (!buffer) {
-		cm_err_set(err, "out of memory");
-		return -ENOMEM;
-	}
-	r = range_wipe(leg, 0, HEAD_SECT, buffer, err);
-	if (!r)
-		r = range_wipe(leg, tail, leg->len_sect, buffer, err);
-	free(buffer);
-	return r;
+bool leg_is_blank(const struct mir_sub *leg)
+{
+	struct cm_errmsg ignored;
+
+	return !ends_wipe(leg, true, &ignored);
 }

@@ -13,4 +13,7 @@
  */
 int leg_wipe(const struct mir_sub *leg, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Would leg_wipe() have nothing to write? */
+bool leg_is_blank(const struct mir_sub *leg);
+
 #endif

@@ -16,6 +16,7 @@
 #include "base/bits.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/leg_wipe.h"
+#include "lib/device/pvdev.h"
 #include "lib/format/disk.h"
 #include "lib/format/legs_rules.h"
 #include "lib/mirror/mir_legs.h"
@@ -23,10 +24,16 @@
 #define ZERO_BYTES	(1u << 20)
 #define SECTOR_BYTES	512u
 
-static int write_all(int fd, const uint8_t *buf, size_t len_bytes, uint64_t off)
+/* A log copy: its own device, or its place on a PV. */
+struct log_file {
+	int fd;		/* or a negative errno */
+	uint64_t start_bytes;
+};
+
+static int write_all(struct log_file log, const uint8_t *buf, size_t len_bytes, uint64_t off)
 {
 	while (len_bytes) {
-		ssize_t n = pwrite(fd, buf, len_bytes, (off_t)off);
+		ssize_t n = pwrite(log.fd, buf, len_bytes, (off_t)(log.start_bytes + off));
 
 		if (n < 0 && errno == EINTR)
 			continue;
@@ -39,13 +46,13 @@ static int write_all(int fd, const uint8_t *buf, size_t len_bytes, uint64_t off)
 	return 0;
 }
 
-static int zero_all(int fd, uint64_t dev_bytes)
+static int zero_all(struct log_file log, uint64_t dev_bytes)
 {
-	uint64_t range[2] = { 0, dev_bytes };
+	uint64_t range[2] = { log.start_bytes, dev_bytes };
 	uint8_t *zero;
 	int r = 0;
 
-	if (!ioctl(fd, BLKZEROOUT, range))
+	if (!ioctl(log.fd, BLKZEROOUT, range))
 		return 0;
 	if (posix_memalign((void **)&zero, DISK_PAGE_BYTES, ZERO_BYTES))
 		return -ENOMEM;
@@ -53,13 +60,13 @@ static int zero_all(int fd, uint64_t dev_bytes)
 	for (uint64_t off = 0; !r && off < dev_bytes; off += ZERO_BYTES) {
 		uint64_t left = dev_bytes - off;
 
-		r = write_all(fd, zero, left < ZERO_BYTES ? (size_t)left : ZERO_BYTES, off);
+		r = write_all(log, zero, left < ZERO_BYTES ? (size_t)left : ZERO_BYTES, off);
 	}
 	free(zero);
 	return r;
 }
 
-static int classic_write(int fd, const struct disk_geom *geom, const struct bits *oos)
+static int classic_write(struct log_file log, const struct disk_geom *geom, const struct bits *oos)
 {
 	uint8_t *block;
 	int r = 0;
@@ -70,26 +77,26 @@ static int classic_write(int fd, const struct disk_geom *geom, const struct bits
 	for (uint32_t b = geom->classic_pages; !r && b-- > 0;) {
 		disk_classic_encode(geom, b, oos, false, 0, "", block);
 		if (!b)
-			r = fsync(fd) ? -errno : 0;
+			r = fsync(log.fd) ? -errno : 0;
 		if (!r)
-			r = write_all(fd, block, DISK_PAGE_BYTES, (uint64_t)b * DISK_PAGE_BYTES);
+			r = write_all(log, block, DISK_PAGE_BYTES, (uint64_t)b * DISK_PAGE_BYTES);
 	}
 	free(block);
 	return r;
 }
 
-static int records_erase(int fd, const struct disk_geom *geom)
+static int records_erase(struct log_file log, const struct disk_geom *geom)
 {
 	uint8_t zero[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES))) = { 0 };
 	int r = 0;
 
 	for (uint32_t place = 2; !r && place-- > 0;)
-		r = write_all(fd, zero, sizeof(zero), leg_record_off(geom, place));
-	return r || !fsync(fd) ? r : -errno;
+		r = write_all(log, zero, sizeof(zero), leg_record_off(geom, place));
+	return r || !fsync(log.fd) ? r : -errno;
 }
 
-static int write_fd(int fd, uint64_t dev_bytes, uint32_t region_size_sect, const struct bits *oos,
-		    enum log_erase erase, struct cm_errmsg *err)
+static int write_fd(struct log_file log, uint64_t dev_bytes, uint32_t region_size_sect,
+		    const struct bits *oos, enum log_erase erase, struct cm_errmsg *err)
 {
 	struct disk_geom geom;
 	int r = disk_geom_init(&geom, dev_bytes, oos->count, region_size_sect, DISK_SLOTS_MAX, err);
@@ -97,16 +104,16 @@ static int write_fd(int fd, uint64_t dev_bytes, uint32_t region_size_sect, const
 	if (r)
 		return r;
 	if (erase == LOG_ERASE_ALL) {
-		r = zero_all(fd, dev_bytes);
+		r = zero_all(log, dev_bytes);
 		if (!r)
-			r = fsync(fd) ? -errno : 0;
+			r = fsync(log.fd) ? -errno : 0;
 	}
 	if (!r)
-		r = classic_write(fd, &geom, oos);
+		r = classic_write(log, &geom, oos);
 	if (!r)
-		r = fsync(fd) ? -errno : 0;
+		r = fsync(log.fd) ? -errno : 0;
 	if (!r && erase == LOG_ERASE_RECORDS)
-		r = records_erase(fd, &geom);
+		r = records_erase(log, &geom);
 	if (r)
 		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
 	return r;
@@ -134,7 +141,8 @@ int log_init_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t regi
 
 	if (r)
 		return r;
-	r = write_fd(fd, dev_bytes, region_size_sect, &oos, LOG_ERASE_ALL, err);
+	r = write_fd((struct log_file){ fd, 0 }, dev_bytes, region_size_sect, &oos, LOG_ERASE_ALL,
+		     err);
 	bits_free(&oos);
 	return r;
 }
@@ -173,6 +181,27 @@ static int copy_open(const struct mir *mir, uint32_t index, struct cm_errmsg *er
 	cm_err_set(err, "cannot open the log %s/%s as %s: %s", mir->vg_name, copy->lv_name, path,
 		   cm_strerror(r));
 	return r;
+}
+
+/* Devices for the log of an inactive mirror would cost more than writing it. */
+static bool is_written_on_pvs(const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		if (mir->log_copy[i].seg_count != 1 || mir->log_copy[i].seg->area_count != 1)
+			return false;
+	return mir->is_new;
+}
+
+static struct log_file file_open(const struct mir *mir, uint32_t index, struct cm_errmsg *err)
+{
+	const struct mir_area *area = mir->log_copy[index].seg->area;
+	struct log_file log = { copy_open(mir, index, err), 0 };
+
+	if (log.fd == -ENODEV && is_written_on_pvs(mir)) {
+		log.fd = pvdev_open_with(area->pv_device, area->pv_uuid, O_RDWR, err);
+		log.start_bytes = area->off_sect * SECTOR_BYTES;
+	}
+	return log;
 }
 
 /* ---- what is in sync ---- */
@@ -327,16 +356,16 @@ int log_tell(const struct mir *mir, uint32_t copies, const struct bits *oos, enu
 	int r = 0;
 
 	for (uint32_t i = mir->log_count; !r && i-- > 0;) {
-		int fd;
+		struct log_file log;
 
 		if (!(copies & leg_bit(i)))
 			continue;
-		fd = copy_open(mir, i, err);
-		if (fd < 0)
-			return fd;
-		r = write_fd(fd, mir->log.len_sect * SECTOR_BYTES, mir->region_size_sect, oos,
+		log = file_open(mir, i, err);
+		if (log.fd < 0)
+			return log.fd;
+		r = write_fd(log, mir->log.len_sect * SECTOR_BYTES, mir->region_size_sect, oos,
 			     erase, err);
-		(void)close(fd);
+		(void)close(log.fd);
 	}
 	return r;
 }
@@ -361,21 +390,21 @@ static int headers_edit(const struct mir *mir, uint32_t copies, void (*edit)(uin
 	int r = 0;
 
 	for (uint32_t i = 0; !r && i < mir->log_count; i++) {
-		int fd;
+		struct log_file log;
 
 		if (!(copies & leg_bit(i)))
 			continue;
-		fd = copy_open(mir, i, err);
-		if (fd < 0)
-			return fd;
+		log = file_open(mir, i, err);
+		if (log.fd < 0)
+			return log.fd;
 		r = -EIO;
-		if (page_read(fd, 0, block)) {
+		if (page_read(log.fd, log.start_bytes, block)) {
 			edit(block);
-			r = write_all(fd, block, sizeof(block), 0);
+			r = write_all(log, block, sizeof(block), 0);
 		}
-		if (!r && fsync(fd))
+		if (!r && fsync(log.fd))
 			r = -errno;
-		(void)close(fd);
+		(void)close(log.fd);
 	}
 	if (r)
 		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
@@ -419,18 +448,19 @@ static int record_write(const struct mir *mir, uint32_t index, const struct leg_
 {
 	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
 	struct disk_geom geom;
-	int r = geom_of(mir, &geom, err), fd = r ? r : copy_open(mir, index, err);
+	int r = geom_of(mir, &geom, err);
+	struct log_file log = r ? (struct log_file){ r, 0 } : file_open(mir, index, err);
 
-	if (fd < 0)
-		return fd;
+	if (log.fd < 0)
+		return log.fd;
 	leg_record_encode(record, mir->log_uuid, page);
 	for (uint32_t place = 0; !r && place < 2; place++)
-		r = write_all(fd, page, sizeof(page), leg_record_off(&geom, place));
-	if (!r && fsync(fd))
+		r = write_all(log, page, sizeof(page), leg_record_off(&geom, place));
+	if (!r && fsync(log.fd))
 		r = -errno;
 	if (r)
 		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));
-	(void)close(fd);
+	(void)close(log.fd);
 	return r;
 }
 
@@ -516,6 +546,8 @@ int log_init(const struct mir *mir, enum log_start start, uint32_t offline, stru
 		return r;
 	act_init(&act, mir);
 	act.allows_missing = mir->log_count > 1 && mir_check_complete(mir, err);
+	if (is_written_on_pvs(mir))
+		return copies_init(&act, start, offline, err);
 	r = act_log_up(&act, err);
 	if (!r) {
 		act_settle(&act);

@@ -20,8 +20,8 @@ enum log_start {
 };
 
 /*
- * Activate the hidden log LV alone, zero the whole device, write a classic log (the kernel's `disk`
- * format) as @start says, flush, deactivate. The caller holds the LV's operation
+ * Zero each log copy, write a classic log (the kernel's `disk` format) as @start says, and flush.
+ * Only a log that is not contiguous is activated for that. The caller holds the LV's
  * lock. With a mirrored log, legs on missing PVs start as failed, or as offline if they are in the
  * mask @offline. The first leg must be present.
  *

@@ -56,7 +56,7 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 		{ "vg_name,vg_lock_type", "v|dlm|" },
 		{ "vg_name,vg_uuid", "v|id" },
 		{ "seg_size_pe", "a|2|a_mimage_0(0),a_mimage_1(0),a_mimage_2(0)" },
-		{ "vg_extent_size", "inherit normal 4194304 8388608 2097152" },
+		{ "allocation_policy", "inherit|normal|4194304|8388608|2097152" },
 	};
 	bool is_report = words_hold("lvs vgs pvs", words->word[0]);
 

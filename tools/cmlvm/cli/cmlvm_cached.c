@@ -64,6 +64,10 @@ static bool mirror_write(const struct subject *of, const char *field, FILE *out)
 		{ "origin", "" }, { "mirror_log", mir->has_log ? mir->log_name : "" },
 		{ "lv_skip_activation", has_flag(of, "ACTIVATION_SKIP") ? "skip activation" : "" },
 		{ "lv_autoactivation", has_flag(of, "NOAUTOACTIVATE") ? "" : "enabled" },
+		{ "lv_allocation_policy",
+		  dm_config_find_str(of->lv->child, "allocation_policy", "inherit") },
+		{ "vg_allocation_policy",
+		  dm_config_find_str(of->src.vg->child, "allocation_policy", "normal") },
 	};
 	struct cm_errmsg ignored;
 	struct dmdev_info info;

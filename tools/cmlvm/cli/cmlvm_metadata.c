@@ -10,7 +10,9 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/lvm/archive.h"
 #include "lib/metadata/shadow_vg.h"
+#include "lib/metadata/vgtext_write.h"
 #include "tools/cmlvm/cli/cmlvm_cached.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -137,6 +139,42 @@ static void lock_args_row(void *lock_args, const char *line)
 	free(copy);
 }
 
+/* The version of the metadata whose free extents are known to pass commit_check_extents(). */
+static struct {
+	char vg[VG_NAME_MAX];
+	uint64_t seqno;
+} checked;
+
+/* 0 if the VG is not healthy. */
+static uint64_t cached_seqno(const char *vg, const struct opts *opts)
+{
+	char *text = cached_text(vg, NULL, opts);
+	const char *line = text ? strstr(text, "\nseqno = ") : NULL;
+	uint64_t seqno = line ? strtoull(strchr(line, '=') + 1, NULL, 10) : 0;
+
+	free(text);
+	return seqno;
+}
+
+int metadata_run_lvcreate(const char *vg, const struct args *words, const struct opts *opts,
+			  void (*row)(void *ctx, const char *line), void *ctx)
+{
+	uint64_t seqno = cached_seqno(vg, opts);
+	int code = stock_run(words, row, ctx);
+
+	/* The lock proxy has checked. With any other commit in between, this number is outdated. */
+	checked.seqno = seqno && code == STOCK_OK ? seqno + 1 : 0;
+	(void)snprintf(checked.vg, sizeof(checked.vg), "%s", vg);
+	return code;
+}
+
+static bool extents_check(const char *vg, const struct opts *opts)
+{
+	if (checked.seqno && !strcmp(checked.vg, vg) && checked.seqno == cached_seqno(vg, opts))
+		return true;
+	return commit_check_extents(vg, opts);
+}
+
 /* The VG lock, and what was read under it. */
 struct locked_vg {
 	const char *vg;
@@ -147,7 +185,7 @@ struct locked_vg {
 };
 
 /* Call vg_unlock() in any case. */
-static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *opts)
+static int lock_take(struct locked_vg *locked, const char *vg, const struct opts *opts)
 {
 	struct cm_errmsg err;
 	int code;
@@ -162,7 +200,17 @@ static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
-	if (!commit_check_extents(vg, opts))
+	return STOCK_OK;
+}
+
+/* The same with the checks that precede a commit, and with the text. */
+static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *opts)
+{
+	int code = lock_take(locked, vg, opts);
+
+	if (code != STOCK_OK)
+		return code;
+	if (!extents_check(vg, opts))
 		return STOCK_FAILED;
 	code = metadata_read(vg, opts, &locked->text);
 	if (code != STOCK_OK || !is_partial(locked->text))
@@ -193,6 +241,46 @@ int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edi
 	if (code == STOCK_OK && edited)
 		code = restore(vg, opts, edited);
 	vg_unlock(&locked);
+	free(edited);
+	return code;
+}
+
+static int patch_commit(const char *vg, const struct vgtext_pvs *pvs, const char *text,
+			const char *command, const struct opts *opts)
+{
+	const char *backup = opts_value(opts, "autobackup");
+	struct cm_errmsg err;
+
+	if (vgtext_write(pvs, text, &err)) {
+		(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
+		return STOCK_FAILED;
+	}
+	if ((!backup || *backup != 'n') &&
+	    archive_store(settings_tree(), ARCHIVE_AFTER, text, vg, command, &err))
+		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
+	return STOCK_OK;
+}
+
+int metadata_patch(const char *vg, const char *command, const struct opts *opts,
+		   metadata_edit_fn *edit, void *ctx)
+{
+	char *committed = NULL, *edited = NULL;
+	struct vgtext_pvs *pvs = NULL;
+	struct cm_errmsg ignored;
+	struct locked_vg locked;
+	int code = lock_take(&locked, vg, opts);
+	uint64_t seqno;
+
+	if (code == STOCK_OK)
+		locked.text = cached_text(vg, NULL, opts);
+	if (locked.text && !vgtext_pvs_from_text(locked.text, vg, &pvs, &ignored) &&
+	    !vgtext_read(pvs, vg, pvs->vg_uuid, &committed, &seqno, &ignored))
+		code = edit(ctx, committed, &edited);
+	if (code == STOCK_OK && edited)
+		code = patch_commit(vg, pvs, edited, command, opts);
+	vg_unlock(&locked);
+	vgtext_pvs_free(pvs);
+	free(committed);
 	free(edited);
 	return code;
 }

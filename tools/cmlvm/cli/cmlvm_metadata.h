@@ -22,6 +22,18 @@ typedef int metadata_edit_fn(void *ctx, const char *text, char **edited);
 int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx);
 
 /*
+ * The same without LVM, for an edit that allocates nothing and needs no validation. It gets the
+ * text from the PVs, and raises its seqno. Unless the VG is healthy, it is not called. The backup
+ * is renewed in the name of @command.
+ */
+int metadata_patch(const char *vg, const char *command, const struct opts *opts,
+		   metadata_edit_fn *edit, void *ctx);
+
+/* stock_run() of an lvcreate. An edit that directly follows its commit repeats no check. */
+int metadata_run_lvcreate(const char *vg, const struct args *words, const struct opts *opts,
+			  void (*row)(void *ctx, const char *line), void *ctx);
+
+/*
  * As stock_run(), but it also works while PVs are missing (shadow_vg.h). The command must have
  * --test, or need neither the device nor the lock of an LV in a shared VG.
  */

@@ -25,6 +25,18 @@ static bool is_one_of(const struct opts *opts, const char *name, const char *val
 	return false;
 }
 
+/* Incus gives every lvcreate a -Wy, which is not worth a run of LVM. */
+static bool has_doubtful_value(const struct opts *opts)
+{
+	for (const struct opt_given *at = opts->given; at < opts->given + opts->given_count; at++)
+		if (words_hold(TYPED_OPTIONS, at->name) &&
+		    (!words_hold("zero wipesignatures", at->name) ||
+		     opts_count(opts, at->name) > 1 ||
+		     (strcmp(at->value, "y") != 0 && strcmp(at->value, "n") != 0)))
+			return true;
+	return false;
+}
+
 /* With --version, LVM parses the values and runs nothing. */
 static int values_check(const char *command, const struct opts *opts)
 {
@@ -35,7 +47,7 @@ static int values_check(const char *command, const struct opts *opts)
 	if (!is_one_of(opts, "autobackup", "y n") ||
 	    !is_one_of(opts, "reportformat", "basic json json_std"))
 		return STOCK_INVALID;
-	if (!opts_has_any(opts, TYPED_OPTIONS))
+	if (!has_doubtful_value(opts))
 		return STOCK_OK;
 	args_add(&words, command);
 	opts_emit_only(opts, TYPED_OPTIONS, &words);

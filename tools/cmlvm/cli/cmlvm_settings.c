@@ -134,6 +134,11 @@ static const struct dm_config_node *node_find(const struct dm_config_tree *tree,
 	return tree ? dm_config_find_node(tree->root, path) : NULL;
 }
 
+const struct dm_config_tree *settings_tree(void)
+{
+	return effective;
+}
+
 bool settings_bool(const char *path, bool unset)
 {
 	return effective ? dm_config_find_bool(effective->root, path, unset) : unset;

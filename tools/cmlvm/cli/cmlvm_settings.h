@@ -14,6 +14,8 @@
 /* Returns STOCK_OK, or STOCK_FAILED after a message. Before this call no setting has a value. */
 int settings_load(const struct opts *opts);
 
+const struct dm_config_tree *settings_tree(void);
+
 /* Each returns @unset for a setting without a value. */
 bool settings_bool(const char *path, bool unset);
 int64_t settings_int(const char *path, int64_t unset);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/commands/cmlvm_lvcreate.h"
 
+#include <libdevmapper.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,6 +26,7 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
+#include "tools/cmlvm/ops/cmlvm_new_log.h"
 #include "tools/cmlvm/ops/cmlvm_policy.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_spread.h"
@@ -43,12 +45,12 @@ struct create {
 	struct opts opts;
 	struct vg_lv lv; /* vg is known at once, the rest when it exists */
 	enum opt_activation activation;
-	bool is_core_log;
+	struct new_log log;
+	bool defers_log; /* LVM creates none */
 	enum log_copies log_copies;
 	bool is_nosync;
 	bool zeroes;
 	bool wipes;
-	bool skips_autoactivation;
 	char unknown[64]; /* the first option that is not in the table, or "" */
 	struct new_lv made;
 };
@@ -99,7 +101,7 @@ static bool is_possible(const struct create *create)
 		return false;
 	}
 	if (create->log_copies == LOG_COPIES_NEEDED &&
-	    (create->is_core_log || opts_count(&create->opts, "mirrorlog") > 1)) {
+	    (create->log.is_core || opts_count(&create->opts, "mirrorlog") > 1)) {
 		fputs("  --mirrorlog mirrored: give only one log type.\n", stderr);
 		return false;
 	}
@@ -125,10 +127,10 @@ static bool nosync_has_a_place(const struct create *create)
 {
 	if (create->activation == OPT_ACT_EXCLUSIVE)	/* it is activated only once */
 		return true;
-	if (create->is_core_log && create->is_nosync)
+	if (create->log.is_core && create->is_nosync)
 		fputs("  --nosync with a core log: a core log is not persistent; use a disk log.\n",
 		      stderr);
-	return !create->is_core_log || !create->is_nosync;
+	return !create->log.is_core || !create->is_nosync;
 }
 
 /* An LV that is to stay inactive is activated briefly for an explicit -Zy or -Wy. */
@@ -159,7 +161,7 @@ static bool wiping_read(struct create *create)
 static bool is_for_stock(const struct create *create)
 {
 	return create->activation == OPT_ACT_EXCLUSIVE &&
-	       (!create->is_nosync || create->is_core_log) &&
+	       (!create->is_nosync || create->log.is_core) &&
 	       create->log_copies != LOG_COPIES_NEEDED &&
 	       (hand_over_is_requested() || !clvmd_is_running());
 }
@@ -171,7 +173,7 @@ static void autoactivation_take(struct create *create)
 
 	if (!vg_policy_is_set(create->lv.policy) || !value || !words_hold("y n", value))
 		return;
-	create->skips_autoactivation = *value == 'n';
+	create->log.skips_autoactivation = *value == 'n';
 	opts_set(&create->opts, "setautoactivation", NULL);
 }
 
@@ -187,7 +189,7 @@ static bool create_read(struct create *create)
 			opts_value(opts, "activate"));
 		return false;
 	}
-	create->is_core_log =
+	create->log.is_core =
 		opts_has(opts, "corelog") || (mirrorlog && !strcmp(mirrorlog, "core"));
 	create->log_copies = log_copies_asked(opts);
 	create->is_nosync = opts_has(opts, "nosync");
@@ -253,6 +255,8 @@ static int stock_create(struct create *create)
 	opts_emit_without(&create->opts, create->log_copies == LOG_COPIES_NEEDED ?
 			  DECIDED_HERE " mirrorlog" : DECIDED_HERE, &words);
 	args_add(&words, "--type=mirror");
+	if (create->defers_log)
+		args_add(&words, "--corelog");
 	args_add(&words, "--activate=n");
 	args_add(&words, "--zero=n");
 	args_add(&words, "--wipesignatures=n");
@@ -261,7 +265,8 @@ static int stock_create(struct create *create)
 	args_addf(&words, "--addtag=%s", VG_TAG_HALF_MADE);
 	for (size_t i = 0; i < create->opts.positional_count; i++)
 		args_add(&words, create->opts.positional[i]);
-	code = log_copies_lvcreate(&words, &create->log_copies, &create->opts, name_row, create);
+	code = log_copies_lvcreate(create->lv.vg, &words, &create->log_copies, &create->opts,
+				   name_row, create);
 	args_free(&words);
 	if (code == STOCK_OK)
 		name_given(create);
@@ -295,29 +300,11 @@ static bool may_hold_data(const struct create *create)
 	return false;
 }
 
-static int log_create(const struct create *create)
+static enum log_start log_start_of(const struct create *create)
 {
-	const struct vg_lv *lv = &create->lv;
-
-	if (create->is_nosync || may_hold_data(create))
-		return clvmd_initlog(lv, create->is_nosync);
-	return clvmd_initlog_empty(lv);
-}
-
-/* From hidden to a mirror that may be activated. */
-static int log_init_and_show(const struct create *create)
-{
-	const struct vg_lv *lv = &create->lv;
-	int code;
-
-	if (!create->is_core_log && log_create(create))
-		return STOCK_FAILED;
-	code = interrupted(create);
-	if (code == STOCK_OK && create->skips_autoactivation)
-		code = act_stock("lvchange", "--setautoactivation=n", lv, &create->opts);
-	if (code == STOCK_OK)
-		code = act_stock("lvchange", "--deltag=" VG_TAG_HALF_MADE, lv, &create->opts);
-	return code;
+	if (create->is_nosync)
+		return LOG_START_NOSYNC;
+	return may_hold_data(create) ? LOG_START_RESYNC : LOG_START_EMPTY;
 }
 
 /* clvmd obeys this node's lists, and activating nothing then is no error. Here it is one. */
@@ -362,9 +349,14 @@ static bool needs_device(const struct create *create)
 
 static enum clvmd_scope first_scope(const struct create *create)
 {
+	/* Nothing needs wiping first, and no list can keep the LV off this node. */
+	if (create->log.are_legs_blank && create->activation == OPT_ACT_SHARED &&
+	    !create->lv.policy.is_local &&
+	    !dm_config_find_node(settings_tree()->root, "activation/volume_list"))
+		return CLVMD_ALL;
 	if (create->activation != OPT_ACT_EXCLUSIVE)
 		return CLVMD_LOCAL;
-	return create->is_core_log && create->is_nosync ? CLVMD_EXCLUSIVE_NOSYNC : CLVMD_EXCLUSIVE;
+	return create->log.is_core && create->is_nosync ? CLVMD_EXCLUSIVE_NOSYNC : CLVMD_EXCLUSIVE;
 }
 
 /*
@@ -382,12 +374,13 @@ static int activate_and_wipe(const struct create *create)
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);
 	if (act_shared(lv, first_scope(create), &create->opts) || is_kept_off(create))
 		return STOCK_FAILED;
-	if (create->wipes && wipe_signatures(path, shown, opts_has(&create->opts, "yes")))
+	if (create->wipes && !create->log.are_legs_blank &&
+	    wipe_signatures(path, shown, opts_has(&create->opts, "yes")))
 		return STOCK_FAILED;
-	if (create->zeroes && wipe_start(path, shown))
+	if (create->zeroes && !create->log.are_legs_blank && wipe_start(path, shown))
 		return STOCK_FAILED;
 	code = interrupted(create);
-	if (code == STOCK_OK)
+	if (code == STOCK_OK && first_scope(create) != CLVMD_ALL)
 		code = activate_rest(create);
 	if (code == STOCK_OK)
 		code = act_monitor(lv, &create->opts);
@@ -423,7 +416,7 @@ static bool new_lv_read(const struct create *create, struct new_lv *made)
 }
 
 /* Leave nothing behind. The reason was printed already. */
-static void create_undo(const struct create *create)
+static bool create_undo(const struct create *create)
 {
 	const struct vg_lv *lv = &create->lv;
 	struct new_lv now;
@@ -434,15 +427,16 @@ static void create_undo(const struct create *create)
 		goto left;
 	/* An LV still behind its tag was never active anywhere; clvmd says so itself, at no cost.
 	 */
-	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE &&
+	if ((vg_lv_mode_here(lv) != VG_LV_INACTIVE || clvmd_is_active(lv->vg, lv->lv)) &&
 	    clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL) &&
 	    clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
 		goto left;	/* what failed on all nodes left it active here alone */
 	if (act_stock("lvremove", "--force", lv, &create->opts) == STOCK_OK)
-		return;
+		return true;
 left:
 	fprintf(stderr, "  The new mirror is still there; remove it: lvremove %s/%s\n", lv->vg,
 		lv->lv);
+	return false;
 }
 
 static void success_print(const struct create *create)
@@ -474,29 +468,11 @@ static bool udev_has_room(void)
 	return false;
 }
 
-static int create_run(struct create *create)
+static int create_attempt(struct create *create)
 {
 	const struct opts *opts = &create->opts;
-	int code = precheck_command("lvcreate", &create->opts);
+	int code = stock_create(create);
 
-	if (code != STOCK_OK)
-		return code;
-	if (precheck_dm_disabled_by(opts) || (yes_value(opts, "setactivationskip", false) &&
-					      !opts_has(opts, "ignoreactivationskip")))
-		create->activation = OPT_ACT_OFF;
-	if (!wiping_read(create))
-		return STOCK_INVALID;
-	if (opts_has(&create->opts, "test")) {
-		code = stock_create(create);
-		if (code == STOCK_OK)
-			printf("  Logical volume \"%s\" created.\n", create->lv.lv);
-		return code;
-	}
-	if (clvmd_ping() || !udev_has_room() || log_copies_check(&create->log_copies, opts) ||
-	    (needs_device(create) && capacity_lacks_log()))
-		return STOCK_FAILED;
-	interrupts_defer();
-	code = stock_create(create);
 	if (code != STOCK_OK)
 		return code;
 	create->lv.is_mirror = true;
@@ -517,14 +493,44 @@ static int create_run(struct create *create)
 	if (code == STOCK_OK && create->made.is_large)
 		code = geometry_fit_log(&create->lv, opts);
 	if (code == STOCK_OK)
-		code = log_init_and_show(create);
+		code = new_log_finish(&create->log);
+	if (code == STOCK_OK)
+		code = interrupted(create);
 	if (code == STOCK_OK)
 		code = activate_and_wipe(create);
-	if (code == STOCK_OK)
-		success_print(create);
-	else
-		create_undo(create);
+	if (code != STOCK_OK)
+		return create_undo(create) ? code : STOCK_FAILED;
+	success_print(create);
 	return code;
+}
+
+static int create_run(struct create *create)
+{
+	const struct opts *opts = &create->opts;
+	int code = precheck_command("lvcreate", &create->opts);
+
+	if (code != STOCK_OK)
+		return code;
+	if (precheck_dm_disabled_by(opts) || (yes_value(opts, "setactivationskip", false) &&
+					      !opts_has(opts, "ignoreactivationskip")))
+		create->activation = OPT_ACT_OFF;
+	if (!wiping_read(create))
+		return STOCK_INVALID;
+	create->log.start = log_start_of(create);
+	if (opts_has(&create->opts, "test")) {
+		code = stock_create(create);
+		if (code == STOCK_OK)
+			printf("  Logical volume \"%s\" created.\n", create->lv.lv);
+		return code;
+	}
+	if (clvmd_ping() || !udev_has_room() || log_copies_check(&create->log_copies, opts) ||
+	    (needs_device(create) && capacity_lacks_log()))
+		return STOCK_FAILED;
+	interrupts_defer();
+	create->defers_log = log_copies_suffice(create->log_copies, opts);
+	code = create_attempt(create);
+	create->defers_log = false;
+	return code == LOG_COPIES_RETRY ? create_attempt(create) : code;
 }
 
 /* The word mirror has to be said: -m alone is raid1 there. */
@@ -544,6 +550,14 @@ static int exec_exclusive(const struct create *create, int argc, char **argv)
 	return stock_exec(words.word);
 }
 
+static uint32_t leg_count(const struct opts *opts)
+{
+	const char *given = opts_value(opts, "mirrors");
+	long mirrors = given ? strtol(given, NULL, 10) : 1;
+
+	return mirrors > 1 && mirrors < MIR_LEGS_MAX ? (uint32_t)mirrors + 1 : 2;
+}
+
 static int mirror_create(struct create *create, int argc, char **argv)
 {
 	if (lv_refuses(&create->lv, &create->opts, DO_CREATE_MIRROR))
@@ -555,7 +569,7 @@ static int mirror_create(struct create *create, int argc, char **argv)
 	}
 	if (!create_read(create))
 		return STOCK_INVALID;
-	if (capacity_lacks_metadata(&create->lv, 2, &create->opts))
+	if (capacity_lacks_metadata(&create->lv, leg_count(&create->opts), &create->opts))
 		return STOCK_FAILED;
 	if (is_for_stock(create))
 		return exec_exclusive(create, argc, argv);
@@ -616,7 +630,7 @@ static int dispatch(struct create *create, int argc, char **argv)
 int cmd_lvcreate(int argc, char **argv)
 {
 	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct create create = { 0 };
+	struct create create = { .log = { .lv = &create.lv, .opts = &create.opts } };
 	int code;
 
 	memcpy(copy, argv, (size_t)argc * sizeof(*copy));

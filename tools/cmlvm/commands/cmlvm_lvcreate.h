@@ -11,9 +11,8 @@
  * over).
  *
  * In a shared VG `-m N` without --type means type mirror. The LV is created inactive and hidden
- * behind a tag by one stock command, its log made fresh by clvmd, the tag removed, the LV activated
- * in shared mode on this node, its start wiped, then activated everywhere. Any failure, or ^C,
- * removes it again.
+ * behind a tag by one stock command, and then gets its log (cmlvm_new_log.h). Unless it is blank,
+ * it is activated and wiped on this node before the others. Any failure, or ^C, removes it again.
  */
 int cmd_lvcreate(int argc, char **argv);
 

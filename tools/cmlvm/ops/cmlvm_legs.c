@@ -120,13 +120,13 @@ static void rows_read(const struct rows *rows, const struct vg_lv *lv, struct le
 		log_read(rows, lv, legs);
 }
 
-/* "inherit normal 4194304 41943040 2097152": without regions there is no last number, or 0. */
+/* "inherit|normal|4194304|41943040|2097152": without regions there is no last number, or 0. */
 static void sizes_row(void *ctx, const char *line)
 {
 	struct legs *legs = ctx;
 	unsigned long long size[3] = { 0 };
 
-	if (sscanf(line, " %15s %15s %llu %llu %llu", legs->lv_alloc, legs->vg_alloc,
+	if (sscanf(line, " %15[^|]|%15[^|]|%llu|%llu|%llu", legs->lv_alloc, legs->vg_alloc,
 		   &size[0], &size[1], &size[2]) < 4)
 		return;
 	legs->extent_bytes = size[0];
@@ -134,27 +134,13 @@ static void sizes_row(void *ctx, const char *line)
 	legs->region_bytes = size[2];
 }
 
-/* Without locks first, as vg_report() does. */
-static void sizes_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs)
+int legs_read_sizes(const struct vg_lv *lv, const struct opts *opts, struct legs *legs)
 {
-	for (int locking = 0; locking <= 1 && !legs->extent_bytes; locking++) {
-		struct args words = ARGS_EMPTY;
+	char name[2 * VG_NAME_MAX + 2];
 
-		args_add(&words, "lvs");
-		if (!locking)
-			args_add(&words, "--nolocking");
-		args_add(&words, "--noheadings");
-		args_add(&words, "--units=b");
-		args_add(&words, "--nosuffix");
-		args_add(&words, "--separator= ");
-		args_add(&words, "--options=lv_allocation_policy,vg_allocation_policy,"
-				 "vg_extent_size,lv_size,regionsize");
-		vg_report_words(opts, &words);
-		opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
-		args_addf(&words, "%s/%s", lv->vg, lv->lv);
-		(void)stock_run(&words, sizes_row, legs);
-		args_free(&words);
-	}
+	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	return vg_report("lvs", "lv_allocation_policy,vg_allocation_policy,vg_extent_size,lv_size,"
+			 "regionsize", name, opts, sizes_row, legs);
 }
 
 /* ---- the PVs that the arguments name ---- */
@@ -208,7 +194,7 @@ int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs
 	if (code == STOCK_OK)
 		code = named_read(lv, opts, legs);
 	if (code == STOCK_OK)
-		sizes_read(lv, opts, legs);
+		code = legs_read_sizes(lv, opts, legs);
 	if (code == STOCK_OK && legs->leg_count && legs->extent_count && legs->extent_bytes)
 		return STOCK_OK;
 	stock_messages_print(STOCK_SHOW_ERRORS);

@@ -98,17 +98,26 @@ void log_copies_warn_not_separate(const struct vg_lv *lv)
 			      "--mirrorlog disk.\n", lv->vg, lv->lv);
 }
 
-int log_copies_lvcreate(struct args *words, enum log_copies *copies, const struct opts *opts,
-			void (*row)(void *ctx, const char *line), void *ctx)
+bool log_copies_suffice(enum log_copies copies, const struct opts *opts)
 {
-	int code = stock_run(words, row, ctx);
-	const char *vg = metadata_refused_vg();
+	const char *extents = opts_value(opts, "extents");
 
-	if (!vg)
+	return copies && opts->positional_count < 2 && !(extents && strchr(extents, '%')) &&
+	       !settings_bool(SEPARATE_LOG, false);
+}
+
+int log_copies_lvcreate(const char *vg, struct args *words, enum log_copies *copies,
+			const struct opts *opts, void (*row)(void *ctx, const char *line),
+			void *ctx)
+{
+	int code = metadata_run_lvcreate(vg, words, opts, row, ctx);
+
+	if (!metadata_refused_vg())
 		return code;
 	if (*copies) {
 		*copies = LOG_COPIES_NEEDED;
-		args_add(words, "--corelog");
+		if (!args_hold(words, "--corelog"))
+			args_add(words, "--corelog");
 		args_add(words, SHADOW_ABSENT_LEGS);
 	} else if (!args_hold(words, "--corelog") && !args_hold(words, "--mirrorlog=core")) {
 		(void)fputs("  While PVs are missing, a new mirror cannot have a single disk log: "
@@ -122,7 +131,7 @@ int log_copies_lvcreate(struct args *words, enum log_copies *copies, const struc
 struct creation {
 	const struct vg_lv *lv;
 	struct log_request request;
-	bool is_degraded;
+	bool is_degraded, lacks_log;
 	int result;
 	struct cm_errmsg err;
 };
@@ -138,6 +147,7 @@ static int creation_edit(void *ctx, const char *text, char **edited)
 		cm_err_set(&c->err, "another command has changed %s/%s", c->lv->vg, c->lv->lv);
 		c->result = -ESTALE;
 	}
+	c->lacks_log = !c->result && !mir->has_log;
 	c->is_degraded = !c->result && mir_check_complete(mir, &c->err);
 	if (c->is_degraded)
 		c->result = mir_edit_present_first(text, c->lv->vg, c->lv->lv, &ordered, &c->err);
@@ -192,6 +202,8 @@ int log_copies_create(const struct vg_lv *lv, enum log_copies copies, const stru
 	if (c.result == -ENOSPC && copies == LOG_COPIES_NEEDED && legs_shorten(lv, opts))
 		code = metadata_edit(lv->vg, opts, creation_edit, &c);
 	args_free(&named);
+	if (c.result && c.lacks_log && copies == LOG_COPIES_WANTED)
+		return LOG_COPIES_RETRY;
 	if (code == STOCK_OK && !c.result)
 		log_copies_warn_not_separate(lv);
 	if (code == STOCK_OK && !c.result && c.is_degraded)

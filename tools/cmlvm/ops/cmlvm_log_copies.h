@@ -26,14 +26,23 @@ int log_copies_check(enum log_copies *copies, const struct opts *opts);
 /* Call after placing log copies: warns if LVM's settings ask for logs apart from the legs. */
 void log_copies_warn_not_separate(const struct vg_lv *lv);
 
-/* Mirrors the log of @lv, which is new, inactive and not initialized. Returns an exit code. */
+/* Is LVM's own log needless, since it would affect neither the legs' size nor their place? */
+bool log_copies_suffice(enum log_copies copies, const struct opts *opts);
+
+#define LOG_COPIES_RETRY (-1)
+
+/*
+ * Mirrors the log of a new mirror. Returns an exit code; or LOG_COPIES_RETRY, without a message, if
+ * the copies are only wanted and do not fit, and the mirror has no single log to keep.
+ */
 int log_copies_create(const struct vg_lv *lv, enum log_copies copies, const struct opts *opts);
 
 /*
  * Runs the lvcreate @words of an inactive mirror, as stock_run(). While PVs are missing, the mirror
  * gets its log only from log_copies_create(), so *@copies becomes LOG_COPIES_NEEDED.
  */
-int log_copies_lvcreate(struct args *words, enum log_copies *copies, const struct opts *opts,
-			void (*row)(void *ctx, const char *line), void *ctx);
+int log_copies_lvcreate(const char *vg, struct args *words, enum log_copies *copies,
+			const struct opts *opts, void (*row)(void *ctx, const char *line),
+			void *ctx);
 
 #endif

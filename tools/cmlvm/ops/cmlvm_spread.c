@@ -58,13 +58,15 @@ int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *
 	struct creation c = { lv, { .avoids_log = settings_bool(SEPARATE_LOG, false) } };
 	const struct args *domains = domains_load(lv->vg, opts);
 	struct args named = ARGS_EMPTY;
-	struct legs legs;
+	struct legs legs = { 0 };
 	int code;
 
 	if (!domains || !domains->count)
 		return domains ? STOCK_OK : STOCK_FAILED;
-	code = legs_read(lv, opts, &legs);
-	if (code == STOCK_OK)
+	code = legs_read_sizes(lv, opts, &legs);
+	if (code != STOCK_OK)
+		stock_messages_print(STOCK_SHOW_ERRORS);
+	else
 		code = newlegs_named_pvs(lv, opts, &named);
 	if (code == STOCK_OK && !has_policy(&legs, opts, "anywhere")) {
 		c.request.named.pv = (const char *const *)named.word;
@@ -76,7 +78,6 @@ int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *
 		code = metadata_edit(lv->vg, opts, creation_edit, &c);
 	}
 	args_free(&named);
-	legs_free(&legs);
 	return code;
 }
 
