@@ -44,7 +44,8 @@ check_refusal 1 'thin LV' lvcreate -l2 --thinpool vg/pool
 check_refusal 1 'raid1 LV' lvcreate --type raid1 -m1 -l1 vg
 check_refusal 1 'room for 108 MiB' lvcreate -l28 vg
 on 1 lvcreate --test -l1 vg
-on 1 lvcreate --test -m0 --type snapshot -l1 -V 8M vg
+# LVM's own refusal, rather than the policy's or a syntax error for -m0.
+check_refusal 1 'without origin LV in shared VG' lvcreate -m0 --type snapshot -l1 -V 8M vg
 [ -z "$(on 1 lvs -a --noheadings vg)" ]
 
 echo '== opting out, and uneven domains'
