@@ -9,6 +9,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/scrub_store.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 
 #define TIMEOUT_S 60
@@ -32,7 +33,41 @@ struct yield {
 	const struct command *command;
 	struct opts opts;
 	struct args done;	/* VGs */
+	struct args *origins;	/* pairs: an argument, and its origin or "" */
 };
+
+/* In a snapshot's segment, the line before the store names the origin. */
+static void origin_read(const struct lv_path *lv, const struct opts *opts, struct args *names)
+{
+	char store[VG_NAME_MAX + 16], *text;
+	const char *at, *origin = "";
+	struct opts usable;
+
+	opts_for_query(opts, &usable);
+	(void)snprintf(store, sizeof(store), "_store = \"%s\"\n", lv->lv);
+	at = metadata_read(lv->vg, &usable, &text) ? NULL : strstr(text, store);
+	at = at ? memrchr(text, '=', (size_t)(at - text)) : NULL;
+	if (at)
+		origin = at + strspn(at, "= \"");
+	args_addf(names, "%.*s", (int)strcspn(origin, "\""), origin);
+	free(usable.given);
+	free(text);
+}
+
+static const char *origin_of(const struct yield *yield, const char *word)
+{
+	struct args *known = yield->origins;
+	struct lv_path lv;
+
+	for (size_t i = 0; i < known->count; i += 2)
+		if (!strcmp(known->word[i], word))
+			return known->word[i + 1];
+	if (!resolve_lv(word, NULL, &lv))
+		return "";
+	args_add(known, word);
+	origin_read(&lv, &yield->opts, known);
+	return known->word[known->count - 1];
+}
 
 static bool may_concern(const struct yield *yield, const struct lv_path *lv)
 {
@@ -40,7 +75,8 @@ static bool may_concern(const struct yield *yield, const struct lv_path *lv)
 		const char *word = yield->opts.positional[i];
 		struct lv_path named;
 
-		if (resolve_lv(word, lv->vg, &named) && !strcmp(named.lv, lv->lv))
+		if (resolve_lv(word, lv->vg, &named) &&
+		    (!strcmp(named.lv, lv->lv) || !strcmp(origin_of(yield, word), lv->lv)))
 			return true;
 		if (yield->command->takes_many &&
 		    (*word == '@' || (resolve_vg(word, named.vg) && !strcmp(named.vg, lv->vg))))
@@ -79,7 +115,8 @@ static void scrubbed_yield(void *yield, const struct scrub_mirror *mirror)
 
 void healing_yield(int argc, char **argv)
 {
-	struct yield yield = { .command = NULL };
+	struct args origins = ARGS_EMPTY;
+	struct yield yield = { .origins = &origins };
 	char unknown[64], **copy;
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(commands); i++)
@@ -97,5 +134,6 @@ void healing_yield(int argc, char **argv)
 	}
 	opts_free(&yield.opts);
 	args_free(&yield.done);
+	args_free(&origins);
 	free(copy);
 }
