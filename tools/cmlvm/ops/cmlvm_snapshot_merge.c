@@ -137,7 +137,7 @@ static int share_again(struct origin *origin, enum clvmd_scope scope, const stru
 	if (code != STOCK_OK)
 		(void)fprintf(stderr, "  %s is not back in shared mode: lvchange -asy %s\n",
 			      origin->name, origin->name);
-	else if (scope != CLVMD_ALL)
+	else if (scope != CLVMD_ALL && !lv->policy.is_local)
 		(void)fprintf(stderr, "  WARNING: %s is now active on this node only. On the other "
 			      "nodes that use it, run: lvchange -a%cy %s\n", origin->name,
 			      lv->is_mirror ? 'l' : 's', origin->name);
