@@ -55,7 +55,7 @@ static void offline_find(const struct mir *mir, const char *text)
 static int initlog_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *text = NULL;
-	int r = work_read_mir_cached(w, err);
+	int r = work_read_mir(w, err);	/* under the VG lock: nothing checks the extents again */
 
 	if (!r && leg_subs_missing(w->mir))
 		r = metadata_read(w->vg, METADATA_PROGRAM, &text, err);
