@@ -95,6 +95,7 @@ struct mir {
 	uint32_t minor;
 	bool may_autoactivate;		/* neither the LV nor the VG says NOAUTOACTIVATE */
 	uint32_t tag_count;		/* of the LV and of the VG together */
+	uint32_t lv_tag_count;		/* those come first */
 	const char **tag;
 	const char *dm_name, *dm_uuid;
 	const char *log_uuid; /* first word of the table's log: dm uuid of the log LV, or the
@@ -189,5 +190,10 @@ uint64_t mir_region_count(const struct mir *mir);
 int mir_check_complete(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Those of one part. */
 bool mir_sub_is_complete(const struct mir_sub *sub);
+
+static inline const char *const *mir_vg_tags(const struct mir *mir)
+{
+	return mir->tag + mir->lv_tag_count;
+}
 
 #endif

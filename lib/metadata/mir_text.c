@@ -183,10 +183,13 @@ static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, s
 static int fill_tags(struct mir_src *src, const struct dm_config_node *lv, struct mir *mir)
 {
 	const struct dm_config_node *from[2] = { lv, src->vg };
+	const char **own = mir_src_tags(src, from, 1);
 
 	mir->tag = mir_src_tags(src, from, 2);
-	if (!mir->tag)
+	if (!own || !mir->tag)
 		return -ENOMEM;
+	while (own[mir->lv_tag_count])
+		mir->lv_tag_count++;
 	while (mir->tag[mir->tag_count])
 		mir->tag_count++;
 	mir->is_new = mir_src_has_word(lv, "tags", MIR_TAG_NEW);

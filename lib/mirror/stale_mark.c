@@ -179,7 +179,8 @@ static const struct stale_mirror *running_find(struct planner *p, const struct d
 static const char *stale_by_state(struct planner *p, const struct mir *mir,
 				  const struct mir_legs *legs, const struct stale_mirror *running)
 {
-	uint32_t stale = running->stale | (vg_policy_of(mir->tag).mirrors ? running->added : 0);
+	uint32_t stale = running->stale |
+			 (vg_policy_of(mir_vg_tags(mir)).mirrors ? running->added : 0);
 	bool sees_current = !stale;
 	const char *uuids = "";
 

@@ -169,6 +169,7 @@ static void new_mirror(const char *text)
 	OK(!m->may_autoactivate, "autoactivation off");
 	IS_U64(m->tag_count, 1, "tags");
 	IS_STR(m->tag[0], "cmirror_new", "the tag");
+	OK(mir_vg_tags(m) == m->tag + 1, "it is not among those of the VG");
 	mir_free(m);
 }
 

@@ -358,7 +358,7 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "autoactivation of %s/%s is switched off", w->vg, w->lv);
 	}
 	/* No command has asked: other nodes have run it since before the policy was set. */
-	if (!r && w->is_auto && !w->own && vg_policy_of(up.mir->tag).is_local) {
+	if (!r && w->is_auto && !w->own && vg_policy_of(mir_vg_tags(up.mir)).is_local) {
 		up.is_skipped = true;
 		cm_err_set(err, "%s has node-local activation", w->vg);
 	}
@@ -384,7 +384,7 @@ static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 
 static bool invites_others(const struct work *w)
 {
-	return w->is_all || (w->is_auto && !vg_policy_of(up.mir->tag).is_local);
+	return w->is_all || (w->is_auto && !vg_policy_of(mir_vg_tags(up.mir)).is_local);
 }
 
 static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)

@@ -92,7 +92,7 @@ void marks_notice_change(const struct mir *mir)
 	struct legs_report report;
 	struct cm_errmsg ignored;
 
-	if (vg_policy_of(mir->tag).mirrors &&
+	if (vg_policy_of(mir_vg_tags(mir)).mirrors &&
 	    (legs_ctl_status(CMIRRORD_SOCKET, mir->log_uuid, &report, &ignored) ||
 	     legs_added(&report.status)))
 		pending_add(mir->vg_name);
