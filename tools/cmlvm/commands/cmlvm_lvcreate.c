@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/commands/cmlvm_lvcreate.h"
 
-#include <libdevmapper.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 
 #include "lib/device/dmdev.h"
 #include "lib/edit/log_size.h"
+#include "lib/lvm/hosttags.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -347,12 +347,21 @@ static bool needs_device(const struct create *create)
 	return !opt_activation_is_off(create->activation) || create->zeroes || create->wipes;
 }
 
+/* Could lvm.conf keep the LV off this node? Then it must not become active on the others. */
+static bool has_activation_lists(void)
+{
+	struct cm_errmsg ignored;
+	struct hosttags tags;
+	char here[128] = "";
+
+	(void)gethostname(here, sizeof(here) - 1);
+	return hosttags_read(hosttags_dir(), here, &tags, &ignored) || tags.has_lists || tags.count;
+}
+
 static enum clvmd_scope first_scope(const struct create *create)
 {
-	/* Nothing needs wiping first, and no list can keep the LV off this node. */
 	if (create->log.are_legs_blank && create->activation == OPT_ACT_SHARED &&
-	    !create->lv.policy.is_local &&
-	    !dm_config_find_node(settings_tree()->root, "activation/volume_list"))
+	    !create->lv.policy.is_local && !has_activation_lists())
 		return CLVMD_ALL;
 	if (create->activation != OPT_ACT_EXCLUSIVE)
 		return CLVMD_LOCAL;
@@ -366,13 +375,14 @@ static int activate_and_wipe(const struct create *create)
 {
 	const struct vg_lv *lv = &create->lv;
 	char path[sizeof(lv->dm_name) + 16], shown[sizeof(lv->vg) + sizeof(lv->lv) + 8];
+	enum clvmd_scope scope = first_scope(create);
 	int code;
 
 	if (!needs_device(create))
 		return STOCK_OK;
 	snprintf(path, sizeof(path), "/dev/mapper/%s", lv->dm_name);
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);
-	if (act_shared(lv, first_scope(create), &create->opts) || is_kept_off(create))
+	if (act_shared(lv, scope, &create->opts) || is_kept_off(create))
 		return STOCK_FAILED;
 	if (create->wipes && !create->log.are_legs_blank &&
 	    wipe_signatures(path, shown, opts_has(&create->opts, "yes")))
@@ -380,7 +390,7 @@ static int activate_and_wipe(const struct create *create)
 	if (create->zeroes && !create->log.are_legs_blank && wipe_start(path, shown))
 		return STOCK_FAILED;
 	code = interrupted(create);
-	if (code == STOCK_OK && first_scope(create) != CLVMD_ALL)
+	if (code == STOCK_OK && scope != CLVMD_ALL)
 		code = activate_rest(create);
 	if (code == STOCK_OK)
 		code = act_monitor(lv, &create->opts);
@@ -427,7 +437,7 @@ static bool create_undo(const struct create *create)
 		goto left;
 	/* An LV still behind its tag was never active anywhere; clvmd says so itself, at no cost.
 	 */
-	if ((vg_lv_mode_here(lv) != VG_LV_INACTIVE || clvmd_is_active(lv->vg, lv->lv)) &&
+	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE &&
 	    clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL) &&
 	    clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
 		goto left;	/* what failed on all nodes left it active here alone */
