@@ -10,10 +10,11 @@
 state() { on 1 'vgs -o seqno vg; dmsetup ls | sort; ls /run/cmirror/csnapd'; }
 
 on 1 'vgcreate -qq -y --shared --metadatasize 8m vg /dev/ubd[ab]'
-udev_stop
 snapshots_each=10
 mirrors_generate 51
-bg 1 activation lvchange -ay vg/m{1..50}
+on 1 lvchange -ay vg/m1	# csnapd's lockspace needs udev
+udev_stop
+bg 1 activation lvchange -ay vg/m{2..50}
 bg_wait activation 900
 [ "$(on 1 csnapd --status | grep -c '^lv=')" = 500 ] || die "csnapd lacks snapshots"
 on 1 'echo new > /dev/mapper/vg-m50 && cmp -n 512 /dev/mapper/vg-m50_s500 /dev/zero'
