@@ -691,13 +691,14 @@ static void keep(struct clu_dlm *dlm, struct lock *lock, struct lk *lk)
 
 static void acquire(struct clu_dlm *dlm, struct lock *lock)
 {
+	uint32_t mode = lock->kind == CLU_DLM_PASSING ? LKM_PRMODE : LKM_EXMODE;
 	struct lk *lk = &lock->lk[0];
 
 	lock->is_adopted = false;
 	if (lock->kind == CLU_DLM_KEPT && adopt(dlm, lock, lk))
 		return;
 	memset(&lk->lksb, 0, sizeof(lk->lksb));
-	if (dlm_ls_lock(dlm->ls, LKM_EXMODE, &lk->lksb, 0, lock->name,
+	if (dlm_ls_lock(dlm->ls, mode, &lk->lksb, 0, lock->name,
 			(unsigned int)strlen(lock->name), 0, on_ast, lk, NULL, NULL) == 0)
 		lk->state = LK_ASKED;
 	else

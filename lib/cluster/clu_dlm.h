@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * clu_dlm.h - exclusive locks of one DLM lockspace, asked for and given up without blocking.
+ * clu_dlm.h - locks of one DLM lockspace, asked for and given up without blocking.
  *
  * The kernel blocks every request to a lockspace, without a way to interrupt it, while the
  * lockspace recovers, and that includes the wait for fencing; creating the lockspace waits for
@@ -16,6 +16,7 @@
  *         wait for our own node's lock for ever.
  *  PASSING goes with this process. (After a process's death its disk writes are done before its
  *         files are closed, so a merger that dies does not write after its proof is gone.)
+ *         It alone is shared: two nodes that each need two proofs would otherwise deadlock.
  *  PROCESS goes with the last reference to clu_dlm_lockspace_fd(). Unlike PASSING, its grant needs
  *         no call to dlm_controld, and is not reported during clu_dlm_hold().
  *

@@ -47,6 +47,11 @@ ct_wait 1 30 'owned x ok'
 ct_wait 2 30 'dead 3 ok'
 wait_for 20 'fencing of node 3' fenced 3
 
+# proofs are shared: after the loss of two nodes, two coordinators could each hold one
+ct 1 prove 3
+ct_wait 1 10 'dead 3 ok'
+ct 1 release 3
+
 # it is back, but may not run before the proof is released
 start 3
 cluster_up

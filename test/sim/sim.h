@@ -367,6 +367,7 @@ enum sim_want { WANT_NONE, WANT_SELF, WANT_PROOF, WANT_OWN };
 struct sim_lock {			/* 0..SIM_NODES-1: node locks; SIM_NODES: oos */
 	int owner;			/* node index, -1 = free */
 	uint32_t owner_boot, owner_gen;
+	uint32_t provers;		/* mask: proofs are shared, and @owner is one of these */
 	enum sim_want kind;
 	struct {
 		enum sim_want kind;

@@ -90,7 +90,7 @@ static bool wants(const struct sim_lock *l, const struct sim_node *nd)
 
 static bool is_free_for(const struct sim_lock *l, const struct sim_node *nd)
 {
-	return may_grant(nd) && (l->owner < 0 || (l->owner == (int)nd->nr &&
+	return may_grant(nd) && (l->owner < 0 || ((l->owner == (int)nd->nr || l->provers) &&
 						  l->kind == l->want[nd->nr].kind));
 }
 
@@ -124,6 +124,8 @@ static bool try_grant(struct sim *s, struct sim_lock *l, struct sim_node *nd)
 	l->owner_boot = nd->boot;
 	l->owner_gen = nd->daemon_gen;
 	l->kind = kind;
+	if (kind == WANT_PROOF)
+		l->provers |= 1u << nd->nr;
 	complete(nd, kind, nr);
 	return true;
 }
@@ -178,13 +180,23 @@ void sim_locks_ask(struct sim_node *nd, uint32_t lock, enum sim_want kind)
 	sim_locks_poll_soon(nd->s);
 }
 
+static void proof_drop(struct sim_lock *l, const struct sim_node *nd)
+{
+	if (!(l->provers >> nd->nr & 1))
+		return;
+	l->provers &= ~(1u << nd->nr);
+	l->owner = __builtin_ffs((int)l->provers) - 1;
+}
+
 void sim_locks_drop(struct sim_node *nd, uint32_t lock, enum sim_want kind)
 {
 	struct sim_lock *l = &nd->s->lock[lock];
 
 	if (l->want[nd->nr].kind == kind)
 		l->want[nd->nr].kind = WANT_NONE;
-	if (l->owner == (int)nd->nr && l->kind == kind)
+	if (kind == WANT_PROOF)
+		proof_drop(l, nd);
+	else if (l->owner == (int)nd->nr && l->kind == kind)
 		l->owner = -1;
 	sim_locks_poll_soon(nd->s);
 }
@@ -197,8 +209,7 @@ void sim_locks_daemon_gone(struct sim_node *nd)
 		struct sim_lock *l = &nd->s->lock[k];
 
 		l->want[nd->nr].kind = WANT_NONE;
-		if (l->owner == (int)nd->nr && l->kind == WANT_PROOF)
-			l->owner = -1;
+		proof_drop(l, nd);
 	}
 	nd->has_node_lock = false;
 	sim_chan(sim_after(nd->s, 1000, poll_ev), CHAN_POLL, 0);
@@ -211,7 +222,8 @@ void sim_locks_node_gone(struct sim_node *nd)
 	for (k = 0; k <= SIM_NODES; k++) {
 		struct sim_lock *l = &nd->s->lock[k];
 
-		if (l->owner == (int)nd->nr && (!nd->is_up || l->owner_boot != nd->boot))
+		if (l->owner == (int)nd->nr && !l->provers &&
+		    (!nd->is_up || l->owner_boot != nd->boot))
 			l->owner = -1;
 	}
 }

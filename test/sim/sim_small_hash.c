@@ -196,6 +196,7 @@ static uint64_t of_locks(const struct sim *s, uint64_t h)
 
 	for (k = 0; k <= SIM_NODES; k++) {
 		h = mix(h, (uint64_t)s->lock[k].owner << 8 | s->lock[k].kind);
+		h = mix(h, s->lock[k].provers);
 		for (i = 0; i < s->node_count; i++)
 			h = mix(h, s->lock[k].want[i].daemon_gen == s->node[i].daemon_gen
 				   ? s->lock[k].want[i].kind : 0);
