@@ -150,6 +150,7 @@ void host_destroy(struct host *host)
 		return;		/* a thread may hang with a device; the process ends now */
 	cmn_destroy(host->cmn);
 	persist_close(&host->usage, false);
+	persist_close(&host->proxies, false);
 	outside_hub_destroy(host->outside_hub);
 	offside_destroy(host->off);
 	witness_writer_destroy(host->witnesses);
@@ -184,6 +185,36 @@ bool host_has_live(const struct host *host)
 	return cmn_has_live(host->cmn) || host->orphan_left || host_has_log_io(host);
 }
 
+static int summary_load(void *cmn, const struct witness_summary *summary)
+{
+	return cmn_proxy_load(cmn, summary);
+}
+
+static int core_create(struct host *host, const char *provider)
+{
+	struct cm_errmsg err = { .text = "it needs corosync, space in /run and a state directory" };
+	struct cmn_config config;
+	int r;
+
+	/* Only corosync tells a cmirrord that has ended from one that is cut off. */
+	if (!strcmp(provider, "corosync")) {
+		r = persist_open_plain(host->run_dir, "proxies", sizeof(struct cmn_proxies),
+				       &host->proxies);
+		if (r && r != -ENOSPC)	/* a file that exists needs no space */
+			return r;
+	}
+	core_config(host, &config);
+	r = cmn_create(&config, &host->cmn);
+	if (r || !host->conf.proxy_witness)
+		return r;
+	if (config.proxies && witness_cache_is_complete(host->witnesses) &&
+	    !witness_dir_scan(host->run_dir, summary_load, host->cmn, &err))
+		cmn_proxy_start(host->cmn);
+	else
+		lg_warn("proxy_witness has no effect: %s", err.text);
+	return cmn_proxy_reserve(host->cmn, HOST_PROXY_LOGS);
+}
+
 static int cluster_open(struct host *host, const struct host_config *config,
 			struct cm_errmsg *err)
 {
@@ -195,7 +226,6 @@ static int cluster_open(struct host *host, const struct host_config *config,
 		.callbacks = &cluster_callbacks,
 		.ctx = host,
 	};
-	struct cmn_config cmn;
 	int r;
 
 	r = clu_create(&clu, &host->clu, err);
@@ -210,8 +240,7 @@ static int cluster_open(struct host *host, const struct host_config *config,
 	if (r)
 		lg_warn("%s/usage: %s: after a restart beside an older release, mirrors may wait",
 			host->run_dir, cm_strerror(r));
-	core_config(host, &cmn);
-	r = cmn_create(&cmn, &host->cmn);
+	r = core_create(host, config->provider);
 	if (!r)
 		r = cluster_fds_watch(host);
 	if (r) {
@@ -229,6 +258,7 @@ static void core_config(const struct host *host, struct cmn_config *config)
 	memcpy(config->boot_id, host->id.boot_id, sizeof(config->boot_id));
 	memcpy(config->machine_id, host->id.machine_id, sizeof(config->machine_id));
 	config->usage = host->usage.core;
+	config->proxies = host->proxies.core;
 	config->is_local = host->is_local;
 	config->client = host->kmc ? WIRE_CLIENT_KMOD : WIRE_CLIENT_CONNECTOR;
 	config->fencing = clu_fencing_on(host->clu) ? WIRE_FENCING_ON : WIRE_FENCING_OFF_ALLOWED;
@@ -390,6 +420,8 @@ void host_view_changed(struct host *host)
 	ev.view.nr = host->view.nr;
 	ev.view.member = host->view.member;
 	ev.view.member_count = host->view.member_count;
+	ev.view.idle = host->view.idle;
+	ev.view.idle_count = host->view.idle_count;
 	ev.view.usable = host->view.usable;
 	ev.view.quorate = host->view.quorate;
 	ev.view.has_node_lock = host->has_node_lock;
@@ -418,24 +450,21 @@ static void view_came(void *ctx, const struct clu_view *view)
 	host_view_changed(host);
 }
 
-/* The only log whose leg status the message can change, or NULL. JOIN can settle a membership. */
-static struct cml *message_log(const struct host *host, const uint8_t *buf, size_t len_bytes)
-{
-	struct wire_msg msg;
-
-	if (wire_decode(buf, len_bytes, &msg) || msg.type == WIRE_JOIN)
-		return NULL;
-	return cmn_find(host->cmn, msg.uuid);
-}
-
 static void message_came(void *ctx, uint32_t from_nodeid, const uint8_t *buf, size_t len_bytes)
 {
 	struct cmn_event ev = {
 		.type = CMN_EV_MSG, .nodeid = from_nodeid, .buf = buf, .len_bytes = len_bytes,
-		.log = message_log(ctx, buf, len_bytes),
 	};
+	struct host *host = ctx;
+	bool were_touched = host->legs.are_all_touched;
+	struct wire_msg msg = { .type = 0 };
 
-	host_step(ctx, &ev);
+	/* The only log whose leg status it can change. JOIN can settle a membership. */
+	if (!wire_decode(buf, len_bytes, &msg) && msg.type != WIRE_JOIN)
+		ev.log = cmn_find(host->cmn, msg.uuid);
+	host_step(host, &ev);
+	if (msg.type == WIRE_WITNESS || msg.type == WIRE_WITNESS_ACK)	/* at most, writes start */
+		host->legs.are_all_touched = were_touched;
 }
 
 static void own_ended(void *ctx, const char *name, int result)

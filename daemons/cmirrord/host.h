@@ -51,6 +51,7 @@
 #include "lib/kernel/kmc.h"
 #include "lib/store/store.h"
 
+#define HOST_PROXY_LOGS	8192u	/* room for the witness files of other nodes */
 #define HOST_LATE_MAX		(8 * CML_LOGS_MAX)
 #define HOST_OWN_NAME_BYTES	24u
 #define HOST_KMOD_FOUND		REGISTRY_INSTS_MAX
@@ -115,6 +116,7 @@ struct host {
 	struct kch *kch;
 	struct persist inbox;
 	struct persist usage;		/* struct cmn_usage */
+	struct persist proxies;		/* struct cmn_proxies */
 	struct kmc *kmc;		/* to the module; NULL: not loaded, or not wanted */
 	struct reg_inst *kmod[REGISTRY_INSTS_MAX];	/* its instances */
 	uint32_t kmod_count;

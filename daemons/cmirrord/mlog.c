@@ -361,7 +361,9 @@ static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err)
 		return -ENOSPC;
 	if (r)
 		return r < -999 ? -EBUSY : r;
-	r = cmn_attach(mlog->host->cmn, cml);
+	r = cmn_proxy_reserve(mlog->host->cmn, HOST_PROXY_LOGS);
+	if (!r)
+		r = cmn_attach(mlog->host->cmn, cml);
 	if (r) {
 		cml_destroy(cml);
 		cm_err_set(err, "log cannot be attached: %s", cm_strerror(r));

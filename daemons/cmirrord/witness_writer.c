@@ -22,6 +22,7 @@ struct witness_writer {
 	uint32_t thread_count;
 	struct loop_timer timer;
 	struct list all;
+	bool is_cache_complete;
 };
 
 struct witness {
@@ -231,10 +232,16 @@ int witness_writer_create(struct loop *loop, struct helpers *helpers,
 	writer->timer = (struct loop_timer){ writes_advance, writer, LOOP_NEVER, false };
 	list_init(&writer->all);
 	(void)mkdir(dirs->state, 0700);	/* the next call reports a failure */
-	if (witness_dirs_sync(dirs, &err))
+	writer->is_cache_complete = !witness_dirs_sync(dirs, &err);
+	if (!writer->is_cache_complete)
 		lg_warn("%s; activating a mirror with a missing leg may be refused", err.text);
 	*out = writer;
 	return 0;
+}
+
+bool witness_cache_is_complete(const struct witness_writer *writer)
+{
+	return writer->is_cache_complete;
 }
 
 void witness_writer_destroy(struct witness_writer *writer)

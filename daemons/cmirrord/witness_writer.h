@@ -22,6 +22,8 @@ typedef void witness_done_fn(void *ctx, int result);
 int witness_writer_create(struct loop *loop, struct helpers *helpers,
 			  const struct witness_dirs *dirs,
 			  struct witness_writer **out) CM_MUST_CHECK;
+/* Does the cache have every file that this node has written? */
+bool witness_cache_is_complete(const struct witness_writer *writer);
 /* The loop must not run afterwards. */
 void witness_writer_destroy(struct witness_writer *writer);
 

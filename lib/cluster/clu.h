@@ -60,6 +60,9 @@ struct clu_view {
 	uint32_t member[CLU_NODES_MAX];	/* node ids, ascending; the own id is among them */
 	bool usable;	/* quorate, quorum's ring is this ring, own node lock held */
 	bool quorate;
+	/* Nodes of the ring that have no process in the group. Only corosync reports them. */
+	uint32_t idle_count;
+	uint32_t idle[CLU_NODES_MAX];
 };
 
 static inline bool clu_view_has(const struct clu_view *view, uint32_t nodeid)

@@ -134,6 +134,9 @@ void coro_announce(struct coro_group *group, const struct clv_view *view, bool i
 	};
 
 	memcpy(next.member, view->member, view->member_count * sizeof(view->member[0]));
+	for (uint32_t i = 0; is_last && i < group->clv.node_count; i++)
+		if (!clu_view_has(&next, group->clv.node[i]))
+			next.idle[next.idle_count++] = group->clv.node[i];
 	if (&group->base == coro->base.primary) {
 		departed(coro, view);
 		if (coro->first_view_ms == 0)

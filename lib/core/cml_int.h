@@ -40,6 +40,7 @@
 #include "lib/core/cmn_index.h"
 #include "lib/core/domains.h"
 #include "lib/core/legs_int.h"
+#include "lib/core/proxy.h"
 #include "lib/format/wire_tables.h"
 
 #define CML_NO_SLOT       0xffffffffu
@@ -544,6 +545,7 @@ struct cmn_proof {       /* a node whose death is asked for or proven */
 	uint32_t nodeid; /* 0 = free */
 	bool is_asked, is_proven;
 	bool is_for_usage; /* cmn_usage.c waits for it */
+	bool is_for_proxy;
 	uint64_t again_ms; /* the last request failed: not before */
 	uint8_t boot_id[16]; /* zero = not known */
 };
@@ -596,6 +598,7 @@ struct cmn {
 	struct cmn_usage usage; /* unless cfg.usage is set */
 	struct cmn_due due;
 	struct domains domains;
+	struct proxy proxy;
 	struct cmn_pool pool;
 	uint8_t *send_buf; /* WIRE_MSG_MAX */
 	uint8_t *blob_buf; /* WIRE_BLOB_MAX */

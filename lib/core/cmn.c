@@ -30,6 +30,7 @@ static void cmn_free(struct cmn *cmn)
 	free(cmn->send_buf);
 	free(cmn->blob_buf);
 	free(cmn->tables);
+	free(cmn->proxy.table.entry);
 	cmn_pool_free(&cmn->pool);
 	free(cmn);
 }
@@ -248,7 +249,8 @@ void cmn_proof_drop(struct cmn *cmn, uint32_t nodeid)
 	struct cmn_proof *proof = cmn_proof_find(cmn, nodeid);
 	bool was_asked;
 
-	if (!proof || proof->is_for_usage || cmn_proof_is_wanted(cmn, nodeid))
+	if (!proof || proof->is_for_usage || proof->is_for_proxy ||
+	    cmn_proof_is_wanted(cmn, nodeid))
 		return;
 	was_asked = proof->is_asked;
 	memset(proof, 0, sizeof(*proof));
@@ -307,6 +309,7 @@ static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg 
 	if (log)
 		cml_msg(log, msg);
 	domains_deliver(cmn, msg);
+	proxy_deliver(cmn, msg);
 	cmn_whole_deliver(cmn, msg);
 	if (msg->type == WIRE_LEAVE)
 		cmn_leave_deliver(cmn, msg);
@@ -425,6 +428,7 @@ void cmn_step(struct cmn *cmn, const struct cmn_event *ev, cmn_emit_fn *emit, vo
 	if (ev->time_s)
 		cmn->time_s = ev->time_s;
 	step(cmn, ev);
+	proxy_pump(cmn);
 	cmn->is_stepping = false;
 }
 
@@ -436,5 +440,6 @@ void cmn_instance_del(struct cmn *cmn, struct cml *log, uint64_t luid, uint64_t 
 	step_begin(cmn, now_ms, emit, host);
 	cml_req(log, &req);
 	cmn_pump_log(cmn, log);
+	proxy_pump(cmn);
 	cmn->is_stepping = false;
 }

@@ -64,6 +64,11 @@ struct cmn_usage {
 	} place[CML_LOGS_MAX];
 };
 
+/* The nodes that may testify for this one; 0 = free. Fixed layout, like struct cmn_usage. */
+struct cmn_proxies {
+	uint32_t nodeid[CMN_NODES_MAX];
+};
+
 struct cmn_config {
 	uint32_t nodeid;           /* > 0 */
 	uint8_t boot_id[16];       /* /proc/sys/kernel/random/boot_id */
@@ -90,6 +95,7 @@ struct cmn_config {
 	uint32_t leg_tick_ms;
 	/* Memory that survives the daemon but not the boot, zeroed when new; or NULL. Borrowed. */
 	struct cmn_usage *usage;
+	struct cmn_proxies *proxies;	/* likewise */
 };
 
 void cmn_config_defaults(struct cmn_config *config); /* as said above; the rest zero */
@@ -98,6 +104,16 @@ void cmn_config_defaults(struct cmn_config *config); /* as said above; the rest 
 int cmn_create(const struct cmn_config *config, struct cmn **out) CM_MUST_CHECK;
 /* All logs are detached before (asserted). */
 void cmn_destroy(struct cmn *cmn);
+
+/* ---- proxy witnesses (doc/internals/proxies.md), for a host that sets cmn_config.proxies ---- */
+
+/* Before the first step: load every witness file, and start only if all are intact. */
+int cmn_proxy_load(struct cmn *cmn, const struct witness_summary *summary) CM_MUST_CHECK;
+void cmn_proxy_start(struct cmn *cmn);
+/* Then, and before each cmn_attach(): room for that log, and for @others. 0 or -ENOMEM. */
+int cmn_proxy_reserve(struct cmn *cmn, uint32_t others) CM_MUST_CHECK;
+bool cmn_is_proxy_of(const struct cmn *cmn, uint32_t nodeid);
+const struct witness_summary *cmn_proxy_summary(const struct cmn *cmn, const char *uuid);
 
 /* ---- a log ---- */
 
@@ -231,6 +247,8 @@ struct cmn_event {
 		uint64_t nr;
 		const uint32_t *member;
 		uint32_t member_count;
+		const uint32_t *idle; /* nodes that are known to run no cmirrord */
+		uint32_t idle_count;
 		bool usable; /* quorate, one ring, own node lock held */
 		bool quorate;
 		bool has_node_lock;

@@ -302,6 +302,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 		peer->has_hello = false;
 		peer->joins_left = 0;
 	}
+	proxy_view_changed(cmn, ev);
 	/* Rebuilt from this view's JOINs: its order is then the same for two sides that met. */
 	memset(cmn->dir, 0, cmn->dir_end * sizeof(cmn->dir[0]));
 	cmn->dir_count = cmn->dir_end = 0;
@@ -444,6 +445,7 @@ void cmn_settle_check(struct cmn *cmn)
 		hello_send(cmn);
 	version_agree(cmn);
 	domains_view_settled(cmn);
+	proxy_view_settled(cmn);
 	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])
 			cml_settled(cmn->log[i]);

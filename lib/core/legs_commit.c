@@ -27,7 +27,7 @@ bool legs_record_write(struct cml *log, bool is_final)
 	struct leg_record record;
 	struct cml_io *io;
 
-	if (cml_io_has(log, CML_IO_RECORD) || log->log_failed)
+	if (cml_io_has(log, CML_IO_RECORD) || log->log_failed || proxy_blocker(log))
 		return false;
 	if (commit->gen != run->states.gen || (is_final && !commit->is_final)) {
 		commit->gen = run->states.gen;

@@ -131,6 +131,7 @@ struct cml_legs {
 	struct legs_open open;
 	struct legs_backoff backoff[LEGS_MAX];
 	struct leg_record witness;
+	uint64_t shared_change;	/* that the proxies must acknowledge for it, or 0 */
 	bool is_witnessing, is_fetching;
 	bool has_run, has_seen_table;
 	bool is_pinned;

@@ -85,6 +85,7 @@ bool legs_witness(struct cml *log)
 	    legs->witness.states.current == legs->run.states.current)
 		return true;
 	legs->witness = legs_record(log);
+	proxy_share(log, &legs->witness);
 	legs->run.member.has_witnessed = legs->is_witnessing = true;
 	log->cmn->emit(log->cmn->host, &fx);
 	return false;

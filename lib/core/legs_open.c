@@ -58,6 +58,8 @@ static void survey_finish(struct cml *log)
 		survey->missing |= legs->pin.missing;
 		survey->force = legs->pin.force;
 		survey->witnesses = legs->pin.witnesses;
+		survey->witnesses.is_complete |= legs->pin.waives_witnesses;
+		proxy_testify(log, &survey->witnesses);
 	}
 	leg_witnesses_add(&survey->witnesses, &legs->set, &legs->witness);
 	/* Nothing is committed without the acknowledgement of a node whose table runs. */

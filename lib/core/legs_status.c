@@ -35,12 +35,16 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	status->refusal = legs->refusal;
 	if (legs->refusal)
 		status->refusal_text = legs->refusal_text;
+	if (log->open.step == CML_OPEN_WRITE_LEGS)
+		status->waits_for = proxy_blocker(log);
 	if (!cml_is_whole(log))
 		return;
 	status->states = *states;
 	status->is_committed = legs->run.is_committed;
 	if (!status->is_committed) {
 		status->waits_for = legs_commit_blocker(log, true);
+		if (!status->waits_for && cml_is_coordinator(log))
+			status->waits_for = proxy_blocker(log);
 		if (!status->waits_for)
 			status->waits_for = log->coordinator;
 	}

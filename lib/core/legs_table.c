@@ -193,6 +193,8 @@ void legs_pin(struct cml *log, const struct cml_pin *pin)
 void legs_witnesses_expire(struct cml *log)
 {
 	log->legs.pin.witnesses.is_complete = false;
+	log->legs.pin.absent[0] = 0;
+	log->legs.pin.waives_witnesses = false;
 }
 
 void legs_unpin(struct cml *log)

@@ -134,6 +134,12 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 	int64_t number = 0;
 	int r;
 
+	if (!strcmp(key, "proxy_witness")) {
+		r = number_apply(node, 1, &number, err);
+		if (!r)
+			conf->proxy_witness = number == 1;
+		return r;
+	}
 	if (!strcmp(key, "allow_no_fencing")) {
 		r = number_apply(node, 1, &number, err);
 		if (!r)
@@ -174,8 +180,8 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
-		   "log_format, no_path_timeout, preferred_pv_tag, repair_delay, scrub_percent, "
-		   "self_fence", key);
+		   "log_format, no_path_timeout, preferred_pv_tag, proxy_witness, repair_delay, "
+		   "scrub_percent, self_fence", key);
 	return -EINVAL;
 }
 

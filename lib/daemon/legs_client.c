@@ -10,7 +10,7 @@
 
 #define REPLY_S		20	/* on top of the request's own timeout */
 #define LEAVE_MS	6000u
-#define WORDS_BYTES	400u	/* of a verb with its arguments */
+#define WORDS_BYTES	800u	/* of a verb with its arguments */
 
 struct reply {
 	struct legs_report report;
@@ -102,6 +102,11 @@ int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
 	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
 		len += snprintf(words + len, sizeof(words) - (size_t)len, "%" PRIu64 "%c",
 				pin->witnesses.stale_gen[nr], nr + 1 < LEGS_MAX ? ' ' : '"');
+	len += snprintf(words + len, sizeof(words) - (size_t)len, " waives_witnesses=%d absent=\"",
+			pin->waives_witnesses);
+	for (uint32_t i = 0; i < WIRE_NODES_MAX; i++)
+		len += snprintf(words + len, sizeof(words) - (size_t)len, "%u%c", pin->absent[i],
+				i + 1 < WIRE_NODES_MAX ? ' ' : '"');
 	return call_for_report(path, words, uuid, timeout_ms, report, err);
 }
 

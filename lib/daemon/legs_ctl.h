@@ -29,6 +29,8 @@
 #include "lib/format/kabi.h"
 #include "lib/format/legs_status.h"
 
+/* For force= of clvmd's "activate", in place of a PV: see cml_pin.waives_witnesses. */
+#define FORCE_UNLESS_STALE	"unless-stale"
 #define LEGS_TIMEOUT_MAX_MS 3600000u
 
 /* ---- legs_keys.c ---- */

@@ -13,7 +13,7 @@
 struct field {
 	const char *key;
 	size_t off, bytes;
-	uint32_t count;			/* 1, or LEGS_MAX for a list with blanks */
+	uint32_t count;			/* more than 1 for a list with blanks */
 	uint64_t max;
 	const char *const *names;	/* of the values 0 to max; NULL = numbers */
 };
@@ -89,6 +89,8 @@ static const struct field pin_fields[] = {
 	FIELD(struct cml_pin, "force", force, 1, MASK_MAX, NULL),
 	FIELD(struct cml_pin, "witnesses_complete", witnesses.is_complete, 1, 1, NULL),
 	FIELD(struct cml_pin, "stale_gen", witnesses.stale_gen[0], LEGS_MAX, INT64_MAX / 2, NULL),
+	FIELD(struct cml_pin, "absent", absent[0], WIRE_NODES_MAX, UINT32_MAX, NULL),
+	FIELD(struct cml_pin, "waives_witnesses", waives_witnesses, 1, 1, NULL),
 	{ .key = NULL },
 };
 

@@ -180,6 +180,48 @@ int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_r
 	return r;
 }
 
+static bool is_witness_name(const char *name)
+{
+	return !strncmp(name, PREFIX, strlen(PREFIX)) && strlen(name) == NAME_BYTES - 1;
+}
+
+static int file_visit(const char *dir, const char *name, witness_visit_fn *visit, void *ctx)
+{
+	struct witness_summary summary = { .gen = 0 };
+	struct leg_record record;
+	struct file file;
+	uint64_t log;
+	int r;
+
+	memcpy(file.name, name, NAME_BYTES);
+	r = file_load(dir, &file);
+	if (r)
+		return r;
+	for (size_t i = 0; i < CM_ARRAY_COUNT(file.page); i++)
+		if (!leg_record_decode_any(file.page[i], &log, &record) &&
+		    log == strtoull(name + strlen(PREFIX), NULL, 16) &&
+		    record.states.gen > summary.gen)
+			summary = witness_summary_of(log, &record);
+	return summary.gen ? visit(ctx, &summary) : -EBADMSG;
+}
+
+int witness_dir_scan(const char *dir, witness_visit_fn *visit, void *ctx, struct cm_errmsg *err)
+{
+	const struct dirent *entry = NULL;
+	DIR *stream = opendir(dir);
+	int r = stream ? 0 : -errno;
+
+	while (stream && !r && (entry = readdir(stream)))
+		if (is_witness_name(entry->d_name))
+			r = file_visit(dir, entry->d_name, visit, ctx);
+	if (r)
+		cm_err_set(err, "%s/%s: %s", dir, entry ? entry->d_name : "",
+			   r == -EBADMSG ? "damaged" : cm_strerror(r));
+	if (stream)
+		closedir(stream);
+	return r;
+}
+
 static int file_copy(const char *from, const char *to, const char *name, bool may_replace)
 {
 	struct file source, target;
@@ -204,8 +246,7 @@ static int files_copy(const char *from, const char *to, bool may_replace, struct
 	while (dir && (entry = readdir(dir))) {
 		int r;
 
-		if (strncmp(entry->d_name, PREFIX, strlen(PREFIX)) != 0 ||
-		    strlen(entry->d_name) != NAME_BYTES - 1)
+		if (!is_witness_name(entry->d_name))
 			continue;
 		r = file_copy(from, to, entry->d_name, may_replace);
 		if (r)

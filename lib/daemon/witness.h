@@ -12,7 +12,7 @@
 
 #include "base/err.h"
 #include "lib/daemon/paths.h"
-#include "lib/format/legs.h"
+#include "lib/format/witness_summary.h"
 
 struct witness_dirs {
 	const char *state, *run;
@@ -39,5 +39,10 @@ int witness_file_write(const char *dir, const char *uuid,
 		       const struct leg_record *record) CM_MUST_CHECK;
 /* Copies the files that the cache lacks into it, and stores those that are only cached. */
 int witness_dirs_sync(const struct witness_dirs *dirs, struct cm_errmsg *err) CM_MUST_CHECK;
+
+typedef int witness_visit_fn(void *ctx, const struct witness_summary *summary);
+/* Visits all files. Fails if one is damaged, or if @visit does. */
+int witness_dir_scan(const char *dir, witness_visit_fn *visit, void *ctx,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

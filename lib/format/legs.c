@@ -9,6 +9,7 @@
 
 #define RECORD_MAGIC	0x726C4D63u	/* bytes "cMlr" */
 #define RECORD_VERSION	1u
+#define LOG_OFF		8u
 #define CSUM_OFF	(LEG_RECORD_BYTES - 4)
 
 enum leg_condition leg_condition(const struct leg_states *states, uint32_t nr)
@@ -159,7 +160,7 @@ void leg_record_encode(const struct leg_record *record, const char *uuid, uint8_
 	CM_ASSERT(!wr_failed(&wr));
 }
 
-int leg_record_decode(const uint8_t *page, const char *uuid, struct leg_record *record)
+static int record_decode(const uint8_t *page, uint64_t log, struct leg_record *record)
 {
 	struct buf_rd rd, csum;
 	struct leg_record got;
@@ -172,7 +173,7 @@ int leg_record_decode(const uint8_t *page, const char *uuid, struct leg_record *
 		return CM_E_DISK_CSUM;
 	if (rd_u32(&rd) != RECORD_VERSION)
 		return CM_E_DISK_VERSION;
-	if (rd_u64(&rd) != disk_uuid_hash(uuid))
+	if (rd_u64(&rd) != log)
 		return CM_E_DISK_UUID;
 	got.count = rd_u32(&rd);
 	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
@@ -182,6 +183,20 @@ int leg_record_decode(const uint8_t *page, const char *uuid, struct leg_record *
 		return CM_E_DISK_FIELD;
 	*record = got;
 	return 0;
+}
+
+int leg_record_decode(const uint8_t *page, const char *uuid, struct leg_record *record)
+{
+	return record_decode(page, disk_uuid_hash(uuid), record);
+}
+
+int leg_record_decode_any(const uint8_t *page, uint64_t *log, struct leg_record *record)
+{
+	struct buf_rd rd;
+
+	rd_init(&rd, page + LOG_OFF, sizeof(*log));
+	*log = rd_u64(&rd);
+	return record_decode(page, *log, record);
 }
 
 uint32_t leg_record_map(const struct leg_record *record, const struct leg_set *set,

@@ -144,6 +144,9 @@ void leg_record_encode(const struct leg_record *record, const char *uuid, uint8_
 /* Reads LEG_RECORD_BYTES. 0, or CM_E_DISK_MAGIC, _CSUM, _VERSION, _UUID or _FIELD. */
 int leg_record_decode(const uint8_t *page, const char *uuid,
 		      struct leg_record *record) CM_MUST_CHECK;
+/* The same for a record of any log; @log gets its disk_uuid_hash(). */
+int leg_record_decode_any(const uint8_t *page, uint64_t *log,
+			  struct leg_record *record) CM_MUST_CHECK;
 /* The states, renumbered for @set. Returns the legs of @set that the record knows. */
 uint32_t leg_record_map(const struct leg_record *record, const struct leg_set *set,
 			struct leg_states *states);

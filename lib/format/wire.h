@@ -2,8 +2,8 @@
 /*
  * wire.h - messages between the cmirrord of a cluster: layout, encode, decode.
  *
- * One group, ordered multicast; every message carries the uuid of its log. Only HELLO and DOMAIN,
- * which concern no single log, carry "".
+ * One group, ordered multicast; every message carries the uuid of its log. Those that concern no
+ * single log carry "".
  * Little endian, no padding. Header, WIRE_HDR_BYTES before the uuid:
  *
  *	 0 u32 magic "cMwm"     4 u8 version    5 u8 type    6 u8 uuid length (0..128)    7 u8 zero
@@ -32,7 +32,7 @@
 
 #include "base/assert.h"
 #include "base/err.h"
-#include "lib/format/legs.h"
+#include "lib/format/witness_summary.h"
 
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
@@ -48,6 +48,7 @@
 #endif
 #define WIRE_CLAIM_REGIONS_MAX	256u
 #define WIRE_PATIENCE_MAX_MS	60000u
+#define WIRE_SUMMARIES_MAX	128u
 
 enum wire_type {
 	WIRE_HELLO = 1, WIRE_JOIN, WIRE_SLOT, WIRE_STATE, WIRE_STATE_DONE, WIRE_LEAVE,
@@ -58,6 +59,7 @@ enum wire_type {
 	WIRE_LOG_HEALTH, WIRE_MARKS, WIRE_MARKS_ACK, WIRE_MERGE_KEPT, WIRE_THROTTLE,
 	WIRE_LEG_CHANGE, WIRE_LEG_ACK, WIRE_LEG_COMMIT,
 	WIRE_LEG_REPORT, WIRE_LEG_POLL, WIRE_LEG_TESTED, WIRE_DOMAIN,
+	WIRE_WITNESS, WIRE_WITNESS_ACK,
 	WIRE_TYPE_END
 };
 
@@ -281,6 +283,18 @@ struct wire_domain {
 	uint32_t lost_ms;		/* it counts as lost for this long; 0 = it has returned */
 };
 
+/* Part of the sender's witness files (doc/internals/proxies.md). All 0 while more is to come. */
+struct wire_witness {
+	uint64_t change;		/* for the proxies to acknowledge, or 0 */
+	uint32_t proxy[WIRE_NODES_MAX];	/* node ids, or 0 */
+	/* blob: up to WIRE_SUMMARIES_MAX of struct witness_summary */
+};
+
+struct wire_witness_ack {
+	uint32_t nodeid;		/* that sent the WITNESS */
+	uint64_t change;
+};
+
 struct wire_msg {
 	uint8_t version;		/* as decoded; wire_encode() takes that of the type */
 	uint8_t type;			/* enum wire_type */
@@ -320,6 +334,8 @@ struct wire_msg {
 		struct wire_leg_report leg_report;
 		struct wire_leg_tested leg_tested;
 		struct wire_domain domain;
+		struct wire_witness witness;
+		struct wire_witness_ack witness_ack;
 	} u;
 	const uint8_t *blob;		/* into the caller's buffer; NULL when blob_bytes is 0 */
 	uint32_t blob_bytes;		/* 0..WIRE_BLOB_MAX */

@@ -660,6 +660,37 @@ static bool domain_ok(const struct wire_msg *msg)
 	return msg->u.domain.domain;
 }
 
+static void witness_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u64(wr, msg->u.witness.change);
+	for (uint32_t i = 0; i < WIRE_NODES_MAX; i++)
+		wr_u32(wr, msg->u.witness.proxy[i]);
+}
+
+static void witness_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.witness.change = rd_u64(&rd->rd);
+	for (uint32_t i = 0; i < WIRE_NODES_MAX; i++)
+		msg->u.witness.proxy[i] = rd_u32(&rd->rd);
+}
+
+static void witness_ack_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u32(wr, msg->u.witness_ack.nodeid);
+	wr_u64(wr, msg->u.witness_ack.change);
+}
+
+static void witness_ack_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.witness_ack.nodeid = rd_u32(&rd->rd);
+	msg->u.witness_ack.change = rd_u64(&rd->rd);
+}
+
+static bool witness_ack_ok(const struct wire_msg *msg)
+{
+	return msg->u.witness_ack.nodeid && msg->u.witness_ack.change;
+}
+
 #define ROW(number, version, word, fixed, blob_min, blob_max, ok_fn) \
 	[WIRE_##number] = { #number, version, fixed, blob_min, blob_max, false, \
 			    word##_put, word##_get, ok_fn }
@@ -702,6 +733,11 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 	ROW_EMPTY(LEG_POLL, 5),
 	ROW(LEG_TESTED, 5, leg_tested, 14, 0, 0, leg_tested_ok),
 	[WIRE_DOMAIN] = { "DOMAIN", 5, 8, 0, 0, true, domain_put, domain_get, domain_ok },
+	[WIRE_WITNESS] = { "WITNESS", 5, 8 + 4 * WIRE_NODES_MAX, 0,
+			   WIRE_SUMMARIES_MAX * WITNESS_SUMMARY_BYTES, true, witness_put,
+			   witness_get, NULL },
+	[WIRE_WITNESS_ACK] = { "WITNESS_ACK", 5, 12, 0, 0, true, witness_ack_put, witness_ack_get,
+			       witness_ack_ok },
 };
 
 const struct wire_body *wire_body(uint32_t type)

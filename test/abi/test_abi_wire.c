@@ -89,6 +89,9 @@ static const struct sample samples[] = {
 	{ "leg_tested.hex", { .type = WIRE_LEG_TESTED,
 			      .u.leg_tested = { U64_4, 1, 0x102, 2 } }, 0 },
 	{ "domain.hex", { .type = WIRE_DOMAIN, .u.domain = { 17, 1000 } }, 0 },
+	{ "witness.hex", { .type = WIRE_WITNESS, .u.witness = { 7, { 2, 0, 3 } } },
+	  WITNESS_SUMMARY_BYTES },
+	{ "witness_ack.hex", { .type = WIRE_WITNESS_ACK, .u.witness_ack = { 2, 7 } }, 0 },
 };
 
 static struct golden image_read(const struct sample *sample)
@@ -136,7 +139,7 @@ static void test_image(const struct sample *sample)
 	msg.sender = SENDER;
 	msg.view = VIEW;
 	msg.seq = SEQ;
-	if (msg.type != WIRE_HELLO && msg.type != WIRE_DOMAIN)
+	if (msg.type != WIRE_HELLO && msg.type < WIRE_DOMAIN)
 		snprintf(msg.uuid, sizeof(msg.uuid), "LVM-a1");
 	msg.blob_bytes = (uint32_t)sample->blob_bytes;
 	msg.blob = sample->blob_bytes ? image.bytes + image.len_bytes - sample->blob_bytes : NULL;

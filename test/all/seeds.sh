@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # 167,400 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
-# with an administrator; and every mutant of the simulator is caught. Then 100,500 with log
+# with an administrator; and every mutant of the simulator is caught. Then 111,000 with log
 # format 2.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 sim=${CM_TOP_BUILDDIR:-.}/test/sim/sim
@@ -27,6 +27,8 @@ all_one 'format 2, stock, 200 seeds' "$sim" --format 2 --client stock --seeds 20
 all_one 'format 2, mixed, 400 seeds' "$sim" --format 2 --client mixed --seeds 400
 all_one 'format 2, any, 100 seeds with an administrator' \
 	"$sim" --format 2 --client any --seeds 100 --admin
+all_one 'proxies, target, 600 seeds' "$sim" --proxies --client target --seeds 600
+all_one 'proxies, mixed, 100 seeds' "$sim" --proxies --client mixed --seeds 100
 all_one 'a first copy, mixed, 500 seeds' "$sim" --first-copy --client mixed --seeds 500
 all_one 'a move, target, 1,000 seeds' "$sim" --move --client target --seeds 1000
 all_one 'a move, mixed, 200 seeds' "$sim" --move --client mixed --seeds 200

@@ -74,6 +74,26 @@ static void copy_survey(const struct sim *s, uint32_t leg, struct legs_survey *s
 	}
 }
 
+/* All nodes for which @nd would testify may fail now. A start with @known legs is not new. */
+static void proxy_start_add(const struct sim_node *nd, struct legs_survey survey,
+			    struct start known)
+{
+	const struct witness_summary *summary =
+		nd->has_daemon ? cmn_proxy_summary(nd->cmn, SIM_UUID) : NULL;
+	struct start start = { .visible = known.visible };
+	struct sim *s = nd->s;
+
+	if (!summary)
+		return;
+	survey.witnesses = (struct leg_witnesses){ .is_complete = true };
+	witness_summary_testify(summary, &s->set, &survey.witnesses);
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		if (!cmn_is_proxy_of(nd->cmn, nr + 1))
+			leg_witnesses_add(&survey.witnesses, &s->set, &s->node[nr].witness);
+	if (start_judge(s, &survey, &start) && memcmp(&start, &known, sizeof(start)) != 0)
+		s->degraded->start[s->degraded->start_count++] = start;
+}
+
 static void starts_refresh(struct sim *s)
 {
 	struct legs_survey survey = { .witnesses.is_complete = true };
@@ -96,6 +116,8 @@ static void starts_refresh(struct sim *s)
 			degraded->start[degraded->start_count++] = start;
 		else if (visible == s->set.logs)
 			sim_fail(s, "I24", "a start with all arrays would be refused");
+		for (uint32_t nr = 0; s->opts.has_proxies && nr < s->node_count; nr++)
+			proxy_start_add(&s->node[nr], survey, start);
 	}
 }
 

@@ -2,6 +2,8 @@
 /* clvmd_legs.c - what clvmd does for log format 2: pin.c, reload.c, witnesses and probing. */
 #include "test/sim/degraded.h"
 
+#include <string.h>
+
 #define POLL_MAX_US	(200 * US_MS)
 #define PIN_WAIT_US	(10 * US_S)
 
@@ -19,16 +21,22 @@ static void witnesses_collect(const struct sim_node *nd, struct cml_pin *request
 {
 	struct leg_witnesses *witnesses = &request->witnesses;
 	struct sim *s = nd->s;
+	uint32_t absent_count = 0;
+	bool is_in_use = false;
 
-	witnesses->is_complete = true;
+	memset(request->absent, 0, sizeof(request->absent));
 	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++) {
-		if (peer->is_up && (!s->is_partitioned || peer->side == nd->side))
+		if (peer->is_up && (!s->is_partitioned || peer->side == nd->side)) {
 			leg_witnesses_add(witnesses, &s->set, &peer->witness);
-		else if (!sim_mutant(s, MUT_WITNESS_UNASKED, 1))
-			witnesses->is_complete = false;
-		if (peer != nd && peer->live >= 0 && peer->witness.states.live & request->missing)
-			witnesses->is_complete = false;
+			is_in_use |= peer != nd && peer->live >= 0 &&
+				     peer->witness.states.live & request->missing;
+		} else if (!sim_mutant(s, MUT_WITNESS_UNASKED, 1)) {
+			request->absent[absent_count++] = peer->nr + 1;
+		}
 	}
+	witnesses->is_complete = !absent_count && !is_in_use;
+	if (is_in_use)
+		request->absent[0] = 0;
 }
 
 static uint32_t unreadable(const struct sim_node *nd)
@@ -96,6 +104,11 @@ static enum cml_pin_state admit(struct sim_th *th, struct sim_node *nd, enum sim
 			return nd->legs.pin;
 	}
 	witnesses_collect(nd, &request);
+	pin(nd, client, request);
+	if (pin_wait(th, nd) != CML_PIN_REFUSED || !nd->s->opts.has_proxies ||
+	    nd->legs.refusal != LEG_REFUSAL_NO_WITNESS)
+		return nd->legs.pin;
+	witnesses_collect(nd, &request);	/* the answers may have expired */
 	pin(nd, client, request);
 	return pin_wait(th, nd);
 }

@@ -39,7 +39,7 @@ struct degraded {
 	uint32_t aim;			/* 1 + an index of sim_result.aim_hit; 0 = none */
 	bool are_starts_fresh;
 	uint32_t start_count;
-	struct start start[1u << SIM_ARRAYS];	/* the first one sees all arrays */
+	struct start start[(1 + SIM_NODES) << SIM_ARRAYS];	/* the first sees all arrays */
 	uint32_t source;		/* of the last read or copy */
 	uint64_t source_epoch;		/* counts its changes */
 	uint64_t needless_copies;	/* regions that a scenario must not copy */
@@ -118,6 +118,7 @@ bool scenario_run(struct sim *s);			/* false: the run is over */
 void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs);
 struct leg_domains host_domains(const struct sim_node *nd);
 void host_witness_store(struct sim_node *nd, const struct leg_record *record);
+void host_proxy_start(struct sim_node *nd);
 void host_marks_fetch(struct sim_node *nd, uint64_t luid);
 void host_legs_observe(struct sim_node *nd);		/* after each step of the core */
 /* Are exactly @legs current, and is that committed? */

@@ -82,6 +82,17 @@ void host_witness_store(struct sim_node *nd, const struct leg_record *record)
 	log_after(nd, delay_us, witness_land_ev)->p = copy;
 }
 
+void host_proxy_start(struct sim_node *nd)
+{
+	struct witness_summary own = witness_summary_of(disk_uuid_hash(SIM_UUID), &nd->witness);
+
+	if (!is_scripted(nd->s) && sim_chance(nd->s, 8))	/* proxy_witness is off */
+		return;
+	cmn_proxy_start(nd->cmn);
+	if ((own.gen && cmn_proxy_load(nd->cmn, &own)) || cmn_proxy_reserve(nd->cmn, 1))
+		sim_fail(nd->s, "setup", "no memory for the witness table");
+}
+
 static void fetch_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_node *nd = node_of(s, ev);

@@ -216,6 +216,13 @@ static void daemon_restart(struct sim_node *nd, uint64_t after_us)
 	nd->daemon_at_us = nd->s->now_us + after_us;
 }
 
+static void daemons_restart(struct sim *s, uint32_t nodes, uint64_t after_us)
+{
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		if (nodes >> nr & 1)
+			daemon_restart(&s->node[nr], after_us);
+}
+
 /* The commit waits for a cmirrord whose join waits for log writes. */
 static bool outage_without_daemon(struct sim *s, uint32_t leg)
 {
@@ -280,10 +287,61 @@ static bool outage(struct sim *s, uint32_t leg)
 	return true;
 }
 
+/* Node 2 loses all arrays but @leg, and its peers. It may go on only by fencing them. */
+static bool guest_isolated(struct sim *s, uint32_t leg)
+{
+	s->degraded->forbids_errors = false;
+	s->degraded->needless_copies = 0;
+	sim_partition(s, 2, PROGRESS_MAX_US);
+	for_each_leg(other, s->set.images & ~leg_bit(leg))
+		array_lose(s, other, 2);
+	if (sim_chance(s, 3))
+		daemon_restart(&s->node[1], sim_rand(s, US_S));
+	return sim_run_until(s, s->now_us + 15 * US_S);
+}
+
+/* Node 2 drops @leg, perhaps unknown to node 1, and then fails with the other arrays. */
+static bool guest_stale(struct sim *s, uint32_t leg)
+{
+	bool has_gap = sim_chance(s, 2);
+
+	if (has_gap)
+		daemons_restart(s, ~2u, HEAL_MAX_US);
+	array_lose(s, leg, ALL_NODES);
+	if (!await_degraded(s, 2, leg))
+		return false;
+	sim_node_crash(&s->node[1], "its site is lost");
+	keep_off(s, 2);
+	if (has_gap)
+		daemons_restart(s, ~2u, 0);
+	show_only(s, leg_bit(leg));
+	return await_refusal(s, 0, has_gap ? LEG_REFUSAL_NO_WITNESS : LEG_REFUSAL_STALE);
+}
+
+/* Only node 2 runs the mirror, and node 1 is to take over. */
+static bool guest(struct sim *s, uint32_t leg)
+{
+	want_active(s, 2);
+	if (!await(s, ALL_NODES & ~2u, &leaves, 0) || !sim_run_until(s, s->now_us + 2 * US_S))
+		return false;
+	if (sim_chance(s, 3))
+		return guest_isolated(s, leg);
+	if (sim_chance(s, 2))
+		return guest_stale(s, leg);
+	site_lose(s, leg, 2);
+	keep_off(s, 2);
+	want_active(s, 1);
+	sim_mark(s, MARK_proxy_starts);
+	return await_degraded(s, 1, leg);
+}
+
 static bool site(struct sim *s, uint32_t leg)
 {
 	uint32_t lost = 1u << sim_rand(s, s->node_count);
 
+	if (s->opts.has_proxies && s->set.logs == s->set.images &&
+	    cmn_version(s->node->cmn) >= wire_type_version(WIRE_WITNESS))
+		return guest(s, leg);
 	site_lose(s, leg, lost);
 	keep_off(s, lost);
 	return await_degraded(s, ALL_NODES & ~lost, leg);
@@ -339,6 +397,8 @@ static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 		return false;
 	sim_node_crash(&s->node[1], "it is switched off");
 	keep_off(s, 2);
+	if (s->opts.has_proxies)
+		daemons_restart(s, ~2u, 0);
 	show_only(s, leg_bit(leg));
 	return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
 }

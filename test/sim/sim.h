@@ -221,7 +221,7 @@ struct sim_entry {			/* one delivery, the same for all members */
 	uint32_t sender;		/* node index; SIM_NODES = a view */
 	uint32_t delivered;		/* mask */
 	uint64_t view_nr;
-	uint32_t members;		/* mask */
+	uint32_t members, idle;		/* masks */
 	bool is_quorate;
 	bool is_flash;			/* a view that is over at once: never usable */
 	uint64_t hash[SIM_NODES];	/* of the replicated state after it; 0 = not known yet */
@@ -329,6 +329,8 @@ struct sim_node {
 
 	/* log format 2 */
 	struct leg_record witness;	/* on its local disk */
+	struct cmn_proxies proxies;	/* in /run */
+	uint32_t view_idle;		/* mask: in the ring, without a daemon */
 	struct cml_legs_status legs;	/* after the daemon's last event */
 	enum leg_refusal refusal;	/* of its last activation */
 	uint32_t force;			/* for its next activation */
@@ -474,6 +476,7 @@ enum sim_mutant {
 	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) \
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
+	X(proxy_starts) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(legs_skipped) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
@@ -512,6 +515,7 @@ struct sim_opts {
 	enum sim_mutant mutant;
 	bool is_core, trace;
 	bool is_format2;
+	bool has_proxies;		/* nodes testify for each other */
 	bool is_move;			/* move.c */
 	bool is_first_copy;		/* first_copy.c */
 	bool has_admin;			/* sim_admin.c */

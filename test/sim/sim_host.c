@@ -290,6 +290,8 @@ void sim_host_event(struct sim_node *nd, struct cmn_event *ev)
 		ev->time_s = (uint32_t)(1000000 + nd->s->now_us / US_S);
 	ev->queued_bytes = sim_rare(nd->s, 5) ? 4u << 20 : 0;
 	cmn_step(nd->cmn, ev, emit, nd);
+	if (nd->s->opts.has_proxies && ev->type == CMN_EV_VIEW)
+		check_starts_stale(nd->s);
 	nd->is_stepping = false;
 	host_legs_observe(nd);
 	timer_arm(nd);
@@ -334,11 +336,14 @@ static void timer_arm(struct sim_node *nd)
 void sim_host_view(struct sim_node *nd)
 {
 	struct cmn_event ev = { .type = CMN_EV_VIEW };
-	uint32_t member[SIM_NODES], n = 0, i;
+	uint32_t member[SIM_NODES], idle[SIM_NODES], n = 0, i;
 
 	for (i = 0; i < nd->s->node_count; i++)
 		if (nd->view_members >> i & 1)
 			member[n++] = i + 1;
+		else if (nd->view_idle >> i & 1)
+			idle[ev.view.idle_count++] = i + 1;
+	ev.view.idle = idle;
 	ev.view.nr = nd->view_nr;
 	ev.view.member = member;
 	ev.view.member_count = n;
@@ -386,6 +391,8 @@ void sim_host_message(struct sim_node *nd, const struct sim_entry *e)
 		sim_mark(s, MARK_propose_patient);
 	sim_trace(s, nd, "gets %s seq %llu from %u", wire_type_name(msg.type),
 		  (unsigned long long)msg.seq, msg.sender);
+	if (msg.type == WIRE_WITNESS)
+		check_starts_stale(s);
 	if (msg.type == WIRE_MERGE)
 		check_core_merge(s, &msg);
 	else if (msg.type == WIRE_LEAVE)

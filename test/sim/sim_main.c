@@ -82,7 +82,7 @@ static void usage(void)
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
 		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed|target|any] "
-		"[--format 1|2] [--mutant NAME] "
+		"[--format 1|2] [--proxies] [--mutant NAME] "
 		"[--admin] [--move|--first-copy] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
@@ -173,7 +173,7 @@ static const struct option longs[] = {
 	{ "class", 1, NULL, 'c' }, { "nodes", 1, NULL, 'n' },
 	{ "core", 0, NULL, 'C' }, { "disk", 0, NULL, 'D' }, { "client", 1, NULL, 'k' },
 	{ "mutant", 1, NULL, 'm' }, { "admin", 0, NULL, 'A' }, { "move", 0, NULL, 'M' },
-	{ "first-copy", 0, NULL, 'N' },
+	{ "first-copy", 0, NULL, 'N' }, { "proxies", 0, NULL, 'P' },
 	{ "steps", 1, NULL, 'x' }, { "trace", 0, NULL, 't' },
 	{ "all-mutants", 0, NULL, 'a' }, { "world", 1, NULL, 'w' },
 	{ "path", 1, NULL, 'p' }, { "overtakes", 1, NULL, 'o' },
@@ -201,6 +201,9 @@ static void option_of_cluster(int c, struct plan *plan)
 		break;
 	case 'm':
 		plan->opts.mutant = find(optarg, MUT_END, get_mutant);
+		break;
+	case 'P':
+		plan->opts.has_proxies = plan->opts.is_format2 = true;
 		break;
 	case 'F':
 		plan->opts.is_format2 = !strcmp(optarg, "2");
@@ -309,6 +312,7 @@ static void tell_failure(const struct sim_job *job)
 	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s --client %s%s%s --trace\n",
 	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
 	       o->is_first_copy ? " --first-copy" :
+	       o->has_proxies ? (o->is_move ? " --proxies --move" : " --proxies") :
 	       o->is_core ? " --core" : o->is_move ? " --move" : o->is_format2 ? " --format 2" : "",
 	       o->has_admin ? " --admin" : "",
 	       client_name[o->client], o->mutant ? " --mutant " : "",
@@ -397,6 +401,7 @@ static void run_client(const struct plan *plan)
 		failures = run_class(plan, class);
 		tell(!failures, "%s%s%s, %s: seeds %llu to %llu, %u failed",
 		     client_name[plan->opts.client],
+		     plan->opts.has_proxies ? ", proxies" :
 		     plan->opts.is_move ? ", a move" : plan->opts.is_first_copy ? ", a first copy" :
 		     plan->opts.is_core ? ", core log" : plan->opts.is_format2 ? ", format 2" : "",
 		     plan->opts.has_admin ? ", an administrator" : "", sim_class_name(class),
@@ -617,6 +622,9 @@ static void run_format2(const struct plan *defaults)
 	plan.opts.is_first_copy = true;
 	run_client(&plan);
 	plan.opts.is_first_copy = false;
+	plan.opts.has_proxies = true;
+	run_client(&plan);
+	plan.opts.has_proxies = false;
 	plan.first += SEEDS_FORMAT2;
 	plan.count = SEEDS_SCRIPTED;
 	for (plan.class = CLASS_OUTAGE; plan.class < CLASS_END; plan.class++)

@@ -80,6 +80,7 @@ static void view_deliver(struct sim_node *nd, const struct sim_entry *e)
 
 	nd->view_nr = e->view_nr;
 	nd->view_members = e->members;
+	nd->view_idle = e->idle;
 	nd->is_quorate = e->is_quorate;
 	nd->is_settled = false;
 	sim_mark(s, MARK_views);
@@ -306,6 +307,7 @@ static void view_put(struct sim *s, uint32_t to, uint32_t members, uint64_t nr, 
 	e->sender = SIM_NODES;
 	e->view_nr = nr;
 	e->members = members;
+	e->idle = is_flash ? 0 : ring & ~members;
 	e->is_quorate = sim_net_is_quorate(s, ring);
 	e->is_flash = is_flash;
 	sim_trace(s, NULL, "view %llu of nodes 0x%x%s%s", (unsigned long long)nr, members,

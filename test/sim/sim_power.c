@@ -67,8 +67,12 @@ void sim_daemon_start(struct sim_node *nd)
 	sim_boot_id(nd, cfg.boot_id);
 	cfg.machine_id[0] = (uint8_t)(nd->nr + 1);
 	memcpy(cfg.machine_id + 4, &nd->machine, sizeof(nd->machine));
+	if (s->opts.has_proxies && cfg.proto_max >= wire_type_version(WIRE_WITNESS))
+		cfg.proxies = &nd->proxies;
 	if (cmn_create(&cfg, &nd->cmn))
 		sim_fail(s, "setup", "cmn_create");
+	if (cfg.proxies)
+		host_proxy_start(nd);
 	nd->log = NULL;
 	nd->timer_at_us = UINT64_MAX;
 	nd->orphans = 0;
@@ -100,6 +104,8 @@ void sim_daemon_kill(struct sim_node *nd)
 		check_core_disturbed(nd->s);
 	sim_small_timer_drop(nd);
 	nd->has_daemon = false;
+	if (nd->s->opts.has_proxies)
+		check_starts_stale(nd->s);
 	nd->daemon_gen++;
 	nd->daemon_at_us = nd->s->now_us + (sim_chance(nd->s, 6) ? sim_between(nd->s, 5, 20) * US_S
 						: sim_between(nd->s, 100, 3000) * US_MS);
@@ -148,6 +154,7 @@ void sim_node_boot(struct sim_node *nd)
 		sim_mark(s, MARK_fast_reboots);
 	nd->is_up = true;
 	nd->boot++;
+	nd->proxies = (struct cmn_proxies){ 0 };
 	if (s->opts.has_admin && !is_scripted(s) && sim_chance(s, 2))	/* reinstalled */
 		nd->machine++;
 	nd->side = 0;

@@ -54,9 +54,6 @@ static struct wire_msg good_of(uint8_t type)
 		msg.blob = blob;
 		msg.blob_bytes = 1;
 		break;
-	case WIRE_GIVEBACK:
-		msg.u.giveback.claim_id = 1;
-		break;
 	case WIRE_OOS_SET:
 		msg.u.oos_set.cause = WIRE_OOS_FAILED;
 		break;
@@ -69,9 +66,10 @@ static struct wire_msg good_of(uint8_t type)
 	case WIRE_LEG_CHANGE:
 		msg.u.leg_change = (struct wire_leg_change){ .op = WIRE_LEG_TICK, .gen = 1 };
 		break;
+	case WIRE_GIVEBACK:
 	case WIRE_LEG_ACK:
 	case WIRE_LEG_COMMIT:
-		msg.u.leg_ack.gen = 1;	/* the first member of both */
+		msg.u.leg_ack.gen = 1;	/* the first member of each */
 		break;
 	case WIRE_LEG_REPORT:
 		msg.u.leg_report.legs = 1;
@@ -80,7 +78,9 @@ static struct wire_msg good_of(uint8_t type)
 		msg.u.leg_tested.poll = 1;
 		break;
 	case WIRE_DOMAIN:
-		msg.u.domain.domain = 1;
+	case WIRE_WITNESS:
+	case WIRE_WITNESS_ACK:
+		msg.u.witness_ack = (struct wire_witness_ack){ 1, type == WIRE_WITNESS_ACK };
 		memset(msg.uuid, 0, sizeof(msg.uuid));
 		break;
 	case WIRE_THROTTLE:

@@ -51,6 +51,22 @@ static void page_damage(off_t page)
 	   "page %d is damaged", (int)page);
 }
 
+static int summary_take(void *gen, const struct witness_summary *summary)
+{
+	if (summary->log == disk_uuid_hash(UUID))
+		*(long long *)gen = (long long)summary->gen;
+	return 0;
+}
+
+/* The generation that the node would give its proxies, or the error. */
+static long long scanned(void)
+{
+	long long gen = 0;
+	int r = witness_dir_scan("state", summary_take, &gen, &err);
+
+	return r ? r : gen;
+}
+
 static void files(void)
 {
 	IS_INT(vouched(&dirs), 0, "no file: the node never ran the log");
@@ -63,9 +79,11 @@ static void files(void)
 		   !witness_file_write("state", UUID, record_of(5)), "two records are written");
 		page_damage(page);
 		IS_INT(vouched(&dirs), 5, "the older one does not come back");
+		IS_INT(scanned(), 5, "nor in a scan");
 	}
 	page_damage(0);
 	IS_INT(vouched(&dirs), -EBADMSG, "with both pages damaged it cannot vouch");
+	IS_INT(scanned(), -EBADMSG, "nor have proxies");
 	OK(!witness_dirs_sync(&dirs, &err) && vouched(&dirs) == -EBADMSG, "nor from the cache");
 	OK(!witness_file_write("run", UUID, record_of(6)) && !witness_dirs_sync(&dirs, &err),
 	   "cmirrord restarts with a record that is only cached");

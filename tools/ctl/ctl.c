@@ -120,6 +120,8 @@ static const char help[] =
 	"        [--apply]           mirror the existing LVs, online\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"
+	"  force-activate VG         the same for all its mirrors that lack an array,\n"
+	"        [--yes]             unless the remaining legs are known to be stale\n"
 	"  force-metadata VG PV      continue with the LVM metadata on PV, although\n"
 	"        [--yes]             another PV has newer or conflicting metadata\n"
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
@@ -305,8 +307,9 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("which node", "its name or id");
 	if (verb->names == NAMES_SOME && !*call->names)
 		usage_error("which mirror", "VG/LV");
-	if (verb->run == verb_force_activate && (!call->names[1] || call->names[2]))
-		usage_error("force-activate takes two arguments", "VG/LV PV");
+	if (verb->run == verb_force_activate &&
+	    (call->names[1] ? call->names[2] : strchr(*call->names, '/')))
+		usage_error("force-activate takes a VG, or two arguments", "VG/LV PV");
 	if (verb->run == verb_replace &&
 	    (!*call->names || !call->names[1] || (call->names[2] && call->names[3])))
 		usage_error("replace takes two or three arguments", "VG PV[,PV...] [NEW[,NEW...]]");

@@ -7,9 +7,12 @@
 #include <unistd.h>
 
 #include "lib/daemon/ctl.h"
+#include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/mirror/leg_view.h"
 #include "tools/common/cmlvm_ask.h"
 #include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_inventory.h"
 
 #define TIMEOUT_S 200
 
@@ -23,7 +26,9 @@ static int request_build(char request[CTL_REQ_MAX], const char *name, const char
 	if (lv)
 		*lv++ = '\0';
 	/* clvmd has another working directory. */
-	if (*pv != '/' && realpath(pv, path))
+	if (!pv)
+		pv = FORCE_UNLESS_STALE;
+	else if (*pv != '/' && realpath(pv, path))
 		pv = path;
 	(void)snprintf(request, CTL_REQ_MAX, "activate scope=local");
 	if (lv && *pv && !ctl_req_add(request, CTL_REQ_MAX, "vg", vg.text) &&
@@ -57,7 +62,7 @@ static void metadata_follow(const char *name)
 		(void)fprintf(stderr, "WARNING: %s cannot be changed yet: %s\n", vg.text, err.text);
 }
 
-int verb_force_activate(const struct call *call, struct cm_errmsg *err)
+static int mirror_force(const struct call *call, struct cm_errmsg *err)
 {
 	const char *name = call->names[0], *pv = call->names[1];
 	char request[CTL_REQ_MAX];
@@ -65,10 +70,6 @@ int verb_force_activate(const struct call *call, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	if (geteuid()) {
-		cm_err_set(err, "only root may activate a mirror");
-		return -EINVAL;
-	}
 	if (!call->is_confirmed &&
 	    !ask_yes("WARNING: %s will lack any writes that only its other legs hold.\n"
 		     "Declare the leg on %s current", name, pv)) {
@@ -82,4 +83,80 @@ int verb_force_activate(const struct call *call, struct cm_errmsg *err)
 	printf("%s is active on this node. To activate it on all nodes: lvchange -asy %s\n", name,
 	       name);
 	return 0;
+}
+
+/* Selects the mirrors that may have continued on a missing array, and returns their number. */
+static uint32_t doubtful_select(struct inventory *inventory)
+{
+	struct leg_view view;
+	uint32_t count = 0;
+
+	INVENTORY_EACH(mirror, inventory->mirrors) {
+		leg_view_read(mirror->mir, &view);
+		mirror->selected = view.unconfirmed;
+		count += mirror->selected != 0;
+	}
+	return count;
+}
+
+static int selected_force(const struct inventory *inventory, const char *vg, struct cm_errmsg *err)
+{
+	uint32_t forced = 0, refused = 0;
+	char request[CTL_REQ_MAX];
+
+	INVENTORY_EACH(mirror, inventory->mirrors) {
+		int r;
+
+		if (!mirror->selected)
+			continue;
+		r = request_build(request, mirror->name, NULL, err);
+		if (!r)
+			r = request_send(request, err);
+		if (r == -EHOSTDOWN)
+			return r;
+		if (r)
+			(void)fprintf(stderr, "%s\n", err->text);
+		else
+			printf("%s is active on this node.\n", mirror->name);
+		(void)fflush(stdout);
+		forced += !r;
+		refused += r != 0;
+	}
+	/* A stale leg suggests that the metadata beside it is outdated too. */
+	if (!refused) {
+		metadata_follow(vg);
+		return 0;
+	}
+	cm_err_set(err, "%u of %u mirrors were not activated", refused, forced + refused);
+	return -EUCLEAN;
+}
+
+static int vg_force(const struct call *call, struct cm_errmsg *err)
+{
+	struct inventory inventory = { .mirrors = NULL };
+	const char *vg = call->names[0];
+	int r = inventory_add_vg(&inventory, vg, err);
+	uint32_t count = r ? 0 : doubtful_select(&inventory);
+
+	if (!count) {
+		if (!r)
+			printf("No mirror of %s is waiting for a missing node.\n", vg);
+	} else if (call->is_confirmed ||
+		   ask_yes("WARNING: %u mirrors of %s will lack any writes that only their missing "
+			   "legs hold.\nActivate those not known to be stale", count, vg)) {
+		r = selected_force(&inventory, vg, err);
+	} else {
+		cm_err_set(err, "%s was not activated", vg);
+		r = -ECANCELED;
+	}
+	inventory_free(&inventory);
+	return r;
+}
+
+int verb_force_activate(const struct call *call, struct cm_errmsg *err)
+{
+	if (!geteuid())
+		return call->names[1] ? mirror_force(call, err) : vg_force(call, err);
+	cm_err_set(err, "only root may activate a mirror");
+	return -EINVAL;
 }

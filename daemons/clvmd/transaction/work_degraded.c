@@ -7,9 +7,11 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/pv_match.h"
-#include "lib/mirror/mir_legs.h"
+#include "lib/mirror/leg_view.h"
+#include "lib/mirror/stale_mark.h"
 
 #define ADMIT_MS	30000U
 #define RESUME_MS	60000U
@@ -46,7 +48,24 @@ static uint32_t legs_on_pv(const struct mir *mir, const char *pv)
 	return legs;
 }
 
-static int force_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
+/* cmirrord weighs the records and the witnesses, but does not know LVM's metadata. */
+static int waiver_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
+{
+	struct leg_view view;
+
+	leg_view_read(w->mir, &view);
+	for_each_leg(nr, view.legs.set.images & ~pin->missing & ~view.states.returned) {
+		if (!stale_leg_is_marked(w->mir, &w->mir->leg[nr]))
+			continue;
+		cm_err_set(err, "cannot activate %s/%s: LVM's metadata marks %s as stale", w->vg,
+			   w->lv, w->mir->leg[nr].lv_name);
+		return -EUCLEAN;
+	}
+	pin->waives_witnesses = true;
+	return 0;
+}
+
+static int leg_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
 {
 	pin->force = legs_on_pv(w->mir, w->force) & ~pin->missing;
 	if (!pin->force || legs_are_several(pin->force)) {
@@ -54,8 +73,15 @@ static int force_prepare(const struct work *w, struct pin *pin, struct cm_errmsg
 			   "+devices %s", w->force, w->vg, w->lv, w->vg);
 		return -EINVAL;
 	}
-	if (!pin->testimony.in_use)
-		return 0;
+	return 0;
+}
+
+static int force_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
+{
+	int r = (strcmp(w->force, FORCE_UNLESS_STALE) ? leg_prepare : waiver_prepare)(w, pin, err);
+
+	if (r || !pin->testimony.in_use)
+		return r;
 	cm_err_set(err, "%s/%s is active on another node, so no leg can be forced", w->vg, w->lv);
 	return -EBUSY;
 }
@@ -70,7 +96,7 @@ int degraded_force_resume(struct work *w, struct cm_errmsg *err)
 	work_disks_only(w, true);
 	r = work_read_any(w, false, err);
 	if (!r)
-		r = force_prepare(w, &pin, err);
+		r = leg_prepare(w, &pin, err);
 	if (r)
 		return r;
 	mir_legs_get(w->mir, &legs);

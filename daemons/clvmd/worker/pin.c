@@ -51,8 +51,12 @@ static int pin_ask(struct pin *pin, struct legs_report *report, struct cm_errmsg
 	int r;
 
 	/* A node that used a missing leg when it was asked may have continued on that leg alone. */
-	if (pin->testimony.in_use & pin->missing)
+	if (pin->testimony.in_use & pin->missing) {
 		request.witnesses.is_complete = false;
+	} else if (pin->testimony.is_heard) {
+		memcpy(request.absent, pin->testimony.absent, sizeof(request.absent));
+		request.waives_witnesses = pin->waives_witnesses;
+	}
 	pin->refusal = LEG_REFUSAL_NONE;
 	r = legs_ctl_pin(CMIRRORD_SOCKET, live->log_uuid, &request, pin->timeout_ms, report, err);
 	if (r || report->status.pin == CML_PIN_READY)
@@ -107,7 +111,7 @@ static int admit(struct pin *pin, struct legs_report *report, struct cm_errmsg *
 	const struct mir_live *live = &pin->table->live;
 	int r;
 
-	pin->testimony.witnesses.is_complete = false;
+	pin->testimony.witnesses.is_complete = pin->testimony.is_heard = false;
 	if (!(pin->missing & live->legs.set.logs) && !pin->force) {
 		r = pin_ask(pin, report, err);
 		if (!pin->refusal)
@@ -116,7 +120,7 @@ static int admit(struct pin *pin, struct legs_report *report, struct cm_errmsg *
 	witnesses_gather(live, &pin->testimony);
 	r = pin_ask(pin, report, err);
 	/* cmirrord discards the answers if the cluster changes while the pin waits. */
-	if (pin->refusal == LEG_REFUSAL_NO_WITNESS && pin->testimony.witnesses.is_complete) {
+	if (pin->refusal == LEG_REFUSAL_NO_WITNESS && pin->testimony.is_heard) {
 		witnesses_gather(live, &pin->testimony);
 		r = pin_ask(pin, report, err);
 	}

@@ -19,6 +19,7 @@ struct pin {
 	uint32_t missing;		/* legs whose PV is not visible */
 	uint32_t suspects;		/* legs to read before a table uses them */
 	uint32_t force;			/* the leg that the administrator declares current */
+	bool waives_witnesses;		/* or: start unless the legs are known to be stale */
 	struct testimony testimony;	/* gathered again whenever a start depends on it */
 	enum leg_refusal refusal;	/* result */
 };

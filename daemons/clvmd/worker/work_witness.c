@@ -139,6 +139,10 @@ static bool gather_once(const struct mir_live *live, struct testimony *testimony
 		cm_err_set(gap, "corosync's nodelist cannot be read");
 	(void)snprintf(request, sizeof(request), "request text=\"witness %s\"", live->log_uuid);
 	r = ctl_client_call(CLVMD_SOCKET, request, REQUEST_TIMEOUT_S, reply_line, &hearing, &err);
+	testimony->is_heard = !r && !hearing.is_busy;
+	if (!r && !*gap->text && hearing.silent.count <= WIRE_NODES_MAX)
+		for (uint32_t i = 0; i < hearing.silent.count; i++)
+			testimony->absent[i] = hearing.silent.node[i].id;
 	if (r)
 		cm_err_set(gap, "the other nodes cannot be asked (%s)", err.text);
 	else if (hearing.silent.count)

@@ -9,12 +9,15 @@
 #define CM_CLVMD_WORK_WITNESS_H
 
 #include "daemons/clvmd/worker/work.h"
+#include "lib/format/wire.h"
 
 extern const struct work_ops work_witness_ops;
 
 struct testimony {
 	struct leg_witnesses witnesses;
 	struct cm_errmsg gap;	/* why it is not complete */
+	uint32_t absent[WIRE_NODES_MAX];	/* the silent nodes, if all others could tell */
+	bool is_heard;		/* the request has reached the running nodes */
 	uint32_t in_use;	/* the legs that a running node writes to */
 };
 

@@ -1,0 +1,324 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* proxy.c - see proxy.h. */
+#include "lib/core/cml_int.h"
+
+#include <string.h>
+
+#define NOT_LISTED CMN_NODES_MAX
+
+static uint32_t index_of(const uint32_t list[CMN_NODES_MAX], uint32_t nodeid)
+{
+	uint32_t i = 0;
+
+	while (i < CMN_NODES_MAX && list[i] != nodeid)
+		i++;
+	return i;
+}
+
+/* Returns its place, or NOT_LISTED if it was there already or finds no room. */
+static uint32_t node_add(uint32_t list[CMN_NODES_MAX], uint32_t nodeid)
+{
+	uint32_t i = index_of(list, nodeid) == NOT_LISTED ? index_of(list, 0) : NOT_LISTED;
+
+	if (i != NOT_LISTED)
+		list[i] = nodeid;
+	return i;
+}
+
+static uint32_t proxy_at(const struct cmn *cmn, uint32_t i)
+{
+	return cmn->cfg.proxies ? cmn->cfg.proxies->nodeid[i] : 0;
+}
+
+/* ---- this node's records ---- */
+
+int cmn_proxy_reserve(struct cmn *cmn, uint32_t others)
+{
+	if (!cmn->proxy.is_started)
+		return 0;
+	return witness_table_reserve(&cmn->proxy.table, others + cmn->log_count + 1);
+}
+
+int cmn_proxy_load(struct cmn *cmn, const struct witness_summary *summary)
+{
+	int r = witness_table_reserve(&cmn->proxy.table, 1);
+
+	if (!r)
+		witness_table_merge(&cmn->proxy.table, summary)->change = ++cmn->proxy.change;
+	return r;
+}
+
+void cmn_proxy_start(struct cmn *cmn)
+{
+	cmn->proxy.is_started = cmn->cfg.proxies && cmn->cfg.fencing == WIRE_FENCING_ON;
+}
+
+/* An ordinary activation drops no leg, and need not wait. */
+static bool is_repetition(const struct witness_entry *entry, const struct leg_record *record)
+{
+	return entry && entry->change && record->states.current == leg_bit(record->count) - 1 &&
+	       !memcmp(entry->summary.id, record->id, sizeof(record->id));
+}
+
+void proxy_share(struct cml *log, const struct leg_record *record)
+{
+	struct witness_summary summary = witness_summary_of(disk_uuid_hash(log->cfg.uuid), record);
+	struct proxy *proxy = &log->cmn->proxy;
+	bool is_news = !is_repetition(witness_table_find(&proxy->table, summary.log), record);
+	struct witness_entry *entry;
+
+	if (!proxy->is_started) {	/* the proxies of a former cmirrord must end first */
+		log->legs.shared_change = UINT64_MAX;
+		return;
+	}
+	entry = witness_table_merge(&proxy->table, &summary);
+	if (is_news)
+		entry->change = ++proxy->change;
+	entry->is_unsent = proxy->is_due = true;
+	log->legs.shared_change = entry->change;
+}
+
+static uint32_t proxy_lacking(const struct cmn *cmn, uint64_t change)
+{
+	for (uint32_t i = 0; change && i < CMN_NODES_MAX; i++)
+		if (proxy_at(cmn, i) && cmn->proxy.acked[i] < change)
+			return proxy_at(cmn, i);
+	return 0;
+}
+
+uint32_t proxy_blocker(const struct cml *log)
+{
+	return proxy_lacking(log->cmn, log->legs.shared_change);
+}
+
+static void waiters_pump(struct cmn *cmn)
+{
+	for (uint32_t i = 0; i < cmn->log_end; i++) {
+		struct cml *log = cmn->log[i];
+
+		if (!log || !log->legs.shared_change || proxy_blocker(log))
+			continue;
+		log->legs.shared_change = 0;
+		cmn_pump_log(cmn, log);
+	}
+}
+
+/* Returns whether that was all. */
+static bool unsent_take(struct witness_table *table, struct buf_wr *wr)
+{
+	for (uint32_t i = 0, count = 0; i < table->size; i++) {
+		if (!table->entry[i].is_unsent)
+			continue;
+		if (count++ == WIRE_SUMMARIES_MAX)
+			return false;
+		witness_summary_put(&table->entry[i].summary, wr);
+		table->entry[i].is_unsent = false;
+	}
+	return true;
+}
+
+/* A new proxy owes no acknowledgement: it has all earlier messages, or never becomes one. */
+static void proxies_name(struct cmn *cmn, struct wire_witness *witness)
+{
+	struct proxy *proxy = &cmn->proxy;
+
+	for (uint32_t i = 0; i < CMN_NODES_MAX && proxy->candidate[i]; i++) {
+		uint32_t at = node_add(cmn->cfg.proxies->nodeid, proxy->candidate[i]);
+
+		if (at != NOT_LISTED)
+			proxy->acked[at] = proxy->change;
+	}
+	memcpy(witness->proxy, cmn->cfg.proxies->nodeid, sizeof(witness->proxy));
+	witness->change = proxy_lacking(cmn, proxy->change) ? proxy->change : 0;
+}
+
+static void summaries_send(struct cmn *cmn)
+{
+	struct wire_msg msg = { .type = WIRE_WITNESS };
+	struct proxy *proxy = &cmn->proxy;
+	struct buf_wr wr;
+
+	msg.u.witness = (struct wire_witness){ 0 };
+	wr_init(&wr, cmn->blob_buf, WIRE_BLOB_MAX);
+	proxy->is_due = !unsent_take(&proxy->table, &wr);
+	if (!proxy->is_due)
+		proxies_name(cmn, &msg.u.witness);
+	msg.blob_bytes = (uint32_t)wr_len(&wr);
+	msg.blob = msg.blob_bytes ? cmn->blob_buf : NULL;
+	proxy->is_sending = true;
+	cmn_send(cmn, NULL, &msg);
+}
+
+/* ---- the end of a proxy ---- */
+
+static void proof_end(struct cmn *cmn, uint32_t nodeid)
+{
+	struct cmn_proof *proof = cmn_proof_find(cmn, nodeid);
+
+	if (!proof || !proof->is_for_proxy)
+		return;
+	proof->is_for_proxy = false;
+	cmn_proof_drop(cmn, nodeid);
+}
+
+static void proxy_remove(struct cmn *cmn, uint32_t i)
+{
+	proof_end(cmn, proxy_at(cmn, i));
+	cmn->cfg.proxies->nodeid[i] = 0;
+}
+
+static bool is_fenced(struct cmn *cmn, uint32_t nodeid)
+{
+	struct cmn_proof *proof = cmn_proof_ask(cmn, nodeid);
+
+	if (!proof || !proof->is_asked)
+		cmn_pump_at(cmn, cmn->now_ms + cmn->cfg.claim_retry_ms);
+	if (proof)
+		proof->is_for_proxy = true;
+	return proof && proof->is_proven;
+}
+
+static void absent_proxies_pump(struct cmn *cmn)
+{
+	cmn->proxy.wants_proofs = false;
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++) {
+		uint32_t nodeid = proxy_at(cmn, i);
+
+		if (!nodeid || cmn_in_view(cmn, nodeid))
+			continue;
+		if (!is_fenced(cmn, nodeid)) {
+			cmn->proxy.wants_proofs = true;
+			continue;
+		}
+		proxy_remove(cmn, i);
+		waiters_pump(cmn);
+	}
+}
+
+void proxy_pump(struct cmn *cmn)
+{
+	struct proxy *proxy = &cmn->proxy;
+
+	if (!cmn_can_serve(cmn))
+		return;
+	if (proxy->wants_proofs)
+		absent_proxies_pump(cmn);
+	if (proxy->is_started && proxy->is_due && !proxy->is_sending &&
+	    cmn_version(cmn) >= wire_type_version(WIRE_WITNESS))
+		summaries_send(cmn);
+}
+
+void proxy_view_changed(struct cmn *cmn, const struct cmn_event *ev)
+{
+	struct proxy *proxy = &cmn->proxy;
+
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++) {
+		if (cmn_in_view(cmn, proxy->principal[i]))
+			proxy->principal[i] = 0;
+		if (cmn_in_view(cmn, proxy_at(cmn, i)))	/* it needs its lock */
+			proof_end(cmn, proxy_at(cmn, i));
+		for (uint32_t k = 0; k < ev->view.idle_count; k++)
+			if (ev->view.idle[k] == proxy_at(cmn, i))
+				proxy_remove(cmn, i);
+	}
+	for (uint32_t i = 0; i < proxy->table.size; i++)
+		proxy->table.entry[i].is_unsent = proxy->table.entry[i].summary.gen;
+	memset(proxy->candidate, 0, sizeof(proxy->candidate));
+	proxy->is_due = proxy->wants_proofs = true;
+	proxy->is_sending = false;
+}
+
+void proxy_view_settled(struct cmn *cmn)
+{
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+		if (cmn_in_view(cmn, proxy_at(cmn, i)))
+			proxy_remove(cmn, i);
+}
+
+/* ---- messages ---- */
+
+/* Each log of this node keeps a place for its own record. */
+static bool has_room(const struct cmn *cmn, uint64_t log)
+{
+	const struct witness_table *table = &cmn->proxy.table;
+
+	return table->count + cmn->log_count + 1 < table->size || witness_table_find(table, log);
+}
+
+static void summaries_deliver(struct cmn *cmn, const struct wire_msg *msg)
+{
+	struct wire_msg ack = { .type = WIRE_WITNESS_ACK,
+				.u.witness_ack = { msg->sender, msg->u.witness.change } };
+	struct proxy *proxy = &cmn->proxy;
+	struct witness_summary summary;
+	struct buf_rd rd;
+
+	for (uint32_t off = 0; off < msg->blob_bytes; off += WITNESS_SUMMARY_BYTES) {
+		rd_init(&rd, msg->blob + off, msg->blob_bytes - off);
+		if (witness_summary_get(&rd, &summary) && has_room(cmn, summary.log)) {
+			(void)witness_table_merge(&proxy->table, &summary);
+		} else if (!proxy->has_gap) {
+			proxy->has_gap = true;
+			cmn_journal(cmn, NULL, CMN_LG_WARN, "cannot keep all witness files of node "
+				    "%u: this node no longer answers for others", msg->sender);
+		}
+	}
+	proxy->is_due |= node_add(proxy->candidate, msg->sender) != NOT_LISTED;
+	if (index_of(msg->u.witness.proxy, cmn->cfg.nodeid) == NOT_LISTED)
+		return;
+	(void)node_add(proxy->principal, msg->sender);
+	if (msg->u.witness.change)
+		cmn_send(cmn, NULL, &ack);
+}
+
+static void ack_deliver(struct cmn *cmn, const struct wire_msg *msg)
+{
+	uint32_t i = index_of(cmn->cfg.proxies->nodeid, msg->sender);
+
+	if (msg->u.witness_ack.nodeid != cmn->cfg.nodeid || i == NOT_LISTED)
+		return;
+	cmn->proxy.acked[i] = msg->u.witness_ack.change;
+	waiters_pump(cmn);
+}
+
+void proxy_deliver(struct cmn *cmn, const struct wire_msg *msg)
+{
+	if (!cmn->proxy.is_started)
+		return;
+	if (msg->type == WIRE_WITNESS_ACK)
+		ack_deliver(cmn, msg);
+	else if (msg->type == WIRE_WITNESS && msg->sender == cmn->cfg.nodeid)
+		cmn->proxy.is_sending = false;
+	else if (msg->type == WIRE_WITNESS && cmn_in_view(cmn, msg->sender))
+		summaries_deliver(cmn, msg);
+}
+
+/* ---- testimony ---- */
+
+bool cmn_is_proxy_of(const struct cmn *cmn, uint32_t nodeid)
+{
+	return !cmn->proxy.has_gap && index_of(cmn->proxy.principal, nodeid) != NOT_LISTED;
+}
+
+const struct witness_summary *cmn_proxy_summary(const struct cmn *cmn, const char *uuid)
+{
+	const struct witness_entry *entry = witness_table_find(&cmn->proxy.table,
+							       disk_uuid_hash(uuid));
+
+	return entry ? &entry->summary : NULL;
+}
+
+void proxy_testify(const struct cml *log, struct leg_witnesses *witnesses)
+{
+	const struct witness_summary *summary = cmn_proxy_summary(log->cmn, log->cfg.uuid);
+	const struct cml_pin *pin = &log->legs.pin;
+	bool is_covered = pin->absent[0] && cmn_can_serve(log->cmn);
+
+	if (!summary || !(pin->absent[0] || pin->waives_witnesses))
+		return;
+	witness_summary_testify(summary, &log->legs.set, witnesses);
+	for (uint32_t i = 0; i < CMN_NODES_MAX && pin->absent[i]; i++)
+		is_covered &= cmn_is_proxy_of(log->cmn, pin->absent[i]) &&
+			      !cmn_in_view(log->cmn, pin->absent[i]);
+	witnesses->is_complete |= is_covered;
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* witness_table.c - see witness_table.h. Linear probing; one place always stays free. */
+#include "lib/core/witness_table.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+static struct witness_entry *place_of(const struct witness_table *table, uint64_t log)
+{
+	uint64_t at = log % table->size;
+
+	while (table->entry[at].summary.gen && table->entry[at].summary.log != log)
+		at = (at + 1) % table->size;
+	return &table->entry[at];
+}
+
+int witness_table_reserve(struct witness_table *table, uint32_t more)
+{
+	struct witness_table grown = { .size = (table->count + more) * 3 / 2 + 1,
+				       .count = table->count };
+
+	if ((table->count + more) * 5 / 4 < table->size)
+		return 0;
+	grown.entry = calloc(grown.size, sizeof(*grown.entry));
+	if (!grown.entry)
+		return -ENOMEM;
+	for (uint32_t i = 0; i < table->size; i++)
+		if (table->entry[i].summary.gen)
+			*place_of(&grown, table->entry[i].summary.log) = table->entry[i];
+	free(table->entry);
+	*table = grown;
+	return 0;
+}
+
+struct witness_entry *witness_table_find(const struct witness_table *table, uint64_t log)
+{
+	struct witness_entry *entry = table->size ? place_of(table, log) : NULL;
+
+	return entry && entry->summary.gen ? entry : NULL;
+}
+
+struct witness_entry *witness_table_merge(struct witness_table *table,
+					  const struct witness_summary *summary)
+{
+	struct witness_entry *entry = witness_table_find(table, summary->log);
+
+	if (!entry) {
+		CM_ASSERT(table->count + 1 < table->size);
+		entry = place_of(table, summary->log);
+		table->count++;
+	}
+	witness_summary_merge(&entry->summary, summary);
+	return entry;
+}

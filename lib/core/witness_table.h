@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* witness_table.h - a hash table of witness summaries. Like the files, they are never removed. */
+#ifndef CM_CORE_WITNESS_TABLE_H
+#define CM_CORE_WITNESS_TABLE_H
+
+#include "lib/format/witness_summary.h"
+
+struct witness_entry {
+	struct witness_summary summary;	/* gen 0 = free */
+	uint64_t change;	/* the last that proxies must have; 0 = this node has no file */
+	bool is_unsent;
+};
+
+struct witness_table {
+	struct witness_entry *entry;	/* to be freed */
+	uint32_t size, count;
+};
+
+/* Makes room for @more entries, and may move all. Only this allocates. 0 or -ENOMEM. */
+int witness_table_reserve(struct witness_table *table, uint32_t more) CM_MUST_CHECK;
+/* NULL if there is none. */
+struct witness_entry *witness_table_find(const struct witness_table *table, uint64_t log);
+/* A new entry needs reserved room. */
+struct witness_entry *witness_table_merge(struct witness_table *table,
+					  const struct witness_summary *summary);
+
+#endif

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* test_proxy.c - proxy witnesses with many logs, which the simulator lacks. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/hash.h"
+#include "lib/core/cml_int.h"
+#include "test/lib/tap.h"
+
+#define NODES	2u
+#define LOGS	1000u
+#define QUEUE	16u
+
+static struct cmn *node[NODES];
+static struct cmn_proxies proxies[NODES];
+static struct cml mirror;
+static struct {
+	uint32_t sender;
+	size_t len_bytes;
+	uint8_t buf[WIRE_MSG_MAX];
+} queue[QUEUE];
+static uint32_t sent, delivered;
+
+static void emit(void *host, const struct cmn_effect *fx)
+{
+	const struct cmn *cmn = host;
+
+	if (fx->type != CMN_FX_SEND)
+		return;
+	CM_ASSERT(sent - delivered < QUEUE);
+	queue[sent % QUEUE].sender = cmn->cfg.nodeid;
+	queue[sent % QUEUE].len_bytes = fx->len_bytes;
+	memcpy(queue[sent++ % QUEUE].buf, fx->buf, fx->len_bytes);
+}
+
+static void step(struct cmn *cmn, struct cmn_event ev)
+{
+	cmn_step(cmn, &ev, emit, cmn);
+}
+
+static bool deliver_one(void)
+{
+	uint32_t at = delivered % QUEUE;
+
+	if (delivered == sent)
+		return false;
+	for (uint32_t i = 0; i < NODES; i++)
+		step(node[i], (struct cmn_event){ .type = CMN_EV_MSG, .nodeid = queue[at].sender,
+			.buf = queue[at].buf, .len_bytes = queue[at].len_bytes });
+	delivered++;
+	return true;
+}
+
+static void deliver_all(void)
+{
+	while (deliver_one())
+		;
+}
+
+/* Of the nodes from 1 to @count. */
+static void view_begin(uint32_t count)
+{
+	static const uint32_t member[NODES] = { 1, 2 };
+	static uint64_t nr;
+
+	nr++;
+	for (uint32_t i = 0; i < count; i++)
+		step(node[i], (struct cmn_event){ .type = CMN_EV_VIEW, .view = {
+			.nr = nr, .member = member, .member_count = count, .usable = true,
+			.quorate = true, .has_node_lock = true } });
+}
+
+/* Without @room, proxy_witness is off. */
+static void daemon_start(uint32_t i, uint16_t proto_max, uint32_t room)
+{
+	struct cmn_config config;
+
+	cmn_config_defaults(&config);
+	config.nodeid = i + 1;
+	config.proto_max = proto_max;
+	config.proxies = &proxies[i];
+	if (node[i])
+		cmn_destroy(node[i]);
+	if (cmn_create(&config, &node[i]))
+		abort();
+	if (room)
+		cmn_proxy_start(node[i]);
+	if (cmn_proxy_reserve(node[i], room))
+		abort();
+}
+
+/* Node 1 witnesses a record of each of @count logs. Returns whether the last one has to wait. */
+static bool witness(uint32_t count, uint64_t gen, uint32_t current)
+{
+	struct leg_record record = { 2, { 11, 12 }, { .gen = gen, .current = current } };
+
+	mirror.cmn = node[0];
+	for (uint32_t i = 0; i < count; i++) {
+		(void)snprintf(mirror.cfg.uuid, sizeof(mirror.cfg.uuid), "log%u", i);
+		if (cmn_proxy_reserve(node[0], 0))
+			abort();
+		proxy_share(&mirror, &record);
+		step(node[0], (struct cmn_event){ .type = CMN_EV_TIMER });
+	}
+	return proxy_blocker(&mirror);
+}
+
+static void test_exchange(void)
+{
+	uint32_t before;
+
+	daemon_start(0, 0, 1);
+	daemon_start(1, 0, LOGS);
+	OK(!witness(LOGS, 1, 3), "a node without proxies does not wait");
+	view_begin(NODES);
+	while (!cmn_is_proxy_of(node[1], 1) && deliver_one())
+		;
+	OK(cmn_is_proxy_of(node[1], 1), "a member becomes a proxy");
+	IS_U64(node[1]->proxy.table.count, LOGS, "but only with all earlier records");
+	deliver_all();
+	OK(!witness(1, 2, 3), "an ordinary activation does not wait");
+	deliver_all();
+
+	before = sent;
+	OK(witness(200, 3, 1), "a failure waits");
+	while (proxy_blocker(&mirror) && deliver_one())
+		;
+	OK(!proxy_blocker(&mirror) && cmn_proxy_summary(node[1], mirror.cfg.uuid)->gen == 3,
+	   "until the proxy has it");
+	IS_U64(sent - before, 5, "200 failures at once take five messages");
+}
+
+static void test_restart(void)
+{
+	daemon_start(0, 0, 0);
+	view_begin(1);
+	deliver_all();
+	OK(witness(1, 4, 1), "restarted without proxy_witness, it waits for its former proxy");
+	deliver_all();
+
+	view_begin(NODES);
+	deliver_all();
+	OK(!proxy_blocker(&mirror) && !cmn_is_proxy_of(node[1], 1) && !proxies[1].nodeid[0],
+	   "until they meet, and neither is a proxy");
+
+	daemon_start(0, 0, LOGS);
+	view_begin(NODES);
+	deliver_all();
+	IS_U64(node[0]->proxy.table.count, LOGS, "a node passes on what it has only heard");
+
+	daemon_start(0, 0, LOGS / 2);
+	view_begin(NODES);
+	deliver_all();
+	OK(!cmn_is_proxy_of(node[0], 2) && cmn_is_proxy_of(node[1], 1),
+	   "a node without room for all does not testify");
+
+	daemon_start(0, 4, LOGS);
+	view_begin(NODES);
+	deliver_all();
+	OK(!cmn_is_proxy_of(node[1], 1), "a downgraded node has no proxy");
+	IS_U64(proxies[1].nodeid[0], 0, "and is none");
+}
+
+/* Any records, with any legs, in any order. */
+static void test_summaries(void)
+{
+	const struct leg_set set = { 4, 15, 15, { 1, 2, 3, 4 } };
+	uint32_t wrong = 0;
+
+	for (uint64_t seed = 0; seed < 2000; seed++) {
+		struct leg_witnesses direct = { 0 }, merged = { 0 };
+		struct witness_summary half[2] = { 0 };
+
+		for (uint32_t i = 0; i < 4; i++) {
+			uint32_t x = (uint32_t)(cm_hash64(seed, &i, sizeof(i)) >> 20);
+			struct leg_record record = {
+				3, { 1 + x % 4, 1 + (x + 1) % 4, 1 + (x + 2) % 4 },
+				{ .gen = 1 + x % 5, .current = 1 + x % 7 } };
+			struct witness_summary one = witness_summary_of(1, &record);
+
+			leg_witnesses_add(&direct, &set, &record);
+			witness_summary_merge(&half[i % 2], &one);
+		}
+		witness_summary_merge(&half[0], &half[1]);
+		witness_summary_testify(&half[0], &set, &merged);
+		wrong += memcmp(direct.stale_gen, merged.stale_gen, sizeof(direct.stale_gen)) != 0;
+	}
+	IS_U64(wrong, 0, "a summary says the same as its records");
+}
+
+int main(void)
+{
+	test_summaries();
+	test_exchange();
+	test_restart();
+	return tap_done();
+}
