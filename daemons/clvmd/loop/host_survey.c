@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 
 #include "daemons/clvmd/loop/host_notice.h"
@@ -52,22 +53,37 @@ static void node_put(const struct host *h, struct ctl_conn *conn, const struct s
 		ctl_put(conn, "data", "%.*s", (int)LINE_BYTES, node->report.text + at);
 }
 
-static void survey_finish(void *ctx, uint64_t now_ms)
+static void client_answer(const struct host *h, struct ctl_conn *conn)
+{
+	ctl_ok(conn);
+	for (uint32_t i = 0; i < h->survey.node_count; i++) {
+		if (i)
+			ctl_next_object(conn);
+		node_put(h, conn, &h->survey.node[i]);
+	}
+	ctl_end(conn);
+}
+
+/* Answers the clients that are due by @due_ms. The survey ends with the last one. */
+static void clients_answer(void *ctx, uint64_t due_ms)
 {
 	struct host *h = ctx;
 	struct survey *survey = &h->survey;
+	uint64_t next_ms = survey->end_ms;
 
-	(void)now_ms;
-	while (survey->client_count) {
-		struct ctl_conn *conn = survey->client[--survey->client_count];
-
-		ctl_ok(conn);
-		for (uint32_t i = 0; i < survey->node_count; i++) {
-			if (i)
-				ctl_next_object(conn);
-			node_put(h, conn, &survey->node[i]);
+	for (uint32_t i = survey->client_count; i--;) {
+		if (survey->client[i].end_ms > due_ms) {
+			next_ms = MIN(next_ms, survey->client[i].end_ms);
+			continue;
 		}
-		ctl_end(conn);
+		client_answer(h, survey->client[i].conn);
+		survey->client[i] = survey->client[--survey->client_count];
+	}
+	if (survey->client_count) {
+		survey->deadline.fn = clients_answer;
+		survey->deadline.ctx = h;
+		loop_timer_set(h->loop, &survey->deadline, next_ms);
+		return;
 	}
 	while (survey->node_count)
 		text_clear(&survey->node[--survey->node_count].report);
@@ -89,7 +105,7 @@ static void piece_take(struct host *h, uint32_t from, uint64_t offset, const cha
 		is_pending |= !node->is_complete && !is_older(h, node);
 	}
 	if (!is_pending)
-		survey_finish(h, 0);
+		clients_answer(h, survey->end_ms);
 }
 
 /* ---- on every node ---- */
@@ -164,7 +180,7 @@ bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 }
 
 /* The request may have waited in the socket, so the client states its deadline. */
-static void deadline_set(struct host *h, const struct ctl_req *req)
+static void client_add(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	struct survey *survey = &h->survey;
 	struct cm_errmsg ignored;
@@ -172,13 +188,10 @@ static void deadline_set(struct host *h, const struct ctl_req *req)
 
 	if (!survey->node_count)
 		survey->end_ms = loop_now_ms(h->loop) + WAIT_MS;
-	/* A client that has given up must not end the survey of the others. */
-	if (!ctl_req_get_u64(req, "end_ms", survey->end_ms, &end_ms, &ignored) &&
-	    end_ms > loop_now_ms(h->loop))
-		survey->end_ms = end_ms;
-	survey->deadline.fn = survey_finish;
-	survey->deadline.ctx = h;
-	loop_timer_set(h->loop, &survey->deadline, survey->end_ms);
+	if (ctl_req_get_u64(req, "end_ms", survey->end_ms, &end_ms, &ignored) || !end_ms)
+		end_ms = survey->end_ms;
+	survey->client[survey->client_count++] = (struct survey_client){ conn, end_ms };
+	clients_answer(h, 0);	/* only sets the timer */
 }
 
 void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
@@ -191,8 +204,7 @@ void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 		ctl_end(conn);
 		return;
 	}
-	survey->client[survey->client_count++] = conn;
-	deadline_set(h, req);
+	client_add(h, conn, req);
 	if (survey->node_count)
 		return;
 	survey->node[survey->node_count++] = (struct survey_node){ .nodeid = self };

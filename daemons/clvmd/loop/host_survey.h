@@ -29,14 +29,17 @@ struct survey {
 	bool is_wanted;		/* by another node */
 	/* While this node has clients */
 	uint32_t client_count, node_count;
-	struct ctl_conn *client[SURVEY_CLIENTS_MAX];
+	struct survey_client {
+		struct ctl_conn *conn;
+		uint64_t end_ms;
+	} client[SURVEY_CLIENTS_MAX];
 	struct survey_node {
 		uint32_t nodeid;
 		bool is_complete;
 		struct survey_text report;
 	} node[CLU_NODES_MAX];
 	struct loop_timer deadline;
-	uint64_t end_ms;
+	uint64_t end_ms;	/* no client waits longer */
 	bool is_in_flight;	/* our request has not been delivered yet */
 };
 
