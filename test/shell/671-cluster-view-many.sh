@@ -4,7 +4,7 @@
 # It answers within 3 s while that array, and therefore lvs, hangs.
 # long
 # breaks its node
-# rig: --nodes 2 --two-node --cluster --module all --size 256M --mem 1G --script-time 900
+# rig: --nodes 2 --two-node --cluster --module all --mem 1G --token 30000 --script-time 900
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
@@ -15,8 +15,10 @@ count='[.mirrors[].health] | group_by(.)[] | length, .[0]'
 arrays_vg a b
 domain east a
 domain west b
+udev_stop
 mirrors_generate 200
-on 1 vgchange -qq -aly vg
+bg 1 activation vgchange -qq -aly vg
+bg_wait activation 400
 view_wait 2 "verdict, ($count), .arrays[].mirrors" 'ok 200 in-sync 200 200' 200
 time view_says 2 0 '^OK: 2 nodes, 2 arrays, 200 mirrors' cluster
 
