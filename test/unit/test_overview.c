@@ -285,7 +285,7 @@ static void test_volumes(void)
 
 static void test_hidden(void)
 {
-	static const char *const faults[] = { "core", "unreadable", "unsynced" };
+	static const char *const faults[] = { "unreadable", "unsynced" };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(faults); i++) {
 		cluster(1);
@@ -296,6 +296,10 @@ static void test_hidden(void)
 		deactivate(2);
 		verdict("warning inactive-unsynced", faults[i]);
 	}
+	set(0, "mirrors.0", "{'log':null, 'core_log':true}");
+	verdict("warning inactive-unsynced", "a core log");
+	set(1, "vgs.V", "{'seqno':6}");
+	verdict("ok", "which newer metadata has replaced");
 
 	cluster(1);
 	set(1, "", "{'shared_vgs':{'V':{'name':'vg'}, 'W':{'name':'two', 'age_ms':9}}}");

@@ -92,8 +92,8 @@ void inventory_add(json_t *inventory, const struct mir *mir)
 	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
 	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
 	doc_set(lv, "legs", legs_of(mir));
-	if (!mir->has_log)
-		doc_set_text(doc_child(lv, "log"), "fault", "core");
+	if (!mir->has_log && !mir->is_new)
+		doc_set(lv, "core_log", json_true());
 	if (mir->move)
 		doc_set(lv, "move", move_of(mir->move));
 }

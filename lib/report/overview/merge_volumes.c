@@ -150,11 +150,12 @@ static void lv_problem(struct merge *merge, const json_t *lv, const char *kind,
 	problem_add(problem, "lvs", doc_text(lv, "name"));
 }
 
-static void log_judge(struct merge *merge, const json_t *mirror, const json_t *log)
+static void log_judge(struct merge *merge, const json_t *mirror, const json_t *listed,
+		      const json_t *log)
 {
 	const char *advice = "activate it until it is in sync: lvchange -ay";
 
-	if (doc_is(log, "fault", "core"))
+	if (doc_flag(listed, "core_log"))
 		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
 			   "inactive with a core log, so only its first leg counts as current",
 			   "activate it, or give it a log on disk with lvconvert --mirrorlog");
@@ -184,7 +185,8 @@ static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume
 	doc_set(mirror, "legs", legs_list(merge, volume, doc_number(log, "behind")));
 	doc_copy(mirror, volume->listed, "scrub", NULL);
 	doc_set(merge->mirrors, doc_text(mirror, "name"), json_incref(mirror));
-	log_judge(merge, mirror, log);
+	if (doc_is(mirror, "health", "inactive"))
+		log_judge(merge, mirror, volume->listed, log);
 }
 
 static const char *move_state(const struct volume *volume, const json_t *plan)
