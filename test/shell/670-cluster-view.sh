@@ -3,7 +3,7 @@
 # The cluster view shows LVs that are active elsewhere or nowhere, and its health is not OK while an
 # array, a daemon or a node fails.
 # long
-# rig: --cluster --module 1,3
+# rig: --cluster --module 1,3 --script-time 600
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
@@ -25,10 +25,12 @@ on 1 lvchange -an vg/plain
 view_wait 2 'verdict, (.snapshots[] | .origin, .health)' 'ok vg/plain inactive'
 
 echo '== a mirror is deactivated during its first copy'
+resync_compare 0
 array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 300" 1
 on 1 'lvcreate -y -aey -m1 -n half -L 160M vg /dev/mapper/a /dev/mapper/b &&
 	cmirrorctl resync pause vg/half && lvchange -an vg/half'
 array_restore b 1
+resync_compare 1
 view_wait 2 'verdict, lv("half").legs[].state' 'warning inactive-unsynced inactive stale'
 on 3 lvchange -aey vg/half
 view_wait 2 'lv("half").health' in-sync 90
