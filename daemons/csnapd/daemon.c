@@ -100,8 +100,6 @@ static int process_setup(struct daemon *daemon, struct cm_errmsg *err)
 	if (!getrlimit(RLIMIT_NOFILE, &files)) {
 		files.rlim_cur = files.rlim_max;
 		(void)setrlimit(RLIMIT_NOFILE, &files);
-		if (files.rlim_max < FDS_MAX)	/* without systemd, it is only 4,096 */
-			(void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){ FDS_MAX, FDS_MAX });
 	}
 	(void)signal(SIGPIPE, SIG_IGN);
 	/* memlock_all() comes with the first store, which is too late for the threads. */

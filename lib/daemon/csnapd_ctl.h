@@ -20,8 +20,7 @@
 #define CSNAPD_DETACHED		".detached"	/* suffix, until its last I/O has ended */
 #define CSNAPD_PATH_BYTES	(sizeof(CSNAPD_RECORD_DIR) + 96)
 
-/* Per node. Each takes one of 512 TCP ports, and one of corosync's usual 1,024 descriptors. */
-#define CSNAPD_STORES_MAX	500u
+#define CSNAPD_STORES_MAX	256u	/* per node */
 #define CSNAPD_MEMBERS_MAX	128u
 #define CSNAPD_ID_CHARS		(2 * SNAP_UUID_BYTES)
 #define CSNAPD_NAME_BYTES	128u

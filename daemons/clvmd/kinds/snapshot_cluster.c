@@ -48,8 +48,7 @@ int cluster_check_node(uint32_t new_count, struct cm_errmsg *err)
 	r = csnapd_status(CSNAPD_SOCKET, STATUS_WAIT_S, store_count, &new_count, err);
 	if (r || new_count <= CSNAPD_STORES_MAX)
 		return csnapd_explain(r, err);
-	cm_err_set(err, "at most %u snapshots can be active on a node: remove some, or deactivate "
-		   "their origin here", CSNAPD_STORES_MAX);
+	cm_err_set(err, "at most %u snapshots can be active on a node", CSNAPD_STORES_MAX);
 	return -E2BIG;
 }
 

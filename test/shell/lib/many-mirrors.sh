@@ -2,18 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Many mirrors in one commit, because an lvcreate for each takes too long.
 
-snapshots_each=0	# of every generated mirror, on the first PV behind the mirrors
-
 # mirrors_text COUNT LOG: the section of the LVs. Odd extents hold the legs, even ones the logs.
 mirrors_text() {
-	awk -v count="$1" -v log_type="$2" -v snapshots="$snapshots_each" \
-		-v salt="$(printf %06x $((SRANDOM >> 8)))" '
+	awk -v count="$1" -v log_type="$2" -v salt="$(printf %06x $((SRANDOM >> 8)))" '
 	function lv(name, segment) {
 		printf "%s { id=\"%s-AAAA-AAAA-AAAA-AAAA-AAAA-%06d\" flags=[] %s creation_time=1 " \
 			"creation_host=\"n1\" segment_count=1 segment1 { start_extent=0 " \
 			"extent_count=1 %s } }\n", name, salt, ++id, "status=[\"READ\",\"WRITE\"" \
-			(name ~ /_/ ? "]" : ",\"VISIBLE\"]") \
-			(name ~ /^m[0-9]+$/ ? " lock_args=\"dlm\"" : ""), segment
+			(name ~ /_/ ? "]" : ",\"VISIBLE\"] lock_args=\"dlm\""), segment
 	}
 	function linear(name, pv, extent) {
 		lv(name, "type=\"striped\" stripe_count=1 stripes=[\"pv" pv "\"," extent "]")
@@ -24,12 +20,6 @@ mirrors_text() {
 		linear(name "_mimage_0", 0, extent)
 		linear(name "_mimage_1", 1, extent)
 	}
-	function snapshot(origin) {
-		stores++
-		linear(origin "_s" stores, 0, 2 * count + stores - 1)
-		lv("snapshot" stores, "type=\"snapshot\" chunk_size=8 origin=\"" origin \
-			"\" cow_store=\"" origin "_s" stores "\"")
-	}
 	BEGIN {
 		print "logical_volumes {"
 		for (i = 1; i <= count; i++) {
@@ -38,8 +28,6 @@ mirrors_text() {
 				linear("m" i "_mlog", 1, 2 * i - 2)
 			else
 				mirror("m" i "_mlog", 2 * i - 2)
-			for (k = 0; k < snapshots; k++)
-				snapshot("m" i)
 		}
 		print "}"
 	}'
@@ -60,7 +48,7 @@ mirrors_generate() {
 		echo '}'
 	} > "$RIG_DIR/mirrors.new"
 	# A blank log is that of a new mirror.
-	on 1 "$(awk -v count=$(($1 * (1 + snapshots_each))) '$1 == "device" { device = $3 }
+	on 1 "$(awk -v count="$1" '$1 == "device" { device = $3 }
 		$1 == "pe_start" && ++pvs <= 2 {
 			print "dd if=/dev/zero bs=1M oflag=direct,seek_bytes status=none",
 				"of=" device, "seek=" $3 * 512, "count=" count, "&&"
