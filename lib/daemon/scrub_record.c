@@ -70,9 +70,11 @@ static bool keep_greater(void *own, const void *other, size_t size)
 
 bool scrub_record_merge(struct scrub_record *record, const struct scrub_record *other)
 {
-	bool has_request = keep_greater(&record->request, &other->request, sizeof(other->request));
+	bool is_changed = keep_greater(&record->request, &other->request, sizeof(other->request));
 
-	return keep_greater(&record->state, &other->state, sizeof(other->state)) || has_request;
+	is_changed |= keep_greater(&record->state, &other->state, sizeof(other->state));
+	is_changed |= keep_greater(&record->discarded_s, &other->discarded_s, sizeof(uint64_t));
+	return is_changed;
 }
 
 /* ---- requests ---- */
@@ -101,6 +103,11 @@ bool scrub_is_due(const struct scrub_record *record, uint32_t days, uint64_t now
 		return false;
 	return !last_s || last_s > now_s + SCRUB_DAY_S ||
 	       last_s + (uint64_t)days * SCRUB_DAY_S <= now_s + SCRUB_DAY_S / 2;
+}
+
+bool scrub_may_have_missed_discards(const struct scrub_record *record)
+{
+	return record->discarded_s && record->discarded_s >= record->state.equal_s;
 }
 
 uint32_t scrub_source_id(const char *leg_uuid)
@@ -177,9 +184,10 @@ void scrub_begin(struct scrub_record *record, uint64_t size_sect)
 	state->done_sect = MIN(state->done_sect, size_sect);
 }
 
-void scrub_advance(struct scrub_state *state, uint64_t to_sect, uint64_t unwritten_sect,
+void scrub_advance(struct scrub_record *record, uint64_t to_sect, uint64_t unwritten_sect,
 		   uint64_t now_s)
 {
+	struct scrub_state *state = &record->state;
 	uint64_t zone = zone_of(state), unwritten = 0;
 
 	/* A write can only make legs equal, so the allowance never grows. */
@@ -199,6 +207,9 @@ void scrub_advance(struct scrub_state *state, uint64_t to_sect, uint64_t unwritt
 	state->finished_s = now_s;
 	if (state->found.skipped_sect)
 		damage_keep(&state->found, &state->last);
+	else if (!state->found.unused_sect && !state->found.differing_sect &&
+		 !state->found.unreadable_sect)
+		state->equal_s = record->request.time_s;
 	state->last = state->found;
 	state->found = (struct scrub_counts){ 0 };
 }

@@ -46,7 +46,10 @@ struct scrub_record {
 		struct scrub_counts last;
 		/* Sectors that may differ in each zone of a mirror created with --nosync */
 		uint64_t zone_sect, zone_found_sect, unwritten_sect[SCRUB_ZONES];
+		uint64_t equal_s;	/* the request of the last scrub that left the legs equal */
 	} state;
+	/* Written by any node: when a discard may last have missed a leg */
+	uint64_t discarded_s;
 };
 
 /* 0, or -E2BIG. The text is one word. */
@@ -54,13 +57,14 @@ int scrub_record_encode(const struct scrub_record *record,
 			char text[SCRUB_TEXT_BYTES]) CM_MUST_CHECK;
 /* 0, or -EBADMSG. */
 int scrub_record_decode(const char *text, struct scrub_record *record) CM_MUST_CHECK;
-/* Keeps the newer request and the newer state. Returns whether @record has changed. */
+/* Keeps the newer of each of the three parts. Returns whether @record has changed. */
 bool scrub_record_merge(struct scrub_record *record, const struct scrub_record *other);
 
 /* SCRUB_CHECK, SCRUB_REPAIR or SCRUB_NONE. */
 enum scrub_action scrub_pending(const struct scrub_record *record);
 bool scrub_is_running(const struct scrub_record *record, uint64_t now_s);
 bool scrub_is_due(const struct scrub_record *record, uint32_t days, uint64_t now_s);
+bool scrub_may_have_missed_discards(const struct scrub_record *record);
 uint32_t scrub_source_id(const char *leg_uuid);
 /* A pending scrub with the same action and source keeps its progress. */
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
@@ -75,7 +79,7 @@ uint64_t scrub_unwritten_left(const struct scrub_state *state);
 /* Starts the pending scrub, or resumes it with the mirror's present size. */
 void scrub_begin(struct scrub_record *record, uint64_t size_sect);
 /* Moves on within one zone, and finishes the scrub at the end of the mirror. */
-void scrub_advance(struct scrub_state *state, uint64_t to_sect, uint64_t unwritten_sect,
+void scrub_advance(struct scrub_record *record, uint64_t to_sect, uint64_t unwritten_sect,
 		   uint64_t now_s);
 
 #endif

@@ -10,6 +10,7 @@
 #include "lib/daemon/scrub_record.h"
 
 #define SCRUB_RECORD_DIR	CM_STATE_DIR "/scrub"	/* a file for each dm UUID */
+#define SCRUB_BASELINE_FILE	SCRUB_RECORD_DIR "/baseline-%s"	/* lib/mirror/baseline.h */
 #define SCRUB_NAME_DIR		CM_RUN_DIR "/mirrors"	/* a link VG:LV to each dm UUID */
 
 /* Locks a file or directory within 30 s. Returns a descriptor to close, or a negative errno. */

@@ -46,7 +46,7 @@ static uint64_t block_hash(const struct compare *compare, size_t at, size_t len_
 	uint64_t hash = 1;
 
 	for (uint32_t leg = 0; leg < compare->leg_count; leg++)
-		hash = cm_hash64(hash, compare->buf[leg] + at, len_bytes);
+		hash = cm_digest64(hash, compare->buf[leg] + at, len_bytes);
 	return hash;
 }
 
@@ -221,8 +221,17 @@ static bool is_zeroed(const struct compare *compare, size_t at)
 	return legs_agree(compare, at, SECTOR_BYTES, legs & compare->zeroed_legs);
 }
 
+static uint32_t sector_checksum(const struct compare *compare, size_t at)
+{
+	uint32_t crc = 0;
+
+	for (uint32_t leg = 0; leg < compare->leg_count; leg++)
+		crc = cm_crc32c(crc, compare->buf[leg] + at, SECTOR_BYTES);
+	return crc;
+}
+
 static void chunk_count(struct compare *compare, uint64_t off, size_t len_bytes,
-			struct compare_sectors *sectors)
+			struct compare_sectors *sectors, compare_sector_fn *fn, void *ctx)
 {
 	uint64_t hash[COMPARE_CHUNK_BYTES / SECTOR_BYTES];	/* 0: equal, or changing */
 	size_t count = len_bytes / SECTOR_BYTES;
@@ -242,22 +251,33 @@ static void chunk_count(struct compare *compare, uint64_t off, size_t len_bytes,
 	for (size_t i = 0; i < count; i++) {
 		if (hash[i] && !sectors->differing)
 			sectors->off = off + i * SECTOR_BYTES;
-		if (hash[i] && is_zeroed(compare, i * SECTOR_BYTES))
+		if (hash[i] && is_zeroed(compare, i * SECTOR_BYTES)) {
 			sectors->zeroed++;
-		else if (hash[i])
+		} else if (hash[i]) {
 			sectors->differing++;
+			if (fn)
+				fn(ctx, off + i * SECTOR_BYTES,
+				   sector_checksum(compare, i * SECTOR_BYTES));
+		}
 	}
 }
 
-struct compare_sectors compare_count(struct compare *compare, const struct compare_suspect *suspect)
+struct compare_sectors compare_count_each(struct compare *compare,
+					  const struct compare_suspect *suspect,
+					  compare_sector_fn *fn, void *ctx)
 {
 	uint64_t off = suspect->region_nr * compare->region_bytes;
 	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
 	struct compare_sectors sectors = {0};
 
 	for (; off < end; off += COMPARE_CHUNK_BYTES)
-		chunk_count(compare, off, least(COMPARE_CHUNK_BYTES, end - off), &sectors);
+		chunk_count(compare, off, least(COMPARE_CHUNK_BYTES, end - off), &sectors, fn, ctx);
 	return sectors;
+}
+
+struct compare_sectors compare_count(struct compare *compare, const struct compare_suspect *suspect)
+{
+	return compare_count_each(compare, suspect, NULL, NULL);
 }
 
 void compare_skip_writes(struct compare *compare, struct compare_suspect *suspect)

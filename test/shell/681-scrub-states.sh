@@ -42,6 +42,9 @@ syncaction 3 check new '.result == "unused-differ" and .unused_bytes == 4096'
 syncaction 3 check new '.result == "unused-differ"'
 leg_spoil new_mimage_1 6
 syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 4096'
+# A write to the old difference does not make room for the new one.
+on 2 dd if=/dev/urandom of=/dev/vg/new bs=1M seek=5 count=1 oflag=direct status=none
+syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 0'
 syncaction 3 repair new '.result == "repaired"'
 leg_spoil new_mimage_1 5
 syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 0'

@@ -49,6 +49,19 @@ trim
 syncaction 1 check data '.result == "unused-differ"'
 leg_spoil data_mimage_0 44
 syncaction 1 check data '.differing_bytes == 4096'
+
+# Without the module, a leg that is away misses discards. After a repair, zeros are damage again.
+syncaction 1 repair data '.result == "repaired"'
+on 1 'dd if=/dev/urandom of=/dev/vg/data bs=1M seek=44 count=2 oflag=direct status=none &&
+	lvchange -an vg/data && lvchange -asy vg/data && cmirrorctl leg offline /dev/mapper/a'
+sleep 3
+on 1 'blkdiscard -f -o 44M -l 1M /dev/vg/data && cmirrorctl leg online /dev/mapper/a'
+syncaction 1 check data '.result == "unused-differ" and .unused_bytes == 1048576'
+leg_spoil data_mimage_0 45
+syncaction 1 check data '.differing_bytes == 4096 and .unused_bytes == 1048576'
+syncaction 1 repair data '.result == "repaired"'
+leg_spoil data_mimage_1 45 /dev/zero
+syncaction 1 check data '.differing_bytes == 4096'
 client_set auto
 on 1 rm /etc/cmirror/cmirror.conf
 arrays_remove

@@ -8,7 +8,8 @@
 
 #define NOW_S	1800000000ULL
 #define ZONE	8192ULL
-#define GOLDEN	"1,5,1,3,2,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28"
+#define GOLDEN \
+	"1,5,1,3,2,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28,29,2a"
 
 static void test_format(void)
 {
@@ -22,7 +23,8 @@ static void test_format(void)
 			   .last = { .differing_sect = 18, .unreadable_sect = 19,
 				     .repaired_sect = 20, .unused_sect = 21, .skipped_sect = 22 },
 			   .zone_sect = 23, .zone_found_sect = 24,
-			   .unwritten_sect = { 25, [15] = 40 } },
+			   .unwritten_sect = { 25, [15] = 40 }, .equal_s = 41 },
+		.discarded_s = 42,
 	};
 	char text[SCRUB_TEXT_BYTES];
 
@@ -51,12 +53,12 @@ static void test_requests(void)
 	OK(scrub_is_due(&record, 30, NOW_S), "a new mirror is due");
 	scrub_request_set(&record, SCRUB_CHECK, false, 0, NOW_S);
 	scrub_begin(&record, 100);
-	scrub_advance(&record.state, 40, 0, NOW_S);
+	scrub_advance(&record, 40, 0, NOW_S);
 	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(&record, 200);
 	IS_STR(text_of(&record), "check waiting at 20%", "a request or a resize keeps progress");
 	record.state.found.differing_sect = 1;
-	scrub_advance(&record.state, 200, 0, NOW_S);
+	scrub_advance(&record, 200, 0, NOW_S);
 	scrub_request_set(&late, SCRUB_CHECK, false, 0, NOW_S + 1);
 	OK(scrub_record_merge(&late, &record) && !scrub_pending(&late),
 	   "the timer of a node that was away starts no second scrub");
@@ -79,7 +81,7 @@ static void test_alarm_lasts(void)
 	scrub_begin(&record, 100);
 	IS_INT(record.state.last.differing_sect, 8, "a new scrub keeps the damage of a cut one");
 	record.state.found.skipped_sect = 50;
-	scrub_advance(&record.state, 100, 0, NOW_S);
+	scrub_advance(&record, 100, 0, NOW_S);
 	IS_INT(record.state.last.differing_sect, 8, "and so does one that skips regions");
 	record.state.last.differing_sect = 0;
 	IS_STR(text_of(&record), "partial on 2027-01-15 (50 skipped sectors)", "it is not clean");
@@ -94,17 +96,37 @@ static void test_unwritten(void)
 	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(&record, 3 * ZONE);
 	IS_INT(scrub_unwritten_left(state), ZONE, "at first everything may differ");
-	scrub_advance(state, scrub_zone_end_sect(state), 70, NOW_S);
-	scrub_advance(state, scrub_zone_end_sect(state), 0, NOW_S);
+	scrub_advance(&record, scrub_zone_end_sect(state), 70, NOW_S);
+	scrub_advance(&record, scrub_zone_end_sect(state), 0, NOW_S);
 	IS_INT(scrub_unwritten_left(state), 0, "except an extension");
-	scrub_advance(state, scrub_zone_end_sect(state), 0, NOW_S);
+	scrub_advance(&record, scrub_zone_end_sect(state), 0, NOW_S);
 	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(&record, 3 * ZONE);
-	scrub_advance(state, 128, 30, NOW_S);
+	scrub_advance(&record, 128, 30, NOW_S);
 	IS_INT(scrub_unwritten_left(state), 40, "then only as much as before");
-	scrub_advance(state, ZONE, 50, NOW_S);
+	scrub_advance(&record, ZONE, 50, NOW_S);
 	IS_INT(state->unwritten_sect[0], 70, "damage is not excused the next time");
 	IS_INT(scrub_unwritten_left(state), 0, "a zone that was equal must stay so");
+}
+
+static bool excuses_after(struct scrub_record *record, uint64_t request_s, uint64_t unused_sect)
+{
+	scrub_request_set(record, SCRUB_CHECK, true, 0, request_s);
+	scrub_begin(record, 100);
+	record->state.found.unused_sect = unused_sect;
+	scrub_advance(record, 100, 0, NOW_S + 10);
+	return scrub_may_have_missed_discards(record);
+}
+
+static void test_missed_discards(void)
+{
+	struct scrub_record record = { .state.serial = 9 }, other = { .discarded_s = NOW_S };
+
+	OK(!scrub_may_have_missed_discards(&record), "zeros are damage at first");
+	OK(scrub_record_merge(&record, &other), "a node with an old state can report discards");
+	OK(excuses_after(&record, NOW_S - 1, 0), "a scrub that began earlier proves nothing");
+	OK(excuses_after(&record, NOW_S + 1, 8), "zeros are excused while any remain");
+	OK(!excuses_after(&record, NOW_S + 2, 0), "and no longer");
 }
 
 int main(void)
@@ -114,5 +136,6 @@ int main(void)
 	test_requests();
 	test_alarm_lasts();
 	test_unwritten();
+	test_missed_discards();
 	return tap_done();
 }

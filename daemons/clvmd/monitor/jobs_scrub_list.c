@@ -2,6 +2,7 @@
 /* jobs_scrub_list.c - makes the names, alarms and records of scrubs follow the LVs. */
 #include <dirent.h>
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -9,6 +10,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/monitor/jobs.h"
+#include "daemons/clvmd/scrub/discards.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/scrub_summary.h"
@@ -33,10 +35,12 @@ static void name_expire(void *ctx, const struct scrub_mirror *mirror)
 		if (!vg->metadata.ended_ms && !strncmp(mirror->name, vg->name, strlen(vg->name)) &&
 		    mirror->name[strlen(vg->name)] == '/')
 			return;
-	if (lv && lv_can_be_scrubbed(lv))
+	if (lv && lv_can_be_scrubbed(lv)) {
 		name_make(lv, name);
-	else
+	} else {
 		(void)alarm_clear(ALARM_SCRUB, mirror->dm_uuid);
+		(void)discards_watch(mirror->dm_uuid, 0, false);
+	}
 	if (strcmp(name, mirror->name) != 0)
 		(void)scrub_mirror_set(mirror->name, NULL);
 }
@@ -57,6 +61,14 @@ static int alarm_update(const struct model_lv *lv, const struct scrub_record *re
 			   "again, or copy the first leg with lvchange --syncaction repair");
 }
 
+static void baseline_remove(const char *dm_uuid)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), SCRUB_BASELINE_FILE, dm_uuid);
+	(void)unlink(path);
+}
+
 static int mirror_list(const struct model_lv *lv)
 {
 	struct scrub_record record = scrub_store_read(lv->dm_uuid);
@@ -71,7 +83,13 @@ static int mirror_list(const struct model_lv *lv)
 	/* After a boot, or if the request has come before the metadata. */
 	if (is_new && record.request.id)
 		scrub_stamp_advance(SCRUB_STAMP_REQUESTS);
-	return alarm_update(lv, &record) < 0 ? -EIO : 0;
+	if (record.state.finished_s && !record.state.zone_sect)
+		baseline_remove(lv->dm_uuid);
+	if (alarm_update(lv, &record) < 0)
+		return -EIO;
+	if (!lv->log.is_active)
+		return 0;
+	return discards_watch(lv->dm_uuid, lv->data_dev, lv_can_miss_discards(lv));
 }
 
 static bool is_removed(const struct model *model, const char *dm_uuid)
@@ -97,8 +115,10 @@ static void records_prune(const struct model *model)
 	while ((entry = readdir(dir)))
 		if (is_removed(model, entry->d_name) &&
 		    !fstatat(dirfd(dir), entry->d_name, &st, 0) &&
-		    st.st_mtime + KEEP_S < time(NULL))
+		    st.st_mtime + KEEP_S < time(NULL)) {
+			baseline_remove(entry->d_name);
 			(void)unlinkat(dirfd(dir), entry->d_name, 0);
+		}
 	(void)closedir(dir);
 }
 

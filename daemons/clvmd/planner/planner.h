@@ -47,6 +47,8 @@ void planner_parked(struct model *model, struct model_lv *lv, bool is_new, uint6
 bool lv_has_placement(const struct model_lv *lv);
 /* JOB_SCRUB, JOB_SCRUB_LIST: it is a mirror, active or not. */
 bool lv_can_be_scrubbed(const struct model_lv *lv);
+/* While its log is active: could a discard on this node leave the legs different? */
+bool lv_can_miss_discards(const struct model_lv *lv);
 /* JOB_STALE_ALARMS: it has a stale leg, and no user has activated it on this node. */
 bool lv_is_left_stale(const struct model_lv *lv);
 

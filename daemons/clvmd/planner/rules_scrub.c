@@ -15,6 +15,12 @@ bool lv_can_be_scrubbed(const struct model_lv *lv)
 	       (lv->vg->lockspace || lv_is_active(lv));
 }
 
+bool lv_can_miss_discards(const struct model_lv *lv)
+{
+	return !lv->uses_module && (!lv->log.is_synced || lv->log.has_failed_leg_anywhere ||
+				    (lv->legs.set.images & ~lv->legs.states.current));
+}
+
 void rule_scrub(struct plan *plan)
 {
 	struct model *model = plan->model;
@@ -26,8 +32,10 @@ void rule_scrub(struct plan *plan)
 	dm_list_iterate_items(lv, &model->lvs) {
 		if (!lv_can_be_scrubbed(lv))
 			continue;
-		names += cm_hash64(cm_hash64(0, lv->dm_uuid, strlen(lv->dm_uuid)),
+		names += cm_hash64(cm_hash64(lv->log.is_active && lv_can_miss_discards(lv),
+					     lv->dm_uuid, strlen(lv->dm_uuid)),
 				   lv->listing.name, strlen(lv->listing.name));
+		names += lv->log.is_active && !lv->uses_module;
 		states += hash_add(lv->serial, (uint64_t)lv->log.rank << 32 |
 				   lv->legs.states.current << 1 | lv->log.is_synced);
 		extra_ms += PER_MIRROR_MS;
@@ -35,7 +43,7 @@ void rule_scrub(struct plan *plan)
 	dm_list_iterate_items(vg, &model->vgs)
 		vgs += hash_add(vg->lockspace, vg->metadata.ended_ms != 0);
 	(void)job_follow(&plan->schedule, &model->scrub_list, names + vgs + model->scrub_records,
-			 (struct cadence){ 0, GAP_MS, NEVER });
+			 (struct cadence){ 0, GAP_MS + extra_ms / 10, NEVER });
 	if (!(model->scrub_requests || model->scrub_records) || !model->is_quorate)
 		return;
 	/* The short delay lets the list catch up. Without requests it only spreads records. */

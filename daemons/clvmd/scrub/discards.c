@@ -2,15 +2,21 @@
 /* discards.c - covers the cases that kmod/mirror/target_discard.c cannot prevent. */
 #include "daemons/clvmd/scrub/discards.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
+
+#include "daemons/clvmd/scrub/io_counts.h"
 
 #define BLOCK_SECT	8U	/* file systems discard nothing smaller */
 #define ALL_LEGS	UINT8_MAX
+#define AT_RISK_DIR	CM_RUN_DIR "/discards-at-risk"	/* an empty file for each dm UUID */
 
 /* A device frees only whole granules. They begin at the LV's sectors phase + n * size. */
 struct granule {
@@ -66,10 +72,13 @@ static void legs_survey(struct survey *survey, const struct mir *mir)
 	}
 }
 
-uint8_t discards_uneven(const struct mir *mir, bool lacks_module)
+uint8_t discards_uneven(const struct mir *mir, const struct scrub_record *record,
+			bool lacks_module)
 {
 	struct survey survey = { .finer_legs = 0 };
 
+	if (scrub_may_have_missed_discards(record))
+		return ALL_LEGS;
 	for (uint32_t i = 0; i < mir->tag_count; i++)
 		if (!strcmp(mir->tag[i], DISCARDS_TAG))
 			return ALL_LEGS;
@@ -79,5 +88,22 @@ uint8_t discards_uneven(const struct mir *mir, bool lacks_module)
 		return 0;
 	if (survey.is_misaligned)
 		return ALL_LEGS;
-	return lacks_module ? survey.finer_legs : 0;
+	/* Installing the module does not remove the earlier differences. */
+	return lacks_module || record->state.last.unused_sect ? survey.finer_legs : 0;
+}
+
+int discards_watch(const char *dm_uuid, dev_t dev, bool is_at_risk)
+{
+	struct scrub_record record = { .discarded_s = (uint64_t)time(NULL) };
+	char path[PATH_MAX];
+	int r;
+
+	(void)snprintf(path, sizeof(path), AT_RISK_DIR "/%s", dm_uuid);
+	if (is_at_risk == !access(path, F_OK))
+		return 0;
+	r = io_counts_read(dev).discards ? scrub_store_merge(dm_uuid, &record) : 0;
+	if (r)
+		return r;
+	(void)mkdir(AT_RISK_DIR, 0700);
+	return (is_at_risk ? mknod(path, S_IFREG | 0600, 0) : unlink(path)) ? -errno : 0;
 }

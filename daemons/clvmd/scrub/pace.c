@@ -11,11 +11,11 @@
 #include <sys/file.h>
 #include <sys/param.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/common/vg_lockspace.h"
+#include "daemons/clvmd/scrub/io_counts.h"
 #include "lib/daemon/scrub_cluster.h"
 
 #define RUNNING_FILE	CM_RUN_DIR "/scrub-running"	/* locked until the job ends */
@@ -91,22 +91,6 @@ void scrub_pace_rest(struct scrub_pace *pace)
 
 /* ---- on every node ---- */
 
-/* Reads and writes: the first and the fifth field. */
-static uint64_t device_ios(dev_t dev)
-{
-	char path[64], text[256] = "", *at = text;
-	uint64_t field[5];
-	int fd;
-
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/stat", major(dev), minor(dev));
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	(void)!read(fd, text, sizeof(text) - 1);
-	(void)close(fd);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(field); i++)
-		field[i] = strtoull(at, &at, 10);
-	return field[0] + field[4];
-}
-
 /* Scrubs read the PVs, so they do not count. */
 static void vg_ios_add(void *ios, const char *vg)
 {
@@ -119,7 +103,7 @@ static void vg_ios_add(void *ios, const char *vg)
 		return;
 	for (size_t i = 0; i < lvs.gl_pathc; i++)
 		if (!stat(lvs.gl_pathv[i], &st) && S_ISBLK(st.st_mode))
-			*(uint64_t *)ios += device_ios(st.st_rdev);
+			*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
 	globfree(&lvs);
 }
 
@@ -130,7 +114,7 @@ static void mirror_ios_add(void *ios, const struct record *record)
 
 	(void)snprintf(path, sizeof(path), "/dev/%s/%s", record->vg, record->lv);
 	if (!stat(path, &st))
-		*(uint64_t *)ios += device_ios(st.st_rdev);
+		*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
 }
 
 static int load_tell(struct work *w, struct cm_errmsg *err)

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "daemons/clvmd/scrub/scrub.h"
 #include "daemons/clvmd/worker/bad_ranges.h"
 #include "lib/daemon/ctl.h"
@@ -17,6 +18,7 @@
 #define CHANGE_TRIES	3U
 #define CHANGE_RETRY_MS	3000
 #define BAD_BLOCKS_MAX	1024U	/* in one pause of all writers */
+#define REWRITE_MS	600000U	/* for all pauses of one window */
 #define SENT_STEP_MS	50
 #define SENT_STEPS	600U
 
@@ -57,6 +59,7 @@ void scrub_deactivate(struct scrub *scrub)
 
 struct batch {
 	struct bad_ranges ranges;
+	uint64_t end_ms;
 	uint32_t block_count;
 	bool is_full;
 };
@@ -68,7 +71,7 @@ static bool block_add(void *ctx, const struct compare_bad_block *block)
 	for_each_leg(leg, block->has_copy ? block->unread : 0)
 		batch->is_full |= !bad_ranges_add(&batch->ranges, leg, block->off / 512,
 						  block->len_bytes / 512);
-	batch->is_full |= ++batch->block_count == BAD_BLOCKS_MAX;
+	batch->is_full |= ++batch->block_count == BAD_BLOCKS_MAX || cm_clock_ms() >= batch->end_ms;
 	return !batch->is_full;
 }
 
@@ -120,13 +123,14 @@ static void suspects_renew(struct compare *compare, enum compare_verdict verdict
 
 int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
 {
+	uint64_t end_ms = cm_clock_ms() + REWRITE_MS;
 	struct batch batch = { .is_full = true };
 
 	while (batch.is_full && !scrub->cannot_write) {
 		uint64_t readable;
 		int r;
 
-		batch = (struct batch){ .is_full = false };
+		batch = (struct batch){ .end_ms = cm_clock_ms() + SCRUB_SEARCH_MS };
 		COMPARE_EACH(suspect, &scrub->compare)
 			if (suspect->verdict == COMPARE_UNREADABLE && !batch.is_full)
 				compare_bad_blocks(&scrub->compare, suspect, block_add, &batch);
@@ -137,8 +141,8 @@ int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
 			return r;
 		readable = readable_sect(&scrub->compare, &batch.ranges);
 		*repaired_sect += readable;
-		/* A disk that remaps nothing is not worth more pauses. */
-		scrub->cannot_write |= !readable;
+		/* A disk that remaps nothing, or keeps failing, is not worth more pauses. */
+		scrub->cannot_write |= !readable || cm_clock_ms() >= end_ms;
 	}
 	suspects_renew(&scrub->compare, COMPARE_UNREADABLE);
 	return 0;

@@ -31,6 +31,10 @@ int scrub_publish(struct scrub *scrub)
 	r = scrub_exchange(scrub->dm_uuid, &merged, &scrub->err);
 	if (r)
 		return r;
+	scrub->record.discarded_s = merged.discarded_s;
+	if (!scrub->repairs)
+		scrub->compare.zeroed_legs = discards_uneven(scrub->mir, &scrub->record,
+							     scrub->vg->nodes.lacks_module);
 	cm_err_set(&scrub->err, "it was cancelled, or another node continues it");
 	if (memcmp(&merged.state, &scrub->record.state, sizeof(merged.state)) != 0)
 		return -EREMOTE;
@@ -101,8 +105,6 @@ static int begin(struct scrub *scrub)
 		.never_gives_up = true,
 	};
 	scrub->repairs = may_repair(scrub);
-	if (!scrub->repairs)
-		scrub->compare.zeroed_legs = discards_uneven(mir, scrub->vg->nodes.lacks_module);
 	if (scrub->is_nosync && !state->serial)
 		scrub_unwritten_init(state, mir->len_sect, mir->region_size_sect);
 	scrub_begin(&scrub->record, mir->len_sect);

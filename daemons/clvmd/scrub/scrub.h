@@ -12,6 +12,9 @@
 #include "lib/metadata/metadata_copies.h"
 #include "lib/mirror/compare.h"
 
+/* For finding bad blocks one by one. Each can take a disk half a minute. */
+#define SCRUB_SEARCH_MS	60000U
+
 struct scrub_vg {
 	struct metadata_copies copies;	/* the caller adds the PVs */
 	struct scrub_nodes nodes;
@@ -46,7 +49,7 @@ struct scrub {
  */
 int scrub_run(struct scrub *scrub) CM_MUST_CHECK;
 bool scrub_must_stop(const struct scrub *scrub);
-/* Sends the state to all nodes. */
+/* Sends the state to all nodes, and learns of their discards. */
 int scrub_publish(struct scrub *scrub) CM_MUST_CHECK;
 
 /* ---- look.c ---- */

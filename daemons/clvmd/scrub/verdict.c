@@ -2,23 +2,29 @@
 /* verdict.c - tells damage from writes in flight and from unused blocks. */
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <sys/param.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "daemons/clvmd/scrub/scrub.h"
 #include "lib/daemon/ctl.h"
+#include "lib/mirror/baseline.h"
 
 #define REFRESH_S	600
 #define REFRESH_TRIES	3U
 #define RETRY_MS	10000
 #define LOGGED_MAX	20U
-#define BAD_BLOCKS_MAX	256U	/* that are counted one by one; each may take a disk seconds */
+#define BAD_BLOCKS_MAX	256U	/* that are counted one by one */
 
 struct tally {
 	struct scrub_counts counts;
+	struct baseline *baseline;	/* loaded only where unwritten sectors may differ */
 	uint64_t unwritten_sect;
+	uint64_t new_sect;		/* of the differing ones, according to the baseline */
+	uint64_t search_end_ms;
 };
 
 static int excuse(struct scrub *scrub)
@@ -55,40 +61,62 @@ static int rounds_run(struct scrub *scrub)
 
 static bool bad_block_count(void *ctx, const struct compare_bad_block *block)
 {
-	uint64_t *unreadable_sect = ctx;
+	struct tally *tally = ctx;
 
-	*unreadable_sect += block->len_bytes / 512;
-	return *unreadable_sect < BAD_BLOCKS_MAX * 8ULL;
+	tally->counts.unreadable_sect += block->len_bytes / 512;
+	return tally->counts.unreadable_sect < BAD_BLOCKS_MAX * 8ULL &&
+	       cm_clock_ms() < tally->search_end_ms;
+}
+
+static void region_tally(struct compare *compare, const struct compare_suspect *suspect,
+			 struct tally *tally)
+{
+	uint64_t len_bytes = compare->region_bytes, off = suspect->region_nr * len_bytes;
+	struct compare_sectors sectors = { .is_unread = suspect->verdict == COMPARE_UNREADABLE };
+	uint64_t unreadable_before = tally->counts.unreadable_sect, known_sect;
+	bool has_baseline = tally->baseline->cell_count;
+
+	if (suspect->verdict == COMPARE_DIFFER || (has_baseline && !sectors.is_unread))
+		sectors = compare_count_each(compare, suspect, has_baseline ? baseline_add : NULL,
+					     tally->baseline);
+	if (suspect->verdict == COMPARE_DIFFER && !sectors.is_unread) {
+		tally->counts.differing_sect += sectors.differing;
+		tally->counts.unused_sect += sectors.zeroed;
+		tally->unwritten_sect += sectors.differing;
+		tally->new_sect += baseline_new_sect(tally->baseline, off, len_bytes);
+		return;
+	}
+	known_sect = baseline_skip(tally->baseline, off, len_bytes);
+	tally->unwritten_sect += sectors.is_unread ? known_sect :
+						     MIN(known_sect, sectors.differing);
+	if (sectors.is_unread)
+		compare_bad_blocks(compare, suspect, bad_block_count, tally);
+	/* Also if a read error does not recur: the region has not been compared. */
+	if (tally->counts.unreadable_sect == unreadable_before)
+		tally->counts.skipped_sect += len_bytes / 512;
 }
 
 static int tally_make(struct scrub *scrub, struct tally *tally)
 {
 	uint64_t allowed = scrub->repairs ? 0 : scrub_unwritten_left(&scrub->record.state), excused;
-	struct scrub_counts *counts = &tally->counts;
+	uint64_t off = scrub->record.state.done_sect * 512;
+	struct compare *compare = &scrub->compare;
 
-	*tally = (struct tally){ .unwritten_sect = 0 };
-	COMPARE_EACH(suspect, &scrub->compare) {
-		struct compare_sectors sectors = { 0 };
-
-		if (suspect->verdict == COMPARE_EQUAL)
-			continue;
-		if (suspect->verdict == COMPARE_DIFFER || allowed)
-			sectors = compare_count(&scrub->compare, suspect);
-		tally->unwritten_sect += sectors.differing;
-		if (suspect->verdict == COMPARE_DIFFER) {
-			counts->differing_sect += sectors.differing;
-			counts->unused_sect += sectors.zeroed;
-		} else if (suspect->verdict == COMPARE_UNREADABLE) {
-			compare_bad_blocks(&scrub->compare, suspect, bad_block_count,
-					   &counts->unreadable_sect);
-		} else {
-			counts->skipped_sect += scrub->mir->region_size_sect;
-		}
+	*tally = (struct tally){ .baseline = tally->baseline,
+				 .search_end_ms = cm_clock_ms() + SCRUB_SEARCH_MS };
+	/* A discard can change one leg while two others still differ. */
+	tally->baseline->ignores_contents = compare->zeroed_legs && compare->leg_count > 2;
+	if (allowed && baseline_load(tally->baseline, off, compare->done_bytes - off)) {
+		cm_err_set(&scrub->err, "out of memory");
+		return -ENOMEM;
 	}
-	excused = MIN(counts->differing_sect, allowed);
-	counts->differing_sect -= excused;
-	counts->unused_sect += excused;
-	tally->unwritten_sect = MIN(tally->unwritten_sect, allowed);
+	COMPARE_EACH(suspect, compare)
+		if (suspect->verdict != COMPARE_EQUAL)
+			region_tally(compare, suspect, tally);
+	excused = MIN(tally->counts.differing_sect - tally->new_sect, allowed);
+	tally->counts.differing_sect -= excused;
+	tally->counts.unused_sect += excused;
+	tally->unwritten_sect = MIN(tally->unwritten_sect - tally->new_sect, allowed);
 	return scrub_await(scrub);
 }
 
@@ -127,17 +155,23 @@ static int differences_confirm(struct scrub *scrub, struct tally *tally)
 		suspect->same_count = 0;
 	}
 	r = scrub_await(scrub);
+	if (!r)	/* another node may just have reported discards */
+		r = scrub_publish(scrub);
 	if (!r)
 		r = rounds_run(scrub);
 	return r ? r : tally_make(scrub, tally);
 }
 
-static void damage_log(struct scrub *scrub, const struct scrub_counts *counts)
+static void damage_log(struct scrub *scrub, const struct tally *tally)
 {
+	uint64_t bytes = scrub->compare.region_bytes;
 	const struct mir *mir = scrub->mir;
 
 	COMPARE_EACH(suspect, &scrub->compare) {
-		if (suspect->verdict == COMPARE_DIFFER && counts->differing_sect &&
+		uint64_t off = suspect->region_nr * bytes;
+		bool is_old = tally->new_sect && !baseline_new_sect(tally->baseline, off, bytes);
+
+		if (suspect->verdict == COMPARE_DIFFER && tally->counts.differing_sect && !is_old &&
 		    scrub->logged_count++ < LOGGED_MAX)
 			work_say("log %s/%s: the legs differ at byte %" PRIu64, mir->vg_name,
 				 mir->lv_name, suspect->off);
@@ -148,10 +182,10 @@ static void damage_log(struct scrub *scrub, const struct scrub_counts *counts)
 	}
 }
 
-int scrub_judge(struct scrub *scrub)
+static int window_judge(struct scrub *scrub, struct baseline *baseline)
 {
 	struct scrub_counts *found = &scrub->record.state.found;
-	struct tally tally;
+	struct tally tally = { .baseline = baseline };
 	int r = excuse(scrub);
 
 	if (!r)
@@ -170,12 +204,29 @@ int scrub_judge(struct scrub *scrub)
 		r = differences_confirm(scrub, &tally);
 	if (r)
 		return r;
-	damage_log(scrub, &tally.counts);
+	damage_log(scrub, &tally);
+	baseline_store(baseline);
 	found->differing_sect += tally.counts.differing_sect;
 	found->unreadable_sect += tally.counts.unreadable_sect;
 	found->unused_sect += tally.counts.unused_sect;
 	found->skipped_sect += tally.counts.skipped_sect;
-	scrub_advance(&scrub->record.state, scrub->compare.done_bytes / 512, tally.unwritten_sect,
+	scrub_advance(&scrub->record, scrub->compare.done_bytes / 512, tally.unwritten_sect,
 		      (uint64_t)time(NULL));
 	return 0;
+}
+
+int scrub_judge(struct scrub *scrub)
+{
+	uint64_t created_bytes = scrub->record.state.zone_sect * SCRUB_ZONES * 512;
+	char path[PATH_MAX];
+	struct baseline baseline = {
+		.path = path, .legs_hash = mir_legs_hash(scrub->mir),
+		.cell_bytes = baseline_cell_bytes(created_bytes, scrub->compare.region_bytes),
+	};
+	int r;
+
+	(void)snprintf(path, sizeof(path), SCRUB_BASELINE_FILE, scrub->dm_uuid);
+	r = window_judge(scrub, &baseline);
+	baseline_free(&baseline);
+	return r;
 }

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* io_counts.h - the requests that a block device has completed on this node, from sysfs. */
+#ifndef CM_CLVMD_SCRUB_IO_COUNTS_H
+#define CM_CLVMD_SCRUB_IO_COUNTS_H
+
+#include <stdint.h>
+#include <sys/types.h>
+
+struct io_counts {
+	uint64_t reads_and_writes, discards;
+};
+
+/* Zero if the device is gone. */
+struct io_counts io_counts_read(dev_t dev);
+
+#endif
