@@ -161,8 +161,17 @@ groups:
           summary: "{{ $labels.mirror }} has no recent scrub"
           description: "Check cmirror-scrub.timer, and run cmirrorctl scrub status."
 
+      - alert: CmirrorInactiveStale
+        expr: cmirror_alarm{kind="inactive-stale"} == 1
+        for: 4h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.lv }} still has a stale leg"
+          description: "Run cmirrorctl status on {{ $labels.instance }} for the remedy."
+
       - alert: CmirrorAlarm
-        expr: cmirror_alarm{kind!="scrub"} == 1
+        expr: cmirror_alarm{kind!~"scrub|inactive-stale"} == 1
         labels:
           severity: critical
         annotations:

@@ -64,6 +64,7 @@ for health in no-server store-failed invalid unknown; do
 	fires SnapshotFailed "snapshot_health{health=\"$health\"}" 1 1
 done
 fires Alarm 'alarm{kind="io-hung"}' 1 0
+fires InactiveStale 'alarm{kind="inactive-stale"}' 1 240
 fires ScrubFoundDamage 'alarm{kind="scrub"}' 1 0
 
 tested+=(LegFlapping MetricsStale ScrubOverdue)
