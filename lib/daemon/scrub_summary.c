@@ -7,6 +7,7 @@
 #include <sys/param.h>
 #include <time.h>
 
+#include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_store.h"
 
 #define APPEND(text, ...) \
@@ -90,8 +91,14 @@ void scrub_summary_get(const char *name, struct scrub_summary *summary)
 {
 	struct scrub_record record = { 0 };
 	struct scrub_mirror mirror;
+	struct cm_errmsg reason;
 
 	if (scrub_mirror_find(name, &mirror))
 		record = scrub_store_read(mirror.dm_uuid);
 	scrub_summarize(&record, (uint64_t)time(NULL), summary);
+	if (!*summary->action || summary->nodeid)
+		return;
+	reason = scrub_reason_get(mirror.dm_uuid);
+	if (*reason.text)
+		APPEND(summary->text, " (%.160s)", reason.text);
 }

@@ -20,7 +20,7 @@ struct scrub_summary {
 
 void scrub_summarize(const struct scrub_record *record, uint64_t now_s,
 		     struct scrub_summary *summary);
-/* From this node's replica. @name: VG/LV. */
+/* From this node's replica, with its reason if the scrub waits. @name: VG/LV. */
 void scrub_summary_get(const char *name, struct scrub_summary *summary);
 
 static inline bool scrub_has_damage(const struct scrub_summary *summary)

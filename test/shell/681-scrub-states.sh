@@ -32,6 +32,7 @@ on 1 dd if=/dev/urandom of=/dev/vg/data bs=1M count=4 oflag=direct status=none
 on 2 cmirrorctl scrub start
 sleep 5
 scrub_is 2 data '.state == "waiting" and .differing_bytes == 0'
+ctl_says 1 0 'waiting at 0% .the mirror is degraded' scrub status
 on 1 cmirrorctl leg online /dev/mapper/b
 scrub_ends 2 data '.result == "clean"'
 

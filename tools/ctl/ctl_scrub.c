@@ -10,7 +10,8 @@
 #include "lib/daemon/scrub_cluster.h"
 #include "lib/daemon/scrub_summary.h"
 
-#define WAIT_STEP_MS 500
+#define WAIT_STEP_MS	500
+#define REPORT_STEPS	60U
 
 struct visit {
 	const struct call *call;
@@ -107,12 +108,34 @@ static int cancel(struct visit *visit, const struct scrub_mirror *mirror, struct
 	return r;
 }
 
+/* Says why a scrub waits, unless that is what was @last said. Outlasts a restart of clvmd. */
+static int wait_report(const struct call *call, const char *name, struct scrub_summary *last,
+		       struct cm_errmsg *err)
+{
+	struct scrub_summary now;
+	int r = clvmd_check(call, err);
+
+	for (uint32_t i = 0; r == -ENOTCONN && i < REPORT_STEPS; i++) {
+		(void)poll(NULL, 0, WAIT_STEP_MS);
+		r = clvmd_check(call, err);
+	}
+	if (r == -ENOTCONN)
+		return r;
+	scrub_summary_get(name, &now);
+	if (!strcmp(now.state, "waiting") && strcmp(now.text, last->text) != 0)
+		fprintf(stderr, "cmirrorctl: %s: %s\n", name, now.text);
+	*last = now;
+	return 0;
+}
+
 static int end_await(const struct call *call, const struct scrub_mirror *mirror,
 		     struct cm_errmsg *err)
 {
 	struct scrub_record record = scrub_store_read(mirror->dm_uuid);
 	bool was_pending = scrub_pending(&record) || !call->older_than_days;
+	struct scrub_summary last = { .text = "" };
 	struct scrub_mirror now;
+	uint32_t steps = 0;
 
 	for (; scrub_pending(&record); record = scrub_store_read(mirror->dm_uuid)) {
 		if (!scrub_mirror_find(mirror->name, &now) ||
@@ -120,6 +143,8 @@ static int end_await(const struct call *call, const struct scrub_mirror *mirror,
 			cm_err_set(err, "it was renamed or removed during the scrub");
 			return -ESTALE;
 		}
+		if (++steps % REPORT_STEPS == 0 && wait_report(call, mirror->name, &last, err))
+			return -ENOTCONN;
 		(void)poll(NULL, 0, WAIT_STEP_MS);
 	}
 	cm_err_set(err, "the scrub was cancelled");

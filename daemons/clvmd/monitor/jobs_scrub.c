@@ -9,6 +9,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/scrub/scrub.h"
 #include "lib/daemon/conf.h"
+#include "lib/daemon/scrub_reason.h"
 
 #define TURN_MS	600000U	/* then a new job continues, with a new copy of the model */
 
@@ -47,24 +48,36 @@ static int vg_open(const struct model_vg *from, struct scrub_vg *vg, struct cm_e
 	return scrub_replicas_sync(from->name, &vg->nodes, err);
 }
 
+static void wait_explain(const struct model_lv *lv, int r, const struct cm_errmsg *err)
+{
+	if (r != -ESTALE && scrub_reason_set(lv->dm_uuid, err->text) && r != -EREMOTE)
+		work_say("info %s/%s: the scrub waits: %s", lv->vg->name, lv->listing.name,
+			 err->text);
+}
+
 static bool queue_add_vg(struct queue *queue, const struct model *model,
 			 const struct model_vg *from, struct scrub_vg *vg)
 {
 	const struct model_lv *lv;
-	struct cm_errmsg ignored;
+	struct cm_errmsg err = { .text = "out of memory" };
+	int r = 0;
 
 	dm_list_iterate_items(lv, &model->lvs) {
 		struct scrub_record record;
 
 		if (lv->vg != from || !lv_can_be_scrubbed(lv))
 			continue;
-		if (!vg->copies.vg_name && vg_open(from, vg, &ignored))
-			return false;
+		if (!vg->copies.vg_name)
+			r = vg_open(from, vg, &err);
 		record = scrub_store_read(lv->dm_uuid);
-		if (scrub_pending(&record))
+		if (!scrub_pending(&record))
+			continue;
+		if (r)
+			wait_explain(lv, r, &err);
+		else
 			queue->entry[queue->count++] = (struct entry){ lv, vg, record.request };
 	}
-	return true;
+	return !r;
 }
 
 static int activate(const struct scrub *scrub, struct cm_errmsg *err)
@@ -95,8 +108,11 @@ static bool queue_run(const struct queue *queue, uint64_t requests_stamp)
 			.vg = at->vg, .dm_uuid = at->lv->dm_uuid, .pace = &pace, .end_ms = end_ms,
 			.requests_stamp = requests_stamp, .activate = activate,
 		};
+		int r = scrub_run(&scrub);
 
-		is_done &= !scrub_run(&scrub);
+		if (r)
+			wait_explain(at->lv, r, &scrub.err);
+		is_done &= !r;
 		if (scrub_must_stop(&scrub)) {
 			scrub_stamp_advance(SCRUB_STAMP_REQUESTS);
 			return false;

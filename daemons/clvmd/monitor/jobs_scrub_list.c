@@ -12,6 +12,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/scrub/discards.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/scrub_summary.h"
 
@@ -40,6 +41,7 @@ static void name_expire(void *ctx, const struct scrub_mirror *mirror)
 	} else {
 		(void)alarm_clear(ALARM_SCRUB, mirror->dm_uuid);
 		(void)discards_watch(mirror->dm_uuid, 0, false);
+		(void)scrub_reason_set(mirror->dm_uuid, "");
 	}
 	if (strcmp(name, mirror->name) != 0)
 		(void)scrub_mirror_set(mirror->name, NULL);
@@ -83,6 +85,8 @@ static int mirror_list(const struct model_lv *lv)
 	/* After a boot, or if the request has come before the metadata. */
 	if (is_new && record.request.id)
 		scrub_stamp_advance(SCRUB_STAMP_REQUESTS);
+	if (!scrub_pending(&record))
+		(void)scrub_reason_set(lv->dm_uuid, "");
 	if (record.state.finished_s && !record.state.zone_sect)
 		baseline_remove(lv->dm_uuid);
 	if (alarm_update(lv, &record) < 0)

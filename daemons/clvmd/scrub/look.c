@@ -86,9 +86,6 @@ static int active_look(struct scrub *scrub, const struct cmq_status *status)
 
 	if (strcasecmp(status->state, "active") != 0 || !status->log_member_count)
 		return refuse(scrub, -EAGAIN, "the mirror is suspended");
-	if (scrub_nodes_lowest(&scrub->vg->nodes, status->log_member, status->log_member_count) !=
-	    status->nodeid)
-		return refuse(scrub, -EREMOTE, "a node with a lower id runs the mirror");
 	if (legs_ctl_status(CMIRRORD_SOCKET, scrub->mir->log_uuid, &legs, &scrub->err))
 		return -EAGAIN;
 	r = states_check(scrub, &legs.status.set, &legs.status.states);
@@ -96,11 +93,14 @@ static int active_look(struct scrub *scrub, const struct cmq_status *status)
 		   status->in_sync_count != status->region_count || status->unproven_count ||
 		   status->has_failed_leg_anywhere || status->has_failed_log))
 		return refuse(scrub, -EAGAIN, "the mirror is not in sync");
+	if (!r && scrub_nodes_lowest(&scrub->vg->nodes, status->log_member,
+				     status->log_member_count) != status->nodeid)
+		return refuse(scrub, -EREMOTE, "a node with a lower id runs the mirror");
 	return r;
 }
 
 /* The dm-log bitmap is valid after a clean deactivation, and while plain LVM runs the mirror. */
-static int bitmap_read(struct scrub *scrub)
+static int bitmap_read(struct scrub *scrub, const struct mir_sub *log)
 {
 	uint8_t block[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
 	uint64_t regions = mir_region_count(scrub->mir);
@@ -111,12 +111,13 @@ static int bitmap_read(struct scrub *scrub)
 	bits_fill(&scrub->oos, true);
 	for (uint32_t nr = 0; nr * sizeof(block) < DISK_CLASSIC_BITS_OFF + (regions + 7) / 8;
 	     nr++) {
-		if (sub_read(&scrub->mir->log, nr * sizeof(block), block, sizeof(block)))
+		if (sub_read(log, nr * sizeof(block), block, sizeof(block)))
 			return refuse(scrub, -EIO, "the log is unreadable");
 		if (!nr)
 			disk_classic_decode(block, "", &header);
 		if (header.kind != DISK_CLASSIC_VALID)
-			return refuse(scrub, -EREMOTE, "the log is in use elsewhere, or unclean");
+			return refuse(scrub, -EREMOTE, "the mirror is active only on other nodes, "
+				      "or needs an activation after a crash");
 		disk_classic_import(block, nr, header.region_count, &scrub->oos);
 	}
 	return 0;
@@ -126,12 +127,15 @@ static int inactive_look(struct scrub *scrub)
 {
 	const struct scrub_nodes *nodes = &scrub->vg->nodes;
 	struct leg_view view;
-	int r;
+	int r = -EIO;
 
-	if (!scrub->mir->has_log ||
-	    scrub_nodes_lowest(nodes, nodes->id, nodes->count) != scrub->nodeid)
-		return refuse(scrub, -EREMOTE, "the mirror was deactivated on this node");
-	r = bitmap_read(scrub);
+	if (!scrub->mir->has_log)
+		return refuse(scrub, -EREMOTE, "the mirror has a core log, and is not active here");
+	if (scrub_nodes_lowest(nodes, nodes->id, nodes->count) != scrub->nodeid)
+		return refuse(scrub, -EREMOTE, "the mirror is not active here; see the status on "
+			      "its node, or else on the node with the lowest id");
+	for (uint32_t i = 0; r == -EIO && i < scrub->mir->log_count; i++)
+		r = bitmap_read(scrub, &scrub->mir->log_copy[i]);
 	if (r)
 		return r;
 	leg_view_read(scrub->mir, &view);

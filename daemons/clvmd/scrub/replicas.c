@@ -54,11 +54,12 @@ struct sync {
 static void digest_compare(void *ctx, uint32_t nodeid, const char *text)
 {
 	struct sync *sync = ctx;
-	char *at;
+	char *at = NULL;
 
+	/* The module of an older release passes on partial granules too. */
+	sync->nodes->lacks_module |= !text || !strtoul(text, &at, 16);
 	if (!text)
 		return;
-	sync->nodes->lacks_module |= !strtoul(text, &at, 16);
 	for (uint32_t i = 0; i < BUCKETS; i++) {
 		uint32_t hash = (uint32_t)strtoul(at, &at, 16);
 

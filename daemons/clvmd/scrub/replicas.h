@@ -9,7 +9,7 @@
 /* Those that know the VG, can store records, and have a release with scrubs. */
 struct scrub_nodes {
 	uint32_t count, id[CMQ_NODES_MAX];
-	bool lacks_module;	/* any of them */
+	bool lacks_module;	/* any of them, or any other member */
 };
 
 /* Exchanges the records of @vg that differ between nodes. Returns as scrub_ask(). */

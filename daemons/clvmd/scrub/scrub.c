@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/scrub/discards.h"
+#include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_summary.h"
 #include "lib/mirror/sub_read.h"
 
@@ -104,6 +105,7 @@ static int begin(struct scrub *scrub)
 		.region_bytes = mir->region_size_sect * 512ULL, .read = leg_read, .ctx = scrub,
 		.never_gives_up = true,
 	};
+	(void)scrub_reason_set(scrub->dm_uuid, "");
 	scrub->repairs = may_repair(scrub);
 	if (scrub->is_nosync && !state->serial)
 		scrub_unwritten_init(state, mir->len_sect, mir->region_size_sect);
