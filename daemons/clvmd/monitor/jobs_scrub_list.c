@@ -40,7 +40,7 @@ static void name_expire(void *ctx, const struct scrub_mirror *mirror)
 		name_make(lv, name);
 	} else {
 		(void)alarm_clear(ALARM_SCRUB, mirror->dm_uuid);
-		(void)discards_watch(mirror->dm_uuid, 0, false);
+		discards_forget(mirror->dm_uuid);
 		(void)scrub_reason_set(mirror->dm_uuid, "");
 	}
 	if (strcmp(name, mirror->name) != 0)
@@ -91,6 +91,8 @@ static int mirror_list(const struct model_lv *lv)
 		baseline_remove(lv->dm_uuid);
 	if (alarm_update(lv, &record) < 0)
 		return -EIO;
+	if (!lv->data_dev)
+		discards_forget(lv->dm_uuid);
 	if (!lv->log.is_active)
 		return 0;
 	return discards_watch(lv->dm_uuid, lv->data_dev, lv_can_miss_discards(lv));

@@ -16,7 +16,7 @@
 
 #define BLOCK_SECT	8U	/* file systems discard nothing smaller */
 #define ALL_LEGS	UINT8_MAX
-#define AT_RISK_DIR	CM_RUN_DIR "/discards-at-risk"	/* an empty file for each dm UUID */
+#define SAMPLE_DIR	CM_RUN_DIR "/discards"	/* a struct sample for each dm UUID */
 
 /* A device frees only whole granules. They begin at the LV's sectors phase + n * size. */
 struct granule {
@@ -92,18 +92,48 @@ uint8_t discards_uneven(const struct mir *mir, const struct scrub_record *record
 	return lacks_module || record->state.last.unused_sect ? survey.finer_legs : 0;
 }
 
+/* ---- on every node ---- */
+
+struct sample {
+	uint64_t is_at_risk, discards;
+};
+
+static int sample_write(const char *path, struct sample sample)
+{
+	int fd, r;
+
+	(void)mkdir(SAMPLE_DIR, 0700);
+	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	r = write(fd, &sample, sizeof(sample)) == sizeof(sample) ? 0 : -EIO;
+	(void)close(fd);
+	return r;
+}
+
 int discards_watch(const char *dm_uuid, dev_t dev, bool is_at_risk)
 {
 	struct scrub_record record = { .discarded_s = (uint64_t)time(NULL) };
+	struct sample before = { 0 }, now = { .is_at_risk = is_at_risk };
 	char path[PATH_MAX];
-	int r;
+	int fd, r = 0;
 
-	(void)snprintf(path, sizeof(path), AT_RISK_DIR "/%s", dm_uuid);
-	if (is_at_risk == !access(path, F_OK))
+	(void)snprintf(path, sizeof(path), SAMPLE_DIR "/%s", dm_uuid);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd >= 0) {
+		(void)!read(fd, &before, sizeof(before));
+		(void)close(fd);
+	}
+	if (now.is_at_risk == before.is_at_risk)
 		return 0;
-	r = io_counts_read(dev).discards ? scrub_store_merge(dm_uuid, &record) : 0;
-	if (r)
-		return r;
-	(void)mkdir(AT_RISK_DIR, 0700);
-	return (is_at_risk ? mknod(path, S_IFREG | 0600, 0) : unlink(path)) ? -errno : 0;
+	now.discards = io_counts_read(dev).discards;
+	if (now.discards && now.discards != before.discards)
+		r = scrub_store_merge(dm_uuid, &record);
+	return r ? r : sample_write(path, now);
+}
+
+void discards_forget(const char *dm_uuid)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), SAMPLE_DIR "/%s", dm_uuid);
+	(void)unlink(path);
 }

@@ -16,8 +16,10 @@ uint8_t discards_uneven(const struct mir *mir, const struct scrub_record *record
 
 /*
  * dm-mirror logs no discards, so a leg that is away or synchronizing can miss them. When such a
- * time begins and ends, this updates the record if @dev has had discards. 0 or a negative errno.
+ * time begins and ends, this updates the record if @dev has new discards. 0 or a negative errno.
  */
 int discards_watch(const char *dm_uuid, dev_t dev, bool is_at_risk);
+/* When the device is gone, and its count with it. */
+void discards_forget(const char *dm_uuid);
 
 #endif
