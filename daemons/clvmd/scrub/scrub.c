@@ -119,6 +119,7 @@ static int begin(struct scrub *scrub)
 
 static void end(struct scrub *scrub, int r)
 {
+	struct cm_errmsg reason = scrub->err;
 	struct scrub_summary summary;
 
 	scrub->record.state.nodeid = 0;
@@ -132,6 +133,7 @@ static void end(struct scrub *scrub, int r)
 			 scrub->mir->lv_name, summary.text);
 	if (r != -EREMOTE && scrub_pending(&scrub->record))
 		(void)!scrub_publish(scrub);
+	scrub->err = reason;
 }
 
 static int windows_run(struct scrub *scrub)

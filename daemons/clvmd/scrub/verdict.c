@@ -104,8 +104,6 @@ static int tally_make(struct scrub *scrub, struct tally *tally)
 
 	*tally = (struct tally){ .baseline = tally->baseline,
 				 .search_end_ms = cm_clock_ms() + SCRUB_SEARCH_MS };
-	/* A discard can change one leg while two others still differ. */
-	tally->baseline->ignores_contents = compare->zeroed_legs && compare->leg_count > 2;
 	if (allowed && baseline_load(tally->baseline, off, compare->done_bytes - off)) {
 		cm_err_set(&scrub->err, "out of memory");
 		return -ENOMEM;
@@ -222,6 +220,8 @@ int scrub_judge(struct scrub *scrub)
 	struct baseline baseline = {
 		.path = path, .legs_hash = mir_legs_hash(scrub->mir),
 		.cell_bytes = baseline_cell_bytes(created_bytes, scrub->compare.region_bytes),
+		/* A discard or a pvmove can change one leg while two others still differ. */
+		.ignores_contents = scrub->mir->leg_count > 2,
 	};
 	int r;
 
