@@ -51,10 +51,10 @@ leg_spoil data_mimage_0 44
 syncaction 1 check data '.differing_bytes == 4096'
 
 # Without the module, a leg that is away misses discards. After a repair, zeros are damage again.
-on 1 'lvchange -an vg/data && lvchange -asy vg/data'	# resets the count of discards
+on 1 dd if=/dev/urandom of=/dev/vg/data bs=1M seek=44 count=2 oflag=direct status=none
+on 1 'lvchange -an vg/data && lvchange -asy vg/data'	# clears dirty bits and the discard count
 syncaction 1 repair data '.result == "repaired"'
-on 1 'dd if=/dev/urandom of=/dev/vg/data bs=1M seek=44 count=2 oflag=direct status=none &&
-	cmirrorctl leg offline /dev/mapper/a'
+on 1 cmirrorctl leg offline /dev/mapper/a
 sleep 3
 on 1 'blkdiscard -f -o 44M -l 1M /dev/vg/data && cmirrorctl leg online /dev/mapper/a'
 syncaction 1 check data '.result == "unused-differ" and .unused_bytes == 1048576'
