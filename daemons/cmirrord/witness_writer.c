@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "base/list.h"
@@ -22,6 +23,7 @@ struct witness_writer {
 	uint32_t thread_count;
 	struct loop_timer timer;
 	struct list all;
+	uint64_t progress_ms;		/* when a write last succeeded */
 	bool is_cache_complete;
 };
 
@@ -94,6 +96,8 @@ static void write_done(void *job)
 	int result = witness->job.result;
 
 	witness->is_writing = false;
+	if (!result)
+		witness->writer->progress_ms = now_ms;
 	if (witness->write_ms == LOOP_NEVER) {	/* else a newer record is waiting */
 		if (result && result != -EMEDIUMTYPE)
 			witness->write_ms = now_ms + RETRY_MS;
@@ -121,6 +125,16 @@ static void timer_want(struct witness_writer *writer, uint64_t at_ms)
 		loop_timer_set(writer->loop, &writer->timer, at_ms);
 }
 
+/* After the loss of an array, a record can wait behind a thousand others on a working disk. */
+static uint64_t deadline_ms(const struct witness *witness)
+{
+	uint64_t stalled_ms = witness->writer->progress_ms + WITNESS_LIMIT_MS;
+
+	if (witness->limit_ms >= stalled_ms)
+		return witness->limit_ms;
+	return MIN(stalled_ms, witness->limit_ms + WITNESS_QUEUE_MS);
+}
+
 static void writes_advance(void *ctx, uint64_t now_ms)
 {
 	struct witness_writer *writer = ctx;
@@ -131,9 +145,9 @@ static void writes_advance(void *ctx, uint64_t now_ms)
 		next = at->next;
 		if (!witness->is_writing && witness->write_ms <= now_ms)
 			write_start(witness);
-		if (witness->limit_ms <= now_ms)
+		if (deadline_ms(witness) <= now_ms)
 			result_report(witness, -ETIMEDOUT, "the local disk does not respond");
-		timer_want(writer, witness->limit_ms);
+		timer_want(writer, deadline_ms(witness));
 		if (witness->write_ms > now_ms)
 			timer_want(writer, witness->write_ms);
 		if (witness->is_open || witness->is_writing || witness->write_ms != LOOP_NEVER)

@@ -12,6 +12,7 @@
 #include "lib/daemon/witness.h"
 
 #define WITNESS_LIMIT_MS 2000u
+#define WITNESS_QUEUE_MS 18000u	/* more, while the disk completes other writes */
 
 struct witness_writer;
 struct witness;		/* of one log */
@@ -33,7 +34,7 @@ int witness_open(struct witness_writer *writer, const char *uuid, struct leg_rec
 /* No callback follows. */
 void witness_close(struct witness *witness);
 
-/* @done is called once, from the loop, within WITNESS_LIMIT_MS. One store at a time. */
+/* @done is called once, from the loop, within these limits. One store at a time. */
 void witness_store(struct witness *witness, const struct leg_record *record, witness_done_fn *done,
 		   void *ctx);
 /* Would the last record be lost in a reboot? */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -131,6 +132,39 @@ static void disk_hangs(struct witness *witness)
 	OK(!store(witness, 10) && !witness_has_failed(witness), "and the warning ends");
 }
 
+/* More records than threads, on a node that is too busy to start the others in time. */
+static void queue_is_long(struct witness_writer *writer)
+{
+	enum { COUNT = 24 };
+	static int result[COUNT];
+	struct witness *witness[COUNT];
+	char uuid[COUNT][16], path[64];
+	struct leg_record last;
+	int stored_count = 0;
+
+	loop_once(loop, 0);
+	for (int i = 0; i < COUNT; i++) {
+		(void)snprintf(uuid[i], sizeof(*uuid), "LVM-%d", i);
+		if (witness_open(writer, uuid[i], &last, &witness[i]))
+			abort();
+		result[i] = PENDING;
+		witness_store(witness[i], record_of(1), store_done, &result[i]);
+	}
+	(void)poll(NULL, 0, WITNESS_LIMIT_MS + 100);
+	for (int i = 0; i < COUNT; i++) {
+		while (result[i] == PENDING)
+			loop_once(loop, 100);
+		stored_count += !result[i];
+		witness_close(witness[i]);
+		for (int is_cache = 0; is_cache < 2; is_cache++) {
+			(void)snprintf(path, sizeof(path), "%s/witness-%016" PRIx64,
+				       is_cache ? "run" : "state", disk_uuid_hash(uuid[i]));
+			(void)unlink(path);
+		}
+	}
+	IS_INT(stored_count, COUNT, "no store gives up while the disk completes others");
+}
+
 static void writer_check(struct witness_writer *writer)
 {
 	struct leg_record last;
@@ -161,6 +195,7 @@ int main(void)
 	if (OK(!unlink(cached) && !loop_create(&loop) && !helpers_create(loop, &helpers) &&
 	       !witness_writer_create(loop, helpers, &dirs, &writer), "a writer, after a reboot")) {
 		writer_check(writer);
+		queue_is_long(writer);
 		witness_writer_destroy(writer);
 		helpers_destroy(helpers);
 		loop_destroy(loop);
