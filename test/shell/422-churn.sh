@@ -16,7 +16,7 @@ failed=0
 run() {
 	local name=$1 status=0
 	shift
-	timeout -k 5 200 "$@" > /tmp/out 2>&1 || status=$?
+	timeout -k 5 $((200 * RIG_SLOW)) "$@" > /tmp/out 2>&1 || status=$?
 	grep -v '^ok ' /tmp/out
 	kernel_is_silent || status=1
 	[ $status != 124 ] || { kernel_blocked; echo "part: FAILED $name: hangs"; exit 1; }
