@@ -93,6 +93,11 @@ int degraded_force_resume(struct work *w, struct cm_errmsg *err)
 	struct mir_legs legs;
 	int r;
 
+	if (!strcmp(w->force, FORCE_UNLESS_STALE)) {
+		cm_err_set(err, "%s/%s stays suspended: run cmirrorctl force-activate %s/%s PV",
+			   w->vg, w->lv, w->vg, w->lv);
+		return -EBUSY;
+	}
 	work_disks_only(w, true);
 	r = work_read_any(w, false, err);
 	if (!r)
