@@ -51,7 +51,8 @@ on 1 pvchange -qq --addtag cmirror_sparse $pv/b
 stays_thin leg_add tagged
 on 1 "pvchange -qq --deltag cmirror_sparse $pv/b && lvchange -an vg/{promised,tagged}"
 
-on 1 dd if=/dev/zero of=/dev/vg/new bs=1M count=16 oflag=direct status=none
+# lvcreate has zeroed the first block.
+on 1 dd if=/dev/zero of=/dev/vg/new bs=$((16384 - 4))k count=1 seek=4k oflag=direct,seek_bytes
 leg_add added
 on 1 pvmove -qq -i1 -n moved $pv/a $pv/b
 holes_spoil
