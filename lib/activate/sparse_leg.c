@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lib/device/provisioning.h"
+#include "lib/device/pvdev.h"
 
 bool sparse_area_is_safe(const struct mir_area *area, struct mir_dev pv)
 {
@@ -17,6 +18,20 @@ bool sparse_area_is_safe(const struct mir_area *area, struct mir_dev pv)
 			return true;
 	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", pv.major, pv.minor);
 	return area->is_staying || provisioning_reads_zeros(dir);
+}
+
+bool sparse_start_is_safe(const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir->leg_count; i++) {
+		const struct mir_area *area = mir->leg[i].seg[0].area;
+		struct cm_errmsg ignored;
+		struct mir_dev pv;
+
+		if (pvdev_find(area->pv_device, area->pv_uuid, &pv, &ignored) ||
+		    !sparse_area_is_safe(area, pv))
+			return false;
+	}
+	return true;
 }
 
 static void diskseq_read(struct mir_dev dev, char text[24])

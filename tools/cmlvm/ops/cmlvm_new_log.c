@@ -8,7 +8,6 @@
 
 #include "lib/activate/leg_wipe.h"
 #include "lib/activate/sparse_leg.h"
-#include "lib/device/pvdev.h"
 #include "lib/edit/new_tag.h"
 #include "lib/locking/lvmlockd.h"
 #include "tools/cmlvm/cli/cmlvm_cached.h"
@@ -33,21 +32,6 @@ static bool is_direct(const struct new_log *log)
 	return is_possible;
 }
 
-/* Otherwise the first block needs writing, even if it reads as zeros. */
-static bool first_blocks_stay_zero(const struct mir *mir)
-{
-	for (uint32_t i = 0; i < mir->leg_count; i++) {
-		const struct mir_area *area = mir->leg[i].seg[0].area;
-		struct cm_errmsg ignored;
-		struct mir_dev pv;
-
-		if (pvdev_find(area->pv_device, area->pv_uuid, &pv, &ignored) ||
-		    !sparse_area_is_safe(area, pv))
-			return false;
-	}
-	return true;
-}
-
 /* Plain LVM ignores the tag, so only the LV's lock shows that no node has activated it. */
 static int log_write(struct new_log *log, const struct mir *mir, struct cm_errmsg *err)
 {
@@ -61,7 +45,7 @@ static int log_write(struct new_log *log, const struct mir *mir, struct cm_errms
 		return r;
 	r = log_init(mir, log->start, 0, err);
 	log->are_legs_blank = !r && mir->has_log && log->start == LOG_START_EMPTY &&
-			      first_blocks_stay_zero(mir) && leg_is_blank(&mir->leg[0]);
+			      sparse_start_is_safe(mir) && leg_is_blank(&mir->leg[0]);
 	(void)close(fd);
 	return r;
 }
