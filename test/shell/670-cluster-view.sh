@@ -31,7 +31,8 @@ on 1 'lvcreate -y -aey -m1 -n half -L 160M vg /dev/mapper/a /dev/mapper/b &&
 	cmirrorctl resync pause vg/half && lvchange -an vg/half'
 array_restore b 1
 resync_compare 1
-view_wait 2 'verdict, lv("half").legs[].state' 'warning inactive-unsynced inactive stale'
+# Both legs of a new mirror have every write, so only the bitmap shows it.
+view_wait 2 'verdict, lv("half").legs[].state' 'warning inactive-unsynced inactive inactive'
 on 3 lvchange -aey vg/half
 view_wait 2 'lv("half").health' in-sync 90
 on 3 lvchange -an vg/half
