@@ -100,6 +100,13 @@ int ctl_client_call(const char *path, const char *request, int timeout_s,
 	return 0;
 }
 
+int ctl_client_call_by(const char *path, const char *request, uint64_t end_ms, ctl_line_fn *line,
+		       void *ctx, struct cm_errmsg *err)
+{
+	(void)end_ms;
+	return ctl_client_call(path, request, 0, line, ctx, err);
+}
+
 enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
 {
 	(void)lv;
