@@ -5,6 +5,8 @@
 # rig: --nodes 1 --disks 3 --size 64M
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
+command -v strace || die "strace is missing (scripts/bootstrap --all)"
+
 # In the node. LVM sets up asynchronous I/O once in each command that reads disks.
 counts() {
 	local before pids
