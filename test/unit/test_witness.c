@@ -129,6 +129,8 @@ static void disk_hangs(struct witness *witness)
 	OK(fd >= 0 && !unlink(stored) && is_stored_later(9), "the newest record is stored later");
 	if (fd >= 0)
 		close(fd);
+	for (int i = 0; i < 300 && witness_has_failed(witness); i++)
+		loop_once(loop, 100);	/* the record is readable before its flush ends */
 	OK(!store(witness, 10) && !witness_has_failed(witness), "and the warning ends");
 }
 
