@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # The write rate of three nodes during a scrub, against their rate without one. Fails below 0.9,
-# and unless the scrub reads in most of its turns and in no other.
+# and unless the scrub reads in each of its turns and in no other. Needs an idle host.
 #
 #	test/rig/rig run --vg --size 64G --module all --install DIR THIS_FILE [ROUNDS] [SECONDS]
 #
@@ -63,6 +63,5 @@ echo "writes/s, those of node 1, and MiB/s scrubbed, without and with a scrub in
 for n in $(rig_live); do bg_runs "fio$n"; done
 echo "all nodes: $(ratio 1); the scrubbing node: $(ratio 2)"
 echo "MiB/s scrubbed: $(awk '!(NR % 2) { print $3 }' "$RIG_DIR/rates" | median)"
-# On a slow host, the pause between two reads of the scrub can be longer than a turn.
-awk '$3 >= 1 { reads[NR % 2]++ } END { exit reads[1] || reads[0] <= NR / 4 }' "$RIG_DIR/rates"
+awk '($3 >= 1) == NR % 2 { exit 1 }' "$RIG_DIR/rates"
 ratio 1 | awk '{ exit $1 < 0.9 }'
