@@ -58,4 +58,11 @@ int lvm_cmd_vg_scan(const char *dir, const char *vg_name, char *const *options, 
 int lvm_here_vg_text(const char *dir, const char *vg_name, bool has_lock, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* For a report that no lock or suspended device may block, nor lvm.conf reformat. */
+#define LVM_READONLY_CONFIG(report_settings) \
+	"devices { ignore_suspended_devices = 1 hints = \"none\" } " \
+	"global { use_lvmlockd = 0 } " \
+	"log { prefix = \" \" command_names = 0 report_command_log = 0 } " \
+	"report { compact_output = 0 columns_as_rows = 0 prefixes = 0 " report_settings "}"
+
 #endif

@@ -73,13 +73,7 @@ void redundancy_parse(char *text, redundancy_fn *fn, void *ctx)
 
 int redundancy_each(redundancy_fn *fn, void *ctx, struct cm_errmsg *err)
 {
-	/* Neither a lock nor a suspended device may block it, nor lvm.conf change its format. */
-	static const char config[] =
-		"devices { ignore_suspended_devices = 1 hints = \"none\" } "
-		"global { use_lvmlockd = 0 } "
-		"log { prefix = \" \" command_names = 0 report_command_log = 0 } "
-		"report { compact_output = 0 columns_as_rows = 0 prefixes = 0 "
-		"list_item_separator = \",\" }";
+	static const char config[] = LVM_READONLY_CONFIG("list_item_separator = \",\" ");
 	static const char *const argv[] = {
 		"lvm", "lvs", "--readonly", "--shared", "--noheadings", "--reportformat", "basic",
 		"--separator", " ", "--config", config,

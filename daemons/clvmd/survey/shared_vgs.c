@@ -12,14 +12,9 @@
 #define LIST_AGE_MS	240000U
 #define VGS_TIMEOUT_S	120
 
-/* Neither a lock nor a suspended device may block it, nor lvm.conf change its format. */
 static int vgs_run(char **out, struct cm_errmsg *err)
 {
-	static const char config[] =
-		"devices { ignore_suspended_devices = 1 hints = \"none\" } "
-		"global { use_lvmlockd = 0 } "
-		"log { prefix = \" \" command_names = 0 report_command_log = 0 } "
-		"report { compact_output = 0 columns_as_rows = 0 prefixes = 0 }";
+	static const char config[] = LVM_READONLY_CONFIG("");
 	static const char *const argv[] = {
 		"lvm", "vgs", "--readonly", "--shared", "--noheadings", "--reportformat", "basic",
 		"--separator", " ", "--config", config, "-o", "vg_uuid,vg_name",
