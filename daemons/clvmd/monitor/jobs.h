@@ -47,10 +47,13 @@ void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES]);
 int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
 		struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* jobs_healing.c: may give @mir this node's paths from @copies, and read its log. @lv: or NULL. */
+/*
+ * jobs_healing.c: may give @mir this node's paths from @copies, and read its log. @lv: or NULL.
+ * *@offline is the mask of the stale legs that were taken offline.
+ */
 struct metadata_copies;
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
-			      const struct metadata_copies *copies);
+			      const struct metadata_copies *copies, uint32_t *offline);
 
 /* jobs_healing.c: a temporary activation, under the rules of healing. -EAGAIN: not now. */
 int healing_activate(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -23,25 +23,31 @@
 #define SECOND_LOOK_MS	3000
 
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
-			      const struct metadata_copies *copies)
+			      const struct metadata_copies *copies, uint32_t *offline)
 {
 	uint32_t marked = 0, missing;
 	struct leg_view view;
 
+	*offline = 0;
 	mir_legs_get(mir, &view.legs);
 	for_each_leg(nr, leg_set_all(&view.legs.set))
 		if (stale_leg_is_marked(mir, mir_legs_sub(mir, &view.legs, nr)))
 			marked |= leg_bit(nr);
 	if (!marked)
 		return STALE_NONE;
-	if (lv && lv_is_active(lv))
+	if (lv && lv_is_active(lv)) {
+		*offline = marked & lv->legs.states.offline;
 		return lv->is_temporary ? STALE_HEALABLE : STALE_ABSENT;
+	}
 	mir_locate(mir, copies);
 	missing = mir_legs_missing(mir, &view.legs);
 	/* An activation would fail a current leg that is missing. */
-	if ((missing & ~marked) || missing == marked)
+	if (missing & ~marked)
 		return STALE_ABSENT;
 	leg_view_read(mir, &view);
+	*offline = view.is_diverged ? 0 : marked & view.states.offline;
+	if (missing == marked && *offline != marked)
+		return STALE_ABSENT;
 	return !view.is_diverged && (marked & ~missing & ~view.states.offline) ? STALE_HEALABLE :
 										 STALE_OFFLINE;
 }

@@ -124,15 +124,16 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 {
 	struct model_lv *lv = model_lv_find(pass->run->model, mir->dm_uuid);
 	struct redundancy redundancy = redundancy_of(mir);
+	uint32_t offline;
 
-	inventory_add(pass->inventory, mir);
 	listing->is_understood = true;
 	listing->snapshot_count = mir->snapshot_count;
 	listing->extents = extent_map_hash(mir);
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
 	listing->placement = leg_placement_of(mir);
-	listing->stale = staleness_read(lv, mir, pass->copies);
+	listing->stale = staleness_read(lv, mir, pass->copies, &offline);
+	inventory_add(pass->inventory, mir, offline);
 	if (!listing->stale)
 		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies);
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))

@@ -34,7 +34,7 @@ static json_t *pvs_of(const struct mir_sub *sub)
 	return pvs;
 }
 
-static json_t *legs_of(const struct mir *mir)
+static json_t *legs_of(const struct mir *mir, uint32_t offline)
 {
 	json_t *list = json_array();
 	struct mir_legs legs;
@@ -52,7 +52,7 @@ static json_t *legs_of(const struct mir *mir)
 		doc_set_number(leg, "id", legs.set.id[nr]);
 		doc_set_text(leg, "name", sub->lv_name);
 		if (stale_leg_is_marked(mir, sub))
-			doc_set_text(leg, "state", "stale");
+			doc_set_text(leg, "state", offline & leg_bit(nr) ? "offline" : "stale");
 	}
 	return list;
 }
@@ -71,7 +71,7 @@ static json_t *move_of(const struct move *move)
 	return plan;
 }
 
-void inventory_add(json_t *inventory, const struct mir *mir)
+void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 {
 	json_t *lv;
 
@@ -91,7 +91,7 @@ void inventory_add(json_t *inventory, const struct mir *mir)
 		return;
 	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
 	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
-	doc_set(lv, "legs", legs_of(mir));
+	doc_set(lv, "legs", legs_of(mir, offline));
 	if (!mir->has_log && !mir->is_new)
 		doc_set(lv, "core_log", json_true());
 	if (mir->move)
@@ -108,7 +108,7 @@ static void origin_add(json_t *inventory, struct mir_src *src, const struct dm_c
 	if (!strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "snapshot") &&
 	    !doc_get(doc_get(inventory, "added"), origin) &&
 	    !mir_any_from_tree(tree, src->vg_name, origin, &mir, src->err))
-		inventory_add(inventory, mir);
+		inventory_add(inventory, mir, 0);
 	mir_free(mir);
 }
 

@@ -14,8 +14,8 @@
 #define INVENTORY_VG_FORMAT	INVENTORY_DIR "/%s.vg"
 #define INVENTORY_PROBES	INVENTORY_DIR "/probes"
 
-/* Adds a mirror or an origin to the object @inventory. Pure. */
-void inventory_add(json_t *inventory, const struct mir *mir);
+/* Adds a mirror or an origin to the object @inventory. @offline: a mask of legs. Pure. */
+void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline);
 /* If @mir is inactive here, adds its leg states from @previous or from its log. @lv: or NULL. */
 struct metadata_copies;
 void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,

@@ -103,7 +103,7 @@ static bool has_legs(const json_t *array, const char *state)
 	return doc_get(doc_get(array, "legs"), state);
 }
 
-/* The metadata does not say why the leg of an inactive mirror is stale. */
+/* A stale leg is not in use either, and may have failed before the array was taken offline. */
 static bool is_offline(const json_t *array)
 {
 	return has_legs(array, "offline") &&
