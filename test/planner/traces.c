@@ -498,6 +498,35 @@ static void maps(void)
 	STARTS(MAP_QUEUEING, 30, "20", "a new timeout if a path was back during the filter job");
 }
 
+static void inactive_logs(void)
+{
+	const struct model_vg *vg;
+
+	begin(2);
+	vg = model_lv_find(&node.model, "0")->vg;
+	volume_set_phase(mirror, RECORD_STOPPING);
+	run_until(1);
+	volume_set_phase(mirror, 0);
+	STARTS(METADATA, 10, "0.2 5.3", "again when a slow deactivation has ended");
+	OK(!vg->last_unsynced_stop, "a mirror that was in sync leaves no doubt");
+	STARTS(METADATA, 70, "37.4 69.5", "repeated while a mirror is inactive");
+	mirror[1].log.is_copied = false;
+	mirror[1].synced_ms = NEVER;
+	run_until(75);
+	jobs[JOB_METADATA] = (struct behavior){ .takes_ms = 20000, .result = -EIO };
+	volume_set_phase(&mirror[1], 0);
+	run_until(80);
+	OK(vg->last_unsynced_stop, "one that was not in sync does");
+	OK(!vg_read_is_stuck(vg, node.now_ms), "a slow read is not stuck");
+	run_until(90);
+	OK(vg_read_is_stuck(vg, node.now_ms), "a hung one is");
+	jobs[JOB_METADATA] = (struct behavior){ .takes_ms = JOB_MS, .result = -EAGAIN };
+	run_until(96);
+	OK(vg_read_is_stuck(vg, node.now_ms), "and so is a failed one");
+	run_until(110);
+	OK(!vg_read_is_stuck(vg, node.now_ms), "but not one that has a table left to verify");
+}
+
 static void vgs(void)
 {
 	begin(2);
@@ -694,6 +723,7 @@ void traces_run(void)
 	snapshots();
 	local_stores();
 	maps();
+	inactive_logs();
 	vgs();
 	domains();
 	scrubs();

@@ -135,7 +135,8 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->stale = staleness_read(lv, mir, pass->copies, &offline);
 	inventory_add(pass->inventory, mir, offline);
 	if (!listing->stale)
-		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies);
+		listing->is_synced = inventory_add_log(pass->inventory, pass->previous, mir, lv,
+						       pass->copies);
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;
 	(void)dm_hash_insert(pass->verified, lv->dm_uuid, lv);
@@ -210,6 +211,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);
+	doc_set_number(pass.inventory, "stops", run->model->stops);
 	pass.is_complete &= !inventory_save(pass.inventory, run->vg->name);
 	return pass.is_complete ? 0 : -EAGAIN;
 }

@@ -82,6 +82,7 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 {
 	static struct model model;
 	struct observer observer = { .model = &model };
+	uint64_t saved_stops = 0;
 	int r = model_init(&model);
 
 	for (size_t i = 0; i < FD_COUNT; i++)
@@ -100,8 +101,9 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 		uint64_t next_ms = planner_run(&model, cm_clock_ms()), now_ms;
 
 		runner_dispatch(&model);
-		if (observer.is_tick)
+		if (observer.is_tick || model.stops != saved_stops)
 			probes_save(&model);
+		saved_stops = model.stops;
 		(void)poll(NULL, 0, gather_ms(&model));
 		now_ms = cm_clock_ms();
 		next_ms = MIN(next_ms, (model.tick_ms / TICK_MS + 1) * TICK_MS);

@@ -105,10 +105,22 @@ struct model_lv *model_lv_get(struct model *model, struct model_vg *vg, const ch
 	return lv;
 }
 
+/* Noted in the VG, because a new LV leaves the model if it stops before it has been listed. */
+static void stop_note(struct model *model, const struct model_lv *lv, enum record_phase next)
+{
+	if (!lv_may_have_devices(lv) || !*lv->record.log_uuid || next == RECORD_STARTING ||
+	    next == RECORD_ACTIVE || next == RECORD_CHANGING)
+		return;
+	lv->vg->last_stop = ++model->stops;
+	if (!lv->was_synced)
+		lv->vg->last_unsynced_stop = model->stops;
+}
+
 void model_record_set(struct model *model, struct model_lv *lv, const struct record *record)
 {
 	struct model_vg *vg;
 
+	stop_note(model, lv, record->phase);
 	if (strcmp(lv->record.log_uuid, record->log_uuid) != 0) {
 		dm_hash_remove(model->by_log, lv->record.log_uuid);
 		memset(&lv->legs, 0, sizeof(lv->legs));

@@ -33,11 +33,12 @@ struct model_vg {
 	struct vg_summary {
 		uint32_t lv_count;
 		uint32_t stale_rank;	/* the least rank of a log with a stale leg */
-		bool is_used, has_origin, has_stale;
+		bool is_used, has_origin, has_stale, has_inactive_mirror;
 		uint64_t tables, leg_states, lost_legs;	/* hashes */
 	} sum;
 	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
 	uint64_t commit_ms;		/* when a probe last found another text on its PV */
+	uint64_t last_stop, last_unsynced_stop;	/* values of model->stops */
 	struct job search, metadata, marks, witness;
 };
 
@@ -87,6 +88,7 @@ struct lv_listing {
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
 	enum staleness stale;
+	bool is_synced;			/* it is inactive, and its log says so */
 	struct legs_placement placement;
 	uint64_t extents;		/* as in its record */
 	uint64_t verified;		/* a hash of what was last compared with its tables */
@@ -143,6 +145,7 @@ struct model_lv {
 	} store;
 
 	/* The state of the rules */
+	bool was_synced;		/* when cmirrord or its log last showed it */
 	struct {
 		enum table_errors kind;
 		uint64_t seen_ms, input, asked;	/* asked: the input of the running job, or 0 */
@@ -215,6 +218,7 @@ struct model {
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
+	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
 	struct job scrub_list, scrub;
 	struct job stale_alarms, domains;

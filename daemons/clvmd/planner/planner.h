@@ -51,6 +51,8 @@ bool lv_can_be_scrubbed(const struct model_lv *lv);
 bool lv_can_miss_discards(const struct model_lv *lv);
 /* JOB_STALE_ALARMS: it has a stale leg, and no user has activated it on this node. */
 bool lv_is_left_stale(const struct model_lv *lv);
+/* JOB_METADATA hangs or has failed, so its last result may be outdated. */
+bool vg_read_is_stuck(const struct model_vg *vg, uint64_t now_ms);
 
 /* ---- the legs that jobs work on, as masks ---- */
 

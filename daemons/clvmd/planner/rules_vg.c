@@ -3,6 +3,7 @@
  * rules_vg.c - when a VG's metadata is read, and when LVM runs on it. Plain LVM commits without an
  * event, so the probes of the PVs stand in for one.
  */
+#include <errno.h>
 #include <string.h>
 
 #include "daemons/clvmd/planner/rules.h"
@@ -22,10 +23,23 @@
 #define TURN_MS			2000U	/* for each lower node */
 #define COMMITS_QUIET_MS	6000U	/* longer than between two probes */
 #define YIELD_MAX_MS		20000U
+#define METADATA_HUNG_MS	10000U
+#define HUNG_PER_LV_MS		100U
 
 static uint64_t hash_text(uint64_t hash, const char *text)
 {
 	return cm_hash64(hash, text, strlen(text));
+}
+
+static void sync_note(struct model_lv *lv)
+{
+	if (lv_is_active(lv) && lv->log.is_active)
+		lv->was_synced = lv->log.is_copied && !legs_behind(&lv->legs);
+	if (lv_may_have_devices(lv))
+		return;
+	if (lv->listed_ms > lv->changed_ms)
+		lv->was_synced = lv->listing.is_synced;
+	lv->vg->sum.has_inactive_mirror |= lv->listing.legs > 1;
 }
 
 void vg_summarize(struct plan *plan, struct model_lv *lv)
@@ -36,6 +50,7 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 
 	if (lv->listed_ms && lv->listing.legs < lv->listing.legs_wanted)
 		plan->redundancy_input += hash_text(lv->listing.legs, lv->listing.name);
+	sync_note(lv);
 	if (!lv_is_active(lv))
 		return;
 	id = hash_text(0, lv->dm_uuid);
@@ -112,10 +127,23 @@ static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct p
 	/* The extents of a snapshot that plain LVM has removed are at risk until it is seen. */
 	uint64_t pause_ms = vg->sum.has_origin ? 0 : cost_ms(vg, &vg->metadata);
 	uint64_t gap_ms = is_new ? pause_ms : TABLES_GAP_MS + TABLES_PAUSES * pause_ms;
+	/* Nothing announces a change of an inactive mirror's log. */
+	uint64_t period_ms = vg->sum.has_inactive_mirror ? lvm_period_ms(vg, RECHECK_MS) : NEVER;
 
 	(void)job_follow(&plan->schedule, &vg->metadata,
-			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables, vg->search.ended_ms),
-			 (struct cadence){ METADATA_DELAY_MS, gap_ms, NEVER });
+			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables,
+				  vg->search.ended_ms + vg->last_stop),
+			 (struct cadence){ METADATA_DELAY_MS, gap_ms, period_ms });
+}
+
+bool vg_read_is_stuck(const struct model_vg *vg, uint64_t now_ms)
+{
+	uint64_t limit_ms = METADATA_HUNG_MS + (uint64_t)vg->sum.lv_count * HUNG_PER_LV_MS;
+	const struct job *job = &vg->metadata;
+
+	/* With -EAGAIN it has read everything, and only has to verify a table again. */
+	return (job->result < 0 && job->result != -EAGAIN) ||
+	       (job->state != JOB_IDLE && now_ms > job->started_ms + limit_ms);
 }
 
 /* The nodes take turns, so that all but the first usually find nothing to do. */

@@ -4,6 +4,7 @@
  * mark, so that only the log shows it.
  */
 #include <errno.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/survey/inventory.h"
@@ -11,6 +12,10 @@
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/sub_read.h"
+
+#define FEW_LOGS	16U
+#define KEEP_PER_LOG_MS	250U
+#define KEEP_MAX_MS	240000U
 
 /* Page @nr of the bitmap that counts: dm-log's, or ours while a node runs it or after a crash. */
 static int page_import(const struct mir *mir, const struct mir_sub *copy,
@@ -98,7 +103,16 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 	return log;
 }
 
-void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
+/* With many logs, reading all of them after each commit would slow LVM's commands. */
+static bool is_recent(const json_t *log, const json_t *previous)
+{
+	uint64_t count = json_object_size(doc_get(previous, "logs"));
+	uint64_t keep_ms = count > FEW_LOGS ? MIN(count * KEEP_PER_LOG_MS, KEEP_MAX_MS) : 0;
+
+	return cm_clock_ms() < doc_number(log, "read_ms") + keep_ms;
+}
+
+bool inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
 		       const struct model_lv *lv, const struct metadata_copies *copies)
 {
 	json_t *known = doc_get(doc_get(previous, "logs"), mir->dm_uuid), *log = NULL;
@@ -106,13 +120,13 @@ void inventory_add_log(json_t *inventory, const json_t *previous, const struct m
 	bool is_unchanged = doc_number(known, "input") == input;
 
 	if (!mir->has_log || mir->is_new || (lv && lv_may_have_devices(lv)))
-		return;
-	/* A mirror stays in sync until it changes or runs; a node that ran it reads again. */
-	if (!is_unchanged || doc_get(known, "fault"))
+		return false;
+	if (!is_unchanged || doc_get(known, "fault") || !is_recent(known, previous))
 		log = log_read(mir, copies);
 	if (!log && is_unchanged)
 		log = json_incref(known);
 	if (log)
 		doc_set_number(doc_set(doc_child(inventory, "logs"), mir->dm_uuid, log), "input",
 			       input);
+	return log && !doc_get(log, "fault");
 }

@@ -16,9 +16,12 @@
 
 /* Adds a mirror or an origin to the object @inventory. @offline: a mask of legs. Pure. */
 void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline);
-/* If @mir is inactive here, adds its leg states from @previous or from its log. @lv: or NULL. */
+/*
+ * If @mir is inactive here, adds its leg states from @previous or from its log, and returns whether
+ * it is in sync. @lv: or NULL.
+ */
 struct metadata_copies;
-void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
+bool inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
 		       const struct model_lv *lv, const struct metadata_copies *copies);
 /* Adds the VG, its PVs and the remaining LVs. @src is open, or has failed for lack of LVs. Pure. */
 void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree);

@@ -2,6 +2,7 @@
 /* probes.c - publishes which PVs the monitor reaches. */
 #include <string.h>
 
+#include "daemons/clvmd/planner/planner.h"
 #include "daemons/clvmd/survey/inventory.h"
 
 /* A probe is more recent than LVM's search, which may itself hang. */
@@ -16,13 +17,15 @@ static const char *reach_of(const struct model_pv *pv, const char *uuid)
 	return pv->found.is_unreadable || strcmp(pv->found.label, uuid) != 0 ? "unreachable" : "ok";
 }
 
-static void vg_add(json_t *vgs, const struct model_vg *vg)
+static void vg_add(json_t *vgs, const struct model_vg *vg, uint64_t now_ms)
 {
 	json_t *entry = doc_child(vgs, vg->name), *pvs = doc_child(entry, "pvs");
 	const struct model_pv *pv;
 
 	doc_set_text(entry, "uuid", vg->uuid);
 	doc_set(entry, "is_read", json_boolean(vg->metadata.ended_ms));
+	doc_set(entry, "is_stuck", json_boolean(vg_read_is_stuck(vg, now_ms)));
+	doc_set_number(entry, "unsynced_stop", vg->last_unsynced_stop);
 	doc_set(entry, "lacks_metadata", json_boolean(vg->metadata.ended_ms && !vg->newest_stamp));
 	dm_list_iterate_items(pv, &vg->pvs) {
 		const char *uuid = *pv->uuid ? pv->uuid : pv->label;
@@ -42,6 +45,6 @@ void probes_save(const struct model *model)
 	doc_set_number(probes, "time_ms", model->tick_ms);
 	dm_list_iterate_items(vg, &model->vgs)
 		if (vg->lockspace || vg->sum.is_used)
-			vg_add(doc_child(probes, "vgs"), vg);
+			vg_add(doc_child(probes, "vgs"), vg, model->tick_ms);
 	(void)doc_save(probes, INVENTORY_PROBES);	/* an old file is reported as such */
 }

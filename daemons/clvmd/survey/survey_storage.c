@@ -94,14 +94,38 @@ static void violation_add(json_t *doc, const char *vg, const char *lv)
 	doc_printf(finding, "lv", "%s/%s", vg, lv);
 }
 
+static bool has_pv(const json_t *vg, const char *reach)
+{
+	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+		if (doc_is(pv, "reach", reach))
+			return true;
+	return false;
+}
+
+static void unread_add(json_t *doc, const char *vg, const char *when)
+{
+	doc_printf(survey_finding(doc, "vg-unknown", SEVERITY_UNKNOWN, NULL,
+				  "if this lasts, check whether its PVs hang or fail there"),
+		   "text", "clvmd has not read VG %s %s", vg, when);
+}
+
+static void outdated_add(json_t *doc, const json_t *inventory, const json_t *probed)
+{
+	const json_t *vg = doc_get(inventory, "vg");
+
+	if (has_pv(vg, "hung"))	/* its array is the problem */
+		return;
+	if (doc_flag(probed, "is_stuck"))
+		unread_add(doc, doc_text(vg, "name"), "recently");
+	else if (doc_number(probed, "unsynced_stop") > doc_number(inventory, "stops"))
+		unread_add(doc, doc_text(vg, "name"),
+			   "since it deactivated a mirror that may not be in sync");
+}
+
 /* If no PV works, the arrays are the problem. */
 static void metadata_loss_add(json_t *doc, const json_t *vg)
 {
-	bool has_pv = false;
-
-	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-		has_pv |= doc_is(pv, "reach", "ok");
-	if (has_pv)
+	if (has_pv(vg, "ok"))
 		doc_printf(survey_finding(doc, "metadata-unreadable", SEVERITY_CRITICAL, NULL,
 					  "restore any missing PV, and check the others with pvck"),
 			   "text", "no PV has readable metadata of VG %s", doc_text(vg, "name"));
@@ -128,6 +152,8 @@ static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_
 	logs_add(inventory);
 	if (doc_flag(probed, "lacks_metadata"))
 		metadata_loss_add(doc, vg);
+	else if (doc_flag(probed, "is_read"))
+		outdated_add(doc, inventory, probed);
 	DOC_EACH_MEMBER(lv, doc_get(inventory, "violations"))
 		violation_add(doc, name, doc_string(lv));
 	return doc_flag(probed, "is_read");
@@ -145,9 +171,7 @@ void survey_storage(json_t *doc, const json_t *probes)
 		if (vg_add(doc, DOC_KEY(probed), probed, is_recent))
 			continue;
 		doc_set(doc, "lists_all_vgs", json_false());
-		doc_printf(survey_finding(doc, "vg-unknown", SEVERITY_UNKNOWN, NULL,
-					  "if this lasts, check whether pvs hangs or fails there"),
-			   "text", "clvmd has not read VG %s yet", DOC_KEY(probed));
+		unread_add(doc, DOC_KEY(probed), "yet");
 	}
 	scrubs_add(doc);
 }
