@@ -211,6 +211,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);
+	doc_set_number(pass.inventory, "stamp", view->newest->stamp);
 	doc_set_number(pass.inventory, "stops", run->model->stops);
 	pass.is_complete &= !inventory_save(pass.inventory, run->vg->name);
 	return pass.is_complete ? 0 : -EAGAIN;

@@ -23,6 +23,7 @@ static void vg_add(json_t *vgs, const struct model_vg *vg, uint64_t now_ms)
 	const struct model_pv *pv;
 
 	doc_set_text(entry, "uuid", vg->uuid);
+	doc_set(entry, "is_used", json_boolean(vg->sum.is_used));
 	doc_set(entry, "is_read", json_boolean(vg->metadata.ended_ms));
 	doc_set(entry, "is_stuck", json_boolean(vg_read_is_stuck(vg, now_ms)));
 	doc_set_number(entry, "unsynced_stop", vg->last_unsynced_stop);

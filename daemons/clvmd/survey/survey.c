@@ -106,7 +106,7 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	status_add(doc, &checks, probes);
 	doc_share(doc);
 	survey_shared_vgs(doc);
-	survey_pvs(doc, &checks);
+	survey_pvs(doc, &checks, probes);
 	if (is_clustered)
 		survey_daemons(doc, &checks);
 	text = doc_pack(doc);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_pvs.c - reads the label of each PV that the monitor, seconds ago, has found working. */
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/device/pvdev.h"
+#include "lib/metadata/vgtext.h"
 
 static int label_check(const char *path, json_t *answer)
 {
@@ -46,10 +48,77 @@ static const char *reach_of(struct checks *checks, const char *uuid)
 	return doc_is(checks_answer(checks, uuid), "uuid", uuid) ? "ok" : "unreachable";
 }
 
-void survey_pvs(json_t *doc, struct checks *checks)
+/* The metadata of @vg if a working PV has newer than the inventory, or NULL. free() it. */
+static char *newer_text(const json_t *vg, const json_t *probed)
 {
-	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs"))
+	DOC_EACH_MEMBER(from, doc_get(probed, "pvs")) {
+		struct vgtext_pv pv = { .uuid = DOC_KEY(from), .path = doc_text(from, "path") };
+		struct cm_errmsg ignored;
+		uint64_t stamp, seqno;
+		char *text;
+
+		if (!doc_is(doc_get(doc_get(vg, "pvs"), pv.uuid), "reach", "ok") ||
+		    vgtext_stamp(&pv, &stamp) || stamp == doc_number(probed, "stamp") ||
+		    vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, doc_text(vg, "name"),
+				doc_text(vg, "uuid"), &text, &seqno, &ignored))
+			continue;
+		if (seqno > doc_number(vg, "seqno"))
+			return text;
+		free(text);
+	}
+	return NULL;
+}
+
+/* @both is the JSON of a VG in the report and in the probes. Answers the PVs that have left it. */
+static int removal_check(const char *both, json_t *answer)
+{
+	json_auto_t *pair = json_loads(both, 0, NULL);
+	const json_t *vg = json_array_get(pair, 0);
+	char *text = newer_text(vg, json_array_get(pair, 1));
+
+	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+		if (text && !strstr(text, DOC_KEY(pv)))
+			doc_set_add(answer, DOC_KEY(pv));
+	free(text);
+	return 0;
+}
+
+/* After vgreduce, a PV may be wiped or unmapped before the monitor has read the new metadata. */
+static void removed_excuse(json_t *failing, const json_t *probes, const struct checks *first)
+{
+	struct checks checks = { first->lock_dir, .end_ms = first->end_ms,
+				 .waited_ms = first->waited_ms };
+	json_auto_t *arguments = json_array();
+
+	DOC_EACH_MEMBER(vg, failing) {
+		json_t *probed = doc_get(doc_get(probes, "vgs"), doc_text(vg, "name"));
+		json_auto_t *pair = json_pack("[OO]", vg, probed);
+		char *both = json_dumps(pair, DOC_DUMP_FLAGS);
+
+		checks_add(&checks, DOC_KEY(vg), removal_check,
+			   doc_string(doc_append(arguments, json_string(both))));
+		free(both);
+	}
+	checks_start(&checks);
+	DOC_EACH_MEMBER(vg, failing)
 		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+			if (!checks_result(&checks, DOC_KEY(vg)) &&
+			    doc_get(checks_answer(&checks, DOC_KEY(vg)), DOC_KEY(pv)))
+				doc_set_text(pv, "reach", "unused");
+}
+
+void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes)
+{
+	json_auto_t *failing = json_object();
+
+	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs")) {
+		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
 			if (doc_is(pv, "reach", "ok"))
 				doc_set_text(pv, "reach", reach_of(checks, DOC_KEY(pv)));
+			if (doc_is(pv, "reach", "unreachable"))
+				doc_set(failing, DOC_KEY(vg), json_incref(vg));
+		}
+	}
+	if (json_object_size(failing))
+		removed_excuse(failing, probes, checks);
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/daemon/scrub_store.h"
@@ -132,7 +133,7 @@ static void metadata_loss_add(json_t *doc, const json_t *vg)
 }
 
 /* Returns false unless the running monitor has read the VG. */
-static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_recent)
+static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent)
 {
 	json_auto_t *inventory = inventory_load(name);
 	json_t *vg = doc_get(inventory, "vg");
@@ -149,6 +150,7 @@ static bool vg_add(json_t *doc, const char *name, const json_t *probed, bool is_
 	doc_set(doc_child(doc, "vgs"), doc_text(vg, "uuid"), json_incref(vg));
 	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
+	doc_copy(probed, inventory, "stamp", NULL);	/* for survey_pvs() */
 	logs_add(inventory);
 	if (doc_flag(probed, "lacks_metadata"))
 		metadata_loss_add(doc, vg);
@@ -168,6 +170,9 @@ void survey_storage(json_t *doc, const json_t *probes)
 	if (!is_recent)
 		survey_daemon_failed(doc, "clvmd's monitor", "clvmd", 0);
 	DOC_EACH_MEMBER(probed, doc_get(probes, "vgs")) {
+		/* It may have been removed since the monitor's last tick. */
+		if (!doc_flag(probed, "is_used") && !vg_lockspace_instance(DOC_KEY(probed)))
+			continue;
 		if (vg_add(doc, DOC_KEY(probed), probed, is_recent))
 			continue;
 		doc_set(doc, "lists_all_vgs", json_false());

@@ -23,7 +23,9 @@ static const char *pv_reach(const json_t *report, const json_t *vg, const char *
 	if (doc_flag(report, "lists_all_vgs") &&
 	    !doc_get(doc_get(report, "vgs"), doc_text(vg, "uuid")))
 		return "unused";
-	return !strcmp(reach, "ok") || is_failure(reach) ? reach : "unknown";
+	if (!strcmp(reach, "ok") || !strcmp(reach, "unused") || is_failure(reach))
+		return reach;
+	return "unknown";
 }
 
 /* @name and @selector must work on the asking node, where another node's path may not. */
