@@ -10,6 +10,7 @@
 #include "daemons/clvmd/monitor/monitor.h"
 #include "daemons/clvmd/scrub/pace.h"
 #include "daemons/clvmd/scrub/replicas.h"
+#include "daemons/clvmd/survey/shared_vgs.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
 #include "daemons/clvmd/transaction/transaction.h"
@@ -27,7 +28,7 @@ static const struct work_ops *const workers[] = {
 	&work_monitor_ops, &work_scan_ops, &work_sweep_ops, &work_repair_ops, &work_rewrite_ops,
 	&work_marks_ops,
 	/* The cluster view */
-	&work_survey_ops,
+	&work_survey_ops, &work_vg_forget_ops,
 	/* Requests of other nodes, and of commands */
 	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,

@@ -527,6 +527,20 @@ static void inactive_logs(void)
 	OK(!vg_read_is_stuck(vg, node.now_ms), "but not one that has a table left to verify");
 }
 
+static void shared_vgs(void)
+{
+	begin(1);
+	node.lockspace++;
+	STARTS(SHARED_VGS, 300, "3", "after a lockspace has changed");
+	jobs[JOB_SHARED_VGS].result = JOB_DEFERRED;
+	STARTS(SHARED_VGS, 340, "303.1 333.2", "rarely, unless a VG is not started");
+	jobs[JOB_SHARED_VGS].result = -EIO;
+	run_until(365);
+	OK(!vg_list_is_stuck(&node.model, node.now_ms), "the list outlasts one failure");
+	run_until(370);
+	OK(vg_list_is_stuck(&node.model, node.now_ms), "but not two");
+}
+
 static void vgs(void)
 {
 	begin(2);
@@ -724,6 +738,7 @@ void traces_run(void)
 	local_stores();
 	maps();
 	inactive_logs();
+	shared_vgs();
 	vgs();
 	domains();
 	scrubs();

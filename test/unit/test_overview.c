@@ -175,6 +175,8 @@ static void test_arrays(void)
 	shows("arrays.0.reach", "{'n1':'ok', 'n2':'hung', 'n3':'unused'}");
 	set(1, "vgs.V.pvs.A", "{'reach':null}");
 	verdict("unknown array-unknown", "a PV without a probe");
+	set(1, "vgs.V.pvs.A", "{'reach':'unused'}");
+	verdict("ok", "a PV that has just left the VG");
 
 	cluster(2);
 	east_legs("failed", "leg-refused", "critical");
@@ -323,6 +325,43 @@ static void test_hidden(void)
 	OK(strstr(doc_text(view, "summary"), "1 mirror and 1 snapshot"), "snapshots are counted");
 }
 
+static void test_missing_vgs(void)
+{
+	cluster(0);
+	set(1, "", "{'vgs':{}, 'shared_vgs':{'V':{'name':'vg', 'age_ms':9}}}");
+	verdict("ok", "one node has stopped the VG");
+	set(1, "shared_vgs.V", "{'missing':true}");
+	set(2, "", "{'shared_vgs':{'V':{'age_ms':1}}}");
+	verdict("warning vg-missing", "it sees no PV of a VG that runs elsewhere");
+	shows("summary", "'n2: no PV of VG vg is visible'");
+
+	cluster(0);
+	set(0, "", "{'shared_vgs':{'V':{'name':'vg', 'missing':true}}}");
+	verdict("ok", "a node has started the VG since it missed it");
+	set(0, "shared_vgs", "{'W':{'name':'two', 'missing':true, 'age_ms':5}}");
+	verdict("warning vg-missing", "no node sees a stopped VG");
+	set(1, "", "{'shared_vgs':{'W':{'name':'two', 'age_ms':7}}}");
+	set(2, "", "{'shared_vgs':{'W':{'age_ms':9}}}");
+	verdict("warning vg-missing vg-stopped", "one does, and it was imported after its export");
+	set(2, "shared_vgs.W", "{'age_ms':1}");
+	verdict("ok", "it was removed while a node was down");
+}
+
+static void test_groups(void)
+{
+	cluster(0);
+	finding(0, "inactive-stale", "warning", "vg/a");
+	finding(0, "inactive-stale", "warning", "vg/b");
+	verdict("warning inactive-stale inactive-stale", "stale legs with different remedies");
+
+	cluster(0);
+	finding(0, "novel", "warning", "vg/b");
+	finding(0, "novel", "critical", "vg/c");
+	finding(0, "novel", "warning", "vg/a");
+	verdict("critical novel novel", "a warning does not lend its text to a critical problem");
+	shows("problems.0.advice", "'fix vg/c'");
+}
+
 static void test_sharing(void)
 {
 	json_auto_t *shared = NULL;
@@ -401,6 +440,8 @@ int main(void)
 	test_nodes();
 	test_volumes();
 	test_hidden();
+	test_missing_vgs();
+	test_groups();
 	test_sharing();
 	test_events();
 	test_damage();

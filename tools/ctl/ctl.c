@@ -127,6 +127,7 @@ static const char help[] =
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
 	"                            off, so that recovery can start\n"
 	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
+	"  dismiss VG                accept that a missing VG is gone for good\n"
 	"  region create DEVICE...   prepare heartbeat regions for cmirror-dlmd: for the\n"
 	"        [--lockspace NAME]  cluster, or for one lockspace\n"
 	"  region join DEVICE        start this node's heartbeat in a region\n"

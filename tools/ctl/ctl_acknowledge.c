@@ -22,7 +22,7 @@ static int all_nodes_ask(const char *text, const char *failure, struct outcome *
 			 struct cm_errmsg *err)
 {
 	struct reply reply = { .count = 0 };
-	char request[128];
+	char request[256];
 	int r;
 
 	(void)snprintf(request, sizeof(request), "request text=\"%s\"", text);
@@ -148,6 +148,27 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 	return r;
 }
 
+static int vg_dismiss(const char *name, struct cm_errmsg *err)
+{
+	struct outcome outcome = { false, false };
+	char text[160];
+	int r = 0;
+
+	if (!strpbrk(name, " \t\n\"\\") &&
+	    snprintf(text, sizeof(text), "vg-forget %s missing", name) < (int)sizeof(text))
+		r = all_nodes_ask(text, "not dismissed on", &outcome, err);
+	if (r)
+		return r;
+	if (outcome.has_failed)
+		return EXIT_FAILED;
+	if (!outcome.has_effect) {
+		cm_err_set(err, "\"%s\": must be VG/LV, or a VG that is reported as missing", name);
+		return -EINVAL;
+	}
+	printf("%s: the warning for the missing VG is dismissed.\n", name);
+	return EXIT_OK;
+}
+
 int verb_dismiss(const struct call *call, struct cm_errmsg *err)
 {
 	struct outcome outcome = { false, false };
@@ -157,6 +178,8 @@ int verb_dismiss(const struct call *call, struct cm_errmsg *err)
 		cm_err_set(err, "only root may dismiss an alarm");
 		return -EINVAL;
 	}
+	if (!call->names[1] && !strchr(name_as_lv(*call->names).text, '/'))
+		return vg_dismiss(*call->names, err);
 	for (char **name = call->names; *name; name++) {
 		if (!strchr(name_as_lv(*name).text, '/')) {
 			cm_err_set(err, "\"%s\": must be VG/LV", *name);

@@ -6,7 +6,7 @@
 
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/jobs.h"
-#include "daemons/clvmd/survey/inventory.h"
+#include "daemons/clvmd/survey/shared_vgs.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/lvm/fault_policy.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -50,11 +50,16 @@ int job_redundancy(struct job_run *run)
 
 	if (r)
 		cm_err_set(&run->note, "cannot look for LVs that have lost legs: %s", err.text);
-	/* This is the one job that also covers the VGs that are not started. */
-	if (shared_vgs_update(run->model, &err) && !r) {
+	return r;
+}
+
+int job_shared_vgs(struct job_run *run)
+{
+	struct cm_errmsg err;
+	int r = shared_vgs_update(&err);
+
+	if (r < 0)
 		cm_err_set(&run->note, "cannot list the shared VGs: %s", err.text);
-		r = -EIO;
-	}
 	return r;
 }
 

@@ -221,7 +221,7 @@ struct model {
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
 	struct job scrub_list, scrub;
-	struct job stale_alarms, domains;
+	struct job stale_alarms, domains, shared_vgs;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
 };

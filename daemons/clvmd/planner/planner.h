@@ -53,6 +53,8 @@ bool lv_can_miss_discards(const struct model_lv *lv);
 bool lv_is_left_stale(const struct model_lv *lv);
 /* JOB_METADATA hangs or has failed, so its last result may be outdated. */
 bool vg_read_is_stuck(const struct model_vg *vg, uint64_t now_ms);
+/* Likewise JOB_SHARED_VGS. */
+bool vg_list_is_stuck(const struct model *model, uint64_t now_ms);
 
 /* ---- the legs that jobs work on, as masks ---- */
 

@@ -54,6 +54,7 @@ void rule_scrub(struct plan *plan);
 /* rules_vg.c */
 void vg_summarize(struct plan *plan, struct model_lv *lv);
 void rule_vg(struct plan *plan, struct model_vg *vg);
+void rule_shared_vgs(struct plan *plan);
 
 /* rules_moves.c, rules_snapshots.c, rules_no_path.c, rules_alarms.c */
 void rule_move(struct plan *plan, struct model_lv *lv);

@@ -24,6 +24,8 @@
 #define COMMITS_QUIET_MS	6000U	/* longer than between two probes */
 #define YIELD_MAX_MS		20000U
 #define METADATA_HUNG_MS	10000U
+#define LIST_HUNG_MS		60000U
+#define LIST_PAUSES		50U
 #define HUNG_PER_LV_MS		100U
 
 static uint64_t hash_text(uint64_t hash, const char *text)
@@ -184,4 +186,30 @@ void rule_vg(struct plan *plan, struct model_vg *vg)
 	metadata_plan(plan, vg, &pvs);
 	(void)job_follow(&plan->schedule, &vg->witness, plan->model->witness_generation,
 			 (struct cadence){ 0, TABLES_GAP_MS, BACKSTOP_MS });
+}
+
+/* No probe watches a VG that is not started here. The job is deferred while there is one. */
+void rule_shared_vgs(struct plan *plan)
+{
+	struct job *job = &plan->model->shared_vgs;
+	struct cadence cadence = { job->ended_ms ? SEARCH_DELAY_MS : 0, 0, BACKSTOP_MS };
+	const struct model_vg *vg;
+	uint64_t input = 1;
+
+	if (plan->model->is_local_provider)
+		return;
+	dm_list_iterate_items(vg, &plan->model->vgs)
+		input += hash_add(vg->lockspace, vg->pvs_hash);
+	if (job->result == JOB_DEFERRED)
+		cadence.period_ms = MIN(MAX(RECHECK_MS, LIST_PAUSES * job->took_ms), BACKSTOP_MS);
+	(void)job_follow(&plan->schedule, job, input, cadence);
+}
+
+/* LVM runs without a lock, so a single failure may be due to another command. */
+bool vg_list_is_stuck(const struct model *model, uint64_t now_ms)
+{
+	const struct job *job = &model->shared_vgs;
+
+	return job->failures > 1 || job->result == -ETIMEDOUT ||
+	       (job->state != JOB_IDLE && now_ms > job->started_ms + LIST_HUNG_MS);
 }

@@ -32,7 +32,4 @@ json_t *inventory_load(const char *vg);	/* or NULL */
 /* The VGs of the model, and the last probe of each PV. Called every second; never blocks. */
 void probes_save(const struct model *model);
 
-/* Asks LVM for the shared VGs, if a lockspace has changed or the list is old. 0 or an error. */
-int shared_vgs_update(const struct model *model, struct cm_errmsg *err) CM_MUST_CHECK;
-
 #endif

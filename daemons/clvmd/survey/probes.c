@@ -44,6 +44,8 @@ void probes_save(const struct model *model)
 	const struct model_vg *vg;
 
 	doc_set_number(probes, "time_ms", model->tick_ms);
+	doc_set(probes, "is_local", json_boolean(model->is_local_provider));
+	doc_set(probes, "is_list_stuck", json_boolean(vg_list_is_stuck(model, model->tick_ms)));
 	dm_list_iterate_items(vg, &model->vgs)
 		if (vg->lockspace || vg->sum.is_used)
 			vg_add(doc_child(probes, "vgs"), vg, model->tick_ms);

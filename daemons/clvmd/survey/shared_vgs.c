@@ -1,86 +1,197 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* shared_vgs.c - the shared VGs that LVM finds on this node, whether they are started or not. */
-#include <stdlib.h>
+#include "daemons/clvmd/survey/shared_vgs.h"
+
+#include <errno.h>
+#include <fcntl.h>
 #include <string.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
-#include "lib/lvm/lvm_cmd.h"
+#include "lib/daemon/file_lock.h"
 
 #define LIST_PATH	INVENTORY_DIR "/shared"
-#define LIST_AGE_MS	240000U
-#define VGS_TIMEOUT_S	120
+#define LOCK_PATH	CM_RUN_DIR "/shared-vgs.lock"
+#define STORED_PATH	CM_STATE_DIR "/shared-vgs"
+#define STORED_FORMAT	1
+#define LOCK_WAIT_MS	10000U
+#define ENDED_MAX	64U
 
-static int vgs_run(char **out, struct cm_errmsg *err)
+/* The times have to outlast a reboot. Other nodes only get ages. */
+static uint64_t wall_ms(void)
 {
-	static const char config[] = LVM_READONLY_CONFIG("");
-	static const char *const argv[] = {
-		"lvm", "vgs", "--readonly", "--shared", "--noheadings", "--reportformat", "basic",
-		"--separator", " ", "--config", config, "-o", "vg_uuid,vg_name",
-		"--select", "vg_lock_type = dlm && vg_exported = 0", NULL,
-	};
+	struct timespec now;
 
-	return lvm_cmd_run((char *const *)argv, VGS_TIMEOUT_S, out, err);
+	(void)clock_gettime(CLOCK_REALTIME, &now);
+	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
-static void vg_set(json_t *vg, const char *name, uint64_t now_ms)
+/* ---- the files ---- */
+
+/* Until the process ends. */
+static int list_lock(struct cm_errmsg *err)
 {
-	doc_set_text(vg, "name", name);
-	doc_set_number(vg, "read_ms", now_ms);
-}
+	int fd = file_lock_wait(LOCK_PATH, O_RDWR | O_CREAT, LOCK_WAIT_MS);
 
-/* A VG that has gone stays without a name, which overrides the older lists of other nodes. */
-static void vgs_take(json_t *vgs, char *out, uint64_t now_ms)
-{
-	char uuid[MIR_UUID_BYTES], name[128];
-
-	DOC_EACH_MEMBER(vg, vgs)
-		if (doc_get(vg, "name"))
-			vg_set(vg, NULL, now_ms);
-	for (const char *line; (line = strsep(&out, "\n"));)
-		if (sscanf(line, "%38s %127s", uuid, name) == 2 && strlen(uuid) == sizeof(uuid) - 1)
-			vg_set(doc_child(vgs, uuid), name, now_ms);
-}
-
-int shared_vgs_update(const struct model *model, struct cm_errmsg *err)
-{
-	json_auto_t *list = json_load_file(LIST_PATH, 0, NULL) ?: json_object();
-	uint64_t now_ms = cm_clock_ms(), lockspaces = 1;
-	const struct model_vg *vg;
-	char *out = NULL;
-	int r;
-
-	dm_list_iterate_items(vg, &model->vgs)
-		lockspaces += vg->lockspace;
-	if (doc_number(list, "lockspaces") == lockspaces &&
-	    now_ms < doc_number(list, "read_ms") + LIST_AGE_MS)
+	if (fd >= 0)
 		return 0;
-	r = model->is_local_provider ? 0 : vgs_run(&out, err);
-	if (!r) {
-		vgs_take(doc_child(list, "vgs"), out, now_ms);
-		doc_set_number(list, "lockspaces", lockspaces);
-		doc_set_number(list, "read_ms", now_ms);
-		cm_err_set(err, "cannot write %s", LIST_PATH);
-		r = doc_save(list, LIST_PATH);
-	}
-	free(out);
+	cm_err_set(err, "cannot lock %s: %s", LOCK_PATH, cm_strerror(fd));
+	return fd;
+}
+
+static json_t *list_load(void)
+{
+	json_t *list = json_load_file(LIST_PATH, 0, NULL) ?: json_load_file(STORED_PATH, 0, NULL);
+
+	if (doc_number(list, "format") == STORED_FORMAT)
+		return list;
+	json_decref(list);
+	return json_pack("{si}", "format", STORED_FORMAT);
+}
+
+static int path_sync(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC), r;
+
+	if (fd < 0)
+		return -errno;
+	r = fsync(fd) ? -errno : 0;
+	(void)close(fd);
 	return r;
 }
 
-void survey_shared_vgs(json_t *doc)
+static int list_save(const json_t *list, struct cm_errmsg *err)
+{
+	json_auto_t *before = json_load_file(STORED_PATH, 0, NULL);
+	json_auto_t *stored = json_object();
+	int r = doc_save(list, LIST_PATH);
+
+	doc_copy(stored, list, "format", "vgs", NULL);
+	if (!json_equal(before, stored) &&
+	    (doc_save(stored, STORED_PATH ".new") || path_sync(STORED_PATH ".new") ||
+	     rename(STORED_PATH ".new", STORED_PATH) || path_sync(CM_STATE_DIR)))
+		work_say("log cannot write %s: a VG that is missing after a reboot may not be "
+			 "reported", STORED_PATH);
+	if (r)
+		cm_err_set(err, "cannot write %s", LIST_PATH);
+	return r;
+}
+
+/* ---- changes ---- */
+
+/* It stays without a name, which overrides the older lists of other nodes. */
+static void vg_end(json_t *vg, uint64_t time_ms)
+{
+	(void)json_object_clear(vg);
+	doc_set_number(vg, "time_ms", time_ms);
+}
+
+static void oldest_ended_remove(json_t *vgs)
+{
+	uint64_t oldest_ms = UINT64_MAX;
+	const char *oldest = "";
+	uint32_t count = 0;
+
+	DOC_EACH_MEMBER(vg, vgs) {
+		if (doc_get(vg, "name"))
+			continue;
+		count++;
+		if (doc_number(vg, "time_ms") < oldest_ms) {
+			oldest_ms = doc_number(vg, "time_ms");
+			oldest = DOC_KEY(vg);
+		}
+	}
+	if (count > ENDED_MAX)
+		(void)json_object_del(vgs, oldest);
+}
+
+static void scan_take(json_t *vgs, const json_t *scan, uint64_t time_ms)
+{
+	DOC_EACH_MEMBER(found, doc_get(scan, "shared")) {
+		const json_t *known = doc_get(vgs, DOC_KEY(found));
+
+		doc_set_number(found, "time_ms",
+			       doc_get(known, "name") ? doc_number(known, "time_ms") : time_ms);
+		doc_set(vgs, DOC_KEY(found), json_incref(found));
+	}
+	DOC_EACH_MEMBER(vg, vgs) {
+		if (!doc_get(vg, "name") || doc_get(doc_get(scan, "shared"), DOC_KEY(vg)))
+			continue;
+		if (shared_vg_has_ended(scan, DOC_KEY(vg), vg))
+			vg_end(vg, time_ms);
+		else
+			doc_set(vg, "missing", json_true());
+	}
+	oldest_ended_remove(vgs);
+}
+
+int shared_vgs_update(struct cm_errmsg *err)
+{
+	uint64_t read_ms = cm_clock_ms(), time_ms = wall_ms();
+	json_auto_t *scan = json_object();
+	json_auto_t *list = NULL;
+	int r = shared_vgs_scan(scan, err) ?: list_lock(err);
+
+	if (r)
+		return r;
+	list = list_load();
+	if (doc_number(list, "forgot_ms") >= read_ms)	/* the scan could bring that VG back */
+		return JOB_DEFERRED;
+	scan_take(doc_child(list, "vgs"), scan, time_ms);
+	doc_set_number(list, "read_ms", read_ms);
+	DOC_EACH_MEMBER(vg, doc_get(list, "vgs"))
+		if (doc_get(vg, "name") && !vg_lockspace_instance(doc_text(vg, "name")))
+			r = JOB_DEFERRED;
+	return list_save(list, err) ?: r;
+}
+
+/* A dismissal leaves no entry, which would hide a later loss of the VG on other nodes. */
+static int vg_forget(struct work *w, struct cm_errmsg *err)
+{
+	bool is_removed = w->action && !strcmp(w->action, "removed");
+	int r = list_lock(err);
+	json_auto_t *list = list_load();
+	json_auto_t *vgs = json_copy(doc_get(list, "vgs"));
+	unsigned int count = 0;
+
+	if (r)
+		return r;
+	DOC_EACH_MEMBER(vg, vgs) {
+		if (!doc_get(vg, "name") || !doc_is(vg, "name", w->words ?: ""))
+			continue;
+		count += is_removed || doc_flag(vg, "missing");
+		if (is_removed)
+			vg_end(vg, wall_ms());
+		else if (doc_flag(vg, "missing"))
+			(void)json_object_del(doc_get(list, "vgs"), DOC_KEY(vg));
+	}
+	(void)snprintf(w->note, sizeof(w->note), "%u", count);
+	doc_set_number(list, "forgot_ms", cm_clock_ms());
+	return list_save(list, err);
+}
+
+const struct work_ops work_vg_forget_ops = { .verb = "vg-forget", .prepare = vg_forget };
+
+/* ---- the report ---- */
+
+void survey_shared_vgs(json_t *doc, const json_t *probes)
 {
 	json_auto_t *list = json_load_file(LIST_PATH, 0, NULL);
-	uint64_t now_ms = cm_clock_ms();
+	uint64_t read_age_ms = cm_clock_ms() - doc_number(list, "read_ms"), time_ms = wall_ms();
 
-	if (!list)
+	if (!doc_get(list, "read_ms") || doc_flag(probes, "is_list_stuck"))
 		survey_finding(doc, "vg-unknown", SEVERITY_UNKNOWN,
-			       "clvmd has not listed the shared VGs yet",
-			       "if this lasts, check whether vgs hangs or fails there");
+			       "clvmd has no current list of the shared VGs",
+			       "if this lasts, check whether pvs hangs or fails there");
 	DOC_EACH_MEMBER(from, doc_get(list, "vgs")) {
 		json_t *vg = doc_child(doc_child(doc, "shared_vgs"), DOC_KEY(from));
+		bool is_visible = doc_get(from, "name") && !doc_flag(from, "missing");
 
-		doc_copy(vg, from, "name", NULL);
-		doc_set_number(vg, "age_ms", now_ms - doc_number(from, "read_ms"));
+		doc_copy(vg, from, "name", "missing", NULL);
+		doc_set_number(vg, "age_ms",
+			       is_visible ? read_age_ms : time_ms - doc_number(from, "time_ms"));
 	}
 }

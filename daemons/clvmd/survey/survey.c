@@ -105,7 +105,8 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	checks_start(&checks);
 	status_add(doc, &checks, probes);
 	doc_share(doc);
-	survey_shared_vgs(doc);
+	if (!doc_flag(probes, "is_local"))
+		survey_shared_vgs(doc, probes);
 	survey_pvs(doc, &checks, probes);
 	if (is_clustered)
 		survey_daemons(doc, &checks);

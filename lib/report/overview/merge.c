@@ -45,60 +45,6 @@ static json_t *events_merge(const struct merge *merge)
 	return events;
 }
 
-static void vgs_choose(struct merge *merge)
-{
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
-			if (doc_number(vg, "seqno") >
-			    doc_number(doc_get(merge->vgs, DOC_KEY(vg)), "seqno"))
-				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
-}
-
-/* After a power failure, for example, nothing may have started, and so nothing can fail. */
-static void no_vg_report(struct merge *merge)
-{
-	if (json_object_size(merge->vgs) || merge->has_unknown)
-		return;
-	DOC_EACH_MEMBER(report, merge->reports) {
-		json_t *problem;
-
-		if (!doc_flag(report, "lists_all_vgs"))
-			continue;
-		problem = problem_get(merge, "no-vg", "", SEVERITY_WARNING);
-		problem_describe(problem, "nodes", "no shared VG is started",
-				 "check that pvs finds the PVs, and run vgchange --lock-start");
-		problem_add(problem, "nodes", DOC_KEY(report));
-	}
-}
-
-static void stopped_vgs_report(struct merge *merge)
-{
-	json_auto_t *newest = json_object();
-
-	if (!json_object_size(merge->vgs) || merge->has_unknown)
-		return;
-	DOC_EACH_MEMBER(report, merge->reports) {
-		if (!doc_flag(report, "lists_all_vgs"))
-			return;
-		DOC_EACH_MEMBER(vg, doc_get(report, "shared_vgs")) {
-			const json_t *other = doc_get(newest, DOC_KEY(vg));
-
-			if (!other || doc_number(vg, "age_ms") < doc_number(other, "age_ms"))
-				doc_set(newest, DOC_KEY(vg), json_incref(vg));
-		}
-	}
-	DOC_EACH_MEMBER(vg, newest) {
-		json_t *problem;
-
-		if (!doc_get(vg, "name") || doc_get(merge->vgs, DOC_KEY(vg)))
-			continue;
-		problem = problem_get(merge, "vg-stopped", "", SEVERITY_WARNING);
-		problem_describe(problem, "vgs", "not started on any node",
-				 "run vgchange --lock-start; to set a VG aside, vgexport it first");
-		problem_add(problem, "vgs", doc_text(vg, "name"));
-	}
-}
-
 static json_t *vgs_list(const struct merge *merge)
 {
 	json_auto_t *by_name = json_object();
@@ -131,9 +77,7 @@ json_t *overview_merge(const json_t *answers, uint64_t time_s)
 	doc_copy(view, NULL, "health", "summary", "problems", NULL);
 	merge_nodes(&merge, answers);
 	doc_set(view, "nodes", doc_sorted(merge.nodes));
-	vgs_choose(&merge);
-	no_vg_report(&merge);
-	stopped_vgs_report(&merge);
+	merge_vgs(&merge);
 	merge_arrays(&merge);
 	doc_set(view, "arrays", doc_sorted(merge.arrays));
 	doc_set(view, "vgs", vgs_list(&merge));

@@ -20,6 +20,7 @@ struct merge {
 };
 
 void merge_nodes(struct merge *merge, const json_t *answers);
+void merge_vgs(struct merge *merge);
 void merge_arrays(struct merge *merge);
 /* Adds the mirrors, moves and snapshots to @view. */
 void merge_volumes(struct merge *merge, json_t *view);

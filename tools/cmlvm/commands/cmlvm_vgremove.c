@@ -4,18 +4,48 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+
+#define ANNOUNCE_TIMEOUT_S 3
 
 static bool is_shared_here(const struct vg_lv *lv)
 {
 	return vg_lv_is_ours(lv) && vg_lv_mode_here(lv) == VG_LV_CLUSTERED;
 }
 
-static void lvs_find(int argc, char **argv, struct vg_lvs *lvs)
+/* The shared VGs that are gone if the command succeeds. */
+static void vgs_find(const struct opts *opts, struct args *vgs)
+{
+	char vg[VG_NAME_MAX], lockspace[VG_NAME_MAX + 32];
+
+	for (size_t i = 0; !opts_has(opts, "select") && i < opts->positional_count; i++) {
+		if (!resolve_vg(opts->positional[i], vg))
+			continue;
+		(void)snprintf(lockspace, sizeof(lockspace), "/sys/kernel/dlm/lvm_%s", vg);
+		if (!access(lockspace, F_OK))
+			args_add(vgs, vg);
+	}
+}
+
+/* Once its PVs are wiped, no node could tell a removed VG from a lost one. */
+static void removal_announce(const char *vg)
+{
+	char request[CTL_REQ_MAX];
+	struct cm_errmsg ignored;
+
+	(void)snprintf(request, sizeof(request), "request text=\"vg-forget %s removed\"", vg);
+	(void)!ctl_client_call(CLVMD_SOCKET, request, ANNOUNCE_TIMEOUT_S, NULL, NULL, &ignored);
+}
+
+static void targets_find(int argc, char **argv, struct args *vgs, struct vg_lvs *lvs)
 {
 	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy)), unknown[64];
 	struct opts opts;
@@ -24,8 +54,10 @@ static void lvs_find(int argc, char **argv, struct vg_lvs *lvs)
 	opts_parse_known(opt_defs_vgremove, argc, copy, &opts, unknown, sizeof(unknown));
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
 	if ((opts.positional_count || opts_has(&opts, "select")) &&
-	    !opts_has_any(&opts, "help longhelp version test"))
+	    !opts_has_any(&opts, "help longhelp version test")) {
+		vgs_find(&opts, vgs);
 		(void)vg_lvs_of_vgs_find(&opts, lvs);
+	}
 	opts_free(&opts);
 	free(copy);
 }
@@ -42,20 +74,24 @@ static void lock_restore(const struct vg_lv *lv)
 int cmd_vgremove(int argc, char **argv)
 {
 	struct vg_lvs lvs = { NULL, 0 };
+	struct args vgs = ARGS_EMPTY;
 	bool has_shared = false;
 	int code;
 
-	lvs_find(argc, argv, &lvs);
+	targets_find(argc, argv, &vgs, &lvs);
 	for (size_t i = 0; i < lvs.count; i++)
 		has_shared |= is_shared_here(&lvs.lv[i]);
-	if (!has_shared) {
+	if (!has_shared && !vgs.count) {
 		vg_lvs_free(&lvs);
 		return stock_exec(argv);
 	}
 	interrupts_defer();	/* ^C at a prompt ends only the stock command */
 	code = stock_spawn(&(struct args){ argv, (size_t)argc });
-	for (size_t i = 0; i < lvs.count; i++)
+	for (size_t i = 0; has_shared && i < lvs.count; i++)
 		lock_restore(&lvs.lv[i]);
+	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
+		removal_announce(vgs.word[i]);
+	args_free(&vgs);
 	vg_lvs_free(&lvs);
 	return code;
 }

@@ -6,7 +6,7 @@
 #ifndef CMLVM_VGREMOVE_H
 #define CMLVM_VGREMOVE_H
 
-/* Returns the exit status of stock vgremove. Without an active clustered mirror, executes it. */
+/* Returns the exit status of stock vgremove. If nothing is left to do after it, executes it. */
 int cmd_vgremove(int argc, char **argv);
 
 #endif

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * shared_vgs.h - the shared VGs that this node has seen, started or not, also in earlier boots.
+ * doc/internals/cluster-view.md describes the list.
+ */
+#ifndef CM_CLVMD_SHARED_VGS_H
+#define CM_CLVMD_SHARED_VGS_H
+
+#include "daemons/clvmd/worker/work.h"
+#include "lib/report/overview/doc.h"
+
+/* The request "vg-forget VG removed|missing". It replies with the number of VGs that matched. */
+extern const struct work_ops work_vg_forget_ops;
+
+/* Runs LVM. Returns 0, JOB_DEFERRED if some VG is not started here, or an error with @err. */
+int shared_vgs_update(struct cm_errmsg *err) CM_MUST_CHECK;
+
+/*
+ * shared_vgs_scan.c: fills in the object @scan with what LVM finds now. 0 or an error with @err.
+ *
+ *	shared		VG UUID -> { name, pvs }, unless it is exported
+ *	vgs		the set of the UUIDs of all VGs
+ *	pvs		the set of the UUIDs of the PVs that are in those VGs or unused
+ */
+int shared_vgs_scan(json_t *scan, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Does @scan show that @vg, which it lacks as a shared VG, was given up on purpose? Pure. */
+bool shared_vg_has_ended(const json_t *scan, const char *uuid, const json_t *vg);
+
+#endif

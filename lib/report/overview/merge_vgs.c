@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* merge_vgs.c - the started VGs, and the problems of those that are stopped or missing. */
+#include "lib/report/overview/merge.h"
+
+static void vgs_choose(struct merge *merge)
+{
+	DOC_EACH_MEMBER(report, merge->reports)
+		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
+			if (doc_number(vg, "seqno") >
+			    doc_number(doc_get(merge->vgs, DOC_KEY(vg)), "seqno"))
+				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
+}
+
+/* After a power failure, for example, nothing may have started, and so nothing can fail. */
+static void no_vg_report(struct merge *merge)
+{
+	if (json_object_size(merge->vgs) || merge->has_unknown)
+		return;
+	DOC_EACH_MEMBER(report, merge->reports) {
+		json_t *problem;
+
+		if (!doc_flag(report, "lists_all_vgs"))
+			continue;
+		problem = problem_get(merge, "no-vg", "", SEVERITY_WARNING);
+		problem_describe(problem, "nodes", "no shared VG is started",
+				 "check that pvs finds the PVs, and run vgchange --lock-start");
+		problem_add(problem, "nodes", DOC_KEY(report));
+	}
+}
+
+/* Is the newest that any node knows of this VG its removal or export? */
+static bool has_ended(const struct merge *merge, const char *uuid)
+{
+	const json_t *newest = NULL;
+
+	DOC_EACH_MEMBER(report, merge->reports) {
+		const json_t *vg = doc_get(doc_get(report, "shared_vgs"), uuid);
+
+		if (vg && (!newest || doc_number(vg, "age_ms") < doc_number(newest, "age_ms")))
+			newest = vg;
+	}
+	return !doc_get(newest, "name");
+}
+
+/* @vg is in the list of @node, which has not started it. */
+static void unstarted_judge(struct merge *merge, const char *node, const char *uuid,
+			    const json_t *vg)
+{
+	bool is_started = doc_get(merge->vgs, uuid);
+	const char *name = doc_text(vg, "name");
+	json_t *problem;
+
+	if (!*name || (!is_started && has_ended(merge, uuid)))
+		return;
+	if (doc_flag(vg, "missing")) {
+		problem = problem_get(merge, "vg-missing", name, SEVERITY_WARNING);
+		problem_describe(problem, "nodes",
+				 merge_key("no PV of VG %s is visible", name).text,
+				 merge_key("restore its storage, and run vgchange --lock-start; if "
+					   "it is gone for good: cmirrorctl dismiss %s",
+					   name).text);
+		problem_add(problem, "nodes", node);
+	} else if (!is_started) {
+		problem = problem_get(merge, "vg-stopped", "", SEVERITY_WARNING);
+		problem_describe(problem, "vgs", "not started on any node",
+				 "run vgchange --lock-start; to set a VG aside, vgexport it first");
+		problem_add(problem, "vgs", name);
+	}
+}
+
+static void unstarted_report(struct merge *merge)
+{
+	if (!json_object_size(merge->vgs) || merge->has_unknown)
+		return;
+	DOC_EACH_MEMBER(report, merge->reports)
+		if (!doc_flag(report, "lists_all_vgs"))
+			return;
+	DOC_EACH_MEMBER(report, merge->reports)
+		DOC_EACH_MEMBER(vg, doc_get(report, "shared_vgs"))
+			if (!doc_get(doc_get(report, "vgs"), DOC_KEY(vg)))
+				unstarted_judge(merge, DOC_KEY(report), DOC_KEY(vg), vg);
+}
+
+void merge_vgs(struct merge *merge)
+{
+	vgs_choose(merge);
+	no_vg_report(merge);
+	unstarted_report(merge);
+}
