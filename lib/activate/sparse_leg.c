@@ -2,10 +2,11 @@
 #include "lib/activate/sparse_leg.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "lib/device/provisioning.h"
 #include "lib/device/pvdev.h"
 
@@ -13,11 +14,9 @@ bool sparse_area_is_safe(const struct mir_area *area, struct mir_dev pv)
 {
 	char dir[64];
 
-	for (const char **tag = area->pv_tag; tag && *tag; tag++)
-		if (!strcmp(*tag, SPARSE_TAG))
-			return true;
 	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", pv.major, pv.minor);
-	return area->is_staying || provisioning_reads_zeros(dir);
+	return area->is_staying || mir_tags_have(area->pv_tag, SPARSE_TAG) ||
+	       provisioning_reads_zeros(dir);
 }
 
 bool sparse_start_is_safe(const struct mir *mir)
@@ -34,28 +33,15 @@ bool sparse_start_is_safe(const struct mir *mir)
 	return true;
 }
 
-static void diskseq_read(struct mir_dev dev, char text[24])
-{
-	char path[64];
-	FILE *file;
-
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/diskseq", dev.major, dev.minor);
-	file = fopen(path, "re");
-	if (!file)
-		return;
-	(void)!fscanf(file, "%23s", text);
-	(void)fclose(file);
-}
-
 void sparse_leg_set(struct mir_dev leg, bool is_sparse)
 {
 	int fd = open("/sys/module/dm_log_cmirror/parameters/sparse_device", O_WRONLY | O_CLOEXEC);
-	char diskseq[24] = "0";
+	uint64_t diskseq = 0;
 
 	if (fd < 0)
 		return;
 	if (is_sparse)
-		diskseq_read(leg, diskseq);
-	(void)dprintf(fd, "%u:%u %s", leg.major, leg.minor, diskseq);
+		diskseq = cm_sysfs_number("/sys/dev/block/%u:%u/diskseq", leg.major, leg.minor);
+	(void)dprintf(fd, "%u:%u %" PRIu64, leg.major, leg.minor, diskseq);
 	(void)close(fd);
 }

@@ -7,22 +7,15 @@
 
 #include <libdevmapper.h>
 
+#include "base/sysfs.h"
+
 #define NAME_PREFIX	"%.108s_mimage-"	/* LVM takes no such device for a PV */
 #define UUID_PREFIX	"%.68s-filter-"
 #define RETRY_MS	2000U
 
 static uint64_t size_sect(struct mir_dev dev)
 {
-	char path[64], text[32] = "";
-	FILE *file;
-
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/size", dev.major, dev.minor);
-	file = fopen(path, "re");
-	if (file) {
-		(void)!fgets(text, sizeof(text), file);
-		(void)fclose(file);
-	}
-	return strtoull(text, NULL, 10);
+	return cm_sysfs_number("/sys/dev/block/%u:%u/size", dev.major, dev.minor);
 }
 
 int write_filter_get(const struct mir *mir, const char *pv_uuid, struct mir_dev *dev,

@@ -9,6 +9,7 @@
 
 #include <libdevmapper.h>
 
+#include "base/sysfs.h"
 #include "lib/device/dmdev.h"
 
 /* In a status line, a path is "MAJOR:MINOR A|F FAIL_COUNT". */
@@ -67,17 +68,7 @@ bool multipath_set_queueing(const char *name, bool queues)
 
 static bool attribute_read(const char *dir, const char *attribute, char text[DMDEV_NAME_BYTES])
 {
-	char path[PATH_MAX];
-	bool has_text;
-	FILE *file;
-
-	(void)snprintf(path, sizeof(path), "%s/dm/%s", dir, attribute);
-	file = fopen(path, "re");
-	if (!file)
-		return false;
-	has_text = fscanf(file, "%127[^\n]", text) == 1;
-	(void)fclose(file);
-	return has_text;
+	return cm_sysfs_line(text, DMDEV_NAME_BYTES, "%s/dm/%s", dir, attribute);
 }
 
 /* Returns whether the device is a map. Most are LVs, which need no ioctl. */

@@ -3,6 +3,7 @@
 #include "lib/metadata/mir.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "base/hash.h"
 
@@ -55,4 +56,12 @@ int mir_check_complete(const struct mir *mir, struct cm_errmsg *err)
 	for (uint32_t i = 0; !r && i < mir_real_leg_count(mir); i++)
 		r = sub_check(mir, &mir->leg[i], err);
 	return r;
+}
+
+bool mir_tags_have(const char *const *tags, const char *tag)
+{
+	for (; tags && *tags; tags++)
+		if (!strcmp(*tags, tag))
+			return true;
+	return false;
 }

@@ -191,6 +191,9 @@ int mir_check_complete(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHE
 /* Those of one part. */
 bool mir_sub_is_complete(const struct mir_sub *sub);
 
+/* @tags ends with NULL, or is NULL. */
+bool mir_tags_have(const char *const *tags, const char *tag);
+
 static inline const char *const *mir_vg_tags(const struct mir *mir)
 {
 	return mir->tag + mir->lv_tag_count;

@@ -23,24 +23,17 @@ enum read_policy read_policy_from_name(const char *name)
 	return READ_NORMAL;
 }
 
-static bool has_tag(const char *const *tags, const char *tag)
-{
-	while (*tags && strcmp(*tags, tag) != 0)
-		tags++;
-	return *tags;
-}
-
 enum read_policy read_policy_of(const struct mir *mir, uint32_t leg, const char *pv_tag)
 {
 	const struct mir_sub *sub = &mir->leg[leg];
 	char tag[sizeof(READ_POLICY_TAG) + MIR_UUID_BYTES];
 
 	(void)snprintf(tag, sizeof(tag), READ_POLICY_TAG "%s", sub->uuid);
-	if (has_tag(mir->tag, tag))
+	if (mir_tags_have(mir->tag, tag))
 		return READ_WRITEMOSTLY;
 	for (uint32_t s = 0; s < sub->seg_count; s++)
 		for (uint32_t a = 0; a < sub->seg[s].area_count; a++)
-			if (!has_tag(sub->seg[s].area[a].pv_tag, pv_tag))
+			if (!mir_tags_have(sub->seg[s].area[a].pv_tag, pv_tag))
 				return READ_NORMAL;
 	return READ_PREFERRED;
 }

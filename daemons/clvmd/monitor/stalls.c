@@ -12,6 +12,7 @@
 #include <sys/sysmacros.h>
 
 #include "base/capacity.h"
+#include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/planner/io_stall.h"
@@ -40,17 +41,9 @@ struct attribute {
 
 static struct attribute attribute_read(const char *device, const char *name)
 {
-	struct attribute value = { "" };
-	char path[128];
-	FILE *file;
+	struct attribute value;
 
-	(void)snprintf(path, sizeof(path), "/sys/class/block/%s/%s", device, name);
-	file = fopen(path, "re");
-	if (!file)
-		return value;
-	if (fgets(value.text, sizeof(value.text), file))
-		value.text[strcspn(value.text, "\n")] = '\0';
-	(void)fclose(file);
+	(void)cm_sysfs_line(value.text, sizeof(value.text), "/sys/class/block/%s/%s", device, name);
 	return value;
 }
 

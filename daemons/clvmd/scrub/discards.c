@@ -6,12 +6,12 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "daemons/clvmd/scrub/io_counts.h"
 
 #define BLOCK_SECT	8U	/* file systems discard nothing smaller */
@@ -31,14 +31,7 @@ struct survey {
 
 static uint64_t sysfs_sect(const char *device, const char *attribute)
 {
-	char path[PATH_MAX], text[32] = "";
-	int fd;
-
-	(void)snprintf(path, sizeof(path), "/sys/class/block/%s/%s", basename(device), attribute);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	(void)!read(fd, text, sizeof(text) - 1);
-	(void)close(fd);
-	return strtoull(text, NULL, 10) / 512;
+	return cm_sysfs_number("/sys/class/block/%s/%s", basename(device), attribute) / 512;
 }
 
 static void area_survey(struct survey *survey, uint32_t leg, const struct mir_seg *seg,
@@ -77,11 +70,8 @@ uint8_t discards_uneven(const struct mir *mir, const struct scrub_record *record
 {
 	struct survey survey = { .finer_legs = 0 };
 
-	if (scrub_may_have_missed_discards(record))
+	if (scrub_may_have_missed_discards(record) || mir_tags_have(mir->tag, DISCARDS_TAG))
 		return ALL_LEGS;
-	for (uint32_t i = 0; i < mir->tag_count; i++)
-		if (!strcmp(mir->tag[i], DISCARDS_TAG))
-			return ALL_LEGS;
 	legs_survey(&survey, mir);	/* finds the coarsest granule */
 	legs_survey(&survey, mir);	/* compares all others with it */
 	if (survey.lacks_discards || survey.coarsest.size <= BLOCK_SECT)

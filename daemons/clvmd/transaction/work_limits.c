@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/sysfs.h"
 #include "daemons/clvmd/common/device_limits.h"
 #include "lib/lvm/lvm_here.h"
 
@@ -16,18 +17,7 @@
 /* Returns 0 if the attribute cannot be read. */
 static uint64_t attr_read(dev_t dev, const char *attr)
 {
-	char path[128], text[32];
-	uint64_t value = 0;
-	FILE *file;
-
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(dev), minor(dev), attr);
-	file = fopen(path, "re");
-	if (!file)
-		return 0;
-	if (fgets(text, sizeof(text), file))
-		value = strtoull(text, NULL, 10);
-	(void)fclose(file);
-	return value;
+	return cm_sysfs_number("/sys/dev/block/%u:%u/%s", major(dev), minor(dev), attr);
 }
 
 static uint64_t sector_bytes(dev_t dev)
