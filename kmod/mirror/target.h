@@ -198,6 +198,8 @@ void cmk_writes_init(struct target *target);
 void cmk_map_write(struct target_io *io);
 /* May shorten the discard. Returns false if that part is to be ignored. */
 bool cmk_discard_accept(struct target_io *io);
+/* Sleeps. Returns the dead legs, whose error counts as that of a write. */
+u32 cmk_discard_retry(struct target_io *io);
 /* For a write that has started: send it to the legs that it has not reached, or end it. */
 void cmk_write_submit(struct target_io *io);
 void cmk_write_complete(struct target_io *io, blk_status_t status);
@@ -225,8 +227,11 @@ void cmk_degraded_init(struct target *target);
 enum verdict cmk_stall(struct target_io *io, struct target_queue *queue);
 /* Any context. Takes over a write whose clones have ended without reaching every written leg. */
 void cmk_write_missed(struct target_io *io);
+bool cmk_is_reservation_conflict(blk_status_t status);
 
-/* ---- target_probe.c: both sleep. @sector is where the error was. ---- */
+/* ---- target_probe.c: all sleep. @sector is where the error was. ---- */
+/* Whether the leg, current or not, can read that sector and flush. */
+bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, sector_t sector);
 /* Those of @legs that do not work elsewhere either, or may not be read. */
 u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write);
 /* Returns true for a bad range. Otherwise the leg has been reported, or is no longer current. */

@@ -22,7 +22,7 @@ static bool blames_range(blk_status_t status)
 }
 
 /* It concerns the whole device, although reads and flushes may succeed. Its name varies. */
-static bool is_reservation_conflict(blk_status_t status)
+bool cmk_is_reservation_conflict(blk_status_t status)
 {
 	return blk_status_to_errno(status) == -EBADE;
 }
@@ -100,7 +100,7 @@ static void write_probe(struct target_io *io)
 {
 	struct cmk_log *log = io->target->log;
 	u32 working = cmk_legs_failed_with(io, blames_range) & cmk_readable(log);
-	u32 reserved = cmk_legs_failed_with(io, is_reservation_conflict);
+	u32 reserved = cmk_legs_failed_with(io, cmk_is_reservation_conflict);
 	u32 suspects = io->failed_legs & ~working & ~reserved;
 	u32 dead = reserved | cmk_probe_dead_legs(io->target, suspects, target_io_sector(io), true);
 	bool is_bad_range = !dead && io->failed_legs == target_io_missing(io) &&

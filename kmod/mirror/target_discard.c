@@ -66,3 +66,27 @@ bool cmk_discard_accept(struct target_io *io)
 		dm_accept_partial_bio(io->bio, len);
 	return are_equal || len >= granule.size;
 }
+
+static bool is_refusal(blk_status_t status)
+{
+	return status == BLK_STS_NOTSUPP || status == BLK_STS_TARGET;
+}
+
+/* A discard is only a hint, so a working leg may refuse it. Others may have had a short outage. */
+u32 cmk_discard_retry(struct target_io *io)
+{
+	unsigned long dead = cmk_legs_failed_with(io, cmk_is_reservation_conflict), nr;
+	unsigned long suspects = io->failed_legs & ~dead & ~cmk_legs_failed_with(io, is_refusal);
+	sector_t sector = target_io_sector(io);
+
+	for_each_set_bit(nr, &suspects, TARGET_LEGS_MAX) {
+		const struct target_leg *leg = &io->target->leg[nr];
+
+		if (cmk_probe_leg_works(io->target, leg, sector))
+			blkdev_issue_discard(leg->dev->bdev, leg->offset + sector,
+					     bio_sectors(io->bio), GFP_NOIO);
+		else
+			dead |= BIT(nr);
+	}
+	return dead;
+}

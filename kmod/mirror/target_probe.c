@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * target_probe.c - telling a dead leg from a bad range (log format 2).
+ * target_probe.c - telling a dead leg from a bad range.
  *
  * I/O waits for a dead leg until the cluster drops it, and the cluster never drops the last current
  * leg. A bad range must therefore not count as a dead leg.
@@ -19,6 +19,11 @@ static bool block_is_readable(struct target *target, const struct target_leg *le
 				 target->probe_page, bytes);
 	mutex_unlock(&target->probe_mutex);
 	return !status;
+}
+
+bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, sector_t sector)
+{
+	return block_is_readable(target, leg, sector) && !blkdev_issue_flush(leg->dev->bdev);
 }
 
 static bool leg_responds(struct target *target, u32 leg_nr, sector_t sector, bool is_write)

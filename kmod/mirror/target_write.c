@@ -66,8 +66,6 @@ static void write_finish(struct target_io *io)
 {
 	if (likely(!io->failed_legs && !target_io_missing(io)))
 		cmk_write_complete(io, BLK_STS_OK);
-	else if (bio_op(io->bio) == REQ_OP_DISCARD)	/* only a hint: as dm-mirror does */
-		cmk_write_complete(io, io->failed_legs ? BLK_STS_NOTSUPP : BLK_STS_OK);
 	else if (cmk_has_leg_states(io->target->log))
 		cmk_write_missed(io);
 	else
@@ -82,7 +80,8 @@ static void write_end(struct bio *clone)
 	if (!atomic_dec_and_test(&io->pending))
 		return;
 	if (unlikely(io->failed_legs) &&
-	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || cmk_write_needs_bounce(io)))
+	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || bio_op(io->bio) == REQ_OP_DISCARD ||
+	     cmk_write_needs_bounce(io)))
 		cmk_queue_add(io, &io->target->rewriting);
 	else
 		write_finish(io);
@@ -115,6 +114,8 @@ static void rewriting_work(struct work_struct *work)
 
 		if (bio_has_data(bio))
 			cmk_write_bounce(io);
+		else if (bio_op(bio) == REQ_OP_DISCARD)
+			io->failed_legs = cmk_discard_retry(io);
 		else
 			zeroes_write(io);
 		write_finish(io);

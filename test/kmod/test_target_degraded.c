@@ -281,6 +281,20 @@ static void test_flush_fails(struct kt *kt)
 	repair(kt, "LEG0");
 }
 
+static void test_discard_fails(struct kt *kt)
+{
+	const char *const discard[] = { "blkdiscard", "-f", "-o448k", "-l64k", MIRROR, NULL };
+	pid_t pid;
+
+	legs_fill(7);
+	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
+	pid = kt_run(discard);
+	OK(reports_failed(kt, A), "a discard reports a dead leg");
+	IS_INT(kt_wait(kt, pid, SHORT_MS), -1, "and waits");
+	repair(kt, "LEG0");
+	OK(!kt_wait(kt, pid, LONG_MS) && legs_have(7, 0, 0), "it is repeated");
+}
+
 static void test_no_leg(struct kt *kt)
 {
 	pid_t writer, reader;
@@ -533,6 +547,7 @@ int main(void)
 	test_return(&kt);
 	test_log_copy_fails(&kt);
 	test_flush_fails(&kt);
+	test_discard_fails(&kt);
 	test_no_leg(&kt);
 	test_suspends(&kt);
 	test_late_read(&kt);

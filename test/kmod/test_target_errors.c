@@ -106,6 +106,16 @@ static void test_rejected_copy(struct kt *kt)
 	OK(!kt_legs_retry(kt) && !kt_wait(kt, writer, LONG_MS), "until the leg works again");
 }
 
+static void test_rejected_discard(struct kt *kt, int error)
+{
+	const char *const discard[] = { "blkdiscard", "-f", "-o448k", "-l64k", MIRROR, NULL };
+
+	IS_INT(kt_cover_reject(kt, "LEG1", 'w', error, PAGE_SECT), 0, "a leg rejects discards: %s",
+	       strerror(error));
+	OK(!kt_wait(kt, kt_run(discard), LONG_MS) && is_healthy(kt), "it stays in use");
+	legs_restore(kt);
+}
+
 static void test_full(struct kt *kt)
 {
 	OK(!kt_cover_reject(kt, "LEG0", 'w', ENOSPC, 0) &&
@@ -132,6 +142,8 @@ int main(void)
 			     "-o major,minor kt)/queue/stable_writes"), 0, "has stable writes");
 		test_rejected_write(&kt, EILSEQ);
 		test_invalid(&kt);
+		test_rejected_discard(&kt, EREMOTEIO);
+		test_rejected_discard(&kt, EIO);
 		if (format == 2)
 			test_rejected_copy(&kt);
 		kt_asked_reset(&kt);

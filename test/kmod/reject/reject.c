@@ -34,6 +34,7 @@ static int reject_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	if (r)
 		return r;
 	ti->num_flush_bios = 1;
+	ti->num_discard_bios = 1;
 	ti->private = kmemdup(&parsed, sizeof(parsed), GFP_KERNEL | __GFP_NOFAIL);
 	return 0;
 }
