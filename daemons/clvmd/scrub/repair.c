@@ -60,18 +60,20 @@ void scrub_deactivate(struct scrub *scrub)
 struct batch {
 	struct bad_ranges ranges;
 	uint64_t end_ms;
-	uint32_t block_count;
+	uint32_t wanted_legs, block_count;
 	bool is_full;
 };
 
 static bool block_add(void *ctx, const struct compare_bad_block *block)
 {
 	struct batch *batch = ctx;
+	uint32_t legs = block->has_copy ? block->unread & batch->wanted_legs : 0;
 
-	for_each_leg(leg, block->has_copy ? block->unread : 0)
+	for_each_leg(leg, legs)
 		batch->is_full |= !bad_ranges_add(&batch->ranges, leg, block->off / 512,
 						  block->len_bytes / 512);
-	batch->is_full |= ++batch->block_count == BAD_BLOCKS_MAX || cm_clock_ms() >= batch->end_ms;
+	batch->block_count += legs != 0;
+	batch->is_full |= batch->block_count == BAD_BLOCKS_MAX || cm_clock_ms() >= batch->end_ms;
 	return !batch->is_full;
 }
 
@@ -103,14 +105,23 @@ static int ranges_rewrite(struct scrub *scrub, const struct bad_ranges *ranges)
 	}
 }
 
-static uint64_t readable_sect(struct compare *compare, const struct bad_ranges *ranges)
+/* Returns how many sectors are readable now. A disk that remaps none gets no further rewrites. */
+static uint64_t ranges_verify(struct scrub *scrub, const struct bad_ranges *ranges, bool is_late)
 {
+	const struct leg_range *end = ranges->range + ranges->count;
+	struct compare *compare = &scrub->compare;
+	uint32_t tried = 0, cured = 0;
 	uint64_t sum = 0;
 
-	for (const struct leg_range *at = ranges->range; at < ranges->range + ranges->count; at++)
-		if (!compare->read(compare->ctx, at->leg, at->start_sect * 512, compare->buf[0],
-				   at->len_sect * 512))
-			sum += at->len_sect;
+	for (const struct leg_range *at = ranges->range; at < end; at++) {
+		tried |= leg_bit(at->leg);
+		if (compare->read(compare->ctx, at->leg, at->start_sect * 512, compare->buf[0],
+				  at->len_sect * 512))
+			continue;
+		cured |= leg_bit(at->leg);
+		sum += at->len_sect;
+	}
+	scrub->incurable_legs |= is_late ? tried : tried & ~cured;
 	return sum;
 }
 
@@ -127,22 +138,20 @@ int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
 	struct batch batch = { .is_full = true };
 
 	while (batch.is_full && !scrub->cannot_write) {
-		uint64_t readable;
 		int r;
 
-		batch = (struct batch){ .end_ms = cm_clock_ms() + SCRUB_SEARCH_MS };
+		batch = (struct batch){ .end_ms = cm_clock_ms() + SCRUB_SEARCH_MS,
+					.wanted_legs = ~scrub->incurable_legs };
 		COMPARE_EACH(suspect, &scrub->compare)
-			if (suspect->verdict == COMPARE_UNREADABLE && !batch.is_full)
+			if (suspect->verdict == COMPARE_UNREADABLE && !batch.is_full &&
+			    suspect->unread & batch.wanted_legs)
 				compare_bad_blocks(&scrub->compare, suspect, block_add, &batch);
 		if (!batch.ranges.count)
 			break;
 		r = ranges_rewrite(scrub, &batch.ranges);
 		if (r)
 			return r;
-		readable = readable_sect(&scrub->compare, &batch.ranges);
-		*repaired_sect += readable;
-		/* A disk that remaps nothing, or keeps failing, is not worth more pauses. */
-		scrub->cannot_write |= !readable || cm_clock_ms() >= end_ms;
+		*repaired_sect += ranges_verify(scrub, &batch.ranges, cm_clock_ms() >= end_ms);
 	}
 	suspects_renew(&scrub->compare, COMPARE_UNREADABLE);
 	return 0;
@@ -193,9 +202,14 @@ int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect)
 	size_t at = 0;
 	int r;
 
-	COMPARE_EACH(suspect, &scrub->compare)
-		if (needs_resync(suspect) && !scrub->cannot_write)
-			differing += compare_count(&scrub->compare, suspect).differing;
+	COMPARE_EACH(suspect, &scrub->compare) {
+		struct compare_sectors sectors;
+
+		if (!needs_resync(suspect) || scrub->cannot_write)
+			continue;
+		sectors = compare_count(&scrub->compare, suspect);
+		differing += sectors.differing + sectors.zeroed;
+	}
 	if (!differing)
 		return 0;
 	r = writing_prepare(scrub);

@@ -33,6 +33,7 @@ struct scrub {
 	struct scrub_record record;
 	struct compare compare;
 	bool repairs, has_lost_pv, cannot_write;
+	uint32_t incurable_legs;	/* a mask: rewrites are not worth more pauses */
 	uint32_t logged_count;
 	struct cm_errmsg err;
 	/* From scrub_look() */

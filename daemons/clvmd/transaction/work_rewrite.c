@@ -153,6 +153,7 @@ static const char *range_rewrite(const struct bad_range *bad)
 static void scrubbed_rewrite(struct bad_range bad)
 {
 	struct bad_ranges found = bad_ranges_take(bad.w->mir);
+	uint32_t failed_legs = 0;
 
 	/* The scrub has seen all legs current. It repeats the ranges if one has failed since. */
 	if (!found.count || bad.live->leg_count != bad.w->mir->leg_count ||
@@ -163,8 +164,8 @@ static void scrubbed_rewrite(struct bad_range bad)
 		bad.leg = at->leg;
 		bad.blocks = (struct target_range){ at->start_sect, at->len_sect };
 		/* Writers are waiting, and each failure can take long. */
-		if (range_rewrite(&bad) != rewritten)
-			break;
+		if (!(failed_legs & leg_bit(at->leg)) && range_rewrite(&bad) != rewritten)
+			failed_legs |= leg_bit(at->leg);
 	}
 	free(bad.buf);
 }
