@@ -161,6 +161,15 @@ groups:
           summary: "{{ $labels.mirror }} has no recent scrub"
           description: "Check cmirror-scrub.timer, and run cmirrorctl scrub status."
 
+      - alert: CmirrorScrubPartial
+        expr: cmirror_scrub_skipped_bytes > 0
+        for: 10d
+        labels:
+          severity: warning
+        annotations:
+          summary: "Scrubs keep skipping regions of {{ $labels.mirror }}"
+          description: "Activate the mirror, wait until it is in sync, and scrub it again."
+
       - alert: CmirrorInactiveStale
         expr: cmirror_alarm{kind="inactive-stale"} == 1
         for: 4h

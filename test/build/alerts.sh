@@ -66,6 +66,7 @@ done
 fires Alarm 'alarm{kind="io-hung"}' 1 0
 fires InactiveStale 'alarm{kind="inactive-stale"}' 1 240
 fires ScrubFoundDamage 'alarm{kind="scrub"}' 1 0
+fires ScrubPartial scrub_skipped_bytes 1 14400
 
 tested+=(LegFlapping MetricsStale ScrubOverdue)
 ok 'ScrubOverdue: 47 days after the last scrub' evaluate scrub_finished_timestamp_seconds \

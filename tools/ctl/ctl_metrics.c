@@ -300,6 +300,7 @@ static void scrubs_print(FILE *out)
 	SCRUB_METRIC("unreadable_bytes", unreadable_bytes, "Bad sectors that were not repaired.");
 	SCRUB_METRIC("repaired_bytes", repaired_bytes, "Rewritten by the last scrub.");
 	SCRUB_METRIC("unused_bytes", unused_bytes, "Differences in blocks that may be unused.");
+	SCRUB_METRIC("skipped_bytes", skipped_bytes, "Not compared by the last scrub.");
 	free(scrubs.at);
 }
 
