@@ -39,9 +39,8 @@ static uint64_t index_of(const struct baseline *baseline, uint64_t off)
 	return MIN(nr - MIN(nr, baseline->first_cell), baseline->cell_count);
 }
 
-void baseline_add(void *ctx, uint64_t off, uint32_t checksum)
+void baseline_add(struct baseline *baseline, uint64_t off, uint32_t checksum)
 {
-	struct baseline *baseline = ctx;
 	uint64_t i = off / baseline->cell_bytes - baseline->first_cell;
 
 	if (i >= baseline->cell_count)

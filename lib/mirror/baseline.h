@@ -29,8 +29,8 @@ uint64_t baseline_cell_bytes(uint64_t size_bytes, uint64_t region_bytes);
 
 /* Begins a range, with nothing found. The functions below ignore the rest. 0 or -ENOMEM. */
 int baseline_load(struct baseline *baseline, uint64_t off, uint64_t len_bytes) CM_MUST_CHECK;
-/* A compare_sector_fn. */
-void baseline_add(void *ctx, uint64_t off, uint32_t checksum);
+/* A differing sector, as compare_count_each() reports it. */
+void baseline_add(struct baseline *baseline, uint64_t off, uint32_t checksum);
 /* For a range that was not compared. Returns how many of its sectors may differ. */
 uint64_t baseline_skip(struct baseline *baseline, uint64_t off, uint64_t len_bytes);
 /* At least this many of the sectors found are new differences. */

@@ -249,16 +249,16 @@ static void chunk_count(struct compare *compare, uint64_t off, size_t len_bytes,
 		}
 	}
 	for (size_t i = 0; i < count; i++) {
-		if (hash[i] && !sectors->differing)
-			sectors->off = off + i * SECTOR_BYTES;
-		if (hash[i] && is_zeroed(compare, i * SECTOR_BYTES)) {
+		size_t at = i * SECTOR_BYTES;
+
+		if (!hash[i])
+			continue;
+		if (!sectors->differing)
+			sectors->off = off + at;
+		if (is_zeroed(compare, at))
 			sectors->zeroed++;
-		} else if (hash[i]) {
+		else if (!fn || fn(ctx, off + at, sector_checksum(compare, at)))
 			sectors->differing++;
-			if (fn)
-				fn(ctx, off + i * SECTOR_BYTES,
-				   sector_checksum(compare, i * SECTOR_BYTES));
-		}
 	}
 }
 

@@ -80,8 +80,8 @@ struct compare_sectors {
 /* The sectors of that region that differ, and do not change over several reads. */
 struct compare_sectors compare_count(struct compare *compare,
 				     const struct compare_suspect *suspect);
-/* Also calls @fn, unless NULL, for each differing sector, with a CRC of its data on all legs. */
-typedef void compare_sector_fn(void *ctx, uint64_t off, uint32_t checksum);
+/* Asks @fn, unless NULL, whether a differing sector counts. The CRC is of its data on all legs. */
+typedef bool compare_sector_fn(void *ctx, uint64_t off, uint32_t checksum);
 struct compare_sectors compare_count_each(struct compare *compare,
 					  const struct compare_suspect *suspect,
 					  compare_sector_fn *fn, void *ctx);

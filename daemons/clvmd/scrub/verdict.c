@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 #include <time.h>
 
@@ -25,6 +26,14 @@ struct tally {
 	uint64_t unwritten_sect;
 	uint64_t new_sect;		/* of the differing ones, according to the baseline */
 	uint64_t search_end_ms;
+	uint16_t *noted;		/* NULL, or a fingerprint for each sector of each suspect */
+};
+
+/* The context for the differing sectors of one suspect. */
+struct region {
+	uint64_t off;
+	uint16_t *noted;
+	struct tally *tally;
 };
 
 static int excuse(struct scrub *scrub)
@@ -68,17 +77,55 @@ static bool bad_block_count(void *ctx, const struct compare_bad_block *block)
 	       cm_clock_ms() < tally->search_end_ms;
 }
 
+static struct region region_of(const struct compare *compare, const struct compare_suspect *suspect,
+			       struct tally *tally)
+{
+	uint64_t first = (uint64_t)(suspect - compare->suspect) * compare->region_bytes / 512;
+
+	return (struct region){ suspect->region_nr * compare->region_bytes,
+				tally->noted ? tally->noted + first : NULL, tally };
+}
+
+/* Never 0, which stands for a sector that did not differ. */
+static uint16_t fingerprint(uint32_t checksum)
+{
+	return (uint16_t)(checksum % UINT16_MAX + 1);
+}
+
+static bool sector_note(void *ctx, uint64_t off, uint32_t checksum)
+{
+	const struct region *region = ctx;
+
+	region->noted[(off - region->off) / 512] = fingerprint(checksum);
+	return true;
+}
+
+static bool sector_count(void *ctx, uint64_t off, uint32_t checksum)
+{
+	const struct region *region = ctx;
+	uint16_t now = fingerprint(checksum);
+	uint16_t noted = region->noted ? region->noted[(off - region->off) / 512] : now;
+
+	if (noted != now) {
+		/* If it has differed twice, a leg may also be losing its writes. */
+		region->tally->counts.skipped_sect += noted != 0;
+		return false;
+	}
+	baseline_add(region->tally->baseline, off, checksum);
+	return true;
+}
+
 static void region_tally(struct compare *compare, const struct compare_suspect *suspect,
 			 struct tally *tally)
 {
 	uint64_t len_bytes = compare->region_bytes, off = suspect->region_nr * len_bytes;
 	struct compare_sectors sectors = { .is_unread = suspect->verdict == COMPARE_UNREADABLE };
 	uint64_t unreadable_before = tally->counts.unreadable_sect, known_sect;
+	struct region region = region_of(compare, suspect, tally);
 	bool has_baseline = tally->baseline->cell_count;
 
 	if (suspect->verdict == COMPARE_DIFFER || (has_baseline && !sectors.is_unread))
-		sectors = compare_count_each(compare, suspect, has_baseline ? baseline_add : NULL,
-					     tally->baseline);
+		sectors = compare_count_each(compare, suspect, sector_count, &region);
 	if (suspect->verdict == COMPARE_DIFFER && !sectors.is_unread) {
 		tally->counts.differing_sect += sectors.differing;
 		tally->counts.unused_sect += sectors.zeroed;
@@ -98,11 +145,11 @@ static void region_tally(struct compare *compare, const struct compare_suspect *
 
 static int tally_make(struct scrub *scrub, struct tally *tally)
 {
-	uint64_t allowed = scrub->repairs ? 0 : scrub_unwritten_left(&scrub->record.state), excused;
+	uint64_t allowed = scrub_unwritten_left(&scrub->record.state), excused;
 	uint64_t off = scrub->record.state.done_sect * 512;
 	struct compare *compare = &scrub->compare;
 
-	*tally = (struct tally){ .baseline = tally->baseline,
+	*tally = (struct tally){ .baseline = tally->baseline, .noted = tally->noted,
 				 .search_end_ms = cm_clock_ms() + SCRUB_SEARCH_MS };
 	if (allowed && baseline_load(tally->baseline, off, compare->done_bytes - off)) {
 		cm_err_set(&scrub->err, "out of memory");
@@ -141,10 +188,33 @@ static void writes_drain(struct scrub *scrub)
 	}
 }
 
+static int differences_note(struct scrub *scrub, struct tally *tally)
+{
+	struct compare *compare = &scrub->compare;
+
+	tally->noted = calloc(compare->count * compare->region_bytes / 512, sizeof(*tally->noted));
+	if (!tally->noted) {
+		cm_err_set(&scrub->err, "out of memory");
+		return -ENOMEM;
+	}
+	COMPARE_EACH(suspect, compare) {
+		struct region region = region_of(compare, suspect, tally);
+
+		if (suspect->verdict == COMPARE_EQUAL || suspect->verdict == COMPARE_UNREADABLE)
+			continue;
+		if (compare_count_each(compare, suspect, sector_note, &region).is_unread)
+			suspect->verdict = COMPARE_EXCUSED;
+	}
+	return 0;
+}
+
+/* Only a sector that is the same before and after the refresh counts: new writes can lag, too. */
 static int differences_confirm(struct scrub *scrub, struct tally *tally)
 {
-	int r;
+	int r = differences_note(scrub, tally);
 
+	if (r)
+		return r;
 	writes_drain(scrub);
 	COMPARE_EACH(suspect, &scrub->compare) {
 		if (suspect->verdict != COMPARE_DIFFER)
@@ -200,6 +270,7 @@ static int window_judge(struct scrub *scrub, struct baseline *baseline)
 	/* One certain difference decides the result, so later ones are not worth a pause. */
 	if (!r && tally.counts.differing_sect && !found->differing_sect)
 		r = differences_confirm(scrub, &tally);
+	free(tally.noted);
 	if (r)
 		return r;
 	damage_log(scrub, &tally);
