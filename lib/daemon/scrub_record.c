@@ -14,6 +14,7 @@
 #define FIELDS		(sizeof(struct scrub_record) / sizeof(uint64_t))
 #define DIGITS_MAX	13U	/* so that sums and sizes in bytes cannot overflow */
 #define SILENT_S	300U	/* then the node that scrubbed has probably failed */
+#define PARTIAL_DAYS	7U	/* until a scrub that has skipped regions is repeated */
 #define ZONE_MIN_SECT	8192U
 
 int scrub_record_encode(const struct scrub_record *record, char text[SCRUB_TEXT_BYTES])
@@ -73,7 +74,7 @@ bool scrub_record_merge(struct scrub_record *record, const struct scrub_record *
 	bool is_changed = keep_greater(&record->request, &other->request, sizeof(other->request));
 
 	is_changed |= keep_greater(&record->state, &other->state, sizeof(other->state));
-	is_changed |= keep_greater(&record->discarded_s, &other->discarded_s, sizeof(uint64_t));
+	is_changed |= keep_greater(&record->discard_stamp, &other->discard_stamp, sizeof(uint64_t));
 	return is_changed;
 }
 
@@ -101,13 +102,21 @@ bool scrub_is_due(const struct scrub_record *record, uint32_t days, uint64_t now
 
 	if (scrub_pending(record))
 		return false;
+	if (record->state.last.skipped_sect)
+		days = MIN(days, PARTIAL_DAYS);
 	return !last_s || last_s > now_s + SCRUB_DAY_S ||
 	       last_s + (uint64_t)days * SCRUB_DAY_S <= now_s + SCRUB_DAY_S / 2;
 }
 
 bool scrub_may_have_missed_discards(const struct scrub_record *record)
 {
-	return record->discarded_s && record->discarded_s >= record->state.equal_s;
+	return record->discard_stamp > record->state.equal_stamp;
+}
+
+/* The time serves a node whose replica is old. */
+void scrub_discards_note(struct scrub_record *record, uint64_t now_s)
+{
+	record->discard_stamp = MAX(record->discard_stamp + 1, now_s);
 }
 
 uint32_t scrub_source_id(const char *leg_uuid)
@@ -140,6 +149,12 @@ void scrub_unwritten_init(struct scrub_state *state, uint64_t size_sect, uint64_
 	}
 }
 
+void scrub_unwritten_clear(struct scrub_state *state)
+{
+	state->zone_sect = 0;
+	memset(state->unwritten_sect, 0, sizeof(state->unwritten_sect));
+}
+
 /* SCRUB_ZONES if nothing may differ at done_sect. */
 static uint64_t zone_of(const struct scrub_state *state)
 {
@@ -170,12 +185,26 @@ static void damage_keep(struct scrub_counts *to, const struct scrub_counts *from
 	to->unreadable_sect = MAX(to->unreadable_sect, from->unreadable_sect);
 }
 
+void scrub_legs_set(struct scrub_state *state, uint32_t leg_count, uint32_t legs_hash)
+{
+	uint64_t id = (uint64_t)leg_count << 32 | legs_hash;
+
+	if (id == state->legs_id)
+		return;
+	/* A leg is new, and adding it has synchronized all legs. */
+	if (state->legs_id && leg_count >= state->legs_id >> 32)
+		scrub_unwritten_clear(state);
+	state->legs_id = id;
+	state->started_id = 0;
+}
+
 void scrub_begin(struct scrub_record *record, uint64_t size_sect)
 {
 	struct scrub_state *state = &record->state;
 
 	if (state->started_id != record->request.id) {
 		state->started_id = record->request.id;
+		state->begun_stamp = record->discard_stamp;
 		state->done_sect = state->zone_found_sect = 0;
 		damage_keep(&state->last, &state->found);
 		state->found = (struct scrub_counts){ 0 };
@@ -209,7 +238,7 @@ void scrub_advance(struct scrub_record *record, uint64_t to_sect, uint64_t unwri
 		damage_keep(&state->found, &state->last);
 	else if (!state->found.unused_sect && !state->found.differing_sect &&
 		 !state->found.unreadable_sect)
-		state->equal_s = record->request.time_s;
+		state->equal_stamp = state->begun_stamp;
 	state->last = state->found;
 	state->found = (struct scrub_counts){ 0 };
 }

@@ -46,10 +46,12 @@ struct scrub_record {
 		struct scrub_counts last;
 		/* Sectors that may differ in each zone of a mirror created with --nosync */
 		uint64_t zone_sect, zone_found_sect, unwritten_sect[SCRUB_ZONES];
-		uint64_t equal_s;	/* the request of the last scrub that left the legs equal */
+		uint64_t legs_id;
+		/* discard_stamp when this scrub began, and the last one that left the legs equal */
+		uint64_t begun_stamp, equal_stamp;
 	} state;
-	/* Written by any node: when a discard may last have missed a leg */
-	uint64_t discarded_s;
+	/* Written by any node: grows whenever a discard may have missed a leg */
+	uint64_t discard_stamp;
 };
 
 /* 0, or -E2BIG. The text is one word. */
@@ -65,6 +67,7 @@ enum scrub_action scrub_pending(const struct scrub_record *record);
 bool scrub_is_running(const struct scrub_record *record, uint64_t now_s);
 bool scrub_is_due(const struct scrub_record *record, uint32_t days, uint64_t now_s);
 bool scrub_may_have_missed_discards(const struct scrub_record *record);
+void scrub_discards_note(struct scrub_record *record, uint64_t now_s);
 uint32_t scrub_source_id(const char *leg_uuid);
 /* A pending scrub with the same action and source keeps its progress. */
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
@@ -72,10 +75,13 @@ void scrub_request_set(struct scrub_record *record, enum scrub_action action, bo
 
 /* Until the first scrub has counted them, all sectors may differ. */
 void scrub_unwritten_init(struct scrub_state *state, uint64_t size_sect, uint64_t region_sect);
+void scrub_unwritten_clear(struct scrub_state *state);
 /* Where the zone at done_sect ends, and how many more sectors may differ in it. */
 uint64_t scrub_zone_end_sect(const struct scrub_state *state);
 uint64_t scrub_unwritten_left(const struct scrub_state *state);
 
+/* If these are other legs than before, forgets what no longer applies, such as the progress. */
+void scrub_legs_set(struct scrub_state *state, uint32_t leg_count, uint32_t legs_hash);
 /* Starts the pending scrub, or resumes it with the mirror's present size. */
 void scrub_begin(struct scrub_record *record, uint64_t size_sect);
 /* Moves on within one zone, and finishes the scrub at the end of the mirror. */

@@ -90,6 +90,7 @@ struct mir {
 	bool is_new;			/* has the tag MIR_TAG_NEW */
 	bool is_read_only;
 	bool is_visible;
+	bool is_notsynced;		/* plain LVM has created it with --nosync */
 	int64_t read_ahead_sect;	/* -1: as the kernel has it */
 	bool has_minor;			/* lvchange --persistent y */
 	uint32_t minor;

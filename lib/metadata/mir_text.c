@@ -171,6 +171,7 @@ static int fill_identity(struct mir_src *src, const struct dm_config_node *lv, s
 		return r;
 	mir->is_read_only = !mir_src_is_writable(lv);
 	mir->is_visible = mir_src_has_word(lv, "status", "VISIBLE");
+	mir->is_notsynced = mir_src_has_word(lv, "status", "NOTSYNCED");
 	mir->read_ahead_sect = mir_src_read_ahead(lv);
 	mir->has_minor = mir_src_has_word(lv, "status", "FIXED_MINOR");
 	mir->minor = (uint32_t)dm_config_find_int(lv->child, "minor", 0);

@@ -9,7 +9,8 @@
 #define NOW_S	1800000000ULL
 #define ZONE	8192ULL
 #define GOLDEN \
-	"1,5,1,3,2,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28,29,2a"
+	"1,5,1,3,2,4,5,6,7,8,,a,b,c,d,e,f,10,11,12,13,14,15,16,17,18,19,,,,,,,,,,,,,,,28,29," \
+	"2a,2b,2c"
 
 static void test_format(void)
 {
@@ -23,8 +24,9 @@ static void test_format(void)
 			   .last = { .differing_sect = 18, .unreadable_sect = 19,
 				     .repaired_sect = 20, .unused_sect = 21, .skipped_sect = 22 },
 			   .zone_sect = 23, .zone_found_sect = 24,
-			   .unwritten_sect = { 25, [15] = 40 }, .equal_s = 41 },
-		.discarded_s = 42,
+			   .unwritten_sect = { 25, [15] = 40 }, .legs_id = 41,
+			   .begun_stamp = 42, .equal_stamp = 43 },
+		.discard_stamp = 44,
 	};
 	char text[SCRUB_TEXT_BYTES];
 
@@ -85,6 +87,7 @@ static void test_alarm_lasts(void)
 	IS_INT(record.state.last.differing_sect, 8, "and so does one that skips regions");
 	record.state.last.differing_sect = 0;
 	IS_STR(text_of(&record), "partial on 2027-01-15 (50 skipped sectors)", "it is not clean");
+	OK(scrub_is_due(&record, 30, NOW_S + 7ULL * SCRUB_DAY_S), "and is repeated after a week");
 }
 
 static void test_unwritten(void)
@@ -109,24 +112,76 @@ static void test_unwritten(void)
 	IS_INT(scrub_unwritten_left(state), 0, "a zone that was equal must stay so");
 }
 
-static bool excuses_after(struct scrub_record *record, uint64_t request_s, uint64_t unused_sect)
+static void scrub_with_legs(struct scrub_record *record, uint32_t count, uint32_t hash)
 {
-	scrub_request_set(record, SCRUB_CHECK, true, 0, request_s);
+	scrub_legs_set(&record->state, count, hash);
+	scrub_begin(record, ZONE);
+	scrub_advance(record, record->state.done_sect + 128, 0, NOW_S);
+}
+
+static void test_other_legs(void)
+{
+	struct scrub_record record = { 0 };
+	struct scrub_state *state = &record.state;
+
+	scrub_unwritten_init(state, ZONE, 128);
+	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
+	scrub_with_legs(&record, 3, 1);
+	scrub_with_legs(&record, 3, 1);
+	IS_INT(state->done_sect, 256, "a scrub resumes on the same legs");
+	state->found.differing_sect = 8;
+	scrub_with_legs(&record, 2, 2);
+	IS_INT(state->done_sect, 128, "and starts again on others");
+	IS_INT(scrub_unwritten_left(state), ZONE, "removing a leg copies nothing");
+	scrub_with_legs(&record, 2, 3);
+	IS_INT(scrub_unwritten_left(state), 0, "replacing one of two makes them equal");
+	IS_INT(state->last.differing_sect, 8, "the alarm lasts");
+	scrub_advance(&record, ZONE, 0, NOW_S);
+	IS_STR(text_of(&record), "clean on 2027-01-15", "until the new legs have been compared");
+}
+
+static bool excuses_after(struct scrub_record *record, uint64_t unused_sect)
+{
+	scrub_request_set(record, SCRUB_CHECK, true, 0, NOW_S);
 	scrub_begin(record, 100);
 	record->state.found.unused_sect = unused_sect;
-	scrub_advance(record, 100, 0, NOW_S + 10);
+	scrub_advance(record, 100, 0, NOW_S);
 	return scrub_may_have_missed_discards(record);
 }
 
 static void test_missed_discards(void)
 {
-	struct scrub_record record = { .state.serial = 9 }, other = { .discarded_s = NOW_S };
+	struct scrub_record record = { .state.serial = 9 }, other = { 0 };
 
 	OK(!scrub_may_have_missed_discards(&record), "zeros are damage at first");
+	scrub_request_set(&record, SCRUB_CHECK, true, 0, NOW_S);
+	scrub_begin(&record, 100);
+	scrub_discards_note(&other, 2 * NOW_S);
 	OK(scrub_record_merge(&record, &other), "a node with an old state can report discards");
-	OK(excuses_after(&record, NOW_S - 1, 0), "a scrub that began earlier proves nothing");
-	OK(excuses_after(&record, NOW_S + 1, 8), "zeros are excused while any remain");
-	OK(!excuses_after(&record, NOW_S + 2, 0), "and no longer");
+	OK(excuses_after(&record, 0), "a scrub that began earlier proves nothing");
+	OK(excuses_after(&record, 8), "zeros are excused while any remain");
+	OK(!excuses_after(&record, 0), "and no longer, although that node's clock is ahead");
+	scrub_discards_note(&record, NOW_S / 2);
+	OK(scrub_may_have_missed_discards(&record), "a clock that is behind can report them, too");
+}
+
+/* 64 TiB with --nosync, two kinds of findings everywhere, and years of checkpoints. */
+static void test_large_record(void)
+{
+	const uint64_t size = 1ULL << 37;
+	struct scrub_record record = {
+		.request = { 4001, 1, NOW_S, UINT32_MAX },
+		.state = { .serial = 10000000, .started_id = 4001, .finished_id = 3997,
+			   .nodeid = 31, .updated_s = NOW_S, .done_sect = size, .size_sect = size,
+			   .found = { size, 255, 255, size }, .finished_s = NOW_S,
+			   .last = { size, 255, 255, size }, .zone_found_sect = size / SCRUB_ZONES,
+			   .begun_stamp = NOW_S, .equal_stamp = NOW_S, .legs_id = 8ULL << 32 },
+		.discard_stamp = NOW_S,
+	};
+	char text[SCRUB_TEXT_BYTES];
+
+	scrub_unwritten_init(&record.state, size, 8192);
+	IS_INT(scrub_record_encode(&record, text), 0, "the record of a large mirror fits");
 }
 
 int main(void)
@@ -136,6 +191,8 @@ int main(void)
 	test_requests();
 	test_alarm_lasts();
 	test_unwritten();
+	test_other_legs();
 	test_missed_discards();
+	test_large_record();
 	return tap_done();
 }

@@ -24,6 +24,7 @@
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
+#include "daemons/clvmd/worker/scrub_legs.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/log_init.h"
 #include "lib/edit/mir_edit.h"
@@ -666,6 +667,8 @@ static int commit_go(struct work *w, bool *is_synced, struct cm_errmsg *err)
 		r = logs_prepare(w, &before.oos, err);
 	if (!r)
 		r = change_recording_loss(w, &before, err);
+	if (!r && is_resync(w))
+		scrub_legs_store_resync(w->mir);
 	*is_synced = !bits_weight(&before.oos) && !w->mir->is_plain &&
 		     w->mir->len_sect <= before.len_sect;
 	bits_free(&before.oos);

@@ -101,7 +101,6 @@ static int sample_write(const char *path, struct sample sample)
 
 int discards_watch(const char *dm_uuid, dev_t dev, bool is_at_risk)
 {
-	struct scrub_record record = { .discarded_s = (uint64_t)time(NULL) };
 	struct sample before = { 0 }, now = { .is_at_risk = is_at_risk };
 	char path[PATH_MAX];
 	int fd, r = 0;
@@ -115,8 +114,12 @@ int discards_watch(const char *dm_uuid, dev_t dev, bool is_at_risk)
 	if (now.is_at_risk == before.is_at_risk)
 		return 0;
 	now.discards = io_counts_read(dev).discards;
-	if (now.discards && now.discards != before.discards)
+	if (now.discards && now.discards != before.discards) {
+		struct scrub_record record = scrub_store_read(dm_uuid);
+
+		scrub_discards_note(&record, (uint64_t)time(NULL));
 		r = scrub_store_merge(dm_uuid, &record);
+	}
 	return r ? r : sample_write(path, now);
 }
 

@@ -8,7 +8,6 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/format/disk.h"
 #include "lib/metadata/metadata_parse.h"
-#include "lib/metadata/mir_sub.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/sub_read.h"
@@ -25,15 +24,15 @@ static int refuse(struct scrub *scrub, int r, const char *why)
 static int mirror_parse(struct scrub *scrub)
 {
 	const struct dm_config_tree *tree = scrub->vg->tree;
-	struct mir_src src = { .vg_name = scrub->vg->copies.vg_name, .err = &scrub->err };
+	const char *vg_name = scrub->vg->copies.vg_name;
 	const struct mir *old = scrub->mir;
 	char lv_uuid[MIR_UUID_BYTES];
 	const char *name;
 	struct mir *mir;
 
 	record_lv_uuid(scrub->dm_uuid, lv_uuid);
-	name = mir_name_in_tree(tree, src.vg_name, lv_uuid);
-	if (!name || mir_any_from_tree(tree, src.vg_name, name, &mir, &scrub->err))
+	name = mir_name_in_tree(tree, vg_name, lv_uuid);
+	if (!name || mir_any_from_tree(tree, vg_name, name, &mir, &scrub->err))
 		return refuse(scrub, -ENOENT, "the mirror was removed");
 	if (old && (mir->leg_count != old->leg_count || mir->len_sect != old->len_sect ||
 		    mir->region_size_sect != old->region_size_sect ||
@@ -44,8 +43,6 @@ static int mirror_parse(struct scrub *scrub)
 	mir_free(scrub->mir);
 	scrub->mir = mir;
 	mir_locate(mir, &scrub->vg->copies);
-	scrub->is_nosync = !mir_src_open(&src, tree) &&
-			   mir_src_has_word(mir_src_lv(&src, name), "status", "NOTSYNCED");
 	return 0;
 }
 

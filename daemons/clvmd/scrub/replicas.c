@@ -35,7 +35,7 @@ static void digest_add(void *ctx, const struct scrub_mirror *mirror)
 		return;
 	digest->mirror_count++;
 	record = scrub_store_read(mirror->dm_uuid);
-	if ((record.request.id || record.state.serial || record.discarded_s) &&
+	if ((record.request.id || record.state.serial || record.discard_stamp) &&
 	    !scrub_record_encode(&record, text))
 		digest->hash[uuid_hash(mirror) % BUCKETS] ^=
 			(uint32_t)cm_hash64(uuid_hash(mirror), text, strlen(text));

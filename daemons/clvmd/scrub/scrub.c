@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/scrub/discards.h"
+#include "daemons/clvmd/worker/scrub_legs.h"
 #include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_summary.h"
 #include "lib/mirror/sub_read.h"
@@ -32,10 +33,9 @@ int scrub_publish(struct scrub *scrub)
 	r = scrub_exchange(scrub->dm_uuid, &merged, &scrub->err);
 	if (r)
 		return r;
-	scrub->record.discarded_s = merged.discarded_s;
-	if (!scrub->repairs)
-		scrub->compare.zeroed_legs = discards_uneven(scrub->mir, &scrub->record,
-							     scrub->vg->nodes.lacks_module);
+	scrub->record.discard_stamp = merged.discard_stamp;
+	scrub->compare.zeroed_legs = discards_uneven(scrub->mir, &scrub->record,
+						     scrub->vg->nodes.lacks_module);
 	cm_err_set(&scrub->err, "it was cancelled, or another node continues it");
 	if (memcmp(&merged.state, &scrub->record.state, sizeof(merged.state)) != 0)
 		return -EREMOTE;
@@ -107,7 +107,8 @@ static int begin(struct scrub *scrub)
 	};
 	(void)scrub_reason_set(scrub->dm_uuid, "");
 	scrub->repairs = may_repair(scrub);
-	if (scrub->is_nosync && !state->serial)
+	scrub_legs_update(state, mir);
+	if (mir->has_log && mir->is_notsynced && !state->serial)
 		scrub_unwritten_init(state, mir->len_sect, mir->region_size_sect);
 	scrub_begin(&scrub->record, mir->len_sect);
 	state->nodeid = scrub->nodeid;

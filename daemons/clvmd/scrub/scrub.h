@@ -38,7 +38,6 @@ struct scrub {
 	struct cm_errmsg err;
 	/* From scrub_look() */
 	struct mir *mir;
-	bool is_nosync;			/* plain LVM has created it so */
 	uint32_t nodeid, active_count;	/* the nodes that run the clustered log */
 	struct bits oos;		/* if none does */
 };

@@ -6,9 +6,9 @@
 
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/metadata_read.h"
+#include "daemons/clvmd/worker/scrub_legs.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/log_init.h"
-#include "lib/daemon/scrub_store.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
@@ -65,16 +65,6 @@ static int initlog_prepare(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
-/* The other nodes get this record within an hour, or with the first request for a scrub. */
-static void nosync_record(const struct mir *mir)
-{
-	struct scrub_record record = { .state.serial = 1 };
-
-	scrub_unwritten_init(&record.state, mir->len_sect, mir->region_size_sect);
-	if (scrub_store_merge(mir->dm_uuid, &record))
-		work_say("log cannot write to " SCRUB_RECORD_DIR);
-}
-
 static enum log_start log_start_of(const struct work *w)
 {
 	if (w->is_sync)
@@ -98,7 +88,9 @@ static int initlog_go(struct work *w, struct cm_errmsg *err)
 	if (fd >= 0)
 		(void)close(fd);
 	if (!r && w->is_sync)
-		nosync_record(mir);
+		scrub_legs_store_nosync(mir);
+	else if (!r)
+		scrub_legs_store_resync(mir);
 	return r;
 }
 

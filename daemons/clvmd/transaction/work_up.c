@@ -18,6 +18,7 @@
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/log_format.h"
+#include "daemons/clvmd/worker/scrub_legs.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
@@ -485,6 +486,9 @@ static int mirror_start(const struct work *w, struct cm_errmsg *err)
 		r = cmq_legs(up.mir->log_uuid, up.act.devs.leg, up.mir->leg_count, err);
 	if (!r)
 		work_read_policy_apply(up.mir);
+	/* A core log cannot keep this fact, and the first online change drops LVM's flag. */
+	if (!r && (up.mir->has_log ? up.mir->is_notsynced : up.mir->is_synced))
+		scrub_legs_store_nosync(up.mir);
 	return r;
 }
 
