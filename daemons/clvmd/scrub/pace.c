@@ -23,6 +23,7 @@
 #define IDLE_SAMPLE_US	SECOND_US
 #define BUSY_SAMPLE_US	(10 * SECOND_US)
 #define REST_MAX_US	(10 * SECOND_US)
+#define SMOOTHING	4U	/* or one slow read would stop the scrub for seconds */
 #define IDLE_IOS_PER_S	5U	/* heartbeats and monitoring */
 
 static uint64_t now_us(void)
@@ -77,16 +78,23 @@ void scrub_pace_end(struct scrub_pace *pace)
 	pace->worked_us += now_us() - pace->begun_us;
 }
 
+uint64_t scrub_pace_next_rest_us(struct scrub_pace *pace)
+{
+	uint64_t cycle_us = pace->worked_us * 100 * MAX(pace->scrub_count, 1) / pace->percent;
+	uint64_t owed_us = pace->owed_us + MIN(cycle_us - pace->worked_us, REST_MAX_US);
+
+	if (pace->is_idle)
+		owed_us = 0;
+	pace->worked_us = 0;
+	pace->owed_us = owed_us - owed_us / SMOOTHING;
+	return owed_us / SMOOTHING;
+}
+
 void scrub_pace_rest(struct scrub_pace *pace)
 {
-	uint64_t cycle_us;
-
 	if (now_us() >= pace->next_sample_us)
 		load_sample(pace);
-	cycle_us = pace->worked_us * 100 * MAX(pace->scrub_count, 1) / pace->percent;
-	if (!pace->is_idle)
-		(void)poll(NULL, 0, (int)(MIN(cycle_us - pace->worked_us, REST_MAX_US) / 1000));
-	pace->worked_us = 0;
+	(void)poll(NULL, 0, (int)(scrub_pace_next_rest_us(pace) / 1000));
 }
 
 /* ---- on every node ---- */

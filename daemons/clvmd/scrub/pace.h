@@ -12,12 +12,15 @@ struct scrub_pace {
 	uint32_t scrub_count;
 	uint64_t ios, sampled_us, next_sample_us;
 	uint64_t begun_us, worked_us;
+	uint64_t owed_us;	/* of rest */
 };
 
 /* Around each read. */
 void scrub_pace_begin(struct scrub_pace *pace);
 void scrub_pace_end(struct scrub_pace *pace);
-/* Sleeps in proportion to the reads since the last call. */
+/* In proportion to a moving average of the read times. Pure. */
+uint64_t scrub_pace_next_rest_us(struct scrub_pace *pace);
+/* Samples the load when that is due, and sleeps for the next rest. */
 void scrub_pace_rest(struct scrub_pace *pace);
 
 /* The request "scrub-load". The reply is a count of I/Os, and 1 if the node is scrubbing. */
