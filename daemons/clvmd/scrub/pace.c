@@ -34,6 +34,42 @@ static uint64_t now_us(void)
 	return (uint64_t)now.tv_sec * SECOND_US + (uint64_t)now.tv_nsec / 1000;
 }
 
+/* Scrubs read the PVs, so they do not count. */
+static void vg_ios_add(void *ios, const char *vg)
+{
+	char pattern[PATH_MAX];
+	struct stat st;
+	glob_t lvs;
+
+	(void)snprintf(pattern, sizeof(pattern), "/dev/%s/*", vg);
+	if (glob(pattern, GLOB_NOSORT, NULL, &lvs))
+		return;
+	for (size_t i = 0; i < lvs.gl_pathc; i++)
+		if (!stat(lvs.gl_pathv[i], &st) && S_ISBLK(st.st_mode))
+			*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
+	globfree(&lvs);
+}
+
+static void mirror_ios_add(void *ios, const struct record *record)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	(void)snprintf(path, sizeof(path), "/dev/%s/%s", record->vg, record->lv);
+	if (!stat(path, &st))
+		*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
+}
+
+static uint64_t local_ios(void)
+{
+	uint64_t ios = 0;
+
+	vg_lockspace_each(vg_ios_add, &ios);
+	if (!ios)	/* a single node may have no lockspace */
+		record_each(mirror_ios_add, &ios);
+	return ios;
+}
+
 static void load_add(void *ctx, uint32_t nodeid, const char *text)
 {
 	struct scrub_pace *pace = ctx;
@@ -52,17 +88,24 @@ static void load_add(void *ctx, uint32_t nodeid, const char *text)
 static void load_sample(struct scrub_pace *pace)
 {
 	uint64_t before = pace->ios, elapsed_us = now_us() - pace->sampled_us;
+	uint64_t idle_ios = IDLE_IOS_PER_S * elapsed_us / SECOND_US, own_ios = local_ios();
 	bool is_first = !pace->sampled_us, is_known;
 	struct cm_errmsg ignored;
 
 	if (is_first) {
 		(void)mknod(RUNNING_FILE, S_IFREG | 0600, 0);
 		(void)scrub_lock(RUNNING_FILE);
+	} else if (elapsed_us < BUSY_SAMPLE_US && own_ios - pace->own_ios > idle_ios) {
+		/* A request would start a process on every node, and tell nothing new. */
+		pace->is_idle = false;
+		pace->next_sample_us = pace->sampled_us + BUSY_SAMPLE_US;
+		return;
 	}
+	pace->own_ios = own_ios;
 	pace->ios = pace->scrub_count = 0;
 	pace->is_idle = true;
 	is_known = !scrub_ask("scrub-load", load_add, pace, &ignored) && !is_first;
-	pace->is_idle &= is_known && pace->ios - before <= IDLE_IOS_PER_S * elapsed_us / SECOND_US;
+	pace->is_idle &= is_known && pace->ios - before <= idle_ios;
 	pace->sampled_us = now_us();
 	pace->next_sample_us = pace->sampled_us +
 			       (pace->is_idle || is_first ? IDLE_SAMPLE_US : BUSY_SAMPLE_US);
@@ -99,44 +142,14 @@ void scrub_pace_rest(struct scrub_pace *pace)
 
 /* ---- on every node ---- */
 
-/* Scrubs read the PVs, so they do not count. */
-static void vg_ios_add(void *ios, const char *vg)
-{
-	char pattern[PATH_MAX];
-	struct stat st;
-	glob_t lvs;
-
-	(void)snprintf(pattern, sizeof(pattern), "/dev/%s/*", vg);
-	if (glob(pattern, GLOB_NOSORT, NULL, &lvs))
-		return;
-	for (size_t i = 0; i < lvs.gl_pathc; i++)
-		if (!stat(lvs.gl_pathv[i], &st) && S_ISBLK(st.st_mode))
-			*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
-	globfree(&lvs);
-}
-
-static void mirror_ios_add(void *ios, const struct record *record)
-{
-	char path[PATH_MAX];
-	struct stat st;
-
-	(void)snprintf(path, sizeof(path), "/dev/%s/%s", record->vg, record->lv);
-	if (!stat(path, &st))
-		*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
-}
-
 static int load_tell(struct work *w, struct cm_errmsg *err)
 {
 	int fd = open(RUNNING_FILE, O_RDONLY | O_CLOEXEC);
 	bool is_scrubbing = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB);
-	uint64_t ios = 0;
 
 	(void)err;
 	(void)close(fd);
-	vg_lockspace_each(vg_ios_add, &ios);
-	if (!ios)	/* a single node may have no lockspace */
-		record_each(mirror_ios_add, &ios);
-	(void)snprintf(w->note, sizeof(w->note), "%" PRIu64 " %d", ios, is_scrubbing);
+	(void)snprintf(w->note, sizeof(w->note), "%" PRIu64 " %d", local_ios(), is_scrubbing);
 	return 0;
 }
 

@@ -10,7 +10,7 @@ struct scrub_pace {
 	uint32_t percent;	/* of the time, that all scrubs together may read under load */
 	bool is_idle;
 	uint32_t scrub_count;
-	uint64_t ios, sampled_us, next_sample_us;
+	uint64_t ios, own_ios, sampled_us, next_sample_us;
 	uint64_t begun_us, worked_us;
 	uint64_t owed_us;	/* of rest */
 };
