@@ -69,7 +69,12 @@ on 1 lvchange -an vg/idle
 
 echo '== a VG and its PV are removed'
 two_create
-on 1 'vgremove -qq two && pvremove -qq /dev/mapper/c'
+on 1 'lvcreate -qq -an -Zn -l1 -n kept two'
+# shellcheck disable=SC2016 # expanded in the node
+on 1 'vgremove two < <(sleep 20 2>&-) &> /tmp/asked &
+	until grep -q "y/n" /tmp/asked; do sleep 0.2; done
+	kill -KILL $!; sleep 2; ! pgrep -f "^vgremove two$"'
+on 1 'vgremove -qq -f two && pvremove -qq /dev/mapper/c'
 view_stays verdict ok
 
 echo '== plain LVM removes a VG'

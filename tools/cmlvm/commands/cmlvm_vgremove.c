@@ -9,6 +9,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_relay.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
@@ -85,10 +86,14 @@ int cmd_vgremove(int argc, char **argv)
 		vg_lvs_free(&lvs);
 		return stock_exec(argv);
 	}
-	interrupts_defer();	/* ^C at a prompt ends only the stock command */
-	code = stock_spawn(&(struct args){ argv, (size_t)argc });
-	for (size_t i = 0; has_shared && i < lvs.count; i++)
-		lock_restore(&lvs.lv[i]);
+	if (has_shared) {
+		interrupts_defer();	/* ^C at a prompt ends only the stock command */
+		code = stock_spawn(&(struct args){ argv, (size_t)argc });
+		for (size_t i = 0; i < lvs.count; i++)
+			lock_restore(&lvs.lv[i]);
+	} else {
+		code = relay_run(argv);
+	}
 	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
 		removal_announce(vgs.word[i]);
 	args_free(&vgs);
