@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* ctl_acknowledge.c - confirm-off and dismiss: decisions of the administrator, for all nodes. */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -15,7 +16,15 @@
 struct outcome {
 	bool has_failed;	/* on some node; that has been printed */
 	bool has_effect;	/* some node has replied with a count above 0 */
+	bool ignores_older;	/* input: the request does not concern older releases */
 };
+
+static bool is_of_older_release(const struct object *node)
+{
+	long code = strtol(object_get(node, "code"), NULL, 10);
+
+	return code == -EOPNOTSUPP || code == CM_E_CLU_VERSION;
+}
 
 /* See daemons/clvmd/loop/host_request.h. @failure introduces the error of a node. */
 static int all_nodes_ask(const char *text, const char *failure, struct outcome *outcome,
@@ -31,7 +40,8 @@ static int all_nodes_ask(const char *text, const char *failure, struct outcome *
 		const struct object *node = &reply.object[i];
 
 		outcome->has_effect |= object_number(node, "text") > 0;
-		if (!strcmp(object_get(node, "code"), "0"))
+		if (!strcmp(object_get(node, "code"), "0") ||
+		    (outcome->ignores_older && is_of_older_release(node)))
 			continue;
 		outcome->has_failed = true;
 		fprintf(stderr, "cmirrorctl: %s %s: %s\n", failure, object_get(node, "node"),
@@ -63,7 +73,7 @@ static const struct report_node *member_find(const struct report *report, const 
 
 static int node_confirm(const struct report_node *node, bool *has_failed, struct cm_errmsg *err)
 {
-	struct outcome outcome = { false, false };
+	struct outcome outcome = { .has_failed = false };
 	char text[32];
 	int r;
 
@@ -150,7 +160,7 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 
 static int vg_dismiss(const char *name, struct cm_errmsg *err)
 {
-	struct outcome outcome = { false, false };
+	struct outcome outcome = { .ignores_older = true };
 	char text[160];
 	int r = 0;
 
@@ -171,7 +181,7 @@ static int vg_dismiss(const char *name, struct cm_errmsg *err)
 
 int verb_dismiss(const struct call *call, struct cm_errmsg *err)
 {
-	struct outcome outcome = { false, false };
+	struct outcome outcome = { .has_failed = false };
 	int code = EXIT_OK;
 
 	if (geteuid()) {
