@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -188,10 +189,10 @@ void survey_shared_vgs(json_t *doc, const json_t *probes)
 			       "if this lasts, check whether pvs hangs or fails there");
 	DOC_EACH_MEMBER(from, doc_get(list, "vgs")) {
 		json_t *vg = doc_child(doc_child(doc, "shared_vgs"), DOC_KEY(from));
+		uint64_t age_ms = time_ms - MIN(time_ms, doc_number(from, "time_ms"));
 		bool is_visible = doc_get(from, "name") && !doc_flag(from, "missing");
 
 		doc_copy(vg, from, "name", "missing", NULL);
-		doc_set_number(vg, "age_ms",
-			       is_visible ? read_age_ms : time_ms - doc_number(from, "time_ms"));
+		doc_set_number(vg, "age_ms", is_visible ? read_age_ms : age_ms);
 	}
 }
