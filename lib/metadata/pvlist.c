@@ -3,7 +3,6 @@
 #include "lib/metadata/pvlist.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
 #include <stdbool.h>
@@ -12,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "lib/device/device_filter.h"
 
 #define NO_DEVICE	"/dev/null"	/* an empty list would mean every device */
@@ -22,18 +22,7 @@
 /* The first line of a file of the device @name; "" = there is none. */
 static void attr_read(const char *name, const char *attr, char *out, size_t size)
 {
-	char path[PATH_MAX];
-	ssize_t n = 0;
-	int fd;
-
-	(void)snprintf(path, sizeof(path), SYSFS "%.255s/%s", name, attr);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd >= 0) {
-		n = read(fd, out, size - 1);
-		(void)close(fd);
-	}
-	out[n > 0 ? n : 0] = '\0';
-	out[strcspn(out, "\n")] = '\0';
+	(void)cm_sysfs_line(out, size, SYSFS "%.255s/%s", name, attr);
 }
 
 static bool is_empty(const char *name)
