@@ -188,7 +188,7 @@ int facts_take(struct facts *facts, enum source source, int status, char *text)
 
 static int some_gather(struct facts *facts, enum source first, size_t count)
 {
-	struct question question[SOURCE_COUNT];
+	struct question question[SOURCE_COUNT] = { 0 };
 	struct answer answer[SOURCE_COUNT];
 	int r = 0;
 	size_t i;
