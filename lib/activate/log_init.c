@@ -492,7 +492,7 @@ static int copies_write(const struct mir *mir, uint32_t copies, enum log_start s
 {
 	int r = log_tell_all(mir, copies, start == LOG_START_NOSYNC, LOG_ERASE_ALL, err);
 
-	return r || start != LOG_START_EMPTY ? r : log_set_legs_current(mir, copies, err);
+	return r || start == LOG_START_RESYNC ? r : log_set_legs_current(mir, copies, err);
 }
 
 /* An absent copy keeps its old contents. The record keeps those from being read. */

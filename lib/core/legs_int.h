@@ -23,7 +23,7 @@
 #define CM_CORE_LEGS_INT_H
 
 #include "lib/core/cmn.h"
-#include "lib/format/legs_rules.h"
+#include "lib/format/admission.h"
 
 struct cml_inst;
 struct cml_io;

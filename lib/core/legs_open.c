@@ -58,7 +58,8 @@ static void survey_finish(struct cml *log)
 		survey->missing |= legs->pin.missing;
 		survey->force = legs->pin.force;
 		survey->witnesses = legs->pin.witnesses;
-		survey->witnesses.is_complete |= legs->pin.waives_witnesses;
+		survey->waives_witnesses = legs->pin.waives_witnesses;
+		survey->marked = legs->pin.marked;
 		proxy_testify(log, &survey->witnesses);
 	}
 	leg_witnesses_add(&survey->witnesses, &legs->set, &legs->witness);
@@ -88,7 +89,7 @@ static void survey_pump(struct cml *log)
 		return;
 	*next = 0;
 	survey_finish(log);
-	refusal = legs_choose(&legs->set, &legs->open.survey, &legs->open.choice);
+	refusal = legs_admit(&legs->set, &legs->open.survey, &legs->open.choice);
 	if (refusal || legs->open.has_newer_version) {
 		refuse(log, legs->open.has_newer_version ? LEG_REFUSAL_OTHER : refusal);
 		return;
@@ -160,6 +161,7 @@ static void first_generation(struct cml *log)
 		.is_clean = !log->oos_count && !has_running_slot(log),
 		.is_continuous = is_continuous(log),
 		.are_all_written = are_all_written(log),
+		.is_sealed_new = header_counts(log) && log->open.classic.seal == DISK_SEAL_ALL,
 		.was_kept_active = log->legs.has_run || cml_is_replayed(log),
 		.had_record = had_record(log),
 		.time_s = log->cmn->time_s,
@@ -210,7 +212,7 @@ void legs_joined(struct cml *log, bool is_first)
 	if (!cml_has_legs(log))
 		return;
 	log->legs.has_run = true;
-	log->legs.pin.force = log->legs.run.unwritable = 0;
+	log->legs.pin.force = log->legs.pin.marked = log->legs.run.unwritable = 0;
 	log->legs.run.back.tick_ms = log->cmn->now_ms + log->cmn->cfg.leg_tick_ms;
 	if (is_first && (states->untracked & states->live))
 		cml_oos_set_all(log);

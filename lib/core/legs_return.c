@@ -85,11 +85,14 @@ bool legs_return_verify(struct cml *log)
 /* @own is the record on the leg's log copy. */
 static enum wire_leg_op return_op(const struct cml *log, uint32_t nr, const struct leg_states *own)
 {
-	const struct leg_states *states = legs_states(log);
+	struct legs_survey survey = { .running = legs_states(log), .returning = leg_bit(nr) };
+	struct legs_choice choice;
 
-	if (legs_ran_without(states, nr, own, states->current & log->legs.set.images))
-		return own->joining & leg_bit(nr) ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_DIVERGED;
-	return legs_is_restored(states, nr, own) ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_RETURN;
+	survey.record[nr] = *own;
+	(void)legs_admit(&log->legs.set, &survey, &choice);
+	if (choice.diverged)
+		return WIRE_LEG_DIVERGED;
+	return choice.restored ? WIRE_LEG_RETURN_UNTRACKED : WIRE_LEG_RETURN;
 }
 
 void legs_check_done(struct cml *log, const struct cml_io *io, int result)

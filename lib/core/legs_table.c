@@ -224,8 +224,11 @@ void legs_pin_refuse(struct cml *log, enum leg_refusal refusal, const char *text
 /* Its slot would be unreadable, which counts as all dirty. */
 bool legs_pin_refuse_join(struct cml *log)
 {
-	if (!log->legs.is_pinned || any_runs(log) ||
-	    legs_can_lose(&log->legs.set, legs_states(log), log->legs.pin.missing))
+	const struct legs_survey survey = { .running = legs_states(log),
+					    .missing = log->legs.pin.missing };
+	struct legs_choice choice;
+
+	if (!log->legs.is_pinned || any_runs(log) || !legs_admit(&log->legs.set, &survey, &choice))
 		return false;
 	legs_pin_refuse(log, LEG_REFUSAL_STALE, "this node sees no current leg; restore its paths");
 	cml_leave_start(log);

@@ -10,7 +10,7 @@
 
 #define REPLY_S		20	/* on top of the request's own timeout */
 #define LEAVE_MS	6000u
-#define WORDS_BYTES	800u	/* of a verb with its arguments */
+#define WORDS_BYTES	1100u	/* of a verb with its arguments */
 
 struct reply {
 	struct legs_report report;
@@ -90,18 +90,28 @@ int legs_ctl_status(const char *path, const char *uuid, struct legs_report *repo
 	return call_for_report(path, "legs-status", uuid, 0, report, err);
 }
 
+static int gens_append(char words[WORDS_BYTES], int len, const char *key,
+		       const uint64_t gen[LEGS_MAX])
+{
+	len += snprintf(words + len, WORDS_BYTES - (size_t)len, " %s=\"", key);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		len += snprintf(words + len, WORDS_BYTES - (size_t)len, "%" PRIu64 "%c", gen[nr],
+				nr + 1 < LEGS_MAX ? ' ' : '"');
+	return len;
+}
+
 int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
 		 uint32_t timeout_ms, struct legs_report *report, struct cm_errmsg *err)
 {
 	char words[WORDS_BYTES];
 	int len = snprintf(words, sizeof(words), "pin client=%s wants_layout=%d missing=%u "
-			   "force=%u witnesses_complete=%d stale_gen=\"",
+			   "force=%u marked=%u witnesses_complete=%d witnesses_blank=%d",
 			   pin->client == WIRE_CLIENT_KMOD ? "kmod" : "connector",
-			   pin->wants_layout, pin->missing, pin->force, pin->witnesses.is_complete);
+			   pin->wants_layout, pin->missing, pin->force, pin->marked,
+			   pin->witnesses.is_complete, pin->witnesses.is_blank);
 
-	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
-		len += snprintf(words + len, sizeof(words) - (size_t)len, "%" PRIu64 "%c",
-				pin->witnesses.stale_gen[nr], nr + 1 < LEGS_MAX ? ' ' : '"');
+	len = gens_append(words, len, "stale_gen", pin->witnesses.stale_gen);
+	len = gens_append(words, len, "min_gen", pin->witnesses.min_gen);
 	len += snprintf(words + len, sizeof(words) - (size_t)len, " waives_witnesses=%d absent=\"",
 			pin->waives_witnesses);
 	for (uint32_t i = 0; i < WIRE_NODES_MAX; i++)

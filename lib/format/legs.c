@@ -229,7 +229,11 @@ void leg_witnesses_add(struct leg_witnesses *witnesses, const struct leg_set *se
 {
 	struct leg_states states;
 
+	witnesses->is_blank &= !record->count;
 	(void)leg_record_map(record, set, &states);
+	for_each_leg(nr, set->logs)
+		if (witnesses->min_gen[nr] < states.min_gen[nr])
+			witnesses->min_gen[nr] = states.min_gen[nr];
 	for_each_leg(nr, leg_set_all(set) & ~states.current)
 		if (witnesses->stale_gen[nr] < states.gen)
 			witnesses->stale_gen[nr] = states.gen;

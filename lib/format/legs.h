@@ -154,6 +154,8 @@ uint32_t leg_record_map(const struct leg_record *record, const struct leg_set *s
 /* What the nodes' witness files say. */
 struct leg_witnesses {
 	bool is_complete;		/* every configured node has answered */
+	bool is_blank;			/* no answer has a record */
+	uint64_t min_gen[LEGS_MAX];	/* the highest that was committed on the leg's log copy */
 	uint64_t stale_gen[LEGS_MAX];	/* the highest in which the leg was not current */
 };
 

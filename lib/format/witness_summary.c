@@ -39,6 +39,7 @@ void witness_summary_merge(struct witness_summary *into, const struct witness_su
 void witness_summary_testify(const struct witness_summary *summary, const struct leg_set *set,
 			     struct leg_witnesses *witnesses)
 {
+	witnesses->is_blank &= !summary->gen;
 	for_each_leg(nr, leg_set_all(set)) {
 		uint64_t gen = stale_gen_of(summary, set->id[nr]);
 

@@ -5,7 +5,8 @@
 #include <unistd.h>
 
 #include "lib/device/pvdev.h"
-#include "lib/format/legs_rules.h"
+#include "lib/format/admission.h"
+#include "lib/mirror/stale_mark.h"
 
 static bool record_read(const struct mir_sub *copy, uint64_t off_sect, uint8_t *page)
 {
@@ -56,7 +57,7 @@ static void copies_survey(const struct mir *mir, const struct mir_legs *legs,
 void leg_view_read(const struct mir *mir, struct leg_view *view)
 {
 	const struct leg_set *set = &view->legs.set;
-	struct legs_survey survey = { 0 };
+	struct legs_survey survey = { .marked = stale_legs_marked(mir) };
 	struct legs_choice choice;
 	struct cm_errmsg ignored;
 	struct disk_geom geom;
@@ -68,9 +69,9 @@ void leg_view_read(const struct mir *mir, struct leg_view *view)
 					  1, &ignored))
 		return;
 	copies_survey(mir, &view->legs, &geom, &survey);
-	view->is_diverged = legs_choose(set, &survey, &choice) == LEG_REFUSAL_DIVERGED;
+	view->is_diverged = legs_admit(set, &survey, &choice) == LEG_REFUSAL_DIVERGED;
 	view->states = choice.states;
-	view->states.current &= ~choice.restored;
+	view->states.current &= ~choice.restored & ~choice.doubted;
 	view->is_restored = choice.restored;
 	view->unreadable = survey.missing;
 	if (!leg_view_lacks_log(view))

@@ -43,6 +43,18 @@ bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub)
 	return false;
 }
 
+uint32_t stale_legs_marked(const struct mir *mir)
+{
+	struct mir_legs legs;
+	uint32_t marked = 0;
+
+	mir_legs_get(mir, &legs);
+	for_each_leg(nr, leg_set_all(&legs.set))
+		if (stale_leg_is_marked(mir, mir_legs_sub(mir, &legs, nr)))
+			marked |= leg_bit(nr);
+	return marked;
+}
+
 bool stale_text_has_marks(const char *text)
 {
 	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||

@@ -49,6 +49,8 @@ struct stale_plan {
 };
 
 bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub);
+/* As a mask of mir_legs.h. */
+uint32_t stale_legs_marked(const struct mir *mir);
 /* Could this metadata text contain a mark? */
 bool stale_text_has_marks(const char *text);
 

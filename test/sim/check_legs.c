@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "lib/format/legs_rules.h"
+#include "lib/format/admission.h"
 
 /* ---- possible starts ---- */
 
@@ -49,7 +49,7 @@ static bool start_judge(const struct sim *s, struct legs_survey *survey, struct 
 	struct legs_choice choice;
 
 	survey->missing = s->set.logs & ~start->visible;
-	if (legs_choose(&s->set, survey, &choice))
+	if (legs_admit(&s->set, survey, &choice))
 		return false;
 	facts.is_continuous = !first_copy_is_outdated(s, choice.states.gen);
 	if (legs_first_generation(&s->set, &facts, &choice))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* The leg states that a mirror starts with after a change, and rules for three legs. */
-#include "lib/format/legs_rules.h"
+#include "lib/format/admission.h"
 
 #include <string.h>
 
@@ -30,7 +30,7 @@ static enum leg_refusal choose(const struct leg_set *old, const struct leg_state
 	memcpy(record.id, old->id, sizeof(record.id));
 	for_each_leg(nr, set->logs & old->logs)
 		legs_survey_add(&survey, set, nr, &record);
-	return legs_choose(set, &survey, choice);
+	return legs_admit(set, &survey, choice);
 }
 
 /* The current legs after such a start, or minus the refusal. */
@@ -127,7 +127,7 @@ static void test_temporary_leg(void)
 	facts.was_kept_active = false;
 	OK(!legs_first_generation(&moving, &facts, &choice) && choice.states.untracked == 4 &&
 	   choice.states.joining == 4, "and starts again after a deactivation");
-	IS_INT(legs_choose(&moving, &(struct legs_survey){ .force = 4 }, &choice),
+	IS_INT(legs_admit(&moving, &(struct legs_survey){ .force = 4 }, &choice),
 	       LEG_REFUSAL_STALE, "it cannot be forced");
 }
 

@@ -25,14 +25,11 @@
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 			      const struct metadata_copies *copies, uint32_t *offline)
 {
-	uint32_t marked = 0, missing;
+	uint32_t marked = stale_legs_marked(mir), missing;
 	struct leg_view view;
 
 	*offline = 0;
 	mir_legs_get(mir, &view.legs);
-	for_each_leg(nr, leg_set_all(&view.legs.set))
-		if (stale_leg_is_marked(mir, mir_legs_sub(mir, &view.legs, nr)))
-			marked |= leg_bit(nr);
 	if (!marked)
 		return STALE_NONE;
 	if (lv && lv_is_active(lv)) {

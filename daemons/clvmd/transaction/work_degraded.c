@@ -10,7 +10,7 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/pv_match.h"
-#include "lib/mirror/leg_view.h"
+#include "lib/mirror/mir_legs.h"
 #include "lib/mirror/stale_mark.h"
 
 #define ADMIT_MS	30000U
@@ -48,23 +48,6 @@ static uint32_t legs_on_pv(const struct mir *mir, const char *pv)
 	return legs;
 }
 
-/* cmirrord weighs the records and the witnesses, but does not know LVM's metadata. */
-static int waiver_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
-{
-	struct leg_view view;
-
-	leg_view_read(w->mir, &view);
-	for_each_leg(nr, view.legs.set.images & ~pin->missing & ~view.states.returned) {
-		if (!stale_leg_is_marked(w->mir, &w->mir->leg[nr]))
-			continue;
-		cm_err_set(err, "cannot activate %s/%s: LVM's metadata marks %s as stale", w->vg,
-			   w->lv, w->mir->leg[nr].lv_name);
-		return -EUCLEAN;
-	}
-	pin->waives_witnesses = true;
-	return 0;
-}
-
 static int leg_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
 {
 	pin->force = legs_on_pv(w->mir, w->force) & ~pin->missing;
@@ -78,8 +61,10 @@ static int leg_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *
 
 static int force_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)
 {
-	int r = (strcmp(w->force, FORCE_UNLESS_STALE) ? leg_prepare : waiver_prepare)(w, pin, err);
+	int r;
 
+	pin->waives_witnesses = !strcmp(w->force, FORCE_UNLESS_STALE);
+	r = pin->waives_witnesses ? 0 : leg_prepare(w, pin, err);
 	if (r || !pin->testimony.in_use)
 		return r;
 	cm_err_set(err, "%s/%s is active on another node, so no leg can be forced", w->vg, w->lv);
@@ -159,7 +144,8 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 
 	mir_live_describe(act->mir, &act->devs, LEG_TABLE_GEN, MIR_CLIENT_STOCK, &act->table.live);
 	*pin = (struct pin){ .table = &act->table, .cookie = &act->cookie, .timeout_ms = ADMIT_MS,
-			     .missing = act_missing_legs(act) };
+			     .missing = act_missing_legs(act),
+			     .marked = stale_legs_marked(act->mir) };
 	if (!act->missing && !w->force)
 		return 0;
 	if (!(set->images & ~pin->missing) || !(set->logs & ~pin->missing))
@@ -178,8 +164,15 @@ static bool reason_set(const struct act *act, const struct pin *pin, struct cm_e
 {
 	switch (pin->refusal) {
 	case LEG_REFUSAL_STALE:
+		if (!act->missing) {
+			cm_err_set(err, "the visible legs are stale: an array was restored to an "
+				   "earlier state, or cannot be read. Bring back its newer data, "
+				   "or lose it");
+			return true;
+		}
 		cm_err_set(err, "the visible legs are stale, because the mirror continued without "
-			   "them. Restore the PV of %s, or lose the newer data", missing_name(act));
+			   "them or their array was restored. Restore the PV of %s, or lose the "
+			   "newer data", missing_name(act));
 		return true;
 	case LEG_REFUSAL_NO_WITNESS:
 		cm_err_set(err, "the visible legs may be stale: %s is missing, and %.120s. Restore "
@@ -201,7 +194,8 @@ static bool reason_set(const struct act *act, const struct pin *pin, struct cm_e
 
 int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err)
 {
-	uint32_t visible = leg_next(act->table.live.legs.set.images & ~pin->missing, 0);
+	uint32_t present = act->table.live.legs.set.images & ~pin->missing;
+	uint32_t visible = leg_next((present & ~pin->marked) ?: present, 0);
 	const struct mir *mir = act->mir;
 	struct cm_errmsg reason;
 	int r = pin_prepare_resume(pin, err);

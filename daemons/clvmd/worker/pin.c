@@ -47,6 +47,7 @@ static int pin_ask(struct pin *pin, struct legs_report *report, struct cm_errmsg
 	struct cml_pin request = {
 		.client = client_of(live), .wants_layout = live->client == MIR_CLIENT_STOCK,
 		.missing = pin->missing, .force = pin->force, .witnesses = pin->testimony.witnesses,
+		.marked = pin->marked,
 	};
 	int r;
 
@@ -112,7 +113,7 @@ static int admit(struct pin *pin, struct legs_report *report, struct cm_errmsg *
 	int r;
 
 	pin->testimony.witnesses.is_complete = pin->testimony.is_heard = false;
-	if (!(pin->missing & live->legs.set.logs) && !pin->force) {
+	if (!(pin->missing & live->legs.set.logs) && !pin->marked && !pin->force) {
 		r = pin_ask(pin, report, err);
 		if (!pin->refusal)
 			return r;

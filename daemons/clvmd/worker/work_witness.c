@@ -43,8 +43,11 @@ static int witness_tell(struct work *w, struct cm_errmsg *err)
 		return r;
 	len = snprintf(w->note, sizeof(w->note), "%d %" PRIx64 " %x %x", is_running,
 		       record.states.gen, record.states.current, record.states.live);
-	for (uint32_t nr = 0; nr < record.count; nr++)
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
 		len += snprintf(w->note + len, sizeof(w->note) - (size_t)len, " %x", record.id[nr]);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		len += snprintf(w->note + len, sizeof(w->note) - (size_t)len, " %" PRIx64,
+				record.states.min_gen[nr]);
 	return 0;
 }
 
@@ -56,7 +59,7 @@ struct hearing {
 	const struct leg_set *set;
 	struct testimony *testimony;
 	struct nodelist silent;
-	bool has_record, is_busy;
+	bool is_busy;
 	char node[64];		/* whose reply is being read */
 	long code;
 };
@@ -81,7 +84,8 @@ static void record_take(struct hearing *hearing, const char *text)
 	record.states.live = (uint32_t)hex_next(&text);
 	while (*text && record.count < LEGS_MAX)
 		record.id[record.count++] = (uint32_t)hex_next(&text);
-	hearing->has_record |= record.count != 0;
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		record.states.min_gen[nr] = hex_next(&text);
 	leg_witnesses_add(&hearing->testimony->witnesses, hearing->set, &record);
 	if (is_running && leg_record_map(&record, hearing->set, &states))
 		hearing->testimony->in_use |= states.live;
@@ -135,6 +139,7 @@ static bool gather_once(const struct mir_live *live, struct testimony *testimony
 	int r;
 
 	memset(testimony, 0, sizeof(*testimony));
+	testimony->witnesses.is_blank = true;
 	if (nodelist_read(&hearing.silent) && !is_without_cluster())
 		cm_err_set(gap, "corosync's nodelist cannot be read");
 	(void)snprintf(request, sizeof(request), "request text=\"witness %s\"", live->log_uuid);
@@ -148,9 +153,9 @@ static bool gather_once(const struct mir_live *live, struct testimony *testimony
 	else if (hearing.silent.count)
 		cm_err_set(gap, "%s, which would know, is not running clvmd",
 			   hearing.silent.node[0].name);
-	else if (!*gap->text && !hearing.has_record)
-		cm_err_set(gap, "no node has a record of its last use");
 	testimony->witnesses.is_complete = !*gap->text;
+	if (!*gap->text && testimony->witnesses.is_blank)
+		cm_err_set(gap, "no node has a record of its last use");
 	return r != -EAGAIN && !hearing.is_busy;
 }
 

@@ -1,9 +1,33 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* legs_choose.c - the leg states that a mirror starts with; see legs_rules.h. */
-#include "lib/format/legs_rules.h"
+/* admission.c - see admission.h. */
+#include "lib/format/admission.h"
 
 /* More than a missing copy can be ahead of the visible ones without a witness knowing. */
 #define UNSEEN_GENS 1000u
+
+/* Another node may hold the text of a version of which this witness has only heard. */
+static bool keeps_layout(const struct metadata_evidence *visible, uint64_t content,
+			 const struct metadata_evidence *seen, uint32_t count)
+{
+	for (uint32_t i = 0; i < count; i++)
+		if (seen[i].content == content && seen[i].layout == visible->layout)
+			return true;
+	return content == visible->content;
+}
+
+uint32_t admission_superseded_by(const struct metadata_evidence *visible,
+				 const struct metadata_evidence *seen, uint32_t count)
+{
+	uint64_t newest = visible->seqno;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (newest < seen[i].seqno)
+			newest = seen[i].seqno;
+	for (uint32_t i = 0; i < count; i++)
+		if (seen[i].seqno == newest && !keeps_layout(visible, seen[i].content, seen, count))
+			return i;
+	return count;
+}
 
 /*
  * A record cannot state that it has reached the other copies. Its second place shows that, because
@@ -104,6 +128,62 @@ static uint64_t undisputed_gen(const struct leg_states *states, uint32_t nr, uin
 	return gen;
 }
 
+/*
+ * If all copies agree, they were restored together, as an administrator does on purpose. A copy
+ * without a record may have had it erased by a change; its header tells.
+ */
+static void restores_witness(const struct leg_set *set, const struct legs_survey *survey,
+			     uint32_t copies, struct legs_choice *choice)
+{
+	uint32_t visible = set->logs & choice->states.live & ~survey->missing;
+
+	if (visible == set->logs && !choice->restored)
+		return;
+	for_each_leg(nr, visible) {
+		if (survey->witnesses.min_gen[nr] <= survey->record[nr].gen)
+			continue;
+		if (copies)
+			choice->restored |= leg_bit(nr);
+		else
+			choice->must_be_used = true;
+	}
+}
+
+/* A mark has no generation, and is removed only some time after its leg has caught up. */
+static bool is_mark_outdated(const struct legs_survey *survey, const struct leg_states *states,
+			     uint32_t nr, uint32_t unseen)
+{
+	for_each_leg(copy, unseen & legs_written(states))
+		if (!survey->witnesses.is_complete || survey->witnesses.is_blank ||
+		    states->since_s[nr] <= states->since_s[copy])
+			return false;
+	return true;
+}
+
+static void marks_weigh(const struct leg_set *set, const struct legs_survey *survey,
+			uint32_t unseen, struct legs_choice *choice)
+{
+	const struct leg_states *states = &choice->states;
+
+	if (!states->gen)
+		choice->doubted = survey->marked & set->images;
+	for_each_leg(nr, states->gen ? survey->marked & states->current : 0)
+		if (!is_mark_outdated(survey, states, nr, unseen))
+			choice->lost |= leg_bit(nr);
+}
+
+/* The mirror may have continued on a copy that is out of sight. */
+static enum leg_refusal witnesses_require(const struct legs_survey *survey,
+					  struct legs_choice *choice)
+{
+	if (survey->waives_witnesses)
+		return LEG_REFUSAL_NONE;
+	choice->must_be_unused = survey->witnesses.is_blank;
+	if (!survey->witnesses.is_complete || (choice->must_be_unused && choice->states.gen))
+		return LEG_REFUSAL_NO_WITNESS;
+	return LEG_REFUSAL_NONE;
+}
+
 static enum leg_refusal choose_safely(const struct leg_set *set, const struct legs_survey *survey,
 				      struct legs_choice *choice)
 {
@@ -119,18 +199,21 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 	for_each_leg(nr, set->logs & states->live & ~survey->missing)
 		if (legs_is_restored(states, nr, &survey->record[nr]))
 			choice->restored |= leg_bit(nr);
+	restores_witness(set, survey, copies, choice);
 	choice->lost |= choice->restored;
 	unseen |= choice->restored & ~copies;
 	for_each_leg(nr, unseen || choice->restored ? states->live : 0)
 		if (survey->witnesses.stale_gen[nr] > undisputed_gen(states, nr, unseen))
 			choice->lost |= leg_bit(nr);
-	if (!(set->images & states->live & ~states->joining & ~choice->lost))
+	marks_weigh(set, survey, unseen, choice);
+	if (!(set->images & states->live & ~states->joining & ~choice->lost & ~choice->doubted))
 		return LEG_REFUSAL_STALE;
+	/* Without a record, nothing shows that another leg has ever received the data. */
+	if (choice->doubted & leg_bit(0))
+		return LEG_REFUSAL_DIVERGED;
 	if (!(legs_complete_logs(set, states) & ~choice->lost))
 		return LEG_REFUSAL_NO_LOG;
-	if ((legs_written(states) & unseen) && !survey->witnesses.is_complete)
-		return LEG_REFUSAL_NO_WITNESS;
-	return LEG_REFUSAL_NONE;
+	return legs_written(states) & unseen ? witnesses_require(survey, choice) : LEG_REFUSAL_NONE;
 }
 
 /* Only the forced leg and one log copy stay. The others return as after any failure. */
@@ -166,8 +249,8 @@ static enum leg_refusal choose_forced(const struct leg_set *set, const struct le
 	return LEG_REFUSAL_NONE;
 }
 
-enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey *survey,
-			     struct legs_choice *choice)
+static enum leg_refusal admit_start(const struct leg_set *set, const struct legs_survey *survey,
+				    struct legs_choice *choice)
 {
 	enum leg_refusal refusal = choose_safely(set, survey, choice);
 
@@ -178,10 +261,37 @@ enum leg_refusal legs_choose(const struct leg_set *set, const struct legs_survey
 			choice->used_gen = survey->record[nr].gen;
 		if (choice->used_gen < survey->witnesses.stale_gen[nr])
 			choice->used_gen = survey->witnesses.stale_gen[nr];
+		if (choice->used_gen < survey->witnesses.min_gen[nr])
+			choice->used_gen = survey->witnesses.min_gen[nr];
 	}
 	if (choice->lost)
 		choice->used_gen += UNSEEN_GENS;
 	return refusal;
+}
+
+/* The members' states are newer than any mark or witness. */
+static enum leg_refusal admit_running(const struct leg_set *set, const struct legs_survey *survey,
+				      struct legs_choice *choice)
+{
+	const struct leg_states *states = survey->running;
+
+	*choice = (struct legs_choice){ .states = *states, .lost = survey->missing };
+	for_each_leg(nr, survey->returning) {
+		const struct leg_states *own = &survey->record[nr];
+		bool ran_alone = legs_ran_without(states, nr, own, states->current & set->images);
+
+		if (ran_alone && !(own->joining & leg_bit(nr)))
+			choice->diverged |= leg_bit(nr);
+		else if (ran_alone || legs_is_restored(states, nr, own))
+			choice->restored |= leg_bit(nr);
+	}
+	return legs_can_lose(set, states, choice->lost) ? LEG_REFUSAL_NONE : LEG_REFUSAL_STALE;
+}
+
+enum leg_refusal legs_admit(const struct leg_set *set, const struct legs_survey *survey,
+			    struct legs_choice *choice)
+{
+	return (survey->running ? admit_running : admit_start)(set, survey, choice);
 }
 
 /*
@@ -225,6 +335,9 @@ static void learn_from_log(const struct leg_set *set, const struct legs_log_fact
 	} else if (!choice->is_forced && may_have_run_plain(set, facts, states)) {
 		states->current &= ~set->images | leg_bit(leg_next(states->current, 0));
 	}
+	states->joining |= choice->doubted & states->current;
+	states->untracked |= choice->doubted & states->current;
+	states->current &= ~choice->doubted;
 }
 
 enum leg_refusal legs_first_generation(const struct leg_set *set,
@@ -238,6 +351,10 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 
 	if (facts->had_record && !states->gen && !choice->is_forced)
 		return LEG_REFUSAL_DIVERGED;
+	if (choice->must_be_unused && !facts->is_sealed_new)
+		return LEG_REFUSAL_NO_WITNESS;
+	if (choice->must_be_used && facts->is_sealed_new && !facts->was_kept_active)
+		return LEG_REFUSAL_STALE;
 	learn_from_log(set, facts, choice);
 	if (!legs_can_lose(set, states, choice->lost))
 		return LEG_REFUSAL_STALE;
