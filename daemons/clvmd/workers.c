@@ -12,6 +12,7 @@
 #include "daemons/clvmd/scrub/replicas.h"
 #include "daemons/clvmd/survey/shared_vgs.h"
 #include "daemons/clvmd/survey/survey.h"
+#include "daemons/clvmd/transaction/lv_witness.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/heal_pause.h"
@@ -34,7 +35,7 @@ static const struct work_ops *const workers[] = {
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
 	&work_scrub_record_ops, &work_scrub_digest_ops, &work_scrub_load_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
-	&work_leg_change_ops, &work_freed_stores_ops,
+	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops,
 };
 
 const struct work_ops *worker_find(const char *verb)

@@ -23,6 +23,26 @@ static int member_check(const struct commit_request *request, const struct commi
 	return -EXDEV;
 }
 
+/* The automatic commits only protect data, and must not wait. */
+static int record_check(const struct commit_request *request, const struct commit_voter *voter,
+			uint32_t count, struct cm_errmsg *err)
+{
+	const struct commit_voter *unable = NULL;
+
+	for (const struct commit_voter *v = voter; v < voter + count; v++) {
+		if (v->cannot_store)
+			unable = v;
+		else if (!*v->error)
+			return 0;
+	}
+	if (!unable || (request->flags & (COMMIT_ANY_NODE | COMMIT_FORCED)))
+		return 0;
+	cm_err_set(err, "a PV of %s is missing, and no node can note that it misses this change: "
+		   "make " CM_STATE_DIR " writable on %s, or start another node", request->vg,
+		   unable->name);
+	return -EHOSTDOWN;
+}
+
 int commit_rules_apply(const struct commit_request *request, const struct commit_voter *voter,
 		       uint32_t count, uint64_t *highest_seqno, struct cm_errmsg *err)
 {
@@ -55,6 +75,8 @@ int commit_rules_apply(const struct commit_request *request, const struct commit
 			   "%s", request->vg, silent->name, request->vg, request->pv);
 		return -EHOSTDOWN;
 	}
+	if (record_check(request, voter, count, err))
+		return -EHOSTDOWN;
 	*highest_seqno = highest + (ahead != NULL);
 	return 0;
 }

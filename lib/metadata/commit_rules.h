@@ -28,6 +28,7 @@ struct commit_voter {
 	bool sees_ours;		/* a PV that the commit will write */
 	bool sees_more;		/* a PV that the asking node lacks */
 	bool has_active_lv;
+	bool cannot_store;	/* its witness record would not survive a reboot */
 	uint64_t seqno, content;	/* of the newest metadata that it has seen */
 };
 
@@ -42,7 +43,7 @@ struct commit_request {
  * Returns 0, and the highest known sequence number. If that exceeds the request's, the caller has
  * to raise its copy above it first. Otherwise with @err:
  *   -EXDEV      another node sees other PVs
- *   -EHOSTDOWN  a node that could object has not answered
+ *   -EHOSTDOWN  a node that could object has not answered, or none could record the commit
  *   -ESTALE     a missing PV has newer metadata
  */
 int commit_rules_apply(const struct commit_request *request, const struct commit_voter *voter,

@@ -109,3 +109,26 @@ int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node
 	free(used.at);
 	return last;
 }
+
+bool extents_are_used(const struct mir_src *src, const struct mir_area *area, uint64_t len_sect)
+{
+	const struct dm_config_node *pv = src->lvs ? mir_src_pv(src, area->pv_uuid) : NULL;
+	int64_t extent_sect = (int64_t)src->extent_sect, start, end;
+	struct areas used = { 0, NULL };
+	bool is_used = false;
+
+	if (!pv)
+		return false;
+	start = ((int64_t)area->off_sect - dm_config_find_int64(pv->child, "pe_start", 0)) /
+		extent_sect;
+	end = start + (int64_t)len_sect / extent_sect;
+	areas_list(src, pv->key, &used);
+	used.at = calloc(used.count + 1, sizeof(*used.at));
+	if (!used.at)
+		return true;
+	areas_list(src, pv->key, &used);
+	for (size_t i = 0; i < used.count; i++)
+		is_used |= used.at[i].start < end && start < used.at[i].end;
+	free(used.at);
+	return is_used;
+}

@@ -20,4 +20,7 @@ struct extent_range extent_range_parse(const char *text, int64_t extent_count);
 int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node *pv,
 			  const char *ranges, int64_t count);
 
+/* Does an LV use any of these sectors of the PV? False for a PV outside the VG. */
+bool extents_are_used(const struct mir_src *src, const struct mir_area *area, uint64_t len_sect);
+
 #endif

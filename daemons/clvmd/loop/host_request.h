@@ -7,6 +7,7 @@
  *	confirm-off NODEID	work_confirm.c
  *	heal-yield VG		heal_pause.c
  *	leg-change DM_UUID ACTION	work_leg_change.c
+ *	lv-witness LV VERSION	lv_witness.c
  *	metadata-seen VG VERSION	metadata_peers.c
  *	redundancy		work_redundancy.c
  *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c

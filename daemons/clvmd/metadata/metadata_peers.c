@@ -20,7 +20,7 @@
 #define ASK_TIMEOUT_S		60
 #define ANNOUNCE_TIMEOUT_S	5
 
-enum { REPLY_INFORMED = 1, REPLY_ACTIVE = 2 };
+enum { REPLY_INFORMED = 1, REPLY_ACTIVE = 2, REPLY_CANNOT_STORE = 4 };
 
 static void list_print(const struct metadata_view *view, char list[LIST_BYTES])
 {
@@ -77,6 +77,7 @@ static int visible_pvs_reply(struct work *w, struct cm_errmsg *err)
 		len = snprintf(w->note, sizeof(w->note), METADATA_WITNESS_FORMAT "%c",
 			       METADATA_WITNESS_VALUES(seen),
 			       '@' | (metadata_witness_is_informed(vg) ? REPLY_INFORMED : 0) |
+			       (metadata_witness_can_store() ? 0 : REPLY_CANNOT_STORE) |
 			       (has_active_lv(w->action) ? REPLY_ACTIVE : 0));
 	}
 	list_print(&view, list);
@@ -92,7 +93,7 @@ static int metadata_seen_reply(struct work *w, struct cm_errmsg *err)
 	int r = -EINVAL;
 
 	if (w->words && vg_uuid && is_uuid(vg_uuid))
-		r = metadata_witness_update(vg_uuid, seen, 0);
+		r = metadata_witness_update(vg_uuid, seen, 0, NULL);
 	if (!r) {
 		marks_expect_flags(vg_uuid);	/* the PV may have gone after the check */
 		metadata_witness_set_informed(w->words);
@@ -150,6 +151,7 @@ static void reply_take(const struct metadata_view *view, const char *list,
 		voter->content = seen.content;
 		voter->is_informed = *flags & REPLY_INFORMED;
 		voter->has_active_lv = *flags & REPLY_ACTIVE;
+		voter->cannot_store = *flags & REPLY_CANNOT_STORE;
 		list = flags + 1;
 	}
 	list_print(view, own);
@@ -224,7 +226,7 @@ void metadata_peers_announce(const struct metadata_view *view, uint64_t base)
 	struct cm_errmsg err;
 
 	seen.base = base ? base : metadata_witness_read(view->vg_uuid).base;
-	(void)metadata_witness_update(view->vg_uuid, seen, 0);
+	(void)metadata_witness_update(view->vg_uuid, seen, 0, NULL);
 	(void)snprintf(request, sizeof(request),
 		       "request text=\"metadata-seen %s " METADATA_WITNESS_FORMAT "%s\"", view->vg,
 		       METADATA_WITNESS_VALUES(seen), view->vg_uuid);

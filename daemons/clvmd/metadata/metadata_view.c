@@ -69,7 +69,8 @@ bool metadata_view_refresh(struct metadata_view *view)
 	/* vgcfgrestore can lower the sequence number: what all PVs hold replaces the record. */
 	if (view->newest && (recorded || !is_uniform))
 		(void)metadata_witness_update(view->vg_uuid, metadata_view_version(view),
-					      is_uniform ? recorded : 0);
+					      is_uniform ? recorded : 0,
+					      is_uniform ? NULL : view->newest->text);
 	return true;
 }
 

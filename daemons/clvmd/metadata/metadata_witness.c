@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -35,10 +36,11 @@ const char *metadata_witness_parse(const char *text, struct metadata_witness *wi
 	return text;
 }
 
-static struct metadata_witness file_read(const char *dir, const char *vg_uuid)
+static struct metadata_witness file_read(const char *dir, const char *vg_uuid, char **text)
 {
 	struct metadata_witness witness = { 0, 0, 0 };
 	char path[PATH_MAX], line[64];
+	size_t size = 0;
 	FILE *file;
 
 	(void)snprintf(path, sizeof(path), "%s/" RECORD, dir, vg_uuid);
@@ -47,11 +49,17 @@ static struct metadata_witness file_read(const char *dir, const char *vg_uuid)
 		return witness;
 	if (fgets(line, sizeof(line), file))
 		(void)metadata_witness_parse(line, &witness);
+	if (text && witness.seqno && getdelim(text, &size, '\0', file) <= 0) {
+		free(*text);
+		*text = NULL;
+	}
 	(void)fclose(file);
 	return witness;
 }
 
-static int file_write(int dir_fd, const char *vg_uuid, struct metadata_witness witness)
+/* Older releases read only the first line. @text may be NULL. */
+static int file_write(int dir_fd, const char *vg_uuid, struct metadata_witness witness,
+		      const char *text)
 {
 	char name[NAME_MAX], temp[NAME_MAX];
 	int fd, r = 0;
@@ -61,8 +69,16 @@ static int file_write(int dir_fd, const char *vg_uuid, struct metadata_witness w
 	fd = openat(dir_fd, temp, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
-	if (dprintf(fd, METADATA_WITNESS_FORMAT "\n", METADATA_WITNESS_VALUES(witness)) < 0 ||
-	    fsync(fd) || renameat(dir_fd, temp, dir_fd, name) || fsync(dir_fd))
+	if (dprintf(fd, METADATA_WITNESS_FORMAT "\n", METADATA_WITNESS_VALUES(witness)) < 0)
+		r = -errno;
+	if (!r && text) {
+		off_t end = lseek(fd, 0, SEEK_CUR);
+
+		/* On a full disk, the version matters more. */
+		if (write(fd, text, strlen(text)) != (ssize_t)strlen(text) && ftruncate(fd, end))
+			r = -errno;
+	}
+	if (!r && (fsync(fd) || renameat(dir_fd, temp, dir_fd, name) || fsync(dir_fd)))
 		r = -errno;
 	(void)close(fd);
 	return r;
@@ -75,49 +91,83 @@ static int dir_lock(const char *dir)
 	return file_lock_wait(dir, O_RDONLY | O_DIRECTORY, LOCK_WAIT_MS);
 }
 
-struct metadata_witness metadata_witness_read(const char *vg_uuid)
+struct metadata_witness metadata_witness_read_text(const char *vg_uuid, char **text)
 {
-	struct metadata_witness witness = file_read(RUN_DIR, vg_uuid);
+	struct metadata_witness witness = file_read(RUN_DIR, vg_uuid, text);
 
-	return witness.seqno ? witness : file_read(CM_STATE_DIR, vg_uuid);
+	return witness.seqno ? witness : file_read(CM_STATE_DIR, vg_uuid, text);
 }
 
-int metadata_witness_update(const char *vg_uuid, struct metadata_witness seen, uint64_t replaces)
+struct metadata_witness metadata_witness_read(const char *vg_uuid)
+{
+	return metadata_witness_read_text(vg_uuid, NULL);
+}
+
+int metadata_witness_update(const char *vg_uuid, struct metadata_witness seen, uint64_t replaces,
+			    const char *text)
 {
 	struct metadata_witness old;
 	int r = 0, fd = dir_lock(RUN_DIR);
+	char *old_text = NULL;
 
 	if (fd < 0)
 		return fd;
-	old = metadata_witness_read(vg_uuid);
+	old = metadata_witness_read_text(vg_uuid, &old_text);
 	if (seen.seqno <= old.seqno && old.seqno != replaces) {
+		if (seen.content != old.content)
+			text = NULL;
 		seen.seqno = old.seqno;
 		seen.content = old.content;
 	}
+	if (!text && seen.content == old.content)
+		text = old_text;
 	if (!seen.base)
 		seen.base = old.base;
-	if (memcmp(&seen, &old, sizeof(seen)) != 0)
-		r = file_write(fd, vg_uuid, seen);
+	if (memcmp(&seen, &old, sizeof(seen)) != 0 || (text && !old_text))
+		r = file_write(fd, vg_uuid, seen, text);
+	free(old_text);
 	(void)close(fd);
 	return r;
+}
+
+static off_t file_bytes(const char *dir, const char *vg_uuid)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	(void)snprintf(path, sizeof(path), "%s/" RECORD, dir, vg_uuid);
+	return stat(path, &st) ? 0 : st.st_size;
 }
 
 int metadata_witness_store(const char *vg_uuid)
 {
-	struct metadata_witness cached = file_read(RUN_DIR, vg_uuid), stored;
+	struct metadata_witness cached = file_read(RUN_DIR, vg_uuid, NULL), stored;
+	char *text = NULL;
 	int r, fd;
 
 	if (!cached.seqno)
 		return 0;
-	stored = file_read(CM_STATE_DIR, vg_uuid);
-	if (!memcmp(&cached, &stored, sizeof(cached)))
+	stored = file_read(CM_STATE_DIR, vg_uuid, NULL);
+	if (!memcmp(&cached, &stored, sizeof(cached)) &&
+	    file_bytes(RUN_DIR, vg_uuid) == file_bytes(CM_STATE_DIR, vg_uuid))
 		return 0;
 	fd = dir_lock(CM_STATE_DIR);
 	if (fd < 0)
 		return fd;
-	r = file_write(fd, vg_uuid, metadata_witness_read(vg_uuid));
+	cached = metadata_witness_read_text(vg_uuid, &text);
+	r = file_write(fd, vg_uuid, cached, text);
+	free(text);
 	(void)close(fd);
 	return r;
+}
+
+bool metadata_witness_can_store(void)
+{
+	struct statvfs fs;
+
+	(void)mkdir(CM_STATE_DIR, 0700);
+	return !access(CM_STATE_DIR, W_OK) && !statvfs(CM_STATE_DIR, &fs) &&
+	       (fs.f_bfree || !fs.f_blocks);
 }
 
 uint64_t metadata_witness_generation(void)

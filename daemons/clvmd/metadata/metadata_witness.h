@@ -21,13 +21,19 @@ struct metadata_witness {
 const char *metadata_witness_parse(const char *text, struct metadata_witness *witness);
 
 struct metadata_witness metadata_witness_read(const char *vg_uuid);
+/* Also sets *@text, which must be NULL, if this node has read that version. free() it. */
+struct metadata_witness metadata_witness_read_text(const char *vg_uuid, char **text);
 /*
  * Records @seen if it is newer, or if the record still has the sequence number @replaces. A base of
- * 0 keeps the recorded one. These two return 0 or a negative errno.
+ * 0 keeps the recorded one. @text is that version, or NULL.
+ * These two return 0 or a negative errno.
  */
-int metadata_witness_update(const char *vg_uuid, struct metadata_witness seen, uint64_t replaces);
+int metadata_witness_update(const char *vg_uuid, struct metadata_witness seen, uint64_t replaces,
+			    const char *text);
 /* Makes the record durable. Blocks as long as the local disk does. */
 int metadata_witness_store(const char *vg_uuid);
+/* Is the state directory writable, with space left? */
+bool metadata_witness_can_store(void);
 /* A number that changes with the record of any VG. */
 uint64_t metadata_witness_generation(void);
 

@@ -15,6 +15,7 @@
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
+#include "daemons/clvmd/transaction/lv_witness.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/log_format.h"
@@ -22,6 +23,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
+#include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/temporary.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/vg_policy.h"
@@ -197,6 +199,20 @@ static int lock_take(struct cm_errmsg *err)
 	return !r && up.was_active && rec->is_exclusive ? record_write(rec, err) : r;
 }
 
+/* Whoever forces a leg also gives up the metadata of the missing PVs. */
+static int check_superseded(const struct work *w, struct metadata_view *view,
+			    struct cm_errmsg *err)
+{
+	int r;
+
+	if (up.was_active || !view->newest || !view->lacks_pv || !*up.mir->vg_lock_args ||
+	    (w->force && strcmp(w->force, FORCE_UNLESS_STALE) != 0))
+		return 0;
+	r = lv_witness_check(view, up.mir, err);
+	up.is_stale = r && metadata_view_refresh(view);	/* a commit has overtaken the request */
+	return r;
+}
+
 /*
  * t0: this has read the metadata; t1: a stock lvreduce on another node is through, for nobody had
  * the LV; t2: its lock is ours, which keeps others out from now on; t3: tables would be loaded over
@@ -211,6 +227,8 @@ static int check_unchanged(struct work *w, struct cm_errmsg *err)
 	if (!r && *up.mir->vg_lock_args)
 		r = metadata_fork_check(&view, err);
 	up.is_stale = !r && view.newest && view.newest->seqno != up.mir->seqno;
+	if (!r && !up.is_stale)
+		r = check_superseded(w, &view, err);
 	metadata_view_close(&view);
 	if (!up.is_stale)
 		return r;
