@@ -39,8 +39,12 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	health) echo --cluster ;;
 	watch | top) echo --interval --count ;;
 	map) echo --svg ;;
-	check) echo --repair --rate ;;
-	scrub) case $2 in start) echo --wait --older-than ;; status) echo --json ;; esac ;;
+	check) echo --repair --from --rate ;;
+	resync) [ "$2" != start ] || echo --from --yes ;;
+	scrub)
+		[ "$2" != start ] || echo --wait --older-than --repair --from
+		[ "$2" != status ] || echo --json
+		;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
 	policy) echo --mirrors --activation --apply --json ;;
 	force-* | replace) echo --yes ;;
@@ -58,13 +62,13 @@ _cmirrorctl() {
 	--color) _cmirror_offer auto always never; return ;;
 	--activation) _cmirror_offer local cluster; return ;;
 	--mirrors) _cmirror_offer {0..7}; return ;;
-	--svg | --output) _filedir; return ;;
+	--svg | --output | --from) _filedir; return ;;
 	--rate) _cmirror_offer "$rates"; return ;;
 	--interval | --count | --lockspace | --older-than) return ;;
 	esac
 	! "$split" || return
 	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than' \
-		--mirrors --activation
+		--mirrors --activation --from
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return
@@ -81,7 +85,7 @@ _cmirrorctl() {
 	region*) ;;
 	leg) _cmirror_offer offline online ;;
 	scrub) _cmirror_offer start cancel status ;;
-	resync) _cmirror_offer pause resume rate ;;
+	resync) _cmirror_offer start pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
 	cluster | log | doctor | confirm-off* | force-* | replace* | policy*) ;;
 	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;

@@ -123,7 +123,7 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror, struct cm_
 	return -ENOENT;
 }
 
-int scrub_request(const char *dm_uuid, enum scrub_action action, uint32_t source_id,
+int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source_id,
 		  struct cm_errmsg *err)
 {
 	struct scrub_record record = { 0 };

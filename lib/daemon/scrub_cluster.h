@@ -22,7 +22,7 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Queues or cancels a scrub for a user. -EBUSY: a check would replace a repair. */
-int scrub_request(const char *dm_uuid, enum scrub_action action, uint32_t source_id,
+int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source_id,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

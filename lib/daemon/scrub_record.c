@@ -125,7 +125,7 @@ uint32_t scrub_source_id(const char *leg_uuid)
 }
 
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
-		       uint32_t source_id, uint64_t now_s)
+		       uint64_t source_id, uint64_t now_s)
 {
 	uint64_t serial = record->request.id / SCRUB_ACTION_COUNT + 1;
 

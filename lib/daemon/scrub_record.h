@@ -16,6 +16,8 @@
 #define SCRUB_TEXT_BYTES	396U	/* what a request of clvmd has room for */
 #define SCRUB_ZONES		16U
 #define SCRUB_DAY_S		86400U
+/* In a source_id: that leg overrules a majority. An older release then only checks. */
+#define SCRUB_SOURCE_NAMED	(1ULL << 32)
 
 enum scrub_action { SCRUB_NONE, SCRUB_CHECK, SCRUB_REPAIR, SCRUB_CANCEL, SCRUB_ACTION_COUNT };
 
@@ -71,7 +73,7 @@ void scrub_discards_note(struct scrub_record *record, uint64_t now_s);
 uint32_t scrub_source_id(const char *leg_uuid);
 /* A pending scrub with the same action and source keeps its progress. */
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
-		       uint32_t source_id, uint64_t now_s);
+		       uint64_t source_id, uint64_t now_s);
 
 /* Until the first scrub has counted them, all sectors may differ. */
 void scrub_unwritten_init(struct scrub_state *state, uint64_t size_sect, uint64_t region_sect);

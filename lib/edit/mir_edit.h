@@ -153,6 +153,13 @@ int mir_edit_regions(const char *text, const char *vg_name, const char *lv_name,
 int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
 			 char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * Puts the legs of the mask @legs before the others, and their log copies likewise. Names, ids and
+ * extents stay. The caller checks that they are current. Errors as above.
+ */
+int mir_edit_legs_first(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
+			char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Makes a present leg the first one, and tags the absent ones as stale. For a new mirror only. */
 int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,
 			   struct cm_errmsg *err) CM_MUST_CHECK;

@@ -58,6 +58,16 @@ static bool is_better(const struct finding *found, uint64_t off, bool is_outvote
 	return found->is.off <= found->after && off > found->after;
 }
 
+static bool agree_against(const uint8_t *first, const uint8_t *one, const uint8_t *other,
+			  size_t len_bytes)
+{
+	for (size_t at = 0; at < len_bytes; at += SECTOR_BYTES)
+		if (!memcmp(one + at, other + at, SECTOR_BYTES) &&
+		    memcmp(first + at, one + at, SECTOR_BYTES) != 0)
+			return true;
+	return false;
+}
+
 static void block_compare(const struct compare *compare, uint64_t off, size_t at, size_t len_bytes,
 			  struct finding *found)
 {
@@ -68,9 +78,10 @@ static void block_compare(const struct compare *compare, uint64_t off, size_t at
 	for (uint32_t leg = 1; leg < compare->leg_count; leg++) {
 		if (found->unread >> leg & 1 || !memcmp(buf[0] + at, buf[leg] + at, len_bytes))
 			continue;
-		for (uint32_t before = 1; before < leg; before++)
+		for (uint32_t before = 1; before < leg && !compare->trusts_first; before++)
 			is_outvoted |= legs >> before & 1 &&
-				       !memcmp(buf[before] + at, buf[leg] + at, len_bytes);
+				       agree_against(buf[0] + at, buf[before] + at, buf[leg] + at,
+						     len_bytes);
 		legs |= (uint8_t)(1u << leg);
 		other = other ? other : leg;
 	}

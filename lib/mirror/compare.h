@@ -37,7 +37,7 @@ struct compare_suspect {
 	uint8_t same_count;
 	uint8_t legs;		/* bit i: leg i differs from the first in that block */
 	uint8_t unread;		/* bit i: leg i cannot be read, somewhere in the region */
-	bool is_outvoted;	/* in that block two other legs agree, and not with the first */
+	bool is_outvoted;	/* in a sector of it, two other legs agree against the first */
 };
 
 struct compare {
@@ -48,6 +48,7 @@ struct compare {
 	int (*read)(void *ctx, uint32_t leg, uint64_t off, uint8_t *buf, size_t len_bytes);
 	void *ctx;
 	bool never_gives_up;			/* on a leg that seems dead */
+	bool trusts_first;			/* it was named, so it is never outvoted */
 	uint8_t zeroed_legs;			/* bit i: a discard may have zeroed leg i alone */
 
 	/* zero at first */

@@ -47,6 +47,11 @@ says 3 '^cmirrorctl: unexpected argument' cmirrorctl health --cluster vg/data
 says 2 '^cmirrorctl: which rate' cmirrorctl resync rate
 says 2 '^cmirrorctl: a rate is like 50M.*: vg/x$' cmirrorctl resync rate vg/x
 says 2 '^cmirrorctl: which mirror' cmirrorctl check --repair
+says 2 'which mirror' cmirrorctl scrub start --repair
+says 2 'from needs: --repair' cmirrorctl check --from @a vg/x
+says 2 'takes one PV' cmirrorctl check --repair --from @a --from @b vg/x
+says 2 'needs the good leg' cmirrorctl resync start vg/x
+says 2 'one of them' cmirrorctl scrub start --repair --older-than 1 vg/x
 says 2 'needs a subcommand' cmirrorctl scrub
 says 2 'from 1 to 3650' cmirrorctl scrub start --older-than 0
 says 2 '^cmirrorctl: --repair is not an option of: status$' cmirrorctl status --repair

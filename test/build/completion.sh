@@ -80,7 +80,9 @@ done <<-END
 	cmirrorctl leg |offline online
 	cmirrorctl leg offline $dir/pi|$dir/picture.svg
 	cmirrorctl leg offline /dev/sdb v|vg/data
-	cmirrorctl resync |pause rate resume
+	cmirrorctl resync |pause rate resume start
+	cmirrorctl resync start --f|--from
+	cmirrorctl check --repair --from @a v|vg/data
 	cmirrorctl resync rate u|unlimited
 	cmirrorctl resync rate 1M v|vg/data
 	cmirrorctl --color a|always auto

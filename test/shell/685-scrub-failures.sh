@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # long
 # packaged kernel
-# rig: --nodes 1 --cluster --disks 3 --module all
+# rig: --nodes 1 --cluster --disks 4 --module all
 # Scrubs beside a dying, slow or new leg find all damage, and nothing else.
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
@@ -15,7 +15,7 @@ start_over() {
 	for array in b c; do fill zero /dev/mapper/$array 1 20; done
 }
 
-arrays_vg a b c
+arrays_vg a b c d
 on 1 'mkdir -p /etc/cmirror && echo scrub_percent = 100 >> /etc/cmirror/cmirror.conf'
 on 1 lvcreate -y -m1 -L16M -n data vg /dev/mapper/{a,b}
 wait_sync vg/data
@@ -50,14 +50,16 @@ syncaction 1 check new '.differing_bytes == 4096'
 
 echo '== a repair that copies nothing leaves unused blocks unused'
 start_over
-on 1 lvcreate -y -m2 --nosync -L4M -n three vg /dev/mapper/{a,b,c}
-syncaction 1 repair three '.result == "unused-differ"'
+# Two legs against two.
+on 1 dd if=/dev/mapper/a of=/dev/mapper/d bs=1M skip=1 seek=1 count=4 {i,o}flag=direct status=none
+on 1 lvcreate -y -m3 --nosync -L4M -n four vg /dev/mapper/{a,b,c,d}
+syncaction 1 repair four '.result == "unused-differ"'
 
 echo '== and a full resync makes them equal'
-on 1 lvchange -y --resync vg/three
-wait_sync vg/three
-leg_spoil three_mimage_0 3
-syncaction 1 check three '.differing_bytes == 4096'
+on 1 lvchange -y --resync vg/four
+wait_sync vg/four
+leg_spoil four_mimage_0 3
+syncaction 1 check four '.differing_bytes == 4096'
 
 echo '== --nosync with a core log, and from plain LVM'
 start_over

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl check finds one wrong byte on each leg and nothing else while all nodes write; --repair
-# has copied what the first leg can mend; a check keeps no change from being made.
+# follows the majority of the legs; a check keeps no change from being made.
 # rig: --disks 4
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
@@ -48,9 +48,11 @@ found 'region 0: at byte 65535 data_mimage_2 differs from data_mimage_0' \
 has 'Remove no leg until' <<< "$ctl_said" || die "$ctl_said"
 ctl_must 1 .sync_percent 100
 ctl_picture check 3 'check vg/data'
-ctl_says 3 3 '^3 marked out of sync' check --repair vg/data
+ctl_says 3 0 '^3 marked out of sync' check --repair vg/data
+has '^1 repaired from the majority' <<< "$ctl_said" || die "$ctl_said"
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
-ctl_says 1 3 'from data_mimage_0 \(/dev/ubd.\) can repair 1 of them. That leg is the bad' \
+flip 0 1000000
+ctl_says 1 3 'from data_mimage_0 \(/dev/ubd.\) can repair 1 of them. Remove no leg' \
 	check vg/data
 found 'region 15: at byte 1000000 data_mimage_0 differs from other legs, which agree'
 disk=$(ctl_get 1 '.legs[0].disks')

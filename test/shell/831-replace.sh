@@ -23,7 +23,7 @@ gives ab/ab "${replace[@]}" $pv/a --test
 is_untagged
 
 echo "== a working leg stays until the new one is in sync, and the command can be repeated"
-gives abc/abc "${replace[@]}" $pv/a $pv/c -b
+gives bac/bac "${replace[@]}" $pv/a $pv/c -b
 [ $(($(get_status 1 legs_current) & 3)) = 3 ] || die "an old leg is not current"
 gives bc/bc "${replace[@]}" $pv/a
 is_untagged

@@ -25,14 +25,14 @@ move_fill
 load_start
 array_slow c
 on 1 pvmove -b $pv/a $pv/c
-first_leg_outage a c
+first_leg_outage b c
 move_wait
 check_places 'c b c b'
 wait_for 60 "clean metadata" metadata_is_clean
 
 array_slow a
 on 1 lvconvert -b -m+1 vg/data $pv/a
-first_leg_outage c a
+first_leg_outage b a
 legs_wait 'current current current'
 load_end
 check_legs vg/data

@@ -2,23 +2,24 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # pvmove writes only the destination, unless the mirror's legs may differ.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 3 --module all
+# rig: --cluster --nodes 2 --two-node --disks 4 --module all
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 
 pv=/dev/mapper
+# It neither moves nor is the source.
 damage_second_leg() {
-	on 1 dd if=/dev/zero of=$pv/vg-data_mimage_1 bs=1M seek=79 count=1 oflag=direct status=none
+	on 1 dd if=/dev/zero of=$pv/vg-data_mimage_2 bs=1M seek=79 count=1 oflag=direct status=none
 }
 
-arrays_vg a b c
-on 1 lvcreate -y -m1 -L80M -n data vg $pv/{a,b}
+arrays_vg a b c d
+on 1 lvcreate -y -m2 -L80M -n data vg $pv/{a,b,d}
 wait_sync vg/data
 move_fill
 resync_compare 0
-before=$(array_written_kib b)
-moves 'c b c b' $pv/a $pv/c
-written=$(($(array_written_kib b) - before))
+before=$(array_written_kib d)
+moves 'c b d c b d' $pv/a $pv/c
+written=$(($(array_written_kib d) - before))
 ((written < 8192)) || die "the move wrote $written KiB to the other leg"
 check_legs vg/data
 

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "lib/edit/mir_edit.h"
-#include "lib/mirror/leg_view.h"
+#include "lib/mirror/leg_source.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 
@@ -235,6 +235,34 @@ static uint32_t current_legs(const char *text, uint64_t second_place)
 	return view.states.current;
 }
 
+static void sources(const char *text)
+{
+	struct mir *next, *mir = parsed(text, "c-1");
+	struct leg_view view = { .states = { .gen = 1, .live = 7, .current = 6 } };
+	char *edited = NULL;
+
+	mir_legs_get(mir, &view.legs);
+	IS_INT(leg_source_check(mir, &view, 4, &err), 0, "a current leg can be the source");
+	IS_INT(leg_source_check(mir, &view, 5, &err), -EUCLEAN, "a rebuilding one cannot");
+	view.unconfirmed = 2;
+	IS_INT(leg_source_check(mir, &view, 4, &err), -EUCLEAN, "nor one that may be behind");
+	IS_U64(leg_source_parse(mir, "c-1_mimage_2\tc-1_mimage_0"), 5, "names of legs");
+	IS_U64(leg_source_parse(mir, "c-1_mimage_2\tc-1_mimage_"), 0, "an unknown name");
+	IS_U64(leg_source_staying(7, 2), 5, "a leaving leg goes behind all current ones");
+	IS_U64(leg_source_staying(7, 4), 0, "the last one stays in its place");
+	IS_U64(leg_source_staying(1, 1), 0, "and so does the only current one");
+	IS_INT(mir_edit_legs_first(text, "v-g", "c-1", 4, &edited, &err), 0, "a new order");
+	next = parsed(edited, "c-1");
+	for (uint32_t i = 0; i < 3; i++) {
+		IS_STR(next->leg[i].uuid, mir->leg[(i + 2) % 3].uuid, "leg %u", i);
+		IS_STR(next->log_copy[i].uuid, mir->log_copy[(i + 2) % 3].uuid, "its log copy");
+	}
+	IS_STR(next->log_uuid, mir->log_uuid, "the leg records stay valid");
+	mir_free(next);
+	mir_free(mir);
+	free(edited);
+}
+
 int main(void)
 {
 	char *text = metadata_load("vg-new-mirror.txt"), *three_legs = mirrored(text, "c-1");
@@ -243,6 +271,7 @@ int main(void)
 	leg_sets(text);
 	removal(three_legs);
 	rules(three_legs);
+	sources(three_legs);
 	IS_U64(current_legs(three_legs, 4), 7, "an unfinished commit leaves no leg behind");
 	IS_U64(current_legs(three_legs, 5), 6, "an array that is restored by one commit is stale");
 	free(three_legs);

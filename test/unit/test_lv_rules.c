@@ -71,6 +71,9 @@ static const struct refusal {
 	{ DO_VGREDUCE, S(IN_USE), S(MIRROR), "remove a PV" },
 	{ DO_VGREMOVE, S(ORIGIN) | S(IN_USE), 0, "remove the snapshots" },
 	{ DO_VGSPLIT, S(IN_USE), 0, "split off" },
+	{ DO_CHANGE_VG_UUID, S(DEGRADED), 0, "another VG UUID" },
+	{ DO_REORDER, S(MOVING), 0, "being moved" },
+	{ DO_REORDER, S(PLAIN_HERE), 0, "reorder" },
 };
 
 static int probe(void *ctx, enum lv_state state)

@@ -13,6 +13,7 @@
 #include "tools/cmlvm/cli/cmlvm_output.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_streams.h"
+#include "tools/cmlvm/commands/cmlvm_firstleg.h"
 #include "tools/cmlvm/commands/cmlvm_lvchange.h"
 #include "tools/cmlvm/commands/cmlvm_lvconvert.h"
 #include "tools/cmlvm/commands/cmlvm_lvcreate.h"
@@ -38,6 +39,7 @@ static const struct command {
 	const char *name;
 	int (*run)(int argc, char **argv);
 } commands[] = {
+	{ "firstleg", cmd_firstleg },
 	{ "lvchange", cmd_lvchange },
 	{ "lvconvert", cmd_lvconvert },
 	{ "lvcreate", cmd_lvcreate },
@@ -60,6 +62,7 @@ static void usage_print(FILE *out)
 	      "  lvcreate lvremove lvchange vgchange lvextend lvreduce lvresize lvconvert "
 	      "lvrename\n  vgreduce vgremove vgcfgrestore vgck vgextend vgimport\n"
 	      "  pvchange pvck pvcreate pvmove pvremove vgcreate vgimportclone vgsplit\n"
+	      "cmlvm firstleg VG/LV PV makes the leg on PV the source of later copies.\n"
 	      "What does not concern a clustered mirror, and any other command, is run by "
 	      "plain LVM.\n"
 	      "  -h, --help       this text\n"

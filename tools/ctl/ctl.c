@@ -20,7 +20,7 @@
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
 	OPT_MIRRORS, OPT_ACTIVATION, OPT_APPLY,
-	OPT_WAIT, OPT_OLDER_THAN,
+	OPT_WAIT, OPT_OLDER_THAN, OPT_FROM,
 	OPT_ALL, OPT_CLUSTER,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
 };
@@ -35,6 +35,7 @@ static const struct option longs[] = {
 	{"output", required_argument, NULL, OPT_OUTPUT},
 	{"svg", required_argument, NULL, OPT_SVG},
 	{"repair", no_argument, NULL, OPT_REPAIR},
+	{"from", required_argument, NULL, OPT_FROM},
 	{"rate", required_argument, NULL, OPT_RATE},
 	{"wait", no_argument, NULL, OPT_WAIT},
 	{"older-than", required_argument, NULL, OPT_OLDER_THAN},
@@ -64,13 +65,15 @@ static const struct verb {
 	{"watch", NULL, verb_watch, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
 	{"top", NULL, verb_top, NAMES_ANY, TAKES(INTERVAL) | TAKES(COUNT)},
 	{"map", NULL, verb_map, NAMES_ANY, TAKES(SVG)},
+	{"resync", "start", verb_resync_start, NAMES_SOME, TAKES(FROM) | TAKES(YES)},
 	{"resync", "pause", verb_pause, NAMES_ANY, 0},
 	{"resync", "resume", verb_resume, NAMES_ANY, 0},
 	{"resync", "rate", verb_rate, NAMES_ANY, 0},
-	{"scrub", "start", verb_scrub_start, NAMES_ANY, TAKES(WAIT) | TAKES(OLDER_THAN)},
+	{"scrub", "start", verb_scrub_start, NAMES_ANY,
+	 TAKES(WAIT) | TAKES(OLDER_THAN) | TAKES(REPAIR) | TAKES(FROM)},
 	{"scrub", "cancel", verb_scrub_cancel, NAMES_ANY, 0},
 	{"scrub", "status", verb_scrub_status, NAMES_ANY, TAKES(JSON)},
-	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE)},
+	{"check", NULL, verb_check, NAMES_SOME, TAKES(REPAIR) | TAKES(RATE) | TAKES(FROM)},
 	{"health", NULL, verb_health, NAMES_ANY, TAKES(CLUSTER)},
 	{"leg", "offline", verb_leg_offline, NAMES_ANY, 0},
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
@@ -101,12 +104,17 @@ static const char help[] =
 	"  watch                     status and map, live\n"
 	"  top                       rates of nodes and mirrors, live\n"
 	"  map [--svg FILE]          regions: in sync, synchronizing or dirty, by node\n"
+	"  resync start --from PV    copy the whole leg on PV over the other legs\n"
+	"        [--yes] VG/LV\n"
 	"  resync pause|resume       on all nodes\n"
 	"  resync rate RATE          of all nodes together: 50M, 1.5G, unlimited\n"
 	"  check [--repair] VG/LV    compare the legs, online; --repair has regions that\n"
-	"        [--rate RATE]       differ copied from the first current leg\n"
+	"        [--rate RATE]       differ copied from the leg on PV, or else from the\n"
+	"        [--from PV]         majority, or else from the first current leg\n"
 	"  scrub start [--wait]      have clvmd compare the legs and rewrite bad sectors,\n"
 	"        [--older-than DAYS] also of mirrors that are not active on this node\n"
+	"        [--repair]          and repair the named mirrors, as check does\n"
+	"        [--from PV]\n"
 	"  scrub cancel              stop that\n"
 	"  scrub status [--json]     progress, and the last result with its date\n"
 	"  leg offline PV[,PV...]    stop using the legs on these PVs, on all nodes\n"
@@ -211,6 +219,10 @@ static void option_take(int nr, struct call *call)
 		call->output = optarg;
 	if (nr == OPT_LOCKSPACE)
 		call->lockspace = optarg;
+	if (nr == OPT_FROM && (call->from || !*optarg))
+		usage_error("--from takes one PV or @tag", optarg);
+	if (nr == OPT_FROM)
+		call->from = optarg;
 	if (nr == OPT_WAIT)
 		call->waits = true;
 	if (nr == OPT_OLDER_THAN)
@@ -264,7 +276,7 @@ static const struct verb *verb_read(struct call *call)
 		if (!strcmp(verb->name, first) && (!verb->second || !strcmp(verb->second, second)))
 			break;
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "resync"))
-		usage_error("resync what", "pause, resume or rate");
+		usage_error("resync what", "pause, resume or rate; or start");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "leg"))
 		usage_error("leg needs a subcommand", "offline or online");
 	if (verb == verbs + CM_ARRAY_COUNT(verbs) && !strcmp(first, "scrub"))
@@ -306,7 +318,13 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("unexpected argument", *call->names);
 	if (verb->run == verb_confirm_off && !*call->names)
 		usage_error("which node", "its name or id");
-	if (verb->names == NAMES_SOME && !*call->names)
+	if (verb->run == verb_resync_start && !call->from)
+		usage_error("resync start needs the good leg", "--from PV");
+	if (verb->run != verb_resync_start && call->from && !call->repairs)
+		usage_error("--from needs", "--repair");
+	if (call->repairs && call->older_than_days)
+		usage_error("one of them", "--repair, --older-than");
+	if ((verb->names == NAMES_SOME || call->repairs) && !*call->names)
 		usage_error("which mirror", "VG/LV");
 	if (verb->run == verb_force_activate &&
 	    (call->names[1] ? call->names[2] : strchr(*call->names, '/')))

@@ -30,6 +30,7 @@ struct call {
 	struct screen screen;
 	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
 	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
+	const char *from;		/* the PV of the good leg, or NULL */
 	const char *activation;		/* of policy, or NULL */
 	unsigned int mirrors;
 	bool sets_mirrors, applies;
@@ -48,6 +49,7 @@ struct call {
  */
 typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
 verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top, verb_cluster;
+verb_fn verb_resync_start;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
 verb_fn verb_replace;

@@ -17,8 +17,13 @@
 
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
+#include "lib/daemon/temporary.h"
+#include "lib/mirror/vote.h"
 #include "lib/store/bdev.h"
+#include "tools/ctl/ctl_source.h"
 
+#define CHANGE_S	600
 #define LOOK_MS		1000u
 #define STRICT_TRIES	50u	/* a fifth of a second apart: a table is suspended for a moment */
 #define WINDOW		16384u	/* regions of which cmirrord is asked at a time */
@@ -245,8 +250,37 @@ static int rounds_run(struct check *check, struct cm_errmsg *err)
 	return r;
 }
 
+/* A resync cannot repair the first leg, so clvmd rewrites the sectors in which it is outvoted. */
+static int outvoted_repair(struct check *check, struct cm_errmsg *err)
+{
+	struct name_lv vg = name_as_lv(check->mirror->name);
+	char request[VOTE_REQUEST_BYTES], *lv = strchr(vg.text, '/');
+	uint64_t at_sect = 0;
+	size_t count = 0;
+	int r = 0;
+
+	if (!lv)	/* a table that was loaded by hand */
+		return 0;
+	*lv++ = '\0';
+	while (!r && vote_request(&check->compare, vg.text, lv, &at_sect, request))
+		r = ctl_client_call(CLVMD_SOCKET, request, CHANGE_S, NULL, NULL, err);
+	if (r)
+		fprintf(stderr, "cmirrorctl: clvmd cannot repair from the majority: %s\n",
+			err->text);
+	COMPARE_EACH(suspect, &check->compare) {
+		if (!vote_is_needed(suspect))
+			continue;
+		compare_region(&check->compare, suspect);
+		count += !suspect->is_outvoted;
+	}
+	if (count)
+		printf("%zu repaired from the majority of the legs.\n", count);
+	return rounds_run(check, err);
+}
+
+/* @source: the leg that --from names, or NULL. */
 static int mirror_check(const struct call *call, const struct report_mirror *mirror,
-			struct cm_errmsg *err)
+			const char *source, struct cm_errmsg *err)
 {
 	struct report_mirror chosen;
 	struct check check = {
@@ -258,7 +292,12 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 
 	check_legs_choose(mirror, &chosen);
 	check.compare.leg_count = chosen.leg_count;
+	check.compare.trusts_first = source;
 	r = is_same(&chosen, mirror, err);
+	if (!r && source && strcmp(source, chosen.leg->name) != 0) {
+		cm_err_set(err, "%s is no longer the first current leg", source);
+		r = -ESTALE;
+	}
 	for (uint32_t i = 0; !r && i < mirror->leg_count; i++)
 		if (is_skipped(&mirror->leg[i]))
 			printf("%s: skipping %s (%s).\n", mirror->name, mirror->leg[i].name,
@@ -271,6 +310,8 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 		r = excuse(&check, err);
 	if (!r)
 		r = rounds_run(&check, err);
+	if (!r && call->repairs)
+		r = outvoted_repair(&check, err);
 	if (!r)
 		r = excuse(&check, err);
 	if (!r)
@@ -280,11 +321,40 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 	return r;
 }
 
+static int active_check(const struct call *call, const char *source, struct cm_errmsg *err)
+{
+	struct report report;
+	int r = call_report_settled(call, &report, err);
+
+	if (r)
+		return r;
+	r = mirror_check(call, report.mirror, source, err);
+	report_free(&report);
+	return r;
+}
+
+/* clvmd ends a temporary activation once the regions are copied. */
+static int named_repair(const struct call *call, struct cm_errmsg *err)
+{
+	struct mir *mir;
+	int lease, r = source_prepare(call, *call->names, &mir, err);
+
+	if (r)
+		return r;
+	lease = temporary_lease(mir->dm_uuid);
+	r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
+	if (!r)
+		r = active_check(call, mir->leg->lv_name, err);
+	(void)close(lease);
+	mir_free(mir);
+	return r;
+}
+
 /* Each is looked up when its turn has come, which may be hours later. */
 int verb_check(const struct call *call, struct cm_errmsg *err)
 {
-	struct report report;
-	int r = call_report(call, NULL, &report, err), code = EXIT_OK;
+	struct report report = {.mirror_count = 0};
+	int r = call->from ? 0 : call_report(call, NULL, &report, err), code = EXIT_OK;
 
 	if (r)
 		return r;
@@ -293,11 +363,7 @@ int verb_check(const struct call *call, struct cm_errmsg *err)
 		struct call one = *call;
 
 		one.names = (char *[]){*name, NULL};
-		r = call_report_settled(&one, &report, err);
-		if (!r) {
-			r = mirror_check(&one, report.mirror, err);
-			report_free(&report);
-		}
+		r = call->from ? named_repair(&one, err) : active_check(&one, NULL, err);
 		(void)fflush(stdout);
 		if (r < 0)
 			fprintf(stderr, "cmirrorctl: check of %s: %s\n", *name, call_error(r, err));

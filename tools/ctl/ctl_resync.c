@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* ctl_resync.c - resync pause, resume and rate: of the mirrors named, on all nodes. */
-#include "tools/ctl/ctl.h"
+/* ctl_resync.c - resync start, pause, resume and rate: of the mirrors named, on all nodes. */
+#include "tools/common/cmlvm_ask.h"
+#include "tools/ctl/ctl_command.h"
+#include "tools/ctl/ctl_source.h"
 
 enum wish { WISH_PAUSE, WISH_RESUME, WISH_RATE };
 
@@ -62,4 +64,38 @@ int verb_resume(const struct call *call, struct cm_errmsg *err)
 int verb_rate(const struct call *call, struct cm_errmsg *err)
 {
 	return wish_run(call, WISH_RATE, err);
+}
+
+static bool resync_start(const struct call *call, const char *name, struct cm_errmsg *err)
+{
+	struct mir *mir;
+	bool is_started;
+
+	cm_err_set(err, "nothing was copied");
+	if (!call->is_confirmed &&
+	    !ask_yes("Overwrite the other legs of %s with the leg on %s", name, call->from))
+		return false;
+	if (source_prepare(call, name, &mir, err))
+		return false;
+	is_started = command_run(&(struct words){ 4, { "lvchange", "--yes", "--resync", name } });
+	if (is_started)
+		printf("%s: all regions are copied from %s while the mirror is active.\n", name,
+		       mir->leg->lv_name);
+	else
+		cm_err_set(err, "the resync has not started");
+	mir_free(mir);
+	return is_started;
+}
+
+int verb_resync_start(const struct call *call, struct cm_errmsg *err)
+{
+	int code = EXIT_OK;
+
+	for (char **name = call->names; *name; name++) {
+		if (resync_start(call, name_as_lv(*name).text, err))
+			continue;
+		fprintf(stderr, "cmirrorctl: %s: %s\n", *name, err->text);
+		code = EXIT_FAILED;
+	}
+	return code;
 }

@@ -9,6 +9,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/scrub_cluster.h"
 #include "lib/daemon/scrub_summary.h"
+#include "tools/ctl/ctl_source.h"
 
 #define WAIT_STEP_MS	500
 #define REPORT_STEPS	60U
@@ -67,11 +68,27 @@ static int clvmd_check(const struct call *call, struct cm_errmsg *err)
 	return -ENOTCONN;
 }
 
+static int repair_request(const struct call *call, const struct scrub_mirror *mirror,
+			  struct cm_errmsg *err)
+{
+	uint64_t source_id;
+	struct mir *mir;
+	int r = source_prepare(call, mirror->name, &mir, err);
+
+	if (r)
+		return r;
+	source_id = scrub_source_id(mir->leg->uuid);
+	if (call->from && mir->leg_count > 2)
+		source_id |= SCRUB_SOURCE_NAMED;
+	mir_free(mir);
+	return scrub_request(mirror->dm_uuid, SCRUB_REPAIR, source_id, err);
+}
+
 static int start(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err)
 {
-	int r = scrub_request(mirror->dm_uuid, SCRUB_CHECK, 0, err);
+	int r = visit->call->repairs ? repair_request(visit->call, mirror, err) :
+				       scrub_request(mirror->dm_uuid, SCRUB_CHECK, 0, err);
 
-	(void)visit;
 	if (!r)
 		printf("%s: a scrub is queued.\n", mirror->name);
 	return r;

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "lib/mirror/vote.h"
 #include "tools/ctl/ctl_check.h"
 
 #define LINES_MAX	20u	/* on a terminal */
@@ -26,6 +27,18 @@ static bool is_mendable(const struct compare_suspect *suspect)
 	if (suspect->verdict == COMPARE_UNREADABLE)
 		return !(suspect->unread & 1) && !suspect->legs;
 	return suspect->verdict == COMPARE_DIFFER && !suspect->is_outvoted;
+}
+
+static bool is_mendable_from_named(const struct compare_suspect *suspect)
+{
+	return is_bad(suspect) && !(suspect->unread & 1);
+}
+
+typedef bool suspect_test_fn(const struct compare_suspect *suspect);
+
+static suspect_test_fn *mendable_test(const struct check *check)
+{
+	return check->compare.trusts_first ? is_mendable_from_named : is_mendable;
 }
 
 static void suspect_print(const struct check *check, const struct compare_suspect *suspect)
@@ -72,6 +85,23 @@ static int batch_send(struct check *check, const char *request, struct cm_errmsg
 	return r;
 }
 
+/* Until the regions are copied, another order of the legs would reverse the repair. */
+static int copy_await(struct check *check, struct cm_errmsg *err)
+{
+	for (;;) {
+		const struct report_mirror *now;
+		int r = check_look(check, true, err);
+
+		if (r)
+			return r;
+		now = report_mirror_find(&check->now, check->mirror->uuid);
+		if (!report_left_bytes(now) || now->is_paused ||
+		    now->leg_count != check->mirror->leg_count)
+			return 0;
+		(void)poll(NULL, 0, COMPARE_ROUND_MS);
+	}
+}
+
 static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
 {
 	const struct report_mirror *now = report_mirror_find(&check->now, check->mirror->uuid);
@@ -81,7 +111,7 @@ static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
 	size_t at = 0;
 	int r = 0;
 
-	while (!r && compare_resync_request(&check->compare, is_mendable, &at, request))
+	while (!r && compare_resync_request(&check->compare, mendable_test(check), &at, request))
 		r = batch_send(check, request, err);
 	if (!r)
 		r = check_look(check, false, err);
@@ -94,14 +124,14 @@ static int repair(struct check *check, size_t mendable, struct cm_errmsg *err)
 			    "%zu marked out of sync, to be copied from %s%s.", mendable,
 			    check->mirror->leg[0].name, is_paused ? " when the pause has ended" :
 			    "");
-	return r;
+	return r || !check->call->from ? r : copy_await(check, err);
 }
 
 /* ---- the sum ---- */
 
 struct sum {
 	size_t of[COMPARE_EXCUSED + 1];
-	size_t bad, mendable;
+	size_t bad, mendable, outvoted;
 	bool are_others_unread;	/* legs but the first */
 };
 
@@ -115,7 +145,8 @@ static struct sum suspects_print(const struct check *check)
 
 		sum.of[suspect->verdict]++;
 		sum.are_others_unread |= suspect->unread >> 1;
-		sum.mendable += is_mendable(suspect);
+		sum.mendable += mendable_test(check)(suspect);
+		sum.outvoted += vote_is_needed(suspect);
 		if (is_bad(suspect) && (sum.bad++ < LINES_MAX || !is_cut))
 			suspect_print(check, suspect);
 	}
@@ -124,10 +155,6 @@ static struct sum suspects_print(const struct check *check)
 	return sum;
 }
 
-/*
- * No command to paste: the terminal may break it before its disks, and lvconvert takes the last leg
- * out when none is named.
- */
 static void rest_advise(const struct check *check, const struct sum *sum)
 {
 	const struct report_leg *first = check->mirror->leg;
@@ -139,7 +166,8 @@ static void rest_advise(const struct check *check, const struct sum *sum)
 		    sum->mendable ? "Remove no leg until the other regions are repaired, and then "
 				    "check again." :
 		    sum->are_others_unread ? "Other legs are damaged too: do not remove any." :
-		    "That leg is the bad one: remove it with lvconvert, naming its PVs.");
+		    sum->outvoted ? "Remove no leg until they are repaired." :
+		    "That leg is the bad one: replace it with lvconvert --replace.");
 }
 
 static void sum_print(const struct check *check, const struct sum *sum)
@@ -164,11 +192,16 @@ static void sum_print(const struct check *check, const struct sum *sum)
 		       sum->of[COMPARE_OPEN]);
 	if (sum->mendable && !check->call->repairs)
 		screen_note(screen, 0, INK_PLAIN, "Nothing was changed. --repair would copy %zu "
-			    "from %s, right or wrong. What was discarded, or never written since "
+			    "from %s, right or wrong; add --from PV to name the good leg. "
+			    "What was discarded, or never written since "
 			    "--nosync, may differ without harm.", sum->mendable,
 			    mirror->leg[0].name);
 	if (sum->bad > sum->mendable)
 		rest_advise(check, sum);
+	if (sum->outvoted)
+		screen_note(screen, 0, INK_PLAIN, "%s", check->call->repairs ?
+			    "Name the good leg with --repair --from PV." :
+			    "--repair would follow the majority of the legs.");
 }
 
 int check_conclude(struct check *check, struct cm_errmsg *err)

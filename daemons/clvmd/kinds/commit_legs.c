@@ -8,6 +8,7 @@
 #include "daemons/clvmd/kinds/commit_repair.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/daemon/witness.h"
+#include "lib/mirror/leg_source.h"
 
 static void view_read(struct leg_view *view, const struct mir *mir)
 {
@@ -81,6 +82,16 @@ static int returned_check(const struct commit_legs *legs, const struct work *w,
 	return -EAGAIN;
 }
 
+static int source_check(const struct commit_legs *legs, const struct work *w, struct cm_errmsg *err)
+{
+	uint32_t source = leg_source_parse(w->mir, w->source);
+
+	if (source)
+		return leg_source_check(w->mir, &legs->view, source, err);
+	cm_err_set(err, "the legs of %s/%s changed during the command: try again", w->vg, w->lv);
+	return -EAGAIN;
+}
+
 static int states_check(const struct commit_legs *legs, const struct work *w, struct cm_errmsg *err)
 {
 	int r = leg_change_check(w->mir, &legs->view, &legs->change, err);
@@ -95,6 +106,8 @@ static int states_check(const struct commit_legs *legs, const struct work *w, st
 int commit_legs_check(struct commit_legs *legs, const struct work *w, const struct mir *next,
 		      struct cm_errmsg *err)
 {
+	if (is_set(w->source))
+		return source_check(legs, w, err);
 	if (!legs->has_states)
 		return 0;
 	if (next) {
@@ -112,7 +125,7 @@ int commit_legs_confirm(struct commit_legs *legs, const struct work *w, struct c
 	if (!legs->has_states)
 		return 0;
 	view_read(&legs->view, w->mir);
-	return states_check(legs, w, err);
+	return is_set(w->source) ? source_check(legs, w, err) : states_check(legs, w, err);
 }
 
 uint32_t commit_legs_copies(const struct commit_legs *legs, const struct mir *mir)

@@ -28,6 +28,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/log_init.h"
 #include "lib/edit/mir_edit.h"
+#include "lib/mirror/leg_source.h"
 
 #define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
 
@@ -88,6 +89,9 @@ static int text_edit(const struct work *w, const char *text, char **edited, stru
 	}
 	if (w->region_sect)
 		r = mir_edit_regions(text, w->vg, w->lv, w->region_sect, edited, err);
+	else if (given(w->source))
+		r = mir_edit_legs_first(text, w->vg, w->lv, leg_source_parse(w->mir, w->source),
+					edited, err);
 	else if (leaving)
 		r = mir_edit_leave(text, w->vg, w->lv, leg, count, given(w->split), edited, err);
 	else if (count || given(w->log))
@@ -151,7 +155,7 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	int r;
 
 	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect &&
-	    !w->needs_log_copies)
+	    !w->needs_log_copies && !given(w->source))
 		return 0;
 	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 	if (!r && w->wrap_region_sect)
@@ -280,11 +284,14 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 	if (r || (w->mir->is_plain && !commit.is_behind))
 		return r;
 	w->wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
+	/* Without leg states, only the first leg has the regions that are out of sync. */
+	w->wants_sync |= given(w->source) && !commit.legs.view.states.gen;
 	r = commit_legs_check(&commit.legs, w, NULL, err);
 	if (r || !w->wants_sync || commit.was_synced)
 		return r;
 	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
-		   w->region_sect ? "" : ", and a leg to be removed may be the only good one");
+		   w->region_sect || given(w->source) ? "" :
+		   ", and a leg to be removed may be the only good one");
 	return -EAGAIN;
 }
 

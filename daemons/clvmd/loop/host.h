@@ -83,6 +83,7 @@ struct change {
 	uint32_t freezer;		/* the node that has frozen for all, or 0 */
 	char words[CTL_REQ_MAX], config[1024], adopt[1024], log[CVW_NAME_BYTES];
 	char leave[1024], split[CVW_NAME_BYTES];
+	char source[1024], vote[1024];	/* as in struct work */
 	char make[CTL_REQ_MAX];		/* the commands that make what is adopted */
 	uint32_t region_sect;		/* 0 = as they are */
 	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes */

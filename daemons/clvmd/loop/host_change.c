@@ -69,6 +69,7 @@ static int worker_start(struct host *h, struct op *op)
 	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
 	static char log_pvs[sizeof(c->log_pvs) + 8];
 	char log_extents[32], kind[sizeof(c->kind) + 8], action[sizeof(c->action) + 8];
+	char source[sizeof(c->source) + 8], vote[sizeof(c->vote) + 8];
 	const char *const args[] = {
 		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
 		arg_build(lv, sizeof(lv), "lv", op->lv),
@@ -83,6 +84,8 @@ static int worker_start(struct host *h, struct op *op)
 		arg_build(log, sizeof(log), "log", c->log),
 		arg_build(leave, sizeof(leave), "leave", c->leave),
 		arg_build(split, sizeof(split), "split", c->split),
+		arg_build(source, sizeof(source), "source", c->source),
+		arg_build(vote, sizeof(vote), "vote", c->vote),
 		arg_build(lost, sizeof(lost), "lost", c->lost),
 		arg_build(missing, sizeof(missing), "missing", c->missing),
 		arg_build(limits, sizeof(limits), "limits", c->limits),

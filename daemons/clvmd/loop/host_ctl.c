@@ -195,13 +195,13 @@ static int regions_get(const struct ctl_req *req, const char *key, uint32_t *reg
 static bool is_one_change(const struct change *c)
 {
 	if (c->is_repair)
-		return *c->leave && !*c->words && !*c->split && !c->region_sect &&
+		return *c->leave && !*c->source && !*c->words && !*c->split && !c->region_sect &&
 		       !c->wrap_region_sect;
 	if ((*c->split && !*c->leave) || (c->wrap_region_sect && !*c->adopt) ||
 	    ((*c->make || c->wants_log_copies) && !*c->adopt && !*c->log))
 		return false;
 	return !!*c->words + (*c->adopt || *c->log || c->needs_log_copies) + !!*c->leave +
-	       !!c->region_sect == 1;
+	       !!*c->source + !!c->region_sect == 1;
 }
 
 static int log_copies_get(const struct ctl_req *req, struct change *change, struct cm_errmsg *err)
@@ -266,6 +266,10 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	if (!r)
 		r = text_get(req, "split", change->split, sizeof(change->split), err);
 	if (!r)
+		r = text_get(req, "source", change->source, sizeof(change->source), err);
+	if (!r)
+		r = text_get(req, "vote", change->vote, sizeof(change->vote), err);
+	if (!r)
 		r = regions_get(req, "regions", &change->region_sect, err);
 	if (!r)
 		r = regions_get(req, "wrap", &change->wrap_region_sect, err);
@@ -281,7 +285,7 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 			       ctl_req_get(req, "vg"));
 	if (!r && !*change->action && !is_one_change(change)) {
 		cm_err_set(err, "change needs words=; or adopt= or log=, or both; or leave=, with "
-			   "split= or not; or regions=; or mirrorlog=1; or empty=1");
+			   "split= or not; or source=; or regions=; or mirrorlog=1; or empty=1");
 		r = -EINVAL;
 	}
 	if (!r && *h->no_change) {

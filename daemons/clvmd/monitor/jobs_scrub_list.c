@@ -60,7 +60,8 @@ static int alarm_update(const struct model_lv *lv, const struct scrub_record *re
 	(void)snprintf(text, sizeof(text), "a scrub has found %s", summary.findings);
 	return alarm_raise(ALARM_SCRUB, lv->dm_uuid, lv->vg->name, lv->listing.name, text,
 			   "locate them with cmirrorctl check; replace the bad leg and scrub "
-			   "again, or copy the first leg with lvchange --syncaction repair");
+			   "again, or name the good leg: cmirrorctl scrub start --repair "
+			   "--from PV VG/LV");
 }
 
 static void baseline_remove(const char *dm_uuid)

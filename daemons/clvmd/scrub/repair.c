@@ -13,6 +13,7 @@
 #include "daemons/clvmd/worker/bad_ranges.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/temporary.h"
+#include "lib/mirror/vote.h"
 
 #define CHANGE_S	600
 #define CHANGE_TRIES	3U
@@ -77,25 +78,22 @@ static bool block_add(void *ctx, const struct compare_bad_block *block)
 	return !batch->is_full;
 }
 
-static int change_run(struct scrub *scrub, const struct bad_ranges *ranges)
+static int change_run(struct scrub *scrub, const char *request, const struct bad_ranges *ranges)
 {
-	int r = bad_ranges_put(scrub->mir, ranges, &scrub->err);
-	char request[CTL_REQ_MAX];
+	int r = ranges ? bad_ranges_put(scrub->mir, ranges, &scrub->err) : 0;
 
-	(void)snprintf(request, sizeof(request), "change empty=1 vg=%s lv=%s", scrub->mir->vg_name,
-		       scrub->mir->lv_name);
 	if (!r)
 		r = ctl_client_call(CLVMD_SOCKET, request, CHANGE_S, NULL, NULL, &scrub->err);
 	bad_ranges_drop();
 	return r;
 }
 
-static int ranges_rewrite(struct scrub *scrub, const struct bad_ranges *ranges)
+static int change_retry(struct scrub *scrub, const char *request, const struct bad_ranges *ranges)
 {
 	for (uint32_t tries = 1;; tries++) {
 		int r = writing_prepare(scrub);
 
-		if (r || scrub->cannot_write || !change_run(scrub, ranges))
+		if (r || scrub->cannot_write || !change_run(scrub, request, ranges))
 			return r;
 		if (tries == CHANGE_TRIES) {
 			give_up(scrub);
@@ -103,6 +101,15 @@ static int ranges_rewrite(struct scrub *scrub, const struct bad_ranges *ranges)
 		}
 		(void)poll(NULL, 0, CHANGE_RETRY_MS);
 	}
+}
+
+static int ranges_rewrite(struct scrub *scrub, const struct bad_ranges *ranges)
+{
+	char request[CTL_REQ_MAX];
+
+	(void)snprintf(request, sizeof(request), "change empty=1 vg=%s lv=%s", scrub->mir->vg_name,
+		       scrub->mir->lv_name);
+	return change_retry(scrub, request, ranges);
 }
 
 /* Returns how many sectors are readable now. A disk that remaps none gets no further rewrites. */
@@ -159,6 +166,40 @@ int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
 
 /* ---- differing regions ---- */
 
+static uint64_t differing_count(struct scrub *scrub,
+				bool (*is_wanted)(const struct compare_suspect *suspect))
+{
+	uint64_t sum = 0;
+
+	COMPARE_EACH(suspect, &scrub->compare) {
+		struct compare_sectors sectors;
+
+		if (!is_wanted(suspect))
+			continue;
+		sectors = compare_count(&scrub->compare, suspect);
+		sum += sectors.differing + sectors.zeroed;
+	}
+	return sum;
+}
+
+/* A resync would copy from the first leg, and other legs may be wrong elsewhere in the region. */
+int scrub_rewrite_outvoted(struct scrub *scrub, uint64_t *repaired_sect)
+{
+	uint64_t before = differing_count(scrub, vote_is_needed), after, at_sect = 0;
+	char request[VOTE_REQUEST_BYTES];
+	int r = 0;
+
+	while (!r && !scrub->cannot_write && vote_request(&scrub->compare, scrub->mir->vg_name,
+							  scrub->mir->lv_name, &at_sect, request))
+		r = change_retry(scrub, request, NULL);
+	if (r || !at_sect)
+		return r;
+	after = differing_count(scrub, vote_is_needed);
+	*repaired_sect += before > after ? before - after : 0;
+	suspects_renew(&scrub->compare, COMPARE_DIFFER);
+	return 0;
+}
+
 static bool needs_resync(const struct compare_suspect *suspect)
 {
 	return suspect->verdict == COMPARE_DIFFER && !suspect->is_outvoted;
@@ -198,18 +239,10 @@ static int regions_mark(struct scrub *scrub, const char *request)
 int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect)
 {
 	char request[COMPARE_REQUEST_BYTES];
-	uint64_t differing = 0;
+	uint64_t differing = scrub->cannot_write ? 0 : differing_count(scrub, needs_resync);
 	size_t at = 0;
 	int r;
 
-	COMPARE_EACH(suspect, &scrub->compare) {
-		struct compare_sectors sectors;
-
-		if (!needs_resync(suspect) || scrub->cannot_write)
-			continue;
-		sectors = compare_count(&scrub->compare, suspect);
-		differing += sectors.differing + sectors.zeroed;
-	}
 	if (!differing)
 		return 0;
 	r = writing_prepare(scrub);

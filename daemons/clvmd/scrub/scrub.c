@@ -88,7 +88,7 @@ static bool may_repair(const struct scrub *scrub)
 {
 	if (scrub_pending(&scrub->record) != SCRUB_REPAIR)
 		return false;
-	if (scrub->record.request.source_id == scrub_source_id(scrub->mir->leg->uuid))
+	if ((uint32_t)scrub->record.request.source_id == scrub_source_id(scrub->mir->leg->uuid))
 		return true;
 	work_say("log %s/%s: the first leg has changed since the repair was requested, so the "
 		 "scrub only checks", scrub->mir->vg_name, scrub->mir->lv_name);
@@ -107,6 +107,7 @@ static int begin(struct scrub *scrub)
 	};
 	(void)scrub_reason_set(scrub->dm_uuid, "");
 	scrub->repairs = may_repair(scrub);
+	scrub->compare.trusts_first = scrub->record.request.source_id & SCRUB_SOURCE_NAMED;
 	scrub_legs_update(state, mir);
 	if (mir->has_log && mir->is_notsynced && !state->serial)
 		scrub_unwritten_init(state, mir->len_sect, mir->region_size_sect);

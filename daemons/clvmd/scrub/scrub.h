@@ -64,9 +64,10 @@ int scrub_await(struct scrub *scrub) CM_MUST_CHECK;
 /* Confirms, repairs and counts the suspects of scrub->compare, and advances the state. */
 int scrub_judge(struct scrub *scrub) CM_MUST_CHECK;
 
-/* ---- repair.c; these two compare the suspects anew, and add to *@repaired_sect ---- */
+/* ---- repair.c; these three compare the suspects anew, and add to *@repaired_sect ---- */
 
 int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
+int scrub_rewrite_outvoted(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
 int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
 /* Ends the temporary activation that they may have needed. */
 void scrub_deactivate(struct scrub *scrub);

@@ -261,7 +261,11 @@ static int window_judge(struct scrub *scrub, struct baseline *baseline)
 	if (!r)
 		r = rounds_run(scrub);
 	if (!r && scrub->repairs) {
-		r = scrub_resync_differing(scrub, &found->repaired_sect);
+		r = scrub_rewrite_outvoted(scrub, &found->repaired_sect);
+		if (!r)
+			r = rounds_run(scrub);
+		if (!r)
+			r = scrub_resync_differing(scrub, &found->repaired_sect);
 		if (!r)
 			r = rounds_run(scrub);
 	}

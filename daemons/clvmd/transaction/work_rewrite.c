@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * work_rewrite.c - rewriting ranges that one leg could not read, so that its disk remaps them.
+ * work_rewrite.c - rewriting ranges that one leg could not read, so that its disk remaps them, and
+ * ranges in which the other legs outvote it.
  *
  * A rewrite must not overtake another node's write. A resync claim does not ensure that: a waiting
  * writer can cancel it while the copy is in flight, which is safe only for regions that are out of
@@ -22,6 +23,7 @@
 #include "lib/activate/target.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/witness.h"
+#include "lib/mirror/vote.h"
 #include "lib/store/bdev.h"
 
 #define BLOCK_SECT	8u	/* a disk remaps whole physical sectors only */
@@ -123,17 +125,23 @@ static uint32_t sources_of(const struct bad_range *bad)
 
 static const char rewritten[] = "rewritten";
 
-static const char *range_rewrite(const struct bad_range *bad)
+/* A current leg of log format 2 never is. */
+static bool may_be_stale(const struct bad_range *bad)
 {
 	uint64_t first = bad->blocks.start_sect, last = first + bad->blocks.len_sect - 1;
 	uint32_t region_sect = bad->w->mir->region_size_sect;
+
+	return !bad->live->legs.set.count &&
+	       bits_next_set(bad->oos, first / region_sect) <= last / region_sect;
+}
+
+static const char *range_rewrite(const struct bad_range *bad)
+{
+	uint64_t first = bad->blocks.start_sect, last = first + bad->blocks.len_sect - 1;
 	const struct mir_dev *leg = bad->live->leg;
 	int r = -EIO;
 
-	/* The other legs may be stale. A current leg of log format 2 never is. */
-	if (!sources_of(bad) ||
-	    (!bad->live->legs.set.count &&
-	     bits_next_set(bad->oos, first / region_sect) <= last / region_sect))
+	if (!sources_of(bad) || may_be_stale(bad))
 		return NULL;
 	for_each_leg(nr, sources_of(bad))
 		if (r)
@@ -170,6 +178,49 @@ static void scrubbed_rewrite(struct bad_range bad)
 	free(bad.buf);
 }
 
+static int range_vote(const struct bad_range *bad, uint32_t legs)
+{
+	uint8_t *buf[LEGS_MAX] = { NULL };
+	uint32_t outvoted;
+	int r = 0;
+
+	for_each_leg(nr, legs) {
+		buf[nr] = (uint8_t *)bad->buf + VOTE_RANGE_SECT * 512UL * nr;
+		if (!r)
+			r = leg_io(bad->live->leg[nr], bad->blocks, buf[nr], false);
+	}
+	outvoted = r ? 0 : vote_apply(buf, legs, bad->blocks.len_sect * 512);
+	for_each_leg(nr, outvoted) {
+		r = leg_io(bad->live->leg[nr], bad->blocks, buf[nr], true);
+		if (r)
+			break;
+		work_say("log %s/%s: sectors from %" PRIu64 " on were rewritten from the majority",
+			 bad->w->vg, bad->w->mir->leg[nr].lv_name, bad->blocks.start_sect);
+	}
+	return r;
+}
+
+/* The legs are read again here, so an outdated request cannot undo a write. */
+static void outvoted_rewrite(struct bad_range bad)
+{
+	uint32_t legs = leg_bit(bad.live->leg_count) - 1;
+	const char *list = bad.w->vote;
+	int r = 0;
+
+	/* These writes set no dirty bit, so a leg that is away would never get them. */
+	if (!list || !*list || bad.live->leg_count != mir_real_leg_count(bad.w->mir) ||
+	    (legs & ~bad.current) ||
+	    posix_memalign(&bad.buf, BLOCK_BYTES, VOTE_RANGE_SECT * 512UL * bad.live->leg_count))
+		return;
+	while (!r && vote_range_next(&list, bad.mirror_sect, &bad.blocks.start_sect,
+				     &bad.blocks.len_sect))
+		r = may_be_stale(&bad) ? 0 : range_vote(&bad, legs);
+	if (r || *list)
+		work_say("log %s/%s: cannot repair from the majority: %s", bad.w->vg, bad.w->lv,
+			 r ? cm_strerror(r) : "invalid range");
+	free(bad.buf);
+}
+
 void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos)
 {
 	struct bad_range bad = { .w = w, .live = live, .oos = oos,
@@ -186,6 +237,7 @@ void work_rewrite_ranges(const struct work *w, const struct mir_live *live, cons
 	}
 	(void)ranges_each(bad, range_rewrite);
 	scrubbed_rewrite(bad);
+	outvoted_rewrite(bad);
 }
 
 /* ---- while it runs ---- */

@@ -87,6 +87,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 	} text[] = { { "words", &w->words }, { "config", &w->config }, { "adopt", &w->adopt },
 		     { "log", &w->log }, { "leave", &w->leave }, { "split", &w->split },
 		     { "kind", &w->kind }, { "action", &w->action },
+		     { "source", &w->source }, { "vote", &w->vote },
 		     { "limits", &w->limits }, { "logpvs", &w->log_pvs },
 		     { "lost", &w->lost }, { "missing", &w->missing }, { "make", &w->make } };
 

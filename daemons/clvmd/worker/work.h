@@ -49,6 +49,8 @@ struct work {
 	uint32_t cluster_format;	/* from "go" on (log_format.h) */
 	/* of a commit (work_commit.c); the strings are arguments of the process */
 	const char *words, *config, *make, *adopt, *log, *leave, *split;
+	const char *source;	/* legs that go first (leg_source.h), or NULL */
+	const char *vote;	/* ranges that an empty change repairs (vote.h), or NULL */
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */
 	const char *limits;	/* a list of device_limits.h, or NULL */
 	const char *lost;	/* parts that no node can read, the only ones to go; NULL: any */

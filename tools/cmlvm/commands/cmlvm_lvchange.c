@@ -17,6 +17,7 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_source.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -101,7 +102,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	/* cmirrord remembers a core log for as long as it has a table of that shape. */
 	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made && !lv->is_core_log)
 		return resync_live(lv, opts);
-	if (lv_refuses(lv, opts, DO_RESET_LOG))
+	if (source_prepare_reset(lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
 	was_active = clvmd_is_active(lv->vg, lv->lv);
 	if (was_active && !opts_has(opts, "yes") &&
@@ -119,7 +120,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
 		was_active = false;	/* nothing to bring back: it is as it was */
 	else if (!lv->is_core_log &&	/* only now are the states final */
-		 (lv_refuses(lv, opts, DO_RESET_LOG) || clvmd_initlog(lv, false)))
+		 (source_prepare_reset(lv, opts) != STOCK_OK || clvmd_initlog(lv, false)))
 		code = STOCK_FAILED;
 	else
 		is_done = true;

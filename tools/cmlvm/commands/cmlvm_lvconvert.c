@@ -27,6 +27,7 @@
 #include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_source.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
@@ -327,6 +328,9 @@ static int carry_out(struct convert *c)
 
 	if (c->plan.step == PLAN_ADOPT && !c->lv.is_mirror && !opts_has(c->opts, "repair") &&
 	    (capacity_lacks_log() || capacity_lacks_metadata(&c->lv, 2, c->opts)))
+		return STOCK_FAILED;
+	if (c->plan.new_leg_count && c->lv.is_mirror && !opts_has_any(c->opts, "repair replace") &&
+	    source_check_undisputed(&c->lv, c->opts, c->legs.leg_count) != STOCK_OK)
 		return STOCK_FAILED;
 	interrupts_defer();
 	if (opts_has(c->opts, "repair"))

@@ -15,6 +15,7 @@ struct move_job {
 	struct mir *mir;		/* as last read, which may be before the start */
 	char source_pv[MIR_UUID_BYTES];
 	uint64_t source_sect;		/* of the first extent that moves */
+	uint32_t legs;			/* mask of those that a planned move concerns */
 	struct args create;		/* the lvcreate of the new extents; empty if resumed */
 	uint64_t extent_count;
 	bool was_activated;		/* by this command */

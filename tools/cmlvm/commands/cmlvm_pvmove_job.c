@@ -13,6 +13,7 @@
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_source.h"
 
 #define RETRY_MS 5000U
 
@@ -58,7 +59,9 @@ int move_job_start(struct move_job *job, const struct opts *opts)
 
 	if (code != STOCK_OK || job->state != MOVE_PLANNED)
 		return code;
-	code = step_run(job, "start", opts);
+	code = source_avoid(&job->lv, opts, job->mir, job->legs);
+	if (code == STOCK_OK)
+		code = step_run(job, "start", opts);
 	if (code != STOCK_OK)
 		return code;
 	job->state = MOVE_RUNNING;

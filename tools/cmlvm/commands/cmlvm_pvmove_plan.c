@@ -314,6 +314,7 @@ static int create_build(struct planner *p, struct move_job *job, uint32_t moving
 	if (words->count == before)
 		return refuse(p, job->lv.lv, "no extents are available on a PV that keeps its "
 			      "legs, logs and stripes apart");
+	job->legs = legs;
 	memcpy(job->source_pv, p->move->pv_uuid, sizeof(job->source_pv));
 	job->source_sect = p->source->start_sect +
 			   strtoull(list + 1, NULL, 10) * p->pvs->extent_sect;

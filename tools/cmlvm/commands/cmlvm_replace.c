@@ -15,6 +15,7 @@
 #include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
+#include "tools/cmlvm/ops/cmlvm_source.h"
 
 #define REPLACE_TAG "cmirror_replace_"	/* then the number of legs, "_", and an old leg's UUID */
 
@@ -187,6 +188,17 @@ static int legs_remove(struct replace *r, uint32_t legs)
 	return step_end(r, rc ? STOCK_FAILED : STOCK_OK);
 }
 
+/* The old legs may be damaged, so they must not be the source for the new ones. */
+static int source_choose(struct replace *r)
+{
+	const struct convert *c = r->convert;
+	uint32_t working = old_legs(r) & ~old_lost(r);
+
+	if (!working || !needed_count(r))
+		return STOCK_OK;
+	return step_end(r, source_avoid(&c->lv, c->opts, r->states.mir, working));
+}
+
 static int lost_replace(struct replace *r)
 {
 	uint32_t lost = old_lost(r);
@@ -275,7 +287,8 @@ static int legs_finish(struct replace *r)
 static int replace(struct replace *r)
 {
 	static int (*const steps[])(struct replace *) = {
-		lost_replace, log_replace, legs_add, legs_finish, tags_remove,
+		source_choose, lost_replace, log_replace, source_choose, legs_add, legs_finish,
+		tags_remove,
 	};
 	const struct vg_lv *lv = &r->convert->lv;
 	bool had_work = old_subs(r);

@@ -356,6 +356,8 @@ static int change_request(const struct clvmd_change *change, char *request)
 		rc = ctl_req_add(request, CTL_REQ_MAX, "log", change->log);
 	if (!rc && change->leave)
 		rc = words_add(request, "leave", change->leave);
+	if (!rc && change->source)
+		rc = words_add(request, "source", change->source);
 	if (!rc && change->make)
 		rc = words_add(request, "make", change->make);
 	if (!rc)

@@ -86,6 +86,7 @@ struct clvmd_change {
 	const struct args *make; /* the stock commands that make these, a word ";" between two */
 	uint32_t wrap_region_sect; /* with @adopt: a linear LV becomes a mirror with such regions */
 	const struct args *leave; /* legs (the first: with @needs_sync) or the log, or NULL */
+	const struct args *source; /* current legs that go before the others, or NULL */
 	uint32_t region_sect; /* regions of so many sectors from now on; 0: as they are */
 	const char *split; /* the LV that the only one of them becomes, or NULL */
 	bool needs_log_copies, wants_log_copies; /* a mirrored log; or one if it fits */

@@ -23,6 +23,7 @@ struct scope {
 	struct args names;		/* VG/LV of the LVs that have a sub-LV in one */
 	bool is_by_vg;			/* instead: all LVs of the VGs on the command line */
 	bool lvm_locks;			/* lvm needs the LV locks itself */
+	bool changes_vg_uuid;		/* of those LVs */
 };
 
 static void add_once(struct args *list, const char *word)
@@ -108,6 +109,7 @@ static void vgsplit_scope(struct scope *s)
 {
 	const char *name = opts_value(&s->opts, "name");
 
+	s->changes_vg_uuid = true;
 	named_pvs_add(s, 2);
 	if (!name || !s->opts.positional_count)
 		return;
@@ -162,7 +164,8 @@ static void vgchange_scope(struct scope *s)
 {
 	const char *type = opts_value(&s->opts, "locktype");
 
-	s->is_by_vg = opts_has(&s->opts, "uuid") || (type && strcmp(type, "dlm") != 0);
+	s->changes_vg_uuid = opts_has(&s->opts, "uuid");
+	s->is_by_vg = s->changes_vg_uuid || (type && strcmp(type, "dlm") != 0);
 	s->lvm_locks = type != NULL;
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
 }
@@ -219,7 +222,9 @@ static bool scope_refuses(const struct rule *rule, const struct scope *s)
 	for (size_t i = 0; i < lvs.count && !is_refused; i++) {
 		struct lv_check check = { &lvs.lv[i], &s->opts, .keeps_lock = !s->lvm_locks };
 
-		is_refused = vg_lv_is_ours(check.lv) && lv_check_refuses(&check, rule->action);
+		is_refused = vg_lv_is_ours(check.lv) &&
+			     (lv_check_refuses(&check, rule->action) ||
+			      (s->changes_vg_uuid && lv_check_refuses(&check, DO_CHANGE_VG_UUID)));
 	}
 	free(named.given);
 	vg_lvs_free(&lvs);

@@ -66,7 +66,8 @@ static const struct lv_rule {
 	{ DO_MIRROR_OPTION, { NOT(LV_MIRROR) },
 	  "Command not permitted on LV {lv}: it is not a mirror." },
 	{ DO_RAID_OPTION, { LV_MIRROR },
-	  "{lv} is a mirror: --rebuild is for raid LVs; lvchange --resync resynchronizes it." },
+	  "{lv} is a mirror: --rebuild is for raid LVs. Name the good leg instead: cmirrorctl "
+	  "resync start --from PV {lv}" },
 	{ DO_SET_NUMBER, { LV_LIVE, NOT(LV_EXCLUSIVE_HERE) },
 	  "--persistent, --major, --minor: {lv} is active on several nodes: its device number "
 	  "changes only while it is inactive (lvchange -an {lv})." },
@@ -77,6 +78,9 @@ static const struct lv_rule {
 	{ DO_RESET_LOG, { LV_DEGRADED }, DEGRADED("resync") },
 	{ DO_RESET_LOG, { LV_NODE_LOCAL, NOT(LV_ACTIVE_HERE), LV_LIVE },
 	  "{lv} is active on another node. Run the command there." },
+	{ DO_REORDER, { LV_MOVING }, MOVING },
+	{ DO_REORDER, { LV_PLAIN_HERE },
+	  "Cannot reorder the legs of {lv} while plain LVM runs it. Deactivate it first." },
 
 	/* lvcreate */
 	{ DO_CREATE_MIRROR, { LV_VG_OTHER_LOCKS },
@@ -148,6 +152,8 @@ static const struct lv_rule {
 	{ DO_VGREMOVE, { LV_ORIGIN, LV_IN_USE },
 	  IN_USE("remove the snapshots of", ", or use lvremove") },
 	{ DO_VGSPLIT, { LV_IN_USE }, IN_USE("split off a PV of", "") },
+	/* The leg records and witnesses are valid only under the present VG UUID. */
+	{ DO_CHANGE_VG_UUID, { LV_DEGRADED }, DEGRADED("give {lv} another VG UUID") },
 };
 
 const char *lv_rules_refusal(enum lv_action action, lv_probe_fn *probe, void *ctx)

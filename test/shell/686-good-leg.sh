@@ -1,0 +1,67 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Repairs and resyncs copy from the leg that the administrator names, or else from the majority.
+# long
+# rig: --cluster --nodes 2 --two-node --disks 3 --token 10000 --module 1
+. "$RIG_SRC/test/shell/lib/good-leg.sh"
+
+# Each command finds the damage on what is then the first leg.
+repairs_by_name() { # repairs_by_name FIRST SECOND
+	damage "$1"
+	ctl_says 2 0 '^1 marked' check --repair --from "$pv/$2" vg/data
+	check_good a b
+	damage "$2"
+	ctl_says 2 0 'repaired' scrub start --wait --repair --from "@site_$1" vg/data
+	check_good a b
+}
+resyncs_by_name() { # resyncs_by_name FIRST SECOND
+	damage "$1"
+	on 1 cmirrorctl resync start --yes --from "$pv/$2" vg/data
+	on 1 lvchange -asy vg/data
+	wait_sync vg/data
+	check_good a b
+}
+
+arrays_vg a b c
+for array in a b; do on 1 pvchange -qq --addtag site_$array --addtag both $pv/$array; done
+data_create a b
+
+echo '== wrong names'
+ctl_says 1 1 'has no leg on' check --repair --from $pv/c vg/data
+ctl_says 1 1 'has several legs on' scrub start --repair --from @both vg/data
+ctl_says 1 1 'Failed to find' resync start --yes --from $pv/a vg/none
+ctl_says 1 1 'nothing was copied' resync start --from $pv/b vg/data
+
+echo '== active'
+repairs_by_name a b
+resyncs_by_name a b
+
+echo '== inactive'
+on 1 lvchange -an vg/data
+repairs_by_name b a
+wait_for 60 'the deactivation' check_inactive vg/data '1 2'
+resyncs_by_name b a
+
+echo '== with a core log'
+on 1 lvconvert --mirrorlog core vg/data
+resyncs_by_name a b
+on 1 lvchange -an vg/data
+resyncs_by_name b a
+
+echo '== each of three legs is wrong in another sector of one block'
+on 1 lvremove -qq -y vg/data
+data_create a b c
+for repair in 'check --repair' 'scrub start --wait --repair'; do
+	damage a 9000 && damage b 9001 && damage c 9002
+	on 2 "cmirrorctl $repair vg/data"
+	check_good a b c
+done
+scrub_is 1 data '.repaired_bytes == 1536'
+
+echo '== a named leg overrules the majority'
+for repair in 'check --repair' 'scrub start --wait --repair'; do
+	damage a && damage b
+	on 1 "cmirrorctl $repair --from $pv/c vg/data"
+	check_good a b c
+done
+arrays_remove

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/ctl/ctl_source.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "lib/metadata/pv_match.h"
+#include "tools/ctl/ctl_command.h"
+#include "tools/ctl/ctl_inventory.h"
+
+static int mirror_take(struct inventory *inventory, const char *name, const char *from,
+		       struct mir **mir, struct cm_errmsg *err)
+{
+	INVENTORY_EACH(mirror, inventory->mirrors) {
+		if (strcmp(mirror->name, name) != 0)
+			continue;
+		if (from && !pv_matches_sub(from, mirror->mir->leg)) {
+			cm_err_set(err, "the legs changed during the command: try again");
+			return -ESTALE;
+		}
+		*mir = mirror->mir;
+		mirror->mir = NULL;
+		return 0;
+	}
+	cm_err_set(err, "%s is not a mirror", name);
+	return -EINVAL;
+}
+
+int source_prepare(const struct call *call, const char *name, struct mir **mir,
+		   struct cm_errmsg *err)
+{
+	struct name_lv lv = name_as_lv(name), vg = lv;
+	struct inventory inventory = { .mirrors = NULL };
+	int r;
+
+	if (call->from && !command_run(&(struct words){ 3, { "firstleg", lv.text, call->from } })) {
+		cm_err_set(err, "nothing was copied");
+		return -ECANCELED;
+	}
+	vg.text[strcspn(vg.text, "/")] = '\0';
+	r = inventory_add_vg(&inventory, vg.text, err);
+	if (!r)
+		r = mirror_take(&inventory, lv.text, call->from, mir, err);
+	inventory_free(&inventory);
+	return r;
+}

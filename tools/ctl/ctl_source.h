@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* ctl_source.h - the leg that a repair or resync copies from, and the option --from. */
+#ifndef CM_TOOLS_CTL_SOURCE_H
+#define CM_TOOLS_CTL_SOURCE_H
+
+#include "lib/metadata/mir.h"
+#include "tools/ctl/ctl.h"
+
+/*
+ * Reads the mirror @name, active or not; mir_free() it. With --from, that leg has become its first.
+ * Returns 0, or a negative code with @err.
+ */
+int source_prepare(const struct call *call, const char *name, struct mir **mir,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif
