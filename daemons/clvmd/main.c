@@ -242,6 +242,7 @@ static int daemon_run(struct options *o)
 		goto fail;
 	host.provider = o->provider;
 	about_make(CM_CONF_FILE, "/etc/machine-id", host.about);
+	format_init();
 	r = conf_take(&host, &err);
 	if (!r)
 		r = start(&host, &err);

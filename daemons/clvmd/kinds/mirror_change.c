@@ -219,7 +219,8 @@ static int note_changing(struct work *w, struct cm_errmsg *err)
 	rec.is_exclusive = change.is_exclusive;
 	change.log_format = log_format_of(&change.before);
 	if (!change.log_format || (w->is_reformat && w->cluster_format))
-		change.log_format = w->cluster_format;
+		change.log_format = w->cluster_format == LOG_FORMAT_PRESUMED ? 2 :
+				    w->cluster_format;
 	rec.log_format = change.log_format;
 	if (w->is_sync && lacks_first_leg(w))
 		record_give_up(w->dm_uuid, w->mir->leg[0].uuid);

@@ -6,16 +6,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/loop/host_notice.h"
 #include "lib/daemon/lg.h"
 
 #define RETRY_MS	15000U
 #define RETRY_MAX_MS	1800000U	/* an attempt may pause all writers */
 
+static uint32_t own_level;
+
+void format_init(void)
+{
+	own_level = format_level_read();
+}
+
 void format_announce(struct host *h)
 {
-	if (h->has_view && *h->format_offer)
-		notice_send_format(h, h->format_offer);
+	char offer[FORMAT_OFFER_BYTES + 32];
+
+	if (!h->has_view || !*h->format_offer)
+		return;
+	(void)snprintf(offer, sizeof(offer), "%s " FORMAT_LEVEL_KEY "%u", h->format_offer,
+		       own_level);
+	notice_send_format(h, *offer == '2' ? offer : h->format_offer);
 }
 
 void format_offer_set(struct host *h, const char *offer)
@@ -26,55 +39,63 @@ void format_offer_set(struct host *h, const char *offer)
 	format_announce(h);
 }
 
-static uint32_t format_of_peer(const struct host *h, const struct peer *peer,
-			       struct cm_errmsg *reason)
+static struct format_tally offers_count(const struct host *h, struct cm_errmsg *reason)
 {
-	const char *name = clu_node_name(h->clu, peer->nodeid);
-	char *rest = NULL;
-	uint32_t format = (uint32_t)strtoul(peer->format_offer, &rest, 10);
-	unsigned long configured = strtoul(rest, &rest, 10);
+	struct format_tally tally = { .members = h->view.member_count };
 
-	if (peer->proto_max < CVW_PROTO_REQUEST) {
-		cm_err_set(reason, "%s: clvmd runs an older release", name);
-		return 1;
+	cm_err_set(reason, "the membership is changing");
+	for (uint32_t i = 0; i < h->peer_count && !tally.objections; i++) {
+		const struct peer *peer = &h->peer[i];
+		const char *text = format_tally_add(&tally, peer->proto_max < CVW_PROTO_REQUEST ?
+			"1 0 clvmd runs an older release" : peer->format_offer);
+
+		if (text)
+			cm_err_set(reason, "%s: %s", clu_node_name(h->clu, peer->nodeid),
+				   *text ? text : "clvmd is starting");
 	}
-	if (format < 2) {
-		cm_err_set(reason, "%s:%s", name, *rest ? rest : " clvmd is starting");
-		return format;
-	}
-	if (h->peer_count >= configured)
-		return 2;
-	cm_err_set(reason, "clvmd runs on only %u of %lu configured nodes", h->peer_count,
-		   configured);
-	return LOG_FORMAT_UNKNOWN;
+	if (tally.consents == tally.members && tally.members < tally.configured)
+		cm_err_set(reason, "clvmd runs on only %u of %u configured nodes, and the others "
+			   "may need format 1", tally.members, tally.configured);
+	return tally;
 }
 
 uint32_t format_of_cluster(const struct host *h, struct cm_errmsg *reason)
 {
-	bool is_agreed = h->peer_count && h->peer_count == h->view.member_count;
+	struct format_tally tally = offers_count(h, reason);
 
-	cm_err_set(reason, "the membership is changing");
-	for (uint32_t i = 0; i < h->peer_count; i++) {
-		uint32_t format = format_of_peer(h, &h->peer[i], reason);
+	return format_tally_format(&tally);
+}
 
-		if (format == 1)
-			return 1;
-		is_agreed &= format == 2;
-	}
-	return is_agreed ? 2 : LOG_FORMAT_UNKNOWN;
+void format_remember(struct host *h)
+{
+	struct cm_errmsg ignored;
+	struct format_tally tally = offers_count(h, &ignored);
+	uint32_t level = format_tally_level(&tally);
+	int r;
+
+	/* Only all nodes together can end an objection. */
+	if (!level || level == own_level || (own_level == 1 && !format_tally_is_unanimous(&tally)))
+		return;
+	own_level = level;
+	r = format_level_cache(level);
+	if (r)
+		lg_warn("cannot record that the cluster uses log format %u: %s", level,
+			cm_strerror(r));
+	format_announce(h);
 }
 
 void format_put(const struct host *h, struct ctl_conn *conn, const struct mirror *m)
 {
 	struct cm_errmsg reason;
-	uint32_t cluster = format_of_cluster(h, &reason), format = m ? m->log_format : cluster;
+	struct format_tally tally = offers_count(h, &reason);
+	bool is_new = m ? m->log_format == 2 : format_tally_allows_mirrored_log(&tally);
 
-	if (m && !format)
+	if (m && !m->log_format)
 		return;
-	ctl_put(conn, "log_format", "%u", format == 2 ? 2 : 1);
-	if (format != 2)
-		ctl_put(conn, "format_reason", "%s", cluster != 2 ? reason.text :
-			"the upgrade waits until the mirror is healthy and in sync");
+	ctl_put(conn, "log_format", "%u", is_new ? 2 : 1);
+	if (!is_new)
+		ctl_put(conn, "format_reason", "%s", format_tally_format(&tally) != 2 ?
+			reason.text : "the upgrade waits until the mirror is healthy and in sync");
 }
 
 static int reformat_start(struct host *h, const struct mirror *m, struct ctl_conn *conn)
@@ -112,6 +133,7 @@ void format_tick(struct host *h, uint64_t now_ms)
 {
 	struct cm_errmsg reason;
 
+	format_remember(h);	/* the first release sends no offer */
 	if (now_ms < h->upgrade_at_ms || !host_is_quorate(h) || format_of_cluster(h, &reason) != 2)
 		return;
 	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)

@@ -17,11 +17,16 @@ struct host;
 struct mirror;
 struct op;
 
+/* Reads the level that this node remembers (format_level.h). Can block: call it at startup. */
+void format_init(void);
+/* Updates that level from the offers of the members. */
+void format_remember(struct host *h);
+
 /* @offer follows WORK_LINE_FORMAT in a worker's line. */
 void format_offer_set(struct host *h, const char *offer);
 void format_announce(struct host *h);
 
-/* 1, 2 or LOG_FORMAT_UNKNOWN. Unless it is 2, @reason says why. */
+/* As format_tally_format(). Unless it is 2, @reason says why. */
 uint32_t format_of_cluster(const struct host *h, struct cm_errmsg *reason);
 /* The keys log_format and format_reason of the status of @m, or with NULL of the node. */
 void format_put(const struct host *h, struct ctl_conn *conn, const struct mirror *m);

@@ -61,6 +61,7 @@ static void format_receive(struct host *h, uint32_t from, const char *offer)
 		if (peer->nodeid == from)
 			(void)snprintf(peer->format_offer, sizeof(peer->format_offer), "%s", offer);
 	h->upgrade_at_ms = loop_now_ms(h->loop) + SETTLE_MS;
+	format_remember(h);
 }
 
 static void extents_receive(struct host *h, uint32_t from, uint64_t hash, const char *dm_uuid)

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
@@ -95,11 +96,11 @@ int job_cleanup(struct job_run *run)
 	return r;
 }
 
-/* It asks corosync, which may hang. */
+/* Corosync and the state directory may hang. */
 int job_format(struct job_run *run)
 {
 	log_format_announce(&(struct cmq_status){ .protocol = run->model->protocol,
 						  .log_format_max = run->model->log_format_max },
 			    run->model->is_local_provider);
-	return 0;
+	return format_level_store();
 }

@@ -121,6 +121,8 @@ int leg_io_log_state(const struct mirror_table *table, struct mir_dev dev, struc
 	r = page_read(fd, 0, &header);
 	for (uint32_t place = 0; !r && place < 2; place++) {
 		(void)page_read(fd, geom.sb_off[place], &sb[place]);
+		state->has_run |= !disk_sb_decode(sb[place].bytes, &log.sb) &&
+				  !strcmp(log.sb.uuid, uuid);
 		if (!page_read(fd, leg_record_off(&geom, place), &page) &&
 		    !leg_record_decode(page.bytes, uuid, &record) &&
 		    record.states.gen > state->record.states.gen)

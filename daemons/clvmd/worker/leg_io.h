@@ -20,6 +20,7 @@ int leg_io_write_scratch(const struct mirror_table *table, uint32_t nr) CM_MUST_
 struct log_state {
 	uint32_t format;		/* of a running or unclean log; 0 = clean or new */
 	struct leg_record record;	/* the newer one; count 0 = none */
+	bool has_run;			/* it has a superblock */
 };
 
 /* Reads the log copy @dev of @table. Returns 0, or a negative errno and a zeroed @state. */

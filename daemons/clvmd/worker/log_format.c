@@ -64,6 +64,8 @@ uint32_t log_format_choose(const struct leg_set *set, const struct log_state *st
 	/* Format 1 would read a stale leg, or copy from it. */
 	if ((known & ~states.live) || states.returned || (known & ~states.current & leg_bit(0)))
 		return 2;
+	if (wanted == LOG_FORMAT_PRESUMED)	/* an absent node keeps the mirrors that it knows */
+		return state->has_run && !state->record.count ? 1 : 2;
 	if (wanted != LOG_FORMAT_UNKNOWN)
 		return wanted;
 	return state->record.count ? 2 : 1;

@@ -15,7 +15,7 @@
 /* Tells clvmd what this node accepts. @status: of cmirrord, zeroed if it does not answer. */
 void log_format_announce(const struct cmq_status *status, bool is_local_provider);
 
-/* @wanted is a format or LOG_FORMAT_UNKNOWN, and applies if the log leaves a choice. Pure. */
+/* @wanted comes from format_of_cluster(), and applies if the log leaves a choice. Pure. */
 uint32_t log_format_choose(const struct leg_set *set, const struct log_state *state,
 			   uint32_t wanted);
 /* The same for @mir, whose log devices exist. Reads a single log. */

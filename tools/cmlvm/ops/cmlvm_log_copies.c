@@ -30,13 +30,20 @@ enum log_copies log_copies_asked(const struct opts *opts)
 	return type || opts_has(opts, "corelog") ? LOG_COPIES_NONE : LOG_COPIES_WANTED;
 }
 
+struct node_format {
+	unsigned long format;
+	struct cm_errmsg reason;
+};
+
 /* The node's object comes before those of its mirrors. */
 static void format_line(void *ctx, const char *key, const char *value)
 {
-	unsigned long *format = ctx;
+	struct node_format *node = ctx;
 
-	if (!*format && !strcmp(key, "log_format"))
-		*format = strtoul(value, NULL, 10);
+	if (!node->format && !strcmp(key, "log_format"))
+		node->format = strtoul(value, NULL, 10);
+	else if (!*node->reason.text && !strcmp(key, "format_reason"))
+		cm_err_set(&node->reason, " (%s)", value);
 }
 
 static bool is_format_pinned(void)
@@ -48,14 +55,24 @@ static bool is_format_pinned(void)
 	return !conf_read(CM_CONF_FILE, &conf, &ignored) && conf.log_format == 1;
 }
 
+static bool format_suffices(struct cm_errmsg *err)
+{
+	struct node_format node = { .format = 0 };
+
+	if (!is_format_pinned() &&
+	    !ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, format_line, &node, err) &&
+	    node.format >= 2)
+		return true;
+	cm_err_set(err, "it needs log format 2 on every node%s; see log_format in cmirror.conf(5)",
+		   node.reason.text);
+	return false;
+}
+
 bool log_copies_are_supported(void)
 {
 	struct cm_errmsg ignored;
-	unsigned long format = 0;
 
-	return !is_format_pinned() &&
-	       !ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, format_line, &format,
-				&ignored) && format >= 2;
+	return format_suffices(&ignored);
 }
 
 static int obstacle_report(enum log_copies copies, const struct opts *opts, const char *reason)
@@ -72,6 +89,7 @@ static int obstacle_report(enum log_copies copies, const struct opts *opts, cons
 int log_copies_check(enum log_copies *copies, const struct opts *opts)
 {
 	enum log_copies asked = *copies;
+	struct cm_errmsg err;
 
 	*copies = LOG_COPIES_NONE;
 	/* With these settings, the administrator has chosen a single log as the default. */
@@ -79,9 +97,8 @@ int log_copies_check(enum log_copies *copies, const struct opts *opts)
 	    (asked == LOG_COPIES_WANTED &&
 	     (is_format_pinned() || settings_bool(SEPARATE_LOG, false))))
 		return STOCK_OK;
-	if (!log_copies_are_supported())
-		return obstacle_report(asked, opts, "it needs log format 2 on every node; see "
-						    "log_format in cmirror.conf(5)");
+	if (!format_suffices(&err))
+		return obstacle_report(asked, opts, err.text);
 	*copies = asked;
 	return STOCK_OK;
 }
