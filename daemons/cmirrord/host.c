@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemons/cmirrord/proxy_notes.h"
 #include "lib/daemon/lg.h"
 
 #define GROUP	"cmirror"
@@ -208,10 +209,12 @@ static int core_create(struct host *host, const char *provider)
 	if (r || !host->conf.proxy_witness)
 		return r;
 	if (config.proxies && witness_cache_is_complete(host->witnesses) &&
-	    !witness_dir_scan(host->run_dir, summary_load, host->cmn, &err))
+	    !witness_dir_scan(host->run_dir, summary_load, host->cmn, &err)) {
 		cmn_proxy_start(host->cmn);
-	else
+		proxy_notes_load(host->run_dir, host->cmn);
+	} else {
 		lg_warn("proxy_witness has no effect: %s", err.text);
+	}
 	return cmn_proxy_reserve(host->cmn, HOST_PROXY_LOGS);
 }
 
@@ -422,6 +425,7 @@ void host_view_changed(struct host *host)
 	ev.view.member_count = host->view.member_count;
 	ev.view.idle = host->view.idle;
 	ev.view.idle_count = host->view.idle_count;
+	ev.view.ring = host->view.ring;
 	ev.view.usable = host->view.usable;
 	ev.view.quorate = host->view.quorate;
 	ev.view.has_node_lock = host->has_node_lock;

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "daemons/cmirrord/node_names.h"
+#include "daemons/cmirrord/proxy_notes.h"
 #include "lib/daemon/lg.h"
 
 CM_STATIC_ASSERT((int)CMN_LG_ERR == (int)LG_ERR && (int)CMN_LG_DBG == (int)LG_DBG);
@@ -78,6 +79,9 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 	case CMN_FX_FETCH_MARKS:
 		host_late(host, &(struct late){.type = CMN_EV_MARKS_FETCHED,
 					       .mlog = mlog_of(fx->log), .id = fx->luid});
+		break;
+	case CMN_FX_PROXY_NOTES:
+		proxy_notes_store(host->run_dir, host->cmn, fx->notes);
 		break;
 	case CMN_FX_NOTICE:
 		do_notice(host, fx);

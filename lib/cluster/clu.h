@@ -63,6 +63,7 @@ struct clu_view {
 	/* Nodes of the ring that have no process in the group. Only corosync reports them. */
 	uint32_t idle_count;
 	uint32_t idle[CLU_NODES_MAX];
+	uint64_t ring;		/* changes when a node joins or leaves it; 0 = @idle is unknown */
 };
 
 static inline bool clu_view_has(const struct clu_view *view, uint32_t nodeid)

@@ -131,6 +131,7 @@ void coro_announce(struct coro_group *group, const struct clv_view *view, bool i
 	struct clu_view next = {
 		.nr = view->nr, .member_count = view->member_count,
 		.usable = is_last && is_usable(group), .quorate = coro->is_quorate,
+		.ring = is_last ? group->clv.ring.seq : 0,
 	};
 
 	memcpy(next.member, view->member, view->member_count * sizeof(view->member[0]));

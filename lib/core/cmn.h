@@ -107,13 +107,24 @@ void cmn_destroy(struct cmn *cmn);
 
 /* ---- proxy witnesses (doc/internals/proxies.md), for a host that sets cmn_config.proxies ---- */
 
+/* With the summaries, lets a later cmirrord of this boot testify. Fixed layout; 0 = free. */
+struct cmn_proxy_notes {
+	uint64_t ring;				/* they are void in any other */
+	uint32_t principal[CMN_NODES_MAX];	/* nodes outside that ring */
+	uint32_t stopped[CMN_NODES_MAX];	/* those whose cmirrord is known to have ended */
+};
+
 /* Before the first step: load every witness file, and start only if all are intact. */
 int cmn_proxy_load(struct cmn *cmn, const struct witness_summary *summary) CM_MUST_CHECK;
 void cmn_proxy_start(struct cmn *cmn);
+/* Likewise, after loading all the summaries that were stored with @notes. */
+void cmn_proxy_resume(struct cmn *cmn, const struct cmn_proxy_notes *notes);
 /* Then, and before each cmn_attach(): room for that log, and for @others. 0 or -ENOMEM. */
 int cmn_proxy_reserve(struct cmn *cmn, uint32_t others) CM_MUST_CHECK;
 bool cmn_is_proxy_of(const struct cmn *cmn, uint32_t nodeid);
 const struct witness_summary *cmn_proxy_summary(const struct cmn *cmn, const char *uuid);
+/* Iterates over all of them: *@at is 0 at first, and NULL is the end. */
+const struct witness_summary *cmn_proxy_next(const struct cmn *cmn, uint32_t *at);
 
 /* ---- a log ---- */
 
@@ -249,6 +260,7 @@ struct cmn_event {
 		uint32_t member_count;
 		const uint32_t *idle; /* nodes that are known to run no cmirrord */
 		uint32_t idle_count;
+		uint64_t ring; /* changes when a node joins or leaves those two; 0 = unknown */
 		bool usable; /* quorate, one ring, own node lock held */
 		bool quorate;
 		bool has_node_lock;
@@ -294,6 +306,8 @@ enum cmn_fx_type {
 	CMN_FX_WITNESS,
 	/* @log, @luid: read the running module's dirty bits; ends in CMN_EV_MARKS_FETCHED */
 	CMN_FX_FETCH_MARKS,
+	/* Keep @notes and all summaries until the next boot: completely, or not at all. */
+	CMN_FX_PROXY_NOTES,
 };
 
 enum cmn_notice_kind {
@@ -333,6 +347,7 @@ struct cmn_effect {
 	/* FLUSH_LEGS: only these legs. Report those that fail first, by CMN_EV_LEGS_FAILED. */
 	uint32_t legs;
 	const struct leg_record *record;
+	const struct cmn_proxy_notes *notes;
 	struct cmn_notice notice;
 	enum cmn_level level;
 	const char *text;

@@ -149,6 +149,81 @@ static void summaries_send(struct cmn *cmn)
 	cmn_send(cmn, NULL, &msg);
 }
 
+/* ---- passing the role on: to other members, and to this node's next cmirrord ---- */
+
+static void principal_stopped(struct cmn *cmn, uint32_t nodeid)
+{
+	struct proxy *proxy = &cmn->proxy;
+
+	if (cmn_is_proxy_of(cmn, nodeid) && node_add(proxy->stopped, nodeid) != NOT_LISTED)
+		proxy->is_due = proxy->are_notes_due = true;
+}
+
+/* A principal that still runs would not wait for a proxy that it has not named. */
+static void relay_send(struct cmn *cmn)
+{
+	struct wire_msg msg = { .type = WIRE_WITNESS_RELAY };
+	struct proxy *proxy = &cmn->proxy;
+
+	memcpy(msg.u.witness_relay.nodeid, proxy->stopped, sizeof(proxy->stopped));
+	if (!proxy->has_gap && cmn_version(cmn) >= wire_type_version(msg.type) &&
+	    !buf_is_zero(msg.u.witness_relay.nodeid, sizeof(proxy->stopped)))
+		cmn_send(cmn, NULL, &msg);
+}
+
+/* Only with its node lock is this node sure to be fenced before others go on without it. */
+static void principals_adopt(struct cmn *cmn, const uint32_t *principal, const uint32_t *stopped)
+{
+	for (uint32_t i = 0; cmn_can_serve(cmn) && i < CMN_NODES_MAX; i++) {
+		if (!principal[i] || cmn_in_view(cmn, principal[i]))
+			continue;
+		(void)node_add(cmn->proxy.principal, principal[i]);
+		if (index_of(stopped, principal[i]) != NOT_LISTED)
+			principal_stopped(cmn, principal[i]);
+	}
+}
+
+/* A node in the ring would see this cmirrord end, and then no longer wait for it. */
+static void notes_store(struct cmn *cmn)
+{
+	struct proxy *proxy = &cmn->proxy;
+	struct cmn_proxy_notes notes = { .ring = proxy->ring };
+	struct cmn_effect fx = { .type = CMN_FX_PROXY_NOTES, .notes = &notes };
+
+	proxy->are_notes_due = false;
+	for (const uint32_t *id = proxy->principal; id < proxy->principal + CMN_NODES_MAX; id++)
+		if (!cmn_in_view(cmn, *id) && index_of(proxy->idle, *id) == NOT_LISTED)
+			(void)node_add(notes.principal, *id);
+	memcpy(notes.stopped, proxy->stopped, sizeof(notes.stopped));
+	if (notes.ring && notes.principal[0] && !proxy->has_gap)
+		cmn->emit(cmn->host, &fx);
+}
+
+void cmn_proxy_resume(struct cmn *cmn, const struct cmn_proxy_notes *notes)
+{
+	if (cmn->proxy.is_started)
+		cmn->proxy.inherited = *notes;
+}
+
+/* In another ring, a principal may have been back while no cmirrord ran here. */
+static void notes_adopt(struct cmn *cmn)
+{
+	struct cmn_proxy_notes *notes = &cmn->proxy.inherited;
+
+	if (notes->ring == cmn->proxy.ring)
+		principals_adopt(cmn, notes->principal, notes->stopped);
+	notes->ring = 0;
+}
+
+const struct witness_summary *cmn_proxy_next(const struct cmn *cmn, uint32_t *at)
+{
+	const struct witness_table *table = &cmn->proxy.table;
+
+	while (*at < table->size && !table->entry[*at].summary.gen)
+		(*at)++;
+	return *at < table->size ? &table->entry[(*at)++].summary : NULL;
+}
+
 /* ---- the end of a proxy ---- */
 
 static void proof_end(struct cmn *cmn, uint32_t nodeid)
@@ -190,22 +265,47 @@ static void absent_proxies_pump(struct cmn *cmn)
 			cmn->proxy.wants_proofs = true;
 			continue;
 		}
+		principal_stopped(cmn, nodeid);
 		proxy_remove(cmn, i);
 		waiters_pump(cmn);
 	}
 }
 
-void proxy_pump(struct cmn *cmn)
+static void member_pump(struct cmn *cmn)
 {
 	struct proxy *proxy = &cmn->proxy;
 
-	if (!cmn_can_serve(cmn))
-		return;
+	if (proxy->inherited.ring)
+		notes_adopt(cmn);
 	if (proxy->wants_proofs)
 		absent_proxies_pump(cmn);
-	if (proxy->is_started && proxy->is_due && !proxy->is_sending &&
-	    cmn_version(cmn) >= wire_type_version(WIRE_WITNESS))
-		summaries_send(cmn);
+	if (!proxy->is_started || !proxy->is_due || proxy->is_sending ||
+	    cmn_version(cmn) < wire_type_version(WIRE_WITNESS))
+		return;
+	summaries_send(cmn);
+	if (!proxy->is_due)
+		relay_send(cmn);
+}
+
+void proxy_pump(struct cmn *cmn)
+{
+	if (cmn_can_serve(cmn))
+		member_pump(cmn);
+	if (cmn->proxy.are_notes_due)
+		notes_store(cmn);
+}
+
+static void ring_note(struct cmn *cmn, const struct cmn_event *ev)
+{
+	struct proxy *proxy = &cmn->proxy;
+
+	proxy->ring = ev->view.idle_count < CMN_NODES_MAX ? ev->view.ring : 0;
+	proxy->are_notes_due = true;
+	memset(proxy->idle, 0, sizeof(proxy->idle));
+	for (uint32_t i = 0; i < ev->view.idle_count; i++) {
+		(void)node_add(proxy->idle, ev->view.idle[i]);
+		principal_stopped(cmn, ev->view.idle[i]);
+	}
 }
 
 void proxy_view_changed(struct cmn *cmn, const struct cmn_event *ev)
@@ -215,6 +315,8 @@ void proxy_view_changed(struct cmn *cmn, const struct cmn_event *ev)
 	for (uint32_t i = 0; i < CMN_NODES_MAX; i++) {
 		if (cmn_in_view(cmn, proxy->principal[i]))
 			proxy->principal[i] = 0;
+		if (cmn_in_view(cmn, proxy->stopped[i]))
+			proxy->stopped[i] = 0;
 		if (cmn_in_view(cmn, proxy_at(cmn, i)))	/* it needs its lock */
 			proof_end(cmn, proxy_at(cmn, i));
 		for (uint32_t k = 0; k < ev->view.idle_count; k++)
@@ -223,6 +325,7 @@ void proxy_view_changed(struct cmn *cmn, const struct cmn_event *ev)
 	}
 	for (uint32_t i = 0; i < proxy->table.size; i++)
 		proxy->table.entry[i].is_unsent = proxy->table.entry[i].summary.gen;
+	ring_note(cmn, ev);
 	memset(proxy->candidate, 0, sizeof(proxy->candidate));
 	proxy->is_due = proxy->wants_proofs = true;
 	proxy->is_sending = false;
@@ -291,6 +394,8 @@ void proxy_deliver(struct cmn *cmn, const struct wire_msg *msg)
 		cmn->proxy.is_sending = false;
 	else if (msg->type == WIRE_WITNESS && cmn_in_view(cmn, msg->sender))
 		summaries_deliver(cmn, msg);
+	else if (msg->type == WIRE_WITNESS_RELAY && cmn_in_view(cmn, msg->sender))
+		principals_adopt(cmn, msg->u.witness_relay.nodeid, msg->u.witness_relay.nodeid);
 }
 
 /* ---- testimony ---- */

@@ -19,6 +19,12 @@ struct proxy {
 	/* As a proxy */
 	uint32_t principal[CMN_NODES_MAX];	/* the nodes for which it can testify */
 	bool has_gap;				/* a summary found no room */
+	uint32_t stopped[CMN_NODES_MAX];	/* principals whose cmirrord has ended */
+	/* For the next cmirrord, and from the last */
+	uint64_t ring;
+	uint32_t idle[CMN_NODES_MAX];		/* in that ring, without a cmirrord */
+	bool are_notes_due;
+	struct cmn_proxy_notes inherited;
 };
 
 void proxy_view_changed(struct cmn *cmn, const struct cmn_event *ev);	/* before HELLO */

@@ -37,7 +37,7 @@
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
 #define WIRE_VERSION_MIN	1u
-#define WIRE_VERSION		5u	/* what each has brought: doc/internals/protocol.md */
+#define WIRE_VERSION		6u	/* what each has brought: doc/internals/protocol.md */
 #endif
 #define WIRE_HDR_BYTES		32u
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */
@@ -60,6 +60,7 @@ enum wire_type {
 	WIRE_LEG_CHANGE, WIRE_LEG_ACK, WIRE_LEG_COMMIT,
 	WIRE_LEG_REPORT, WIRE_LEG_POLL, WIRE_LEG_TESTED, WIRE_DOMAIN,
 	WIRE_WITNESS, WIRE_WITNESS_ACK,
+	WIRE_WITNESS_RELAY, WIRE_PV_POLL, WIRE_PV_TESTED,
 	WIRE_TYPE_END
 };
 
@@ -295,6 +296,22 @@ struct wire_witness_ack {
 	uint64_t change;
 };
 
+/* Follows the sender's last WITNESS, which covers these nodes too. Their cmirrord has ended. */
+struct wire_witness_relay {
+	uint32_t nodeid[WIRE_NODES_MAX];	/* or 0 */
+};
+
+/* Every node is to read the label of a PV (doc/internals/sites.md). */
+struct wire_pv_poll {
+	uint32_t pv;			/* not 0 */
+};
+
+struct wire_pv_tested {
+	uint32_t pv;			/* not 0 */
+	uint64_t poll;			/* the last PV_POLL before the read, as in LEG_TESTED */
+	bool works;
+};
+
 struct wire_msg {
 	uint8_t version;		/* as decoded; wire_encode() takes that of the type */
 	uint8_t type;			/* enum wire_type */
@@ -336,6 +353,9 @@ struct wire_msg {
 		struct wire_domain domain;
 		struct wire_witness witness;
 		struct wire_witness_ack witness_ack;
+		struct wire_witness_relay witness_relay;
+		struct wire_pv_poll pv_poll;
+		struct wire_pv_tested pv_tested;
 	} u;
 	const uint8_t *blob;		/* into the caller's buffer; NULL when blob_bytes is 0 */
 	uint32_t blob_bytes;		/* 0..WIRE_BLOB_MAX */

@@ -691,6 +691,52 @@ static bool witness_ack_ok(const struct wire_msg *msg)
 	return msg->u.witness_ack.nodeid && msg->u.witness_ack.change;
 }
 
+static void witness_relay_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	for (uint32_t i = 0; i < WIRE_NODES_MAX; i++)
+		wr_u32(wr, msg->u.witness_relay.nodeid[i]);
+}
+
+static void witness_relay_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	for (uint32_t i = 0; i < WIRE_NODES_MAX; i++)
+		msg->u.witness_relay.nodeid[i] = rd_u32(&rd->rd);
+}
+
+static void pv_poll_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u32(wr, msg->u.pv_poll.pv);
+}
+
+static void pv_poll_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.pv_poll.pv = rd_u32(&rd->rd);
+}
+
+static bool pv_poll_ok(const struct wire_msg *msg)
+{
+	return msg->u.pv_poll.pv;
+}
+
+static void pv_tested_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	wr_u32(wr, msg->u.pv_tested.pv);
+	wr_u64(wr, msg->u.pv_tested.poll);
+	wr_u8(wr, msg->u.pv_tested.works);
+}
+
+static void pv_tested_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	msg->u.pv_tested.pv = rd_u32(&rd->rd);
+	msg->u.pv_tested.poll = rd_u64(&rd->rd);
+	msg->u.pv_tested.works = wire_get_bool(rd);
+}
+
+static bool pv_tested_ok(const struct wire_msg *msg)
+{
+	return msg->u.pv_tested.pv;
+}
+
 #define ROW(number, version, word, fixed, blob_min, blob_max, ok_fn) \
 	[WIRE_##number] = { #number, version, fixed, blob_min, blob_max, false, \
 			    word##_put, word##_get, ok_fn }
@@ -738,6 +784,11 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 			   witness_get, NULL },
 	[WIRE_WITNESS_ACK] = { "WITNESS_ACK", 5, 12, 0, 0, true, witness_ack_put, witness_ack_get,
 			       witness_ack_ok },
+	[WIRE_WITNESS_RELAY] = { "WITNESS_RELAY", 6, 4 * WIRE_NODES_MAX, 0, 0, true,
+				 witness_relay_put, witness_relay_get, NULL },
+	[WIRE_PV_POLL] = { "PV_POLL", 6, 4, 0, 0, true, pv_poll_put, pv_poll_get, pv_poll_ok },
+	[WIRE_PV_TESTED] = { "PV_TESTED", 6, 13, 0, 0, true, pv_tested_put, pv_tested_get,
+			     pv_tested_ok },
 };
 
 const struct wire_body *wire_body(uint32_t type)

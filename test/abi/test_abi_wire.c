@@ -92,6 +92,10 @@ static const struct sample samples[] = {
 	{ "witness.hex", { .type = WIRE_WITNESS, .u.witness = { 7, { 2, 0, 3 } } },
 	  WITNESS_SUMMARY_BYTES },
 	{ "witness_ack.hex", { .type = WIRE_WITNESS_ACK, .u.witness_ack = { 2, 7 } }, 0 },
+	{ "witness_relay.hex", { .type = WIRE_WITNESS_RELAY, .u.witness_relay = { { 2, 0, 3 } } },
+	  0 },
+	{ "pv_poll.hex", { .type = WIRE_PV_POLL, .u.pv_poll = { 17 } }, 0 },
+	{ "pv_tested.hex", { .type = WIRE_PV_TESTED, .u.pv_tested = { 17, 7, true } }, 0 },
 };
 
 static struct golden image_read(const struct sample *sample)

@@ -300,20 +300,77 @@ static bool guest_isolated(struct sim *s, uint32_t leg)
 	return sim_run_until(s, s->now_us + 15 * US_S);
 }
 
+/* In such a run, each start of a daemon draws its release. */
+static bool has_older_daemons(const struct sim *s)
+{
+	return s->opts.seed % 4 == 0;
+}
+
+static bool pause_s(struct sim *s, uint64_t seconds)
+{
+	return sim_run_until(s, s->now_us + seconds * US_S);
+}
+
+/* Node 2 is away when the other daemons end, and returns before they do. */
+static bool guest_returns_unseen(struct sim *s)
+{
+	s->degraded->forbids_errors = false;
+	s->degraded->needless_copies = 0;
+	if (sim_chance(s, 2)) {
+		sim_node_crash(&s->node[1], "it is reset");
+		boot_at(s, 2, s->now_us + 21 * US_S);
+	} else {
+		daemon_restart(&s->node[1], 21 * US_S);
+	}
+	if (!pause_s(s, 20))
+		return false;
+	daemons_restart(s, ~2u, HEAL_MAX_US);
+	return await(s, 2, &writes, s->now_us + 2 * US_S) && pause_s(s, 10);
+}
+
+/* After the loss of node 2: all daemons at once, or the nodes one by one. */
+static bool survivors_restart(struct sim *s)
+{
+	if (!pause_s(s, 20))
+		return false;
+	if (s->node_count == 2 || sim_chance(s, 2)) {
+		daemons_restart(s, ~2u, sim_rand(s, US_S));
+		return pause_s(s, 5);
+	}
+	for (uint32_t nr = 0; nr < s->node_count; nr++) {
+		if (nr == 1)
+			continue;
+		sim_node_crash(&s->node[nr], "it is reset");
+		if (!pause_s(s, 40))
+			return false;
+	}
+	return true;
+}
+
 /* Node 2 drops @leg, perhaps unknown to node 1, and then fails with the other arrays. */
 static bool guest_stale(struct sim *s, uint32_t leg)
 {
 	bool has_gap = sim_chance(s, 2);
 
+	if (has_gap && !has_older_daemons(s) && sim_chance(s, 2) && !guest_returns_unseen(s))
+		return false;
 	if (has_gap)
 		daemons_restart(s, ~2u, HEAL_MAX_US);
 	array_lose(s, leg, ALL_NODES);
 	if (!await_degraded(s, 2, leg))
 		return false;
+	if (has_gap && sim_chance(s, 2)) {	/* the ring stays as it is */
+		daemon_restart(&s->node[1], HEAL_MAX_US);
+		daemons_restart(s, ~2u, US_S);
+		if (!pause_s(s, 5))
+			return false;
+	}
 	sim_node_crash(&s->node[1], "its site is lost");
 	keep_off(s, 2);
 	if (has_gap)
 		daemons_restart(s, ~2u, 0);
+	else if (!has_older_daemons(s) && sim_chance(s, 2) && !survivors_restart(s))
+		return false;
 	show_only(s, leg_bit(leg));
 	return await_refusal(s, 0, has_gap ? LEG_REFUSAL_NO_WITNESS : LEG_REFUSAL_STALE);
 }
@@ -330,6 +387,8 @@ static bool guest(struct sim *s, uint32_t leg)
 		return guest_stale(s, leg);
 	site_lose(s, leg, 2);
 	keep_off(s, 2);
+	if (!has_older_daemons(s) && sim_chance(s, 2) && !survivors_restart(s))
+		return false;
 	want_active(s, 1);
 	sim_mark(s, MARK_proxy_starts);
 	return await_degraded(s, 1, leg);

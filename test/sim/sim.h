@@ -222,6 +222,7 @@ struct sim_entry {			/* one delivery, the same for all members */
 	uint32_t delivered;		/* mask */
 	uint64_t view_nr;
 	uint32_t members, idle;		/* masks */
+	uint64_t ring_id;
 	bool is_quorate;
 	bool is_flash;			/* a view that is over at once: never usable */
 	uint64_t hash[SIM_NODES];	/* of the replicated state after it; 0 = not known yet */
@@ -330,6 +331,9 @@ struct sim_node {
 	/* log format 2 */
 	struct leg_record witness;	/* on its local disk */
 	struct cmn_proxies proxies;	/* in /run */
+	struct cmn_proxy_notes notes;	/* likewise */
+	struct witness_summary noted;
+	uint64_t ring_id, view_ring_id;	/* in corosync, and as the daemon knows it */
 	uint32_t view_idle;		/* mask: in the ring, without a daemon */
 	struct cml_legs_status legs;	/* after the daemon's last event */
 	enum leg_refusal refusal;	/* of its last activation */

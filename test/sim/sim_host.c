@@ -211,6 +211,15 @@ static const char *const push_name[] = {
 	[KMOD_PUSH_FAILED_DONE] = "FAILED_DONE", [KMOD_PUSH_LEGS] = "LEGS",
 };
 
+static void notes_store(struct sim_node *nd, const struct cmn_proxy_notes *notes)
+{
+	const struct witness_summary *summary = cmn_proxy_next(nd->cmn, &(uint32_t){ 0 });
+
+	nd->notes = *notes;
+	nd->noted = summary ? *summary : (struct witness_summary){ .gen = 0 };
+	check_starts_stale(nd->s);
+}
+
 static void emit(void *host, const struct cmn_effect *fx)
 {
 	struct sim_node *nd = host;
@@ -271,6 +280,9 @@ static void emit(void *host, const struct cmn_effect *fx)
 		break;
 	case CMN_FX_FETCH_MARKS:
 		host_marks_fetch(nd, fx->luid);
+		break;
+	case CMN_FX_PROXY_NOTES:
+		notes_store(nd, fx->notes);
 		break;
 	case CMN_FX_NOTICE:
 		break;
@@ -344,6 +356,7 @@ void sim_host_view(struct sim_node *nd)
 		else if (nd->view_idle >> i & 1)
 			idle[ev.view.idle_count++] = i + 1;
 	ev.view.idle = idle;
+	ev.view.ring = nd->view_ring_id;
 	ev.view.nr = nd->view_nr;
 	ev.view.member = member;
 	ev.view.member_count = n;

@@ -81,6 +81,7 @@ static void view_deliver(struct sim_node *nd, const struct sim_entry *e)
 	nd->view_nr = e->view_nr;
 	nd->view_members = e->members;
 	nd->view_idle = e->idle;
+	nd->view_ring_id = e->ring_id;
 	nd->is_quorate = e->is_quorate;
 	nd->is_settled = false;
 	sim_mark(s, MARK_views);
@@ -308,6 +309,7 @@ static void view_put(struct sim *s, uint32_t to, uint32_t members, uint64_t nr, 
 	e->view_nr = nr;
 	e->members = members;
 	e->idle = is_flash ? 0 : ring & ~members;
+	e->ring_id = is_flash ? 0 : s->node[__builtin_ctz(ring)].ring_id;
 	e->is_quorate = sim_net_is_quorate(s, ring);
 	e->is_flash = is_flash;
 	sim_trace(s, NULL, "view %llu of nodes 0x%x%s%s", (unsigned long long)nr, members,
@@ -356,7 +358,7 @@ static void parts_settle(struct sim *s, uint32_t group)
 static void ring_form(struct sim *s, uint32_t ring)
 {
 	uint32_t group = 0, again, i, k;
-	bool is_same = true;
+	bool is_same = true, is_same_ring;
 	uint64_t nr = 0;
 
 	for (i = 0; i < s->node_count; i++) {
@@ -369,6 +371,7 @@ static void ring_form(struct sim *s, uint32_t ring)
 		if (s->node[i].ring != ring)
 			is_same = false;
 	}
+	is_same_ring = is_same;
 	for (i = 0; i < s->node_count; i++)
 		for (k = 0; k < s->node_count; k++)
 			if (group >> i & 1 && (s->node[i].group != group || (group >> k & 1 &&
@@ -385,6 +388,8 @@ static void ring_form(struct sim *s, uint32_t ring)
 		if (!(ring >> i & 1))
 			continue;
 		s->node[i].ring_nr = nr;
+		if (!is_same_ring)
+			s->node[i].ring_id = nr;
 		s->node[i].ring = ring;
 		s->node[i].group = s->node[i].has_daemon ? group : 0;
 		for (k = 0; k < s->node_count; k++)

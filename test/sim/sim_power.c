@@ -73,6 +73,8 @@ void sim_daemon_start(struct sim_node *nd)
 		sim_fail(s, "setup", "cmn_create");
 	if (cfg.proxies)
 		host_proxy_start(nd);
+	if (cfg.proxies && nd->noted.gen && !cmn_proxy_load(nd->cmn, &nd->noted))
+		cmn_proxy_resume(nd->cmn, &nd->notes);
 	nd->log = NULL;
 	nd->timer_at_us = UINT64_MAX;
 	nd->orphans = 0;
@@ -155,6 +157,7 @@ void sim_node_boot(struct sim_node *nd)
 	nd->is_up = true;
 	nd->boot++;
 	nd->proxies = (struct cmn_proxies){ 0 };
+	nd->noted.gen = 0;
 	if (s->opts.has_admin && !is_scripted(s) && sim_chance(s, 2))	/* reinstalled */
 		nd->machine++;
 	nd->side = 0;

@@ -270,6 +270,8 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_FETCH_MARKS:
 		n->is_fetching = true;
 		return;
+	case CMN_FX_PROXY_NOTES:
+		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:
 		fx_notice(n, fx);
 		return;

@@ -77,9 +77,7 @@ static struct wire_msg good_of(uint8_t type)
 	case WIRE_LEG_TESTED:
 		msg.u.leg_tested.poll = 1;
 		break;
-	case WIRE_DOMAIN:
-	case WIRE_WITNESS:
-	case WIRE_WITNESS_ACK:
+	case WIRE_DOMAIN ... WIRE_PV_TESTED:
 		msg.u.witness_ack = (struct wire_witness_ack){ 1, type == WIRE_WITNESS_ACK };
 		memset(msg.uuid, 0, sizeof(msg.uuid));
 		break;
