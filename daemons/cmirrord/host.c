@@ -152,6 +152,7 @@ void host_destroy(struct host *host)
 	cmn_destroy(host->cmn);
 	persist_close(&host->usage, false);
 	persist_close(&host->proxies, false);
+	persist_close(&host->lost_domains, true);
 	outside_hub_destroy(host->outside_hub);
 	offside_destroy(host->off);
 	witness_writer_destroy(host->witnesses);
@@ -243,6 +244,11 @@ static int cluster_open(struct host *host, const struct host_config *config,
 	if (r)
 		lg_warn("%s/usage: %s: after a restart beside an older release, mirrors may wait",
 			host->run_dir, cm_strerror(r));
+	r = persist_open_plain(host->run_dir, "lost-domains", sizeof(struct domain_map),
+			       &host->lost_domains);
+	if (r)
+		lg_warn("%s/lost-domains: %s: a restart may forget which site continues",
+			host->run_dir, cm_strerror(r));
 	r = core_create(host, config->provider);
 	if (!r)
 		r = cluster_fds_watch(host);
@@ -262,6 +268,7 @@ static void core_config(const struct host *host, struct cmn_config *config)
 	memcpy(config->machine_id, host->id.machine_id, sizeof(config->machine_id));
 	config->usage = host->usage.core;
 	config->proxies = host->proxies.core;
+	config->lost_domains = host->lost_domains.core;
 	config->is_local = host->is_local;
 	config->client = host->kmc ? WIRE_CLIENT_KMOD : WIRE_CLIENT_CONNECTOR;
 	config->fencing = clu_fencing_on(host->clu) ? WIRE_FENCING_ON : WIRE_FENCING_OFF_ALLOWED;

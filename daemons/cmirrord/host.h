@@ -117,6 +117,11 @@ struct host {
 	struct persist inbox;
 	struct persist usage;		/* struct cmn_usage */
 	struct persist proxies;		/* struct cmn_proxies */
+	struct persist lost_domains;	/* struct domain_map */
+	struct pv_read {
+		struct host *host;	/* NULL = free */
+		uint32_t pv;
+	} pv_read[CMN_PV_READS_MAX];
 	struct kmc *kmc;		/* to the module; NULL: not loaded, or not wanted */
 	struct reg_inst *kmod[REGISTRY_INSTS_MAX];	/* its instances */
 	uint32_t kmod_count;

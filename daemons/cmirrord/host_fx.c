@@ -28,6 +28,28 @@ static void do_kill_node(struct host *host, const struct cmn_effect *fx);
 static void do_journal(struct host *host, const struct cmn_effect *fx);
 static void do_notice(struct host *host, const struct cmn_effect *fx);
 
+static void pv_read_done(void *ctx, int result, struct offside_failures failed)
+{
+	struct pv_read *request = ctx;
+
+	(void)failed;
+	host_late(request->host,
+		  &(struct late){ .type = CMN_EV_PV_READ, .id = request->pv, .result = result });
+	request->host = NULL;
+}
+
+static void do_read_pv(struct host *host, uint32_t pv)
+{
+	struct offside_job job = { .op = OFFSIDE_READ_PV, .pv = pv };
+	struct pv_read *request = host->pv_read;
+
+	while (request->host)
+		request++;
+	*request = (struct pv_read){ host, pv };
+	if (!offside_start(host->off, &job, pv_read_done, request))
+		pv_read_done(request, -EAGAIN, (struct offside_failures){ 0 });
+}
+
 void host_emit(void *ctx, const struct cmn_effect *fx)
 {
 	struct host *host = ctx;
@@ -82,6 +104,9 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 		break;
 	case CMN_FX_PROXY_NOTES:
 		proxy_notes_store(host->run_dir, host->cmn, fx->notes);
+		break;
+	case CMN_FX_READ_PV:
+		do_read_pv(host, (uint32_t)fx->id);
 		break;
 	case CMN_FX_NOTICE:
 		do_notice(host, fx);

@@ -17,6 +17,8 @@
 #include "daemons/cmirrord/holder.h"
 #include "lib/daemon/fds.h"
 #include "lib/daemon/lg.h"
+#include "lib/daemon/pv_links.h"
+#include "lib/device/pvdev.h"
 #include "lib/store/bdev.h"
 
 #define JOBS_MAX	(4 * CM_LOGS_MAX)	/* two per log, and some that nobody waits for */
@@ -139,6 +141,14 @@ static void answer_send(int fd, const struct offside_job *job, int result,
 	}
 }
 
+static int label_read(uint32_t pv)
+{
+	char path[PATH_MAX], uuid[MIR_UUID_BYTES];
+	int r = pvdev_uuid(pv_link_path(pv, path), uuid);
+
+	return !r && pv_number(uuid) != pv ? -ESTALE : r;
+}
+
 int offside_run(const struct offside_job *job, struct offside_failures *failed)
 {
 	int r, first = 0;
@@ -146,6 +156,8 @@ int offside_run(const struct offside_job *job, struct offside_failures *failed)
 
 	if (job->op == OFFSIDE_READ)
 		return device_read(job->dev[0]);
+	if (job->op == OFFSIDE_READ_PV)
+		return label_read(job->pv);
 	if (job->op != OFFSIDE_FLUSH)
 		return -EOPNOTSUPP;
 	for (i = 0; i < job->dev_count && i < OFFSIDE_DEVS_MAX; i++) {

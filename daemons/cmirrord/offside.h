@@ -32,11 +32,13 @@ enum offside_op {
 	OFFSIDE_READ,		/* 512 bytes of the first device, O_DIRECT */
 	OFFSIDE_FLUSH,		/* every device: its write cache */
 	OFFSIDE_HOLD,		/* no device: a new holder; done when it listens */
+	OFFSIDE_READ_PV,	/* no device: the label of @pv */
 };
 
 struct offside_job {
 	uint64_t id;			/* set by offside_start() */
 	uint32_t op;
+	uint32_t pv;			/* pv_number() */
 	uint32_t dev_count;
 	char dev[OFFSIDE_DEVS_MAX][OFFSIDE_DEV_BYTES];	/* "major:minor"; a flush skips "" */
 };

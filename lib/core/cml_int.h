@@ -41,6 +41,7 @@
 #include "lib/core/domains.h"
 #include "lib/core/legs_int.h"
 #include "lib/core/proxy.h"
+#include "lib/core/pv_poll.h"
 #include "lib/format/wire_tables.h"
 
 #define CML_NO_SLOT       0xffffffffu
@@ -599,6 +600,7 @@ struct cmn {
 	struct cmn_due due;
 	struct domains domains;
 	struct proxy proxy;
+	struct pv_poll pv_poll[CMN_PV_READS_MAX];
 	struct cmn_pool pool;
 	uint8_t *send_buf; /* WIRE_MSG_MAX */
 	uint8_t *blob_buf; /* WIRE_BLOB_MAX */

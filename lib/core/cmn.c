@@ -309,6 +309,7 @@ static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg 
 	if (log)
 		cml_msg(log, msg);
 	domains_deliver(cmn, msg);
+	pv_poll_deliver(cmn, msg);
 	proxy_deliver(cmn, msg);
 	cmn_whole_deliver(cmn, msg);
 	if (msg->type == WIRE_LEAVE)
@@ -403,6 +404,9 @@ static void step(struct cmn *cmn, const struct cmn_event *ev)
 	case CMN_EV_CONFIRM_OFF:
 		cmn_confirm_off(cmn, ev->nodeid);
 		cmn_pump_all(cmn, false);
+		break;
+	case CMN_EV_PV_READ:
+		pv_poll_read_done(cmn, (uint32_t)ev->id, ev->result);
 		break;
 	case CMN_EV_TIMER:
 		cmn_pump_all(cmn, true);

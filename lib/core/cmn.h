@@ -69,6 +69,16 @@ struct cmn_proxies {
 	uint32_t nodeid[CMN_NODES_MAX];
 };
 
+#define DOMAINS_MAX 64u		/* part of the protocol */
+
+/* A missing domain has the value 0. When the map is full, the lowest value is replaced. */
+struct domain_map {
+	uint32_t domain[DOMAINS_MAX];
+	uint64_t value[DOMAINS_MAX];
+};
+
+#define CMN_PV_READS_MAX 64u	/* in flight */
+
 struct cmn_config {
 	uint32_t nodeid;           /* > 0 */
 	uint8_t boot_id[16];       /* /proc/sys/kernel/random/boot_id */
@@ -96,6 +106,7 @@ struct cmn_config {
 	/* Memory that survives the daemon but not the boot, zeroed when new; or NULL. Borrowed. */
 	struct cmn_usage *usage;
 	struct cmn_proxies *proxies;	/* likewise */
+	struct domain_map *lost_domains;	/* likewise */
 };
 
 void cmn_config_defaults(struct cmn_config *config); /* as said above; the rest zero */
@@ -245,6 +256,7 @@ enum cmn_ev_type {
 	/* For a FETCH_MARKS: @id = first region (a multiple of 8), @buf, @len_bytes (at most
 	 * WIRE_BLOB_MAX). A last event has @len_bytes 0 and a @result. */
 	CMN_EV_MARKS_FETCHED,
+	CMN_EV_PV_READ,		/* @id, @result of a READ_PV */
 	CMN_EV_TIMER, /* cmn_deadline_ms() has come */
 };
 
@@ -308,6 +320,8 @@ enum cmn_fx_type {
 	CMN_FX_FETCH_MARKS,
 	/* Keep @notes and all summaries until the next boot: completely, or not at all. */
 	CMN_FX_PROXY_NOTES,
+	/* Read the label of PV @id (pv_number.h); ends in CMN_EV_PV_READ, maybe never */
+	CMN_FX_READ_PV,
 };
 
 enum cmn_notice_kind {

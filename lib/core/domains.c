@@ -34,6 +34,8 @@ static bool is_lost(const struct cmn *cmn, uint32_t domain)
 static void lost_set(struct cmn *cmn, uint32_t domain, uint32_t lost_ms)
 {
 	map_put(&cmn->domains.lost_until_ms, domain, cmn->now_ms + lost_ms);
+	if (cmn->cfg.lost_domains)
+		*cmn->cfg.lost_domains = cmn->domains.lost_until_ms;
 }
 
 static void domain_send(struct cmn *cmn, uint32_t domain, uint64_t lost_ms)
@@ -54,11 +56,23 @@ void domains_view_changed(struct cmn *cmn)
 	cmn->domains = (struct domains){ .lost_until_ms = cmn->domains.lost_until_ms };
 }
 
-/* A cmirrord that has just started knows of no decision. */
+static bool have_all_restarted(const struct cmn *cmn)
+{
+	for (const struct cmn_peer *peer = cmn->peer; peer < cmn->peer + CMN_NODES_MAX; peer++)
+		if (peer->is_used && peer->in_view && peer->hello.prev_view)
+			return false;
+	return true;
+}
+
+/* A member that kept running knows better than a stored decision: the domain may have returned. */
 void domains_view_settled(struct cmn *cmn)
 {
-	const struct domain_map *lost = &cmn->domains.lost_until_ms;
+	struct domain_map *lost = &cmn->domains.lost_until_ms, *stored = cmn->cfg.lost_domains;
 
+	if (stored && have_all_restarted(cmn))
+		*lost = *stored;
+	else if (stored)
+		*stored = *lost;
 	for (uint32_t i = 0; i < DOMAINS_MAX; i++)
 		if (lost->value[i] > cmn->now_ms)
 			domain_send(cmn, lost->domain[i], lost->value[i] - cmn->now_ms);

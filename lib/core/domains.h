@@ -8,14 +8,6 @@
 
 #include "lib/core/cmn.h"
 
-#define DOMAINS_MAX 64u		/* part of the protocol */
-
-/* A missing domain has the value 0. When the map is full, the lowest value is replaced. */
-struct domain_map {
-	uint32_t domain[DOMAINS_MAX];
-	uint64_t value[DOMAINS_MAX];
-};
-
 struct domains {
 	/* Replicated: a function of the messages of this view. */
 	uint64_t report_count;

@@ -284,6 +284,8 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_PROXY_NOTES:
 		notes_store(nd, fx->notes);
 		break;
+	case CMN_FX_READ_PV:	/* only test/sites names PVs */
+		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:
 		break;
 	}

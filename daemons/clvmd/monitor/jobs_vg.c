@@ -15,6 +15,7 @@
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/pv_links.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/extent_map.h"
@@ -229,6 +230,8 @@ int job_metadata(struct job_run *run)
 	metadata_view_init(&view, vg->name, vg->uuid, vg->pvs_hash);
 	dm_list_iterate_items(pv, &vg->pvs) {
 		pv_path(pv, path);
+		if (*pv->uuid)
+			pv_link_set(pv_number(pv->uuid), path);
 		if (*pv->uuid && !pv->sum.is_hung &&
 		    metadata_copies_add(&view.copies, pv->uuid, path))
 			return -ENOMEM;
