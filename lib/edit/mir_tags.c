@@ -59,3 +59,21 @@ int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_n
 	(void)snprintf(tag, sizeof(tag), REDUNDANCY_TAG "%u", legs);
 	return mir_edit_run(text, vg_name, lv_name, wanted_set, tag, out, err);
 }
+
+static int resync_tags_set(struct mir_edit *e, const void *unused)
+{
+	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	const char *stale = mir_src_join(&e->src, STALE_TAG_LEG, e->mir->leg[0].uuid);
+
+	(void)unused;
+	if (!stale)
+		return -ENOMEM;
+	mir_edit_tag_drop(lv, stale);
+	return e->mir->is_new ? 0 : mir_edit_tag_add(e, lv, MIR_TAG_NEW);
+}
+
+int mir_edit_for_resync(const char *text, const char *vg_name, const char *lv_name, char **out,
+			struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, resync_tags_set, NULL, out, err);
+}

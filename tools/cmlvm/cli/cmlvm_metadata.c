@@ -36,15 +36,26 @@ static int file_failure(const char *path)
 	return STOCK_FAILED;
 }
 
-static int file_read(const char *path, char **text)
+char *metadata_file_read(const char *path)
 {
 	FILE *file = fopen(path, "re");
+	char *text = NULL;
 	size_t size = 0;
-	int code = file && getdelim(text, &size, '\0', file) > 0 ? STOCK_OK : file_failure(path);
 
-	if (file)
-		(void)fclose(file);
-	return code;
+	if (!file)
+		return NULL;
+	if (getdelim(&text, &size, '\0', file) <= 0) {
+		free(text);
+		text = NULL;
+	}
+	(void)fclose(file);
+	return text;
+}
+
+static int file_read(const char *path, char **text)
+{
+	*text = metadata_file_read(path);
+	return *text ? STOCK_OK : file_failure(path);
 }
 
 static int file_write(const char *path, const char *text)
@@ -78,6 +89,23 @@ int metadata_read(const char *vg, const struct opts *opts, char **text)
 		code = file_read(path, text);
 	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
+	(void)unlink(path);
+	args_free(&words);
+	return code;
+}
+
+int metadata_restore_as_typed(const char *vg, const struct opts *opts, const char *text)
+{
+	struct args words = ARGS_EMPTY;
+	const char *path = text_path();
+	int code = file_write(path, text);
+
+	args_add(&words, "vgcfgrestore");
+	opts_emit_without(opts, "file", &words);
+	args_addf(&words, "--file=%s", path);
+	args_add(&words, vg);
+	if (code == STOCK_OK)
+		code = stock_spawn(&words);
 	(void)unlink(path);
 	args_free(&words);
 	return code;

@@ -14,6 +14,11 @@
 
 /* Takes no locks. free() the text. */
 int metadata_read(const char *vg, const struct opts *opts, char **text);
+/* Returns a text to free(), or NULL without a message. */
+char *metadata_file_read(const char *path);
+
+/* The user's vgcfgrestore, with @text in place of the backup. */
+int metadata_restore_as_typed(const char *vg, const struct opts *opts, const char *text);
 
 /* Sets *@edited to a text from malloc(), or leaves it NULL to change nothing. */
 typedef int metadata_edit_fn(void *ctx, const char *text, char **edited);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_restore.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_worker.h"
@@ -49,11 +50,17 @@ static bool is_refused(const struct vg_lvs *lvs, const struct opts *opts)
 	return holds_live(lvs, opts) || would_fork(basename(opts->positional[0]));
 }
 
+/* The mirrors that matter are those of the backup. Without @lvs there is nothing to compare. */
+static bool takes_over(const struct vg_lvs *lvs, const struct opts *opts, int *code)
+{
+	return lvs->count && lvs->lv->lock == VG_LOCK_DLM && restore_run(lvs->lv->vg, opts, code);
+}
+
 int cmd_vgcfgrestore(int argc, char **argv)
 {
 	static const struct run_command command = {
 		.defs = opt_defs_vgcfgrestore, .takes_vgs = true, .is_stock = is_stock,
-		.is_refused = is_refused,
+		.is_refused = is_refused, .takes_over = takes_over,
 	};
 
 	return run_command(&command, argc, argv);

@@ -50,7 +50,8 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 		code = STOCK_FAILED;
 	} else if (!command->run || !vg_lvs_hold_ours(&lvs) ||
 		   (command->leaves && command->leaves(&lvs, opts))) {
-		code = stock_exec(argv);
+		if (!command->takes_over || !command->takes_over(&lvs, opts, &code))
+			code = stock_exec(argv);
 	} else {
 		if (missing != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ERRORS);

@@ -19,6 +19,8 @@ struct run_command {
 	bool (*is_refused)(const struct vg_lvs *lvs, const struct opts *opts);
 	/* Is it all for stock lvm, though some are ours? NULL: never. */
 	bool (*leaves)(const struct vg_lvs *lvs, const struct opts *opts);
+	/* The last chance to run a command that would go to stock lvm, and set @code. Or NULL. */
+	bool (*takes_over)(const struct vg_lvs *lvs, const struct opts *opts, int *code);
 	/* Do it. At least one LV is ours. Returns the exit code. NULL: stock lvm does. */
 	int (*run)(const struct vg_lvs *lvs, const struct opts *opts);
 };

@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_restore.c - see cmlvm_restore.h.
+ *
+ * A mirror whose log is outdated comes back with a good leg first and with the tag that bars its
+ * activation, in one commit. What remains is the second half of lvchange --resync, so that command
+ * also completes an interrupted restore.
+ */
+#include "tools/cmlvm/ops/cmlvm_restore.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/edit/mir_edit.h"
+#include "lib/metadata/free_extents.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/mirror/leg_view.h"
+#include "lib/mirror/restored_legs.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
+
+struct restore {
+	const char *vg;
+	struct dm_config_tree *present;
+	char *text;		/* the backup, with the edits so far */
+	struct args resynced;	/* the names of the edited mirrors */
+	struct cm_errmsg err;
+};
+
+/* ---- planning ---- */
+
+static bool is_reused(const struct mir_src *src, const struct mir_sub *sub)
+{
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		for (uint32_t i = 0; i < seg->area_count; i++)
+			if (extents_are_used(src, &seg->area[i], seg->len_sect / seg->area_count))
+				return true;
+	return false;
+}
+
+/* Without a record, only the first leg is sure to have the data. */
+static uint32_t current_legs(const struct mir *mir)
+{
+	struct leg_view view;
+
+	leg_view_read(mir, &view);
+	if (view.is_diverged)
+		return 0;
+	return view.states.gen && !leg_view_needs_first(mir, &view) ? view.states.current : 1;
+}
+
+static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t good)
+{
+	char *sorted = NULL, *tagged = NULL;
+	int r = mir_edit_legs_first(restore->text, restore->vg, mir->lv_name, good, &sorted,
+				    &restore->err);
+
+	if (!r)
+		r = mir_edit_for_resync(sorted, restore->vg, mir->lv_name, &tagged, &restore->err);
+	free(sorted);
+	if (r)
+		return r;
+	free(restore->text);
+	restore->text = tagged;
+	args_add(&restore->resynced, mir->lv_name);
+	return 0;
+}
+
+/* The LV has been removed, or has left all of these extents. */
+static int abandoned_plan(struct restore *restore, const struct mir *mir)
+{
+	struct mir_src src = { .vg_name = restore->vg, .err = &restore->err };
+	uint32_t all = leg_bit(mir_real_leg_count(mir)) - 1, reused = 0, good;
+	struct leg_view view;
+
+	if (!mir_src_open(&src, restore->present))
+		for_each_leg(nr, all)
+			reused |= is_reused(&src, &mir->leg[nr]) ? leg_bit(nr) : 0;
+	leg_view_read(mir, &view);
+	good = view.states.gen ? all & ~reused & view.states.current : 0;
+	if (reused && good && !mir->move)
+		return resync_plan(restore, mir, good);
+	(void)fprintf(stderr, "  WARNING: %s/%s returns on extents that had been freed. Compare "
+		      "its legs with: cmirrorctl scrub start %s/%s\n", restore->vg, mir->lv_name,
+		      restore->vg, mir->lv_name);
+	return 0;
+}
+
+static int lv_plan(struct restore *restore, const struct mir *mir, const struct mir *present)
+{
+	uint32_t good;
+
+	if (present && restored_keeps_log(mir, present))
+		return 0;
+	if (!present || !restored_legs_on(mir, present, UINT32_MAX))
+		return mir->is_plain ? 0 : abandoned_plan(restore, mir);
+	good = restored_legs_on(mir, present, current_legs(present));
+	if (!good)
+		cm_err_set(&restore->err, "it would keep no leg of %s that is known to be current. "
+			   "Activate that LV, and retry when it is in sync", present->lv_name);
+	else if (mir->move)
+		cm_err_set(&restore->err, "the backup was made during a pvmove of %s that has "
+			   "ended. Use an earlier or later one", present->lv_name);
+	else
+		return mir->is_plain ? 0 : resync_plan(restore, mir, good);
+	return -1;
+}
+
+static int lv_visit(struct restore *restore, const struct dm_config_tree *backup, const char *lv)
+{
+	struct mir *mir = NULL, *present = NULL;
+	struct cm_errmsg ignored;	/* LVs of other types are LVM's */
+	const char *name;
+	int r = 0;
+
+	if (mir_any_from_tree(backup, restore->vg, lv, &mir, &ignored))
+		return 0;
+	name = mir_name_in_tree(restore->present, restore->vg, mir->lv_uuid);
+	if (name && mir_any_from_tree(restore->present, restore->vg, name, &present, &ignored))
+		present = NULL;
+	if (!strcmp(mir->lock_type, "dlm"))
+		r = lv_plan(restore, mir, present);
+	mir_free(present);
+	mir_free(mir);
+	return r;
+}
+
+static int vg_plan(struct restore *restore)
+{
+	struct dm_config_tree *backup = metadata_parse(restore->text);
+	const struct dm_config_node *vg = backup ? mir_src_vg(backup, restore->vg) : NULL;
+	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
+	int r = 0;
+
+	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv && !r; lv = lv->sib)
+		if (mir_src_has_word(lv, "status", "VISIBLE"))
+			r = lv_visit(restore, backup, lv->key);
+	if (backup)
+		dm_config_destroy(backup);
+	return r;
+}
+
+/* ---- running ---- */
+
+static int log_renew(const char *vg, const char *name, const struct opts *opts)
+{
+	struct vg_lv lv = { .lock = VG_LOCK_DLM };
+
+	(void)snprintf(lv.vg, sizeof(lv.vg), "%s", vg);
+	(void)snprintf(lv.lv, sizeof(lv.lv), "%s", name);
+	if (clvmd_initlog(&lv, false) ||
+	    act_stock("lvchange", "--deltag=" MIR_TAG_NEW, &lv, opts) != STOCK_OK) {
+		(void)fprintf(stderr, "  The log of %s/%s is outdated: run lvchange --resync "
+			      "%s/%s.\n", vg, name, vg, name);
+		return STOCK_FAILED;
+	}
+	(void)fprintf(stderr, "  WARNING: %s/%s has changed since the backup. It will be "
+		      "resynchronized from its current leg when it is activated.\n", vg, name);
+	return STOCK_OK;
+}
+
+static int edited_restore(const struct restore *restore, const struct opts *opts)
+{
+	int code = metadata_restore_as_typed(restore->vg, opts, restore->text);
+
+	if (code != STOCK_OK || opts_has(opts, "test"))
+		return code;
+	interrupts_defer();
+	for (size_t i = 0; i < restore->resynced.count; i++)
+		if (log_renew(restore->vg, restore->resynced.word[i], opts) != STOCK_OK)
+			code = STOCK_FAILED;
+	return code;
+}
+
+/* NULL if it cannot be read, which LVM will explain. */
+static char *backup_read(const char *vg, const struct opts *opts)
+{
+	char path[PATH_MAX];
+
+	if (opts_has(opts, "file"))
+		return metadata_file_read(opts_value(opts, "file"));
+	if (settings_load(opts) != STOCK_OK)
+		return NULL;
+	(void)snprintf(path, sizeof(path), "%s/%s",
+		       settings_string("backup/backup_dir", "/etc/lvm/backup"), vg);
+	return metadata_file_read(path);
+}
+
+bool restore_run(const char *vg, const struct opts *opts, int *code)
+{
+	struct restore restore = { .vg = vg, .text = backup_read(vg, opts) };
+	bool is_ours = true;
+	char *text = NULL;
+
+	if (restore.text && metadata_read(vg, opts, &text) == STOCK_OK)
+		restore.present = metadata_parse(text);
+	if (restore.present && vg_plan(&restore)) {
+		(void)fprintf(stderr, "  Cannot restore %s: %s.\n", vg, restore.err.text);
+		*code = STOCK_FAILED;
+	} else if (restore.resynced.count) {
+		*code = edited_restore(&restore, opts);
+	} else {
+		is_ours = false;
+	}
+	if (restore.present)
+		dm_config_destroy(restore.present);
+	args_free(&restore.resynced);
+	free(restore.text);
+	free(text);
+	return is_ours;
+}
