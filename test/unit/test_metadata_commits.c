@@ -99,6 +99,8 @@ static const struct {
 	{ "a node without storage", 5, 0, { MEMBER } },
 	{ "a node outside the lockspace", 5, 0, { .sees_more = true } },
 	{ "a silent member", -EHOSTDOWN, COMMIT_FORCED, { MEMBER, .error = "hung" } },
+	{ "no node can record it", -EHOSTDOWN, 0, { MEMBER, .cannot_store = true } },
+	{ "but marks are written", 5, COMMIT_ANY_NODE, { MEMBER, .cannot_store = true } },
 	{ "a node is down", -EHOSTDOWN, 0, { .error = "down" } },
 	{ "newer content", -ESTALE, COMMIT_ANY_NODE, { .seqno = 6, .content = 3 } },
 	{ "newer marks", 8, 0, { .seqno = 8, .content = 1 } },

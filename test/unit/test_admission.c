@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* The admission rule, with each kind of evidence for and against a start. */
+#include "lib/format/admission.h"
+
+#include "test/lib/tap.h"
+
+#define STALE		(-LEG_REFUSAL_STALE)
+#define NO_WITNESS	(-LEG_REFUSAL_NO_WITNESS)
+#define DIVERGED	(-LEG_REFUSAL_DIVERGED)
+#define HEARD		.witnesses.is_complete = true
+#define BLANK		HEARD, .witnesses.is_blank = true
+
+static const struct leg_set two = { 2, 3, 3, { 10, 11 } };
+
+enum log { NEW, RENEWED, PLAIN, HEALTHY, PROMOTED, DEGRADED };
+
+static const struct {
+	const char *name;
+	enum log log;
+	int expected;	/* the current legs, or minus the refusal */
+	struct legs_survey survey;
+} starts[] = {
+	{ "a log that has never run starts on the first leg", NEW, 1, { .missing = 2, BLANK } },
+	{ "and on the second", NEW, 2, { .missing = 1, BLANK } },
+	{ "but not while a node is down", NEW, NO_WITNESS, { .missing = 2 } },
+	{ "plain LVM has no witnesses", PLAIN, NO_WITNESS, { .missing = 2, BLANK } },
+	{ "nor has another cluster", HEALTHY, NO_WITNESS, { .missing = 2, BLANK } },
+	{ "unless they are waived", HEALTHY, 1, { .missing = 2, BLANK, .waives_witnesses = true } },
+
+	{ "a copy is as new as the witnesses saw it", HEALTHY, 1,
+	  { .missing = 2, HEARD, .witnesses.min_gen = { 5, 5 } } },
+	{ "it is one generation older", HEALTHY, STALE,
+	  { .missing = 2, HEARD, .witnesses.min_gen = { 6, 6 } } },
+	{ "it is restored to before its first use", NEW, STALE,
+	  { .missing = 2, HEARD, .witnesses.min_gen = { 6, 6 } } },
+	{ "an online change has erased its record", RENEWED, 1,
+	  { .missing = 2, HEARD, .witnesses.min_gen = { 6, 6 } } },
+	{ "the only current leg is restored", DEGRADED, STALE, { .witnesses.min_gen = { 6, 4 } } },
+	{ "all arrays are restored together", HEALTHY, 3, { .witnesses.min_gen = { 6, 6 } } },
+
+	{ "a mark overrules a lone record", HEALTHY, STALE, { .missing = 2, .marked = 1, HEARD } },
+	{ "but not all records", HEALTHY, 3, { .marked = 1 } },
+	{ "nor that of a recorded failure", DEGRADED, 1, { .missing = 2, .marked = 1 } },
+	{ "nor a witnessed promotion", PROMOTED, 1, { .missing = 2, .marked = 1, HEARD } },
+	{ "a waiver is no witness", PROMOTED, STALE,
+	  { .missing = 2, .marked = 1, .waives_witnesses = true } },
+	{ "without records, a mark overrules a clean bitmap", PLAIN, 1, { .marked = 2 } },
+	{ "a marked first leg is no source", PLAIN, DIVERGED, { .marked = 1 } },
+	{ "the administrator names one", PLAIN, 2, { .marked = 1, .force = 2 } },
+	{ "an old seal lies beside a marked leg", NEW, STALE,
+	  { .missing = 1, .marked = 2, BLANK } },
+};
+
+static int start(enum log log, struct legs_survey survey)
+{
+	const uint32_t legs = log == DEGRADED ? 1 : 3;
+	const struct leg_record record = {
+		.count = 2, .id = { 10, 11 },
+		.states = { .gen = 5, .live = legs, .current = legs, .committed = legs,
+			    .min_gen = { 5, 5 }, .since_s = { log == PROMOTED ? 200 : 100, 100 } },
+	};
+	const struct legs_log_facts facts = {
+		.is_import = true, .is_clean = log >= PLAIN, .is_sealed_new = log < PLAIN,
+		.are_all_written = log < PLAIN, .was_kept_active = log == RENEWED,
+	};
+	struct legs_choice choice;
+	enum leg_refusal refusal;
+
+	for_each_leg(nr, log >= HEALTHY ? legs & ~survey.missing : 0)
+		legs_survey_add(&survey, &two, nr, &record);
+	refusal = legs_admit(&two, &survey, &choice);
+	if (!refusal)
+		refusal = legs_first_generation(&two, &facts, &choice);
+	CM_ASSERT(refusal || leg_states_ok(&choice.states, 3));
+	return refusal ? -(int)refusal : (int)choice.states.current;
+}
+
+static const struct {
+	const char *name;
+	uint32_t expected;	/* the objecting witness; 2 = none */
+	struct metadata_evidence seen[2];
+} versions[] = {
+	{ "no node has a record", 2, { { 0 } } },
+	{ "an older version", 2, { { 4, 9, 0 } } },
+	{ "only marks were added", 2, { { 7, 1, 0 } } },
+	{ "the LV has changed", 1, { { 5, 1, 0 }, { 6, 2, 8 } } },
+	{ "it is gone, or no node has the text", 0, { { 6, 2, 0 } } },
+	{ "a fork with the same number", 0, { { 5, 2, 8 } } },
+	{ "another LV has changed", 2, { { 6, 2, 0 }, { 6, 2, 7 } } },
+	{ "and this one later", 1, { { 6, 2, 7 }, { 7, 3, 0 } } },
+	{ "a node has missed the last version", 2, { { 6, 2, 0 }, { 7, 3, 7 } } },
+};
+
+int main(void)
+{
+	const struct metadata_evidence visible = { .seqno = 5, .content = 1, .layout = 7 };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(starts); i++)
+		IS_INT(start(starts[i].log, starts[i].survey), starts[i].expected, "%s",
+		       starts[i].name);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(versions); i++)
+		IS_INT(admission_superseded_by(&visible, versions[i].seen, 2), versions[i].expected,
+		       "%s", versions[i].name);
+	return tap_done();
+}
