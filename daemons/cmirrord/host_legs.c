@@ -90,6 +90,9 @@ static void change_detect(struct mlog *mlog)
 	watch->is_touched = false;
 	list_del(&watch->link);
 	cml_legs_status(mlog->cml, &status);
+	/* The generation of a healthy mirror advances with its writes, which is no news. */
+	if (status.states.current == leg_set_all(&status.set))
+		status.states.gen = 1;
 	now = (struct leg_watch_values){
 		status.states.gen, status.is_committed, status.needs_table, status.is_cut_off,
 		status.pin, watch->write_errors,

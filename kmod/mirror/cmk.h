@@ -108,6 +108,8 @@ struct cmk_leg_states {
 	u32 joining, joined;
 	u32 join_gen;		/* advances when a leg starts to join */
 	bool keep_marks;
+	u64 tick_asked;		/* CMIRROR_A_TICK of GET */
+	u64 tick_done;		/* and of LEGS; 0 = clears do not wait */
 };
 
 /* A claim of another node: its regions are frozen here. */
@@ -306,13 +308,16 @@ sector_t cmk_log_sectors(const struct cmk_log *log);	/* of the smallest written 
 
 /* ---- leg_states.c: under log->lock ---- */
 void cmk_states_reset(struct cmk_log *log);
-/* Takes written, readable, joining and keep_marks from @to. */
+/* Takes written, readable, joining, keep_marks and tick_done from @to. */
 void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 retry);
 void cmk_states_fail(struct cmk_log *log, u32 legs);	/* does nothing with log format 1 */
 /* The same for one leg, whose error is known. */
 void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status);
 void cmk_states_check_join(struct cmk_log *log);
 bool cmk_states_keep_marks(const struct cmk_log *log);
+/* Writes have ended: their marks stay until cmirrord has advanced the generation. */
+void cmk_states_ask_tick(struct cmk_log *log);
+bool cmk_states_await_tick(const struct cmk_log *log);
 
 /* ---- membership.c ---- */
 int cmk_membership_watch(int fd);	/* under cmk_mutex; see CMIRROR_CMD_WATCH */

@@ -85,9 +85,11 @@ static bool any_idle(const struct cmk_log *log)
 
 static void batch_next(struct cmk_log *log)
 {
+	log->batch_due = jiffies + msecs_to_jiffies(log->sticky_ms);
+	if (!bitmap_empty(log->recent, log->region_count))
+		cmk_states_ask_tick(log);
 	/* A write in flight may end after the next flush has begun. */
 	bitmap_copy(log->recent, log->dirty, log->region_count);
-	log->batch_due = jiffies + msecs_to_jiffies(log->sticky_ms);
 }
 
 /* Returns whether the legs are to be flushed for one. */
@@ -96,7 +98,7 @@ static bool batch_begin(struct cmk_log *log)
 	bool is_wanted;
 
 	if (log->batch_flushing || !cmk_is_live(log) || log->log_failed || log->flush_failed ||
-	    !log->mark_count || log->batch_flushed ||
+	    !log->mark_count || log->batch_flushed || log->ask & CMIRROR_ASK_TICK_NOW ||
 	    time_before(jiffies, log->batch_due))
 		return false;
 	cmk_clearing_begin(log);
@@ -104,6 +106,10 @@ static bool batch_begin(struct cmk_log *log)
 	if (!is_wanted)
 		batch_next(log);
 	cmk_clearing_end(log);
+	if (is_wanted && cmk_states_await_tick(log) && !cmk_states_keep_marks(log)) {
+		cmk_ask(log, CMIRROR_ASK_TICK_NOW);
+		return false;
+	}
 	return is_wanted;
 }
 
@@ -123,6 +129,8 @@ static void batch_end(struct cmk_log *log, int error)
 	cmk_clearing_begin(log);
 	for (i = 0; i < words; i++) {
 		idle = idle_word(log, i);
+		if (cmk_states_await_tick(log))	/* they were kept when the batch began */
+			idle &= ~log->used[i];
 		for_each_set_bit(bit, &idle, BITS_PER_LONG)
 			cmk_unmark(log, i * BITS_PER_LONG + bit);
 	}
@@ -250,7 +258,7 @@ static unsigned long next_run(struct cmk_log *log, bool news_again)
 		soonest(&next, when);
 	/* A flush that runs wakes the clerk when it ends; without a log no mark can go. */
 	if (cmk_is_live(log) && log->mark_count && !log->log_failed && !log->flush_failed &&
-	    !log->batch_flushing && !log->flushing_id)
+	    !log->batch_flushing && !log->flushing_id && !(log->ask & CMIRROR_ASK_TICK_NOW))
 		soonest(&next, log->batch_due);
 	spin_unlock_irq(&log->lock);
 	return next;

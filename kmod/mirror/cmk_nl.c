@@ -11,7 +11,7 @@
 
 #include "mirror/cmk.h"
 
-#define HEAD_BYTES	160u	/* of an answer with a few numbers */
+#define HEAD_BYTES	192u	/* of an answer with a few numbers */
 /* Each claim and freeze has its bits, three attributes and a number; each list its regions. */
 #define GET_BYTES	(HEAD_BYTES + sizeof(struct cmirror_stats) + \
 			 (CMIRROR_CLAIMS + CMIRROR_FREEZES) * (CMK_CLAIM_BYTES + 48u) + \
@@ -62,6 +62,7 @@ static const struct nla_policy policy[CMIRROR_A_MAX + 1] = {
 	[CMIRROR_A_CURRENT] = { .type = NLA_U32 },
 	[CMIRROR_A_JOINING] = { .type = NLA_U32 },
 	[CMIRROR_A_RETRY] = { .type = NLA_U32 },
+	[CMIRROR_A_TICK] = { .type = NLA_U64 },
 	[CMIRROR_A_SKIPPED_LEGS] = { .type = NLA_U32 },
 	[CMIRROR_A_KEEP_MARKS] = NLA_POLICY_RANGE(NLA_U8, 0, 1),
 };
@@ -398,6 +399,8 @@ static int do_legs(struct genl_info *info, struct cmk_log *log)
 	states.readable = nla_get_u32(info->attrs[CMIRROR_A_CURRENT]);
 	states.joining = nla_get_u32(info->attrs[CMIRROR_A_JOINING]);
 	states.keep_marks = nla_get_u8(info->attrs[CMIRROR_A_KEEP_MARKS]);
+	if (info->attrs[CMIRROR_A_TICK])
+		states.tick_done = nla_get_u64(info->attrs[CMIRROR_A_TICK]);
 	if (!states_are_valid(log, &states)) {
 		GENL_SET_ERR_MSG(info, "the leg states do not fit the table");
 		return -EINVAL;

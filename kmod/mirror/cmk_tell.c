@@ -171,6 +171,7 @@ static int put_state(struct sk_buff *skb, struct cmk_log *log)
 	if (cmk_has_leg_states(log) &&
 	    (nla_put_u32(skb, CMIRROR_A_FAILED_LEGS, log->states.failed) ||
 	     nla_put(skb, CMIRROR_A_LEG_ERRORS, sizeof(log->states.error), log->states.error) ||
+	     nla_put_u64_64bit(skb, CMIRROR_A_TICK, log->states.tick_asked, CMIRROR_A_PAD) ||
 	     nla_put_u32(skb, CMIRROR_A_JOINED_LEGS, log->states.joined)))
 		return -EMSGSIZE;
 	log->told |= log->ask;

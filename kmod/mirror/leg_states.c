@@ -9,9 +9,27 @@
 
 void cmk_states_reset(struct cmk_log *log)
 {
-	log->states = (struct cmk_leg_states){ .join_gen = log->states.join_gen };
+	log->states = (struct cmk_leg_states){ .join_gen = log->states.join_gen, .tick_asked = 1 };
 	if (!cmk_has_leg_states(log))
 		log->states.written = BIT(CMK_LEGS_MAX) - 1;
+}
+
+bool cmk_states_await_tick(const struct cmk_log *log)
+{
+	return log->states.tick_done && log->states.tick_done < log->states.tick_asked;
+}
+
+static void tick_tell(struct cmk_log *log)
+{
+	cmk_ask_over(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);	/* the clerk looks again */
+	if (cmk_states_await_tick(log))
+		cmk_ask(log, CMIRROR_ASK_TICK);
+}
+
+void cmk_states_ask_tick(struct cmk_log *log)
+{
+	log->states.tick_asked++;
+	tick_tell(log);
 }
 
 static void join_begin(struct cmk_log *log)
@@ -36,6 +54,9 @@ void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 re
 	states->joining = to->joining;
 	states->joined &= to->joining;
 	states->keep_marks = to->keep_marks;
+	if (!to->tick_done || to->tick_done > states->tick_done)
+		states->tick_done = min(to->tick_done, states->tick_asked);
+	tick_tell(log);
 	if (has_new_leg)
 		join_begin(log);
 	if (changed & log->data_legs)	/* the claims were made for other destinations */

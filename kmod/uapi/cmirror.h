@@ -5,7 +5,7 @@
  *
  * The kernel owns what a write needs: the marks of this node's slot, on disk and in memory, and a
  * copy of the out-of-sync bitmap. The daemon owns what the cluster agrees on, and tells it here.
- * In the steady state nothing is said.
+ * In the steady state no write waits for the daemon, and an idle mirror says nothing.
  *
  * Words: an instance is one loaded mirror table with a log of type "cmirror-disk" or
  * "cmirror-core"; its luid is a number that no other instance since the module was loaded has had.
@@ -116,6 +116,9 @@
  *	An error puts a leg into FAILED_LEGS (ASK_LEGS), until it leaves WRITTEN or is in RETRY.
  *	LEG_ERRORS has its negative errno, or 0 if that is unknown. Older modules leave it out.
  *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
+ *	TICK is optional; a module whose GET has none rejects it. GET's TICK is 1 after a resume,
+ *	and grows when a batch of clears begins to wait after writes. While it is above the highest
+ *	TICK given here (ASK_TICK), no used mark is cleared. Without TICK, clears do not wait.
  *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
  *	ended, and every slot page has been written to it.
  *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
@@ -201,6 +204,7 @@ enum cmirror_attr {
 	CMIRROR_A_KEEP_MARKS,	/* u8 */
 	CMIRROR_A_SKIPPED_LEGS,	/* u32: bit i is leg i */
 	CMIRROR_A_LEG_ERRORS,	/* binary: s32 for each leg */
+	CMIRROR_A_TICK,		/* u64 */
 	__CMIRROR_A_END
 };
 
@@ -247,6 +251,8 @@ enum cmirror_op {
 #define CMIRROR_ASK_LOG_FAILED	0x400U	/* a slot page could not be written */
 #define CMIRROR_ASK_MEMBERSHIP	0x800U	/* of no instance; over with WATCH */
 #define CMIRROR_ASK_LEGS	0x1000U	/* FAILED_LEGS, JOINED_LEGS; over with LEGS */
+#define CMIRROR_ASK_TICK	0x2000U	/* TICK: advance the generation; over with LEGS */
+#define CMIRROR_ASK_TICK_NOW	0x4000U	/* with ASK_TICK: a batch of clears waits for it */
 
 /* Since the table was loaded. */
 struct cmirror_stats {

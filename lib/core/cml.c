@@ -55,6 +55,8 @@ static int memory_init(struct cml *log)
 		r = cml_recent_alloc(&log->recent, log->region_count);
 	if (!r)
 		r = bits_alloc(&log->oos, log->region_count);
+	if (!r && legs_ticks(log))
+		r = bits_alloc(&log->legs.copied.regions, log->region_count);
 	if (!r && log->cfg.is_core)
 		r = bits_alloc(&log->keep.told, log->region_count);
 	if (!r && log->cfg.is_core)
@@ -73,6 +75,7 @@ static void memory_free(struct cml *log)
 	bits_free(&log->marks);
 	cml_recent_free(&log->recent);
 	bits_free(&log->oos);
+	bits_free(&log->legs.copied.regions);
 	bits_free(&log->keep.told);
 	bits_free(&log->keep.kept);
 	bits_free(&log->keep.left);
@@ -147,6 +150,7 @@ void cml_reset_shared(struct cml *log)
 	memset(log->keep.of_slot, 0, sizeof(log->keep.of_slot));
 	memset(log->mem, 0, sizeof(log->mem));
 	memset(log->claim, 0, sizeof(log->claim));
+	legs_copied_reset(log);
 	cml_pages_reset(&log->oos_pages);
 	log->oos_ready = false;
 	log->sb_seq = 0;

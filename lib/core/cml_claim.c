@@ -153,6 +153,7 @@ void cml_claims_unfreeze(struct cml *log)
 	for (i = 0; i < CML_CLAIMS_MAX; i++)
 		if (log->claim[i].id && !log->claim[i].is_granted)
 			claim_free(log, &log->claim[i]);
+	log->legs.run.tick.allows_claims = false;
 	log->claim_due_ms = log->cmn->now_ms + log->cmn->cfg.claim_retry_ms;
 }
 

@@ -2,7 +2,7 @@
 /*
  * cml_export.c - leaving: the POSTSUSPEND of the last instance of this node, and of the cluster.
  *
- *	FLUSH	the legs, at most leg_flush_ms (hazard D6)
+ *	FLUSH	the legs, and a TICK (legs_tick.c), at most leg_flush_ms (hazard D6)
  *	OOS	marks that may not be dropped go out of sync, durably (L27)
  *	SLOT	the cleared slot is on disk
  *	DRAIN	the coordinator's writes have ended, its oos lock can go (L7)
@@ -66,6 +66,8 @@ void cml_leave_start(struct cml *log)
 	log->batch_flushing = false;
 	cml_state_set(log, CML_ST_LEAVING, "");
 	step_set(log, CML_LEAVE_FLUSH);
+	if (log->mark_count)
+		legs_tick_ask(log);
 	if (!log->mark_count || !log->legs_known)
 		return;
 	log->leave.flush_id = cml_flush_legs(log);
@@ -108,7 +110,8 @@ static void left_marked_send(struct cml *log)
 
 static void flush_pump(struct cml *log)
 {
-	if (log->leave.flush_id && !is_late(log, log->cmn->cfg.leg_flush_ms))
+	if ((log->leave.flush_id || legs_tick_holds_leave(log)) &&
+	    !is_late(log, log->cmn->cfg.leg_flush_ms))
 		return;
 	log->leave.flush_id = 0;
 	if (!cml_is_whole(log)) { /* a RESUME that was refused: nothing can be cleaned up */
@@ -209,6 +212,8 @@ static bool is_worth_waiting(const struct cml *log)
 		return true;
 	if (log->cfg.is_core || !cml_is_whole(log) || !cmn_can_serve(log->cmn) || log->log_failed)
 		return false;
+	if (legs_tick_holds_leave(log) && !is_late(log, log->cmn->cfg.leg_flush_ms))
+		return true;
 	if (is_alone(log) && cml_has_legs(log) && !log->legs.run.is_committed &&
 	    !cml_unproven_count(log))
 		return true;
@@ -246,6 +251,7 @@ static void drain_pump(struct cml *log)
 	if (!log->leave.is_answered && !log->cfg.is_core && cml_is_whole(log) && is_last(log) &&
 	    !cml_io_busy(log)) {
 		log->leave.is_last = true;
+		legs_copied_undo(log);
 		step_set(log, CML_LEAVE_EXPORT);
 		return;
 	}

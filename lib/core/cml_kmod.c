@@ -284,6 +284,8 @@ static void given_back(struct cml *log)
 {
 	log->km.luid = 0;
 	log->km.copies_lost = false;
+	if (log->mark_count || !log->legs.ticks.kernel_asks)
+		legs_tick_ask(log);
 	acks_send(log);
 }
 

@@ -45,6 +45,7 @@ void cml_oos_clear(struct cml *log, uint64_t region_nr)
 	if (!bits_test_and_clear(&log->oos, region_nr))
 		return;
 	cml_km_oos_note(log, region_nr);
+	legs_copied_add(log, region_nr);
 	log->oos_count--;
 	if (!log->oos_count)
 		log->oos_first = log->region_count;
@@ -131,6 +132,8 @@ static bool page_submit(struct cml *log, uint32_t page_nr)
 	if (!io)
 		return false;
 	cml_page_encode(log, DISK_AREA_OOS, page_nr, &log->oos, io->page);
+	if (log->legs.copied.count)
+		disk_page_add(&log->legs.copied.regions, io->page);
 	cml_pages_submitted(&log->oos_pages, page_nr, log->oos_gen);
 	log->stats.oos_writes++;
 	cml_io_write(log, io, disk_oos_off(&log->geom, page_nr));

@@ -25,6 +25,7 @@ void cml_pump(struct cml *log)
 	cml_merge_pump(log);
 	legs_commit_pump(log);
 	legs_return_pump(log);
+	legs_tick_pump(log);
 	cml_throttle_pump(log);
 	cml_xfer_pump(log);
 	cml_work_pump(log);

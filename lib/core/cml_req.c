@@ -107,7 +107,7 @@ static bool in_sync_answer(const struct cml *log, const struct cml_inst *inst, u
 {
 	/* A write must reach every current leg. Reads of the other legs go to the source. */
 	if (cml_has_legs(log) &&
-	    (!legs_is_first_copy(&log->legs.set, legs_states(log)) || !log->legs.run.is_committed))
+	    (!legs_is_first_copy(&log->legs.set, legs_states(log)) || !legs_are_settled(log)))
 		return true;
 	if (!cml_any_leg_failed(log) || !cml_is_whole(log) || cml_work_is_copied(log, region_nr))
 		return true; /* copied, not released yet: 0 would make one leg newer again */

@@ -268,7 +268,7 @@ static bool may_drop(const struct cml *log, uint64_t region_nr, bool flushed)
 	/* A copy that skips the current legs repairs no difference between them. */
 	if (bits_test(&log->oos, region_nr) && !log->legs.run.are_equal)
 		return cml_oos_is_mark(log);
-	return flushed && !legs_keep_marks(log);
+	return flushed && !legs_keep_marks(log) && !legs_tick_is_owed(log);
 }
 
 static void unmark(struct cml *log, uint64_t region_nr)
@@ -303,6 +303,13 @@ uint64_t cml_slot_drop(struct cml *log, bool flushed)
 	return kept;
 }
 
+static void recent_forget(struct cml *log)
+{
+	if (bits_any_range(&log->recent.bits, 0, log->recent.bits.count))
+		legs_tick_ask(log);
+	cml_recent_forget(&log->recent);
+}
+
 static void batch_end(struct cml *log, bool flushed)
 {
 	uint64_t r;
@@ -314,7 +321,7 @@ static void batch_end(struct cml *log, bool flushed)
 			continue;
 		unmark(log, r);
 	}
-	cml_recent_forget(&log->recent);
+	recent_forget(log);
 	log->batch_due_ms = log->cmn->now_ms + log->cmn->cfg.sticky_ms;
 }
 
@@ -341,10 +348,12 @@ void cml_batch_timer(struct cml *log)
 		return;
 	if (!log->mark_count || !log->legs_known || !batch_has_candidate(log)) {
 		if (log->mark_count) /* else no walk through the bitmaps for another log's timer */
-			cml_recent_forget(&log->recent);
+			recent_forget(log);
 		log->batch_due_ms = log->cmn->now_ms + log->cmn->cfg.sticky_ms;
 		return;
 	}
+	if (!legs_keep_marks(log) && legs_tick_demand(log))
+		return;
 	log->batch_flushing = true;
 	log->batch_flush_id = cml_flush_legs(log);
 }

@@ -101,7 +101,7 @@ struct cmn_config {
 	uint32_t daemon_return_ms, daemon_return_kmod_ms;
 	/* Buffers of 4 KiB that its logs share, to have more than a few pages under way; 128 */
 	uint32_t pool_pages;
-	/* A log with several copies advances its generation this often; 0 = never. 300000 */
+	/* Beside an older module or node, a TICK is sent this often; 0 = never. 300000 */
 	uint32_t leg_tick_ms;
 	/* Memory that survives the daemon but not the boot, zeroed when new; or NULL. Borrowed. */
 	struct cmn_usage *usage;

@@ -22,7 +22,9 @@ bool legs_await_return(const struct cml *log)
 
 bool legs_allow_claims(const struct cml *log)
 {
-	return !cml_has_legs(log) || (log->legs.run.is_committed && !legs_await_return(log) &&
+	bool is_settled = log->legs.run.is_committed || log->legs.run.tick.allows_claims;
+
+	return !cml_has_legs(log) || (is_settled && !legs_await_return(log) &&
 				      !(legs_states(log)->joining & log->legs.set.images));
 }
 
@@ -81,7 +83,10 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 	struct legs_run *run = &log->legs.run;
 	uint32_t lost = old->live & ~run->states.live, back = run->states.live & ~old->live;
 
-	run->is_committed = false;
+	run->is_committed = run->tick.is_only_change = run->tick.allows_claims = false;
+	log->legs.copied.new_lo = log->legs.copied.new_hi = 0;
+	if (msg->u.leg_change.op == WIRE_LEG_TICK)
+		legs_tick_delivered(log);
 	run->skipped &= ~back;
 	run->back.verified &= ~back;
 	run->back.cancel_view = 0;
@@ -214,7 +219,8 @@ static void commit_deliver(struct cml *log, const struct wire_msg *msg)
 	legs_recorded(&run->states);
 	run->is_committed = true;
 	run->has_unknown_copies = false;
-	run->back.tick_ms = log->cmn->now_ms + log->cmn->cfg.leg_tick_ms;
+	legs_tick_committed(log);
+	legs_copied_committed(log);
 }
 
 void legs_deliver(struct cml *log, const struct wire_msg *msg)
@@ -286,7 +292,7 @@ void legs_pump(struct cml *log)
 uint64_t legs_deadline_ms(const struct cml *log)
 {
 	const struct legs_run *run = &log->legs.run;
-	uint64_t soon_ms = log->cmn->now_ms + POLL_MS;
+	uint64_t soon_ms = log->cmn->now_ms + POLL_MS, tick_ms;
 
 	if (!cml_has_legs(log))
 		return UINT64_MAX;
@@ -295,7 +301,6 @@ uint64_t legs_deadline_ms(const struct cml *log)
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
 		if (mem->cut_off_until_ms > log->cmn->now_ms)
 			return soon_ms;
-	if (!legs_ticks(log) || !cml_is_coordinator(log))
-		return UINT64_MAX;
-	return run->back.tick_ms > soon_ms ? run->back.tick_ms : soon_ms;
+	tick_ms = legs_tick_due_ms(log);
+	return tick_ms > log->cmn->now_ms ? tick_ms : soon_ms;
 }

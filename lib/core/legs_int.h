@@ -10,6 +10,8 @@
  *	legs_dispute.c	whether other members need the legs that fail here
  *	legs_poll.c	the test writes that tell so
  *	legs_missed.c	every member: sets its dirty regions out of sync
+ *	legs_tick.c	every member: advances the generation after writes
+ *	legs_copied.c	every member: remembers copies until then
  *	legs_commit.c	the coordinator: writes the record and commits
  *	legs_return.c	the coordinator: takes legs back
  *	legs_open.c	the first member
@@ -42,6 +44,7 @@ struct legs_member {
 	uint32_t rival;		/* the member to which we yielded then */
 	uint32_t reachable;
 	bool has_witnessed;	/* in this membership of the log */
+	bool is_witness_old;	/* it lacks the commit of a TICK */
 	struct kmod_legs pushed;
 	uint32_t kernel_joined;
 	bool has_looked;
@@ -81,11 +84,34 @@ struct legs_commit {
 
 struct legs_return {
 	uint64_t change_view, cancel_view;
-	uint64_t tick_ms;
 	uint64_t check_gen;	/* in which a returning leg's record is being read */
 	uint64_t copy_gen;	/* for which the log is being copied; 0 = not begun */
 	uint32_t copy_next;
 	uint32_t verified;	/* joining legs whose record was read again after the RETURN */
+};
+
+/* The TICK that has been delivered since the last commit. */
+struct legs_tick {
+	uint64_t commit_ms;
+	bool is_uncommitted;
+	bool is_only_change;
+	bool allows_claims;	/* replicated; ends with any change of the members */
+	uint64_t serves;	/* legs_ticks.asked at its delivery */
+};
+
+/* Counts of this node's requests for a TICK. */
+struct legs_ticks {
+	uint64_t asked, done;
+	uint64_t asked_ms;			/* since when one is owed */
+	bool is_urgent;				/* a batch of clears waits */
+	bool kernel_asks;			/* an older module does not */
+	uint64_t kernel_asked, kernel_done;	/* CMIRROR_A_TICK of the running table */
+};
+
+struct legs_copied {
+	struct bits regions;	/* allocated if legs_ticks() */
+	uint64_t count;
+	uint64_t new_lo, new_hi;	/* encloses those of this generation */
 };
 
 /* Forgotten when this node leaves the log. */
@@ -103,6 +129,7 @@ struct legs_run {
 	struct legs_missed missed;
 	struct legs_commit commit;
 	struct legs_return back;
+	struct legs_tick tick;
 	struct leg_layout promise;	/* given to a pin */
 };
 
@@ -128,6 +155,8 @@ struct cml_legs {
 	struct leg_domains domains;
 	struct legs_failure failure[LEGS_MAX];
 	struct legs_run run;
+	struct legs_ticks ticks;
+	struct legs_copied copied;
 	struct legs_open open;
 	struct legs_backoff backoff[LEGS_MAX];
 	struct leg_record witness;
@@ -223,17 +252,45 @@ void legs_poll_deliver(struct cml *log, const struct wire_msg *msg);
 void legs_tested_deliver(struct cml *log, struct cml_mem *sender, const struct wire_msg *msg);
 
 /* ---- legs_missed.c ---- */
+/* A data leg is to get only the regions that it misses. */
+bool legs_track_missed(const struct cml *log);
 /* No dirty bit of an in-sync region may be cleared. */
 bool legs_keep_marks(const struct cml *log);
 /* @is_applied: all new I/O of this node follows the present states. */
 void legs_missed_pump(struct cml *log, bool is_applied);
 void legs_marks_fetched(struct cml *log, const struct cmn_event *ev);
 
+/* ---- legs_tick.c ---- */
+/* The log has several copies, so a restored one can be recognized. */
+bool legs_ticks(const struct cml *log);
+/* Every change of the leg states is committed; a TICK changes none. */
+bool legs_are_settled(const struct cml *log);
+/* Writes have ended. No dirty bit of an in-sync region may be cleared while a TICK is owed. */
+void legs_tick_ask(struct cml *log);
+bool legs_tick_is_owed(const struct cml *log);
+/* Has an owed TICK sent now. Returns whether there is one. */
+bool legs_tick_demand(struct cml *log);
+void legs_tick_kernel_start(struct cml *log);
+void legs_tick_kernel_look(struct cml *log, const struct kmod_look *look);
+void legs_tick_delivered(struct cml *log);
+void legs_tick_committed(struct cml *log);	/* at every commit */
+/* UINT64_MAX = never. */
+uint64_t legs_tick_due_ms(const struct cml *log);
+void legs_tick_pump(struct cml *log);
+/* A TICK or its witness file is outstanding, and can be expected soon. */
+bool legs_tick_holds_leave(const struct cml *log);
+
+/* ---- legs_copied.c ---- */
+void legs_copied_add(struct cml *log, uint64_t region_nr);
+bool legs_copied_await_tick(const struct cml *log);
+void legs_copied_committed(struct cml *log);
+void legs_copied_reset(struct cml *log);
+/* For the export: sets them out of sync, in this node's memory only. */
+void legs_copied_undo(struct cml *log);
+
 /* ---- legs_commit.c, legs_return.c ---- */
 /* This node may write the record. */
 bool legs_coordinates(const struct cml *log);
-/* The generation advances with time. */
-bool legs_ticks(const struct cml *log);
 struct leg_record legs_record(const struct cml *log);
 /* Writes the record of this generation; returns true once it is durable. */
 bool legs_record_write(struct cml *log, bool is_final);

@@ -37,9 +37,11 @@ static void kernel_update(struct cml *log, uint32_t retry)
 
 	push.legs = (struct kmod_legs){ .written = legs_written(states), .current = states->current,
 					.joining = states->joining, .retry = retry,
-					.keep_marks = legs_keep_marks(log) };
+					.keep_marks = legs_keep_marks(log),
+					.tick = log->legs.ticks.kernel_done };
 	if (!retry && old->written == push.legs.written && old->current == push.legs.current &&
-	    old->joining == push.legs.joining && old->keep_marks == push.legs.keep_marks)
+	    old->joining == push.legs.joining && old->keep_marks == push.legs.keep_marks &&
+	    old->tick == push.legs.tick)
 		return;
 	member->kernel_joined &= old->joining & states->joining;
 	member->pushed = push.legs;
@@ -55,6 +57,7 @@ void legs_kernel_start(struct cml *log)
 	run->member.pushed = (struct kmod_legs){ 0 };
 	run->member.has_looked = false;
 	run->missed.rewrite_gen = 0;
+	legs_tick_kernel_start(log);
 	kernel_update(log, 0);
 }
 
@@ -64,6 +67,7 @@ void legs_kernel_look(struct cml *log, const struct kmod_look *look)
 
 	if (!cml_has_legs(log))
 		return;
+	legs_tick_kernel_look(log, look);
 	if (log->km.luid == look->luid || (look->ask & CMIRROR_ASK_STOP))
 		for_each_leg(nr, look->failed_legs)
 			legs_error(log, leg_bit(nr), look->leg_error[nr]);
@@ -78,14 +82,18 @@ bool legs_witness(struct cml *log)
 {
 	struct cml_legs *legs = &log->legs;
 	struct cmn_effect fx = { .type = CMN_FX_WITNESS, .log = log, .record = &legs->witness };
+	bool is_same = legs->run.member.has_witnessed &&
+		       legs->witness.states.live == legs->run.states.live &&
+		       legs->witness.states.current == legs->run.states.current;
 
 	if (legs->is_witnessing)
 		return false;
-	if (legs->run.member.has_witnessed && legs->witness.states.live == legs->run.states.live &&
-	    legs->witness.states.current == legs->run.states.current)
+	if (is_same && !legs->run.member.is_witness_old)
 		return true;
 	legs->witness = legs_record(log);
-	proxy_share(log, &legs->witness);
+	if (!is_same)
+		proxy_share(log, &legs->witness);
+	legs->run.member.is_witness_old = false;
 	legs->run.member.has_witnessed = legs->is_witnessing = true;
 	log->cmn->emit(log->cmn->host, &fx);
 	return false;

@@ -10,12 +10,12 @@
 #define PASS_MS		5000u
 #define PIECE_BYTES	4096u
 
-static bool is_tracking(const struct cml *log)
+bool legs_track_missed(const struct cml *log)
 {
 	const struct leg_states *states = legs_states(log);
 	uint32_t failed = ~states->live;
 
-	if (log->legs.run.is_committed)
+	if (legs_are_settled(log))
 		failed &= ~states->untracked;
 	return log->legs.set.images & (failed | states->joining);
 }
@@ -29,7 +29,7 @@ static bool has_doubts(const struct cml *log)
 
 bool legs_keep_marks(const struct cml *log)
 {
-	return is_tracking(log) || log->legs.run.member.errors || has_doubts(log);
+	return legs_track_missed(log) || log->legs.run.member.errors || has_doubts(log);
 }
 
 /* After an error, a region that is out of sync already must also leave its resync range. */
@@ -65,6 +65,17 @@ static void piece_send(struct cml *log, uint64_t first, const uint8_t *bits, siz
 	msg.blob = bits + lo;
 	msg.blob_bytes = (uint32_t)(hi - lo);
 	missed->seq = cmn_send(log->cmn, log, &msg);
+}
+
+static void map_send(struct cml *log, const struct bits *map)
+{
+	for (uint64_t first = 0; first < log->region_count; first += PIECE_BYTES * 8ull) {
+		size_t left = (log->region_count - first + 7) / 8;
+		size_t len_bytes = left < PIECE_BYTES ? left : PIECE_BYTES;
+
+		bits_get_bytes(map, first, log->cmn->blob_buf, len_bytes);
+		piece_send(log, first, log->cmn->blob_buf, len_bytes);
+	}
 }
 
 static void pass_end(struct cml *log)
@@ -105,18 +116,14 @@ static void pass_start(struct cml *log, uint64_t joined_gen)
 	missed->pass_gen = joined_gen;
 	missed->due_ms = log->cmn->now_ms + PASS_MS;
 	missed->retry_ms = log->cmn->now_ms + CML_DISK_RETRY_MS;
+	if (log->legs.copied.count && legs_track_missed(log))
+		map_send(log, &log->legs.copied.regions);
 	if (log->km.luid) {
 		log->legs.is_fetching = true;
 		log->cmn->emit(log->cmn->host, &fx);
 		return;
 	}
-	for (uint64_t first = 0; first < log->region_count; first += PIECE_BYTES * 8ull) {
-		size_t left = (log->region_count - first + 7) / 8;
-		size_t len_bytes = left < PIECE_BYTES ? left : PIECE_BYTES;
-
-		bits_get_bytes(&log->marks, first, log->cmn->blob_buf, len_bytes);
-		piece_send(log, first, log->cmn->blob_buf, len_bytes);
-	}
+	map_send(log, &log->marks);
 	pass_end(log);
 }
 
@@ -150,12 +157,12 @@ void legs_missed_pump(struct cml *log, bool is_applied)
 	/* Until the commit, another node's flush may miss our writes to a joining leg. */
 	if (states->joining && missed->joined_gen != states->gen && is_applied &&
 	    feeds_joining(log) && log->legs.run.is_committed) {
-		if (is_tracking(log))
+		if (legs_track_missed(log))
 			pass_start(log, states->gen);
 		else
 			missed->joined_gen = states->gen;
 	} else if (missed->doubts != missed->doubts_sent ||
-		   (is_tracking(log) && log->legs.run.is_committed &&
+		   (legs_track_missed(log) && log->legs.run.is_committed &&
 		    log->cmn->now_ms >= missed->due_ms)) {
 		pass_start(log, 0);
 	}

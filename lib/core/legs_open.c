@@ -213,7 +213,7 @@ void legs_joined(struct cml *log, bool is_first)
 		return;
 	log->legs.has_run = true;
 	log->legs.pin.force = log->legs.pin.marked = log->legs.run.unwritable = 0;
-	log->legs.run.back.tick_ms = log->cmn->now_ms + log->cmn->cfg.leg_tick_ms;
+	log->legs.run.tick.commit_ms = log->cmn->now_ms;
 	if (is_first && (states->untracked & states->live))
 		cml_oos_set_all(log);
 }

@@ -209,18 +209,12 @@ static uint32_t caught_up(const struct cml *log)
 	return legs;
 }
 
-bool legs_ticks(const struct cml *log)
-{
-	return log->cmn->cfg.leg_tick_ms && legs_are_several(log->legs.set.logs);
-}
-
 void legs_return_pump(struct cml *log)
 {
 	const struct leg_states *states = legs_states(log);
 	struct legs_return *back = &log->legs.run.back;
-	bool is_tick_due = legs_ticks(log) && log->cmn->now_ms >= back->tick_ms;
 
-	if (states->current == leg_set_all(&log->legs.set) && !is_tick_due)
+	if (states->current == leg_set_all(&log->legs.set))
 		return;
 	if (!may_decide(log) || return_pump(log) || (states->joining && !all_feed_joining(log))) {
 		back->copy_gen = 0; /* slots may change hands before it goes on */
@@ -231,7 +225,5 @@ void legs_return_pump(struct cml *log)
 			propose(log, WIRE_LEG_REBUILD, states->joining);
 	} else if (caught_up(log)) {
 		propose(log, WIRE_LEG_PROMOTE, caught_up(log));
-	} else if (is_tick_due) {
-		propose(log, WIRE_LEG_TICK, 0);
 	}
 }

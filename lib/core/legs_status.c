@@ -40,7 +40,7 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	if (!cml_is_whole(log))
 		return;
 	status->states = *states;
-	status->is_committed = legs->run.is_committed;
+	status->is_committed = legs_are_settled(log);
 	if (!status->is_committed) {
 		status->waits_for = legs_commit_blocker(log, true);
 		if (!status->waits_for && cml_is_coordinator(log))

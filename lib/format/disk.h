@@ -156,6 +156,9 @@ uint32_t disk_page_region_count(const struct disk_geom *geom, uint32_t page_nr);
 void disk_page_encode(const struct disk_geom *geom, const struct disk_page_id *id,
 		      const struct bits *map, uint8_t *page);
 
+/* Also sets the bits of @map in an encoded @page. */
+void disk_page_add(const struct bits *map, uint8_t *page);
+
 /* Is @page exactly the page @id? Returns 0 or CM_E_DISK_MAGIC, CM_E_DISK_CSUM, CM_E_DISK_UUID,
  * CM_E_DISK_FIELD (another epoch, area or number, or bits beyond the last region). */
 int disk_page_check(const struct disk_geom *geom, const struct disk_page_id *id,

@@ -51,6 +51,17 @@ void disk_page_encode(const struct disk_geom *geom, const struct disk_page_id *i
 	le32_set(&le->csum, disk_block_csum(page));
 }
 
+void disk_page_add(const struct bits *map, uint8_t *page)
+{
+	struct disk_page_le *le = (struct disk_page_le *)page;
+	uint8_t more[sizeof(le->bits)];
+
+	bits_get_bytes(map, disk_page_first_region(le32_get(&le->page_nr)), more, sizeof(more));
+	for (size_t i = 0; i < sizeof(more); i++)
+		le->bits[i] |= more[i];
+	le32_set(&le->csum, disk_block_csum(page));
+}
+
 int disk_page_check(const struct disk_geom *geom, const struct disk_page_id *id,
 		    const uint8_t *page)
 {

@@ -43,6 +43,7 @@ struct kmod_look {
 	int flush_error;
 	uint32_t failed_legs, joined_legs;	/* log format 2 */
 	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
+	uint64_t tick;				/* 0 = an older module */
 	struct cmirror_stats stats;
 };
 
@@ -65,6 +66,7 @@ enum kmod_push_type {
 struct kmod_legs {
 	uint32_t written, current, joining, retry;
 	bool keep_marks;
+	uint64_t tick;		/* 0 = left out */
 };
 
 struct kmod_push {

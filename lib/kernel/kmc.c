@@ -525,6 +525,7 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	look->failed_legs = u32_of(&attrs, CMIRROR_A_FAILED_LEGS);
 	(void)bytes_of(attrs.at[CMIRROR_A_LEG_ERRORS], look->leg_error, sizeof(look->leg_error));
 	look->joined_legs = u32_of(&attrs, CMIRROR_A_JOINED_LEGS);
+	look->tick = u64_of(&attrs, CMIRROR_A_TICK);
 	look->flush_id = u64_of(&attrs, CMIRROR_A_FLUSH);
 	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);
 	look->void_count = bytes_of(attrs.at[CMIRROR_A_VOIDS], look->voids, sizeof(look->voids)) /
@@ -743,6 +744,8 @@ static int legs_send(struct kmc *kmc, uint64_t luid, const struct kmod_legs *leg
 	mnl_attr_put_u32(nlh, CMIRROR_A_JOINING, legs->joining);
 	mnl_attr_put_u32(nlh, CMIRROR_A_RETRY, legs->retry);
 	mnl_attr_put_u8(nlh, CMIRROR_A_KEEP_MARKS, legs->keep_marks);
+	if (legs->tick)
+		mnl_attr_put_u64(nlh, CMIRROR_A_TICK, legs->tick);
 	return inst_end(kmc, nlh);
 }
 

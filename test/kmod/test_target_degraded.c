@@ -494,6 +494,25 @@ static void test_clears(struct kt *kt)
 	OK(marks_fall_to(kt, 0) && !used_count(kt), "until all legs work");
 }
 
+static void test_ticks(struct kt *kt)
+{
+	struct kmod_legs legs = healthy;
+
+	restart(kt, 300);
+	legs.tick = kt_look(kt)->tick;
+	states_set(kt, legs);
+	OK(kt_put(17, 1), "a write while the daemon gives ticks");
+	OK(kt_pump(kt, CMIRROR_ASK_TICK_NOW, LONG_MS), "its clear asks for one");
+	IS_U64(look_after(kt, 1200)->mark_count, 1, "and waits");
+	legs.tick = kt->look.tick;
+	OK(kt_put(100, 1), "another write does not wait");
+	states_set(kt, legs);
+	OK(marks_fall_to(kt, 1), "the tick clears the first mark");
+	IS_U64(look_after(kt, 1200)->mark_count, 1, "but not that of the later write");
+	states_set(kt, healthy);
+	OK(marks_fall_to(kt, 0), "which goes under a daemon that gives none");
+}
+
 /* dm-delay shows when the flush is in flight, and passes it on when it is suspended. */
 static void test_clear_is_delayed(struct kt *kt)
 {
@@ -556,6 +575,7 @@ int main(void)
 	test_needless_writes(&kt);
 	test_copies_stop(&kt);
 	test_clears(&kt);
+	test_ticks(&kt);
 	test_clear_is_delayed(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)

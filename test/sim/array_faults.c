@@ -67,6 +67,8 @@ void array_fault(struct sim *s)
 
 	if (sim_chance(s, 6))
 		array_snapshot(s, leg_draw(s, s->set.images));
+	else if (sim_chance(s, 6) && !s->degraded->array[leg].snapshot)
+		array_snapshots_begin(s, leg);
 	if (sim_chance(s, 3))
 		aim_set(s, (uint32_t)sim_rand(s, SIM_AIMS));
 	switch (sim_rand(s, 10)) {

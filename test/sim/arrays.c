@@ -134,15 +134,31 @@ void array_snapshot(struct sim *s, uint32_t leg)
 {
 	struct array *array = &s->degraded->array[leg];
 
-	if (!(s->set.images & s->set.logs & leg_bit(leg)) || array->snapshot)
+	if (!(s->set.images & s->set.logs & leg_bit(leg)))
 		return;
-	array->snapshot = malloc(sizeof(*array->snapshot));
+	sim_trace(s, NULL, "ARRAY %u takes a snapshot", leg);
+	if (!array->snapshot)
+		array->snapshot = malloc(sizeof(*array->snapshot));
 	CM_ASSERT(array->snapshot);
 	array->snapshot->gen = array->record.states.gen;
 	memcpy(array->snapshot->block, s->leg[leg].cur, sizeof(array->snapshot->block));
 	for (size_t off = 0; off < sizeof(array->snapshot->log); off += DISK_PAGE_BYTES)
 		if (is_page_used(s, off))
 			memcpy(array->snapshot->log + off, s->log[leg]->mem + off, DISK_PAGE_BYTES);
+}
+
+static void snapshot_ev(struct sim *s, const struct sim_ev *ev)
+{
+	if (s->is_healing)
+		return;
+	array_snapshots_begin(s, (uint32_t)ev->a);
+}
+
+void array_snapshots_begin(struct sim *s, uint32_t leg)
+{
+	if (!s->degraded->array[leg].no_writes)
+		array_snapshot(s, leg);
+	sim_after(s, sim_between(s, 100, 4000) * US_MS, snapshot_ev)->a = leg;
 }
 
 /* A write from before the outage does not reach the restored volume. */
@@ -158,7 +174,7 @@ bool array_restore(struct sim *s, uint32_t leg)
 	struct array *array = &s->degraded->array[leg];
 	const struct array_snapshot *snapshot = array->snapshot;
 
-	if (!snapshot || snapshot->gen >= array->committed_gen)
+	if (!snapshot)
 		return false;
 	sim_trace(s, NULL, "ARRAY %u is restored to generation %llu", leg,
 		  (unsigned long long)snapshot->gen);

@@ -110,12 +110,14 @@ static void starts_refresh(struct sim *s)
 	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {
 		struct start start = { .visible = visible };
 
-		if (visible & degraded->overruled || !(visible & ~degraded->restored_current))
+		if (visible & degraded->overruled)
 			continue;
 		if (start_judge(s, &survey, &start))
 			degraded->start[degraded->start_count++] = start;
 		else if (visible == s->set.logs)
 			sim_fail(s, "I24", "a start with all arrays would be refused");
+		if (!(visible & ~degraded->restored_current))	/* gap G20 */
+			continue;
 		for (uint32_t nr = 0; s->opts.has_proxies && nr < s->node_count; nr++)
 			proxy_start_add(&s->node[nr], survey, start);
 	}

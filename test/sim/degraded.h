@@ -46,7 +46,7 @@ struct degraded {
 	uint64_t copy_delay_us;		/* added to the writes of a copy */
 	bool forbids_errors;		/* with dm-mirror too */
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
-	uint32_t restored_current;	/* legs restored while current: gap G20 */
+	uint32_t restored_current;	/* legs restored while current */
 	bool is_forced;			/* a stale leg was declared current */
 	bool has_equal_ended;		/* a member has been without the state "equal legs" */
 	bool has_reported[SIM_NODES];	/* a failed leg, during a move */
@@ -81,8 +81,9 @@ void array_reserve(struct sim *s, uint32_t leg, uint32_t nodes);	/* against thes
 void array_refuse_writes(struct sim *s, uint32_t leg);
 void arrays_return(struct sim *s, uint32_t legs);
 void arrays_return_after(struct sim *s, uint32_t legs, uint64_t delay_us);
-void array_snapshot(struct sim *s, uint32_t leg);
-/* Of an array that is not in use. Only a snapshot of an older generation can be recognized. */
+void array_snapshot(struct sim *s, uint32_t leg);	/* replaces the last one */
+void array_snapshots_begin(struct sim *s, uint32_t leg);	/* every few seconds */
+/* Of an array that is not in use. False: it has no snapshot. */
 bool array_restore(struct sim *s, uint32_t leg);
 
 /* ---- array_faults.c ---- */
@@ -140,6 +141,8 @@ void clvmd_watch_legs(struct sim_node *nd);
 /* ---- module_legs.c ---- */
 void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs);
 void module_legs_failed(struct sim_mirror *m, uint32_t legs);
+bool module_awaits_tick(const struct sim_kmod *km);
+void module_tick_tell(struct sim_mirror *m);
 void module_joined_update(struct sim_mirror *m);
 uint32_t module_readable(const struct sim_mirror *m);
 bool module_may_copy(const struct sim_mirror *m);

@@ -8,11 +8,26 @@ static void tell(struct sim_mirror *m)
 	sim_km_news(m);
 }
 
+bool module_awaits_tick(const struct sim_kmod *km)
+{
+	return km->legs.tick && km->legs.tick <= km->ticks_asked;
+}
+
+void module_tick_tell(struct sim_mirror *m)
+{
+	m->km.ask &= ~(CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
+	if (!module_awaits_tick(&m->km))
+		return;
+	m->km.ask |= CMIRROR_ASK_TICK;
+	sim_km_news(m);
+}
+
 void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 {
 	struct sim *s = m->nd->s;
 	struct sim_kmod *km = &m->km;
 	uint32_t added = legs->joining & ~km->legs.joining;
+	uint64_t tick = km->legs.tick;
 
 	sim_trace(s, m->nd, "module: written 0x%x current 0x%x joining 0x%x retry 0x%x%s",
 		  legs->written, legs->current, legs->joining, legs->retry,
@@ -25,6 +40,11 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 	if ((km->legs.written ^ legs->written) & s->set.images)
 		sim_km_claims_stop(m);
 	km->legs = *legs;
+	if (legs->tick && legs->tick < tick)
+		km->legs.tick = tick;
+	if (legs->tick && sim_mutant(s, MUT_TICK_NOT_AWAITED, 1))
+		km->legs.tick = 0;
+	module_tick_tell(m);
 	if (legs->keep_marks && sim_mutant(s, MUT_MARKS_NOT_KEPT, 1))
 		km->legs.keep_marks = false;
 	km->ask &= ~CMIRROR_ASK_LEGS;

@@ -189,12 +189,42 @@ static bool flapping(struct sim *s, uint32_t leg)
 	return true;
 }
 
-/* The maintenance that follows makes the snapshot recognizably old. */
 static bool snapshot(struct sim *s, uint32_t leg)
 {
 	array_snapshot(s, leg);
 	s->degraded->needless_copies = 0;
-	return maintenance(s, leg) && await_healthy(s) && linger(s);
+	return linger(s);
+}
+
+/* The array loses power, and comes back as its snapshot. */
+static bool lose_to_snapshot(struct sim *s, uint32_t leg)
+{
+	array_lose(s, leg, ALL_NODES);
+	s->degraded->array[leg].has_lost_power = true;
+	return await_degraded(s, ALL_NODES, leg);
+}
+
+/* The snapshot is from the start of a rebuild, and lacks its copies. */
+static bool rebuild_with_restore(struct sim *s, uint32_t leg)
+{
+	const struct array *array = &s->degraded->array[leg];
+	uint64_t until_us, gen;
+
+	s->degraded->needless_copies = 0;
+	s->app_blocks = s->block_count;
+	if (!maintenance(s, leg))
+		return false;
+	s->app_blocks = SIM_PER_REGION;
+	s->degraded->copy_delay_us = sim_rand(s, 200 * US_MS);
+	until_us = s->now_us + PROGRESS_MAX_US;
+	gen = array->committed_gen;
+	while (gen == array->committed_gen && s->now_us < until_us)
+		if (!sim_run_until(s, s->now_us + 5 * US_MS))
+			return false;
+	if (!snapshot(s, leg))
+		return false;
+	s->degraded->copy_delay_us = 0;
+	return lose_to_snapshot(s, leg);
 }
 
 /* Applications move on, so that no dirty bit covers the writes that the snapshot lacks. */
@@ -203,11 +233,8 @@ static bool outage_with_restore(struct sim *s, uint32_t leg)
 	if (!snapshot(s, leg))
 		return false;
 	s->app_blocks /= 2;
-	if (!sim_run_until(s, s->now_us + 2 * US_S))
-		return false;
-	array_lose(s, leg, ALL_NODES);
-	s->degraded->array[leg].has_lost_power = true;
-	return await_degraded(s, ALL_NODES, leg);
+	return sim_run_until(s, s->now_us + sim_rand(s, 4ULL * s->cfg.sticky_ms * US_MS)) &&
+	       lose_to_snapshot(s, leg);
 }
 
 static void daemon_restart(struct sim_node *nd, uint64_t after_us)
@@ -276,8 +303,8 @@ static bool outage(struct sim *s, uint32_t leg)
 		return flapping(s, leg);
 	if (sim_chance(s, 4))
 		return sim_chance(s, 2) ? outage_without_daemon(s, leg) : orphaned_copy(s);
-	if (sim_chance(s, 4))
-		return outage_with_restore(s, leg);
+	if (sim_chance(s, 2))
+		return (sim_chance(s, 3) ? rebuild_with_restore : outage_with_restore)(s, leg);
 	array_break(s, leg);
 	returns = s->result->mark[MARK_legs_returned];
 	if (!await_degraded(s, ALL_NODES, leg))
@@ -464,7 +491,17 @@ static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 
 static bool restart_restored(struct sim *s, uint32_t leg)
 {
-	if (!snapshot(s, leg) || !stop_all(s))
+	bool may_crash = sim_chance(s, 2);
+
+	if (!snapshot(s, leg))
+		return false;
+	/* Gap G20: nothing records the writes of the last moments before all nodes fail. */
+	if (may_crash && !(await(s, 1, &writes, s->now_us) &&
+			   sim_run_until(s, s->now_us + 8 * (s->cfg.sticky_ms * US_MS + US_S)) &&
+			   stop_all(s)))
+		return false;
+	want_active(s, 0);
+	if (!await(s, ALL_NODES, &leaves, 0))
 		return false;
 	s->degraded->restored_current = leg_bit(leg);
 	(void)array_restore(s, leg);
@@ -515,7 +552,7 @@ static bool restart(struct sim *s, uint32_t leg)
 
 	if (!shared_log && sim_chance(s, 5))
 		return restart_unwitnessed(s, leg);
-	if (!shared_log && sim_chance(s, 8))
+	if (!shared_log && sim_chance(s, 4))
 		return restart_restored(s, leg);
 	if (sim_chance(s, 4))
 		return stop_all(s) && start_without(s, leg);

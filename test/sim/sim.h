@@ -152,6 +152,7 @@ struct sim_kmod {
 	uint64_t unused;		/* marked ahead, and not written since */
 	struct kmod_legs legs;
 	uint32_t failed_legs, joined_legs;
+	uint64_t ticks_asked;		/* CMIRROR_A_TICK - 1 */
 	uint32_t abandoned_legs;	/* missed by a write that went back to device-mapper */
 	uint32_t paged_legs;		/* joining, and the slot page has reached them */
 	uint32_t page_legs, page_left, page_errors, page_joining;	/* of the last page write */
@@ -442,6 +443,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(ALWAYS_BALANCE, "always-balance") X(NO_WATCH, "no-watch") \
 	X(ACK_UNCOMMITTED, "ack-uncommitted") X(READ_STALE_LEG, "read-stale-leg") \
 	X(READ_ERROR, "read-error") X(MARKS_NOT_KEPT, "marks-not-kept") \
+	X(TICK_NOT_AWAITED, "tick-not-awaited") \
 	X(PAGE_TO_ONE_LOG, "page-to-one-log") X(JOINED_UNPAGED, "joined-unpaged") \
 	X(COPY_FROM_FIRST, "copy-from-first") X(WITNESS_LOST, "witness-lost") \
 	X(WITNESS_UNASKED, "witness-unasked") X(FAILURE_UNREPORTED, "failure-unreported") \

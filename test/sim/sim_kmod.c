@@ -126,6 +126,7 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 	look->failed_legs = km->failed_legs;
 	for_each_leg(leg, m->nd->nr == 1 ? 0 : km->failed_legs)	/* node 2 has an older module */
 		look->leg_error[leg] = array_error(m->nd, leg);
+	look->tick = km->ticks_asked + 1;
 	look->joined_legs = km->joined_legs;
 	look->stats.held = km->held;
 	look->stats.writes = km->writes;
@@ -420,21 +421,28 @@ int sim_km_flush(struct sim_th *th, struct sim_mirror *m)
 
 /* ---- lazy clears: cmk_clerk.c ---- */
 
+static bool keeps_marks(const struct sim_kmod *km)
+{
+	return km->legs.keep_marks || km->failed_legs || km->abandoned_legs;
+}
+
 static uint64_t idle(const struct sim_kmod *km)
 {
 	uint64_t stays = km->dirty | km->recent | km->failed;
 
 	if (!km->oos_durable)
 		stays |= km->oos;
-	if (km->legs.keep_marks || km->failed_legs || km->abandoned_legs)
+	if (keeps_marks(km))
 		stays |= ~km->unused;
 	return km->marks & ~stays;
 }
 
 static void batch_next(struct sim_mirror *m)
 {
-	m->km.recent = m->km.dirty;
 	m->km.batch_due_us = m->nd->s->now_us + m->nd->s->cfg.sticky_ms * US_MS;
+	m->km.ticks_asked += m->km.recent != 0;
+	module_tick_tell(m);
+	m->km.recent = m->km.dirty;
 }
 
 static void batch_flushed(struct sim *s, const struct sim_ev *ev)
@@ -450,7 +458,9 @@ static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 	m->km.is_batching = false;
 	module_legs_failed(m, sim_legs_flush_errors(ev));
 	if (idle(&m->km)) {
-		m->km.marks &= ~idle(&m->km);
+		uint64_t stays = module_awaits_tick(&m->km) ? ~m->km.unused : 0;
+
+		m->km.marks &= stays | ~idle(&m->km);
 		m->km.durable &= m->km.marks;
 		m->km.is_wanted = true;
 	}
@@ -463,10 +473,14 @@ static void batch(struct sim_mirror *m)
 	struct sim_kmod *km = &m->km;
 
 	if (km->is_batching || !is_live(km) || km->log_failed || !km->marks ||
-	    m->nd->s->now_us < km->batch_due_us)
+	    m->nd->s->now_us < km->batch_due_us || km->ask & CMIRROR_ASK_TICK_NOW)
 		return;
 	if (!idle(km)) {
 		batch_next(m);
+		return;
+	}
+	if (module_awaits_tick(km) && !keeps_marks(km)) {
+		ask(m, CMIRROR_ASK_TICK_NOW);
 		return;
 	}
 	km->is_batching = true;

@@ -1,22 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* Leg states: failure, return, and the start with a leg missing. Masks: 1 is leg A, 2 is leg B. */
 #include "test/lib/tap.h"
-#include "test/trace/prologue.h"
+#include "test/trace/legs_script.h"
 #include "test/trace/trace.h"
-
-#define DO(command) command " ...\nflow ...\n"
-#define IS(question, answer) question "\n> " answer "\n"
-#define NEW "mirrored\nnosync\n" START_2
-#define TWO_MODULES NEW TARGET(1) TARGET(2) IS("states 2", "current current")
-#define TWO_STOCK NEW ACTIVATE(1) ACTIVATE(2) IS("states 2", "current current")
-#define LOSE(legs) "cut 1 " #legs "\ncut 2 " #legs "\n" DO("ksays 2 " #legs)
-#define REACH(legs) "cut 1 0\ncut 2 0\n" DO("reach 1 " #legs) DO("reach 2 " #legs)
-#define JOINED(legs) DO("ksays 1 0 " #legs) DO("ksays 2 0 " #legs)
-#define SUSPEND(n) "presuspend " #n " ...\n" DO("postsuspend " #n)
-#define RETRY DO("wait 500")
-#define POWER_CUT(boot, cut) \
-	"stop 1\nstop 2\nlock free\nstart 1 " #boot "\nstart 2 " #boot "\n" \
-	DO("view " #boot " 1 2") "cut 1 " #cut "\nctr 1 ...\n"
 
 static const char three_steps[] =
 	TWO_MODULES
@@ -200,7 +186,7 @@ static const char count_after_error[] =
 /* The flush for region 0 begins while region 1 is written, and ends after the table. */
 static const char flush_before_suspend[] =
 	TWO_STOCK DO("legs 1") DO("mark 1 0 1") DO("clear 1 0") DO("wait 1000") DO("wait 5000")
-	IS("wait 5000", "1 flush")
+	DO("wait 5000") IS("wait 1000", "1 flush")
 	"hold 1 ...\n" SUSPEND(1)
 	IS("show 1", "slot0 1\n> oos");
 
