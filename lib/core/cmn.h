@@ -247,7 +247,12 @@ enum cmn_ev_type {
 	/* I/O to @legs has failed here, with @result if known. The module reports by itself. */
 	CMN_EV_LEGS_FAILED,
 	CMN_EV_LEG_DOMAINS,	/* @domains replaces those of cml_config */
-	CMN_EV_LEGS_REACHABLE,	/* of the failed legs, exactly @legs work here; repeat at will */
+	/* Of the failed legs, exactly @legs work here, and those in the mask @id need a comparison
+	 * before they return. Repeat at will. */
+	CMN_EV_LEGS_REACHABLE,
+	/* @comparison; the regions that differ are given as for CMN_EV_SUSPECT, if there are any.
+	 * cml_legs_status() shows whether it was accepted. */
+	CMN_EV_LEG_COMPARED,
 	/* @legs, when cml_may_offline() or cml_may_online() has just returned 0. A new view can
 	 * cancel it: watch cml_legs_status(), and ask again. */
 	CMN_EV_LEGS_OFFLINE,
@@ -284,6 +289,7 @@ struct cmn_event {
 	int result;
 	enum wire_throttle_kind throttle;
 	uint32_t legs; /* a mask */
+	const struct legs_comparison *comparison;
 	const struct cml_pin *pin;
 	const struct leg_domains *domains;
 	/* time(2), or 0. It orders THROTTLEs of different nodes, and dates changes of legs. */

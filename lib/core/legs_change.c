@@ -90,7 +90,7 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 	run->skipped &= ~back;
 	run->back.verified &= ~back;
 	run->back.cancel_view = 0;
-	run->member.reachable &= ~(lost | back);
+	legs_reachable_set(log, run->member.reachable & ~(lost | back));
 	if ((lost | back) & log->legs.set.images)
 		cml_claims_spoil(log);
 	if (back & run->states.untracked)
@@ -260,7 +260,11 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 		log->legs.domains = *ev->domains;
 		break;
 	case CMN_EV_LEGS_REACHABLE:
-		log->legs.run.member.reachable = ev->legs & leg_set_all(&log->legs.set);
+		log->legs.run.compare.legs = (uint32_t)ev->id & log->legs.set.images;
+		legs_reachable_set(log, ev->legs);
+		break;
+	case CMN_EV_LEG_COMPARED:
+		legs_compared(log, ev);
 		break;
 	case CMN_EV_LEGS_OFFLINE:
 		legs_change_send(log, WIRE_LEG_OFFLINE, ev->legs);

@@ -14,6 +14,7 @@
  *	legs_copied.c	every member: remembers copies until then
  *	legs_commit.c	the coordinator: writes the record and commits
  *	legs_return.c	the coordinator: takes legs back
+ *	legs_compare.c	the coordinator: has clvmd compare them first
  *	legs_open.c	the first member
  *	legs_io.c	which log copies a request goes to
  *	legs_table.c	dm-mirror's layouts, and pins
@@ -90,6 +91,11 @@ struct legs_return {
 	uint32_t verified;	/* joining legs whose record was read again after the RETURN */
 };
 
+struct legs_compare {
+	uint32_t legs;			/* with data on a PV that lacks their record */
+	uint64_t done[LEGS_MAX];	/* regions, since this node has reached the leg */
+};
+
 /* The TICK that has been delivered since the last commit. */
 struct legs_tick {
 	uint64_t commit_ms;
@@ -129,6 +135,7 @@ struct legs_run {
 	struct legs_missed missed;
 	struct legs_commit commit;
 	struct legs_return back;
+	struct legs_compare compare;
 	struct legs_tick tick;
 	struct leg_layout promise;	/* given to a pin */
 };
@@ -258,6 +265,7 @@ bool legs_track_missed(const struct cml *log);
 bool legs_keep_marks(const struct cml *log);
 /* @is_applied: all new I/O of this node follows the present states. */
 void legs_missed_pump(struct cml *log, bool is_applied);
+void legs_missed_send(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes);
 void legs_marks_fetched(struct cml *log, const struct cmn_event *ev);
 
 /* ---- legs_tick.c ---- */
@@ -305,6 +313,13 @@ void legs_backoff(struct cml *log, uint32_t nr);
 bool legs_return_verify(struct cml *log);
 void legs_return_pump(struct cml *log);
 void legs_check_done(struct cml *log, const struct cml_io *io, int result);
+
+/* ---- legs_compare.c ---- */
+/* The failed legs that may not return yet, and those of them that clvmd is to compare now. */
+uint32_t legs_uncompared(const struct cml *log);
+uint32_t legs_to_compare(const struct cml *log);
+void legs_reachable_set(struct cml *log, uint32_t legs);
+void legs_compared(struct cml *log, const struct cmn_event *ev);
 
 /* ---- legs_open.c ---- */
 void legs_open_start(struct cml *log);

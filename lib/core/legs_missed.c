@@ -44,10 +44,19 @@ static bool is_news(const struct cml *log, uint64_t first, uint8_t byte)
 	return byte & ~oos;
 }
 
+void legs_missed_send(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes)
+{
+	struct wire_msg msg = { .type = WIRE_OOS_SET, .blob = bits };
+
+	msg.u.oos_set.cause = WIRE_OOS_LEFT_MARKED;
+	msg.u.oos_set.first = first;
+	msg.blob_bytes = (uint32_t)len_bytes;
+	log->legs.run.missed.seq = cmn_send(log->cmn, log, &msg);
+}
+
 static void piece_send(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes)
 {
 	struct legs_missed *missed = &log->legs.run.missed;
-	struct wire_msg msg = { .type = WIRE_OOS_SET };
 	size_t lo = 0, hi = len_bytes;
 
 	while (lo < hi && !is_news(log, first + lo * 8, bits[lo]))
@@ -60,11 +69,7 @@ static void piece_send(struct cml *log, uint64_t first, const uint8_t *bits, siz
 		missed->is_intact = false;
 		return;
 	}
-	msg.u.oos_set.cause = WIRE_OOS_LEFT_MARKED;
-	msg.u.oos_set.first = first + lo * 8;
-	msg.blob = bits + lo;
-	msg.blob_bytes = (uint32_t)(hi - lo);
-	missed->seq = cmn_send(log->cmn, log, &msg);
+	legs_missed_send(log, first + lo * 8, bits + lo, hi - lo);
 }
 
 static void map_send(struct cml *log, const struct bits *map)

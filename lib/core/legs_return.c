@@ -132,6 +132,9 @@ static bool return_pump(struct cml *log)
 	for_each_leg(nr, leg_set_all(set) & ~states->live & ~states->offline) {
 		if (log->cmn->now_ms < log->legs.backoff[nr].due_ms || legs_unreached_by(log, nr))
 			continue;
+		/* Our own acknowledgement may be older than what clvmd has said. */
+		if (!(log->legs.run.member.reachable & ~legs_uncompared(log) & leg_bit(nr)))
+			continue;
 		if (!(set->images & set->logs & leg_bit(nr)))
 			propose(log, WIRE_LEG_RETURN, leg_bit(nr));
 		else if (!cml_io_has(log, CML_IO_CHECK))

@@ -50,6 +50,10 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	}
 	status->needs_table = legs_needs_table(log);
 	cut_off_find(log, status);
+	status->uncompared = legs_uncompared(log);
+	status->to_compare = legs_to_compare(log);
+	for_each_leg(nr, status->to_compare)
+		status->compared[nr] = legs->run.compare.done[nr];
 	for_each_leg(nr, legs->set.images & ~states->current)
 		status->missed[nr] = states->untracked & leg_bit(nr) ? log->region_count
 								     : log->oos_count;

@@ -29,6 +29,12 @@ struct legs_placement {
 	struct leg_domains domains;
 };
 
+/* The regions @from <= r < @to of the failed leg @nr were compared. @to 0 = begin again. */
+struct legs_comparison {
+	uint32_t nr;
+	uint64_t from, to;
+};
+
 enum cml_pin_state { CML_PIN_NONE, CML_PIN_WAITING, CML_PIN_READY, CML_PIN_REFUSED };
 
 struct cml_legs_status {
@@ -45,6 +51,9 @@ struct cml_legs_status {
 	uint32_t failures[LEGS_MAX];	/* since it was last current */
 	uint64_t missed[LEGS_MAX];	/* regions still to be copied to the leg */
 	uint32_t unreached_by[LEGS_MAX];	/* of a failed leg: a member that lacks it, or 0 */
+	uint32_t uncompared;		/* failed legs that work here, and await a comparison */
+	uint32_t to_compare;		/* of these, by this node's clvmd, now */
+	uint64_t compared[LEGS_MAX];	/* of those: the next region */
 	/* The running dm-log-userspace table is outdated; other nodes' writes may wait for it. */
 	bool needs_table;
 	enum cml_pin_state pin;

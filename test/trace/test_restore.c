@@ -71,6 +71,23 @@ static const char copy_during_tick[] =
 	COPY(2) "flow ...\n"
 	IS("show 1", "slot0\n> oos");
 
+#define COMPARING \
+	TWO_MODULES DO("ksays 2 2") DO("wait 2000") DO("reach 1 2 2") DO("reach 2 2 2") \
+	DO("compared 1 0 8") IS("states 1", "current failed, missed 1, compares from 8")
+
+static const char compared[] =
+	COMPARING IS("states 2", "current failed, missed 1")
+	DO("compared 1 8 16")
+	IS("states 2", "current rebuilding, missed 2");
+
+static const char comparison_interrupted[] =
+	COMPARING DO("reach 1 0") DO("reach 1 2 2") DO("compared 1 8 16")
+	IS("states 1", "current failed, missed 1, compares from 0");
+
+static const char comparer_fails[] =
+	COMPARING "stop 1\nlock free\n" DO("view 2 2") DO("dead 2 1")
+	IS("states 2", "current failed, missed 1, compares from 0");
+
 int main(void)
 {
 	trace_play("a snapshot from before a cleared dirty bit gets a full copy", cleared_bit);
@@ -82,5 +99,8 @@ int main(void)
 	trace_play("a deactivation needs a TICK that began after its writes", write_during_tick);
 	trace_play("a failed leg has missed the copies of its last generation", copy_is_missed);
 	trace_play("a resync continues during a TICK, and ends with another", copy_during_tick);
+	trace_play("a leg returns after its comparison, and gets what differs", compared);
+	trace_play("the comparison begins again if the leg was away", comparison_interrupted);
+	trace_play("or if there is a new coordinator", comparer_fails);
 	return tap_done();
 }

@@ -59,6 +59,8 @@
  *
  *	cut N LEGS		N's requests to these log copies fail
  *	error reach offline online N LEGS	the events of these names
+ *	reach N LEGS COMPARE	and these need a comparison
+ *	compared N FROM TO	regions of leg B, of which the first differs
  *	pin N [1 [FORCE]]	with 1, all witnesses answer; later tables get the layout given
  *	hold N			a pin without a layout, as before a suspend
  *	witnessed N		its witness file is written

@@ -77,6 +77,8 @@ static void states_show(struct trace_node *n)
 		trace_out(n->t, ", missed %u", (unsigned int)(status.missed[0] + status.missed[1]));
 	if (status.waits_for)
 		trace_out(n->t, ", waits for %u", status.waits_for);
+	if (status.to_compare)
+		trace_out(n->t, ", compares from %u", (unsigned int)status.compared[1]);
 	if (status.cut_off)
 		trace_out(n->t, ", %u cut off", status.cut_off);
 	trace_out(n->t, "%s\n", status.needs_table ? ", needs a table" : "");
@@ -102,6 +104,15 @@ static void offline(struct trace_node *n, uint32_t legs)
 		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_OFFLINE, .legs = legs });
 }
 
+static void compared(struct trace_node *n, uint32_t from, uint32_t to)
+{
+	const struct legs_comparison part = { .nr = 1, .from = from, .to = to };
+	const uint8_t first_differs = 1;
+
+	step(n, (struct cmn_event){ .type = CMN_EV_LEG_COMPARED, .comparison = &part, .id = from,
+				    .buf = &first_differs, .len_bytes = to > from });
+}
+
 static void records_wipe(struct trace *t, uint32_t legs)
 {
 	for_each_leg(nr, legs)
@@ -117,7 +128,10 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 	if (!strcmp(cmd, "cut"))
 		n->cut = first;
 	else if (!strcmp(cmd, "reach"))
-		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_REACHABLE, .legs = first });
+		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_REACHABLE, .legs = first,
+					    .id = second });
+	else if (!strcmp(cmd, "compared"))
+		compared(n, first, second);
 	else if (!strcmp(cmd, "error"))
 		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_FAILED, .legs = first });
 	else if (!strcmp(cmd, "offline"))
