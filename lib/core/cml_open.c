@@ -8,6 +8,7 @@
  * after it, ours.
  */
 #include "lib/core/cml_int.h"
+#include "lib/core/legs_split.h"
 
 #include <string.h>
 
@@ -321,7 +322,7 @@ void cml_open_pump(struct cml *log)
 
 	if (open->step == CML_OPEN_OWN)
 		own_pump(log);
-	if (cml_has_legs(log))
+	if (cml_has_legs(log) && !legs_split_holds_open(log))
 		legs_open_pump(log);
 	if (open->step == CML_OPEN_SETTLE)
 		announce(log);

@@ -88,6 +88,27 @@ uint32_t domains_lost(const struct cmn *cmn, const uint32_t domain[LEGS_MAX], ui
 	return lost;
 }
 
+/* An earlier decision outranks the preference. */
+uint32_t domains_favored(const struct cmn *cmn, const struct leg_domains *domains, uint32_t failing,
+			 uint32_t kept)
+{
+	uint32_t legs = failing & ~domains_lost(cmn, domains->of, failing);
+	uint32_t preferred = 0;
+
+	for_each_leg(nr, legs)
+		if (domains->of[nr] == domains->preferred)
+			preferred |= leg_bit(nr);
+	return domains_lost(cmn, domains->of, kept) ? legs : preferred;
+}
+
+void domains_give_up(struct cmn *cmn, uint32_t domain)
+{
+	if (!domain || map_get(&cmn->domains.lost_until_ms, domain) > cmn->now_ms + LOST_MS / 2)
+		return;
+	lost_set(cmn, domain, LOST_MS);
+	domain_send(cmn, domain, LOST_MS);
+}
+
 bool domains_report_is_outdated(const struct cmn *cmn, const struct wire_leg_report *report)
 {
 	for_each_leg(nr, report->kept)

@@ -22,6 +22,11 @@ void domains_view_changed(struct cmn *cmn);
 void domains_view_settled(struct cmn *cmn);
 /* Those of @legs whose entry in @domain counts as lost. */
 uint32_t domains_lost(const struct cmn *cmn, const uint32_t domain[LEGS_MAX], uint32_t legs);
+/* Those of the legs @failing that the VG would rather keep than the legs @kept. */
+uint32_t domains_favored(const struct cmn *cmn, const struct leg_domains *domains, uint32_t failing,
+			 uint32_t kept);
+/* For a node that yields without a report. Repeat it at will. */
+void domains_give_up(struct cmn *cmn, uint32_t domain);
 /* The report relies on a domain that was given up after it was sent. It then has no effect. */
 bool domains_report_is_outdated(const struct cmn *cmn, const struct wire_leg_report *report);
 /* For every message, after its log has had it. */

@@ -5,11 +5,11 @@
  * A node yields only on evidence from one block: another member can write it, and this node cannot.
  * A leg that has failed for all members is therefore always reported.
  */
-#include "lib/core/cml_int.h"
+#include "lib/core/legs_split.h"
 
 #include <sys/param.h>
 
-#define ANSWER_MS	3000u	/* a test write that takes longer counts as failed */
+#define FENCE_MS 20000u	/* for a fence agent to go from one array to the others */
 
 uint32_t legs_in_domains(const struct cml *log, const struct cml *other, uint32_t other_legs)
 {
@@ -70,7 +70,7 @@ static enum legs_verdict peer_judge(const struct cml *log, struct legs_at_stake 
 				    struct wire_leg_tested peer)
 {
 	const struct legs_tests *tests = &log->legs.run.tests;
-	bool is_over = log->cmn->now_ms >= tests->since_ms + ANSWER_MS;
+	bool is_over = log->cmn->now_ms >= tests->since_ms + POLL_ANSWER_MS;
 	enum legs_verdict verdict;
 
 	if (is_over)
@@ -171,6 +171,22 @@ static enum legs_verdict sibling_judge(struct cml *sibling, const struct cml *lo
 	return verdict;
 }
 
+/*
+ * A reservation lets reads through, so nodes without the mirror cannot test it. If this node is
+ * being fenced, its own test writes will soon fail on all legs, and then none is dropped.
+ */
+static bool awaits_fencing(struct cml *log, const struct legs_dispute *dispute)
+{
+	uint64_t now_ms = log->cmn->now_ms;
+
+	if (!(dispute->legs.reserved & legs_testable(log)) || dispute->asked_count ||
+	    log->leave.step != CML_LEAVE_NONE || now_ms >= dispute->since_ms + FENCE_MS)
+		return false;
+	if (now_ms >= log->legs.run.tests.since_ms + POLL_ANSWER_MS)
+		legs_poll_ask(log);
+	return true;
+}
+
 enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute *dispute)
 {
 	uint32_t others = other_node_count(log->cmn);
@@ -183,5 +199,7 @@ enum legs_verdict legs_dispute_judge(struct cml *log, struct legs_dispute *dispu
 		if (verdict == LEGS_REPORT)
 			verdict = sibling_judge(log->cmn->log[i], log, dispute);
 	dispute->is_partial = dispute->asked_count < others;
+	if (dispute->is_partial && verdict == LEGS_REPORT)
+		verdict = awaits_fencing(log, dispute) ? LEGS_WAIT : legs_split_judge(log, dispute);
 	return verdict == LEGS_REPORT && dispute->rival ? LEGS_WAIT : verdict;
 }

@@ -5,12 +5,11 @@
  * The I/O that met the error stays held until it has reached the leg or the leg has failed, so a
  * wrong domain or preference cannot lose data (doc/internals/sites.md).
  */
-#include "lib/core/cml_int.h"
+#include "lib/core/legs_split.h"
 
 #include <string.h>
 
 #define CAUSE_MS 1000u	/* the longest wait for the test write that tells the cause */
-#define ABSENCE_MS 60000u	/* and for news from the member to which we have yielded */
 
 void legs_error(struct cml *log, uint32_t legs, int error)
 {
@@ -56,16 +55,9 @@ static struct wire_leg_report report_make(const struct cml *log, uint32_t legs, 
 	return report;
 }
 
-/* The legs that the VG would rather keep. An earlier decision outranks the preference. */
 static uint32_t favored(const struct cml *log, const struct wire_leg_report *report)
 {
-	uint32_t legs = report->lost & ~domains_lost(log->cmn, report->domain, report->lost);
-	uint32_t preferred = 0;
-
-	for_each_leg(nr, legs)
-		if (report->domain[nr] == log->legs.domains.preferred)
-			preferred |= leg_bit(nr);
-	return domains_lost(log->cmn, report->domain, report->kept) ? legs : preferred;
+	return domains_favored(log->cmn, &log->legs.domains, report->lost, report->kept);
 }
 
 /* Admitting a node takes log writes, which no other member could make. */
@@ -95,7 +87,7 @@ static enum legs_verdict report_judge(struct cml *log, struct wire_leg_report *r
 	if (dispute.legs.reserved && blocks_a_join(log))
 		return LEGS_REPORT;
 	/* Once the VG has given up the domain, the rival may have no leg left there to test. */
-	if (member->yielded_ms && log->cmn->now_ms < member->yielded_ms + ABSENCE_MS &&
+	if (member->yielded_ms && log->cmn->now_ms < member->yielded_ms + LEGS_ABSENCE_MS &&
 	    (dispute.legs.favored || !domains_lost(log->cmn, report->domain, report->lost)))
 		dispute.rival = member->rival;
 	verdict = legs_dispute_judge(log, &dispute);

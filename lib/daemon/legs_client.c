@@ -163,6 +163,7 @@ int legs_ctl_domains(const char *path, const char *uuid, const struct legs_place
 		       placement->domains.preferred);
 	list_append(words, "ids", placement->id);
 	list_append(words, "domains", placement->domains.of);
+	list_append(words, "pvs", placement->domains.pv);
 	return call_for_report(path, words, uuid, 0, &ignored, err);
 }
 

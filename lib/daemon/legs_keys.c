@@ -101,6 +101,7 @@ static const struct field placement_fields[] = {
 	FIELD(struct legs_placement, "ids", id[0], LEGS_MAX, UINT32_MAX, NULL),
 	FIELD(struct legs_placement, "domains", domains.of[0], LEGS_MAX, UINT32_MAX, NULL),
 	FIELD(struct legs_placement, "preferred", domains.preferred, 1, UINT32_MAX, NULL),
+	FIELD(struct legs_placement, "pvs", domains.pv[0], LEGS_MAX, UINT32_MAX, NULL),
 	{ .key = NULL },
 };
 
@@ -243,8 +244,10 @@ struct leg_domains legs_placement_map(const struct legs_placement *placement,
 
 	for_each_leg(nr, set->images)
 		for (uint32_t i = 0; i < LEGS_MAX; i++)
-			if (placement->id[i] == set->id[nr])
+			if (placement->id[i] == set->id[nr]) {
 				domains.of[nr] = placement->domains.of[i];
+				domains.pv[nr] = placement->domains.pv[i];
+			}
 	return domains;
 }
 

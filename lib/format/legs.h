@@ -121,6 +121,7 @@ const char *leg_cause_name(enum leg_cause cause);
 struct leg_domains {
 	uint32_t of[LEGS_MAX];	/* 0 = unknown */
 	uint32_t preferred;	/* the domain to keep when the storage link splits, or 0 */
+	uint32_t pv[LEGS_MAX];	/* pv_number() of the PV on which it begins; 0 = unknown */
 };
 
 void leg_states_put(const struct leg_states *states, struct buf_wr *wr);

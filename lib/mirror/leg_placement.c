@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hash.h"
+#include "lib/format/pv_number.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
 
@@ -29,6 +30,7 @@ struct legs_placement leg_placement_of(const struct mir *mir)
 	for_each_leg(nr, legs.set.images & ~leg_set_temporary(&legs.set)) {
 		placement.id[nr] = legs.set.id[nr];
 		placement.domains.of[nr] = domain_number(mir, domain_of_leg(mir, &mir->leg[nr]));
+		placement.domains.pv[nr] = pv_number(mir->leg[nr].seg[0].area[0].pv_uuid);
 	}
 	return placement;
 }

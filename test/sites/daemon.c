@@ -114,6 +114,16 @@ static void table_emit(struct table *table, const struct cmn_effect *fx)
 	}
 }
 
+/* Each leg has a PV of its own, which also the nodes without that mirror can read. */
+static void pv_read(struct node *node, uint64_t pv)
+{
+	struct table *table = &node->table[(pv - 1) / SITES_MAX];
+	uint32_t leg = (uint32_t)(pv - 1) % SITES_MAX;
+
+	answer(table, io_delay_ms(table, leg), CMN_EV_PV_READ, pv)->core.result =
+		table->fault[leg] == -EIO ? -EIO : 0;
+}
+
 void daemon_emit(void *host, const struct cmn_effect *fx)
 {
 	struct node *node = host;
@@ -125,6 +135,8 @@ void daemon_emit(void *host, const struct cmn_effect *fx)
 			table = &node->table[mirror];
 	if (fx->type == CMN_FX_SEND)
 		network_send(node, table, fx);
+	else if (fx->type == CMN_FX_READ_PV)
+		pv_read(node, fx->id);
 	else if (table)
 		table_emit(table, fx);
 }
@@ -146,6 +158,8 @@ static void log_open(struct table *table)
 	for_each_leg(leg, world.sites) {
 		set->id[leg] = ++set->count;
 		config.domains.of[leg] = table->mirror->site[leg] + 1;
+		config.domains.pv[leg] =
+			(uint32_t)(table->mirror - world.mirror) * SITES_MAX + leg + 1;
 	}
 	if (table->is_running) {
 		config.ctr.sync = KABI_SYNC_DEFAULT;
@@ -171,6 +185,7 @@ void daemon_start(struct node *node)
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)config.nodeid;
 	config.proto_max = node->proto_max;
 	config.pool_pages = 16;
+	config.lost_domains = &node->lost_domains;
 	node->timer_ms = UINT64_MAX;
 	CM_ASSERT(!cmn_create(&config, &node->cmn));
 	for_each_bit(mirror, world.mirrors)

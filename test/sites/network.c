@@ -8,6 +8,7 @@
 struct message {
 	struct message *next;
 	uint32_t member[NODES_MAX];	/* of a membership */
+	uint32_t idle[NODES_MAX];
 	int report_of;			/* the mirror of a LEG_REPORT, or -1 */
 	uint64_t hash;			/* of that mirror, at the first node that has received it */
 	uint8_t bytes[];
@@ -84,12 +85,14 @@ void network_new_view(void)
 	struct cmn_event ev = {
 		.type = CMN_EV_VIEW,
 		.view = { .nr = ++world.view_nr, .member = message->member, .usable = true,
-			  .quorate = true, .has_node_lock = true },
+			  .quorate = true, .has_node_lock = true, .idle = message->idle },
 	};
 
 	for_each_bit(nr, world.nodes)
 		if (world.node[nr].cmn)
 			message->member[ev.view.member_count++] = nr + 1;
+		else
+			message->idle[ev.view.idle_count++] = nr + 1;
 	trace("a new membership of %u nodes", ev.view.member_count);
 	multicast(message, &ev);
 }

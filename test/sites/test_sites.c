@@ -11,7 +11,7 @@
 #include "test/sites/world.h"
 
 #define ALL		(~0u)
-#define SEEDS		1200u
+#define SEEDS		1760u
 #define RARE_SEED	14519u	/* a node yields just as its own site wins */
 #define PROGRESS_MS	40000u
 #define PROMPT_MS	90u	/* some messages and test writes, but no timeout */
@@ -100,10 +100,11 @@ static void fault_set(uint32_t nodes, uint32_t mirrors, uint32_t sites, int erro
 {
 	trace("FAULT %d: nodes %#x, mirrors %#x, sites %#x", error, nodes & world.nodes,
 	      mirrors & world.mirrors, sites & world.sites);
-	for_each_table(nodes, mirrors)
-		for_each_leg(leg, world.sites)
-			if (sites & leg_bit(table->mirror->site[leg]))
-				table->fault[leg] = error;
+	for_each_bit(nr, world.nodes & nodes)
+		for_each_bit(mirror, world.mirrors & mirrors)
+			for_each_leg(leg, world.sites)
+				if (sites & leg_bit(world.mirror[mirror].site[leg]))
+					world.node[nr].table[mirror].fault[leg] = error;
 }
 
 static void paths_may_hang(void)
@@ -384,9 +385,10 @@ static void chain_shape(void)
 	world.mirror[0].nodes = 0x3;
 	world.mirror[1].nodes = 0xa;
 	world.mirror[2].nodes = 0x8;
+	world.node[2].proto_max = 5;
 }
 
-/* Node 3 shares no mirror with the other site, so it continues alone. */
+/* Node 3 shares no mirror with the other site, so without PV tests it continues alone. */
 static void chain_split(void)
 {
 	uint32_t site = world.node[0].site;
@@ -423,6 +425,100 @@ static void fence_race(void)
 	writes_await(nodes_at(leg_next(complete_sites(), 0)), ALL, "I28");
 }
 
+/* Each mirror is active on one node, and some nodes may have none. */
+static void guests_shape(void)
+{
+	for_each_bit(nr, world.mirrors)
+		world.mirror[nr].nodes = leg_bit(draw_of(world.nodes));
+}
+
+/* Mirror 0 is on node 0, and mirror 1 on node 1 in the other site. */
+static void two_guests_shape(void)
+{
+	while (world.sites != 0x3)
+		cluster_draw();
+	guests_shape();
+	world.mirror[0].nodes = 1;
+	world.mirror[1].nodes = 2;
+}
+
+static void sites_part(void)
+{
+	for_each_bit(site, world.sites)
+		fault_set(nodes_at(site), ALL, ~leg_bit(site), -EIO);
+}
+
+/* Even a site that runs no mirror wins if it is preferred, as it can take the guests over. */
+static void guests_split(void)
+{
+	uint32_t sites;
+
+	sites_part();
+	paths_may_hang();
+	writes_start(ALL, ALL);
+	membership_may_change();
+	world_run(PROGRESS_MS);
+	sites = complete_sites() & preferred_sites();
+	expect(sites, "I28", "one site has all mirrors, and it is the preferred one");
+	if (!legs_are_several(sites))
+		writes_check(nodes_at(leg_next(sites, 0)), ALL, "I28");
+	else
+		for_each_table(ALL, ALL)
+			expect(table->has_yielded, "I28", "only a node that yields drops no leg");
+}
+
+static void daemons_restart(uint32_t nodes)
+{
+	for_each_bit(nr, nodes)
+		daemon_stop(&world.node[nr]);
+	network_new_view();
+	while (nodes) {
+		uint32_t nr = draw_of(nodes);
+
+		trace("RESTART of node %u", nr + 1);
+		nodes &= ~leg_bit(nr);
+		daemon_start(&world.node[nr]);
+		network_new_view();
+		world_run(draw(3000));
+	}
+}
+
+/* The site of node 0 has won when some or all daemons restart. */
+static void restart_in_split(void)
+{
+	uint32_t site = world.node[0].site;
+
+	fault_set(nodes_at(site), ALL, ~leg_bit(site), -EIO);
+	writes_check(1, 1, "I30");
+	sites_part();
+	writes_start(draw(2) ? ALL : 0, ALL);
+	world_run(3000);
+	daemons_restart(draw(2) ? world.nodes : 2);
+	writes_start(ALL, ALL);
+	world_run(draw(8) ? 8000 : 400000);
+	expect(complete_sites() == leg_bit(site), "I28", "the decision survives a restart");
+	writes_check(nodes_at(site), ALL, "I28");
+	heal();
+}
+
+static void restart_in_outage(void)
+{
+	fault_set(ALL, ALL, leg_bit(draw_of(world.sites)), -EIO);
+	writes_start(ALL, ALL);
+	daemons_restart(1 + draw(world.nodes));
+	writes_await(ALL, ALL, "I30");
+}
+
+static void guest_fencing(void)
+{
+	fault_set(1, ALL, leg_bit(draw_of(world.sites)), -EBADE);
+	writes_start(ALL, ALL);
+	world_run(draw(15000));
+	fault_set(1, ALL, ALL, -EBADE);
+	world_run(25000);
+	expect(complete_sites() == world.sites, "I29", "a node that is being fenced drops no leg");
+}
+
 static const struct scenario {
 	const char *name;
 	void (*run)(void);
@@ -441,8 +537,15 @@ static const struct scenario {
 	{ "a bystander whose paths hang", silent_bystander, NULL },
 	{ "fencing by reservation", fencing, NULL },
 	{ "a key that returns", key_returns, NULL },
-	{ "a split without a mirror on all nodes", chain_split, chain_shape },
+	{ "a split without a mirror on all nodes, in protocol 5", chain_split, chain_shape },
 	{ "a fence race", fence_race, NULL },
+	{ "guests: a split", guests_split, guests_shape },
+	{ "guests: restarts in a split", restart_in_split, two_guests_shape },
+	{ "guests: restarts in an outage", restart_in_outage, guests_shape },
+	{ "guests: the loss of an array", array_loss, guests_shape },
+	{ "guests: losses of single LUNs", lun_losses, guests_shape },
+	{ "guests: the loss of one node's paths", path_loss, guests_shape },
+	{ "guests: fencing by reservation", guest_fencing, two_guests_shape },
 };
 
 static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_traced)
@@ -469,7 +572,10 @@ int main(int argc, char **argv)
 {
 	uint64_t count = argc > 1 ? strtoull(argv[1], NULL, 10) : SEEDS;
 	uint64_t first = argc > 2 ? strtoull(argv[2], NULL, 10) : 0;
-	static const uint64_t rare[] = { RARE_SEED, 4848 };
+	static const struct {
+		uint64_t seed;
+		size_t scenario;
+	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 } };
 	unsigned int runs[CM_ARRAY_COUNT(scenarios)] = { 0 };
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
@@ -479,7 +585,7 @@ int main(int argc, char **argv)
 		runs[nr]++;
 	}
 	for (size_t i = 0; argc == 1 && i < CM_ARRAY_COUNT(rare); i++)
-		seed_run(rare[i], &scenarios[rare[i] % CM_ARRAY_COUNT(scenarios)], false);
+		seed_run(rare[i].seed, &scenarios[rare[i].scenario], false);
 	for (size_t nr = 0; nr < CM_ARRAY_COUNT(scenarios); nr++)
 		if (runs[nr])
 			OK(true, "%s: %u seeds", scenarios[nr].name, runs[nr]);

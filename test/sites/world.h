@@ -54,6 +54,7 @@ struct node {
 	uint64_t hangs_until_ms;	/* I/O without a path fails no sooner */
 	uint64_t slow_until_ms;		/* other I/O ends no sooner */
 	uint64_t timer_ms, network_ms;
+	struct domain_map lost_domains;	/* in /run */
 	struct table table[MIRRORS_MAX];
 };
 
