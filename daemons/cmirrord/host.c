@@ -49,6 +49,12 @@ static int kernel_open(struct host *host, int channel, struct cm_errmsg *err)
 			   host);
 }
 
+static void foreign_stored(void *host, const struct witness_summary *summary)
+{
+	host_step(host, &(struct cmn_event){ .type = CMN_EV_FOREIGN_STORED, .summary = summary });
+	host_settle(host);
+}
+
 static int services_create(struct host *host, const struct host_config *config)
 {
 	const struct witness_dirs dirs = {
@@ -68,6 +74,9 @@ static int services_create(struct host *host, const struct host_config *config)
 		r = outside_hub_create(host->loop, host->helpers, host->off, &host->outside_hub);
 	if (!r)
 		r = witness_writer_create(host->loop, host->helpers, &dirs, &host->witnesses);
+	if (!r)
+		r = foreign_witness_create(host->helpers, &dirs, foreign_stored, host,
+					   &host->foreign_witnesses);
 	return r;
 }
 
@@ -156,6 +165,7 @@ void host_destroy(struct host *host)
 	outside_hub_destroy(host->outside_hub);
 	offside_destroy(host->off);
 	witness_writer_destroy(host->witnesses);
+	foreign_witness_destroy(host->foreign_witnesses);
 	helpers_destroy(host->helpers);
 	registry_destroy(host->registry);
 	loop_timer_del(host->loop, &host->core_timer);

@@ -31,6 +31,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
+#include "daemons/cmirrord/foreign_witness.h"
 #include "daemons/cmirrord/holder.h"
 #include "daemons/cmirrord/host_legs.h"
 #include "daemons/cmirrord/identity.h"
@@ -135,6 +136,7 @@ struct host {
 	struct offside *off;
 	struct hold *hold;
 	struct outside_hub *outside_hub;
+	struct foreign_witness *foreign_witnesses;
 	struct witness_writer *witnesses;
 	struct ctl_server *ctl;
 	struct leg_requests legs;

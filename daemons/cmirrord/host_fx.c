@@ -98,6 +98,9 @@ void host_emit(void *ctx, const struct cmn_effect *fx)
 	case CMN_FX_WITNESS:
 		do_witness(fx);
 		break;
+	case CMN_FX_FOREIGN_WITNESS:
+		foreign_witness_store(host->foreign_witnesses, fx->summary);
+		break;
 	case CMN_FX_FETCH_MARKS:
 		host_late(host, &(struct late){.type = CMN_EV_MARKS_FETCHED,
 					       .mlog = mlog_of(fx->log), .id = fx->luid});
@@ -163,12 +166,14 @@ static void do_disk(struct host *host, const struct cmn_effect *fx)
 					       .id = fx->id, .result = r});
 }
 
+/* At once: in the queue, a late success could be taken for that of the next record. */
 static void witness_done(void *ctx, int result)
 {
 	struct mlog *mlog = ctx;
 
-	host_late(mlog->host, &(struct late){.type = CMN_EV_WITNESS_DONE, .mlog = mlog,
-					     .result = result});
+	host_step(mlog->host, &(struct cmn_event){ .type = CMN_EV_WITNESS_DONE, .log = mlog->cml,
+						   .result = result });
+	loop_timer_set(mlog->host->loop, &mlog->host->late_timer, 0);
 }
 
 static void do_witness(const struct cmn_effect *fx)

@@ -77,13 +77,15 @@ static void write_run(void *job)
 
 static void result_report(struct witness *witness, int result, const char *why)
 {
+	bool has_recovered = witness->error && !result && witness->done;
+
 	if (result && !witness->error)
 		lg_line(LG_ERR, witness->uuid, "cannot store the witness file: %s; after a reboot, "
 			"this node cannot tell which legs are current", why);
 	else if (!result && witness->error)
 		lg_line(LG_INFO, witness->uuid, "the witness file is up to date again");
 	witness->error = result;
-	if (witness->limit_ms == LOOP_NEVER)
+	if (witness->limit_ms == LOOP_NEVER && !has_recovered)
 		return;
 	witness->limit_ms = LOOP_NEVER;
 	witness->done(witness->ctx, result);
@@ -228,6 +230,7 @@ int witness_open(struct witness_writer *writer, const char *uuid, struct leg_rec
 void witness_close(struct witness *witness)
 {
 	witness->is_open = false;
+	witness->done = NULL;
 	witness->limit_ms = LOOP_NEVER;
 	timer_want(witness->writer, 0);
 }

@@ -34,7 +34,10 @@ int witness_open(struct witness_writer *writer, const char *uuid, struct leg_rec
 /* No callback follows. */
 void witness_close(struct witness *witness);
 
-/* @done is called once, from the loop, within these limits. One store at a time. */
+/*
+ * @done is called from the loop within these limits, and after a failure again when a retry has
+ * stored the same record. One store at a time.
+ */
 void witness_store(struct witness *witness, const struct leg_record *record, witness_done_fn *done,
 		   void *ctx);
 /* Would the last record be lost in a reboot? */

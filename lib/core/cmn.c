@@ -311,6 +311,7 @@ static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg 
 	domains_deliver(cmn, msg);
 	pv_poll_deliver(cmn, msg);
 	proxy_deliver(cmn, msg);
+	legs_delegation_deliver(cmn, msg);
 	cmn_whole_deliver(cmn, msg);
 	if (msg->type == WIRE_LEAVE)
 		cmn_leave_deliver(cmn, msg);
@@ -407,6 +408,9 @@ static void step(struct cmn *cmn, const struct cmn_event *ev)
 		break;
 	case CMN_EV_PV_READ:
 		pv_poll_read_done(cmn, (uint32_t)ev->id, ev->result);
+		break;
+	case CMN_EV_FOREIGN_STORED:
+		legs_delegation_stored(cmn, ev->summary);
 		break;
 	case CMN_EV_TIMER:
 		cmn_pump_all(cmn, true);

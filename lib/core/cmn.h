@@ -257,11 +257,12 @@ enum cmn_ev_type {
 	 * cancel it: watch cml_legs_status(), and ask again. */
 	CMN_EV_LEGS_OFFLINE,
 	CMN_EV_LEGS_ONLINE,
-	CMN_EV_WITNESS_DONE,	/* @result of a WITNESS */
+	CMN_EV_WITNESS_DONE,	/* @result of a WITNESS; after an error, 0 may follow */
 	/* For a FETCH_MARKS: @id = first region (a multiple of 8), @buf, @len_bytes (at most
 	 * WIRE_BLOB_MAX). A last event has @len_bytes 0 and a @result. */
 	CMN_EV_MARKS_FETCHED,
 	CMN_EV_PV_READ,		/* @id, @result of a READ_PV */
+	CMN_EV_FOREIGN_STORED,	/* the @summary of a FOREIGN_WITNESS is durable; no @log */
 	CMN_EV_TIMER, /* cmn_deadline_ms() has come */
 };
 
@@ -291,6 +292,7 @@ struct cmn_event {
 	uint32_t legs; /* a mask */
 	const struct legs_comparison *comparison;
 	const struct cml_pin *pin;
+	const struct witness_summary *summary;
 	const struct leg_domains *domains;
 	/* time(2), or 0. It orders THROTTLEs of different nodes, and dates changes of legs. */
 	uint32_t time_s;
@@ -322,6 +324,8 @@ enum cmn_fx_type {
 	/* @log: store @record (borrowed) durably on this node's own disk. One at a time; ends in
 	 * CMN_EV_WITNESS_DONE within 2 s, with an error if need be: writers wait for it. */
 	CMN_FX_WITNESS,
+	/* Add another node's @summary (borrowed) to the local disk. Only success is reported. */
+	CMN_FX_FOREIGN_WITNESS,
 	/* @log, @luid: read the running module's dirty bits; ends in CMN_EV_MARKS_FETCHED */
 	CMN_FX_FETCH_MARKS,
 	/* Keep @notes and all summaries until the next boot: completely, or not at all. */
@@ -367,6 +371,7 @@ struct cmn_effect {
 	/* FLUSH_LEGS: only these legs. Report those that fail first, by CMN_EV_LEGS_FAILED. */
 	uint32_t legs;
 	const struct leg_record *record;
+	const struct witness_summary *summary;
 	const struct cmn_proxy_notes *notes;
 	struct cmn_notice notice;
 	enum cmn_level level;

@@ -6,6 +6,7 @@
  *	legs_change.c	the replicated states: deliveries, and what follows from the states
  *	legs_equal.c	whether a copy can leave out the current legs
  *	legs_member.c	every member: tells its kernel, acknowledges
+ *	legs_delegate.c	has another node store a witness record
  *	legs_report.c	every member: reports its errors, or yields
  *	legs_dispute.c	whether other members need the legs that fail here
  *	legs_poll.c	the test writes that tell so
@@ -157,6 +158,13 @@ struct legs_failure {
 	uint32_t count;		/* since the leg was last current */
 };
 
+/* Of the record in cml_legs.witness. */
+struct legs_delegation {
+	bool is_needed;		/* after a reboot, this node would vouch for an older one */
+	bool is_done;
+	uint64_t retry_ms;
+};
+
 struct cml_legs {
 	struct leg_set set;
 	struct leg_domains domains;
@@ -167,6 +175,7 @@ struct cml_legs {
 	struct legs_open open;
 	struct legs_backoff backoff[LEGS_MAX];
 	struct leg_record witness;
+	struct legs_delegation delegation;
 	uint64_t shared_change;	/* that the proxies must acknowledge for it, or 0 */
 	bool is_witnessing, is_fetching;
 	bool has_run, has_seen_table;
@@ -212,11 +221,17 @@ uint32_t legs_needing_no_copy(const struct cml *log);
 /* ---- legs_member.c ---- */
 void legs_member_pump(struct cml *log);
 void legs_report_delivered(struct cml *log, uint32_t legs);
-/* Returns whether the witness file is up to date. */
+/* Returns whether the present states are witnessed. */
 bool legs_witness(struct cml *log);
 void legs_witness_done(struct cml *log, int result);
 void legs_kernel_start(struct cml *log);
 void legs_kernel_look(struct cml *log, const struct kmod_look *look);
+
+/* ---- legs_delegate.c ---- */
+/* Once the local write has ended. Returns whether this node may go on. */
+bool legs_delegate(struct cml *log);
+void legs_delegation_deliver(struct cmn *cmn, const struct wire_msg *msg);
+void legs_delegation_stored(struct cmn *cmn, const struct witness_summary *summary);
 
 /* ---- legs_report.c ---- */
 /* @error is a negative errno, or 0 if it is not known. */

@@ -2,6 +2,8 @@
 /* legs_member.c - a member applies each generation, and acknowledges it. */
 #include "lib/core/cml_int.h"
 
+#include <errno.h>
+
 #define RETRY_MS 1000u
 
 void legs_report_delivered(struct cml *log, uint32_t legs)
@@ -89,8 +91,9 @@ bool legs_witness(struct cml *log)
 	if (legs->is_witnessing)
 		return false;
 	if (is_same && !legs->run.member.is_witness_old)
-		return true;
+		return legs_delegate(log);
 	legs->witness = legs_record(log);
+	legs->delegation.is_done &= is_same;
 	if (!is_same)
 		proxy_share(log, &legs->witness);
 	legs->run.member.is_witness_old = false;
@@ -99,14 +102,11 @@ bool legs_witness(struct cml *log)
 	return false;
 }
 
-/* A broken local disk must not stop the mirror. This node then cannot vouch for a later start. */
+/* A node whose state directory is volatile knows after a reboot that it cannot vouch. */
 void legs_witness_done(struct cml *log, int result)
 {
 	log->legs.is_witnessing = false;
-	if (result)
-		cmn_journal(log->cmn, log, CMN_LG_ERR,
-			    "cannot write the witness file: %s; see cmirrorctl doctor",
-			    cm_strerror(result));
+	log->legs.delegation.is_needed = result && result != -EMEDIUMTYPE;
 }
 
 /* A kernel that ran before this cmirrord did may still copy for a range that is forgotten. */

@@ -348,6 +348,23 @@ static bool has_room(const struct cmn *cmn, uint64_t log)
 	return table->count + cmn->log_count + 1 < table->size || witness_table_find(table, log);
 }
 
+bool proxy_share_foreign(struct cmn *cmn, const struct witness_summary *summary)
+{
+	struct proxy *proxy = &cmn->proxy;
+	struct witness_entry *entry;
+
+	if (!proxy->is_started)
+		return !proxy_lacking(cmn, UINT64_MAX);
+	if (!has_room(cmn, summary->log))
+		return false;
+	entry = witness_table_merge(&proxy->table, summary);
+	if (!entry->is_in_change) {
+		entry->change = ++proxy->change;
+		entry->is_in_change = entry->is_unsent = proxy->is_due = true;
+	}
+	return !proxy_lacking(cmn, entry->change);
+}
+
 static void summaries_deliver(struct cmn *cmn, const struct wire_msg *msg)
 {
 	struct wire_msg ack = { .type = WIRE_WITNESS_ACK,

@@ -34,6 +34,8 @@ void proxy_pump(struct cmn *cmn);	/* at the end of each step */
 
 /* Passes on a record for the witness file. */
 void proxy_share(struct cml *log, const struct leg_record *record);
+/* The same for another node's record. Call it until it returns true: all proxies have it. */
+bool proxy_share_foreign(struct cmn *cmn, const struct witness_summary *summary);
 /* A proxy that may lack that record, or 0. */
 uint32_t proxy_blocker(const struct cml *log);
 /* Adds what is known here, and completes @witnesses if that covers the pin's absent nodes. */

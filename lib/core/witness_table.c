@@ -43,12 +43,15 @@ struct witness_entry *witness_table_merge(struct witness_table *table,
 					  const struct witness_summary *summary)
 {
 	struct witness_entry *entry = witness_table_find(table, summary->log);
+	struct witness_summary before;
 
 	if (!entry) {
 		CM_ASSERT(table->count + 1 < table->size);
 		entry = place_of(table, summary->log);
 		table->count++;
 	}
+	before = entry->summary;
 	witness_summary_merge(&entry->summary, summary);
+	entry->is_in_change &= witness_summary_equal(&before, &entry->summary);
 	return entry;
 }

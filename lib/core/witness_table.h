@@ -9,6 +9,7 @@ struct witness_entry {
 	struct witness_summary summary;	/* gen 0 = free */
 	uint64_t change;	/* the last that proxies must have; 0 = this node has no file */
 	bool is_unsent;
+	bool is_in_change;	/* @change covers all of @summary */
 };
 
 struct witness_table {

@@ -20,7 +20,10 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/hash.h"
+
 #define PREFIX		"witness-"
+#define FOREIGN		"foreign-"	/* of the same length */
 #define NAME_BYTES	(sizeof(PREFIX) + 16)
 
 struct file {
@@ -122,6 +125,91 @@ int witness_file_write(const char *dir, const char *uuid, const struct leg_recor
 	return file_store(dir, &file);
 }
 
+/* ---- records of other nodes: each page has a summary and its checksum ---- */
+
+static void foreign_name(struct file *file, uint64_t log)
+{
+	(void)snprintf(file->name, sizeof(file->name), FOREIGN "%016" PRIx64, log);
+}
+
+static int foreign_read(const char *dir, uint64_t log, struct witness_summary *summary)
+{
+	struct witness_summary found;
+	struct file file;
+	struct buf_rd rd;
+	int r;
+
+	foreign_name(&file, log);
+	r = file_load(dir, &file);
+	for (size_t i = 0; !r && i < CM_ARRAY_COUNT(file.page); i++) {
+		rd_init(&rd, file.page[i], DISK_PAGE_BYTES);
+		if (!witness_summary_get(&rd, &found) || found.log != log ||
+		    rd_u32(&rd) != cm_crc32c(0, file.page[i], WITNESS_SUMMARY_BYTES))
+			continue;
+		*summary = found;
+		return 0;
+	}
+	return r ? r : -EBADMSG;
+}
+
+/* Unlike file_store(), a failure keeps the old file: nothing has been promised yet. */
+static int file_replace(const char *dir, const struct file *file)
+{
+	char path[PATH_MAX], temp[PATH_MAX];
+	int r;
+
+	(void)snprintf(temp, sizeof(temp), "%s/%s.new", dir, file->name);
+	r = pages_write(temp, O_CREAT | O_TRUNC, file);
+	if (!r && rename(temp, file_path(dir, file, path)))
+		r = -errno;
+	return r ? r : dir_flush(dir);
+}
+
+int witness_foreign_add(const struct witness_dirs *dirs, const struct witness_summary *summary)
+{
+	struct witness_summary merged = *summary;
+	struct file file = { .name = "" };
+	struct cm_errmsg ignored;
+	struct buf_wr wr;
+	int r = dirs->may_be_volatile ? 0 : witness_dir_check(dirs->state, &ignored);
+
+	if (r)
+		return r;
+	r = foreign_read(dirs->state, summary->log, &merged);
+	if (r && r != -ENOENT)
+		return r;
+	witness_summary_merge(&merged, summary);
+	foreign_name(&file, summary->log);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(file.page); i++) {
+		wr_init(&wr, file.page[i], DISK_PAGE_BYTES);
+		witness_summary_put(&merged, &wr);
+		wr_u32(&wr, cm_crc32c(0, file.page[i], WITNESS_SUMMARY_BYTES));
+	}
+	r = file_replace(dirs->state, &file);
+	return r ? r : file_replace(dirs->run, &file);
+}
+
+int witness_foreign_read(const struct witness_dirs *dirs, const char *uuid,
+			 struct witness_summary *summary, struct cm_errmsg *err)
+{
+	uint64_t log = disk_uuid_hash(uuid);
+	struct leg_record own;
+	int r;
+
+	*summary = (struct witness_summary){ .gen = 0 };
+	r = foreign_read(dirs->run, log, summary);
+	/* A cached record of this node was either loaded together with that file, or is newer. */
+	if (r == -ENOENT && witness_file_read(dirs->run, uuid, &own))
+		r = foreign_read(dirs->state, log, summary);
+	if (!r || r == -ENOENT)
+		return 0;
+	cm_err_set(err, "witness file %s/" FOREIGN "%016" PRIx64 ": %s", dirs->state, log,
+		   r == -EBADMSG ? "damaged" : cm_strerror(r));
+	return r;
+}
+
+/* ---- directories ---- */
+
 /*
  * An overlay counts as volatile, because its upper layer is usually a tmpfs. statfs() would not do:
  * for a directory that a hypervisor shares, it reports the host's file system.
@@ -180,9 +268,15 @@ int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_r
 	return r;
 }
 
+static bool is_foreign_name(const char *name)
+{
+	return !strncmp(name, FOREIGN, strlen(FOREIGN));
+}
+
 static bool is_witness_name(const char *name)
 {
-	return !strncmp(name, PREFIX, strlen(PREFIX)) && strlen(name) == NAME_BYTES - 1;
+	return (!strncmp(name, PREFIX, strlen(PREFIX)) || is_foreign_name(name)) &&
+	       strlen(name) == NAME_BYTES - 1;
 }
 
 static int file_visit(const char *dir, const char *name, witness_visit_fn *visit, void *ctx)
@@ -193,6 +287,10 @@ static int file_visit(const char *dir, const char *name, witness_visit_fn *visit
 	uint64_t log;
 	int r;
 
+	if (is_foreign_name(name)) {
+		r = foreign_read(dir, strtoull(name + strlen(FOREIGN), NULL, 16), &summary);
+		return r ? r : visit(ctx, &summary);
+	}
 	memcpy(file.name, name, NAME_BYTES);
 	r = file_load(dir, &file);
 	if (r)
@@ -229,7 +327,7 @@ static int file_copy(const char *from, const char *to, const char *name, bool ma
 
 	memcpy(source.name, name, NAME_BYTES);
 	memcpy(target.name, name, NAME_BYTES);
-	if (file_load(to, &target) != -ENOENT && !may_replace)
+	if (file_load(to, &target) != -ENOENT && (!may_replace || is_foreign_name(name)))
 		return 0;
 	r = file_load(from, &source);
 	if (r || !memcmp(source.page, target.page, sizeof(source.page)))

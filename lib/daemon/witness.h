@@ -27,6 +27,9 @@ struct witness_dirs {
  */
 int witness_read(const struct witness_dirs *dirs, const char *uuid, struct leg_record *record,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for what this node keeps for others, whose disks had failed; gen 0 = nothing. */
+int witness_foreign_read(const struct witness_dirs *dirs, const char *uuid,
+			 struct witness_summary *summary, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Is @state_dir writable, and will it survive a reboot? 0, or a negative errno with @err. */
 int witness_dir_check(const char *state_dir, struct cm_errmsg *err) CM_MUST_CHECK;
 
@@ -37,6 +40,9 @@ int witness_file_read(const char *dir, const char *uuid, struct leg_record *reco
 /* The record is durable on return. */
 int witness_file_write(const char *dir, const char *uuid,
 		       const struct leg_record *record) CM_MUST_CHECK;
+/* Merges another node's record into those kept for its log, durably. One thread at a time. */
+int witness_foreign_add(const struct witness_dirs *dirs,
+			const struct witness_summary *summary) CM_MUST_CHECK;
 /* Copies the files that the cache lacks into it, and stores those that are only cached. */
 int witness_dirs_sync(const struct witness_dirs *dirs, struct cm_errmsg *err) CM_MUST_CHECK;
 

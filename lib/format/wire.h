@@ -61,6 +61,7 @@ enum wire_type {
 	WIRE_LEG_REPORT, WIRE_LEG_POLL, WIRE_LEG_TESTED, WIRE_DOMAIN,
 	WIRE_WITNESS, WIRE_WITNESS_ACK,
 	WIRE_WITNESS_RELAY, WIRE_PV_POLL, WIRE_PV_TESTED,
+	WIRE_WITNESS_STORE, WIRE_WITNESS_STORED,
 	WIRE_TYPE_END
 };
 
@@ -356,6 +357,7 @@ struct wire_msg {
 		struct wire_witness_relay witness_relay;
 		struct wire_pv_poll pv_poll;
 		struct wire_pv_tested pv_tested;
+		struct witness_summary summary;	/* WITNESS_STORE, WITNESS_STORED */
 	} u;
 	const uint8_t *blob;		/* into the caller's buffer; NULL when blob_bytes is 0 */
 	uint32_t blob_bytes;		/* 0..WIRE_BLOB_MAX */

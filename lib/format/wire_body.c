@@ -737,6 +737,21 @@ static bool pv_tested_ok(const struct wire_msg *msg)
 	return msg->u.pv_tested.pv;
 }
 
+static void summary_put(const struct wire_msg *msg, struct buf_wr *wr)
+{
+	witness_summary_put(&msg->u.summary, wr);
+}
+
+static void summary_get(struct wire_rd *rd, struct wire_msg *msg)
+{
+	(void)witness_summary_get(&rd->rd, &msg->u.summary);
+}
+
+static bool summary_ok(const struct wire_msg *msg)
+{
+	return witness_summary_ok(&msg->u.summary);
+}
+
 #define ROW(number, version, word, fixed, blob_min, blob_max, ok_fn) \
 	[WIRE_##number] = { #number, version, fixed, blob_min, blob_max, false, \
 			    word##_put, word##_get, ok_fn }
@@ -789,6 +804,10 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 	[WIRE_PV_POLL] = { "PV_POLL", 6, 4, 0, 0, true, pv_poll_put, pv_poll_get, pv_poll_ok },
 	[WIRE_PV_TESTED] = { "PV_TESTED", 6, 13, 0, 0, true, pv_tested_put, pv_tested_get,
 			     pv_tested_ok },
+	[WIRE_WITNESS_STORE] = { "WITNESS_STORE", 6, WITNESS_SUMMARY_BYTES, 0, 0, true, summary_put,
+				 summary_get, summary_ok },
+	[WIRE_WITNESS_STORED] = { "WITNESS_STORED", 6, WITNESS_SUMMARY_BYTES, 0, 0, true,
+				  summary_put, summary_get, summary_ok },
 };
 
 const struct wire_body *wire_body(uint32_t type)

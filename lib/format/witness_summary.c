@@ -2,6 +2,7 @@
 /* witness_summary.c - see witness_summary.h. */
 #include "lib/format/witness_summary.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 static uint64_t stale_gen_of(const struct witness_summary *summary, uint32_t id)
@@ -19,6 +20,12 @@ struct witness_summary witness_summary_of(uint64_t log, const struct leg_record 
 	for_each_leg(nr, record->states.current)
 		summary.id[nr] = record->id[nr];
 	return summary;
+}
+
+bool witness_summary_equal(const struct witness_summary *a, const struct witness_summary *b)
+{
+	return a->log == b->log && a->gen == b->gen && !memcmp(a->id, b->id, sizeof(a->id)) &&
+	       !memcmp(a->stale_gen, b->stale_gen, sizeof(a->stale_gen));
 }
 
 void witness_summary_merge(struct witness_summary *into, const struct witness_summary *other)
@@ -47,6 +54,14 @@ void witness_summary_testify(const struct witness_summary *summary, const struct
 	}
 }
 
+bool witness_summary_ok(const struct witness_summary *summary)
+{
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		if (summary->stale_gen[nr] > summary->gen)
+			return false;
+	return summary->gen && summary->gen <= INT64_MAX;
+}
+
 void witness_summary_put(const struct witness_summary *summary, struct buf_wr *wr)
 {
 	wr_u64(wr, summary->log);
@@ -66,7 +81,6 @@ bool witness_summary_get(struct buf_rd *rd, struct witness_summary *summary)
 	for (uint32_t nr = 0; nr < LEGS_MAX; nr++) {
 		summary->id[nr] = rd_u32(rd);
 		summary->stale_gen[nr] = rd_u64(rd);
-		is_valid &= summary->stale_gen[nr] <= summary->gen;
 	}
-	return is_valid && summary->gen && summary->gen <= INT64_MAX;
+	return is_valid && witness_summary_ok(summary);
 }

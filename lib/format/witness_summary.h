@@ -15,11 +15,13 @@ struct witness_summary {
 };
 
 struct witness_summary witness_summary_of(uint64_t log, const struct leg_record *record);
+bool witness_summary_equal(const struct witness_summary *a, const struct witness_summary *b);
 void witness_summary_merge(struct witness_summary *into, const struct witness_summary *other);
 /* Has the effect of leg_witnesses_add() for each record that went into @summary. */
 void witness_summary_testify(const struct witness_summary *summary, const struct leg_set *set,
 			     struct leg_witnesses *witnesses);
 
+bool witness_summary_ok(const struct witness_summary *summary);
 void witness_summary_put(const struct witness_summary *summary, struct buf_wr *wr);
 /* Returns whether it is valid. */
 bool witness_summary_get(struct buf_rd *rd, struct witness_summary *summary);

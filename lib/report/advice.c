@@ -185,6 +185,8 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 	if (mirror->is_witness_behind) {
 		advice = advice_add(list, "witness", false);
 		SET(advice->text, "this node cannot store the leg states in its witness file");
-		SET(advice->remedy, "fix its local disk before it reboots; see cmirrorctl doctor");
+		SET(advice->remedy, "fix its local disk%s; see cmirrorctl doctor",
+		    report_is_commit_waiting(mirror) ? ": writes wait until some node can" :
+						       " before it reboots");
 	}
 }

@@ -96,6 +96,10 @@ static const struct sample samples[] = {
 	  0 },
 	{ "pv_poll.hex", { .type = WIRE_PV_POLL, .u.pv_poll = { 17 } }, 0 },
 	{ "pv_tested.hex", { .type = WIRE_PV_TESTED, .u.pv_tested = { 17, 7, true } }, 0 },
+	{ "witness_store.hex", { .type = WIRE_WITNESS_STORE,
+		.u.summary = { 0x3132333435363738, 9, { 17 }, { 5 } } }, 0 },
+	{ "witness_stored.hex", { .type = WIRE_WITNESS_STORED,
+		.u.summary = { 0x3132333435363738, 9, { 17 }, { 5 } } }, 0 },
 };
 
 static struct golden image_read(const struct sample *sample)

@@ -46,7 +46,7 @@ caught() {
 	run_in "$folder" "${run_of[$1]}" > "$work/out" 2>&1 || status=$?
 	cat "$work/out"
 	[ "$status" != 0 ] && [ "$status" != 124 ] &&
-		grep -Eq -e '^# ((I[0-9]+|format|kernel) at |(.*/)?test/(trace|fleet)/)' \
+		grep -Eq -e '^# ((I[0-9]+|format|kernel) at |(.*/)?test/(trace|fleet|unit)/)' \
 			-e 'assertion failed' "$work/out"
 }
 

@@ -103,6 +103,7 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_WITNESS:
 	case CMN_FX_FETCH_MARKS:
 	case CMN_FX_PROXY_NOTES:
+	case CMN_FX_FOREIGN_WITNESS:
 	case CMN_FX_READ_PV:
 	case CMN_FX_KMOD:
 	case CMN_FX_KILL_NODE:

@@ -89,7 +89,7 @@ static void proxy_start_add(const struct sim_node *nd, struct legs_survey survey
 	witness_summary_testify(summary, &s->set, &survey.witnesses);
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
 		if (!cmn_is_proxy_of(nd->cmn, nr + 1))
-			leg_witnesses_add(&survey.witnesses, &s->set, &s->node[nr].witness);
+			node_testify(&s->node[nr], true, &survey.witnesses);
 	if (start_judge(s, &survey, &start) && memcmp(&start, &known, sizeof(start)) != 0)
 		s->degraded->start[s->degraded->start_count++] = start;
 }
@@ -104,7 +104,7 @@ static void starts_refresh(struct sim *s)
 	degraded->are_starts_fresh = true;
 	degraded->start_count = 0;
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
-		leg_witnesses_add(&survey.witnesses, &s->set, &s->node[nr].witness);
+		node_testify(&s->node[nr], true, &survey.witnesses);
 	for_each_leg(leg, s->set.logs)
 		copy_survey(s, leg, &survey);
 	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {

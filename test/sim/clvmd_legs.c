@@ -27,7 +27,7 @@ static void witnesses_collect(const struct sim_node *nd, struct cml_pin *request
 	memset(request->absent, 0, sizeof(request->absent));
 	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++) {
 		if (peer->is_up && (!s->is_partitioned || peer->side == nd->side)) {
-			leg_witnesses_add(witnesses, &s->set, &peer->witness);
+			node_testify(peer, false, witnesses);
 			is_in_use |= peer != nd && peer->live >= 0 &&
 				     peer->witness.states.live & request->missing;
 		} else if (!sim_mutant(s, MUT_WITNESS_UNASKED, 1)) {

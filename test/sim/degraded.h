@@ -118,7 +118,10 @@ bool scenario_run(struct sim *s);			/* false: the run is over */
 /* ---- host_legs.c ---- */
 void host_legs_event(struct sim_node *nd, enum cmn_ev_type type, uint32_t legs);
 struct leg_domains host_domains(const struct sim_node *nd);
-void host_witness_store(struct sim_node *nd, const struct leg_record *record);
+struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
+			 void (*fn)(struct sim *, const struct sim_ev *));
+/* Of such an event; NULL if the log has been closed since, or its daemon has died. */
+struct sim_node *log_node_of(struct sim *s, const struct sim_ev *ev);
 void host_proxy_start(struct sim_node *nd);
 void host_marks_fetch(struct sim_node *nd, uint64_t luid);
 void host_legs_observe(struct sim_node *nd);		/* after each step of the core */
@@ -126,6 +129,13 @@ void host_legs_observe(struct sim_node *nd);		/* after each step of the core */
 bool host_legs_are(const struct sim_node *nd, uint32_t legs);
 void host_offline(struct sim_node *nd, uint32_t legs);	/* if the core allows it */
 void host_online(struct sim_node *nd, uint32_t legs);
+
+/* ---- local_disks.c ---- */
+void local_disk_fail(struct sim_node *nd, uint64_t for_us);
+void host_witness_store(struct sim_node *nd, const struct leg_record *record);
+void host_foreign_store(struct sim_node *nd, const struct witness_summary *summary);
+/* Adds the node's answer to a witness request: now, or after a reboot. */
+void node_testify(const struct sim_node *nd, bool is_rebooted, struct leg_witnesses *witnesses);
 
 /* ---- clvmd_legs.c ---- */
 enum pin_purpose { PIN_ACTIVATE, PIN_RELOAD, PIN_RESUME };

@@ -29,8 +29,8 @@ struct leg_domains host_domains(const struct sim_node *nd)
 	return domains;
 }
 
-static struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
-				void (*fn)(struct sim *, const struct sim_ev *))
+struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
+			 void (*fn)(struct sim *, const struct sim_ev *))
 {
 	struct sim_ev *ev = sim_after(nd->s, delay_us, fn);
 
@@ -39,47 +39,11 @@ static struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
 	return ev;
 }
 
-/* NULL if the log has been closed since, or its daemon has died. */
-static struct sim_node *node_of(struct sim *s, const struct sim_ev *ev)
+struct sim_node *log_node_of(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_node *nd = &s->node[ev->node];
 
 	return nd->log && nd->log_gen == ev->b ? nd : NULL;
-}
-
-static void witness_done_ev(struct sim *s, const struct sim_ev *ev)
-{
-	struct sim_node *nd = node_of(s, ev);
-
-	if (nd)
-		host_legs_event(nd, CMN_EV_WITNESS_DONE, 0);
-}
-
-static void witness_land_ev(struct sim *s, const struct sim_ev *ev)
-{
-	struct sim_node *nd = node_of(s, ev);
-	struct leg_record *record = ev->p;
-
-	if (nd) {
-		sim_trace(s, nd, "witness: generation %llu, current 0x%x",
-			  (unsigned long long)record->states.gen, record->states.current);
-		if (!sim_mutant(s, MUT_WITNESS_LOST, 1))
-			nd->witness = *record;
-		check_starts_stale(s);
-		aim_step(nd, STEP_WITNESSED);
-		log_after(nd, sim_between(s, 10, 1000), witness_done_ev);
-	}
-	free(record);
-}
-
-void host_witness_store(struct sim_node *nd, const struct leg_record *record)
-{
-	uint64_t delay_us = sim_between(nd->s, 100, sim_chance(nd->s, 30) ? US_S : 10 * US_MS);
-	struct leg_record *copy = malloc(sizeof(*copy));
-
-	CM_ASSERT(copy);
-	*copy = *record;
-	log_after(nd, delay_us, witness_land_ev)->p = copy;
 }
 
 void host_proxy_start(struct sim_node *nd)
@@ -88,6 +52,8 @@ void host_proxy_start(struct sim_node *nd)
 
 	if (!is_scripted(nd->s) && sim_chance(nd->s, 8))	/* proxy_witness is off */
 		return;
+	if (nd->foreign_witness.gen)
+		witness_summary_merge(&own, &nd->foreign_witness);
 	cmn_proxy_start(nd->cmn);
 	if ((own.gen && cmn_proxy_load(nd->cmn, &own)) || cmn_proxy_reserve(nd->cmn, 1))
 		sim_fail(nd->s, "setup", "no memory for the witness table");
@@ -95,7 +61,7 @@ void host_proxy_start(struct sim_node *nd)
 
 static void fetch_ev(struct sim *s, const struct sim_ev *ev)
 {
-	struct sim_node *nd = node_of(s, ev);
+	struct sim_node *nd = log_node_of(s, ev);
 	struct cmn_event end = { .type = CMN_EV_MARKS_FETCHED, .result = -ENOENT };
 
 	if (!nd)

@@ -489,6 +489,23 @@ static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 	return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
 }
 
+/* Node 2 cannot store the failure of @leg. Beside an older release, it needs another member. */
+static bool restart_read_only(struct sim *s, uint32_t leg)
+{
+	uint32_t nodes = has_older_daemons(s) ? 3 : 2;
+
+	want_active(s, nodes);
+	if (!await(s, ALL_NODES & ~nodes, &leaves, 0))
+		return false;
+	local_disk_fail(&s->node[1], HEAL_MAX_US);
+	array_lose(s, leg, ALL_NODES);
+	if (!await_degraded(s, nodes, leg) || !stop_all(s))
+		return false;
+	local_disk_fail(&s->node[1], 0);
+	show_only(s, leg_bit(leg));
+	return await_refusal(s, 1, LEG_REFUSAL_STALE);
+}
+
 static bool restart_restored(struct sim *s, uint32_t leg)
 {
 	bool may_crash = sim_chance(s, 2);
@@ -552,6 +569,8 @@ static bool restart(struct sim *s, uint32_t leg)
 
 	if (!shared_log && sim_chance(s, 5))
 		return restart_unwitnessed(s, leg);
+	if (!shared_log && sim_chance(s, 5))
+		return restart_read_only(s, leg);
 	if (!shared_log && sim_chance(s, 4))
 		return restart_restored(s, leg);
 	if (sim_chance(s, 4))

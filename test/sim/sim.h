@@ -330,7 +330,11 @@ struct sim_node {
 	uint64_t acked_since_us;	/* when its last acknowledged write began */
 
 	/* log format 2 */
-	struct leg_record witness;	/* on its local disk */
+	struct leg_record witness;	/* in /run */
+	struct leg_record stored_witness;	/* on its local disk */
+	struct witness_summary foreign_witness;	/* likewise */
+	uint64_t local_disk_back_us;
+	uint32_t witness_writes;
 	struct cmn_proxies proxies;	/* in /run */
 	struct cmn_proxy_notes notes;	/* likewise */
 	struct witness_summary noted;
@@ -481,6 +485,7 @@ enum sim_mutant {
 	X(arrays_lost) X(paths_lost) X(arrays_read_only) X(caches_lost) X(arrays_restored) \
 	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) \
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
+	X(witness_failures) X(witnesses_delegated) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
 	X(proxy_starts) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \

@@ -278,6 +278,9 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_WITNESS:
 		host_witness_store(nd, fx->record);
 		break;
+	case CMN_FX_FOREIGN_WITNESS:
+		host_foreign_store(nd, fx->summary);
+		break;
 	case CMN_FX_FETCH_MARKS:
 		host_marks_fetch(nd, fx->luid);
 		break;

@@ -181,6 +181,7 @@ void sim_node_crash(struct sim_node *nd, const char *why)
 	sim_daemon_kill(nd);
 	kernel_reset(nd);
 	free(nd->persist);		/* /run does not survive */
+	nd->witness = nd->stored_witness;
 	nd->persist = NULL;
 	nd->persist_is_old = false;
 	nd->boot_at_us = s->now_us + (sim_chance(s, 4) ? sim_between(s, 200, 900) * US_MS

@@ -271,6 +271,7 @@ static void emit(void *host, const struct cmn_effect *fx)
 		n->is_fetching = true;
 		return;
 	case CMN_FX_PROXY_NOTES:
+	case CMN_FX_FOREIGN_WITNESS:
 	case CMN_FX_READ_PV:
 		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:

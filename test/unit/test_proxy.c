@@ -131,6 +131,20 @@ static void test_exchange(void)
 	IS_U64(sent - before, 5, "200 failures at once take five messages");
 }
 
+/* A third node has node 1 store its records. */
+static void test_foreign(void)
+{
+	for (uint64_t gen = 7; gen < 9; gen++) {
+		struct witness_summary foreign = { disk_uuid_hash("log999"), gen, { 12 }, { 0 } };
+
+		OK(!proxy_share_foreign(node[0], &foreign), "another node's record waits too");
+		step(node[0], (struct cmn_event){ .type = CMN_EV_TIMER });
+		deliver_all();
+		OK(proxy_share_foreign(node[0], &foreign) &&
+		   cmn_proxy_summary(node[1], "log999")->gen == gen, "until the proxy has it");
+	}
+}
+
 static void test_restart(void)
 {
 	daemon_start(0, 0, 0);
@@ -193,6 +207,7 @@ int main(void)
 {
 	test_summaries();
 	test_exchange();
+	test_foreign();
 	test_restart();
 	return tap_done();
 }

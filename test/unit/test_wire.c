@@ -77,8 +77,9 @@ static struct wire_msg good_of(uint8_t type)
 	case WIRE_LEG_TESTED:
 		msg.u.leg_tested.poll = 1;
 		break;
-	case WIRE_DOMAIN ... WIRE_PV_TESTED:
-		msg.u.witness_ack = (struct wire_witness_ack){ 1, type == WIRE_WITNESS_ACK };
+	case WIRE_DOMAIN ... WIRE_WITNESS_STORED:
+		msg.u.witness_ack = (struct wire_witness_ack){
+			1, type == WIRE_WITNESS_ACK || type >= WIRE_WITNESS_STORE };
 		memset(msg.uuid, 0, sizeof(msg.uuid));
 		break;
 	case WIRE_THROTTLE:

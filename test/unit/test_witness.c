@@ -91,6 +91,43 @@ static void files(void)
 	IS_INT(vouched_after_reboot(), 6, "and stores it");
 }
 
+/* The generation in which another node knew the first leg as stale, or the error. */
+static long long kept_after_reboot(void)
+{
+	const struct leg_set set = { 2, 3, 3, { 7, 9 } };
+	struct leg_witnesses witnesses = { 0 };
+	struct witness_summary kept;
+	int r = witness_foreign_read(&(struct witness_dirs){ "state", "empty", true }, UUID, &kept,
+				     &err);
+
+	witness_summary_testify(&kept, &set, &witnesses);
+	return r ? r : (long long)witnesses.stale_gen[0];
+}
+
+static void foreign_files(void)
+{
+	struct witness_summary first = witness_summary_of(disk_uuid_hash(UUID), record_of(4));
+	struct witness_summary second = { .log = first.log, .gen = 8, .id = { 7 } };
+	char path[2][64];
+
+	for (int i = 0; i < 2; i++)
+		(void)snprintf(path[i], sizeof(*path), "%s/foreign-%016" PRIx64,
+			       i ? "run" : "state", first.log);
+	IS_INT(kept_after_reboot(), 0, "nothing is kept for other nodes");
+	IS_INT(witness_foreign_add(&(struct witness_dirs){ "/dev/shm", "run", false }, &first),
+	       -EMEDIUMTYPE, "a directory in memory takes no record");
+	OK(!witness_foreign_add(&dirs, &first) && !witness_foreign_add(&dirs, &second),
+	   "two records are added");
+	IS_INT(kept_after_reboot(), 4, "the second does not hide the first");
+	IS_INT(scanned(), 8, "the proxies get them too");
+	OK(!truncate(path[0], 100) && kept_after_reboot() == -EBADMSG, "damage is reported");
+	IS_INT(witness_foreign_add(&dirs, &second), -EBADMSG, "and not overwritten");
+	(void)unlink(path[0]);
+	(void)unlink(path[1]);
+}
+
+static int last_result;
+
 static void store_done(void *ctx, int result)
 {
 	*(int *)ctx = result;
@@ -98,14 +135,12 @@ static void store_done(void *ctx, int result)
 
 static int store(struct witness *witness, uint64_t gen)
 {
-	static int result;
-
-	result = PENDING;
+	last_result = PENDING;
 	loop_once(loop, 0);
-	witness_store(witness, record_of(gen), store_done, &result);
-	for (int i = 0; i < 300 && result == PENDING; i++)
+	witness_store(witness, record_of(gen), store_done, &last_result);
+	for (int i = 0; i < 300 && last_result == PENDING; i++)
 		loop_once(loop, 100);
-	return result;
+	return last_result;
 }
 
 static bool is_stored_later(long long gen)
@@ -131,6 +166,7 @@ static void disk_hangs(struct witness *witness)
 		close(fd);
 	for (int i = 0; i < 300 && witness_has_failed(witness); i++)
 		loop_once(loop, 100);	/* the record is readable before its flush ends */
+	IS_INT(last_result, 0, "writers that wait for it are told");
 	OK(!store(witness, 10) && !witness_has_failed(witness), "and the warning ends");
 }
 
@@ -193,6 +229,7 @@ int main(void)
 	if (!OK(mkdtemp(dir) && !chdir(dir) && !mkdir("state", 0700) && !mkdir("run", 0700),
 		"directories"))
 		return tap_done();
+	foreign_files();
 	files();
 	if (OK(!unlink(cached) && !loop_create(&loop) && !helpers_create(loop, &helpers) &&
 	       !witness_writer_create(loop, helpers, &dirs, &writer), "a writer, after a reboot")) {

@@ -62,6 +62,11 @@ static int pin_ask(struct pin *pin, struct legs_report *report, struct cm_errmsg
 	r = legs_ctl_pin(CMIRRORD_SOCKET, live->log_uuid, &request, pin->timeout_ms, report, err);
 	if (r || report->status.pin == CML_PIN_READY)
 		return r;
+	if (report->status.pin != CML_PIN_REFUSED && report->witness_failed && pin->missing) {
+		cm_err_set(err, "no node can note that a leg is missing: make " CM_STATE_DIR
+			   " writable, or start another node");
+		return -EAGAIN;
+	}
 	if (report->status.pin != CML_PIN_REFUSED) {
 		cm_err_set(err, "cmirrord has not admitted this node yet%s%s",
 			   *report->pin_reason ? ": " : "", report->pin_reason);

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "lib/cluster/nodelist.h"
@@ -20,12 +21,37 @@
 
 /* ---- on every node ---- */
 
+/* Returns false if the reply is full. */
+static bool hex_add(struct work *w, uint64_t number)
+{
+	size_t len = strlen(w->note), room = MIN(sizeof(w->note), CVW_TEXT_BYTES) - len;
+
+	return (size_t)snprintf(w->note + len, room, "%s%" PRIx64, len ? " " : "", number) < room;
+}
+
+static bool reply_print(struct work *w, bool is_running, const struct leg_record *record,
+			const struct witness_summary *foreign)
+{
+	bool fits = hex_add(w, is_running) && hex_add(w, record->states.gen) &&
+		    hex_add(w, record->states.current) && hex_add(w, record->states.live);
+
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		fits &= hex_add(w, record->id[nr]);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
+		fits &= hex_add(w, record->states.min_gen[nr]);
+	fits &= hex_add(w, foreign->gen);
+	for (uint32_t nr = 0; foreign->gen && nr < LEGS_MAX; nr++)
+		fits &= hex_add(w, foreign->id[nr]) && hex_add(w, foreign->stale_gen[nr]);
+	return fits;
+}
+
 static int witness_tell(struct work *w, struct cm_errmsg *err)
 {
+	struct witness_summary foreign = { .gen = 0 };
 	struct legs_report report;
 	struct leg_record record;
 	bool is_running;
-	int len, r;
+	int r;
 
 	if (!w->words || !cvw_dm_uuid_is_valid(w->words)) {
 		cm_err_set(err, "invalid log uuid");
@@ -39,16 +65,12 @@ static int witness_tell(struct work *w, struct cm_errmsg *err)
 		record.states = report.status.states;
 	}
 	r = is_running ? 0 : witness_read(WITNESS_DIRS, w->words, &record, err);
-	if (r || !record.count)
+	if (!r && !is_running)
+		r = witness_foreign_read(WITNESS_DIRS, w->words, &foreign, err);
+	if (r || (!record.count && !foreign.gen) || reply_print(w, is_running, &record, &foreign))
 		return r;
-	len = snprintf(w->note, sizeof(w->note), "%d %" PRIx64 " %x %x", is_running,
-		       record.states.gen, record.states.current, record.states.live);
-	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
-		len += snprintf(w->note + len, sizeof(w->note) - (size_t)len, " %x", record.id[nr]);
-	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
-		len += snprintf(w->note + len, sizeof(w->note) - (size_t)len, " %" PRIx64,
-				record.states.min_gen[nr]);
-	return 0;
+	cm_err_set(err, "its record is too long");
+	return -EOVERFLOW;
 }
 
 const struct work_ops work_witness_ops = { .verb = "witness", .prepare = witness_tell };
@@ -77,6 +99,7 @@ static void record_take(struct hearing *hearing, const char *text)
 {
 	struct leg_record record = { .count = 0 };
 	bool is_running = hex_next(&text);
+	struct witness_summary foreign = { .gen = 0 };
 	struct leg_states states;
 
 	record.states.gen = hex_next(&text);
@@ -86,6 +109,12 @@ static void record_take(struct hearing *hearing, const char *text)
 		record.id[record.count++] = (uint32_t)hex_next(&text);
 	for (uint32_t nr = 0; nr < LEGS_MAX; nr++)
 		record.states.min_gen[nr] = hex_next(&text);
+	foreign.gen = hex_next(&text);
+	for (uint32_t nr = 0; nr < LEGS_MAX; nr++) {
+		foreign.id[nr] = (uint32_t)hex_next(&text);
+		foreign.stale_gen[nr] = hex_next(&text);
+	}
+	witness_summary_testify(&foreign, hearing->set, &hearing->testimony->witnesses);
 	leg_witnesses_add(&hearing->testimony->witnesses, hearing->set, &record);
 	if (is_running && leg_record_map(&record, hearing->set, &states))
 		hearing->testimony->in_use |= states.live;
