@@ -47,7 +47,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 		;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
 	policy) echo --mirrors --activation --apply --json ;;
-	force-* | replace) echo --yes ;;
+	accept-pv | force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
 	esac
@@ -74,12 +74,12 @@ _cmirrorctl() {
 		return
 	fi
 	case ${said[0]-}:${#said[@]} in
-	leg:2 | force-*:2 | replace:[23]) _filedir; return ;;
+	leg:2 | accept-pv:2 | force-*:2 | replace:[23]) _filedir; return ;;
 	esac
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
 		doctor stats log dump health leg force-activate force-metadata region replace \
-		cluster ;;
+		cluster accept-pv ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
 	region*) ;;
@@ -87,7 +87,7 @@ _cmirrorctl() {
 	scrub) _cmirror_offer start cancel status ;;
 	resync) _cmirror_offer start pause resume rate ;;
 	'resync rate') _cmirror_offer "$rates" ;;
-	cluster | log | doctor | confirm-off* | force-* | replace* | policy*) ;;
+	cluster | log | doctor | confirm-off* | force-* | replace* | policy* | accept-pv*) ;;
 	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
 	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
 	esac

@@ -16,7 +16,9 @@
 #include "daemons/clvmd/transaction/plain_lvm.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/heal_pause.h"
+#include "daemons/clvmd/worker/lun_peers.h"
 #include "daemons/clvmd/worker/marks.h"
+#include "daemons/clvmd/worker/vg_devices.h"
 #include "daemons/clvmd/worker/work_witness.h"
 
 static const struct work_ops *const workers[] = {
@@ -36,6 +38,7 @@ static const struct work_ops *const workers[] = {
 	&work_scrub_record_ops, &work_scrub_digest_ops, &work_scrub_load_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
 	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops,
+	&work_pv_identity_ops, &work_accept_pv_ops,
 };
 
 const struct work_ops *worker_find(const char *verb)

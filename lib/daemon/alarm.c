@@ -99,7 +99,7 @@ int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const cha
 
 	if (!path_make(path, kind, dm_uuid))
 		return -EINVAL;
-	(void)snprintf(name, sizeof(name), "%s/%s", vg, lv);
+	(void)snprintf(name, sizeof(name), "%s%s%s", vg, lv ? "/" : "", lv ?: "");
 	printable_copy(alarm.kind, sizeof(alarm.kind), kind);
 	printable_copy(alarm.dm_uuid, sizeof(alarm.dm_uuid), dm_uuid);
 	printable_copy(alarm.lv, sizeof(alarm.lv), name);
@@ -140,7 +140,7 @@ void alarm_each(const char *kind, void (*fn)(void *ctx, const struct alarm *alar
 
 bool alarm_is_in_vg(const struct alarm *alarm, const char *vg)
 {
-	return !strncmp(alarm->lv, vg, strlen(vg)) && alarm->lv[strlen(vg)] == '/';
+	return !strncmp(alarm->lv, vg, strlen(vg)) && strcspn(alarm->lv, "/") == strlen(vg);
 }
 
 struct search {

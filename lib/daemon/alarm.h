@@ -21,6 +21,7 @@
 #define ALARM_PLAIN_LVM		"plain-lvm"
 #define ALARM_INACTIVE_STALE	"inactive-stale"
 #define ALARM_METADATA_FORKED	"metadata-forked"
+#define ALARM_DUPLICATE_PV	"duplicate-pv"
 
 #define ALARM_TEXT_BYTES	512U
 
@@ -28,14 +29,14 @@
 struct alarm {
 	char kind[32];
 	char dm_uuid[136];
-	char lv[256];			/* VG/LV */
+	char lv[256];			/* VG/LV, or VG */
 	char text[ALARM_TEXT_BYTES];	/* what is wrong, without the name of the LV */
 	char remedy[ALARM_TEXT_BYTES];
 	uint64_t since_s;		/* time(2) when it was first raised on this node */
 };
 
 /*
- * Raise or update the alarm of @kind for an LV. Longer texts are truncated.
+ * Raise or update the alarm of @kind for an LV, or its VG if @lv is NULL. Long texts are truncated.
  * Returns 1 if it is new or has changed, 0 if it is unchanged, or a negative errno.
  */
 int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const char *lv,

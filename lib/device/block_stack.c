@@ -7,8 +7,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include "base/assert.h"
+#include "base/sysfs.h"
 
 typedef bool device_test(const char *path, const void *ctx);
 
@@ -85,4 +88,36 @@ static bool is_system(const char *path, const void *ctx)
 bool block_stack_has_system(const char *dir)
 {
 	return any_above(dir, is_system, NULL);
+}
+
+bool block_stack_has_lv(dev_t dev)
+{
+	char pattern[64], prefix[sizeof("LVM-")];
+	bool is_found = false;
+	glob_t above;
+
+	(void)snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/holders/*", major(dev),
+		       minor(dev));
+	if (glob(pattern, GLOB_NOSORT, NULL, &above))
+		return false;
+	for (char **dir = above.gl_pathv; *dir && !is_found; dir++)
+		is_found = cm_sysfs_line(prefix, sizeof(prefix), "%s/dm/uuid", *dir) &&
+			   !strcmp(prefix, "LVM-");
+	globfree(&above);
+	return is_found;
+}
+
+void block_path(dev_t dev, char path[BLOCK_PATH_BYTES])
+{
+	char link[BLOCK_PATH_BYTES], target[PATH_MAX] = "";
+
+	/* Not /dev/block, whose links come only when udev has read the device. */
+	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+	if (!dev || readlink(link, target, sizeof(target) - 1) < 0) {
+		(void)snprintf(path, BLOCK_PATH_BYTES, "[unknown]");
+		return;
+	}
+	(void)snprintf(path, BLOCK_PATH_BYTES, "/dev/%.48s", basename(target));
+	for (char *at = path; (at = strchr(at, '!'));)
+		*at = '/';
 }

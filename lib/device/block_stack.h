@@ -6,11 +6,19 @@
 #ifndef CM_MIRROR_BLOCK_STACK_H
 #define CM_MIRROR_BLOCK_STACK_H
 
+#include <sys/types.h>
+
 #include "lib/device/device_filter.h"
 
 /* Do LVM commands read it when they scan for PV labels? */
 bool block_stack_is_scanned(const char *dir, const struct device_filter *filter);
 /* Does it hold swap, or a file system without which neither LVM nor the daemons can run? */
 bool block_stack_has_system(const char *dir);
+/* Is an LV or sub-LV mapped directly onto @dev? */
+bool block_stack_has_lv(dev_t dev);
+
+#define BLOCK_PATH_BYTES 64U
+/* The node of @dev in /dev, or "[unknown]". */
+void block_path(dev_t dev, char path[BLOCK_PATH_BYTES]);
 
 #endif

@@ -13,6 +13,7 @@
 
 #include "base/buf.h"
 #include "base/le.h"
+#include "lib/device/pv_binding.h"
 
 #define SECTOR_BYTES	512u
 #define ID_BYTES	32u
@@ -64,7 +65,8 @@ int pvdev_label_uuid(const uint8_t *head, char uuid[MIR_UUID_BYTES])
 	return 0;
 }
 
-int pvdev_label_areas(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MAX], uint32_t *count)
+static int areas_read(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MAX], uint32_t *count,
+		      uint64_t *lowest_bytes)
 {
 	struct pvdev_area one, found[PVDEV_AREAS_MAX];
 	uint32_t off, found_count = 0;
@@ -80,6 +82,8 @@ int pvdev_label_areas(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MA
 		one.len_bytes = rd_u64(&rd);
 		if (rd_failed(&rd))
 			return -EBADMSG;
+		if (one.start_bytes && one.start_bytes < *lowest_bytes)
+			*lowest_bytes = one.start_bytes;
 		if (!one.start_bytes)
 			list++;
 		else if (list == 1 && found_count < PVDEV_AREAS_MAX)
@@ -88,6 +92,20 @@ int pvdev_label_areas(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MA
 	memcpy(area, found, found_count * sizeof(*area));
 	*count = found_count;
 	return 0;
+}
+
+int pvdev_label_areas(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MAX], uint32_t *count)
+{
+	return areas_read(head, area, count, &(uint64_t){ 0 });
+}
+
+uint64_t pvdev_label_first_area(const uint8_t *head)
+{
+	struct pvdev_area area[PVDEV_AREAS_MAX];
+	uint64_t lowest_bytes = UINT64_MAX;
+	uint32_t count;
+
+	return areas_read(head, area, &count, &lowest_bytes) ? 0 : lowest_bytes;
 }
 
 static int head_read(int fd, uint8_t head[PVDEV_LABEL_BYTES])
@@ -125,6 +143,7 @@ int pvdev_open(const char *path, const char *pv_uuid, uint8_t head[PVDEV_LABEL_B
 {
 	int opened = direct_open(path), r;
 	char uuid[MIR_UUID_BYTES];
+	struct stat st;
 
 	if (opened < 0) {
 		cm_err_set(err, "physical volume %s: device %s cannot be opened", pv_uuid, path);
@@ -138,6 +157,12 @@ int pvdev_open(const char *path, const char *pv_uuid, uint8_t head[PVDEV_LABEL_B
 	}
 	if (pvdev_label_uuid(head, uuid) || strcmp(uuid, pv_uuid)) {
 		cm_err_set(err, "device %s is not physical volume %s", path, pv_uuid);
+		r = -ESTALE;
+		goto err;
+	}
+	if (!fstat(opened, &st) && S_ISBLK(st.st_mode) && pv_binding_excludes(uuid, st.st_rdev)) {
+		cm_err_set(err, "device %s is not the LUN that the cluster uses as physical volume "
+			   "%s: see cmirrorctl status", path, pv_uuid);
 		r = -ESTALE;
 		goto err;
 	}

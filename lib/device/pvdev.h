@@ -8,7 +8,7 @@
  * with data, those with metadata. An area is two numbers of 8 bytes: its first byte on the device,
  * its length. A list ends with an area that begins at 0.
  *
- * Any thread. No allocation.
+ * Any thread.
  */
 #ifndef CM_MIRROR_PVDEV_H
 #define CM_MIRROR_PVDEV_H
@@ -37,10 +37,12 @@ int pvdev_label_uuid(const uint8_t *head, char uuid[MIR_UUID_BYTES]) CM_MUST_CHE
  */
 int pvdev_label_areas(const uint8_t *head, struct pvdev_area area[PVDEV_AREAS_MAX],
 		      uint32_t *count) CM_MUST_CHECK;
+/* The first byte of the lowest data or metadata area in the same label; 0 if it is malformed. */
+uint64_t pvdev_label_first_area(const uint8_t *head);
 
 /*
  * Open @path for direct reading and compare its label with @pv_uuid (dashed). A regular file will
- * do, too (tests).
+ * do, too (tests). A copy of the PV (pv_binding.h) counts as another PV.
  *
  * @head  the first PVDEV_LABEL_BYTES of the device, for pvdev_label_areas()
  * @fd    the caller's to close. Offset, length and memory of what is read are multiples of 4096.

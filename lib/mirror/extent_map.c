@@ -13,6 +13,7 @@
 #include <libdevmapper.h>
 
 #include "base/hash.h"
+#include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 
 #define LABELS_MAX	256U
@@ -175,6 +176,21 @@ bool extent_map_is_readable(struct mir_dev dev)
 
 	(void)table_walk(dev, area_check, &is_readable);
 	return is_readable;
+}
+
+static void area_identify(void *has_copy, const struct live_area *area)
+{
+	const struct label *label = label_get(area->dev);
+
+	*(bool *)has_copy |= *label->uuid && pv_binding_excludes(label->uuid, area->dev);
+}
+
+bool extent_map_has_copy(struct mir_dev dev)
+{
+	bool has_copy = false;
+
+	(void)table_walk(dev, area_identify, &has_copy);
+	return has_copy;
 }
 
 /* ---- comparison ---- */

@@ -33,6 +33,8 @@ enum extent_map_result extent_map_compare(struct mir_dev dev, const struct mir_s
 void extent_map_each_device(struct mir_dev dev, void (*fn)(void *ctx, dev_t device), void *ctx);
 /* Can the start of each device in that table be read? */
 bool extent_map_is_readable(struct mir_dev dev);
+/* Is one of them a copy of its PV (pv_binding.h)? */
+bool extent_map_has_copy(struct mir_dev dev);
 /* Labels are cached until this is called. */
 void extent_map_forget_labels(void);
 

@@ -76,6 +76,12 @@ static void mirror_assess(const struct sink *sink, const struct report *report,
 		     .mirror = mirror);
 }
 
+static bool is_critical(const struct alarm *alarm)
+{
+	return strcmp(alarm->kind, ALARM_INACTIVE_STALE) != 0 &&
+	       strcmp(alarm->kind, ALARM_DUPLICATE_PV) != 0;
+}
+
 void report_findings_each(const struct report *report, report_finding_fn *fn, void *ctx)
 {
 	const struct sink sink = { fn, ctx };
@@ -101,8 +107,8 @@ void report_findings_each(const struct report *report, report_finding_fn *fn, vo
 			     .remedy = advice.remedy);
 	}
 	REPORT_EACH_ALARM(alarm, report, NULL)
-		EMIT(&sink, alarm->kind, strcmp(alarm->kind, ALARM_INACTIVE_STALE) != 0, alarm->lv,
-		     alarm->text, .remedy = alarm->remedy);
+		EMIT(&sink, alarm->kind, is_critical(alarm), alarm->lv, alarm->text,
+		     .remedy = alarm->remedy);
 }
 
 struct report_label report_event_text(const struct report *report, const struct report_event *event,

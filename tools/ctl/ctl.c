@@ -82,6 +82,7 @@ static const struct verb {
 	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(APPLY)},
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
+	{"accept-pv", NULL, verb_accept_pv, NAMES_ANY, TAKES(YES)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
 	{"dismiss", NULL, verb_dismiss, NAMES_SOME, 0},
 	{"region", "create", verb_region_create, NAMES_ANY, TAKES(LOCKSPACE)},
@@ -132,6 +133,8 @@ static const char help[] =
 	"        [--yes]             unless the remaining legs are known to be stale\n"
 	"  force-metadata VG PV      continue with the LVM metadata on PV, although\n"
 	"        [--yes]             another PV has newer or conflicting metadata\n"
+	"  accept-pv VG DEVICE       declare that a PV has moved to the LUN of DEVICE\n"
+	"        [--yes]\n"
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
 	"                            off, so that recovery can start\n"
 	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
@@ -340,6 +343,8 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 	if (verb->run == verb_force_metadata &&
 	    (!*call->names || !call->names[1] || call->names[2]))
 		usage_error("force-metadata takes two arguments", "VG PV");
+	if (verb->run == verb_accept_pv && (!*call->names || !call->names[1] || call->names[2]))
+		usage_error("accept-pv takes two arguments", "VG DEVICE");
 }
 
 int main(int argc, char **argv)

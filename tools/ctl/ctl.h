@@ -52,6 +52,7 @@ verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top, verb_
 verb_fn verb_resync_start;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
+verb_fn verb_accept_pv;
 verb_fn verb_replace;
 /* With a @pv of "", the newest visible copy is chosen, but a fork is not resolved. */
 int metadata_force(const char *vg, const char *pv, struct cm_errmsg *said);

@@ -52,7 +52,7 @@ static bool is_request(const char *verb)
 	static const char *const known[] = {
 		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
 		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
-		"visible-pvs", "witness", "lv-witness",
+		"pv-identity", "visible-pvs", "witness", "lv-witness",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)

@@ -9,6 +9,7 @@
  *	leg-change DM_UUID ACTION	work_leg_change.c
  *	lv-witness LV VERSION	lv_witness.c
  *	metadata-seen VG VERSION	metadata_peers.c
+ *	pv-identity VG QUESTIONS	lun_peers.c
  *	redundancy		work_redundancy.c
  *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c
  *	scrub-load		pace.c

@@ -126,16 +126,21 @@ static struct metadata_view command_view;
 static int command_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
+	struct vg_devices devices = { .options = option };
 	size_t count = 0;
 	int r;
 
 	while (rest && *rest && count < LVM_CMD_OPTIONS_MAX)
 		option[count++] = strsep(&rest, "\f");
-	r = metadata_view_scan(&command_view, w->vg, option, err);
+	r = metadata_view_scan_with(&command_view, w->vg, &devices, err);
 	if (!vg_lockspace_instance(w->vg) &&
 	    (!command_view.newest || !strstr(command_view.newest->text, "lock_type = \"dlm\""))) {
 		metadata_view_close(&command_view);
 		return 0;
+	}
+	if (!r && devices.is_corrected) {	/* the command would commit to that device */
+		cm_err_set(err, "%s: hide it from LVM, or use another node", devices.refused);
+		return -ENOTUNIQ;
 	}
 	if (!r)
 		r = w->is_test ? verdict(&command_view, 0, &(uint64_t){ 0 }, err) :

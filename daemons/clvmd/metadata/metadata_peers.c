@@ -83,7 +83,7 @@ static int visible_pvs_reply(struct work *w, struct cm_errmsg *err)
 	list_print(&view, list);
 	(void)snprintf(w->note + len, sizeof(w->note) - (size_t)len, "%s", list);
 	metadata_view_close(&view);
-	return r == -ENOENT ? 0 : r;
+	return r == -ENOENT || r == -ENOTUNIQ ? 0 : r;
 }
 
 static int metadata_seen_reply(struct work *w, struct cm_errmsg *err)

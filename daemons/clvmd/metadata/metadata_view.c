@@ -10,9 +10,7 @@
 
 #include "daemons/clvmd/worker/work.h"
 #include "lib/device/pvdev.h"
-#include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_cache.h"
-#include "lib/metadata/pvlist.h"
 
 #define OUTDATED_WARNING	"WARNING: outdated PV "
 #define CONFIRM_MS		1000
@@ -148,27 +146,20 @@ int metadata_view_open_known(struct metadata_view *view, const char *vg,
 int metadata_view_scan(struct metadata_view *view, const char *vg, char *const *options,
 		       struct cm_errmsg *err)
 {
-	static char devices[PVLIST_BYTES];
-	char *defaults[] = { (char *)"--config=devices/ignore_suspended_devices=1", NULL, devices,
-			     NULL };
-	char *text = NULL, *warnings = NULL;
-	uint64_t setup = options ? 0 : metadata_cache_setup();
-	struct vgtext_pvs *pvs = NULL;
-	int r = record_dir_create(err);
+	return metadata_view_scan_with(view, vg, &(struct vg_devices){ .options = options }, err);
+}
 
-	if (!options) {	/* a device on a suspended mirror may be waiting for us */
-		pvlist_build(NULL, "", true, devices, sizeof(devices));
-		defaults[1] = *devices ? (char *)"--devices" : NULL;
-	}
-	if (!r)
-		r = lvm_cmd_vg_scan(RECORD_DIR, vg, options ? options : defaults, WORK_TEXT_WAIT_S,
-				    &text, &warnings, err);
+int metadata_view_scan_with(struct metadata_view *view, const char *vg, struct vg_devices *devices,
+			    struct cm_errmsg *err)
+{
+	char *text = NULL, *warnings = NULL;
+	struct vgtext_pvs *pvs = NULL;
+	int r = vg_devices_scan(vg, devices, &text, &warnings, err);
+
 	if (!r)
 		r = vgtext_pvs_from_text(text, vg, &pvs, err);
 	if (!r)
 		r = view_fill(view, vg, pvs, warnings, err);
-	if (!r && !options && !*devices)
-		metadata_cache_put(vg, text, setup);
 	vgtext_pvs_free(pvs);
 	free(warnings);
 	if (r)

@@ -8,6 +8,7 @@
 
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/metadata/metadata_witness.h"
+#include "daemons/clvmd/worker/vg_devices.h"
 #include "lib/metadata/metadata_copies.h"
 
 /* Zero at first. */
@@ -32,10 +33,13 @@ int metadata_view_open(struct metadata_view *view, const char *vg, const struct 
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 /*
  * Runs LVM to find the PVs. @options select its devices; a NULL-terminated list, or NULL.
- * -ENOENT: no PV of @vg is visible.
+ * -ENOENT: no PV of @vg is visible. -ENOTUNIQ: only copies are.
  */
 int metadata_view_scan(struct metadata_view *view, const char *vg, char *const *options,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, for a caller that needs the other members of @devices. */
+int metadata_view_scan_with(struct metadata_view *view, const char *vg, struct vg_devices *devices,
+			    struct cm_errmsg *err) CM_MUST_CHECK;
 /* Reads the same devices again. Returns whether anything has changed. */
 bool metadata_view_refresh(struct metadata_view *view);
 void metadata_view_close(struct metadata_view *view);

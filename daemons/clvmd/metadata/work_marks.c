@@ -12,6 +12,7 @@
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/marks.h"
+#include "daemons/clvmd/worker/vg_devices.h"
 #include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
@@ -57,6 +58,8 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 
 	if (!r)
 		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
+	if (!r)
+		r = vg_devices_check(w->vg, &text, err);
 	if (!r)
 		r = vgtext_pvs_from_text(text, w->vg, &pvs, err);
 	stale_plan_free(plan);

@@ -5,14 +5,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
 #include "lib/daemon/legs_ctl.h"
+#include "lib/device/block_stack.h"
+#include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/extent_map.h"
@@ -20,17 +22,7 @@
 
 void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES])
 {
-	char link[PV_PATH_BYTES], target[PATH_MAX] = "";
-
-	/* Not /dev/block, whose links come only when udev has read the device. */
-	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(pv->dev), minor(pv->dev));
-	if (!pv->dev || readlink(link, target, sizeof(target) - 1) < 0) {
-		(void)snprintf(path, PV_PATH_BYTES, "[unknown]");
-		return;
-	}
-	(void)snprintf(path, PV_PATH_BYTES, "/dev/%.48s", basename(target));
-	for (char *at = path; (at = strchr(at, '!'));)
-		*at = '/';
+	block_path(pv->dev, path);
 }
 
 int job_probe(struct job_run *run)
@@ -42,16 +34,52 @@ int job_probe(struct job_run *run)
 	pv_path(run->pv, path);
 	r = pvdev_uuid(path, found.label);
 	found.is_unreadable = r && r != -EBADMSG;
-	if (!r)
-		(void)!vgtext_stamp(&(struct vgtext_pv){ .uuid = found.label, .path = path },
-				    &found.stamp);
+	/* With the label that was just read, only a copy of the PV gives this error. */
+	if (!r && vgtext_stamp(&(struct vgtext_pv){ .uuid = found.label, .path = path },
+			       &found.stamp) == -ESTALE)
+		found = (struct pv_probe){ .is_unreadable = true };
 	job_tell("", (struct fact){ .type = FACT_PROBE, .probe = found });
 	return 0;
+}
+
+static void device_strike(void *wanted, dev_t device)
+{
+	if (*(dev_t *)wanted == device)
+		*(dev_t *)wanted = 0;
+}
+
+/* Failing the leg would not do: the last current one never fails. A search maps it again. */
+static void copy_unmap(const struct model_lv *lv, const struct mir_live *live, dev_t copy)
+{
+	int fd = record_lock(lv->dm_uuid, 0);
+	uint32_t cookie = 0;
+
+	if (fd < 0)
+		return;
+	for (uint32_t i = 0; i < mir_live_sub_count(live); i++) {
+		struct mir_dev sub = mir_live_sub_at(live, i);
+		struct dmdev_target error = { .type = "error", .params = "" };
+		char uuid[DMDEV_UUID_BYTES];
+		struct dmdev_info info;
+		struct cm_errmsg err;
+		dev_t wanted = copy;
+
+		extent_map_each_device(sub, device_strike, &wanted);
+		error.len_sect = cm_sysfs_number("/sys/dev/block/%u:%u/size", sub.major, sub.minor);
+		if (!wanted && record_generation(lv->dm_uuid) == lv->generation &&
+		    (dmdev_info_by_dev(sub, &info, uuid, &err) ||
+		     dmdev_renew(uuid, &error, 1, info.is_read_only, &cookie, &err)))
+			work_say("log %s", err.text);
+	}
+	(void)close(fd);
+	dmdev_udev_wait(&cookie);
 }
 
 /* An idle mirror would not notice. The label may be a single bad sector, so each leg is read. */
 int job_fail_legs(struct job_run *run)
 {
+	bool is_copy = pv_binding_excludes(*run->pv->label ? run->pv->label : run->pv->uuid,
+					   run->pv->dev);
 	const struct model_lv *lv;
 	struct mir_live live;
 
@@ -60,6 +88,8 @@ int job_fail_legs(struct job_run *run)
 
 		if (!legs || !mirror_is_running(lv->dm_uuid, &live))
 			continue;
+		if (is_copy)
+			copy_unmap(lv, &live, run->pv->dev);
 		legs = leg_io_unreadable(&live, legs);
 		if (record_generation(lv->dm_uuid) == lv->generation)
 			legs_report_failed(&live, legs);
@@ -160,7 +190,7 @@ static bool is_in_place(const struct mir *mir, const struct mir_live *live, uint
 	for (uint32_t i = 0; i < count; i++)
 		if (!work_table_find(live, mir_sub_at(mir, index[i]), &dev) ||
 		    dmdev_info_by_dev(dev, &info, uuid, &ignored) || info.is_suspended ||
-		    !extent_map_is_readable(dev) ||
+		    !extent_map_is_readable(dev) || extent_map_has_copy(dev) ||
 		    extent_map_compare(dev, mir_sub_at(mir, index[i]), true) != EXTENT_MAP_SAME)
 			return false;
 	return true;

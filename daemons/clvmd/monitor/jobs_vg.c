@@ -52,9 +52,21 @@ static void pvs_tell(const struct metadata_view *view)
 	job_tell(view->vg_uuid, (struct fact){ .type = FACT_VG, .pvs_hash = view->pvs_hash });
 }
 
+static void duplicates_report(const struct model_vg *vg, const char *refused)
+{
+	char key[sizeof(vg->name) + 3];
+
+	(void)snprintf(key, sizeof(key), "vg-%s", vg->name);
+	if (!*refused || !vg->lockspace)
+		(void)alarm_clear(ALARM_DUPLICATE_PV, key);
+	else if (alarm_raise(ALARM_DUPLICATE_PV, key, vg->name, NULL, refused, VG_DEVICES_REMEDY))
+		work_say("log %s: %s", vg->name, refused);
+}
+
 int job_search(struct job_run *run)
 {
 	static struct metadata_view view;
+	struct vg_devices devices = { .is_search = true };
 	char path[sizeof(RECORD_DIR) + CVW_NAME_BYTES + 8];
 	struct cm_errmsg ignored;
 	int r, fd;
@@ -64,7 +76,9 @@ int job_search(struct job_run *run)
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB))
 		return -EAGAIN;
-	r = metadata_view_scan(&view, run->vg->name, NULL, &ignored);
+	r = metadata_view_scan_with(&view, run->vg->name, &devices, &ignored);
+	if (!r || r == -ENOENT || r == -ENOTUNIQ)
+		duplicates_report(run->vg, devices.refused);
 	if (r == -ENOENT && !run->vg->newest_stamp)
 		gone_verify(run);
 	if (r)
@@ -75,6 +89,8 @@ int job_search(struct job_run *run)
 		(void)metadata_fork_check(&view, &ignored);
 	else if (view.newest)
 		metadata_fork_clear(view.vg);
+	if (devices.is_unasked && run->vg->lockspace)
+		return -EAGAIN;
 	return legs_relocate(run, view.lvm_text);
 }
 
@@ -239,6 +255,7 @@ int job_metadata(struct job_run *run)
 	(void)metadata_view_refresh(&view);
 	fact.copies.newest_stamp = view.newest ? view.newest->stamp : 0;
 	fact.copies.are_in_doubt = !view.newest || view.has_other_pvs || view.fork ||
+				   alarm_find_in_vg(ALARM_DUPLICATE_PV, vg->name, &alarm) ||
 				   alarm_find_in_vg(ALARM_METADATA_FORKED, vg->name, &alarm);
 	job_tell("", fact);
 	if (!view.newest)
@@ -262,6 +279,7 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 	(void)ctx;
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(alarm->lv, "/"), alarm->lv);
 	if ((!strcmp(alarm->kind, ALARM_METADATA_FORKED) && !vg_lockspace_instance(vg)) ||
+	    (!strcmp(alarm->kind, ALARM_DUPLICATE_PV) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_TABLE_MISMATCH) &&
 	     !mirror_is_running(alarm->dm_uuid, &live)))
 		(void)alarm_clear(alarm->kind, alarm->dm_uuid);

@@ -9,11 +9,13 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/data_device.h"
 #include "lib/device/dm_events.h"
 #include "lib/device/multipath.h"
+#include "lib/device/pv_binding.h"
 #include "lib/mirror/extent_map.h"
 
 #define UEVENT_GROUP_KERNEL	1
@@ -52,6 +54,24 @@ static void device_changed(struct model *model, dev_t dev)
 	model->uevents += may_be_leg;
 }
 
+/* Another disk may be the clone of a PV, and a PV's own device may now lead to one. */
+static void disk_changed(struct model *model, dev_t dev, bool is_added, const char *name)
+{
+	char prefix[sizeof("LVM-")];
+	struct model_vg *vg;
+	struct model_pv *pv;
+
+	dm_list_iterate_items(vg, &model->vgs)
+		dm_list_iterate_items(pv, &vg->pvs)
+			if (pv->dev == dev && pv_binding_excludes(pv->label, dev))
+				pv->probe.ended_ms = 0;
+	if (!is_added || !strncmp(name, "loop", 4))	/* those of the shadow VG */
+		return;
+	(void)cm_sysfs_line(prefix, sizeof(prefix), "/sys/class/block/%s/dm/uuid", name);
+	if (strcmp(prefix, "LVM-") != 0 && cm_sysfs_number("/sys/class/block/%s/dev", name))
+		model->disk_changes++;
+}
+
 static const char *uevent_value(const char *event, ssize_t len, const char *key)
 {
 	for (const char *at = event; at < event + len; at += strlen(at) + 1)
@@ -71,8 +91,11 @@ static void uevents_read(struct model *model, int fd)
 		event[len] = '\0';
 		major_nr = strtoul(uevent_value(event, len, "MAJOR="), NULL, 10);
 		minor_nr = strtoul(uevent_value(event, len, "MINOR="), NULL, 10);
-		if (!strcmp(uevent_value(event, len, "SUBSYSTEM="), "block"))
-			device_changed(model, makedev(major_nr, minor_nr));
+		if (strcmp(uevent_value(event, len, "SUBSYSTEM="), "block") != 0)
+			continue;
+		device_changed(model, makedev(major_nr, minor_nr));
+		disk_changed(model, makedev(major_nr, minor_nr), !strncmp(event, "add@", 4),
+			     basename(event));
 	}
 	if (errno == ENOBUFS)
 		device_changed(model, 0);

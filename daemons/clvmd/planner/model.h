@@ -218,6 +218,7 @@ struct model {
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
+	uint64_t disk_changes;		/* counts the arrivals of devices that could be PVs */
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
 	struct job scrub_list, scrub;

@@ -111,7 +111,7 @@ static void search_plan(struct plan *plan, struct model_vg *vg, const struct pv_
 {
 	struct cadence cadence = { vg->search.ended_ms ? SEARCH_DELAY_MS : 0,
 				   SEARCH_GAP_MS + cost_ms(vg, &vg->search), BACKSTOP_MS };
-	uint64_t input = hash_add(1, vg->lockspace);
+	uint64_t input = hash_add(1 + plan->model->disk_changes, vg->lockspace);
 
 	if (vg->sum.lost_legs || pvs->absent || vg->is_in_doubt ||
 	    (vg->search.ended_ms && !*vg->uuid)) {

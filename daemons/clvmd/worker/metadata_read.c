@@ -14,6 +14,7 @@
 #include <libdevmapper.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/worker/vg_devices.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/daemon/fds.h"
 #include "lib/locking/lvmlockd.h"
@@ -95,6 +96,8 @@ static _Noreturn void child_main(const struct request *request, int fd, int hung
 	(void)prctl(PR_SET_NAME, "cm-metadata");
 	memset(&reply, 0, sizeof(reply));
 	reply.code = source_read(request, &text, &reply.err);
+	if (!reply.code)
+		reply.code = vg_devices_check(request->vg, &text, &reply.err);
 	reply.text_bytes = reply.code ? 0 : strlen(text);
 	if (fwrite(&reply, sizeof(reply), 1, out) == 1 && !reply.code)
 		(void)fputs(text, out);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* work_parts.c - do the parts of a running mirror answer on this node? */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/work.h"
+#include "lib/mirror/extent_map.h"
 
 int work_parts_read(const struct mir_live *live, void (*failed)(void *ctx, struct mir_dev dev,
 								const char *dm_name, int r),
@@ -18,6 +20,8 @@ int work_parts_read(const struct mir_live *live, void (*failed)(void *ctx, struc
 		struct mir_dev dev = mir_live_sub_at(live, i);
 		int r = leg_io_read(dev);
 
+		if (!r && extent_map_has_copy(dev))
+			r = -ENODEV;
 		if (!r)
 			continue;
 		if (dmdev_info_by_dev(dev, &info, uuid, &ignored))

@@ -61,7 +61,8 @@ static struct merge_key group_of(const json_t *finding, const json_t *array)
 	/* Their advice differs by the VG or by the cause, and names no LV. */
 	if (doc_is(finding, "kind", "policy") || doc_is(finding, "kind", ALARM_INACTIVE_STALE))
 		return merge_key("%s", doc_text(finding, "advice"));
-	if (!doc_get(finding, "lv") || doc_is(finding, "kind", "warning"))
+	if (!doc_get(finding, "lv") || doc_is(finding, "kind", "warning") ||
+	    doc_is(finding, "kind", ALARM_DUPLICATE_PV))
 		return merge_key("%s", doc_text(finding, "text"));
 	return merge_key("%s %s %s", doc_text(finding, "severity"), doc_text(array, "selector"),
 			 merge_node_key(finding, "node").text);

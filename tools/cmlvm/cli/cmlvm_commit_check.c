@@ -62,7 +62,7 @@ bool commit_check_start(struct worker_client *check, const char *vg, const struc
 static bool relay_plan(char *const *argv, struct lock_relay *relay)
 {
 	const struct opt_def *defs = NULL;
-	bool is_vgck = !strcmp(argv[0], "vgck"), is_forked, is_test;
+	bool is_vgck = !strcmp(argv[0], "vgck"), checks_all, is_test;
 	char unknown[64], **copy;
 	struct alarm alarm;
 	struct opts opts;
@@ -71,9 +71,10 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	for (size_t i = 0; i < CM_ARRAY_COUNT(commands); i++)
 		if (!strcmp(argv[0], commands[i].name))
 			defs = commands[i].defs;
-	is_forked = alarm_find_in_vg(ALARM_METADATA_FORKED, NULL, &alarm);
+	checks_all = alarm_find_in_vg(ALARM_METADATA_FORKED, NULL, &alarm) ||
+		     alarm_find_in_vg(ALARM_DUPLICATE_PV, NULL, &alarm);
 	relay->reuses_extents = lvm_plain_reuses_extents(argv[0]);
-	if (!defs && !is_forked && !relay->reuses_extents)
+	if (!defs && !checks_all && !relay->reuses_extents)
 		return false;
 	for (; argv[argc]; argc++)	/* --updatemetadata */
 		relay->commits_under_shared_lock |= is_vgck && !strncmp(argv[argc], "--u", 3);
@@ -84,11 +85,11 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	is_test = defs && opts_has(&opts, "test");
 	relay->may_commit = !opts_has_any(&opts, NO_COMMIT_OPTIONS) || *unknown ||
 			    opts_has_any(&opts, COMMIT_OPTIONS);
-	relay->may_commit &= (defs || is_forked) && !relay->is_plain;
+	relay->may_commit &= (defs || checks_all) && !relay->is_plain;
 	relay->check_arg = check_arg_build(&opts);
 	opts_free(&opts);
 	free(copy);
-	return !is_test && (relay->may_commit || relay->reuses_extents || is_forked);
+	return !is_test && (relay->may_commit || relay->reuses_extents || checks_all);
 }
 
 static bool arm(char *const *argv, struct lock_relay relay)

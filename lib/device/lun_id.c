@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/device/lun_id.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/dm-ioctl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "base/hash.h"
+#include "base/sysfs.h"
+
+#define DIR_BYTES	48U
+#define LEVELS_MAX	16U
+
+enum layer { LAYER_DISK, LAYER_MULTIPATH, LAYER_ABOVE, LAYER_EMPTY };
+
+static void dir_of(dev_t dev, char dir[DIR_BYTES])
+{
+	(void)snprintf(dir, DIR_BYTES, "/sys/dev/block/%u:%u", major(dev), minor(dev));
+}
+
+/* MAJOR:MINOR, or 0. */
+static dev_t dev_parse(const char *text, char **end)
+{
+	unsigned int high = (unsigned int)strtoul(text, end, 10);
+
+	return **end == ':' ? makedev(high, (unsigned int)strtoul(*end + 1, end, 10)) : 0;
+}
+
+static enum layer descend(struct lun_id *id, dev_t below, uint64_t offset_sect)
+{
+	id->disk = below;
+	id->offset_sect += offset_sect;
+	return LAYER_ABOVE;
+}
+
+/* The targets that begin with a device and a number are identified by those two. */
+static enum layer target_follow(const char *type, const char *params, struct lun_id *id)
+{
+	char *end;
+	dev_t below = dev_parse(params, &end);
+	uint64_t offset_sect = strtoull(end, &end, 10);
+
+	if (!*params)
+		return LAYER_EMPTY;
+	if (below && (!*end || *end == ' '))
+		return descend(id, below, offset_sect);
+	return strcmp(type, "multipath") ? LAYER_DISK : LAYER_MULTIPATH;
+}
+
+/* The first target has the PV's label. libdevmapper would keep a descriptor across forks. */
+static enum layer map_follow(struct lun_id *id)
+{
+	struct {
+		struct dm_ioctl head;
+		struct dm_target_spec target;
+		char params[4096];
+	} table = { .head = {
+		.version = { DM_VERSION_MAJOR }, .data_size = sizeof(table) - 1,
+		.data_start = sizeof(table.head), .dev = id->disk,
+		.flags = DM_STATUS_TABLE_FLAG | DM_SECURE_DATA_FLAG } };
+	int fd = open("/dev/mapper/control", O_RDWR | O_CLOEXEC);
+	enum layer layer = LAYER_EMPTY;
+
+	if (fd < 0)
+		return layer;
+	if (!ioctl(fd, DM_TABLE_STATUS, &table))
+		layer = target_follow(table.target.target_type, table.params, id);
+	(void)close(fd);
+	explicit_bzero(&table, sizeof(table));	/* dm-crypt's key */
+	return layer;
+}
+
+static enum layer layer_follow(const char *dir, struct lun_id *id)
+{
+	char text[PATH_MAX], *end;
+	struct stat st;
+
+	(void)snprintf(text, sizeof(text), "%s/dm", dir);
+	if (!access(text, F_OK))
+		return map_follow(id);
+	if (cm_sysfs_number("%s/partition", dir) &&
+	    cm_sysfs_line(text, sizeof(text), "%s/../dev", dir))
+		return descend(id, dev_parse(text, &end), cm_sysfs_number("%s/start", dir));
+	if (cm_sysfs_line(text, sizeof(text), "%s/loop/backing_file", dir) &&
+	    !strncmp(text, "/dev/", 5) && !stat(text, &st) && S_ISBLK(st.st_mode))
+		return descend(id, st.st_rdev, cm_sysfs_number("%s/loop/offset", dir) / 512);
+	return LAYER_DISK;
+}
+
+/* Of a SCSI or NVMe disk. The other forms are made of serial numbers, which emulators repeat. */
+static uint64_t wwid_read(const char *dir, uint64_t offset_sect)
+{
+	char text[256];
+
+	if (!cm_sysfs_line(text, sizeof(text), "%s/device/wwid", dir))
+		(void)cm_sysfs_line(text, sizeof(text), "%s/wwid", dir);
+	if (!strncmp(text, "naa.", 4) || !strncmp(text, "eui.", 4) || !strncmp(text, "uuid.", 5))
+		return cm_hash64(offset_sect, text, strlen(text)) | 1U;
+	return 0;
+}
+
+/* Not from the map's UUID, whose form depends on multipath.conf. */
+static uint64_t paths_wwid_read(const char *dir, uint64_t offset_sect)
+{
+	char path[PATH_MAX];
+	uint64_t wwid = 0;
+	DIR *paths;
+
+	(void)snprintf(path, sizeof(path), "%s/slaves", dir);
+	paths = opendir(path);
+	if (!paths)
+		return 0;
+	for (const struct dirent *entry; !wwid && (entry = readdir(paths));) {
+		(void)snprintf(path, sizeof(path), "%s/slaves/%s", dir, entry->d_name);
+		wwid = *entry->d_name == '.' ? 0 : wwid_read(path, offset_sect);
+	}
+	(void)closedir(paths);
+	return wwid;
+}
+
+static uint64_t instance_read(const char *dir)
+{
+	uint64_t sequence = cm_sysfs_number("%s/diskseq", dir);	/* since Linux 5.15 */
+	struct stat st;
+
+	return sequence || stat(dir, &st) ? sequence : st.st_ino;
+}
+
+bool lun_id_read(dev_t dev, struct lun_id *id)
+{
+	struct lun_id found = { .disk = dev };
+	enum layer layer = LAYER_ABOVE;
+	char dir[DIR_BYTES];
+
+	for (unsigned int level = 0; layer == LAYER_ABOVE && level < LEVELS_MAX; level++) {
+		dir_of(found.disk, dir);
+		layer = layer_follow(dir, &found);
+	}
+	found.instance = layer == LAYER_EMPTY ? 0 : instance_read(dir);
+	if (!found.instance)
+		return false;
+	found.wwid = layer == LAYER_MULTIPATH ? paths_wwid_read(dir, found.offset_sect) :
+						wwid_read(dir, found.offset_sect);
+	*id = found;
+	return true;
+}
+
+bool lun_id_equal(const struct lun_id *a, const struct lun_id *b)
+{
+	if (a->wwid && b->wwid)
+		return a->wwid == b->wwid;
+	return a->instance && a->instance == b->instance && a->disk == b->disk &&
+	       a->offset_sect == b->offset_sect;
+}
+
+bool lun_id_is_attached(const struct lun_id *id)
+{
+	char dir[DIR_BYTES];
+
+	dir_of(id->disk, dir);
+	return id->instance && instance_read(dir) == id->instance;
+}

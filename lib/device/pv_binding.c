@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* A record is one line of hexadecimal numbers, in the order of its struct. */
+#include "lib/device/pv_binding.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/hash.h"
+#include "base/sysfs.h"
+
+#define NUMBERS_MAX 8U
+
+struct path {
+	char text[sizeof(PV_BINDING_DIR) + sizeof(CM_STATE_DIR) + 48];
+};
+
+uint64_t pv_key(const char *pv_uuid)
+{
+	return cm_hash64(0, pv_uuid, strlen(pv_uuid));
+}
+
+static struct path path_of(const char *dir, uint64_t key)
+{
+	struct path path;
+
+	(void)snprintf(path.text, sizeof(path.text), "%s/pv-%016" PRIx64, dir, key);
+	return path;
+}
+
+static struct path refusal_path(uint64_t key, const struct lun_id *lun)
+{
+	struct path path = path_of(PV_BINDING_DIR, key);
+	size_t len = strlen(path.text);
+
+	(void)snprintf(path.text + len, sizeof(path.text) - len, ".not-%" PRIx64,
+		       lun->wwid ?: cm_hash64(0, lun, sizeof(*lun)));
+	return path;
+}
+
+static bool record_load(struct path path, void *record, size_t bytes)
+{
+	char line[NUMBERS_MAX * 17 + 2], *at = line, *end;
+	uint64_t number[NUMBERS_MAX];
+
+	(void)cm_sysfs_line(line, sizeof(line), "%s", path.text);
+	for (size_t i = 0; i < bytes / sizeof(*number); i++, at = end) {
+		number[i] = strtoull(at, &end, 16);
+		if (end == at)
+			return false;
+	}
+	memcpy(record, number, bytes);
+	return true;
+}
+
+static int record_save(struct path path, const void *record, size_t bytes)
+{
+	size_t count = bytes / sizeof(uint64_t);
+	uint64_t number[NUMBERS_MAX];
+	char temp[PATH_MAX];
+	FILE *file;
+	int r = 0;
+
+	memcpy(number, record, bytes);
+	(void)snprintf(temp, sizeof(temp), "%s.new-%d", path.text, getpid());
+	file = fopen(temp, "we");
+	if (!file)
+		return -errno;
+	for (size_t i = 0; i < count; i++)
+		(void)fprintf(file, "%" PRIx64 "%c", number[i], i + 1 < count ? ' ' : '\n');
+	if (fflush(file) || fsync(fileno(file)) || rename(temp, path.text)) {
+		r = -errno;
+		(void)unlink(temp);
+	}
+	(void)fclose(file);
+	return r;
+}
+
+bool pv_binding_read(uint64_t key, struct pv_binding *binding)
+{
+	return record_load(path_of(PV_BINDING_DIR, key), binding, sizeof(*binding));
+}
+
+static uint64_t stored_wwid(uint64_t key)
+{
+	uint64_t wwid;
+
+	return record_load(path_of(CM_STATE_DIR, key), &wwid, sizeof(wwid)) ? wwid : 0;
+}
+
+bool pv_binding_recall(uint64_t key, struct pv_binding *binding)
+{
+	if (pv_binding_read(key, binding))
+		return true;
+	*binding = (struct pv_binding){ .lun.wwid = stored_wwid(key) };
+	return binding->lun.wwid;
+}
+
+bool pv_refusal_read(uint64_t key, const struct lun_id *lun, struct pv_refusal *refusal)
+{
+	return record_load(refusal_path(key, lun), refusal, sizeof(*refusal));
+}
+
+int pv_binding_write(uint64_t key, const struct pv_binding *binding)
+{
+	(void)unlink(refusal_path(key, &binding->lun).text);
+	return record_save(path_of(PV_BINDING_DIR, key), binding, sizeof(*binding));
+}
+
+int pv_refusal_write(uint64_t key, const struct lun_id *lun, struct pv_refusal refusal)
+{
+	int r = record_save(refusal_path(key, lun), &refusal, sizeof(refusal));
+	struct pv_binding binding;
+
+	if (!r && pv_binding_read(key, &binding) && lun_id_equal(&binding.lun, lun))
+		(void)unlink(path_of(PV_BINDING_DIR, key).text);
+	return r;
+}
+
+int pv_binding_persist(uint64_t key, uint64_t wwid)
+{
+	int r, fd;
+
+	if (stored_wwid(key) == wwid)
+		return 0;
+	(void)mkdir(CM_STATE_DIR, 0700);
+	fd = open(CM_STATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
+		return -errno;
+	r = record_save(path_of(CM_STATE_DIR, key), &wwid, sizeof(wwid));
+	if (!r && fsync(fd))
+		r = -errno;
+	(void)close(fd);
+	return r;
+}
+
+void pv_binding_forget(uint64_t key)
+{
+	char pattern[PATH_MAX];
+	glob_t files;
+
+	(void)snprintf(pattern, sizeof(pattern), "%s*", path_of(PV_BINDING_DIR, key).text);
+	if (glob(pattern, GLOB_NOSORT, NULL, &files))
+		return;
+	for (char **path = files.gl_pathv; *path; path++)
+		(void)unlink(*path);
+	globfree(&files);
+}
+
+bool pv_binding_excludes(const char *pv_uuid, dev_t dev)
+{
+	uint64_t key = pv_key(pv_uuid);
+	struct pv_binding binding;
+	struct pv_refusal refusal;
+	struct lun_id lun;
+
+	if (!lun_id_read(dev, &lun))
+		return false;
+	if (pv_binding_read(key, &binding))
+		return !lun_id_equal(&binding.lun, &lun);
+	return pv_refusal_read(key, &lun, &refusal);
+}

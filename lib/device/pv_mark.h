@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * pv_mark.h - a random number that one node writes to a PV, and that another finds only on the same
+ * LUN. It lies in sectors 4 to 7, between LVM's label and its first area, which LVM does not use.
+ *
+ * LVM may put back the former content when it writes a header, and other marks share the sectors.
+ * A mark that is found is thus a proof, while its absence has to be confirmed with another one.
+ */
+#ifndef CM_DEVICE_PV_MARK_H
+#define CM_DEVICE_PV_MARK_H
+
+#include <stdint.h>
+
+/*
+ * @key is the pv_key() of the label that @path must have. Both block as long as the device does.
+ * 0; -ESTALE: another PV; -ENOSPC: its layout has no room; or another negative errno.
+ */
+int pv_mark_write(const char *path, uint64_t key, uint64_t mark);
+/* Also -ENOMSG: it does not have @mark. */
+int pv_mark_find(const char *path, uint64_t key, uint64_t mark);
+
+#endif
