@@ -22,7 +22,7 @@ static uint64_t off_at(const struct mir_seg *seg, uint32_t stripe, uint64_t sect
 	return seg->area[stripe].off_sect + (sect - seg->start_sect) / seg->area_count;
 }
 
-static uint64_t segments_share(const struct mir_seg *a, const struct mir_seg *b)
+static uint64_t segments_share(const struct mir_seg *a, const struct mir_seg *b, uint64_t *reach)
 {
 	uint64_t start = MAX(a->start_sect, b->start_sect), shared = 0;
 	uint64_t end = MIN(a->start_sect + a->len_sect, b->start_sect + b->len_sect);
@@ -33,17 +33,19 @@ static uint64_t segments_share(const struct mir_seg *a, const struct mir_seg *b)
 		if (!strcmp(a->area[i].pv_uuid, b->area[i].pv_uuid) &&
 		    off_at(a, i, start) == off_at(b, i, start))
 			shared += (end - start) / a->area_count;
+	if (shared)
+		*reach = MAX(*reach, end);
 	return shared;
 }
 
-/* The sectors that both map to the same place. */
-static uint64_t subs_share(const struct mir_sub *a, const struct mir_sub *b)
+/* The sectors that both map to the same place. Raises *@reach to the end of the last one. */
+static uint64_t subs_share(const struct mir_sub *a, const struct mir_sub *b, uint64_t *reach)
 {
 	uint64_t shared = 0;
 
 	for (uint32_t i = 0; i < a->seg_count; i++)
 		for (uint32_t k = 0; k < b->seg_count; k++)
-			shared += segments_share(&a->seg[i], &b->seg[k]);
+			shared += segments_share(&a->seg[i], &b->seg[k], reach);
 	return shared;
 }
 
@@ -59,28 +61,28 @@ bool restored_keeps_log(const struct mir *restored, const struct mir *present)
 		const struct mir_sub *a = mir_sub_at(restored, i), *b = mir_sub_at(present, i);
 
 		if (strcmp(a->uuid, b->uuid) != 0 ||
-		    subs_share(a, b) != MIN(a->len_sect, b->len_sect))
+		    subs_share(a, b, &(uint64_t){ 0 }) != MIN(a->len_sect, b->len_sect))
 			return false;
 	}
 	return true;
 }
 
-uint32_t restored_legs_on(const struct mir *restored, const struct mir *present, uint32_t among)
+bool restored_legs_find(const struct mir *restored, const struct mir *present, uint32_t current,
+			uint32_t *good)
 {
-	uint64_t most = 1;
-	uint32_t legs = 0;
+	uint64_t shared[LEGS_MAX] = { 0 }, reach = 0;
 
 	for_each_leg(nr, legs_of(restored)) {
-		uint64_t shared = 0;
+		for_each_leg(other, legs_of(present)) {
+			uint64_t sectors = subs_share(leg_at(restored, nr), leg_at(present, other),
+						      &reach);
 
-		for_each_leg(other, among & legs_of(present))
-			shared += subs_share(leg_at(restored, nr), leg_at(present, other));
-		if (shared > most) {
-			most = shared;
-			legs = 0;
+			shared[nr] += current & leg_bit(other) ? sectors : 0;
 		}
-		if (shared == most)
-			legs |= leg_bit(nr);
 	}
-	return legs;
+	*good = 0;
+	for_each_leg(nr, legs_of(restored))
+		if (shared[nr] == reach)
+			*good |= leg_bit(nr);
+	return reach;
 }

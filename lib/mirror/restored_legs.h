@@ -14,9 +14,11 @@
 bool restored_keeps_log(const struct mir *restored, const struct mir *present);
 
 /*
- * The legs of @restored that share the most sectors with the legs @among of @present; 0 if none
- * shares any. An LV that is no mirror counts as its own first leg.
+ * Returns whether the two have any sector in the same place. Then *@good are the legs of @restored
+ * that lie on the legs @current of @present up to the last such sector. An LV that is no mirror
+ * counts as its own first leg.
  */
-uint32_t restored_legs_on(const struct mir *restored, const struct mir *present, uint32_t among);
+bool restored_legs_find(const struct mir *restored, const struct mir *present, uint32_t current,
+			uint32_t *good);
 
 #endif

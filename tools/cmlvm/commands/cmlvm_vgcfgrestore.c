@@ -39,7 +39,7 @@ static bool would_fork(const char *vg)
 	int r = worker_client_start(&check, "commit-check", vg, "test=1", &err);
 
 	worker_client_end(&check);
-	if (r != -EUCLEAN && r != -EXDEV && r != -ESTALE && r != -EHOSTDOWN)
+	if (r != -EUCLEAN && r != -EXDEV && r != -ESTALE && r != -EHOSTDOWN && r != -ENOTUNIQ)
 		return false;
 	fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
 	return true;

@@ -98,12 +98,12 @@ static int lv_plan(struct restore *restore, const struct mir *mir, const struct 
 
 	if (present && restored_keeps_log(mir, present))
 		return 0;
-	if (!present || !restored_legs_on(mir, present, UINT32_MAX))
+	if (!present || !restored_legs_find(mir, present, current_legs(present), &good))
 		return mir->is_plain ? 0 : abandoned_plan(restore, mir);
-	good = restored_legs_on(mir, present, current_legs(present));
 	if (!good)
 		cm_err_set(&restore->err, "it would keep no leg of %s that is known to be current. "
-			   "Activate that LV, and retry when it is in sync", present->lv_name);
+			   "Retry when that LV is in sync, or use a later backup",
+			   present->lv_name);
 	else if (mir->move)
 		cm_err_set(&restore->err, "the backup was made during a pvmove of %s that has "
 			   "ended. Use an earlier or later one", present->lv_name);
