@@ -436,9 +436,10 @@ void proxy_testify(const struct cml *log, struct leg_witnesses *witnesses)
 	const struct cml_pin *pin = &log->legs.pin;
 	bool is_covered = pin->absent[0] && cmn_can_serve(log->cmn);
 
-	if (!summary || !(pin->absent[0] || pin->waives_witnesses))
+	if (!pin->absent[0] && !pin->waives_witnesses)
 		return;
-	witness_summary_testify(summary, &log->legs.set, witnesses);
+	if (summary)
+		witness_summary_testify(summary, &log->legs.set, witnesses);
 	for (uint32_t i = 0; i < CMN_NODES_MAX && pin->absent[i]; i++)
 		is_covered &= cmn_is_proxy_of(log->cmn, pin->absent[i]) &&
 			      !cmn_in_view(log->cmn, pin->absent[i]);

@@ -4,6 +4,8 @@
 
 /* More than a missing copy can be ahead of the visible ones without a witness knowing. */
 #define UNSEEN_GENS 1000u
+/* More than the history that an administrator gives up can have, even after years of ticks. */
+#define DISCARDED_GENS (1u << 26)
 
 /* Another node may hold the text of a version of which this witness has only heard. */
 static bool keeps_layout(const struct metadata_evidence *visible, uint64_t content,
@@ -172,7 +174,7 @@ static void marks_weigh(const struct leg_set *set, const struct legs_survey *sur
 			choice->lost |= leg_bit(nr);
 }
 
-/* The mirror may have continued on a copy that is out of sight. */
+/* The mirror may have continued on a copy that is out of sight, or has been restored since. */
 static enum leg_refusal witnesses_require(const struct legs_survey *survey,
 					  struct legs_choice *choice)
 {
@@ -213,7 +215,9 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 		return LEG_REFUSAL_DIVERGED;
 	if (!(legs_complete_logs(set, states) & ~choice->lost))
 		return LEG_REFUSAL_NO_LOG;
-	return legs_written(states) & unseen ? witnesses_require(survey, choice) : LEG_REFUSAL_NONE;
+	if (legs_written(states) & (unseen | choice->restored))
+		return witnesses_require(survey, choice);
+	return LEG_REFUSAL_NONE;
 }
 
 /* Only the forced leg and one log copy stay. The others return as after any failure. */
@@ -266,6 +270,8 @@ static enum leg_refusal admit_start(const struct leg_set *set, const struct legs
 	}
 	if (choice->lost)
 		choice->used_gen += UNSEEN_GENS;
+	if ((survey->force || survey->waives_witnesses) && !survey->witnesses.is_complete)
+		choice->used_gen += DISCARDED_GENS;
 	return refusal;
 }
 

@@ -75,6 +75,28 @@ static int start(enum log log, struct legs_survey survey)
 	return refusal ? -(int)refusal : (int)choice.states.current;
 }
 
+/* The first leg failed in generation 6. Then the second was restored to generation 3. */
+static void test_restored_successor(void)
+{
+	struct leg_record record = { 2, { 10, 11 }, { .live = 3, .current = 3, .committed = 3 } };
+	struct legs_survey survey = { 0 };
+	struct legs_choice choice;
+
+	for_each_leg(nr, two.logs) {
+		record.states.gen = nr ? 3 : 5;
+		legs_recorded(&record.states);
+		legs_survey_add(&survey, &two, nr, &record);
+	}
+	IS_INT(legs_admit(&two, &survey, &choice), LEG_REFUSAL_NO_WITNESS,
+	       "a restored copy may have lost the record of a failure");
+	survey.force = 1;
+	OK(!legs_admit(&two, &survey, &choice) && choice.used_gen > 365 * 24 * 3600ULL,
+	   "a forced start outranks a year of ticks on an absent node");
+	survey.force = 0;
+	survey.witnesses = (struct leg_witnesses){ .is_complete = true, .stale_gen = { 6 } };
+	IS_INT(legs_admit(&two, &survey, &choice), LEG_REFUSAL_STALE, "the witnesses know");
+}
+
 static const struct {
 	const char *name;
 	uint32_t expected;	/* the objecting witness; 2 = none */
@@ -101,5 +123,6 @@ int main(void)
 	for (size_t i = 0; i < CM_ARRAY_COUNT(versions); i++)
 		IS_INT(admission_superseded_by(&visible, versions[i].seen, 2), versions[i].expected,
 		       "%s", versions[i].name);
+	test_restored_successor();
 	return tap_done();
 }

@@ -67,8 +67,14 @@ struct replies {
 	struct metadata_evidence seen[WIRE_NODES_MAX];
 	char node[WIRE_NODES_MAX][64];
 	long code;
-	bool is_busy;
+	struct cm_errmsg failure;
 };
+
+/* A node that has left, or has an older release, has no evidence to give. */
+static bool is_failure(long code)
+{
+	return code && code != -EHOSTDOWN && code != -EOPNOTSUPP && code != CM_E_CLU_VERSION;
+}
 
 static void reply_line(void *ctx, const char *key, const char *value)
 {
@@ -84,7 +90,8 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	else if (!strcmp(key, "text") && !replies->code && metadata_witness_parse(value, &seen))
 		replies->seen[replies->count++] =
 			(struct metadata_evidence){ seen.seqno, seen.content, seen.base };
-	replies->is_busy |= replies->code == -EBUSY;
+	else if (!strcmp(key, "text") && is_failure(replies->code))
+		cm_err_set(&replies->failure, "%s: %s", replies->node[replies->count], value);
 }
 
 static int replies_gather(const char *request, struct replies *replies, struct cm_errmsg *err)
@@ -96,8 +103,8 @@ static int replies_gather(const char *request, struct replies *replies, struct c
 		memset(replies, 0, sizeof(*replies));
 		r = ctl_client_call(CLVMD_SOCKET, request, REQUEST_TIMEOUT_S, reply_line, replies,
 				    err);
-		if (!r && replies->is_busy) {
-			cm_err_set(err, "a node is busy: try again");
+		if (!r && *replies->failure.text) {
+			*err = replies->failure;
 			r = -EAGAIN;
 		}
 	} while (r == -EAGAIN && cm_clock_ms() < end_ms && !poll(NULL, 0, RETRY_MS));

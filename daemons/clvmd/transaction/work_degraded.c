@@ -10,7 +10,7 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/pv_match.h"
-#include "lib/mirror/mir_legs.h"
+#include "lib/mirror/leg_view.h"
 #include "lib/mirror/stale_mark.h"
 
 #define ADMIT_MS	30000U
@@ -175,6 +175,12 @@ static bool reason_set(const struct act *act, const struct pin *pin, struct cm_e
 			   "newer data", missing_name(act));
 		return true;
 	case LEG_REFUSAL_NO_WITNESS:
+		if (!act->missing) {
+			cm_err_set(err, "the visible legs may be stale: an array was restored or "
+				   "cannot be read, and %.120s. Start all nodes, or risk losing "
+				   "newer data", pin->testimony.gap.text);
+			return true;
+		}
 		cm_err_set(err, "the visible legs may be stale: %s is missing, and %.120s. Restore "
 			   "its PV or start all nodes, or risk losing newer data",
 			   missing_name(act), pin->testimony.gap.text);
@@ -192,16 +198,28 @@ static bool reason_set(const struct act *act, const struct pin *pin, struct cm_e
 	}
 }
 
+/* Of the visible legs, the one that is most likely to have the newest data. */
+static uint32_t leg_to_advise(const struct mir *mir, const struct pin *pin)
+{
+	struct leg_view view;
+	uint32_t legs;
+
+	leg_view_read(mir, &view);
+	legs = view.legs.set.images & ~pin->missing;
+	legs = (legs & view.states.current) ?: legs;
+	return leg_next((legs & ~pin->marked) ?: legs, 0);
+}
+
 int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err)
 {
-	uint32_t present = act->table.live.legs.set.images & ~pin->missing;
-	uint32_t visible = leg_next((present & ~pin->marked) ?: present, 0);
 	const struct mir *mir = act->mir;
 	struct cm_errmsg reason;
 	int r = pin_prepare_resume(pin, err);
+	uint32_t visible;
 
 	if (!r)
 		return 0;
+	visible = pin->refusal ? leg_to_advise(mir, pin) : LEGS_MAX;
 	if (!pin->force && visible < mir->leg_count && reason_set(act, pin, &reason))
 		cm_err_set(err, "%s with: cmirrorctl force-activate %s/%s %s", reason.text,
 			   mir->vg_name, mir->lv_name, mir->leg[visible].seg[0].area[0].pv_device);

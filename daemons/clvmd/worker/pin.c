@@ -64,7 +64,7 @@ static int pin_ask(struct pin *pin, struct legs_report *report, struct cm_errmsg
 		return r;
 	if (report->status.pin != CML_PIN_REFUSED && report->witness_failed && pin->missing) {
 		cm_err_set(err, "no node can note that a leg is missing: make " CM_STATE_DIR
-			   " writable, or start another node");
+			   " writable, or start another node and finish any upgrade");
 		return -EAGAIN;
 	}
 	if (report->status.pin != CML_PIN_REFUSED) {

@@ -17,6 +17,7 @@
 
 #define REQUEST_TIMEOUT_S	50
 #define BUSY_WAIT_MS		15000U
+#define WITH_FOREIGN		"foreign"	/* the asking node reads the whole reply */
 #define RETRY_MS		100
 
 /* ---- on every node ---- */
@@ -67,6 +68,10 @@ static int witness_tell(struct work *w, struct cm_errmsg *err)
 	r = is_running ? 0 : witness_read(WITNESS_DIRS, w->words, &record, err);
 	if (!r && !is_running)
 		r = witness_foreign_read(WITNESS_DIRS, w->words, &foreign, err);
+	if (foreign.gen > record.states.gen && strcmp(w->action, WITH_FOREIGN) != 0) {
+		cm_err_set(err, "it keeps another node's record, which needs a later release");
+		return -EOPNOTSUPP;
+	}
 	if (r || (!record.count && !foreign.gen) || reply_print(w, is_running, &record, &foreign))
 		return r;
 	cm_err_set(err, "its record is too long");
@@ -171,7 +176,8 @@ static bool gather_once(const struct mir_live *live, struct testimony *testimony
 	testimony->witnesses.is_blank = true;
 	if (nodelist_read(&hearing.silent) && !is_without_cluster())
 		cm_err_set(gap, "corosync's nodelist cannot be read");
-	(void)snprintf(request, sizeof(request), "request text=\"witness %s\"", live->log_uuid);
+	(void)snprintf(request, sizeof(request), "request text=\"witness %s " WITH_FOREIGN "\"",
+		       live->log_uuid);
 	r = ctl_client_call(CLVMD_SOCKET, request, REQUEST_TIMEOUT_S, reply_line, &hearing, &err);
 	testimony->is_heard = !r && !hearing.is_busy;
 	if (!r && !*gap->text && hearing.silent.count <= WIRE_NODES_MAX)
