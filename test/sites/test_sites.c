@@ -575,7 +575,7 @@ int main(int argc, char **argv)
 	static const struct {
 		uint64_t seed;
 		size_t scenario;
-	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 } };
+	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 }, { 20696, 16 } };
 	unsigned int runs[CM_ARRAY_COUNT(scenarios)] = { 0 };
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
