@@ -176,6 +176,24 @@ static void test_restart(void)
 	IS_U64(proxies[1].nodeid[0], 0, "and is none");
 }
 
+/* Node 3 has named node 1 as its proxy, and is outside the membership. */
+static void test_relay(void)
+{
+	daemon_start(0, 0, LOGS);
+	daemon_start(1, 0, LOGS);
+	node[0]->proxy.principal[0] = proxies[0].nodeid[CMN_NODES_MAX - 1] = 3;
+	view_begin(NODES);
+	deliver_all();
+	OK(!cmn_is_proxy_of(node[1], 3), "a node that may still run gets no further proxy");
+	step(node[0], (struct cmn_event){ .type = CMN_EV_DEAD, .nodeid = 3 });
+	node[1]->usable = false;
+	deliver_all();
+	OK(!cmn_is_proxy_of(node[1], 3), "a member without its node lock does not become one");
+	view_begin(NODES);
+	deliver_all();
+	OK(cmn_is_proxy_of(node[1], 3), "all other members answer for a fenced node");
+}
+
 /* Any records, with any legs, in any order. */
 static void test_summaries(void)
 {
@@ -209,5 +227,6 @@ int main(void)
 	test_exchange();
 	test_foreign();
 	test_restart();
+	test_relay();
 	return tap_done();
 }
