@@ -317,6 +317,8 @@ void cmk_states_check_join(struct cmk_log *log);
 bool cmk_states_keep_marks(const struct cmk_log *log);
 /* Writes have ended: their marks stay until cmirrord has advanced the generation. */
 void cmk_states_ask_tick(struct cmk_log *log);
+/* Tells cmirrord of that early, so that the tick of another node can serve. */
+void cmk_states_tell_tick(struct cmk_log *log);
 bool cmk_states_await_tick(const struct cmk_log *log);
 
 /* ---- membership.c ---- */

@@ -107,7 +107,7 @@ static bool batch_begin(struct cmk_log *log)
 		batch_next(log);
 	cmk_clearing_end(log);
 	if (is_wanted && cmk_states_await_tick(log) && !cmk_states_keep_marks(log)) {
-		cmk_ask(log, CMIRROR_ASK_TICK_NOW);
+		cmk_ask(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 		return false;
 	}
 	return is_wanted;
@@ -136,6 +136,7 @@ static void batch_end(struct cmk_log *log, int error)
 	}
 	log->stats.clear_batches++;
 	batch_next(log);
+	cmk_states_tell_tick(log);
 	cmk_clearing_end(log);
 }
 

@@ -19,7 +19,7 @@ bool cmk_states_await_tick(const struct cmk_log *log)
 	return log->states.tick_done && log->states.tick_done < log->states.tick_asked;
 }
 
-static void tick_tell(struct cmk_log *log)
+void cmk_states_tell_tick(struct cmk_log *log)
 {
 	cmk_ask_over(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);	/* the clerk looks again */
 	if (cmk_states_await_tick(log))
@@ -28,8 +28,10 @@ static void tick_tell(struct cmk_log *log)
 
 void cmk_states_ask_tick(struct cmk_log *log)
 {
-	log->states.tick_asked++;
-	tick_tell(log);
+	struct cmk_leg_states *states = &log->states;
+
+	if (++states->tick_asked > states->tick_done + CMIRROR_TICK_BATCHES && states->tick_done)
+		cmk_ask(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 }
 
 static void join_begin(struct cmk_log *log)
@@ -56,7 +58,7 @@ void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 re
 	states->keep_marks = to->keep_marks;
 	if (!to->tick_done || to->tick_done > states->tick_done)
 		states->tick_done = min(to->tick_done, states->tick_asked);
-	tick_tell(log);
+	cmk_states_tell_tick(log);
 	if (has_new_leg)
 		join_begin(log);
 	if (changed & log->data_legs)	/* the claims were made for other destinations */

@@ -46,6 +46,7 @@
 #define CMIRROR_CLAIMS		2	/* of this node, at a time */
 #define CMIRROR_FREEZES		64	/* claims of others, at a time */
 #define CMIRROR_BITS_MAX	32768	/* bytes of CMIRROR_A_BITS in one message */
+#define CMIRROR_TICK_BATCHES	6	/* that marks in constant use may go without a tick */
 #define CMIRROR_LIST_MAX	64	/* regions of one list in the answer to GET */
 
 /**
@@ -118,7 +119,8 @@
  *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
  *	TICK is optional; a module whose GET has none rejects it. GET's TICK is 1 after a resume,
  *	and grows when a batch of clears begins to wait after writes. While it is above the highest
- *	TICK given here (ASK_TICK), no used mark is cleared. Without TICK, clears do not wait.
+ *	TICK given here, no used mark is cleared. ASK_TICK comes only around a batch of clears, or
+ *	when it is over CMIRROR_TICK_BATCHES above. Without TICK, clears do not wait.
  *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
  *	ended, and every slot page has been written to it.
  *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
@@ -252,7 +254,7 @@ enum cmirror_op {
 #define CMIRROR_ASK_MEMBERSHIP	0x800U	/* of no instance; over with WATCH */
 #define CMIRROR_ASK_LEGS	0x1000U	/* FAILED_LEGS, JOINED_LEGS; over with LEGS */
 #define CMIRROR_ASK_TICK	0x2000U	/* TICK: advance the generation; over with LEGS */
-#define CMIRROR_ASK_TICK_NOW	0x4000U	/* with ASK_TICK: a batch of clears waits for it */
+#define CMIRROR_ASK_TICK_NOW	0x4000U	/* with ASK_TICK: do not wait for another node's */
 
 /* Since the table was loaded. */
 struct cmirror_stats {

@@ -10,7 +10,7 @@
 
 #define TICK_PROTOCOL	6u
 #define DEGRADED_MS	30000u	/* an older clvmd tests a failed leg anew in each generation */
-#define HOT_BATCHES	6u	/* bits that never go: a crash must find a recent generation too */
+#define HOT_BATCHES	CMIRROR_TICK_BATCHES	/* a crash must find a recent generation too */
 
 bool legs_ticks(const struct cml *log)
 {

@@ -441,7 +441,9 @@ static void batch_next(struct sim_mirror *m)
 {
 	m->km.batch_due_us = m->nd->s->now_us + m->nd->s->cfg.sticky_ms * US_MS;
 	m->km.ticks_asked += m->km.recent != 0;
-	module_tick_tell(m);
+	if (m->km.recent && m->km.legs.tick &&
+	    m->km.ticks_asked >= m->km.legs.tick + CMIRROR_TICK_BATCHES)
+		ask(m, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 	m->km.recent = m->km.dirty;
 }
 
@@ -465,6 +467,7 @@ static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 		m->km.is_wanted = true;
 	}
 	batch_next(m);
+	module_tick_tell(m);
 	page_write(m);
 }
 
@@ -480,7 +483,7 @@ static void batch(struct sim_mirror *m)
 		return;
 	}
 	if (module_awaits_tick(km) && !keeps_marks(km)) {
-		ask(m, CMIRROR_ASK_TICK_NOW);
+		ask(m, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 		return;
 	}
 	km->is_batching = true;
