@@ -82,25 +82,58 @@ static size_t regions_read(const char *text, uint64_t count, uint64_t *first, ui
 }
 
 /* regions=, of region_size_sect=: what they were counted in. */
-static int suspect_ask(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req,
-		       struct cm_errmsg *err)
+static int regions_get(const struct mlog *mlog, const struct ctl_req *req, uint8_t *bits,
+		       struct cmn_event *ev, struct cm_errmsg *err)
 {
 	const char *regions = ctl_req_get(req, "regions");
-	uint8_t bits[SUSPECTS_SPAN / 8] = {0};
-	struct cmn_event ev = {.type = CMN_EV_SUSPECT, .log = mlog->cml, .buf = bits};
 	uint64_t size_sect;
-	int r;
 
 	if (ctl_req_get_u64(req, "region_size_sect", UINT32_MAX, &size_sect, err))
 		return -EINVAL;
-	ev.len_bytes = regions_read(regions ? regions : "", mlog->ctr.region_count, &ev.id, bits);
-	if (!ev.len_bytes || size_sect != mlog->ctr.region_size_sect) {
+	ev->len_bytes = regions_read(regions ? regions : "", mlog->ctr.region_count, &ev->id, bits);
+	if (!ev->len_bytes || size_sect != mlog->ctr.region_size_sect) {
 		cm_err_set(err, "regions= must be ascending numbers within %u, of its %llu of %u "
 			   "sectors", SUSPECTS_SPAN, (unsigned long long)mlog->ctr.region_count,
 			   mlog->ctr.region_size_sect);
 		return -EINVAL;
 	}
-	r = cml_may_suspect(mlog->cml, err);
+	return 0;
+}
+
+static int comparison_take(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req,
+			   struct cm_errmsg *err)
+{
+	uint8_t bits[SUSPECTS_SPAN / 8] = {0};
+	struct legs_comparison part;
+	struct cmn_event ev = {.type = CMN_EV_LEG_COMPARED, .log = mlog->cml, .buf = bits,
+			       .comparison = &part};
+	uint64_t nr;
+
+	if (!mlog->ctr.legs.set.count) {
+		cm_err_set(err, "%s has no leg states", mlog->subject);
+		return -EOPNOTSUPP;
+	}
+	if (ctl_req_get_u64(req, "leg", mlog->ctr.legs.set.count - 1, &nr, err) ||
+	    ctl_req_get_u64(req, "to", mlog->ctr.region_count, &part.to, err) ||
+	    ctl_req_get_u64(req, "from", part.to, &part.from, err) ||
+	    (ctl_req_get(req, "regions") && regions_get(mlog, req, bits, &ev, err)))
+		return -EINVAL;
+	part.nr = (uint32_t)nr;
+	host_step(mlog->host, &ev);
+	ctl_ok(conn);
+	host_legs_show(conn, mlog);
+	return 0;
+}
+
+static int suspect_ask(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *req,
+		       struct cm_errmsg *err)
+{
+	uint8_t bits[SUSPECTS_SPAN / 8] = {0};
+	struct cmn_event ev = {.type = CMN_EV_SUSPECT, .log = mlog->cml, .buf = bits};
+	int r = regions_get(mlog, req, bits, &ev, err);
+
+	if (!r)
+		r = cml_may_suspect(mlog->cml, err);
 	if (r)
 		return r;
 	host_step(mlog->host, &ev);
@@ -120,6 +153,8 @@ void host_admin(struct mlog *mlog, struct ctl_conn *conn, const struct ctl_req *
 		r = -ESHUTDOWN;
 	} else if (!strcmp(req->verb, "throttle")) {
 		r = throttle_ask(mlog, conn, req, &err);
+	} else if (!strcmp(req->verb, "leg-compared")) {
+		r = comparison_take(mlog, conn, req, &err);
 	} else {
 		r = suspect_ask(mlog, conn, req, &err);
 	}

@@ -41,7 +41,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else if (!strcmp(req->verb, "log")) {
 		verb_log(conn);
 	} else if (!strcmp(req->verb, "map") || !strcmp(req->verb, "throttle") ||
-		   !strcmp(req->verb, "suspect")) {
+		   !strcmp(req->verb, "suspect") || !strcmp(req->verb, "leg-compared")) {
 		if (mlog_named(host, conn, req))
 			host_admin(mlog_find(host, uuid), conn, req);
 	} else if (!strcmp(req->verb, "confirm-off")) {

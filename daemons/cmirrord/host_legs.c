@@ -95,7 +95,7 @@ static void change_detect(struct mlog *mlog)
 		status.states.gen = 1;
 	now = (struct leg_watch_values){
 		status.states.gen, status.is_committed, status.needs_table, status.is_cut_off,
-		status.pin, watch->write_errors,
+		status.pin, watch->write_errors, status.to_compare,
 	};
 	if (!watch->serial || memcmp(&now, &watch->seen, sizeof(now)) != 0)
 		watch->serial = ++mlog->host->legs.serial;
@@ -285,6 +285,8 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 			   mlog->ctr.legs.set.count);
 		return -EINVAL;
 	}
+	if (optional_get(req, "compare", mlog->ctr.legs.set.images, &ev.id, err))
+		return -EINVAL;
 	if (ev.type == CMN_EV_PIN) {
 		if (legs_pin_parse(req, &mlog->ctr.legs.set, &pin, err))
 			return -EINVAL;

@@ -43,7 +43,7 @@ static void reply_line(void *ctx, const char *key, const char *value)
 static int request_send(const char *path, const char *words, const char *uuid, uint32_t timeout_ms,
 			struct cm_errmsg *err)
 {
-	char request[2 * WORDS_BYTES];
+	char request[CTL_REQ_MAX];
 
 	(void)snprintf(request, sizeof(request), "%s timeout_ms=%u", words, timeout_ms);
 	if (uuid && ctl_req_add(request, sizeof(request), "uuid", uuid)) {
@@ -138,9 +138,28 @@ int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs, struct cm
 	return call_with_legs(path, "legs-failed", uuid, legs, 0, err);
 }
 
-int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, struct cm_errmsg *err)
+int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32_t compare,
+		       struct cm_errmsg *err)
 {
-	return call_with_legs(path, "legs-reachable", uuid, legs, 0, err);
+	char verb[64];
+
+	(void)snprintf(verb, sizeof(verb), "legs-reachable compare=%u", compare);
+	return call_with_legs(path, verb, uuid, legs, 0, err);
+}
+
+int legs_ctl_compared(const char *path, const char *uuid, const struct legs_comparison *part,
+		      const struct legs_differences *found, struct legs_report *report,
+		      struct cm_errmsg *err)
+{
+	char words[WORDS_BYTES + 11 * LEGS_DIFFERENCES_MAX];
+	int len = snprintf(words, sizeof(words), "leg-compared leg=%u from=%" PRIu64 " to=%" PRIu64
+			   " region_size_sect=%u", part->nr, part->from, part->to,
+			   found->region_size_sect);
+
+	for (uint32_t i = 0; i < found->count; i++)
+		len += snprintf(words + len, sizeof(words) - (size_t)len, "%s%u",
+				i ? "," : " regions=", found->region_nr[i]);
+	return call_for_report(path, words, uuid, 0, report, err);
 }
 
 static void list_append(char words[WORDS_BYTES], const char *key, const uint32_t list[LEGS_MAX])

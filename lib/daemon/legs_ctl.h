@@ -8,7 +8,8 @@
  *	pin-wait uuid= timeout_ms=
  *	unpin uuid= [timeout_ms=]
  *	legs-failed uuid= legs=
- *	legs-reachable uuid= legs=
+ *	legs-reachable uuid= legs= [compare=]
+ *	leg-compared uuid= leg= from= to= [region_size_sect= regions=NUMBER,...]
  *	legs-offline uuid= legs= timeout_ms=
  *	legs-online uuid= legs= timeout_ms=
  *	legs-domains uuid= ids="ID ..." domains="DOMAIN ..." [preferred=DOMAIN]
@@ -97,8 +98,20 @@ int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err) CM
 /* CMN_EV_LEGS_FAILED and CMN_EV_LEGS_REACHABLE. They do not wait for the cluster. */
 int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
-int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs,
+int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32_t compare,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
+
+#define LEGS_DIFFERENCES_MAX 512u
+
+struct legs_differences {
+	uint32_t region_size_sect, count;
+	uint32_t region_nr[LEGS_DIFFERENCES_MAX];	/* ascending, within 32768 regions */
+};
+
+/* CMN_EV_LEG_COMPARED. @report is the status afterwards. */
+int legs_ctl_compared(const char *path, const char *uuid, const struct legs_comparison *part,
+		      const struct legs_differences *found, struct legs_report *report,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* cmirrord keeps the domains across its restarts, for as long as the mirror is active. */
 int legs_ctl_domains(const char *path, const char *uuid, const struct legs_placement *placement,
@@ -121,8 +134,9 @@ struct legs_cursor {
 typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_report *report);
 
 /*
- * Waits until a format 2 log changes its generation, is_committed, needs_table, is_cut_off, pin or
- * write_errors. Calls @changed for each log that has changed since @cursor, and advances @cursor.
+ * Waits until a format 2 log changes its leg states, is_committed, needs_table, is_cut_off, pin,
+ * to_compare or write_errors.
+ * Calls @changed for each log that has changed since @cursor, and advances @cursor.
  * With a new cursor or a restarted cmirrord, that is every log. Returns 0 on a timeout too.
  * The first function returns a socket to poll(), and the second closes it.
  */

@@ -107,6 +107,12 @@ static void failed_advise(const struct report *report, const struct report_mirro
 
 	if (refusal_advise(mirror, leg, advice))
 		return;
+	if (!leg->unreached_by && leg->awaits_comparison) {
+		SET(advice->text, "%s has failed, and responds again", label.text);
+		SET(advice->remedy, "wait: it returns when clvmd has compared it with a current "
+		    "leg, in case its array was restored from a snapshot");
+		return;
+	}
 	if (!leg->unreached_by) {
 		SET(advice->text, "%s has failed, and responds again", label.text);
 		SET(advice->remedy, "wait: it returns by itself, after up to 2 minutes if it has "

@@ -133,6 +133,7 @@ struct report_leg {
 	enum leg_condition condition;
 	bool is_joining;		/* not all that it has missed is out of sync yet */
 	bool needs_full_copy;
+	bool awaits_comparison;		/* with a current leg, before it returns */
 	uint32_t unreached_by;		/* a node that still lacks this failed leg, or 0 */
 	enum leg_cause cause;		/* of its last failure, until it is current again */
 	uint32_t failures;		/* since it was last current */

@@ -28,6 +28,7 @@ static struct report_leg leg_from(const struct cml_legs_status *status, uint32_t
 		.since_s = status->states.since_s[nr],
 		.cause = status->cause[nr] < LEG_CAUSE_END ? status->cause[nr] : LEG_CAUSE_UNKNOWN,
 		.failures = status->failures[nr],
+		.awaits_comparison = status->uncompared & leg_bit(nr),
 		.is_joining = status->states.joining & leg_bit(nr),
 	};
 

@@ -34,7 +34,8 @@ static bool leg_test(void *run, const struct model_lv *lv, uint32_t nr)
 
 	node.leg_tests++;
 	fact_keep(run, lv->dm_uuid,
-		  (struct fact){ .type = FACT_LEG, .leg = { lv->legs.states.gen, nr, works } });
+		  (struct fact){ .type = FACT_LEG, .leg = { lv->legs.states.gen, nr, works,
+							    volume->needs_comparison } });
 	return works;
 }
 

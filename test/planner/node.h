@@ -46,7 +46,7 @@ struct volume {
 	uint32_t reachable;		/* as reported to cmirrord */
 	uint64_t synced_ms;
 	bool has_device, has_bad_leg, has_reload_marker, is_changing, is_lock_outdated;
-	bool is_temporary;
+	bool is_temporary, needs_comparison;
 	/* What the monitor was told, for the checks */
 	uint32_t seen_live;
 	uint64_t passed_gen[2], failed_ms, first_refused_ms, refused_ms, repaired_ms;

@@ -619,6 +619,26 @@ static void stale_begin(uint32_t mirrors, enum staleness stale)
 	}
 }
 
+static void comparisons(void)
+{
+	degraded_begin(20, true);
+	disk[0].state = DISK_OK;
+	mirror->needs_comparison = true;
+	mirror->legs.states.left_gen[0] = mirror->legs.states.gen;
+	jobs[JOB_COMPARE].takes_ms = 9900;
+	STARTS(COMPARE, 30, "3 13 23", "for as long as cmirrord asks");
+	STARTS(REPAIR, 40, "", "not during a comparison");
+	mirror->legs.states.gen++;
+	for (uint32_t second = 41; second < 45; second++) {
+		run_until(second);
+		IS_INT(mirror->reachable, 1, "a TICK does not withdraw the leg");
+	}
+
+	stale_begin(1, STALE_HEALABLE);
+	mirror->needs_comparison = true;
+	STARTS(END_HEAL, 100, "", "not during a comparison");
+}
+
 static void healing(void)
 {
 	stale_begin(1, STALE_HEALABLE);
@@ -742,6 +762,7 @@ void traces_run(void)
 	vgs();
 	domains();
 	scrubs();
+	comparisons();
 	healing();
 	healing_limits();
 	alarms();

@@ -93,7 +93,8 @@ static void volume_tick(struct volume *volume)
 	for_each_leg(nr, broken)
 		leg_fail(volume, nr);
 	volume->legs.is_cut_off = !(states->current & ~broken);
-	if (volume->reachable && !node.peer_lacks_legs)
+	volume->legs.to_compare = volume->needs_comparison ? volume->reachable : 0;
+	if (volume->reachable && !node.peer_lacks_legs && !volume->needs_comparison)
 		legs_return(volume, volume->reachable);
 	if (node.now_ms >= volume->synced_ms && !broken)
 		states->current = states->live;

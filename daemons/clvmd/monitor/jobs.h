@@ -29,6 +29,7 @@ void job_tell(const char *uuid, struct fact fact);
 job_fn job_reload, job_errors, job_cleanup, job_format;		/* jobs_tables.c */
 job_fn job_probe, job_fail_legs, job_test_legs, job_reachable;	/* jobs_legs.c */
 job_fn job_domains;						/* jobs_legs.c */
+job_fn job_compare;						/* jobs_compare.c */
 job_fn job_search, job_metadata, job_witness, job_expire;	/* jobs_vg.c */
 job_fn job_settings, job_marks, job_redundancy, job_end_move;	/* jobs_lvm.c */
 job_fn job_shared_vgs;						/* jobs_lvm.c */
@@ -43,6 +44,13 @@ job_fn job_stalls;						/* stalls.c */
 /* jobs_legs.c: the node of @pv in /dev, or "[unknown]". */
 #define PV_PATH_BYTES 64U
 void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES]);
+
+/* jobs_legs.c: reads the metadata of a running mirror. NULL if it fails, or has other extents. */
+struct mir *mirror_load(const struct model_lv *lv);
+
+/* jobs_compare.c: as leg_compare_next(), but every region of a leg in legs_rolled_back(). */
+uint64_t leg_next_to_compare(const struct model_lv *lv, const struct mir *mir, uint32_t nr,
+			     uint64_t from);
 
 /* jobs_vg.c: finds @lv by its own UUID, whatever its name is. Returns as mir_any_from_text(). */
 int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,

@@ -25,6 +25,29 @@ void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES])
 	block_path(pv->dev, path);
 }
 
+/* Only a new text below an active mirror is read. 0 = unknown. */
+static uint64_t seqno_read(const struct job_run *run, const char *path, const struct pv_probe *now)
+{
+	struct vgtext_pv pv = { .uuid = now->label, .path = path };
+	char vg_uuid[MIR_UUID_BYTES] = "", *text;
+	const struct model_lv *lv;
+	struct cm_errmsg ignored;
+	uint64_t seqno;
+
+	if (!now->stamp || !run->pv->area_count)
+		return 0;
+	if (now->stamp == run->pv->found.stamp && run->pv->found.seqno)
+		return run->pv->found.seqno;
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (!*vg_uuid && lv->vg == run->pv->vg && lv->area_count)
+			record_vg_uuid(lv->dm_uuid, vg_uuid);
+	if (vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, run->pv->vg->name, vg_uuid,
+			&text, &seqno, &ignored))
+		return 0;
+	free(text);
+	return seqno;
+}
+
 int job_probe(struct job_run *run)
 {
 	struct pv_probe found = { .stamp = 0 };
@@ -38,6 +61,7 @@ int job_probe(struct job_run *run)
 	if (!r && vgtext_stamp(&(struct vgtext_pv){ .uuid = found.label, .path = path },
 			       &found.stamp) == -ESTALE)
 		found = (struct pv_probe){ .is_unreadable = true };
+	found.seqno = seqno_read(run, path, &found);
 	job_tell("", (struct fact){ .type = FACT_PROBE, .probe = found });
 	return 0;
 }
@@ -178,6 +202,21 @@ static const struct model_pv *source_choose(const struct model_lv *lv)
 	return best;
 }
 
+static struct mir *mirror_load_from(struct metadata *metadata, const struct model_lv *lv,
+				    const struct model_pv *source)
+{
+	if (!source || !metadata_load(metadata, lv, source))
+		return NULL;
+	return mirror_parse(lv, metadata->tree);
+}
+
+struct mir *mirror_load(const struct model_lv *lv)
+{
+	static struct metadata metadata;
+
+	return mirror_load_from(&metadata, lv, source_choose(lv));
+}
+
 static bool is_in_place(const struct mir *mir, const struct mir_live *live, uint32_t nr)
 {
 	uint32_t index[2], count = subs_of(mir, nr, index);
@@ -212,8 +251,8 @@ static bool leg_test(void *ctx, const struct model_lv *lv, uint32_t nr)
 {
 	const struct model_pv *source = source_choose(lv);
 	struct metadata *metadata = ctx;
-	uint64_t stamp = source ? metadata_load(metadata, lv, source) : 0;
-	struct mir *mir = stamp ? mirror_parse(lv, metadata->tree) : NULL;
+	struct mir *mir = mirror_load_from(metadata, lv, source);
+	bool compares = mir && leg_next_to_compare(lv, mir, nr, 0) != UINT64_MAX;
 	struct mirror_table table;
 	struct cm_errmsg ignored;
 	bool works;
@@ -226,8 +265,8 @@ static bool leg_test(void *ctx, const struct model_lv *lv, uint32_t nr)
 		record_generation(lv->dm_uuid) == lv->generation &&
 		!((table.live.legs.set.logs & leg_bit(nr)) && leg_io_write_scratch(&table, nr));
 	mir_free(mir);
-	job_tell(lv->dm_uuid,
-		 (struct fact){ .type = FACT_LEG, .leg = { lv->legs.states.gen, nr, works } });
+	job_tell(lv->dm_uuid, (struct fact){ .type = FACT_LEG,
+					     .leg = { lv->legs.states.gen, nr, works, compares } });
 	return works;
 }
 
@@ -252,7 +291,8 @@ int job_reachable(struct job_run *run)
 		if (lv->failed.is_reporting &&
 		    (legs_ctl_status(CMIRRORD_SOCKET, log, &report, &ignored) ||
 		     report.status.states.gen != lv->failed.gen ||
-		     legs_ctl_reachable(CMIRRORD_SOCKET, log, lv->failed.reachable, &ignored)))
+		     legs_ctl_reachable(CMIRRORD_SOCKET, log, lv->failed.reachable,
+					lv->failed.compares & lv->failed.reachable, &ignored)))
 			result = -EAGAIN;
 	}
 	return result;

@@ -51,6 +51,7 @@ static const struct {
 	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
 	[JOB_FIND_STORE]   = { IN_CHILD, job_find_store },
 	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },
+	[JOB_COMPARE]	   = { IN_CHILD, job_compare },
 	[JOB_HEAL]	   = { IN_CHILD, job_heal },
 	[JOB_END_HEAL]	   = { IN_CHILD, job_end_heal },
 	[JOB_PROBE]	   = { IN_SAME_CHILD, job_probe },

@@ -4,12 +4,23 @@
 
 #include "daemons/clvmd/planner/rules.h"
 
+static void seqno_note(struct model_pv *pv, uint64_t seqno)
+{
+	if (seqno < pv->seqno)
+		pv->is_rolled_back = true;
+	else if (seqno > pv->seqno && !pv->sum.has_failed_leg)
+		pv->is_rolled_back = false;
+	pv->seqno = seqno;
+}
+
 static void pv_probed(struct model_pv *pv, const struct fact *fact, uint64_t at_ms)
 {
 	if (pv->found.stamp && fact->probe.stamp && pv->found.stamp != fact->probe.stamp)
 		pv->vg->commit_ms = at_ms;
 	if (!fact->probe.is_unreadable)
 		memcpy(pv->label, fact->probe.label, sizeof(pv->label));
+	if (fact->probe.seqno)
+		seqno_note(pv, fact->probe.seqno);
 	pv->found = fact->probe;
 	pv->found_ms = at_ms;
 }

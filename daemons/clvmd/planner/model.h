@@ -57,9 +57,12 @@ struct model_pv {
 		bool is_unreadable;
 		char label[MODEL_UUID_BYTES];
 		uint64_t stamp;		/* of its metadata */
+		uint64_t seqno;		/* of that; 0 = not read */
 	} found;
 	uint64_t found_ms;
 	char label[MODEL_UUID_BYTES];	/* when it was last readable */
+	uint64_t seqno;			/* the last that was read */
+	bool is_rolled_back;		/* that has fallen, and its legs may not be back yet */
 	/* Derived in each pass */
 	struct pv_summary {
 		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
@@ -154,6 +157,7 @@ struct model_lv {
 		uint64_t gen, basis, gen_ms;	/* gen_ms: when either changed */
 		uint64_t tested_ms[LEGS_MAX];
 		uint32_t reachable, reported;	/* masks of failed legs */
+		uint32_t compares;		/* of the reachable ones, before they return */
 		bool is_report_due, is_reporting;
 	} failed;
 	struct {
@@ -173,7 +177,7 @@ struct model_lv {
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
-	struct job heal, end_heal;
+	struct job heal, end_heal, compare;
 	struct job find_store;
 	struct job refresh;		/* option: no writer waits for it */
 	struct job repair;		/* option: likewise */

@@ -31,6 +31,7 @@ struct fact {
 			uint64_t gen;
 			uint32_t nr;
 			bool works;
+			bool compares;	/* lib/mirror/leg_compare.h */
 		} leg;
 		struct lv_store store;
 		enum table_errors errors;
@@ -64,6 +65,9 @@ uint32_t legs_awaited(const struct model_lv *lv);
 uint32_t legs_lost(const struct model_lv *lv);
 /* JOB_FAIL_LEGS: in use, and on @pv. */
 uint32_t legs_live_on(const struct model_lv *lv, const struct model_pv *pv);
+
+/* The data legs on a PV whose metadata went back in time, whatever their log copies say. */
+uint32_t legs_rolled_back(const struct model_lv *lv);
 
 /*
  * JOB_TEST_LEGS: calls @test for the failed legs that begin on @pv. Among those that are known to

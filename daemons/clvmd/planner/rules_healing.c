@@ -47,7 +47,7 @@ static bool is_copying(const struct model_lv *lv)
 {
 	const struct leg_states *states = &lv->legs.states;
 
-	if (lv->record.move || (states->live & ~states->current))
+	if (lv->record.move || (states->live & ~states->current) || legs_in_comparison(lv))
 		return true;
 	return !lv->log.is_copied && states->live == leg_set_all(&lv->legs.set);
 }

@@ -8,6 +8,7 @@
 #define PROBE_MS	5000U
 #define PROBE_FAST_MS	2000U
 #define SETTLE_MS	1000U	/* after a failure, the reloads come first */
+#define COMPARE_GAP_MS	100U
 #define DOMAINS_PROTOCOL 5U	/* of cmirrord */
 
 uint32_t legs_awaited(const struct model_lv *lv)
@@ -23,6 +24,26 @@ uint32_t legs_lost(const struct model_lv *lv)
 	if (lv_is_active(lv) && (lv->legs.is_cut_off || lv->reload.failures))
 		return leg_set_all(&lv->legs.set) & ~lv->legs.states.offline;
 	return legs_awaited(lv) & ~lv->failed.reachable;
+}
+
+uint32_t legs_in_comparison(const struct model_lv *lv)
+{
+	uint32_t legs = legs_awaited(lv) & lv->failed.reachable & lv->failed.compares;
+
+	for_each_leg(nr, legs & ~lv->legs.to_compare)
+		if (lv->legs.unreached_by[nr])
+			legs &= ~leg_bit(nr);
+	return legs;
+}
+
+uint32_t legs_rolled_back(const struct model_lv *lv)
+{
+	uint32_t legs = 0;
+
+	for (uint32_t i = 0; i < lv->area_count; i++)
+		if (lv->area[i].pv->is_rolled_back)
+			legs |= lv->area[i].images;
+	return legs;
 }
 
 uint32_t legs_live_on(const struct model_lv *lv, const struct model_pv *pv)
@@ -52,11 +73,19 @@ static struct model_pv *leg_tester(const struct model_lv *lv, uint32_t nr)
 	return first;
 }
 
-/* A test holds only while the leg states, the extents and the PV labels stay the same. */
+/* A test holds only while the failures, the extents and the PV labels stay the same. */
 static uint64_t test_basis(const struct model_lv *lv)
 {
-	uint64_t hash = hash_add(lv->legs.states.gen, lv->listed_ms ? lv->listing.extents : 0);
+	const struct leg_states *states = &lv->legs.states;
+	uint64_t hash = hash_add(legs_awaited(lv), lv->listed_ms ? lv->listing.extents : 0);
 
+	/* Writes advance the generation too, and must not restart a comparison. */
+	for_each_leg(nr, legs_awaited(lv)) {
+		uint64_t left_gen = states->left_gen[nr];
+
+		hash = hash_add(hash, left_gen && left_gen != UINT64_MAX ? left_gen : states->gen);
+	}
+	hash = hash_add(hash_add(hash, lv->generation), legs_rolled_back(lv) & legs_awaited(lv));
 	for (uint32_t i = 0; i < lv->area_count; i++)
 		hash = cm_hash64(hash, lv->area[i].pv->label, MODEL_UUID_BYTES);
 	return hash;
@@ -71,9 +100,9 @@ void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 		/* An earlier monitor's report may still stand. */
 		lv->failed.is_report_due |= awaited && !lv->failed.gen;
 		lv->failed.basis = basis;
-		lv->failed.gen = lv->legs.states.gen;
 		lv->failed.gen_ms = plan->schedule.now_ms;
 	}
+	lv->failed.gen = lv->legs.states.gen;
 	for (uint32_t i = 0; i < lv->area_count; i++) {
 		struct model_pv *pv = lv->area[i].pv;
 
@@ -92,6 +121,9 @@ void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 	lv->failed.reported &= awaited;
 	lv->failed.is_report_due |= lv->failed.reachable != lv->failed.reported;
 	plan->has_report |= lv->failed.is_report_due;
+	if (lv->legs.to_compare & lv->failed.reachable)
+		(void)job_start_at(&plan->schedule, &lv->compare,
+				   lv->compare.ended_ms + COMPARE_GAP_MS);
 }
 
 void rule_probe(struct plan *plan, struct model_pv *pv)
@@ -152,11 +184,15 @@ void legs_test_each(const struct model *model, const struct model_pv *pv, leg_te
 void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms)
 {
 	lv->failed.tested_ms[fact->leg.nr] = at_ms;
-	lv->failed.reachable &= ~leg_bit(fact->leg.nr);
+	if (!fact->leg.works)
+		lv->failed.reachable &= ~leg_bit(fact->leg.nr);
 	/* In a later generation the leg may have returned and failed again. */
 	if (!fact->leg.works || fact->leg.gen != lv->legs.states.gen || at_ms < lv->failed.gen_ms)
 		return;
 	lv->failed.reachable |= leg_bit(fact->leg.nr);
+	lv->failed.compares &= ~leg_bit(fact->leg.nr);
+	if (fact->leg.compares)
+		lv->failed.compares |= leg_bit(fact->leg.nr);
 	lv->failed.is_report_due = true;
 }
 

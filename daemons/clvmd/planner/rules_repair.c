@@ -84,7 +84,7 @@ void rule_repair(struct plan *plan, struct model_lv *lv)
 	if (!delay_ms)
 		return;
 	is_lost = lv->fault.lost_ms > job->ended_ms && lv->fault.lost_ms >= lv->fault.lost_due_ms;
-	is_degraded = failed && lv->legs_ms > job->ended_ms &&
+	is_degraded = (failed & ~legs_in_comparison(lv)) && lv->legs_ms > job->ended_ms &&
 		      lv->legs_ms >= lv->fault.degraded_due_ms;
 	if ((is_lost || (is_degraded && is_configured(plan, lv))) &&
 	    job_start_at(&plan->schedule, job, 0))

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * leg_compare.h - compares the parts of a leg that lie on PVs without its log copy. Nothing else
+ * shows that such a PV was restored from an array snapshot.
+ */
+#ifndef CM_MIRROR_LEG_COMPARE_H
+#define CM_MIRROR_LEG_COMPARE_H
+
+#include "lib/metadata/mir.h"
+
+#define LEG_COMPARE_BYTES (1u << 20)
+
+/* The first region from @from on with such a part of leg @nr, or UINT64_MAX. Pure. */
+uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from);
+
+/*
+ * Reads a region of the legs @nr and @source from their PVs, as sub_read() does, into @buf of twice
+ * LEG_COMPARE_BYTES. Returns 1 if it has to be copied, 0 if not, or -ENODEV.
+ */
+int leg_compare_region(const struct mir *mir, uint32_t nr, uint32_t source, uint64_t region_nr,
+		       uint8_t *buf) CM_MUST_CHECK;
+
+#endif

@@ -1,0 +1,35 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Array snapshots, kept on the disk $spare. Sourced first.
+. "$RIG_SRC/test/shell/lib/outage.sh"
+
+spare=c
+
+disk_copy() {
+	on 1 dd if="/dev/ubd$1" of="/dev/ubd$2" bs=1M iflag=direct oflag=direct status=none \
+		"${@:3}"
+}
+snapshot_take() { disk_copy "$1" "$spare"; }
+snapshot_restore() { disk_copy "$spare" "$@"; }	# ARRAY [OPTION OF DD]
+
+# word_put NODE LV MIB WORD
+word_put() {
+	on "$1" "echo $4 | dd of=/dev/vg/$2 bs=4k seek=$(($3 * 256)) oflag=direct status=none \
+		conv=sync,nocreat,notrunc,fsync"
+}
+
+# word_check LV MIB WORD: the mirror heals, with WORD on both legs.
+word_check() {
+	local word
+	legs_wait 'current current' "vg/$1"
+	wait_sync "vg/$1"
+	word=$(on 1 "dd if=/dev/vg/$1 bs=4k skip=$(($2 * 256)) count=1 iflag=direct status=none |
+		tr -d '\0'")
+	[ "$word" = "$3" ] || die "vg/$1 reads '$word', not '$3'"
+	check_legs "vg/$1"
+}
+
+has_no_dirty_bit() {
+	on "$1" cmirrorctl dump | awk -F= '$1 == "marks" { n++; sum += $2 } END { exit !n || sum }'
+}
+dirty_bits_wait() { wait_for 60 "cleared dirty bits on node $1" has_no_dirty_bit "$1"; }
