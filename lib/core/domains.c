@@ -33,6 +33,8 @@ static bool is_lost(const struct cmn *cmn, uint32_t domain)
 
 static void lost_set(struct cmn *cmn, uint32_t domain, uint32_t lost_ms)
 {
+	if (lost_ms && !is_lost(cmn, domain))	/* idle logs have a new deadline */
+		cmn_pump_at(cmn, cmn->now_ms);
 	map_put(&cmn->domains.lost_until_ms, domain, cmn->now_ms + lost_ms);
 	if (cmn->cfg.lost_domains)
 		*cmn->cfg.lost_domains = cmn->domains.lost_until_ms;
@@ -99,6 +101,14 @@ uint32_t domains_favored(const struct cmn *cmn, const struct leg_domains *domain
 		if (domains->of[nr] == domains->preferred)
 			preferred |= leg_bit(nr);
 	return domains_lost(cmn, domains->of, kept) ? legs : preferred;
+}
+
+uint64_t domains_review_ms(const struct cmn *cmn, uint32_t domain)
+{
+	const struct domain_map *lost = &cmn->domains.lost_until_ms;
+	uint64_t until_ms = lost->domain[0] ? map_get(lost, domain) : 0;
+
+	return until_ms > cmn->now_ms ? until_ms - MIN(until_ms, LOST_MS / 2) : UINT64_MAX;
 }
 
 void domains_give_up(struct cmn *cmn, uint32_t domain)

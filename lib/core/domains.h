@@ -25,6 +25,8 @@ uint32_t domains_lost(const struct cmn *cmn, const uint32_t domain[LEGS_MAX], ui
 /* Those of the legs @failing that the VG would rather keep than the legs @kept. */
 uint32_t domains_favored(const struct cmn *cmn, const struct leg_domains *domains, uint32_t failing,
 			 uint32_t kept);
+/* Halfway to the expiry of a lost domain; UINT64_MAX for any other. */
+uint64_t domains_review_ms(const struct cmn *cmn, uint32_t domain);
 /* For a node that yields without a report. Repeat it at will. */
 void domains_give_up(struct cmn *cmn, uint32_t domain);
 /* The report relies on a domain that was given up after it was sent. It then has no effect. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* legs_change.c - the replicated leg states: their messages, and what follows from them. */
-#include "lib/core/cml_int.h"
+#include "lib/core/legs_split.h"
 
 #define POLL_MS		500u
 #define CUT_OFF_MS	5000u	/* status shows a refused report this long */
@@ -296,7 +296,7 @@ void legs_pump(struct cml *log)
 uint64_t legs_deadline_ms(const struct cml *log)
 {
 	const struct legs_run *run = &log->legs.run;
-	uint64_t soon_ms = log->cmn->now_ms + POLL_MS, tick_ms;
+	uint64_t soon_ms = log->cmn->now_ms + POLL_MS, due_ms, review_ms;
 
 	if (!cml_has_legs(log))
 		return UINT64_MAX;
@@ -305,6 +305,9 @@ uint64_t legs_deadline_ms(const struct cml *log)
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
 		if (mem->cut_off_until_ms > log->cmn->now_ms)
 			return soon_ms;
-	tick_ms = legs_tick_due_ms(log);
-	return tick_ms > log->cmn->now_ms ? tick_ms : soon_ms;
+	due_ms = legs_tick_due_ms(log);
+	review_ms = legs_split_review_ms(log);
+	if (review_ms < due_ms)
+		due_ms = review_ms;
+	return due_ms > log->cmn->now_ms ? due_ms : soon_ms;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* legs_poll.c - test writes to the log copies, which tell the members who reaches which leg. */
-#include "lib/core/cml_int.h"
+#include "lib/core/legs_split.h"
 
 #include <string.h>
 
@@ -40,6 +40,8 @@ void legs_tests_pump(struct cml *log)
 {
 	struct legs_tests *tests = &log->legs.run.tests;
 
+	if (log->cmn->now_ms >= legs_split_review_ms(log))
+		legs_poll_ask(log);
 	tests->wanted &= legs_testable(log);
 	if (tests->wanted && log->leave.step == CML_LEAVE_NONE)
 		tests_start(log, tests->wanted & ~tests_in_flight(log));

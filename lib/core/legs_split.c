@@ -2,7 +2,10 @@
 /* legs_split.c - see legs_split.h. */
 #include "lib/core/legs_split.h"
 
+#include <string.h>
 #include <sys/param.h>
+
+#define YIELDING "the storage is split, and another site continues"
 
 /* Masks of legs, by enum pv_reach. */
 struct reach {
@@ -101,6 +104,20 @@ enum legs_verdict legs_split_judge(struct cml *log, struct legs_dispute *dispute
 	return peers_judge(log->cmn, &test, dispute);
 }
 
+uint64_t legs_split_review_ms(const struct cml *log)
+{
+	uint32_t legs = legs_states(log)->current & legs_testable(log) & log->legs.set.images;
+	uint64_t due_ms = UINT64_MAX;
+
+	for_each_leg(nr, legs_are_several(legs) && domains_are_spoken(log->cmn) ? legs : 0) {
+		uint64_t review_ms = domains_review_ms(log->cmn, log->legs.domains.of[nr]);
+
+		if (review_ms > log->legs.run.tests.since_ms)
+			due_ms = MIN(due_ms, review_ms);
+	}
+	return due_ms;
+}
+
 /* The other members of a mirror would wait for this one, even in the winning site. */
 static bool reopens_alone(struct cml *log)
 {
@@ -128,7 +145,7 @@ static bool yields_to(struct cml *log, const struct split_test *test)
 		return false;
 	for_each_leg(nr, kept)
 		domains_give_up(cmn, domains->of[nr]);
-	cml_state_set(log, log->state, "the storage is split, and another site continues");
+	cml_state_set(log, log->state, YIELDING);
 	return true;
 }
 
@@ -152,4 +169,9 @@ bool legs_split_holds_open(struct cml *log)
 			return true;
 	}
 	return false;
+}
+
+bool legs_split_has_yielded(const struct cml *log)
+{
+	return log->open.step == CML_OPEN_READ_LEGS && !strcmp(log->why, YIELDING);
 }

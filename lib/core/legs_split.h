@@ -12,7 +12,14 @@
 
 /* Asks the members that @dispute has not asked yet. */
 enum legs_verdict legs_split_judge(struct cml *log, struct legs_dispute *dispute);
+/*
+ * When a mirror that still uses a lost domain must poll its legs, or UINT64_MAX. An idle one would
+ * otherwise meet the split after the decision has expired.
+ */
+uint64_t legs_split_review_ms(const struct cml *log);
 /* A restarted cmirrord must not open the log yet, because that would drop the winning site. */
 bool legs_split_holds_open(struct cml *log);
+/* It waits for the end of a split, and not just for answers. */
+bool legs_split_has_yielded(const struct cml *log);
 
 #endif

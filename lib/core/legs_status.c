@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* legs_status.c - what an administrator sees of the legs, and may ask for. */
-#include "lib/core/cml_int.h"
+#include "lib/core/legs_split.h"
 
 #include <errno.h>
 
@@ -37,6 +37,8 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 		status->refusal_text = legs->refusal_text;
 	if (log->open.step == CML_OPEN_WRITE_LEGS)
 		status->waits_for = proxy_blocker(log);
+	if (legs_split_has_yielded(log))
+		status->cut_off = log->cmn->cfg.nodeid;
 	if (!cml_is_whole(log))
 		return;
 	status->states = *states;

@@ -44,7 +44,6 @@ static void states_take(const struct cml_legs_status *status, struct report_mirr
 	mirror->leg_set = status->set;
 	mirror->is_uncommitted = !status->is_committed;
 	mirror->commit_waits_for = status->is_committed ? 0 : status->waits_for;
-	mirror->cut_off_node = status->cut_off;
 	mirror->is_reserved_out = status->is_reserved_out;
 	for_each_leg(nr, status->set.images) {
 		struct report_leg *leg = &mirror->leg[mirror->leg_count++];
@@ -79,8 +78,7 @@ bool report_leg_states_read(const struct object *object, uint32_t nodeid,
 	mirror->is_witness_behind = legs.witness_failed;
 	if (legs.status.states.gen)
 		states_take(&legs.status, mirror);
-	if (legs.status.is_cut_off)
-		mirror->cut_off_node = nodeid;
+	mirror->cut_off_node = legs.status.is_cut_off ? nodeid : legs.status.cut_off;
 	return true;
 }
 

@@ -186,6 +186,9 @@ void daemon_start(struct node *node)
 	config.proto_max = node->proto_max;
 	config.pool_pages = 16;
 	config.lost_domains = &node->lost_domains;
+	/* An idle mirror may write its log before a decision expires, or never. */
+	if (world.seed % 3)
+		config.leg_tick_ms = world.seed % 3 == 1 ? 0 : 100000;
 	node->timer_ms = UINT64_MAX;
 	CM_ASSERT(!cmn_create(&config, &node->cmn));
 	for_each_bit(mirror, world.mirrors)

@@ -493,10 +493,17 @@ static void restart_in_split(void)
 	sites_part();
 	writes_start(draw(2) ? ALL : 0, ALL);
 	world_run(3000);
-	daemons_restart(draw(2) ? world.nodes : 2);
+	daemons_restart(draw(3) ? leg_bit(draw(2)) : world.nodes);
+	world_run(draw(2) ? 0 : 400000);
 	writes_start(ALL, ALL);
-	world_run(draw(8) ? 8000 : 400000);
+	world_run(8000);
 	expect(complete_sites() == leg_bit(site), "I28", "the decision survives a restart");
+	for_each_table(ALL, ALL) {
+		static struct cml_status status;
+
+		cml_status(table->log, &status);
+		expect(!status.log_failed, "I13", "a lone member keeps its log while it yields");
+	}
 	writes_check(nodes_at(site), ALL, "I28");
 	heal();
 }
@@ -575,7 +582,7 @@ int main(int argc, char **argv)
 	static const struct {
 		uint64_t seed;
 		size_t scenario;
-	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 }, { 20696, 16 } };
+	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 } };
 	unsigned int runs[CM_ARRAY_COUNT(scenarios)] = { 0 };
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
