@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Mirrors that run on one node: after the loss of its site, the other node starts those whose leg
-# it knows to be current. A mirror that is active on both lets them follow the preferred site.
+# it knows to be current. They follow the preferred site, and both survive a restart of cmirrord.
 # long
 # rig: --nodes 2 --two-node --token 10000 --cluster --disks 6 --module all --script-time 900
 . "$RIG_SRC/test/shell/lib/policy.sh"
@@ -39,23 +39,23 @@ for n in 1 2; do cmirrord_start $n; done
 wait_for 60 "the end of the stale mark" is_healed vg/stopped
 
 echo "== the storage link splits, and node 1 yields to the west"
-wait_for 30 "a new LV" on 1 lvcreate -qq -L 4M -n anchor vg /dev/mapper/{a,c}
-on_all lvchange -asy vg/anchor
-on 1 lvcreate -qq -L 8M -n data vg /dev/mapper/{a,c}
+wait_for 30 "a new LV" on 1 lvcreate -qq -L 8M -n data vg /dev/mapper/{a,c}
 wait_for 30 "the preference" knows_preference
 on 2 dmsetup suspend --noflush --nolockfs a
 array_fail c 1
 bg 1 held dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=direct status=none
 wait_for 30 "node 1 to hold its write" is_cut_off
 array_fail a 2
-legs_wait 'failed current' vg/anchor
 outage_nodes=1 legs_are 'current current'
+cmirrord_kill 1
+cmirrord_start 1
+wait_for 30 "node 1 to yield again" on 1 "cmirrorctl health | grep CRITICAL.*cut-off"
+sleep 6
+bg_runs held
 for array in a c; do array_restore $array; done
 bg_wait held 60
-legs_wait 'current current' vg/anchor
 outage_nodes=1 legs_wait 'current current'
-wait_for 60 "the end of the stale mark" is_healed vg/anchor
-on_all lvchange -an vg/anchor
+wait_for 60 "the end of any stale mark" is_healed vg/data
 
 echo "== the east fails just after one mirror has dropped its western leg"
 on 1 lvcreate -qq -L 4M -n dropped vg /dev/mapper/{b,d}
@@ -67,6 +67,9 @@ crash 1
 arrays_set fail 2 a b e
 load_lost 1
 wait_for 60 "fencing of node 1" fenced 1
+wait_for 30 "the notes" on 2 test -e /run/cmirror/proxy-notes
+cmirrord_kill 2
+cmirrord_start 2
 on 2 lvchange -asy vg/data vg/stopped
 writers_check 2 /dev/vg/data
 holds 2 stopped cold
@@ -75,8 +78,9 @@ check_refusal 2 'legs are stale' lvchange -asy vg/dropped
 check_refusal 2 'vg/dropped: the visible legs are stale' cmirrorctl force-activate --yes vg
 check_inactive vg/dropped 2
 
-echo "== a restarted cmirrord cannot testify, and one command forces a VG"
+echo "== with damaged notes, cmirrord cannot testify, and one command forces a VG"
 cmirrord_kill 2
+on 2 truncate -s -1 /run/cmirror/proxy-notes
 cmirrord_start 2
 legs_wait 'failed current'
 check_refusal 2 'may be stale' lvchange -asy other/one
