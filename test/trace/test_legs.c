@@ -82,7 +82,7 @@ static const char restored[] =
 	IS("states 1", "current rebuilding, missed 16");
 
 static const char restored_while_stopped[] =
-	OLD_SNAPSHOT POWER_CUT(2, 0) "restore 1\n" DO("pin 1")
+	OLD_SNAPSHOT POWER_CUT(2, 0) "restore 1\n" DO("pin 1 1")
 	IS("states 1", "current failed, missed 16");
 
 static const char restored_during_return[] =

@@ -53,7 +53,7 @@ static const char write_during_tick[] =
 	ONE_STOCK WRITE(3) BATCH BATCH
 	"wait 5000 ...\ndeliver ...\ndeliver ...\nhang 1\nflow ...\nsnapshot 1\n"
 	WRITE(4) SUSPEND(1) DO("land 1")
-	"stop 1\n" REBOOT_1 "ctr 1 ...\nrestore 1\n" DO("pin 1")
+	"stop 1\n" REBOOT_1 "ctr 1 ...\nrestore 1\n" DO("pin 1 1")
 	IS("states 1", "current failed, missed 16");
 
 static const char copy_is_missed[] =
