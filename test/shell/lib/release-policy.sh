@@ -10,6 +10,13 @@ policy_get() {
 	on "$1" cmirrorctl policy --json vg | jq -ce '[.mirrors, .activation] | select(all)'
 }
 
+# For healed_check: the tag of the policy stays.
+metadata_is_clean() {
+	local said
+	said=$(on 1 lvs --noheadings -o lv_tags,vg_tags,lv_skip_activation vg 2>&1)
+	[[ ${said//cmirror_mirrors=1/} != *[![:space:]]* ]] || check_say "lvs: $said"
+}
+
 # Leaves both nodes writing to vg/data.
 release_policy_up() {
 	local n
