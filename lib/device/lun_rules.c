@@ -6,7 +6,8 @@ enum support { REFUTED, UNOPPOSED, REMEMBERED, NAMED, PROVEN };
 
 static bool has_moved(const struct lun_case *cases, size_t count, uint32_t pv_count)
 {
-	const uint32_t allowed = LUN_KNEW_OTHER | LUN_PEER_KNEW_OTHER | LUN_WAS_COPY;
+	const uint32_t allowed = LUN_KNEW_OTHER | LUN_PEER_KNEW_OTHER | LUN_WAS_COPY |
+				 LUN_PEER_LEFT_IT;
 
 	if (count != pv_count)
 		return false;
@@ -28,10 +29,12 @@ static const struct rule {
 } rules[] = {
 	{ LUN_PEER_SAME,			PROVEN,		LUN_ACCEPTED },
 	{ LUN_PEER_MARKED,			REFUTED,	LUN_COPY },
+	{ LUN_INHERITED,			REMEMBERED,	LUN_ACCEPTED },
+	{ LUN_PEER_GUESSED,			REFUTED,	LUN_COPY },
 	{ LUN_MAPS_IT,				REMEMBERED,	LUN_ACCEPTED },
 	{ LUN_UNCHECKED,			REFUTED,	LUN_UNPROVEN },
 	{ LUN_NAMED,				NAMED,		LUN_ACCEPTED },
-	{ LUN_WAS_COPY,				REFUTED,	LUN_COPY },
+	{ LUN_WAS_COPY | LUN_PEER_LEFT_IT,	REFUTED,	LUN_COPY },
 	{ LUN_KNEW_OTHER,			REFUTED,	LUN_CHANGED },
 	{ LUN_PEER_CUT_OFF,			REFUTED,	LUN_UNPROVEN },
 	{ LUN_KNEW_IT | LUN_PEER_KNEW_IT,	REMEMBERED,	LUN_ACCEPTED },

@@ -15,11 +15,15 @@ enum lun_fact {
 	LUN_PEER_CUT_OFF	= 1 << 2,	/* has tables on a LUN that it cannot mark */
 	LUN_PEER_KNEW_IT	= 1 << 3,	/* was last bound to this WWID */
 	LUN_PEER_KNEW_OTHER	= 1 << 4,	/* was last bound to another WWID */
-	LUN_PEER_FACTS		= (1 << 5) - 1,
+	LUN_PEER_LEFT_IT	= 1 << 5,	/* has seen the PV move away from this WWID */
+	LUN_PEER_GUESSED	= 1 << 6,	/* has marked a LUN whose binding is provisional */
+	LUN_PEER_MARKS		= LUN_PEER_MARKED | LUN_PEER_GUESSED,
+	LUN_PEER_FACTS		= (1 << 7) - 1,
 	/* This node ... */
+	LUN_INHERITED		= 1 << 7,	/* has tables on it from before any binding */
 	LUN_KNEW_IT		= 1 << 8,	/* was last bound to it */
 	LUN_KNEW_OTHER		= 1 << 9,	/* to another WWID, or a disk that it still has */
-	LUN_MAPS_IT		= 1 << 10,	/* has tables on it, and knew no other */
+	LUN_MAPS_IT		= 1 << 10,	/* has tables on it, and was bound to it */
 	LUN_MAPS_OTHER		= 1 << 11,	/* has tables on the device of the other */
 	LUN_WAS_COPY		= 1 << 12,	/* has found it to be a copy before */
 	LUN_UNCHECKED		= 1 << 13,	/* got an error from a node, or from the device */

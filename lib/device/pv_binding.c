@@ -88,18 +88,33 @@ bool pv_binding_read(uint64_t key, struct pv_binding *binding)
 	return record_load(path_of(PV_BINDING_DIR, key), binding, sizeof(*binding));
 }
 
-static uint64_t stored_wwid(uint64_t key)
-{
-	uint64_t wwid;
+struct history {
+	uint64_t wwid[NUMBERS_MAX];	/* the newest first */
+};
 
-	return record_load(path_of(CM_STATE_DIR, key), &wwid, sizeof(wwid)) ? wwid : 0;
+static struct history history_load(uint64_t key)
+{
+	struct history history = { { 0 } };
+
+	(void)record_load(path_of(CM_STATE_DIR, key), &history, sizeof(history));
+	return history;
+}
+
+bool pv_binding_has_left(uint64_t key, uint64_t wwid)
+{
+	struct history history = history_load(key);
+
+	for (size_t i = 0; wwid && i < NUMBERS_MAX; i++)
+		if (history.wwid[i] == wwid)
+			return i > 0;
+	return false;
 }
 
 bool pv_binding_recall(uint64_t key, struct pv_binding *binding)
 {
 	if (pv_binding_read(key, binding))
 		return true;
-	*binding = (struct pv_binding){ .lun.wwid = stored_wwid(key) };
+	*binding = (struct pv_binding){ .lun.wwid = history_load(key).wwid[0] };
 	return binding->lun.wwid;
 }
 
@@ -126,15 +141,18 @@ int pv_refusal_write(uint64_t key, const struct lun_id *lun, struct pv_refusal r
 
 int pv_binding_persist(uint64_t key, uint64_t wwid)
 {
+	struct history history = history_load(key);
 	int r, fd;
 
-	if (stored_wwid(key) == wwid)
+	if (history.wwid[0] == wwid)
 		return 0;
+	memmove(history.wwid + 1, history.wwid, sizeof(history) - sizeof(wwid));
+	history.wwid[0] = wwid;
 	(void)mkdir(CM_STATE_DIR, 0700);
 	fd = open(CM_STATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0)
 		return -errno;
-	r = record_save(path_of(CM_STATE_DIR, key), &wwid, sizeof(wwid));
+	r = record_save(path_of(CM_STATE_DIR, key), &history, sizeof(history));
 	if (!r && fsync(fd))
 		r = -errno;
 	(void)close(fd);

@@ -35,6 +35,8 @@ uint64_t pv_key(const char *pv_uuid);
 bool pv_binding_read(uint64_t key, struct pv_binding *binding);
 bool pv_binding_recall(uint64_t key, struct pv_binding *binding);
 bool pv_refusal_read(uint64_t key, const struct lun_id *lun, struct pv_refusal *refusal);
+/* Is @wwid among the last few that the PV had before its present one? */
+bool pv_binding_has_left(uint64_t key, uint64_t wwid);
 
 /* 0 or a negative errno. A binding ends the refusal of its LUN. */
 int pv_binding_write(uint64_t key, const struct pv_binding *binding) CM_MUST_CHECK;

@@ -28,9 +28,7 @@ static int head_read(int fd, uint64_t key, struct head *head)
 
 	if (pread(fd, head, sizeof(*head), 0) != sizeof(*head))
 		return -EIO;
-	if (pvdev_label_uuid(head->bytes, uuid) || pv_key(uuid) != key)
-		return -ESTALE;
-	return pvdev_label_first_area(head->bytes) < HEAD_BYTES ? -ENOSPC : 0;
+	return pvdev_label_uuid(head->bytes, uuid) || pv_key(uuid) != key ? -ESTALE : 0;
 }
 
 /* Returns the offset of the cell. */
@@ -49,6 +47,10 @@ static int cell_write(int fd, struct head *head, uint64_t mark)
 
 	if (ioctl(fd, BLKSSZGET, &sector_bytes))
 		return -errno;
+	/* A sector that also has the label could undo a concurrent change by LVM. */
+	if (sector_bytes > (int)PVDEV_LABEL_BYTES ||
+	    pvdev_label_first_area(head->bytes) < HEAD_BYTES)
+		return -EOPNOTSUPP;
 	memcpy(head->bytes + at, cell, sizeof(cell));
 	at -= at % (size_t)sector_bytes;
 	if (pwrite(fd, head->bytes + at, (size_t)sector_bytes, (off_t)at) != sector_bytes)

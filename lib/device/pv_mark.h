@@ -13,7 +13,7 @@
 
 /*
  * @key is the pv_key() of the label that @path must have. Both block as long as the device does.
- * 0; -ESTALE: another PV; -ENOSPC: its layout has no room; or another negative errno.
+ * 0; -ESTALE: another PV; -EOPNOTSUPP: it has no spare sector; or another negative errno.
  */
 int pv_mark_write(const char *path, uint64_t key, uint64_t mark);
 /* Also -ENOMSG: it does not have @mark. */

@@ -96,6 +96,11 @@ void lvm_here_disks(const char *list)
 		       *list ? "--devices=" : "--config=devices/ignore_suspended_devices=1", list);
 }
 
+const char *lvm_here_disks_option(void)
+{
+	return *here.disks ? here.disks : NULL;
+}
+
 /*
  * LVM asks some questions despite --yes, as when it extends a mirror created with --nosync. It must
  * not wait for the answer on our standard input. Returns a copy of that input, or a negative errno.

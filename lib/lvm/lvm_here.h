@@ -48,6 +48,8 @@ int lvm_here_run_by(lvm_exec_fn *exec, const char *const *word, size_t count,
  * A command's own --devices= takes precedence. With a list lvm refuses --devicesfile.
  */
 void lvm_here_disks(const char *list);
+/* That choice as an option for an lvm program, or NULL if none was made. */
+const char *lvm_here_disks_option(void);
 
 /* Pass every message of later commands to @fn, including debug messages. NULL ends that. */
 void lvm_here_observe(void (*fn)(void *ctx, const char *text), void *ctx);

@@ -126,7 +126,7 @@ static struct metadata_view command_view;
 static int command_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
-	struct vg_devices devices = { .options = option };
+	struct vg_devices devices = { .options = option, .is_command = true };
 	size_t count = 0;
 	int r;
 

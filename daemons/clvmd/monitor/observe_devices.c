@@ -21,6 +21,7 @@
 #define UEVENT_GROUP_KERNEL	1
 #define RELOAD_YIELD_TICKS	4U
 #define LIST_GAP_MS		1000U
+#define PV_MIN_SECT		1024U
 
 /* ---- uevents, which every resume raises ---- */
 
@@ -55,20 +56,24 @@ static void device_changed(struct model *model, dev_t dev)
 }
 
 /* Another disk may be the clone of a PV, and a PV's own device may now lead to one. */
-static void disk_changed(struct model *model, dev_t dev, bool is_added, const char *name)
+static void disk_changed(struct model *model, dev_t dev, bool is_new, const char *name)
 {
 	char prefix[sizeof("LVM-")];
 	struct model_vg *vg;
 	struct model_pv *pv;
 
-	dm_list_iterate_items(vg, &model->vgs)
-		dm_list_iterate_items(pv, &vg->pvs)
+	dm_list_iterate_items(vg, &model->vgs) {
+		dm_list_iterate_items(pv, &vg->pvs) {
+			is_new &= pv->dev != dev;
 			if (pv->dev == dev && pv_binding_excludes(pv->label, dev))
 				pv->probe.ended_ms = 0;
-	if (!is_added || !strncmp(name, "loop", 4))	/* those of the shadow VG */
+		}
+	}
+	if (!is_new || !strncmp(name, "loop", 4))	/* those of the shadow VG */
 		return;
 	(void)cm_sysfs_line(prefix, sizeof(prefix), "/sys/class/block/%s/dm/uuid", name);
-	if (strcmp(prefix, "LVM-") != 0 && cm_sysfs_number("/sys/class/block/%s/dev", name))
+	if (strcmp(prefix, "LVM-") != 0 &&
+	    cm_sysfs_number("/sys/class/block/%s/size", name) >= PV_MIN_SECT)
 		model->disk_changes++;
 }
 
@@ -94,7 +99,9 @@ static void uevents_read(struct model *model, int fd)
 		if (strcmp(uevent_value(event, len, "SUBSYSTEM="), "block") != 0)
 			continue;
 		device_changed(model, makedev(major_nr, minor_nr));
-		disk_changed(model, makedev(major_nr, minor_nr), !strncmp(event, "add@", 4),
+		/* A map gets its size and its content when it is resumed. */
+		disk_changed(model, makedev(major_nr, minor_nr),
+			     !strncmp(event, "add@", 4) || *uevent_value(event, len, "DM_COOKIE="),
 			     basename(event));
 	}
 	if (errno == ENOBUFS)

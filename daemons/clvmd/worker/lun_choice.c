@@ -52,7 +52,7 @@ static uint32_t own_facts(const struct lun_choice *choice, const struct lun_cand
 		maps_it = 0;
 	}
 	if (!pv_binding_recall(candidate->key, &binding))
-		return facts | maps_it;
+		return facts | (maps_it ? LUN_INHERITED : 0);
 	if (lun_id_equal(&binding.lun, &candidate->lun))
 		return facts | maps_it | LUN_KNEW_IT;
 	if (binding.lun.wwid || lun_id_is_attached(&binding.lun))
@@ -89,7 +89,7 @@ static void evidence_begin(const struct lun_choice *choice, struct evidence *evi
 		evidence->cases[i].pv = candidate->pv;
 		evidence->cases[i].facts = own_facts(choice, candidate);
 		/* An idle VG that loses all its paths must not move to a backup by itself. */
-		if (choice->is_search && pv_binding_read(candidate->key, &binding) &&
+		if (!choice->is_command && pv_binding_read(candidate->key, &binding) &&
 		    binding.lockspace == choice->lockspace)
 			evidence->may_move = false;
 	}
@@ -139,7 +139,7 @@ static int peers_consult(const struct lun_choice *choice, struct evidence *evide
 	for (unsigned int marks = 0, round = 1;; round++) {
 		int r = round_run(choice, evidence, inquiry);
 		int64_t facts = unproven_facts(evidence);
-		bool lacks_mark = (facts & LUN_PEER_MARKED) && ++marks < MARK_TRIES;
+		bool lacks_mark = (facts & LUN_PEER_MARKS) && ++marks < MARK_TRIES;
 
 		if (r)
 			return r;
@@ -181,7 +181,8 @@ static int verdict_record(const struct lun_choice *choice, const struct lun_cand
 	bool lacks_answer = lacks_member || (facts & (LUN_UNCHECKED | LUN_PEER_CUT_OFF));
 
 	if (candidate->verdict == LUN_ACCEPTED)
-		return binding_record(choice, candidate, lacks_answer && !(facts & LUN_PEER_SAME));
+		return binding_record(choice, candidate,
+				      lacks_answer && !(facts & (LUN_PEER_SAME | LUN_INHERITED)));
 	/* The former binding is still the best evidence against a copy. */
 	if (candidate->verdict == LUN_UNPROVEN && (facts & LUN_KNEW_IT))
 		return 0;

@@ -22,7 +22,8 @@ struct lun_choice {
 	const char *vg;
 	uint64_t lockspace;
 	uint32_t pv_count;
-	bool is_search;		/* of the monitor, which no command waits for */
+	bool is_search;		/* of the monitor, which asks again about all that is open */
+	bool is_command;	/* an activation or a change, which may find the VG moved */
 	size_t count;
 	struct lun_candidate *candidate;
 	bool is_unasked;	/* out: the other nodes were needed, and could not be asked */

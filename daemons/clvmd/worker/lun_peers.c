@@ -107,6 +107,8 @@ static void answer_begin(struct answer *answer, uint64_t lockspace, uint64_t mar
 	if (answer->wwid && binding->lun.wwid)
 		answer->facts = answer->wwid == binding->lun.wwid ? LUN_PEER_KNEW_IT :
 								    LUN_PEER_KNEW_OTHER;
+	if (answer->facts == LUN_PEER_KNEW_OTHER && pv_binding_has_left(answer->key, answer->wwid))
+		answer->facts |= LUN_PEER_LEFT_IT;
 	if (!pv_binding_holds(binding, lockspace))
 		return;
 	if (answer->facts == LUN_PEER_KNEW_IT) {
@@ -124,13 +126,16 @@ static void answer_begin(struct answer *answer, uint64_t lockspace, uint64_t mar
 static int answer_end(struct answer *answer, uint64_t end_ms)
 {
 	struct pv_binding *binding = &answer->binding, now;
+	int r = mark_wait(answer->writer, end_ms);
 
 	if (!answer->needs_mark)
 		return 0;
-	if (!mark_wait(answer->writer, end_ms)) {
-		answer->facts |= LUN_PEER_MARKED;
+	/* Without room for a mark, the WWIDs alone decide. */
+	if (!r || (r == -EOPNOTSUPP && (answer->facts & LUN_PEER_KNEW_OTHER)))
+		answer->facts |= binding->flags & PV_BINDING_PROVISIONAL ? LUN_PEER_GUESSED :
+									   LUN_PEER_MARKED;
+	if (!r || r == -EOPNOTSUPP)
 		return 0;
-	}
 	if (!pv_binding_read(answer->key, &now) || !lun_id_equal(&now.lun, &binding->lun))
 		return -EAGAIN;
 	if (answer->is_named)
@@ -183,7 +188,8 @@ static int identity_reply(struct work *w, struct cm_errmsg *err)
 	end_ms = cm_clock_ms() + MARK_WAIT_MS;
 	for (struct answer *answer = answers; !r && answer < end; answer++) {
 		r = answer_end(answer, end_ms);
-		w->note[1 + answer - answers] = (char)('0' + answer->facts);
+		(void)snprintf(w->note + strlen(w->note), sizeof(w->note) - strlen(w->note), "%x,",
+			       answer->facts);
 	}
 	cm_err_set(err, "cannot update the record of a LUN: %s", cm_strerror(r));
 	return r;
@@ -218,6 +224,7 @@ static bool member_strike(struct batch *batch)
 static void on_reply(void *ctx, const char *key, const char *value)
 {
 	struct batch *batch = ctx;
+	uint64_t facts;
 
 	if (!strcmp(key, "nodeid"))
 		batch->nodeid = (uint32_t)strtoul(value, NULL, 10);
@@ -231,8 +238,9 @@ static void on_reply(void *ctx, const char *key, const char *value)
 		return;
 	batch->inquiry->is_contested |= *value != CLAIM_NONE;
 	batch->inquiry->is_yielding |= *value == CLAIM_LOWER;
-	for (size_t i = 0; i < batch->count && value[1 + i]; i++)
-		batch->questions[i].facts |= (uint32_t)(value[1 + i] - '0') & LUN_PEER_FACTS;
+	value++;
+	for (size_t i = 0; i < batch->count && number_take(&value, &facts); i++)
+		batch->questions[i].facts |= (uint32_t)facts & LUN_PEER_FACTS;
 }
 
 static void marks_find(const struct batch *batch, uint64_t mark)
@@ -242,7 +250,7 @@ static void marks_find(const struct batch *batch, uint64_t mark)
 	uint64_t end_ms;
 
 	for (size_t i = 0; i < batch->count; i++)
-		if (questions[i].facts & LUN_PEER_MARKED)
+		if (questions[i].facts & LUN_PEER_MARKS)
 			reader[i] = mark_start(pv_mark_find, questions[i].path, questions[i].key,
 					       mark);
 	end_ms = cm_clock_ms() + MARK_WAIT_MS;
@@ -252,7 +260,7 @@ static void marks_find(const struct batch *batch, uint64_t mark)
 		if (!r)
 			questions[i].facts |= LUN_PEER_SAME;
 		else if (r != -ENOMSG)
-			questions[i].facts = (questions[i].facts & ~LUN_PEER_MARKED) |
+			questions[i].facts = (questions[i].facts & ~LUN_PEER_MARKS) |
 					     LUN_UNCHECKED;
 		if (batch->has_error)
 			questions[i].facts |= LUN_UNCHECKED;

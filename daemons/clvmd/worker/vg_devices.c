@@ -164,7 +164,8 @@ static int text_correct(const char *vg, struct vg_devices *devices, char **text,
 	static char accepted[PVLIST_BYTES];
 	char *const options[] = { (char *)IGNORE_SUSPENDED, (char *)"--devices", accepted + 1,
 				  NULL };
-	struct listing listing = { .choice.is_search = devices->is_search };
+	struct listing listing = { .choice.is_search = devices->is_search,
+				   .choice.is_command = devices->is_command };
 	int r = listing_fill(&listing, vg, *text, warnings, err);
 
 	if (!r && devices->named)
@@ -217,7 +218,7 @@ int vg_devices_scan(const char *vg, struct vg_devices *devices, char **text, cha
 	return r;
 }
 
-int vg_devices_check(const char *vg, char **text, struct cm_errmsg *err)
+int vg_devices_check(const char *vg, struct vg_devices *devices, char **text, struct cm_errmsg *err)
 {
 	struct listing listing = { .pvs = NULL };
 	int r = listing_fill(&listing, vg, *text, "", err);
@@ -228,7 +229,7 @@ int vg_devices_check(const char *vg, char **text, struct cm_errmsg *err)
 		return 0;
 	free(*text);
 	*text = NULL;
-	return r ? r : vg_devices_scan(vg, &(struct vg_devices){ NULL }, text, NULL, err);
+	return r ? r : vg_devices_scan(vg, devices, text, NULL, err);
 }
 
 static int accept_prepare(struct work *w, struct cm_errmsg *err)

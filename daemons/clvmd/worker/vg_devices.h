@@ -19,7 +19,7 @@
 struct vg_devices {
 	char *const *options;	/* that select LVM's devices; ends with NULL */
 	const char *named;	/* a device that the administrator declares to be its PV */
-	bool is_search;
+	bool is_search, is_command;	/* see lun_choice.h */
 	/* Results */
 	bool is_corrected;	/* LVM by itself would use a device that is refused */
 	bool is_unasked;	/* see lun_choice.h */
@@ -36,7 +36,8 @@ int vg_devices_scan(const char *vg, struct vg_devices *devices, char **text, cha
  * For a @text that was read in another way. It stays if all its devices are proven already, which
  * takes no I/O and no message. Otherwise it is replaced as above, or by NULL after an error.
  */
-int vg_devices_check(const char *vg, char **text, struct cm_errmsg *err) CM_MUST_CHECK;
+int vg_devices_check(const char *vg, struct vg_devices *devices, char **text,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 struct work_ops;
 extern const struct work_ops work_accept_pv_ops;
