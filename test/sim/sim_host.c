@@ -211,6 +211,14 @@ static const char *const push_name[] = {
 	[KMOD_PUSH_FAILED_DONE] = "FAILED_DONE", [KMOD_PUSH_LEGS] = "LEGS",
 };
 
+static void self_fence(struct sim_node *nd, const char *why)
+{
+	sim_mark(nd->s, MARK_self_fences);
+	sim_trace(nd->s, nd, "SELF FENCE: %s", why);
+	if (!sim_mutant(nd->s, MUT_NO_SELF_FENCE, 1))
+		kill_soon(nd->s, nd->nr, self_fence_ev);
+}
+
 static void notes_store(struct sim_node *nd, const struct cmn_proxy_notes *notes)
 {
 	const struct witness_summary *summary = cmn_proxy_next(nd->cmn, &(uint32_t){ 0 });
@@ -267,10 +275,7 @@ static void emit(void *host, const struct cmn_effect *fx)
 		kill_soon(s, fx->nodeid - 1, kill_ev);
 		break;
 	case CMN_FX_SELF_FENCE:
-		sim_mark(s, MARK_self_fences);
-		sim_trace(s, nd, "SELF FENCE: %s", fx->text);
-		if (!sim_mutant(s, MUT_NO_SELF_FENCE, 1))
-			kill_soon(s, nd->nr, self_fence_ev);
+		self_fence(nd, fx->text);
 		break;
 	case CMN_FX_JOURNAL:
 		sim_trace(s, nd, "%c %s", level_name[fx->level], fx->text);
