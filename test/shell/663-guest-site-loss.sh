@@ -49,7 +49,7 @@ array_fail a 2
 outage_nodes=1 legs_are 'current current'
 cmirrord_kill 1
 cmirrord_start 1
-wait_for 30 "node 1 to yield again" on 1 "cmirrorctl health | grep CRITICAL.*cut-off"
+wait_for 30 "node 1 to yield again" on 1 "cmirrorctl health | grep 'CRITICAL.*cannot reach'"
 sleep 6
 bg_runs held
 for array in a c; do array_restore $array; done

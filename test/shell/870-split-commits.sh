@@ -20,15 +20,16 @@ for n in 1 2; do
 	on $n lvchange -aey vg/m$n
 done
 
-echo "== each site runs one mirror on its own array"
+echo "== each site has one mirror, and sees only its own array"
 on 1 dmsetup suspend --noflush --nolockfs b
 on 2 dmsetup suspend --noflush --nolockfs a
 array_fail b 1
 array_fail a 2
+on 1 "$write of=/dev/vg/m1"
 for n in 1 2; do
-	on $n "$write of=/dev/vg/m$n"
 	check_refusal $n 'storage of vg is split' lvconvert -f --repair vg/m$n
 done
+bg 2 held "$write of=/dev/vg/m2"	# the first site has won
 for command in 'lvchange --addtag t vg/idle' 'lvchange --addtag t vg/m1' 'vgchange --addtag t' \
 	'lvremove -y -S lv_name=idle' 'vgreduce --removemissing vg' 'vgck --updatemetadata vg' \
 	'vgextend vg /dev/mapper/c' 'cmirrorctl dismiss vg/idle' \
@@ -40,8 +41,10 @@ on 2 'pkill -x clvmd; while pgrep -x clvmd; do sleep 0.2; done'
 check_refusal 1 'n2 does not say' vgchange --addtag t vg
 check_refusal 2 'clvmd is not running' vgchange --addtag t vg
 on 2 'clvmd && clvmd --await-quorum'
+bg_runs held
 array_restore b 1
 array_restore a 2
+bg_wait held 60
 on 1 cmirrorctl dismiss vg/idle
 for n in 1 2; do
 	outage_nodes=$n legs_wait 'current current' vg/m$n
