@@ -311,7 +311,7 @@ static int text_check(const char *text, const struct search *search, uint64_t *s
 		r = CM_E_LVM_OTHER_VG;
 	else if (!mir_src_uuid(&src, src.vg, src.vg_uuid) &&
 		 !mir_src_u64(&src, src.vg, "seqno", seqno))
-		r = strcmp(src.vg_uuid, search->vg_uuid) ? CM_E_LVM_OTHER_VG : 0;
+		r = search->vg_uuid && strcmp(src.vg_uuid, search->vg_uuid) ? CM_E_LVM_OTHER_VG : 0;
 	dm_config_destroy(tree);
 	return r;
 }

@@ -74,6 +74,7 @@ const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid);
  * those that are missing or that cannot be read, as long as one good text is found. Then the newest
  * may have been on one of them: whoever knows which seqno was committed compares it.
  *
+ * @vg_uuid  or NULL for any id
  * @text   free() it. The paths in it are those of the node that committed it: vgtext_place().
  * @seqno  of the text
  *

@@ -45,8 +45,11 @@ dirty_bits_wait 1
 array_fail b
 legs_wait 'current failed'
 mark_wait
-snapshot_restore b count=48
+snapshot_restore b count=16
+before=$(array_written_kib b)
 array_restore b
 word_check data 4 newer
+written=$(($(array_written_kib b) - before))
+((written >= 512 && written <= 2048)) || die "$written KiB were written for one region"
 wait_for 60 "clean metadata" metadata_is_clean
 arrays_remove

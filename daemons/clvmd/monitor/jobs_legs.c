@@ -25,26 +25,21 @@ void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES])
 	block_path(pv->dev, path);
 }
 
-/* Only a new text below an active mirror is read. 0 = unknown. */
-static uint64_t seqno_read(const struct job_run *run, const char *path, const struct pv_probe *now)
+/* 0 = unknown. The process serves many probes, and reads each text once. */
+static uint64_t seqno_read(const char *vg_name, const char *path, const struct pv_probe *now)
 {
 	struct vgtext_pv pv = { .uuid = now->label, .path = path };
-	char vg_uuid[MIR_UUID_BYTES] = "", *text;
-	const struct model_lv *lv;
+	static uint64_t stamp, seqno;
 	struct cm_errmsg ignored;
-	uint64_t seqno;
+	char *text;
 
-	if (!now->stamp || !run->pv->area_count)
-		return 0;
-	if (now->stamp == run->pv->found.stamp && run->pv->found.seqno)
-		return run->pv->found.seqno;
-	dm_list_iterate_items(lv, &run->model->lvs)
-		if (!*vg_uuid && lv->vg == run->pv->vg && lv->area_count)
-			record_vg_uuid(lv->dm_uuid, vg_uuid);
-	if (vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, run->pv->vg->name, vg_uuid,
-			&text, &seqno, &ignored))
+	if (now->stamp == stamp)
+		return seqno;
+	if (!now->stamp || vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, vg_name, NULL,
+				       &text, &seqno, &ignored))
 		return 0;
 	free(text);
+	stamp = now->stamp;
 	return seqno;
 }
 
@@ -61,7 +56,7 @@ int job_probe(struct job_run *run)
 	if (!r && vgtext_stamp(&(struct vgtext_pv){ .uuid = found.label, .path = path },
 			       &found.stamp) == -ESTALE)
 		found = (struct pv_probe){ .is_unreadable = true };
-	found.seqno = seqno_read(run, path, &found);
+	found.seqno = seqno_read(run->pv->vg->name, path, &found);
 	job_tell("", (struct fact){ .type = FACT_PROBE, .probe = found });
 	return 0;
 }
