@@ -45,7 +45,7 @@ static int layout_tell(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "invalid request");
 		return -EINVAL;
 	}
-	(void)snprintf(vg_uuid, sizeof(vg_uuid), "%s", rest);
+	(void)snprintf(vg_uuid, sizeof(vg_uuid), "%.*s", (int)sizeof(vg_uuid) - 1, rest);
 	seen = metadata_witness_read_text(vg_uuid, &text);
 	seen.base = 0;
 	if (text && seen.content != asked.content &&
