@@ -53,5 +53,5 @@ wait_for 60 "log format 2" format_is 2 vg/old
 on 1 cmirrorctl policy vg --mirrors 1 --activation local
 on 2 lvcreate -qq -L 4M -n guest vg
 has_mirrored_log guest
-on 2 lvchange -an vg/guest
+on_all vgchange -qq -an vg
 arrays_remove
