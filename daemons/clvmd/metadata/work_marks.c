@@ -58,8 +58,9 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 
 	if (!r)
 		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
+	lvm_here_disks("");	/* an earlier step may have hidden a PV */
 	if (!r)
-		r = vg_devices_check(w->vg, &(struct vg_devices){ NULL }, &text, err);
+		r = vg_devices_check(w->vg, false, &text, err);
 	if (!r)
 		r = vgtext_pvs_from_text(text, w->vg, &pvs, err);
 	stale_plan_free(plan);

@@ -19,7 +19,6 @@
 #include "lib/daemon/fds.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_cmd.h"
-#include "lib/lvm/lvm_here.h"
 #include "lib/lvm/reap.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/metadata_parse.h"
@@ -84,16 +83,6 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	return r;
 }
 
-/* A device that the worker has kept from LVM may be waiting for that worker. */
-static int devices_check(const struct request *request, char **text, struct cm_errmsg *err)
-{
-	char *const options[] = { (char *)lvm_here_disks_option(), NULL };
-	struct vg_devices devices = { .options = *options ? options : NULL,
-				      .is_command = request->source == METADATA_PROGRAM };
-
-	return vg_devices_check(request->vg, &devices, text, err);
-}
-
 static _Noreturn void child_main(const struct request *request, int fd, int hung_fd)
 {
 	int null_fd = open("/dev/null", O_RDWR);
@@ -108,7 +97,8 @@ static _Noreturn void child_main(const struct request *request, int fd, int hung
 	memset(&reply, 0, sizeof(reply));
 	reply.code = source_read(request, &text, &reply.err);
 	if (!reply.code)
-		reply.code = devices_check(request, &text, &reply.err);
+		reply.code = vg_devices_check(request->vg, request->source == METADATA_PROGRAM,
+					      &text, &reply.err);
 	reply.text_bytes = reply.code ? 0 : strlen(text);
 	if (fwrite(&reply, sizeof(reply), 1, out) == 1 && !reply.code)
 		(void)fputs(text, out);

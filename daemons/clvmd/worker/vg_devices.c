@@ -12,6 +12,7 @@
 #include "daemons/clvmd/worker/lun_choice.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_here.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/pvlist.h"
 
@@ -218,8 +219,11 @@ int vg_devices_scan(const char *vg, struct vg_devices *devices, char **text, cha
 	return r;
 }
 
-int vg_devices_check(const char *vg, struct vg_devices *devices, char **text, struct cm_errmsg *err)
+int vg_devices_check(const char *vg, bool is_command, char **text, struct cm_errmsg *err)
 {
+	/* The devices of the first read: more could hang, and fewer could lack a PV. */
+	char *const options[] = { (char *)(lvm_here_disks_option() ?: IGNORE_SUSPENDED), NULL };
+	struct vg_devices devices = { .options = options, .is_command = is_command };
 	struct listing listing = { .pvs = NULL };
 	int r = listing_fill(&listing, vg, *text, "", err);
 	bool stays = !r && is_settled(&listing.choice);
@@ -229,7 +233,7 @@ int vg_devices_check(const char *vg, struct vg_devices *devices, char **text, st
 		return 0;
 	free(*text);
 	*text = NULL;
-	return r ? r : vg_devices_scan(vg, devices, text, NULL, err);
+	return r ? r : vg_devices_scan(vg, &devices, text, NULL, err);
 }
 
 static int accept_prepare(struct work *w, struct cm_errmsg *err)

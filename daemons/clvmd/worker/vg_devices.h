@@ -36,7 +36,7 @@ int vg_devices_scan(const char *vg, struct vg_devices *devices, char **text, cha
  * For a @text that was read in another way. It stays if all its devices are proven already, which
  * takes no I/O and no message. Otherwise it is replaced as above, or by NULL after an error.
  */
-int vg_devices_check(const char *vg, struct vg_devices *devices, char **text,
+int vg_devices_check(const char *vg, bool is_command, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
 struct work_ops;
