@@ -4,24 +4,23 @@
 # long
 # rig: --cluster --nodes 2 --two-node --disks 3 --token 10000
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
-. "$RIG_SRC/test/shell/lib/move.sh"
 
 arrays_vg a b c
 data_create a b
 
-echo '== adding a leg would spread known damage'
-damage a
-ctl_says 1 3 differs scrub start --wait vg/data
-check_refusal 2 'found differences' lvconvert -y -m+1 vg/data
-
 echo '== pvmove'
+damage a
 on 2 pvmove -i1 $pv/a $pv/c
 check_good b c
-ctl_says 1 0 clean scrub start --wait vg/data
 
 echo '== lvconvert --replace, with a power failure'
 damage b
-array_slow a
+# Writes to that place of the new leg hang, so the copy cannot end.
+place="/dev/ubda $((array_offset + 11048))"
+on_all "echo '0 11048 linear /dev/ubda $array_offset
+	11048 8 delay $place 0 $place 600000 $place 0
+	11056 $((array_sectors - 11056)) linear /dev/ubda $((array_offset + 11056))' |
+	dmsetup load a && dmsetup resume a"
 on 1 lvconvert -y -b --replace $pv/b vg/data $pv/a
 fails check_good a
 arrays_power_cycle a b c
@@ -29,9 +28,14 @@ on 1 lvchange -asy vg/data
 on 2 lvconvert -y -i1 --replace $pv/b vg/data $pv/a
 check_good c a
 
+echo '== adding or moving a leg could spread known damage'
+damage c
+ctl_says 1 3 differs scrub start --wait vg/data
+check_refusal 2 'found differences' lvconvert -y -m+1 vg/data
+check_refusal 2 'found differences' pvmove $pv/a $pv/b
+
 echo '== cmirrorctl replace of an inactive mirror'
 on 1 lvchange -an vg/data
-damage c
 on 1 cmirrorctl replace --yes vg $pv/c $pv/b
 check_good a b
 arrays_remove

@@ -12,7 +12,7 @@
 #include "lib/daemon/temporary.h"
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/failure_domain.h"
-#include "lib/mirror/leg_view.h"
+#include "lib/mirror/leg_source.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_inventory.h"
@@ -263,6 +263,7 @@ static bool needs_move(const struct replacement *job, const struct mir *mir)
 /* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
 static bool leg_move(const struct replacement *job, const struct inventory_mirror *mirror)
 {
+	(void)setenv(LEG_SOURCE_ENV_REPLACING, "1", 1);
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		struct words command = { 3, { "pvmove", "--name", mirror->name } };
 

@@ -242,9 +242,10 @@ int source_check_undisputed(const struct vg_lv *lv, const struct opts *opts, uin
 	if (!has_differences(&scrub) || leg_count < scrub.state.legs_id >> 32 ||
 	    opts_has(opts, "force"))
 		return STOCK_OK;
-	(void)fprintf(stderr, "  Cannot add a leg to %s/%s: its last scrub found differences, and "
-		      "the first leg would overwrite the others. Use lvconvert --replace BAD_PV, "
-		      "or first run cmirrorctl scrub start --repair --from GOOD_PV %s/%s.\n",
+	(void)fprintf(stderr, "  Cannot add or move a leg of %s/%s: its last scrub found "
+		      "differences, and the copy could spread the damage. Use lvconvert --replace "
+		      "BAD_PV, or first run cmirrorctl scrub start --repair --from GOOD_PV "
+		      "%s/%s.\n",
 		      lv->vg, lv->lv, lv->vg, lv->lv);
 	return STOCK_FAILED;
 }
