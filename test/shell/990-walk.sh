@@ -3,7 +3,7 @@
 # The random walk of commands and faults, with a new seed; see doc/internals/walk.md.
 # long
 # weight: 2
-# rig: --cluster --disks 4 --size 48M --module all --token 10000 --script-time 10800
+# rig: --cluster --disks 5 --size 48M --module all --token 10000 --script-time 10800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk_random 80

@@ -52,6 +52,10 @@ class Cluster:
         await asyncio.gather(*(rig.must(node, _path_command(array, state))
                                for node, array in paths if node in self.nodes))
 
+    async def show_disk(self, node: int, disk: str) -> None:
+        """Maps a further LUN on one node, until its next boot."""
+        await rig.must(node, f'dmsetup create {disk} --table "{_table(disk, "ok")}"')
+
     async def boot(self):
         """Starts the dead nodes as their systemd units would, and returns them."""
         nodes = self.dead

@@ -75,6 +75,8 @@ async def create_mirror(step, options, legs=2):
     await step.run(f'lvcreate -y --type mirror -m{legs - 1} -l{step.pick(1, 2, 3)} '
                    f'-R{step.pick(16, 64, 512)}k {options} -n {lv.name} vg {pvs}')
     step.expect(lv.uuid and len(lv.legs) == legs and not lv.is_read_only)
+    if step.walk.round.is_calm and '--mirrorlog' not in options:
+        step.expect(lv.log == 'mirrored')
     activated(lv, [step.node] if lv.is_exclusive else step.walk.cluster.nodes)
 
 

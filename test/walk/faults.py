@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """The faults. They add up until the round ends, or until a step lifts one."""
 import asyncio
+import json
 
+import checks
+import copies
 import disks
 import rig
 from cluster import DAEMONS
 from healing import boot
-from step import Table
+from step import Refused, Step, Table
+from volumes import Volume
 
 FAULTS = Table()
 fault = FAULTS.row
@@ -82,6 +86,138 @@ async def storage_link_splits(step):
     await break_paths(step, paths([step.node], arrays[:2]) + paths(others, arrays[2:]), 'failed')
 
 
+# ---- wrong copies
+
+def is_first_fault(walk) -> bool:
+    return 'fault' not in walk.round.traits and not walk.round.has_faults
+
+
+def is_redundant(lv: Volume) -> bool:
+    return bool(lv.is_mirror and lv.log == 'mirrored' and lv.writers and not lv.snapshots and
+                not lv.is_plain and not lv.is_nosync and not lv.has_tag('cmirror_move'))
+
+
+async def mirror_status(lv: Volume) -> dict:
+    text = await rig.must(min(lv.writers), f'cmirrorctl status --json {lv}')
+    return json.loads(text)['mirrors'][0]
+
+
+async def can_lose(lv: Volume, array: str) -> bool:
+    """Whether the other arrays hold all data of the LV."""
+    metadata = lv.walk.volumes.metadata
+    if not is_redundant(lv) or sum(array in metadata.arrays_of(leg) for leg in lv.legs) > 1:
+        return False
+    status = await mirror_status(lv)
+    return (status['health'] == 'in-sync' and not status['resync']['paused'] and
+            all(leg['state'] == 'current' for leg in status['legs']))
+
+
+async def await_idle(step: Step) -> None:
+    """For faults that destroy a copy: a command in progress could make it the only one."""
+    await step.walk.await_commands(60)
+    step.walk.volumes.update()
+    if step.walk.running or any(lv.is_busy for lv in step.walk.volumes):
+        raise Refused('a command is in progress')
+
+
+@fault(5, when=lambda walk: 'clone' not in walk.round.traits, traits='storage clone')
+async def clone_replaces_path(step: Step) -> None:
+    walk, array = step.walk, pick_array(step)
+    snapshot = walk.lun_snapshots.of_any_age(array, step.number, step.random)
+    snapshot.write_to(copies.CLONE)
+    before = copies.contents(copies.CLONE)
+
+    async def hide() -> None:
+        text = f'! dmsetup info {copies.CLONE} || dmsetup remove --noudevsync {copies.CLONE}'
+        for _ in range(10):  # a scan opens it briefly
+            if step.node not in walk.cluster.nodes or not (await rig.on(step.node, text))[0]:
+                break
+            await asyncio.sleep(1)
+        else:  # a scan can also hang on another array
+            if await rig.must(step.node, f'ls /sys/block/$(basename $(realpath '
+                                         f'{disks.path(copies.CLONE)}))/holders'):
+                raise rig.Failure(f'n{step.node} has mapped the clone of {array}')
+            step.at_end(hide)
+        if copies.contents(copies.CLONE) != before:
+            raise rig.Failure(f'n{step.node} has written to the clone of {array}')
+
+    step.say(f'n{step.node} sees {array} as it was at step {snapshot.step}')
+    step.at_end(hide)
+    await walk.cluster.show_disk(step.node, copies.CLONE)
+    await asyncio.sleep(step.pick(0, 3))
+    await break_paths(step, paths([step.node], array), 'failed')
+
+
+async def pick_spare_array(step: Step) -> tuple[str, list[Volume]]:
+    """An array whose contents may be lost, and the LVs on it."""
+    metadata = step.walk.volumes.metadata
+    for array in step.random.sample(metadata.arrays, len(metadata.arrays)):
+        names = {name.split('_')[0] for name in metadata.lvs if array in metadata.arrays_of(name)}
+        users = [lv for lv in step.walk.volumes if lv.name in names]
+        if users and all([await can_lose(lv, array) for lv in users]):
+            return array, users
+    raise Refused('every array holds the only copy of something')
+
+
+@fault(15, when=is_first_fault, traits='storage')
+async def array_is_restored(step: Step) -> None:
+    await await_idle(step)
+    array, users = await pick_spare_array(step)
+    snapshot = step.walk.lun_snapshots.of_any_age(array, step.number, step.random)
+    await asyncio.sleep(step.pick(0, 2, 12))  # dirty bits last a few seconds
+    await break_paths(step, paths(rig.NODES, array), 'failed')
+    for lv in users:  # no node can notice a restore without an outage
+        while (await mirror_status(lv))['health'] == 'in-sync' and lv.is_writable:
+            await asyncio.sleep(1)
+    step.say(f'{array} is restored to step {snapshot.step}')
+    snapshot.write_to(array)
+
+
+@fault(4, traits='storage')
+async def outage_is_not_recorded(step: Step) -> None:
+    async def remount(mode: str) -> None:
+        text = f'mount -o remount,bind,{mode} /var/lib/cmirror'
+        while step.node in step.walk.cluster.nodes and (await rig.on(step.node, text))[0]:
+            await asyncio.sleep(0.2)  # a file is open for writing
+
+    step.say(f'/var/lib/cmirror is read-only on n{step.node}')
+    step.at_end(lambda: remount('rw'))
+    await remount('ro')
+    await array_fails(step)
+
+
+async def repair_by_name(step: Step, lv: Volume, array: str) -> None:
+    verb = step.pick('check --repair', 'scrub start --wait --repair', 'resync start --yes')
+    try:
+        await step.run(f'cmirrorctl {verb} --from {disks.path(array)} {lv}', min(lv.writers))
+    except Refused as refusal:
+        raise rig.Failure(f'the good leg of {lv} cannot be named: {refusal}') from None
+    while (await mirror_status(lv))['health'] != 'in-sync':
+        await asyncio.sleep(1)
+    await checks.check_contents(step.walk, lv)
+
+
+@fault(10, when=is_first_fault, traits='copy')
+async def leg_is_damaged(step: Step) -> None:
+    """Nothing reads the LV until the repair, because a read could return the damage."""
+    await await_idle(step)
+    metadata = step.walk.volumes.metadata
+    choices = [(lv, array) for lv in step.walk.volumes for array in lv.arrays
+               if await can_lose(lv, array)]
+    if not choices:
+        raise Refused('no mirror is in sync')
+    lv, good = step.pick(*choices)
+    await checks.check_contents(step.walk, lv)  # the image now knows every block
+    lv.is_quiet = True
+    others = [leg for leg in lv.legs if good not in metadata.arrays_of(leg)]
+    for leg in step.random.sample(others, step.random.randint(1, len(others))):
+        array, offset, size = step.pick(*metadata.areas(leg))
+        step.say(f'a block of {leg} is overwritten')
+        disks.write(array, offset + step.random.randrange(0, size, disks.BLOCK),
+                    disks.block_of(step.number))
+    await repair_by_name(step, lv, good)
+
+
 # ---- daemons and commands
 
 async def kill_daemon(step):
@@ -154,6 +290,17 @@ async def node_freezes(step):
 @fault(0.9, when=is_complete, traits='node')
 async def node_crashes(step):
     await crash(step, [step.node])
+
+
+@fault(8, when=lambda walk: is_complete(walk) and is_first_fault(walk), traits='node')
+async def node_stays_down(step: Step) -> None:
+    """The others then have to work as usual, until the next fault."""
+    await await_idle(step)
+    await crash(step, [step.node])
+    await rig.host(f'wait_for 60 fencing fenced {step.node}')
+    await rig.must(step.walk.cluster.nodes[0], 'vgs vg')  # waits for the recovery of the locks
+    await rig.each(lambda lv: lv.drain(), step.walk.volumes)
+    step.walk.round.is_calm = True
 
 
 @fault(0.6, when=is_complete, traits='node storage')

@@ -92,7 +92,8 @@ class Step:
         except Refused as refusal:
             outcome = 'refused in a fault' if walk.round.has_faults else 'refused'
             # clvmd may yet complete an interrupted command.
-            if (walk.round.traits & {'node', 'daemon', 'merge'} or
+            causes = {'merge'} if walk.round.is_calm else {'node', 'daemon', 'merge'}
+            if (walk.round.traits & causes or
                     re.search('still in progress|stays suspended', str(refusal))):
                 self.held.clear()
         walk.tally.count(self.row, outcome, time.monotonic() - start)

@@ -30,9 +30,9 @@ class Tally:
         for name, counts in lines + [('all commands', self.total(COMMANDS))]:
             print(f'{name:24}', *(f'{counts[outcome]:18}' for outcome in OUTCOMES))
         for row in FAULTS:
-            print(f'{row.name:24} {self.counts[row.name].total():18}')
-        print(f'{self.steps} steps in {self.rounds} rounds, {self.total(FAULTS).total()} faults '
-              f'({self.faults_in_commands} during a command), {self.writes} writes')
+            print(f'{row.name:24} {self.counts[row.name]["succeeded"]:18}')
+        print(f'{self.steps} steps in {self.rounds} rounds, {self.total(FAULTS)["succeeded"]} '
+              f'faults ({self.faults_in_commands} during a command), {self.writes} writes')
 
     def check(self):
         total = self.total(COMMANDS)

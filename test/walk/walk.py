@@ -5,6 +5,7 @@ import asyncio
 import datetime
 import os
 import traceback
+from collections.abc import Iterator
 from random import Random
 
 import checks
@@ -13,6 +14,7 @@ import left_out
 import rig
 from cluster import Cluster
 from commands import COMMANDS
+from copies import LunSnapshots
 from faults import FAULTS
 from healing import heal
 from plants import PLANTS
@@ -32,10 +34,11 @@ class Round:
         self.failed_arrays = set()
         self.may_die = set()
         self.lifts = []
+        self.is_calm = False  # the only fault is a node that is down and fenced
 
     @property
     def has_faults(self):
-        return bool(self.traits & {'fault', 'offline'})
+        return 'offline' in self.traits or 'fault' in self.traits and not self.is_calm
 
     def traits_with(self, row):
         return self.traits | row.traits | ({'fault'} if row in FAULTS else set())
@@ -52,6 +55,7 @@ class Walk:
         self.bound_s = BOUND_S * int(os.environ['RIG_EMULATED'])
         self.cluster, self.volumes = Cluster(), Volumes()
         self.round, self.tally = Round(), Tally()
+        self.lun_snapshots = LunSnapshots()
         self.running = {}  # the task of each command in progress, by step
         self.result = asyncio.get_running_loop().create_future()
         self.last_stamp = 1_000_000
@@ -117,6 +121,7 @@ class Walk:
         if not step:
             return
         step.say(f'FAULT {step.row.name}')
+        self.round.is_calm = False
         self.tally.faults_in_commands += bool(self.running)
         for writer in self.volumes.writers():
             writer.hurry()
@@ -126,6 +131,8 @@ class Walk:
         """Takes a step, or two that overlap."""
         random = self.random('overlap')
         is_fault = random.random() < fault_share
+        if random.random() < 0.3:
+            self.lun_snapshots.take(random.choice(disks.ARRAYS), self.tally.steps, random)
         if not self.running and random.random() < (0.7 if is_fault else 0.15):
             self.start_command()
             await self.await_commands(random.uniform(0.01, 0.8) * self.usual_s())
@@ -141,11 +148,16 @@ class Walk:
         self.round = Round()
         self.tally.rounds += 1
 
+    def fault_shares(self, random: Random) -> Iterator[float]:
+        """Most changes are refused during a fault, so a round begins without any."""
+        yield from [0] * random.randint(3, 9) + [1]
+        if self.round.is_calm:
+            yield from [0] * random.randint(12, 24)
+        yield from [0.3] * random.randint(2, 9)
+
     async def take_steps(self, count):
         while self.tally.steps < count:
-            random = self.random('round')
-            # Most changes are refused during a fault, so a round begins without any.
-            for share in [0] * random.randint(3, 9) + [1] + [0.3] * random.randint(2, 9):
+            for share in self.fault_shares(self.random('round')):
                 if self.tally.steps < count and len(self.running) < 2:
                     await self.advance(share)
             await self.end_round()

@@ -1,0 +1,15 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# The walk's faults that offer a wrong copy, and commands while a node is down, each once.
+# long
+# weight: 2
+# rig: --cluster --disks 5 --size 48M --module 1,3 --token 10000 --script-time 1800
+. "$RIG_SRC/test/shell/lib/walk.sh"
+
+walk --seed 1 --script create heal leg_is_damaged heal array_is_restored heal \
+	outage_is_not_recorded tag heal node_stays_down create extend rename heal \
+	clone_replaces_path fault_lasts refresh | tee "$RIG_DIR/log/walk"
+for fault in leg_is_damaged array_is_restored node_stays_down; do
+	has -E "^$fault +1$" "$RIG_DIR/log/walk" || die "$fault did not apply"
+done
+walk_finish
