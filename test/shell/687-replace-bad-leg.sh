@@ -15,6 +15,7 @@ check_good b c
 
 echo '== lvconvert --replace, with a power failure'
 damage b
+damage a	# its free extents still hold the data
 # Writes to that place of the new leg hang, so the copy cannot end.
 place="/dev/ubda $((array_offset + 11048))"
 on_all "echo '0 11048 linear /dev/ubda $array_offset

@@ -22,7 +22,7 @@ int source_avoid(const struct vg_lv *lv, const struct opts *opts, const struct m
 /* Before an inactive mirror gets a new log: ensures that its first leg is current. */
 int source_prepare_reset(const struct vg_lv *lv, const struct opts *opts);
 
-/* Before a leg is added or moved, which copies one leg over all: fails if they are known to differ. */
+/* Before a leg is added or moved, which copies one over all: fails if they are known to differ. */
 int source_check_undisputed(const struct vg_lv *lv, const struct opts *opts, uint32_t leg_count);
 
 #endif
