@@ -60,7 +60,7 @@ static void maintain(struct sim *s, uint32_t leg)
 		host_offline(nd, leg_bit(leg));
 }
 
-static void local_disks_fail(struct sim *s, uint32_t nodes)
+static void local_disks_fail(struct sim *s, uint64_t nodes)
 {
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
 		if (nodes >> nr & 1)
@@ -79,7 +79,7 @@ void array_fault(struct sim *s)
 	if (sim_chance(s, 3))
 		aim_set(s, (uint32_t)sim_rand(s, SIM_AIMS));
 	if (sim_chance(s, 5))
-		local_disks_fail(s, sim_chance(s, 3) ? ALL_NODES : (uint32_t)sim_rand(s, ALL_NODES));
+		local_disks_fail(s, sim_chance(s, 3) ? ALL_NODES : sim_rand(s, ALL_NODES));
 	switch (sim_rand(s, 10)) {
 	case 0:
 		site_lose(s, leg, site_nodes(s, leg));
