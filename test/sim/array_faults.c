@@ -80,6 +80,8 @@ void array_fault(struct sim *s)
 		aim_set(s, (uint32_t)sim_rand(s, SIM_AIMS));
 	if (sim_chance(s, 5))
 		local_disks_fail(s, sim_chance(s, 3) ? ALL_NODES : sim_rand(s, ALL_NODES));
+	if (sim_chance(s, 4))
+		array_clone(s, leg, (uint32_t)sim_between(s, 1, ALL_NODES));
 	switch (sim_rand(s, 10)) {
 	case 0:
 		site_lose(s, leg, site_nodes(s, leg));

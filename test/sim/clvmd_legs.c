@@ -187,6 +187,7 @@ struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **lo
 	/* Another client means a new join, which a last survivor may be refused. */
 	if (purpose == PIN_RELOAD && sim_chance(nd->s, 8) && !is_scripted(nd->s))
 		client = sim_ctl_client_draw(nd->s);
+	clones_check(nd);
 	errors_report(*loaded);
 	(*loaded)->unreported_legs = 0;
 	for (;;) {
@@ -221,6 +222,7 @@ void clvmd_watch_legs(struct sim_node *nd)
 		sim_ctl_suspend_resume(nd, true);
 	if (!nd->legs.states.gen || !failed || s->now_us < nd->probe_at_us)
 		return;
+	clones_check(nd);
 	nd->probe_at_us = s->now_us + sim_between(s, 200, 1000) * US_MS;
 	host_legs_event(nd, CMN_EV_LEGS_REACHABLE, failed & arrays_writable(nd));
 	if (s->is_healing && nd->legs.states.offline)

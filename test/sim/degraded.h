@@ -13,7 +13,14 @@
 
 struct array_snapshot;
 
+struct clone {
+	uint32_t shown_to;		/* nodes */
+	bool has_wwids;
+	uint32_t bound_boot[SIM_NODES];	/* in which the node last proved the original; or 0 */
+};
+
 struct array {
+	struct clone clone;
 	uint32_t no_reads, no_writes;	/* nodes that get errors */
 	uint32_t reserved_out;		/* of no_writes: with a reservation conflict */
 	uint32_t outages;		/* identifies the present one */
@@ -92,6 +99,10 @@ void array_break(struct sim *s, uint32_t leg);		/* in any way, until arrays_retu
 uint32_t site_nodes(const struct sim *s, uint32_t leg);
 void site_lose(struct sim *s, uint32_t leg, uint32_t nodes);
 void storage_split(struct sim *s);
+
+/* ---- clones.c ---- */
+void array_clone(struct sim *s, uint32_t leg, uint32_t nodes);
+void clones_check(struct sim_node *nd);			/* whenever clvmd looks for the PVs */
 
 /* ---- aimed_faults.c ---- */
 void aim_set(struct sim *s, uint32_t aim);		/* below SIM_AIMS */

@@ -485,7 +485,7 @@ enum sim_mutant {
 	X(arrays_lost) X(paths_lost) X(arrays_read_only) X(caches_lost) X(arrays_restored) \
 	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) \
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
-	X(witness_failures) X(witnesses_delegated) \
+	X(witness_failures) X(witnesses_delegated) X(clones_refused) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
 	X(proxy_starts) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \

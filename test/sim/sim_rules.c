@@ -70,6 +70,7 @@ static const struct {
 	RULE("I25", "flapping", MARK_flaps, MARK_backoffs),
 	RULE("I25", "maintenance", MARK_offlines, MARK_onlines),
 	RULE("I21", "a failed witness", MARK_witness_failures, MARK_witnesses_delegated),
+	RULE("I33", "a clone", MARK_clones_refused),
 	RULE("I26", "a start", MARK_degraded_starts, MARK_refused_stale, MARK_refused_no_witness),
 	RULE("I26", "a forced start", MARK_forced_starts, MARK_diverged, MARK_refused_diverged),
 	RULE("I27", "a partial copy", MARK_bounded_rebuilds, MARK_marks_fetched),
