@@ -49,6 +49,12 @@ on 1 'lvremove -y vg/data && lvcreate -y -L 16M -n linear vg /dev/mapper/b'
 on 1 'yes | dd of=/dev/vg/linear bs=1M count=16 iflag=fullblock oflag=direct status=none'
 restored_has fewer
 
+echo "== or of a reduced one"
+backup
+on 1 'lvreduce -f -L 8M vg/data && lvcreate -y -L 8M -n linear vg /dev/mapper/c:2-3'
+on 1 'yes | dd of=/dev/vg/linear bs=1M count=8 iflag=fullblock oflag=direct status=none'
+restored_has fewer
+
 echo "== a restore that would keep only a stale leg is refused"
 on 1 lvconvert -y -m0 vg/data /dev/mapper/c
 on 1 lvcreate -qq -an -Zn -L 4M -n linear vg /dev/mapper/b

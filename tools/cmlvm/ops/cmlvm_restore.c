@@ -35,13 +35,32 @@ struct restore {
 
 /* ---- planning ---- */
 
-static bool is_reused(const struct mir_src *src, const struct mir_sub *sub)
+static bool is_reused(const struct mir_src *src, const struct mir_seg *seg, uint64_t from_sect)
 {
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (extents_are_used(src, &seg->area[i], seg->len_sect / seg->area_count))
-				return true;
+	uint64_t skip_sect = from_sect > seg->start_sect ? from_sect - seg->start_sect : 0;
+
+	for (uint32_t i = 0; skip_sect < seg->len_sect && i < seg->area_count; i++) {
+		struct mir_area area = seg->area[i];
+
+		area.off_sect += skip_sect / seg->area_count;
+		if (extents_are_used(src, &area, (seg->len_sect - skip_sect) / seg->area_count))
+			return true;
+	}
 	return false;
+}
+
+/* The legs of which some LV has taken extents beyond @from_sect. */
+static uint32_t reused_legs(struct restore *restore, const struct mir *mir, uint64_t from_sect)
+{
+	struct mir_src src = { .vg_name = restore->vg, .err = &restore->err };
+	uint32_t legs = 0;
+
+	if (mir->is_plain || from_sect >= mir->len_sect || mir_src_open(&src, restore->present))
+		return 0;
+	for (uint32_t nr = 0; nr < mir_real_leg_count(mir); nr++)
+		for (uint32_t i = 0; i < mir->leg[nr].seg_count; i++)
+			legs |= is_reused(&src, &mir->leg[nr].seg[i], from_sect) ? leg_bit(nr) : 0;
+	return legs;
 }
 
 /* Without a record, only the first leg is sure to have the data. */
@@ -75,13 +94,10 @@ static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t 
 /* The LV has been removed, or has left all of these extents. */
 static int abandoned_plan(struct restore *restore, const struct mir *mir)
 {
-	struct mir_src src = { .vg_name = restore->vg, .err = &restore->err };
-	uint32_t all = leg_bit(mir_real_leg_count(mir)) - 1, reused = 0, good;
+	uint32_t all = leg_bit(mir_real_leg_count(mir)) - 1, good;
+	uint32_t reused = reused_legs(restore, mir, 0);
 	struct leg_view view;
 
-	if (!mir_src_open(&src, restore->present))
-		for_each_leg(nr, all)
-			reused |= is_reused(&src, &mir->leg[nr]) ? leg_bit(nr) : 0;
 	leg_view_read(mir, &view);
 	good = view.states.gen ? all & ~reused & view.states.current : 0;
 	if (reused && good && !mir->move)
@@ -94,9 +110,9 @@ static int abandoned_plan(struct restore *restore, const struct mir *mir)
 
 static int lv_plan(struct restore *restore, const struct mir *mir, const struct mir *present)
 {
-	uint32_t good;
+	uint32_t good, reused = present ? reused_legs(restore, mir, present->len_sect) : 0;
 
-	if (present && restored_keeps_log(mir, present))
+	if (present && !reused && restored_keeps_log(mir, present))
 		return 0;
 	if (!present || !restored_legs_find(mir, present, current_legs(present), &good))
 		return mir->is_plain ? 0 : abandoned_plan(restore, mir);
@@ -108,7 +124,7 @@ static int lv_plan(struct restore *restore, const struct mir *mir, const struct 
 		cm_err_set(&restore->err, "the backup was made during a pvmove of %s that has "
 			   "ended. Use an earlier or later one", present->lv_name);
 	else
-		return mir->is_plain ? 0 : resync_plan(restore, mir, good);
+		return mir->is_plain ? 0 : resync_plan(restore, mir, (good & ~reused) ?: good);
 	return -1;
 }
 
