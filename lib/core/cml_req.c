@@ -295,6 +295,12 @@ static void req_dtr(struct cml *log, struct cml_inst *inst)
 	kept->is_used = 0;
 	kept->is_running = 0;
 	legs_table_removed(log);
+	/* A late request has replayed a table that was replaced. Its successor may run for long. */
+	if (has_failed && cml_has_legs(log) && cml_is_whole(log) && log->slot_ready &&
+	    cml_has_running(log)) {
+		log->legs.run.missed.doubts++;
+		return;
+	}
 	log->unswept_failed |= has_failed;
 	if (cml_has_running(log))
 		return;

@@ -573,6 +573,7 @@ static const struct known_seed {
 	{ CLASS_MIX, SIM_TARGET, 1035 },	/* an uncommitted return, taken for divergence */
 	{ CLASS_LEGS, SIM_TARGET, 2669 },	/* a waiting pin had outdated witnesses */
 	{ CLASS_RARE, SIM_MIXED, 220 },		/* a first member kept its slot from a join */
+	{ CLASS_DAEMON, SIM_STOCK, 776683217122 },	/* a replaced table kept dirty bits set */
 	{ CLASS_DAEMON, SIM_MIXED, 122 },	/* a provisional record outranked a witness */
 	{ CLASS_CRASH, SIM_TARGET, 209 },	/* restored to when it ran alone */
 	{ CLASS_LOG, SIM_TARGET, 415 },		/* a pin outlived its refused table */
