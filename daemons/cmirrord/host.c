@@ -161,7 +161,8 @@ void host_destroy(struct host *host)
 	cmn_destroy(host->cmn);
 	persist_close(&host->usage, false);
 	persist_close(&host->proxies, false);
-	persist_close(&host->lost_domains, true);
+	persist_close(&host->lost_domains, host->lost_domains.core &&
+		      !buf_is_zero(host->lost_domains.core, sizeof(struct domain_map)));
 	outside_hub_destroy(host->outside_hub);
 	offside_destroy(host->off);
 	witness_writer_destroy(host->witnesses);
