@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Repairs and resyncs copy from the leg that the administrator names, or else from the majority.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 3 --token 10000 --module 1
+# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module 1
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
 
 # Each command finds the damage on what is then the first leg.
@@ -22,7 +22,7 @@ resyncs_by_name() { # resyncs_by_name FIRST SECOND
 	check_good a b
 }
 
-arrays_vg a b c
+arrays_vg a b c d
 for array in a b; do on 1 pvchange -qq --addtag site_$array --addtag both $pv/$array; done
 data_create a b
 
@@ -64,4 +64,12 @@ for repair in 'check --repair' 'scrub start --wait --repair'; do
 	on 1 "cmirrorctl $repair --from $pv/c vg/data"
 	check_good a b c
 done
+
+echo '== replacing the third leg would copy the damaged first over the second'
+damage c
+ctl_says 1 3 differs scrub start --wait vg/data
+check_refusal 2 'legs that stay may differ' lvconvert -y --replace $pv/b vg/data $pv/d
+on 2 cmirrorctl scrub start --wait --repair vg/data
+on 2 lvconvert -y -i1 --replace $pv/b vg/data $pv/d
+check_good a c d
 arrays_remove

@@ -158,6 +158,27 @@ static bool has_differences(const struct scrub_record *record)
 	return record->state.last.differing_sect || record->state.found.differing_sect;
 }
 
+static bool is_disputed(const struct vg_lv *lv, const struct opts *opts, uint32_t leg_count)
+{
+	struct scrub_record scrub = scrub_store_read(lv->dm_uuid);
+
+	/* If a leg was removed since, the administrator has chosen. */
+	return has_differences(&scrub) && leg_count >= scrub.state.legs_id >> 32 &&
+	       !opts_has(opts, "force");
+}
+
+static int staying_check(const struct vg_lv *lv, const struct opts *opts, uint32_t leg_count,
+			 uint32_t leaving)
+{
+	if (!legs_are_several((leg_bit(leg_count) - 1) & ~leaving) ||
+	    !is_disputed(lv, opts, leg_count))
+		return STOCK_OK;
+	(void)fprintf(stderr, "  Cannot replace a leg of %s/%s: its last scrub found differences, "
+		      "and the legs that stay may differ too. First run cmirrorctl scrub start "
+		      "--repair %s/%s.\n", lv->vg, lv->lv, lv->vg, lv->lv);
+	return STOCK_FAILED;
+}
+
 static int staying_commit(struct order *o, uint32_t leaving)
 {
 	struct scrub_record scrub = scrub_store_read(o->lv->dm_uuid);
@@ -186,6 +207,8 @@ int source_avoid(const struct vg_lv *lv, const struct opts *opts, const struct m
 	struct order o = { .lv = lv, .opts = opts };
 	int code;
 
+	if (leaving && staying_check(lv, opts, mir_real_leg_count(mir), leaving) != STOCK_OK)
+		return STOCK_FAILED;
 	if (opts_has(opts, "test") || !leg_source_staying(leg_bit(mir->leg_count) - 1, leaving))
 		return STOCK_OK;
 	code = states_read_any(lv, opts, &o.states);
@@ -236,11 +259,7 @@ int source_prepare_reset(const struct vg_lv *lv, const struct opts *opts)
 
 int source_check_undisputed(const struct vg_lv *lv, const struct opts *opts, uint32_t leg_count)
 {
-	struct scrub_record scrub = scrub_store_read(lv->dm_uuid);
-
-	/* If a leg was removed since, the administrator has chosen. */
-	if (!has_differences(&scrub) || leg_count < scrub.state.legs_id >> 32 ||
-	    opts_has(opts, "force"))
+	if (!is_disputed(lv, opts, leg_count))
 		return STOCK_OK;
 	(void)fprintf(stderr, "  Cannot add or move a leg of %s/%s: its last scrub found "
 		      "differences, and the copy could spread the damage. Use lvconvert --replace "
