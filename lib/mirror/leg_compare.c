@@ -45,6 +45,23 @@ uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from)
 	return UINT64_MAX;
 }
 
+uint32_t leg_compare_legs(const struct mir *mir, bool only_absent)
+{
+	uint32_t legs = 0;
+
+	for (uint32_t nr = 0; mir->log_count > 1 && nr < mir_real_leg_count(mir); nr++) {
+		const struct mir_sub *leg = &mir->leg[nr];
+		const char *pv_uuid = record_pv(mir, nr);
+
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				if (strcmp(seg->area[i].pv_uuid, pv_uuid) != 0 &&
+				    !(only_absent && *seg->area[i].pv_device == '/'))
+					legs |= leg_bit(nr);
+	}
+	return legs;
+}
+
 /* The second attempt tells a bad sector from a PV that has just gone. */
 static int leg_read(const struct mir_sub *leg, uint64_t off, uint8_t *buf, size_t len_bytes)
 {

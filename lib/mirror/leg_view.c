@@ -6,6 +6,7 @@
 
 #include "lib/device/pvdev.h"
 #include "lib/format/admission.h"
+#include "lib/mirror/leg_compare.h"
 #include "lib/mirror/stale_mark.h"
 
 static bool record_read(const struct mir_sub *copy, uint64_t off_sect, uint8_t *page)
@@ -108,6 +109,20 @@ bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view)
 	is_needed = bits_weight(&oos);
 	bits_free(&oos);
 	return is_needed;
+}
+
+uint32_t leg_view_unvouched(const struct mir *mir)
+{
+	uint32_t marked = stale_legs_marked(mir), legs = leg_compare_legs(mir, true) & ~marked;
+	struct leg_view view;
+
+	if (!legs || mir->is_new)
+		return 0;
+	leg_view_read(mir, &view);
+	if (!view.states.gen || leg_view_needs_first(mir, &view) ||
+	    !legs_can_lose(&view.legs.set, &view.states, legs | marked | view.unreadable))
+		return 0;
+	return legs & view.states.current;
 }
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness)

@@ -31,6 +31,12 @@ static inline bool leg_view_lacks_log(const struct leg_view *view)
 /* May plain LVM have left writes on the first leg alone, unknown to the record? Blocks. */
 bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view);
 
+/*
+ * The current legs of an inactive mirror that need a stale mark, because an absent PV of theirs
+ * could return restored without any record showing it. One visible leg stays unmarked. Blocks.
+ */
+uint32_t leg_view_unvouched(const struct mir *mir);
+
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness);
 
 /* The legs that get no I/O, offline ones included. */

@@ -216,14 +216,14 @@ static const char *stale_by_state(struct planner *p, const struct mir *mir,
 }
 
 static const char *stale_by_tags(struct planner *p, const struct mir *mir,
-				 const struct dm_config_node *lv)
+				 const struct dm_config_node *lv, uint32_t further)
 {
 	const char *uuids = "";
 
 	for (uint32_t i = 0; !mir->is_plain && i < mir_sub_count(mir); i++) {
 		const struct mir_sub *sub = mir_sub_at(mir, i);
 
-		if (!has_tag(p, lv, STALE_TAG_LEG, sub->uuid))
+		if (!(further & leg_bit(i)) && !has_tag(p, lv, STALE_TAG_LEG, sub->uuid))
 			continue;
 		uuids = format(p, "%s %s", uuids, sub->uuid);
 		stale_areas_count(p, sub, false, lv->key);
@@ -268,13 +268,15 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 {
 	const struct stale_mirror *running = running_find(p, lv);
 	bool is_marked = has_tag(p, lv, STALE_TAG_SKIP, "");
+	bool may_add = !running && p->in->unvouched && mir_src_has_word(lv, "status", "VISIBLE") &&
+		       dm_config_find_node(lv->child, "segment1/mirror_log");
 	struct mir_legs legs;
 	struct mir *mir;
 	int r;
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
-	if (!is_marked && !(running && (running->stale || running->added)))
+	if (!is_marked && !may_add && !(running && (running->stale || running->added)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
 	if (r) {
@@ -288,8 +290,8 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 	    (running->set.count != legs.set.count ||
 	     memcmp(running->set.id, legs.set.id, legs.set.count * sizeof(*legs.set.id))))
 		running = NULL;
-	lv_change(p, mir, lv,
-		  running ? stale_by_state(p, mir, &legs, running) : stale_by_tags(p, mir, lv));
+	lv_change(p, mir, lv, running ? stale_by_state(p, mir, &legs, running) :
+		  stale_by_tags(p, mir, lv, may_add ? p->in->unvouched(mir) : 0));
 	mir_free(mir);
 }
 

@@ -30,6 +30,8 @@ struct stale_input {
 	bool owns_flags;			/* a command of cmirror may have flagged PVs */
 	const struct stale_mirror *running;
 	uint32_t running_count;
+	/* Further legs to mark in a mirror that does not run here; or NULL. */
+	uint32_t (*unvouched)(const struct mir *mir);
 };
 
 struct stale_step {

@@ -37,6 +37,20 @@ written=$(($(array_written_kib c) - before))
 wait_for 60 "clean metadata" metadata_is_clean
 
 on 1 lvremove -qq -y vg/single
+
+echo "== the mirror is inactive meanwhile, and heals by itself"
+snapshot_take c
+word_put 1 data 24 idle
+on 1 lvchange -an vg/data
+array_fail c
+mark_wait
+snapshot_restore c
+array_restore c
+fails on 1 cmirrorctl health --cluster
+wait_for 120 "clean metadata" metadata_is_clean
+on 1 lvchange -asy vg/data
+word_check data 24 idle
+
 snapshot_take b
 word_put 1 data 4 newer
 on 1 lvchange -qq --addtag later vg/data

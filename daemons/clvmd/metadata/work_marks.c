@@ -16,10 +16,19 @@
 #include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
+#include "lib/mirror/leg_view.h"
 
 #define BATCH_MIN 4U	/* LVs; fewer are quicker by lvchange */
 
 static char *planned_text;
+
+static bool lacks_pv(const struct vgtext_pvs *pvs)
+{
+	for (uint32_t i = 0; i < pvs->count; i++)
+		if (*pvs->pv[i].path != '/')
+			return true;
+	return false;
+}
 
 static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			  struct stale_plan *plan, struct cm_errmsg *err)
@@ -43,6 +52,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			/* The hidden PV must not be the only one with the newest metadata. */
 			.may_hide = may_hide && !survey.has_older,
 			.owns_flags = marks_own_flags(w->pvs->vg_uuid),
+			.unvouched = lacks_pv(w->pvs) ? leg_view_unvouched : NULL,
 			.running = running.mirror, .running_count = running.count }, plan, err);
 	}
 	vgtext_pvs_free(committed);

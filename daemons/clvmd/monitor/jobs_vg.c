@@ -21,6 +21,7 @@
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_placement.h"
 #include "lib/mirror/redundancy.h"
+#include "lib/mirror/sub_read.h"
 
 #define NOT_IN_VG "the LV is no longer in this VG"
 #define FEW_LVS		64U
@@ -154,6 +155,10 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	if (!listing->stale)
 		listing->is_synced = inventory_add_log(pass->inventory, pass->previous, mir, lv,
 						       pass->copies);
+	if (pass->run->vg->lockspace && !(lv && lv_is_active(lv))) {
+		mir_locate(mir, pass->copies);
+		marks_notice_inactive(mir);
+	}
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;
 	(void)dm_hash_insert(pass->verified, lv->dm_uuid, lv);

@@ -22,6 +22,8 @@ struct running_mirrors {
 void marks_running_read(const char *vg, struct running_mirrors *running);
 /* Makes @vg pending if its metadata @text has marks. */
 void marks_notice(const char *vg, const char *text);
+/* Likewise if @mir, which has this node's paths and does not run here, lacks a mark. Blocks. */
+void marks_notice_inactive(const struct mir *mir);
 /* Likewise if a change has given the running @mir a leg that needs a mark. */
 void marks_notice_change(const struct mir *mir);
 /*

@@ -18,6 +18,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/mirror/leg_view.h"
 #include "lib/mirror/vg_policy.h"
 
 #define PENDING_DIR		CM_RUN_DIR "/marks"
@@ -85,6 +86,12 @@ void marks_notice(const char *vg, const char *text)
 {
 	if (stale_text_has_marks(text))
 		pending_add(vg);
+}
+
+void marks_notice_inactive(const struct mir *mir)
+{
+	if (leg_view_unvouched(mir))
+		pending_add(mir->vg_name);
 }
 
 void marks_notice_change(const struct mir *mir)
