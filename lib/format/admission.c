@@ -166,16 +166,16 @@ static void marks_weigh(const struct leg_set *set, const struct legs_survey *sur
 			uint32_t unseen, struct legs_choice *choice)
 {
 	const struct leg_states *states = &choice->states;
-	uint32_t unvouched = survey->marked & survey->unvouched & states->current;
+	uint32_t disputed = survey->marked & states->current;
 
 	if (!states->gen)
 		choice->doubted = survey->marked & set->images;
-	for_each_leg(nr, states->gen ? survey->marked & states->current : 0)
+	for_each_leg(nr, states->gen ? disputed : 0)
 		if (!is_mark_outdated(survey, states, nr, unseen))
 			choice->lost |= leg_bit(nr);
-	/* It returns like any failed leg, after a comparison. */
-	if (states->gen && legs_can_lose(set, states, choice->lost | unvouched))
-		choice->lost |= unvouched;
+	/* It may have been restored unknown to its record, so it returns as a failed leg. */
+	if (states->gen && legs_can_lose(set, states, choice->lost | disputed))
+		choice->lost |= disputed;
 }
 
 /* The mirror may have continued on a copy that is out of sight, or has been restored since. */

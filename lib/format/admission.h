@@ -30,7 +30,6 @@ struct legs_survey {
 	uint32_t repaired;			/* its record has further legs, all failed */
 	uint32_t missing;			/* absent, unreadable, or not the right LUN */
 	uint32_t marked;			/* stale according to LVM's metadata */
-	uint32_t unvouched;			/* on a PV that holds no record of it */
 	uint32_t unwritable;
 	uint32_t force;
 	bool waives_witnesses;

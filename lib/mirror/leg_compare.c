@@ -45,7 +45,7 @@ uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from)
 	return UINT64_MAX;
 }
 
-uint32_t leg_compare_legs(const struct mir *mir, bool only_absent)
+uint32_t leg_compare_absent(const struct mir *mir)
 {
 	uint32_t legs = 0;
 
@@ -56,7 +56,7 @@ uint32_t leg_compare_legs(const struct mir *mir, bool only_absent)
 		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
 			for (uint32_t i = 0; i < seg->area_count; i++)
 				if (strcmp(seg->area[i].pv_uuid, pv_uuid) != 0 &&
-				    !(only_absent && *seg->area[i].pv_device == '/'))
+				    *seg->area[i].pv_device != '/')
 					legs |= leg_bit(nr);
 	}
 	return legs;

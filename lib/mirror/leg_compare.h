@@ -12,8 +12,8 @@
 
 /* The first region from @from on with such a part of leg @nr, or UINT64_MAX. Pure. */
 uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from);
-/* The legs of a mirrored log that have such parts; with @only_absent, on a PV without a device. */
-uint32_t leg_compare_legs(const struct mir *mir, bool only_absent);
+/* The legs of a mirrored log that have such parts on a PV without a device. */
+uint32_t leg_compare_absent(const struct mir *mir);
 
 /*
  * Reads a region of the legs @nr and @source from their PVs, as sub_read() does, into @buf of twice

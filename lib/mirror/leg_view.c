@@ -111,18 +111,33 @@ bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view)
 	return is_needed;
 }
 
+static uint32_t markable(const struct mir *mir, const struct leg_view *view, uint32_t legs)
+{
+	uint32_t marked = stale_legs_marked(mir);
+
+	if (mir->is_new || !view->states.gen || leg_view_needs_first(mir, view) ||
+	    !legs_can_lose(&view->legs.set, &view->states, legs | marked | view->unreadable))
+		return 0;
+	return legs & ~marked & view->states.current;
+}
+
 uint32_t leg_view_unvouched(const struct mir *mir)
 {
-	uint32_t marked = stale_legs_marked(mir), legs = leg_compare_legs(mir, true) & ~marked;
+	uint32_t legs = leg_compare_absent(mir) & ~stale_legs_marked(mir);
 	struct leg_view view;
 
-	if (!legs || mir->is_new)
+	if (!legs)
 		return 0;
 	leg_view_read(mir, &view);
-	if (!view.states.gen || leg_view_needs_first(mir, &view) ||
-	    !legs_can_lose(&view.legs.set, &view.states, legs | marked | view.unreadable))
-		return 0;
-	return legs & view.states.current;
+	return markable(mir, &view, legs);
+}
+
+uint32_t leg_view_absent(const struct mir *mir)
+{
+	struct leg_view view;
+
+	leg_view_read(mir, &view);
+	return markable(mir, &view, mir_legs_missing(mir, &view.legs) & view.legs.set.images);
 }
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness)

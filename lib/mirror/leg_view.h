@@ -36,6 +36,8 @@ bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view);
  * could return restored without any record showing it. One visible leg stays unmarked. Blocks.
  */
 uint32_t leg_view_unvouched(const struct mir *mir);
+/* The same for every leg on an absent PV, when a copy is about to take its place. */
+uint32_t leg_view_absent(const struct mir *mir);
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness);
 

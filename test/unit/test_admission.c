@@ -39,10 +39,8 @@ static const struct {
 	{ "all arrays are restored together", HEALTHY, 3, { .witnesses.min_gen = { 6, 6 } } },
 
 	{ "a mark overrules a lone record", HEALTHY, STALE, { .missing = 2, .marked = 1, HEARD } },
-	{ "but not all records", HEALTHY, 3, { .marked = 1 } },
-	{ "unless they lie on another PV", HEALTHY, 2, { .marked = 1, .unvouched = 3 } },
-	{ "which costs no start", DEGRADED, 1, { .marked = 1, .unvouched = 3 } },
-	{ "nor that of a recorded failure", DEGRADED, 1, { .missing = 2, .marked = 1 } },
+	{ "with all records, its leg starts as failed", HEALTHY, 2, { .marked = 1 } },
+	{ "but not the only current leg", DEGRADED, 1, { .missing = 2, .marked = 1 } },
 	{ "nor a witnessed promotion", PROMOTED, 1, { .missing = 2, .marked = 1, HEARD } },
 	{ "a waiver is no witness", PROMOTED, STALE,
 	  { .missing = 2, .marked = 1, .waives_witnesses = true } },

@@ -139,7 +139,8 @@ static int command_prepare(struct work *w, struct cm_errmsg *err)
 		return 0;
 	}
 	if (!r && devices.is_corrected) {	/* the command would commit to that device */
-		cm_err_set(err, "%s: hide it from LVM, or use another node", devices.refused);
+		cm_err_set(err, "%s: hide it from LVM, or use another node. If the PV has moved "
+			   "there, run cmirrorctl accept-pv", devices.refused);
 		return -ENOTUNIQ;
 	}
 	if (!r)

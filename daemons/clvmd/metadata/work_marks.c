@@ -2,6 +2,7 @@
 /*
  * work_marks.c - updates the marks of one VG. Everything that can hang on a disk or another node is
  * tried without the VG lock first. The first node to get the lock does the work.
+ * With force=, it marks the absent legs of all inactive mirrors.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -52,7 +53,8 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			/* The hidden PV must not be the only one with the newest metadata. */
 			.may_hide = may_hide && !survey.has_older,
 			.owns_flags = marks_own_flags(w->pvs->vg_uuid),
-			.unvouched = lacks_pv(w->pvs) ? leg_view_unvouched : NULL,
+			.unvouched = !lacks_pv(w->pvs) ? NULL :
+				     w->force ? leg_view_absent : leg_view_unvouched,
 			.running = running.mirror, .running_count = running.count }, plan, err);
 	}
 	vgtext_pvs_free(committed);

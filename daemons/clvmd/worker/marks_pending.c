@@ -149,10 +149,11 @@ void marks_each_pending(void (*fn)(void *ctx, const char *vg), void *ctx)
 	(void)closedir(dir);
 }
 
-static int update_run(const char *vg, int timeout_s, bool *is_clean, struct cm_errmsg *problem)
+static int update_run(const char *vg, const char *option, int timeout_s, bool *is_clean,
+		      struct cm_errmsg *problem)
 {
 	char arg[NAME_MAX + 4], *out = NULL;
-	const char *const argv[] = { "clvmd", "--worker", "marks", arg, NULL };
+	const char *const argv[] = { "clvmd", "--worker", "marks", arg, option, NULL };
 	struct cm_errmsg err;
 	int r;
 
@@ -178,6 +179,13 @@ static int update_run(const char *vg, int timeout_s, bool *is_clean, struct cm_e
 	return r;
 }
 
+int marks_add_absent(const char *vg, struct cm_errmsg *problem)
+{
+	bool is_clean = false;
+
+	return update_run(vg, "force=absent", COMMAND_S, &is_clean, problem);
+}
+
 int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
 {
 	bool has_stale = false, is_clean = false;
@@ -189,7 +197,7 @@ int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
 		has_stale |= running.mirror[i].stale || running.mirror[i].added;
 	pending_add(vg);
 	fd = open(pending_path(vg), O_WRONLY | O_TRUNC | O_CLOEXEC);
-	r = update_run(vg, timeout_s, &is_clean, problem);
+	r = update_run(vg, NULL, timeout_s, &is_clean, problem);
 	if (is_clean && !has_stale)
 		(void)unlink(pending_path(vg));
 	else if (!r)

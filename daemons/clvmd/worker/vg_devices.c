@@ -10,6 +10,7 @@
 
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/worker/lun_choice.h"
+#include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
@@ -236,12 +237,16 @@ int vg_devices_check(const char *vg, bool is_command, char **text, struct cm_err
 	return r ? r : vg_devices_scan(vg, &devices, text, NULL, err);
 }
 
+/* After a crash, a leg record does not show that the copy lacks the last writes. */
 static int accept_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct vg_devices devices = { .named = w->force ?: "" };
 	char *text = NULL;
-	int r = vg_devices_scan(w->vg, &devices, &text, NULL, err);
+	int r;
 
+	if (marks_add_absent(w->vg, err))	/* this may be the only PV */
+		work_say("log %s", err->text);
+	r = vg_devices_scan(w->vg, &devices, &text, NULL, err);
 	free(text);
 	return r;
 }
