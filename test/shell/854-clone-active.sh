@@ -7,6 +7,7 @@
 
 outage_mirror 8M
 word_write 1 old
+for array in a b; do on 1 lvcreate -qq -an -Zn -L4M -n on_$array vg /dev/mapper/$array; done
 disk_clone a c
 sum=$(disk_sum c)
 
@@ -25,9 +26,12 @@ legs_wait 'failed current'
 mark_wait
 check_refusal 2 'is a duplicate' lvchange --addtag x vg/data
 check_refusal 2 'is a duplicate' pvchange --addtag x /dev/mapper/b
+check_refusal 2 'is a duplicate' lvchange -ay vg/on_a
+on 2 'lvchange -ay vg/on_b && lvchange -an vg/on_b'
 check_refusal 2 'is a duplicate' cmirrorctl accept-pv --yes vg /dev/mapper/c
 array_restore a 2
 heals_on a one
+on 1 lvremove -qq -y vg/on_a vg/on_b
 
 echo "== all nodes lose it, and see the clone"
 array_fail a

@@ -158,6 +158,25 @@ static char *vg_lock(const struct lock_relay *relay, struct worker_client *check
 	return strdup(REFUSAL);
 }
 
+/* This node sees a clone of a PV, and LVM may take it for the original. */
+static bool lv_is_on_clone(const struct lock_relay *relay, const char *vg, char *request)
+{
+	const char *lv = value_find(request, "lv_name");
+	int r, len = (int)strcspn(lv, "\"\n");
+	struct worker_client worker;
+	struct cm_errmsg err;
+	char *arg;
+
+	if (asprintf(&arg, "words=%.*s\f%s", len, lv, relay->check_arg + strlen("words=")) < 0)
+		return true;
+	r = worker_client_start(&worker, "lv-devices", vg, arg, &err);
+	worker_client_end(&worker);
+	free(arg);
+	if (r)
+		(void)fprintf(stderr, "  Cannot use %s/%.*s: %s.\n", vg, len, lv, err.text);
+	return r;
+}
+
 static char *request_handle(const struct lock_relay *relay, struct worker_client *check,
 			    char *request)
 {
@@ -169,7 +188,11 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	if ((relay->may_commit || relay->reuses_extents) && value_is(request, "request", "lock_vg"))
 		return vg_lock(relay, check, vg, request);
 	if (!value_is(request, "request", "lock_lv") || value_is(request, "mode", "un") ||
-	    relay->is_plain || !alarm_find_in_vg(ALARM_METADATA_FORKED, vg, &alarm))
+	    relay->is_plain)
+		return forward(relay, request);
+	if (alarm_find_in_vg(ALARM_DUPLICATE_PV, vg, &alarm) && lv_is_on_clone(relay, vg, request))
+		return strdup(REFUSAL);
+	if (!alarm_find_in_vg(ALARM_METADATA_FORKED, vg, &alarm))
 		return forward(relay, request);
 	(void)fprintf(stderr, "  Cannot use LVs of %s: %s: %s.\n", vg, alarm.text, alarm.remedy);
 	return strdup(REFUSAL);

@@ -122,17 +122,23 @@ void commit_check_end(struct metadata_view *view)
 
 static struct metadata_view command_view;
 
-/* w->words: the command's options that select devices, each followed by a form feed. */
+/* @words: the command's options that select devices, each followed by a form feed. */
+static int command_scan(const char *vg, char *words, struct vg_devices *devices,
+			struct cm_errmsg *err)
+{
+	static char *option[LVM_CMD_OPTIONS_MAX + 1];
+
+	for (size_t i = 0; words && *words && i < LVM_CMD_OPTIONS_MAX; i++)
+		option[i] = strsep(&words, "\f");
+	*devices = (struct vg_devices){ .options = option, .is_command = true };
+	return metadata_view_scan_with(&command_view, vg, devices, err);
+}
+
 static int command_prepare(struct work *w, struct cm_errmsg *err)
 {
-	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
-	struct vg_devices devices = { .options = option, .is_command = true };
-	size_t count = 0;
-	int r;
+	struct vg_devices devices;
+	int r = command_scan(w->vg, (char *)w->words, &devices, err);
 
-	while (rest && *rest && count < LVM_CMD_OPTIONS_MAX)
-		option[count++] = strsep(&rest, "\f");
-	r = metadata_view_scan_with(&command_view, w->vg, &devices, err);
 	if (!vg_lockspace_instance(w->vg) &&
 	    (!command_view.newest || !strstr(command_view.newest->text, "lock_type = \"dlm\""))) {
 		metadata_view_close(&command_view);
@@ -161,3 +167,27 @@ static int command_run(struct work *w)
 const struct work_ops work_commit_check_ops = {
 	.verb = "commit-check", .prepare = command_prepare, .run = command_run,
 };
+
+/* Would plain LVM map an LV onto a refused device? Its name is the first of w->words. */
+static int lv_devices_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *words = (char *)w->words, *lv = strsep(&words, "\f");
+	struct vg_devices devices;
+	struct mir *mir = NULL;
+	int r = command_scan(w->vg, words, &devices, err);
+
+	if (r || !devices.is_corrected)
+		return r == -ENOTUNIQ ? r : 0;
+	if (!lv || mir_any_from_text(command_view.lvm_text, w->vg, lv, &mir, err) ||
+	    !mir->is_plain || mir->snapshot_count)
+		r = -ENOTUNIQ;
+	/* Beside a visible original, LVM itself refuses to activate an LV on that PV. */
+	if (r || !mir_sub_is_complete(&mir->self)) {
+		cm_err_set(err, "%s: hide it from LVM, or use another node", devices.refused);
+		r = -ENOTUNIQ;
+	}
+	mir_free(mir);
+	return r;
+}
+
+const struct work_ops work_lv_devices_ops = { .verb = "lv-devices", .prepare = lv_devices_prepare };
