@@ -164,6 +164,10 @@ int mir_edit_legs_first(const char *text, const char *vg_name, const char *lv_na
 int mir_edit_for_resync(const char *text, const char *vg_name, const char *lv_name, char **out,
 			struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Adds stale marks for the data legs of the mask @legs. clvmd adds the other marks. */
+int mir_edit_mark_stale(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
+			char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Makes a present leg the first one, and tags the absent ones as stale. For a new mirror only. */
 int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,
 			   struct cm_errmsg *err) CM_MUST_CHECK;

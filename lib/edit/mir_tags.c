@@ -77,3 +77,23 @@ int mir_edit_for_resync(const char *text, const char *vg_name, const char *lv_na
 {
 	return mir_edit_run(text, vg_name, lv_name, resync_tags_set, NULL, out, err);
 }
+
+static int stale_tags_add(struct mir_edit *e, const void *legs)
+{
+	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < e->mir->leg_count; i++) {
+		const char *tag = mir_src_join(&e->src, STALE_TAG_LEG, e->mir->leg[i].uuid);
+
+		if (*(const uint32_t *)legs & 1U << i)
+			r = tag ? mir_edit_tag_add(e, lv, tag) : -ENOMEM;
+	}
+	return r;
+}
+
+int mir_edit_mark_stale(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
+			char **out, struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, stale_tags_add, &legs, out, err);
+}

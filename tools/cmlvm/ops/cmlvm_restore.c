@@ -18,6 +18,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/restored_legs.h"
+#include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -29,7 +30,8 @@ struct restore {
 	const char *vg;
 	struct dm_config_tree *present;
 	char *text;		/* the backup, with the edits so far */
-	struct args resynced;	/* the names of the edited mirrors */
+	bool has_new_marks;
+	struct args resynced;	/* the mirrors that need a new log */
 	struct cm_errmsg err;
 };
 
@@ -71,7 +73,9 @@ static uint32_t current_legs(const struct mir *mir)
 	leg_view_read(mir, &view);
 	if (view.is_diverged)
 		return 0;
-	return view.states.gen && !leg_view_needs_first(mir, &view) ? view.states.current : 1;
+	if (!view.states.gen || leg_view_needs_first(mir, &view))
+		return 1;
+	return view.states.current & ~stale_legs_marked(mir);
 }
 
 static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t good)
@@ -88,6 +92,25 @@ static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t 
 	free(restore->text);
 	restore->text = tagged;
 	args_add(&restore->resynced, mir->lv_name);
+	return 0;
+}
+
+/* A mark may be all that shows that a PV was lost. */
+static int marks_keep(struct restore *restore, const struct mir *mir, const struct mir *present)
+{
+	uint32_t legs = stale_legs_marked(present) & ~stale_legs_marked(mir);
+	char *text = NULL;
+	int r;
+
+	if (!legs)
+		return 0;
+	r = mir_edit_mark_stale(restore->text, restore->vg, mir->lv_name, legs, &text,
+				&restore->err);
+	if (r)
+		return r;
+	free(restore->text);
+	restore->text = text;
+	restore->has_new_marks = true;
 	return 0;
 }
 
@@ -113,7 +136,7 @@ static int lv_plan(struct restore *restore, const struct mir *mir, const struct 
 	uint32_t good, reused = present ? reused_legs(restore, mir, present->len_sect) : 0;
 
 	if (present && !reused && restored_keeps_log(mir, present))
-		return 0;
+		return marks_keep(restore, mir, present);
 	if (!present || !restored_legs_find(mir, present, current_legs(present), &good))
 		return mir->is_plain ? 0 : abandoned_plan(restore, mir);
 	if (!good)
@@ -219,7 +242,7 @@ bool restore_run(const char *vg, const struct opts *opts, int *code)
 	if (restore.present && vg_plan(&restore)) {
 		(void)fprintf(stderr, "  Cannot restore %s: %s.\n", vg, restore.err.text);
 		*code = STOCK_FAILED;
-	} else if (restore.resynced.count) {
+	} else if (restore.resynced.count || restore.has_new_marks) {
 		*code = edited_restore(&restore, opts);
 	} else {
 		is_ours = false;
