@@ -17,7 +17,9 @@ writers_start /dev/vg/data 900 1024 10
 
 echo "== nothing changes"
 check_refusal 1 'not found' "${replace[@]}" /dev/none
+seqno=$(get_lv 1 vg/data vg_seqno)
 check_refusal 1 'nsufficient' "${replace[@]}" $pv/a $pv/{a,b}
+[ "$(get_lv 1 vg/data vg_seqno)" = "$seqno" ] || die 'the metadata has changed'
 gives ab/ab "${replace[@]}" $pv/c
 gives ab/ab "${replace[@]}" $pv/a --test
 is_untagged

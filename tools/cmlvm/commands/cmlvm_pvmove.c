@@ -146,21 +146,6 @@ static int jobs_wait(struct pvmove *move)
 	return STOCK_FAILED;
 }
 
-/* Either all new moves start, or none. */
-static int jobs_start(struct pvmove *move)
-{
-	int code = STOCK_OK;
-
-	interrupts_defer();
-	for_each_job(job, move)
-		if (code == STOCK_OK)
-			code = interrupts_seen() ? STOCK_FAILED : move_job_start(job, move->opts);
-	for_each_job(job, move)
-		if (code != STOCK_OK && job->create.count && job->state == MOVE_RUNNING)
-			(void)move_job_abort(job, move->opts);
-	return code;
-}
-
 static int jobs_test(const struct pvmove *move)
 {
 	for_each_job(job, move) {
@@ -174,6 +159,27 @@ static int jobs_test(const struct pvmove *move)
 		free(found.area);
 	}
 	return STOCK_OK;
+}
+
+/* Either all new moves start, or none. */
+static int jobs_start(struct pvmove *move)
+{
+	uint32_t legs = 0;
+	int code = STOCK_OK;
+
+	for_each_job(job, move)
+		legs |= job->legs;
+	/* A first leg changes its place before the move begins, and no abort undoes that. */
+	if ((legs & 1) && jobs_test(move) != STOCK_OK)
+		return STOCK_FAILED;
+	interrupts_defer();
+	for_each_job(job, move)
+		if (code == STOCK_OK)
+			code = interrupts_seen() ? STOCK_FAILED : move_job_start(job, move->opts);
+	for_each_job(job, move)
+		if (code != STOCK_OK && job->create.count && job->state == MOVE_RUNNING)
+			(void)move_job_abort(job, move->opts);
+	return code;
 }
 
 static int jobs_abort(struct pvmove *move)

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mirror/leg_source.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
@@ -188,6 +189,19 @@ static int legs_remove(struct replace *r, uint32_t legs)
 	return step_end(r, rc ? STOCK_FAILED : STOCK_OK);
 }
 
+/* A command that lacks space must not leave the legs in another order. */
+static int space_check(struct replace *r)
+{
+	struct convert *c = r->convert;
+	struct newlegs new;
+	int code;
+
+	repair_avoid(c, r->states.mir, old_legs(r));
+	code = newlegs_plan(&c->lv, &c->legs, needed_count(r), false, c->opts, &new);
+	newlegs_free(&new);
+	return code;
+}
+
 /* The old legs may be damaged, so they must not be the source for the new ones. */
 static int source_choose(struct replace *r)
 {
@@ -196,6 +210,9 @@ static int source_choose(struct replace *r)
 
 	if (!working || !needed_count(r))
 		return STOCK_OK;
+	if (!old_lost(r) && leg_source_staying(leg_bit(r->states.mir->leg_count) - 1, working) &&
+	    space_check(r) != STOCK_OK)
+		return STOCK_FAILED;
 	return step_end(r, source_avoid(&c->lv, c->opts, r->states.mir, working));
 }
 
