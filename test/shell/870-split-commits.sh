@@ -24,11 +24,11 @@ echo "== each site has one mirror, and sees only its own array"
 on 1 dmsetup suspend --noflush --nolockfs b
 on 2 dmsetup suspend --noflush --nolockfs a
 array_fail b 1
-array_fail a 2
 on 1 "$write of=/dev/vg/m1"
-for n in 1 2; do
-	check_refusal $n 'storage of vg is split' lvconvert -f --repair vg/m$n
-done
+array_fail a 2
+check_refusal 1 'storage of vg is split' lvconvert -f --repair vg/m1
+check_refusal 2 'not recorded as failed' lvconvert -f --repair vg/m2
+check_refusal 2 'storage of vg is split' vgchange --addtag t vg
 bg 2 held "$write of=/dev/vg/m2"	# the first site has won
 for command in 'lvchange --addtag t vg/idle' 'lvchange --addtag t vg/m1' 'vgchange --addtag t' \
 	'lvremove -y -S lv_name=idle' 'vgreduce --removemissing vg' 'vgck --updatemetadata vg' \
