@@ -559,6 +559,14 @@ static void vgs(void)
 	node.stamp++;
 	STARTS(SEARCH, 340, "307.4 338.5", "while the PVs disagree");
 
+	begin(1);
+	run_until(1);
+	node.stamp++;
+	mirror->generation++;
+	run_until(2);
+	node.stamp--;
+	STARTS(METADATA, 100, "1.2 32.3", "again after a commit that is undone between probes");
+
 	degraded_begin(0, false);
 	STARTS(SEARCH, 40, "2 5.1 21.2 37.3", "while a leg is lost");
 	STARTS(MARKS, 40, "0.5 2.6 33.7", "when legs or PVs change, and as a backstop");

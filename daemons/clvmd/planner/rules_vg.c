@@ -86,11 +86,12 @@ static uint64_t cost_ms(const struct model_vg *vg, const struct job *job)
 struct pv_survey {
 	uint64_t absent;	/* a hash of the PVs that are not where LVM had them; 0 = none */
 	uint64_t labels, stamps;
+	bool has_text_read;	/* a probe has seen the metadata that was last read */
 };
 
 static struct pv_survey pvs_survey(const struct model_vg *vg)
 {
-	struct pv_survey survey = { 0, 0, 0 };
+	struct pv_survey survey = { .has_text_read = !vg->newest_stamp };
 	const struct model_pv *pv;
 
 	dm_list_iterate_items(pv, &vg->pvs) {
@@ -99,6 +100,7 @@ static struct pv_survey pvs_survey(const struct model_vg *vg)
 
 		survey.labels += label + pv->sum.is_hung;
 		survey.stamps += pv->found.stamp;
+		survey.has_text_read |= pv->found.stamp == vg->newest_stamp;
 		if (*pv->uuid &&
 		    (pv->is_missing || (pv->found_ms && strcmp(pv->found.label, pv->uuid) != 0)))
 			survey.absent += label;
@@ -129,8 +131,9 @@ static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct p
 	/* The extents of a snapshot that plain LVM has removed are at risk until it is seen. */
 	uint64_t pause_ms = vg->sum.has_origin ? 0 : cost_ms(vg, &vg->metadata);
 	uint64_t gap_ms = is_new ? pause_ms : TABLES_GAP_MS + TABLES_PAUSES * pause_ms;
-	/* Nothing announces a change of an inactive mirror's log. */
-	uint64_t period_ms = vg->sum.has_inactive_mirror ? lvm_period_ms(vg, RECHECK_MS) : NEVER;
+	/* Nothing announces a change of an inactive log, or a restore between two probes. */
+	bool is_polled = vg->sum.has_inactive_mirror || !pvs->has_text_read;
+	uint64_t period_ms = is_polled ? lvm_period_ms(vg, RECHECK_MS) : NEVER;
 
 	(void)job_follow(&plan->schedule, &vg->metadata,
 			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables,
