@@ -125,7 +125,7 @@ int commit_legs_confirm(struct commit_legs *legs, const struct work *w, struct c
 	if (!legs->has_states)
 		return 0;
 	view_read(&legs->view, w->mir);
-	return is_set(w->source) ? source_check(legs, w, err) : states_check(legs, w, err);
+	return states_check(legs, w, err);
 }
 
 uint32_t commit_legs_copies(const struct commit_legs *legs, const struct mir *mir)
