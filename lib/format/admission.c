@@ -195,7 +195,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 {
 	uint32_t copies = with_record(set, survey), valid = copies & ~left_behind(survey, copies);
 	const struct leg_states *states = &choice->states;
-	uint32_t unseen = set->logs & survey->missing;
+	uint32_t unseen = set->logs & survey->missing, erased;
 
 	take_newest(set, survey, valid, choice);
 	if (!(set->logs & ~survey->missing))
@@ -207,8 +207,10 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 			choice->restored |= leg_bit(nr);
 	restores_witness(set, survey, copies, choice);
 	choice->lost |= choice->restored;
-	unseen |= choice->restored & ~copies;
-	for_each_leg(nr, unseen || choice->restored ? states->live : 0)
+	/* A restore may have erased later records, but no mirror goes on with a joining copy. */
+	erased = choice->restored & ~states->joining;
+	unseen |= erased & ~copies;
+	for_each_leg(nr, unseen || erased ? states->live : 0)
 		if (survey->witnesses.stale_gen[nr] > undisputed_gen(states, nr, unseen))
 			choice->lost |= leg_bit(nr);
 	marks_weigh(set, survey, unseen, choice);
@@ -219,7 +221,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 		return LEG_REFUSAL_DIVERGED;
 	if (!(legs_complete_logs(set, states) & ~choice->lost))
 		return LEG_REFUSAL_NO_LOG;
-	if (legs_written(states) & (unseen | choice->restored))
+	if (legs_written(states) & (unseen | erased))
 		return witnesses_require(survey, choice);
 	return LEG_REFUSAL_NONE;
 }

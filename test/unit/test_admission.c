@@ -97,6 +97,20 @@ static void test_restored_successor(void)
 	IS_INT(legs_admit(&two, &survey, &choice), LEG_REFUSAL_STALE, "the witnesses know");
 }
 
+/* The record of the first leg's return has reached only the second copy. */
+static void test_restored_joiner(void)
+{
+	const struct leg_record record = {
+		2, { 10, 11 }, { .gen = 7, .live = 3, .current = 2, .joining = 1, .committed = 3,
+				 .untracked = 1, .min_gen = { 5, 6 } } };
+	struct legs_survey survey = { .witnesses.stale_gen = { 0, 1003 } };
+	struct legs_choice choice;
+
+	legs_survey_add(&survey, &two, 1, &record);
+	OK(!legs_admit(&two, &survey, &choice) && choice.lost == 1,
+	   "a restored copy that was joining needs no witness, and no abandoned start counts");
+}
+
 static const struct {
 	const char *name;
 	uint32_t expected;	/* the objecting witness; 2 = none */
@@ -124,5 +138,6 @@ int main(void)
 		IS_INT(admission_superseded_by(&visible, versions[i].seen, 2), versions[i].expected,
 		       "%s", versions[i].name);
 	test_restored_successor();
+	test_restored_joiner();
 	return tap_done();
 }
