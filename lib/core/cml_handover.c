@@ -93,7 +93,7 @@ static bool is_at_rest(const struct cml *log)
 	if (!log->cfg.is_core && !cml_pages_are_written(&log->oos_pages))
 		return false;
 	return !log->oos_count && log->take.step == CML_TAKE_DONE && !cml_transfer_open(log) &&
-	       !cml_unproven_count(log) && cml_sb_is_durable(log);
+	       !cml_unproven_count(log) && cml_sb_is_durable(log) && !legs_copied_await_tick(log);
 }
 
 void cml_handover_pump(struct cml *log)

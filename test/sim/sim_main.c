@@ -585,6 +585,11 @@ static const struct known_seed {
 	{ CLASS_DAEMON, SIM_STOCK, 819803741 },	/* a new table got the luid of a removed one */
 	{ CLASS_RARE, SIM_MIXED, 1688851393 },	/* cmirrord restarted between pin and resume */
 	{ CLASS_RARE, SIM_STOCK, 1688854770 },	/* a failed table went without a POSTSUSPEND */
+	{ CLASS_ARRAYS, SIM_TARGET, 967 },	/* an abandoned start outranked a return */
+};
+
+static const struct known_seed found_by_first_copy[] = {
+	{ CLASS_ARRAYS, SIM_MIXED, 74741818212 },	/* a handover undid the last copies */
 };
 
 static const struct known_seed found_by_move[] = {
@@ -633,6 +638,9 @@ static void run_format2(const struct plan *defaults)
 	seeds_start(plan, found_by_format2, CM_ARRAY_COUNT(found_by_format2), &failures);
 	plan.opts.is_move = true;
 	seeds_start(plan, found_by_move, CM_ARRAY_COUNT(found_by_move), &failures);
+	plan.opts.is_move = false;
+	plan.opts.is_first_copy = true;
+	seeds_start(plan, found_by_first_copy, CM_ARRAY_COUNT(found_by_first_copy), &failures);
 	sim_jobs_drain();
 	tell(!failures, "format 2: seeds that have found something");
 }
