@@ -64,6 +64,12 @@ int scrub_record_decode(const char *text, struct scrub_record *record) CM_MUST_C
 /* Keeps the newer of each of the three parts. Returns whether @record has changed. */
 bool scrub_record_merge(struct scrub_record *record, const struct scrub_record *other);
 
+/* Has the last scrub or the running one found that the legs differ? */
+static inline bool scrub_differs(const struct scrub_record *record)
+{
+	return record->state.last.differing_sect || record->state.found.differing_sect;
+}
+
 /* SCRUB_CHECK, SCRUB_REPAIR or SCRUB_NONE. */
 enum scrub_action scrub_pending(const struct scrub_record *record);
 bool scrub_is_running(const struct scrub_record *record, uint64_t now_s);

@@ -30,6 +30,7 @@
 #define MIR_NEW_LOG		"_newlog_"
 #define MIR_NEW_COW		"_newcow_"
 #define MIR_TAG_INVALID		"cmirror_invalid"	/* on a snapshot */
+#define MIR_TAG_REPLACE		"cmirror_replace_"	/* then COUNT_UUID: legs, and an old one */
 #define MIR_STORE_LAYER		"cmcow"	/* in the dm uuid of VG-SNAPSHOT-cow */
 #define MIR_SNAPSHOTS_MAX	256u
 #define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
@@ -41,6 +42,7 @@
 #define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */
 #define STALE_TAG_SKIP	"cmirror_skip"		/* on the LV: clvmd has set activation skip */
 #define STALE_TAG_PV	"cmirror_missing_"	/* on the VG, with the UUID of a PV to restore */
+#define STALE_TAG_ROLLBACK "cmirror_rollback_"	/* likewise, of a PV in an earlier state */
 
 struct mir_area {
 	const char *pv_uuid;	/* dashed */
@@ -167,6 +169,12 @@ const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *
 static inline uint32_t mir_real_leg_count(const struct mir *mir)
 {
 	return mir->leg_count - mir->has_temporary_leg;
+}
+
+/* The same as a mask. */
+static inline uint32_t mir_real_legs(const struct mir *mir)
+{
+	return (1U << mir_real_leg_count(mir)) - 1;
 }
 
 /* The sub-LVs that have extents: the legs, then the log copies. */

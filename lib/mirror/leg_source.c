@@ -7,16 +7,11 @@
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/stale_mark.h"
 
-static uint32_t real_legs(const struct mir *mir)
-{
-	return leg_bit(mir_real_leg_count(mir)) - 1;
-}
-
 int leg_source_find(const struct mir *mir, const char *pv, struct cm_errmsg *err)
 {
 	uint32_t legs = 0;
 
-	for_each_leg(nr, real_legs(mir))
+	for_each_leg(nr, mir_real_legs(mir))
 		if (pv_matches_sub(pv, &mir->leg[nr]))
 			legs |= leg_bit(nr);
 	if (legs && !legs_are_several(legs))
@@ -34,7 +29,7 @@ uint32_t leg_source_parse(const struct mir *mir, const char *names)
 		size_t len = strcspn(names, "\t");
 		uint32_t before = legs;
 
-		for_each_leg(nr, real_legs(mir))
+		for_each_leg(nr, mir_real_legs(mir))
 			if (!strncmp(mir->leg[nr].lv_name, names, len) &&
 			    !mir->leg[nr].lv_name[len])
 				legs |= leg_bit(nr);
@@ -47,11 +42,11 @@ uint32_t leg_source_parse(const struct mir *mir, const char *names)
 
 uint32_t leg_source_candidates(const struct mir *mir, const struct leg_view *view)
 {
-	uint32_t legs = real_legs(mir) & ~leg_subs_unusable(mir, view);
+	uint32_t legs = mir_real_legs(mir) & ~leg_subs_unusable(mir, view);
 
 	if (view->states.gen)
 		return legs & view->states.current;
-	for_each_leg(nr, real_legs(mir))	/* also with a core log, which has no leg set */
+	for_each_leg(nr, mir_real_legs(mir))	/* also with a core log, which has no leg set */
 		if (stale_leg_is_marked(mir, &mir->leg[nr]))
 			legs &= ~leg_bit(nr);
 	return legs;

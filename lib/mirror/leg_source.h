@@ -9,9 +9,6 @@
 
 #include "lib/mirror/leg_view.h"
 
-/* In the environment of a pvmove by cmirrorctl replace: the moving leg's data is given up. */
-#define LEG_SOURCE_ENV_REPLACING "CMIRROR_REPLACING"
-
 /* The number of the only leg on @pv (pv_match.h), or -EINVAL with @err. */
 int leg_source_find(const struct mir *mir, const char *pv, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The legs of @names, which has tabs between them. 0 if one is not a leg. */

@@ -9,10 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/failure_domain.h"
-#include "lib/mirror/leg_source.h"
+#include "lib/mirror/leg_view.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_inventory.h"
@@ -199,9 +200,24 @@ static bool mirror_uses(const struct mir *mir, const struct inventory_pv *pv)
 	return false;
 }
 
-/* Is a leg on an old PV of no use as the source of a copy? */
+static uint32_t legs_being_replaced(const struct mir *mir)
+{
+	uint32_t legs = 0;
+
+	for (const char **tag = mir->tag; *tag; tag++)
+		for_each_leg(nr, mir_real_legs(mir))
+			if (!strncmp(*tag, MIR_TAG_REPLACE, strlen(MIR_TAG_REPLACE)) &&
+			    strstr(*tag, mir->leg[nr].uuid))
+				legs |= leg_bit(nr);
+	return legs;
+}
+
+/* Is a leg on an old PV of no use as the source of a copy, or has its replacement begun? */
 static bool needs_new_leg(const struct replacement *job, const struct mir *mir)
 {
+	struct scrub_record scrub = scrub_store_read(mir->dm_uuid);
+	uint32_t leaving = scrub_differs(&scrub) && !mir->move ? mir_real_legs(mir) :
+								 legs_being_replaced(mir);
 	struct leg_view view;
 
 	leg_view_read(mir, &view);
@@ -210,6 +226,9 @@ static bool needs_new_leg(const struct replacement *job, const struct mir *mir)
 			return true;
 		for_each_leg(nr, pv->is_old ? leg_view_down(&view) : 0)
 			if (mir_sub_uses_pv(mir_legs_sub(mir, &view.legs, nr), pv->id.pv_uuid))
+				return true;
+		for_each_leg(nr, pv->is_old ? leaving : 0)
+			if (mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid))
 				return true;
 	}
 	return false;
@@ -239,11 +258,12 @@ static bool needs_sync(const struct replacement *job, const struct mir *mir)
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		is_concerned |= pv->is_new && mirror_uses(mir, pv);
-	if (!is_concerned || mir->move || mir->is_new || !mir->has_log)
+	if (!is_concerned || mir->move || mir->is_new)
 		return false;
 	leg_view_read(mir, &view);
 	/* Nothing is copied while a leg is away. */
-	return !leg_view_down(&view) && (view.legs.set.images & ~view.states.current);
+	return !leg_view_down(&view) &&
+	       (legs_being_replaced(mir) || (view.legs.set.images & ~view.states.current));
 }
 
 static bool sync_await(const struct replacement *job, const struct inventory_mirror *mirror)
@@ -263,7 +283,6 @@ static bool needs_move(const struct replacement *job, const struct mir *mir)
 /* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
 static bool leg_move(const struct replacement *job, const struct inventory_mirror *mirror)
 {
-	(void)setenv(LEG_SOURCE_ENV_REPLACING, "1", 1);
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		struct words command = { 3, { "pvmove", "--name", mirror->name } };
 

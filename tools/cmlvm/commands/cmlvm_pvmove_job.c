@@ -6,7 +6,6 @@
 
 #include "base/clock.h"
 #include "lib/edit/move_edit.h"
-#include "lib/mirror/leg_source.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
@@ -61,7 +60,7 @@ int move_job_start(struct move_job *job, const struct opts *opts)
 	if (code != STOCK_OK || job->state != MOVE_PLANNED)
 		return code;
 	/* The leg that moves may be the good one. */
-	if (job->legs && !getenv(LEG_SOURCE_ENV_REPLACING))
+	if (job->legs)
 		code = source_check_undisputed(&job->lv, opts, job->mir->leg_count);
 	if (code == STOCK_OK)
 		code = source_avoid(&job->lv, opts, job->mir, job->legs);

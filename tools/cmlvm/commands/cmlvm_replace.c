@@ -18,8 +18,6 @@
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
 
-#define REPLACE_TAG "cmirror_replace_"	/* then the number of legs, "_", and an old leg's UUID */
-
 struct replace {
 	struct convert *convert;
 	struct mirror_states states;
@@ -98,9 +96,9 @@ static unsigned int tag_parse(const char *tag, const struct mir *mir, uint32_t l
 	unsigned long count;
 	char *uuid;
 
-	if (strncmp(tag, REPLACE_TAG, strlen(REPLACE_TAG)) != 0)
+	if (strncmp(tag, MIR_TAG_REPLACE, strlen(MIR_TAG_REPLACE)) != 0)
 		return 0;
-	count = strtoul(tag + strlen(REPLACE_TAG), &uuid, 10);
+	count = strtoul(tag + strlen(MIR_TAG_REPLACE), &uuid, 10);
 	for_each_leg(nr, legs)
 		if (count <= MIR_LEGS_MAX && *uuid == '_' && !strcmp(uuid + 1, mir->leg[nr].uuid))
 			return (unsigned int)count;
@@ -141,12 +139,12 @@ static int tag_change(const struct replace *r, const char *verb, const char *tag
 /* One for each, because any of them may fail and be removed first. */
 static int old_legs_tag(const struct replace *r, const char *verb)
 {
-	char tag[sizeof(REPLACE_TAG) + 12 + MIR_UUID_BYTES];
+	char tag[sizeof(MIR_TAG_REPLACE) + 12 + MIR_UUID_BYTES];
 	const struct mir *mir = r->states.mir;
 	int code = STOCK_OK;
 
 	for_each_leg(nr, old_legs(r)) {
-		(void)snprintf(tag, sizeof(tag), REPLACE_TAG "%u_%s",
+		(void)snprintf(tag, sizeof(tag), MIR_TAG_REPLACE "%u_%s",
 			       mir->leg_count - added_count(r), mir->leg[nr].uuid);
 		if (code == STOCK_OK)
 			code = tag_change(r, verb, tag);
@@ -161,7 +159,7 @@ static int tags_remove(struct replace *r)
 	int code = STOCK_OK;
 
 	for (uint32_t i = 0; code == STOCK_OK && i < mir->tag_count; i++)
-		if (!strncmp(mir->tag[i], REPLACE_TAG, strlen(REPLACE_TAG)) &&
+		if (!strncmp(mir->tag[i], MIR_TAG_REPLACE, strlen(MIR_TAG_REPLACE)) &&
 		    !tag_parse(mir->tag[i], mir, leg_bit(mir->leg_count) - 1))
 			code = tag_change(r, "del", mir->tag[i]);
 	return code;

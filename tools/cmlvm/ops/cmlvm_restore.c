@@ -117,7 +117,7 @@ static int marks_keep(struct restore *restore, const struct mir *mir, const stru
 /* The LV has been removed, or has left all of these extents. */
 static int abandoned_plan(struct restore *restore, const struct mir *mir)
 {
-	uint32_t all = leg_bit(mir_real_leg_count(mir)) - 1, good;
+	uint32_t all = mir_real_legs(mir), good;
 	uint32_t reused = reused_legs(restore, mir, 0);
 	struct leg_view view;
 

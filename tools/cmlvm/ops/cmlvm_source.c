@@ -153,17 +153,12 @@ int source_name(const struct vg_lv *lv, const struct opts *opts, const char *pv)
 
 /* ---- legs that leave ---- */
 
-static bool has_differences(const struct scrub_record *record)
-{
-	return record->state.last.differing_sect || record->state.found.differing_sect;
-}
-
 static bool is_disputed(const struct vg_lv *lv, const struct opts *opts, uint32_t leg_count)
 {
 	struct scrub_record scrub = scrub_store_read(lv->dm_uuid);
 
 	/* If a leg was removed since, the administrator has chosen. */
-	return has_differences(&scrub) && leg_count >= scrub.state.legs_id >> 32 &&
+	return scrub_differs(&scrub) && leg_count >= scrub.state.legs_id >> 32 &&
 	       !opts_has(opts, "force");
 }
 
@@ -193,7 +188,7 @@ static int staying_commit(struct order *o, uint32_t leaving)
 		return STOCK_OK;
 	/* Another order would reverse the direction of that repair. */
 	if (!leg_view_down(view) &&
-	    (scrub_pending(&scrub) == SCRUB_REPAIR || (!is_synced && has_differences(&scrub))))
+	    (scrub_pending(&scrub) == SCRUB_REPAIR || (!is_synced && scrub_differs(&scrub))))
 		return refuse(o, "a repair or resync is in progress; wait for its end");
 	if (!view->states.gen && !is_synced)	/* only the first leg is current */
 		return STOCK_OK;
