@@ -39,4 +39,18 @@ echo '== cmirrorctl replace of an inactive mirror'
 on 1 lvchange -an vg/data
 on 1 cmirrorctl replace --yes vg $pv/c $pv/b
 check_good a b
+
+echo '== cmirrorctl replace completes a replacement that has begun'
+on 1 lvchange -asy vg/data
+on 1 vgextend -qq vg $pv/c
+on 1 lvconvert -y -b --replace $pv/a vg/data $pv/c
+on 2 cmirrorctl replace --yes vg $pv/a $pv/c
+check_good b c
+
+echo '== the alarm ends with its LV, although a new one takes the name'
+damage b
+ctl_says 1 3 differs scrub start --wait vg/data
+wait_for 30 "the alarm" fails on 1 cmirrorctl health
+on 1 'lvremove -qq -y vg/data && lvcreate -qq -y -m1 -L8M -n data vg'
+wait_for 60 "health" on 1 cmirrorctl health --cluster
 arrays_remove

@@ -24,27 +24,44 @@ static void name_make(const struct model_lv *lv, char name[NAME_BYTES])
 	(void)snprintf(name, (size_t)NAME_BYTES, "%s/%s", lv->vg->name, lv->listing.name);
 }
 
-/* An earlier monitor's names stand until their VG has been read. */
+/* An earlier monitor's names and alarms stand until their VG has been read. */
+static bool is_unread(const struct model *model, const char *name)
+{
+	const struct model_vg *vg;
+
+	dm_list_iterate_items(vg, &model->vgs)
+		if (!vg->metadata.ended_ms && !strncmp(name, vg->name, strlen(vg->name)) &&
+		    name[strlen(vg->name)] == '/')
+			return true;
+	return false;
+}
+
 static void name_expire(void *ctx, const struct scrub_mirror *mirror)
 {
 	const struct job_run *run = ctx;
 	const struct model_lv *lv = model_lv_find(run->model, mirror->dm_uuid);
-	const struct model_vg *vg;
 	char name[NAME_BYTES] = "";
 
-	dm_list_iterate_items(vg, &run->model->vgs)
-		if (!vg->metadata.ended_ms && !strncmp(mirror->name, vg->name, strlen(vg->name)) &&
-		    mirror->name[strlen(vg->name)] == '/')
-			return;
+	if (is_unread(run->model, mirror->name))
+		return;
 	if (lv && lv_can_be_scrubbed(lv)) {
 		name_make(lv, name);
 	} else {
-		(void)alarm_clear(ALARM_SCRUB, mirror->dm_uuid);
 		discards_forget(mirror->dm_uuid);
 		(void)scrub_reason_set(mirror->dm_uuid, "");
 	}
 	if (strcmp(name, mirror->name) != 0)
 		(void)scrub_mirror_set(mirror->name, NULL);
+}
+
+/* Not by its name, which a new LV may have taken. */
+static void alarm_expire(void *ctx, const struct alarm *alarm)
+{
+	const struct job_run *run = ctx;
+	const struct model_lv *lv = model_lv_find(run->model, alarm->dm_uuid);
+
+	if (!is_unread(run->model, alarm->lv) && !(lv && lv_can_be_scrubbed(lv)))
+		(void)alarm_clear(alarm->kind, alarm->dm_uuid);
 }
 
 static int alarm_update(const struct model_lv *lv, const struct scrub_record *record)
@@ -135,6 +152,7 @@ int job_scrub_list(struct job_run *run)
 	int r = 0;
 
 	scrub_mirror_each(name_expire, run);
+	alarm_each(ALARM_SCRUB, alarm_expire, run);
 	dm_list_iterate_items(lv, &run->model->lvs)
 		if (lv_can_be_scrubbed(lv) && mirror_list(lv))
 			r = -EIO;
