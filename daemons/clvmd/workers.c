@@ -29,7 +29,7 @@ static const struct work_ops *const workers[] = {
 	&work_resolve_ops, &work_commit_ops,
 	/* Recovery */
 	&work_monitor_ops, &work_scan_ops, &work_sweep_ops, &work_repair_ops, &work_rewrite_ops,
-	&work_marks_ops,
+	&work_marks_ops, &work_checkpoint_ops,
 	/* The cluster view */
 	&work_survey_ops, &work_vg_forget_ops,
 	/* Requests of other nodes, and of commands */

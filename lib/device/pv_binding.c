@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* A record is one line of hexadecimal numbers, in the order of its struct. */
 #include "lib/device/pv_binding.h"
 
 #include <errno.h>
@@ -14,9 +13,7 @@
 #include <unistd.h>
 
 #include "base/hash.h"
-#include "base/sysfs.h"
-
-#define NUMBERS_MAX 8U
+#include "base/number_file.h"
 
 struct path {
 	char text[sizeof(PV_BINDING_DIR) + sizeof(CM_STATE_DIR) + 48];
@@ -45,58 +42,20 @@ static struct path refusal_path(uint64_t key, const struct lun_id *lun)
 	return path;
 }
 
-static bool record_load(struct path path, void *record, size_t bytes)
-{
-	char line[NUMBERS_MAX * 17 + 2], *at = line, *end;
-	uint64_t number[NUMBERS_MAX];
-
-	(void)cm_sysfs_line(line, sizeof(line), "%s", path.text);
-	for (size_t i = 0; i < bytes / sizeof(*number); i++, at = end) {
-		number[i] = strtoull(at, &end, 16);
-		if (end == at)
-			return false;
-	}
-	memcpy(record, number, bytes);
-	return true;
-}
-
-static int record_save(struct path path, const void *record, size_t bytes)
-{
-	size_t count = bytes / sizeof(uint64_t);
-	uint64_t number[NUMBERS_MAX];
-	char temp[PATH_MAX];
-	FILE *file;
-	int r = 0;
-
-	memcpy(number, record, bytes);
-	(void)snprintf(temp, sizeof(temp), "%s.new-%d", path.text, getpid());
-	file = fopen(temp, "we");
-	if (!file)
-		return -errno;
-	for (size_t i = 0; i < count; i++)
-		(void)fprintf(file, "%" PRIx64 "%c", number[i], i + 1 < count ? ' ' : '\n');
-	if (fflush(file) || fsync(fileno(file)) || rename(temp, path.text)) {
-		r = -errno;
-		(void)unlink(temp);
-	}
-	(void)fclose(file);
-	return r;
-}
-
 bool pv_binding_read(uint64_t key, struct pv_binding *binding)
 {
-	return record_load(path_of(PV_BINDING_DIR, key), binding, sizeof(*binding));
+	return number_file_load(path_of(PV_BINDING_DIR, key).text, binding, sizeof(*binding));
 }
 
 struct history {
-	uint64_t wwid[NUMBERS_MAX];	/* the newest first */
+	uint64_t wwid[NUMBER_FILE_MAX];	/* the newest first */
 };
 
 static struct history history_load(uint64_t key)
 {
 	struct history history = { { 0 } };
 
-	(void)record_load(path_of(CM_STATE_DIR, key), &history, sizeof(history));
+	(void)number_file_load(path_of(CM_STATE_DIR, key).text, &history, sizeof(history));
 	return history;
 }
 
@@ -104,7 +63,7 @@ bool pv_binding_has_left(uint64_t key, uint64_t wwid)
 {
 	struct history history = history_load(key);
 
-	for (size_t i = 0; wwid && i < NUMBERS_MAX; i++)
+	for (size_t i = 0; wwid && i < NUMBER_FILE_MAX; i++)
 		if (history.wwid[i] == wwid)
 			return i > 0;
 	return false;
@@ -120,18 +79,18 @@ bool pv_binding_recall(uint64_t key, struct pv_binding *binding)
 
 bool pv_refusal_read(uint64_t key, const struct lun_id *lun, struct pv_refusal *refusal)
 {
-	return record_load(refusal_path(key, lun), refusal, sizeof(*refusal));
+	return number_file_load(refusal_path(key, lun).text, refusal, sizeof(*refusal));
 }
 
 int pv_binding_write(uint64_t key, const struct pv_binding *binding)
 {
 	(void)unlink(refusal_path(key, &binding->lun).text);
-	return record_save(path_of(PV_BINDING_DIR, key), binding, sizeof(*binding));
+	return number_file_save(path_of(PV_BINDING_DIR, key).text, binding, sizeof(*binding));
 }
 
 int pv_refusal_write(uint64_t key, const struct lun_id *lun, struct pv_refusal refusal)
 {
-	int r = record_save(refusal_path(key, lun), &refusal, sizeof(refusal));
+	int r = number_file_save(refusal_path(key, lun).text, &refusal, sizeof(refusal));
 	struct pv_binding binding;
 
 	if (!r && pv_binding_read(key, &binding) && lun_id_equal(&binding.lun, lun))
@@ -152,7 +111,7 @@ int pv_binding_persist(uint64_t key, uint64_t wwid)
 	fd = open(CM_STATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0)
 		return -errno;
-	r = record_save(path_of(CM_STATE_DIR, key), &history, sizeof(history));
+	r = number_file_save(path_of(CM_STATE_DIR, key).text, &history, sizeof(history));
 	if (!r && fsync(fd))
 		r = -errno;
 	(void)close(fd);

@@ -9,8 +9,7 @@
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/sub_read.h"
 
-/* The UUID of the PV with the leg's record, which lies at the end of its log copy; or "". */
-static const char *record_pv(const struct mir *mir, uint32_t nr)
+const char *leg_record_pv(const struct mir *mir, uint32_t nr)
 {
 	const struct mir_seg *last;
 	const struct mir_sub *log;
@@ -31,7 +30,7 @@ uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from)
 
 	if (nr >= mir->leg_count)
 		return UINT64_MAX;
-	pv_uuid = record_pv(mir, nr);
+	pv_uuid = leg_record_pv(mir, nr);
 	for (uint32_t i = 0; i < mir->leg[nr].seg_count; i++) {
 		const struct mir_seg *seg = &mir->leg[nr].seg[i];
 		uint64_t start_sect = MAX(seg->start_sect, from_sect);
@@ -51,7 +50,7 @@ uint32_t leg_compare_absent(const struct mir *mir)
 
 	for (uint32_t nr = 0; mir->log_count > 1 && nr < mir_real_leg_count(mir); nr++) {
 		const struct mir_sub *leg = &mir->leg[nr];
-		const char *pv_uuid = record_pv(mir, nr);
+		const char *pv_uuid = leg_record_pv(mir, nr);
 
 		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
 			for (uint32_t i = 0; i < seg->area_count; i++)

@@ -10,6 +10,8 @@
 
 #define LEG_COMPARE_BYTES (1u << 20)
 
+/* The UUID of the PV with the leg's record, which lies at the end of its log copy; or "". */
+const char *leg_record_pv(const struct mir *mir, uint32_t nr);
 /* The first region from @from on with such a part of leg @nr, or UINT64_MAX. Pure. */
 uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from);
 /* The legs of a mirrored log that have such parts on a PV without a device. */

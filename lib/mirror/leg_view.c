@@ -74,6 +74,8 @@ void leg_view_read(const struct mir *mir, struct leg_view *view)
 	view->states = choice.states;
 	view->states.current &= ~choice.restored & ~choice.doubted;
 	view->is_restored = choice.restored;
+	for_each_leg(nr, choice.restored & choice.states.current)
+		view->rolled_back |= survey.record[nr].gen ? leg_bit(nr) : 0;
 	view->unreadable = survey.missing;
 	if (!leg_view_lacks_log(view))
 		view->unconfirmed = survey.missing & legs_written(&view->states);
@@ -111,14 +113,14 @@ bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view)
 	return is_needed;
 }
 
-static uint32_t markable(const struct mir *mir, const struct leg_view *view, uint32_t legs)
+uint32_t leg_view_markable(const struct mir *mir, const struct leg_view *view, uint32_t legs)
 {
 	uint32_t marked = stale_legs_marked(mir);
 
-	if (mir->is_new || !view->states.gen || leg_view_needs_first(mir, view) ||
+	if (!legs || mir->is_new || !view->states.gen || leg_view_needs_first(mir, view) ||
 	    !legs_can_lose(&view->legs.set, &view->states, legs | marked | view->unreadable))
 		return 0;
-	return legs & ~marked & view->states.current;
+	return legs & ~marked & (view->states.current | view->rolled_back);
 }
 
 uint32_t leg_view_unvouched(const struct mir *mir)
@@ -129,7 +131,7 @@ uint32_t leg_view_unvouched(const struct mir *mir)
 	if (!legs)
 		return 0;
 	leg_view_read(mir, &view);
-	return markable(mir, &view, legs);
+	return leg_view_markable(mir, &view, legs);
 }
 
 uint32_t leg_view_absent(const struct mir *mir)
@@ -137,7 +139,8 @@ uint32_t leg_view_absent(const struct mir *mir)
 	struct leg_view view;
 
 	leg_view_read(mir, &view);
-	return markable(mir, &view, mir_legs_missing(mir, &view.legs) & view.legs.set.images);
+	return leg_view_markable(mir, &view,
+				 mir_legs_missing(mir, &view.legs) & view.legs.set.images);
 }
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness)

@@ -13,6 +13,7 @@ struct leg_view {
 	struct leg_states states;	/* gen 0: there is no record, as with log format 1 */
 	uint32_t unreadable;		/* legs whose log copy cannot be read */
 	uint32_t unconfirmed;		/* of these: the mirror may have continued on them alone */
+	uint32_t rolled_back;		/* were current, but have an older record than they must */
 	bool is_diverged;
 	bool is_restored;		/* some leg was rolled back, and is not current */
 };
@@ -38,6 +39,9 @@ bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view);
 uint32_t leg_view_unvouched(const struct mir *mir);
 /* The same for every leg on an absent PV, when a copy is about to take its place. */
 uint32_t leg_view_absent(const struct mir *mir);
+
+/* Those of @legs that lack a stale mark and can be given one. Blocks. */
+uint32_t leg_view_markable(const struct mir *mir, const struct leg_view *view, uint32_t legs);
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness);
 

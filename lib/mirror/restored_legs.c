@@ -9,7 +9,7 @@
 
 static uint32_t legs_of(const struct mir *mir)
 {
-	return mir->is_plain ? 1 : leg_bit(mir_real_leg_count(mir)) - 1;
+	return mir->is_plain ? 1 : mir_real_legs(mir);
 }
 
 static const struct mir_sub *leg_at(const struct mir *mir, uint32_t nr)

@@ -10,6 +10,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/rollback.h"
 #include "lib/mirror/vg_policy.h"
 
 #define TAGS_PER_COMMAND 48U	/* liblvm2cmd takes 64 words */
@@ -58,7 +59,7 @@ uint32_t stale_legs_marked(const struct mir *mir)
 bool stale_text_has_marks(const char *text)
 {
 	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||
-	       strstr(text, "\"" STALE_TAG_PV);
+	       strstr(text, "\"" STALE_TAG_PV) || strstr(text, "\"" STALE_TAG_ROLLBACK);
 }
 
 static void out_of_memory(struct planner *p)
@@ -264,19 +265,35 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 		step->lv = format(p, "%s", lv->key);
 }
 
+/* Before the origin's marks, which start its healing and so end the evidence. */
+static void snapshots_invalidate(struct planner *p, const struct rollback *rollback)
+{
+	for (uint32_t i = 0; i < rollback->snapshot_count; i++) {
+		const char *vg = p->in->vg_name, *name = rollback->snapshot[i]->store.lv_name;
+
+		step_add(p, format(p, "lvchange\t--addtag=" MIR_TAG_INVALID "\t%s/%s", vg, name),
+			 format(p, "snapshot %s/%s is invalid, because its PV was restored to an "
+				"earlier state", vg, name));
+	}
+}
+
 static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 {
 	const struct stale_mirror *running = running_find(p, lv);
 	bool is_marked = has_tag(p, lv, STALE_TAG_SKIP, "");
-	bool may_add = !running && p->in->unvouched && mir_src_has_word(lv, "status", "VISIBLE") &&
+	bool is_top = mir_src_has_word(lv, "status", "VISIBLE");
+	bool may_add = !running && p->in->unvouched && is_top &&
 		       dm_config_find_node(lv->child, "segment1/mirror_log");
+	bool may_be_old = p->in->rollback && is_top;
+	struct rollback rollback = { .legs = 0 };
 	struct mir_legs legs;
 	struct mir *mir;
 	int r;
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
-	if (!is_marked && !may_add && !(running && (running->stale || running->added)))
+	if (!is_marked && !may_add && !may_be_old &&
+	    !(running && (running->stale || running->added)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
 	if (r) {
@@ -284,6 +301,9 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 		p->error = r == -ENOTSUP ? p->error : r;
 		return;
 	}
+	if (may_be_old)
+		p->in->rollback(mir, &rollback);
+	snapshots_invalidate(p, &rollback);
 	mir_legs_get(mir, &legs);
 	/* During a change, the states are those of other legs. */
 	if (running && running->set.count &&
@@ -291,7 +311,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 	     memcmp(running->set.id, legs.set.id, legs.set.count * sizeof(*legs.set.id))))
 		running = NULL;
 	lv_change(p, mir, lv, running ? stale_by_state(p, mir, &legs, running) :
-		  stale_by_tags(p, mir, lv, may_add ? p->in->unvouched(mir) : 0));
+		  stale_by_tags(p, mir, lv, rollback.legs ?: may_add ? p->in->unvouched(mir) : 0));
 	mir_free(mir);
 }
 
@@ -332,6 +352,21 @@ static void pvs_restore(struct planner *p)
 			continue;
 		i = pv_index(p->in->pvs, uuid);
 		if (i < p->in->pvs->count && !pv_restore(p, &p->in->pvs->pv[i], &p->use[i]))
+			p->plan->leaves_marks = true;
+		else
+			step_add(p, format(p, "vgchange\t--deltag=%s\t%s", tag->v.str,
+					   p->in->vg_name), NULL);
+	}
+}
+
+/* The LVs have their marks now. A PV that refuses writes would only be tagged again. */
+static void rollbacks_end(struct planner *p)
+{
+	for (const struct dm_config_value *tag = mir_src_list(p->src.vg, "tags"); tag;
+	     tag = tag->next) {
+		if (!tag_suffix(tag, STALE_TAG_ROLLBACK))
+			continue;
+		if (p->in->has_rolled_back_copy)
 			p->plan->leaves_marks = true;
 		else
 			step_add(p, format(p, "vgchange\t--deltag=%s\t%s", tag->v.str,
@@ -383,6 +418,7 @@ static void vg_plan(struct planner *p)
 		areas_count(p, lv);
 		lv_plan(p, lv);
 	}
+	rollbacks_end(p);
 	pvs_restore(p);
 	/* A rebuild can take hours, in which the PVs with the newer copy may fail. */
 	if (!p->plan->first && p->is_rebuilding && p->in->has_older_copy)

@@ -20,18 +20,23 @@ struct stale_mirror {
 	uint32_t added;		/* in their first copy; marked only under a mirror policy */
 };
 
+struct rollback;
+
 struct stale_input {
 	const char *vg_name;
 	const char *text;			/* from vgcfgbackup on this node */
 	const struct vgtext_pvs *pvs;		/* of @text */
 	const struct vgtext_pvs *committed;	/* of the text on the disks */
 	bool has_older_copy;			/* on a visible PV */
+	bool has_rolled_back_copy;		/* one from before the last checkpoint */
 	bool may_hide;				/* a visible PV may be flagged as missing */
 	bool owns_flags;			/* a command of cmirror may have flagged PVs */
 	const struct stale_mirror *running;
 	uint32_t running_count;
 	/* Further legs to mark in a mirror that does not run here; or NULL. */
 	uint32_t (*unvouched)(const struct mir *mir);
+	/* Finds what an LV has lost to restored PVs; or NULL if there is no sign of any. */
+	void (*rollback)(const struct mir *mir, struct rollback *rollback);
 };
 
 struct stale_step {

@@ -45,7 +45,7 @@ uint32_t commit_repair_subs(const struct work *w)
 
 static uint32_t kept_leg_count(const struct mir *mir, uint32_t subs)
 {
-	return (uint32_t)__builtin_popcount((leg_bit(mir_real_leg_count(mir)) - 1) & ~subs);
+	return (uint32_t)__builtin_popcount(mir_real_legs(mir) & ~subs);
 }
 
 int commit_repair_check(const struct work *w, const struct leg_view *view, struct cm_errmsg *err)

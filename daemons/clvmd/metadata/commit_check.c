@@ -98,15 +98,51 @@ int commit_check_supersede(struct metadata_view *view, const struct metadata_cop
 	return r;
 }
 
+/* Any commit overwrites the old text on a restored PV, so the first one names all such PVs. */
+static int rollbacks_record(struct metadata_view *view, struct cm_errmsg *err)
+{
+	static char devices[PVLIST_BYTES];
+	const char *const head[] = { "lvm", "vgchange", "--nolocking", "--devices", devices + 1,
+				     view->vg };
+	char (*option)[128] = calloc(view->copies.count, sizeof(*option));
+	size_t count = CM_ARRAY_COUNT(head), len = 0;
+	const char **argv = (const char **)calloc(count + view->copies.count + 1, sizeof(*argv));
+	int r = option && argv ? 0 : -ENOMEM;
+
+	cm_err_set(err, "out of memory");
+	for (uint32_t i = 0; !r && i < view->copies.count && len < sizeof(devices); i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+
+		if (!copy->is_missing)
+			len += (size_t)snprintf(devices + len, sizeof(devices) - len, ",%s",
+						copy->path);
+		(void)snprintf(option[i], sizeof(*option), "--addtag=" STALE_TAG_ROLLBACK "%s",
+			       copy->uuid);
+		if (metadata_view_is_rolled_back(view, copy))
+			argv[count++] = option[i];
+	}
+	if (!r) {
+		memcpy((void *)argv, (const void *)head, sizeof(head));
+		r = lvm_cmd_run((char *const *)argv, WORK_TEXT_WAIT_S, NULL, err);
+		commit_check_end(view);
+	}
+	free((void *)argv);
+	free(option);
+	return r;
+}
+
 int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm_errmsg *err)
 {
 	uint64_t highest_seqno = 0;
 	int r = verdict(view, flags, &highest_seqno, err);
+	bool has_rollback = metadata_view_rolled_back(view, true);
+	bool is_behind = !r && highest_seqno > view->newest->seqno;
 
-	if (r || highest_seqno <= view->newest->seqno)
-		return r;
-	r = commit_check_supersede(view, view->newest, highest_seqno, err);
-	return r ? r : 1;
+	if (!r && has_rollback)
+		r = rollbacks_record(view, err);
+	if (!r && is_behind && view->newest)
+		r = commit_check_supersede(view, view->newest, highest_seqno, err);
+	return r ? r : has_rollback || is_behind;
 }
 
 void commit_check_end(struct metadata_view *view)

@@ -24,6 +24,7 @@ int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int 
 int commit_check_supersede(struct metadata_view *view, const struct metadata_copy *chosen,
 			   uint64_t seqno, struct cm_errmsg *err) CM_MUST_CHECK;
 
+extern const struct work_ops work_checkpoint_ops;
 /* cmlvm and cmirrorctl start these themselves. */
 extern const struct work_ops work_commit_check_ops, work_force_metadata_ops, work_lv_devices_ops;
 

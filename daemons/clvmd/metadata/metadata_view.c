@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number_file.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/device/pvdev.h"
 #include "lib/metadata/metadata_cache.h"
@@ -49,12 +50,39 @@ static void view_evaluate(struct metadata_view *view)
 	vgtext_pvs_free(listed);
 }
 
+bool metadata_view_is_rolled_back(const struct metadata_view *view,
+				  const struct metadata_copy *copy)
+{
+	return view->has_older && !view->fork && strstr(view->newest->text, copy->uuid) &&
+	       checkpoint_shows_rollback(view->checkpoint, view->newest, copy);
+}
+
+const struct metadata_copy *metadata_view_rolled_back(const struct metadata_view *view,
+						      bool is_new)
+{
+	char tag[sizeof(STALE_TAG_ROLLBACK) + MIR_UUID_BYTES + 2];
+
+	for (uint32_t i = 0; i < view->copies.count; i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+
+		(void)snprintf(tag, sizeof(tag), "\"" STALE_TAG_ROLLBACK "%s\"", copy->uuid);
+		if (metadata_view_is_rolled_back(view, copy) &&
+		    !(is_new && strstr(view->newest->text, tag)))
+			return copy;
+	}
+	return NULL;
+}
+
 bool metadata_view_refresh(struct metadata_view *view)
 {
 	/* Before the PVs, so that a slow read cannot undo a later announcement. */
 	uint64_t recorded = metadata_witness_read(view->vg_uuid).seqno;
+	struct checkpoint known = { 0, 0 };
+	char path[PATH_MAX];
 	bool is_uniform;
 
+	(void)snprintf(path, sizeof(path), CM_STATE_DIR "/checkpoint-%s", view->vg_uuid);
+	(void)number_file_load(path, &known, sizeof(known));
 	if (!metadata_copies_read(&view->copies) && view->newest)
 		return false;
 	view_evaluate(view);
@@ -69,6 +97,9 @@ bool metadata_view_refresh(struct metadata_view *view)
 		(void)metadata_witness_update(view->vg_uuid, metadata_view_version(view),
 					      is_uniform ? recorded : 0,
 					      is_uniform ? NULL : view->newest->text);
+	view->checkpoint = view->newest ? checkpoint_learn(known, view->newest, is_uniform) : known;
+	if (view->checkpoint.seqno != known.seqno)
+		(void)number_file_save(path, &view->checkpoint, sizeof(known));
 	return true;
 }
 

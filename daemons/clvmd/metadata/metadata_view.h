@@ -9,7 +9,7 @@
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/metadata/metadata_witness.h"
 #include "daemons/clvmd/worker/vg_devices.h"
-#include "lib/metadata/metadata_copies.h"
+#include "lib/metadata/checkpoint.h"
 
 /* Zero at first. */
 struct metadata_view {
@@ -22,6 +22,7 @@ struct metadata_view {
 	const struct metadata_copy *newest, *fork;	/* or NULL */
 	bool lacks_pv, lacks_written_pv;		/* of those that @newest lists */
 	bool has_older;
+	struct checkpoint checkpoint;
 	bool has_other_pvs;				/* than when it was opened */
 };
 
@@ -43,6 +44,13 @@ int metadata_view_scan_with(struct metadata_view *view, const char *vg, struct v
 /* Reads the same devices again. Returns whether anything has changed. */
 bool metadata_view_refresh(struct metadata_view *view);
 void metadata_view_close(struct metadata_view *view);
+
+/* Is this PV of the VG in a state from before the last checkpoint? */
+bool metadata_view_is_rolled_back(const struct metadata_view *view,
+				  const struct metadata_copy *copy);
+/* The first such PV, or NULL. With @is_new, only one that the VG has no tag for. */
+const struct metadata_copy *metadata_view_rolled_back(const struct metadata_view *view,
+						      bool is_new);
 
 /* The version of view->newest, with a base of 0. */
 struct metadata_witness metadata_view_version(const struct metadata_view *view);

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -17,11 +18,12 @@
 #include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
-#include "lib/mirror/leg_view.h"
+#include "lib/mirror/rollback.h"
 
 #define BATCH_MIN 4U	/* LVs; fewer are quicker by lvchange */
 
 static char *planned_text;
+static bool has_new_rollback;	/* which the commit check will record */
 
 static bool lacks_pv(const struct vgtext_pvs *pvs)
 {
@@ -35,6 +37,8 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			  struct stale_plan *plan, struct cm_errmsg *err)
 {
 	static struct running_mirrors running;
+	bool may_be_old = marks_suspect_rollback(w->vg) || strstr(text, "\"" STALE_TAG_ROLLBACK);
+	struct metadata_view view = { .pv_count = 0 };
 	struct vgtext_pvs *committed = NULL;
 	struct vgtext_survey survey;
 	char *on_disk = NULL;
@@ -45,11 +49,16 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 		r = vgtext_pvs_from_text(on_disk, w->vg, &committed, err);
 	if (!r)
 		r = vgtext_survey(w->pvs, w->vg, w->pvs->vg_uuid, &survey, err);
+	if (!r && survey.has_older)
+		r = metadata_view_open(&view, w->vg, w->pvs, err);
+	has_new_rollback = metadata_view_rolled_back(&view, true);
 	if (!r) {
 		marks_running_read(w->vg, &running);
 		r = stale_plan_make(&(struct stale_input){
 			.vg_name = w->vg, .text = text, .pvs = w->pvs, .committed = committed,
 			.has_older_copy = survey.has_older,
+			.has_rolled_back_copy = metadata_view_rolled_back(&view, false),
+			.rollback = may_be_old ? rollback_read : NULL,
 			/* The hidden PV must not be the only one with the newest metadata. */
 			.may_hide = may_hide && !survey.has_older,
 			.owns_flags = marks_own_flags(w->pvs->vg_uuid),
@@ -57,6 +66,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 				     w->force ? leg_view_absent : leg_view_unvouched,
 			.running = running.mirror, .running_count = running.count }, plan, err);
 	}
+	metadata_view_close(&view);
 	vgtext_pvs_free(committed);
 	free(on_disk);
 	return r;
@@ -145,9 +155,14 @@ static int step_run(const struct stale_step *step, struct cm_errmsg *err)
 static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
 {
 	int r = plan_read(w, may_hide, plan, err);
-	const struct stale_step *step = plan->first;
+	const struct stale_step *step;
 
-	for (; !r && step && !batch_end(step); step = step->next)
+	if (!r && has_new_rollback) {
+		r = work_vg_check(err);
+		if (!r)
+			r = plan_read(w, may_hide, plan, err);
+	}
+	for (step = plan->first; !r && step && !batch_end(step); step = step->next)
 		r = step_run(step, err);
 	if (r || !step)
 		return r;
@@ -183,7 +198,7 @@ static int marks_prepare(struct work *w, struct cm_errmsg *err)
 	int r = plan_read(w, true, &plan, err);
 	bool is_gone = r == -ENOENT;
 
-	if (!r && plan.first)
+	if (!r && (plan.first || (has_new_rollback && plan.lock_args)))
 		r = marks_commit(w, &plan, err);
 	if (r && !is_gone)
 		work_say(MARKS_LINE_RETRY "%s", err->text);

@@ -21,6 +21,7 @@
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_placement.h"
 #include "lib/mirror/redundancy.h"
+#include "lib/mirror/rollback.h"
 #include "lib/mirror/sub_read.h"
 
 #define NOT_IN_VG "the LV is no longer in this VG"
@@ -137,6 +138,17 @@ struct listing_pass {
 	bool is_complete;
 };
 
+static void rollback_notice(const struct mir *mir)
+{
+	struct rollback rollback;
+
+	if (mir->log_count < 2 || leg_subs_missing(mir))
+		return;
+	rollback_read(mir, &rollback);
+	if (rollback.legs || rollback.snapshot_count)
+		marks_notice_rollback(mir->vg_name);
+}
+
 static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 			 struct lv_listing *listing)
 {
@@ -158,6 +170,8 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	if (pass->run->vg->lockspace && !(lv && lv_is_active(lv))) {
 		mir_locate(mir, pass->copies);
 		marks_notice_inactive(mir);
+		if (!listing->stale && !listing->is_synced)
+			rollback_notice(mir);
 	}
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;
@@ -266,6 +280,8 @@ int job_metadata(struct job_run *run)
 	if (!view.newest)
 		return 0;
 	marks_notice_commit(vg->name, vg->uuid, view.newest->text);
+	if (vg->lockspace && metadata_view_rolled_back(&view, true))
+		marks_notice_rollback(vg->name);
 	return lvs_list(run, &view);
 }
 

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/sysfs.h"
-#include "daemons/clvmd/scrub/io_counts.h"
+#include "lib/device/io_counts.h"
 
 #define BLOCK_SECT	8U	/* file systems discard nothing smaller */
 #define ALL_LEGS	UINT8_MAX

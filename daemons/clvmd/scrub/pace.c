@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/common/vg_lockspace.h"
-#include "daemons/clvmd/scrub/io_counts.h"
 #include "lib/daemon/scrub_cluster.h"
+#include "lib/device/io_counts.h"
 
 #define RUNNING_FILE	CM_RUN_DIR "/scrub-running"	/* locked until the job ends */
 #define SECOND_US	1000000ULL

@@ -86,7 +86,7 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 		return NULL;
 	leg_view_read(mir, &view);
 	if (view.states.gen)
-		behind = (leg_bit(mir_real_leg_count(mir)) - 1) & ~view.states.current;
+		behind = mir_real_legs(mir) & ~view.states.current;
 	nr = leg_next(view.unreadable ?: view.legs.set.logs & view.states.current, 0);
 	/* The bitmap of a move also has what its temporary leg lacks. */
 	if (view.unreadable || (!behind && !mir->move))

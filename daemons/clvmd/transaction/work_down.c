@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/transaction/lv_checkpoint.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/marks.h"
@@ -217,6 +218,7 @@ static int former_mirror_deactivate(const struct work *w, struct cm_errmsg *err)
 static int down_go(struct work *w, struct cm_errmsg *err)
 {
 	struct record former = down.record;
+	bool needs_checkpoint;
 	int r = 0;
 
 	if (down.is_kept)
@@ -231,6 +233,7 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 			record_remove(w->dm_uuid);
 		return 0;
 	}
+	needs_checkpoint = down.has_record && !w->is_alone && lv_checkpoint_is_due(&former);
 	/* If we die, a scan must not resume a parked one as it is. */
 	if (down.is_active && down.has_record && former.phase != RECORD_CHANGING) {
 		down.record.phase = RECORD_STOPPING;
@@ -249,7 +252,10 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 	}
 	if (!down.has_record || down.record.phase == RECORD_DOWN)
 		return 0;
-	return lock_drop(w, err);
+	r = lock_drop(w, err);
+	if (needs_checkpoint)
+		lv_checkpoint_write(&former);
+	return r;
 }
 
 static int rollback_run(const struct record *record, struct cm_errmsg *err)

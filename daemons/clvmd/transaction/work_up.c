@@ -14,6 +14,7 @@
 
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
+#include "daemons/clvmd/transaction/lv_checkpoint.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/lv_witness.h"
 #include "daemons/clvmd/transaction/transaction.h"
@@ -199,6 +200,11 @@ static int lock_take(struct cm_errmsg *err)
 	return !r && up.was_active && rec->is_exclusive ? record_write(rec, err) : r;
 }
 
+static bool names_leg(const struct work *w)
+{
+	return w->force && strcmp(w->force, FORCE_UNLESS_STALE) != 0;
+}
+
 /* Whoever forces a leg also gives up the metadata of the missing PVs. */
 static int check_superseded(const struct work *w, struct metadata_view *view,
 			    struct cm_errmsg *err)
@@ -206,7 +212,7 @@ static int check_superseded(const struct work *w, struct metadata_view *view,
 	int r;
 
 	if (up.was_active || !view->newest || !view->lacks_pv || !*up.mir->vg_lock_args ||
-	    (w->force && strcmp(w->force, FORCE_UNLESS_STALE) != 0))
+	    names_leg(w))
 		return 0;
 	r = lv_witness_check(view, up.mir, err);
 	up.is_stale = r && metadata_view_refresh(view);	/* a commit has overtaken the request */
@@ -229,6 +235,11 @@ static int check_unchanged(struct work *w, struct cm_errmsg *err)
 	up.is_stale = !r && view.newest && view.newest->seqno != up.mir->seqno;
 	if (!r && !up.is_stale)
 		r = check_superseded(w, &view, err);
+	if (!r && !up.is_stale && !up.was_active && *up.mir->vg_lock_args) {
+		r = lv_checkpoint_check(&view, up.mir, err);
+		up.is_stale = r > 0;
+		r = names_leg(w) ? 0 : r;
+	}
 	metadata_view_close(&view);
 	if (!up.is_stale)
 		return r;

@@ -24,6 +24,9 @@ void marks_running_read(const char *vg, struct running_mirrors *running);
 void marks_notice(const char *vg, const char *text);
 /* Likewise if @mir, which has this node's paths and does not run here, lacks a mark. Blocks. */
 void marks_notice_inactive(const struct mir *mir);
+/* Likewise for a sign of a restored PV. The next update then reads the logs of all mirrors. */
+void marks_notice_rollback(const char *vg);
+bool marks_suspect_rollback(const char *vg);
 /* Marks the inactive mirrors' legs on absent PVs now. 0, or an error with @problem. */
 int marks_add_absent(const char *vg, struct cm_errmsg *problem);
 /* Makes the VG pending if a change has given the running @mir a leg that needs a mark. */

@@ -94,6 +94,25 @@ void marks_notice_inactive(const struct mir *mir)
 		pending_add(mir->vg_name);
 }
 
+static const char *rollback_note_path(const char *vg)
+{
+	static char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), RECORD_DIR "/%s.rollback", vg);
+	return path;
+}
+
+void marks_notice_rollback(const char *vg)
+{
+	(void)mknod(rollback_note_path(vg), S_IFREG | 0600, 0);
+	pending_add(vg);
+}
+
+bool marks_suspect_rollback(const char *vg)
+{
+	return !access(rollback_note_path(vg), F_OK);
+}
+
 void marks_notice_change(const struct mir *mir)
 {
 	struct legs_report report;
@@ -188,7 +207,7 @@ int marks_add_absent(const char *vg, struct cm_errmsg *problem)
 
 int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
 {
-	bool has_stale = false, is_clean = false;
+	bool has_stale = false, is_clean = false, reads_logs = marks_suspect_rollback(vg);
 	static struct running_mirrors running;
 	int r, fd;
 
@@ -198,7 +217,9 @@ int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)
 	pending_add(vg);
 	fd = open(pending_path(vg), O_WRONLY | O_TRUNC | O_CLOEXEC);
 	r = update_run(vg, NULL, timeout_s, &is_clean, problem);
-	if (is_clean && !has_stale)
+	if (!r && reads_logs)
+		(void)unlink(rollback_note_path(vg));
+	if (is_clean && !has_stale && !marks_suspect_rollback(vg))
 		(void)unlink(pending_path(vg));
 	else if (!r)
 		(void)!write(fd, running.mirror, running.count * sizeof(*running.mirror));

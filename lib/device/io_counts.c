@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "daemons/clvmd/scrub/io_counts.h"
+#include "lib/device/io_counts.h"
 
 #include <stdlib.h>
 #include <sys/sysmacros.h>
 
 #include "base/sysfs.h"
 
-enum { READS = 0, WRITES = 4, DISCARDS = 11, FIELDS };
+enum { READS = 0, WRITES = 4, WRITTEN = 6, DISCARDS = 11, DISCARDED = 13, FIELDS };
 
 struct io_counts io_counts_read(dev_t dev)
 {
@@ -17,5 +17,6 @@ struct io_counts io_counts_read(dev_t dev)
 			    minor(dev));
 	for (size_t i = 0; i < FIELDS; i++)
 		field[i] = strtoull(at, &at, 10);
-	return (struct io_counts){ field[READS] + field[WRITES], field[DISCARDS] };
+	return (struct io_counts){ field[READS] + field[WRITES], field[DISCARDS],
+				   field[WRITTEN] + field[DISCARDED] };
 }

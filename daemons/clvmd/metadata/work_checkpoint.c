@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * work_checkpoint.c - commits the unchanged metadata twice. The second text confirms that all PVs
+ * have stored the first. It runs no LVM command, so there is no archive of either.
+ */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "daemons/clvmd/metadata/commit_check.h"
+#include "lib/locking/lvmlockd.h"
+#include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/vgtext_write.h"
+
+#define LOCK_WAIT_S 5U
+
+static bool is_uniform(const struct metadata_view *view)
+{
+	return view->newest && !view->lacks_pv && !view->has_older && !view->has_other_pvs &&
+	       !view->fork;
+}
+
+static int texts_commit(struct metadata_view *view, const struct vgtext_pvs *pvs,
+			struct cm_errmsg *err)
+{
+	int r = 0;
+
+	(void)metadata_view_refresh(view);
+	for (int confirms = 0; !r && confirms <= 1 && is_uniform(view); confirms++) {
+		char *text = checkpoint_next_text(view->newest, confirms);
+
+		cm_err_set(err, "cannot renumber the metadata");
+		r = text ? vgtext_write(pvs, text, err) : -EBADMSG;
+		free(text);
+		commit_check_end(view);
+	}
+	return r;
+}
+
+/* The PVs are first read without the lock, in case one hangs. w->words: the VG's lock_args. */
+static int checkpoint_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct metadata_view view = { .pv_count = 0 };
+	char *text = metadata_cache_get(w->vg, NULL);
+	int fd, r = text ? 0 : vg_devices_scan(w->vg, &(struct vg_devices){ 0 }, &text, NULL, err);
+
+	if (!r)
+		r = vgtext_pvs_from_text(text, w->vg, &w->pvs, err);
+	if (!r)
+		r = metadata_view_open(&view, w->vg, w->pvs, err);
+	if (!r && is_uniform(&view)) {
+		r = lvmlockd_vg_hold(w->vg, w->words, LVMLOCKD_EX, LOCK_WAIT_S, &fd, err);
+		if (!r) {
+			r = texts_commit(&view, w->pvs, err);
+			lvmlockd_vg_release(w->vg, w->words, fd);
+		}
+	}
+	metadata_view_close(&view);
+	free(text);
+	return r;
+}
+
+const struct work_ops work_checkpoint_ops = { .verb = "checkpoint", .prepare = checkpoint_prepare };

@@ -1,0 +1,86 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A LUN is restored while its LVs are inactive, and no node sees it fail. No LV serves old data, no
+# snapshot changes, and the mirrors heal.
+# long
+# rig: --nodes 2 --two-node --cluster --disks 4 --size 100M
+. "$RIG_SRC/test/shell/lib/restore.sh"
+
+seqno() { get_lv 1 vg/data vg_seqno; }
+is_invalid() { [[ $(get_lv 1 "vg/$1" lv_tags) == *cmirror_invalid* ]]; }
+snapshot_word() { on 1 "dd if=/dev/vg/$1 bs=4k count=1 iflag=direct status=none" | tr -d '\0'; }
+
+spare=d
+arrays_vg a b c
+on 1 lvcreate -qq -y -m1 -L8M -n data vg /dev/mapper/{a,b}
+wait_sync vg/data
+word_put 1 data 0 old
+before=$(seqno)
+on 1 'lvchange -an vg/data && lvchange -asy vg/data'
+[ "$(seqno)" = "$before" ] || die "a checkpoint for a mirror with a log copy on each PV"
+on 1 lvextend -qq -L+8M vg/data /dev/mapper/{c,b}
+on 1 lvcreate -qq -y -m1 -L8M --mirrorlog disk -n single vg /dev/mapper/{c,b,a}
+wait_sync vg/data
+wait_sync vg/single
+
+echo '== a LUN without a log copy, and an activation right after the start of the locks'
+snapshot_take c
+word_put 2 data 12 new
+word_put 2 single 4 new
+before=$(seqno)
+on 1 vgchange -qq -an vg
+(($(seqno) <= before + 4)) || die "more than one checkpoint for each node"
+on_all vgchange -qq --lock-stop vg
+snapshot_restore c
+on_all vgchange -qq --lock-start vg
+on 1 vgchange -qq -asy vg
+word_check data 12 new
+word_check single 4 new
+wait_for 60 "clean metadata" metadata_is_clean
+
+echo '== a commit comes first, and overwrites the old metadata'
+snapshot_take c
+word_put 1 single 4 newer
+on 1 lvchange -an vg/single vg/data
+snapshot_restore c
+on 2 lvrename -qq vg/single vg/renamed
+on 1 lvchange -asy vg/renamed
+word_check renamed 4 newer
+on 1 lvremove -qq -y vg/renamed vg/data
+
+echo '== snapshot stores'
+for lv in data idle; do
+	on 1 lvcreate -qq -y -m1 -L8M -n $lv vg /dev/mapper/{a,b}
+	wait_sync vg/$lv
+	word_put 1 $lv 0 old
+	on 1 "lvchange -an vg/$lv && lvchange -aey vg/$lv"
+	on 1 lvcreate -qq -s -L4M -n ${lv}_a vg/$lv /dev/mapper/a
+done
+on 1 lvcreate -qq -s -L4M -n data_b vg/data /dev/mapper/b
+word_put 1 idle 0 new
+on 1 lvchange -an vg/idle
+snapshot_take a
+word_put 1 data 0 new
+on 1 lvchange -an vg/data
+snapshot_restore a
+wait_for 60 "the invalid snapshot" is_invalid data_a
+mark_wait
+on 1 lvchange -aey vg/data vg/idle
+[ "$(snapshot_word data_a 2> /dev/null || :)" = '' ] || die "vg/data_a can still be read"
+[ "$(snapshot_word data_b)" = old ] || die "vg/data_b was on another array"
+[ "$(snapshot_word idle_a)" = old ] || die "vg/idle_a had lost no write"
+on 1 lvremove -qq -y vg/{data_a,data_b,idle_a,idle}
+on 1 'lvchange -an vg/data && lvchange -asy vg/data'
+word_check data 0 new
+wait_for 60 "clean metadata" metadata_is_clean
+
+echo '== an inactive mirror heals by itself'
+snapshot_take a
+word_put 2 data 4 last
+on 1 lvchange -an vg/data
+snapshot_restore a
+mark_wait
+wait_for 120 "clean metadata" metadata_is_clean
+on 1 lvchange -asy vg/data
+word_check data 4 last
+arrays_remove
