@@ -168,7 +168,13 @@ int lvmlockd_lock_lv(const struct lvmlockd_lv *lv, enum lvmlockd_mode mode, stru
 		return 0;
 	if (mode == LVMLOCKD_UN && (reply.op_result == -ENOENT || reply.op_result == -LOCKD_ENOLS))
 		return 0;
-	return result_text(lv, reply.op_result, err);
+	r = result_text(lv, reply.op_result, err);
+	/* Any lock of another node refuses this mode. Scripts know LVM's words for that. */
+	if (r == -EAGAIN && mode == LVMLOCKD_EX)
+		cm_err_set(err, "LV locked by other host: %s/%s is active exclusively on another "
+			   "node, or shared with one: deactivate it there first", lv->vg_name,
+			   lv->lv_name);
+	return r;
 }
 
 int lvmlockd_lv_hold(const struct lvmlockd_lv *lv, int *fd, struct cm_errmsg *err)
