@@ -60,6 +60,7 @@ static void survey_finish(struct cml *log)
 		survey->witnesses = legs->pin.witnesses;
 		survey->waives_witnesses = legs->pin.waives_witnesses;
 		survey->marked = legs->pin.marked;
+		survey->unvouched = legs->pin.unvouched;
 		proxy_testify(log, &survey->witnesses);
 	}
 	leg_witnesses_add(&survey->witnesses, &legs->set, &legs->witness);

@@ -105,9 +105,10 @@ int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
 {
 	char words[WORDS_BYTES];
 	int len = snprintf(words, sizeof(words), "pin client=%s wants_layout=%d missing=%u "
-			   "force=%u marked=%u witnesses_complete=%d witnesses_blank=%d",
+			   "force=%u marked=%u unvouched=%u witnesses_complete=%d "
+			   "witnesses_blank=%d",
 			   pin->client == WIRE_CLIENT_KMOD ? "kmod" : "connector",
-			   pin->wants_layout, pin->missing, pin->force, pin->marked,
+			   pin->wants_layout, pin->missing, pin->force, pin->marked, pin->unvouched,
 			   pin->witnesses.is_complete, pin->witnesses.is_blank);
 
 	len = gens_append(words, len, "stale_gen", pin->witnesses.stale_gen);

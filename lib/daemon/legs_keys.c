@@ -95,6 +95,7 @@ static const struct field pin_fields[] = {
 	FIELD(struct cml_pin, "min_gen", witnesses.min_gen[0], LEGS_MAX, INT64_MAX / 2, NULL),
 	FIELD(struct cml_pin, "witnesses_blank", witnesses.is_blank, 1, 1, NULL),
 	FIELD(struct cml_pin, "marked", marked, 1, MASK_MAX, NULL),
+	FIELD(struct cml_pin, "unvouched", unvouched, 1, MASK_MAX, NULL),
 	FIELD(struct cml_pin, "absent", absent[0], WIRE_NODES_MAX, UINT32_MAX, NULL),
 	FIELD(struct cml_pin, "waives_witnesses", waives_witnesses, 1, 1, NULL),
 	{ .key = NULL },

@@ -173,6 +173,9 @@ static void marks_weigh(const struct leg_set *set, const struct legs_survey *sur
 	for_each_leg(nr, states->gen ? disputed : 0)
 		if (!is_mark_outdated(survey, states, nr, unseen))
 			choice->lost |= leg_bit(nr);
+	/* Such a leg also gets its mark while the mirror is inactive, so after any promotion. */
+	if (states->gen && (states->current & set->images & ~disputed))
+		choice->lost |= disputed & survey->unvouched;
 	/* It may have been restored unknown to its record, so it returns as a failed leg. */
 	if (states->gen && legs_can_lose(set, states, choice->lost | disputed))
 		choice->lost |= disputed;

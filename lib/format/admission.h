@@ -30,6 +30,7 @@ struct legs_survey {
 	uint32_t repaired;			/* its record has further legs, all failed */
 	uint32_t missing;			/* absent, unreadable, or not the right LUN */
 	uint32_t marked;			/* stale according to LVM's metadata */
+	uint32_t unvouched;			/* have data on a PV without their record */
 	uint32_t unwritable;
 	uint32_t force;
 	bool waives_witnesses;

@@ -18,6 +18,7 @@ struct cml_pin {
 	/* These count only if this node becomes the first member. */
 	uint32_t force;		/* one leg that the administrator declares current, or 0 */
 	uint32_t marked;	/* legs that LVM's metadata marks as stale */
+	uint32_t unvouched;	/* legs with data on a PV without their record */
 	struct leg_witnesses witnesses;
 	uint32_t absent[WIRE_NODES_MAX];	/* if @witnesses lacks only these nodes; then 0 */
 	bool waives_witnesses;	/* the administrator accepts that some are missing */

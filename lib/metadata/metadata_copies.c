@@ -103,7 +103,7 @@ static bool is_mark(const struct dm_config_node *section, const char *key, const
 {
 	if (!strcmp(key, "tags"))
 		return has_prefix(word, STALE_TAG_LEG) || has_prefix(word, STALE_TAG_PV) ||
-		       has_prefix(word, STALE_TAG_ROLLBACK) || !strcmp(word, STALE_TAG_SKIP);
+		       !strcmp(word, STALE_TAG_SKIP);
 	if (strcmp(key, "flags") != 0)
 		return false;
 	if (!strcmp(word, "ACTIVATION_SKIP"))

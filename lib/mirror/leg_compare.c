@@ -44,6 +44,16 @@ uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from)
 	return UINT64_MAX;
 }
 
+uint32_t leg_compare_needed(const struct mir *mir)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(nr, mir->has_log ? mir_real_legs(mir) : 0)
+		if (leg_compare_next(mir, nr, 0) != UINT64_MAX)
+			legs |= leg_bit(nr);
+	return legs;
+}
+
 uint32_t leg_compare_absent(const struct mir *mir)
 {
 	uint32_t legs = 0;

@@ -14,6 +14,8 @@
 const char *leg_record_pv(const struct mir *mir, uint32_t nr);
 /* The first region from @from on with such a part of leg @nr, or UINT64_MAX. Pure. */
 uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from);
+/* The legs that have such parts. Pure. */
+uint32_t leg_compare_needed(const struct mir *mir);
 /* The legs of a mirrored log that have such parts on a PV without a device. */
 uint32_t leg_compare_absent(const struct mir *mir);
 

@@ -113,12 +113,13 @@ bool leg_view_needs_first(const struct mir *mir, const struct leg_view *view)
 	return is_needed;
 }
 
-uint32_t leg_view_markable(const struct mir *mir, const struct leg_view *view, uint32_t legs)
+uint32_t leg_view_markable(const struct mir *mir, const struct leg_view *view, uint32_t legs,
+			   uint32_t lost)
 {
 	uint32_t marked = stale_legs_marked(mir);
 
 	if (!legs || mir->is_new || !view->states.gen || leg_view_needs_first(mir, view) ||
-	    !legs_can_lose(&view->legs.set, &view->states, legs | marked | view->unreadable))
+	    !legs_can_lose(&view->legs.set, &view->states, legs | marked | lost))
 		return 0;
 	return legs & ~marked & (view->states.current | view->rolled_back);
 }
@@ -131,7 +132,7 @@ uint32_t leg_view_unvouched(const struct mir *mir)
 	if (!legs)
 		return 0;
 	leg_view_read(mir, &view);
-	return leg_view_markable(mir, &view, legs);
+	return leg_view_markable(mir, &view, legs, view.unreadable);
 }
 
 uint32_t leg_view_absent(const struct mir *mir)
@@ -140,7 +141,8 @@ uint32_t leg_view_absent(const struct mir *mir)
 
 	leg_view_read(mir, &view);
 	return leg_view_markable(mir, &view,
-				 mir_legs_missing(mir, &view.legs) & view.legs.set.images);
+				 mir_legs_missing(mir, &view.legs) & view.legs.set.images,
+				 view.unreadable);
 }
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness)

@@ -40,8 +40,9 @@ uint32_t leg_view_unvouched(const struct mir *mir);
 /* The same for every leg on an absent PV, when a copy is about to take its place. */
 uint32_t leg_view_absent(const struct mir *mir);
 
-/* Those of @legs that lack a stale mark and can be given one. Blocks. */
-uint32_t leg_view_markable(const struct mir *mir, const struct leg_view *view, uint32_t legs);
+/* Those of @legs that lack a stale mark, if a current leg outside @lost remains. Blocks. */
+uint32_t leg_view_markable(const struct mir *mir, const struct leg_view *view, uint32_t legs,
+			   uint32_t lost);
 
 void leg_view_assume(struct leg_view *view, const struct leg_record *witness);
 

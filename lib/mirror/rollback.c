@@ -25,10 +25,7 @@ bool rollback_is_tagged(const struct mir *mir)
 
 bool rollback_needs_checkpoint(const struct mir *mir)
 {
-	for_each_leg(nr, mir->has_log ? mir_real_legs(mir) : 0)
-		if (leg_compare_next(mir, nr, 0) != UINT64_MAX)
-			return true;
-	return mir->snapshot_count;
+	return leg_compare_needed(mir) || mir->snapshot_count;
 }
 
 /* A record that is as new as one on an untouched PV shows that this LV has lost no write. */
@@ -94,6 +91,7 @@ void rollback_read(const struct mir *mir, struct rollback *rollback)
 
 	leg_view_read(mir, &view);
 	rollback_judge(mir, &view, rollback);
-	rollback->legs = leg_view_markable(mir, &view, rollback->legs);
+	/* Even if the other legs are absent: these must not start alone. */
+	rollback->legs = leg_view_markable(mir, &view, rollback->legs, 0);
 	start_judge(&view, rollback);
 }

@@ -23,8 +23,8 @@ wait_for 60 "clean metadata" metadata_is_clean
 snapshot_take a
 word_put 2 data 16 inactive
 on 1 lvchange -an vg/data
-snapshot_restore a
 array_fail b
+snapshot_restore a
 check_refusal 1 'restored' lvchange -asy vg/data
 array_restore b
 on 1 lvchange -asy vg/data

@@ -3,6 +3,7 @@
 # A LUN is restored while its LVs are inactive, and no node sees it fail. No LV serves old data, no
 # snapshot changes, and the mirrors heal.
 # long
+# weight: 2
 # rig: --nodes 2 --two-node --cluster --disks 4 --size 100M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
@@ -19,7 +20,7 @@ before=$(seqno)
 on 1 'lvchange -an vg/data && lvchange -asy vg/data'
 [ "$(seqno)" = "$before" ] || die "a checkpoint for a mirror with a log copy on each PV"
 on 1 lvextend -qq -L+8M vg/data /dev/mapper/{c,b}
-on 1 lvcreate -qq -y -m1 -L8M --mirrorlog disk -n single vg /dev/mapper/{c,b,a}
+on 1 lvcreate -qq -y -m1 -L8M --mirrorlog disk -n single vg /dev/mapper/{c,b}
 wait_sync vg/data
 wait_sync vg/single
 
@@ -46,7 +47,24 @@ snapshot_restore c
 on 2 lvrename -qq vg/single vg/renamed
 on 1 lvchange -asy vg/renamed
 word_check renamed 4 newer
-on 1 lvremove -qq -y vg/renamed vg/data
+on 1 lvremove -qq -y vg/renamed
+
+echo '== the old leg is no source, and does not start alone'
+on 1 lvchange -asy vg/data
+word_check data 12 new
+wait_for 60 "clean metadata" metadata_is_clean
+snapshot_take c
+word_put 1 data 12 newest
+on 1 lvchange -an vg/data
+snapshot_restore c
+check_refusal 1 'stale|current' lvchange -y --resync vg/data
+array_fail b
+check_refusal 1 'stale' lvchange -asy vg/data
+array_restore b
+on 1 lvchange -asy vg/data
+word_check data 12 newest
+wait_for 60 "clean metadata" metadata_is_clean
+on 1 lvremove -qq -y vg/data
 
 echo '== snapshot stores'
 for lv in data idle; do

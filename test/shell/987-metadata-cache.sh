@@ -31,8 +31,9 @@ on 1 'lvchange -an vg/data && vgcfgbackup -qq -f /tmp/small vg &&
 has_mib 8
 
 echo "other metadata with the same seqno"
+on 1 lvchange -an vg/data
 seqno=$(get_lv 1 vg/data vg_seqno)
-on 1 "lvchange -an vg/data && sed -i 's/seqno = .*/seqno = $((seqno - 1))/' /tmp/small &&
+on 1 "sed -i 's/seqno = .*/seqno = $((seqno - 1))/' /tmp/small &&
 	vgcfgrestore -qq -f /tmp/small vg"
 [ "$(get_lv 1 vg/data vg_seqno)" = "$seqno" ] || die "the seqno has changed"
 activate

@@ -2,6 +2,7 @@
 #include "tools/common/cmlvm_lock_relay.h"
 
 #include <errno.h>
+#include <glob.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 #include "tools/common/cmlvm_worker.h"
 
@@ -96,6 +98,30 @@ int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_er
 
 	worker_client_end(&worker);
 	return r;
+}
+
+bool lock_relay_has_checkpoint(void)
+{
+	glob_t found;
+
+	if (glob(CHECKPOINT_FILE_PREFIX "*", GLOB_NOSORT, NULL, &found))
+		return false;
+	globfree(&found);
+	return true;
+}
+
+void lock_relay_mark_rollback(const char *vg, const char *check_arg)
+{
+	static char last_vg[VALUE_BYTES];
+	struct worker_client worker;
+	struct cm_errmsg err;
+
+	if (!strcmp(last_vg, vg) || !lock_relay_has_checkpoint())
+		return;
+	(void)snprintf(last_vg, sizeof(last_vg), "%s", vg);
+	if (worker_client_start(&worker, "rollback", vg, check_arg, &err))
+		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
+	worker_client_end(&worker);
 }
 
 /* clvmd needs the VG lock to stop a removed snapshot, so the command waits without it. */
@@ -185,6 +211,9 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	struct alarm alarm;
 
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(name, "\"\n"), name);
+	if (relay->marks_rollback && value_is(request, "request", "lock_vg") &&
+	    value_is(request, "mode", "ex"))
+		lock_relay_mark_rollback(vg, relay->check_arg);
 	if ((relay->may_commit || relay->reuses_extents) && value_is(request, "request", "lock_vg"))
 		return vg_lock(relay, check, vg, request);
 	if (!value_is(request, "request", "lock_lv") || value_is(request, "mode", "un") ||

@@ -13,6 +13,7 @@ struct lock_relay {
 	int command_fd, daemon_fd;
 	bool may_commit;
 	bool reuses_extents;
+	bool marks_rollback;
 	bool is_plain;		/* lvm.plain, which may use a forked VG */
 	bool commits_under_shared_lock;
 	char *check_arg;	/* for the commit-check worker */
@@ -22,5 +23,9 @@ struct lock_relay {
 void lock_relay_run(const struct lock_relay *relay);
 /* Under the VG lock. -EBUSY while a node writes to free extents; see clvmd's freed_stores.h. */
 int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_errmsg *err);
+/* Does this node know of a checkpoint? Only then can it find a restored PV. */
+bool lock_relay_has_checkpoint(void);
+/* Without the VG lock: gives the LVs on restored PVs their marks. Does that once for each VG. */
+void lock_relay_mark_rollback(const char *vg, const char *check_arg);
 
 #endif

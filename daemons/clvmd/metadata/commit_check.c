@@ -8,7 +8,9 @@
 
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
+#include "daemons/clvmd/worker/marks.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/pvlist.h"
 
 /* Leaves *@highest_seqno alone if there is nothing to ask. */
@@ -203,6 +205,28 @@ static int command_run(struct work *w)
 const struct work_ops work_commit_check_ops = {
 	.verb = "commit-check", .prepare = command_prepare, .run = command_run,
 };
+
+/* The cache reads every PV, even one that the command's options hide because it hangs. */
+static int rollback_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *uniform = w->words && *w->words ? NULL : metadata_cache_get(w->vg, NULL);
+	bool is_settled = uniform && !strstr(uniform, "\"" STALE_TAG_ROLLBACK);
+	struct vg_devices devices;
+	int r;
+
+	free(uniform);
+	if (is_settled || !vg_lockspace_instance(w->vg) ||
+	    command_scan(w->vg, (char *)w->words, &devices, err) ||
+	    (!metadata_view_rolled_back(&command_view, true) &&
+	     !strstr(command_view.lvm_text, "\"" STALE_TAG_ROLLBACK)))
+		return 0;
+	r = marks_update(w->vg, WORK_TEXT_WAIT_S, err);
+	if (r)
+		cm_err_wrap(err, "A PV was restored to an earlier state");
+	return r;
+}
+
+const struct work_ops work_rollback_ops = { .verb = "rollback", .prepare = rollback_prepare };
 
 /* Would plain LVM map an LV onto a refused device? Its name is the first of w->words. */
 static int lv_devices_prepare(struct work *w, struct cm_errmsg *err)

@@ -81,7 +81,7 @@ bool metadata_view_refresh(struct metadata_view *view)
 	char path[PATH_MAX];
 	bool is_uniform;
 
-	(void)snprintf(path, sizeof(path), CM_STATE_DIR "/checkpoint-%s", view->vg_uuid);
+	(void)snprintf(path, sizeof(path), CHECKPOINT_FILE_PREFIX "%s", view->vg_uuid);
 	(void)number_file_load(path, &known, sizeof(known));
 	if (!metadata_copies_read(&view->copies) && view->newest)
 		return false;

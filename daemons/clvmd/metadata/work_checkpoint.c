@@ -47,12 +47,16 @@ static int checkpoint_prepare(struct work *w, struct cm_errmsg *err)
 		r = vgtext_pvs_from_text(text, w->vg, &w->pvs, err);
 	if (!r)
 		r = metadata_view_open(&view, w->vg, w->pvs, err);
-	if (!r && is_uniform(&view)) {
+	if (!r && !view.lacks_pv) {
 		r = lvmlockd_vg_hold(w->vg, w->words, LVMLOCKD_EX, LOCK_WAIT_S, &fd, err);
 		if (!r) {
 			r = texts_commit(&view, w->pvs, err);
 			lvmlockd_vg_release(w->vg, w->words, fd);
 		}
+	}
+	if (!r && !view.lacks_pv && !is_uniform(&view)) {
+		cm_err_set(err, "its PVs have different versions of the metadata");
+		r = -EAGAIN;
 	}
 	metadata_view_close(&view);
 	free(text);

@@ -116,13 +116,13 @@ static void lv_cover(void *ctx, const struct record *record)
 		(void)fwrite(&hash, sizeof(hash), 1, cover->file);
 }
 
-/* A failure counts too, or a hung PV would delay the deactivation of each LV. */
 void lv_checkpoint_write(const struct record *record)
 {
 	char vg[sizeof(record->vg) + 8], lock_args[sizeof(record->vg_lock_args) + 8];
 	const char *const argv[] = { "clvmd", "--worker", "checkpoint", vg, lock_args, NULL };
 	struct cover cover = { record->vg, covered_open(record->vg, "we") };
 	struct cm_errmsg err;
+	int r;
 
 	if (cover.file) {
 		record_each(lv_cover, &cover);
@@ -130,7 +130,12 @@ void lv_checkpoint_write(const struct record *record)
 	}
 	(void)snprintf(vg, sizeof(vg), "vg=%s", record->vg);
 	(void)snprintf(lock_args, sizeof(lock_args), "words=%s", record->vg_lock_args);
-	if (lvm_cmd_run_at("/proc/self/exe", (char *const *)argv, CHECKPOINT_S, NULL, &err))
+	r = lvm_cmd_run_at("/proc/self/exe", (char *const *)argv, CHECKPOINT_S, NULL, &err);
+	/* The next deactivation tries again, unless a hung PV would delay each of them. */
+	cover.file = r && r != -ETIMEDOUT ? covered_open(record->vg, "we") : NULL;
+	if (cover.file)
+		(void)fclose(cover.file);
+	if (r)
 		work_say("log %s: cannot write a checkpoint, so the restore of a PV could go "
 			 "unnoticed: %s", record->vg, err.text);
 }

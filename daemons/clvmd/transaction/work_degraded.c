@@ -10,6 +10,7 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/pv_match.h"
+#include "lib/mirror/leg_compare.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/stale_mark.h"
 
@@ -145,7 +146,8 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 	mir_live_describe(act->mir, &act->devs, LEG_TABLE_GEN, MIR_CLIENT_STOCK, &act->table.live);
 	*pin = (struct pin){ .table = &act->table, .cookie = &act->cookie, .timeout_ms = ADMIT_MS,
 			     .missing = act_missing_legs(act),
-			     .marked = stale_legs_marked(act->mir) };
+			     .marked = stale_legs_marked(act->mir),
+			     .unvouched = leg_compare_needed(act->mir) };
 	if (!act->missing && !w->force)
 		return 0;
 	if (!(set->images & ~pin->missing) || !(set->logs & ~pin->missing))

@@ -47,7 +47,7 @@ static int pin_ask(struct pin *pin, struct legs_report *report, struct cm_errmsg
 	struct cml_pin request = {
 		.client = client_of(live), .wants_layout = live->client == MIR_CLIENT_STOCK,
 		.missing = pin->missing, .force = pin->force, .witnesses = pin->testimony.witnesses,
-		.marked = pin->marked,
+		.marked = pin->marked, .unvouched = pin->unvouched,
 	};
 	int r;
 

@@ -18,6 +18,7 @@ struct pin {
 	uint32_t timeout_ms;
 	uint32_t missing;		/* legs whose PV is not visible */
 	uint32_t marked;		/* stale in LVM's metadata; for an activation */
+	uint32_t unvouched;		/* see leg_compare_needed(); likewise */
 	uint32_t suspects;		/* legs to read before a table uses them */
 	uint32_t force;			/* the leg that the administrator declares current */
 	bool waives_witnesses;		/* or: start unless the legs are known to be stale */

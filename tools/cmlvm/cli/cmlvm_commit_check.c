@@ -29,6 +29,12 @@ static const struct {
 	{ "vgremove", opt_defs_vgremove },
 };
 
+/* These too overwrite the old metadata that shows a restored PV. */
+static const char *const other_commits[] = {
+	"lvcreate", "lvextend", "lvreduce", "lvrename", "lvresize", "pvchange", "pvmove",
+	"pvresize", "vgexport", "vgmerge", "vgrename", "vgsplit",
+};
+
 static char *check_arg_build(const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
@@ -74,7 +80,11 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	checks_all = alarm_find_in_vg(ALARM_METADATA_FORKED, NULL, &alarm) ||
 		     alarm_find_in_vg(ALARM_DUPLICATE_PV, NULL, &alarm);
 	relay->reuses_extents = lvm_plain_reuses_extents(argv[0]);
-	if (!defs && !checks_all && !relay->reuses_extents)
+	relay->marks_rollback = defs;
+	for (size_t i = 0; i < CM_ARRAY_COUNT(other_commits); i++)
+		relay->marks_rollback |= !strcmp(argv[0], other_commits[i]);
+	relay->marks_rollback &= !relay->is_plain && lock_relay_has_checkpoint();
+	if (!defs && !checks_all && !relay->reuses_extents && !relay->marks_rollback)
 		return false;
 	for (; argv[argc]; argc++)	/* --updatemetadata */
 		relay->commits_under_shared_lock |= is_vgck && !strncmp(argv[argc], "--u", 3);
@@ -85,11 +95,13 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	is_test = defs && opts_has(&opts, "test");
 	relay->may_commit = !opts_has_any(&opts, NO_COMMIT_OPTIONS) || *unknown ||
 			    opts_has_any(&opts, COMMIT_OPTIONS);
+	relay->marks_rollback &= relay->may_commit || !defs;
 	relay->may_commit &= (defs || checks_all) && !relay->is_plain;
 	relay->check_arg = check_arg_build(&opts);
 	opts_free(&opts);
 	free(copy);
-	return !is_test && (relay->may_commit || relay->reuses_extents || checks_all);
+	return !is_test &&
+	       (relay->may_commit || relay->reuses_extents || relay->marks_rollback || checks_all);
 }
 
 static bool arm(char *const *argv, struct lock_relay relay)
@@ -120,4 +132,12 @@ bool commit_check_extents(const char *vg, const struct opts *opts)
 		(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
 	free(arg);
 	return !r;
+}
+
+void commit_check_rollback(const char *vg, const struct opts *opts)
+{
+	char *arg = check_arg_build(opts);
+
+	lock_relay_mark_rollback(vg, arg);
+	free(arg);
 }

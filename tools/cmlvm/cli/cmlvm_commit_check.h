@@ -22,5 +22,7 @@ bool commit_check_extents(const char *vg, const struct opts *opts);
  * worker_client_end() in any case, before releasing the lock.
  */
 bool commit_check_start(struct worker_client *check, const char *vg, const struct opts *opts);
+/* Before the VG lock and any choice of a leg: see lock_relay_mark_rollback(). */
+void commit_check_rollback(const char *vg, const struct opts *opts);
 
 #endif

@@ -224,6 +224,7 @@ static int lock_take(struct locked_vg *locked, const char *vg, const struct opts
 		stock_messages_print(STOCK_SHOW_ERRORS);
 		return code;
 	}
+	commit_check_rollback(vg, opts);
 	if (lvmlockd_vg_hold(vg, locked->lock_args, LVMLOCKD_EX, VG_WAIT_S, &locked->fd, &err)) {
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_restore.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
@@ -47,6 +48,7 @@ static bool would_fork(const char *vg)
 
 static bool is_refused(const struct vg_lvs *lvs, const struct opts *opts)
 {
+	commit_check_rollback(basename(opts->positional[0]), opts);
 	return holds_live(lvs, opts) || would_fork(basename(opts->positional[0]));
 }
 

@@ -9,29 +9,19 @@
 
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/witness.h"
+#include "lib/format/legs_rules.h"
 #include "lib/mirror/stale_mark.h"
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 
 #define FAIL_WAIT_STEPS 200u /* 100 ms apart */
-
-static uint32_t tagged_stale(const struct mir *mir)
-{
-	size_t len = strlen(STALE_TAG_LEG);
-	uint32_t stale = 0;
-
-	for (uint32_t tag = 0; tag < mir->tag_count; tag++)
-		for (uint32_t nr = 0; nr < mir->leg_count; nr++)
-			if (!strncmp(mir->tag[tag], STALE_TAG_LEG, len) &&
-			    !strcmp(mir->tag[tag] + len, mir->leg[nr].uuid))
-				stale |= leg_bit(nr);
-	return stale;
-}
 
 /* Without the log, this node's witness file and the tags are all that is left. */
 static void view_estimate(const struct mir *mir, struct leg_view *view)
 {
-	uint32_t stale = tagged_stale(mir);
+	uint32_t stale = stale_legs_marked(mir) & view->legs.set.images;
 	struct leg_record witness;
 	struct cm_errmsg ignored;
 
@@ -41,6 +31,18 @@ static void view_estimate(const struct mir *mir, struct leg_view *view)
 		view->states.gen = 1;
 	view->states.current &= ~stale;
 	view->states.returned |= stale;
+}
+
+/* A start would fail a marked leg. Only the marks of a running mirror lag behind its record. */
+static void marks_apply(const struct vg_lv *lv, const struct mir *mir, struct leg_view *view)
+{
+	uint32_t marked = stale_legs_marked(mir) & view->states.current & view->legs.set.images;
+
+	if (!marked || !view->states.gen || lv->is_active_here || change_is_live(lv) ||
+	    !legs_can_lose(&view->legs.set, &view->states, marked))
+		return;
+	view->states.current &= ~marked;
+	view->states.returned |= marked;
 }
 
 int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
@@ -56,6 +58,8 @@ int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirr
 	int code, r;
 
 	*states = (struct mirror_states){ 0 };
+	if (!lv->is_active_here)
+		commit_check_rollback(lv->vg, opts);
 	code = metadata_read(lv->vg, opts, &text);
 	r = code == STOCK_OK ? mir_any_from_text(text, lv->vg, lv->lv, &states->mir, &err) : 0;
 	free(text);
@@ -68,6 +72,7 @@ int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirr
 	leg_view_read(states->mir, &states->view);
 	if (leg_view_lacks_log(&states->view))
 		view_estimate(states->mir, &states->view);
+	marks_apply(lv, states->mir, &states->view);
 	return code;
 }
 
