@@ -151,6 +151,22 @@ static char *lock_for_reuse(const struct lock_relay *relay, const char *vg, char
 	return strdup(REFUSAL);
 }
 
+/* The VG that the command has locked for a commit, unless a commit-check worker will flush it. */
+static char unflushed_vg[VALUE_BYTES];
+
+/* Flushes and announces the command's commits while the lock is still held. */
+static void commits_end(const struct lock_relay *relay, struct worker_client *check)
+{
+	struct cm_errmsg err;
+
+	if (*unflushed_vg &&
+	    worker_client_start(check, "flush-metadata", unflushed_vg, relay->check_arg, &err))
+		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
+			      unflushed_vg, err.text);
+	unflushed_vg[0] = '\0';
+	worker_client_end(check);
+}
+
 static char *vg_lock(const struct lock_relay *relay, struct worker_client *check, const char *vg,
 		     char *request)
 {
@@ -158,13 +174,16 @@ static char *vg_lock(const struct lock_relay *relay, struct worker_client *check
 	struct cm_errmsg err = { .text = "another command holds its lock" };
 	char *reply;
 
-	worker_client_end(check);	/* it announces the commits while the lock is still held */
+	commits_end(relay, check);
 	if (is_upgraded)
 		mode_set(request, "ex");
 	reply = relay->reuses_extents && value_is(request, "mode", "ex") ?
 		lock_for_reuse(relay, vg, request) : forward(relay, request);
-	if (!relay->may_commit)
+	if (!relay->may_commit) {
+		if (!relay->is_plain && is_granted(reply) && value_is(request, "mode", "ex"))
+			(void)snprintf(unflushed_vg, sizeof(unflushed_vg), "%s", vg);
 		return reply;
+	}
 	for (int i = 0; is_upgraded && is_busy(reply) && i < LOCK_RETRIES; i++) {
 		free(reply);
 		(void)poll(NULL, 0, LOCK_RETRY_MS);
@@ -240,5 +259,5 @@ void lock_relay_run(const struct lock_relay *relay)
 		free(request);
 		free(reply);
 	}
-	worker_client_end(&check);
+	commits_end(relay, &check);
 }

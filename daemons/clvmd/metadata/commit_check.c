@@ -8,6 +8,7 @@
 
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
+#include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_cache.h"
@@ -93,6 +94,7 @@ int commit_check_supersede(struct metadata_view *view, const struct metadata_cop
 		r = copy_commit(view, chosen, false, err);
 	if (!r && view->fork)
 		r = copy_commit(view, chosen, true, err);
+	work_flush_view(view);
 	view->newest = NULL;
 	(void)metadata_view_refresh(view);
 	if (!r)
@@ -151,8 +153,10 @@ void commit_check_end(struct metadata_view *view)
 {
 	bool lacked_pv = view->lacks_pv;
 
-	if (metadata_view_refresh(view) && view->newest &&
-	    (lacked_pv || view->lacks_pv || view->has_older))
+	if (!metadata_view_refresh(view))
+		return;
+	work_flush_view(view);
+	if (view->newest && (lacked_pv || view->lacks_pv || view->has_older))
 		metadata_peers_announce(view, 0);
 }
 

@@ -6,26 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/cluster/group_list.h"
 #include "lib/daemon/csnapd_ctl.h"
-#include "lib/lvm/lvm_cmd.h"
 
 struct search {
 	char *text;
 	const struct work *command;	/* for reading @text, which most searches do not need */
 	struct cm_errmsg *err;
 };
-
-static int text_read(struct search *search)
-{
-	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)search->command->words;
-	int r = record_dir_create(search->err);
-
-	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && rest && *rest; i++)
-		option[i] = strsep(&rest, "\f");
-	return r ? r : lvm_cmd_vg_scan(RECORD_DIR, search->command->vg, option, WORK_TEXT_WAIT_S,
-				       &search->text, NULL, search->err);
-}
 
 static bool has_id(const char *text, const char *uuid)
 {
@@ -46,7 +35,8 @@ static int member_check(void *ctx, const char *group, unsigned int nodeid)
 	(void)snprintf(dm_uuid, sizeof(dm_uuid), "LVM-%s", group + strlen(CSNAPD_GROUP_PREFIX));
 	if (!cvw_dm_uuid_is_valid(dm_uuid))
 		return 0;
-	r = search->command && !search->text ? text_read(search) : 0;
+	r = search->command && !search->text ?
+	    work_vg_scan_as_command(search->command, &search->text, search->err) : 0;
 	if (r)
 		return r;
 	record_vg_uuid(dm_uuid, vg_uuid);

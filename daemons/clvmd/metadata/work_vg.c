@@ -7,10 +7,12 @@
 
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/freed_stores.h"
+#include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_version.h"
 #include "lib/metadata/shadow_vg.h"
@@ -175,8 +177,22 @@ int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
 	char *copy = strdup(command->words);
 	int r = copy ? commit_permit(command->words, err) : -ENOMEM;
 
-	if (!r)
+	if (!r) {
 		r = words_run(command, copy, err);
+		if (held.work && !command->trial)	/* one that fails may have committed */
+			work_flush_pvs(held.work);
+	}
 	free(copy);
 	return r;
+}
+
+int work_vg_scan_as_command(const struct work *w, char **text, struct cm_errmsg *err)
+{
+	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
+	int r = record_dir_create(err);
+
+	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && rest && *rest; i++)
+		option[i] = strsep(&rest, "\f");
+	return r ? r : lvm_cmd_vg_scan(RECORD_DIR, w->vg, option, WORK_TEXT_WAIT_S, text, NULL,
+				       err);
 }

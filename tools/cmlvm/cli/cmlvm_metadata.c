@@ -11,6 +11,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/archive.h"
+#include "lib/metadata/metadata_flush.h"
 #include "lib/metadata/shadow_vg.h"
 #include "lib/metadata/vgtext_write.h"
 #include "tools/cmlvm/cli/cmlvm_cached.h"
@@ -263,12 +264,15 @@ int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edi
 {
 	struct locked_vg locked;
 	char *edited = NULL;
+	struct cm_errmsg err;
 	int code = vg_lock(&locked, vg, opts);
 
 	if (code == STOCK_OK)
 		code = edit(ctx, locked.text, &edited);
 	if (code == STOCK_OK && edited)
 		code = restore(vg, opts, edited);
+	if (edited && metadata_flush_text(locked.text, vg, &err))
+		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
 	vg_unlock(&locked);
 	free(edited);
 	return code;

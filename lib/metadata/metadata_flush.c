@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/metadata/metadata_flush.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "lib/metadata/pvlist.h"
+
+int metadata_flush_pv(const char *path, struct cm_errmsg *err)
+{
+	int r, fd;
+
+	if (*path != '/' || pvlist_is_suspended(path))
+		return 0;
+	fd = open(path, O_RDONLY | O_CLOEXEC);	/* udev would rescan it after a writer */
+	r = fd < 0 || fdatasync(fd) ? -errno : 0;
+	if (r)
+		cm_err_set(err, "cannot flush the metadata on %s: %s", path, cm_strerror(r));
+	if (fd >= 0)
+		(void)close(fd);
+	return r;
+}
+
+int metadata_flush(const struct vgtext_pvs *pvs, struct cm_errmsg *err)
+{
+	int result = 0;
+
+	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
+		int r = vgtext_pv_is_absent(pv) ? 0 : metadata_flush_pv(pv->path, err);
+
+		result = r ? r : result;
+	}
+	return result;
+}
+
+int metadata_flush_text(const char *text, const char *vg, struct cm_errmsg *err)
+{
+	struct vgtext_pvs *pvs;
+	int r = vgtext_pvs_from_text(text, vg, &pvs, err);
+
+	if (r)
+		return r;
+	r = metadata_flush(pvs, err);
+	vgtext_pvs_free(pvs);
+	return r;
+}
