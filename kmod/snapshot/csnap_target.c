@@ -145,6 +145,8 @@ int csnap_target_ctr(struct dm_target *ti, unsigned int argc, char **argv,
 		return -ENOMEM;
 	ti->private = target;
 	ti->num_flush_bios = 1;
+	/* A lower device can gain a write cache at any time, as in a pvmove. */
+	ti->flush_supported = true;
 	target->ti = ti;
 	spin_lock_init(&target->lock);
 	INIT_LIST_HEAD(&target->ready);

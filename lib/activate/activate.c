@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/leg_limits.h"
 #include "lib/activate/sparse_leg.h"
 #include "lib/activate/write_filter.h"
 #include "lib/device/pvdev.h"
@@ -64,12 +65,26 @@ int act_legs_up(struct act *act, struct cm_errmsg *err)
 	return r;
 }
 
+/* A merging origin cannot be reloaded, so it needs a write cache before a leg returns with one. */
+static void legs_pad(struct act *act, enum mir_client client)
+{
+	uint32_t sector_bytes = leg_limits_sector_bytes(act);
+	bool needs_cache = client == MIR_CLIENT_STOCK && act->mir->snapshot_count &&
+			   leg_limits_may_cache(act);
+
+	for (uint32_t i = 0; i < mir_real_leg_count(act->mir); i++)
+		if (!(act->missing & 1u << i))
+			act_leg_pad(act, i, sector_bytes, needs_cache);
+}
+
 static int table_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
 {
 	act->table.dm_uuid = act->mir->dm_uuid;
 	act->table.len_sect = act->mir->len_sect;
 	act->table.is_read_only = act->mir->is_read_only;
 	mir_live_describe(act->mir, &act->devs, gen, client, &act->table.live);
+	if (act->table.live.legs.set.count)
+		legs_pad(act, client);
 	return mirror_table_load(&act->table, &act->cookie, err);
 }
 
@@ -221,7 +236,7 @@ static int tables_build(struct act *act, const struct mir_sub *sub, struct table
 	int r;
 
 	t->count = sub->seg_count;
-	t->target = calloc(sub->seg_count, sizeof(*t->target));
+	t->target = calloc(sub->seg_count + 1, sizeof(*t->target));	/* room for a pad */
 	t->params = calloc(sub->seg_count, SEG_PARAMS_BYTES);
 	r = t->target && t->params ? 0 : -ENOMEM;
 	for (uint32_t i = 0; !r && i < sub->seg_count; i++) {
@@ -351,7 +366,7 @@ static void device_rename(struct act *act, const struct dmdev_info *info, const 
 	struct cm_errmsg err;
 
 	if (dmdev_rename(info, dm_name, dm_uuid, is_hidden, &act->cookie, &err))
-		act->old_name = err;
+		act->warning = err;
 }
 
 int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
@@ -387,6 +402,35 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 	}
 	tables_free(&t);
 	return r;
+}
+
+void act_leg_pad(struct act *act, uint32_t nr, uint32_t sector_bytes, bool needs_cache)
+{
+	const struct mir_sub *leg = &act->mir->leg[nr];
+	struct cm_errmsg err = { "out of memory" };
+	struct mir_dev dev = act->devs.leg[nr];
+	struct leg_pad pad;
+	struct tables t;
+	int r;
+
+	if (queue_sector_bytes(dev) >= sector_bytes &&
+	    (!needs_cache || queue_limits_read(dev).has_cache))
+		return;
+	r = tables_build(NULL, leg, &t, &err);
+	if (!r)
+		r = leg_pad_open(&pad, leg->len_sect, sector_bytes, &err);
+	if (!r) {
+		t.target[t.count++] = pad.target;
+		r = dmdev_swap(&(struct dmdev_create){
+			.dm_name = leg->dm_name, .dm_uuid = leg->dm_uuid, .is_hidden = true,
+			.is_read_only = leg->is_read_only, .target_count = t.count,
+			.target = t.target, .cookie = &act->cookie }, &err);
+		memory_disk_close(&pad.disk);
+	}
+	if (r)
+		cm_err_set(&act->warning, "%s lacks the queue limits of the other legs: %s",
+			   leg->dm_name, err.text);
+	tables_free(&t);
 }
 
 static int plain_load(const struct act *act, struct cm_errmsg *err)

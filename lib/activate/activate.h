@@ -25,7 +25,7 @@ struct act { /* zeroed by act_init(); what is up belongs to it until act_undo() 
 	bool allows_missing;
 	uint32_t missing;	/* those sub-LVs, as a mask in the order of mir_sub_at() */
 	struct mirror_table table;	/* that was loaded last */
-	struct cm_errmsg old_name;	/* why a device is called as before; "": none is */
+	struct cm_errmsg warning;	/* why a device has its old name, or no pad; or "" */
 };
 
 void act_init(struct act *act, const struct mir *mir);
@@ -45,7 +45,7 @@ uint32_t act_missing_legs(const struct act *act);
 
 /*
  * The mirror exists, and is suspended: give it and its legs the tables that the metadata want, as
- * a new inactive table of the mirror, and their names (or act->old_name: nobody waits for a name).
+ * a new inactive table of the mirror, and their names (or act->warning: nobody waits for a name).
  * Parts that are there are changed in place, others are made. A plain LV (mir->is_plain) gets its
  * own segments. The caller sets act->table.device.
  * Returns as above. What was made stays: try again, or act_tidy().
@@ -56,6 +56,8 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client,
 int act_log_reshape(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Likewise sub-LV @index of mir_sub_at(), for example when its PV has returned. */
 int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Pads a real leg that has smaller sectors, or no cache (leg_limits.h). May set act->warning. */
+void act_leg_pad(struct act *act, uint32_t nr, uint32_t sector_bytes, bool needs_cache);
 
 /* The new table runs: remove the parts that only @before, its former table, had. 0, or the first
  * failure with @err (and goes on). */

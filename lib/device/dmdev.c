@@ -671,15 +671,25 @@ static int simple(int type, const char *what, const char *dm_uuid, struct cm_err
 	return is_done ? 0 : failed(err, what, dm_uuid);
 }
 
-int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
+int dmdev_query(const char *dm_uuid, const char *text, char reply[DMDEV_PARAMS_BYTES],
+		struct cm_errmsg *err)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TARGET_MSG, dm_uuid);
 	bool is_done = dmt && dm_task_set_sector(dmt, 0) && dm_task_set_message(dmt, text) &&
 		       dm_task_run(dmt);
+	const char *said = is_done ? dm_task_get_message_response(dmt) : NULL;
 
+	(void)snprintf(reply, DMDEV_PARAMS_BYTES, "%s", said ? said : "");
 	if (dmt)
 		dm_task_destroy(dmt);
 	return is_done ? 0 : failed(err, "send a message to", dm_uuid);
+}
+
+int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
+{
+	char ignored[DMDEV_PARAMS_BYTES];
+
+	return dmdev_query(dm_uuid, text, ignored, err);
 }
 
 int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err)
@@ -724,6 +734,33 @@ int dmdev_resume(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
 
 	if (!r && is_known)
 		dmdev_read_ahead(dev, ahead_sect);
+	return r;
+}
+
+int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	struct dm_task *dmt;
+	struct mir_dev dev;
+	uint32_t ahead_sect;
+	bool is_known = read_ahead_get(device->dm_uuid, &dev, &ahead_sect);
+	int r = dmdev_clear(device->dm_uuid, err);
+
+	if (!r)
+		r = dmdev_load(device->dm_uuid, device->target, device->target_count,
+			       device->is_read_only, err);
+	if (r)
+		return r;
+	dmt = task_by_uuid(DM_DEVICE_RESUME, device->dm_uuid);
+	if (!dmt || !dm_task_no_flush(dmt) || !dm_task_skip_lockfs(dmt) ||
+	    !dm_task_set_cookie(dmt, device->cookie, create_flags(device)) || !dm_task_run(dmt)) {
+		r = failed(err, "replace the table of", device->dm_name);
+		(void)!dmdev_clear(device->dm_uuid, &ignored);
+	} else if (is_known) {
+		dmdev_read_ahead(dev, ahead_sect);
+	}
+	if (dmt)
+		dm_task_destroy(dmt);
 	return r;
 }
 

@@ -166,6 +166,11 @@ int dmdev_load(const char *dm_uuid, const struct dmdev_target *target, uint32_t 
  */
 int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
 		bool is_read_only, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+/*
+ * Replaces the table of a running device, even by an equal one. A single ioctl suspends (noflush)
+ * and resumes it, so neither a signal nor the death of the caller leaves it suspended. 0 or -EIO.
+ */
+int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Throw the inactive table away. */
 int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 
@@ -198,5 +203,8 @@ void dmdev_list_release(void);
 
 /* Send @text to the first target of the live table. 0, or -EIO with @err. */
 int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, with the target's answer. */
+int dmdev_query(const char *dm_uuid, const char *text, char reply[DMDEV_PARAMS_BYTES],
+		struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -15,6 +15,7 @@
 #include "base/hash.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
+#include "lib/device/queue_limits.h"
 
 #define LABELS_MAX	256U
 #define BLOCK_BYTES	4096U
@@ -110,6 +111,8 @@ static void target_walk(struct live_area *area, const char *type, char *params, 
 	if (!strcmp(type, "striped")) {
 		area->stripe_count = number_next(&params);
 		area->stripe_sect = number_next(&params);
+		if (area->stripe_count == 1)	/* a pad */
+			return;
 	} else if (!strcmp(type, "linear")) {
 		area->stripe_count = 1;
 	}
@@ -246,5 +249,7 @@ enum extent_map_result extent_map_compare(struct mir_dev dev, const struct mir_s
 	struct comparison c = { .sub = sub, .by_label = by_label, .result = EXTENT_MAP_SAME };
 	uint64_t len_sect = table_walk(dev, area_compare, &c);
 
+	if (len_sect == sub->len_sect + LEG_PAD_SECT)
+		return c.result;
 	return len_sect && len_sect != sub->len_sect ? EXTENT_MAP_DIFFERENT : c.result;
 }

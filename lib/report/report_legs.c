@@ -19,8 +19,10 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/sysfs.h"
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
+#include "lib/device/queue_limits.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
@@ -77,7 +79,8 @@ static void disks_read(struct mir_dev dev, char disks[REPORT_TEXT_BYTES])
 	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/slaves", dev.major, dev.minor);
 	count = scandir(path, &entry, NULL, versionsort);
 	for (int i = 0; i < count; i++) {
-		if (*entry[i]->d_name != '.')
+		if (*entry[i]->d_name != '.' &&
+		    cm_sysfs_number("%s/%s/size", path, entry[i]->d_name) != LEG_PAD_SECT)
 			disk_add(disks, entry[i]->d_name);
 		free(entry[i]);
 	}

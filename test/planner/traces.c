@@ -407,6 +407,15 @@ static void snapshots(void)
 	mirror->is_changing = true;
 	mirror->generation++;
 	STARTS(RELOCK, 40, "", "not during a change");
+
+	begin(1);
+	STARTS(QUEUE_LIMITS, 10, "", "not without snapshots");
+	mirror->snapshot_count = mirror->listing.snapshot_count = 1;
+	mirror->generation++;
+	STARTS(QUEUE_LIMITS, 100, "10 13.1", "after a change of an origin, and after its reload");
+	jobs[JOB_QUEUE_LIMITS].result = -EIO;
+	mirror->generation++;
+	STARTS(QUEUE_LIMITS, 110, "100 103.1 106.2", "until it succeeds");
 }
 
 static void local_stores(void)

@@ -15,7 +15,7 @@ static void limits(void)
 {
 	static const char *const entries[] = {
 		"pvs - 7 -", "size A 100 /dev/a", "sector B 4096 /dev/b", "malformed",
-		"read-only C 0 /dev/c", "missing D 0 -", "future E 0 /dev/e",
+		"read-only C 0 /dev/c", "missing D 0 -", "future E 0 /dev/e", "cache F 0 /dev/f",
 	};
 	static const struct {
 		struct device_use use;
@@ -28,6 +28,8 @@ static void limits(void)
 		{ { "C", "/dev/x", 1, true }, "node 2: /dev/c is read-only" },
 		{ { "D", "/dev/x", 1, false }, "node 2 does not see the disk /dev/x" },
 		{ { "E", "/dev/x", 1, false }, NULL },
+		{ { "F", "/dev/x", 1, false }, "node 2: /dev/f has a write cache" },
+		{ { "F", "/dev/x", 1, true }, NULL },
 	};
 	static char list[DEVICE_LIMITS_BYTES];
 	struct cm_errmsg err;

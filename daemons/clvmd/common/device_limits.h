@@ -7,6 +7,7 @@
  *
  *	size		the device ends before the PV does; VALUE is its size in sectors
  *	sector		its logical block size, VALUE bytes, is larger than the LV's
+ *	cache		it has a write cache, which the LV cannot flush until its merge has ended
  *	read-only	the device is read-only
  *	missing		the node does not see the PV
  *	pvs		always sent: VALUE is vgtext_pvs_hash() of the PVs that the node examined

@@ -396,8 +396,8 @@ static void tidy(struct act *act)
 	struct cm_errmsg err;
 
 	work_redundancy_alarm(mir);
-	if (*act->old_name.text)
-		work_say("log %s", act->old_name.text);
+	if (*act->warning.text)
+		work_say("log %s", act->warning.text);
 	if (!mir->is_plain && cmq_legs(mir->log_uuid, act->devs.leg, mir->leg_count, &err))
 		work_say("log legs of %s/%s: %s", mir->vg_name, mir->lv_name, err.text);
 	if (!mir->is_plain) {

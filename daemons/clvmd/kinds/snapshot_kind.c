@@ -5,6 +5,7 @@
 #include <errno.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
+#include "daemons/clvmd/kinds/snapshot_limits.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/origin_lock.h"
@@ -184,7 +185,7 @@ static int lock(const struct record *record, struct cm_errmsg *err)
 
 static const struct layer_ops layer_ops = {
 	.check = check, .lock = lock, .start = start, .check_closed = check_closed,
-	.stop = stop, .take_over = take_over, .share = share,
+	.stop = stop, .take_over = take_over, .share = share, .update_limits = stack_limits_update,
 };
 
 const struct lv_kind snapshot_kind = {

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
+#include "daemons/clvmd/kinds/snapshot_limits.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
 
@@ -94,16 +95,22 @@ static void on_alarm(int signal_nr)
 }
 
 /* The mirror below may hold writes until a repair, which needs this worker's lock file. */
-int stack_origin_suspend(const struct work *w, struct cm_errmsg *err)
+void stack_drain_alarm(void)
 {
 	sigset_t only_alarm;
-	int r;
 
 	(void)sigemptyset(&only_alarm);
 	(void)sigaddset(&only_alarm, SIGALRM);
 	(void)sigaction(SIGALRM, &(struct sigaction){ .sa_handler = on_alarm }, NULL);
 	(void)sigprocmask(SIG_UNBLOCK, &only_alarm, NULL);
 	(void)alarm(DRAIN_WAIT_S);
+}
+
+int stack_origin_suspend(const struct work *w, struct cm_errmsg *err)
+{
+	int r;
+
+	stack_drain_alarm();
 	r = dmdev_suspend(w->dm_uuid, err);
 	if (!alarm(0) && r)
 		cm_err_set(err, "I/O to %s/%s does not complete: see cmirrorctl status", w->vg,
@@ -297,6 +304,9 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 
 	if (!r)
 		r = act_store_up(&snapshot->store, stack->cookie, err);
+	if (!r)		/* before the driver uses new extents, which may have a write cache */
+		r = snapshot_limits_update(stack->mir->dm_uuid, snapshot->dm_uuid, stack->cookie,
+					   err);
 	if (!r)
 		r = driver->snapshot_update(stack, snapshot, err);
 	if (!r && !is_local)

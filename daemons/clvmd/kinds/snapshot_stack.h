@@ -47,6 +47,8 @@ int stack_origin_start(const struct mir *mir, uint32_t *cookie,
 int stack_snapshots_start(const struct mir *mir, uint32_t *cookie,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Until alarm(0), a signal interrupts a suspend whose I/O does not complete. */
+void stack_drain_alarm(void);
 /* Gives up if I/O does not complete. */
 int stack_origin_suspend(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 /* 0, or -EBUSY if the snapshot stays open for longer than udev would need. */

@@ -34,6 +34,7 @@ job_fn job_search, job_metadata, job_witness, job_expire;	/* jobs_vg.c */
 job_fn job_settings, job_marks, job_redundancy, job_end_move;	/* jobs_lvm.c */
 job_fn job_shared_vgs;						/* jobs_lvm.c */
 job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */
+job_fn job_queue_limits;
 job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
 job_fn job_plain_lvm;						/* jobs_plain_lvm.c */
 job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */

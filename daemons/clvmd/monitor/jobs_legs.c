@@ -16,6 +16,7 @@
 #include "lib/device/block_stack.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
+#include "lib/device/queue_limits.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/mir_legs.h"
@@ -295,6 +296,46 @@ int job_reachable(struct job_run *run)
 
 /* ---- LVM finds them elsewhere ---- */
 
+/* Under the lock, because a reload that is already running would remove the marker. */
+static void reload_request(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+	int fd = record_lock_table(dm_uuid, &ignored);
+
+	if (!record_reload_is_due(dm_uuid, NULL))
+		record_reload_set(dm_uuid, "");
+	if (fd >= 0)
+		(void)close(fd);
+}
+
+/* dm-mirror gets a new table when the leg rejoins, but the module would keep its old limits. */
+static int image_relocate(const struct model_lv *lv, struct act *act, uint32_t nr,
+			  struct cm_errmsg *err)
+{
+	struct queue_limits mirror, before, after;
+	struct dmdev_info leg, data;
+	int r = dmdev_info(act->mir->leg[nr].dm_uuid, &leg, err);
+
+	if (!r)
+		r = dmdev_info(data_device_of(lv->dm_uuid).uuid, &data, err);
+	if (r)
+		return r;
+	mirror = queue_limits_read(data.dev);
+	before = queue_limits_read(leg.dev);
+	r = act_sub_reshape(act, nr, err);
+	if (r)
+		return r;
+	if (nr < mir_real_leg_count(act->mir))
+		act_leg_pad(act, nr, mirror.sector_bytes,
+			    mirror.has_cache && lv->is_origin && !lv->uses_module);
+	after = queue_limits_read(act->devs.leg[nr]);
+	if (lv->uses_module && after.sector_bytes <= mirror.sector_bytes &&
+	    (after.has_discard != before.has_discard ||
+	     after.has_write_zeroes != before.has_write_zeroes))
+		reload_request(lv->dm_uuid);
+	return 0;
+}
+
 static int leg_relocate(const struct model_lv *lv, const struct mir *mir, uint32_t nr)
 {
 	uint32_t index[2], count = subs_of(mir, nr, index);
@@ -311,8 +352,11 @@ static int leg_relocate(const struct model_lv *lv, const struct mir *mir, uint32
 	act_init(&act, mir);
 	r = record_generation(mir->dm_uuid) == lv->generation ? 0 : -EAGAIN;
 	for (uint32_t i = 0; !r && i < count; i++)
-		r = act_sub_reshape(&act, index[i], &ignored);
+		r = index[i] < mir->leg_count ? image_relocate(lv, &act, nr, &ignored) :
+						act_sub_reshape(&act, index[i], &ignored);
 	(void)close(fd);
+	if (*act.warning.text)
+		work_say("log %s", act.warning.text);
 	act_settle(&act);
 	return r;
 }

@@ -48,6 +48,7 @@ static const struct {
 	[JOB_UNMOUNT]	   = { IN_CHILD, job_unmount },
 	[JOB_PRUNE]	   = { IN_CHILD, job_prune },
 	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
+	[JOB_QUEUE_LIMITS] = { IN_CHILD, job_queue_limits },
 	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
 	[JOB_FIND_STORE]   = { IN_CHILD, job_find_store },
 	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },

@@ -18,6 +18,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_UNMOUNT]	   = { "unmount",        4,   2,  120,  5, 60 },
 	[JOB_PRUNE]	   = { "prune",          4,   5,  360,  3, 10 },
 	[JOB_RELOCK]	   = { "relock",         4,   5,  600,  3,  3 },
+	[JOB_QUEUE_LIMITS] = { "queue-limits",   4,   5,  300,  2, 60 },
 	[JOB_HELD_STORE]   = { "held-store",     4,   5,  300,  2,  8 },
 	[JOB_FIND_STORE]   = { "find-store",     2,   5,  300,  0,  0 },
 	[JOB_END_MERGE]	   = { "end-merge",      4,   5,  360,  3, 10 },

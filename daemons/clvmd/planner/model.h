@@ -177,6 +177,7 @@ struct model_lv {
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
+	struct job queue_limits;
 	struct job heal, end_heal, compare;
 	struct job find_store;
 	struct job refresh;		/* option: no writer waits for it */

@@ -68,6 +68,8 @@ struct layer_ops {
 	int (*take_over)(struct work *w, struct cm_errmsg *err);
 	/* It runs exclusively, and is about to be shared. */
 	int (*share)(struct work *w, struct cm_errmsg *err);
+	/* The data device has a new table: passes its queue limits up. */
+	int (*update_limits)(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err);
 	/* -EBUSY if one of its devices is in use. */
 	int (*check_closed)(const char *dm_uuid, struct cm_errmsg *err);
 	/* Removes whatever exists above the data device, without reading the metadata. */

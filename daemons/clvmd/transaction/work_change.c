@@ -21,6 +21,7 @@
 #include <time.h>
 
 #include "base/clock.h"
+#include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
@@ -170,11 +171,25 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, bool by_lvm, str
 
 	if (r)
 		return r;
+	if (!seqno)	/* the leader may have died between its commit and its flush */
+		work_flush_pvs(w);
 	w->mir->is_synced = cm_clock_ms() < synced_until_ms;
 	w->mir->is_read_only |= change.is_read_only;
 	r = change.kind->change->resume(&change.t, err);
 	if (!r)
 		fs_thaw(w->dm_uuid);
+	return r;
+}
+
+static int finish(const struct work *w, struct cm_errmsg *err)
+{
+	int r = change.kind->change->finish(&change.t, err);
+	const struct layer_ops *layer = lv_kind_running(w->dm_uuid)->layer;
+	struct cm_errmsg why;
+
+	if (!r && layer && layer->update_limits(w->dm_uuid, &change.t.cookie, &why))
+		work_say("log %s/%s keeps its queue limits until the monitor retries: %s", w->vg,
+			 w->lv, why.text);
 	return r;
 }
 
@@ -208,7 +223,7 @@ static int resume_new(struct work *w, bool is_synced, uint64_t seqno, struct cm_
 		last = *err;
 		(void)nanosleep(&second, NULL);
 	}
-	return change.kind->change->finish(&change.t, err);
+	return finish(w, err);
 }
 
 static int resume_alone(struct work *w, struct cm_errmsg *err)
@@ -233,7 +248,7 @@ static int recover(struct work *w, struct cm_errmsg *err)
 	r = try_resume(w, 0, true, err);
 	if (r && change.kind->change->is_parked(&change.t, &state))
 		cm_err_set(err, "it %s", state.text);
-	return r ? r : change.kind->change->finish(&change.t, err);
+	return r ? r : finish(w, err);
 }
 
 int work_change_alone(const struct record *record, struct cm_errmsg *err)

@@ -10,6 +10,8 @@
 
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/device_limits.h"
+#include "lib/device/dmdev.h"
+#include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_here.h"
 
 /* ---- each node ---- */
@@ -20,10 +22,15 @@ static uint64_t attr_read(dev_t dev, const char *attr)
 	return cm_sysfs_number("/sys/dev/block/%u:%u/%s", major(dev), minor(dev), attr);
 }
 
-static uint64_t sector_bytes(dev_t dev)
+/* The kernel refuses a second table for a running merge. */
+static bool has_fixed_limits(const struct work *w)
 {
-	return attr_read(dev, attr_read(dev, "partition") ? "../queue/logical_block_size" :
-							    "queue/logical_block_size");
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	uint64_t len_sect;
+
+	return w->mir->merging && !dmdev_table(w->dm_uuid, type, params, &len_sect, &ignored) &&
+	       !strcmp(type, "snapshot-merge");
 }
 
 static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t value)
@@ -34,11 +41,13 @@ static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t val
 
 void work_limits_report(const struct work *w, struct mir_dev lv)
 {
-	uint64_t lv_sector_bytes = sector_bytes(makedev(lv.major, lv.minor));
+	const struct queue_limits own = queue_limits_read(lv);
+	bool drops_flushes = !own.has_cache && has_fixed_limits(w);
 
 	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
 	for (uint32_t i = 0; i < w->pvs->count; i++) {
 		const struct vgtext_pv *pv = &w->pvs->pv[i];
+		struct queue_limits disk;
 		struct stat st;
 
 		if (*pv->path != '/' || stat(pv->path, &st)) {
@@ -47,8 +56,11 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 		}
 		if (attr_read(st.st_rdev, "size") < pv->end_sect)
 			entry_say("size", pv, attr_read(st.st_rdev, "size"));
-		if (sector_bytes(st.st_rdev) > lv_sector_bytes)
-			entry_say("sector", pv, sector_bytes(st.st_rdev));
+		disk = queue_limits_read((struct mir_dev){ major(st.st_rdev), minor(st.st_rdev) });
+		if (disk.sector_bytes > own.sector_bytes)
+			entry_say("sector", pv, disk.sector_bytes);
+		if (disk.has_cache && drops_flushes)
+			entry_say("cache", pv, 0);
 		if (attr_read(st.st_rdev, "ro"))
 			entry_say("read-only", pv, 0);
 	}

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/metadata/metadata_fork.h"
+#include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/transaction/lv_checkpoint.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
@@ -348,6 +349,7 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 		r = check_unchanged(w, err);
 	if (r || up.was_active)
 		return r;
+	work_flush_pvs(w);	/* plain LVM, or a node that died, may have made the last commit */
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
 	return up.mir->is_plain ? 0 : prepare_sub_lvs(w, err);
@@ -504,6 +506,8 @@ static int mirror_start(const struct work *w, struct cm_errmsg *err)
 
 	if (!r)
 		r = act_mirror_load(&up.act, format, up.client, err);
+	if (*up.act.warning.text)
+		work_say("log %s", up.act.warning.text);
 	if (!r)
 		r = degraded_admit(&up.act, &up.pin, err);
 	up.record.log_format = log_format_of(&up.act.table.live);
