@@ -239,6 +239,13 @@ static bool may_land(const struct cml *log)
 	return false;
 }
 
+/* Without a seal, the next start would keep only the first leg current. */
+static bool needs_seal(const struct cml *log)
+{
+	return cml_has_legs(log) && log->oos_count && legs_copy_to_current(log) &&
+	       cmn_version(log->cmn) >= SEAL_PROTOCOL;
+}
+
 static void drain_pump(struct cml *log)
 {
 	if ((cml_io_busy(log) || is_worth_waiting(log)) && !is_late(log, LEAVE_MAX_MS))
@@ -252,6 +259,7 @@ static void drain_pump(struct cml *log)
 	    !cml_io_busy(log)) {
 		log->leave.is_last = true;
 		legs_copied_undo(log);
+		log->leave.needs_seal = needs_seal(log); /* no later failure is committed */
 		step_set(log, CML_LEAVE_EXPORT);
 		return;
 	}
@@ -267,13 +275,6 @@ static uint32_t export_size(const struct cml *log)
 	return log->leave.export_step == EXPORT_BITMAP ? log->geom.classic_pages - 1 : 1;
 }
 
-/* Without a seal, the next start would keep only the first leg current. */
-static bool needs_seal(const struct cml *log)
-{
-	return cml_has_legs(log) && log->oos_count && legs_copy_to_current(log) &&
-	       cmn_version(log->cmn) >= SEAL_PROTOCOL;
-}
-
 static void export_submit(struct cml *log, struct cml_io *io, uint32_t nr)
 {
 	uint32_t block = log->leave.export_step == EXPORT_BITMAP ? nr + 1 : 0;
@@ -286,7 +287,7 @@ static void export_submit(struct cml *log, struct cml_io *io, uint32_t nr)
 	}
 	disk_classic_encode(&log->geom, block, &log->oos, is_poison, log->epoch, log->cfg.uuid,
 			    io->page);
-	if (log->leave.export_step == EXPORT_HEADER && needs_seal(log))
+	if (log->leave.export_step == EXPORT_HEADER && log->leave.needs_seal)
 		disk_classic_seal(io->page, DISK_SEAL_RECORDED);
 	cml_io_write(log, io, (uint64_t)block * DISK_PAGE_BYTES);
 }

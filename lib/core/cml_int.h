@@ -307,6 +307,7 @@ struct cml_open {
 	struct disk_sb sb[2];
 	int classic_result;
 	struct disk_classic classic;
+	uint64_t barrier_seq; /* the first that we could send under the lock */
 	enum cml_open_step first_write; /* the step after WRITE_LEGS */
 	bool is_import;
 	bool is_oos_bad; /* a page could not be read: what memory has is not on disk */
@@ -364,6 +365,7 @@ struct cml_leave {
 	uint64_t since_ms;
 	uint64_t flush_id;
 	bool is_flushed;
+	bool needs_seal;
 	bool has_nosync;  /* a table that stops may have failed writes: its marks go out of sync */
 	bool is_last;     /* nobody else, everybody accounted for: export */
 	bool is_answered; /* before LEAVE: a write of the slot hangs */
@@ -496,6 +498,7 @@ struct cml {
 	bool left_core_oos, left_core_synced;
 	bool join_sent;
 	uint64_t join_view;
+	bool may_have_rival; /* another node may also take itself for the first member */
 	bool stranger_has_state;
 	bool log_failed;
 	uint64_t probe_wait_ms, probe_due_ms, back_ms;
@@ -586,6 +589,7 @@ struct cmn {
 	bool is_self_fenced;
 	uint64_t orphan_count;
 	bool hello_has_lock, hello_has_orphans; /* as last sent */
+	uint64_t hello_sent, hello_delivered; /* the seq of our last ones */
 	struct cmn_peer peer[CMN_NODES_MAX];
 	/* Boot ids that the administrator has confirmed to be off; a ring. */
 	uint8_t confirmed_off[CMN_NODES_MAX][16];
@@ -639,6 +643,8 @@ void cmn_proof_drop(struct cmn *cmn, uint32_t nodeid);
 bool cmn_proof_is_wanted(const struct cmn *cmn, uint32_t nodeid); /* by any log */
 void cmn_view(struct cmn *cmn, const struct cmn_event *ev);
 void cmn_hello_update(struct cmn *cmn); /* say it again if something in it has changed */
+/* Has an own message from @seq on been delivered? If not, sends one; a pump follows it. */
+bool cmn_barrier(struct cmn *cmn, uint64_t seq);
 void cmn_hello_deliver(struct cmn *cmn, const struct wire_msg *msg);
 void cmn_settle_check(struct cmn *cmn);
 void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg);
