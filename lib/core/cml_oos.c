@@ -110,6 +110,11 @@ bool cml_oos_is_durable(const struct cml *log)
  */
 bool cml_oos_is_mark(const struct cml *log)
 {
+	const struct leg_states *states = legs_states(log);
+
+	/* The coordinator may skip a failing copy, on which a start is still possible. */
+	if (states->committed & ~states->live & log->legs.set.logs)
+		return false;
 	return cml_oos_is_durable(log) && !log->oos_is_orphan;
 }
 
