@@ -78,6 +78,10 @@ static uint8_t mode_now(const struct cml *log)
  */
 static bool may_balance(const struct cml *log)
 {
+	/* dm-mirror then ends its writes with an error, even those that have reached some legs. */
+	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
+		if (mem->client != WIRE_CLIENT_KMOD && mem->cut_off_until_ms > log->cmn->now_ms)
+			return false;
 	return cml_has_legs(log) && cmn_can_serve(log->cmn) && cml_is_whole(log) &&
 	       !cml_unproven_count(log) && !log->oos_is_orphan;
 }
