@@ -336,6 +336,7 @@ void cml_join_deliver(struct cml *log, const struct wire_msg *msg, bool is_first
 			unlisted_replay(log, cml_mem_find(log, msg->sender));
 		return;
 	}
+	log->may_have_rival = !is_first;
 	log->slot = CML_NO_SLOT;
 	cml_slot_unread(log);
 	cml_state_set(log, CML_ST_JOINING, "waits for the state of the other members");
@@ -499,6 +500,7 @@ void cml_health_deliver(struct cml *log, const struct wire_msg *msg)
 void cml_view_changed(struct cml *log, uint32_t gone_count)
 {
 	log->last_change = log->cmn->view_nr;
+	log->may_have_rival = true;
 	log->handover_seq = 0; /* if it has not been delivered, it is void */
 	if (log->open.step == CML_OPEN_ANNOUNCE)
 		log->open.step = CML_OPEN_SETTLE; /* likewise */

@@ -301,6 +301,20 @@ static void core_found(struct cml *log)
 		step_set(log, CML_OPEN_SETTLE);
 }
 
+/*
+ * The lock can overtake the messages of its last holder. If that node has opened the log and handed
+ * it over, a second opening would write a leg record that the members never learn of.
+ */
+static bool has_heard_rivals(struct cml *log)
+{
+	const struct cmn_dir *dir = cmn_dir_find(log->cmn, log->cfg.uuid);
+
+	if (!log->may_have_rival || !dir || dir->node_count < 2)
+		return true;
+	log->open.barrier_seq = log->open.barrier_seq ?: log->cmn->seq + 1;
+	return cmn_barrier(log->cmn, log->open.barrier_seq);
+}
+
 static void own_pump(struct cml *log)
 {
 	/* What a former attempt has under way belongs to it. */
@@ -310,6 +324,8 @@ static void own_pump(struct cml *log)
 		core_found(log);
 		return;
 	}
+	if (!has_heard_rivals(log))
+		return;
 	cml_state_set(log, CML_ST_OPENING, "reads the log device");
 	step_set(log, CML_OPEN_READ_SB);
 	if (cml_has_legs(log))

@@ -252,7 +252,7 @@ static void hello_send(struct cmn *cmn)
 			hello->log_count++;
 	cmn->hello_has_lock = cmn->has_node_lock;
 	cmn->hello_has_orphans = hello->has_orphans;
-	cmn_send(cmn, NULL, &msg);
+	cmn->hello_sent = cmn_send(cmn, NULL, &msg);
 }
 
 static void again_send(struct cmn *cmn, struct cml *log)
@@ -343,6 +343,14 @@ void cmn_hello_update(struct cmn *cmn)
 		hello_send(cmn);
 }
 
+/* Every release accepts a further HELLO, and one serves all logs. */
+bool cmn_barrier(struct cmn *cmn, uint64_t seq)
+{
+	if (cmn->hello_delivered < seq && cmn->hello_delivered == cmn->hello_sent)
+		hello_send(cmn);
+	return cmn->hello_delivered >= seq;
+}
+
 /* ---- HELLO ---- */
 
 static bool speaks(const struct cmn *cmn, const struct wire_hello *hello)
@@ -409,6 +417,8 @@ void cmn_hello_deliver(struct cmn *cmn, const struct wire_msg *msg)
 
 	if (msg->view != cmn->view_nr || !peer || !peer->in_view)
 		return; /* of a view that is over */
+	if (msg->sender == cmn->cfg.nodeid)
+		cmn->hello_delivered = msg->seq;
 	is_first = !peer->has_hello;
 	if (is_first && !(peer->is_ours && msg->u.hello.prev_view == cmn->prev_view))
 		stranger(cmn, msg); /* while peer->hello is still that of its former life */

@@ -586,10 +586,14 @@ static const struct known_seed {
 	{ CLASS_RARE, SIM_MIXED, 1688851393 },	/* cmirrord restarted between pin and resume */
 	{ CLASS_RARE, SIM_STOCK, 1688854770 },	/* a failed table went without a POSTSUSPEND */
 	{ CLASS_ARRAYS, SIM_TARGET, 967 },	/* an abandoned start outranked a return */
+	{ CLASS_STEPS, SIM_TARGET, 7221977 },	/* a node opened a log that was running */
+	{ CLASS_DAEMON, SIM_TARGET, 7220858 },	/* a failing copy lost a dirty bit */
+	{ CLASS_ARRAYS, SIM_MIXED, 7240172 },	/* balanced reads of a failed write */
 };
 
 static const struct known_seed found_by_first_copy[] = {
 	{ CLASS_ARRAYS, SIM_MIXED, 74741818212 },	/* a handover undid the last copies */
+	{ CLASS_POWER, SIM_MIXED, 7250016 },	/* a failure during the export cost its seal */
 };
 
 static const struct known_seed found_by_move[] = {
