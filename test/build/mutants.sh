@@ -26,6 +26,8 @@ mutant() { changes "$1" "kmod/$3" "$4"; }
 . "$CM_TOP_SRCDIR/test/kmod/mutants"
 mutant() { changes "$1" "$2" "$3"; }
 . "$CM_TOP_SRCDIR/test/fuzz/mutants"
+survivor() { mutant "$@"; }
+. "$CM_TOP_SRCDIR/test/shell/flush-mutants"
 mutant() { changes "$1" "lib/snapshot/$2" "$3"; }
 . "$CM_TOP_SRCDIR/test/snapsim/mutants"
 mutant() { changes "$1" "daemons/clvmd/planner/$2" "$3"; }
