@@ -15,6 +15,7 @@
  *	cmk_mirror.c	what dm-mirror says of itself
  *	cmk_nl.c	commands of the daemon; cmk_tell.c what it is told
  *	inflight.c	the target's writes in flight, per CPU
+ *	io_worker.c	the workqueue on which a log may block
  *	leg_states.c	which legs are written and read (log format 2)
  *	log_devices.c	the devices that hold the log
  *	mark_ahead.c	dirty bits that are set before they are needed
@@ -164,6 +165,11 @@ struct cmk_write {
 	struct cmk_inflight *inflight;	/* of the CPU that started it */
 };
 
+struct cmk_io_worker {
+	struct workqueue_struct *wq;
+	refcount_t users;
+};
+
 struct cmk_legs;
 
 struct cmk_log {
@@ -173,6 +179,7 @@ struct cmk_log {
 	struct dm_target *ti;
 	const struct cmk_frontend *frontend;
 	struct cmk_inflight __percpu *inflight;	/* NULL with dm-mirror */
+	struct cmk_io_worker *io_worker;
 	u32 copies_max;
 	u32 data_legs;			/* mask; 0 with log format 1 */
 	unsigned long log_legs;		/* mask of dev[]; format 1 has its log at 0 */
@@ -262,7 +269,7 @@ struct cmk_log {
 
 extern struct mutex cmk_mutex;
 extern struct list_head cmk_logs;		/* under cmk_mutex */
-extern struct workqueue_struct *cmk_wq;		/* WQ_MEM_RECLAIM */
+extern struct workqueue_struct *cmk_wq;		/* WQ_MEM_RECLAIM; submits no I/O */
 extern struct genl_family cmk_family;
 
 /* ---- cmk_log.c ---- */
@@ -298,6 +305,10 @@ void cmk_clearing_end(struct cmk_log *log);
 void cmk_stats_refresh(struct cmk_log *log);
 /* Is a write in flight that started before the last leg began to join? */
 bool cmk_has_older_write(struct cmk_log *log);
+
+/* ---- io_worker.c: both sleep ---- */
+struct cmk_io_worker *cmk_io_worker_create(void);	/* NULL: no memory */
+void cmk_io_worker_put(struct cmk_io_worker *worker);	/* not from its own work */
 
 /* ---- log_devices.c ---- */
 /* @name: the positional device, NULL for a core log. @argv: the words after the region size. */

@@ -21,6 +21,7 @@ struct cmk_legs {
 	struct kref kref;		/* who uses the open legs */
 	refcount_t mem;			/* who looks at this: they, and who waits for the end */
 	bool is_closed;
+	struct cmk_io_worker *io_worker;
 	struct work_struct flush_work;	/* submitting sleeps, with a dead leg for ever */
 	struct work_struct close_work;	/* closing sleeps */
 	spinlock_t lock;		/* of log; irqs off; outside log->lock */
@@ -51,6 +52,7 @@ static void legs_close(struct work_struct *work)
 		cmk_bdev_close(&legs->leg[i].bdev);
 	WRITE_ONCE(legs->is_closed, true);
 	wake_up_all(&legs_closed);
+	cmk_io_worker_put(legs->io_worker);
 	legs_mem_put(legs);
 	module_put(THIS_MODULE);	/* unloading waits for this work's end (cmk_main.c) */
 }
@@ -167,7 +169,7 @@ bool cmk_legs_flush(struct cmk_legs *legs)
 	legs->error = cmk_written(legs->log) & legs->log->data_legs & ~legs->wanted ? -EIO : 0;
 	spin_unlock_irq(&legs->lock);
 	kref_get(&legs->kref);		/* the flush's */
-	queue_work(cmk_wq, &legs->flush_work);
+	queue_work(legs->io_worker->wq, &legs->flush_work);
 	return true;
 }
 
@@ -216,6 +218,8 @@ struct cmk_legs *cmk_legs_open(struct cmk_log *log)
 	INIT_WORK(&legs->close_work, legs_close);
 	spin_lock_init(&legs->lock);
 	legs->log = log;
+	legs->io_worker = log->io_worker;
+	refcount_inc(&log->io_worker->users);
 	__module_get(THIS_MODULE);	/* our table holds it */
 	if (log->ti->type->iterate_devices)
 		log->ti->type->iterate_devices(log->ti, leg_open, legs);

@@ -133,6 +133,7 @@ static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool 
 static void log_free(struct cmk_log *log)
 {
 	log->frontend->exit(log);
+	cmk_io_worker_put(log->io_worker);
 	cmk_pages_destroy(log);
 	cmk_maps_destroy(log);
 	cmk_log_devices_close(log);
@@ -157,7 +158,8 @@ static int log_create(const struct cmk_frontend *frontend, struct dm_target *ti,
 	INIT_DELAYED_WORK(&log->clerk, cmk_clerk);
 	INIT_WORK(&log->write_work, cmk_write_work);
 	INIT_LIST_HEAD(&log->list);
-	r = args_parse(log, argc, argv, is_core);
+	log->io_worker = cmk_io_worker_create();
+	r = log->io_worker ? args_parse(log, argc, argv, is_core) : -ENOMEM;
 	if (!r)
 		r = cmk_maps_create(log);
 	if (!r && !is_core)

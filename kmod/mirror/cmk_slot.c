@@ -322,7 +322,7 @@ void cmk_write_work(struct work_struct *work)
 void cmk_pages_write_later(struct cmk_log *log)
 {
 	if (log->page)
-		queue_work(cmk_wq, &log->write_work);
+		queue_work(log->io_worker->wq, &log->write_work);
 }
 
 void cmk_pages_forget(struct cmk_log *log)

@@ -21,7 +21,7 @@ static void wake_end(struct bio *bio)
 	log->wake_busy = false;
 	log->wake_ok = !bio->bi_status;
 	if (log->wake_again && !log->wake_stop)
-		queue_work(cmk_wq, &log->wake_work);
+		queue_work(log->io_worker->wq, &log->wake_work);
 	wake_up(&log->wait);
 	spin_unlock_irqrestore(&log->lock, flags);
 }
@@ -89,7 +89,7 @@ void cmk_wake(struct cmk_log *log)
 {
 	log->wake_again = true;
 	if (!log->wake_busy && !log->wake_stop)
-		queue_work(cmk_wq, &log->wake_work);
+		queue_work(log->io_worker->wq, &log->wake_work);
 }
 
 void cmk_wake_allow(struct cmk_log *log)
