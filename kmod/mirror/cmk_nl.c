@@ -278,8 +278,8 @@ static int do_freeze(struct genl_info *info, struct cmk_log *log)
 	if (!has(info, CMIRROR_A_WAIT_MS) || !has(info, CMIRROR_A_PATIENCE_MS))
 		return -EINVAL;
 	what.wait_ms = nla_get_u32(info->attrs[CMIRROR_A_WAIT_MS]);
-	what.void_at = jiffies +
-		       msecs_to_jiffies(nla_get_u32(info->attrs[CMIRROR_A_PATIENCE_MS]));
+	what.void_at = msecs_to_jiffies(nla_get_u32(info->attrs[CMIRROR_A_PATIENCE_MS]));
+	what.void_at += jiffies + (what.void_at != 0);	/* this jiffy is partly over */
 	spin_lock_irq(&log->lock);
 	r = cmk_freeze(log, &what);
 	spin_unlock_irq(&log->lock);
