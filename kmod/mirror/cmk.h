@@ -20,6 +20,7 @@
  *	log_devices.c	the devices that hold the log
  *	mark_ahead.c	dirty bits that are set before they are needed
  *	membership.c	whether cmirrord has acted on the last membership change
+ *	sweep.c		clearing the idle dirty bits
  *	target*.c	the target, which uses the log in place of dm-mirror (target.h)
  *
  * Who runs where. kmirrord, one per mirror: flush, mark, clear, in_sync(1), is_remote_recovering,
@@ -33,8 +34,8 @@
  * is held over each command, so that an instance does not go away under it; nobody waits for I/O or
  * for the daemon under it. Order: cmk_mutex, then lock.
  *
- * Nothing is allocated between ctr and dtr but the messages to the daemon (GFP_NOIO, tried again)
- * and, in resume, the open legs.
+ * Nothing is allocated between ctr and dtr but the messages to the daemon (GFP_NOIO, tried again),
+ * the target's buffers and, in resume, the open legs.
  */
 #ifndef CMK_H
 #define CMK_H
@@ -72,6 +73,7 @@
 #define CMK_RESUME_WAIT_S	60	/* cmirrord gives up earlier, with a reason */
 #define CMK_LEGS_WAIT_S		5	/* for a flush of the legs, at the end of a suspend */
 #define CMK_CLAIM_BYTES		(CMIRROR_CLAIM_MAX / 8)
+#define CMK_WINDOW_REGIONS_MAX	1024	/* marked at once; bounds the time under the lock */
 #define CMK_COPIES_MAX		16	/* regions being copied at a time */
 
 /* The write of a page to one log copy. */
@@ -165,6 +167,15 @@ struct cmk_write {
 	struct cmk_inflight *inflight;	/* of the CPU that started it */
 };
 
+/* The pattern of the writes in this period, which lasts from one batch of clears to the next. */
+struct cmk_scatter {
+	u32 next_region;	/* of a sequential run; this and the next need no lock */
+	atomic_t jumps;
+	u32 jumps_seen;		/* when a batch was last due */
+	u32 postponed;
+	bool was_scattered;	/* the previous period */
+};
+
 struct cmk_io_worker {
 	struct workqueue_struct *wq;
 	refcount_t users;
@@ -193,8 +204,7 @@ struct cmk_log {
 	struct cmk_page *page;		/* page_count; NULL: core */
 	unsigned long *unsettled;	/* of these: wanted, under way, or with new marks */
 
-	spinlock_t lock;		/* of all that follows, see above */
-	wait_queue_head_t wait;		/* pages written, answers of the daemon */
+	/* Under the lock from here on. Every I/O reads this part, which rarely changes. */
 	u8 state;			/* enum cmirror_state */
 	u8 mode, want_mode;		/* enum cmirror_mode */
 	bool oos_durable;
@@ -215,10 +225,6 @@ struct cmk_log {
 	/* regions: what holds, what is to hold from the next boundary on */
 	unsigned long *oos, *want_oos;
 	unsigned long *frozen, *want_frozen;
-	u64 oos_count;
-	u64 changed_lo, changed_hi;	/* words in which they may differ */
-	bool in_pass;
-	bool has_held;			/* a write waits in dm-mirror for a change of them */
 
 	unsigned long *marks;		/* the slot as wanted */
 	unsigned long *durable;		/* of these: on disk */
@@ -229,6 +235,14 @@ struct cmk_log {
 	unsigned long *failed;		/* a write failed there; until FAILED_DONE */
 	unsigned long *nosync;		/* one failed, ever: dm-mirror may not mark it again */
 	unsigned long *voids;		/* a write has waited there for as long as it must */
+
+	spinlock_t lock ____cacheline_aligned_in_smp;	/* see above */
+	wait_queue_head_t wait;		/* pages written, answers of the daemon */
+	u64 oos_count;
+	u64 changed_lo, changed_hi;	/* words in which the want_ maps may differ */
+	bool in_pass;
+	bool has_held;			/* a write waits in dm-mirror for a change of them */
+	struct cmk_scatter scatter;
 	u64 mark_count, nosync_count;
 	u64 set_gen;			/* of marks */
 	u64 flushed_gen;		/* all marks up to it were durable in a flush */
@@ -299,8 +313,8 @@ bool cmk_write_end(struct cmk_log *log, struct cmk_write *write);
  * the caller made before.
  */
 void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi);
-/* Between these, all of log->dirty is up to date and no write starts. */
-void cmk_clearing_begin(struct cmk_log *log);
+/* Between these, that part of log->dirty is up to date and no write starts. */
+void cmk_clearing_begin(struct cmk_log *log, u64 lo, u64 hi);
 void cmk_clearing_end(struct cmk_log *log);
 void cmk_stats_refresh(struct cmk_log *log);
 /* Is a write in flight that started before the last leg began to join? */
@@ -340,6 +354,18 @@ bool cmk_membership_is_handled(void);
 /* ---- mark_ahead.c ---- */
 /* Under log->lock. Marks lo <= r < hi, and their neighbours if those are likely to be written. */
 void cmk_mark_range(struct cmk_log *log, u64 lo, u64 hi);
+/* Without the lock: the first write to @region in this period. The others need the lock. */
+void cmk_scatter_note(struct cmk_log *log, u32 region);
+/* The number of regions, a power of two, whose marks are to be cleared only together. */
+u64 cmk_scatter_window(const struct cmk_log *log);
+bool cmk_scatter_postpones_batch(struct cmk_log *log);
+void cmk_scatter_restart(struct cmk_log *log);
+
+/* ---- sweep.c: for the clerk, under log->lock, which both release now and then ---- */
+/* Is there an idle mark? */
+bool cmk_sweep_is_needed(struct cmk_log *log);
+/* Ends a period, and returns whether it had writes. Clears only while log->batch_flushed. */
+bool cmk_sweep(struct cmk_log *log);
 
 /* ---- cmk_life.c ---- */
 void cmk_luids_init(void);

@@ -61,35 +61,12 @@ void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map)
 
 /* ---- lazy clears ---- */
 
-/* Of a word of the maps: the marks that may go. By words, because the lock is held over all. */
-static unsigned long idle_word(const struct cmk_log *log, u64 i)
-{
-	unsigned long idle = log->marks[i];
-
-	if (idle)
-		idle &= ~(log->dirty[i] | log->recent[i] | log->failed[i]);
-	if (idle && cmk_states_keep_marks(log))
-		idle &= ~log->used[i];
-	return log->oos_durable ? idle : idle & ~log->oos[i];
-}
-
-static bool any_idle(const struct cmk_log *log)
-{
-	u64 i, words = BITS_TO_LONGS(log->region_count);
-
-	for (i = 0; i < words; i++)
-		if (idle_word(log, i))
-			return true;
-	return false;
-}
-
 static void batch_next(struct cmk_log *log)
 {
 	log->batch_due = jiffies + msecs_to_jiffies(log->sticky_ms);
-	if (!bitmap_empty(log->recent, log->region_count))
+	if (cmk_sweep(log))
 		cmk_states_ask_tick(log);
-	/* A write in flight may end after the next flush has begun. */
-	bitmap_copy(log->recent, log->dirty, log->region_count);
+	cmk_scatter_restart(log);
 }
 
 /* Returns whether the legs are to be flushed for one. */
@@ -101,11 +78,14 @@ static bool batch_begin(struct cmk_log *log)
 	    !log->mark_count || log->batch_flushed || log->ask & CMIRROR_ASK_TICK_NOW ||
 	    time_before(jiffies, log->batch_due))
 		return false;
-	cmk_clearing_begin(log);
-	is_wanted = any_idle(log);
+	if (cmk_scatter_postpones_batch(log)) {
+		log->batch_due = jiffies + msecs_to_jiffies(log->sticky_ms);
+		cmk_states_ask_tick(log);
+		return false;
+	}
+	is_wanted = cmk_sweep_is_needed(log);
 	if (!is_wanted)
 		batch_next(log);
-	cmk_clearing_end(log);
 	if (is_wanted && cmk_states_await_tick(log) && !cmk_states_keep_marks(log)) {
 		cmk_ask(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 		return false;
@@ -113,31 +93,14 @@ static bool batch_begin(struct cmk_log *log)
 	return is_wanted;
 }
 
-/*
- * A suspend has forgotten what was dirty, also of regions that kmirrord was about to clear: they
- * may have been written after t0 and look as if not. What is marked then is left to the daemon.
- */
 static void batch_end(struct cmk_log *log, int error)
 {
-	bool may_clear = !error && !log->flush_failed && cmk_is_live(log);
-	u64 i, words = may_clear ? BITS_TO_LONGS(log->region_count) : 0;
-	unsigned long idle;
-	int bit;
-
 	log->batch_flushing = false;
-	log->batch_flushed = false;
-	cmk_clearing_begin(log);
-	for (i = 0; i < words; i++) {
-		idle = idle_word(log, i);
-		if (cmk_states_await_tick(log))	/* they were kept when the batch began */
-			idle &= ~log->used[i];
-		for_each_set_bit(bit, &idle, BITS_PER_LONG)
-			cmk_unmark(log, i * BITS_PER_LONG + bit);
-	}
-	log->stats.clear_batches++;
+	log->batch_flushed = !error;
 	batch_next(log);
+	log->batch_flushed = false;
+	log->stats.clear_batches++;
 	cmk_states_tell_tick(log);
-	cmk_clearing_end(log);
 }
 
 static void batch_delay(struct cmk_log *log)

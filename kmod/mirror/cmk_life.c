@@ -249,6 +249,7 @@ static void forget(struct cmk_log *log)
 	memset(log->claim, 0, sizeof(log->claim));
 	memset(log->freeze, 0, sizeof(log->freeze));
 	log->freezes_open = 0;
+	memset(&log->scatter, 0, sizeof(log->scatter));
 	memset(log->assigned, 0, sizeof(log->assigned));
 	log->may_balance = false;
 	log->mode = CMIRROR_MODE_NONE;

@@ -126,7 +126,6 @@ void cmk_unmark(struct cmk_log *log, u64 region)
 {
 	__clear_bit(region, log->marks);
 	__clear_bit(region, log->durable);
-	__clear_bit(region, log->used);
 	log->mark_count--;
 	log->stats.cleared++;
 	page_changed(log, region);

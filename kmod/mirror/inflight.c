@@ -61,10 +61,11 @@ static void write_add(struct cmk_log *log, struct cmk_write *write)
 	list_add(&write->list, &write->inflight->writes);
 	write->join_gen = smp_load_acquire(&log->states.join_gen);	/* see join_begin() */
 	for (r = write->lo; r < write->hi; r++) {
-		if (!test_bit(r, log->recent))	/* keeps the cache line shared */
-			set_bit(r, log->recent);
-		if (!test_bit(r, log->used))
-			set_bit(r, log->used);
+		if (test_bit(r, log->recent) && test_bit(r, log->used))
+			continue;	/* keeps the cache lines shared */
+		set_bit(r, log->recent);
+		set_bit(r, log->used);
+		cmk_scatter_note(log, r);
 	}
 }
 
@@ -141,10 +142,10 @@ bool cmk_has_older_write(struct cmk_log *log)
 	return is_found;
 }
 
-void cmk_clearing_begin(struct cmk_log *log)
+void cmk_clearing_begin(struct cmk_log *log, u64 lo, u64 hi)
 {
 	WRITE_ONCE(log->is_clearing, true);
-	cmk_dirty_refresh(log, 0, log->region_count);
+	cmk_dirty_refresh(log, lo, hi);
 }
 
 void cmk_clearing_end(struct cmk_log *log)
