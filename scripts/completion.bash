@@ -46,7 +46,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 		[ "$2" != status ] || echo --json
 		;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
-	policy) echo --mirrors --activation --apply --json ;;
+	policy) echo --mirrors --activation --copy-buffers --apply --json ;;
 	accept-pv | force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
@@ -61,6 +61,7 @@ _cmirrorctl() {
 	case $prev in
 	--color) _cmirror_offer auto always never; return ;;
 	--activation) _cmirror_offer local cluster; return ;;
+	--copy-buffers) _cmirror_offer yes no default; return ;;
 	--mirrors) _cmirror_offer {0..7}; return ;;
 	--svg | --output | --from) _filedir; return ;;
 	--rate) _cmirror_offer "$rates"; return ;;
@@ -68,7 +69,7 @@ _cmirrorctl() {
 	esac
 	! "$split" || return
 	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than' \
-		--mirrors --activation --from
+		--mirrors --activation --copy-buffers --from
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return

@@ -118,8 +118,7 @@ static int workers_create(struct target *target)
 	cmk_degraded_init(target);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
-	target->bounce_page = alloc_page(GFP_KERNEL);
-	if (!target->probe_page || !target->bounce_page)
+	if (!target->probe_page || cmk_buffers_init(target))
 		return -ENOMEM;
 	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
@@ -135,8 +134,7 @@ static void target_free(struct target *target)
 		destroy_workqueue(target->wq);
 	if (target->probe_page)
 		__free_page(target->probe_page);
-	if (target->bounce_page)
-		__free_page(target->bounce_page);
+	cmk_buffers_exit(target);
 	cmk_table_release(target);
 	kfree(target);
 }
@@ -163,6 +161,7 @@ static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		target_free(target);
 		return r;
 	}
+	cmk_buffers_inherit(target);
 	ti->num_flush_bios = 1;
 	/* A leg that is missing now may return with a write cache. */
 	ti->flush_supported = cmk_has_leg_states(target->log);
@@ -212,12 +211,27 @@ static void regions_set(struct target_io *io)
 	io->write.hi = end;
 }
 
+static void data_write_map(struct target_io *io)
+{
+	if (unlikely(bio_sectors(io->bio) > WRITE_SECT_MAX)) {
+		dm_accept_partial_bio(io->bio, WRITE_SECT_MAX);
+		regions_set(io);
+	}
+	if (!READ_ONCE(io->target->copies_buffers) || cmk_buffer_copy(io)) {
+		cmk_map_write(io);
+		return;
+	}
+	regions_set(io);
+	cmk_queue_add(io, &io->target->starved);
+}
+
 static int target_map(struct dm_target *ti, struct bio *bio)
 {
 	struct target_io *io = target_io_of(ti->private, bio);
 
 	io->target = ti->private;
 	io->bio = bio;
+	io->buffer = NULL;
 	io->failed_legs = 0;
 	io->reached_legs = 0;
 	io->tries = 0;
@@ -228,6 +242,8 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	regions_set(io);
 	if (bio_op(bio) == REQ_OP_READ)
 		cmk_map_read(io);
+	else if (bio_has_data(bio))
+		data_write_map(io);
 	else
 		cmk_map_write(io);
 	return DM_MAPIO_SUBMITTED;
@@ -291,7 +307,8 @@ static void target_resume(struct dm_target *ti)
 
 static struct target_type registered_type = {
 	.name = "cmirror",
-	.version = { 1, 0, 0 },
+	.version = { 1, 1, 0 },
+	.features = DM_TARGET_NOWAIT,
 	.module = THIS_MODULE,
 	.ctr = target_ctr,
 	.dtr = target_dtr,

@@ -6,7 +6,7 @@
  *	target_table.c	parsing the table line
  *	target_write.c	writes, flushes and discards
  *	target_discard.c	which parts of a discard reach the legs
- *	target_bounce.c	repeating a write whose buffer a leg has rejected
+ *	target_buffer.c	the target's own copy of a write's data
  *	target_read.c	read balancing and retries
  *	target_latency.c	timing reads, and telling which legs are slow
  *	target_resync.c	copying the regions that this node has claimed
@@ -16,7 +16,7 @@
  *	target_status.c	status lines, messages and /proc/cmirror
  *
  * log->lock guards whatever changes here, unless a comment says otherwise. The bios for the legs
- * are part of device-mapper's per-bio data, so mapping allocates nothing.
+ * are part of device-mapper's per-bio data, so mapping allocates only copied buffers.
  */
 #ifndef CMK_TARGET_H
 #define CMK_TARGET_H
@@ -26,6 +26,7 @@
 #include "compat/block.h"
 
 #define WRITE_REGIONS_MAX	64	/* bounds the time under a lock, and resync waits */
+#define WRITE_SECT_MAX		16384	/* of a write with data, which may have to be copied */
 #define TARGET_LEGS_MAX		COPIER_LEGS_MAX
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
 #define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
@@ -128,11 +129,17 @@ struct target_queue {
 	struct delayed_work work;
 };
 
+struct write_buffer {
+	u32 count;
+	struct bio_vec vec[];
+};
+
 struct target {
 	struct dm_target *ti;
 	struct cmk_log *log;
 	u32 region_shift;
 	u32 leg_count;
+	bool copies_buffers;		/* no lock */
 	struct workqueue_struct *wq;
 	struct target_leg leg[TARGET_LEGS_MAX];
 
@@ -140,7 +147,9 @@ struct target {
 	struct target_queue marking;	/* writes whose dirty bits are not on disk yet */
 	struct target_queue held;	/* writes that wait for a resync, the cluster or a table */
 	struct target_queue rewriting;	/* writes that a leg may accept in another form */
-	struct page *bounce_page;	/* belongs to the work of that queue */
+	struct target_queue starved;	/* writes that have found no memory for their copy */
+	struct write_buffer *reserve;
+	unsigned long reserve_is_taken;	/* a bit lock */
 	struct target_queue rereading;	/* reads that failed on a leg */
 	struct work_struct event_work;
 
@@ -162,6 +171,7 @@ struct target {
 struct target_io {
 	struct target *target;
 	struct bio *bio;
+	struct write_buffer *buffer;	/* in place of the data of @bio, or NULL */
 	struct cmk_write write;		/* its regions, of a read too */
 	atomic_t pending;
 	unsigned long failed_legs;
@@ -216,10 +226,15 @@ void cmk_latency_end(struct target_io *io);	/* of a successful read */
 bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *chosen);
 bool cmk_latency_is_recent(const struct leg_latency *latency);
 
-/* ---- target_bounce.c: for a write whose clones have ended ---- */
-bool cmk_write_needs_bounce(const struct target_io *io);
-/* Sleeps. Updates io->failed_legs. */
-void cmk_write_bounce(struct target_io *io);
+/* ---- target_buffer.c ---- */
+int cmk_buffers_init(struct target *target);	/* 0 or -ENOMEM */
+void cmk_buffers_exit(struct target *target);
+/* Takes copies_buffers from the table that this one is going to replace. */
+void cmk_buffers_inherit(struct target *target);
+/* While mapping. False: the write may have been shortened, and belongs in the queue `starved`. */
+bool cmk_buffer_copy(struct target_io *io);
+void cmk_buffer_copy_wait(struct target_io *io);	/* sleeps */
+void cmk_buffer_release(struct target_io *io);		/* any context */
 
 /* ---- target_degraded.c ---- */
 void cmk_degraded_init(struct target *target);
@@ -253,6 +268,8 @@ blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector
 			     struct page *page, u32 bytes);
 /* Those of io->failed_legs whose status @matches. */
 unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t));
+/* Those that have only declined REQ_NOWAIT, and are to get the I/O again without it. */
+unsigned long cmk_legs_would_block(const struct target_io *io);
 /* The result of I/O that no leg has served: the status that the legs agree on, or BLK_STS_IOERR. */
 blk_status_t cmk_legs_error(const struct target_io *io);
 /* Under log->lock. @legs has a bit per leg. */
@@ -305,6 +322,8 @@ static inline blk_status_t verdict_status(enum verdict verdict)
 
 static inline void target_io_end(struct target_io *io, blk_status_t status)
 {
+	if (io->buffer)
+		cmk_buffer_release(io);
 	io->bio->bi_status = status;
 	bio_endio(io->bio);
 }

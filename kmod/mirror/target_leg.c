@@ -16,6 +16,11 @@ void cmk_leg_submit(struct target_io *io, u32 leg_nr, bio_end_io_t *end)
 	/* Device-mapper polls only its own bio, and uses REQ_DRV to track that. */
 	clone->bi_opf &= ~(REQ_POLLED | REQ_DRV);
 	clone->bi_iter.bi_sector = bio_sectors(io->bio) ? leg->offset + target_io_sector(io) : 0;
+	if (io->buffer) {
+		clone->bi_io_vec = io->buffer->vec;
+		clone->bi_iter = (struct bvec_iter){ .bi_sector = clone->bi_iter.bi_sector,
+						     .bi_size = clone->bi_iter.bi_size };
+	}
 	clone->bi_end_io = end;
 	clone->bi_private = io;
 	if (r)
@@ -60,6 +65,17 @@ unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(b
 		if (matches(io->status[nr]))
 			legs |= BIT(nr);
 	return legs;
+}
+
+/* A leg's table can lose the feature while the mirror's still has it. */
+static bool declines_nowait(blk_status_t status)
+{
+	return status == BLK_STS_AGAIN || status == BLK_STS_NOTSUPP;
+}
+
+unsigned long cmk_legs_would_block(const struct target_io *io)
+{
+	return io->bio->bi_opf & REQ_NOWAIT ? cmk_legs_failed_with(io, declines_nowait) : 0;
 }
 
 blk_status_t cmk_legs_error(const struct target_io *io)

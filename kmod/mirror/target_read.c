@@ -168,8 +168,14 @@ static void read_end(struct bio *clone)
 	struct target_leg *leg = &io->target->leg[leg_nr];
 
 	atomic_dec(&leg->reads_pending);
-	if (!status)
+	if (!status) {
 		cmk_latency_end(io);
+	} else if (cmk_legs_would_block(io)) {
+		io->bio->bi_opf &= ~REQ_NOWAIT;
+		clear_bit(leg_nr, &io->failed_legs);
+		cmk_queue_add(io, &io->target->rereading);
+		return;
+	}
 	if (cmk_has_leg_states(io->target->log) && read_is_repeated(io, status))
 		return;
 	/* A healthy device may refuse read-ahead. The caller asks again if it needs the data. */

@@ -126,6 +126,19 @@ static int bad_range_resolve(struct target *target, unsigned int argc, char **ar
 	return r;
 }
 
+/* "copy_buffers 0|1" */
+static int copy_buffers_set(struct target *target, unsigned int argc, char **argv)
+{
+	u8 value;
+
+	if (argc != 2 || kstrtou8(argv[1], 10, &value) || value > 1) {
+		DMERR("copy_buffers takes 0 or 1");
+		return -EINVAL;
+	}
+	WRITE_ONCE(target->copies_buffers, value);
+	return 0;
+}
+
 int cmk_target_message(struct dm_target *ti, unsigned int argc, char **argv, char *result,
 		       unsigned int maxlen)
 {
@@ -133,7 +146,9 @@ int cmk_target_message(struct dm_target *ti, unsigned int argc, char **argv, cha
 		return read_policy_set(ti->private, argc, argv);
 	if (!strcmp(argv[0], "bad_range"))
 		return bad_range_resolve(ti->private, argc, argv);
-	DMERR("the messages are read_policy and bad_range");
+	if (!strcmp(argv[0], "copy_buffers"))
+		return copy_buffers_set(ti->private, argc, argv);
+	DMERR("the messages are read_policy, bad_range and copy_buffers");
 	return -EINVAL;
 }
 
@@ -165,6 +180,7 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 		   cmk_may_balance(target->log));
 	if (cmk_has_leg_states(target->log))
 		seq_printf(out, " state=%s", state_name(&target->log->states, BIT(leg_nr)));
+	seq_printf(out, " copy_buffers=%d", READ_ONCE(target->copies_buffers));
 	seq_printf(out, " reads=%llu timed_reads=%llu timed_ns=%llu", stats.reads,
 		   stats.timed_reads, stats.timed_ns);
 	if (cmk_latency_is_recent(&leg->latency))

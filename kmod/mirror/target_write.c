@@ -72,6 +72,17 @@ static void write_finish(struct target_io *io)
 		write_failed(io);
 }
 
+/* A healthy device rejects a buffer that is misaligned, or has changed since its checksum. */
+static bool blames_buffer(blk_status_t status)
+{
+	return cmk_status_is_invalid(status) || status == BLK_STS_PROTECTION;
+}
+
+static unsigned long legs_rejecting_buffer(const struct target_io *io)
+{
+	return bio_has_data(io->bio) && !io->buffer ? cmk_legs_failed_with(io, blames_buffer) : 0;
+}
+
 static void write_end(struct bio *clone)
 {
 	struct target_io *io = clone->bi_private;
@@ -81,10 +92,24 @@ static void write_end(struct bio *clone)
 		return;
 	if (unlikely(io->failed_legs) &&
 	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || bio_op(io->bio) == REQ_OP_DISCARD ||
-	     cmk_write_needs_bounce(io)))
+	     legs_rejecting_buffer(io) || cmk_legs_would_block(io)))
 		cmk_queue_add(io, &io->target->rewriting);
 	else
 		write_finish(io);
+}
+
+/* Sends the write to @legs, even if they have had it. The errors of other legs stand. */
+static void legs_write(struct target_io *io, u32 legs)
+{
+	io->failed_legs &= ~(unsigned long)legs;
+	io->reached_legs &= ~legs;
+	legs &= cmk_writable(io->target->log);
+	io->reached_legs |= legs;
+	atomic_set(&io->pending, (int)hweight32(legs));
+	if (unlikely(!legs))
+		write_finish(io);
+	for (; legs; legs &= legs - 1)
+		cmk_leg_submit(io, __ffs(legs), write_end);
 }
 
 /* SCSI disks may advertise write-zeroes and then reject it. Such a leg gets ordinary writes. */
@@ -103,6 +128,24 @@ static void zeroes_write(struct target_io *io)
 	}
 }
 
+/* Neither error may fail a leg. Nor can the write fail, because other legs may have taken it. */
+static bool write_repeat(struct target_io *io)
+{
+	u32 rejecting = legs_rejecting_buffer(io), legs = rejecting | cmk_legs_would_block(io);
+
+	if (!legs)
+		return false;
+	if (rejecting) {
+		DMWARN_LIMIT("%s: a leg rejected the buffer of a write; writing a copy of it",
+			     dm_table_device_name(io->target->ti->table));
+		cmk_buffer_copy_wait(io);
+		legs |= io->reached_legs & ~io->failed_legs;
+	}
+	io->bio->bi_opf &= ~REQ_NOWAIT;
+	legs_write(io, legs);
+	return true;
+}
+
 static void rewriting_work(struct work_struct *work)
 {
 	struct target *target = container_of(to_delayed_work(work), struct target, rewriting.work);
@@ -112,9 +155,9 @@ static void rewriting_work(struct work_struct *work)
 	while ((bio = bio_list_pop(&bios))) {
 		struct target_io *io = target_io_of(target, bio);
 
-		if (bio_has_data(bio))
-			cmk_write_bounce(io);
-		else if (bio_op(bio) == REQ_OP_DISCARD)
+		if (write_repeat(io))
+			continue;
+		if (bio_op(bio) == REQ_OP_DISCARD)
 			io->failed_legs = cmk_discard_retry(io);
 		else
 			zeroes_write(io);
@@ -126,16 +169,8 @@ static void rewriting_work(struct work_struct *work)
 
 void cmk_write_submit(struct target_io *io)
 {
-	u32 all = target_all_legs(io->target);
-	u32 legs = cmk_writable(io->target->log) & all & ~io->reached_legs;
-
 	io->failed_legs = 0;
-	io->reached_legs |= legs;
-	atomic_set(&io->pending, (int)hweight32(legs));
-	if (unlikely(!legs))
-		write_finish(io);
-	for (; legs; legs &= legs - 1)
-		cmk_leg_submit(io, __ffs(legs), write_end);
+	legs_write(io, target_all_legs(io->target) & ~io->reached_legs);
 }
 
 static bool log_is_usable(const struct cmk_log *log)

@@ -39,6 +39,10 @@ static void word_parse(const char *key, const char *value, struct target_status 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(counts); i++)
 		if (!strcmp(key, counts[i].key))
 			*counts[i].to = number;
+	if (!strcmp(key, "copy_buffers")) {
+		status->can_copy_buffers = true;
+		status->copies_buffers = number;
+	}
 	if (!strcmp(key, "policy"))
 		leg->policy = read_policy_from_name(value);
 	else if (!strcmp(key, "health"))
@@ -154,6 +158,15 @@ int target_set_policies(const char *dm_uuid, const struct target_status *wanted,
 		len += (size_t)snprintf(text + len, sizeof(text) - len, " %s",
 					read_policy_name(wanted->leg[i].policy));
 	return wanted->leg_count ? dmdev_message(data_device_of(dm_uuid).uuid, text, err) : 0;
+}
+
+int target_set_copying(const char *dm_uuid, const struct target_status *status, bool copies,
+		       struct cm_errmsg *err)
+{
+	if (!status->can_copy_buffers || status->copies_buffers == copies)
+		return 0;
+	return dmdev_message(data_device_of(dm_uuid).uuid,
+			     copies ? "copy_buffers 1" : "copy_buffers 0", err);
 }
 
 int target_resolve_range(const char *dm_uuid, uint32_t leg, struct target_range range,

@@ -32,6 +32,7 @@ struct target_leg {
 
 struct target_status {
 	bool is_balancing;
+	bool can_copy_buffers, copies_buffers;
 	uint32_t leg_count;	/* 0: the device does not run the target */
 	struct target_leg leg[MIR_LEGS_MAX];
 };
@@ -52,6 +53,9 @@ bool target_has_bad_ranges(const struct target_status *status);
 /* Messages. Each returns 0, or -EIO with @err. */
 int target_set_policies(const char *dm_uuid, const struct target_status *wanted,
 			struct cm_errmsg *err) CM_MUST_CHECK;
+/* Sends none if @status has that setting already, or is that of an older module. */
+int target_set_copying(const char *dm_uuid, const struct target_status *status, bool copies,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
 /* @result: "rewritten", "readable" or "failed". */
 int target_resolve_range(const char *dm_uuid, uint32_t leg, struct target_range range,
 			 const char *result, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -26,3 +26,14 @@ struct vg_policy vg_policy_of(const char *const *tags)
 		vg_policy_add_tag(&policy, *tags);
 	return policy;
 }
+
+bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags)
+{
+	for (; *tags; tags++) {
+		if (!strcmp(*tags, POLICY_TAG_COPY "yes"))
+			return true;
+		if (!strcmp(*tags, POLICY_TAG_COPY "no"))
+			return false;
+	}
+	return policy.mirrors;
+}

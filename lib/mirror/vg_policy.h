@@ -10,6 +10,7 @@
 #define POLICY_TAG_ACTIVATION	"cmirror_activation="
 #define POLICY_TAG_LOCAL	POLICY_TAG_ACTIVATION "local"
 #define POLICY_TAG_EXEMPT	"cmirror_exempt"	/* of an LV that has opted out */
+#define POLICY_TAG_COPY		"cmirror_copy_buffers="	/* then yes or no; also of an LV */
 
 /* Zero for a VG without a policy. */
 struct vg_policy {
@@ -21,6 +22,9 @@ struct vg_policy {
 void vg_policy_add_tag(struct vg_policy *policy, const char *tag);
 /* @tags ends with NULL. */
 struct vg_policy vg_policy_of(const char *const *tags);
+
+/* Are writes copied? The first such tag in @tags decides, and otherwise the mirror @policy. */
+bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags);
 
 static inline bool vg_policy_is_set(struct vg_policy policy)
 {

@@ -49,6 +49,7 @@ taken_by() {
 		--version) continue ;;
 		--older-than) value=1 ;;
 		--activation) value=local ;;
+		--copy-buffers) value=yes ;;
 		--mirrors) value=1 ;;
 		--color) value=never ;;
 		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -66,8 +67,8 @@ static void legs_restore(struct kt *kt)
 static void test_rejected_write(struct kt *kt, int error)
 {
 	for (int nr = 0; nr < 2; nr++) {
-		IS_INT(kt_cover_reject(kt, nr ? "LEG1" : "LEG0", 'w', error, PAGE_SECT), 0,
-		       "leg %d rejects large writes: %s", nr, strerror(error));
+		IS_INT(kt_cover_reject(kt, nr ? "LEG1" : "LEG0", 'm', error, 0), 0,
+		       "leg %d rejects the buffer: %s", nr, strerror(error));
 		IS_INT(transfer(kt, true, 512, 0), 0, "the write succeeds");
 		OK(both_legs_have(buffer + 512) && is_healthy(kt), "on both legs");
 	}
@@ -106,6 +107,62 @@ static void test_rejected_copy(struct kt *kt)
 	OK(!kt_legs_retry(kt) && !kt_wait(kt, writer, LONG_MS), "until the leg works again");
 }
 
+/* The buffer changes after the first leg has read it, and before the second has. */
+static bool survives_changing_buffer(struct kt *kt)
+{
+	uint8_t *shared = mmap(NULL, sizeof(buffer), PROT_READ | PROT_WRITE,
+			       MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	pid_t pid;
+
+	kt_fill(kt_dev("LEG0"), 1, 0);
+	if (shared == MAP_FAILED || kt_cover_hold(kt, "LEG1"))
+		kt_die("LEG1", "cannot hold a write");
+	memset(shared, 'x', IO_BYTES);
+	pid = fork();
+	if (!pid)
+		_exit(pwrite(open(MIRROR, O_RDWR | O_DIRECT), shared, IO_BYTES,
+			     KT_REGION_BYTES) != IO_BYTES);
+	for (int ms = 0; ms < LONG_MS && kt_byte(kt_dev("LEG0"), 1) != 'x'; ms += 10)
+		(void)kt_pump(kt, 0, 10);
+	memset(shared, 'y', IO_BYTES);
+	OK(!kt_cover_release(kt, "LEG1") && !kt_wait(kt, pid, LONG_MS), "a buffer changes");
+	(void)munmap(shared, sizeof(buffer));
+	return both_legs_have(NULL);
+}
+
+static void test_copied_buffers(struct kt *kt)
+{
+	OK(!survives_changing_buffer(kt), "without a copy, the legs differ");
+	OK(kt_sh(kt, "dmsetup message kt 0 copy_buffers 2") > 0, "a wrong value is refused");
+	IS_INT(kt_sh(kt, "dmsetup message kt 0 copy_buffers 1"), 0, "buffers are copied");
+	IS_INT(kt_reload(kt, false), 0, "also by the next table");
+	OK(survives_changing_buffer(kt), "the legs are equal");
+	OK(!transfer(kt, true, 512, 0) && both_legs_have(buffer + 512), "across page boundaries");
+	IS_INT(kt_sh(kt, "head -c 3000k /dev/urandom > /tmp/kt && "
+		     "dd if=/tmp/kt of=" MIRROR " bs=3000k oflag=direct && "
+		     "dd if=$KT_LEG1 bs=3000k count=1 iflag=direct | cmp - /tmp/kt"), 0,
+	       "and for a large write");
+	IS_INT(kt_sh(kt, "dmsetup message kt 0 copy_buffers 0"), 0, "copying ends");
+}
+
+/* A suspended leg declines REQ_NOWAIT, as one with a full queue does. */
+static void test_nowait(struct kt *kt, bool is_write)
+{
+	const struct iovec vec = { buffer, IO_BYTES };
+	pid_t pid;
+
+	memset(buffer, 'n', sizeof(buffer));
+	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "a leg is busy");
+	pid = fork();
+	if (!pid)
+		_exit((is_write ? pwritev2 : preadv2)(open(MIRROR, O_RDWR | O_DIRECT), &vec, 1,
+						      KT_REGION_BYTES, RWF_NOWAIT) < 0 ? errno : 0);
+	IS_INT(kt_wait(kt, pid, 300), -1, "a %s with RWF_NOWAIT is accepted",
+	       is_write ? "write" : "read");
+	OK(!kt_cover_release(kt, "LEG0") && !kt_wait(kt, pid, LONG_MS), "and succeeds");
+	OK(both_legs_have(buffer) && is_healthy(kt), "with both legs in use");
+}
+
 static void test_rejected_discard(struct kt *kt, int error)
 {
 	const char *const discard[] = { "blkdiscard", "-f", "-o448k", "-l64k", MIRROR, NULL };
@@ -142,6 +199,9 @@ int main(void)
 			     "-o major,minor kt)/queue/stable_writes"), 0, "has stable writes");
 		test_rejected_write(&kt, EILSEQ);
 		test_invalid(&kt);
+		test_copied_buffers(&kt);
+		test_nowait(&kt, true);
+		test_nowait(&kt, false);
 		test_rejected_discard(&kt, EREMOTEIO);
 		test_rejected_discard(&kt, EIO);
 		if (format == 2)

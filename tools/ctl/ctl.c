@@ -19,7 +19,7 @@
 /* Of long options: below any letter. */
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
-	OPT_MIRRORS, OPT_ACTIVATION, OPT_APPLY,
+	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_APPLY,
 	OPT_WAIT, OPT_OLDER_THAN, OPT_FROM,
 	OPT_ALL, OPT_CLUSTER,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
@@ -43,6 +43,7 @@ static const struct option longs[] = {
 	{"count", required_argument, NULL, OPT_COUNT},
 	{"mirrors", required_argument, NULL, OPT_MIRRORS},
 	{"activation", required_argument, NULL, OPT_ACTIVATION},
+	{"copy-buffers", required_argument, NULL, OPT_COPY_BUFFERS},
 	{"apply", no_argument, NULL, OPT_APPLY},
 	{"overwrite", no_argument, NULL, OPT_OVERWRITE},
 	{"yes", no_argument, NULL, OPT_YES},
@@ -79,7 +80,7 @@ static const struct verb {
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
 	{"policy", NULL, verb_policy, NAMES_ANY,
-	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(APPLY)},
+	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(COPY_BUFFERS) | TAKES(APPLY)},
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"accept-pv", NULL, verb_accept_pv, NAMES_ANY, TAKES(YES)},
@@ -126,6 +127,7 @@ static const char help[] =
 	"  policy VG [--json]        the VG's settings, and its space for mirrors\n"
 	"        [--mirrors N]       mirror each new LV as with -m N; 0 ends that\n"
 	"        [--activation HOW]  local: on one node; cluster: on all nodes\n"
+	"        [--copy-buffers B]  copy the data of each write: yes, no or default\n"
 	"        [--apply]           mirror the existing LVs, online\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"
@@ -204,6 +206,12 @@ static void policy_option_take(int nr, struct call *call)
 		call->activation = optarg;
 		if (strcmp(optarg, "local") != 0 && strcmp(optarg, "cluster") != 0)
 			usage_error("--activation is local or cluster", optarg);
+	}
+	if (nr == OPT_COPY_BUFFERS) {
+		call->copy_buffers = optarg;
+		if (strcmp(optarg, "yes") != 0 && strcmp(optarg, "no") != 0 &&
+		    strcmp(optarg, "default") != 0)
+			usage_error("--copy-buffers is yes, no or default", optarg);
 	}
 }
 

@@ -31,7 +31,7 @@ struct call {
 	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
 	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
 	const char *from;		/* the PV of the good leg, or NULL */
-	const char *activation;		/* of policy, or NULL */
+	const char *activation, *copy_buffers;	/* of policy, or NULL */
 	unsigned int mirrors;
 	bool sets_mirrors, applies;
 	const char *lockspace;		/* of region create, or NULL */

@@ -37,7 +37,8 @@ static void json_print(const char *vg, const struct vg_survey *survey)
 		json_quote(stdout, survey->lv[i].name);
 		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
 	}
-	puts("]}");
+	printf("], \"copy_buffers\": %s}\n",
+	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "true" : "false");
 }
 
 static void lvs_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)
@@ -74,6 +75,8 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 	else
 		puts("Mirrors:            0 (a new LV is mirrored only with -m)");
 	printf("Activation:         %s\n", activation_name(survey->policy));
+	printf("Copy buffers:       %s\n",
+	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "yes" : "no");
 	printf("Space for mirrors:  %s\n", size_text(survey->mirror_free_bytes).text);
 	for (uint32_t i = 0; i < survey->domain_count; i++) {
 		const struct survey_domain *domain = &survey->domain[i];
@@ -121,7 +124,7 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	const struct vg_survey *survey = &inventory->survey;
 	const char *vg = call->names[0];
 	struct words command = { 3, { "vgchange", "-qq", vg } };
-	char tag[sizeof(POLICY_TAG_MIRRORS) + 10];
+	char tag[sizeof(POLICY_TAG_MIRRORS) + 10], copy_tag[sizeof(POLICY_TAG_COPY) + 10];
 
 	if (call->mirrors >= survey->domain_count) {
 		cm_err_set(err, "--mirrors %u needs %u failure domains, and %s has %u",
@@ -134,6 +137,12 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	if (call->activation)
 		tag_replace(survey->tag, POLICY_TAG_ACTIVATION,
 			    strcmp(call->activation, "local") ? NULL : POLICY_TAG_LOCAL, &command);
+	if (call->copy_buffers) {
+		(void)snprintf(copy_tag, sizeof(copy_tag), POLICY_TAG_COPY "%s",
+			       call->copy_buffers);
+		tag_replace(survey->tag, POLICY_TAG_COPY,
+			    strcmp(call->copy_buffers, "default") ? copy_tag : NULL, &command);
+	}
 	if (command.count == 3)
 		return 0;
 	if (command_run(&command))

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 #include "base/hash.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
@@ -14,6 +15,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
+#include "lib/activate/target.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/pv_links.h"
 #include "lib/metadata/metadata_parse.h"
@@ -23,6 +25,7 @@
 #include "lib/mirror/redundancy.h"
 #include "lib/mirror/rollback.h"
 #include "lib/mirror/sub_read.h"
+#include "lib/mirror/vg_policy.h"
 
 #define NOT_IN_VG "the LV is no longer in this VG"
 #define FEW_LVS		64U
@@ -134,6 +137,7 @@ struct listing_pass {
 	const struct metadata_copies *copies;
 	struct mir_src src;
 	struct dm_hash_table *verified;		/* by dm UUID */
+	struct dm_hash_table *targets;		/* of target_index_read() */
 	json_t *inventory, *previous;
 	bool is_complete;
 };
@@ -147,6 +151,19 @@ static void rollback_notice(const struct mir *mir)
 	rollback_read(mir, &rollback);
 	if (rollback.legs || rollback.snapshot_count)
 		marks_notice_rollback(mir->vg_name);
+}
+
+/* A tag changes without any operation on the mirror. */
+static void copying_update(struct listing_pass *pass, const struct model_lv *lv,
+			   const struct mir *mir)
+{
+	bool copies = vg_policy_copies_buffers(vg_policy_of(mir_vg_tags(mir)), mir->tag);
+	struct mir_dev dev = { major(lv->data_dev), minor(lv->data_dev) };
+	struct target_status status;
+
+	pass->targets = pass->targets ?: target_index_read();
+	target_status_find(pass->targets, dev, &status);
+	pass->is_complete &= !target_set_copying(lv->dm_uuid, &status, copies, pass->src.err);
 }
 
 static void listing_fill(struct listing_pass *pass, const struct mir *mir,
@@ -175,6 +192,8 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	}
 	if (!lv || lv->vg != pass->run->vg || !lv_is_active(lv))
 		return;
+	if (lv->uses_module)
+		copying_update(pass, lv, mir);
 	(void)dm_hash_insert(pass->verified, lv->dm_uuid, lv);
 	listing->verified = inputs_hash(lv, mir);
 	if (listing->verified != lv->listing.verified && !mirror_verify(lv, mir, NULL))

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* work_read_policy.c - telling a running mirror which legs to read, and which to keep. */
+/* work_read_policy.c - telling a running mirror the settings that are not in its table. */
 #include "daemons/clvmd/worker/cmq.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/target.h"
@@ -7,6 +7,7 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/mirror/leg_placement.h"
+#include "lib/mirror/vg_policy.h"
 
 static void domains_send(const struct mir *mir)
 {
@@ -19,6 +20,7 @@ static void domains_send(const struct mir *mir)
 
 void work_read_policy_apply(const struct mir *mir)
 {
+	bool copies = vg_policy_copies_buffers(vg_policy_of(mir_vg_tags(mir)), mir->tag);
 	struct target_status status;
 	struct cm_errmsg err;
 	struct conf conf;
@@ -27,6 +29,8 @@ void work_read_policy_apply(const struct mir *mir)
 	target_status_by_uuid(mir->dm_uuid, &status);
 	if (!status.leg_count || status.leg_count != mir->leg_count)
 		return;
+	if (target_set_copying(mir->dm_uuid, &status, copies, &err))
+		work_say("log %s/%s: %s", mir->vg_name, mir->lv_name, err.text);
 	conf_defaults(&conf);
 	if (conf_read(CM_CONF_FILE, &conf, &err))
 		work_say("log %s/%s has no preferred leg: %s", mir->vg_name, mir->lv_name,

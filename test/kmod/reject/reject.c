@@ -3,8 +3,9 @@
  * reject.c - a linear target that fails bios with a chosen error; the kernel's test targets give
  * only EIO. Bios of up to SECTORS pass, and so do those of the other direction.
  *
- *	reject DEVICE OFFSET r|w ERRNO SECTORS
+ *	reject DEVICE OFFSET r|w|m ERRNO SECTORS
  *
+ * m stands for the writes whose buffer does not begin at a page.
  * The table is refused if the kernel has no block status for ERRNO.
  */
 #include <linux/device-mapper.h>
@@ -14,7 +15,7 @@
 struct reject {
 	struct dm_dev *dev;
 	u32 offset, passing_sect;
-	bool is_write;
+	bool is_write, passes_aligned;
 	blk_status_t status;
 };
 
@@ -26,7 +27,8 @@ static int reject_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	if (argc != 5 || kstrtou32(argv[1], 10, &parsed.offset) || kstrtoint(argv[3], 10, &error) ||
 	    kstrtou32(argv[4], 10, &parsed.passing_sect))
 		return -EINVAL;
-	parsed.is_write = *argv[2] == 'w';
+	parsed.is_write = *argv[2] != 'r';
+	parsed.passes_aligned = *argv[2] == 'm';
 	parsed.status = errno_to_blk_status(-error);
 	if (blk_status_to_errno(parsed.status) != -error)
 		return -EOPNOTSUPP;
@@ -52,7 +54,8 @@ static int reject_map(struct dm_target *ti, struct bio *bio)
 	const struct reject *reject = ti->private;
 
 	if (op_is_write(bio_op(bio)) == reject->is_write &&
-	    bio_sectors(bio) > reject->passing_sect) {
+	    bio_sectors(bio) > reject->passing_sect &&
+	    (!reject->passes_aligned || (bio_has_data(bio) && bio_offset(bio)))) {
 		bio->bi_status = reject->status;
 		bio_endio(bio);
 		return DM_MAPIO_SUBMITTED;

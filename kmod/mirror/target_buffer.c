@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * target_buffer.c - the target's own copy of the data of a write.
+ *
+ * The legs read a buffer at different times, so they differ if the writer changes it meanwhile. A
+ * copy takes free pages. Without any, a write is cut to the size of the mirror's reserve, and waits
+ * for that in a queue. A pool that mirrors share would let a hung one block the others.
+ */
+#include <linux/highmem.h>
+#include <linux/sched/mm.h>
+#include <linux/sizes.h>
+#include <linux/slab.h>
+
+#include "compat/gfp.h"
+#include "mirror/target.h"
+
+#define RESERVE_BYTES	PAGE_ALIGN(SZ_16K)
+#define GFP_OPTIONAL	(__GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN)
+
+static void buffer_free(struct write_buffer *buffer)
+{
+	u32 i;
+
+	for (i = 0; buffer && i < buffer->count; i++)
+		__free_pages(buffer->vec[i].bv_page, get_order(buffer->vec[i].bv_len));
+	kfree(buffer);
+}
+
+/* Larger pieces are fewer segments for the devices, but are not worth any reclaim. */
+static struct write_buffer *buffer_alloc(u32 bytes, gfp_t gfp)
+{
+	u32 pages = DIV_ROUND_UP(bytes, PAGE_SIZE), order = PAGE_ALLOC_COSTLY_ORDER;
+	struct write_buffer *buffer = kmalloc(struct_size(buffer, vec, pages), gfp);
+
+	if (!buffer)
+		return NULL;
+	for (buffer->count = 0; pages;) {
+		struct page *page;
+
+		order = min_t(u32, order, __fls(pages));
+		page = alloc_pages(order ? __GFP_COMP | GFP_OPTIONAL : gfp, order);
+		if (page) {
+			buffer->vec[buffer->count++] =
+				(struct bio_vec){ .bv_page = page, .bv_len = PAGE_SIZE << order };
+			pages -= 1U << order;
+		} else if (!order--) {
+			buffer_free(buffer);
+			return NULL;
+		}
+	}
+	return buffer;
+}
+
+/* The clones have the size of the write, so the rest of the last page reaches no device. */
+static bool buffer_attach(struct target_io *io, struct write_buffer *buffer)
+{
+	struct bvec_iter from = io->bio->bi_iter, to = { .bi_size = from.bi_size };
+
+	io->buffer = buffer;
+	while (buffer && from.bi_size) {
+		struct bio_vec source = bio_iter_iovec(io->bio, from);
+		struct bio_vec dest = bvec_iter_bvec(buffer->vec, to);
+
+		source.bv_len = min(source.bv_len, dest.bv_len);
+		memcpy_from_bvec(bvec_virt(&dest), &source);
+		flush_dcache_page(dest.bv_page);
+		bvec_iter_advance_single(io->bio->bi_io_vec, &from, source.bv_len);
+		bvec_iter_advance_single(buffer->vec, &to, source.bv_len);
+	}
+	return buffer;
+}
+
+static bool copy_try(struct target_io *io, gfp_t gfp)
+{
+	return buffer_attach(io, buffer_alloc(io->bio->bi_iter.bi_size, gfp));
+}
+
+bool cmk_buffer_copy(struct target_io *io)
+{
+	if (copy_try(io, (io->bio->bi_opf & REQ_NOWAIT ? CMK_GFP_NOWAIT : GFP_NOIO) | GFP_OPTIONAL))
+		return true;
+	if (io->bio->bi_iter.bi_size > RESERVE_BYTES)
+		dm_accept_partial_bio(io->bio, RESERVE_BYTES >> SECTOR_SHIFT);
+	return false;
+}
+
+/* Only direct writes have buffers that a device rejects, and reclaim does not wait for those. */
+void cmk_buffer_copy_wait(struct target_io *io)
+{
+	while (!copy_try(io, GFP_NOIO | GFP_OPTIONAL))
+		memalloc_retry_wait(GFP_NOIO | __GFP_NORETRY);
+}
+
+void cmk_buffer_release(struct target_io *io)
+{
+	struct target *target = io->target;
+
+	if (io->buffer != target->reserve) {
+		buffer_free(io->buffer);
+		return;
+	}
+	clear_bit_unlock(0, &target->reserve_is_taken);
+	target_queue_run(target, &target->starved);
+}
+
+/* It must not sleep for the reserve, whose holder may need the same rescuer thread. */
+static void starved_work(struct work_struct *work)
+{
+	struct target *target = container_of(to_delayed_work(work), struct target, starved.work);
+	struct bio_list bios = cmk_queue_take(target, &target->starved);
+
+	while (!bio_list_empty(&bios)) {
+		struct target_io *io = target_io_of(target, bio_list_peek(&bios));
+
+		if (!test_and_set_bit_lock(0, &target->reserve_is_taken))
+			buffer_attach(io, target->reserve);
+		else if (!copy_try(io, CMK_GFP_NOWAIT | GFP_OPTIONAL))
+			break;
+		bio_list_pop(&bios);
+		cmk_map_write(io);
+	}
+	spin_lock_irq(&target->log->lock);
+	bio_list_merge_head(&target->starved.bios, &bios);
+	spin_unlock_irq(&target->log->lock);
+}
+
+int cmk_buffers_init(struct target *target)
+{
+	INIT_DELAYED_WORK(&target->starved.work, starved_work);
+	target->reserve = buffer_alloc(RESERVE_BYTES, GFP_KERNEL);
+	return target->reserve ? 0 : -ENOMEM;
+}
+
+void cmk_buffers_exit(struct target *target)
+{
+	buffer_free(target->reserve);
+}
+
+/* A message could come only after the resume, and so miss the writes that have waited for that. */
+void cmk_buffers_inherit(struct target *target)
+{
+	struct mapped_device *md = dm_table_get_md(target->ti->table);
+	const struct cmk_log *log;
+
+	mutex_lock(&cmk_mutex);
+	list_for_each_entry(log, &cmk_logs, list) {
+		if (!cmk_target_of(log) || dm_table_get_md(log->ti->table) != md)
+			continue;
+		/* The oldest table is the live one. */
+		target->copies_buffers = READ_ONCE(cmk_target_of(log)->copies_buffers);
+		break;
+	}
+	mutex_unlock(&cmk_mutex);
+}
