@@ -20,7 +20,7 @@
  *	log_devices.c	the devices that hold the log
  *	mark_ahead.c	dirty bits that are set before they are needed
  *	membership.c	whether cmirrord has acted on the last membership change
- *	sweep.c		clearing the idle dirty bits
+ *	clear_batch.c	clearing the idle dirty bits
  *	target*.c	the target, which uses the log in place of dm-mirror (target.h)
  *
  * Who runs where. kmirrord, one per mirror: flush, mark, clear, in_sync(1), is_remote_recovering,
@@ -354,18 +354,18 @@ bool cmk_membership_is_handled(void);
 /* ---- mark_ahead.c ---- */
 /* Under log->lock. Marks lo <= r < hi, and their neighbours if those are likely to be written. */
 void cmk_mark_range(struct cmk_log *log, u64 lo, u64 hi);
-/* Without the lock: the first write to @region in this period. The others need the lock. */
+/* Without the lock: @region has just become used. The others need the lock. */
 void cmk_scatter_note(struct cmk_log *log, u32 region);
 /* The number of regions, a power of two, whose marks are to be cleared only together. */
 u64 cmk_scatter_window(const struct cmk_log *log);
 bool cmk_scatter_postpones_batch(struct cmk_log *log);
 void cmk_scatter_restart(struct cmk_log *log);
 
-/* ---- sweep.c: for the clerk, under log->lock, which both release now and then ---- */
+/* ---- clear_batch.c: for the clerk, under log->lock, which both release now and then ---- */
 /* Is there an idle mark? */
-bool cmk_sweep_is_needed(struct cmk_log *log);
+bool cmk_batch_is_needed(struct cmk_log *log);
 /* Ends a period, and returns whether it had writes. Clears only while log->batch_flushed. */
-bool cmk_sweep(struct cmk_log *log);
+bool cmk_batch_run(struct cmk_log *log);
 
 /* ---- cmk_life.c ---- */
 void cmk_luids_init(void);

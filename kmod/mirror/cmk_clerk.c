@@ -64,7 +64,7 @@ void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map)
 static void batch_next(struct cmk_log *log)
 {
 	log->batch_due = jiffies + msecs_to_jiffies(log->sticky_ms);
-	if (cmk_sweep(log))
+	if (cmk_batch_run(log))
 		cmk_states_ask_tick(log);
 	cmk_scatter_restart(log);
 }
@@ -83,7 +83,7 @@ static bool batch_begin(struct cmk_log *log)
 		cmk_states_ask_tick(log);
 		return false;
 	}
-	is_wanted = cmk_sweep_is_needed(log);
+	is_wanted = cmk_batch_is_needed(log);
 	if (!is_wanted)
 		batch_next(log);
 	if (is_wanted && cmk_states_await_tick(log) && !cmk_states_keep_marks(log)) {

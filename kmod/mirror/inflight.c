@@ -61,11 +61,10 @@ static void write_add(struct cmk_log *log, struct cmk_write *write)
 	list_add(&write->list, &write->inflight->writes);
 	write->join_gen = smp_load_acquire(&log->states.join_gen);	/* see join_begin() */
 	for (r = write->lo; r < write->hi; r++) {
-		if (test_bit(r, log->recent) && test_bit(r, log->used))
-			continue;	/* keeps the cache lines shared */
-		set_bit(r, log->recent);
-		set_bit(r, log->used);
-		cmk_scatter_note(log, r);
+		if (!test_bit(r, log->recent))	/* keeps the cache line shared */
+			set_bit(r, log->recent);
+		if (!test_bit(r, log->used) && !test_and_set_bit(r, log->used))
+			cmk_scatter_note(log, r);
 	}
 }
 

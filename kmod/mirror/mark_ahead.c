@@ -15,7 +15,7 @@
 #include "mirror/cmk.h"
 
 #define WINDOWS_MIN		16	/* a few writes must not dirty all of a small mirror */
-#define SCATTERED_MIN		8	/* jumps to a region that the period has not written yet */
+#define SCATTERED_MIN		8	/* jumps to a region that has had no recent write */
 #define POSTPONED_MAX		3	/* batches in a row, which bounds the age of a mark */
 
 static unsigned int mark_ahead_mib = 64;

@@ -37,6 +37,16 @@ struct bio_list cmk_queue_take(struct target *target, struct target_queue *queue
 	return bios;
 }
 
+void cmk_queue_put_back(struct target *target, struct target_queue *queue, struct bio_list *bios)
+{
+	if (bio_list_empty(bios))
+		return;
+	spin_lock_irq(&target->log->lock);
+	bio_list_merge_head(&queue->bios, bios);
+	queue_delayed_work(target->wq, &queue->work, HZ / 50);
+	spin_unlock_irq(&target->log->lock);
+}
+
 /* ---- called by the log ---- */
 
 static int frontend_init(struct cmk_log *log)
@@ -56,6 +66,8 @@ static void frontend_exit(struct cmk_log *log)
 	cancel_work_sync(&target->copy_work);
 	cancel_delayed_work_sync(&target->held.work);
 	cancel_delayed_work_sync(&target->marking.work);
+	cancel_delayed_work_sync(&target->starved.work);
+	cancel_delayed_work_sync(&target->rewriting.work);
 	drain_workqueue(target->wq);
 	cmk_inflight_destroy(log);
 }
@@ -139,6 +151,11 @@ static void target_free(struct target *target)
 	kfree(target);
 }
 
+static struct gendisk *disk_of(const struct dm_target *ti)
+{
+	return dm_disk(dm_table_get_md(ti->table));
+}
+
 static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 {
 	struct target *target = kzalloc(sizeof(*target), GFP_KERNEL);
@@ -162,6 +179,7 @@ static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return r;
 	}
 	cmk_buffers_inherit(target);
+	target->had_nowait = CMK_TARGET_NOWAIT && bdev_nowait(disk_of(ti)->part0);
 	ti->num_flush_bios = 1;
 	/* A leg that is missing now may return with a write cache. */
 	ti->flush_supported = cmk_has_leg_states(target->log);
@@ -299,7 +317,10 @@ static void target_resume(struct dm_target *ti)
 	struct target *target = ti->private;
 
 	cmk_stable_writes_resume(ti);
-	target->was_open = disk_openers(dm_disk(dm_table_get_md(ti->table)));
+	/* Requeued bios keep REQ_NOWAIT, and io_uring cannot repeat those that fail so late. */
+	if (target->had_nowait)
+		cmk_nowait_restore(disk_of(ti));
+	target->was_open = disk_openers(disk_of(ti));
 	suspend_set(target, SUSPEND_NONE);
 	if (!cmk_resume(target->log))
 		cmk_resync_start(target);
@@ -308,7 +329,7 @@ static void target_resume(struct dm_target *ti)
 static struct target_type registered_type = {
 	.name = "cmirror",
 	.version = { 1, 1, 0 },
-	.features = DM_TARGET_NOWAIT,
+	.features = CMK_TARGET_NOWAIT,
 	.module = THIS_MODULE,
 	.ctr = target_ctr,
 	.dtr = target_dtr,

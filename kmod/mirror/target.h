@@ -21,12 +21,14 @@
 #ifndef CMK_TARGET_H
 #define CMK_TARGET_H
 
+#include <linux/percpu_counter.h>
+
 #include "mirror/cmk.h"
 #include "mirror/copier.h"
 #include "compat/block.h"
 
 #define WRITE_REGIONS_MAX	64	/* bounds the time under a lock, and resync waits */
-#define WRITE_SECT_MAX		16384	/* of a write with data, which may have to be copied */
+#define WRITE_SECT_MAX		8192	/* of a write with data, which may have to be copied */
 #define TARGET_LEGS_MAX		COPIER_LEGS_MAX
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
 #define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
@@ -139,6 +141,7 @@ struct target {
 	struct cmk_log *log;
 	u32 region_shift;
 	u32 leg_count;
+	bool had_nowait;		/* the device, when this table was loaded */
 	bool copies_buffers;		/* no lock */
 	struct workqueue_struct *wq;
 	struct target_leg leg[TARGET_LEGS_MAX];
@@ -148,6 +151,7 @@ struct target {
 	struct target_queue held;	/* writes that wait for a resync, the cluster or a table */
 	struct target_queue rewriting;	/* writes that a leg may accept in another form */
 	struct target_queue starved;	/* writes that have found no memory for their copy */
+	struct percpu_counter copied_pages;
 	struct write_buffer *reserve;
 	unsigned long reserve_is_taken;	/* a bit lock */
 	struct target_queue rereading;	/* reads that failed on a leg */
@@ -196,6 +200,8 @@ struct target *cmk_target_of(const struct cmk_log *log);
 /* Both take log->lock; the first in any context. */
 void cmk_queue_add(struct target_io *io, struct target_queue *queue);
 struct bio_list cmk_queue_take(struct target *target, struct target_queue *queue);
+/* Returns @bios, which lack memory, to the head of the queue, and has it run again soon. */
+void cmk_queue_put_back(struct target *target, struct target_queue *queue, struct bio_list *bios);
 
 /* ---- target_table.c: 0, or a negative errno with ti->error set ---- */
 /* Opens the legs; cmk_table_release() closes them, also after an error. */
@@ -233,7 +239,7 @@ void cmk_buffers_exit(struct target *target);
 void cmk_buffers_inherit(struct target *target);
 /* While mapping. False: the write may have been shortened, and belongs in the queue `starved`. */
 bool cmk_buffer_copy(struct target_io *io);
-void cmk_buffer_copy_wait(struct target_io *io);	/* sleeps */
+bool cmk_buffer_try(struct target_io *io, gfp_t gfp);	/* never uses the reserve */
 void cmk_buffer_release(struct target_io *io);		/* any context */
 
 /* ---- target_degraded.c ---- */

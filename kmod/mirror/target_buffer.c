@@ -3,11 +3,11 @@
  * target_buffer.c - the target's own copy of the data of a write.
  *
  * The legs read a buffer at different times, so they differ if the writer changes it meanwhile. A
- * copy takes free pages. Without any, a write is cut to the size of the mirror's reserve, and waits
- * for that in a queue. A pool that mirrors share would let a hung one block the others.
+ * copy takes free pages, up to a limit for each mirror. Beyond that, a write is cut to the size of
+ * the mirror's reserve, and waits for it in a queue.
+ * A pool that mirrors share would let a hung one block the others.
  */
 #include <linux/highmem.h>
-#include <linux/sched/mm.h>
 #include <linux/sizes.h>
 #include <linux/slab.h>
 
@@ -15,6 +15,7 @@
 #include "mirror/target.h"
 
 #define RESERVE_BYTES	PAGE_ALIGN(SZ_16K)
+#define RAM_SHARE	32	/* one mirror takes at most this fraction */
 #define GFP_OPTIONAL	(__GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN)
 
 static void buffer_free(struct write_buffer *buffer)
@@ -70,25 +71,24 @@ static bool buffer_attach(struct target_io *io, struct write_buffer *buffer)
 	return buffer;
 }
 
-static bool copy_try(struct target_io *io, gfp_t gfp)
+bool cmk_buffer_try(struct target_io *io, gfp_t gfp)
 {
-	return buffer_attach(io, buffer_alloc(io->bio->bi_iter.bi_size, gfp));
+	struct percpu_counter *pages = &io->target->copied_pages;
+
+	if (percpu_counter_read_positive(pages) > totalram_pages() / RAM_SHARE ||
+	    !buffer_attach(io, buffer_alloc(io->bio->bi_iter.bi_size, gfp | GFP_OPTIONAL)))
+		return false;
+	percpu_counter_add(pages, PFN_UP(io->bio->bi_iter.bi_size));
+	return true;
 }
 
 bool cmk_buffer_copy(struct target_io *io)
 {
-	if (copy_try(io, (io->bio->bi_opf & REQ_NOWAIT ? CMK_GFP_NOWAIT : GFP_NOIO) | GFP_OPTIONAL))
+	if (cmk_buffer_try(io, io->bio->bi_opf & REQ_NOWAIT ? CMK_GFP_NOWAIT : GFP_NOIO))
 		return true;
 	if (io->bio->bi_iter.bi_size > RESERVE_BYTES)
 		dm_accept_partial_bio(io->bio, RESERVE_BYTES >> SECTOR_SHIFT);
 	return false;
-}
-
-/* Only direct writes have buffers that a device rejects, and reclaim does not wait for those. */
-void cmk_buffer_copy_wait(struct target_io *io)
-{
-	while (!copy_try(io, GFP_NOIO | GFP_OPTIONAL))
-		memalloc_retry_wait(GFP_NOIO | __GFP_NORETRY);
 }
 
 void cmk_buffer_release(struct target_io *io)
@@ -96,6 +96,7 @@ void cmk_buffer_release(struct target_io *io)
 	struct target *target = io->target;
 
 	if (io->buffer != target->reserve) {
+		percpu_counter_sub(&target->copied_pages, PFN_UP(io->bio->bi_iter.bi_size));
 		buffer_free(io->buffer);
 		return;
 	}
@@ -114,25 +115,27 @@ static void starved_work(struct work_struct *work)
 
 		if (!test_and_set_bit_lock(0, &target->reserve_is_taken))
 			buffer_attach(io, target->reserve);
-		else if (!copy_try(io, CMK_GFP_NOWAIT | GFP_OPTIONAL))
+		else if (!cmk_buffer_try(io, CMK_GFP_NOWAIT))
 			break;
 		bio_list_pop(&bios);
 		cmk_map_write(io);
+		cond_resched();
 	}
-	spin_lock_irq(&target->log->lock);
-	bio_list_merge_head(&target->starved.bios, &bios);
-	spin_unlock_irq(&target->log->lock);
+	cmk_queue_put_back(target, &target->starved, &bios);
 }
 
 int cmk_buffers_init(struct target *target)
 {
 	INIT_DELAYED_WORK(&target->starved.work, starved_work);
 	target->reserve = buffer_alloc(RESERVE_BYTES, GFP_KERNEL);
-	return target->reserve ? 0 : -ENOMEM;
+	if (!target->reserve)
+		return -ENOMEM;
+	return percpu_counter_init(&target->copied_pages, 0, GFP_KERNEL);
 }
 
 void cmk_buffers_exit(struct target *target)
 {
+	percpu_counter_destroy(&target->copied_pages);
 	buffer_free(target->reserve);
 }
 

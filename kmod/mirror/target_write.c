@@ -3,7 +3,7 @@
  * target_write.c - writes, write-zeroes, flushes and discards. All go to every written leg.
  *
  * A hot write is submitted by its caller. Any other waits in a queue and is judged again from the
- * start whenever its obstacle may have gone, so it holds nothing while it waits.
+ * start whenever its obstacle may have gone, so it holds no region while it waits.
  *
  * A write that fails on only some legs is not acknowledged, because other nodes may still read
  * those legs. With log format 1 it is held until a suspend hands it to the next table. With format
@@ -128,17 +128,19 @@ static void zeroes_write(struct target_io *io)
 	}
 }
 
-/* Neither error may fail a leg. Nor can the write fail, because other legs may have taken it. */
+/*
+ * Neither error may fail a leg. Nor can the write fail, because other legs may have taken it.
+ * Returns false for lack of memory.
+ */
 static bool write_repeat(struct target_io *io)
 {
 	u32 rejecting = legs_rejecting_buffer(io), legs = rejecting | cmk_legs_would_block(io);
 
-	if (!legs)
-		return false;
 	if (rejecting) {
+		if (!cmk_buffer_try(io, GFP_NOIO))
+			return false;
 		DMWARN_LIMIT("%s: a leg rejected the buffer of a write; writing a copy of it",
 			     dm_table_device_name(io->target->ti->table));
-		cmk_buffer_copy_wait(io);
 		legs |= io->reached_legs & ~io->failed_legs;
 	}
 	io->bio->bi_opf &= ~REQ_NOWAIT;
@@ -150,19 +152,24 @@ static void rewriting_work(struct work_struct *work)
 {
 	struct target *target = container_of(to_delayed_work(work), struct target, rewriting.work);
 	struct bio_list bios = cmk_queue_take(target, &target->rewriting);
+	struct bio_list starved = BIO_EMPTY_LIST;
 	struct bio *bio;
 
 	while ((bio = bio_list_pop(&bios))) {
 		struct target_io *io = target_io_of(target, bio);
 
-		if (write_repeat(io))
+		if (bio_has_data(bio) || cmk_legs_would_block(io)) {
+			if (!write_repeat(io))
+				bio_list_add(&starved, bio);
 			continue;
+		}
 		if (bio_op(bio) == REQ_OP_DISCARD)
 			io->failed_legs = cmk_discard_retry(io);
 		else
 			zeroes_write(io);
 		write_finish(io);
 	}
+	cmk_queue_put_back(target, &target->rewriting, &starved);
 }
 
 /* ---- submission ---- */

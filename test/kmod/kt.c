@@ -251,7 +251,9 @@ static int table_load(struct kt *kt, const char *how, bool is_core)
 
 int kt_create(struct kt *kt, bool is_core)
 {
-	return table_load(kt, "create", is_core);
+	int r = table_load(kt, "create", is_core);
+
+	return r || !getenv("KT_COPY") ? r : kt_sh(kt, "dmsetup message kt 0 copy_buffers 1");
 }
 
 int kt_reload(struct kt *kt, bool is_core)

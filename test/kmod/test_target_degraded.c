@@ -547,35 +547,36 @@ static void test_refused_start(struct kt *kt)
 		close(fd);
 }
 
-/* One region in each of 12 windows, until @count further batches of clears have run. */
-static void scatter(struct kt *kt, uint32_t offset, uint64_t count)
+/* One region in each of 12 windows, until the log has had @batches batches of clears. */
+static void scatter(struct kt *kt, uint32_t offset, uint64_t batches)
 {
-	uint64_t goal = kt_look(kt)->stats.clear_batches + count;
 	int64_t end_ms = kt_now_ms() + LONG_MS;
 
 	do {
 		for (uint32_t window = 0; window < 12; window++)
 			if (!kt_put(8 * window + offset, 1))
 				kt_die(MIRROR, "a write has failed");
-	} while (kt_look(kt)->stats.clear_batches < goal && kt_now_ms() < end_ms);
+	} while (kt_look(kt)->stats.clear_batches < batches && kt_now_ms() < end_ms);
 }
 
 static void test_scattered(struct kt *kt)
 {
 	uint64_t before;
 
-	restart(kt, 500);
+	restart(kt, 1000);
 	for (uint32_t region = 0; region < 16; region++)
 		(void)kt_put(region, 1);
 	OK(kt_put(100, 1) && !kt_disk_mark(101), "beside a sequential run, a write is isolated");
-	scatter(kt, 1, 0);
-	OK(kt_put(120, 1) && kt_disk_mark(127) == 1, "among scattered ones it marks its window");
-	scatter(kt, 3, 3);
-	IS_U64(kt_look(kt)->mark_count, 96, "the written windows stay marked, and no others");
-	IS_INT(used_count(kt), 12, "but only recent regions count for a leg that fails");
+	scatter(kt, 1, 1);
+	IS_U64(kt->look.mark_count, 12, "a fixed set of regions keeps only its own bits");
+	scatter(kt, 3, 2);
+	IS_U64(kt->look.mark_count, 96, "under scattered writes, their windows stay marked");
 	before = kt->look.stats.mark_batches;
-	scatter(kt, 6, 0);
-	IS_U64(kt_look(kt)->stats.mark_batches, before, "other regions there need no log write");
+	scatter(kt, 6, 3);
+	IS_U64(kt->look.stats.mark_batches, before, "other regions there need no log write");
+	IS_U64(kt->look.mark_count, 96, "idle ones keep their bits");
+	OK(used_count(kt) <= 24, "but no longer count for a leg that fails");
+	OK(kt_put(120, 1) && kt_disk_mark(127) == 1, "a further write marks its whole window");
 	OK(marks_fall_to(kt, 0), "all is cleared when the load ends");
 	states_set(kt, a_failed);
 	scatter(kt, 1, 0);

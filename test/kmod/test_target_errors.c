@@ -142,6 +142,12 @@ static void test_copied_buffers(struct kt *kt)
 		     "dd if=/tmp/kt of=" MIRROR " bs=3000k oflag=direct && "
 		     "dd if=$KT_LEG1 bs=3000k count=1 iflag=direct | cmp - /tmp/kt"), 0,
 	       "and for a large write");
+	IS_INT(kt_sh(kt, "head -c 4M /dev/urandom > /tmp/kt && dmsetup suspend kt-LEG1 || exit; "
+		     "for i in $(seq $(awk '{ print int($2 / 32 / 4096) + 3; exit }' /proc/meminfo"
+		     ")); do dd if=/tmp/kt of=" MIRROR " bs=4M oflag=direct & done; "
+		     "sleep 2; dmsetup resume kt-LEG1; wait; "
+		     "dd if=$KT_LEG1 bs=4M count=1 iflag=direct | cmp - /tmp/kt"), 0,
+	       "writes beyond the mirror's share of the memory go through its reserve");
 	IS_INT(kt_sh(kt, "dmsetup message kt 0 copy_buffers 0"), 0, "copying ends");
 }
 
@@ -161,6 +167,15 @@ static void test_nowait(struct kt *kt, bool is_write)
 	       is_write ? "write" : "read");
 	OK(!kt_cover_release(kt, "LEG0") && !kt_wait(kt, pid, LONG_MS), "and succeeds");
 	OK(both_legs_have(buffer) && is_healthy(kt), "with both legs in use");
+}
+
+static void test_nowait_stays(struct kt *kt)
+{
+	kt_cover_set(kt, "LEG0", KT_SLOW_WRITES, 1);
+	IS_INT(kt_reload(kt, false), 0, "a table with a leg that lacks REQ_NOWAIT");
+	test_nowait(kt, true);
+	legs_restore(kt);
+	IS_INT(kt_reload(kt, false), 0, "the usual table");
 }
 
 static void test_rejected_discard(struct kt *kt, int error)
@@ -202,6 +217,7 @@ int main(void)
 		test_copied_buffers(&kt);
 		test_nowait(&kt, true);
 		test_nowait(&kt, false);
+		test_nowait_stays(&kt);
 		test_rejected_discard(&kt, EREMOTEIO);
 		test_rejected_discard(&kt, EIO);
 		if (format == 2)

@@ -164,7 +164,7 @@ async def array_is_restored(step: Step) -> None:
     await await_idle(step)
     array, users = await pick_spare_array(step)
     snapshot = step.walk.lun_snapshots.of_any_age(array, step.number, step.random)
-    await asyncio.sleep(step.pick(0, 2, 12))  # dirty bits last a few seconds
+    await asyncio.sleep(step.pick(0, 2, 12, 45))  # dirty bits last up to 45 s
     await break_paths(step, paths(rig.NODES, array), 'failed')
     for lv in users:  # no node can notice a restore without an outage
         while (await mirror_status(lv))['health'] == 'in-sync' and lv.is_writable:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * sweep.c - one pass over the dirty bitmap, which clears the idle bits and starts a new period for
- * the others. cmk_clerk.c says when that is safe.
+ * clear_batch.c - one pass over the dirty bitmap, which clears the idle bits and starts a new
+ * period for the others. cmk_clerk.c says when that is safe.
  *
  * The lock is released after each slice, so the time with interrupts off does not grow with the
  * mirror. A suspend or a leg failure in between ends the clearing.
@@ -40,7 +40,7 @@ static bool slice_next(struct cmk_log *log, u64 *lo, u64 *hi)
 	return false;
 }
 
-bool cmk_sweep_is_needed(struct cmk_log *log)
+bool cmk_batch_is_needed(struct cmk_log *log)
 {
 	u64 lo, hi = 0, i;
 
@@ -71,7 +71,7 @@ static void slice_clear(struct cmk_log *log, u64 lo, u64 hi, u64 window)
 	}
 }
 
-bool cmk_sweep(struct cmk_log *log)
+bool cmk_batch_run(struct cmk_log *log)
 {
 	u64 lo, hi = 0, window = cmk_scatter_window(log);
 	bool was_written = false;
