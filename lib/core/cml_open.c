@@ -309,6 +309,8 @@ static bool has_heard_rivals(struct cml *log)
 {
 	const struct cmn_dir *dir = cmn_dir_find(log->cmn, log->cfg.uuid);
 
+	if (log->may_have_rival && !log->cmn->is_settled) /* the directory is incomplete */
+		return false;
 	if (!log->may_have_rival || !dir || dir->node_count < 2)
 		return true;
 	log->open.barrier_seq = log->open.barrier_seq ?: log->cmn->seq + 1;
