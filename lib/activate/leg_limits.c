@@ -89,6 +89,9 @@ uint32_t leg_limits_sector_bytes(const struct act *act)
 	}
 	/* A log copy that fails now gets the record with a later table. */
 	for (uint32_t nr = 0; smallest < largest.bytes && nr < mir->log_count; nr++) {
+		if (record_transfer(act, nr, O_RDONLY, page) &&
+		    sector_record_decode(page, largest.pv_uuid) == largest.bytes)
+			continue;
 		sector_record_encode(largest.pv_uuid, largest.bytes, page);
 		(void)record_transfer(act, nr, O_WRONLY, page);
 	}

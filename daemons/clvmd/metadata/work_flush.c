@@ -19,10 +19,12 @@ void work_flush_pvs(const struct work *w)
 
 void work_flush_view(const struct metadata_view *view)
 {
+	const struct metadata_copy *newest = metadata_copies_newest(&view->copies);
 	struct cm_errmsg err;
 
-	for (uint32_t i = 0; i < view->copies.count; i++)
-		if (view->copies.copy[i].text && metadata_flush_pv(view->copies.copy[i].path, &err))
+	for (uint32_t i = 0; newest && i < view->copies.count; i++)
+		if (view->copies.copy[i].stamp == newest->stamp &&
+		    metadata_flush_pv(view->copies.copy[i].path, &err))
 			work_say("log %s", err.text);
 }
 

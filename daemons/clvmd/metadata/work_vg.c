@@ -179,7 +179,8 @@ int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
 
 	if (!r) {
 		r = words_run(command, copy, err);
-		if (held.work && !command->trial)	/* one that fails may have committed */
+		/* One that fails may have committed. Marks can hide a PV, which may hang. */
+		if (held.work && !command->trial && !(held.commit_flags & COMMIT_ANY_NODE))
 			work_flush_pvs(held.work);
 	}
 	free(copy);
