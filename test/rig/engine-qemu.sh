@@ -16,9 +16,8 @@ engine_qemu_check() {
 		bad "needs libc.a: apt-get install --no-install-recommends libc6-dev"
 	RIG_QEMU_ACCEL=tcg,thread=multi RIG_EMULATED=4
 	! qemu_has_kvm || RIG_QEMU_ACCEL=kvm RIG_EMULATED=1
-	RIG_IMAGE=$("$RIG_BASE/../../scripts/kernel-tree" "${RIG_KERNEL:-image}") || status=$?
+	RIG_IMAGE=$("$RIG_BASE/../../scripts/kernel-tree" image) || status=$?
 	[ $status = 0 ] || bad "no kernel for --engine qemu"
-	[ -z "$RIG_KERNEL" ] || RIG_KERNEL=$RIG_IMAGE RIG_IMAGE=$RIG_IMAGE/image
 }
 
 engine_qemu_slow() { echo "$RIG_EMULATED"; }
@@ -77,7 +76,6 @@ qemu_nic() {
 # an emulated machine on a busy one needs.
 qemu_cmdline() {
 	echo console=ttyS0 loglevel=5 panic=-1 mitigations=off net.ifnames=0 \
-		"${RIG_KERNEL:+kasan_multi_shot log_buf_len=8M}" \
 		"rcupdate.rcu_cpu_stall_timeout=$((21 * RIG_SLOW))" \
 		"watchdog_thresh=$((10 * RIG_SLOW))" \
 		"rig_init=$RIG_DIR/rig/node/init" rig_engine=qemu "rig_node=$1" \
