@@ -16,7 +16,8 @@ wait_for 60 "a quiet node 2" quiet
 # the machine is.
 expect "8 cold regions" "0 0 1, 8 1 1 0" "$(put 512k 20 1)"
 hot_begin "$(put 64k 160 8)"
-expect "1000 hot writes" "0 0 0, 0 0 0 0" "for i in \$(seq 125); do $(put 64k 160 8); done"
+# One process, which ends long before the TICK that is due after 30 s of writing.
+expect "1000 hot writes" "0 0 0, 0 0 0 0" "$(put 512 20480 1000)"
 hot_end
 wait_for 60 "a quiet node 2" quiet
 expect "1000 reads in sync" "0 0 0, 0 0 0 0" "$(get 4k 0 1000)"
