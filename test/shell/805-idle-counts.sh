@@ -3,8 +3,9 @@
 # An idle node's forks and disk reads do not grow with the number of mirrors, healthy or degraded.
 # A monitor that hangs is replaced.
 # long
-# rig: --nodes 1 --cluster --module all --size 1G --token 10000
+# rig: --nodes 1 --cluster --module all --size 1G --mem 1500M --token 10000
 . "$RIG_SRC/test/shell/lib/arrays.sh"
+. "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 
 many=${CM_MIRRORS:-16} window_s=10
 
@@ -31,16 +32,16 @@ measure() {
 	forks[$1,$count]=${least[1]} reads[$1,$count]=${least[2]}
 }
 
+all_in_sync() { [ "$(on 1 'sleep 1; cmirrorctl status' | grep -c ' in-sync ')" = "$count" ]; }
 marks_are() { [ "$(on 1 lvs -o lv_tags vg 2> /dev/null | grep -c cmirror_stale)" = "$1" ]; }
 
 declare -A forks reads
 arrays_vg a b
-on 1 vgchange -qq -s 1M vg
-made=0
 for count in 1 "$many"; do
-	on 1 "for i in \$(seq $((made + 1)) $count); do
-		lvcreate -qq -y -m1 --nosync -Zn -L 1M -R 512k -n m\$i vg || exit; done"
-	made=$count
+	on 1 vgchange -qq -an vg
+	mirrors_generate "$count"
+	on 1 vgchange -qq -ay vg
+	wait_for $((60 + count)) "the first copy" all_in_sync
 	measure healthy
 	array_fail a
 	wait_for $((60 + 3 * count)) "the stale marks" marks_are "$count"
