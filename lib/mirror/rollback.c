@@ -18,6 +18,11 @@ static bool is_tagged(const struct mir *mir, const char *pv_uuid)
 	return false;
 }
 
+bool rollback_text_is_tagged(const char *text)
+{
+	return strstr(text, "\"" STALE_TAG_ROLLBACK);
+}
+
 bool rollback_is_tagged(const struct mir *mir)
 {
 	return is_tagged(mir, NULL);

@@ -18,6 +18,8 @@ struct rollback {
 
 /* Does the VG have a tag for a PV that was rolled back? */
 bool rollback_is_tagged(const struct mir *mir);
+/* The same without parsing the VG's @text. Such a tag on an LV or PV also counts. */
+bool rollback_text_is_tagged(const char *text);
 /* Has the LV data that only a checkpoint can show to be old? */
 bool rollback_needs_checkpoint(const struct mir *mir);
 /* Pure. */

@@ -59,7 +59,7 @@ uint32_t stale_legs_marked(const struct mir *mir)
 bool stale_text_has_marks(const char *text)
 {
 	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||
-	       strstr(text, "\"" STALE_TAG_PV) || strstr(text, "\"" STALE_TAG_ROLLBACK);
+	       strstr(text, "\"" STALE_TAG_PV) || rollback_text_is_tagged(text);
 }
 
 static void out_of_memory(struct planner *p)

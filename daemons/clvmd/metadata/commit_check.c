@@ -13,6 +13,7 @@
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/pvlist.h"
+#include "lib/mirror/rollback.h"
 
 /* Leaves *@highest_seqno alone if there is nothing to ask. */
 static int verdict(const struct metadata_view *view, unsigned int flags, uint64_t *highest_seqno,
@@ -56,25 +57,39 @@ int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int 
 	return r;
 }
 
+/* For --devices: the present PVs, except those with another text than @only, which may be NULL. */
+static int devices_list(const struct metadata_view *view, const struct metadata_copy *only,
+			char list[PVLIST_BYTES], struct cm_errmsg *err)
+{
+	size_t len = 0;
+
+	list[0] = '\0';
+	for (uint32_t i = 0; i < view->copies.count && len < PVLIST_BYTES; i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+
+		if (!copy->is_missing && (!only || !copy->text || copy->stamp == only->stamp))
+			len += (size_t)snprintf(list + len, PVLIST_BYTES - len, "%s%s",
+						len ? "," : "", copy->path);
+	}
+	if (len < PVLIST_BYTES)
+		return 0;
+	cm_err_set(err, "the device names of the PVs of %s exceed %zu bytes: set "
+		   "devices/preferred_names to shorter ones", view->vg, (size_t)PVLIST_BYTES - 1);
+	return -E2BIG;
+}
+
 /* One commit of @chosen: to the PVs that hold it, or with @is_final to all. */
 static int copy_commit(struct metadata_view *view, const struct metadata_copy *chosen,
 		       bool is_final, struct cm_errmsg *err)
 {
 	static char devices[PVLIST_BYTES];
 	const char *const argv[] = { "lvm", "vgck", "--updatemetadata", "--nolocking", "--devices",
-				     devices + 1, view->vg, NULL };
+				     devices, view->vg, NULL };
 	uint64_t seqno = chosen->seqno;
-	size_t len = 0;
-	int r;
+	int r = devices_list(view, is_final || !view->fork ? NULL : chosen, devices, err);
 
-	for (uint32_t i = 0; i < view->copies.count && len < sizeof(devices); i++) {
-		const struct metadata_copy *copy = &view->copies.copy[i];
-
-		if (!copy->is_missing && (is_final || !view->fork || !copy->text ||
-					  copy->stamp == chosen->stamp))
-			len += (size_t)snprintf(devices + len, sizeof(devices) - len, ",%s",
-						copy->path);
-	}
+	if (r)
+		return r;
 	r = lvm_cmd_run((char *const *)argv, WORK_TEXT_WAIT_S, NULL, err);
 	(void)metadata_copies_read(&view->copies);
 	if (r || chosen->seqno > seqno)
@@ -106,20 +121,19 @@ int commit_check_supersede(struct metadata_view *view, const struct metadata_cop
 static int rollbacks_record(struct metadata_view *view, struct cm_errmsg *err)
 {
 	static char devices[PVLIST_BYTES];
-	const char *const head[] = { "lvm", "vgchange", "--nolocking", "--devices", devices + 1,
+	const char *const head[] = { "lvm", "vgchange", "--nolocking", "--devices", devices,
 				     view->vg };
 	char (*option)[128] = calloc(view->copies.count, sizeof(*option));
-	size_t count = CM_ARRAY_COUNT(head), len = 0;
+	size_t count = CM_ARRAY_COUNT(head);
 	const char **argv = (const char **)calloc(count + view->copies.count + 1, sizeof(*argv));
 	int r = option && argv ? 0 : -ENOMEM;
 
 	cm_err_set(err, "out of memory");
-	for (uint32_t i = 0; !r && i < view->copies.count && len < sizeof(devices); i++) {
+	if (!r)
+		r = devices_list(view, NULL, devices, err);
+	for (uint32_t i = 0; !r && i < view->copies.count; i++) {
 		const struct metadata_copy *copy = &view->copies.copy[i];
 
-		if (!copy->is_missing)
-			len += (size_t)snprintf(devices + len, sizeof(devices) - len, ",%s",
-						copy->path);
 		(void)snprintf(option[i], sizeof(*option), "--addtag=" STALE_TAG_ROLLBACK "%s",
 			       copy->uuid);
 		if (metadata_view_is_rolled_back(view, copy))
@@ -214,7 +228,7 @@ const struct work_ops work_commit_check_ops = {
 static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *uniform = w->words && *w->words ? NULL : metadata_cache_get(w->vg, NULL);
-	bool is_settled = uniform && !strstr(uniform, "\"" STALE_TAG_ROLLBACK);
+	bool is_settled = uniform && !rollback_text_is_tagged(uniform);
 	struct vg_devices devices;
 	int r;
 
@@ -222,7 +236,7 @@ static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 	if (is_settled || !vg_lockspace_instance(w->vg) ||
 	    command_scan(w->vg, (char *)w->words, &devices, err) ||
 	    (!metadata_view_rolled_back(&command_view, true) &&
-	     !strstr(command_view.lvm_text, "\"" STALE_TAG_ROLLBACK)))
+	     !rollback_text_is_tagged(command_view.lvm_text)))
 		return 0;
 	r = marks_update(w->vg, WORK_TEXT_WAIT_S, err);
 	if (r)

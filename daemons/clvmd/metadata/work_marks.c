@@ -37,7 +37,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			  struct stale_plan *plan, struct cm_errmsg *err)
 {
 	static struct running_mirrors running;
-	bool may_be_old = marks_suspect_rollback(w->vg) || strstr(text, "\"" STALE_TAG_ROLLBACK);
+	bool may_be_old = marks_suspect_rollback(w->vg) || rollback_text_is_tagged(text);
 	struct metadata_view view = { .pv_count = 0 };
 	struct vgtext_pvs *committed = NULL;
 	struct vgtext_survey survey;
