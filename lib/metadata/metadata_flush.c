@@ -7,14 +7,11 @@
 
 #include "lib/metadata/pvlist.h"
 
-int metadata_flush_pv(const char *path, struct cm_errmsg *err)
+int metadata_flush_device(const char *path, struct cm_errmsg *err)
 {
-	int r, fd;
+	int fd = open(path, O_RDONLY | O_CLOEXEC);	/* udev would rescan it after a writer */
+	int r = fd < 0 || fdatasync(fd) ? -errno : 0;
 
-	if (*path != '/' || pvlist_is_suspended(path))
-		return 0;
-	fd = open(path, O_RDONLY | O_CLOEXEC);	/* udev would rescan it after a writer */
-	r = fd < 0 || fdatasync(fd) ? -errno : 0;
 	if (r)
 		cm_err_set(err, "cannot flush the metadata on %s: %s", path, cm_strerror(r));
 	if (fd >= 0)
@@ -22,12 +19,25 @@ int metadata_flush_pv(const char *path, struct cm_errmsg *err)
 	return r;
 }
 
+int metadata_flush_pv(const char *path, struct cm_errmsg *err)
+{
+	return *path != '/' || pvlist_is_suspended(path) ? 0 : metadata_flush_device(path, err);
+}
+
+static bool may_hold_text(const struct vgtext_pv *pv)
+{
+	uint64_t stamp;
+
+	return !vgtext_pv_is_absent(pv) && !pvlist_is_suspended(pv->path) &&
+	       (vgtext_stamp(pv, &stamp) || stamp);
+}
+
 int metadata_flush(const struct vgtext_pvs *pvs, struct cm_errmsg *err)
 {
 	int result = 0;
 
 	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
-		int r = vgtext_pv_is_absent(pv) ? 0 : metadata_flush_pv(pv->path, err);
+		int r = may_hold_text(pv) ? metadata_flush_device(pv->path, err) : 0;
 
 		result = r ? r : result;
 	}

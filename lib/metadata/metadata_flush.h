@@ -11,7 +11,10 @@
 
 #include "lib/metadata/vgtext.h"
 
+/* Only this one skips nothing, and is safe in any thread. */
+int metadata_flush_device(const char *path, struct cm_errmsg *err) CM_MUST_CHECK;
 int metadata_flush_pv(const char *path, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Also skips PVs without metadata: the commit did not have to wait for them either. */
 int metadata_flush(const struct vgtext_pvs *pvs, struct cm_errmsg *err) CM_MUST_CHECK;
 /* @text has this node's device names. */
 int metadata_flush_text(const char *text, const char *vg, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -172,6 +172,18 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
 	return lvm_here_run_by(shadow_vg_exec, word, n, command->line, NULL, command->trial, err);
 }
 
+/*
+ * At once, because the caller may write to the new layout before it unlocks. Marks change no layout
+ * and can hide a PV that hangs, so they are left to work_vg_recheck().
+ */
+static void commit_flush(void)
+{
+	if (held.fd < 0 && held.work)
+		work_flush_pvs(held.work);
+	else if (held.is_checked && !(held.commit_flags & COMMIT_ANY_NODE))
+		commit_check_end(&held.view);
+}
+
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
 {
 	char *copy = strdup(command->words);
@@ -179,9 +191,8 @@ int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
 
 	if (!r) {
 		r = words_run(command, copy, err);
-		/* One that fails may have committed. Marks can hide a PV, which may hang. */
-		if (held.work && !command->trial && !(held.commit_flags & COMMIT_ANY_NODE))
-			work_flush_pvs(held.work);
+		if (!command->trial)	/* one that fails may have committed */
+			commit_flush();
 	}
 	free(copy);
 	return r;

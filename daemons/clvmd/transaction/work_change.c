@@ -21,7 +21,7 @@
 #include <time.h>
 
 #include "base/clock.h"
-#include "daemons/clvmd/metadata/work_flush.h"
+#include "daemons/clvmd/metadata/timed_flush.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
@@ -172,7 +172,7 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, bool by_lvm, str
 	if (r)
 		return r;
 	if (!seqno)	/* the leader may have died between its commit and its flush */
-		work_flush_pvs(w);
+		timed_flush(w->pvs);
 	w->mir->is_synced = cm_clock_ms() < synced_until_ms;
 	w->mir->is_read_only |= change.is_read_only;
 	r = change.kind->change->resume(&change.t, err);

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/metadata/metadata_fork.h"
-#include "daemons/clvmd/metadata/work_flush.h"
+#include "daemons/clvmd/metadata/timed_flush.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/transaction/lv_checkpoint.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
@@ -349,7 +349,7 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 		r = check_unchanged(w, err);
 	if (r || up.was_active)
 		return r;
-	work_flush_pvs(w);	/* plain LVM, or a node that died, may have made the last commit */
+	timed_flush(w->pvs);	/* plain LVM, or a node that died, may have made the last commit */
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
 	return up.mir->is_plain ? 0 : prepare_sub_lvs(w, err);
