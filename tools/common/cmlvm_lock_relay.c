@@ -100,7 +100,8 @@ int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_er
 	return r;
 }
 
-bool lock_relay_has_checkpoint(void)
+/* Only with a checkpoint can this node find a restored PV. */
+static bool has_checkpoint(void)
 {
 	glob_t found;
 
@@ -116,7 +117,7 @@ void lock_relay_mark_rollback(const char *vg, const char *check_arg)
 	struct worker_client worker;
 	struct cm_errmsg err;
 
-	if (!strcmp(last_vg, vg) || !lock_relay_has_checkpoint())
+	if (!strcmp(last_vg, vg) || !has_checkpoint())
 		return;
 	(void)snprintf(last_vg, sizeof(last_vg), "%s", vg);
 	if (worker_client_start(&worker, "rollback", vg, check_arg, &err))
@@ -151,18 +152,25 @@ static char *lock_for_reuse(const struct lock_relay *relay, const char *vg, char
 	return strdup(REFUSAL);
 }
 
+void lock_relay_flush(const char *vg, const char *check_arg)
+{
+	struct worker_client worker;
+	struct cm_errmsg err;
+
+	if (worker_client_start(&worker, "flush-metadata", vg, check_arg, &err))
+		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
+			      vg, err.text);
+	worker_client_end(&worker);
+}
+
 /* The VG that the command has locked for a commit, unless a commit-check worker will flush it. */
 static char unflushed_vg[VALUE_BYTES];
 
 /* Flushes and announces the command's commits while the lock is still held. */
 static void commits_end(const struct lock_relay *relay, struct worker_client *check)
 {
-	struct cm_errmsg err;
-
-	if (*unflushed_vg &&
-	    worker_client_start(check, "flush-metadata", unflushed_vg, relay->check_arg, &err))
-		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
-			      unflushed_vg, err.text);
+	if (*unflushed_vg)
+		lock_relay_flush(unflushed_vg, relay->check_arg);
 	unflushed_vg[0] = '\0';
 	worker_client_end(check);
 }
@@ -233,7 +241,7 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	if (relay->marks_rollback && value_is(request, "request", "lock_vg") &&
 	    value_is(request, "mode", "ex"))
 		lock_relay_mark_rollback(vg, relay->check_arg);
-	if ((relay->may_commit || relay->reuses_extents) && value_is(request, "request", "lock_vg"))
+	if (value_is(request, "request", "lock_vg"))
 		return vg_lock(relay, check, vg, request);
 	if (!value_is(request, "request", "lock_lv") || value_is(request, "mode", "un") ||
 	    relay->is_plain)

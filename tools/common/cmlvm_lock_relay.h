@@ -23,8 +23,8 @@ struct lock_relay {
 void lock_relay_run(const struct lock_relay *relay);
 /* Under the VG lock. -EBUSY while a node writes to free extents; see clvmd's freed_stores.h. */
 int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_errmsg *err);
-/* Does this node know of a checkpoint? Only then can it find a restored PV. */
-bool lock_relay_has_checkpoint(void);
+/* Makes the last commit durable, or prints a warning. */
+void lock_relay_flush(const char *vg, const char *check_arg);
 /* Without the VG lock: gives the LVs on restored PVs their marks. Does that once for each VG. */
 void lock_relay_mark_rollback(const char *vg, const char *check_arg);
 

@@ -216,6 +216,7 @@ static int command_run(struct work *w)
 	(void)w;
 	(void)work_order_read();
 	commit_check_end(&command_view);
+	work_flush_labels(&command_view);
 	metadata_view_close(&command_view);
 	return 0;
 }

@@ -17,15 +17,39 @@ void work_flush_pvs(const struct work *w)
 		work_say("log %s", err.text);
 }
 
+static void pv_flush(const char *path)
+{
+	struct cm_errmsg err;
+
+	if (metadata_flush_pv(path, &err))
+		work_say("log %s", err.text);
+}
+
 void work_flush_view(const struct metadata_view *view)
 {
 	const struct metadata_copy *newest = metadata_copies_newest(&view->copies);
-	struct cm_errmsg err;
 
 	for (uint32_t i = 0; newest && i < view->copies.count; i++)
-		if (view->copies.copy[i].stamp == newest->stamp &&
-		    metadata_flush_pv(view->copies.copy[i].path, &err))
-			work_say("log %s", err.text);
+		if (view->copies.copy[i].stamp == newest->stamp)
+			pv_flush(view->copies.copy[i].path);
+}
+
+void work_flush_labels(const struct metadata_view *view)
+{
+	struct vgtext_pvs *listed;
+	struct cm_errmsg err;
+
+	if (view->newest && !view->has_other_pvs)
+		return;
+	for (uint32_t i = 0; i < view->copies.count; i++)
+		if (!view->newest || !strstr(view->newest->text, view->copies.copy[i].uuid))
+			pv_flush(view->copies.copy[i].path);
+	if (!view->newest || vgtext_pvs_from_text(view->newest->text, view->vg, &listed, &err))
+		return;
+	for (uint32_t i = 0; i < listed->count; i++)
+		if (!metadata_copies_find(&view->copies, listed->pv[i].uuid))
+			pv_flush(listed->pv[i].path);
+	vgtext_pvs_free(listed);
 }
 
 static int command_flush(struct work *w, struct cm_errmsg *err)

@@ -6,11 +6,13 @@
 #include "daemons/clvmd/metadata/metadata_view.h"
 #include "daemons/clvmd/worker/work.h"
 
-/* Both only log a failure: the commit cannot be undone, and one durable copy of it is enough. */
+/* These only log a failure: the commit cannot be undone, and one durable copy of it is enough. */
 void work_flush_pvs(const struct work *w);
 void work_flush_view(const struct metadata_view *view);
+/* The PVs that a commit of this node has added to the VG or removed since @view was opened. */
+void work_flush_labels(const struct metadata_view *view);
 
-/* cmlvm starts it when LVM is about to release the VG lock. */
+/* cmlvm starts it after a commit that no commit-check worker flushes. */
 extern const struct work_ops work_flush_ops;
 
 #endif

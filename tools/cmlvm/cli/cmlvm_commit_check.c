@@ -4,12 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 #include "lib/daemon/alarm.h"
+#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
+#define UNKNOWN_BYTES		64
 #define DEVICE_OPTIONS		"config commandprofile devices devicesfile nohints"
 #define NO_COMMIT_OPTIONS	"activate refresh monitor poll lockstart lockstop"
 /* These can be combined with the former. */
@@ -29,7 +32,7 @@ static const struct {
 	{ "vgremove", opt_defs_vgremove },
 };
 
-/* These too overwrite the old metadata that shows a restored PV. */
+/* These need no check, but a flush. They too overwrite the old text that shows a restored PV. */
 static const char *const other_commits[] = {
 	"lvcreate", "lvextend", "lvreduce", "lvrename", "lvresize", "pvchange", "pvmove",
 	"pvresize", "vgexport", "vgmerge", "vgrename", "vgsplit",
@@ -64,15 +67,30 @@ bool commit_check_start(struct worker_client *check, const char *vg, const struc
 	return !r;
 }
 
+/* Returns the copy of @argv that @opts refers to; free() it. */
+static char **argv_parse(const struct opt_def *defs, char *const *argv, struct opts *opts,
+			 char unknown[UNKNOWN_BYTES])
+{
+	size_t argc = 0;
+	char **copy;
+
+	while (argv[argc])
+		argc++;
+	copy = cmlvm_alloc(argc + 1, sizeof(*copy));
+	memcpy(copy, argv, argc * sizeof(*copy));
+	opts_parse_known(defs, (int)argc, copy, opts, unknown, UNKNOWN_BYTES);
+	return copy;
+}
+
 /* Returns whether the command needs the proxy. */
 static bool relay_plan(char *const *argv, struct lock_relay *relay)
 {
 	const struct opt_def *defs = NULL;
-	bool is_vgck = !strcmp(argv[0], "vgck"), checks_all, is_test;
-	char unknown[64], **copy;
+	bool is_vgck = !strcmp(argv[0], "vgck"), checks_all, is_test, commits;
+	char unknown[UNKNOWN_BYTES];
 	struct alarm alarm;
 	struct opts opts;
-	size_t argc = 0;
+	char **copy;
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(commands); i++)
 		if (!strcmp(argv[0], commands[i].name))
@@ -80,28 +98,25 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	checks_all = alarm_find_in_vg(ALARM_METADATA_FORKED, NULL, &alarm) ||
 		     alarm_find_in_vg(ALARM_DUPLICATE_PV, NULL, &alarm);
 	relay->reuses_extents = lvm_plain_reuses_extents(argv[0]);
-	relay->marks_rollback = defs;
+	commits = defs;
 	for (size_t i = 0; i < CM_ARRAY_COUNT(other_commits); i++)
-		relay->marks_rollback |= !strcmp(argv[0], other_commits[i]);
-	relay->marks_rollback &= !relay->is_plain && lock_relay_has_checkpoint();
-	if (!defs && !checks_all && !relay->reuses_extents && !relay->marks_rollback)
+		commits |= !strcmp(argv[0], other_commits[i]);
+	commits &= !relay->is_plain;
+	if (!defs && !checks_all && !relay->reuses_extents && !commits)
 		return false;
-	for (; argv[argc]; argc++)	/* --updatemetadata */
-		relay->commits_under_shared_lock |= is_vgck && !strncmp(argv[argc], "--u", 3);
-	copy = cmlvm_alloc(argc + 1, sizeof(*copy));
-	memcpy(copy, argv, argc * sizeof(*copy));
-	opts_parse_known(defs ? defs : opt_defs_vgreduce, (int)argc, copy, &opts, unknown,
-			 sizeof(unknown));
+	for (char *const *word = argv; *word; word++)	/* --updatemetadata */
+		relay->commits_under_shared_lock |= is_vgck && !strncmp(*word, "--u", 3);
+	copy = argv_parse(defs ? defs : opt_defs_vgreduce, argv, &opts, unknown);
 	is_test = defs && opts_has(&opts, "test");
 	relay->may_commit = !opts_has_any(&opts, NO_COMMIT_OPTIONS) || *unknown ||
 			    opts_has_any(&opts, COMMIT_OPTIONS);
-	relay->marks_rollback &= relay->may_commit || !defs;
+	commits &= relay->may_commit || !defs;
+	relay->marks_rollback = commits;
 	relay->may_commit &= (defs || checks_all) && !relay->is_plain;
 	relay->check_arg = check_arg_build(&opts);
 	opts_free(&opts);
 	free(copy);
-	return !is_test &&
-	       (relay->may_commit || relay->reuses_extents || relay->marks_rollback || checks_all);
+	return !is_test && (commits || relay->reuses_extents || checks_all);
 }
 
 static bool arm(char *const *argv, struct lock_relay relay)
@@ -120,6 +135,32 @@ bool commit_check_arm(char *const *argv)
 bool commit_check_arm_plain(char *const *argv)
 {
 	return arm(argv, (struct lock_relay){ .is_plain = true });
+}
+
+static const struct opt_def *unlocked_defs(const char *command)
+{
+	if (!strcmp(command, "vgcreate"))
+		return opt_defs_vgcreate;
+	return !strcmp(command, "vgcfgrestore") ? opt_defs_vgcfgrestore : NULL;
+}
+
+bool commit_is_unlocked(char *const *argv)
+{
+	return unlocked_defs(argv[0]) && !access(LVMLOCKD_SOCKET, F_OK);
+}
+
+void commit_flush_unlocked(char *const *argv)
+{
+	char unknown[UNKNOWN_BYTES];
+	struct opts opts;
+	char **copy = argv_parse(unlocked_defs(argv[0]), argv, &opts, unknown);
+	char *arg = check_arg_build(&opts);
+
+	if (opts.positional_count && !opts_has_any(&opts, "help longhelp version test list"))
+		lock_relay_flush(basename(opts.positional[0]), arg);
+	free(arg);
+	opts_free(&opts);
+	free(copy);
 }
 
 bool commit_check_extents(const char *vg, const struct opts *opts)

@@ -8,12 +8,16 @@
 #include "tools/common/cmlvm_worker.h"
 
 /*
- * Calls lock_proxy_start() if the command @argv could commit with a PV missing, use a fork, or
- * reuse the extents of a removed snapshot.
+ * Calls lock_proxy_start() if the command @argv could commit, use a fork, or reuse the extents of
+ * a removed snapshot.
  */
 bool commit_check_arm(char *const *argv);
 /* Only for the last of these. */
 bool commit_check_arm_plain(char *const *argv);
+/* Could @argv commit to a shared VG without its lock, and thus unseen by the proxy? */
+bool commit_is_unlocked(char *const *argv);
+/* After such a command: see lock_relay_flush(). */
+void commit_flush_unlocked(char *const *argv);
 /* For a caller that holds the VG lock: may it use free extents? If not, this prints why. */
 bool commit_check_extents(const char *vg, const struct opts *opts);
 

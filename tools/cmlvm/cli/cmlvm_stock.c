@@ -176,7 +176,7 @@ int stock_exec_plain(char **argv)
 	return 127;
 }
 
-int stock_exec(char *const *argv)
+static int command_exec(char *const *argv)
 {
 	struct args test = ARGS_EMPTY;
 
@@ -204,7 +204,7 @@ int stock_exec(char *const *argv)
 	return 127;
 }
 
-int stock_spawn(const struct args *words)
+static int command_spawn(char *const *argv)
 {
 	int status;
 	pid_t pid;
@@ -212,7 +212,7 @@ int stock_spawn(const struct args *words)
 	fflush(NULL);
 	pid = fork();
 	if (!pid)
-		_exit(stock_exec(words->word));
+		_exit(command_exec(argv));
 	while (pid > 0 && waitpid(pid, &status, 0) < 0)
 		if (errno != EINTR)
 			pid = -1;
@@ -220,7 +220,22 @@ int stock_spawn(const struct args *words)
 		fprintf(stderr, "  Cannot run lvm: %s.\n", strerror(errno));
 		return STOCK_FAILED;
 	}
+	if (!status && commit_is_unlocked(argv))
+		commit_flush_unlocked(argv);
 	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;
+}
+
+int stock_exec(char *const *argv)
+{
+	if (!commit_is_unlocked(argv))
+		return command_exec(argv);
+	output_end(STOCK_OK);
+	return command_spawn(argv);
+}
+
+int stock_spawn(const struct args *words)
+{
+	return command_spawn(words->word);
 }
 
 static int run_once(const char *primer, const struct args *words)

@@ -30,7 +30,7 @@
 /*
  * Become the stock command. @argv[0] is the name of the command ("lvcreate"), the rest its
  * arguments, NULL-terminated. Returns only when the stock lvm cannot be started: 127 after one
- * line on stderr.
+ * line on stderr. A command that needs commit_flush_unlocked() runs as by stock_spawn() instead.
  */
 int stock_exec(char *const *argv);
 /* The same for `lvm.plain COMMAND`, which only waits for removed snapshots still in use. */
