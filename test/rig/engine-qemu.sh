@@ -15,9 +15,11 @@ engine_qemu_check() {
 	[ -e "$(${CC:-cc} -print-file-name=libc.a)" ] ||
 		bad "needs libc.a: apt-get install --no-install-recommends libc6-dev"
 	RIG_QEMU_ACCEL=tcg,thread=multi RIG_EMULATED=4
+	[ -z "$RIG_KERNEL" ] || RIG_EMULATED=12
 	! qemu_has_kvm || RIG_QEMU_ACCEL=kvm RIG_EMULATED=1
-	RIG_IMAGE=$("$RIG_BASE/../../scripts/kernel-tree" image) || status=$?
+	RIG_IMAGE=$("$RIG_BASE/../../scripts/kernel-tree" "${RIG_KERNEL:-image}") || status=$?
 	[ $status = 0 ] || bad "no kernel for --engine qemu"
+	[ -z "$RIG_KERNEL" ] || RIG_KERNEL=$RIG_IMAGE RIG_IMAGE=$RIG_IMAGE/image
 }
 
 engine_qemu_slow() { echo "$RIG_EMULATED"; }
@@ -76,6 +78,7 @@ qemu_nic() {
 # an emulated machine on a busy one needs.
 qemu_cmdline() {
 	echo console=ttyS0 loglevel=5 panic=-1 mitigations=off net.ifnames=0 \
+		"${RIG_KERNEL:+kasan_multi_shot log_buf_len=8M tsc=reliable}" \
 		"rcupdate.rcu_cpu_stall_timeout=$((21 * RIG_SLOW))" \
 		"watchdog_thresh=$((10 * RIG_SLOW))" \
 		"rig_init=$RIG_DIR/rig/node/init" rig_engine=qemu "rig_node=$1" \
@@ -88,6 +91,8 @@ engine_qemu_command() {
 	local kernel words=(qemu-system-x86_64 -accel "$RIG_QEMU_ACCEL")
 	kernel=$(compgen -G "$RIG_IMAGE/boot/vmlinuz-*")
 	[ "$RIG_QEMU_ACCEL" = kvm ] && words+=(-cpu host) || words+=(-cpu Nehalem)
+	# With KASAN, the default machine's ACPI method for interrupt routing times out.
+	[ -z "$RIG_KERNEL" ] || words+=(-machine q35)
 	# shellcheck disable=SC2207 # words; make_folder has seen to blanks in paths
 	words+=(-smp "$RIG_SMP" -m "$RIG_MEM" -nodefaults -no-user-config -display none -no-reboot
 		-serial stdio -kernel "$kernel" -initrd "$RIG_DIR/initrd"

@@ -7,6 +7,8 @@ declare -A no_module=()
 # kernel_of OPTIONS (of the rig): what scripts/kernel-tree calls the nodes' kernel.
 kernel_of() {
 	case "$engine $1" in
+	*"--kernel kcsan"*) echo kcsan ;;
+	*"--kernel kasan"*) echo kasan ;;
 	qemu*) echo headers ;;
 	uml*"--kernel debug"*) echo debug ;;
 	uml*"--kernel quick"*) echo quick ;;
@@ -23,6 +25,10 @@ find_kernel() {
 	kernel_make=(ARCH=um) node_modules=/usr/lib/uml/modules kernel_modules=/usr/lib/uml/modules
 	case $1 in
 	quick | debug) kernel_modules=$kdir/root$node_modules ;;
+	kasan | kcsan)
+		kernel_make=() node_modules=/usr/lib/modules
+		kernel_modules=$kdir/image$node_modules
+		;;
 	headers)
 		image=$("$top/scripts/kernel-tree" image) || return
 		kernel_make=() node_modules=/usr/lib/modules

@@ -1,0 +1,6 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# 414 on four processors with preemption, lockdep and KASAN.
+# long
+# rig: --kernel kasan
+exec bash /src/test/shell/414-copied-stress.sh
