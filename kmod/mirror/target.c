@@ -353,14 +353,17 @@ int cmk_target_register(void)
 		return r;
 	reported_type = registered_type;
 	reported_type.name = "mirror";
-	r = dm_register_target(&registered_type);
-	if (r)
+	r = cmk_buffer_limit_init() ?: dm_register_target(&registered_type);
+	if (r) {
+		cmk_buffer_limit_exit();
 		cmk_proc_unregister();
+	}
 	return r;
 }
 
 void cmk_target_unregister(void)
 {
 	dm_unregister_target(&registered_type);
+	cmk_buffer_limit_exit();
 	cmk_proc_unregister();
 }

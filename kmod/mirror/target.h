@@ -233,13 +233,15 @@ bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *c
 bool cmk_latency_is_recent(const struct leg_latency *latency);
 
 /* ---- target_buffer.c ---- */
+int cmk_buffer_limit_init(void);		/* once for the module; 0 or -ENOMEM */
+void cmk_buffer_limit_exit(void);
 int cmk_buffers_init(struct target *target);	/* 0 or -ENOMEM */
 void cmk_buffers_exit(struct target *target);
 /* Takes copies_buffers from the table that this one is going to replace. */
 void cmk_buffers_inherit(struct target *target);
 /* While mapping. False: the write may have been shortened, and belongs in the queue `starved`. */
 bool cmk_buffer_copy(struct target_io *io);
-bool cmk_buffer_try(struct target_io *io, gfp_t gfp);	/* never uses the reserve */
+bool cmk_buffer_copy_rejected(struct target_io *io);	/* false: try again later */
 void cmk_buffer_release(struct target_io *io);		/* any context */
 
 /* ---- target_degraded.c ---- */

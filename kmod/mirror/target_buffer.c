@@ -3,9 +3,8 @@
  * target_buffer.c - the target's own copy of the data of a write.
  *
  * The legs read a buffer at different times, so they differ if the writer changes it meanwhile. A
- * copy takes free pages, up to a limit for each mirror. Beyond that, a write is cut to the size of
- * the mirror's reserve, and waits for it in a queue.
- * A pool that mirrors share would let a hung one block the others.
+ * copy takes free pages, up to a limit. Beyond that, a write is cut to the size of its mirror's
+ * reserve, and waits for it in a queue. A shared reserve would let a hung mirror block the others.
  */
 #include <linux/highmem.h>
 #include <linux/sizes.h>
@@ -15,8 +14,10 @@
 #include "mirror/target.h"
 
 #define RESERVE_BYTES	PAGE_ALIGN(SZ_16K)
-#define RAM_SHARE	32	/* one mirror takes at most this fraction */
+#define RAM_SHARE	16	/* all mirrors together take at most this fraction */
 #define GFP_OPTIONAL	(__GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN)
+
+static struct percpu_counter all_copied_pages;
 
 static void buffer_free(struct write_buffer *buffer)
 {
@@ -71,20 +72,40 @@ static bool buffer_attach(struct target_io *io, struct write_buffer *buffer)
 	return buffer;
 }
 
-bool cmk_buffer_try(struct target_io *io, gfp_t gfp)
+static void pages_count(const struct target_io *io, s64 sign)
 {
-	struct percpu_counter *pages = &io->target->copied_pages;
+	s64 pages = sign * (s64)PFN_UP(io->bio->bi_iter.bi_size);
 
-	if (percpu_counter_read_positive(pages) > totalram_pages() / RAM_SHARE ||
-	    !buffer_attach(io, buffer_alloc(io->bio->bi_iter.bi_size, gfp | GFP_OPTIONAL)))
+	percpu_counter_add(&io->target->copied_pages, pages);
+	percpu_counter_add(&all_copied_pages, pages);
+}
+
+/* A mirror takes no more than it leaves, so hung ones keep some room free for the others. */
+static bool has_room(struct target *target)
+{
+	return percpu_counter_read_positive(&target->copied_pages) +
+	       percpu_counter_read_positive(&all_copied_pages) < totalram_pages() / RAM_SHARE;
+}
+
+static bool buffer_try(struct target_io *io, gfp_t gfp)
+{
+	if (!buffer_attach(io, buffer_alloc(io->bio->bi_iter.bi_size, gfp | GFP_OPTIONAL)))
 		return false;
-	percpu_counter_add(pages, PFN_UP(io->bio->bi_iter.bi_size));
+	pages_count(io, 1);
 	return true;
+}
+
+/* The write can no longer be cut to fit the reserve, so a mirror may always copy one. */
+bool cmk_buffer_copy_rejected(struct target_io *io)
+{
+	return (has_room(io->target) || !percpu_counter_sum(&io->target->copied_pages)) &&
+	       buffer_try(io, GFP_NOIO);
 }
 
 bool cmk_buffer_copy(struct target_io *io)
 {
-	if (cmk_buffer_try(io, io->bio->bi_opf & REQ_NOWAIT ? CMK_GFP_NOWAIT : GFP_NOIO))
+	if (has_room(io->target) &&
+	    buffer_try(io, io->bio->bi_opf & REQ_NOWAIT ? CMK_GFP_NOWAIT : GFP_NOIO))
 		return true;
 	if (io->bio->bi_iter.bi_size > RESERVE_BYTES)
 		dm_accept_partial_bio(io->bio, RESERVE_BYTES >> SECTOR_SHIFT);
@@ -96,7 +117,7 @@ void cmk_buffer_release(struct target_io *io)
 	struct target *target = io->target;
 
 	if (io->buffer != target->reserve) {
-		percpu_counter_sub(&target->copied_pages, PFN_UP(io->bio->bi_iter.bi_size));
+		pages_count(io, -1);
 		buffer_free(io->buffer);
 		return;
 	}
@@ -115,13 +136,23 @@ static void starved_work(struct work_struct *work)
 
 		if (!test_and_set_bit_lock(0, &target->reserve_is_taken))
 			buffer_attach(io, target->reserve);
-		else if (!cmk_buffer_try(io, CMK_GFP_NOWAIT))
+		else if (!has_room(target) || !buffer_try(io, CMK_GFP_NOWAIT))
 			break;
 		bio_list_pop(&bios);
 		cmk_map_write(io);
 		cond_resched();
 	}
 	cmk_queue_put_back(target, &target->starved, &bios);
+}
+
+int cmk_buffer_limit_init(void)
+{
+	return percpu_counter_init(&all_copied_pages, 0, GFP_KERNEL);
+}
+
+void cmk_buffer_limit_exit(void)
+{
+	percpu_counter_destroy(&all_copied_pages);
 }
 
 int cmk_buffers_init(struct target *target)

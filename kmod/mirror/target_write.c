@@ -137,7 +137,7 @@ static bool write_repeat(struct target_io *io)
 	u32 rejecting = legs_rejecting_buffer(io), legs = rejecting | cmk_legs_would_block(io);
 
 	if (rejecting) {
-		if (!cmk_buffer_try(io, GFP_NOIO))
+		if (!cmk_buffer_copy_rejected(io))
 			return false;
 		DMWARN_LIMIT("%s: a leg rejected the buffer of a write; writing a copy of it",
 			     dm_table_device_name(io->target->ti->table));
