@@ -30,6 +30,13 @@ int64_t kt_now_ms(void)
 	return ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
 }
 
+int kt_limit_ms(int ms)
+{
+	const char *factor = getenv("RIG_SLOW");
+
+	return factor ? ms * (int)strtol(factor, NULL, 10) : ms;
+}
+
 const char *kt_dev(const char *name)
 {
 	char var[16];
@@ -219,7 +226,7 @@ int kt_dmsetup(struct kt *kt, const char *a, const char *b, const char *c)
 {
 	const char *const argv[] = { "dmsetup", a, b, c, NULL };
 
-	return kt_wait(kt, kt_run(argv), 20000);
+	return kt_wait(kt, kt_run(argv), kt_limit_ms(20000));
 }
 
 const char *kt_type(void)
@@ -246,7 +253,7 @@ static int table_load(struct kt *kt, const char *how, bool is_core)
 		 KT_REGIONS * KT_REGION_SECT, kt_type(), log, kt_dev("LEG0"), kt_dev("LEG1"));
 	argv[4] = table;
 	kt->is_gone = false;
-	return kt_wait(kt, kt_run(argv), 20000);
+	return kt_wait(kt, kt_run(argv), kt_limit_ms(20000));
 }
 
 int kt_create(struct kt *kt, bool is_core)
@@ -361,7 +368,7 @@ bool kt_put(uint32_t region, uint8_t byte)
 
 bool kt_write(struct kt *kt, uint32_t region, uint8_t byte)
 {
-	return kt_wait(kt, kt_write_start(region, byte), 10000) == 0;
+	return kt_wait(kt, kt_write_start(region, byte), kt_limit_ms(10000)) == 0;
 }
 
 pid_t kt_fsync_start(void)

@@ -26,7 +26,7 @@ int kt_sh(struct kt *kt, const char *fmt, ...)
 	vsnprintf(line, sizeof(line), fmt, ap);
 	va_end(ap);
 	argv[2] = line;
-	return kt_wait(kt, kt_run(argv), 20000);
+	return kt_wait(kt, kt_run(argv), kt_limit_ms(20000));
 }
 
 static void table_of(char *out, size_t size, const char *var, enum kt_cover how, unsigned int ms)
@@ -112,7 +112,7 @@ int kt_cover_release(struct kt *kt, const char *var)
 /* dm-delay's status: how many reads, writes and flushes it holds back. */
 void kt_cover_await_write(struct kt *kt, const char *var)
 {
-	int64_t end_ms = kt_now_ms() + 20000;
+	int64_t end_ms = kt_now_ms() + kt_limit_ms(20000);
 
 	while (kt_sh(kt, "dmsetup status kt-%s | awk '{ exit !($5 + $6) }'", var)) {
 		if (kt_now_ms() > end_ms)

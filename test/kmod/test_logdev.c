@@ -55,7 +55,7 @@ static void test_batch(struct kt *kt)
 	OK(kt_byte(kt_dev("LEG0"), 0) != 0x70, "no data before the mark is on disk");
 	IS_INT(kt_cover_release(kt, "LOG"), 0, "the log goes on");
 	for (i = 0; i < COUNT; i++)
-		good += kt_wait(kt, pid[i], 10000) == 0;
+		good += kt_wait(kt, pid[i], kt_limit_ms(10000)) == 0;
 	IS_U64(good, COUNT, "all are written");
 	for (i = 0; i < COUNT; i++)
 		marked += kt_disk_mark(i) == 1;

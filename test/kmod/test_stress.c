@@ -21,7 +21,7 @@
 #define WRITTEN		64u	/* regions from 0 on that are written */
 #define QUIET		100u	/* from here on only we write */
 #define FREEZE_REGIONS	4u
-#define LONG_MS		60000	/* nothing takes that long */
+#define LONG_MS		kt_limit_ms(60000)	/* nothing takes that long */
 
 static uint8_t leg[2][KT_REGION_BYTES] __attribute__((aligned(4096)));
 static uint8_t frozen_data[FREEZE_REGIONS][KT_REGION_BYTES] __attribute__((aligned(4096)));
@@ -519,15 +519,16 @@ static void module_again(struct kt *kt)
 	}
 }
 
-static void round_run(struct kt *kt)
+static void round_run(struct kt *kt, int64_t last_ms)
 {
-	int64_t end_ms;
+	int64_t start_ms;
 
 	memset(kt->left, 0, sizeof(kt->left));
 	IS_INT(kt_create(kt, false), 0, "create");
 	writers_start(kt);
-	end_ms = kt_now_ms() + ROUND_MS;
-	while (kt_now_ms() < end_ms)
+	start_ms = kt_now_ms();
+	/* On a slow rig, short rounds would hold few episodes. */
+	while (kt_now_ms() < start_ms + (kt_now_ms() < last_ms ? kt_limit_ms(ROUND_MS) : ROUND_MS))
 		episode_run(kt);
 	ktw_end(kt, &st.writers, LONG_MS);
 	idle_look(kt);
@@ -561,7 +562,7 @@ int main(void)
 	}
 	end_ms = kt_now_ms() + (seconds ? strtol(seconds, NULL, 10) : 20) * 1000;
 	do
-		round_run(&kt);
+		round_run(&kt, end_ms);
 	while (kt_now_ms() < end_ms);
 	for (i = 0; i < EPISODES; i++)
 		printf("# %s: %u in %lld ms\n", episode[i].name, st.count[i],

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #define MIRROR		"/dev/mapper/kt"
-#define LONG_MS		20000
+#define LONG_MS		kt_limit_ms(20000)
 #define SHORT_MS	200
 #define READ_ERROR	255
 /* udev's own reads would find the failures first, and dmsetup would wait for them. */

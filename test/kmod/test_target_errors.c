@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #define MIRROR		"/dev/mapper/kt"
-#define LONG_MS		20000
+#define LONG_MS		kt_limit_ms(20000)
 #define PAGE_BYTES	4096
 #define PAGE_SECT	8
 #define IO_BYTES	(3 * PAGE_BYTES + 512)

@@ -5,7 +5,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#define LONG_MS	20000
+#define LONG_MS	kt_limit_ms(20000)
 #define CLAIM	0x500000001ull
 
 static const uint8_t none[1];

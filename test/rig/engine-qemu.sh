@@ -75,9 +75,9 @@ qemu_nic() {
 }
 
 # A console that shows warnings; a panic and a reset end the node; watchdogs with the patience that
-# an emulated machine on a busy one needs.
+# an emulated machine on a busy one needs. Fixed addresses let qemu reuse translated code.
 qemu_cmdline() {
-	echo console=ttyS0 loglevel=5 panic=-1 mitigations=off net.ifnames=0 \
+	echo console=ttyS0 loglevel=5 panic=-1 mitigations=off net.ifnames=0 norandmaps \
 		"${RIG_KERNEL:+kasan_multi_shot log_buf_len=8M tsc=reliable}" \
 		"rcupdate.rcu_cpu_stall_timeout=$((21 * RIG_SLOW))" \
 		"watchdog_thresh=$((10 * RIG_SLOW))" \

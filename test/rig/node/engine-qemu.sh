@@ -22,10 +22,11 @@ engine_devices() {
 		52:54:00:78:*) ip link set "${dev##*/}" name vec1 ;;
 		esac
 	done
-	# With a sanitizer, each program that a rule starts takes a large part of a second.
-	[ -z "$RIG_KERNEL" ] ||
-		find /lib/udev/rules.d -type f ! -name '??-dm.rules' ! -name '??-dm-notify.rules' \
-			! -name '??-lvm.rules' -delete
+	# With a sanitizer, each program that a udev rule starts takes half a second.
+	if [ -n "$RIG_KERNEL" ]; then
+		mount -t tmpfs tmpfs /lib/udev/rules.d
+		export DM_DISABLE_UDEV=1 LANG=C
+	fi
 	mkdir -p /run/udev/rules.d
 	echo 'SUBSYSTEM=="block", ENV{DEVTYPE}=="disk", ATTR{serial}=="ubd?",' \
 		'SYMLINK+="$attr{serial}"' > /run/udev/rules.d/99-rig.rules
