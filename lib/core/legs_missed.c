@@ -7,7 +7,8 @@
  */
 #include "lib/core/cml_int.h"
 
-#define PASS_MS		5000u
+#define PASS_MS		5000u	/* for each page of the bitmap, which a pass may have to write */
+#define PASS_MAX_MS	60000u
 #define PIECE_BYTES	4096u
 
 bool legs_track_missed(const struct cml *log)
@@ -115,11 +116,12 @@ static void pass_start(struct cml *log, uint64_t joined_gen)
 {
 	struct cmn_effect fx = { .type = CMN_FX_FETCH_MARKS, .log = log, .luid = log->km.luid };
 	struct legs_missed *missed = &log->legs.run.missed;
+	uint64_t period_ms = (uint64_t)PASS_MS * log->geom.map_pages;
 
 	missed->is_intact = true;
 	missed->pass_doubts = missed->doubts;
 	missed->pass_gen = joined_gen;
-	missed->due_ms = log->cmn->now_ms + PASS_MS;
+	missed->due_ms = log->cmn->now_ms + (period_ms < PASS_MAX_MS ? period_ms : PASS_MAX_MS);
 	missed->retry_ms = log->cmn->now_ms + CML_DISK_RETRY_MS;
 	if (log->legs.copied.count && legs_track_missed(log))
 		map_send(log, &log->legs.copied.regions);
