@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/work_flush.h"
@@ -30,7 +31,7 @@ static const struct work_ops *const workers[] = {
 	&work_resolve_ops, &work_commit_ops,
 	/* Recovery */
 	&work_monitor_ops, &work_scan_ops, &work_sweep_ops, &work_repair_ops, &work_rewrite_ops,
-	&work_marks_ops, &work_checkpoint_ops,
+	&work_marks_ops, &work_checkpoint_ops, &work_checkpoint_seen_ops,
 	/* The cluster view */
 	&work_survey_ops, &work_vg_forget_ops,
 	/* Requests of other nodes, and of commands */

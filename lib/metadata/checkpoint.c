@@ -60,10 +60,19 @@ struct checkpoint checkpoint_learn(struct checkpoint known, const struct metadat
 {
 	/* All arrays were restored together, or the metadata was. */
 	if (is_uniform && newest->seqno < known.seqno)
-		known = (struct checkpoint){ 0, 0 };
+		known.seqno = 0;
 	if (newest->seqno > known.seqno + 1 && newest->text[unconfirmed_len(newest->text)])
 		known = (struct checkpoint){ newest->seqno - 1, time_of(newest->text) };
 	return known;
+}
+
+struct checkpoint checkpoint_adopt(struct checkpoint known, struct checkpoint other,
+				   const struct metadata_copy *newest)
+{
+	bool is_undone = other.seqno > newest->seqno || other.time_s < known.time_s ||
+			 (!known.seqno && other.time_s == known.time_s);
+
+	return other.seqno > known.seqno && !is_undone ? other : known;
 }
 
 /* vgcfgrestore also lowers the number, but its text is younger. */

@@ -10,7 +10,7 @@
 
 struct checkpoint {
 	uint64_t seqno;		/* 0 = none */
-	uint64_t time_s;	/* the creation_time of that text */
+	uint64_t time_s;	/* the creation_time of that text; it stays when that is undone */
 };
 
 /*
@@ -21,6 +21,9 @@ char *checkpoint_next_text(const struct metadata_copy *copy, bool confirms);
 /* What to remember in place of @known after a read. @is_uniform: all PVs hold @newest. */
 struct checkpoint checkpoint_learn(struct checkpoint known, const struct metadata_copy *newest,
 				   bool is_uniform);
+/* The same after hearing of another node's checkpoint, which may be of an undone history. */
+struct checkpoint checkpoint_adopt(struct checkpoint known, struct checkpoint other,
+				   const struct metadata_copy *newest);
 bool checkpoint_shows_rollback(struct checkpoint known, const struct metadata_copy *newest,
 			       const struct metadata_copy *copy);
 

@@ -30,6 +30,7 @@
 #define MIR_NEW_LOG		"_newlog_"
 #define MIR_NEW_COW		"_newcow_"
 #define MIR_TAG_INVALID		"cmirror_invalid"	/* on a snapshot */
+#define MIR_TAG_BROKEN_MERGE	"cmirror_broken_merge"	/* besides, if its merge may have begun */
 #define MIR_TAG_REPLACE		"cmirror_replace_"	/* then COUNT_UUID: legs, and an old one */
 #define MIR_STORE_LAYER		"cmcow"	/* in the dm uuid of VG-SNAPSHOT-cow */
 #define MIR_SNAPSHOTS_MAX	256u
@@ -77,7 +78,7 @@ struct mir_snapshot {
 	uint64_t len_sect;	/* of the origin when it was taken */
 	int64_t read_ahead_sect;
 	bool is_read_only;
-	bool is_marked_invalid;
+	bool is_marked_invalid, has_broken_merge;
 	struct mir_sub store;	/* the snapshot LV's own extents, as its -cow device */
 };
 

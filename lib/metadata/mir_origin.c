@@ -45,6 +45,8 @@ static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 	snapshot->is_read_only = store->is_read_only;
 	snapshot->is_marked_invalid =
 		mir_src_has_word(mir_src_lv(src, name), "tags", MIR_TAG_INVALID);
+	snapshot->has_broken_merge =
+		mir_src_has_word(mir_src_lv(src, name), "tags", MIR_TAG_BROKEN_MERGE);
 	store->is_read_only = false;
 	store->dm_name = with_layer(src, snapshot->dm_name, "cow");
 	store->dm_uuid = with_layer(src, snapshot->dm_uuid, MIR_STORE_LAYER);

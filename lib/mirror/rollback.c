@@ -51,15 +51,44 @@ static bool has_lost_writes(const struct mir *mir, const struct leg_view *view, 
 
 enum { SOME_OLD = 1, SOME_NEW = 2 };
 
+static unsigned int seg_age(const struct mir *mir, const struct leg_view *view,
+			    const struct mir_seg *seg)
+{
+	unsigned int age = 0;
+
+	for (const struct mir_area *at = seg->area; at < seg->area + seg->area_count; at++)
+		age |= has_lost_writes(mir, view, at->pv_uuid) ? SOME_OLD : SOME_NEW;
+	return age;
+}
+
+/* Of its segments that overlap @range, or of all if that is NULL. */
 static unsigned int sub_age(const struct mir *mir, const struct leg_view *view,
-			    const struct mir_sub *sub)
+			    const struct mir_sub *sub, const struct mir_seg *range)
 {
 	unsigned int age = 0;
 
 	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (const struct mir_area *at = seg->area; at < seg->area + seg->area_count; at++)
-			age |= has_lost_writes(mir, view, at->pv_uuid) ? SOME_OLD : SOME_NEW;
+		if (!range || (seg->start_sect < range->start_sect + range->len_sect &&
+			       range->start_sect < seg->start_sect + seg->len_sect))
+			age |= seg_age(mir, view, seg);
 	return age;
+}
+
+/* The first of @legs that is old only where all of them are, as a mask; or 0. */
+static uint32_t best_leg(const struct mir *mir, const struct leg_view *view, uint32_t legs)
+{
+	for_each_leg(nr, legs) {
+		const struct mir_sub *leg = &mir->leg[nr];
+		unsigned int others = 0;
+
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			for_each_leg(other, legs & ~leg_bit(nr))
+				if (seg_age(mir, view, seg) & SOME_OLD)
+					others |= sub_age(mir, view, &mir->leg[other], seg);
+		if (!(others & SOME_NEW))
+			return leg_bit(nr);
+	}
+	return 0;
 }
 
 static void start_judge(const struct leg_view *view, struct rollback *rollback)
@@ -69,22 +98,32 @@ static void start_judge(const struct leg_view *view, struct rollback *rollback)
 
 void rollback_judge(const struct mir *mir, const struct leg_view *view, struct rollback *rollback)
 {
-	unsigned int origin = mir->is_plain ? sub_age(mir, view, &mir->self) : 0;
+	unsigned int origin = mir->is_plain ? sub_age(mir, view, &mir->self, NULL) : 0;
+	bool is_origin_whole = false;
+	uint32_t current = view->states.current & view->legs.set.images & ~stale_legs_marked(mir);
 
 	rollback->legs = rollback->snapshot_count = 0;
 	for_each_leg(nr, mir->is_plain ? 0 : mir_real_legs(mir)) {
-		unsigned int age = sub_age(mir, view, &mir->leg[nr]);
+		unsigned int age = sub_age(mir, view, &mir->leg[nr], NULL);
 
 		origin |= age;
-		if ((age & SOME_OLD) && !stale_leg_is_marked(mir, &mir->leg[nr]))
+		if (stale_leg_is_marked(mir, &mir->leg[nr]))
+			continue;
+		is_origin_whole |= age == SOME_NEW;
+		if (age & SOME_OLD)
 			rollback->legs |= leg_bit(nr);
 	}
-	/* A store that went back together with its whole origin still fits it. */
-	for (uint32_t i = 0; (origin & SOME_NEW) && i < mir->snapshot_count; i++) {
+	/* If all went back, then perhaps to different moments: the others follow one. */
+	if (!(current & ~rollback->legs))
+		rollback->legs &= ~best_leg(mir, view, current);
+	is_origin_whole |= origin == SOME_NEW;
+	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
 		const struct mir_snapshot *snapshot = &mir->snapshot[i];
+		unsigned int store = sub_age(mir, view, &snapshot->store, NULL);
+		/* A snapshot reads both, so both must be untouched, or have gone back together. */
+		bool fits = store == SOME_NEW ? is_origin_whole : (store | origin) == SOME_OLD;
 
-		if (!snapshot->is_marked_invalid && snapshot != mir->merging &&
-		    (sub_age(mir, view, &snapshot->store) & SOME_OLD))
+		if (!snapshot->is_marked_invalid && !fits)
 			rollback->snapshot[rollback->snapshot_count++] = snapshot;
 	}
 	start_judge(view, rollback);

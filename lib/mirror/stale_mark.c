@@ -126,7 +126,7 @@ static struct stale_step *step_add(struct planner *p, const char *words, const c
 		out_of_memory(p);
 		return NULL;
 	}
-	*step = (struct stale_step){ *p->tail, words, devices_list(p), message, NULL };
+	*step = (struct stale_step){ *p->tail, words, devices_list(p), message, NULL, false };
 	*p->tail = step;
 	p->tail = &step->next;
 	return step;
@@ -266,14 +266,22 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 }
 
 /* Before the origin's marks, which start its healing and so end the evidence. */
-static void snapshots_invalidate(struct planner *p, const struct rollback *rollback)
+static void snapshots_invalidate(struct planner *p, const struct mir *mir,
+				 const struct rollback *rollback)
 {
 	for (uint32_t i = 0; i < rollback->snapshot_count; i++) {
 		const char *vg = p->in->vg_name, *name = rollback->snapshot[i]->store.lv_name;
+		bool is_merging = rollback->snapshot[i] == mir->merging;
+		struct stale_step *step = step_add(p,
+			format(p, "lvchange\t--addtag=" MIR_TAG_INVALID "%s\t%s/%s",
+			       is_merging ? "\t--addtag=" MIR_TAG_BROKEN_MERGE : "", vg, name),
+			format(p, "snapshot %s/%s is invalid, because a PV was restored to an "
+			       "earlier state", vg, name));
 
-		step_add(p, format(p, "lvchange\t--addtag=" MIR_TAG_INVALID "\t%s/%s", vg, name),
-			 format(p, "snapshot %s/%s is invalid, because its PV was restored to an "
-				"earlier state", vg, name));
+		if (step && is_merging) {
+			step->lv = format(p, "%s", name);
+			step->is_hidden = true;
+		}
 	}
 }
 
@@ -303,7 +311,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 	}
 	if (may_be_old)
 		p->in->rollback(mir, &rollback);
-	snapshots_invalidate(p, &rollback);
+	snapshots_invalidate(p, mir, &rollback);
 	mir_legs_get(mir, &legs);
 	/* During a change, the states are those of other legs. */
 	if (running && running->set.count &&

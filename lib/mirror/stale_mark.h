@@ -45,6 +45,7 @@ struct stale_step {
 	const char *devices;	/* for its --devices */
 	const char *message;	/* for the journal once it has run, or NULL */
 	const char *lv;		/* if it is an lvchange; those follow each other */
+	bool is_hidden;		/* lvchange refuses this LV, so the step needs marks_edit() */
 };
 
 struct stale_plan {

@@ -4,14 +4,14 @@
 # snapshot changes, and the mirrors heal.
 # long
 # weight: 2
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 100M
+# rig: --nodes 2 --two-node --cluster --disks 5 --size 100M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 seqno() { get_lv 1 vg/data vg_seqno; }
 is_invalid() { [[ $(get_lv 1 "vg/$1" lv_tags) == *cmirror_invalid* ]]; }
 snapshot_word() { on 1 "dd if=/dev/vg/$1 bs=4k count=1 iflag=direct status=none" | tr -d '\0'; }
 
-spare=d
+spare=d checkpoint='/var/lib/cmirror/checkpoint-*'
 arrays_vg a b c
 on 1 lvcreate -qq -y -m1 -L8M -n data vg /dev/mapper/{a,b}
 wait_sync vg/data
@@ -90,6 +90,43 @@ on 1 lvchange -aey vg/data vg/idle
 on 1 lvremove -qq -y vg/{data_a,data_b,idle_a,idle}
 on 1 'lvchange -an vg/data && lvchange -asy vg/data'
 word_check data 0 new
+wait_for 60 "clean metadata" metadata_is_clean
+
+echo '== a restored store is not merged'
+on 1 lvcreate -qq -y -aey -m1 -L8M -n merged vg /dev/mapper/{a,b}
+wait_sync vg/merged
+for mib in 0 1; do word_put 1 merged $mib old; done
+on 1 lvcreate -qq -s -L4M -n store vg/merged /dev/mapper/c
+word_put 1 merged 0 new
+snapshot_take c
+word_put 1 merged 1 new
+on 1 'lvchange -an vg/merged && lvconvert -qq --merge vg/store'
+snapshot_restore c
+check_refusal 1 'lvremove vg/store' lvchange -aey vg/merged
+on 1 'lvremove -qq -y vg/store && lvchange -asy vg/merged'
+for mib in 0 1; do word_check merged $mib new; done
+on 1 lvremove -qq -y vg/merged
+wait_for 60 "clean metadata" metadata_is_clean
+
+echo '== both legs go back, to different moments, and another node starts them'
+on 1 lvchange -an vg/data
+on 1 lvcreate -qq -y -m1 -L8M --mirrorlog disk -n both vg /dev/mapper/{a,b,c}
+wait_sync vg/both
+word_put 1 both 0 for-a
+snapshot_take a
+word_put 1 both 0 for-b
+spare=e snapshot_take b
+word_put 1 both 0 new
+on 1 'lvchange -an vg/both && lvchange -qq --addtag stopped vg/both'
+on_all vgchange -qq --lock-stop vg
+[ "$(on 1 "cat $checkpoint")" = "$(on 2 "cat $checkpoint")" ] || die "node 2 lacks the checkpoint"
+on 2 "rm $checkpoint"	# as if it had been down
+snapshot_restore a
+spare=e snapshot_restore b
+on 2 'vgchange -qq --lock-start vg && lvchange -aly vg/both'
+on 1 'vgchange -qq --lock-start vg && vgchange -qq -asy vg'
+word_check both 0 for-a
+on 1 lvremove -qq -y vg/both
 wait_for 60 "clean metadata" metadata_is_clean
 
 echo '== an inactive mirror heals by itself'

@@ -54,6 +54,12 @@ static void test_checkpoint(void)
 	IS_INT(checkpoint_learn(known, &copy, true).seqno, 10, "it outlasts later commits");
 	IS_INT(checkpoint_learn(known, &old, false).seqno, 10, "and a restored PV seen alone");
 	IS_INT(checkpoint_learn(known, &old, true).seqno, 0, "but not the restore of all PVs");
+	IS_INT(checkpoint_adopt((struct checkpoint){ 0, 0 }, known, &copy).seqno, 10,
+	       "a node that missed it takes another's");
+	IS_INT(checkpoint_adopt((struct checkpoint){ 0, 0 }, known, &old).seqno, 0,
+	       "but not one beyond the newest text");
+	IS_INT(checkpoint_adopt(checkpoint_learn(known, &old, true), known, &copy).seqno, 0,
+	       "nor one that it has seen undone");
 	OK(shows(known, 11, 9, 100), "a PV from just before it was restored");
 	OK(!shows(known, 30, 10, 100), "one that has only missed commits was not");
 	OK(!shows(known, 11, 6, 101), "nor one that an interrupted vgcfgrestore has reached");
@@ -85,7 +91,8 @@ static const struct loss {
 	{ "a new record on a restored PV", "A", "A", TAG("A"), 0, 0, 0, false },
 	{ "a leg on a PV without a record", "C", "B", TAG("C"), 0, 1, 0, true },
 	{ "a store on a PV without a record", "A", "C", TAG("C"), 0, 0, 1, true },
-	{ "origin and store together", "A", "A", TAG("A") "," TAG("B"), 0, 3, 0, true },
+	{ "origin and store together", "A", "A", TAG("A") "," TAG("B"), 0, 2, 0, true },
+	{ "the origin without its store", "A", "C", TAG("A") "," TAG("B"), 0, 2, 1, true },
 };
 
 static void test_loss(const struct loss *loss)
@@ -116,6 +123,9 @@ static void test_loss(const struct loss *loss)
 	IS_INT(found.legs, loss->legs, "%s: legs", loss->name);
 	IS_INT(found.snapshot_count, loss->snapshots, "%s: snapshots", loss->name);
 	IS_INT(found.bars_start, loss->bars_start, "%s: the start", loss->name);
+	mir->merging = mir->snapshot;
+	rollback_judge(mir, &view, &found);
+	IS_INT(found.snapshot_count, loss->snapshots, "%s: a merging snapshot", loss->name);
 	mir_free(mir);
 }
 

@@ -24,6 +24,11 @@ static int store_check(const struct work *w, const struct mir_snapshot *snapshot
 	const struct mir_sub *store = &snapshot->store;
 	int r;
 
+	if (snapshot->has_broken_merge) {
+		cm_err_set(err, "a PV was restored during a merge, so %s may be partly merged. To "
+			   "use it as it is: lvremove %s/%s", w->lv, w->vg, store->lv_name);
+		return -EUCLEAN;
+	}
 	if (snapshot->is_marked_invalid || act_sub_is_visible(store))
 		return 0;
 	if (snapshot == w->mir->merging) {

@@ -8,6 +8,7 @@
 #include "lib/daemon/lg.h"
 
 #define TIMEOUT_MS 45000U
+#define CHECKPOINT_TIMEOUT_MS 3000U	/* ordinary work waits for it, and needs no answer */
 
 static void text_set(struct cvw_msg *msg, int code, const char *text)
 {
@@ -52,7 +53,7 @@ static bool is_request(const char *verb)
 	static const char *const known[] = {
 		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
 		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
-		"pv-identity", "visible-pvs", "witness", "lv-witness",
+		"pv-identity", "visible-pvs", "witness", "lv-witness", "checkpoint-seen",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)
@@ -122,7 +123,8 @@ void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 	if (++h->requests.last_number < now_ms)
 		h->requests.last_number = now_ms;
 	request->id = (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)h->requests.last_number;
-	request->deadline_ms = now_ms + TIMEOUT_MS;
+	request->deadline_ms = now_ms + (text && !strncmp(text, "checkpoint-", 11) ?
+					 CHECKPOINT_TIMEOUT_MS : TIMEOUT_MS);
 	request->pending_count = h->view.member_count;
 	memcpy(request->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
 	ctl_ok(conn);

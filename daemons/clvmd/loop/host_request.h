@@ -4,6 +4,7 @@
  * from each node. Unlike an operation it names no mirror, takes no lock and is never undone, so it
  * must be safe to repeat. The text of a request is a worker's verb and at most two words:
  *
+ *	checkpoint-seen VG_UUID CHECKPOINT	checkpoint_peers.c
  *	confirm-off NODEID	work_confirm.c
  *	heal-yield VG		heal_pause.c
  *	leg-change DM_UUID ACTION	work_leg_change.c

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/common/vg_lockspace.h"
+#include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/worker/marks.h"
@@ -153,9 +154,10 @@ int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm
 {
 	uint64_t highest_seqno = 0;
 	int r = verdict(view, flags, &highest_seqno, err);
-	bool has_rollback = metadata_view_rolled_back(view, true);
-	bool is_behind = !r && highest_seqno > view->newest->seqno;
+	bool has_rollback, is_behind = !r && highest_seqno > view->newest->seqno;
 
+	checkpoint_peers_ask(view);
+	has_rollback = metadata_view_rolled_back(view, true);
 	if (!r && has_rollback)
 		r = rollbacks_record(view, err);
 	if (!r && is_behind && view->newest)
@@ -235,9 +237,11 @@ static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 
 	free(uniform);
 	if (is_settled || !vg_lockspace_instance(w->vg) ||
-	    command_scan(w->vg, (char *)w->words, &devices, err) ||
-	    (!metadata_view_rolled_back(&command_view, true) &&
-	     !rollback_text_is_tagged(command_view.lvm_text)))
+	    command_scan(w->vg, (char *)w->words, &devices, err))
+		return 0;
+	checkpoint_peers_ask(&command_view);
+	if (!metadata_view_rolled_back(&command_view, true) &&
+	    !rollback_text_is_tagged(command_view.lvm_text))
 		return 0;
 	r = marks_update(w->vg, WORK_TEXT_WAIT_S, err);
 	if (r)

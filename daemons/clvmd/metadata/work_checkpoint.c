@@ -4,8 +4,10 @@
  * have stored the first. It runs no LVM command, so there is no archive of either.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/metadata_cache.h"
@@ -33,6 +35,8 @@ static int texts_commit(struct metadata_view *view, const struct vgtext_pvs *pvs
 		free(text);
 		commit_check_end(view);
 	}
+	if (!r && is_uniform(view))
+		checkpoint_peers_tell(view);
 	return r;
 }
 
@@ -58,6 +62,8 @@ static int checkpoint_prepare(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "its PVs have different versions of the metadata");
 		r = -EAGAIN;
 	}
+	if (r)	/* for the worker that has started this one */
+		(void)fprintf(stderr, "%s\n", err->text);
 	metadata_view_close(&view);
 	free(text);
 	return r;

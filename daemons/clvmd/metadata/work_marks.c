@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/marks.h"
@@ -51,6 +52,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 		r = vgtext_survey(w->pvs, w->vg, w->pvs->vg_uuid, &survey, err);
 	if (!r && survey.has_older)
 		r = metadata_view_open(&view, w->vg, w->pvs, err);
+	checkpoint_peers_ask(&view);
 	has_new_rollback = metadata_view_rolled_back(&view, true);
 	if (!r) {
 		marks_running_read(w->vg, &running);
@@ -140,12 +142,29 @@ static const struct stale_step *batch_run(const char *vg, const struct stale_ste
 	return step;
 }
 
-static int step_run(const struct stale_step *step, struct cm_errmsg *err)
+static int hidden_step_run(const char *vg, const struct stale_step *step, struct cm_errmsg *err)
+{
+	char *text = NULL, *edited = NULL;
+	int r = work_vg_check(err);
+
+	if (!r)
+		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, vg, WORK_TEXT_WAIT_S, &text, err);
+	if (!r)
+		r = marks_edit(text, vg, step, step->next, &edited, err);
+	if (!r)
+		r = text_commit(vg, edited, err);
+	free(edited);
+	free(text);
+	return r;
+}
+
+static int step_run(const char *vg, const struct stale_step *step, struct cm_errmsg *err)
 {
 	int r;
 
 	lvm_here_disks(step->devices);
-	r = work_vg_run(&(struct work_command){ .words = step->words }, err);
+	r = step->is_hidden ? hidden_step_run(vg, step, err) :
+			      work_vg_run(&(struct work_command){ .words = step->words }, err);
 	if (!r && step->message)
 		work_say("log %s", step->message);
 	return r;
@@ -163,7 +182,7 @@ static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, stru
 			r = plan_read(w, may_hide, plan, err);
 	}
 	for (step = plan->first; !r && step && !batch_end(step); step = step->next)
-		r = step_run(step, err);
+		r = step_run(w->vg, step, err);
 	if (r || !step)
 		return r;
 	/* The edit needs the text after those steps and after the check, which may renumber it. */
@@ -171,7 +190,7 @@ static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, stru
 	if (!r)
 		r = plan_read(w, may_hide, plan, err);
 	for (step = r ? NULL : batch_run(w->vg, plan->first); !r && step; step = step->next)
-		r = step_run(step, err);
+		r = step_run(w->vg, step, err);
 	return r;
 }
 

@@ -12,6 +12,7 @@
 #include <sys/sysmacros.h>
 
 #include "base/hash.h"
+#include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/activate/activate.h"
@@ -140,13 +141,15 @@ void lv_checkpoint_write(const struct record *record)
 			 "unnoticed: %s", record->vg, err.text);
 }
 
-int lv_checkpoint_check(const struct metadata_view *view, const struct mir *mir,
+int lv_checkpoint_check(struct metadata_view *view, const struct mir *mir,
 			struct cm_errmsg *err)
 {
-	struct rollback rollback = { .bars_start = metadata_view_rolled_back(view, true) };
+	struct rollback rollback;
 
 	if (!rollback_needs_checkpoint(mir))
 		return 0;
+	checkpoint_peers_ask(view);
+	rollback.bars_start = metadata_view_rolled_back(view, true);
 	if (!rollback.bars_start && (mir->snapshot_count || rollback_is_tagged(mir)))
 		rollback_read(mir, &rollback);
 	if (!rollback.bars_start)

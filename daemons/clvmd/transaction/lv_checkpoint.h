@@ -18,7 +18,7 @@ void lv_checkpoint_write(const struct record *record);
  * Returns 0 if the metadata has all marks that @mir needs. Otherwise it has them written, and
  * returns 1 because @mir is outdated, or -ESTALE with @err.
  */
-int lv_checkpoint_check(const struct metadata_view *view, const struct mir *mir,
+int lv_checkpoint_check(struct metadata_view *view, const struct mir *mir,
 			struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif
