@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <libdevmapper.h>
+
 #define SECTORS (KT_REGIONS * KT_REGION_SECT)
 
 static char under[3][64];	/* "LOG" and "LOG1", "LEG0", "LEG1" */
@@ -109,12 +111,30 @@ int kt_cover_release(struct kt *kt, const char *var)
 	return kt_sh(kt, "dmsetup resume kt-%s", var);
 }
 
-/* dm-delay's status: how many reads, writes and flushes it holds back. */
+/* dm-delay counts reads, writes and flushes. On a slow rig, dmsetup would outlast the delay. */
+static bool delays_write(const char *var)
+{
+	struct dm_task *task = dm_task_create(DM_DEVICE_STATUS);
+	char name[32], *type, *counts = NULL;
+	uint64_t start, length;
+	bool delays;
+
+	snprintf(name, sizeof(name), "kt-%s", var);
+	if (task && dm_task_set_name(task, name) && dm_task_run(task))
+		(void)dm_get_next_target(task, NULL, &start, &length, &type, &counts);
+	if (!counts)
+		kt_die(var, "has no status");
+	delays = strpbrk(strchrnul(counts, ' '), "123456789");
+	dm_task_destroy(task);
+	return delays;
+}
+
 void kt_cover_await_write(struct kt *kt, const char *var)
 {
 	int64_t end_ms = kt_now_ms() + kt_limit_ms(20000);
 
-	while (kt_sh(kt, "dmsetup status kt-%s | awk '{ exit !($5 + $6) }'", var)) {
+	while (!delays_write(var)) {
+		(void)kt_pump(kt, 0, 10);
 		if (kt_now_ms() > end_ms)
 			kt_die(var, "no write came");
 	}

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #define CLAIM 0x300000001ull
-/* To see that the slow leg has a write takes three programs: a second, on an emulated processor. */
 #define SLOW_MS 4000
 #define END_MS	(SLOW_MS + 3500)
 
