@@ -6,6 +6,8 @@
  * small differences between consecutive runs of fio.
  *
  *	hot, read	turns of 50 ms by the wall clock, so that all nodes use the same device
+ *	batch		like hot, but one system call submits DEPTH writes, and one waits for them
+ *	large		like hot, with writes of 1 MiB
  *	cold		2048 writes to each device, in turns of 128; START and SECS are ignored
  *
  * Prints a line per device: I/Os per second, the node's context switches per I/O, and for cold the
@@ -44,7 +46,7 @@ struct device {
 struct load {
 	aio_context_t context;
 	uint16_t opcode;
-	int64_t depth, pending;
+	int64_t depth, pending, batch_ios, io_blocks;
 	int64_t first_block, blocks;
 };
 
@@ -104,34 +106,49 @@ static int64_t disk_writes(void)
 /* Waits until at most @limit I/Os are in flight. */
 static void drain(struct load *load, const struct device *device, int64_t limit)
 {
-	struct io_event event;
+	struct io_event events[DEPTH_MAX];
+	int64_t count = load->pending - limit;
 
-	for (; load->pending > limit; load->pending--)
-		if (syscall(SYS_io_getevents, load->context, 1L, 1L, &event, NULL) != 1 ||
-		    event.res != BLOCK_BYTES)
+	if (count <= 0)
+		return;
+	if (syscall(SYS_io_getevents, load->context, count, count, events, NULL) != count)
+		err(1, "%s", device->path);
+	for (int64_t i = 0; i < count; i++)
+		if (events[i].res != load->io_blocks * BLOCK_BYTES)
 			errx(1, "%s: I/O error", device->path);
+	load->pending = limit;
 }
 
-static void submit(struct load *load, const struct device *device, int64_t block)
+/* One batch, at random places among the @blocks from @first. */
+static void submit(struct load *load, const struct device *device, int64_t first, int64_t blocks)
 {
-	static _Alignas(BLOCK_BYTES) char data[BLOCK_BYTES] = "interleave";
-	struct iocb request = {
-		.aio_lio_opcode = load->opcode, .aio_fildes = (uint32_t)device->fd,
-		.aio_buf = (uintptr_t)data, .aio_nbytes = BLOCK_BYTES,
-		.aio_offset = (load->first_block + block) * BLOCK_BYTES,
-	}, *list = &request;
+	static _Alignas(BLOCK_BYTES) char data[MIB_BLOCKS * BLOCK_BYTES];
+	struct iocb requests[DEPTH_MAX], *list[DEPTH_MAX];
 
-	if (syscall(SYS_io_submit, load->context, 1L, &list) != 1)
+	if (!data[0])
+		memset(data, 'i', sizeof(data));
+	for (int64_t i = 0; i < load->batch_ios; i++) {
+		int64_t block = (first + lrand48() % blocks) / load->io_blocks * load->io_blocks;
+
+		requests[i] = (struct iocb){
+			.aio_lio_opcode = load->opcode, .aio_fildes = (uint32_t)device->fd,
+			.aio_buf = (uintptr_t)data,
+			.aio_nbytes = (uint64_t)load->io_blocks * BLOCK_BYTES,
+			.aio_offset = (load->first_block + block) * BLOCK_BYTES,
+		};
+		list[i] = &requests[i];
+	}
+	if (syscall(SYS_io_submit, load->context, load->batch_ios, list) != load->batch_ios)
 		err(1, "%s", device->path);
-	load->pending++;
-	drain(load, device, load->depth - 1);
+	load->pending += load->batch_ios;
+	drain(load, device, load->depth - load->batch_ios);
 }
 
 /* Sets the dirty bit of every region. */
 static void warm_up(struct load *load, const struct device *device)
 {
 	for (int64_t block = 0; block < load->blocks; block += REGION_BLOCKS)
-		submit(load, device, block);
+		submit(load, device, block, REGION_BLOCKS);
 	drain(load, device, 0);
 }
 
@@ -141,8 +158,8 @@ static void take_turn(struct load *load, struct device *device, int64_t end_us, 
 	int64_t switches = context_switches(), start_us = now_us();
 
 	do {
-		submit(load, device, lrand48() % load->blocks);
-		device->ios++;
+		submit(load, device, 0, load->blocks);
+		device->ios += load->batch_ios;
 	} while (--ios > 0 || now_us() < end_us);
 	drain(load, device, 0);
 	device->elapsed_us += now_us() - start_us;
@@ -182,18 +199,22 @@ int main(int argc, char **argv)
 	int count = argc - ARG_DEVICES;
 	struct load load = { 0 };
 	int64_t start_us, secs;
-	bool is_hot, is_cold;
+	bool is_hot, is_cold, is_batch, is_large;
 
 	if (count < 1 || count > DEVICES_MAX)
 		errx(2, "usage: interleave MODE START_EPOCH_US SECS DEPTH FIRST_MIB MIB DEVICE...");
-	is_hot = !strcmp(argv[ARG_MODE], "hot");
+	is_batch = !strcmp(argv[ARG_MODE], "batch");
+	is_large = !strcmp(argv[ARG_MODE], "large");
+	is_hot = is_batch || is_large || !strcmp(argv[ARG_MODE], "hot");
 	is_cold = !strcmp(argv[ARG_MODE], "cold");
 	if (!is_hot && !is_cold && strcmp(argv[ARG_MODE], "read") != 0)
-		errx(2, "the modes are hot, cold and read");
+		errx(2, "the modes are hot, batch, large, cold and read");
 	load.opcode = is_hot || is_cold ? IOCB_CMD_PWRITE : IOCB_CMD_PREAD;
 	start_us = number(argv[ARG_START], 0, INT64_MAX);
 	secs = number(argv[ARG_SECS], 1, INT32_MAX);
 	load.depth = number(argv[ARG_DEPTH], 1, DEPTH_MAX);
+	load.batch_ios = is_batch ? load.depth : 1;
+	load.io_blocks = is_large ? MIB_BLOCKS : 1;
 	load.first_block = number(argv[ARG_FIRST], 0, INT32_MAX) * MIB_BLOCKS;
 	load.blocks = number(argv[ARG_SIZE], 1, INT32_MAX) * MIB_BLOCKS;
 	srand48(start_us);

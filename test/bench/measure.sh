@@ -55,7 +55,7 @@ measure_shared() {
 	fio_row '' $(seq "$nodes")
 }
 
-# measure_interleaved hot|cold|read DEPTH CONTENDERS: see interleave.c. $device has one for each
+# measure_interleaved MODE DEPTH CONTENDERS: see interleave.c. $device has one for each
 # contender; both lists have commas.
 measure_interleaved() {
 	local node mib=$((area_mib / nodes)) start_us devices each

@@ -15,12 +15,14 @@ measure_slow() {
 }
 
 on 1 "modprobe sd_mod && modprobe md-cluster && modprobe scsi_debug add_host=4 per_host_store=1 \
-	dev_size_mb=$((size_mib + 2 * area_mib + 48)) vpd_use_hostno=1 ndelay=1000"
+	dev_size_mb=$((size_mib + 3 * area_mib + 64)) vpd_use_hostno=1 ndelay=1000"
 wait_for 60 "the slow disks" on 1 'ls /dev/sd{a,b,c,d} > /dev/null 2>&1'
 vg_of_three
 on 1 'vgextend -qq vg /dev/sda /dev/sdb && pvchange -qq --addtag near /dev/ubdb'
 on 1 "mkdir -p /etc/cmirror && echo 'preferred_pv_tag = \"near\"' >> /etc/cmirror/cmirror.conf"
 ours data "$size_mib" /dev/sda /dev/sdb
+ours copied "$area_mib" --addtag cmirror_copy_buffers=yes /dev/sda /dev/sdb
+wait_for 30 "copied buffers" on 1 grep -q copy_buffers=1 /proc/cmirror
 ours sites "$area_mib" /dev/sda /dev/ubdb
 on 1 "dmsetup create sick --table '0 $(((area_mib + 16) * 2048)) delay /dev/ubdd 8192 20' &&
 	vgextend -qq vg /dev/mapper/sick"
