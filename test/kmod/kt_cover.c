@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <libdevmapper.h>
 
@@ -68,11 +69,44 @@ void kt_cover(struct kt *kt, const char *var)
 	setenv(name, path, 1);
 }
 
-static int table_replace(struct kt *kt, const char *var, const char *table)
+static bool targets_add(struct dm_task *task, char *table)
 {
-	return kt_sh(kt, "echo '%s' | dmsetup load kt-%s && "
-		     "dmsetup suspend --noflush --nolockfs kt-%s && dmsetup resume kt-%s",
-		     table, var, var, var);
+	while (table) {
+		char *line = strsep(&table, "\n");
+		uint64_t start = strtoull(strsep(&line, " "), NULL, 10);
+		uint64_t length = strtoull(strsep(&line, " "), NULL, 10);
+		const char *type = strsep(&line, " ");
+
+		if (!dm_task_add_target(task, start, length, type, line ? line : ""))
+			return false;
+	}
+	return true;
+}
+
+static bool task_run(int command, const char *name, char *table)
+{
+	struct dm_task *task = dm_task_create(command);
+	uint32_t cookie = 0;
+	bool is_ok = task && dm_task_set_name(task, name) && dm_task_no_flush(task) &&
+		     dm_task_skip_lockfs(task) && targets_add(task, table) &&
+		     (command != DM_DEVICE_RESUME ||
+		      dm_task_set_cookie(task, &cookie, DM_UDEV_DISABLE_LIBRARY_FALLBACK)) &&
+		     dm_task_run(task);
+
+	return dm_udev_wait(cookie) && is_ok;
+}
+
+/* Without dmsetup: on a slow rig, its three starts would turn a short fault into a long one. */
+static int table_replace(struct kt *kt, const char *var, char *table)
+{
+	char name[32];
+	pid_t pid = fork();
+
+	if (pid)
+		return kt_wait(kt, pid, kt_limit_ms(20000));
+	snprintf(name, sizeof(name), "kt-%s", var);
+	_exit(!freopen("/dev/null", "w", stderr) || !task_run(DM_DEVICE_RELOAD, name, table) ||
+	      !task_run(DM_DEVICE_RESUME, name, NULL));
 }
 
 int kt_cover_try(struct kt *kt, const char *var, enum kt_cover how, unsigned int ms)

@@ -15,8 +15,8 @@ sysctl -qw kernel.hung_task_timeout_secs=$((30 * RIG_SLOW)) \
 
 modprobe -a dm-mirror dm-log-cmirror || exit
 dmesg -C
-timeout -k 5 $((KT_STRESS_S + 300 * RIG_SLOW)) /usr/local/lib/cmirror-kmod/test_stress \
-	> /tmp/out 2>&1
+timeout -k 5 $((KT_STRESS_S + 300 * RIG_SLOW)) \
+	"/usr/local/lib/cmirror-kmod/${KT_PROGRAM:-test_stress}" > /tmp/out 2>&1
 status=$?
 grep -v '^ok ' /tmp/out
 echo "$(grep -c '^ok ' /tmp/out) checks on $(nproc) processors"
