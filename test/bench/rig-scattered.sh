@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # SPDX-License-Identifier: GPL-2.0-only
 # rig-scattered.sh: the log writes, the speed and the copy after a crash under random writes, of
-# default mirrors and of Cluster MD. All cases run at once, on disks of 1 ms: sda for the legs, whose
-# data it does not keep, and sdb for the logs. Six minutes.
+# default mirrors and of Cluster MD. Both run at once, on disks of 1 ms: sda for the legs, whose
+# data it does not keep, and sdb for the logs. Nine minutes.
 #
 #     test/rig/rig run --nodes 1 --cluster --disks 2 --size 3000G --mem 2G --time 1500 \
 #         --module all --install DESTDIR test/bench/rig-scattered.sh
@@ -47,7 +47,7 @@ md_create() { # NUMBER CASE
 		--data-offset=$((head_sect / 2))K /dev/mapper/member$2_[01]"
 }
 
-cc -O2 -D_GNU_SOURCE -o "$RIG_DIR/scatter" "$RIG_SRC/test/bench/scatter.c" -lm
+cc -O2 -D_GNU_SOURCE -o "$RIG_DIR/scatter" "$RIG_SRC/test/bench/scatter.c" -lm -pthread
 on 1 'modprobe -a raid1 md-cluster sd_mod && modprobe scsi_debug add_host=2 per_host_store=1 \
 	dev_size_mb=448 virtual_gb=1025 vpd_use_hostno=1 ndelay=1000000'
 wait_for 60 "the slow disks" on 1 'ls /dev/sd{a,b} > /dev/null 2>&1'
@@ -61,14 +61,19 @@ array_slow_down a 0 $((208 << 11))
 array_slow_down b 1 $((328 << 11))
 for i in "${!cases[@]}"; do md_create "$i" "${cases[i]}"; done
 
-on 1 udevadm control --stop-exec-queue	# it would probe every device after the warm-up
+# In groups, because all writers together would need more than the node's processor.
+measure() {
+	on 1 udevadm control --stop-exec-queue	# it would probe every device after the warm-up
+	on 1 python3 /src/test/bench/scattered.py "$@"
+	on 1 udevadm control --start-exec-queue
+	sleep 12	# both sides clear their bits
+}
+
 echo healthy
-on 1 python3 /src/test/bench/scattered.py "${cases[@]}"
-on 1 udevadm control --start-exec-queue
-sleep 20	# both sides clear their bits
+measure {1,4,16,60,256,1024}_50 1_200
+measure {4,16,60,256,1024}_200
 on 1 cmirrorctl leg offline /dev/mapper/b > /dev/null
 for i in "${!cases[@]}"; do on 1 mdadm -q "/dev/md$i" --fail "/dev/mapper/member${cases[i]}_1"; done
-sleep 20	# clvmd records the stale legs
-on 1 udevadm control --stop-exec-queue
+sleep 10	# clvmd records the stale legs
 echo degraded
-on 1 python3 /src/test/bench/scattered.py "${cases[@]}"
+measure {4,16,60,256,1024}_200

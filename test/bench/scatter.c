@@ -5,27 +5,23 @@
  */
 #include <err.h>
 #include <fcntl.h>
-#include <linux/aio_abi.h>
 #include <math.h>
+#include <pthread.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
 #define BLOCK_BYTES	4096
-#define DEPTH_MAX	128
 #define DEVICES_MAX	32
 
-struct device {
-	int fd;
-	int64_t blocks, writes;
-	double rate, due_s, busy_s;
+struct writer {
+	pthread_t thread;
+	const char *path;
+	int64_t writes;
+	double rate, end_s, busy_s;
 };
-
-static aio_context_t context;
-static int64_t pending;
 
 static double now_s(void)
 {
@@ -35,93 +31,51 @@ static double now_s(void)
 	return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-static void submit(struct device *devices, int nr, double at_s)
+/* Not with AIO: MD would wait for its bitmap in io_submit(), and never clear a bit. */
+static void *writer_run(void *arg)
 {
 	static _Alignas(BLOCK_BYTES) char data[BLOCK_BYTES] = "scatter";
-	struct device *device = &devices[nr];
-	struct iocb request = {
-		.aio_data = (uint64_t)nr, .aio_lio_opcode = IOCB_CMD_PWRITE,
-		.aio_fildes = (uint32_t)device->fd, .aio_buf = (uintptr_t)data,
-		.aio_nbytes = BLOCK_BYTES, .aio_offset = lrand48() % device->blocks * BLOCK_BYTES,
-	}, *list = &request;
+	struct writer *writer = arg;
+	int fd = open(writer->path, O_WRONLY | O_DIRECT | O_CLOEXEC);
+	off_t blocks = lseek(fd, 0, SEEK_END) / BLOCK_BYTES;
+	unsigned short seed[3] = { 0, 0, (unsigned short)gettid() };
+	double at_s = now_s(), due_s = at_s;
 
-	if (syscall(SYS_io_submit, context, 1L, &list) != 1)
-		err(1, "io_submit");
-	pending++;
-	device->writes++;
-	device->busy_s -= at_s;
-	device->due_s -= log1p(-drand48()) / device->rate;
-}
-
-/* Returns the time afterwards. */
-static double reap(struct device *devices, double wait_s)
-{
-	struct timespec limit = { .tv_nsec = (long)(fmin(fmax(wait_s, 0), 0.5) * 1e9) };
-	struct io_event events[DEPTH_MAX];
-	long count = syscall(SYS_io_getevents, context, 1L, (long)DEPTH_MAX, events, &limit);
-	double at_s = now_s();
-
-	if (count < 0)
-		err(1, "io_getevents");
-	for (long i = 0; i < count; i++) {
-		if (events[i].res != BLOCK_BYTES)
-			errx(1, "a write has failed");
-		devices[events[i].data].busy_s += at_s;
+	if (blocks < 1)
+		errx(1, "cannot use %s", writer->path);
+	for (; at_s < writer->end_s; writer->writes++) {
+		due_s -= log1p(-erand48(seed)) / writer->rate;
+		if (due_s > at_s)
+			(void)usleep((useconds_t)((due_s - at_s) * 1e6));
+		writer->busy_s -= now_s();
+		if (pwrite(fd, data, BLOCK_BYTES, nrand48(seed) % blocks * BLOCK_BYTES) < 0)
+			err(1, "%s", writer->path);
+		at_s = now_s();
+		writer->busy_s += at_s;
 	}
-	pending -= count;
-	return at_s;
-}
-
-static int next_due(const struct device *devices, int count)
-{
-	int next = 0;
-
-	for (int nr = 1; nr < count; nr++)
-		if (devices[nr].due_s < devices[next].due_s)
-			next = nr;
-	return next;
-}
-
-static void run(struct device *devices, int count, double secs)
-{
-	double at_s = now_s(), end_s = at_s + secs;
-
-	for (int nr = 0; nr < count; nr++)
-		devices[nr].due_s = at_s;
-	for (int next = 0; at_s < end_s;) {
-		if (devices[next].due_s <= at_s && pending < DEPTH_MAX)
-			submit(devices, next, at_s);
-		next = next_due(devices, count);
-		at_s = reap(devices, pending < DEPTH_MAX ? devices[next].due_s - at_s : 1);
-	}
-	while (pending)
-		(void)reap(devices, 1);
+	return NULL;
 }
 
 int main(int argc, char **argv)
 {
-	struct device devices[DEVICES_MAX] = { 0 };
+	static struct writer writers[DEVICES_MAX];
 	int count = argc / 2 - 1;
 
 	if (argc % 2 || count < 1 || count > DEVICES_MAX)
 		errx(2, "usage: scatter SECS {DEVICE WRITES_PER_S}...");
-	if (syscall(SYS_io_setup, DEPTH_MAX, &context))
-		err(1, "io_setup");
-	srand48(getpid());
 	for (int nr = 0; nr < count; nr++) {
-		const char *path = argv[2 + 2 * nr];
+		struct writer *writer = &writers[nr];
 
-		devices[nr].fd = open(path, O_WRONLY | O_DIRECT | O_CLOEXEC);
-		if (devices[nr].fd < 0)
-			err(1, "%s", path);
-		devices[nr].blocks = lseek(devices[nr].fd, 0, SEEK_END) / BLOCK_BYTES;
-		devices[nr].rate = strtod(argv[3 + 2 * nr], NULL);
-		if (devices[nr].blocks < 1 || !(devices[nr].rate > 0))
-			errx(2, "%s: invalid size or rate", path);
+		writer->path = argv[2 + 2 * nr];
+		writer->rate = strtod(argv[3 + 2 * nr], NULL);
+		writer->end_s = now_s() + strtod(argv[1], NULL);
+		if (writer->rate < 1 || pthread_create(&writer->thread, NULL, writer_run, writer))
+			errx(1, "cannot write to %s at this rate", writer->path);
 	}
-	run(devices, count, strtod(argv[1], NULL));
-	for (const struct device *device = devices; device < devices + count; device++)
-		printf("%lld %.4f\n", (long long)device->writes,
-		       1e3 * device->busy_s / (double)device->writes);
+	for (const struct writer *writer = writers; writer < writers + count; writer++) {
+		(void)pthread_join(writer->thread, NULL);
+		printf("%lld %.4f\n", (long long)writer->writes,
+		       1e3 * writer->busy_s / (double)writer->writes);
+	}
 	return 0;
 }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """The measurements of rig-scattered.sh. Each argument is GIB_RATE."""
+import functools
 import itertools
 import mmap
 import os
@@ -12,10 +13,10 @@ WARM_UP_S = 45
 MEASURE_S = 63  # three of cmirror's longest periods
 
 
-def read_start(path, size):
+def read_at(path, size, offset=0):
     data = mmap.mmap(-1, size)
     fd = os.open(path, os.O_RDONLY | os.O_DIRECT)
-    os.readv(fd, [data])
+    os.preadv(fd, [data], offset)
     os.close(fd)
     return data
 
@@ -24,17 +25,23 @@ def bit_count(data):
     return int.from_bytes(data, 'little').bit_count()
 
 
+@functools.cache
+def bitmap_pages(log):
+    """The offsets of the pages of slot 0 and of the out-of-sync bitmap; see disk-format.md."""
+    data = read_at(log, 4 << 20)
+    return [at for at in range(0, len(data), BLOCK)
+            if data[at:at + 6] in (b'cMbp\0\0', b'cMbp\xff\xff')]
+
+
 def cmirror_dirty_mib(log, _gib):
-    """The bitmap pages of all slots and the out-of-sync bitmap; see disk-format.md."""
-    data, pages = read_start(log, 3 << 20), {}
-    for page in (data[at:at + BLOCK] for at in range(0, len(data), BLOCK)):
-        if page[:4] == b'cMbp':
-            pages[page[12:16]] = pages.get(page[12:16], 0) | int.from_bytes(page[32:], 'little')
+    pages = {}
+    for page in (read_at(log, BLOCK, at) for at in bitmap_pages(log)):
+        pages[page[12:16]] = pages.get(page[12:16], 0) | int.from_bytes(page[32:], 'little')
     return 2 * sum(bits.bit_count() for bits in pages.values())
 
 
 def md_dirty_mib(log, gib):
-    data = read_start(log, 1 << 20)
+    data = read_at(log, 4 * BLOCK)
     at = data.find(b'bitm', 0)
     chunk_mib = int.from_bytes(data[at + 52:at + 56], 'little') >> 20
     return chunk_mib * bit_count(data[at + 256:at + 256 + gib * 1024 // chunk_mib // 8])
@@ -64,13 +71,20 @@ def run(contenders, seconds):
         one.figures = writes / seconds, 100 * (one.log_writes() - earlier) / writes, mean_ms
 
 
+def md_of(case):
+    member = os.path.basename(os.path.realpath(f'/dev/mapper/member{case}_0'))
+    return '/dev/' + os.listdir(f'/sys/block/{member}/holders')[0]
+
+
 def main():
     pairs = [(Contender(case, f'/dev/vg/m{case}', f'/dev/mapper/vg-m{case}_mlog_mimage_0',
                         cmirror_dirty_mib),
-              Contender(case, f'/dev/md{nr}', f'/dev/mapper/head{case}_0', md_dirty_mib))
-             for nr, case in enumerate(sys.argv[1:])]
+              Contender(case, md_of(case), f'/dev/mapper/head{case}_0', md_dirty_mib))
+             for case in sys.argv[1:]]
     contenders = [one for pair in pairs for one in pair]
     run(contenders, WARM_UP_S)
+    for one in contenders:
+        one.worst_mib = 0
     run(contenders, MEASURE_S)
     print('GiB; then for cmirror and MD: writes/s, log writes per 100, ms per write, GiB to copy')
     for pair in pairs:
