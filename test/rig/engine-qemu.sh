@@ -78,7 +78,8 @@ qemu_nic() {
 # an emulated machine on a busy one needs. Fixed addresses let qemu reuse translated code.
 qemu_cmdline() {
 	echo console=ttyS0 loglevel=5 panic=-1 mitigations=off net.ifnames=0 norandmaps \
-		"${RIG_KERNEL:+kasan_multi_shot log_buf_len=8M tsc=reliable kcsan.udelay_task=2000}" \
+		"${RIG_KERNEL:+kasan_multi_shot log_buf_len=8M tsc=reliable}" \
+		"${RIG_KERNEL:+kcsan.udelay_task=2000}" \
 		"rcupdate.rcu_cpu_stall_timeout=$((21 * RIG_SLOW))" \
 		"watchdog_thresh=$((10 * RIG_SLOW))" \
 		"rig_init=$RIG_DIR/rig/node/init" rig_engine=qemu "rig_node=$1" \

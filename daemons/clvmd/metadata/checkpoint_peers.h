@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * checkpoint_peers.h - the nodes exchange their last checkpoint of a VG. The metadata shows one only
- * until the next commit, so a node that was busy or down then has missed it.
+ * checkpoint_peers.h - the nodes exchange their last checkpoint of a VG. The metadata shows one
+ * only until the next commit, so a node that was busy or down then has missed it.
  */
 #ifndef CM_CLVMD_CHECKPOINT_PEERS_H
 #define CM_CLVMD_CHECKPOINT_PEERS_H
