@@ -31,6 +31,13 @@ static double now_s(void)
 	return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
+static void sleep_until(double due_s)
+{
+	struct timespec due = { (time_t)due_s, (long)(fmod(due_s, 1) * 1e9) };
+
+	(void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &due, NULL);
+}
+
 /* Not with AIO: MD would wait for its bitmap in io_submit(), and never clear a bit. */
 static void *writer_run(void *arg)
 {
@@ -46,7 +53,7 @@ static void *writer_run(void *arg)
 	for (; at_s < writer->end_s; writer->writes++) {
 		due_s -= log1p(-erand48(seed)) / writer->rate;
 		if (due_s > at_s)
-			(void)usleep((useconds_t)((due_s - at_s) * 1e6));
+			sleep_until(due_s);
 		writer->busy_s -= now_s();
 		if (pwrite(fd, data, BLOCK_BYTES, nrand48(seed) % blocks * BLOCK_BYTES) < 0)
 			err(1, "%s", writer->path);
