@@ -54,8 +54,12 @@ static void test_kept(struct kt *kt)
 
 static void test_handover(struct kt *kt)
 {
+	uint32_t sticky_ms = kt->sticky_ms;
 	uint8_t bits[8];
 
+	kt->sticky_ms = 60000;	/* the mark must outlast the start of dmsetup */
+	IS_INT(kt_reload(kt, false), 0, "a table that keeps its marks");
+	kt->sticky_ms = sticky_ms;
 	OK(kt_write(kt, 60, 1), "a write");
 	IS_INT(kmc_marks(kt->kmc, kt->luid, 0, bits, 8), -EBUSY, "marks of one that runs");
 	IS_INT(kt_dmsetup(kt, "suspend", "--noflush", "kt"), 0, "suspend");
