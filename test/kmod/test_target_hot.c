@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Four processes read and write legs that take no time, beside clears, freezes and flushes. With
- * real disks they are so rarely in the target together that KCSAN misses a race there.
+ * Four processes read and write legs that take no time, beside clears, freezes and flushes. They
+ * are thus often in the target together, which helps KCSAN, because it only samples accesses.
  */
 #include "test/kmod/kt.h"
 
