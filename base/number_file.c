@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "base/number_file.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <limits.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 
 bool number_file_load(const char *path, void *record, size_t bytes)
@@ -30,21 +29,13 @@ int number_file_save(const char *path, const void *record, size_t bytes)
 {
 	size_t count = bytes / sizeof(uint64_t);
 	uint64_t number[NUMBER_FILE_MAX];
-	char temp[PATH_MAX];
-	FILE *file;
-	int r = 0;
+	char line[NUMBER_FILE_MAX * 17 + 1];
+	size_t len = 0;
 
 	memcpy(number, record, bytes);
-	(void)snprintf(temp, sizeof(temp), "%s.new-%d", path, getpid());
-	file = fopen(temp, "we");
-	if (!file)
-		return -errno;
 	for (size_t i = 0; i < count; i++)
-		(void)fprintf(file, "%" PRIx64 "%c", number[i], i + 1 < count ? ' ' : '\n');
-	if (fflush(file) || fsync(fileno(file)) || rename(temp, path)) {
-		r = -errno;
-		(void)unlink(temp);
-	}
-	(void)fclose(file);
-	return r;
+		len += (size_t)snprintf(line + len, sizeof(line) - len, "%" PRIx64 "%c", number[i],
+					i + 1 < count ? ' ' : '\n');
+	return file_replace(dirname(strdupa(path)), basename(strdupa(path)), FILE_DURABLE,
+			    line, len);
 }

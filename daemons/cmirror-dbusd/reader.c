@@ -15,9 +15,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/process.h"
 #include "daemons/cmirror-dbusd/command.h"
 #include "lib/daemon/ctl.h"
-#include "lib/daemon/fds.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/privs.h"
 #include "lib/report/overview/overview.h"
@@ -231,15 +231,12 @@ static _Noreturn void serve_commands(void)
 }
 
 /* The runner has no @socket. */
-static _Noreturn void child(const char *socket, bool keeps_stderr, int fd)
+static _Noreturn void child(const char *socket)
 {
 	/* Even to look, device-mapper wants it. cmirrord's socket only wants the user id. */
 	static const int kept[] = { CAP_SYS_ADMIN, -1 };
-	int null_fd = open("/dev/null", O_RDWR);
-	const int fds[] = { null_fd, null_fd, keeps_stderr ? STDERR_FILENO : null_fd, fd };
 
-	if (null_fd < 0 || fds_keep(fds, CM_ARRAY_COUNT(fds)) ||
-	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
+	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
 		_exit(READER_END_START);
 	if (!socket)
 		serve_commands();
@@ -258,9 +255,11 @@ int reader_start(const char *socket, bool keeps_stderr, pid_t *pid, int *fd, str
 		r = -errno;
 		goto out;
 	}
-	forked = fork();
+	forked = process_fork((struct process){ PROCESS_FDS(
+		PROCESS_NULL, PROCESS_NULL, keeps_stderr ? STDERR_FILENO : PROCESS_NULL,
+		pair[1]) });
 	if (!forked)
-		child(socket, keeps_stderr, pair[1]);
+		child(socket);
 	if (forked < 0) {
 		r = -errno;
 		(void)close(pair[0]);

@@ -15,8 +15,8 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "base/fds.h"
 #include "daemons/cmirrord/persist.h"
-#include "lib/daemon/fds.h"
 #include "lib/daemon/memlock.h"
 #include "lib/daemon/unix_addr.h"
 

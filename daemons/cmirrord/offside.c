@@ -14,8 +14,8 @@
 #include <unistd.h>
 
 #include "base/capacity.h"
+#include "base/fds.h"
 #include "daemons/cmirrord/holder.h"
-#include "lib/daemon/fds.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/pv_links.h"
 #include "lib/device/pvdev.h"

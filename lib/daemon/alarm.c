@@ -13,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/paths.h"
 
 static const char *alarm_dir = CM_RUN_DIR "/alarms";
@@ -65,23 +66,10 @@ static bool file_read(const char *path, struct alarm *alarm)
 
 static int file_write(const char *path, const struct alarm *alarm)
 {
-	char temp[PATH_MAX];
-	FILE *file;
-	int r = 0;
-
 	(void)mkdir(alarm_dir, 0700);
-	(void)snprintf(temp, sizeof(temp), "%s/.new.%d", alarm_dir, getpid());
-	file = fopen(temp, "we");
-	if (!file)
-		return -errno;
-	if (fprintf(file, "%s\n%s\n%s\n%s\n%s\n%" PRIu64 "\n", alarm->kind, alarm->dm_uuid,
-		    alarm->lv, alarm->text, alarm->remedy, alarm->since_s) < 0)
-		r = -EIO;
-	if (fclose(file) || (!r && rename(temp, path)))
-		r = -errno;
-	if (r)
-		(void)unlink(temp);
-	return r;
+	return file_printf(alarm_dir, basename(path), FILE_CACHED,
+			   "%s\n%s\n%s\n%s\n%s\n%" PRIu64 "\n", alarm->kind, alarm->dm_uuid,
+			   alarm->lv, alarm->text, alarm->remedy, alarm->since_s);
 }
 
 static bool path_make(char path[PATH_MAX], const char *kind, const char *dm_uuid)

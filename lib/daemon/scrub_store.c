@@ -13,9 +13,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/file_lock.h"
 
-#define TEMP_NAME	".new"
 #define LOCK_WAIT_MS	30000
 
 int scrub_lock(const char *path)
@@ -39,21 +39,12 @@ struct scrub_record scrub_store_read(const char *dm_uuid)
 	return scrub_record_decode(text, &record) ? (struct scrub_record){ 0 } : record;
 }
 
-static int file_write(int dir_fd, const char *dm_uuid, const struct scrub_record *record)
+static int file_write(const char *dm_uuid, const struct scrub_record *record)
 {
 	char text[SCRUB_TEXT_BYTES];
-	int fd, r = scrub_record_encode(record, text);
+	int r = scrub_record_encode(record, text);
 
-	if (r)
-		return r;
-	fd = openat(dir_fd, TEMP_NAME, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	if (dprintf(fd, "%s\n", text) < 0 || fsync(fd) ||
-	    renameat(dir_fd, TEMP_NAME, dir_fd, dm_uuid) || fsync(dir_fd))
-		r = -errno;
-	(void)close(fd);
-	return r;
+	return r ? r : file_printf(SCRUB_RECORD_DIR, dm_uuid, FILE_DURABLE, "%s\n", text);
 }
 
 static void dir_create(void)
@@ -62,12 +53,12 @@ static void dir_create(void)
 	(void)mkdir(SCRUB_RECORD_DIR, 0700);
 }
 
-static int merge_locked(int dir_fd, const char *dm_uuid, struct scrub_record *record)
+static int merge_locked(const char *dm_uuid, struct scrub_record *record)
 {
 	struct scrub_record stored = scrub_store_read(dm_uuid);
 	struct scrub_request before = stored.request;
 	bool is_changed = scrub_record_merge(&stored, record);
-	int r = is_changed ? file_write(dir_fd, dm_uuid, &stored) : 0;
+	int r = is_changed ? file_write(dm_uuid, &stored) : 0;
 
 	if (r)
 		return r;
@@ -89,7 +80,7 @@ int scrub_store_merge(const char *dm_uuid, struct scrub_record *record)
 	fd = scrub_lock(SCRUB_RECORD_DIR);
 	if (fd < 0)
 		return fd;
-	r = merge_locked(fd, dm_uuid, record);
+	r = merge_locked(dm_uuid, record);
 	(void)close(fd);
 	return r;
 }

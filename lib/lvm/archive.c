@@ -3,7 +3,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -11,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/lvm/lvm_config.h"
 
 /* LVM names the files VG_INDEX-NUMBER.vg. The name of a VG may contain underscores. */
@@ -34,7 +34,8 @@ static unsigned long next_index(DIR *dir, const char *vg)
 }
 
 /* vgcfgrestore --list shows the description, so it has to name the change. */
-static int text_write(int fd, const char *text, const char *when, const char *command)
+static int text_write(const char *dir, const char *name, const char *text, const char *when,
+		      const char *command)
 {
 	const char *line = strstr(text, "\ndescription = \"");
 	const char *rest = line ? strchr(line, '"') + 1 : "";
@@ -43,37 +44,9 @@ static int text_write(int fd, const char *text, const char *when, const char *co
 		rest += *rest == '\\' && rest[1] ? 2 : 1;
 	if (!*rest)
 		return -EBADMSG;
-	if (dprintf(fd, "%.*s\ndescription = \"Created *%s* executing '%s'%s", (int)(line - text),
-		    text, when, command, rest) < 0 || fsync(fd))
-		return -errno;
-	return 0;
-}
-
-static int file_add(DIR *dir, bool is_backup, const char *text, const char *vg, const char *command)
-{
-	char name[NAME_MAX + 1], temporary[NAME_MAX + 1];
-	int r, fd, dir_fd = dirfd(dir);
-
-	if (dir_fd < 0)
-		return -errno;
-	if (is_backup)
-		(void)snprintf(name, sizeof(name), "%s", vg);
-	else
-		(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, next_index(dir, vg),
-			       getpid());
-	(void)snprintf(temporary, sizeof(temporary), ".%s.tmp", vg);
-	fd = openat(dir_fd, temporary, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	r = text_write(fd, text, is_backup ? "after" : "before", command);
-	(void)close(fd);
-	if (!r && renameat(dir_fd, temporary, dir_fd, name))
-		r = -errno;
-	if (r)
-		(void)unlinkat(dir_fd, temporary, 0);
-	else
-		(void)fsync(dir_fd);
-	return r;
+	return file_printf(dir, name, FILE_DURABLE,
+			   "%.*s\ndescription = \"Created *%s* executing '%s'%s",
+			   (int)(line - text), text, when, command, rest);
 }
 
 int archive_store(const struct dm_config_tree *config, enum archive_kind kind, const char *text,
@@ -82,15 +55,18 @@ int archive_store(const struct dm_config_tree *config, enum archive_kind kind, c
 	bool is_backup = kind == ARCHIVE_AFTER;
 	const char *setting = is_backup ? "backup/backup_dir" : "backup/archive_dir";
 	const char *path = dm_config_find_str_allow_empty(config->root, setting, "");
+	char name[NAME_MAX + 1];
 	DIR *dir;
 	int r;
 
 	if (!*path ||
 	    !dm_config_find_bool(config->root, is_backup ? "backup/backup" : "backup/archive", 1))
 		return 0;
-	(void)dm_create_dir(path); /* opendir() reports a failure */
+	(void)dm_create_dir(path);
 	dir = opendir(path);
-	r = dir ? file_add(dir, is_backup, text, vg, command) : -errno;
+	(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, dir ? next_index(dir, vg) : 0,
+		       getpid());
+	r = text_write(path, is_backup ? vg : name, text, is_backup ? "after" : "before", command);
 	if (dir)
 		(void)closedir(dir);
 	if (r)

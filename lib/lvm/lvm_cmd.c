@@ -16,6 +16,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
+#include "base/process.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_plain.h"
 #include "lib/lvm/reap.h"
@@ -49,16 +51,12 @@ static int text_add(struct text *t, const char *data, size_t len_bytes)
 	return 0;
 }
 
-static _Noreturn void child(const char *path, char *const argv[], int out_fd, int err_fd)
+static _Noreturn void child(const char *path, char *const argv[])
 {
-	int null_fd = open("/dev/null", O_RDWR);
 	sigset_t none;
 
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
-	if (null_fd < 0 || dup2(null_fd, 0) < 0 || dup2(out_fd, 1) < 0 || dup2(err_fd, 2) < 0)
-		_exit(126);
-	(void)close_range(3, ~0U, 0);
 	(void)setenv("LC_ALL", "C", 1);
 	(void)setenv("LVM_SUPPRESS_FD_WARNINGS", "1", 1);
 	(void)execv(path, argv);
@@ -149,9 +147,9 @@ static int run(const char *path, char *const argv[], int timeout_s, struct text 
 		cm_err_set(err, "%s %s: no pipe: %s", argv[0], argv[1], cm_strerror(r));
 		goto out_pipes;
 	}
-	pid = fork();
+	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_NULL, out[1], errs[1]) });
 	if (!pid)
-		child(path, argv, out[1], errs[1]);
+		child(path, argv);
 	if (pid < 0) {
 		r = -errno;
 		cm_err_set(err, "%s %s: no process: %s", argv[0], argv[1], cm_strerror(r));
@@ -214,35 +212,6 @@ int lvm_cmd_run_at(const char *path, char *const argv[], int timeout_s, char **o
 	return run_take(path, argv, timeout_s, true, out, err);
 }
 
-static int file_read(const char *path, char **text, struct cm_errmsg *err)
-{
-	struct text t = { NULL, 0, 0 };
-	int fd = open(path, O_RDONLY | O_CLOEXEC), r = fd < 0 ? -errno : 0;
-	char buf[16384];
-
-	while (!r) {
-		ssize_t n = read(fd, buf, sizeof(buf));
-
-		if (n < 0)
-			r = -errno;
-		else if (!n)
-			break;
-		else
-			r = text_add(&t, buf, (size_t)n);
-	}
-	if (fd >= 0)
-		(void)close(fd);
-	if (!r && !t.buf)
-		r = -ENODATA;
-	if (r) {
-		free(t.buf);
-		cm_err_set(err, "cannot read the metadata text %s: %s", path, cm_strerror(r));
-		return r;
-	}
-	*text = t.buf;
-	return 0;
-}
-
 static int text_path(const char *dir, const char *vg_name, char path[PATH_BYTES],
 		     struct cm_errmsg *err)
 {
@@ -256,8 +225,14 @@ static int text_path(const char *dir, const char *vg_name, char path[PATH_BYTES]
 /* @r: of the command that was to write it. */
 static int text_take(int r, const char *path, char **text, struct cm_errmsg *err)
 {
-	if (!r)
-		r = file_read(path, text, err);
+	char *read = r ? NULL : file_text(path);
+
+	if (read) {
+		*text = read;
+	} else if (!r) {
+		r = -errno;
+		cm_err_set(err, "cannot read the metadata text %s: %s", path, cm_strerror(r));
+	}
 	(void)unlink(path);
 	return r;
 }

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 #include "lib/device/dm_events.h"
 #include "lib/lvm/lvm_config.h"
@@ -94,20 +95,16 @@ static bool entry_open(const char *vg, struct entry *entry)
 
 static void entry_store(const char *vg, const struct header *header, const char *text)
 {
-	char path[PATH_MAX], temporary[PATH_MAX];
-	bool is_written;
-	FILE *file;
+	size_t bytes = sizeof(*header) + strlen(text) + 1;
+	struct header *entry = malloc(bytes);
 
-	(void)snprintf(path, sizeof(path), CACHE_DIR "/%s", basename(vg));
-	(void)snprintf(temporary, sizeof(temporary), CACHE_DIR "/:%d", (int)getpid());
-	(void)mkdir(CACHE_DIR, 0700);
-	file = fopen(temporary, "we");
-	if (!file)
+	if (!entry)
 		return;
-	is_written = fwrite(header, sizeof(*header), 1, file) == 1 &&
-		     fwrite(text, strlen(text) + 1, 1, file) == 1;
-	if (fclose(file) || !is_written || rename(temporary, path))
-		(void)unlink(temporary);
+	*entry = *header;
+	memcpy(entry + 1, text, bytes - sizeof(*header));
+	(void)mkdir(CACHE_DIR, 0700);
+	(void)file_replace(CACHE_DIR, basename(vg), FILE_CACHED, entry, bytes);
+	free(entry);
 }
 
 static bool is_shared(const char *text)

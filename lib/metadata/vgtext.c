@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <libdevmapper.h>
+#include <zlib.h>
 
 #include "base/buf.h"
 #include "lib/device/pvdev.h"
@@ -219,24 +220,9 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 	return 0;
 }
 
-/* Entry of four bits in the table of the polynomial: the xor of the entries of its bits. */
-#define CRC_BIT(i, nr, entry) ((i) >> (nr) & 1 ? (entry) : 0u)
-#define CRC_1(i) (CRC_BIT(i, 0, 0x1db71064u) ^ CRC_BIT(i, 1, 0x3b6e20c8u) ^ \
-		  CRC_BIT(i, 2, 0x76dc4190u) ^ CRC_BIT(i, 3, 0xedb88320u))
-#define CRC_4(i) CRC_1(i), CRC_1((i) + 1), CRC_1((i) + 2), CRC_1((i) + 3)
-
 uint32_t lvm_crc(const void *data, size_t len_bytes)
 {
-	static const uint32_t table[16] = { CRC_4(0), CRC_4(4), CRC_4(8), CRC_4(12) };
-	const uint8_t *at = data;
-	uint32_t crc = 0xf597a6cfu;
-
-	for (size_t i = 0; i < len_bytes; i++) {
-		crc ^= at[i];
-		crc = crc >> 4 ^ table[crc & 0xf];
-		crc = crc >> 4 ^ table[crc & 0xf];
-	}
-	return crc;
+	return ~(uint32_t)crc32_z(~0xf597a6cfU, data, len_bytes);
 }
 
 /* @mda has the start that the label tells. */

@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "lib/daemon/fds.h"
+#include "base/process.h"
 
 #define DONE_FD	3	/* in the child: where no library writes */
 
@@ -26,18 +26,6 @@ void aside_free(void *shared, size_t bytes)
 		(void)munmap(shared, bytes);
 }
 
-/* Not stdout: whoever reads that waits for its last holder. */
-static void child_run(int done_fd, void (*fn)(void *ctx), void *ctx)
-{
-	int null_fd = open("/dev/null", O_RDWR);
-	const int fds[] = {null_fd, null_fd, null_fd, [DONE_FD] = done_fd};
-
-	if (fds_keep(fds, CM_ARRAY_COUNT(fds)))
-		_exit(1);
-	fn(ctx);
-	_exit(write(DONE_FD, "", 1) != 1);
-}
-
 bool aside_run(struct aside *aside, void (*fn)(void *ctx), void *ctx, int wait_ms)
 {
 	struct pollfd done = {.events = POLLIN};
@@ -48,9 +36,12 @@ bool aside_run(struct aside *aside, void (*fn)(void *ctx), void *ctx, int wait_m
 		aside->hanging = 0;
 	if (aside->hanging || pipe2(fds, O_CLOEXEC))
 		return false;
-	pid = fork();
-	if (!pid)
-		child_run(fds[1], fn, ctx);
+	/* Not stdout: whoever reads that waits for its last holder. */
+	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT, fds[1]) });
+	if (!pid) {
+		fn(ctx);
+		_exit(write(DONE_FD, "", 1) != 1);
+	}
 	(void)close(fds[1]);
 	done.fd = fds[0];
 	while (pid > 0 && (ready = poll(&done, 1, wait_ms)) < 0 && errno == EINTR)

@@ -45,16 +45,11 @@ void report_sysfs_line(char *text, size_t size, const char *fmt, ...)
 {
 	char path[512], line[512] = "";
 	va_list args;
-	FILE *file;
 
 	va_start(args, fmt);
 	(void)vsnprintf(path, sizeof(path), fmt, args);
 	va_end(args);
-	file = fopen(path, "re");
-	if (file && fgets(line, sizeof(line), file))
-		line[strcspn(line, "\n")] = 0;
-	if (file)
-		(void)fclose(file);
+	(void)cm_sysfs_line(line, sizeof(line), "%s", path);
 	report_text(text, size, line);
 }
 

@@ -14,8 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/fds.h"
 #include "lib/daemon/daemonise.h"
-#include "lib/daemon/fds.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/loop.h"
 #include "lib/daemon/memlock.h"

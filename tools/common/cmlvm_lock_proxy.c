@@ -7,13 +7,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/process.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 
@@ -33,26 +33,14 @@ static void on_parent_end(int signal_number)
 	(void)dup2(STDIN_FILENO, STDERR_FILENO);
 }
 
-/* The lock must outlive the command, and the proxy must keep none of its other locks or pipes. */
-static bool proxy_detach(int listener, int daemon_fd, pid_t parent)
+static bool parent_watch(void)
 {
 	const struct sigaction end = { .sa_handler = on_parent_end, .sa_flags = SA_RESTART };
-	int null_fd;
 	sigset_t others;
 
-	listener = fcntl(listener, F_DUPFD, DAEMON_FD + 1);
-	daemon_fd = fcntl(daemon_fd, F_DUPFD, DAEMON_FD + 1);
-	null_fd = open("/dev/null", O_RDWR);
-	if (null_fd < 0 || listener < 0 || daemon_fd < 0 || dup2(null_fd, STDIN_FILENO) < 0 ||
-	    dup2(null_fd, STDOUT_FILENO) < 0 || dup3(listener, LISTENER_FD, O_CLOEXEC) < 0 ||
-	    dup3(daemon_fd, DAEMON_FD, O_CLOEXEC) < 0)
-		return false;
-	closefrom(DAEMON_FD + 1);
 	(void)sigfillset(&others);
 	(void)sigdelset(&others, SIGUSR1);
-	(void)prctl(PR_SET_NAME, "cm-lock-proxy");
-	return !sigaction(SIGUSR1, &end, NULL) && !sigprocmask(SIG_SETMASK, &others, NULL) &&
-	       !prctl(PR_SET_PDEATHSIG, SIGUSR1) && getppid() == parent;
+	return !sigaction(SIGUSR1, &end, NULL) && !sigprocmask(SIG_SETMASK, &others, NULL);
 }
 
 static time_t dmeventd_start_time(void)
@@ -63,10 +51,10 @@ static time_t dmeventd_start_time(void)
 }
 
 /* Programs that LVM starts inherit the socket's name, so it then becomes a link to lvmlockd. */
-static void proxy_run(struct lock_relay *relay, int listener)
+static void proxy_run(struct lock_relay *relay)
 {
 	time_t dmeventd = dmeventd_start_time();
-	bool is_ready = proxy_detach(listener, relay->daemon_fd, relay->command_pid);
+	bool is_ready = parent_watch();
 
 	relay->daemon_fd = DAEMON_FD;
 	relay->command_fd = is_ready ? accept4(LISTENER_FD, NULL, NULL, SOCK_CLOEXEC) : -1;
@@ -81,25 +69,26 @@ static void proxy_run(struct lock_relay *relay, int listener)
 static bool proxy_fork(struct lock_relay *relay)
 {
 	int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	sigset_t all, mask;
+	/* The lock must outlive the command, and the proxy must keep none of its other locks. */
+	const struct process how = {
+		PROCESS_FDS(PROCESS_NULL, PROCESS_NULL, STDERR_FILENO, listener, relay->daemon_fd),
+		.name = "cm-lock-proxy", .orphan_signal = SIGUSR1, .blocks_signals = true,
+	};
 
 	(void)mkdir(CM_RUN_DIR, 0700);
 	(void)snprintf(own.sun_path, sizeof(own.sun_path), CM_RUN_DIR "/lock-proxy.%d.%08x",
 		       relay->command_pid, arc4random());
-	(void)sigfillset(&all);
-	(void)sigprocmask(SIG_SETMASK, &all, &mask);
 	proxy = -1;
 	if (listener >= 0 && !bind(listener, (struct sockaddr *)&own, sizeof(own)) &&
 	    !listen(listener, 1))
-		proxy = fork();
+		proxy = process_fork(how);
 	if (!proxy) {
-		proxy_run(relay, listener);
+		proxy_run(relay);
 		_exit(0);
 	}
 	if (proxy < 0)
 		(void)fprintf(stderr, "  Cannot listen on %s: %s.\n", own.sun_path,
 			      strerror(errno));
-	(void)sigprocmask(SIG_SETMASK, &mask, NULL);
 	if (listener >= 0)
 		(void)close(listener);
 	return proxy > 0 && !setenv(SOCKET_VARIABLE, own.sun_path, 1);

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/process.h"
 #include "lib/daemon/paths.h"
 
 #define CLVMD_PATH CM_SBIN_DIR "/clvmd"
@@ -34,21 +35,21 @@ int worker_client_start(struct worker_client *worker, const char *verb, const ch
 			const char *arg, struct cm_errmsg *said)
 {
 	char vg_arg[256];
+	const char *const argv[] = { "clvmd", "--worker", verb, vg_arg, arg, NULL };
 	int fd[2];
 
 	*worker = (struct worker_client){ .pid = -1 };
 	(void)snprintf(vg_arg, sizeof(vg_arg), "vg=%s", vg);
 	if (!socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fd)) {
+		/* It may have a commit to flush, whatever ends the command. */
+		const struct process how = { PROCESS_FDS(fd[1], fd[1], STDERR_FILENO),
+					     .blocks_signals = true };
+
 		worker->channel = fdopen(fd[0], "r");
 		if (worker->channel)
-			worker->pid = fork();
+			worker->pid = process_spawn(CLVMD_PATH, (char *const *)argv, how);
 		else
 			(void)close(fd[0]);
-		if (!worker->pid) {
-			if (dup2(fd[1], STDIN_FILENO) >= 0 && dup2(fd[1], STDOUT_FILENO) >= 0)
-				execl(CLVMD_PATH, "clvmd", "--worker", verb, vg_arg, arg, NULL);
-			_exit(127);
-		}
 		(void)close(fd[1]);
 	}
 	if (worker->pid > 0)

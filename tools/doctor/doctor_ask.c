@@ -7,13 +7,12 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/err.h"
-#include "lib/daemon/fds.h"
+#include "base/process.h"
 
 #define SYSTEM_PATH	"/usr/sbin:/usr/bin:/sbin:/bin"	/* cron's PATH has no sbin */
 #define STEP_MS		20	/* between two looks for a child that has closed its pipe */
@@ -41,14 +40,11 @@ static int program_run(const char *const *argv)
 	return errno == ENOENT ? ASK_ABSENT : 1;
 }
 
-static int child_run(const struct question *question, int pipe_fd)
+static int child_run(const struct question *question)
 {
-	const int fd[] = { open("/dev/null", O_RDONLY), pipe_fd, pipe_fd };
 	FILE *out;
 	int status;
 
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || fds_keep(fd, CM_ARRAY_COUNT(fd)))
-		return 1;
 	if (question->argv)
 		return program_run(question->argv);
 	out = fdopen(STDOUT_FILENO, "w");	/* stdout may hold lines of our parent's */
@@ -63,10 +59,11 @@ static int child_run(const struct question *question, int pipe_fd)
 static void asker_start(struct asker *asker, const struct question *question, struct answer *answer)
 {
 	int fd[2] = { -1, -1 };
-	pid_t pid = pipe2(fd, O_CLOEXEC) ? -1 : fork();
+	pid_t pid = pipe2(fd, O_CLOEXEC) ? -1 : process_fork((struct process){
+		PROCESS_FDS(PROCESS_NULL, fd[1], fd[1]), .orphan_signal = SIGKILL });
 
 	if (!pid)
-		_exit(child_run(question, fd[1]));
+		_exit(child_run(question));
 	*answer = (struct answer){ .status = 1 };
 	if (pid < 0 && asprintf(&answer->text, "cannot start a process: "
 				"%s", cm_strerror(-errno)) < 0)

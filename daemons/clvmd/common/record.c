@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "lib/daemon/temporary.h"
 
 #define PATH_BYTES	256
@@ -79,11 +80,10 @@ static int file_write(const char *path, const char *text)
 
 int record_write(const struct record *record, struct cm_errmsg *err)
 {
-	char path[PATH_BYTES], temp[PATH_BYTES], text[TEXT_BYTES];
+	char path[PATH_BYTES], text[TEXT_BYTES];
 	int r, n;
 
 	path_of(record->dm_uuid, "", path);
-	path_of(record->dm_uuid, ".new", temp);
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
 		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
@@ -93,9 +93,7 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 		     (unsigned long long)record->extents, record->log_format, record->log_count,
 		     record->is_exclusive, (int)record->move, (int)record->rollback);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
-	r = file_write(temp, text);
-	if (!r && rename(temp, path) < 0)
-		r = -errno;
+	r = file_replace(RECORD_DIR, record->dm_uuid, FILE_CACHED, text, (size_t)n);
 	if (r)
 		cm_err_set(err, "cannot write %s: %s", path, cm_strerror(r));
 	return r;

@@ -11,30 +11,18 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static _Noreturn void become_worker(const char *const *args, int in_fd, int out_fd)
-{
-	char *argv[CHILD_ARGS_MAX + 3];
-	sigset_t none;
-	int n = 0;
+#include "base/process.h"
 
-	(void)sigemptyset(&none);
-	(void)sigprocmask(SIG_SETMASK, &none, NULL);
-	/* The new ends may be 0 or 1 themselves when we were started without stdio. */
-	in_fd = fcntl(in_fd, F_DUPFD, 3);
-	out_fd = fcntl(out_fd, F_DUPFD, 3);
-	if (in_fd < 0 || out_fd < 0 || dup2(in_fd, 0) < 0 || dup2(out_fd, 1) < 0)
-		_exit(126);
-	(void)close_range(3, ~0U, 0);
-	argv[n++] = (char *)"clvmd";
-	argv[n++] = (char *)"--worker";
-	while (args[n - 2] && n < CHILD_ARGS_MAX + 2) {
-		argv[n] = (char *)(uintptr_t)args[n - 2];
-		n++;
+static pid_t worker_spawn(const char *const *args, int in_fd, int out_fd)
+{
+	const char *argv[CHILD_ARGS_MAX + 3] = { "clvmd", "--worker" };
+
+	for (int i = 0; args[i]; i++) {
+		CM_ASSERT(i < CHILD_ARGS_MAX);
+		argv[i + 2] = args[i];
 	}
-	CM_ASSERT(!args[n - 2]);
-	argv[n] = NULL;
-	(void)execv("/proc/self/exe", argv);
-	_exit(127);
+	return process_spawn("/proc/self/exe", (char *const *)argv,
+			     (struct process){ PROCESS_FDS(in_fd, out_fd, STDERR_FILENO) });
 }
 
 /* Returns the pid, or negative errno. */
@@ -49,9 +37,7 @@ static pid_t spawn(const char *const *args, int *in_fd, int *out_fd)
 		r = -errno;
 		goto out_in;
 	}
-	pid = fork();
-	if (!pid)
-		become_worker(args, in[0], out[1]);
+	pid = worker_spawn(args, in[0], out[1]);
 	if (pid < 0) {
 		r = -errno;
 		goto out_out;

@@ -4,8 +4,10 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/daemon/alarm.h"
@@ -18,19 +20,16 @@
 /* A commit by plain LVM would overwrite one of the two. */
 static void copy_save(const char *vg, const struct metadata_copy *copy)
 {
-	char path[PATH_MAX];
-	FILE *file;
-	bool is_saved;
+	char path[PATH_MAX], *saved;
 
 	(void)snprintf(path, sizeof(path), CM_STATE_DIR "/forked-%s-%s-%" PRIu64, vg, copy->uuid,
 		       copy->seqno);
-	file = fopen(path, "wxe");
-	if (!file)
-		return;
-	is_saved = fputs(copy->text, file) >= 0;
-	if (!fclose(file) && is_saved)
+	saved = file_text(path);
+	if ((!saved || strlen(saved) < strlen(copy->text)) &&
+	    !file_printf(CM_STATE_DIR, basename(path), FILE_DURABLE, "%s", copy->text))
 		work_say("log the metadata of %s has forked: the copy on %s is saved as %s", vg,
 			 copy->path, path);
+	free(saved);
 }
 
 static void alarms_raise(const char *vg_name, const struct metadata_copy *copy, const char *problem,

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/file.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/paths.h"
@@ -58,30 +59,20 @@ static struct metadata_witness file_read(const char *dir, const char *vg_uuid, c
 }
 
 /* Older releases read only the first line. @text may be NULL. */
-static int file_write(int dir_fd, const char *vg_uuid, struct metadata_witness witness,
+static int file_write(const char *dir, const char *vg_uuid, struct metadata_witness witness,
 		      const char *text)
 {
-	char name[NAME_MAX], temp[NAME_MAX];
-	int fd, r = 0;
+	char name[NAME_MAX];
+	int r;
 
 	(void)snprintf(name, sizeof(name), RECORD, vg_uuid);
-	(void)snprintf(temp, sizeof(temp), RECORD ".new", vg_uuid);
-	fd = openat(dir_fd, temp, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	if (dprintf(fd, METADATA_WITNESS_FORMAT "\n", METADATA_WITNESS_VALUES(witness)) < 0)
-		r = -errno;
-	if (!r && text) {
-		off_t end = lseek(fd, 0, SEEK_CUR);
-
-		/* On a full disk, the version matters more. */
-		if (write(fd, text, strlen(text)) != (ssize_t)strlen(text) && ftruncate(fd, end))
-			r = -errno;
-	}
-	if (!r && (fsync(fd) || renameat(dir_fd, temp, dir_fd, name) || fsync(dir_fd)))
-		r = -errno;
-	(void)close(fd);
-	return r;
+	r = file_printf(dir, name, FILE_DURABLE, METADATA_WITNESS_FORMAT "\n%s",
+			METADATA_WITNESS_VALUES(witness), text ? text : "");
+	if (!r || !text)
+		return r;
+	/* On a full disk, the version matters more. */
+	return file_printf(dir, name, FILE_DURABLE, METADATA_WITNESS_FORMAT "\n",
+			   METADATA_WITNESS_VALUES(witness));
 }
 
 /* Returns a descriptor or a negative errno. */
@@ -124,7 +115,7 @@ int metadata_witness_update(const char *vg_uuid, struct metadata_witness seen, u
 	if (!seen.base)
 		seen.base = old.base;
 	if (memcmp(&seen, &old, sizeof(seen)) != 0 || (text && !old_text))
-		r = file_write(fd, vg_uuid, seen, text);
+		r = file_write(RUN_DIR, vg_uuid, seen, text);
 	free(old_text);
 	(void)close(fd);
 	return r;
@@ -155,7 +146,7 @@ int metadata_witness_store(const char *vg_uuid)
 	if (fd < 0)
 		return fd;
 	cached = metadata_witness_read_text(vg_uuid, &text);
-	r = file_write(fd, vg_uuid, cached, text);
+	r = file_write(CM_STATE_DIR, vg_uuid, cached, text);
 	free(text);
 	(void)close(fd);
 	return r;

@@ -5,12 +5,11 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/process.h"
 #include "daemons/clvmd/worker/work.h"
-#include "lib/daemon/fds.h"
 #include "lib/lvm/reap.h"
 #include "lib/metadata/metadata_flush.h"
 #include "lib/metadata/pvlist.h"
@@ -48,15 +47,12 @@ static void *flush_run(void *arg)
 static _Noreturn void child_main(const struct vgtext_pvs *pvs, uint64_t deadline_ms)
 {
 	struct flush *flush = calloc(pvs->count, sizeof(*flush));
-	int null_fd = open("/dev/null", O_RDWR);
-	const int kept[] = { null_fd, null_fd, null_fd };
 	bool has_failed = false;
 	uint32_t count = 0;
 	struct timespec end;
 
-	if (!flush || fds_keep(kept, CM_ARRAY_COUNT(kept)))
+	if (!flush)
 		_exit(1);
-	(void)prctl(PR_SET_NAME, "cm-flush");
 	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
 		if (vgtext_pv_is_absent(pv) || pvlist_is_suspended(pv->path))
 			continue;
@@ -82,7 +78,7 @@ void timed_flush(const struct vgtext_pvs *pvs)
 
 	if (!pvs)
 		return;
-	pid = fork();
+	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT), .name = "cm-flush" });
 	if (!pid)
 		child_main(pvs, deadline_ms);
 	if (pid < 0 || !reap_until(pid, deadline_ms, &status) || status)

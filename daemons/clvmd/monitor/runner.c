@@ -20,6 +20,7 @@
 
 #include "base/clock.h"
 #include "base/hash.h"
+#include "base/process.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/daemon/memlock.h"
 #include "lib/device/dmdev.h"
@@ -202,7 +203,7 @@ static void launch(struct model *model, struct job *job)
 	} else if (kinds[job->kind].place == IN_MONITOR) {
 		finish(model, job, kinds[job->kind].run(&run), run.note.text);
 	} else if (!job->pid || waitpid(job->pid, NULL, WNOHANG) || kill(job->pid, SIG_REPEAT)) {
-		job->pid = fork();
+		job->pid = process_fork((struct process){ 0 });
 		if (!job->pid)
 			child_main(&run);
 		if (job->pid < 0)

@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "lib/daemon/fds.h"
+#include "base/process.h"
 
 #define ANSWER_FD	3
 #define ANSWER_BYTES	65536
@@ -65,14 +65,12 @@ static void *check_run(void *ctx)
 }
 
 /* It keeps no descriptor of the worker, whose end clvmd waits for. */
-static _Noreturn void child_run(const struct checks *checks, int fd)
+static _Noreturn void child_run(const struct checks *checks)
 {
-	int null_fd = open("/dev/null", O_RDWR);
-	const int fds[] = { null_fd, null_fd, null_fd, [ANSWER_FD] = fd };
 	pthread_attr_t attr;
 	struct rlimit files;
 
-	if (fds_keep(fds, CM_ARRAY_COUNT(fds)) || getrlimit(RLIMIT_NOFILE, &files) ||
+	if (getrlimit(RLIMIT_NOFILE, &files) ||
 	    pthread_attr_init(&attr) || pthread_attr_setstacksize(&attr, STACK_BYTES))
 		_exit(1);
 	files.rlim_cur = files.rlim_max;	/* two for each PV */
@@ -95,8 +93,8 @@ void checks_start(struct checks *checks)
 	checks->fd = -1;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fd))
 		return;
-	if (!fork())
-		child_run(checks, fd[1]);
+	if (!process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT, fd[1]) }))
+		child_run(checks);
 	(void)close(fd[1]);
 	checks->fd = fd[0];
 }

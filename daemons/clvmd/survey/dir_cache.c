@@ -37,7 +37,7 @@ json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const
 		doc_set_text(kept, "version", CM_VERSION);
 		doc_set(kept, "files", dir_load(dir, load));
 		if (now_s >= st.st_ctime + SETTLE_S)
-			(void)doc_save(kept, cache);
+			(void)doc_save(kept, cache, FILE_CACHED);
 	}
 	return json_incref(doc_get(kept, "files"));
 }

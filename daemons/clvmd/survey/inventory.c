@@ -156,7 +156,7 @@ int inventory_save(const json_t *inventory, const char *vg)
 	int r;
 
 	(void)snprintf(path, sizeof(path), INVENTORY_VG_FORMAT, vg);
-	r = doc_save(inventory, path);
+	r = doc_save(inventory, path, FILE_CACHED);
 	if (r)
 		(void)unlink(path);
 	return r;

@@ -49,5 +49,6 @@ void probes_save(const struct model *model)
 	dm_list_iterate_items(vg, &model->vgs)
 		if (vg->lockspace || vg->sum.is_used)
 			vg_add(doc_child(probes, "vgs"), vg, model->tick_ms);
-	(void)doc_save(probes, INVENTORY_PROBES);	/* an old file is reported as such */
+	(void)doc_save(probes, INVENTORY_PROBES,
+			FILE_CACHED);	/* an old file is reported as such */
 }

@@ -53,27 +53,14 @@ static json_t *list_load(void)
 	return json_pack("{si}", "format", STORED_FORMAT);
 }
 
-static int path_sync(const char *path)
-{
-	int fd = open(path, O_RDONLY | O_CLOEXEC), r;
-
-	if (fd < 0)
-		return -errno;
-	r = fsync(fd) ? -errno : 0;
-	(void)close(fd);
-	return r;
-}
-
 static int list_save(const json_t *list, struct cm_errmsg *err)
 {
 	json_auto_t *before = json_load_file(STORED_PATH, 0, NULL);
 	json_auto_t *stored = json_object();
-	int r = doc_save(list, LIST_PATH);
+	int r = doc_save(list, LIST_PATH, FILE_CACHED);
 
 	doc_copy(stored, list, "format", "vgs", NULL);
-	if (!json_equal(before, stored) &&
-	    (doc_save(stored, STORED_PATH ".new") || path_sync(STORED_PATH ".new") ||
-	     rename(STORED_PATH ".new", STORED_PATH) || path_sync(CM_STATE_DIR)))
+	if (!json_equal(before, stored) && doc_save(stored, STORED_PATH, FILE_DURABLE))
 		work_say("log cannot write %s: a VG that is missing after a reboot may not be "
 			 "reported", STORED_PATH);
 	if (r)

@@ -19,6 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/process.h"
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/mounts.h"
@@ -147,13 +148,7 @@ static void freeze_hold(const struct dmdev_info *info, const char *marker)
 /* The child keeps only @fd, as its standard input: no lock file, and no pipe to clvmd. */
 static pid_t child_fork(int fd)
 {
-	pid_t pid = fork();
-
-	if (!pid) {
-		(void)dup2(fd, STDIN_FILENO);
-		closefrom(STDIN_FILENO + 1);
-	}
-	return pid;
+	return process_fork((struct process){ PROCESS_FDS(fd) });
 }
 
 /* Returns the statfs_sync attribute of the GFS2 on @dev, or -1. */

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/process.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
@@ -49,11 +50,10 @@ static void claim_path(const char *vg, char path[PATH_MAX])
 static pid_t mark_start(int (*fn)(const char *path, uint64_t key, uint64_t mark), const char *path,
 			uint64_t key, uint64_t mark)
 {
-	pid_t pid = fork();
+	pid_t pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
 
 	if (pid)
 		return pid;
-	(void)close_range(0, ~0U, 0);
 	_exit(-fn(path, key, mark));
 }
 

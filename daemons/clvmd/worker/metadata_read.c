@@ -7,16 +7,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <libdevmapper.h>
 
 #include "base/clock.h"
+#include "base/process.h"
 #include "daemons/clvmd/worker/vg_devices.h"
 #include "daemons/clvmd/worker/work.h"
-#include "lib/daemon/fds.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/reap.h"
@@ -33,7 +32,7 @@
 #define HUNG_FILE	CM_RUN_DIR "/hung-reads.%s.%d"
 #define HUNG_MAX	32
 
-enum { REPLY_FD = STDERR_FILENO + 1, HUNG_FD };
+enum { REPLY_FD = STDERR_FILENO + 1 };
 
 struct reply {
 	int code;
@@ -83,17 +82,14 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	return r;
 }
 
-static _Noreturn void child_main(const struct request *request, int fd, int hung_fd)
+static _Noreturn void child_main(const struct request *request)
 {
-	int null_fd = open("/dev/null", O_RDWR);
-	const int kept[] = { null_fd, null_fd, null_fd, [REPLY_FD] = fd, [HUNG_FD] = hung_fd };
-	FILE *out = fds_keep(kept, CM_ARRAY_COUNT(kept)) ? NULL : fdopen(REPLY_FD, "w");
+	FILE *out = fdopen(REPLY_FD, "w");
 	struct reply reply;
 	char *text = NULL;
 
 	if (!out)
 		_exit(1);
-	(void)prctl(PR_SET_NAME, "cm-metadata");
 	memset(&reply, 0, sizeof(reply));
 	reply.code = source_read(request, &text, &reply.err);
 	if (!reply.code)
@@ -183,9 +179,10 @@ static int child_read(const struct request *request, int hung_fd, char **text,
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair))
 		return explain(-errno, vg, err);
 	dm_lib_release();	/* it caches a descriptor that the child closes */
-	pid = fork();
+	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT, pair[1], hung_fd),
+					     .name = "cm-metadata" });
 	if (!pid)
-		child_main(request, pair[1], hung_fd);
+		child_main(request);
 	r = pid < 0 ? -errno : 0;
 	(void)close(pair[1]);
 	r = r ? explain(r, vg, err) : reply_read(pair[0], vg, text, err);

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/report/report_int.h"
 
 #define TEXT_BYTES	2048
@@ -154,14 +155,13 @@ struct doc_list doc_list(const json_t *strings, size_t max)
 	return list;
 }
 
-int doc_save(const json_t *doc, const char *path)
+int doc_save(const json_t *doc, const char *path, enum file_sync sync)
 {
-	char temporary[PATH_MAX];
+	char *dir = dirname(strdupa(path)), *text = json_dumps(doc, DOC_DUMP_FLAGS);
+	int r;
 
-	(void)mkdir(dirname(strdupa(path)), 0700);
-	(void)snprintf(temporary, sizeof(temporary), "%s.%d", path, getpid());
-	if (!json_dump_file(doc, temporary, DOC_DUMP_FLAGS) && !rename(temporary, path))
-		return 0;
-	(void)unlink(temporary);
-	return -EIO;
+	(void)mkdir(dir, 0700);
+	r = text ? file_replace(dir, basename(strdupa(path)), sync, text, strlen(text)) : -ENOMEM;
+	free(text);
+	return r;
 }

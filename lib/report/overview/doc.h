@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "base/assert.h"
+#include "base/file.h"
 
 #define DOC_DUMP_FLAGS	(JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6))
 
@@ -59,6 +60,6 @@ struct doc_list {
 struct doc_list doc_list(const json_t *strings, size_t max);
 
 /* Replaces @path atomically, and creates its directory. 0 or -EIO. */
-int doc_save(const json_t *doc, const char *path);
+int doc_save(const json_t *doc, const char *path, enum file_sync sync);
 
 #endif

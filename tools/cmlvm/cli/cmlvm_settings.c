@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/lvm/lvm_config.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
-#define KEPT_FILE CM_RUN_DIR "/lvm-settings"
+#define KEPT_NAME "lvm-settings"
 
 static struct dm_config_tree *effective, *overrides;
 
@@ -33,65 +32,24 @@ static void key_make(char *key, size_t size)
 	(void)snprintf(key, size, "# %llx %s\n", (unsigned long long)lvm_config_hash(), host);
 }
 
-static char *text_read(int fd)
-{
-	off_t len = lseek(fd, 0, SEEK_END);
-	char *text = cmlvm_alloc(len > 0 ? (size_t)len + 1 : 1, 1);
-
-	if (len > 0 && pread(fd, text, (size_t)len, 0) != len)
-		*text = '\0';
-	return text;
-}
-
-static struct dm_config_tree *kept_read(const char *key)
-{
-	int fd = open(KEPT_FILE, O_RDONLY | O_CLOEXEC);
-	struct dm_config_tree *tree;
-	char *text;
-
-	if (fd < 0)
-		return NULL;
-	text = text_read(fd);
-	tree = strncmp(text, key, strlen(key)) ? NULL : dm_config_from_string(text);
-	free(text);
-	(void)close(fd);
-	return tree;
-}
-
-static void kept_write(const char *key, const char *text)
-{
-	char path[] = KEPT_FILE ".XXXXXX";
-	int fd = mkostemp(path, O_CLOEXEC);
-
-	if (fd < 0)
-		return;
-	if (dprintf(fd, "%s%s", key, text) < 0 || rename(path, KEPT_FILE))
-		(void)unlink(path);
-	(void)close(fd);
-}
-
 /* Starting lvm would cost about half as much as a whole plain command. NULL on any error. */
 static struct dm_config_tree *read_in_process(const char *key)
 {
-	int fd = memfd_create("lvmconfig", MFD_CLOEXEC);
-	struct dm_config_tree *tree = NULL;
+	struct memory_file file = memory_file_create("");
 	struct args words = ARGS_EMPTY;
+	struct dm_config_tree *tree;
+	char *text;
 
-	if (fd < 0)
-		return NULL;
 	args_add(&words, "lvmconfig");
 	args_add(&words, "--typeconfig=full");
-	args_addf(&words, "--file=/proc/self/fd/%d", fd);
-	if (stock_run_quietly(&words) == STOCK_OK) {
-		char *text = text_read(fd);
-
-		tree = *text ? dm_config_from_string(text) : NULL;
-		if (tree && key)
-			kept_write(key, text);
-		free(text);
-	}
+	args_addf(&words, "--file=%s", file.path);
+	text = stock_run_quietly(&words) == STOCK_OK ? file_text(file.path) : NULL;
+	tree = text ? dm_config_from_string(text) : NULL;
+	if (tree && key)
+		(void)file_printf(CM_RUN_DIR, KEPT_NAME, FILE_CACHED, "%s%s", key, text);
+	free(text);
 	args_free(&words);
-	(void)close(fd);
+	(void)close(file.fd);
 	return tree;
 }
 
@@ -99,12 +57,14 @@ static struct dm_config_tree *read_in_process(const char *key)
 static struct dm_config_tree *read_usual(void)
 {
 	struct dm_config_tree *tree;
-	char key[HOST_NAME_MAX + 32];
+	char key[HOST_NAME_MAX + 32], *text;
 
 	if (getenv("LVM_COMMAND_PROFILE") || getenv("LVM_SYSTEM_DIR"))
 		return read_in_process(NULL);
 	key_make(key, sizeof(key));
-	tree = kept_read(key);
+	text = file_text(CM_RUN_DIR "/" KEPT_NAME);
+	tree = text && !strncmp(text, key, strlen(key)) ? dm_config_from_string(text) : NULL;
+	free(text);
 	return tree ? tree : read_in_process(key);
 }
 

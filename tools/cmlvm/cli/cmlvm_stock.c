@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <libdevmapper.h>
 #include <lvm2cmd.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/file.h"
+#include "base/process.h"
 #include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
@@ -119,18 +122,12 @@ static bool is_test_refused(void)
 static void probe(char *const *argv, const char *option)
 {
 	struct args words = ARGS_EMPTY;
-	const char *bad_word;
-	char *line;
 
 	args_add(&words, argv[0]);
 	args_add(&words, option);
 	while (*++argv)
 		args_add(&words, *argv);
-	messages_forget();
-	line = args_line(&words, &bad_word);
-	if (line && words.count < WORDS_MAX)
-		(void)run_once(NULL, &words);
-	free(line);
+	(void)run_once(NULL, &words);
 	args_free(&words);
 }
 
@@ -145,10 +142,9 @@ static bool would_refuse_test(char *const *argv)
 		may_be_test |= !strncmp(*word, "--te", 4) || strstr(*word, "test=") ||
 			       (**word == '-' && (*word)[1] != '-' && strchr(*word, 't'));
 	fflush(NULL);
-	pid = may_be_test ? fork() : -1;
+	pid = may_be_test ? process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) }) : -1;
 	if (!pid) {
-		for (int fd = 0, null_fd = open("/dev/null", O_RDWR); fd <= STDERR_FILENO; fd++)
-			(void)dup2(null_fd, fd);
+		dm_lib_release();	/* it caches a descriptor */
 		probe(argv, "--version"); /* parses the options, and runs nothing */
 		if (stock_message_find("TEST MODE: "))
 			probe(argv, "--quiet");
@@ -176,8 +172,9 @@ int stock_exec_plain(char **argv)
 	return 127;
 }
 
-static int command_exec(char *const *argv)
+static int command_exec(const void *arg)
 {
+	char *const *argv = arg;
 	struct args test = ARGS_EMPTY;
 
 	if (would_refuse_test(argv) && test_locks_start(argv, &test))
@@ -204,38 +201,70 @@ static int command_exec(char *const *argv)
 	return 127;
 }
 
-static int command_spawn(char *const *argv)
+/* With @is_whole, the two processes share their fate as if they were one. */
+static int command_spawn(char *const *argv, bool is_whole)
 {
-	int status;
-	pid_t pid;
+	const struct process how = { .orphan_signal = is_whole ? SIGKILL : 0 };
+	int passed, status = process_run(command_exec, (const void *)argv, how, &passed);
 
-	fflush(NULL);
-	pid = fork();
-	if (!pid)
-		_exit(command_exec(argv));
-	while (pid > 0 && waitpid(pid, &status, 0) < 0)
-		if (errno != EINTR)
-			pid = -1;
-	if (pid < 0) {
+	if (status < 0)
 		fprintf(stderr, "  Cannot run lvm: %s.\n", strerror(errno));
-		return STOCK_FAILED;
-	}
 	if (!status && commit_is_unlocked(argv))
 		commit_flush_unlocked(argv);
+	if (is_whole ? WIFSIGNALED(status) : passed)
+		(void)raise(is_whole ? WTERMSIG(status) : passed);
 	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;
+}
+
+int stock_exec_and_return(char *const *argv)
+{
+	output_end(STOCK_OK);
+	return command_spawn(argv, true);
 }
 
 int stock_exec(char *const *argv)
 {
-	if (!commit_is_unlocked(argv))
-		return command_exec(argv);
-	output_end(STOCK_OK);
-	return command_spawn(argv);
+	return commit_is_unlocked(argv) ? stock_exec_and_return(argv) : command_exec(argv);
 }
 
 int stock_spawn(const struct args *words)
 {
-	return command_spawn(words->word);
+	return command_spawn(words->word, false);
+}
+
+int spawn_wait(const char *path, const struct args *words)
+{
+	int code = process_run_program(path, words->word, 0);
+
+	return code < 0 ? STOCK_FAILED : code;
+}
+
+static void lines_keep(struct memory_file file, int level)
+{
+	char *text = file_text(file.path), *rest = text, *line;
+
+	while ((line = strsep(&rest, "\n")) != NULL)
+		if (*line)
+			message_keep(strstr(line, "WARNING: ") || strstr(line, " without a lock") ?
+				     LVM2_LOG_PRINT : level, "", 0, 0, line + strspn(line, " "));
+	free(text);
+	(void)close(file.fd);
+}
+
+/* For the words that liblvm2cmd cannot take. */
+static int run_in_child(const struct args *words)
+{
+	struct memory_file out = memory_file_create(""), err = memory_file_create("");
+	const struct process how = { PROCESS_FDS(STDIN_FILENO, out.fd, err.fd) };
+	pid_t pid = out.fd < 0 || err.fd < 0 ? -1 :
+					       process_spawn(lvm_plain_path(), words->word, how);
+	int status = -1;
+
+	if (pid > 0)
+		(void)TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
+	lines_keep(err, LVM2_LOG_ERROR);
+	lines_keep(out, LVM2_LOG_PRINT);
+	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;
 }
 
 static int run_once(const char *primer, const struct args *words)
@@ -248,12 +277,9 @@ static int run_once(const char *primer, const struct args *words)
 
 	umask(umask_before);
 	messages_forget();
-	line = args_line(words, &bad_word);
-	if (!line) {
-		fprintf(stderr, "  Argument with both kinds of quotes cannot be passed on: %s\n",
-			bad_word);
-		return STOCK_INVALID;
-	}
+	line = words->count < WORDS_MAX ? args_line(words, &bad_word) : NULL;
+	if (!line)
+		return run_in_child(words);
 	handle = handle_open();
 	if (handle && primer) {
 		(void)lvm2_run(handle, primer);

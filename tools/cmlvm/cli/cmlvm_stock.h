@@ -30,9 +30,11 @@
 /*
  * Become the stock command. @argv[0] is the name of the command ("lvcreate"), the rest its
  * arguments, NULL-terminated. Returns only when the stock lvm cannot be started: 127 after one
- * line on stderr. A command that needs commit_flush_unlocked() runs as by stock_spawn() instead.
+ * line on stderr. It also returns from a command that needs commit_flush_unlocked().
  */
 int stock_exec(char *const *argv);
+/* The same in a child. Returns its exit code; a signal that ends one process ends both. */
+int stock_exec_and_return(char *const *argv);
 /* The same for `lvm.plain COMMAND`, which only waits for removed snapshots still in use. */
 int stock_exec_plain(char **argv);
 
@@ -42,6 +44,8 @@ int stock_exec_plain(char **argv);
  * its exit code, or STOCK_FAILED.
  */
 int stock_spawn(const struct args *words);
+/* The same for any other program. */
+int spawn_wait(const char *path, const struct args *words);
 
 /*
  * Run a stock command in this process; words[0] is its name. Prompts are not expected: pass -y.

@@ -6,13 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/process.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 
@@ -31,7 +31,7 @@ static _Noreturn void server_end(int signal_number)
 	_exit(0);
 }
 
-static _Noreturn void serve(int listener, pid_t parent)
+static _Noreturn void serve(int listener)
 {
 	const struct sigaction end = { .sa_handler = server_end };
 	char line[LVMLOCKD_MSG_MAX];
@@ -40,8 +40,7 @@ static _Noreturn void serve(int listener, pid_t parent)
 
 	(void)sigfillset(&others);
 	(void)sigdelset(&others, SIGTERM);
-	if (sigaction(SIGTERM, &end, NULL) || sigprocmask(SIG_SETMASK, &others, NULL) ||
-	    prctl(PR_SET_PDEATHSIG, SIGTERM) || getppid() != parent)
+	if (sigaction(SIGTERM, &end, NULL) || sigprocmask(SIG_SETMASK, &others, NULL))
 		server_end(0);
 	while ((client = fdopen(accept(listener, NULL, NULL), "r"))) {
 		while (fgets(line, sizeof(line), client))
@@ -55,18 +54,18 @@ static _Noreturn void serve(int listener, pid_t parent)
 static bool server_start(void)
 {
 	int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	pid_t parent = getpid();
+	const struct process how = { .orphan_signal = SIGTERM, .blocks_signals = true };
 
 	(void)mkdir(CM_RUN_DIR, 0700);
 	(void)snprintf(address.sun_path, sizeof(address.sun_path), CM_RUN_DIR "/test-locks.%d",
-		       parent);
+		       getpid());
 	(void)unlink(address.sun_path);
 	server = -1;
 	if (listener >= 0 && !bind(listener, (struct sockaddr *)&address, sizeof(address)) &&
 	    !listen(listener, 1))
-		server = fork();
+		server = process_fork(how);
 	if (!server)
-		serve(listener, parent);
+		serve(listener);
 	if (server < 0)
 		(void)fprintf(stderr, "  --test: cannot listen on %s: %s.\n", address.sun_path,
 			      strerror(errno));

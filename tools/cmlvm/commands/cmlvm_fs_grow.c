@@ -10,7 +10,6 @@
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
-#include "tools/cmlvm/cli/cmlvm_spawn.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_fs_resize.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"

@@ -7,7 +7,6 @@
 
 #include "lib/lvm/lvm_version.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
-#include "tools/cmlvm/cli/cmlvm_spawn.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"

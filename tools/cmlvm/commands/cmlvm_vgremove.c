@@ -9,7 +9,6 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
-#include "tools/cmlvm/cli/cmlvm_relay.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
@@ -92,7 +91,7 @@ int cmd_vgremove(int argc, char **argv)
 		for (size_t i = 0; i < lvs.count; i++)
 			lock_restore(&lvs.lv[i]);
 	} else {
-		code = relay_run(argv);
+		code = stock_exec_and_return(argv);
 	}
 	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
 		removal_announce(vgs.word[i]);

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/cmlvm/cli/cmlvm_spawn.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"

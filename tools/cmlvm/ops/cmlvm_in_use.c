@@ -5,9 +5,9 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
+#include "base/process.h"
 #include "lib/locking/lvmlockd.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 
@@ -61,20 +61,15 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 /* A lock lasts as long as its connection, and lvm closes inherited ones: a child keeps them. */
 bool in_use_keep_across_exec(void)
 {
-	pid_t parent = getpid(), child;
-	sigset_t all;
+	pid_t child;
 
 	if (!holds_locks)
 		return true;
-	child = fork();
+	child = process_fork((struct process){ .orphan_signal = SIGKILL, .blocks_signals = true });
 	if (child < 0)
 		(void)fprintf(stderr, "  Cannot keep the LV locks: %s.\n", strerror(errno));
 	if (child)
 		return child > 0;
-	(void)sigfillset(&all);
-	(void)sigprocmask(SIG_SETMASK, &all, NULL);
-	if (!prctl(PR_SET_PDEATHSIG, SIGKILL))
-		while (getppid() == parent)
-			(void)pause();
-	_exit(0);
+	for (;;)
+		(void)pause();
 }

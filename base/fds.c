@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "lib/daemon/fds.h"
+#include "base/fds.h"
 
 #include <errno.h>
 #include <fcntl.h>

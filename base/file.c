@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "base/file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+static int write_all(int fd, const char *data, size_t bytes)
+{
+	for (ssize_t done; bytes; data += done, bytes -= (size_t)done) {
+		done = write(fd, data, bytes);
+		if (done < 0)
+			return -1;
+	}
+	return 0;
+}
+
+int file_replace(const char *dir, const char *name, enum file_sync sync, const void *data,
+		 size_t bytes)
+{
+	int r = 0, fd, dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	char temp[32];
+
+	if (dir_fd < 0)
+		return -errno;
+	(void)snprintf(temp, sizeof(temp), ".new:%d", gettid());	/* no name of a VG */
+	fd = openat(dir_fd, temp, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
+	if (fd < 0 || write_all(fd, data, bytes) || (sync && fsync(fd)) ||
+	    renameat(dir_fd, temp, dir_fd, name) || (sync && fsync(dir_fd))) {
+		r = -errno;
+		(void)unlinkat(dir_fd, temp, 0);
+	}
+	if (fd >= 0)
+		(void)close(fd);
+	(void)close(dir_fd);
+	return r;
+}
+
+int file_printf(const char *dir, const char *name, enum file_sync sync, const char *fmt, ...)
+{
+	va_list args;
+	char *text;
+	int r;
+
+	va_start(args, fmt);
+	r = vasprintf(&text, fmt, args);
+	va_end(args);
+	if (r < 0)
+		return -ENOMEM;
+	r = file_replace(dir, name, sync, text, (size_t)r);
+	free(text);
+	return r;
+}
+
+char *file_text(const char *path)
+{
+	FILE *file = fopen(path, "re");
+	char *text = NULL;
+	size_t size = 0;
+
+	if (!file)
+		return NULL;
+	errno = ENODATA;
+	if (getdelim(&text, &size, '\0', file) <= 0 || ferror(file)) {
+		free(text);
+		text = NULL;
+	}
+	(void)fclose(file);
+	return text;
+}
+
+struct memory_file memory_file_create(const char *text)
+{
+	struct memory_file file = { .fd = memfd_create("cmirror", MFD_CLOEXEC) };
+
+	if (file.fd >= 0 && write_all(file.fd, text, strlen(text))) {
+		(void)close(file.fd);
+		file.fd = -1;
+	}
+	(void)snprintf(file.path, sizeof(file.path), "/proc/%d/fd/%d", getpid(), file.fd);
+	return file;
+}
