@@ -82,6 +82,6 @@ struct memory_file memory_file_create(const char *text)
 		(void)close(file.fd);
 		file.fd = -1;
 	}
-	(void)snprintf(file.path, sizeof(file.path), "/proc/%d/fd/%d", getpid(), file.fd);
+	(void)snprintf(file.path, sizeof(file.path), "/proc/self/fd/%d", file.fd);
 	return file;
 }

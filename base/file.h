@@ -22,7 +22,7 @@ int file_printf(const char *dir, const char *name, enum file_sync sync, const ch
 /* The text up to any NUL; free() it. NULL with errno if the file is unreadable or empty. */
 char *file_text(const char *path);
 
-/* An anonymous file, whose path is valid in this process and its children until close(fd). */
+/* An anonymous file, whose path is valid in this process until close(fd). */
 struct memory_file {
 	int fd;		/* negative after a failure */
 	char path[40];

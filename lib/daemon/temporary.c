@@ -41,6 +41,11 @@ int temporary_activate(const char *vg, const char *lv, const char *dm_uuid, stru
 	return request_send("activate", vg, lv, dm_uuid, err);
 }
 
+int temporary_activate_for_change(const char *vg, const char *lv, struct cm_errmsg *err)
+{
+	return request_send("activate access=rw activation_mode=degraded", vg, lv, "", err);
+}
+
 int temporary_end(const char *vg, const char *lv, struct cm_errmsg *err)
 {
 	return request_send("deactivate", vg, lv, "", err);
@@ -53,6 +58,21 @@ int temporary_lease(const char *dm_uuid)
 	if (fd >= 0)
 		(void)fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK });
 	return fd;
+}
+
+bool temporary_lease_end(int lease)
+{
+	struct stat st;
+	bool is_temporary = fstat(lease, &st) || st.st_nlink;
+
+	(void)close(lease);
+	return is_temporary;
+}
+
+int temporary_make_permanent(const char *dm_uuid, struct cm_errmsg *err)
+{
+	(void)unlink(path_of(dm_uuid, "lease").text);
+	return temporary_mark_set(dm_uuid, TEMPORARY_NO, err);
 }
 
 bool temporary_is_leased(const char *dm_uuid)

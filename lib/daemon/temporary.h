@@ -14,14 +14,20 @@
 #include "base/err.h"
 
 #define TEMPORARY_OWN "temporary"	/* the own= of clvmd's requests */
+#define HEALING_LIST "healing"	/* in CM_RUN_DIR: a line VG/LV for each that may be healed */
 
 /* These ask clvmd, and return as ctl_client_call(). Neither changes a permanent activation. */
 int temporary_activate(const char *vg, const char *lv, const char *dm_uuid,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
+/* Whatever the activation lists and the activation mode of this node say. */
+int temporary_activate_for_change(const char *vg, const char *lv,
+				  struct cm_errmsg *err) CM_MUST_CHECK;
 int temporary_end(const char *vg, const char *lv, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Returns a descriptor whose close() ends the lease, or -1. Take it before the activation. */
 int temporary_lease(const char *dm_uuid);
+/* Closes it. False if a user has activated the LV meanwhile. */
+bool temporary_lease_end(int lease);
 
 /* ---- for clvmd ---- */
 
@@ -34,6 +40,7 @@ enum temporary_mark {
 /* Under the mirror's lock file. 0 or a negative errno with @err. */
 int temporary_mark_set(const char *dm_uuid, enum temporary_mark mark, struct cm_errmsg *err);
 enum temporary_mark temporary_mark_get(const char *dm_uuid);
+int temporary_make_permanent(const char *dm_uuid, struct cm_errmsg *err);
 bool temporary_is_leased(const char *dm_uuid);
 
 #endif

@@ -192,3 +192,17 @@ bool device_filter_accepts(const struct device_filter *filter, const char *path)
 		       minor(st.st_rdev));
 	return devices_file_lists(filter->devices_file, st.st_rdev, dir);
 }
+
+const char *device_filter_name(const struct device_filter *filter, const char *path)
+{
+	const char *name = path;
+	struct stat st;
+
+	for (const struct alias *at = stat(path, &st) ? NULL : filter->aliases; at; at = at->next) {
+		if (!strcmp(at->path, path))
+			return path;
+		if (at->dev == st.st_rdev && !strpbrk(at->path, ", "))
+			name = at->path;
+	}
+	return name;
+}

@@ -19,5 +19,7 @@ void device_filter_free(struct device_filter *filter);
 
 /* May LVM use the block device at @path? A NULL @filter accepts nothing. */
 bool device_filter_accepts(const struct device_filter *filter, const char *path);
+/* Of an accepted device: a name within devices/scan, because LVM finds it by no other. */
+const char *device_filter_name(const struct device_filter *filter, const char *path);
 
 #endif

@@ -107,34 +107,43 @@ int mir_edit_snapshot(const char *text, const char *vg_name, const char *origin,
 	return r;
 }
 
-static int merge_flag_set(struct mir_edit *e, const void *name)
+struct merge {
+	const char *name, *tag;
+};
+
+static int merge_flag_set(struct mir_edit *e, const void *arg)
 {
+	const struct merge *merge = arg;
+	const char *name = merge->name;
 	const struct mir_snapshot *snapshot = mir_snapshot_find(e->mir, name);
 	bool is_possible = snapshot && !snapshot->is_marked_invalid && !e->mir->merging &&
 			   !e->mir->is_read_only;
 
+	if (snapshot && snapshot == e->mir->merging && !snapshot->is_marked_invalid)
+		return 0;
 	for (struct dm_config_node *lv = e->lvs->child; is_possible && lv; lv = lv->sib) {
 		struct dm_config_node *seg = mir_edit_child(lv, "segment1", false);
 
 		if (!seg || strcmp(dm_config_find_str(seg->child, "cow_store", ""), name) != 0)
 			continue;
 		mir_edit_child(seg, "cow_store", true)->key = "merging_store";
-		return 0;
+		return !merge->tag ? 0 :
+		       mir_edit_tag_add(e, mir_edit_child(e->lvs, name, false), merge->tag);
 	}
 	cm_err_set(e->src.err, "cannot merge %s/%s: that needs a valid snapshot, and a writable "
-		   "origin without another merge", e->src.vg_name, (const char *)name);
+		   "origin without another merge", e->src.vg_name, name);
 	return -EPERM;
 }
 
 int mir_edit_merge(const char *text, const char *vg_name, const char *origin, const char *name,
-		   char **out, struct cm_errmsg *err)
+		   const char *tag, char **out, struct cm_errmsg *err)
 {
 	struct mir *mir;
 	int r = mir_any_from_text(text, vg_name, origin, &mir, err);
 
 	if (r)
 		return r;
-	r = mir_edit_run_on(text, mir, merge_flag_set, name, out, err);
+	r = mir_edit_run_on(text, mir, merge_flag_set, &(struct merge){ name, tag }, out, err);
 	mir_free(mir);
 	return r;
 }

@@ -14,8 +14,8 @@ int mir_edit_snapshot(const char *text, const char *vg_name, const char *origin,
 		      const char *name, uint32_t chunk_sect, char **out,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Flags the snapshot @name as merging, which LVM does only with device-mapper. Also -EPERM. */
+/* Flags the snapshot @name as merging, and gives it @tag unless that is NULL. Also -EPERM. */
 int mir_edit_merge(const char *text, const char *vg_name, const char *origin, const char *name,
-		   char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+		   const char *tag, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -172,4 +172,13 @@ int mir_edit_mark_stale(const char *text, const char *vg_name, const char *lv_na
 int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,
 			   struct cm_errmsg *err) CM_MUST_CHECK;
 
+struct lv_word {
+	const char *list, *word;	/* in "tags" or "flags"; a NULL list ends an array */
+	bool is_wanted;
+};
+
+/* Adds or removes @words of a mirror or a linear LV. */
+int mir_edit_lv_words(const char *text, const char *vg_name, const char *lv_name,
+		      const struct lv_word *words, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

@@ -73,7 +73,9 @@ int mir_edit_name_check(struct mir_edit *e, const char *name) CM_MUST_CHECK;
 /* The two lists of words that every LV has. */
 extern const char *const mir_edit_words[2];
 
-/* mir_tags.c. @tag is borrowed. */
+/* mir_tags.c: adds @word to the list @key of @lv, or removes it. Words and tags are borrowed. */
+int mir_edit_word_set(struct mir_edit *e, struct dm_config_node *lv, const char *key,
+		      const char *word, bool is_wanted);
 int mir_edit_tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *tag);
 void mir_edit_tag_drop(struct dm_config_node *lv, const char *tag);
 

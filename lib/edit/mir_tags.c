@@ -24,21 +24,60 @@ void mir_edit_tag_drop(struct dm_config_node *lv, const char *tag)
 	}
 }
 
+int mir_edit_word_set(struct mir_edit *e, struct dm_config_node *lv, const char *key,
+		      const char *word, bool is_wanted)
+{
+	struct dm_config_node *list = mir_edit_parse(e, "list=[\"word\"]");
+	struct dm_config_value *old, **end;
+
+	if (!list)
+		return -ENOMEM;
+	list->v->v.str = word;
+	end = is_wanted ? &list->v->next : &list->v;
+	old = mir_src_list(lv, key) ? mir_edit_child(lv, key, true)->v : NULL;
+	for (; old; old = old->next) {
+		if (old->type == DM_CFG_STRING && !strcmp(old->v.str, word))
+			continue;
+		*end = old;
+		end = &old->next;
+	}
+	*end = NULL;
+	mir_edit_value_drop(lv, key);
+	if (!list->v)
+		return 0;
+	dm_config_value_set_format_flags(list->v, DM_CONFIG_VALUE_FMT_COMMON_ARRAY);
+	list->key = key;
+	list->parent = lv;
+	list->sib = lv->child;
+	lv->child = list;
+	return 0;
+}
+
 int mir_edit_tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *tag)
 {
-	struct dm_config_node *tags = mir_edit_parse(e, "tags=[\"tag\"]");
-	const struct dm_config_node *old = mir_edit_child(lv, "tags", true);
+	return mir_edit_word_set(e, lv, "tags", tag, true);
+}
 
-	if (!tags)
-		return -ENOMEM;
-	tags->v->v.str = tag;
-	if (mir_src_list(lv, "tags"))
-		tags->v->next = old->v;
-	mir_edit_value_drop(lv, "tags");
-	tags->parent = lv;
-	tags->sib = lv->child;
-	lv->child = tags;
-	return 0;
+static int words_set(struct mir_edit *e, const void *arg)
+{
+	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	int r = 0;
+
+	for (const struct lv_word *at = arg; !r && at->list; at++)
+		r = mir_edit_word_set(e, lv, at->list, at->word, at->is_wanted);
+	return r;
+}
+
+int mir_edit_lv_words(const char *text, const char *vg_name, const char *lv_name,
+		      const struct lv_word *words, char **out, struct cm_errmsg *err)
+{
+	struct mir *mir = NULL;
+	int r = mir_any_from_text(text, vg_name, lv_name, &mir, err);
+
+	if (!r)
+		r = mir_edit_run_on(text, mir, words_set, words, out, err);
+	mir_free(mir);
+	return r;
 }
 
 static int wanted_set(struct mir_edit *e, const void *tag)
@@ -69,6 +108,7 @@ static int resync_tags_set(struct mir_edit *e, const void *unused)
 	if (!stale)
 		return -ENOMEM;
 	mir_edit_tag_drop(lv, stale);
+	mir_edit_tag_drop(lv, MIR_TAG_CREATING);
 	return e->mir->is_new ? 0 : mir_edit_tag_add(e, lv, MIR_TAG_NEW);
 }
 

@@ -52,15 +52,15 @@ static int text_write(const char *dir, const char *name, const char *text, const
 int archive_store(const struct dm_config_tree *config, enum archive_kind kind, const char *text,
 		  const char *vg, const char *command, struct cm_errmsg *err)
 {
-	bool is_backup = kind == ARCHIVE_AFTER;
+	bool is_backup = kind & ARCHIVE_AFTER;
 	const char *setting = is_backup ? "backup/backup_dir" : "backup/archive_dir";
 	const char *path = dm_config_find_str_allow_empty(config->root, setting, "");
 	char name[NAME_MAX + 1];
 	DIR *dir;
 	int r;
 
-	if (!*path ||
-	    !dm_config_find_bool(config->root, is_backup ? "backup/backup" : "backup/archive", 1))
+	if (!*path || (!(kind & ARCHIVE_ALWAYS) &&
+	    !dm_config_find_bool(config->root, is_backup ? "backup/backup" : "backup/archive", 1)))
 		return 0;
 	(void)dm_create_dir(path);
 	dir = opendir(path);

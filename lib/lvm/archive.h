@@ -19,7 +19,8 @@
 int archive_write(const char *text, const char *vg, const char *lv, const char *override,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 
-enum archive_kind { ARCHIVE_BEFORE, ARCHIVE_AFTER };	/* LVM's archive, and its backup */
+/* LVM's archive or its backup; with ARCHIVE_ALWAYS even if the settings turn that off. */
+enum archive_kind { ARCHIVE_BEFORE, ARCHIVE_AFTER, ARCHIVE_ALWAYS };
 struct dm_config_tree;
 
 /* The same for any @command, with the settings of lvm_config_read(). */

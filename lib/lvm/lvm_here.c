@@ -131,14 +131,12 @@ static int input_replace(const char *const *word, size_t count)
 /* lvcreate rejects --lockopt for a mirror, but a handle keeps that of an earlier command. */
 static void lock_options_move(void *handle, const char *const *word, size_t count, char *line)
 {
-	const char *primer[4] = { "vgs", "--devices=/dev/null", "--quiet" }, *bad;
+	const char *primer[4] = { "vgrename", "same", "same" }, *bad;	/* fails before any I/O */
 	bool is_mirror = false;
 	char *text, *option;
 
 	for (size_t i = 1; i < count; i++) {
 		is_mirror |= !strcmp(word[i], "--type=mirror");
-		if (!strncmp(word[i], "--config=", 9))
-			primer[2] = word[i];
 		if (!strncmp(word[i], "--lockopt=", 10))
 			primer[3] = word[i];
 	}

@@ -38,11 +38,6 @@ void *lvm2_init(void)
 	return REAL(lvm2_init)();
 }
 
-void lvm2_disable_dmeventd_monitoring(void *handle)
-{
-	REAL(lvm2_disable_dmeventd_monitoring)(handle);
-}
-
 int lvm2_run(void *handle, const char *cmdline)
 {
 	return REAL(lvm2_run)(handle, cmdline);

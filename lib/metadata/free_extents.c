@@ -3,6 +3,7 @@
 #include "lib/metadata/free_extents.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -38,7 +39,7 @@ static void segment_add(const struct dm_config_node *seg, const char *pv_key, st
 static void areas_list(const struct mir_src *src, const char *pv_key, struct areas *used)
 {
 	used->count = 0;
-	for (const struct dm_config_node *lv = src->lvs->child; lv; lv = lv->sib)
+	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
 		for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
 			if (seg->child)
 				segment_add(seg, pv_key, used);
@@ -110,25 +111,42 @@ int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node
 	return last;
 }
 
-bool extents_are_used(const struct mir_src *src, const struct mir_area *area, uint64_t len_sect)
+int free_extents_map(const struct mir_src *src, const struct dm_config_node *pv, struct bits *map)
 {
-	const struct dm_config_node *pv = src->lvs ? mir_src_pv(src, area->pv_uuid) : NULL;
-	int64_t extent_sect = (int64_t)src->extent_sect, start, end;
+	int64_t count = dm_config_find_int64(pv->child, "pe_count", 0);
 	struct areas used = { 0, NULL };
-	bool is_used = false;
+	int r;
 
-	if (!pv)
-		return false;
-	start = ((int64_t)area->off_sect - dm_config_find_int64(pv->child, "pe_start", 0)) /
-		extent_sect;
-	end = start + (int64_t)len_sect / extent_sect;
+	if (count <= 0 || count > UINT32_MAX)
+		return -EBADMSG;
 	areas_list(src, pv->key, &used);
 	used.at = calloc(used.count + 1, sizeof(*used.at));
-	if (!used.at)
-		return true;
-	areas_list(src, pv->key, &used);
-	for (size_t i = 0; i < used.count; i++)
-		is_used |= used.at[i].start < end && start < used.at[i].end;
+	r = used.at ? bits_alloc(map, (uint64_t)count) : -ENOMEM;
+	if (!r) {
+		areas_list(src, pv->key, &used);
+		bits_fill(map, true);
+	}
+	for (size_t i = 0; !r && i < used.count; i++)
+		if (used.at[i].start < MIN(used.at[i].end, count))
+			bits_clear_range(map, (uint64_t)used.at[i].start,
+					 (uint64_t)MIN(used.at[i].end, count));
 	free(used.at);
+	return r;
+}
+
+bool extents_are_used(const struct mir_src *src, const struct mir_area *area, uint64_t len_sect)
+{
+	const struct dm_config_node *pv = mir_src_pv(src, area->pv_uuid);
+	struct bits map;
+	uint64_t start;
+	bool is_used;
+
+	if (!pv || free_extents_map(src, pv, &map))
+		return pv;
+	start = (area->off_sect - (uint64_t)dm_config_find_int64(pv->child, "pe_start", 0)) /
+		src->extent_sect;
+	is_used = start < map.count &&
+		  bits_next_zero(&map, start) < MIN(start + len_sect / src->extent_sect, map.count);
+	bits_free(&map);
 	return is_used;
 }

@@ -3,6 +3,7 @@
 #ifndef CM_MIRROR_FREE_EXTENTS_H
 #define CM_MIRROR_FREE_EXTENTS_H
 
+#include "base/bits.h"
 #include "lib/metadata/mir_sub.h"
 
 struct extent_range {
@@ -19,6 +20,9 @@ struct extent_range extent_range_parse(const char *text, int64_t extent_count);
  */
 int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node *pv,
 			  const char *ranges, int64_t count);
+
+/* A bit for each extent of @pv, set if it is free; bits_free(). 0, -EBADMSG or -ENOMEM. */
+int free_extents_map(const struct mir_src *src, const struct dm_config_node *pv, struct bits *map);
 
 /* Does an LV use any of these sectors of the PV? False for a PV outside the VG. */
 bool extents_are_used(const struct mir_src *src, const struct mir_area *area, uint64_t len_sect);

@@ -46,6 +46,7 @@ int metadata_room_check(const char *text, const char *vg, struct vgtext_room roo
 	uint64_t marked = count_of(text, "\"" STALE_TAG_LEG) * TAG_BYTES;
 
 	reserve -= marked < marks ? marked : marks;	/* those are part of the text already */
+	reserve -= legs ? 0 : SPARE_BYTES / 2;
 	/* An area holds two versions of the text. */
 	if (!room.area_bytes || (!marks && legs < 2) ||
 	    room.text_bytes + new_lvs * LV_BYTES + reserve <= room.area_bytes / 2)

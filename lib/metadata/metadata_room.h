@@ -6,8 +6,8 @@
 #include "lib/metadata/vgtext.h"
 
 /*
- * May the VG with @text get another LV, which is a mirror if @legs is 2 or more?
- * Returns 0, also for a VG without mirrors, or -ENOSPC with the remedy in @err.
+ * May the VG with @text get another LV, which is a mirror if @legs is 2 or more? With 0, may an
+ * LV grow? Returns 0, also for a VG without mirrors, or -ENOSPC with the remedy in @err.
  */
 int metadata_room_check(const char *text, const char *vg, struct vgtext_room room, uint32_t legs,
 			struct cm_errmsg *err) CM_MUST_CHECK;

@@ -26,6 +26,7 @@
 #define MIR_LOGS_MAX		MIR_LEGS_MAX	/* a mirrored log is a mirror too */
 #define MIR_LEG_LAYER		"cm"	/* in the dm uuids of legs: "LVM-...-cm" */
 #define MIR_TAG_NEW		"cmirror_new"	/* being made: nobody activates it */
+#define MIR_TAG_CREATING	"cmirror_creating"	/* besides, while lvcreate has the lock */
 #define MIR_NEW_LEG		"_newleg_"	/* LV_newleg_N, so tagged, is to become a leg */
 #define MIR_NEW_LOG		"_newlog_"
 #define MIR_NEW_COW		"_newcow_"
@@ -78,6 +79,8 @@ struct mir_snapshot {
 	uint64_t len_sect;	/* of the origin when it was taken */
 	int64_t read_ahead_sect;
 	bool is_read_only;
+	bool has_minor;
+	uint32_t minor;
 	bool is_marked_invalid, has_broken_merge;
 	struct mir_sub store;	/* the snapshot LV's own extents, as its -cow device */
 };

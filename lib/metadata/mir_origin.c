@@ -47,6 +47,8 @@ static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 		mir_src_has_word(mir_src_lv(src, name), "tags", MIR_TAG_INVALID);
 	snapshot->has_broken_merge =
 		mir_src_has_word(mir_src_lv(src, name), "tags", MIR_TAG_BROKEN_MERGE);
+	snapshot->has_minor = mir_src_has_word(mir_src_lv(src, name), "status", "FIXED_MINOR");
+	snapshot->minor = (uint32_t)dm_config_find_int(mir_src_lv(src, name)->child, "minor", 0);
 	store->is_read_only = false;
 	store->dm_name = with_layer(src, snapshot->dm_name, "cow");
 	store->dm_uuid = with_layer(src, snapshot->dm_uuid, MIR_STORE_LAYER);

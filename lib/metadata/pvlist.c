@@ -80,25 +80,29 @@ static bool is_sub_lv(const char *name)
 	return !strncmp(uuid, "LVM-", 4) && !strcmp(strrchr(uuid, '-') + 1, MIR_LEG_LAYER);
 }
 
-static bool holds(const char *list, const char *path)
+static bool holds(const char *list, const char *real)
 {
-	size_t len = strlen(path);
+	char other[PATH_MAX];
 
-	for (const char *at = list; (at = strstr(at, path)) != NULL; at += len)
-		if ((at == list || at[-1] == ',') && (at[len] == ',' || !at[len]))
+	for (char *rest = strdupa(list); rest;)
+		if (realpath(strsep(&rest, ","), other) && !strcmp(other, real))
 			return true;
 	return false;
 }
 
+/* By the given name, because devices/scan may hide the others from LVM. */
 static void add(const char *path, const char *dm_uuid, char *out, size_t size)
 {
 	char real[PATH_MAX];
 	size_t len = strlen(out);
 
 	if (!realpath(path, real) || strncmp(real, "/dev/", 5) != 0 || holds(out, real) ||
-	    would_wait(strrchr(real, '/') + 1, dm_uuid, false, 0) || len + strlen(real) + 2 > size)
+	    would_wait(strrchr(real, '/') + 1, dm_uuid, false, 0))
 		return;
-	(void)snprintf(out + len, size - len, "%s%s", len ? "," : "", real);
+	if (strpbrk(path, ", ") || strncmp(path, "/dev/", 5) != 0 || strstr(path, "/lvm-pv-uuid-"))
+		path = real;
+	if (len + strlen(path) + 2 <= size)
+		(void)snprintf(out + len, size - len, "%s%s", len ? "," : "", path);
 }
 
 /*
@@ -145,18 +149,16 @@ static void add_labelled(const char *dm_uuid, char *out, size_t size)
 static void remove_filtered(char *list, size_t size)
 {
 	struct device_filter *filter = device_filter_load();
-	char *rest = list, *end = list;
+	char *rest = strdupa(list), *end = list;
 
 	while (rest) {
 		const char *path = strsep(&rest, ",");
-		size_t len = strlen(path);
 
 		if (!device_filter_accepts(filter, path))
 			continue;
-		if (end != list)
-			*end++ = ',';
-		memmove(end, path, len + 1);
-		end += len;
+		path = device_filter_name(filter, path);
+		if (strlen(path) + 2 <= size - (size_t)(end - list))
+			end = stpcpy(stpcpy(end, end == list ? "" : ","), path);
 	}
 	if (end == list)
 		(void)snprintf(list, size, NO_DEVICE);

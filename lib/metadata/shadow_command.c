@@ -21,6 +21,7 @@
 	"backup/backup=0 backup/archive=0 devices/pv_min_size=512 " \
 	"devices/issue_discards=0 devices/obtain_device_list_from_udev=0 " \
 	"devices/external_device_info_source=none metadata/check_pv_device_sizes=0"
+#define SCAN " devices/scan=[ /dev ]"
 #define SCAN_HIDDEN " devices/scan=[ /dev , " MEMORY_DISK_DIR " ]"
 
 /* Each message is a byte with its level, the text, and a NUL. */
@@ -104,7 +105,7 @@ static void words_write(const struct shadow_command *command, FILE *out)
 			    shadow_command_option(command, "--type=mirror");
 
 	(void)fprintf(out, "%s%c--config=%s\n" SETTINGS "%s global/activation=%d%c",
-		      command->word[0], '\0', config ? config : "", is_hidden ? SCAN_HIDDEN : "",
+		      command->word[0], '\0', config ? config : "", is_hidden ? SCAN_HIDDEN : SCAN,
 		      needs_driver, '\0');
 	(void)fprintf(out, "--lockopt=skiplv,skipvg,skipgl%c--devices=", '\0');
 	for (uint32_t i = 0; i < command->shadow->count; i++)

@@ -90,6 +90,23 @@ int shadow_text_move(const char *text, const struct vgtext_pvs *from, const stru
 	return r;
 }
 
+int shadow_text_set_reservation(char **text, const char *source)
+{
+	const char *wanted = strstr(source, "\npr = [") ?: "", *rest;
+	const char *at = strstr(*text, "\npr = [");
+	char *edited;
+
+	rest = at ? strchrnul(at + 1, '\n') : strstr(*text, "\nextent_size");
+	if (!rest || (!at && !*wanted))
+		return 0;
+	if (asprintf(&edited, "%.*s%.*s%s", (int)((at ?: rest) - *text), *text,
+		     *wanted ? 1 + (int)strcspn(wanted + 1, "\n") : 0, wanted, rest) < 0)
+		return -ENOMEM;
+	free(*text);
+	*text = edited;
+	return 0;
+}
+
 /* ---- allocations ---- */
 
 static bool is_absent(const struct dm_config_node *vg, const char *pv_key,

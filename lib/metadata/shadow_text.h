@@ -21,4 +21,10 @@ int shadow_text_move(const char *text, const struct vgtext_pvs *from, const stru
 int shadow_text_check(const char *before, const char *after, const char *vg_name,
 		      const struct vgtext_pvs *pvs, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * Gives *@text, a result of shadow_text_move(), the setting for persistent reservations that the
+ * committed text @source has. LVM would look for them on the loop devices. 0 or -ENOMEM.
+ */
+int shadow_text_set_reservation(char **text, const char *source) CM_MUST_CHECK;
+
 #endif

@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include <lvm2cmd.h>
 
+#include "base/file.h"
 #include "lib/device/memory_disk.h"
 #include "lib/lvm/archive.h"
 #include "lib/lvm/lvm_config.h"
@@ -122,6 +122,7 @@ static int disks_fill(const char *real_text, struct cm_errmsg *err)
 
 	if (r)
 		return r;
+	r = shadow_text_set_reservation(&text, "");
 	for (uint32_t i = 0; !r && i < shadow.pvs.count; i++)
 		r = vgtext_format(shadow.pv[i].disk.memory_fd, disk_bytes(i), shadow.pv[i].uuid,
 				  i ? NULL : text);
@@ -198,6 +199,8 @@ static int attempt(struct run *run, struct cm_errmsg *err)
 				err);
 	if (!r && seqno > run->seqno)
 		r = shadow_text_move(text, &shadow.pvs, shadow.real, &run->after, err);
+	if (!r && run->after)
+		r = shadow_text_set_reservation(&run->after, run->before);
 	free(text);
 	return r;
 }
@@ -219,27 +222,25 @@ static int allocate(struct run *run, struct cm_errmsg *err)
 /* The file of vgcfgrestore is moved to the shadow too. */
 static int restore(struct run *run, const char *path, struct cm_errmsg *err)
 {
-	char *text = NULL, *moved = NULL, moved_path[32];
-	int r = -EIO, fd = memfd_create("cmirror", MFD_CLOEXEC);
-	FILE *file = fopen(path, "re");
-	size_t size = 0;
+	char *text = file_text(path), *moved = NULL;
+	struct memory_file file = { .fd = -1 };
+	int r = -EIO;
 
 	cm_err_set(err, "cannot copy %s", path);
-	if (fd >= 0 && file && getdelim(&text, &size, '\0', file) > 0)
+	if (text)
 		r = shadow_text_move(text, shadow.real, &shadow.pvs, &moved, err);
-	(void)snprintf(moved_path, sizeof(moved_path), "/proc/self/fd/%d", fd);
-	run->command.file = moved_path;
-	if (!r)
-		r = dprintf(fd, "%s", moved) < 0 ? -ENOMEM : attempt(run, err);
+	run->command.file = file.path;
+	if (!r) {
+		file = memory_file_create(moved);
+		r = file.fd < 0 ? -ENOMEM : attempt(run, err);
+	}
 	run->command.file = NULL;
 	if (!r && !run->after && !shadow_command_option(&run->command, "--test")) {
 		cm_err_set(err, "%s has changed during the command: try again", shadow.vg_name);
 		r = -ESTALE;
 	}
-	if (file)
-		(void)fclose(file);
-	if (fd >= 0)
-		(void)close(fd);
+	if (file.fd >= 0)
+		(void)close(file.fd);
 	free(moved);
 	free(text);
 	return r;

@@ -39,8 +39,9 @@ result() { "$@" 2> /dev/null; echo "status $?"; }
 is_as_plain() { is "lvm $* is LVM's" "$(result lvm "$@")" "$(result "$plain" "$@")"; }
 help='lvremove - Remove'
 
-links=$(make -s -C "$build/tools" --eval "show: ; @echo \$(sort \$(CMLVM_LINKS))" show)
-is 'exactly the commands with a link go to cmlvm' "$(
+unlinked='lvpoll pvresize vgexport vgmerge vgmknodes vgrename'
+links=$(make -s -C "$build/tools" --eval "show: ; @echo \$(sort \$(CMLVM_LINKS) $unlinked)" show)
+is 'exactly the changing commands go to cmlvm' "$(
 	for command in $(lvm help 2>&1 | awk '/^  [a-z]+ /{ print $1 }'); do
 		lvm "$command" --help 2>&1
 	done | sed -n 's/^<\(.*\)><--help>$/\1/p' | LC_ALL=C sort | xargs)" "$links"

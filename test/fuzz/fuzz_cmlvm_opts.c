@@ -9,9 +9,9 @@
 
 #define WORDS_MAX	64
 
-static const struct opt_def *const defs[] = {
-	opt_defs_lvcreate, opt_defs_lvchange, opt_defs_vgchange, opt_defs_lvremove,
-	opt_defs_lvextend, opt_defs_lvreduce, opt_defs_lvresize, opt_defs_lvconvert,
+static const char *const defs[] = {
+	"lvcreate", "lvchange", "vgchange", "lvremove",
+	"lvextend", "lvreduce", "lvresize", "lvconvert",
 };
 
 /* What we hand on means the same to who parses it. */
@@ -23,7 +23,8 @@ static void again(const struct opt_def *def, const struct opts *opts)
 
 	args_add(&args, "lvm");
 	opts_emit_without(opts, "", &args);
-	CM_ASSERT(!opts_parse(def, (int)args.count, (char **)args.word, &got));
+	opts_parse(def, args.word, &got);
+	CM_ASSERT(!got.is_malformed);
 	CM_ASSERT(got.given_count == opts->given_count && !got.positional_count);
 	for (i = 0; i < got.given_count; i++) {
 		const char *a = got.given[i].value, *b = opts->given[i].value;
@@ -38,7 +39,7 @@ static void again(const struct opt_def *def, const struct opts *opts)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	char *argv[WORDS_MAX + 1] = { (char *)"lvm" }, *text = fuzz_text(data, size);
-	const struct opt_def *def = defs[size ? *data % CM_ARRAY_COUNT(defs) : 0];
+	const struct opt_def *def = opt_defs_of(defs[size ? *data % CM_ARRAY_COUNT(defs) : 0]);
 	enum opt_activation activation;
 	struct opts opts;
 	size_t at = 1;
@@ -46,13 +47,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	for (; at < size && argc < WORDS_MAX; at += strlen(text + at) + 1)
 		argv[argc++] = text + at;
-	if (!opts_parse(def, argc, argv, &opts)) {
+	opts_parse(def, argv, &opts);
+	if (!opts.is_malformed) {
 		again(def, &opts);
 		if (opts_has(&opts, "activate") &&
 		    !opts_activation(opts_value(&opts, "activate"), &activation))
 			CM_ASSERT(activation <= OPT_ACT_OFF_LOCAL);
-		opts_free(&opts);
 	}
+	opts_free(&opts);
 	free(text);
 	return 0;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* Rows of stock lvs and vgs about legs and PVs, with and without PVs as arguments. The static
+/* Legs and PVs in a VG's model, with and without PVs as arguments. The static
  * readers are reached by including their files. */
 #include "tools/cmlvm/ops/cmlvm_legs.c"
 #include "tools/cmlvm/ops/cmlvm_newlegs.c"
@@ -27,24 +27,23 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const char *word[] = { "vg/m", "@t1", "/dev/a:0-9" };
 	struct opts opts = { .positional = word, .positional_count = size ? 1 + *data % 3 : 1 };
-	char *text = fuzz_text(data, size), *line, *at;
+	char *text = fuzz_text(data, size);
 	struct vg_lv lv = { .vg = "vg", .lv = "m" };
-	bool found[3] = { false };
-	struct rows rows = { NULL, 0 };
+	struct vg_model *model = vg_model_parse(text, "vg", &(struct cm_errmsg){ "" });
 	struct legs legs = { 0 };
-	struct pvs pvs = { .legs = &legs, .opts = &opts, .found = found };
+	struct pvs pvs = { .legs = &legs, .opts = &opts };
 
 	allocation_check(text);
-	for (line = strtok_r(text, "\n", &at); line; line = strtok_r(NULL, "\n", &at)) {
-		rows_add(&rows, line);
-		pv_row(&pvs, line);
+	if (model) {
+		pvs.pv = cmlvm_alloc(model->pvs->count, sizeof(*pvs.pv));
+		layout_read(model, &lv, &legs);
+		for_each_pv(pv, model)
+			pv_add(&pvs, model, pv);
 	}
-	rows_read(&rows, &lv, &legs);
-	CM_ASSERT(legs.lv.count == rows.count);
 	pvs_check(&pvs);
 	free(pvs.pv);
 	args_free(&pvs.words);
-	rows_free(&rows);
+	vg_model_free(model);
 	legs_free(&legs);
 	free(text);
 	return 0;

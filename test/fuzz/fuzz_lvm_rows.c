@@ -8,24 +8,20 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	char *text = fuzz_text(data, size), *line, *at;
-	struct vg_lv vg = { 0 };
-	struct lock_answer answer = { &vg, false };
 	struct vg_lvs lvs = { NULL, 0 };
 	uint64_t done, all;
 
 	for (line = strtok_r(text, "\n", &at); line; line = strtok_r(NULL, "\n", &at)) {
-		lock_row(&answer, line);
 		lv_row(&lvs, line);
 		CM_ASSERT(!status_read(line, &done, &all) || done <= all);
 	}
-	CM_ASSERT(memchr(vg.lock_name, 0, sizeof(vg.lock_name)));
-	CM_ASSERT(vg.policy.mirrors < MIR_LEGS_MAX);
 	for (size_t i = 0; i < lvs.count; i++) {
 		const struct vg_lv *lv = &lvs.lv[i];
 
 		CM_ASSERT(memchr(lv->vg, 0, sizeof(lv->vg)) && memchr(lv->lv, 0, sizeof(lv->lv)));
 		CM_ASSERT(memchr(lv->dm_name, 0, sizeof(lv->dm_name)) &&
 			  memchr(lv->lock_name, 0, sizeof(lv->lock_name)));
+		CM_ASSERT(lv->policy.mirrors < MIR_LEGS_MAX);
 		CM_ASSERT(!vg_lv_is_ours(lv) || vg_lvs_hold_ours(&lvs));
 	}
 	vg_lvs_free(&lvs);

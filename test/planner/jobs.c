@@ -58,7 +58,8 @@ static void metadata_read(struct run *run, const struct model_vg *vg)
 		if (pv->dev && *pv->uuid && !pv->sum.is_hung)
 			run->disks |= 1U << pv->dev % DISKS;
 	fact_keep(run, "",
-		  (struct fact){ .type = FACT_COPIES, .copies = { node.stamp, node.has_fork } });
+		  (struct fact){ .type = FACT_COPIES,
+				 .copies = { node.stamp, node.has_fork, node.has_leftovers } });
 	for_each_volume(volume)
 		fact_keep(run, volume->record.dm_uuid,
 			  (struct fact){ .type = FACT_LV, .listing = volume->listing });
@@ -164,6 +165,7 @@ static int volume_act(struct volume *volume, enum job_kind kind)
 		volume_set_phase(volume, volume->is_temporary ? RECORD_ACTIVE : 0);
 		if (!legs_behind(&volume->legs))
 			volume->listing.stale = STALE_NONE;
+		volume->listing.is_unsynced = false;
 		break;
 	case JOB_RELOCK:
 		volume->is_lock_outdated = false;

@@ -75,7 +75,7 @@ struct node {
 	uint32_t volume_count, repair_delay_s, no_path_timeout_s, rank;
 	uint64_t lockspace, stamp;
 	struct lvm_settings lvm;
-	bool is_repair_delay_set, is_quorate, has_marks, has_fork, has_writers;
+	bool is_repair_delay_set, is_quorate, has_marks, has_fork, has_leftovers, has_writers;
 	bool cmirrord_hangs, peer_lacks_legs;
 	struct behavior behavior[JOB_KIND_COUNT];
 	void (*on_start)(struct run *run);

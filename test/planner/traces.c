@@ -683,6 +683,26 @@ static void healing(void)
 	STARTS(END_HEAL, 110, "100", "not before the copy that a killed command has started");
 }
 
+static void unfinished_work(void)
+{
+	begin(1);
+	volume_set_phase(mirror, 0);
+	mirror->listing.is_unsynced = true;
+	STARTS(HEAL, 100, "15.3", "once for a first copy");
+	STARTS(FINISH, 100, "", "not without leftovers");
+
+	begin(1);
+	node.has_leftovers = true;
+	node.stamp++;
+	STARTS(FINISH, 100, "11.4", "once for the same metadata");
+	node.stamp++;
+	node.rank = 2;
+	STARTS(FINISH, 200, "123.1", "after a commit and the turns of two lower nodes");
+	node.stamp++;
+	node.is_quorate = false;
+	STARTS(FINISH, 300, "", "not without quorum");
+}
+
 static void healing_limits(void)
 {
 	stale_begin(1, STALE_OFFLINE);
@@ -782,6 +802,7 @@ void traces_run(void)
 	comparisons();
 	healing();
 	healing_limits();
+	unfinished_work();
 	alarms();
 	log_format();
 	node_stop();

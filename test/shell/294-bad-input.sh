@@ -36,9 +36,10 @@ refused 1 'No leg' lvconvert -m0 $lv /dev/ubdd
 
 echo "not active"
 on 3 lvchange -aln $lv
-refused 3 'not active on this node' lvconvert -m+1 $lv
-refused 3 'not active on this node' lvextend -l+1 $lv
-refused 3 'not active on this node' lvrename $lv other
+refused 3 Insufficient lvconvert -m+3 $lv
+refused 3 Insufficient lvextend -L+4G $lv
+refused 3 'reserved' lvrename $lv snapshot
+check_inactive $lv 3
 
 echo "somebody else's lock"
 on 2 lvchange -aey $lv

@@ -19,23 +19,23 @@
 #   -  Debian has no such link
 # After " ; " follows a command that undoes a success.
 cat > "$RIG_DIR/commands" <<'END'
-C R R R lvextend -l+1 vg/m
-C R R R lvreduce -f -l-1 vg/m
-C R R R lvresize -l+1 vg/m
-C R R R lvrename vg m other
+C R C R lvextend -l+1 vg/m
+C R C R lvreduce -f -l-1 vg/m
+C R C R lvresize -l+1 vg/m
+C R C R lvrename vg m other
 C R C R lvremove -f vg/m
-C R R R lvconvert -y -m+1 vg/m
-C R R R lvconvert -y -m0 vg/m
-C R R R lvconvert -y --mirrorlog core vg/m
-C R R R lvconvert -y --splitmirrors 1 -n other vg/m
+C R C R lvconvert -y -m+1 vg/m
+C R C R lvconvert -y -m0 vg/m
+C R C R lvconvert -y --mirrorlog core vg/m
+C R C R lvconvert -y --splitmirrors 1 -n other vg/m
 R R R R lvconvert -y --type raid1 vg/m
 R R R R lvconvert -y --type thin-pool vg/m
 R R R R lvconvert -y --type writecache --cachevol m vg/plain
 R R R R lvconvert -y --type snapshot vg/m vg/plain
 S U S U lvconvert -y --repair vg/m
-C R R R lvcreate -y -s -l1 -n other vg/m
+C R C R lvcreate -y -s -l1 -n other vg/m
 C R C R lvchange -y --resync vg/m
-C R R A lvchange -pr vg/m
+C R C A lvchange -pr vg/m
 R R R R lvchange -y -My --major 253 --minor 99 vg/m
 S S S S lvchange --addtag t vg/m
 R R R R lvextend -l+1 vg/m_mimage_0

@@ -39,7 +39,8 @@ inactive_node() {
 	check_refusal 2 'snapshot|shared mode' pvmove -n snap /dev/ubda
 	check_refusal 2 'remove the snapshots' vgremove -y vg
 	check_refusal 2 'on another node' lvconvert --merge vg/snap
-	check_refusal 2 'not active on this node' lvremove -y vg/snap
+	on 2 'lvcreate -s -l1 -n idle vg/data && lvremove -y vg/idle'
+	check_inactive vg/data 2
 	on 2 lvchange -y -asy vg/snap
 	stamp 2 new
 	holds snap old

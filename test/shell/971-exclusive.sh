@@ -102,7 +102,7 @@ crash_in_merge() {
 	on 1 lvconvert --merge -b vg/undo
 	guest_start data
 	check_refusal 1 'merg' lvremove -y vg/undo
-	check_refusal 1 'being merged' lvextend -L +4M vg/data
+	check_refusal 1 'merg' lvcreate -s -L 4M vg/data
 	guest_continues data
 	is_merging data
 	crash_fenced 1

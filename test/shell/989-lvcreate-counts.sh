@@ -44,7 +44,7 @@ leg_flags() {
 
 mirror data 8M # fills the metadata cache
 remove
-costs 'lvm=2 commits=3 workers=2 devices=5 cookies=1' -m1
+costs 'lvm=2 commits=2 workers=2 devices=5 cookies=1' -m1
 
 echo "== the backup has the finished mirror"
 on 1 'lvchange -an vg/data && lvremove -qq -An vg/data && vgcfgrestore -qq vg'
@@ -53,7 +53,7 @@ is data_mlog segtype mirror
 remove
 
 echo "== udev treats the legs as those of plain LVM"
-costs 'lvm=1 commits=3 workers=2 devices=5 cookies=3' -m1 --mirrorlog disk
+costs 'lvm=2 commits=3 workers=2 devices=5 cookies=3' -m1 --mirrorlog disk
 ours=$(leg_flags)
 on 1 'lvchange -an vg/data && lvm.plain lvchange -aey vg/data'
 diff <(echo "$ours") <(leg_flags)
@@ -69,14 +69,14 @@ echo "== a policy with failure domains"
 on 1 'pvchange -qq --addtag a /dev/ubda && pvchange -qq --addtag b /dev/ubd[bc] &&
 	vgchange -qq --addtag cmirror_domain=a --addtag cmirror_domain=b vg &&
 	cmirrorctl policy vg --mirrors 1'
-costs 'lvm=2 commits=3 workers=2 devices=5 cookies=1' -Wy --setautoactivation n
+costs 'lvm=2 commits=2 workers=2 devices=5 cookies=1' -Wy --setautoactivation n
 is data lv_autoactivation ''
 
 echo "== a signature beyond the zeroed start"
 on 1 'mkswap -q -p 65536 /dev/vg/data'
 remove
 fails on 1 'lvcreate -l2 -n data vg < /dev/null'
-costs 'lvm=2 commits=3 workers=3 devices=5 cookies=1'
+costs 'lvm=2 commits=2 workers=2 devices=5 cookies=1'
 fails on 1 blkid -p /dev/vg/data
 remove
 on 1 'cmirrorctl policy vg --mirrors 0 &&

@@ -50,8 +50,10 @@ static void *fake_run(void *unused)
 	return NULL;
 }
 
+static struct change_listener listener;
+
 /* What is written to @stream while clvmd_change() runs, in @text. */
-static int change(const struct clvmd_change *asked, const char *reply, FILE *stream, char *text,
+static int change(const struct lv_change *asked, const char *reply, FILE *stream, char *text,
 		  size_t size)
 {
 	FILE *kept = tmpfile();
@@ -64,7 +66,7 @@ static int change(const struct clvmd_change *asked, const char *reply, FILE *str
 	if (!kept || before < 0 || dup2(fileno(kept), fd) < 0 ||
 	    pthread_create(&thread, NULL, fake_run, NULL))
 		return -EIO;
-	rc = clvmd_change(asked);
+	rc = clvmd_change(asked, &listener);
 	fflush(stream);
 	dup2(before, fd);
 	close(before);
@@ -85,10 +87,11 @@ static void test_request(void)
 	char *word[] = { (char *)"lvextend", (char *)"--size=+1G", (char *)"v/a \"b\"", NULL };
 	char *leg[] = { (char *)"a_newleg_0", (char *)"a_newleg_1", NULL };
 	struct args words = { word, 3 }, legs = { leg, 2 };
-	struct clvmd_change resize = { .vg = "v", .lv = "a", .words = &words, .config = "x/y=\"1\"",
-				       .needs_sync = true, .is_test = true };
-	struct clvmd_change adopt = { .vg = "v", .lv = "a", .adopt = &legs,
-				      .brings_new_legs = true };
+	struct lv_change resize = { .vg = "v", .lv = "a", .words = args_tabbed(&words),
+				    .config = "x/y=\"1\"",
+				       .wants_sync = true, .is_test = true };
+	struct lv_change adopt = { .vg = "v", .lv = "a", .adopt = args_tabbed(&legs),
+				      .has_new_legs = true };
 	char text[1024], noted[256] = "";
 
 	IS_INT(change(&resize, "ok\nline=  Size changed.\nline=WARNING: Activation disabled. No.\n"
@@ -98,11 +101,12 @@ static void test_request(void)
 	       "change vg=\"v\" lv=\"a\" words=\"lvextend\t--size=+1G\tv/a \\\"b\\\"\" "
 	       "config=\"x/y=\\\"1\\\"\" insync=\"1\" test=\"1\"", "the request");
 	IS_STR(text, "  Size changed.\n", "printed once, without the noise");
-	resize.line = line_note;
-	resize.ctx = noted;
+	listener.line = line_note;
+	listener.ctx = noted;
 	IS_INT(change(&resize, "ok\nline=one\nline=two\n", stdout, text, sizeof(text)), 0, "ok");
 	IS_STR(text, "", "nothing printed");
 	IS_STR(noted, "two", "called with each line instead");
+	listener = (struct change_listener){ 0 };
 	IS_INT(change(&adopt, "ok\n", stdout, text, sizeof(text)), 0, "adopt");
 	IS_STR(fake.request,
 	       "change vg=\"v\" lv=\"a\" adopt=\"a_newleg_0\ta_newleg_1\" newlegs=\"1\"",
@@ -113,7 +117,7 @@ static void test_failures(void)
 {
 	char *word[] = { (char *)"lvextend", (char *)"a\tb", NULL }, *big, text[1024];
 	struct args words = { word, 1 };
-	struct clvmd_change asked = { .vg = "v", .lv = "a", .words = &words };
+	struct lv_change asked = { .vg = "v", .lv = "a", .words = args_tabbed(&words) };
 
 	IS_INT(change(&asked, "error -5 v/a: lvextend: No room\nline=  No room\nline=Run --help\n"
 			      "line=WARNING: Ignoring duplicate config value: log/silent\n\n"
@@ -123,17 +127,19 @@ static void test_failures(void)
 	IS_STR(text, "  Run --help\n  v/a: lvextend: No room\n  n3: asleep\n",
 	       "each thing said once");
 	words.count = 2;
-	IS_INT(clvmd_change(&asked), -EINVAL, "a word with a tab");
+	asked.words = args_tabbed(&words);
+	IS_INT(clvmd_change(&asked, NULL), -EINVAL, "a word with a tab");
 	big = word[1] = cmlvm_alloc(CTL_REQ_MAX, 1);
 	memset(big, 'x', CTL_REQ_MAX - 1);
-	IS_INT(clvmd_change(&asked), -ENOSPC, "too long");
+	asked.words = args_tabbed(&words);
+	IS_INT(clvmd_change(&asked, NULL), -ENOSPC, "too long");
 	free(big);
 }
 
 /* What the user reads when clvmd_change() ends in -ETIMEDOUT with @text. */
 static bool timeout_says(const char *text, bool is_test, const char *want)
 {
-	struct clvmd_change asked = { .vg = "v", .lv = "a", .is_test = is_test };
+	struct lv_change asked = { .vg = "v", .lv = "a", .is_test = is_test };
 	FILE *before = stderr;
 	struct cm_errmsg err;
 	char *said = NULL;
@@ -183,7 +189,9 @@ static int plan(const char *line, bool is_mirror, bool is_core, unsigned int leg
 	snprintf(copy, sizeof(copy), "%s", line);
 	for (at = copy; (word = strsep(&at, " ")) != NULL;)
 		argv[argc++] = word;
-	if (opts_parse(opt_defs_lvconvert, argc, argv, &opts))
+	argv[argc] = NULL;
+	opts_parse(opt_defs_of("lvconvert"), argv, &opts);
+	if (opts.is_malformed)
 		return -1;
 	for (size_t i = 1; i < opts.positional_count; i++)
 		args_addf(&now.named, "%.*s", (int)strcspn(opts.positional[i], ":"),

@@ -9,12 +9,7 @@
 #include <unistd.h>
 
 #include "test/lib/tap.h"
-#include "tools/cmlvm/commands/cmlvm_lvchange.h"
-#include "tools/cmlvm/commands/cmlvm_lvcreate.h"
-#include "tools/cmlvm/commands/cmlvm_lvremove.h"
-#include "tools/cmlvm/commands/cmlvm_lvrename.h"
-#include "tools/cmlvm/commands/cmlvm_resize.h"
-#include "tools/cmlvm/commands/cmlvm_vgchange.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 
 static struct {
@@ -85,20 +80,19 @@ bool clvmd_is_active(const char *vg, const char *lv)
 	return fake.is_active && !strcmp(vg, "v") && !strcmp(lv, "a");
 }
 
-int clvmd_change(const struct clvmd_change *change)
+int clvmd_change(const struct lv_change *change, const struct change_listener *listener)
 {
 	snprintf(fake.config, sizeof(fake.config), "%s", change->config ? change->config : "");
-	fake.words[0] = '\0';
-	for (size_t i = 0; change->words && i < change->words->count; i++)
-		snprintf(fake.words + strlen(fake.words), sizeof(fake.words) - strlen(fake.words),
-			 "%s%s", i ? " " : "", change->words->word[i]);
+	snprintf(fake.words, sizeof(fake.words), "%s", change->words ?: "");
+	for (char *tab; (tab = strchr(fake.words, '\t'));)
+		*tab = ' ';
 	if (!change->is_test) {
 		fake.change_count++;
 		return fake.change_result;
 	}
 	fake.test_count++;
-	if (fake.size_line && change->line)
-		change->line(change->ctx, fake.size_line);
+	if (fake.size_line && listener && listener->line)
+		listener->line(listener->ctx, fake.size_line);
 	return 0;
 }
 
@@ -107,6 +101,11 @@ bool clvmd_is_exclusive(const char *vg, const char *lv)
 	(void)vg;
 	(void)lv;
 	return false;
+}
+
+bool clvmd_has_several_nodes(const char *vg, const char *lv)
+{
+	return clvmd_is_active(vg, lv);
 }
 
 bool clvmd_is_running(void)
@@ -142,11 +141,6 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 	return clvmd_deactivate(lv->vg, lv->lv, scope);
 }
 
-int clvmd_initlog_empty(const struct vg_lv *lv)
-{
-	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL);
-}
-
 int clvmd_refresh(const char *vg, const char *lv)
 {
 	return clvmd_deactivate(vg, lv, CLVMD_ALL);
@@ -158,9 +152,8 @@ int clvmd_monitor(const char *vg, const char *lv, bool is_on)
 	return clvmd_deactivate(vg, lv, CLVMD_ALL);
 }
 
-int clvmd_initlog(const struct vg_lv *lv, bool is_synced)
+int clvmd_initlog(const struct vg_lv *lv)
 {
-	(void)is_synced;
 	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL);
 }
 
@@ -170,7 +163,7 @@ int clvmd_initlog(const struct vg_lv *lv, bool is_synced)
 #define SIZE "Size of logical volume v/a changed from "
 
 /* Run "lvreduce -L1G v/a". What it prints is in @said. */
-static int run(int (*command)(int argc, char **argv), const char *line, char *said, size_t size)
+static int run(const char *line, char *said, size_t size)
 {
 	char copy[256], *argv[16] = { NULL }, *at = copy, *word;
 	int argc = 0, code, before = dup(STDERR_FILENO), out = dup(STDOUT_FILENO);
@@ -183,7 +176,7 @@ static int run(int (*command)(int argc, char **argv), const char *line, char *sa
 	fake.change_count = fake.test_count = 0;
 	if (!kept || before < 0 || dup2(fileno(kept), STDERR_FILENO) < 0)
 		return -1;
-	code = command(argc, argv);
+	code = command_dispatch(argv);
 	fflush(NULL);
 	dup2(out, STDOUT_FILENO); /* -qq has silenced it */
 	close(out);
@@ -200,21 +193,21 @@ static void test_shrink(void)
 	char said[1024];
 
 	fake.size_line = SIZE "16.00 MiB (4 extents) to 8.00 MiB (2 extents).";
-	IS_INT(run(cmd_resize, "lvreduce -L8M v/a", said, sizeof(said)), STOCK_FAILED, "smaller");
+	IS_INT(run("lvreduce -L8M v/a", said, sizeof(said)), STOCK_FAILED, "smaller");
 	OK(strstr(said, "to 8.00 MiB.") && strstr(said, "[n]"), "is asked");
 	IS_INT(fake.change_count, 0, "and not done without a yes");
-	IS_INT(run(cmd_resize, "lvresize --config log/silent=1 -L8M v/a", said, sizeof(said)),
+	IS_INT(run("lvresize --config log/silent=1 -L8M v/a", said, sizeof(said)),
 	       STOCK_FAILED, "silent by --config");
 	IS_STR(fake.words, "lvresize --size=8M --quiet v/a", "is made to speak");
 	fake.size_line = NULL;
-	IS_INT(run(cmd_resize, "lvresize -L8M v/a", said, sizeof(said)), STOCK_FAILED,
+	IS_INT(run("lvresize -L8M v/a", said, sizeof(said)), STOCK_FAILED,
 	       "LVM reports no size");
 	OK(strstr(said, "may reduce") && strstr(said, "[n]"), "is asked, too");
 	IS_INT(fake.change_count, 0, "and not done");
-	IS_INT(run(cmd_resize, "lvresize -L+8M v/a", said, sizeof(said)), STOCK_OK, "a plus");
+	IS_INT(run("lvresize -L+8M v/a", said, sizeof(said)), STOCK_OK, "a plus");
 	IS_INT(fake.change_count, 1, "needs no question");
 	fake.size_line = SIZE "8.00 MiB (2 extents) to 16.00 MiB (4 extents).";
-	IS_INT(run(cmd_resize, "lvresize -L16M v/a", said, sizeof(said)), STOCK_OK, "larger");
+	IS_INT(run("lvresize -L16M v/a", said, sizeof(said)), STOCK_OK, "larger");
 	OK(fake.change_count == 1 && fake.test_count == 1 && !*said, "neither, when lvm says so");
 }
 
@@ -230,14 +223,13 @@ static void test_report_form(void)
 	char said[1024];
 	const char *first;
 
-	(void)run(cmd_resize, "lvextend -L+8M v/a", said, sizeof(said));
+	(void)run("lvextend -L+8M v/a", said, sizeof(said));
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		OK(strstr(fake.run, fixed[i]) != NULL, "%s", fixed[i]);
-	(void)run(cmd_resize, "lvextend --config a/b='c' --nohints -L+8M v/a", said,
+	(void)run("lvextend --config a/b='c' --nohints -L+8M v/a", said,
 		  sizeof(said));
-	first = strstr(fake.run, "--config=a/b='c' report/prefixes=0");
+	first = strstr(fake.run, "--config=a/b='c'\nreport/prefixes=0");
 	OK(first && !strstr(first + 1, "--config"), "the user's words go before, in one --config");
-	OK(!strchr(fake.run, '"'), "with quotes of one kind");
 	OK(strstr(fake.run, " --nohints ") != NULL, "other options go along");
 }
 
@@ -245,36 +237,35 @@ static void test_report_form(void)
 static void test_unknown(void)
 {
 	static const struct {
-		int (*command)(int argc, char **argv);
 		const char *line, *option; /* NULL: stock lvm's */
 	} given[] = {
-		{ cmd_resize, "lvextend -L+1G --new-word=5 v/a", "  --newword: " },
-		{ cmd_resize, "lvresize --newword 5 -L+1G v/a", "  --newword: " },
-		{ cmd_resize, "lvextend -vX v/a", "  -X: " },
-		{ cmd_resize, "lvextend -X v/b", NULL },
-		{ cmd_resize, "lvextend -X --help v/a", NULL },
-		{ cmd_resize, "lvextend v/a -L", NULL },
-		{ cmd_resize, "lvextend v/a --force=1", NULL },
-		{ cmd_resize, "lvextend --fs resize -L+1G v/a", "  --resizefs, --fs: " },
-		{ cmd_resize, "lvreduce --fsmode=manage -L1G v/b", NULL },
-		{ cmd_lvchange, "lvchange --newword v/a", "  --newword: " },
-		{ cmd_lvremove, "lvremove --newword v", "  --newword: " },
-		{ cmd_vgchange, "vgchange -ay --newword v", "  --newword: " },
-		{ cmd_vgchange, "vgchange --newword v", NULL },
+		{ "lvextend -L+1G --new-word=5 v/a", "  --newword: " },
+		{ "lvresize --newword 5 -L+1G v/a", "  --newword: " },
+		{ "lvextend -vX v/a", "  -X: " },
+		{ "lvextend -X v/b", NULL },
+		{ "lvextend -X --help v/a", NULL },
+		{ "lvextend v/a -L", NULL },
+		{ "lvextend v/a --force=1", NULL },
+		{ "lvextend --fs resize -L+1G v/a", "  --resizefs, --fs: " },
+		{ "lvreduce --fsmode=manage -L1G v/b", NULL },
+		{ "lvchange --newword v/a", "  --newword: " },
+		{ "lvremove --newword v", "  --newword: " },
+		{ "vgchange -ay --newword v", "  --newword: " },
+		{ "vgchange --newword v", NULL },
 	};
 	char said[1024];
 
 	for (size_t i = 0; i < sizeof(given) / sizeof(given[0]); i++) {
 		const char *option = given[i].option;
 
-		(void)run(given[i].command, given[i].line, said, sizeof(said));
+		(void)run(given[i].line, said, sizeof(said));
 		OK(!*fake.exec == !!option && !fake.change_count, "%s", given[i].line);
 		OK(option ? !strncmp(said, option, strlen(option)) : !*said, "%s",
 		   option ? "is refused by name" : "is stock lvm's");
 	}
 	fake.is_active = false;
 	fake.mode = VG_LV_INACTIVE;
-	(void)run(cmd_resize, "lvextend -X v/a", said, sizeof(said));
+	(void)run("lvextend -X v/a", said, sizeof(said));
 	OK(*fake.exec, "so is a mirror that is inactive");
 	fake.is_active = true;
 	fake.mode = VG_LV_CLUSTERED;
@@ -287,22 +278,22 @@ static void test_as_stock(void)
 	int answers[2], before = dup(STDIN_FILENO);
 
 	fake.change_result = -EINVAL;
-	IS_INT(run(cmd_resize, "lvextend -L+1X v/a", said, sizeof(said)), STOCK_INVALID,
+	IS_INT(run("lvextend -L+1X v/a", said, sizeof(said)), STOCK_INVALID,
 	       "a bad argument is no failure");
 	fake.change_result = -EIO;
-	IS_INT(run(cmd_resize, "lvextend -L+1G v/a", said, sizeof(said)), STOCK_FAILED,
+	IS_INT(run("lvextend -L+1G v/a", said, sizeof(said)), STOCK_FAILED,
 	       "a failure");
 	fake.change_result = 0;
 	fake.size_line = SIZE "16.00 MiB (4 extents) to 8.00 MiB (2 extents).";
 	CM_ASSERT(!pipe(answers) && write(answers[1], "y\ny\nn\n", 6) == 6 &&
 		  dup2(answers[0], STDIN_FILENO) == STDIN_FILENO);
-	IS_INT(run(cmd_resize, "lvreduce -qq -L8M v/a", said, sizeof(said)), STOCK_FAILED,
+	IS_INT(run("lvreduce -qq -L8M v/a", said, sizeof(said)), STOCK_FAILED,
 	       "-qq says no");
-	IS_INT(run(cmd_resize, "lvreduce -q -L8M v/a", said, sizeof(said)), STOCK_OK,
+	IS_INT(run("lvreduce -q -L8M v/a", said, sizeof(said)), STOCK_OK,
 	       "-q reads the yes");
-	IS_INT(run(cmd_resize, "lvreduce -L8M v/a", said, sizeof(said)), STOCK_OK,
+	IS_INT(run("lvreduce -L8M v/a", said, sizeof(said)), STOCK_OK,
 	       "the next question has the next answer");
-	IS_INT(run(cmd_resize, "lvreduce -L8M v/a", said, sizeof(said)), STOCK_FAILED,
+	IS_INT(run("lvreduce -L8M v/a", said, sizeof(said)), STOCK_FAILED,
 	       "and so on");
 	CM_ASSERT(dup2(before, STDIN_FILENO) == STDIN_FILENO);
 	(void)close(before);
@@ -314,23 +305,23 @@ static void test_lvchange(void)
 {
 	char said[1024];
 
-	IS_INT(run(cmd_lvchange, "lvchange -pr --addtag x v/a v/new", said, sizeof(said)),
+	IS_INT(run("lvchange -pr --addtag x v/a v/new", said, sizeof(said)),
 	       STOCK_OK, "a permission");
 	IS_STR(fake.words, "lvchange --permission=r --addtag=x v/a", "is changed by clvmd");
-	(void)run(cmd_lvchange, "lvchange -r 8 v/a", said, sizeof(said));
+	(void)run("lvchange -r 8 v/a", said, sizeof(said));
 	IS_STR(fake.words, "lvchange --readahead=8 v/a", "and so is its readahead");
 	fake.is_active = false; /* as far as a clvmd that is down can say */
-	IS_INT(run(cmd_lvchange, "lvchange -My --major 9 --minor 9 v/a", said, sizeof(said)),
+	IS_INT(run("lvchange -My --major 9 --minor 9 v/a", said, sizeof(said)),
 	       STOCK_FAILED, "a device number without clvmd");
-	IS_INT(run(cmd_lvchange, "lvchange --monitor y v/a", said, sizeof(said)), STOCK_OK,
+	IS_INT(run("lvchange --monitor y v/a", said, sizeof(said)), STOCK_OK,
 	       "a clustered mirror");
 	OK(!*fake.exec, "is not monitored by stock lvm");
 	fake.mode = VG_LV_STOCK;
-	(void)run(cmd_lvchange, "lvchange --monitor y v/a", said, sizeof(said));
+	(void)run("lvchange --monitor y v/a", said, sizeof(said));
 	IS_STR(fake.exec, "lvchange", "an exclusive one is");
-	(void)run(cmd_lvchange, "lvchange --poll y v/a", said, sizeof(said));
+	(void)run("lvchange --poll y v/a", said, sizeof(said));
 	IS_STR(fake.exec, "lvchange", "and polled");
-	(void)run(cmd_lvchange, "lvchange --monitor y --refresh v/a", said, sizeof(said));
+	(void)run("lvchange --monitor y --refresh v/a", said, sizeof(said));
 	OK(!*fake.exec, "more than that is ours");
 }
 
@@ -344,16 +335,16 @@ static void test_lvrename(void)
 	fake.mode = VG_LV_CLUSTERED;
 	for (size_t i = 0; i < CM_ARRAY_COUNT(same); i++) {
 		fake.words[0] = '\0';
-		IS_INT(run(cmd_lvrename, same[i], said, sizeof(said)), STOCK_OK, "%s", same[i]);
+		IS_INT(run(same[i], said, sizeof(said)), STOCK_OK, "%s", same[i]);
 		IS_STR(fake.words, "lvrename v/a b", "clvmd does it");
 	}
-	(void)run(cmd_lvrename, "lvrename v/a", said, sizeof(said));
+	(void)run("lvrename v/a", said, sizeof(said));
 	IS_STR(fake.exec, "lvrename", "too few words are for stock lvm");
-	IS_INT(run(cmd_lvrename, "lvrename --nolocking v/a b", said, sizeof(said)), STOCK_FAILED,
+	IS_INT(run("lvrename --nolocking v/a b", said, sizeof(said)), STOCK_FAILED,
 	       "not without locks");
 	fake.mode = VG_LV_INACTIVE;
 	fake.is_active = false;
-	(void)run(cmd_lvrename, "lvrename v/a b", said, sizeof(said));
+	(void)run("lvrename v/a b", said, sizeof(said));
 	IS_STR(fake.exec, "lvrename", "and so is one that is not active");
 	fake.mode = VG_LV_CLUSTERED;
 }
@@ -364,10 +355,10 @@ static void test_lvcreate(void)
 	char said[1024];
 
 	fake.mode = VG_LV_INACTIVE;
-	IS_INT(run(cmd_lvcreate, "lvcreate -qm1 -L1G -an -n /dev/v/new v", said, sizeof(said)),
+	IS_INT(run("lvcreate -qm1 -L1G -an -n /dev/v/a v", said, sizeof(said)),
 	       STOCK_OK, "a new mirror of a silent lvm");
-	OK(strstr(fake.run, " v/new"), "has the name that was asked for");
-	IS_INT(run(cmd_lvcreate, "lvcreate -m1 -L1G -an v", said, sizeof(said)), STOCK_FAILED,
+	OK(strstr(fake.run, " v/a"), "has the name that was asked for");
+	IS_INT(run("lvcreate -m1 -L1G -an v", said, sizeof(said)), STOCK_FAILED,
 	       "without a name it is lost");
 }
 

@@ -17,11 +17,11 @@ static void test_request(void)
 {
 	char *leg[] = { (char *)"a_newleg_0", NULL }, request[CTL_REQ_MAX];
 	struct args legs = { leg, 1 };
-	struct clvmd_change change = { .vg = "v", .lv = "a", .log = "a_newlog_0" };
+	struct lv_change change = { .vg = "v", .lv = "a", .log = "a_newlog_0" };
 
 	IS_INT(change_request(&change, request), 0, "a log");
 	IS_STR(request, "change vg=\"v\" lv=\"a\" log=\"a_newlog_0\"", "alone");
-	change.adopt = &legs;
+	change.adopt = args_tabbed(&legs);
 	IS_INT(change_request(&change, request), 0, "a log and a leg");
 	IS_STR(request, "change vg=\"v\" lv=\"a\" adopt=\"a_newleg_0\" log=\"a_newlog_0\"",
 	       "in one change");
@@ -38,7 +38,9 @@ static bool opts_of(const char *line, struct opts *opts)
 	snprintf(copy, sizeof(copy), "%s", line);
 	while ((word = strsep(&at, " ")) != NULL)
 		argv[argc++] = word;
-	return OK(!opts_parse(opt_defs_lvconvert, argc, argv, opts), "%s", line);
+	argv[argc] = NULL;
+	opts_parse(opt_defs_of("lvconvert"), argv, opts);
+	return OK(!opts->is_malformed, "%s", line);
 }
 
 static int planned(const char *line, const struct vg_lv *lv, unsigned int leg_count,

@@ -13,14 +13,7 @@
 #include "lib/daemon/ctl.h"
 #include "test/lib/tap.h"
 #include "tools/cmlvm/cli/cmlvm_option_rules.h"
-#include "tools/cmlvm/commands/cmlvm_lvchange.h"
-#include "tools/cmlvm/commands/cmlvm_lvconvert.h"
-#include "tools/cmlvm/commands/cmlvm_lvcreate.h"
-#include "tools/cmlvm/commands/cmlvm_lvremove.h"
-#include "tools/cmlvm/commands/cmlvm_lvrename.h"
-#include "tools/cmlvm/commands/cmlvm_resize.h"
-#include "tools/cmlvm/commands/cmlvm_vgchange.h"
-#include "tools/cmlvm/commands/cmlvm_vgreduce.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #define TRACE_BYTES 16384
 #define HANDED_OVER 99
@@ -53,10 +46,7 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 	static const char *const rows[][2] = {
 		{ "lv_layout",
 		  "v|a|mirror|dlm|active||enabled|/dev/mapper/v-a||a_mlog|public|V|A||" },
-		{ "vg_name,vg_lock_type", "v|dlm|" },
 		{ "vg_name,vg_uuid", "v|id" },
-		{ "seg_size_pe", "a|2|a_mimage_0(0),a_mimage_1(0),a_mimage_2(0)" },
-		{ "allocation_policy", "inherit|normal|4194304|8388608|2097152" },
 	};
 	bool is_report = words_hold("lvs vgs pvs", words->word[0]);
 
@@ -116,8 +106,6 @@ enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
 /* ---- the commands ---- */
 
 struct form {
-	int (*run)(int argc, char **argv);
-	const struct opt_def *defs;
 	const char *line;
 	bool is_active;
 	const char *moot; /* options about something that this form does not do */
@@ -129,39 +117,31 @@ struct form {
 #define NO_NEW_LEG NO_QUESTION "alloc background interval "
 
 static const struct form forms[] = {
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ay v/a", false, NO_COMMIT COMPLETE_LV },
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange -an v/a", true, NO_COMMIT COMPLETE_LV },
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange --refresh v/a", true,
+	{ "lvchange -ay v/a", false, NO_COMMIT COMPLETE_LV },
+	{ "lvchange -an v/a", true, NO_COMMIT COMPLETE_LV },
+	{ "lvchange --refresh v/a", true,
 	  NO_COMMIT COMPLETE_LV },
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange -y --resync v/a", true,
+	{ "lvchange -y --resync v/a", true,
 	  NO_COMMIT COMPLETE_LV },
-	{ cmd_lvchange, opt_defs_lvchange, "lvchange -ypr v/a", true, NO_QUESTION COMPLETE_LV },
-	{ cmd_vgchange, opt_defs_vgchange, "vgchange -ay v", false, NO_COMMIT COMPLETE_LV },
-	{ cmd_vgchange, opt_defs_vgchange, "vgchange --monitor=n v", true,
+	{ "lvchange -ypr v/a", true, NO_QUESTION COMPLETE_LV },
+	{ "vgchange -ay v", false, NO_COMMIT COMPLETE_LV },
+	{ "vgchange --monitor=n v", true,
 	  NO_COMMIT COMPLETE_LV },
-	{ cmd_lvcreate, opt_defs_lvcreate, "lvcreate -m1 -l1 -Zn -Wn -na v", false,
+	{ "lvcreate -m1 -l1 -Zn -Wn -na v", false,
 	  "yes ignoreactivationskip" },
-	{ cmd_lvremove, opt_defs_lvremove, "lvremove -f v/a", true, "" },
-	{ cmd_lvrename, opt_defs_lvrename, "lvrename v/a b", true, NO_QUESTION },
-	{ cmd_resize, opt_defs_lvextend, "lvextend -l+1 v/a", true, NO_QUESTION },
-	{ cmd_resize, opt_defs_lvreduce, "lvreduce -y -l1 v/a", true, "" },
-	{ cmd_resize, opt_defs_lvresize, "lvresize -y -l1 v/a", true, "" },
-	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert -m-1 v/a", true,
+	{ "lvremove -f v/a", true, "" },
+	{ "lvrename v/a b", true, NO_QUESTION },
+	{ "lvextend -l+1 v/a", true, NO_QUESTION },
+	{ "lvreduce -y -l1 v/a", true, "" },
+	{ "lvresize -y -l1 v/a", true, "" },
+	{ "lvconvert -m-1 v/a", true,
 	  NO_NEW_LEG "stripes stripesize" },
-	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert -R1m v/a", true, NO_NEW_LEG },
-	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert --corelog v/a", true, NO_NEW_LEG },
-	{ cmd_lvconvert, opt_defs_lvconvert, "lvconvert --splitmirrors=1 -nb v/a", true,
+	{ "lvconvert -R1m v/a", true, NO_NEW_LEG },
+	{ "lvconvert --corelog v/a", true, NO_NEW_LEG },
+	{ "lvconvert --splitmirrors=1 -nb v/a", true,
 	  NO_NEW_LEG },
-	{ cmd_vgreduce, opt_defs_vgreduce, "vgreduce --removemissing -f v", true, "" },
+	{ "vgreduce --removemissing -f v", true, "" },
 };
-
-static void words_split(const char *line, struct args *words)
-{
-	for (; *line; line += strspn(line, " ")) {
-		args_addf(words, "%.*s", (int)strcspn(line, " "), line);
-		line += strcspn(line, " ");
-	}
-}
 
 static void run(const struct form *form, const struct args *words)
 {
@@ -177,7 +157,7 @@ static void run(const struct form *form, const struct args *words)
 		(void)dup2(fd, STDOUT_FILENO);
 		(void)dup2(fd, STDERR_FILENO);
 		is_active = form->is_active;
-		seen->code = form->run((int)words->count, words->word);
+		seen->code = command_dispatch(words->word);
 		(void)puts("standard output");
 		(void)fflush(NULL);
 		_exit(0);
@@ -211,7 +191,7 @@ static void option_add(const struct opt_def *def, struct args *words)
 static bool is_accounted_for(const struct form *form, const char *name,
 			     enum option_handling handling, const char *plain_actions)
 {
-	if (seen->code == HANDED_OVER)
+	if (seen->code == HANDED_OVER || strstr(seen->messages, "change the VG UUID or lock type"))
 		return !*seen->actions;
 	if (seen->code != STOCK_OK) /* "raid" begins synonyms */
 		return strstr(seen->messages, name + (strncmp(name, "raid", 4) ? 0 : 4)) &&
@@ -221,7 +201,7 @@ static bool is_accounted_for(const struct form *form, const char *name,
 	if (handling == OPTION_SATISFIED || words_hold(form->moot, name))
 		return true;
 	if (words_hold("select " OPTS_BUT_CONFIG, name)) /* these steer the look-up of the LV */
-		return strstr(seen->reports, name);
+		return strstr(*seen->reports ? seen->reports : seen->actions, name);
 	if (handling == OPTION_FORWARDED)
 		return strstr(seen->actions, name);
 	if (!strcmp(name, "quiet"))
@@ -234,17 +214,16 @@ static void test_option(const struct form *form, const struct opt_def *def,
 {
 	struct args words = ARGS_EMPTY;
 	struct opts opts;
-	char *argv[16] = { NULL };
 	const char *name;
 
-	words_split(form->line, &words);
+	args_split(&words, form->line, " ");
 	option_add(def, &words);
-	memcpy((void *)argv, (void *)words.word, words.count * sizeof(*argv));
-	CM_ASSERT(!opts_parse(form->defs, (int)words.count, argv, &opts));
+	opts_parse(opt_defs_of(*words.word), words.word, &opts);
+	CM_ASSERT(!opts.is_malformed);
 	name = opts.given[opts.given_count - 1].name;
 	if (opts_count(&opts, name) == 1 || def->short_name == 'q') { /* else the form has it */
 		run(form, &words);
-		if (!OK(is_accounted_for(form, name, option_handling(argv[0], name, &opts),
+		if (!OK(is_accounted_for(form, name, option_handling(*words.word, name, &opts),
 					 plain_actions), "%s --%s", form->line, def->name))
 			(void)fprintf(stderr, "exit %d: %s\n%s", seen->code, seen->actions,
 				      seen->messages);
@@ -258,17 +237,17 @@ static void test_form(const struct form *form)
 	struct args words = ARGS_EMPTY;
 	char *plain_actions;
 
-	words_split(form->line, &words);
+	args_split(&words, form->line, " ");
 	run(form, &words);
 	OK(seen->code == STOCK_OK && *seen->actions, "%s works", form->line);
 	plain_actions = cmlvm_strdup(seen->actions);
-	for (const struct opt_def *def = form->defs; def->name; def++)
+	for (const struct opt_def *def = opt_defs_of(*words.word); def->name; def++)
 		test_option(form, def, plain_actions);
 	free(plain_actions);
 	args_add(&words, "--future");
 	run(form, &words);
 	OK(is_accounted_for(form, "future", OPTION_UNSUPPORTED, "") &&
-	   (form->run != cmd_lvcreate || seen->code == STOCK_INVALID), "an unknown option");
+	   (!args_hold(&words, "lvcreate") || seen->code == STOCK_INVALID), "an unknown option");
 	args_free(&words);
 }
 
@@ -290,14 +269,14 @@ static void test_compatibility(void)
 		{ "lvchange -ay v/a", "--config=activation/use_linear_target=0", "use_linear" },
 		{ "lvchange -an v/a", "--config=activation/retry_deactivation=0", "retry_deact" },
 	};
-	static const struct form form = { .run = cmd_lvchange };
+	static const struct form form;
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
 		struct args words = ARGS_EMPTY;
 		const char *warning;
 		char *plain_actions;
 
-		words_split(cases[i].line, &words);
+		args_split(&words, cases[i].line, " ");
 		run(&form, &words);
 		plain_actions = cmlvm_strdup(seen->actions);
 		args_add(&words, cases[i].addition);

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define lvm_cmd_run_at scripted_lvm
+#define metadata_run scripted_lvm
 /* NOLINTNEXTLINE(bugprone-suspicious-include): replaces a callee */
 #include "tools/cmlvm/ops/cmlvm_allocator.c"
 
@@ -25,21 +25,19 @@ static void trace_add(const char *text)
 }
 
 /* Records each command with the PVs that it is offered. */
-int scripted_lvm(const char *path, char *const argv[], int timeout_s, char **out,
-		 struct cm_errmsg *err)
+int scripted_lvm(const char *vg, const struct args *words, const struct opts *opts)
 {
 	const char *answer = *answers++;
 
-	(void)path;
-	(void)timeout_s;
-	(void)err;
-	trace_add(argv[1]);
-	for (; *argv; argv++)
-		if (**argv == '/' && (*argv)[1])
-			trace_add(*argv);
+	(void)vg;
+	(void)opts;
+	trace_add(*words->word);
+	for (char **word = words->word; *word; word++)
+		if (**word == '/' && (*word)[1])
+			trace_add(*word);
 	trace_add(" ");
-	*out = answer ? cmlvm_strdup(answer) : NULL;
-	return answer ? 0 : -EIO;
+	debug_log_add(0, answer ?: "");
+	return answer ? STOCK_OK : STOCK_FAILED;
 }
 
 /* Legs have 10 extents. Returns "COMMANDS =LEG =LOG". */

@@ -86,16 +86,16 @@ int main(void)
 	free(help);
 	OK(lvm_has(LVM_KNOWN_LOCKD_LOG), "the installed version is recognized");
 	test_versions();
-	test_options("lvchange", opt_defs_lvchange);
-	test_options("lvconvert", opt_defs_lvconvert);
-	test_options("lvcreate", opt_defs_lvcreate);
-	test_options("lvextend", opt_defs_lvextend);
-	test_options("lvreduce", opt_defs_lvreduce);
-	test_options("lvremove", opt_defs_lvremove);
-	test_options("lvrename", opt_defs_lvrename);
-	test_options("lvresize", opt_defs_lvresize);
-	test_options("vgcfgrestore", opt_defs_vgcfgrestore);
-	test_options("vgchange", opt_defs_vgchange);
-	test_options("vgreduce", opt_defs_vgreduce);
+	test_options("lvchange", opt_defs_of("lvchange"));
+	test_options("lvconvert", opt_defs_of("lvconvert"));
+	test_options("lvcreate", opt_defs_of("lvcreate"));
+	test_options("lvextend", opt_defs_of("lvextend"));
+	test_options("lvreduce", opt_defs_of("lvreduce"));
+	test_options("lvremove", opt_defs_of("lvremove"));
+	test_options("lvrename", opt_defs_of("lvrename"));
+	test_options("lvresize", opt_defs_of("lvresize"));
+	test_options("vgcfgrestore", opt_defs_of("vgcfgrestore"));
+	test_options("vgchange", opt_defs_of("vgchange"));
+	test_options("vgreduce", opt_defs_of("vgreduce"));
 	return tap_done();
 }

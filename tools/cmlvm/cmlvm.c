@@ -2,7 +2,7 @@
 /*
  * cmlvm - the LVM commands that know clustered mirrors, one program under several names.
  *
- * The commands of the table below are links to it; `cmlvm COMMAND ARGS` is the same.
+ * The commands of cmlvm_commands.h are links to it; `cmlvm COMMAND ARGS` is the same.
  * Any other name goes to stock lvm as it is, unless cmlvm_guard.h refuses it.
  */
 #include <stdio.h>
@@ -10,51 +10,11 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_plain.h"
+#include "lib/metadata/transaction.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_streams.h"
-#include "tools/cmlvm/commands/cmlvm_firstleg.h"
-#include "tools/cmlvm/commands/cmlvm_lvchange.h"
-#include "tools/cmlvm/commands/cmlvm_lvconvert.h"
-#include "tools/cmlvm/commands/cmlvm_lvcreate.h"
-#include "tools/cmlvm/commands/cmlvm_lvremove.h"
-#include "tools/cmlvm/commands/cmlvm_lvrename.h"
-#include "tools/cmlvm/commands/cmlvm_pvmove.h"
-#include "tools/cmlvm/commands/cmlvm_resize.h"
-#include "tools/cmlvm/commands/cmlvm_vgcfgrestore.h"
-#include "tools/cmlvm/commands/cmlvm_vgchange.h"
-#include "tools/cmlvm/commands/cmlvm_vgreduce.h"
-#include "tools/cmlvm/commands/cmlvm_vgremove.h"
-#include "tools/cmlvm/ops/cmlvm_guard.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
-#include "tools/cmlvm/ops/cmlvm_healing.h"
-
-/* In a child, because the lock proxy can refuse it only by a signal. */
-static int cmd_vgck(int argc, char **argv)
-{
-	return stock_spawn(&(struct args){ argv, (size_t)argc });
-}
-
-static const struct command {
-	const char *name;
-	int (*run)(int argc, char **argv);
-} commands[] = {
-	{ "firstleg", cmd_firstleg },
-	{ "lvchange", cmd_lvchange },
-	{ "lvconvert", cmd_lvconvert },
-	{ "lvcreate", cmd_lvcreate },
-	{ "lvextend", cmd_resize },
-	{ "lvreduce", cmd_resize },
-	{ "lvremove", cmd_lvremove },
-	{ "lvrename", cmd_lvrename },
-	{ "lvresize", cmd_resize },
-	{ "pvmove", cmd_pvmove },
-	{ "vgcfgrestore", cmd_vgcfgrestore },
-	{ "vgchange", cmd_vgchange },
-	{ "vgck", cmd_vgck },
-	{ "vgreduce", cmd_vgreduce },
-	{ "vgremove", cmd_vgremove },
-};
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 static void usage_print(FILE *out)
 {
@@ -111,25 +71,12 @@ int main(int argc, char **argv)
 		argv++;
 	}
 	/* `lvm lvcreate` is another way to say lvcreate. */
-	if (argc > 1 && !strcmp(basename(argv[0]), "lvm")) {
-		argc--;
+	if (argc > 1 && !strcmp(basename(argv[0]), "lvm"))
 		argv++;
-	}
 	argv[0] = basename(argv[0]);
-	healing_yield(argc, argv);
-	/* pvmove asks the guard only about what it leaves to stock lvm. */
-	if (strcmp(argv[0], "pvmove") != 0 && guard_refuses(argc, argv))
-		return STOCK_FAILED;
-	code = hand_over_run(argc, argv);
-	if (code >= 0)
-		return code;
-	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-		if (strcmp(argv[0], commands[i].name) != 0)
-			continue;
-		code = commands[i].run(argc, argv);
-		output_end(code);
-		stock_close();
-		return code;
-	}
-	return stock_exec(argv);
+	code = command_dispatch(argv);
+	transaction_notify();
+	output_end(code);
+	stock_close();
+	return code;
 }

@@ -230,6 +230,20 @@ static bool lv_is_on_clone(const struct lock_relay *relay, const char *vg, char 
 	return r;
 }
 
+/* cmlvm would have run the command itself if it had seen a mirror in this VG. */
+static bool is_unexamined(const struct lock_relay *relay, const char *vg, char *request)
+{
+	char lockspace[VALUE_BYTES + 32];
+
+	for (char **known = relay->known_vgs; known && *known; known++)
+		if (!strcmp(*known, vg))
+			return false;
+	(void)snprintf(lockspace, sizeof(lockspace), "/sys/kernel/dlm/lvm_%s", vg);
+	return relay->has_failed_lookup && !access(lockspace, F_OK) &&
+	       (value_is(request, "request", "lock_vg") ? value_is(request, "mode", "ex") :
+		value_is(request, "request", "lock_lv") && !value_is(request, "mode", "un"));
+}
+
 static char *request_handle(const struct lock_relay *relay, struct worker_client *check,
 			    char *request)
 {
@@ -238,6 +252,11 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	struct alarm alarm;
 
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(name, "\"\n"), name);
+	if (is_unexamined(relay, vg, request)) {
+		(void)fprintf(stderr, "  Cannot change %s: the lookup of its LVs has failed. Check "
+			      "the arguments with lvs, and retry.\n", vg);
+		return strdup(REFUSAL);
+	}
 	if (relay->marks_rollback && value_is(request, "request", "lock_vg") &&
 	    value_is(request, "mode", "ex"))
 		lock_relay_mark_rollback(vg, relay->check_arg);

@@ -16,6 +16,8 @@ struct lock_relay {
 	bool marks_rollback;
 	bool is_plain;		/* lvm.plain, which may use a forked VG */
 	bool commits_under_shared_lock;
+	bool has_failed_lookup;	/* so it may use only these shared VGs: */
+	char **known_vgs;	/* ends with NULL, or is NULL */
 	char *check_arg;	/* for the commit-check worker */
 };
 

@@ -13,12 +13,13 @@
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 
-/* CMLVM_LINKS of tools/Makefile.in; test/build/lvm.sh compares the two. */
+/* CMLVM_LINKS of tools/Makefile.in, then those without a link; see test/build/lvm.sh. */
 static const char *const cmlvm_commands[] = {
 	"lvchange", "lvconvert", "lvcreate", "lvextend", "lvreduce", "lvremove", "lvrename",
 	"lvresize", "pvchange", "pvck", "pvcreate", "pvmove", "pvremove", "vgcfgrestore",
 	"vgchange", "vgck", "vgcreate", "vgextend", "vgimport", "vgimportclone", "vgreduce",
-	"vgremove", "vgsplit", NULL
+	"vgremove", "vgsplit",
+	"lvpoll", "pvresize", "vgexport", "vgmerge", "vgmknodes", "vgrename", NULL
 };
 
 static bool holds(const char *const *words, const char *word)

@@ -24,23 +24,20 @@ static bool is_set(const char *arg)
 	return arg && *arg;
 }
 
-static bool runs(const struct work *w, const char *command)
-{
-	return !strncmp(w->words, command, strlen(command));
-}
-
 static struct leg_change change_of_request(const struct work *w)
 {
-	struct leg_change change = { .is_split = is_set(w->split), .is_repair = w->is_repair,
-				     .is_replace = w->is_replace };
+	struct leg_change change = { .is_split = is_set(w->change.split),
+				     .is_repair = w->change.is_repair,
+				     .is_replace = w->change.is_replace };
 
-	if (w->is_repair) {
+	if (w->change.is_repair) {
 		leg_change_of_subs(w->mir, commit_repair_subs(w), &change);
 		return change;
 	}
-	change.needs_first = runs(w, "lvconvert");
-	change.needs_records = runs(w, "lvextend") || work_vg_may_reduce(w->words);
-	change.needs_all = w->has_new_legs || w->region_sect || strstr(w->words, "\t--corelog") ||
+	change.needs_first = w->change.op == CHANGE_CONVERT;
+	change.needs_records = lv_change_resizes(&w->change);
+	change.needs_all = w->change.has_new_legs || w->change.region_sect ||
+			   strstr(w->words, "\t--corelog") ||
 			   strstr(w->words, "\t--mirrorlog");
 	return change;
 }
@@ -59,9 +56,9 @@ bool commit_legs_drops_stale(const struct commit_legs *legs, const struct work *
 {
 	uint32_t stale = leg_view_down(&legs->view) | legs->view.states.returned;
 
-	if (!legs->has_states || !stale || legs->change.is_split || w->region_sect)
+	if (!legs->has_states || !stale || legs->change.is_split || w->change.region_sect)
 		return false;
-	return is_set(w->leave) || legs->change.needs_first;
+	return is_set(w->change.leave) || legs->change.needs_first;
 }
 
 /* LVM's flag on a PV outlasts the return of its leg. */
@@ -72,7 +69,7 @@ static int returned_check(const struct commit_legs *legs, const struct work *w,
 	const struct leg_view *view = &legs->view;
 	uint32_t working = (change->dropped | change->dropped_logs) & view->states.live;
 
-	if (!w->drops_failed)
+	if (!w->change.drops_failed)
 		working &= view->states.returned & ~view->unreadable;
 	if (!change->is_repair || !working || change->dropped_logs == view->legs.set.logs)
 		return 0;
@@ -84,7 +81,7 @@ static int returned_check(const struct commit_legs *legs, const struct work *w,
 
 static int source_check(const struct commit_legs *legs, const struct work *w, struct cm_errmsg *err)
 {
-	uint32_t source = leg_source_parse(w->mir, w->source);
+	uint32_t source = leg_source_parse(w->mir, w->change.source);
 
 	if (source)
 		return leg_source_check(w->mir, &legs->view, source, err);
@@ -106,7 +103,7 @@ static int states_check(const struct commit_legs *legs, const struct work *w, st
 int commit_legs_check(struct commit_legs *legs, const struct work *w, const struct mir *next,
 		      struct cm_errmsg *err)
 {
-	if (is_set(w->source))
+	if (is_set(w->change.source))
 		return source_check(legs, w, err);
 	if (!legs->has_states)
 		return 0;

@@ -26,20 +26,21 @@ static void named_pvs_split(const char *list, struct log_request *request)
 
 int commit_log_edit(const struct work *w, char **text, struct cm_errmsg *err)
 {
-	struct log_request request = { .min_extents = w->log_extents, .is_new = w->log && *w->log };
+	struct log_request request = { .min_extents = w->change.log_extents,
+				       .is_new = w->change.log && *w->change.log };
 	char *edited;
 	int r;
 
-	if (w->adopt && *w->adopt && w->mir->log_count > 1 && !request.is_new)
+	if (w->change.adopt && *w->change.adopt && w->mir->log_count > 1 && !request.is_new)
 		request.old_leg_count = w->mir->leg_count;
-	else if (!w->wants_log_copies && !w->needs_log_copies)
+	else if (!w->change.wants_log_copies && !w->change.needs_log_copies)
 		return 0;
-	named_pvs_split(w->log_pvs, &request);
+	named_pvs_split(w->change.log_pvs, &request);
 	r = mir_edit_log_copies(*text, w->vg, w->lv, &request, &edited, err);
 	if (!r) {
 		free(*text);
 		*text = edited;
-	} else if ((r == -ENOSPC || r == -ENAMETOOLONG) && !w->needs_log_copies) {
+	} else if ((r == -ENOSPC || r == -ENAMETOOLONG) && !w->change.needs_log_copies) {
 		work_say("line WARNING: %s: %s.", request.old_leg_count ?
 			 "The new leg has no log copy" : "The log is not mirrored", err->text);
 		return 0;

@@ -35,7 +35,7 @@ uint32_t commit_repair_subs(const struct work *w)
 	struct names names;
 	uint32_t subs = 0;
 
-	names_split(w->leave, &names);
+	names_split(w->change.leave, &names);
 	for (uint32_t i = 0; i < mir_sub_count(w->mir); i++)
 		for (uint32_t k = 0; k < names.count; k++)
 			if (!strcmp(mir_sub_at(w->mir, i)->lv_name, names.name[k]))
@@ -56,7 +56,7 @@ int commit_repair_check(const struct work *w, const struct leg_view *view, struc
 	uint32_t lost = missing | leg_subs(mir, down | (missing & (leg_bit(mir->leg_count) - 1)));
 	struct names names;
 
-	names_split(w->leave, &names);
+	names_split(w->change.leave, &names);
 	if (__builtin_popcount(subs) != (int)names.count || (subs & ~lost)) {
 		cm_err_set(err, "the legs of %s/%s changed during the command: try again", w->vg,
 			   w->lv);
@@ -103,7 +103,7 @@ static int legs_add(const struct work *w, uint32_t subs, struct chain *c, uint32
 	struct names new;
 	int r = 0;
 
-	names_split(w->adopt, &new);
+	names_split(w->change.adopt, &new);
 	*leg_count = kept_leg_count(w->mir, subs) + new.count;
 	if (*leg_count < had && had > redundancy_of(w->mir).legs_wanted)
 		r = chain_step(c, mir_edit_legs_wanted(*c->text, w->vg, w->lv, had, &c->next, err));
@@ -138,7 +138,7 @@ int commit_repair_edit(const struct work *w, const char *text, char **edited, st
 	uint32_t leg_count = 0, subs = commit_repair_subs(w);
 	bool is_log_lost = mir->has_log && subs >> mir->leg_count == leg_bit(mir->log_count) - 1;
 	/* A mirrored log keeps its UUID, and with that the leg states. */
-	bool extends_log = mir->log_count > 1 && !is_log_lost && *w->adopt;
+	bool extends_log = mir->log_count > 1 && !is_log_lost && *w->change.adopt;
 	struct chain c = { edited, NULL };
 	int r;
 
@@ -148,19 +148,21 @@ int commit_repair_edit(const struct work *w, const char *text, char **edited, st
 		r = commit_log_edit(w, edited, err);
 	if (!r)
 		r = subs_remove(w, subs, is_log_lost, &c, err);
-	if (!r && *w->log)
-		r = chain_step(&c, mir_edit_adopt(*edited, w->vg, w->lv, NULL, 0, w->log, &c.next,
+	if (!r && *w->change.log)
+		r = chain_step(&c, mir_edit_adopt(*edited, w->vg, w->lv, NULL, 0, w->change.log,
+						  &c.next,
 						  err));
-	if (!r && !extends_log && leg_count > 1 && w->wants_log_copies)
+	if (!r && !extends_log && leg_count > 1 && w->change.wants_log_copies)
 		r = commit_log_edit(w, edited, err);
 	return r;
 }
 
 bool commit_repair_drop_replacements(struct work *w)
 {
-	if (!w->is_repair || w->is_replace || (!*w->make && !w->wants_log_copies))
+	if (!w->change.is_repair || w->change.is_replace ||
+	    (!*w->change.make && !w->change.wants_log_copies))
 		return false;
-	w->make = w->adopt = w->log = "";
-	w->has_new_legs = w->wants_log_copies = false;
+	w->change.make = w->change.adopt = w->change.log = "";
+	w->change.has_new_legs = w->change.wants_log_copies = false;
 	return true;
 }

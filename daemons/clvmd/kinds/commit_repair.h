@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * commit_repair.h - the edit of a repair. One commit removes the lost sub-LVs of w->leave, adopts
+ * commit_repair.h - the edit of a repair. One commit removes the lost sub-LVs of `leave`, adopts
  * their replacements, and records any legs that stay lost.
  */
 #ifndef CM_CLVMD_COMMIT_REPAIR_H
@@ -9,7 +9,7 @@
 #include "daemons/clvmd/worker/work.h"
 #include "lib/mirror/leg_view.h"
 
-/* The sub-LVs of w->leave, as a mask of mir_sub_at(). */
+/* The sub-LVs of w->change.leave, as a mask of mir_sub_at(). */
 uint32_t commit_repair_subs(const struct work *w);
 
 /*

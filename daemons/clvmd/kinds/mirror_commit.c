@@ -24,9 +24,9 @@
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
-#include "daemons/clvmd/worker/scrub_legs.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/log_init.h"
+#include "lib/activate/scrub_legs.h"
 #include "lib/edit/mir_edit.h"
 #include "lib/mirror/leg_source.h"
 
@@ -52,11 +52,6 @@ static const char *given(const char *arg)
 	return arg && *arg ? arg : NULL;
 }
 
-static bool is_resync(const struct work *w)
-{
-	return w->has_new_legs && !strncmp(w->words, "vgck\t", 5);
-}
-
 /* ---- legs and logs that an edited text makes part of the mirror, or takes out of it ---- */
 
 /* It may be the only good one: who has asked without `insync` has meant another. */
@@ -70,7 +65,8 @@ static bool has_first_leg(const struct mir *mir, const char *const *leg, uint32_
 
 static int text_edit(const struct work *w, const char *text, char **edited, struct cm_errmsg *err)
 {
-	const char *leaving = given(w->leave), *adopted = given(w->adopt), *leg[MIR_LEGS_MAX];
+	const char *leaving = given(w->change.leave), *adopted = given(w->change.adopt),
+			      *leg[MIR_LEGS_MAX];
 	char *names = strdup(leaving ? leaving : adopted ? adopted : ""), *at = NULL;
 	uint32_t count = 0;
 	int r = 0;
@@ -80,22 +76,25 @@ static int text_edit(const struct work *w, const char *text, char **edited, stru
 	for (char *name = strtok_r(names, "\t", &at); name && count < MIR_LEGS_MAX;
 	     name = strtok_r(NULL, "\t", &at))
 		leg[count++] = name;
-	if (leaving && !w->wants_sync && !commit_legs_drops_stale(&commit.legs, w) &&
+	if (leaving && !w->change.wants_sync && !commit_legs_drops_stale(&commit.legs, w) &&
 	    has_first_leg(w->mir, leg, count)) {
 		cm_err_set(err, "the legs of %s/%s changed during the command: try again",
 			   w->vg, w->lv);
 		free(names);
 		return -EAGAIN;
 	}
-	if (w->region_sect)
-		r = mir_edit_regions(text, w->vg, w->lv, w->region_sect, edited, err);
-	else if (given(w->source))
-		r = mir_edit_legs_first(text, w->vg, w->lv, leg_source_parse(w->mir, w->source),
+	if (w->change.region_sect)
+		r = mir_edit_regions(text, w->vg, w->lv, w->change.region_sect, edited, err);
+	else if (given(w->change.source))
+		r = mir_edit_legs_first(text, w->vg, w->lv,
+					leg_source_parse(w->mir, w->change.source),
 					edited, err);
 	else if (leaving)
-		r = mir_edit_leave(text, w->vg, w->lv, leg, count, given(w->split), edited, err);
-	else if (count || given(w->log))
-		r = mir_edit_adopt(text, w->vg, w->lv, leg, count, given(w->log), edited, err);
+		r = mir_edit_leave(text, w->vg, w->lv, leg, count, given(w->change.split), edited,
+				   err);
+	else if (count || given(w->change.log))
+		r = mir_edit_adopt(text, w->vg, w->lv, leg, count, given(w->change.log), edited,
+				   err);
 	else
 		*edited = strdup(text);
 	free(names);
@@ -125,7 +124,7 @@ static int size_check(const struct work *w, struct cm_errmsg *err)
 	if (next.is_plain)
 		return 0;
 	if (!commit.size.before_extents) {
-		if (strncmp(w->words, "lvextend", 8) != 0 && strncmp(w->words, "lvresize", 8) != 0)
+		if (w->change.op != CHANGE_EXTEND && w->change.op != CHANGE_RESIZE)
 			return 0;
 		cm_err_set(err, "LVM did not report the new size of %s/%s", w->vg, w->lv);
 		return -EIO;
@@ -141,11 +140,11 @@ static int edit_check(const struct work *w, const char *text, struct cm_errmsg *
 	if (!r)
 		r = commit_legs_check(&commit.legs, w, commit.next, err);
 	if (!r)
-		r = w->is_repair ? commit_repair_check_disks(w, commit.next, err) :
+		r = w->change.is_repair ? commit_repair_check_disks(w, commit.next, err) :
 				   work_disks_check(w, commit.next, false, err);
 	if (!r)
 		r = work_limits_check(w, commit.next, err);
-	return r || !w->region_sect ? r : room_check(commit.next, err);
+	return r || !w->change.region_sect ? r : room_check(commit.next, err);
 }
 
 /* The command is then to restore that text. */
@@ -154,14 +153,15 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	char *text = NULL, *wrapped = NULL, *edited = NULL;
 	int r;
 
-	if (!given(w->leave) && !given(w->adopt) && !given(w->log) && !w->region_sect &&
-	    !w->needs_log_copies && !given(w->source))
+	if (!given(w->change.leave) && !given(w->change.adopt) && !given(w->change.log) &&
+	    !w->change.region_sect &&
+	    !w->change.needs_log_copies && !given(w->change.source))
 		return 0;
 	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
-	if (!r && w->wrap_region_sect)
-		r = mir_edit_wrap(text, w->vg, w->lv, w->wrap_region_sect, &wrapped, err);
+	if (!r && w->change.wrap_region_sect)
+		r = mir_edit_wrap(text, w->vg, w->lv, w->change.wrap_region_sect, &wrapped, err);
 	if (!r)
-		r = w->is_repair ? commit_repair_edit(w, text, &edited, err) :
+		r = w->change.is_repair ? commit_repair_edit(w, text, &edited, err) :
 				   text_edit(w, wrapped ? wrapped : text, &edited, err);
 	if (!r)
 		r = edit_check(w, edited, err);
@@ -206,9 +206,9 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 	static const struct timespec second = { .tv_sec = 1 };
 	const char *uuid = commit.live.log_uuid;
 	/* A new leg must get every node's writes, and a failed leg holds none up. */
-	bool can_wait = w->has_new_legs && commit.legs.has_states &&
+	bool can_wait = w->change.has_new_legs && commit.legs.has_states &&
 			!leg_view_lacks_log(&commit.legs.view);
-	bool is_urgent = commit.is_behind || (w->is_repair && !can_wait);
+	bool is_urgent = commit.is_behind || (w->change.is_repair && !can_wait);
 	int r = cmq_status(uuid, s, err);
 
 	for (uint32_t i = 0; !r && !is_urgent && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
@@ -254,7 +254,7 @@ static int parked_look(struct work *w, struct cm_errmsg *err)
 	struct act act;
 	int r;
 
-	if (!w->is_repair) {
+	if (!w->change.is_repair) {
 		cm_err_set(err, "%s/%s lacks a disk here: lvconvert --repair %s/%s first", w->vg,
 			   w->lv, w->vg, w->lv);
 		return -ENODEV;
@@ -283,14 +283,14 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 									     running_look(w, err);
 	if (r || (w->mir->is_plain && !commit.is_behind))
 		return r;
-	w->wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
+	w->change.wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
 	/* Without leg states, only the first leg has the regions that are out of sync. */
-	w->wants_sync |= given(w->source) && !commit.legs.view.states.gen;
+	w->change.wants_sync |= given(w->change.source) && !commit.legs.view.states.gen;
 	r = commit_legs_check(&commit.legs, w, NULL, err);
-	if (r || !w->wants_sync || commit.was_synced)
+	if (r || !w->change.wants_sync || commit.was_synced)
 		return r;
 	cm_err_set(err, "%s/%s is not in sync yet%s: wait until lvs shows 100.00", w->vg, w->lv,
-		   w->region_sect || given(w->source) ? "" :
+		   w->change.region_sect || given(w->change.source) ? "" :
 		   ", and a leg to be removed may be the only good one");
 	return -EAGAIN;
 }
@@ -305,7 +305,7 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
 	const struct mir *mir = w->mir;
 	char missing[CVW_TEXT_BYTES];
 
-	if (!given(w->lost) || (w->drops_failed && commit.legs.has_states))
+	if (!given(w->lost) || (w->change.drops_failed && commit.legs.has_states))
 		return 0;
 	work_parts_missing(mir, missing);
 	if (strcmp(missing, w->lost)) {
@@ -328,10 +328,10 @@ static int check_lost(const struct work *w, struct cm_errmsg *err)
  * no matter. */
 static int result_check(const struct work *w, struct cm_errmsg *err)
 {
-	bool has_new_extents = w->has_new_legs ||
+	bool has_new_extents = w->change.has_new_legs ||
 			       commit.size.after_extents > commit.size.before_extents;
 
-	if (!has_new_extents && !strncmp(w->words, "lvconvert", 9))
+	if (!has_new_extents && w->change.op == CHANGE_CONVERT)
 		return 0;
 	return work_disks_check(w, w->mir, has_new_extents, err);
 }
@@ -339,7 +339,7 @@ static int result_check(const struct work *w, struct cm_errmsg *err)
 /* With nothing in sync no other leg would be read any more. */
 static int check_source(const struct work *w, struct cm_errmsg *err)
 {
-	if (!w->has_new_legs || w->is_repair || !work_parts_first_fails(&commit.live))
+	if (!w->change.has_new_legs || w->change.is_repair || !work_parts_first_fails(&commit.live))
 		return 0;
 	cm_err_set(err, "the first leg of %s/%s fails, and it would be the source of the resync: "
 		   "lvconvert --repair %s/%s first", w->vg, w->lv, w->vg, w->lv);
@@ -352,7 +352,7 @@ static int check(struct work *w, struct cm_errmsg *err)
 
 	if (!r)
 		r = check_lost(w, err);
-	if (!r && w->is_repair)
+	if (!r && w->change.is_repair)
 		r = commit_repair_check(w, &commit.legs.view, err);
 	return r ? r : check_source(w, err);
 }
@@ -441,7 +441,8 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 			     commit.legs.has_states && !commit.legs.view.states.joining &&
 			     may_export(mir) && log_look_unexported(mir, commit.copies, oos);
 	/* It does so for a new leg too, so a repair need not export such a log. */
-	commit.keeps_log = w->is_repair && w->has_new_legs && commit.legs.has_states &&
+	commit.keeps_log = w->change.is_repair && w->change.has_new_legs &&
+			   commit.legs.has_states &&
 			   log_look_unexported(mir, commit.copies, oos);
 	if (commit.keeps_log)
 		bits_fill(oos, true);
@@ -462,7 +463,8 @@ static int log_before(const struct work *w, struct bits *oos, struct cm_errmsg *
 static bool log_would_lie(const struct work *w)
 {
 	/* One that is lost is not read any more, and goes with this repair. */
-	return (w->has_new_legs || w->region_sect) && commit.copies && !commit.keeps_log;
+	return (w->change.has_new_legs || w->change.region_sect) && commit.copies &&
+	       !commit.keeps_log;
 }
 
 /* The last region is no whole one, and gets a new part, which its bit knows nothing of. */
@@ -506,7 +508,7 @@ static int new_log_keep_current(const struct work *w, const struct bits *oos, st
 	const struct leg_view *view = &commit.legs.view;
 	int r;
 
-	if (!commit.legs.has_states || !view->states.gen || w->is_repair || w->has_doubt ||
+	if (!commit.legs.has_states || !view->states.gen || w->change.is_repair || w->has_doubt ||
 	    !bits_weight(oos) || (view->legs.set.images & ~view->states.current))
 		return 0;
 	r = log_set_legs_current(w->mir, copies_reused(w->mir, commit.next), err);
@@ -524,7 +526,8 @@ static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_
 	}
 	if (log_would_lie(w))
 		r = log_tell_all(w->mir, commit.copies, false,
-				 is_resync(w) ? LOG_ERASE_RECORDS : LOG_ERASE_NOTHING, err);
+				 w->change.op == CHANGE_RESYNC ? LOG_ERASE_RECORDS :
+				 LOG_ERASE_NOTHING, err);
 	else if (last_region_grows(w))
 		r = log_doubt_last(w->mir, oos, err);
 	else if (commit.exports_log)
@@ -532,7 +535,7 @@ static int logs_prepare(const struct work *w, const struct bits *oos, struct cm_
 	else
 		r = log_tell(w->mir, copies_reused(w->mir, commit.next), oos, LOG_ERASE_NOTHING,
 			     err);
-	if (r || w->has_new_legs)	/* new copies start with nothing in sync */
+	if (r || w->change.has_new_legs)	/* new copies start with nothing in sync */
 		return r;
 	r = log_tell(&commit.new_copies.mir, LOG_COPIES_ALL, oos, LOG_ERASE_NOTHING, err);
 	return r ? r : new_log_keep_current(w, oos, err);
@@ -565,12 +568,12 @@ static bool has_other_legs(const struct mir *mir, const struct before *before)
 static int log_after(const struct work *w, struct before *before, struct cm_errmsg *err)
 {
 	const struct mir *mir = w->mir;
-	bool has_news = !w->has_new_legs && has_other_legs(mir, before);
+	bool has_news = !w->change.has_new_legs && has_other_legs(mir, before);
 	bool is_new = mir->has_log && !commit.next && strcmp(before->log_uuid, mir->log_uuid);
-	bool is_recut = mir->has_log && w->region_sect;
+	bool is_recut = mir->has_log && w->change.region_sect;
 	int r;
 
-	if (has_news || w->has_new_legs)
+	if (has_news || w->change.has_new_legs)
 		bits_fill(&before->oos, true);
 	if (!is_new && !is_recut && !(has_news && mir->has_log))
 		return 0;
@@ -589,7 +592,7 @@ static int change_metadata(struct work *w, struct before *before, struct cm_errm
 	struct cm_errmsg why;
 
 	commit_reread(w, before->seqno);
-	if (w->mir->seqno == before->seqno && (r || !is_resync(w))) {
+	if (w->mir->seqno == before->seqno && (r || w->change.op != CHANGE_RESYNC)) {
 		log_restore(w, &before->oos);
 		/* -ECANCELED: nothing was to be done */
 		return r || commit.is_behind || w->is_reformat ? r : -ECANCELED;
@@ -627,7 +630,7 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 	legs = mir_real_leg_count(w->mir);
 	if (legs < had)
 		(void)work_redundancy_tag(w->mir, had);
-	else if (w->is_repair)	/* its edit has recorded any loss */
+	else if (w->change.is_repair)	/* its edit has recorded any loss */
 		work_redundancy_untag(w->mir, legs);
 	else	/* legs that are removed on purpose are not lost */
 		work_redundancy_untag(w->mir, legs > before->leg_count ? legs : before->leg_count);
@@ -638,7 +641,7 @@ static int change_recording_loss(struct work *w, struct before *before, struct c
 static int check_log_left(const struct work *w, struct cm_errmsg *err)
 {
 	uint32_t missing = leg_subs_missing(w->mir) >> w->mir->leg_count;
-	bool is_rewritten = w->has_new_legs || w->wants_log_copies;
+	bool is_rewritten = w->change.has_new_legs || w->change.wants_log_copies;
 
 	if (!w->has_doubt || missing == leg_bit(w->mir->log_count) - 1 ||
 	    (missing && !is_rewritten))
@@ -663,18 +666,18 @@ static int commit_go(struct work *w, bool *is_synced, struct cm_errmsg *err)
 	if (r)
 		return r;
 	before_fill(w->mir, &before);
-	if (w->wants_sync && bits_weight(&before.oos)) {
+	if (w->change.wants_sync && bits_weight(&before.oos)) {
 		cm_err_set(err, "%s/%s went out of sync during the change: try again", w->vg,
 			   w->lv);
 		r = -EAGAIN;
 	}
-	if (!r && !strncmp(w->words, "vgck\t", 5) && !commit.is_behind)
+	if (!r && lv_change_keeps_metadata(&w->change) && !commit.is_behind)
 		work_rewrite_ranges(w, &commit.live, &before.oos);
 	if (!r)
 		r = logs_prepare(w, &before.oos, err);
 	if (!r)
 		r = change_recording_loss(w, &before, err);
-	if (!r && is_resync(w))
+	if (!r && w->change.op == CHANGE_RESYNC)
 		scrub_legs_store_resync(w->mir);
 	*is_synced = !bits_weight(&before.oos) && !w->mir->is_plain &&
 		     w->mir->len_sect <= before.len_sect;

@@ -87,7 +87,7 @@ static int finish_check(struct work *w, struct cm_errmsg *err)
 
 	if (move_state_of(w->mir) != RECORD_MOVE_COPYING)
 		return refuse(w, -EALREADY, "is not being moved", err);
-	w->wants_sync = true;
+	w->change.wants_sync = true;
 	r = mirror_commit_ops.check(w, err);
 	return r ? r : legs_check(w->mir, err);
 }
@@ -124,9 +124,9 @@ static int abort_check(struct work *w, struct cm_errmsg *err)
 		       w->mir->move->destination_lv);
 	/* Writers would wait for the discard. */
 	(void)snprintf(config, sizeof(config), "%s\ndevices/issue_discards=0",
-		       w->config ? w->config : "");
+		       w->change.config ? w->change.config : "");
 	w->words = words;
-	w->config = config;
+	w->change.config = config;
 	return mirror_commit_ops.check(w, err);
 }
 
@@ -149,9 +149,10 @@ static const struct move_step steps[] = {
 /* Properties, empty changes, and repairs that keep a real leg. */
 static bool may_change(const struct work *w)
 {
-	if (w->is_repair)
-		return mir_real_leg_count(w->mir) > 1 && !*w->make && !w->wants_log_copies;
-	return !strncmp(w->words, "lvchange\t", 9) || !strncmp(w->words, "vgck\t", 5);
+	if (w->change.is_repair)
+		return mir_real_leg_count(w->mir) > 1 && !*w->change.make &&
+		       !w->change.wants_log_copies;
+	return w->change.op == CHANGE_PROPERTIES || lv_change_keeps_metadata(&w->change);
 }
 
 int move_check_change(const struct work *w, struct cm_errmsg *err)
@@ -228,7 +229,7 @@ static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 	if (w->mir->seqno == seqno)
 		return r ? r : refuse(w, -EIO, "is unchanged: LVM has written no metadata", err);
 	/* For a core log: the copy is complete, or both legs map the same extents. */
-	*is_synced = w->wants_sync || (move_state_of(w->mir) == RECORD_MOVE_ABORTED &&
+	*is_synced = w->change.wants_sync || (move_state_of(w->mir) == RECORD_MOVE_ABORTED &&
 				       mir_real_leg_count(w->mir) == 1);
 	return 0;
 }

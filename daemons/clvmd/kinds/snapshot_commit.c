@@ -25,11 +25,6 @@
 static const struct commit_ops *const data_ops = &mirror_commit_ops;
 static struct snapshot_action action;
 
-static bool runs(const struct work *w, const char *command)
-{
-	return !strncmp(w->words, command, strlen(command));
-}
-
 static bool is_data_change(void)
 {
 	return action.type == ACTION_NONE || snapshot_action_reloads(&action);
@@ -46,9 +41,9 @@ static int data_change_check(const struct work *w, struct cm_errmsg *err)
 {
 	enum snapshot_action_type needed = action.type;
 
-	if (runs(w, "lvextend") || work_vg_may_reduce(w->words))
+	if (lv_change_resizes(&w->change))
 		needed = ACTION_GROW;
-	else if (runs(w, "lvrename") || strstr(w->words, "\t--permission") ||
+	else if (w->change.op == CHANGE_RENAME || strstr(w->words, "\t--permission") ||
 		 strstr(w->words, "\t-p"))
 		needed = ACTION_RELOAD;
 	if (needed == action.type)
@@ -68,7 +63,9 @@ static int merge_check(const struct work *w, struct cm_errmsg *err)
 		return 0;
 	(void)local_store_read(CLVMD_LOCAL_STORES, merging->dm_uuid, &store);
 	local_store_read_status(&store);
-	if (action.type == ACTION_CREATE || action.type == ACTION_MERGE)
+	if (action.type == ACTION_MERGE)	/* one that was delayed */
+		is_allowed = !stack_merging(w->mir) && !strcmp(action.name, merging->store.lv_name);
+	else if (action.type == ACTION_CREATE)
 		is_allowed = false;
 	else if (!stack_merging(w->mir))
 		is_allowed = strcmp(w->action, "merged") != 0;
@@ -172,7 +169,8 @@ static int creation_prepare(struct work *w, struct cm_errmsg *err)
 	int r;
 
 	for (uint32_t i = 0; i < w->mir->stray_count; i++)
-		if (strstr(w->mir->stray[i], MIR_NEW_COW) && strstr(w->make, w->mir->stray[i]))
+		if (strstr(w->mir->stray[i], MIR_NEW_COW) &&
+		    strstr(w->change.make, w->mir->stray[i]))
 			cow = w->mir->stray[i];
 	if (!cow) {
 		cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
@@ -203,7 +201,7 @@ static int merge_prepare(struct work *w, struct cm_errmsg *err)
 	}
 	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 	if (!r)
-		r = mir_edit_merge(text, w->vg, w->lv, action.name, &edited, err);
+		r = mir_edit_merge(text, w->vg, w->lv, action.name, NULL, &edited, err);
 	if (!r)
 		r = commit_edit_set(w, text, edited, err);
 	free(edited);
@@ -239,7 +237,6 @@ static int prune_check(const struct work *w, struct cm_errmsg *err)
 
 static int prepare(struct work *w, struct cm_errmsg *err)
 {
-	static char config[2048];
 	struct lvm_size size;
 	int r = 0;
 
@@ -247,9 +244,6 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 		return data_ops->prepare(w, err);
 	if (action.type == ACTION_PRUNE)
 		return prune_check(w, err);
-	/* Writers wait for lvremove, and a discard can take minutes. */
-	(void)snprintf(config, sizeof(config), "%s\ndevices/issue_discards=0", w->config);
-	w->config = config;
 	if (action.type == ACTION_CREATE)
 		r = creation_prepare(w, err);
 	else if (action.type == ACTION_MERGE)

@@ -64,6 +64,13 @@ static int device_create(const struct dmdev_create *create, struct mir_dev *dev,
 	return r ? r : dmdev_create(create, dev, err);
 }
 
+static bool is_exclusive(const struct mir *mir)
+{
+	struct record record;
+
+	return !record_read(mir->dm_uuid, &record) && record.is_exclusive;
+}
+
 int device_start(const struct stack *stack, const struct mir_snapshot *snapshot,
 		 const struct dmdev_target *target, struct cm_errmsg *err)
 {
@@ -74,8 +81,9 @@ int device_start(const struct stack *stack, const struct mir_snapshot *snapshot,
 		.dm_name = snapshot ? snapshot->dm_name : mir->dm_name,
 		.dm_uuid = snapshot ? snapshot->dm_uuid : mir->dm_uuid,
 		.is_read_only = snapshot ? snapshot->is_read_only : mir->is_read_only,
-		.is_snapshot = snapshot, .has_minor = !snapshot && mir->has_minor,
-		.minor = mir->minor, .target_count = 1, .target = target, .cookie = stack->cookie,
+		.is_snapshot = snapshot, .minor = snapshot ? snapshot->minor : mir->minor,
+		.has_minor = snapshot ? snapshot->has_minor && is_exclusive(mir) : mir->has_minor,
+		.target_count = 1, .target = target, .cookie = stack->cookie,
 	};
 	struct dmdev_info info;
 	int r = dmdev_info(create.dm_uuid, &info, err);

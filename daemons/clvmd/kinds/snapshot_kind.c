@@ -10,6 +10,7 @@
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/activate/local_store.h"
+#include "lib/mirror/merge_state.h"
 
 #define REMOVE_RETRY_MS 5000U
 
@@ -78,6 +79,8 @@ static int run(struct work *w, bool is_running, struct cm_errmsg *err)
 	r = is_running ? stack_origin_suspend(w, err) : 0;
 	if (!r)
 		r = stack_begin(w->dm_uuid, err);
+	if (!r && !is_running && w->mir->merging && !w->mir->merging->is_marked_invalid)
+		r = merge_mark_begun(w->mir->merging, err);
 	if (!r && !is_running && w->mir->merging)
 		r = stack_merge_allow(w->dm_uuid, err);
 	if (!r)

@@ -46,6 +46,7 @@
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/loop.h"
+#include "lib/daemon/lv_change.h"
 
 #define HOST_OPS_MAX		32u	/* led at a time */
 #define HOST_PARTS_MAX		64u	/* worked on at a time */
@@ -81,19 +82,9 @@ struct change {
 	char kind[CVW_KIND_BYTES], action[CVW_ACTION_BYTES];	/* as in struct work */
 	uint32_t freeze_count;		/* nodes that were asked to freeze */
 	uint32_t freezer;		/* the node that has frozen for all, or 0 */
-	char words[CTL_REQ_MAX], config[1024], adopt[1024], log[CVW_NAME_BYTES];
-	char leave[1024], split[CVW_NAME_BYTES];
-	char source[1024], vote[1024];	/* as in struct work */
-	char make[CTL_REQ_MAX];		/* the commands that make what is adopted */
-	uint32_t region_sect;		/* 0 = as they are */
-	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes */
-	bool has_new_legs, wants_sync, is_test;
-	bool needs_log_copies, wants_log_copies;	/* these five: as in struct work */
-	char log_pvs[CTL_REQ_MAX];
-	uint32_t log_extents;
-	bool is_repair, is_replace, drops_failed;
-	bool is_unasked;		/* by policy: of what all nodes have lost, and no more */
-	char lost[CVW_TEXT_BYTES];	/* these parts */
+	struct lv_change asked;		/* its texts are in @parsed */
+	char parsed[CTL_REQ_MAX];
+	char lost[CVW_TEXT_BYTES];	/* by all nodes, if asked.is_unasked */
 	bool was_whole;			/* and the others have all that they had */
 	char missing[4096];		/* disks that nodes do not see: "NODE UUID UUID;" */
 	char limits[DEVICE_LIMITS_BYTES];	/* of the devices on all nodes */
@@ -358,6 +349,8 @@ void lock_adopt_all(struct host *h);
 bool lock_is_any(struct host *h);
 
 /* ---- host_change.c ---- */
+/* Copies @asked into @c. */
+int change_set(struct change *c, const struct lv_change *asked, struct cm_errmsg *err);
 /* All are prepared: have the stock command tried, then GO. */
 void change_try(struct host *h, struct op *op);
 /* Ask the next node to freeze, or send GO. */

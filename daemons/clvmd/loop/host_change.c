@@ -41,14 +41,6 @@ static const char *arg_build(char *arg, size_t size, const char *key, const char
 	return arg;
 }
 
-static const char *number_build(char *arg, size_t size, const char *key, uint32_t value)
-{
-	char text[16];
-
-	(void)snprintf(text, sizeof(text), "%u", value);
-	return arg_build(arg, size, key, text);
-}
-
 /* Who takes part. */
 static const char *view_build(char *arg, size_t size, const struct op *op)
 {
@@ -58,56 +50,42 @@ static const char *view_build(char *arg, size_t size, const struct op *op)
 	return arg;
 }
 
+int change_set(struct change *c, const struct lv_change *asked, struct cm_errmsg *err)
+{
+	int r = lv_change_encode(asked, c->parsed);
+	struct ctl_req req;
+
+	cm_err_set(err, "the request is too long");
+	if (!r)
+		r = ctl_req_parse(c->parsed, &req, err);
+	return r ? r : lv_change_decode(&req, &c->asked, err);
+}
+
 static int worker_start(struct host *h, struct op *op)
 {
 	struct change *c = op->change;
 	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	char provider[64], config[sizeof(c->config) + 8], adopt[sizeof(c->adopt) + 8];
-	char log[sizeof(c->log) + 8], leave[sizeof(c->leave) + 8], split[sizeof(c->split) + 8];
-	static char words[sizeof(c->words) + 8], missing[sizeof(c->missing) + 16];
-	static char make[sizeof(c->make) + 8], limits[sizeof(c->limits) + 8];
-	char regions[32], wrap[32], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
-	static char log_pvs[sizeof(c->log_pvs) + 8];
-	char log_extents[32], kind[sizeof(c->kind) + 8], action[sizeof(c->action) + 8];
-	char source[sizeof(c->source) + 8], vote[sizeof(c->vote) + 8];
+	char provider[64], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
+	static char missing[sizeof(c->missing) + 16], limits[sizeof(c->limits) + 8];
+	static char request[CTL_REQ_MAX + 8] = "change=";
 	const char *const args[] = {
 		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
 		arg_build(lv, sizeof(lv), "lv", op->lv),
 		arg_build(uuid, sizeof(uuid), "dm_uuid", op->dm_uuid),
 		arg_build(provider, sizeof(provider), "provider", h->provider),
-		arg_build(kind, sizeof(kind), "kind", c->kind),
-		arg_build(action, sizeof(action), "action", c->action),
-		arg_build(words, sizeof(words), "words", c->words),
-		arg_build(config, sizeof(config), "config", c->config),
-		arg_build(make, sizeof(make), "make", c->make),
-		arg_build(adopt, sizeof(adopt), "adopt", c->adopt),
-		arg_build(log, sizeof(log), "log", c->log),
-		arg_build(leave, sizeof(leave), "leave", c->leave),
-		arg_build(split, sizeof(split), "split", c->split),
-		arg_build(source, sizeof(source), "source", c->source),
-		arg_build(vote, sizeof(vote), "vote", c->vote),
 		arg_build(lost, sizeof(lost), "lost", c->lost),
 		arg_build(missing, sizeof(missing), "missing", c->missing),
 		arg_build(limits, sizeof(limits), "limits", c->limits),
-		number_build(regions, sizeof(regions), "regions", c->region_sect),
-		number_build(wrap, sizeof(wrap), "wrap", c->wrap_region_sect),
-		arg_build(log_pvs, sizeof(log_pvs), "logpvs", c->log_pvs),
-		number_build(log_extents, sizeof(log_extents), "logextents", c->log_extents),
-		c->needs_log_copies ? "mirrorlog=1" : "mirrorlog=0",
-		c->wants_log_copies ? "trymirrorlog=1" : "trymirrorlog=0",
 		op->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0",
-		c->is_repair ? "repair=1" : "repair=0", c->is_replace ? "replace=1" : "replace=0",
-		c->drops_failed ? "failed=1" : "failed=0",
-		view_build(view, sizeof(view), op),
-		c->has_new_legs ? "newlegs=1" : "newlegs=0",
-		c->wants_sync ? "insync=1" : "insync=0", c->is_test ? "test=1" : "test=0",
+		view_build(view, sizeof(view), op), request,
 		c->was_whole ? "whole=1" : "whole=0", NULL,
 	};
 
 	c->op = op;
 	c->host = h;
-	c->has_made = *c->make;
-	return child_start(&c->commit, h->loop, args, on_line, on_end, c);
+	c->has_made = *c->asked.make;
+	return lv_change_encode(&c->asked, request + strlen("change=")) ?:
+	       child_start(&c->commit, h->loop, args, on_line, on_end, c);
 }
 
 /* "PARTS" or "PARTS (the other legs have all data)", of which that is cut off. */
@@ -150,7 +128,7 @@ static int lost_agree(struct host *h, struct op *op)
 			       clu_node_name(h->clu, node->nodeid), *parts ? parts : "nothing");
 		return -EAGAIN;
 	}
-	if (*c->lost || c->drops_failed)	/* a failed leg may still be readable */
+	if (*c->lost || c->asked.drops_failed)	/* a failed leg may still be readable */
 		return 0;
 	(void)snprintf(c->text, sizeof(c->text), "every node can read its legs and log");
 	return -EAGAIN;
@@ -165,7 +143,8 @@ static void missing_collect(struct host *h, struct op *op)
 	for (uint32_t i = 0; i < op->node_count; i++) {
 		const struct op_node *node = &op->node[i];
 
-		if ((!*node->text && !c->is_repair) || !strcmp(node->text, WORK_NOTE_ABSENT) ||
+		if ((!*node->text && !c->asked.is_repair) ||
+		    !strcmp(node->text, WORK_NOTE_ABSENT) ||
 		    len + CVW_TEXT_BYTES + 128 > sizeof(c->missing))
 			continue;
 		len += (size_t)snprintf(c->missing + len, sizeof(c->missing) - len, "%.99s %s;",
@@ -179,7 +158,7 @@ void change_try(struct host *h, struct op *op)
 
 	op_stage(h, op, OP_TRY, 0);
 	op->deadline_ms = LOOP_NEVER;	/* the worker has its own */
-	if (c->is_unasked && !c->code)
+	if (c->asked.is_unasked && !c->code)
 		c->code = lost_agree(h, op);
 	else
 		missing_collect(h, op);
@@ -225,7 +204,7 @@ static bool is_safe_to_commit(const struct host *h, struct op *op)
 		failed(op->change, -EAGAIN, "the node that froze the file system has left");
 		return false;
 	}
-	if (op->change->is_repair)
+	if (op->change->asked.is_repair)
 		return true;
 	for (uint32_t i = 0; i < op->node_count; i++) {
 		if (strcmp(op->node[i].text, WORK_NOTE_HANGING) != 0)
@@ -285,7 +264,7 @@ static void on_ready(struct change *c, int code, const char *text)
 	if (code == WORK_E_FOREIGN)
 		host_mirror_note(c->host, op->dm_uuid, "not changed: %s", text);
 	c->has_made &= !code;		/* then it has removed them, or said so */
-	if (code || c->is_test) {
+	if (code || c->asked.is_test) {
 		op_undo(c->host, op);
 		return;
 	}

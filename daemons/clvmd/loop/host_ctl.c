@@ -182,37 +182,6 @@ static bool is_set(const struct ctl_req *req, const char *key)
 	return value && !strcmp(value, "1");
 }
 
-static int regions_get(const struct ctl_req *req, const char *key, uint32_t *region_sect,
-		       struct cm_errmsg *err)
-{
-	uint64_t value = 0;
-	int r = ctl_req_get(req, key) ? ctl_req_get_u64(req, key, UINT32_MAX, &value, err) : 0;
-
-	*region_sect = (uint32_t)value;
-	return r;
-}
-
-static bool is_one_change(const struct change *c)
-{
-	if (c->is_repair)
-		return *c->leave && !*c->source && !*c->words && !*c->split && !c->region_sect &&
-		       !c->wrap_region_sect;
-	if ((*c->split && !*c->leave) || (c->wrap_region_sect && !*c->adopt) ||
-	    ((*c->make || c->wants_log_copies) && !*c->adopt && !*c->log))
-		return false;
-	return !!*c->words + (*c->adopt || *c->log || c->needs_log_copies) + !!*c->leave +
-	       !!*c->source + !!c->region_sect == 1;
-}
-
-static int log_copies_get(const struct ctl_req *req, struct change *change, struct cm_errmsg *err)
-{
-	int r = text_get(req, "logpvs", change->log_pvs, sizeof(change->log_pvs), err);
-
-	change->needs_log_copies = is_set(req, "mirrorlog");
-	change->wants_log_copies = is_set(req, "trymirrorlog");
-	return r ? r : regions_get(req, "logextents", &change->log_extents, err);
-}
-
 static bool consists_of(const char *text, int (*is_allowed)(int))
 {
 	while (is_allowed((unsigned char)*text))
@@ -248,46 +217,16 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 				  struct cm_errmsg *err)
 {
 	struct change *change = calloc(1, sizeof(*change));
-	int r = change ? 0 : -ENOMEM;
+	struct lv_change asked;
+	int r = -ENOMEM;
 
 	cm_err_set(err, "no memory");
-	if (!r)
-		r = text_get(req, "words", change->words, sizeof(change->words), err);
-	if (!r)
-		r = text_get(req, "config", change->config, sizeof(change->config), err);
-	if (!r)
-		r = text_get(req, "make", change->make, sizeof(change->make), err);
-	if (!r)
-		r = text_get(req, "adopt", change->adopt, sizeof(change->adopt), err);
-	if (!r)
-		r = text_get(req, "log", change->log, sizeof(change->log), err);
-	if (!r)
-		r = text_get(req, "leave", change->leave, sizeof(change->leave), err);
-	if (!r)
-		r = text_get(req, "split", change->split, sizeof(change->split), err);
-	if (!r)
-		r = text_get(req, "source", change->source, sizeof(change->source), err);
-	if (!r)
-		r = text_get(req, "vote", change->vote, sizeof(change->vote), err);
-	if (!r)
-		r = regions_get(req, "regions", &change->region_sect, err);
-	if (!r)
-		r = regions_get(req, "wrap", &change->wrap_region_sect, err);
-	if (!r)
-		r = log_copies_get(req, change, err);
+	if (change)
+		r = lv_change_decode(req, &asked, err);
 	if (!r)
 		r = kind_get(h, req, change, err);
 	if (!r)
-		change->is_repair = is_set(req, "repair");
-	/* For what every change does besides: it sweeps, and tables follow the metadata. */
-	if (!r && !*change->words && is_set(req, "empty"))
-		(void)snprintf(change->words, sizeof(change->words), "vgck\t%s",
-			       ctl_req_get(req, "vg"));
-	if (!r && !*change->action && !is_one_change(change)) {
-		cm_err_set(err, "change needs words=; or adopt= or log=, or both; or leave=, with "
-			   "split= or not; or source=; or regions=; or mirrorlog=1; or empty=1");
-		r = -EINVAL;
-	}
+		r = change_set(change, &asked, err);
 	if (!r && *h->no_change) {
 		cm_err_set(err, "%s", h->no_change);
 		r = CM_E_CLU_VERSION;
@@ -296,12 +235,6 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 		free(change);
 		return NULL;
 	}
-	change->has_new_legs = *change->adopt || is_set(req, "newlegs");
-	change->wants_sync = *change->split || change->region_sect || is_set(req, "insync");
-	change->is_test = is_set(req, "test");
-	change->is_replace = is_set(req, "replace");
-	change->drops_failed = is_set(req, "failed");
-	change->is_unasked = is_set(req, "unasked");
 	return change;
 }
 
@@ -316,7 +249,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_FIRST_LOST : 0);
 		ask.change = change_read(h, req, &err);
 		r = ask.change ? 0 : -EINVAL;
-		if (!r && ask.change->is_unasked) {
+		if (!r && ask.change->asked.is_unasked) {
 			ask.flags |= CVW_F_AUTO;
 			ask.is_quiet = true;	/* who asks says it, once */
 		}

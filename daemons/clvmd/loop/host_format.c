@@ -109,8 +109,9 @@ static int reformat_start(struct host *h, const struct mirror *m, struct ctl_con
 
 	if (!ask.change)
 		return -1;
-	(void)snprintf(ask.change->words, sizeof(ask.change->words), "vgck\t%s", m->vg);
-	ask.change->wants_sync = m->log_format == 1;
+	(void)change_set(ask.change, &(struct lv_change){ .is_empty = true },
+			 &(struct cm_errmsg){ "" });
+	ask.change->asked.wants_sync = m->log_format == 1;
 	lg_info("%s/%s: changing to log format %u", m->vg, m->lv, m->log_format == 1 ? 2 : 1);
 	if (!op_start(h, &ask, &ignored))
 		return 0;

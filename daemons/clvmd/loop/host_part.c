@@ -34,11 +34,14 @@ static void answer(struct host *h, uint64_t op, uint8_t type, int code, const ch
 /* What only the daemon knows; the worker asks the rest. Returns 0 or the code of the refusal. */
 static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errmsg *err)
 {
+	const struct mirror *m = host_mirror_find(h, msg->dm_uuid);
+
 	if (*h->refused && !msg->target) {
 		cm_err_set(err, "%s", h->refused);
 		return CM_E_CLU_VERSION;
 	}
-	if (msg->verb == CVW_CHANGE && msg->flags & CVW_F_AUTO &&
+	/* Only this node can repair an exclusive mirror, and its automatic repair has looked. */
+	if (msg->verb == CVW_CHANGE && msg->flags & CVW_F_AUTO && !(m && m->is_exclusive) &&
 	    !record_is_monitored(msg->dm_uuid)) {
 		cm_err_set(err, "%s/%s is not monitored: lvchange --monitor y there, or lvconvert "
 			   "--repair without --use-policies", msg->vg, msg->lv);

@@ -9,10 +9,10 @@
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/cluster/group_list.h"
 #include "lib/daemon/csnapd_ctl.h"
+#include "lib/metadata/discards.h"
 
 struct search {
-	char *text;
-	const struct work *command;	/* for reading @text, which most searches do not need */
+	const char *text;
 	struct cm_errmsg *err;
 };
 
@@ -28,17 +28,12 @@ static int member_check(void *ctx, const char *group, unsigned int nodeid)
 {
 	char dm_uuid[CVW_DM_UUID_BYTES], vg_uuid[MIR_UUID_BYTES], lv_uuid[MIR_UUID_BYTES];
 	struct search *search = ctx;
-	int r;
 
 	if (strncmp(group, CSNAPD_GROUP_PREFIX, strlen(CSNAPD_GROUP_PREFIX)) != 0)
 		return 0;
 	(void)snprintf(dm_uuid, sizeof(dm_uuid), "LVM-%s", group + strlen(CSNAPD_GROUP_PREFIX));
 	if (!cvw_dm_uuid_is_valid(dm_uuid))
 		return 0;
-	r = search->command && !search->text ?
-	    work_vg_scan_as_command(search->command, &search->text, search->err) : 0;
-	if (r)
-		return r;
 	record_vg_uuid(dm_uuid, vg_uuid);
 	record_lv_uuid(dm_uuid, lv_uuid);
 	if (!has_id(search->text, vg_uuid) || has_id(search->text, lv_uuid))
@@ -50,15 +45,20 @@ static int member_check(void *ctx, const char *group, unsigned int nodeid)
 
 int freed_stores_check(const char *text, struct cm_errmsg *err)
 {
-	return group_list(member_check, &(struct search){ .text = (char *)text, .err = err }, err);
+	return group_list(member_check, &(struct search){ .text = text, .err = err }, err);
 }
 
+/* Under the VG lock of a command that may allocate. */
 static int command_check(struct work *w, struct cm_errmsg *err)
 {
-	struct search search = { .command = w, .err = err };
-	int r = group_list(member_check, &search, err);
+	char *text;
+	int r = work_vg_read_as_command(w, &text, err);
 
-	free(search.text);
+	if (!r)
+		r = freed_stores_check(text, err);
+	if (!r)
+		free(discards_issue(text, w->vg, NULL));
+	free(text);
 	return r == -ENOENT ? 0 : r;	/* the command will not find the VG either */
 }
 

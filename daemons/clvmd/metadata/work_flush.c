@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "daemons/clvmd/metadata/work_vg.h"
-#include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/metadata_flush.h"
 
 void work_flush_pvs(const struct work *w)
@@ -54,10 +53,8 @@ void work_flush_labels(const struct metadata_view *view)
 
 static int command_flush(struct work *w, struct cm_errmsg *err)
 {
-	/* The command may have left out a device because it hangs. */
-	bool selects = w->words && (strstr(w->words, "--devices") || strstr(w->words, "filter"));
-	char *text = selects ? NULL : metadata_cache_get(w->vg, NULL);
-	int r = text ? 0 : work_vg_scan_as_command(w, &text, err);
+	char *text;
+	int r = work_vg_read_as_command(w, &text, err);
 
 	if (r)
 		return r == -ENOENT ? 0 : r;

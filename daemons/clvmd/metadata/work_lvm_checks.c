@@ -30,7 +30,7 @@ int work_check_file_system(const struct work *w, const struct lvm_size *size,
 {
 	struct lvm_size ignored;
 	const struct work_command command = {
-		.words = w->words, .config = w->config, .trial = &ignored, .checks_fs = true,
+		.words = w->words, .config = w->change.config, .trial = &ignored, .checks_fs = true,
 	};
 	struct cm_errmsg cause;
 	int r;
@@ -61,7 +61,7 @@ int work_check_reservation(const struct work *w, struct cm_errmsg *err)
 	char words[CVW_NAME_BYTES + 64];
 	struct lvm_size ignored;
 	const struct work_command command = {
-		.words = words, .config = w->config, .trial = &ignored,
+		.words = words, .config = w->change.config, .trial = &ignored,
 	};
 	int r;
 

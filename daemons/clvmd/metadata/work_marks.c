@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
@@ -19,6 +17,7 @@
 #include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
+#include "lib/metadata/transaction.h"
 #include "lib/mirror/rollback.h"
 
 #define BATCH_MIN 4U	/* LVs; fewer are quicker by lvchange */
@@ -99,18 +98,9 @@ static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, str
 
 static int text_commit(const char *vg, const char *text, struct cm_errmsg *err)
 {
-	int r = -ENOMEM, fd = memfd_create("marks", MFD_CLOEXEC);
-	char words[CVW_NAME_BYTES + 64];
+	const char *words = transaction_stage(vg, text, err);
 
-	cm_err_set(err, "out of memory");
-	if (fd < 0)
-		return r;
-	(void)snprintf(words, sizeof(words), "vgcfgrestore\t--force\t--file=/proc/self/fd/%d\t%s",
-		       fd, vg);
-	if (dprintf(fd, "%s", text) > 0)
-		r = work_vg_run(&(struct work_command){ .words = words }, err);
-	(void)close(fd);
-	return r;
+	return words ? work_vg_run(&(struct work_command){ .words = words }, err) : -ENOMEM;
 }
 
 /* The last LV is left to lvchange, which also writes LVM's archive and backup. NULL: too few. */
@@ -149,6 +139,9 @@ static int hidden_step_run(const char *vg, const struct stale_step *step, struct
 
 	if (!r)
 		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, vg, WORK_TEXT_WAIT_S, &text, err);
+	if (!r)
+		r = vg_devices_check(vg, false, &text, err);
+	lvm_here_disks(step->devices);
 	if (!r)
 		r = marks_edit(text, vg, step, step->next, &edited, err);
 	if (!r)

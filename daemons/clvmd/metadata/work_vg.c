@@ -11,32 +11,29 @@
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/work.h"
-#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_version.h"
-#include "lib/metadata/shadow_vg.h"
+#include "lib/metadata/discards.h"
+#include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/transaction.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
 #define WORDS_MAX	64
 
 static struct {
-	char vg[CVW_NAME_BYTES], lock_args[128];
-	int fd;		/* -1: nothing */
 	const struct work *work;
 	unsigned int commit_flags;
 	bool is_checked;
 	struct metadata_view view;	/* that has passed the check */
-} held = { .fd = -1 };
+} held;
 
 int work_vg_hold(const struct work *w, const char *lock_args, unsigned int commit_flags,
 		 struct cm_errmsg *err)
 {
 	held.work = w;
 	held.commit_flags = commit_flags;
-	(void)snprintf(held.vg, sizeof(held.vg), "%s", w->vg);
-	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", lock_args);
-	return lvmlockd_vg_hold(held.vg, held.lock_args, LVMLOCKD_EX, VG_WAIT_S, &held.fd, err);
+	return transaction_begin(w->vg, lock_args, VG_WAIT_S, err);
 }
 
 int work_vg_lock(struct work *w, struct cm_errmsg *err)
@@ -63,11 +60,11 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 	bool only_reads = !strncmp(words, "vgck\t", 5) && words[5] != '-';
 	int r;
 
-	if (held.fd < 0 || held.is_checked || only_reads)
+	if (!transaction_is_open() || held.is_checked || only_reads)
 		return 0;
 	if (w->is_test)
-		return commit_check_try(held.vg, w->pvs, held.commit_flags, err);
-	r = metadata_view_open(&held.view, held.vg, w->pvs, err);
+		return commit_check_try(w->vg, w->pvs, held.commit_flags, err);
+	r = metadata_view_open(&held.view, w->vg, w->pvs, err);
 	/* Marks use no extents, and writes may be waiting for them. */
 	if (!r && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
 		r = freed_stores_check(held.view.newest->text, err);
@@ -75,10 +72,12 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 		r = commit_check_begin(&held.view, held.commit_flags, err);
 	/* An online change tells by the sequence number whether it has committed. */
 	if (r > 0 && !(held.commit_flags & COMMIT_ANY_NODE)) {
-		cm_err_set(err, "the metadata of %s had to be renumbered: try again", held.vg);
+		cm_err_set(err, "the metadata of %s had to be renumbered: try again", w->vg);
 		return -EAGAIN;
 	}
 	held.is_checked = r >= 0;
+	if (held.is_checked && held.view.newest && lv_change_allocates(&w->change))
+		free(discards_issue(held.view.newest->text, w->vg, w->pvs));
 	return r < 0 ? r : 0;
 }
 
@@ -98,33 +97,7 @@ void work_vg_recheck(void)
 void work_vg_unlock(void)
 {
 	work_vg_recheck();
-	if (held.fd >= 0)
-		lvmlockd_vg_release(held.vg, held.lock_args, held.fd);
-	held.fd = -1;
-}
-
-/*
- * The VG's lock is ours, so the global one, which comes first in lvm's own order, must not be asked
- * for any more. t0: this has the VG; t1: somebody types `lvs` here, which takes the global lock and
- * waits for the VG; t2: all have suspended the mirror, and vgcfgrestore waits for the global lock,
- * and with it for t1. The half of that lock that is a file cannot be left out: it gets a folder of
- * its own.
- */
-static int config_build(const struct work_command *command, char *config, size_t size,
-			struct cm_errmsg *err)
-{
-	const char *own = command->config ? command->config : "";
-	char q = strchr(own, '\'') ? '\'' : '"', locks[64] = "";
-
-	if (held.fd >= 0)
-		(void)snprintf(locks, sizeof(locks), "\nglobal/locking_dir=%c%s%c", q,
-			       RECORD_DIR "/lvm", q);
-	/* Of two values for one setting the last counts, and a comment ends with its line. */
-	if (snprintf(config, size, "--config=%s\nglobal/activation=%d%s", own,
-		     command->trial && command->checks_fs, locks) < (int)size)
-		return 0;
-	cm_err_set(err, "--config is too long");
-	return -E2BIG;
+	transaction_end();
 }
 
 bool work_vg_may_reduce(const char *words)
@@ -143,12 +116,17 @@ static bool is_handled(const struct work_command *command, const char *word)
 static int words_run(const struct work_command *command, char *copy, struct cm_errmsg *err)
 {
 	const char *word[WORDS_MAX + 5];
-	char config[1024];
+	char config[2048];
 	size_t n = 0;
-	int r = config_build(command, config, sizeof(config), err);
 
-	if (r)
-		return r;
+	/* Writers may wait for this command, and a discard can take minutes: see discards.h. */
+	if (snprintf(config, sizeof(config),
+		     "--config=%s\ndevices/issue_discards=0 global/activation=%d",
+		     command->config ?: "", command->trial && command->checks_fs) >=
+	    (int)sizeof(config)) {
+		cm_err_set(err, "--config is too long");
+		return -E2BIG;
+	}
 	while (copy && n < WORDS_MAX) {	/* an empty word is for lvm to refuse */
 		word[n] = strsep(&copy, "\t");
 		n += !is_handled(command, word[n]);
@@ -162,14 +140,12 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
 		word[n++] = "--fs=ignore";
 	word[n++] = "--yes";
 	word[n++] = config;
-	word[n++] = "--lockopt=skiplv,skipvg,skipgl";
 	if (command->trial)
 		word[n++] = "--test";
 	/* LVM can check the file system only on the real LV. */
-	if (!held.work || command->checks_fs || !shadow_vg_is_needed(held.work->pvs, word[0]))
-		return lvm_here_run(word, n, command->line, NULL, command->trial, err);
-	shadow_vg_select(held.work->vg, held.work->pvs);
-	return lvm_here_run_by(shadow_vg_exec, word, n, command->line, NULL, command->trial, err);
+	if (held.work)
+		transaction_select(held.work->vg, command->checks_fs ? NULL : held.work->pvs);
+	return lvm_here_run_by(transaction_exec, word, n, command->line, NULL, command->trial, err);
 }
 
 /*
@@ -178,7 +154,7 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
  */
 static void commit_flush(void)
 {
-	if (held.fd < 0 && held.work)
+	if (!transaction_is_open() && held.work)
 		work_flush_pvs(held.work);
 	else if (held.is_checked && !(held.commit_flags & COMMIT_ANY_NODE))
 		commit_check_end(&held.view);
@@ -207,4 +183,13 @@ int work_vg_scan_as_command(const struct work *w, char **text, struct cm_errmsg 
 		option[i] = strsep(&rest, "\f");
 	return r ? r : lvm_cmd_vg_scan(RECORD_DIR, w->vg, option, WORK_TEXT_WAIT_S, text, NULL,
 				       err);
+}
+
+int work_vg_read_as_command(const struct work *w, char **text, struct cm_errmsg *err)
+{
+	/* The command may have left out a device because it hangs. */
+	bool selects = w->words && (strstr(w->words, "--devices") || strstr(w->words, "filter"));
+
+	*text = selects ? NULL : metadata_cache_get(w->vg, NULL);
+	return *text ? 0 : work_vg_scan_as_command(w, text, err);
 }

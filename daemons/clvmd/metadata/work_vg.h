@@ -32,5 +32,7 @@ bool work_vg_may_reduce(const char *words);
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Reads the VG with the device options of a command of cmlvm, which it takes out of w->words. */
 int work_vg_scan_as_command(const struct work *w, char **text, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, but from metadata_cache.h where those options allow it. */
+int work_vg_read_as_command(const struct work *w, char **text, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

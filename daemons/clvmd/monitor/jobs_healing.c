@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* jobs_healing.c - the jobs for mirrors that have a stale leg and are not active on this node. */
+/* jobs_healing.c - the jobs for mirrors that are not in sync, and not active on this node. */
 #include <errno.h>
 #include <glob.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/heal_pause.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
+#include "lib/device/dmdev.h"
 #include "lib/metadata/metadata_copies.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/sub_read.h"
@@ -86,13 +89,13 @@ static void reply_line(void *objects, const char *key, const char *value)
 }
 
 /* A node may run it exclusively, or have an older release, whose commands send no heal-yield. */
-static bool some_node_objects(const char *dm_uuid)
+static bool some_node_objects(const char *dm_uuid, const char *verb)
 {
 	char request[CVW_DM_UUID_BYTES + 64];
 	struct cm_errmsg ignored;
 	bool objects = false;
 
-	(void)snprintf(request, sizeof(request), "request text=\"leg-change %s online\"", dm_uuid);
+	(void)snprintf(request, sizeof(request), "request text=\"%s %s online\"", verb, dm_uuid);
 	return ctl_client_call(CLVMD_SOCKET, request, REQUEST_S, reply_line, &objects, &ignored) ||
 	       objects;
 }
@@ -121,11 +124,13 @@ static bool pacemaker_runs(void)
 int job_heal(struct job_run *run)
 {
 	const struct model_lv *lv = run->lv;
+	struct dmdev_info info;
 	struct cm_errmsg err;
 	int r;
 
-	if (may_be_shared(lv->dm_uuid, run->model) || pacemaker_runs() ||
-	    some_node_objects(lv->dm_uuid))
+	if (dmdev_info(lv->dm_uuid, &info, &err) || info.exists ||	/* by plain LVM */
+	    may_be_shared(lv->dm_uuid, run->model) || pacemaker_runs() ||
+	    some_node_objects(lv->dm_uuid, lv->listing.stale ? "leg-change" : "copy-query"))
 		return JOB_DEFERRED;
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
@@ -134,10 +139,10 @@ int job_heal(struct job_run *run)
 		return JOB_DEFERRED;
 	r = temporary_activate(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
 	if (r)
-		cm_err_set(&run->note, "%s/%s: cannot rebuild its stale leg on this node: %s",
+		cm_err_set(&run->note, "%s/%s: cannot synchronize its legs on this node: %s",
 			   lv->vg->name, lv->listing.name, err.text);
 	else if (temporary_mark_get(lv->dm_uuid))
-		work_say("info %s/%s: activated until its stale leg is rebuilt", lv->vg->name,
+		work_say("info %s/%s: activated until its legs are in sync", lv->vg->name,
 			 lv->listing.name);
 	return r;
 }
@@ -148,7 +153,7 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err)
 
 	cm_err_set(err, "it is inactive, and Pacemaker or an older release may manage it");
 	if (pacemaker_runs() ||
-	    (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid)))
+	    (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid, "leg-change")))
 		return -EPERM;
 	(void)poll(NULL, 0, SECOND_LOOK_MS);
 	cm_err_set(err, "a command is using the mirror");
@@ -193,6 +198,25 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 		(void)alarm_clear(alarm->kind, alarm->dm_uuid);
 }
 
+static int candidates_store(const struct model *model)
+{
+	const struct model_lv *lv;
+	char *names = NULL;
+	size_t size;
+	FILE *out = open_memstream(&names, &size);
+	int r;
+
+	if (!out)
+		return -ENOMEM;
+	dm_list_iterate_items(lv, &model->lvs)
+		if (lv_needs_healing(lv))
+			(void)fprintf(out, "%s/%s\n", lv->vg->name, lv->listing.name);
+	r = fclose(out) ? -ENOMEM :
+	    file_replace(CM_RUN_DIR, HEALING_LIST, FILE_CACHED, names, size);
+	free(names);
+	return r;
+}
+
 int job_stale_alarms(struct job_run *run)
 {
 	static const char *const remedy[] = {
@@ -201,7 +225,7 @@ int job_stale_alarms(struct job_run *run)
 		[STALE_HEALABLE] = "wait for the rebuild; if none starts, activate the LV",
 	};
 	const struct model_lv *lv;
-	int r = 0;
+	int r = candidates_store(run->model);
 
 	alarm_each(ALARM_INACTIVE_STALE, alarm_expire, run);
 	dm_list_iterate_items(lv, &run->model->lvs)

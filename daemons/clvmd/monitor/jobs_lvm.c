@@ -7,10 +7,12 @@
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/survey/shared_vgs.h"
+#include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/lvm/fault_policy.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_config.h"
+#include "lib/metadata/transaction.h"
 
 #define COMMAND_S 300
 
@@ -41,6 +43,20 @@ int job_marks(struct job_run *run)
 	int r = marks_update(run->vg->name, COMMAND_S, &run->note);
 
 	return !r && *run->note.text ? JOB_DEFERRED : r;
+}
+
+int job_finish(struct job_run *run)
+{
+	struct work w = { .verb = "finish" };
+	struct cm_errmsg err;
+	int r;
+
+	(void)snprintf(w.vg, sizeof(w.vg), "%s", run->vg->name);
+	r = work_finish_ops.prepare(&w, &err);
+	if (r)
+		cm_err_set(&run->note, "cannot clean up %s yet: %s", w.vg, err.text);
+	transaction_notify();
+	return r;
 }
 
 int job_redundancy(struct job_run *run)

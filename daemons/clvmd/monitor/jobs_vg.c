@@ -18,6 +18,7 @@
 #include "lib/activate/target.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/pv_links.h"
+#include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/extent_map.h"
@@ -182,8 +183,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->stale = staleness_read(lv, mir, pass->copies, &offline);
 	inventory_add(pass->inventory, mir, offline);
 	if (!listing->stale)
-		listing->is_synced = inventory_add_log(pass->inventory, pass->previous, mir, lv,
-						       pass->copies);
+		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies, listing);
 	if (pass->run->vg->lockspace && !(lv && lv_is_active(lv))) {
 		mir_locate(mir, pass->copies);
 		marks_notice_inactive(mir);
@@ -295,6 +295,8 @@ int job_metadata(struct job_run *run)
 	fact.copies.are_in_doubt = !view.newest || view.has_other_pvs || view.fork ||
 				   alarm_find_in_vg(ALARM_DUPLICATE_PV, vg->name, &alarm) ||
 				   alarm_find_in_vg(ALARM_METADATA_FORKED, vg->name, &alarm);
+	fact.copies.have_leftovers = view.newest && (strstr(view.newest->text, DISCARD_TAG) ||
+						     strstr(view.newest->text, MIR_TAG_CREATING));
 	job_tell("", fact);
 	if (!view.newest)
 		return 0;

@@ -62,6 +62,7 @@ static const struct {
 	[JOB_SEARCH]	   = { IN_CHILD, job_search },
 	[JOB_METADATA]	   = { IN_CHILD, job_metadata },
 	[JOB_MARKS]	   = { IN_CHILD, job_marks },
+	[JOB_FINISH]	   = { IN_CHILD, job_finish },
 	[JOB_WITNESS]	   = { IN_CHILD, job_witness },
 	[JOB_MAP_FILTER]   = { IN_CHILD, job_map_filter },
 	[JOB_MAP_QUEUEING] = { IN_MONITOR, job_map_queueing },

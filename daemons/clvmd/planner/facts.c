@@ -52,6 +52,7 @@ static void copies_read(struct model_vg *vg, const struct fact *fact)
 {
 	vg->newest_stamp = fact->copies.newest_stamp;
 	vg->is_in_doubt = fact->copies.are_in_doubt;
+	vg->has_leftovers = fact->copies.have_leftovers;
 }
 
 static void lv_listed(struct model *model, const struct job *job, const struct fact *fact)

@@ -42,6 +42,7 @@ struct model_vg *model_vg_get(struct model *model, const char *name)
 	*vg = (struct model_vg){
 		.search = JOB_OF(vg, JOB_SEARCH), .metadata = JOB_OF(vg, JOB_METADATA),
 		.marks = JOB_OF(vg, JOB_MARKS), .witness = JOB_OF(vg, JOB_WITNESS),
+		.finish = JOB_OF(vg, JOB_FINISH),
 	};
 	(void)snprintf(vg->name, sizeof(vg->name), "%s", name);
 	dm_list_init(&vg->pvs);

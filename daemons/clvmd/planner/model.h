@@ -39,7 +39,8 @@ struct model_vg {
 	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
 	uint64_t commit_ms;		/* when a probe last found another text on its PV */
 	uint64_t last_stop, last_unsynced_stop;	/* values of model->stops */
-	struct job search, metadata, marks, witness;
+	struct job search, metadata, marks, finish, witness;
+	bool has_leftovers;	/* of commands, for the finish job */
 };
 
 /* A PV that LVM lists, a device below an active mirror, or usually both. */
@@ -91,7 +92,7 @@ struct lv_listing {
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
 	enum staleness stale;
-	bool is_synced;			/* it is inactive, and its log says so */
+	bool is_synced, is_unsynced;	/* it is inactive, and its log says so */
 	struct legs_placement placement;
 	uint64_t extents;		/* as in its record */
 	uint64_t verified;		/* a hash of what was last compared with its tables */

@@ -24,7 +24,7 @@ struct fact {
 		dev_t dev;		/* FACT_PV; 0 = missing */
 		struct {
 			uint64_t newest_stamp;
-			bool are_in_doubt;
+			bool are_in_doubt, have_leftovers;
 		} copies;
 		struct lv_listing listing;
 		struct {
@@ -52,6 +52,8 @@ bool lv_can_be_scrubbed(const struct model_lv *lv);
 bool lv_can_miss_discards(const struct model_lv *lv);
 /* JOB_STALE_ALARMS: it has a stale leg, and no user has activated it on this node. */
 bool lv_is_left_stale(const struct model_lv *lv);
+/* May some node activate it, for a stale leg or an unfinished copy? */
+bool lv_needs_healing(const struct model_lv *lv);
 /* JOB_METADATA hangs or has failed, so its last result may be outdated. */
 bool vg_read_is_stuck(const struct model_vg *vg, uint64_t now_ms);
 /* Likewise JOB_SHARED_VGS. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* rules_healing.c - activates inactive mirrors for as long as a stale leg needs to catch up. */
+/* rules_healing.c - activates inactive mirrors for as long as a leg needs to catch up. */
 #include <string.h>
 
 #include "daemons/clvmd/planner/rules.h"
@@ -17,6 +17,13 @@ bool lv_is_left_stale(const struct model_lv *lv)
 	       (lv->is_temporary || !lv_may_have_devices(lv));
 }
 
+bool lv_needs_healing(const struct model_lv *lv)
+{
+	if (lv_may_have_devices(lv))
+		return lv->listed_ms && lv->is_temporary;
+	return lv->listed_ms && lv->vg->lockspace && (lv->listing.stale || lv->listing.is_unsynced);
+}
+
 void heal_ended(struct model_lv *lv)
 {
 	lv->healing.attempts = MIN(lv->healing.attempts + 1, DOUBLINGS_MAX);
@@ -24,7 +31,8 @@ void heal_ended(struct model_lv *lv)
 
 static void begin_plan(struct plan *plan, struct model_lv *lv, bool has_room)
 {
-	bool is_healable = lv_is_left_stale(lv) && lv->listing.stale == STALE_HEALABLE;
+	bool is_healable = lv_needs_healing(lv) &&
+			   (!lv->listing.stale || lv->listing.stale == STALE_HEALABLE);
 	uint64_t at_ms;
 
 	if (!is_healable)
@@ -88,7 +96,7 @@ void rule_healing(struct plan *plan)
 	dm_list_iterate_items(lv, &model->lvs) {
 		begin_plan(plan, lv, count < AT_ONCE);
 		end_plan(plan, lv);
-		if (lv_is_left_stale(lv))
+		if (lv_needs_healing(lv))
 			alarms += cm_hash64(hash_add(lv->listing.stale, lv->is_temporary),
 					    lv->listing.name, strlen(lv->listing.name));
 	}

@@ -173,6 +173,19 @@ static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_s
 			 hash_add(vg->sum.leg_states + pvs->absent, vg->sum.lv_count), cadence);
 }
 
+/* The command itself comes first, and then the nodes take turns. */
+static void finish_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
+{
+	struct cadence cadence = { COMMITS_QUIET_MS + plan->model->rank * COMMITS_QUIET_MS, 0,
+				   BACKSTOP_MS };
+
+	if (vg->has_leftovers && vg->lockspace && plan->model->is_quorate)
+		(void)job_follow(&plan->schedule, &vg->finish, pvs->stamps + pvs->absent + 1,
+				 cadence);
+	else
+		vg->finish.input = vg->finish.changed_ms = 0;
+}
+
 void rule_vg(struct plan *plan, struct model_vg *vg)
 {
 	struct pv_survey pvs = pvs_survey(vg);
@@ -187,6 +200,7 @@ void rule_vg(struct plan *plan, struct model_vg *vg)
 	if (!*vg->uuid)
 		return;
 	metadata_plan(plan, vg, &pvs);
+	finish_plan(plan, vg, &pvs);
 	(void)job_follow(&plan->schedule, &vg->witness, plan->model->witness_generation,
 			 (struct cadence){ 0, TABLES_GAP_MS, BACKSTOP_MS });
 }

@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/scrub/discards.h"
-#include "daemons/clvmd/worker/scrub_legs.h"
+#include "lib/activate/scrub_legs.h"
 #include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_summary.h"
 #include "lib/mirror/sub_read.h"

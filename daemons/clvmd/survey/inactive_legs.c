@@ -112,15 +112,16 @@ static bool is_recent(const json_t *log, const json_t *previous)
 	return cm_clock_ms() < doc_number(log, "read_ms") + keep_ms;
 }
 
-bool inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
-		       const struct model_lv *lv, const struct metadata_copies *copies)
+void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
+		       const struct model_lv *lv, const struct metadata_copies *copies,
+		       struct lv_listing *listing)
 {
 	json_t *known = doc_get(doc_get(previous, "logs"), mir->dm_uuid), *log = NULL;
 	uint64_t input = extent_map_hash(mir) + (lv ? lv->serial : 0);
 	bool is_unchanged = doc_number(known, "input") == input;
 
 	if (!mir->has_log || mir->is_new || (lv && lv_may_have_devices(lv)))
-		return false;
+		return;
 	if (!is_unchanged || doc_get(known, "fault") || !is_recent(known, previous))
 		log = log_read(mir, copies);
 	if (!log && is_unchanged)
@@ -128,5 +129,9 @@ bool inventory_add_log(json_t *inventory, const json_t *previous, const struct m
 	if (log)
 		doc_set_number(doc_set(doc_child(inventory, "logs"), mir->dm_uuid, log), "input",
 			       input);
-	return log && !doc_get(log, "fault");
+	listing->is_synced = log && !doc_get(log, "fault");
+	/* An activation would fail a leg that is missing, and a snapshot whose store is. */
+	listing->is_unsynced = doc_is(log, "fault", "unsynced") && !leg_subs_missing(mir);
+	for (uint32_t i = 0; i < mir->snapshot_count; i++)
+		listing->is_unsynced &= mir_sub_is_complete(&mir->snapshot[i].store);
 }

@@ -92,7 +92,9 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
 	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
 	doc_set(lv, "legs", legs_of(mir, offline));
-	if (!mir->has_log && !mir->is_new)
+	if (mir->is_new)
+		doc_set(lv, "unfinished", json_true());
+	else if (!mir->has_log)
 		doc_set(lv, "core_log", json_true());
 	if (mir->move)
 		doc_set(lv, "move", move_of(mir->move));

@@ -17,12 +17,13 @@
 /* Adds a mirror or an origin to the object @inventory. @offline: a mask of legs. Pure. */
 void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline);
 /*
- * If @mir is inactive here, adds its leg states from @previous or from its log, and returns whether
- * it is in sync. @lv: or NULL.
+ * If @mir is inactive here, adds its leg states from @previous or from its log, and sets in
+ * @listing whether it is in sync. @lv: or NULL.
  */
 struct metadata_copies;
-bool inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
-		       const struct model_lv *lv, const struct metadata_copies *copies);
+void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
+		       const struct model_lv *lv, const struct metadata_copies *copies,
+		       struct lv_listing *listing);
 /* Adds the VG, its PVs and the remaining LVs. @src is open, or has failed for lack of LVs. Pure. */
 void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree);
 /* On failure the old file is removed, so that the VG is reported as unknown. 0 or -EIO. */

@@ -7,19 +7,21 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "lib/lvm/archive.h"
+#include "lib/lvm/lvm_config.h"
+#include "lib/metadata/discards.h"
+#include "lib/metadata/metadata_room.h"
+#include "lib/metadata/transaction.h"
 
 #define MAKE_NEXT	"\t;\t"	/* between two commands */
 
 static struct {
 	bool has_made;		/* temporary LVs */
-	char path[64];		/* of an edited text; "" = none */
-	char words[256];
+	bool is_edit;
 	struct lvm_size size;
 } commit;
 
@@ -32,9 +34,9 @@ static void say_line(void *ctx, const char *text)
 static int words_run(const struct work *w, bool is_test, struct cm_errmsg *err)
 {
 	/* What vgcfgrestore says of active volumes is not for those who know what they do. */
-	bool is_quiet = (is_test && !w->is_test) || *commit.path;
+	bool is_quiet = (is_test && !w->is_test) || commit.is_edit;
 	struct work_command command = {
-		.words = w->words, .config = w->config, .line = is_quiet ? NULL : say_line,
+		.words = w->words, .config = w->change.config, .line = is_quiet ? NULL : say_line,
 		.trial = is_test ? &commit.size : NULL,
 	};
 
@@ -52,18 +54,18 @@ static int words_try(const struct work *w, struct cm_errmsg *err)
  */
 static int parts_make(struct work *w, struct cm_errmsg *err)
 {
-	struct work_command command = { .config = w->config };
+	struct work_command command = { .config = w->change.config };
 	char *copy, *next;
 	int r = 0;
 
-	if (!w->make || !*w->make)
+	if (!w->change.make || !*w->change.make)
 		return 0;
 	/* t0: the change is taken back; t1: the sweep finds nothing; t2: we get the lock. */
 	if (work_order_waits()) {
 		cm_err_set(err, "the change was rolled back");
 		return -ECANCELED;
 	}
-	copy = next = strdup(w->make);
+	copy = next = strdup(w->change.make);
 	if (!copy)
 		return -ENOMEM;
 	commit.has_made = true;
@@ -90,20 +92,6 @@ static int strays_remove(struct work *w, struct cm_errmsg *err)
 	return work_read_any(w, true, err);
 }
 
-static int text_write(const char *text, struct cm_errmsg *err)
-{
-	size_t len = strlen(text);
-	FILE *file;
-
-	(void)snprintf(commit.path, sizeof(commit.path), "%s/edited.%ld", RECORD_DIR,
-		       (long)getpid());
-	file = fopen(commit.path, "we");
-	if (file && fwrite(text, 1, len, file) == len && !fclose(file))
-		return 0;
-	cm_err_set(err, "cannot write %s: %s", commit.path, cm_strerror(-errno));
-	return -EIO;
-}
-
 /*
  * The command was run: from here on there is no way back, for the metadata may be others. What has
  * to be known or written now is tried until it succeeds; all writers wait.
@@ -128,10 +116,54 @@ void commit_reread(struct work *w, uint64_t seqno)
 		commit_retry_wait(w, &why);
 }
 
+/* The reserve is there for repairs, and a move gives back what it takes. */
+static int reserve_check(const struct work *w, struct cm_errmsg *err)
+{
+	char *text = NULL;
+	uint64_t seqno;
+	int r;
+
+	if (!lv_change_allocates(&w->change) || w->change.is_repair || !strcmp(w->kind, "move"))
+		return 0;
+	r = vgtext_read(w->pvs, w->vg, w->pvs->vg_uuid, &text, &seqno, err);
+	if (!r)
+		r = metadata_room_check(text, w->vg, vgtext_room(w->pvs), 0, err);
+	free(text);
+	return r;
+}
+
+/* First and under the same lock, so that no crash and no other allocation comes in between. */
+static int discards_record(struct work *w, struct cm_errmsg *err)
+{
+	struct work_command command = { .config = "backup/archive=0" };
+	struct dm_config_tree *config;
+	char *words = NULL;
+	int r;
+
+	if (w->is_test || !lv_change_frees(&w->change))
+		return 0;
+	r = lvm_config_read(*w->change.config ? w->change.config : NULL, &config, err);
+	if (r)
+		return r;
+	if (dm_config_tree_find_bool(config, "devices/issue_discards", 0))
+		command.words = words = discards_command(w->mir, w->pvs, false);
+	dm_config_destroy(config);
+	if (!words)
+		return 0;
+	if (work_vg_run(&command, err))
+		work_say("line WARNING: The freed extents will not be discarded: %s", err->text);
+	free(words);
+	return work_read_any(w, true, err);
+}
+
 int commit_allocate(struct work *w, struct cm_errmsg *err)
 {
 	int r = strays_remove(w, err);
 
+	if (!r)
+		r = reserve_check(w, err);
+	if (!r)
+		r = discards_record(w, err);
 	return r ? r : parts_make(w, err);
 }
 
@@ -145,24 +177,15 @@ void commit_deallocate(struct work *w)
 
 int commit_edit_set(struct work *w, const char *text, const char *edited, struct cm_errmsg *err)
 {
-	int r = text_write(edited, err);
+	const char *words = transaction_stage(w->vg, edited, err);
 
-	if (!r && !w->is_test && !commit.has_made)	/* else lvcreate has archived */
-		r = archive_write(text, w->vg, w->lv, w->config, err);
-	if (r)
-		return r;
-	/* --force: stock lvm warns of thin pools, which are not what is changed. */
-	(void)snprintf(commit.words, sizeof(commit.words), "vgcfgrestore\t--force\t--file=%s\t%s",
-		       commit.path, w->vg);
-	w->words = commit.words;
-	return 0;
-}
-
-void commit_edit_drop(void)
-{
-	if (*commit.path)
-		(void)unlink(commit.path);
-	commit.path[0] = '\0';
+	if (!words)
+		return -ENOMEM;
+	w->words = words;
+	commit.is_edit = true;
+	if (w->is_test || commit.has_made)	/* then lvcreate has archived */
+		return 0;
+	return archive_write(text, w->vg, w->lv, w->change.config, err);
 }
 
 int commit_test(struct work *w, struct lvm_size *size, struct cm_errmsg *err)

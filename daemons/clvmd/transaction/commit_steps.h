@@ -5,14 +5,13 @@
 
 #include "daemons/clvmd/worker/work.h"
 
-/* Removes leftover temporary LVs, creates those of w->make, and rereads w->mir. */
+/* Removes leftover temporary LVs, creates those of w->change.make, and rereads w->mir. */
 int commit_allocate(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 void commit_deallocate(struct work *w);
 
 /* Archives @text, and makes w->words the command that restores @edited. */
 int commit_edit_set(struct work *w, const char *text, const char *edited,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
-void commit_edit_drop(void);
 
 /* Runs w->words with --test, and checks what it allocates against every node's devices. */
 int commit_test(struct work *w, struct lvm_size *size, struct cm_errmsg *err) CM_MUST_CHECK;

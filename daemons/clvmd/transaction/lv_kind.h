@@ -46,7 +46,7 @@ struct change_ops {
 struct commit_ops {
 	/* Before anything is allocated. */
 	int (*check)(struct work *w, struct cm_errmsg *err);
-	/* The LVs of w->make exist. Edits and tests; may set w->note to WORK_NOTE_FREEZE. */
+	/* The LVs of w->change.make exist. Edits and tests; may set w->note to WORK_NOTE_FREEZE. */
 	int (*prepare)(struct work *w, struct cm_errmsg *err);
 	/* All nodes have suspended. Rereads w->mir. An error means that nothing has changed. */
 	int (*commit)(struct work *w, bool *is_synced, struct cm_errmsg *err);

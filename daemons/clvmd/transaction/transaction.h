@@ -34,5 +34,6 @@ int work_sweep(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
  * Returns 0 when it runs again; -ENODEV: there is no such device any more; another negative errno:
  * not now, and nothing has changed. */
 int work_change_alone(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
+extern const struct work_ops work_finish_ops;
 
 #endif

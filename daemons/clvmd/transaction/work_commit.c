@@ -67,7 +67,6 @@ static int check_lockspace(const struct work *w, struct cm_errmsg *err)
 
 static void release(bool is_committed)
 {
-	commit_edit_drop();
 	if (kind->commit->release)
 		kind->commit->release(is_committed);
 }

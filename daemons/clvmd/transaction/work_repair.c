@@ -76,6 +76,11 @@ static int repair_by_policy(const struct work *w, struct cm_errmsg *err)
 			       (char *)"--yes", (char *)"--background", name, NULL };
 	int r = check_monitoring(err);
 
+	if (!r && !record_is_monitored(w->dm_uuid)) {
+		cm_err_set(err, "%s/%s is not monitored: lvchange --monitor y, or lvconvert "
+			   "--repair", w->vg, w->lv);
+		r = -EPERM;
+	}
 	if (!r)
 		r = check_lost(w, err);
 	(void)snprintf(name, sizeof(name), "%s/%s", w->vg, w->lv);

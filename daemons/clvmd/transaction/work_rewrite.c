@@ -204,7 +204,7 @@ static int range_vote(const struct bad_range *bad, uint32_t legs)
 static void outvoted_rewrite(struct bad_range bad)
 {
 	uint32_t legs = leg_bit(bad.live->leg_count) - 1;
-	const char *list = bad.w->vote;
+	const char *list = bad.w->change.vote;
 	int r = 0;
 
 	/* These writes set no dirty bit, so a leg that is away would never get them. */

@@ -15,8 +15,7 @@
 static int stray_remove(const char *vg, const char *lv, struct cm_errmsg *err)
 {
 	char words[2 * CVW_NAME_BYTES + 32];
-	/* Writers may be waiting for the VG's lock, and a discard may take minutes. */
-	struct work_command command = { .words = words, .config = "devices/issue_discards=0" };
+	struct work_command command = { .words = words };
 	int r = -ENAMETOOLONG;
 
 	cm_err_set(err, "the name is too long");

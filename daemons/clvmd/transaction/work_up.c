@@ -21,10 +21,10 @@
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/log_format.h"
-#include "daemons/clvmd/worker/scrub_legs.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
+#include "lib/activate/scrub_legs.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/temporary.h"
 #include "lib/locking/lvmlockd.h"
@@ -406,7 +406,7 @@ static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 {
 	up.old_mark = up.was_active ? temporary_mark_get(w->dm_uuid) : TEMPORARY_NO;
 	if (!w->own || strcmp(w->own, TEMPORARY_OWN) != 0)
-		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
+		return temporary_make_permanent(w->dm_uuid, err);
 	up.is_skipped = up.was_active;
 	if (up.is_skipped)
 		return 0;

@@ -23,6 +23,7 @@
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/reap.h"
 #include "lib/metadata/move.h"
+#include "lib/metadata/transaction.h"
 #include "lib/mirror/extent_map.h"
 
 #define LOCK_WAIT_MS	20000u	/* for another worker on the same mirror */
@@ -73,23 +74,15 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		bool *is_on;
 	} flag[] = {
 		{ "auto", &w->is_auto }, { "all", &w->is_all }, { "sync", &w->is_sync },
-		{ "alone", &w->is_alone }, { "newlegs", &w->has_new_legs },
-		{ "insync", &w->wants_sync }, { "test", &w->is_test },
-		{ "mirrorlog", &w->needs_log_copies }, { "trymirrorlog", &w->wants_log_copies },
-		{ "failed", &w->drops_failed }, { "repair", &w->is_repair },
-		{ "replace", &w->is_replace },
+		{ "alone", &w->is_alone }, { "test", &w->is_test },
 		{ "whole", &w->was_whole }, { "first", &w->is_first },
 		{ "reformat", &w->is_reformat }, { "empty", &w->is_empty },
 	};
 	const struct {
 		const char *key;
 		const char **text;
-	} text[] = { { "words", &w->words }, { "config", &w->config }, { "adopt", &w->adopt },
-		     { "log", &w->log }, { "leave", &w->leave }, { "split", &w->split },
-		     { "kind", &w->kind }, { "action", &w->action },
-		     { "source", &w->source }, { "vote", &w->vote },
-		     { "limits", &w->limits }, { "logpvs", &w->log_pvs },
-		     { "lost", &w->lost }, { "missing", &w->missing }, { "make", &w->make } };
+	} text[] = { { "words", &w->words }, { "kind", &w->kind }, { "action", &w->action },
+		     { "limits", &w->limits }, { "lost", &w->lost }, { "missing", &w->missing } };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(flag); i++) {
 		if (strcmp(key, flag[i].key))
@@ -106,6 +99,23 @@ static bool word_take(struct work *w, const char *key, const char *value)
 	return false;
 }
 
+static bool change_take(struct work *w, const char *value)
+{
+	static char request[CTL_REQ_MAX], check[CVW_NAME_BYTES + 8];
+	struct cm_errmsg ignored;
+	struct ctl_req req;
+
+	if (!copy(request, sizeof(request), value) || ctl_req_parse(request, &req, &ignored) ||
+	    lv_change_decode(&req, &w->change, &ignored))
+		return false;
+	(void)snprintf(check, sizeof(check), "vgck\t%s", w->vg);
+	w->words = w->change.is_empty && !*w->change.words ? check : w->change.words;
+	w->kind = w->change.kind;
+	w->action = w->change.action;
+	w->is_test = w->change.is_test;
+	return true;
+}
+
 static bool arg_take(struct work *w, const char *key, const char *value)
 {
 	if (!strcmp(key, "vg"))
@@ -116,12 +126,8 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 		return copy(w->dm_uuid, sizeof(w->dm_uuid), value) && cvw_dm_uuid_is_valid(value);
 	if (!strcmp(key, "provider"))
 		w->is_local_provider = !strcmp(value, "local");
-	else if (!strcmp(key, "regions"))
-		w->region_sect = (uint32_t)strtoul(value, NULL, 10);
-	else if (!strcmp(key, "logextents"))
-		w->log_extents = (uint32_t)strtoul(value, NULL, 10);
-	else if (!strcmp(key, "wrap"))
-		w->wrap_region_sect = (uint32_t)strtoul(value, NULL, 10);
+	else if (!strcmp(key, "change"))
+		return change_take(w, value);
 	else if (!strcmp(key, "access"))
 		w->access = *value ? value : NULL;
 	else if (!strcmp(key, "own"))
@@ -253,6 +259,7 @@ int work_main(const struct work_ops *ops, int argc, char **argv)
 	r = stages_run(ops, &w);
 	if (ops->settle)
 		ops->settle();
+	transaction_notify();
 	/* Periodic work is not restarted while its worker lives. Recovery needs the other kinds. */
 	if (!ops->go && !ops->run && !ops->is_recovery)
 		reap_hung_wait();

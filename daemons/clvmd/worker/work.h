@@ -28,6 +28,7 @@
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/common/worker_lines.h"
 #include "daemons/clvmd/worker/cmq.h"
+#include "lib/daemon/lv_change.h"
 #include "lib/lvm/lvm_said.h"
 #include "lib/metadata/vgtext.h"
 
@@ -47,22 +48,13 @@ struct work {
 	const char *kind, *action;	/* of a change (lv_kind.h); "" if it names none */
 	bool is_reformat;	/* a change to the cluster's log format */
 	uint32_t cluster_format;	/* from "go" on (log_format.h) */
-	/* of a commit (work_commit.c); the strings are arguments of the process */
-	const char *words, *config, *make, *adopt, *log, *leave, *split;
-	const char *source;	/* legs that go first (leg_source.h), or NULL */
-	const char *vote;	/* ranges that an empty change repairs (vote.h), or NULL */
+	const char *words;	/* the verb's own argument; in a commit, the command to run */
+	bool is_test;
+	/* of a commit (work_commit.c) */
+	struct lv_change change;
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */
 	const char *limits;	/* a list of device_limits.h, or NULL */
 	const char *lost;	/* parts that no node can read, the only ones to go; NULL: any */
-	uint32_t region_sect;	/* that the mirror is to have; 0 = as it is */
-	uint32_t wrap_region_sect;	/* of the mirror that a plain LV becomes; 0 = it is one */
-	bool has_new_legs, wants_sync, is_test;
-	bool needs_log_copies, wants_log_copies;	/* a mirrored log; or one if it fits */
-	const char *log_pvs;	/* that the user has named for it, with tabs between them */
-	uint32_t log_extents;	/* the least size of a copy */
-	bool is_repair;		/* `leave` names lost sub-LVs (commit_repair.h) */
-	bool is_replace;	/* a step of lvconvert --replace (struct leg_change) */
-	bool drops_failed;	/* a repair that may remove only legs in the failed state */
 	bool has_doubt;		/* a node has said WORK_NOTE_DOUBT or WORK_NOTE_HANGING */
 	bool was_whole;		/* all was in sync until a part was lost */
 	uint32_t view_count;			/* nodes with a clvmd; 0 = not told */
@@ -85,7 +77,7 @@ struct work_ops {
 	bool is_recovery;	/* it ends although a child of it hangs */
 };
 
-extern const struct work_ops work_confirm_ops, work_leg_change_ops;
+extern const struct work_ops work_confirm_ops, work_leg_change_ops, work_copy_query_ops;
 
 /* The process. @argv: VERB key=value ...; @ops: of that verb, or NULL. Returns the exit status. */
 int work_main(const struct work_ops *ops, int argc, char **argv);

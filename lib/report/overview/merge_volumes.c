@@ -153,9 +153,13 @@ static void lv_problem(struct merge *merge, const json_t *lv, const char *kind,
 static void log_judge(struct merge *merge, const json_t *mirror, const json_t *listed,
 		      const json_t *log)
 {
-	const char *advice = "activate it until it is in sync: lvchange -ay";
+	const char *advice = "if this lasts, activate it until it is in sync: lvchange -ay";
 
-	if (doc_flag(listed, "core_log"))
+	if (doc_flag(listed, "unfinished"))
+		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
+			   "cannot be activated until its creation or resync is finished",
+			   "if that command was interrupted, run lvchange --resync");
+	else if (doc_flag(listed, "core_log"))
 		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
 			   "inactive with a core log, so only its first leg counts as current",
 			   "activate it, or give it a log on disk with lvconvert --mirrorlog");

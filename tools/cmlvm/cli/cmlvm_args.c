@@ -46,6 +46,36 @@ void args_add(struct args *args, const char *word)
 	args_take(args, cmlvm_strdup(word));
 }
 
+void args_add_list(struct args *args, const char *const *words)
+{
+	for (; *words; words++)
+		args_add(args, *words);
+}
+
+void args_split(struct args *args, const char *text, const char *separators)
+{
+	for (; *(text += strspn(text, separators)); text += strcspn(text, separators))
+		args_addf(args, "%.*s", (int)strcspn(text, separators), text);
+}
+
+const char *args_tabbed(const struct args *args)
+{
+	static struct args kept;
+	size_t size = 1;
+	char *end;
+
+	for (size_t i = 0; i < args->count; i++)
+		size += strlen(args->word[i]) + 1;
+	end = cmlvm_alloc(size, 1);
+	args_take(&kept, end);
+	for (size_t i = 0; i < args->count; i++) {
+		end = stpcpy(end, i ? "\t" : "");
+		for (const char *at = args->word[i]; *at; at++)
+			*end++ = *at == '\t' ? '\n' : *at;
+	}
+	return kept.word[kept.count - 1];
+}
+
 void args_addf(struct args *args, const char *fmt, ...)
 {
 	char *word = NULL;

@@ -23,6 +23,16 @@ struct args {
 
 /* Append a copy of @word. */
 void args_add(struct args *args, const char *word);
+/* Append a copy of each word. */
+#define args_add_all(args, ...) args_add_list(args, (const char *const[]){ __VA_ARGS__, NULL })
+void args_add_list(struct args *args, const char *const *words);
+
+/* Append the parts of @text between the @separators. */
+void args_split(struct args *args, const char *text, const char *separators);
+
+/* A list for lv_change.h, valid to the end. A tab in a word becomes a newline, which is refused. */
+const char *args_tabbed(const struct args *args);
+
 /* Append one formatted word. */
 void args_addf(struct args *args, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 bool args_hold(const struct args *args, const char *word);

@@ -18,9 +18,15 @@ bool commit_check_arm_plain(char *const *argv);
 bool commit_is_unlocked(char *const *argv);
 /* After such a command: see lock_relay_flush(). */
 void commit_flush_unlocked(char *const *argv);
-/* For a caller that holds the VG lock: may it use free extents? If not, this prints why. */
-bool commit_check_extents(const char *vg, const struct opts *opts);
-
+/* See lock_relay_check_extents(). */
+int commit_check_extents(const char *vg, const struct opts *opts, struct cm_errmsg *err);
+/* Is a fork or a clone known, so that every command needs the check? */
+bool commit_check_is_alarmed(void);
+/*
+ * A lookup has read the LVs of @vg, or with NULL has failed. After a failure, LVM gets no lock for
+ * a change or an activation in any other shared VG.
+ */
+void commit_check_note_lookup(const char *vg);
 /*
  * The check itself, for a caller that holds the VG lock. Returns false after a message. Call
  * worker_client_end() in any case, before releasing the lock.

@@ -2,354 +2,238 @@
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 
 #include <errno.h>
-#include <stdio.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/paths.h"
-#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/archive.h"
+#include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/metadata_flush.h"
 #include "lib/metadata/shadow_vg.h"
-#include "lib/metadata/vgtext_write.h"
-#include "tools/cmlvm/cli/cmlvm_cached.h"
+#include "lib/metadata/transaction.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
-#define VG_WAIT_S 300u
-#define LOCK_ARGS_BYTES 128u
+#define VG_WAIT_S	300U
+#define BUSY_TRIES	15
+#define BUSY_MS		2000
 
-static const char *text_path(void)
+static struct vg_model *model;
+static bool is_from_cache;	/* so the VG is healthy, and clvmd has checked its devices */
+static bool is_final;		/* read under the lock, and nothing has run since */
+static struct worker_client check;
+
+/* ---- reading ---- */
+
+char *metadata_cached(const char *vg, const char *lv, const struct opts *opts)
 {
-	static char path[sizeof(CM_RUN_DIR) + 32];
+	if (opts_has_any(opts, OPTS_EVERYWHERE) || getenv("LVM_COMMAND_PROFILE"))
+		return NULL;
+	return metadata_cache_get(vg, lv);
+}
+
+static char *lvm_read(const char *vg, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	char path[64], *text = NULL;
 
 	(void)mkdir(CM_RUN_DIR, 0700);
 	(void)snprintf(path, sizeof(path), CM_RUN_DIR "/metadata.%d", getpid());
-	return path;
-}
-
-static int file_failure(const char *path)
-{
-	(void)fprintf(stderr, "  Cannot use the temporary file %s: %s.\n", path, strerror(errno));
-	return STOCK_FAILED;
-}
-
-char *metadata_file_read(const char *path)
-{
-	FILE *file = fopen(path, "re");
-	char *text = NULL;
-	size_t size = 0;
-
-	if (!file)
-		return NULL;
-	if (getdelim(&text, &size, '\0', file) <= 0) {
-		free(text);
-		text = NULL;
-	}
-	(void)fclose(file);
-	return text;
-}
-
-static int file_read(const char *path, char **text)
-{
-	*text = metadata_file_read(path);
-	return *text ? STOCK_OK : file_failure(path);
-}
-
-static int file_write(const char *path, const char *text)
-{
-	FILE *file = fopen(path, "we");
-	bool is_written = file && fputs(text, file) >= 0;
-
-	return file && !fclose(file) && is_written ? STOCK_OK : file_failure(path);
-}
-
-int metadata_read(const char *vg, const struct opts *opts, char **text)
-{
-	struct args words = ARGS_EMPTY;
-	const char *path = text_path();
-	int code;
-
-	*text = cached_text(vg, NULL, opts);
-	if (*text)
-		return STOCK_OK;
-	args_add(&words, "vgcfgbackup");
-	args_add(&words, "--nolocking");
-	args_add(&words, "--foreign");
-	args_addf(&words, "--file=%s", path);
+	args_add_all(&words, "vgcfgbackup", "--nolocking", "--foreign", "--file", path);
 	settings_emit(opts, "global/test=0 devices/ignore_suspended_devices=1", &words);
 	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
 	args_add(&words, vg);
-	code = stock_run(&words, NULL, NULL);
-	if (code != STOCK_OK) /* a read without locks can collide with a commit */
-		code = stock_run(&words, NULL, NULL);
+	for (int tries = 0; !text && tries < 2; tries++)	/* it can collide with a commit */
+		text = stock_run_quietly(&words) == STOCK_OK ? file_text(path) : NULL;
+	(void)unlink(path);
+	args_free(&words);
+	return text;
+}
+
+static void model_free(void)
+{
+	vg_model_free(model);
+	model = NULL;
+}
+
+const struct vg_model *metadata_model_quietly(const char *vg, const struct opts *opts)
+{
+	struct cm_errmsg err;
+	char *text;
+
+	if (is_final && !strcmp(model->src.vg_name, vg))
+		return model;
+	text = metadata_cached(vg, NULL, opts);
+	is_from_cache = text;
+	text = text ?: lvm_read(vg, opts);
+	if (!text)
+		return NULL;
+	if (!model)	/* libdevmapper reports pools that are left at exit */
+		(void)atexit(model_free);
+	if (!model || strcmp(model->text, text) != 0) {
+		model_free();
+		model = vg_model_parse(text, vg, &err);
+	}
+	if (!model)
+		(void)fprintf(stderr, "  %s.\n", err.text);
+	is_final = model && transaction_is_open();
+	free(text);
+	return model;
+}
+
+const struct vg_model *metadata_model(const char *vg, const struct opts *opts)
+{
+	if (metadata_model_quietly(vg, opts))
+		return model;
+	stock_messages_print(STOCK_SHOW_ERRORS);
+	return NULL;
+}
+
+bool vg_is_degraded(const char *vg, const struct opts *opts)
+{
+	return !metadata_model(vg, opts) || model->is_partial || vg_model_has_stale_leg(model);
+}
+
+/* ---- changing ---- */
+
+static int failure(const char *vg, const struct cm_errmsg *err)
+{
+	(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err->text);
+	return STOCK_FAILED;
+}
+
+static int lock_failure(const char *vg, int r, struct cm_errmsg *err)
+{
+	char here[128] = "", lockspace[256];
+
+	(void)snprintf(lockspace, sizeof(lockspace), "/sys/kernel/dlm/lvm_%s", vg);
+	if (access(lockspace, F_OK) && !strstr(err->text, "not running"))
+		cm_err_set(err, "the locks of VG %s are not started: vgchange --lock-start %s", vg,
+			   vg);
+	(void)gethostname(here, sizeof(here) - 1);
+	cm_err_wrap(err, "%s", here);
+	return r;
+}
+
+/* clvmd needs the VG lock to stop a removed snapshot, so the command waits without it. */
+static int lock_take(const char *vg, const struct opts *opts, struct cm_errmsg *err)
+{
+	for (int tries = 1;; tries++) {
+		int r = transaction_begin(vg, model->lock_args, VG_WAIT_S, err);
+
+		if (r)
+			return lock_failure(vg, r, err);
+		r = commit_check_extents(vg, opts, err);
+		if (r != -EBUSY || tries == BUSY_TRIES || interrupts_seen())
+			return r;
+		transaction_end();
+		(void)poll(NULL, 0, BUSY_MS);
+	}
+}
+
+int metadata_begin(const char *vg, const struct opts *opts)
+{
+	struct cm_errmsg err;
+
+	if ((!model || strcmp(model->src.vg_name, vg) != 0) && !metadata_model(vg, opts))
+		return STOCK_FAILED;
+	commit_check_rollback(vg, opts);
+	if (lock_take(vg, opts, &err))
+		return failure(vg, &err);
+	if (!metadata_model(vg, opts))
+		return STOCK_FAILED;
+	if (is_from_cache && !commit_check_is_alarmed())
+		return STOCK_OK;
+	is_final = false;	/* the check can raise the sequence number */
+	return commit_check_start(&check, vg, opts) && metadata_model(vg, opts) ? STOCK_OK :
+										  STOCK_FAILED;
+}
+
+int metadata_run(const char *vg, const struct args *words, const struct opts *opts)
+{
+	int code;
+
+	if (!metadata_model_quietly(vg, opts))
+		return STOCK_FAILED;
+	transaction_select(vg, model->pvs);
+	code = stock_run_by(transaction_exec, words);
+	shadow_vg_close();
+	is_final = false;
+	return code;
+}
+
+static int archive(const char *vg, enum archive_kind kind, const struct opts *opts,
+		   struct cm_errmsg *err)
+{
+	cm_err_set(err, "cannot read the metadata or the settings");
+	if (opts_is(opts, "autobackup", "n"))
+		return 0;
+	if ((!settings_tree() && settings_load(opts) != STOCK_OK) || !metadata_model(vg, opts))
+		return -EIO;
+	return archive_store(settings_tree(), kind | opts_has(opts, "autobackup") * ARCHIVE_ALWAYS,
+			     model->text, vg, opts->argv[0], err);
+}
+
+void metadata_back_up(const char *vg, const struct opts *opts)
+{
+	struct cm_errmsg err;
+
+	if (archive(vg, ARCHIVE_AFTER, opts, &err))
+		(void)fprintf(stderr, "  WARNING: This change is not backed up: %s.\n", err.text);
+}
+
+int metadata_commit(const char *vg, const char *text, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	struct cm_errmsg err;
+	const char *command = transaction_stage(vg, text, &err);
+	int code;
+
+	if (!command)
+		return failure(vg, &err);
+	args_split(&words, command, "\t");
+	args_add(&words, "--yes");
+	settings_emit(opts, "global/activation=0 backup/backup=0", &words);
+	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
+	code = metadata_run(vg, &words, opts);
 	if (code == STOCK_OK)
-		code = file_read(path, text);
+		metadata_back_up(vg, opts);
 	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	(void)unlink(path);
 	args_free(&words);
 	return code;
 }
 
-int metadata_restore_as_typed(const char *vg, const struct opts *opts, const char *text)
-{
-	struct args words = ARGS_EMPTY;
-	const char *path = text_path();
-	int code = file_write(path, text);
-
-	args_add(&words, "vgcfgrestore");
-	opts_emit_without(opts, "file", &words);
-	args_addf(&words, "--file=%s", path);
-	args_add(&words, vg);
-	if (code == STOCK_OK)
-		code = stock_spawn(&words);
-	(void)unlink(path);
-	args_free(&words);
-	return code;
-}
-
-static bool is_partial(const char *text)
-{
-	return strstr(text, "\"MISSING\"");
-}
-
-static int shadow_run(const char *vg, const char *text, const struct args *words)
-{
-	struct vgtext_pvs *pvs;
-	struct cm_errmsg err;
-	int code;
-
-	if (vgtext_pvs_from_text(text, vg, &pvs, &err)) {
-		(void)fprintf(stderr, "  %s\n", err.text);
-		return STOCK_FAILED;
-	}
-	shadow_vg_select(vg, pvs);
-	code = stock_run_by(shadow_vg_exec, words);
-	shadow_vg_close();
-	vgtext_pvs_free(pvs);
-	return code;
-}
-
-/* The global lock precedes the VG lock in LVM's order, so neither half of it may be requested. */
-static int restore(const char *vg, const struct opts *opts, const char *text)
-{
-	struct args words = ARGS_EMPTY;
-	const char *path = text_path();
-	int code = file_write(path, text);
-
-	args_add(&words, "vgcfgrestore");
-	args_add(&words, "--force"); /* for a VG with thin pools */
-	args_add(&words, "--yes");
-	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
-	args_addf(&words, "--file=%s", path);
-	settings_emit(opts, "global/locking_dir=" CM_RUN_DIR "/lvm", &words);
-	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
-	args_add(&words, vg);
-	if (code == STOCK_OK)
-		code = is_partial(text) ? shadow_run(vg, text, &words) :
-					  stock_run(&words, NULL, NULL);
-	if (code != STOCK_OK)
-		stock_messages_print(STOCK_SHOW_ERRORS);
-	(void)unlink(path);
-	args_free(&words);
-	return code;
-}
-
-static void lock_args_row(void *lock_args, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[2];
-
-	if (vg_row_split(copy, field, 2))
-		(void)snprintf(lock_args, LOCK_ARGS_BYTES, "%s", field[1]);
-	free(copy);
-}
-
-/* The version of the metadata whose free extents are known to pass commit_check_extents(). */
-static struct {
-	char vg[VG_NAME_MAX];
-	uint64_t seqno;
-} checked;
-
-/* 0 if the VG is not healthy. */
-static uint64_t cached_seqno(const char *vg, const struct opts *opts)
-{
-	char *text = cached_text(vg, NULL, opts);
-	const char *line = text ? strstr(text, "\nseqno = ") : NULL;
-	uint64_t seqno = line ? strtoull(strchr(line, '=') + 1, NULL, 10) : 0;
-
-	free(text);
-	return seqno;
-}
-
-int metadata_run_lvcreate(const char *vg, const struct args *words, const struct opts *opts,
-			  void (*row)(void *ctx, const char *line), void *ctx)
-{
-	uint64_t seqno = cached_seqno(vg, opts);
-	int code = stock_run(words, row, ctx);
-
-	/* The lock proxy has checked. With any other commit in between, this number is outdated. */
-	checked.seqno = seqno && code == STOCK_OK ? seqno + 1 : 0;
-	(void)snprintf(checked.vg, sizeof(checked.vg), "%s", vg);
-	return code;
-}
-
-static bool extents_check(const char *vg, const struct opts *opts)
-{
-	if (checked.seqno && !strcmp(checked.vg, vg) && checked.seqno == cached_seqno(vg, opts))
-		return true;
-	return commit_check_extents(vg, opts);
-}
-
-/* The VG lock, and what was read under it. */
-struct locked_vg {
-	const char *vg;
-	char lock_args[LOCK_ARGS_BYTES];
-	int fd;
-	struct worker_client check;
-	char *text;
-};
-
-/* Call vg_unlock() in any case. */
-static int lock_take(struct locked_vg *locked, const char *vg, const struct opts *opts)
+void metadata_end(const char *vg)
 {
 	struct cm_errmsg err;
-	int code;
 
-	*locked = (struct locked_vg){ .vg = vg, .fd = -1 };
-	code = vg_report("vgs", "vg_name,vg_lock_args", vg, opts, lock_args_row, locked->lock_args);
-	if (code != STOCK_OK) {
-		stock_messages_print(STOCK_SHOW_ERRORS);
-		return code;
-	}
-	commit_check_rollback(vg, opts);
-	if (lvmlockd_vg_hold(vg, locked->lock_args, LVMLOCKD_EX, VG_WAIT_S, &locked->fd, &err)) {
-		(void)fprintf(stderr, "  %s\n", err.text);
-		return STOCK_FAILED;
-	}
-	return STOCK_OK;
+	if (transaction_is_open() && !check.channel && model && metadata_flush(model->pvs, &err))
+		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
+			      vg, err.text);
+	worker_client_end(&check);	/* which flushes too */
+	transaction_end();
+	is_final = false;
 }
 
-/* The same with the checks that precede a commit, and with the text. */
-static int vg_lock(struct locked_vg *locked, const char *vg, const struct opts *opts)
+int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, const void *ctx)
 {
-	int code = lock_take(locked, vg, opts);
-
-	if (code != STOCK_OK)
-		return code;
-	if (!extents_check(vg, opts))
-		return STOCK_FAILED;
-	code = metadata_read(vg, opts, &locked->text);
-	if (code != STOCK_OK || !is_partial(locked->text))
-		return code;
-	free(locked->text); /* the check can raise the sequence number */
-	locked->text = NULL;
-	if (!commit_check_start(&locked->check, vg, opts))
-		return STOCK_FAILED;
-	return metadata_read(vg, opts, &locked->text);
-}
-
-static void vg_unlock(struct locked_vg *locked)
-{
-	free(locked->text);
-	worker_client_end(&locked->check);
-	if (locked->fd >= 0)
-		lvmlockd_vg_release(locked->vg, locked->lock_args, locked->fd);
-}
-
-int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx)
-{
-	struct locked_vg locked;
+	int code = metadata_begin(vg, opts);
+	struct cm_errmsg err;
 	char *edited = NULL;
-	struct cm_errmsg err;
-	int code = vg_lock(&locked, vg, opts);
 
+	if (code == STOCK_OK &&
+	    (edit(ctx, model->text, &edited, &err) || archive(vg, ARCHIVE_BEFORE, opts, &err)))
+		code = failure(vg, &err);
 	if (code == STOCK_OK)
-		code = edit(ctx, locked.text, &edited);
-	if (code == STOCK_OK && edited)
-		code = restore(vg, opts, edited);
-	if (edited && metadata_flush_text(locked.text, vg, &err))
-		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
-	vg_unlock(&locked);
+		code = metadata_commit(vg, edited, opts);
+	metadata_end(vg);
 	free(edited);
 	return code;
-}
-
-static int patch_commit(const char *vg, const struct vgtext_pvs *pvs, const char *text,
-			const char *command, const struct opts *opts)
-{
-	const char *backup = opts_value(opts, "autobackup");
-	struct cm_errmsg err;
-
-	if (vgtext_write(pvs, text, &err)) {
-		(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
-		return STOCK_FAILED;
-	}
-	if ((!backup || *backup != 'n') &&
-	    archive_store(settings_tree(), ARCHIVE_AFTER, text, vg, command, &err))
-		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
-	return STOCK_OK;
-}
-
-int metadata_patch(const char *vg, const char *command, const struct opts *opts,
-		   metadata_edit_fn *edit, void *ctx)
-{
-	char *committed = NULL, *edited = NULL;
-	struct vgtext_pvs *pvs = NULL;
-	struct cm_errmsg ignored;
-	struct locked_vg locked;
-	int code = lock_take(&locked, vg, opts);
-	uint64_t seqno;
-
-	if (code == STOCK_OK)
-		locked.text = cached_text(vg, NULL, opts);
-	if (locked.text && !vgtext_pvs_from_text(locked.text, vg, &pvs, &ignored) &&
-	    !vgtext_read(pvs, vg, pvs->vg_uuid, &committed, &seqno, &ignored))
-		code = edit(ctx, committed, &edited);
-	if (code == STOCK_OK && edited)
-		code = patch_commit(vg, pvs, edited, command, opts);
-	vg_unlock(&locked);
-	vgtext_pvs_free(pvs);
-	free(committed);
-	free(edited);
-	return code;
-}
-
-int metadata_run_partial(const char *vg, const struct args *words, const struct opts *opts,
-			 void (*row)(void *ctx, const char *line), void *ctx)
-{
-	struct locked_vg locked = { .fd = -1 };
-	int code = args_hold(words, "--test") ? metadata_read(vg, opts, &locked.text) :
-						vg_lock(&locked, vg, opts);
-
-	stock_close();
-	if (code == STOCK_OK)
-		code = shadow_run(vg, locked.text, words);
-	vg_unlock(&locked);
-	if (row && code == STOCK_OK)
-		stock_rows(row, ctx);
-	return code;
-}
-
-const char *metadata_refused_vg(void)
-{
-	const char *refusal = stock_message_find("Cannot change VG ");
-	static char vg[129];
-	int end = 0;
-
-	if (refusal)
-		(void)sscanf(refusal, "Cannot change VG %128s while PVs are missing%n", vg, &end);
-	return end ? vg : NULL;
-}
-
-int metadata_run(const struct args *words, const struct opts *opts,
-		 void (*row)(void *ctx, const char *line), void *ctx)
-{
-	int code = stock_run(words, row, ctx);
-	const char *vg = metadata_refused_vg();
-
-	return vg ? metadata_run_partial(vg, words, opts, row, ctx) : code;
 }

@@ -1,52 +1,42 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmlvm_metadata.h - a VG's metadata text, read and restored by LVM with the command's settings.
+ * cmlvm_metadata.h - a command's way to a VG's metadata: the model, and the transaction.
  *
- * The functions return STOCK_OK, or an exit code after a message.
+ * Functions that return int return STOCK_OK, or an exit code after a message.
  */
 #ifndef CMLVM_METADATA_H
 #define CMLVM_METADATA_H
 
-#include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "lib/metadata/vg_model.h"
+#include "tools/cmlvm/cli/cmlvm_opts.h"
 
-/* clvmd has a function of this name too, and the fuzzers link both. */
-#define metadata_read cmlvm_metadata_read
-
-/* Takes no locks. free() the text. */
-int metadata_read(const char *vg, const struct opts *opts, char **text);
-/* Returns a text to free(), or NULL without a message. */
-char *metadata_file_read(const char *path);
-
-/* The user's vgcfgrestore, with @text in place of the backup. */
-int metadata_restore_as_typed(const char *vg, const struct opts *opts, const char *text);
-
-/* Sets *@edited to a text from malloc(), or leaves it NULL to change nothing. */
-typedef int metadata_edit_fn(void *ctx, const char *text, char **edited);
-
-/* Reads, edits and commits under the VG lock. The edit must affect no active LV. */
-int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, void *ctx);
+/* metadata_cache_get(), unless the command selects devices or settings. */
+char *metadata_cached(const char *vg, const char *lv, const struct opts *opts);
 
 /*
- * The same without LVM, for an edit that allocates nothing and needs no validation. It gets the
- * text from the PVs, and raises its seqno. Unless the VG is healthy, it is not called. The backup
- * is renewed in the name of @command.
+ * The VG as it is now, read without locks; or NULL after a message. It is parsed again only if it
+ * has changed, which ends the life of the previous model.
  */
-int metadata_patch(const char *vg, const char *command, const struct opts *opts,
-		   metadata_edit_fn *edit, void *ctx);
+const struct vg_model *metadata_model(const char *vg, const struct opts *opts);
+/* The same, but LVM's messages are only kept. */
+const struct vg_model *metadata_model_quietly(const char *vg, const struct opts *opts);
+/* Does it have a missing PV or a stale leg? Also true if it is unreadable. */
+bool vg_is_degraded(const char *vg, const struct opts *opts);
 
-/* stock_run() of an lvcreate. An edit that directly follows its commit repeats no check. */
-int metadata_run_lvcreate(const char *vg, const struct args *words, const struct opts *opts,
-			  void (*row)(void *ctx, const char *line), void *ctx);
+/* Takes the VG lock and passes the checks that precede a commit. metadata_end() in any case. */
+int metadata_begin(const char *vg, const struct opts *opts);
+/* As stock_run(), through transaction_exec(). With --test, it needs no metadata_begin(). */
+int metadata_run(const char *vg, const struct args *words, const struct opts *opts);
+/* Commits an edited text, and renews the backup. */
+int metadata_commit(const char *vg, const char *text, const struct opts *opts);
+void metadata_end(const char *vg);
 
-/*
- * As stock_run(), but it also works while PVs are missing (shadow_vg.h). The command must have
- * --test, or need neither the device nor the lock of an LV in a shared VG.
- */
-int metadata_run(const struct args *words, const struct opts *opts,
-		 void (*row)(void *ctx, const char *line), void *ctx);
-/* Its parts: the VG whose missing PVs have made the last run fail, or NULL; and the second run. */
-const char *metadata_refused_vg(void);
-int metadata_run_partial(const char *vg, const struct args *words, const struct opts *opts,
-			 void (*row)(void *ctx, const char *line), void *ctx);
+/* A whole transaction for one edit, which affects no active LV. That returns 0, or sets @err. */
+typedef int metadata_edit_fn(const void *ctx, const char *text, char **edited,
+			     struct cm_errmsg *err);
+int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, const void *ctx);
+
+/* After a commit of an edited text, which LVM does not back up. A failure is a warning. */
+void metadata_back_up(const char *vg, const struct opts *opts);
 
 #endif

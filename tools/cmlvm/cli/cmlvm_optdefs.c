@@ -4,6 +4,8 @@
  * lvresize(8), lvconvert(8), lvrename(8), vgreduce(8) and vgcfgrestore(8), versions 2.03.16 to
  * 2.03.39, with the synonyms that lvm takes and does not list.
  */
+#include <string.h>
+
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
 /* Every lvm command has these. */
@@ -35,7 +37,7 @@
 	{ "metadataprofile", 0, true },	{ "setautoactivation", 0, true }, \
 	{ "refresh", 0, false }
 
-const struct opt_def opt_defs_lvcreate[] = {
+static const struct opt_def opt_defs_lvcreate[] = {
 	OPT_DEFS_COMMON,
 	{ "activate", 'a', true },	{ "available", 'a', true },
 	{ "addtag", 0, true },		{ "alloc", 0, true },
@@ -71,7 +73,7 @@ const struct opt_def opt_defs_lvcreate[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_lvchange[] = {
+static const struct opt_def opt_defs_lvchange[] = {
 	OPT_DEFS_COMMON,
 	OPT_DEFS_ACTIVATE,
 	{ "cachemode", 0, true },	{ "cachepolicy", 0, true },
@@ -93,7 +95,7 @@ const struct opt_def opt_defs_lvchange[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgchange[] = {
+static const struct opt_def opt_defs_vgchange[] = {
 	OPT_DEFS_COMMON,
 	OPT_DEFS_ACTIVATE,
 	{ "autoactivation", 0, true },	{ "clustered", 'c', true },
@@ -111,7 +113,7 @@ const struct opt_def opt_defs_vgchange[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_lvremove[] = {
+static const struct opt_def opt_defs_lvremove[] = {
 	OPT_DEFS_COMMON,
 	{ "force", 'f', false },	{ "select", 'S', true },
 	{ "nohistory", 0, false },
@@ -130,7 +132,7 @@ const struct opt_def opt_defs_lvremove[] = {
 	{ "poolmetadatasize", 0, true }, { "stripes", 'i', true },	\
 	{ "stripesize", 'I', true },	{ "type", 0, true }
 
-const struct opt_def opt_defs_lvextend[] = {
+static const struct opt_def opt_defs_lvextend[] = {
 	OPT_DEFS_COMMON,
 	OPT_DEFS_RESIZE,
 	OPT_DEFS_GROW,
@@ -138,20 +140,20 @@ const struct opt_def opt_defs_lvextend[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_lvreduce[] = {
+static const struct opt_def opt_defs_lvreduce[] = {
 	OPT_DEFS_COMMON,
 	OPT_DEFS_RESIZE,
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_lvresize[] = {
+static const struct opt_def opt_defs_lvresize[] = {
 	OPT_DEFS_COMMON,
 	OPT_DEFS_RESIZE,
 	OPT_DEFS_GROW,
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_lvconvert[] = {
+static const struct opt_def opt_defs_lvconvert[] = {
 	OPT_DEFS_COMMON,
 	{ "alloc", 0, true },		{ "background", 'b', false },
 	{ "cache", 'H', false },	{ "cachedevice", 0, true },
@@ -187,19 +189,19 @@ const struct opt_def opt_defs_lvconvert[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_lvrename[] = {
+static const struct opt_def opt_defs_lvrename[] = {
 	OPT_DEFS_COMMON,
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgreduce[] = {
+static const struct opt_def opt_defs_vgreduce[] = {
 	OPT_DEFS_COMMON,
 	{ "all", 'a', false },		{ "force", 'f', false },
 	{ "mirrorsonly", 0, false },	{ "removemissing", 0, false },
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgcfgrestore[] = {
+static const struct opt_def opt_defs_vgcfgrestore[] = {
 	OPT_DEFS_COMMON,
 	{ "file", 'f', true },		{ "force", 0, false },
 	{ "list", 'l', false },		{ "metadatatype", 'M', true },
@@ -208,7 +210,7 @@ const struct opt_def opt_defs_vgcfgrestore[] = {
 
 /* Commands that are only checked (cmlvm_guard.h). Options missing here still reach lvm. */
 
-const struct opt_def opt_defs_pvchange[] = {
+static const struct opt_def opt_defs_pvchange[] = {
 	OPT_DEFS_COMMON,
 	{ "addtag", 0, true },		{ "all", 'a', false },
 	{ "allocatable", 'x', true },	{ "deltag", 0, true },
@@ -217,7 +219,7 @@ const struct opt_def opt_defs_pvchange[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_pvck[] = {
+static const struct opt_def opt_defs_pvck[] = {
 	OPT_DEFS_COMMON,
 	{ "dump", 0, true },		{ "file", 'f', true },
 	{ "labelsector", 0, true },	{ "pvmetadatacopies", 0, true },
@@ -226,7 +228,7 @@ const struct opt_def opt_defs_pvck[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_pvcreate[] = {
+static const struct opt_def opt_defs_pvcreate[] = {
 	OPT_DEFS_COMMON,
 	{ "bootloaderareasize", 0, true }, { "dataalignment", 0, true },
 	{ "dataalignmentoffset", 0, true }, { "force", 'f', false },
@@ -239,7 +241,7 @@ const struct opt_def opt_defs_pvcreate[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_pvmove[] = {
+static const struct opt_def opt_defs_pvmove[] = {
 	OPT_DEFS_COMMON,
 	{ "abort", 0, false },		{ "alloc", 0, true },
 	{ "atomic", 0, false },		{ "background", 'b', false },
@@ -247,13 +249,13 @@ const struct opt_def opt_defs_pvmove[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_pvremove[] = {
+static const struct opt_def opt_defs_pvremove[] = {
 	OPT_DEFS_COMMON,
 	{ "force", 'f', false },
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgcreate[] = {
+static const struct opt_def opt_defs_vgcreate[] = {
 	OPT_DEFS_COMMON,
 	{ "addtag", 0, true },		{ "alloc", 0, true },
 	{ "clustered", 'c', true },	{ "dataalignment", 0, true },
@@ -269,20 +271,20 @@ const struct opt_def opt_defs_vgcreate[] = {
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgimportclone[] = {
+static const struct opt_def opt_defs_vgimportclone[] = {
 	OPT_DEFS_COMMON,
 	{ "basevgname", 'n', true },	{ "import", 'i', false },
 	{ "importdevices", 0, false },
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgremove[] = {
+static const struct opt_def opt_defs_vgremove[] = {
 	OPT_DEFS_COMMON,
 	{ "force", 'f', false },	{ "select", 'S', true },
 	{ NULL, 0, false },
 };
 
-const struct opt_def opt_defs_vgsplit[] = {
+static const struct opt_def opt_defs_vgsplit[] = {
 	OPT_DEFS_COMMON,
 	{ "alloc", 0, true },		{ "clustered", 'c', true },
 	{ "maxlogicalvolumes", 'l', true }, { "maxphysicalvolumes", 'p', true },
@@ -291,3 +293,30 @@ const struct opt_def opt_defs_vgsplit[] = {
 	{ "vgmetadatacopies", 0, true },
 	{ NULL, 0, false },
 };
+
+static const struct opt_def opt_defs_vgmknodes[] = {
+	OPT_DEFS_COMMON,
+	{ "ignorelockingfailure", 0, false }, { "refresh", 0, false },
+	{ NULL, 0, false },
+};
+
+#define DEFS(command) { #command, opt_defs_##command }
+
+const struct opt_def *opt_defs_of(const char *command)
+{
+	static const struct {
+		const char *command;
+		const struct opt_def *defs;
+	} all[] = {
+		DEFS(lvcreate), DEFS(lvchange), DEFS(vgchange), DEFS(lvremove), DEFS(lvextend),
+		DEFS(lvreduce), DEFS(lvresize), DEFS(lvconvert), DEFS(lvrename), DEFS(vgreduce),
+		DEFS(vgcfgrestore), DEFS(pvchange), DEFS(pvck), DEFS(pvcreate), DEFS(pvmove),
+		DEFS(pvremove), DEFS(vgcreate), DEFS(vgimportclone), DEFS(vgremove), DEFS(vgsplit),
+		DEFS(vgmknodes),
+	};
+
+	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
+		if (!strcmp(all[i].command, command))
+			return all[i].defs;
+	return opt_defs_lvrename;
+}

@@ -8,7 +8,7 @@
 
 #define ANY NULL
 #define ALWAYS NULL
-#define CHANGE "lvchange vgchange"
+#define CHANGE "lvchange vgchange vgmknodes"
 #define RESIZE "lvextend lvreduce lvresize"
 
 struct option_rule {

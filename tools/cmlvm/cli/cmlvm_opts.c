@@ -117,13 +117,10 @@ static const char *value_of(const struct opt_def *def, struct args *kept)
 	return kept->word[kept->count - 1];
 }
 
-/* Returns how many options were not understood; @unknown NULL: the first one ends it. */
-static unsigned int line_read(const struct opt_def *defs, int argc, char **argv, struct opts *read,
-			      char *unknown, size_t unknown_size)
+static void line_read(const struct opt_def *defs, int argc, char **argv, struct opts *read)
 {
 	size_t count = defs_count(defs), room = (size_t)argc * 64; /* -vvvv: several in a word */
 	const struct opt_def *def;
-	unsigned int bad_count = 0;
 	struct option *longs;
 	char *shorts;
 	int got;
@@ -134,43 +131,33 @@ static unsigned int line_read(const struct opt_def *defs, int argc, char **argv,
 	hyphens_drop(argc, argv, &read->plain);
 	optind = 0;
 	opterr = 0;
-	while ((unknown || !bad_count) &&
-	       (got = getopt_long(argc, argv, shorts, longs, NULL)) != -1) {
+	while ((got = getopt_long(argc, argv, shorts, longs, NULL)) != -1) {
 		def = def_find(defs, count, got);
 		if (def && read->given_count < room) {
 			read->given[read->given_count++] = (struct opt_given){
 				name_of(defs, def), value_of(def, &read->plain) };
 			continue;
 		}
-		bad_count++;
-		if (unknown)
-			unknown_note(defs, count, argv, unknown, unknown_size);
+		read->is_malformed = true;
+		unknown_note(defs, count, argv, read->unknown, sizeof(read->unknown));
 	}
 	for (int i = optind; i < argc; i++)
 		read->positional[read->positional_count++] = argv[i];
 	free(longs);
 	free(shorts);
-	return bad_count;
 }
 
-int opts_parse(const struct opt_def *defs, int argc, char **argv, struct opts *opts)
+void opts_parse(const struct opt_def *defs, char **argv, struct opts *opts)
 {
-	struct opts read = { 0 };
+	size_t argc = 0;
+	char **copy;	/* getopt permutes it */
 
-	if (line_read(defs, argc, argv, &read, NULL, 0)) {
-		opts_free(&read);
-		return -EINVAL;
-	}
-	*opts = read;
-	return 0;
-}
-
-void opts_parse_known(const struct opt_def *defs, int argc, char **argv, struct opts *opts,
-		      char *unknown, size_t unknown_size)
-{
-	memset(opts, 0, sizeof(*opts));
-	unknown[0] = '\0';
-	(void)line_read(defs, argc, argv, opts, unknown, unknown_size);
+	while (argv[argc])
+		argc++;
+	copy = memcpy(cmlvm_alloc(argc + 1, sizeof(*copy)), argv, argc * sizeof(*copy));
+	*opts = (struct opts){ .argv = argv };
+	line_read(defs, (int)argc, copy, opts);
+	free(copy);
 }
 
 void opts_free(struct opts *opts)
@@ -238,6 +225,11 @@ bool words_hold(const char *words, const char *word)
 	return false;
 }
 
+bool opts_is(const struct opts *opts, const char *name, const char *values)
+{
+	return opts_value(opts, name) && words_hold(values, opts_value(opts, name));
+}
+
 bool opts_has_any(const struct opts *opts, const char *names)
 {
 	for (size_t i = 0; i < opts->given_count; i++)
@@ -254,14 +246,6 @@ void opts_without(const struct opts *opts, const char *without, struct opts *out
 	for (size_t i = 0; i < opts->given_count; i++)
 		if (!words_hold(without, opts->given[i].name))
 			out->given[out->given_count++] = opts->given[i];
-}
-
-void opts_for_query(const struct opts *opts, struct opts *out)
-{
-	const char *config = opts_value(opts, "config");
-
-	opts_without(opts, config && strchr(config, '"') && strchr(config, '\'') ? "config" : "",
-		     out);
 }
 
 static void given_emit(const struct opt_given *given, struct args *args)
@@ -284,6 +268,12 @@ void opts_emit_only(const struct opts *opts, const char *with, struct args *args
 	for (size_t i = 0; i < opts->given_count; i++)
 		if (words_hold(with, opts->given[i].name))
 			given_emit(&opts->given[i], args);
+}
+
+void opts_emit_positional(const struct opts *opts, size_t first, struct args *args)
+{
+	for (size_t i = first; i < opts->positional_count; i++)
+		args_add(args, opts->positional[i]);
 }
 
 int opts_activation(const char *value, enum opt_activation *activation)

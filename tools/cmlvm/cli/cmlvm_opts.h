@@ -21,27 +21,6 @@ struct opt_def {
 	bool has_value;
 };
 
-extern const struct opt_def opt_defs_lvcreate[];
-extern const struct opt_def opt_defs_lvchange[];
-extern const struct opt_def opt_defs_vgchange[];
-extern const struct opt_def opt_defs_lvremove[];
-extern const struct opt_def opt_defs_lvextend[];
-extern const struct opt_def opt_defs_lvreduce[];
-extern const struct opt_def opt_defs_lvresize[];
-extern const struct opt_def opt_defs_lvconvert[];
-extern const struct opt_def opt_defs_lvrename[];
-extern const struct opt_def opt_defs_vgreduce[];
-extern const struct opt_def opt_defs_vgremove[];
-extern const struct opt_def opt_defs_vgcfgrestore[];
-extern const struct opt_def opt_defs_pvchange[];
-extern const struct opt_def opt_defs_pvck[];
-extern const struct opt_def opt_defs_pvcreate[];
-extern const struct opt_def opt_defs_pvmove[];
-extern const struct opt_def opt_defs_pvremove[];
-extern const struct opt_def opt_defs_vgcreate[];
-extern const struct opt_def opt_defs_vgimportclone[];
-extern const struct opt_def opt_defs_vgsplit[];
-
 struct opt_given {
 	const char *name; /* canonical long name */
 	const char *value; /* NULL for an option without value; points into argv or @plain */
@@ -53,22 +32,17 @@ struct opts {
 	const char **positional; /* point into argv */
 	size_t positional_count;
 	struct args plain; /* the words and values that were rewritten */
+	char **argv; /* as typed, with the name of the command first; borrowed */
+	bool is_malformed; /* an option is unknown, lacks its value or has one too many */
+	char unknown[64]; /* the first unknown one, as "-x" or "--word"; or "" */
 };
 
-/*
- * Read argv[1..]. @argv is permuted as getopt does, and words of it may be replaced by ones that
- * opts_free() frees: give a copy of the vector when it matters later.
- *
- * Returns 0, or -EINVAL for a command line that getopt rejects (nothing is printed, @opts is
- * untouched).
- */
-int opts_parse(const struct opt_def *defs, int argc, char **argv, struct opts *opts);
-/*
- * The same, but what is not understood is passed over. @unknown is the first option that is not in
- * @defs, as "-x" or "--word"; "" when all are, and a value is missing or one too many.
- */
-void opts_parse_known(const struct opt_def *defs, int argc, char **argv, struct opts *opts,
-		      char *unknown, size_t unknown_size);
+/* Reads @argv, which ends with NULL, and passes over what is not understood. Prints nothing. */
+void opts_parse(const struct opt_def *defs, char **argv, struct opts *opts);
+
+/* The options of an LVM command. If it has no list here, those that all commands have. */
+const struct opt_def *opt_defs_of(const char *command);
+
 void opts_free(struct opts *opts);
 
 /* Add an option without a value, as if it had been given last. @name is not copied. */
@@ -85,6 +59,9 @@ bool opts_has(const struct opts *opts, const char *name);
 unsigned int opts_count(const struct opts *opts, const char *name);
 /* The value given last, or NULL when the option is absent. */
 const char *opts_value(const struct opts *opts, const char *name);
+/* Is the last value of @name one of the space-separated @values? */
+bool opts_is(const struct opts *opts, const char *name, const char *values);
+
 /* Is any of the space-separated @names given? */
 bool opts_has_any(const struct opts *opts, const char *names);
 
@@ -93,10 +70,11 @@ bool opts_has_any(const struct opts *opts, const char *names);
 void opts_emit_without(const struct opts *opts, const char *without, struct args *args);
 /* @out is @opts but these. free(out->given); all else belongs to @opts. */
 void opts_without(const struct opts *opts, const char *without, struct opts *out);
-/* Likewise, without a --config that liblvm2cmd cannot take: one with both kinds of quotes. */
-void opts_for_query(const struct opts *opts, struct opts *out);
 /* Append only those in @with. */
 void opts_emit_only(const struct opts *opts, const char *with, struct args *args);
+
+/* Append the positional arguments from number @first on. */
+void opts_emit_positional(const struct opts *opts, size_t first, struct args *args);
 
 /* Options that configure lvm as such and go along with every stock command of ours. */
 #define OPTS_BUT_CONFIG "commandprofile devices devicesfile nohints driverloaded journal"

@@ -93,6 +93,7 @@ int precheck_command(const char *command, struct opts *opts)
 		code = output_begin(command, opts);
 	if (code != STOCK_OK)
 		return code;
+	stock_set_verbose(opts_count(opts, "verbose"));
 	unapplied_settings_warn();
 	if (settings_bool("global/test", false) && !opts_has(opts, "test"))
 		opts_add_flag(opts, "test");
@@ -150,7 +151,7 @@ static void devices_read(const struct vg_lv *lv, const struct opts *opts, struct
 	struct args selection = ARGS_EMPTY;
 
 	args_addf(&selection, "--select=vg_name=%s", lv->vg);
-	(void)vg_report("pvs", "lv_parent,pv_uuid,pv_major,pv_minor", selection.word[0], opts,
+	(void)vg_report_pvs("lv_parent,pv_uuid,pv_major,pv_minor", selection.word[0], opts,
 			device_row, list);
 	args_free(&selection);
 }
@@ -169,7 +170,12 @@ bool precheck_devices_are_refused(const struct vg_lv *lv, const struct opts *opt
 	devices_read(lv, &(struct opts){ 0 }, &usual);
 	for (size_t i = 0; i < usual.rows.count; i++)
 		is_same &= args_hold(&selected.rows, usual.rows.word[i]);
-	if (!is_same)
+	is_same &= usual.rows.count || !selected.rows.count;
+	if (!is_same && !usual.rows.count)
+		(void)fprintf(stderr, "  %s: clvmd cannot find %s, because it uses only the filter "
+			      "and the devices file of lvm.conf. Add the PVs there on all nodes.\n",
+			      selector, lv->vg);
+	else if (!is_same)
 		(void)fprintf(stderr, "  %s: hides or replaces a device that clvmd would use for "
 			      "%s/%s. Select all PVs of the VG, or edit lvm.conf on all nodes.\n",
 			      selector, lv->vg, lv->lv);

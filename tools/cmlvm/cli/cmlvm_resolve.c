@@ -113,6 +113,20 @@ bool resolve_pv_matches(const char *word, const char *pv_name, const char *pv_ta
 	return is_match;
 }
 
+const char *resolve_unknown_pv(const struct vg_model *model, const struct opts *opts)
+{
+	for (size_t i = 1; i < opts->positional_count; i++) {
+		bool is_found = false;
+
+		for_each_pv(pv, model)
+			is_found |= resolve_pv_matches(opts->positional[i], pv->path,
+						       vg_model_pv_tags(model, pv));
+		if (!is_found)
+			return opts->positional[i];
+	}
+	return NULL;
+}
+
 static char *escape(char *to, const char *from)
 {
 	for (; *from; from++) {

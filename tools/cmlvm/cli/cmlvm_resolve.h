@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/metadata/vg_model.h"
 #include "tools/cmlvm/cli/cmlvm_args.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
@@ -34,6 +35,9 @@ bool resolve_is_same_device(const char *a, const char *b);
  * with this pv_name and these pv_tags?
  */
 bool resolve_pv_matches(const char *word, const char *pv_name, const char *pv_tags);
+/* An argument after the first that selects no PV of the VG, or NULL. */
+const char *resolve_unknown_pv(const struct vg_model *model, const struct opts *opts);
+
 /* The extent ranges of @word, as in ":0-9:20+5", or "". Points into @word. */
 const char *resolve_pv_ranges(const char *word);
 /* The device path of @word, without ranges and escapes; free() it. */

@@ -91,9 +91,7 @@ static void *handle_open(void)
 		fputs("  Cannot initialize the LVM library (liblvm2cmd).\n", stderr);
 		return NULL;
 	}
-	/* A clustered mirror is not for stock lvm's own monitoring, whose repair knows nothing of
-	 * other nodes. */
-	lvm2_disable_dmeventd_monitoring(handle);
+	/* No lvm2_disable_dmeventd_monitoring(): it also makes LVM ignore the devices file. */
 	messages_forget();
 	return handle;
 }
@@ -106,7 +104,7 @@ void stock_close(void)
 static int run_once(const char *primer, const struct args *words);
 
 /* At the start of a message, because other messages may quote the user's words. */
-const char *stock_message_find(const char *start)
+static const char *stock_message_find(const char *start)
 {
 	for (size_t i = 0; i < stock.message_count; i++)
 		if (!strncmp(stock.message[i].text, start, strlen(start)))
@@ -322,7 +320,9 @@ int stock_run_quietly(const struct args *words)
 
 static void message_take(int level, const char *text)
 {
-	message_keep(level, "", 0, 0, text);
+	/* The effects of the options that a transaction adds. */
+	if (!strstr(text, " lock in lvmlockd") && !strstr(text, "Ignoring duplicate config value"))
+		message_keep(level, "", 0, 0, text);
 }
 
 int stock_run_by(lvm_exec_fn *exec, const struct args *words)
@@ -332,6 +332,8 @@ int stock_run_by(lvm_exec_fn *exec, const struct args *words)
 
 	messages_forget();
 	r = exec((const char *const *)words->word, words->count, message_take, &err);
+	if (r && !stock.message_count)
+		message_take(LVM2_LOG_ERROR, err.text);
 	return !r ? STOCK_OK : r == -EINVAL ? STOCK_INVALID : STOCK_FAILED;
 }
 

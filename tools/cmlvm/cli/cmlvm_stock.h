@@ -79,8 +79,6 @@ void stock_messages_print_except(const char *const *skip, size_t skip_count);
 
 /* Does a message of the last run contain @text? */
 bool stock_messages_hold(const char *text);
-/* The first one that begins with @start, or NULL. */
-const char *stock_message_find(const char *start);
 
 /* Print verbose messages of stock commands as they come (-v given @verbose_count times). */
 void stock_set_verbose(unsigned int verbose_count);

@@ -15,7 +15,10 @@
 #include "lib/metadata/move.h"
 #include "lib/mirror/mir_line.h"
 #include "lib/mirror/stale_mark.h"
-#include "tools/cmlvm/cli/cmlvm_cached.h"
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 /* No name or value lvm prints holds it. */
@@ -56,66 +59,27 @@ char *vg_brackets_drop(char *name)
 	return name;
 }
 
-static void vg_fields_take(struct vg_lv *lv, const char *lock_type, char *tags)
+static void vg_fields_take(struct vg_lv *lv, const char *lock_type, const char *list)
 {
+	char *tags = strdupa(list);
+
 	lv->lock = lock_from_word(lock_type);
 	snprintf(lv->lock_name, sizeof(lv->lock_name), "%s", lock_type);
 	while (tags && lv->lock == VG_LOCK_DLM)
 		vg_policy_add_tag(&lv->policy, strsep(&tags, ","));
 }
 
-struct lock_answer {
-	struct vg_lv *lv;
-	bool is_found;
-};
-
-static void lock_row(void *ctx, const char *line)
-{
-	struct lock_answer *answer = ctx;
-	char *copy = cmlvm_strdup(line), *field[3];
-
-	if (vg_row_split(copy, field, 3)) {
-		vg_fields_take(answer->lv, field[1], field[2]);
-		answer->is_found = true;
-	}
-	free(copy);
-}
-
-/*
- * lvm.conf may give reports another form, which nobody here could read: every mirror would look
- * like an LV that is not ours. lvm takes one --config only, so what the user says there comes
- * first, and ours, the last value, counts. Quotes of the user's kind: a word cannot hold both.
- */
-void vg_report_words(const struct opts *opts, struct args *words)
-{
-	const char *given = opts_value(opts, "config");
-	char quote = given && strchr(given, '\'') ? '\'' : '"';
-
-	args_addf(words,
-		  "--config=%s%sreport/prefixes=0 report/compact_output=0 "
-		  "report/compact_output_cols=%c%c report/binary_values_as_numeric=0 "
-		  "report/columns_as_rows=0 report/list_item_separator=%c,%c "
-		  "log/report_command_log=0",
-		  given ? given : "", given ? " " : "", quote, quote, quote, quote);
-	args_add(words, "--reportformat=basic");
-}
-
-static void report_words(struct args *words, const char *fields, const struct opts *opts)
-{
-	args_add(words, "--noheadings");
-	args_add(words, "--units=b");
-	args_add(words, "--nosuffix");
-	args_addf(words, "--separator=%c", SEPARATOR);
-	args_addf(words, "--options=%s", fields);
-	vg_report_words(opts, words);
-	opts_emit_only(opts, OPTS_BUT_CONFIG, words);
-}
+/* lvm.conf may give reports another form, in which every mirror would look like another LV. */
+#define REPORT_FORM "report/prefixes=0 report/compact_output=0 report/compact_output_cols=\"\" " \
+	"report/binary_values_as_numeric=0 report/columns_as_rows=0 " \
+	"report/list_item_separator=\",\" log/report_command_log=0 log/command_names=0 " \
+	"log/prefix=\"\" devices/ignore_suspended_devices=1"
 
 /* No lock makes a name right that is not there. */
 static bool is_name_wrong(void)
 {
-	return stock_messages_hold(" not found") ||
-	       stock_messages_hold("Failed to find logical volume");
+	return stock_messages_hold(" not found") || stock_messages_hold("Failed to find ") ||
+	       stock_messages_hold("Cannot use ");
 }
 
 /*
@@ -129,48 +93,46 @@ static int report_run(const char *command, const char *fields, const struct opts
 {
 	int code = STOCK_FAILED;
 
-	if (targets->count == 1 && cached_report(command, fields, *targets->word, opts, row, ctx)) {
-		stock_close();
-		return STOCK_OK;
-	}
 	for (int locking = 0; locking <= 1 && code != STOCK_OK && !(locking && is_name_wrong());
 	     locking++) {
 		struct args words = ARGS_EMPTY;
 
 		args_add(&words, command);
-		if (!locking)
+		if (!locking || !strcmp(command, "pvs"))	/* which needs the global lock */
 			args_add(&words, "--nolocking");
-		report_words(&words, fields, opts);
+		args_add_all(&words, "--noheadings", "--reportformat=basic", "--separator=|");
+		args_addf(&words, "--options=%s", fields);
+		settings_emit(opts, REPORT_FORM, &words);
+		opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
 		for (size_t i = 0; i < targets->count; i++)
 			args_add(&words, targets->word[i]);
 		code = stock_run(&words, row, ctx);
 		args_free(&words);
 	}
+	if (code == STOCK_OK)
+		return code;
+	stock_rows(row, ctx);
+	if (!stock_messages_hold("Failed to find "))
+		commit_check_note_lookup(NULL);
 	return code;
 }
 
-int vg_report(const char *command, const char *fields, const char *target, const struct opts *opts,
-	      void (*row)(void *ctx, const char *line), void *ctx)
+int vg_report_pvs(const char *fields, const char *target, const struct opts *opts,
+		  void (*row)(void *ctx, const char *line), void *ctx)
 {
-	struct args targets = ARGS_EMPTY;
-	int code;
+	const struct args targets = { (char **)&target, target != NULL };
 
-	if (!strcmp(command, "lvs") && !strchr(target, '/'))
-		args_add(&targets, "--all");
-	/* With a default VG, lvs takes a bare name for an LV. */
-	args_addf(&targets, "%s%s", targets.count && getenv("LVM_VG_NAME") ? "/dev/" : "", target);
-	code = report_run(command, fields, opts, &targets, row, ctx);
-	args_free(&targets);
-	return code;
+	return report_run("pvs", fields, opts, &targets, row, ctx);
 }
 
 int vg_look_up(struct vg_lv *lv, const struct opts *opts)
 {
-	struct lock_answer answer = { lv, false };
-	int code = vg_report("vgs", "vg_name,vg_lock_type,vg_tags", lv->vg, opts, lock_row,
-			     &answer);
+	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
 
-	return code == STOCK_OK && !answer.is_found ? STOCK_FAILED : code;
+	commit_check_note_lookup(model ? lv->vg : NULL);
+	if (model)
+		vg_fields_take(lv, model->lock_type, model->tags);
+	return model ? STOCK_OK : STOCK_FAILED;
 }
 
 enum lv_field {
@@ -217,6 +179,16 @@ void vg_lv_uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid)
 	*end = '\0';
 }
 
+static void lv_tags_take(struct vg_lv *lv, const char *tags, bool has_skip_flag)
+{
+	lv->is_moving_plain = vg_tags_hold(tags, MOVE_TAG_PLAIN);
+	lv->is_moving = lv->is_moving_plain || vg_tags_hold(tags, MOVE_TAG);
+	lv->skips_activation = has_skip_flag && !vg_tags_hold(tags, STALE_TAG_SKIP);
+	lv->is_half_made = vg_tags_hold(tags, MIR_TAG_NEW);
+	lv->had_mirrored_log = vg_tags_hold(tags, VG_TAG_MIRRORED_LOG);
+	commit_check_note_lookup(lv->vg);
+}
+
 static void lv_row(void *ctx, const char *line)
 {
 	struct vg_lvs *lvs = ctx;
@@ -227,8 +199,7 @@ static void lv_row(void *ctx, const char *line)
 	if (!vg_row_split(copy, field, F_COUNT))
 		goto out;
 	grown = realloc(lvs->lv, (lvs->count + 1) * sizeof(*grown));
-	if (!grown)
-		goto out;
+	CM_ASSERT(grown);
 	lvs->lv = grown;
 	lv = &grown[lvs->count++];
 	memset(lv, 0, sizeof(*lv));
@@ -244,13 +215,9 @@ static void lv_row(void *ctx, const char *line)
 	} else if (vg_tags_hold(field[F_ROLE], "log")) {
 		lv->is_mirrored_log = !strcmp(field[F_LAYOUT], "mirror");
 	}
-	lv->is_moving_plain = vg_tags_hold(field[F_TAGS], MOVE_TAG_PLAIN);
-	lv->is_moving = lv->is_moving_plain || vg_tags_hold(field[F_TAGS], MOVE_TAG);
+	lv_tags_take(lv, field[F_TAGS], *field[F_SKIP]);
 	lv->is_active_here = *field[F_ACTIVE] != '\0';
-	lv->skips_activation = *field[F_SKIP] && !vg_tags_hold(field[F_TAGS], STALE_TAG_SKIP);
 	lv->autoactivates = *field[F_AUTO] != '\0';
-	lv->is_half_made = vg_tags_hold(field[F_TAGS], VG_TAG_HALF_MADE);
-	lv->had_mirrored_log = vg_tags_hold(field[F_TAGS], VG_TAG_MIRRORED_LOG);
 	lv->is_core_log = *field[F_LOG] == '\0';
 	lv->has_snapshots = vg_tags_hold(field[F_ROLE], "origin");
 	lv->is_snapshot = vg_tags_hold(field[F_ROLE], "thicksnapshot");
@@ -263,33 +230,58 @@ out:
 	free(copy);
 }
 
-/* liblvm2cmd takes 64 words. */
-#define NAMES_AT_ONCE 40
+/* Each run of LVM scans all devices, so an ordinary mirror of a healthy VG is found without it. */
+static bool mirror_find_cached(const char *name, const struct opts *opts, struct vg_lvs *lvs)
+{
+	struct lv_path path;
+	char *text = strchr(name, '/') && resolve_lv(name, NULL, &path) ?
+		     metadata_cached(path.vg, path.lv, opts) : NULL;
+	struct cm_errmsg err;
+	struct vg_model *model = text ? vg_model_parse(text, path.vg, &err) : NULL;
+	struct dmdev_info info;
+	struct mir *mir = NULL;
 
-/* No @name: all there are. Of several looks that fail the last one's messages are kept, the others'
- * are printed. */
+	if (model && !mir_any_from_tree(model->tree, path.vg, path.lv, &mir, &err) &&
+	    !mir->is_plain && !mir->move && !mir->snapshot_count && mir->is_visible &&
+	    !strstr(path.lv, "_mlog") && !mir_src_is_in_use(&model->src, path.lv) &&
+	    !dmdev_info(mir->dm_uuid, &info, &err)) {
+		struct lv_model found = vg_model_lv(model, path.lv);
+		struct vg_lv *lv = cmlvm_alloc(1, sizeof(*lv));
+
+		memcpy(lv->vg, path.vg, sizeof(lv->vg));
+		memcpy(lv->lv, path.lv, sizeof(lv->lv));
+		vg_dm_name(lv);
+		vg_lv_uuids_set(lv, mir->vg_uuid, mir->lv_uuid);
+		vg_fields_take(lv, model->lock_type, model->tags);
+		lv_tags_take(lv, found.tags,
+			     mir_src_has_word(found.node, "flags", "ACTIVATION_SKIP"));
+		lv->autoactivates = !mir_src_has_word(found.node, "flags", "NOAUTOACTIVATE");
+		lv->is_mirror = true;
+		lv->is_core_log = !mir->has_log;
+		lv->is_active_here = info.exists;
+		*lvs = (struct vg_lvs){ lv, 1 };
+	}
+	mir_free(mir);
+	vg_model_free(model);
+	free(text);
+	return lvs->count;
+}
+
+/* No @name: all there are. */
 static int lvs_of(const struct opts *opts, const char *with, const char *const *name, size_t count,
 		  struct vg_lvs *lvs)
 {
 	const char *activate = opts_value(opts, "activate");
-	int one, code = STOCK_OK;
-	size_t at = 0;
+	struct args targets = ARGS_EMPTY;
+	int code = STOCK_OK;
 
 	*lvs = (struct vg_lvs){ NULL, 0 };
-	do {
-		struct args targets = ARGS_EMPTY;
-
-		opts_emit_only(opts, with, &targets);
-		for (size_t n = 0; n < NAMES_AT_ONCE && at < count; n++)
-			args_add(&targets, name[at++]);
-		one = report_run("lvs", LV_FIELDS, opts, &targets, lv_row, lvs);
-		args_free(&targets);
-		if (one != STOCK_OK)
-			stock_rows(lv_row, lvs);
-		if (one != STOCK_OK && at < count)
-			stock_messages_print(STOCK_SHOW_ERRORS);
-		code = one > code ? one : code;
-	} while (at < count);
+	opts_emit_only(opts, with, &targets);
+	for (size_t i = 0; i < count; i++)
+		args_add(&targets, name[i]);
+	if (count != 1 || targets.count != 1 || !mirror_find_cached(*name, opts, lvs))
+		code = report_run("lvs", LV_FIELDS, opts, &targets, lv_row, lvs);
+	args_free(&targets);
 	/* Decided once: a command must not pass on an LV that it has already handled. */
 	for (size_t i = 0; i < lvs->count; i++) {
 		struct vg_lv *lv = &lvs->lv[i];
@@ -336,11 +328,8 @@ int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 	if (names_vgs_only(opts))
 		return vg_lvs_find(opts, lvs);
 	opts_emit_only(opts, "select", &targets);
-	for (size_t i = 0; i < opts->positional_count; i++)
-		args_add(&targets, opts->positional[i]);
+	opts_emit_positional(opts, 0, &targets);
 	code = report_run("vgs", "vg_name,vg_uuid", opts, &targets, vg_row, &names);
-	if (code != STOCK_OK)
-		stock_rows(vg_row, &names);
 	if (code != STOCK_OK && names.count)
 		stock_messages_print(STOCK_SHOW_ERRORS);	/* the next command forgets them */
 	*lvs = (struct vg_lvs){ NULL, 0 };
@@ -404,42 +393,26 @@ bool vg_lvs_hold_ours(const struct vg_lvs *lvs)
 	return false;
 }
 
-/* What lvmlockd wants to know of an LV. */
-struct lock_args {
-	char vg_args[128], lv_args[128], uuid[64];
-	bool is_found;
-};
-
-static void lock_args_row(void *ctx, const char *line)
+bool vg_lv_lock(const struct vg_lv *lv, const struct opts *opts, struct lvmlockd_lv *lock)
 {
-	struct lock_args *args = ctx;
-	char copy[512], *field[3];
+	const struct vg_model *model = metadata_model(lv->vg, opts);
 
-	snprintf(copy, sizeof(copy), "%s", line);
-	if (!vg_row_split(copy, field, 3))
-		return;
-	snprintf(args->vg_args, sizeof(args->vg_args), "%s", field[0]);
-	snprintf(args->lv_args, sizeof(args->lv_args), "%s", field[1]);
-	snprintf(args->uuid, sizeof(args->uuid), "%s", field[2]);
-	args->is_found = true;
+	if (model)
+		*lock = (struct lvmlockd_lv){
+			.vg_name = lv->vg, .vg_lock_args = model->lock_args, .lv_lock_args = "dlm",
+			.lv_name = vg_lv_top(lv), .lv_uuid = vg_model_lv(model, vg_lv_top(lv)).uuid,
+		};
+	return model && *lock->lv_uuid;
 }
 
 bool vg_lv_is_locked_shared(const struct vg_lv *lv, const struct opts *opts)
 {
 	enum lvmlockd_mode mode = LVMLOCKD_UN;
-	struct lock_args args = { .is_found = false };
-	char name[2 * VG_NAME_MAX + 2];
+	struct lvmlockd_lv lock;
 	struct cm_errmsg err;
-	struct lvmlockd_lv asked = {
-		.vg_name = lv->vg, .vg_lock_args = args.vg_args, .lv_name = lv->lv,
-		.lv_uuid = args.uuid, .lv_lock_args = args.lv_args,
-	};
 
-	snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	if (vg_report("lvs", "vg_lock_args,lv_lockargs,lv_uuid", name, opts, lock_args_row,
-		      &args) != STOCK_OK || !args.is_found || !*args.lv_args)
-		return false;
-	return !lvmlockd_query_lv(&asked, &mode, &err) && mode == LVMLOCKD_SH;
+	return vg_lv_lock(lv, opts, &lock) && !lvmlockd_query_lv(&lock, &mode, &err) &&
+	       mode == LVMLOCKD_SH;
 }
 
 /* That a device is not there is an answer, not an error to print. */

@@ -73,14 +73,12 @@ int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs);
 void vg_lvs_free(struct vg_lvs *lvs);
 
 /*
- * Run the report @command (vgs, lvs) with @fields of the VG or LV @target; of a VG lvs reports the
- * hidden LVs, too. @row gets each line, whose fields vg_row_split() finds. Returns as
- * vg_lvs_find().
+ * Asks LVM about the device or tag @target, or with NULL about all PVs. @row gets each line, whose
+ * fields vg_row_split() finds. Returns as vg_lvs_find(). Within a VG, use cmlvm_metadata.h.
  */
-int vg_report(const char *command, const char *fields, const char *target, const struct opts *opts,
-	      void (*row)(void *ctx, const char *line), void *ctx);
-/* Append what makes a report's form ours, whatever lvm.conf says, and the user's --config. */
-void vg_report_words(const struct opts *opts, struct args *words);
+int vg_report_pvs(const char *fields, const char *target, const struct opts *opts,
+		  void (*row)(void *ctx, const char *line), void *ctx);
+
 /* Split a copy of a report line in place. False unless it has exactly @want fields: it is a message
  * then, and no line of the report. */
 bool vg_row_split(char *line, char **field, unsigned int want);
@@ -90,6 +88,10 @@ char *vg_brackets_drop(char *name);
 char *vg_top_name(char *parent);
 /* Is @tag in a report's list of tags, which has commas between? */
 bool vg_tags_hold(const char *tags, const char *tag);
+
+/* The lock of the LV or its origin, until the next metadata_model(). False if it is gone. */
+struct lvmlockd_lv;
+bool vg_lv_lock(const struct vg_lv *lv, const struct opts *opts, struct lvmlockd_lv *lock);
 
 /*
  * Does this host hold the LV's lock in shared mode, as after `lvchange -asy`? For what is no
@@ -144,9 +146,6 @@ void vg_dm_name(struct vg_lv *lv);
 /* Sets uuid and dm_uuid from the UUIDs as LVM prints them. */
 void vg_lv_uuids_set(struct vg_lv *lv, const char *vg_uuid, const char *lv_uuid);
 
-/* The tag of an LV that lvcreate has not finished; clvmd and cmirrord refuse to serve such an LV.
- */
-#define VG_TAG_HALF_MADE "cmirror_new"
 #define VG_TAG_MIRRORED_LOG "cmirror_mirrored_log"
 
 #endif

@@ -16,6 +16,7 @@ struct convert {
 	struct vg_lv lv;
 	struct legs legs;
 	struct plan plan;
+	bool was_inactive; /* on all nodes */
 };
 
 /* These carry something out, print what comes of it, and return an exit code. */

@@ -106,8 +106,7 @@ static int lv_extend(const struct opts *opts)
 
 	args_add(&words, "lvextend");
 	opts_emit_without(opts, RESIZE_FS_OPTIONS, &words);
-	for (size_t i = 0; i < opts->positional_count; i++)
-		args_add(&words, opts->positional[i]);
+	opts_emit_positional(opts, 0, &words);
 	code = spawn_wait("/proc/self/exe", &words);
 	args_free(&words);
 	return code;

@@ -3,12 +3,15 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_version.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
 
 #define FSADM_IS_MOUNTED 3	/* the exit code of a check that was skipped for that reason */
@@ -50,24 +53,41 @@ static int lv_resize(const char *command, const struct opts *opts, uint64_t redu
 	}
 	if (reduced_extents && lvm_has(LVM_FS_CHECK))
 		args_add(&words, "--fs=ignore");
-	for (size_t i = 0; i < opts->positional_count; i++)
-		args_add(&words, opts->positional[i]);
+	opts_emit_positional(opts, 0, &words);
 	code = spawn_wait("/proc/self/exe", &words);
 	args_free(&words);
 	return code;
+}
+
+/* Newer LVM can resize it, but fsadm cannot. */
+static bool holds_btrfs(const struct vg_lv *lv)
+{
+	char device[sizeof(lv->dm_name) + 16];
+	const char *const argv[] = { "blkid", "--probe", "--match-types=btrfs", device, NULL };
+	struct cm_errmsg ignored;
+	char *found = NULL;
+	bool is_btrfs;
+
+	(void)snprintf(device, sizeof(device), "/dev/mapper/%s", lv->dm_name);
+	is_btrfs = !lvm_cmd_run_at("/sbin/blkid", (char *const *)argv, 60, &found, &ignored) &&
+		   strstr(found, " TYPE=\"btrfs\"");
+	free(found);
+	return is_btrfs;
 }
 
 int fs_resize_run(const char *command, const struct opts *opts, const struct vg_lv *lv)
 {
 	struct lvm_size size;
 	enum resize_outcome outcome = resize_trial(command, opts, &size);
-	struct origin now;
+	struct origin now = { .lv = *lv };
 	int code;
 
 	if (outcome == RESIZE_FAILS) {
 		stock_messages_print(STOCK_SHOW_ERRORS);
 		return STOCK_FAILED;
 	}
+	if (lvm_has(LVM_FS_CHECK) && holds_btrfs(lv))
+		return hand_over_around(&now.lv, opts, &(struct args){ .word = opts->argv });
 	code = opts_has(opts, "nofsck") ? STOCK_OK : fsadm(lv, opts, 0);
 	if (code == STOCK_OK && outcome == RESIZE_GROWS)
 		code = lv_resize("lvextend", opts, 0);

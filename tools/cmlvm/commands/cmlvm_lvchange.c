@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_lvchange.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -15,6 +15,7 @@
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
@@ -63,22 +64,19 @@ static int metadata_change(const struct vg_lv *lv, const struct opts *opts)
 static int tag_half_made(const struct vg_lv *lv, bool is_on, const struct opts *opts)
 {
 	return act_stock("lvchange",
-			 is_on ? "--addtag=" VG_TAG_HALF_MADE : "--deltag=" VG_TAG_HALF_MADE, lv,
+			 is_on ? "--addtag=" MIR_TAG_NEW : "--deltag=" MIR_TAG_NEW, lv,
 			 opts);
 }
 
 /* A change like others, and so whoever dies in it, the mirror runs on. */
-static int resync_live(const struct vg_lv *lv, const struct opts *opts)
+static int resync_live(const struct vg_lv *lv, bool asks, const struct opts *opts)
 {
-	struct clvmd_change change = {
-		.vg = lv->vg, .lv = lv->lv, .is_empty = true, .brings_new_legs = true,
-		.config = opts_value(opts, "config"),
-	};
+	const struct lv_change change = { .is_empty = true, .has_new_legs = true };
 
-	if (opts_has(opts, "yes") ||
+	if (!asks || opts_has(opts, "yes") ||
 	    ask_yes("Do you really want to resynchronize all of %s/%s from its first leg", lv->vg,
 		    lv->lv))
-		return clvmd_change(&change) ? STOCK_FAILED : STOCK_OK;
+		return edit_commit(lv, opts, change) ? STOCK_FAILED : STOCK_OK;
 	fprintf(stderr, "  Logical volume %s/%s not resynced.\n", lv->vg, lv->lv);
 	return STOCK_FAILED;
 }
@@ -97,13 +95,18 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_FAILED;
 	if (opts_has(opts, "test"))
 		return STOCK_OK;
+	/* Whoever asks for this wants the data, so clvmd must not remove the LV. */
+	if (lv->is_half_made && act_stock("lvchange", "--deltag=" MIR_TAG_CREATING, lv, opts))
+		return STOCK_FAILED;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--resync", lv, opts);
 	/* cmirrord remembers a core log for as long as it has a table of that shape. */
-	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED && !lv->is_half_made && !lv->is_core_log)
-		return resync_live(lv, opts);
+	if (change_is_live(lv) && !lv->is_half_made && !lv->is_core_log)
+		return resync_live(lv, true, opts);
 	if (source_prepare_reset(lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
+	if (!lv->is_half_made && join_try(lv, opts))
+		return resync_live(lv, false, opts);
 	was_active = clvmd_is_active(lv->vg, lv->lv);
 	if (was_active && !opts_has(opts, "yes") &&
 	    !ask_yes("Do you really want to deactivate logical volume %s/%s on all nodes to resync "
@@ -120,7 +123,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
 		was_active = false;	/* nothing to bring back: it is as it was */
 	else if (!lv->is_core_log &&	/* only now are the states final */
-		 (source_prepare_reset(lv, opts) != STOCK_OK || clvmd_initlog(lv, false)))
+		 (source_prepare_reset(lv, opts) != STOCK_OK || clvmd_initlog(lv)))
 		code = STOCK_FAILED;
 	else
 		is_done = true;
@@ -165,7 +168,7 @@ static int properties_change(const struct vg_lv *lv, const struct opts *opts)
 		.without = "activate refresh resync monitor poll ignoremonitoring select",
 		.word = skip_tag_removal(opts),
 	};
-
+	struct vg_lv now = *lv;
 	struct opts one = *opts;	/* its other arguments are LVs, no PVs */
 
 	one.positional_count = 0;
@@ -173,9 +176,9 @@ static int properties_change(const struct vg_lv *lv, const struct opts *opts)
 		return number_change(lv, opts);
 	if (!opts_has_any(opts, LIVE) || !change_is_live(lv))
 		return metadata_change(lv, opts);
-	if (change_is_refused(lv, opts))
+	if (change_is_refused(lv, opts) || (lv->is_cow_origin && snapshot_merge_await(&now, opts)))
 		return STOCK_FAILED;
-	return change_run("lvchange", &one, &edit, lv, (struct clvmd_change){ 0 });
+	return change_run("lvchange", &one, &edit, &now, (struct lv_change){ 0 });
 }
 
 static int change_one(const struct vg_lv *lv, const struct opts *opts)
@@ -194,6 +197,7 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 		code = properties_change(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "resync"))
 		code = resync(lv, opts);
+	code = join_end(opts, code);
 	if (code == STOCK_OK && (opts_has(opts, "refresh") || (has_policy && change_is_live(lv))))
 		code = act_refresh(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "activate"))
@@ -248,12 +252,38 @@ static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *
 	return true;
 }
 
-int cmd_lvchange(int argc, char **argv)
+int cmd_lvchange(struct opts *opts)
 {
 	static const struct run_command command = {
-		.defs = opt_defs_lvchange, .is_stock = is_stock, .is_refused = any_is_refused,
+		.is_stock = is_stock, .is_refused = any_is_refused,
 		.leaves = is_monitoring_of_stock, .run = change_all,
 	};
 
-	return run_command(&command, argc, argv);
+	return run_command(&command, opts);
+}
+
+/* Plain LVM cannot refresh what clvmd runs. */
+static int nodes_make(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	int code = change_all(lvs, opts);
+
+	args_add(&words, "vgmknodes");
+	opts_emit_without(opts, "refresh", &words);
+	opts_emit_positional(opts, 0, &words);
+	code = stock_spawn(&words) ?: code;
+	args_free(&words);
+	return code;
+}
+
+static bool lacks_refresh(const struct opts *opts)
+{
+	return !opts_has(opts, "refresh");
+}
+
+int cmd_vgmknodes(struct opts *opts)
+{
+	static const struct run_command command = { .is_stock = lacks_refresh, .run = nodes_make };
+
+	return run_command(&command, opts);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_lvconvert.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -15,22 +15,21 @@
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_capacity.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
-#include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/cmlvm/ops/lv_check.h"
-#include "tools/common/cmlvm_ask.h"
 
 #define REGION_MIN_BYTES 4096u
 
@@ -38,8 +37,8 @@
 
 static int words_run(const struct convert *c)
 {
-	struct clvmd_change how = {
-		.brings_new_legs = c->plan.brings_new_legs, .needs_sync = c->plan.needs_sync,
+	struct lv_change how = {
+		.has_new_legs = c->plan.brings_new_legs, .wants_sync = c->plan.needs_sync,
 	};
 
 	return change_run("lvconvert", c->opts, NULL, &c->lv, how);
@@ -55,7 +54,7 @@ static int interrupted(const struct convert *c)
 }
 
 /* For an edit that may place log copies. */
-static int copies_commit(const struct convert *c, struct clvmd_change change)
+static int copies_commit(const struct convert *c, struct lv_change change)
 {
 	struct args named = ARGS_EMPTY;
 	int rc = 0;
@@ -67,7 +66,7 @@ static int copies_commit(const struct convert *c, struct clvmd_change change)
 	    !opts_has_any(c->opts, "repair replace") &&
 	    newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
 		rc = -EINVAL;
-	change.log_pvs = named.count ? &named : NULL;
+	change.log_pvs = args_tabbed(&named);
 	if (!rc)
 		rc = edit_commit(&c->lv, c->opts, change);
 	if (!rc && (c->plan.log_copies || (c->legs.log_copy.count && !c->plan.brings_new_log)))
@@ -79,8 +78,8 @@ static int copies_commit(const struct convert *c, struct clvmd_change change)
 /* 0, or clvmd's error after its message. */
 static int log_copies_run(struct convert *c, uint64_t min_extents)
 {
-	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv, .is_test = opts_has(c->opts, "test"),
+	struct lv_change change = {
+		.is_test = opts_has(c->opts, "test"),
 		.log_extents = (uint32_t)min_extents,
 	};
 	int rc;
@@ -94,9 +93,9 @@ static int log_copies_run(struct convert *c, uint64_t min_extents)
 
 static int parts_adopt(const struct convert *c, const struct newlegs *new)
 {
-	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv, .make = &new->make,
-		.adopt = new->leg.count ? &new->leg : NULL,
+	struct lv_change change = {
+		.make = args_tabbed(&new->make),
+		.adopt = args_tabbed(&new->leg),
 		.log = new->log.count ? new->log.word[0] : NULL,
 		.wrap_region_sect = c->lv.is_mirror ? 0 : (uint32_t)(c->legs.region_bytes / 512),
 	};
@@ -111,14 +110,14 @@ static int parts_adopt(const struct convert *c, const struct newlegs *new)
  * with such a name are strays clvmd decides. */
 static int strays_remove(const struct convert *c)
 {
-	struct clvmd_change change = { .vg = c->lv.vg, .lv = c->lv.lv, .is_empty = true };
+	struct lv_change change = { .is_empty = true };
 
 	for (size_t i = 0; i < c->legs.lv.count && !opts_has(c->opts, "test"); i++) {
 		const char *name = c->legs.lv.word[i];
 
 		if (!strncmp(name, c->lv.lv, strlen(c->lv.lv)) &&
 		    (strstr(name, MIR_NEW_LEG) || strstr(name, MIR_NEW_LOG)))
-			return clvmd_change(&change) ? STOCK_FAILED : STOCK_OK;
+			return edit_commit(&c->lv, c->opts, change) ? STOCK_FAILED : STOCK_OK;
 	}
 	return STOCK_OK;
 }
@@ -196,10 +195,12 @@ int convert_log_enlarge(const struct vg_lv *lv, const struct opts *opts,
 
 static int leave_run(struct convert *c)
 {
+	bool was_exclusive = c->plan.split && !c->was_inactive &&
+			     clvmd_is_exclusive(c->lv.vg, c->lv.lv);
 	struct args leaving = ARGS_EMPTY;
-	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .split = c->plan.split,
-		.is_test = opts_has(c->opts, "test"), .needs_sync = c->plan.needs_sync,
+	struct lv_change change = {
+		.split = c->plan.split,
+		.is_test = opts_has(c->opts, "test"), .wants_sync = c->plan.needs_sync,
 	};
 	int rc;
 
@@ -210,6 +211,9 @@ static int leave_run(struct convert *c)
 	for (size_t i = 0; c->plan.keeps_one_copy && i < c->legs.log_copy.count; i++)
 		if ((int)i != legs_log_copy_kept(&c->legs))
 			args_add(&leaving, c->legs.log_copy.word[i]);
+	change.leave = args_tabbed(&leaving);
+	/* The activation has just confirmed the first leg, and nothing has written since. */
+	change.wants_sync &= !c->was_inactive || args_hold(&leaving, *c->legs.leg_lv.word);
 	rc = edit_commit(&c->lv, c->opts, change);
 	args_free(&leaving);
 	if (rc)
@@ -217,6 +221,8 @@ static int leave_run(struct convert *c)
 	if (change.is_test)
 		return STOCK_OK;
 	printf("  Logical volume %s/%s converted.\n", c->lv.vg, c->lv.lv);
+	if (was_exclusive)
+		return act_self(c->lv.vg, change.split, c->opts, "lvchange", "-Kaey");
 	if (change.split)
 		printf("  The split-off copy is the inactive LV %s/%s.\n", c->lv.vg,
 		       change.split);
@@ -226,9 +232,9 @@ static int leave_run(struct convert *c)
 static int regions_run(struct convert *c, uint64_t bytes)
 {
 	struct clvmd_room room = { 0 };
-	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv, .region_sect = (uint32_t)(bytes / 512),
-		.is_test = opts_has(c->opts, "test"), .room = &room,
+	struct lv_change change = {
+		.region_sect = (uint32_t)(bytes / 512),
+		.is_test = opts_has(c->opts, "test"),
 	};
 	int rc;
 
@@ -242,11 +248,10 @@ static int regions_run(struct convert *c, uint64_t bytes)
 			c->lv.lv);
 		return STOCK_OK;
 	}
-	rc = edit_commit(&c->lv, c->opts, change);
+	rc = change_send(&c->lv, c->opts, change, &(struct change_listener){ .room = &room });
 	if (room.len_sect) {
 		if (convert_log_enlarge(&c->lv, c->opts, &room, NULL) != STOCK_OK)
 			return STOCK_FAILED;
-		change.room = NULL;
 		rc = change.is_test ? 0 : edit_commit(&c->lv, c->opts, change);
 	}
 	if (rc)
@@ -300,7 +305,7 @@ static int legs_then_log_run(struct convert *c)
 {
 	const char *log = opts_value(c->opts, "mirrorlog");
 	struct opts part;
-	struct convert one = { .opts = &part, .lv = c->lv };
+	struct convert one = { .opts = &part, .lv = c->lv, .was_inactive = c->was_inactive };
 	int code;
 
 	opts_without(c->opts, "mirrorlog corelog", &part);
@@ -359,8 +364,14 @@ static int convert(struct convert *c)
 
 	if (code == STOCK_OK)
 		code = plan_make(&c->lv, &c->legs, c->opts, &c->plan);
+	if (c->was_inactive && opts_has(c->opts, "test")) {	/* which activates nothing */
+		legs_free(&c->legs);
+		return code;
+	}
 	if (code == STOCK_OK)
 		code = log_copies_check(&c->plan.log_copies, c->opts);
+	if (code == STOCK_OK && c->plan.step != PLAN_WATCH)
+		code = join_begin(&c->lv, c->opts);
 	if (code == STOCK_OK)
 		code = carry_out(c);
 	legs_free(&c->legs);
@@ -375,30 +386,11 @@ static int convert_and_wait(struct convert *c, struct opts *opts)
 		code = convert(c);
 	if (code != STOCK_OK || !c->plan.copies || opts_has_any(c->opts, "background test"))
 		return code;
+	if (c->was_inactive) {
+		puts("  Synchronization continues in the background.");
+		return STOCK_OK;
+	}
 	return progress_wait(&c->lv, progress_interval_s(c->opts));
-}
-
-/* The plan is made first, so that a wrong command line or a test activates nothing. */
-static int convert_inactive(struct convert *c, struct opts *opts)
-{
-	int down, code = precheck_command("lvconvert", opts);
-
-	if (code == STOCK_OK)
-		code = legs_read(&c->lv, opts, &c->legs);
-	if (code == STOCK_OK)
-		code = plan_make(&c->lv, &c->legs, opts, &c->plan);
-	legs_free(&c->legs);
-	if (code != STOCK_OK || opts_has(opts, "test") || c->plan.step == PLAN_WATCH)
-		return code;
-	interrupts_defer();
-	code = inactive_activate(&c->lv, opts);
-	if (code != STOCK_OK)
-		return code;
-	code = convert(c);
-	down = inactive_deactivate(&c->lv, opts);
-	if (code == STOCK_OK && c->plan.copies)
-		puts("  Synchronization continues after activation.");
-	return code != STOCK_OK ? code : down;
 }
 
 /* ---- is it for us? ---- */
@@ -460,9 +452,12 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 
 	if (code != SNAPSHOT_PASS)
 		return code;
-	if (find_live(opts, &c->lv) || policy_takes_over(&c->lv, opts))
+	if (find_live(opts, &c->lv) || policy_takes_over(&c->lv, opts)) {
+		if (c->lv.is_snapshot && opts_has(opts, "splitsnapshot"))
+			return snapshot_split(&c->lv, opts);
 		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
+	}
 	if (lv_refuses(&c->lv, opts, DO_CONVERT) ||
 	    (takes_lvs(opts) && inactive_origin_refuses(opts)))
 		return STOCK_FAILED;
@@ -470,27 +465,11 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 		route = inactive_route(&c->lv, opts);
 	if (route == INACTIVE_BY_STOCK)
 		return stock_exec(argv);
-	return route == INACTIVE_BY_CLVMD ? convert_inactive(c, opts) : STOCK_FAILED;
+	c->was_inactive = true;
+	return route == INACTIVE_BY_CLVMD ? convert_and_wait(c, opts) : STOCK_FAILED;
 }
 
-int cmd_lvconvert(int argc, char **argv)
+int cmd_lvconvert(struct opts *opts)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct opts opts = { 0 };
-	struct convert c = { .opts = &opts };
-	int code;
-
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	if (opts_parse(opt_defs_lvconvert, argc, copy, &opts)) {
-		code = unread_run(opt_defs_lvconvert, argc, argv);
-	} else if (opts_has_any(&opts, "help longhelp version")) {
-		code = stock_exec(argv);
-	} else {
-		stock_set_verbose(opts_count(&opts, "verbose"));
-		ask_set_quiet(opts_count(&opts, "quiet"));
-		code = dispatch(&c, &opts, argv);
-	}
-	opts_free(&opts);
-	free(copy);
-	return code;
+	return dispatch(&(struct convert){ .opts = opts }, opts, opts->argv);
 }

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_lvremove.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "lib/metadata/discards.h"
 #include "lib/metadata/move.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
@@ -26,6 +30,30 @@ static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
 	args_free(&words);
+	return code;
+}
+
+/* LVM discards only on the PVs that it has. */
+static int discards_defer(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model = settings_bool("devices/issue_discards", false) &&
+		!opts_has(opts, "test") ? metadata_model(lv->vg, opts) : NULL;
+	struct args words = ARGS_EMPTY;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+	char *command = NULL;
+	int code;
+
+	if (model && !mir_any_from_tree(model->tree, lv->vg, vg_lv_top(lv), &mir, &ignored))
+		command = discards_command(mir, model->pvs, true);
+	mir_free(mir);
+	if (!command)
+		return STOCK_OK;
+	args_split(&words, command, "\t");
+	opts_emit_only(opts, "autobackup " OPTS_EVERYWHERE, &words);
+	code = stock_run(&words, NULL, NULL);
+	args_free(&words);
+	free(command);
 	return code;
 }
 
@@ -58,7 +86,7 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 	if (is_shared && !opts_has(opts, "test") && clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL) &&
 	    !lv->is_former_mirror)
 		return STOCK_FAILED;
-	code = stock_remove(lv, opts);
+	code = discards_defer(lv, opts) ?: stock_remove(lv, opts);
 	if (code == STOCK_OK)
 		stock_messages_print_except(noise, 1);
 	else
@@ -88,17 +116,18 @@ static bool is_stock(const struct opts *opts)
 	return !opts->positional_count && !opts_has(opts, "select");
 }
 
-int cmd_lvremove(int argc, char **argv)
+int cmd_lvremove(struct opts *opts)
 {
 	static const struct run_command command = {
-		.defs = opt_defs_lvremove, .is_stock = is_stock, .run = remove_all,
+		.is_stock = is_stock, .run = remove_all,
 	};
 
-	for (int i = 1; i < argc; i++) {	/* it has no lock, and nodes may be writing to it */
-		if (!strstr(argv[i], MOVE_SUFFIX))
+	/* It has no lock, and nodes may be writing to it. */
+	for (size_t i = 0; i < opts->positional_count; i++) {
+		if (!strstr(opts->positional[i], MOVE_SUFFIX))
 			continue;
-		fprintf(stderr, "  Cannot remove %s: use pvmove --abort.\n", argv[i]);
+		fprintf(stderr, "  Cannot remove %s: use pvmove --abort.\n", opts->positional[i]);
 		return STOCK_FAILED;
 	}
-	return run_command(&command, argc, argv);
+	return run_command(&command, opts);
 }

@@ -1,20 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_lvrename.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_degraded.h"
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
-#include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
-#include "tools/common/cmlvm_ask.h"
 
 /* lvrename takes the VG from a path, and its last component for the LV, even under /dev/mapper. */
 static bool names_take(const struct opts *opts, struct args *names)
@@ -55,59 +53,39 @@ static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const c
 	return is_refused;
 }
 
-static int rename_it(const struct vg_lv *lv, const struct opts *opts, bool is_live)
+static int rename_found(struct vg_lv *lv, struct opts *opts)
 {
-	if (change_is_refused(lv, opts) || is_too_long(lv, opts, basename(opts->positional[1])))
+	int code = precheck_command("lvrename", opts);
+
+	if (code != STOCK_OK)
+		return code;
+	if ((lv->is_mirror || change_is_live(lv)) &&
+	    is_too_long(lv, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
-	if (!is_live)
-		return degraded_change("lvrename", lv, opts);
-	return change_run("lvrename", opts, NULL, lv, (struct clvmd_change){ 0 });
+	if (!change_is_live(lv))
+		return inactive_change(lv, opts);
+	if (change_is_refused(lv, opts))
+		return STOCK_FAILED;
+	return change_run("lvrename", opts, NULL, lv, (struct lv_change){ 0 });
 }
 
-/* -1: neither live nor degraded, so stock lvm's. */
-static int rename_live(struct opts *opts)
+int cmd_lvrename(struct opts *opts)
 {
-	struct args names = ARGS_EMPTY;
-	struct opts two = *opts;
-	struct vg_lv lv = { 0 };
-	bool is_live;
-	int code = -1;
+	struct args *names = &opts->plain;
+	struct vg_lv lv;
 
-	if (names_take(opts, &names)) {
-		two.positional = (const char **)names.word;
-		two.positional_count = 2;
-		is_live = change_find(&two, 0, &lv) && change_is_live(&lv);
-		if (!is_live && lv_refuses(&lv, opts, DO_RENAME_PLAIN))
-			code = STOCK_FAILED;
-		else if (is_live || degraded_is_inactive(&lv, opts))
-			code = precheck_command("lvrename", opts);
-		two.given = opts->given; /* which may have grown */
-		two.given_count = opts->given_count;
-		if (code == STOCK_OK)
-			code = rename_it(&lv, &two, is_live);
-	}
-	args_free(&names);
-	return code;
-}
-
-int cmd_lvrename(int argc, char **argv)
-{
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct opts opts = { 0 };
-	int code = -1;
-
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	if (opts_parse(opt_defs_lvrename, argc, copy, &opts)) {
-		code = unread_run(opt_defs_lvrename, argc, argv);
-	} else if (!opts_has_any(&opts, "help longhelp version") && opts.positional_count >= 2 &&
-		   opts.positional_count <= 3) {
-		stock_set_verbose(opts_count(&opts, "verbose"));
-		ask_set_quiet(opts_count(&opts, "quiet"));
-		code = rename_live(&opts);
-	}
-	if (code < 0)
-		code = stock_exec(argv);
-	opts_free(&opts);
-	free(copy);
-	return code;
+	if (opts->positional_count < 2 || opts->positional_count > 3 || !names_take(opts, names))
+		return stock_exec(opts->argv);
+	opts->positional[0] = names->word[names->count - 2];
+	opts->positional[1] = names->word[names->count - 1];
+	opts->positional_count = 2;
+	if (!change_find(opts, 0, &lv))
+		return stock_exec(opts->argv);
+	if (lv.is_cow_origin && snapshot_merge_await(&lv, opts) != STOCK_OK)
+		return STOCK_FAILED;
+	if (change_is_live(&lv))
+		return rename_found(&lv, opts);
+	if (lv_refuses(&lv, opts, DO_RENAME_PLAIN))
+		return STOCK_FAILED;
+	return inactive_is_ours(&lv, opts) ? rename_found(&lv, opts) : stock_exec(opts->argv);
 }

@@ -8,12 +8,15 @@
 
 #include "base/clock.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 
@@ -51,7 +54,7 @@ static bool arguments_read(struct pvmove *move)
 		move->ranges = resolve_pv_ranges(opts->positional[0]);
 		device[strlen(device) - strlen(move->ranges)] = '\0';
 		if (*device != '@')
-			(void)vg_report("pvs", "vg_name,pv_uuid,vg_lock_type,pv_name", device, opts,
+			(void)vg_report_pvs("vg_name,pv_uuid,vg_lock_type,pv_name", device, opts,
 					source_row, move);
 		free(device);
 		if (!*move->vg)
@@ -85,14 +88,16 @@ static int running_add(struct pvmove *move, const struct vg_lv *lv)
 	return STOCK_OK;
 }
 
-/* Plain LVM moves a named LV that it has active, or can activate. */
+/* Plain LVM moves a named LV that it has active, or that is no mirror and inactive. */
 static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
 {
 	if (!*move->pv_uuid || opts_has(move->opts, "abort"))
 		return false;
 	for (const struct vg_lv *lv = lvs->lv; *move->name && lv < lvs->lv + lvs->count; lv++)
 		if (pvmove_selects(move, lv))
-			return lv->is_moving || in_use_check(lv, move->opts, false);
+			return lv->is_moving || (lv->is_mirror && !lv->is_active_here &&
+						 !lv->has_snapshots && clvmd_is_running()) ||
+			       in_use_check(lv, move->opts, false);
 	return !*move->name;
 }
 
@@ -151,8 +156,9 @@ static int jobs_test(const struct pvmove *move)
 	for_each_job(job, move) {
 		struct allocation found = { NULL, 0 };
 
-		if (job->create.count && !allocator_try(&job->create, move->opts, "", &found)) {
-			if (!allocator_explain(&job->create, move->opts))
+		if (job->create.count &&
+		    !allocator_try(move->vg, &job->create, move->opts, &found)) {
+			if (!allocator_explain())
 				stock_messages_print(STOCK_SHOW_ERRORS);
 			return STOCK_FAILED;
 		}
@@ -192,6 +198,17 @@ static int jobs_abort(struct pvmove *move)
 	return code;
 }
 
+static bool has_exclusive_origin(const struct pvmove *move, const char *lv, struct vg_lv *origin)
+{
+	const struct vg_model *model = metadata_model(move->vg, move->opts);
+	const char *found = model ? vg_model_origin(model, lv) : NULL;
+	char name[2 * VG_NAME_MAX];
+
+	(void)snprintf(name, sizeof(name), "%s/%s", move->vg, found ?: "");
+	return found && clvmd_is_exclusive(move->vg, found) &&
+	       change_find_name(move->opts, name, origin);
+}
+
 /* Plain LVM runs one move per PV, so only the last can go to the background. */
 static int plain_lvs_move(const struct pvmove *move)
 {
@@ -199,15 +216,17 @@ static int plain_lvs_move(const struct pvmove *move)
 
 	for (size_t i = 0; code == STOCK_OK && i < move->plain_lvs.count; i++) {
 		struct args words = ARGS_EMPTY;
+		struct vg_lv origin;
+		bool is_handed = has_exclusive_origin(move, move->plain_lvs.word[i], &origin);
 
 		args_add(&words, "pvmove");
-		opts_emit_without(move->opts, i + 1 < move->plain_lvs.count ?
+		opts_emit_without(move->opts, is_handed || i + 1 < move->plain_lvs.count ?
 				  "name ignoreactivationskip background" :
 				  "name ignoreactivationskip", &words);
 		args_addf(&words, "--name=%s", move->plain_lvs.word[i]);
-		for (size_t k = 0; k < move->opts->positional_count; k++)
-			args_add(&words, move->opts->positional[k]);
-		code = stock_spawn(&words);
+		opts_emit_positional(move->opts, 0, &words);
+		code = is_handed ? hand_over_around(&origin, move->opts, &words) :
+				   stock_spawn(&words);
 		args_free(&words);
 	}
 	return code;
@@ -263,7 +282,7 @@ static int run(struct opts *opts)
 	struct opts of_vg = *opts;
 	int code;
 
-	if (opts_has_any(opts, "help longhelp version") || !arguments_read(&move))
+	if (!arguments_read(&move))
 		return BY_PLAIN_LVM;
 	of_vg.positional = &vg;
 	of_vg.positional_count = *vg != '\0';
@@ -280,19 +299,14 @@ static int run(struct opts *opts)
 	return code;
 }
 
-int cmd_pvmove(int argc, char **argv)
+int cmd_pvmove(struct opts *opts)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct opts opts = { 0 };
 	int code = BY_PLAIN_LVM;
 
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	if (!opts_parse(opt_defs_pvmove, argc, copy, &opts))
-		code = opts.positional_count && **opts.positional == '@' ?
-		       pvmove_by_tag(&opts, run) : run(&opts);
-	opts_free(&opts);
-	free(copy);
+	if (!opts->is_malformed)
+		code = opts->positional_count && **opts->positional == '@' ?
+		       pvmove_by_tag(opts, run) : run(opts);
 	if (code != BY_PLAIN_LVM)
 		return code;
-	return guard_refuses(argc, argv) ? STOCK_FAILED : stock_exec(argv);
+	return guard_refuses(opts) ? STOCK_FAILED : stock_exec(opts->argv);
 }

@@ -37,8 +37,6 @@ struct pvmove {
 	struct args plain_lvs;		/* that plain LVM moves */
 };
 
-int cmd_pvmove(int argc, char **argv);
-
 /* ---- cmlvm_pvmove_plan.c ---- */
 
 /* Is @lv the LV of --name, or the mirror that has this sub-LV? True without --name. */

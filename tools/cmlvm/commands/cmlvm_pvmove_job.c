@@ -10,9 +10,9 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
-#include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
 
 #define RETRY_MS 5000U
@@ -20,23 +20,20 @@
 int move_job_read(const struct vg_lv *lv, const struct opts *opts, struct mir **mir)
 {
 	struct cm_errmsg err;
-	char *text = NULL;
-	int code = metadata_read(lv->vg, opts, &text);
+	const struct vg_model *model = metadata_model(lv->vg, opts);
 
-	if (code == STOCK_OK && mir_any_from_text(text, lv->vg, lv->lv, mir, &err)) {
+	if (model && !mir_any_from_text(model->text, lv->vg, lv->lv, mir, &err))
+		return STOCK_OK;
+	if (model)
 		(void)fprintf(stderr, "  %s.\n", err.text);
-		code = STOCK_FAILED;
-	}
-	free(text);
-	return code;
+	return STOCK_FAILED;
 }
 
-/* Another node may have taken the step already. */
 static int step_run(const struct move_job *job, const char *action, const struct opts *opts)
 {
-	struct clvmd_change change = {
-		.vg = job->lv.vg, .lv = job->lv.lv, .kind = "move", .action = action,
-		.make = job->state == MOVE_PLANNED ? &job->create : NULL, .may_be_done = true,
+	struct lv_change change = {
+		.kind = "move", .action = action,
+		.make = job->state == MOVE_PLANNED ? args_tabbed(&job->create) : NULL,
 	};
 
 	return edit_commit(&job->lv, opts, change) ? STOCK_FAILED : STOCK_OK;
@@ -44,7 +41,7 @@ static int step_run(const struct move_job *job, const char *action, const struct
 
 static int activate(struct move_job *job, const struct opts *opts)
 {
-	int code = job->lv.is_active_here ? STOCK_OK : inactive_activate(&job->lv, opts);
+	int code = job->lv.is_active_here ? STOCK_OK : join_permanently(&job->lv, opts);
 
 	job->was_activated |= !job->lv.is_active_here && code == STOCK_OK;
 	job->lv.is_active_here = code == STOCK_OK;
@@ -162,15 +159,11 @@ void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads)
 
 /* ---- abort ---- */
 
-static int unwrap(void *ctx, const char *text, char **edited)
+static int unwrap(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct vg_lv *lv = ctx;
-	struct cm_errmsg err;
 
-	if (!move_edit_finish(text, lv->vg, lv->lv, edited, &err))
-		return STOCK_OK;
-	(void)fprintf(stderr, "  %s.\n", err.text);
-	return STOCK_FAILED;
+	return move_edit_finish(text, lv->vg, lv->lv, edited, err);
 }
 
 static int plain_run(const char *command, const char *option, const char *vg, const char *lv,
@@ -201,24 +194,13 @@ static int destination_remove(struct move_job *job, bool is_live, const struct o
 			 plain_run("lvremove", "--yes", job->lv.vg, name, opts);
 }
 
-static void missing_row(void *is_partial, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[2];
-
-	if (vg_row_split(copy, field, 2))
-		*(bool *)is_partial = strcmp(field[1], "0") != 0;
-	free(copy);
-}
-
 static int layout_restore(struct move_job *job, bool is_live, const struct opts *opts)
 {
 	struct vg_lv *lv = &job->lv;
-	bool is_partial = false;
+	const struct vg_model *model = metadata_model(lv->vg, opts);
 	int code;
 
-	(void)vg_report("vgs", "vg_name,vg_missing_pv_count", lv->vg, opts, missing_row,
-			&is_partial);
-	if (is_partial) {
+	if (model && model->is_partial) {
 		(void)fprintf(stderr, "  WARNING: %s/%s remains a mirror with one leg while a PV "
 			      "is missing. Restore the PV or run vgreduce --removemissing %s, then "
 			      "pvmove --abort.\n", lv->vg, lv->lv, lv->vg);
@@ -259,7 +241,7 @@ int move_job_close(struct move_job *job, const struct opts *opts)
 		(void)printf("  %s/%s was activated on this node for the move, and stays active.\n",
 			     job->lv.vg, job->lv.lv);
 	else if (job->was_activated)
-		code = inactive_deactivate(&job->lv, opts);
+		code = join_leave(&job->lv, opts);
 	mir_free(job->mir);
 	args_free(&job->create);
 	return code;

@@ -18,20 +18,17 @@
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
-enum { PV_NAME, PV_UUID, PV_TAGS, PV_SIZE, PV_USED, PV_ATTR, PV_POLICY, PV_FIELD_COUNT };
-#define PV_FIELDS "pv_name,pv_uuid,pv_tags,pv_pe_count,pv_pe_alloc_count,pv_attr," \
-		  "vg_allocation_policy"
-
 struct candidate {
-	char *line, *field[PV_FIELD_COUNT];
+	const char *name, *uuid, *tags;
+	uint64_t free_count;
 	bool is_offered;	/* to some job */
 };
 
 struct planner {
 	struct pvmove *move;
 	const struct vg_lvs *lvs;
-	char *text;
-	struct vgtext_pvs *pvs;
+	struct vg_model *model;		/* its own, because the checks read the VG again */
+	const struct vgtext_pvs *pvs;
 	const struct vgtext_pv *source;
 	struct bits selected;		/* extents of the source */
 	struct candidate *pv;
@@ -156,24 +153,6 @@ static uint32_t subs_select(const struct planner *p, struct move_job *job, FILE 
 
 /* ---- the destination ---- */
 
-static void candidate_row(void *ctx, const char *line)
-{
-	struct candidate pv = { .line = cmlvm_strdup(line) };
-	struct planner *p = ctx;
-
-	if (p->pv_count < p->pvs->count && vg_row_split(pv.line, pv.field, PV_FIELD_COUNT))
-		p->pv[p->pv_count++] = pv;
-	else
-		free(pv.line);
-}
-
-static uint64_t free_count(const struct candidate *pv)
-{
-	if (*pv->field[PV_ATTR] != 'a')
-		return 0;
-	return strtoull(pv->field[PV_SIZE], NULL, 10) - strtoull(pv->field[PV_USED], NULL, 10);
-}
-
 static bool holds_other_stripe(const struct planner *p, const struct mir_sub *sub, const char *uuid)
 {
 	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
@@ -188,10 +167,10 @@ static bool shares_site(const struct planner *p, const struct mir_sub *leg,
 			const struct candidate *pv)
 {
 	for (const struct candidate *other = p->pv; other < p->pv + p->pv_count; other++)
-		if (mir_sub_uses_pv(leg, other->field[PV_UUID]) &&
-		    (domains_are_shared(pv->field[PV_NAME], other->field[PV_NAME]) ||
+		if (mir_sub_uses_pv(leg, other->uuid) &&
+		    (domains_are_shared(pv->name, other->name) ||
 		     (p->move->opts->positional_count < 2 &&
-		      placement_is_same_site(pv->field[PV_TAGS], other->field[PV_TAGS]))))
+		      placement_is_same_site(pv->tags, other->tags))))
 			return true;
 	return false;
 }
@@ -201,7 +180,7 @@ static bool keeps_apart(const struct planner *p, const struct mir *mir, uint32_t
 			const struct candidate *pv)
 {
 	uint32_t legs = (1U << leg_count(mir)) - 1;
-	const char *uuid = pv->field[PV_UUID];
+	const char *uuid = pv->uuid;
 
 	for (uint32_t index = 0; index < leg_count(mir) + mir->log_count; index++) {
 		const struct mir_sub *sub = sub_at(mir, index);
@@ -224,40 +203,21 @@ static void destinations_add(struct planner *p, struct move_job *job, uint32_t m
 	const struct opts *opts = p->move->opts;
 
 	for (struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++) {
-		const char *name = pv->field[PV_NAME];
+		const char *name = pv->name;
 		size_t before = job->create.count;
 
-		if (!free_count(pv) ||
+		if (!pv->free_count ||
 		    (strcmp(p->policy, "anywhere") != 0 && !keeps_apart(p, job->mir, moving, pv)))
 			continue;
 		if (opts->positional_count < 2 &&
-		    (*p->move->ranges || strcmp(pv->field[PV_UUID], p->source->uuid) != 0))
+		    (*p->move->ranges || strcmp(pv->uuid, p->source->uuid) != 0))
 			resolve_pv_emit(name, "", &job->create);
 		for (size_t i = 1; i < opts->positional_count; i++)
-			if (resolve_pv_matches(opts->positional[i], name, pv->field[PV_TAGS]))
+			if (resolve_pv_matches(opts->positional[i], name, pv->tags))
 				resolve_pv_emit(name, resolve_pv_ranges(opts->positional[i]),
 						&job->create);
 		pv->is_offered |= job->create.count > before;
 	}
-}
-
-static int destinations_check(const struct planner *p)
-{
-	const struct opts *opts = p->move->opts;
-
-	for (size_t i = 1; i < opts->positional_count; i++) {
-		bool is_found = false;
-
-		for (const struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++)
-			is_found |= resolve_pv_matches(opts->positional[i], pv->field[PV_NAME],
-						       pv->field[PV_TAGS]);
-		if (is_found)
-			continue;
-		(void)fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group "
-			      "\"%s\".\n", opts->positional[i], p->move->vg);
-		return STOCK_FAILED;
-	}
-	return STOCK_OK;
 }
 
 static int space_check(const struct planner *p)
@@ -268,7 +228,7 @@ static int space_check(const struct planner *p)
 		if (p->move->job[i].state == MOVE_PLANNED)
 			needed += p->move->job[i].extent_count;
 	for (const struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++)
-		available += pv->is_offered ? free_count(pv) : 0;
+		available += pv->is_offered ? pv->free_count : 0;
 	if (needed <= available)
 		return STOCK_OK;
 	(void)fprintf(stderr, "  Insufficient free space: %" PRIu64 " extents needed, but only %"
@@ -363,7 +323,7 @@ static int owner_plan(struct planner *p, const char *name)
 		return refuse(p, name, "it is part of another LV; move that one with --name first");
 	if (lv && (!lv->has_snapshots || change_is_live(lv)) && !lv->is_snapshot &&
 	    (!lv->is_mirror || vg_lv_mode_here(lv) != VG_LV_STOCK) &&
-	    !mir_any_from_text(p->text, lv->vg, name, &mir, &ignored))
+	    !mir_any_from_text(p->model->text, lv->vg, name, &mir, &ignored))
 		return job_add(p, lv, mir);
 	if (lv && lv_refuses(lv, p->move->opts, DO_PVMOVE_OTHER_TYPE))
 		return STOCK_FAILED;
@@ -373,13 +333,14 @@ static int owner_plan(struct planner *p, const char *name)
 
 static int source_find(struct planner *p)
 {
-	struct cm_errmsg err;
+	const struct vg_model *model = metadata_model(p->move->vg, p->move->opts);
+	struct cm_errmsg ignored;
 
-	if (vgtext_pvs_from_text(p->text, p->move->vg, &p->pvs, &err)) {
-		(void)fprintf(stderr, "  %s.\n", err.text);
+	p->model = model ? vg_model_parse(model->text, p->move->vg, &ignored) : NULL;
+	if (!p->model)
 		return STOCK_FAILED;
-	}
-	for (const struct vgtext_pv *pv = p->pvs->pv; pv < p->pvs->pv + p->pvs->count; pv++) {
+	p->pvs = p->model->pvs;
+	for_each_pv(pv, p->model) {
 		if (pv->is_flagged || *pv->path != '/') {
 			(void)fprintf(stderr, "  Cannot change VG %s while PVs are missing.\n",
 				      p->move->vg);
@@ -399,12 +360,15 @@ static int reports_read(struct planner *p)
 
 	p->pv = cmlvm_alloc(p->pvs->count, sizeof(*p->pv));
 	resolve_pv_emit(p->source->path, "", &source);
-	code = vg_report("pvs", "lv_name,lv_parent,pvseg_start,pvseg_size", source.word[0], opts,
+	code = vg_report_pvs("lv_name,lv_parent,pvseg_start,pvseg_size", source.word[0], opts,
 			 owner_row, p);
 	args_free(&source);
-	if (code == STOCK_OK)
-		code = vg_report("vgs", PV_FIELDS, p->move->vg, opts, candidate_row, p);
-	if (code != STOCK_OK || !p->pv_count) {
+	for_each_pv(pv, p->model)
+		p->pv[p->pv_count++] = (struct candidate){
+			.name = pv->path, .uuid = pv->uuid, .tags = vg_model_pv_tags(p->model, pv),
+			.free_count = vg_model_pv_free(p->model, pv),
+		};
+	if (code != STOCK_OK) {
 		stock_messages_print(STOCK_SHOW_ERRORS);
 		return STOCK_FAILED;
 	}
@@ -412,29 +376,28 @@ static int reports_read(struct planner *p)
 		return STOCK_FAILED;
 	p->policy = opts_value(opts, "alloc");
 	if (!p->policy || !strcmp(p->policy, "inherit"))
-		p->policy = p->pv->field[PV_POLICY];
-	return destinations_check(p);
+		p->policy = p->model->alloc;
+	if (!resolve_unknown_pv(p->model, opts))
+		return STOCK_OK;
+	(void)fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group \"%s\".\n",
+		      resolve_unknown_pv(p->model, opts), p->move->vg);
+	return STOCK_FAILED;
 }
 
 int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs)
 {
 	struct planner p = { .move = move, .lvs = lvs };
-	int code = metadata_read(move->vg, move->opts, &p.text);
+	int code = source_find(&p);
 
-	if (code == STOCK_OK)
-		code = source_find(&p);
 	if (code == STOCK_OK)
 		code = reports_read(&p);
 	for (size_t i = 0; code == STOCK_OK && i < p.owners.count; i++)
 		code = owner_plan(&p, p.owners.word[i]);
 	if (code == STOCK_OK)
 		code = space_check(&p);
-	for (size_t i = 0; i < p.pv_count; i++)
-		free(p.pv[i].line);
 	free(p.pv);
 	args_free(&p.owners);
 	bits_free(&p.selected);
-	vgtext_pvs_free(p.pvs);
-	free(p.text);
+	vg_model_free(p.model);
 	return code;
 }

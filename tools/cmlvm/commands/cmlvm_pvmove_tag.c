@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
@@ -38,15 +39,17 @@ static void source_row(void *ctx, const char *line)
 	free(copy);
 }
 
-static void destination_row(void *ctx, const char *line)
+static int destinations_add(struct tag_move *move, const char *vg)
 {
-	char *copy = cmlvm_strdup(line), *field[2];
-	struct tag_move *move = ctx;
+	const struct vg_model *model = metadata_model(vg, move->opts);
 
-	if (vg_row_split(copy, field, 2) &&
-	    !resolve_pv_matches(move->opts->positional[0], field[0], field[1]))
-		resolve_pv_emit(field[0], "", &move->words);
-	free(copy);
+	if (!model)
+		return STOCK_FAILED;
+	for_each_pv(pv, model)
+		if (!resolve_pv_matches(move->opts->positional[0], pv->path,
+					vg_model_pv_tags(model, pv)))
+			resolve_pv_emit(pv->path, "", &move->words);
+	return STOCK_OK;
 }
 
 static int source_move(struct tag_move *move, size_t index, bool is_last, pvmove_fn *run)
@@ -54,27 +57,21 @@ static int source_move(struct tag_move *move, size_t index, bool is_last, pvmove
 	const struct opts *opts = move->opts;
 	struct args *words = &move->words;
 	struct opts one = { 0 };
-	int code = STOCK_INVALID;
-	char **copy;
+	int code = STOCK_OK;
 
 	args_add(words, "pvmove");
 	/* An LV can have only one move at a time. */
 	opts_emit_without(opts, is_last ? "" : "background", words);
 	resolve_pv_emit(move->source.word[index], "", words);
-	for (size_t i = 1; i < opts->positional_count; i++)
-		args_add(words, opts->positional[i]);
+	opts_emit_positional(opts, 1, words);
 	if (opts->positional_count == 1 && !opts_has(opts, "abort"))
-		(void)vg_report("vgs", "pv_name,pv_tags", move->vg.word[index], opts,
-				destination_row, move);
-	copy = cmlvm_alloc(words->count + 1, sizeof(*copy));
-	memcpy(copy, words->word, words->count * sizeof(*copy));
-	if (!opts_parse(opt_defs_pvmove, (int)words->count, copy, &one))
+		code = destinations_add(move, move->vg.word[index]);
+	opts_parse(opt_defs_of("pvmove"), words->word, &one);
+	if (code == STOCK_OK)
 		code = run(&one);
 	if (code == BY_PLAIN_LVM)
-		code = guard_refuses((int)words->count, words->word) ? STOCK_FAILED :
-								       stock_spawn(words);
+		code = guard_refuses(&one) ? STOCK_FAILED : stock_spawn(words);
 	opts_free(&one);
-	free(copy);
 	args_free(words);
 	return code;
 }
@@ -84,7 +81,7 @@ int pvmove_by_tag(const struct opts *opts, pvmove_fn *run)
 	struct tag_move move = { .opts = opts };
 	int code = STOCK_OK;
 
-	(void)vg_report("pvs", "pv_name,vg_name,vg_lock_type,lv_name,lv_parent",
+	(void)vg_report_pvs("pv_name,vg_name,vg_lock_type,lv_name,lv_parent",
 			opts->positional[0], opts, source_row, &move);
 	if (!move.source.count)
 		return BY_PLAIN_LVM;

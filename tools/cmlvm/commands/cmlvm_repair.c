@@ -13,7 +13,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -135,8 +135,8 @@ static int lost_commit(struct convert *c, const struct repair *r, const struct n
 {
 	const struct mir *mir = r->states->mir;
 	struct args leaving = ARGS_EMPTY;
-	struct clvmd_change change = {
-		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .is_repair = true,
+	struct lv_change change = {
+		.is_repair = true,
 		.is_replace = r->is_replace, .is_unasked = opts_has(c->opts, "usepolicies"),
 		.drops_first_leg = r->lost & 1, .is_test = opts_has(c->opts, "test"),
 	};
@@ -147,9 +147,10 @@ static int lost_commit(struct convert *c, const struct repair *r, const struct n
 	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
 		if (r->lost & 1u << i)
 			args_add(&leaving, mir_sub_at(mir, i)->lv_name);
+	change.leave = args_tabbed(&leaving);
 	if (!change.is_test) { /* nothing can be tried with sub-LVs that are not made */
-		change.make = new->make.count ? &new->make : NULL;
-		change.adopt = new->leg.count ? &new->leg : NULL;
+		change.make = args_tabbed(&new->make);
+		change.adopt = args_tabbed(&new->leg);
 		change.log = new->log.count ? new->log.word[0] : NULL;
 		change.wants_log_copies = wants_log_copies(c, r, new);
 	}

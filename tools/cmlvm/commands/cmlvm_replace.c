@@ -10,10 +10,11 @@
 #include <string.h>
 
 #include "lib/mirror/leg_source.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
@@ -22,46 +23,35 @@ struct replace {
 	struct convert *convert;
 	struct mirror_states states;
 	struct args old_pv;		/* UUIDs */
-	const char *argument;		/* being resolved */
 };
 
 /* ---- what is to be replaced; masks are of mir_sub_at() ---- */
-
-static void pv_row(void *ctx, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[3];
-	struct replace *r = ctx;
-
-	if (vg_row_split(copy, field, 3) && (!strcmp(r->argument, field[0]) ||
-					     resolve_pv_matches(r->argument, field[1], field[2]))) {
-		args_add(&r->old_pv, field[0]);
-		args_add(&r->convert->legs.failed_pv, field[1]);
-	}
-	free(copy);
-}
 
 static int old_pvs_find(struct replace *r)
 {
 	const struct opts *opts = r->convert->opts;
 	const char *vg = r->convert->lv.vg;
+	const struct vg_model *model = metadata_model(vg, opts);
 
-	for (size_t i = 0; i < opts->given_count; i++) {
+	for (size_t i = 0; model && i < opts->given_count; i++) {
+		const char *word = opts->given[i].value;
 		size_t before = r->old_pv.count;
 
 		if (strcmp(opts->given[i].name, "replace") != 0)
 			continue;
-		r->argument = opts->given[i].value;
-		if (vg_report("vgs", "pv_uuid,pv_name,pv_tags", vg, opts, pv_row, r) != STOCK_OK) {
-			stock_messages_print(STOCK_SHOW_ERRORS);
-			return STOCK_FAILED;
-		}
+		for_each_pv(pv, model)
+			if (!strcmp(word, pv->uuid) ||
+			    resolve_pv_matches(word, pv->path, vg_model_pv_tags(model, pv))) {
+				args_add(&r->old_pv, pv->uuid);
+				args_add(&r->convert->legs.failed_pv, pv->path);
+			}
 		if (r->old_pv.count > before)
 			continue;
 		(void)fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group \"%s\". "
-			      "Name a missing PV by its UUID or a tag.\n", r->argument, vg);
+			      "Name a missing PV by its UUID or a tag.\n", word, vg);
 		return STOCK_FAILED;
 	}
-	return STOCK_OK;
+	return model ? STOCK_OK : STOCK_FAILED;
 }
 
 static uint32_t old_subs(const struct replace *r)
@@ -180,8 +170,8 @@ static int legs_remove(struct replace *r, uint32_t legs)
 
 	for_each_leg(nr, legs)
 		args_add(&leaving, r->states.mir->leg[nr].lv_name);
-	rc = edit_commit(&c->lv, c->opts, (struct clvmd_change){
-		.vg = c->lv.vg, .lv = c->lv.lv, .leave = &leaving, .needs_sync = true,
+	rc = edit_commit(&c->lv, c->opts, (struct lv_change){
+		.leave = args_tabbed(&leaving), .wants_sync = true,
 		.is_replace = true, .is_test = opts_has(c->opts, "test") });
 	args_free(&leaving);
 	return step_end(r, rc ? STOCK_FAILED : STOCK_OK);
@@ -235,20 +225,18 @@ static int lost_replace(struct replace *r)
 static int log_replace(struct replace *r)
 {
 	struct convert *c = r->convert;
-	struct clvmd_change change = { .vg = c->lv.vg, .lv = c->lv.lv };
+	struct lv_change change = { .kind = NULL };
 	struct newlegs new;
-	struct args pv;
 	int code;
 
 	if (!(old_subs(r) & ~leg_subs(r->states.mir, old_legs(r))))
 		return STOCK_OK;
 	code = newlegs_plan(&c->lv, &c->legs, 0, true, c->opts, &new);
 	if (code == STOCK_OK && r->states.mir->log_count > 1) {
-		pv = (struct args){ &new.make.word[new.make.count - 1], 1 };
 		change.needs_log_copies = true;
-		change.log_pvs = &pv;
+		change.log_pvs = new.make.word[new.make.count - 1];
 	} else if (code == STOCK_OK) {
-		change.make = &new.make;
+		change.make = args_tabbed(&new.make);
 		change.log = new.log.word[0];
 	}
 	if (code == STOCK_OK && !opts_has(c->opts, "test") && edit_commit(&c->lv, c->opts, change))

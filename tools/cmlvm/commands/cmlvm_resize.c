@@ -8,27 +8,23 @@
 #include "lib/activate/log_init.h"
 #include "lib/format/disk.h"
 #include "lib/lvm/lvm_said.h"
+#include "lib/lvm/lvm_version.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
 #include "tools/cmlvm/commands/cmlvm_fs_grow.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_degraded.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_spread.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
-#include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
-
-static const struct opt_def *defs_of(const char *command)
-{
-	return !strcmp(command, "lvextend") ? opt_defs_lvextend :
-	       !strcmp(command, "lvreduce") ? opt_defs_lvreduce : opt_defs_lvresize;
-}
 
 /* clvmd implements --fs checksize and --fs ignore, and cmlvm_fs_grow.h --fs resize. */
 static bool has_bad_fs_options(const struct opts *opts)
@@ -109,14 +105,13 @@ static void shrink_warn(const struct vg_lv *lv, const char *size)
  */
 static int shrink_ask(const char **command, const struct opts *opts, const struct vg_lv *lv)
 {
-	static const struct change_edit aloud = {
-		.word = STOCK_NOT_SILENT, .config = "global/suffix=1",
-	};
 	struct trial trial = { RESIZE_UNSAID, "" };
 	struct clvmd_room room = { 0 };
-	struct clvmd_change how = {
-		.is_test = true, .line = trial_line, .ctx = &trial, .room = &room,
+	const struct change_edit aloud = {
+		.word = STOCK_NOT_SILENT, .config = "global/suffix=1",
+		.listener = { trial_line, &trial, &room },
 	};
+	const struct lv_change how = { .is_test = true };
 	int code;
 
 	if (!may_shrink(*command, opts) || opts_has_any(opts, "yes force test"))
@@ -136,10 +131,11 @@ static int shrink_ask(const char **command, const struct opts *opts, const struc
 }
 
 /* A log has room for a mirror as long as it was when the log was made, and somewhat more. */
-static int resize(const char *command, struct opts *opts, const struct vg_lv *lv)
+static int resize(const char *command, struct opts *opts, const struct vg_lv *lv, bool asks)
 {
 	struct clvmd_room room = { 0 };
-	struct clvmd_change how = { .room = &room };
+	struct change_edit edit = { .listener.room = &room };
+	const struct lv_change how = { 0 };
 	bool lost_copies = false;
 	int code = precheck_command(command, opts);
 
@@ -148,22 +144,22 @@ static int resize(const char *command, struct opts *opts, const struct vg_lv *lv
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
 	opts_set(opts, "nosync", NULL);
-	code = shrink_ask(&command, opts, lv);
+	code = asks ? shrink_ask(&command, opts, lv) : STOCK_OK;
 	if (code == STOCK_OK)
-		code = change_run(command, opts, NULL, lv, how);
+		code = change_run(command, opts, &edit, lv, how);
 	if (room.len_sect > (uint64_t)room.region_sect * DISK_REGIONS_MAX) {
 		code = convert_regions_enlarge(lv, opts, &room);
 		room.len_sect = 0;
 		if (code == STOCK_OK && !opts_has(opts, "test"))
-			code = change_run(command, opts, NULL, lv, how);
+			code = change_run(command, opts, &edit, lv, how);
 	}
 	if (!room.len_sect)
 		return code;
 	code = convert_log_enlarge(lv, opts, &room, &lost_copies);
 	if (code != STOCK_OK || opts_has(opts, "test"))
 		return code;
-	how.room = NULL;
-	code = change_run(command, opts, NULL, lv, how);
+	edit.listener.room = NULL;
+	code = change_run(command, opts, &edit, lv, how);
 	if (lost_copies)
 		convert_log_remirror(lv, opts);
 	return code;
@@ -189,32 +185,6 @@ static bool outgrows_log(const char *command, const struct opts *opts, const str
 	return is_too_large;
 }
 
-static int resize_activated(const char *command, struct opts *opts, const struct vg_lv *lv)
-{
-	int code, down;
-
-	interrupts_defer();
-	code = inactive_activate(lv, opts);
-	if (code != STOCK_OK)
-		return code;
-	code = resize(command, opts, lv);
-	down = inactive_deactivate(lv, opts);
-	return code != STOCK_OK ? code : down;
-}
-
-/* Only clvmd can replace a log and keep its contents. */
-static int resize_not_live(char **argv, struct opts *opts, const struct vg_lv *lv)
-{
-	if (!outgrows_log(argv[0], opts, lv))
-		return stock_exec(argv);
-	if (lv->is_active_here || opts_has_any(opts, RESIZE_FS_OPTIONS)) {
-		fprintf(stderr, "  WARNING: The log of %s/%s will be too small for shared "
-			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
-		return stock_exec(argv);
-	}
-	return resize_activated("lvextend", opts, lv);
-}
-
 static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 {
 	int code;
@@ -228,33 +198,31 @@ static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 	if (fs_grow_is_needed(lv, opts))
 		return fs_grow_run(argv[0], opts, lv);
 	if (change_is_live(lv))
-		return resize(argv[0], opts, lv);
-	if (lv->is_mirror && degraded_is_inactive(lv, opts))
-		return resize_activated(argv[0], opts, lv);
+		return resize(argv[0], opts, lv, true);
+	if (!has_bad_fs_options(opts) && lv->is_mirror && inactive_is_ours(lv, opts) &&
+	    (join_try(lv, opts) || (vg_is_degraded(lv->vg, opts) && clvmd_is_running()) ||
+	     outgrows_log(argv[0], opts, lv)))
+		return resize(argv[0], opts, lv, lvm_has(LVM_FS_CHECK) && !opts_has(opts, "fs"));
 	if (lv_refuses(lv, opts, DO_RESIZE_PLAIN) ||
 	    (strcmp(argv[0], "lvreduce") != 0 && lv_refuses(lv, opts, DO_EXTEND_PLAIN)))
 		return STOCK_FAILED;
-	return resize_not_live(argv, opts, lv);
+	if (lv->is_mirror && inactive_is_ours(lv, opts) &&
+	    resize_trial(argv[0], opts, &(struct lvm_size){ 0 }) == RESIZE_GROWS &&
+	    lv_refuses(lv, opts, DO_GROW_INACTIVE_PLAIN))
+		return STOCK_FAILED;
+	if (outgrows_log(argv[0], opts, lv))
+		fprintf(stderr, "  WARNING: The log of %s/%s will be too small for shared "
+			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
+	return stock_exec(argv);
 }
 
-int cmd_resize(int argc, char **argv)
+int cmd_resize(struct opts *opts)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct opts opts = { 0 };
 	struct vg_lv lv;
-	int code;
 
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	if (opts_parse(defs_of(argv[0]), argc, copy, &opts)) {
-		code = unread_run(defs_of(argv[0]), argc, argv);
-	} else if (opts_has_any(&opts, "help longhelp version") || !opts.positional_count) {
-		code = stock_exec(argv);
-	} else {
-		stock_set_verbose(opts_count(&opts, "verbose"));
-		ask_set_quiet(opts_count(&opts, "quiet"));
-		code = change_find(&opts, 0, &lv) ? dispatch(argv, &opts, &lv) : stock_exec(argv);
-	}
-	opts_free(&opts);
-	free(copy);
-	return code;
+	if (!opts->positional_count || !change_find(opts, 0, &lv))
+		return stock_exec(opts->argv);
+	if (lv.is_cow_origin && snapshot_merge_await(&lv, opts) != STOCK_OK)
+		return STOCK_FAILED;
+	return dispatch(opts->argv, opts, &lv);
 }

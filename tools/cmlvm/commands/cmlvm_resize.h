@@ -1,16 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * cmlvm_resize.h - lvextend, lvreduce, lvresize: a mirror that is active in shared mode is changed
- * through clvmd, while all nodes go on writing it. All else is stock lvm's.
- */
+/* cmlvm_resize.h - what LVM says of a new size. */
 #ifndef CMLVM_RESIZE_H
 #define CMLVM_RESIZE_H
 
 #include <stdbool.h>
-
-/* The command; argv[0] is "lvextend", "lvreduce" or "lvresize". Returns the exit status, or does
- * not return (stock lvm took over). */
-int cmd_resize(int argc, char **argv);
 
 /* What a line of stock lvm says of the new size. */
 enum resize_said {

@@ -1,21 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_vgcfgrestore.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_restore.h"
-#include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_worker.h"
-
-static bool is_stock(const struct opts *opts)
-{
-	return opts_has(opts, "list") || opts->positional_count != 1;
-}
 
 /* Stock lvm asks for no lock of an LV, and sees what is active on this node only. */
 static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
@@ -46,24 +41,19 @@ static bool would_fork(const char *vg)
 	return true;
 }
 
-static bool is_refused(const struct vg_lvs *lvs, const struct opts *opts)
+int cmd_vgcfgrestore(struct opts *opts)
 {
-	commit_check_rollback(basename(opts->positional[0]), opts);
-	return holds_live(lvs, opts) || would_fork(basename(opts->positional[0]));
-}
+	struct vg_lvs lvs;
+	const char *vg;
+	int code;
 
-/* The mirrors that matter are those of the backup. Without @lvs there is nothing to compare. */
-static bool takes_over(const struct vg_lvs *lvs, const struct opts *opts, int *code)
-{
-	return lvs->count && lvs->lv->lock == VG_LOCK_DLM && restore_run(lvs->lv->vg, opts, code);
-}
-
-int cmd_vgcfgrestore(int argc, char **argv)
-{
-	static const struct run_command command = {
-		.defs = opt_defs_vgcfgrestore, .takes_vgs = true, .is_stock = is_stock,
-		.is_refused = is_refused, .takes_over = takes_over,
-	};
-
-	return run_command(&command, argc, argv);
+	if (opts_has(opts, "list") || opts->positional_count != 1)
+		return stock_exec(opts->argv);
+	vg = basename(opts->positional[0]);
+	(void)vg_lvs_of_vgs_find(opts, &lvs);
+	commit_check_rollback(vg, opts);
+	code = holds_live(&lvs, opts) || would_fork(vg) ? STOCK_FAILED :
+							   restore_run(vg, &lvs, opts);
+	vg_lvs_free(&lvs);
+	return code;
 }

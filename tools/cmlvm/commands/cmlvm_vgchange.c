@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_vgchange.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -171,14 +171,14 @@ static bool is_stock(const struct opts *opts)
 	return !opts_has_any(opts, "activate refresh monitor") || names_lv(opts);
 }
 
-int cmd_vgchange(int argc, char **argv)
+int cmd_vgchange(struct opts *opts)
 {
 	static const struct run_command command = {
-		.defs = opt_defs_vgchange, .takes_vgs = true, .is_stock = is_stock,
+		.takes_vgs = true, .is_stock = is_stock,
 		.run = change_all,
 	};
 
 	/* It says which VG the names of LVs are in. These are names of VGs. */
 	(void)unsetenv("LVM_VG_NAME");
-	return run_command(&command, argc, argv);
+	return run_command(&command, opts);
 }

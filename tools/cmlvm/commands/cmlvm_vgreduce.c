@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_vgreduce.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdio.h>
 
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/commands/cmlvm_lvconvert.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
@@ -41,19 +41,35 @@ static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, boo
 
 static int lost_parts_remove(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
 	bool is_needed = false;
-	int code = repair_need_find(lv, opts, &is_needed);
+	int code = lv->is_mirror ? repair_need_find(lv, opts, &is_needed) : STOCK_OK;
 
-	if (code == STOCK_OK && is_needed) {
-		args_add(&words, "lvconvert");
-		args_add(&words, "--repair");
-		args_add(&words, "--force");	/* and replace nothing */
-		opts_emit_only(opts, "test autobackup " OPTS_EVERYWHERE, &words);
-		args_addf(&words, "%s/%s", lv->vg, lv->lv);
-		code = cmd_lvconvert((int)words.count, words.word);
-	}
-	args_free(&words);
+	if (code != STOCK_OK || !is_needed)
+		return code;
+	/* With --force it replaces nothing. */
+	return act_self(lv->vg, lv->lv, opts, "lvconvert", "--repair", "--force");
+}
+
+static bool has_complete_leg(const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir->leg_count; i++)
+		if (mir_sub_is_complete(&mir->leg[i]))
+			return true;
+	return mir->is_plain && mir_sub_is_complete(&mir->self);
+}
+
+/* To LVM, a lost snapshot makes its origin partial, and it would remove that too. */
+static int lost_snapshots_remove(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct mirror_states states = { 0 };
+	int code = lv->is_cow_origin ? states_read_any(lv, opts, &states) : STOCK_OK;
+	const struct mir *mir = states.mir;
+
+	for (uint32_t i = 0; mir && code == STOCK_OK && i < mir->snapshot_count; i++)
+		if (has_complete_leg(mir) && !mir_sub_is_complete(&mir->snapshot[i].store))
+			code = act_self(lv->vg, mir->snapshot[i].store.lv_name, opts, "lvremove",
+					"--force");
+	mir_free(states.mir);
 	return code;
 }
 
@@ -62,9 +78,18 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 	struct args words = ARGS_EMPTY;
 	int code = STOCK_OK;
 
-	for (size_t i = 0; i < lvs->count && code == STOCK_OK && !interrupts_seen(); i++)
-		if (lvs->lv[i].is_mirror && vg_lv_is_ours(&lvs->lv[i]))
-			code = lost_parts_remove(&lvs->lv[i], opts);
+	interrupts_defer();
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count && !code; lv++)
+		if (lv->is_mirror && vg_lv_is_ours(lv))	/* a refusal comes before any change */
+			code = repair_need_find(lv, opts, &(bool){ false });
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count && !code; lv++) {
+		if (interrupts_seen())
+			break;
+		if (!opts_has(opts, "mirrorsonly"))
+			code = lost_snapshots_remove(lv, opts);
+		if (code == STOCK_OK && vg_lv_is_ours(lv))
+			code = lost_parts_remove(lv, opts);
+	}
 	if (code != STOCK_OK)
 		return code;
 	if (interrupts_seen()) {
@@ -79,11 +104,11 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 	return code;
 }
 
-int cmd_vgreduce(int argc, char **argv)
+int cmd_vgreduce(struct opts *opts)
 {
 	static const struct run_command command = {
-		.defs = opt_defs_vgreduce, .takes_vgs = true, .is_stock = is_stock, .run = reduce,
+		.takes_vgs = true, .is_stock = is_stock, .run = reduce,
 	};
 
-	return run_command(&command, argc, argv);
+	return run_command(&command, opts);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_vgremove.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,17 +9,15 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/common/cmlvm_ask.h"
 
 #define ANNOUNCE_TIMEOUT_S 3
-
-static bool is_shared_here(const struct vg_lv *lv)
-{
-	return vg_lv_is_ours(lv) && vg_lv_mode_here(lv) == VG_LV_CLUSTERED;
-}
 
 /* The shared VGs that are gone if the command succeeds. */
 static void vgs_find(const struct opts *opts, struct args *vgs)
@@ -45,54 +43,58 @@ static void removal_announce(const char *vg)
 	(void)!ctl_client_call(CLVMD_SOCKET, request, ANNOUNCE_TIMEOUT_S, NULL, NULL, &ignored);
 }
 
-static void targets_find(int argc, char **argv, struct args *vgs, struct vg_lvs *lvs)
+/* Plain LVM would leave the legs' devices behind. Returns how to activate @lv again, or NULL. */
+static const char *lv_stop(const struct vg_lv *lv, const struct opts *opts, int *code)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy)), unknown[64];
-	struct opts opts;
+	const char *option = clvmd_is_exclusive(lv->vg, lv->lv) ? "-Kaey" :
+			     lv->is_mirror ? "-Kaly" : "-Kasy";
 
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	opts_parse_known(opt_defs_vgremove, argc, copy, &opts, unknown, sizeof(unknown));
-	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
-	if ((opts.positional_count || opts_has(&opts, "select")) &&
-	    !opts_has_any(&opts, "help longhelp version test")) {
-		vgs_find(&opts, vgs);
-		(void)vg_lvs_of_vgs_find(&opts, lvs);
+	*code = STOCK_FAILED;
+	if (!opts_has_any(opts, "yes force") &&
+	    !ask_yes("Do you really want to remove active logical volume %s/%s", lv->vg, lv->lv)) {
+		(void)fprintf(stderr, "  Logical volume %s/%s not removed.\n", lv->vg, lv->lv);
+		return NULL;
 	}
-	opts_free(&opts);
-	free(copy);
+	interrupts_defer();
+	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
+		return NULL;
+	*code = STOCK_OK;
+	return option;
 }
 
-/* Activating a mirror that is active only requests its shared lock again. */
-static void lock_restore(const struct vg_lv *lv)
+static int vgs_remove(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	if (is_shared_here(lv) && !clvmd_is_exclusive(lv->vg, lv->lv) &&
-	    clvmd_activate(lv, CLVMD_LOCAL, CLVMD_BY_LISTS, NULL))
-		(void)fprintf(stderr, "  WARNING: %s/%s may be locked exclusively. Run lvchange "
-			      "-aly %s/%s on this node.\n", lv->vg, lv->lv, lv->vg, lv->lv);
+	const char **stopped = cmlvm_alloc(lvs->count, sizeof(*stopped));
+	int code = STOCK_OK;
+
+	for (size_t i = 0; code == STOCK_OK && i < lvs->count; i++)
+		if (!lvs->lv[i].is_snapshot && vg_lv_mode_here(&lvs->lv[i]) == VG_LV_CLUSTERED)
+			stopped[i] = lv_stop(&lvs->lv[i], opts, &code);
+	if (code == STOCK_OK)
+		code = stock_exec_and_return(opts->argv);
+	for (size_t i = 0; code != STOCK_OK && i < lvs->count; i++) {
+		const struct vg_lv *lv = &lvs->lv[i];
+		const struct vg_model *left = stopped[i] ? metadata_model(lv->vg, opts) : NULL;
+
+		if (left && vg_model_lv(left, lv->lv).node)
+			(void)act_self(lv->vg, lv->lv, opts, "lvchange", stopped[i]);
+	}
+	free((void *)stopped);
+	return code;
 }
 
-int cmd_vgremove(int argc, char **argv)
+int cmd_vgremove(struct opts *opts)
 {
-	struct vg_lvs lvs = { NULL, 0 };
 	struct args vgs = ARGS_EMPTY;
-	bool has_shared = false;
+	struct vg_lvs lvs;
 	int code;
 
-	targets_find(argc, argv, &vgs, &lvs);
-	for (size_t i = 0; i < lvs.count; i++)
-		has_shared |= is_shared_here(&lvs.lv[i]);
-	if (!has_shared && !vgs.count) {
-		vg_lvs_free(&lvs);
-		return stock_exec(argv);
-	}
-	if (has_shared) {
-		interrupts_defer();	/* ^C at a prompt ends only the stock command */
-		code = stock_spawn(&(struct args){ argv, (size_t)argc });
-		for (size_t i = 0; i < lvs.count; i++)
-			lock_restore(&lvs.lv[i]);
-	} else {
-		code = stock_exec_and_return(argv);
-	}
+	if ((!opts->positional_count && !opts_has(opts, "select")) || opts_has(opts, "test"))
+		return stock_exec(opts->argv);
+	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
+	vgs_find(opts, &vgs);
+	(void)vg_lvs_of_vgs_find(opts, &lvs);
+	code = vgs_remove(&lvs, opts);
 	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
 		removal_announce(vgs.word[i]);
 	args_free(&vgs);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "lib/mirror/read_policy.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
@@ -15,29 +16,10 @@
 struct plan {
 	const struct vg_lv *lv;
 	struct legs legs;
-	struct args old_tags;	/* those of ours that the mirror has */
+	struct args old_tags;
 	char tag[MIR_LEGS_MAX][sizeof(READ_POLICY_TAG) + MIR_UUID_BYTES];
 	bool is_wanted[MIR_LEGS_MAX];
 };
-
-/* Fields: lv_name, lv_uuid, lv_tags. */
-static void row_note(void *ctx, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[3], *name, *tag;
-	struct plan *plan = ctx;
-
-	if (vg_row_split(copy, field, 3)) {
-		name = vg_brackets_drop(field[0]);
-		for (unsigned int i = 0; i < plan->legs.leg_count; i++)
-			if (!strcmp(name, plan->legs.leg_lv.word[i]))
-				(void)snprintf(plan->tag[i], sizeof(plan->tag[i]),
-					       READ_POLICY_TAG "%s", field[1]);
-		while (!strcmp(name, plan->lv->lv) && (tag = strsep(&field[2], ",")))
-			if (!strncmp(tag, READ_POLICY_TAG, strlen(READ_POLICY_TAG)))
-				args_add(&plan->old_tags, tag);
-	}
-	free(copy);
-}
 
 static bool leg_is_on(const struct legs *legs, unsigned int leg, const char *path)
 {
@@ -85,7 +67,8 @@ static int tags_commit(const struct plan *plan, const struct opts *opts)
 		args_addf(&words, "--addtag=%s", plan->tag[i]);
 	}
 	for (size_t i = 0; i < plan->old_tags.count; i++)
-		if (!args_hold(&wanted, plan->old_tags.word[i]))
+		if (!strncmp(plan->old_tags.word[i], READ_POLICY_TAG, strlen(READ_POLICY_TAG)) &&
+		    !args_hold(&wanted, plan->old_tags.word[i]))
 			args_addf(&words, "--deltag=%s", plan->old_tags.word[i]);
 	if (wanted.count == plan->legs.leg_count) {
 		fprintf(stderr, "  --writemostly: at least one leg of %s/%s must remain for "
@@ -105,19 +88,22 @@ static int tags_commit(const struct plan *plan, const struct opts *opts)
 static int plan_read(struct plan *plan, const struct opts *opts)
 {
 	struct opts no_pvs = *opts;	/* lvchange's arguments are LVs */
+	const struct vg_model *model;
 	int code;
 
 	no_pvs.positional_count = 0;
 	(void)domains_load(plan->lv->vg, opts);
 	code = legs_read(plan->lv, &no_pvs, &plan->legs);
-	if (code != STOCK_OK)
-		return code;
+	model = code == STOCK_OK ? metadata_model(plan->lv->vg, opts) : NULL;
+	if (!model)
+		return STOCK_FAILED;
 	CM_ASSERT(plan->legs.leg_count <= MIR_LEGS_MAX);
-	code = vg_report("lvs", "lv_name,lv_uuid,lv_tags", plan->lv->vg, opts, row_note, plan);
-	if (code != STOCK_OK)
-		stock_messages_print(STOCK_SHOW_ERRORS);
-	for (unsigned int i = 0; i < plan->legs.leg_count; i++)
+	args_split(&plan->old_tags, vg_model_lv(model, plan->lv->lv).tags, ",");
+	for (unsigned int i = 0; i < plan->legs.leg_count; i++) {
+		(void)snprintf(plan->tag[i], sizeof(plan->tag[i]), READ_POLICY_TAG "%s",
+			       vg_model_lv(model, plan->legs.leg_lv.word[i]).uuid);
 		plan->is_wanted[i] = args_hold(&plan->old_tags, plan->tag[i]);
+	}
 	return code;
 }
 

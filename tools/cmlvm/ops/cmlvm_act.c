@@ -15,6 +15,7 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
@@ -43,6 +44,20 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 		if (code != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ALL);
 	}
+	args_free(&words);
+	return code;
+}
+
+int act_self_list(const char *vg, const char *lv, const struct opts *opts,
+		  const char *const *command)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	args_add_list(&words, command);
+	opts_emit_only(opts, "test autobackup " OPTS_EVERYWHERE, &words);
+	args_addf(&words, "%s/%s", vg, lv);
+	code = spawn_wait("/proc/self/exe", &words);
 	args_free(&words);
 	return code;
 }
@@ -264,5 +279,7 @@ int act_refresh(const struct vg_lv *lv, const struct opts *opts)
 		return act_stock("lvchange", "--refresh", lv, opts);
 	if (!lv->is_mirror && (!lv->is_active_here || (lv->is_snapshot && !act_is_named(opts, lv))))
 		return STOCK_OK;
-	return exit_code(clvmd_refresh(lv->vg, vg_lv_top(lv)));
+	if (clvmd_refresh(lv->vg, vg_lv_top(lv)))
+		return STOCK_FAILED;
+	return lv->is_cow_origin ? snapshot_merge_start_delayed(lv, opts) : STOCK_OK;
 }

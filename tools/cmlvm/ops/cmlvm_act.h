@@ -38,6 +38,12 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts);
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	      const struct opts *opts);
 
+/* The same with one of our own commands, and any further words. */
+#define act_self(vg, lv, opts, ...) \
+	act_self_list(vg, lv, opts, (const char *const[]){ __VA_ARGS__, NULL })
+int act_self_list(const char *vg, const char *lv, const struct opts *opts,
+		  const char *const *command);
+
 /* Run stock @command with the options of @opts but @without, on the LVs of @lvs that are not ours.
  */
 int act_stock_rest(const char *command, const struct opts *opts, const char *without,

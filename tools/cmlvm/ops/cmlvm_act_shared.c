@@ -8,44 +8,13 @@
 #include <sys/utsname.h>
 
 #include "lib/activate/autoact.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define READ_ONLY_LIST "activation/" AUTOACT_READ_ONLY_LIST
-
-struct lv_facts {
-	struct args tags; /* of the LV and its VG */
-	bool is_forced_read_only; /* its device is, although its metadata allow writes */
-};
-
-static void facts_row(void *ctx, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[3], *rest = NULL;
-	struct lv_facts *facts = ctx;
-
-	if (vg_row_split(copy, field, 3)) {
-		facts->is_forced_read_only = !strcmp(field[0], "read-only-override");
-		for (int i = 1; i <= 2; i++)
-			for (char *tag = strtok_r(field[i], ",", &rest); tag;
-			     tag = strtok_r(NULL, ",", &rest))
-				args_add(&facts->tags, tag);
-	}
-	free(copy);
-}
-
-static int facts_read(const struct vg_lv *lv, const struct opts *opts, struct lv_facts *facts)
-{
-	char name[2 * VG_NAME_MAX + 2];
-
-	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	if (vg_report("lvs", "lv_permissions,lv_tags,vg_tags", name, opts, facts_row, facts) ==
-	    STOCK_OK)
-		return 0;
-	stock_messages_print(STOCK_SHOW_ERRORS);
-	return -EIO;
-}
 
 static int host_tags_read(const struct opts *opts, struct hosttags *tags)
 {
@@ -67,19 +36,22 @@ static int lists_apply(const struct vg_lv *lv, const struct opts *opts,
 {
 	struct autoact_lists lists = { .text = settings_section_text("activation") };
 	struct mir mir = { .vg_name = lv->vg, .lv_name = lv->lv };
-	struct lv_facts facts = { ARGS_EMPTY, false };
+	const struct vg_model *model = metadata_model(lv->vg, opts);
+	struct args tags = ARGS_EMPTY;
 	struct cm_errmsg why;
-	int r = host_tags_read(opts, &lists.host);
+	int r = model ? host_tags_read(opts, &lists.host) : -EIO;
 
-	if (!r)
-		r = facts_read(lv, opts, &facts);
-	mir.tag = (const char **)facts.tags.word;
-	mir.tag_count = (uint32_t)facts.tags.count;
+	if (!r) {
+		args_split(&tags, vg_model_lv(model, lv->lv).tags, ",");
+		args_split(&tags, model->tags, ",");
+	}
+	mir.tag = (const char **)tags.word;
+	mir.tag_count = (uint32_t)tags.count;
 	plan->is_excluded = !autoact_allows(&lists, AUTOACT_LIST, &mir, &why) ||
 			    (plan->scope == CLVMD_LOCAL_AUTO &&
 			     !autoact_allows(&lists, AUTOACT_AUTO_LIST, &mir, &why));
 	plan->is_read_only = !plan->is_excluded && autoact_is_read_only(&lists, &mir);
-	args_free(&facts.tags);
+	args_free(&tags);
 	autoact_free(&lists);
 	return r;
 }
@@ -117,16 +89,17 @@ int act_shared_plan(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 /* Stock LVM reloads an active LV whose access differs from the list. clvmd does not. */
 static int access_check(const struct vg_lv *lv, bool wants_read_only, const struct opts *opts)
 {
-	struct lv_facts facts = { ARGS_EMPTY, false };
+	const struct vg_model *model;
 
 	if (wants_read_only)
 		return lv_refuses(lv, opts, DO_ACTIVATE_READ_ONLY) ? -EBUSY : 0;
 	if (!vg_lv_is_read_only_here(lv))
 		return 0;
-	if (!facts_read(lv, opts, &facts) && facts.is_forced_read_only)
+	model = metadata_model(lv->vg, opts);
+	if (model && vg_model_lv(model, lv->lv).node &&
+	    mir_src_is_writable(vg_model_lv(model, lv->lv).node))
 		(void)fprintf(stderr, "  WARNING: %s/%s stays read-only on this node until it is "
 			      "deactivated (lvchange -aln).\n", lv->vg, lv->lv);
-	args_free(&facts.tags);
 	return 0;
 }
 

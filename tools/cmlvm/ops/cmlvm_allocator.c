@@ -5,16 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/lvm/lvm_cmd.h"
-#include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
-#define TIMEOUT_S 120
 #define AREA_PREFIX "Allocating parallel area "
-#define NO_DEVICES "global/activation=0"
-#define DEBUG_LOG "log/debug_classes=[\"allocation\"] log/debug_output_fields=[\"message\"]"
 
 /* "1 on /dev/sdb start PE 0 length 25." */
 static bool area_parse(const char *line, struct allocated_area *area)
@@ -46,83 +41,46 @@ void allocator_log_parse(const char *text, struct allocation *result)
 		result->count += area_parse(at + strlen(AREA_PREFIX), &result->area[result->count]);
 }
 
-/* The answer is advice: clvmd allocates on the chosen PVs later, under the VG lock. */
-static void words_build(const struct args *command, const struct opts *opts, const char *config,
-			struct args *words)
-{
-	args_add(words, command->word[0]);
-	args_add(words, "--test");
-	args_add(words, "--yes");
-	args_add(words, "--lockopt=skiplv,skipvg,skipgl");
-	settings_emit(opts, config, words);
-	opts_emit_only(opts, OPTS_BUT_CONFIG, words);
-	for (size_t i = 1; i < command->count; i++)
-		args_add(words, command->word[i]);
-}
+static FILE *debug_log;
 
-static FILE *partial_log;
-
-static void partial_log_add(int level, const char *text)
+static void debug_log_add(int level, const char *text)
 {
 	(void)level;
-	(void)fprintf(partial_log, "%s\n", text);
+	(void)fprintf(debug_log, "%s\n", text);
 }
 
-/* With PVs missing, the test has to run in this process. */
-static void partial_try(const struct args *command, const struct opts *opts, const char *config,
-			struct allocation *result)
+/* The answer is advice: clvmd allocates on the chosen PVs later, under the VG lock. */
+bool allocator_try(const char *vg, const struct args *command, const struct opts *opts,
+		   struct allocation *result)
 {
 	struct args words = ARGS_EMPTY;
 	char *log = NULL;
 	size_t size;
 	int code;
 
-	partial_log = open_memstream(&log, &size);
-	if (!partial_log)
-		return;
-	words_build(command, opts, config, &words);
-	stock_observe(partial_log_add);
-	code = metadata_run(&words, opts, NULL, NULL);
-	stock_observe(NULL);
-	if (!fclose(partial_log) && code == STOCK_OK)
-		allocator_log_parse(log, result);
-	free(log);
-	args_free(&words);
-}
-
-bool allocator_try(const struct args *command, const struct opts *opts, const char *config,
-		   struct allocation *result)
-{
-	struct args words = ARGS_EMPTY, settings = ARGS_EMPTY;
-	struct cm_errmsg err;
-	char *log = NULL;
-
 	*result = (struct allocation){ NULL, 0 };
-	args_addf(&settings, "%s " NO_DEVICES " " DEBUG_LOG, config);
-	args_add(&words, "lvm");
-	words_build(command, opts, settings.word[0], &words);
-	args_add(&words, "-vvvv");
-	if (!lvm_cmd_run_at(lvm_plain_path(), words.word, TIMEOUT_S, &log, &err))
+	debug_log = open_memstream(&log, &size);
+	if (!debug_log)
+		return false;
+	args_add_list(&words, (const char *const *)command->word);
+	args_add_all(&words, "--test", "--yes");
+	settings_emit(opts, "global/activation=0", &words);
+	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
+	stock_observe(debug_log_add);
+	code = metadata_run(vg, &words, opts);
+	stock_observe(NULL);
+	if (!fclose(debug_log) && code == STOCK_OK)
 		allocator_log_parse(log, result);
-	else
-		partial_try(command, opts, settings.word[0], result);
 	free(log);
-	args_free(&settings);
 	args_free(&words);
 	return result->count > 0;
 }
 
-bool allocator_explain(const struct args *command, const struct opts *opts)
+bool allocator_explain(void)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
-
-	words_build(command, opts, NO_DEVICES, &words);
-	code = metadata_run(&words, opts, NULL, NULL);
-	args_free(&words);
 	if (stock_messages_hold("nsufficient"))
 		return false;
-	if (code == STOCK_OK)
+	if (stock_messages_hold(" created."))
 		(void)fputs("  LVM did not report where it would allocate. Retry, and check its "
 			    "version with cmirrorctl doctor.\n", stderr);
 	stock_messages_print(STOCK_SHOW_ERRORS);

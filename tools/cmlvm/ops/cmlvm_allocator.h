@@ -25,14 +25,14 @@ struct allocation {
 };
 
 /*
- * Try the LVM command @command with the configuration options of @opts and the settings @config.
+ * Try the LVM command @command with the configuration options of @opts.
  * Changes nothing. Returns false, with an empty @result, if it fails or allocates nothing.
  */
-bool allocator_try(const struct args *command, const struct opts *opts, const char *config,
+bool allocator_try(const char *vg, const struct args *command, const struct opts *opts,
 		   struct allocation *result);
 
-/* Print why allocator_try() failed and return true, unless the cause is a lack of space. */
-bool allocator_explain(const struct args *command, const struct opts *opts);
+/* Print why the last try failed and return true, unless the cause is a lack of space. */
+bool allocator_explain(void);
 
 /* Extract the areas from the debug log @text. */
 void allocator_log_parse(const char *text, struct allocation *result);

@@ -26,25 +26,11 @@ bool capacity_lacks_log(void)
 
 bool capacity_lacks_metadata(const struct vg_lv *lv, uint32_t legs, const struct opts *opts)
 {
-	struct vgtext_pvs *pvs = NULL;
+	const struct vg_model *vg = lv->lock == VG_LOCK_DLM ? metadata_model(lv->vg, opts) : NULL;
 	struct cm_errmsg err;
-	struct opts usable;
-	char *text;
-	int r;
 
-	if (lv->lock != VG_LOCK_DLM)
+	if (!vg || !metadata_room_check(vg->text, lv->vg, vgtext_room(vg->pvs), legs, &err))
 		return false;
-	opts_for_query(opts, &usable);
-	r = metadata_read(lv->vg, &usable, &text);
-	free(usable.given);
-	if (r != STOCK_OK)
-		return false;
-	r = vgtext_pvs_from_text(text, lv->vg, &pvs, &err);
-	if (!r)
-		r = metadata_room_check(text, lv->vg, vgtext_room(pvs), legs, &err);
-	if (r == -ENOSPC)
-		(void)fprintf(stderr, "  Cannot add an LV: %s.\n", err.text);
-	vgtext_pvs_free(pvs);
-	free(text);
-	return r == -ENOSPC;
+	(void)fprintf(stderr, "  Cannot add an LV: %s.\n", err.text);
+	return true;
 }

@@ -6,19 +6,24 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/metadata/discards.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/common/cmlvm_worker.h"
 
 /* clvmd says these itself, or runs the command where nobody looks. */
-#define DECIDED_THERE "config yes test verbose debug quiet background interval reportformat "
+#define DECIDED_THERE "config yes test verbose debug quiet background interval reportformat " \
+		      "nolocking lockopt "
 
-bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
+bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *lv)
 {
-	const char *name = opts->positional[index];
 	struct lv_path path;
 	struct args word = ARGS_EMPTY;
-	struct opts one = *opts;
+	struct opts one;
 	struct vg_lvs lvs = { NULL, 0 };
 	bool is_found;
 
@@ -27,6 +32,7 @@ bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
 		args_addf(&word, "%s/%s", path.vg, path.lv);
 	else
 		args_add(&word, name);
+	opts_without(opts, "select", &one);
 	one.positional = (const char **)word.word;
 	one.positional_count = 1;
 	is_found = strchr(word.word[0], '/') && !resolve_vg(word.word[0], path.vg) &&
@@ -35,6 +41,7 @@ bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
 		*lv = lvs.lv[0];
 	vg_lvs_free(&lvs);
 	args_free(&word);
+	free(one.given);
 	return is_found;
 }
 
@@ -77,8 +84,50 @@ static bool snapshot_action_find(const char *command, const struct vg_lv *lv, ch
 	return true;
 }
 
+/* clvmd would get to it within a minute. */
+static void discards_finish(const char *vg, const struct opts *opts)
+{
+	const struct vg_model *model = settings_bool("devices/issue_discards", false) ?
+				       metadata_model(vg, opts) : NULL;
+	struct worker_client worker;
+	struct cm_errmsg err;
+
+	if (!model || !discards_are_due(model))
+		return;
+	if (worker_client_start(&worker, "finish", vg, NULL, &err))
+		fprintf(stderr, "  WARNING: Freed extents are not discarded yet: %s.\n", err.text);
+	worker_client_end(&worker);
+}
+
+int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_change change,
+		const struct change_listener *listener)
+{
+	bool is_edit = !change.words && !change.is_empty;
+	struct args config = ARGS_EMPTY;
+	int r;
+
+	if (join_begin(lv, opts) != STOCK_OK)
+		return -ENODEV;
+	change.vg = lv->vg;
+	change.lv = vg_lv_top(lv);
+	change.is_test |= opts_has(opts, "test");
+	change.config = change.config ?: opts_value(opts, "config");
+	if (is_edit && opts_has(opts, "autobackup")) { /* clvmd archives, under the VG lock */
+		args_addf(&config, "%s backup/archive=%d", change.config ?: "",
+			  opts_is(opts, "autobackup", "y"));
+		change.config = config.word[0];
+	}
+	r = clvmd_change(&change, listener);
+	if (!change.is_test)
+		discards_finish(lv->vg, opts);
+	if (!r && !change.is_test && is_edit)
+		metadata_back_up(lv->vg, opts);
+	args_free(&config);
+	return r;
+}
+
 int change_run(const char *command, const struct opts *opts, const struct change_edit *edit,
-	       const struct vg_lv *lv, struct clvmd_change how)
+	       const struct vg_lv *lv, struct lv_change how)
 {
 	static const struct change_edit as_typed;
 	struct args words = ARGS_EMPTY, config = ARGS_EMPTY;
@@ -97,12 +146,9 @@ int change_run(const char *command, const struct opts *opts, const struct change
 		how.kind = "snapshot";
 		how.action = action;
 	}
-	how.vg = lv->vg;
-	how.lv = vg_lv_top(lv);
-	how.words = &words;
+	how.words = args_tabbed(&words);
 	how.config = config.count ? config.word[0] : NULL;
-	how.is_test |= opts_has(opts, "test");
-	rc = clvmd_change(&how);
+	rc = change_send(lv, opts, how, edit ? &edit->listener : NULL);
 	args_free(&words);
 	args_free(&config);
 	return !rc ? STOCK_OK : rc == -EINVAL ? STOCK_INVALID : STOCK_FAILED;
@@ -110,7 +156,8 @@ int change_run(const char *command, const struct opts *opts, const struct change
 
 bool change_is_refused(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (!opts_has_any(opts, "nolocking lockopt"))
+	/* These locks are this node's anyway. */
+	if (!opts_has_any(opts, "nolocking lockopt") || clvmd_is_exclusive(lv->vg, vg_lv_top(lv)))
 		return precheck_dm_is_refused(lv, opts) ||
 		       precheck_devices_are_refused(lv, opts, DEVICES_OF_VG);
 	fprintf(stderr,

@@ -12,9 +12,27 @@
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 
-/* Find the LV that argument @index of the command line names. False: there is none, or not only
+/* Find the LV of a name, or of argument @index of the command. False: there is none, or not only
  * one; stock lvm has words for that. */
-bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv);
+bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *lv);
+
+static inline bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
+{
+	return change_find_name(opts, opts->positional[index], lv);
+}
+
+/*
+ * Has clvmd make @change to @lv or its origin, which is joined first. Fills in the names, --config
+ * and --test, and sees to discards and the backup. Returns as clvmd_change().
+ */
+int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_change change,
+		const struct change_listener *listener) CM_MUST_CHECK;
+
+static inline int edit_commit(const struct vg_lv *lv, const struct opts *opts,
+			      struct lv_change change)
+{
+	return change_send(lv, opts, change, NULL);
+}
 
 /* Is it a mirror with dlm locks that is active in shared mode on some node? */
 bool change_is_live(const struct vg_lv *lv);
@@ -24,15 +42,16 @@ struct change_edit {
 	const char *without; /* options that are left out, apart by spaces, or NULL */
 	const char *word; /* one more, or NULL */
 	const char *config; /* added to the user's --config, or NULL */
+	struct change_listener listener;
 };
 
 /*
  * Have clvmd run the stock command @command with the options of @opts as changed by @edit (NULL:
- * not) on @lv and the PVs. @how: its flags, line and ctx; the rest is filled in here. Returns
+ * not) on @lv and the PVs. @how: its flags; the rest is filled in here. Returns
  * STOCK_OK; or STOCK_INVALID (clvmd's -EINVAL) or STOCK_FAILED after it was printed.
  */
 int change_run(const char *command, const struct opts *opts, const struct change_edit *edit,
-	       const struct vg_lv *lv, struct clvmd_change how);
+	       const struct vg_lv *lv, struct lv_change how);
 
 /*
  * Print why options of @opts that say how lvm itself works make the change impossible, and return

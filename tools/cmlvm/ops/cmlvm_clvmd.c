@@ -189,7 +189,7 @@ int clvmd_ping(void)
 /* The objects `mirror=` of a status, while they arrive. */
 struct find {
 	const char *vg, *lv;
-	bool wants_exclusive;
+	bool wants_exclusive, wants_several;
 	bool is_vg, is_lv, is_active, is_found;
 };
 
@@ -203,6 +203,8 @@ static void find_line(void *ctx, const char *key, const char *value)
 		find->is_vg = !find->vg || !strcmp(value, find->vg);
 	else if (!strcmp(key, "lv"))
 		find->is_lv = !find->lv || !strcmp(value, find->lv);
+	else if (find->wants_several)
+		find->is_active |= !strcmp(key, "nodes") && strchr(value, ',');
 	else if (find->wants_exclusive)
 		find->is_active |= !strcmp(key, "exclusive") && !strcmp(value, "1");
 	else if (!strcmp(key, "active"))
@@ -229,6 +231,11 @@ bool clvmd_is_active(const char *vg, const char *lv)
 bool clvmd_is_exclusive(const char *vg, const char *lv)
 {
 	return status_holds((struct find){ .vg = vg, .lv = lv, .wants_exclusive = true });
+}
+
+bool clvmd_has_several_nodes(const char *vg, const char *lv)
+{
+	return status_holds((struct find){ .vg = vg, .lv = lv, .wants_several = true });
 }
 
 bool clvmd_is_running(void)
@@ -275,127 +282,24 @@ int clvmd_refresh(const char *vg, const char *lv)
 	return clvmd_request("refresh", vg, lv, "");
 }
 
-static int initlog_request(const struct vg_lv *lv, const char *state)
+int clvmd_initlog(const struct vg_lv *lv)
 {
 	char args[128];
 
-	snprintf(args, sizeof(args), " %s%s%s", state, *lv->dm_uuid ? " dm_uuid=" : "",
-		 lv->dm_uuid);
+	snprintf(args, sizeof(args), " sync=0%s%s", *lv->dm_uuid ? " dm_uuid=" : "", lv->dm_uuid);
 	return clvmd_request("initlog", lv->vg, lv->lv, args);
 }
 
-int clvmd_initlog(const struct vg_lv *lv, bool is_synced)
+static int change_request(const struct lv_change *change, char *request)
 {
-	return initlog_request(lv, is_synced ? "sync=1" : "sync=0");
-}
+	int rc = lv_change_encode(change, request);
 
-int clvmd_initlog_empty(const struct vg_lv *lv)
-{
-	return initlog_request(lv, "sync=0 empty=1");
-}
-
-/* The words with a tab between each two; the caller frees it. NULL after one line when a word has a
- * tab or newline of its own. */
-static char *words_join(const struct args *words)
-{
-	size_t size_bytes = 1;
-	char *joined, *end;
-
-	for (size_t i = 0; i < words->count; i++) {
-		if (strpbrk(words->word[i], "\t\n")) {
-			fprintf(stderr,
-				"  An argument with a tab or a newline cannot be passed on: %s\n",
-				words->word[i]);
-			return NULL;
-		}
-		size_bytes += strlen(words->word[i]) + 1;
-	}
-	joined = end = cmlvm_alloc(size_bytes, 1);
-	for (size_t i = 0; i < words->count; i++) {
-		if (i)
-			*end++ = '\t';
-		end = stpcpy(end, words->word[i]);
-	}
-	return joined;
-}
-
-static int words_add(char *request, const char *key, const struct args *words)
-{
-	char *joined = words_join(words);
-	int rc = joined ? ctl_req_add(request, CTL_REQ_MAX, key, joined) : -EINVAL;
-
-	if (joined && rc)
-		fprintf(stderr, "  The command is too long for a mirror that is active: at most "
-				"%u characters.\n", CTL_REQ_MAX / 2);
-	free(joined);
+	if (rc == -EINVAL)
+		fputs("  An argument with a tab or a newline cannot be passed on.\n", stderr);
+	else if (rc)
+		fprintf(stderr, "  The command is too long for a mirror: at most %u characters.\n",
+			CTL_REQ_MAX / 2);
 	return rc;
-}
-
-/* 0 is not said. */
-static int number_add(char *request, const char *key, uint32_t value)
-{
-	char text[16];
-
-	snprintf(text, sizeof(text), "%u", value);
-	return value ? ctl_req_add(request, CTL_REQ_MAX, key, text) : 0;
-}
-
-static int change_request(const struct clvmd_change *change, char *request)
-{
-	int rc = request_begin(request, "change", change->vg, change->lv);
-
-	if (!rc && change->kind)
-		rc = ctl_req_add(request, CTL_REQ_MAX, "kind", change->kind);
-	if (!rc && change->action)
-		rc = ctl_req_add(request, CTL_REQ_MAX, "action", change->action);
-	if (!rc && change->words)
-		rc = words_add(request, "words", change->words);
-	if (!rc && change->adopt)
-		rc = words_add(request, "adopt", change->adopt);
-	if (!rc && change->log)
-		rc = ctl_req_add(request, CTL_REQ_MAX, "log", change->log);
-	if (!rc && change->leave)
-		rc = words_add(request, "leave", change->leave);
-	if (!rc && change->source)
-		rc = words_add(request, "source", change->source);
-	if (!rc && change->make)
-		rc = words_add(request, "make", change->make);
-	if (!rc)
-		rc = number_add(request, "regions", change->region_sect);
-	if (!rc)
-		rc = number_add(request, "wrap", change->wrap_region_sect);
-	if (!rc && change->split)
-		rc = ctl_req_add(request, CTL_REQ_MAX, "split", change->split);
-	if (!rc && change->config) {
-		struct args config = { (char **)&change->config, 1 };
-
-		rc = words_add(request, "config", &config);
-	}
-	if (!rc)
-		rc = number_add(request, "empty", change->is_empty);
-	if (!rc && change->log_pvs)
-		rc = words_add(request, "logpvs", change->log_pvs);
-	if (!rc)
-		rc = number_add(request, "mirrorlog", change->needs_log_copies);
-	if (!rc)
-		rc = number_add(request, "trymirrorlog", change->wants_log_copies);
-	if (!rc)
-		rc = number_add(request, "logextents", change->log_extents);
-	if (!rc)
-		rc = number_add(request, "repair", change->is_repair);
-	if (!rc)
-		rc = number_add(request, "replace", change->is_replace);
-	if (!rc)
-		rc = number_add(request, "failed", change->drops_failed);
-	if (!rc)
-		rc = number_add(request, "newlegs", change->brings_new_legs);
-	if (!rc)
-		rc = number_add(request, "insync", change->needs_sync);
-	if (!rc)
-		rc = number_add(request, "unasked", change->is_unasked);
-	if (!rc)
-		rc = number_add(request, "firstlost", change->drops_first_leg);
-	return rc ? rc : number_add(request, "test", change->is_test);
 }
 
 /* What the stock command says only because clvmd keeps it from the devices and locks, and because
@@ -425,7 +329,7 @@ static bool is_repeated(const struct args *lines, size_t index)
 }
 
 /* Stock lvm's answers go to stdout, its warnings, and all it says of a failure, to stderr. */
-static void lines_print(const struct clvmd_change *change, const struct args *lines, int rc,
+static void lines_print(const struct change_listener *listener, const struct args *lines, int rc,
 			const char *said)
 {
 	for (size_t i = 0; i < lines->count; i++) {
@@ -433,8 +337,8 @@ static void lines_print(const struct clvmd_change *change, const struct args *li
 
 		if (is_noise(line) || is_repeated(lines, i) || (rc && strstr(said, line)))
 			continue;
-		if (!rc && change->line)
-			change->line(change->ctx, line);
+		if (!rc && listener && listener->line)
+			listener->line(listener->ctx, line);
 		else
 			fprintf(rc || !strncmp(line, "WARNING: ", 9) ? stderr : stdout, "  %s\n",
 				line);
@@ -445,7 +349,7 @@ static void lines_print(const struct clvmd_change *change, const struct args *li
  * A change may wait for a path or for fencing longer than anybody here. clvmd's own words say when
  * it is over; without an answer, which is when the socket is named, it is not.
  */
-static void change_error_print(const struct clvmd_change *change, int rc,
+static void change_error_print(const struct lv_change *change, int rc,
 			       const struct cm_errmsg *err)
 {
 	if (rc != -ETIMEDOUT || change->is_test || !strstr(err->text, CLVMD_SOCKET)) {
@@ -458,7 +362,7 @@ static void change_error_print(const struct clvmd_change *change, int rc,
 		change->vg, change->lv);
 }
 
-int clvmd_change(const struct clvmd_change *change)
+int clvmd_change(const struct lv_change *change, const struct change_listener *listener)
 {
 	struct reply reply = { 0 };
 	struct cm_errmsg err = { "" };
@@ -470,13 +374,14 @@ int clvmd_change(const struct clvmd_change *change)
 	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
 		interrupts_defer();
 	rc = request_send(request, &reply, &err);
-	if (rc == -EALREADY && change->may_be_done)
+	/* Another node may have taken the same step. */
+	if (rc == -EALREADY && change->kind && !strcmp(change->kind, "move"))
 		rc = 0;
-	if (rc && change->room && reply.room.len_sect) {
-		*change->room = reply.room;
+	if (rc && listener && listener->room && reply.room.len_sect) {
+		*listener->room = reply.room;
 		goto out;
 	}
-	lines_print(change, &reply.line, rc, err.text);
+	lines_print(listener, &reply.line, rc, err.text);
 	if (rc) {
 		change_error_print(change, rc, &err);
 		others_print(&reply);

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
+#include "lib/daemon/lv_change.h"
 #include "tools/cmlvm/cli/cmlvm_args.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
@@ -46,6 +47,7 @@ int clvmd_ping(void) CM_MUST_CHECK;
 bool clvmd_is_active(const char *vg, const char *lv);
 /* Does clvmd run it exclusively on this node? With NULL names: any mirror. */
 bool clvmd_is_exclusive(const char *vg, const char *lv);
+bool clvmd_has_several_nodes(const char *vg, const char *lv);
 bool clvmd_is_running(void);
 
 /*
@@ -62,11 +64,8 @@ int clvmd_request(const char *verb, const char *vg, const char *lv, const char *
 int clvmd_monitor(const char *vg, const char *lv, bool is_on) CM_MUST_CHECK;
 /* Suspend and resume, node by node. */
 int clvmd_refresh(const char *vg, const char *lv) CM_MUST_CHECK;
-/* A fresh log on the hidden, inactive log LV; @is_synced: every region counts as in sync
- * (--nosync). */
-int clvmd_initlog(const struct vg_lv *lv, bool is_synced) CM_MUST_CHECK;
-/* The same for a mirror that holds no data: all its legs are current at once. */
-int clvmd_initlog_empty(const struct vg_lv *lv) CM_MUST_CHECK;
+/* A fresh log on the hidden, inactive log LV, with no region in sync. */
+int clvmd_initlog(const struct vg_lv *lv) CM_MUST_CHECK;
 
 /* The mirror that a log would need room for. */
 struct clvmd_room {
@@ -74,32 +73,8 @@ struct clvmd_room {
 	uint32_t region_sect;
 };
 
-/* A change of a mirror while it is active and written on all nodes: its size, legs or log. */
-struct clvmd_change {
-	const char *vg, *lv;
-	/* The stock command that makes it, name first, as it would be typed; clvmd adds what keeps
-	 * it from touching devices and locks. NULL with @adopt, @log, @leave or @region_sect. */
-	const struct args *words;
-	const char *config; /* what the user gave with --config, or NULL */
-	const struct args *adopt; /* inactive LVs of its length that become legs, or NULL */
-	const char *log; /* an inactive LV that becomes its log, in place of any that it has */
-	const struct args *make; /* the stock commands that make these, a word ";" between two */
-	uint32_t wrap_region_sect; /* with @adopt: a linear LV becomes a mirror with such regions */
-	const struct args *leave; /* legs (the first: with @needs_sync) or the log, or NULL */
-	const struct args *source; /* current legs that go before the others, or NULL */
-	uint32_t region_sect; /* regions of so many sectors from now on; 0: as they are */
-	const char *split; /* the LV that the only one of them becomes, or NULL */
-	bool needs_log_copies, wants_log_copies; /* a mirrored log; or one if it fits */
-	const struct args *log_pvs; /* that the user has named for it, or NULL */
-	uint32_t log_extents; /* the least size of a copy */
-	bool is_repair; /* @leave names lost sub-LVs; @adopt and @log may replace them */
-	bool is_replace; /* a step of lvconvert --replace */
-	bool drops_failed; /* a repair that may remove only legs in the failed state */
-	bool brings_new_legs; /* ones without data: every region goes out of sync */
-	bool needs_sync; /* refuse unless all is in sync at that moment */
-	bool is_unasked; /* by policy: only about what every node has lost */
-	bool drops_first_leg; /* a repair, and that leg's disk is missing here */
-	bool is_test; /* the dry run only */
+/* For a caller that wants more than the result of a change. */
+struct change_listener {
 	/* Called with each line that the stock command printed, in order, when all went well.
 	 * NULL: they are printed as stock lvm does. Of a failure they are printed always. */
 	void (*line)(void *ctx, const char *text);
@@ -107,17 +82,14 @@ struct clvmd_change {
 	/* NULL: that the log has no room for the mirror as it would be is a failure like others.
 	 * Else it is said here, zeroed before, and nowhere else. */
 	struct clvmd_room *room;
-	/* No command and no edit: strays are removed; with @brings_new_legs all is copied anew. */
-	bool is_empty;
-	const char *kind, *action; /* a step of that kind of LV, clvmd(8); or NULL */
-	bool may_be_done; /* -EALREADY is a success */
 };
 
 /*
- * Unless it is a trial, ^C is only noted from then on (cmlvm_interrupt.h).
+ * @listener may be NULL. Unless it is a trial, ^C is only noted from then on (cmlvm_interrupt.h).
  * Returns 0; -EINVAL for a word with a tab or newline; -ENOSPC for a command too long for one
  * request; the daemon's negative number; all after one line, or the stock command's, on stderr.
  */
-int clvmd_change(const struct clvmd_change *change) CM_MUST_CHECK;
+int clvmd_change(const struct lv_change *change,
+		 const struct change_listener *listener) CM_MUST_CHECK;
 
 #endif

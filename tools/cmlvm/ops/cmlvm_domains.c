@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/mirror/failure_domain.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
@@ -14,35 +15,28 @@ static struct {
 	struct args declared, pv_name, pv_tags;
 } loaded;
 
-static void pv_row(void *ctx, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[3];
-
-	(void)ctx;
-	if (vg_row_split(copy, field, 3)) {
-		args_add(&loaded.pv_name, field[0]);
-		args_add(&loaded.pv_tags, field[1]);
-		while (field[2]) {
-			const char *domain = domain_declared_by(strsep(&field[2], ","));
-
-			if (domain && !args_hold(&loaded.declared, domain))
-				args_add(&loaded.declared, domain);
-		}
-	}
-	free(copy);
-}
-
 const struct args *domains_load(const char *vg, const struct opts *opts)
 {
+	const struct vg_model *model;
+
 	if (!strcmp(loaded.vg, vg))
 		return &loaded.declared;
 	args_free(&loaded.declared);
 	args_free(&loaded.pv_name);
 	args_free(&loaded.pv_tags);
 	*loaded.vg = '\0';
-	if (vg_report("vgs", "pv_name,pv_tags,vg_tags", vg, opts, pv_row, NULL) != STOCK_OK) {
-		stock_messages_print(STOCK_SHOW_ERRORS);
+	model = metadata_model(vg, opts);
+	if (!model)
 		return NULL;
+	for_each_pv(pv, model) {
+		args_add(&loaded.pv_name, pv->path);
+		args_add(&loaded.pv_tags, vg_model_pv_tags(model, pv));
+	}
+	for (char *rest = strdupa(model->tags); rest;) {
+		const char *domain = domain_declared_by(strsep(&rest, ","));
+
+		if (domain)
+			args_add(&loaded.declared, domain);
 	}
 	(void)snprintf(loaded.vg, sizeof(loaded.vg), "%s", vg);
 	return &loaded.declared;

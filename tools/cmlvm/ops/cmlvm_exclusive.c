@@ -14,14 +14,13 @@ static bool can_run(const struct vg_lv *lv, const struct opts *opts, bool *has_m
 {
 	struct cm_errmsg ignored;
 	struct mir *mir = NULL;
-	char *text = NULL;
-	bool is_possible = metadata_read(lv->vg, opts, &text) != STOCK_OK ||
-			   (!mir_from_text(text, lv->vg, lv->lv, &mir, &ignored) &&
+	const struct vg_model *model = metadata_model(lv->vg, opts);
+	bool is_possible = !model ||
+			   (!mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored) &&
 			    !log_check_room(mir, &ignored));
 
 	*has_mirrored_log = mir && mir->log_count > 1;
 	mir_free(mir);
-	free(text);
 	return is_possible;
 }
 

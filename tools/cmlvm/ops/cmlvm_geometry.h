@@ -13,11 +13,6 @@
 /* The region size of -R, or of the loaded settings. 0 if -R is no size. */
 uint64_t geometry_region_bytes(const struct opts *opts);
 
-/* These edit @lv, which is new, inactive and not initialized. They return an exit code. */
-int geometry_fit_regions(const struct vg_lv *lv, const struct opts *opts);
-/* Enlarges a single log or, if there is no room for that, the regions. */
-int geometry_fit_log(const struct vg_lv *lv, const struct opts *opts);
-
 /* For an lvcreate that plain LVM runs alone: append a -R if LVM's log would be too small. */
 void geometry_emit_region(const char *vg, const struct opts *opts, struct args *words);
 

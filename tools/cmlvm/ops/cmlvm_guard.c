@@ -62,22 +62,7 @@ static void segment_add(void *ctx, const char *line)
 /* @target is an argument of pvs, or NULL for all PVs. */
 static void segments_add(struct scope *s, const char *target)
 {
-	struct args words = ARGS_EMPTY;
-
-	args_add(&words, "pvs");
-	args_add(&words, "--nolocking");
-	args_add(&words, "--noheadings");
-	args_add(&words, "--separator=|");
-	args_add(&words, "--options=" SEGMENT_FIELDS);
-	vg_report_words(&s->opts, &words);
-	opts_emit_only(&s->opts, OPTS_BUT_CONFIG, &words);
-	if (target)
-		args_add(&words, target);
-	/* A read without locks can collide with a commit. Lasting errors are left to lvm. */
-	if (stock_run(&words, NULL, NULL) != STOCK_OK)
-		(void)stock_run(&words, NULL, NULL);
-	stock_rows(segment_add, s);
-	args_free(&words);
+	(void)vg_report_pvs(SEGMENT_FIELDS, target, &s->opts, segment_add, s);
 }
 
 static void named_pvs_add(struct scope *s, size_t first)
@@ -189,21 +174,20 @@ static void vgremove_scope(struct scope *s)
 
 static const struct rule {
 	const char *command;
-	const struct opt_def *defs;
 	void (*scope_find)(struct scope *s);
 	enum lv_action action;
 } rules[] = {
-	{ "pvchange", opt_defs_pvchange, pvchange_scope, DO_PVCHANGE },
-	{ "pvck", opt_defs_pvck, pvck_scope, DO_PVCK },
-	{ "pvcreate", opt_defs_pvcreate, forced_pv_scope, DO_PVCREATE },
-	{ "pvmove", opt_defs_pvmove, pvmove_scope, DO_PVMOVE_PLAIN },
-	{ "pvremove", opt_defs_pvremove, forced_pv_scope, DO_PVREMOVE },
-	{ "vgchange", opt_defs_vgchange, vgchange_scope, DO_VGCHANGE },
-	{ "vgcreate", opt_defs_vgcreate, vgcreate_scope, DO_PVCREATE },
-	{ "vgimportclone", opt_defs_vgimportclone, vgimportclone_scope, DO_VGIMPORTCLONE },
-	{ "vgreduce", opt_defs_vgreduce, vgreduce_scope, DO_VGREDUCE },
-	{ "vgremove", opt_defs_vgremove, vgremove_scope, DO_VGREMOVE },
-	{ "vgsplit", opt_defs_vgsplit, vgsplit_scope, DO_VGSPLIT },
+	{ "pvchange", pvchange_scope, DO_PVCHANGE },
+	{ "pvck", pvck_scope, DO_PVCK },
+	{ "pvcreate", forced_pv_scope, DO_PVCREATE },
+	{ "pvmove", pvmove_scope, DO_PVMOVE_PLAIN },
+	{ "pvremove", forced_pv_scope, DO_PVREMOVE },
+	{ "vgchange", vgchange_scope, DO_VGCHANGE },
+	{ "vgcreate", vgcreate_scope, DO_PVCREATE },
+	{ "vgimportclone", vgimportclone_scope, DO_VGIMPORTCLONE },
+	{ "vgreduce", vgreduce_scope, DO_VGREDUCE },
+	{ "vgremove", vgremove_scope, DO_VGREMOVE },
+	{ "vgsplit", vgsplit_scope, DO_VGSPLIT },
 };
 
 static bool scope_refuses(const struct rule *rule, const struct scope *s)
@@ -231,30 +215,23 @@ static bool scope_refuses(const struct rule *rule, const struct scope *s)
 	return is_refused;
 }
 
-static bool rule_refuses(const struct rule *rule, int argc, char **argv)
+static bool rule_refuses(const struct rule *rule, const struct opts *opts)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy)), unknown[64];
-	struct scope s = { .only_vg = NULL };
+	struct scope s = { .opts = *opts };
 	bool is_refused;
 
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	/* An option of a newer lvm must not switch the check off. */
-	opts_parse_known(rule->defs, argc, copy, &s.opts, unknown, sizeof(unknown));
-	if (!opts_has_any(&s.opts, "help longhelp version"))
-		rule->scope_find(&s);
+	rule->scope_find(&s);
 	is_refused = scope_refuses(rule, &s) || !in_use_keep_across_exec();
 	args_free(&s.names);
 	args_free(&s.pvs);
-	opts_free(&s.opts);
-	free(copy);
 	stock_close();
 	return is_refused;
 }
 
-bool guard_refuses(int argc, char **argv)
+bool guard_refuses(const struct opts *opts)
 {
 	for (size_t i = 0; i < CM_ARRAY_COUNT(rules); i++)
-		if (!strcmp(argv[0], rules[i].command))
-			return rule_refuses(&rules[i], argc, argv);
+		if (!strcmp(opts->argv[0], rules[i].command))
+			return rule_refuses(&rules[i], opts);
 	return false;
 }

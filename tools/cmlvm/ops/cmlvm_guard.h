@@ -8,14 +8,12 @@
 #ifndef CMLVM_GUARD_H
 #define CMLVM_GUARD_H
 
-#include <stdbool.h>
-
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
 /*
- * Must the command argv[0] be refused? Prints the reason. If it may run, the inactive mirrors that
+ * Must the command be refused? Prints the reason. If it may run, the inactive mirrors that
  * it affects stay locked until this process ends, also across exec, unless lvm needs those locks.
  */
-bool guard_refuses(int argc, char **argv);
+bool guard_refuses(const struct opts *opts);
 
 #endif

@@ -24,18 +24,7 @@ bool hand_over_is_requested(void)
 
 static int log_convert(const struct vg_lv *lv, const char *type, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
-
-	args_add(&words, "lvconvert");
-	args_add(&words, "-qq");
-	args_add(&words, "--yes");
-	args_addf(&words, "--mirrorlog=%s", type);
-	opts_emit_only(opts, OPTS_EVERYWHERE, &words);
-	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = spawn_wait("/proc/self/exe", &words);
-	args_free(&words);
-	return code;
+	return act_self(lv->vg, lv->lv, opts, "lvconvert", "-qq", "--yes", "--mirrorlog", type);
 }
 
 static int log_make_single(struct vg_lv *lv, const struct opts *opts)
@@ -115,16 +104,16 @@ static bool changes_type(const char *command, const struct opts *opts)
 {
 	const char *type = opts_value(opts, "type");
 
-	if (!opts->positional_count ||
-	    opts_has_any(opts, "help longhelp version merge mergesnapshot"))
+	if (!opts->positional_count || opts_has_any(opts, "merge mergesnapshot"))
 		return false;
 	if (!strcmp(command, "lvconvert"))
 		return plan_needs_plain(opts);
 	return opts_has(opts, "cache") || (type && strstr(type, "cache"));
 }
 
-static int conversion_run(struct vg_lv *lv, const struct opts *opts, const struct args *words)
+int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words)
 {
+	char name[2 * VG_NAME_MAX];
 	int code;
 
 	if (opts_has(opts, "test"))
@@ -132,7 +121,8 @@ static int conversion_run(struct vg_lv *lv, const struct opts *opts, const struc
 	code = hand_over_activate(lv, CLVMD_LOCAL, "-Kaey", opts);
 	if (code == STOCK_OK)
 		code = stock_spawn(words);
-	if (!change_find(opts, 0, lv))
+	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	if (!change_find_name(opts, name, lv))
 		return code;
 	if (lv->is_mirror && (lv->is_active_here || code != STOCK_OK) &&
 	    exclusive_needs_clvmd(lv, opts))
@@ -141,21 +131,13 @@ static int conversion_run(struct vg_lv *lv, const struct opts *opts, const struc
 	return code;
 }
 
-int hand_over_run(int argc, char **argv)
+int hand_over_run(const struct opts *opts)
 {
-	const struct opt_def *defs = !strcmp(argv[0], "lvconvert") ? opt_defs_lvconvert :
-				     !strcmp(argv[0], "lvcreate") ? opt_defs_lvcreate : NULL;
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct opts opts = { 0 };
 	struct vg_lv lv;
-	int code = -1;
 
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	if (defs && !opts_parse(defs, argc, copy, &opts) && changes_type(argv[0], &opts) &&
-	    clvmd_is_exclusive(NULL, NULL) && change_find(&opts, 0, &lv) &&
-	    clvmd_is_exclusive(lv.vg, lv.lv))
-		code = conversion_run(&lv, &opts, &(struct args){ argv, (size_t)argc });
-	opts_free(&opts);
-	free(copy);
-	return code;
+	if (!words_hold("lvconvert lvcreate", opts->argv[0]) || opts->is_malformed ||
+	    !changes_type(opts->argv[0], opts) || !clvmd_is_exclusive(NULL, NULL) ||
+	    !change_find(opts, 0, &lv) || !clvmd_is_exclusive(lv.vg, lv.lv))
+		return -1;
+	return hand_over_around(&lv, opts, &(struct args){ .word = opts->argv });
 }

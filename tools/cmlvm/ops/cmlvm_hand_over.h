@@ -18,10 +18,10 @@ int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const cha
 /* Mirrors the log again if @lv has the tag, and clvmd runs it here. A failure is a warning. */
 void hand_over_restore_log(const struct vg_lv *lv, const struct opts *opts);
 
-/*
- * If the command argv[0] converts an exclusive mirror to another type, hands the mirror over, runs
- * the plain command, and takes the mirror back if it still is one. Returns the exit code, or -1.
- */
-int hand_over_run(int argc, char **argv);
+/* Hands the exclusive @lv over, runs the plain command, and takes it back if it is a mirror. */
+int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words);
+
+/* The same if the command converts an exclusive mirror to another type. Otherwise returns -1. */
+int hand_over_run(const struct opts *opts);
 
 #endif

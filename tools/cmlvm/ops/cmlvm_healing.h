@@ -3,10 +3,12 @@
 #ifndef CMLVM_HEALING_H
 #define CMLVM_HEALING_H
 
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+
 /*
  * If the command may concern such a mirror, ends the temporary activations of its VG on all nodes
  * and pauses the healing. If that fails, the command meets an ordinary local activation.
  */
-void healing_yield(int argc, char **argv);
+void healing_yield(const struct opts *opts);
 
 #endif

@@ -13,49 +13,31 @@
 
 static bool holds_locks, has_timed_out;
 
-struct probe {
-	const struct vg_lv *lv;
-	int result;	/* 0: free, or exclusive on this node. -EAGAIN: in use. */
-	int fd;
-};
-
-static void lock_probe(void *ctx, const char *line)
+/* 0: free, or exclusive on this node. -EAGAIN: in use. */
+static int lock_probe(const struct vg_lv *lv, const struct opts *opts, bool keeps_lock)
 {
 	enum lvmlockd_mode mode = LVMLOCKD_UN;
-	struct probe *probe = ctx;
-	char copy[512], *field[2];
+	struct lvmlockd_lv lock;
 	struct cm_errmsg err;
-	struct lvmlockd_lv lv = {
-		.vg_name = probe->lv->vg, .lv_name = vg_lv_top(probe->lv), .lv_lock_args = "dlm",
-	};
+	int fd, r;
 
-	(void)snprintf(copy, sizeof(copy), "%s", line);
-	if (!vg_row_split(copy, field, 2))
-		return;
-	lv.vg_lock_args = field[0];
-	lv.lv_uuid = field[1];
-	if (!lvmlockd_query_lv(&lv, &mode, &err) && mode != LVMLOCKD_UN)
-		probe->result = mode == LVMLOCKD_SH ? -EAGAIN : 0;
-	else
-		probe->result = lvmlockd_lv_hold(&lv, &probe->fd, &err);
+	if (has_timed_out || !vg_lv_lock(lv, opts, &lock))
+		return -ENOLCK;
+	if (!lvmlockd_query_lv(&lock, &mode, &err) && mode != LVMLOCKD_UN)
+		return mode == LVMLOCKD_SH ? -EAGAIN : 0;
+	r = lvmlockd_lv_hold(&lock, &fd, &err);
+	has_timed_out = r == -ETIMEDOUT;
+	holds_locks |= !r && keeps_lock;
+	if (!r && !keeps_lock)
+		(void)close(fd);
+	return r;
 }
 
 bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lock)
 {
-	struct probe probe = { .lv = lv, .result = -ENOLCK, .fd = -1 };
-	char name[2 * VG_NAME_MAX + 2];
+	int r = vg_lv_mode_here(lv) == VG_LV_CLUSTERED ? -EAGAIN : lock_probe(lv, opts, keeps_lock);
 
-	if (vg_lv_mode_here(lv) == VG_LV_CLUSTERED)
-		return true;
-	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, vg_lv_top(lv));
-	if (!has_timed_out)
-		(void)vg_report("lvs", "vg_lock_args,lv_uuid", name, opts, lock_probe, &probe);
-	has_timed_out |= probe.result == -ETIMEDOUT;
-	if (probe.fd >= 0 && keeps_lock)
-		holds_locks = true;
-	else if (probe.fd >= 0)
-		(void)close(probe.fd);
-	return probe.result == -EAGAIN || (probe.result && clvmd_is_active(lv->vg, vg_lv_top(lv)));
+	return r == -EAGAIN || (r && clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
 /* A lock lasts as long as its connection, and lvm closes inherited ones: a child keeps them. */

@@ -4,66 +4,33 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "lib/mirror/redundancy.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
-#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
-#include "tools/cmlvm/ops/cmlvm_legs.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
+#include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/lv_check.h"
-
-static bool has_value(const struct opts *opts, const char *name, const char *value)
-{
-	const char *given = opts_value(opts, name);
-
-	return given && !strcmp(given, value);
-}
 
 static bool changes_shape(const struct opts *opts)
 {
 	if (opts_has(opts, "type"))
-		return has_value(opts, "type", "mirror") || has_value(opts, "type", "linear");
+		return opts_is(opts, "type", "mirror") || opts_is(opts, "type", "linear");
 	return opts_has_any(opts, "mirrors mirrorlog corelog splitmirrors");
 }
 
 /* The way back to a single log or a linear LV needs no cmirror daemon. */
 static bool chooses_copies(const struct opts *opts)
 {
-	if (has_value(opts, "mirrors", "0") || has_value(opts, "type", "linear"))
+	if (opts_is(opts, "mirrors", "0") || opts_is(opts, "type", "linear"))
 		return false;
 	return opts_has_any(opts, "mirrors splitmirrors") || opts->positional_count > 1;
-}
-
-/* Stock LVM adds a leg beside a disk log by stacking a temporary mirror, which only it can run. */
-static bool stacks_mirror(const struct vg_lv *lv, const struct opts *opts)
-{
-	const char *mirrors = opts_value(opts, "mirrors");
-	struct legs legs = { 0 };
-	bool adds_leg;
-
-	if (!lv->is_mirror || !mirrors || !changes_shape(opts) || opts_has(opts, "corelog"))
-		return false;
-	if (opts_has(opts, "mirrorlog") ? has_value(opts, "mirrorlog", "core") : lv->is_core_log)
-		return false;
-	if (strtol(mirrors, NULL, 10) < 1)
-		return false;
-	adds_leg = *mirrors == '+' || legs_read(lv, opts, &legs) != STOCK_OK ||
-		   strtoul(mirrors, NULL, 10) >= legs.leg_count;
-	legs_free(&legs);
-	return adds_leg;
-}
-
-static bool options_allow_activation(const struct opts *opts)
-{
-	return !opts_has_any(opts, "test nolocking lockopt") && settings_load(opts) == STOCK_OK &&
-	       !precheck_dm_disabled_by(opts);
 }
 
 static enum inactive_route mirror_route(const struct vg_lv *lv, const struct mirror_states *states,
@@ -86,19 +53,11 @@ static enum inactive_route mirror_route(const struct vg_lv *lv, const struct mir
 								INACTIVE_BY_STOCK;
 }
 
-/* Without --type, stock LVM makes it a raid1 LV. */
-static bool linear_gets_copies(const struct vg_lv *lv, const struct opts *opts)
-{
-	return has_value(opts, "type", "mirror") && log_copies_asked(opts) == LOG_COPIES_WANTED &&
-	       !lv->skips_activation && options_allow_activation(opts) &&
-	       log_copies_are_supported();
-}
-
 /* Stock LVM knows no failure domains. */
 static bool allocates_in_domains(const struct vg_lv *lv, const struct opts *opts)
 {
 	const char *mirrors = opts_value(opts, "mirrors");
-	bool may_add_leg = has_value(opts, "type", "mirror");
+	bool may_add_leg = opts_is(opts, "type", "mirror");
 
 	if (lv->is_mirror)
 		may_add_leg = (mirrors && changes_shape(opts) && strtol(mirrors, NULL, 10) > 0) ||
@@ -117,7 +76,7 @@ static bool replaces_legs(const struct vg_lv *lv, const struct opts *opts)
 		return false;
 	if (opts_has(opts, "replace"))
 		return lv->is_mirror;
-	if (!opts_has(opts, "repair") || !options_allow_activation(opts) || !clvmd_is_running() ||
+	if (!opts_has(opts, "repair") || !join_is_allowed(opts) || !clvmd_is_running() ||
 	    states_read_any(lv, opts, &states) != STOCK_OK || !states.mir)
 		return false;
 	if (leg_subs_missing(states.mir) || leg_view_down(&states.view))
@@ -134,13 +93,14 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	struct mirror_states states;
 	enum inactive_route route;
 
-	if (replaces_legs(lv, opts))
+	if (replaces_legs(lv, opts) || (changes_shape(opts) != opts_has(opts, "regionsize") &&
+					!plan_needs_plain(opts) && join_try(lv, opts)))
 		return INACTIVE_BY_CLVMD;
 	if (lv_refuses(lv, opts, DO_CONVERT_PLAIN))
 		return INACTIVE_REFUSED;
 	if (lv->is_snapshot)
 		return INACTIVE_BY_STOCK;
-	if (lv->policy.mirrors && !lv->is_active_here && has_value(opts, "type", "mirror") &&
+	if (lv->policy.mirrors && !lv->is_active_here && opts_is(opts, "type", "mirror") &&
 	    (lv->is_cow_origin || (lv->is_linear && !lv->has_snapshots)))
 		return INACTIVE_BY_CLVMD;
 	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
@@ -151,9 +111,10 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 		return INACTIVE_BY_STOCK;
 	if (allocates_in_domains(lv, opts))
 		return INACTIVE_BY_CLVMD;
-	if (needs_copies || (lv->is_linear && linear_gets_copies(lv, opts)))
-		return INACTIVE_BY_CLVMD;
-	if (stacks_mirror(lv, opts) && options_allow_activation(opts) && clvmd_is_running())
+	/* Without --type, LVM makes it a raid1 LV. A new disk log needs room for all nodes. */
+	if (needs_copies || ((lv->is_linear ? opts_is(opts, "type", "mirror") :
+			      lv->is_core_log && opts_is(opts, "mirrorlog", "disk")) &&
+			     join_is_allowed(opts) && log_copies_are_supported()))
 		return INACTIVE_BY_CLVMD;
 	if (states_read(lv, opts, &states) != STOCK_OK)
 		return INACTIVE_REFUSED;
@@ -167,28 +128,36 @@ bool inactive_origin_refuses(const struct opts *opts)
 	struct origin origin;
 	struct vg_lv lv;
 
-	return opts->positional_count && !opts_has_any(opts, "help longhelp version") &&
-	       change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) && !lv.is_active_here &&
+	return opts->positional_count && change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) &&
+	       !lv.is_active_here &&
 	       (origin_read(&lv, opts, &origin) != STOCK_OK ||
 		origin_refuses(&origin, opts, DO_STACK_PLAIN));
 }
 
-int inactive_activate(const struct vg_lv *lv, const struct opts *opts)
+bool inactive_is_ours(const struct vg_lv *lv, const struct opts *opts)
 {
-	/* Without the module, only an exclusive origin can have snapshots. */
-	bool is_exclusive = lv->is_cow_origin && access(MODULE_DIR, F_OK);
-
-	if (!lv->is_mirror && !lv->is_cow_origin)
-		return act_stock("lvchange", "-Kasy", lv, opts);
-	if (clvmd_activate(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, CLVMD_READ_WRITE,
-			   "degraded"))
-		return STOCK_FAILED;
-	return STOCK_OK;
+	return vg_lv_is_ours(lv) && !lv->is_active_here &&
+	       !opts_has_any(opts, "test nolocking lockopt resizefs");
 }
 
-int inactive_deactivate(const struct vg_lv *lv, const struct opts *opts)
+int inactive_change(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
-		return act_stock("lvchange", "-an", lv, opts);
-	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
+	struct lv_check check = { .lv = lv, .opts = opts, .keeps_lock = true };
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	if (lv_check_refuses(&check, DO_CHANGE_INACTIVE))
+		return STOCK_FAILED;
+	args_add(&words, opts->argv[0]);
+	opts_emit_without(opts, "verbose debug", &words);
+	args_addf(&words, "%s/%s", lv->vg, lv->lv);
+	opts_emit_positional(opts, 1, &words);
+	code = metadata_begin(lv->vg, opts);
+	if (code == STOCK_OK) {
+		code = metadata_run(lv->vg, &words, opts);
+		stock_messages_print(STOCK_SHOW_ALL);
+	}
+	metadata_end(lv->vg);
+	args_free(&words);
+	return code;
 }

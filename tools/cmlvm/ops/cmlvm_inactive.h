@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmlvm_inactive.h - lvconvert of an LV that is not active in shared mode.
+ * cmlvm_inactive.h - changes of an LV that clvmd runs on no node.
  *
- * Stock LVM does it, unless it would have to place log copies or observe failure domains, would
- * stack a temporary mirror or could keep a stale leg. The LV is then activated on this node for the
- * change, so that the checks of an activation apply too.
+ * Its legs and log are changed by clvmd (cmlvm_join.h). Where it cannot be activated, as without
+ * the daemons, plain LVM may do that unless log copies, failure domains or stale legs are involved.
  */
 #ifndef CMLVM_INACTIVE_H
 #define CMLVM_INACTIVE_H
@@ -25,8 +24,13 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
  */
 bool inactive_origin_refuses(const struct opts *opts);
 
-/* These return STOCK_OK, or an exit code after a message. */
-int inactive_activate(const struct vg_lv *lv, const struct opts *opts);
-int inactive_deactivate(const struct vg_lv *lv, const struct opts *opts);
+/* Is @lv, which is not live, for inactive_change()? If not, plain LVM runs the command. */
+bool inactive_is_ours(const struct vg_lv *lv, const struct opts *opts);
+
+/*
+ * Runs a command that changes only metadata, with the LV and the VG locked. It activates nothing,
+ * so it starts no merge, and a snapshot on a missing array stays valid. Returns the exit code.
+ */
+int inactive_change(const struct vg_lv *lv, const struct opts *opts);
 
 #endif

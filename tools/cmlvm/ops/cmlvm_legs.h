@@ -32,11 +32,8 @@ struct legs {
 	struct args lv; /* all LVs of the VG, hidden ones too */
 };
 
-/* Ask stock lvm. A linear LV has one leg: itself. Returns STOCK_OK, or an exit code after its
- * messages; free in either case. */
+/* A linear LV has one leg: itself. STOCK_OK, or an exit code after a message; free in any case. */
 int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs);
-/* Fills in only the allocation policies and the sizes in bytes. Returns as vg_report(). */
-int legs_read_sizes(const struct vg_lv *lv, const struct opts *opts, struct legs *legs);
 void legs_free(struct legs *legs);
 
 /* How many legs lie on the PVs that the arguments name; all, when these name none. */

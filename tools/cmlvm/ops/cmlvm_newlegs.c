@@ -7,6 +7,7 @@
 
 #include "lib/format/disk.h"
 #include "lib/metadata/mir.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
@@ -20,7 +21,6 @@ struct pvs {
 	const struct opts *opts; /* PVs are its arguments after the first */
 	const char *alloc; /* as typed, or the mirror's own policy */
 	bool uses_any; /* that is, or inherits, `anywhere` */
-	bool *found; /* each of those arguments */
 	struct args words; /* the strings of @pv */
 };
 
@@ -41,7 +41,6 @@ static const char *word_for(struct pvs *pvs, const char *name, const char *tags)
 
 		if (!resolve_pv_matches(given, name, tags))
 			continue;
-		pvs->found[i] = true;
 		is_whole |= !*ranges;
 		if (is_whole)
 			continue;
@@ -68,60 +67,43 @@ static uint64_t ranges_count(const char *ranges)
 	return count;
 }
 
-enum pv_field { F_NAME, F_SIZE, F_USED, F_ATTR, F_TAGS, F_COUNT };
-#define PV_FIELDS "pv_name,pv_pe_count,pv_pe_alloc_count,pv_attr,pv_tags"
-
 static const char *string_keep(struct pvs *pvs, const char *text)
 {
 	args_add(&pvs->words, text);
 	return pvs->words.word[pvs->words.count - 1];
 }
 
-static void pv_row(void *ctx, const char *line)
+static void pv_add(struct pvs *pvs, const struct vg_model *model, const struct vgtext_pv *found)
 {
-	struct pvs *pvs = ctx;
-	char *copy = cmlvm_strdup(line), *field[F_COUNT];
-	struct placement_pv *grown, *pv;
-	bool is_failed;
+	bool is_failed = args_hold(&pvs->legs->failed_pv, found->path);
+	struct placement_pv *pv = &pvs->pv[pvs->count++];
 
-	if (!vg_row_split(copy, field, F_COUNT))
-		goto out;
-	grown = realloc(pvs->pv, (pvs->count + 1) * sizeof(*grown));
-	if (!grown)
-		goto out;
-	pvs->pv = grown;
-	pv = &grown[pvs->count++];
-	memset(pv, 0, sizeof(*pv));
-	pv->name = string_keep(pvs, field[F_NAME]);
-	pv->tags = string_keep(pvs, field[F_TAGS]);
-	is_failed = args_hold(&pvs->legs->failed_pv, pv->name);
+	pv->name = string_keep(pvs, found->path);
+	pv->tags = string_keep(pvs, vg_model_pv_tags(model, found));
 	pv->holds_log = !is_failed && args_hold(&pvs->legs->log_pv, pv->name);
 	pv->holds_leg = !is_failed && args_hold(&pvs->legs->leg_pv, pv->name);
 	pv->word = word_for(pvs, pv->name, pv->tags);
-	if (!pv->word || *field[F_ATTR] != 'a' || strchr(field[F_ATTR], 'm') || is_failed)
-		goto out;
-	pv->free_count = strtoull(field[F_SIZE], NULL, 10) - strtoull(field[F_USED], NULL, 10);
+	if (!pv->word || is_failed)
+		return;
+	pv->free_count = vg_model_pv_free(model, found);
 	if (ranges_count(resolve_pv_ranges(pv->word)) < pv->free_count)
 		pv->free_count = ranges_count(resolve_pv_ranges(pv->word));
-out:
-	free(copy);
 }
 
 static int pvs_read(const struct vg_lv *lv, struct pvs *pvs)
 {
-	const struct opts *opts = pvs->opts;
-	int code = vg_report("vgs", PV_FIELDS, lv->vg, opts, pv_row, pvs);
+	const struct vg_model *model = metadata_model(lv->vg, pvs->opts);
+	const char *unknown = model ? resolve_unknown_pv(model, pvs->opts) : NULL;
 
-	if (code != STOCK_OK)
-		stock_messages_print(STOCK_SHOW_ERRORS);
-	for (size_t i = 1; code == STOCK_OK && i < opts->positional_count; i++) {
-		if (pvs->found[i])
-			continue;
+	if (unknown)
 		fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group \"%s\".\n",
-			opts->positional[i], lv->vg);
-		code = STOCK_FAILED;
-	}
-	return code;
+			unknown, lv->vg);
+	if (!model || unknown)
+		return STOCK_FAILED;
+	pvs->pv = cmlvm_alloc(model->pvs->count, sizeof(*pvs->pv));
+	for_each_pv(pv, model)
+		pv_add(pvs, model, pv);
+	return STOCK_OK;
 }
 
 /* ---- how they are made ---- */
@@ -227,7 +209,6 @@ static int pvs_open(const struct vg_lv *lv, const struct legs *legs, const struc
 	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
 
 	*pvs = (struct pvs){ .legs = legs, .opts = opts, .alloc = alloc };
-	pvs->found = cmlvm_alloc(opts->positional_count + 1, sizeof(*pvs->found));
 	pvs->uses_any = !strcmp(strcmp(alloc, "inherit") ? alloc : legs->vg_alloc, "anywhere");
 	return pvs_read(lv, pvs);
 }
@@ -235,7 +216,6 @@ static int pvs_open(const struct vg_lv *lv, const struct legs *legs, const struc
 static void pvs_close(struct pvs *pvs)
 {
 	free(pvs->pv);
-	free(pvs->found);
 	args_free(&pvs->words);
 }
 

@@ -16,7 +16,7 @@
 
 struct newlegs {
 	struct args leg, log; /* names of the LVs */
-	struct args make; /* as in struct clvmd_change */
+	struct args make; /* as in struct lv_change */
 };
 
 /*

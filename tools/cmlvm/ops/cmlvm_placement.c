@@ -75,8 +75,7 @@ static void conversion_build(const struct placement *p, struct args *command)
 		args_addf(command, "--mirrorlog=%s",
 			  p->log_extent_count || !p->lv->is_core_log ? "disk" : "core");
 	args_addf(command, "%s/%s", p->lv->vg, p->lv->lv);
-	for (size_t i = 1; i < p->opts->positional_count; i++)
-		args_add(command, p->opts->positional[i]);
+	opts_emit_positional(p->opts, 1, command);
 }
 
 static bool conversion_take(struct placement *p, const struct allocation *found)
@@ -107,7 +106,7 @@ static void conversion_place(struct placement *p)
 
 	memcpy(before, p->pv, p->pv_count * sizeof(*before));
 	conversion_build(p, &command);
-	if (allocator_try(&command, p->opts, "", &found) && !conversion_take(p, &found)) {
+	if (allocator_try(p->lv->vg, &command, p->opts, &found) && !conversion_take(p, &found)) {
 		memcpy(p->pv, before, p->pv_count * sizeof(*before));
 		placement_free(p);
 	}
@@ -194,14 +193,13 @@ static void search_step(const struct placement *p, struct search *s, enum distan
 	args_free(&s->command);
 	free(s->found.area);
 	s->command = command;
-	(void)allocator_try(&command, p->opts, "", &s->found);
+	(void)allocator_try(p->lv->vg, &command, p->opts, &s->found);
 }
 
 /* Free @s. Returns whether it failed for another cause than space, which was printed. */
-static bool search_end(const struct placement *p, struct search *s)
+static bool search_end(struct search *s)
 {
-	bool is_explained = !s->found.count && s->command.count &&
-			    allocator_explain(&s->command, p->opts);
+	bool is_explained = !s->found.count && s->command.count && allocator_explain();
 
 	args_free(&s->command);
 	free(s->found.area);
@@ -238,7 +236,7 @@ static bool leg_place(struct placement *p, struct args *leg)
 	is_placed = s.found.count > 0;
 	for (size_t i = 0; i < s.found.count && is_placed; i++)
 		is_placed = leg_area_take(p, &s.found.area[i], leg);
-	if (!search_end(p, &s) && !is_placed)
+	if (!search_end(&s) && !is_placed)
 		leg_shortage_print(p);
 	return is_placed;
 }
@@ -257,7 +255,7 @@ static bool log_place(struct placement *p)
 	for (int from_legs = OTHER_SITE; from_legs >= (int)least; from_legs--)
 		search_step(p, &s, (enum distance)from_legs, SAME_PV);
 	is_placed = s.found.count && log_take(p, pv_find(p, s.found.area[0].pv));
-	if (!search_end(p, &s) && !is_placed)
+	if (!search_end(&s) && !is_placed)
 		(void)fprintf(stderr,
 			      "  Insufficient free space for the log of %s/%s: no physical volume "
 			      "has %" PRIu64 " free extents%s.\n", p->lv->vg, p->lv->lv,

@@ -15,7 +15,7 @@
 /* What can be done to a live mirror, and what says how. All else of lvconvert(8) is refused. */
 #define POSSIBLE                                                                               \
 	" mirrors type mirrorlog corelog repair usepolicies startpoll splitmirrors name "       \
-	"regionsize replace "                                                                   \
+	"regionsize replace nolocking lockopt "                                                 \
 	"background interval alloc force stripes stripesize noudevsync autobackup debug quiet " \
 	"verbose yes test profile reportformat driverloaded " OPTS_EVERYWHERE " "
 

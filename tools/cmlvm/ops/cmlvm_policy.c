@@ -6,9 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
-#include "lib/locking/lvmlockd.h"
 #include "lib/mirror/vg_survey.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -36,31 +34,12 @@ static bool vg_name_find(const struct opts *opts, char vg[VG_NAME_MAX])
 	return vg_of_lv(first, vg) || resolve_vg(first, vg);
 }
 
-static bool has_lockspace(const char *vg)
+void policy_find(const struct opts *opts, struct vg_lv *vg)
 {
-	char path[VG_NAME_MAX + 32];
-
-	(void)snprintf(path, sizeof(path), "/sys/kernel/dlm/lvm_%s", vg);
-	return !access(path, F_OK);
-}
-
-int policy_find(const struct opts *opts, struct vg_lv *vg)
-{
-	struct opts usable;
-	int code;
-
-	if (!opts->given_count || opts_has_any(opts, "help longhelp version") ||
-	    access(LVMLOCKD_SOCKET, F_OK) || !vg_name_find(opts, vg->vg))
-		return STOCK_OK;
-	opts_for_query(opts, &usable);
-	code = vg_look_up(vg, &usable);
 	/* A bare name can also be a pool or an origin in the default VG. */
-	if (code != STOCK_OK && opts_has_any(opts, "snapshot thin cache") &&
-	    resolve_vg(NULL, vg->vg))
-		code = vg_look_up(vg, &usable);
-	free(usable.given);
-	/* If a path has only flapped, LVM would go on to create an unmirrored LV. */
-	return code == STOCK_FAILED && has_lockspace(vg->vg) ? code : STOCK_OK;
+	if (vg_name_find(opts, vg->vg) && vg_look_up(vg, opts) != STOCK_OK &&
+	    opts_has_any(opts, "snapshot thin cache") && resolve_vg(NULL, vg->vg))
+		(void)vg_look_up(vg, opts);
 }
 
 /* ---- sizes ---- */
@@ -81,12 +60,9 @@ static void number_set(struct opts *opts, const char *name, uint64_t value)
 static bool survey_read(const char *vg, const struct opts *opts, struct vg_survey *survey)
 {
 	struct cm_errmsg ignored;
-	char *text;
-	bool is_read = metadata_read(vg, opts, &text) == STOCK_OK &&
-		       !vg_survey_from_text(text, vg, survey, &ignored);
+	const struct vg_model *model = metadata_model(vg, opts);
 
-	free(text);
-	return is_read;
+	return model && !vg_survey_from_text(model->text, vg, survey, &ignored);
 }
 
 /* Of one leg; 0 if LVM has to tell. As in LVM, a percentage covers all legs together. */
@@ -228,17 +204,18 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts)
 	return POLICY_MIRROR;
 }
 
-int policy_exec_exempt(char *const *argv, const struct opts *opts)
+int policy_exec_exempt(const struct opts *opts)
 {
+	char **argv = opts->argv;
 	struct args words = ARGS_EMPTY;
 	int code;
 
 	args_add(&words, *argv);
 	args_add(&words, "--addtag=" POLICY_TAG_EXEMPT);
-	if (opts && opts_count(opts, "mirrors") == 1 && has_value(opts, "mirrors", "0")) {
+	if (!opts->is_malformed && opts_count(opts, "mirrors") == 1 &&
+	    has_value(opts, "mirrors", "0")) {
 		opts_emit_without(opts, "mirrors", &words); /* LVM rejects -m0 for some types */
-		for (size_t i = 0; i < opts->positional_count; i++)
-			args_add(&words, opts->positional[i]);
+		opts_emit_positional(opts, 0, &words);
 	} else {
 		while (*++argv)
 			args_add(&words, *argv);

@@ -12,13 +12,13 @@ enum policy_verdict {
 	POLICY_REFUSED,	/* the reason was printed */
 };
 
-/* For an lvcreate of any kind: vg_look_up() of its VG. Fails only if that has a DLM lockspace. */
-int policy_find(const struct opts *opts, struct vg_lv *vg);
+/* For an lvcreate of any kind: vg_look_up() of its VG. */
+void policy_find(const struct opts *opts, struct vg_lv *vg);
 
 enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
 
-/* As stock_exec(), and the new LV is tagged as exempt. @opts is NULL if it lacks part of @argv. */
-int policy_exec_exempt(char *const *argv, const struct opts *opts);
+/* As stock_exec(), and the new LV is tagged as exempt. */
+int policy_exec_exempt(const struct opts *opts);
 
 /*
  * LVM silently shortens a mirror that would fill the VG. Under a policy, this prints a refusal and

@@ -12,11 +12,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/file.h"
+#include "base/hash.h"
+#include "lib/daemon/paths.h"
 #include "lib/edit/mir_edit.h"
+#include "lib/metadata/discards.h"
 #include "lib/metadata/free_extents.h"
-#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/shadow_text.h"
+#include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/merge_state.h"
 #include "lib/mirror/restored_legs.h"
 #include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
@@ -25,12 +32,13 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
 
 struct restore {
 	const char *vg;
-	struct dm_config_tree *present;
+	struct vg_model *present;
 	char *text;		/* the backup, with the edits so far */
-	bool has_new_marks;
+	bool is_edited;
 	struct args resynced;	/* the mirrors that need a new log */
 	struct cm_errmsg err;
 };
@@ -57,7 +65,8 @@ static uint32_t reused_legs(struct restore *restore, const struct mir *mir, uint
 	struct mir_src src = { .vg_name = restore->vg, .err = &restore->err };
 	uint32_t legs = 0;
 
-	if (mir->is_plain || from_sect >= mir->len_sect || mir_src_open(&src, restore->present))
+	if (mir->is_plain || from_sect >= mir->len_sect ||
+	    mir_src_open(&src, restore->present->tree))
 		return 0;
 	for (uint32_t nr = 0; nr < mir_real_leg_count(mir); nr++)
 		for (uint32_t i = 0; i < mir->leg[nr].seg_count; i++)
@@ -78,6 +87,24 @@ static uint32_t current_legs(const struct mir *mir)
 	return view.states.current & ~stale_legs_marked(mir);
 }
 
+static int text_replace(struct restore *restore, char *text)
+{
+	free(restore->text);
+	restore->text = text;
+	restore->is_edited = true;
+	return 0;
+}
+
+/* The LV may hold data by now, and clvmd would remove it. */
+static int creation_forget(struct restore *restore, const char *lv)
+{
+	static const struct lv_word words[] = { { "tags", MIR_TAG_CREATING, false }, { 0 } };
+	char *text = NULL;
+
+	return mir_edit_lv_words(restore->text, restore->vg, lv, words, &text, &restore->err) ?:
+	       text_replace(restore, text);
+}
+
 static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t good)
 {
 	char *sorted = NULL, *tagged = NULL;
@@ -87,12 +114,8 @@ static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t 
 	if (!r)
 		r = mir_edit_for_resync(sorted, restore->vg, mir->lv_name, &tagged, &restore->err);
 	free(sorted);
-	if (r)
-		return r;
-	free(restore->text);
-	restore->text = tagged;
 	args_add(&restore->resynced, mir->lv_name);
-	return 0;
+	return r ?: text_replace(restore, tagged);
 }
 
 /* A mark may be all that shows that a PV was lost. */
@@ -106,12 +129,7 @@ static int marks_keep(struct restore *restore, const struct mir *mir, const stru
 		return 0;
 	r = mir_edit_mark_stale(restore->text, restore->vg, mir->lv_name, legs, &text,
 				&restore->err);
-	if (r)
-		return r;
-	free(restore->text);
-	restore->text = text;
-	restore->has_new_marks = true;
-	return 0;
+	return r ?: text_replace(restore, text);
 }
 
 /* The LV has been removed, or has left all of these extents. */
@@ -160,8 +178,9 @@ static int lv_visit(struct restore *restore, const struct dm_config_tree *backup
 
 	if (mir_any_from_tree(backup, restore->vg, lv, &mir, &ignored))
 		return 0;
-	name = mir_name_in_tree(restore->present, restore->vg, mir->lv_uuid);
-	if (name && mir_any_from_tree(restore->present, restore->vg, name, &present, &ignored))
+	name = mir_name_in_tree(restore->present->tree, restore->vg, mir->lv_uuid);
+	if (name &&
+	    mir_any_from_tree(restore->present->tree, restore->vg, name, &present, &ignored))
 		present = NULL;
 	if (!strcmp(mir->lock_type, "dlm"))
 		r = lv_plan(restore, mir, present);
@@ -170,18 +189,81 @@ static int lv_visit(struct restore *restore, const struct dm_config_tree *backup
 	return r;
 }
 
-static int vg_plan(struct restore *restore)
+/* Of all that the tables of @mir and its snapshots depend on. */
+static uint64_t layout_hash(const struct mir *mir)
 {
-	struct dm_config_tree *backup = metadata_parse(restore->text);
-	const struct dm_config_node *vg = backup ? mir_src_vg(backup, restore->vg) : NULL;
-	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
+	uint64_t hash = cm_hash64(extent_map_hash(mir) + mir_legs_hash(mir) + mir->region_size_sect,
+				  mir->log_uuid ?: "", strlen(mir->log_uuid ?: ""));
+
+	for (const struct mir_snapshot *at = mir->snapshot;
+	     at < mir->snapshot + mir->snapshot_count;
+	     at++)
+		hash += extent_map_hash(&(struct mir){ .leg_count = 1, .leg = { at->store } }) +
+			(at == mir->merging);
+	return cm_hash64(hash, mir->lv_uuid, strlen(mir->lv_uuid));
+}
+
+/* A running table keeps its extents, and an origin in a merge needs its snapshot. */
+static int layout_check(struct restore *restore, const struct vg_model *backup,
+			const struct vg_lv *lv, const struct opts *opts)
+{
+	struct mir *mir = NULL, *present = NULL;
+	const char *reason = NULL;
+
+	if (!vg_lv_is_ours(lv) || lv->is_snapshot ||
+	    mir_any_from_tree(restore->present->tree, lv->vg, lv->lv, &present, &restore->err))
+		return 0;
+	if (mir_any_from_tree(backup->tree, lv->vg, lv->lv, &mir, &restore->err) ||
+	    layout_hash(mir) != layout_hash(present)) {
+		if (in_use_check(lv, opts, false))
+			reason = "is active, and differs in the backup: deactivate it first";
+		else if (mir && !mir->merging && merge_may_be_half_done(restore->present, present))
+			reason = "may be half merged: activate it to finish the merge first";
+	}
+	cm_err_set(&restore->err, "%s %s", lv->lv, reason ?: "");
+	mir_free(present);
+	mir_free(mir);
+	return reason ? -1 : 0;
+}
+
+/* LVM refuses a backup from the time of an outage. Its stale marks still say which legs lag. */
+static int returned_pvs_unflag(struct restore *restore, struct vgtext_pvs *pvs)
+{
+	char *text;
+
+	for (struct vgtext_pv *old = pvs->pv; old < pvs->pv + pvs->count; old++)
+		for_each_pv(pv, restore->present)
+			if (!strcmp(pv->uuid, old->uuid) && !vgtext_pv_is_absent(pv)) {
+				old->path = pv->path;
+				old->is_flagged = false;
+			}
+	return shadow_text_move(restore->text, pvs, pvs, &text, &restore->err) ?:
+	       text_replace(restore, text);
+}
+
+/* LVM explains a backup that cannot be parsed. */
+static int vg_plan(struct restore *restore, const struct vg_lvs *lvs, const struct opts *opts)
+{
+	struct vg_model *backup = vg_model_parse(restore->text, restore->vg, &restore->err);
 	int r = 0;
 
-	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv && !r; lv = lv->sib)
-		if (mir_src_has_word(lv, "status", "VISIBLE"))
-			r = lv_visit(restore, backup, lv->key);
-	if (backup)
-		dm_config_destroy(backup);
+	if (backup && backup->is_partial) {
+		r = returned_pvs_unflag(restore, backup->pvs);
+		vg_model_free(backup);
+		backup = r ? NULL : vg_model_parse(restore->text, restore->vg, &restore->err);
+	}
+	if (!backup)
+		return r;
+	for (size_t i = 0; !r && i < lvs->count; i++)
+		r = layout_check(restore, backup, &lvs->lv[i], opts);
+	for_each_lv(lv, backup) {
+		if (r || !mir_src_has_word(lv, "status", "VISIBLE"))
+			continue;
+		if (mir_src_has_word(lv, "tags", MIR_TAG_CREATING))
+			r = creation_forget(restore, lv->key);
+		r = r ?: lv_visit(restore, backup->tree, lv->key);
+	}
+	vg_model_free(backup);
 	return r;
 }
 
@@ -193,7 +275,7 @@ static int log_renew(const char *vg, const char *name, const struct opts *opts)
 
 	(void)snprintf(lv.vg, sizeof(lv.vg), "%s", vg);
 	(void)snprintf(lv.lv, sizeof(lv.lv), "%s", name);
-	if (clvmd_initlog(&lv, false) ||
+	if (clvmd_initlog(&lv) ||
 	    act_stock("lvchange", "--deltag=" MIR_TAG_NEW, &lv, opts) != STOCK_OK) {
 		(void)fprintf(stderr, "  The log of %s/%s is outdated: run lvchange --resync "
 			      "%s/%s.\n", vg, name, vg, name);
@@ -206,8 +288,19 @@ static int log_renew(const char *vg, const char *name, const struct opts *opts)
 
 static int edited_restore(const struct restore *restore, const struct opts *opts)
 {
-	int code = metadata_restore_as_typed(restore->vg, opts, restore->text);
+	struct args words = ARGS_EMPTY;
+	int code = STOCK_FAILED;
+	char path[64];
 
+	(void)snprintf(path, sizeof(path), CM_RUN_DIR "/restore.%d", getpid());
+	args_add_all(&words, "vgcfgrestore", "--file", path, restore->vg);
+	opts_emit_without(opts, "file", &words);
+	if (file_printf(CM_RUN_DIR, basename(path), FILE_CACHED, "%s", restore->text))
+		(void)fprintf(stderr, "  Cannot write the temporary file %s.\n", path);
+	else
+		code = stock_spawn(&words);
+	(void)unlink(path);
+	args_free(&words);
 	if (code != STOCK_OK || opts_has(opts, "test"))
 		return code;
 	interrupts_defer();
@@ -223,34 +316,38 @@ static char *backup_read(const char *vg, const struct opts *opts)
 	char path[PATH_MAX];
 
 	if (opts_has(opts, "file"))
-		return metadata_file_read(opts_value(opts, "file"));
+		return file_text(opts_value(opts, "file"));
 	if (settings_load(opts) != STOCK_OK)
 		return NULL;
 	(void)snprintf(path, sizeof(path), "%s/%s",
 		       settings_string("backup/backup_dir", "/etc/lvm/backup"), vg);
-	return metadata_file_read(path);
+	return file_text(path);
 }
 
-bool restore_run(const char *vg, const struct opts *opts, int *code)
+int restore_run(const char *vg, const struct vg_lvs *lvs, const struct opts *opts)
 {
-	struct restore restore = { .vg = vg, .text = backup_read(vg, opts) };
-	bool is_ours = true;
-	char *text = NULL;
+	const struct vg_model *present = metadata_model_quietly(vg, opts);
+	struct restore restore = { .vg = vg };
+	int code = STOCK_FAILED;
 
-	if (restore.text && metadata_read(vg, opts, &text) == STOCK_OK)
-		restore.present = metadata_parse(text);
-	if (restore.present && vg_plan(&restore)) {
-		(void)fprintf(stderr, "  Cannot restore %s: %s.\n", vg, restore.err.text);
-		*code = STOCK_FAILED;
-	} else if (restore.resynced.count || restore.has_new_marks) {
-		*code = edited_restore(&restore, opts);
-	} else {
-		is_ours = false;
+	/* The command also has to work when the metadata is unreadable. */
+	if (!present || strcmp(present->lock_type, "dlm") != 0)
+		return stock_exec(opts->argv);
+	if (discards_are_due(present)) {	/* LVM restores without the VG lock */
+		(void)fprintf(stderr, "  Cannot restore %s while freed extents await discards: "
+			      "wait, or delete its tags " DISCARD_TAG "* with vgchange.\n", vg);
+		return STOCK_FAILED;
 	}
-	if (restore.present)
-		dm_config_destroy(restore.present);
+	restore.present = vg_model_parse(present->text, vg, &restore.err);
+	restore.text = backup_read(vg, opts);
+	if (!restore.present || (restore.text && vg_plan(&restore, lvs, opts)))
+		(void)fprintf(stderr, "  Cannot restore %s: %s.\n", vg, restore.err.text);
+	else if (restore.is_edited)
+		code = edited_restore(&restore, opts);
+	else
+		code = stock_exec(opts->argv);
+	vg_model_free(restore.present);
 	args_free(&restore.resynced);
 	free(restore.text);
-	free(text);
-	return is_ours;
+	return code;
 }

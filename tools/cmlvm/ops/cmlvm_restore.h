@@ -3,12 +3,9 @@
 #ifndef CMLVM_RESTORE_H
 #define CMLVM_RESTORE_H
 
-#include "tools/cmlvm/cli/cmlvm_opts.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
 
-/*
- * For the vgcfgrestore of @opts, while no mirror is active. Returns false if LVM can restore the
- * backup as it is. Otherwise it has run or refused the command, with the exit code *@code.
- */
-bool restore_run(const char *vg, const struct opts *opts, int *code);
+/* Runs or refuses the vgcfgrestore of @opts. @lvs are the present ones. Returns an exit code. */
+int restore_run(const char *vg, const struct vg_lvs *lvs, const struct opts *opts);
 
 #endif

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/ops/cmlvm_run.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/activate/former_mirror.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_unread.h"
-#include "tools/common/cmlvm_ask.h"
 
 /* Stock lvm has words for an activation given twice, or one that does not exist. */
 static bool is_bad_activation(const struct opts *opts)
@@ -48,10 +45,9 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	former_mirrors_mark(argv[0], opts, &lvs);
 	if (command->is_refused && command->is_refused(&lvs, opts)) {
 		code = STOCK_FAILED;
-	} else if (!command->run || !vg_lvs_hold_ours(&lvs) ||
+	} else if (!vg_lvs_hold_ours(&lvs) ||
 		   (command->leaves && command->leaves(&lvs, opts))) {
-		if (!command->takes_over || !command->takes_over(&lvs, opts, &code))
-			code = stock_exec(argv);
+		code = stock_exec(argv);
 	} else {
 		if (missing != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ERRORS);
@@ -65,24 +61,9 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	return code;
 }
 
-int run_command(const struct run_command *command, int argc, char **argv)
+int run_command(const struct run_command *command, struct opts *opts)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy));
-	struct opts opts = { 0 };
-	int code;
-
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	if (opts_parse(command->defs, argc, copy, &opts)) {
-		code = unread_run(command->defs, argc, argv);
-	} else if (opts_has_any(&opts, "help longhelp version") || is_bad_activation(&opts) ||
-		   command->is_stock(&opts)) {
-		code = stock_exec(argv);
-	} else {
-		stock_set_verbose(opts_count(&opts, "verbose"));
-		ask_set_quiet(opts_count(&opts, "quiet"));
-		code = run_found(command, &opts, argv);
-	}
-	opts_free(&opts);
-	free(copy);
-	return code;
+	if (is_bad_activation(opts) || command->is_stock(opts))
+		return stock_exec(opts->argv);
+	return run_found(command, opts, opts->argv);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmlvm_run.h - what the commands that take names of LVs have in common: read the command line,
- * look the LVs up, and become the stock command unless one of them is a clustered mirror.
+ * cmlvm_run.h - what the commands that take names of LVs have in common: look the LVs up, and
+ * become the stock command unless one of them is a clustered mirror.
  */
 #ifndef CMLVM_RUN_H
 #define CMLVM_RUN_H
@@ -10,7 +10,6 @@
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 struct run_command {
-	const struct opt_def *defs;
 	bool takes_vgs; /* its names, tags and selection are of VGs */
 	/* Has it nothing to do with us, whatever the LVs are? Help, version and an activation word
 	 * that lvm does not know are seen to already. */
@@ -19,9 +18,7 @@ struct run_command {
 	bool (*is_refused)(const struct vg_lvs *lvs, const struct opts *opts);
 	/* Is it all for stock lvm, though some are ours? NULL: never. */
 	bool (*leaves)(const struct vg_lvs *lvs, const struct opts *opts);
-	/* The last chance to run a command that would go to stock lvm, and set @code. Or NULL. */
-	bool (*takes_over)(const struct vg_lvs *lvs, const struct opts *opts, int *code);
-	/* Do it. At least one LV is ours. Returns the exit code. NULL: stock lvm does. */
+	/* Do it. At least one LV is ours. Returns the exit code. */
 	int (*run)(const struct vg_lvs *lvs, const struct opts *opts);
 };
 
@@ -30,6 +27,6 @@ struct run_command {
  * in its words, and the rest is done, as stock lvm does. Returns the exit status, or does not
  * return (stock lvm took over).
  */
-int run_command(const struct run_command *command, int argc, char **argv);
+int run_command(const struct run_command *command, struct opts *opts);
 
 #endif

@@ -15,12 +15,13 @@
 
 /* ---- cmlvm_snapshot_create.c ---- */
 
-/* @unknown is an option that could not be parsed, or "". */
-int snapshot_create(struct opts *opts, const char *unknown);
+int snapshot_create(struct opts *opts);
 
 /* ---- cmlvm_snapshot_change.c; @lv may be of any kind ---- */
 
 int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts);
+/* lvconvert --splitsnapshot of a live snapshot. Returns an exit code. */
+int snapshot_split(const struct vg_lv *lv, struct opts *opts);
 /* @lvs are all LVs that the command removes. */
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts);
 
@@ -33,6 +34,10 @@ int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activ
 /* ---- cmlvm_snapshot_merge.c ---- */
 
 int snapshot_merge(struct opts *opts);
+/* After a refresh of the origin @lv: starts a merge that was delayed, if that is possible now. */
+int snapshot_merge_start_delayed(const struct vg_lv *lv, const struct opts *opts);
+/* The kernel cannot reload a merge, so other changes wait for its end. Updates an origin @lv. */
+int snapshot_merge_await(struct vg_lv *lv, const struct opts *opts);
 /* Run a pending merge to its end on this node, and leave @origin exclusive and up to date. */
 int snapshot_merge_finish(struct origin *origin, const struct opts *opts);
 

@@ -7,33 +7,33 @@
 
 #include "lib/format/snap_size.h"
 #include "lib/lvm/autoextend.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_degraded.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
 static int inactive_check(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct origin origin;
-
-	return origin_read(lv, opts, &origin) != STOCK_OK ||
-	       origin_refuses(&origin, opts, DO_CHANGE_SNAPSHOT_PLAIN) ?
-	       STOCK_FAILED : SNAPSHOT_PASS;
+	return lv_refuses(lv, opts, DO_CHANGE_INACTIVE) ? STOCK_FAILED : SNAPSHOT_PASS;
 }
 
-/* @command is lvextend or lvremove. */
 static int action_run(const char *command, const struct vg_lv *lv, const struct opts *opts,
 		      const struct change_edit *edit)
 {
 	char action[VG_NAME_MAX + 16];
 
-	(void)snprintf(action, sizeof(action), "%s %s", command + strlen("lv"), lv->lv);
+	(void)snprintf(action, sizeof(action), "%s %s",
+		       words_hold("lvremove lvconvert", command) ? "remove" : "extend", lv->lv);
 	return change_run(command, opts, edit, lv,
-			  (struct clvmd_change){ .kind = "snapshot", .action = action });
+			  (struct lv_change){ .kind = "snapshot", .action = action });
 }
 
 /* The size is absolute, so that two nodes which decide at once extend the store only once. */
@@ -58,21 +58,6 @@ static int extend_by_policy(const struct vg_lv *lv, const struct report_snapshot
 			  &(struct change_edit){ .without = "usepolicies", .word = size });
 }
 
-static void sizes_row(void *is_maximal, const char *line)
-{
-	char *copy = cmlvm_strdup(line), *field[3];
-
-	if (vg_row_split(copy, field, 3)) {
-		uint64_t store_sect = strtoull(field[0], NULL, 10) / 512;
-		uint64_t origin_sect = strtoull(field[1], NULL, 10) / 512;
-		uint32_t chunk_sect = (uint32_t)(strtoull(field[2], NULL, 10) / 512);
-
-		*(bool *)is_maximal = chunk_sect && origin_sect &&
-				      store_sect >= snap_full_store_sect(chunk_sect, origin_sect);
-	}
-	free(copy);
-}
-
 /*
  * "-l +100%ORIGIN" asks for a store that cannot fill, as Incus does before every restore. If the
  * store has that size already, LVM 2.03.16 succeeds, but 2.03.31 fails without a reason.
@@ -80,16 +65,22 @@ static void sizes_row(void *is_maximal, const char *line)
 static bool stays_maximal(const struct vg_lv *lv, const struct opts *opts)
 {
 	const char *extents = opts_value(opts, "extents");
-	char name[2 * VG_NAME_MAX];
-	bool is_maximal = false;
+	const struct mir_snapshot *snapshot = NULL;
+	const struct vg_model *model;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+	bool is_maximal;
 
 	if (!extents || strcasecmp(extents, "+100%ORIGIN") != 0 || opts_has(opts, "size"))
 		return false;
-	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	(void)vg_report("lvs", "lv_size,origin_size,chunk_size", name, opts, sizes_row,
-			&is_maximal);
+	model = metadata_model(lv->vg, opts);
+	if (model && !mir_any_from_tree(model->tree, lv->vg, lv->origin, &mir, &ignored))
+		snapshot = mir_snapshot_find(mir, lv->lv);
+	is_maximal = snapshot && snapshot->store.len_sect >=
+				 snap_full_store_sect(snapshot->chunk_sect, snapshot->len_sect);
+	mir_free(mir);
 	if (is_maximal)
-		(void)printf("  Snapshot %s already has its maximum size.\n", name);
+		(void)printf("  Snapshot %s/%s already has its maximum size.\n", lv->vg, lv->lv);
 	return is_maximal;
 }
 
@@ -104,12 +95,28 @@ static int extend(const struct vg_lv *lv, const struct opts *opts)
 			      "leave out --resizefs and --fs.\n", lv->vg, lv->lv);
 		return STOCK_FAILED;
 	}
-	if (lv_check_refuses(&check, DO_EXTEND_SNAPSHOT_LIVE))
+	if (join_begin(lv, opts) || lv_check_refuses(&check, DO_EXTEND_SNAPSHOT_LIVE))
 		return STOCK_FAILED;
 	if (stays_maximal(lv, opts))
 		return STOCK_OK;
 	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &check.snapshot, opts) :
-					       action_run("lvextend", lv, opts, NULL);
+					       action_run(opts->argv[0], lv, opts, NULL);
+}
+
+/* A snapshot server cannot give up a part of its store. */
+static int reduce(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct args words = ARGS_EMPTY;
+	struct origin origin;
+	int code;
+
+	if (lv_refuses(lv, opts, DO_REDUCE_LIVE) || origin_read(lv, opts, &origin) != STOCK_OK)
+		return STOCK_FAILED;
+	for (char **word = opts->argv; *word; word++)
+		args_add(&words, *word);
+	code = hand_over_around(&origin.lv, opts, &words);
+	args_free(&words);
+	return code;
 }
 
 int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts)
@@ -123,15 +130,17 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	is_live = change_is_live(lv);
 	if (!is_live && strcmp(command, "lvreduce") != 0 && stays_maximal(lv, opts))
 		return STOCK_OK;
-	if (!is_live && !degraded_is_inactive(lv, opts))
-		return inactive_check(lv, opts);
-	if (is_live && (!strcmp(command, "lvreduce") || (size && *size == '-')) &&
-	    lv_refuses(lv, opts, DO_REDUCE_LIVE))
+	if (!is_live && strcmp(command, "lvextend") != 0 && !(size && *size == '+') &&
+	    lv_refuses(lv, opts, DO_DROP_STORE))
 		return STOCK_FAILED;
+	if (!is_live && !inactive_is_ours(lv, opts))
+		return inactive_check(lv, opts);
+	if (is_live && (!strcmp(command, "lvreduce") || (size && *size == '-')))
+		return reduce(lv, opts);
 	code = precheck_command(command, opts);
 	if (code != STOCK_OK)
 		return code;
-	return is_live ? extend(lv, opts) : degraded_change(command, lv, opts);
+	return is_live ? extend(lv, opts) : inactive_change(lv, opts);
 }
 
 static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)
@@ -144,6 +153,7 @@ static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)
 
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts)
 {
+	struct vg_lv snapshot = *lv;
 	struct opts one = *opts;
 
 	if (!vg_lv_is_origin_or_snapshot(lv))
@@ -152,7 +162,9 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 		return STOCK_OK;
 	/* LVM removes the snapshots before it asks for the lock of their origin. */
 	if (!change_is_live(lv))
-		return inactive_check(lv, opts);
+		return inactive_check(lv, opts) != SNAPSHOT_PASS ||
+		       (opts_count(opts, "force") < 2 && lv_refuses(lv, opts, DO_DROP_STORE)) ?
+		       STOCK_FAILED : SNAPSHOT_PASS;
 	if (!lv->is_snapshot)
 		return SNAPSHOT_PASS;
 	if (change_is_refused(lv, opts))
@@ -162,6 +174,25 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 		(void)fprintf(stderr, "  Logical volume %s/%s not removed.\n", lv->vg, lv->lv);
 		return STOCK_FAILED;
 	}
+	if (snapshot_merge_await(&snapshot, opts) != STOCK_OK)
+		return STOCK_FAILED;
 	one.positional_count = 0;
 	return action_run("lvremove", lv, &one, &(struct change_edit){ .without = "select" });
+}
+
+/* To its origin this is a removal. As in LVM, the store stays active as an LV of its own. */
+int snapshot_split(const struct vg_lv *lv, struct opts *opts)
+{
+	int code = precheck_command("lvconvert", opts);
+
+	if (code != STOCK_OK)
+		return code;
+	if (!clvmd_is_exclusive(lv->vg, lv->origin) ? lv_refuses(lv, opts, DO_CONVERT_LIVE) :
+						      change_is_refused(lv, opts))
+		return STOCK_FAILED;
+	if (!opts_has_any(opts, "yes force") &&
+	    !ask_yes("Do you really want to split off active logical volume %s/%s", lv->vg, lv->lv))
+		return STOCK_FAILED;
+	return action_run("lvconvert", lv, opts, NULL) ?:
+	       act_self(lv->vg, lv->lv, opts, "lvchange", "-Kaey");
 }

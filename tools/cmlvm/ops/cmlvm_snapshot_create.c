@@ -19,18 +19,18 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_degraded.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define DEFAULT_CHUNK_BYTES 4096u
 #define STORE_OPTIONS "addtag alloc contiguous permission readahead setactivationskip " \
-		      "setautoactivation stripes metadataprofile profile"
+		      "setautoactivation stripes stripesize metadataprofile profile persistent " \
+		      "major minor"
 #define OTHER_OPTIONS "activate autobackup chunksize debug driverloaded extents " \
-		      "ignoreactivationskip ignoremonitoring major minor monitor name noudevsync " \
-		      "persistent quiet reportformat size snapshot stripesize test type verbose " \
+		      "ignoreactivationskip ignoremonitoring monitor name noudevsync " \
+		      "lockopt nolocking quiet reportformat size snapshot test type verbose " \
 		      "yes " OPTS_EVERYWHERE
 
 struct creation {
@@ -47,7 +47,7 @@ static bool asks_for_snapshot(const struct opts *opts)
 
 	return (type ? !strcmp(type, "snapshot") : opts_has(opts, "snapshot")) &&
 	       opts->positional_count && opts_has_any(opts, "size extents") &&
-	       !opts_has_any(opts, "help longhelp version thin thinpool virtualsize");
+	       !opts_has_any(opts, "thin thinpool virtualsize");
 }
 
 static bool is_shared(const struct vg_lv *lv, const struct opts *opts)
@@ -56,10 +56,10 @@ static bool is_shared(const struct vg_lv *lv, const struct opts *opts)
 				      lv->is_active_here && vg_lv_is_locked_shared(lv, opts));
 }
 
-static bool options_are_refused(const struct vg_lv *lv, const struct opts *opts,
-				const char *unknown)
+static bool options_are_refused(const struct vg_lv *lv, const struct opts *opts)
 {
-	const char *persistent = opts_value(opts, "persistent");
+	bool is_alone = clvmd_is_exclusive(lv->vg, lv->lv) || !is_shared(lv, opts);
+	const char *unknown = opts->unknown;
 	enum opt_activation activation = OPT_ACT_SHARED;
 
 	for (size_t i = 0; i < opts->given_count; i++) {
@@ -71,15 +71,16 @@ static bool options_are_refused(const struct vg_lv *lv, const struct opts *opts,
 	}
 	if (opts_has(opts, "activate") &&
 	    opts_activation(opts_value(opts, "activate"), &activation))
-		activation = OPT_ACT_OFF;
-	if (*unknown)
+		(void)fputs("  Invalid argument for --activate.\n", stderr);
+	else if (*unknown)
 		(void)fprintf(stderr, "  %s: not known to cmirror; leave the option out to create "
 			      "a cluster snapshot.\n", unknown);
-	else if (opts_has_any(opts, "major minor") || (persistent && *persistent == 'y'))
+	else if (!is_alone &&
+		 (opts_has_any(opts, "major minor") || opts_is(opts, "persistent", "y")))
 		(void)fputs("  --persistent, --major, --minor: a cluster snapshot has no fixed "
 			    "device number.\n", stderr);
-	else if (opt_activation_is_off(activation) ||
-		 (activation == OPT_ACT_EXCLUSIVE && !clvmd_is_exclusive(lv->vg, lv->lv)))
+	else if (!is_alone &&
+		 (opt_activation_is_off(activation) || activation == OPT_ACT_EXCLUSIVE))
 		(void)fputs("  --activate: a snapshot is active wherever its origin is. Leave the "
 			    "option out.\n", stderr);
 	else
@@ -123,14 +124,6 @@ static int plan(struct creation *c)
 	return origin_refuses(&c->origin, c->opts, DO_SNAPSHOT_LIVE) ? STOCK_FAILED : STOCK_OK;
 }
 
-static void size_option_emit(const struct opts *opts, const char *name, struct args *words)
-{
-	if (!opts_has(opts, name))
-		return;
-	args_addf(words, "--%s", name);
-	resolve_size_forward(opts_value(opts, name), words);
-}
-
 /* The lvcreate of an ordinary LV called @name that can become the store. */
 static void store_command(const struct creation *c, const char *name, struct args *words)
 {
@@ -140,13 +133,10 @@ static void store_command(const struct creation *c, const char *name, struct arg
 	args_add(words, "--wipesignatures=n");
 	args_add(words, "--addtag=" MIR_TAG_NEW);
 	args_addf(words, "--name=%s", name);
-	if (c->extents) {
+	if (c->extents)
 		args_addf(words, "--extents=%" PRIu64, c->extents);
-	} else {
-		opts_emit_only(c->opts, "extents", words);
-		size_option_emit(c->opts, "size", words);
-	}
-	size_option_emit(c->opts, "stripesize", words);
+	else
+		opts_emit_only(c->opts, "extents size", words);
 	opts_emit_only(c->opts, STORE_OPTIONS, words);
 	args_add(words, c->lv.vg);
 	for (size_t i = 1; i < c->opts->positional_count; i++)
@@ -170,7 +160,7 @@ static uint64_t extents_asked(const struct creation *c)
 		return *end || *extents == '-' ? 0 : count;
 	}
 	store_command(c, c->lv.lv, &words);
-	(void)allocator_try(&words, c->opts, "", &allocation);
+	(void)allocator_try(c->lv.vg, &words, c->opts, &allocation);
 	for (size_t i = 0; i < allocation.count; i++)
 		count += allocation.area[i].extent_count;
 	free(allocation.area);
@@ -221,11 +211,12 @@ static int test_run(const struct creation *c)
 
 	store_command(c, c->lv.lv, &words);
 	args_add(&words, "--test");
-	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	args_add(&words, "--yes");
 	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
-	code = metadata_run(&words, c->opts, size_note_print, NULL);
-	if (code != STOCK_OK)
+	code = metadata_run(c->lv.vg, &words, c->opts);
+	if (code == STOCK_OK)
+		stock_rows(size_note_print, NULL);
+	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	args_free(&words);
 	return code;
@@ -241,9 +232,9 @@ static int commit(const struct creation *c)
 	store_command(c, temporary, &make);
 	opts_emit_only(c->opts, OPTS_BUT_CONFIG, &make);
 	(void)snprintf(action, sizeof(action), "create %s %u", c->lv.lv, c->chunk_sect);
-	r = edit_commit(&c->origin.lv, c->opts, (struct clvmd_change){
-		.vg = c->lv.vg, .lv = c->origin.lv.lv, .kind = "snapshot", .action = action,
-		.make = &make,
+	r = edit_commit(&c->origin.lv, c->opts, (struct lv_change){
+		.kind = "snapshot", .action = action,
+		.make = args_tabbed(&make),
 	});
 	args_free(&make);
 	return r ? STOCK_FAILED : STOCK_OK;
@@ -258,11 +249,11 @@ static int commit_activated(const struct creation *c)
 	if (clvmd_activate(&c->origin.lv, CLVMD_EXCLUSIVE, CLVMD_READ_WRITE, "degraded"))
 		return STOCK_FAILED;
 	code = commit(c);
-	down = inactive_deactivate(&c->origin.lv, c->opts);
+	down = join_leave(&c->origin.lv, c->opts);
 	return code != STOCK_OK ? code : down;
 }
 
-int snapshot_create(struct opts *opts, const char *unknown)
+int snapshot_create(struct opts *opts)
 {
 	struct creation c = { .opts = opts };
 	struct vg_lv lv;
@@ -272,9 +263,10 @@ int snapshot_create(struct opts *opts, const char *unknown)
 	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot)
 		return SNAPSHOT_PASS;
 	is_active = is_shared(&lv, opts);
-	if (!is_active && !degraded_is_inactive(&lv, opts))
+	if (!is_active && !(lv.is_mirror && inactive_is_ours(&lv, opts) &&
+			    vg_is_degraded(lv.vg, opts) && clvmd_is_running()))
 		return SNAPSHOT_PASS;
-	if (options_are_refused(&lv, opts, unknown))
+	if (options_are_refused(&lv, opts))
 		return STOCK_INVALID;
 	code = precheck_command("lvcreate", opts);
 	if (code == STOCK_OK && (change_is_refused(&lv, opts) || clvmd_ping()))

@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "lib/activate/activate.h"
 #include "lib/edit/mir_add_snapshot.h"
+#include "lib/mirror/merge_state.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -22,9 +23,8 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_degraded.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -109,6 +109,38 @@ int snapshot_merge_finish(struct origin *origin, const struct opts *opts)
 	return exclusive_activate(lv, CLVMD_LOCAL, opts) ? STOCK_FAILED : merge_wait(origin, opts);
 }
 
+int snapshot_merge_await(struct vg_lv *lv, const struct opts *opts)
+{
+	struct origin origin;
+	int code;
+
+	if (!lv->is_active_here || lv->lock != VG_LOCK_DLM || opts_has(opts, "test"))
+		return STOCK_OK;
+	code = origin_read(lv, opts, &origin);
+	if (code != STOCK_OK || !merge_runs(&origin.lv) || !strcmp(origin.merging, lv->lv))
+		return code;
+	(void)printf("  Waiting for the merge into %s.\n", origin.name);
+	code = merge_wait(&origin, opts);
+	if (!lv->is_snapshot)
+		*lv = origin.lv;
+	return code;
+}
+
+int snapshot_merge_start_delayed(const struct vg_lv *lv, const struct opts *opts)
+{
+	char action[VG_NAME_MAX + 16];
+	const struct lv_change change = { .kind = "snapshot", .action = action };
+	struct origin origin;
+
+	if (merge_runs(lv) || !clvmd_is_exclusive(lv->vg, lv->lv))
+		return STOCK_OK;
+	if (origin_read(lv, opts, &origin) != STOCK_OK)
+		return STOCK_FAILED;
+	(void)snprintf(action, sizeof(action), "merge %s", origin.merging);
+	return origin.is_merging && !vg_lv_is_open_here(lv) && edit_commit(lv, opts, change) ?
+	       STOCK_FAILED : STOCK_OK;
+}
+
 static bool is_active_everywhere(const struct vg_lv *lv)
 {
 	struct reply status = { .count = 0 };
@@ -147,8 +179,8 @@ static int share_again(struct origin *origin, enum clvmd_scope scope, const stru
 static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
 {
 	char action[VG_NAME_MAX + 16];
-	struct clvmd_change change = {
-		.vg = lv->vg, .lv = lv->origin, .kind = "snapshot", .action = action,
+	struct lv_change change = {
+		.kind = "snapshot", .action = action,
 	};
 
 	(void)snprintf(action, sizeof(action), "merge %s", lv->lv);
@@ -211,11 +243,11 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 	args_add(&words, "lvconvert");
 	args_add(&words, "--test");
 	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
-	opts_emit_without(opts, "test verbose debug", &words);
+	opts_emit_without(opts, "test verbose debug lockopt nolocking", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
 	/* With a PV missing, LVM gets no further than the options. */
-	if (code != STOCK_OK && metadata_refused_vg())
+	if (code != STOCK_OK && stock_messages_hold(" while PVs are missing"))
 		code = lv_refuses(lv, opts, DO_MERGE_LIVE) ? STOCK_FAILED : STOCK_OK;
 	else if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
@@ -223,45 +255,41 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
-static int merge_flag_set(void *ctx, const char *text, char **edited)
+static int merge_flag_set(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct vg_lv *lv = ctx;
-	const struct mir_snapshot *snapshot;
 	struct mir *mir = NULL;
-	struct cm_errmsg err;
-	int r = mir_any_from_text(text, lv->vg, lv->origin, &mir, &err);
+	int r = mir_any_from_text(text, lv->vg, lv->origin, &mir, err);
+	const struct mir_snapshot *snapshot = r ? NULL : mir_snapshot_find(mir, lv->lv);
+	char tag[MERGE_TAG_BYTES] = "";
 
-	snapshot = r ? NULL : mir_snapshot_find(mir, lv->lv);
-	if (snapshot && (mir->merging || !act_sub_is_visible(&snapshot->store))) {
-		cm_err_set(&err, "%s", mir->merging ? "its origin already has a merge pending" :
-						      "a PV of it is missing");
+	if (snapshot && (mir->merging || !act_sub_is_visible(&snapshot->store) ||
+			 !merge_tag_make(snapshot, tag))) {
+		cm_err_set(err, "cannot merge %s: %s", lv->lv, mir->merging ?
+			   "its origin already has a merge pending" :
+			   *tag ? "it is invalid or unreadable" : "a PV of it is missing");
 		r = -EBUSY;
 	}
-	if (!r)
-		r = mir_edit_merge(text, lv->vg, lv->origin, lv->lv, edited, &err);
-	if (r)
-		(void)fprintf(stderr, "  Cannot merge %s/%s: %s.\n", lv->vg, lv->lv, err.text);
 	mir_free(mir);
-	return r ? STOCK_FAILED : STOCK_OK;
+	return r ? r : mir_edit_merge(text, lv->vg, lv->origin, lv->lv, tag, edited, err);
 }
 
-/* LVM only sets a flag for the next activation, but not even that while a PV is missing. */
+/* As in LVM, this only sets a flag for the next activation. */
 static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
 			  const struct opts *opts)
 {
-	bool is_degraded = origin->lv.is_mirror && degraded_is_inactive(lv, opts);
-	struct lv_check check = { .lv = &origin->lv, .opts = opts, .keeps_lock = is_degraded };
-	struct vg_lv snapshot = *lv;
+	bool is_ours = origin->lv.is_cow_origin && inactive_is_ours(lv, opts);
+	struct lv_check check = { .lv = &origin->lv, .opts = opts, .keeps_lock = is_ours };
 	int code;
 
 	if (origin_refuses(origin, opts, DO_MERGE_PLAIN) ||
-	    lv_check_refuses(&check, DO_CHANGE_SNAPSHOT_PLAIN))
+	    lv_check_refuses(&check, DO_CHANGE_INACTIVE))
 		return STOCK_FAILED;
-	if (!is_degraded)
+	if (!is_ours)
 		return plain_merge(lv, opts);
 	code = test_run(lv, opts);
 	if (code == STOCK_OK)
-		code = metadata_edit(lv->vg, opts, merge_flag_set, &snapshot);
+		code = metadata_edit(lv->vg, opts, merge_flag_set, lv);
 	if (code == STOCK_OK)
 		(void)printf("  Merging of snapshot %s/%s will occur on next activation of %s.\n",
 			     lv->vg, lv->lv, origin->name);

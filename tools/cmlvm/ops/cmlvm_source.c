@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/ops/cmlvm_source.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 #include "lib/daemon/scrub_store.h"
@@ -8,13 +9,10 @@
 #include "lib/mirror/leg_source.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/sub_read.h"
-#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_edit.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
-#include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 struct order {
@@ -65,46 +63,27 @@ static int first_check(struct order *o)
 static int commit_online(const struct order *o)
 {
 	struct args names = ARGS_EMPTY;
-	struct clvmd_change change = { .vg = o->lv->vg, .lv = o->lv->lv, .source = &names };
 	int r;
 
 	for_each_leg(nr, o->first)
 		args_add(&names, o->states.mir->leg[nr].lv_name);
-	r = edit_commit(o->lv, o->opts, change);
+	r = edit_commit(o->lv, o->opts, (struct lv_change){ .source = args_tabbed(&names) });
 	args_free(&names);
 	return r ? STOCK_FAILED : STOCK_OK;
 }
 
-/* The activation consults the other nodes' witnesses. */
-static int commit_activated(const struct order *o)
+static int offline_edit(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
 {
-	int down, code;
+	const struct order *o = ctx;
+	struct mir *now = NULL;
+	int r = mir_from_text(text, o->lv->vg, o->lv->lv, &now, err);
 
-	interrupts_defer();
-	code = inactive_activate(o->lv, o->opts);
-	if (code != STOCK_OK)
-		return code;
-	code = commit_online(o);
-	down = inactive_deactivate(o->lv, o->opts);
-	return code != STOCK_OK ? code : down;
-}
-
-/* Runs under the VG lock. */
-static int offline_edit(void *ctx, const char *text, char **edited)
-{
-	struct order *o = ctx;
-	struct mir *now;
-	bool is_same;
-
-	if (mir_from_text(text, o->lv->vg, o->lv->lv, &now, &o->err))
-		return refuse(o, o->err.text);
-	is_same = mir_legs_hash(now) == mir_legs_hash(o->states.mir);
+	if (!r && mir_legs_hash(now) != mir_legs_hash(o->states.mir)) {
+		cm_err_set(err, "the legs of %s changed during the command; try again", o->lv->lv);
+		r = -ESTALE;
+	}
 	mir_free(now);
-	if (!is_same)
-		return refuse(o, "its legs changed during the command; try again");
-	if (mir_edit_legs_first(text, o->lv->vg, o->lv->lv, o->first, edited, &o->err))
-		return refuse(o, o->err.text);
-	return STOCK_OK;
+	return r ? r : mir_edit_legs_first(text, o->lv->vg, o->lv->lv, o->first, edited, err);
 }
 
 static int commit_offline(struct order *o, bool keeps_lock)
@@ -128,12 +107,10 @@ static int named_commit(struct order *o, const char *pv)
 		return STOCK_OK;
 	if (lv_refuses(o->lv, o->opts, DO_REORDER))
 		return STOCK_FAILED;
-	if (o->lv->is_active_here)
-		return commit_online(o);
 	/* With a core log, the activation itself would copy the old first leg. */
 	if (!change_is_live(o->lv) && (!mir->has_log || has_foreign_log(&o->states)))
 		return commit_offline(o, true);
-	return commit_activated(o);
+	return commit_online(o);
 }
 
 int source_name(const struct vg_lv *lv, const struct opts *opts, const char *pv)

@@ -26,24 +26,6 @@ static bool has_policy(const struct legs *legs, const struct opts *opts, const c
 
 /* ---- creation ---- */
 
-struct creation {
-	const struct vg_lv *lv;
-	struct spread_request request;
-};
-
-static int creation_edit(void *ctx, const char *text, char **edited)
-{
-	const struct creation *c = ctx;
-	struct cm_errmsg err;
-	int r = mir_edit_spread(text, c->lv->vg, c->lv->lv, &c->request, edited, &err);
-
-	if (!r || r == -EALREADY)
-		return STOCK_OK;
-	(void)fprintf(stderr, "  Cannot create %s/%s: %s%s.\n", c->lv->vg, c->lv->lv, err.text,
-		      r == -ENOSPC ? "; " DOMAINS_OVERRIDE : "");
-	return STOCK_FAILED;
-}
-
 static uint64_t log_extents_of(const struct legs *legs)
 {
 	uint64_t region_sect = log_size_region(legs->lv_bytes / 512,
@@ -53,32 +35,27 @@ static uint64_t log_extents_of(const struct legs *legs)
 	return newlegs_log_extents(legs->extent_bytes, legs->lv_bytes, region_sect * 512, &ignored);
 }
 
-int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *opts)
+int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_request request,
+	       const char *text, char **edited, struct cm_errmsg *err)
 {
-	struct creation c = { lv, { .avoids_log = settings_bool(SEPARATE_LOG, false) } };
 	const struct args *domains = domains_load(lv->vg, opts);
-	struct args named = ARGS_EMPTY;
 	struct legs legs = { 0 };
-	int code;
+	int r = -EALREADY;
 
-	if (!domains || !domains->count)
-		return domains ? STOCK_OK : STOCK_FAILED;
-	code = legs_read_sizes(lv, opts, &legs);
-	if (code != STOCK_OK)
-		stock_messages_print(STOCK_SHOW_ERRORS);
-	else
-		code = newlegs_named_pvs(lv, opts, &named);
-	if (code == STOCK_OK && !has_policy(&legs, opts, "anywhere")) {
-		c.request.named.pv = (const char *const *)named.word;
-		c.request.named.pv_count = (uint32_t)named.count;
-		c.request.allows_missing = gets_log_copies;
-		if (gets_log_copies && lv->policy.mirrors)
-			c.request.log_extents = log_extents_of(&legs);
-		c.request.is_contiguous = has_policy(&legs, opts, "contiguous");
-		code = metadata_edit(lv->vg, opts, creation_edit, &c);
+	cm_err_set(err, "cannot read its layout");
+	if (!domains || (domains->count && legs_read(lv, opts, &legs) != STOCK_OK)) {
+		r = -EIO;
+	} else if (domains->count && !has_policy(&legs, opts, "anywhere")) {
+		if (request.allows_missing && lv->policy.mirrors)
+			request.log_extents = log_extents_of(&legs);
+		request.avoids_log = settings_bool(SEPARATE_LOG, false);
+		request.is_contiguous = has_policy(&legs, opts, "contiguous");
+		r = mir_edit_spread(text, lv->vg, lv->lv, &request, edited, err);
 	}
-	args_free(&named);
-	return code;
+	if (r == -ENOSPC)
+		cm_err_set(err, "%s; " DOMAINS_OVERRIDE, strdupa(err->text));
+	legs_free(&legs);
+	return r;
 }
 
 /* ---- extension ---- */
@@ -135,7 +112,8 @@ static bool joins_legs(const struct legs *legs, const struct allocation *found)
 
 enum trial { NO_EXTENSION, LEGS_APART, LEGS_JOINED };
 
-static enum trial extension_try(const struct legs *legs, const struct opts *opts, const char *alloc)
+static enum trial extension_try(const char *vg, const struct legs *legs, const struct opts *opts,
+				const char *alloc)
 {
 	struct args command = ARGS_EMPTY;
 	enum trial result = NO_EXTENSION;
@@ -144,9 +122,8 @@ static enum trial extension_try(const struct legs *legs, const struct opts *opts
 	args_add(&command, "lvextend");
 	args_addf(&command, "--alloc=%s", alloc);
 	opts_emit_only(opts, "size extents stripes stripesize", &command);
-	for (size_t i = 0; i < opts->positional_count; i++)
-		args_add(&command, opts->positional[i]);
-	if (allocator_try(&command, opts, "", &found))
+	opts_emit_positional(opts, 0, &command);
+	if (allocator_try(vg, &command, opts, &found))
 		result = joins_legs(legs, &found) ? LEGS_JOINED : LEGS_APART;
 	free(found.area);
 	args_free(&command);
@@ -154,12 +131,12 @@ static enum trial extension_try(const struct legs *legs, const struct opts *opts
 }
 
 /* "cling" holds whatever is allocated in the meantime. Only "normal" can enter a new domain. */
-static bool policy_choose(const struct legs *legs, struct opts *opts)
+static bool policy_choose(const char *vg, const struct legs *legs, struct opts *opts)
 {
-	enum trial trial = extension_try(legs, opts, "cling");
+	enum trial trial = extension_try(vg, legs, opts, "cling");
 
 	if (trial == NO_EXTENSION && has_policy(legs, opts, "normal")) {
-		trial = extension_try(legs, opts, "normal");
+		trial = extension_try(vg, legs, opts, "normal");
 		if (trial == LEGS_APART)
 			return true;
 	}
@@ -182,7 +159,7 @@ char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
 	cling_tags_set(opts, domains);
 	is_allowed = legs_read(lv, opts, &legs) == STOCK_OK;
 	if (is_allowed && !has_policy(&legs, opts, "anywhere") &&
-	    !has_policy(&legs, opts, "contiguous") && !policy_choose(&legs, opts)) {
+	    !has_policy(&legs, opts, "contiguous") && !policy_choose(lv->vg, &legs, opts)) {
 		(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure "
 			      "domain. Add a PV to the domain that is full; " DOMAINS_OVERRIDE
 			      ".\n", lv->vg, lv->lv);
@@ -192,7 +169,6 @@ char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
 	args_free(&words);
 	args_add(&words, argv[0]);
 	opts_emit_without(opts, "", &words);
-	for (size_t i = 0; i < opts->positional_count; i++)
-		args_add(&words, opts->positional[i]);
+	opts_emit_positional(opts, 0, &words);
 	return is_allowed ? words.word : NULL;
 }

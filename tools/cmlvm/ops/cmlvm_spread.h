@@ -6,10 +6,12 @@
 #ifndef CMLVM_SPREAD_H
 #define CMLVM_SPREAD_H
 
+#include "lib/edit/mir_spread.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
-/* For a mirror that LVM has just allocated. STOCK_OK, or an exit code after a message. */
-int spread_new(const struct vg_lv *lv, bool gets_log_copies, const struct opts *opts);
+/* mir_edit_spread() of a mirror that LVM has just allocated, with the rest of @request set. */
+int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_request request,
+	       const char *text, char **edited, struct cm_errmsg *err);
 
 /*
  * Adds to @opts what confines the resize command @argv. Returns the same as a command line, which

@@ -54,26 +54,27 @@ int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_s
 int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
 {
 	struct cm_errmsg err;
-	char *text;
-	int code, r;
+	const struct vg_model *model;
+	int r;
 
 	*states = (struct mirror_states){ 0 };
 	if (!lv->is_active_here)
 		commit_check_rollback(lv->vg, opts);
-	code = metadata_read(lv->vg, opts, &text);
-	r = code == STOCK_OK ? mir_any_from_text(text, lv->vg, lv->lv, &states->mir, &err) : 0;
-	free(text);
+	model = metadata_model(lv->vg, opts);
+	if (!model)
+		return STOCK_FAILED;
+	r = mir_any_from_text(model->text, lv->vg, lv->lv, &states->mir, &err);
 	if (r && r != -ENOTSUP) {
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
 	if (!states->mir)
-		return code;
+		return STOCK_OK;
 	leg_view_read(states->mir, &states->view);
 	if (leg_view_lacks_log(&states->view))
 		view_estimate(states->mir, &states->view);
 	marks_apply(lv, states->mir, &states->view);
-	return code;
+	return STOCK_OK;
 }
 
 /* Stock LVM has finished the first copy and then removed its source. It updates no record. */

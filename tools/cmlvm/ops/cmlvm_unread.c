@@ -2,41 +2,50 @@
 #include "tools/cmlvm/ops/cmlvm_unread.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/lv_check.h"
 
-/* Is one live of those that the words of @opts mean, VGs among them? */
-static bool any_is_live(const struct opts *opts, struct vg_lv *live)
+/* Plain LVM may have an inactive LV only while it knows all about it. */
+static bool is_at_risk(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (lv->is_mirrored_log)
+		return lv->lock == VG_LOCK_DLM;
+	return change_is_live(lv) || (vg_lv_is_ours(lv) && !lv->is_active_here &&
+				      (lv->has_snapshots || lv->is_snapshot ||
+				       opts_has(opts, "activate") || vg_is_degraded(lv->vg, opts)));
+}
+
+/* Of those that the words of @opts mean, VGs among them. */
+static bool any_is_at_risk(const struct opts *opts, struct vg_lv *found)
 {
 	struct vg_lvs lvs = { NULL, 0 };
 	bool is_found = false;
 
 	(void)vg_lvs_find(opts, &lvs); /* those that it found will do */
 	for (size_t i = 0; i < lvs.count && !is_found; i++) {
-		is_found = change_is_live(&lvs.lv[i]);
-		*live = lvs.lv[i];
+		is_found = is_at_risk(&lvs.lv[i], opts);
+		*found = lvs.lv[i];
 	}
 	vg_lvs_free(&lvs);
 	return is_found;
 }
 
 /* Each word by itself: among them are PVs, and values of the option that nobody knows. */
-static bool names_live(const struct opts *opts, struct vg_lv *live)
+static bool names_risk(const struct opts *opts, struct vg_lv *found)
 {
 	struct opts one = *opts;
 
 	if (!opts->positional_count)
-		return any_is_live(opts, live);
+		return any_is_at_risk(opts, found);
 	one.positional_count = 1;
 	for (size_t i = 0; i < opts->positional_count; i++) {
 		one.positional = &opts->positional[i];
-		if ((change_find(opts, i, live) && change_is_live(live)) ||
-		    any_is_live(&one, live))
+		if ((change_find(opts, i, found) && is_at_risk(found, opts)) ||
+		    any_is_at_risk(&one, found))
 			return true;
 	}
 	return false;
@@ -48,28 +57,13 @@ static bool touches_lvs(const char *command, const struct opts *opts)
 	return strcmp(command, "vgchange") != 0 || opts_has_any(opts, "activate refresh");
 }
 
-int unread_run(const struct opt_def *defs, int argc, char **argv)
+int unread_run(const struct opts *opts)
 {
-	char **copy = cmlvm_alloc((size_t)argc + 1, sizeof(*copy)), unknown[64];
-	struct opts opts;
-	struct vg_lv live;
-	bool is_refused, is_log;
+	struct vg_lv lv;
 
-	memcpy(copy, argv, (size_t)argc * sizeof(*copy));
-	opts_parse_known(defs, argc, copy, &opts, unknown, sizeof(unknown));
-	is_refused = *unknown && !opts_has_any(&opts, "help longhelp version") &&
-		     touches_lvs(argv[0], &opts) && names_live(&opts, &live);
-	is_log = !is_refused && defs == opt_defs_lvconvert && opts.positional_count &&
-		 change_find(&opts, 0, &live) && lv_refuses(&live, &opts, DO_CONVERT);
-	opts_free(&opts);
-	free(copy);
-	if (is_log)
-		return STOCK_INVALID;
-	if (!is_refused)
-		return stock_exec(argv);
-	fprintf(stderr,
-		"  %s: not known to cmirror, and %s/%s is active on several nodes; leave the "
-		"option out, or deactivate it first (lvchange -an %s/%s).\n",
-		unknown, live.vg, live.lv, live.vg, live.lv);
+	if (!*opts->unknown || !touches_lvs(opts->argv[0], opts) || !names_risk(opts, &lv))
+		return stock_exec(opts->argv);
+	fprintf(stderr, "  %s: not known to cmirror, and %s/%s is a clustered LV; leave the option "
+		"out.\n", opts->unknown, lv.vg, lv.lv);
 	return STOCK_INVALID;
 }

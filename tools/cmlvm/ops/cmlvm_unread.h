@@ -10,10 +10,9 @@
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
 /*
- * Become the stock command argv[0], unless @argv holds an option that is not in @defs and names a
- * mirror that is active in shared mode: that is refused in one line, with STOCK_INVALID. @argv is
- * as typed (opts_parse() changes the one it gets). Returns the exit status, or does not return.
+ * Become the stock command, unless it has an unknown option and could harm one of our LVs: that is
+ * refused with STOCK_INVALID.
  */
-int unread_run(const struct opt_def *defs, int argc, char **argv);
+int unread_run(const struct opts *opts);
 
 #endif

@@ -5,32 +5,49 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/format/disk.h"
+#include "lib/mirror/merge_state.h"
+#include "lib/mirror/sub_read.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 
-static void stale_tag_row(void *is_found, const char *line)
+static bool log_is_too_long(const struct mir *mir)
 {
-	*(bool *)is_found |= strstr(line, STALE_TAG_LEG) != NULL;
+	_Alignas(DISK_PAGE_BYTES) uint8_t block[DISK_PAGE_BYTES];
+	struct disk_classic header;
+
+	if (!mir->has_log || sub_read(&mir->log, 0, block, sizeof(block)))
+		return false;
+	disk_classic_decode(block, mir->log_uuid, &header);
+	return header.kind == DISK_CLASSIC_VALID && header.region_count != UINT64_MAX &&
+	       header.region_count > mir->len_sect / mir->region_size_sect;
 }
 
-static void nosync_row(void *is_found, const char *line)
+static int probe_metadata(struct lv_check *check, enum lv_state state)
 {
-	char copy[VG_NAME_MAX + 64], *field[2];
+	const struct vg_lv *lv = check->lv;
+	const struct vg_model *model = metadata_model(lv->vg, check->opts);
+	struct lv_model found;
+	struct mir *mir;
+	bool holds;
 
-	(void)snprintf(copy, sizeof(copy), "%s", line);
-	*(bool *)is_found |= vg_row_split(copy, field, 2) && *field[1] == 'M';
-}
-
-static bool probe_lvs(struct lv_check *check, const char *fields, void (*row)(void *, const char *))
-{
-	char name[2 * VG_NAME_MAX];
-	bool is_found = false;
-
-	(void)snprintf(name, sizeof(name), "%s/%s", check->lv->vg, check->lv->lv);
-	(void)vg_report("lvs", fields, name, check->opts, row, &is_found);
-	return is_found;
+	if (!model)
+		return -1;
+	found = vg_model_lv(model, lv->lv);
+	if (state == LV_TAGGED_STALE)
+		return strstr(found.tags, STALE_TAG_LEG) != NULL;
+	if (state == LV_CREATED_NOSYNC)
+		return found.node && mir_src_has_word(found.node, "status", "NOTSYNCED");
+	if (mir_any_from_tree(model->tree, lv->vg, vg_lv_top(lv), &mir, &check->detail))
+		return false;
+	holds = state == LV_LOG_TOO_LONG ? log_is_too_long(mir) :
+		mir->merging == mir_snapshot_find(mir, lv->lv) &&
+		merge_may_be_half_done(model, mir);
+	mir_free(mir);
+	return holds;
 }
 
 static int probe_leg_states(struct lv_check *check, enum lv_state state)
@@ -79,15 +96,18 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_VG_DLM:		return lv->lock == VG_LOCK_DLM;
 	case LV_NODE_LOCAL:	return lv->policy.is_local;
 	case LV_LIVE:		return change_is_live(lv);
-	case LV_EXCLUSIVE_HERE:	return clvmd_is_exclusive(lv->vg, lv->lv);
+	case LV_EXCLUSIVE_HERE:	return clvmd_is_exclusive(lv->vg, vg_lv_top(lv));
 	case LV_IN_USE:		return in_use_check(lv, check->opts, check->keeps_lock);
 	case LV_ACTIVE_HERE:	return lv->is_active_here;
 	case LV_PLAIN_HERE:	return vg_lv_mode_here(lv) == VG_LV_STOCK;
 	case LV_READ_ONLY_HERE:	return vg_lv_is_read_only_here(lv);
 	case LV_MODULE_HERE:	return !access(MODULE_DIR, F_OK);
-	case LV_TAGGED_STALE:	return probe_lvs(check, "lv_uuid,lv_tags", stale_tag_row);
+	case LV_SEVERAL_NODES:	return clvmd_has_several_nodes(lv->vg, lv->lv);
 	case LV_SYNCING:	return vg_lv_sync(lv, &done, &all) && done != all;
-	case LV_CREATED_NOSYNC:	return probe_lvs(check, "lv_name,lv_attr", nosync_row);
+	case LV_TAGGED_STALE:
+	case LV_LOG_TOO_LONG:
+	case LV_HALF_MERGED:
+	case LV_CREATED_NOSYNC:	return probe_metadata(check, state);
 	case LV_SERVED:		return snapshot_status_get(lv, &check->snapshot);
 	case LV_INVALID:	return check->snapshot.cause != SNAP_CAUSE_NONE;
 	case LV_DEGRADED:

@@ -113,43 +113,54 @@ static const struct lv_rule {
 	{ DO_EXTEND_PLAIN, { LV_PLAIN_HERE, LV_SYNCING, LV_CREATED_NOSYNC },
 	  "Cannot extend {lv} while it is synchronizing: it was created with --nosync. Retry when "
 	  "Cpy%Sync is 100." },
-	{ DO_EXTEND_SNAPSHOT_LIVE, { NOT(LV_ACTIVE_HERE) },
-	  "Cannot extend snapshot {lv}: it is not active on this node." },
+	{ DO_GROW_INACTIVE_PLAIN, { LV_LOG_TOO_LONG, NOT(LV_IN_USE) },
+	  "Cannot extend {lv} while it is inactive and clvmd cannot activate it: the new space "
+	  "would not be synchronized. Activate it first." },
 	{ DO_EXTEND_SNAPSHOT_LIVE, { NOT(LV_SERVED) },
 	  "Cannot extend snapshot {lv}: csnapd does not serve it on this node (systemctl status "
 	  "csnapd)." },
 	{ DO_EXTEND_SNAPSHOT_LIVE, { LV_INVALID },
 	  "Cannot extend snapshot {lv}: it is invalid, and can only be removed." },
-	{ DO_REDUCE_LIVE, { LV_SNAPSHOT }, "Cannot reduce snapshot {lv} while it is active." },
+	{ DO_REDUCE_LIVE, { LV_SNAPSHOT, NOT(LV_EXCLUSIVE_HERE) },
+	  "Cannot reduce snapshot {lv} while it is active." },
 
 	/* lvrename, lvremove. clvmd itself refuses to rename a live LV that is being moved. */
 	{ DO_RENAME_PLAIN, { LV_MOVING }, MOVING },
 	{ DO_REMOVE, { LV_MOVING }, MOVING },
+	{ DO_DROP_STORE, { LV_SNAPSHOT, LV_HALF_MERGED },
+	  "The merge of {lv} may have begun, and {origin} would lose data without it. Activate "
+	  "{origin} to finish the merge. If it has not begun: lvremove -ff {lv}" },
 	/* Plain LVM removes, resizes and merges a snapshot without the lock of its origin. */
-	{ DO_CHANGE_SNAPSHOT_PLAIN, { LV_IN_USE },
+	{ DO_CHANGE_INACTIVE, { LV_IN_USE },
 	  "{origin} is active on another node. Run the command there." },
 
 	/* Commands on PVs and VGs, for each LV that they affect */
 	{ DO_PVMOVE, { LV_MOVING },
 	  "Cannot move {lv}: another pvmove is in progress; wait for it, or abort it." },
-	{ DO_PVMOVE_OTHER_TYPE, { LV_IN_USE },
+	{ DO_PVMOVE_OTHER_TYPE, { NOT(LV_EXCLUSIVE_HERE), LV_IN_USE },
 	  "Cannot move {lv}: it is active in shared mode or on another node, and is not a linear, "
 	  "striped or mirror LV." },
+	{ DO_PVMOVE_OTHER_TYPE, { LV_MIRROR, NOT(LV_PLAIN_HERE), LV_DEGRADED },
+	  DEGRADED("move it") },
+	{ DO_PVMOVE_PLAIN, { NOT(LV_LIVE), NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("move it") },
 	{ DO_PVMOVE_PLAIN, { LV_IN_USE }, IN_USE("move extents of", OR_REPLACE) },
 	{ DO_PVCHANGE, { LV_IN_USE }, IN_USE("change the UUID of a PV of", "") },
-	{ DO_PVCK, { LV_IN_USE }, IN_USE("rewrite a PV of", OR_REPLACE) },
+	{ DO_PVCK, { NOT(LV_EXCLUSIVE_HERE), LV_IN_USE }, IN_USE("rewrite a PV of", OR_REPLACE) },
 	{ DO_PVCREATE, { LV_IN_USE }, IN_USE("overwrite a PV of", OR_REPLACE) },
 	{ DO_PVREMOVE, { LV_IN_USE }, IN_USE("remove a PV of", OR_REPLACE) },
-	{ DO_VGCFGRESTORE, { LV_LIVE },
+	{ DO_VGCFGRESTORE, { LV_LIVE, NOT(LV_EXCLUSIVE_HERE) },
 	  "{lv} is active in shared mode, and would keep writing to its present extents: lvchange "
 	  "-an {lv} first." },
 	{ DO_VGCHANGE, { LV_IN_USE }, IN_USE("change the VG UUID or lock type of", "") },
 	{ DO_VGIMPORTCLONE, { LV_IN_USE },
 	  IN_USE("import a PV of", "; if the device is a clone, run lvm.plain vgimportclone") },
-	/* vgreduce has clvmd repair a live mirror first. */
-	{ DO_VGREDUCE, { LV_MIRROR, NOT(LV_LIVE), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
-	{ DO_VGREDUCE, { NOT(LV_MIRROR), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
-	{ DO_VGREMOVE, { LV_ORIGIN, LV_IN_USE },
+	/* vgreduce has clvmd repair a live mirror, and remove a live snapshot, first. */
+	{ DO_VGREDUCE, { NOT(LV_LIVE), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
+	{ DO_VGREDUCE, { NOT(LV_MIRROR), NOT(LV_SNAPSHOT), LV_IN_USE },
+	  IN_USE("remove a PV of", OR_THERE) },
+	{ DO_VGREMOVE, { LV_ACTIVE_HERE, LV_SEVERAL_NODES },
+	  IN_USE("remove", ", or use lvremove") },
+	{ DO_VGREMOVE, { LV_ORIGIN, NOT(LV_ACTIVE_HERE), LV_IN_USE },
 	  IN_USE("remove the snapshots of", ", or use lvremove") },
 	{ DO_VGSPLIT, { LV_IN_USE }, IN_USE("split off a PV of", "") },
 	/* The leg records and witnesses are valid only under the present VG UUID. */

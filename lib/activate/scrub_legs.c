@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "daemons/clvmd/worker/scrub_legs.h"
+#include "lib/activate/scrub_legs.h"
 
-#include "daemons/clvmd/worker/work.h"
+#include <stdio.h>
+
 #include "lib/daemon/scrub_store.h"
 
 void scrub_legs_update(struct scrub_state *state, const struct mir *mir)
@@ -17,7 +18,7 @@ static void state_store(const struct mir *mir, struct scrub_record *record)
 {
 	record->state.serial++;
 	if (scrub_store_merge(mir->dm_uuid, record))
-		work_say("log cannot write to " SCRUB_RECORD_DIR);
+		(void)fputs("  WARNING: Cannot write to " SCRUB_RECORD_DIR ".\n", stderr);
 }
 
 void scrub_legs_store_nosync(const struct mir *mir)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* scrub_legs.h - what a mirror's scrub record knows about its legs. */
-#ifndef CM_CLVMD_SCRUB_LEGS_H
-#define CM_CLVMD_SCRUB_LEGS_H
+#ifndef CM_SCRUB_LEGS_H
+#define CM_SCRUB_LEGS_H
 
 #include "lib/daemon/scrub_record.h"
 #include "lib/metadata/mir.h"

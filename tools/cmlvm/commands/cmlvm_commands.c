@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/commands/cmlvm_commands.h"
+
+#include <string.h>
+
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_guard.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
+#include "tools/cmlvm/ops/cmlvm_healing.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/cmlvm_unread.h"
+#include "tools/common/cmlvm_ask.h"
+
+/* In a child, because the lock proxy can refuse it only by a signal. */
+static int cmd_vgck(struct opts *opts)
+{
+	return stock_spawn(&(struct args){ .word = opts->argv });
+}
+
+static const struct command {
+	const char *name;
+	command_fn *run;
+	bool takes_malformed;
+} commands[] = {
+	{ "lvchange", cmd_lvchange, false }, { "lvconvert", cmd_lvconvert, false },
+	{ "lvcreate", cmd_lvcreate, true }, { "lvextend", cmd_resize, false },
+	{ "lvreduce", cmd_resize, false }, { "lvremove", cmd_lvremove, false },
+	{ "lvrename", cmd_lvrename, false }, { "lvresize", cmd_resize, false },
+	{ "pvmove", cmd_pvmove, true }, { "vgcfgrestore", cmd_vgcfgrestore, false },
+	{ "vgchange", cmd_vgchange, false }, { "vgck", cmd_vgck, true },
+	{ "vgmknodes", cmd_vgmknodes, false }, { "vgreduce", cmd_vgreduce, false },
+	{ "vgremove", cmd_vgremove, true },
+};
+
+static int parsed_run(struct opts *opts)
+{
+	const char *name = opts->argv[0];
+	int code;
+
+	if (!strcmp(name, "firstleg"))
+		return cmd_firstleg(opts);
+	if (opts_has_any(opts, "help longhelp version"))
+		return stock_exec(opts->argv);
+	ask_set_quiet(opts_count(opts, "quiet"));
+	healing_yield(opts);
+	/* pvmove asks the guard only about what it leaves to plain LVM. */
+	if (strcmp(name, "pvmove") != 0 && guard_refuses(opts))
+		return STOCK_FAILED;
+	code = hand_over_run(opts);
+	if (code >= 0)
+		return code;
+	for (const struct command *at = commands; at < commands + CM_ARRAY_COUNT(commands); at++)
+		if (!strcmp(name, at->name))
+			return opts->is_malformed && !at->takes_malformed ? unread_run(opts) :
+									    at->run(opts);
+	return stock_exec(opts->argv);
+}
+
+int command_dispatch(char **argv)
+{
+	struct opts opts;
+	int code;
+
+	opts_parse(opt_defs_of(argv[0]), argv, &opts);
+	code = join_end(&opts, parsed_run(&opts));
+	opts_free(&opts);
+	return code;
+}

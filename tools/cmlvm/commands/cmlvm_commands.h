@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_commands.h - the LVM commands, whose ways doc/internals/changing.md describes. */
+#ifndef CM_CMLVM_COMMANDS_H
+#define CM_CMLVM_COMMANDS_H
+
+#include "tools/cmlvm/cli/cmlvm_opts.h"
+
+/*
+ * Parses the command line, and runs or refuses it. argv[0] is the name of the command. Returns the
+ * exit code, or does not return because this process has become plain LVM.
+ */
+int command_dispatch(char **argv);
+
+/* These return likewise. Only lvcreate, pvmove and vgremove can get a malformed line. */
+typedef int command_fn(struct opts *opts);
+command_fn cmd_firstleg, cmd_lvchange, cmd_lvconvert, cmd_lvcreate, cmd_lvremove, cmd_lvrename,
+	cmd_pvmove, cmd_resize, cmd_vgcfgrestore, cmd_vgchange, cmd_vgmknodes, cmd_vgreduce,
+	cmd_vgremove;
+
+#endif

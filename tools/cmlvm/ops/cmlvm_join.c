@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_join.h"
+
+#include <errno.h>
+#include <libdevmapper.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/daemon/temporary.h"
+#include "lib/device/dmdev.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
+#include "tools/cmlvm/ops/cmlvm_origin.h"
+
+static struct {
+	struct vg_lv lv;	/* without a name: none */
+	int lease;		/* -1: clvmd would not end this activation by itself */
+} joined;
+
+int join_permanently(const struct vg_lv *lv, const struct opts *opts)
+{
+	/* Without the module, only an exclusive origin can have snapshots. */
+	bool is_exclusive = lv->is_cow_origin && access(MODULE_DIR, F_OK);
+
+	if (!lv->is_mirror && !lv->is_cow_origin)
+		return act_stock("lvchange", "-Kasy", lv, opts);
+	if (clvmd_activate(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, CLVMD_READ_WRITE,
+			   "degraded"))
+		return STOCK_FAILED;
+	return STOCK_OK;
+}
+
+int join_leave(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
+		return act_stock("lvchange", "-an", lv, opts);
+	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
+}
+
+static bool may_be_temporary(const struct vg_lv *lv)
+{
+	return lv->is_cow_origin ? !access(MODULE_DIR, F_OK) : lv->is_mirror;
+}
+
+static int temporary_begin(const struct vg_lv *lv, struct cm_errmsg *err)
+{
+	int r, lease = temporary_lease(lv->dm_uuid);
+
+	r = temporary_activate_for_change(lv->vg, lv->lv, err);
+	if (r || !temporary_mark_get(lv->dm_uuid)) {	/* a user may have come first */
+		(void)close(lease);
+		return r;
+	}
+	joined.lv = *lv;
+	joined.lease = lease;
+	return 0;
+}
+
+int join_begin(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct origin origin = { .lv = *lv };
+	struct cm_errmsg err;
+	int r = -EINVAL;
+
+	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE)
+		return STOCK_OK;
+	if (join_end(opts, STOCK_OK) || (lv->is_snapshot && origin_read(lv, opts, &origin)))
+		return STOCK_FAILED;
+	if (may_be_temporary(&origin.lv) && clvmd_is_running())
+		r = temporary_begin(&origin.lv, &err);
+	if (!r)
+		return STOCK_OK;
+	if (r != -EINVAL) {	/* also the answer of an older clvmd */
+		(void)fprintf(stderr, "  %s\n", err.text);
+		return STOCK_FAILED;
+	}
+	interrupts_defer();
+	if (join_permanently(&origin.lv, opts) != STOCK_OK)
+		return STOCK_FAILED;
+	joined.lv = origin.lv;
+	joined.lease = -1;
+	return STOCK_OK;
+}
+
+bool join_is_allowed(const struct opts *opts)
+{
+	return !opts_has_any(opts, "test nolocking lockopt") && settings_load(opts) == STOCK_OK &&
+	       !settings_bool("global/test", false) && !precheck_dm_disabled_by(opts);
+}
+
+/* With a core log there is nothing to keep, and an activation would start a full copy. */
+bool join_try(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model = lv->is_cow_origin ? metadata_model(lv->vg, opts) : NULL;
+	struct cm_errmsg ignored;
+
+	if (model && model->is_partial)	/* a snapshot whose store is away would be lost */
+		return false;
+	return lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here && !lv->is_core_log &&
+	       may_be_temporary(lv) && !hand_over_is_requested() && join_is_allowed(opts) &&
+	       !join_end(opts, STOCK_OK) && !temporary_begin(lv, &ignored);
+}
+
+/* The change may have renamed the LV. */
+static bool name_update(struct vg_lv *lv)
+{
+	struct dmdev_info info;
+	char *vg = info.name, *name, *layer;
+	struct cm_errmsg ignored;
+
+	if (dmdev_info(lv->dm_uuid, &info, &ignored) || !info.exists ||
+	    !dm_split_lvm_name(NULL, NULL, &vg, &name, &layer))
+		return false;
+	(void)snprintf(lv->lv, sizeof(lv->lv), "%s", name);
+	vg_dm_name(lv);
+	return true;
+}
+
+int join_end(const struct opts *opts, int code)
+{
+	struct vg_lv lv = joined.lv;
+	struct cm_errmsg err;
+	int own = STOCK_OK;
+
+	if (!*lv.lv)
+		return code;
+	*joined.lv.lv = '\0';
+	if ((joined.lease >= 0 && !temporary_lease_end(joined.lease)) || !name_update(&lv))
+		return code;
+	lv.is_cow_origin = true;	/* it may have become one */
+	if (joined.lease < 0 || vg_lv_mode_here(&lv) != VG_LV_CLUSTERED)
+		own = join_leave(&lv, opts);
+	else if (temporary_end(lv.vg, lv.lv, &err))
+		(void)fprintf(stderr, "  WARNING: %s/%s stays active for now: %s\n", lv.vg, lv.lv,
+			      err.text);
+	return code != STOCK_OK ? code : own;
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_join.h - lets this node lead the change of an LV that is not active on it.
+ *
+ * The node activates the LV temporarily (lib/daemon/temporary.h). The change then has the checks
+ * and the log handling of any other, whether some nodes run the LV or none.
+ */
+#ifndef CM_CMLVM_JOIN_H
+#define CM_CMLVM_JOIN_H
+
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* For a snapshot, its origin. Does nothing if that is active here. Returns an exit code. */
+int join_begin(const struct vg_lv *lv, const struct opts *opts);
+
+/*
+ * The same without a message, for an inactive mirror with a log on disk. False if the options or
+ * the cluster allow no activation: plain LVM may then make the change, where that is safe.
+ */
+bool join_try(const struct vg_lv *lv, const struct opts *opts);
+bool join_is_allowed(const struct opts *opts);
+
+/* Ends any such activation. Returns @code, or an exit code if that was STOCK_OK and this fails. */
+int join_end(const struct opts *opts, int code);
+
+/* Likewise, but the LV stays active if the command ends first. */
+int join_permanently(const struct vg_lv *lv, const struct opts *opts);
+int join_leave(const struct vg_lv *lv, const struct opts *opts);
+
+#endif
