@@ -13,7 +13,7 @@
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/shadow_vg.h"
 
-#define WORDS_MAX	62U	/* liblvm2cmd drops the rest */
+#define WORDS_MAX	(TRANSACTION_WORDS_MAX + 2)
 #define LVMDBUSD_LOCK	"/var/lock/lvm/lvmdbusd"
 #define LVMDBUSD	"com.redhat.lvmdbus1"
 

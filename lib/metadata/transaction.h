@@ -11,6 +11,8 @@
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/vgtext.h"
 
+#define TRANSACTION_WORDS_MAX 60U	/* of a command; liblvm2cmd drops the rest */
+
 /* Errors as lvmlockd_vg_hold(). */
 int transaction_begin(const char *vg, const char *lock_args, unsigned int wait_s,
 		      struct cm_errmsg *err) CM_MUST_CHECK;

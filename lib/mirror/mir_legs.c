@@ -108,3 +108,21 @@ uint32_t mir_legs_missing(const struct mir *mir, const struct mir_legs *legs)
 			missing |= leg_bit(nr);
 	return missing;
 }
+
+bool mir_depends_on_one_pv(const struct mir *mir)
+{
+	const struct mir_sub *first = mir->leg;
+	uint32_t count = mir->is_plain ? 0 : mir_real_leg_count(mir);
+
+	for (uint32_t seg = 0; count > 1 && seg < first->seg_count; seg++)
+		for (uint32_t area = 0; area < first->seg[seg].area_count; area++) {
+			const char *pv = first->seg[seg].area[area].pv_uuid;
+			uint32_t nr = 1;
+
+			while (nr < count && mir_sub_uses_pv(&mir->leg[nr], pv))
+				nr++;
+			if (nr == count)
+				return true;
+		}
+	return false;
+}

@@ -30,6 +30,8 @@ uint32_t mir_legs_missing(const struct mir *mir, const struct mir_legs *legs);
 
 bool mir_sub_uses_pv(const struct mir_sub *sub, const char *pv_uuid);
 bool mir_subs_share_pv(const struct mir_sub *one, const struct mir_sub *other);
+/* Does some PV hold a part of every leg? */
+bool mir_depends_on_one_pv(const struct mir *mir);
 /* Does one of @count sub-LVs start at the same extent as @sub? An edit may change names and ids. */
 bool mir_sub_is_among(const struct mir_sub *sub, const struct mir_sub *list, uint32_t count);
 

@@ -78,6 +78,15 @@ heal_wait
 wait_for 60 'the end of the temporary activation' no_devices
 lvs_remove
 
+echo "== legs on one PV are reported; a change needs no clvmd on idle nodes"
+on 1 lvcreate -y -m1 --alloc anywhere -an --nosync -L4M -n m vg $pv/a 2>&1 | has 'every leg'
+wait_for 60 'the warning' on 1 'cmirrorctl health --cluster | grep "every leg"'
+# shellcheck disable=SC2016 # expanded in the node
+on 2 'kill $(pgrep -x clvmd); while pgrep -x clvmd; do sleep 0.5; done'
+on 1 lvextend -qq -L8M vg/m
+cluster_up
+lvs_remove
+
 echo "== a removal during an outage can be undone"
 create m 8M
 wait_sync vg/m
@@ -99,8 +108,10 @@ word_fill m own 8
 word_check mapper/c key 8
 on 1 lvremove -qq -y vg/s
 word_check mapper/c key 0
+on 1 lvcreate -qq -y -L4M -n linear vg $pv/a
+word_fill linear own 4
 array_fail a
-on 1 lvremove -qq -y vg/m
+on 1 'lvremove -qq -y vg/m && lvremove -qq -y vg/linear'
 has_tag cmirror_discard_
 array_restore a
 wait_for 90 'the discards' lacks_tag cmirror_discard_

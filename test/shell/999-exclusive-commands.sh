@@ -47,7 +47,7 @@ on 1 'vgcfgbackup -qq -f /tmp/b vg && vgcfgrestore -qq -y -f /tmp/b vg'
 on 1 lvm vgmknodes --refresh vg
 on 1 lvremove -qq -y vg/{k,copy}
 
-echo "== snapshots are numbered, reduced, moved and split off"
+echo "== snapshots are numbered, reduced and moved"
 snapshot s -an
 snapshot numbered -My --minor 78
 same "$(get_lv 1 vg/numbered lv_kernel_minor)" 78 'the minor number'
@@ -57,8 +57,7 @@ word_check vg/s old 8
 on 1 "udevadm settle; pvmove -qq -i1 -n s $pv/c $pv/d"
 same "$(get_lv 1 vg/s devices)" "$pv/d(0)" 'the store'
 word_check vg/s old 8
-on 1 'udevadm settle; lvconvert -qq -y --splitsnapshot vg/numbered'
-same "$(get_lv 1 vg/numbered lv_layout)$(get_lv 1 vg/numbered origin)" linear 'the former store'
+on 1 'udevadm settle; lvremove -qq -y vg/numbered'
 word_check vg/m new 6
 
 echo "== a refresh starts a delayed merge"
@@ -86,6 +85,10 @@ on 1 lvconvert --repair --use-policies vg/quiet
 same "$(get_lv 1 vg/quiet lv_layout)" linear 'the repaired LV'
 word_check vg/quiet one 8
 on 1 vgreduce -qq --removemissing vg
+
+echo "== more arguments than LVM's library takes"
+on 1 lvcreate -qq -y -aey -m1 -L4M -n many --addtag={1..20} vg $pv/{a,b}:{0..21}
+on 1 cmirrorctl status | has '^vg/many '
 
 echo "== vgremove leaves no device"
 snapshot s

@@ -19,6 +19,7 @@
 #include "lib/activate/former_mirror.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/refresh.h"
+#include "lib/daemon/temporary.h"
 
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define PIN_WAIT_MS	10000u
@@ -114,8 +115,9 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 	struct cmq_status s;
 	int r = cmq_status(change.before.log_uuid, &s, err);
 
-	if (!r)
-		r = work_check_view(w, &s, err);
+	if (!r)	/* an LV that was inactive concerns only the nodes that have joined it since */
+		r = temporary_mark_get(w->dm_uuid) ? work_check_log_members(w, &s, err) :
+						     work_check_view(w, &s, err);
 	if (r)
 		return r;
 	if (!change.t->is_scan)

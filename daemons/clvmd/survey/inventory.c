@@ -92,6 +92,8 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
 	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
 	doc_set(lv, "legs", legs_of(mir, offline));
+	if (mir_depends_on_one_pv(mir))
+		doc_set(lv, "one_pv", json_true());
 	if (mir->is_new)
 		doc_set(lv, "unfinished", json_true());
 	else if (!mir->has_log)

@@ -191,6 +191,10 @@ static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume
 	doc_set(merge->mirrors, doc_text(mirror, "name"), json_incref(mirror));
 	if (doc_is(mirror, "health", "inactive"))
 		log_judge(merge, mirror, volume->listed, log);
+	if (doc_flag(volume->listed, "one_pv"))
+		lv_problem(merge, mirror, "legs-share-pv", SEVERITY_WARNING,
+			   "one PV holds a part of every leg",
+			   "find it with lvs -a -o +devices, and move a leg with pvmove -n");
 }
 
 static const char *move_state(const struct volume *volume, const json_t *plan)

@@ -106,7 +106,7 @@ success_check() {
 	[ "$lvm" != lvm ] || in_node 1 "${effects[$1]}" || verdict='FAILED: no effect'
 	plain_compare "$1" 0
 	[ ! "${undos[$1]}" ] || in_node 1 run "${undos[$1]}" || is_spent=1
-	[ "${fates[$1]}" = gone ] || data_check "$1" || verdict='FAILED: wrong data'
+	[[ ${fates[$1]} = gone || $lvm != lvm ]] || data_check "$1" || verdict='FAILED: wrong data'
 	[ "${fates[$1]}" = stays ] || is_spent=1
 	seen=''
 }

@@ -162,7 +162,10 @@ int metadata_run(const char *vg, const struct args *words, const struct opts *op
 	if (!metadata_model_quietly(vg, opts))
 		return STOCK_FAILED;
 	transaction_select(vg, model->pvs);
-	code = stock_run_by(transaction_exec, words);
+	if (words->count > TRANSACTION_WORDS_MAX && transaction_is_open() && !model->is_partial)
+		code = stock_run_unlocked(words);
+	else
+		code = stock_run_by(transaction_exec, words);
 	shadow_vg_close();
 	is_final = false;
 	return code;

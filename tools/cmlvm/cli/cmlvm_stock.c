@@ -325,6 +325,19 @@ static void message_take(int level, const char *text)
 		message_keep(level, "", 0, 0, text);
 }
 
+int stock_run_unlocked(const struct args *words)
+{
+	struct args again = ARGS_EMPTY;
+	int code;
+
+	if (!test_locks_start(words->word, &again))
+		return STOCK_FAILED;
+	code = run_once(NULL, &again);
+	test_locks_stop();
+	args_free(&again);
+	return code;
+}
+
 int stock_run_by(lvm_exec_fn *exec, const struct args *words)
 {
 	struct cm_errmsg err;

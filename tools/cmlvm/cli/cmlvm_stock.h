@@ -56,6 +56,8 @@ int spawn_wait(const char *path, const struct args *words);
  */
 int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx);
 
+/* The same for a caller that has the locks: LVM gets a stand-in for lvmlockd. */
+int stock_run_unlocked(const struct args *words);
 /* The same through @exec, without the commit check. */
 int stock_run_by(lvm_exec_fn *exec, const struct args *words);
 /* Pass every message of later runs to @observer, including debug messages. NULL ends that. */

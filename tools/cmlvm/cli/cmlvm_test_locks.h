@@ -11,7 +11,7 @@
 
 #include "tools/cmlvm/cli/cmlvm_args.h"
 
-/* LVM prints this only in test mode. Use the stand-in for no command that has not printed it. */
+/* LVM prints this only in test mode. Any other user of the stand-in must hold the locks. */
 #define TEST_LOCKS_REFUSAL "Test mode is not yet supported with lock type dlm"
 
 /*

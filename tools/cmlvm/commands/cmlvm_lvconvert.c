@@ -452,12 +452,9 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 
 	if (code != SNAPSHOT_PASS)
 		return code;
-	if (find_live(opts, &c->lv) || policy_takes_over(&c->lv, opts)) {
-		if (c->lv.is_snapshot && opts_has(opts, "splitsnapshot"))
-			return snapshot_split(&c->lv, opts);
+	if (find_live(opts, &c->lv) || policy_takes_over(&c->lv, opts))
 		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
-	}
 	if (lv_refuses(&c->lv, opts, DO_CONVERT) ||
 	    (takes_lvs(opts) && inactive_origin_refuses(opts)))
 		return STOCK_FAILED;

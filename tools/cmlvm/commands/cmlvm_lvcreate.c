@@ -445,9 +445,14 @@ int cmd_lvcreate(struct opts *opts)
 
 	if (opts->is_malformed && !*opts->unknown)	/* a value is missing */
 		return stock_exec(opts->argv);
+	/* A syntax error comes before a missing VG. */
+	if (asks_for_mirror(opts) && policy_find(opts, &create.lv) && !*opts->unknown) {
+		stock_messages_print(STOCK_SHOW_ALL);
+		return STOCK_FAILED;
+	}
 	/* After a failure, LVM reports a wrong name or gets no lock. */
-	if (asks_for_mirror(opts) || (opts->given_count && !access(LVMLOCKD_SOCKET, F_OK)))
-		policy_find(opts, &create.lv);
+	if (!asks_for_mirror(opts) && opts->given_count && !access(LVMLOCKD_SOCKET, F_OK))
+		(void)policy_find(opts, &create.lv);
 	if (!asks_for_mirror(opts) && capacity_lacks_metadata(&create.lv, 1, opts))
 		return STOCK_FAILED;
 	return create.lv.policy.mirrors ? create_by_policy(&create) : create_as_given(&create);

@@ -116,10 +116,22 @@ static bool is_stock(const struct opts *opts)
 	return !opts->positional_count && !opts_has(opts, "select");
 }
 
+/* A mirror may get the extents of plain LVM's LVs. */
+static bool plain_discards_fail(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		if (lv->lock == VG_LOCK_DLM && !vg_lv_is_ours(lv) && vg_is_degraded(lv->vg, opts) &&
+		    (settings_load(opts) || discards_defer(lv, opts))) {
+			stock_messages_print(STOCK_SHOW_ERRORS);
+			return true;
+		}
+	return false;
+}
+
 int cmd_lvremove(struct opts *opts)
 {
 	static const struct run_command command = {
-		.is_stock = is_stock, .run = remove_all,
+		.is_stock = is_stock, .is_refused = plain_discards_fail, .run = remove_all,
 	};
 
 	/* It has no lock, and nodes may be writing to it. */

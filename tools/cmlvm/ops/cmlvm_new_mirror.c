@@ -12,6 +12,7 @@
 #include "lib/edit/log_size.h"
 #include "lib/lvm/lvm_version.h"
 #include "lib/metadata/shadow_vg.h"
+#include "lib/mirror/mir_legs.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -202,6 +203,9 @@ static int draft_commit(struct new_mirror *new, struct draft *d)
 	else if (d->mir->has_log && new->start == LOG_START_EMPTY && sparse_start_is_safe(d->mir))
 		new->is_blank = new->may_wipe ? !leg_wipe(d->mir->leg, &d->err) :
 						leg_is_blank(d->mir->leg);
+	if (mir_depends_on_one_pv(d->mir))
+		(void)fprintf(stderr, "  WARNING: One PV holds a part of every leg of %s/%s.\n",
+			      d->lv->vg, d->lv->lv);
 	vg_lv_uuids_set(new->lv, d->mir->vg_uuid, d->mir->lv_uuid);
 	return draft_verdict(d, DRAFT_EDIT(d, mir_edit_lv_words, words)) ?:
 	       metadata_commit(d->lv->vg, d->text, new->opts);

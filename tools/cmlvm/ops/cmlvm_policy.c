@@ -34,12 +34,13 @@ static bool vg_name_find(const struct opts *opts, char vg[VG_NAME_MAX])
 	return vg_of_lv(first, vg) || resolve_vg(first, vg);
 }
 
-void policy_find(const struct opts *opts, struct vg_lv *vg)
+int policy_find(const struct opts *opts, struct vg_lv *vg)
 {
+	if (!vg_name_find(opts, vg->vg) || vg_look_up(vg, opts) == STOCK_OK)
+		return STOCK_OK;
 	/* A bare name can also be a pool or an origin in the default VG. */
-	if (vg_name_find(opts, vg->vg) && vg_look_up(vg, opts) != STOCK_OK &&
-	    opts_has_any(opts, "snapshot thin cache") && resolve_vg(NULL, vg->vg))
-		(void)vg_look_up(vg, opts);
+	return opts_has_any(opts, "snapshot thin cache") && resolve_vg(NULL, vg->vg) ?
+	       vg_look_up(vg, opts) : STOCK_FAILED;
 }
 
 /* ---- sizes ---- */

@@ -13,7 +13,7 @@ enum policy_verdict {
 };
 
 /* For an lvcreate of any kind: vg_look_up() of its VG. */
-void policy_find(const struct opts *opts, struct vg_lv *vg);
+int policy_find(const struct opts *opts, struct vg_lv *vg);
 
 enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
 

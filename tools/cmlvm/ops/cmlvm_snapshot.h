@@ -20,8 +20,6 @@ int snapshot_create(struct opts *opts);
 /* ---- cmlvm_snapshot_change.c; @lv may be of any kind ---- */
 
 int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts);
-/* lvconvert --splitsnapshot of a live snapshot. Returns an exit code. */
-int snapshot_split(const struct vg_lv *lv, struct opts *opts);
 /* @lvs are all LVs that the command removes. */
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts);
 

@@ -11,7 +11,6 @@
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
@@ -31,7 +30,7 @@ static int action_run(const char *command, const struct vg_lv *lv, const struct 
 	char action[VG_NAME_MAX + 16];
 
 	(void)snprintf(action, sizeof(action), "%s %s",
-		       words_hold("lvremove lvconvert", command) ? "remove" : "extend", lv->lv);
+		       !strcmp(command, "lvremove") ? "remove" : "extend", lv->lv);
 	return change_run(command, opts, edit, lv,
 			  (struct lv_change){ .kind = "snapshot", .action = action });
 }
@@ -178,21 +177,4 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 		return STOCK_FAILED;
 	one.positional_count = 0;
 	return action_run("lvremove", lv, &one, &(struct change_edit){ .without = "select" });
-}
-
-/* To its origin this is a removal. As in LVM, the store stays active as an LV of its own. */
-int snapshot_split(const struct vg_lv *lv, struct opts *opts)
-{
-	int code = precheck_command("lvconvert", opts);
-
-	if (code != STOCK_OK)
-		return code;
-	if (!clvmd_is_exclusive(lv->vg, lv->origin) ? lv_refuses(lv, opts, DO_CONVERT_LIVE) :
-						      change_is_refused(lv, opts))
-		return STOCK_FAILED;
-	if (!opts_has_any(opts, "yes force") &&
-	    !ask_yes("Do you really want to split off active logical volume %s/%s", lv->vg, lv->lv))
-		return STOCK_FAILED;
-	return action_run("lvconvert", lv, opts, NULL) ?:
-	       act_self(lv->vg, lv->lv, opts, "lvchange", "-Kaey");
 }
