@@ -69,10 +69,9 @@ bool temporary_lease_end(int lease)
 	return is_temporary;
 }
 
-int temporary_make_permanent(const char *dm_uuid, struct cm_errmsg *err)
+void temporary_lease_break(const char *dm_uuid)
 {
 	(void)unlink(path_of(dm_uuid, "lease").text);
-	return temporary_mark_set(dm_uuid, TEMPORARY_NO, err);
 }
 
 bool temporary_is_leased(const char *dm_uuid)

@@ -26,8 +26,9 @@ int temporary_end(const char *vg, const char *lv, struct cm_errmsg *err) CM_MUST
 
 /* Returns a descriptor whose close() ends the lease, or -1. Take it before the activation. */
 int temporary_lease(const char *dm_uuid);
-/* Closes it. False if a user has activated the LV meanwhile. */
+/* Closes it. False if a user's activation has broken it meanwhile. */
 bool temporary_lease_end(int lease);
+void temporary_lease_break(const char *dm_uuid);
 
 /* ---- for clvmd ---- */
 
@@ -40,7 +41,6 @@ enum temporary_mark {
 /* Under the mirror's lock file. 0 or a negative errno with @err. */
 int temporary_mark_set(const char *dm_uuid, enum temporary_mark mark, struct cm_errmsg *err);
 enum temporary_mark temporary_mark_get(const char *dm_uuid);
-int temporary_make_permanent(const char *dm_uuid, struct cm_errmsg *err);
 bool temporary_is_leased(const char *dm_uuid);
 
 #endif

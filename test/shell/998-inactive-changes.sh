@@ -78,6 +78,15 @@ heal_wait
 wait_for 60 'the end of the temporary activation' no_devices
 lvs_remove
 
+echo "== a conversion ends its own activation, but not a user's"
+on 1 'lvcreate -qq -an -Zn -L4M -n m vg && lvconvert -qq -y --type mirror -m1 vg/m'
+check_inactive vg/m 1
+on 1 'lvcreate -qq -an -Zn -L4M -n used vg
+	lvconvert -qq -y --type mirror -m1 vg/used &
+	until [ -e /dev/vg/used ]; do sleep 0.05; done
+	lvchange -asy vg/used && wait $! && test -b /dev/vg/used'
+lvs_remove
+
 echo "== legs on one PV are reported; a change needs no clvmd on idle nodes"
 on 1 lvcreate -y -m1 --alloc anywhere -an --nosync -L4M -n m vg $pv/a 2>&1 | has 'every leg'
 wait_for 60 'the warning' on 1 'cmirrorctl health --cluster | grep "every leg"'

@@ -405,8 +405,10 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 {
 	up.old_mark = up.was_active ? temporary_mark_get(w->dm_uuid) : TEMPORARY_NO;
-	if (!w->own || strcmp(w->own, TEMPORARY_OWN) != 0)
-		return temporary_make_permanent(w->dm_uuid, err);
+	if (!w->own || strcmp(w->own, TEMPORARY_OWN) != 0) {
+		temporary_lease_break(w->dm_uuid);
+		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
+	}
 	up.is_skipped = up.was_active;
 	if (up.is_skipped)
 		return 0;

@@ -20,7 +20,8 @@
 
 static struct {
 	struct vg_lv lv;	/* without a name: none */
-	int lease;		/* -1: clvmd would not end this activation by itself */
+	int lease;
+	bool is_temporary;	/* clvmd would end this activation by itself */
 } joined;
 
 int join_permanently(const struct vg_lv *lv, const struct opts *opts)
@@ -59,6 +60,7 @@ static int temporary_begin(const struct vg_lv *lv, struct cm_errmsg *err)
 	}
 	joined.lv = *lv;
 	joined.lease = lease;
+	joined.is_temporary = true;
 	return 0;
 }
 
@@ -81,10 +83,15 @@ int join_begin(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_FAILED;
 	}
 	interrupts_defer();
+	joined.lease = temporary_lease(origin.lv.dm_uuid);
 	if (join_permanently(&origin.lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
+	if (origin.lv.is_mirror || origin.lv.is_cow_origin) {	/* clvmd took us for a user */
+		(void)close(joined.lease);
+		joined.lease = temporary_lease(origin.lv.dm_uuid);
+	}
 	joined.lv = origin.lv;
-	joined.lease = -1;
+	joined.is_temporary = false;
 	return STOCK_OK;
 }
 
@@ -131,10 +138,10 @@ int join_end(const struct opts *opts, int code)
 	if (!*lv.lv)
 		return code;
 	*joined.lv.lv = '\0';
-	if ((joined.lease >= 0 && !temporary_lease_end(joined.lease)) || !name_update(&lv))
+	if (!temporary_lease_end(joined.lease) || !name_update(&lv))
 		return code;
 	lv.is_cow_origin = true;	/* it may have become one */
-	if (joined.lease < 0 || vg_lv_mode_here(&lv) != VG_LV_CLUSTERED)
+	if (!joined.is_temporary || vg_lv_mode_here(&lv) != VG_LV_CLUSTERED)
 		own = join_leave(&lv, opts);
 	else if (temporary_end(lv.vg, lv.lv, &err))
 		(void)fprintf(stderr, "  WARNING: %s/%s stays active for now: %s\n", lv.vg, lv.lv,

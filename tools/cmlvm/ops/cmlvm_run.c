@@ -5,6 +5,7 @@
 
 #include "lib/activate/former_mirror.h"
 #include "lib/daemon/paths.h"
+#include "lib/daemon/temporary.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
@@ -35,6 +36,16 @@ static void former_mirrors_mark(const char *command, const struct opts *opts, st
 				       former_mirror_is_noted(FORMER_MIRROR_DIR, lv->dm_uuid);
 }
 
+/* clvmd does not see plain LVM activate an LV that another command has joined. */
+static void leases_break(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	const char *mode = opts_has(opts, "test") ? NULL : opts_value(opts, "activate");
+
+	for (size_t i = 0; mode && strchr(mode, 'y') && i < lvs->count; i++)
+		if (lvs->lv[i].lock == VG_LOCK_DLM && !vg_lv_is_ours(&lvs->lv[i]))
+			temporary_lease_break(lvs->lv[i].dm_uuid);
+}
+
 static int run_found(const struct run_command *command, struct opts *opts, char **argv)
 {
 	struct vg_lvs lvs = { NULL, 0 };
@@ -43,6 +54,7 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	int code;
 
 	former_mirrors_mark(argv[0], opts, &lvs);
+	leases_break(&lvs, opts);
 	if (command->is_refused && command->is_refused(&lvs, opts)) {
 		code = STOCK_FAILED;
 	} else if (!vg_lvs_hold_ours(&lvs) ||
