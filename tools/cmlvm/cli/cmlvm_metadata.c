@@ -67,7 +67,7 @@ const struct vg_model *metadata_model_quietly(const char *vg, const struct opts 
 	struct cm_errmsg err;
 	char *text;
 
-	if (is_final && !strcmp(model->src.vg_name, vg))
+	if (is_final && model && !strcmp(model->src.vg_name, vg))
 		return model;
 	text = metadata_cached(vg, NULL, opts);
 	is_from_cache = text;
