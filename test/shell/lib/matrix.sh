@@ -21,7 +21,7 @@ in_node() { on "$1" "v=$v lvm=$lvm slow='$slow'; . /src/test/shell/lib/matrix-no
 
 state_enter() {
 	case $state in
-	stale) on "$owner" cmirrorctl leg offline "$v/m" /dev/mapper/a ;;
+	stale) on "$owner" cmirrorctl leg offline /dev/mapper/a "$v/m" ;;
 	away) array_fail a ;;
 	snapshot | merging) in_node "$owner" 'lvcreate -s -L6m -n s $v/m $c' ;;
 	esac
