@@ -27,6 +27,10 @@ static bool vg_name_find(const struct opts *opts, char vg[VG_NAME_MAX])
 {
 	const char *first = opts->positional_count ? opts->positional[0] : NULL;
 
+	/* LVM explains a name in another VG. */
+	if (first && (opts_has(opts, "mirrors") || opts_is(opts, "type", "mirror")) &&
+	    !opts_has_any(opts, "snapshot thin cache") && resolve_vg(first, vg))
+		return true;
 	for (const struct opt_given *at = opts->given; at < opts->given + opts->given_count; at++)
 		if (words_hold("name thinpool cachepool vdopool", at->name) &&
 		    vg_of_lv(at->value, vg))
