@@ -17,6 +17,7 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <libdevmapper.h>
+#include <sched.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -117,6 +118,9 @@ int main(int argc, char **argv)
 		return 2;
 	if (argc > 4 && argv[3][0] >= '0' && argv[3][0] <= '9')
 		later_ms = strtol(argv[at++], NULL, 10);
+	/* A refresh suspends and resumes within one time slice. */
+	if (!strcmp(getenv("ATPHASE_VERB") ?: "", "refresh") && strcmp(phase, "prepared"))
+		sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){ .sched_priority = 99 });
 	for (int i = 0; i < 60000; i++, wait_ms(1)) {
 		struct dm_info info = look(argv[1], uuid);
 
@@ -129,6 +133,7 @@ int main(int argc, char **argv)
 		    (!strcmp(phase, "loaded") && info.suspended && info.inactive_table) ||
 		    (!strcmp(phase, "resumed") && was_suspended && !info.suspended)) {
 			wait_ms(later_ms);
+			sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 			execvp(argv[at], argv + at);
 			return 127;
 		}
