@@ -99,7 +99,7 @@ static int extend(const struct vg_lv *lv, const struct opts *opts)
 	if (stays_maximal(lv, opts))
 		return STOCK_OK;
 	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &check.snapshot, opts) :
-					       action_run(opts->argv[0], lv, opts, NULL);
+					       action_run("lvextend", lv, opts, NULL);
 }
 
 /* A snapshot server cannot give up a part of its store. */
