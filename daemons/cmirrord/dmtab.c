@@ -266,7 +266,10 @@ static bool lv_read(struct dmtabs *tabs, const struct dmtab_hint *hint)
 	return *name &&
 	       snprintf(layer, sizeof(layer), "%s" DATA_LAYER_NAME, name) < (int)sizeof(layer) &&
 	       device_read(tabs, name, 0) && device_read(tabs, layer, 0) &&
-	       tab_of(tabs, hint->uuid);
+	       (tab_of(tabs, hint->uuid) ||
+		(memcpy(layer + strlen(name), DATA_LAYER_STORE_NAME,
+			sizeof(DATA_LAYER_STORE_NAME)) &&
+		 device_read(tabs, layer, 0) && tab_of(tabs, hint->uuid)));
 }
 
 bool dmtabs_read_near(struct dmtabs *tabs, const struct dmtab_hint *hint, uint32_t count)

@@ -95,6 +95,7 @@ static void serve_status(struct control *control, struct ctl_conn *conn)
 		const struct attachment *attachment = list_entry(link, struct attachment, link);
 		struct csnapd_status status = {
 			.role = attachment->is_wanted ? SNAP_JOINING : SNAP_LEAVING,
+			.is_starting = !attachment->is_restored && !attachment->error,
 		};
 
 		if (attachment->service)

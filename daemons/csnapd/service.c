@@ -9,6 +9,7 @@
 
 #include "base/hash.h"
 
+#define START_MS	10000u	/* as long as I/O may wait without an alarm */
 #define LOCK_RETRY_MS	1000u
 
 /* ---- events ---- */
@@ -120,9 +121,17 @@ static bool multicast_flush(struct service *service)
 	return !service->unsent_bytes;
 }
 
+/* With an older module, that I/O waits instead. */
+static int mode_set(const struct service *service)
+{
+	return ksnap_mode(service->instance.ksnap, CSNAP_MODE_FAIL_FAST |
+			  (service->status.store_is_away ? CSNAP_MODE_STORE_AWAY : 0));
+}
+
 static void step(struct service *service, uint64_t now_ms)
 {
 	struct snap *snap = service->instance.snap;
+	bool was_away = service->status.store_is_away;
 	struct snap_effect effect;
 
 	if (now_ms >= service->tick_ms) {
@@ -137,6 +146,10 @@ static void step(struct service *service, uint64_t now_ms)
 	if (snap_wants_tick(snap) || store_io_wants_tick(&service->io) || service->unsent_bytes)
 		service->tick_ms = earlier(service->tick_ms, now_ms + SNAP_TICK_MS);
 	snap_status(snap, &service->status);
+	if (service->agent.is_connected)
+		service->starting_until_ms = 0;
+	if (service->status.store_is_away != was_away)
+		(void)mode_set(service);
 	if (service->status.health == SNAP_INVALID && !service->is_invalid_in_kernel)
 		service->is_invalid_in_kernel = !ksnap_invalidate(service->instance.ksnap);
 }
@@ -189,6 +202,7 @@ void service_status(const struct service *service, struct csnapd_status *status)
 		.member_count = core->member_count,
 		.port = clu_group_port(service->instance.group),
 		.is_connected = service->agent.is_connected,
+		.is_starting = loop_now_ms(service->instance.loop) < service->starting_until_ms,
 		.is_unreadable = core->store_unreadable,
 		.is_hung = service->io.is_hung,
 		.exceptions = core->exceptions,
@@ -248,7 +262,10 @@ int service_start(struct service *service, struct mark_backend *marks, uint32_t 
 	if (r)
 		return r;
 	service->lock_retry_ms = service->tick_ms = LOOP_NEVER;
+	service->starting_until_ms = loop_now_ms(instance->loop) + START_MS;
 	service->io = (struct store_io){ .instance = instance, .give_up_s = give_up_s };
+	if (!mode_set(service))
+		snap_set_fails_reads(instance->snap);
 	agent_init(&service->agent, instance);
 	server_init(&service->server, instance, clu_group_listener(instance->group));
 	mark_init(&service->mark_read, instance, marks, false);

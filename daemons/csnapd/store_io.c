@@ -2,6 +2,11 @@
 /* store_io.c - see store_io.h. */
 #include "daemons/csnapd/store_io.h"
 
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #define HUNG_MS	10000u	/* as for a mirror leg */
@@ -49,6 +54,8 @@ void store_io_complete(struct store_io *io, const struct csnap_event *event)
 
 	if (event->type == CSNAP_EVENT_IO_DONE)
 		result = SNAP_IO_OK;
+	else if (event->error == -EAGAIN)
+		result = SNAP_IO_CUT_OFF;
 	else if (event->type == CSNAP_EVENT_ORIGIN_ERROR)
 		result = SNAP_IO_ORIGIN_ERROR;
 	io->in_flight--;
@@ -74,6 +81,32 @@ static uint64_t hung_for_ms(struct store_io *io, uint32_t wait_ms)
 	return earlier(wait_ms, now_ms - io->suspended_ms);
 }
 
+/* A mirror drops the leg that hangs, which takes longer than the limit on its path. */
+static bool is_mirrored(const struct instance *instance)
+{
+	char pattern[96], name[256];
+	bool has_leg = false;
+	struct stat store;
+	glob_t found;
+
+	if (fstat(instance->store_fd, &store))
+		return false;
+	(void)snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/slaves/*/dm/name",
+		       major(store.st_rdev), minor(store.st_rdev));
+	if (glob(pattern, GLOB_NOSORT, NULL, &found))
+		return false;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		FILE *file = fopen(found.gl_pathv[i], "re");
+
+		if (!file)
+			continue;
+		has_leg |= fgets(name, sizeof(name), file) && strstr(name, "_mimage_");
+		(void)fclose(file);
+	}
+	globfree(&found);
+	return has_leg;
+}
+
 /* A copy also waits for an origin that is suspended or recovering, so only store I/O counts. */
 void store_io_tick(struct store_io *io)
 {
@@ -92,7 +125,8 @@ void store_io_tick(struct store_io *io)
 			     HUNG_MS / 1000);
 	else if (was_hung && !io->is_hung)
 		instance_log(instance, LG_INFO, "I/O to the snapshot store no longer hangs");
-	if (io->is_hung && io->give_up_s && hung_ms / 1000 >= io->give_up_s)
+	if (io->is_hung && io->give_up_s && hung_ms / 1000 >= io->give_up_s &&
+	    !is_mirrored(instance))
 		snap_store_hung(instance->snap);
 	if (io->in_flight && !state.store_wait_ms && !io->waits_for_origin &&
 	    loop_now_ms(instance->loop) >= io->progress_ms + HUNG_MS) {

@@ -206,6 +206,7 @@ struct cmk_log {
 
 	/* Under the lock from here on. Every I/O reads this part, which rarely changes. */
 	u8 state;			/* enum cmirror_state */
+	u64 wanted_region;		/* with CMIRROR_ASK_REGION */
 	u8 mode, want_mode;		/* enum cmirror_mode */
 	bool oos_durable;
 	bool may_balance;		/* CMIRROR_A_BALANCE; read without the lock */

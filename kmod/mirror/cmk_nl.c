@@ -504,7 +504,7 @@ static int do_bind(struct genl_info *info)
 	lo = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MIN]);
 	hi = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MAX]);
 	if (lo > CMIRROR_VERSION || hi < CMIRROR_VERSION_MIN) {
-		GENL_SET_ERR_MSG(info, "the module supports interface version 1 to 2: update it, "
+		GENL_SET_ERR_MSG(info, "the module supports interface version 1 to 3: update it, "
 				 "or cmirrord");
 		return -EPROTONOSUPPORT;
 	}

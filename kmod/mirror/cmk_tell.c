@@ -174,6 +174,9 @@ static int put_state(struct sk_buff *skb, struct cmk_log *log)
 	     nla_put_u64_64bit(skb, CMIRROR_A_TICK, log->states.tick_asked, CMIRROR_A_PAD) ||
 	     nla_put_u32(skb, CMIRROR_A_JOINED_LEGS, log->states.joined)))
 		return -EMSGSIZE;
+	if (log->ask & CMIRROR_ASK_REGION &&
+	    nla_put_u64_64bit(skb, CMIRROR_A_REGION, log->wanted_region, CMIRROR_A_PAD))
+		return -EMSGSIZE;
 	log->told |= log->ask;
 	return 0;
 }

@@ -68,6 +68,9 @@ static void frontend_exit(struct cmk_log *log)
 	cancel_delayed_work_sync(&target->marking.work);
 	cancel_delayed_work_sync(&target->starved.work);
 	cancel_delayed_work_sync(&target->rewriting.work);
+	cancel_delayed_work_sync(&target->unsettled.work);
+	cancel_delayed_work_sync(&target->stalled.work);
+	cancel_delayed_work_sync(&target->held.work);
 	drain_workqueue(target->wq);
 	cmk_inflight_destroy(log);
 }
@@ -127,6 +130,7 @@ static int workers_create(struct target *target)
 	INIT_WORK(&target->event_work, event_work);
 	cmk_writes_init(target);
 	cmk_reads_init(target);
+	cmk_stable_init(target);
 	cmk_degraded_init(target);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
@@ -179,6 +183,7 @@ static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return r;
 	}
 	cmk_buffers_inherit(target);
+	cmk_registry_add(target, disk_devt(disk_of(ti)));
 	target->had_nowait = CMK_TARGET_NOWAIT && bdev_nowait(disk_of(ti)->part0);
 	ti->num_flush_bios = 1;
 	/* A leg that is missing now may return with a write cache. */
@@ -194,6 +199,7 @@ static void target_dtr(struct dm_target *ti)
 {
 	struct target *target = ti->private;
 
+	cmk_registry_remove(target);
 	cmk_destroy(target->log);
 	target_free(target);
 }
@@ -253,12 +259,20 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->failed_legs = 0;
 	io->reached_legs = 0;
 	io->tries = 0;
+	io->is_from_server = csnap_current_is_server();
+	io->fails_fast = io->is_from_server || csnap_bio_has(bio, REQ_CSNAP_FAIL_FAST);
+	if (unlikely(io->fails_fast)) {
+		io->start_jiffies = jiffies;
+		bio->bi_opf &= ~REQ_RAHEAD;
+	}
 	if (unlikely(bio_op(bio) == REQ_OP_DISCARD) && !cmk_discard_accept(io)) {
 		bio_endio(bio);
 		return DM_MAPIO_SUBMITTED;
 	}
 	regions_set(io);
-	if (bio_op(bio) == REQ_OP_READ)
+	if (bio_op(bio) == REQ_OP_READ && csnap_bio_has(bio, REQ_CSNAP_STABLE))
+		cmk_map_stable_read(io);
+	else if (bio_op(bio) == REQ_OP_READ)
 		cmk_map_read(io);
 	else if (bio_has_data(bio))
 		data_write_map(io);

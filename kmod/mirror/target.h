@@ -8,6 +8,8 @@
  *	target_discard.c	which parts of a discard reach the legs
  *	target_buffer.c	the target's own copy of a write's data
  *	target_read.c	read balancing and retries
+ *	target_stable.c	reads that wait until the legs are equal
+ *	target_registry.c	which devices are mirrors
  *	target_latency.c	timing reads, and telling which legs are slow
  *	target_resync.c	copying the regions that this node has claimed
  *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
@@ -26,6 +28,7 @@
 #include "mirror/cmk.h"
 #include "mirror/copier.h"
 #include "compat/block.h"
+#include "shared/csnap_mirror.h"
 
 #define WRITE_REGIONS_MAX	64	/* bounds the time under a lock, and resync waits */
 #define WRITE_SECT_MAX		8192	/* of a write with data, which may have to be copied */
@@ -117,6 +120,7 @@ enum verdict {
 	IO_QUEUED,
 	IO_REQUEUE,
 	IO_FAIL,
+	IO_DECLINE,	/* REQ_CSNAP_FAIL_FAST */
 };
 
 enum suspend_kind {
@@ -157,9 +161,14 @@ struct target {
 	struct target_queue rereading;	/* reads that failed on a leg */
 	struct work_struct event_work;
 
+	dev_t dev;
+	struct hlist_node by_dev;
+
 	/* Log format 2 */
 	struct target_queue stalled;	/* I/O that waits for a change of the leg states */
 	struct target_queue probing;	/* I/O whose error may be a bad range */
+	struct target_queue unsettled;	/* reads of a snapshot that wait for a copy */
+	u64 no_wait_until;		/* jiffies: one of those has waited in vain */
 	struct mutex probe_mutex;	/* of probe_page */
 	struct page *probe_page;
 	u32 dropped_legs;
@@ -181,10 +190,11 @@ struct target_io {
 	unsigned long failed_legs;
 	blk_status_t status[TARGET_LEGS_MAX];	/* of these */
 	u32 reached_legs;		/* that have the write, or have it in flight */
+	bool fails_fast, is_from_server;	/* csnap_mirror.h */
 	u8 read_leg;
 	u8 tries;			/* that ended in a bad range on every leg */
 	u64 start_ns;			/* of a timed read, else 0 */
-	unsigned long start_jiffies;	/* of any read */
+	unsigned long start_jiffies;	/* of any read, and if @fails_fast */
 } __aligned(__alignof__(struct bio));
 
 /* The log's part of a table line. */
@@ -223,6 +233,14 @@ void cmk_write_complete(struct target_io *io, blk_status_t status);
 bool cmk_may_balance(const struct cmk_log *log);
 void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
+
+/* ---- target_registry.c ---- */
+void cmk_registry_add(struct target *target, dev_t dev);
+void cmk_registry_remove(struct target *target);
+
+/* ---- target_stable.c ---- */
+void cmk_stable_init(struct target *target);
+void cmk_map_stable_read(struct target_io *io);
 
 /* ---- target_latency.c: any context ---- */
 void cmk_latency_reset(struct leg_latency *latency);
@@ -325,6 +343,8 @@ static inline bool target_may_requeue(const struct target *target)
 
 static inline blk_status_t verdict_status(enum verdict verdict)
 {
+	if (verdict == IO_DECLINE)
+		return BLK_STS_AGAIN;
 	return verdict == IO_REQUEUE ? BLK_STS_DM_REQUEUE : BLK_STS_IOERR;
 }
 
@@ -332,6 +352,10 @@ static inline void target_io_end(struct target_io *io, blk_status_t status)
 {
 	if (io->buffer)
 		cmk_buffer_release(io);
+	if (unlikely(io->is_from_server) && status == BLK_STS_IOERR)
+		status = BLK_STS_TRANSPORT;
+	else if (unlikely(io->is_from_server) && status == BLK_STS_DM_REQUEUE)
+		status = BLK_STS_IOERR;
 	io->bio->bi_status = status;
 	bio_endio(io->bio);
 }

@@ -9,6 +9,7 @@
 
 /* A short outage may end between an error and the test read, which then suggests a bad range. */
 #define BAD_RANGE_TRIES 3
+#define FAIL_FAST_AFTER (10 * HZ)	/* the cluster keeps the leg, so this node is yielding */
 
 static bool is_read(const struct target_io *io)
 {
@@ -35,6 +36,13 @@ enum verdict cmk_stall(struct target_io *io, struct target_queue *queue)
 	bool can_continue = cmk_readable(log) && cmk_writable(log) & log->log_legs &&
 			    !log->log_failed;
 
+	if (io->fails_fast) {
+		if (!can_continue)
+			return csnap_bio_has(io->bio, REQ_CSNAP_STORE) ? IO_FAIL : IO_DECLINE;
+		if (time_after(jiffies, io->start_jiffies + FAIL_FAST_AFTER))
+			return IO_DECLINE;
+		queue_delayed_work(target->wq, &queue->work, HZ);
+	}
 	if (target_may_requeue(target))
 		return IO_REQUEUE;
 	if (target->suspend == SUSPEND_FLUSH && !can_continue)
@@ -85,7 +93,8 @@ static void write_continue(struct target_io *io)
 	missing = target_io_missing(io);
 	if (missing & log->states.failed)
 		verdict = cmk_stall(io, &io->target->stalled);
-	if (verdict == IO_REQUEUE || verdict == IO_FAIL)
+	/* Whoever asks to fail fast writes the range again before relying on it. */
+	if (verdict == IO_REQUEUE || (verdict == IO_FAIL && !io->fails_fast))
 		log->states.abandoned |= missing & log->states.failed;
 	spin_unlock_irq(&log->lock);
 	if (!missing)

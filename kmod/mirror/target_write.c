@@ -200,6 +200,8 @@ static enum verdict hold(struct target_io *io, bool needs_new_table)
 {
 	struct target *target = io->target;
 
+	if (io->fails_fast && needs_new_table && cmk_has_leg_states(target->log))
+		return IO_DECLINE;
 	if (target_may_requeue(target))
 		return IO_REQUEUE;
 	if (target->suspend == SUSPEND_FLUSH && needs_new_table)

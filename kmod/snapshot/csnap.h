@@ -11,6 +11,7 @@
 #include <linux/net.h>
 
 #include "compat/workqueue.h"
+#include "shared/csnap_mirror.h"
 #include "uapi/csnap_ioctl.h"
 #include "uapi/csnap_wire.h"
 
@@ -76,6 +77,7 @@ struct csnap_slot {
 struct csnap_store {
 	unsigned int chunk_shift;
 	bool is_invalid;
+	u32 mode;			/* CSNAP_MODE_* */
 	struct csnap_cache cache;
 	sector_t origin_sect;
 	char id[CSNAP_ID_BYTES];
@@ -167,7 +169,7 @@ int csnap_target_message(struct dm_target *ti, unsigned int argc, char **argv, c
 			 unsigned int maxlen);
 int csnap_target_iterate_devices(struct dm_target *ti, iterate_devices_callout_fn fn, void *data);
 /* The status for a bio that may not wait for a server now, or BLK_STS_OK if it may. */
-blk_status_t csnap_target_refusal(const struct csnap_target *target);
+blk_status_t csnap_target_refusal(const struct csnap_target *target, const struct bio *bio);
 /* Shortens a bio that is being mapped to at most @count chunks. */
 void csnap_bio_limit(struct bio *bio, const struct csnap_store *store, u32 count);
 /* These two work in any context. */
@@ -176,6 +178,7 @@ void csnap_bio_put(struct csnap_bio *io);
 
 extern struct target_type csnap_origin_type, csnap_origin_reported;
 extern struct target_type csnap_snapshot_type, csnap_snapshot_reported;
+extern struct target_type csnap_queue_type;
 
 /* ---- csnap_request.c ---- */
 

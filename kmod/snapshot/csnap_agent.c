@@ -57,10 +57,26 @@ static int agent_attach(struct agent *agent, const void __user *user)
 	return r;
 }
 
+static int mode_set(struct csnap_store *store, u32 mode)
+{
+	struct csnap_target *snapshot;
+
+	if (mode & ~(CSNAP_MODE_FAIL_FAST | CSNAP_MODE_STORE_AWAY))
+		return -EINVAL;
+	mutex_lock(&store->mutex);
+	WRITE_ONCE(store->mode, mode);
+	if (mode & CSNAP_MODE_STORE_AWAY)
+		list_for_each_entry(snapshot, &store->snapshots, link)
+			csnap_requests_cancel(store, snapshot);
+	mutex_unlock(&store->mutex);
+	return 0;
+}
+
 static int agent_command(struct agent *agent, unsigned int command, void __user *user)
 {
 	struct csnap_state state;
 	struct csnap_io io;
+	u32 mode;
 	s32 fd;
 
 	if (!agent->store)
@@ -85,6 +101,10 @@ static int agent_command(struct agent *agent, unsigned int command, void __user 
 		if (copy_from_user(&io, user, sizeof(io)))
 			return -EFAULT;
 		return csnap_copier_submit(agent->copier, &io);
+	case CSNAP_IOC_MODE:
+		if (copy_from_user(&mode, user, sizeof(mode)))
+			return -EFAULT;
+		return mode_set(agent->store, mode);
 	default:
 		return -ENOTTY;
 	}
@@ -167,8 +187,10 @@ static int agent_release(struct inode *inode, struct file *file)
 {
 	struct agent *agent = file->private_data;
 
-	if (agent->store)
+	if (agent->store) {
+		mode_set(agent->store, 0);
 		csnap_copier_close(agent->copier);
+	}
 	kfree(agent);
 	return 0;
 }

@@ -7,6 +7,7 @@
  */
 #include <linux/file.h>
 #include <linux/module.h>
+#include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <linux/uaccess.h>
 
@@ -20,6 +21,10 @@
 static unsigned int snapshot_copy_kib = CSNAP_IO_BYTES_MAX / 1024;
 module_param(snapshot_copy_kib, uint, 0644);
 MODULE_PARM_DESC(snapshot_copy_kib, "Maximum buffer size of one copy to a snapshot's store");
+
+#define SUSPEND_WAIT	(5 * HZ)
+
+static char server_mark;	/* its address marks a thread, which enters no file system */
 
 enum job_state { JOB_FREE, JOB_RUNNING, JOB_DONE };
 
@@ -117,12 +122,18 @@ static void transfer_end(struct bio *bio)
 		complete(&job->transferred);
 }
 
+bool csnap_current_is_server(void)
+{
+	return current->journal_info == &server_mark;
+}
+
 /* Submits the buffer's bytes from @at to before @end. */
 static void run_submit(struct job *job, struct file *device, blk_opf_t opf, sector_t sector, u32 at,
 		       u32 end)
 {
 	struct bio *bio = bio_alloc_bioset(bdev_of(device), PFN_UP(end) - PFN_DOWN(at), opf,
 					   GFP_NOIO, &job->copier->bios);
+	unsigned int noio;
 
 	bio->bi_iter.bi_sector = sector;
 	bio->bi_end_io = transfer_end;
@@ -134,7 +145,15 @@ static void run_submit(struct job *job, struct file *device, blk_opf_t opf, sect
 		at += len;
 	}
 	atomic_inc(&job->pending);
+	noio = memalloc_noio_save();
+	if (opf & REQ_RAHEAD) {
+		if (device == job->copier->cow)
+			csnap_bio_mark(bio, REQ_CSNAP_STORE);
+		current->journal_info = &server_mark;
+	}
 	submit_bio(bio);
+	current->journal_info = NULL;
+	memalloc_noio_restore(noio);
 }
 
 static sector_t extent_start(const struct job *job, const struct file *device, u32 i)
@@ -142,8 +161,16 @@ static sector_t extent_start(const struct job *job, const struct file *device, u
 	return device == job->copier->cow ? job->extent[i].store_sect : job->extent[i].origin_sect;
 }
 
+/* Idle, because the device may be suspended for any length of time. */
+static int transfer_wait(struct job *job)
+{
+	if (!atomic_dec_and_test(&job->pending))
+		wait_for_completion_state(&job->transferred, TASK_IDLE);
+	return blk_status_to_errno(job->status);
+}
+
 /* Transfers one buffer full, beginning @first sectors into the concatenated extents. */
-static int transfer(struct job *job, struct file *device, blk_opf_t opf, u32 first)
+static int transfer_once(struct job *job, struct file *device, blk_opf_t opf, u32 first)
 {
 	u32 limit = first + job->page_count * PAGE_SECTORS, end = 0, i = 0;
 	struct blk_plug plug;
@@ -162,10 +189,39 @@ static int transfer(struct job *job, struct file *device, blk_opf_t opf, u32 fir
 				   to_bytes(min(end, limit) - first));
 	}
 	blk_finish_plug(&plug);
-	/* Idle, because the device may be suspended for any length of time. */
-	if (!atomic_dec_and_test(&job->pending))
-		wait_for_completion_state(&job->transferred, TASK_IDLE);
-	return blk_status_to_errno(job->status);
+	return transfer_wait(job);
+}
+
+static int flush_once(struct job *job, struct file *device, blk_opf_t opf)
+{
+	job->status = BLK_STS_OK;
+	atomic_set(&job->pending, 1);
+	run_submit(job, device, opf, 0, 0, 0);
+	return transfer_wait(job);
+}
+
+static bool fails_fast(const struct job *job, struct file *device)
+{
+	return READ_ONCE(job->copier->store->mode) & CSNAP_MODE_FAIL_FAST &&
+	       cmk_is_mirror(bdev_of(device)->bd_dev);
+}
+
+/* Waits for a suspended mirror here, and not for long; see csnap_current_is_server(). */
+static int transfer(struct job *job, struct file *device, blk_opf_t opf, u32 first)
+{
+	unsigned long end = jiffies + SUSPEND_WAIT;
+
+	if (fails_fast(job, device))
+		opf |= REQ_RAHEAD;
+	do {
+		int r = opf & REQ_PREFLUSH ? flush_once(job, device, opf) :
+					     transfer_once(job, device, opf, first);
+
+		if (r != -EIO || !(opf & REQ_RAHEAD))
+			return r;
+		schedule_timeout_idle(HZ / 100);
+	} while (time_before(jiffies, end) && !READ_ONCE(job->copier->is_closed));
+	return -EAGAIN;
 }
 
 /* No write begins after the agent is closed, and each one keeps the store's lock until it ends. */
@@ -186,7 +242,10 @@ static int store_transfer(struct job *job, blk_opf_t opf, u32 first)
 	job->is_at_store = true;
 	job->store_jiffies = jiffies;
 	spin_unlock(&copier->lock);
-	r = transfer(job, copier->cow, opf, first);
+	/* After a preflush, device-mapper would submit the data from a thread of its own. */
+	r = opf & REQ_PREFLUSH ? transfer(job, copier->cow, opf & ~REQ_FUA, 0) : 0;
+	if (!r)
+		r = transfer(job, copier->cow, opf & ~REQ_PREFLUSH, first);
 	spin_lock(&copier->lock);
 	job->is_at_store = false;
 	spin_unlock(&copier->lock);
@@ -211,6 +270,16 @@ static int job_copy(struct job *job)
 	return r;
 }
 
+/* Then no write could go on, even without the snapshot. The job's extents are spent. */
+static bool origin_is_cut_off(struct job *job)
+{
+	job->len_sect = CSNAP_CHUNK_SECT_MIN;
+	job->extent[0] = (struct csnap_extent) { .len_sect = job->len_sect };
+	job->extent_count = 1;
+	return fails_fast(job, job->copier->origin) &&
+	       transfer(job, job->copier->origin, REQ_OP_READ, 0) == -EAGAIN;
+}
+
 static void job_work(struct work_struct *work)
 {
 	struct job *job = container_of(work, struct job, work);
@@ -223,6 +292,8 @@ static void job_work(struct work_struct *work)
 		r = store_transfer(job, REQ_OP_READ, 0);
 	else
 		r = store_transfer(job, REQ_OP_WRITE | REQ_SYNC | REQ_PREFLUSH | REQ_FUA, 0);
+	if (r && r != -EAGAIN && origin_is_cut_off(job))
+		r = -EAGAIN;
 	job->event.error = r;
 	spin_lock(&copier->lock);
 	job->state = JOB_DONE;
@@ -435,7 +506,7 @@ void csnap_copier_close(struct csnap_copier *copier)
 	bool is_idle;
 
 	spin_lock(&copier->lock);
-	copier->is_closed = true;
+	WRITE_ONCE(copier->is_closed, true);
 	lock_put(copier);
 	is_idle = !copier->running;
 	spin_unlock(&copier->lock);

@@ -28,11 +28,16 @@ int csnap_register(void)
 	r = type_register(&csnap_snapshot_type, &csnap_snapshot_reported, "snapshot");
 	if (r)
 		goto err_origin;
-	r = misc_register(&csnap_agent_device);
+	r = dm_register_target(&csnap_queue_type);
 	if (r)
 		goto err_snapshot;
+	r = misc_register(&csnap_agent_device);
+	if (r)
+		goto err_queue;
 	return 0;
 
+err_queue:
+	dm_unregister_target(&csnap_queue_type);
 err_snapshot:
 	dm_unregister_target(&csnap_snapshot_type);
 err_origin:
@@ -45,6 +50,7 @@ err_wq:
 void csnap_unregister(void)
 {
 	misc_deregister(&csnap_agent_device);
+	dm_unregister_target(&csnap_queue_type);
 	dm_unregister_target(&csnap_snapshot_type);
 	dm_unregister_target(&csnap_origin_type);
 	destroy_workqueue(csnap_wq);

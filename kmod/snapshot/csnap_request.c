@@ -30,7 +30,7 @@ void csnap_request_submit(struct csnap_store *store, struct csnap_request *reque
 	request->count = csnap_chunk_count(store, owner->bio);
 	/* Both conditions are set before requests_end() takes this lock. */
 	spin_lock_irqsave(&store->lock, flags);
-	if (csnap_target_refusal(owner->target)) {
+	if (csnap_target_refusal(owner->target, owner->bio)) {
 		WRITE_ONCE(owner->was_cancelled, true);
 	} else if (!READ_ONCE(store->is_invalid)) {
 		atomic_inc(&owner->pending);
@@ -104,14 +104,23 @@ void csnap_requests_restart(struct csnap_store *store)
 	WRITE_ONCE(store->slots_used, 0);
 }
 
+/* Under store->lock. Reads that have failed keep their slots, but must not hide every write. */
+static struct csnap_request *queue_first(struct csnap_store *store, bool only_write)
+{
+	struct csnap_request *request;
+
+	request = list_first_entry_or_null(&store->queue, struct csnap_request, link);
+	return request && only_write && request->type == CSNAP_LOOKUP ? NULL : request;
+}
+
 /* Ends the requests that an answer to another one has made unnecessary. */
-static struct csnap_request *queue_pop(struct csnap_store *store)
+static struct csnap_request *queue_pop(struct csnap_store *store, bool only_write)
 {
 	struct csnap_request *request;
 
 	for (;;) {
 		spin_lock_irq(&store->lock);
-		request = list_first_entry_or_null(&store->queue, struct csnap_request, link);
+		request = queue_first(store, only_write);
 		if (request)
 			list_del(&request->link);
 		else
@@ -133,7 +142,7 @@ u32 csnap_requests_encode(struct csnap_store *store)
 
 		if (slot->count)
 			continue;
-		slot->request = queue_pop(store);
+		slot->request = queue_pop(store, i == CSNAP_WINDOW - 1);
 		if (!slot->request)
 			break;
 		slot->type = slot->request->type;

@@ -110,6 +110,7 @@ static int map_uncached(struct csnap_target *target, struct bio *bio)
 	}
 	if (bio_init_clone(target->origin->bdev, &state->origin_read, bio, GFP_NOIO))
 		return DM_MAPIO_KILL;
+	csnap_bio_mark(&state->origin_read, REQ_CSNAP_STABLE);
 	state->origin_read.bi_end_io = origin_read_end;
 	submit_bio_noacct(&state->origin_read);
 	return DM_MAPIO_SUBMITTED;

@@ -6,9 +6,11 @@
 
 /* ---- bios that wait for a server ---- */
 
-blk_status_t csnap_target_refusal(const struct csnap_target *target)
+blk_status_t csnap_target_refusal(const struct csnap_target *target, const struct bio *bio)
 {
-	if (READ_ONCE(target->is_aborted))
+	if (READ_ONCE(target->is_aborted) ||
+	    (target->cow && bio_op(bio) == REQ_OP_READ &&
+	     READ_ONCE(target->store[0]->mode) & CSNAP_MODE_STORE_AWAY))
 		return BLK_STS_IOERR;
 	return dm_noflush_suspending(target->ti) ? BLK_STS_DM_REQUEUE : BLK_STS_OK;
 }
@@ -46,7 +48,7 @@ void csnap_bio_put(struct csnap_bio *io)
 /* After an interrupted suspend, device-mapper would turn a requeue into an error. */
 static void bio_cancelled(struct csnap_bio *io)
 {
-	io->bio->bi_status = csnap_target_refusal(io->target);
+	io->bio->bi_status = csnap_target_refusal(io->target, io->bio);
 	if (io->bio->bi_status)
 		bio_endio(io->bio);
 	else

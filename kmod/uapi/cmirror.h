@@ -37,7 +37,7 @@
 
 /* What this header describes. Both sides name a range, the highest common one is spoken. */
 #define CMIRROR_VERSION_MIN	1
-#define CMIRROR_VERSION		2	/* adds BALANCE, WATCH and LEGS */
+#define CMIRROR_VERSION		3	/* 2 adds BALANCE, WATCH and LEGS; 3 adds ASK_REGION */
 
 #define CMIRROR_UUID_BYTES	129	/* with the NUL */
 #define CMIRROR_ARGS_BYTES	256	/* with the NUL */
@@ -255,6 +255,7 @@ enum cmirror_op {
 #define CMIRROR_ASK_LEGS	0x1000U	/* FAILED_LEGS, JOINED_LEGS; over with LEGS */
 #define CMIRROR_ASK_TICK	0x2000U	/* TICK: advance the generation; over with LEGS */
 #define CMIRROR_ASK_TICK_NOW	0x4000U	/* with ASK_TICK: do not wait for another node's */
+#define CMIRROR_ASK_REGION	0x8000U	/* REGION: a read waits for its copy */
 
 /* Since the table was loaded. */
 struct cmirror_stats {

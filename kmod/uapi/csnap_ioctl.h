@@ -77,10 +77,15 @@ struct csnap_state {
 	__u64 connections;
 };
 
+/* The flags of CSNAP_IOC_MODE, which older modules lack. Closing the agent clears them. */
+#define CSNAP_MODE_FAIL_FAST	1u	/* the agent's I/O gets EAGAIN from a cut-off mirror */
+#define CSNAP_MODE_STORE_AWAY	2u	/* snapshot reads that need the server fail */
+
 #define CSNAP_IOC_ATTACH	_IOW(0xfd, 0xc0, struct csnap_attach)
 #define CSNAP_IOC_CONNECT	_IOW(0xfd, 0xc1, __s32)
 #define CSNAP_IOC_INVALIDATE	_IO(0xfd, 0xc2)
 #define CSNAP_IOC_STATE		_IOR(0xfd, 0xc3, struct csnap_state)
 #define CSNAP_IOC_SUBMIT	_IOW(0xfd, 0xc4, struct csnap_io)
+#define CSNAP_IOC_MODE		_IOW(0xfd, 0xc5, __u32)
 
 #endif

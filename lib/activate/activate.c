@@ -92,8 +92,8 @@ int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struc
 {
 	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid,
 				       .has_minor = act->mir->has_minor, .minor = act->mir->minor };
-	int r = act->mir->snapshot_count ? data_layer_create(act->mir, err) :
-					   dmdev_create_empty(&create, err);
+	int r = act->mir->snapshot_count || act->mir->is_store ? data_layer_create(act->mir, err) :
+								 dmdev_create_empty(&create, err);
 
 	act->table.device = data_device_for(act->mir);
 	act->is_mirror_up = !r;
@@ -320,7 +320,7 @@ int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg
 				       .is_hidden = true, .cookie = cookie };
 	struct dmdev_info info;
 	struct tables t;
-	int r = tables_build(NULL, store, &t, err);
+	int r = tables_build(NULL, store, &t, err) ?: store->seg_count ? 0 : -ENODEV;
 	bool is_missing = r && r != -ENOMEM && r != -ENOSPC;
 
 	create.target = is_missing ? &error : t.target;
@@ -537,10 +537,22 @@ static int part_down(struct mir_dev dev, const char *mirror_uuid, uint32_t *cook
 	return dmdev_remove(uuid, PART_RETRY_MS, cookie, err);
 }
 
+int act_subs_down(const char *dm_uuid, const struct mir_live *live, uint32_t *cookie,
+		  struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	int first = 0;
+
+	write_only_down(live->leg, live->leg_count, cookie);
+	for (uint32_t i = 0; i < mir_live_sub_count(live); i++)
+		keep_first(&first, part_down(mir_live_sub_at(live, i), dm_uuid, cookie,
+					     first ? &ignored : err));
+	return first;
+}
+
 int act_down(const char *dm_uuid, uint32_t retry_ms, struct cm_errmsg *err)
 {
 	struct dmdev_info info;
-	struct cm_errmsg ignored;
 	struct mir_live live;
 	uint32_t cookie = 0;
 	int first;
@@ -553,10 +565,7 @@ int act_down(const char *dm_uuid, uint32_t retry_ms, struct cm_errmsg *err)
 	if (!first) {
 		/* The parts' nodes must not be probed by udev any more when they go. */
 		dmdev_udev_wait(&cookie);
-		write_only_down(live.leg, live.leg_count, &cookie);
-		for (uint32_t i = 0; i < mir_live_sub_count(&live); i++)
-			keep_first(&first, part_down(mir_live_sub_at(&live, i), dm_uuid, &cookie,
-						     first ? &ignored : err));
+		first = act_subs_down(dm_uuid, &live, &cookie, err);
 	}
 	dmdev_udev_wait(&cookie);
 	return first;

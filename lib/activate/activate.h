@@ -96,5 +96,8 @@ int act_probe(const char *dm_uuid, struct dmdev_info *info, struct mir_live *liv
  * -EIO, -EBADMSG.
  */
 int act_down(const char *dm_uuid, uint32_t retry_ms, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Only the sub-LVs of a table that is gone. It does not wait for udev. */
+int act_subs_down(const char *dm_uuid, const struct mir_live *live, uint32_t *cookie,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

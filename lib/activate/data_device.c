@@ -11,7 +11,7 @@
 #define REMOVE_RETRY_MS 10000U
 #define SUB_LV_SUFFIX "-real"
 
-static const char *const layers[] = { DATA_LAYER_MIRROR, DATA_LAYER_PLAIN };
+static const char *const layers[] = { DATA_LAYER_MIRROR, DATA_LAYER_PLAIN, (DATA_LAYER_STORE) };
 
 static struct data_device with_suffix(const char *dm_uuid, const char *suffix)
 {
@@ -34,10 +34,27 @@ struct data_device data_device_of(const char *dm_uuid)
 	return with_suffix(dm_uuid, "");
 }
 
+int data_device_lv_info(const char *dm_uuid, struct dmdev_info *info, struct cm_errmsg *err)
+{
+	int r = dmdev_info(with_suffix(dm_uuid, DATA_LAYER_STORE).uuid, info, err);
+
+	return r || info->exists ? r : dmdev_info(dm_uuid, info, err);
+}
+
+bool data_layer_has_suffix(const char *suffix)
+{
+	for (size_t i = 0; i < CM_ARRAY_COUNT(layers); i++)
+		if (!strcmp(suffix, layers[i]))
+			return true;
+	return !strcmp(suffix, DATA_LAYER_STORE_NAME);
+}
+
 struct data_device data_device_for(const struct mir *mir)
 {
 	const char *layer = mir->is_plain ? DATA_LAYER_PLAIN : DATA_LAYER_MIRROR;
 
+	if (mir->is_store)
+		return with_suffix(mir->dm_uuid, DATA_LAYER_STORE);
 	return with_suffix(mir->dm_uuid, mir->snapshot_count ? layer : "");
 }
 
@@ -70,7 +87,8 @@ int data_layer_create(const struct mir *mir, struct cm_errmsg *err)
 
 	if (r || info.exists)
 		return r;
-	if (snprintf(name, sizeof(name), "%s" DATA_LAYER_NAME, mir->dm_name) < (int)sizeof(name))
+	if (snprintf(name, sizeof(name), "%s%s", mir->dm_name,
+		     mir->is_store ? DATA_LAYER_STORE_NAME : DATA_LAYER_NAME) < (int)sizeof(name))
 		return dmdev_create_empty(&create, err);
 	cm_err_set(err, "the name of %s/%s is too long for an origin", mir->vg_name, mir->lv_name);
 	return -ENAMETOOLONG;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * data_device.h - the device that maps an LV's own segments, such as its mirror table. That is the
- * LV's device, or while it has snapshots the layer below it, VG-LV-real.
+ * LV's device, or while it has snapshots the layer below it, VG-LV-real. For a snapshot it is the
+ * store, VG-LV-cow.
  *
  * The layer of a mirror has LVM's UUID, so that lvs finds Cpy%Sync. That of a plain LV has another
  * one: LVM then fails on its name before it loads any table, as it does on a mirror's legs.
@@ -15,6 +16,8 @@
 #define DATA_LAYER_NAME		"-real"
 #define DATA_LAYER_MIRROR	"-real"		/* suffixes of the UUID */
 #define DATA_LAYER_PLAIN	"-cmreal"
+#define DATA_LAYER_STORE	"-" MIR_STORE_LAYER
+#define DATA_LAYER_STORE_NAME	"-cow"
 
 struct data_device {
 	char uuid[DMDEV_UUID_BYTES];
@@ -22,6 +25,11 @@ struct data_device {
 
 /* As this node runs the LV @dm_uuid. A layer without a live table does not count. */
 struct data_device data_device_of(const char *dm_uuid);
+/* The device that exists while @dm_uuid is active. A merging snapshot has only its store. */
+int data_device_lv_info(const char *dm_uuid, struct dmdev_info *info,
+			struct cm_errmsg *err) CM_MUST_CHECK;
+/* Is @suffix that of a layer's UUID or name? */
+bool data_layer_has_suffix(const char *suffix);
 /* As the metadata describes it. */
 struct data_device data_device_for(const struct mir *mir);
 bool data_device_is_layer(const struct data_device *device);

@@ -61,9 +61,14 @@ static void state_read(struct local_store *store)
 {
 	struct multipath_state path = { .has_path = true };
 	struct dmdev_info queue = { .exists = false };
+	char uuid[DMDEV_UUID_BYTES], status[DMDEV_PARAMS_BYTES];
 
-	if (device_find(store->dm_uuid, "-" LOCAL_STORE_QUEUE_LAYER, &queue))
-		(void)multipath_read(queue.name, &path);
+	(void)snprintf(uuid, sizeof(uuid), "%.68s-" LOCAL_STORE_QUEUE_LAYER, store->dm_uuid);
+	if (device_find(store->dm_uuid, "-" LOCAL_STORE_QUEUE_LAYER, &queue) &&
+	    !multipath_read(queue.name, &path) && dmdev_status(uuid, status)) {
+		path.has_path = !strstr(status, "failed");
+		path.queues = strstr(status, "queue");
+	}
 	if (!target_read(store->dm_uuid, queue.dev, store))
 		store->is_merging = target_read(store->origin_uuid, queue.dev, store);
 	store->is_held = !path.has_path && (path.queues || store->is_merging);

@@ -11,6 +11,7 @@
 #include "lib/device/dmdev.h"
 
 #define LOCAL_STORE_QUEUE_LAYER "cmque"	/* in the dm uuid of VG-SNAPSHOT-que */
+#define LOCAL_STORE_QUEUE_TARGET "csnap-queue"
 
 struct local_store {
 	char dm_uuid[DMDEV_UUID_BYTES], origin_uuid[DMDEV_UUID_BYTES];

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* real_layer.h - while an LV has snapshots, its own table is in the device VG-LV-real. */
+/* real_layer.h - an origin's own table is in the device VG-LV-real, and a store's in VG-LV-cow. */
 #ifndef CM_MIRROR_REAL_LAYER_H
 #define CM_MIRROR_REAL_LAYER_H
 
@@ -17,7 +17,8 @@ static inline int real_layer_top_len(const char *dm_name)
 			continue;
 		if (dm_name[len + 1] == '-')
 			len++;
-		else if (++separators == 2 && !strcmp(dm_name + len, DATA_LAYER_NAME))
+		else if (++separators == 2 && (!strcmp(dm_name + len, DATA_LAYER_NAME) ||
+					       !strcmp(dm_name + len, DATA_LAYER_STORE_NAME)))
 			break;
 	}
 	return len;

@@ -382,6 +382,7 @@ struct cml_km {
 	bool oos_durable;
 	bool may_balance;
 	bool copies_lost; /* it is copying for a claim that nobody knows any more */
+	uint64_t wanted; /* region + 1 for whose copy a read waits, or 0 */
 	uint64_t oos_lo, oos_hi; /* changed since */
 	/* Regions + 1 for which OOS_SET was sent, and has not come back; 0 = a free place */
 	uint64_t failed[CMIRROR_LIST_MAX];

@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#define WANTED_REGIONS 4u	/* a backup reads on */
+
 static struct cml_persist_inst *kept_of(struct cml *log, const struct cml_inst *inst)
 {
 	return &log->persist->inst[inst - log->inst];
@@ -73,6 +75,15 @@ static uint64_t first_unclaimed(const struct cml *log, uint64_t from)
 	return r;
 }
 
+/* A snapshot's read waits for this copy, so it comes first, whatever the pace and the limits. */
+static bool read_waits(const struct cml *log)
+{
+	uint64_t region_nr = log->km.wanted - 1;
+
+	return region_nr < log->region_count && bits_test(&log->oos, region_nr) &&
+	       first_unclaimed(log, region_nr) == region_nr;
+}
+
 /*
  * A claim is long only by regions that are out of sync, and has no more than its share of the
  * @left ones that nobody claims: all members come to their end together.
@@ -82,6 +93,7 @@ static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 	uint64_t short_max = cml_claim_short_max(log);
 	uint64_t long_max = cml_pace_long_regions(&log->pace, log->cmn->now_ms, short_max);
 	uint64_t hi = lo + cml_pace_regions(&log->pace, short_max), share = left / whole_count(log);
+	uint64_t limit = read_waits(log) ? WANTED_REGIONS : cml_throttle_regions(log);
 	uint32_t i;
 
 	if (hi > log->region_count)
@@ -92,8 +104,8 @@ static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 	while (hi - lo < long_max && hi - lo < share && hi < log->region_count &&
 	       bits_test(&log->oos, hi))
 		hi++;
-	if (hi - lo > cml_throttle_regions(log))
-		hi = lo + cml_throttle_regions(log);
+	if (hi - lo > limit)
+		hi = lo + limit;
 	for (i = 0; i < CML_CLAIMS_MAX; i++)
 		if (log->claim[i].id && log->claim[i].lo > lo && log->claim[i].lo < hi)
 			hi = log->claim[i].lo;
@@ -159,8 +171,9 @@ static bool may_propose(struct cml *log)
 	       log->cmn->now_ms >= log->claim_due_ms && log->oos_count && cml_claims_allowed(log) &&
 	       cml_oos_is_durable(log) && /* with protocol 1 nobody else looks */
 	       log->leave.step == CML_LEAVE_NONE && log->legs_known && wants_work(log) &&
-	       has_room(log) && is_half_done(log) && cml_throttle_allows(log) &&
-	       cml_pace_allows(&log->pace, log->cmn->now_ms, has_work(log));
+	       has_room(log) &&
+	       (read_waits(log) || (is_half_done(log) && cml_throttle_allows(log) &&
+				    cml_pace_allows(&log->pace, log->cmn->now_ms, has_work(log))));
 }
 
 /* Towards the end of a resync, at every event: that must not cost a walk through the bitmap. */
@@ -184,7 +197,7 @@ static void propose(struct cml *log)
 		log->claim_from = 0;
 		return;
 	}
-	lo = first_unclaimed(log, log->claim_from);
+	lo = first_unclaimed(log, read_waits(log) ? log->km.wanted - 1 : log->claim_from);
 	if (lo == log->region_count && log->claim_from) {
 		log->claim_from = 0;
 		lo = first_unclaimed(log, 0);

@@ -26,6 +26,7 @@ void conf_defaults(struct conf *conf)
 			      .daemon_return_timeout_module_s = 300,
 			      .log_format = 2,
 			      .scrub_percent = 3,
+			      .snapshot_store_wait_s = 10,
 			      .self_fence = CONF_FENCE_REBOOT,
 			      .repair_delay_s = CONF_REPAIR_DELAY_S};
 }
@@ -170,6 +171,12 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 			conf->no_path_timeout_s = (uint32_t)number;
 		return r;
 	}
+	if (!strcmp(key, "snapshot_store_wait")) {
+		r = number_apply(node, 86400, &number, err);
+		if (!r)
+			conf->snapshot_store_wait_s = (uint32_t)number;
+		return r;
+	}
 	if (!strcmp(key, "log_format"))
 		return format_apply(node, conf, err);
 	if (!strcmp(key, "scrub_percent"))
@@ -181,7 +188,7 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
 		   "log_format, no_path_timeout, preferred_pv_tag, proxy_witness, repair_delay, "
-		   "scrub_percent, self_fence", key);
+		   "scrub_percent, self_fence, snapshot_store_wait", key);
 	return -EINVAL;
 }
 

@@ -39,6 +39,7 @@ struct conf {
 	uint32_t repair_delay_s;		/* repair_delay = seconds, 0 = never */
 	bool is_repair_delay_set;		/* then degraded mirrors are repaired too */
 	uint32_t log_format;			/* log_format = 1|2: the newest to use */
+	uint32_t snapshot_store_wait_s;		/* snapshot_store_wait = seconds */
 	uint32_t no_path_timeout_s;		/* no_path_timeout = seconds, 0 = never */
 	bool proxy_witness;			/* proxy_witness = 0|1 */
 	uint32_t scrub_percent;			/* scrub_percent = 1..100 */

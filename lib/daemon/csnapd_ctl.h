@@ -48,6 +48,7 @@ struct csnapd_status {
 	uint32_t member[CSNAPD_MEMBERS_MAX];
 	uint32_t port;			/* on this node */
 	bool is_connected;		/* this node's kernel, to the server */
+	bool is_starting;		/* just attached, so it need not have a server yet */
 	bool is_unreadable, is_hung;	/* the store, on this node */
 	uint64_t exceptions, used_chunks, store_chunks;
 	uint64_t memory_bytes;

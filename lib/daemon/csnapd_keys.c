@@ -40,6 +40,7 @@ static const struct field fields[] = {
 	FIELD("members", MEMBERS, member),
 	FIELD("port", U32, port),
 	FIELD("connected", FLAG, is_connected),
+	FIELD("starting", FLAG, is_starting),
 	FIELD("unreadable", FLAG, is_unreadable),
 	FIELD("hung", FLAG, is_hung),
 	FIELD("exceptions", U64, exceptions),

@@ -18,7 +18,7 @@ static const struct key {
 	KEY(TEXT, "make", make), KEY(TEXT, "split", split), KEY(TEXT, "config", config),
 	KEY(TEXT, "vote", vote), KEY(TEXT, "logpvs", log_pvs),
 	KEY(NUMBER, "regions", region_sect), KEY(NUMBER, "wrap", wrap_region_sect),
-	KEY(NUMBER, "logextents", log_extents),
+	KEY(NUMBER, "logextents", log_extents), KEY(NUMBER, "storelegs", store_legs),
 	KEY(FLAG, "empty", is_empty), KEY(FLAG, "mirrorlog", needs_log_copies),
 	KEY(FLAG, "trymirrorlog", wants_log_copies), KEY(FLAG, "repair", is_repair),
 	KEY(FLAG, "replace", is_replace), KEY(FLAG, "failed", drops_failed),
@@ -112,7 +112,8 @@ bool lv_change_allocates(const struct lv_change *change)
 bool lv_change_frees(const struct lv_change *change)
 {
 	return change->op == CHANGE_RESIZE || change->op == CHANGE_REDUCE ||
-	       change->op == CHANGE_REMOVE || *change->leave || change->needs_log_copies ||
+	       change->op == CHANGE_REMOVE || *change->leave ||
+	       (change->needs_log_copies && !change->store_legs) ||
 	       (*change->log && !change->wrap_region_sect) ||
 	       (!strcmp(change->kind, "move") && !*change->make);
 }

@@ -166,26 +166,6 @@ static void find_mirror(struct mir_edit *e)
 		e->list_end = e->list_end->next;
 }
 
-static int put_line(const char *line, void *file)
-{
-	return fprintf(file, "%s\n", line) > 0;
-}
-
-static int write_text(struct mir_edit *e, char **out)
-{
-	size_t size;
-	FILE *file = open_memstream(out, &size);
-	bool is_written;
-
-	if (!file)
-		return -ENOMEM;
-	is_written = dm_config_write_node(e->tree->root, put_line, file);
-	if (!fclose(file) && is_written)
-		return 0;
-	free(*out);
-	return -ENOMEM;
-}
-
 /* Keys that need quotes lose them in writing: what cannot be read again is not given out. */
 static int check_text(struct mir_edit *e, const char *text)
 {
@@ -228,11 +208,10 @@ static int edit_text(struct mir_edit *e, mir_edit_fn *fn, const void *arg, char 
 	r = fn(e, arg);
 	if (!r)
 		r = notsynced_drop(e);
-	if (!r)
-		r = write_text(e, &text);
 	if (r)
 		return r;
-	r = check_text(e, text);
+	text = metadata_print(e->tree, true);
+	r = text ? check_text(e, text) : -ENOMEM;
 	if (r)
 		free(text);
 	else

@@ -51,6 +51,8 @@ int mir_edit_id_renew(struct mir_edit *e, struct dm_config_node *lv) CM_MUST_CHE
 struct dm_config_node *mir_edit_parse(struct mir_edit *e, const char *text);
 /* Remove the LVs of the mirror's log, if it has one. */
 void mir_edit_log_unlink(struct mir_edit *e);
+/* mir_wrap.c: a hidden copy of @lv, behind it, gets the name of leg @nr. */
+int mir_edit_leg_clone(struct mir_edit *e, struct dm_config_node *lv, uint32_t nr) CM_MUST_CHECK;
 /* mir_wrap.c: @seg becomes the only segment of @lv. */
 void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg);
 /* mir_adopt.c: the name for the mirror's log, or NULL without memory. */

@@ -53,7 +53,8 @@ static int pv_add(struct spread *s, const struct dm_config_node *node)
 		return -ENOMEM;
 	pv->key = node->key;
 	pv->domain = domain_of_pv(s->edit->mir->tag, tags, uuid);
-	pv->is_missing = mir_src_has_word(node, "flags", "MISSING");
+	pv->is_missing = mir_src_has_word(node, "flags", "MISSING") ||
+			 strstr(s->request->offline ?: "", uuid);
 	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
 		struct extent_range range = extent_range_parse(ranges + 1, count);
 

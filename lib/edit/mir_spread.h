@@ -15,6 +15,7 @@ struct spread_request {
 	bool avoids_log;
 	uint64_t log_extents;		/* to be left free on a PV of each leg, if possible */
 	bool allows_missing;		/* the mirror will be able to run degraded */
+	const char *offline;		/* UUIDs of PVs that count as missing, or NULL */
 };
 
 /*

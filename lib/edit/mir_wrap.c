@@ -7,17 +7,16 @@
 
 #include "lib/edit/mir_edit_int.h"
 
-/* A hidden copy of @lv, behind it. */
-static int leg_make(struct mir_edit *e, struct dm_config_node *lv)
+int mir_edit_leg_clone(struct mir_edit *e, struct dm_config_node *lv, uint32_t nr)
 {
-	size_t size = strlen(lv->key) + sizeof("_mimage_0");
+	size_t size = strlen(e->mir->lv_name) + sizeof("_mimage_0");
 	struct dm_config_node *leg = dm_config_clone_node(e->tree, lv, 0);
 	char *name = dm_pool_alloc(e->src.mem, size);
 	int r;
 
 	if (!leg || !name)
 		return -ENOMEM;
-	(void)snprintf(name, size, "%s_mimage_0", lv->key);
+	(void)snprintf(name, size, "%s_mimage_%u", e->mir->lv_name, nr % MIR_LEGS_MAX);
 	if (mir_edit_child(e->lvs, name, false)) {
 		cm_err_set(e->src.err, "logical volume %s/%s exists already", e->src.vg_name, name);
 		return -EEXIST;
@@ -27,6 +26,8 @@ static int leg_make(struct mir_edit *e, struct dm_config_node *lv)
 	leg->sib = lv->sib;
 	lv->sib = leg;
 	r = mir_edit_id_renew(e, leg);
+	if (!r && e->mir->is_store && !mir_src_is_writable(leg))
+		r = mir_edit_word_set(e, leg, "status", "WRITE", true);
 	return r ? r : mir_edit_hide(e, leg);
 }
 
@@ -69,7 +70,7 @@ static int wrap(struct mir_edit *e, const void *arg)
 	int r;
 
 	if (!e->mir->is_plain || !e->mir->is_visible ||
-	    (!e->mir->snapshot_count && mir_src_is_in_use(&e->src, lv->key))) {
+	    (!e->mir->snapshot_count && !e->mir->is_store && mir_src_is_in_use(&e->src, lv->key))) {
 		cm_err_set(e->src.err, "%s/%s is %s", e->src.vg_name, lv->key,
 			   e->mir->is_plain ? "used by another logical volume" : "already a "
 										 "mirror");
@@ -77,7 +78,7 @@ static int wrap(struct mir_edit *e, const void *arg)
 	}
 	r = mir_edit_regions_check(e, *region_sect);
 	if (!r)
-		r = leg_make(e, lv);
+		r = mir_edit_leg_clone(e, lv, 0);
 	if (r)
 		return r;
 	seg = segment_make(e, lv->sib->key, *region_sect);

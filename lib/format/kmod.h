@@ -44,6 +44,7 @@ struct kmod_look {
 	uint32_t failed_legs, joined_legs;	/* log format 2 */
 	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
 	uint64_t tick;				/* 0 = an older module */
+	uint64_t wanted_region;			/* with CMIRROR_ASK_REGION */
 	struct cmirror_stats stats;
 };
 

@@ -8,6 +8,8 @@
 
 #define FLAG_STORE_UNREADABLE	1u
 #define FLAG_MARK_WRITTEN	2u
+#define FLAG_STORE_FAILED	4u
+#define FLAG_FAILS_READS	8u
 
 static void prefix_encode(struct buf_wr *wr, uint32_t magic)
 {
@@ -36,6 +38,8 @@ void snap_announce_encode(uint8_t buf[SNAP_ANNOUNCE_BYTES], const struct snap_an
 	wr_u32(&wr, announce->health);
 	wr_u32(&wr, announce->cause);
 	wr_u32(&wr, (announce->store_unreadable ? FLAG_STORE_UNREADABLE : 0) |
+		    (announce->store_failed ? FLAG_STORE_FAILED : 0) |
+		    (announce->fails_reads ? FLAG_FAILS_READS : 0) |
 		    (announce->mark_written ? FLAG_MARK_WRITTEN : 0));
 	wr_u64(&wr, announce->view_nr);
 	wr_u64(&wr, announce->store_chunks);
@@ -63,6 +67,8 @@ int snap_announce_decode(const uint8_t *buf, size_t len_bytes, struct snap_annou
 	got.cause = rd_u32(&rd);	/* a later release may know more causes */
 	flags = rd_u32(&rd);
 	got.store_unreadable = flags & FLAG_STORE_UNREADABLE;
+	got.store_failed = flags & FLAG_STORE_FAILED;
+	got.fails_reads = flags & FLAG_FAILS_READS;
 	got.mark_written = flags & FLAG_MARK_WRITTEN;
 	got.view_nr = rd_u64(&rd);
 	got.store_chunks = rd_u64(&rd);

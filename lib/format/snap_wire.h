@@ -40,6 +40,8 @@ struct snap_announce {
 	enum snap_health health;
 	enum snap_cause cause;
 	bool store_unreadable;
+	bool store_failed;	/* although this node is not cut off */
+	bool fails_reads;	/* while the store is away */
 	bool mark_written;	/* begun and finished within this membership */
 	uint64_t view_nr;
 	uint64_t store_chunks;

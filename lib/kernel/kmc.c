@@ -526,6 +526,7 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	(void)bytes_of(attrs.at[CMIRROR_A_LEG_ERRORS], look->leg_error, sizeof(look->leg_error));
 	look->joined_legs = u32_of(&attrs, CMIRROR_A_JOINED_LEGS);
 	look->tick = u64_of(&attrs, CMIRROR_A_TICK);
+	look->wanted_region = u64_of(&attrs, CMIRROR_A_REGION);
 	look->flush_id = u64_of(&attrs, CMIRROR_A_FLUSH);
 	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);
 	look->void_count = bytes_of(attrs.at[CMIRROR_A_VOIDS], look->voids, sizeof(look->voids)) /

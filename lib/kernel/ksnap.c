@@ -99,6 +99,11 @@ int ksnap_invalidate(struct ksnap *ksnap)
 	return call(ksnap, CSNAP_IOC_INVALIDATE, NULL);
 }
 
+int ksnap_mode(struct ksnap *ksnap, uint32_t mode)
+{
+	return call(ksnap, CSNAP_IOC_MODE, &mode);
+}
+
 int ksnap_state(struct ksnap *ksnap, struct csnap_state *state)
 {
 	return call(ksnap, CSNAP_IOC_STATE, state);

@@ -62,15 +62,18 @@ char *discards_command(const struct mir *mir, const struct vgtext_pvs *pvs, bool
 	if (!command_begin(&command, mir->vg_name))
 		return NULL;
 	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
-		if (only_absent && !vgtext_pv_is_absent(pv))
-			continue;
+		bool is_due = !only_absent || vgtext_pv_is_absent(pv);
+
 		command.range_count = 0;
-		if (mir->is_plain)
+		if (is_due && mir->is_plain)
 			ranges_add(&command, &mir->self, pv, pvs->extent_sect);
-		for (uint32_t i = 0; i < mir_sub_count(mir); i++)
+		for (uint32_t i = 0; is_due && i < mir_sub_count(mir); i++)
 			ranges_add(&command, mir_sub_at(mir, i), pv, pvs->extent_sect);
+		/* LVM's lvremove leaves a mirrored store to clvmd. */
 		for (uint32_t i = 0; i < mir->snapshot_count; i++)
-			ranges_add(&command, &mir->snapshot[i].store, pv, pvs->extent_sect);
+			for_each_store_sub(sub, &mir->snapshot[i])
+				if (is_due || mir->snapshot[i].mirror)
+					ranges_add(&command, sub, pv, pvs->extent_sect);
 	}
 	return command_end(&command);
 }

@@ -17,14 +17,17 @@ static const struct dm_config_node *child_find(const struct dm_config_node *node
 	return node;
 }
 
-static const char *key_of(const struct dm_config_node *lv, enum lv_key by)
+const char *lv_index_key(const struct dm_config_node *lv, enum lv_key by)
 {
 	const struct dm_config_node *node;
 
 	if (by == LV_BY_NAME)
 		return lv->v ? NULL : lv->key;
-	node = by == LV_BY_UUID ? child_find(lv, "id") :
-				  child_find(child_find(lv, "segment1"), "origin");
+	node = child_find(lv, by == LV_BY_UUID ? "id" : "segment1");
+	if (by == LV_BY_ORIGIN)
+		node = child_find(node, "origin");
+	else if (by == LV_BY_STORE)
+		node = child_find(node, "cow_store") ?: child_find(node, "merging_store");
 	return node && node->v && node->v->type == DM_CFG_STRING ? node->v->v.str : NULL;
 }
 
@@ -41,7 +44,7 @@ static size_t entries_fill(const struct dm_config_node *lvs, enum lv_key by, str
 	size_t count = 0;
 
 	for (const struct dm_config_node *lv = lvs->child; lv; lv = lv->sib) {
-		entry[count] = (struct lv_entry){ key_of(lv, by), lv, count };
+		entry[count] = (struct lv_entry){ lv_index_key(lv, by), lv, count };
 		count += entry[count].key != NULL;
 	}
 	entry[count] = (struct lv_entry){ .lv = NULL };

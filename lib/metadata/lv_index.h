@@ -15,7 +15,10 @@ struct lv_entry {
 	size_t position;	/* in the text, which orders equal keys */
 };
 
-enum lv_key { LV_BY_NAME, LV_BY_UUID, LV_BY_ORIGIN, LV_KEY_COUNT };
+enum lv_key { LV_BY_NAME, LV_BY_UUID, LV_BY_ORIGIN, LV_BY_STORE, LV_KEY_COUNT };
+
+/* NULL if @lv has none. The LV with a snapshot segment has the last two. */
+const char *lv_index_key(const struct dm_config_node *lv, enum lv_key by);
 
 struct lv_index;
 

@@ -5,13 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/metadata/store_layer.h"
+
 #define SHORT_TEXT_BYTES 16384U
 
 struct dm_config_tree *metadata_parse(const char *text)
 {
 	struct dm_config_tree *tree = dm_config_create();
 
-	if (!tree || dm_config_parse_without_dup_node_check(tree, text, text + strlen(text)))
+	if (!tree || (dm_config_parse_without_dup_node_check(tree, text, text + strlen(text)) &&
+		      (!strstr(text, STORE_LAYER_SUFFIX "\"") || store_layers_remove(tree))))
 		return tree;
 	dm_config_destroy(tree);
 	return NULL;
@@ -31,4 +34,23 @@ struct dm_config_tree *metadata_parse_head(const char *text)
 		free(head);
 	}
 	return tree ? tree : metadata_parse(text);
+}
+
+static int line_put(const char *line, void *file)
+{
+	return fprintf(file, "%s\n", line) > 0;
+}
+
+char *metadata_print(struct dm_config_tree *tree, bool with_layers)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *file = open_memstream(&text, &size);
+	bool is_written = file && (!with_layers || store_layers_insert(tree)) &&
+			  dm_config_write_node(tree->root, line_put, file);
+
+	if (file && !fclose(file) && is_written)
+		return text;
+	free(text);
+	return NULL;
 }

@@ -3,16 +3,19 @@
  * metadata_parse.h - parse VG metadata in linear time.
  *
  * dm_config_from_string() merges repeated sections, which is quadratic in the number of LVs. LVM
- * writes none, and skips that step too. Both functions return NULL or a tree for
+ * writes none, and skips that step too. Both parsers return NULL or a tree for
  * dm_config_destroy().
  */
 #ifndef CM_MIRROR_METADATA_PARSE_H
 #define CM_MIRROR_METADATA_PARSE_H
 
 #include <libdevmapper.h>
+#include <stdbool.h>
 
 struct dm_config_tree *metadata_parse(const char *text);
 /* The VG's own values and its PVs. The LVs may be left out. */
 struct dm_config_tree *metadata_parse_head(const char *text);
+/* For free(), or NULL. A text that is to be committed needs the layers of store_layer.h. */
+char *metadata_print(struct dm_config_tree *tree, bool with_layers);
 
 #endif

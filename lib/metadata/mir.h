@@ -83,6 +83,7 @@ struct mir_snapshot {
 	uint32_t minor;
 	bool is_marked_invalid, has_broken_merge;
 	struct mir_sub store;	/* the snapshot LV's own extents, as its -cow device */
+	struct mir *mirror;	/* of a mirrored store, which then has no segments in @store */
 };
 
 struct mir {
@@ -126,6 +127,9 @@ struct mir {
 	uint32_t snapshot_count;
 	struct mir_snapshot *snapshot;
 	const struct mir_snapshot *merging;	/* one of them, or NULL */
+	bool is_store, is_merging;	/* it is a snapshot, and this describes its store */
+	uint32_t chunk_sect;		/* of a store */
+	const char *top_name, *top_dm_uuid;	/* what is activated: itself, or a store's origin */
 	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
 	 * are they wanted. */
 	uint32_t stray_count;
@@ -191,6 +195,12 @@ static inline const struct mir_sub *mir_sub_at(const struct mir *mir, uint32_t i
 {
 	return index < mir->leg_count ? &mir->leg[index] : &mir->log_copy[index - mir->leg_count];
 }
+
+/* The sub-LVs of a store, or else the store itself. NULL after the last. */
+const struct mir_sub *mir_store_sub_next(const struct mir_snapshot *snapshot,
+					 const struct mir_sub *sub);
+#define for_each_store_sub(sub, snapshot) for (const struct mir_sub *(sub) = NULL; \
+					       ((sub) = mir_store_sub_next(snapshot, sub));)
 
 /* Hash of the ordered leg uuids, as in `legs=` of the table line; never 0. */
 uint64_t mir_legs_hash(const struct mir *mir);

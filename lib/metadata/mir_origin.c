@@ -16,6 +16,57 @@ static const char *with_layer(struct mir_src *src, const char *base, const char 
 	return text;
 }
 
+int mir_src_origin(struct mir_src *src, struct mir *mir)
+{
+	const struct dm_config_node *link = lv_index_find(src->index, LV_BY_STORE, mir->lv_name);
+	const struct dm_config_node *origin;
+	char uuid[MIR_UUID_BYTES];
+	const char *dm_name;
+
+	mir->top_name = mir->lv_name;
+	mir->top_dm_uuid = mir->dm_uuid;
+	if (!link)
+		return 0;
+	origin = mir_src_lv(src, lv_index_key(link, LV_BY_ORIGIN) ?: "");
+	if (!origin) {
+		cm_err_set(src->err, "the metadata lacks the origin of %s/%s", src->vg_name,
+			   mir->lv_name);
+		return -EBADMSG;
+	}
+	mir->is_store = mir->is_visible = true;
+	mir->is_merging = dm_config_find_node(link->child, "segment1/merging_store");
+	mir->chunk_sect = (uint32_t)dm_config_find_int(link->child, "segment1/chunk_size", 0);
+	/* These belong to the snapshot's device. */
+	mir->is_read_only = mir->has_minor = false;
+	mir->read_ahead_sect = -1;
+	mir->top_name = mir_src_join(src, origin->key, "");
+	if (!mir->top_name)
+		return -ENOMEM;
+	return mir_src_uuid(src, origin, uuid) ?:
+	       mir_src_dm_names(src, origin->key, uuid, &dm_name, &mir->top_dm_uuid);
+}
+
+static int store_fill(struct mir_src *src, const char *name, struct mir_snapshot *snapshot)
+{
+	const struct dm_config_node *lv = mir_src_lv(src, name);
+	struct mir *mirror;
+	int r;
+
+	if (!lv || !lv_index_find(src->index, LV_BY_STORE, name) ||
+	    strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "mirror") != 0)
+		return mir_src_sub(src, name, &snapshot->store);
+	mirror = snapshot->mirror = dm_pool_zalloc(src->mem, sizeof(*mirror));
+	r = mirror ? mir_src_fill(src, name, mirror) : -ENOMEM;
+	if (r)
+		return r;
+	snapshot->store = (struct mir_sub){
+		.lv_name = mirror->lv_name, .dm_name = mirror->dm_name, .dm_uuid = mirror->dm_uuid,
+		.len_sect = mirror->len_sect, .is_read_only = !mir_src_is_writable(lv),
+	};
+	memcpy(snapshot->store.uuid, mirror->lv_uuid, MIR_UUID_BYTES);
+	return 0;
+}
+
 static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 			 struct mir_snapshot *snapshot)
 {
@@ -28,7 +79,7 @@ static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 	if (!r)
 		r = mir_src_u64(src, seg, "extent_count", &extents);
 	if (!r)
-		r = mir_src_sub(src, name, store);
+		r = store_fill(src, name, snapshot);
 	if (r)
 		return r;
 	if (!chunk_sect || chunk_sect > UINT32_MAX || !extents ||
@@ -95,4 +146,17 @@ const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *
 		    !strcmp(mir->snapshot[i].dm_uuid, name_or_uuid))
 			return &mir->snapshot[i];
 	return NULL;
+}
+
+const struct mir_sub *mir_store_sub_next(const struct mir_snapshot *snapshot,
+					 const struct mir_sub *sub)
+{
+	const struct mir *mirror = snapshot->mirror;
+	uint32_t index = 0;
+
+	if (!mirror)
+		return sub ? NULL : &snapshot->store;
+	while (sub && mir_sub_at(mirror, index++) != sub)
+		continue;
+	return index < mir_sub_count(mirror) ? mir_sub_at(mirror, index) : NULL;
 }

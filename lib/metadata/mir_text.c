@@ -19,7 +19,7 @@ static int fill_segment(struct mir_src *src, const struct dm_config_node *lv, st
 static int fill_images(struct mir_src *src, const struct dm_config_node *seg, const struct mir *mir,
 		       struct mir_sub *image, uint32_t *count);
 
-static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
+int mir_src_fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 {
 	const struct dm_config_node *lv = mir_src_lv(src, lv_name);
 	int r;
@@ -36,11 +36,15 @@ static int fill(struct mir_src *src, const char *lv_name, struct mir *mir)
 	if (!r)
 		r = fill_tags(src, lv, mir);
 	if (!r)
+		r = mir_src_origin(src, mir);
+	if (!r && !mir->is_store)
 		r = mir_src_snapshots(src, mir);
 	if (!r)
 		r = fill_segment(src, lv, mir);
 	if (!r)
 		r = move_read(src, mir);
+	for (uint32_t i = 0; mir->is_store && i < mir->leg_count; i++)
+		mir->leg[i].is_read_only = false;
 	return r ? r : mir_src_strays(src, mir);
 }
 
@@ -59,7 +63,7 @@ static int from_tree(const struct dm_config_tree *tree, const char *vg_name, con
 	r = mir ? mir_src_open(&src, tree) : -ENOMEM;
 	if (!r) {
 		src.index = lv_index_of(tree, src.lvs);
-		r = src.index ? fill(&src, lv_name, mir) : -ENOMEM;
+		r = src.index ? mir_src_fill(&src, lv_name, mir) : -ENOMEM;
 	}
 	if (r) {
 		dm_pool_destroy(src.mem);

@@ -49,6 +49,8 @@ static void message_keep(int level, const char *text)
 {
 	const struct vgtext_pvs *shadow = kept.command->shadow;
 
+	if (kept.command->is_silent)
+		return;
 	/* The effects of SETTINGS and --lockopt. */
 	if (strstr(text, "NOT backed up") || strstr(text, "Ignoring duplicate config value") ||
 	    strstr(text, "Activation disabled") || strstr(text, " lock in lvmlockd"))
@@ -137,6 +139,8 @@ static int words_run(const char *bytes, size_t size, struct cm_errmsg *err)
 		}
 		word[count++] = bytes + at;
 	}
+	if (kept.command->is_silent)
+		return lvm_here_exec(word, count, message_keep, err);
 	kept.file = open_memstream(&kept.bytes, &kept.size);
 	if (!kept.file)
 		return -ENOMEM;
@@ -151,7 +155,8 @@ int shadow_command_run(const struct shadow_command *command, struct cm_errmsg *e
 	FILE *words = open_memstream(&bytes, &size);
 	int r;
 
-	shadow_command_report(NULL);
+	if (!command->is_silent)
+		shadow_command_report(NULL);
 	cm_err_set(err, "out of memory");
 	if (!words)
 		return -ENOMEM;

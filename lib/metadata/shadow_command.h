@@ -12,6 +12,7 @@ struct shadow_command {
 	const struct vgtext_pvs *real, *shadow;
 	const char *file;		/* replaces the value of --file */
 	bool drops_test;		/* run it without its --test */
+	bool is_silent;		/* the messages of the previous command stay */
 };
 
 /* What follows @option in the last word that begins with it, or NULL. */

@@ -93,7 +93,7 @@ int shadow_text_move(const char *text, const struct vgtext_pvs *from, const stru
 int shadow_text_set_reservation(char **text, const char *source)
 {
 	const char *wanted = strstr(source, "\npr = [") ?: "", *rest;
-	const char *at = strstr(*text, "\npr = [");
+	const char *at = strstr(*text, "\npr = [") ?: strstr(*text, "\npr=[");
 	char *edited;
 
 	rest = at ? strchrnul(at + 1, '\n') : strstr(*text, "\nextent_size");

@@ -13,6 +13,7 @@
 #include "lib/device/memory_disk.h"
 #include "lib/lvm/archive.h"
 #include "lib/lvm/lvm_config.h"
+#include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/shadow_command.h"
 #include "lib/metadata/shadow_text.h"
 #include "lib/metadata/vgtext_write.h"
@@ -50,17 +51,32 @@ static bool may_extend(const char *command)
 	return !strcmp(command, "lvextend") || !strcmp(command, "lvresize");
 }
 
-bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *command)
+/* LVM would change the linear LV on top, and not the mirror. */
+static bool reshapes_store(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
+{
+	char name[MIR_DM_NAME_BYTES + 2];
+	size_t i = 1;
+
+	while (i < count && *word[i] == '-')
+		i++;
+	if (!pvs || !pvs->layered || i == count ||
+	    !(may_extend(*word) || !strcmp(*word, "lvreduce")))
+		return false;
+	(void)snprintf(name, sizeof(name), "/%s/", basename(word[i]));
+	return strstr(pvs->layered, name);
+}
+
+bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
 {
 	static const char *const refused[] = { "lvconvert", "lvcreate", "lvextend", "lvreduce",
 					       "lvrename", "lvresize", "vgcfgrestore" };
 	bool is_refused = false, is_partial = false;
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(refused); i++)
-		is_refused |= !strcmp(command, refused[i]);
+		is_refused |= !strcmp(*word, refused[i]);
 	for (uint32_t i = 0; pvs && i < pvs->count; i++)
 		is_partial |= vgtext_pv_is_absent(&pvs->pv[i]);
-	return is_refused && is_partial;
+	return (is_refused && is_partial) || reshapes_store(pvs, word, count);
 }
 
 void shadow_vg_select(const char *vg_name, const struct vgtext_pvs *pvs)
@@ -219,14 +235,14 @@ static int allocate(struct run *run, struct cm_errmsg *err)
 	return r;
 }
 
-/* The file of vgcfgrestore is moved to the shadow too. */
-static int restore(struct run *run, const char *path, struct cm_errmsg *err)
+/* The file of vgcfgrestore is moved to the shadow too. Frees @text, which may be NULL. */
+static int restore(struct run *run, char *text, struct cm_errmsg *err)
 {
-	char *text = file_text(path), *moved = NULL;
+	char *moved = NULL;
 	struct memory_file file = { .fd = -1 };
 	int r = -EIO;
 
-	cm_err_set(err, "cannot copy %s", path);
+	cm_err_set(err, "cannot copy the new metadata of %s", shadow.vg_name);
 	if (text)
 		r = shadow_text_move(text, shadow.real, &shadow.pvs, &moved, err);
 	run->command.file = file.path;
@@ -276,10 +292,44 @@ static int change_shadow(struct run *run, struct cm_errmsg *err)
 
 	allocation_restrict(run);
 	if (file)
-		return restore(run, file, err);
+		return restore(run, file_text(file), err);
 	if (may_extend(run->command.word[0]) || !strcmp(run->command.word[0], "lvcreate"))
 		return allocate(run, err);
 	return attempt(run, err);
+}
+
+static char *reprinted(const char *text, bool with_layers)
+{
+	struct dm_config_tree *tree = metadata_parse(text);
+	char *printed = tree ? metadata_print(tree, with_layers) : NULL;
+
+	if (tree)
+		dm_config_destroy(tree);
+	return printed;
+}
+
+/* The command sees the store as a mirror. LVM then validates and formats the layered result. */
+static int change_store(struct run *run, struct cm_errmsg *err)
+{
+	const char *const word[] = { "vgcfgrestore", "--yes", "--force", "--file=",
+				     shadow.vg_name };
+	struct run again = *run;
+	int r;
+
+	run->before = reprinted(again.before, false);
+	cm_err_set(err, "out of memory");
+	r = run->before ? change_shadow(run, err) : -ENOMEM;
+	free(run->before);
+	run->before = again.before;
+	if (r || !run->after || shadow_command_option(&run->command, "--test"))
+		return r;
+	again.command.word = word;
+	again.command.count = CM_ARRAY_COUNT(word);
+	again.command.is_silent = true;
+	r = restore(&again, reprinted(run->after, true), err);
+	free(run->after);
+	run->after = again.after;
+	return r;
 }
 
 int shadow_vg_exec(const char *const *word, size_t count, lvm_message_fn *message,
@@ -294,7 +344,8 @@ int shadow_vg_exec(const char *const *word, size_t count, lvm_message_fn *messag
 	if (!r)
 		r = disks_open(run.before, err);
 	if (!r)
-		r = change_shadow(&run, err);
+		r = reshapes_store(shadow.real, word, count) ? change_store(&run, err) :
+							       change_shadow(&run, err);
 	if (!r && run.after && !is_test)
 		r = commit(&run, message, err);
 	if (is_test && run.command.drops_test)

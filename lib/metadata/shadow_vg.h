@@ -20,8 +20,8 @@
  */
 #define SHADOW_ABSENT_LEGS "--absent-legs"
 
-/* Would LVM refuse @command for a VG with these PVs, and can it run on the shadow? */
-bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *command);
+/* Would LVM refuse the command for a missing PV, or mistake a mirrored store for a linear LV? */
+bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, size_t count);
 
 /* Names the VG for shadow_vg_exec(). @pvs, from vgcfgbackup on this node, is borrowed. */
 void shadow_vg_select(const char *vg_name, const struct vgtext_pvs *pvs);

@@ -90,8 +90,8 @@ int transaction_exec(const char *const *word, size_t count, lvm_message_fn *mess
 	if (!config)
 		return -ENOMEM;
 	held.may_have_committed |= !is_test;
-	r = shadow_vg_is_needed(held.pvs, word[0]) ? shadow_vg_exec(all, n, message, err) :
-						     lvm_here_exec(all, n, message, err);
+	r = shadow_vg_is_needed(held.pvs, all, n) ? shadow_vg_exec(all, n, message, err) :
+						    lvm_here_exec(all, n, message, err);
 	free(config);
 	return r;
 }

@@ -100,8 +100,7 @@ uint64_t vg_model_pv_free(const struct vg_model *model, const struct vgtext_pv *
 const char *vg_model_origin(const struct vg_model *model, const char *name)
 {
 	for_each_lv(lv, model)
-		if (!strcmp(string_of(lv, "segment1/cow_store",
-				      string_of(lv, "segment1/merging_store", "/")), name))
+		if (!strcmp(lv_index_key(lv, LV_BY_STORE) ?: "/", name))
 			return string_of(lv, "segment1/origin", NULL);
 	return NULL;
 }

@@ -50,6 +50,7 @@ struct vgtext_pvs {
 	uint32_t count;
 	struct vgtext_pv *pv;
 	uint64_t extent_sect;
+	const char *layered;	/* store_layers_list(), or NULL */
 	void *mem;		/* everything above lives here */
 };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* vgtext_pvs.c - which path has a physical volume on this node? */
 #include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/store_layer.h"
 #include "lib/metadata/vgtext.h"
 
 #include <errno.h>
@@ -76,6 +77,8 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 	src.mem = dm_pool_create("vgtext", 1024);
 	pvs = src.mem ? dm_pool_zalloc(src.mem, sizeof(*pvs)) : NULL;
 	if (pvs)
+		pvs->layered = store_layers_list(text, src.mem);
+	if (pvs && pvs->layered)
 		r = pvs_find(&src, tree);
 	if (!r)
 		r = pvs_fill(&src, pvs);
@@ -154,6 +157,7 @@ int vgtext_place(struct mir *mir, const struct vgtext_pvs *pvs, struct cm_errmsg
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
 		r = sub_place(mir, &mir->leg[i], pvs, err);
 	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
-		r = sub_place(mir, &mir->snapshot[i].store, pvs, err);
+		for_each_store_sub(sub, &mir->snapshot[i])
+			r = r ? r : sub_place(mir, sub, pvs, err);
 	return r;
 }

@@ -16,9 +16,6 @@
 /* The tag for the present state. False if the store is unreadable or invalid. */
 bool merge_tag_make(const struct mir_snapshot *snapshot, char tag[MERGE_TAG_BYTES]);
 
-/* Before an activation: the kernel overwrites the first chunks before it lowers that number. */
-int merge_mark_begun(const struct mir_snapshot *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
-
 /* False if @mir has no merge, or one that is known to be unstarted or complete. */
 bool merge_may_be_half_done(const struct vg_model *model, const struct mir *mir);
 

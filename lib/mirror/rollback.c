@@ -91,6 +91,23 @@ static uint32_t best_leg(const struct mir *mir, const struct leg_view *view, uin
 	return 0;
 }
 
+/* The old legs of a mirrored store become stale, like those of any mirror. */
+static unsigned int store_age(const struct mir *mir, const struct leg_view *view,
+			      const struct mir_snapshot *snapshot)
+{
+	const struct mir *store = snapshot->mirror;
+	unsigned int all = sub_age(mir, view, &snapshot->store, NULL);
+
+	for_each_leg(nr, store ? mir_real_legs(store) : 0) {
+		unsigned int age = sub_age(mir, view, &store->leg[nr], NULL);
+
+		if (age == SOME_NEW && !stale_leg_is_marked(store, &store->leg[nr]))
+			return age;
+		all |= age;
+	}
+	return all;
+}
+
 static void start_judge(const struct leg_view *view, struct rollback *rollback)
 {
 	rollback->bars_start = rollback->snapshot_count || (rollback->legs & view->states.current);
@@ -119,7 +136,7 @@ void rollback_judge(const struct mir *mir, const struct leg_view *view, struct r
 	is_origin_whole |= origin == SOME_NEW;
 	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
 		const struct mir_snapshot *snapshot = &mir->snapshot[i];
-		unsigned int store = sub_age(mir, view, &snapshot->store, NULL);
+		unsigned int store = store_age(mir, view, snapshot);
 		/* A snapshot reads both, so both must be untouched, or have gone back together. */
 		bool fits = store == SOME_NEW ? is_origin_whole : (store | origin) == SOME_OLD;
 

@@ -232,9 +232,24 @@ static const char *stale_by_tags(struct planner *p, const struct mir *mir,
 	return uuids;
 }
 
+static bool has_stale_store(struct planner *p, const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
+		const struct mir *store = mir->snapshot[i].mirror;
+		const struct stale_mirror *running =
+			store ? running_find(p, mir_src_lv(&p->src, store->lv_name)) : NULL;
+
+		if (running ? running->stale : store && stale_legs_marked(store))
+			return true;
+	}
+	return false;
+}
+
 static void lv_change(struct planner *p, const struct mir *mir, const struct dm_config_node *lv,
 		      const char *stale)
 {
+	/* Plain LVM activates a store with its origin, whatever its own flag says. */
+	bool skips = (*stale && !mir->is_store) || has_stale_store(p, mir);
 	const char *options = "";
 	struct stale_step *step;
 
@@ -250,19 +265,21 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 		if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_LEG, uuid))
 			options = format(p, "%s\t--addtag=" STALE_TAG_LEG "%s", options, uuid);
 	}
-	if (*stale && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
+	if (skips && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
 		options = format(p, "%s\t-ky\t--addtag=" STALE_TAG_SKIP, options);
-	if (!*stale && has_tag(p, lv, STALE_TAG_SKIP, ""))
+	if (!skips && has_tag(p, lv, STALE_TAG_SKIP, ""))
 		options = format(p, "%s\t-kn\t--deltag=" STALE_TAG_SKIP, options);
 	p->plan->leaves_marks |= *stale != '\0';
 	if (!*options)
 		return;
 	step = step_add(p, format(p, "lvchange%s\t%s/%s", options, mir->vg_name, lv->key),
-			format(p, "%s/%s: %s", mir->vg_name, lv->key, *stale ?
+			format(p, "%s/%s: %s", mir->vg_name, lv->key, *stale || skips ?
 			       "recorded a stale leg in the metadata; plain LVM will not activate "
 			       "the LV" : "removed the record of stale legs from the metadata"));
-	if (step)
-		step->lv = format(p, "%s", lv->key);
+	if (!step)
+		return;
+	step->lv = format(p, "%s", lv->key);
+	step->is_hidden = mir->is_merging;
 }
 
 /* Before the origin's marks, which start its healing and so end the evidence. */
@@ -285,6 +302,14 @@ static void snapshots_invalidate(struct planner *p, const struct mir *mir,
 	}
 }
 
+static bool may_have_mirrored_store(const struct planner *p, const struct dm_config_node *lv)
+{
+	const struct lv_index *index = strlen(p->in->pvs->layered ?: "") > 1 ?
+				       lv_index_of(p->tree, p->src.lvs) : NULL;
+
+	return index && lv_index_find(index, LV_BY_ORIGIN, lv->key);
+}
+
 static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 {
 	const struct stale_mirror *running = running_find(p, lv);
@@ -300,7 +325,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
-	if (!is_marked && !may_add && !may_be_old &&
+	if (!is_marked && !may_add && !may_be_old && !may_have_mirrored_store(p, lv) &&
 	    !(running && (running->stale || running->added)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
@@ -420,6 +445,7 @@ static void vg_plan(struct planner *p)
 	const struct dm_config_node *lvs = mir_src_child(p->src.vg, "logical_volumes");
 	const char *lock_args = dm_config_find_str(p->src.vg->child, "lock_args", NULL);
 
+	p->src.lvs = lvs;
 	p->plan->lock_args = lock_args ? format(p, "%s", lock_args) : NULL;
 	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv && !p->error;
 	     lv = lv->sib) {

@@ -24,7 +24,8 @@ void mir_locate(const struct mir *mir, const struct metadata_copies *copies)
 	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
 		sub_locate(mir_sub_at(mir, i), copies);
 	for (uint32_t i = 0; i < mir->snapshot_count; i++)
-		sub_locate(&mir->snapshot[i].store, copies);
+		for_each_store_sub(sub, &mir->snapshot[i])
+			sub_locate(sub, copies);
 }
 
 /* Reads what area @nr holds of the bytes @from to @to of @seg. @buf begins at @from. */

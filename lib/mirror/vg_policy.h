@@ -10,6 +10,9 @@
 #define POLICY_TAG_ACTIVATION	"cmirror_activation="
 #define POLICY_TAG_LOCAL	POLICY_TAG_ACTIVATION "local"
 #define POLICY_TAG_EXEMPT	"cmirror_exempt"	/* of an LV that has opted out */
+#define POLICY_TAG_DUE		"cmirror_mirror_due"	/* a snapshot awaits leg online */
+#define POLICY_SNAPSHOT_WARNING \
+	"WARNING: A snapshot is not mirrored: it is lost if the array with its store fails."
 #define POLICY_TAG_COPY		"cmirror_copy_buffers="	/* then yes or no; also of an LV */
 
 /* Zero for a VG without a policy. */

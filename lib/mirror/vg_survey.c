@@ -155,12 +155,11 @@ uint64_t vg_survey_largest(const struct vg_survey *survey, uint32_t legs)
 
 static bool lv_index(struct scan *s, const struct dm_config_node *lv)
 {
-	const char *store = dm_config_find_str(lv->child, "segment1/cow_store", NULL);
+	const char *store = lv_index_key(lv, LV_BY_STORE);
 	void *node = (void *)(uintptr_t)lv; /* NOLINT(performance-no-int-to-ptr): drops const */
 
 	for_each_section(seg, lv)
 		segment_subtract(s, seg);
-	store = dm_config_find_str(lv->child, "segment1/merging_store", store);
 	return dm_hash_insert(s->lvs, lv->key, node) &&
 	       (!store || dm_hash_insert(s->stores, store, node));
 }
@@ -206,8 +205,10 @@ static bool lv_add(struct scan *s, const struct dm_config_node *node)
 	struct survey_lv lv = { .legs = 1, .state = POLICY_OTHER_TYPE };
 	const char *type = type_of(node);
 
-	if (dm_hash_lookup(s->stores, node->key)) {
+	if (dm_hash_lookup(s->stores, node->key) && !strcmp(type, "striped")) {
 		lv.state = POLICY_SNAPSHOT;
+		lv.needs_mirror = !mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT) &&
+				  !mir_src_has_word(node, "tags", MIR_TAG_INVALID);
 	} else if (!seg || !mir_src_has_word(node, "status", "VISIBLE") ||
 		   mir_src_has_word(node, "tags", MIR_TAG_NEW) || !strcmp(type, "snapshot") ||
 		   strstr(node->key, MOVE_SUFFIX)) {

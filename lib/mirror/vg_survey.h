@@ -28,6 +28,7 @@ struct survey_lv {
 	const char *name;
 	uint32_t legs;
 	enum policy_state state;
+	bool needs_mirror;	/* an unmirrored snapshot that is neither exempt nor invalid */
 };
 
 struct survey_domain {

@@ -48,7 +48,7 @@ static void health_set(struct report_snapshot *snapshot, const struct csnapd_sta
 		snapshot->health = SNAPSHOT_HEALTH_STORE_FAILED;
 		problem = status->is_hung ? "I/O to its store hangs on this node" :
 					    "this node cannot read its store";
-	} else if (!status->server || !status->is_connected) {
+	} else if (!status->is_starting && (!status->server || !status->is_connected)) {
 		snapshot->health = SNAPSHOT_HEALTH_NO_SERVER;
 		problem = status->problem;
 	} else if (report_snapshot_fill_level(snapshot)) {

@@ -93,6 +93,14 @@ void snap_clients_allocate(struct snap *snap)
 	}
 }
 
+void snap_clients_rewind(struct snap *snap)
+{
+	for (struct snap_client *at = snap->client; at < snap->client + snap->client_end; at++)
+		for (uint32_t i = 0; i < at->request_count; i++)
+			if (at->request[i].type != CSNAP_LOOKUP)
+				at->request[i].last_store_chunk = at->request[i].allocated = 0;
+}
+
 /* Returns false if there is no room. */
 static bool put(struct buf_wr *wr, struct snap_record record)
 {
@@ -138,11 +146,22 @@ static struct snap_record next_answer(const struct snap *snap, const struct snap
 	return answer;
 }
 
+/* The reader and the copy may have read different legs of a region that is out of sync. */
+static bool is_being_copied(const struct snap *snap, const struct snap_request *request)
+{
+	for (uint32_t i = 0; snap->allocated > snap->committed && i < request->count; i++)
+		if (exception_find(&snap->table, request->chunk + i) >= snap->used_chunks)
+			return true;
+	return false;
+}
+
 /* Returns true when the request is fully answered. */
 static bool put_answers(const struct snap *snap, struct snap_client *client,
 			struct snap_request *request, struct buf_wr *wr)
 {
 	if (request->allocated < request->count || request->last_store_chunk >= snap->used_chunks)
+		return false;
+	if (request->type == CSNAP_LOOKUP && is_being_copied(snap, request))
 		return false;
 	/* First, so that a writer sees its own writes in Data%. */
 	put_usage(snap, client, wr);

@@ -102,8 +102,6 @@ void snap_copy_done(struct snap *snap, uint32_t io, enum snap_io_result result)
 {
 	CM_ASSERT(io < SNAP_COPIES_MAX && snap->copy[io].is_busy);
 	snap->copy[io].is_busy = false;
-	if (result == SNAP_IO_STORE_ERROR)
-		snap_set_health(snap, SNAP_FAILED, SNAP_CAUSE_STORE_ERROR);
-	else if (result == SNAP_IO_ORIGIN_ERROR)
-		snap_set_health(snap, SNAP_FAILED, SNAP_CAUSE_ORIGIN_ERROR);
+	if (result != SNAP_IO_OK)
+		snap_outage_begin(snap, result);
 }

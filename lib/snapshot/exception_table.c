@@ -48,6 +48,22 @@ bool exception_insert(struct exception_table *table, uint64_t chunk, uint64_t st
 	return true;
 }
 
+void exception_remove(struct exception_table *table, uint64_t chunk)
+{
+	uint64_t i = (uint64_t)(probe(table, chunk) - table->slot);
+
+	CM_ASSERT(table->slot[i]);
+	bits_clear(&table->used, store_chunk_of(table->slot[i]));
+	table->slot[i] = 0;
+	/* The gap would end the probes for the entries behind it. */
+	while (table->slot[i = (i + 1) % table->slot_count]) {
+		uint64_t entry = table->slot[i];
+
+		table->slot[i] = 0;
+		*probe(table, origin_chunk_of(entry)) = entry;
+	}
+}
+
 int exception_table_grow(struct exception_table *table, uint64_t store_chunks)
 {
 	/* At most 80% full, which keeps the probes short. */

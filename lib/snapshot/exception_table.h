@@ -24,5 +24,6 @@ uint64_t exception_table_bytes(const struct exception_table *table);
 uint64_t exception_find(const struct exception_table *table, uint64_t chunk);
 /* Returns false, and changes nothing, if either chunk is already in the table. */
 bool exception_insert(struct exception_table *table, uint64_t chunk, uint64_t store_chunk);
+void exception_remove(struct exception_table *table, uint64_t chunk);
 
 #endif

@@ -105,6 +105,9 @@ int snap_message(struct snap *snap, uint32_t from, const uint8_t *buf, size_t le
 	snap_set_health(snap, got.health, got.cause);
 	if (!member)
 		return 0;
+	/* The server needs to know whether this node would do better. */
+	if (snap->role == SNAP_STANDBY && got.role == SNAP_SERVER && got.store_unreadable)
+		snap->metadata.has_header = false;
 	group->member[member - group->member].last = got;
 	find_server(snap);
 	if (got.exceptions > group->exceptions) {
@@ -133,6 +136,8 @@ bool snap_announce_next(struct snap *snap, struct snap_effect *effect)
 		.health = snap->health,
 		.cause = snap->cause,
 		.store_unreadable = snap_store_unreadable(snap),
+		.store_failed = snap_store_failed(snap),
+		.fails_reads = snap->outage.fails_reads,
 		.mark_written = !snap->mark.is_writing && snap->mark.view_nr == group->view_nr,
 		.view_nr = group->view_nr,
 		.store_chunks = snap->store_chunks,
@@ -160,6 +165,17 @@ static bool all_announced(const struct snap *snap, enum snap_health health)
 static bool can_read(const struct snap *snap, const struct snap_member *member)
 {
 	return !member->last.store_unreadable && !missed_extension(snap, member);
+}
+
+bool snap_has_able_standby(const struct snap *snap)
+{
+	const struct snap_member *member;
+
+	for_each_member(member, snap)
+		if (member->nodeid != snap->config.nodeid && can_read(snap, member) &&
+		    (member->last.role == SNAP_STANDBY || member->last.role == SNAP_CANDIDATE))
+			return true;
+	return false;
 }
 
 bool snap_election_next(struct snap *snap, struct snap_effect *effect)

@@ -6,8 +6,6 @@
 
 #include "base/buf.h"
 
-#define RETRY_TICKS (5000u / SNAP_TICK_MS)
-
 static uint32_t area_entries(const struct snap *snap)
 {
 	return snap_area_entries(snap->config.chunk_sect);
@@ -41,7 +39,8 @@ static bool start_header_io(struct snap *snap, enum snap_metadata_op op, struct 
 static bool start_area_io(struct snap *snap, enum snap_metadata_op op, uint64_t index,
 			  struct snap_effect *effect)
 {
-	effect->buf = op == SNAP_OP_ZERO_AREA ? snap->metadata.scratch : snap->metadata.area;
+	effect->buf = op == SNAP_OP_ZERO_AREA || op == SNAP_OP_REWRITE_FULL_AREA ?
+		      snap->metadata.scratch : snap->metadata.area;
 	effect->len_bytes = snap_chunk_bytes(snap);
 	effect->offset_bytes = snap_area_chunk(snap->config.chunk_sect, index) * effect->len_bytes;
 	return start_io(snap, op, effect);
@@ -127,6 +126,8 @@ static bool server_next(struct snap *snap, struct snap_effect *effect)
 		return !metadata->flag_is_cleared && write_header(snap, effect);
 	if (!metadata->found_end)
 		return start_area_io(snap, SNAP_OP_READ_AREA, snap->committed, effect);
+	if (metadata->full_area_is_doubtful)
+		return start_area_io(snap, SNAP_OP_REWRITE_FULL_AREA, snap->committed - 1, effect);
 	if (!metadata->end_is_durable)
 		return start_area_io(snap, SNAP_OP_REWRITE_AREA, snap->committed, effect);
 	if (metadata->header != SNAP_HEADER_LABELED)
@@ -136,7 +137,8 @@ static bool server_next(struct snap *snap, struct snap_effect *effect)
 
 bool snap_metadata_next(struct snap *snap, struct snap_effect *effect)
 {
-	if (snap->metadata.op != SNAP_OP_NONE || snap->metadata.retry_ticks)
+	if (snap->metadata.op != SNAP_OP_NONE || snap->metadata.retry_ticks ||
+	    snap->outage.is_draining)
 		return false;
 	return snap->role == SNAP_SERVER ? server_next(snap, effect) : standby_next(snap, effect);
 }
@@ -148,6 +150,13 @@ static void set_loaded(struct snap *snap, uint64_t count)
 	snap->allocated = count;
 }
 
+static void all_forget(struct snap *snap)
+{
+	exception_table_clear(&snap->table);
+	set_loaded(snap, 0);
+	snap->used_chunks = SNAP_FIRST_DATA_CHUNK;
+}
+
 static void found_damage(struct snap *snap, enum snap_cause cause)
 {
 	if (snap->role == SNAP_SERVER) {
@@ -155,9 +164,7 @@ static void found_damage(struct snap *snap, enum snap_cause cause)
 		return;
 	}
 	snap->metadata.looks_damaged = true;
-	exception_table_clear(&snap->table);
-	set_loaded(snap, 0);
-	snap->used_chunks = SNAP_FIRST_DATA_CHUNK;
+	all_forget(snap);
 }
 
 static enum snap_cause found_end(struct snap *snap)
@@ -169,6 +176,11 @@ static enum snap_cause found_end(struct snap *snap)
 	/* A torn write may have left entries here. */
 	memset(snap->metadata.area + used_bytes, 0, snap_chunk_bytes(snap) - used_bytes);
 	snap->metadata.found_end = true;
+	/* The header, too, may be on only one leg. */
+	if (!snap->committed && snap->metadata.header == SNAP_HEADER_LABELED)
+		snap->metadata.header = SNAP_HEADER_UNLABELED;
+	snap->metadata.full_area_is_doubtful = !used_bytes &&
+					       snap->committed > snap->group.exceptions;
 	return SNAP_CAUSE_NONE;
 }
 
@@ -195,6 +207,7 @@ static enum snap_cause load_area(struct snap *snap)
 	}
 	if (snap_area_chunk(chunk_sect, snap->committed) >= snap->store_chunks)
 		return SNAP_CAUSE_TRUNCATED;
+	memcpy(snap->metadata.scratch, snap->metadata.area, snap_chunk_bytes(snap));
 	return SNAP_CAUSE_NONE;
 }
 
@@ -226,6 +239,9 @@ static void io_succeeded(struct snap *snap, enum snap_metadata_op op)
 	case SNAP_OP_READ_AREA:
 		cause = load_area(snap);
 		break;
+	case SNAP_OP_REWRITE_FULL_AREA:
+		metadata->full_area_is_doubtful = false;
+		break;
 	case SNAP_OP_REWRITE_AREA:
 		metadata->end_is_durable = true;
 		break;
@@ -244,28 +260,31 @@ static void io_succeeded(struct snap *snap, enum snap_metadata_op op)
 		found_damage(snap, cause);
 }
 
-static void io_failed(struct snap *snap)
+static void io_failed(struct snap *snap, enum snap_io_result result)
 {
+	snap->metadata.is_cut_off = result == SNAP_IO_CUT_OFF;
 	/* The device may come back with other contents. */
 	snap->metadata.has_header = false;
 	if (snap->role == SNAP_SERVER && snap->health == SNAP_VALID)
-		snap_set_health(snap, SNAP_FAILED, SNAP_CAUSE_STORE_ERROR);
+		snap_outage_begin(snap, result);
 	else
-		snap->metadata.retry_ticks = RETRY_TICKS;
+		snap->metadata.retry_ticks = SNAP_RETRY_TICKS;
 }
 
-void snap_metadata_done(struct snap *snap, bool is_ok)
+void snap_metadata_done(struct snap *snap, enum snap_io_result result)
 {
 	struct snap_metadata *metadata = &snap->metadata;
 	enum snap_metadata_op op = metadata->op;
-	bool was_unreadable = snap_store_unreadable(snap);
+	bool was_unreadable = snap_store_unreadable(snap), is_ok = result == SNAP_IO_OK;
+	bool had_failed = snap_store_failed(snap);
 
 	CM_ASSERT(op != SNAP_OP_NONE);
 	metadata->op = SNAP_OP_NONE;
 	if (metadata->op_is_outdated)
 		return;
 	/* Reads may work while writes do not, so a server stays doubtful until a write has. */
-	if (snap->role != SNAP_SERVER || op == SNAP_OP_WRITE_HEADER) {
+	if (snap->role != SNAP_SERVER || op == SNAP_OP_WRITE_HEADER ||
+	    (op == SNAP_OP_REWRITE_AREA && snap->health == SNAP_VALID)) {
 		metadata->has_error = false;
 		metadata->is_hung = false;
 	}
@@ -273,8 +292,9 @@ void snap_metadata_done(struct snap *snap, bool is_ok)
 	if (is_ok)
 		io_succeeded(snap, op);
 	else
-		io_failed(snap);
-	snap->group.announce_due |= was_unreadable != snap_store_unreadable(snap);
+		io_failed(snap, result);
+	snap->group.announce_due |= was_unreadable != snap_store_unreadable(snap) ||
+				    had_failed != snap_store_failed(snap);
 }
 
 void snap_store_hung(struct snap *snap)
@@ -294,4 +314,26 @@ void snap_metadata_take_over(struct snap *snap)
 	metadata->looks_damaged = false;
 	metadata->has_error = false;
 	metadata->retry_ticks = 0;
+}
+
+/* A failed commit may be partly on disk, and an array may have lost the copies in its cache. */
+void snap_metadata_rewind(struct snap *snap)
+{
+	struct snap_metadata *metadata = &snap->metadata;
+	struct buf_rd rd;
+
+	if (metadata->end_is_durable && snap->committed > snap->group.exceptions) {
+		snap->group.exceptions = snap->committed;
+		snap->group.used_chunks = snap->used_chunks;
+		snap->group.announce_due = true;
+	}
+	if (!metadata->end_is_durable && snap->committed > snap->group.exceptions)
+		all_forget(snap);	/* a predecessor's last commit may not be durable */
+	for (uint64_t i = snap->committed; i < snap->allocated; i++)
+		exception_remove(&snap->table, snap->backlog[i % SNAP_BACKLOG_MAX].chunk);
+	for (rd_init(&rd, metadata->area, end_bytes(snap)); rd_left(&rd); (void)rd_u64(&rd))
+		exception_remove(&snap->table, rd_u64(&rd));
+	set_loaded(snap, snap->committed - snap->committed % area_entries(snap));
+	metadata->has_header = metadata->found_end = false;
+	metadata->end_is_durable = metadata->next_area_is_zero = false;
 }

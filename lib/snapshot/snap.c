@@ -93,7 +93,7 @@ void snap_locked(struct snap *snap)
 void snap_io_done(struct snap *snap, uint32_t io, enum snap_io_result result)
 {
 	if (io == SNAP_METADATA_IO)
-		snap_metadata_done(snap, result == SNAP_IO_OK);
+		snap_metadata_done(snap, result);
 	else
 		snap_copy_done(snap, io, result);
 }
@@ -105,12 +105,13 @@ static bool has_unannounced_commits(const struct snap *snap)
 
 bool snap_wants_tick(const struct snap *snap)
 {
-	return snap->metadata.retry_ticks || snap_is_successor(snap) ||
+	return snap->metadata.retry_ticks || snap->outage.result || snap_is_successor(snap) ||
 	       has_unannounced_commits(snap);
 }
 
 void snap_tick(struct snap *snap)
 {
+	snap_outage_tick(snap);
 	if (snap->metadata.retry_ticks)
 		snap->metadata.retry_ticks--;
 	if (snap_is_successor(snap))
@@ -122,24 +123,19 @@ void snap_tick(struct snap *snap)
 	}
 }
 
-static bool has_io(const struct snap *snap)
-{
-	return snap->metadata.op != SNAP_OP_NONE || snap_copied(snap) != snap->issued;
-}
-
 static bool stop_next(struct snap *snap, struct snap_effect *effect)
 {
 	bool wanted_lock = snap->role == SNAP_SERVER || snap->role == SNAP_CANDIDATE;
 
 	/* It stays the server meanwhile, so that it can still invalidate a store that hangs. */
-	if (snap->role == SNAP_SERVER && has_io(snap))
+	if (snap->role == SNAP_SERVER && snap_has_io(snap))
 		return false;
 	snap_set_role(snap, SNAP_LEAVING);
 	if (wanted_lock) {
 		effect->type = SNAP_FX_UNLOCK;
 		return true;
 	}
-	if (snap->is_stopped || has_io(snap))
+	if (snap->is_stopped || snap_has_io(snap))
 		return false;
 	snap->is_stopped = true;
 	effect->type = SNAP_FX_STOPPED;
@@ -150,8 +146,8 @@ static bool run_next(struct snap *snap, struct snap_effect *effect)
 {
 	if (snap_is_serving(snap))
 		snap_clients_allocate(snap);
-	return snap_metadata_next(snap, effect) || snap_copy_next(snap, effect) ||
-	       snap_election_next(snap, effect);
+	return snap_outage_next(snap, effect) || snap_metadata_next(snap, effect) ||
+	       snap_copy_next(snap, effect) || snap_election_next(snap, effect);
 }
 
 bool snap_next_effect(struct snap *snap, struct snap_effect *effect)
@@ -169,6 +165,7 @@ bool snap_next_effect(struct snap *snap, struct snap_effect *effect)
 
 void snap_status(const struct snap *snap, struct snap_status *status)
 {
+	const struct snap_member *server = snap_member_find(snap, snap->group.server);
 	bool is_ahead = has_unannounced_commits(snap);
 
 	*status = (struct snap_status){
@@ -176,6 +173,7 @@ void snap_status(const struct snap *snap, struct snap_status *status)
 		.health = snap->health,
 		.cause = snap->cause,
 		.store_unreadable = snap_store_unreadable(snap),
+		.store_is_away = snap_store_failed(snap) && server && server->last.store_unreadable,
 		.server = snap->group.server,
 		.member_count = snap->group.member_count,
 		.exceptions = is_ahead ? snap->committed : snap->group.exceptions,

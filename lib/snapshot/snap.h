@@ -83,13 +83,17 @@ struct snap_effect {
 	uint32_t extent_count;
 };
 
-enum snap_io_result { SNAP_IO_OK, SNAP_IO_STORE_ERROR, SNAP_IO_ORIGIN_ERROR };
+enum snap_io_result {
+	SNAP_IO_OK, SNAP_IO_STORE_ERROR, SNAP_IO_ORIGIN_ERROR,
+	SNAP_IO_CUT_OFF,	/* from the origin, or awaiting the cluster; invalidates nothing */
+};
 
 struct snap_status {
 	enum snap_role role;
 	enum snap_health health;
 	enum snap_cause cause;		/* if not SNAP_VALID */
 	bool store_unreadable;		/* on this node */
+	bool store_is_away;		/* for the server too: snapshot reads should fail */
 	uint32_t server;		/* node id; 0: none */
 	uint32_t member_count;
 	uint32_t member[SNAP_NODES_MAX];
@@ -104,6 +108,10 @@ struct snap_status {
 int snap_create(const struct snap_config *config, struct snap **out,
 		struct cm_errmsg *err) CM_MUST_CHECK;
 void snap_destroy(struct snap *snap);
+/* How long a write waits for a failing store before the snapshot is given up. At first 0. */
+void snap_set_wait(struct snap *snap, uint32_t wait_ms);
+/* Before the first event: the kernel fails reads while @store_is_away. Others count as writes. */
+void snap_set_fails_reads(struct snap *snap);
 /* This node's store device has grown. Errors as above, and -EINVAL if it is smaller. */
 int snap_resize(struct snap *snap, uint64_t store_sect, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Hand over: finish the I/O in flight, release the lock, and end in SNAP_FX_STOPPED. */

@@ -13,6 +13,7 @@
 #define SNAP_BACKLOG_SECT	(2 * SNAP_COPIES_MAX * SNAP_COPY_SECT_MAX)
 #define SNAP_BACKLOG_MAX	(SNAP_BACKLOG_SECT / CSNAP_CHUNK_SECT_MIN)
 #define SNAP_METADATA_IO	SNAP_COPIES_MAX		/* the @io of a READ or WRITE */
+#define SNAP_RETRY_TICKS	(5000u / SNAP_TICK_MS)
 #define SNAP_FIRST_DATA_CHUNK	2u
 
 struct snap_member {
@@ -41,6 +42,7 @@ enum snap_metadata_op {
 	SNAP_OP_NONE,
 	SNAP_OP_READ_HEADER,
 	SNAP_OP_READ_AREA,
+	SNAP_OP_REWRITE_FULL_AREA,
 	SNAP_OP_REWRITE_AREA,
 	SNAP_OP_WRITE_HEADER,
 	SNAP_OP_ZERO_AREA,
@@ -53,14 +55,24 @@ struct snap_metadata {
 	bool has_header;
 	enum snap_header header;
 	bool found_end;			/* of the list of exceptions */
+	bool full_area_is_doubtful;	/* the one in @scratch may be on only one leg */
 	bool end_is_durable;
 	bool next_area_is_zero;
 	bool flag_is_cleared;		/* the header durably says invalid */
 	bool looks_damaged;		/* to this standby; only a server draws conclusions */
-	bool has_error, is_hung;
+	bool has_error, is_cut_off, is_hung;	/* @is_cut_off explains the error */
 	uint32_t retry_ticks;
 	uint64_t commit_end;		/* of the COMMIT in flight, as an exception index */
 	uint8_t *area, *scratch;	/* one chunk each */
+};
+
+struct snap_outage {
+	enum snap_io_result result;	/* of this server's last failed I/O; OK: it has none */
+	bool is_draining;		/* no I/O begins until the rest has ended */
+	bool has_resigned, fails_reads;
+	uint32_t ticks;			/* since it began on this server */
+	uint32_t waited_ticks, wait_ticks;	/* of writes, and their limit */
+	uint64_t exceptions;		/* when that wait began */
 };
 
 struct snap_copy {
@@ -100,6 +112,7 @@ struct snap {
 	struct snap_group group;
 	struct snap_mark mark;
 	struct snap_metadata metadata;
+	struct snap_outage outage;
 
 	/* Exceptions are indexed in the order of allocation: committed <= issued <= allocated. */
 	struct exception_table table;
@@ -126,13 +139,20 @@ static inline uint64_t snap_next_data_chunk(const struct snap *snap, uint64_t st
 
 static inline bool snap_store_unreadable(const struct snap *snap)
 {
-	return snap->metadata.has_error || snap->metadata.is_hung || snap->metadata.looks_damaged;
+	return snap->metadata.has_error || snap->metadata.is_hung || snap->metadata.looks_damaged ||
+	       (snap->outage.result && snap->health == SNAP_VALID);
+}
+
+static inline bool snap_store_failed(const struct snap *snap)
+{
+	return snap->metadata.has_error && !snap->metadata.is_cut_off;
 }
 
 /* A failed store answers nothing: a predecessor may already have released the origin's writes. */
 static inline bool snap_is_serving(const struct snap *snap)
 {
 	return snap->role == SNAP_SERVER && snap->health == SNAP_VALID &&
+	       !snap->outage.is_draining &&
 	       snap->metadata.end_is_durable && snap->metadata.header == SNAP_HEADER_LABELED;
 }
 
@@ -156,6 +176,7 @@ uint64_t snap_common_store_chunks(const struct snap *snap);
 void snap_set_role(struct snap *snap, enum snap_role role);
 /* Never goes back, and keeps the first cause. */
 void snap_set_health(struct snap *snap, enum snap_health health, enum snap_cause cause);
+bool snap_has_able_standby(const struct snap *snap);
 bool snap_election_next(struct snap *snap, struct snap_effect *effect);
 bool snap_mark_next(struct snap *snap, struct snap_effect *effect);
 bool snap_announce_next(struct snap *snap, struct snap_effect *effect);
@@ -171,9 +192,22 @@ void snap_copy_done(struct snap *snap, uint32_t io, enum snap_io_result result);
 /* metadata.c */
 void snap_metadata_take_over(struct snap *snap);
 bool snap_metadata_next(struct snap *snap, struct snap_effect *effect);
-void snap_metadata_done(struct snap *snap, bool is_ok);
+void snap_metadata_done(struct snap *snap, enum snap_io_result result);
+/* Without I/O in flight: forgets all but the complete areas, as a standby knows them. */
+void snap_metadata_rewind(struct snap *snap);
+
+/* outage.c */
+void snap_outage_begin(struct snap *snap, enum snap_io_result result);
+void snap_outage_tick(struct snap *snap);
+bool snap_outage_next(struct snap *snap, struct snap_effect *effect);
 
 /* clients.c */
 void snap_clients_allocate(struct snap *snap);
+void snap_clients_rewind(struct snap *snap);
+
+static inline bool snap_has_io(const struct snap *snap)
+{
+	return snap->metadata.op != SNAP_OP_NONE || snap_copied(snap) != snap->issued;
+}
 
 #endif

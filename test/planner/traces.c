@@ -441,7 +441,7 @@ static void local_stores(void)
 	volume_fill_store(mirror, 0);
 	STARTS(FIND_STORE, 5, "", "not for a readable store");
 	mirror->store.is_unreadable = true;
-	STARTS(FIND_STORE, 30, "6 21.1", "while csnapd cannot read it");
+	STARTS(FIND_STORE, 30, "6 11.1 16.2 21.3 26.4", "while csnapd cannot read it");
 
 	begin(1);
 	STARTS(PLAIN_LVM, 10, "", "not while nothing changes");

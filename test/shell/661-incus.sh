@@ -74,9 +74,18 @@ volume_round disk first
 incus 1 launch tiny web -s guests -d root,size=16MiB --target n1 -c security.privileged=true
 container_round web 1 2 20
 
-echo "== the array with the container's snapshot is lost"
-lost=$(get_lv 1 vg/containers_web-at20 devices | sed 's,.*/,,; s/(.*//')
-array_fail "$lost"
+for lost in b a; do
+	echo "== array $lost is lost, and a volume returns to a snapshot from before"
+	volume 1 snapshot create guests first "before-$lost"
+	with_lv 2 "$(lv_of first)" scribble
+	array_fail $lost
+	volume 2 snapshot restore guests first "before-$lost"
+	with_lv 1 "$(lv_of first)" check_sum "${sums[first]}"
+	volume 1 snapshot delete guests first "before-$lost"
+	[ $lost = b ] || break
+	array_restore $lost
+	wait_for 240 "clean metadata" nothing_is_stale
+done
 check_note 2 kept20
 container_round web 2 1 24
 incus 1 snapshot delete web at20

@@ -33,6 +33,8 @@ void daemon_start(struct node *node)
 		config.secrets.server[i] = random_below(256);
 	}
 	CHECK(!snap_create(&config, &node->daemon.core, NULL), "the geometry is accepted");
+	snap_set_wait(node->daemon.core, world.is_patient ? UINT32_MAX : random_below(4000));
+	snap_set_fails_reads(node->daemon.core);
 	cluster_join(node);
 }
 
@@ -92,6 +94,8 @@ static void write_step(const struct node *node, const struct io *io)
 		if (io->step == IO_WRITTEN || writes_part_now(io))
 			store_write(node, effect->offset_bytes + at, effect->buf + at, 512,
 				    io->step == IO_WRITTEN);
+	if (io->step == IO_BEGUN || io->step == IO_PARTLY_WRITTEN)
+		disk_misses_leg(effect->offset_bytes, effect->len_bytes);
 }
 
 static enum snap_io_result path_result(enum path path, enum snap_effect_type type)
@@ -99,7 +103,17 @@ static enum snap_io_result path_result(enum path path, enum snap_effect_type typ
 	if (path == PATH_FAILS || (path == PATH_FLAKY && !random_below(16)) ||
 	    (path == PATH_READ_ONLY && type != SNAP_FX_READ))
 		return SNAP_IO_STORE_ERROR;
+	if (path == PATH_CUT_OFF || (path == PATH_YIELDS && type == SNAP_FX_COPY))
+		return SNAP_IO_CUT_OFF;
 	return path == PATH_NO_ORIGIN && type == SNAP_FX_COPY ? SNAP_IO_ORIGIN_ERROR : SNAP_IO_OK;
+}
+
+static bool is_only_io(const struct node *node, const struct io *io)
+{
+	for (uint32_t i = 0; i <= SNAP_COPIES_MAX; i++)
+		if (&node->daemon.io[i] != io && node->daemon.io[i].step != IO_IDLE)
+			return false;
+	return true;
 }
 
 static void io_step(const struct node *node, struct io *io)
@@ -119,6 +133,8 @@ static void io_step(const struct node *node, struct io *io)
 	}
 	io->result = path_result(node->path, io->effect.type);
 	if (io->result != SNAP_IO_OK) {
+		if (world.lock_holder == node && node->path == PATH_FAILS && is_only_io(node, io))
+			disk_power_cut();	/* the array has restarted */
 		io->step = IO_ENDED;
 		return;
 	}

@@ -9,7 +9,7 @@
 #define SECTORS ((CHUNKS_MAX + 16) * 16)
 
 static uint8_t visible[SECTORS][512], durable[SECTORS][512];
-static bool is_dirty[SECTORS];
+static bool is_dirty[SECTORS], is_on_one_leg[SECTORS];
 static uint32_t dirty[SECTORS], dirty_count;
 
 static void drain_cache(bool loses_some)
@@ -18,6 +18,8 @@ static void drain_cache(bool loses_some)
 		uint32_t sector = dirty[--dirty_count];
 
 		is_dirty[sector] = false;
+		if (is_on_one_leg[sector])
+			continue;
 		if (loses_some && random_below(2))
 			memcpy(visible[sector], durable[sector], 512);
 		else
@@ -35,11 +37,19 @@ void disk_power_cut(void)
 	drain_cache(true);
 }
 
+/* A flush does not complete such a write. The durable copy stands for the leg that lacks it. */
+void disk_misses_leg(uint64_t offset_bytes, size_t len_bytes)
+{
+	if (world.seed % 2)
+		memset(&is_on_one_leg[offset_bytes / 512], true, len_bytes / 512);
+}
+
 void disk_reset(void)
 {
 	size_t len_bytes = (size_t)(world.origin_chunks + 16) * world.chunk_sect * 512;
 
 	disk_flush();
+	memset(is_on_one_leg, false, sizeof(is_on_one_leg));
 	memset(visible, 0x5a, len_bytes);
 	memset(visible, 0, 4096);
 	memcpy(durable, visible, len_bytes);

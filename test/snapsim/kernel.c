@@ -84,17 +84,21 @@ static void finish(const struct op *op)
 		disk_check();
 }
 
-static void op_step(struct kernel *kernel, uint32_t index)
+static void op_step(struct node *node, uint32_t index)
 {
+	struct kernel *kernel = &node->kernel;
 	struct stream *requests = &kernel->requests;
 	struct op *op = &kernel->op[index];
 
 	if (op->step == OP_IDLE)
 		return;
+	if (op->type == CSNAP_LOOKUP && !op->has_failed && !world.is_patient)
+		op->has_failed = daemon_status(node).store_is_away;
 	if (op->step == OP_FINISH || kernel->is_invalid) {
 		if (op->step == OP_FINISH || op->type == CSNAP_PRESERVE)
 			finish(op);
 		op->step = OP_IDLE;
+		op->has_failed = false;
 	} else if (op->step == OP_READ_ORIGIN) {
 		memcpy(op->origin_data, &world.origin[op->chunk], op->count * sizeof(uint64_t));
 		op->step = OP_ASK;
@@ -173,7 +177,7 @@ void kernel_step(struct node *node)
 {
 	struct kernel *kernel = &node->kernel;
 
-	op_step(kernel, random_below(OPS_MAX));
+	op_step(node, random_below(OPS_MAX));
 	while (kernel->answers.len_bytes && random_below(4))
 		receive_answer(node);
 	if (random_below(2))
@@ -187,7 +191,7 @@ void kernel_step(struct node *node)
 bool kernel_is_idle(const struct node *node)
 {
 	for (uint32_t i = 0; i < OPS_MAX; i++)
-		if (node->kernel.op[i].step != OP_IDLE)
+		if (node->kernel.op[i].step != OP_IDLE && !node->kernel.op[i].has_failed)
 			return false;
 	return true;
 }

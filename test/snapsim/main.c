@@ -77,7 +77,10 @@ static void break_path(struct node *victim)
 	enum path path = random_below(PATH_KINDS);
 	bool is_array = !random_below(4);
 
-	world.may_invalidate = true;
+	if (world.is_patient && path == PATH_HANGS)
+		path = PATH_OK;
+	world.may_invalidate |= !world.is_patient && path != PATH_OK && path != PATH_CUT_OFF &&
+				path != PATH_YIELDS;
 	for_each_node(node)
 		if (is_array || node == victim)
 			node->path = path;
@@ -166,6 +169,7 @@ static void create_world(uint64_t seed)
 	world = (struct world){ .seed = seed, .random = seed * 0x9e3779b97f4a7c15ull };
 	world.node_end = world.node + 1 + random_below(NODES_MAX);
 	world.both_sides_quorate = random_below(2);
+	world.is_patient = !random_below(3);
 	world.has_slow_reads = !random_below(4);
 	world.op_chunks_max = random_below(4) ? OP_CHUNKS_MAX : 1;
 	world.chunk_sect = random_below(4) ? 8 : 16;
@@ -204,6 +208,7 @@ static bool has_settled(void)
 
 static void settle(void)
 {
+	struct node *survivor = random_node();
 	bool array_hangs = true;
 
 	/* Errors stay, and so does a hung array. A single hung path ends in errors. */
@@ -212,6 +217,10 @@ static void settle(void)
 	for_each_node(node)
 		if (node->path == PATH_HANGS && !array_hangs)
 			node->path = PATH_FAILS;
+	/* One working node must be enough. */
+	for_each_node(node)
+		if (world.is_patient || node->path == PATH_CUT_OFF || node->path == PATH_YIELDS)
+			survivor->path = PATH_OK;
 	schedule.stalled = 0;
 	while (!has_settled()) {
 		CHECK(world.step < FAULTY_STEPS + SETTLE_STEPS, "all I/O ends after the faults");

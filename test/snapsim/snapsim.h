@@ -65,6 +65,7 @@ struct op {
 	enum op_step step;
 	enum csnap_record_type type;
 	uint32_t chunk, count, answered;
+	bool has_failed;	/* while the store was away; its request stays with the server */
 	uint64_t origin_data[OP_CHUNKS_MAX], place[OP_CHUNKS_MAX];
 };
 
@@ -77,7 +78,9 @@ struct kernel {
 };
 
 enum path {
-	PATH_OK, PATH_FAILS, PATH_FLAKY, PATH_READ_ONLY, PATH_HANGS, PATH_NO_ORIGIN, PATH_KINDS
+	PATH_OK, PATH_FAILS, PATH_FLAKY, PATH_READ_ONLY, PATH_HANGS, PATH_NO_ORIGIN, PATH_CUT_OFF,
+	PATH_YIELDS,	/* it reaches the store, but is cut off from the origin */
+	PATH_KINDS
 };
 
 struct node {
@@ -96,6 +99,7 @@ struct world {
 	bool both_sides_quorate;	/* as with corosync's two_node */
 	bool is_marked;			/* in the LVM metadata */
 	bool may_invalidate;
+	bool is_patient;		/* every outage ends before a write has waited too long */
 	bool has_slow_reads;
 	uint32_t op_chunks_max;
 	uint32_t chunk_sect, origin_chunks, store_chunks;
@@ -114,6 +118,7 @@ void disk_reset(void);
 void disk_read(uint64_t offset_bytes, void *buf, size_t len_bytes);
 void disk_write(uint64_t offset_bytes, const void *buf, size_t len_bytes, bool is_durable);
 void disk_flush(void);
+void disk_misses_leg(uint64_t offset_bytes, size_t len_bytes);
 void disk_power_cut(void);
 bool disk_is_invalid(void);
 /* What dm-snapshot would read after a power cut must be the snapshot. */

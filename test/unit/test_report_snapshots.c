@@ -63,6 +63,9 @@ static void test_failures(void)
 
 	status.is_connected = false;
 	status.store_chunks = 0;
+	status.is_starting = true;
+	given(&status, "ok", PLUGIN_OK);
+	status.is_starting = false;
 	given(&status, "no-server", PLUGIN_CRITICAL);
 	shows("\"used_percent\":null");
 	status.is_hung = true;

@@ -275,7 +275,7 @@ async def remove_leg(step, lv):
     step.expect(len(lv.legs) == legs)
 
 
-@command(1, on=lambda lv: len(lv.legs) == 2)
+@command(1, on=lambda lv: len(lv.legs) == 2 and not lv.origin)
 async def make_linear(step, lv):
     await remove_leg(step, lv)
 
@@ -381,7 +381,7 @@ async def add_pv(step):
 
 def can_replace_array(walk):
     return (is_idle(walk) and unused_arrays(walk) and
-            all(lv.is_mirror and lv.log == 'mirrored' and not lv.is_plain for lv in walk.volumes))
+            all(lv.log == 'mirrored' and not lv.is_plain for lv in walk.volumes))
 
 
 @command(4, on=is_mirror, when=can_replace_array, traits='copy')
@@ -417,16 +417,22 @@ def can_snapshot(lv):
             (lv.is_exclusive or all(map(rig.has_module, rig.NODES))))
 
 
-@command(6, on=lambda lv: can_snapshot(lv) and not lv.is_plain)
-async def snapshot(step, lv):
+@command(3, on=lambda lv: can_snapshot(lv) and not lv.is_plain)
+async def snapshot(step, lv, options=''):
     move_to_user(step, lv)
     copy = step.new_volume(lv.image.begin_copy(), lv)
-    copy.may_be_lost = step.pick(True, False, False, False)
+    copy.may_be_lost = step.pick(True, False, False, False) and not options
     extents = 1 if copy.may_be_lost else lv.extents + 1
-    await step.run(f'lvcreate -y -s -l{extents} -c{step.pick(4, 16, 64)}k -n {copy.name} {lv}')
+    await step.run(f'lvcreate -y -s -l{extents} -c{step.pick(4, 16, 64)}k -n {copy.name} {lv}' +
+                   options)
     lv.image.end_copy(copy.image)
     step.expect(copy.uuid)
     copy.must_run_on = set(lv.must_run_on)
+
+
+@command(4, on=lambda lv: can_snapshot(lv) and not lv.is_plain)
+async def snapshot_mirrored(step, lv):
+    await snapshot(step, lv, ' -m1')
 
 
 @command(2, on=lambda lv: can_snapshot(lv) and lv.is_plain, traits='plain')

@@ -91,6 +91,10 @@ class Metadata:
         self.origins = {s.get('cow_store') or s['merging_store']: s['origin']
                         for s in segments if s['type'] == 'snapshot'}
         self.merging = [s['merging_store'] for s in segments if 'merging_store' in s]
+        for name in self.origins:  # a mirrored store is a linear LV on a hidden mirror
+            if f'{name}_mimage' in self.lvs:
+                layer = self.lvs[f'{name}_mimage']['segment1']
+                self.lvs = {**self.lvs, name: dict(self.lvs[name], segment1=layer)}
         self.visible = [name for name, lv in self.lvs.items() if name in self.origins or
                         'VISIBLE' in lv['status'] and lv['segment1']['type'] != 'snapshot']
 

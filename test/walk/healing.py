@@ -56,9 +56,9 @@ async def finish_interrupted_command(volume, status):
     if volume.has_tag('cmirror_new'):
         volume.may_vanish = True
         return f'lvremove -y {volume}'
-    # clvmd finishes a merge by itself, unless a crash has left the origin inactive.
+    # clvmd finishes a merge by itself, unless plain LVM runs the origin.
     if (volume.name in volume.walk.volumes.metadata.merging and
-            volume.walk.round.traits & {'node', 'daemon', 'plain'}):
+            volume.walk.round.traits & {'plain'}):
         return f'lvchange -asy {volume.origin}'
 
 

@@ -38,7 +38,8 @@ class Volume:
         self.extents, self.arrays = metadata.extents(name), metadata.arrays_of(name)
         self.is_read_only = 'WRITE' not in ' '.join(self.fields['status'] + self.fields['flags'])
         self.legs = metadata.legs(name)
-        self.is_mirror = self.legs != [name] and not self.has_tag('cmirror_move_plain')
+        self.is_mirror = (self.legs != [name] and not self.origin and
+                          not self.has_tag('cmirror_move_plain'))
         log = self.fields['segment1'].get('mirror_log')
         self.log = 'core' if not log else 'disk' if metadata.legs(log) == [log] else 'mirrored'
         self.is_plain |= self.is_exclusive and not self.is_mirror and not self.snapshots
@@ -66,7 +67,7 @@ class Volume:
         if self.may_be_lost or failed & self.unprotected_on:
             return True
         if self.origin:
-            return self.origin.may_fail(node)
+            return self.origin.may_fail(node) or failed >= set(self.arrays)
         may_lack_current_leg = len(failed) > 1 or failed and traits & {'copy', 'offline'}
         return may_lack_current_leg and not rig.has_module(node)
 

@@ -16,11 +16,14 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/activate/real_layer.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
+#include "lib/mirror/store_read.h"
 #include "lib/mirror/vote.h"
 #include "lib/store/bdev.h"
+#include "tools/ctl/ctl_inventory.h"
 #include "tools/ctl/ctl_source.h"
 
 #define CHANGE_S	600
@@ -53,6 +56,8 @@ static int leg_read(void *ctx, uint32_t nr, uint64_t off, uint8_t *buf, size_t l
 		return r;
 	r = pread(fd, buf, len_bytes, (off_t)off) == (ssize_t)len_bytes ? 0 : -EIO;
 	(void)close(fd);
+	if (check->store)	/* the rest of the header's chunk is never written */
+		store_mask_unused(check->store, check->compare.size_bytes, off, buf, len_bytes);
 	return r;
 }
 
@@ -278,10 +283,30 @@ static int outvoted_repair(struct check *check, struct cm_errmsg *err)
 	return rounds_run(check, err);
 }
 
+/* A store's legs are equal only where it is in use. */
+static int store_limit(struct check *check, struct inventory *inventory, struct cm_errmsg *err)
+{
+	const char *dm_name = check->mirror->dm_name;
+	struct name_lv vg = name_as_lv(check->mirror->name);
+	int r;
+
+	if (strcmp(dm_name + real_layer_top_len(dm_name), DATA_LAYER_STORE_NAME) != 0)
+		return 0;
+	*strchrnul(vg.text, '/') = '\0';
+	r = inventory_add_vg(inventory, vg.text, err);
+	INVENTORY_EACH(mirror, inventory->mirrors)
+		if (!strcmp(mirror->name, check->mirror->name))
+			check->store = mirror->mir;
+	if (check->store)
+		check->compare.size_bytes = store_used_bytes(check->store);
+	return r;
+}
+
 /* @source: the leg that --from names, or NULL. */
 static int mirror_check(const struct call *call, const struct report_mirror *mirror,
 			const char *source, struct cm_errmsg *err)
 {
+	struct inventory inventory = { .mem = NULL };
 	struct report_mirror chosen;
 	struct check check = {
 		.call = call, .mirror = &chosen, .begun_ms = cm_clock_ms(),
@@ -293,7 +318,7 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 	check_legs_choose(mirror, &chosen);
 	check.compare.leg_count = chosen.leg_count;
 	check.compare.trusts_first = source;
-	r = is_same(&chosen, mirror, err);
+	r = is_same(&chosen, mirror, err) ?: store_limit(&check, &inventory, err);
 	if (!r && source && strcmp(source, chosen.leg->name) != 0) {
 		cm_err_set(err, "%s is no longer the first current leg", source);
 		r = -ESTALE;
@@ -316,6 +341,7 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 		r = excuse(&check, err);
 	if (!r)
 		r = check_conclude(&check, err);
+	inventory_free(&inventory);
 	compare_free(&check.compare);
 	report_free(&check.now);
 	return r;
@@ -341,8 +367,8 @@ static int named_repair(const struct call *call, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	lease = temporary_lease(mir->dm_uuid);
-	r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
+	lease = temporary_lease(mir->top_dm_uuid);
+	r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, err);
 	if (!r)
 		r = active_check(call, mir->leg->lv_name, err);
 	(void)close(lease);

@@ -13,6 +13,7 @@ struct check {
 	const struct call *call;
 	const struct report_mirror *mirror;	/* at the beginning, with the chosen legs */
 	struct report now;			/* of the last look */
+	const struct mir *store;		/* if the mirror is that of a snapshot */
 	struct compare compare;
 	uint64_t begun_ms, looked_ms;
 	uint64_t read_bytes;			/* of the first leg */

@@ -99,17 +99,29 @@ static uint32_t doubtful_select(struct inventory *inventory)
 	return count;
 }
 
+/* An origin is activated together with its stores, so one request covers them. */
+static bool is_first_of_origin(const struct inventory *inventory, const struct mir *mir)
+{
+	INVENTORY_EACH(mirror, inventory->mirrors)
+		if (mirror->selected && !strcmp(mirror->mir->top_name, mir->top_name))
+			return mirror->mir == mir;
+	return false;
+}
+
 static int selected_force(const struct inventory *inventory, const char *vg, struct cm_errmsg *err)
 {
 	uint32_t forced = 0, refused = 0;
 	char request[CTL_REQ_MAX];
 
 	INVENTORY_EACH(mirror, inventory->mirrors) {
+		char name[sizeof(struct name_lv)];
 		int r;
 
-		if (!mirror->selected)
+		if (!is_first_of_origin(inventory, mirror->mir))
 			continue;
-		r = request_build(request, mirror->name, NULL, err);
+		(void)snprintf(name, sizeof(name), "%s/%s", mirror->mir->vg_name,
+			       mirror->mir->top_name);
+		r = request_build(request, name, NULL, err);
 		if (!r)
 			r = request_send(request, err);
 		if (r == -EHOSTDOWN)
@@ -117,7 +129,7 @@ static int selected_force(const struct inventory *inventory, const char *vg, str
 		if (r)
 			(void)fprintf(stderr, "%s\n", err->text);
 		else
-			printf("%s is active on this node.\n", mirror->name);
+			printf("%s is active on this node.\n", name);
 		(void)fflush(stdout);
 		forced += !r;
 		refused += r != 0;

@@ -42,11 +42,10 @@ static int pv_add(struct inventory *inventory, struct mir_src *src,
 	return 0;
 }
 
-static int mirror_add(struct inventory *inventory, struct mir_src *src,
+static int mirror_add(struct inventory_mirror **end, struct mir_src *src,
 		      const struct dm_config_tree *tree, const char *lv)
 {
 	struct inventory_mirror *mirror = dm_pool_zalloc(src->mem, sizeof(*mirror));
-	struct inventory_mirror **end = &inventory->mirrors;
 	const char *prefix = mir_src_join(src, src->vg_name, "/");
 	const char *name = prefix ? mir_src_join(src, prefix, lv) : NULL;
 	int r = mirror && name ? mir_any_from_tree(tree, src->vg_name, lv, &mirror->mir, src->err) :
@@ -84,7 +83,11 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
 		if (mir_src_has_word(node, "status", "VISIBLE") &&
 		    !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror"))
-			r = mirror_add(inventory, &src, tree, node->key);
+			r = mirror_add(&inventory->mirrors, &src, tree, node->key);
+	for (uint32_t i = 0; !r && i < inventory->survey.lv_count; i++)
+		if (inventory->survey.lv[i].state == POLICY_SNAPSHOT)
+			r = mirror_add(&inventory->stores, &src, tree,
+				       inventory->survey.lv[i].name);
 	return r;
 }
 
@@ -132,6 +135,8 @@ void inventory_free(struct inventory *inventory)
 {
 	INVENTORY_EACH(mirror, inventory->mirrors)
 		mir_free(mirror->mir);
+	INVENTORY_EACH(store, inventory->stores)
+		mir_free(store->mir);
 	vg_survey_free(&inventory->survey);
 	if (inventory->mem)
 		dm_pool_destroy(inventory->mem);

@@ -30,6 +30,7 @@ struct inventory_mirror {
 struct inventory {
 	struct inventory_pv *pvs;
 	struct inventory_mirror *mirrors;
+	struct inventory_mirror *stores;	/* of the snapshots that are not mirrored */
 	const char **vg_tag;	/* of the VG that was added last */
 	struct vg_survey survey;	/* likewise */
 	struct dm_pool *mem;

@@ -12,6 +12,7 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/metadata/pv_match.h"
 #include "tools/ctl/ctl_leg_remote.h"
+#include "tools/ctl/ctl_policy.h"
 
 #define HUNG_LVM_S 5	/* the PV may hang, and writers wait until its legs are offline */
 
@@ -132,6 +133,10 @@ static bool inventory_select(struct selection *selection, const char *word)
 		is_known |= legs != 0;
 		selection->match_count += legs != 0;
 	}
+	INVENTORY_EACH(store, selection->inventory.stores)
+		store->selected |= !*selection->call->names &&
+				   pv_matches_sub(word, &store->mir->self) &&
+				   !mir_tags_have(store->mir->tag, MIR_TAG_INVALID);
 	return is_known;
 }
 
@@ -354,7 +359,14 @@ static int request_run(const struct call *call, enum leg_request request, struct
 		r = selection_check(call, &selection, request, err);
 	if (!r)
 		r = selection_change(&selection, request, err);
+	if (!r && request != LEG_REQUEST_OFFLINE && !*call->names)
+		policy_mirror_due(&selection.inventory);
 	/* The administrator is about to switch the array off. */
+	INVENTORY_EACH(store, selection.inventory.stores)
+		if (request == LEG_REQUEST_OFFLINE && store->selected)
+			fprintf(stderr, "WARNING: snapshot %s is not mirrored, and is lost if %s "
+				"is written while that storage is away.\n", store->name,
+				store->mir->top_name);
 	if (!r && request == LEG_REQUEST_OFFLINE && !*call->names && *selection.other_user)
 		fprintf(stderr, "WARNING: other devices, such as %s, still use that storage.\n",
 			selection.other_user);

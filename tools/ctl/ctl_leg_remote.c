@@ -77,8 +77,8 @@ static int inactive_change(struct inventory_mirror *mirror, enum leg_request req
 			   struct cm_errmsg *err)
 {
 	const struct mir *mir = mirror->mir;
-	int lease = temporary_lease(mir->dm_uuid);
-	int r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
+	int lease = temporary_lease(mir->top_dm_uuid);
+	int r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, err);
 	struct cm_errmsg ignored;
 
 	/* Plain LVM runs it, here or under another node's lock. */
@@ -88,7 +88,7 @@ static int inactive_change(struct inventory_mirror *mirror, enum leg_request req
 	(void)close(lease);
 	/* Otherwise, or if this fails, clvmd ends the activation after the rebuild. */
 	if (request == LEG_REQUEST_OFFLINE)
-		(void)!temporary_end(mir->vg_name, mir->lv_name, &ignored);
+		(void)!temporary_end(mir->vg_name, mir->top_name, &ignored);
 	return r;
 }
 

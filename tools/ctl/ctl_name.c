@@ -39,6 +39,9 @@ int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *er
 	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_NAME, dm_name);
 	if (r == -EMEDIUMTYPE && !table_uuid(real, uuid, size))
 		return 0;
+	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_STORE_NAME, dm_name);
+	if (r && !table_uuid(real, uuid, size))
+		return 0;
 	if (r == -ENOENT && !strchr(name, '/') && strlen(name) < size) {
 		memcpy(uuid, name, strlen(name) + 1);	/* a uuid; cmirrord says if not */
 		return 0;

@@ -20,7 +20,7 @@
 static bool needs_conversion(const struct survey_lv *lv)
 {
 	return lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS ||
-	       lv->state == POLICY_SINGLE_LOG;
+	       lv->state == POLICY_SINGLE_LOG || lv->needs_mirror;
 }
 
 static const struct inventory_mirror *mirror_find(const struct inventory *inventory, const char *lv)
@@ -67,18 +67,18 @@ void policy_check_copies(struct inventory *inventory)
 static void synchronize(const struct inventory_mirror *mirror)
 {
 	const struct mir *mir = mirror->mir;
-	int lease = temporary_lease(mir->dm_uuid);
+	int lease = temporary_lease(mir->top_dm_uuid);
 	struct cm_errmsg err;
 
-	if (temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, &err))
+	if (temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, &err))
 		(void)fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, err.text);
 	else if (command_run(&(struct words){ 2, { "lvconvert", mirror->name } }))
 		for (unsigned int ms = 0; ms < RECORD_WAIT_MS && legs_of(mirror) == SYNCHRONIZING;
 		     ms += POLL_MS)
 			(void)poll(NULL, 0, POLL_MS);
 	(void)close(lease);
-	if (temporary_mark_get(mir->dm_uuid) && legs_of(mirror) == ALL_CURRENT)
-		(void)!temporary_end(mir->vg_name, mir->lv_name, &err);
+	if (temporary_mark_get(mir->top_dm_uuid) && legs_of(mirror) == ALL_CURRENT)
+		(void)!temporary_end(mir->vg_name, mir->top_name, &err);
 }
 
 static bool convert(const char *vg, const struct survey_lv *lv, uint32_t mirrors)
@@ -125,6 +125,15 @@ static uint32_t work_select(struct inventory *inventory)
 		if (needs_conversion(lv) || (lv->state == POLICY_MET &&
 		    legs_of(mirror_find(inventory, lv->name)) != ALL_CURRENT))
 			survey->lv[count++] = *lv;
+	/* Snapshots get the space that the other LVs leave. */
+	for (uint32_t i = count, end = count; i--;) {
+		struct survey_lv lv = survey->lv[i];
+
+		if (!lv.needs_mirror)
+			continue;
+		memmove(&survey->lv[i], &survey->lv[i + 1], (--end - i) * sizeof(lv));
+		survey->lv[end] = lv;
+	}
 	return survey->lv_count = count;
 }
 
@@ -144,6 +153,10 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		printf("%s/%s: mirroring (%u of %u).\n", vg, name, i + 1, count);
 		(void)fflush(stdout);
 		r = lv_apply(&now, vg, name, err);
+		if (r > 0 && inventory->survey.lv[i].needs_mirror && !mirror_find(&now, name)) {
+			(void)fprintf(stderr, "%s/%s: " POLICY_SNAPSHOT_WARNING "\n", vg, name);
+			continue;
+		}
 		has_failed |= r > 0;
 		if (r > 0 && (legs_of(mirror_find(&now, name)) & DEGRADED))
 			(void)fprintf(stderr, "cmirrorctl: %s/%s has a failed or offline leg: "
@@ -159,4 +172,20 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 	if (r)
 		return r;
 	return has_failed || inventory->survey.violation_count ? EXIT_FAILED : EXIT_OK;
+}
+
+void policy_mirror_due(const struct inventory *inventory)
+{
+	INVENTORY_EACH(store, inventory->stores) {
+		const struct mir *mir = store->mir;
+		const struct survey_lv lv = { .name = mir->lv_name, .legs = 2 };
+
+		if (!mir_tags_have(mir->tag, POLICY_TAG_DUE))
+			continue;
+		if (convert(mir->vg_name, &lv, vg_policy_of(mir_vg_tags(mir)).mirrors))
+			(void)command_run(&(struct words){ 5, { "lvchange", "-qq", "--deltag",
+								POLICY_TAG_DUE, store->name } });
+		else
+			(void)fprintf(stderr, "%s: " POLICY_SNAPSHOT_WARNING "\n", store->name);
+	}
 }

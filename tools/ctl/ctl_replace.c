@@ -306,17 +306,17 @@ static bool mirror_step(const struct replacement *job, const struct step *step,
 			const struct inventory_mirror *mirror)
 {
 	const struct mir *mir = mirror->mir;
-	int lease = temporary_lease(mir->dm_uuid);
+	int lease = temporary_lease(mir->top_dm_uuid);
 	struct cm_errmsg err;
-	int r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, &err);
+	int r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, &err);
 	bool is_done = step->run(job, mirror);
 
 	(void)close(lease);
 	if (r && !is_done)
 		(void)fprintf(stderr, "cmirrorctl: %s: %s. If it is active exclusively on another "
 			      "node, repeat the command there.\n", mirror->name, err.text);
-	if (!r && is_done && temporary_mark_get(mir->dm_uuid))
-		(void)!temporary_end(mir->vg_name, mir->lv_name, &err);
+	if (!r && is_done && temporary_mark_get(mir->top_dm_uuid))
+		(void)!temporary_end(mir->vg_name, mir->top_name, &err);
 	return is_done;
 }
 

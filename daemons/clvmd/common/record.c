@@ -87,11 +87,12 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
 		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
-		     "log_format=%u\nlog_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\n",
+		     "log_format=%u\nlog_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\norigin=%s\n",
 		     (int)record->phase, record->is_all, record->vg, record->lv, record->dm_uuid,
 		     record->log_uuid, record->vg_lock_args, record->lv_lock_args,
 		     (unsigned long long)record->extents, record->log_format, record->log_count,
-		     record->is_exclusive, (int)record->move, (int)record->rollback);
+		     record->is_exclusive, (int)record->move, (int)record->rollback,
+		     record->origin);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
 	r = file_replace(RECORD_DIR, record->dm_uuid, FILE_CACHED, text, (size_t)n);
 	if (r)
@@ -139,6 +140,8 @@ static void line_take(struct record *r, const char *key, const char *value)
 		text_copy(r->lv, sizeof(r->lv), value);
 	else if (!strcmp(key, "dm_uuid"))
 		text_copy(r->dm_uuid, sizeof(r->dm_uuid), value);
+	else if (!strcmp(key, "origin") && cvw_dm_uuid_is_valid(value))
+		text_copy(r->origin, sizeof(r->origin), value);
 	else if (!strcmp(key, "log_uuid"))
 		text_copy(r->log_uuid, sizeof(r->log_uuid), value);
 	else if (!strcmp(key, "vg_lock_args"))
@@ -162,7 +165,7 @@ static int text_read(const char *path, char text[TEXT_BYTES])
 	return 0;
 }
 
-int record_read(const char *dm_uuid, struct record *record)
+static int record_parse(const char *dm_uuid, struct record *record)
 {
 	char path[PATH_BYTES], text[TEXT_BYTES], *at, *line;
 	struct record got;
@@ -186,6 +189,16 @@ int record_read(const char *dm_uuid, struct record *record)
 		return -EBADMSG;
 	*record = got;
 	return 0;
+}
+
+int record_read(const char *dm_uuid, struct record *record)
+{
+	int r = record_parse(dm_uuid, record);
+	struct record origin;
+
+	if (!r && *record->origin && !record_parse(record->origin, &origin))
+		record->is_exclusive = origin.is_exclusive;
+	return r;
 }
 
 void record_remove(const char *dm_uuid)

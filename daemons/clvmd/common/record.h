@@ -49,6 +49,7 @@ struct record {
 	enum record_rollback rollback;
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES];
 	char dm_uuid[CVW_DM_UUID_BYTES];
+	char origin[CVW_DM_UUID_BYTES];	/* of a store, whose lock and mode are that LV's; or "" */
 	char log_uuid[RECORD_LOG_UUID_BYTES];
 	char vg_lock_args[128];	/* "" when the VG has no locks */
 	char lv_lock_args[128];
@@ -56,6 +57,11 @@ struct record {
 	/* Of the table, or while CHANGING of the next one; 0 = no disk log, or unknown. */
 	uint32_t log_format, log_count;
 };
+
+static inline const char *record_top(const struct record *record)
+{
+	return *record->origin ? record->origin : record->dm_uuid;
+}
 
 /* The dashed LV uuid in a valid dm uuid. */
 void record_lv_uuid(const char *dm_uuid, char lv_uuid[39]);

@@ -12,7 +12,7 @@
 #include "lib/edit/mir_edit.h"
 #include "lib/mirror/mir_legs.h"
 
-static void named_pvs_split(const char *list, struct log_request *request)
+void commit_log_named_pvs(const char *list, struct log_request *request)
 {
 	static const char *word[CTL_REQ_MAX / 2];
 	static char copy[CTL_REQ_MAX];
@@ -35,7 +35,7 @@ int commit_log_edit(const struct work *w, char **text, struct cm_errmsg *err)
 		request.old_leg_count = w->mir->leg_count;
 	else if (!w->change.wants_log_copies && !w->change.needs_log_copies)
 		return 0;
-	named_pvs_split(w->change.log_pvs, &request);
+	commit_log_named_pvs(w->change.log_pvs, &request);
 	r = mir_edit_log_copies(*text, w->vg, w->lv, &request, &edited, err);
 	if (!r) {
 		free(*text);

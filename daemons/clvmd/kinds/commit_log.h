@@ -8,6 +8,7 @@
 
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/activate.h"
+#include "lib/edit/mir_edit.h"
 
 /*
  * Replaces *@text with one that has the copies which the request asks for, or which new legs need.
@@ -27,5 +28,8 @@ struct new_copies {
  */
 int commit_log_prepare(struct new_copies *copies, const struct mir *mir, const struct mir *next,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Gives @request the PVs of logpvs=, until the next call. */
+void commit_log_named_pvs(const char *list, struct log_request *request);
 
 #endif

@@ -112,12 +112,13 @@ static int check_table(struct work *w, struct cm_errmsg *err)
 
 static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 {
+	const struct record *record = &change.t->record;
 	struct cmq_status s;
 	int r = cmq_status(change.before.log_uuid, &s, err);
 
 	if (!r)	/* an LV that was inactive concerns only the nodes that have joined it since */
-		r = temporary_mark_get(w->dm_uuid) ? work_check_log_members(w, &s, err) :
-						     work_check_view(w, &s, err);
+		r = temporary_mark_get(record->phase ? record_top(record) : w->dm_uuid) ?
+		    work_check_log_members(w, &s, err) : work_check_view(w, &s, err);
 	if (r)
 		return r;
 	if (!change.t->is_scan)
@@ -185,7 +186,7 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 	int r = check_record(t->w, err);
 	struct record rec;
 
-	if (!r && change.was_plain && t->record.phase != RECORD_ACTIVE) {
+	if (!r && change.was_plain && t->record.phase != RECORD_ACTIVE && !t->w->mir->is_store) {
 		work_record_fill(t->w->mir, false, &rec);
 		r = origin_lock_query(&rec, &change.is_exclusive, err);
 	}
@@ -417,7 +418,7 @@ static void tidy(struct act *act)
 		former_mirror_note(FORMER_MIRROR_DIR, mir->dm_uuid);
 	/* Stock lvm's from now on, and so is the LV's lock, which this host keeps in `sh`. Last:
 	 * without the record no scan would find the former parts. */
-	if (mir->is_plain && data_device_is_layer(&act->table.device))
+	if (mir->is_plain && !mir->is_store && data_device_is_layer(&act->table.device))
 		record_renew(mir, &act->table.live);
 	else if (mir->is_plain)
 		record_remove(mir->dm_uuid);

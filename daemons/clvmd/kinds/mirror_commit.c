@@ -28,6 +28,7 @@
 #include "lib/activate/log_init.h"
 #include "lib/activate/scrub_legs.h"
 #include "lib/edit/mir_edit.h"
+#include "lib/format/snap_store.h"
 #include "lib/mirror/leg_source.h"
 
 #define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
@@ -130,6 +131,13 @@ static int size_check(const struct work *w, struct cm_errmsg *err)
 		return -EIO;
 	}
 	next.len_sect = next.len_sect / commit.size.before_extents * commit.size.after_extents;
+	if (next.is_store && next.len_sect < w->mir->len_sect) {
+		cm_err_set(err, "cannot reduce the active snapshot %s/%s", w->vg, w->lv);
+		return -EINVAL;
+	}
+	if (next.is_store &&
+	    snap_geometry_check(next.chunk_sect, next.chunk_sect, next.len_sect, err))
+		return -EINVAL;
 	return room_check(&next, err);
 }
 

@@ -15,6 +15,7 @@
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/activate/activate.h"
+#include "lib/daemon/temporary.h"
 #include "lib/format/snap_wire.h"
 
 #define REMOVE_RETRY_MS	3000U
@@ -190,8 +191,14 @@ static int first_suspend(struct transaction *t, struct cm_errmsg *err)
 static int removal_suspend(struct transaction *t, struct cm_errmsg *err)
 {
 	const struct work *w = t->w;
-	int r = stack_is_local(w->dm_uuid) ? stack_origin_suspend(w, err) : 0;
+	const struct mir_snapshot *merging = stack_merging(w->mir);
+	int r = 0;
 
+	/* The I/O of a merge that is given up would keep the origin from being suspended. */
+	if (merging && merging->dm_uuid == named_snapshot(w->mir))
+		r = local_store_abort(merging->dm_uuid, err);
+	if (!r && stack_is_local(w->dm_uuid))
+		r = stack_origin_suspend(w, err);
 	if (!r)
 		r = dmdev_remove(named_snapshot(w->mir), REMOVE_RETRY_MS, &t->cookie, err);
 	if (!r)
@@ -246,7 +253,7 @@ static int undo(struct transaction *t, struct cm_errmsg *err)
 	if (r || !top.is_origin)
 		return r;
 	if (top.is_suspended)
-		r = stack_origin_start(t->w->mir, &t->cookie, err);
+		r = stack_origin_start(t->w->mir, NULL, &t->cookie, err);
 	return r ? r : stack_snapshots_start(t->w->mir, &t->cookie, err);
 }
 
@@ -316,7 +323,7 @@ static int resume(struct transaction *t, struct cm_errmsg *err)
 	if (r || !top.is_suspended || (!top.is_origin && !change.data))
 		return r;
 	change.has_new_table = true;
-	return stack_origin_start(t->w->mir, &t->cookie, err);
+	return stack_origin_start(t->w->mir, NULL, &t->cookie, err);
 }
 
 static bool is_parked(struct transaction *t, struct cm_errmsg *state)
@@ -324,16 +331,33 @@ static bool is_parked(struct transaction *t, struct cm_errmsg *state)
 	return change.data == DATA_SUSPENDED && data_ops->is_parked(t, state);
 }
 
+/* Without a record, nothing would end the activation that the monitor made for a merge. */
+static void plain_stop(struct transaction *t)
+{
+	struct cm_errmsg err;
+
+	dmdev_udev_wait(&t->cookie);
+	if (dmdev_remove(t->w->dm_uuid, REMOVE_RETRY_MS, &t->cookie, &err) ||
+	    work_unlock(&t->record, true, &err))
+		work_say("log %s/%s stays active: %s", t->w->vg, t->w->lv, err.text);
+}
+
 /* A plain LV loses its record in data_ops->finish(), and a mirror's reload waits for that. */
 static int unstacked_finish(struct transaction *t, struct cm_errmsg *err)
 {
+	bool ends = t->w->mir->is_plain && temporary_mark_get(t->w->dm_uuid) &&
+		    !temporary_is_leased(t->w->dm_uuid);
 	int r = layer_discard(t, err);
 
 	if (!r && t->w->mir->is_plain)
 		r = origin_end(t, err);
 	if (!r && change.data)
 		r = data_ops->finish(t, err);
-	return r ? r : origin_end(t, err);
+	if (!r)
+		r = origin_end(t, err);
+	if (!r && ends)
+		plain_stop(t);
+	return r;
 }
 
 static int finish(struct transaction *t, struct cm_errmsg *err)

@@ -187,6 +187,15 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 	return device_start(stack, snapshot, &target, err);
 }
 
+/* A csnapd that is away reads the size when it returns. */
+static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err)
+{
+	int r = csnapd_resize(CSNAPD_SOCKET, store_id(store->dm_uuid), err);
+
+	(void)cookie;
+	return r == -ECONNREFUSED ? 0 : r;
+}
+
 static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
 	(void)cookie;
@@ -195,5 +204,5 @@ static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errms
 
 const struct snapshot_driver cluster_driver = {
 	.origin_start = origin_start, .snapshot_update = snapshot_update,
-	.store_release = store_release,
+	.store_resize = store_resize, .store_release = store_release,
 };

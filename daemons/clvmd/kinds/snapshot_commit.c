@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* snapshot_commit.c - the leader's rules for a change of an origin (snapshot_kind.h). */
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "daemons/clvmd/kinds/move_kind.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
@@ -13,14 +11,14 @@
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/transaction/commit_steps.h"
-#include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
-#include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
-#include "lib/device/pvdev.h"
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/format/snap_store.h"
-#include "lib/store/bdev.h"
+#include "lib/metadata/store_layer.h"
+#include "lib/mirror/store_read.h"
+
+#define GIVE_UP "\t--force\t--force"
 
 static const struct commit_ops *const data_ops = &mirror_commit_ops;
 static struct snapshot_action action;
@@ -57,12 +55,13 @@ static int merge_check(const struct work *w, struct cm_errmsg *err)
 {
 	const struct mir_snapshot *merging = w->mir->merging;
 	struct local_store store = { .is_merging = false };
-	bool is_allowed;
+	bool is_allowed, is_stuck;
 
 	if (!merging || action.type == ACTION_NONE || action.type == ACTION_PRUNE)
 		return 0;
 	(void)local_store_read(CLVMD_LOCAL_STORES, merging->dm_uuid, &store);
 	local_store_read_status(&store);
+	is_stuck = store.is_held || store.has_merge_failed;
 	if (action.type == ACTION_MERGE)	/* one that was delayed */
 		is_allowed = !stack_merging(w->mir) && !strcmp(action.name, merging->store.lv_name);
 	else if (action.type == ACTION_CREATE)
@@ -71,13 +70,18 @@ static int merge_check(const struct work *w, struct cm_errmsg *err)
 		is_allowed = strcmp(w->action, "merged") != 0;
 	else if (mir_snapshot_find(w->mir, action.name) == merging)
 		is_allowed = action.type == ACTION_REMOVE &&
-			     (local_store_is_merged(&store) || store.is_invalid);
+			     (local_store_is_merged(&store) || store.is_invalid ||
+			      (is_stuck && strstr(w->words, GIVE_UP)));
 	else
 		is_allowed = action.type == ACTION_EXTEND || action.type == ACTION_UPDATE;
+	if (is_allowed && is_stuck && action.type == ACTION_REMOVE && stack_merging(w->mir))
+		work_say("line WARNING: The merge is given up, so %s/%s holds a mix of old and new "
+			 "data. Restore it from a backup.", w->vg, w->lv);
 	if (is_allowed)
 		return 0;
-	cm_err_set(err, "snapshot %s is being merged into %s/%s: wait until that has finished",
-		   merging->store.lv_name, w->vg, w->lv);
+	cm_err_set(err, "snapshot %s is being merged into %s/%s: %s", merging->store.lv_name,
+		   w->vg, w->lv, !is_stuck ? "wait until that has finished" :
+		   "bring its store back, or give up the merge with lvremove -ff of the snapshot");
 	return -EBUSY;
 }
 
@@ -100,12 +104,24 @@ static int creation_check(const struct work *w, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
+static int store_check(const struct work *w, struct cm_errmsg *err)
+{
+	const struct mir_snapshot *snapshot = mir_snapshot_find(w->mir, action.name);
+
+	if (!snapshot || !snapshot->mirror ||
+	    (!snapshot->mirror->move && action.type != ACTION_EXTEND))
+		return 0;
+	cm_err_set(err, "the store of %s/%s %s", w->vg, action.name, snapshot->mirror->move ?
+		   "is being moved: wait, or use pvmove --abort" : "has just been mirrored");
+	return -EBUSY;
+}
+
 static int check(struct work *w, struct cm_errmsg *err)
 {
 	int r = snapshot_action_parse(w->action, w->mir, &action, err);
 
 	if (!r)
-		r = merge_check(w, err);
+		r = merge_check(w, err) ?: store_check(w, err);
 	if (r)
 		return r;
 	if (is_data_change())
@@ -121,81 +137,12 @@ static int check(struct work *w, struct cm_errmsg *err)
 
 /* ---- prepare ---- */
 
-/* The extents may hold an older store. The server initializes one whose header is zero. */
-static int header_zero(const struct mir_sub *store, struct cm_errmsg *err)
-{
-	static const _Alignas(SNAP_BLOCK_BYTES) uint8_t zeroes[SNAP_BLOCK_BYTES];
-	const struct mir_area *area = &store->seg[0].area[0];
-	struct mir_dev dev;
-	int fd, r = pvdev_find(area->pv_device, area->pv_uuid, &dev, err);
-
-	if (!r)
-		r = bdev_open(area->pv_device, O_WRONLY | O_DIRECT | O_DSYNC, &fd, err);
-	if (r)
-		return r;
-	if (pwrite(fd, zeroes, sizeof(zeroes), (off_t)(area->off_sect * 512)) != sizeof(zeroes)) {
-		cm_err_set(err, "cannot write to %s: %s", area->pv_device, cm_strerror(-errno));
-		r = -EIO;
-	}
-	(void)close(fd);
-	return r;
-}
-
-static int store_prepare(const struct work *w, const char *edited, struct cm_errmsg *err)
-{
-	const struct mir_sub *store;
-	struct mir *next;
-	int r = mir_any_from_text(edited, w->vg, w->lv, &next, err);
-
-	if (r)
-		return r;
-	store = &mir_snapshot_find(next, action.name)->store;
-	r = work_limits_check(w, next, err);
-	if (strlen(store->dm_name) >= DMDEV_NAME_BYTES ||
-	    strlen(next->dm_name) + strlen(DATA_LAYER_NAME) >= DMDEV_NAME_BYTES) {
-		cm_err_set(err, "the name of the snapshot or its origin is too long");
-		r = -ENAMETOOLONG;
-	}
-	if (!r && !w->is_test)
-		r = header_zero(store, err);
-	mir_free(next);
-	return r;
-}
-
-static int creation_prepare(struct work *w, struct cm_errmsg *err)
-{
-	char *text = NULL, *edited = NULL;
-	const char *cow = NULL;
-	int r;
-
-	for (uint32_t i = 0; i < w->mir->stray_count; i++)
-		if (strstr(w->mir->stray[i], MIR_NEW_COW) &&
-		    strstr(w->change.make, w->mir->stray[i]))
-			cow = w->mir->stray[i];
-	if (!cow) {
-		cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
-		return -EINVAL;
-	}
-	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
-	if (!r)
-		r = mir_edit_snapshot(text, w->vg, w->lv, cow, action.name, action.chunk_sect,
-				      &edited, err);
-	if (!r)
-		r = store_prepare(w, edited, err);
-	if (!r)
-		r = commit_edit_set(w, text, edited, err);
-	(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_FREEZE);
-	free(edited);
-	free(text);
-	return r;
-}
-
 static int merge_prepare(struct work *w, struct cm_errmsg *err)
 {
 	char *text = NULL, *edited = NULL;
 	int r;
 
-	if (!act_sub_is_visible(&mir_snapshot_find(w->mir, action.name)->store)) {
+	if (!store_source(mir_snapshot_find(w->mir, action.name))) {
 		cm_err_set(err, "cannot merge %s/%s: a PV of it is missing", w->vg, action.name);
 		return -ENODEV;
 	}
@@ -245,7 +192,7 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 	if (action.type == ACTION_PRUNE)
 		return prune_check(w, err);
 	if (action.type == ACTION_CREATE)
-		r = creation_prepare(w, err);
+		r = snapshot_creation_prepare(w, &action, err);
 	else if (action.type == ACTION_MERGE)
 		r = merge_prepare(w, err);
 	if (!r)
@@ -255,7 +202,7 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 
 /* ---- commit ---- */
 
-static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
+static int action_commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 {
 	uint64_t seqno = w->mir->seqno;
 	int r;
@@ -270,6 +217,24 @@ static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 		return r ? r : -ECANCELED;
 	if (r)
 		work_say("line %s", err->text);
+	return 0;
+}
+
+/* LVM leaves the hidden mirror, whose name the next snapshot may need. */
+static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
+{
+	bool leaves_layer = action.type == ACTION_REMOVE &&
+			    mir_snapshot_find(w->mir, action.name)->mirror;
+	char words[3 * CVW_NAME_BYTES];
+	struct work_command command = { .words = words, .config = "backup/archive=0" };
+	int r = action_commit(w, is_synced, err);
+
+	if (r || !leaves_layer)
+		return r;
+	(void)snprintf(words, sizeof(words), "lvremove\t%s/%s" STORE_LAYER_SUFFIX, w->vg,
+		       action.name);
+	if (work_vg_run(&command, err))
+		work_say("log %s", err->text);	/* the worker "finish" tries again */
 	return 0;
 }
 

@@ -26,6 +26,8 @@ struct snapshot_driver {
 	/* With the origin running: gives a snapshot the store and properties of the metadata. */
 	int (*snapshot_update)(const struct stack *stack, const struct mir_snapshot *snapshot,
 			       struct cm_errmsg *err);
+	/* The device of @store may have grown. */
+	int (*store_resize)(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err);
 	/* Releases the device of a store, if this driver has it. */
 	int (*store_release)(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err);
 };
@@ -51,6 +53,10 @@ int local_store_invalidate(const char *vg, const char *snapshot,
 int local_store_record_invalid(const char *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Fails that I/O without a mark, which stops a merge where it is. */
 int local_store_abort(const char *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Fails it if it consists of reads only, which keeps the snapshot valid. */
+bool local_store_fail_reads(const char *snapshot);
+/* Restarts the timer with which the kernel may limit the queueing of multipath maps. */
+void local_store_keep_queueing(const char *snapshot);
 /* Retries it. -ENODEV while a PV is missing. */
 int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie,
 		      struct cm_errmsg *err) CM_MUST_CHECK;

@@ -3,6 +3,7 @@
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_limits.h"
@@ -10,7 +11,8 @@
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/activate/local_store.h"
-#include "lib/mirror/merge_state.h"
+#include "lib/daemon/temporary.h"
+#include "lib/mirror/store_read.h"
 
 #define REMOVE_RETRY_MS 5000U
 
@@ -20,7 +22,7 @@ static bool describes(const struct mir *mir)
 }
 
 static int store_check(const struct work *w, const struct mir_snapshot *snapshot,
-		       struct cm_errmsg *err)
+		       bool is_exclusive, struct cm_errmsg *err)
 {
 	const struct mir_sub *store = &snapshot->store;
 	int r;
@@ -30,17 +32,29 @@ static int store_check(const struct work *w, const struct mir_snapshot *snapshot
 			   "use it as it is: lvremove %s/%s", w->lv, w->vg, store->lv_name);
 		return -EUCLEAN;
 	}
-	if (snapshot->is_marked_invalid || act_sub_is_visible(store))
+	if (snapshot->mirror && snapshot->mirror->is_new) {
+		cm_err_set(err, "the log of a snapshot is outdated: lvchange --resync %s/%s",
+			   w->vg, store->lv_name);
+		return -EBUSY;
+	}
+	if (snapshot->is_marked_invalid || store_source(snapshot))
 		return 0;
 	if (snapshot == w->mir->merging) {
 		cm_err_set(err, "%s/%s is being merged into %s, and a PV of it is missing: bring "
-			   "that back first", w->vg, store->lv_name, w->lv);
+			   "that back, or give up the merge with lvremove -ff", w->vg,
+			   store->lv_name, w->lv);
+		return -ENODEV;
+	}
+	if (is_exclusive && w->own && !strcmp(w->own, TEMPORARY_OWN)) {
+		cm_err_set(err, "that would invalidate snapshot %s/%s, whose PV is missing", w->vg,
+			   store->lv_name);
 		return -ENODEV;
 	}
 	r = degraded_check_mode(w, store->lv_name, err);
 	if (!r)
 		work_say("log a physical volume of snapshot %s/%s is missing: the snapshot becomes "
-			 "invalid unless another node serves it", w->vg, store->lv_name);
+			 "invalid if a write needs it, and no node reaches it", w->vg,
+			 store->lv_name);
 	return r;
 }
 
@@ -65,7 +79,7 @@ static int check(struct work *w, bool is_exclusive, struct cm_errmsg *err)
 	if (!r)
 		r = stack_check_node(w->dm_uuid, is_exclusive, mir->snapshot_count, err);
 	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
-		r = store_check(w, &mir->snapshot[i], err);
+		r = store_check(w, &mir->snapshot[i], is_exclusive, err);
 	return r;
 }
 
@@ -79,12 +93,10 @@ static int run(struct work *w, bool is_running, struct cm_errmsg *err)
 	r = is_running ? stack_origin_suspend(w, err) : 0;
 	if (!r)
 		r = stack_begin(w->dm_uuid, err);
-	if (!r && !is_running && w->mir->merging && !w->mir->merging->is_marked_invalid)
-		r = merge_mark_begun(w->mir->merging, err);
 	if (!r && !is_running && w->mir->merging)
 		r = stack_merge_allow(w->dm_uuid, err);
 	if (!r)
-		r = stack_origin_start(w->mir, &cookie, err);
+		r = stack_origin_start(w->mir, is_running ? NULL : w, &cookie, err);
 	if (!r)
 		r = stack_snapshots_start(w->mir, &cookie, err);
 	if (!r)
@@ -194,6 +206,7 @@ static int lock(const struct record *record, struct cm_errmsg *err)
 static const struct layer_ops layer_ops = {
 	.check = check, .lock = lock, .start = start, .check_closed = check_closed,
 	.stop = stop, .take_over = take_over, .share = share, .update_limits = stack_limits_update,
+	.store_changed = stack_store_changed,
 };
 
 const struct lv_kind snapshot_kind = {

@@ -2,7 +2,7 @@
 /*
  * snapshot_kind.h - an origin with its snapshots, as a kind of LV. The actions of its changes:
  *
- *	create NAME CHUNK_SECT	make= allocates the store as ORIGIN_newcow_N
+ *	create NAME CHUNK_SECT	make= allocates the store as ORIGIN_newcow_N; storelegs= mirrors it
  *	remove NAME		words= is the lvremove command
  *	extend NAME		words= is the lvextend command
  *	update NAME		words= renames the snapshot, or changes a property
@@ -40,6 +40,9 @@ static inline bool snapshot_action_reloads(const struct snapshot_action *action)
 /* Parses @text for the origin @mir. 0, -EINVAL, -ENOENT (no such snapshot) or -E2BIG. */
 int snapshot_action_parse(const char *text, const struct mir *mir, struct snapshot_action *action,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
+
+int snapshot_creation_prepare(struct work *w, const struct snapshot_action *action,
+			      struct cm_errmsg *err) CM_MUST_CHECK;
 
 extern const struct lv_kind snapshot_kind;
 extern const struct change_ops snapshot_change_ops;

@@ -14,7 +14,7 @@
 
 struct layer {
 	const char *dm_uuid;
-	const char *type;	/* other tables stay: an error, or a merge, which has to */
+	const char *type;	/* NULL, or other tables stay: an error, or a merge */
 	const char *written;	/* the lower device that gets its writes */
 	const char *read;	/* a further one, or NULL */
 	bool is_cluster, passes_discards;
@@ -74,7 +74,7 @@ static int layer_update(const struct layer *layer, uint32_t *cookie, struct cm_e
 	if (!queue_limits_are_outdated(live, wanted))
 		return 0;
 	r = dmdev_table(layer->dm_uuid, type, params, &target.len_sect, err);
-	if (r || strcmp(type, layer->type) != 0)
+	if (r || strcmp(type, layer->type ?: type) != 0)
 		return r;
 	r = cookie ? layer_reload(layer, &info, target, cookie, err) : -ESTALE;
 	/* Makes up for the flushes that it has dropped. */
@@ -98,8 +98,8 @@ int snapshot_limits_update(const char *origin, const char *snapshot, uint32_t *c
 	if (!local_store_read(CLVMD_LOCAL_STORES, snapshot, &state) || state.is_held ||
 	    state.is_invalid)
 		return 0;
-	r = layer_update(&(struct layer){ .dm_uuid = queue.uuid, .type = "multipath",
-					  .written = store.uuid }, cookie, err);
+	r = layer_update(&(struct layer){ .dm_uuid = queue.uuid, .written = store.uuid }, cookie,
+			 err);
 	return r ? r : layer_update(&top, cookie, err);
 }
 

@@ -3,8 +3,8 @@
  * snapshot_local.c - runs snapshots and merges with the kernel's dm-snapshot.
  *
  * On a store error, dm-snapshot fails the I/O of a merging origin, and drops any other snapshot
- * even if it cannot record that. It therefore reaches each store through VG-SNAPSHOT-que, a
- * multipath map with one path, which queues failed I/O until the monitor has decided.
+ * even if it cannot record that. It therefore reaches each store through VG-SNAPSHOT-que, which
+ * queues failed I/O until the monitor has decided. Without the module, that is a multipath map.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
+#include "daemons/clvmd/kinds/snapshot_store.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
 #include "lib/daemon/ctl.h"
@@ -26,7 +27,8 @@
 
 int local_check_node(struct cm_errmsg *err)
 {
-	if (dmdev_has_target("snapshot") && dmdev_has_target("multipath"))
+	if (dmdev_has_target("snapshot") &&
+	    (dmdev_has_target(LOCAL_STORE_QUEUE_TARGET) || dmdev_has_target("multipath")))
 		return 0;
 	cm_err_set(err, "this kernel lacks dm-snapshot or dm-multipath, which merges and snapshots "
 		   "without csnapd need");
@@ -61,6 +63,10 @@ static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, st
 	(void)snprintf(name, sizeof(name), "%s-" QUEUE_NAME, snapshot->dm_name);
 	(void)snprintf(line, sizeof(line),
 		       "3 queue_if_no_path queue_mode bio 0 1 1 round-robin 0 1 1 %s 1", path);
+	if (dmdev_has_target(LOCAL_STORE_QUEUE_TARGET)) {
+		target.type = LOCAL_STORE_QUEUE_TARGET;
+		target.params = path;
+	}
 	return info.exists ? dmdev_renew(queue.uuid, &target, 1, false, cookie, err) :
 			     dmdev_create(&create, &info.dev, err);
 }
@@ -72,6 +78,21 @@ int local_store_abort(const char *snapshot, struct cm_errmsg *err)
 	int r = dmdev_info(queue.uuid, &info, err);
 
 	return r || !info.has_live_table ? r : dmdev_message(queue.uuid, "fail_if_no_path", err);
+}
+
+bool local_store_fail_reads(const char *snapshot)
+{
+	struct cm_errmsg ignored;
+
+	return dmdev_has_target(LOCAL_STORE_QUEUE_TARGET) &&
+	       !dmdev_message(queue_of(snapshot).uuid, "fail_reads", &ignored);
+}
+
+void local_store_keep_queueing(const char *snapshot)
+{
+	struct cm_errmsg ignored;
+
+	(void)!dmdev_message(queue_of(snapshot).uuid, "queue_if_no_path", &ignored);
 }
 
 int local_store_invalidate(const char *vg, const char *snapshot, struct cm_errmsg *err)
@@ -129,12 +150,12 @@ int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie, str
 	char path[DEVICE_NUMBER_BYTES], message[LINE_BYTES];
 	int r;
 
-	if (!act_sub_is_visible(&snapshot->store)) {
+	if (!store_is_reachable(snapshot)) {
 		cm_err_set(err, "a PV of its store is missing");
 		return -ENODEV;
 	}
 	r = dmdev_message(queue.uuid, "queue_if_no_path", err);
-	if (!r)		/* the PV may have another device now */
+	if (!r && !snapshot->mirror)	/* the PV may have another device now */
 		r = act_store_up(&snapshot->store, cookie, err);
 	if (!r)
 		r = device_number(snapshot->store.dm_uuid, path, err);
@@ -203,7 +224,7 @@ static int snapshot_start(const struct stack *stack, const struct mir_snapshot *
 		r = dmdev_info(snapshot->dm_uuid, &info, err);
 	if (r || (info.has_live_table && !info.is_suspended))
 		return r;
-	if (!is_invalid && !act_sub_is_visible(&snapshot->store)) {
+	if (!is_invalid && !store_is_reachable(snapshot)) {
 		is_invalid = true;
 		r = local_store_invalidate(stack->mir->vg_name, snapshot->dm_uuid, err);
 	}
@@ -264,6 +285,15 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 	return r ? r : snapshot_run(stack, snapshot, store.is_invalid || !store.chunk_sect, err);
 }
 
+static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err)
+{
+	const struct data_device device = data_device_for(store);
+
+	return queue_start(&(struct mir_snapshot){
+		.dm_name = store->dm_name, .dm_uuid = store->dm_uuid,
+		.store = { .dm_uuid = device.uuid, .len_sect = store->len_sect } }, cookie, err);
+}
+
 static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
 	int r = dmdev_remove(queue_of(snapshot).uuid, DEVICE_OPEN_WAIT_MS, cookie, err);
@@ -275,5 +305,5 @@ static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errms
 
 const struct snapshot_driver local_driver = {
 	.origin_start = origin_start, .snapshot_update = snapshot_update,
-	.store_release = store_release,
+	.store_resize = store_resize, .store_release = store_release,
 };

@@ -13,7 +13,7 @@
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_limits.h"
-#include "lib/activate/activate.h"
+#include "daemons/clvmd/kinds/snapshot_store.h"
 #include "lib/activate/local_store.h"
 
 #define DIRECTORY	CLVMD_ORIGIN_SUFFIX
@@ -157,7 +157,7 @@ int stack_store_stop(const char *origin, const char *snapshot, uint32_t *cookie,
 	if (!r)
 		r = layer_remove(snapshot, PLAIN_LVM_STORE, cookie, err);
 	if (!r)
-		r = layer_remove(snapshot, MIR_STORE_LAYER, cookie, err);
+		r = store_down(snapshot, cookie, err);
 	if (!r)
 		(void)rmdir(entry_path(origin, snapshot).text);
 	return r;
@@ -262,22 +262,26 @@ static int driver_select(const struct stack *stack, bool is_local, struct cm_err
 
 /* ---- up ---- */
 
-static int store_start(const struct stack *stack, const struct mir_snapshot *snapshot,
-		       struct cm_errmsg *err)
+static int stores_start(const struct mir *mir, const struct work *activation, uint32_t *cookie,
+			struct cm_errmsg *err)
 {
-	const struct mir_sub *store = &snapshot->store;
-	struct dmdev_info info;
-	int r = entry_create(entry_path(stack->mir->dm_uuid, snapshot->dm_uuid).text, err);
+	int r = 0;
 
-	if (!r)
-		r = dmdev_info(store->dm_uuid, &info, err);
-	if (r || info.has_live_table)
-		return r;
-	r = dmdev_name_free(store->dm_name, store->dm_uuid, stack->cookie, err);
-	return r ? r : act_store_up(store, stack->cookie, err);
+	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++) {
+		const struct mir_snapshot *snapshot = &mir->snapshot[i];
+		struct dmdev_info info;
+
+		r = entry_create(entry_path(mir->dm_uuid, snapshot->dm_uuid).text, err);
+		if (!r)
+			r = dmdev_info(snapshot->store.dm_uuid, &info, err);
+		if (!r && !info.has_live_table)
+			r = store_up(snapshot, activation, cookie, err);
+	}
+	return r;
 }
 
-int stack_origin_start(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
+int stack_origin_start(const struct mir *mir, const struct work *activation, uint32_t *cookie,
+		       struct cm_errmsg *err)
 {
 	const struct stack stack = { mir, stack_merging(mir), cookie };
 	bool is_local = needs_local_driver(&stack);
@@ -287,8 +291,10 @@ int stack_origin_start(const struct mir *mir, uint32_t *cookie, struct cm_errmsg
 		(void)rmdir(entry_path(mir->dm_uuid, FLAG_MERGE).text);
 	if (!r)
 		r = driver_select(&stack, is_local, err);
-	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
-		r = store_start(&stack, &mir->snapshot[i], err);
+	if (!r)
+		r = stores_start(mir, activation, cookie, err);
+	if (!r && activation && stack.merging)
+		r = store_mark_merging(stack.merging, err);
 	if (!r)
 		r = (is_local ? &local_driver : &cluster_driver)->origin_start(&stack, err);
 	return r ? r : stack_stores_stop(mir->dm_uuid, mir, cookie, err);
@@ -299,11 +305,8 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 {
 	bool is_local = stack_is_local(stack->mir->dm_uuid);
 	const struct snapshot_driver *driver = is_local ? &local_driver : &cluster_driver;
-	int r = device_layer_rename(snapshot->store.dm_uuid, snapshot->dm_name, "cow",
-				    stack->cookie, err);
+	int r = store_up(snapshot, NULL, stack->cookie, err);
 
-	if (!r)
-		r = act_store_up(&snapshot->store, stack->cookie, err);
 	if (!r)		/* before the driver uses new extents, which may have a write cache */
 		r = snapshot_limits_update(stack->mir->dm_uuid, snapshot->dm_uuid, stack->cookie,
 					   err);
@@ -332,4 +335,17 @@ int stack_snapshots_start(const struct mir *mir, uint32_t *cookie, struct cm_err
 		}
 	}
 	return 0;
+}
+
+int stack_store_changed(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err)
+{
+	bool is_local = stack_is_local(store->top_dm_uuid);
+	int r, fd = record_lock(store->top_dm_uuid, OPEN_WAIT_MS);
+
+	if (fd < 0 || snapshot_limits_update(store->top_dm_uuid, store->dm_uuid, cookie, err))
+		work_say("log %s/%s keeps its queue limits", store->vg_name, store->lv_name);
+	r = (is_local ? &local_driver : &cluster_driver)->store_resize(store, cookie, err);
+	if (fd >= 0)
+		(void)close(fd);
+	return r;
 }

@@ -39,13 +39,16 @@ int stack_end(const char *origin, uint32_t *cookie, struct cm_errmsg *err) CM_MU
 
 /*
  * Runs the origin with the stores of @mir and no others. It must be suspended or absent, and its
- * data layer running. This chooses the driver.
+ * data layer running. This chooses the driver. @activation is NULL if the origin was running.
  */
-int stack_origin_start(const struct mir *mir, uint32_t *cookie,
+int stack_origin_start(const struct mir *mir, const struct work *activation, uint32_t *cookie,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 /* Extends the stores that have grown, waits for their servers, and creates the snapshot devices. */
 int stack_snapshots_start(const struct mir *mir, uint32_t *cookie,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
+/* As in struct layer_ops. It takes the lock file itself. */
+int stack_store_changed(const struct mir *store, uint32_t *cookie,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Until alarm(0), a signal interrupts a suspend whose I/O does not complete. */
 void stack_drain_alarm(void);

@@ -112,6 +112,7 @@ struct op {
 	uint8_t verb, flags;
 	uint32_t timeout_s, target;	/* node id, 0 = all */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
+	char top[CVW_DM_UUID_BYTES];	/* whose operation lock it takes: a store's origin */
 	struct ctl_conn *conn;		/* NULL: our own idea */
 	struct op_hooks hooks;
 	bool is_quiet;			/* a failure was told before: not again */
@@ -157,6 +158,7 @@ struct host_pace {
 
 struct mirror {			/* known in the cluster; free when it is nobody's */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
+	char origin[CVW_DM_UUID_BYTES];	/* as in its record */
 	char log_uuid[RECORD_LOG_UUID_BYTES];	/* "" when not active here */
 	bool is_mine, is_mine_all;	/* active here; joiners shall have it */
 	bool is_exclusive;		/* here */

@@ -25,7 +25,7 @@ void host_mirror_drop_if_unused(struct mirror *m)
 		memset(m, 0, sizeof(*m));
 }
 
-void host_mirror_update(struct host *h, const char *dm_uuid)
+static void mirror_update(struct host *h, const char *dm_uuid)
 {
 	struct mirror *m = host_mirror_find(h, dm_uuid);
 	struct record rec;
@@ -58,6 +58,7 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	m->is_mine_all = is_mine && rec.is_all;
 	if (is_mine) {
 		memcpy(m->log_uuid, rec.log_uuid, sizeof(m->log_uuid));
+		memcpy(m->origin, rec.origin, sizeof(m->origin));
 		m->retry_at_ms = 0;
 		m->is_declined = false;
 	}
@@ -68,4 +69,15 @@ void host_mirror_update(struct host *h, const char *dm_uuid)
 	else if (h->has_view && m->extents != old_extents)
 		notice_send_extents(h, m);
 	host_mirror_drop_if_unused(m);
+}
+
+void host_mirror_update(struct host *h, const char *dm_uuid)
+{
+	for (const struct mirror *m = h->mirror; m < h->mirror + HOST_MIRRORS_MAX; m++) {
+		char store[CVW_DM_UUID_BYTES];	/* the update rewrites the entry */
+
+		if (*m->origin && !strcmp(m->origin, dm_uuid))
+			mirror_update(h, memcpy(store, m->dm_uuid, sizeof(store)));
+	}
+	mirror_update(h, dm_uuid);
 }

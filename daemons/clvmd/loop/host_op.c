@@ -20,11 +20,6 @@ static void op_finish(struct host *h, struct op *op, int code, const char *text)
 
 /* ---- begin ---- */
 
-static bool same_lv(const struct op *a, const struct op *b)
-{
-	return !strcmp(a->vg, b->vg) && !strcmp(a->lv, b->lv);
-}
-
 static uint64_t id_new(struct host *h)
 {
 	uint64_t id = 0;
@@ -41,6 +36,8 @@ static void on_resolve_line(void *ctx, char *line)
 
 	if (!strncmp(line, "found ", 6) && cvw_dm_uuid_is_valid(line + 6)) {
 		(void)snprintf(op->dm_uuid, sizeof(op->dm_uuid), "%s", line + 6);
+	} else if (!strncmp(line, "top ", 4) && cvw_dm_uuid_is_valid(line + 4)) {
+		(void)snprintf(op->top, sizeof(op->top), "%s", line + 4);
 	} else if (sscanf(line, "done %d %n", &code, &at) == 1 && code) {
 		child_forget(&op->resolve);
 		op_finish(the_host, op, code, line + at);
@@ -115,22 +112,25 @@ static bool must_queue(struct host *h, const struct op *op)
 {
 	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
 		if (&h->op[i] != op && h->op[i].state > OP_QUEUED &&
-		    !strcmp(h->op[i].dm_uuid, op->dm_uuid))
+		    !strcmp(h->op[i].top, op->top))
 			return true;
 	return false;
 }
 
 static void op_lock(struct host *h, struct op *op)
 {
+	const struct mirror *m = host_mirror_find(h, op->dm_uuid);
 	char name[HOST_LOCK_BYTES];
 	int r;
 
+	if (!*op->top)
+		memcpy(op->top, m && *m->origin ? m->origin : op->dm_uuid, sizeof(op->top));
 	op->deadline_ms = loop_now_ms(h->loop) + HOST_LOCK_TIMEOUT_S * 1000u;
 	op->state = OP_QUEUED;
 	if (must_queue(h, op))
 		return;
 	op->state = OP_LOCK;
-	lock_name(HOST_LOCK_OP, op->dm_uuid, name);
+	lock_name(HOST_LOCK_OP, op->top, name);
 	r = lock_ask(h, name);
 	if (r) {
 		op->state = OP_QUEUED;	/* it is not ours to disown */
@@ -147,7 +147,7 @@ void op_owned(struct host *h, const char *name, int result)
 
 		if (op->state != OP_LOCK)
 			continue;
-		lock_name(HOST_LOCK_OP, op->dm_uuid, mine);
+		lock_name(HOST_LOCK_OP, op->top, mine);
 		if (strcmp(mine, name))
 			continue;
 		if (result)
@@ -470,14 +470,14 @@ static void op_finish(struct host *h, struct op *op, int code, const char *text)
 	reply(h, op, code, text);
 	op->state = OP_FREE;
 	if (had_lock) {
-		lock_name(HOST_LOCK_OP, ended.dm_uuid, name);
+		lock_name(HOST_LOCK_OP, ended.top, name);
 		lock_drop(h, name);
 	}
 	if (ended.hooks.ended)
 		ended.hooks.ended(h, &ended, code, text);
 	change_free(&ended);	/* @text may be in it */
 	for (uint32_t i = 0; had_lock && i < HOST_OPS_MAX; i++) {
-		if (h->op[i].state == OP_QUEUED && same_lv(&h->op[i], &ended)) {
+		if (h->op[i].state == OP_QUEUED && !strcmp(h->op[i].top, ended.top)) {
 			op_lock(h, &h->op[i]);
 			break;
 		}

@@ -318,7 +318,7 @@ static void on_line(void *ctx, char *line)
 
 	if (!strncmp(line, "log ", 4))
 		lg_info("%s", line + 4);
-	else if (!strncmp(line, "later ", 6))
+	else if (!strncmp(line, "later ", 6) || !strncmp(line, "mirror ", 7))
 		host_scan_line(part->host, line);
 	else if (!strncmp(line, WORK_LINE_DEVICE, strlen(WORK_LINE_DEVICE)))
 		notice_send_device(part->host, part->op, line + strlen(WORK_LINE_DEVICE));

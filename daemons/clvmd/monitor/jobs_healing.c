@@ -121,16 +121,23 @@ static bool pacemaker_runs(void)
 	return runs;
 }
 
+/* The LV whose activation heals @lv. */
+static const struct model_lv *top_of(const struct model *model, const struct model_lv *lv)
+{
+	return (*lv->listing.origin ? model_lv_find(model, lv->listing.origin) : NULL) ?: lv;
+}
+
 int job_heal(struct job_run *run)
 {
-	const struct model_lv *lv = run->lv;
+	const struct model_lv *lv = top_of(run->model, run->lv);
 	struct dmdev_info info;
 	struct cm_errmsg err;
 	int r;
 
 	if (dmdev_info(lv->dm_uuid, &info, &err) || info.exists ||	/* by plain LVM */
 	    may_be_shared(lv->dm_uuid, run->model) || pacemaker_runs() ||
-	    some_node_objects(lv->dm_uuid, lv->listing.stale ? "leg-change" : "copy-query"))
+	    some_node_objects(lv->dm_uuid, lv->listing.stale && !lv->listing.has_merge ?
+					   "leg-change" : "copy-query"))
 		return JOB_DEFERRED;
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
@@ -142,8 +149,8 @@ int job_heal(struct job_run *run)
 		cm_err_set(&run->note, "%s/%s: cannot synchronize its legs on this node: %s",
 			   lv->vg->name, lv->listing.name, err.text);
 	else if (temporary_mark_get(lv->dm_uuid))
-		work_say("info %s/%s: activated until its legs are in sync", lv->vg->name,
-			 lv->listing.name);
+		work_say("info %s/%s: activated until %s", lv->vg->name, lv->listing.name,
+			 lv->listing.has_merge ? "its merge has ended" : "its legs are in sync");
 	return r;
 }
 
@@ -158,7 +165,7 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err)
 	(void)poll(NULL, 0, SECOND_LOOK_MS);
 	cm_err_set(err, "a command is using the mirror");
 	if (heal_may_begin() && !may_be_shared(mir->dm_uuid, NULL)) {
-		r = temporary_activate(mir->vg_name, mir->lv_name, mir->dm_uuid, err);
+		r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, err);
 		if (r == -EAGAIN)	/* plain LVM has its lock */
 			r = -EBUSY;
 	}
@@ -166,15 +173,29 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err)
 	return r;
 }
 
+static bool is_scrubbed(const struct model *model, const char *top)
+{
+	const struct model_lv *lv;
+
+	dm_list_iterate_items(lv, &model->lvs) {
+		struct scrub_record scrub;
+
+		if (strcmp(record_top(&lv->record), top) != 0)
+			continue;
+		scrub = scrub_store_read(lv->dm_uuid);
+		if (scrub.state.has_activated && scrub_is_running(&scrub, (uint64_t)time(NULL)))
+			return true;
+	}
+	return false;
+}
+
 int job_end_heal(struct job_run *run)
 {
 	const struct record *record = &run->lv->record;
-	struct scrub_record scrub = scrub_store_read(record->dm_uuid);
 	struct cm_errmsg err;
 	int r;
 
-	if (temporary_is_leased(record->dm_uuid) ||
-	    (scrub.state.has_activated && scrub_is_running(&scrub, (uint64_t)time(NULL))))
+	if (temporary_is_leased(record->dm_uuid) || is_scrubbed(run->model, record->dm_uuid))
 		return JOB_DEFERRED;
 	r = temporary_end(record->vg, record->lv, &err);
 	if (r)
@@ -210,7 +231,8 @@ static int candidates_store(const struct model *model)
 		return -ENOMEM;
 	dm_list_iterate_items(lv, &model->lvs)
 		if (lv_needs_healing(lv))
-			(void)fprintf(out, "%s/%s\n", lv->vg->name, lv->listing.name);
+			(void)fprintf(out, "%s/%s\n", lv->vg->name,
+				      top_of(model, lv)->listing.name);
 	r = fclose(out) ? -ENOMEM :
 	    file_replace(CM_RUN_DIR, HEALING_LIST, FILE_CACHED, names, size);
 	free(names);

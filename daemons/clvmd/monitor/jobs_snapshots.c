@@ -11,14 +11,17 @@
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/kinds/snapshot_limits.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
+#include "daemons/clvmd/kinds/snapshot_store.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "daemons/clvmd/worker/mounts.h"
 #include "daemons/clvmd/worker/origin_lock.h"
-#include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
+#include "lib/daemon/conf.h"
 #include "lib/daemon/ctl.h"
+#include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/mirror/store_read.h"
 
 #define EXTEND_TIMEOUT_S	600
 #define CHANGE_TIMEOUT_S	300
@@ -130,7 +133,7 @@ static int store_reload(struct job_run *run, const struct record *record)
 	r = origin_read(record, &origin, &err);
 	if (!r) {
 		snapshot = mir_snapshot_find(origin, run->lv->dm_uuid);
-		r = snapshot ? act_store_up(&snapshot->store, &run->cookie, &err) : 0;
+		r = snapshot ? store_up(snapshot, NULL, &run->cookie, &err) : 0;
 		mir_free(origin);
 	}
 	if (r)
@@ -149,21 +152,53 @@ int job_find_store(struct job_run *run)
 	return 0;
 }
 
+static bool has_waited(const struct lv_store *store)
+{
+	struct cm_errmsg ignored;
+	struct conf conf;
+
+	conf_defaults(&conf);
+	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
+	return store->held_for_ms >= conf.snapshot_store_wait_s * 1000ULL;
+}
+
+/* Behind a multipath map, an array may have lost copies that were in its cache. */
+static bool may_retry(const struct mir_snapshot *snapshot, const struct lv_store *store)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	if (snapshot->mirror)
+		return store_source(snapshot) || !has_waited(store);
+	if (!dmdev_has_target(LOCAL_STORE_QUEUE_TARGET) &&
+	    (dmdev_info(snapshot->store.dm_uuid, &info, &ignored) ||
+	     queue_limits_read(info.dev).has_cache))
+		return false;
+	return !has_waited(store);
+}
+
 /* A merging store holds data of the origin. The tables may not show yet that it is one. */
 static int held_store_settle(struct job_run *run, const struct local_store *store,
 			     const struct mir *origin)
 {
+	const struct mir_snapshot *snapshot = mir_snapshot_find(origin, store->dm_uuid);
 	const struct mir_snapshot *merging = stack_merging(origin);
 	struct cm_errmsg err;
 	int r;
 
-	if (merging && merging == mir_snapshot_find(origin, store->dm_uuid)) {
+	if (merging && merging == snapshot) {
 		r = local_store_retry(merging, &run->cookie, &err);
 		if (r)
 			cm_err_set(&run->note, "the merge of %s/%s waits: %s", store->vg, store->lv,
 				   err.text);
 		return r;
 	}
+	if (snapshot && !snapshot->is_marked_invalid && may_retry(snapshot, &run->lv->store)) {
+		(void)!local_store_retry(snapshot, &run->cookie, &err);
+		return 0;
+	}
+	if (snapshot && !snapshot->is_marked_invalid && local_store_fail_reads(store->dm_uuid))
+		return 0;
 	r = local_store_invalidate(store->vg, store->dm_uuid, &err);
 	if (r)
 		cm_err_set(&run->note, "cannot invalidate snapshot %s/%s, retrying: %s", store->vg,

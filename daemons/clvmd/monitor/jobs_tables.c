@@ -7,6 +7,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
+#include "lib/activate/data_device.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/target.h"
 #include "lib/daemon/legs_ctl.h"
@@ -33,7 +34,7 @@ static int table_judge(const struct model_lv *lv, bool *is_outdated, struct cm_e
 	if (r || *is_outdated)
 		return r;
 	if (mirror_table_read(lv->dm_uuid, &table, err) ||
-	    dmdev_info(table.device.uuid, &info, err) || info.is_suspended)
+	    data_device_lv_info(table.device.uuid, &info, err) || info.is_suspended)
 		return -EBUSY;
 	*is_outdated = table.live.legs.set.count &&
 		       (reload_check_errors(&table) ||
@@ -86,7 +87,8 @@ int job_cleanup(struct job_run *run)
 	struct cm_errmsg err;
 	int r;
 
-	if (record_lock(record->dm_uuid, 0) < 0 || dmdev_info(record->dm_uuid, &info, &err))
+	if (record_lock(record->dm_uuid, 0) < 0 ||
+	    data_device_lv_info(record->dm_uuid, &info, &err))
 		return -EAGAIN;
 	if (info.exists)
 		return 0;

@@ -21,10 +21,12 @@
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
+#include "lib/metadata/store_layer.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_placement.h"
 #include "lib/mirror/redundancy.h"
 #include "lib/mirror/rollback.h"
+#include "lib/mirror/store_read.h"
 #include "lib/mirror/sub_read.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -184,8 +186,15 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	inventory_add(pass->inventory, mir, offline);
 	if (!listing->stale)
 		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies, listing);
+	if (mir->is_store)
+		(void)snprintf(listing->origin, sizeof(listing->origin), "%s", mir->top_dm_uuid);
+	listing->has_merge = mir->merging && !mir->merging->is_marked_invalid;
 	if (pass->run->vg->lockspace && !(lv && lv_is_active(lv))) {
 		mir_locate(mir, pass->copies);
+		/* dm-snapshot, which merges, would give up a snapshot whose store is away. */
+		for (uint32_t i = 0; listing->has_merge && i < mir->snapshot_count; i++)
+			listing->has_merge = mir->snapshot[i].is_marked_invalid ||
+					     store_source(&mir->snapshot[i]);
 		marks_notice_inactive(mir);
 		if (!listing->stale && !listing->is_synced)
 			rollback_notice(mir);
@@ -213,6 +222,7 @@ static bool is_of_interest(const struct model_lv *lv, const struct dm_config_nod
 static void lv_tell(struct listing_pass *pass, const struct dm_config_node *node)
 {
 	struct fact fact = { .type = FACT_LV, .listing = { .name = "" } };
+	const struct lv_index *index = lv_index_of(pass->tree, pass->src.lvs);
 	const char *dm_name, *dm_uuid;
 	char uuid[MIR_UUID_BYTES];
 	struct mir *mir = NULL;
@@ -222,7 +232,8 @@ static void lv_tell(struct listing_pass *pass, const struct dm_config_node *node
 	    !cvw_dm_uuid_is_valid(dm_uuid))
 		return;
 	(void)snprintf(fact.listing.name, sizeof(fact.listing.name), "%s", node->key);
-	if (is_of_interest(model_lv_find(pass->run->model, dm_uuid), node) &&
+	if ((is_of_interest(model_lv_find(pass->run->model, dm_uuid), node) ||
+	     (index && lv_index_find(index, LV_BY_ORIGIN, node->key))) &&
 	    !mir_any_from_tree(pass->tree, pass->src.vg_name, node->key, &mir, pass->src.err))
 		listing_fill(pass, mir, &fact.listing);
 	mir_free(mir);
@@ -296,7 +307,8 @@ int job_metadata(struct job_run *run)
 				   alarm_find_in_vg(ALARM_DUPLICATE_PV, vg->name, &alarm) ||
 				   alarm_find_in_vg(ALARM_METADATA_FORKED, vg->name, &alarm);
 	fact.copies.have_leftovers = view.newest && (strstr(view.newest->text, DISCARD_TAG) ||
-						     strstr(view.newest->text, MIR_TAG_CREATING));
+						     strstr(view.newest->text, MIR_TAG_CREATING) ||
+						     store_layers_have_orphan(view.newest->text));
 	job_tell("", fact);
 	if (!view.newest)
 		return 0;

@@ -8,9 +8,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/planner/planner.h"
 #include "daemons/clvmd/worker/work.h"
@@ -22,6 +24,8 @@
 #define OVERLAP_MS	5000U	/* clvmd counts several polls before it takes a mirror for synced */
 #define NEWS_PROTOCOL	5U
 #define WATCH_MS	600000U
+#define RETRY_GAP_MS	2000U
+#define OUTAGE_GAP_MS	30000U
 #define REPLY_S		5	/* between two parts of a reply */
 
 /* Returns the socket, whose reply has begun, for a call that closes it. */
@@ -242,6 +246,7 @@ static void on_local_store(void *ctx, struct local_store *store)
 	const struct observer *observer = ctx;
 	struct model *model = observer->model;
 	struct model_lv *lv = model_lv_get(model, model_vg_get(model, store->vg), store->dm_uuid);
+	const struct model_lv *origin;
 
 	if (!lv)
 		return;
@@ -251,6 +256,17 @@ static void on_local_store(void *ctx, struct local_store *store)
 		lv->store = (struct lv_store){ .seen_ms = observer->now_ms };
 	lv->store.local_ms = observer->now_ms;
 	lv->store.is_held = store->is_held;
+	if (!store->is_held)
+		return;
+	/* Each retry ends the hold for a moment. */
+	if (!lv->store.held_ms || observer->now_ms > lv->store.held_ms + OUTAGE_GAP_MS)
+		lv->store.held_for_ms = 0;
+	else
+		lv->store.held_for_ms += MIN(observer->now_ms - lv->store.held_ms, RETRY_GAP_MS);
+	lv->store.held_ms = observer->now_ms;
+	origin = model_lv_find(model, store->origin_uuid);
+	if (origin && lv_is_active(origin) && !origin->is_changing)
+		local_store_keep_queueing(store->dm_uuid);
 }
 
 static bool is_outdated(const struct observer *observer, const struct lv_store *store,

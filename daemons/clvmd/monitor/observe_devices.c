@@ -231,7 +231,7 @@ static void device_note(void *ctx, const struct dm_events_device *device)
 			map->dev = device->dev;
 	}
 	layer = device->uuid + snprintf(dm_uuid, sizeof(dm_uuid), "%.68s", device->uuid);
-	if (*layer && strcmp(layer, DATA_LAYER_MIRROR) != 0 && strcmp(layer, DATA_LAYER_PLAIN) != 0)
+	if (*layer && !data_layer_has_suffix(layer))
 		return;
 	lv = model_lv_find(observer->model, dm_uuid);
 	if (lv && !*layer)

@@ -229,13 +229,12 @@ static void log_find(struct search *search, const char *device)
 		       device);
 }
 
-/* Cuts off the suffix of an origin's data layer. LVM doubles the dashes within names. */
+/* Cuts off the suffix of a data layer. LVM doubles the dashes within names. */
 static struct attribute without_layer(struct attribute id)
 {
 	char *dash = strrchr(id.text, '-');
 
-	if (dash && dash > strchr(id.text, '-') && dash[-1] != '-' &&
-	    (!strcmp(dash, DATA_LAYER_MIRROR) || !strcmp(dash, DATA_LAYER_PLAIN)))
+	if (dash && dash > strchr(id.text, '-') && dash[-1] != '-' && data_layer_has_suffix(dash))
 		*dash = '\0';
 	return id;
 }

@@ -67,7 +67,7 @@ static void mirror_judge(const struct record *record, const struct mir *mir,
 	v->extents = extent_map_hash(mir);
 	if (*record->lv_lock_args && strcmp(mir->lock_type, "dlm") != 0)
 		verdict_set(v, "the VG is no longer shared", RESTORE);
-	else if (strcmp(mir->lv_name, record->lv) != 0)
+	else if (!mir->is_store && strcmp(mir->lv_name, record->lv) != 0)
 		verdict_set(v, "the LV has been renamed", REVERT);
 	else if (mir->is_read_only && !info->is_read_only)
 		verdict_set(v, "the LV has been made read-only", REVERT);

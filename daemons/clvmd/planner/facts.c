@@ -81,6 +81,8 @@ static void store_read(struct lv_store *store, struct lv_store status, uint64_t 
 	status.seen_ms = at_ms;
 	status.local_ms = store->local_ms;
 	status.is_held = store->is_held;
+	status.held_for_ms = store->held_for_ms;
+	status.held_ms = store->held_ms;
 	*store = status;
 }
 

@@ -91,6 +91,8 @@ struct lv_listing {
 	char name[CVW_NAME_BYTES];
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
+	char origin[CVW_DM_UUID_BYTES];	/* of a store, or "" */
+	bool has_merge;			/* that runs here, or could */
 	enum staleness stale;
 	bool is_synced, is_unsynced;	/* it is inactive, and its log says so */
 	struct legs_placement placement;
@@ -144,6 +146,7 @@ struct model_lv {
 		uint64_t seen_ms;	/* 0 = it is not an attached snapshot */
 		bool is_served_here, is_invalid, is_unreadable;
 		uint64_t local_ms;	/* when it was last seen with dm-snapshot, or 0 */
+		uint64_t held_for_ms, held_ms;	/* how long recently, and when last */
 		bool is_held, is_merged;	/* local_store.h */
 		struct store_usage usage;
 	} store;
@@ -172,6 +175,7 @@ struct model_lv {
 	struct {
 		uint64_t ready_ms;	/* since when it could be healed; 0 = it cannot */
 		uint64_t stalled_ms;	/* since when its activation has copied nothing */
+		uint64_t store_ms;	/* of an origin: until when its stores need it active */
 		uint64_t shared_ms;	/* when a job last saw it running in the cluster */
 		uint32_t attempts;
 	} healing;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* rules_healing.c - activates inactive mirrors for as long as a leg needs to catch up. */
+/* rules_healing.c - activates inactive mirrors until their legs catch up, or a merge ends. */
 #include <string.h>
 
 #include "daemons/clvmd/planner/rules.h"
@@ -21,7 +21,8 @@ bool lv_needs_healing(const struct model_lv *lv)
 {
 	if (lv_may_have_devices(lv))
 		return lv->listed_ms && lv->is_temporary;
-	return lv->listed_ms && lv->vg->lockspace && (lv->listing.stale || lv->listing.is_unsynced);
+	return lv->listed_ms && lv->vg->lockspace &&
+	       (lv->listing.stale || lv->listing.is_unsynced || lv->listing.has_merge);
 }
 
 void heal_ended(struct model_lv *lv)
@@ -32,7 +33,8 @@ void heal_ended(struct model_lv *lv)
 static void begin_plan(struct plan *plan, struct model_lv *lv, bool has_room)
 {
 	bool is_healable = lv_needs_healing(lv) &&
-			   (!lv->listing.stale || lv->listing.stale == STALE_HEALABLE);
+			   (!lv->listing.stale || lv->listing.stale == STALE_HEALABLE ||
+			    lv->listing.has_merge);
 	uint64_t at_ms;
 
 	if (!is_healable)
@@ -55,9 +57,27 @@ static bool is_copying(const struct model_lv *lv)
 {
 	const struct leg_states *states = &lv->legs.states;
 
+	if (lv->listing.has_merge || (lv->is_origin && !*lv->record.log_uuid))
+		return lv->listing.has_merge;
 	if (lv->record.move || (states->live & ~states->current) || legs_in_comparison(lv))
 		return true;
 	return !lv->log.is_copied && states->live == leg_set_all(&lv->legs.set);
+}
+
+/* A mirrored store is active for as long as its origin is. */
+static void store_plan(struct plan *plan, struct model_lv *lv)
+{
+	struct model_lv *origin = model_lv_find(plan->model, lv->record.origin);
+	uint64_t until_ms = NEVER;
+
+	if (plan->model->logs_ms <= lv->changed_ms || is_copying(lv)) {
+		lv->healing.stalled_ms = 0;
+	} else {
+		lv->healing.stalled_ms = lv->healing.stalled_ms ?: plan->schedule.now_ms;
+		until_ms = lv->healing.stalled_ms + (legs_awaited(lv) ? STALL_MS : 0);
+	}
+	if (origin)
+		origin->healing.store_ms = MAX(origin->healing.store_ms, until_ms);
 }
 
 static void end_plan(struct plan *plan, struct model_lv *lv)
@@ -72,6 +92,7 @@ static void end_plan(struct plan *plan, struct model_lv *lv)
 	if (!lv->healing.stalled_ms)
 		lv->healing.stalled_ms = plan->schedule.now_ms;
 	at_ms = lv->healing.stalled_ms + (legs_awaited(lv) ? STALL_MS : 0);
+	at_ms = MAX(at_ms, lv->healing.store_ms);
 	if (lv->end_heal.ended_ms)
 		at_ms = MAX(at_ms, lv->end_heal.ended_ms + RETRY_MS);
 	(void)job_start_at(&plan->schedule, &lv->end_heal, at_ms);
@@ -91,11 +112,16 @@ void rule_healing(struct plan *plan)
 	uint64_t alarms = 1;
 	uint32_t count = 0;
 
-	dm_list_iterate_items(lv, &model->lvs)
+	dm_list_iterate_items(lv, &model->lvs) {
 		count += lv->is_temporary && lv_may_have_devices(lv) && !is_held_open(lv);
+		if (*lv->record.origin)
+			store_plan(plan, lv);
+	}
 	dm_list_iterate_items(lv, &model->lvs) {
 		begin_plan(plan, lv, count < AT_ONCE);
-		end_plan(plan, lv);
+		if (!*lv->record.origin)
+			end_plan(plan, lv);
+		lv->healing.store_ms = 0;
 		if (lv_needs_healing(lv))
 			alarms += cm_hash64(hash_add(lv->listing.stale, lv->is_temporary),
 					    lv->listing.name, strlen(lv->listing.name));

@@ -3,7 +3,7 @@
 #include "daemons/clvmd/planner/rules.h"
 
 #define REPEAT_MS 3000U
-#define FIND_STORE_MS 15000U
+#define FIND_STORE_MS 5000U
 
 void rule_store(struct plan *plan, struct model_lv *lv)
 {

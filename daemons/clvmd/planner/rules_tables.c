@@ -37,7 +37,7 @@ void rule_reload(struct plan *plan, struct model_lv *lv)
 /* lvm lvchange -an removes the legs in the table, but finds neither other legs nor log copies. */
 void rule_cleanup(struct plan *plan, struct model_lv *lv)
 {
-	if (lv_is_active(lv) && !lv->dev && lv->record.log_format == 2)
+	if (lv_is_active(lv) && !lv->dev && !*lv->record.origin && lv->record.log_format == 2)
 		(void)job_follow(&plan->schedule, &lv->cleanup, lv->generation,
 				 (struct cadence){ CLEANUP_DELAY_MS, 0, NEVER });
 	else

@@ -50,9 +50,9 @@ static int writing_prepare(struct scrub *scrub)
 void scrub_deactivate(struct scrub *scrub)
 {
 	/* If this fails, the monitor tries again. */
-	if (scrub->record.state.has_activated && temporary_mark_get(scrub->dm_uuid) &&
-	    !temporary_is_leased(scrub->dm_uuid))
-		(void)!temporary_end(scrub->mir->vg_name, scrub->mir->lv_name, &scrub->err);
+	if (scrub->record.state.has_activated && temporary_mark_get(scrub->mir->top_dm_uuid) &&
+	    !temporary_is_leased(scrub->mir->top_dm_uuid))
+		(void)!temporary_end(scrub->mir->vg_name, scrub->mir->top_name, &scrub->err);
 	scrub->record.state.has_activated = false;
 }
 

@@ -10,6 +10,7 @@
 #include "lib/activate/scrub_legs.h"
 #include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_summary.h"
+#include "lib/mirror/store_read.h"
 #include "lib/mirror/sub_read.h"
 
 #define WINDOW_MS	15000U	/* a failure loses this much progress */
@@ -53,7 +54,8 @@ static int leg_read(void *ctx, uint32_t leg, uint64_t off, uint8_t *buf, size_t 
 	if (!leg)
 		scrub_pace_rest(scrub->pace);
 	scrub_pace_begin(scrub->pace);
-	r = sub_read(&scrub->mir->leg[leg], off, buf, len_bytes);
+	r = off < scrub->used_bytes ? sub_read(&scrub->mir->leg[leg], off, buf, len_bytes) : 0;
+	store_mask_unused(scrub->mir, scrub->used_bytes, off, buf, len_bytes);
 	scrub_pace_end(scrub->pace);
 	scrub->has_lost_pv = r == -ENODEV;
 	return r;
@@ -105,6 +107,7 @@ static int begin(struct scrub *scrub)
 		.region_bytes = mir->region_size_sect * 512ULL, .read = leg_read, .ctx = scrub,
 		.never_gives_up = true,
 	};
+	scrub->used_bytes = store_used_bytes(mir);
 	(void)scrub_reason_set(scrub->dm_uuid, "");
 	scrub->repairs = may_repair(scrub);
 	scrub->compare.trusts_first = scrub->record.request.source_id & SCRUB_SOURCE_NAMED;

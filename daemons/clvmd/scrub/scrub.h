@@ -32,6 +32,7 @@ struct scrub {
 
 	struct scrub_record record;
 	struct compare compare;
+	uint64_t used_bytes;		/* store_read.h */
 	bool repairs, has_lost_pv, cannot_write;
 	uint32_t incurable_legs;	/* a mask: rewrites are not worth more pauses */
 	uint32_t logged_count;

@@ -130,8 +130,6 @@ void inventory_add_log(json_t *inventory, const json_t *previous, const struct m
 		doc_set_number(doc_set(doc_child(inventory, "logs"), mir->dm_uuid, log), "input",
 			       input);
 	listing->is_synced = log && !doc_get(log, "fault");
-	/* An activation would fail a leg that is missing, and a snapshot whose store is. */
+	/* An activation would fail a leg that is missing. */
 	listing->is_unsynced = doc_is(log, "fault", "unsynced") && !leg_subs_missing(mir);
-	for (uint32_t i = 0; i < mir->snapshot_count; i++)
-		listing->is_unsynced &= mir_sub_is_complete(&mir->snapshot[i].store);
 }

@@ -75,7 +75,6 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 {
 	json_t *lv;
 
-	doc_set_add(doc_child(inventory, "added"), mir->lv_name);
 	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
 		const struct mir_snapshot *snapshot = &mir->snapshot[i];
 
@@ -84,6 +83,7 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 		doc_printf(lv, "origin", "%s/%s", mir->vg_name, mir->lv_name);
 		doc_set_number(lv, "store_bytes", snapshot->store.len_sect * 512);
 		doc_set(lv, "pvs", pvs_of(&snapshot->store));
+		doc_set(lv, "mirrored", json_boolean(snapshot->mirror));
 		doc_set(lv, "merging", json_boolean(snapshot == mir->merging));
 		doc_set(lv, "invalid", json_boolean(snapshot->is_marked_invalid));
 	}
@@ -100,20 +100,6 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 		doc_set(lv, "core_log", json_true());
 	if (mir->move)
 		doc_set(lv, "move", move_of(mir->move));
-}
-
-/* The monitor itself has no use for an inactive linear origin. */
-static void origin_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree,
-		       const struct dm_config_node *lv)
-{
-	const char *origin = dm_config_find_str(lv->child, "segment1/origin", "");
-	struct mir *mir = NULL;
-
-	if (!strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "snapshot") &&
-	    !doc_get(doc_get(inventory, "added"), origin) &&
-	    !mir_any_from_tree(tree, src->vg_name, origin, &mir, src->err))
-		inventory_add(inventory, mir, 0);
-	mir_free(mir);
 }
 
 static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
@@ -148,10 +134,7 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 		doc_set_text(doc_child(doc_child(vg, "pvs"), uuid), "domain",
 			     vg_tags && tags ? domain_of_pv(vg_tags, tags, NULL) : NULL);
 	}
-	for (node = src->lvs ? src->lvs->child : NULL; node; node = node->sib)
-		origin_add(inventory, src, tree, node);
 	policy_add(inventory, src, tree);
-	(void)json_object_del(inventory, "added");
 }
 
 int inventory_save(const json_t *inventory, const char *vg)

@@ -152,6 +152,9 @@ int lv_checkpoint_check(struct metadata_view *view, const struct mir *mir,
 	rollback.bars_start = metadata_view_rolled_back(view, true);
 	if (!rollback.bars_start && (mir->snapshot_count || rollback_is_tagged(mir)))
 		rollback_read(mir, &rollback);
+	for (uint32_t i = 0; !rollback.bars_start && i < mir->snapshot_count; i++)
+		if (mir->snapshot[i].mirror && rollback_is_tagged(mir))
+			rollback_read(mir->snapshot[i].mirror, &rollback);
 	if (!rollback.bars_start)
 		return 0;
 	marks_notice_rollback(mir->vg_name);

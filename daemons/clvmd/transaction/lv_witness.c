@@ -28,6 +28,7 @@ static uint64_t layout_of(const struct mir *mir)
 
 		hash += cm_hash64(snapshot->store.len_sect + (snapshot == mir->merging),
 				  snapshot->store.uuid, strlen(snapshot->store.uuid));
+		hash += snapshot->mirror ? extent_map_hash(snapshot->mirror) : 0;
 	}
 	return hash | 1U;
 }

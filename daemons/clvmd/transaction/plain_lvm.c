@@ -202,6 +202,9 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 		return r;
 	if (swap.live.is_ours || lv_kind_running(w->dm_uuid)->layer)
 		return refuse(w, "is not run by plain LVM", err);
+	for (uint32_t i = 0; i < w->mir->snapshot_count; i++)
+		if (w->mir->snapshot[i].mirror)
+			return refuse(w, "has a mirrored snapshot: deactivate it first", err);
 	swap.layer = lv_kind_of(w->mir)->layer;
 	if (swap.layer)
 		r = swap.layer->check(w, true, err);

@@ -26,6 +26,7 @@
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_limits.h"
+#include "lib/activate/data_device.h"
 #include "lib/locking/lvmlockd.h"
 
 #define LOCK_WAIT_S	3600u	/* a dead node may be fenced by hand */
@@ -71,7 +72,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 		r = work_lock(w, err);
 	if (r)
 		return r;
-	r = dmdev_info(w->dm_uuid, &info, err);
+	r = data_device_lv_info(w->dm_uuid, &info, err);
 	change.is_active = !r && info.exists && info.has_live_table;
 	if (r || !change.is_active) {
 		(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_ABSENT);
@@ -103,7 +104,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 static int check_still_inactive(const struct work *w, struct cm_errmsg *err)
 {
 	struct dmdev_info info;
-	int r = dmdev_info(w->dm_uuid, &info, err);
+	int r = data_device_lv_info(w->dm_uuid, &info, err);
 
 	if (r || !info.has_live_table)
 		return r;
@@ -183,10 +184,14 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, bool by_lvm, str
 
 static int finish(const struct work *w, struct cm_errmsg *err)
 {
-	int r = change.kind->change->finish(&change.t, err);
-	const struct layer_ops *layer = lv_kind_running(w->dm_uuid)->layer;
+	const struct layer_ops *layer = lv_kind_running(w->mir->top_dm_uuid)->layer;
 	struct cm_errmsg why;
+	/* First, while the record still has a scan repeat it. */
+	int r = layer && w->mir->is_store ? layer->store_changed(w->mir, &change.t.cookie, err) : 0;
 
+	if (!r)
+		r = change.kind->change->finish(&change.t, err);
+	layer = lv_kind_running(w->dm_uuid)->layer;
 	if (!r && layer && layer->update_limits(w->dm_uuid, &change.t.cookie, &why))
 		work_say("log %s/%s keeps its queue limits until the monitor retries: %s", w->vg,
 			 w->lv, why.text);
@@ -256,7 +261,7 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 	static char kind[CVW_KIND_BYTES];
 	static struct work w;
 	struct dmdev_info info;
-	int r = dmdev_info(record->dm_uuid, &info, err);
+	int r = data_device_lv_info(record->dm_uuid, &info, err);
 
 	if (r)
 		return r;

@@ -16,6 +16,7 @@
 #include "daemons/clvmd/transaction/commit_steps.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
+#include "lib/activate/data_device.h"
 
 static const struct lv_kind *kind = &mirror_kind;
 
@@ -42,7 +43,7 @@ static int find_by_name(struct work *w, struct cm_errmsg *err)
 static int check_active(const struct work *w, struct cm_errmsg *err)
 {
 	struct dmdev_info info;
-	int r = dmdev_info(w->dm_uuid, &info, err);
+	int r = data_device_lv_info(w->dm_uuid, &info, err);
 
 	if (r || info.has_live_table)
 		return r;
@@ -59,7 +60,7 @@ static int check_lockspace(const struct work *w, struct cm_errmsg *err)
 	int r;
 
 	if ((!w->mir->is_plain && !*w->kind) || strcmp(w->mir->lock_type, "dlm") ||
-	    (!record_read(w->dm_uuid, &record) && record.is_exclusive))
+	    (!record_read(w->mir->top_dm_uuid, &record) && record.is_exclusive))
 		return 0;
 	r = vg_lockspace_members(w->vg, users.member, CMQ_NODES_MAX, &users.member_count, err);
 	return r ? r : work_check_view(w, &users, err);

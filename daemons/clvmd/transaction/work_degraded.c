@@ -129,7 +129,7 @@ static int check_join(const struct work *w, const struct act *act, struct pin *p
 			cm_err_set(err, "this node cannot reach %s/%s, which other nodes are "
 				   "using: restore the path, or degrade the mirror on all nodes "
 				   "with lvchange -asy --activationmode degraded %s/%s", w->vg,
-				   missing_name(act), w->vg, w->lv);
+				   missing_name(act), w->vg, w->mir->top_name);
 			return -ENODEV;
 		}
 		(void)poll(NULL, 0, NOTICE_STEP_MS);
@@ -224,7 +224,7 @@ int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err
 	visible = pin->refusal ? leg_to_advise(mir, pin) : LEGS_MAX;
 	if (!pin->force && visible < mir->leg_count && reason_set(act, pin, &reason))
 		cm_err_set(err, "%s with: cmirrorctl force-activate %s/%s %s", reason.text,
-			   mir->vg_name, mir->lv_name, mir->leg[visible].seg[0].area[0].pv_device);
+			   mir->vg_name, mir->top_name, mir->leg[visible].seg[0].area[0].pv_device);
 	cm_err_wrap(err, "cannot activate %s/%s", mir->vg_name, mir->lv_name);
 	return r;
 }

@@ -144,7 +144,8 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 {
 	int r = record_dir_create(err);
 
-	down.is_kept = w->own && !strcmp(w->own, "keep");
+	down.is_kept = (w->own && !strcmp(w->own, "keep")) ||
+		       (!record_read(w->dm_uuid, &down.record) && *down.record.origin);
 	if (down.is_kept)
 		return r;
 	/* Before the lock file, without which no table can be reloaded for a failed leg. */

@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * work_finish.c - completes what commands have left in a VG: owed discards, and the LV of a killed
- * lvcreate. That command holds the VG lock for as long as the LV has its tag.
+ * work_finish.c - completes what commands have left in a VG: owed discards, the mirror of a
+ * removed snapshot, and the LV of a killed lvcreate. That command holds the VG lock for as long as
+ * the LV has its tag.
  */
 #include <errno.h>
 #include <stdlib.h>
 
+#include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/activate/leftover.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/discards.h"
+#include "lib/metadata/store_layer.h"
 
 static bool is_abandoned(const struct dm_config_node *lv)
 {
@@ -22,7 +25,7 @@ static bool is_abandoned(const struct dm_config_node *lv)
 static bool has_work(const struct vg_model *model)
 {
 	for_each_lv(lv, model)
-		if (is_abandoned(lv))
+		if (is_abandoned(lv) || store_layer_is_orphan(&model->src, lv))
 			return true;
 	return discards_are_due(model);
 }
@@ -78,6 +81,25 @@ static int model_read(struct work *w, struct vg_model **model, struct cm_errmsg 
 	return *model ? 0 : r ?: -EBADMSG;
 }
 
+/* Before the discards, which reach only free extents. */
+static int orphans_remove(struct work *w, struct vg_model **model, struct cm_errmsg *err)
+{
+	char words[3 * CVW_NAME_BYTES] = "";
+	int r = 0;
+
+	for_each_lv(lv, *model) {
+		if (r || !store_layer_is_orphan(&(*model)->src, lv))
+			continue;
+		(void)snprintf(words, sizeof(words), "lvremove\t%s/%s", w->vg, lv->key);
+		r = freed_stores_check((*model)->text, err) ?:
+		    work_vg_run(&(struct work_command){ .words = words }, err);
+	}
+	if (r || !*words)
+		return r;
+	vg_model_free(*model);
+	return model_read(w, model, err);
+}
+
 static int finish(const struct work *w, const struct vg_model *model, struct cm_errmsg *err)
 {
 	struct work_command command = { .config = "backup/archive=0" };
@@ -105,6 +127,8 @@ static int finish_prepare(struct work *w, struct cm_errmsg *err)
 		r = work_vg_hold(w, seen->lock_args, 0, err);
 		if (!r)
 			r = model_read(w, &locked, err);
+		if (!r)
+			r = orphans_remove(w, &locked, err);
 		if (!r && has_work(locked))
 			r = finish(w, locked, err);
 		work_vg_unlock();

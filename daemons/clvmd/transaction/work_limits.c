@@ -112,8 +112,10 @@ int work_limits_check(const struct work *w, const struct mir *next, struct cm_er
 	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
 		r = sub_check(w, mir_sub_at(next, i), i >= next->leg_count, err);
 	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
-		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
-			r = sub_check(w, &next->snapshot[i].store, false, err);
+		for_each_store_sub(sub, &next->snapshot[i])
+			if (!r && !mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid) &&
+			    (!next->snapshot[i].mirror || mir_sub_is_complete(sub)))
+				r = sub_check(w, sub, false, err);
 	return r;
 }
 

@@ -42,6 +42,8 @@ static int resolve_prepare(struct work *w, struct cm_errmsg *err)
 {
 	int r = work_read_any_cached(w, err);	/* a linear LV may become a mirror */
 
+	if (!r && w->mir->is_store)
+		work_say("top %s", w->mir->top_dm_uuid);
 	if (!r)
 		work_say("found %s", w->mir->dm_uuid);
 	return r;

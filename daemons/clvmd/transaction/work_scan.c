@@ -22,6 +22,7 @@
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/leftover.h"
+#include "lib/activate/real_layer.h"
 
 #define FOUND_MAX	(2 * CM_MIRRORS_MAX)
 
@@ -39,7 +40,7 @@ static bool lv_is_live(const char *dm_uuid)
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
 
-	return !dmdev_info(dm_uuid, &info, &ignored) && info.has_live_table;
+	return !data_device_lv_info(dm_uuid, &info, &ignored) && info.has_live_table;
 }
 
 /* A node may have thousands of other LVs. */
@@ -71,9 +72,17 @@ static void new_log_say(const char *name)
 static void collect(void *ctx, const char *name, const char *uuid)
 {
 	struct found_list *list = ctx;
+	const char *suffix = strstr(uuid, DATA_LAYER_STORE);
+	struct record record;
 	struct mir_live live;
 
 	new_log_say(name);
+	/* A store counts in place of its snapshot's device, which it may lack. */
+	if (suffix)
+		uuid = strndupa(uuid, (size_t)(suffix - uuid));
+	if (cvw_dm_uuid_is_valid(uuid) &&
+	    !suffix == (!record_read(uuid, &record) && *record.origin))
+		return;
 	if (!cvw_dm_uuid_is_valid(uuid) || !is_mirror_of_ours(uuid, &live))
 		return;
 	if (list->count == FOUND_MAX) {
@@ -81,7 +90,8 @@ static void collect(void *ctx, const char *name, const char *uuid)
 			 name, FOUND_MAX);
 		return;
 	}
-	(void)snprintf(list->at[list->count].name, DMDEV_NAME_BYTES, "%.127s", name);
+	(void)snprintf(list->at[list->count].name, DMDEV_NAME_BYTES, "%.*s",
+		       real_layer_top_len(name), name);
 	(void)snprintf(list->at[list->count].uuid, DMDEV_UUID_BYTES, "%.128s", uuid);
 	list->count++;
 }
@@ -260,7 +270,9 @@ static void scan_record(void *ctx, const struct record *rec)
 	/* @rec was read without the lock: its worker may have ended the change since. */
 	if (in_change && (!is_changing(rec->dm_uuid) || !is_without_device(rec)))
 		goto out;
-	if (rec->phase == RECORD_DOWN || dmdev_info(rec->dm_uuid, &info, &err) ||
+	if (*rec->origin && lv_kind_running(rec->origin)->layer)	/* goes with that stack */
+		goto out;
+	if (rec->phase == RECORD_DOWN || data_device_lv_info(rec->dm_uuid, &info, &err) ||
 	    info.has_live_table)
 		goto out;
 	if (w->is_alone) {

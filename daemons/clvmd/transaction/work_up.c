@@ -18,13 +18,12 @@
 #include "daemons/clvmd/transaction/lv_checkpoint.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/lv_witness.h"
+#include "daemons/clvmd/transaction/mirror_up.h"
 #include "daemons/clvmd/transaction/transaction.h"
-#include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
-#include "lib/activate/scrub_legs.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/temporary.h"
 #include "lib/locking/lvmlockd.h"
@@ -38,10 +37,7 @@ struct up {
 	struct mir *mir;
 	const struct layer_ops *layer;	/* of its kind, or NULL */
 	bool is_layer_started;
-	struct act act;
-	struct pin pin;
-	bool is_daemon_old;		/* cmirrord knows only log format 1 */
-	enum mir_client client;		/* that its table is loaded with */
+	struct mirror_up data;
 	struct record record;
 	struct record before;		/* what was known of it; phase 0 = nothing */
 	bool was_active;		/* already, ours: nothing to do, nothing to take back */
@@ -55,6 +51,11 @@ static struct up up;
 
 static int check_metadata(struct work *w, const struct mir *mir, struct cm_errmsg *err)
 {
+	if (mir->is_store) {
+		cm_err_set(err, "%s/%s is a snapshot: name its origin, %s/%s", w->vg, w->lv, w->vg,
+			   mir->top_name);
+		return -ENOTSUP;
+	}
 	if (mir->is_new) {
 		cm_err_set(err,
 			   "%s/%s is still being created or resynchronized (tag " MIR_TAG_NEW
@@ -139,13 +140,27 @@ static int check_rollback(const struct work *w, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
+static bool is_temporary(const struct work *w)
+{
+	return w->own && !strcmp(w->own, TEMPORARY_OWN);
+}
+
+/* A merge, a stopped csnapd or many snapshots. A command that changes the LV starts no merge. */
+static bool temporary_is_exclusive(struct work *w, struct cm_errmsg *err)
+{
+	if (up.mir->merging)
+		return !w->access;
+	return up.layer && !up.was_active && up.layer->check(w, false, err);
+}
+
 /* Only a request on this node for this node changes the mode of the lock. */
-static int mode_choose(const struct work *w, struct cm_errmsg *err)
+static int mode_choose(struct work *w, struct cm_errmsg *err)
 {
 	bool was_exclusive = up.was_active && up.before.phase && up.before.is_exclusive;
 
 	up.record.is_exclusive = (w->own && !strcmp(w->own, "exclusive")) ||
-				 (was_exclusive && w->is_auto);
+				 (was_exclusive && w->is_auto) ||
+				 (is_temporary(w) && temporary_is_exclusive(w, err));
 	up.record.is_all &= !up.record.is_exclusive;
 	w->mir->is_synced = w->is_sync && up.record.is_exclusive;
 	w->mir->has_minor &= up.record.is_exclusive;
@@ -165,7 +180,7 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 		return r;
 	if (up.mir->log_count == 1)	/* other logs leave no choice */
 		log_format_announce(&s, w->is_local_provider);
-	up.is_daemon_old = !s.log_format_max;
+	up.data.is_daemon_old = !s.log_format_max;
 	if (!s.is_quorate) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");
 		return CM_E_CLU_NO_QUORUM;
@@ -274,7 +289,7 @@ static int take_down(struct cm_errmsg *err)
 	if (up.is_layer_started)
 		r = up.layer->stop(up.mir->dm_uuid, err);
 	if (!r)
-		r = act_undo(&up.act, err);
+		r = act_undo(&up.data.act, err);
 	if (r) {
 		rollback_postpone(err);
 		return r;
@@ -298,41 +313,6 @@ static int take_down(struct cm_errmsg *err)
 	return u;
 }
 
-static int format_check(const struct work *w, uint32_t format, struct cm_errmsg *err)
-{
-	if (format == 2 && up.is_daemon_old)
-		cm_err_set(err, "%s/%s needs log format 2, but cmirrord runs an older release: "
-			   "systemctl restart cmirrord", w->vg, w->lv);
-	else if (format == 1 && w->force)
-		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
-			   w->lv);
-	else
-		return format == 1 ? degraded_check_format_1(&up.act, err) : 0;
-	return -ENOTSUP;
-}
-
-/* The cluster's format comes with "go". Until then, assume the one that this node needs. */
-static int prepare_sub_lvs(const struct work *w, struct cm_errmsg *err)
-{
-	struct cm_errmsg ignored;
-	uint32_t format;
-	int r;
-
-	up.act.allows_missing = up.mir->has_log;
-	up.act.awaits_links = true;
-	r = act_log_up(&up.act, err);
-	if (!r)
-		r = act_legs_up(&up.act, err);
-	if (r)
-		return r;
-	format = !up.is_daemon_old && format_check(w, 1, &ignored) ? 2 : 1;
-	format = log_format_for(up.mir, &up.act.devs, format);
-	r = format_check(w, format, err);
-	if (!r)
-		r = degraded_prepare(w, &up.act, &up.pin, err);
-	return r ? r : cmq_preflight(up.mir, &up.act.devs, format, &up.client, err);
-}
-
 static int prepare_devices(struct work *w, struct cm_errmsg *err)
 {
 	int r = check_cmirrord(w, err);
@@ -352,7 +332,7 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 	timed_flush(w->pvs);	/* plain LVM, or a node that died, may have made the last commit */
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
-	return up.mir->is_plain ? 0 : prepare_sub_lvs(w, err);
+	return up.mir->is_plain ? 0 : mirror_up_prepare(&up.data, w, err);
 }
 
 /* Cheap questions before the costly ones: this one is asked every few seconds until locking is
@@ -405,7 +385,7 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 {
 	up.old_mark = up.was_active ? temporary_mark_get(w->dm_uuid) : TEMPORARY_NO;
-	if (!w->own || strcmp(w->own, TEMPORARY_OWN) != 0) {
+	if (!is_temporary(w)) {
 		temporary_lease_break(w->dm_uuid);
 		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
 	}
@@ -441,7 +421,7 @@ static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
 		return -EBUSY;
 	}
 	up.layer = lv_kind_of(up.mir)->layer;
-	act_init(&up.act, up.mir);
+	act_init(&up.data.act, up.mir);
 	work_record_fill(up.mir, invites_others(w), &up.record);
 	r = check_device(w, up.mir, err);
 	if (!r)
@@ -480,58 +460,11 @@ static int up_prepare(struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
-/* The RESUME ioctl succeeds whatever the log's server said: ask the server. */
-static int check_served(struct cm_errmsg *err)
-{
-	struct cmq_status s;
-	int r = cmq_status(up.mir->log_uuid, &s, err);
-
-	if (r)
-		return r;
-	if (!s.has_log) {
-		cm_err_set(err, "cmirrord does not know the log of %s/%s", up.record.vg,
-			   up.record.lv);
-		return -ENOENT;
-	}
-	if (!strcasecmp(s.state, "REFUSED") || !strcasecmp(s.state, "FAILED")) {
-		cm_err_set(err, "cmirrord refuses %s/%s: %s", up.record.vg, up.record.lv,
-			   *s.why && strcasecmp(s.why, s.state) ? s.why : "see its journal");
-		return -EIO;
-	}
-	return 0;
-}
-
-static int mirror_start(const struct work *w, struct cm_errmsg *err)
-{
-	uint32_t format = log_format_for(up.mir, &up.act.devs, w->cluster_format);
-	int r = format_check(w, format, err);
-
-	if (!r)
-		r = act_mirror_load(&up.act, format, up.client, err);
-	if (*up.act.warning.text)
-		work_say("log %s", up.act.warning.text);
-	if (!r)
-		r = degraded_admit(&up.act, &up.pin, err);
-	up.record.log_format = log_format_of(&up.act.table.live);
-	if (!r)
-		r = act_mirror_start(&up.act, err);
-	if (!r)
-		r = check_served(err);
-	if (!r)
-		r = cmq_legs(up.mir->log_uuid, up.act.devs.leg, up.mir->leg_count, err);
-	if (!r)
-		work_read_policy_apply(up.mir);
-	/* A core log cannot keep this fact, and the first online change drops LVM's flag. */
-	if (!r && (up.mir->has_log ? up.mir->is_notsynced : up.mir->is_synced))
-		scrub_legs_store_nosync(up.mir);
-	return r;
-}
-
 static int plain_start(struct cm_errmsg *err)
 {
-	int r = act_mirror_load(&up.act, 0, up.client, err);
+	int r = act_mirror_load(&up.data.act, 0, up.data.client, err);
 
-	return r ? r : act_mirror_start(&up.act, err);
+	return r ? r : act_mirror_start(&up.data.act, err);
 }
 
 static int up_go(struct work *w, struct cm_errmsg *err)
@@ -545,7 +478,8 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		(void)snprintf(w->note, sizeof(w->note), "was active");
 		return 0;
 	}
-	r = up.mir->is_plain ? plain_start(err) : mirror_start(w, err);
+	r = up.mir->is_plain ? plain_start(err) : mirror_up_start(&up.data, w, err);
+	up.record.log_format = log_format_of(&up.data.act.table.live);
 	up.is_layer_started = !r && up.layer;
 	if (up.is_layer_started)
 		r = up.layer->start(w, err);
@@ -553,7 +487,7 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		up.record.phase = RECORD_ACTIVE;
 		r = record_write(&up.record, err);
 	}
-	act_settle(&up.act);
+	act_settle(&up.data.act);
 	/* The caller would open a link that is missing, or that still leads to another device. */
 	if (!r && dmdev_udev_is_late()) {
 		cm_err_set(err, "udev has not created /dev/%s/%s within %u s: check systemd-udevd",

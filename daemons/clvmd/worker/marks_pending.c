@@ -242,7 +242,7 @@ static bool is_outdated(const char *vg, const struct stale_mirror *mirror)
 	return !is_found;
 }
 
-void marks_before_deactivation(const struct record *record)
+static void mirror_marks_update(const struct record *record)
 {
 	struct cm_errmsg ignored, problem = { .text = "" };
 	struct legs_report report;
@@ -256,4 +256,17 @@ void marks_before_deactivation(const struct record *record)
 	if (is_outdated(record->vg, &mirror) &&
 	    marks_update(record->vg, DEACTIVATION_TIMEOUT_S, &problem))
 		work_say("log %s", problem.text);
+}
+
+static void store_marks_update(void *origin, const struct record *record)
+{
+	if (!strcmp(record->origin, origin))
+		mirror_marks_update(record);
+}
+
+void marks_before_deactivation(const struct record *record)
+{
+	mirror_marks_update(record);
+	if (!access(record_path(record->dm_uuid, CLVMD_ORIGIN_SUFFIX).text, F_OK))
+		record_each(store_marks_update, (void *)record->dm_uuid);
 }

@@ -485,9 +485,13 @@ void work_record_fill(const struct mir *mir, bool is_all, struct record *rec)
 	(void)snprintf(rec->lv, sizeof(rec->lv), "%s", mir->lv_name);
 	(void)snprintf(rec->dm_uuid, sizeof(rec->dm_uuid), "%s", mir->dm_uuid);
 	(void)snprintf(rec->log_uuid, sizeof(rec->log_uuid), "%s", mir->log_uuid);
+	if (mir->is_store)
+		(void)snprintf(rec->origin, sizeof(rec->origin), "%s", mir->top_dm_uuid);
 	if (strcmp(mir->lock_type, "dlm"))
 		return;		/* no locks in a local VG */
 	(void)snprintf(rec->vg_lock_args, sizeof(rec->vg_lock_args), "%s", mir->vg_lock_args);
+	if (mir->is_store)
+		return;
 	(void)snprintf(rec->lv_lock_args, sizeof(rec->lv_lock_args), "%s",
 		       *mir->lv_lock_args ? mir->lv_lock_args : "dlm");
 }

@@ -231,7 +231,7 @@ static void snapshot_add(struct merge *merge, json_t *snapshots, const struct vo
 {
 	json_t *snapshot = entry_add(snapshots, volume);
 
-	doc_copy(snapshot, volume->lv, "origin", "store_bytes", "merging", NULL);
+	doc_copy(snapshot, volume->lv, "origin", "store_bytes", "merging", "mirrored", NULL);
 	doc_set_text(snapshot, "health", volume->health);
 	doc_copy(snapshot, volume->live, "used_percent", NULL);
 	doc_set(merge->stores, doc_text(snapshot, "name"),

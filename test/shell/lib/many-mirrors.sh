@@ -3,19 +3,23 @@
 # Many mirrors in one commit, because an lvcreate for each takes too long.
 
 # mirrors_text COUNT LOG: the section of the LVs. Odd extents hold the legs, even ones the logs.
+# With $snapshots_each, so many after each mirror are the stores of its snapshots.
 mirrors_text() {
-	awk -v count="$1" -v log_type="$2" -v salt="$(printf %06x $((SRANDOM >> 8)))" '
+	awk -v count="$1" -v log_type="$2" -v each="${snapshots_each:-0}" \
+		-v salt="$(printf %06x $((SRANDOM >> 8)))" '
 	function lv(name, segment) {
 		printf "%s { id=\"%s-AAAA-AAAA-AAAA-AAAA-AAAA-%06d\" flags=[] %s creation_time=1 " \
 			"creation_host=\"n1\" segment_count=1 segment1 { start_extent=0 " \
 			"extent_count=1 %s } }\n", name, salt, ++id, "status=[\"READ\",\"WRITE\"" \
-			(name ~ /_/ ? "]" : ",\"VISIBLE\"] lock_args=\"dlm\""), segment
+			(name ~ /^snapshot/ ? ",\"VISIBLE\"]" : name ~ /_/ || store ? "]" : \
+			",\"VISIBLE\"] lock_args=\"dlm\""), segment
 	}
 	function linear(name, pv, extent) {
 		lv(name, "type=\"striped\" stripe_count=1 stripes=[\"pv" pv "\"," extent "]")
 	}
 	function mirror(name, extent, more) {
-		lv(name, "type=\"mirror\" mirror_count=2 region_size=1024 " more \
+		lv(name (store && more ? "_mimage" : ""),
+			"type=\"mirror\" mirror_count=2 region_size=1024 " more \
 			" mirrors=[\"" name "_mimage_0\",0,\"" name "_mimage_1\",0]")
 		linear(name "_mimage_0", 0, extent)
 		linear(name "_mimage_1", 1, extent)
@@ -23,6 +27,12 @@ mirrors_text() {
 	BEGIN {
 		print "logical_volumes {"
 		for (i = 1; i <= count; i++) {
+			if ((store = (i - 1) % (each + 1))) {
+				lv("m" i, "type=\"striped\" stripe_count=1 " \
+					"stripes=[\"m" i "_mimage\",0]")
+				lv("snapshot" i, "type=\"snapshot\" chunk_size=8 " \
+					"origin=\"m" i - store "\" cow_store=\"m" i "\"")
+			}
 			mirror("m" i, 2 * i - 1, "mirror_log=\"m" i "_mlog\"")
 			if (log_type == "disk")
 				linear("m" i "_mlog", 1, 2 * i - 2)

@@ -74,7 +74,8 @@ mirror_tear_down() {
 # ---- one cell; sets $verdict ----
 
 snapshot_take() {
-	in_node 1 'layout; devices'
+	in_node 1 layout
+	[ "$place $state" = 'inactive merging' ] || in_node 1 devices	# clvmd activates that
 	[[ $place != @(shared|elsewhere) ]] || in_node 2 devices
 }
 
@@ -87,6 +88,9 @@ data_check() {
 		in_node 1 reads "$word" '$b' 1
 		return
 	fi
+	# Without a leg and a node, only the administrator knows that the other leg is current.
+	[[ ! $1 || "$place $state ${commands[$1]}" != 'inactive down pv'@(create|remove)* ]] ||
+		in_node 1 'cmirrorctl force-activate --yes $v'
 	in_node "$owner" holds "$word" $sync
 }
 
@@ -122,7 +126,7 @@ cell_run() {
 	plain_compare "$1" $status
 	[[ $status = [35] ]] || verdict="FAILED: exit code $status"
 	# A merge ends by itself.
-	if [ "$state" != merging ] || [ "$place" = inactive ] || in_node 1 is s origin m; then
+	if [ "$state" != merging ] || in_node 1 is s origin m; then
 		diff <(echo "$seen") <(snapshot_take) || verdict='FAILED: refused, with a change'
 	fi
 	data_check '' || verdict='FAILED: refused, with wrong data'

@@ -13,6 +13,7 @@
 #include "lib/device/dmdev.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/move.h"
+#include "lib/metadata/store_layer.h"
 #include "lib/mirror/mir_line.h"
 #include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
@@ -353,6 +354,7 @@ char *vg_top_name(char *parent)
 {
 	char *name = vg_brackets_drop(parent), *suffix = strstr(name, "_mlog");
 
+	suffix = suffix ?: strstr(name, STORE_LAYER_SUFFIX);
 	if (suffix)
 		*suffix = '\0';
 	return name;
@@ -376,7 +378,7 @@ bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
 
 bool vg_lv_is_ours(const struct vg_lv *lv)
 {
-	if (lv->is_former_mirror)
+	if (lv->is_former_mirror || lv->is_store)
 		return true;
 	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
 		return lv->is_asked_shared || (lv->is_mirror && lv->is_asked_exclusive) ||
@@ -449,8 +451,10 @@ static struct dm_task *data_device_ask(int type, const struct vg_lv *lv, struct 
 	struct vg_lv top = *lv;
 	struct dm_task *task;
 
+	snprintf(name, sizeof(name), "%s%s", lv->dm_name,
+		 lv->is_store ? DATA_LAYER_STORE_NAME : "");
 	if (!vg_lv_is_origin_or_snapshot(lv))
-		return dm_ask(type, lv->dm_name, info);
+		return dm_ask(type, name, info);
 	memcpy(top.lv, vg_lv_top(lv), sizeof(top.lv));
 	vg_dm_name(&top);
 	snprintf(name, sizeof(name), "%s" DATA_LAYER_NAME, top.dm_name);
@@ -484,7 +488,8 @@ static enum vg_lv_mode live_look(const struct vg_lv *lv, struct mir_live *live)
 		dm_get_next_target(task, NULL, &start, &length, &type, &params);
 		is_ours = type && params && !strcmp(type, "mirror") &&
 			  !mir_line_parse(params, live) && live->is_ours;
-		mode = is_ours || is_shared_origin(task) ? VG_LV_CLUSTERED : VG_LV_STOCK;
+		is_ours = is_ours || lv->is_store || is_shared_origin(task);
+		mode = is_ours ? VG_LV_CLUSTERED : VG_LV_STOCK;
 	}
 	dm_task_destroy(task);
 	return mode;

@@ -43,6 +43,7 @@ struct vg_lv {
 	bool had_mirrored_log; /* before it was handed to plain LVM */
 	bool has_snapshots;
 	bool is_snapshot; /* a classic one, with its own extents */
+	bool is_store; /* instead: a snapshot as the mirror or linear LV of cmlvm_store.h */
 	bool is_cow_origin; /* a mirror or linear LV that has such snapshots */
 	char origin[VG_NAME_MAX]; /* of a snapshot */
 	bool is_asked_shared; /* the command has -asy */
@@ -111,7 +112,7 @@ static inline bool vg_lv_is_origin_or_snapshot(const struct vg_lv *lv)
 /* The name under which it is locked and activated: its own, or its origin's. */
 static inline const char *vg_lv_top(const struct vg_lv *lv)
 {
-	return lv->is_snapshot ? lv->origin : lv->lv;
+	return lv->is_snapshot || lv->is_store ? lv->origin : lv->lv;
 }
 /* Is any of them? */
 bool vg_lvs_hold_ours(const struct vg_lvs *lvs);

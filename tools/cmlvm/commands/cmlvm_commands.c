@@ -8,6 +8,7 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_healing.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -15,6 +16,11 @@
 static int cmd_vgck(struct opts *opts)
 {
 	return stock_spawn(&(struct args){ .word = opts->argv });
+}
+
+static int cmd_vgsplit(struct opts *opts)
+{
+	return stores_run_flat(opts, 2);
 }
 
 static const struct command {
@@ -29,7 +35,7 @@ static const struct command {
 	{ "pvmove", cmd_pvmove, true }, { "vgcfgrestore", cmd_vgcfgrestore, false },
 	{ "vgchange", cmd_vgchange, false }, { "vgck", cmd_vgck, true },
 	{ "vgmknodes", cmd_vgmknodes, false }, { "vgreduce", cmd_vgreduce, false },
-	{ "vgremove", cmd_vgremove, true },
+	{ "vgremove", cmd_vgremove, true }, { "vgsplit", cmd_vgsplit, true },
 };
 
 static int parsed_run(struct opts *opts)

@@ -19,6 +19,7 @@
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -120,7 +121,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	 * if this dies here, it stays inactive. */
 	if (!lv->is_core_log && tag_half_made(lv, true, opts) != STOCK_OK)
 		return STOCK_FAILED;
-	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL))
+	if (clvmd_deactivate(lv->vg, vg_lv_top(lv), CLVMD_ALL))
 		was_active = false;	/* nothing to bring back: it is as it was */
 	else if (!lv->is_core_log &&	/* only now are the states final */
 		 (source_prepare_reset(lv, opts) != STOCK_OK || clvmd_initlog(lv)))
@@ -185,8 +186,12 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 {
 	bool has_policy = opts_has_any(opts, WRITEMOSTLY_OPTS);
 	enum opt_activation activation;
+	struct vg_lv store;
 	int code = STOCK_OK;
 
+	if (opts_has_any(opts, "resync " SYNCACTION_OPTS) && !opts_has(opts, "activate") &&
+	    store_find_mirrored(lv, opts, &store))
+		lv = &store;
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
 	if (opts_has_any(opts, SYNCACTION_OPTS))

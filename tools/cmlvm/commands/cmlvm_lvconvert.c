@@ -29,6 +29,7 @@
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define REGION_MIN_BYTES 4096u
@@ -41,6 +42,10 @@ static int words_run(const struct convert *c)
 		.has_new_legs = c->plan.brings_new_legs, .wants_sync = c->plan.needs_sync,
 	};
 
+	if (c->lv.is_store) {	/* it has a disk log, so every real change is an edit */
+		printf("  Logical volume %s/%s is unchanged.\n", c->lv.vg, c->lv.lv);
+		return STOCK_OK;
+	}
 	return change_run("lvconvert", c->opts, NULL, &c->lv, how);
 }
 
@@ -445,14 +450,51 @@ static bool policy_takes_over(struct vg_lv *lv, struct opts *opts)
 	       find_live(opts, lv);
 }
 
+static bool changes_store(struct convert *c, const struct opts *opts)
+{
+	if (takes_lvs(opts) || opts_has(opts, "splitsnapshot") || plan_needs_plain(opts))
+		return false;
+	return opts_has_any(opts, "mirrors repair type") ? store_find(&c->lv, opts, &c->lv) :
+	       store_find_mirrored(&c->lv, opts, &c->lv);
+}
+
+static int store_convert(struct convert *c, struct opts *opts)
+{
+	long mirrors = strtol(opts_value(opts, "mirrors") ?: "0", NULL, 10);
+	struct cm_errmsg why = { "its store has a mirrored log, and cannot be split" };
+
+	if (c->lv.is_linear && mirrors > 0)
+		opts_set(opts, "type", "mirror");
+	if (log_copies_asked(opts) == LOG_COPIES_NONE || opts_has(opts, "splitmirrors") ||
+	    (c->lv.is_linear && opts_is(opts, "type", "mirror") &&
+	     !store_can_be_mirrored(&c->lv, 2, opts, &why))) {
+		fprintf(stderr, "  Cannot convert snapshot %s/%s: %s.\n", c->lv.vg, c->lv.lv,
+			why.text);
+		return STOCK_FAILED;
+	}
+	if (c->lv.is_linear && opts_is(opts, "type", "mirror"))
+		opts_set(opts, "mirrorlog", "mirrored");
+	c->was_inactive = !change_is_live(&c->lv);
+	return convert_and_wait(c, opts);
+}
+
 static int dispatch(struct convert *c, struct opts *opts, char **argv)
 {
 	enum inactive_route route = INACTIVE_BY_STOCK;
 	int code = snapshot_merge(opts);
+	bool is_live;
 
 	if (code != SNAPSHOT_PASS)
 		return code;
-	if (find_live(opts, &c->lv) || policy_takes_over(&c->lv, opts))
+	is_live = find_live(opts, &c->lv);
+	if (changes_store(c, opts))
+		return store_convert(c, opts);
+	/* LVM would leave a linear LV on a mirror that no command reaches. */
+	if (!is_live && opts_has(opts, "splitsnapshot") && !opts_has(opts, "test") &&
+	    store_find_mirrored(&c->lv, opts, &(struct vg_lv){ .is_store = true }) &&
+	    act_self(c->lv.vg, c->lv.lv, opts, "lvconvert", "-qq", "--yes", "--mirrors=0"))
+		return STOCK_FAILED;
+	if (is_live || policy_takes_over(&c->lv, opts))
 		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
 	if (lv_refuses(&c->lv, opts, DO_CONVERT) ||

@@ -14,9 +14,11 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -76,6 +78,7 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 	static const char *const noise[] = { "_free_lv lvmlockd result" };
 	bool is_shared = lv->is_former_mirror || vg_lv_mode_here(lv) == VG_LV_CLUSTERED ||
 			 clvmd_is_active(lv->vg, lv->lv);
+	bool leaves_layer = !opts_has(opts, "test") && stores_are_mirrored(lv, opts, NULL);
 	int code;
 
 	if (lv_refuses(lv, opts, DO_REMOVE))
@@ -91,6 +94,8 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 		stock_messages_print_except(noise, 1);
 	else
 		stock_messages_print(STOCK_SHOW_ALL);
+	if (leaves_layer)
+		change_finish(lv->vg);
 	return code;
 }
 

@@ -12,6 +12,7 @@
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 /* lvrename takes the VG from a path, and its last component for the LV, even under /dev/mapper. */
@@ -56,11 +57,12 @@ static bool is_too_long(const struct vg_lv *lv, const struct opts *opts, const c
 static int rename_found(struct vg_lv *lv, struct opts *opts)
 {
 	int code = precheck_command("lvrename", opts);
+	struct vg_lv data = *lv;
 
 	if (code != STOCK_OK)
 		return code;
-	if ((lv->is_mirror || change_is_live(lv)) &&
-	    is_too_long(lv, opts, basename(opts->positional[1])))
+	if ((store_find_mirrored(lv, opts, &data) || lv->is_mirror || change_is_live(lv)) &&
+	    is_too_long(&data, opts, basename(opts->positional[1])))
 		return STOCK_FAILED;
 	if (!change_is_live(lv))
 		return inactive_change(lv, opts);

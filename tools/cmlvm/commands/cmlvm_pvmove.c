@@ -16,9 +16,9 @@
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 
 #define POLL_NS		(100L * 1000000)
 #define REFUSALS_MAX	6U
@@ -97,6 +97,7 @@ static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
 		if (pvmove_selects(move, lv))
 			return lv->is_moving || (lv->is_mirror && !lv->is_active_here &&
 						 !lv->has_snapshots && clvmd_is_running()) ||
+			       lv->is_store || stores_are_mirrored(lv, move->opts, NULL) ||
 			       in_use_check(lv, move->opts, false);
 	return !*move->name;
 }
@@ -198,17 +199,6 @@ static int jobs_abort(struct pvmove *move)
 	return code;
 }
 
-static bool has_exclusive_origin(const struct pvmove *move, const char *lv, struct vg_lv *origin)
-{
-	const struct vg_model *model = metadata_model(move->vg, move->opts);
-	const char *found = model ? vg_model_origin(model, lv) : NULL;
-	char name[2 * VG_NAME_MAX];
-
-	(void)snprintf(name, sizeof(name), "%s/%s", move->vg, found ?: "");
-	return found && clvmd_is_exclusive(move->vg, found) &&
-	       change_find_name(move->opts, name, origin);
-}
-
 /* Plain LVM runs one move per PV, so only the last can go to the background. */
 static int plain_lvs_move(const struct pvmove *move)
 {
@@ -216,17 +206,14 @@ static int plain_lvs_move(const struct pvmove *move)
 
 	for (size_t i = 0; code == STOCK_OK && i < move->plain_lvs.count; i++) {
 		struct args words = ARGS_EMPTY;
-		struct vg_lv origin;
-		bool is_handed = has_exclusive_origin(move, move->plain_lvs.word[i], &origin);
 
 		args_add(&words, "pvmove");
-		opts_emit_without(move->opts, is_handed || i + 1 < move->plain_lvs.count ?
+		opts_emit_without(move->opts, i + 1 < move->plain_lvs.count ?
 				  "name ignoreactivationskip background" :
 				  "name ignoreactivationskip", &words);
 		args_addf(&words, "--name=%s", move->plain_lvs.word[i]);
 		opts_emit_positional(move->opts, 0, &words);
-		code = is_handed ? hand_over_around(&origin, move->opts, &words) :
-				   stock_spawn(&words);
+		code = stock_spawn(&words);
 		args_free(&words);
 	}
 	return code;
@@ -288,6 +275,9 @@ static int run(struct opts *opts)
 	of_vg.positional_count = *vg != '\0';
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG's name for an LV's */
 	(void)vg_lvs_find(&of_vg, &lvs);
+	for (struct vg_lv *lv = lvs.lv; lv < lvs.lv + lvs.count; lv++)
+		if (lv->is_snapshot && (change_is_live(lv) || stores_are_mirrored(lv, opts, NULL)))
+			(void)store_find(lv, opts, lv);
 	move.job = cmlvm_alloc(lvs.count + 1, sizeof(*move.job));
 	code = dispatch(&move, &lvs);
 	for_each_job(job, &move)

@@ -16,6 +16,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 struct candidate {
@@ -321,9 +322,11 @@ static int owner_plan(struct planner *p, const char *name)
 		return STOCK_FAILED;
 	if (!lv && !strstr(name, "_pmspare"))
 		return refuse(p, name, "it is part of another LV; move that one with --name first");
-	if (lv && (!lv->has_snapshots || change_is_live(lv)) && !lv->is_snapshot &&
+	if (lv && !lv->is_snapshot &&
+	    (!lv->has_snapshots || change_is_live(lv) ||
+	     (!lv->is_active_here && stores_are_mirrored(lv, p->move->opts, NULL))) &&
 	    (!lv->is_mirror || vg_lv_mode_here(lv) != VG_LV_STOCK) &&
-	    !mir_any_from_text(p->model->text, lv->vg, name, &mir, &ignored))
+	    !mir_any_from_tree(p->model->tree, lv->vg, name, &mir, &ignored))
 		return job_add(p, lv, mir);
 	if (lv && lv_refuses(lv, p->move->opts, DO_PVMOVE_OTHER_TYPE))
 		return STOCK_FAILED;

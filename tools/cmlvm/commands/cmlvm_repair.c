@@ -16,6 +16,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -74,8 +75,9 @@ int repair_reread(struct convert *c, struct mirror_states *states)
 	if (states->mir) {
 		c->legs.failed_pv = (struct args)ARGS_EMPTY;
 		legs_free(&c->legs);
-		code = change_find(c->opts, 0, &c->lv) ? legs_read(&c->lv, c->opts, &c->legs) :
-							 STOCK_FAILED;
+		code = change_find(c->opts, 0, &c->lv) &&
+		       (!c->lv.is_snapshot || store_find(&c->lv, c->opts, &c->lv)) ?
+		       legs_read(&c->lv, c->opts, &c->legs) : STOCK_FAILED;
 		c->legs.failed_pv = failed_pv;
 	}
 	mir_free(states->mir);

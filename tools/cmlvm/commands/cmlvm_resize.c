@@ -185,6 +185,12 @@ static bool outgrows_log(const char *command, const struct opts *opts, const str
 	return is_too_large;
 }
 
+static int store_extend(const struct vg_lv *store, struct opts *opts)
+{
+	return spread_extension(opts->argv, opts, store) ? resize("lvextend", opts, store, false) :
+							   STOCK_FAILED;
+}
+
 static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 {
 	int code;
@@ -192,7 +198,7 @@ static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 	argv = spread_extension(argv, opts, lv);
 	if (!argv)
 		return STOCK_FAILED;
-	code = snapshot_resize(argv[0], lv, opts);
+	code = snapshot_resize(argv[0], lv, opts, store_extend);
 	if (code != SNAPSHOT_PASS)
 		return code;
 	if (fs_grow_is_needed(lv, opts))

@@ -9,6 +9,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 
 /* Without --force stock lvm changes no LV. */
 static bool is_stock(const struct opts *opts)
@@ -58,6 +59,12 @@ static bool has_complete_leg(const struct mir *mir)
 	return mir->is_plain && mir_sub_is_complete(&mir->self);
 }
 
+static bool is_lost(const struct mir_snapshot *snapshot)
+{
+	return snapshot->mirror ? !has_complete_leg(snapshot->mirror) :
+				  !mir_sub_is_complete(&snapshot->store);
+}
+
 /* To LVM, a lost snapshot makes its origin partial, and it would remove that too. */
 static int lost_snapshots_remove(const struct vg_lv *lv, const struct opts *opts)
 {
@@ -66,9 +73,17 @@ static int lost_snapshots_remove(const struct vg_lv *lv, const struct opts *opts
 	const struct mir *mir = states.mir;
 
 	for (uint32_t i = 0; mir && code == STOCK_OK && i < mir->snapshot_count; i++)
-		if (has_complete_leg(mir) && !mir_sub_is_complete(&mir->snapshot[i].store))
+		if (!opts_has(opts, "mirrorsonly") && has_complete_leg(mir) &&
+		    is_lost(&mir->snapshot[i]))
 			code = act_self(lv->vg, mir->snapshot[i].store.lv_name, opts, "lvremove",
 					"--force");
+	for (uint32_t i = 0; mir && code == STOCK_OK && i < mir->snapshot_count; i++) {
+		const struct mir *store = mir->snapshot[i].mirror;
+
+		if (store && has_complete_leg(store) && leg_subs_missing(store))
+			code = act_self(lv->vg, store->lv_name, opts, "lvconvert", "--repair",
+					"--force");
+	}
 	mir_free(states.mir);
 	return code;
 }
@@ -79,14 +94,16 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 	int code = STOCK_OK;
 
 	interrupts_defer();
-	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count && !code; lv++)
-		if (lv->is_mirror && vg_lv_is_ours(lv))	/* a refusal comes before any change */
-			code = repair_need_find(lv, opts, &(bool){ false });
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count && !code; lv++) {
+		struct vg_lv mirror = *lv;	/* a refusal comes before any change */
+
+		if (store_find_mirrored(lv, opts, &mirror) || (lv->is_mirror && vg_lv_is_ours(lv)))
+			code = repair_need_find(&mirror, opts, &(bool){ false });
+	}
 	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count && !code; lv++) {
 		if (interrupts_seen())
 			break;
-		if (!opts_has(opts, "mirrorsonly"))
-			code = lost_snapshots_remove(lv, opts);
+		code = lost_snapshots_remove(lv, opts);
 		if (code == STOCK_OK && vg_lv_is_ours(lv))
 			code = lost_parts_remove(lv, opts);
 	}

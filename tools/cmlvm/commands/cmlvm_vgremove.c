@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdio.h>
@@ -15,6 +16,7 @@
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/common/cmlvm_ask.h"
 
 #define ANNOUNCE_TIMEOUT_S 3
@@ -71,7 +73,8 @@ static int vgs_remove(const struct vg_lvs *lvs, const struct opts *opts)
 		if (!lvs->lv[i].is_snapshot && vg_lv_mode_here(&lvs->lv[i]) == VG_LV_CLUSTERED)
 			stopped[i] = lv_stop(&lvs->lv[i], opts, &code);
 	if (code == STOCK_OK)
-		code = stock_exec_and_return(opts->argv);
+		code = stores_run_flat(opts, settings_bool("devices/issue_discards", false) ?
+					     opts->positional_count : 0);
 	for (size_t i = 0; code != STOCK_OK && i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 		const struct vg_model *left = stopped[i] ? metadata_model(lv->vg, opts) : NULL;

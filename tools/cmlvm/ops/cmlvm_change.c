@@ -84,19 +84,24 @@ static bool snapshot_action_find(const char *command, const struct vg_lv *lv, ch
 	return true;
 }
 
-/* clvmd would get to it within a minute. */
+void change_finish(const char *vg)
+{
+	struct worker_client worker;
+	struct cm_errmsg err;
+
+	if (worker_client_start(&worker, "finish", vg, NULL, &err))
+		fprintf(stderr, "  WARNING: Freed extents are not released or discarded yet: %s.\n",
+			err.text);
+	worker_client_end(&worker);
+}
+
 static void discards_finish(const char *vg, const struct opts *opts)
 {
 	const struct vg_model *model = settings_bool("devices/issue_discards", false) ?
 				       metadata_model(vg, opts) : NULL;
-	struct worker_client worker;
-	struct cm_errmsg err;
 
-	if (!model || !discards_are_due(model))
-		return;
-	if (worker_client_start(&worker, "finish", vg, NULL, &err))
-		fprintf(stderr, "  WARNING: Freed extents are not discarded yet: %s.\n", err.text);
-	worker_client_end(&worker);
+	if (model && discards_are_due(model))
+		change_finish(vg);
 }
 
 int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_change change,
@@ -109,7 +114,7 @@ int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_chang
 	if (join_begin(lv, opts) != STOCK_OK)
 		return -ENODEV;
 	change.vg = lv->vg;
-	change.lv = vg_lv_top(lv);
+	change.lv = lv->is_snapshot ? lv->origin : lv->lv;
 	change.is_test |= opts_has(opts, "test");
 	change.config = change.config ?: opts_value(opts, "config");
 	if (is_edit && opts_has(opts, "autobackup")) { /* clvmd archives, under the VG lock */

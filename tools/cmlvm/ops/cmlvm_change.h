@@ -59,4 +59,7 @@ int change_run(const char *command, const struct opts *opts, const struct change
  */
 bool change_is_refused(const struct vg_lv *lv, const struct opts *opts);
 
+/* Has clvmd do now what it would within a minute: remove leftovers, and issue discards. */
+void change_finish(const char *vg);
+
 #endif

@@ -8,6 +8,7 @@
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 
 /* Not one that plain LVM is converting or has extended beyond its log. */
 static bool can_run(const struct vg_lv *lv, const struct opts *opts, bool *has_mirrored_log)
@@ -34,7 +35,8 @@ bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts)
 	if (mode == VG_LV_CLUSTERED || lv->is_moving)
 		return mode != VG_LV_STOCK;
 	if (!lv->is_mirror)
-		return false;
+		return mode == VG_LV_INACTIVE && stores_are_mirrored(lv, opts, NULL) &&
+		       clvmd_is_running();
 	if (!can_run(lv, opts, &has_mirrored_log)) {
 		(void)fprintf(stderr, "  WARNING: Only plain LVM can run %s/%s; lvchange -asy "
 			      "tells why.\n", lv->vg, lv->lv);

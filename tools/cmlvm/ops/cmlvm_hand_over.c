@@ -11,6 +11,7 @@
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 bool hand_over_is_requested(void)
@@ -59,6 +60,20 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 	return lv_refuses(lv, opts, DO_ACTIVATE_PLAIN);
 }
 
+/* Plain LVM can neither extend a mirrored store nor remove it. */
+static int stores_unmirror(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct args names = ARGS_EMPTY;
+	int code = STOCK_OK;
+
+	if (clvmd_is_running())
+		(void)stores_are_mirrored(lv, opts, &names);
+	for (size_t i = 0; code == STOCK_OK && i < names.count; i++)
+		code = store_unmirror(lv->vg, names.word[i], opts);
+	args_free(&names);
+	return code;
+}
+
 static int hand_over_running(struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
 	if (exclusive_activate(lv, scope, opts))
@@ -88,7 +103,7 @@ int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const cha
 	/* A leg or a store can fail until the last node has deactivated it. */
 	code = was_live && is_refused(lv, opts) ? STOCK_FAILED : STOCK_OK;
 	if (code == STOCK_OK && !change_is_live(lv))	/* or LVM refuses for the lock */
-		code = log_make_single(&mirror, opts);
+		code = stores_unmirror(lv, opts) ?: log_make_single(&mirror, opts);
 	if (code == STOCK_OK)
 		code = act_stock("lvchange", option, lv, opts);
 	if (code != STOCK_OK && was_live && scope == CLVMD_ALL)

@@ -27,11 +27,11 @@ struct yield {
 	struct args done;	/* VGs */
 };
 
-static bool is_snapshot_of(struct yield *yield, const char *name, const struct lv_path *lv)
+static const char *origin_of(struct yield *yield, const char *vg, const char *name)
 {
-	if (!yield->model || strcmp(yield->model->src.vg_name, lv->vg) != 0)
-		yield->model = metadata_model(lv->vg, yield->opts);
-	return yield->model && !strcmp(vg_model_origin(yield->model, name) ?: "", lv->lv);
+	if (!yield->model || strcmp(yield->model->src.vg_name, vg) != 0)
+		yield->model = metadata_model_quietly(vg, yield->opts);
+	return yield->model ? vg_model_origin(yield->model, name) : NULL;
 }
 
 static bool may_concern(struct yield *yield, const struct lv_path *lv)
@@ -46,7 +46,8 @@ static bool may_concern(struct yield *yield, const struct lv_path *lv)
 
 		if (resolve_lv(word, lv->vg, &named) &&
 		    (!strcmp(named.lv, lv->lv) ||
-		     (strchr(word, '/') && is_snapshot_of(yield, named.lv, lv))))
+		     (strchr(word, '/') &&
+		      !strcmp(origin_of(yield, lv->vg, named.lv) ?: "", lv->lv))))
 			return true;
 		if (takes_many &&
 		    (*word == '@' || (resolve_vg(word, named.vg) && !strcmp(named.vg, lv->vg))))
@@ -71,11 +72,14 @@ static void mirror_yield(struct yield *yield, const char *name)
 
 static void scrubbed_yield(void *yield, const struct scrub_mirror *mirror)
 {
+	char top[sizeof(struct lv_path)];
 	struct lv_path lv;
 
-	if (resolve_lv(mirror->name, NULL, &lv) && may_concern(yield, &lv) &&
-	    scrub_store_read(mirror->dm_uuid).state.has_activated)
-		mirror_yield(yield, mirror->name);
+	if (!resolve_lv(mirror->name, NULL, &lv) ||
+	    !scrub_store_read(mirror->dm_uuid).state.has_activated)
+		return;
+	(void)snprintf(top, sizeof(top), "%s/%s", lv.vg, origin_of(yield, lv.vg, lv.lv) ?: lv.lv);
+	mirror_yield(yield, top);
 }
 
 void healing_yield(const struct opts *opts)

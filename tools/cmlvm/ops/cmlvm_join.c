@@ -28,7 +28,10 @@ int join_permanently(const struct vg_lv *lv, const struct opts *opts)
 {
 	/* Without the module, only an exclusive origin can have snapshots. */
 	bool is_exclusive = lv->is_cow_origin && access(MODULE_DIR, F_OK);
+	struct origin origin;
 
+	if (lv->is_store)
+		return origin_read(lv, opts, &origin) ?: join_permanently(&origin.lv, opts);
 	if (!lv->is_mirror && !lv->is_cow_origin)
 		return act_stock("lvchange", "-Kasy", lv, opts);
 	if (clvmd_activate(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, CLVMD_READ_WRITE,
@@ -41,12 +44,12 @@ int join_leave(const struct vg_lv *lv, const struct opts *opts)
 {
 	if (vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		return act_stock("lvchange", "-an", lv, opts);
-	return clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
+	return clvmd_deactivate(lv->vg, vg_lv_top(lv), CLVMD_LOCAL) ? STOCK_FAILED : STOCK_OK;
 }
 
 static bool may_be_temporary(const struct vg_lv *lv)
 {
-	return lv->is_cow_origin ? !access(MODULE_DIR, F_OK) : lv->is_mirror;
+	return lv->is_cow_origin ? !access(MODULE_DIR, F_OK) : lv->is_mirror && !lv->is_store;
 }
 
 static int temporary_begin(const struct vg_lv *lv, struct cm_errmsg *err)
@@ -72,7 +75,8 @@ int join_begin(const struct vg_lv *lv, const struct opts *opts)
 
 	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE)
 		return STOCK_OK;
-	if (join_end(opts, STOCK_OK) || (lv->is_snapshot && origin_read(lv, opts, &origin)))
+	if (join_end(opts, STOCK_OK) ||
+	    ((lv->is_snapshot || lv->is_store) && origin_read(lv, opts, &origin)))
 		return STOCK_FAILED;
 	if (may_be_temporary(&origin.lv) && clvmd_is_running())
 		r = temporary_begin(&origin.lv, &err);
@@ -104,11 +108,8 @@ bool join_is_allowed(const struct opts *opts)
 /* With a core log there is nothing to keep, and an activation would start a full copy. */
 bool join_try(const struct vg_lv *lv, const struct opts *opts)
 {
-	const struct vg_model *model = lv->is_cow_origin ? metadata_model(lv->vg, opts) : NULL;
 	struct cm_errmsg ignored;
 
-	if (model && model->is_partial)	/* a snapshot whose store is away would be lost */
-		return false;
 	return lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here && !lv->is_core_log &&
 	       may_be_temporary(lv) && !hand_over_is_requested() && join_is_allowed(opts) &&
 	       !join_end(opts, STOCK_OK) && !temporary_begin(lv, &ignored);

@@ -9,6 +9,7 @@
 #include "lib/activate/leg_wipe.h"
 #include "lib/activate/new_log.h"
 #include "lib/activate/sparse_leg.h"
+#include "lib/edit/draft.h"
 #include "lib/edit/log_size.h"
 #include "lib/lvm/lvm_version.h"
 #include "lib/metadata/shadow_vg.h"
@@ -28,14 +29,6 @@
 
 /* Beside the exit codes: the log copies do not fit, but something else may. */
 enum { NEEDS_SINGLE_LOG = -1, NEEDS_SHORTER_LEGS = -2 };
-
-/* The metadata with the edits so far. */
-struct draft {
-	const struct vg_lv *lv;
-	char *text, *edited;
-	struct mir *mir;
-	struct cm_errmsg err;
-};
 
 static bool has_percentage(const struct opts *opts)
 {
@@ -109,25 +102,10 @@ static int legs_shorten(const struct new_mirror *new, struct draft *d, uint64_t 
 
 /* ---- the edit ---- */
 
-/* @r is the result of an edit of d->text into d->edited. */
-static int draft_advance(struct draft *d, int r)
-{
-	if (r)
-		return r == -EALREADY ? 0 : r;
-	free(d->text);
-	mir_free(d->mir);
-	d->text = d->edited;
-	d->mir = NULL;
-	return mir_from_text(d->text, d->lv->vg, d->lv->lv, &d->mir, &d->err);
-}
-
-#define DRAFT_EDIT(d, edit, ...) draft_advance(d, \
-	edit((d)->text, (d)->lv->vg, (d)->lv->lv, ##__VA_ARGS__, &(d)->edited, &(d)->err))
-
 static int draft_verdict(const struct draft *d, int r)
 {
 	if (r)
-		(void)fprintf(stderr, "  Cannot create %s/%s: %s.\n", d->lv->vg, d->lv->lv,
+		(void)fprintf(stderr, "  Cannot create %s/%s: %s.\n", d->vg, d->lv,
 			      d->err.text);
 	return r ? STOCK_FAILED : STOCK_OK;
 }
@@ -143,8 +121,8 @@ static int regions_set(struct draft *d, uint32_t region_sect)
 static int legs_edit(const struct new_mirror *new, struct draft *d, const struct log_request *log)
 {
 	const struct spread_request spread = { .named = *log, .allows_missing = new->copies };
-	int r = draft_advance(d,
-			      spread_new(d->lv, new->opts, spread, d->text, &d->edited, &d->err));
+	int r = draft_advance(d, spread_new(new->lv, new->opts, spread, d->text, &d->edited,
+					    &d->err));
 
 	if (!r && !opts_has(new->opts, "regionsize"))
 		r = regions_set(d, log_size_region(d->mir->len_sect, d->mir->region_size_sect));
@@ -172,7 +150,7 @@ static int log_edit(const struct new_mirror *new, struct draft *d, const struct 
 	int r = new->copies ? DRAFT_EDIT(d, mir_edit_log_copies, log) : 0;
 
 	if (!r && new->copies) {
-		log_copies_warn_not_separate(d->lv);
+		log_copies_warn_not_separate(new->lv);
 		return STOCK_OK;
 	}
 	if (r == -ENOSPC && new->copies == LOG_COPIES_NEEDED && may_shorten)
@@ -199,23 +177,23 @@ static int draft_commit(struct new_mirror *new, struct draft *d)
 		return draft_verdict(d, r);
 	if (mir_check_complete(d->mir, &d->err))
 		(void)fprintf(stderr, "  WARNING: %s/%s has a leg on a missing PV, and is degraded "
-			      "until that PV is back.\n", d->lv->vg, d->lv->lv);
+			      "until that PV is back.\n", d->vg, d->lv);
 	else if (d->mir->has_log && new->start == LOG_START_EMPTY && sparse_start_is_safe(d->mir))
 		new->is_blank = new->may_wipe ? !leg_wipe(d->mir->leg, &d->err) :
 						leg_is_blank(d->mir->leg);
 	if (mir_depends_on_one_pv(d->mir))
 		(void)fprintf(stderr, "  WARNING: One PV holds a part of every leg of %s/%s.\n",
-			      d->lv->vg, d->lv->lv);
+			      d->vg, d->lv);
 	vg_lv_uuids_set(new->lv, d->mir->vg_uuid, d->mir->lv_uuid);
 	return draft_verdict(d, DRAFT_EDIT(d, mir_edit_lv_words, words)) ?:
-	       metadata_commit(d->lv->vg, d->text, new->opts);
+	       metadata_commit(d->vg, d->text, new->opts);
 }
 
 static int complete(struct new_mirror *new, bool may_shorten)
 {
 	const struct vg_model *model = metadata_model(new->lv->vg, new->opts);
 	struct log_request log = { .is_new = true };
-	struct draft d = { .lv = new->lv };
+	struct draft d;
 	struct args named = ARGS_EMPTY;
 	uint64_t extent_bytes;
 	int code;
@@ -223,12 +201,11 @@ static int complete(struct new_mirror *new, bool may_shorten)
 	if (!model)
 		return STOCK_FAILED;
 	extent_bytes = model->src.extent_sect * 512;
-	d.edited = cmlvm_strdup(model->text);
-	code = draft_verdict(&d, draft_advance(&d, 0));
+	code = draft_verdict(&d, draft_open(&d, model->text, new->lv->vg, new->lv->lv));
 	if (code == STOCK_OK)
-		code = policy_check_size(d.lv, d.mir->len_sect * 512, extent_bytes, new->opts);
+		code = policy_check_size(new->lv, d.mir->len_sect * 512, extent_bytes, new->opts);
 	if (code == STOCK_OK)
-		code = newlegs_named_pvs(d.lv, new->opts, &named);
+		code = newlegs_named_pvs(new->lv, new->opts, &named);
 	log.pv = (const char *const *)named.word;
 	log.pv_count = (uint32_t)named.count;
 	if (code == STOCK_OK)
@@ -240,8 +217,7 @@ static int complete(struct new_mirror *new, bool may_shorten)
 	else if (code == NEEDS_SHORTER_LEGS)
 		code = legs_shorten(new, &d, extent_bytes);
 	args_free(&named);
-	mir_free(d.mir);
-	free(d.text);
+	draft_close(&d);
 	return code;
 }
 

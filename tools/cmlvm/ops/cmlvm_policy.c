@@ -189,12 +189,8 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts)
 {
 	const char *kind = other_kind(opts);
 
-	if (!kind && (opts_has(opts, "snapshot") || has_value(opts, "type", "snapshot"))) {
-		if (!opts_has(opts, "quiet"))
-			(void)fputs("  WARNING: A snapshot is not mirrored: it is lost if the "
-				    "array with its store fails.\n", stderr);
+	if (!kind && (opts_has(opts, "snapshot") || has_value(opts, "type", "snapshot")))
 		return POLICY_AS_GIVEN;
-	}
 	if (has_value(opts, "addtag", POLICY_TAG_EXEMPT " @" POLICY_TAG_EXEMPT))
 		return POLICY_AS_GIVEN;
 	if (opts_has(opts, "mirrors") && !number_of(opts, "mirrors"))

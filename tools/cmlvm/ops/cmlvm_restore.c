@@ -198,7 +198,8 @@ static uint64_t layout_hash(const struct mir *mir)
 	for (const struct mir_snapshot *at = mir->snapshot;
 	     at < mir->snapshot + mir->snapshot_count;
 	     at++)
-		hash += extent_map_hash(&(struct mir){ .leg_count = 1, .leg = { at->store } }) +
+		hash += extent_map_hash(at->mirror ?:
+					&(struct mir){ .leg_count = 1, .leg = { at->store } }) +
 			(at == mir->merging);
 	return cm_hash64(hash, mir->lv_uuid, strlen(mir->lv_uuid));
 }
@@ -257,7 +258,8 @@ static int vg_plan(struct restore *restore, const struct vg_lvs *lvs, const stru
 	for (size_t i = 0; !r && i < lvs->count; i++)
 		r = layout_check(restore, backup, &lvs->lv[i], opts);
 	for_each_lv(lv, backup) {
-		if (r || !mir_src_has_word(lv, "status", "VISIBLE"))
+		if (r || !(mir_src_has_word(lv, "status", "VISIBLE") ||
+			   vg_model_origin(backup, lv->key)))
 			continue;
 		if (mir_src_has_word(lv, "tags", MIR_TAG_CREATING))
 			r = creation_forget(restore, lv->key);

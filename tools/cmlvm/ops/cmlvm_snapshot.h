@@ -19,7 +19,10 @@ int snapshot_create(struct opts *opts);
 
 /* ---- cmlvm_snapshot_change.c; @lv may be of any kind ---- */
 
-int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts);
+/* A mirrored store grows like any other mirror. */
+typedef int store_extend_fn(const struct vg_lv *store, struct opts *opts);
+int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts,
+		    store_extend_fn *store_extend);
 /* @lvs are all LVs that the command removes. */
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts);
 

@@ -7,15 +7,18 @@
 
 #include "lib/format/snap_size.h"
 #include "lib/lvm/autoextend.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_ask.h"
 
@@ -36,8 +39,7 @@ static int action_run(const char *command, const struct vg_lv *lv, const struct 
 }
 
 /* The size is absolute, so that two nodes which decide at once extend the store only once. */
-static int extend_by_policy(const struct vg_lv *lv, const struct report_snapshot *status,
-			    const struct opts *opts)
+static bool size_set_by_policy(const struct report_snapshot *status, struct opts *opts)
 {
 	const struct autoextend_policy policy = {
 		settings_int(AUTOEXTEND_THRESHOLD, 100), settings_int(AUTOEXTEND_PERCENT, 20),
@@ -50,11 +52,10 @@ static int extend_by_policy(const struct vg_lv *lv, const struct report_snapshot
 	uint64_t size_sect = autoextend_size_sect(&policy, &usage);
 	char size[48];
 
-	if (!size_sect)
-		return STOCK_OK;
-	(void)snprintf(size, sizeof(size), "--size=%" PRIu64 "s", size_sect);
-	return action_run("lvextend", lv, opts,
-			  &(struct change_edit){ .without = "usepolicies", .word = size });
+	(void)snprintf(size, sizeof(size), "%" PRIu64 "s", size_sect);
+	opts_set(opts, "usepolicies", NULL);
+	opts_set(opts, "size", size);
+	return size_sect;
 }
 
 /*
@@ -83,9 +84,34 @@ static bool stays_maximal(const struct vg_lv *lv, const struct opts *opts)
 	return is_maximal;
 }
 
-static int extend(const struct vg_lv *lv, const struct opts *opts)
+static bool fits(const struct vg_lv *lv, const struct opts *opts, bool is_mirrored)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	args_add_all(&words, "lvextend", "--test", "--yes",
+		     is_mirrored ? NULL : "--lockopt=skiplv,skipvg,skipgl");
+	opts_emit_only(opts, "size extents stripes stripesize alloc " OPTS_BUT_CONFIG, &words);
+	settings_emit(opts, "global/activation=0", &words);
+	opts_emit_positional(opts, 0, &words);
+	/* Plain LVM sees only the linear LV on top. */
+	code = is_mirrored ? metadata_run(lv->vg, &words, opts) : stock_run(&words, NULL, NULL);
+	args_free(&words);
+	return code == STOCK_OK;
+}
+
+/* A release could extend it, and a store that fills up is lost for certain. */
+static bool must_unmirror(const struct vg_lv *lv, const struct opts *opts)
+{
+	return lv->policy.mirrors && !opts_has(opts, "test") && !fits(lv, opts, true) &&
+	       (stock_messages_hold("Insufficient") || stock_messages_hold("Not enough")) &&
+	       fits(lv, opts, false);
+}
+
+static int extend(const struct vg_lv *lv, struct opts *opts, store_extend_fn *store_extend)
 {
 	struct lv_check check = { .lv = lv, .opts = opts };
+	struct vg_lv store;
 
 	if (change_is_refused(lv, opts))
 		return STOCK_FAILED;
@@ -96,31 +122,50 @@ static int extend(const struct vg_lv *lv, const struct opts *opts)
 	}
 	if (join_begin(lv, opts) || lv_check_refuses(&check, DO_EXTEND_SNAPSHOT_LIVE))
 		return STOCK_FAILED;
-	if (stays_maximal(lv, opts))
+	if (stays_maximal(lv, opts) ||
+	    (opts_has(opts, "usepolicies") && !size_set_by_policy(&check.snapshot, opts)))
 		return STOCK_OK;
-	return opts_has(opts, "usepolicies") ? extend_by_policy(lv, &check.snapshot, opts) :
-					       action_run("lvextend", lv, opts, NULL);
+	if (!store_find_mirrored(lv, opts, &store))
+		return action_run("lvextend", lv, opts, NULL);
+	if (!must_unmirror(lv, opts))
+		return store_extend(&store, opts);
+	return store_unmirror(lv->vg, lv->lv, opts) ?: action_run("lvextend", lv, opts, NULL);
+}
+
+static bool grows(const char *command, const struct vg_lv *lv, const struct opts *opts)
+{
+	const char *size = opts_value(opts, "size") ?: opts_value(opts, "extents") ?: "+";
+
+	if (strcmp(command, "lvresize") != 0)
+		return !strcmp(command, "lvextend");
+	return *size == '+' || (*size != '-' && (fits(lv, opts, true) || fits(lv, opts, false)));
 }
 
 /* A snapshot server cannot give up a part of its store. */
 static int reduce(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	struct vg_lv inactive = *lv;
 	struct origin origin;
 	int code;
 
 	if (lv_refuses(lv, opts, DO_REDUCE_LIVE) || origin_read(lv, opts, &origin) != STOCK_OK)
 		return STOCK_FAILED;
-	for (char **word = opts->argv; *word; word++)
-		args_add(&words, *word);
-	code = hand_over_around(&origin.lv, opts, &words);
-	args_free(&words);
-	return code;
+	if (!stores_are_mirrored(lv, opts, NULL) || opts_has(opts, "test"))
+		return hand_over_around(&origin.lv, opts, &(struct args){ .word = opts->argv });
+	interrupts_defer();
+	if (join_leave(&origin.lv, opts) != STOCK_OK)
+		return STOCK_FAILED;
+	inactive.is_active_here = false;
+	code = lv_refuses(&inactive, opts, DO_DROP_STORE) ? STOCK_FAILED :
+							    inactive_change(&inactive, opts);
+	return act_self(lv->vg, lv->origin, opts, "lvchange", "-Kaey") ?: code;
 }
 
-int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts)
+int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts,
+		    store_extend_fn *store_extend)
 {
 	const char *size = opts_value(opts, opts_has(opts, "size") ? "size" : "extents");
+	struct vg_lv store;
 	bool is_live;
 	int code;
 
@@ -132,6 +177,11 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	if (!is_live && strcmp(command, "lvextend") != 0 && !(size && *size == '+') &&
 	    lv_refuses(lv, opts, DO_DROP_STORE))
 		return STOCK_FAILED;
+	/* Only an activation checks the log and the failure domains of a mirror that grows. */
+	if (!is_live && !opts_has(opts, "test") && store_find_mirrored(lv, opts, &store))
+		return precheck_command(command, opts) ?:
+		       grows(command, lv, opts) ? extend(lv, opts, store_extend) :
+						  inactive_change(lv, opts);
 	if (!is_live && !inactive_is_ours(lv, opts))
 		return inactive_check(lv, opts);
 	if (is_live && (!strcmp(command, "lvreduce") || (size && *size == '-')))
@@ -139,7 +189,7 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	code = precheck_command(command, opts);
 	if (code != STOCK_OK)
 		return code;
-	return is_live ? extend(lv, opts) : inactive_change(lv, opts);
+	return is_live ? extend(lv, opts, store_extend) : inactive_change(lv, opts);
 }
 
 static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)

@@ -5,13 +5,19 @@
  * LVM's own command needs the origin's exclusive lock, even with --test. So clvmd has LVM allocate
  * an ordinary LV, and makes that the store by editing the metadata.
  */
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
 
+#include "lib/daemon/paths.h"
 #include "lib/format/snap_size.h"
 #include "lib/metadata/mir.h"
+#include "lib/metadata/store_layer.h"
+#include "lib/mirror/offline_pvs.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -21,7 +27,9 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define DEFAULT_CHUNK_BYTES 4096u
@@ -31,7 +39,7 @@
 #define OTHER_OPTIONS "activate autobackup chunksize debug driverloaded extents " \
 		      "ignoreactivationskip ignoremonitoring monitor name noudevsync " \
 		      "lockopt nolocking quiet reportformat size snapshot test type verbose " \
-		      "yes " OPTS_EVERYWHERE
+		      "mirrors yes " OPTS_EVERYWHERE
 
 struct creation {
 	const struct opts *opts;
@@ -39,6 +47,10 @@ struct creation {
 	struct vg_lv lv;
 	uint32_t chunk_sect;
 	uint64_t extents;	/* of the store; 0: as given */
+	uint32_t legs;		/* of a mirrored store, or 0 */
+	bool needs_legs;	/* by -m; the policy asks for them only if they fit */
+	bool has_offline;	/* and the command names no PVs; then only these are used: */
+	struct args pvs;
 };
 
 static bool asks_for_snapshot(const struct opts *opts)
@@ -139,6 +151,8 @@ static void store_command(const struct creation *c, const char *name, struct arg
 		opts_emit_only(c->opts, "extents size", words);
 	opts_emit_only(c->opts, STORE_OPTIONS, words);
 	args_add(words, c->lv.vg);
+	for (size_t i = 0; i < c->pvs.count; i++)
+		args_add(words, c->pvs.word[i]);
 	for (size_t i = 1; i < c->opts->positional_count; i++)
 		resolve_pv_forward(c->opts->positional[i], words);
 }
@@ -203,8 +217,18 @@ static void size_note_print(void *ctx, const char *line)
 		(void)printf("  %s\n", line + strspn(line, " "));
 }
 
-/* LVM checks the name, the size and the PVs before any node is involved. */
-static int test_run(const struct creation *c)
+static void offline_avoid(struct creation *c, const struct vg_model *model)
+{
+	const char *offline = offline_pvs_read(model, c->origin.lv.lv);
+
+	for_each_pv(pv, model)
+		if (*offline && c->opts->positional_count < 2 && vg_model_pv_free(model, pv) &&
+		    !offline_pvs_reach(model, offline, pv->uuid))
+			resolve_pv_emit(pv->path, "", &c->pvs);
+	c->has_offline = *offline && c->opts->positional_count < 2;
+}
+
+static int store_try(const struct creation *c)
 {
 	struct args words = ARGS_EMPTY;
 	int code;
@@ -214,37 +238,63 @@ static int test_run(const struct creation *c)
 	args_add(&words, "--yes");
 	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
 	code = metadata_run(c->lv.vg, &words, c->opts);
+	args_free(&words);
+	return code;
+}
+
+/* LVM checks the name, the size and the PVs before any node is involved. */
+static int test_run(struct creation *c)
+{
+	const struct vg_model *model = metadata_model(c->lv.vg, c->opts);
+	int code;
+
+	if (!model)
+		return STOCK_FAILED;
+	offline_avoid(c, model);
+	if (store_layers_have_orphan(model->text) && !opts_has(c->opts, "test"))
+		change_finish(c->lv.vg);
+	if (c->has_offline && !c->pvs.count) {
+		(void)fprintf(stderr, "  Insufficient free space outside the offline arrays of "
+			      "%s.\n", c->lv.vg);
+		return STOCK_FAILED;
+	}
+	code = store_try(c);
 	if (code == STOCK_OK)
 		stock_rows(size_note_print, NULL);
 	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	args_free(&words);
 	return code;
 }
 
 static int commit(const struct creation *c)
 {
 	char action[VG_NAME_MAX + 32], temporary[VG_NAME_MAX + 16];
-	struct args make = ARGS_EMPTY;
+	struct args make = ARGS_EMPTY, named = ARGS_EMPTY;
 	int r;
 
+	if (c->legs && newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
+		return STOCK_FAILED;
 	(void)snprintf(temporary, sizeof(temporary), "%s" MIR_NEW_COW "0", c->origin.lv.lv);
 	store_command(c, temporary, &make);
 	opts_emit_only(c->opts, OPTS_BUT_CONFIG, &make);
 	(void)snprintf(action, sizeof(action), "create %s %u", c->lv.lv, c->chunk_sect);
 	r = edit_commit(&c->origin.lv, c->opts, (struct lv_change){
-		.kind = "snapshot", .action = action,
-		.make = args_tabbed(&make),
+		.kind = "snapshot", .action = action, .make = args_tabbed(&make),
+		.store_legs = c->legs, .needs_log_copies = c->needs_legs,
+		.log_pvs = args_tabbed(&named),
 	});
+	args_free(&named);
 	args_free(&make);
 	return r ? STOCK_FAILED : STOCK_OK;
 }
 
-/* Only clvmd can add a snapshot to a degraded mirror, and only to one that it runs. */
+/* clvmd adds a snapshot only to an LV that it runs. */
 static int commit_activated(const struct creation *c)
 {
 	int code, down;
 
+	if (!c->origin.lv.is_mirror && !c->origin.lv.is_cow_origin)
+		return commit(c);	/* which joins it */
 	interrupts_defer();
 	if (clvmd_activate(&c->origin.lv, CLVMD_EXCLUSIVE, CLVMD_READ_WRITE, "degraded"))
 		return STOCK_FAILED;
@@ -253,18 +303,94 @@ static int commit_activated(const struct creation *c)
 	return code != STOCK_OK ? code : down;
 }
 
+/* Plain LVM rejects -m for a snapshot, so the option leaves the command. */
+static int legs_read_option(struct creation *c, const struct vg_lv *lv, struct opts *opts)
+{
+	const char *given = opts_value(opts, "mirrors");
+	unsigned long mirrors = lv->policy.mirrors;
+	static struct args argv;
+	char *end = NULL;
+
+	for (const struct opt_given *at = opts->given; at < opts->given + opts->given_count; at++)
+		if (!strcmp(at->name, "addtag") && !strcmp(at->value, POLICY_TAG_EXEMPT))
+			mirrors = 0;
+	if (given)
+		mirrors = strtoul(given, &end, 10);
+	if (given && (end == given || *end || mirrors >= MIR_LEGS_MAX)) {
+		(void)fprintf(stderr, "  --mirrors %s: give a number from 0 to %u.\n", given,
+			      MIR_LEGS_MAX - 1);
+		return STOCK_INVALID;
+	}
+	c->legs = mirrors ? (uint32_t)mirrors + 1 : 0;
+	c->needs_legs = given && mirrors;
+	if (!given || *opts->unknown)
+		return STOCK_OK;
+	opts_set(opts, "mirrors", NULL);
+	if (mirrors < lv->policy.mirrors) {
+		opts_add_flag(opts, "addtag");
+		opts->given[opts->given_count - 1].value = POLICY_TAG_EXEMPT;
+	}
+	args_add(&argv, "lvcreate");
+	opts_emit_without(opts, "", &argv);
+	opts_emit_positional(opts, 0, &argv);
+	opts->argv = argv.word;
+	return STOCK_OK;
+}
+
+static int legs_choose(struct creation *c, const struct vg_lv *lv, bool is_for_clvmd)
+{
+	struct cm_errmsg why = { "plain LVM runs its origin, or clvmd is not running" };
+
+	if (!c->legs || (is_for_clvmd && store_can_be_mirrored(lv, c->legs, c->opts, &why)))
+		return STOCK_OK;
+	c->legs = 0;
+	if (c->needs_legs)
+		(void)fprintf(stderr, "  Cannot mirror the snapshot: %s.\n", why.text);
+	else if (!opts_has(c->opts, "quiet"))
+		(void)fprintf(stderr, "  " POLICY_SNAPSHOT_WARNING " Reason: %s.\n", why.text);
+	return c->needs_legs ? STOCK_FAILED : STOCK_OK;
+}
+
+static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (lv->is_active_here || opts_has_any(opts, "nolocking lockopt"))
+		return false;
+	return (vg_lv_is_ours(lv) || (lv->is_linear && !access(MODULE_DIR, F_OK))) &&
+	       clvmd_is_running();
+}
+
+/*
+ * Commits take turns anyway. Here a command waits without a time limit, and without a worker that
+ * locks its memory on every node. Returns whether it has waited. The turn ends with the process.
+ */
+static bool turn_await(const char *vg)
+{
+	char path[sizeof(CM_RUN_DIR) + VG_NAME_MAX + 32];
+	static int fd = -1;
+
+	(void)snprintf(path, sizeof(path), CM_RUN_DIR "/snapshots-%s.lock", vg);
+	if (fd < 0)
+		fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	return fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) && !flock(fd, LOCK_EX);
+}
+
 int snapshot_create(struct opts *opts)
 {
 	struct creation c = { .opts = opts };
+	bool is_active, is_for_clvmd;
 	struct vg_lv lv;
-	bool is_active;
 	int code;
 
-	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot)
+	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot ||
+	    lv.lock != VG_LOCK_DLM || (turn_await(lv.vg) && !change_find(opts, 0, &lv)))
 		return SNAPSHOT_PASS;
 	is_active = is_shared(&lv, opts);
-	if (!is_active && !(lv.is_mirror && inactive_is_ours(&lv, opts) &&
-			    vg_is_degraded(lv.vg, opts) && clvmd_is_running()))
+	is_for_clvmd = is_active || may_activate(&lv, opts);
+	code = legs_read_option(&c, &lv, opts) ?: legs_choose(&c, &lv, is_for_clvmd);
+	if (code != STOCK_OK)
+		return code;
+	if (!is_for_clvmd || !(is_active || c.legs || stores_are_mirrored(&lv, opts, NULL) ||
+			       vg_is_degraded(lv.vg, opts)))
 		return SNAPSHOT_PASS;
 	if (options_are_refused(&lv, opts))
 		return STOCK_INVALID;
@@ -285,5 +411,6 @@ int snapshot_create(struct opts *opts)
 		code = is_active ? commit(&c) : commit_activated(&c);
 	if (code == STOCK_OK)
 		(void)printf("  Logical volume \"%s\" created.\n", c.lv.lv);
+	args_free(&c.pvs);
 	return code;
 }

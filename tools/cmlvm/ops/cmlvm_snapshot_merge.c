@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "lib/activate/activate.h"
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/mirror/merge_state.h"
+#include "lib/mirror/store_read.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -263,7 +263,7 @@ static int merge_flag_set(const void *ctx, const char *text, char **edited, stru
 	const struct mir_snapshot *snapshot = r ? NULL : mir_snapshot_find(mir, lv->lv);
 	char tag[MERGE_TAG_BYTES] = "";
 
-	if (snapshot && (mir->merging || !act_sub_is_visible(&snapshot->store) ||
+	if (snapshot && (mir->merging || !store_source(snapshot) ||
 			 !merge_tag_make(snapshot, tag))) {
 		cm_err_set(err, "cannot merge %s: %s", lv->lv, mir->merging ?
 			   "its origin already has a merge pending" :

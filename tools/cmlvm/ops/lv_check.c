@@ -13,6 +13,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 
 static bool log_is_too_long(const struct mir *mir)
 {
@@ -50,6 +51,25 @@ static int probe_metadata(struct lv_check *check, enum lv_state state)
 	return holds;
 }
 
+/* Plain LVM would run the mirrored stores together with their origin. */
+static int probe_stores(struct lv_check *check)
+{
+	struct args names = ARGS_EMPTY;
+	struct vg_lv store = *check->lv;
+	struct mirror_states states;
+	int holds = 0;
+
+	(void)stores_are_mirrored(check->lv, check->opts, &names);
+	for (size_t i = 0; !holds && i < names.count; i++) {
+		(void)snprintf(store.lv, sizeof(store.lv), "%s", names.word[i]);
+		holds = states_read_any(&store, check->opts, &states) ? -1 :
+			!states_allow_stock(&states, &check->detail);
+		mir_free(states.mir);
+	}
+	args_free(&names);
+	return holds;
+}
+
 static int probe_leg_states(struct lv_check *check, enum lv_state state)
 {
 	struct mirror_states own = { 0 };
@@ -60,7 +80,7 @@ static int probe_leg_states(struct lv_check *check, enum lv_state state)
 		holds = state == LV_OFFLINE_LEG ? states->view.states.offline != 0 :
 						  !states_allow_stock(states, &check->detail);
 	mir_free(own.mir);
-	return holds;
+	return holds || state != LV_DEGRADED ? holds : probe_stores(check);
 }
 
 static int probe_origin(struct lv_check *check, enum lv_state state)

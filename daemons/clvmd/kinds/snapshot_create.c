@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* snapshot_create.c - the leader makes the LV of make= the store of a new snapshot. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemons/clvmd/kinds/commit_log.h"
+#include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/transaction/commit_steps.h"
+#include "daemons/clvmd/transaction/work_limits.h"
+#include "daemons/clvmd/worker/metadata_read.h"
+#include "lib/activate/new_log.h"
+#include "lib/device/pvdev.h"
+#include "lib/edit/mir_add_snapshot.h"
+#include "lib/edit/mir_store.h"
+#include "lib/format/snap_store.h"
+#include "lib/mirror/offline_pvs.h"
+#include "lib/mirror/vg_policy.h"
+#include "lib/store/bdev.h"
+
+/* The extents may hold an older store. The server initializes one whose header is zero. */
+static int header_zero(const struct mir_sub *store, struct cm_errmsg *err)
+{
+	static const _Alignas(SNAP_BLOCK_BYTES) uint8_t zeroes[SNAP_BLOCK_BYTES];
+	const struct mir_area *area = &store->seg[0].area[0];
+	struct mir_dev dev;
+	int fd, r = pvdev_find(area->pv_device, area->pv_uuid, &dev, err);
+
+	if (!r)
+		r = bdev_open(area->pv_device, O_WRONLY | O_DIRECT | O_DSYNC, &fd, err);
+	if (r)
+		return r;
+	if (pwrite(fd, zeroes, sizeof(zeroes), (off_t)(area->off_sect * 512)) != sizeof(zeroes)) {
+		cm_err_set(err, "cannot write to %s: %s", area->pv_device, cm_strerror(-errno));
+		r = -EIO;
+	}
+	(void)close(fd);
+	return r;
+}
+
+/* Nothing reads a part of a store before it was written, so the legs need no first copy. */
+static int mirror_init(struct mir *mirror, const char *text, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	for (uint32_t nr = 0; !r && nr < mirror->leg_count; nr++)
+		if (mir_sub_is_complete(&mirror->leg[nr]))
+			r = header_zero(&mirror->leg[nr], err);
+	mirror->is_new = true;
+	return r ? r : new_log_write(mirror, text, LOG_START_NOSYNC, err);
+}
+
+/* They start offline, as they would if their array were switched off already. */
+static bool offline_legs_hide(const struct mir *mirror, const char *offline)
+{
+	bool has_any = false;
+
+	for (uint32_t nr = 1; nr < mirror->leg_count; nr++)
+		if (offline_pvs_hold(offline, &mirror->leg[nr]))
+			has_any = mirror->leg[nr].seg->area->is_missing = true;
+	return has_any;
+}
+
+static int store_prepare(const struct work *w, const char *name, const char *edited,
+			 const char *offline, struct cm_errmsg *err)
+{
+	const struct mir_snapshot *snapshot;
+	struct mir *next;
+	int r = mir_any_from_text(edited, w->vg, w->lv, &next, err);
+
+	if (r)
+		return r;
+	snapshot = mir_snapshot_find(next, name);
+	cm_err_set(err, "an array is offline; cmirrorctl leg online will mirror it");
+	if (snapshot->mirror && offline_legs_hide(snapshot->mirror, offline) &&
+	    !w->change.needs_log_copies)
+		r = -EHOSTDOWN;
+	else
+		r = work_limits_check(w, next, err);
+	if (strlen(snapshot->store.dm_name) >= DMDEV_NAME_BYTES ||
+	    strlen(next->dm_name) + strlen(DATA_LAYER_NAME) >= DMDEV_NAME_BYTES) {
+		cm_err_set(err, "the name of the snapshot or its origin is too long");
+		r = -ENAMETOOLONG;
+	}
+	if (!r && !w->is_test)
+		r = snapshot->mirror ? mirror_init(snapshot->mirror, edited, err) :
+				       header_zero(&snapshot->store, err);
+	mir_free(next);
+	return r;
+}
+
+static int mirror_try(const struct work *w, const char *name, struct vg_model *model,
+		      char **mirrored, struct cm_errmsg *err)
+{
+	const char *offline = offline_pvs_read(model, w->lv);
+	struct spread_request request = { .offline = "" };
+	struct mir_src *src = &model->src;
+	int r;
+
+	request.is_contiguous = !strcmp(vg_model_lv(model, name).alloc, "contiguous");
+	for_each_pv(pv, model)
+		if (offline_pvs_reach(model, offline, pv->uuid))
+			request.offline = mir_src_join(src, request.offline, pv->uuid) ?: "";
+	commit_log_named_pvs(w->change.log_pvs, &request.named);
+	r = mir_edit_store(model->text, w->vg, name, w->change.store_legs, request, mirrored, err);
+	return r ? r : store_prepare(w, name, *mirrored, offline, err);
+}
+
+/* A release made the snapshot without a mirror, so a policy alone fails no command. */
+static int mirrored_prepare(const struct work *w, const char *name, char **text,
+			    struct cm_errmsg *err)
+{
+	static const struct lv_word due[] = { { "tags", POLICY_TAG_DUE, true }, { 0 } };
+	struct vg_model *model = vg_model_parse(*text, w->vg, err);
+	char *mirrored = NULL;
+	int r = model ? mirror_try(w, name, model, &mirrored, err) : -EBADMSG;
+
+	vg_model_free(model);
+	free(r ? mirrored : *text);
+	if (!r) {
+		*text = mirrored;
+		return 0;
+	}
+	cm_err_wrap(err, "cannot mirror %s/%s", w->vg, name);
+	if (w->change.needs_log_copies)
+		return r;
+	work_say("line " POLICY_SNAPSHOT_WARNING " Reason: %s.", err->text);
+	if (r == -EHOSTDOWN && !mir_edit_lv_words(*text, w->vg, name, due, &mirrored, err)) {
+		free(*text);
+		*text = mirrored;
+	}
+	return store_prepare(w, name, *text, "", err);
+}
+
+int snapshot_creation_prepare(struct work *w, const struct snapshot_action *action,
+			      struct cm_errmsg *err)
+{
+	char *text = NULL, *edited = NULL;
+	const char *cow = NULL;
+	int r;
+
+	for (uint32_t i = 0; i < w->mir->stray_count; i++)
+		if (strstr(w->mir->stray[i], MIR_NEW_COW) &&
+		    strstr(w->change.make, w->mir->stray[i]))
+			cow = w->mir->stray[i];
+	if (!cow) {
+		cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
+		return -EINVAL;
+	}
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	if (!r)
+		r = mir_edit_snapshot(text, w->vg, w->lv, cow, action->name, action->chunk_sect,
+				      &edited, err);
+	if (!r)
+		r = w->change.store_legs ? mirrored_prepare(w, action->name, &edited, err) :
+					   store_prepare(w, action->name, edited, "", err);
+	if (!r)
+		r = commit_edit_set(w, text, edited, err);
+	(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_FREEZE);
+	free(edited);
+	free(text);
+	return r;
+}

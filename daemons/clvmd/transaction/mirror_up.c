@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/transaction/mirror_up.h"
+
+#include <errno.h>
+#include <strings.h>
+
+#include "daemons/clvmd/worker/log_format.h"
+#include "lib/activate/scrub_legs.h"
+
+static int format_check(const struct mirror_up *up, const struct work *w, uint32_t format,
+			struct cm_errmsg *err)
+{
+	if (format == 2 && up->is_daemon_old)
+		cm_err_set(err, "%s/%s needs log format 2, but cmirrord runs an older release: "
+			   "systemctl restart cmirrord", w->vg, w->lv);
+	else if (format == 1 && w->force)
+		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
+			   w->lv);
+	else
+		return format == 1 ? degraded_check_format_1(&up->act, err) : 0;
+	return -ENOTSUP;
+}
+
+/* The cluster's format comes with "go". Until then, assume the one that this node needs. */
+int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
+{
+	struct cm_errmsg ignored;
+	uint32_t format;
+	int r;
+
+	up->act.allows_missing = w->mir->has_log;
+	up->act.awaits_links = true;
+	r = act_log_up(&up->act, err);
+	if (!r)
+		r = act_legs_up(&up->act, err);
+	if (r)
+		return r;
+	format = !up->is_daemon_old && format_check(up, w, 1, &ignored) ? 2 : 1;
+	format = log_format_for(w->mir, &up->act.devs, format);
+	r = format_check(up, w, format, err);
+	if (!r)
+		r = degraded_prepare(w, &up->act, &up->pin, err);
+	return r ? r : cmq_preflight(w->mir, &up->act.devs, format, &up->client, err);
+}
+
+/* The RESUME ioctl succeeds whatever the log's server said: ask the server. */
+static int check_served(const struct work *w, struct cm_errmsg *err)
+{
+	struct cmq_status s;
+	int r = cmq_status(w->mir->log_uuid, &s, err);
+
+	if (r)
+		return r;
+	if (!s.has_log) {
+		cm_err_set(err, "cmirrord does not know the log of %s/%s", w->vg, w->lv);
+		return -ENOENT;
+	}
+	if (!strcasecmp(s.state, "REFUSED") || !strcasecmp(s.state, "FAILED")) {
+		cm_err_set(err, "cmirrord refuses %s/%s: %s", w->vg, w->lv,
+			   *s.why && strcasecmp(s.why, s.state) ? s.why : "see its journal");
+		return -EIO;
+	}
+	return 0;
+}
+
+int mirror_up_start(struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
+{
+	uint32_t format = log_format_for(w->mir, &up->act.devs, w->cluster_format);
+	int r = format_check(up, w, format, err);
+
+	if (!r)
+		r = act_mirror_load(&up->act, format, up->client, err);
+	if (*up->act.warning.text)
+		work_say("log %s", up->act.warning.text);
+	if (!r)
+		r = degraded_admit(&up->act, &up->pin, err);
+	if (!r)
+		r = act_mirror_start(&up->act, err);
+	if (!r)
+		r = check_served(w, err);
+	if (!r)
+		r = cmq_legs(w->mir->log_uuid, up->act.devs.leg, w->mir->leg_count, err);
+	if (!r)
+		work_read_policy_apply(w->mir);
+	/* A core log cannot keep this fact, and the first online change drops LVM's flag. */
+	if (!r && (w->mir->has_log ? w->mir->is_notsynced : w->mir->is_synced))
+		scrub_legs_store_nosync(w->mir);
+	return r;
+}

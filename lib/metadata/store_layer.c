@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/metadata/store_layer.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define NAME_BYTES (MIR_DM_NAME_BYTES + sizeof(STORE_LAYER_SUFFIX))
+
+typedef bool store_fn(struct dm_config_tree *tree, struct dm_config_node *lvs,
+		      struct dm_config_node *store, const char *layer);
+
+/* The link to the child @key, or the NULL at the end. */
+static struct dm_config_node **link_to(struct dm_config_node *parent, const char *key)
+{
+	struct dm_config_node **at = &parent->child;
+
+	while (*at && strcmp((*at)->key, key) != 0)
+		at = &(*at)->sib;
+	return at;
+}
+
+static bool is_only(const struct dm_config_node *lv, const char *type)
+{
+	return lv && dm_config_find_int64(lv->child, "segment_count", 0) == 1 &&
+	       !strcmp(dm_config_find_str(lv->child, "segment1/type", ""), type);
+}
+
+static void segments_swap(struct dm_config_node *lv, struct dm_config_node *other)
+{
+	struct dm_config_node *a = *link_to(lv, "segment1"), *b = *link_to(other, "segment1");
+	struct dm_config_node *values = a ? a->child : NULL;
+
+	if (!a || !b)
+		return;
+	a->child = b->child;
+	b->child = values;
+	for (values = a->child; values; values = values->sib)
+		values->parent = a;
+	for (values = b->child; values; values = values->sib)
+		values->parent = b;
+}
+
+static bool visible_set(struct dm_config_tree *tree, struct dm_config_node *lv, bool is_visible)
+{
+	struct dm_config_node *status = *link_to(lv, "status");
+	struct dm_config_value **at = status && status->v ? &status->v->next : NULL;
+
+	while (at && *at && ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, "VISIBLE") != 0))
+		at = &(*at)->next;
+	if (!at || !*at != is_visible)
+		return true;
+	*at = *at ? (*at)->next : dm_config_create_value(tree);
+	if (is_visible && *at)
+		**at = (struct dm_config_value){ .type = DM_CFG_STRING, .v.str = "VISIBLE" };
+	return !is_visible || *at;
+}
+
+static bool layer_remove(struct dm_config_tree *tree, struct dm_config_node *lvs,
+			 struct dm_config_node *store, const char *layer)
+{
+	const struct dm_config_node *seg = mir_src_child(store, "segment1");
+	struct dm_config_node **at;
+
+	if (!seg || !is_only(store, "striped") || !mir_src_has_word(seg, "stripes", layer))
+		return true;
+	at = link_to(lvs, layer);
+	if (!*at || !is_only(*at, "mirror"))
+		return true;
+	segments_swap(store, *at);
+	*at = (*at)->sib;
+	return visible_set(tree, store, true);
+}
+
+/* Its id follows from the snapshot's, so it is the same after every edit. */
+static bool layer_insert(struct dm_config_tree *tree, struct dm_config_node *lvs,
+			 struct dm_config_node *store, const char *layer)
+{
+	struct dm_config_tree *parsed;
+	struct dm_config_node *lv;
+	char text[1024];
+
+	if (!is_only(store, "mirror"))
+		return visible_set(tree, store, false);
+	(void)snprintf(text, sizeof(text), "lv { id=\"cmstor%.32s\" status=[\"READ\", \"WRITE\"] "
+		       "flags=[] segment_count=1 segment1 { start_extent=0 extent_count=%" PRId64
+		       " type=\"striped\" stripe_count=1 stripes=[\"%s\", 0] } }",
+		       strchrnul(dm_config_find_str(store->child, "id", ""), '-'),
+		       dm_config_find_int64(store->child, "segment1/extent_count", 0), layer);
+	parsed = dm_config_from_string(text);
+	if (!parsed)
+		return false;
+	lv = dm_config_clone_node(tree, parsed->root, 0);
+	dm_config_destroy(parsed);
+	if (!lv)
+		return false;
+	lv->key = dm_pool_strdup(tree->mem, layer);
+	lv->parent = lvs;
+	lv->sib = store->sib;
+	store->sib = lv;
+	segments_swap(store, lv);
+	return lv->key && visible_set(tree, store, false);
+}
+
+static bool stores_each(struct dm_config_tree *tree, store_fn *fn)
+{
+	for (struct dm_config_node *vg = tree->root; vg; vg = vg->sib) {
+		struct dm_config_node *lvs = *link_to(vg, "logical_volumes");
+
+		for (struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib) {
+			const char *name = lv_index_key(lv, LV_BY_STORE);
+			struct dm_config_node *store = name ? *link_to(lvs, name) : NULL;
+			char layer[NAME_BYTES];
+
+			if (!store)
+				continue;
+			(void)snprintf(layer, sizeof(layer), "%s" STORE_LAYER_SUFFIX, name);
+			if (!fn(tree, lvs, store, layer))
+				return false;
+		}
+	}
+	return true;
+}
+
+bool store_layers_remove(struct dm_config_tree *tree)
+{
+	return stores_each(tree, layer_remove);
+}
+
+bool store_layers_insert(struct dm_config_tree *tree)
+{
+	return stores_each(tree, layer_insert);
+}
+
+bool store_layer_is_orphan(const struct mir_src *src, const struct dm_config_node *lv)
+{
+	return !strcmp(strrchr(lv->key, '_') ?: "", STORE_LAYER_SUFFIX) &&
+	       !mir_src_is_in_use(src, lv->key);
+}
+
+/* Each layer has a section, and one snapshot that names it. */
+bool store_layers_have_orphan(const char *text)
+{
+	int balance = 0;
+
+	while ((text = strstr(text, STORE_LAYER_SUFFIX))) {
+		text += strlen(STORE_LAYER_SUFFIX);
+		balance += !strncmp(text, " {", 2) - !strncmp(text, "\", 0", 4);
+	}
+	return balance > 0;
+}
+
+const char *store_layers_list(const char *text, struct dm_pool *mem)
+{
+	bool has_room = dm_pool_begin_object(mem, 64);
+
+	for (const char *end = text; has_room && (end = strstr(end, STORE_LAYER_SUFFIX " {"));
+	     end++) {
+		const char *start = end;
+
+		while (start > text && start[-1] > ' ')
+			start--;
+		has_room = start == end || (dm_pool_grow_object(mem, "/", 1) &&
+					    dm_pool_grow_object(mem, start, (size_t)(end - start)));
+	}
+	return has_room && dm_pool_grow_object(mem, "/", 2) ? dm_pool_end_object(mem) : NULL;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* offline_pvs.h - the PVs that hold a leg which the administrator has taken offline. */
+#ifndef CM_OFFLINE_PVS_H
+#define CM_OFFLINE_PVS_H
+
+#include "lib/metadata/vg_model.h"
+
+/*
+ * Their UUIDs in one string, which lives as long as @model. This reads the log of @lv and of each
+ * mirror with a stale mark; or with NULL, every log.
+ */
+const char *offline_pvs_read(const struct vg_model *model, const char *lv);
+/* Is the PV one of them, or in the failure domain of one? */
+bool offline_pvs_reach(const struct vg_model *model, const char *offline, const char *pv_uuid);
+bool offline_pvs_hold(const char *offline, const struct mir_sub *sub);
+
+#endif

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/mirror/store_read.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/device/pvdev.h"
+#include "lib/format/snap_store.h"
+#include "lib/mirror/leg_view.h"
+#include "lib/mirror/sub_read.h"
+
+#define BLOCK_ENTRIES (SNAP_BLOCK_BYTES / SNAP_EXCEPTION_BYTES)
+
+static bool is_readable(const struct mir_sub *sub)
+{
+	struct cm_errmsg ignored;
+	struct mir_dev dev;
+
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		for (const struct mir_area *at = seg->area; at < seg->area + seg->area_count; at++)
+			if (pvdev_find(at->pv_device, at->pv_uuid, &dev, &ignored))
+				return false;
+	return true;
+}
+
+const struct mir_sub *store_source(const struct mir_snapshot *snapshot)
+{
+	const struct mir *mirror = snapshot->mirror;
+	struct leg_view view;
+
+	if (!mirror)
+		return is_readable(&snapshot->store) ? &snapshot->store : NULL;
+	leg_view_read(mirror, &view);
+	for_each_leg(nr, view.states.gen ? view.states.current & mir_real_legs(mirror) : 1)
+		if (is_readable(&mirror->leg[nr]))
+			return &mirror->leg[nr];
+	return NULL;
+}
+
+int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun)
+{
+	_Alignas(SNAP_BLOCK_BYTES) uint64_t block[BLOCK_ENTRIES][2];
+
+	*has_begun = false;
+	if (!source || !chunk_sect || chunk_sect * 512ULL % sizeof(block) ||
+	    sub_read(source, 0, (uint8_t *)block, sizeof(block)))
+		return -1;
+	if (memcmp(block, "SnAp\1\0\0", 8) != 0)	/* the magic and the flag "valid" */
+		return block[0][0] ? -1 : 0;		/* 0: it was never active */
+	*has_begun = ((uint8_t *)block)[STORE_BEGUN_OFFSET];
+	for (uint64_t count = 0;; count++) {
+		uint64_t at = snap_area_chunk(chunk_sect, count) * chunk_sect * 512 +
+			      count % snap_area_entries(chunk_sect) * SNAP_EXCEPTION_BYTES;
+
+		if (at >= source->len_sect * 512)
+			return (int64_t)count;
+		if (!(count % BLOCK_ENTRIES) &&
+		    sub_read(source, at, (uint8_t *)block, sizeof(block)))
+			return -1;
+		if (!block[count % BLOCK_ENTRIES][1])
+			return (int64_t)count;
+	}
+}
+
+uint64_t store_used_bytes(const struct mir *mir)
+{
+	uint32_t chunk_sect = mir->chunk_sect;
+	int64_t count = 0;
+	uint64_t chunks;
+	bool has_begun;
+
+	if (!mir->is_store)
+		return UINT64_MAX;
+	/* One leg's list may be the damage. */
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++) {
+		int64_t listed = store_exceptions(&mir->leg[nr], chunk_sect, &has_begun);
+
+		count = MAX(count, listed);
+	}
+	if (!count)
+		return SNAP_BLOCK_BYTES;
+	chunks = snap_area_chunk(chunk_sect, (uint64_t)count) + 1 +
+		 (uint64_t)count % snap_area_entries(chunk_sect);
+	return MIN(chunks * chunk_sect, mir->len_sect) * 512;
+}
+
+static void overlap_zero(uint8_t *buf, uint64_t off, size_t len_bytes, uint64_t from, uint64_t to)
+{
+	from = MAX(from, off);
+	to = MIN(to, off + len_bytes);
+	if (from < to)
+		memset(buf + (from - off), 0, to - from);
+}
+
+void store_mask_unused(const struct mir *mir, uint64_t used_bytes, uint64_t off, uint8_t *buf,
+		       size_t len_bytes)
+{
+	overlap_zero(buf, off, len_bytes, used_bytes, UINT64_MAX);
+	overlap_zero(buf, off, len_bytes, SNAP_BLOCK_BYTES, mir->chunk_sect * 512ULL);
+}

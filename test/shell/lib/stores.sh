@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Mirrored snapshot stores in the VG "vg". Sourced first.
+. "$RIG_SRC/test/shell/lib/words.sh"
+
+# store_is_on SNAPSHOT ARRAY...: its legs, or the store itself if it is not mirrored.
+store_is_on() {
+	local found
+	found=$(on "$(first_node)" lvs -a --noheadings -o devices vg \
+		-S "lv_name=~\"^$1(_mimage_[0-9]+)?\$\"" 2> /dev/null |
+		sed -n 's|.*/\(.\)(.*|\1|p' | sort | xargs)
+	[ "$found" = "${*:2}" ] || check_say "the store of $1 is on '$found', not on '${*:2}'"
+}
+
+# is_gone SNAPSHOT: no part of it is left in the metadata, or on any node.
+is_gone() {
+	on_all "! { lvs -a --noheadings -o name vg; dmsetup ls; cmirrorctl status --json |
+		jq -r '.mirrors[].name'; } 2> /dev/null | grep '[[ /-]$1'"
+}
+
+all_healed() { wait_for 150 "good health" on "$(first_node)" cmirrorctl health --cluster; }

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_store.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/metadata_room.h"
+#include "lib/metadata/store_layer.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_log_copies.h"
+
+#define TIMEOUT_S 60
+
+static struct mir *mir_read(const struct vg_lv *lv, const char *name, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model(lv->vg, opts);
+	struct cm_errmsg ignored;
+	struct mir *mir;
+
+	return model && !mir_any_from_tree(model->tree, lv->vg, name, &mir, &ignored) ? mir : NULL;
+}
+
+bool store_find(const struct vg_lv *snapshot, const struct opts *opts, struct vg_lv *store)
+{
+	struct mir *mir = snapshot->is_snapshot && vg_lv_is_ours(snapshot) ?
+			  mir_read(snapshot, snapshot->lv, opts) : NULL;
+
+	if (!mir)
+		return false;
+	*store = *snapshot;
+	store->is_store = true;
+	store->is_snapshot = false;
+	store->is_linear = mir->is_plain;
+	store->is_mirror = !mir->is_plain;
+	store->is_core_log = !mir->has_log;
+	store->is_active_here = vg_lv_mode_here(store) != VG_LV_INACTIVE;
+	mir_free(mir);
+	return true;
+}
+
+bool store_find_mirrored(const struct vg_lv *snapshot, const struct opts *opts, struct vg_lv *store)
+{
+	struct vg_lv found;
+
+	if (!store_find(snapshot, opts, &found) || !found.is_mirror)
+		return false;
+	*store = found;
+	return true;
+}
+
+bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct args *names)
+{
+	struct mir *mir = lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv) ?
+			  mir_read(lv, vg_lv_top(lv), opts) : NULL;
+	bool has_any = false;
+
+	for (uint32_t i = 0; mir && i < mir->snapshot_count; i++) {
+		has_any |= mir->snapshot[i].mirror != NULL;
+		if (names && mir->snapshot[i].mirror)
+			args_add(names, mir->snapshot[i].store.lv_name);
+	}
+	mir_free(mir);
+	return has_any;
+}
+
+static void reply_line(void *is_refused, const char *key, const char *value)
+{
+	*(bool *)is_refused |= !strcmp(key, "code") && strcmp(value, "0") != 0;
+}
+
+/* An older release cannot activate the origin of such a store, and does not know this request. */
+static bool has_older_node(const struct vg_lv *lv)
+{
+	char request[sizeof(lv->dm_uuid) + 64];
+	struct cm_errmsg ignored;
+	bool is_refused = false;
+
+	(void)snprintf(request, sizeof(request), "request text=\"copy-query %s online\"",
+		       lv->dm_uuid);
+	return ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, reply_line, &is_refused,
+			       &ignored) || is_refused;
+}
+
+bool store_can_be_mirrored(const struct vg_lv *lv, uint32_t legs, const struct opts *opts,
+			   struct cm_errmsg *why)
+{
+	const struct vg_model *vg = metadata_model(lv->vg, opts);
+
+	cm_err_set(why, "every node needs this release of clvmd, and log format 2");
+	return vg && log_copies_are_supported() && !has_older_node(lv) &&
+	       !metadata_room_check(vg->text, lv->vg, vgtext_room(vg->pvs), legs + 1, why) &&
+	       ctl_client_call(CMIRRORD_SOCKET, "room", TIMEOUT_S, NULL, NULL, why) != -ENOSPC;
+}
+
+int store_unmirror(const char *vg, const char *name, const struct opts *opts)
+{
+	int code = act_self(vg, name, opts, "lvconvert", "-qq", "--yes", "--mirrors=0");
+
+	if (!code)
+		(void)fprintf(stderr, "  " POLICY_SNAPSHOT_WARNING " To mirror it again: lvconvert "
+			      "-m1 %s/%s\n", vg, name);
+	return code;
+}
+
+static int reprint(const void *with_layers, const char *text, char **edited, struct cm_errmsg *err)
+{
+	struct dm_config_tree *tree = metadata_parse(text);
+
+	*edited = tree ? metadata_print(tree, *(const bool *)with_layers) : NULL;
+	if (tree)
+		dm_config_destroy(tree);
+	cm_err_set(err, "out of memory");
+	return *edited ? 0 : -ENOMEM;
+}
+
+/* Both forms describe the same devices, and any later edit restores the layers. */
+static bool layers_set(const char *word, bool with_layers, const struct opts *opts)
+{
+	char vg[VG_NAME_MAX];
+	const struct vg_model *model = resolve_vg(word, vg) ? metadata_model_quietly(vg, opts) :
+							      NULL;
+
+	return model && model->lock_args && *model->lock_args &&
+	       (with_layers || strstr(model->text, STORE_LAYER_SUFFIX "\", 0")) &&
+	       metadata_edit(vg, opts, reprint, &with_layers) == STOCK_OK;
+}
+
+int stores_run_flat(const struct opts *opts, size_t vg_count)
+{
+	size_t count = opts_has(opts, "test") ? 0 : MIN(vg_count, opts->positional_count);
+	bool has_any = false;
+	int code;
+
+	for (size_t i = 0; i < count; i++)
+		has_any |= layers_set(opts->positional[i], false, opts);
+	code = stock_exec_and_return(opts->argv);
+	for (size_t i = 0; has_any && i < count; i++)
+		(void)layers_set(opts->positional[i], true, opts);
+	return code;
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_store.h - the store of a snapshot, as an LV whose legs can be changed like any other's. */
+#ifndef CM_CMLVM_STORE_H
+#define CM_CMLVM_STORE_H
+
+#include "base/err.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* Fills in @store, which may be @snapshot. False unless that is a snapshot of ours. */
+bool store_find(const struct vg_lv *snapshot, const struct opts *opts, struct vg_lv *store);
+/* The same for a mirrored store only. */
+bool store_find_mirrored(const struct vg_lv *snapshot, const struct opts *opts,
+			 struct vg_lv *store);
+/* Of an origin or one of its snapshots: appends their names to @names, which may be NULL. */
+bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct args *names);
+
+/* Can the cluster run one more mirrored store? */
+bool store_can_be_mirrored(const struct vg_lv *lv, uint32_t legs, const struct opts *opts,
+			   struct cm_errmsg *why);
+/* With a warning. Returns an exit code. */
+int store_unmirror(const char *vg, const char *name, const struct opts *opts);
+/*
+ * Runs the user's command, whose first @vg_count words are VGs, on stores without their linear
+ * layer. With that layer, vgsplit fails and vgremove discards nothing. Returns an exit code.
+ */
+int stores_run_flat(const struct opts *opts, size_t vg_count);
+
+#endif
