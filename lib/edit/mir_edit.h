@@ -133,6 +133,10 @@ struct log_request {
 int mir_edit_log_copies(const char *text, const char *vg_name, const char *lv_name,
 			const struct log_request *request, char **out,
 			struct cm_errmsg *err) CM_MUST_CHECK;
+/* Gives a mirror with a core log a disk log beside its last leg. -ENOSPC, without a message. */
+int mir_edit_single_log(const char *text, const char *vg_name, const char *lv_name,
+			const struct log_request *request, char **out,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * The mirror @lv_name has regions of @region_sect sectors from now on. Its log on disk counts in

@@ -276,3 +276,22 @@ int mir_edit_log_copies(const char *text, const char *vg_name, const char *lv_na
 {
 	return mir_edit_run(text, vg_name, lv_name, log_mirror, request, out, err);
 }
+
+static int log_single(struct mir_edit *e, const void *request)
+{
+	struct placing p = { .edit = e, .request = request, .log_name = mir_edit_log_name(e) };
+	int r = p.log_name ? size_choose(&p) : -ENOMEM;
+
+	if (!r)
+		r = copy_place(&p, &e->mir->leg[e->mir->leg_count - 1], true);
+	if (r)
+		return r;
+	p.copy[0]->key = p.log_name;
+	return mir_edit_log_attach(e, p.log_name);
+}
+
+int mir_edit_single_log(const char *text, const char *vg_name, const char *lv_name,
+			const struct log_request *request, char **out, struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, log_single, request, out, err);
+}

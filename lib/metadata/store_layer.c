@@ -145,7 +145,7 @@ bool store_layers_have_orphan(const char *text)
 
 	while ((text = strstr(text, STORE_LAYER_SUFFIX))) {
 		text += strlen(STORE_LAYER_SUFFIX);
-		balance += !strncmp(text, " {", 2) - !strncmp(text, "\", 0", 4);
+		balance += !strncmp(text, " {", 2) - !strncmp(text, "\",", 2);
 	}
 	return balance > 0;
 }

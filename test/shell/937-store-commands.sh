@@ -94,6 +94,21 @@ policy_test() {
 	word_check vg/grows new 8 2
 	on 1 lvremove -y vg/filler vg/tight vg/grows
 
+	echo "== during maintenance"
+	on 1 cmirrorctl leg offline $pv/a
+	on 1 lvcreate -s -L 4M -n late vg/data 2>&1 | has 'leg online'
+	store_is_on late b
+	on 1 cmirrorctl leg online $pv/a
+	store_is_on late a b
+	all_healed
+	on 1 lvremove -y vg/late
+
+	echo "== another PV leaves the VG"
+	on 1 "vgextend vg $pv/c && vgsplit vg apart $pv/c"
+	on 1 lvs vg/snap_mimage
+	snapshot_check
+	on 1 'vgchange --lock-start apart; vgremove apart'
+
 	echo "== plain LVM reads it"
 	on 1 'lvchange -y -an vg/data && lvm.plain lvchange -y -aey vg/data'
 	word_check vg/snap old 8

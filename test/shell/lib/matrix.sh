@@ -154,6 +154,14 @@ cells_run() {
 	mirror_tear_down > "$RIG_DIR/log/tear-down" 2>&1
 }
 
+# The reference. Beside a process of this name, clvmd activates no mirror by itself.
+plain_cells_run() {
+	bg 1 manager 'ln -sf /bin/sleep /tmp/pacemakerd && exec /tmp/pacemakerd infinity'
+	lvm=lvm.plain cells_run "$@"
+	on 1 pkill -x pacemakerd
+	bg_wait manager || :
+}
+
 # matrix_run COUNT: that many rows at random for each place and state, or "all".
 # CM_PLACES, CM_STATES and the regular expression CM_ROWS select cells.
 matrix_run() {
@@ -171,7 +179,7 @@ matrix_run() {
 					rows+=("$nr")
 			done
 			[[ $state != healthy || $place != @(exclusive|inactive) ]] ||
-				lvm=lvm.plain cells_run "${rows[@]}"
+				plain_cells_run "${rows[@]}"
 			cells_run "${rows[@]}"
 		done
 	done

@@ -8,7 +8,7 @@ store_is_on() {
 	local found
 	found=$(on "$(first_node)" lvs -a --noheadings -o devices vg \
 		-S "lv_name=~\"^$1(_mimage_[0-9]+)?\$\"" 2> /dev/null |
-		sed -n 's|.*/\(.\)(.*|\1|p' | sort | xargs)
+		sed -n 's|.*/\(.\)(.*|\1|p' | sort -u | xargs)
 	[ "$found" = "${*:2}" ] || check_say "the store of $1 is on '$found', not on '${*:2}'"
 }
 

@@ -54,8 +54,8 @@ static int allocate(struct new_mirror *new, bool defers_log, bool is_partial)
 	args_add_all(&words, "lvcreate", "--type=mirror", "--activate=n", "--zero=n", "--yes",
 		     "--wipesignatures=n", STOCK_NOT_SILENT, ("--addtag=" MIR_TAG_NEW),
 		     ("--addtag=" MIR_TAG_CREATING));
-	opts_emit_without(new->opts, new->copies ? DECIDED_HERE " mirrorlog" : DECIDED_HERE,
-			  &words);
+	opts_emit_without(new->opts, new->copies || defers_log ? DECIDED_HERE " mirrorlog" :
+			  DECIDED_HERE, &words);
 	if (defers_log)
 		args_add_all(&words, "--corelog", is_partial ? SHADOW_ABSENT_LEGS : NULL);
 	opts_emit_positional(new->opts, 0, &words);
@@ -149,6 +149,8 @@ static int log_edit(const struct new_mirror *new, struct draft *d, const struct 
 {
 	int r = new->copies ? DRAFT_EDIT(d, mir_edit_log_copies, log) : 0;
 
+	if (!new->copies && !new->is_core_log && !d->mir->has_log)
+		return DRAFT_EDIT(d, mir_edit_single_log, log) ? NEEDS_SINGLE_LOG : STOCK_OK;
 	if (!r && new->copies) {
 		log_copies_warn_not_separate(new->lv);
 		return STOCK_OK;
@@ -241,8 +243,8 @@ static int create_locked(struct new_mirror *new)
 {
 	const struct vg_model *model = metadata_model(new->lv->vg, new->opts);
 	/* LVM's own log is needless where it affects neither the legs' size nor their place. */
-	bool defers_log = new->copies && new->opts->positional_count < 2 &&
-			  !has_percentage(new->opts) && !settings_bool(SEPARATE_LOG, false);
+	bool defers_log = new->opts->positional_count < 2 && !has_percentage(new->opts) &&
+			  !settings_bool(SEPARATE_LOG, false);
 	int code;
 
 	if (!model)
@@ -256,6 +258,8 @@ static int create_locked(struct new_mirror *new)
 			    "use --mirrorlog mirrored.\n", stderr);
 		return STOCK_FAILED;
 	}
+	/* With a third PV, LVM has a choice for a single log. */
+	defers_log &= new->copies || (!new->is_core_log && model->pvs->count == 2);
 	code = attempt(new, defers_log && !opts_has(new->opts, "test"), false);
 	return code == NEEDS_SINGLE_LOG ? attempt(new, false, false) : code;
 }

@@ -128,7 +128,7 @@ static bool layers_set(const char *word, bool with_layers, const struct opts *op
 							      NULL;
 
 	return model && model->lock_args && *model->lock_args &&
-	       (with_layers || strstr(model->text, STORE_LAYER_SUFFIX "\", 0")) &&
+	       (with_layers || strstr(model->text, STORE_LAYER_SUFFIX "\",")) &&
 	       metadata_edit(vg, opts, reprint, &with_layers) == STOCK_OK;
 }
 
