@@ -25,8 +25,8 @@ on 2 cmirrorctl policy vg --mirrors 1 | has 'Space for mirrors: *108 MiB'
 
 echo '== libvirt'
 mirrored '1 2' lvcreate --name m -L 4096K vg
-on 1 lvcreate --name s -L 4096K -s /dev/vg/m 2>&1 | has 'snapshot is not mirrored'
-state_is s snapshot
+on 1 lvcreate --name s -L 4096K -s /dev/vg/m
+state_is s mirrored
 on 1 'vgchange -aln vg && vgchange -aly vg && lvremove -f /dev/vg/s && lvremove -f /dev/vg/m'
 check_refusal 1 'sparse LV' lvcreate --name m -L 1K --type snapshot --virtualsize 8192K vg
 
