@@ -692,6 +692,11 @@ static void unfinished_work(void)
 	STARTS(FINISH, 100, "", "not without leftovers");
 
 	begin(1);
+	volume_set_phase(mirror, 0);
+	mirror->listing.has_merge = true;
+	STARTS(HEAL, 70, "60.3", "for a merge, after a minute");
+
+	begin(1);
 	node.has_leftovers = true;
 	node.stamp++;
 	STARTS(FINISH, 100, "11.4", "once for the same metadata");

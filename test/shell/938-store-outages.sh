@@ -54,7 +54,9 @@ for array in a b; do
 	load_continues
 	snapshot_check first "site$array"
 	load_verify
-	site_return "$server" $array
+	array_restore $array
+	arrays_boot "$server" a b
+	wait_for 120 "the activation" stack_is first "site$array"
 	round_end "site$array"
 done
 

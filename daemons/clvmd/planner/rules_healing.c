@@ -5,6 +5,7 @@
 #include "daemons/clvmd/planner/rules.h"
 
 #define DELAY_MS	15000U	/* a user's own activation comes first, as after a boot */
+#define CANCEL_MS	45000U	/* more for a merge, which lvremove can cancel until then */
 #define TURN_MS		10000U	/* for each lower node */
 #define RETRY_MS	15000U	/* doubles with each attempt, to about an hour */
 #define DOUBLINGS_MAX	8U
@@ -46,6 +47,8 @@ static void begin_plan(struct plan *plan, struct model_lv *lv, bool has_room)
 	if (!lv->healing.ready_ms)
 		lv->healing.ready_ms = plan->schedule.now_ms;
 	at_ms = lv->healing.ready_ms + DELAY_MS + (uint64_t)plan->model->rank * TURN_MS;
+	if (lv->listing.has_merge && lv->listing.stale != STALE_HEALABLE)
+		at_ms += CANCEL_MS;
 	if (lv->heal.ended_ms)
 		at_ms = MAX(at_ms, lv->heal.ended_ms + (RETRY_MS << lv->healing.attempts));
 	at_ms = MAX(at_ms, lv->healing.shared_ms + RETRY_MS);
