@@ -62,9 +62,9 @@ for driver in cluster local; do
 	array_restore b
 	wait_for 60 "the alarm" health_says invalid
 	on 1 lvremove -y vg/snap
+	[ $driver = cluster ] || on 1 csnapd
 	all_healed
 done
-on 1 csnapd
 
 echo "== an inactive linear origin"
 on 1 lvcreate -y -asy -L 4M -n linear vg $pv/a
