@@ -96,10 +96,10 @@ policy_test() {
 
 	echo "== during maintenance"
 	on 1 cmirrorctl leg offline $pv/a
-	on 1 lvcreate -s -L 4M -n late vg/data 2>&1 | has 'leg online'
+	on 1 lvcreate -s -L 4M -n late vg/data 2>&1 | has 'is offline'
 	store_is_on late b
 	on 1 cmirrorctl leg online $pv/a
-	store_is_on late a b
+	wait_for 150 "its mirror" store_is_on late a b
 	all_healed
 	on 1 lvremove -y vg/late
 

@@ -2,13 +2,17 @@
 /* ctl_health.c - health: a monitoring plugin for Nagios, Icinga and compatible systems. */
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "lib/report/findings.h"
 #include "lib/report/snapshots.h"
 #include "tools/ctl/ctl_cluster.h"
 
 #define TIMEOUT_S 6	/* with 2 s for the kernel, within the usual plugin timeout of 10 s */
+#define SETTLE_MS 5000U
+#define AGAIN_MS 200
 
 static const char *const state_name[] = { "OK", "WARNING", "CRITICAL", "UNKNOWN" };
 
@@ -156,11 +160,38 @@ enum plugin_state print_cluster_plugin(FILE *out, const json_t *view)
 	return state_of(doc_text(view, "health"));
 }
 
+/* Each online change stops its mirror for a moment, in which its real health is unknown. */
+static bool asks_again(bool is_stopped, uint64_t start_ms)
+{
+	return is_stopped && cm_clock_ms() < start_ms + SETTLE_MS && !poll(NULL, 0, AGAIN_MS);
+}
+
+static bool view_has_stopped(const json_t *view)
+{
+	DOC_EACH(mirror, doc_get(view, "mirrors"))
+		if (doc_is(mirror, "health", "stopped"))
+			return true;
+	return false;
+}
+
+static bool report_has_stopped(const struct report *report)
+{
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		if (report->mirror[i].health == REPORT_HEALTH_STOPPED)
+			return true;
+	return false;
+}
+
 static int cluster_health(struct cm_errmsg *err)
 {
+	uint64_t start_ms = cm_clock_ms();
 	json_auto_t *view = NULL;
 	int r = cluster_view_get(&view, err);
 
+	while (!r && asks_again(view_has_stopped(view), start_ms)) {
+		json_decrefp(&view);
+		r = cluster_view_get(&view, err);
+	}
 	if (!r)
 		return (int)print_cluster_plugin(stdout, view);
 	printf("CMIRROR UNKNOWN - %s\n", call_error(r, err));
@@ -170,6 +201,7 @@ static int cluster_health(struct cm_errmsg *err)
 int verb_health(const struct call *call, struct cm_errmsg *err)
 {
 	enum plugin_state state = PLUGIN_UNKNOWN;
+	uint64_t start_ms = cm_clock_ms();
 	struct call quick = *call;
 	struct report report;
 	int r;
@@ -178,6 +210,10 @@ int verb_health(const struct call *call, struct cm_errmsg *err)
 		return cluster_health(err);
 	quick.timeout_s = TIMEOUT_S;
 	r = call_report(&quick, NULL, &report, err);
+	while (!r && asks_again(report_has_stopped(&report), start_ms)) {
+		report_free(&report);
+		r = call_report(&quick, NULL, &report, err);
+	}
 	if (!r) {
 		state = print_plugin(stdout, &report);
 		report_free(&report);

@@ -12,7 +12,6 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/metadata/pv_match.h"
 #include "tools/ctl/ctl_leg_remote.h"
-#include "tools/ctl/ctl_policy.h"
 
 #define HUNG_LVM_S 5	/* the PV may hang, and writers wait until its legs are offline */
 
@@ -359,8 +358,6 @@ static int request_run(const struct call *call, enum leg_request request, struct
 		r = selection_check(call, &selection, request, err);
 	if (!r)
 		r = selection_change(&selection, request, err);
-	if (!r && request != LEG_REQUEST_OFFLINE && !*call->names)
-		policy_mirror_due(&selection.inventory);
 	/* The administrator is about to switch the array off. */
 	INVENTORY_EACH(store, selection.inventory.stores)
 		if (request == LEG_REQUEST_OFFLINE && store->selected)

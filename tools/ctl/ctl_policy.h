@@ -16,7 +16,4 @@ void policy_check_copies(struct inventory *inventory);
 
 /* Mirrors the LVs that violate the policy, and leaves @inventory up to date. */
 int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *err) CM_MUST_CHECK;
-/* Starts to mirror the snapshots that were taken while an array was offline. */
-void policy_mirror_due(const struct inventory *inventory);
-
 #endif

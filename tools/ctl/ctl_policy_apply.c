@@ -173,19 +173,3 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		return r;
 	return has_failed || inventory->survey.violation_count ? EXIT_FAILED : EXIT_OK;
 }
-
-void policy_mirror_due(const struct inventory *inventory)
-{
-	INVENTORY_EACH(store, inventory->stores) {
-		const struct mir *mir = store->mir;
-		const struct survey_lv lv = { .name = mir->lv_name, .legs = 2 };
-
-		if (!mir_tags_have(mir->tag, POLICY_TAG_DUE))
-			continue;
-		if (convert(mir->vg_name, &lv, vg_policy_of(mir_vg_tags(mir)).mirrors))
-			(void)command_run(&(struct words){ 5, { "lvchange", "-qq", "--deltag",
-								POLICY_TAG_DUE, store->name } });
-		else
-			(void)fprintf(stderr, "%s: " POLICY_SNAPSHOT_WARNING "\n", store->name);
-	}
-}

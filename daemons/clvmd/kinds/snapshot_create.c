@@ -73,7 +73,7 @@ static int store_prepare(const struct work *w, const char *name, const char *edi
 	if (r)
 		return r;
 	snapshot = mir_snapshot_find(next, name);
-	cm_err_set(err, "an array is offline; cmirrorctl leg online will mirror it");
+	cm_err_set(err, "an array is offline; clvmd mirrors it when that is back");
 	if (snapshot->mirror && offline_legs_hide(snapshot->mirror, offline) &&
 	    !w->change.needs_log_copies)
 		r = -EHOSTDOWN;

@@ -56,7 +56,7 @@ int job_finish(struct job_run *run)
 	if (r)
 		cm_err_set(&run->note, "cannot clean up %s yet: %s", w.vg, err.text);
 	transaction_notify();
-	return r;
+	return r ? r : job_mirror_stores(run);
 }
 
 int job_redundancy(struct job_run *run)

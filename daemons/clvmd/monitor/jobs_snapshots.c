@@ -21,7 +21,10 @@
 #include "lib/daemon/ctl.h"
 #include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/vg_model.h"
+#include "lib/mirror/stale_mark.h"
 #include "lib/mirror/store_read.h"
+#include "lib/mirror/vg_policy.h"
 
 #define EXTEND_TIMEOUT_S	600
 #define CHANGE_TIMEOUT_S	300
@@ -39,6 +42,55 @@ int job_extend(struct job_run *run)
 		cm_err_set(&run->note, "cannot extend snapshot %s, retrying: %s", name, err.text);
 	else
 		cm_err_set(&run->note, "snapshot %s was extended by policy", name);
+	return r;
+}
+
+static int store_mirror(const struct mir *store, struct cm_errmsg *err)
+{
+	uint32_t mirrors = vg_policy_of(mir_vg_tags(store)).mirrors;
+	char name[2 * CVW_NAME_BYTES], count[32];
+	char *const convert[] = { (char *)"lvconvert", (char *)"-yb", count, name, NULL };
+	char *const untag[] = { (char *)"lvchange", (char *)"--deltag=" POLICY_TAG_DUE, name,
+				NULL };
+	int r = 0;
+
+	(void)snprintf(name, sizeof(name), "%s/%s", store->vg_name, store->lv_name);
+	(void)snprintf(count, sizeof(count), "--mirrors=%u", mirrors);
+	if (mirrors && store->is_store && store->is_plain)
+		r = lvm_cmd_run_at(CMLVM_PATH, convert, EXTEND_TIMEOUT_S, NULL, err);
+	if (!r)
+		r = lvm_cmd_run_at(CMLVM_PATH, untag, EXTEND_TIMEOUT_S, NULL, err);
+	if (r)
+		cm_err_wrap(err, "cannot mirror snapshot %s yet", name);
+	return r;
+}
+
+/* Those that were taken while an array was offline. Its stale marks show when it has caught up. */
+int job_mirror_stores(struct job_run *run)
+{
+	const char *vg = run->vg->name;
+	struct vg_model *model = NULL;
+	struct cm_errmsg err;
+	char *text = NULL;
+	int r = metadata_read(vg, METADATA_NO_LOCK, &text, &err);
+
+	if (!r && strstr(text, POLICY_TAG_DUE) && !strstr(text, STALE_TAG_LEG))
+		model = vg_model_parse(text, vg, &err);
+	free(text);
+	if (!model)
+		return r;
+	for_each_lv(lv, model) {
+		struct mir *store = NULL;
+
+		if (!model->is_partial && mir_src_has_word(lv, "tags", POLICY_TAG_DUE) &&
+		    !mir_any_from_tree(model->tree, vg, lv->key, &store, &err) &&
+		    store_mirror(store, &err)) {
+			run->note = err;
+			r = -EAGAIN;
+		}
+		mir_free(store);
+	}
+	vg_model_free(model);
 	return r;
 }
 

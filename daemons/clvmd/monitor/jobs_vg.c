@@ -308,6 +308,7 @@ int job_metadata(struct job_run *run)
 				   alarm_find_in_vg(ALARM_METADATA_FORKED, vg->name, &alarm);
 	fact.copies.have_leftovers = view.newest && (strstr(view.newest->text, DISCARD_TAG) ||
 						     strstr(view.newest->text, MIR_TAG_CREATING) ||
+						     strstr(view.newest->text, POLICY_TAG_DUE) ||
 						     store_layers_have_orphan(view.newest->text));
 	job_tell("", fact);
 	if (!view.newest)
