@@ -51,6 +51,7 @@ array_slow c 2000
 on 1 'lvchange -aey vg/m && udevadm settle && lvchange -an vg/m'
 array_restore c
 check_refusal 2 merge lvremove -y vg/s
+check_refusal 2 merge lvconvert -y -m0 vg/m
 on 1 lvchange -aey vg/m
 wait_for 60 'the merge' is_merged m
 word_check vg/m old 8

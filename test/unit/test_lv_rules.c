@@ -46,6 +46,7 @@ static const struct refusal {
 	{ DO_CHANGE_TYPE_PLAIN, S(DEGRADED), 0, "{detail}" },
 	{ DO_MIRROR_LOG, S(ACTIVE_HERE), 0, "active exclusively" },
 	{ DO_REPAIR_UNDAMAGED, S(OFFLINE_LEG), 0, "offline leg" },
+	{ DO_UNMIRROR_PLAIN, S(MIRROR) | S(ORIGIN) | S(MERGING), 0, "merge has ended" },
 	{ DO_MERGE_LIVE, S(SERVED) | S(INVALID), 0, "is invalid" },
 	{ DO_MERGE_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_RESIZE_PLAIN, S(OURS) | S(DEGRADED), S(ACTIVE_HERE), "Cannot resize" },

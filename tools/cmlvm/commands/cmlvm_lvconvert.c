@@ -478,6 +478,13 @@ static int store_convert(struct convert *c, struct opts *opts)
 	return convert_and_wait(c, opts);
 }
 
+static bool may_unmirror(const struct opts *opts)
+{
+	return opts_has_any(opts, "repair splitmirrors") ||
+	       strcmp(opts_value(opts, "type") ?: "mirror", "mirror") != 0 ||
+	       strtol(opts_value(opts, "mirrors") ?: "1", NULL, 10) <= 0;
+}
+
 static int dispatch(struct convert *c, struct opts *opts, char **argv)
 {
 	enum inactive_route route = INACTIVE_BY_STOCK;
@@ -503,7 +510,9 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 	if (*c->lv.lv)
 		route = inactive_route(&c->lv, opts);
 	if (route == INACTIVE_BY_STOCK)
-		return stock_exec(argv);
+		return vg_lv_is_ours(&c->lv) && may_unmirror(opts) &&
+		       lv_refuses(&c->lv, opts, DO_UNMIRROR_PLAIN) ?
+		       STOCK_FAILED : stock_exec(argv);
 	c->was_inactive = true;
 	return route == INACTIVE_BY_CLVMD ? convert_and_wait(c, opts) : STOCK_FAILED;
 }

@@ -10,6 +10,7 @@
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
+#include "tools/cmlvm/ops/lv_check.h"
 
 /* Without --force stock lvm changes no LV. */
 static bool is_stock(const struct opts *opts)
@@ -29,6 +30,9 @@ static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, boo
 		*is_needed = states.mir && leg_subs_missing(states.mir);
 	else
 		*is_needed = !lv->is_active_here && !states_allow_stock_repair(&states);
+	if (!is_live && states.mir && leg_subs_missing(states.mir) &&
+	    lv_refuses(lv, opts, DO_UNMIRROR_PLAIN))
+		code = STOCK_FAILED;
 	/* A repair keeps such a leg, and stock LVM would then remove it. */
 	if (*is_needed &&
 	    leg_subs_missing(states.mir) != leg_subs_unusable(states.mir, &states.view)) {

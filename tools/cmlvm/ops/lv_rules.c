@@ -97,6 +97,9 @@ static const struct lv_rule {
 	{ DO_CONVERT_LIVE, { NOT(LV_MIRROR), LV_SNAPSHOT, LV_LIVE },
 	  "Cannot convert snapshot {lv} while it is active. Deactivate {origin} first." },
 	{ DO_CONVERT_PLAIN, { LV_ANY_ORIGIN, LV_OURS, LV_DEGRADED }, DEGRADED("convert it") },
+	/* LVM would cancel the merge without a word, even if it is half done. */
+	{ DO_UNMIRROR_PLAIN, { LV_MIRROR, LV_ORIGIN, LV_MERGING },
+	  "Cannot remove legs of {lv} before its merge has ended. Activate it: lvchange -ay {lv}" },
 	{ DO_CHANGE_TYPE_PLAIN, { LV_DEGRADED }, "{detail}." },
 	{ DO_MIRROR_LOG, { LV_ACTIVE_HERE },
 	  "--mirrorlog mirrored: {lv} is active exclusively; deactivate it or activate it in "
