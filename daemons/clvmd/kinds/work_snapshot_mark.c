@@ -55,6 +55,20 @@ static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 	return r;
 }
 
+/* Each store that starts asks this, and first writes wait. The usual answer needs no LVM. */
+static int mark_query(struct work *w, bool *is_marked, struct cm_errmsg *err)
+{
+	char lv_uuid[MIR_UUID_BYTES], *text;
+	int r = metadata_read_lv(w->vg, "", METADATA_NO_LOCK, &text, err);
+
+	if (r)
+		return r;
+	record_lv_uuid(w->dm_uuid, lv_uuid);
+	*is_marked = strstr(text, MIR_TAG_INVALID) || !strstr(text, lv_uuid);
+	free(text);
+	return *is_marked ? mark_read(w, is_marked, err) : 0;
+}
+
 /* Under the VG lock. */
 static int tag_add(struct work *w, struct cm_errmsg *err)
 {
@@ -110,7 +124,7 @@ static int mark_prepare(struct work *w, struct cm_errmsg *err)
 	int r = snapshot_take(w, err);
 
 	if (!r)
-		r = w->is_sync ? mark_write(w, err) : mark_read(w, &is_marked, err);
+		r = w->is_sync ? mark_write(w, err) : mark_query(w, &is_marked, err);
 	if (r == -EXDEV) {	/* another node sees more PVs, so that one has to commit */
 		(void)snprintf(request, sizeof(request), "request text=\"%s %s/%s\"",
 			       work_snapshot_invalidate_ops.verb, w->vg, w->dm_uuid);

@@ -68,8 +68,8 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	uint64_t setup;
 	int r;
 
-	*text = request->lv ? metadata_cache_get(vg, request->lv) : NULL;
-	if (*text && is_unlocked(vg, *text))
+	*text = request->lv ? metadata_cache_get(vg, *request->lv ? request->lv : NULL) : NULL;
+	if (*text && (!*request->lv || is_unlocked(vg, *text)))
 		return 0;
 	free(*text);
 	if (request->source != METADATA_PROGRAM)

@@ -20,7 +20,10 @@ enum metadata_source {
 /* Returns 0 and *@text to free(), -ETIMEDOUT, -EBUSY (too many reads hang) or as lvm_cmd.h. */
 int metadata_read(const char *vg, enum metadata_source source, char **text,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
-/* Tries metadata_cache_get() first, so the text may lack other LVs than @lv. */
+/*
+ * Tries metadata_cache_get() first, so the text may lack other LVs than @lv. With "" it is whole,
+ * and the cache is used even while a command holds the VG lock.
+ */
 int metadata_read_lv(const char *vg, const char *lv, enum metadata_source source, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
