@@ -23,7 +23,7 @@ state_enter() {
 	case $state in
 	stale) on "$owner" cmirrorctl leg offline /dev/mapper/a "$v/m" ;;
 	away) array_fail a ;;
-	snapshot | merging) in_node "$owner" 'lvcreate -s -L6m -n s $v/m $c' ;;
+	snapshot | merging) in_node "$owner" 'lvcreate -s -L4m -n s $v/m $c' ;;
 	esac
 	word=new
 	if [ "$state" = merging ]; then
