@@ -64,7 +64,8 @@ volume_life one
 is_active_on data 1	# node 2 has had time to follow
 is_active_on early 1
 on 1 lvremove -f vg/early
-check_refusal 2 'command there' lvchange -y --resync vg/data
+on 2 lvchange -y --resync vg/data
+wait_sync vg/data
 on 2 vgchange -an vg
 is_active_on data 1
 on 1 lvresize -L 16777216b -f /dev/vg/one	# and no activation follows before the outage

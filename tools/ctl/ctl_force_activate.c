@@ -72,6 +72,7 @@ static int mirror_force(const struct call *call, struct cm_errmsg *err)
 		return r;
 	if (!call->is_confirmed &&
 	    !ask_yes("WARNING: %s will lack any writes that only its other legs hold.\n"
+		     "Snapshots without a current leg are lost when it is written.\n"
 		     "Declare the leg on %s current", name, pv)) {
 		cm_err_set(err, "%s was not activated", name);
 		return -ECANCELED;

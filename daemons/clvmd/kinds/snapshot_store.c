@@ -9,6 +9,7 @@
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/transaction/mirror_up.h"
+#include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/leftover.h"
@@ -62,15 +63,15 @@ static void start_undo(struct mirror_up *up)
 		record_remove(up->act.mir->dm_uuid);
 }
 
-/* A stale leg is never forced: the snapshot would silently show newer data of its origin. */
-static int mirror_start(const struct mir_snapshot *snapshot, const struct work *activation,
-			uint32_t *cookie, struct cm_errmsg *err)
+/* -ETOOMANYREFS: its legs have diverged. */
+static int mirror_try(const struct mir_snapshot *snapshot, const struct work *activation,
+		      const char *force, uint32_t *cookie, struct cm_errmsg *err)
 {
 	struct work w = {
 		.mir = snapshot->mirror, .cluster_format = 2,
 		.mode = activation ? activation->mode : "degraded",
 		.is_auto = activation && activation->is_auto,
-		.force = activation && activation->force ? FORCE_UNLESS_STALE : NULL,
+		.force = force,
 	};
 	struct mirror_up up = { .is_daemon_old = false };
 	struct mirror_table table;
@@ -92,13 +93,33 @@ static int mirror_start(const struct mir_snapshot *snapshot, const struct work *
 	if (mirror_runs(w.dm_uuid, &table))	/* the monitor mends the rest */
 		return record_publish(&record, &table.live, err) ?: activation ? r : 0;
 	start_undo(&up);
+	if (activation && up.pin.refusal == LEG_REFUSAL_DIVERGED && !snapshot->is_marked_invalid)
+		return -ETOOMANYREFS;
 	if (activation && !w.force && !snapshot->is_marked_invalid && !up.pin.refusal &&
 	    store_source(snapshot))
 		return r;
 	if (activation && !w.force && up.pin.refusal == LEG_REFUSAL_NO_WITNESS)
 		return r;
+	if (up.pin.refusal)	/* its advice is for a mirror that can be forced */
+		cm_err_set(err, "no visible leg is known to be current; restore the missing PV");
 	work_say("log the store of %s/%s is out of reach: %s", w.vg, w.lv, err->text);
 	return act_store_up(&snapshot->store, cookie, err);
+}
+
+/*
+ * A stale leg is never forced: the snapshot would silently show newer data of its origin. Of two
+ * versions, the store takes the one that belongs to its origin's.
+ */
+static int mirror_start(const struct mir_snapshot *snapshot, const struct work *activation,
+			uint32_t *cookie, struct cm_errmsg *err)
+{
+	const char *force = activation && activation->force ? FORCE_UNLESS_STALE : NULL;
+	int r = mirror_try(snapshot, activation, force, cookie, err);
+
+	if (r == -ETOOMANYREFS && force)
+		r = mirror_try(snapshot, activation,
+			       degraded_store_pv(activation, snapshot->mirror), cookie, err);
+	return r;
 }
 
 /* cmirrord reads the name when a table is loaded. */

@@ -10,6 +10,7 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/pv_match.h"
+#include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_compare.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/stale_mark.h"
@@ -58,6 +59,15 @@ static int leg_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *
 		return -EINVAL;
 	}
 	return 0;
+}
+
+const char *degraded_store_pv(const struct work *w, const struct mir *store)
+{
+	for (uint32_t i = 0; i < store->leg_count; i++)
+		for_each_leg(nr, legs_on_pv(w->mir, w->force))
+			if (domain_shared(w->mir, &w->mir->leg[nr], &store->leg[i]))
+				return store->leg[i].seg->area->pv_uuid;
+	return w->force;
 }
 
 static int force_prepare(const struct work *w, struct pin *pin, struct cm_errmsg *err)

@@ -26,5 +26,7 @@ int degraded_force_resume(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 /* -ENODEV if the activation mode does not allow for a missing PV. */
 int degraded_check_mode(const struct work *w, const char *missing_lv,
 			struct cm_errmsg *err) CM_MUST_CHECK;
+/* The PV of @store in the failure domain to which @w forces its origin, or else w->force. */
+const char *degraded_store_pv(const struct work *w, const struct mir *store);
 
 #endif
