@@ -69,7 +69,7 @@ uint64_t store_used_bytes(const struct mir *mir)
 	uint64_t chunks;
 	bool has_begun;
 
-	if (!mir->is_store)
+	if (!mir->is_store || !snap_area_entries(mir->chunk_sect))
 		return UINT64_MAX;
 	/* One leg's list may be the damage. */
 	for (uint32_t nr = 0; nr < mir->leg_count; nr++) {

@@ -99,6 +99,8 @@ plain_compare() {
 	[[ $state = healthy && $place = @(exclusive|inactive) ]] || return 0
 	[[ $place != inactive || ${commands[$1]} != *--splitmirrors* ]] || return 0	# LVM cannot
 	got="$2 $(in_node 1 devices | sed -E '/_m(image|log)|:.+:/d' | xargs)"
+	# LVM's pvmove leaves an inactive LV active. Every release deactivates it again.
+	[[ "$lvm $place ${commands[$1]}" != 'lvm.plain inactive pvmove'* ]] || got="$2 "
 	[ "$lvm" = lvm ] || of_plain[$key]=$got
 	[ "${of_plain[$key]}" = "$got" ] ||
 		verdict="FAILED: gives '$got', and plain LVM '${of_plain[$key]}'"
