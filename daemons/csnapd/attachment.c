@@ -6,9 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
+
 #define RETRY_MS		250u
 #define LOCKSPACE_POLL_MS	20u
 #define HANDOVER_MS		5000u
+#define SETTLE_MS		10000u	/* as long as I/O may wait without an alarm */
 
 static struct attachment *attachment_at(struct list *link)
 {
@@ -89,6 +92,7 @@ int attachment_add(struct attachments *all, const struct csnapd_store *store, st
 	}
 	attachment->is_wanted = true;
 	attachment->is_restored = false;
+	attachment->settled_ms = cm_clock_ms() + SETTLE_MS;
 	attachment->error = 0;
 	all->is_job_outdated |= all->opening == attachment;
 	return 0;
@@ -110,6 +114,8 @@ int attachment_remove(struct attachment *attachment, struct cm_errmsg *err)
 
 	if (r)
 		return r;
+	if (attachment->is_wanted)
+		attachment->settled_ms = cm_clock_ms() + SETTLE_MS;
 	attachment->is_wanted = false;
 	stop(attachment);
 	return 0;
@@ -232,6 +238,8 @@ static uint64_t run_open(struct attachments *all, struct attachment *attachment,
 	if (all->is_exiting)
 		stop(attachment);
 	next_ms = service_run(service);
+	if (attachment->is_wanted && service->agent.is_connected)
+		attachment->settled_ms = 0;
 	if (service->is_stopped) {
 		if (attachment->handover_end_ms == LOOP_NEVER)
 			attachment->handover_end_ms = now_ms + HANDOVER_MS;

@@ -21,6 +21,7 @@ struct attachment {
 	int error;			/* of the last attempt to open it */
 	struct cm_errmsg err;
 	uint64_t retry_ms, handover_end_ms;
+	uint64_t settled_ms;		/* until then, a request explains a missing server */
 };
 
 struct attachments {

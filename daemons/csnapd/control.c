@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
+
 static void reply(struct ctl_conn *conn, int result, const struct cm_errmsg *err)
 {
 	if (result)
@@ -95,11 +97,11 @@ static void serve_status(struct control *control, struct ctl_conn *conn)
 		const struct attachment *attachment = list_entry(link, struct attachment, link);
 		struct csnapd_status status = {
 			.role = attachment->is_wanted ? SNAP_JOINING : SNAP_LEAVING,
-			.is_starting = !attachment->is_restored && !attachment->error,
 		};
 
 		if (attachment->service)
 			service_status(attachment->service, &status);
+		status.is_starting = !attachment->error && cm_clock_ms() < attachment->settled_ms;
 		status.store = attachment->record.store;
 		(void)snprintf(status.problem, sizeof(status.problem), "%.*s",
 			       (int)sizeof(status.problem) - 1, attachment_problem(attachment));

@@ -9,7 +9,6 @@
 
 #include "base/hash.h"
 
-#define START_MS	10000u	/* as long as I/O may wait without an alarm */
 #define LOCK_RETRY_MS	1000u
 
 /* ---- events ---- */
@@ -146,8 +145,6 @@ static void step(struct service *service, uint64_t now_ms)
 	if (snap_wants_tick(snap) || store_io_wants_tick(&service->io) || service->unsent_bytes)
 		service->tick_ms = earlier(service->tick_ms, now_ms + SNAP_TICK_MS);
 	snap_status(snap, &service->status);
-	if (service->agent.is_connected)
-		service->starting_until_ms = 0;
 	if (service->status.store_is_away != was_away)
 		(void)mode_set(service);
 	if (service->status.health == SNAP_INVALID && !service->is_invalid_in_kernel)
@@ -202,7 +199,6 @@ void service_status(const struct service *service, struct csnapd_status *status)
 		.member_count = core->member_count,
 		.port = clu_group_port(service->instance.group),
 		.is_connected = service->agent.is_connected,
-		.is_starting = loop_now_ms(service->instance.loop) < service->starting_until_ms,
 		.is_unreadable = core->store_unreadable,
 		.is_hung = service->io.is_hung,
 		.exceptions = core->exceptions,
@@ -262,7 +258,6 @@ int service_start(struct service *service, struct mark_backend *marks, uint32_t 
 	if (r)
 		return r;
 	service->lock_retry_ms = service->tick_ms = LOOP_NEVER;
-	service->starting_until_ms = loop_now_ms(instance->loop) + START_MS;
 	service->io = (struct store_io){ .instance = instance, .give_up_s = give_up_s };
 	if (!mode_set(service))
 		snap_set_fails_reads(instance->snap);

@@ -21,7 +21,6 @@ struct service {
 	struct cm_errmsg problem;	/* why writes wait, or "" */
 	char lock_name[CLU_OWN_NAME_MAX + 1];
 	uint64_t lock_retry_ms, tick_ms, next_run_ms;
-	uint64_t starting_until_ms;	/* 0 after the first connection */
 	uint8_t unsent[CLU_GROUP_MSG_MAX];
 	size_t unsent_bytes;
 	bool is_quorate, has_logged_message, is_invalid_in_kernel;

@@ -9,6 +9,8 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
+
 #define HUNG_MS	10000u	/* as for a mirror leg */
 
 CM_STATIC_ASSERT(SNAP_COPIES_MAX <= CSNAP_COPIES_MAX);
@@ -95,14 +97,9 @@ static bool is_mirrored(const struct instance *instance)
 		       major(store.st_rdev), minor(store.st_rdev));
 	if (glob(pattern, GLOB_NOSORT, NULL, &found))
 		return false;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		FILE *file = fopen(found.gl_pathv[i], "re");
-
-		if (!file)
-			continue;
-		has_leg |= fgets(name, sizeof(name), file) && strstr(name, "_mimage_");
-		(void)fclose(file);
-	}
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		has_leg |= cm_sysfs_line(name, sizeof(name), "%s", found.gl_pathv[i]) &&
+			   strstr(name, "_mimage_");
 	globfree(&found);
 	return has_leg;
 }

@@ -54,3 +54,13 @@ char *metadata_print(struct dm_config_tree *tree, bool with_layers)
 	free(text);
 	return NULL;
 }
+
+char *metadata_reprint(const char *text, bool with_layers)
+{
+	struct dm_config_tree *tree = metadata_parse(text);
+	char *printed = tree ? metadata_print(tree, with_layers) : NULL;
+
+	if (tree)
+		dm_config_destroy(tree);
+	return printed;
+}

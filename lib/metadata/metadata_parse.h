@@ -17,5 +17,6 @@ struct dm_config_tree *metadata_parse(const char *text);
 struct dm_config_tree *metadata_parse_head(const char *text);
 /* For free(), or NULL. A text that is to be committed needs the layers of store_layer.h. */
 char *metadata_print(struct dm_config_tree *tree, bool with_layers);
+char *metadata_reprint(const char *text, bool with_layers);
 
 #endif

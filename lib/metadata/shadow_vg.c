@@ -298,16 +298,6 @@ static int change_shadow(struct run *run, struct cm_errmsg *err)
 	return attempt(run, err);
 }
 
-static char *reprinted(const char *text, bool with_layers)
-{
-	struct dm_config_tree *tree = metadata_parse(text);
-	char *printed = tree ? metadata_print(tree, with_layers) : NULL;
-
-	if (tree)
-		dm_config_destroy(tree);
-	return printed;
-}
-
 /* The command sees the store as a mirror. LVM then validates and formats the layered result. */
 static int change_store(struct run *run, struct cm_errmsg *err)
 {
@@ -316,7 +306,7 @@ static int change_store(struct run *run, struct cm_errmsg *err)
 	struct run again = *run;
 	int r;
 
-	run->before = reprinted(again.before, false);
+	run->before = metadata_reprint(again.before, false);
 	cm_err_set(err, "out of memory");
 	r = run->before ? change_shadow(run, err) : -ENOMEM;
 	free(run->before);
@@ -326,7 +316,7 @@ static int change_store(struct run *run, struct cm_errmsg *err)
 	again.command.word = word;
 	again.command.count = CM_ARRAY_COUNT(word);
 	again.command.is_silent = true;
-	r = restore(&again, reprinted(run->after, true), err);
+	r = restore(&again, metadata_reprint(run->after, true), err);
 	free(run->after);
 	run->after = again.after;
 	return r;

@@ -44,6 +44,7 @@ commands_test() {
 	step 'a b' cmirrorctl replace --yes vg $pv/c $pv/b
 	on 1 "vgs -o pv_name vg | grep -q $pv/c || vgextend vg $pv/c"
 	step 'a b' cmirrorctl scrub start --wait vg/snap
+	step 'a b' '! lvconvert -y --splitsnapshot vg/snap'
 	step 'a b' lvchange -pr vg/snap
 	on 1 lvrename vg/snap other
 	snapshot_check other

@@ -496,11 +496,6 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 	is_live = find_live(opts, &c->lv);
 	if (changes_store(c, opts))
 		return store_convert(c, opts);
-	/* LVM would leave a linear LV on a mirror that no command reaches. */
-	if (!is_live && opts_has(opts, "splitsnapshot") && !opts_has(opts, "test") &&
-	    store_find_mirrored(&c->lv, opts, &(struct vg_lv){ .is_store = true }) &&
-	    act_self(c->lv.vg, c->lv.lv, opts, "lvconvert", "-qq", "--yes", "--mirrors=0"))
-		return STOCK_FAILED;
 	if (is_live || policy_takes_over(&c->lv, opts))
 		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);

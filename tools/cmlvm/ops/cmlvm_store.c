@@ -111,11 +111,7 @@ int store_unmirror(const char *vg, const char *name, const struct opts *opts)
 
 static int reprint(const void *with_layers, const char *text, char **edited, struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
-
-	*edited = tree ? metadata_print(tree, *(const bool *)with_layers) : NULL;
-	if (tree)
-		dm_config_destroy(tree);
+	*edited = metadata_reprint(text, *(const bool *)with_layers);
 	cm_err_set(err, "out of memory");
 	return *edited ? 0 : -ENOMEM;
 }
