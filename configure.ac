@@ -214,6 +214,7 @@ PKG_ALL_LIBS=
 CM_PKG([DEVMAPPER], [devmapper], [libdevmapper-dev])
 CM_PKG([CPG], [libcpg], [libcpg-dev])
 CM_PKG([QUORUM], [libquorum], [libquorum-dev])
+CM_PKG([VOTEQUORUM], [libvotequorum], [libvotequorum-dev])
 CM_PKG([CMAP], [libcmap], [libcmap-dev])
 CM_PKG([CFG], [libcfg], [libcfg-dev])
 dnl cs_strerror(), and the error numbers of all four

@@ -69,13 +69,30 @@ export function dismissResult(target) {
 	results.delete(target);
 }
 
-/** @type {(method: Method, name: string) => Promise<boolean>} */
-function askUser(method, name) {
+/** @type {(array: StorageArray | undefined) => Content[]} */
+function prediction(array) {
+	if (!array || !array.if_lost)
+		return [banner("unknown", "The effect on the LVs is unknown", "", false)];
+	const { counts, lvs } = array.if_lost;
+	const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
+	const more = total - counts.continues - lvs.length;
+	const lines = lvs.map(lv => `${lv.name}: ${lv.outcome}; ${lv.text}`);
+
+	if (more > 0)
+		lines.push(`and ${more} more`);
+	return [banner(lvs.length ? "warning" : "ok",
+		`Without ${array.name}, ${counts.continues} of ${total} LVs continue`,
+		lines.join("\n"), false)];
+}
+
+/** @type {(method: Method, name: string, array?: StorageArray) => Promise<boolean>} */
+function askUser(method, name, array) {
 	const dialog = /** @type {HTMLDialogElement} */ (byId("dialog"));
 	const { label, title, effect } = ACTIONS[method];
 
 	render("question", `${fill(title, name)}?`);
 	render("effect", fill(effect, name));
+	render("prediction", ...method === "SetArrayOffline" ? prediction(array) : []);
 	render("confirm", label);
 	byId("confirm").className = method === "SetArrayOffline" ? "destructive" : "primary";
 	dialog.returnValue = "";
@@ -85,8 +102,8 @@ function askUser(method, name) {
 	});
 }
 
-/** @type {(button: HTMLElement, onChange: () => void) => Promise<void>} */
-export async function runAction(button, onChange) {
+/** @type {(button: HTMLElement, arrays: StorageArray[], onChange: () => void) => Promise<void>} */
+export async function runAction(button, arrays, onChange) {
 	const method = /** @type {Method} */ (button.dataset.method);
 	const { target = "", name = "" } = button.dataset;
 	const request = fill(ACTIONS[method].title, name);
@@ -96,7 +113,8 @@ export async function runAction(button, onChange) {
 		onChange();
 	};
 
-	if (button.getAttribute("aria-disabled") === "true" || !await askUser(method, name))
+	if (button.getAttribute("aria-disabled") === "true" ||
+		!await askUser(method, name, arrays.find(array => array.selector === target)))
 		return;
 	for (const [key, { word }] of results)
 		if (word === "ok")

@@ -69,7 +69,7 @@ function onClick({ target }) {
 	const { method, expand, dismiss } = target.dataset;
 
 	if (method)
-		runAction(target, update);
+		runAction(target, view ? view.arrays : [], update);
 	else if (dismiss)
 		dismissResult(dismiss);
 	else if (expand && !expanded.delete(expand))

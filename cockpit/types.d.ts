@@ -42,6 +42,10 @@ interface StorageArray {
 	mirrors: number;
 	legs: Record<string, number>;
 	reach: Record<string, string>;
+	if_lost?: {
+		counts: Record<string, number>;
+		lvs: { name: string; outcome: string; text: string }[];
+	};
 }
 
 interface Mirror {

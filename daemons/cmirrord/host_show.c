@@ -87,6 +87,12 @@ static void show_node(struct host *host, struct ctl_conn *conn)
 	ctl_put(conn, "fencing", "%s", fencing_name(host));
 	ctl_put(conn, "client", "%s", host->kmc ? "kmod" : host->kch_ops->name);
 	ctl_put(conn, "members", "%s", members);
+	for (i = 0, at = 0; i < CMN_NODES_MAX && at < sizeof(members); i++)
+		if (cmn_proxy_principal(host->cmn, i))
+			at += (size_t)snprintf(members + at, sizeof(members) - at, "%s%u",
+					       at ? "," : "", cmn_proxy_principal(host->cmn, i));
+	if (at)
+		ctl_put(conn, "proxy_for", "%s", members);
 	put_u64(conn, "logs", host->mlog_count);
 	put_u64(conn, "orphans", host->orphan_left);
 	if (host->is_fenced)

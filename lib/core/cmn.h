@@ -133,6 +133,8 @@ void cmn_proxy_resume(struct cmn *cmn, const struct cmn_proxy_notes *notes);
 /* Then, and before each cmn_attach(): room for that log, and for @others. 0 or -ENOMEM. */
 int cmn_proxy_reserve(struct cmn *cmn, uint32_t others) CM_MUST_CHECK;
 bool cmn_is_proxy_of(const struct cmn *cmn, uint32_t nodeid);
+/* Those nodes, for each @index below CMN_NODES_MAX; 0 for an unused one. */
+uint32_t cmn_proxy_principal(const struct cmn *cmn, uint32_t index);
 const struct witness_summary *cmn_proxy_summary(const struct cmn *cmn, const char *uuid);
 /* Iterates over all of them: *@at is 0 at first, and NULL is the end. */
 const struct witness_summary *cmn_proxy_next(const struct cmn *cmn, uint32_t *at);

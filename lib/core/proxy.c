@@ -417,6 +417,11 @@ void proxy_deliver(struct cmn *cmn, const struct wire_msg *msg)
 
 /* ---- testimony ---- */
 
+uint32_t cmn_proxy_principal(const struct cmn *cmn, uint32_t index)
+{
+	return cmn->proxy.has_gap ? 0 : cmn->proxy.principal[index];
+}
+
 bool cmn_is_proxy_of(const struct cmn *cmn, uint32_t nodeid)
 {
 	return !cmn->proxy.has_gap && index_of(cmn->proxy.principal, nodeid) != NOT_LISTED;

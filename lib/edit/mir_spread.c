@@ -13,6 +13,7 @@
 #include "lib/metadata/free_extents.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/pv_arrays.h"
 
 #define PRESENT_BONUS (1ULL << 48)	/* more than the extents of any domain */
 
@@ -52,7 +53,7 @@ static int pv_add(struct spread *s, const struct dm_config_node *node)
 	if (!pv || !tags || bits_alloc(&pv->free, (uint64_t)count))
 		return -ENOMEM;
 	pv->key = node->key;
-	pv->domain = domain_of_pv(s->edit->mir->tag, tags, uuid);
+	pv->domain = domain_of_pv(s->edit->mir->tag, tags, pv_array(named->arrays, uuid));
 	pv->is_missing = mir_src_has_word(node, "flags", "MISSING") ||
 			 strstr(s->request->offline ?: "", uuid);
 	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
@@ -247,15 +248,6 @@ static int leg_allocate(struct spread *s, const struct mir_sub *leg)
 	return 0;
 }
 
-static bool are_apart(const struct mir *mir)
-{
-	for (uint32_t nr = 1; nr < mir->leg_count; nr++)
-		for (uint32_t other = 0; other < nr; other++)
-			if (domain_shared(mir, &mir->leg[nr], &mir->leg[other]))
-				return false;
-	return true;
-}
-
 static bool has_log_room(const struct spread *s, const struct mir_sub *leg)
 {
 	const struct mir_src *src = &s->edit->src;
@@ -277,7 +269,7 @@ static int legs_spread(struct mir_edit *e, const void *request)
 {
 	struct spread s = { .edit = e, .request = request };
 	const struct mir *mir = e->mir;
-	bool is_placed = are_apart(mir);
+	bool are_apart = !legs_common_array(s.request->named.arrays, mir), is_placed = are_apart;
 	int r;
 
 	if (!mir->is_new) {
@@ -291,7 +283,7 @@ static int legs_spread(struct mir_edit *e, const void *request)
 		r = domain_take(&s, &mir->leg[nr]) ? 0 : -ENOSPC;
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
 		r = leg_allocate(&s, &mir->leg[nr]);
-	if (r == -ENOSPC && are_apart(mir))
+	if (r == -ENOSPC && are_apart)
 		r = -EALREADY;
 	if (r == -ENOSPC)
 		cm_err_set(e->src.err, "each of its %u legs needs %" PRIu64 " free extents in a "
@@ -305,5 +297,11 @@ static int legs_spread(struct mir_edit *e, const void *request)
 int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 		    const struct spread_request *request, char **out, struct cm_errmsg *err)
 {
-	return mir_edit_run(text, vg_name, lv_name, legs_spread, request, out, err);
+	int r = mir_edit_run(text, vg_name, lv_name, legs_spread, request, out, err);
+	struct spread_request by_pv = *request;
+
+	by_pv.named.arrays = NULL;
+	if (r == -ENOSPC && request->named.arrays)
+		r = mir_edit_run(text, vg_name, lv_name, legs_spread, &by_pv, out, err);
+	return r;
 }

@@ -10,7 +10,7 @@
 #include "lib/edit/mir_edit.h"
 
 struct spread_request {
-	struct log_request named;	/* only its PVs count */
+	struct log_request named;	/* only its PVs count, and if possible its arrays */
 	bool is_contiguous;
 	bool avoids_log;
 	uint64_t log_extents;		/* to be left free on a PV of each leg, if possible */

@@ -37,6 +37,15 @@ const struct mir_sub *store_source(const struct mir_snapshot *snapshot)
 	return NULL;
 }
 
+bool store_is_invalid(const struct mir_snapshot *snapshot)
+{
+	_Alignas(SNAP_BLOCK_BYTES) uint8_t block[SNAP_BLOCK_BYTES];
+	const struct mir_sub *source = store_source(snapshot);
+
+	return source && !sub_read(source, 0, block, sizeof(block)) &&
+	       !memcmp(block, "SnAp\0\0\0", 8);
+}
+
 int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun)
 {
 	_Alignas(SNAP_BLOCK_BYTES) uint64_t block[BLOCK_ENTRIES][2];

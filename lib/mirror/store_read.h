@@ -10,6 +10,9 @@
 /* The store, or a current leg of it, that this node can read; or NULL. */
 const struct mir_sub *store_source(const struct mir_snapshot *snapshot);
 
+/* By its header; false if that cannot be read. */
+bool store_is_invalid(const struct mir_snapshot *snapshot);
+
 /* -1 if @source is unreadable or invalid. */
 int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun);
 

@@ -10,6 +10,7 @@
 #define POLICY_TAG_ACTIVATION	"cmirror_activation="
 #define POLICY_TAG_LOCAL	POLICY_TAG_ACTIVATION "local"
 #define POLICY_TAG_EXEMPT	"cmirror_exempt"	/* of an LV that has opted out */
+#define POLICY_TAG_ACCEPT	"cmirror_accept="	/* on an LV, with the kind of a finding */
 #define POLICY_TAG_DUE		"cmirror_mirror_due"	/* a snapshot awaits leg online */
 #define POLICY_SNAPSHOT_WARNING \
 	"WARNING: A snapshot is not mirrored: it is lost if the array with its store fails."

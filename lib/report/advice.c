@@ -10,10 +10,17 @@
 
 #define SET(field, ...) ((void)snprintf(field, sizeof(field), __VA_ARGS__))
 
-static struct advice *advice_add(struct advice_list *list, const char *kind, bool is_critical)
+struct advice advice_of(enum finding_id id, const char *lv, const char *name)
+{
+	struct advice advice = { id, .is_critical = finding_severity(id) == SEVERITY_CRITICAL };
+
+	SET(advice.remedy, "%s", finding_advice(id, lv, name).text);
+	return advice;
+}
+
+static struct advice *advice_add(struct advice_list *list)
 {
 	CM_ASSERT(list->count < CM_ARRAY_COUNT(list->at));
-	list->at[list->count] = (struct advice){ .is_critical = is_critical, .kind = kind };
 	return &list->at[list->count++];
 }
 
@@ -22,6 +29,7 @@ static void cut_off_advise(const struct report *report, const struct report_mirr
 {
 	struct report_label node = report_node_label(report, mirror->cut_off_node);
 
+	*advice = advice_of(FINDING_CUT_OFF, NULL, node.text);
 	advice->nodeid = mirror->cut_off_node;
 	if (mirror->is_reserved_out) {
 		SET(advice->text, "%s is excluded by a SCSI reservation, and holds its I/O",
@@ -32,8 +40,6 @@ static void cut_off_advise(const struct report *report, const struct report_mirr
 	}
 	SET(advice->text, "%s cannot reach any current leg%s, and holds its I/O", node.text,
 	    report_current_legs(mirror) > 1 ? " that it may continue with" : "");
-	SET(advice->remedy, "restore the storage paths of %s; if other nodes wait for its locks, "
-	    "fence it", node.text);
 }
 
 static bool has_left(const struct report_mirror *mirror, uint32_t nodeid)
@@ -50,6 +56,7 @@ static void commit_advise(const struct report *report, const struct report_mirro
 	struct report_label node = report_node_label(report, mirror->commit_waits_for);
 	const char *cause = node.text;
 
+	*advice = advice_of(FINDING_COMMIT_WAITING, NULL, node.text);
 	advice->nodeid = mirror->commit_waits_for;
 	if (!report->is_quorate) {
 		cause = "quorum";
@@ -60,8 +67,6 @@ static void commit_advise(const struct report *report, const struct report_mirro
 	} else if (has_left(mirror, mirror->commit_waits_for)) {
 		SET(advice->remedy, "start cmirrord on %s, or have it fenced",
 		    node.text);
-	} else {
-		SET(advice->remedy, "if this lasts, run cmirrorctl doctor on %s", node.text);
 	}
 	SET(advice->text, "the change of leg states waits for %s; writes to a failed leg are held "
 	    "until it is committed", cause);
@@ -92,11 +97,9 @@ static bool refusal_advise(const struct report_mirror *mirror, const struct repo
 		cause = LEG_CAUSE_REJECTED;
 	if (!texts[cause].fact)
 		return false;
-	advice->kind = "leg-refused";
+	*advice = advice_of(FINDING_LEG_REFUSED, mirror->name, texts[cause].action);
 	SET(advice->text, "%s has failed: %s", report_leg_label(mirror, leg).text,
 	    texts[cause].fact);
-	SET(advice->remedy, "%s; the leg then returns within 2 minutes. To replace it: "
-	    "lvconvert --repair %s", texts[cause].action, mirror->name);
 	return true;
 }
 
@@ -107,6 +110,7 @@ static void failed_advise(const struct report *report, const struct report_mirro
 
 	if (refusal_advise(mirror, leg, advice))
 		return;
+	*advice = advice_of(FINDING_LEG_FAILED, mirror->name, NULL);
 	if (!leg->unreached_by && leg->awaits_comparison) {
 		SET(advice->text, "%s has failed, and responds again", label.text);
 		SET(advice->remedy, "wait: it returns when clvmd has compared it with a current "
@@ -121,31 +125,28 @@ static void failed_advise(const struct report *report, const struct report_mirro
 	}
 	SET(advice->text, "%s has failed, and %s cannot reach it", label.text,
 	    report_node_label(report, leg->unreached_by).text);
-	SET(advice->remedy, "restore the array or its paths, and it returns by itself; if it is "
-	    "lost for good: lvconvert --repair %s", mirror->name);
 }
 
 static void leg_advise(const struct report *report, const struct report_mirror *mirror,
-		       const struct report_leg *leg, struct advice_list *list)
+		       const struct report_leg *leg, struct advice *advice)
 {
-	struct advice *advice = advice_add(list, "leg-failed", leg->nr < mirror->leg_count &&
-							       leg->condition != LEG_OFFLINE);
 	struct report_label label = report_leg_label(mirror, leg), lv = report_leg_lv(mirror, leg);
 
-	advice->leg = leg;
 	if (leg->condition == LEG_FAILED) {
 		failed_advise(report, mirror, leg, advice);
 	} else if (leg->condition == LEG_OFFLINE) {
-		advice->kind = "leg-offline";
+		*advice = advice_of(FINDING_LEG_OFFLINE, NULL, lv.text);
 		SET(advice->text, "%s was taken offline", label.text);
-		SET(advice->remedy, "to bring it back: cmirrorctl leg online %s", lv.text);
 	} else {
-		advice->kind = "leg-diverged";
+		*advice = advice_of(FINDING_LEG_DIVERGED, NULL, lv.text);
 		SET(advice->text, "%s has diverged: it may hold writes that the current legs lack",
 		    label.text);
-		SET(advice->remedy, "save what you need from it; to discard its data: cmirrorctl "
-		    "leg online --overwrite %s", lv.text);
 	}
+	advice->leg = leg;
+	if (leg->nr < mirror->leg_count || leg->condition == LEG_OFFLINE)
+		return;
+	advice->id = FINDING_LOG_COPY_FAILED;
+	advice->is_critical = finding_severity(advice->id) == SEVERITY_CRITICAL;
 }
 
 static void slow_advise(const struct report_mirror *mirror, const struct report_leg *leg,
@@ -160,12 +161,11 @@ static void slow_advise(const struct report_mirror *mirror, const struct report_
 			best_us = mirror->leg[i].recent_read_us;
 	if (leg->recent_read_us < SLOW_MIN_US || leg->recent_read_us / SLOW_FACTOR < best_us)
 		return;
-	advice = advice_add(list, "leg-slow", false);
+	advice = advice_add(list);
+	*advice = advice_of(FINDING_LEG_SLOW, NULL, report_leg_lv(mirror, leg).text);
 	advice->leg = leg;
 	SET(advice->text, "%s is slow: its reads take %.0f ms", report_leg_label(mirror, leg).text,
 	    (double)leg->recent_read_us / 1000);
-	SET(advice->remedy, "check the array and its paths. Writes still wait for it; to continue "
-	    "without it: cmirrorctl leg offline %s", report_leg_lv(mirror, leg).text);
 }
 
 void advice_collect(const struct report *report, const struct report_mirror *mirror,
@@ -175,24 +175,25 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 
 	list->count = 0;
 	if (mirror->cut_off_node)
-		cut_off_advise(report, mirror, advice_add(list, "cut-off", true));
+		cut_off_advise(report, mirror, advice_add(list));
 	if (report_is_commit_waiting(mirror))
-		commit_advise(report, mirror, advice_add(list, "commit-waiting", false));
+		commit_advise(report, mirror, advice_add(list));
 	if (mirror->needs_table && report_is_degraded(mirror)) {
-		advice = advice_add(list, "reload-waiting", false);
+		advice = advice_add(list);
+		*advice = advice_of(FINDING_RELOAD_WAITING, NULL, NULL);
 		SET(advice->text, "clvmd has yet to reload the table on this node");
-		SET(advice->remedy, "if this lasts: systemctl status clvmd");
 	}
 	REPORT_EACH_LEG(leg, mirror)
 		if (report_leg_is_out(leg))
-			leg_advise(report, mirror, leg, list);
+			leg_advise(report, mirror, leg, advice_add(list));
 		else if (leg->is_slow)
 			slow_advise(mirror, leg, list);
 	if (mirror->is_witness_behind) {
-		advice = advice_add(list, "witness", false);
+		advice = advice_add(list);
+		*advice = advice_of(FINDING_WITNESS, NULL, NULL);
 		SET(advice->text, "this node cannot store the leg states in its witness file");
-		SET(advice->remedy, "fix its local disk%s; see cmirrorctl doctor",
-		    report_is_commit_waiting(mirror) ? ": writes wait until some node can" :
-						       " before it reboots");
+		if (report_is_commit_waiting(mirror))
+			SET(advice->remedy, "fix its local disk: writes wait until some node can; "
+			    "see cmirrorctl doctor");
 	}
 }

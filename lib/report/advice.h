@@ -6,17 +6,21 @@
 #ifndef CM_REPORT_ADVICE_H
 #define CM_REPORT_ADVICE_H
 
+#include "lib/report/finding_table.h"
 #include "lib/report/report.h"
 
 struct advice {
-	bool is_critical;	/* I/O is held, or a copy of the data is lost unintentionally */
+	enum finding_id id;
+	bool is_critical;	/* by the table */
 	char text[768];		/* without the name of the mirror */
 	char remedy[768];
 	/* From advice_collect(), as in struct report_finding */
-	const char *kind;
 	const struct report_leg *leg;
 	uint32_t nodeid;
 };
+
+/* Without a text. The arguments are those of finding_advice(). */
+struct advice advice_of(enum finding_id id, const char *lv, const char *name);
 
 struct advice_list {
 	uint32_t count;

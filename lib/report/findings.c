@@ -6,36 +6,21 @@
 
 #include "lib/report/snapshots.h"
 
-#define REMEDY_QUORUM	"start more nodes, or restore the cluster network"
-#define REMEDY_RESUME	"to continue: cmirrorctl resync resume"
-#define REMEDY_DOCTOR	"if this lasts, run cmirrorctl doctor on the nodes that report it"
-#define REMEDY_REPAIR	"restore the device, or replace it with lvconvert --repair"
-
 struct sink {
 	report_finding_fn *fn;
 	void *ctx;
 };
 
-#define EMIT(sink, ...) (sink)->fn((sink)->ctx, &(struct report_finding){ __VA_ARGS__ })
-
-static const char *health_remedy(const struct report_mirror *mirror)
+static void emit(const struct sink *sink, struct report_finding finding)
 {
-	if (*mirror->wait_remedy)
-		return mirror->wait_remedy;
-	switch (mirror->health) {
-	case REPORT_HEALTH_RESYNCING:
-		return "wait until the copy is complete";
-	case REPORT_HEALTH_PAUSED:
-		return REMEDY_RESUME;
-	case REPORT_HEALTH_LEG_FAILED:
-	case REPORT_HEALTH_LOG_FAILED:
-		return REMEDY_REPAIR;
-	case REPORT_HEALTH_NO_QUORUM:
-		return REMEDY_QUORUM;
-	default:
-		return REMEDY_DOCTOR;
-	}
+	struct finding_advice advice = finding_advice(finding.id, finding.lv, NULL);
+
+	if (!finding.remedy || !*finding.remedy)
+		finding.remedy = advice.text;
+	sink->fn(sink->ctx, &finding);
 }
+
+#define EMIT(sink, ...) emit(sink, (struct report_finding){ __VA_ARGS__ })
 
 static void health_emit(const struct sink *sink, const struct report_mirror *mirror)
 {
@@ -49,8 +34,8 @@ static void health_emit(const struct sink *sink, const struct report_mirror *mir
 			lost = mirror->member[i].nodeid;
 	(void)snprintf(text, sizeof(text), "%s%s%s", word, *mirror->wait_reason ? ": " : "",
 		       mirror->wait_reason);
-	EMIT(sink, word, mirror->health > REPORT_HEALTH_STOPPED, mirror->name, text,
-	     health_remedy(mirror), mirror, .nodeid = lost);
+	EMIT(sink, finding_of(word), mirror->name, text, mirror->wait_remedy, mirror,
+	     .nodeid = lost);
 }
 
 static void mirror_assess(const struct sink *sink, const struct report *report,
@@ -62,24 +47,16 @@ static void mirror_assess(const struct sink *sink, const struct report *report,
 
 	advice_collect(report, mirror, &list);
 	for (const struct advice *advice = list.at; advice < list.at + list.count; advice++) {
-		EMIT(sink, advice->kind, advice->is_critical, mirror->name, advice->text,
+		EMIT(sink, advice->id, mirror->name, advice->text,
 		     advice->remedy, mirror, advice->leg, advice->nodeid);
 		is_explained |= advice->is_critical && mirror->health != REPORT_HEALTH_LOG_FAILED;
 	}
 	if (!is_explained)
 		health_emit(sink, mirror);
 	if (mirror->is_paused && mirror->health != REPORT_HEALTH_PAUSED)
-		EMIT(sink, "paused", false, mirror->name, "the resync is paused", REMEDY_RESUME,
-		     .mirror = mirror);
+		EMIT(sink, FINDING_PAUSED, mirror->name, "the resync is paused", .mirror = mirror);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning) && *mirror->warning[i]; i++)
-		EMIT(sink, "warning", false, mirror->name, mirror->warning[i], REMEDY_DOCTOR,
-		     .mirror = mirror);
-}
-
-static bool is_critical(const struct alarm *alarm)
-{
-	return strcmp(alarm->kind, ALARM_INACTIVE_STALE) != 0 &&
-	       strcmp(alarm->kind, ALARM_DUPLICATE_PV) != 0;
+		EMIT(sink, FINDING_WARNING, mirror->name, mirror->warning[i], .mirror = mirror);
 }
 
 void report_findings_each(const struct report *report, report_finding_fn *fn, void *ctx)
@@ -88,27 +65,27 @@ void report_findings_each(const struct report *report, report_finding_fn *fn, vo
 	char text[REPORT_TEXT_BYTES];
 
 	if (!report->is_quorate)
-		EMIT(&sink, "no-quorum", true, .text = "this node has no quorum", REMEDY_QUORUM);
+		EMIT(&sink, FINDING_NO_QUORUM, .text = "this node has no quorum");
 	else if (*report->warning)
-		EMIT(&sink, "warning", false, .text = report->warning, REMEDY_DOCTOR);
+		EMIT(&sink, FINDING_WARNING, .text = report->warning);
 	(void)snprintf(text, sizeof(text), "mirrors not reconnected to cmirrord: %u",
 		       report->orphan_count);
 	if (report->orphan_count)
-		EMIT(&sink, "not-reconnected", false, .text = text, REMEDY_DOCTOR);
+		EMIT(&sink, FINDING_NOT_RECONNECTED, .text = text);
 	for (uint32_t i = 0; i < report->mirror_count; i++)
 		mirror_assess(&sink, report, &report->mirror[i]);
 	REPORT_EACH_SNAPSHOT(snapshot, report) {
 		struct advice advice;
 
-		(void)snprintf(text, sizeof(text), "snapshot-%s",
-			       report_snapshot_health_word(snapshot->health));
 		if (report_snapshot_advice(snapshot, &advice))
-			EMIT(&sink, text, advice.is_critical, snapshot->name, advice.text,
+			EMIT(&sink, advice.id, snapshot->name, advice.text,
 			     .remedy = advice.remedy);
 	}
 	REPORT_EACH_ALARM(alarm, report, NULL)
-		EMIT(&sink, alarm->kind, is_critical(alarm), alarm->lv, alarm->text,
+		EMIT(&sink, finding_of_alarm(alarm->kind), alarm->lv, alarm->text,
 		     .remedy = alarm->remedy);
+	if (report->lacks_clvmd)
+		EMIT(&sink, FINDING_DAEMON_DOWN, .text = CLVMD_DOWN_TEXT, "systemctl start clvmd");
 }
 
 struct report_label report_event_text(const struct report *report, const struct report_event *event,

@@ -3,11 +3,13 @@
 #ifndef CM_REPORT_FINDINGS_H
 #define CM_REPORT_FINDINGS_H
 
+#include "lib/report/finding_table.h"
 #include "lib/report/report.h"
 
+#define CLVMD_DOWN_TEXT "clvmd is not running, so failures can go unnoticed, and nothing heals"
+
 struct report_finding {
-	const char *kind;	/* a word for its cause */
-	bool is_critical;
+	enum finding_id id;
 	const char *lv;		/* VG/LV, or NULL if it concerns the node */
 	const char *text, *remedy;
 	const struct report_mirror *mirror;	/* or NULL */

@@ -11,6 +11,8 @@
 
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
+#include "lib/daemon/pidfile.h"
 #include "lib/report/report_int.h"
 #include "lib/report/snapshots.h"
 
@@ -76,6 +78,9 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 		cm_err_set(err, "no memory for the alarms and snapshots");
 		return -ENOMEM;
 	}
+	/* A brief report is for clvmd itself. */
+	report->lacks_clvmd = !ask->is_brief && !strcmp(ask->socket, CMIRRORD_SOCKET) &&
+			      strcmp(report->provider, "local") && !pidfile_holder(CLVMD_PIDFILE);
 	report_conclude(report);
 	return 0;
 }

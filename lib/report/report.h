@@ -231,6 +231,8 @@ struct report {
 	char node_name[REPORT_NAME_BYTES];
 	bool is_quorate, is_usable;	/* the second: and it has settled in the cluster */
 	bool has_fencing, has_module;
+	bool lacks_clvmd;		/* in a cluster */
+	char proxy_for[11 * REPORT_MEMBERS_MAX];	/* node ids, with commas between */
 	bool is_kernel_silent;		/* device-mapper has not described all mirrors in time */
 	uint32_t protocol, protocol_max;	/* that all nodes speak; that this one could */
 	uint32_t orphan_count;		/* mirrors of a former cmirrord that are not back yet */

@@ -50,6 +50,7 @@ static bool head_read(const struct object *object, struct report *report)
 	TEXT(report->version, object, "version");
 	TEXT(report->provider, object, "provider");
 	TEXT(report->warning, object, "warning");
+	TEXT(report->proxy_for, object, "proxy_for");
 	report->nodeid = u32_of(object, "nodeid");
 	TEXT(report->node_name, object, "node_name");
 	report->is_quorate = is(object, "quorate", "1");

@@ -144,33 +144,31 @@ const char *report_snapshot_cause_word(const struct report_snapshot *snapshot)
 
 bool report_snapshot_advice(const struct report_snapshot *snapshot, struct advice *advice)
 {
-	const char *name = snapshot->name, *origin = snapshot->origin, *problem = snapshot->problem;
+	static const enum finding_id ids[SNAPSHOT_HEALTH_COUNT] = {
+		FINDING_NONE, FINDING_SNAPSHOT_FILLING, FINDING_SNAPSHOT_NO_SERVER,
+		FINDING_SNAPSHOT_STORE_FAILED, FINDING_SNAPSHOT_INVALID, FINDING_SNAPSHOT_UNKNOWN,
+	};
+	const char *origin = snapshot->origin, *problem = snapshot->problem;
 
-	*advice = (struct advice){ .is_critical = snapshot->health > SNAPSHOT_HEALTH_FILLING };
+	*advice = advice_of(ids[snapshot->health], snapshot->name,
+			    snapshot->is_local ? "clvmd" : "csnapd");
 	switch (snapshot->health) {
 	case SNAPSHOT_HEALTH_FILLING:
 		FORMAT(advice->text, "the snapshot is %u%% full, and becomes invalid at 100%%",
 		       (unsigned int)report_snapshot_percent(snapshot));
-		FORMAT(advice->remedy, "lvextend -l +50%%LV %s", name);
 		return true;
 	case SNAPSHOT_HEALTH_NO_SERVER:
 		FORMAT(advice->text, "no connection to a snapshot server, so writes to %s may "
 		       "wait%s%s", origin, *problem ? ": " : "", problem);
-		FORMAT(advice->remedy, "if this lasts, check quorum, fencing and the firewall: "
-		       "journalctl -u csnapd");
 		return true;
 	case SNAPSHOT_HEALTH_STORE_FAILED:
 		FORMAT(advice->text, "%s; writes to %s may wait", problem, origin);
-		FORMAT(advice->remedy, "restore the paths to the PVs of %s; see journalctl -u %s",
-		       name, snapshot->is_local ? "clvmd" : "csnapd");
 		return true;
 	case SNAPSHOT_HEALTH_INVALID:
 		FORMAT(advice->text, "the snapshot is invalid: %s", problem);
-		FORMAT(advice->remedy, "it cannot be recovered: lvremove %s", name);
 		return true;
 	case SNAPSHOT_HEALTH_UNKNOWN:
 		FORMAT(advice->text, "%s, so writes to %s may wait", problem, origin);
-		FORMAT(advice->remedy, "systemctl restart csnapd");
 		return true;
 	default:
 		return false;

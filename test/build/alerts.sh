@@ -22,7 +22,6 @@ evaluate() {
 		- interval: 1m
 		  input_series:
 		  - { series: 'cmirror_$1', values: '$2' }
-		  - { series: 'cmirror_mirror_members', values: '2+0x20' }
 		  promql_expr_test:
 	END
 	for step in "${@:3}"; do
@@ -46,26 +45,11 @@ fires() {
 }
 
 fires DaemonDown up 0 1
-fires NoQuorum quorate 0 1
-fires FencingOff fencing 0 5
-for health in leg-failed log-failed cut-off; do
-	fires MirrorFailed "mirror_health{health=\"$health\"}" 1 1
-done
-fires MirrorStopped 'mirror_health{health="stopped"}' 1 5
-fires NodeAwaitsFencing 'mirror_health{health="node-lost"}' 1 2
-fires CommitWaiting mirror_commit_waiting 1 1
-fires LegDiverged 'mirror_leg_state{state="diverged"}' 1 0
-fires LegOffline 'mirror_leg_state{state="offline"}' 1 240
-fires LogCopyFailed 'mirror_log_copy_state{state="failed"}' 1 5
-fires RecoveryWaiting 'mirror_recovery_wait_cause{cause="stalled"}' 1 10
-fires ResyncPaused mirror_resync_paused 1 240
-fires SnapshotFilling 'snapshot_health{health="filling"}' 1 0
-for health in no-server store-failed invalid unknown; do
-	fires SnapshotFailed "snapshot_health{health=\"$health\"}" 1 1
-done
-fires Alarm 'alarm{kind="io-hung"}' 1 0
-fires InactiveStale 'alarm{kind="inactive-stale"}' 1 240
-fires ScrubFoundDamage 'alarm{kind="scrub"}' 1 0
+fires Critical 'problems{severity="critical", class="fault"}' 1 1
+fires Unknown 'problems{severity="unknown", class="fault"}' 1 5
+fires Warning 'problems{severity="warning", class="fault"}' 1 1
+fires Warning 'problems{severity="warning", class="risk"}' 1 1
+fires RoutineOverdue 'problems{severity="warning", class="routine"}' 1 240
 fires ScrubPartial scrub_skipped_bytes 1 14400
 
 tested+=(LegFlapping MetricsStale ScrubOverdue)
@@ -75,10 +59,6 @@ ok 'LegFlapping: the third failure within an hour' evaluate 'mirror_leg_state{st
 	'0 1 0 1 0 1 0+0x70' 4: 6:LegFlapping 70:
 ok 'MetricsStale: the file is no longer written' evaluate collected_timestamp_seconds \
 	'0+60x9 600+0x9 1200' 15: 18:MetricsStale 20:
-for series in 'mirror_health{health="'{in-sync,resyncing,degraded}'"}' \
-	'mirror_recovery_wait_cause{cause="leg-failed"}'; do
-	ok "normal operation and maintenance are silent: $series" evaluate "$series" 1+0x60 60:
-done
 is 'every rule is tested' "$(printf '%s\n' "${tested[@]}" | sort -u)" \
 	"$(sed -n 's/.*alert: Cmirror//p' "$rules" | sort)"
 tap_done

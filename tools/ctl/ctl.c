@@ -21,7 +21,7 @@ enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
 	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_APPLY,
 	OPT_WAIT, OPT_OLDER_THAN, OPT_FROM,
-	OPT_ALL, OPT_CLUSTER,
+	OPT_ALL, OPT_CLUSTER, OPT_PREFER, OPT_DELETE,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
 };
 #define TAKES(name)	(1u << OPT_##name)
@@ -45,6 +45,8 @@ static const struct option longs[] = {
 	{"activation", required_argument, NULL, OPT_ACTIVATION},
 	{"copy-buffers", required_argument, NULL, OPT_COPY_BUFFERS},
 	{"apply", no_argument, NULL, OPT_APPLY},
+	{"prefer", no_argument, NULL, OPT_PREFER},
+	{"delete", no_argument, NULL, OPT_DELETE},
 	{"overwrite", no_argument, NULL, OPT_OVERWRITE},
 	{"yes", no_argument, NULL, OPT_YES},
 	{"lockspace", required_argument, NULL, OPT_LOCKSPACE},
@@ -81,6 +83,9 @@ static const struct verb {
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
 	{"policy", NULL, verb_policy, NAMES_ANY,
 	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(COPY_BUFFERS) | TAKES(APPLY)},
+	{"domain", NULL, verb_domain, NAMES_ANY, TAKES(JSON) | TAKES(PREFER) | TAKES(DELETE)},
+	{"what-if", NULL, verb_what_if, NAMES_ANY, TAKES(JSON) | TAKES(ALL)},
+	{"accept-risk", NULL, verb_accept_risk, NAMES_SOME, TAKES(DELETE)},
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"accept-pv", NULL, verb_accept_pv, NAMES_ANY, TAKES(YES)},
@@ -128,7 +133,15 @@ static const char help[] =
 	"        [--mirrors N]       mirror each new LV as with -m N; 0 ends that\n"
 	"        [--activation HOW]  local: on one node; cluster: on all nodes\n"
 	"        [--copy-buffers B]  copy the data of each write: yes, no or default\n"
-	"        [--apply]           mirror the existing LVs, online\n"
+	"        [--apply]           mirror the existing LVs and separate legs, online\n"
+	"  domain VG [--json]        its failure domains, and the arrays that PVs report\n"
+	"        [NAME PV[,PV...]]   put these PVs into the domain NAME\n"
+	"        [--prefer [NAME]]   the site that continues after a split, or none\n"
+	"        [--delete NAME]     end that domain\n"
+	"  what-if [@ARRAY] [NODE]   what their loss would do to each LV\n"
+	"        [--all] [--json]\n"
+	"  accept-risk VG/LV         stop warning that it would not survive an array\n"
+	"        [--delete]          warn again\n"
 	"  force-activate VG/LV PV   activate on the leg on PV, although another leg may\n"
 	"        [--yes]             have newer data\n"
 	"  force-activate VG         the same for all its mirrors that lack an array,\n"
@@ -156,7 +169,7 @@ static const char help[] =
 	"      --color WHEN          auto, always or never\n"
 	"  -h, --help                this text\n"
 	"  -V, --version             version\n\n"
-	"Exit status: 0; 1 failed; 2 wrong arguments; 3 legs differ.\n"
+	"Exit status: 0; 1 failed; 2 wrong arguments; 3 legs differ, or an LV is at risk.\n"
 	"For health: 0 OK; 1 warning; 2 critical; 3 unknown. See cmirrorctl(8).\n";
 
 /* To a monitoring system, our usual exit codes would mean "warning" and "critical". */
@@ -196,6 +209,8 @@ static void rate_read(const char *text, struct call *call)
 static void policy_option_take(int nr, struct call *call)
 {
 	call->applies |= nr == OPT_APPLY;
+	call->prefers |= nr == OPT_PREFER;
+	call->removes |= nr == OPT_DELETE;
 	if (nr == OPT_MIRRORS) {
 		call->sets_mirrors = true;
 		call->mirrors = (unsigned int)(*optarg - '0');
@@ -311,6 +326,22 @@ static const struct verb *verb_read(struct call *call)
 	return verb;
 }
 
+static void domain_call_check(const struct call *call)
+{
+	size_t count = 0;
+	bool is_valid;
+
+	while (call->names[count] && *call->names[count] != '-')
+		count++;
+	if (call->prefers)
+		is_valid = !call->removes && (count == 1 || count == 2);
+	else
+		is_valid = call->removes ? count == 2 : count == 1 || count == 3;
+	if (!is_valid || call->names[count] || strchr(*call->names, '/'))
+		usage_error("domain takes",
+			    "VG [NAME PV[,PV...] | --prefer [NAME] | --delete NAME]");
+}
+
 static void call_check(const struct verb *verb, const struct call *call, unsigned int given)
 {
 	char what[64];
@@ -346,6 +377,8 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 	if (verb->run == verb_policy &&
 	    (!*call->names || call->names[1] || **call->names == '-' || strchr(*call->names, '/')))
 		usage_error("policy takes one argument", "VG");
+	if (verb->run == verb_domain)
+		domain_call_check(call);
 	if (call->as_json && call->applies)
 		usage_error("one of them", "--json, --apply");
 	if (verb->run == verb_force_metadata &&

@@ -16,7 +16,7 @@
 #include "lib/report/report.h"
 #include "tools/common/ctl_screen.h"
 
-enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3 };
+enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3, EXIT_AT_RISK = 3 };
 /* The exit codes of health. */
 enum plugin_state { PLUGIN_OK, PLUGIN_WARNING, PLUGIN_CRITICAL, PLUGIN_UNKNOWN };
 
@@ -34,6 +34,7 @@ struct call {
 	const char *activation, *copy_buffers;	/* of policy, or NULL */
 	unsigned int mirrors;
 	bool sets_mirrors, applies;
+	bool prefers, removes;
 	const char *lockspace;		/* of region create, or NULL */
 	bool is_cluster_wide, shows_all;
 	const char *svg, *output;	/* files, or NULL */
@@ -52,7 +53,7 @@ verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top, verb_
 verb_fn verb_resync_start;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
-verb_fn verb_accept_pv;
+verb_fn verb_accept_pv, verb_accept_risk, verb_domain, verb_what_if;
 verb_fn verb_replace;
 /* With a @pv of "", the newest visible copy is chosen, but a fork is not resolved. */
 int metadata_force(const char *vg, const char *pv, struct cm_errmsg *said);

@@ -92,7 +92,8 @@ static void nodes_print(const struct printer *p)
 static void array_print(const struct printer *p, const json_t *array)
 {
 	states_print(p, doc_get(array, "reach"));
-	if (!p->shows_all || *doc_text(array, "selector") != '@')
+	if (!p->shows_all || (!doc_is(array, "basis", "declared") &&
+			      json_array_size(doc_get(array, "pvs")) < 2))
 		return;
 	DOC_EACH(pv, doc_get(array, "pvs")) {
 		fprintf(p->screen->out, "    %s in %s: ",
@@ -278,10 +279,20 @@ static uint64_t process_age_ms(void)
 			  strtoll(field, NULL, 10) * 1000 / sysconf(_SC_CLK_TCK));
 }
 
-int cluster_view_get(json_t **view, struct cm_errmsg *err)
+int cluster_ask(json_t **answers, struct cm_errmsg *err)
 {
 	(void)setpriority(PRIO_PROCESS, 0, NICE);
-	return overview_get(CLVMD_SOCKET, process_age_ms(), view, err);
+	return overview_ask(CLVMD_SOCKET, process_age_ms(), answers, err);
+}
+
+int cluster_view_get(json_t **view, struct cm_errmsg *err)
+{
+	json_auto_t *answers = NULL;
+	int r = cluster_ask(&answers, err);
+
+	if (!r)
+		*view = overview_merge(answers, (uint64_t)time(NULL));
+	return r;
 }
 
 int verb_cluster(const struct call *call, struct cm_errmsg *err)
@@ -291,11 +302,9 @@ int verb_cluster(const struct call *call, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	if (call->as_json) {
-		(void)json_dumpf(view, stdout, DOC_DUMP_FLAGS);
-		putchar('\n');
-	} else {
+	if (call->as_json)
+		doc_print(view);
+	else
 		print_cluster(&call->screen, view, call->shows_all);
-	}
 	return EXIT_OK;
 }

@@ -14,4 +14,10 @@ const char *severity_label(const char *word);	/* "CRITICAL" */
 /* As overview_get(), with the 3 s counted from the start of this process. */
 int cluster_view_get(json_t **view, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Likewise, as overview_ask(). */
+int cluster_ask(json_t **answers, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* ctl_metrics.c: these precede those of print_metrics(). */
+void print_cluster_metrics(FILE *out, const json_t *view);
+
 #endif

@@ -30,9 +30,19 @@ static void text_put(FILE *out, const char *text, const char *reserved)
 		fputc((unsigned char)*text < ' ' || strchr(reserved, *text) ? '?' : *text, out);
 }
 
+static enum plugin_state state_of(const char *severity)
+{
+	static const enum plugin_state states[] = {
+		[SEVERITY_OK] = PLUGIN_OK, [SEVERITY_WARNING] = PLUGIN_WARNING,
+		[SEVERITY_UNKNOWN] = PLUGIN_UNKNOWN, [SEVERITY_CRITICAL] = PLUGIN_CRITICAL,
+	};
+
+	return states[severity_of(severity)];
+}
+
 static void finding_add(void *ctx, const struct report_finding *finding)
 {
-	enum plugin_state state = finding->is_critical ? PLUGIN_CRITICAL : PLUGIN_WARNING;
+	enum plugin_state state = state_of(severity_word(finding_severity(finding->id)));
 	struct summary *summary = ctx;
 	char text[sizeof(summary->text)];
 
@@ -115,16 +125,6 @@ enum plugin_state print_plugin(FILE *out, const struct report *report)
 	if (summary.count > 1)
 		report_findings_each(report, finding_add, &(struct summary){ .details = out });
 	return summary.worst;
-}
-
-static enum plugin_state state_of(const char *severity)
-{
-	static const enum plugin_state states[] = {
-		[SEVERITY_OK] = PLUGIN_OK, [SEVERITY_WARNING] = PLUGIN_WARNING,
-		[SEVERITY_UNKNOWN] = PLUGIN_UNKNOWN, [SEVERITY_CRITICAL] = PLUGIN_CRITICAL,
-	};
-
-	return states[severity_of(severity)];
 }
 
 const char *severity_label(const char *word)

@@ -7,7 +7,9 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/free_extents.h"
 #include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/pv_match.h"
 #include "lib/mirror/failure_domain.h"
 
 static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
@@ -29,9 +31,15 @@ static int pv_add(struct inventory *inventory, struct mir_src *src,
 		.pv_tag = mir_src_tags(src, &node, 1),
 		.is_missing = mir_src_has_word(node, "flags", "MISSING"),
 	};
+	struct bits free_map;
 
 	if (!pv || !id.pv_uuid || !id.pv_device || !id.pv_tag)
 		return -ENOMEM;
+	if (mir_src_has_word(node, "status", "ALLOCATABLE") &&
+	    !free_extents_map(src, node, &free_map)) {
+		pv->free_sect = bits_weight(&free_map) * (inventory->survey.extent_bytes / 512);
+		bits_free(&free_map);
+	}
 	pv->id = id;
 	pv->domain = domain_of_pv(inventory->vg_tag, id.pv_tag, id.pv_uuid);
 	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
@@ -104,6 +112,8 @@ int inventory_add_vg(struct inventory *inventory, const char *vg, struct cm_errm
 		return r;
 	if (!inventory->mem)
 		inventory->mem = dm_pool_create("inventory", 4096);
+	free(inventory->arrays);
+	inventory->arrays = pv_arrays_read(text, vg);
 	tree = metadata_parse(text);
 	r = tree && inventory->mem ? tree_add(inventory, tree, vg, err) : -ENOMEM;
 	if (r == -ENOMEM)
@@ -138,7 +148,24 @@ void inventory_free(struct inventory *inventory)
 	INVENTORY_EACH(store, inventory->stores)
 		mir_free(store->mir);
 	vg_survey_free(&inventory->survey);
+	free(inventory->arrays);
 	if (inventory->mem)
 		dm_pool_destroy(inventory->mem);
 	*inventory = (struct inventory){ .mem = NULL };
+}
+
+bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv)
+{
+	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->id.is_missing;
+}
+
+void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,
+			  struct words *command)
+{
+	char *word = dm_pool_zalloc(inventory->mem, 2 * strlen(pv->id.pv_device) + 1);
+
+	word_add(command, word ? word : pv->id.pv_device);
+	for (const char *at = pv->id.pv_device; word && *at; *word++ = *at++)
+		if (*at == ':')
+			*word++ = '\\';
 }

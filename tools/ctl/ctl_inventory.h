@@ -5,14 +5,18 @@
 
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/pv_arrays.h"
 #include "lib/mirror/vg_survey.h"
+#include "tools/ctl/ctl_command.h"
 
-#define INVENTORY_TIMEOUT_S 120
+#define INVENTORY_TIMEOUT_S	120
+#define ALL_MISSING		"missing"
 
 struct inventory_pv {
 	struct inventory_pv *next;
 	struct mir_area id;	/* without an offset */
 	const char *domain;
+	uint64_t free_sect;	/* that LVM may allocate */
 	bool is_used;
 	bool is_old, is_new;	/* for the caller */
 };
@@ -33,6 +37,7 @@ struct inventory {
 	struct inventory_mirror *stores;	/* of the snapshots that are not mirrored */
 	const char **vg_tag;	/* of the VG that was added last */
 	struct vg_survey survey;	/* likewise */
+	struct pv_arrays *arrays;	/* likewise */
 	struct dm_pool *mem;
 };
 
@@ -45,5 +50,11 @@ int inventory_add_vg(struct inventory *inventory, const char *vg,
 int inventory_add_all(struct inventory *inventory, int timeout_s,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 void inventory_free(struct inventory *inventory);
+
+/* As pv_matches(), or ALL_MISSING. */
+bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv);
+/* Adds @pv as an argument for allocation, where a colon would begin an extent range. */
+void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,
+			  struct words *command);
 
 #endif

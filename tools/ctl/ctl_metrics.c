@@ -12,7 +12,7 @@
 #include "lib/daemon/scrub_summary.h"
 #include "lib/report/snapshots.h"
 #include "tools/common/json.h"
-#include "tools/ctl/ctl.h"
+#include "tools/ctl/ctl_cluster.h"
 
 #define each_mirror(mirror, report) \
 	for (const struct report_mirror *mirror = (report)->mirror; \
@@ -329,6 +329,27 @@ static void counter_print(FILE *out, const struct report *report, const struct r
 		mirror = report_mirror_find(report, object_get(log, "log"));
 		if (mirror)
 			sample(out, name, mirror, NULL, NULL, object_number(log, counter->key));
+	}
+}
+
+void print_cluster_metrics(FILE *out, const json_t *view)
+{
+	json_auto_t *counts = json_object();
+
+	DOC_EACH(problem, doc_get(view, "problems"))
+		doc_count(doc_child(counts, doc_text(problem, "kind")),
+			  doc_text(problem, "severity"));
+	gauge(out, "cluster_ok", "1 if the cluster has no problem.", doc_is(view, "health", "ok"));
+	family(out, "problems", "gauge", "Problems of the whole cluster, as this node sees them.");
+	DOC_EACH_MEMBER(kind, counts) {
+		DOC_EACH_MEMBER(severity, kind) {
+			fputs("cmirror_problems", out);
+			label(out, '{', "kind", DOC_KEY(kind));
+			label(out, ',', "severity", DOC_KEY(severity));
+			label(out, ',', "class",
+			      finding_class_word(finding_class(finding_of(DOC_KEY(kind)))));
+			fprintf(out, "} %" PRIu64 "\n", doc_number(kind, DOC_KEY(severity)));
+		}
 	}
 }
 

@@ -47,7 +47,7 @@ static void lvs_print(const struct screen *screen, const char *vg, const struct 
 		[POLICY_UNMIRRORED] = "is not mirrored; use --apply",
 		[POLICY_FEW_LEGS] = "has too few legs; use --apply",
 		[POLICY_SINGLE_LOG] = "has no mirrored log; use --apply",
-		[POLICY_SHARED_DOMAIN] = "has two legs in one failure domain; use pvmove",
+		[POLICY_SHARED_DOMAIN] = "has two legs in one failure domain; use --apply",
 		[POLICY_SYNCHRONIZING] = "has a leg that is not synchronized yet; use --apply",
 		[POLICY_OTHER_TYPE] = "has a type that cannot be a clustered mirror",
 	};
@@ -90,7 +90,7 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 		return;
 	if (undeclared && survey->domain_count > mirrors + 1)
 		screen_note(screen, 2, INK_BUSY, "Each PV named here counts as an array of its "
-			    "own; see FAILURE DOMAINS in cmlvm(8).");
+			    "own; see cmirrorctl domain %s.", vg);
 	lvs_print(screen, vg, survey);
 }
 
@@ -114,6 +114,10 @@ static void tag_replace(const char *const *tags, const char *prefix, const char 
 
 int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
 {
+	if (geteuid()) {
+		cm_err_set(err, "only root may read or change a volume group");
+		return -EINVAL;
+	}
 	inventory_free(inventory);
 	return inventory_add_vg(inventory, vg, err);
 }
@@ -157,10 +161,6 @@ int verb_policy(const struct call *call, struct cm_errmsg *err)
 	const char *vg = call->names[0];
 	int r;
 
-	if (geteuid()) {
-		cm_err_set(err, "only root may read or change a volume group");
-		return -EINVAL;
-	}
 	r = policy_read(&inventory, vg, err);
 	if (!r)
 		r = settings_change(call, &inventory, err);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * ctl_policy_apply.c - policy --apply: runs lvconvert on one LV at a time. The work is derived
+ * ctl_policy_apply.c - policy --apply: corrects one LV at a time. The work is derived
  * from the metadata and the logs, so a repeated command does what is left.
  */
 #include <errno.h>
@@ -11,17 +11,14 @@
 
 #include "lib/daemon/temporary.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/report/finding_table.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_policy.h"
+#include "tools/ctl/ctl_separate.h"
 
 #define RECORD_WAIT_MS	10000U	/* from the end of a copy until the log calls the leg current */
 #define POLL_MS		100
-
-static bool needs_conversion(const struct survey_lv *lv)
-{
-	return lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS ||
-	       lv->state == POLICY_SINGLE_LOG || lv->needs_mirror;
-}
+#define STEPS_MAX	256U
 
 static const struct inventory_mirror *mirror_find(const struct inventory *inventory, const char *lv)
 {
@@ -29,6 +26,43 @@ static const struct inventory_mirror *mirror_find(const struct inventory *invent
 		if (!strcmp(mirror->mir->lv_name, lv))
 			return mirror;
 	return NULL;
+}
+
+static bool accepts(const struct mir *mir, enum finding_id id)
+{
+	char tag[64];
+
+	(void)snprintf(tag, sizeof(tag), POLICY_TAG_ACCEPT "%s", finding_kind(id));
+	return mir_tags_have(mir->tag, tag) || mir_tags_have(mir->tag, POLICY_TAG_EXEMPT);
+}
+
+/* More legs than arrays are no fault, unless a policy demands a declared domain for each. */
+static bool needs_move(const struct inventory *inventory, const struct survey_lv *lv)
+{
+	const struct inventory_mirror *mirror = mirror_find(inventory, lv->name);
+	const struct mir *mir = mirror ? mirror->mir : NULL;
+
+	if (!mir || mir->is_plain || mir_real_leg_count(mir) < 2 ||
+	    accepts(mir, FINDING_LEGS_SHARE_ARRAY) || accepts(mir, FINDING_LEGS_SHARE_PV))
+		return false;
+	return (inventory->survey.policy.mirrors && lv->state == POLICY_SHARED_DOMAIN) ||
+	       subs_common_array(inventory->arrays, mir, mir->leg, mir_real_leg_count(mir),
+				 mir_real_leg_count(mir));
+}
+
+static bool needs_conversion(const struct inventory *inventory, const struct survey_lv *lv)
+{
+	const struct inventory_mirror *mirror = mirror_find(inventory, lv->name);
+	const struct mir *mir = mirror ? mirror->mir : NULL;
+
+	if (lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS || lv->needs_mirror)
+		return inventory->survey.policy.mirrors;
+	if (!mir || accepts(mir, FINDING_LOG_AT_RISK))
+		return false;
+	return mir->log_count < 2 ||
+	       (!legs_common_array(inventory->arrays, mir) &&
+		subs_common_array(inventory->arrays, mir, mir->log_copy, mir->log_count,
+				  mir->log_count));
 }
 
 /* Both flags are set if the array that is away may hold the only complete leg. */
@@ -55,11 +89,15 @@ void policy_check_copies(struct inventory *inventory)
 	struct vg_survey *survey = &inventory->survey;
 
 	for (struct survey_lv *lv = survey->lv; lv < survey->lv + survey->lv_count; lv++) {
-		if (!survey->policy.mirrors || lv->state != POLICY_MET ||
-		    !(legs_of(mirror_find(inventory, lv->name)) & SYNCHRONIZING))
+		if (!survey->policy.mirrors || lv->state != POLICY_MET)
 			continue;
-		lv->state = POLICY_SYNCHRONIZING;
-		survey->violation_count++;
+		if (needs_move(inventory, lv))
+			lv->state = POLICY_SHARED_DOMAIN;
+		else if (needs_conversion(inventory, lv))
+			lv->state = POLICY_SINGLE_LOG;
+		else if (legs_of(mirror_find(inventory, lv->name)) & SYNCHRONIZING)
+			lv->state = POLICY_SYNCHRONIZING;
+		survey->violation_count += lv->state != POLICY_MET;
 	}
 }
 
@@ -92,27 +130,39 @@ static bool convert(const char *vg, const struct survey_lv *lv, uint32_t mirrors
 						 name } });
 }
 
+static const struct survey_lv *lv_find(const struct inventory *inventory, const char *name)
+{
+	for (uint32_t i = 0; i < inventory->survey.lv_count; i++)
+		if (!strcmp(inventory->survey.lv[i].name, name))
+			return &inventory->survey.lv[i];
+	return NULL;
+}
+
 /* Hours can pass before its turn, so the LV may have been removed or exempted. */
 static int lv_apply(struct inventory *now, const char *vg, const char *name, struct cm_errmsg *err)
 {
-	const struct inventory_mirror *mirror;
-	int r = policy_read(now, vg, err);
-	const struct survey_lv *lv = NULL;
+	bool is_converted = false, is_stuck = false;
 
-	for (uint32_t i = 0; !r && i < now->survey.lv_count; i++)
-		if (!strcmp(now->survey.lv[i].name, name))
-			lv = &now->survey.lv[i];
-	if (!lv || lv->state == POLICY_EXEMPT || !now->survey.policy.mirrors)
-		return r;
-	if (needs_conversion(lv))
-		r = convert(vg, lv, now->survey.policy.mirrors) ? policy_read(now, vg, err) :
-								  EXIT_FAILED;
-	mirror = r ? NULL : mirror_find(now, name);
-	if (!mirror)
-		return r;
-	if (legs_of(mirror) == SYNCHRONIZING)
-		synchronize(mirror);
-	return legs_of(mirror) == ALL_CURRENT ? EXIT_OK : EXIT_FAILED;
+	for (unsigned int step = 0; step < STEPS_MAX; step++) {
+		int r = policy_read(now, vg, err);
+		const struct inventory_mirror *mirror = r ? NULL : mirror_find(now, name);
+		const struct survey_lv *lv = r ? NULL : lv_find(now, name);
+
+		if (!lv || lv->state == POLICY_EXEMPT)
+			return r;
+		if (mirror && legs_of(mirror) == SYNCHRONIZING)
+			synchronize(mirror);
+		if (mirror && !is_stuck && needs_move(now, lv)) {
+			is_stuck = !legs_separate_step(now, mirror->mir);
+			continue;
+		}
+		if (!needs_conversion(now, lv))
+			return is_stuck || legs_of(mirror) != ALL_CURRENT ? EXIT_FAILED : EXIT_OK;
+		if (is_converted || !convert(vg, lv, now->survey.policy.mirrors))
+			break;
+		is_converted = true;
+	}
+	return EXIT_FAILED;
 }
 
 /* Reduces the LVs of the survey to those with work left. */
@@ -122,8 +172,9 @@ static uint32_t work_select(struct inventory *inventory)
 	uint32_t count = 0;
 
 	for (const struct survey_lv *lv = survey->lv; lv < survey->lv + survey->lv_count; lv++)
-		if (needs_conversion(lv) || (lv->state == POLICY_MET &&
-		    legs_of(mirror_find(inventory, lv->name)) != ALL_CURRENT))
+		if (needs_conversion(inventory, lv) || needs_move(inventory, lv) ||
+		    (lv->state == POLICY_MET &&
+		     legs_of(mirror_find(inventory, lv->name)) != ALL_CURRENT))
 			survey->lv[count++] = *lv;
 	/* Snapshots get the space that the other LVs leave. */
 	for (uint32_t i = count, end = count; i--;) {
@@ -140,14 +191,15 @@ static uint32_t work_select(struct inventory *inventory)
 int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
 {
 	struct inventory now = { .mem = NULL };
+	uint32_t count = work_select(inventory);
 	bool has_failed = false;
 	int r = 0;
 
-	if (!inventory->survey.policy.mirrors) {
+	if (!inventory->survey.policy.mirrors && !inventory->mirrors) {
 		cm_err_set(err, "%s has no mirror policy: set one with --mirrors 1", vg);
 		return -EINVAL;
 	}
-	for (uint32_t i = 0, count = work_select(inventory); i < count && r >= 0; i++) {
+	for (uint32_t i = 0; i < count && r >= 0; i++) {
 		const char *name = inventory->survey.lv[i].name;
 
 		printf("%s/%s: mirroring (%u of %u).\n", vg, name, i + 1, count);

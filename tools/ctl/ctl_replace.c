@@ -11,14 +11,12 @@
 
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
-#include "lib/metadata/pv_match.h"
+#include "lib/device/array_id.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_inventory.h"
-
-#define ALL_MISSING	"missing"
 
 struct replacement {
 	const char *vg;
@@ -31,15 +29,10 @@ struct replacement {
 
 /* ---- the old and the new PVs ---- */
 
-static bool word_names(const char *word, const struct inventory_pv *pv)
-{
-	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->id.is_missing;
-}
-
 static bool words_name(const struct words *words, const struct inventory_pv *pv)
 {
 	for (const char *const *word = words->word; *word; word++)
-		if (word_names(*word, pv))
+		if (inventory_pv_is_named(*word, pv))
 			return true;
 	return false;
 }
@@ -47,7 +40,7 @@ static bool words_name(const struct words *words, const struct inventory_pv *pv)
 static bool vg_has(const struct replacement *job, const char *word)
 {
 	INVENTORY_EACH(pv, job->inventory.pvs)
-		if (word_names(word, pv))
+		if (inventory_pv_is_named(word, pv))
 			return true;
 	return false;
 }
@@ -132,23 +125,65 @@ static int new_pvs_add(struct replacement *job)
 	return vg_change(job, &command);
 }
 
-/* Last, because LVM changes no PV while another is missing. */
+/* The one declared domain of all old PVs, or NULL. */
+static const char *old_domain(const struct replacement *job)
+{
+	const char *domain = NULL;
+
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_old)
+			continue;
+		if (pv->domain == pv->id.pv_uuid || (domain && strcmp(domain, pv->domain) != 0))
+			return NULL;
+		domain = pv->domain;
+	}
+	return !domain && is_domain(job, *job->old.word) ? *job->old.word + 1 : domain;
+}
+
+static bool is_on_other_domain(const struct replacement *job, const struct inventory_pv *new,
+			       const char *domain)
+{
+	struct array_ids ids = array_ids_of(new->id.pv_device);
+
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->domain != pv->id.pv_uuid && strcmp(pv->domain, domain) != 0 &&
+		    array_ids_overlap(ids.text, array_ids_of(pv->id.pv_device).text))
+			return true;
+	return false;
+}
+
+/* After the allocations, which it could forbid, and while the old PVs still tell their domain. */
 static int domain_inherit(struct replacement *job)
 {
-	struct words command = { 3, { "pvchange", "--addtag", job->old.word[0] } };
+	const char *domain = job->new.count ? old_domain(job) : NULL;
+	struct words command = { 4, { "domain", job->vg, "add", domain } };
 
-	if (job->old.count > 1 || !job->new.count || !is_domain(job, job->old.word[0]))
-		return 0;
-	INVENTORY_EACH(pv, job->inventory.pvs)
-		if (pv->is_new && pv->domain == pv->id.pv_uuid)
-			word_add(&command, pv->id.pv_device);
-	return command.count > 3 ? vg_change(job, &command) : 0;
+	INVENTORY_EACH(pv, domain ? job->inventory.pvs : NULL) {
+		if (!pv->is_new || pv->domain != pv->id.pv_uuid)
+			continue;
+		if (is_on_other_domain(job, pv, domain)) {
+			(void)fprintf(stderr, "WARNING: %s is on the array of another domain than "
+				      "%s; see cmirrorctl domain %s.\n", pv->id.pv_device, domain,
+				      job->vg);
+			continue;
+		}
+		printf("%s joins the failure domain %s.\n", pv->id.pv_device, domain);
+		word_add(&command, pv->id.pv_uuid);
+	}
+	return command.count > 4 ? vg_change(job, &command) : 0;
 }
 
 static int old_pvs_remove(struct replacement *job, bool are_missing)
 {
 	struct words command = { 2, { "vgreduce", job->vg } };
+	bool has_any = false;
+	int r;
 
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		has_any |= pv->is_old && pv->id.is_missing == are_missing;
+	r = has_any ? domain_inherit(job) : 0;
+	if (r)
+		return r;
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		if (!pv->is_old || pv->id.is_missing != are_missing)
 			continue;
@@ -164,18 +199,6 @@ static int old_pvs_remove(struct replacement *job, bool are_missing)
 	return command.count > 2 ? vg_change(job, &command) : 0;
 }
 
-/* A colon in an argument for allocation would begin an extent range. */
-static void device_add(const struct replacement *job, const struct inventory_pv *pv,
-		       struct words *command)
-{
-	char *word = dm_pool_zalloc(job->inventory.mem, 2 * strlen(pv->id.pv_device) + 1);
-
-	word_add(command, word ? word : pv->id.pv_device);
-	for (const char *at = pv->id.pv_device; word && *at; *word++ = *at++)
-		if (*at == ':')
-			*word++ = '\\';
-}
-
 /* Without any destination, LVM could choose another old PV. */
 static bool allocation_run(const struct replacement *job, struct words *command)
 {
@@ -183,7 +206,7 @@ static bool allocation_run(const struct replacement *job, struct words *command)
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (pv->is_new)
-			device_add(job, pv, command);
+			inventory_device_add(&job->inventory, pv, command);
 	if (command->count > before)
 		return command_run(command);
 	(void)fprintf(stderr, "cmirrorctl: %s has no other PV; name a new one\n", job->vg);
@@ -288,7 +311,7 @@ static bool leg_move(const struct replacement *job, const struct inventory_mirro
 
 		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
 			continue;
-		device_add(job, pv, &command);
+		inventory_device_add(&job->inventory, pv, &command);
 		if (!allocation_run(job, &command))
 			return false;
 	}
@@ -373,7 +396,7 @@ static int live_replace(struct replacement *job)
 		if (r || job->failures || !pv->is_old || !pv->is_used)
 			continue;
 		printf("%s: moving the other LVs.\n", pv->id.pv_device);
-		device_add(job, pv, &command);
+		inventory_device_add(&job->inventory, pv, &command);
 		job->failures += !allocation_run(job, &command);
 	}
 	if (!r)
@@ -396,7 +419,7 @@ static int replacement_run(struct replacement *job)
 		r = dead_replace(job);
 	if (!r && old_count)
 		r = live_replace(job);
-	if (!r)
+	if (!r && !old_count)
 		r = domain_inherit(job);
 	if (!r && old_count)
 		printf("%s no longer uses the old PV%s.\n", job->vg, old_count > 1 ? "s" : "");

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "lib/report/snapshots.h"
+#include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_map.h"
 #include "tools/ctl/ctl_region.h"
 
@@ -273,12 +274,15 @@ int verb_raw(const struct call *call, struct cm_errmsg *err)
 int verb_stats(const struct call *call, struct cm_errmsg *err)
 {
 	struct reply stats = {.count = 0};
+	json_auto_t *view = NULL;
 	struct report report;
 	struct sink sink;
 	int r, asked;
 
 	if (!call->as_metrics)
 		return verb_raw(call, err);
+	if (!*call->names)
+		(void)!cluster_view_get(&view, err);
 	asked = call_report(call, NULL, &report, err);
 	if (asked && asked != -ECONNREFUSED && asked != -ETIMEDOUT && asked != -EPROTO)
 		return asked;
@@ -286,6 +290,8 @@ int verb_stats(const struct call *call, struct cm_errmsg *err)
 		reply_free(&stats);
 	r = sink_open(&sink, call->output, err);
 	if (!r) {
+		if (view)
+			print_cluster_metrics(sink.out, view);
 		print_metrics(sink.out, asked ? NULL : &report, &stats);
 		r = sink_close(&sink, err);
 	}

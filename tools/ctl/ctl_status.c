@@ -4,6 +4,7 @@
 
 #include "lib/daemon/scrub_summary.h"
 #include "lib/report/advice.h"
+#include "lib/report/findings.h"
 #include "tools/ctl/ctl.h"
 
 #define INDENT	4u
@@ -38,6 +39,8 @@ static void head_print(const struct screen *screen, const struct report *report)
 		    report->has_module ? "module" : "no module");
 	if (*report->warning)
 		screen_note(screen, 0, INK_BAD, "WARNING: %s", report->warning);
+	if (report->lacks_clvmd)
+		screen_note(screen, 0, INK_BAD, "WARNING: " CLVMD_DOWN_TEXT);
 	if (report->protocol && report->protocol < report->protocol_max)
 		screen_note(screen, 0, INK_BUSY,
 			    "A node has an older release: protocol %u, until it is updated.",
@@ -244,7 +247,10 @@ void print_stock(const struct screen *screen, const struct report *report)
 
 static void alarm_print(const struct screen *screen, unsigned int indent, const struct alarm *alarm)
 {
-	screen_note(screen, indent, INK_BAD, "WARNING: %s: %s", alarm->lv, alarm->text);
+	bool is_critical = finding_severity(finding_of_alarm(alarm->kind)) == SEVERITY_CRITICAL;
+
+	screen_note(screen, indent, is_critical ? INK_BAD : INK_BUSY, "WARNING: %s: %s", alarm->lv,
+		    alarm->text);
 	screen_note(screen, indent + 2, INK_PLAIN, "-> %s", alarm->remedy);
 }
 

@@ -95,6 +95,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_SNAPSHOTS] = { { .look = look_snapshots }, "=", NULL },
 	[SOURCE_HEARTBEAT] = { { .look = look_heartbeat }, "=", NULL },
 	[SOURCE_QUEUEING] = { { .look = look_queueing }, "=", NULL },
+	[SOURCE_HEALTH] = { { .look = look_health }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },
 	[SOURCE_DLM_CONFIG] = { PROGRAM("dlm_tool", "dump_config"), "=", "enable_fencing" },
@@ -211,7 +212,7 @@ int facts_gather_one(struct facts *facts, enum source source)
 
 int facts_gather(struct facts *facts)
 {
-	int r = some_gather(facts, 0, SOURCE_COUNT);
+	int r = some_gather(facts, 0, SOURCE_HEALTH) ?: some_gather(facts, SOURCE_HEALTH, 1);
 
 	/* The answer comes to a socket of one name: only one lvmlockctl has it at a time. */
 	for (unsigned int tries = 1; !r && tries < LVMLOCKD_TRIES; tries++)

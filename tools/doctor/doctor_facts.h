@@ -43,6 +43,7 @@ enum source {
 	SOURCE_SNAPSHOTS,
 	SOURCE_HEARTBEAT,	/* doctor_heartbeat.h */
 	SOURCE_QUEUEING,	/* doctor_queueing.h */
+	SOURCE_HEALTH,		/* last: beside the others, it could miss its deadline */
 	SOURCE_COUNT
 };
 
@@ -118,13 +119,14 @@ int look_commands(FILE *out);
 /* mirror=DM_NAME is_suspended; and of what lies on one: use=mount|swap|fstab where type options on.
  * By sysfs and the uuids of the legs: device-mapper would ask cmirrord. */
 int look_devices(FILE *out);
-/* mirror=VG/LV log no_table log_format log_copies [shared_pv] [degraded=LOG];
- * advice=VG/LV is_critical text remedy */
+/* mirror=VG/LV [degraded=LOG]; advice=VG/LV is_critical text remedy */
 int look_legs(FILE *out);
 void look_legs_in(const struct report *report, FILE *out);
 /* No keys; it fails if the directory of the witness files is unusable. */
 int look_witness(FILE *out);
 /* snapshot=VG/LV is_critical text remedy; the texts are empty if it is healthy */
 int look_snapshots(FILE *out);
+/* summary; problem=KIND severity text advice */
+int look_health(FILE *out);
 
 #endif

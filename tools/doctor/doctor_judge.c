@@ -28,6 +28,7 @@ static const struct {
 	{ "mirrors", check_mirrors },	{ "mounts", check_mounts },
 	{ "logs", check_logs },		{ "witness", check_witness },
 	{ "snapshots", check_snapshots }, { "queueing", check_queueing },
+	{ "health", check_health },
 };
 
 int doctor_judge(const struct facts *facts, struct findings *findings)

@@ -7,6 +7,7 @@
 #ifndef CM_TOOLS_DOCTOR_JUDGE_H
 #define CM_TOOLS_DOCTOR_JUDGE_H
 
+#include "lib/report/finding_table.h"
 #include "tools/common/ctl_screen.h"
 #include "tools/doctor/doctor_facts.h"
 
@@ -133,8 +134,11 @@ void check_nodes(struct judge *j);
 void check_versions(struct judge *j);
 void check_conf(struct judge *j);
 void check_machine_id(struct judge *j);
-/* ---- doctor_legs.c ---- */
+/* ---- doctor_health.c ---- */
+enum verdict verdict_of(enum severity severity);
 void check_logs(struct judge *j);
+void check_health(struct judge *j);
+/* ---- doctor_legs.c ---- */
 void check_witness(struct judge *j);
 /* ---- doctor_mirrors.c ---- */
 void check_mirrors(struct judge *j);

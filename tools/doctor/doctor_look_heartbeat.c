@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include <errno.h>
-#include <glob.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -9,42 +7,17 @@
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/o2cb_conf.h"
+#include "lib/device/array_id.h"
 #include "tools/doctor/doctor_heartbeat.h"
 #include "tools/doctor/doctor_look.h"
 
-static bool first_match(const char *dir, const char *pattern, char path[PATH_MAX])
-{
-	char whole[PATH_MAX + 64];
-	glob_t found;
-	bool is_found;
-
-	snprintf(whole, sizeof(whole), "%s/%s", dir, pattern);
-	if (glob(whole, 0, NULL, &found))
-		return false;
-	is_found = realpath(found.gl_pathv[0], path);
-	globfree(&found);
-	return is_found;
-}
-
 void look_array(const char *dir, char name[ARRAY_NAME_BYTES])
 {
-	static const char *const attributes[] = {
-		"device/subsysnqn",
-		"device/../../iscsi_session/*/targetname",
-		"device/../fc_transport/*/node_name",
-	};
-	char path[PATH_MAX];
+	struct array_ids ids = array_ids_at(dir);
+	const char *colon = (strncmp(ids.text, "disk:", 5) ? strchr : strrchr)(ids.text, ':');
 
-	if (first_match(dir, "slaves/*", path) ||
-	    (first_match(dir, "partition", path) && first_match(dir, "..", path))) {
-		look_array(path, name);
-		return;
-	}
-	for (size_t i = 0; i < CM_ARRAY_COUNT(attributes); i++)
-		if (first_match(dir, attributes[i], path) &&
-		    *look_text(name, ARRAY_NAME_BYTES, "%s", path))
-			return;
-	snprintf(name, ARRAY_NAME_BYTES, "%s", realpath(dir, path) ? basename(path) : "");
+	ids.text[strcspn(ids.text, " ")] = '\0';
+	(void)snprintf(name, ARRAY_NAME_BYTES, "%s", colon ? colon + 1 : "");
 }
 
 static void print_line(void *out, const char *key, const char *value)

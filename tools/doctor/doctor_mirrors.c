@@ -111,6 +111,11 @@ static bool clvmd_judge(struct judge *j)
 	return fact_find(j->facts, SOURCE_CLVMD, "parked", "1");
 }
 
+static enum verdict alarm_verdict(const struct object *alarm)
+{
+	return verdict_of(finding_severity(finding_of_alarm(object_get(alarm, "alarm"))));
+}
+
 void check_mirrors(struct judge *j)
 {
 	struct names active = { .count = 0 }, suspended = { .count = 0 };
@@ -122,8 +127,8 @@ void check_mirrors(struct judge *j)
 			  object_get(advice, "text"), object_get(advice, "remedy"));
 	count = logs_judge(j);
 	FACT_EACH(alarm, j->facts, SOURCE_ALARMS, "alarm")
-		judge_problem(j, "%s: %s\n%s", object_get(alarm, "lv"), object_get(alarm, "text"),
-			      object_get(alarm, "remedy"));
+		judge_say(j, alarm_verdict(alarm), "%s: %s\n%s", object_get(alarm, "lv"),
+			  object_get(alarm, "text"), object_get(alarm, "remedy"));
 	FACT_EACH(mirror, j->facts, SOURCE_DEVICES, "mirror") {
 		names_add(&active, lv_name(object_get(mirror, "mirror")).text);
 		if (object_number(mirror, "is_suspended"))
@@ -138,6 +143,7 @@ void check_mirrors(struct judge *j)
 			      "and the others will have this node fenced", active.text);
 	if (!judge_needs(j, SOURCE_CMIRRORD, "cmirrord"))
 		return;
+	(void)judge_wants(j, SOURCE_LEGS, "the legs");
 	if (count)
 		judge_ok(j, "%u active here, in sync", count);
 	judge_ok(j, "none is active here");

@@ -3,8 +3,7 @@
 
 #include <ctype.h>
 
-/* A ctrl_loss_tmo up to this long ends the wait soon enough. The kernel's default is 600 s. */
-#define CTRL_LOSS_MAX_S 60U
+#include "lib/device/queueing.h"
 
 static bool is_number(const struct object *object, const char *key)
 {
@@ -30,9 +29,8 @@ static void maps_judge(struct judge *j)
 
 static bool fails_fast(const struct object *controller)
 {
-	return is_number(controller, "fast_io_fail_tmo") ||
-	       (is_number(controller, "ctrl_loss_tmo") &&
-		object_number(controller, "ctrl_loss_tmo") <= CTRL_LOSS_MAX_S);
+	return nvme_fails_fast(object_get(controller, "fast_io_fail_tmo"),
+			       object_get(controller, "ctrl_loss_tmo"));
 }
 
 /* One reconnecting controller is enough to make a namespace queue: nvme_available_path(). */

@@ -17,6 +17,7 @@
 #include "lib/edit/mir_store.h"
 #include "lib/format/snap_store.h"
 #include "lib/mirror/offline_pvs.h"
+#include "lib/mirror/pv_arrays.h"
 #include "lib/mirror/vg_policy.h"
 #include "lib/store/bdev.h"
 
@@ -95,7 +96,9 @@ static int mirror_try(const struct work *w, const char *name, struct vg_model *m
 		      char **mirrored, struct cm_errmsg *err)
 {
 	const char *offline = offline_pvs_read(model, w->lv);
-	struct spread_request request = { .offline = "" };
+	struct pv_arrays *arrays = pv_arrays_read(model->text, w->vg);
+	struct spread_request request = { .offline = "", .named.arrays = arrays };
+	struct mir *store = NULL;
 	struct mir_src *src = &model->src;
 	int r;
 
@@ -105,6 +108,12 @@ static int mirror_try(const struct work *w, const char *name, struct vg_model *m
 			request.offline = mir_src_join(src, request.offline, pv->uuid) ?: "";
 	commit_log_named_pvs(w->change.log_pvs, &request.named);
 	r = mir_edit_store(model->text, w->vg, name, w->change.store_legs, request, mirrored, err);
+	if (!r && arrays && !mir_from_text(*mirrored, w->vg, name, &store, err) &&
+	    legs_common_array(arrays, store))
+		work_say("line WARNING: Two legs of the snapshot share an array, and fail "
+			 "together; see cmirrorctl domain %s.", w->vg);
+	mir_free(store);
+	free(arrays);
 	return r ? r : store_prepare(w, name, *mirrored, offline, err);
 }
 

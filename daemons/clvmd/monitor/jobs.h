@@ -4,6 +4,7 @@
 #define CM_CLVMD_JOBS_H
 
 #include "daemons/clvmd/planner/planner.h"
+#include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/work.h"
 
 struct job_run {
@@ -58,13 +59,9 @@ uint64_t leg_next_to_compare(const struct model_lv *lv, const struct mir *mir, u
 int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
 		struct cm_errmsg *err) CM_MUST_CHECK;
 
-/*
- * jobs_healing.c: may give @mir this node's paths from @copies, and read its log. @lv: or NULL.
- * *@offline is the mask of the stale legs that were taken offline.
- */
-struct metadata_copies;
+/* jobs_healing.c: may give @mir this node's paths from @copies, and read its log. @lv: or NULL. */
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
-			      const struct metadata_copies *copies, uint32_t *offline);
+			      const struct metadata_copies *copies, struct marked_legs *legs);
 
 /* jobs_healing.c: a temporary activation, under the rules of healing. -EAGAIN: not now. */
 int healing_activate(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;

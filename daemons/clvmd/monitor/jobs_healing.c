@@ -26,27 +26,29 @@
 #define SECOND_LOOK_MS	3000
 
 enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
-			      const struct metadata_copies *copies, uint32_t *offline)
+			      const struct metadata_copies *copies, struct marked_legs *legs)
 {
 	uint32_t marked = stale_legs_marked(mir), missing;
 	struct leg_view view;
 
-	*offline = 0;
+	*legs = (struct marked_legs){ 0 };
 	mir_legs_get(mir, &view.legs);
 	if (!marked)
 		return STALE_NONE;
 	if (lv && lv_is_active(lv)) {
-		*offline = marked & lv->legs.states.offline;
+		legs->dropped = marked & ~lv->legs.states.live;
+		legs->offline = marked & lv->legs.states.offline;
 		return lv->is_temporary ? STALE_HEALABLE : STALE_ABSENT;
 	}
 	mir_locate(mir, copies);
 	missing = mir_legs_missing(mir, &view.legs);
+	leg_view_read(mir, &view);
+	legs->dropped = marked & leg_view_down(&view);
 	/* An activation would fail a current leg that is missing. */
 	if (missing & ~marked)
 		return STALE_ABSENT;
-	leg_view_read(mir, &view);
-	*offline = view.is_diverged ? 0 : marked & view.states.offline;
-	if (missing == marked && *offline != marked)
+	legs->offline = view.is_diverged ? 0 : marked & view.states.offline;
+	if (missing == marked && legs->offline != marked)
 		return STALE_ABSENT;
 	return !view.is_diverged && (marked & ~missing & ~view.states.offline) ? STALE_HEALABLE :
 										 STALE_OFFLINE;

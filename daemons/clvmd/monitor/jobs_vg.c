@@ -174,7 +174,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 {
 	struct model_lv *lv = model_lv_find(pass->run->model, mir->dm_uuid);
 	struct redundancy redundancy = redundancy_of(mir);
-	uint32_t offline;
+	struct marked_legs marked;
 
 	listing->is_understood = true;
 	listing->snapshot_count = mir->snapshot_count;
@@ -182,8 +182,8 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
 	listing->placement = leg_placement_of(mir);
-	listing->stale = staleness_read(lv, mir, pass->copies, &offline);
-	inventory_add(pass->inventory, mir, offline);
+	listing->stale = staleness_read(lv, mir, pass->copies, &marked);
+	inventory_add(pass->inventory, mir, marked);
 	if (!listing->stale)
 		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies, listing);
 	if (mir->is_store)
@@ -191,6 +191,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->has_merge = mir->merging && !mir->merging->is_marked_invalid;
 	if (pass->run->vg->lockspace && !(lv && lv_is_active(lv))) {
 		mir_locate(mir, pass->copies);
+		inventory_add_stores(pass->inventory, pass->previous, mir, lv);
 		/* dm-snapshot, which merges, would give up a snapshot whose store is away. */
 		for (uint32_t i = 0; listing->has_merge && i < mir->snapshot_count; i++)
 			listing->has_merge = mir->snapshot[i].is_marked_invalid ||
@@ -277,6 +278,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);
+	inventory_add_devices(pass.inventory, pass.previous, pass.copies);
 	doc_set_number(pass.inventory, "stamp", view->newest->stamp);
 	doc_set_number(pass.inventory, "stops", run->model->stops);
 	pass.is_complete &= !inventory_save(pass.inventory, run->vg->name);

@@ -41,7 +41,7 @@ static void sync_note(struct model_lv *lv)
 		return;
 	if (lv->listed_ms > lv->changed_ms)
 		lv->was_synced = lv->listing.is_synced;
-	lv->vg->sum.has_inactive_mirror |= lv->listing.legs > 1;
+	lv->vg->sum.has_inactive_mirror |= lv->listing.legs > 1 || lv->listing.snapshot_count;
 }
 
 void vg_summarize(struct plan *plan, struct model_lv *lv)

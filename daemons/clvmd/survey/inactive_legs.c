@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * inactive_legs.c - whether an inactive mirror is in sync. An interrupted copy may leave no stale
- * mark, so that only the log shows it.
+ * inactive_legs.c - what only the disks tell of an inactive LV. An interrupted copy may leave no
+ * stale mark, and a full snapshot no tag.
  */
 #include <errno.h>
 #include <sys/param.h>
@@ -11,6 +11,7 @@
 #include "lib/format/disk.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/store_read.h"
 #include "lib/mirror/sub_read.h"
 
 #define FEW_LOGS	16U
@@ -44,7 +45,7 @@ static int page_import(const struct mir *mir, const struct mir_sub *copy,
  * Returns 1 if some region is out of sync, 0 if none is, or an error of sub_read(). Dirty bits do
  * not count: all current legs have every write that was acknowledged.
  */
-static int bitmap_check(const struct mir *mir, const struct mir_sub *copy)
+static int bitmap_check(const struct mir *mir, const struct mir_sub *copy, uint32_t *seal)
 {
 	uint8_t page[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
 	int r = sub_read(copy, 0, page, sizeof(page));
@@ -57,6 +58,7 @@ static int bitmap_check(const struct mir *mir, const struct mir_sub *copy)
 	if (r)
 		return r;
 	disk_classic_decode(page, mir->log_uuid, &header);
+	*seal = header.seal;
 	if (header.kind == DISK_CLASSIC_FOREIGN ||
 	    disk_geom_init(&geom, copy->len_sect * 512, mir_region_count(mir),
 			   mir->region_size_sect, 1, &ignored))
@@ -76,7 +78,7 @@ static int bitmap_check(const struct mir *mir, const struct mir_sub *copy)
 /* NULL if a PV of the mirror is out of reach, which is a problem of its own. */
 static json_t *log_read(const struct mir *mir, const struct metadata_copies *copies)
 {
-	uint32_t behind = 0, nr;
+	uint32_t behind = 0, seal = DISK_SEAL_ALL, nr;
 	struct leg_view view;
 	json_t *log;
 	int r = 0;
@@ -90,10 +92,15 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 	nr = leg_next(view.unreadable ?: view.legs.set.logs & view.states.current, 0);
 	/* The bitmap of a move also has what its temporary leg lacks. */
 	if (view.unreadable || (!behind && !mir->move))
-		r = bitmap_check(mir, &mir->log_copy[nr < LEGS_MAX ? view.legs.copy[nr] : 0]);
+		r = bitmap_check(mir, &mir->log_copy[nr < LEGS_MAX ? view.legs.copy[nr] : 0],
+				 &seal);
 	if (r == -ENODEV)
 		return NULL;
+	if (r > 0 && (view.states.gen ? leg_view_needs_first(mir, &view) : !seal))
+		behind |= mir_real_legs(mir) & ~leg_bit(0);
 	log = json_object();
+	if (!view.states.gen && seal != DISK_SEAL_ALL)
+		doc_set(log, "unrecorded", json_true());
 	doc_set_number(log, "read_ms", cm_clock_ms());
 	doc_set_number(log, "behind", behind);
 	if (r < 0 || view.unreadable)
@@ -104,9 +111,9 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 }
 
 /* With many logs, reading all of them after each commit would slow LVM's commands. */
-static bool is_recent(const json_t *log, const json_t *previous)
+static bool is_recent(const json_t *log, const json_t *all)
 {
-	uint64_t count = json_object_size(doc_get(previous, "logs"));
+	uint64_t count = json_object_size(all);
 	uint64_t keep_ms = count > FEW_LOGS ? MIN(count * KEEP_PER_LOG_MS, KEEP_MAX_MS) : 0;
 
 	return cm_clock_ms() < doc_number(log, "read_ms") + keep_ms;
@@ -122,7 +129,8 @@ void inventory_add_log(json_t *inventory, const json_t *previous, const struct m
 
 	if (!mir->has_log || mir->is_new || (lv && lv_may_have_devices(lv)))
 		return;
-	if (!is_unchanged || doc_get(known, "fault") || !is_recent(known, previous))
+	if (!is_unchanged || doc_get(known, "fault") ||
+	    !is_recent(known, doc_get(previous, "logs")))
 		log = log_read(mir, copies);
 	if (!log && is_unchanged)
 		log = json_incref(known);
@@ -132,4 +140,26 @@ void inventory_add_log(json_t *inventory, const json_t *previous, const struct m
 	listing->is_synced = log && !doc_get(log, "fault");
 	/* An activation would fail a leg that is missing. */
 	listing->is_unsynced = doc_is(log, "fault", "unsynced") && !leg_subs_missing(mir);
+}
+
+void inventory_add_stores(json_t *inventory, const json_t *previous, const struct mir *mir,
+			  const struct model_lv *lv)
+{
+	const json_t *valid = doc_get(previous, "valid_stores");
+	uint64_t input = lv ? lv->serial : 0;
+
+	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
+		const char *uuid = mir->snapshot[i].dm_uuid;
+		json_t *known = doc_get(valid, uuid), *next = doc_child(inventory, "valid_stores");
+
+		if (known && doc_number(known, "input") == input && is_recent(known, valid)) {
+			doc_set(next, uuid, json_incref(known));
+		} else if (store_is_invalid(&mir->snapshot[i])) {
+			doc_set(doc_get(doc_get(inventory, "snapshots"), uuid), "invalid",
+				json_true());
+		} else {
+			doc_set_number(doc_child(next, uuid), "input", input);
+			doc_set_number(doc_child(next, uuid), "read_ms", cm_clock_ms());
+		}
+	}
 }

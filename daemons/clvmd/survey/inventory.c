@@ -6,11 +6,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/device/array_id.h"
+#include "lib/metadata/metadata_copies.h"
 #include "lib/metadata/move.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/vg_survey.h"
+#include "lib/report/finding_table.h"
 
 static json_t *lv_add(json_t *lvs, const char *dm_uuid, const struct mir *mir, const char *name)
 {
@@ -71,8 +74,9 @@ static json_t *move_of(const struct move *move)
 	return plan;
 }
 
-void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
+void inventory_add(json_t *inventory, const struct mir *mir, struct marked_legs marked)
 {
+	struct mir_legs legs;
 	json_t *lv;
 
 	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
@@ -91,7 +95,12 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 		return;
 	lv = lv_add(doc_child(inventory, "mirrors"), mir->dm_uuid, mir, mir->lv_name);
 	doc_set_number(lv, "size_bytes", mir->len_sect * 512);
-	doc_set(lv, "legs", legs_of(mir, offline));
+	doc_set(lv, "legs", legs_of(mir, marked.offline));
+	mir_legs_get(mir, &legs);
+	if (legs.set.images & ~legs.set.logs)
+		doc_set_number(lv, "without_log", legs.set.images & ~legs.set.logs);
+	if (marked.dropped)
+		doc_set_number(lv, "dropped", marked.dropped);
 	if (mir_depends_on_one_pv(mir))
 		doc_set(lv, "one_pv", json_true());
 	if (mir->is_new)
@@ -102,16 +111,44 @@ void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline)
 		doc_set(lv, "move", move_of(mir->move));
 }
 
+static void acceptances_add(json_t *vg, const struct dm_config_node *lv)
+{
+	size_t len = strlen(POLICY_TAG_ACCEPT);
+
+	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
+		if (tag->type == DM_CFG_STRING && !strncmp(tag->v.str, POLICY_TAG_ACCEPT, len))
+			doc_set_add(doc_child(doc_child(vg, "accepted"), lv->key),
+				    tag->v.str + len);
+	if (mir_src_has_word(lv, "tags", POLICY_TAG_EXEMPT))
+		doc_set_number(doc_child(vg, "exempt"), lv->key, 1);
+}
+
+static bool is_accepted(const json_t *kinds, enum policy_state state)
+{
+	if (state == POLICY_SINGLE_LOG)
+		return doc_get(kinds, finding_kind(FINDING_LOG_AT_RISK));
+	return state == POLICY_SHARED_DOMAIN &&
+	       (doc_get(kinds, finding_kind(FINDING_LEGS_SHARE_ARRAY)) ||
+		doc_get(kinds, finding_kind(FINDING_LEGS_SHARE_PV)));
+}
+
 static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
 {
+	json_t *vg = doc_get(inventory, "vg");
 	struct vg_survey survey;
 
 	if (vg_survey_from_tree(tree, src->vg_name, &survey, src->err))
 		return;
-	doc_set_number(doc_get(inventory, "vg"), "mirror_free_bytes", survey.mirror_free_bytes);
-	for (uint32_t i = 0; survey.violation_count && i < survey.lv_count; i++)
-		if (policy_state_violates(survey.lv[i].state))
-			doc_set_add(doc_child(inventory, "violations"), survey.lv[i].name);
+	doc_set_number(vg, "mirror_free_bytes", survey.mirror_free_bytes);
+	for (uint32_t i = 0; survey.policy.mirrors && i < survey.lv_count; i++) {
+		const struct survey_lv *lv = &survey.lv[i];
+
+		if (lv->needs_mirror)
+			doc_set_add(doc_child(vg, "bare_stores"), lv->name);
+		if (policy_state_violates(lv->state) &&
+		    !is_accepted(doc_get(doc_get(vg, "accepted"), lv->name), lv->state))
+			doc_set_add(doc_child(inventory, "violations"), lv->name);
+	}
 	vg_survey_free(&survey);
 }
 
@@ -130,11 +167,36 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 	for (node = src->pvs->child; node; node = node->sib) {
 		const char *uuid = dm_config_find_str(node->child, "id", "");
 		const char **tags = mir_src_tags(src, &node, 1);
+		json_t *pv = doc_child(doc_child(vg, "pvs"), uuid);
 
-		doc_set_text(doc_child(doc_child(vg, "pvs"), uuid), "domain",
+		doc_set_text(pv, "domain",
 			     vg_tags && tags ? domain_of_pv(vg_tags, tags, NULL) : NULL);
+		if (mir_src_has_word(node, "flags", "MISSING"))
+			doc_set(pv, "marked_missing", json_true());
 	}
+	for (const char **tag = vg_tags; tag && *tag; tag++)
+		if (domain_declared_by(*tag))
+			doc_set_add(doc_child(vg, "domains"), domain_declared_by(*tag));
+	for (node = src->lvs ? src->lvs->child : NULL; node; node = node->sib)
+		acceptances_add(vg, node);
 	policy_add(inventory, src, tree);
+	inventory_add_plain(inventory, src);
+}
+
+void inventory_add_devices(json_t *inventory, const json_t *previous,
+			   const struct metadata_copies *copies)
+{
+	const json_t *known = doc_get(doc_get(previous, "vg"), "pvs");
+
+	DOC_EACH_MEMBER(pv, doc_get(doc_get(inventory, "vg"), "pvs")) {
+		const struct metadata_copy *copy = metadata_copies_find(copies, DOC_KEY(pv));
+
+		doc_copy(pv, doc_get(known, DOC_KEY(pv)), "ids", "lacks_metadata", NULL);
+		if (!copy || copy->is_missing)
+			continue;
+		doc_set_text(pv, "ids", array_ids_of(copy->path).text);
+		doc_set(pv, "lacks_metadata", json_boolean(!copy->stamp));
+	}
 }
 
 int inventory_save(const json_t *inventory, const char *vg)

@@ -14,8 +14,14 @@
 #define INVENTORY_VG_FORMAT	INVENTORY_DIR "/%s.vg"
 #define INVENTORY_PROBES	INVENTORY_DIR "/probes"
 
-/* Adds a mirror or an origin to the object @inventory. @offline: a mask of legs. Pure. */
-void inventory_add(json_t *inventory, const struct mir *mir, uint32_t offline);
+/* Of the legs with a stale mark, as masks. */
+struct marked_legs {
+	uint32_t offline;
+	uint32_t dropped;	/* the log shows that the mirror has run without them */
+};
+
+/* Adds a mirror or an origin to the object @inventory. Pure. */
+void inventory_add(json_t *inventory, const struct mir *mir, struct marked_legs marked);
 /*
  * If @mir is inactive here, adds its leg states from @previous or from its log, and sets in
  * @listing whether it is in sync. @lv: or NULL.
@@ -24,8 +30,16 @@ struct metadata_copies;
 void inventory_add_log(json_t *inventory, const json_t *previous, const struct mir *mir,
 		       const struct model_lv *lv, const struct metadata_copies *copies,
 		       struct lv_listing *listing);
+/* Reads from the stores of an inactive, located origin whether they have overflowed. */
+void inventory_add_stores(json_t *inventory, const json_t *previous, const struct mir *mir,
+			  const struct model_lv *lv);
 /* Adds the VG, its PVs and the remaining LVs. @src is open, or has failed for lack of LVs. Pure. */
 void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree);
+/* A part of that: the PVs below each visible LV that is neither a mirror nor a snapshot. */
+void inventory_add_plain(json_t *inventory, const struct mir_src *src);
+/* After that: the array and metadata area of each PV, from @previous if it is missing. */
+void inventory_add_devices(json_t *inventory, const json_t *previous,
+			   const struct metadata_copies *copies);
 /* On failure the old file is removed, so that the VG is reported as unknown. 0 or -EIO. */
 int inventory_save(const json_t *inventory, const char *vg);
 json_t *inventory_load(const char *vg);	/* or NULL */

@@ -44,6 +44,7 @@ void probes_save(const struct model *model)
 	const struct model_vg *vg;
 
 	doc_set_number(probes, "time_ms", model->tick_ms);
+	doc_set_number(probes, "no_path_timeout", model->no_path_timeout_s);
 	doc_set(probes, "is_local", json_boolean(model->is_local_provider));
 	doc_set(probes, "is_list_stuck", json_boolean(vg_list_is_stuck(model, model->tick_ms)));
 	dm_list_iterate_items(vg, &model->vgs)

@@ -171,9 +171,9 @@ void survey_shared_vgs(json_t *doc, const json_t *probes)
 	uint64_t read_age_ms = cm_clock_ms() - doc_number(list, "read_ms"), time_ms = wall_ms();
 
 	if (!doc_get(list, "read_ms") || doc_flag(probes, "is_list_stuck"))
-		survey_finding(doc, "vg-unknown", SEVERITY_UNKNOWN,
-			       "clvmd has no current list of the shared VGs",
-			       "if this lasts, check whether pvs hangs or fails there");
+		survey_finding(doc, FINDING_VG_UNKNOWN,
+			       "if this lasts, check whether pvs hangs or fails there",
+			       "clvmd has no current list of the shared VGs");
 	DOC_EACH_MEMBER(from, doc_get(list, "vgs")) {
 		json_t *vg = doc_child(doc_child(doc, "shared_vgs"), DOC_KEY(from));
 		uint64_t age_ms = time_ms - MIN(time_ms, doc_number(from, "time_ms"));

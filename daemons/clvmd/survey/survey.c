@@ -29,6 +29,8 @@ static void node_add(json_t *doc, const struct report *report)
 			doc_set(survey_peer(doc, node->nodeid, node->name),
 				node->state == REPORT_NODE_UP ? "member" : "lost", json_true());
 	}
+	for (char *rest = strdupa(report->proxy_for); rest && *rest;)
+		doc_set_add(doc_child(doc, "proxy_for"), strsep(&rest, ","));
 	if (report->is_kernel_silent)
 		survey_daemon_failed(doc, "device-mapper", NULL, -ETIMEDOUT);
 }
@@ -99,6 +101,7 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 
 	(void)mallopt(M_TOP_PAD, HEAP_STEP_BYTES);
 	survey_pvs_ask(&checks, probes);
+	survey_settings_ask(&checks, probes);
 	checks_add(&checks, "csnapd", csnapd_check, CSNAPD_SOCKET);
 	if (is_clustered)
 		survey_daemons_ask(&checks);
@@ -108,6 +111,7 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	if (!doc_flag(probes, "is_local"))
 		survey_shared_vgs(doc, probes);
 	survey_pvs(doc, &checks, probes);
+	survey_settings(doc, &checks);
 	if (is_clustered)
 		survey_daemons(doc, &checks);
 	text = doc_pack(doc);

@@ -12,6 +12,7 @@ extern const struct work_ops work_survey_ops;
 
 /* These add the checks that the functions below wait for. @probes is INVENTORY_PROBES. */
 void survey_pvs_ask(struct checks *checks, const json_t *probes);
+void survey_settings_ask(struct checks *checks, const json_t *probes);
 void survey_daemons_ask(struct checks *checks);
 
 /* Each adds its part to the report @doc, in this order. */
@@ -20,6 +21,7 @@ void survey_storage(json_t *doc, const json_t *probes);
 void survey_volumes(json_t *doc, struct report *report, uint64_t end_ms);
 void survey_shared_vgs(json_t *doc, const json_t *probes);
 void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes);
+void survey_settings(json_t *doc, struct checks *checks);
 void survey_daemons(json_t *doc, struct checks *checks);
 
 /*
@@ -28,8 +30,9 @@ void survey_daemons(json_t *doc, struct checks *checks);
  */
 json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const char *dm_uuid));
 
-json_t *survey_finding(json_t *doc, const char *kind, enum severity severity, const char *text,
-		       const char *advice);
+/* With NULL for @advice, that of the table. */
+json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt,
+		       ...) CM_PRINTF(4, 5);
 /* @result: -ECONNREFUSED if it is not running, or another error. */
 void survey_daemon_failed(json_t *doc, const char *name, const char *unit, int result);
 json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name);

@@ -8,10 +8,11 @@
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/cluster/clu_dlmcontrol.h"
-#include "lib/cluster/nodelist.h"
+#include "lib/cluster/membership.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/daemon/pidfile.h"
+#include "lib/device/array_id.h"
 #include "lib/locking/lvmlockd.h"
 
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
@@ -20,34 +21,31 @@
 #define DLM_RECOVERY_FORMAT	"/sys/kernel/dlm/lvm_%s/recover_status"
 #define DLM_RS_DONE		0x40UL	/* fs/dlm/dlm_internal.h */
 
-json_t *survey_finding(json_t *doc, const char *kind, enum severity severity, const char *text,
-		       const char *advice)
+json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)
 {
-	json_t *finding = doc_append(doc_get(doc, "findings") ?:
-				     doc_set(doc, "findings", json_array()), json_object());
+	json_t *finding = doc_append(doc_array(doc, "findings"), json_object());
+	char text[2048];
+	va_list args;
 
-	doc_set_text(finding, "kind", kind);
-	doc_set_text(finding, "severity", severity_word(severity));
+	va_start(args, fmt);
+	(void)vsnprintf(text, sizeof(text), fmt, args);
+	va_end(args);
+	doc_set_text(finding, "kind", finding_kind(id));
+	doc_set_text(finding, "severity", severity_word(finding_severity(id)));
 	doc_set_text(finding, "text", text);
-	doc_set_text(finding, "advice", advice);
+	doc_set_text(finding, "advice", advice ?: finding_advice(id, NULL, NULL).text);
 	return finding;
 }
 
 void survey_daemon_failed(json_t *doc, const char *name, const char *unit, int result)
 {
-	json_t *finding;
-
-	if (result == -ECONNREFUSED) {
-		finding = survey_finding(doc, "daemon-down", SEVERITY_CRITICAL, NULL, NULL);
-		doc_printf(finding, "text", "%s is not running", name);
-		doc_printf(finding, "advice", "run cmirrorctl doctor there, and see "
-			   "systemctl status %s", unit);
-	} else {
-		finding = survey_finding(doc, "daemon-silent", SEVERITY_UNKNOWN, NULL,
-					 "if this lasts, run cmirrorctl doctor there");
-		doc_printf(finding, "text", "%s %s", name, result == -EPROTO ?
-			   "sent no usable report, and may need a restart" : "does not answer");
-	}
+	if (result == -ECONNREFUSED)
+		survey_finding(doc, FINDING_DAEMON_DOWN,
+			       finding_advice(FINDING_DAEMON_DOWN, NULL, unit).text,
+			       "%s is not running", name);
+	else
+		survey_finding(doc, FINDING_DAEMON_SILENT, NULL, "%s %s", name, result == -EPROTO ?
+			       "sent no usable report, and may need a restart" : "does not answer");
 }
 
 json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name)
@@ -64,39 +62,58 @@ json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name)
 
 /* ---- the checks, whose answers are parts of a report ---- */
 
+/* Over TCP, the DLM uses only the first address of a node. */
+static void links_judge(json_t *doc, uint32_t links_down)
+{
+	for (uint32_t link = 0; links_down >> link; link++)
+		if (links_down >> link & 1)
+			survey_finding(doc, FINDING_LINK_DOWN, NULL, "corosync link %u is down%s",
+				       link, link ? "" : "; locks hang if the DLM uses it");
+}
+
 static int corosync_check(const char *unused, json_t *doc)
 {
+	struct membership state;
 	struct nodelist list;
 
 	(void)unused;
 	if (nodelist_read(&list))
-		survey_finding(doc, "daemon-silent", SEVERITY_UNKNOWN,
-			       "corosync's nodelist cannot be read",
-			       "check that corosync.conf gives each node a nodeid");
-	for (uint32_t i = 0; i < list.count; i++)
-		doc_set(survey_peer(doc, list.node[i].id, list.node[i].name), "member",
-			json_boolean(list.node[i].is_member));
+		survey_finding(doc, FINDING_DAEMON_SILENT,
+			       "check that corosync.conf gives each node a nodeid",
+			       "corosync's nodelist cannot be read");
+	membership_read(&list, &state);
+	for (uint32_t i = 0; i < list.count; i++) {
+		json_t *peer = survey_peer(doc, list.node[i].id, list.node[i].name);
+
+		doc_set(peer, "member", json_boolean(list.node[i].is_member));
+		doc_set_number(peer, "votes", state.node_votes[i]);
+	}
+	doc_set(doc, "quorum", json_pack("{sI sI sI}", "votes", (json_int_t)state.votes, "needed",
+					 (json_int_t)state.quorum, "tie_breaker",
+					 (json_int_t)state.tie_breaker));
+	links_judge(doc, state.links_down);
 	return 0;
 }
 
 static void heartbeat_judge(json_t *doc, const struct object *object)
 {
-	const char *state = object_get(object, "state");
-	const char *advice = "see cmirrorctl region status, and run cmirrorctl doctor there";
+	const char *state = object_get(object, "state"), *device = object_get(object, "device");
+	bool has_failed = !strcmp(state, "failed");
 
 	if (object_is(object, "cluster") && strcmp(state, "member") != 0)
-		doc_printf(survey_finding(doc, "heartbeat", SEVERITY_WARNING, NULL, advice),
-			   "text", "cmirror-dlmd is %s", state);
-	if (object_is(object, "region") && !strcmp(state, "failed"))
-		doc_printf(survey_finding(doc, "heartbeat", SEVERITY_WARNING, NULL,
-					  "restore the device: a node is reset without a majority "
-					  "of the cluster regions"),
-			   "text", "the heartbeat on %s has failed", object_get(object, "device"));
+		survey_finding(doc, FINDING_HEARTBEAT, NULL, "cmirror-dlmd is %s", state);
+	if (object_is(object, "region") && has_failed)
+		survey_finding(doc, FINDING_HEARTBEAT, "restore the device: a node is reset "
+			       "without a majority of the cluster regions",
+			       "the heartbeat on %s has failed", device);
+	if (object_is(object, "region") && object_number(object, "is_cluster_region"))
+		doc_append(doc_array(doc, "regions"),
+			   json_pack("{ss sb}", "ids", array_ids_of(device).text, "failed",
+				     has_failed));
 	if (object_is(object, "node") &&
 	    (!strcmp(state, "awaiting-fencing") || !strcmp(state, "unreachable")))
-		doc_printf(survey_finding(doc, "heartbeat", SEVERITY_CRITICAL, NULL, advice),
-			   "text", "the heartbeat shows %s as %s", object_get(object, "node"),
-			   state);
+		survey_finding(doc, FINDING_HEARTBEAT_LOST, NULL, "the heartbeat shows %s as %s",
+			       object_get(object, "node"), state);
 }
 
 /* A thread answers, under a mutex that the main loop holds while it works. */
@@ -145,9 +162,9 @@ static void lockspace_check(void *ctx, const char *vg)
 	if (!walk->result && !is_recovering(vg))
 		walk->result = lvmlockd_vg_started(vg, &is_started, &ignored);
 	if (!is_started)
-		doc_printf(survey_finding(walk->doc, "locks-blocked", SEVERITY_WARNING, NULL,
-					  "if this lasts, run vgchange --lock-start there"),
-			   "text", "lvmlockd does not serve the lockspace of VG %s", vg);
+		survey_finding(walk->doc, FINDING_LOCKS_BLOCKED,
+			       "if this lasts, run vgchange --lock-start there",
+			       "lvmlockd does not serve the lockspace of VG %s", vg);
 }
 
 static int lvmlockd_check(const char *pidfile, json_t *doc)
@@ -202,9 +219,8 @@ static void unfenced_mark(json_t *doc)
 static void recovery_report(void *doc, const char *vg)
 {
 	if (is_recovering(vg))
-		doc_printf(survey_finding(doc, "locks-blocked", SEVERITY_WARNING, NULL,
-					  "if this lasts, run cmirrorctl doctor there"),
-			   "text", "the DLM grants no lock in lvm_%s while it recovers", vg);
+		survey_finding(doc, FINDING_LOCKS_BLOCKED, NULL,
+			       "the DLM grants no lock in lvm_%s while it recovers", vg);
 }
 
 void survey_daemons(json_t *doc, struct checks *checks)
@@ -215,12 +231,13 @@ void survey_daemons(json_t *doc, struct checks *checks)
 	answer_take(doc, checks, "dlm", has_controld ? "dlm_controld" : "the DLM control daemon",
 		    "dlm cmirror-dlmd");
 	answer_take(doc, checks, "lvmlockd", "lvmlockd", "lvmlockd");
+	doc_copy(doc, checks_answer(checks, "corosync"), "quorum", NULL);
+	doc_copy(doc, checks_answer(checks, "dlm"), "regions", NULL);
 	if (has_controld)
 		unfenced_mark(doc);
 	recovery_report(doc, "global");
 	vg_lockspace_each(recovery_report, doc);
 	/* Each active snapshot has a critical finding of its own. */
 	if (!pidfile_holder(CSNAPD_PIDFILE))
-		survey_finding(doc, "daemon-down", SEVERITY_WARNING, "csnapd is not running",
-			       "snapshots need it on every node: systemctl start csnapd");
+		survey_finding(doc, FINDING_CSNAPD_DOWN, NULL, "csnapd is not running");
 }

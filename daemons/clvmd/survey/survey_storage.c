@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_storage.c - the VGs, PVs and LVs, from the files of inventory.h. */
+#include <dirent.h>
 #include <limits.h>
 #include <string.h>
 #include <sys/sysmacros.h>
@@ -47,9 +48,8 @@ static void scrub_add(json_t *doc, json_t *lv, const char *text, uint64_t now_s)
 		return;
 	scrub_summarize(&record, now_s, &summary);
 	if (summary.requested_s && summary.requested_s + SCRUB_OVERDUE_S < now_s)
-		doc_set_text(survey_finding(doc, "scrub-overdue", SEVERITY_WARNING,
-					    "its scrub has not ended within 30 days",
-					    "see cmirrorctl scrub status"),
+		doc_set_text(survey_finding(doc, FINDING_SCRUB_OVERDUE, NULL,
+					    "its scrub has not ended within 30 days"),
 			     "lv", doc_text(lv, "name"));
 	if (!*summary.text)
 		return;
@@ -82,16 +82,18 @@ static void logs_add(const json_t *inventory)
 		json_t *log = doc_child(lv, "log");
 
 		doc_copy(log, from, "behind", "fault", NULL);
+		if (doc_flag(from, "unrecorded"))
+			doc_copy(log, from, "unrecorded", NULL);
 		doc_set_number(log, "age_ms", now_ms - doc_number(from, "read_ms"));
 	}
 }
 
 static void violation_add(json_t *doc, const char *vg, const char *lv)
 {
-	json_t *finding = survey_finding(doc, "policy", SEVERITY_WARNING,
-					 "not mirrored as the VG's policy requires", NULL);
+	json_t *finding = survey_finding(doc, FINDING_POLICY,
+					 finding_advice(FINDING_POLICY, vg, NULL).text,
+					 "not mirrored as the VG's policy requires");
 
-	doc_printf(finding, "advice", "see cmirrorctl policy %s", vg);
 	doc_printf(finding, "lv", "%s/%s", vg, lv);
 }
 
@@ -105,9 +107,7 @@ static bool has_pv(const json_t *vg, const char *reach)
 
 static void unread_add(json_t *doc, const char *vg, const char *when)
 {
-	doc_printf(survey_finding(doc, "vg-unknown", SEVERITY_UNKNOWN, NULL,
-				  "if this lasts, check whether its PVs hang or fail there"),
-		   "text", "clvmd has not read VG %s %s", vg, when);
+	survey_finding(doc, FINDING_VG_UNKNOWN, NULL, "clvmd has not read VG %s %s", vg, when);
 }
 
 static void outdated_add(json_t *doc, const json_t *inventory, const json_t *probed)
@@ -127,9 +127,28 @@ static void outdated_add(json_t *doc, const json_t *inventory, const json_t *pro
 static void metadata_loss_add(json_t *doc, const json_t *vg)
 {
 	if (has_pv(vg, "ok"))
-		doc_printf(survey_finding(doc, "metadata-unreadable", SEVERITY_CRITICAL, NULL,
-					  "restore any missing PV, and check the others with pvck"),
-			   "text", "no PV has readable metadata of VG %s", doc_text(vg, "name"));
+		survey_finding(doc, FINDING_METADATA_UNREADABLE, NULL,
+			       "no PV has readable metadata of VG %s", doc_text(vg, "name"));
+}
+
+/* clvmd has no record of the LVs that plain LVM runs. */
+static void active_plain_add(json_t *vg)
+{
+	json_auto_t *links = json_object();
+	char path[PATH_MAX];
+	DIR *dir;
+
+	(void)snprintf(path, sizeof(path), "/dev/%s", doc_text(vg, "name"));
+	dir = doc_get(vg, "plain") ? opendir(path) : NULL;
+	if (!dir)
+		return;
+	for (const struct dirent *entry; (entry = readdir(dir));)
+		doc_set_add(links, entry->d_name);
+	(void)closedir(dir);
+	DOC_EACH(group, doc_get(vg, "plain"))
+		DOC_EACH(name, doc_get(group, "names"))
+			if (doc_get(links, doc_string(name)))
+				doc_set_number(doc_child(vg, "active"), doc_string(name), 1);
 }
 
 /* Returns false unless the running monitor has read the VG. */
@@ -152,6 +171,7 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
 	doc_copy(probed, inventory, "stamp", NULL);	/* for survey_pvs() */
 	logs_add(inventory);
+	active_plain_add(vg);
 	if (doc_flag(probed, "lacks_metadata"))
 		metadata_loss_add(doc, vg);
 	else if (doc_flag(probed, "is_read"))

@@ -141,6 +141,8 @@ static void mirror_add(const struct pass *pass, struct report_mirror *mirror)
 		doc_set(lv, "legs", legs_describe(lv, mirror));
 	doc_set_text(live, "health", report_health_word(mirror->health));
 	doc_copy(live, record, "exclusive", NULL);
+	if (mirror->log_format == 1)
+		doc_set(live, "format_1", json_true());
 	if (!mirror->is_sync_known)
 		return;
 	doc_set(live, "sync_percent", json_real(report_sync_percent(mirror)));
@@ -220,8 +222,8 @@ static void snapshot_add(json_t *doc, const struct report_snapshot *snapshot)
 static json_t *group_of(const struct pass *pass, const struct report_finding *from,
 			const json_t *pvs)
 {
-	json_t *group = doc_child(doc_child(pass->groups, from->kind),
-				  from->is_critical ? "critical" : "warning");
+	json_t *group = doc_child(doc_child(pass->groups, finding_kind(from->id)),
+				  severity_word(finding_severity(from->id)));
 
 	DOC_EACH(pv, pvs)
 		group = doc_child(group, doc_string(pv));
@@ -243,9 +245,7 @@ static void finding_add(void *ctx, const struct report_finding *from)
 		doc_append(doc_get(group, "more"), json_string(from->lv));
 		return;
 	}
-	finding = survey_finding(pass->doc, from->kind,
-				 from->is_critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
-				 from->text, from->remedy);
+	finding = survey_finding(pass->doc, from->id, from->remedy, "%s", from->text);
 	doc_set_text(finding, "lv", from->lv);
 	if (from->nodeid)
 		doc_set_number(finding, "node", from->nodeid);

@@ -114,6 +114,11 @@ json_t *doc_child(json_t *object, const char *key)
 	return doc_get(object, key) ?: doc_set(object, key, json_object());
 }
 
+json_t *doc_array(json_t *object, const char *key)
+{
+	return doc_get(object, key) ?: doc_set(object, key, json_array());
+}
+
 void doc_set_add(json_t *set, const char *text)
 {
 	if (*text && !doc_get(set, text))
@@ -164,4 +169,10 @@ int doc_save(const json_t *doc, const char *path, enum file_sync sync)
 	r = text ? file_replace(dir, basename(strdupa(path)), sync, text, strlen(text)) : -ENOMEM;
 	free(text);
 	return r;
+}
+
+void doc_print(const json_t *doc)
+{
+	(void)json_dumpf(doc, stdout, DOC_DUMP_FLAGS);
+	(void)putchar('\n');
 }

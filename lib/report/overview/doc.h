@@ -47,6 +47,7 @@ void doc_count(json_t *object, const char *key);	/* adds 1 */
 void doc_copy(json_t *to, const json_t *from, ...) __attribute__((sentinel));
 /* The object at @key, which is added if it is absent. */
 json_t *doc_child(json_t *object, const char *key);
+json_t *doc_array(json_t *object, const char *key);	/* likewise */
 
 /* A set of strings is an object whose values equal their keys. */
 void doc_set_add(json_t *set, const char *text);
@@ -61,5 +62,8 @@ struct doc_list doc_list(const json_t *strings, size_t max);
 
 /* Replaces @path atomically, and creates its directory. 0 or -EIO. */
 int doc_save(const json_t *doc, const char *path, enum file_sync sync);
+
+/* As one line on standard output. */
+void doc_print(const json_t *doc);
 
 #endif

@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "lib/report/overview/forecast.h"
+
 #define EVENTS_MAX	100U
 #define EVENT_SKEW_S	3U
 
@@ -58,16 +60,20 @@ static json_t *vgs_list(const struct merge *merge)
 	return doc_sorted(by_name);
 }
 
-json_t *overview_merge(const json_t *answers, uint64_t time_s)
+static struct merge merge_of(json_t *indexes)
 {
-	json_auto_t *indexes = json_object();
-	struct merge merge = {
+	return (struct merge){
 		.reports = doc_child(indexes, "reports"), .nodes = doc_child(indexes, "nodes"),
 		.vgs = doc_child(indexes, "vgs"), .arrays = doc_child(indexes, "arrays"),
 		.pv_arrays = doc_child(indexes, "pvs"), .mirrors = doc_child(indexes, "mirrors"),
 		.problems = doc_child(indexes, "problems"), .causes = doc_child(indexes, "causes"),
-		.stores = doc_child(indexes, "stores"),
+		.stores = doc_child(indexes, "stores"), .pv_ids = doc_child(indexes, "ids"),
+		.sources = doc_child(indexes, "sources"),
 	};
+}
+
+static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t time_s)
+{
 	json_t *view = json_object();
 
 	doc_set_number(view, "format", OVERVIEW_FORMAT);
@@ -75,16 +81,59 @@ json_t *overview_merge(const json_t *answers, uint64_t time_s)
 	doc_set_text(view, "node", doc_text(json_array_get(answers, 0), "name"));
 	/* Members keep the order in which they were first set. */
 	doc_copy(view, NULL, "health", "summary", "problems", NULL);
-	merge_nodes(&merge, answers);
-	doc_set(view, "nodes", doc_sorted(merge.nodes));
-	merge_vgs(&merge);
-	merge_arrays(&merge);
-	doc_set(view, "arrays", doc_sorted(merge.arrays));
-	doc_set(view, "vgs", vgs_list(&merge));
-	merge_volumes(&merge, view);
-	merge_array_states(&merge);
-	merge_findings(&merge);
-	merge_problems(&merge, view);
-	doc_set(view, "events", events_merge(&merge));
+	merge_nodes(merge, answers);
+	doc_set(view, "nodes", doc_sorted(merge->nodes));
+	merge_vgs(merge);
+	merge_arrays(merge);
+	doc_set(view, "arrays", doc_sorted(merge->arrays));
+	doc_set(view, "vgs", vgs_list(merge));
+	merge_volumes(merge, view);
+	merge_array_states(merge);
+	merge_findings(merge);
+	merge_domains(merge);
+	doc_set_number(view, "unprotected", merge_risks(merge));
+	merge_problems(merge, view);
+	doc_set(view, "events", events_merge(merge));
 	return view;
+}
+
+json_t *overview_merge(const json_t *answers, uint64_t time_s)
+{
+	json_auto_t *indexes = json_object();
+	struct merge merge = merge_of(indexes);
+
+	return view_make(&merge, answers, time_s);
+}
+
+/* With one of these, the view may be wrong, or a fault may not be handled as predicted. */
+static bool is_doubt(const json_t *problem)
+{
+	static const enum finding_id ids[] = {
+		FINDING_DAEMON_DOWN, FINDING_NODE_LOST, FINDING_LOCKS_BLOCKED, FINDING_LINK_DOWN,
+		FINDING_NO_VG, FINDING_VG_STOPPED, FINDING_VG_MISSING, FINDING_METADATA_FORKED,
+		FINDING_METADATA_UNREADABLE, FINDING_STOPPED, FINDING_PLAIN_LVM, FINDING_IO_HUNG,
+		FINDING_TABLE_MISMATCH, FINDING_SCRUB, FINDING_WITNESS, FINDING_COMMIT_WAITING,
+		FINDING_LOG_FAILED, FINDING_PV_MARKED_MISSING,
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(ids); i++)
+		if (doc_is(problem, "kind", finding_kind(ids[i])))
+			return true;
+	return severity_of(doc_text(problem, "severity")) == SEVERITY_UNKNOWN;
+}
+
+json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err)
+{
+	json_auto_t *indexes = json_object();
+	struct merge merge = merge_of(indexes);
+	json_auto_t *view = view_make(&merge, answers, 0);
+	json_t *doc, *doubts;
+
+	cm_err_set(err, "%s", doc_text(view, "summary"));
+	doc = json_object_size(merge.vgs) ? what_if_answer(&merge, losses, err) : NULL;
+	doubts = doc_array(doc, "doubts");
+	DOC_EACH(problem, doc_get(view, "problems"))
+		if (is_doubt(problem))
+			doc_append(doubts, json_incref(doc_get(problem, "text")));
+	return doc;
 }

@@ -14,6 +14,8 @@ struct merge {
 	json_t *pv_arrays;	/* PV UUID -> array of the view */
 	json_t *mirrors;	/* VG/LV -> mirror of the view */
 	json_t *stores;		/* VG/LV of a snapshot -> its PVs */
+	json_t *pv_ids;		/* PV UUID -> its identifiers of array_id.h */
+	json_t *sources;	/* "mirrors" or "snapshots" -> VG/LV -> what the reports say */
 	json_t *problems;	/* cause -> problem */
 	json_t *causes;		/* PV UUID or node id -> the problem that explains its failure */
 	bool has_unknown;	/* a node may run LVs that no report shows */
@@ -26,16 +28,22 @@ void merge_arrays(struct merge *merge);
 void merge_volumes(struct merge *merge, json_t *view);
 void merge_array_states(struct merge *merge);
 void merge_findings(struct merge *merge);
+void merge_domains(struct merge *merge);
+/* What the loss of each array would do. Returns how many LVs have a layout that depends on one. */
+size_t merge_risks(struct merge *merge);
 /* Adds the problems, the health and the summary to @view. */
 void merge_problems(struct merge *merge, json_t *view);
 
 /*
- * Finds or adds the problem of @kind and @cause, and raises it to @severity. It has the sets
- * "nodes", "arrays", "vgs", "lvs" and, of these, "snapshots". Its "text" is later prefixed
- * with the set that "subject" names.
+ * Finds or adds the problem of @id and @cause. It has the sets "nodes", "arrays", "vgs", "lvs" and,
+ * of these, "snapshots". Its "text" is later prefixed with the set that "subject" names.
  */
-json_t *problem_get(struct merge *merge, const char *kind, const char *cause,
-		    enum severity severity);
+json_t *problem_get(struct merge *merge, enum finding_id id, const char *cause);
+/* The same for a finding in a report, which may be from another release. */
+json_t *problem_of_finding(struct merge *merge, const json_t *finding, const char *cause);
+/* Adds @lv to the problem with this text. With NULL for @advice, here and below, the table's. */
+json_t *problem_of_lv(struct merge *merge, enum finding_id id, const char *lv, const char *text,
+		      const char *advice);
 void problem_describe(json_t *problem, const char *subject, const char *text, const char *advice);
 void problem_add(json_t *problem, const char *set, const char *name);
 

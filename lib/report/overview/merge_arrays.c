@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* merge_arrays.c - the arrays, which nodes reach them, and the problems of those that fail. */
+#include <stdlib.h>
 #include <string.h>
 
+#include "lib/device/array_id.h"
 #include "lib/report/overview/merge.h"
 
 #define NAMES_SHOWN	4
@@ -29,16 +31,23 @@ static const char *pv_reach(const json_t *report, const json_t *vg, const char *
 }
 
 /* @name and @selector must work on the asking node, where another node's path may not. */
-static json_t *array_get(struct merge *merge, const char *uuid, const char *tag, const char *device)
+static json_t *array_get(struct merge *merge, const char *uuid, const char *tag, const char *device,
+			 const struct array_member *member)
 {
-	struct merge_key selector = *tag ? merge_key("@%s", tag) : merge_key("%s", uuid);
-	struct merge_key key = *tag ? selector : merge_key("pv %s %s", device ?: "", uuid);
+	const char *name = *tag || member->count < 2 ? tag : member->name;
+	struct merge_key key = *name ? merge_key("@%s", name) :
+				       merge_key("pv %s %s", device ?: "", uuid);
+	bool has_selector = *tag || (*name && member->is_name_common);
 	json_t *array = doc_child(merge->arrays, key.text);
 
+	if (json_object_size(array) && !has_selector)
+		doc_set(array, "selector",
+			json_sprintf("%s,%s", doc_text(array, "selector"), uuid));
 	if (json_object_size(array))
 		return array;
-	doc_set_text(array, "name", *tag ? tag : device ?: uuid);
-	doc_set_text(array, "selector", selector.text);
+	doc_set_text(array, "name", *name ? name : device ?: uuid);
+	doc_set_text(array, "selector", has_selector ? key.text : uuid);
+	doc_set_text(array, "basis", *tag ? "declared" : array_basis_word(member->basis));
 	doc_set(array, "state", NULL);
 	doc_child(array, "vgs");
 	doc_set_number(array, "mirrors", 0);
@@ -48,11 +57,13 @@ static json_t *array_get(struct merge *merge, const char *uuid, const char *tag,
 	return array;
 }
 
-static void pv_add(struct merge *merge, const json_t *vg, const char *uuid, const char *tag)
+static void pv_add(struct merge *merge, const json_t *vg, const char *uuid, const char *tag,
+		   const struct array_member *member)
 {
 	const json_t *asker = json_object_iter_value(json_object_iter(merge->nodes));
 	const json_t *here = pv_in(doc_get(merge->reports, doc_text(asker, "name")), vg, uuid);
-	json_t *array = array_get(merge, uuid, tag, json_string_value(doc_get(here, "device")));
+	json_t *array = array_get(merge, uuid, tag, json_string_value(doc_get(here, "device")),
+				  member);
 	json_t *pv = doc_append(doc_get(array, "pvs"), json_object());
 	json_auto_t *nodes = doc_sorted(merge->nodes);
 
@@ -83,13 +94,44 @@ static const char *array_reach(const json_t *array, const char *node)
 	return "unused";
 }
 
+/* A node that has booted without the PV knows none. */
+static const char *ids_find(struct merge *merge, const json_t *vg, const char *uuid)
+{
+	DOC_EACH_MEMBER(report, merge->reports)
+		if (!*doc_text(merge->pv_ids, uuid))
+			doc_set_text(merge->pv_ids, uuid, doc_text(pv_in(report, vg, uuid), "ids"));
+	return doc_text(merge->pv_ids, uuid);
+}
+
+static void pvs_add(struct merge *merge)
+{
+	struct array_member *member, *at;
+	size_t count = 0;
+
+	DOC_EACH_MEMBER(vg, merge->vgs)
+		count += json_object_size(doc_get(vg, "pvs"));
+	at = member = calloc(count + 1, sizeof(*member));
+	CM_ASSERT(member);
+	DOC_EACH_MEMBER(vg, merge->vgs) {
+		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
+			const char *ids = ids_find(merge, vg, DOC_KEY(pv));
+
+			(at++)->ids = *ids && !doc_get(pv, "domain") ? ids : "";
+		}
+	}
+	arrays_group(member, count);
+	at = member;
+	DOC_EACH_MEMBER(vg, merge->vgs)
+		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+			pv_add(merge, vg, DOC_KEY(pv), doc_text(pv, "domain"), at++);
+	free(member);
+}
+
 void merge_arrays(struct merge *merge)
 {
 	json_auto_t *nodes = doc_sorted(merge->nodes);
 
-	DOC_EACH_MEMBER(vg, merge->vgs)
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-			pv_add(merge, vg, DOC_KEY(pv), doc_text(pv, "domain"));
+	pvs_add(merge);
 	DOC_EACH_MEMBER(array, merge->arrays) {
 		doc_set(array, "vgs", doc_sorted(doc_get(array, "vgs")));
 		DOC_EACH(node, nodes)
@@ -148,10 +190,10 @@ static const char *state_of(const json_t *array, bool is_failing)
 static json_t *offline_problem(struct merge *merge, const json_t *array, bool is_failing)
 {
 	const char *selector = doc_text(array, "selector");
-	json_t *problem = problem_get(merge, "array-offline", selector, SEVERITY_WARNING);
+	json_t *problem = problem_get(merge, FINDING_ARRAY_OFFLINE, selector);
 
 	problem_describe(problem, "arrays", is_failing ? "offline and unreachable" : "offline",
-			 merge_key("to use it again: cmirrorctl leg online %s", selector).text);
+			 finding_advice(FINDING_ARRAY_OFFLINE, NULL, selector).text);
 	return problem;
 }
 
@@ -159,26 +201,23 @@ static json_t *offline_problem(struct merge *merge, const json_t *array, bool is
 static json_t *failure_problem(struct merge *merge, const json_t *array, const json_t *nodes)
 {
 	const char *selector = doc_text(array, "selector");
-	const char *what = *selector == '@' ? selector : "PV";
+	const char *what = doc_is(array, "basis", "declared") ? selector : "missing";
 	const json_t *vgs = doc_get(array, "vgs");
 	bool is_down = doc_is(array, "state", "down"), is_partial = has_reach(array, "partial");
-	json_t *problem = problem_get(merge, is_down ? "array-down" : "array-unreachable",
-				      merge_key("%s %s", what, doc_list(nodes, SIZE_MAX).text).text,
-				      SEVERITY_CRITICAL);
+	enum finding_id id = is_down ? FINDING_ARRAY_DOWN : FINDING_ARRAY_UNREACHABLE;
+	struct merge_key cause = merge_key("%s %s", what, doc_list(nodes, SIZE_MAX).text);
+	json_t *problem = problem_get(merge, id, cause.text);
 
 	doc_set_text(problem, "subject", "arrays");
 	doc_printf(problem, "text", "%s%s%s %s", is_down ? "down, " : "",
 		   is_partial ? "partly " : "",
 		   has_reach(array, "hung") ? "not responding on" : "unreachable from",
 		   doc_list(nodes, NAMES_SHOWN).text);
-	if (is_down)
-		doc_printf(problem, "advice", "restore it, and active mirrors heal by themselves; "
-			   "if it is lost for good: cmirrorctl replace %s %s",
-			   json_array_size(vgs) == 1 ? doc_list(vgs, 1).text : "VG", what);
-	else
-		doc_printf(problem, "advice", "restore %s, and active mirrors heal by themselves",
-			   is_partial ? "the PVs that cmirrorctl cluster --all shows as failing" :
-					"the storage paths there");
+	if (!is_down)
+		what = is_partial ? "the PVs that cmirrorctl cluster --all shows as failing" :
+				    "the storage paths there";
+	doc_set_text(problem, "advice", finding_advice(id, json_array_size(vgs) == 1 ?
+				doc_string(json_array_get(vgs, 0)) : "VG", what).text);
 	return problem;
 }
 
@@ -191,9 +230,8 @@ static void unprobed_report(struct merge *merge, const json_t *array)
 		if (!doc_flag(report, "lists_all_vgs") ||
 		    !doc_is(doc_get(array, "reach"), DOC_KEY(report), "unknown"))
 			continue;
-		problem = problem_get(merge, "array-unknown", "", SEVERITY_UNKNOWN);
-		problem_describe(problem, "nodes", "a PV has not answered yet",
-				 "if this lasts, check whether pvs hangs there");
+		problem = problem_get(merge, FINDING_ARRAY_UNKNOWN, "");
+		problem_describe(problem, "nodes", "a PV has not answered yet", NULL);
 		problem_add(problem, "nodes", DOC_KEY(report));
 		problem_add(problem, "arrays", doc_text(array, "name"));
 	}

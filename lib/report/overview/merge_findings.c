@@ -72,9 +72,7 @@ static json_t *own_problem(struct merge *merge, const char *node, const json_t *
 {
 	const json_t *pv = json_array_get(doc_get(finding, "pvs"), 0);
 	const json_t *array = doc_get(merge->pv_arrays, doc_string(pv));
-	json_t *problem = problem_get(merge, doc_text(finding, "kind"),
-				      group_of(finding, array).text,
-				      severity_of(doc_text(finding, "severity")));
+	json_t *problem = problem_of_finding(merge, finding, group_of(finding, array).text);
 	const char *lv = doc_text(finding, "lv");
 
 	/* The text and the advice are those of the LV that is named first. */

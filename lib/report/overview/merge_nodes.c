@@ -5,28 +5,25 @@
 #include "lib/report/overview/merge.h"
 
 static const struct absence {
-	const char *word, *state, *kind;
-	enum severity severity;
+	const char *word, *state;
+	enum finding_id id;
 	const char *reason, *advice;
 } absences[] = {
-	{ "invalid", "unknown", "node-unknown", SEVERITY_UNKNOWN, "clvmd sent no usable report",
+	{ "invalid", "unknown", FINDING_NODE_UNKNOWN, "clvmd sent no usable report",
 	  "run cmirrorctl health there, and see journalctl -u clvmd" },
-	{ "silent", "unknown", "node-unknown", SEVERITY_UNKNOWN, "no answer",
-	  "if this lasts, check the cluster network, and run cmirrorctl doctor there" },
-	{ "late", "unknown", "node-unknown", SEVERITY_UNKNOWN, "its report was not read in time",
+	{ "silent", "unknown", FINDING_NODE_UNKNOWN, "no answer", NULL },
+	{ "late", "unknown", FINDING_NODE_UNKNOWN, "its report was not read in time",
 	  "ask on a node that is less busy" },
-	{ "busy", "unknown", "daemon-silent", SEVERITY_UNKNOWN, "clvmd is busy or hangs",
+	{ "busy", "unknown", FINDING_DAEMON_SILENT, "clvmd is busy or hangs",
 	  "ask on another node; if this lasts, run cmirrorctl doctor on this one" },
-	{ "older", "unknown", "node-unknown", SEVERITY_UNKNOWN, "clvmd is from an older release",
+	{ "older", "unknown", FINDING_NODE_UNKNOWN, "clvmd is from an older release",
 	  "upgrade cmirror and restart clvmd there; until then, run cmirrorctl health there" },
-	{ "stopped", "unknown", "daemon-down", SEVERITY_CRITICAL, "clvmd is not running",
+	{ "stopped", "unknown", FINDING_DAEMON_DOWN, "clvmd is not running",
 	  "start it there: systemctl start clvmd" },
-	{ "lost", "unknown", "node-lost", SEVERITY_CRITICAL, "left the cluster, awaiting fencing",
-	  "if this lasts, check the fencing: cmirrorctl doctor" },
-	{ "apart", "unknown", "node-unknown", SEVERITY_UNKNOWN, "outside this partition",
+	{ "lost", "unknown", FINDING_NODE_LOST, "left the cluster, awaiting fencing", NULL },
+	{ "apart", "unknown", FINDING_NODE_UNKNOWN, "outside this partition",
 	  "start the node, or restore the cluster network" },
-	{ "off", "down", "node-down", SEVERITY_WARNING, "not in the cluster",
-	  "start the node; if it is retired, remove it from corosync.conf" },
+	{ "off", "down", FINDING_NODE_DOWN, "not in the cluster", NULL },
 };
 
 static const struct absence *absence_find(const char *word)
@@ -52,7 +49,7 @@ static json_t *node_add(struct merge *merge, const json_t *named, const json_t *
 static void absent_add(struct merge *merge, const json_t *named, const char *word)
 {
 	const struct absence *absence = absence_find(word);
-	json_t *problem = problem_get(merge, absence->kind, absence->word, absence->severity);
+	json_t *problem = problem_get(merge, absence->id, absence->word);
 	json_t *node = node_add(merge, named, NULL);
 
 	doc_set_text(node, "state", absence->state);

@@ -8,21 +8,6 @@
 
 #define NAMES_SHOWN	4
 
-const char *severity_word(enum severity severity)
-{
-	static const char *const words[] = { "ok", "warning", "unknown", "critical" };
-
-	return words[severity];
-}
-
-enum severity severity_of(const char *word)
-{
-	for (enum severity severity = SEVERITY_OK; severity <= SEVERITY_CRITICAL; severity++)
-		if (!strcmp(word, severity_word(severity)))
-			return severity;
-	return SEVERITY_UNKNOWN;
-}
-
 struct merge_key merge_key(const char *fmt, ...)
 {
 	struct merge_key key;
@@ -39,8 +24,8 @@ struct merge_key merge_node_key(const json_t *object, const char *key)
 	return merge_key("%" PRIu64, doc_number(object, key));
 }
 
-json_t *problem_get(struct merge *merge, const char *kind, const char *cause,
-		    enum severity severity)
+static json_t *problem_raise(struct merge *merge, const char *kind, const char *cause,
+			     enum severity severity)
 {
 	json_t *problem = doc_child(merge->problems, merge_key("%s %s", kind, cause).text);
 
@@ -49,11 +34,39 @@ json_t *problem_get(struct merge *merge, const char *kind, const char *cause,
 	return problem;
 }
 
+json_t *problem_get(struct merge *merge, enum finding_id id, const char *cause)
+{
+	return problem_raise(merge, finding_kind(id), cause, finding_severity(id));
+}
+
+json_t *problem_of_finding(struct merge *merge, const json_t *finding, const char *cause)
+{
+	return problem_raise(merge, doc_text(finding, "kind"), cause,
+			     severity_of(doc_text(finding, "severity")));
+}
+
+json_t *problem_of_lv(struct merge *merge, enum finding_id id, const char *lv, const char *text,
+		      const char *advice)
+{
+	json_t *problem = problem_get(merge, id,
+				      merge_key("%.*s %s", (int)strcspn(lv, "/"), lv, text).text);
+
+	if (!doc_get(problem, "text") || strverscmp(lv, doc_text(problem, "example")) < 0) {
+		struct finding_advice usual = finding_advice(id, lv, NULL);
+
+		problem_describe(problem, "lvs", text, advice ?: usual.text);
+		doc_set_text(problem, "example", lv);
+	}
+	problem_add(problem, "lvs", lv);
+	return problem;
+}
+
 void problem_describe(json_t *problem, const char *subject, const char *text, const char *advice)
 {
 	doc_set_text(problem, "subject", subject);
 	doc_set_text(problem, "text", text);
-	doc_set_text(problem, "advice", advice);
+	doc_set_text(problem, "advice", advice ?:
+		     finding_advice(finding_of(doc_text(problem, "kind")), NULL, NULL).text);
 }
 
 void problem_add(json_t *problem, const char *set, const char *name)
@@ -108,6 +121,8 @@ static json_t *entry_of(const json_t *problem)
 	doc_copy(entry, problem, "kind", "severity", "text", "advice", NULL);
 	doc_set_text(entry, "severity",
 		     severity_word((enum severity)doc_number(problem, "severity")));
+	doc_set_text(entry, "class",
+		     finding_class_word(finding_class(finding_of(doc_text(problem, "kind")))));
 	doc_set(entry, "array", json_incref(json_array_get(arrays, 0)));
 	doc_set(entry, "nodes", doc_sorted(doc_get(problem, "nodes")));
 	doc_set(entry, "lvs", doc_sorted(doc_get(problem, "lvs")));
@@ -122,9 +137,19 @@ static void healthy_summarize(json_t *view)
 	size_t nodes = json_array_size(doc_get(view, "nodes"));
 	size_t arrays = json_array_size(doc_get(view, "arrays"));
 	size_t mirrors = json_array_size(doc_get(view, "mirrors"));
+	size_t unprotected = doc_number(view, "unprotected"), uncertain = 0;
 
 	doc_printf(view, "summary", "%zu node%s, %zu array%s, %zu mirror%s", nodes, plural(nodes),
 		   arrays, plural(arrays), mirrors, plural(mirrors));
+	DOC_EACH(array, doc_get(view, "arrays"))
+		uncertain += doc_is(array, "basis", "unknown") ||
+			     doc_is(array, "basis", "presumed");
+	if (uncertain)
+		doc_printf(view, "summary", "%s; %zu array%s only assumed (cmirrorctl domain)",
+			   doc_text(view, "summary"), uncertain, plural(uncertain));
+	if (unprotected)
+		doc_printf(view, "summary", "%s; %zu LV%s unmirrored or with an accepted risk",
+			   doc_text(view, "summary"), unprotected, plural(unprotected));
 }
 
 void merge_problems(struct merge *merge, json_t *view)

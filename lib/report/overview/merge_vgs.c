@@ -21,9 +21,8 @@ static void no_vg_report(struct merge *merge)
 
 		if (!doc_flag(report, "lists_all_vgs"))
 			continue;
-		problem = problem_get(merge, "no-vg", "", SEVERITY_WARNING);
-		problem_describe(problem, "nodes", "no shared VG is started",
-				 "check that pvs finds the PVs, and run vgchange --lock-start");
+		problem = problem_get(merge, FINDING_NO_VG, "");
+		problem_describe(problem, "nodes", "no shared VG is started", NULL);
 		problem_add(problem, "nodes", DOC_KEY(report));
 	}
 }
@@ -53,17 +52,14 @@ static void unstarted_judge(struct merge *merge, const char *node, const char *u
 	if (!*name || (!is_started && has_ended(merge, uuid)))
 		return;
 	if (doc_flag(vg, "missing")) {
-		problem = problem_get(merge, "vg-missing", name, SEVERITY_WARNING);
+		problem = problem_get(merge, FINDING_VG_MISSING, name);
 		problem_describe(problem, "nodes",
 				 merge_key("no PV of VG %s is visible", name).text,
-				 merge_key("restore its storage, and run vgchange --lock-start; if "
-					   "it is gone for good: cmirrorctl dismiss %s",
-					   name).text);
+				 finding_advice(FINDING_VG_MISSING, name, NULL).text);
 		problem_add(problem, "nodes", node);
 	} else if (!is_started) {
-		problem = problem_get(merge, "vg-stopped", "", SEVERITY_WARNING);
-		problem_describe(problem, "vgs", "not started on any node",
-				 "run vgchange --lock-start; to set a VG aside, vgexport it first");
+		problem = problem_get(merge, FINDING_VG_STOPPED, "");
+		problem_describe(problem, "vgs", "not started on any node", NULL);
 		problem_add(problem, "vgs", name);
 	}
 }

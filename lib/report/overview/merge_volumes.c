@@ -32,12 +32,12 @@ static bool has_newest_metadata(const struct merge *merge, const json_t *report,
 }
 
 /* The most recent read of an inactive mirror's log, by any node. */
-static const json_t *newest_log(const struct merge *merge, const char *uuid)
+static json_t *newest_log(const struct merge *merge, const char *uuid)
 {
-	const json_t *newest = NULL;
+	json_t *newest = NULL;
 
 	DOC_EACH_MEMBER(report, merge->reports) {
-		const json_t *log = doc_get(doc_get(doc_get(report, "mirrors"), uuid), "log");
+		json_t *log = doc_get(doc_get(doc_get(report, "mirrors"), uuid), "log");
 
 		if (log && (!newest || doc_number(log, "age_ms") < doc_number(newest, "age_ms")))
 			newest = log;
@@ -70,7 +70,7 @@ static json_t *sightings_collect(const struct merge *merge, const char *kind)
 
 struct volume {
 	const char *uuid, *health;
-	const json_t *lv, *listed, *live;
+	const json_t *seen, *lv, *listed, *live;
 	json_t *nodes;
 };
 
@@ -79,7 +79,7 @@ static struct volume volume_of(const struct merge *merge, const char *uuid, cons
 	struct volume volume = {
 		.uuid = uuid, .health = merge->has_unknown ? "unknown" : "inactive",
 		.lv = doc_get(seen, "running") ?: doc_get(seen, "listed"),
-		.listed = doc_get(seen, "listed"), .nodes = doc_get(seen, "nodes"),
+		.seen = seen, .listed = doc_get(seen, "listed"), .nodes = doc_get(seen, "nodes"),
 	};
 
 	volume.live = doc_get(volume.lv, "live");
@@ -141,45 +141,44 @@ static json_t *legs_list(struct merge *merge, const struct volume *volume, uint6
 	return legs;
 }
 
-static void lv_problem(struct merge *merge, const json_t *lv, const char *kind,
-		       enum severity severity, const char *text, const char *advice)
+static void source_keep(struct merge *merge, const char *kind, json_t *entry,
+			const struct volume *volume, json_t *log)
 {
-	json_t *problem = problem_get(merge, kind, text, severity);
+	json_t *source = doc_child(doc_child(merge->sources, kind), doc_text(entry, "name"));
 
-	problem_describe(problem, "lvs", text, advice);
-	problem_add(problem, "lvs", doc_text(lv, "name"));
+	doc_copy(source, volume->seen, "listed", "running", NULL);
+	doc_set(entry, "risks", NULL);
+	doc_set(source, "entry", json_incref(entry));
+	doc_set(source, "log", json_incref(log));
 }
 
-static void log_judge(struct merge *merge, const json_t *mirror, const json_t *listed,
+static void log_judge(struct merge *merge, const char *name, const json_t *listed,
 		      const json_t *log)
 {
-	const char *advice = "if this lasts, activate it until it is in sync: lvchange -ay";
+	const char *text = NULL, *advice = NULL;
 
-	if (doc_flag(listed, "unfinished"))
-		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
-			   "cannot be activated until its creation or resync is finished",
-			   "if that command was interrupted, run lvchange --resync");
-	else if (doc_flag(listed, "core_log"))
-		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
-			   "inactive with a core log, so only its first leg counts as current",
-			   "activate it, or give it a log on disk with lvconvert --mirrorlog");
-	else if (doc_is(log, "fault", "unreadable"))
-		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
-			   "inactive, with a log that cannot be read",
-			   "check the kernel log for errors on its PVs, and activate it");
-	else if (doc_number(log, "behind"))
-		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
-			   "inactive, with a leg that is not fully copied", advice);
-	else if (doc_get(log, "fault"))
-		lv_problem(merge, mirror, "inactive-unsynced", SEVERITY_WARNING,
-			   "inactive, with regions that are not in sync", advice);
+	if (doc_flag(listed, "unfinished")) {
+		text = "cannot be activated until its creation or resync is finished";
+		advice = "if that command was interrupted, run lvchange --resync";
+	} else if (doc_flag(listed, "core_log")) {
+		text = "inactive with a core log, so only its first leg counts as current";
+		advice = "activate it, or give it a log on disk with lvconvert --mirrorlog";
+	} else if (doc_is(log, "fault", "unreadable")) {
+		text = "inactive, with a log that cannot be read";
+		advice = "check the kernel log for errors on its PVs, and activate it";
+	} else if (doc_number(log, "behind")) {
+		text = "inactive, with a leg that is not fully copied";
+	} else if (doc_get(log, "fault")) {
+		text = "inactive, with regions that are not in sync";
+	}
+	if (text)
+		problem_of_lv(merge, FINDING_INACTIVE_UNSYNCED, name, text, advice);
 }
 
 static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume *volume)
 {
 	json_t *mirror = entry_add(mirrors, volume);
-	const json_t *log = strcmp(volume->health, "inactive") ? NULL :
-			    newest_log(merge, volume->uuid);
+	json_t *log = strcmp(volume->health, "inactive") ? NULL : newest_log(merge, volume->uuid);
 
 	doc_copy(mirror, volume->lv, "size_bytes", NULL);
 	doc_set_text(mirror, "health", volume->health);
@@ -190,11 +189,8 @@ static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume
 	doc_copy(mirror, volume->listed, "scrub", NULL);
 	doc_set(merge->mirrors, doc_text(mirror, "name"), json_incref(mirror));
 	if (doc_is(mirror, "health", "inactive"))
-		log_judge(merge, mirror, volume->listed, log);
-	if (doc_flag(volume->listed, "one_pv"))
-		lv_problem(merge, mirror, "legs-share-pv", SEVERITY_WARNING,
-			   "one PV holds a part of every leg",
-			   "find it with lvs -a -o +devices, and move a leg with pvmove -n");
+		log_judge(merge, doc_text(mirror, "name"), volume->listed, log);
+	source_keep(merge, "mirrors", mirror, volume, log);
 }
 
 static const char *move_state(const struct volume *volume, const json_t *plan)
@@ -222,9 +218,17 @@ static void move_add(struct merge *merge, json_t *moves, const struct volume *vo
 		json_real((int)(10000 * (double)done / (double)size) / 100.0) : NULL);
 	doc_copy(move, volume->live, "left_seconds", NULL);
 	if (doc_is(move, "state", "inactive"))
-		lv_problem(merge, move, "move-stopped", SEVERITY_WARNING,
-			   "inactive, with an unfinished move",
-			   "to continue: pvmove; to give up: pvmove --abort");
+		problem_of_lv(merge, FINDING_MOVE_STOPPED, doc_text(move, "name"),
+			      "inactive, with an unfinished move", NULL);
+}
+
+/* The node that ran it last may be the only one that has read its store since. */
+static bool is_invalid(const struct merge *merge, const char *uuid)
+{
+	DOC_EACH_MEMBER(report, merge->reports)
+		if (doc_flag(doc_get(doc_get(report, "snapshots"), uuid), "invalid"))
+			return true;
+	return false;
 }
 
 static void snapshot_add(struct merge *merge, json_t *snapshots, const struct volume *volume)
@@ -236,11 +240,12 @@ static void snapshot_add(struct merge *merge, json_t *snapshots, const struct vo
 	doc_copy(snapshot, volume->live, "used_percent", NULL);
 	doc_set(merge->stores, doc_text(snapshot, "name"),
 		json_incref(doc_get(volume->listed, "pvs")));
-	if (volume->live || !doc_flag(volume->listed, "invalid"))
+	source_keep(merge, "snapshots", snapshot, volume, NULL);
+	if (volume->live || !is_invalid(merge, volume->uuid))
 		return;
 	doc_set_text(snapshot, "health", "invalid");
-	lv_problem(merge, snapshot, "snapshot-invalid", SEVERITY_CRITICAL,
-		   "the snapshot is invalid", "it cannot be recovered: remove it with lvremove");
+	problem_of_lv(merge, FINDING_SNAPSHOT_INVALID, doc_text(snapshot, "name"),
+		      "the snapshot is invalid", NULL);
 }
 
 void merge_volumes(struct merge *merge, json_t *view)

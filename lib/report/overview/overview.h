@@ -7,16 +7,11 @@
 #define CM_OVERVIEW_OVERVIEW_H
 
 #include "base/err.h"
+#include "lib/report/finding_table.h"
 #include "lib/report/overview/doc.h"
 
 #define OVERVIEW_FORMAT		1
 #define OVERVIEW_REPORT_FORMAT	2
-
-enum severity { SEVERITY_OK, SEVERITY_WARNING, SEVERITY_UNKNOWN, SEVERITY_CRITICAL };
-
-const char *severity_word(enum severity severity);
-/* A word of a later release counts as unknown. */
-enum severity severity_of(const char *word);
 
 /*
  * Asks all nodes through the clvmd at @socket, and ends within 3 s less @spent_ms. A clvmd that is
@@ -31,5 +26,11 @@ int overview_get(const char *socket, uint64_t spent_ms, json_t **view,
  * Pure; the result shares values with @answers.
  */
 json_t *overview_merge(const json_t *answers, uint64_t time_s);
+
+/* The first half of overview_get(). */
+int overview_ask(const char *socket, uint64_t spent_ms, json_t **answers,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
+json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
 
 #endif

@@ -72,7 +72,7 @@ static json_t *failure_of(int result)
 	return answer;
 }
 
-int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm_errmsg *err)
+int overview_ask(const char *socket, uint64_t spent_ms, json_t **out, struct cm_errmsg *err)
 {
 	uint64_t start_ms = cm_clock_ms() - MIN(spent_ms, SPENT_MAX_MS);
 	json_auto_t *answers = json_array();
@@ -87,6 +87,16 @@ int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm
 	reply_free(&reply);
 	if (r == -EACCES)
 		return r;
-	*view = overview_merge(answers, (uint64_t)time(NULL));
+	*out = json_incref(answers);
 	return 0;
+}
+
+int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm_errmsg *err)
+{
+	json_auto_t *answers = NULL;
+	int r = overview_ask(socket, spent_ms, &answers, err);
+
+	if (!r)
+		*view = overview_merge(answers, (uint64_t)time(NULL));
+	return r;
 }

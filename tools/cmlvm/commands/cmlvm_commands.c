@@ -45,6 +45,8 @@ static int parsed_run(struct opts *opts)
 
 	if (!strcmp(name, "firstleg"))
 		return cmd_firstleg(opts);
+	if (!strcmp(name, "domain"))
+		return cmd_domain(opts);
 	if (opts_has_any(opts, "help longhelp version"))
 		return stock_exec(opts->argv);
 	ask_set_quiet(opts_count(opts, "quiet"));

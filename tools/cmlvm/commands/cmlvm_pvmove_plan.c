@@ -221,6 +221,41 @@ static void destinations_add(struct planner *p, struct move_job *job, uint32_t m
 	}
 }
 
+static bool is_destination(const struct planner *p, const struct candidate *pv)
+{
+	const struct opts *opts = p->move->opts;
+
+	for (size_t i = 1; i < opts->positional_count; i++)
+		if (resolve_pv_matches(opts->positional[i], pv->name, pv->tags))
+			return !*resolve_pv_ranges(opts->positional[i]);
+	return opts->positional_count < 2;
+}
+
+/* Counts the reported arrays as domains if the job fits wherever the earlier ones go. */
+static void arrays_prefer(struct planner *p, const struct move_job *job, uint32_t moving)
+{
+	uint64_t needed = job->extent_count, available = 0;
+	bool may_share = false;
+
+	for (size_t i = 0; i < p->move->job_count; i++)
+		needed += p->move->job[i].extent_count;
+	for (const struct candidate *pv = p->pv; pv < p->pv + p->pv_count; pv++) {
+		domains_count_arrays(false);
+		if (!pv->free_count || !is_destination(p, pv) ||
+		    !keeps_apart(p, job->mir, moving, pv))
+			continue;
+		domains_count_arrays(true);
+		if (keeps_apart(p, job->mir, moving, pv))
+			available += pv->free_count;
+		else
+			may_share = true;
+	}
+	domains_count_arrays(needed <= available);
+	if (may_share && needed > available)
+		(void)fprintf(stderr, "  WARNING: Two legs of %s/%s may end up on one array; see "
+			      "cmirrorctl domain %s.\n", job->lv.vg, job->lv.lv, job->lv.vg);
+}
+
 static int space_check(const struct planner *p)
 {
 	uint64_t needed = 0, available = 0;
@@ -271,7 +306,10 @@ static int create_build(struct planner *p, struct move_job *job, uint32_t moving
 	opts_emit_only(p->move->opts, "autobackup", words);
 	args_add(words, job->lv.vg);
 	before = words->count;
+	if (legs && domains_arrays() && strcmp(p->policy, "anywhere") != 0)
+		arrays_prefer(p, job, moving);
 	destinations_add(p, job, moving);
+	domains_count_arrays(false);
 	if (words->count == before)
 		return refuse(p, job->lv.lv, "no extents are available on a PV that keeps its "
 			      "legs, logs and stripes apart");

@@ -13,6 +13,8 @@
 static struct {
 	char vg[VG_NAME_MAX];
 	struct args declared, pv_name, pv_tags;
+	struct pv_arrays *arrays;
+	bool counts_arrays;
 } loaded;
 
 const struct args *domains_load(const char *vg, const struct opts *opts)
@@ -24,6 +26,8 @@ const struct args *domains_load(const char *vg, const struct opts *opts)
 	args_free(&loaded.declared);
 	args_free(&loaded.pv_name);
 	args_free(&loaded.pv_tags);
+	free(loaded.arrays);
+	loaded.arrays = NULL;
 	*loaded.vg = '\0';
 	model = metadata_model(vg, opts);
 	if (!model)
@@ -38,6 +42,7 @@ const struct args *domains_load(const char *vg, const struct opts *opts)
 		if (domain)
 			args_add(&loaded.declared, domain);
 	}
+	loaded.arrays = pv_arrays_read(model->text, vg);
 	(void)snprintf(loaded.vg, sizeof(loaded.vg), "%s", vg);
 	return &loaded.declared;
 }
@@ -57,5 +62,22 @@ bool domains_are_shared(const char *pv, const char *other)
 		if (domains_pv_has_tag(pv, loaded.declared.word[i]) &&
 		    domains_pv_has_tag(other, loaded.declared.word[i]))
 			return true;
-	return false;
+	return loaded.counts_arrays &&
+	       !strcmp(pv_array(loaded.arrays, pv), pv_array(loaded.arrays, other));
+}
+
+const struct pv_arrays *domains_arrays(void)
+{
+	return loaded.arrays;
+}
+
+void domains_count_arrays(bool counts)
+{
+	loaded.counts_arrays = counts && loaded.arrays;
+}
+
+void domains_warn_shared(const char *vg, const char *lv)
+{
+	(void)fprintf(stderr, "  WARNING: Two legs of %s/%s share an array, and fail together; see "
+		      "cmirrorctl domain %s.\n", vg, lv, vg);
 }

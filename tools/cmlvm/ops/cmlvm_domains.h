@@ -3,6 +3,7 @@
 #ifndef CMLVM_DOMAINS_H
 #define CMLVM_DOMAINS_H
 
+#include "lib/mirror/pv_arrays.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
 #define DOMAINS_OVERRIDE "--alloc anywhere lets legs share a domain"
@@ -16,5 +17,11 @@ const struct args *domains_load(const char *vg, const struct opts *opts);
 /* These take pv_name, as LVM reports it. A missing PV is in every missing PV's domain. */
 bool domains_are_shared(const char *pv, const char *other);
 bool domains_pv_has_tag(const char *pv, const char *tag);
+
+/* Of the loaded VG, or NULL. A command tries to keep legs apart by them, and otherwise warns. */
+const struct pv_arrays *domains_arrays(void);
+/* Whether domains_are_shared() takes them for domains. */
+void domains_count_arrays(bool counts);
+void domains_warn_shared(const char *vg, const char *lv);
 
 #endif

@@ -62,7 +62,8 @@ static bool allocates_in_domains(const struct vg_lv *lv, const struct opts *opts
 	if (lv->is_mirror)
 		may_add_leg = (mirrors && changes_shape(opts) && strtol(mirrors, NULL, 10) > 0) ||
 			      (opts_has(opts, "repair") && !opts_has(opts, "force"));
-	return may_add_leg && (!domains_load(lv->vg, opts) || domains_load(lv->vg, opts)->count);
+	return may_add_leg && (!domains_load(lv->vg, opts) || domains_load(lv->vg, opts)->count ||
+			       (domains_arrays() && clvmd_is_running() && join_is_allowed(opts)));
 }
 
 /* Stock LVM has no --replace for mirrors, and its repair gives no mirrored log. */

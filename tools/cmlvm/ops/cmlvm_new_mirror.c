@@ -18,6 +18,7 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 #include "tools/cmlvm/ops/cmlvm_policy.h"
@@ -186,6 +187,8 @@ static int draft_commit(struct new_mirror *new, struct draft *d)
 	if (mir_depends_on_one_pv(d->mir))
 		(void)fprintf(stderr, "  WARNING: One PV holds a part of every leg of %s/%s.\n",
 			      d->vg, d->lv);
+	else if (legs_common_array(domains_arrays(), d->mir))
+		domains_warn_shared(d->vg, d->lv);
 	vg_lv_uuids_set(new->lv, d->mir->vg_uuid, d->mir->lv_uuid);
 	return draft_verdict(d, DRAFT_EDIT(d, mir_edit_lv_words, words)) ?:
 	       metadata_commit(d->vg, d->text, new->opts);
@@ -208,6 +211,8 @@ static int complete(struct new_mirror *new, bool may_shorten)
 		code = policy_check_size(new->lv, d.mir->len_sect * 512, extent_bytes, new->opts);
 	if (code == STOCK_OK)
 		code = newlegs_named_pvs(new->lv, new->opts, &named);
+	if (code == STOCK_OK && domains_load(new->lv->vg, new->opts))
+		log.arrays = domains_arrays();
 	log.pv = (const char *const *)named.word;
 	log.pv_count = (uint32_t)named.count;
 	if (code == STOCK_OK)

@@ -197,9 +197,10 @@ static void search_step(const struct placement *p, struct search *s, enum distan
 }
 
 /* Free @s. Returns whether it failed for another cause than space, which was printed. */
-static bool search_end(struct search *s)
+static bool search_end(const struct placement *p, struct search *s)
 {
-	bool is_explained = !s->found.count && s->command.count && allocator_explain();
+	bool is_explained = p->is_attempt ||
+			    (!s->found.count && s->command.count && allocator_explain());
 
 	args_free(&s->command);
 	free(s->found.area);
@@ -236,7 +237,7 @@ static bool leg_place(struct placement *p, struct args *leg)
 	is_placed = s.found.count > 0;
 	for (size_t i = 0; i < s.found.count && is_placed; i++)
 		is_placed = leg_area_take(p, &s.found.area[i], leg);
-	if (!search_end(&s) && !is_placed)
+	if (!search_end(p, &s) && !is_placed)
 		leg_shortage_print(p);
 	return is_placed;
 }
@@ -255,7 +256,7 @@ static bool log_place(struct placement *p)
 	for (int from_legs = OTHER_SITE; from_legs >= (int)least; from_legs--)
 		search_step(p, &s, (enum distance)from_legs, SAME_PV);
 	is_placed = s.found.count && log_take(p, pv_find(p, s.found.area[0].pv));
-	if (!search_end(&s) && !is_placed)
+	if (!search_end(p, &s) && !is_placed)
 		(void)fprintf(stderr,
 			      "  Insufficient free space for the log of %s/%s: no physical volume "
 			      "has %" PRIu64 " free extents%s.\n", p->lv->vg, p->lv->lv,
@@ -264,10 +265,8 @@ static bool log_place(struct placement *p)
 	return is_placed;
 }
 
-int placement_find(struct placement *p)
+static int subs_place(struct placement *p)
 {
-	if (p->leg_count && !domains_load(p->lv->vg, p->opts))
-		return STOCK_FAILED;
 	/* Stock lvconvert would keep away from the sub-LVs that are being replaced. */
 	if ((p->leg_count || p->lv->is_core_log) && !p->legs->failed_pv.count)
 		conversion_place(p);
@@ -275,6 +274,45 @@ int placement_find(struct placement *p)
 		if (!p->leg[i].count && !leg_place(p, &p->leg[i]))
 			return STOCK_FAILED;
 	return !p->log_extent_count || p->log.count || log_place(p) ? STOCK_OK : STOCK_FAILED;
+}
+
+/* Leaves @p as it was if there is no room. */
+static bool arrays_place(struct placement *p)
+{
+	struct placement attempt = *p;
+	bool is_placed;
+
+	attempt.pv = memcpy(cmlvm_alloc(p->pv_count, sizeof(*p->pv)), p->pv,
+			    p->pv_count * sizeof(*p->pv));
+	attempt.is_attempt = true;
+	domains_count_arrays(true);
+	is_placed = subs_place(&attempt) == STOCK_OK;
+	domains_count_arrays(false);
+	if (is_placed) {
+		memcpy(p->pv, attempt.pv, p->pv_count * sizeof(*p->pv));
+		memcpy(p->leg, attempt.leg, sizeof(p->leg));
+		p->log = attempt.log;
+	} else {
+		placement_free(&attempt);
+	}
+	free(attempt.pv);
+	return is_placed;
+}
+
+int placement_find(struct placement *p)
+{
+	int code;
+
+	if (p->leg_count && !domains_load(p->lv->vg, p->opts))
+		return STOCK_FAILED;
+	if (!p->leg_count || !domains_arrays())
+		return subs_place(p);
+	if (arrays_place(p))
+		return STOCK_OK;
+	code = subs_place(p);
+	if (code == STOCK_OK)
+		domains_warn_shared(p->lv->vg, p->lv->lv);
+	return code;
 }
 
 void placement_free(struct placement *p)

@@ -31,6 +31,7 @@ struct placement {
 	const struct opts *opts;
 	const char *alloc; /* --alloc, or the mirror's own policy */
 	bool is_anywhere; /* that policy is, or inherits, "anywhere" */
+	bool is_attempt; /* another follows, so a failure prints nothing */
 	struct placement_pv *pv; /* all PVs of the VG; updated as sub-LVs are placed */
 	size_t pv_count;
 	unsigned int leg_count, stripe_count; /* new legs, and the stripes of each */

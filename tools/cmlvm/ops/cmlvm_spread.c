@@ -7,6 +7,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/device/array_id.h"
+#include "lib/edit/domain_edit.h"
 #include "lib/edit/log_size.h"
 #include "lib/edit/mir_spread.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -39,18 +41,21 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 	       const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct args *domains = domains_load(lv->vg, opts);
+	bool has_groups = domains && (domains->count || domains_arrays());
 	struct legs legs = { 0 };
 	int r = -EALREADY;
 
 	cm_err_set(err, "cannot read its layout");
-	if (!domains || (domains->count && legs_read(lv, opts, &legs) != STOCK_OK)) {
+	if (!domains || (has_groups && legs_read(lv, opts, &legs) != STOCK_OK)) {
 		r = -EIO;
-	} else if (domains->count && !has_policy(&legs, opts, "anywhere")) {
-		if (request.allows_missing && lv->policy.mirrors)
+	} else if (has_groups && !has_policy(&legs, opts, "anywhere")) {
+		if (request.allows_missing)
 			request.log_extents = log_extents_of(&legs);
 		request.avoids_log = settings_bool(SEPARATE_LOG, false);
 		request.is_contiguous = has_policy(&legs, opts, "contiguous");
 		r = mir_edit_spread(text, lv->vg, lv->lv, &request, edited, err);
+		if (r == -ENOSPC && !domains->count)
+			r = -EALREADY;
 	}
 	if (r == -ENOSPC)
 		cm_err_set(err, "%s; " DOMAINS_OVERRIDE, strdupa(err->text));
@@ -144,6 +149,56 @@ static bool policy_choose(const char *vg, const struct legs *legs, struct opts *
 	return trial != LEGS_JOINED;
 }
 
+static int array_tags_edit(const void *vg, const char *text, char **edited, struct cm_errmsg *err)
+{
+	return domain_edit_array_tags(text, vg, domains_arrays(), edited, err);
+}
+
+/* Only tags can steer LVM's allocator, so the PVs get some if it would cross the legs. */
+static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
+{
+	const char *alloc = has_policy(legs, opts, "normal") ? "normal" : "cling";
+	const char *given = opts_value(opts, "config");
+	const struct vg_model *model;
+	struct args tags = ARGS_EMPTY;
+
+	if (extension_try(lv->vg, legs, opts, alloc) != LEGS_JOINED)
+		return true;
+	if (metadata_edit(lv->vg, opts, array_tags_edit, lv->vg) != STOCK_OK)
+		return false;
+	model = metadata_model(lv->vg, opts);
+	if (!model)
+		return false;
+	for_each_pv(pv, model) {
+		char tag[sizeof(ARRAY_TAG) + ARRAY_ID_BYTES];
+
+		(void)snprintf(tag, sizeof(tag), ARRAY_TAG "%s",
+			       pv_array(domains_arrays(), pv->uuid));
+		if (!args_hold(&tags, tag))
+			args_add(&tags, tag);
+	}
+	given = given ? strdupa(given) : NULL;
+	cling_tags_set(opts, &tags);
+	args_free(&tags);
+	if (extension_try(lv->vg, legs, opts, alloc) == LEGS_APART)
+		return true;
+	opts_set(opts, "config", given);
+	return false;
+}
+
+static bool extension_confine(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
+{
+	if (has_policy(legs, opts, "anywhere") || has_policy(legs, opts, "contiguous"))
+		return true;
+	if (!domains_arrays())
+		return policy_choose(lv->vg, legs, opts);
+	domains_count_arrays(true);
+	if (!opts_has(opts, "test") && !arrays_cling(lv, legs, opts))
+		domains_warn_shared(lv->vg, lv->lv);
+	domains_count_arrays(false);
+	return true;
+}
+
 char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
 {
 	static struct args words;
@@ -154,12 +209,12 @@ char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
 	if (!lv->is_mirror || lv->lock != VG_LOCK_DLM || !strcmp(argv[0], "lvreduce"))
 		return argv;
 	domains = domains_load(lv->vg, opts);
-	if (!domains || !domains->count)
+	if (!domains || (!domains->count && !domains_arrays()))
 		return domains ? argv : NULL;
-	cling_tags_set(opts, domains);
+	if (domains->count)
+		cling_tags_set(opts, domains);
 	is_allowed = legs_read(lv, opts, &legs) == STOCK_OK;
-	if (is_allowed && !has_policy(&legs, opts, "anywhere") &&
-	    !has_policy(&legs, opts, "contiguous") && !policy_choose(lv->vg, &legs, opts)) {
+	if (is_allowed && !extension_confine(lv, &legs, opts)) {
 		(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure "
 			      "domain. Add a PV to the domain that is full; " DOMAINS_OVERRIDE
 			      ".\n", lv->vg, lv->lv);

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/cluster/membership.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include <corosync/cmap.h>
+#include <corosync/votequorum.h>
+
+#define LINKS_MAX 8U
+
+/* The setting is "lowest", "highest" or a list of ids; see votequorum(5). */
+static uint32_t tie_breaker_of(const struct nodelist *list)
+{
+	uint32_t lowest = UINT32_MAX, highest = 0, chosen;
+	char *setting = NULL;
+	cmap_handle_t map;
+
+	for (uint32_t i = 0; i < list->count; i++) {
+		lowest = MIN(lowest, list->node[i].id);
+		highest = MAX(highest, list->node[i].id);
+	}
+	if (cmap_initialize(&map) != CS_OK)
+		return 0;
+	(void)cmap_get_string(map, "quorum.auto_tie_breaker_node", &setting);
+	(void)cmap_finalize(map);
+	if (!setting)
+		return lowest;
+	chosen = strcmp(setting, "highest") ? (uint32_t)strtoul(setting, NULL, 10) : highest;
+	free(setting);
+	return chosen ? chosen : lowest;
+}
+
+/* Returns this node's id, or 0. */
+static uint32_t votes_read(const struct nodelist *list, struct membership *state)
+{
+	struct votequorum_info own = { .node_id = 0 }, info;
+	votequorum_handle_t handle;
+
+	if (votequorum_initialize(&handle, NULL) != CS_OK)
+		return 0;
+	if (votequorum_getinfo(handle, 0, &own) == CS_OK) {
+		state->votes = own.total_votes;
+		state->quorum = own.quorum;
+	}
+	if ((own.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER) && !(own.highest_expected % 2))
+		state->tie_breaker = tie_breaker_of(list);
+	for (uint32_t i = 0; i < list->count; i++)
+		if (list->node[i].is_member &&
+		    votequorum_getinfo(handle, list->node[i].id, &info) == CS_OK)
+			state->node_votes[i] = info.node_votes;
+	(void)votequorum_finalize(handle);
+	return own.node_id;
+}
+
+/* A node without any link is about to leave, which is reported as such. */
+static uint32_t links_down_to(cmap_handle_t stats, uint32_t nodeid)
+{
+	uint32_t down = 0, up = 0;
+
+	for (uint32_t link = 0; link < LINKS_MAX; link++) {
+		char key[CMAP_KEYNAME_MAXLEN + 1];
+		uint8_t is_connected;
+
+		(void)snprintf(key, sizeof(key), "stats.knet.node%u.link%u.connected", nodeid,
+			       link);
+		if (cmap_get_uint8(stats, key, &is_connected) == CS_OK)
+			*(is_connected ? &up : &down) |= 1U << link;
+	}
+	return up ? down : 0;
+}
+
+void membership_read(const struct nodelist *list, struct membership *state)
+{
+	cmap_handle_t stats;
+	uint32_t own_id;
+
+	memset(state, 0, sizeof(*state));
+	own_id = votes_read(list, state);
+	if (!own_id || cmap_initialize_map(&stats, CMAP_MAP_STATS) != CS_OK)
+		return;
+	for (uint32_t i = 0; i < list->count; i++)
+		if (list->node[i].is_member && list->node[i].id != own_id)
+			state->links_down |= links_down_to(stats, list->node[i].id);
+	(void)cmap_finalize(stats);
+}

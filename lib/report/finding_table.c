@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/report/finding_table.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define ASK_DOCTOR	"if this lasts, run cmirrorctl doctor on the nodes that report it"
+#define OF_ALARM	"see cmirrorctl status"	/* the alarm has its own */
+
+#define ROW(id, kind, severity, class, advice) \
+	[FINDING_##id] = { kind, SEVERITY_##severity, CLASS_##class, advice }
+
+static const struct {
+	const char *kind;
+	enum severity severity;
+	enum finding_class class;
+	const char *advice;
+} rows[FINDING_END] = {
+	[FINDING_NONE] = { "", SEVERITY_OK, CLASS_FAULT, "" },
+
+	ROW(NODE_DOWN, "node-down", WARNING, FAULT,
+	    "start the node; if it is retired, remove it from corosync.conf"),
+	ROW(NODE_LOST, "node-lost", CRITICAL, FAULT,
+	    "if this lasts, check the fencing: cmirrorctl doctor"),
+	ROW(NODE_UNKNOWN, "node-unknown", UNKNOWN, FAULT,
+	    "if this lasts, check the cluster network, and run cmirrorctl doctor there"),
+	ROW(NO_QUORUM, "no-quorum", CRITICAL, FAULT,
+	    "start more nodes, or restore the cluster network"),
+	ROW(LINK_DOWN, "link-down", WARNING, RISK,
+	    "restore that network; corosync-cfgtool -s shows the links"),
+	ROW(DAEMON_DOWN, "daemon-down", CRITICAL, FAULT,
+	    "run cmirrorctl doctor there, and see systemctl status {name}"),
+	ROW(CSNAPD_DOWN, "daemon-down", WARNING, FAULT,
+	    "snapshots need it on every node: systemctl start csnapd"),
+	ROW(DAEMON_SILENT, "daemon-silent", UNKNOWN, FAULT,
+	    "if this lasts, run cmirrorctl doctor there"),
+	ROW(LOCKS_BLOCKED, "locks-blocked", WARNING, FAULT,
+	    "if this lasts, run cmirrorctl doctor there"),
+	ROW(HEARTBEAT, "heartbeat", WARNING, FAULT,
+	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
+	ROW(HEARTBEAT_LOST, "heartbeat", CRITICAL, FAULT,
+	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
+	ROW(NOT_RECONNECTED, "not-reconnected", WARNING, FAULT, ASK_DOCTOR),
+	ROW(WARNING, "warning", WARNING, FAULT, ASK_DOCTOR),
+
+	ROW(ARRAY_DOWN, "array-down", CRITICAL, FAULT,
+	    "restore it, and active mirrors heal by themselves; if it is lost for good: "
+	    "cmirrorctl replace {vg} {name}"),
+	ROW(ARRAY_UNREACHABLE, "array-unreachable", CRITICAL, FAULT,
+	    "restore {name}, and active mirrors heal by themselves"),
+	ROW(ARRAY_OFFLINE, "array-offline", WARNING, ROUTINE,
+	    "to use it again: cmirrorctl leg online {name}"),
+	ROW(ARRAY_UNKNOWN, "array-unknown", UNKNOWN, FAULT,
+	    "if this lasts, check whether pvs hangs there"),
+	ROW(PV_MARKED_MISSING, "pv-marked-missing", WARNING, FAULT,
+	    "if this lasts, restore the PV, and then refresh any RAID LV on it: vgextend "
+	    "--restoremissing {vg} {name}"),
+	ROW(DUPLICATE_PV, "duplicate-pv", WARNING, FAULT, OF_ALARM),
+	ROW(NO_VG, "no-vg", WARNING, FAULT,
+	    "check that pvs finds the PVs, and run vgchange --lock-start"),
+	ROW(VG_STOPPED, "vg-stopped", WARNING, FAULT,
+	    "run vgchange --lock-start; to set a VG aside, vgexport it first"),
+	ROW(VG_MISSING, "vg-missing", WARNING, FAULT,
+	    "restore its storage, and run vgchange --lock-start; if it is gone for good: "
+	    "cmirrorctl dismiss {vg}"),
+	ROW(VG_UNKNOWN, "vg-unknown", UNKNOWN, FAULT,
+	    "if this lasts, check whether its PVs hang or fail there"),
+	ROW(METADATA_UNREADABLE, "metadata-unreadable", CRITICAL, FAULT,
+	    "restore any missing PV, and check the others with pvck"),
+	ROW(METADATA_FORKED, "metadata-forked", CRITICAL, FAULT, OF_ALARM),
+
+	ROW(RESYNCING, "resyncing", WARNING, ROUTINE,
+	    "wait until the copy is complete"),
+	ROW(PAUSED, "paused", WARNING, ROUTINE,
+	    "to continue: cmirrorctl resync resume"),
+	ROW(STOPPED, "stopped", WARNING, FAULT, ASK_DOCTOR),
+	ROW(CUT_OFF, "cut-off", CRITICAL, FAULT,
+	    "restore the storage paths of {name}; if other nodes wait for its locks, fence it"),
+	ROW(LEG_FAILED, "leg-failed", CRITICAL, FAULT,
+	    "restore the array or its paths, and it returns by itself; if it is lost for good: "
+	    "lvconvert --repair {lv}"),
+	ROW(LOG_COPY_FAILED, "leg-failed", WARNING, FAULT,
+	    "restore the array or its paths, and it returns by itself; if it is lost for good: "
+	    "lvconvert --repair {lv}"),
+	ROW(LEG_REFUSED, "leg-refused", CRITICAL, FAULT,
+	    "{name}; the leg then returns within 2 minutes. To replace it: lvconvert --repair "
+	    "{lv}"),
+	ROW(LEG_OFFLINE, "leg-offline", WARNING, ROUTINE,
+	    "to bring it back: cmirrorctl leg online {name}"),
+	ROW(LEG_DIVERGED, "leg-diverged", CRITICAL, FAULT,
+	    "save what you need from it; to discard its data: cmirrorctl leg online --overwrite"
+	    " {name}"),
+	ROW(LEG_SLOW, "leg-slow", WARNING, FAULT,
+	    "check the array and its paths. Writes still wait for it; to continue without it: "
+	    "cmirrorctl leg offline {name}"),
+	ROW(LOG_FAILED, "log-failed", CRITICAL, FAULT,
+	    "restore the device, or replace it: lvconvert --repair {lv}"),
+	ROW(COMMIT_WAITING, "commit-waiting", WARNING, FAULT,
+	    "if this lasts, run cmirrorctl doctor on {name}"),
+	ROW(RELOAD_WAITING, "reload-waiting", WARNING, FAULT,
+	    "if this lasts: systemctl status clvmd"),
+	ROW(WITNESS, "witness", WARNING, FAULT,
+	    "fix its local disk before it reboots; see cmirrorctl doctor"),
+	ROW(IO_HUNG, "io-hung", CRITICAL, FAULT, OF_ALARM),
+	ROW(IO_HELD, "io-held", CRITICAL, FAULT, OF_ALARM),
+	ROW(TABLE_MISMATCH, "table-mismatch", CRITICAL, FAULT, OF_ALARM),
+	ROW(REDUNDANCY_LOST, "redundancy-lost", CRITICAL, FAULT, OF_ALARM),
+	ROW(PLAIN_LVM, "plain-lvm", CRITICAL, FAULT, OF_ALARM),
+	ROW(SCRUB, "scrub", CRITICAL, FAULT, OF_ALARM),
+	ROW(SCRUB_OVERDUE, "scrub-overdue", WARNING, FAULT,
+	    "see cmirrorctl scrub status"),
+	ROW(INACTIVE_STALE, "inactive-stale", WARNING, ROUTINE, OF_ALARM),
+	ROW(INACTIVE_UNSYNCED, "inactive-unsynced", WARNING, FAULT,
+	    "if this lasts, activate it until it is in sync: lvchange -ay {lv}"),
+	ROW(CANNOT_START, "cannot-start", WARNING, RISK,
+	    "restore the array or start the node that it needs; see cmirrorctl what-if"),
+	ROW(MOVE_STOPPED, "move-stopped", WARNING, FAULT,
+	    "to continue: pvmove; to give up: pvmove --abort"),
+
+	ROW(SNAPSHOT_FILLING, "snapshot-filling", WARNING, FAULT,
+	    "lvextend -l +50%LV {lv}"),
+	ROW(SNAPSHOT_NO_SERVER, "snapshot-no-server", CRITICAL, FAULT,
+	    "if this lasts, check quorum, fencing and the firewall: journalctl -u csnapd"),
+	ROW(SNAPSHOT_STORE_FAILED, "snapshot-store-failed", CRITICAL, FAULT,
+	    "restore the paths to the PVs of {lv}; see journalctl -u {name}"),
+	ROW(SNAPSHOT_INVALID, "snapshot-invalid", CRITICAL, FAULT,
+	    "it cannot be recovered: lvremove {lv}"),
+	ROW(SNAPSHOT_UNKNOWN, "snapshot-unknown", CRITICAL, FAULT,
+	    "systemctl restart csnapd"),
+
+	ROW(POLICY, "policy", WARNING, RISK,
+	    "see cmirrorctl policy {vg}; to correct it: cmirrorctl policy {vg} --apply"),
+	ROW(DOMAIN_UNUSED, "domain-unused", WARNING, RISK,
+	    "check the spelling; to drop that name: cmirrorctl domain {vg} --delete {name}"),
+	ROW(DOMAIN_MISSING, "domain-missing", WARNING, RISK,
+	    "name its array or site: cmirrorctl domain {vg} NAME {name}"),
+	ROW(LEGS_SHARE_PV, "legs-share-pv", WARNING, RISK,
+	    "to move a leg: cmirrorctl policy {vg} --apply"),
+	ROW(LEGS_SHARE_ARRAY, "legs-share-array", WARNING, RISK,
+	    "to move a leg: cmirrorctl policy {vg} --apply"),
+	ROW(LOG_AT_RISK, "log-at-risk", WARNING, RISK,
+	    "to mirror the log: cmirrorctl policy {vg} --apply"),
+	ROW(STORE_AT_RISK, "store-at-risk", WARNING, RISK,
+	    "a merge has to end; otherwise make room, and mirror it: cmirrorctl policy {vg} "
+	    "--apply"),
+	ROW(METADATA_AT_RISK, "metadata-at-risk", WARNING, RISK,
+	    "give another array a PV with a metadata area, and use them all: vgchange "
+	    "--vgmetadatacopies all {vg}"),
+	ROW(QUEUEING, "queueing", WARNING, RISK,
+	    "set no_path_timeout in cmirror.conf and restart clvmd, or for NVMe set "
+	    "fast_io_fail_tmo; see cmirrorctl doctor"),
+	ROW(NOT_REDUNDANT, "not-redundant", WARNING, RISK,
+	    "{name}"),
+};
+
+const char *severity_word(enum severity severity)
+{
+	static const char *const words[] = { "ok", "warning", "unknown", "critical" };
+
+	return words[severity];
+}
+
+enum severity severity_of(const char *word)
+{
+	for (enum severity severity = SEVERITY_OK; severity <= SEVERITY_CRITICAL; severity++)
+		if (!strcmp(word, severity_word(severity)))
+			return severity;
+	return SEVERITY_UNKNOWN;
+}
+
+enum finding_id finding_of(const char *kind)
+{
+	for (enum finding_id id = FINDING_NONE; id < FINDING_END; id++)
+		if (!strcmp(kind, rows[id].kind))
+			return id;
+	return FINDING_NONE;
+}
+
+enum finding_id finding_of_alarm(const char *kind)
+{
+	return finding_of(kind) ?: FINDING_WARNING;
+}
+
+const char *finding_kind(enum finding_id id)
+{
+	return rows[id].kind;
+}
+
+enum severity finding_severity(enum finding_id id)
+{
+	return rows[id].severity;
+}
+
+enum finding_class finding_class(enum finding_id id)
+{
+	return rows[id].class;
+}
+
+const char *finding_class_word(enum finding_class class)
+{
+	static const char *const words[] = { "fault", "routine", "risk" };
+
+	return words[class];
+}
+
+struct finding_advice finding_advice(enum finding_id id, const char *lv, const char *name)
+{
+	struct finding_advice advice = { "" };
+	size_t used = 0;
+
+	for (const char *at = rows[id].advice; *at && used < sizeof(advice.text);) {
+		size_t len = strcspn(at, "{");
+		const char *part = at;
+
+		if (len) {
+			at += len;
+		} else {
+			part = (strncmp(at, "{name}", 6) ? lv : name) ?: "";
+			len = strcspn(part, strncmp(at, "{vg}", 4) ? "" : "/");
+			at += strcspn(at, "}") + 1;
+		}
+		used += (size_t)snprintf(advice.text + used, sizeof(advice.text) - used, "%.*s",
+					 (int)len, part);
+	}
+	return advice;
+}

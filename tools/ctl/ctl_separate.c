@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/ctl/ctl_separate.h"
+
+#include <stdio.h>
+#include <string.h>
+
+struct separation {
+	const struct inventory *inventory;
+	const struct mir *mir;
+	const char *home[MIR_LEGS_MAX];	/* the array that each leg keeps or gets */
+};
+
+static const char *array_of(const struct separation *s, const struct inventory_pv *pv)
+{
+	return area_array(s->inventory->arrays, s->mir, &pv->id);
+}
+
+static uint64_t leg_sect(const struct separation *s, uint32_t nr, const char *array)
+{
+	return sub_sect_on_array(s->inventory->arrays, s->mir, &s->mir->leg[nr], array);
+}
+
+/* The leg whose home it is, or else the one with the most there. MIR_LEGS_MAX if it has none. */
+static uint32_t owner_of(const struct separation *s, const char *array, bool is_home)
+{
+	uint32_t owner = MIR_LEGS_MAX;
+	uint64_t most = 0;
+
+	for_each_leg(nr, mir_real_legs(s->mir)) {
+		if (s->home[nr] && !strcmp(s->home[nr], array))
+			return nr;
+		if (!is_home && leg_sect(s, nr, array) > most) {
+			most = leg_sect(s, nr, array);
+			owner = nr;
+		}
+	}
+	return owner;
+}
+
+static uint64_t free_sect(const struct separation *s, const char *array)
+{
+	uint64_t sect = 0;
+
+	INVENTORY_EACH(pv, s->inventory->pvs)
+		sect += strcmp(array_of(s, pv), array) ? 0 : pv->free_sect;
+	return sect;
+}
+
+/* The largest share stays where it is. A move only adds to it, so the next step agrees. */
+static bool home_choose(struct separation *s)
+{
+	uint64_t best_sect = 0, best_free = 0;
+	const char *best = NULL;
+	uint32_t best_nr = 0;
+
+	for_each_leg(nr, mir_real_legs(s->mir)) {
+		INVENTORY_EACH(pv, s->home[nr] ? NULL : s->inventory->pvs) {
+			const char *array = array_of(s, pv);
+			uint64_t sect = leg_sect(s, nr, array), room = free_sect(s, array);
+
+			if (owner_of(s, array, true) < MIR_LEGS_MAX || sect < best_sect ||
+			    (sect == best_sect && room <= best_free))
+				continue;
+			best = array;
+			best_nr = nr;
+			best_sect = sect;
+			best_free = room;
+		}
+	}
+	if (best)
+		s->home[best_nr] = best;
+	return best;
+}
+
+/* Legs that cross over have to pass through each other's arrays, which needs --alloc anywhere. */
+static bool leg_move(const struct separation *s, uint32_t nr, const struct inventory_pv *from)
+{
+	const char *lv = s->mir->lv_name;	/* which takes the log copy along */
+	struct words command = { 3, { "pvmove", "--alloc=anywhere", "--name" } };
+
+	for_each_leg(other, mir_real_legs(s->mir) & ~leg_bit(nr))
+		if (mir_sub_uses_pv(&s->mir->leg[other], from->id.pv_uuid))
+			lv = s->mir->leg[nr].lv_name;
+	word_add(&command, lv);
+	inventory_device_add(s->inventory, from, &command);
+	INVENTORY_EACH(pv, s->inventory->pvs)
+		if (pv->free_sect && !strcmp(array_of(s, pv), s->home[nr]))
+			inventory_device_add(s->inventory, pv, &command);
+	return command.count > 5 && command_run(&command);
+}
+
+bool legs_separate_step(const struct inventory *inventory, const struct mir *mir)
+{
+	struct separation s = { .inventory = inventory, .mir = mir };
+
+	while (home_choose(&s))
+		;
+	for_each_leg(nr, mir_real_legs(mir))
+		INVENTORY_EACH(pv, s.home[nr] ? inventory->pvs : NULL)
+			if (mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid) &&
+			    owner_of(&s, array_of(&s, pv), false) != nr && leg_move(&s, nr, pv))
+				return true;
+	(void)fprintf(stderr, "cmirrorctl: cannot separate the legs of %s/%s: each needs room on "
+		      "an array of its own; see cmirrorctl domain %s.\n", mir->vg_name,
+		      mir->lv_name, mir->vg_name);
+	return false;
+}
