@@ -35,7 +35,9 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	case $1 in
 	'') echo --version ;;
 	status | log | dump | doctor) echo --json ;;
-	cluster) echo --all --json ;;
+	cluster | what-if) echo --all --json ;;
+	domain) echo --prefer --delete --json ;;
+	accept-risk) echo --delete ;;
 	health) echo --cluster ;;
 	watch | top) echo --interval --count ;;
 	map) echo --svg ;;
@@ -75,15 +77,15 @@ _cmirrorctl() {
 		return
 	fi
 	case ${said[0]-}:${#said[@]} in
-	leg:2 | accept-pv:2 | force-*:2 | replace:[23]) _filedir; return ;;
+	leg:2 | accept-pv:2 | force-*:2 | replace:[23] | domain:3) _filedir; return ;;
 	esac
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
 		doctor stats log dump health leg force-activate force-metadata region replace \
-		cluster accept-pv ;;
+		cluster accept-pv accept-risk domain what-if ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
-	region*) ;;
+	region* | domain* | what-if*) ;;
 	leg) _cmirror_offer offline online ;;
 	scrub) _cmirror_offer start cancel status ;;
 	resync) _cmirror_offer start pause resume rate ;;

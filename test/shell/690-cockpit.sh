@@ -112,6 +112,7 @@ offline_by_keyboard() {
 	browser_click '#filter'
 	browser_press shift-tab shift-tab enter
 	browser_shows '#dialog' 'Take east offline\?'
+	browser_shows '#prediction' 'Without east, [0-9]+ of [1-9][0-9]* LVs continue'
 	browser_screenshot dialog
 	browser_press escape
 	count_is '#results *' 0

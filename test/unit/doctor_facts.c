@@ -71,7 +71,8 @@ const char *const doctor_well[SOURCE_COUNT] = {
 		"  LVM2_VG_NAME=own LVM2_VG_LOCK_TYPE= LVM2_VG_LOCK_ARGS= "
 		"LVM2_VG_MISSING_PV_COUNT=1\n",
 	[SOURCE_ALARMS] = "",
-	[SOURCE_LEGS] = "mirror=vg/data\nlog=LVM-a1\nlog_format=2\nlog_copies=2\n",
+	[SOURCE_LEGS] = "mirror=vg/data\ndegraded=\n",
+	[SOURCE_HEALTH] = "summary=3 nodes, 2 arrays, 1 mirror\n",
 	[SOURCE_HEARTBEAT] = "",
 	[SOURCE_QUEUEING] = "map=east\nretry=12 chk\n\nmap=west\nretry=7 sec\n\n"
 		"controller=nvme1\nfast_io_fail_tmo=0\nctrl_loss_tmo=600\n\nkernel_timeout=0\n",

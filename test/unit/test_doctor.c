@@ -357,17 +357,17 @@ static void test_daemons(void)
 	EDIT(PROCESSES, "=cmirrord", "=x");
 	ANSWERS(CMIRRORD, ASK_ABSENT, "cmirrord.sock: Connection refused\n");
 	EDIT(MACHINE, "module=" CM_VERSION, "module=");
-	finds("!cmirrord -nodes -module -memory !mirrors -logs",
+	finds("!cmirrord -nodes -module -memory !mirrors",
 	      "active without cmirrord: vg/data");
 	EDIT(PROCESSES, "locked_kib=41264", "locked_kib=0");
 	ANSWERS(CMIRRORD, ASK_ABSENT, "cmirrord.sock: Connection refused\n");
-	finds("!cmirrord -nodes -memory !mirrors -logs", "if it is not just starting");
+	finds("!cmirrord -nodes -memory !mirrors", "if it is not just starting");
 	cmirrord_hangs("cmirrord\nstate=T");
-	finds("!cmirrord -nodes !mirrors -logs", "kill -CONT 131\n");
+	finds("!cmirrord -nodes !mirrors", "kill -CONT 131\n");
 	cmirrord_hangs("cmirrord\nstate=D");
-	finds("!cmirrord -nodes !mirrors -logs", "does not answer, and waits in the kernel");
+	finds("!cmirrord -nodes !mirrors", "does not answer, and waits in the kernel");
 	cmirrord_hangs("cmirrord\nstate=Z");
-	finds("!cmirrord -nodes !mirrors -logs", "its process is still there");
+	finds("!cmirrord -nodes !mirrors", "its process is still there");
 	EDIT(CMIRRORD, "=corosync", "=local");
 	finds("!cmirrord -nodes", "cmirrord runs without the cluster");
 	EDIT(CMIRRORD, "members", "warning=this node is stopped: reboot it\nmembers");
@@ -380,7 +380,7 @@ static void test_daemons(void)
 	finds("?cmirrord", "cm-holder does not run");
 	STUCK(CLVMD);
 	STUCK(PEERS);
-	finds("!clvmd -nodes -versions", "but none of its workers");
+	finds("!clvmd -nodes -versions -logs -health", "but none of its workers");
 }
 
 static void test_peers(void)
@@ -531,13 +531,14 @@ static void test_extremes(void)
 	EDIT(DEVICES, "gfs2", "ext4");
 	ANSWERS(LVMLOCKD, 1, "");
 	ANSWERS(VGS, 0, "");
-	finds("?corosync -quorum -fencing -dlm -lvmlockd -nodes -versions", "this node is alone");
+	finds("?corosync -quorum -fencing -dlm -lvmlockd -nodes -versions -health",
+	      "this node is alone");
 	for (size_t i = 0; i < SOURCE_COUNT; i++)
 		answers(i, ASK_STUCK, doctor_well[i]);
 	finds("!corosync -quorum ?fencing !dlm -lvm-version "
 	      "!lvm.conf !lvmlockd -vgs ?cmirror.conf -machine-id "
 	      "!cmirrord !clvmd -nodes -versions ?module ?memory -run ?commands -boot -mirrors "
-	      "?mounts -logs ?witness ?snapshots ?queueing",
+	      "?mounts -logs ?witness ?snapshots ?queueing -health",
 	      "6 problems, 9 warnings; begin with corosync\n");
 }
 
@@ -589,22 +590,21 @@ static void test_dlm_conf(const char *name, const char *conf, const char *want)
 
 static void test_legs(void)
 {
-	EDIT(LEGS, "log_format=2", "log_format=0");
-	finds("?logs", "has a core log, so its writes wait when a leg fails -> lvconvert");
-	EDIT(LEGS, "log_format=2", "log_format=1");
-	EDIT(CLVMD, "parked=0", "log=LVM-a1\nformat_reason=n2 is too old");
+	ANSWERS(HEALTH, 0, "problem=log-at-risk\nseverity=warning\ntext=one log\nadvice=mirror it");
+	finds("?logs -health", "one log -> mirror it");
+	ANSWERS(HEALTH, 0, "problem=array-down\nseverity=critical\ntext=east\nadvice=restore it");
+	finds("!health", "east -> restore it");
+	ANSWERS(ALARMS, 0, "alarm=duplicate-pv\nlv=vg\ntext=a clone\nremedy=hide it");
+	finds("?mirrors", "vg: a clone -> hide it");
+	EDIT(CLVMD, "parked=0", "log_format=1\nformat_reason=n2 is too old");
 	finds("?logs", "uses log format 1, so its writes wait when a leg fails: n2 is too old");
-	EDIT(LEGS, "log_copies=2", "log_copies=1\nshared_pv=/dev/sdb");
-	finds("?logs", "vg/data: its only log shares /dev/sdb with a leg");
-	EDIT(LEGS, "log_copies=2", "log_copies=1\nno_table=1");
-	finds("?logs", "cannot read its table");
 	STUCK(LEGS);
-	finds("?logs", "cannot examine the legs and logs");
+	finds("?mirrors", "cannot examine the legs");
 	ANSWERS(WITNESS, 1, "Read-only file system\n");
 	finds("?witness", "may be refused: Read-only file system -> make /");
-	EDIT(LEGS, "log_copies=2", "degraded=LVM-a1");
+	EDIT(LEGS, "degraded=", "degraded=LVM-a1");
 	finds("?mirrors", "vg/data: a leg is rebuilding");
-	EDIT(LEGS, "log_copies=2",
+	EDIT(LEGS, "degraded=",
 	     "degraded=LVM-a1\n\nadvice=vg/data\nis_critical=1\ntext=it failed\nremedy=fix it");
 	EDIT(CMIRRORD, "leg_failed=0", "leg_failed=1");
 	EDIT(CMIRRORD, "why=", "wait_cause=leg-failed");

@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "lib/daemon/o2cb_conf.h"
+#include "lib/device/array_id.h"
 #include "test/lib/tap.h"
 #include "tools/doctor/doctor_heartbeat.h"
 
@@ -130,6 +131,15 @@ static void test_arrays(void)
 		look_array(cases[i][0], name);
 		IS_STR(name, cases[i][1], "the array of %s", cases[i][0]);
 	}
+	make("session/connection1/iscsi_connection/c/persistent_address", "192.0.2.1\n", "");
+	/* Designators of the LUN, of a port and of the target device, and a truncated one. */
+	make("rport/target/lun/vpd_pg83", "head\1\x03-\2ab\1\x93-\2cd\1\xa3-\2\x60\x01"
+	     "\3\x28-\5a b,c\1\x23-\7x", "");
+	make("dm-0/slaves/sdb", NULL, "../../sdb");
+	IS_STR(array_ids_at("dm-0").text,
+	       "iscsi:iqn.a address:192.0.2.1 fc:0x50 scsi:6001 scsi:a_b_c ", "all of all paths");
+	make("nvme0n1/device/nvme0/address", "traddr=192.0.2.2,trsvcid=4420\n", "");
+	IS_STR(array_ids_at("nvme0n1").text, "nvme:nqn.b address:192.0.2.2 ", "an NVMe fabric");
 	nftw(dir, remove_one, 8, FTW_DEPTH | FTW_PHYS);
 }
 

@@ -227,7 +227,7 @@ static void test_nodes(void)
 	IS_INT(state, PLUGIN_UNKNOWN, "the exit status");
 
 	(void)json_array_remove(answers, 2);
-	verdict("warning node-down", "a node is off");
+	verdict("warning node-down not-redundant", "a node is off");
 	shows("mirrors.0.health", "'inactive'");
 	set(1, "peers.3", "{'member':true}");
 	verdict("critical daemon-down", "it runs without clvmd");
@@ -299,7 +299,7 @@ static void test_hidden(void)
 		verdict("warning inactive-unsynced", faults[i]);
 	}
 	set(0, "mirrors.0", "{'log':null, 'core_log':true}");
-	verdict("warning inactive-unsynced", "a core log");
+	verdict("warning inactive-unsynced log-at-risk", "a core log");
 	set(1, "vgs.V", "{'seqno':6}");
 	verdict("ok", "which newer metadata has replaced");
 
@@ -391,6 +391,107 @@ static void test_events(void)
 	shows("events", "[{'time':12,'text':'b'}, {'time':11,'text':'a'}, {'time':10,'text':'a'}]");
 }
 
+static void set_all(const char *path, const char *members)
+{
+	EACH_NODE(n)
+		set(n, path, members);
+}
+
+/* @want: the cause for each LV, the worst first, with "-" for one that continues. */
+static void predicts(const char *losses, const char *want)
+{
+	char *word[8] = { NULL }, *rest = strdupa(losses);
+	struct merge_key got = { "" };
+	json_auto_t *answer = NULL;
+	struct cm_errmsg err;
+
+	for (int i = 0; rest && *rest; i++)
+		word[i] = strsep(&rest, " ");
+	answer = overview_what_if(answers, word, &err);
+	DOC_EACH(lv, doc_get(answer, "lvs"))
+		got = merge_key("%s %s", got.text, json_string_value(doc_get(lv, "cause")) ?: "-");
+	IS_STR(answer ? got.text + 1 : "error", want, "without '%s': %s", losses, want);
+}
+
+static void voting_cluster(void)
+{
+	cluster(1);
+	set_all("", "{'quorum':{'votes':3, 'needed':2}, 'peers':{'1':{'votes':1}, '2':{'votes':1},"
+		"'3':{'votes':1}}}");
+}
+
+static void test_survival(void)
+{
+	voting_cluster();
+	predicts("@east n1", "-");
+	predicts("@east @west", "no-copy");
+	predicts("@eats", "error");
+	predicts("n1 2", "no-quorum");
+	set_all("quorum", "{'tie_breaker':3}");
+	predicts("n1 n2", "-");
+	set_all("mirrors.0.legs.1", "{'state':'rebuilding'}");
+	predicts("A", "stale-leg");
+	verdict("warning not-redundant", "a state that no finding explains");
+	EACH_NODE(n)
+		deactivate(n);
+	predicts("@east", "-");
+	predicts("@east n1", "no-witness");
+	set(1, "", "{'proxy_for':{'1':'1'}}");
+	predicts("@east n1", "-");
+	set_all("mirrors.0", "{'dropped':1}");
+	predicts("@east n3", "-");
+	set_all("mirrors.0", "{'without_log':2, 'dropped':0}");
+	east_down();
+	verdict("critical array-down log-at-risk cannot-start", "the only log is away");
+
+	voting_cluster();
+	set(2, "", "{'queueing':{'A':1}}");
+	predicts("@east", "queueing");
+	predicts("@east n3", "-");
+	set_all("vgs.V.pvs.A", "{'lacks_metadata':true}");
+	predicts("@west", "-");
+	verdict("warning queueing metadata-at-risk", "it would run on, and not start again");
+	set_all("vgs.V", "{'accepted':{'m0':{'queueing':1}}}");
+	verdict("warning metadata-at-risk", "one accepted risk hides no other");
+
+	voting_cluster();
+	set_all("", "{'snapshots':{'S':{'name':'vg/s', 'vg':'V', 'origin':'vg/m0', 'pvs':['A']}}}");
+	predicts("@east", "no-copy -");
+	verdict("ok", "an unmirrored snapshot without a policy");
+	shows("unprotected", "1");
+	set_all("snapshots.S", "{'merging':true}");
+	predicts("@east", "no-copy merge");
+	verdict("warning store-at-risk", "its merge");
+	set_all("vgs.V", "{'plain':[{'names':['raid'], 'sets':[{'needed':1, 'parts':[['A'], ['B']]}"
+		"]}, {'names':['linear'], 'sets':[{'needed':1, 'parts':[['A', 'B']]}]}]}");
+	predicts("@west", "no-copy - - -");
+}
+
+static void test_reported_arrays(void)
+{
+	cluster(1);
+	set_all("vgs.V.pvs.A", "{'ids':'iscsi:a address:1 '}");
+	set_all("vgs.V.pvs.B", "{'ids':'iscsi:b address:1 '}");
+	verdict("ok", "declared domains win");
+	set_all("vgs.V", "{'domains':{'east':1, 'West':1}}");
+	set_all("vgs.V.pvs.B", "{'domain':null}");
+	verdict("warning domain-unused domain-missing", "a misspelled one");
+	set_all("vgs.V", "{'domains':null}");
+	set_all("vgs.V.pvs.A", "{'domain':null}");
+	verdict("warning legs-share-array", "two targets at one address");
+	shows("arrays.0.basis", "'presumed'");
+	shows("arrays.0.selector", "'@address:1'");
+	set_all("vgs.V.pvs", "{'A':{'ids':'fc:1 '}, 'B':{'ids':'fc:2 '}, 'C':{'ids':'fc:1 fc:2'}}");
+	merge();
+	shows("arrays.0.basis", "'reported'");
+	shows("arrays.0.selector", "'A,B,C'");
+	cluster(1);
+	set_all("vgs.V.pvs.A", "{'ids':'fc:1 '}");
+	set_all("", "{'regions':[{'ids':'fc:1 '}, {'ids':'fc:1 '}, {'ids':'fc:3 '}]}");
+	predicts("@east", "no-heartbeat");
+	predicts("@west", "-");
+}
+
 /* Gives each member below @value every type in turn. Returns the number of merges. */
 static unsigned int types_vary(json_t *value)
 {
@@ -444,6 +545,9 @@ int main(void)
 	test_groups();
 	test_sharing();
 	test_events();
+	test_reported_arrays();
+	test_survival();
+	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");
 	test_damage();
 	return tap_done();
 }

@@ -92,6 +92,42 @@ def is_first_fault(walk) -> bool:
     return 'fault' not in walk.round.traits and not walk.round.has_faults
 
 
+async def writes(lv: Volume, limit_s: float) -> bool:
+    """Whether a write that needs a new dirty bit succeeds."""
+    task = lv.walk.spawn(lv.writers[min(lv.writers)].write(0, 1))
+    lv.in_flight.add(0)
+    task.add_done_callback(lambda _: lv.in_flight.discard(0))
+    await asyncio.wait([task], timeout=limit_s)
+    return task.done() and task.result()
+
+
+@fault(8, when=is_first_fault, traits='storage')
+async def array_fails_as_predicted(step):
+    walk, array = step.walk, pick_array(step)
+    await walk.await_commands()
+    mirrors = [lv for lv in walk.volumes if lv.is_mirror and lv.writers and lv.is_writable and
+               not lv.is_busy and not lv.is_plain and not lv.has_tag('cmirror_move')]
+    for lv in mirrors:
+        lv.is_quiet = True
+        await lv.drain()
+    await asyncio.sleep(12)  # the view follows the metadata, and the dirty bits are cleared
+    status, text = await rig.on(step.node, f'cmirrorctl what-if --json {disks.path(array)}')
+    await break_paths(step, paths(rig.NODES, array), 'failed')
+    answer = json.loads(text) if status in (0, 3) else {'doubts': [text]}
+    said = {} if answer['doubts'] else {lv['name']: lv for lv in answer['lvs']}
+
+    async def compare(lv):
+        cause = said[str(lv)]['cause']
+        step.say(f'predicted: {lv} {said[str(lv)]["outcome"]}')
+        # A copy may have ended meanwhile, and the first block may lie on another array.
+        if cause in (None, 'no-log') and await writes(lv, 15 if cause else 120) == bool(cause):
+            raise rig.Failure(f'what-if {array} was wrong: {said[str(lv)]}')
+
+    await rig.each(compare, mirrors if said else [])
+    for lv in mirrors:
+        lv.is_quiet = False
+
+
 def is_redundant(lv: Volume) -> bool:
     return bool(lv.is_mirror and lv.log == 'mirrored' and lv.writers and not lv.snapshots and
                 not lv.is_plain and not lv.is_nosync and not lv.has_tag('cmirror_move'))

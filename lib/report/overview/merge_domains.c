@@ -28,7 +28,7 @@ static bool holds_leg(const struct merge *merge, const char *uuid)
 	DOC_EACH_MEMBER(mirror, merge->mirrors)
 		DOC_EACH(leg, doc_get(mirror, "legs"))
 			DOC_EACH(pv, doc_get(leg, "pvs"))
-				if (json_equal(pv, wanted) && doc_is(leg, "role", "data"))
+				if (json_equal(pv, wanted) && !doc_is(leg, "role", "log"))
 					return true;
 	return false;
 }
