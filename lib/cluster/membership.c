@@ -4,33 +4,42 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 
 #define LINKS_MAX 8U
 
+static uint32_t first_member(const struct nodelist *list, const char *ids)
+{
+	char *end;
+
+	for (unsigned long id; (id = strtoul(ids, &end, 10)); ids = end)
+		for (uint32_t i = 0; i < list->count; i++)
+			if (list->node[i].id == id && list->node[i].is_member)
+				return list->node[i].id;
+	return 0;
+}
+
 /* The setting is "lowest", "highest" or a list of ids; see votequorum(5). */
 static uint32_t tie_breaker_of(const struct nodelist *list)
 {
-	uint32_t lowest = UINT32_MAX, highest = 0, chosen;
 	char *setting = NULL;
+	uint32_t chosen = 0;
 	cmap_handle_t map;
 
-	for (uint32_t i = 0; i < list->count; i++) {
-		lowest = MIN(lowest, list->node[i].id);
-		highest = MAX(highest, list->node[i].id);
-	}
 	if (cmap_initialize(&map) != CS_OK)
 		return 0;
 	(void)cmap_get_string(map, "quorum.auto_tie_breaker_node", &setting);
+	if (!setting || !strcmp(setting, "lowest"))
+		(void)cmap_get_uint32(map, "runtime.votequorum.lowest_node_id", &chosen);
+	else if (!strcmp(setting, "highest"))
+		(void)cmap_get_uint32(map, "runtime.votequorum.highest_node_id", &chosen);
+	else
+		chosen = first_member(list, setting);
 	(void)cmap_finalize(map);
-	if (!setting)
-		return lowest;
-	chosen = strcmp(setting, "highest") ? (uint32_t)strtoul(setting, NULL, 10) : highest;
 	free(setting);
-	return chosen ? chosen : lowest;
+	return chosen;
 }
 
 /* Returns this node's id, or 0. */
@@ -45,7 +54,7 @@ static uint32_t votes_read(const struct nodelist *list, struct membership *state
 		state->votes = own.total_votes;
 		state->quorum = own.quorum;
 	}
-	if ((own.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER) && !(own.highest_expected % 2))
+	if (own.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER)
 		state->tie_breaker = tie_breaker_of(list);
 	for (uint32_t i = 0; i < list->count; i++)
 		if (list->node[i].is_member &&

@@ -73,7 +73,6 @@ static void name_choose(struct array_member *first, const struct array_member *e
 				       id);
 		most = MAX(most, count);
 	}
-	first->is_name_common = most == first->count;
 }
 
 void arrays_group(struct array_member *member, size_t count)

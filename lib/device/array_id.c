@@ -24,13 +24,14 @@ enum { VPD_EUI = 2, VPD_NAA = 3, VPD_NAME = 8 };
 
 typedef void match_fn(struct array_ids *ids, const char *kind, const char *path);
 
-/* A name of zeros or ones stands for one that the driver does not know. */
+/* Drivers have several ways to show a name that they do not know. */
 static void id_add(struct array_ids *ids, const char *kind, const char *value)
 {
 	size_t used = strlen(ids->text);
 	char id[ARRAY_ID_BYTES];
 
-	if (!value[strspn(value, "0x")] || !strcmp(value, "0xffffffffffffffff"))
+	if (!value[strspn(value, "0x")] || !strcmp(value, "0xffffffffffffffff") ||
+	    !strcmp(value, "(null)"))
 		return;
 	(void)snprintf(id, sizeof(id), "%s:%.240s", kind, value);
 	for (char *c = id; *c; c++)

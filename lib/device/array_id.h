@@ -37,7 +37,6 @@ struct array_member {
 	size_t first, count;	/* the members of its group */
 	enum array_basis basis;
 	char name[ARRAY_ID_BYTES];
-	bool is_name_common;	/* every member reports it */
 };
 
 /* Members that share an identifier, also through others, are one array. */

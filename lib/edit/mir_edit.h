@@ -116,15 +116,13 @@ struct log_request {
 	/* Not 0: only the legs from this number on get a new copy, and the log keeps its id. */
 	uint32_t old_leg_count;
 	bool is_new;		/* the present log was only just allocated */
-	const struct pv_arrays *arrays;	/* lib/mirror/pv_arrays.h, or NULL */
 };
 
 /*
  * Give the mirror a mirrored log with a copy on a PV of each leg, in the order of the legs. LVM's
  * allocator cannot do that. A named PV without a leg gets one further copy; if no PVs are named, a
  * separate log PV keeps its copy, unless request->is_new. Old copies keep their extents where they
- * fit. If a leg's PVs are full, another PV of its array takes the copy. The caller writes the new
- * ones before the commit.
+ * fit. The caller writes the new ones before the commit.
  *
  * Returns 0, or with one line in @err:
  *   -ENOENT, -EBADMSG, -ENOTSUP, -EEXIST, -EAGAIN, -ENOMEM   as above

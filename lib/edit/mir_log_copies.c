@@ -8,9 +8,7 @@
 #include "lib/edit/mir_edit_int.h"
 #include "lib/format/disk.h"
 #include "lib/metadata/free_extents.h"
-#include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
-#include "lib/mirror/pv_arrays.h"
 
 #define LOG_REGION_MAX_SECT	4096u
 #define NAME_BYTES		160u
@@ -23,7 +21,6 @@ struct placing {
 	uint32_t reusable;	/* mask of the old copies that are large enough and not yet taken */
 	uint32_t count;
 	struct dm_config_node *copy[MIR_LOGS_MAX];	/* a new one has the key "" */
-	const struct dm_config_node *nearby[MIR_LOGS_MAX];	/* its PV, if not its leg's */
 };
 
 static int size_choose(struct placing *p)
@@ -120,9 +117,6 @@ static bool is_separate_log_pv(const struct placing *p, const struct dm_config_n
 {
 	const struct mir *mir = p->edit->mir;
 
-	for (uint32_t i = 0; i < p->count; i++)
-		if (p->nearby[i] == pv)
-			return false;
 	if (holds(pv, mir->leg, mir->leg_count))
 		return false;
 	if (p->request->pv_count && !p->request->old_leg_count)
@@ -148,36 +142,6 @@ static int copy_place(struct placing *p, const struct mir_sub *leg, bool may_all
 	return r;
 }
 
-/* Such a copy has a state of its own, because older releases pair copies and legs by their PVs. */
-static int copy_place_nearby(struct placing *p, const struct mir_sub *leg, bool may_allocate)
-{
-	const struct log_request *request = p->request;
-	const struct mir *mir = p->edit->mir;
-	const char *array = area_array(request->arrays, mir, leg->seg->area);
-	const struct dm_config_node *pv;
-	int r = -ENOSPC;
-
-	for (int allocates = 0; allocates <= may_allocate; allocates++) {
-		for (pv = p->edit->src.pvs->child; pv && r == -ENOSPC; pv = pv->sib) {
-			const char *uuid = dm_config_find_str(pv->child, "id", "");
-			const char **tags = mir_src_tags(&p->edit->src, &pv, 1);
-
-			if (!tags || holds(pv, mir->leg, mir->leg_count) ||
-			    strcmp(domain_of_pv(mir->tag, tags, pv_array(request->arrays, uuid)),
-				   array) != 0)
-				continue;
-			if (!allocates)
-				r = copy_reuse(p, pv);
-			else if (!mir_src_has_word(pv, "flags", "MISSING") &&
-				 (!request->pv_count || mir_edit_named_ranges(request, pv)))
-				r = copy_allocate(p, pv);
-			if (!r)
-				p->nearby[p->count - 1] = pv;
-		}
-	}
-	return r;
-}
-
 static int no_room(const struct placing *p, const struct mir_sub *leg)
 {
 	cm_err_set(p->edit->src.err, "no room for a log copy of %s/%s: it needs %" PRId64
@@ -197,8 +161,6 @@ static int copies_place(struct placing *p)
 		bool needs_copy = nr >= request->old_leg_count;
 
 		r = copy_place(p, &mir->leg[nr], needs_copy);
-		if (r == -ENOSPC)
-			r = copy_place_nearby(p, &mir->leg[nr], needs_copy);
 		if (r && needs_copy)
 			return r == -ENOSPC ? no_room(p, &mir->leg[nr]) : r;
 	}

@@ -13,7 +13,6 @@
 #include "lib/metadata/free_extents.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
-#include "lib/mirror/pv_arrays.h"
 
 #define PRESENT_BONUS (1ULL << 48)	/* more than the extents of any domain */
 
@@ -53,7 +52,7 @@ static int pv_add(struct spread *s, const struct dm_config_node *node)
 	if (!pv || !tags || bits_alloc(&pv->free, (uint64_t)count))
 		return -ENOMEM;
 	pv->key = node->key;
-	pv->domain = domain_of_pv(s->edit->mir->tag, tags, pv_array(named->arrays, uuid));
+	pv->domain = domain_of_pv(s->edit->mir->tag, tags, pv_array(s->request->arrays, uuid));
 	pv->is_missing = mir_src_has_word(node, "flags", "MISSING") ||
 			 strstr(s->request->offline ?: "", uuid);
 	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
@@ -127,6 +126,15 @@ static bool domain_take(struct spread *s, const struct mir_sub *leg)
 		if (best && !strcmp(pv->domain, best))
 			pv->leg = leg;
 	return best;
+}
+
+/* LVM may have chosen them by cling_tag_list. */
+static bool domains_keep(struct spread *s, const struct mir_sub *leg)
+{
+	for_each_pv(pv, s)
+		if (sub_sect_on_array(s->request->arrays, s->edit->mir, leg, pv->domain))
+			pv->leg = leg;
+	return true;
 }
 
 static void run_find(struct pv_space *pv)
@@ -269,7 +277,8 @@ static int legs_spread(struct mir_edit *e, const void *request)
 {
 	struct spread s = { .edit = e, .request = request };
 	const struct mir *mir = e->mir;
-	bool are_apart = !legs_common_array(s.request->named.arrays, mir), is_placed = are_apart;
+	bool are_apart = !legs_common_array(s.request->arrays, mir), is_placed = are_apart;
+	bool keeps_arrays = are_apart && s.request->arrays;
 	int r;
 
 	if (!mir->is_new) {
@@ -280,7 +289,7 @@ static int legs_spread(struct mir_edit *e, const void *request)
 		is_placed = is_placed && has_log_room(&s, &mir->leg[nr]);
 	r = is_placed ? -EALREADY : space_read(&s);
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
-		r = domain_take(&s, &mir->leg[nr]) ? 0 : -ENOSPC;
+		r = (keeps_arrays ? domains_keep : domain_take)(&s, &mir->leg[nr]) ? 0 : -ENOSPC;
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
 		r = leg_allocate(&s, &mir->leg[nr]);
 	if (r == -ENOSPC && are_apart)
@@ -300,8 +309,8 @@ int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 	int r = mir_edit_run(text, vg_name, lv_name, legs_spread, request, out, err);
 	struct spread_request by_pv = *request;
 
-	by_pv.named.arrays = NULL;
-	if (r == -ENOSPC && request->named.arrays)
+	by_pv.arrays = NULL;
+	if (r == -ENOSPC && request->arrays)
 		r = mir_edit_run(text, vg_name, lv_name, legs_spread, &by_pv, out, err);
 	return r;
 }

@@ -8,9 +8,11 @@
 #define CM_MIRROR_MIR_SPREAD_H
 
 #include "lib/edit/mir_edit.h"
+#include "lib/mirror/pv_arrays.h"
 
 struct spread_request {
-	struct log_request named;	/* only its PVs count, and if possible its arrays */
+	struct log_request named;	/* only its PVs count */
+	const struct pv_arrays *arrays;	/* count as domains if there is room; or NULL */
 	bool is_contiguous;
 	bool avoids_log;
 	uint64_t log_extents;		/* to be left free on a PV of each leg, if possible */

@@ -4,8 +4,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "lib/device/array_id.h"
-
 bool pv_matches(const char *word, const struct mir_area *area)
 {
 	struct stat named, used;
@@ -13,9 +11,6 @@ bool pv_matches(const char *word, const struct mir_area *area)
 	for (const char **tag = area->pv_tag; *word == '@' && *tag; tag++)
 		if (!strcmp(*tag, word + 1))
 			return true;
-	if (*word == '@' && strchr(word, ':'))
-		return array_ids_hold(array_ids_of(area->pv_device).text, word + 1,
-				      strlen(word + 1));
 	return !strcmp(area->pv_uuid, word) ||
 	       (!stat(word, &named) && S_ISBLK(named.st_mode) && !stat(area->pv_device, &used) &&
 		named.st_rdev == used.st_rdev);

@@ -11,6 +11,9 @@
 #define POLICY_TAG_LOCAL	POLICY_TAG_ACTIVATION "local"
 #define POLICY_TAG_EXEMPT	"cmirror_exempt"	/* of an LV that has opted out */
 #define POLICY_TAG_ACCEPT	"cmirror_accept="	/* on an LV, with the kind of a finding */
+#define POLICY_ACCEPTS_ARRAY	POLICY_TAG_ACCEPT "legs-share-array"
+#define POLICY_ACCEPTS_PV	POLICY_TAG_ACCEPT "legs-share-pv"
+#define POLICY_ACCEPTS_LOG	POLICY_TAG_ACCEPT "log-at-risk"
 #define POLICY_TAG_DUE		"cmirror_mirror_due"	/* a snapshot awaits leg online */
 #define POLICY_SNAPSHOT_WARNING \
 	"WARNING: A snapshot is not mirrored: it is lost if the array with its store fails."

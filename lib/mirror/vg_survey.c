@@ -182,12 +182,17 @@ static bool leg_enter(struct scan *s, const struct dm_config_node *leg)
 	return true;
 }
 
-static enum policy_state mirror_judge(struct scan *s, const struct dm_config_node *seg)
+static enum policy_state mirror_judge(struct scan *s, const struct dm_config_node *lv,
+				      const struct dm_config_node *seg)
 {
 	if (count_of(seg, "mirror_count") < s->legs)
 		return POLICY_FEW_LEGS;
-	if (strcmp(type_of(named_by(s->lvs, mir_src_list(seg, "mirror_log"))), "mirror") != 0)
+	if (strcmp(type_of(named_by(s->lvs, mir_src_list(seg, "mirror_log"))), "mirror") != 0 &&
+	    !mir_src_has_word(lv, "tags", POLICY_ACCEPTS_LOG))
 		return POLICY_SINGLE_LOG;
+	if (mir_src_has_word(lv, "tags", POLICY_ACCEPTS_ARRAY) ||
+	    mir_src_has_word(lv, "tags", POLICY_ACCEPTS_PV))
+		return POLICY_MET;
 	for (uint32_t i = 0; i < s->survey.domain_count; i++)
 		s->leg_in[i] = NULL;
 	for (const struct dm_config_value *v = mir_src_list(seg, "mirrors"); v; v = v->next) {
@@ -217,7 +222,7 @@ static bool lv_add(struct scan *s, const struct dm_config_node *node)
 		lv.state = POLICY_UNMIRRORED;
 	} else if (!strcmp(type, "mirror")) {
 		lv.legs = count_of(seg, "mirror_count");
-		lv.state = mirror_judge(s, seg);
+		lv.state = mirror_judge(s, node, seg);
 	}
 	if (policy_state_violates(lv.state) && mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT))
 		lv.state = POLICY_EXEMPT;

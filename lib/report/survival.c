@@ -20,7 +20,7 @@ static bool keeps_quorum(const struct aftermath *after)
 	for (uint32_t nr = 0; nr < SURVIVAL_NODES_MAX; nr++)
 		if (after->loss->nodes >> nr & 1)
 			votes -= cluster->node_votes[nr];
-	if (after->survivors & cluster->tie_breaker)
+	if ((after->survivors & cluster->tie_breaker) && cluster->votes - votes < cluster->quorum)
 		votes++;
 	return after->survivors && votes >= cluster->quorum;
 }

@@ -88,8 +88,8 @@ done <<-END
 	cmirrorctl resync rate 1M v|vg/data
 	cmirrorctl --color a|always auto
 	cmirrorctl --color=n|never
-	cmirrorctl --color never w|watch
-	cmirrorctl --color=never w|watch
+	cmirrorctl --color never wa|watch
+	cmirrorctl --color=never wa|watch
 	cmirrorctl top --count |
 	cmirrorctl map --svg $dir/pi|$dir/picture.svg
 	cmirror-logdump --all show $dir/pi|$dir/picture.svg

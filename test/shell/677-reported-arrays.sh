@@ -70,10 +70,10 @@ for lv in data both kept; do arrays_are $lv 'a b'; done
 view_wait 1 verdict ok
 on 1 lvremove -y vg/{single,kept,filler}
 
-echo "== a leg that fills its PV has its log copy on the next one"
+echo "== a leg that fills its PV makes room for its log copy"
 on 1 lvcreate -y -asy -l 100%PVS -n full vg $pv/b
-on 1 lvconvert -y -i 1 -m1 --mirrorlog mirrored vg/full
-arrays_are full_mlog 'a b'
+on 1 cmirrorctl policy vg --mirrors 1 --apply
+for lv in full full_mlog; do arrays_are $lv 'a b'; done
 view_wait 1 verdict ok 90
 on 1 lvchange -an vg/full
 

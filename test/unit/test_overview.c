@@ -427,7 +427,7 @@ static void test_survival(void)
 	predicts("@east @west", "no-copy");
 	predicts("@eats", "error");
 	predicts("n1 2", "no-quorum");
-	set_all("quorum", "{'tie_breaker':3}");
+	set_all("quorum", "{'votes':4, 'needed':3, 'tie_breaker':3}");
 	predicts("n1 n2", "-");
 	set_all("mirrors.0.legs.1", "{'state':'rebuilding'}");
 	predicts("A", "stale-leg");
@@ -484,11 +484,12 @@ static void test_reported_arrays(void)
 	set_all("vgs.V.pvs", "{'A':{'ids':'fc:1 '}, 'B':{'ids':'fc:2 '}, 'C':{'ids':'fc:1 fc:2'}}");
 	merge();
 	shows("arrays.0.basis", "'reported'");
-	shows("arrays.0.selector", "'A,B,C'");
+	shows("arrays.0.selector", "'@fc:1'");
 	cluster(1);
 	set_all("vgs.V.pvs.A", "{'ids':'fc:1 '}");
 	set_all("", "{'regions':[{'ids':'fc:1 '}, {'ids':'fc:1 '}, {'ids':'fc:3 '}]}");
 	predicts("@east", "no-heartbeat");
+	predicts("A", "-");
 	predicts("@west", "-");
 }
 

@@ -20,4 +20,10 @@ int cluster_ask(json_t **answers, struct cm_errmsg *err) CM_MUST_CHECK;
 /* ctl_metrics.c: these precede those of print_metrics(). */
 void print_cluster_metrics(FILE *out, const json_t *view);
 
+/*
+ * ctl_what_if.c: replaces each reported @array in a list by the UUIDs of its PVs. The view knows
+ * them also while the array is down. The result lasts until the process ends.
+ */
+const char *reported_arrays_expand(const char *list);
+
 #endif

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* ctl_domain.c - domain: shows and sets the failure domains of a VG. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "lib/device/array_id.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl_command.h"
@@ -22,40 +20,28 @@ static json_t *domain_get(json_t *domains, const char *name, const char *basis)
 	return domain;
 }
 
-static void pv_add(json_t *domains, const struct inventory_pv *pv,
-		   const struct array_member *member)
+static void pv_add(json_t *domains, const struct inventory_pv *pv)
 {
 	const char *device = *pv->id.pv_device == '/' ? pv->id.pv_device : NULL;
-	const char *name = member->count > 1 ? member->name : device ?: pv->id.pv_uuid;
+	const char *name = pv->shares_array ? pv->array : device ?: pv->id.pv_uuid;
 	json_t *domain = domain_get(domains, pv->domain == pv->id.pv_uuid ? name : pv->domain,
-				    array_basis_word(member->basis));
+				    array_basis_word(pv->basis));
 	json_t *entry = doc_append(doc_get(domain, "pvs"), json_object());
 
 	doc_set_text(entry, "uuid", pv->id.pv_uuid);
 	doc_set_text(entry, "device", device);
-	doc_set_text(entry, "reports", member->basis == ARRAY_UNKNOWN ? NULL : member->name);
+	doc_set_text(entry, "reports", pv->basis == ARRAY_UNKNOWN ? NULL : pv->array);
 }
 
 static json_t *domains_list(const struct inventory *inventory)
 {
 	json_auto_t *domains = json_object();
-	json_auto_t *ids = json_array();
-	struct array_member *member;
-	size_t nr = 0;
 
 	for (const char **tag = inventory->vg_tag; *tag; tag++)
 		if (domain_declared_by(*tag))
 			(void)domain_get(domains, domain_declared_by(*tag), "declared");
 	INVENTORY_EACH(pv, inventory->pvs)
-		doc_append(ids, json_string(array_ids_of(pv->id.pv_device).text));
-	member = calloc(json_array_size(ids) + 1, sizeof(*member));
-	CM_ASSERT(member);	/* as in doc.h */
-	DOC_EACH(text, ids)
-		member[text_nr].ids = doc_string(text);
-	arrays_group(member, json_array_size(ids));
-	INVENTORY_EACH(pv, inventory->pvs)
-		pv_add(domains, pv, &member[nr++]);
-	free(member);
+		pv_add(domains, pv);
 	return doc_sorted(domains);
 }
 

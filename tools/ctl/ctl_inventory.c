@@ -41,12 +41,36 @@ static int pv_add(struct inventory *inventory, struct mir_src *src,
 		bits_free(&free_map);
 	}
 	pv->id = id;
+	pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
 	pv->domain = domain_of_pv(inventory->vg_tag, id.pv_tag, id.pv_uuid);
 	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
 		pv->is_used |= lv_uses(lv, node->key);
 	while (*end)
 		end = &(*end)->next;
 	*end = pv;
+	return 0;
+}
+
+static int arrays_assign(struct inventory *inventory)
+{
+	struct array_member *member;
+	size_t count = 0;
+
+	INVENTORY_EACH(pv, inventory->pvs)
+		count++;
+	member = dm_pool_zalloc(inventory->mem, (count + 1) * sizeof(*member));
+	if (!member)
+		return -ENOMEM;
+	count = 0;
+	INVENTORY_EACH(pv, inventory->pvs)
+		member[count++].ids = dm_pool_strdup(inventory->mem,
+						     array_ids_of(pv->id.pv_device).text) ?: "";
+	arrays_group(member, count);
+	INVENTORY_EACH(pv, inventory->pvs) {
+		pv->array = member->name;
+		pv->basis = member->basis;
+		pv->shares_array = (member++)->count > 1;
+	}
 	return 0;
 }
 
@@ -96,7 +120,7 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 		if (inventory->survey.lv[i].state == POLICY_SNAPSHOT)
 			r = mirror_add(&inventory->stores, &src, tree,
 				       inventory->survey.lv[i].name);
-	return r;
+	return r ? r : arrays_assign(inventory);
 }
 
 int inventory_add_vg(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
@@ -156,6 +180,8 @@ void inventory_free(struct inventory *inventory)
 
 bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv)
 {
+	if (*word == '@' && word[1] && !strcmp(word + 1, pv->array))
+		return true;
 	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->id.is_missing;
 }
 

@@ -3,6 +3,7 @@
 #ifndef CM_TOOLS_CTL_INVENTORY_H
 #define CM_TOOLS_CTL_INVENTORY_H
 
+#include "lib/device/array_id.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/pv_arrays.h"
@@ -16,6 +17,10 @@ struct inventory_pv {
 	struct inventory_pv *next;
 	struct mir_area id;	/* without an offset */
 	const char *domain;
+	const char *array;	/* that it reports, as cmirrorctl domain names it */
+	enum array_basis basis;
+	bool shares_array;
+	uint64_t start_sect;	/* of its first extent */
 	uint64_t free_sect;	/* that LVM may allocate */
 	bool is_used;
 	bool is_old, is_new;	/* for the caller */
@@ -51,7 +56,7 @@ int inventory_add_all(struct inventory *inventory, int timeout_s,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 void inventory_free(struct inventory *inventory);
 
-/* As pv_matches(), or ALL_MISSING. */
+/* As pv_matches(), or ALL_MISSING, or its @array. */
 bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv);
 /* Adds @pv as an argument for allocation, where a colon would begin an extent range. */
 void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,

@@ -11,6 +11,7 @@
 
 #include "lib/daemon/legs_ctl.h"
 #include "lib/metadata/pv_match.h"
+#include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_leg_remote.h"
 
 #define HUNG_LVM_S 5	/* the PV may hang, and writers wait until its legs are offline */
@@ -347,13 +348,14 @@ static int mirrors_find(struct selection *selection, struct cm_errmsg *err)
 
 static int request_run(const struct call *call, enum leg_request request, struct cm_errmsg *err)
 {
+	const char *devices = reported_arrays_expand(call->devices);
 	struct report report;
 	struct selection selection = { .call = call, .report = &report };
 	int r = mirrors_find(&selection, err);
 
 	if (r)
 		goto out;
-	r = legs_select(&selection, call->devices, err);
+	r = legs_select(&selection, devices, err);
 	if (!r)
 		r = selection_check(call, &selection, request, err);
 	if (!r)

@@ -11,7 +11,6 @@
 
 #include "lib/daemon/temporary.h"
 #include "lib/mirror/leg_view.h"
-#include "lib/report/finding_table.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_policy.h"
 #include "tools/ctl/ctl_separate.h"
@@ -28,11 +27,8 @@ static const struct inventory_mirror *mirror_find(const struct inventory *invent
 	return NULL;
 }
 
-static bool accepts(const struct mir *mir, enum finding_id id)
+static bool accepts(const struct mir *mir, const char *tag)
 {
-	char tag[64];
-
-	(void)snprintf(tag, sizeof(tag), POLICY_TAG_ACCEPT "%s", finding_kind(id));
 	return mir_tags_have(mir->tag, tag) || mir_tags_have(mir->tag, POLICY_TAG_EXEMPT);
 }
 
@@ -43,7 +39,7 @@ static bool needs_move(const struct inventory *inventory, const struct survey_lv
 	const struct mir *mir = mirror ? mirror->mir : NULL;
 
 	if (!mir || mir->is_plain || mir_real_leg_count(mir) < 2 ||
-	    accepts(mir, FINDING_LEGS_SHARE_ARRAY) || accepts(mir, FINDING_LEGS_SHARE_PV))
+	    accepts(mir, POLICY_ACCEPTS_ARRAY) || accepts(mir, POLICY_ACCEPTS_PV))
 		return false;
 	return (inventory->survey.policy.mirrors && lv->state == POLICY_SHARED_DOMAIN) ||
 	       subs_common_array(inventory->arrays, mir, mir->leg, mir_real_leg_count(mir),
@@ -57,7 +53,7 @@ static bool needs_conversion(const struct inventory *inventory, const struct sur
 
 	if (lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS || lv->needs_mirror)
 		return inventory->survey.policy.mirrors;
-	if (!mir || accepts(mir, FINDING_LOG_AT_RISK))
+	if (!mir || accepts(mir, POLICY_ACCEPTS_LOG))
 		return false;
 	return mir->log_count < 2 ||
 	       (!legs_common_array(inventory->arrays, mir) &&
@@ -119,15 +115,23 @@ static void synchronize(const struct inventory_mirror *mirror)
 		(void)!temporary_end(mir->vg_name, mir->top_name, &err);
 }
 
-static bool convert(const char *vg, const struct survey_lv *lv, uint32_t mirrors)
+static bool convert(const char *vg, const struct survey_lv *lv, uint32_t mirrors, const char *log)
 {
 	char name[sizeof(struct name_lv)], count[32];
 
 	(void)snprintf(name, sizeof(name), "%s/%s", vg, lv->name);
 	(void)snprintf(count, sizeof(count), "--mirrors=%u", MAX(mirrors, lv->legs - 1));
 	return command_run(&(struct words){ 8, { "lvconvert", "-qq", "--yes", "--background",
-						 "--type=mirror", "--mirrorlog=mirrored", count,
-						 name } });
+						 "--type=mirror", log, count, name } });
+}
+
+static bool has_array_of_several(const struct inventory *inventory)
+{
+	uint32_t count = 0;
+
+	INVENTORY_EACH(pv, inventory->pvs)
+		count++;
+	return inventory->arrays || count > inventory->survey.domain_count;
 }
 
 static const struct survey_lv *lv_find(const struct inventory *inventory, const char *name)
@@ -147,6 +151,7 @@ static int lv_apply(struct inventory *now, const char *vg, const char *name, str
 		int r = policy_read(now, vg, err);
 		const struct inventory_mirror *mirror = r ? NULL : mirror_find(now, name);
 		const struct survey_lv *lv = r ? NULL : lv_find(now, name);
+		uint32_t mirrors = now->survey.policy.mirrors;
 
 		if (!lv || lv->state == POLICY_EXEMPT)
 			return r;
@@ -158,9 +163,16 @@ static int lv_apply(struct inventory *now, const char *vg, const char *name, str
 		}
 		if (!needs_conversion(now, lv))
 			return is_stuck || legs_of(mirror) != ALL_CURRENT ? EXIT_FAILED : EXIT_OK;
-		if (is_converted || !convert(vg, lv, now->survey.policy.mirrors))
+		if (is_converted)
 			break;
-		is_converted = true;
+		if (mirror && log_room_step(now, mirror->mir))
+			continue;
+		is_converted = convert(vg, lv, mirrors, "--mirrorlog=mirrored");
+		/* Legs that fill their PVs get room for the copies in a later step. */
+		if (!is_converted && !(lv->state == POLICY_UNMIRRORED &&
+				       has_array_of_several(now) &&
+				       convert(vg, lv, mirrors, "--mirrorlog=disk")))
+			break;
 	}
 	return EXIT_FAILED;
 }

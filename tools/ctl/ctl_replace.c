@@ -11,7 +11,6 @@
 
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
-#include "lib/device/array_id.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
 #include "tools/ctl/ctl.h"
@@ -143,11 +142,9 @@ static const char *old_domain(const struct replacement *job)
 static bool is_on_other_domain(const struct replacement *job, const struct inventory_pv *new,
 			       const char *domain)
 {
-	struct array_ids ids = array_ids_of(new->id.pv_device);
-
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (pv->domain != pv->id.pv_uuid && strcmp(pv->domain, domain) != 0 &&
-		    array_ids_overlap(ids.text, array_ids_of(pv->id.pv_device).text))
+		    new->shares_array && !strcmp(pv->array, new->array))
 			return true;
 	return false;
 }

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/ctl/ctl_separate.h"
 
+#include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+
+#include "lib/format/disk.h"
 
 struct separation {
 	const struct inventory *inventory;
@@ -103,5 +107,61 @@ bool legs_separate_step(const struct inventory *inventory, const struct mir *mir
 	(void)fprintf(stderr, "cmirrorctl: cannot separate the legs of %s/%s: each needs room on "
 		      "an array of its own; see cmirrorctl domain %s.\n", mir->vg_name,
 		      mir->lv_name, mir->vg_name);
+	return false;
+}
+
+static uint64_t log_sect(const struct mir *mir, uint64_t extent_sect)
+{
+	uint64_t sect = mir->has_log ? mir->log.len_sect : extent_sect;
+	struct cm_errmsg ignored;
+	struct disk_geom geom;
+
+	while (disk_geom_init(&geom, sect * 512, mir_region_count(mir), mir->region_size_sect,
+			      DISK_SLOTS_MAX, &ignored) == CM_E_DISK_SPACE)
+		sect += extent_sect;
+	return sect;
+}
+
+static bool has_log_room(const struct separation *s, const struct mir_sub *leg, uint64_t sect)
+{
+	for (uint32_t i = 0; i < s->mir->log_count; i++)
+		if (s->mir->log.len_sect == sect && mir_subs_share_pv(leg, &s->mir->log_copy[i]))
+			return true;
+	INVENTORY_EACH(pv, s->inventory->pvs)
+		if (pv->free_sect >= sect && mir_sub_uses_pv(leg, pv->id.pv_uuid))
+			return true;
+	return false;
+}
+
+/* The leg then uses a PV that has room for a copy of @sect. */
+static bool tail_move(const struct separation *s, const struct mir_sub *leg, uint64_t sect)
+{
+	const struct mir_seg *seg = &leg->seg[leg->seg_count - 1];
+	uint64_t extent_sect = s->inventory->survey.extent_bytes / 512;
+	uint64_t len_sect = seg->len_sect / seg->area_count;
+	struct words command = { 3, { "pvmove", "--name", leg->lv_name } };
+	const struct inventory_pv *from = s->inventory->pvs;
+	char source[PATH_MAX];
+
+	while (strcmp(from->id.pv_uuid, seg->area->pv_uuid) != 0)
+		from = from->next;
+	inventory_device_add(s->inventory, from, &command);
+	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+1", command.word[3],
+		       (seg->area->off_sect - from->start_sect + len_sect) / extent_sect - 1);
+	command.word[3] = source;
+	INVENTORY_EACH(pv, s->inventory->pvs)
+		if (pv->free_sect > sect && !strcmp(array_of(s, pv), array_of(s, from)))
+			inventory_device_add(s->inventory, pv, &command);
+	return command.count > 4 && command_run(&command);
+}
+
+bool log_room_step(const struct inventory *inventory, const struct mir *mir)
+{
+	const struct separation s = { .inventory = inventory, .mir = mir };
+	uint64_t sect = log_sect(mir, inventory->survey.extent_bytes / 512);
+
+	for_each_leg(nr, mir_real_legs(mir))
+		if (!has_log_room(&s, &mir->leg[nr], sect) && tail_move(&s, &mir->leg[nr], sect))
+			return true;
 	return false;
 }

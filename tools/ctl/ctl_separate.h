@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* ctl_separate.h - moves the legs of a mirror to separate arrays, while it is in use. */
+/* ctl_separate.h - online moves that give each leg an array of its own, and a log copy. */
 #ifndef CM_CTL_SEPARATE_H
 #define CM_CTL_SEPARATE_H
 
@@ -10,5 +10,11 @@
  * they share one. Returns false after a message.
  */
 bool legs_separate_step(const struct inventory *inventory, const struct mir *mir);
+
+/*
+ * A log copy has to share a PV with its leg. If those are full, this moves the end of one leg to
+ * another PV of its array. Returns whether it has.
+ */
+bool log_room_step(const struct inventory *inventory, const struct mir *mir);
 
 #endif

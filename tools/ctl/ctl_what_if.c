@@ -90,3 +90,35 @@ int verb_what_if(const struct call *call, struct cm_errmsg *err)
 		answer_print(call, doc);
 	return is_safe(doc) ? EXIT_OK : EXIT_AT_RISK;
 }
+
+static bool array_expand(const json_t *view, const char *word, FILE *out)
+{
+	DOC_EACH(array, doc_get(view, "arrays")) {
+		if (!doc_is(array, "selector", word) || doc_is(array, "basis", "declared"))
+			continue;
+		DOC_EACH(pv, doc_get(array, "pvs"))
+			(void)fprintf(out, ",%s", doc_text(pv, "uuid"));
+		return true;
+	}
+	return false;
+}
+
+const char *reported_arrays_expand(const char *list)
+{
+	json_auto_t *view = NULL;
+	struct cm_errmsg ignored;
+	static char *expanded;
+	size_t bytes;
+	FILE *out;
+
+	if (!strchr(list, '@') || !strchr(list, ':') || cluster_view_get(&view, &ignored))
+		return list;
+	out = open_memstream(&expanded, &bytes);
+	for (char *rest = strdupa(list); out && rest;) {
+		const char *word = strsep(&rest, ",");
+
+		if (!array_expand(view, word, out))
+			(void)fprintf(out, ",%s", word);
+	}
+	return out && !fclose(out) ? expanded + 1 : list;
+}

@@ -11,7 +11,6 @@
 #include "lib/daemon/ctl.h"
 #include "lib/edit/mir_edit.h"
 #include "lib/mirror/mir_legs.h"
-#include "lib/mirror/pv_arrays.h"
 
 void commit_log_named_pvs(const char *list, struct log_request *request)
 {
@@ -29,7 +28,6 @@ int commit_log_edit(const struct work *w, char **text, struct cm_errmsg *err)
 {
 	struct log_request request = { .min_extents = w->change.log_extents,
 				       .is_new = w->change.log && *w->change.log };
-	struct pv_arrays *arrays;
 	char *edited;
 	int r;
 
@@ -38,9 +36,7 @@ int commit_log_edit(const struct work *w, char **text, struct cm_errmsg *err)
 	else if (!w->change.wants_log_copies && !w->change.needs_log_copies)
 		return 0;
 	commit_log_named_pvs(w->change.log_pvs, &request);
-	request.arrays = arrays = pv_arrays_read(*text, w->vg);
 	r = mir_edit_log_copies(*text, w->vg, w->lv, &request, &edited, err);
-	free(arrays);
 	if (!r) {
 		free(*text);
 		*text = edited;

@@ -97,7 +97,7 @@ static int mirror_try(const struct work *w, const char *name, struct vg_model *m
 {
 	const char *offline = offline_pvs_read(model, w->lv);
 	struct pv_arrays *arrays = pv_arrays_read(model->text, w->vg);
-	struct spread_request request = { .offline = "", .named.arrays = arrays };
+	struct spread_request request = { .offline = "", .arrays = arrays };
 	struct mir *store = NULL;
 	struct mir_src *src = &model->src;
 	int r;

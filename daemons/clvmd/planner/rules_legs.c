@@ -215,8 +215,10 @@ bool lv_has_placement(const struct model_lv *lv)
 {
 	const struct leg_set *set = &lv->legs.set;
 
-	return lv_is_active(lv) && lv->listed_ms && set->count &&
-	       !memcmp(lv->listing.placement.id, set->id, set->count * sizeof(*set->id));
+	for_each_leg(nr, set->images & ~leg_set_temporary(set))
+		if (lv->listing.placement.id[nr] != set->id[nr])
+			return false;
+	return lv_is_active(lv) && lv->listed_ms && set->count;
 }
 
 /* A tag changes without any operation on the mirror. */

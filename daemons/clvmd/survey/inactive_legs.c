@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/survey/inventory.h"
+#include "lib/daemon/witness.h"
 #include "lib/format/disk.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/leg_view.h"
@@ -75,6 +76,14 @@ static int bitmap_check(const struct mir *mir, const struct mir_sub *copy, uint3
 	return r;
 }
 
+static bool lacks_witness(const struct mir *mir)
+{
+	struct cm_errmsg ignored;
+	struct leg_record record;
+
+	return !witness_read(WITNESS_DIRS, mir->log_uuid, &record, &ignored) && !record.count;
+}
+
 /* NULL if a PV of the mirror is out of reach, which is a problem of its own. */
 static json_t *log_read(const struct mir *mir, const struct metadata_copies *copies)
 {
@@ -99,6 +108,8 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 	if (r > 0 && (view.states.gen ? leg_view_needs_first(mir, &view) : !seal))
 		behind |= mir_real_legs(mir) & ~leg_bit(0);
 	log = json_object();
+	if (view.states.gen && lacks_witness(mir))
+		doc_set(log, "unwitnessed", json_true());
 	if (!view.states.gen && seal != DISK_SEAL_ALL)
 		doc_set(log, "unrecorded", json_true());
 	doc_set_number(log, "read_ms", cm_clock_ms());

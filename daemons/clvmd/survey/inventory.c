@@ -13,7 +13,6 @@
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/vg_survey.h"
-#include "lib/report/finding_table.h"
 
 static json_t *lv_add(json_t *lvs, const char *dm_uuid, const struct mir *mir, const char *name)
 {
@@ -123,15 +122,6 @@ static void acceptances_add(json_t *vg, const struct dm_config_node *lv)
 		doc_set_number(doc_child(vg, "exempt"), lv->key, 1);
 }
 
-static bool is_accepted(const json_t *kinds, enum policy_state state)
-{
-	if (state == POLICY_SINGLE_LOG)
-		return doc_get(kinds, finding_kind(FINDING_LOG_AT_RISK));
-	return state == POLICY_SHARED_DOMAIN &&
-	       (doc_get(kinds, finding_kind(FINDING_LEGS_SHARE_ARRAY)) ||
-		doc_get(kinds, finding_kind(FINDING_LEGS_SHARE_PV)));
-}
-
 static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
 {
 	json_t *vg = doc_get(inventory, "vg");
@@ -145,8 +135,7 @@ static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_c
 
 		if (lv->needs_mirror)
 			doc_set_add(doc_child(vg, "bare_stores"), lv->name);
-		if (policy_state_violates(lv->state) &&
-		    !is_accepted(doc_get(doc_get(vg, "accepted"), lv->name), lv->state))
+		if (policy_state_violates(lv->state))
 			doc_set_add(doc_child(inventory, "violations"), lv->name);
 	}
 	vg_survey_free(&survey);
@@ -163,6 +152,7 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 	doc_set_text(vg, "name", src->vg_name);
 	doc_set_text(vg, "uuid", dm_config_find_str(src->vg->child, "id", ""));
 	doc_set_number(vg, "seqno", dm_config_find_int64(src->vg->child, "seqno", 0));
+	doc_set(vg, "has_layouts", json_true());
 	vg_tags = mir_src_tags(src, &src->vg, 1);
 	for (node = src->pvs->child; node; node = node->sib) {
 		const char *uuid = dm_config_find_str(node->child, "id", "");

@@ -82,6 +82,8 @@ static void logs_add(const json_t *inventory)
 		json_t *log = doc_child(lv, "log");
 
 		doc_copy(log, from, "behind", "fault", NULL);
+		if (doc_flag(from, "unwitnessed"))
+			doc_copy(log, from, "unwitnessed", NULL);
 		if (doc_flag(from, "unrecorded"))
 			doc_copy(log, from, "unrecorded", NULL);
 		doc_set_number(log, "age_ms", now_ms - doc_number(from, "read_ms"));

@@ -150,6 +150,16 @@ static bool is_in_state(const json_t *leg, const char *one, const char *two, con
 	       doc_is(leg, "state", three);
 }
 
+/* As after the import of its VG into another cluster. */
+static bool is_unwitnessed(const struct forecast *f, const json_t *entry)
+{
+	DOC_EACH_MEMBER(report, f->merge->reports)
+		if (!doc_flag(doc_get(doc_get(doc_get(report, "mirrors"), doc_text(entry, "uuid")),
+				      "log"), "unwitnessed"))
+			return false;
+	return f->cluster.witnesses == f->cluster.nodes;
+}
+
 static void mirror_add(struct forecast *f, const json_t *source)
 {
 	const json_t *listed = doc_get(source, "listed"), *running = doc_get(source, "running");
@@ -175,7 +185,8 @@ static void mirror_add(struct forecast *f, const json_t *source)
 	}
 	lv->is_mirror = true;
 	lv->is_unfinished = doc_flag(listed, "unfinished");
-	lv->is_unrecorded = doc_flag(doc_get(source, "log"), "unrecorded");
+	lv->is_unrecorded = doc_flag(doc_get(source, "log"), "unrecorded") ||
+			    is_unwitnessed(f, doc_get(source, "entry"));
 	lv->lacks_leg_states = doc_flag(listed, "core_log") ||
 			       doc_flag(doc_get(running, "live"), "format_1") ||
 			       (!running && logs == 1 &&
@@ -215,8 +226,8 @@ static void plain_add(struct forecast *f, const char *vg, const json_t *group)
 		size_t bytes = strlen(full.text) + 1;
 		struct survival_lv *lv;
 
-		/* The metadata may be from before a conversion. */
-		if (index_of(f, "lvs", full.text) != SIZE_MAX)
+		/* The name is cut short, or the metadata is from before a conversion. */
+		if (bytes == sizeof(full.text) || index_of(f, "lvs", full.text) != SIZE_MAX)
 			continue;
 		lv = lv_add(f, vg, (struct forecast_lv){
 			.name = memcpy(allocate(f, bytes), full.text, bytes), .type = "other" });
@@ -279,7 +290,8 @@ void forecast_close(struct forecast *f)
 static bool is_on_array_of(const struct forecast *f, const json_t *region, const json_t *pvs)
 {
 	DOC_EACH(pv, pvs)
-		if (array_ids_overlap(doc_text(region, "ids"),
+		if (!doc_flag(pv, "alone") &&
+		    array_ids_overlap(doc_text(region, "ids"),
 				      doc_text(f->merge->pv_ids, doc_text(pv, "uuid"))))
 			return true;
 	return false;

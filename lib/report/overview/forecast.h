@@ -26,7 +26,7 @@ void forecast_open(struct forecast *forecast, const struct merge *merge);
 void forecast_close(struct forecast *forecast);
 /* 0 if there is no node of that name. */
 uint64_t forecast_node(const struct forecast *forecast, const char *name);
-/* @pvs is an array of PVs of the view, or NULL. */
+/* @pvs is an array of PVs of the view, or NULL. Unless "alone", each fails with its array. */
 void forecast_run(struct forecast *forecast, const json_t *pvs, uint64_t nodes, bool is_ideal);
 
 /* what_if.c: "counts" and "lvs" of the last run; with @max, only so many that do not continue. */

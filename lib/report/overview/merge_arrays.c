@@ -37,16 +37,12 @@ static json_t *array_get(struct merge *merge, const char *uuid, const char *tag,
 	const char *name = *tag || member->count < 2 ? tag : member->name;
 	struct merge_key key = *name ? merge_key("@%s", name) :
 				       merge_key("pv %s %s", device ?: "", uuid);
-	bool has_selector = *tag || (*name && member->is_name_common);
 	json_t *array = doc_child(merge->arrays, key.text);
 
-	if (json_object_size(array) && !has_selector)
-		doc_set(array, "selector",
-			json_sprintf("%s,%s", doc_text(array, "selector"), uuid));
 	if (json_object_size(array))
 		return array;
 	doc_set_text(array, "name", *name ? name : device ?: uuid);
-	doc_set_text(array, "selector", has_selector ? key.text : uuid);
+	doc_set_text(array, "selector", *name ? key.text : uuid);
 	doc_set_text(array, "basis", *tag ? "declared" : array_basis_word(member->basis));
 	doc_set(array, "state", NULL);
 	doc_child(array, "vgs");
@@ -116,7 +112,7 @@ static void pvs_add(struct merge *merge)
 		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
 			const char *ids = ids_find(merge, vg, DOC_KEY(pv));
 
-			(at++)->ids = *ids && !doc_get(pv, "domain") ? ids : "";
+			(at++)->ids = doc_get(pv, "domain") || doc_get(vg, "domains") ? "" : ids;
 		}
 	}
 	arrays_group(member, count);

@@ -2,12 +2,17 @@
 /* merge_vgs.c - the started VGs, and the problems of those that are stopped or missing. */
 #include "lib/report/overview/merge.h"
 
+/* An older release describes less. */
+static uint64_t rank_of(const json_t *vg)
+{
+	return 2 * doc_number(vg, "seqno") + doc_flag(vg, "has_layouts");
+}
+
 static void vgs_choose(struct merge *merge)
 {
 	DOC_EACH_MEMBER(report, merge->reports)
 		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
-			if (doc_number(vg, "seqno") >
-			    doc_number(doc_get(merge->vgs, DOC_KEY(vg)), "seqno"))
+			if (rank_of(vg) > rank_of(doc_get(merge->vgs, DOC_KEY(vg))))
 				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
 }
 

@@ -51,6 +51,27 @@ static bool pv_is_named(const struct merge *merge, const json_t *array, const js
 	return doc_is(array, "name", word + 1) || array_ids_hold(ids, word + 1, strlen(word + 1));
 }
 
+static void pv_lose(json_t *pvs, const json_t *pv, bool is_alone)
+{
+	json_t *lost = doc_child(pvs, doc_text(pv, "uuid"));
+
+	doc_copy(lost, pv, "uuid", "vg", "device", NULL);
+	if (!is_alone || !doc_get(lost, "alone"))
+		doc_set(lost, "alone", json_boolean(is_alone));
+}
+
+/* Another VG may use the same array without declaring it. */
+static void neighbors_lose(const struct merge *merge, const json_t *lost, json_t *pvs)
+{
+	const char *ids = doc_text(merge->pv_ids, doc_text(lost, "uuid"));
+
+	DOC_EACH_MEMBER(array, merge->arrays)
+		DOC_EACH(pv, doc_get(array, "pvs"))
+			if (!doc_is(array, "basis", "declared") &&
+			    array_ids_overlap(ids, doc_text(merge->pv_ids, doc_text(pv, "uuid"))))
+				pv_lose(pvs, pv, false);
+}
+
 /* Returns false if @word names nothing. */
 static bool loss_add(const struct merge *merge, const char *word, json_t *pvs, json_t *nodes)
 {
@@ -66,8 +87,9 @@ static bool loss_add(const struct merge *merge, const char *word, json_t *pvs, j
 		DOC_EACH(pv, doc_get(array, "pvs")) {
 			if (!pv_is_named(merge, array, pv, word))
 				continue;
-			doc_copy(doc_child(pvs, doc_text(pv, "uuid")), pv, "uuid", "vg", "device",
-				 NULL);
+			pv_lose(pvs, pv, *word != '@');
+			if (*word == '@')
+				neighbors_lose(merge, pv, pvs);
 			is_found = true;
 		}
 	}

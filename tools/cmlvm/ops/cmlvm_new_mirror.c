@@ -211,8 +211,6 @@ static int complete(struct new_mirror *new, bool may_shorten)
 		code = policy_check_size(new->lv, d.mir->len_sect * 512, extent_bytes, new->opts);
 	if (code == STOCK_OK)
 		code = newlegs_named_pvs(new->lv, new->opts, &named);
-	if (code == STOCK_OK && domains_load(new->lv->vg, new->opts))
-		log.arrays = domains_arrays();
 	log.pv = (const char *const *)named.word;
 	log.pv_count = (uint32_t)named.count;
 	if (code == STOCK_OK)

@@ -51,6 +51,7 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 	} else if (has_groups && !has_policy(&legs, opts, "anywhere")) {
 		if (request.allows_missing)
 			request.log_extents = log_extents_of(&legs);
+		request.arrays = domains_arrays();
 		request.avoids_log = settings_bool(SEPARATE_LOG, false);
 		request.is_contiguous = has_policy(&legs, opts, "contiguous");
 		r = mir_edit_spread(text, lv->vg, lv->lv, &request, edited, err);
