@@ -11,6 +11,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/failure_domain.h"
+#include "lib/mirror/leg_view.h"
 
 static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
 {
@@ -74,6 +75,34 @@ static int arrays_assign(struct inventory *inventory)
 	return 0;
 }
 
+static bool has_live_leg(const struct inventory *inventory, const struct inventory_pv *pv)
+{
+	INVENTORY_EACH(mirror, inventory->mirrors) {
+		struct leg_view view;
+
+		for_each_leg(nr, mir_real_legs(mirror->mir)) {
+			if (!mir_sub_uses_pv(&mirror->mir->leg[nr], pv->id.pv_uuid))
+				continue;
+			leg_view_read(mirror->mir, &view);
+			if (view.states.gen && (view.states.live & leg_bit(nr)))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* A PV keeps LVM's flag until its last leg has caught up, and so does one that rejects writes. */
+static void lost_pvs_find(struct inventory *inventory)
+{
+	bool has_absent = false;
+
+	INVENTORY_EACH(pv, inventory->pvs)
+		has_absent |= inventory_pv_is_absent(pv);
+	INVENTORY_EACH(pv, inventory->pvs)
+		pv->is_lost = has_absent ? inventory_pv_is_absent(pv) :
+					   pv->id.is_missing && !has_live_leg(inventory, pv);
+}
+
 static int mirror_add(struct inventory_mirror **end, struct mir_src *src,
 		      const struct dm_config_tree *tree, const char *lv)
 {
@@ -120,6 +149,7 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 		if (inventory->survey.lv[i].state == POLICY_SNAPSHOT)
 			r = mirror_add(&inventory->stores, &src, tree,
 				       inventory->survey.lv[i].name);
+	lost_pvs_find(inventory);
 	return r ? r : arrays_assign(inventory);
 }
 
@@ -182,7 +212,7 @@ bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv)
 {
 	if (*word == '@' && word[1] && !strcmp(word + 1, pv->array))
 		return true;
-	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->id.is_missing;
+	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->is_lost;
 }
 
 void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,

@@ -23,6 +23,7 @@ struct inventory_pv {
 	uint64_t start_sect;	/* of its first extent */
 	uint64_t free_sect;	/* that LVM may allocate */
 	bool is_used;
+	bool is_lost;		/* what ALL_MISSING names */
 	bool is_old, is_new;	/* for the caller */
 };
 
@@ -61,5 +62,10 @@ bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv);
 /* Adds @pv as an argument for allocation, where a colon would begin an extent range. */
 void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,
 			  struct words *command);
+
+static inline bool inventory_pv_is_absent(const struct inventory_pv *pv)
+{
+	return *pv->id.pv_device != '/';
+}
 
 #endif

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lib/daemon/legs_ctl.h"
+#include "lib/device/pv_binding.h"
 #include "lib/metadata/pv_match.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_leg_remote.h"
@@ -140,6 +141,26 @@ static bool inventory_select(struct selection *selection, const char *word)
 	return is_known;
 }
 
+/* LVM knows no name for a PV that it cannot read, but clvmd remembers where it was. */
+static void absent_pv_select(struct selection *selection, const char *word, dev_t dev)
+{
+	bool has_absent = false;
+	struct pv_binding binding;
+
+	INVENTORY_EACH(pv, selection->inventory.pvs) {
+		if (!inventory_pv_is_absent(pv))
+			continue;
+		if (pv_binding_read(pv_key(pv->id.pv_uuid), &binding) && binding.dev == dev) {
+			(void)inventory_select(selection, pv->id.pv_uuid);
+			return;
+		}
+		has_absent = true;
+	}
+	if (has_absent)
+		fprintf(stderr, "WARNING: %s is no readable PV, so only the mirrors that use it on "
+			"this node are covered. Name it by its UUID or @tag.\n", word);
+}
+
 static int legs_select(struct selection *selection, const char *list, struct cm_errmsg *err)
 {
 	char word[PATH_MAX];
@@ -153,8 +174,11 @@ static int legs_select(struct selection *selection, const char *list, struct cm_
 		list += len;
 		is_known = inventory_select(selection, word);
 		if (!stat(word, &st) && S_ISBLK(st.st_mode)) {
-			if (!sub_lv_select(selection, name_as_lv(word).text))
-				pv_select(selection, st.st_rdev);
+			if (sub_lv_select(selection, name_as_lv(word).text))
+				continue;
+			pv_select(selection, st.st_rdev);
+			if (!is_known)
+				absent_pv_select(selection, word, st.st_rdev);
 		} else if (!sub_lv_select(selection, word) && !is_known) {
 			cm_err_set(err, "\"%s\" is neither a block device, the UUID or @tag of a "
 				   "PV, nor a leg such as vg/data_mimage_1", word);

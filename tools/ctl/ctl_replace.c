@@ -90,7 +90,7 @@ static int arguments_check(const struct replacement *job)
 		return -ENOENT;
 	}
 	INVENTORY_EACH(pv, job->inventory.pvs) {
-		if (!pv->id.is_missing || pv->is_old)
+		if (!pv->is_lost || pv->is_old)
 			continue;
 		cm_err_set(job->err, "PV %s of %s is missing: restore it, or list it among the old "
 			   "PVs by its UUID, its @tag or the word \"" ALL_MISSING "\"",
@@ -254,14 +254,64 @@ static bool needs_new_leg(const struct replacement *job, const struct mir *mir)
 	return false;
 }
 
+static bool is_on_absent_pv(const struct replacement *job, const struct mir_sub *leg)
+{
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (inventory_pv_is_absent(pv) && mir_sub_uses_pv(leg, pv->id.pv_uuid))
+			return true;
+	return false;
+}
+
+/* The only leg that has lost a PV, if its successor fits only with the extents that remain. */
+static const struct mir_sub *leg_to_reuse(const struct replacement *job, const struct mir *mir)
+{
+	uint64_t needed_sect = mir->len_sect + mir->log.len_sect, new_sect = 0, own_sect = 0;
+	const struct mir_sub *leg = NULL;
+
+	for_each_leg(nr, mir_real_legs(mir)) {
+		if (!is_on_absent_pv(job, &mir->leg[nr]))
+			continue;
+		if (leg || mir->leg[nr].seg->area_count > 1)
+			return NULL;
+		leg = &mir->leg[nr];
+	}
+	INVENTORY_EACH(pv, leg ? job->inventory.pvs : NULL) {
+		if (pv->is_new && !mirror_uses(mir, pv))
+			new_sect += pv->free_sect;
+		if (pv->is_old || !mir_sub_uses_pv(leg, pv->id.pv_uuid))
+			continue;
+		own_sect += pv->free_sect;
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			own_sect += strcmp(seg->area->pv_uuid, pv->id.pv_uuid) ? 0 : seg->len_sect;
+	}
+	return new_sect < mir->len_sect && new_sect + own_sect >= needed_sect ? leg : NULL;
+}
+
+/* After the first command, the alarm redundancy-lost asks for the second. */
+static bool leg_reuse(const struct replacement *job, const struct inventory_mirror *mirror,
+		      const struct mir_sub *leg)
+{
+	struct words command = { 5, { "lvconvert", "--repair", "--yes", "--background",
+				      mirror->name } };
+
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (!pv->is_old && !pv->is_new && mir_sub_uses_pv(leg, pv->id.pv_uuid))
+			inventory_device_add(&job->inventory, pv, &command);
+	return command_run(&(struct words){ 4, { "lvconvert", "--repair", "--force",
+						 mirror->name } }) && allocation_run(job, &command);
+}
+
 static bool leg_replace(const struct replacement *job, const struct inventory_mirror *mirror)
 {
 	struct words command = { 4, { "lvconvert", "--yes", "--background", mirror->name } };
+	const struct mir_sub *reused = leg_to_reuse(job, mirror->mir);
 
 	/* The array has died during its replacement. */
 	if (mirror->mir->move &&
 	    !command_run(&(struct words){ 4, { "pvmove", "--abort", "--name", mirror->name } }))
 		return false;
+	if (reused)
+		return leg_reuse(job, mirror, reused);
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
 			continue;
