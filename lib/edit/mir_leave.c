@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/edit/mir_edit_int.h"
+#include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
 
 struct leaving {
@@ -71,6 +72,24 @@ static void become_linear(struct mir_edit *e, struct dm_config_node *mirror)
 
 	mir_edit_unlink(e, leg);
 	segments_take(mirror, leg);
+}
+
+/* Plain LVM activates a linear LV, and would silently skip it until clvmd clears the marks. */
+static int marks_drop(struct mir_edit *e, struct dm_config_node *lv)
+{
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < mir_sub_count(e->mir); i++) {
+		const char *tag = mir_src_join(&e->src, STALE_TAG_LEG, mir_sub_at(e->mir, i)->uuid);
+
+		if (!tag || mir_src_has_word(lv, "tags", tag))
+			r = tag ? mir_edit_word_set(e, lv, "tags", tag, false) : -ENOMEM;
+	}
+	/* With snapshots, the flag may stand for a stale leg of a store. */
+	if (r || e->mir->snapshot_count || !mir_src_has_word(lv, "tags", STALE_TAG_SKIP))
+		return r;
+	return mir_edit_word_set(e, lv, "tags", STALE_TAG_SKIP, false) ?:
+	       mir_edit_word_set(e, lv, "flags", "ACTIVATION_SKIP", false);
 }
 
 /* ---- copies of a mirrored log; masks are of mir->log_copy ---- */
@@ -153,7 +172,7 @@ static int leave(struct mir_edit *e, const void *arg)
 		return r ? r : copies_leave(e, leaving);
 	mir_edit_log_unlink(e);
 	become_linear(e, mirror);
-	return 0;
+	return marks_drop(e, mirror);
 }
 
 int mir_edit_leave(const char *text, const char *vg_name, const char *lv_name,
