@@ -25,6 +25,7 @@ static void emit(const struct sink *sink, struct report_finding finding)
 static void health_emit(const struct sink *sink, const struct report_mirror *mirror)
 {
 	const char *word = report_health_word(mirror->health);
+	enum finding_id id = finding_of(word);
 	char text[2 * REPORT_TEXT_BYTES];
 	uint32_t lost = 0;
 
@@ -34,7 +35,9 @@ static void health_emit(const struct sink *sink, const struct report_mirror *mir
 			lost = mirror->member[i].nodeid;
 	(void)snprintf(text, sizeof(text), "%s%s%s", word, *mirror->wait_reason ? ": " : "",
 		       mirror->wait_reason);
-	EMIT(sink, finding_of(word), mirror->name, text, mirror->wait_remedy, mirror,
+	/* The table's advice for a failed device names the LV. */
+	EMIT(sink, id, mirror->name, text,
+	     id == FINDING_LOG_FAILED || id == FINDING_LEG_FAILED ? "" : mirror->wait_remedy, mirror,
 	     .nodeid = lost);
 }
 

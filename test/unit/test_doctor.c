@@ -295,6 +295,9 @@ static void test_vgs(void)
 	ANSWERS(LVMLOCKD, ASK_ABSENT, "lvmlockctl: No such file or directory\n");
 	finds("!lvmlockd", "cannot query lvmlockd: lvmlockctl: No such");
 	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");
+	finds("!lvmlockd", "reboot this node");
+	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");
+	EDIT(LOCKSPACES, "lvm_vg", "lvm_global");
 	finds("!lvmlockd", "vgchange --lockstart vg\n");
 	EDIT(LVMLOCKD, "kill_vg=0", "thread_stop=1");
 	finds("!lvmlockd", "vgchange --lockstart vg\n");
@@ -312,6 +315,10 @@ static void test_vgs(void)
 	finds("!vgs", "VG vg belongs to cluster rig2, but this is rig");
 	EDIT(VGS, "COUNT=0", "COUNT=2");
 	finds("!vgs", "does not see 2 of the disks of VG vg");
+	EDIT(VGS, "COUNT=0", "COUNT=1");
+	ANSWERS(HEALTH, 0, "summary=\n\nproblem=array-offline\nseverity=warning\ntext=offline\n"
+		"advice=leg online\n");
+	finds("?health", "leg online");
 	ANSWERS(VGS, 0, "");
 	finds("!vgs", "sees none of the disks of VG vg");
 	ANSWERS(VGS, 0, "");

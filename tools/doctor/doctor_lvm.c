@@ -53,10 +53,16 @@ void check_lvm_conf(struct judge *j)
 static void lockspace_judge(struct judge *j, const char *vg)
 {
 	const struct object *lockspace = fact_find(j->facts, SOURCE_LVMLOCKD, "vg_name", vg);
+	char in_kernel[160];
 
+	(void)snprintf(in_kernel, sizeof(in_kernel), "lvm_%s", vg);
+	if ((!lockspace || object_number(lockspace, "create_fail")) &&
+	    fact_find(j->facts, SOURCE_LOCKSPACES, "lockspace", in_kernel))
+		judge_problem(j, "the locks of VG %s belong to an lvmlockd that has ended\nstop "
+			      "what uses its LVs here, and reboot this node", vg);
 	/* One that has stopped stays on the list for a while. */
-	if (!lockspace || object_number(lockspace, "create_fail") ||
-	    object_number(lockspace, "thread_stop") || object_number(lockspace, "thread_done"))
+	else if (!lockspace || object_number(lockspace, "create_fail") ||
+		 object_number(lockspace, "thread_stop") || object_number(lockspace, "thread_done"))
 		judge_problem(j, "the locks of VG %s are not started: no mirror of it can be "
 			      "activated on all nodes\nvgchange --lockstart %s", vg, vg);
 	else if (object_number(lockspace, "kill_vg") || object_number(lockspace, "drop_vg"))
@@ -91,6 +97,21 @@ void check_lvmlockd(struct judge *j)
 
 #define DISKS_CURE	"check their paths, `lvm lvmdevices` and devices/filter in lvm.conf"
 
+/* LVM also counts a visible PV as missing while it is offline or has stale legs. */
+static bool view_explains_missing(const struct judge *j)
+{
+	bool explains = false;
+
+	FACT_EACH(problem, j->facts, SOURCE_HEALTH, "problem") {
+		enum finding_id id = finding_of(object_get(problem, "problem"));
+
+		if (id == FINDING_ARRAY_DOWN || id == FINDING_ARRAY_UNREACHABLE)
+			return false;
+		explains |= id == FINDING_PV_MARKED_MISSING || finding_class(id) == CLASS_ROUTINE;
+	}
+	return explains;
+}
+
 /* Returns whether it can have clustered mirrors. */
 static bool vg_judge(struct judge *j, const struct object *vg)
 {
@@ -109,7 +130,7 @@ static bool vg_judge(struct judge *j, const struct object *vg)
 	if (its && *ours && strcmp(its + 1, ours))
 		judge_problem(j, "VG %s belongs to cluster %s, but this is %s\nto move it here: "
 			      "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
-	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT"))
+	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT") && !view_explains_missing(j))
 		judge_problem(j, "this node does not see %s of the disks of VG %s\n" DISKS_CURE
 			      "; if permanently lost: lvconvert --repair, vgreduce --removemissing",
 			      object_get(vg, "LVM2_VG_MISSING_PV_COUNT"), name);

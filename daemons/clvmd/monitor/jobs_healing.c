@@ -244,8 +244,8 @@ static int candidates_store(const struct model *model)
 int job_stale_alarms(struct job_run *run)
 {
 	static const char *const remedy[] = {
-		[STALE_ABSENT] = "restore the missing PV, or replace it: cmirrorctl replace",
-		[STALE_OFFLINE] = "the leg is offline or has diverged: cmirrorctl leg online",
+		[STALE_ABSENT] = "restore the missing PV, or replace it: cmirrorctl replace VG PV",
+		[STALE_OFFLINE] = "the leg is offline or has diverged: cmirrorctl leg online PV",
 		[STALE_HEALABLE] = "wait for the rebuild; if none starts, activate the LV",
 	};
 	const struct model_lv *lv;

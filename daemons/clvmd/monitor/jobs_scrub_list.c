@@ -67,7 +67,8 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 static int alarm_update(const struct model_lv *lv, const struct scrub_record *record)
 {
 	struct scrub_summary summary;
-	char text[ALARM_TEXT_BYTES];
+	const char *vg = lv->vg->name, *name = lv->listing.name;
+	char text[ALARM_TEXT_BYTES], remedy[2 * ALARM_TEXT_BYTES];
 
 	scrub_summarize(record, 0, &summary);
 	if (!scrub_has_damage(&summary)) {
@@ -75,10 +76,10 @@ static int alarm_update(const struct model_lv *lv, const struct scrub_record *re
 		return 0;
 	}
 	(void)snprintf(text, sizeof(text), "a scrub has found %s", summary.findings);
-	return alarm_raise(ALARM_SCRUB, lv->dm_uuid, lv->vg->name, lv->listing.name, text,
-			   "locate them with cmirrorctl check; replace the bad leg and scrub "
-			   "again, or name the good leg: cmirrorctl scrub start --repair "
-			   "--from PV VG/LV");
+	(void)snprintf(remedy, sizeof(remedy), "locate them with cmirrorctl check %s/%s; replace "
+		       "the bad leg and scrub again, or name the good leg: cmirrorctl scrub start "
+		       "--repair --from PV %s/%s", vg, name, vg, name);
+	return alarm_raise(ALARM_SCRUB, lv->dm_uuid, vg, name, text, remedy);
 }
 
 static void baseline_remove(const char *dm_uuid)

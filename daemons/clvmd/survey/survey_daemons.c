@@ -163,7 +163,7 @@ static void lockspace_check(void *ctx, const char *vg)
 		walk->result = lvmlockd_vg_started(vg, &is_started, &ignored);
 	if (!is_started)
 		survey_finding(walk->doc, FINDING_LOCKS_BLOCKED,
-			       "if this lasts, run vgchange --lock-start there",
+			       "if this lasts, stop what uses its LVs there, and reboot that node",
 			       "lvmlockd does not serve the lockspace of VG %s", vg);
 }
 
