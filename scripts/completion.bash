@@ -37,6 +37,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 	status | log | dump | doctor) echo --json ;;
 	cluster | what-if) echo --all --json ;;
 	domain) echo --prefer --delete --json ;;
+	rescue) case $2 in stop) ;; convert) echo --from --yes ;; *) echo --from ;; esac ;;
 	accept-risk) echo --delete ;;
 	health) echo --cluster ;;
 	watch | top) echo --interval --count ;;
@@ -82,10 +83,11 @@ _cmirrorctl() {
 	case ${said[*]-} in
 	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
 		doctor stats log dump health leg force-activate force-metadata region replace \
-		cluster accept-pv accept-risk domain what-if ;;
+		cluster accept-pv accept-risk domain what-if rescue ;;
+	rescue) _cmirror_offer stop convert ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
-	region* | domain* | what-if*) ;;
+	region* | domain* | what-if* | rescue*) ;;
 	leg) _cmirror_offer offline online ;;
 	scrub) _cmirror_offer start cancel status ;;
 	resync) _cmirror_offer start pause resume rate ;;

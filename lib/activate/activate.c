@@ -336,6 +336,20 @@ int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg
 	return r;
 }
 
+int act_extents_up(const struct mir_sub *sub, struct dmdev_create create, struct mir_dev *dev,
+		   struct cm_errmsg *err)
+{
+	struct tables t;
+	int r = tables_build(NULL, sub, &t, err);
+
+	create.target = t.target;
+	create.target_count = t.count;
+	if (!r)
+		r = dmdev_create(&create, dev, err);
+	tables_free(&t);
+	return r;
+}
+
 bool act_sub_is_visible(const struct mir_sub *sub)
 {
 	struct cm_errmsg ignored;

@@ -63,6 +63,10 @@ void act_leg_pad(struct act *act, uint32_t nr, uint32_t sector_bytes, bool needs
  * failure with @err (and goes on). */
 int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* dmdev_create() with the extents of @sub for its targets. */
+int act_extents_up(const struct mir_sub *sub, struct dmdev_create create, struct mir_dev *dev,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
+
 /*
  * Creates or extends the device of a snapshot's store. Without its PVs, a new device gets an error
  * table and a running one stays as it is.

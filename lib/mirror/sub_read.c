@@ -21,6 +21,8 @@ static void sub_locate(const struct mir_sub *sub, const struct metadata_copies *
 
 void mir_locate(const struct mir *mir, const struct metadata_copies *copies)
 {
+	if (mir->is_plain)
+		sub_locate(&mir->self, copies);
 	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
 		sub_locate(mir_sub_at(mir, i), copies);
 	for (uint32_t i = 0; i < mir->snapshot_count; i++)

@@ -89,6 +89,9 @@ static const struct verb {
 	{"force-activate", NULL, verb_force_activate, NAMES_SOME, TAKES(YES)},
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"accept-pv", NULL, verb_accept_pv, NAMES_ANY, TAKES(YES)},
+	{"rescue", "stop", verb_rescue_stop, NAMES_NONE, 0},
+	{"rescue", "convert", verb_rescue_convert, NAMES_ANY, TAKES(FROM) | TAKES(YES)},
+	{"rescue", NULL, verb_rescue, NAMES_ANY, TAKES(FROM)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
 	{"dismiss", NULL, verb_dismiss, NAMES_SOME, 0},
 	{"region", "create", verb_region_create, NAMES_ANY, TAKES(LOCKSPACE)},
@@ -150,6 +153,10 @@ static const char help[] =
 	"        [--yes]             another PV has newer or conflicting metadata\n"
 	"  accept-pv VG DEVICE       declare that a PV has moved to the LUN of DEVICE\n"
 	"        [--yes]\n"
+	"  rescue [VG [--from PV]]   without a cluster: map the LVs read-only\n"
+	"  rescue stop               remove those devices\n"
+	"  rescue convert VG         make what remains of it a writable local VG\n"
+	"        [--from PV] [--yes]\n"
 	"  confirm-off NODE          confirm that the machine which NODE has replaced is\n"
 	"                            off, so that recovery can start\n"
 	"  dismiss VG/LV             accept that a repair has left the LV with fewer legs\n"
@@ -362,7 +369,10 @@ static void call_check(const struct verb *verb, const struct call *call, unsigne
 		usage_error("which node", "its name or id");
 	if (verb->run == verb_resync_start && !call->from)
 		usage_error("resync start needs the good leg", "--from PV");
-	if (verb->run != verb_resync_start && call->from && !call->repairs)
+	if (!strcmp(verb->name, "rescue") &&
+	    (*call->names ? call->names[1] != NULL : call->from || verb->options & TAKES(YES)))
+		usage_error("this needs one argument", "VG");
+	if (verb->options & TAKES(REPAIR) && call->from && !call->repairs)
 		usage_error("--from needs", "--repair");
 	if (call->repairs && call->older_than_days)
 		usage_error("one of them", "--repair, --older-than");

@@ -8,6 +8,7 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_healing.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/cmlvm_partial.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/cmlvm_unread.h"
 #include "tools/common/cmlvm_ask.h"
@@ -50,6 +51,8 @@ static int parsed_run(struct opts *opts)
 	if (opts_has_any(opts, "help longhelp version"))
 		return stock_exec(opts->argv);
 	ask_set_quiet(opts_count(opts, "quiet"));
+	if (partial_activation_is_refused(opts))
+		return STOCK_FAILED;
 	healing_yield(opts);
 	/* pvmove asks the guard only about what it leaves to plain LVM. */
 	if (strcmp(name, "pvmove") != 0 && guard_refuses(opts))

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/mirror/rescue.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "lib/metadata/pv_match.h"
+#include "lib/mirror/leg_view.h"
+#include "lib/mirror/stale_mark.h"
+#include "lib/mirror/store_read.h"
+#include "lib/mirror/sub_read.h"
+
+struct survey {
+	const struct vg_model *model;
+	const struct metadata_copies *copies;
+	const char *from;
+	struct rescue_lv **end;
+};
+
+static void degrade(struct rescue_lv *lv, enum rescue_state state, const char *why)
+{
+	if (state <= lv->state)
+		return;
+	lv->state = state;
+	lv->why = why;
+	if (state == RESCUE_LOST)
+		lv->copy = NULL;
+}
+
+static void extents_judge(struct rescue_lv *lv, const struct mir_sub *sub)
+{
+	lv->copy = sub;
+	if (!mir_sub_is_complete(sub))
+		degrade(lv, RESCUE_LOST, "a disk is missing");
+}
+
+static void mirror_judge(const struct survey *s, struct rescue_lv *lv, const struct mir *mir)
+{
+	uint32_t present = mir_real_legs(mir) & ~leg_subs_missing(mir), named = 0, current, nr;
+	struct leg_view view;
+
+	if (!present) {
+		degrade(lv, RESCUE_LOST, "no leg is complete");
+		return;
+	}
+	for_each_leg(leg, s->from ? present : 0)
+		named |= pv_matches_sub(s->from, &mir->leg[leg]) ? leg_bit(leg) : 0;
+	present = named ?: present;
+	leg_view_read(mir, &view);
+	current = view.states.gen ? view.states.current : ~0U;
+	/* A mark outlasts a rebuild, but a leg's own record cannot show that it has failed. */
+	if (view.unconfirmed || !view.states.gen || (present & current & ~stale_legs_marked(mir)))
+		current &= ~stale_legs_marked(mir);
+	nr = leg_next((present & current) ?: present, 0);
+	lv->copy = &mir->leg[nr];
+	if (view.is_diverged)
+		degrade(lv, RESCUE_UNKNOWN, "its legs have diverged; choose one with --from");
+	else if (!(current & leg_bit(nr)) || (nr && mir->is_new))
+		degrade(lv, RESCUE_STALE, "this leg had failed, or was still being copied");
+	else if (nr && (!view.states.gen || leg_view_needs_first(mir, &view)))
+		degrade(lv, RESCUE_UNKNOWN, "nothing shows that this leg was in sync");
+	else if (mir_real_leg_count(mir) > 1 &&
+		 (view.states.gen ? view.unconfirmed : leg_subs_missing(mir)))
+		degrade(lv, RESCUE_UNKNOWN, "current, unless a missing disk ran on alone");
+}
+
+static void snapshot_judge(const struct survey *s, struct rescue_lv *lv)
+{
+	const struct mir_snapshot *snapshot = lv->snapshot;
+	bool has_begun;
+	int64_t count;
+
+	if (snapshot->mirror)
+		mirror_judge(s, lv, snapshot->mirror);
+	else
+		extents_judge(lv, &snapshot->store);
+	count = store_exceptions(lv->copy, snapshot->chunk_sect, &has_begun);
+	lv->is_empty = !count;
+	if (count < 0 || snapshot->is_marked_invalid)
+		degrade(lv, RESCUE_LOST, "the snapshot is invalid");
+	degrade(lv, lv->origin->state, "as its origin");
+}
+
+static struct rescue_lv *lv_add(struct survey *s, const char *name)
+{
+	struct rescue_lv *lv = dm_pool_zalloc(s->model->tree->mem, sizeof(*lv));
+
+	if (!lv)
+		return NULL;
+	lv->name = name;
+	lv->why = "";
+	*s->end = lv;
+	s->end = &lv->next;
+	return lv;
+}
+
+static int snapshots_add(struct survey *s, struct rescue_lv *origin)
+{
+	for (uint32_t i = 0; i < origin->mir->snapshot_count; i++) {
+		const struct mir_snapshot *snapshot = &origin->mir->snapshot[i];
+		struct rescue_lv *lv = lv_add(s, snapshot->store.lv_name);
+
+		if (!lv)
+			return -ENOMEM;
+		lv->snapshot = snapshot;
+		lv->origin = origin;
+		snapshot_judge(s, lv);
+		if (snapshot == origin->mir->merging)
+			origin->merging = lv;
+	}
+	if (origin->merging && !origin->merging->copy)
+		degrade(origin, RESCUE_STALE, "it may be half merged with a lost snapshot");
+	else if (origin->merging)
+		degrade(origin, origin->merging->state, "as the snapshot that it is merging");
+	return 0;
+}
+
+static int family_add(struct survey *s, const char *name)
+{
+	struct rescue_lv *lv = lv_add(s, name);
+	struct cm_errmsg ignored;
+	int r = lv ? mir_any_from_tree(s->model->tree, s->copies->vg_name, name, &lv->mir,
+				       &ignored) : -ENOMEM;
+
+	if (!lv || r == -ENOMEM)
+		return -ENOMEM;
+	if (r) {
+		degrade(lv, RESCUE_OTHER_TYPE, "LVM can activate it after rescue convert");
+		return 0;
+	}
+	mir_locate(lv->mir, s->copies);
+	if (lv->mir->is_plain)
+		extents_judge(lv, &lv->mir->self);
+	else
+		mirror_judge(s, lv, lv->mir);
+	return snapshots_add(s, lv);
+}
+
+struct rescue_lv *rescue_survey(const struct vg_model *model, const struct metadata_copies *copies,
+				const char *from, int *result)
+{
+	struct rescue_lv *first = NULL;
+	struct survey s = { model, copies, from, &first };
+
+	*result = 0;
+	for_each_lv(lv, model)
+		if (!*result && mir_src_has_word(lv, "status", "VISIBLE") &&
+		    !lv_index_key(lv, LV_BY_STORE) && !vg_model_origin(model, lv->key))
+			*result = family_add(&s, lv->key);
+	return first;
+}
+
+void rescue_free(struct rescue_lv *lvs)
+{
+	for (; lvs; lvs = lvs->next)
+		mir_free(lvs->mir);
+}
+
+const char *rescue_state_word(enum rescue_state state)
+{
+	static const char *const words[] = { "current", "unknown", "stale", "lost", "other-type" };
+
+	return words[state];
+}

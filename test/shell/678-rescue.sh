@@ -1,0 +1,76 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# After a power cut, a fresh machine reads each array alone as doc/rescue.md says: with snapshots,
+# a half-done merge and move, log format 1, and a leg that was offline.
+# long
+# weight: 2
+# breaks its node
+# rig: --cluster --nodes 1 --disks 4 --size 128M --module all --script-time 900
+. "$RIG_SRC/test/shell/lib/stores.sh"
+. "$RIG_SRC/test/shell/lib/typed.sh"
+
+pv=/dev/mapper
+
+mirror_fill() { # mirror_fill LV [OPTION...]
+	on 1 lvcreate -y -m1 -L 4M -n "$@" vg $pv/a $pv/b
+	word_fill "$1" old 4
+	wait_sync "vg/$1"
+}
+fresh_machine() {
+	crash 1
+	start 1
+	for array; do array_restore "$array"; done
+	on 1 "rm -rf /var/lib/cmirror/*; sed -i '/^\s*use_lvmlockd/s/1/0/' /etc/lvm/lvm.conf"
+}
+states_are() {
+	same "$(on 1 cmirrorctl rescue | sed -n 's|^vg/\(\w*\): \(\w*\).*|\1=\2|p' | sort |
+		grep -v =unknown | xargs)" "$1" "the LVs that are not unknown"
+}
+contents_check() {
+	for lv in snap unused merged moved first; do word_check "$1$lv" old 4; done
+	word_check "$1data" new 4
+	word_check "$1lagging" "$lagging" 4
+}
+rescued_check() {
+	states_are "$states"
+	contents_check mapper/rescue-vg-
+	fails on 1 dd if=/dev/zero of=$pv/rescue-vg-data count=1 oflag=direct
+	on 1 'cmirrorctl rescue stop && ! dmsetup ls | grep rescue && cmirrorctl rescue vg'
+	check_refusal 1 'nothing was changed' cmirrorctl rescue convert vg
+	same "$(cksum "$RIG_DIR"/mem/disk-?)" "$sums" "the disks"
+}
+
+arrays_vg a b c
+on 1 vgchange -qq -s 1M vg
+on 1 "lvm.plain lvcreate -y --type mirror -m1 -aey -L 4M -n first vg $pv/a $pv/b"
+word_fill first old 4
+for lv in data merged moved lagging; do mirror_fill $lv; done
+on 1 "lvcreate -s -m1 -L 5M -n snap vg/data $pv/[ab] && lvcreate -s -L 5M -n bare vg/data $pv/c &&
+	lvcreate -s -m1 -L 5M -n undo vg/merged $pv/[ab] && lvcreate -an -Zn -l1 -n linear vg $pv/a"
+mirror_fill idle
+on 1 "lvchange -an vg/idle && lvcreate -s -m1 -L 1M -n unused vg/idle $pv/[ab]"
+on 1 cmirrorctl leg offline $pv/b vg/lagging
+for lv in data lagging; do word_fill $lv new 4; done
+on 1 'seq 0 7 1023 | shuf | perl -e "open F, q(+</dev/vg/merged);
+	for (<STDIN>) { sysseek F, \$_ * 4096, 0; syswrite F, q(x) x 4096; F->sync }"'
+wait_for 60 "the stale mark" has_tag cmirror_stale
+on 1 "cmirrorctl resync pause vg/moved && pvmove -b -n moved $pv/a $pv/c"
+array_target b "delay /dev/ubdb $array_offset 50"
+on 1 lvconvert --merge -b vg/undo
+sleep 2
+is_merging merged || die "the merge has ended"
+
+for left in a b; do
+	echo "== array $left"
+	fresh_machine $left
+	sums=$(cksum "$RIG_DIR"/mem/disk-?)
+	lagging=new states='bare=lost lagging=current linear=current'
+	[ $left = a ] || lagging=old states='bare=lost lagging=stale linear=lost'
+	typed_document "$RIG_SRC/doc/rescue.md"
+	contents_check vg/
+	word_fill data two 4
+	word_check vg/snap old 4
+	on 1 vgck vg
+done
+trap - EXIT
+crash 1

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_partial.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* Plain LVM runs the log as a mirror, which holds the first write until its copy is repaired. */
+static bool lacks_log_copy(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+	bool lacks = false;
+
+	if (!model || !model->is_partial ||
+	    mir_any_from_tree(model->tree, lv->vg, lv->lv, &mir, &ignored))
+		return false;
+	for (uint32_t i = 0; mir->log_count > 1 && i < mir->log_count; i++)
+		lacks |= !mir_sub_is_complete(&mir->log_copy[i]);
+	mir_free(mir);
+	return lacks;
+}
+
+bool partial_activation_is_refused(const struct opts *opts)
+{
+	const char *activate = opts_value(opts, "activate");
+	bool is_by_vg = !strcmp(opts->argv[0], "vgchange"), is_refused = false;
+	struct vg_lvs lvs = { NULL, 0 };
+
+	if ((!is_by_vg && strcmp(opts->argv[0], "lvchange") != 0) || !activate ||
+	    !strchr(activate, 'y') ||
+	    !(opts_has(opts, "partial") || opts_is(opts, "activationmode", "partial")))
+		return false;
+	(void)(is_by_vg ? vg_lvs_of_vgs_find : vg_lvs_find)(opts, &lvs);
+	for (size_t i = 0; i < lvs.count && !is_refused; i++) {
+		const struct vg_lv *lv = &lvs.lv[i];
+
+		is_refused = lv->lock != VG_LOCK_DLM && !lv->is_active_here &&
+			     lacks_log_copy(lv, opts);
+		if (is_refused)
+			(void)fprintf(stderr, "  Cannot activate %s/%s without a copy of its log: "
+				      "the kernel would hang. Use cmirrorctl rescue %s.\n", lv->vg,
+				      lv->lv, lv->vg);
+	}
+	vg_lvs_free(&lvs);
+	return is_refused;
+}
