@@ -48,8 +48,10 @@ on 1 vgremove -qq two
 view_wait 2 'verdict, .vgs[].name' 'ok vg'
 
 echo '== an inactive mirror with a core log'
+on 1 cmirrorctl domain vg west /dev/mapper/b
 on 1 'lvcreate -y -aey -m1 --mirrorlog core -n core -L 4M vg && lvchange -an vg/core'
-view_wait 2 'verdict, (.summary | test("core log"))' 'warning inactive-unsynced true'
+view_wait 2 'verdict, (.summary | test("core log"))' \
+	'warning inactive-unsynced log-at-risk true'
 on 1 lvremove -qq vg/core
 
 echo '== and one with log format 1'
@@ -61,11 +63,12 @@ on 1 'lvcreate -y -aey -m1 --mirrorlog disk --alloc anywhere -n old -L 160M vg &
 [ "$(on 1 cmirrorctl status --json | jq '.mirrors[0].log_format')" = 1 ]
 on 1 lvchange -an vg/old
 array_restore b 1
-view_wait 2 'verdict, (.summary | test("not in sync"))' 'warning inactive-unsynced true'
+view_wait 2 'verdict, (.summary | test("not in sync"))' \
+	'warning inactive-unsynced log-at-risk true'
 on 1 lvchange -aey vg/old
 view_wait 2 'lv("old").health' in-sync 90
 on 1 lvchange -an vg/old
 wait_for 30 'a read of the log' on 1 grep -q read_ms /run/cmirror/inventory/vg.vg
-view_wait 2 'verdict, lv("old").health' 'ok inactive'
+view_wait 2 'verdict, lv("old").health' 'warning log-at-risk inactive'
 on 1 lvremove -qq vg/old
 arrays_remove

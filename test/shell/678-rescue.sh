@@ -31,7 +31,7 @@ contents_check() {
 	word_check "$1data" new 4
 	word_check "$1lagging" "$lagging" 4
 }
-rescued_check() {
+scene_rescued_check() {
 	states_are "$states"
 	contents_check mapper/rescue-vg-
 	fails on 1 dd if=/dev/zero of=$pv/rescue-vg-data count=1 oflag=direct
