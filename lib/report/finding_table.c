@@ -36,6 +36,8 @@ static const struct {
 	    "if this lasts, run cmirrorctl doctor there"),
 	ROW(LOCKS_BLOCKED, "locks-blocked", WARNING, FAULT,
 	    "if this lasts, run cmirrorctl doctor there"),
+	ROW(RESTART_PENDING, "restart-pending", WARNING, ROUTINE,
+	    "reboot the nodes, one at a time"),
 	ROW(HEARTBEAT, "heartbeat", WARNING, FAULT,
 	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
 	ROW(HEARTBEAT_LOST, "heartbeat", CRITICAL, FAULT,

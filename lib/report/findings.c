@@ -37,8 +37,8 @@ static void health_emit(const struct sink *sink, const struct report_mirror *mir
 		       mirror->wait_reason);
 	/* The table's advice for a failed device names the LV. */
 	EMIT(sink, id, mirror->name, text,
-	     id == FINDING_LOG_FAILED || id == FINDING_LEG_FAILED ? "" : mirror->wait_remedy, mirror,
-	     .nodeid = lost);
+	     id == FINDING_LOG_FAILED || id == FINDING_LEG_FAILED ? "" : mirror->wait_remedy,
+	     mirror, .nodeid = lost);
 }
 
 static void mirror_assess(const struct sink *sink, const struct report *report,

@@ -53,6 +53,7 @@ for text in "$dir"/text/*; do
 		"$dir"/text/*)" .
 done
 
+# A resource agent has its meta-data, and nobody types a helper of a unit.
 while read -r program; do
 	name=${program##*/}
 	ok "$name has a page" test -e "$dir/text/$name.8"
@@ -62,7 +63,7 @@ while read -r program; do
 	ok "$name --help names options" test ${#options[@]} -gt 1
 	is "which are in the page" "$(lacks "$name.8" "${options[@]}")" ''
 	is "and pages that are there" "$(dangling "$dir/help")" ''
-done < <(find "$dir/root" -type f -perm -u+x ! -path '*/ocf/*' | sort)	# an agent has meta-data
+done < <(find "$dir/root" -type f -perm -u+x ! -path '*/ocf/*' ! -path '*/libexec/*' | sort)
 
 # Their own pages are lvm2's.
 mapfile -t links < <(find "$dir/root" -lname cmlvm -printf '%f\n')

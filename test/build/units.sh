@@ -42,6 +42,10 @@ done
 for other in cmirrord csnapd lvmlockd lvmlocks dlm corosync; do
 	ok "clvmd stops before $other" after clvmd.service $other.service
 done
+for other in incus incus-startup libvirtd libvirt-guests; do
+	ok "$other stops before the mirrors" \
+		grep -qE "^Before=(.* )?$other.service" "$dir/cmirror-active.service"
+done
 for other in cmirrord dlm corosync; do
 	ok "csnapd stops before $other" after csnapd.service $other.service
 done

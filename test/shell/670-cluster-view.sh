@@ -20,7 +20,8 @@ on 1 lvcreate -qq -s -n snap -L 4M vg/plain /dev/mapper/c
 view_wait 2 'verdict, (.mirrors[] | .health, .exclusive, .active_on), .snapshots[].health' \
 	'ok in-sync false n1 n2 n3 inactive false in-sync true n1 ok'
 view_says 2 0 'vg/own +in-sync .* on n1; east current, west current' cluster --all
-view_health 2 0 '^CMIRROR OK - 3 nodes, 3 arrays, 3 mirrors \| problems=0'
+view_health 2 0 '^CMIRROR OK - 3 nodes, 3 arrays, 3 mirrors; 1 array only assumed .*; '\
+'2 LVs unmirrored .* \| problems=0'
 on 1 lvchange -an vg/plain
 view_wait 2 'verdict, (.snapshots[] | .origin, .health)' 'ok vg/plain inactive'
 

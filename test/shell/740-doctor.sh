@@ -57,7 +57,7 @@ is_well 2 module
 on 1 'cmirrorctl doctor --json' | python3 -c '
 import json, sys
 answer = json.load(sys.stdin)
-assert answer["verdict"] == "warning" and len(answer["findings"]) == 25, answer'
+assert answer["verdict"] == "warning" and len(answer["findings"]) == 26, answer'
 on 1 'script -qec "stty cols 80 rows 24; TERM=vt100 cmirrorctl doctor --color never" /dev/null' |
 	tr -d '\r' | awk '{ print } length > 79 { exit 1 }' || die "a line is too long"
 

@@ -15,6 +15,7 @@
 #include "lib/device/array_id.h"
 #include "lib/locking/lvmlockd.h"
 
+#define COROSYNC_PIDFILE	"/run/corosync.pid"
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"
@@ -223,6 +224,14 @@ static void recovery_report(void *doc, const char *vg)
 			       "the DLM grants no lock in lvm_%s while it recovers", vg);
 }
 
+/* See scripts/defer-restarts. */
+static void restart_report(json_t *doc, const char *name, const char *pidfile)
+{
+	if (process_is_replaced(pidfile_holder(pidfile)))
+		survey_finding(doc, FINDING_RESTART_PENDING, NULL,
+			       "%s has been upgraded, and still runs its old version", name);
+}
+
 void survey_daemons(json_t *doc, struct checks *checks)
 {
 	bool has_controld = pidfile_holder(DLM_CONTROLD_PIDFILE);
@@ -237,6 +246,9 @@ void survey_daemons(json_t *doc, struct checks *checks)
 		unfenced_mark(doc);
 	recovery_report(doc, "global");
 	vg_lockspace_each(recovery_report, doc);
+	restart_report(doc, "corosync", COROSYNC_PIDFILE);
+	restart_report(doc, "dlm_controld", DLM_CONTROLD_PIDFILE);
+	restart_report(doc, "lvmlockd", LVMLOCKD_PIDFILE);
 	/* Each active snapshot has a critical finding of its own. */
 	if (!pidfile_holder(CSNAPD_PIDFILE))
 		survey_finding(doc, FINDING_CSNAPD_DOWN, NULL, "csnapd is not running");
