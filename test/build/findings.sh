@@ -1,0 +1,32 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Every row of the table of findings has a scenario, and a shell test runs it.
+set -u
+: "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
+. "$CM_TOP_SRCDIR/test/lib/tap.sh"
+. "$CM_TOP_SRCDIR/test/shell/lib/findings/table.sh"
+cd "$CM_TOP_SRCDIR" || exit 1
+
+# is_complete ID FILE...: one of the files has a scenario with all three steps.
+is_complete() {
+	sed -n "/^finding_$1() {/,/^}/p" "${@:2}" < /dev/null | awk '{ printf "%s ", $1 }' |
+		grep -qE ' raised .*\<(advises|follow|consult|consult_doctor) .*\<ended '
+}
+
+scenarios_of() { # TEST
+	local id files
+	mapfile -t files < <(grep '^\. ' "$1" | grep -o 'test/shell/lib/findings/.*\.sh')
+	sed -z 's/\\\n//g' "$1" | sed -n 's/^findings_run //p' | xargs -n 1 | while read -r id; do
+		! is_complete "$id" "${files[@]}" || echo "$id"
+	done
+}
+
+rows=$(finding_rows . | cut -d' ' -f1)
+mapfile -t tests < <(grep -l '^findings_run ' test/shell/[0-9]*.sh)
+tested=$(for test in "${tests[@]}"; do scenarios_of "$test"; done)
+
+is 'all rows of the table are read' "$(wc -l <<< "$rows")" \
+	"$(grep -v '^#define' lib/report/finding_table.c | grep -c '\<ROW(')"
+is 'a test raises each, acts on its advice and sees it end' "$(grep -vxF "$tested" <<< "$rows")" ''
+is 'each scenario has a row' "$(grep -vxF "$rows" <<< "$tested")" ''
+tap_done

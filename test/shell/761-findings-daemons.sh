@@ -1,0 +1,12 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Each finding about daemons and quorum has one severity, and its advice ends it.
+# long
+# weight: 4
+# rig: --nodes 2 --cluster --token 10000 --module 1 --script-time 1200
+. "$RIG_SRC/test/shell/lib/findings/common.sh"
+. "$RIG_SRC/test/shell/lib/findings/daemons.sh"
+. "$RIG_SRC/test/shell/lib/findings/nodes.sh"
+
+findings_run daemon_down csnapd_down daemon_silent locks_blocked not_reconnected warning \
+	commit_waiting reload_waiting no_quorum

@@ -1,0 +1,10 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Each finding about VGs has one severity, and its advice ends it.
+# long
+# weight: 3
+# rig: --nodes 2 --two-node --cluster --token 10000 --disks 4 --module all --script-time 1200
+. "$RIG_SRC/test/shell/lib/findings/common.sh"
+. "$RIG_SRC/test/shell/lib/findings/vgs.sh"
+
+findings_run no_vg vg_stopped vg_missing vg_unknown metadata_unreadable metadata_forked

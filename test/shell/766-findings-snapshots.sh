@@ -1,0 +1,11 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Each finding about snapshots has one severity, and its advice ends it.
+# long
+# weight: 3
+# rig: --nodes 2 --two-node --cluster --token 10000 --disks 4 --module all --script-time 1200
+. "$RIG_SRC/test/shell/lib/findings/common.sh"
+. "$RIG_SRC/test/shell/lib/findings/snapshots.sh"
+
+findings_run snapshot_filling snapshot_invalid snapshot_unknown snapshot_store_failed \
+	snapshot_no_server

@@ -1,0 +1,95 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Scenarios for daemons that are down, silent or set up wrongly. Node 2 runs without the module.
+
+finding_daemon_down() {
+	daemon_end 2 KILL clvmd
+	raised 'clvmd is not running' 2
+	follow 2 systemctl
+	ended
+
+	# With an active mirror, a node without cmirrord is fenced after a while.
+	on 2 lvchange -aln vg/data
+	daemon_end 2 KILL cmirrord
+	raised 'cmirrord is not running' 2
+	consult_doctor 2 'cmirrord does not run'
+	follow 2 systemctl
+	ended
+	on 2 lvchange -aly vg/data
+}
+
+finding_csnapd_down() {
+	daemon_end 2 TERM csnapd
+	raised 'n2: csnapd is not running'
+	follow 2 systemctl
+	ended
+}
+
+finding_daemon_silent() {
+	signal 2 STOP cmirrord
+	raised 'n2: cmirrord does not answer'
+	consult_doctor 2 'cmirrord is stopped'
+	follow 2 kill
+	ended
+}
+
+finding_locks_blocked() {
+	on 2 lvchange -aln vg/data
+	daemon_end 2 KILL lvmlockd
+	cluster_up
+	raised 'n2: lvmlockd does not serve'
+	follow 2 vgchange
+	ended
+	on 2 lvchange -aly vg/data
+}
+
+finding_not_reconnected() {
+	signal 2 STOP cmirrord
+	on 2 pkill -KILL -x 'cmirrord|cm-holder'
+	device_hang 2 vg-data
+	on 2 cmirrord
+	raised 'not reconnected to cmirrord' 2
+	consult_doctor 2 'suspended.*vg/data'
+	on 2 dmsetup resume vg-data
+	ended
+}
+
+finding_warning() {
+	daemon_end 2 TERM clvmd
+	leg_spoil data_mimage_1 1
+	ctl_says 1 0 'marked out of sync' check --repair vg/data
+	raised 'recovery waits for clvmd on n2' 1
+	consult_doctor 1 'recovery waits.*clvmd'
+	advises 'start (clvmd on that node|it there)'
+	on 2 clvmd
+	ended
+}
+
+# Without the module, a node stops using a failed leg only when clvmd reloads its table.
+reload_block() {
+	on 2 pkill -STOP -o -f '^clvmd --worker monitor'
+	array_fail b 1
+	rewrite_start data
+}
+reload_unblock() {
+	on 2 pkill -CONT -o -f '^clvmd --worker monitor'
+	rewrite_wait
+	array_restore b 1
+}
+
+finding_commit_waiting() {
+	reload_block
+	raised 'the change of leg states waits for n2' 1
+	advises 'doctor on n2'
+	consult_doctor 2 'clvmd has yet to reload'
+	reload_unblock
+	ended
+}
+
+finding_reload_waiting() {
+	reload_block
+	raised 'clvmd has yet to reload' 2
+	consult 2 systemctl '^T.*monitor'
+	reload_unblock
+	ended
+}
