@@ -37,4 +37,6 @@
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"
 
+#define COROSYNC_PIDFILE	"/run/corosync.pid"
+
 #endif

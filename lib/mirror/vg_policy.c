@@ -1,15 +1,27 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/mirror/vg_policy.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/metadata/mir.h"
+
+uint32_t vg_policy_fence_parse(const char *text)
+{
+	unsigned long seconds = text[strspn(text, "0123456789")] ? 0 : strtoul(text, NULL, 10);
+
+	return seconds < POLICY_FENCE_MIN_S || seconds > POLICY_FENCE_MAX_S ? 0 : (uint32_t)seconds;
+}
 
 void vg_policy_add_tag(struct vg_policy *policy, const char *tag)
 {
 	size_t len = strlen(POLICY_TAG_MIRRORS);
 	uint32_t mirrors;
 
+	if (!strncmp(tag, POLICY_TAG_FENCE, strlen(POLICY_TAG_FENCE)))
+		policy->fence_after_s = MAX(policy->fence_after_s,
+					    vg_policy_fence_parse(tag + strlen(POLICY_TAG_FENCE)));
 	policy->is_local |= !strcmp(tag, POLICY_TAG_LOCAL);
 	if (strncmp(tag, POLICY_TAG_MIRRORS, len) != 0 || strlen(tag) != len + 1)
 		return;

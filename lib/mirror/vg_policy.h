@@ -18,14 +18,21 @@
 #define POLICY_SNAPSHOT_WARNING \
 	"WARNING: A snapshot is not mirrored: it is lost if the array with its store fails."
 #define POLICY_TAG_COPY		"cmirror_copy_buffers="	/* then yes or no; also of an LV */
+#define POLICY_TAG_FENCE	"cmirror_fence_after="	/* then seconds */
+#define POLICY_FENCE_MIN_S	20U
+#define POLICY_FENCE_MAX_S	3600U
 
 /* Zero for a VG without a policy. */
 struct vg_policy {
 	uint32_t mirrors;	/* a new LV gets one leg more than this */
 	bool is_local;		/* activation concerns only the node of the command */
+	uint32_t fence_after_s;	/* for a node that is cut off from the storage; 0 = never */
 };
 
-/* Ignores other tags and invalid values. Of several mirror counts, the highest applies. */
+/* 0 if @text is no valid limit. */
+uint32_t vg_policy_fence_parse(const char *text);
+
+/* Ignores other tags and invalid values. Of several numbers, the highest applies. */
 void vg_policy_add_tag(struct vg_policy *policy, const char *tag);
 /* @tags ends with NULL. */
 struct vg_policy vg_policy_of(const char *const *tags);

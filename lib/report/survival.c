@@ -12,17 +12,17 @@ struct aftermath {
 	bool is_lvm_hung;	/* it reads every PV */
 };
 
-static bool keeps_quorum(const struct aftermath *after)
+bool survival_keeps_quorum(const struct survival_cluster *cluster, uint64_t lost_nodes)
 {
-	const struct survival_cluster *cluster = after->cluster;
+	uint64_t survivors = cluster->members & ~lost_nodes;
 	int64_t votes = cluster->votes;
 
 	for (uint32_t nr = 0; nr < SURVIVAL_NODES_MAX; nr++)
-		if (after->loss->nodes >> nr & 1)
+		if (lost_nodes >> nr & 1)
 			votes -= cluster->node_votes[nr];
-	if ((after->survivors & cluster->tie_breaker) && cluster->votes - votes < cluster->quorum)
+	if ((survivors & cluster->tie_breaker) && cluster->votes - votes < cluster->quorum)
 		votes++;
-	return after->survivors && votes >= cluster->quorum;
+	return survivors && votes >= cluster->quorum;
 }
 
 static bool keeps_witnesses(const struct aftermath *after)
@@ -179,7 +179,7 @@ void survival_compute(const struct survival_cluster *cluster, const struct survi
 {
 	struct aftermath after = { cluster, loss, .survivors = cluster->members & ~loss->nodes };
 
-	after.has_quorum = loss->is_ideal || keeps_quorum(&after);
+	after.has_quorum = loss->is_ideal || survival_keeps_quorum(cluster, loss->nodes);
 	after.has_witnesses = loss->is_ideal || keeps_witnesses(&after);
 	for (size_t pv = 0; pv < cluster->pv_count; pv++)
 		after.is_lvm_hung |= (unreached_by(&after, pv) & cluster->pv[pv].queues_on) != 0;

@@ -85,6 +85,7 @@ struct fate {
 /* Fills in a fate for each LV. */
 void survival_compute(const struct survival_cluster *cluster, const struct survival_loss *loss,
 		      struct fate *fate);
+bool survival_keeps_quorum(const struct survival_cluster *cluster, uint64_t lost_nodes);
 
 enum cause cause_worst(uint32_t causes);
 enum outcome cause_outcome(enum cause cause);

@@ -521,6 +521,8 @@ static void test_mounts(void)
 	finds("?mounts", "/srv (ext4) on vg/data locks nothing");
 	EDIT(DEVICES, "=rw", "=rw,lockproto=lock_nolock");
 	finds("?mounts", "/srv (gfs2) on vg/data locks nothing");
+	ANSWERS(HEALTH, 0, "summary=OK\n\nnever_fences=vg\n");
+	finds("?mounts", "cmirrorctl policy vg --fence-after 60");
 	EDIT(DEVICES, "fstab\ntype=gfs2", "fstab\ntype=xfs");
 	finds("?mounts", "without _netdev");
 	EDIT(DEVICES, "fstab\ntype=gfs2", "fstab\ntype=xfs\noptions=_netdev");

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/daemon/paths.h"
+#include "lib/mirror/vg_policy.h"
 #include "tools/ctl/ctl_doctor.h"
 #include "tools/ctl/ctl_policy.h"
 #include "tools/ctl/ctl_region.h"
@@ -19,7 +20,7 @@
 /* Of long options: below any letter. */
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
-	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_APPLY,
+	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_FENCE_AFTER, OPT_APPLY,
 	OPT_WAIT, OPT_OLDER_THAN, OPT_FROM,
 	OPT_ALL, OPT_CLUSTER, OPT_PREFER, OPT_DELETE,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
@@ -44,6 +45,7 @@ static const struct option longs[] = {
 	{"mirrors", required_argument, NULL, OPT_MIRRORS},
 	{"activation", required_argument, NULL, OPT_ACTIVATION},
 	{"copy-buffers", required_argument, NULL, OPT_COPY_BUFFERS},
+	{"fence-after", required_argument, NULL, OPT_FENCE_AFTER},
 	{"apply", no_argument, NULL, OPT_APPLY},
 	{"prefer", no_argument, NULL, OPT_PREFER},
 	{"delete", no_argument, NULL, OPT_DELETE},
@@ -82,7 +84,8 @@ static const struct verb {
 	{"leg", "online", verb_leg_online, NAMES_ANY, TAKES(OVERWRITE)},
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
 	{"policy", NULL, verb_policy, NAMES_ANY,
-	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(COPY_BUFFERS) | TAKES(APPLY)},
+	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(COPY_BUFFERS) |
+	 TAKES(FENCE_AFTER) | TAKES(APPLY)},
 	{"domain", NULL, verb_domain, NAMES_ANY, TAKES(JSON) | TAKES(PREFER) | TAKES(DELETE)},
 	{"what-if", NULL, verb_what_if, NAMES_ANY, TAKES(JSON) | TAKES(ALL)},
 	{"accept-risk", NULL, verb_accept_risk, NAMES_SOME, TAKES(DELETE)},
@@ -136,6 +139,7 @@ static const char help[] =
 	"        [--mirrors N]       mirror each new LV as with -m N; 0 ends that\n"
 	"        [--activation HOW]  local: on one node; cluster: on all nodes\n"
 	"        [--copy-buffers B]  copy the data of each write: yes, no or default\n"
+	"        [--fence-after S]   fence a node that lacks its storage for S seconds\n"
 	"        [--apply]           mirror the existing LVs and separate legs, online\n"
 	"  domain VG [--json]        its failure domains, and the arrays that PVs report\n"
 	"        [NAME PV[,PV...]]   put these PVs into the domain NAME\n"
@@ -228,6 +232,12 @@ static void policy_option_take(int nr, struct call *call)
 		call->activation = optarg;
 		if (strcmp(optarg, "local") != 0 && strcmp(optarg, "cluster") != 0)
 			usage_error("--activation is local or cluster", optarg);
+	}
+	if (nr == OPT_FENCE_AFTER) {
+		call->sets_fence = true;
+		call->fence_after_s = vg_policy_fence_parse(optarg);
+		if (!call->fence_after_s && strcmp(optarg, "0") != 0)
+			usage_error("--fence-after is from 20 to 3600 seconds, or 0", optarg);
 	}
 	if (nr == OPT_COPY_BUFFERS) {
 		call->copy_buffers = optarg;

@@ -31,6 +31,8 @@ struct call {
 	bool as_json, as_metrics, repairs, shows_alarms, overwrites, is_confirmed;
 	const char *devices;		/* of leg: PVs or sub-LVs, with commas between */
 	const char *from;		/* the PV of the good leg, or NULL */
+	bool sets_fence;
+	uint32_t fence_after_s;
 	const char *activation, *copy_buffers;	/* of policy, or NULL */
 	unsigned int mirrors;
 	bool sets_mirrors, applies;

@@ -37,8 +37,9 @@ static void json_print(const char *vg, const struct vg_survey *survey)
 		json_quote(stdout, survey->lv[i].name);
 		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
 	}
-	printf("], \"copy_buffers\": %s}\n",
-	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "true" : "false");
+	printf("], \"copy_buffers\": %s, \"fence_after\": %u}\n",
+	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "true" : "false",
+	       survey->policy.fence_after_s);
 }
 
 static void lvs_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)
@@ -77,6 +78,8 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 	printf("Activation:         %s\n", activation_name(survey->policy));
 	printf("Copy buffers:       %s\n",
 	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "yes" : "no");
+	if (survey->policy.fence_after_s)
+		printf("Fence after:        %u s without storage\n", survey->policy.fence_after_s);
 	printf("Space for mirrors:  %s\n", size_text(survey->mirror_free_bytes).text);
 	for (uint32_t i = 0; i < survey->domain_count; i++) {
 		const struct survey_domain *domain = &survey->domain[i];
@@ -129,6 +132,7 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	const char *vg = call->names[0];
 	struct words command = { 3, { "vgchange", "-qq", vg } };
 	char tag[sizeof(POLICY_TAG_MIRRORS) + 10], copy_tag[sizeof(POLICY_TAG_COPY) + 10];
+	char fence_tag[sizeof(POLICY_TAG_FENCE) + 10];
 
 	if (call->mirrors >= survey->domain_count) {
 		cm_err_set(err, "--mirrors %u needs %u failure domains, and %s has %u",
@@ -147,6 +151,10 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 		tag_replace(survey->tag, POLICY_TAG_COPY,
 			    strcmp(call->copy_buffers, "default") ? copy_tag : NULL, &command);
 	}
+	(void)snprintf(fence_tag, sizeof(fence_tag), POLICY_TAG_FENCE "%u", call->fence_after_s);
+	if (call->sets_fence)
+		tag_replace(survey->tag, POLICY_TAG_FENCE, call->fence_after_s ? fence_tag : NULL,
+			    &command);
 	if (command.count == 3)
 		return 0;
 	if (command_run(&command))

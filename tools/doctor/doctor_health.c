@@ -14,6 +14,9 @@ int look_health(FILE *out)
 		return 1;
 	}
 	(void)fprintf(out, "summary=%s\n", doc_text(view, "summary"));
+	DOC_EACH(vg, doc_get(view, "vgs"))
+		if (doc_get(vg, "fence_after") && !doc_number(vg, "fence_after"))
+			(void)fprintf(out, "\nnever_fences=%s\n", doc_text(vg, "name"));
 	DOC_EACH(problem, doc_get(view, "problems"))
 		(void)fprintf(out, "\nproblem=%s\nseverity=%s\ntext=%s\nadvice=%s\n",
 			      doc_text(problem, "kind"), doc_text(problem, "severity"),

@@ -185,6 +185,14 @@ static void use_judge(struct judge *j, const struct object *use)
 		judge_warning(j, "%s (%s) on %s locks nothing in the cluster: a second mount "
 			      "destroys it\nuse GFS2 with lock_dlm, or OCFS2; for one node at a "
 			      "time: lvchange -aey", where, type, on);
+	} else {
+		struct lv_name vg = mirror;
+
+		vg.text[strcspn(vg.text, "/")] = '\0';
+		if (fact_find(j->facts, SOURCE_HEALTH, "never_fences", vg.text))
+			judge_warning(j, "%s (%s) hangs on all nodes if one loses the storage\n"
+				      "cmirrorctl policy %s --fence-after 60", where, type,
+				      vg.text);
 	}
 }
 

@@ -181,6 +181,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->extents = extent_map_hash(mir);
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
+	listing->fences = vg_policy_of(mir_vg_tags(mir)).fence_after_s != 0;
 	listing->placement = leg_placement_of(mir);
 	listing->stale = staleness_read(lv, mir, pass->copies, &marked);
 	inventory_add(pass->inventory, mir, marked);

@@ -71,6 +71,7 @@ static const struct {
 	[JOB_SETTINGS]	   = { IN_CHILD, job_settings },
 	[JOB_REDUNDANCY]   = { IN_CHILD, job_redundancy },
 	[JOB_SHARED_VGS]   = { IN_CHILD, job_shared_vgs },
+	[JOB_EVICTION]	   = { IN_CHILD, job_eviction },
 	[JOB_STALLS]	   = { IN_MONITOR, job_stalls },
 	[JOB_EXPIRE]	   = { IN_MONITOR, job_expire },
 	[JOB_PLAIN_LVM]	   = { IN_MONITOR, job_plain_lvm },

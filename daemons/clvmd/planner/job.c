@@ -40,6 +40,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_SETTINGS]	   = { "settings",       1,  60,  120,  0,  0 },
 	[JOB_REDUNDANCY]   = { "redundancy",     1,  60,  300, 20, 20 },
 	[JOB_SHARED_VGS]   = { "shared-vgs",     1,  60,  300,  5, 20 },
+	[JOB_EVICTION]	   = { "eviction",       1, 3700, 3700, 0,  0 },
 	[JOB_STALLS]	   = { "stalls",         1,   1,   60,  0,  0 },
 	[JOB_EXPIRE]	   = { "expire",         1,   1,   60,  0,  0 },
 	[JOB_PLAIN_LVM]	   = { "plain-lvm",      1,  60,  120,  5, 60 },

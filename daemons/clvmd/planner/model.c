@@ -21,6 +21,7 @@ int model_init(struct model *model)
 		.scrub_list = JOB_OF(model, JOB_SCRUB_LIST), .scrub = JOB_OF(model, JOB_SCRUB),
 		.stale_alarms = JOB_OF(model, JOB_STALE_ALARMS),
 		.domains = JOB_OF(model, JOB_DOMAINS), .shared_vgs = JOB_OF(model, JOB_SHARED_VGS),
+		.eviction = JOB_OF(model, JOB_EVICTION),
 	};
 	dm_list_init(&model->vgs);
 	dm_list_init(&model->lvs);

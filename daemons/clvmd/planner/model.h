@@ -92,6 +92,7 @@ struct lv_listing {
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
 	char origin[CVW_DM_UUID_BYTES];	/* of a store, or "" */
+	bool fences;			/* its VG has a limit for cut-off nodes */
 	bool has_merge;			/* that runs here, or could */
 	enum staleness stale;
 	bool is_synced, is_unsynced;	/* it is inactive, and its log says so */
@@ -232,7 +233,7 @@ struct model {
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
 	struct job scrub_list, scrub;
-	struct job stale_alarms, domains, shared_vgs;
+	struct job stale_alarms, domains, shared_vgs, eviction;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
 };

@@ -39,6 +39,7 @@ void rule_probe(struct plan *plan, struct model_pv *pv);
 /* The failed legs that all nodes reach again, and that some node compares before they return. */
 uint32_t legs_in_comparison(const struct model_lv *lv);
 void rule_reachable(struct plan *plan);
+void rule_eviction(struct plan *plan);
 void rule_domains(struct plan *plan);
 void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms);
 

@@ -211,6 +211,32 @@ void rule_reachable(struct plan *plan)
 	}
 }
 
+/* While multipath queues, cmirrord sees no error. */
+static bool lv_is_cut_off(const struct model_lv *lv)
+{
+	uint32_t legs = lv->legs.states.gen ? lv->legs.states.current & lv->images : lv->images;
+
+	if (!lv_is_active(lv) || !legs)
+		return false;
+	for (uint32_t i = 0; i < lv->area_count; i++)
+		if (lv->area[i].pv->found.is_unreadable || lv->area[i].pv->sum.is_hung)
+			legs &= ~lv->area[i].images;
+	return !legs || lv->legs.is_cut_off;
+}
+
+void rule_eviction(struct plan *plan)
+{
+	struct job *job = &plan->model->eviction;
+	const struct model_lv *lv;
+
+	dm_list_iterate_items(lv, &plan->model->lvs) {
+		if (lv->listing.fences && lv_is_cut_off(lv)) {
+			(void)job_start_at(&plan->schedule, job, job->ended_ms + PROBE_FAST_MS);
+			return;
+		}
+	}
+}
+
 bool lv_has_placement(const struct model_lv *lv)
 {
 	const struct leg_set *set = &lv->legs.set;

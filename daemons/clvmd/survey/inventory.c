@@ -130,6 +130,7 @@ static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_c
 	if (vg_survey_from_tree(tree, src->vg_name, &survey, src->err))
 		return;
 	doc_set_number(vg, "mirror_free_bytes", survey.mirror_free_bytes);
+	doc_set_number(vg, "fence_after", survey.policy.fence_after_s);
 	for (uint32_t i = 0; survey.policy.mirrors && i < survey.lv_count; i++) {
 		const struct survey_lv *lv = &survey.lv[i];
 

@@ -15,7 +15,6 @@
 #include "lib/device/array_id.h"
 #include "lib/locking/lvmlockd.h"
 
-#define COROSYNC_PIDFILE	"/run/corosync.pid"
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"

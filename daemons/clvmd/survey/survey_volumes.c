@@ -141,6 +141,8 @@ static void mirror_add(const struct pass *pass, struct report_mirror *mirror)
 		doc_set(lv, "legs", legs_describe(lv, mirror));
 	doc_set_text(live, "health", report_health_word(mirror->health));
 	doc_copy(live, record, "exclusive", NULL);
+	if (mirror->cut_off_node && mirror->cut_off_node == pass->report->nodeid)
+		doc_set(live, "cut_off", json_true());
 	if (mirror->log_format == 1)
 		doc_set(live, "format_1", json_true());
 	if (!mirror->is_sync_known)

@@ -310,3 +310,26 @@ void forecast_run(struct forecast *f, const json_t *pvs, uint64_t nodes, bool is
 				(!is_ideal && doc_flag(region, "failed"));
 	survival_compute(&f->cluster, &loss, f->fate);
 }
+
+struct eviction_verdict forecast_eviction(const struct forecast *f, const char *node)
+{
+	struct eviction_lv *lv;
+
+	ALLOCATE(f, lv, f->cluster.lv_count);
+	for (size_t nr = 0; nr < f->cluster.lv_count; nr++) {
+		const json_t *entry = doc_get(doc_get(doc_get(f->merge->sources, "mirrors"),
+						      f->lv[nr].name), "entry");
+
+		lv[nr].limit_s = (uint32_t)doc_number(f->lv[nr].vg, "fence_after");
+		DOC_EACH(leg, doc_get(entry, "legs"))
+			lv[nr].is_unknown |= doc_is(leg, "state", "unknown");
+		DOC_EACH_MEMBER(report, f->merge->reports) {
+			const json_t *seen = doc_get(doc_get(report, "mirrors"),
+						     doc_text(entry, "uuid"));
+
+			if (doc_flag(doc_get(seen, "live"), "cut_off"))
+				lv[nr].held_on |= forecast_node(f, DOC_KEY(report));
+		}
+	}
+	return eviction_judge(&f->cluster, lv, forecast_node(f, node) & f->cluster.witnesses);
+}

@@ -3,6 +3,7 @@
 #ifndef CM_FORECAST_H
 #define CM_FORECAST_H
 
+#include "lib/report/eviction.h"
 #include "lib/report/overview/merge.h"
 #include "lib/report/survival.h"
 
@@ -28,6 +29,7 @@ void forecast_close(struct forecast *forecast);
 uint64_t forecast_node(const struct forecast *forecast, const char *name);
 /* @pvs is an array of PVs of the view, or NULL. Unless "alone", each fails with its array. */
 void forecast_run(struct forecast *forecast, const json_t *pvs, uint64_t nodes, bool is_ideal);
+struct eviction_verdict forecast_eviction(const struct forecast *forecast, const char *node);
 
 /* what_if.c: "counts" and "lvs" of the last run; with @max, only so many that do not continue. */
 json_t *forecast_describe(const struct forecast *forecast, size_t max);

@@ -55,7 +55,7 @@ static json_t *vgs_list(const struct merge *merge)
 		struct merge_key key = merge_key("%s %s", doc_text(vg, "name"), DOC_KEY(vg));
 
 		doc_copy(doc_child(by_name, key.text), vg, "name", "uuid", "seqno",
-			 "mirror_free_bytes", NULL);
+			 "mirror_free_bytes", "fence_after", NULL);
 	}
 	return doc_sorted(by_name);
 }
@@ -140,4 +140,18 @@ json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_e
 			doc_append(doubts, json_sprintf("%s: clvmd is from an older release",
 							DOC_KEY(report)));
 	return doc;
+}
+
+struct eviction_verdict overview_eviction(const json_t *answers)
+{
+	json_auto_t *indexes = json_object();
+	struct merge merge = merge_of(indexes);
+	json_auto_t *view = view_make(&merge, answers, 0);
+	struct eviction_verdict verdict;
+	struct forecast forecast;
+
+	forecast_open(&forecast, &merge);
+	verdict = forecast_eviction(&forecast, doc_text(view, "node"));
+	forecast_close(&forecast);
+	return verdict;
 }

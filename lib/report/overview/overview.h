@@ -7,6 +7,7 @@
 #define CM_OVERVIEW_OVERVIEW_H
 
 #include "base/err.h"
+#include "lib/report/eviction.h"
 #include "lib/report/finding_table.h"
 #include "lib/report/overview/doc.h"
 
@@ -32,5 +33,7 @@ int overview_ask(const char *socket, uint64_t spent_ms, json_t **answers,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
+/* Whether the asking node has to leave the cluster. Pure. */
+struct eviction_verdict overview_eviction(const json_t *answers);
 
 #endif
