@@ -156,8 +156,10 @@ static uint32_t lv_causes(const struct aftermath *after, const struct survival_l
 }
 
 /* An origin gives up a store that is lost, but waits with one that is not. */
-static void snapshots_relate(const struct survival_cluster *cluster, struct fate *fate)
+static void snapshots_relate(const struct aftermath *after, struct fate *fate)
 {
+	const struct survival_cluster *cluster = after->cluster;
+
 	for (size_t i = 0; i < cluster->lv_count; i++) {
 		const struct survival_lv *lv = &cluster->lv[i];
 
@@ -165,6 +167,10 @@ static void snapshots_relate(const struct survival_cluster *cluster, struct fate
 			continue;
 		if (lv->is_merging && (fate[i].own & LOST_CAUSES))
 			fate[lv->origin].own |= CAUSE_BIT(MERGE);
+		/* Plain LVM starts such an origin, and takes it for partial. */
+		if ((fate[i].own & CAUSE_BIT(NO_COPY)) && !cluster->lv[lv->origin].is_mirror &&
+		    !(cluster->lv[lv->origin].active_on & after->survivors))
+			fate[lv->origin].all |= CAUSE_BIT(LOST_SNAPSHOT);
 		fate[lv->origin].all |= fate[lv->origin].own | (fate[i].own & ~LOST_CAUSES);
 	}
 	for (size_t i = 0; i < cluster->lv_count; i++) {
@@ -185,7 +191,7 @@ void survival_compute(const struct survival_cluster *cluster, const struct survi
 		after.is_lvm_hung |= (unreached_by(&after, pv) & cluster->pv[pv].queues_on) != 0;
 	for (size_t i = 0; i < cluster->lv_count; i++)
 		fate[i].all = fate[i].own = lv_causes(&after, &cluster->lv[i]);
-	snapshots_relate(cluster, fate);
+	snapshots_relate(&after, fate);
 }
 
 static const struct {
@@ -196,6 +202,7 @@ static const struct {
 	[CAUSE_NO_WITNESS] = { "no-witness",
 			       "a node that is down may know that the remaining leg is stale" },
 	[CAUSE_STALE_LOG] = { "stale-log", "the remaining copy of its log is out of date" },
+	[CAUSE_LOST_SNAPSHOT] = { "lost-snapshot", "a lost snapshot must be removed first" },
 	[CAUSE_CUT_OFF] = { "cut-off", "a node that uses it reaches no current copy" },
 	[CAUSE_QUEUEING] = { "queueing", "multipath or NVMe holds the I/O without a time limit" },
 	[CAUSE_NO_LEG_STATES] = { "no-leg-states",

@@ -81,6 +81,28 @@ static void domains_print(const json_t *doc)
 		       doc_text(doc, "vg"));
 }
 
+/* Right behind a gateway, and otherwise a mistake that would hide a risk. */
+static void overlaps_warn(const json_t *doc)
+{
+	json_auto_t *first = json_object();
+
+	DOC_EACH(domain, doc_get(doc, "domains")) {
+		const char *name = doc_text(domain, "name");
+
+		DOC_EACH(pv, doc_get(domain, "pvs")) {
+			const char *array = doc_text(pv, "reports");
+
+			if (!*array || !doc_is(domain, "basis", "declared"))
+				continue;
+			if (doc_get(first, array) && !doc_is(first, array, name))
+				(void)fprintf(stderr, "WARNING: %s and %s both have a PV on %s. "
+					      "Check that they cannot fail together.\n",
+					      doc_text(first, array), name, array);
+			doc_set_text(first, array, name);
+		}
+	}
+}
+
 static int pvs_select(const struct inventory *inventory, char *list, struct words *command,
 		      struct cm_errmsg *err)
 {
@@ -131,6 +153,7 @@ int verb_domain(const struct call *call, struct cm_errmsg *err)
 		doc_set_text(doc, "preferred", domain_preferred(inventory.vg_tag));
 		doc_set(doc, "domains", domains_list(&inventory));
 		(call->as_json ? doc_print : domains_print)(doc);
+		overlaps_warn(doc);
 	}
 	inventory_free(&inventory);
 	return r;

@@ -122,6 +122,15 @@ static void acceptances_add(json_t *vg, const struct dm_config_node *lv)
 		doc_set_number(doc_child(vg, "exempt"), lv->key, 1);
 }
 
+static bool is_in_two_domains(const char **vg_tags, const char **pv_tags)
+{
+	unsigned int count = 0;
+
+	for (; *pv_tags; pv_tags++)
+		count += domain_of_pv(vg_tags, (const char *[]){ *pv_tags, NULL }, NULL) != NULL;
+	return count > 1;
+}
+
 static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
 {
 	json_t *vg = doc_get(inventory, "vg");
@@ -162,6 +171,8 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 
 		doc_set_text(pv, "domain",
 			     vg_tags && tags ? domain_of_pv(vg_tags, tags, NULL) : NULL);
+		if (vg_tags && tags && is_in_two_domains(vg_tags, tags))
+			doc_set(pv, "two_domains", json_true());
 		if (mir_src_has_word(node, "flags", "MISSING"))
 			doc_set(pv, "marked_missing", json_true());
 	}

@@ -33,6 +33,8 @@ struct eviction_verdict forecast_eviction(const struct forecast *forecast, const
 
 /* what_if.c: "counts" and "lvs" of the last run; with @max, only so many that do not continue. */
 json_t *forecast_describe(const struct forecast *forecast, size_t max);
+/* forecast_run() for an array of the view, with all other PVs that report the same array. */
+void forecast_array(struct forecast *forecast, const json_t *array, bool is_ideal);
 /* The answer of overview_what_if(). */
 json_t *what_if_answer(const struct merge *merge, char *const *losses, struct cm_errmsg *err);
 

@@ -50,6 +50,9 @@ static void vg_judge(struct merge *merge, const json_t *vg)
 		    holds_leg(merge, DOC_KEY(pv)))
 			vg_problem(merge, FINDING_DOMAIN_MISSING, vg, device,
 				   merge_key("%s holds a leg, and is in no domain", device).text);
+		if (doc_flag(pv, "two_domains"))
+			vg_problem(merge, FINDING_DOMAIN_MISSING, vg, device,
+				   merge_key("%s has the tags of two domains", device).text);
 		if (doc_flag(pv, "marked_missing") &&
 		    doc_is(doc_get(merge->pv_arrays, DOC_KEY(pv)), "state", "ok"))
 			vg_problem(merge, FINDING_PV_MARKED_MISSING, vg, device,

@@ -81,7 +81,7 @@ static void layouts_judge(struct review *r, const json_t *array)
 {
 	struct forecast *f = &r->forecast;
 
-	forecast_run(f, doc_get(array, "pvs"), 0, true);
+	forecast_array(f, array, true);
 	for (size_t nr = 0; nr < f->cluster.lv_count; nr++) {
 		uint32_t causes = f->fate[nr].own & ~REPORTED & ~r->seen[nr];
 
@@ -98,7 +98,7 @@ static void states_judge(struct review *r, json_t *array)
 {
 	struct forecast *f = &r->forecast;
 
-	forecast_run(f, doc_get(array, "pvs"), 0, false);
+	forecast_array(f, array, false);
 	doc_set(array, "if_lost", forecast_describe(f, LVS_LISTED));
 	for (size_t nr = 0; nr < f->cluster.lv_count && !r->merge->has_unknown; nr++) {
 		enum cause cause = cause_worst(f->fate[nr].own & ~REPORTED & ~r->seen[nr]);

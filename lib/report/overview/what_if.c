@@ -60,16 +60,68 @@ static void pv_lose(json_t *pvs, const json_t *pv, bool is_alone)
 		doc_set(lost, "alone", json_boolean(is_alone));
 }
 
-/* Another VG may use the same array without declaring it. */
+static bool pv_reports(const struct merge *merge, const char *uuid, const char *ids)
+{
+	return array_ids_overlap(ids, doc_text(merge->pv_ids, uuid));
+}
+
+/* Whether some VG declares that @ids stands for several arrays, as behind a gateway. */
+static bool spans_domains(const struct merge *merge, const char *ids)
+{
+	DOC_EACH_MEMBER(vg, merge->vgs) {
+		const char *domain = NULL;
+
+		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
+			if (!doc_get(pv, "domain") || !pv_reports(merge, DOC_KEY(pv), ids))
+				continue;
+			if (domain && !doc_is(pv, "domain", domain))
+				return true;
+			domain = doc_text(pv, "domain");
+		}
+	}
+	return false;
+}
+
+/* Other PVs may be on the same array under another name, or under none. */
 static void neighbors_lose(const struct merge *merge, const json_t *lost, json_t *pvs)
 {
 	const char *ids = doc_text(merge->pv_ids, doc_text(lost, "uuid"));
+	bool is_gateway = spans_domains(merge, ids);
 
+	pv_lose(pvs, lost, false);
 	DOC_EACH_MEMBER(array, merge->arrays)
 		DOC_EACH(pv, doc_get(array, "pvs"))
-			if (!doc_is(array, "basis", "declared") &&
-			    array_ids_overlap(ids, doc_text(merge->pv_ids, doc_text(pv, "uuid"))))
+			if (!(is_gateway && doc_is(array, "basis", "declared")) &&
+			    pv_reports(merge, doc_text(pv, "uuid"), ids))
 				pv_lose(pvs, pv, false);
+}
+
+void forecast_array(struct forecast *f, const json_t *array, bool is_ideal)
+{
+	json_auto_t *pvs = json_object();
+	json_auto_t *list = NULL;
+
+	DOC_EACH(pv, doc_get(array, "pvs"))
+		neighbors_lose(f->merge, pv, pvs);
+	list = doc_sorted(pvs);
+	forecast_run(f, list, 0, is_ideal);
+}
+
+/* A node probes only the PVs of the VGs that it has started. */
+static void unprobed_doubt(const struct forecast *f, uint64_t lost_nodes, json_t *doc)
+{
+	DOC_EACH_MEMBER(vg, f->merge->vgs) {
+		size_t nr = doc_number(doc_get(f->index, "vgs"), DOC_KEY(vg)) - 1;
+		const struct survival_pv *pv = f->cluster.pv;
+		uint64_t probing = 0;
+
+		for (; pv < f->cluster.pv + f->cluster.pv_count; pv++)
+			probing |= pv->vg == nr ? pv->reached_by | pv->unreached_by : 0;
+		if (probing && !(probing & ~lost_nodes) && (f->cluster.members & ~lost_nodes))
+			doc_append(doc_array(doc, "doubts"),
+				   json_sprintf("VG %s: not started on any remaining node",
+						doc_text(vg, "name")));
+	}
 }
 
 /* Returns false if @word names nothing. */
@@ -87,9 +139,10 @@ static bool loss_add(const struct merge *merge, const char *word, json_t *pvs, j
 		DOC_EACH(pv, doc_get(array, "pvs")) {
 			if (!pv_is_named(merge, array, pv, word))
 				continue;
-			pv_lose(pvs, pv, *word != '@');
 			if (*word == '@')
 				neighbors_lose(merge, pv, pvs);
+			else
+				pv_lose(pvs, pv, true);
 			is_found = true;
 		}
 	}
@@ -118,6 +171,7 @@ json_t *what_if_answer(const struct merge *merge, char *const *losses, struct cm
 		lost_nodes |= forecast_node(&forecast, DOC_KEY(node));
 	forecast_run(&forecast, doc_get(doc, "pvs"), lost_nodes, false);
 	(void)json_object_update_new(doc, forecast_describe(&forecast, 0));
+	unprobed_doubt(&forecast, lost_nodes, doc);
 	forecast_close(&forecast);
 	return doc;
 }

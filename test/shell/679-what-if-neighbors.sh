@@ -1,0 +1,43 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Health and what-if follow an array into other VGs and undeclared PVs, and notice doubtful domains.
+# long
+# rig: --cluster --nodes 2 --two-node --disks 2 --size 128M --token 10000 --script-time 600
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/cluster-view.sh"
+pv=/dev/mapper
+
+predicts() { # predicts LOSS FILTER VALUE
+	same "$(on 1 "cmirrorctl what-if --json $1 || :" | jq -r "def lv(\$name):
+		.lvs[] | select(.name == \$name).outcome; $2" | xargs)" "$3" "$2"
+}
+
+for lun in {a,b}{1,2,3}; do
+	on_all "dmsetup create $lun --table '0 65536 linear /dev/ubd${lun%?} $((${lun#?} << 16))'"
+done
+on 1 "vgcreate -qq --shared vg $pv/[ab]1 && vgcreate -qq --shared two $pv/[ab]3"
+on 2 vgchange -qq --lock-start vg
+on 1 "cmirrorctl domain vg east $pv/a1 && cmirrorctl domain vg west $pv/b1 &&
+	cmirrorctl domain two A $pv/a3 && cmirrorctl domain two B $pv/b3"
+mirror data 4M --nosync
+on 1 "lvcreate -L4M -n origin two $pv/b3 && lvcreate -s -L4M -n snap two/origin $pv/a3 &&
+	lvchange -y -an two/origin"
+wait_for 30 'the other VG' predicts @east 'lv("vg/data", "two/snap", "two/origin")' \
+	'continues lost needs-force'
+wait_for 30 'the doubt' predicts n1 '.doubts[]' 'VG two: not started on any remaining node'
+view_wait 1 verdict ok
+
+echo "== the metadata remains only on an undeclared PV of the same array"
+on 1 "vgextend vg $pv/a2 && pvchange -y --metadataignore y $pv/b1"
+view_wait 1 verdict 'warning metadata-at-risk'
+on 1 vgchange --vgmetadatacopies all vg
+
+echo "== two domains on one array, and on one PV"
+on 1 cmirrorctl domain vg west $pv/a2 2>&1 | has 'WARNING: east and west both'
+on 1 pvchange --addtag east $pv/a2
+view_wait 1 'verdict, (.summary | test("two domains"))' 'warning domain-missing true'
+on 1 cmirrorctl domain vg east $pv/a2
+view_wait 1 verdict ok
+on 1 vgremove -qq -f two
+aux_vgs_remove
+on_all dmsetup remove --retry {a,b}{1,2,3}
