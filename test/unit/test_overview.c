@@ -475,7 +475,7 @@ static void test_reported_arrays(void)
 	verdict("ok", "declared domains win");
 	set_all("vgs.V", "{'domains':{'east':1, 'West':1}}");
 	set_all("vgs.V.pvs.B", "{'domain':null}");
-	verdict("warning domain-unused domain-missing", "a misspelled one");
+	verdict("warning domain-unused domain-missing legs-share-array", "a misspelled one");
 	set_all("vgs.V", "{'domains':null}");
 	set_all("vgs.V.pvs.A", "{'domain':null}");
 	verdict("warning legs-share-array", "two targets at one address");
