@@ -152,7 +152,7 @@ static struct sim_mirror *table_for_pin(struct sim_th *th, struct sim_mirror *lo
 {
 	struct sim_node *nd = loaded->nd;
 	struct leg_layout layout = nd->legs.layout;
-	const struct leg_states states = nd->legs.states;
+	const struct leg_states states = nd->layout_states;
 	struct sim_mirror *table;
 
 	if (client == SIM_TARGET)

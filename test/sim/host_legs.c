@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lib/format/legs_rules.h"
 
@@ -178,6 +179,7 @@ void host_legs_observe(struct sim_node *nd)
 {
 	const struct leg_states *now = &nd->legs.states;
 	bool was_committed = nd->legs.is_committed, was_cut_off = nd->legs.is_cut_off;
+	struct leg_layout old_layout = nd->legs.layout;
 	uint64_t old_gen = now->gen;
 	struct sim *s = nd->s;
 
@@ -185,6 +187,8 @@ void host_legs_observe(struct sim_node *nd)
 		return;
 	move_observe(nd);
 	cml_legs_status(nd->log, &nd->legs);
+	if (memcmp(&old_layout, &nd->legs.layout, sizeof(old_layout)) != 0 || nd->legs.is_committed)
+		nd->layout_states = *now;
 	if (nd->legs.is_cut_off && !was_cut_off)
 		sim_mark(s, MARK_cut_off);
 	if (!now->gen || (now->gen == old_gen && nd->legs.is_committed == was_committed))

@@ -341,6 +341,7 @@ struct sim_node {
 	uint64_t ring_id, view_ring_id;	/* in corosync, and as the daemon knows it */
 	uint32_t view_idle;		/* mask: in the ring, without a daemon */
 	struct cml_legs_status legs;	/* after the daemon's last event */
+	struct leg_states layout_states;	/* as of legs.layout, or of a later commit */
 	enum leg_refusal refusal;	/* of its last activation */
 	uint32_t force;			/* for its next activation */
 	uint64_t probe_at_us;
