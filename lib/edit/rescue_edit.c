@@ -32,8 +32,9 @@ static void lv_flatten(struct mir_edit *e, const struct rescue_lv *lv)
 	const struct mir *mir = lv->snapshot ? lv->snapshot->mirror : lv->mir;
 	bool is_removed = lv->snapshot && !lv->copy;
 
-	if (mir && !mir->is_plain)
-		segments_take(node, mir_edit_child(e->lvs, (lv->copy ?: mir->leg)->lv_name, false));
+	if (mir && !mir->is_plain && !is_removed)
+		segments_take(node,
+			      mir_edit_child(e->lvs, (lv->copy ?: lv->remnant)->lv_name, false));
 	for_each_child(other, e->lvs) {
 		const char *store = lv_index_key(other, LV_BY_STORE);
 

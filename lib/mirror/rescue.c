@@ -6,6 +6,7 @@
 
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/rollback.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/store_read.h"
 #include "lib/mirror/sub_read.h"
@@ -34,29 +35,74 @@ static void extents_judge(struct rescue_lv *lv, const struct mir_sub *sub)
 		degrade(lv, RESCUE_LOST, "a disk is missing");
 }
 
+/* The leg that has the most data left. A stale one counts only if no other has any. */
+static const struct mir_sub *remnant_of(const struct mir *mir)
+{
+	const struct mir_sub *best = mir->leg;
+	uint64_t most = 0;
+
+	for_each_leg(nr, mir_real_legs(mir)) {
+		const struct mir_sub *leg = &mir->leg[nr];
+		uint64_t left = 0;
+
+		for (uint32_t i = 0; i < leg->seg_count; i++)
+			left += *leg->seg[i].area->pv_device == '/' ? leg->seg[i].len_sect : 0;
+		left += left && !stale_leg_is_marked(mir, leg) ? leg->len_sect : 0;
+		if (left > most) {
+			most = left;
+			best = leg;
+		}
+	}
+	return best;
+}
+
+static bool is_named(const char *from, const struct mir_sub *leg)
+{
+	for (char *rest = strdupa(from); rest;)
+		if (pv_matches_sub(strsep(&rest, ","), leg))
+			return true;
+	return false;
+}
+
+static bool is_rolled_back(const struct mir *origin, const struct mir_snapshot *snapshot)
+{
+	struct rollback rollback;
+
+	rollback_read(origin, &rollback);
+	for (uint32_t i = 0; i < rollback.snapshot_count; i++)
+		if (rollback.snapshot[i] == snapshot)
+			return true;
+	return false;
+}
+
 static void mirror_judge(const struct survey *s, struct rescue_lv *lv, const struct mir *mir)
 {
 	uint32_t present = mir_real_legs(mir) & ~leg_subs_missing(mir), named = 0, current, nr;
+	struct rollback rollback;
 	struct leg_view view;
 
 	if (!present) {
-		degrade(lv, RESCUE_LOST, "no leg is complete");
+		degrade(lv, RESCUE_LOST, "no leg is complete; attach all LUNs of its array");
+		lv->remnant = remnant_of(mir);
 		return;
 	}
 	for_each_leg(leg, s->from ? present : 0)
-		named |= pv_matches_sub(s->from, &mir->leg[leg]) ? leg_bit(leg) : 0;
+		named |= is_named(s->from, &mir->leg[leg]) ? leg_bit(leg) : 0;
 	present = named ?: present;
 	leg_view_read(mir, &view);
 	current = view.states.gen ? view.states.current : ~0U;
 	/* A mark outlasts a rebuild, but a leg's own record cannot show that it has failed. */
 	if (view.unconfirmed || !view.states.gen || (present & current & ~stale_legs_marked(mir)))
 		current &= ~stale_legs_marked(mir);
+	rollback_judge(mir, &view, &rollback);
+	current &= ~rollback.legs;
+	lv->needs_choice = view.is_diverged && legs_are_several(present);
 	nr = leg_next((present & current) ?: present, 0);
 	lv->copy = &mir->leg[nr];
 	if (view.is_diverged)
 		degrade(lv, RESCUE_UNKNOWN, "its legs have diverged; choose one with --from");
 	else if (!(current & leg_bit(nr)) || (nr && mir->is_new))
-		degrade(lv, RESCUE_STALE, "this leg had failed, or was still being copied");
+		degrade(lv, RESCUE_STALE, "this leg had failed, was restored, or was being copied");
 	else if (nr && (!view.states.gen || leg_view_needs_first(mir, &view)))
 		degrade(lv, RESCUE_UNKNOWN, "nothing shows that this leg was in sync");
 	else if (mir_real_leg_count(mir) > 1 &&
@@ -76,8 +122,12 @@ static void snapshot_judge(const struct survey *s, struct rescue_lv *lv)
 		extents_judge(lv, &snapshot->store);
 	count = store_exceptions(lv->copy, snapshot->chunk_sect, &has_begun);
 	lv->is_empty = !count;
-	if (count < 0 || snapshot->is_marked_invalid)
+	if ((count < 0 && count != -EIO) || snapshot->is_marked_invalid)
 		degrade(lv, RESCUE_LOST, "the snapshot is invalid");
+	else if (count < 0)
+		degrade(lv, RESCUE_STALE, "its store has a read error; try --from another leg");
+	else if (is_rolled_back(lv->origin->mir, snapshot))
+		degrade(lv, RESCUE_STALE, "a disk was restored to an earlier state");
 	degrade(lv, lv->origin->state, "as its origin");
 }
 

@@ -20,6 +20,8 @@ struct rescue_lv {
 	const char *name, *why;
 	enum rescue_state state;
 	const struct mir_sub *copy;		/* a leg, or its own extents; NULL if it is lost */
+	const struct mir_sub *remnant;		/* of a lost mirror: the leg to keep */
+	bool needs_choice;			/* between diverged legs */
 	struct mir *mir;			/* unless it is a snapshot or of another type */
 	const struct mir_snapshot *snapshot;
 	const struct rescue_lv *origin, *merging;
@@ -27,7 +29,7 @@ struct rescue_lv {
 };
 
 /*
- * Lists the LVs, each origin before its snapshots. @from: a PV whose legs win, or NULL. Reads the
+ * Lists the LVs, each origin before its snapshots. @from: PVs whose legs win, or NULL. Reads the
  * disks, and writes nothing. The list lives in @model; NULL with *@result 0 if there is no LV.
  */
 struct rescue_lv *rescue_survey(const struct vg_model *model, const struct metadata_copies *copies,

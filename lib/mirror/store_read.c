@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/mirror/store_read.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -51,9 +52,10 @@ int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool
 	_Alignas(SNAP_BLOCK_BYTES) uint64_t block[BLOCK_ENTRIES][2];
 
 	*has_begun = false;
-	if (!source || !chunk_sect || chunk_sect * 512ULL % sizeof(block) ||
-	    sub_read(source, 0, (uint8_t *)block, sizeof(block)))
+	if (!source || !chunk_sect || chunk_sect * 512ULL % sizeof(block))
 		return -1;
+	if (sub_read(source, 0, (uint8_t *)block, sizeof(block)))
+		return -EIO;
 	if (memcmp(block, "SnAp\1\0\0", 8) != 0)	/* the magic and the flag "valid" */
 		return block[0][0] ? -1 : 0;		/* 0: it was never active */
 	*has_begun = ((uint8_t *)block)[STORE_BEGUN_OFFSET];
@@ -65,7 +67,7 @@ int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool
 			return (int64_t)count;
 		if (!(count % BLOCK_ENTRIES) &&
 		    sub_read(source, at, (uint8_t *)block, sizeof(block)))
-			return -1;
+			return -EIO;
 		if (!block[count % BLOCK_ENTRIES][1])
 			return (int64_t)count;
 	}

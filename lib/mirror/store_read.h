@@ -13,7 +13,7 @@ const struct mir_sub *store_source(const struct mir_snapshot *snapshot);
 /* By its header; false if that cannot be read. */
 bool store_is_invalid(const struct mir_snapshot *snapshot);
 
-/* -1 if @source is unreadable or invalid. */
+/* -EIO if @source is unreadable, and -1 if it is NULL or invalid. */
 int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun);
 
 /*

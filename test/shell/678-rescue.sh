@@ -49,6 +49,9 @@ on 1 "lvcreate -s -m1 -L 5M -n snap vg/data $pv/[ab] && lvcreate -s -L 5M -n bar
 	lvcreate -s -m1 -L 5M -n undo vg/merged $pv/[ab] && lvcreate -an -Zn -l1 -n linear vg $pv/a"
 mirror_fill idle
 on 1 "lvchange -an vg/idle && lvcreate -s -m1 -L 1M -n unused vg/idle $pv/[ab]"
+on 1 "lvcreate -y -m1 -L 4M -n part vg $pv/a $pv/b && lvextend -L 5M vg/part $pv/a $pv/c"
+word_fill part old 4
+wait_sync vg/part
 on 1 cmirrorctl leg offline $pv/b vg/lagging
 for lv in data lagging; do word_fill $lv new 4; done
 on 1 'seq 0 7 1023 | shuf | perl -e "open F, q(+</dev/vg/merged);
@@ -65,9 +68,10 @@ for left in a b; do
 	fresh_machine $left
 	sums=$(cksum "$RIG_DIR"/mem/disk-?)
 	lagging=new states='bare=lost lagging=current linear=current'
-	[ $left = a ] || lagging=old states='bare=lost lagging=stale linear=lost'
+	[ $left = a ] || lagging=old states='bare=lost lagging=stale linear=lost part=lost'
 	typed_document "$RIG_SRC/doc/rescue.md"
 	contents_check vg/
+	word_check vg/part old 4
 	word_fill data two 4
 	word_check vg/snap old 4
 	on 1 vgck vg

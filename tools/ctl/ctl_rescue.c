@@ -66,14 +66,18 @@ static bool is_pv(const char *path, const struct metadata_copy *copy)
 static const char *text_choose(const struct rescue *vg, struct cm_errmsg *err)
 {
 	const struct metadata_copy *chosen = metadata_copies_newest(&vg->copies), *named = NULL;
-	const char *from = vg->call->from;
 
-	for (uint32_t i = 0; from && i < vg->copies.count; i++)
-		if (is_pv(from, &vg->copies.copy[i]))
-			named = &vg->copies.copy[i];
-	if (from && !named) {
-		cm_err_set(err, "%s is not one of its PVs", from);
-		return NULL;
+	for (char *rest = vg->call->from ? strdupa(vg->call->from) : NULL; rest;) {
+		const struct metadata_copy *copy = vg->copies.copy, *end = copy + vg->copies.count;
+		const char *from = strsep(&rest, ",");
+
+		while (copy < end && !is_pv(from, copy))
+			copy++;
+		if (copy == end) {
+			cm_err_set(err, "%s is not one of its PVs", from);
+			return NULL;
+		}
+		named = named && named->text ? named : copy;
 	}
 	cm_err_set(err, "no PV has readable metadata");
 	if (metadata_copies_fork(&vg->copies, 0)) {
@@ -222,8 +226,14 @@ static int vg_convert(const struct rescue *vg, struct cm_errmsg *err)
 		cm_err_set(err, "it has active LVs or started locks on this machine");
 		return -EBUSY;
 	}
-	for (const struct rescue_lv *lv = vg->lvs; lv; lv = lv->next)
+	for (const struct rescue_lv *lv = vg->lvs; lv; lv = lv->next) {
 		lv_print(vg, lv);
+		if (lv->needs_choice) {
+			cm_err_set(err, "nothing was changed; name the PVs of the side to keep "
+				   "with --from PV[,PV...]");
+			return -EINVAL;
+		}
+	}
 	(void)fflush(stdout);
 	cm_err_set(err, "nothing was changed");
 	if (!vg->call->is_confirmed &&
