@@ -50,10 +50,25 @@ static uint64_t cut_off_nodes(const struct survival_cluster *cluster,
 	       (lv[nr].held_on | ~mirror_reach(cluster, mirror->set, lv[nr].is_unknown).maybe);
 }
 
+/* Held I/O alone is no evidence: the array may reject the writes of every node. */
+static bool others_reach_more(const struct survival_cluster *cluster,
+			      const struct survival_set *legs, uint64_t self, uint64_t others)
+{
+	for (size_t nr = 0; nr < legs->part_count; nr++) {
+		const struct survival_part *leg = &legs->part[nr];
+		struct reach reach = part_reach(cluster, leg);
+
+		if (leg->has_data && leg->is_current && (reach.surely & others) &&
+		    !(reach.maybe & self))
+			return true;
+	}
+	return false;
+}
+
 struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 				       const struct eviction_lv *lv, uint64_t self)
 {
-	const struct eviction_verdict stays = {
+	struct eviction_verdict stays = {
 		.is_partial = !self || cluster->witnesses != cluster->members };
 	uint64_t healthy = cluster->witnesses;
 	uint32_t limit_s = 0;
@@ -72,9 +87,11 @@ struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 			continue;
 		reach = mirror_reach(cluster, cluster->lv[nr].set, lv[nr].is_unknown);
 		if (!(reach.surely & healthy)) {
+			stays.is_partial |= lv[nr].is_unknown;
 			if (reach.maybe & self)
 				return stays;
 		} else if (lv[nr].limit_s && (cut_off_nodes(cluster, lv, nr) & self) &&
+			   others_reach_more(cluster, cluster->lv[nr].set, self, healthy) &&
 			   (!limit_s || lv[nr].limit_s < limit_s)) {
 			limit_s = lv[nr].limit_s;
 		}
@@ -85,12 +102,20 @@ struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 enum eviction_step eviction_step(struct eviction_count *count, struct eviction_verdict verdict,
 				 uint64_t asked_ms, uint64_t now_ms)
 {
-	if (now_ms > count->last_ms + EVICTION_GAP_MS || !(verdict.limit_s || verdict.is_partial))
-		count->since_ms = 0;
+	uint64_t gap_ms = now_ms - count->last_ms;
+
+	if (gap_ms > EVICTION_PAUSE_MS || !(verdict.limit_s || verdict.is_partial))
+		*count = (struct eviction_count){ 0 };
 	if (!verdict.limit_s || now_ms > asked_ms + EVICTION_VIEW_MS)
 		return count->since_ms ? EVICTION_WAIT : EVICTION_STAY;
-	count->since_ms = count->since_ms ?: now_ms;
+	if (!count->since_ms) {
+		count->since_ms = now_ms;
+	} else if (gap_ms > EVICTION_GAP_MS) {
+		count->since_ms += gap_ms;
+		count->earliest_ms = now_ms + EVICTION_GAP_MS;
+	}
 	count->last_ms = now_ms;
-	return asked_ms >= count->since_ms + verdict.limit_s * 1000ULL ? EVICTION_LEAVE :
-									 EVICTION_WAIT;
+	if (asked_ms < count->earliest_ms || asked_ms < count->since_ms + verdict.limit_s * 1000ULL)
+		return EVICTION_WAIT;
+	return EVICTION_LEAVE;
 }

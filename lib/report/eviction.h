@@ -9,7 +9,8 @@
 #include "lib/report/survival.h"
 
 #define EVICTION_VIEW_MS	4000U	/* an older view decides nothing */
-#define EVICTION_GAP_MS		10000U	/* without a complete view, the count then ends */
+#define EVICTION_GAP_MS		10000U	/* without a complete view, the count then pauses */
+#define EVICTION_PAUSE_MS	300000U	/* and then it ends */
 
 /* What the decision needs beyond struct survival_lv. */
 struct eviction_lv {
@@ -20,7 +21,7 @@ struct eviction_lv {
 
 struct eviction_verdict {
 	uint32_t limit_s;	/* the node leaves if this lasts so long; 0 = it stays */
-	bool is_partial;	/* a member has not answered */
+	bool is_partial;	/* a member has not answered, or leg states are unknown */
 };
 
 /* @lv has an entry for each LV of @cluster, and @self is the bit of the node that asks. */
@@ -29,7 +30,7 @@ struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 
 /* Zero at first. */
 struct eviction_count {
-	uint64_t since_ms, last_ms;
+	uint64_t since_ms, last_ms, earliest_ms;
 };
 
 enum eviction_step { EVICTION_STAY, EVICTION_WAIT, EVICTION_LEAVE };

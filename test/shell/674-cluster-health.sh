@@ -63,7 +63,7 @@ on 1 'lvcreate -y -aey -m1 --mirrorlog disk --alloc anywhere -n old -L 160M vg &
 [ "$(on 1 cmirrorctl status --json | jq '.mirrors[0].log_format')" = 1 ]
 on 1 lvchange -an vg/old
 array_restore b 1
-view_wait 2 'verdict, (.summary | test("not in sync"))' \
+view_wait 2 'verdict, (.summary | test("not fully copied"))' \
 	'warning inactive-unsynced log-at-risk true'
 on 1 lvchange -aey vg/old
 view_wait 2 'lv("old").health' in-sync 90

@@ -162,12 +162,29 @@ static void seed_run(unsigned int seed)
 static void slow_views(void)
 {
 	const struct eviction_verdict leaves = { LIMIT_S, false }, partial = { 0, true };
-	struct eviction_count count = { 1000, 20000 };
+	struct eviction_count count = { 1000, 20000, 0 };
 
 	OK(eviction_step(&count, partial, 21000, 22000) == EVICTION_WAIT, "one lost answer");
 	OK(eviction_step(&count, leaves, 22000, 27000) == EVICTION_WAIT, "an old view");
 	OK(eviction_step(&count, leaves, 27000, 28000) == EVICTION_LEAVE, "a new one decides");
 	OK(eviction_step(&count, leaves, 39000, 39000) == EVICTION_WAIT, "but not after a gap");
+	OK(eviction_step(&count, leaves, 49000, 49000) == EVICTION_LEAVE, "which only pauses");
+}
+
+static void held_writes(void)
+{
+	world_make(0);
+	w.cluster.lv_count = w.lv[0].active_on = 1;
+	w.cluster.witnesses = w.cluster.members;
+	w.settings[0] = (struct eviction_lv){ LIMIT_S, .held_on = 1 };
+	for (size_t i = 0; i < PVS; i++)
+		w.pv[i].reached_by = 3;
+	OK(!eviction_judge(&w.cluster, w.settings, 1).limit_s, "the arrays reject writes");
+	w.pv[w.leg_pv[0][0]] = (struct survival_pv){ .reached_by = 1, .unreached_by = 2 };
+	w.pv[w.leg_pv[0][1]] = (struct survival_pv){ .reached_by = 2, .unreached_by = 1 };
+	OK(eviction_judge(&w.cluster, w.settings, 1).limit_s == LIMIT_S, "the losing site");
+	w.settings[0].is_unknown = true;
+	OK(!eviction_judge(&w.cluster, w.settings, 1).limit_s, "may have the only current leg");
 }
 
 int main(void)
@@ -181,5 +198,6 @@ int main(void)
 	OK(found.due > 1000 && !found.never, "%u of %u clusters still wait", found.never,
 	   found.due);
 	slow_views();
+	held_writes();
 	return tap_done();
 }

@@ -228,7 +228,8 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		else if (r > 0)
 			(void)fprintf(stderr, "cmirrorctl: %s/%s is not fully mirrored yet. "
 				      "If it is active exclusively on another node, repeat the "
-				      "command there.\n", vg, name);
+				      "command there. If space is short, add a PV with vgextend "
+				      "and cmirrorctl domain.\n", vg, name);
 	}
 	inventory_free(&now);
 	if (r >= 0)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* jobs_eviction.c - a node that stays cut off from the storage leaves, and is fenced. */
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
-#include <unistd.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/monitor/jobs.h"
@@ -42,9 +42,9 @@ int job_eviction(struct job_run *run)
 		step = eviction_step(&count, verdict, asked_ms, cm_clock_ms());
 		if (step != EVICTION_WAIT)
 			return step == EVICTION_LEAVE ? cluster_leave(run) : 0;
-		if (count.since_ms != since_ms)
+		if (!since_ms)
 			work_say("log this node is cut off from the storage, and others are not; "
 				 "it will be fenced in %u s", verdict.limit_s);
-		sleep(1);
+		(void)poll(NULL, 0, 1000);
 	}
 }

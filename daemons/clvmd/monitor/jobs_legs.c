@@ -111,6 +111,10 @@ int job_fail_legs(struct job_run *run)
 		if (is_copy)
 			copy_unmap(lv, &live, run->pv->dev);
 		legs = leg_io_unreadable(&live, legs);
+		/* One by one, a node that has lost all paths would cost the others a leg. */
+		if (legs && !is_copy)
+			legs |= leg_io_unreadable(&live, lv->legs.states.current &
+							 lv->legs.set.images & ~legs);
 		if (record_generation(lv->dm_uuid) == lv->generation)
 			legs_report_failed(&live, legs);
 	}

@@ -8,6 +8,7 @@
 #define PROBE_MS	5000U
 #define PROBE_FAST_MS	2000U
 #define SETTLE_MS	1000U	/* after a failure, the reloads come first */
+#define ASK_LIMIT_MS	20000U
 #define COMPARE_GAP_MS	100U
 #define DOMAINS_PROTOCOL 5U	/* of cmirrord */
 
@@ -229,12 +230,11 @@ void rule_eviction(struct plan *plan)
 	struct job *job = &plan->model->eviction;
 	const struct model_lv *lv;
 
-	dm_list_iterate_items(lv, &plan->model->lvs) {
-		if (lv->listing.fences && lv_is_cut_off(lv)) {
-			(void)job_start_at(&plan->schedule, job, job->ended_ms + PROBE_FAST_MS);
-			return;
-		}
-	}
+	/* This node cannot read the metadata, so only the others may know the limit. */
+	dm_list_iterate_items(lv, &plan->model->lvs)
+		if (lv_is_cut_off(lv))
+			(void)job_start_at(&plan->schedule, job, job->ended_ms +
+					   (lv->listing.fences ? PROBE_FAST_MS : ASK_LIMIT_MS));
 }
 
 bool lv_has_placement(const struct model_lv *lv)

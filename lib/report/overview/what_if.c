@@ -99,10 +99,17 @@ static void neighbors_lose(const struct merge *merge, const json_t *lost, json_t
 void forecast_array(struct forecast *f, const json_t *array, bool is_ideal)
 {
 	json_auto_t *pvs = json_object();
+	json_auto_t *done = json_object();
 	json_auto_t *list = NULL;
 
-	DOC_EACH(pv, doc_get(array, "pvs"))
-		neighbors_lose(f->merge, pv, pvs);
+	DOC_EACH(pv, doc_get(array, "pvs")) {
+		const char *ids = doc_text(f->merge->pv_ids, doc_text(pv, "uuid"));
+
+		pv_lose(pvs, pv, false);
+		if (*ids && !doc_get(done, ids))
+			neighbors_lose(f->merge, pv, pvs);
+		doc_set_add(done, ids);
+	}
 	list = doc_sorted(pvs);
 	forecast_run(f, list, 0, is_ideal);
 }
