@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -83,12 +82,4 @@ static int pid_write(int fd)
 	if (done < 0)
 		return -errno;
 	return done == len ? 0 : -ENOSPC;
-}
-
-bool process_is_replaced(pid_t pid)
-{
-	char link[32], program[PATH_MAX] = "";
-
-	(void)snprintf(link, sizeof(link), "/proc/%d/exe", pid);
-	return readlink(link, program, sizeof(program) - 1) > 0 && strstr(program, " (deleted)");
 }

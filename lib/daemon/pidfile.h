@@ -8,7 +8,6 @@
 #ifndef CM_DAEMON_PIDFILE_H
 #define CM_DAEMON_PIDFILE_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/assert.h"
@@ -29,8 +28,5 @@ void pidfile_unlock(const char *path, int fd);
 /* Pid of the process that holds the lock, 0 = nobody (or no file). Never in the process that holds
  * it: closing any fd of the file would drop its lock. */
 pid_t pidfile_holder(const char *path);
-
-/* Whether the program of process @pid has been replaced on disk since it started. */
-bool process_is_replaced(pid_t pid);
 
 #endif

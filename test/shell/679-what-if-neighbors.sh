@@ -3,7 +3,7 @@
 # Health and what-if follow an array into other VGs and undeclared PVs, and notice doubtful domains.
 # long
 # rig: --cluster --nodes 2 --two-node --disks 2 --size 128M --token 10000 --script-time 600
-. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/words.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 pv=/dev/mapper
 
@@ -12,9 +12,10 @@ predicts() { # predicts LOSS FILTER VALUE
 		.lvs[] | select(.name == \$name).outcome; $2" | xargs)" "$3" "$2"
 }
 
-for lun in {a,b}{1,2,3}; do
-	on_all "dmsetup create $lun --table '0 65536 linear /dev/ubd${lun%?} $((${lun#?} << 16))'"
-done
+slice() { echo "linear /dev/ubd${1%?} $((${1#?} << 16))"; }
+slice_load() { on_all "dmsetup load $1 --table '0 65536 $2' && dmsetup resume --noflush $1"; }
+
+for lun in {a,b}{1,2,3}; do on_all "dmsetup create $lun --table '0 65536 $(slice "$lun")'"; done
 on 1 "vgcreate -qq --shared vg $pv/[ab]1 && vgcreate -qq --shared two $pv/[ab]3"
 on 2 vgchange -qq --lock-start vg
 on 1 "cmirrorctl domain vg east $pv/a1 && cmirrorctl domain vg west $pv/b1 &&
@@ -26,6 +27,21 @@ wait_for 30 'the other VG' predicts @east 'lv("vg/data", "two/snap", "two/origin
 	'continues lost needs-force'
 wait_for 30 'the doubt' predicts n1 '.doubts[]' 'VG two: not started on any remaining node'
 view_wait 1 verdict ok
+
+echo "== only the stale array is visible"
+slice_load a1 error
+word_fill data new 4
+wait_for 60 'the stale mark' has_tag cmirror_stale
+on 1 lvchange -an vg/data
+slice_load b1 error
+slice_load a1 "$(slice a1)"
+sleep 20	# until the old metadata has been read
+wait_for 20 'the stale leg' predicts '' 'lv("vg/data")' lost
+fails on 1 lvchange -ay vg/data
+slice_load b1 "$(slice b1)"
+on 1 lvchange -ay vg/data
+view_wait 1 verdict ok 60
+word_check vg/data new 4
 
 echo "== the metadata remains only on an undeclared PV of the same array"
 on 1 "vgextend vg $pv/a2 && pvchange -y --metadataignore y $pv/b1"

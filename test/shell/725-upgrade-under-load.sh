@@ -7,6 +7,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 
+same() { [ "$1" = "$2" ] || die "$3: '$1', expected '$2'"; }
 daemons() { on "$1" pidof corosync dlm_controld lvmlockd; }
 pending_is() {
 	same "$(on 1 'cmirrorctl cluster --json || :' |

@@ -50,7 +50,7 @@ bg_wait user 60
 on_each '1 2' "$append"
 echo "the others wrote again $((SECONDS - began)) s after the loss"
 legs_wait 'current current'
-same "$(grep -c 'leg . has failed' "$RIG_DIR/log/syslog-1" || :)" "$failures" 'failures of legs'
+[ "$(grep -c 'leg . has failed' "$RIG_DIR/log/syslog-1")" = "$failures" ] || die "a leg has failed"
 bg_wait writer 10 || :
 on_each '1 2' umount /mnt/fs
 wait_sync vg/data

@@ -63,7 +63,7 @@ static void process_print(FILE *out, const char *dir, pid_t clvmd)
 		"corosync", "dlm_controld", "lvmlockd", "cmirrord", "cm-holder", "clvmd",
 		"csnapd", "pacemakerd", "pacemaker-fence", "cmirror-dlmd",
 	};
-	char name[32], text[4096];
+	char name[32], text[4096], exe[PATH_MAX] = "";
 	const char *pid = strrchr(dir, '/') + 1;
 	size_t i = 0;
 
@@ -80,7 +80,9 @@ static void process_print(FILE *out, const char *dir, pid_t clvmd)
 	field_print(out, "size_kib", text, "\nVmSize:");
 	field_print(out, "locked_kib", text, "\nVmLck:");
 	fprintf(out, "oom=%s\n", look_text(text, sizeof(text), "%s/oom_score_adj", dir));
-	fprintf(out, "is_replaced=%d\n\n", process_is_replaced((pid_t)strtol(pid, NULL, 10)));
+	(void)snprintf(text, sizeof(text), "%s/exe", dir);
+	fprintf(out, "is_replaced=%d\n\n",
+		readlink(text, exe, sizeof(exe) - 1) > 0 && strstr(exe, " (deleted)"));
 }
 
 int look_processes(FILE *out)

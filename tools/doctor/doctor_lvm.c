@@ -107,7 +107,7 @@ static bool view_explains_missing(const struct judge *j)
 
 		if (id == FINDING_ARRAY_DOWN || id == FINDING_ARRAY_UNREACHABLE)
 			return false;
-		explains |= id == FINDING_PV_MARKED_MISSING ||
+		explains |= id == FINDING_PV_MARKED_MISSING || id == FINDING_LEG_FAILED ||
 			    (finding_class(id) == CLASS_ROUTINE && id != FINDING_RESTART_PENDING);
 	}
 	return explains;

@@ -4,6 +4,7 @@
  * stale mark, and a full snapshot no tag.
  */
 #include <errno.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "base/clock.h"
@@ -84,6 +85,29 @@ static bool lacks_witness(const struct mir *mir)
 	return !witness_read(WITNESS_DIRS, mir->log_uuid, &record, &ignored) && !record.count;
 }
 
+/* The PVs that are out of reach may have the only record that the visible legs are stale. */
+static json_t *log_by_witness(const struct mir *mir)
+{
+	struct leg_view seen, known;
+	struct cm_errmsg ignored;
+	struct leg_record record;
+	uint32_t behind;
+
+	if (witness_read(WITNESS_DIRS, mir->log_uuid, &record, &ignored) || !record.count)
+		return NULL;
+	memset(&known, 0, sizeof(known));
+	mir_legs_get(mir, &known.legs);
+	leg_view_assume(&known, &record);
+	behind = mir_real_legs(mir) & ~known.states.current & ~leg_subs_missing(mir);
+	if (!known.states.gen || !behind)
+		return NULL;
+	leg_view_read(mir, &seen);
+	if (seen.states.gen >= known.states.gen)
+		return NULL;
+	return json_pack("{sI sI ss}", "read_ms", (json_int_t)cm_clock_ms(), "behind",
+			 (json_int_t)behind, "fault", "stale");
+}
+
 /* NULL if a PV of the mirror is out of reach, which is a problem of its own. */
 static json_t *log_read(const struct mir *mir, const struct metadata_copies *copies)
 {
@@ -94,7 +118,7 @@ static json_t *log_read(const struct mir *mir, const struct metadata_copies *cop
 
 	mir_locate(mir, copies);
 	if (leg_subs_missing(mir))
-		return NULL;
+		return log_by_witness(mir);
 	leg_view_read(mir, &view);
 	if (view.states.gen)
 		behind = mir_real_legs(mir) & ~view.states.current;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/common/vg_lockspace.h"
@@ -223,10 +224,15 @@ static void recovery_report(void *doc, const char *vg)
 			       "the DLM grants no lock in lvm_%s while it recovers", vg);
 }
 
-/* See scripts/defer-restarts. */
+/* See scripts/defer-restarts. clvmd lacks the capability to read another daemon's /proc/PID/exe. */
 static void restart_report(json_t *doc, const char *name, const char *pidfile)
 {
-	if (process_is_replaced(pidfile_holder(pidfile)))
+	struct stat program, started;
+	char path[64];
+
+	(void)snprintf(path, sizeof(path), "/usr/sbin/%s", name);
+	if (pidfile_holder(pidfile) && !stat(path, &program) && !stat(pidfile, &started) &&
+	    program.st_ctime > started.st_mtime)
 		survey_finding(doc, FINDING_RESTART_PENDING, NULL,
 			       "%s has been upgraded, and still runs its old version", name);
 }
