@@ -8,8 +8,6 @@
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 
-#define LINKS_MAX 8U
-
 static uint32_t first_member(const struct nodelist *list, const char *ids)
 {
 	char *end;
@@ -69,7 +67,7 @@ static uint32_t links_down_to(cmap_handle_t stats, uint32_t nodeid)
 {
 	uint32_t down = 0, up = 0;
 
-	for (uint32_t link = 0; link < LINKS_MAX; link++) {
+	for (uint32_t link = 0; link < NODELIST_LINKS_MAX; link++) {
 		char key[CMAP_KEYNAME_MAXLEN + 1];
 		uint8_t is_connected;
 
@@ -88,7 +86,8 @@ void membership_read(const struct nodelist *list, struct membership *state)
 
 	memset(state, 0, sizeof(*state));
 	own_id = votes_read(list, state);
-	if (!own_id || cmap_initialize_map(&stats, CMAP_MAP_STATS) != CS_OK)
+	/* Each connection makes corosync allocate megabytes. */
+	if (!own_id || list->link_count < 2 || cmap_initialize_map(&stats, CMAP_MAP_STATS) != CS_OK)
 		return;
 	for (uint32_t i = 0; i < list->count; i++)
 		if (list->node[i].is_member && list->node[i].id != own_id)

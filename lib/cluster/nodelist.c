@@ -43,17 +43,30 @@ static cs_error_t node_add(cmap_handle_t map, struct nodelist *list)
 	return CS_OK;
 }
 
+static uint32_t links_count(cmap_handle_t map)
+{
+	char key[CMAP_KEYNAME_MAXLEN + 1];
+	uint32_t count = 0;
+
+	for (uint32_t link = 0; link < NODELIST_LINKS_MAX; link++) {
+		(void)snprintf(key, sizeof(key), "nodelist.node.0.ring%u_addr", link);
+		count += cmap_get(map, key, NULL, NULL, NULL) != CS_ERR_NOT_EXIST;
+	}
+	return count;
+}
+
 int nodelist_read(struct nodelist *list)
 {
 	uint64_t end_ms = cm_clock_ms() + RETRY_MS;
 	cmap_handle_t map = 0;
 	cs_error_t result = CORO_RETRY(end_ms, cmap_initialize(&map));
 
-	list->count = 0;
+	list->count = list->link_count = 0;
 	if (result != CS_OK)
 		return CM_E_CLU_NO_COROSYNC;
 	while (result == CS_OK && list->count < CLU_NODES_MAX)
 		result = CORO_RETRY(end_ms, node_add(map, list));
+	list->link_count = links_count(map);
 	(void)cmap_finalize(map);
 	return result == CS_ERR_NOT_EXIST && list->count ? 0 : CM_E_CLU_NO_COROSYNC;
 }

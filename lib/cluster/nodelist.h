@@ -5,8 +5,11 @@
 
 #include "lib/cluster/clu.h"
 
+#define NODELIST_LINKS_MAX 8U
+
 struct nodelist {
 	uint32_t count;
+	uint32_t link_count;
 	struct {
 		uint32_t id;
 		char name[64];

@@ -50,7 +50,8 @@ on 1 lvremove -qq -f vg/bad
 
 echo '== a policy'
 on 1 cmirrorctl policy --mirrors 1 vg
-view_wait 2 'verdict, .problems[].lvs, .vgs[].mirror_free_bytes > 0' 'warning policy vg/plain true'
+view_wait 2 'verdict, .problems[].lvs, .vgs[].mirror_free_bytes > 0' \
+	'warning policy store-at-risk vg/plain vg/snap true'
 on 1 cmirrorctl policy --mirrors 0 vg
 view_wait 2 verdict ok
 

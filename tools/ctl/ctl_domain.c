@@ -30,7 +30,8 @@ static void pv_add(json_t *domains, const struct inventory_pv *pv)
 
 	doc_set_text(entry, "uuid", pv->id.pv_uuid);
 	doc_set_text(entry, "device", device);
-	doc_set_text(entry, "reports", pv->basis == ARRAY_UNKNOWN ? NULL : pv->array);
+	doc_set_text(entry, "reports",
+		     pv->basis != ARRAY_UNKNOWN || pv->shares_array ? pv->array : NULL);
 }
 
 static json_t *domains_list(const struct inventory *inventory)
