@@ -16,7 +16,7 @@ finding_array_down() {
 	rewrite data
 	raised 'array west: down'
 	follow 1 'cmirrorctl replace'
-	ended
+	ended 'warning domain-unused'
 	check_domains data 'east north'
 	vg_renew
 }
@@ -38,9 +38,11 @@ finding_array_offline() {
 	ended
 }
 
-# The PV is too slow for the view, but not so slow that clvmd calls it hung.
+# The label is too slow for the view, but not so slow that clvmd calls the PV hung.
 finding_array_unknown() {
-	array_target b "delay /dev/ubdb ${array_offset:?} 2500" 2
+	on 2 "echo '0 8 delay /dev/ubdb ${array_offset:?} 1400
+		8 $((${array_sectors:?} - 8)) linear /dev/ubdb $((array_offset + 8))' |
+		dmsetup load b && dmsetup resume b"
 	raised 'n2: a PV has not answered'
 	consult 2 pvs /dev/mapper/b 's/ hangs//'
 	array_restore b 2

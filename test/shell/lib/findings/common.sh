@@ -66,7 +66,7 @@ without_systemd() {
 
 # ended [VERDICT]: nothing else remains, so a view that is unknown for a moment does not pass.
 ended() {
-	view_wait 1 verdict "${1:-ok}" 130
+	view_wait 1 verdict "${1:-ok}" 60
 	[ $# != 0 ] || wait_for 30 'good health of each node' on_all cmirrorctl health
 }
 

@@ -28,6 +28,8 @@ finding_csnapd_down() {
 finding_daemon_silent() {
 	signal 2 STOP cmirrord
 	raised 'n2: cmirrord does not answer'
+	# An exception that keeps a released exit code: on its own node, this is critical.
+	ctl_says 2 2 '^CMIRROR CRITICAL' health
 	consult_doctor 2 'cmirrord is stopped'
 	follow 2 kill
 	ended
@@ -38,12 +40,17 @@ finding_locks_blocked() {
 	daemon_end 2 KILL lvmlockd
 	cluster_up
 	raised 'n2: lvmlockd does not serve'
-	follow 2 vgchange
+	advises reboot
+	crash 2
+	node_return
 	ended
-	on 2 lvchange -aly vg/data
 }
 
+monitor_signal() { on 2 pkill "-$1" -o -f '^clvmd --worker monitor'; }
+
+# A suspended table does not contact the new cmirrord, and the monitor would resume it.
 finding_not_reconnected() {
+	monitor_signal STOP
 	signal 2 STOP cmirrord
 	on 2 pkill -KILL -x 'cmirrord|cm-holder'
 	device_hang 2 vg-data
@@ -51,6 +58,7 @@ finding_not_reconnected() {
 	raised 'not reconnected to cmirrord' 2
 	consult_doctor 2 'suspended.*vg/data'
 	on 2 dmsetup resume vg-data
+	monitor_signal CONT
 	ended
 }
 
@@ -58,7 +66,7 @@ finding_warning() {
 	daemon_end 2 TERM clvmd
 	leg_spoil data_mimage_1 1
 	ctl_says 1 0 'marked out of sync' check --repair vg/data
-	raised 'recovery waits for clvmd on n2' 1
+	raised 'recovery waits( for clvmd on|:) n2' 1
 	consult_doctor 1 'recovery waits.*clvmd'
 	advises 'start (clvmd on that node|it there)'
 	on 2 clvmd
@@ -67,12 +75,12 @@ finding_warning() {
 
 # Without the module, a node stops using a failed leg only when clvmd reloads its table.
 reload_block() {
-	on 2 pkill -STOP -o -f '^clvmd --worker monitor'
+	monitor_signal STOP
 	array_fail b 1
 	rewrite_start data
 }
 reload_unblock() {
-	on 2 pkill -CONT -o -f '^clvmd --worker monitor'
+	monitor_signal CONT
 	rewrite_wait
 	array_restore b 1
 }

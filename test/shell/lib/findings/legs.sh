@@ -5,7 +5,7 @@
 finding_leg_failed() {
 	leg_target data_mimage_1 0 8 error
 	rewrite data
-	raised 'leg 1 .*has failed, and n. cannot reach' 1
+	raised 'leg . .*has failed, and n. cannot reach' 1
 	advises 'restore the array'
 	array_restore b
 	ended
@@ -13,7 +13,7 @@ finding_leg_failed() {
 	spare_add west
 	leg_target data_mimage_1 0 8 error
 	rewrite data
-	raised 'leg 1 .*has failed, and n. cannot reach' 1
+	raised 'leg . .*has failed, and n. cannot reach' 1
 	follow 1 lvconvert
 	ended
 	vg_renew
@@ -38,18 +38,20 @@ finding_log_failed() {
 	leg_target extra_mlog 0 4 error
 	rewrite_start extra 2
 	raised log-failed 2
-	follow 1 lvconvert 's|repair$|& vg/extra|'
+	# The only log is replaced only when LVM no longer finds its PV.
+	array_fail c
+	follow 1 lvconvert
 	rewrite_wait
+	on 1 vgreduce -qq --removemissing vg
 	ended
-	array_restore c
-	spare_remove
+	array_create c
 }
 
 finding_leg_offline() {
 	extra_create -m1
 	on 1 cmirrorctl leg offline @west vg/data
 	rewrite data
-	raised 'leg 1 .*was taken offline' 1
+	raised 'leg . .*was taken offline' 1
 	follow 1 'cmirrorctl leg'
 	ended
 }
@@ -60,7 +62,7 @@ finding_inactive_stale() {
 	rewrite extra
 	on 1 lvchange -an vg/extra
 	raised 'has a stale leg' 1
-	follow 1 'cmirrorctl leg' 's/online$/& @west/'
+	follow 1 'cmirrorctl leg' s/PV/@west/
 	ended
 	on 1 lvchange -ay vg/extra
 	check_legs vg/extra
@@ -74,7 +76,7 @@ finding_leg_diverged() {
 	array_fail b
 	on 1 'cmirrorctl force-activate --yes vg/data /dev/mapper/a && lvchange -asy vg/data'
 	array_restore b
-	raised 'leg 1 .*has diverged' 1
+	raised 'leg . .*has diverged' 1
 	follow 1 'cmirrorctl leg'
 	ended
 }
@@ -83,7 +85,7 @@ finding_leg_slow() {
 	array_target b "delay /dev/ubdb ${array_offset:?} 100" 2
 	bg 2 reader 'echo $$ > /run/reader.pid; exec fio --name=r --filename=/dev/vg/data --thread \
 		--rw=randread --direct=1 --rate_iops=100 --time_based --runtime=1h'
-	raised 'leg 1 .*is slow' 2
+	raised 'leg . .*is slow' 2
 	follow 1 'cmirrorctl leg'
 	ended 'warning array-offline'
 	daemon_end 2 KILL reader

@@ -65,8 +65,8 @@ finding_scrub() {
 	leg_spoil data_mimage_0 1
 	fails on 1 cmirrorctl scrub start --wait vg/data
 	raised 'a scrub has found' 1
-	consult 1 'cmirrorctl check' '^region 16: .*differs' 's|check$|& vg/data|'
-	follow 1 'cmirrorctl scrub' 's|PV|/dev/mapper/b|; s|VG/LV|vg/data|'
+	consult 1 'cmirrorctl check' '^region 16: .*differs'
+	follow 1 'cmirrorctl scrub' 's|PV|/dev/mapper/b|'
 	ended
 }
 

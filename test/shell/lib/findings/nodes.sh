@@ -32,7 +32,7 @@ finding_node_unknown() {
 # Needs a cluster without two_node.
 finding_no_quorum() {
 	crash 2
-	raised 'this node has no quorum' 1
+	raised 'no quorum' 1
 	advises 'start more nodes'
 	node_return
 	ended

@@ -8,7 +8,7 @@ declare -A plugin_status=([warning]=1 [critical]=2 [unknown]=3)
 
 problem_select() { # problem_select KIND REGEX < VIEW
 	jq -ce --arg kind "$1" --arg text "$2" '{ health } +
-		first(.problems[] | select(.kind == $kind and (.text | test($text)))) // false'
+		first(.problems[] | select(.kind == $kind and (.text | test($text)))) // null'
 }
 
 # problem_find KIND REGEX: keeps it, and the health of its view, for problem_get KEY.
@@ -60,15 +60,23 @@ doctor_complaints() {
 
 # Once the doctor has a problem in its own words, it omits the faults of the view.
 doctor_agrees() { # SEVERITY REGEX NODE
-	local said verdicts wanted=warning
+	local said worst wanted=warning
 	[ "$1" != critical ] || wanted=problem
 	said=$(on "$3" cmirrorctl doctor --json | doctor_complaints)
-	verdicts=$(grep -E "$2" <<< "$said" | cut -d' ' -f1 | sort -u)
+	worst=$(grep -E "$2" <<< "$said" | cut -d' ' -f1 | sort | sed -n 1p)
 	if has ^problem <<< "$said"; then
-		[ "$(problem_get health)" = critical ] && [ "${verdicts:-problem}" = $wanted ]
+		[ "$(problem_get health)" = critical ] && [ "${worst:-problem}" = $wanted ]
 	else
-		[ "$verdicts" = $wanted ]
+		[ "$worst" = $wanted ]
 	fi || check_say "the doctor on node $3, for $1 in a $(problem_get health) view: $said"
+}
+
+# An exception that keeps a released exit code: a stopped VG is a problem for the doctor.
+doctor_demands_locks() {
+	local said
+	said=$(on 1 cmirrorctl doctor --json | doctor_complaints)
+	has '^problem lvmlockd: the locks of VG .* are not started' <<< "$said" ||
+		check_say "the doctor: $said"
 }
 
 outputs_agree() { # KIND SEVERITY CLASS REGEX [NODE]
@@ -78,5 +86,8 @@ outputs_agree() { # KIND SEVERITY CLASS REGEX [NODE]
 	cluster_health_agrees "$2" "$4" && metrics_agree "$1" "$2" "$3" &&
 		bus_agrees "$1" "$2" "$4" &&
 		{ [ $# = 4 ] || node_health_agrees "$2" "$4" "$5"; } &&
-		doctor_agrees "$2" "$4" "${5:-1}"
+		case $1 in
+		no-vg | vg-stopped) doctor_demands_locks ;;
+		*) doctor_agrees "$2" "$4" "${5:-1}" ;;
+		esac
 }

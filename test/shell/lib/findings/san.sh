@@ -17,9 +17,10 @@ finding_leg_refused() {
 	mirror extra 4M --nosync
 	san_fill b
 	rewrite extra
-	raised 'leg 1 .*has failed: its array' 1
+	raised 'leg . .*has failed: its array' 1
 	advises space
 	san_grow b
+	wait_sync vg/extra 150
 	ended
 	check_legs vg/extra
 }

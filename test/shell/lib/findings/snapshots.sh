@@ -57,8 +57,9 @@ finding_snapshot_no_server() {
 	fence_mode fail
 	crash 2
 	raised 'no connection to a snapshot server' 1
-	wait_for 30 'the reason in the log' grep 'csnapd.*fencing' "$RIG_DIR/log/syslog-1"
-	consult 1 journalctl fencing
+	wait_for 30 'the reason in the log' grep 'server on n2 has left' "$RIG_DIR/log/syslog-1"
+	consult 1 journalctl 'the server on n2 has left'
+	advises fencing
 	fence_mode ok
 	ended 'warning node-down'
 	rewrite data
