@@ -3,11 +3,9 @@
 # Scenarios for fencing by disk heartbeat.
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
-# Without a watchdog, node 2 awaits fencing for as long as a scenario needs.
 heartbeat_prepare() {
 	hb_create
-	hb_start 1
-	on 2 "cmirror-dlmd --no-watchdog ${hb_devices:?}"
+	hb_start
 }
 
 finding_heartbeat() {
@@ -19,10 +17,16 @@ finding_heartbeat() {
 }
 
 finding_heartbeat_lost() {
+	# Without a watchdog, node 2 awaits fencing until it is reset by hand.
+	crash 2
+	view_wait 1 verdict 'warning node-down' 60
+	hb_command="cmirror-dlmd --no-watchdog ${hb_devices:?}" node_return
+	view_wait 1 'lv("data") | .health, .active_on' 'in-sync n1 n2'
 	on 2 pkill -KILL -x cmirror-dlmd
 	raised 'the heartbeat shows n2 as awaiting-fencing'
 	consult 1 'cmirrorctl region' 'n2 .*awaiting-fencing'
-	consult_doctor 1 'n2.*fenc'
+	consult_doctor 1 'n2 is not fenced'
+	advises 'reset it'
 	crash 2
 	ended 'warning node-down'
 	node_return
