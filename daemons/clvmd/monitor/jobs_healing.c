@@ -38,7 +38,9 @@ enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 	if (lv && lv_is_active(lv)) {
 		legs->dropped = marked & ~lv->legs.states.live;
 		legs->offline = marked & lv->legs.states.offline;
-		return lv->is_temporary ? STALE_HEALABLE : STALE_ABSENT;
+		if (lv->is_temporary)
+			return STALE_HEALABLE;
+		return legs->offline == marked ? STALE_OFFLINE : STALE_ABSENT;
 	}
 	mir_locate(mir, copies);
 	missing = mir_legs_missing(mir, &view.legs);

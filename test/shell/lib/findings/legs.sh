@@ -38,7 +38,7 @@ finding_log_failed() {
 	leg_target extra_mlog 0 4 error
 	rewrite_start extra 2
 	raised log-failed 2
-	# The only log is replaced only when LVM no longer finds its PV.
+	advises 'remove its disk from all nodes'
 	array_fail c
 	follow 1 lvconvert
 	rewrite_wait
