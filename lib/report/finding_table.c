@@ -96,7 +96,8 @@ static const struct {
 	    "check the array and its paths. Writes still wait for it; to continue without it: "
 	    "cmirrorctl leg offline {name}"),
 	ROW(LOG_FAILED, "log-failed", CRITICAL, FAULT,
-	    "restore the device, or remove its disk from all nodes and run lvconvert --repair {lv}"),
+	    "restore the device, or remove its disk from all nodes and run "
+	    "lvconvert --repair {lv}"),
 	ROW(COMMIT_WAITING, "commit-waiting", WARNING, FAULT,
 	    "if this lasts, run cmirrorctl doctor on {name}"),
 	ROW(RELOAD_WAITING, "reload-waiting", WARNING, FAULT,
