@@ -120,7 +120,7 @@ view_health 2 2 'n3: left the cluster, awaiting fencing; affects 1 mirror'
 bg_runs lvs
 fence_mode ok
 bg_wait lvs 90
-view_wait 2 'verdict, .nodes[2].state' 'warning node-down down'
+view_wait 2 'verdict, .nodes[2].state' 'warning node-down not-redundant down'
 arrays_boot 3 a b c
 view_wait 2 verdict ok 60
 on 1 lvremove -qq -f vg/plain

@@ -37,11 +37,11 @@ on 2 vgchange --lockstart vg
 echo "== all is well, and stays as it is"
 mirror data 32M
 wait_sync vg/data
-# udevd tidies its links when it has been idle for a while, and clvmd notes its PVs and VGs.
+# udevd tidies its links when it has been idle for a while, and clvmd renews the view's caches.
 files() {
 	on 1 "udevadm settle
 		find /etc /run /dev/mapper -path /run/udev/links -prune -o -printf '%p %T@\n'" |
-		grep -vE '^/run/cmirror/inventory(/(probes|shared)[^ ]*)? '
+		grep -vE '^/run/cmirror/inventory(/(probes|shared|records|settings)[^ ]*)? '
 }
 # Within 5 s of an activation, clvmd reads the metadata once through a temporary file.
 is_settled() { before=$(files) && sleep 7 && [ "$before" = "$(files)" ]; }
