@@ -87,7 +87,7 @@ void survival_compute(const struct survival_cluster *cluster, const struct survi
 		      struct fate *fate);
 bool survival_keeps_quorum(const struct survival_cluster *cluster, uint64_t lost_nodes);
 
-enum cause cause_worst(uint32_t causes);
+enum cause cause_worst(uint32_t mask);
 enum outcome cause_outcome(enum cause cause);
 const char *cause_word(enum cause cause);	/* both are NULL for CAUSE_NONE */
 const char *cause_text(enum cause cause);

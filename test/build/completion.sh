@@ -51,6 +51,7 @@ taken_by() {
 		--activation) value=local ;;
 		--copy-buffers) value=yes ;;
 		--mirrors) value=1 ;;
+		--fence-after) value=60 ;;
 		--color) value=never ;;
 		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;
 		*) value='' ;;

@@ -69,7 +69,7 @@ static bool is_device(const char *word)
 
 static bool is_domain(const struct replacement *job, const char *word)
 {
-	return *word == '@' &&
+	return word && *word == '@' &&
 	       domain_of_pv(job->inventory.vg_tag, (const char *[]){ word + 1, NULL }, NULL);
 }
 

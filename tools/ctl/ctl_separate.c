@@ -11,7 +11,7 @@
 struct separation {
 	const struct inventory *inventory;
 	const struct mir *mir;
-	const char *home[MIR_LEGS_MAX];	/* the array that each leg keeps or gets */
+	const char *home[LEGS_MAX];	/* the array that each leg keeps or gets */
 };
 
 static const char *array_of(const struct separation *s, const struct inventory_pv *pv)
@@ -88,7 +88,7 @@ static bool leg_move(const struct separation *s, uint32_t nr, const struct inven
 	word_add(&command, lv);
 	inventory_device_add(s->inventory, from, &command);
 	INVENTORY_EACH(pv, s->inventory->pvs)
-		if (pv->free_sect && !strcmp(array_of(s, pv), s->home[nr]))
+		if (pv->free_sect && s->home[nr] && !strcmp(array_of(s, pv), s->home[nr]))
 			inventory_device_add(s->inventory, pv, &command);
 	return command.count > 5 && command_run(&command);
 }

@@ -29,7 +29,7 @@ int overview_get(const char *socket, uint64_t spent_ms, json_t **view,
 json_t *overview_merge(const json_t *answers, uint64_t time_s);
 
 /* The first half of overview_get(). */
-int overview_ask(const char *socket, uint64_t spent_ms, json_t **answers,
+int overview_ask(const char *socket, uint64_t spent_ms, json_t **out,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
