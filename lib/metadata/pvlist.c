@@ -91,12 +91,12 @@ static bool holds(const char *list, const char *real)
 }
 
 /* By the given name, because devices/scan may hide the others from LVM. */
-static void add(const char *path, const char *dm_uuid, char *out, size_t size)
+static void add(const char *path, const char *dm_uuid, const char *known, char *out, size_t size)
 {
 	char real[PATH_MAX];
 	size_t len = strlen(out);
 
-	if (!realpath(path, real) || strncmp(real, "/dev/", 5) != 0 || holds(out, real) ||
+	if (!realpath(path, real) || strncmp(real, "/dev/", 5) != 0 || holds(known, real) ||
 	    would_wait(strrchr(real, '/') + 1, dm_uuid, false, 0))
 		return;
 	if (strpbrk(path, ", ") || strncmp(path, "/dev/", 5) != 0 || strstr(path, "/lvm-pv-uuid-"))
@@ -113,6 +113,7 @@ static void add(const char *path, const char *dm_uuid, char *out, size_t size)
 static bool add_all(const char *dm_uuid, char *out, size_t size)
 {
 	DIR *dir = opendir(SYSFS);
+	const char *known = strdupa(out);	/* sysfs lists each device once */
 	bool has_left_out = !dir;
 	char path[PATH_MAX];
 	struct dirent *entry;
@@ -127,7 +128,7 @@ static bool add_all(const char *dm_uuid, char *out, size_t size)
 			continue;
 		}
 		(void)snprintf(path, sizeof(path), "/dev/%.255s", name);
-		add(path, dm_uuid, out, size);
+		add(path, dm_uuid, known, out, size);
 	}
 	if (dir)
 		(void)closedir(dir);
@@ -141,7 +142,7 @@ static void add_labelled(const char *dm_uuid, char *out, size_t size)
 	if (glob(BY_LABEL, 0, NULL, &found))
 		return;
 	for (size_t i = 0; i < found.gl_pathc; i++)
-		add(found.gl_pathv[i], dm_uuid, out, size);
+		add(found.gl_pathv[i], dm_uuid, out, out, size);
 	globfree(&found);
 }
 
@@ -171,7 +172,7 @@ void pvlist_build(const struct vgtext_pvs *pvs, const char *dm_uuid, bool anywhe
 	*out = '\0';
 	for (uint32_t i = 0; pvs && i < pvs->count; i++)
 		if (*pvs->pv[i].path == '/')
-			add(pvs->pv[i].path, dm_uuid, out, size);
+			add(pvs->pv[i].path, dm_uuid, out, out, size);
 	if (!anywhere)
 		return;
 	add_labelled(dm_uuid, out, size);	/* they may be files */
