@@ -71,7 +71,7 @@ passing() {
 		read -ra rates < <(on 2 interleave "$2" 0 1 "$3" 0 $((rounds * round_mib)) \
 			$origin /dev/vg/shared | xargs)
 		row $round "$1" csnap 'I/Os per s' "${rates[0]}"
-		row $round "$1" plain 'I/Os per s' "${rates[2]}"
+		row $round "$1" plain 'I/Os per s' "${rates[3]}"
 	done
 }
 

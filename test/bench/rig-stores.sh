@@ -23,8 +23,9 @@ measure() {
 		while read -r round name rate; do row "$round" "$1" "$name" "$rate"; done
 }
 
+# Without a write cache, because scsi_debug takes 50 ms for a flush.
 on 1 "modprobe sd_mod && modprobe scsi_debug add_host=2 per_host_store=1 vpd_use_hostno=1 \
-	dev_size_mb=$((4 * origin_mib + 32)) ndelay=1000000"
+	dev_size_mb=$((4 * origin_mib + 32)) ndelay=1000000 opts=0x1000"
 wait_for 60 "the disks" on 1 'ls /dev/sd{a,b} > /dev/null 2>&1'
 on 1 'vgcreate -qq --shared vg /dev/sd{a,b} && cmirrorctl policy vg --mirrors 1 > /dev/null'
 for i in 0 1; do
