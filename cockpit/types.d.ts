@@ -43,7 +43,7 @@ interface StorageArray {
 	legs: Record<string, number>;
 	reach: Record<string, string>;
 	if_lost?: {
-		counts: Record<string, number>;
+		counts: Record<string, number> & { continues: number };
 		lvs: { name: string; outcome: string; text: string }[];
 	};
 }
