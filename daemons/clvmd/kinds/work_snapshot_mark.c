@@ -26,7 +26,6 @@ static int snapshot_take(struct work *w, struct cm_errmsg *err)
 		cm_err_set(err, "expected the VG's name and the snapshot's device-mapper UUID");
 		return -EINVAL;
 	}
-	work_disks_only(w, true);	/* reads of a device on the snapshot wait for us */
 	return 0;
 }
 
@@ -34,8 +33,11 @@ static int snapshot_take(struct work *w, struct cm_errmsg *err)
 static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 {
 	char lv_uuid[MIR_UUID_BYTES], flag[CVW_NAME_BYTES + 32], *text;
-	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	int r;
 
+	if (!w->pvs)
+		work_disks_only(w, true);	/* reads of a device on the snapshot wait for us */
+	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
 	if (r)
 		return r;
 	mir_free(w->mir);
@@ -59,10 +61,10 @@ static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 static int mark_query(struct work *w, bool *is_marked, struct cm_errmsg *err)
 {
 	char lv_uuid[MIR_UUID_BYTES], *text;
-	int r = metadata_read_lv(w->vg, "", METADATA_NO_LOCK, &text, err);
+	int r = metadata_read(w->vg, METADATA_CACHE, &text, err);
 
 	if (r)
-		return r;
+		return mark_read(w, is_marked, err);
 	record_lv_uuid(w->dm_uuid, lv_uuid);
 	*is_marked = strstr(text, MIR_TAG_INVALID) || !strstr(text, lv_uuid);
 	free(text);

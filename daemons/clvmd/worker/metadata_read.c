@@ -68,8 +68,12 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	uint64_t setup;
 	int r;
 
-	*text = request->lv ? metadata_cache_get(vg, *request->lv ? request->lv : NULL) : NULL;
-	if (*text && (!*request->lv || is_unlocked(vg, *text)))
+	if (request->source == METADATA_CACHE) {
+		*text = metadata_cache_get(vg, NULL);
+		return *text && vg_devices_are_proven(vg, *text) ? 0 : -ENODATA;
+	}
+	*text = request->lv ? metadata_cache_get(vg, request->lv) : NULL;
+	if (*text && is_unlocked(vg, *text))
 		return 0;
 	free(*text);
 	if (request->source != METADATA_PROGRAM)
@@ -92,7 +96,7 @@ static _Noreturn void child_main(const struct request *request)
 		_exit(1);
 	memset(&reply, 0, sizeof(reply));
 	reply.code = source_read(request, &text, &reply.err);
-	if (!reply.code)
+	if (!reply.code && request->source != METADATA_CACHE)
 		reply.code = vg_devices_check(request->vg, request->source == METADATA_PROGRAM,
 					      &text, &reply.err);
 	reply.text_bytes = reply.code ? 0 : strlen(text);

@@ -15,15 +15,13 @@ enum metadata_source {
 	METADATA_PROGRAM,	/* lvm vgcfgbackup */
 	METADATA_LIBRARY,	/* liblvm2cmd, which obeys lvm_here_disks() */
 	METADATA_NO_LOCK,	/* the same without taking the VG lock, which the caller may hold */
+	METADATA_CACHE,		/* without LVM or the VG lock; -ENODATA if LVM is needed */
 };
 
 /* Returns 0 and *@text to free(), -ETIMEDOUT, -EBUSY (too many reads hang) or as lvm_cmd.h. */
 int metadata_read(const char *vg, enum metadata_source source, char **text,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
-/*
- * Tries metadata_cache_get() first, so the text may lack other LVs than @lv. With "" it is whole,
- * and the cache is used even while a command holds the VG lock.
- */
+/* Tries metadata_cache_get() first, so the text may lack other LVs than @lv. */
 int metadata_read_lv(const char *vg, const char *lv, enum metadata_source source, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 

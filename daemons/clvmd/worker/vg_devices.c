@@ -220,21 +220,27 @@ int vg_devices_scan(const char *vg, struct vg_devices *devices, char **text, cha
 	return r;
 }
 
+bool vg_devices_are_proven(const char *vg, const char *text)
+{
+	struct listing listing = { .pvs = NULL };
+	struct cm_errmsg ignored;
+	bool is_it = !listing_fill(&listing, vg, text, "", &ignored) && is_settled(&listing.choice);
+
+	listing_free(&listing);
+	return is_it;
+}
+
 int vg_devices_check(const char *vg, bool is_command, char **text, struct cm_errmsg *err)
 {
 	/* The devices of the first read: more could hang, and fewer could lack a PV. */
 	char *const options[] = { (char *)(lvm_here_disks_option() ?: IGNORE_SUSPENDED), NULL };
 	struct vg_devices devices = { .options = options, .is_command = is_command };
-	struct listing listing = { .pvs = NULL };
-	int r = listing_fill(&listing, vg, *text, "", err);
-	bool stays = !r && is_settled(&listing.choice);
 
-	listing_free(&listing);
-	if (stays)
+	if (vg_devices_are_proven(vg, *text))
 		return 0;
 	free(*text);
 	*text = NULL;
-	return r ? r : vg_devices_scan(vg, &devices, text, NULL, err);
+	return vg_devices_scan(vg, &devices, text, NULL, err);
 }
 
 /* After a crash, a leg record does not show that the copy lacks the last writes. */

@@ -32,10 +32,9 @@ struct vg_devices {
  */
 int vg_devices_scan(const char *vg, struct vg_devices *devices, char **text, char **warnings,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
-/*
- * For a @text that was read in another way. It stays if all its devices are proven already, which
- * takes no I/O and no message. Otherwise it is replaced as above, or by NULL after an error.
- */
+/* For a @text that was read in another way. Takes no I/O and no message. */
+bool vg_devices_are_proven(const char *vg, const char *text);
+/* Unless they are, @text is replaced as above, or by NULL after an error. */
 int vg_devices_check(const char *vg, bool is_command, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
