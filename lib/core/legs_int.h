@@ -56,6 +56,7 @@ struct legs_member {
 
 struct legs_tests {
 	uint32_t wanted;	/* legs whose test write has yet to start */
+	uint32_t passed;	/* since this member's last error */
 	int error[LEGS_MAX];	/* of those that have ended while others run */
 	uint64_t asked_view;
 	/* The last LEG_POLL */
@@ -266,6 +267,7 @@ uint32_t legs_in_domains(const struct cml *log, const struct cml *other, uint32_
 
 /* ---- legs_poll.c ---- */
 uint32_t legs_testable(const struct cml *log);
+uint32_t legs_tests_in_flight(const struct cml *log);
 void legs_tests_pump(struct cml *log);
 void legs_test_done(struct cml *log, uint32_t nr, int result);
 bool legs_poll_is_valid(const struct cml *log);

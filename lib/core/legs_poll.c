@@ -12,7 +12,7 @@ uint32_t legs_testable(const struct cml *log)
 	return legs_are_several(logs) ? logs & legs_states(log)->live : 0;
 }
 
-static uint32_t tests_in_flight(const struct cml *log)
+uint32_t legs_tests_in_flight(const struct cml *log)
 {
 	uint32_t legs = 0;
 
@@ -44,7 +44,7 @@ void legs_tests_pump(struct cml *log)
 		legs_poll_ask(log);
 	tests->wanted &= legs_testable(log);
 	if (tests->wanted && log->leave.step == CML_LEAVE_NONE)
-		tests_start(log, tests->wanted & ~tests_in_flight(log));
+		tests_start(log, tests->wanted & ~legs_tests_in_flight(log));
 }
 
 bool legs_poll_is_valid(const struct cml *log)
@@ -91,8 +91,9 @@ void legs_test_done(struct cml *log, uint32_t nr, int result)
 	if (result || !*cause)
 		*cause = (uint8_t)(result ? leg_cause_of(result) : LEG_CAUSE_REJECTED);
 	tests->error[nr] = result;
+	tests->passed |= result ? 0 : leg_bit(nr);
 	result_send(log, (uint16_t)leg_bit(nr), result);
-	if (!tests->wanted && !(tests_in_flight(log) & legs_testable(log)))
+	if (!tests->wanted && !(legs_tests_in_flight(log) & legs_testable(log)))
 		errors_raise(log);
 }
 

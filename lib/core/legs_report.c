@@ -24,8 +24,8 @@ void legs_error(struct cml *log, uint32_t legs, int error)
 	member->error_ms = log->cmn->now_ms;
 	for_each_leg(nr, added)
 		member->cause[nr] = leg_cause_of(error);
-	if (!error)
-		log->legs.run.tests.wanted |= added;
+	log->legs.run.tests.passed = 0;
+	log->legs.run.tests.wanted |= (error ? 0 : added) | (legs_testable(log) & ~member->errors);
 }
 
 uint32_t legs_with_cause(const uint8_t cause[LEGS_MAX], uint32_t legs, enum leg_cause wanted)
@@ -70,6 +70,23 @@ static bool blocks_a_join(const struct cml *log)
 	return cml_transfer_open(log);
 }
 
+/*
+ * A node that has lost all paths meets the errors one by one, and must cost the others no leg. While
+ * the legs that it would keep hang, a report would not let its own I/O continue either.
+ */
+static bool awaits_kept_leg(const struct cml *log, uint32_t failing)
+{
+	uint32_t current = legs_states(log)->current & log->legs.set.images;
+	uint32_t kept = current & ~failing;
+
+	if (kept == current || (kept & (log->legs.run.tests.passed | ~legs_testable(log))) ||
+	    log->leave.step != CML_LEAVE_NONE)
+		return false;
+	/* A test may never start, if writes that wait for this report have all buffers. */
+	return (legs_tests_in_flight(log) & legs_testable(log)) ||
+	       log->cmn->now_ms < log->legs.run.member.error_ms + CAUSE_MS;
+}
+
 static enum legs_verdict report_judge(struct cml *log, struct wire_leg_report *report,
 				      uint32_t failing)
 {
@@ -92,6 +109,8 @@ static enum legs_verdict report_judge(struct cml *log, struct wire_leg_report *r
 		dispute.rival = member->rival;
 	verdict = legs_dispute_judge(log, &dispute);
 	member->rival = dispute.rival;
+	if (verdict == LEGS_REPORT && awaits_kept_leg(log, failing))
+		return LEGS_WAIT;
 	/* The nodes that could not be asked may rely on the decision, so it stands. */
 	if (verdict == LEGS_REPORT && dispute.is_partial &&
 	    domains_lost(log->cmn, report->domain, report->kept) == report->kept)

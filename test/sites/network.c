@@ -67,6 +67,8 @@ void network_send(struct node *sender, struct table *table, const struct cmn_eff
 	for_each_bit(nr, world.nodes)
 		expect(msg.version <= world.node[nr].proto_max, "format",
 		       "all nodes know the type of a message");
+	if (table && msg.type == WIRE_LEG_POLL)
+		table->has_polled = true;
 	if (table && msg.type == WIRE_LEG_REPORT) {
 		message->report_of = mirror;
 		table->has_yielded |= msg.u.leg_report.yields;

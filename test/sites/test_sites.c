@@ -201,15 +201,16 @@ static void array_loss(void)
 
 	fault_set(ALL, ALL, leg_bit(site), -EIO);
 	paths_may_hang();
-	for_each_table(ALL, ALL)
+	for_each_table(ALL, ALL) {
 		table->error_ms = table->report_ms = 0;
+		table->has_polled = false;
+	}
 	writes_check(ALL, ALL, "I30");
 	for_each_table(ALL, ALL) {
-		bool may_test = table->node->hides_errors || table->node->preferred == site + 1;
-
+		expect(!table->has_polled || table->node->preferred == site + 1, "I30",
+		       "only the loss of a preferred array takes a poll");
 		expect(!table->has_yielded, "I30", "no node yields");
-		expect(!table->error_ms ||
-		       table->report_ms <= table->error_ms + (may_test ? PROMPT_MS : 0), "I30",
+		expect(!table->error_ms || table->report_ms <= table->error_ms + PROMPT_MS, "I30",
 		       "the loss of an array is reported without delay");
 	}
 }
@@ -312,6 +313,25 @@ static void path_loss(void)
 	fault_set(leg_bit(draw_of(world.nodes)), ALL, leg_bit(draw_of(world.sites)), -EIO);
 	paths_may_hang();
 	writes_check(ALL, ALL, "I30");
+}
+
+/* It meets the error on one leg first, by a read. Multipath may still queue for the others. */
+static void all_paths_loss(void)
+{
+	uint32_t blind = draw_of(world.nodes);
+
+	fault_set(leg_bit(blind), ALL, ALL, -EIO);
+	world.node[blind].hangs_until_ms = world.now_ms + (draw(2) ? draw(20000) : 0);
+	for_each_table(leg_bit(blind), ALL)
+		core_step(table->node, (struct cmn_event){
+			.type = CMN_EV_LEGS_FAILED, .log = table->log,
+			.legs = leg_bit(draw_of(world.sites)), .result = draw(2) ? -EIO : 0 });
+	membership_may_change();
+	world_run(draw(25000));
+	writes_start(ALL, ALL);
+	writes_await(~leg_bit(blind), ALL, "I29");
+	world_run(5000);
+	expect(complete_sites() == world.sites, "I29", "a node without paths costs no leg");
 }
 
 /* An idle node has no path at all, which the test writes for another node's fault reveal. */
@@ -553,6 +573,7 @@ static const struct scenario {
 	{ "guests: losses of single LUNs", lun_losses, guests_shape },
 	{ "guests: the loss of one node's paths", path_loss, guests_shape },
 	{ "guests: fencing by reservation", guest_fencing, two_guests_shape },
+	{ "the loss of all paths of one node", all_paths_loss, NULL },
 };
 
 static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_traced)

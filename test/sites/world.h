@@ -33,7 +33,7 @@ struct table {
 	struct cml *log;
 	void *persist;
 	struct leg_record witness;
-	bool wants_lock, has_yielded;
+	bool wants_lock, has_yielded, has_polled;
 	int fault[SITES_MAX];		/* what a write to each leg returns */
 
 	/* The module */
