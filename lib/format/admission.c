@@ -266,9 +266,14 @@ static enum leg_refusal admit_start(const struct leg_set *set, const struct legs
 				    struct legs_choice *choice)
 {
 	enum leg_refusal refusal = choose_safely(set, survey, choice);
+	bool was_current = !refusal && (survey->force & choice->states.current & ~choice->lost);
 
 	if (survey->force)
 		refusal = choose_forced(set, survey, choice);
+	/* When they return, no record on these legs can show that they have newer data. */
+	if (survey->force && !was_current)
+		choice->diverged = survey->missing & set->images & ~set->logs &
+				   ~leg_set_temporary(set);
 	for (uint32_t nr = 0; nr < set->count; nr++) {
 		if (choice->used_gen < survey->record[nr].gen)
 			choice->used_gen = survey->record[nr].gen;
@@ -383,7 +388,9 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 		states->gen += facts->time_s + (lost ? UNSEEN_GENS : 0);
 	if (states->gen <= choice->used_gen)
 		states->gen = choice->used_gen + 1;
-	states->untracked |= choice->restored & set->images;
+	states->untracked |= (choice->restored | choice->diverged) & set->images;
+	states->offline |= choice->diverged;
+	states->diverged |= choice->diverged;
 	for_each_leg(nr, choice->overruled)
 		states->left_gen[nr] = UINT64_MAX;
 	return LEG_REFUSAL_NONE;

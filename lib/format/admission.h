@@ -42,7 +42,7 @@ struct legs_choice {
 	uint32_t lost;		/* to be failed */
 	uint32_t restored;	/* of these or the returning ones, in need of a full copy */
 	uint32_t overruled;	/* lost, and to be overwritten although they ran alone */
-	uint32_t diverged;	/* of the returning legs, to stay offline */
+	uint32_t diverged;	/* of the lost or returning legs, to stay offline */
 	uint32_t doubted;	/* marked as stale, and no record tells more */
 	uint32_t added;		/* unknown to the record */
 	uint64_t used_gen;	/* no copy has a later generation */

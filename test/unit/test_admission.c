@@ -115,6 +115,22 @@ static void test_restored_joiner(void)
 	   "a restored copy that was joining needs no witness, and no abandoned start counts");
 }
 
+/* The diverged legs after the first is forced. The only log is on a third disk. */
+static uint32_t forced_without_copies(uint32_t live, uint32_t missing)
+{
+	static const struct leg_set one_log = { 3, 3, 4, { 10, 11, 20 } };
+	const struct leg_record record = {
+		3, { 10, 11, 20 }, { .gen = 7, .live = live, .current = live, .committed = live } };
+	struct legs_survey survey = { .missing = missing, .force = 1 };
+	struct legs_choice choice;
+
+	legs_survey_add(&survey, &one_log, 2, &record);
+	CM_ASSERT(!legs_admit(&one_log, &survey, &choice));
+	CM_ASSERT(!legs_first_generation(&one_log, &(struct legs_log_facts){ 0 }, &choice));
+	CM_ASSERT(leg_states_ok(&choice.states, 7));
+	return choice.states.diverged;
+}
+
 static const struct {
 	const char *name;
 	uint32_t expected;	/* the objecting witness; 2 = none */
@@ -143,5 +159,8 @@ int main(void)
 		       "%s", versions[i].name);
 	test_restored_successor();
 	test_restored_joiner();
+	IS_INT(forced_without_copies(6, 2), 2, "a newer leg without a record is not overwritten");
+	IS_INT(forced_without_copies(6, 0), 0, "unless the administrator sees it");
+	IS_INT(forced_without_copies(7, 2), 0, "a needless force changes nothing");
 	return tap_done();
 }
