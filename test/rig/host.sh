@@ -7,6 +7,7 @@
 #   nodes/N.pid      exists as long as anything of node N lives (kept by rig-box)
 #   nodes/N.pidns    pid namespace of node N's present or last life
 #   nodes/N.boots    how often it was started
+#   nodes/N.system   a link to the root that it boots instead of the host's
 #   mem/             tmpfs of the rig's own: disks and the nodes' memory
 #   log/             what is kept when a run fails
 
@@ -128,6 +129,11 @@ cpus_allowed() {
 
 # engine_ENGINE_command N: the words of the command that is the node, one per line.
 engine_uml_command() {
+	local system=$RIG_DIR/nodes/$1.system
+	if [ -e "$system" ]; then
+		local RIG_UML=/usr/bin/linux.uml RIG_KERNEL='' RIG_INSTALL=/srv/rig-install
+		printf '%s\n' "$RIG_BASE/system-enter" "$(realpath "$system")" "$RIG_DIR" "$RIG_SRC"
+	fi
 	printf '%s\n' taskset -c "$(uml_cpu "$1")" env "LD_PRELOAD=$RIG_DIR/bin/uml-shim.so" \
 		"$RIG_UML"
 	uml_args "$1" | tr ' ' '\n'

@@ -267,3 +267,6 @@ collect_logs() {
 	# not of all jobs: the fence server is one, too
 	[ ${#pids[@]} = 0 ] || wait "${pids[@]}"
 }
+
+# system_set N ROOT: from its next boot on; see README, Kernels.
+system_set() { ln -sfn "$2" "$RIG_DIR/nodes/$1.system"; }

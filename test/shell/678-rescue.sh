@@ -6,22 +6,9 @@
 # weight: 2
 # breaks its node
 # rig: --cluster --nodes 1 --disks 4 --size 128M --module all --script-time 900
-. "$RIG_SRC/test/shell/lib/stores.sh"
+. "$RIG_SRC/test/shell/lib/rescue.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 
-pv=/dev/mapper
-
-mirror_fill() { # mirror_fill LV [OPTION...]
-	on 1 lvcreate -y -m1 -L 4M -n "$@" vg $pv/a $pv/b
-	word_fill "$1" old 4
-	wait_sync "vg/$1"
-}
-fresh_machine() {
-	crash 1
-	start 1
-	for array; do array_restore "$array"; done
-	on 1 "rm -rf /var/lib/cmirror/*; sed -i '/^\s*use_lvmlockd/s/1/0/' /etc/lvm/lvm.conf"
-}
 states_are() {
 	same "$(on 1 cmirrorctl rescue | sed -n 's|^vg/\(\w*\): \(\w*\).*|\1=\2|p' | sort |
 		grep -v =unknown | xargs)" "$1" "the LVs that are not unknown"
@@ -54,14 +41,8 @@ word_fill part old 4
 wait_sync vg/part
 on 1 cmirrorctl leg offline $pv/b vg/lagging
 for lv in data lagging; do word_fill $lv new 4; done
-on 1 'seq 0 7 1023 | shuf | perl -e "open F, q(+</dev/vg/merged);
-	for (<STDIN>) { sysseek F, \$_ * 4096, 0; syswrite F, q(x) x 4096; F->sync }"'
 wait_for 60 "the stale mark" has_tag cmirror_stale
-on 1 "cmirrorctl resync pause vg/moved && pvmove -b -n moved $pv/a $pv/c"
-array_target b "delay /dev/ubdb $array_offset 50"
-on 1 lvconvert --merge -b vg/undo
-sleep 2
-is_merging merged || die "the merge has ended"
+move_and_merge_begin
 
 for left in a b; do
 	echo "== array $left"

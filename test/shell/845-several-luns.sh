@@ -1,0 +1,59 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Array commands do what they say: for a mirror of another node, for one LUN of a leg that spans
+# two, and beside an array that is still flagged from an earlier outage.
+# long
+# weight: 2
+# rig: --cluster --nodes 2 --two-node --disks 5 --size 100M --token 10000 --module all
+. "$RIG_SRC/test/shell/lib/stores.sh"
+pv=/dev/mapper
+
+echo "== leg online, while the array still boots"
+outage_mirror 4M
+mirror guest 4M
+wait_sync vg/guest
+on 2 lvchange -aey vg/guest
+on 1 cmirrorctl leg offline $pv/a
+mark_wait vg/guest
+array_fail a
+on 1 cmirrorctl leg online $pv/a
+array_restore a
+legs_wait 'current current'
+outage_nodes=2 legs_wait 'current current' vg/guest
+wait_for 60 "clean metadata" metadata_is_clean
+
+echo "== replace leaves the legs on a working array"
+array_fail a
+word_fill data old 4
+for lv in data guest; do mark_wait vg/$lv; done
+on 2 lvchange -an vg/guest
+array_restore a
+legs_wait 'current current'
+array_fail b
+word_fill data new 4
+for array in c d; do array_create $array; done
+# It fails for vg/guest if that had no time to catch up.
+for _ in 1 2; do
+	on 1 cmirrorctl replace vg missing $pv/c,$pv/d || :
+	legs_wait 'current current'
+done
+store_is_on data a c || store_is_on data a d
+word_check vg/data new 4 2
+array_restore b
+wait_for 90 "the removal of the LVs" lvs_remove
+aux_vgs_remove
+
+echo "== one LUN of two"
+arrays_vg a b c d
+on 1 "cmirrorctl domain vg east $pv/a,$pv/c && cmirrorctl domain vg west $pv/b,$pv/d"
+mirror data 100M
+wait_sync vg/data
+array_fail c
+word_fill data new 100
+mark_wait
+array_create e
+on 1 cmirrorctl replace vg missing $pv/e
+legs_wait 'current current'
+store_is_on data a b d e
+word_check vg/data new 100 2
+check_legs vg/data
