@@ -71,8 +71,8 @@ static bool blocks_a_join(const struct cml *log)
 }
 
 /*
- * A node that has lost all paths meets the errors one by one, and must cost the others no leg. While
- * the legs that it would keep hang, a report would not let its own I/O continue either.
+ * A node that has lost all paths meets the errors one by one, and must cost the others no leg.
+ * While the legs that it would keep hang, a report would not let its own I/O continue either.
  */
 static bool awaits_kept_leg(const struct cml *log, uint32_t failing)
 {
