@@ -14,7 +14,8 @@ on 3 lvcreate -y -m1 -l 2 my-vg.x | has 'Logical volume "lvol0" created' ||
 check_active my-vg.x/lvol0 "1 2 3"
 on 3 lvcreate -y -m1 --mirrorlog core -L 8M -n pvs /dev/my-vg.x /dev/ubda /dev/ubdb 2> /dev/null ||
 	on 3 lvcreate -y -m1 --mirrorlog core -L 8M -n pvs my-vg.x /dev/ubda /dev/ubdb
-! on 1 "lvs -a --noheadings -o devices my-vg.x | grep pvs | grep -q ubdc"
+devices=$(on 1 lvs -a --noheadings -o devices -S 'lv_name=~pvs_mimage' my-vg.x | grep -o 'ubd.')
+[ "$(sort <<< "$devices" | xargs)" = 'ubda ubdb' ] || die "the legs are on $devices"
 wait_sync my-vg.x/a-b.c
 check_legs my-vg.x/a-b.c
 check_handover my-vg.x

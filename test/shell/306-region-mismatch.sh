@@ -39,7 +39,7 @@ check_synced vg/data 1
 
 on 1 'vgcfgbackup -f /tmp/text vg > /dev/null
 	sed "s/region_size = 1024/region_size = 2048/" /tmp/text > /tmp/other
-	! cmp -s /tmp/text /tmp/other
+	! cmp -s /tmp/text /tmp/other || exit
 	lvm.plain vgcfgrestore -q -y --nolocking -f /tmp/other vg > /dev/null 2>&1'
 status=0
 check_refusal 1 'n3: log vg/data_mlog: in use with 32 regions of 1024 sectors,' \

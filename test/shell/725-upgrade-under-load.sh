@@ -24,14 +24,21 @@ writers_start /dev/vg/data 3000 256 20
 for n in 1 2; do
 	echo "== node $n is upgraded"
 	before=$(daemons $n)
-	bg $n dpkg 'dpkg --no-triggers --force-confold -i /host/debs/*.deb'
+	ours=
+	if [ $n = 2 ]; then	# as from a release without the hook
+		on $n rm /etc/dpkg/dpkg.cfg.d/cmirror
+		ours=$(deb cmirror)
+	fi
+	bg $n dpkg "dpkg --no-triggers --force-confold -i /host/debs/*.deb $ours"
 	bg_wait dpkg 300
 	same "$(daemons $n)" "$before" 'the daemons'
 	same "$(on $n systemctl show -P RefuseManualStop corosync)" no 'the refusal afterwards'
 	on $n lvextend -qq -L+4M vg/data
 	wait_for 30 'the warnings' pending_is $((3 * n))
 done
-writers_stop /dev/vg/data
+on_all pkill -TERM -x verify
+writers_wait 60 | grep '^#'
+for n in 1 2; do writers_check $n /dev/vg/data; done
 nobody_fenced
 
 echo "== a reboot ends the warning, and needs no wait"

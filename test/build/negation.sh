@@ -1,0 +1,22 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# `! command` never ends a script under `set -e`, so as a check it cannot fail. Use `fails`.
+set -u
+: "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
+. "$CM_TOP_SRCDIR/test/lib/tap.sh"
+cd "$CM_TOP_SRCDIR" || exit 1
+
+# The rig sets -e for its scripts, which the linter has to be told. The status of the last line is
+# lost too.
+negations() {
+	{ sed '1s/.*/set -e/' "$1" && echo :; } |
+		shellcheck --norc --shell=bash --include=SC2251 --format=gcc - | sed "s|^-|$1|"
+}
+count() { negations <(printf '#!/bin/bash\n%s\n' "$1") | wc -l; }
+
+is 'a bare negation is found' "$(count '! false')" 1
+is 'also in a loop' "$(count 'for _ in 1; do ! false; :; done')" 1
+is 'one whose status is used is not' "$(count '! false || exit; f() { ! false; }')" 0
+is 'no test has one' "$(grep -rlE '(^|[;{]|\b(do|then|else))\s*! ' --include='*.sh' test |
+	while read -r file; do negations "$file"; done)" ''
+tap_done
