@@ -267,7 +267,7 @@ uint32_t legs_in_domains(const struct cml *log, const struct cml *other, uint32_
 
 /* ---- legs_poll.c ---- */
 uint32_t legs_testable(const struct cml *log);
-uint32_t legs_tests_in_flight(const struct cml *log);
+bool legs_tests_may_add_error(const struct cml *log);
 void legs_tests_pump(struct cml *log);
 void legs_test_done(struct cml *log, uint32_t nr, int result);
 bool legs_poll_is_valid(const struct cml *log);

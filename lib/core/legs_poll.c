@@ -12,7 +12,7 @@ uint32_t legs_testable(const struct cml *log)
 	return legs_are_several(logs) ? logs & legs_states(log)->live : 0;
 }
 
-uint32_t legs_tests_in_flight(const struct cml *log)
+static uint32_t tests_in_flight(const struct cml *log)
 {
 	uint32_t legs = 0;
 
@@ -20,6 +20,11 @@ uint32_t legs_tests_in_flight(const struct cml *log)
 		if (io->is_used && io->kind == CML_IO_TEST)
 			legs |= leg_bit(io->arg);
 	return legs;
+}
+
+bool legs_tests_may_add_error(const struct cml *log)
+{
+	return tests_in_flight(log) & legs_testable(log) & ~log->legs.run.member.errors;
 }
 
 /* One request for each leg, so that a leg that hangs does not hide the others. */
@@ -44,7 +49,7 @@ void legs_tests_pump(struct cml *log)
 		legs_poll_ask(log);
 	tests->wanted &= legs_testable(log);
 	if (tests->wanted && log->leave.step == CML_LEAVE_NONE)
-		tests_start(log, tests->wanted & ~legs_tests_in_flight(log));
+		tests_start(log, tests->wanted & ~tests_in_flight(log));
 }
 
 bool legs_poll_is_valid(const struct cml *log)
@@ -93,7 +98,7 @@ void legs_test_done(struct cml *log, uint32_t nr, int result)
 	tests->error[nr] = result;
 	tests->passed |= result ? 0 : leg_bit(nr);
 	result_send(log, (uint16_t)leg_bit(nr), result);
-	if (!tests->wanted && !(legs_tests_in_flight(log) & legs_testable(log)))
+	if (!(tests->wanted & ~log->legs.run.member.errors) && !legs_tests_may_add_error(log))
 		errors_raise(log);
 }
 

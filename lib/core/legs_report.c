@@ -83,7 +83,7 @@ static bool awaits_kept_leg(const struct cml *log, uint32_t failing)
 	    log->leave.step != CML_LEAVE_NONE)
 		return false;
 	/* A test may never start, if writes that wait for this report have all buffers. */
-	return (legs_tests_in_flight(log) & legs_testable(log)) ||
+	return legs_tests_may_add_error(log) ||
 	       log->cmn->now_ms < log->legs.run.member.error_ms + CAUSE_MS;
 }
 

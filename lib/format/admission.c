@@ -181,6 +181,12 @@ static void marks_weigh(const struct leg_set *set, const struct legs_survey *sur
 		choice->lost |= disputed;
 }
 
+/* When these legs return, no record on them can show that they have newer data. */
+static uint32_t missing_unrecorded(const struct leg_set *set, const struct legs_survey *survey)
+{
+	return survey->missing & set->images & ~set->logs & ~leg_set_temporary(set);
+}
+
 /* The mirror may have continued on a copy that is out of sight, or has been restored since. */
 static enum leg_refusal witnesses_require(const struct legs_survey *survey,
 					  struct legs_choice *choice)
@@ -224,9 +230,12 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 		return LEG_REFUSAL_DIVERGED;
 	if (!(legs_complete_logs(set, states) & ~choice->lost))
 		return LEG_REFUSAL_NO_LOG;
-	if (legs_written(states) & (unseen | erased))
-		return witnesses_require(survey, choice);
-	return LEG_REFUSAL_NONE;
+	if (!(legs_written(states) & (unseen | erased)))
+		return LEG_REFUSAL_NONE;
+	if (survey->waives_witnesses &&
+	    (!survey->witnesses.is_complete || survey->witnesses.is_blank))
+		choice->diverged = missing_unrecorded(set, survey) & legs_written(states);
+	return witnesses_require(survey, choice);
 }
 
 /* Only the forced leg and one log copy stay. The others return as after any failure. */
@@ -245,6 +254,7 @@ static enum leg_refusal choose_forced(const struct leg_set *set, const struct le
 		return LEG_REFUSAL_NO_LOG;
 	take_newest(set, survey, kept & with_record(set, survey), choice);
 	choice->is_forced = true;
+	choice->diverged = missing_unrecorded(set, survey);
 	choice->lost = leg_set_all(set) & ~kept;
 	for_each_leg(nr, choice->lost & with_record(set, survey))
 		if (survey->record[nr].gen > states->gen ||
@@ -266,14 +276,9 @@ static enum leg_refusal admit_start(const struct leg_set *set, const struct legs
 				    struct legs_choice *choice)
 {
 	enum leg_refusal refusal = choose_safely(set, survey, choice);
-	bool was_current = !refusal && (survey->force & choice->states.current & ~choice->lost);
 
 	if (survey->force)
 		refusal = choose_forced(set, survey, choice);
-	/* When they return, no record on these legs can show that they have newer data. */
-	if (survey->force && !was_current)
-		choice->diverged = survey->missing & set->images & ~set->logs &
-				   ~leg_set_temporary(set);
 	for (uint32_t nr = 0; nr < set->count; nr++) {
 		if (choice->used_gen < survey->record[nr].gen)
 			choice->used_gen = survey->record[nr].gen;

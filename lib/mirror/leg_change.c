@@ -93,6 +93,8 @@ static int refuse(const struct check *check, uint32_t legs, const char *conseque
 
 	if (states->live & leg_bit(nr))
 		action = "wait until the mirror is in sync";
+	else if (states->diverged & leg_bit(nr))
+		action = "give up its data with cmirrorctl leg online --overwrite first";
 	else if (states->offline & leg_bit(nr))
 		action = "bring it online with cmirrorctl first";
 	cm_err_set(check->err, "%s/%s is not in sync (%s), and %s: %s", check->mir->vg_name,

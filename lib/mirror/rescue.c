@@ -35,6 +35,14 @@ static void extents_judge(struct rescue_lv *lv, const struct mir_sub *sub)
 		degrade(lv, RESCUE_LOST, "a disk is missing");
 }
 
+static bool is_present(const struct mir_seg *seg)
+{
+	for (uint32_t i = 0; i < seg->area_count; i++)
+		if (*seg->area[i].pv_device != '/')
+			return false;
+	return true;
+}
+
 /* The leg that has the most data left. A stale one counts only if no other has any. */
 static const struct mir_sub *remnant_of(const struct mir *mir)
 {
@@ -46,7 +54,7 @@ static const struct mir_sub *remnant_of(const struct mir *mir)
 		uint64_t left = 0;
 
 		for (uint32_t i = 0; i < leg->seg_count; i++)
-			left += *leg->seg[i].area->pv_device == '/' ? leg->seg[i].len_sect : 0;
+			left += is_present(&leg->seg[i]) ? leg->seg[i].len_sect : 0;
 		left += left && !stale_leg_is_marked(mir, leg) ? leg->len_sect : 0;
 		if (left > most) {
 			most = left;
@@ -96,6 +104,7 @@ static void mirror_judge(const struct survey *s, struct rescue_lv *lv, const str
 		current &= ~stale_legs_marked(mir);
 	rollback_judge(mir, &view, &rollback);
 	current &= ~rollback.legs;
+	view.is_diverged |= (view.states.diverged & present) != 0;
 	lv->needs_choice = view.is_diverged && legs_are_several(present);
 	nr = leg_next((present & current) ?: present, 0);
 	lv->copy = &mir->leg[nr];

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Array commands do what they say: for a mirror of another node, for one LUN of a leg that spans
-# two, and beside an array that is still flagged from an earlier outage.
+# two, beside an array that is still flagged from an earlier outage, and after a forced start.
 # long
 # weight: 2
 # rig: --cluster --nodes 2 --two-node --disks 5 --size 100M --token 10000 --module all
@@ -41,6 +41,26 @@ store_is_on data a c || store_is_on data a d
 word_check vg/data new 4 2
 array_restore b
 wait_for 90 "the removal of the LVs" lvs_remove
+aux_vgs_remove
+
+echo "== a newer leg without a log copy outlives a forced start"
+arrays_vg a b c
+on 1 lvcreate -qq -y -m1 --mirrorlog disk -L 4M -n data vg $pv/a $pv/b $pv/c
+word_fill data old 4
+wait_sync vg/data
+array_fail a
+word_fill data new 4
+on 1 lvchange -an vg/data
+array_fail b
+array_restore a
+on 1 cmirrorctl force-activate --yes vg/data $pv/a
+array_restore b
+outage_nodes=1 legs_wait 'current diverged*'
+wait_for 60 "the newer data" on 1 "dd if=$pv/vg-data_mimage_1 count=1 iflag=direct | grep -q new"
+on 1 cmirrorctl leg online --overwrite $pv/b
+outage_nodes=1 legs_wait 'current current*'
+word_check mapper/vg-data_mimage_1 old 4
+wait_for 60 "clean metadata" metadata_is_clean
 aux_vgs_remove
 
 echo "== one LUN of two"

@@ -115,20 +115,31 @@ static void test_restored_joiner(void)
 	   "a restored copy that was joining needs no witness, and no abandoned start counts");
 }
 
-/* The diverged legs after the first is forced. The only log is on a third disk. */
-static uint32_t forced_without_copies(uint32_t live, uint32_t missing)
+/* The diverged legs after a start. Each site has its log copy on a LUN of its own. */
+static uint32_t diverged_after(struct legs_survey survey)
 {
-	static const struct leg_set one_log = { 3, 3, 4, { 10, 11, 20 } };
+	static const struct leg_set apart = { 4, 3, 12, { 10, 11, 20, 21 } };
 	const struct leg_record record = {
-		3, { 10, 11, 20 }, { .gen = 7, .live = live, .current = live, .committed = live } };
-	struct legs_survey survey = { .missing = missing, .force = 1 };
+		4, { 10, 11, 20, 21 }, { .gen = 7, .live = 15, .current = 15, .committed = 15 } };
 	struct legs_choice choice;
 
-	legs_survey_add(&survey, &one_log, 2, &record);
-	CM_ASSERT(!legs_admit(&one_log, &survey, &choice));
-	CM_ASSERT(!legs_first_generation(&one_log, &(struct legs_log_facts){ 0 }, &choice));
-	CM_ASSERT(leg_states_ok(&choice.states, 7));
+	legs_survey_add(&survey, &apart, 2, &record);
+	CM_ASSERT(!legs_admit(&apart, &survey, &choice));
+	CM_ASSERT(!legs_first_generation(&apart, &(struct legs_log_facts){ 0 }, &choice));
+	CM_ASSERT(leg_states_ok(&choice.states, 15));
 	return choice.states.diverged;
+}
+
+static void test_legs_without_record(void)
+{
+	IS_INT(diverged_after((struct legs_survey){ .missing = 10, .force = 1 }), 2,
+	       "after a forced start, a leg without a record is not overwritten");
+	IS_INT(diverged_after((struct legs_survey){ .missing = 8, .force = 1 }), 0,
+	       "unless the administrator has seen it");
+	IS_INT(diverged_after((struct legs_survey){ .missing = 10, .waives_witnesses = true }), 2,
+	       "nor after a waiver");
+	IS_INT(diverged_after((struct legs_survey){ .missing = 10, .waives_witnesses = true,
+						    HEARD }), 0, "unless that was needless");
 }
 
 static const struct {
@@ -159,8 +170,6 @@ int main(void)
 		       "%s", versions[i].name);
 	test_restored_successor();
 	test_restored_joiner();
-	IS_INT(forced_without_copies(6, 2), 2, "a newer leg without a record is not overwritten");
-	IS_INT(forced_without_copies(6, 0), 0, "unless the administrator sees it");
-	IS_INT(forced_without_copies(7, 2), 0, "a needless force changes nothing");
+	test_legs_without_record();
 	return tap_done();
 }

@@ -111,10 +111,10 @@ int job_fail_legs(struct job_run *run)
 		if (is_copy)
 			copy_unmap(lv, &live, run->pv->dev);
 		legs = leg_io_unreadable(&live, legs);
-		/* One by one, a node that has lost all paths would cost the others a leg. */
+		/* As cmirrord does for legs with a log copy: this node may have lost all paths. */
 		if (legs && !is_copy)
-			legs |= leg_io_unreadable(&live, lv->legs.states.current &
-							 lv->legs.set.images & ~legs);
+			legs |= leg_io_unreadable(&live, lv->legs.states.current & ~legs &
+							 ~lv->legs.set.logs);
 		if (record_generation(lv->dm_uuid) == lv->generation)
 			legs_report_failed(&live, legs);
 	}

@@ -24,7 +24,9 @@ uint32_t legs_lost(const struct model_lv *lv)
 	/* The last current leg never fails, but its PV can return on another device too. */
 	if (lv_is_active(lv) && (lv->legs.is_cut_off || lv->reload.failures))
 		return leg_set_all(&lv->legs.set) & ~lv->legs.states.offline;
-	return legs_awaited(lv) & ~lv->failed.reachable;
+	/* These were missing at a forced start, and the administrator needs to read them. */
+	return (lv_is_active(lv) ? lv->legs.states.diverged & ~lv->legs.set.logs : 0) |
+	       (legs_awaited(lv) & ~lv->failed.reachable);
 }
 
 uint32_t legs_in_comparison(const struct model_lv *lv)
