@@ -8,7 +8,7 @@ names=(mirrored-store single-store)
 
 row() { printf '%s\t%s\t%s\tI/Os per s\t%s\t-\t-\n' "$@" >> "$samples"; }
 
-# measure WORKLOAD randwrite|randread DEPTH OFFSET_MIB MIB: each round has its own 8 MiB.
+# measure WORKLOAD randwrite|randread DEPTH OFFSET_MIB MIB [LOOPS]: each round has its own 8 MiB.
 measure() {
 	local round name rate jobs=()
 	for ((round = 0; round < rounds; round++)); do
@@ -18,7 +18,7 @@ measure() {
 		done
 	done
 	on 1 fio --thread --direct=1 --ioengine=libaio --bs=4k --gtod_reduce=1 --minimal \
-		--rw="$2" --iodepth="$3" --size="$5M" "${jobs[@]}" |
+		--rw="$2" --iodepth="$3" --size="$5M" --loops="${6:-1}" "${jobs[@]}" |
 		awk -F '[;:]' '{ print $3, $4, $9 + $50 }' |
 		while read -r round name rate; do row "$round" "$1" "$name" "$rate"; done
 }
@@ -35,7 +35,7 @@ done
 on 1 udevadm control --stop-exec-queue
 measure store-first-write-16 randwrite 16 0 7
 measure store-first-write-1 randwrite 1 7 1
-measure store-write-16 randwrite 16 0 7
-measure store-read-16 randread 16 0 7
+measure store-write-16 randwrite 16 0 7 8
+measure store-read-16 randread 16 0 7 8
 # An invalid snapshot would have made every write fast.
 on 1 cmirrorctl health | grep '3 mirrors in sync, 2 snapshots valid' > /dev/null || die "unhealthy"
