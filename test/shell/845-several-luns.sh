@@ -8,8 +8,17 @@
 . "$RIG_SRC/test/shell/lib/stores.sh"
 pv=/dev/mapper
 
+echo "== a node without the storage"
+arrays_vg a b
+on 2 vgchange -qq --lock-stop vg
+for array in a b; do array_fail $array 2; done
+check_refusal 1 'n2: restore the storage.* -aly' lvcreate -m1 -L 4M -n data vg
+on 1 lvcreate -qq -y -aly -m1 -L 4M -n data vg
+for array in a b; do array_restore $array 2; done
+on 2 'vgchange -qq --lock-start vg && lvchange -ay vg/data'
+legs_wait 'current current'
+
 echo "== leg online, while the array still boots"
-outage_mirror 4M
 mirror guest 4M
 wait_sync vg/guest
 on 2 lvchange -aey vg/guest

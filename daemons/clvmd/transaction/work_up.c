@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/metadata/timed_flush.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
@@ -359,6 +360,9 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 	int r = work_read_mir_cached(w, err);
 
 	up.mir = w->mir;
+	if (r == -ENOENT && w->is_all && !w->is_local_provider && !vg_lockspace_instance(w->vg))
+		cm_err_wrap(err, "restore the storage of this node and run vgchange --lockstart "
+			    "%s there, or leave it out by activating with -aly", w->vg);
 	if (!r)
 		r = check_metadata(w, up.mir, err);
 	if (!r && w->access)
