@@ -83,6 +83,8 @@ static bool is_valid_name(const char *name)
 
 static int domain_add(struct vg_edit *v, const struct domain_change *change)
 {
+	const char *preferred = domain_preferred(v->tags);
+	bool may_rename = preferred && has_pv(v, preferred) && !has_pv(v, change->name);
 	int r = 0;
 
 	if (!is_valid_name(change->name) && !is_declared(v, change->name)) {
@@ -93,6 +95,10 @@ static int domain_add(struct vg_edit *v, const struct domain_change *change)
 	for (size_t i = 0; !r && i < change->pv_count; i++)
 		r = pv_assign(v, change->pv[i], change->name);
 	tag_set(v, v->vg, DOMAIN_TAG, change->name, true);
+	if (may_rename && !has_pv(v, preferred)) {
+		tag_set(v, v->vg, DOMAIN_TAG_PREFERRED, preferred, false);
+		tag_set(v, v->vg, DOMAIN_TAG_PREFERRED, change->name, true);
+	}
 	return r;
 }
 

@@ -55,6 +55,8 @@ void mir_edit_log_unlink(struct mir_edit *e);
 int mir_edit_leg_clone(struct mir_edit *e, struct dm_config_node *lv, uint32_t nr) CM_MUST_CHECK;
 /* mir_wrap.c: @seg becomes the only segment of @lv. */
 void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg);
+/* mir_wrap.c: the segments of @from replace those of @to. */
+void mir_edit_segments_take(struct dm_config_node *to, struct dm_config_node *from);
 /* mir_adopt.c: the name for the mirror's log, or NULL without memory. */
 const char *mir_edit_log_name(struct mir_edit *e);
 /* mir_adopt.c: a mirror with a core log gets the log LV @name. 0 or -ENOMEM. */

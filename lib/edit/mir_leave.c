@@ -42,27 +42,6 @@ static int unlist(struct mir_edit *e, const struct dm_config_node *seg, const ch
 
 /* ---- one leg is left ---- */
 
-static void segments_take(struct dm_config_node *to, struct dm_config_node *from)
-{
-	struct dm_config_node **at = &to->child, *node, *next;
-
-	while (*at)
-		if ((*at)->v)
-			at = &(*at)->sib;
-		else
-			*at = (*at)->sib;
-	for (node = from->child; node; node = next) {
-		next = node->sib;
-		if (node->v)
-			continue;
-		node->sib = NULL;
-		*at = node;
-		at = &node->sib;
-	}
-	mir_edit_child(to, "segment_count", true)->v =
-		mir_edit_child(from, "segment_count", true)->v;
-}
-
 /* @mirror gets the segments of its last image, which goes. */
 static void become_linear(struct mir_edit *e, struct dm_config_node *mirror)
 {
@@ -71,25 +50,24 @@ static void become_linear(struct mir_edit *e, struct dm_config_node *mirror)
 	struct dm_config_node *leg = mir_edit_child(e->lvs, list->v->v.str, false);
 
 	mir_edit_unlink(e, leg);
-	segments_take(mirror, leg);
+	mir_edit_segments_take(mirror, leg);
 }
 
 /* Plain LVM activates a linear LV, and would silently skip it until clvmd clears the marks. */
 static int marks_drop(struct mir_edit *e, struct dm_config_node *lv)
 {
-	int r = 0;
-
-	for (uint32_t i = 0; !r && i < mir_sub_count(e->mir); i++) {
+	for (uint32_t i = 0; i < mir_sub_count(e->mir); i++) {
 		const char *tag = mir_src_join(&e->src, STALE_TAG_LEG, mir_sub_at(e->mir, i)->uuid);
 
-		if (!tag || mir_src_has_word(lv, "tags", tag))
-			r = tag ? mir_edit_word_set(e, lv, "tags", tag, false) : -ENOMEM;
+		if (!tag)
+			return -ENOMEM;
+		mir_edit_tag_drop(lv, tag);
 	}
 	/* With snapshots, the flag may stand for a stale leg of a store. */
-	if (r || e->mir->snapshot_count || !mir_src_has_word(lv, "tags", STALE_TAG_SKIP))
-		return r;
-	return mir_edit_word_set(e, lv, "tags", STALE_TAG_SKIP, false) ?:
-	       mir_edit_word_set(e, lv, "flags", "ACTIVATION_SKIP", false);
+	if (e->mir->snapshot_count || !mir_src_has_word(lv, "tags", STALE_TAG_SKIP))
+		return 0;
+	mir_edit_tag_drop(lv, STALE_TAG_SKIP);
+	return mir_edit_word_set(e, lv, "flags", "ACTIVATION_SKIP", false);
 }
 
 /* ---- copies of a mirrored log; masks are of mir->log_copy ---- */

@@ -100,3 +100,24 @@ int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, ui
 	mir_free(mir);
 	return r;
 }
+
+void mir_edit_segments_take(struct dm_config_node *to, struct dm_config_node *from)
+{
+	struct dm_config_node **at = &to->child, *node, *next;
+
+	while (*at)
+		if ((*at)->v)
+			at = &(*at)->sib;
+		else
+			*at = (*at)->sib;
+	for (node = from->child; node; node = next) {
+		next = node->sib;
+		if (node->v)
+			continue;
+		node->sib = NULL;
+		*at = node;
+		at = &node->sib;
+	}
+	mir_edit_child(to, "segment_count", true)->v =
+		mir_edit_child(from, "segment_count", true)->v;
+}

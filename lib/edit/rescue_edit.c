@@ -19,13 +19,6 @@ static bool is_part_of(const char *sub, const char *lv)
 	       (!strncmp(sub + len, "_mimage", 7) || !strncmp(sub + len, "_mlog", 5));
 }
 
-static void segments_take(struct dm_config_node *lv, const struct dm_config_node *leg)
-{
-	mir_edit_segments_replace(lv, mir_edit_child(leg, "segment1", false));
-	mir_edit_child(lv, "segment_count", true)->v->v.i =
-		dm_config_find_int64(leg->child, "segment_count", 1);
-}
-
 static void lv_flatten(struct mir_edit *e, const struct rescue_lv *lv)
 {
 	struct dm_config_node *node = mir_edit_child(e->lvs, lv->name, false);
@@ -33,8 +26,8 @@ static void lv_flatten(struct mir_edit *e, const struct rescue_lv *lv)
 	bool is_removed = lv->snapshot && !lv->copy;
 
 	if (mir && !mir->is_plain && !is_removed)
-		segments_take(node,
-			      mir_edit_child(e->lvs, (lv->copy ?: lv->remnant)->lv_name, false));
+		mir_edit_segments_take(
+			node, mir_edit_child(e->lvs, (lv->copy ?: lv->remnant)->lv_name, false));
 	for_each_child(other, e->lvs) {
 		const char *store = lv_index_key(other, LV_BY_STORE);
 

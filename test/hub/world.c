@@ -176,7 +176,7 @@ static void reports_find(const char *path, bool is_report)
 
 	reports += is_report;
 	while (file && fgets(line, sizeof(line), file)) {
-		if (!is_report && !strstr(line, "runtime error:"))
+		if (!is_report && !strstr(line, "runtime error:") && !strcasestr(line, "assertion"))
 			continue;
 		reports += !is_report;
 		printf("# %s", line);

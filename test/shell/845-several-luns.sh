@@ -75,6 +75,8 @@ aux_vgs_remove
 echo "== one LUN of two"
 arrays_vg a b c d
 on 1 "cmirrorctl domain vg east $pv/a,$pv/c && cmirrorctl domain vg west $pv/b,$pv/d"
+on 1 'cmirrorctl domain vg --prefer west && cmirrorctl domain vg dc2 @west' | has 'dc2 .*preferred'
+lacks_tag west
 mirror data 100M
 wait_sync vg/data
 array_fail c
