@@ -18,8 +18,13 @@ for array in a b; do array_restore $array 2; done
 on 2 'vgchange -qq --lock-start vg && lvchange -ay vg/data'
 legs_wait 'current current'
 
+echo "== a new mirror where a snapshot was"
+on 1 lvcreate -qq -s -m1 -L 4M -n snap vg/data
+word_fill data old 1
+on 1 lvremove -qq -y vg/snap
+on 1 lvcreate -m1 -L 4M -n guest vg | has 'Wiped 1 signature'
+
 echo "== leg online, while the array still boots"
-mirror guest 4M
 wait_sync vg/guest
 on 2 lvchange -aey vg/guest
 on 1 cmirrorctl leg offline $pv/a

@@ -11,6 +11,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
+#include "lib/device/pv_binding.h"
 #include "lib/edit/rescue_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/report/overview/doc.h"
@@ -87,6 +88,15 @@ static const char *text_choose(const struct rescue *vg, struct cm_errmsg *err)
 	return chosen ? chosen->text : NULL;
 }
 
+static void refusal_warn(const char *pv_uuid, const char *path)
+{
+	struct stat st;
+
+	if (!stat(path, &st) && pv_binding_excludes(pv_uuid, st.st_rdev))
+		(void)fprintf(stderr, "cmirrorctl: %s is left out, because clvmd takes it for a "
+			      "possible clone; read it on a machine outside the cluster\n", path);
+}
+
 static int vg_run(const struct call *call, const char *uuid, const json_t *found, rescue_fn *fn,
 		  struct cm_errmsg *err)
 {
@@ -94,8 +104,10 @@ static int vg_run(const struct call *call, const char *uuid, const json_t *found
 	const char *text;
 	int r = 0;
 
-	DOC_EACH_MEMBER(pv, doc_get(found, "pvs"))
+	DOC_EACH_MEMBER(pv, doc_get(found, "pvs")) {
+		refusal_warn(DOC_KEY(pv), doc_string(pv));
 		r = r ?: metadata_copies_add(&vg.copies, DOC_KEY(pv), doc_string(pv));
+	}
 	(void)metadata_copies_read(&vg.copies);
 	text = text_choose(&vg, err);
 	vg.model = text && !r ? vg_model_parse(text, vg.copies.vg_name, err) : NULL;

@@ -360,7 +360,7 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 	int r = work_read_mir_cached(w, err);
 
 	up.mir = w->mir;
-	if (r == -ENOENT && w->is_all && !w->is_local_provider && !vg_lockspace_instance(w->vg))
+	if (r && !w->pvs && w->is_all && !w->is_local_provider && !vg_lockspace_instance(w->vg))
 		cm_err_wrap(err, "restore the storage of this node and run vgchange --lockstart "
 			    "%s there, or leave it out by activating with -aly", w->vg);
 	if (!r)

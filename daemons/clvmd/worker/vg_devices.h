@@ -13,6 +13,7 @@
 #include "lib/daemon/alarm.h"
 
 #define VG_DEVICES_REMEDY "unmap a copy from this node, or hide it with LVM's filter; " \
+			  "if it is no copy, restore the paths of the other nodes to it; " \
 			  "if the PV has moved there: cmirrorctl accept-pv VG DEVICE"
 
 /* Zero is the default for everything. */

@@ -36,6 +36,8 @@ int wipe_signatures(const char *path, const char *shown, bool is_yes)
 
 	for (char *rest = list; !r && (line = strsep(&rest, "\n")) &&
 	     sscanf(line, "%63s %31s", type, offset) == 2; count++) {
+		if (!strcmp(type, "DM_snapshot_cow"))	/* LVM does not ask about its own */
+			continue;
 		if (is_yes || ask_yes("WARNING: %s signature detected on %s at offset %s. Wipe it",
 				      type, shown, offset))
 			continue;
