@@ -84,6 +84,7 @@ on 1 'cmirrorctl domain vg --prefer west && cmirrorctl domain vg dc2 @west' | ha
 lacks_tag west
 mirror data 100M
 wait_sync vg/data
+on 1 cmirrorctl leg offline $pv/c
 array_fail c
 word_fill data new 100
 mark_wait
@@ -93,3 +94,14 @@ legs_wait 'current current'
 store_is_on data a b d e
 word_check vg/data new 100 2
 check_legs vg/data
+
+echo "== a replacement that stops halfway says so"
+array_fail e
+legs_wait '*failed*'
+array_create c
+array_fail c 2
+check_refusal 1 'run: lvconvert --repair vg/data' cmirrorctl replace vg missing $pv/c
+array_restore c 2
+on 1 'lvconvert -y --repair vg/data && lvchange -ay vg/data'
+legs_wait 'current current'
+word_check vg/data new 100 2

@@ -85,7 +85,7 @@ recover() {
 	[ -z "$dead" ] || arrays_boot "$dead"
 	for n in $dead; do
 		bg_wait "files${fs_writer[n]}" > /dev/null || :
-		wait_for 90 "activation on node $n" on "$n" test -b /dev/vg/data
+		on "$n" vgchange -qq -aay vg
 		fs_mount "$n"
 		gfs2_counts_add "$n"
 		fs_write "$n"

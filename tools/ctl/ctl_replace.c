@@ -11,6 +11,7 @@
 
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
+#include "lib/device/dmdev.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
 #include "tools/ctl/ctl.h"
@@ -20,7 +21,8 @@
 struct replacement {
 	const char *vg;
 	struct words old, new;
-	bool is_confirmed;
+	const struct call *call;
+	bool lacks_leg;			/* of an LV that no longer uses an old PV */
 	struct inventory inventory;
 	unsigned int failures;		/* that have been printed */
 	struct cm_errmsg *err;
@@ -119,7 +121,7 @@ static int new_pvs_add(struct replacement *job)
 			word_add(&command, *word);
 	if (command.count == 2)
 		return 0;
-	if (job->is_confirmed)
+	if (job->call->is_confirmed)
 		word_add(&command, "--yes");
 	return vg_change(job, &command);
 }
@@ -287,8 +289,28 @@ static const struct mir_sub *leg_to_reuse(const struct replacement *job, const s
 	return new_sect < mir->len_sect && new_sect + own_sect >= needed_sect ? leg : NULL;
 }
 
+/* A repair leaves an offline leg alone. This one has lost a PV, so it cannot return. */
+static bool offline_end(struct call call, const struct mir *mir, const struct mir_sub *leg)
+{
+	char name[2 * DMDEV_NAME_BYTES];
+	struct cm_errmsg err;
+	struct leg_view view;
+	int r;
+
+	leg_view_read(mir, &view);
+	if (!(view.states.offline & leg_bit((uint32_t)(leg - mir->leg))))
+		return true;
+	(void)snprintf(name, sizeof(name), "%s/%s", mir->vg_name, leg->lv_name);
+	call.devices = name;
+	call.names = (char *[]){ NULL };
+	r = verb_leg_online(&call, &err);
+	if (r < 0)
+		(void)fprintf(stderr, "cmirrorctl: %s\n", err.text);
+	return !r;
+}
+
 /* After the first command, the alarm redundancy-lost asks for the second. */
-static bool leg_reuse(const struct replacement *job, const struct inventory_mirror *mirror,
+static bool leg_reuse(struct replacement *job, const struct inventory_mirror *mirror,
 		      const struct mir_sub *leg)
 {
 	struct words command = { 5, { "lvconvert", "--repair", "--yes", "--background",
@@ -297,11 +319,19 @@ static bool leg_reuse(const struct replacement *job, const struct inventory_mirr
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (!pv->is_old && !pv->is_new && mir_sub_uses_pv(leg, pv->id.pv_uuid))
 			inventory_device_add(&job->inventory, pv, &command);
-	return command_run(&(struct words){ 4, { "lvconvert", "--repair", "--force",
-						 mirror->name } }) && allocation_run(job, &command);
+	if (!offline_end(*job->call, mirror->mir, leg) ||
+	    !command_run(&(struct words){ 4, { "lvconvert", "--repair", "--force",
+					       mirror->name } }))
+		return false;
+	if (allocation_run(job, &command))
+		return true;
+	(void)fprintf(stderr, "cmirrorctl: %s has no new leg yet. Remove the cause, and run: "
+		      "lvconvert --repair %s\n", mirror->name, mirror->name);
+	job->lacks_leg = true;
+	return false;
 }
 
-static bool leg_replace(const struct replacement *job, const struct inventory_mirror *mirror)
+static bool leg_replace(struct replacement *job, const struct inventory_mirror *mirror)
 {
 	struct words command = { 4, { "lvconvert", "--yes", "--background", mirror->name } };
 	const struct mir_sub *reused = leg_to_reuse(job, mirror->mir);
@@ -336,7 +366,7 @@ static bool needs_sync(const struct replacement *job, const struct mir *mir)
 	       (legs_being_replaced(mir) || (view.legs.set.images & ~view.states.current));
 }
 
-static bool sync_await(const struct replacement *job, const struct inventory_mirror *mirror)
+static bool sync_await(struct replacement *job, const struct inventory_mirror *mirror)
 {
 	(void)job;
 	return command_run(&(struct words){ 2, { "lvconvert", mirror->name } });
@@ -351,7 +381,7 @@ static bool needs_move(const struct replacement *job, const struct mir *mir)
 }
 
 /* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
-static bool leg_move(const struct replacement *job, const struct inventory_mirror *mirror)
+static bool leg_move(struct replacement *job, const struct inventory_mirror *mirror)
 {
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		struct words command = { 3, { "pvmove", "--name", mirror->name } };
@@ -368,11 +398,11 @@ static bool leg_move(const struct replacement *job, const struct inventory_mirro
 struct step {
 	const char *text;
 	bool (*is_needed)(const struct replacement *job, const struct mir *mir);
-	bool (*run)(const struct replacement *job, const struct inventory_mirror *mirror);
+	bool (*run)(struct replacement *job, const struct inventory_mirror *mirror);
 };
 
 /* If this process dies, clvmd completes the copy and ends the activation. */
-static bool mirror_step(const struct replacement *job, const struct step *step,
+static bool mirror_step(struct replacement *job, const struct step *step,
 			const struct inventory_mirror *mirror)
 {
 	const struct mir *mir = mirror->mir;
@@ -468,6 +498,10 @@ static int replacement_run(struct replacement *job)
 		r = live_replace(job);
 	if (!r && !old_count)
 		r = domain_inherit(job);
+	if (!r && job->lacks_leg) {
+		cm_err_set(job->err, "the old PVs are out of use, but an LV lacks its new leg");
+		return -EIO;
+	}
 	if (!r && old_count)
 		printf("%s no longer uses the old PV%s.\n", job->vg, old_count > 1 ? "s" : "");
 	else if (!r)
@@ -477,8 +511,7 @@ static int replacement_run(struct replacement *job)
 
 int verb_replace(const struct call *call, struct cm_errmsg *err)
 {
-	struct replacement job = { .vg = call->names[0], .is_confirmed = call->is_confirmed,
-				   .err = err };
+	struct replacement job = { .vg = call->names[0], .call = call, .err = err };
 	int r;
 
 	if (geteuid() || *job.vg == '-' || strchr(job.vg, '/')) {

@@ -229,6 +229,19 @@ static int text_commit(const struct rescue *vg, const char *text, struct cm_errm
 	return r ?: LVM(NULL, err, "vgchange", LOCAL_CONFIG, "--uuid", name);
 }
 
+/* A PV that was removed in its absence still has the old VG, which now competes for the name. */
+static void outdated_pvs_warn(const struct rescue *vg)
+{
+	json_auto_t *vgs = json_object();
+	struct cm_errmsg ignored;
+
+	if (vgs_scan(vgs, &ignored))
+		return;
+	DOC_EACH_MEMBER(pv, doc_get(doc_get(vgs, vg->copies.vg_uuid), "pvs"))
+		printf("Detach %s first: it holds an outdated VG of the same name.\n",
+		       doc_string(pv));
+}
+
 static int vg_convert(const struct rescue *vg, struct cm_errmsg *err)
 {
 	char *text;
@@ -258,6 +271,8 @@ static int vg_convert(const struct rescue *vg, struct cm_errmsg *err)
 	if (!r)
 		printf("%s is a local VG. To use it: vgchange -ay %s\n", vg->copies.vg_name,
 		       vg->copies.vg_name);
+	if (!r)
+		outdated_pvs_warn(vg);
 	free(text);
 	return r;
 }
