@@ -84,7 +84,7 @@ _cmirrorctl() {
 	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
 		doctor stats log dump health leg force-activate force-metadata region replace \
 		cluster accept-pv accept-risk domain what-if rescue ;;
-	rescue) _cmirror_offer stop convert ;;
+	rescue) _cmirror_offer overlay stop convert ;;
 	region) _cmirror_offer create join leave status ;;
 	'region create'* | 'region join') _filedir ;;
 	region* | domain* | what-if* | rescue*) ;;

@@ -5,8 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/sysinfo.h>
+#include <unistd.h>
 
 #include "lib/activate/activate.h"
+#include "lib/device/memory_disk.h"
 
 #define RETRY_MS 3000U
 
@@ -20,6 +23,11 @@ struct device {
 const char *rescue_dm_name(const struct rescue_lv *lv)
 {
 	return lv->snapshot ? lv->snapshot->dm_name : lv->mir->dm_name;
+}
+
+static uint64_t sectors_of(const struct rescue_lv *lv)
+{
+	return lv->snapshot ? lv->snapshot->len_sect : lv->mir->len_sect;
 }
 
 static int device_find(struct device *device, const struct rescue_lv *lv, const char *layer,
@@ -52,16 +60,18 @@ static int copy_map(const struct rescue_lv *lv, struct mir_dev *dev, struct cm_e
  * An origin in a merge has the contents of that snapshot. dm-snapshot would write a header to a new
  * store even through a read-only device, so an empty one is left out.
  */
-int rescue_map(const struct rescue_lv *lv, struct cm_errmsg *err)
+static int contents_map(const struct rescue_lv *lv, const char *layer, struct mir_dev *dev,
+			struct cm_errmsg *err)
 {
 	const struct rescue_lv *store = lv->snapshot ? lv : lv->merging;
-	uint64_t len_sect = lv->snapshot ? lv->snapshot->len_sect : lv->mir->len_sect, at = 0;
+	uint64_t len_sect = sectors_of(lv), at = 0;
 	struct mir_dev real = { 0, 0 }, cow = { 0, 0 };
 	struct dmdev_target target[2];
 	char params[2][96];
 	struct device device;
-	int r = device_find(&device, lv, "", err) ?: copy_map(lv->origin ?: lv, &real, err);
+	int r = device_find(&device, lv, layer, err) ?: copy_map(lv->origin ?: lv, &real, err);
 
+	*dev = device.info.dev;
 	if (r || device.info.exists)
 		return r;
 	device.create.target = target;
@@ -78,7 +88,37 @@ int rescue_map(const struct rescue_lv *lv, struct cm_errmsg *err)
 		target[device.create.target_count++] =
 			(struct dmdev_target){ at, len_sect - at, "linear", params[1] };
 	if (!r)
-		r = dmdev_create(&device.create, &device.info.dev, err);
+		r = dmdev_create(&device.create, dev, err);
+	dmdev_udev_wait(&device.cookie);
+	return r;
+}
+
+int rescue_map(const struct rescue_lv *lv, struct cm_errmsg *err)
+{
+	return contents_map(lv, "", &(struct mir_dev){ 0, 0 }, err);
+}
+
+/* The memory is taken as it is written, and freed with the last user of the loop device. */
+int rescue_map_overlay(const struct rescue_lv *lv, struct cm_errmsg *err)
+{
+	uint64_t room_bytes = (uint64_t)get_phys_pages() * (uint64_t)getpagesize() / 2;
+	char params[96];
+	struct dmdev_target target = { 0, sectors_of(lv), "snapshot", params };
+	struct memory_disk memory;
+	struct mir_dev contents = { 0, 0 };
+	struct device device;
+	int r = device_find(&device, lv, "", err) ?: contents_map(lv, "-ro", &contents, err);
+
+	r = r ?: memory_disk_open(&memory, room_bytes, err);
+	if (r)
+		return r;
+	(void)snprintf(params, sizeof(params), "%u:%u %s N 8", contents.major, contents.minor,
+		       memory.path);
+	device.create.target = &target;
+	device.create.target_count = 1;
+	device.create.is_read_only = false;
+	r = dmdev_create(&device.create, &device.info.dev, err);
+	memory_disk_close(&memory);
 	dmdev_udev_wait(&device.cookie);
 	return r;
 }

@@ -47,7 +47,7 @@ static int dial(struct cm_errmsg *err)
 			(void)close(fd);
 		cm_err_set(err,
 			   "lvmlockd is not running: start it (systemctl start lvmlockd), then "
-			   "vgchange --lockstart");
+			   "vgchange --lockstart; if it has crashed, reboot that node");
 		return r == -ENOENT ? -ECONNREFUSED : r;
 	}
 	return fd;

@@ -1,11 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # After a power cut, a fresh machine reads each array alone as doc/rescue.md says: with snapshots,
-# a half-done merge and move, log format 1, and a leg that was offline.
+# a half-done merge and move, log format 1, a mounted GFS2, and a leg that was offline.
 # long
 # weight: 2
 # breaks its node
-# rig: --cluster --nodes 1 --disks 4 --size 128M --module all --script-time 900
+# packaged kernel
+# rig: --cluster --nodes 1 --disks 4 --size 192M --module all --script-time 900
 . "$RIG_SRC/test/shell/lib/rescue.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 
@@ -24,6 +25,11 @@ scene_rescued_check() {
 	fails on 1 dd if=/dev/zero of=$pv/rescue-vg-data count=1 oflag=direct
 	on 1 'cmirrorctl rescue stop && ! dmsetup ls | grep rescue && cmirrorctl rescue vg'
 	check_refusal 1 'nothing was changed' cmirrorctl rescue convert vg
+}
+scene_saved_check() {
+	on 1 grep -qx synced /root/saved/file
+	contents_check mapper/rescue-vg-
+	on 1 dd if=/dev/zero of=$pv/rescue-vg-data bs=1M count=4 oflag=direct conv=fsync
 	same "$(cksum "$RIG_DIR"/mem/disk-?)" "$sums" "the disks"
 }
 
@@ -34,6 +40,9 @@ word_fill first old 4
 for lv in data merged moved lagging; do mirror_fill $lv; done
 on 1 "lvcreate -s -m1 -L 5M -n snap vg/data $pv/[ab] && lvcreate -s -L 5M -n bare vg/data $pv/c &&
 	lvcreate -s -m1 -L 5M -n undo vg/merged $pv/[ab] && lvcreate -an -Zn -l1 -n linear vg $pv/a"
+on 1 "lvcreate -y -m1 -L 64M --nosync -n files vg $pv/[ab] &&
+	mkfs.gfs2 -q -K -O -p lock_dlm -t rig:files -j 2 -J 8 -r 32 /dev/vg/files &&
+	mount /dev/vg/files /mnt && echo synced > /mnt/file && sync /mnt/file /mnt"
 mirror_fill idle
 on 1 "lvchange -an vg/idle && lvcreate -s -m1 -L 1M -n unused vg/idle $pv/[ab]"
 on 1 "lvcreate -y -m1 -L 4M -n part vg $pv/a $pv/b && lvextend -L 5M vg/part $pv/a $pv/c"

@@ -291,7 +291,7 @@ static void test_vgs(void)
 {
 	EDIT(PROCESSES, "=lvmlockd", "=x");
 	ANSWERS(LVMLOCKD, 255, "Cannot connect to lvmlockd.\n");
-	finds("!lvmlockd", "lvmlockd does not run");
+	finds("!lvmlockd", "lvmlockd does not run, and a new one cannot take over");
 	ANSWERS(LVMLOCKD, ASK_ABSENT, "lvmlockctl: No such file or directory\n");
 	finds("!lvmlockd", "cannot query lvmlockd: lvmlockctl: No such");
 	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");

@@ -93,6 +93,7 @@ static const struct verb {
 	{"force-metadata", NULL, verb_force_metadata, NAMES_ANY, TAKES(YES)},
 	{"accept-pv", NULL, verb_accept_pv, NAMES_ANY, TAKES(YES)},
 	{"rescue", "stop", verb_rescue_stop, NAMES_NONE, 0},
+	{"rescue", "overlay", verb_rescue_overlay, NAMES_ANY, TAKES(FROM)},
 	{"rescue", "convert", verb_rescue_convert, NAMES_ANY, TAKES(FROM) | TAKES(YES)},
 	{"rescue", NULL, verb_rescue, NAMES_ANY, TAKES(FROM)},
 	{"confirm-off", NULL, verb_confirm_off, NAMES_SOME, 0},
@@ -158,6 +159,7 @@ static const char help[] =
 	"  accept-pv VG DEVICE       declare that a PV has moved to the LUN of DEVICE\n"
 	"        [--yes]\n"
 	"  rescue [VG [--from PV]]   without a cluster: map the LVs read-only\n"
+	"  rescue overlay [VG]       the same, but keep writes in memory\n"
 	"  rescue stop               remove those devices\n"
 	"  rescue convert VG         make what remains of it a writable local VG\n"
 	"        [--from PV] [--yes]\n"

@@ -170,19 +170,21 @@ static void lv_print(const struct rescue *vg, const struct rescue_lv *lv)
 }
 
 /* The devices of an earlier run may be of other legs. */
-static int vg_map(const struct rescue *vg, struct cm_errmsg *err)
+static int lvs_map(const struct rescue *vg, bool has_overlay, struct cm_errmsg *err)
 {
 	int r = rescue_unmap(vg->copies.vg_uuid, err);
 	struct cm_errmsg why;
 
-	if (r)
+	if (r) {
+		cm_err_wrap(err, "unmount the devices of the earlier run, and repeat the command");
 		return r;
+	}
 	cm_err_set(err, "some LVs are not mapped");
 	for (const struct rescue_lv *lv = vg->lvs; lv; lv = lv->next) {
 		lv_print(vg, lv);
 		if (!has_device(lv))
 			continue;
-		if (rescue_map(lv, &why)) {
+		if (has_overlay ? rescue_map_overlay(lv, &why) : rescue_map(lv, &why)) {
 			printf("  not mapped: %s\n", why.text);
 			r = -EIO;
 		} else {
@@ -191,6 +193,18 @@ static int vg_map(const struct rescue *vg, struct cm_errmsg *err)
 		}
 	}
 	return r;
+}
+
+static int vg_map(const struct rescue *vg, struct cm_errmsg *err)
+{
+	return lvs_map(vg, false, err);
+}
+
+static int vg_overlay(const struct rescue *vg, struct cm_errmsg *err)
+{
+	printf("Writes to the devices of %s stay in memory, and will be lost.\n",
+	       vg->copies.vg_name);
+	return lvs_map(vg, true, err);
 }
 
 static bool is_in_use(const struct rescue *vg)
@@ -280,6 +294,11 @@ static int vg_convert(const struct rescue *vg, struct cm_errmsg *err)
 int verb_rescue(const struct call *call, struct cm_errmsg *err)
 {
 	return vgs_run(call, vg_map, err);
+}
+
+int verb_rescue_overlay(const struct call *call, struct cm_errmsg *err)
+{
+	return vgs_run(call, vg_overlay, err);
 }
 
 int verb_rescue_stop(const struct call *call, struct cm_errmsg *err)

@@ -73,6 +73,17 @@ static void lockspace_judge(struct judge *j, const char *vg)
 			      "quorum and fencing", vg);
 }
 
+static bool has_crashed(struct judge *j)
+{
+	if (!fact_is_got(j->facts, SOURCE_PROCESSES) || judge_process(j, "lvmlockd") ||
+	    fact_is_got(j->facts, SOURCE_LVMLOCKD))
+		return false;
+	FACT_EACH(space, j->facts, SOURCE_LOCKSPACES, "lockspace")
+		if (!strncmp(object_get(space, "lockspace"), "lvm_", 4))
+			return true;
+	return false;
+}
+
 void check_lvmlockd(struct judge *j)
 {
 	static const struct daemon lvmlockd = {
@@ -82,7 +93,14 @@ void check_lvmlockd(struct judge *j)
 	};
 	struct names started = { .count = 0 };
 
-	if (!judge_needs_cluster(j) || !judge_daemon(j, &lvmlockd))
+	if (!judge_needs_cluster(j))
+		return;
+	if (has_crashed(j)) {
+		judge_problem(j, "lvmlockd does not run, and a new one cannot take over its locks\n"
+			      "stop what uses shared LVs here, and reboot this node");
+		return;
+	}
+	if (!judge_daemon(j, &lvmlockd))
 		return;
 	FACT_EACH(vg, j->facts, SOURCE_VGS, "LVM2_VG_NAME")
 		if (!strcmp(object_get(vg, "LVM2_VG_LOCK_TYPE"), "dlm"))
