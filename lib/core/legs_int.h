@@ -57,7 +57,6 @@ struct legs_member {
 struct legs_tests {
 	uint32_t wanted;	/* legs whose test write has yet to start */
 	uint32_t passed;	/* since this member's last error */
-	int error[LEGS_MAX];	/* of those that have ended while others run */
 	uint64_t asked_view;
 	/* The last LEG_POLL */
 	uint64_t view, since_ms;

@@ -74,17 +74,6 @@ static void result_send(struct cml *log, uint16_t leg, int result)
 	cmn_send(log->cmn, log, &msg);
 }
 
-/* All at once: a node that has lost every path must not make the cluster drop one leg. */
-static void errors_raise(struct cml *log)
-{
-	struct legs_tests *tests = &log->legs.run.tests;
-
-	for_each_leg(nr, legs_testable(log))
-		if (tests->error[nr])
-			legs_error(log, leg_bit(nr), tests->error[nr]);
-	memset(tests->error, 0, sizeof(tests->error));
-}
-
 void legs_test_done(struct cml *log, uint32_t nr, int result)
 {
 	struct legs_tests *tests = &log->legs.run.tests;
@@ -95,11 +84,11 @@ void legs_test_done(struct cml *log, uint32_t nr, int result)
 		return;
 	if (result || !*cause)
 		*cause = (uint8_t)(result ? leg_cause_of(result) : LEG_CAUSE_REJECTED);
-	tests->error[nr] = result;
-	tests->passed |= result ? 0 : leg_bit(nr);
 	result_send(log, (uint16_t)leg_bit(nr), result);
-	if (!(tests->wanted & ~log->legs.run.member.errors) && !legs_tests_may_add_error(log))
-		errors_raise(log);
+	if (result)
+		legs_error(log, leg_bit(nr), result);
+	else
+		tests->passed |= leg_bit(nr);
 }
 
 void legs_poll_ask(struct cml *log)

@@ -12,7 +12,7 @@
 
 #define ALL		(~0u)
 #define SEEDS		1760u
-#define RARE_SEED	14519u	/* a node yields just as its own site wins */
+#define RARE_SEED	14527u	/* a node yields just as its own site wins */
 #define PROGRESS_MS	40000u
 #define PROMPT_MS	90u	/* some messages and test writes, but no timeout */
 
@@ -429,6 +429,24 @@ static void chain_split(void)
 	expect(!(world.node[1].table[1].legs.current & 1), "I28", "an unreached source is rebuilt");
 }
 
+/* Mirror 1 is on node 0 alone, which prefers its own site. */
+static void lone_shape(void)
+{
+	world.mirror[1].nodes = 1;
+	world.node[0].preferred = world.node[0].site + 1;
+}
+
+/* No other mirror has an error, whose report would wake this one. */
+static void lone_report(void)
+{
+	const struct table *table = &world.node[0].table[1];
+
+	fault_set(ALL, 2, leg_bit(world.node[0].site), -EIO);
+	writes_check(1, 2, "I30");
+	expect(table->report_ms <= table->error_ms + PROMPT_MS, "I30",
+	       "the loss of a LUN is reported without delay");
+}
+
 static void older_node_shape(void)
 {
 	world.node[draw_of(world.nodes)].proto_max = 4;
@@ -574,6 +592,7 @@ static const struct scenario {
 	{ "guests: the loss of one node's paths", path_loss, guests_shape },
 	{ "guests: fencing by reservation", guest_fencing, two_guests_shape },
 	{ "the loss of all paths of one node", all_paths_loss, NULL },
+	{ "a loss that only another mirror's members can confirm", lone_report, lone_shape },
 };
 
 static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_traced)
@@ -603,7 +622,7 @@ int main(int argc, char **argv)
 	static const struct {
 		uint64_t seed;
 		size_t scenario;
-	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 } };
+	} rare[] = { { RARE_SEED, 14 }, { 4848, 3 }, { 3236, 16 }, { 1327, 16 } };
 	unsigned int runs[CM_ARRAY_COUNT(scenarios)] = { 0 };
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
