@@ -24,5 +24,5 @@ on 2 lvchange -an vg/data
 boot 1
 
 echo "== a healthy lvmlockd keeps its lockspaces"
-on 2 '/usr/local/libexec/cmirror/leave-lockspaces && test -d /sys/kernel/dlm/lvm_vg'
+on 2 '/usr/local/libexec/cmirror/leave-lockspaces && ls -d /sys/kernel/dlm/lvm_{vg,global}'
 nobody_fenced
