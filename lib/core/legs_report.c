@@ -77,9 +77,9 @@ static bool blocks_a_join(const struct cml *log)
 static bool awaits_kept_leg(const struct cml *log, uint32_t failing)
 {
 	uint32_t current = legs_states(log)->current & log->legs.set.images;
-	uint32_t kept = current & ~failing;
+	uint32_t kept = current & ~failing & legs_testable(log);
 
-	if (kept == current || (kept & (log->legs.run.tests.passed | ~legs_testable(log))) ||
+	if (!failing || !kept || (kept & log->legs.run.tests.passed) ||
 	    log->leave.step != CML_LEAVE_NONE)
 		return false;
 	/* A test may never start, if writes that wait for this report have all buffers. */
@@ -167,6 +167,16 @@ static bool report_try(struct cml *log, uint32_t legs)
 	return false;
 }
 
+/* The same in protocol 4, which has no poll to tell a move of the error. */
+static bool fail_try(struct cml *log, uint32_t legs)
+{
+	if (!log->legs.run.are_equal &&
+	    awaits_kept_leg(log, legs_failing(&log->legs.set, legs_states(log), legs)))
+		return false;
+	legs_change_send(log, WIRE_LEG_FAIL, legs);
+	return true;
+}
+
 void legs_report(struct cml *log)
 {
 	struct legs_member *member = &log->legs.run.member;
@@ -174,9 +184,7 @@ void legs_report(struct cml *log)
 
 	if (!(legs & ~member->refused) || member->report_view == log->cmn->view_nr)
 		return;
-	if (!domains_are_spoken(log->cmn))
-		legs_change_send(log, WIRE_LEG_FAIL, legs);
-	else if (!report_try(log, legs))
+	if (!(domains_are_spoken(log->cmn) ? report_try(log, legs) : fail_try(log, legs)))
 		return;
 	member->report_view = log->cmn->view_nr;
 	member->yielded_ms = 0;

@@ -234,7 +234,7 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 		return LEG_REFUSAL_NONE;
 	if (survey->waives_witnesses &&
 	    (!survey->witnesses.is_complete || survey->witnesses.is_blank))
-		choice->diverged = missing_unrecorded(set, survey) & legs_written(states);
+		choice->diverged = missing_unrecorded(set, survey);
 	return witnesses_require(survey, choice);
 }
 

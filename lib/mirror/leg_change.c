@@ -175,6 +175,8 @@ int leg_change_check(const struct mir *mir, const struct leg_view *view,
 	if (change->needs_records && leg_view_down(view) && mir->log_count > 1 &&
 	    (kept & ~view->legs.set.logs))
 		return refuse(&check, leg_view_down(view), "not every leg has a log copy");
+	/* Those that only a forced start has set aside, and that are still gone, are lost. */
+	leaving &= ~(states->diverged & ~view->legs.set.logs & leg_subs_missing(mir));
 	if (change->is_repair && !change->is_replace && (leaving & states->offline))
 		return refuse(&check, leaving & states->offline, "a repair does not remove it");
 	return legs_are_several(kept) ? remainder_check(&check, change) : 0;

@@ -75,6 +75,14 @@ on 1 cmirrorctl leg online --overwrite $pv/b
 outage_nodes=1 legs_wait 'current current*'
 word_check mapper/vg-data_mimage_1 old 4
 wait_for 60 "clean metadata" metadata_is_clean
+
+echo "== a repair removes such a leg if it stays away"
+on 1 lvchange -an vg/data
+array_fail b
+on 1 cmirrorctl force-activate --yes vg/data $pv/a
+outage_nodes=1 legs_wait 'current diverged*'
+on 1 'lvconvert --repair --force vg/data && vgreduce --removemissing vg'
+word_check vg/data old 4
 aux_vgs_remove
 
 echo "== one LUN of two"

@@ -593,6 +593,7 @@ static const struct scenario {
 	{ "guests: fencing by reservation", guest_fencing, two_guests_shape },
 	{ "the loss of all paths of one node", all_paths_loss, NULL },
 	{ "a loss that only another mirror's members can confirm", lone_report, lone_shape },
+	{ "the loss of all paths of one node, in protocol 4", all_paths_loss, older_node_shape },
 };
 
 static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_traced)

@@ -298,7 +298,7 @@ static bool offline_end(struct call call, const struct mir *mir, const struct mi
 	int r;
 
 	leg_view_read(mir, &view);
-	if (!(view.states.offline & leg_bit((uint32_t)(leg - mir->leg))))
+	if (!(view.states.offline & ~view.states.diverged & leg_bit((uint32_t)(leg - mir->leg))))
 		return true;
 	(void)snprintf(name, sizeof(name), "%s/%s", mir->vg_name, leg->lv_name);
 	call.devices = name;
