@@ -77,7 +77,7 @@ static bool stays_maximal(const struct vg_lv *lv, const struct opts *opts)
 	if (model && !mir_any_from_tree(model->tree, lv->vg, lv->origin, &mir, &ignored))
 		snapshot = mir_snapshot_find(mir, lv->lv);
 	is_maximal = snapshot && snapshot->store.len_sect >=
-				 snap_full_store_sect(snapshot->chunk_sect, snapshot->len_sect);
+				 snap_full_store_sect(snapshot->chunk_sect, mir->len_sect);
 	mir_free(mir);
 	if (is_maximal)
 		(void)printf("  Snapshot %s/%s already has its maximum size.\n", lv->vg, lv->lv);
