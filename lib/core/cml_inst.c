@@ -327,13 +327,15 @@ static bool is_lent_to_another(const struct cml *log, const struct cml_inst *ins
 /*
  * Not before it is known what the last table has left in the slot. The module takes its marks for
  * durable. One that runs already does so anyway, and the module has written them itself.
+ * A write of ours that only clears marks could still land on those that the module sets.
  */
 static bool may_start(const struct cml *log, const struct cml_inst *inst)
 {
 	return inst->is_replay ||
 	       (!is_lent_to_another(log, inst) && log->slot_ready && !cml_keep_misleads(log) &&
 		legs_table_may_start(log, inst) &&
-		(inst->client != WIRE_CLIENT_KMOD || cml_slot_is_durable(log)));
+		(inst->client != WIRE_CLIENT_KMOD ||
+		 (cml_slot_is_durable(log) && !cml_io_has(log, CML_IO_SLOT))));
 }
 
 void cml_inst_started(struct cml *log)
