@@ -27,7 +27,8 @@ on 2 lvchange -an vg/data
 on 1 lvresize -l +100%ORIGIN -f /dev/vg/before
 on 2 lvresize -L 8M -f /dev/vg/data
 on 1 lvresize -l +100%ORIGIN -f /dev/vg/before
-[ "$(get_lv 1 vg/before lv_size)" = 12.00 ] || die "the store has not grown with its origin"
+on 1 lvs --units m -o lv_size vg/before | has ' 12.00m' ||
+	die "the store has not grown with its origin"
 for lv in before data away idle; do on 1 lvrename /dev/vg/$lv /dev/vg/${lv}2; done
 check_refusal 1 'already exists' lvrename vg/data2 idle2
 check_inactive vg/data2 "1 2"
