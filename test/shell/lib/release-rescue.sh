@@ -30,7 +30,7 @@ for left in a b; do
 	writers_check 1 $pv/rescue-vg-data
 	if ! is_first_release; then
 		word_check mapper/rescue-vg-origin new 4
-		for lv in on$left moved; do word_check mapper/rescue-vg-$lv old 4; done
+		for lv in on$left moved; do word_check "mapper/rescue-vg-$lv" old 4; done
 		[ $left = b ] || grep -q '^vg/merged: stale' "$RIG_DIR/listed"
 		[ $left = a ] || word_check mapper/rescue-vg-merged old 4
 	fi
