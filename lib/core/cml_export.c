@@ -231,12 +231,7 @@ static bool is_worth_waiting(const struct cml *log)
  */
 static bool may_land(const struct cml *log)
 {
-	uint32_t i;
-
-	for (i = 0; i < CML_IO_MAX; i++)
-		if (log->io[i].is_used && log->io[i].kind == CML_IO_SLOT)
-			return true;
-	return false;
+	return cml_io_has(log, CML_IO_SLOT);
 }
 
 /* Without a seal, the next start would keep only the first leg current. */
