@@ -552,11 +552,11 @@ static void scatter(struct kt *kt, uint32_t offset, uint64_t batches)
 {
 	int64_t end_ms = kt_now_ms() + LONG_MS;
 
-	do {
-		for (uint32_t window = 0; window < 12; window++)
-			if (!kt_put(8 * window + offset, 1))
-				kt_die(MIRROR, "a write has failed");
-	} while (kt_look(kt)->stats.clear_batches < batches && kt_now_ms() < end_ms);
+	/* A whole pass after the last batch would leave no idle bit for the next one. */
+	for (uint32_t i = 0; i < 12 || (kt_look(kt)->stats.clear_batches < batches &&
+					kt_now_ms() < end_ms); i++)
+		if (!kt_put(8 * (i % 12) + offset, 1))
+			kt_die(MIRROR, "a write has failed");
 }
 
 static void test_scattered(struct kt *kt)
