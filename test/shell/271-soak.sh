@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # rig: --script-time 3000
 # Random faults under load, one after the other, for CM_SOAK_S seconds (120), from a seed that is
 # printed (CM_SEED): nodes, daemons, network, legs and log fail, with and without a joiner.
