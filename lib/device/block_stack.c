@@ -3,6 +3,7 @@
 
 #include <glob.h>
 #include <limits.h>
+#include <linux/dm-ioctl.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <string.h>
@@ -105,6 +106,28 @@ bool block_stack_has_lv(dev_t dev)
 			   !strcmp(prefix, "LVM-");
 	globfree(&above);
 	return is_found;
+}
+
+/* The walk names its first device by number, so that one never matches. */
+static bool drops_flushes(const char *path, const void *except)
+{
+	const char *name = basename(path);
+	char text[DM_UUID_LEN];
+
+	if (cm_sysfs_number("/sys/block/%s/ro", name) ||
+	    !cm_sysfs_line(text, sizeof(text), "/sys/block/%s/queue/write_cache", name) ||
+	    strcmp(text, "write through") != 0)
+		return false;
+	(void)cm_sysfs_line(text, sizeof(text), "/sys/block/%s/dm/uuid", name);
+	return !except || strncmp(text, except, strlen(except)) != 0;
+}
+
+bool block_stack_drops_flushes(dev_t dev, const char *except)
+{
+	char dir[BLOCK_PATH_BYTES];
+
+	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+	return any_above(dir, drops_flushes, except);
 }
 
 void block_path(dev_t dev, char path[BLOCK_PATH_BYTES])

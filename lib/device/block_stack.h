@@ -16,6 +16,11 @@ bool block_stack_is_scanned(const char *dir, const struct device_filter *filter)
 bool block_stack_has_system(const char *dir);
 /* Is an LV or sub-LV mapped directly onto @dev? */
 bool block_stack_has_lv(dev_t dev);
+/*
+ * Is there a writable map above @dev that claims to have no write cache? It ignores those whose
+ * UUID begins with @except, which may be NULL.
+ */
+bool block_stack_drops_flushes(dev_t dev, const char *except);
 
 #define BLOCK_PATH_BYTES 64U
 /* The node of @dev in /dev, or "[unknown]". */

@@ -171,6 +171,8 @@ int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t
  * and resumes it, so neither a signal nor the death of the caller leaves it suspended. 0 or -EIO.
  */
 int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same with a copy of its live table, which gives a hidden device new queue limits. */
+int dmdev_swap_same(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Throw the inactive table away. */
 int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 

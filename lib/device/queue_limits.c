@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
 
 #include "base/sysfs.h"
 
@@ -25,6 +26,14 @@ uint32_t queue_sector_bytes(struct mir_dev dev)
 	return (uint32_t)attribute_read(dev, "logical_block_size", text);
 }
 
+bool queue_has_cache(dev_t dev)
+{
+	char text[TEXT_BYTES];
+
+	(void)attribute_read((struct mir_dev){ major(dev), minor(dev) }, "write_cache", text);
+	return !strcmp(text, "write back");
+}
+
 struct queue_limits queue_limits_read(struct mir_dev dev)
 {
 	struct queue_limits limits = { .sector_bytes = queue_sector_bytes(dev) };
@@ -33,8 +42,7 @@ struct queue_limits queue_limits_read(struct mir_dev dev)
 	limits.has_fua = attribute_read(dev, "fua", text);
 	limits.has_discard = attribute_read(dev, "discard_max_hw_bytes", text);
 	limits.has_write_zeroes = attribute_read(dev, "write_zeroes_max_bytes", text);
-	(void)attribute_read(dev, "write_cache", text);
-	limits.has_cache = !strcmp(text, "write back");
+	limits.has_cache = queue_has_cache(makedev(dev.major, dev.minor));
 	return limits;
 }
 

@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #include "lib/device/device_id.h"
 
@@ -21,9 +22,10 @@ struct queue_limits {
 	bool has_cache, has_fua, has_discard, has_write_zeroes;
 };
 
-/* All zero if the device does not exist. Both functions read only sysfs. */
+/* All zero if the device does not exist. These functions read only sysfs. */
 struct queue_limits queue_limits_read(struct mir_dev dev);
 uint32_t queue_sector_bytes(struct mir_dev dev);
+bool queue_has_cache(dev_t dev);
 
 /*
  * Does a device with @live need a new table to get @wanted? A needless flush does no harm, and

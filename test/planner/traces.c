@@ -416,6 +416,11 @@ static void snapshots(void)
 	jobs[JOB_QUEUE_LIMITS].result = -EIO;
 	mirror->generation++;
 	STARTS(QUEUE_LIMITS, 110, "100 103.1 106.2", "until it succeeds");
+
+	begin(1);
+	STARTS(QUEUE_LIMITS, 10, "", "not while the PVs stay as they are");
+	model_lv_find(&node.model, "0")->vg->cache_gains++;
+	STARTS(QUEUE_LIMITS, 100, "10", "once after a PV has gained a write cache");
 }
 
 static void local_stores(void)

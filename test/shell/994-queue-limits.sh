@@ -71,6 +71,13 @@ if [ "$(get_status 1 client)" = kmod ]; then
 	on 1 lvremove -qq -ff vg/data
 fi
 
+echo "== no write cache below a map that would drop the flushes"
+on 1 "lvcreate -qq -y -asy -L4M -n data vg $a &&
+	dmsetup create above --table '0 8192 linear /dev/vg/data 0'"
+check_refusal 1 'would drop its flushes' pvmove -i1 -n data $a $b
+check_refusal 1 'would drop its flushes' lvconvert -y --type mirror -m1 vg/data $a $b
+on 1 "dmsetup remove --retry above && pvmove -qq -i1 -n data $a $b && lvremove -qq -ff vg/data"
+
 echo "== legs with different sector sizes"
 on 1 lvcreate -qq -y -m1 -aey -L4M -n data vg $b $c
 wait_sync vg/data

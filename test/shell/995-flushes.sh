@@ -32,7 +32,7 @@ store_is_erased() {
 	cmp -s -n 4096 -i $((array_offset * 512 + (1 << 20))):0 "$RIG_DIR/mem/disk-e" /dev/zero
 }
 claims_cache() {
-	on 1 "grep -q back /sys/block/\$(basename \$(realpath /dev/vg/$1))/queue/write_cache"
+	on 1 "grep -q back /sys/block/\$(basename \$(realpath $pv/vg-$1))/queue/write_cache"
 }
 caches_set() {
 	local array
@@ -64,6 +64,7 @@ section_commands() {
 	expect vgreduce arrays_are_clean a e
 	on 1 vgextend -qq vg $pv/e
 	expect vgextend arrays_are_clean a e
+	commits plain-lvextend lvm.plain lvextend -l3 vg/plain $pv/b
 	commits lvrename lvrename vg/plain data
 	commits pvchange pvchange --addtag tag $pv/b
 	commits lvremove lvremove -y vg/data
@@ -158,6 +159,7 @@ section_snapshot() {
 
 # The targets of the module pass flushes on, even if no device below them has a cache yet.
 section_cache() {
+	local lv
 	[ "$(get_status 1 client)" = kmod ] || return 0
 	caches_set through
 	mirror_create -aey --nosync
@@ -165,6 +167,11 @@ section_cache() {
 	on 1 "lvcreate -qq -y -asy -l1 -n plain vg $pv/b && lvcreate -qq -s -l1 vg/plain $pv/c"
 	expect origin-cache claims_cache plain
 	caches_set back
+	for lv in data_mimage_{0,1} data_mlog plain-real lvol0-cow; do
+		expect "gained-by-$lv" wait_for 20 "the reload of $lv" claims_cache "$lv"
+	done
+	data_sync data first 0
+	expect flush-after-gain arrays_are_clean b c
 }
 
 section_store() {

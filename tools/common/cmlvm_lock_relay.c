@@ -188,7 +188,7 @@ static char *vg_lock(const struct lock_relay *relay, struct worker_client *check
 	reply = relay->reuses_extents && value_is(request, "mode", "ex") ?
 		lock_for_reuse(relay, vg, request) : forward(relay, request);
 	if (!relay->may_commit) {
-		if (!relay->is_plain && is_granted(reply) && value_is(request, "mode", "ex"))
+		if (is_granted(reply) && value_is(request, "mode", "ex"))
 			(void)snprintf(unflushed_vg, sizeof(unflushed_vg), "%s", vg);
 		return reply;
 	}

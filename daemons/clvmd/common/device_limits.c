@@ -53,7 +53,11 @@ static bool entry_refuses(const struct entry *e, const struct device_use *use,
 		cm_err_set(err, "%s: %s has %" PRIu64 "-byte sectors, which would increase the "
 			   "sector size of the active LV and make smaller I/O fail. Name PVs that "
 			   "have the sector size of the LV", e->node, e->path, e->value);
-	else if (!strcmp(e->kind, "cache") && !use->is_log)
+	else if (!strcmp(e->kind, "cache") && e->value && !use->is_log && !use->is_store)
+		cm_err_set(err, "%s: %s has a write cache, and a map on top of the LV would drop "
+			   "its flushes. Close that map first, or turn the cache off", e->node,
+			   e->path);
+	else if (!strcmp(e->kind, "cache") && !e->value && !use->is_log)
 		cm_err_set(err, "%s: %s has a write cache, which the LV cannot flush while a "
 			   "snapshot is being merged into it. Retry after the merge", e->node,
 			   e->path);

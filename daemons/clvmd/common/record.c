@@ -418,3 +418,15 @@ bool record_table_is_locked(const char *dm_uuid)
 		(void)close(fd);
 	return fd == -EAGAIN;
 }
+
+/* Under the lock, because a reload that is already running would remove the marker. */
+void record_reload_request(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+	int fd = record_lock_table(dm_uuid, &ignored);
+
+	if (!record_reload_is_due(dm_uuid, NULL))
+		record_reload_set(dm_uuid, "");
+	if (fd >= 0)
+		(void)close(fd);
+}

@@ -108,6 +108,8 @@ bool record_table_is_locked(const char *dm_uuid);
 
 /* DM_UUID.reload marks an unfinished reload (reload.h), with its last error. NULL removes it. */
 void record_reload_set(const char *dm_uuid, const char *error);
+/* Sets the marker for a caller that does not hold the lock of the table. */
+void record_reload_request(const char *dm_uuid);
 /* @error may be NULL. */
 bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error);
 

@@ -37,8 +37,8 @@ job_fn job_mirror_stores;	/* the end of job_finish(), in jobs_snapshots.c */
 job_fn job_eviction;						/* jobs_eviction.c */
 job_fn job_shared_vgs;						/* jobs_lvm.c */
 job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */
-job_fn job_queue_limits;
 job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
+job_fn job_queue_limits;					/* jobs_limits.c */
 job_fn job_plain_lvm;						/* jobs_plain_lvm.c */
 job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */
 job_fn job_heal, job_end_heal, job_stale_alarms;		/* jobs_healing.c */

@@ -300,18 +300,6 @@ int job_reachable(struct job_run *run)
 
 /* ---- LVM finds them elsewhere ---- */
 
-/* Under the lock, because a reload that is already running would remove the marker. */
-static void reload_request(const char *dm_uuid)
-{
-	struct cm_errmsg ignored;
-	int fd = record_lock_table(dm_uuid, &ignored);
-
-	if (!record_reload_is_due(dm_uuid, NULL))
-		record_reload_set(dm_uuid, "");
-	if (fd >= 0)
-		(void)close(fd);
-}
-
 /* dm-mirror gets a new table when the leg rejoins, but the module would keep its old limits. */
 static int image_relocate(const struct model_lv *lv, struct act *act, uint32_t nr,
 			  struct cm_errmsg *err)
@@ -336,7 +324,7 @@ static int image_relocate(const struct model_lv *lv, struct act *act, uint32_t n
 	if (lv->uses_module && after.sector_bytes <= mirror.sector_bytes &&
 	    (after.has_discard != before.has_discard ||
 	     after.has_write_zeroes != before.has_write_zeroes))
-		reload_request(lv->dm_uuid);
+		record_reload_request(lv->dm_uuid);
 	return 0;
 }
 

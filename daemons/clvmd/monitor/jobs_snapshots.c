@@ -9,7 +9,6 @@
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
-#include "daemons/clvmd/kinds/snapshot_limits.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/kinds/snapshot_store.h"
 #include "daemons/clvmd/monitor/jobs.h"
@@ -304,27 +303,5 @@ int job_relock(struct job_run *run)
 	r = origin_lock_take(record, &err);
 	if (r)
 		run->note = err;
-	return r;
-}
-
-int job_queue_limits(struct job_run *run)
-{
-	const struct record *record = &run->lv->record;
-	struct cm_errmsg err;
-	int r, fd;
-
-	if (!stack_limits_are_outdated(record->dm_uuid))
-		return 0;
-	fd = record_lock(record->dm_uuid, 0);
-	if (fd < 0 || record_is_changing(record) ||
-	    record_generation(record->dm_uuid) != run->lv->generation)
-		return -EAGAIN;
-	r = work_protect(&err);
-	if (!r)
-		r = stack_limits_update(record->dm_uuid, &run->cookie, &err);
-	(void)close(fd);	/* before the wait for udev */
-	if (r)
-		cm_err_set(&run->note, "cannot update the queue limits of %s/%s, retrying: %s",
-			   record->vg, record->lv, err.text);
 	return r;
 }

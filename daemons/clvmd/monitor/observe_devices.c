@@ -13,13 +13,16 @@
 #include "daemons/clvmd/monitor/observe.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/data_device.h"
+#include "lib/device/block_stack.h"
 #include "lib/device/dm_events.h"
 #include "lib/device/multipath.h"
 #include "lib/device/pv_binding.h"
+#include "lib/device/queue_limits.h"
 #include "lib/mirror/extent_map.h"
 
 #define UEVENT_GROUP_KERNEL	1
 #define RELOAD_YIELD_TICKS	4U
+#define CACHE_TICKS		2U
 #define LIST_GAP_MS		1000U
 #define PV_MIN_SECT		1024U
 
@@ -152,6 +155,23 @@ static void tables_read(struct model_lv *lv)
 	if (!lv->has_leg_states && live.has_log)
 		extent_map_each_device(live.log, area_note,
 				       &(struct sub_lv){ lv, 0, MODEL_PLAIN_LOG });
+}
+
+/* The rescan of a SCSI disk raises no uevent for this. */
+static void caches_read(struct model *model)
+{
+	struct model_vg *vg;
+	struct model_pv *pv;
+
+	dm_list_iterate_items(vg, &model->vgs) {
+		dm_list_iterate_items(pv, &vg->pvs) {
+			bool had_cache = pv->has_cache;
+
+			pv->has_cache = pv->dev && queue_has_cache(pv->dev);
+			vg->cache_gains += pv->has_cache && !had_cache &&
+					   block_stack_drops_flushes(pv->dev, NULL);
+		}
+	}
 }
 
 /* ---- multipath maps ---- */
@@ -296,6 +316,8 @@ void observe_devices(struct observer *observer)
 		device_changed(model, 0);
 	}
 	failing_maps_read(model);
+	if (observer->ticks % CACHE_TICKS == 0)
+		caches_read(model);
 	/* Writers wait for the reloads, which should not share the processor with this. */
 	dm_list_iterate_items(job, &model->running)
 		is_reloading |= job->kind == JOB_RELOAD && dm_list_empty(&model->maps) &&

@@ -41,6 +41,7 @@ struct model_vg {
 	uint64_t last_stop, last_unsynced_stop;	/* values of model->stops */
 	struct job search, metadata, marks, finish, witness;
 	bool has_leftovers;	/* of commands, for the finish job */
+	uint64_t cache_gains;	/* how often a PV has gained a write cache below running tables */
 };
 
 /* A PV that LVM lists, a device below an active mirror, or usually both. */
@@ -49,6 +50,7 @@ struct model_pv {
 	struct model_vg *vg;
 	dev_t dev;			/* the last known one; 0 = none */
 	uint32_t area_count;
+	bool has_cache;
 	/* From LVM */
 	char uuid[MODEL_UUID_BYTES];	/* "" = it is not listed */
 	bool is_missing;

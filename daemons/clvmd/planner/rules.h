@@ -27,6 +27,7 @@ const struct lvm_settings *plan_settings(struct plan *plan);
 /* rules_tables.c */
 void rule_reload(struct plan *plan, struct model_lv *lv);
 void rule_cleanup(struct plan *plan, struct model_lv *lv);
+void rule_queue_limits(struct plan *plan, struct model_lv *lv);
 void rule_refresh(struct plan *plan, struct model_lv *lv);
 void rule_errors(struct plan *plan);
 void rule_format(struct plan *plan);

@@ -57,11 +57,6 @@ void rule_origin(struct plan *plan, struct model_lv *lv)
 {
 	if (!lv_is_active(lv) || !lv->is_origin || lv->is_changing)
 		return;
-	/* Each of these may have given the data device another table. */
-	(void)job_follow(&plan->schedule, &lv->queue_limits,
-			 hash_add(hash_add(lv->generation, lv->legs.states.current),
-				  lv->reload.ended_ms + lv->refresh.ended_ms),
-			 (struct cadence){ 0, REPEAT_MS, NEVER });
 	if (lv->is_lock_outdated)
 		(void)job_start_at(&plan->schedule, &lv->relock, lv->relock.ended_ms + REPEAT_MS);
 	/* Metadata from before our own last change would lack a new snapshot too. */

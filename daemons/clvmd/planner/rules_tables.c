@@ -10,6 +10,7 @@
 #define REFRESH_MS		2000U
 #define REFRESH_MAX_MS		30000U
 #define REFRESH_QUIET_MS	10000U	/* without a wish for another, the last one has helped */
+#define LIMITS_GAP_MS		3000U
 #define FORMAT_MS		10000U
 #define HEAL_MS			10000U
 #define HEAL_MAX_MS		600000U
@@ -32,6 +33,19 @@ void rule_reload(struct plan *plan, struct model_lv *lv)
 		return;
 	if (job_start_at(&plan->schedule, job, is_repeated ? job->started_ms + RELOAD_RETRY_MS : 0))
 		job->input = input;
+}
+
+void rule_queue_limits(struct plan *plan, struct model_lv *lv)
+{
+	uint64_t input = lv->vg->cache_gains;
+
+	/* Each of these may have given the data device another table. */
+	if (lv->is_origin)
+		input += hash_add(hash_add(lv->generation, lv->legs.states.current),
+				  lv->reload.ended_ms + lv->refresh.ended_ms);
+	if (input && lv_is_active(lv) && !lv->is_changing)
+		(void)job_follow(&plan->schedule, &lv->queue_limits, input,
+				 (struct cadence){ 0, LIMITS_GAP_MS, NEVER });
 }
 
 /* lvm lvchange -an removes the legs in the table, but finds neither other legs nor log copies. */

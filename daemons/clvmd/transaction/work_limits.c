@@ -10,6 +10,7 @@
 
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/device_limits.h"
+#include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
 #include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_here.h"
@@ -33,6 +34,31 @@ static bool has_fixed_limits(const struct work *w)
 	       !strcmp(type, "snapshot-merge");
 }
 
+static bool sub_has_cache(const struct mir_sub *sub)
+{
+	struct stat st;
+
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		for (uint32_t i = 0; i < seg->area_count; i++)
+			if (!stat(seg->area[i].pv_device, &st) && queue_has_cache(st.st_rdev))
+				return true;
+	return false;
+}
+
+/* We cannot reload a map such as dm-crypt. If the LV has a cache already, a refusal is no help. */
+static bool has_fixed_holder(const struct work *w, struct mir_dev lv)
+{
+	char own_vg[sizeof("LVM-") + 32];
+
+	(void)snprintf(own_vg, sizeof(own_vg), "%.36s", w->dm_uuid);
+	if (!block_stack_drops_flushes(makedev(lv.major, lv.minor), own_vg))
+		return false;
+	for (uint32_t i = 0; i < w->mir->leg_count; i++)
+		if (sub_has_cache(&w->mir->leg[i]))
+			return false;
+	return true;
+}
+
 static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t value)
 {
 	work_say(WORK_LINE_DEVICE "%s %s %" PRIu64 " %.255s", kind, pv->uuid, value,
@@ -42,7 +68,8 @@ static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t val
 void work_limits_report(const struct work *w, struct mir_dev lv)
 {
 	const struct queue_limits own = queue_limits_read(lv);
-	bool drops_flushes = !own.has_cache && has_fixed_limits(w);
+	bool has_holder = has_fixed_holder(w, lv);
+	bool drops_flushes = has_holder || (!own.has_cache && has_fixed_limits(w));
 
 	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
 	for (uint32_t i = 0; i < w->pvs->count; i++) {
@@ -60,7 +87,7 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 		if (disk.sector_bytes > own.sector_bytes)
 			entry_say("sector", pv, disk.sector_bytes);
 		if (disk.has_cache && drops_flushes)
-			entry_say("cache", pv, 0);
+			entry_say("cache", pv, has_holder);
 		if (attr_read(st.st_rdev, "ro"))
 			entry_say("read-only", pv, 0);
 	}
@@ -84,7 +111,7 @@ static bool has_sub(const struct mir *mir, const struct mir_sub *sub)
 	return false;
 }
 
-static int sub_check(const struct work *w, const struct mir_sub *sub, bool is_log,
+static int sub_check(const struct work *w, const struct mir_sub *sub, struct device_use use,
 		     struct cm_errmsg *err)
 {
 	int r = 0;
@@ -93,12 +120,9 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, bool is_lo
 		return 0;
 	for (const struct mir_seg *seg = sub->seg; !r && seg < sub->seg + sub->seg_count; seg++) {
 		for (uint32_t i = 0; !r && i < seg->area_count; i++) {
-			struct device_use use = {
-				.pv_uuid = seg->area[i].pv_uuid, .path = seg->area[i].pv_device,
-				.end_sect = seg->area[i].off_sect + seg->len_sect / seg->area_count,
-				.is_log = is_log,
-			};
-
+			use.pv_uuid = seg->area[i].pv_uuid;
+			use.path = seg->area[i].pv_device;
+			use.end_sect = seg->area[i].off_sect + seg->len_sect / seg->area_count;
 			r = use_check(w, &use, err);
 		}
 	}
@@ -110,12 +134,13 @@ int work_limits_check(const struct work *w, const struct mir *next, struct cm_er
 	int r = 0;
 
 	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
-		r = sub_check(w, mir_sub_at(next, i), i >= next->leg_count, err);
+		r = sub_check(w, mir_sub_at(next, i),
+			      (struct device_use){ .is_log = i >= next->leg_count }, err);
 	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
 		for_each_store_sub(sub, &next->snapshot[i])
 			if (!r && !mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid) &&
 			    (!next->snapshot[i].mirror || mir_sub_is_complete(sub)))
-				r = sub_check(w, sub, false, err);
+				r = sub_check(w, sub, (struct device_use){ .is_store = true }, err);
 	return r;
 }
 
