@@ -36,6 +36,24 @@ for pair in cd dc; do
 	on 1 lvchange -y -asy vg/data
 done
 
+for mode in sy n; do
+	echo "== the array of an unmirrored snapshot fails during its merge: -a$mode"
+	on 1 lvcreate -s -L 4M -n snap vg/data $pv/b
+	sum=$(half_sum_of snap)
+	scatter data
+	on 1 lvchange -y -a$mode vg/data
+	array_slow d 200
+	on 1 lvconvert --merge -b vg/snap
+	array_fail b
+	is_merging data || [ $mode = n ] || die "the merge has ended before the fault"
+	array_restore d
+	on 1 timeout 200 lvchange -y -asy vg/data
+	same "$(half_sum_of data)" "$sum" "the origin"
+	array_restore b
+	all_healed
+	is_gone snap
+done
+
 echo "== all arrays fail for longer than snapshot_store_wait"
 for array in c d; do array_fail $array; done
 bg 2 writer dd if=/dev/zero of=/dev/vg/data bs=4k seek=2000 count=1 oflag=direct status=none

@@ -27,6 +27,7 @@
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define STATUS_TIMEOUT_S 10
@@ -183,6 +184,8 @@ static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const 
 		.kind = "snapshot", .action = action,
 	};
 
+	if (!origin->is_merging && store_mirror_for_merge(lv, &origin->lv, opts) != STOCK_OK)
+		return STOCK_FAILED;
 	(void)snprintf(action, sizeof(action), "merge %s", lv->lv);
 	if (edit_commit(&origin->lv, opts, change) || origin_read(lv, opts, origin) != STOCK_OK)
 		return STOCK_FAILED;
@@ -279,17 +282,20 @@ static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
 			  const struct opts *opts)
 {
 	bool is_ours = origin->lv.is_cow_origin && inactive_is_ours(lv, opts);
-	struct lv_check check = { .lv = &origin->lv, .opts = opts, .keeps_lock = is_ours };
+	struct lv_check check = { .lv = &origin->lv, .opts = opts, .keeps_lock = true };
 	int code;
 
 	if (origin_refuses(origin, opts, DO_MERGE_PLAIN) ||
-	    lv_check_refuses(&check, DO_CHANGE_INACTIVE))
+	    lv_refuses(&origin->lv, opts, DO_CHANGE_INACTIVE))
 		return STOCK_FAILED;
 	if (!is_ours)
 		return plain_merge(lv, opts);
 	code = test_run(lv, opts);
-	if (code == STOCK_OK)
-		code = metadata_edit(lv->vg, opts, merge_flag_set, lv);
+	if (code == STOCK_OK && !origin->is_merging)
+		code = store_mirror_for_merge(lv, &origin->lv, opts);
+	if (code == STOCK_OK)	/* the conversion could not have run under that lock */
+		code = lv_check_refuses(&check, DO_CHANGE_INACTIVE) ? STOCK_FAILED :
+		       metadata_edit(lv->vg, opts, merge_flag_set, lv);
 	if (code == STOCK_OK)
 		(void)printf("  Merging of snapshot %s/%s will occur on next activation of %s.\n",
 			     lv->vg, lv->lv, origin->name);

@@ -10,6 +10,8 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/metadata_room.h"
 #include "lib/metadata/store_layer.h"
+#include "lib/mirror/leg_view.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -107,6 +109,54 @@ int store_unmirror(const char *vg, const char *name, const struct opts *opts)
 		(void)fprintf(stderr, "  " POLICY_SNAPSHOT_WARNING " To mirror it again: lvconvert "
 			      "-m1 %s/%s\n", vg, name);
 	return code;
+}
+
+static bool is_redundant(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct mir *mir = lv->is_mirror && !lv->is_moving_plain ? mir_read(lv, lv->lv, opts) : NULL;
+	struct leg_view view;
+
+	if (!mir)
+		return false;
+	leg_view_read(mir, &view);
+	mir_free(mir);
+	return __builtin_popcount(view.legs.set.images & ~view.unreadable &
+				  ~leg_view_down(&view)) > 1;
+}
+
+static bool is_rebuilding(const struct mir *mir)
+{
+	struct leg_view view;
+
+	leg_view_read(mir, &view);
+	return view.states.gen && (view.legs.set.images & view.states.live & ~view.states.current);
+}
+
+int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *origin,
+			   const struct opts *opts)
+{
+	struct mir *mir = mir_read(snapshot, snapshot->lv, opts);
+	const char *vg = snapshot->vg, *name = snapshot->lv;
+	bool is_linear = mir && mir->is_plain;
+	bool needs_copy = mir && !mir_tags_have(mir->tag, POLICY_TAG_EXEMPT) &&
+			  (is_linear || is_rebuilding(mir));
+	int code;
+
+	mir_free(mir);
+	if (!needs_copy || opts_has(opts, "test") || !is_redundant(origin, opts))
+		return STOCK_OK;
+	(void)printf("  Mirroring snapshot %s/%s for the merge.\n", vg, name);
+	(void)fflush(stdout);
+	code = act_self(vg, name, opts, "lvconvert", "-qq", "--yes",
+			is_linear ? "--mirrors=1" : NULL);
+	if (interrupts_seen()) {
+		(void)fprintf(stderr, "  Interrupted: %s/%s is not merged.\n", vg, name);
+		return STOCK_FAILED;
+	}
+	if (code != STOCK_OK)
+		(void)fprintf(stderr, "  WARNING: %s/%s is not mirrored, so %s/%s depends on its "
+			      "array until the merge ends.\n", vg, name, vg, origin->lv);
+	return STOCK_OK;
 }
 
 static int reprint(const void *with_layers, const char *text, char **edited, struct cm_errmsg *err)

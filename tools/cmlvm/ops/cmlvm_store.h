@@ -25,4 +25,11 @@ int store_unmirror(const char *vg, const char *name, const struct opts *opts);
  */
 int stores_run_flat(const struct opts *opts, size_t vg_count);
 
+/*
+ * During a merge, data of @origin exists only in the store. If the origin is redundant, this
+ * therefore mirrors the store and waits for the copy, or warns. It fails only if interrupted.
+ */
+int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *origin,
+			   const struct opts *opts);
+
 #endif
