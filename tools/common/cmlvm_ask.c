@@ -4,7 +4,10 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
+
+#define BLANKS " \t\r\n"
 
 static bool is_quiet;
 static int output_fd = STDERR_FILENO;
@@ -45,6 +48,15 @@ static bool answer_read(char *line, size_t size)
 	return len != 0;
 }
 
+/* A whole word is checked, because the line may be other input of the calling script. */
+static bool answer_is(const char *line, const char *word)
+{
+	const char *start = line + strspn(line, BLANKS);
+	size_t len = strcspn(start, BLANKS);
+
+	return len && !strncasecmp(start, word, len) && !start[len + strspn(start + len, BLANKS)];
+}
+
 bool ask_yes(const char *fmt, ...)
 {
 	char line[64];
@@ -59,9 +71,9 @@ bool ask_yes(const char *fmt, ...)
 			dprintf(output_fd, "[n]\n");
 			return false;
 		}
-		if (line[0] == 'y' || line[0] == 'Y')
+		if (answer_is(line, "yes"))
 			return true;
-		if (line[0] == 'n' || line[0] == 'N')
+		if (answer_is(line, "no"))
 			return false;
 	}
 }
