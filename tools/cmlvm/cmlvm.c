@@ -11,6 +11,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_plain.h"
 #include "lib/metadata/transaction.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_streams.h"
@@ -60,6 +61,7 @@ int main(int argc, char **argv)
 	if (argc < 1)
 		return STOCK_INVALID;
 	lvm_plain_set_inherited();
+	signals_init();
 	streams_adopt();
 	if (argc > 1 && !strcmp(argv[0], LVM_PLAIN_NAME))
 		return stock_exec_plain(argv);

@@ -12,6 +12,20 @@ static void interrupt_note(int signum)
 	is_interrupted = 1;
 }
 
+/* Unlike SIG_IGN, a handler does not pass on to other programs. */
+static void pipe_note(int signum)
+{
+	(void)signum;
+}
+
+void signals_init(void)
+{
+	struct sigaction action = { .sa_handler = pipe_note, .sa_flags = SA_RESTART };
+
+	sigaction(SIGPIPE, &action, NULL);
+	signal(SIGCHLD, SIG_DFL);
+}
+
 void interrupts_defer(void)
 {
 	struct sigaction action = { .sa_handler = interrupt_note, .sa_flags = SA_RESTART };

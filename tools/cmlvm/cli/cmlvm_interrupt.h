@@ -16,4 +16,7 @@ void interrupts_defer(void);
 /* Has one come since? */
 bool interrupts_seen(void);
 
+/* Neither a closed pipe nor an ignored SIGCHLD may stop a command halfway. */
+void signals_init(void);
+
 #endif
