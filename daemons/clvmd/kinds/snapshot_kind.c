@@ -73,7 +73,8 @@ static int check(struct work *w, bool is_exclusive, struct cm_errmsg *err)
 	int r = is_exclusive ? 0 : shared_check(mir, err);
 
 	if (!r && mir->merging && mir->is_read_only) {
-		cm_err_set(err, "%s/%s cannot be read-only during a merge", w->vg, w->lv);
+		cm_err_set(err, "%s/%s cannot be read-only during a merge: lvchange -prw %s/%s",
+			   w->vg, w->lv, w->vg, w->lv);
 		return -EROFS;
 	}
 	if (!r)

@@ -28,6 +28,8 @@ static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
 	int code;
 
 	args_add(&words, "lvremove");
+	if (lv->is_snapshot && !lv->is_active_here && !opts_has(opts, "lockopt"))
+		args_add(&words, "--lockopt=skiplv");	/* snapshot_remove() holds that lock */
 	opts_emit_without(opts, "select verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);

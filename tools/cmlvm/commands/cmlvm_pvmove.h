@@ -19,6 +19,7 @@ struct move_job {
 	struct args create;		/* the lvcreate of the new extents; empty if resumed */
 	uint64_t extent_count;
 	bool was_activated;		/* by this command */
+	int lease;			/* of that activation */
 	enum { MOVE_PLANNED, MOVE_RUNNING, MOVE_FINISHED, MOVE_FAILED } state;
 	double fraction;		/* of the copy that is done */
 	unsigned int refusals;		/* of its finish */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "lib/daemon/temporary.h"
 #include "lib/edit/move_edit.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -41,7 +42,8 @@ static int step_run(const struct move_job *job, const char *action, const struct
 
 static int activate(struct move_job *job, const struct opts *opts)
 {
-	int code = job->lv.is_active_here ? STOCK_OK : join_permanently(&job->lv, opts);
+	int code = job->lv.is_active_here ? STOCK_OK :
+					    join_permanently(&job->lv, opts, &job->lease);
 
 	job->was_activated |= !job->lv.is_active_here && code == STOCK_OK;
 	job->lv.is_active_here = code == STOCK_OK;
@@ -235,12 +237,13 @@ int move_job_abort(struct move_job *job, const struct opts *opts)
 
 int move_job_close(struct move_job *job, const struct opts *opts)
 {
+	bool is_unused = job->was_activated && temporary_lease_end(job->lease);
 	int code = STOCK_OK;
 
-	if (job->was_activated && job->state == MOVE_RUNNING)
+	if (is_unused && job->state == MOVE_RUNNING)
 		(void)printf("  %s/%s was activated on this node for the move, and stays active.\n",
 			     job->lv.vg, job->lv.lv);
-	else if (job->was_activated)
+	else if (is_unused)
 		code = join_leave(&job->lv, opts);
 	mir_free(job->mir);
 	args_free(&job->create);

@@ -24,20 +24,44 @@ static struct {
 	bool is_temporary;	/* clvmd would end this activation by itself */
 } joined;
 
-int join_permanently(const struct vg_lv *lv, const struct opts *opts)
+static int permanent_begin(const struct vg_lv *lv, bool is_exclusive, const struct opts *opts,
+			   int *lease)
 {
-	/* Without the module, only an exclusive origin can have snapshots. */
-	bool is_exclusive = lv->is_cow_origin && access(MODULE_DIR, F_OK);
-	struct origin origin;
-
-	if (lv->is_store)
-		return origin_read(lv, opts, &origin) ?: join_permanently(&origin.lv, opts);
-	if (!lv->is_mirror && !lv->is_cow_origin)
+	if (!lv->is_mirror && !lv->is_cow_origin) {
+		*lease = temporary_lease(lv->dm_uuid);
 		return act_stock("lvchange", "-Kasy", lv, opts);
+	}
+	/* Without the module, only an exclusive origin can have snapshots. */
+	is_exclusive |= lv->is_cow_origin && access(MODULE_DIR, F_OK);
 	if (clvmd_activate(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, CLVMD_READ_WRITE,
 			   "degraded"))
 		return STOCK_FAILED;
+	*lease = temporary_lease(lv->dm_uuid);	/* clvmd takes us for a user, who breaks it */
 	return STOCK_OK;
+}
+
+int join_permanently(const struct vg_lv *lv, const struct opts *opts, int *lease)
+{
+	struct origin origin = { .lv = *lv };
+
+	if (lv->is_store && origin_read(lv, opts, &origin))
+		return STOCK_FAILED;
+	return permanent_begin(&origin.lv, false, opts, lease);
+}
+
+static int until_end(const struct vg_lv *lv, bool is_exclusive, const struct opts *opts)
+{
+	interrupts_defer();
+	if (permanent_begin(lv, is_exclusive, opts, &joined.lease) != STOCK_OK)
+		return STOCK_FAILED;
+	joined.lv = *lv;
+	joined.is_temporary = false;
+	return STOCK_OK;
+}
+
+int join_exclusively(const struct vg_lv *lv, const struct opts *opts)
+{
+	return vg_lv_mode_here(lv) == VG_LV_INACTIVE ? until_end(lv, true, opts) : STOCK_OK;
 }
 
 int join_leave(const struct vg_lv *lv, const struct opts *opts)
@@ -86,17 +110,7 @@ int join_begin(const struct vg_lv *lv, const struct opts *opts)
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
-	interrupts_defer();
-	joined.lease = temporary_lease(origin.lv.dm_uuid);
-	if (join_permanently(&origin.lv, opts) != STOCK_OK)
-		return STOCK_FAILED;
-	if (origin.lv.is_mirror || origin.lv.is_cow_origin) {	/* clvmd took us for a user */
-		(void)close(joined.lease);
-		joined.lease = temporary_lease(origin.lv.dm_uuid);
-	}
-	joined.lv = origin.lv;
-	joined.is_temporary = false;
-	return STOCK_OK;
+	return until_end(&origin.lv, false, opts);
 }
 
 bool join_is_allowed(const struct opts *opts)

@@ -12,6 +12,8 @@
 
 /* For a snapshot, its origin. Does nothing if that is active here. Returns an exit code. */
 int join_begin(const struct vg_lv *lv, const struct opts *opts);
+/* For an origin or mirror that cannot be shared. It stays active if the command is killed. */
+int join_exclusively(const struct vg_lv *lv, const struct opts *opts);
 
 /*
  * The same without a message, for an inactive mirror with a log on disk. False if the options or
@@ -23,8 +25,8 @@ bool join_is_allowed(const struct opts *opts);
 /* Ends any such activation. Returns @code, or an exit code if that was STOCK_OK and this fails. */
 int join_end(const struct opts *opts, int code);
 
-/* Likewise, but the LV stays active if the command ends first. */
-int join_permanently(const struct vg_lv *lv, const struct opts *opts);
+/* The LV stays active until join_leave(), for which temporary_lease_end(*lease) must hold. */
+int join_permanently(const struct vg_lv *lv, const struct opts *opts, int *lease);
 int join_leave(const struct vg_lv *lv, const struct opts *opts);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/ops/cmlvm_run.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "lib/activate/former_mirror.h"
@@ -8,6 +9,7 @@
 #include "lib/daemon/temporary.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/common/cmlvm_worker.h"
 
 /* Stock lvm has words for an activation given twice, or one that does not exist. */
 static bool is_bad_activation(const struct opts *opts)
@@ -36,14 +38,31 @@ static void former_mirrors_mark(const char *command, const struct opts *opts, st
 				       former_mirror_is_noted(FORMER_MIRROR_DIR, lv->dm_uuid);
 }
 
-/* clvmd does not see plain LVM activate an LV that another command has joined. */
-static void leases_break(const struct vg_lvs *lvs, const struct opts *opts)
+/* A repair has just made the LV linear, and plain LVM would silently skip it. */
+static void stale_skip_clear(const struct vg_lv *lv)
+{
+	struct worker_client worker;
+	struct cm_errmsg err;
+
+	if (worker_client_start(&worker, "marks", lv->vg, NULL, &err))
+		fprintf(stderr, "  WARNING: %s/%s may need -K: %s.\n", lv->vg, lv->lv, err.text);
+	worker_client_end(&worker);
+}
+
+static void plain_activations_prepare(const struct vg_lvs *lvs, const struct opts *opts)
 {
 	const char *mode = opts_has(opts, "test") ? NULL : opts_value(opts, "activate");
 
-	for (size_t i = 0; mode && strchr(mode, 'y') && i < lvs->count; i++)
-		if (lvs->lv[i].lock == VG_LOCK_DLM && !vg_lv_is_ours(&lvs->lv[i]))
-			temporary_lease_break(lvs->lv[i].dm_uuid);
+	for (size_t i = 0; mode && strchr(mode, 'y') && i < lvs->count; i++) {
+		const struct vg_lv *lv = &lvs->lv[i];
+
+		if (lv->lock != VG_LOCK_DLM || vg_lv_is_ours(lv))
+			continue;
+		/* clvmd does not see plain LVM activate an LV that another command has joined. */
+		temporary_lease_break(lv->dm_uuid);
+		if (lv->has_stale_skip)
+			stale_skip_clear(lv);
+	}
 }
 
 static int run_found(const struct run_command *command, struct opts *opts, char **argv)
@@ -54,7 +73,7 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	int code;
 
 	former_mirrors_mark(argv[0], opts, &lvs);
-	leases_break(&lvs, opts);
+	plain_activations_prepare(&lvs, opts);
 	if (command->is_refused && command->is_refused(&lvs, opts)) {
 		code = STOCK_FAILED;
 	} else if (!vg_lvs_hold_ours(&lvs) ||

@@ -202,6 +202,7 @@ static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)
 
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts)
 {
+	struct lv_check check = { .lv = lv, .opts = opts, .keeps_lock = lv->is_snapshot };
 	struct vg_lv snapshot = *lv;
 	struct opts one = *opts;
 
@@ -211,7 +212,7 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 		return STOCK_OK;
 	/* LVM removes the snapshots before it asks for the lock of their origin. */
 	if (!change_is_live(lv))
-		return inactive_check(lv, opts) != SNAPSHOT_PASS ||
+		return lv_check_refuses(&check, DO_CHANGE_INACTIVE) ||
 		       (opts_count(opts, "force") < 2 && lv_refuses(lv, opts, DO_DROP_STORE)) ?
 		       STOCK_FAILED : SNAPSHOT_PASS;
 	if (!lv->is_snapshot)

@@ -5,6 +5,7 @@
  * LVM's own command needs the origin's exclusive lock, even with --test. So clvmd has LVM allocate
  * an ordinary LV, and makes that the store by editing the metadata.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/format/snap_size.h"
 #include "lib/metadata/mir.h"
@@ -33,6 +35,7 @@
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define DEFAULT_CHUNK_BYTES 4096u
+#define STATUS_TIMEOUT_S 10
 #define STORE_OPTIONS "addtag alloc contiguous permission readahead setactivationskip " \
 		      "setautoactivation stripes stripesize metadataprofile profile persistent " \
 		      "major minor"
@@ -273,7 +276,7 @@ static int commit(const struct creation *c)
 	int r;
 
 	if (c->legs && newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
-		return STOCK_FAILED;
+		return -EINVAL;
 	(void)snprintf(temporary, sizeof(temporary), "%s" MIR_NEW_COW "0", c->origin.lv.lv);
 	store_command(c, temporary, &make);
 	opts_emit_only(c->opts, OPTS_BUT_CONFIG, &make);
@@ -285,22 +288,47 @@ static int commit(const struct creation *c)
 	});
 	args_free(&named);
 	args_free(&make);
+	return r;
+}
+
+/* A temporary activation is shared, so that a guest can start meanwhile on any node. */
+static bool needs_exclusive(const struct creation *c)
+{
+	struct cm_errmsg ignored;
+
+	return (c->origin.lv.is_mirror || c->origin.lv.is_cow_origin) &&
+	       (access(MODULE_DIR, F_OK) || opts_has_any(c->opts, "major minor persistent") ||
+		ctl_client_call(CSNAPD_SOCKET, "status", STATUS_TIMEOUT_S, NULL, NULL, &ignored));
+}
+
+/* Sets *may_collide if it has failed without creating anything, perhaps because of the name. */
+static int create(struct creation *c, bool is_active, bool *may_collide)
+{
+	int r, code = plan(c) ?: size_choose(c) ?: test_run(c);
+
+	*may_collide = code != STOCK_OK;
+	if (code != STOCK_OK || opts_has(c->opts, "test"))
+		return code;
+	if (!is_active && needs_exclusive(c) && join_exclusively(&c->origin.lv, c->opts))
+		return STOCK_FAILED;
+	r = commit(c);
+	*may_collide = r == -EEXIST;
 	return r ? STOCK_FAILED : STOCK_OK;
 }
 
-/* clvmd adds a snapshot only to an LV that it runs. */
-static int commit_activated(const struct creation *c)
+/* Another node can take a default name before the VG is locked. */
+static int create_with_free_name(struct creation *c, const struct vg_lv *lv, bool is_active)
 {
-	int code, down;
+	for (;;) {
+		unsigned long tried = c->origin.next_lvol;
+		bool may_collide;
+		int code = create(c, is_active, &may_collide);
 
-	if (!c->origin.lv.is_mirror && !c->origin.lv.is_cow_origin)
-		return commit(c);	/* which joins it */
-	interrupts_defer();
-	if (clvmd_activate(&c->origin.lv, CLVMD_EXCLUSIVE, CLVMD_READ_WRITE, "degraded"))
-		return STOCK_FAILED;
-	code = commit(c);
-	down = join_leave(&c->origin.lv, c->opts);
-	return code != STOCK_OK ? code : down;
+		args_free(&c->pvs);
+		if (!may_collide || opts_has(c->opts, "name") || interrupts_seen() ||
+		    origin_read(lv, c->opts, &c->origin) || c->origin.next_lvol == tried)
+			return code;
+	}
 }
 
 /* Plain LVM rejects -m for a snapshot, so the option leaves the command. */
@@ -402,15 +430,8 @@ int snapshot_create(struct opts *opts)
 	if (!is_active && c.origin.is_merging) /* refused there; an activation would merge */
 		return SNAPSHOT_PASS;
 	if (code == STOCK_OK)
-		code = plan(&c);
-	if (code == STOCK_OK)
-		code = size_choose(&c);
-	if (code == STOCK_OK)
-		code = test_run(&c);
-	if (code == STOCK_OK && !opts_has(opts, "test"))
-		code = is_active ? commit(&c) : commit_activated(&c);
+		code = create_with_free_name(&c, &lv, is_active);
 	if (code == STOCK_OK)
 		(void)printf("  Logical volume \"%s\" created.\n", c.lv.lv);
-	args_free(&c.pvs);
 	return code;
 }

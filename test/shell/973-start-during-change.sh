@@ -1,0 +1,63 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A guest can start during a command on its stopped disk, and a script's habits do no harm.
+# long
+# rig: --cluster --nodes 2 --two-node --disks 3 --size 96M --token 10000 --module all
+. "$RIG_SRC/test/shell/lib/stores.sh"
+
+pv=/dev/mapper
+await_device='until [ -e /dev/vg/data ]; do kill -0 $! || exit; sleep 0.05; done'
+
+arrays_vg a b c
+on 1 lvcreate -qq -y -m1 -aly -L4M -n data vg $pv/{a,b}
+word_fill data old 4
+wait_sync vg/data
+
+echo "== only a whole answer confirms"
+for line in yesterday 'yes please' yum; do fails on 1 "echo '$line' | lvremove vg/data"; done
+on 1 env --ignore-signal=CHLD lvchange --test --addtag tag vg/data
+
+for command in 'lvcreate -s -m1 -L4M -n snap vg/data' "pvmove -i1 -n data $pv/b $pv/c"; do
+	echo "== a start during $command"
+	on 1 "udevadm settle; lvchange -an vg/data; $command & $await_device
+		lvchange -aly vg/data && wait \$!"
+	word_check vg/data old 4
+done
+
+echo "== the removal of a snapshot keeps its origin locked"
+on 1 'udevadm settle; lvchange -an vg/data'
+array_slow a 2000
+bg 1 remover lvremove -y vg/snap
+wait_for 30 "the lock of the VG" on 1 'lvmlockctl -i | grep "^LK VG ex"'
+on 1 lvmlockctl -i | has '^LK LV ex'
+array_restore a
+bg_wait remover
+is_gone snap
+
+echo "== a killed lvcreate -s leaves the disk to the other nodes"
+on 1 "lvcreate -s -m1 -L4M -n killed vg/data & $await_device; kill -9 \$!"
+wait_for 30 "the activation" on 2 lvchange -aly vg/data
+wait_for 90 "the end of the command's activation" on 1 test ! -e /dev/vg/data
+
+echo "== two nodes choose a name at once"
+on 1 lvchange -aly vg/data
+on_all lvcreate -s -L4M vg/data
+on 1 lvs vg/lvol0 vg/lvol1
+
+echo "== a delayed merge says how to go on"
+on 1 'lvchange -aey vg/data && lvconvert --merge vg/lvol0 < /dev/vg/data'
+check_refusal 1 'lvchange --refresh' lvextend -L8M vg/lvol0
+check_refusal 1 'lvchange --refresh' lvcreate -s -L4M vg/data
+on 1 lvchange --refresh vg/data
+wait_for 60 "the merge" is_gone lvol0
+
+echo "== a closed pipe stops no removal"
+on 1 lvcreate -qq -y -m1 -L4M -n other vg
+on 1 "printf ' Y\nyes\n' | lvremove vg/lvol1 vg/other | :"
+for lv in lvol1 other; do is_gone $lv; done
+
+echo "== the marks of a former mirror do not keep it from starting"
+on 1 'lvcreate -qq -an -Zn -ky --addtag cmirror_skip -L4M -n repaired vg &&
+	lvchange -ay vg/repaired && test -b /dev/vg/repaired'
+lvs_remove
+arrays_remove
