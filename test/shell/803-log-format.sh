@@ -6,13 +6,17 @@
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 
+leg=/dev/mapper/vg-data_mimage
+marker_put() { on 1 "echo $1 | dd of=${leg}_1 bs=4k seek=3072 conv=sync oflag=direct"; }
+has_marker() { on 1 "dd if=${leg}_$1 bs=4k skip=3072 count=1 iflag=direct | grep -qa first"; }
+
 arrays_vg a b c
 log_format 1
 on 1 lvcreate -y -m1 --mirrorlog disk -L 16M -n data vg /dev/mapper/{a,b,c}
 wait_sync vg/data
 format_is 1
 writers_start /dev/vg/data 600 256 10
-on 1 "echo marker | dd of=/dev/mapper/vg-data_mimage_1 bs=4k seek=3072 conv=sync oflag=direct"
+marker_put first
 
 echo "== the upgrade waits for every configured node"
 on 2 lvchange --refresh vg/data
@@ -30,6 +34,8 @@ writers_wait 60 2
 log_format 1
 on 2 'lvchange -aln vg/data && lvchange -aly vg/data'
 format_is 2
+has_marker 1
+fails has_marker 0
 
 echo "== a degraded mirror stays on format 2"
 array_fail a
@@ -41,6 +47,7 @@ conditions_wait 'current current'
 wait_for 60 "metadata without a missing PV" check_stock vg
 
 echo "== a refresh returns to format 1"
+marker_put second	# the leg has no log copy, so its return has copied the first
 on 2 lvchange --refresh vg/data
 format_is 1
 on 1 pkill -TERM -x verify

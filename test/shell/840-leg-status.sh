@@ -21,6 +21,7 @@ has_signalled() { dbus_signals 2 | grep vg/data | xargs | has -E "$1"; }
 arrays_vg a b c
 on 1 "lvcreate -y -m1 -L 8M -R 1m -n data vg $a $b && lvcreate -y -m2 -L 8M -R 1m -n three vg"
 states_become "$all_current"
+for lv in data three; do wait_sync vg/$lv; done
 dbus_up 2
 ctl_says 1 0 '^CMIRROR OK - 2 mirrors in sync \|' health
 ctl_says 1 2 '^CMIRROR CRITICAL - vg/none is not active' health vg/none

@@ -55,7 +55,7 @@ on 1 lvremove -qq -ff vg/data
 
 # Without the module, plain LVM runs such an LV.
 if [ "$(get_status 1 client)" = kmod ]; then
-	echo "== a linear origin moves onto a write cache, but not during a merge"
+	echo "== a linear origin moves onto a write cache during a merge"
 	lun_add d
 	on 1 "lvcreate -qq -y -asy -L8M -n data vg $a &&
 		lvcreate -qq -s -l1 -n snap vg/data $d && lvcreate -qq -s -l1 -n other vg/data $a"
@@ -63,10 +63,11 @@ if [ "$(get_status 1 client)" = kmod ]; then
 	scatter data
 	array_slow d 2000
 	on 1 lvconvert -qq -b --merge vg/snap
-	check_refusal 1 'has a write cache.*after the merge' pvmove -i1 -n data $a $b
+	caches data
+	on 1 pvmove -qq -i1 -n data $a $b
+	caches data-real
 	array_restore d
 	wait_for 60 "the end of the merge" is_merged data
-	on 1 pvmove -qq -i1 -n data $a $b
 	caches data
 	on 1 lvremove -qq -ff vg/data
 fi
