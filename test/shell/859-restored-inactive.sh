@@ -96,7 +96,7 @@ echo '== a restored store is not merged'
 on 1 lvcreate -qq -y -aey -m1 -L8M -n merged vg /dev/mapper/{a,b}
 wait_sync vg/merged
 for mib in 0 1; do word_put 1 merged $mib old; done
-on 1 lvcreate -qq -s -L4M -n store vg/merged /dev/mapper/c
+on 1 lvcreate -qq -s -L4M -n store --addtag cmirror_exempt vg/merged /dev/mapper/c
 word_put 1 merged 0 new
 snapshot_take c
 word_put 1 merged 1 new

@@ -47,8 +47,8 @@ for kill in 'worker committed' 'cmirrord committed' 'worker suspended'; do
 done
 guest_stop data
 
-for phase in suspended committed; do
-	on 1 lvcreate -s -L 4M -n snap vg/data
+for phase in suspended committed; do	# of the merge, and not of a conversion before it
+	on 1 lvcreate -s -L 4M -n snap --addtag cmirror_exempt vg/data
 	sum=$(sum_of snap)
 	scatter data
 	killed worker $phase lvconvert --merge -b vg/snap

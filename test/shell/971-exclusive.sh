@@ -94,7 +94,7 @@ degraded_merge() {
 crash_in_merge() {
 	local sum later
 	sum=$(half_sum_of data)
-	on 1 lvcreate -s -L 4M -n undo vg/data /dev/mapper/c
+	on 1 lvcreate -s -L 4M -n undo --addtag cmirror_exempt vg/data /dev/mapper/c
 	scatter data
 	on 1 lvcreate -s -L 4M -n later vg/data /dev/mapper/b
 	later=$(sum_of later)

@@ -29,7 +29,9 @@ volumes_create() {
 }
 
 # ACTIVITY_prepare and _begin run before the loss, _during in the outage, and _end after the return.
-snapshot_prepare() { on 1 lvcreate -qq -s -L 4M -n "$1-snap" "vg/$1" /dev/mapper/c; }
+snapshot_prepare() {	# the tag keeps its merge on one array
+	on 1 lvcreate -qq -s -L 4M -n "$1-snap" --addtag cmirror_exempt "vg/$1" /dev/mapper/c
+}
 snapshot_during() { scatter "$1"; }
 snapshot_end() {
 	if [ "$lost" = b ]; then
