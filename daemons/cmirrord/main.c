@@ -38,7 +38,7 @@
 #define FILES_MAX	(3 * (rlim_t)WATCHES_MAX)
 
 struct options {
-	bool in_foreground;
+	bool in_foreground, only_checks;
 	const char *provider;		/* NULL = by the machine's configuration */
 	enum lg_level level;
 };
@@ -86,6 +86,7 @@ static int options_parse(int argc, char **argv, struct options *options)
 {
 	static const struct option longs[] = {
 		{"foreground", no_argument, NULL, 'f'},
+		{"check-config", no_argument, NULL, 't'},
 		{"cluster", required_argument, NULL, 'c'},
 		{"log-level", required_argument, NULL, 'l'},
 		{"help", no_argument, NULL, 'h'},
@@ -98,6 +99,9 @@ static int options_parse(int argc, char **argv, struct options *options)
 		switch (c) {
 		case 'f':
 			options->in_foreground = true;
+			break;
+		case 't':
+			options->only_checks = true;
 			break;
 		case 'c':
 			options->provider = optarg;
@@ -140,6 +144,7 @@ static void help_print(void)
 	printf("Usage: " NAME " [OPTIONS]\n"
 	       "Serves the dirty logs of clustered mirrors to the kernel.\n\n"
 	       "  -f, --foreground               stay in the foreground, journal to stderr\n"
+	       "      --check-config             only check the configuration file\n"
 	       "      --cluster corosync|local   which cluster software (default: corosync when\n"
 	       "                                 " PLACES_COROSYNC_CONF " exists, else local)\n"
 	       "      --log-level LEVEL          err, warn, info (default) or debug\n"
@@ -161,6 +166,8 @@ static int run(const struct options *options)
 		fprintf(stderr, NAME ": %s\n", err.text);
 		return 1;
 	}
+	if (options->only_checks)
+		return 0;
 	if (!options->in_foreground && daemonise_fork()) {
 		fprintf(stderr, NAME ": fork: %s\n", strerror(errno));
 		return 1;

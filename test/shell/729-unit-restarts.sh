@@ -1,0 +1,41 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Ordinary systemctl commands, and an upgrade with a bad cmirror.conf, cost no mirror and no node.
+# long
+# rig: --systemd --packages --bare --nodes 2 --two-node --token 15000 --script-time 1500
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/packages.sh"
+
+packages_up
+on 1 lvcreate -qq -y -m1 --mirrorlog disk -L4M -n data vg
+wait_sync vg/data
+
+echo "== lvm2-monitor leaves the mirror alone"
+on 2 'systemctl restart lvm2-monitor && systemctl restart lvm2-monitor'
+journal 2 | fails has -E 'Monitoring mirror|Selection syntax|resource busy'
+
+echo "== an upgrade keeps the daemons if they could not start"
+pid=$(on 2 cat /run/cmirrord.pid)
+on 2 "mkdir -p /etc/cmirror && echo 'repair_delay = 10m' >> /etc/cmirror/cmirror.conf"
+fails on 2 "dpkg --force-confold -i $(deb cmirror) 2>&1" | has "old daemons keep running"
+on 2 kill -0 "$pid"
+on 2 "sed -i /10m/d /etc/cmirror/cmirror.conf && dpkg --configure -a"
+fails on 2 kill -0 "$pid"
+check_active vg/data 2
+
+echo "== the enabled units bring the mirror back"
+on 2 'vgchange -aln vg && systemctl stop corosync && systemctl start corosync dlm lvmlocks clvmd'
+units_active 2 cmirror-active
+check_active vg/data 2
+
+echo "== isolating the default target keeps it"
+on 2 systemctl isolate multi-user.target
+on 2 systemctl is-active cmirror-active
+check_active vg/data 2
+
+echo "== a shutdown without cmirror-active"
+on 2 'systemctl stop cmirror-active && lvchange -aly vg/data'
+shut_down 2
+went_down_well 2
+nobody_fenced
+boot 2
