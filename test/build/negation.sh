@@ -19,4 +19,6 @@ is 'also in a loop' "$(count 'for _ in 1; do ! false; :; done')" 1
 is 'one whose status is used is not' "$(count '! false || exit; f() { ! false; }')" 0
 is 'no test has one' "$(grep -rlE '(^|[;{]|\b(do|then|else))\s*! ' --include='*.sh' test |
 	while read -r file; do negations "$file"; done)" ''
+is 'none negates a command on several nodes, which holds if it fails on one' \
+	"$(grep -rnE "(!|fails) on_(all|each \S+) ['\"]" test/shell)" ''
 tap_done

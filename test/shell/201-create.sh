@@ -25,7 +25,7 @@ on 3 cmirrorctl check vg/data
 check_legs vg/data
 check_stock
 # the start is zero
-[ "$(on 2 "head -c 4096 /dev/vg/data | tr -d '\\0' | wc -c")" = 0 ] ||
+on 2 cmp -n 4096 /dev/vg/data /dev/zero ||
 	die "the start of the LV is not zeroed"
 
 # not without a question

@@ -7,9 +7,9 @@
 mirror data 16M -an
 
 refused() { # refused TEXT: activation on all nodes ends so, and leaves no device and no LV lock
-	check_refusal 1 "$1" lvchange -asy vg/data
-	check_inactive vg/data "1 2 3"
-	! on_all 'lvmlockctl -i | grep -E "LK LV (sh|ex)"' || check_say "an LV lock is left"
+	check_refusal 1 "$1" lvchange -asy vg/data || return
+	check_inactive vg/data "1 2 3" || return
+	on_all '! lvmlockctl -i | grep -E "LK LV (sh|ex)"' || check_say "an LV lock is left"
 }
 
 uuid_refused() { # uuid_refused LV DM_UUID TEXT: a request to clvmd that names both

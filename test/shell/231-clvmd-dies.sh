@@ -9,7 +9,7 @@ mirror data 16M -an
 workers() { # workers NODE VERB: pids
 	on "$1" "ps -C cm-worker -o pid=,args= | awk '\$4 == \"$2\" { print \$1 }'"
 }
-no_locks() { ! on_each "$(rig_live)" 'lvmlockctl -i | grep -E "LK LV (sh|ex)"'; }
+no_locks() { on_all '! lvmlockctl -i | grep -E "LK LV (sh|ex)"'; }
 
 # a worker is killed while it asks a cmirrord that does not answer
 on 2 'kill -STOP $(cat /run/cmirrord.pid)'

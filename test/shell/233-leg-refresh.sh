@@ -11,7 +11,7 @@ wait_sync vg/data
 table=$(on 2 dmsetup table vg-data_mimage_1)
 leg_is() { # leg_is TABLE: noflush, as the mirror's own suspends are
 	on 2 "dmsetup suspend --noflush vg-data_mimage_1
-		echo '$1' | dmsetup load vg-data_mimage_1; dmsetup resume vg-data_mimage_1"
+		echo '$1' | dmsetup load vg-data_mimage_1 && dmsetup resume vg-data_mimage_1"
 }
 health() { on 2 dmsetup status vg-data | grep -E " $1 "; }
 

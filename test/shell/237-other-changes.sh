@@ -47,7 +47,7 @@ split_off
 on 1 lvrename vg data other
 check_tables vg/other
 on_all '[ -b /dev/vg/other ] && [ ! -e /dev/vg/data ] && cmirrorctl status vg/other'
-on_all 'dmsetup ls | grep vg-data' | has . && die "devices with the old name"
+on_all '! dmsetup ls | grep vg-data' || die "devices with the old name"
 step lvrename vg/other data
 in_sync "another name"
 step lvconvert -R 512k vg/data

@@ -28,7 +28,7 @@ refused() { # refused NODES TEXT MODE NODE: one line
 		check_say "no '$2' of $1" || return 1
 	[ "$(wc -l <<< "$out")" = 1 ] || check_say "more than a line" || return 1
 	check_inactive vg/data "1 2 3"
-	! on_all 'lvmlockctl -i | grep -E "LK LV (sh|ex)"' || check_say "an LV lock is left"
+	on_all '! lvmlockctl -i | grep -E "LK LV (sh|ex)"' || check_say "an LV lock is left"
 }
 resynced() { # everything is copied, also what the log never knew of
 	plant 2 vg/data_mimage_1 5

@@ -17,7 +17,8 @@ for ((i = 0; i < 10; i++)); do
 	on 1 blkdiscard -f -o 20M -l 12M /dev/vg/data
 	on 3 blkdiscard -f -o 24M -l 4M /dev/vg/data
 done
-left=$(on 1 "dd if=/dev/vg/data bs=1M skip=24 count=1 iflag=direct status=none |
+left=$(on 1 "set -o pipefail
+	dd if=/dev/vg/data bs=1M skip=24 count=1 iflag=direct status=none |
 	tr -d '\\0' | wc -c")
 [ "$left" = 0 ] || die "nothing was discarded"
 writers_wait 60

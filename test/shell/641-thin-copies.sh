@@ -29,7 +29,10 @@ scribble() {
 		seek=\$((\${at%:*} * 512)) iflag=fullblock oflag=direct,seek_bytes status=none
 	done"
 }
-sum() { on 2 "dd if=/dev/vg/data bs=1M count=64 iflag=direct status=none | cksum"; }
+sum() {
+	on 2 "set -o pipefail
+		dd if=/dev/vg/data bs=1M count=64 iflag=direct status=none | cksum"
+}
 is_intact() {
 	[ "$(sum)" = "$expected" ] || die "the data has changed"
 	check_legs vg/data

@@ -16,7 +16,7 @@ arrays_set() { # arrays_set fail|restore NODE ARRAY...
 }
 
 on_all "mkdir -p /etc/cmirror; echo 'proxy_witness = 1' >> /etc/cmirror/cmirror.conf"
-for n in 1 2; do cmirrord_kill $n && cmirrord_start $n; done
+for n in 1 2; do cmirrord_kill $n; cmirrord_start $n; done
 policy_vg
 for array in e f; do array_create $array; done
 on 1 vgcreate -qq --shared other /dev/mapper/{e,f}

@@ -36,7 +36,8 @@ syncaction 1 check new '.result == "unused-differ"'
 leg_target new_mimage_1 1 1 'delay @ 0 @ 1500'
 # shellcheck disable=SC2016 # expanded in the node
 bg 1 writer 'for block in {256..511}; do [ -e /tmp/stop ] ||
-	dd if=/dev/urandom of=/dev/vg/new bs=4k seek=$block count=1 oflag=direct status=none; done'
+	dd if=/dev/urandom of=/dev/vg/new bs=4k seek=$block count=1 oflag=direct status=none || exit
+done'
 syncaction 1 check new '.result == "unused-differ"'
 on 1 touch /tmp/stop
 bg_wait writer

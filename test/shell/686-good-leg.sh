@@ -52,7 +52,9 @@ echo '== each of three legs is wrong in another sector of one block'
 on 1 lvremove -qq -y vg/data
 data_create a b c
 for repair in 'check --repair' 'scrub start --wait --repair'; do
-	damage a 9000 && damage b 9001 && damage c 9002
+	damage a 9000
+	damage b 9001
+	damage c 9002
 	on 2 "cmirrorctl $repair vg/data"
 	check_good a b c
 done
@@ -60,7 +62,8 @@ scrub_is 1 data '.repaired_bytes == 1536'
 
 echo '== a named leg overrules the majority'
 for repair in 'check --repair' 'scrub start --wait --repair'; do
-	damage a && damage b
+	damage a
+	damage b
 	on 1 "cmirrorctl $repair --from $pv/c vg/data"
 	check_good a b c
 done

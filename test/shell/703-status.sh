@@ -10,8 +10,8 @@
 
 # metric NODE SAMPLE: its value, by the parsers of Prometheus's own client, the older one too.
 metric() {
-	on "$1" cmirrorctl stats --openmetrics --output /host/cmirror.prom
-	/usr/bin/python3 - "$RIG_DIR/cmirror.prom" <<- 'END'
+	on "$1" cmirrorctl stats --openmetrics --output /host/cmirror.prom || return
+	/usr/bin/python3 - "$RIG_DIR/cmirror.prom" <<- 'END' || return
 		import sys
 		from prometheus_client import parser
 		from prometheus_client.openmetrics import parser as open_parser

@@ -26,7 +26,7 @@ dbus_up 2
 ctl_says 1 0 '^CMIRROR OK - 2 mirrors in sync \|' health
 ctl_says 1 2 '^CMIRROR CRITICAL - vg/none is not active' health vg/none
 ctl_says 1 3 'unknown option' health --nonsense
-ctl_says 2 0 '^ok +logs +2 mirrored' doctor
+ctl_says 2 0 '^ok +logs +.*no warning' doctor
 has '^ok  *witness' <<< "$ctl_said"
 
 echo '== one refusal leaves all mirrors unchanged'
@@ -38,8 +38,8 @@ ctl_says 1 1 'vg/data: no current leg would remain' leg offline $a,$b
 on 1 lvcreate -y -m1 --mirrorlog core -L 4M -n volatile vg $a $b
 on 1 lvcreate -y -m1 --mirrorlog disk -L 4M -n with_one_log vg $a $b
 ctl_says 2 1 'vg/volatile: it has a core log' leg offline $a
-ctl_says 2 0 '^warning +logs +vg/with_one_log: its only log shares /dev/mapper/[ab] ' doctor
-has 'vg/volatile has a core log' <<< "$ctl_said"
+ctl_says 2 0 '^warning +logs +vg/with_one_log, .*no copy of its log remains' doctor
+has 'vg/volatile, .*core log' <<< "$ctl_said"
 on 1 lvremove -y vg/volatile vg/with_one_log
 ctl_must 1 "$states" "$all_current"
 
@@ -48,7 +48,10 @@ ctl_says 2 0 "^vg/three: leg 0 $a is offline" leg offline $a
 ctl_says 1 0 "^vg/data: leg 0 $a is offline" leg offline $a vg/data
 states_become 'offline current, offline current current'
 ctl_says 1 1 'vg/data: no current leg would remain' leg offline $b
-leg_sum() { on 1 'dd if=/dev/mapper/vg-data_mimage_0 bs=1M iflag=direct status=none | md5sum'; }
+leg_sum() {
+	on 1 'set -o pipefail
+		dd if=/dev/mapper/vg-data_mimage_0 bs=1M iflag=direct status=none | md5sum'
+}
 before=$(leg_sum)
 for n in 1 2; do write $n /dev/vg/data $n; done
 write 1 /dev/vg/three 1

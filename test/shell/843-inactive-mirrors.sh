@@ -19,8 +19,8 @@ for lv in "${all[@]}"; do mirror "$lv" 4M --nosync -qq; done
 echo '== the marks of eight mirrors take fewer than eight commits'
 before=$(seqno)
 array_fail b
-on 1 "for lv in ${all[*]}; do
-	dd if=/dev/urandom of=/dev/vg/\$lv bs=4M count=1 oflag=direct status=none & done; wait"
+on 1 "printf 'of=/dev/vg/%s ' ${all[*]} |
+	xargs -P0 -n1 dd if=/dev/urandom bs=4M count=1 oflag=direct status=none"
 for lv in "${all[@]}"; do mark_wait "vg/$lv"; done
 (($(seqno) - before < 8)) || die "$(($(seqno) - before)) commits"
 stock_skips=$(on 1 lvs --noheadings -o lv_skip_activation vg 2> /dev/null | grep -c skip)

@@ -10,7 +10,8 @@ leg() { on 1 cmirrorctl status --json vg/data | jq ".mirrors[0].legs[$1].$2"; }
 reads_of() {
 	local before
 	before=$(leg "$1" reads)
-	on 1 fio --name=r --filename=/dev/vg/data --rw="$2" --direct=1 --number_ios=1000 > /dev/null
+	on 1 fio --name=r --filename=/dev/vg/data --rw="$2" --direct=1 --number_ios=1000 \
+		> /dev/null || return
 	echo $(($(leg "$1" reads) - before))
 }
 is_shared() { [ "$(reads_of "$1" randread)" -gt 250 ]; }

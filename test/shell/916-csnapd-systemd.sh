@@ -7,7 +7,10 @@
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 
-checksum() { on "$1" 'dd if=/dev/vg/s1 bs=1M iflag=direct status=none | md5sum'; }
+checksum() {
+	on "$1" 'set -o pipefail
+		dd if=/dev/vg/s1 bs=1M iflag=direct status=none | md5sum'
+}
 becomes_standby() { wait_for 60 "a standby on node $1" value_is "$1" 1 role standby; }
 
 mirror data 16M --nosync

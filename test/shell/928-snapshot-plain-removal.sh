@@ -7,7 +7,10 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 store=/dev/ubdb:0-1
-sum() { on 1 'dd if=/dev/vg/next bs=1M iflag=direct status=none | cksum'; }
+sum() {
+	on 1 'set -o pipefail
+		dd if=/dev/vg/next bs=1M iflag=direct status=none | cksum'
+}
 has_store() { on 1 lvs -a -o seg_pe_ranges vg | has -F $store; }
 
 # reuse COMMAND...: it creates vg/next on the store's extents, which node 2 must leave alone.

@@ -7,9 +7,9 @@
 
 # Prints whether LVM has run. Each of its commands connects to lvmlockd under its own name.
 activate() {
-	on 1 lvchange -an vg/data
+	on 1 lvchange -an vg/data || return
 	lvm_reads > "$RIG_DIR/before"
-	on 1 lvchange -ay vg/data
+	on 1 lvchange -ay vg/data || return
 	if lvm_reads | cmp -s "$RIG_DIR/before"; then echo hit; else echo miss; fi
 }
 lvm_reads() { on 1 'lvmlockctl --dump | grep "vgcfgbackup.*lock.vg" | tail -n 1'; }

@@ -12,9 +12,9 @@ messages() { on 1 cat /sys/class/net/nlmon0/statistics/rx_packets; }
 activation_messages() {
 	local before
 	for _ in 1 2 3; do
-		on 1 lvchange -an vg/data
+		on 1 lvchange -an vg/data || exit
 		before=$(messages)
-		on 1 lvchange -ay vg/data
+		on 1 lvchange -ay vg/data || exit
 		echo $(($(messages) - before))
 	done | sort -n | sed -n 1p
 }

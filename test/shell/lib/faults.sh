@@ -56,7 +56,7 @@ daemon_start() { on "$1" cmirrord; }
 # suspends are.
 part_is() {
 	on_each "$1" "dmsetup suspend --noflush vg-$2
-		echo '$3' | dmsetup load vg-$2; dmsetup resume vg-$2"
+		echo '$3' | dmsetup load vg-$2 && dmsetup resume vg-$2"
 }
 part_table() { on "$(first_node)" dmsetup table "vg-$1"; }
 part_nodes() {

@@ -30,6 +30,6 @@ gfs2_replayer() {
 
 # After the one death of a test, and before any node unmounts.
 gfs2_replayed() {
-	wait_for 60 "the replay of a journal" gfs2_replayer
+	wait_for 60 "the replay of a journal" gfs2_replayer || return
 	gfs2_counts_add "$(gfs2_replayer)"
 }
