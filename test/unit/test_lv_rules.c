@@ -74,7 +74,7 @@ static const struct refusal {
 	{ DO_VGIMPORTCLONE, S(IN_USE), 0, "import a PV" },
 	{ DO_VGREDUCE, S(IN_USE), S(LIVE), "remove a PV" },
 	{ DO_VGREDUCE, S(IN_USE), S(MIRROR) | S(SNAPSHOT), "remove a PV" },
-	{ DO_VGREMOVE, S(ACTIVE_HERE) | S(SEVERAL_NODES), 0, "use lvremove" },
+	{ DO_VGREMOVE, S(ACTIVE_HERE) | S(SEVERAL_NODES), S(TEST_MODE), "use lvremove" },
 	{ DO_VGREMOVE, S(ORIGIN) | S(IN_USE), S(ACTIVE_HERE), "remove the snapshots" },
 	{ DO_VGSPLIT, S(IN_USE), 0, "split off" },
 	{ DO_CHANGE_VG_UUID, S(DEGRADED), 0, "another VG UUID" },

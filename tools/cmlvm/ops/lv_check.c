@@ -114,6 +114,7 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_OURS:		return vg_lv_is_ours(lv);
 	case LV_MOVING:		return lv->is_moving;
 	case LV_HALF_MADE:	return lv->is_half_made;
+	case LV_TEST_MODE:	return opts_has(check->opts, "test");
 	case LV_VG_LOCAL:	return lv->lock == VG_LOCK_NONE;
 	case LV_VG_DLM:		return lv->lock == VG_LOCK_DLM;
 	case LV_NODE_LOCAL:	return lv->policy.is_local;

@@ -164,7 +164,7 @@ static const struct lv_rule {
 	{ DO_VGREDUCE, { NOT(LV_LIVE), LV_IN_USE }, IN_USE("remove a PV of", OR_THERE) },
 	{ DO_VGREDUCE, { NOT(LV_MIRROR), NOT(LV_SNAPSHOT), LV_IN_USE },
 	  IN_USE("remove a PV of", OR_THERE) },
-	{ DO_VGREMOVE, { LV_ACTIVE_HERE, LV_SEVERAL_NODES },
+	{ DO_VGREMOVE, { NOT(LV_TEST_MODE), LV_ACTIVE_HERE, LV_SEVERAL_NODES },
 	  IN_USE("remove", ", or use lvremove") },
 	{ DO_VGREMOVE, { LV_ORIGIN, NOT(LV_ACTIVE_HERE), LV_IN_USE },
 	  IN_USE("remove the snapshots of", ", or use lvremove") },

@@ -31,6 +31,7 @@ enum lv_state {
 	LV_MOVING, LV_MERGING, LV_HALF_MADE,
 	LV_MERGE_SOURCE,	/* this snapshot is merging, or will at the next activation */
 	LV_HALF_MERGED,		/* a snapshot that its origin may depend on */
+	LV_TEST_MODE,		/* the command has --test */
 	LV_VG_LOCAL, LV_VG_DLM, LV_VG_OTHER_LOCKS,
 	LV_NODE_LOCAL,		/* its VG has the policy --activation local */
 	LV_LIVE,		/* clvmd runs it on some node */
