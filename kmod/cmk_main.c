@@ -3,6 +3,7 @@
 #include <linux/module.h>
 
 #include "mirror/cmk.h"
+#include "mirror/leg_luns.h"
 #include "mirror/sparse_devices.h"
 #include "snapshot/csnap.h"
 
@@ -43,6 +44,7 @@ err_wq:
 static void __exit cmk_exit(void)
 {
 	cmk_sparse_devices_exit();
+	cmk_leg_luns_exit();
 	csnap_unregister();
 	cmk_target_unregister();
 	cmk_types_unregister();

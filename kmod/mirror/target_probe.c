@@ -3,8 +3,9 @@
  * target_probe.c - telling a dead leg from a bad range.
  *
  * I/O waits for a dead leg until the cluster drops it, and the cluster never drops the last current
- * leg. A bad range must therefore not count as a dead leg.
+ * leg. A bad range must therefore not count as a dead leg. A leg is dead if one of its LUNs is.
  */
+#include "mirror/leg_luns.h"
 #include "mirror/target.h"
 
 #define PROBE_PARTS 4	/* test reads lie a quarter of the leg apart */
@@ -26,6 +27,20 @@ bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, se
 	return block_is_readable(target, leg, sector) && !blkdev_issue_flush(leg->dev->bdev);
 }
 
+static bool luns_respond(struct target *target, const struct target_leg *leg)
+{
+	struct leg_lun lun;
+	u32 nr;
+
+	/* The list is replaced just after a leg is reduced. */
+	for (nr = 0; cmk_leg_lun_get(leg->dev->bdev, nr, &lun); nr++)
+		if (lun.first >= leg->offset && lun.last < bdev_nr_sectors(leg->dev->bdev) &&
+		    !block_is_readable(target, leg, lun.first - leg->offset) &&
+		    !block_is_readable(target, leg, lun.last - leg->offset))
+			return false;
+	return true;
+}
+
 static bool leg_responds(struct target *target, u32 leg_nr, sector_t sector, bool is_write)
 {
 	const struct target_leg *leg = &target->leg[leg_nr];
@@ -37,7 +52,8 @@ static bool leg_responds(struct target *target, u32 leg_nr, sector_t sector, boo
 		if (sector >= len)
 			sector -= len;
 		if (block_is_readable(target, leg, sector))
-			return !is_write || !blkdev_issue_flush(leg->dev->bdev);
+			return luns_respond(target, leg) &&
+			       (!is_write || !blkdev_issue_flush(leg->dev->bdev));
 	}
 	return false;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/activate/leg_limits.h"
+#include "lib/activate/leg_luns.h"
 #include "lib/activate/sparse_leg.h"
 #include "lib/activate/write_filter.h"
 #include "lib/device/pvdev.h"
@@ -282,9 +283,11 @@ static int part_make(struct act *act, const struct mir_sub *sub, const struct ta
 	};
 	int r = dmdev_create(&create, dev, err);
 
-	if (!r)
-		sparse_leg_set(*dev, t->is_sparse);
-	return r;
+	if (r)
+		return r;
+	sparse_leg_set(*dev, t->is_sparse);
+	leg_luns_set(*dev, sub);
+	return 0;
 }
 
 /* A part left by somebody who died half way is not trusted: its table may be of older metadata. */
@@ -408,6 +411,8 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 				err);
 		if (!r && t.is_sparse)
 			sparse_leg_set(*dev, true);
+		if (!r)
+			leg_luns_set(*dev, sub);
 	} else if (!r) {
 		/* What it replaces may have had its name, and is in the old table yet. */
 		r = dmdev_name_free(sub->dm_name, device.uuid, &act->cookie, err);

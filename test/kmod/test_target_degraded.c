@@ -404,6 +404,43 @@ static void test_bad_ranges(struct kt *kt)
 	repair(kt, "LEG0");
 }
 
+static int parameter_of_b_set(struct kt *kt, const char *name, const char *value)
+{
+	return kt_sh(kt, "dev=$(stat -Lc %%Hr:%%Lr %s) && seq=$(cat /sys/dev/block/$dev/diskseq) &&"
+		     " echo $dev %s > /sys/module/dm_log_cmirror/parameters/%s",
+		     kt_dev("LEG1"), value, name);
+}
+
+static int luns_set(struct kt *kt, const char *value)
+{
+	return parameter_of_b_set(kt, "leg_luns", value);
+}
+
+static void test_absent_lun(struct kt *kt)
+{
+	pid_t pid;
+
+	states_set(kt, a_failed);
+	kt_cover_set(kt, "LEG1", KT_BAD_RANGE, 0);
+	OK(luns_set(kt, "") && luns_set(kt, "1 2") && luns_set(kt, "1 3,2") &&
+	   luns_set(kt, "1 2,3x"), "bad lists of LUNs are refused");
+	OK(!luns_set(kt, "$seq 0,15 16,99 99998,99999") && read_byte(kt, 0) == READ_ERROR,
+	   "a part of a LUN is a bad range");
+	OK(!luns_set(kt, "$((seq - 1)) 8,99 0,7") && read_byte(kt, 0) == READ_ERROR,
+	   "the list of an earlier device is ignored");
+	IS_INT(luns_set(kt, "$seq 8,99 0,7"), 0, "a whole LUN of the last current leg is away");
+	pid = kt_write_start(0, 'w');
+	OK(reports_failed(kt, B) && kt_wait(kt, pid, SHORT_MS) == -1, "a write waits");
+	repair(kt, "LEG1");
+	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "and succeeds");
+	kt_cover_set(kt, "LEG1", KT_BAD_RANGE, 0);
+	pid = read_start(0);
+	OK(reports_failed(kt, B) && kt_wait(kt, pid, SHORT_MS) == -1, "a read waits");
+	repair(kt, "LEG1");
+	IS_INT(kt_wait(kt, pid, LONG_MS), 'w', "and succeeds");
+	IS_INT(luns_set(kt, "$seq"), 0, "the list is withdrawn");
+}
+
 /* Does the copy of a region with these bytes try to write to leg B? */
 static bool copy_writes(struct kt *kt, uint8_t a, uint8_t b)
 {
@@ -419,9 +456,7 @@ static bool copy_writes(struct kt *kt, uint8_t a, uint8_t b)
 
 static int sparse_set(struct kt *kt, const char *value)
 {
-	return kt_sh(kt, "dev=$(stat -Lc %%Hr:%%Lr %s) && seq=$(cat /sys/dev/block/$dev/diskseq) &&"
-		     " echo $dev %s > /sys/module/dm_log_cmirror/parameters/sparse_device",
-		     kt_dev("LEG1"), value);
+	return parameter_of_b_set(kt, "sparse_device", value);
 }
 
 static void test_needless_writes(struct kt *kt)
@@ -610,6 +645,7 @@ int main(void)
 	test_late_read(&kt);
 	test_refused_start(&kt);
 	test_bad_ranges(&kt);
+	test_absent_lun(&kt);
 	test_needless_writes(&kt);
 	test_copies_stop(&kt);
 	test_clears(&kt);
