@@ -29,6 +29,8 @@ struct copier_job {
 	u32 similar;			/* legs that probably have the data already */
 	u32 forced;			/* legs to be written in any case */
 	void (*done)(struct copier_job *job);	/* in process context */
+	/* NULL, or gets what the source cannot read from elsewhere. Sleeps; false if it fails. */
+	bool (*salvage)(struct copier_job *job, sector_t start, u32 count, struct page **pages);
 
 	bool read_failed;
 	unsigned long failed;		/* destinations with a write error */

@@ -132,13 +132,17 @@ static u32 grains_to_compare(const struct copier_chunk *chunk, u32 leg_nr)
 
 static void source_was_read(struct copier_chunk *chunk)
 {
+	struct copier_job *job = chunk->job;
 	unsigned long nr;
 
-	chunk->job->read_failed |= chunk->read.has_failed;
-	if (chunk->read.has_failed)
-		return;
+	if (chunk->read.has_failed) {
+		job->read_failed = job->read_failed || !job->salvage ||
+				   !job->salvage(job, chunk->start, chunk->count, chunk->page);
+		if (job->read_failed)
+			return;
+	}
 	chunk->nonzero = differing_grains(chunk, all_grains(chunk), NULL);
-	for_each_set_bit(nr, &chunk->job->destinations, COPIER_LEGS_MAX) {
+	for_each_set_bit(nr, &job->destinations, COPIER_LEGS_MAX) {
 		chunk->unchecked[nr] = grains_to_compare(chunk, nr);
 		leg_write(chunk, nr, all_grains(chunk) & ~chunk->unchecked[nr]);
 	}

@@ -14,6 +14,7 @@
  *	target_resync.c	copying the regions that this node has claimed
  *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
  *	target_probe.c	telling a dead leg from a bad range
+ *	target_salvage.c	assembling a range that no leg can read as a whole
  *	target_leg.c	I/O to one leg, and the leg's state
  *	target_status.c	status lines, messages and /proc/cmirror
  *
@@ -233,6 +234,8 @@ void cmk_write_complete(struct target_io *io, blk_status_t status);
 bool cmk_may_balance(const struct cmk_log *log);
 void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
+/* Sleeps. If the read has failed on every leg, tries it in pieces. True if that has ended it. */
+bool cmk_read_salvage(struct target_io *io);
 
 /* ---- target_registry.c ---- */
 void cmk_registry_add(struct target *target, dev_t dev);
@@ -277,6 +280,17 @@ bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, se
 u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write);
 /* Returns true for a bad range. Otherwise the leg has been reported, or is no longer current. */
 bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector);
+
+/* ---- target_salvage.c ---- */
+struct salvage {
+	struct target *target;
+	u32 legs;		/* that may be read */
+	u32 leg_nr;		/* the one to try first */
+	sector_t sector;	/* the next to be read */
+};
+
+/* Sleeps. Fills that part of @vecs. False: no leg can read the block at salvage->sector. */
+bool cmk_salvage(struct salvage *salvage, const struct bio_vec *vecs, struct bvec_iter iter);
 
 /* ---- target_resync.c ---- */
 int cmk_resync_init(struct target *target);	/* 0 or -ENOMEM */
@@ -373,6 +387,12 @@ static inline bool leg_is_slow(const struct target_leg *leg)
 static inline bool leg_has_failed(const struct target_leg *leg)
 {
 	return READ_ONCE(leg->state) >= LEG_SYNC_FAILED;
+}
+
+/* A failed resync leaves in-sync regions intact, and other nodes go on reading them. */
+static inline bool leg_has_missed_writes(const struct target_leg *leg)
+{
+	return READ_ONCE(leg->state) >= LEG_WRITE_FAILED;
 }
 
 #endif

@@ -171,7 +171,9 @@ static void read_probe(struct target_io *io)
 	spin_unlock_irq(&target->log->lock);
 	if (!is_bad_range)
 		clear_bit(leg_nr, &io->failed_legs);
-	read_continue(io);
+	/* Not at the last try, because no test read would notice a leg that dies meanwhile. */
+	if (io->tries + 1 >= BAD_RANGE_TRIES || !cmk_read_salvage(io))
+		read_continue(io);
 }
 
 /* ---- queues ---- */

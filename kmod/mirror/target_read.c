@@ -28,12 +28,6 @@ bool cmk_may_balance(const struct cmk_log *log)
 	return smp_load_acquire(&log->may_balance);	/* pairs with do_mode() */
 }
 
-/* A failed resync leaves in-sync regions intact, and other nodes go on reading them. */
-static bool has_missed_writes(const struct target_leg *leg)
-{
-	return READ_ONCE(leg->state) >= LEG_WRITE_FAILED;
-}
-
 static bool had_recent_error(const struct target_leg *leg)
 {
 	unsigned long at = READ_ONCE(leg->read_error_at);
@@ -101,7 +95,7 @@ static u32 intact_legs(const struct target_io *io, bool is_in_sync)
 	u32 legs = 0, i;
 
 	for (i = 0; is_in_sync && i < io->target->leg_count; i++)
-		if (!has_missed_writes(&io->target->leg[i]))
+		if (!leg_has_missed_writes(&io->target->leg[i]))
 			legs |= BIT(i);
 	return legs & ~io->failed_legs ? legs : BIT(TARGET_PRIMARY);
 }
@@ -211,6 +205,25 @@ void cmk_map_read(struct target_io *io)
 	cmk_leg_submit(io, io->read_leg, read_end);
 }
 
+bool cmk_read_salvage(struct target_io *io)
+{
+	const struct cmk_log *log = io->target->log;
+	struct salvage salvage = {
+		.target = io->target, .sector = target_io_sector(io),
+		.legs = io->failed_legs & ~cmk_legs_failed_with(io, cmk_status_is_invalid),
+	};
+	u32 allowed;
+
+	if (hweight32(salvage.legs) < 2 || leg_choose(io, &allowed) != NO_LEG ||
+	    !cmk_salvage(&salvage, io->bio->bi_io_vec, io->bio->bi_iter))
+		return false;
+	if (!cmk_has_leg_states(log) && cmk_any_set(log->oos, io->write.lo, io->write.hi))
+		return false;
+	retry_record(io, salvage.leg_nr, BLK_STS_OK);
+	target_io_end(io, BLK_STS_OK);
+	return true;
+}
+
 static void rereading_work(struct work_struct *work)
 {
 	struct target *target = container_of(to_delayed_work(work), struct target, rereading.work);
@@ -218,7 +231,8 @@ static void rereading_work(struct work_struct *work)
 	struct bio *bio;
 
 	while ((bio = bio_list_pop(&bios)))
-		cmk_map_read(target_io_of(target, bio));
+		if (!cmk_read_salvage(target_io_of(target, bio)))
+			cmk_map_read(target_io_of(target, bio));
 }
 
 void cmk_reads_init(struct target *target)

@@ -139,6 +139,26 @@ static u32 sparse_legs(const struct target *target)
 	return legs;
 }
 
+/* A copy never writes to its source, so clvmd has to rewrite that. */
+static bool copy_salvage(struct copier_job *job, sector_t start, u32 count, struct page **pages)
+{
+	struct target_copy *copy = container_of(job, struct target_copy, job);
+	struct target *target = copy->target;
+	struct salvage salvage = { target, copy->bad_sources, job->source, start };
+
+	while (salvage.sector < start + count) {
+		u32 bytes = min_t(u32, to_bytes(start + count - salvage.sector), PAGE_SIZE);
+		struct bio_vec vec = { .bv_page = *pages++, .bv_len = bytes };
+
+		if (!cmk_salvage(&salvage, &vec, (struct bvec_iter){ .bi_size = bytes }))
+			return false;
+	}
+	spin_lock_irq(&target->log->lock);
+	cmk_legs_add_bad_range(target, BIT(job->source), (struct sector_range){ start, count });
+	spin_unlock_irq(&target->log->lock);
+	return true;
+}
+
 /* Returns false if no leg can be the source. */
 static bool legs_choose(struct target_copy *copy)
 {
@@ -147,9 +167,13 @@ static bool legs_choose(struct target_copy *copy)
 	u32 sources = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
 	struct copier_job *job = &copy->job;
 
-	sources &= ~copy->bad_sources;
-	if (!sources)
+	if (!sources || (job->salvage && job->read_failed))
 		return false;
+	/* When every source has failed, a last attempt combines them. */
+	job->salvage = sources & ~copy->bad_sources ? NULL : copy_salvage;
+	job->read_failed = false;
+	if (!job->salvage)
+		sources &= ~copy->bad_sources;
 	job->source = __ffs(sources);
 	job->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(job->source);
 	if (job->destinations & ~(unsigned long)skipped)
@@ -170,6 +194,7 @@ static bool copy_advance(struct target_copy *copy)
 		copy->state = COPY_DRAINING;
 		copy->is_outdated = false;
 		copy->bad_sources = 0;
+		copy->job.salvage = NULL;
 	}
 	if (copy->state != COPY_DRAINING)
 		return false;

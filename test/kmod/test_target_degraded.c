@@ -404,6 +404,25 @@ static void test_bad_ranges(struct kt *kt)
 	repair(kt, "LEG0");
 }
 
+static void test_bad_on_both(struct kt *kt)
+{
+	restart(kt, 0);
+	legs_fill(3);
+	kt_cover_set(kt, "LEG0", KT_BAD_SECTOR, 0);
+	kt_cover_set(kt, "LEG1", KT_BAD_SECTOR, 0);
+	IS_INT(kt_sh(kt, "dmsetup message kt-LEG0 0 addbadblock 400 && "
+		     "dmsetup message kt-LEG1 0 addbadblock 401"), 0, "each leg has a bad sector");
+	states_set(kt, a_rebuilding);
+	IS_INT(copy(kt, 3), 0, "a rebuilding leg does not fill the gap");
+	states_set(kt, healthy);
+	IS_INT(copy(kt, 3), 1, "a copy combines two current legs");
+	IS_INT(kt_sh(kt, "dd if=$KT_LEG1 bs=64k skip=3 count=1 iflag=direct | tr -s ab | "
+		     "grep -x aba"), 0, "and repairs the destination");
+	IS_INT(kt_sh(kt, "grep 'leg=0 .* bad=384+128$' /proc/cmirror"), 0, "the source is listed");
+	repair(kt, "LEG0");
+	repair(kt, "LEG1");
+}
+
 static int parameter_of_b_set(struct kt *kt, const char *name, const char *value)
 {
 	return kt_sh(kt, "dev=$(stat -Lc %%Hr:%%Lr %s) && seq=$(cat /sys/dev/block/$dev/diskseq) &&"
@@ -645,6 +664,7 @@ int main(void)
 	test_late_read(&kt);
 	test_refused_start(&kt);
 	test_bad_ranges(&kt);
+	test_bad_on_both(&kt);
 	test_absent_lun(&kt);
 	test_needless_writes(&kt);
 	test_copies_stop(&kt);

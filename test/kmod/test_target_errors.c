@@ -188,6 +188,32 @@ static void test_rejected_discard(struct kt *kt, int error)
 	legs_restore(kt);
 }
 
+/* Within the range of transfer(). */
+static void sector_spoil(struct kt *kt, const char *leg, unsigned int sector)
+{
+	if (kt_sh(kt, "dmsetup message kt-%s 0 addbadblock %u", leg, KT_REGION_SECT + sector))
+		kt_die(leg, "gets no bad sector");
+}
+
+static void test_bad_on_both(struct kt *kt)
+{
+	IS_INT(kt_sh(kt, "head -c 64k /dev/urandom > /tmp/kt && "
+		     "dd if=/tmp/kt of=" MIRROR " bs=64k seek=1 oflag=direct"), 0, "some data");
+	kt_cover_set(kt, "LEG0", KT_BAD_SECTOR, 0);
+	kt_cover_set(kt, "LEG1", KT_BAD_SECTOR, 0);
+	sector_spoil(kt, "LEG0", 2);
+	sector_spoil(kt, "LEG1", 9);
+	sector_spoil(kt, "LEG0", 10);
+	IS_INT(kt_sh(kt, "dd if=" MIRROR " bs=64k skip=1 count=1 iflag=direct | cmp - /tmp/kt"), 0,
+	       "a read covers different bad sectors of both legs");
+	IS_INT(kt_sh(kt, "grep -c ' bad=128+128' /proc/cmirror | grep -x 2"), 0, "both are listed");
+	IS_INT(transfer(kt, false, 512, 1024), 0, "also with a scattered buffer");
+	sector_spoil(kt, "LEG1", 10);
+	IS_INT(transfer(kt, false, 0, 0), EIO, "the same sector on both fails the read");
+	legs_restore(kt);
+	IS_INT(kt_reload(kt, false), 0, "a table without errors");
+}
+
 static void test_full(struct kt *kt)
 {
 	OK(!kt_cover_reject(kt, "LEG0", 'w', ENOSPC, 0) &&
@@ -220,6 +246,7 @@ int main(void)
 		test_nowait_stays(&kt);
 		test_rejected_discard(&kt, EREMOTEIO);
 		test_rejected_discard(&kt, EIO);
+		test_bad_on_both(&kt);
 		if (format == 2)
 			test_rejected_copy(&kt);
 		kt_asked_reset(&kt);

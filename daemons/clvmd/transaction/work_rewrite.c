@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/bits.h"
+#include "base/clock.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/bad_ranges.h"
 #include "daemons/clvmd/worker/leg_io.h"
@@ -28,6 +29,7 @@
 
 #define BLOCK_SECT	8u	/* a disk remaps whole physical sectors only */
 #define BLOCK_BYTES	4096u
+#define ASSEMBLE_MS	20000u
 
 struct bad_range {
 	const struct work *w;
@@ -135,17 +137,49 @@ static bool may_be_stale(const struct bad_range *bad)
 	       bits_next_set(bad->oos, first / region_sect) <= last / region_sect;
 }
 
+/* Reads @part of the blocks into its place in the buffer. */
+static int part_read(const struct bad_range *bad, uint32_t legs, struct target_range part)
+{
+	char *to = (char *)bad->buf + (part.start_sect - bad->blocks.start_sect) * 512;
+	int r = -EIO;
+
+	for_each_leg(nr, legs)
+		if (r)
+			r = leg_io(bad->live->leg[nr], part, to, false);
+	return r;
+}
+
+/* Each leg may have bad sectors in the range. Failing reads are slow, and writers wait. */
+static int blocks_assemble(const struct bad_range *bad)
+{
+	uint64_t at = bad->blocks.start_sect, end = at + bad->blocks.len_sect;
+	uint32_t legs = sources_of(bad) | (bad->current & leg_bit(bad->leg));
+	uint64_t end_ms = cm_clock_ms() + ASSEMBLE_MS;
+
+	while (at < end) {
+		uint64_t count = at % BLOCK_SECT || end - at < BLOCK_SECT ? 1 : BLOCK_SECT;
+
+		if (cm_clock_ms() > end_ms)
+			return -ETIMEDOUT;
+		if (!part_read(bad, legs, (struct target_range){ at, count }))
+			at += count;
+		else if (count == 1 || part_read(bad, legs, (struct target_range){ at++, 1 }))
+			return -EIO;
+	}
+	return 0;
+}
+
 static const char *range_rewrite(const struct bad_range *bad)
 {
 	uint64_t first = bad->blocks.start_sect, last = first + bad->blocks.len_sect - 1;
 	const struct mir_dev *leg = bad->live->leg;
-	int r = -EIO;
+	int r;
 
 	if (!sources_of(bad) || may_be_stale(bad))
 		return NULL;
-	for_each_leg(nr, sources_of(bad))
-		if (r)
-			r = leg_io(leg[nr], bad->blocks, bad->buf, false);
+	r = part_read(bad, sources_of(bad), bad->blocks);
+	if (r)
+		r = blocks_assemble(bad);
 	if (!r)
 		r = leg_io(leg[bad->leg], bad->blocks, bad->buf, true);
 	if (!r)
