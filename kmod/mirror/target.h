@@ -114,6 +114,7 @@ struct target_copy {
 	bool is_outdated;	/* the written legs have changed since it was handed out */
 	struct copier_job job;
 	u32 bad_sources;	/* legs on which the region is unreadable */
+	sector_t bad_sector;	/* at which job.salvage has failed */
 };
 
 enum verdict {
@@ -176,6 +177,8 @@ struct target {
 	bool was_open;			/* at the last resume */
 
 	bool may_copy;
+	u32 unreadable_legs;		/* the sources of a copy that none of them could serve */
+	sector_t unreadable_sector;
 	struct copier copier;
 	struct target_copy copy[CMK_COPIES_MAX];
 	struct work_struct copy_work;
@@ -295,6 +298,8 @@ bool cmk_salvage(struct salvage *salvage, const struct bio_vec *vecs, struct bve
 /* ---- target_resync.c ---- */
 int cmk_resync_init(struct target *target);	/* 0 or -ENOMEM */
 u32 cmk_resync_copies_max(u32 region_sect);
+/* Under log->lock. target->unreadable_legs, or 0 if that is out of date. */
+u32 cmk_resync_unreadable_legs(struct target *target);
 void cmk_resync_start(struct target *target);
 void cmk_resync_stop(struct target *target);	/* waits for running copies */
 

@@ -94,16 +94,44 @@ static void copy_submit(struct target_copy *copy)
 	cmk_copier_submit(&target->copier, &copy->job);
 }
 
+u32 cmk_resync_unreadable_legs(struct target *target)
+{
+	const struct cmk_log *log = target->log;
+
+	if (!target->unreadable_legs || target->unreadable_legs != cmk_readable(log) ||
+	    !test_bit(target->unreadable_sector >> target->region_shift, log->oos))
+		target->unreadable_legs = 0;
+	return target->unreadable_legs;
+}
+
+/* Under log->lock. One region is reported at a time, so that the report does not keep changing. */
+static void unreadable_report(const struct target_copy *copy)
+{
+	struct target *target = copy->target;
+
+	if (cmk_resync_unreadable_legs(target) &&
+	    (target->unreadable_sector >> target->region_shift != copy->region ||
+	     target->unreadable_sector == copy->bad_sector))
+		return;
+	target->unreadable_legs = copy->bad_sources;
+	target->unreadable_sector = copy->bad_sector;
+	queue_work(target->wq, &target->event_work);
+}
+
 /* The next attempt reads another leg and writes to this one, which repairs a bad sector. */
 static void source_probe(struct target_copy *copy)
 {
 	struct target *target = copy->target;
+	bool is_bad_range = cmk_probe_read_error(target, copy->job.source,
+						 copy->region << target->region_shift);
 
-	if (cmk_probe_read_error(target, copy->job.source, copy->region << target->region_shift))
+	if (is_bad_range)
 		DMERR_LIMIT("%s: resync cannot read region %llu on leg %u",
 			    dm_table_device_name(target->ti->table), copy->region,
 			    copy->job.source);
 	spin_lock_irq(&target->log->lock);
+	if (is_bad_range && copy->job.salvage)
+		unreadable_report(copy);
 	copy->bad_sources |= BIT(copy->job.source);
 	copy->state = COPY_DRAINING;
 	spin_unlock_irq(&target->log->lock);
@@ -150,8 +178,10 @@ static bool copy_salvage(struct copier_job *job, sector_t start, u32 count, stru
 		u32 bytes = min_t(u32, to_bytes(start + count - salvage.sector), PAGE_SIZE);
 		struct bio_vec vec = { .bv_page = *pages++, .bv_len = bytes };
 
-		if (!cmk_salvage(&salvage, &vec, (struct bvec_iter){ .bi_size = bytes }))
+		if (!cmk_salvage(&salvage, &vec, (struct bvec_iter){ .bi_size = bytes })) {
+			copy->bad_sector = salvage.sector;
 			return false;
+		}
 	}
 	spin_lock_irq(&target->log->lock);
 	cmk_legs_add_bad_range(target, BIT(job->source), (struct sector_range){ start, count });

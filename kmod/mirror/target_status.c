@@ -188,6 +188,8 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 			   leg_is_slow(leg));
 	seq_printf(out, " read_errors=%llu write_errors=%llu rewrites=%llu", leg->read_errors,
 		   leg->write_errors, leg->rewrites);
+	if (cmk_resync_unreadable_legs(target) & BIT(leg_nr))
+		seq_printf(out, " resync_unreadable=%llu", target->unreadable_sector);
 	for (i = 0; i < leg->bad_count; i++)
 		seq_printf(out, " bad=%llu+%u", leg->bad[i].start, leg->bad[i].count);
 	spin_unlock_irq(&target->log->lock);

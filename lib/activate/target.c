@@ -43,6 +43,10 @@ static void word_parse(const char *key, const char *value, struct target_status 
 		status->can_copy_buffers = true;
 		status->copies_buffers = number;
 	}
+	if (!strcmp(key, "resync_unreadable")) {
+		status->unreadable_legs |= 1U << status->leg_count;
+		status->unreadable_sect = number;
+	}
 	if (!strcmp(key, "policy"))
 		leg->policy = read_policy_from_name(value);
 	else if (!strcmp(key, "health"))

@@ -33,6 +33,8 @@ struct target_leg {
 struct target_status {
 	bool is_balancing;
 	bool can_copy_buffers, copies_buffers;
+	uint32_t unreadable_legs;	/* the current ones, if none can serve the resync */
+	uint64_t unreadable_sect;
 	uint32_t leg_count;	/* 0: the device does not run the target */
 	struct target_leg leg[MIR_LEGS_MAX];
 };

@@ -17,6 +17,7 @@
 #define ALARM_IO_HUNG		"io-hung"
 #define ALARM_IO_HELD		"io-held"
 #define ALARM_REDUNDANCY_LOST	"redundancy-lost"
+#define ALARM_UNREADABLE	"unreadable"
 #define ALARM_SCRUB		"scrub"
 #define ALARM_PLAIN_LVM		"plain-lvm"
 #define ALARM_INACTIVE_STALE	"inactive-stale"

@@ -168,6 +168,26 @@ void extent_map_each_device(struct mir_dev dev, void (*fn)(void *ctx, dev_t devi
 	(void)table_walk(dev, area_visit_device, &(struct device_visit){ fn, ctx });
 }
 
+static void area_locate(void *ctx, const struct live_area *area)
+{
+	struct extent_place *place = ctx;
+	uint64_t at = place->sect - area->start_sect, chunk = area->stripe_sect ?: area->len_sect;
+
+	if (place->device || at >= area->len_sect ||
+	    at / chunk % area->stripe_count != area->stripe)
+		return;
+	place->device = area->dev;
+	place->sect = area->off_sect + at / chunk / area->stripe_count * chunk + at % chunk;
+}
+
+struct extent_place extent_map_locate(struct mir_dev dev, uint64_t sect)
+{
+	struct extent_place place = { 0, sect };
+
+	(void)table_walk(dev, area_locate, &place);
+	return place;
+}
+
 static void area_check(void *is_readable, const struct live_area *area)
 {
 	*(bool *)is_readable &= label_get(area->dev)->is_readable;

@@ -31,6 +31,12 @@ enum extent_map_result extent_map_compare(struct mir_dev dev, const struct mir_s
 					  bool by_label);
 /* Call @fn for each area in the live table of @dev. This reads no label. */
 void extent_map_each_device(struct mir_dev dev, void (*fn)(void *ctx, dev_t device), void *ctx);
+/* Where that table maps @sect. The device is 0 if it maps it nowhere. This reads no label. */
+struct extent_place {
+	dev_t device;
+	uint64_t sect;
+};
+struct extent_place extent_map_locate(struct mir_dev dev, uint64_t sect);
 /* Can the start of each device in that table be read? */
 bool extent_map_is_readable(struct mir_dev dev);
 /* Is one of them a copy of its PV (pv_binding.h)? */

@@ -109,6 +109,7 @@ static const struct {
 	ROW(TABLE_MISMATCH, "table-mismatch", CRITICAL, FAULT, OF_ALARM),
 	ROW(REDUNDANCY_LOST, "redundancy-lost", CRITICAL, FAULT, OF_ALARM),
 	ROW(PLAIN_LVM, "plain-lvm", CRITICAL, FAULT, OF_ALARM),
+	ROW(UNREADABLE, "unreadable", CRITICAL, FAULT, OF_ALARM),
 	ROW(SCRUB, "scrub", CRITICAL, FAULT, OF_ALARM),
 	ROW(SCRUB_OVERDUE, "scrub-overdue", WARNING, FAULT,
 	    "see cmirrorctl scrub status"),

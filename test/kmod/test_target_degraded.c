@@ -414,8 +414,10 @@ static void test_bad_on_both(struct kt *kt)
 		     "dmsetup message kt-LEG1 0 addbadblock 401"), 0, "each leg has a bad sector");
 	states_set(kt, a_rebuilding);
 	IS_INT(copy(kt, 3), 0, "a rebuilding leg does not fill the gap");
+	IS_INT(kt_sh(kt, "grep 'leg=1 .* resync_unreadable=401$' /proc/cmirror"), 0, "it is named");
 	states_set(kt, healthy);
 	IS_INT(copy(kt, 3), 1, "a copy combines two current legs");
+	IS_INT(kt_sh(kt, "grep resync_unreadable /proc/cmirror"), 1, "which ends the report");
 	IS_INT(kt_sh(kt, "dd if=$KT_LEG1 bs=64k skip=3 count=1 iflag=direct | tr -s ab | "
 		     "grep -x aba"), 0, "and repairs the destination");
 	IS_INT(kt_sh(kt, "grep 'leg=0 .* bad=384+128$' /proc/cmirror"), 0, "the source is listed");

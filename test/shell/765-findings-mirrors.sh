@@ -8,4 +8,4 @@
 . "$RIG_SRC/test/shell/lib/findings/mirrors.sh"
 
 findings_run resyncing paused stopped io_held table_mismatch plain_lvm scrub \
-	scrub_overdue inactive_unsynced move_stopped
+	scrub_overdue inactive_unsynced move_stopped unreadable

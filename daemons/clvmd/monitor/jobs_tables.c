@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* jobs_tables.c - the jobs on the tables of active mirrors. */
 #include <errno.h>
+#include <inttypes.h>
+#include <strings.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/log_format.h"
@@ -10,7 +14,10 @@
 #include "lib/activate/data_device.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/target.h"
+#include "lib/daemon/alarm.h"
 #include "lib/daemon/legs_ctl.h"
+#include "lib/device/block_stack.h"
+#include "lib/mirror/extent_map.h"
 
 #define LAYOUT_WAIT_MS	3000U
 #define REMOVE_WAIT_MS	2000U
@@ -68,15 +75,52 @@ static enum table_errors errors_read(const struct model_lv *lv)
 	return target_has_bad_ranges(&status) ? ERRORS_BAD_SECTORS : ERRORS_READ;
 }
 
+static void unreadable_raise(const struct model_lv *lv, const struct target_status *status)
+{
+	const char *vg = lv->record.vg, *name = lv->record.lv;
+	uint64_t sect = status->unreadable_sect;
+	struct cm_errmsg text, remedy;
+	struct extent_place place;
+	char pv[BLOCK_PATH_BYTES], map[DMDEV_NAME_BYTES];
+	struct mir_live live;
+
+	if (!status->unreadable_legs || !mirror_is_running(lv->dm_uuid, &live))
+		return;
+	place = extent_map_locate(live.leg[ffs((int)status->unreadable_legs) - 1], sect);
+	block_path(place.device, pv);
+	(void)cm_sysfs_line(map, sizeof(map), "/sys/dev/block/%u:%u/dm/name", major(place.device),
+			    minor(place.device));
+	cm_err_set(&text, "the resync cannot finish: no current leg can read sector %" PRIu64
+		   " (sector %" PRIu64 " of %s%s)", sect, place.sect, *map ? "/dev/mapper/" : pv,
+		   map);
+	if (*lv->record.origin)
+		cm_err_set(&remedy, "copy what you need from the snapshot, and remove it");
+	else
+		cm_err_set(&remedy, "restore that data from a backup, or give up its 4 KiB block: "
+			   "dd if=/dev/zero of=/dev/%s/%s bs=4k seek=%" PRIu64 " count=1 "
+			   "oflag=direct", vg, name, sect / 8);
+	if (alarm_raise(ALARM_UNREADABLE, lv->dm_uuid, vg, name, text.text, remedy.text))
+		work_say("alarm %s/%s: %s", vg, name, text.text);
+}
+
 /* One job serves all mirrors, because only cmirrord can block it. */
 int job_errors(struct job_run *run)
 {
+	struct dm_hash_table *targets = NULL;
+	struct target_status status;
 	const struct model_lv *lv;
 
-	dm_list_iterate_items(lv, &run->model->lvs)
-		if (lv->errors.asked)
-			job_tell(lv->dm_uuid,
-				 (struct fact){ .type = FACT_ERRORS, .errors = errors_read(lv) });
+	dm_list_iterate_items(lv, &run->model->lvs) {
+		struct mir_dev dev = { major(lv->data_dev), minor(lv->data_dev) };
+
+		if (!lv->errors.asked)
+			continue;
+		job_tell(lv->dm_uuid,
+			 (struct fact){ .type = FACT_ERRORS, .errors = errors_read(lv) });
+		targets = targets ?: target_index_read();
+		target_status_find(targets, dev, &status);
+		unreadable_raise(lv, &status);
+	}
 	return 0;
 }
 

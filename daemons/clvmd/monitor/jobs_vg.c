@@ -327,7 +327,15 @@ int job_witness(struct job_run *run)
 	return metadata_witness_store(run->vg->uuid);
 }
 
-/* ---- alarms whose LV or VG has left this node ---- */
+/* ---- alarms whose LV, VG or cause has left this node ---- */
+
+static bool has_unreadable_sector(const char *dm_uuid)
+{
+	struct target_status status;
+
+	target_status_by_uuid(dm_uuid, &status);
+	return status.unreadable_legs;
+}
 
 static void alarm_expire(void *ctx, const struct alarm *alarm)
 {
@@ -338,6 +346,7 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(alarm->lv, "/"), alarm->lv);
 	if ((!strcmp(alarm->kind, ALARM_METADATA_FORKED) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_DUPLICATE_PV) && !vg_lockspace_instance(vg)) ||
+	    (!strcmp(alarm->kind, ALARM_UNREADABLE) && !has_unreadable_sector(alarm->dm_uuid)) ||
 	    (!strcmp(alarm->kind, ALARM_TABLE_MISMATCH) &&
 	     !mirror_is_running(alarm->dm_uuid, &live)))
 		(void)alarm_clear(alarm->kind, alarm->dm_uuid);

@@ -25,6 +25,16 @@ array_refuse_writes() {
 	array_target "$1" "flakey /dev/ubd$1 $array_offset 0 3600 1 error_writes" "${2-}"
 }
 
+# array_bad_sectors ARRAY SECTOR...: a node cannot read them until it has written them.
+array_bad_sectors() {
+	local sector
+	array_target "$1" "dust /dev/ubd$1 $array_offset 512"
+	for sector in "${@:2}"; do
+		on_all dmsetup message "$1" 0 addbadblock $((array_offset + sector))
+	done
+	on_all dmsetup message "$1" 0 enable
+}
+
 # array_written_kib ARRAY: by the running nodes since they booted.
 array_written_kib() {
 	on_all cat "/sys/block/ubd$1/stat" | awk '{ sum += $8 } END { print int(sum / 2) }'

@@ -61,6 +61,21 @@ finding_plain_lvm() {
 	on 1 lvchange -asy vg/data
 }
 
+finding_unreadable() {
+	local sector
+	sector=$(on 1 dmsetup table vg-data_mimage_0 | awk 'NR == 1 { print $5 + 3003 }')
+	on 1 cmirrorctl leg offline @west
+	rewrite data
+	array_bad_sectors a "$sector"
+	on 1 cmirrorctl leg online @west
+	raised "can read sector 3003 .sector $sector of /dev/mapper/a"
+	follow 1 'dd if'
+	follow 2 'dd if'	# each node has its own list of bad sectors
+	ended
+	array_restore a
+	rewrite data
+}
+
 finding_scrub() {
 	leg_spoil data_mimage_0 1
 	fails on 1 cmirrorctl scrub start --wait vg/data
