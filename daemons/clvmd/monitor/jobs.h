@@ -76,5 +76,7 @@ int legs_relocate(struct job_run *run, const char *text);
  */
 bool mirror_verify(const struct model_lv *lv, const struct mir *mir, const char *problem);
 bool mirror_is_running(const char *dm_uuid, struct mir_live *live);
+/* Is @lv, or NULL, an active mirror with another table, as after dmsetup wipe_table? */
+bool mirror_is_replaced(const struct model_lv *lv);
 
 #endif

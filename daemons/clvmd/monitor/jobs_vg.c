@@ -339,16 +339,17 @@ static bool has_unreadable_sector(const char *dm_uuid)
 
 static void alarm_expire(void *ctx, const struct alarm *alarm)
 {
+	const struct job_run *run = ctx;
 	char vg[sizeof(alarm->lv)];
 	struct mir_live live;
 
-	(void)ctx;
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(alarm->lv, "/"), alarm->lv);
 	if ((!strcmp(alarm->kind, ALARM_METADATA_FORKED) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_DUPLICATE_PV) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_UNREADABLE) && !has_unreadable_sector(alarm->dm_uuid)) ||
 	    (!strcmp(alarm->kind, ALARM_TABLE_MISMATCH) &&
-	     !mirror_is_running(alarm->dm_uuid, &live)))
+	     !mirror_is_running(alarm->dm_uuid, &live) &&
+	     !mirror_is_replaced(model_lv_find(run->model, alarm->dm_uuid))))
 		(void)alarm_clear(alarm->kind, alarm->dm_uuid);
 }
 

@@ -9,6 +9,7 @@
 
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/activate/activate.h"
+#include "lib/activate/data_device.h"
 #include "lib/daemon/alarm.h"
 #include "lib/mirror/extent_map.h"
 
@@ -16,6 +17,8 @@
 		"(lvm.plain vgcfgrestore) or copy the data; " \
 		"see METADATA MISMATCH in cmirror(7)."
 #define REVERT	"Undo the change, or deactivate the LV on all nodes and activate it again."
+#define RESTART	"Close the LV on this node, deactivate it here (lvchange -aln), and activate it " \
+		"again."
 #define RELABEL	"Replace the device (lvconvert --repair) before you deactivate the LV."
 
 struct verdict {
@@ -128,6 +131,23 @@ bool mirror_is_running(const char *dm_uuid, struct mir_live *live)
 	return is_running(dm_uuid, &info, live);
 }
 
+bool mirror_is_replaced(const struct model_lv *lv)
+{
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	uint64_t len_sect;
+
+	if (!lv || !lv_is_active(lv) || !*lv->record.log_uuid ||
+	    dmdev_table(data_device_of(lv->dm_uuid).uuid, type, params, &len_sect, &ignored))
+		return false;
+	if (strcmp(type, "mirror") != 0)
+		return true;
+	/* The device above the mirror of an origin. A failed snapshot has this table on purpose. */
+	return !*lv->record.origin &&
+	       !dmdev_table(lv->dm_uuid, type, params, &len_sect, &ignored) &&
+	       !strcmp(type, "error");
+}
+
 /* The model's record is older than @mir, as it has to be. */
 bool mirror_verify(const struct model_lv *lv, const struct mir *mir, const char *problem)
 {
@@ -138,6 +158,11 @@ bool mirror_verify(const struct model_lv *lv, const struct mir *mir, const char 
 	bool is_recorded;
 	uint64_t extents;
 
+	if (mir && !mir->is_plain && mirror_is_replaced(lv)) {
+		verdict_set(&v, "another target has replaced the mirror", RESTART);
+		return record_generation(record.dm_uuid) == lv->generation &&
+		       alarm_update(&record, &v);
+	}
 	if (!is_running(record.dm_uuid, &info, &live))
 		return true;
 	if (!mir)

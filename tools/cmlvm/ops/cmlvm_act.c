@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/device/dmdev.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -271,10 +272,37 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
+static bool is_wiped(const struct vg_lv *lv)
+{
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	uint64_t len_sect;
+
+	return lv->is_mirror && !lv->is_snapshot && !lv->is_store && lv->is_active_here &&
+	       !dmdev_table(lv->dm_uuid, type, params, &len_sect, &ignored) &&
+	       !strcmp(type, "error") && clvmd_is_active(lv->vg, lv->lv);
+}
+
+/* The node has left the log, so it needs the checks of an activation. */
+static int wiped_restore(const struct vg_lv *lv, const struct opts *opts)
+{
+	bool is_exclusive = clvmd_is_exclusive(lv->vg, lv->lv);
+
+	if (vg_lv_is_open_here(lv)) {
+		fprintf(stderr, "  %s/%s has an error table: close it on this node first.\n",
+			lv->vg, lv->lv);
+		return STOCK_FAILED;
+	}
+	return deactivate(lv, CLVMD_LOCAL, opts) ?:
+	       exit_code(act_shared(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, opts));
+}
+
 int act_refresh(const struct vg_lv *lv, const struct opts *opts)
 {
 	if (is_dry_run(lv, opts))
 		return STOCK_OK;
+	if (is_wiped(lv))
+		return wiped_restore(lv, opts);
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--refresh", lv, opts);
 	if (!lv->is_mirror && (!lv->is_active_here || (lv->is_snapshot && !act_is_named(opts, lv))))
