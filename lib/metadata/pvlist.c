@@ -80,6 +80,22 @@ static bool is_sub_lv(const char *name)
 	return !strncmp(uuid, "LVM-", 4) && !strcmp(strrchr(uuid, '-') + 1, MIR_LEG_LAYER);
 }
 
+/* Then it is a PV, although udev may not have seen its label. */
+static bool is_below_lv(const char *name)
+{
+	char path[PATH_MAX], prefix[sizeof("LVM-")] = "";
+	struct dirent *entry;
+	DIR *dir;
+
+	(void)snprintf(path, sizeof(path), SYSFS "%.255s/holders", name);
+	dir = opendir(path);
+	while (dir && strcmp(prefix, "LVM-") != 0 && (entry = readdir(dir)))
+		attr_read(entry->d_name, "dm/uuid", prefix, sizeof(prefix));
+	if (dir)
+		(void)closedir(dir);
+	return !strcmp(prefix, "LVM-");
+}
+
 static bool holds(const char *list, const char *real)
 {
 	char other[PATH_MAX];
@@ -125,7 +141,8 @@ static bool add_all(const char *dm_uuid, char *out, size_t size)
 			continue;
 		if (would_wait(name, dm_uuid, true, 0)) {
 			has_left_out = true;
-			continue;
+			if (!is_below_lv(name))
+				continue;
 		}
 		(void)snprintf(path, sizeof(path), "/dev/%.255s", name);
 		add(path, dm_uuid, known, out, size);
