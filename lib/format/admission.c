@@ -287,10 +287,14 @@ static enum leg_refusal admit_start(const struct leg_set *set, const struct legs
 		if (choice->used_gen < survey->witnesses.min_gen[nr])
 			choice->used_gen = survey->witnesses.min_gen[nr];
 	}
-	if (choice->lost)
+	/* All copies went back, and other nodes may have run for longer than this witness. */
+	if (!choice->lost && choice->states.gen && choice->used_gen > choice->states.gen)
 		choice->used_gen += UNSEEN_GENS;
+	if (choice->lost)
+		choice->unknown_gens += UNSEEN_GENS;
 	if ((survey->force || survey->waives_witnesses) && !survey->witnesses.is_complete)
-		choice->used_gen += DISCARDED_GENS;
+		choice->unknown_gens += DISCARDED_GENS;
+	choice->used_gen += choice->unknown_gens;
 	return refusal;
 }
 
@@ -388,9 +392,9 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 	if (!lost)
 		change.op = WIRE_LEG_TICK;
 	(void)legs_apply(set, states, &change);
-	/* A new log starts above the generations that witnesses remember of its predecessor. */
-	if (states->gen == 1)
-		states->gen += facts->time_s + (lost ? UNSEEN_GENS : 0);
+	/* Only the clock outranks an earlier log or an undone history that no witness has shown. */
+	if (choice->used_gen < facts->time_s + choice->unknown_gens)
+		choice->used_gen = facts->time_s + choice->unknown_gens;
 	if (states->gen <= choice->used_gen)
 		states->gen = choice->used_gen + 1;
 	states->untracked |= (choice->restored | choice->diverged) & set->images;

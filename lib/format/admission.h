@@ -46,6 +46,7 @@ struct legs_choice {
 	uint32_t doubted;	/* marked as stale, and no record tells more */
 	uint32_t added;		/* unknown to the record */
 	uint64_t used_gen;	/* no copy has a later generation */
+	uint64_t unknown_gens;	/* its margin for copies and nodes that are out of sight */
 	bool must_be_unused;	/* no witness vouches for the log */
 	bool must_be_used;	/* a witness has seen a record that the log lacks */
 	bool is_forced;

@@ -86,6 +86,17 @@ static const char restored_while_stopped[] =
 	OLD_SNAPSHOT POWER_CUT(2, 0) "restore 1\n" DO("pin 1 1")
 	IS("states 1", "current failed, missed 16");
 
+/* Node 2 runs on alone. That is undone, node 1 starts, and B returns to node 2's last state. */
+#define UNDONE(clock) \
+	SUSPEND(1) DO("wait 300000") DO("wait 300000") DO("wait 300000") "snapshot 1\n" \
+	POWER_CUT(2, 0) "undo 1\n" DO("clock 1 " #clock) DO("pin 1") \
+	IS("states 1", "current current") \
+	POWER_CUT(3, 0) "restore 1\n" DO("pin 1 1") IS("states 1", "current failed, missed 16")
+#define BACKED_UP NEW ACTIVATE(1) TARGET(2) "backup 1\n"
+
+static const char undone_unseen[] = BACKED_UP UNDONE(900);
+static const char undone_in_part_seen[] = BACKED_UP DO("wait 300000") UNDONE(0);
+
 static const char restored_during_return[] =
 	OLD_SNAPSHOT DO("ksays 2 2") DO("wait 2000") DO("reach 1 2")
 	"reach 2 2 ...\ndeliver ...\n"
@@ -230,6 +241,8 @@ int main(void)
 	trace_play("nor does a copy that the kernel never heard of", forgotten_copy_not_begun);
 	trace_play("a write that another node's flush has missed is copied", missed_flush);
 	trace_play("a start recognizes a restore by one generation", restored_while_stopped);
+	trace_play("a start outranks an undone history by the clock", undone_unseen);
+	trace_play("and by a witness of its beginning", undone_in_part_seen);
 	trace_play("a restore during the RETURN gets a full copy", restored_during_return);
 	trace_play("a witness overrules the first record of a new log", abandoned_first_record);
 	trace_play("dm-mirror gets a layout after the module was refused", module_refused);

@@ -68,6 +68,8 @@
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
  *	unrecord N LEGS		these copies lose their leg records
  *	snapshot N | restore N | copies N	the second log copy; does it equal the first?
+ *	backup N | undo N	both log copies, while they are equal
+ *	clock N SECONDS		its time of day, until it stops
  *
  * A command that ends in "..." drops what comes out. The first line may be "regions R"; 16 else.
  * What comes out is written as "N send TYPE ...", "N reply TYPE ERROR VALUES", "N write slot0 0",

@@ -75,6 +75,7 @@ struct trace {
 	uint32_t short_regions;		/* of a claim; 0 = as cmirrord has it */
 	struct disk_geom geom;
 	uint8_t dev[TRACE_DEV_BYTES], second_dev[TRACE_DEV_BYTES], snapshot[TRACE_DEV_BYTES];
+	uint8_t backup[TRACE_DEV_BYTES];
 	char out[65536];
 	uint32_t out_len;
 	bool is_stepping;

@@ -159,6 +159,12 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		memcpy(t->snapshot, t->second_dev, sizeof(t->dev));
 	else if (!strcmp(cmd, "restore"))
 		memcpy(t->second_dev, t->snapshot, sizeof(t->dev));
+	else if (!strcmp(cmd, "backup"))
+		memcpy(t->backup, t->dev, sizeof(t->dev));
+	else if (!strcmp(cmd, "undo"))
+		memcpy(t->dev, memcpy(t->second_dev, t->backup, sizeof(t->dev)), sizeof(t->dev));
+	else if (!strcmp(cmd, "clock"))
+		step(n, (struct cmn_event){ .type = CMN_EV_TIMER, .time_s = first });
 	else if (!strcmp(cmd, "unrecord"))
 		records_wipe(t, first);
 	else if (!strcmp(cmd, "copies"))
