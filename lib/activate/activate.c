@@ -3,10 +3,12 @@
 #include "lib/activate/activate.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/sysfs.h"
 #include "lib/activate/leg_limits.h"
 #include "lib/activate/leg_luns.h"
 #include "lib/activate/sparse_leg.h"
@@ -191,6 +193,19 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 
 /* ---- one part ---- */
 
+/* LVM only warns about a PV that has shrunk, but the kernel refuses the table. */
+static int area_check_size(const struct mir_area *area, uint64_t len_sect, struct mir_dev dev,
+			   struct cm_errmsg *err)
+{
+	uint64_t size_sect = cm_sysfs_number("/sys/dev/block/%u:%u/size", dev.major, dev.minor);
+
+	if (!size_sect || area->off_sect + len_sect <= size_sect)
+		return 0;
+	cm_err_set(err, "%s has %" PRIu64 " sectors, but needs at least %" PRIu64 " (grow or "
+		   "rescan it)", area->pv_device, size_sect, area->off_sect + len_sect);
+	return -ERANGE;
+}
+
 /*
  * Without @act, no write filter is set up, and the line of a temporary leg must not be loaded.
  * Clears @is_sparse, which may be NULL, if a PV needs its zeros written.
@@ -205,6 +220,8 @@ static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
 		const struct mir_area *area = &seg->area[i];
 
 		r = pvdev_find(area->pv_device, area->pv_uuid, &dev[i], err);
+		if (!r)
+			r = area_check_size(area, seg->len_sect / seg->area_count, dev[i], err);
 		if (is_sparse && *is_sparse)
 			*is_sparse = !r && sparse_area_is_safe(area, dev[i]);
 		if (!r && act && area->is_staying)
@@ -265,6 +282,8 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 	act->missing &= ~(1u << index);
 	if (!r || r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
 		return r;
+	if (r == -ERANGE && !*act->warning.text)
+		act->warning = *err;
 	if (act->allows_missing)
 		act->missing |= 1u << index;
 	t->target[0] = (struct dmdev_target){ 0, sub->len_sect, "error", "" };

@@ -25,7 +25,7 @@ struct act { /* zeroed by act_init(); what is up belongs to it until act_undo() 
 	bool allows_missing;
 	uint32_t missing;	/* those sub-LVs, as a mask in the order of mir_sub_at() */
 	struct mirror_table table;	/* that was loaded last */
-	struct cm_errmsg warning;	/* why a device has its old name, or no pad; or "" */
+	struct cm_errmsg warning;	/* about an old name, no pad or a short PV; or "" */
 };
 
 void act_init(struct act *act, const struct mir *mir);

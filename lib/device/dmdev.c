@@ -28,7 +28,7 @@
 static unsigned int udev_wait_s = UDEV_WAIT_S;
 static bool is_udev_late;
 static void (*dm_line_fn)(const char *line);
-static char dm_last_error[160]; /* libdevmapper's last complaint, for the caller's one line */
+static char dm_error[160]; /* libdevmapper's first complaint, for the caller's one line */
 
 static CM_PRINTF(5, 6) void on_dm_log(int level, const char *file, int line, int dm_errno,
 				      const char *fmt, ...)
@@ -44,8 +44,8 @@ static CM_PRINTF(5, 6) void on_dm_log(int level, const char *file, int line, int
 	va_start(args, fmt);
 	(void)vsnprintf(text, sizeof(text), fmt, args);
 	va_end(args);
-	if ((level & 7) <= 3)
-		(void)snprintf(dm_last_error, sizeof(dm_last_error), "%.150s", text);
+	if ((level & 7) <= 3 && !*dm_error)	/* later ones come from its cleanup */
+		(void)snprintf(dm_error, sizeof(dm_error), "%.150s", text);
 	if (dm_line_fn)
 		dm_line_fn(text);
 }
@@ -58,16 +58,20 @@ void dmdev_log_to(void (*fn)(const char *line))
 
 static int failed(struct cm_errmsg *err, const char *what, const char *which)
 {
-	cm_err_set(err, "cannot %s %s%s%s", what, which, *dm_last_error ? ": " : "", dm_last_error);
+	cm_err_set(err, "cannot %s %s%s%s", what, which, *dm_error ? ": " : "", dm_error);
 	return -EIO;
+}
+
+static struct dm_task *task_create(int type)
+{
+	dm_error[0] = '\0';
+	return dm_task_create(type);
 }
 
 static struct dm_task *task_by_uuid(int type, const char *dm_uuid)
 {
-	struct dm_task *dmt;
+	struct dm_task *dmt = task_create(type);
 
-	dm_last_error[0] = '\0';
-	dmt = dm_task_create(type);
 	if (dmt && !dm_task_set_uuid(dmt, dm_uuid)) {
 		dm_task_destroy(dmt);
 		return NULL;
@@ -116,12 +120,11 @@ int dmdev_info(const char *dm_uuid, struct dmdev_info *info, struct cm_errmsg *e
 int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMDEV_UUID_BYTES],
 		      struct cm_errmsg *err)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_INFO);
+	struct dm_task *dmt = task_create(DM_DEVICE_INFO);
 	struct dm_info got;
 	const char *dm_uuid;
 	int r = 0;
 
-	dm_last_error[0] = '\0';
 	if (!dmt || !dm_task_set_major(dmt, (int)dev.major) ||
 	    !dm_task_set_minor(dmt, (int)dev.minor) || !dm_task_run(dmt) ||
 	    !dm_task_get_info(dmt, &got)) {
@@ -248,7 +251,7 @@ static uint32_t areas_add(const char *type, const char *params, uint64_t at_sect
 
 uint32_t dmdev_areas(struct mir_dev dev, uint64_t *start_sect, uint32_t count)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_TABLE);
+	struct dm_task *dmt = task_create(DM_DEVICE_TABLE);
 	char *type = NULL, *params = NULL;
 	uint64_t start, len;
 	void *next = NULL;
@@ -367,7 +370,7 @@ int dmdev_create_empty(const struct dmdev_create *create, struct cm_errmsg *err)
 /* By name: without udev, the library creates the node of that name. */
 int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_RESUME);
+	struct dm_task *dmt = task_create(DM_DEVICE_RESUME);
 	struct dm_info got;
 	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) &&
 		       dm_task_set_cookie(dmt, create->cookie, create_flags(create)) &&
@@ -385,10 +388,9 @@ static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES]);
 
 static bool rename_to(const char *name, const char *to, bool is_hidden, uint32_t *cookie)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_RENAME);
+	struct dm_task *dmt = task_create(DM_DEVICE_RENAME);
 	bool is_done;
 
-	dm_last_error[0] = '\0';
 	is_done = dmt && dm_task_set_name(dmt, name) && dm_task_set_newname(dmt, to) &&
 		  dm_task_set_cookie(dmt, cookie, udev_flags(is_hidden)) && dm_task_run(dmt);
 	if (dmt)
@@ -478,10 +480,9 @@ static void sleep_ms(uint32_t ms)
  * name. */
 static bool remove_once(const char *name, bool is_deferred, uint32_t *cookie)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_REMOVE);
+	struct dm_task *dmt = task_create(DM_DEVICE_REMOVE);
 	bool is_done;
 
-	dm_last_error[0] = '\0';
 	is_done = dmt && dm_task_set_name(dmt, name) &&
 		  (!is_deferred || dm_task_deferred_remove(dmt)) &&
 		  dm_task_set_cookie(dmt, cookie, udev_flags(false)) && dm_task_run(dmt);
@@ -533,7 +534,7 @@ int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg 
 
 bool dmdev_has_target_version(const char *type, uint32_t major, uint32_t minor)
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_GET_TARGET_VERSION);
+	struct dm_task *dmt = task_create(DM_DEVICE_GET_TARGET_VERSION);
 	bool is_known = dmt && dm_task_set_name(dmt, type) && dm_task_run(dmt);
 	const uint32_t *version = is_known ? dm_task_get_versions(dmt)->version : NULL;
 
@@ -808,7 +809,7 @@ int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t
 
 static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES])
 {
-	struct dm_task *dmt = dm_task_create(DM_DEVICE_INFO);
+	struct dm_task *dmt = task_create(DM_DEVICE_INFO);
 	const char *found = NULL;
 
 	if (dmt && dm_task_set_name(dmt, name) && dm_task_run(dmt))
@@ -837,7 +838,7 @@ void dmdev_list_release(void)
 
 static struct dm_names *list_get(void)
 {
-	if (!held_list && (held_list = dm_task_create(DM_DEVICE_LIST)) && !dm_task_run(held_list)) {
+	if (!held_list && (held_list = task_create(DM_DEVICE_LIST)) && !dm_task_run(held_list)) {
 		dm_task_destroy(held_list);
 		held_list = NULL;
 	}

@@ -40,6 +40,8 @@ int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errm
 	r = format_check(up, w, format, err);
 	if (!r)
 		r = degraded_prepare(w, &up->act, &up->pin, err);
+	if (r && *up->act.warning.text)
+		cm_err_wrap(err, "%s", up->act.warning.text);
 	return r ? r : cmq_preflight(w->mir, &up->act.devs, format, &up->client, err);
 }
 
