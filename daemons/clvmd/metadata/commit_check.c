@@ -251,6 +251,36 @@ static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_rollback_ops = { .verb = "rollback", .prepare = rollback_prepare };
 
+/*
+ * For a command that overrides the VG lock. The marks need the lockspace, but the tag keeps the
+ * evidence until then. LVM refuses such a command while a PV is missing.
+ */
+static int unlocked_rollback_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct vg_devices devices;
+	int r;
+
+	if (vg_lockspace_instance(w->vg))
+		return rollback_prepare(w, err);
+	if (command_scan(w->vg, (char *)w->words, &devices, err) || command_view.lacks_pv)
+		return 0;
+	checkpoint_peers_ask(&command_view);
+	if (!metadata_view_rolled_back(&command_view, true))
+		return 0;
+	r = rollbacks_record(&command_view, err);
+	if (r) {
+		cm_err_wrap(err, "A PV was restored to an earlier state");
+		return r;
+	}
+	cm_err_set(err, "A PV of %s was restored to an earlier state. Its mirrors can return old "
+		   "data until the VG is shared and started again", w->vg);
+	return -ESTALE;
+}
+
+const struct work_ops work_unlocked_rollback_ops = {
+	.verb = "unlocked-rollback", .prepare = unlocked_rollback_prepare,
+};
+
 /* Would plain LVM map an LV onto a refused device? Its name is the first of w->words. */
 static int lv_devices_prepare(struct work *w, struct cm_errmsg *err)
 {

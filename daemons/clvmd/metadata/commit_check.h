@@ -27,6 +27,6 @@ int commit_check_supersede(struct metadata_view *view, const struct metadata_cop
 extern const struct work_ops work_checkpoint_ops;
 /* cmlvm and cmirrorctl start these themselves. */
 extern const struct work_ops work_commit_check_ops, work_force_metadata_ops, work_lv_devices_ops;
-extern const struct work_ops work_rollback_ops;
+extern const struct work_ops work_rollback_ops, work_unlocked_rollback_ops;
 
 #endif

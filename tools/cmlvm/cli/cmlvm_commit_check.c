@@ -150,3 +150,21 @@ void commit_check_rollback(const char *vg, const struct opts *opts)
 	lock_relay_mark_rollback(vg, arg);
 	free(arg);
 }
+
+void commit_check_forced_lock_type(const struct opts *opts)
+{
+	const char *lockopt = opts_value(opts, "lockopt");
+	struct worker_client worker;
+	struct cm_errmsg err;
+	char *arg;
+
+	if (!opts_has(opts, "locktype") || !lockopt || !strstr(lockopt, "force") ||
+	    opts_has(opts, "test") || opts->positional_count != 1)
+		return;
+	arg = check_arg_build(opts);
+	if (worker_client_start(&worker, "unlocked-rollback", basename(opts->positional[0]), arg,
+				&err))
+		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
+	worker_client_end(&worker);
+	free(arg);
+}

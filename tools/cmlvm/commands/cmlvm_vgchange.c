@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
@@ -180,5 +181,6 @@ int cmd_vgchange(struct opts *opts)
 
 	/* It says which VG the names of LVs are in. These are names of VGs. */
 	(void)unsetenv("LVM_VG_NAME");
+	commit_check_forced_lock_type(opts);
 	return run_command(&command, opts);
 }
