@@ -34,6 +34,7 @@
 #define CLVMD_LOCAL_STORES	CM_RUN_DIR "/local-stores"	/* lib/activate/local_store.h */
 #define CLVMD_SOCKET		CM_RUN_DIR "/clvmd.sock"
 #define CHECKPOINT_FILE_PREFIX	CM_STATE_DIR "/checkpoint-"	/* then the UUID of a VG */
+#define UNDONE_FILE_PREFIX	CM_STATE_DIR "/undone-"		/* likewise */
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"
 

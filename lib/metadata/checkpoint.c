@@ -10,6 +10,7 @@
 
 /* The end of a text. LVM skips a comment, and drops it at its next commit. */
 #define CONFIRMATION "\n# cmirror: all PVs have stored the previous version\n"
+#define TIME_KEY "\ncreation_time = "
 
 static size_t unconfirmed_len(const char *text)
 {
@@ -51,6 +52,33 @@ char *checkpoint_next_text(const struct metadata_copy *copy, bool confirms)
 	    asprintf(&next, "%.*s%" PRIu64 "%.*s%s", (int)(number - text), text, copy->seqno + 1,
 		     (int)(text + unconfirmed_len(text) - rest), rest,
 		     confirms ? CONFIRMATION : "") < 0)
+		return NULL;
+	return next;
+}
+
+/* The LVs have the same key, but the VG's section comes first on a PV. */
+static const char *time_find(const char *text)
+{
+	const char *found = NULL;
+
+	while ((text = strstr(text, TIME_KEY)))
+		found = text += strlen(TIME_KEY);
+	return found;
+}
+
+char *checkpoint_skip_text(const struct metadata_copy *copy, struct checkpoint to)
+{
+	const char *text = copy->text, *number = seqno_find(text), *date = time_find(text);
+	const char *middle, *rest;
+	char *next;
+
+	if (!number || !date || date < number)
+		return checkpoint_next_text(copy, false);
+	middle = number + strspn(number, "0123456789");
+	rest = date + strcspn(date, "\n");
+	if (asprintf(&next, "%.*s%" PRIu64 "%.*s%" PRIu64 "%.*s", (int)(number - text), text,
+		     to.seqno, (int)(date - middle), middle, to.time_s,
+		     (int)(text + unconfirmed_len(text) - rest), rest) < 0)
 		return NULL;
 	return next;
 }

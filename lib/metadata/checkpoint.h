@@ -18,6 +18,8 @@ struct checkpoint {
  * that all PVs have stored @copy.
  */
 char *checkpoint_next_text(const struct metadata_copy *copy, bool confirms);
+/* The same, unconfirmed, with the number and creation time of @to. */
+char *checkpoint_skip_text(const struct metadata_copy *copy, struct checkpoint to);
 /* What to remember in place of @known after a read. @is_uniform: all PVs hold @newest. */
 struct checkpoint checkpoint_learn(struct checkpoint known, const struct metadata_copy *newest,
 				   bool is_uniform);

@@ -69,6 +69,19 @@ static void test_checkpoint(void)
 	free(plain.text);
 }
 
+static void test_skip(void)
+{
+	struct metadata_copy copy = copy_make(9, 90), wanted = copy_make(140, 2000);
+	char *text;
+
+	commit(&copy, true);
+	text = checkpoint_skip_text(&copy, (struct checkpoint){ 140, 2000 });
+	IS_STR(text, wanted.text, "a skip sets the number and the time, and confirms nothing");
+	free(text);
+	free(copy.text);
+	free(wanted.text);
+}
+
 #define UUID(c)		"000000-0000-0000-0000-0000-0000-00000" c
 #define TAG(pv)		"'" STALE_TAG_ROLLBACK UUID(pv) "'"
 #define PV(c)		"pv" c " { id='" UUID(c) "' device='/d' pe_start=2048 pe_count=9 }\n"
@@ -132,6 +145,7 @@ static void test_loss(const struct loss *loss)
 int main(void)
 {
 	test_checkpoint();
+	test_skip();
 	for (size_t i = 0; i < CM_ARRAY_COUNT(losses); i++)
 		test_loss(&losses[i]);
 	return tap_done();

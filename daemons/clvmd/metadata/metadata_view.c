@@ -73,6 +73,19 @@ const struct metadata_copy *metadata_view_rolled_back(const struct metadata_view
 	return NULL;
 }
 
+uint64_t metadata_view_undone(const struct metadata_view *view, uint64_t seqno)
+{
+	uint64_t highest = 0;
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), UNDONE_FILE_PREFIX "%s", view->vg_uuid);
+	(void)number_file_load(path, &highest, sizeof(highest));
+	if (seqno <= highest)
+		return highest;
+	(void)number_file_save(path, &seqno, sizeof(seqno));
+	return seqno;
+}
+
 bool metadata_view_refresh(struct metadata_view *view)
 {
 	/* Before the PVs, so that a slow read cannot undo a later announcement. */
@@ -98,6 +111,8 @@ bool metadata_view_refresh(struct metadata_view *view)
 					      is_uniform ? recorded : 0,
 					      is_uniform ? NULL : view->newest->text);
 	view->checkpoint = view->newest ? checkpoint_learn(known, view->newest, is_uniform) : known;
+	if (view->checkpoint.seqno < known.seqno)
+		(void)metadata_view_undone(view, known.seqno);
 	if (view->checkpoint.seqno != known.seqno)
 		(void)number_file_save(path, &view->checkpoint, sizeof(known));
 	return true;

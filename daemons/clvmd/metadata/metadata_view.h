@@ -60,4 +60,7 @@ int metadata_view_open_known(struct metadata_view *view, const char *vg,
 			     const struct vgtext_pvs *pvs, uint64_t seqno,
 			     struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Notes that a restore of all PVs has undone checkpoint @seqno, or 0. Returns the highest one. */
+uint64_t metadata_view_undone(const struct metadata_view *view, uint64_t seqno);
+
 #endif

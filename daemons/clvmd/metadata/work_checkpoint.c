@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
@@ -14,11 +15,24 @@
 #include "lib/metadata/vgtext_write.h"
 
 #define LOCK_WAIT_S 5U
+/* After its last checkpoint. Small, because commit_check_supersede() closes a gap one by one. */
+#define UNDONE_COMMITS 32U
 
 static bool is_uniform(const struct metadata_view *view)
 {
 	return view->newest && !view->lacks_pv && !view->has_older && !view->has_other_pvs &&
 	       !view->fork;
+}
+
+/* A PV that returns to an undone history must look old, both to LVM and beside the checkpoint. */
+static char *first_text(const struct metadata_view *view)
+{
+	uint64_t undone = metadata_view_undone(view, 0);
+	struct checkpoint beyond = { undone + UNDONE_COMMITS, (uint64_t)time(NULL) };
+
+	if (undone && view->newest->seqno < beyond.seqno)
+		return checkpoint_skip_text(view->newest, beyond);
+	return checkpoint_next_text(view->newest, false);
 }
 
 static int texts_commit(struct metadata_view *view, const struct vgtext_pvs *pvs,
@@ -28,7 +42,7 @@ static int texts_commit(struct metadata_view *view, const struct vgtext_pvs *pvs
 
 	(void)metadata_view_refresh(view);
 	for (int confirms = 0; !r && confirms <= 1 && is_uniform(view); confirms++) {
-		char *text = checkpoint_next_text(view->newest, confirms);
+		char *text = confirms ? checkpoint_next_text(view->newest, true) : first_text(view);
 
 		cm_err_set(err, "cannot renumber the metadata");
 		r = text ? vgtext_write(pvs, text, err) : -EBADMSG;
