@@ -61,9 +61,34 @@ static bool copy_read(const struct metadata_copies *copies, struct metadata_copy
 		r = vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, copies->vg_name,
 				copies->vg_uuid, &copy->text, &copy->seqno, &ignored);
 	}
+	copy->has_other_name = r == CM_E_LVM_OTHER_VG || (stamp && twin < copy &&
+							  twin->has_other_name);
 	copy->is_missing = r != 0;
 	copy->stamp = r ? 0 : stamp;
 	return copy->is_missing != was_missing || copy->stamp != stamp_before;
+}
+
+/* A PV was restored to before a vgrename. If its text is the newest, our name is the old one. */
+static bool former_name_read(const struct metadata_copies *copies, struct metadata_copy *copy)
+{
+	const struct metadata_copy *newest = metadata_copies_newest(copies);
+	struct vgtext_pv pv = { .uuid = copy->uuid, .path = copy->path };
+	uint64_t stamp, seqno;
+	char *text;
+
+	if (!newest || vgtext_stamp(&pv, &stamp))
+		return false;
+	text = vgtext_read_renamed(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, copies->vg_name,
+				   copies->vg_uuid, &seqno);
+	if (!text || seqno >= newest->seqno) {
+		free(text);
+		return false;
+	}
+	copy->is_missing = false;
+	copy->stamp = stamp;
+	copy->seqno = seqno;
+	copy->text = text;
+	return true;
 }
 
 bool metadata_copies_read(struct metadata_copies *copies)
@@ -72,6 +97,9 @@ bool metadata_copies_read(struct metadata_copies *copies)
 
 	for (uint32_t i = 0; i < copies->count; i++)
 		has_changed |= copy_read(copies, &copies->copy[i]);
+	for (uint32_t i = 0; i < copies->count; i++)
+		if (copies->copy[i].has_other_name && copies->copy[i].is_missing)
+			has_changed |= former_name_read(copies, &copies->copy[i]);
 	return has_changed;
 }
 

@@ -3,6 +3,7 @@
 #include "lib/metadata/vgtext.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -26,6 +27,8 @@ struct search {
 	uint64_t text_bytes;	/* as its header says */
 	uint32_t text_crc;
 	bool has_older;		/* one was seen that is not the best */
+	bool has_other_name;	/* one has our id, but not our name */
+	bool takes_any_name;
 	uint64_t *stamp;	/* not NULL: only the headers are read */
 	struct vgtext_room room;
 };
@@ -34,7 +37,7 @@ static int device_search(const struct vgtext_pv *pv, struct search *search, stru
 static int mda_search(const struct device *dev, const struct pvdev_area *area,
 		      struct search *search);
 static int text_read(const struct device *dev, const struct mda *mda, char **out);
-static int text_check(const char *text, const struct search *search, uint64_t *seqno);
+static int text_check(const char *text, struct search *search, uint64_t *seqno);
 
 static int pvs_search(const struct vgtext_pvs *pvs, struct search *search, struct cm_errmsg *err)
 {
@@ -67,6 +70,22 @@ int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *v
 	return 0;
 }
 
+char *vgtext_read_renamed(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid,
+			  uint64_t *seqno)
+{
+	struct search search = { .vg_name = vg_name, .vg_uuid = vg_uuid, .takes_any_name = true };
+	struct cm_errmsg ignored;
+	char *text;
+
+	if (pvs_search(pvs, &search, &ignored) ||
+	    asprintf(&text, "%s %s", vg_name, strchrnul(search.text, '{')) < 0)
+		text = NULL;
+	else
+		*seqno = search.seqno;
+	free(search.text);
+	return text;
+}
+
 int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid,
 		  struct vgtext_survey *survey, struct cm_errmsg *err)
 {
@@ -79,7 +98,7 @@ int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char 
 	free(search.text);
 	if (r)
 		return r;
-	*survey = (struct vgtext_survey){ .has_older = search.has_older };
+	*survey = (struct vgtext_survey){ .has_older = search.has_older || search.has_other_name };
 	for (uint32_t i = 0; i < committed->count; i++) {
 		const char *path = vgtext_pvs_path(pvs, committed->pv[i].uuid);
 
@@ -284,7 +303,7 @@ static int text_read(const struct device *dev, const struct mda *mda, char **out
 }
 
 /* Is it of our VG, and which seqno has it? */
-static int text_check(const char *text, const struct search *search, uint64_t *seqno)
+static int text_check(const char *text, struct search *search, uint64_t *seqno)
 {
 	struct mir_src src = { .vg_name = search->vg_name };
 	struct dm_config_tree *tree = metadata_parse_head(text);
@@ -293,6 +312,11 @@ static int text_check(const char *text, const struct search *search, uint64_t *s
 	if (!tree)
 		return r;
 	src.vg = mir_src_vg(tree, src.vg_name);
+	if (!src.vg && tree->root && search->vg_uuid &&
+	    !mir_src_uuid(&src, tree->root, src.vg_uuid) && !strcmp(src.vg_uuid, search->vg_uuid)) {
+		search->has_other_name = true;
+		src.vg = search->takes_any_name ? tree->root : NULL;
+	}
 	if (!src.vg)
 		r = CM_E_LVM_OTHER_VG;
 	else if (!mir_src_uuid(&src, src.vg, src.vg_uuid) &&

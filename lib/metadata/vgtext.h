@@ -93,6 +93,9 @@ const char *vgtext_pvs_path(const struct vgtext_pvs *pvs, const char *uuid);
  */
 int vgtext_read(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid, char **text,
 		uint64_t *seqno, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for a text with any name, which is replaced by @vg_name. NULL after an error. */
+char *vgtext_read_renamed(const struct vgtext_pvs *pvs, const char *vg_name, const char *vg_uuid,
+			  uint64_t *seqno);
 
 /* Identifies the text on @pv by the headers alone; 0 if it has no area in use. Errors as above. */
 int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp) CM_MUST_CHECK;

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A LUN returns in a state that the VG has left behind: from an undone history, at an earlier size,
-# or just before a change of the lock type. The mirror serves the newest data, and heals.
+# A LUN returns in a state that the VG has left behind: from an undone history, with an earlier size
+# or name, or just before a change of the lock type. The mirror keeps the newest data, and heals.
 # long
 # rig: --nodes 2 --two-node --cluster --disks 7 --size 40M
 . "$RIG_SRC/test/shell/lib/restore.sh"
@@ -33,6 +33,16 @@ undone_history() {
 	is_healed "$2" wednesday
 }
 
+# snapshot_renamed ARRAY: while the VG has another name. vgrename does not wait for its lockspace.
+snapshot_renamed() {
+	on 1 vgchange -qq -an vg
+	on 2 vgchange -qq --lock-stop vg
+	on 1 'vgrename -qq vg former && vgchange -qq --lock-start former'
+	snapshot_take "$1"
+	wait_for 30 "the second rename" on 1 vgrename -qq former vg
+	wait_for 30 "the lockspace" vg_start
+}
+
 spare=d
 arrays_vg a b c
 on 1 lvcreate -qq -y -m1 -L8M -n data vg /dev/mapper/{a,b}
@@ -40,6 +50,14 @@ wait_sync vg/data
 
 echo '== a log copy from an undone history'
 undone_history b 0
+
+echo '== an offline LUN returns with a former name of the VG'
+snapshot_renamed a
+word_put 1 data 0 renamed
+on 1 cmirrorctl leg offline /dev/mapper/a
+snapshot_restore a
+on 1 cmirrorctl leg online /dev/mapper/a
+is_healed 0 renamed
 
 echo '== a leg on two LUNs'
 on 1 lvextend -qq -L+8M vg/data /dev/mapper/{c,b}
@@ -57,6 +75,14 @@ on 1 'vgchange -y --lock-type none --lock-opt force vg && vgchange -y --locktype
 vg_start
 is_healed 12 relocked
 
+echo '== a LUN without a log copy has a former name of the VG'
+snapshot_renamed c
+word_put 1 data 12 renamed
+vg_stop
+snapshot_restore c
+vg_start
+is_healed 12 renamed
+
 echo '== a LUN is too short'
 on 1 lvchange -an vg/data
 array_sectors=10240 array_restore a
@@ -68,5 +94,4 @@ mark_wait
 array_restore a
 is_healed 6 short
 
-echo '== the end'
 arrays_remove

@@ -14,6 +14,7 @@
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/pvlist.h"
+#include "lib/metadata/vgtext_write.h"
 #include "lib/mirror/rollback.h"
 
 /* Leaves *@highest_seqno alone if there is nothing to ask. */
@@ -118,6 +119,22 @@ int commit_check_supersede(struct metadata_view *view, const struct metadata_cop
 	return r;
 }
 
+/* LVM never commits to a PV that has a former name of the VG. The text stays as old as it was. */
+static int former_names_replace(const struct metadata_view *view, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	for (uint32_t i = 0; !r && i < view->copies.count; i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+		struct vgtext_pv pv = { .uuid = copy->uuid, .path = copy->path };
+		const struct vgtext_pvs one = { .count = 1, .pv = &pv };
+
+		if (copy->has_other_name && copy->text)
+			r = vgtext_write(&one, copy->text, err);
+	}
+	return r;
+}
+
 /* Any commit overwrites the old text on a restored PV, so the first one names all such PVs. */
 static int rollbacks_record(struct metadata_view *view, struct cm_errmsg *err)
 {
@@ -158,6 +175,11 @@ int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm
 
 	checkpoint_peers_ask(view);
 	has_rollback = metadata_view_rolled_back(view, true);
+	/* A PV that refuses this write must not bar the commits to the others. */
+	if (!r && view->has_former_name && !former_names_replace(view, err) && !is_behind) {
+		highest_seqno = view->newest->seqno;
+		is_behind = true;
+	}
 	if (!r && has_rollback)
 		r = rollbacks_record(view, err);
 	if (!r && is_behind && view->newest)

@@ -52,7 +52,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 	if (!r && survey.has_older)
 		r = metadata_view_open(&view, w->vg, w->pvs, err);
 	checkpoint_peers_ask(&view);
-	has_new_rollback = metadata_view_rolled_back(&view, true);
+	has_new_rollback = metadata_view_rolled_back(&view, true) || view.has_former_name;
 	if (!r) {
 		marks_running_read(w->vg, &running);
 		r = stale_plan_make(&(struct stale_input){

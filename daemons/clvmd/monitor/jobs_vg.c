@@ -317,7 +317,7 @@ int job_metadata(struct job_run *run)
 	if (!view.newest)
 		return 0;
 	marks_notice_commit(vg->name, vg->uuid, view.newest->text);
-	if (vg->lockspace && metadata_view_rolled_back(&view, true))
+	if (vg->lockspace && (metadata_view_rolled_back(&view, true) || view.has_former_name))
 		marks_notice_rollback(vg->name);
 	return lvs_list(run, &view);
 }
