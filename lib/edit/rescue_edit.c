@@ -85,7 +85,7 @@ char *rescue_edit(const char *text, const struct metadata_copies *copies,
 	e.lvs = mir_edit_child(vg, "logical_volumes", false);
 	for (; lvs; lvs = lvs->next)
 		lv_flatten(&e, lvs);
-	r = section_localize(&e, vg);
+	r = section_localize(&e, vg) | mir_edit_word_set(&e, vg, "status", "EXPORTED", false);
 	for_each_child(lv, e.lvs)
 		r |= section_localize(&e, lv);
 	for_each_child(pv, pvs) {
@@ -95,7 +95,8 @@ char *rescue_edit(const char *text, const struct metadata_copies *copies,
 		if (!copy || copy->is_missing)
 			pv_remove(&e, pvs, pv);
 		else
-			r |= mir_edit_word_set(&e, pv, "flags", "MISSING", false);
+			r |= mir_edit_word_set(&e, pv, "flags", "MISSING", false) |
+			     mir_edit_word_set(&e, pv, "status", "EXPORTED", false);
 	}
 	edited = r ? NULL : metadata_print(e.tree, true);
 	dm_config_destroy(e.tree);
