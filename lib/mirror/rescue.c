@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lib/metadata/checkpoint.h"
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/rollback.h"
@@ -16,6 +17,23 @@ struct survey {
 	const struct metadata_copies *copies;
 	const char *from;
 	struct rescue_lv **end;
+	const struct metadata_copy *newest;	/* NULL if the metadata has forked */
+	struct checkpoint checkpoint;
+};
+
+/* What speaks against a copy. The later the worse. */
+enum flaw { FLAW_NONE, FLAW_UNCONFIRMED, FLAW_LAGS, FLAW_UNSYNCED, FLAW_RESTORED, FLAW_STALE };
+
+static const struct {
+	enum rescue_state state;
+	const char *why;
+} flaws[] = {
+	[FLAW_NONE] = { RESCUE_CURRENT, "" },
+	[FLAW_UNCONFIRMED] = { RESCUE_UNKNOWN, "current, unless a missing disk ran on alone" },
+	[FLAW_LAGS] = { RESCUE_UNKNOWN, "a disk has old metadata, and may have been restored" },
+	[FLAW_UNSYNCED] = { RESCUE_UNKNOWN, "nothing shows that this leg was in sync" },
+	[FLAW_RESTORED] = { RESCUE_STALE, "a disk was restored to an earlier state" },
+	[FLAW_STALE] = { RESCUE_STALE, "this leg had failed, was restored, or was being copied" },
 };
 
 static void degrade(struct rescue_lv *lv, enum rescue_state state, const char *why)
@@ -28,9 +46,33 @@ static void degrade(struct rescue_lv *lv, enum rescue_state state, const char *w
 		lv->copy = NULL;
 }
 
-static void extents_judge(struct rescue_lv *lv, const struct mir_sub *sub)
+static void flaw_note(struct rescue_lv *lv, enum flaw flaw)
+{
+	degrade(lv, flaws[flaw].state, flaws[flaw].why);
+}
+
+/* No clvmd has tagged a PV that was restored after the cluster had stopped. */
+static enum flaw pvs_flaw(const struct survey *s, const struct mir_sub *sub)
+{
+	enum flaw flaw = FLAW_NONE;
+
+	for (uint32_t i = 0; s->newest && i < s->copies->count; i++) {
+		const struct metadata_copy *copy = &s->copies->copy[i];
+
+		if (!copy->text || copy->seqno >= s->newest->seqno ||
+		    !mir_sub_uses_pv(sub, copy->uuid))
+			continue;
+		if (checkpoint_shows_rollback(s->checkpoint, s->newest, copy))
+			return FLAW_RESTORED;
+		flaw = FLAW_LAGS;
+	}
+	return flaw;
+}
+
+static void extents_judge(const struct survey *s, struct rescue_lv *lv, const struct mir_sub *sub)
 {
 	lv->copy = sub;
+	flaw_note(lv, pvs_flaw(s, sub));
 	if (!mir_sub_is_complete(sub))
 		degrade(lv, RESCUE_LOST, "a disk is missing");
 }
@@ -83,9 +125,26 @@ static bool is_rolled_back(const struct mir *origin, const struct mir_snapshot *
 	return false;
 }
 
+/* Of a leg that the states and marks call current. */
+static enum flaw leg_flaw(const struct survey *s, const struct mir *mir,
+			  const struct leg_view *view, uint32_t nr)
+{
+	enum flaw flaw = pvs_flaw(s, &mir->leg[nr]);
+
+	if (nr && mir->is_new)
+		return FLAW_STALE;
+	if (flaw < FLAW_UNSYNCED && nr && (!view->states.gen || leg_view_needs_first(mir, view)))
+		return FLAW_UNSYNCED;
+	if (!flaw && mir_real_leg_count(mir) > 1 &&
+	    (view->states.gen ? view->unconfirmed : leg_subs_missing(mir)))
+		return FLAW_UNCONFIRMED;
+	return flaw;
+}
+
 static void mirror_judge(const struct survey *s, struct rescue_lv *lv, const struct mir *mir)
 {
-	uint32_t present = mir_real_legs(mir) & ~leg_subs_missing(mir), named = 0, current, nr;
+	uint32_t present = mir_real_legs(mir) & ~leg_subs_missing(mir), named = 0, current;
+	enum flaw least = FLAW_STALE;
 	struct rollback rollback;
 	struct leg_view view;
 
@@ -104,19 +163,24 @@ static void mirror_judge(const struct survey *s, struct rescue_lv *lv, const str
 		current &= ~stale_legs_marked(mir);
 	rollback_judge(mir, &view, &rollback);
 	current &= ~rollback.legs;
+	/* The records of an imported clone are of another VG UUID, so the marks decide. */
+	view.is_diverged &= view.states.gen || !strcmp(mir->lock_type, "dlm");
 	view.is_diverged |= (view.states.diverged & present) != 0;
 	lv->needs_choice = view.is_diverged && legs_are_several(present);
-	nr = leg_next((present & current) ?: present, 0);
-	lv->copy = &mir->leg[nr];
-	if (view.is_diverged)
+	lv->copy = &mir->leg[leg_next((present & current) ?: present, 0)];
+	if (view.is_diverged) {
 		degrade(lv, RESCUE_UNKNOWN, "its legs have diverged; choose one with --from");
-	else if (!(current & leg_bit(nr)) || (nr && mir->is_new))
-		degrade(lv, RESCUE_STALE, "this leg had failed, was restored, or was being copied");
-	else if (nr && (!view.states.gen || leg_view_needs_first(mir, &view)))
-		degrade(lv, RESCUE_UNKNOWN, "nothing shows that this leg was in sync");
-	else if (mir_real_leg_count(mir) > 1 &&
-		 (view.states.gen ? view.unconfirmed : leg_subs_missing(mir)))
-		degrade(lv, RESCUE_UNKNOWN, "current, unless a missing disk ran on alone");
+		return;
+	}
+	for_each_leg(nr, present & current) {
+		enum flaw flaw = leg_flaw(s, mir, &view, nr);
+
+		if (flaw < least) {
+			least = flaw;
+			lv->copy = &mir->leg[nr];
+		}
+	}
+	flaw_note(lv, least);
 }
 
 static void snapshot_judge(const struct survey *s, struct rescue_lv *lv)
@@ -128,7 +192,7 @@ static void snapshot_judge(const struct survey *s, struct rescue_lv *lv)
 	if (snapshot->mirror)
 		mirror_judge(s, lv, snapshot->mirror);
 	else
-		extents_judge(lv, &snapshot->store);
+		extents_judge(s, lv, &snapshot->store);
 	count = store_exceptions(lv->copy, snapshot->chunk_sect, &has_begun);
 	lv->is_empty = !count;
 	if ((count < 0 && count != -EIO) || snapshot->is_marked_invalid)
@@ -136,7 +200,7 @@ static void snapshot_judge(const struct survey *s, struct rescue_lv *lv)
 	else if (count < 0)
 		degrade(lv, RESCUE_STALE, "its store has a read error; try --from another leg");
 	else if (is_rolled_back(lv->origin->mir, snapshot))
-		degrade(lv, RESCUE_STALE, "a disk was restored to an earlier state");
+		flaw_note(lv, FLAW_RESTORED);
 	degrade(lv, lv->origin->state, "as its origin");
 }
 
@@ -189,7 +253,7 @@ static int family_add(struct survey *s, const char *name)
 	}
 	mir_locate(lv->mir, s->copies);
 	if (lv->mir->is_plain)
-		extents_judge(lv, &lv->mir->self);
+		extents_judge(s, lv, &lv->mir->self);
 	else
 		mirror_judge(s, lv, lv->mir);
 	return snapshots_add(s, lv);
@@ -199,8 +263,11 @@ struct rescue_lv *rescue_survey(const struct vg_model *model, const struct metad
 				const char *from, int *result)
 {
 	struct rescue_lv *first = NULL;
-	struct survey s = { model, copies, from, &first };
+	struct survey s = { model, copies, from, .end = &first };
 
+	s.newest = metadata_copies_fork(copies, 0) ? NULL : metadata_copies_newest(copies);
+	if (s.newest)
+		s.checkpoint = checkpoint_learn(s.checkpoint, s.newest, false);
 	*result = 0;
 	for_each_lv(lv, model)
 		if (!*result && mir_src_has_word(lv, "status", "VISIBLE") &&

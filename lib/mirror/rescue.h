@@ -9,7 +9,7 @@
 /* The later the worse. */
 enum rescue_state {
 	RESCUE_CURRENT,
-	RESCUE_UNKNOWN,		/* a missing disk may have newer data */
+	RESCUE_UNKNOWN,		/* another disk may have newer data */
 	RESCUE_STALE,		/* it lacks writes, and may be a mix of old and new data */
 	RESCUE_LOST,
 	RESCUE_OTHER_TYPE,	/* only LVM can tell */
