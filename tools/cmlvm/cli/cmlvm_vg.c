@@ -186,6 +186,7 @@ static void lv_tags_take(struct vg_lv *lv, const char *tags, bool has_skip_flag)
 	lv->is_moving = lv->is_moving_plain || vg_tags_hold(tags, MOVE_TAG);
 	lv->skips_activation = has_skip_flag && !vg_tags_hold(tags, STALE_TAG_SKIP);
 	lv->has_stale_skip = has_skip_flag && !lv->skips_activation;
+	lv->is_marked = strstr(tags, STALE_TAG_LEG) || vg_tags_hold(tags, STALE_TAG_SKIP);
 	lv->is_half_made = vg_tags_hold(tags, MIR_TAG_NEW);
 	lv->had_mirrored_log = vg_tags_hold(tags, VG_TAG_MIRRORED_LOG);
 	commit_check_note_lookup(lv->vg);

@@ -38,6 +38,7 @@ struct vg_lv {
 	bool is_active_here;
 	bool skips_activation; /* -k y */
 	bool has_stale_skip; /* the same flag, but set by clvmd for a stale leg */
+	bool is_marked; /* it has a tag of lib/mirror/stale_mark.h */
 	bool autoactivates; /* not --setautoactivation n */
 	bool is_half_made; /* tagged by an lvcreate that has not come to its end */
 	bool is_core_log;

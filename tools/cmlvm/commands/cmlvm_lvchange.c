@@ -228,7 +228,7 @@ static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 
 static bool is_stock(const struct opts *opts)
 {
-	return (!opts_has_any(opts, CONCERNING) && !skip_tag_removal(opts)) ||
+	return !opts_has_any(opts, CONCERNING " setactivationskip") ||
 	       (!opts->positional_count && !opts_has(opts, "select"));
 }
 
@@ -257,11 +257,17 @@ static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *
 	return true;
 }
 
+static bool is_left_to_stock(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	return (!opts_has_any(opts, CONCERNING) && !skip_tag_removal(opts)) ||
+	       is_monitoring_of_stock(lvs, opts);
+}
+
 int cmd_lvchange(struct opts *opts)
 {
 	static const struct run_command command = {
 		.is_stock = is_stock, .is_refused = any_is_refused,
-		.leaves = is_monitoring_of_stock, .run = change_all,
+		.leaves = is_left_to_stock, .run = change_all,
 	};
 
 	return run_command(&command, opts);

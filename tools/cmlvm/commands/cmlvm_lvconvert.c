@@ -30,6 +30,7 @@
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
+#include "tools/cmlvm/ops/cmlvm_unshared.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define REGION_MIN_BYTES 4096u
@@ -499,7 +500,7 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 	if (is_live || policy_takes_over(&c->lv, opts))
 		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
 		       STOCK_FAILED : convert_and_wait(c, opts);
-	if (lv_refuses(&c->lv, opts, DO_CONVERT) ||
+	if (lv_refuses(&c->lv, opts, DO_CONVERT) || unshared_refuses(&c->lv, opts) ||
 	    (takes_lvs(opts) && inactive_origin_refuses(opts)))
 		return STOCK_FAILED;
 	if (*c->lv.lv)

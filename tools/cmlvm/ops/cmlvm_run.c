@@ -9,6 +9,7 @@
 #include "lib/daemon/temporary.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_unshared.h"
 #include "tools/common/cmlvm_worker.h"
 
 /* Stock lvm has words for an activation given twice, or one that does not exist. */
@@ -65,6 +66,15 @@ static void plain_activations_prepare(const struct vg_lvs *lvs, const struct opt
 	}
 }
 
+static bool is_refused(const struct run_command *command, const struct vg_lvs *lvs,
+		       const struct opts *opts)
+{
+	for (size_t i = 0; i < lvs->count; i++)
+		if (unshared_refuses(&lvs->lv[i], opts))
+			return true;
+	return command->is_refused && command->is_refused(lvs, opts);
+}
+
 static int run_found(const struct run_command *command, struct opts *opts, char **argv)
 {
 	struct vg_lvs lvs = { NULL, 0 };
@@ -74,7 +84,7 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 
 	former_mirrors_mark(argv[0], opts, &lvs);
 	plain_activations_prepare(&lvs, opts);
-	if (command->is_refused && command->is_refused(&lvs, opts)) {
+	if (is_refused(command, &lvs, opts)) {
 		code = STOCK_FAILED;
 	} else if (!vg_lvs_hold_ours(&lvs) ||
 		   (command->leaves && command->leaves(&lvs, opts))) {
