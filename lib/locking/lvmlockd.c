@@ -287,3 +287,17 @@ int lvmlockd_vg_started(const char *vg_name, bool *is_started, struct cm_errmsg 
 	*is_started = !reply.op_result;
 	return 0;
 }
+
+int lvmlockd_vg_start(const struct lvmlockd_lv *vg, struct cm_errmsg *err)
+{
+	struct lvmlockd_reply reply;
+	int r = ask("start_vg", NULL, NULL, vg, &reply, err);
+
+	if (r || reply.op_result == -EEXIST)
+		return r;
+	if (reply.op_result && reply.op_result != -LOCKD_ESTARTING) {
+		cm_err_set(err, "lvmlockd reports error %ld", reply.op_result);
+		return -EIO;
+	}
+	return ask("start_wait", NULL, NULL, vg, &reply, err);
+}

@@ -27,6 +27,7 @@ struct lvmlockd_lv {			/* all strings borrowed */
 	const char *vg_name, *vg_lock_args, *lv_name;
 	const char *lv_uuid;		/* dashed */
 	const char *lv_lock_args;
+	const char *vg_uuid;		/* dashed; only for lvmlockd_vg_start() */
 };
 
 /*
@@ -72,6 +73,8 @@ void lvmlockd_vg_release(const char *vg_name, const char *vg_lock_args, int fd);
 
 /* Is the VG's lockspace started on this host? Errors as above without -ENOLCK. */
 int lvmlockd_vg_started(const char *vg_name, bool *is_started, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Starts it, unless it is started, and waits for that. Errors as above. */
+int lvmlockd_vg_start(const struct lvmlockd_lv *vg, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* ---- the codec, for tests ---- */
 

@@ -56,6 +56,8 @@ int lvmlockd_request_build(const char *request, const char *mode, const char *op
 			add(&m, "mode", mode);
 		add(&m, "opts", or_none(opts));
 		add(&m, "vg_name", or_none(lv->vg_name));
+		if (!strcmp(request, "start_vg"))
+			add(&m, "vg_uuid", or_none(lv->vg_uuid));
 		if (lv->lv_uuid) {
 			add(&m, "lv_name", or_none(lv->lv_name));
 			add(&m, "lv_uuid", lv->lv_uuid);

@@ -61,7 +61,7 @@ static const struct {
 	ROW(NO_VG, "no-vg", WARNING, FAULT,
 	    "check that pvs finds the PVs, and run vgchange --lock-start"),
 	ROW(VG_STOPPED, "vg-stopped", WARNING, FAULT,
-	    "run vgchange --lock-start; to set a VG aside, vgexport it first"),
+	    "run vgchange --lock-start; to set a VG aside, vgexport it before you stop it"),
 	ROW(VG_MISSING, "vg-missing", WARNING, FAULT,
 	    "restore its storage, and run vgchange --lock-start; if it is gone for good: "
 	    "cmirrorctl dismiss {vg}"),

@@ -271,6 +271,13 @@ static const struct opt_def opt_defs_vgcreate[] = {
 	{ NULL, 0, false },
 };
 
+static const struct opt_def opt_defs_vgimport[] = {
+	OPT_DEFS_COMMON,
+	{ "all", 'a', false },		{ "force", 'f', false },
+	{ "select", 'S', true },
+	{ NULL, 0, false },
+};
+
 static const struct opt_def opt_defs_vgimportclone[] = {
 	OPT_DEFS_COMMON,
 	{ "basevgname", 'n', true },	{ "import", 'i', false },
@@ -312,7 +319,7 @@ const struct opt_def *opt_defs_of(const char *command)
 		DEFS(lvreduce), DEFS(lvresize), DEFS(lvconvert), DEFS(lvrename), DEFS(vgreduce),
 		DEFS(vgcfgrestore), DEFS(pvchange), DEFS(pvck), DEFS(pvcreate), DEFS(pvmove),
 		DEFS(pvremove), DEFS(vgcreate), DEFS(vgimportclone), DEFS(vgremove), DEFS(vgsplit),
-		DEFS(vgmknodes),
+		DEFS(vgimport), DEFS(vgmknodes),
 	};
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)

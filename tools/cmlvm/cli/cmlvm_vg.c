@@ -126,6 +126,19 @@ int vg_report_pvs(const char *fields, const char *target, const struct opts *opt
 	return report_run("pvs", fields, opts, &targets, row, ctx);
 }
 
+int vg_report_vgs(const char *fields, const struct opts *opts,
+		  void (*row)(void *ctx, const char *line), void *ctx)
+{
+	struct args targets = ARGS_EMPTY;
+	int code;
+
+	opts_emit_only(opts, "select", &targets);
+	opts_emit_positional(opts, 0, &targets);
+	code = report_run("vgs", fields, opts, &targets, row, ctx);
+	args_free(&targets);
+	return code;
+}
+
 int vg_look_up(struct vg_lv *lv, const struct opts *opts)
 {
 	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
@@ -323,22 +336,19 @@ static bool names_vgs_only(const struct opts *opts)
 
 int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 {
-	struct args targets = ARGS_EMPTY, names = ARGS_EMPTY;
+	struct args names = ARGS_EMPTY;
 	int one, code;
 
 	if (opts->positional_count) /* lvs would take the VG names for LV names */
 		(void)unsetenv("LVM_VG_NAME");
 	if (names_vgs_only(opts))
 		return vg_lvs_find(opts, lvs);
-	opts_emit_only(opts, "select", &targets);
-	opts_emit_positional(opts, 0, &targets);
-	code = report_run("vgs", "vg_name,vg_uuid", opts, &targets, vg_row, &names);
+	code = vg_report_vgs("vg_name,vg_uuid", opts, vg_row, &names);
 	if (code != STOCK_OK && names.count)
 		stock_messages_print(STOCK_SHOW_ERRORS);	/* the next command forgets them */
 	*lvs = (struct vg_lvs){ NULL, 0 };
 	one = names.count ? lvs_of(opts, "", (const char *const *)names.word, names.count, lvs) :
 			    STOCK_OK;
-	args_free(&targets);
 	args_free(&names);
 	return one > code ? one : code;
 }

@@ -81,6 +81,9 @@ void vg_lvs_free(struct vg_lvs *lvs);
  */
 int vg_report_pvs(const char *fields, const char *target, const struct opts *opts,
 		  void (*row)(void *ctx, const char *line), void *ctx);
+/* The same for the VGs that the positional arguments and --select mean. */
+int vg_report_vgs(const char *fields, const struct opts *opts,
+		  void (*row)(void *ctx, const char *line), void *ctx);
 
 /* Split a copy of a report line in place. False unless it has exactly @want fields: it is a message
  * then, and no line of the report. */

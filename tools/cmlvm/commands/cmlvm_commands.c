@@ -35,6 +35,7 @@ static const struct command {
 	{ "lvrename", cmd_lvrename, false }, { "lvresize", cmd_resize, false },
 	{ "pvmove", cmd_pvmove, true }, { "vgcfgrestore", cmd_vgcfgrestore, false },
 	{ "vgchange", cmd_vgchange, false }, { "vgck", cmd_vgck, true },
+	{ "vgimport", cmd_vgimport, true },
 	{ "vgmknodes", cmd_vgmknodes, false }, { "vgreduce", cmd_vgreduce, false },
 	{ "vgremove", cmd_vgremove, true }, { "vgsplit", cmd_vgsplit, true },
 };
