@@ -110,6 +110,6 @@ array_create c
 array_fail c 2
 check_refusal 1 'run: lvconvert --repair vg/data' cmirrorctl replace vg missing $pv/c
 array_restore c 2
-on 1 'lvconvert -y --repair vg/data && lvchange -ay vg/data'
+on 1 "cmirrorctl replace vg missing $pv/c && lvchange -ay vg/data"
 legs_wait 'current current'
 word_check vg/data new 100 2

@@ -12,6 +12,7 @@
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/redundancy.h"
 
 static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
 {
@@ -20,6 +21,19 @@ static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
 		    mir_src_has_word(seg, "mirrors", pv_key))
 			return true;
 	return false;
+}
+
+static void users_find(struct inventory_pv *pv, struct mir_src *src, const char *pv_key)
+{
+	const struct dm_config_node *lv;
+
+	for (lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib) {
+		if (!lv_uses(lv, pv_key))
+			continue;
+		pv->is_used = true;
+		if (!strstr(lv->key, "_mimage_") && !strstr(lv->key, "_mlog"))
+			pv->plain_lv = mir_src_join(src, lv->key, "") ?: "";
+	}
 }
 
 static int pv_add(struct inventory *inventory, struct mir_src *src,
@@ -44,8 +58,7 @@ static int pv_add(struct inventory *inventory, struct mir_src *src,
 	pv->id = id;
 	pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
 	pv->domain = domain_of_pv(inventory->vg_tag, id.pv_tag, id.pv_uuid);
-	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
-		pv->is_used |= lv_uses(lv, node->key);
+	users_find(pv, src, node->key);
 	while (*end)
 		end = &(*end)->next;
 	*end = pv;
@@ -122,6 +135,14 @@ static int mirror_add(struct inventory_mirror **end, struct mir_src *src,
 	return 0;
 }
 
+static bool was_repaired(const struct dm_config_node *lv)
+{
+	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
+		if (tag->type == DM_CFG_STRING && strstr(tag->v.str, REDUNDANCY_TAG))
+			return true;
+	return false;
+}
+
 static int tree_add(struct inventory *inventory, const struct dm_config_tree *tree, const char *vg,
 		    struct cm_errmsg *err)
 {
@@ -145,6 +166,9 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 		if (mir_src_has_word(node, "status", "VISIBLE") &&
 		    !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror"))
 			r = mirror_add(&inventory->mirrors, &src, tree, node->key);
+	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
+		if (was_repaired(node))
+			r = mirror_add(&inventory->repaired, &src, tree, node->key);
 	for (uint32_t i = 0; !r && i < inventory->survey.lv_count; i++)
 		if (inventory->survey.lv[i].state == POLICY_SNAPSHOT)
 			r = mirror_add(&inventory->stores, &src, tree,
@@ -201,6 +225,8 @@ void inventory_free(struct inventory *inventory)
 		mir_free(mirror->mir);
 	INVENTORY_EACH(store, inventory->stores)
 		mir_free(store->mir);
+	INVENTORY_EACH(lv, inventory->repaired)
+		mir_free(lv->mir);
 	vg_survey_free(&inventory->survey);
 	free(inventory->arrays);
 	if (inventory->mem)

@@ -22,6 +22,7 @@ struct inventory_pv {
 	bool shares_array;
 	uint64_t start_sect;	/* of its first extent */
 	uint64_t free_sect;	/* that LVM may allocate */
+	const char *plain_lv;	/* an LV on it that is no part of a mirror, or NULL */
 	bool is_used;
 	bool is_lost;		/* what ALL_MISSING names */
 	bool is_old, is_new;	/* for the caller */
@@ -41,6 +42,7 @@ struct inventory {
 	struct inventory_pv *pvs;
 	struct inventory_mirror *mirrors;
 	struct inventory_mirror *stores;	/* of the snapshots that are not mirrored */
+	struct inventory_mirror *repaired;	/* with a REDUNDANCY_TAG; they may be linear */
 	const char **vg_tag;	/* of the VG that was added last */
 	struct vg_survey survey;	/* likewise */
 	struct pv_arrays *arrays;	/* likewise */

@@ -14,15 +14,16 @@
 #include "lib/device/dmdev.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/redundancy.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_command.h"
+#include "tools/ctl/ctl_former_pv.h"
 #include "tools/ctl/ctl_inventory.h"
 
 struct replacement {
 	const char *vg;
 	struct words old, new;
 	const struct call *call;
-	bool lacks_leg;			/* of an LV that no longer uses an old PV */
 	struct inventory inventory;
 	unsigned int failures;		/* that have been printed */
 	struct cm_errmsg *err;
@@ -116,9 +117,13 @@ static int new_pvs_add(struct replacement *job)
 {
 	struct words command = { 2, { "vgextend", job->vg } };
 
-	for (const char **word = job->new.word; *word; word++)
-		if (!vg_has(job, *word))
-			word_add(&command, *word);
+	for (const char **word = job->new.word; *word; word++) {
+		if (vg_has(job, *word))
+			continue;
+		if (former_pv_release(job->call, &job->inventory, *word, job->err))
+			return -EBUSY;
+		word_add(&command, *word);
+	}
 	if (command.count == 2)
 		return 0;
 	if (job->call->is_confirmed)
@@ -219,7 +224,7 @@ static bool mirror_uses(const struct mir *mir, const struct inventory_pv *pv)
 	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
 		if (mir_sub_uses_pv(mir_sub_at(mir, i), pv->id.pv_uuid))
 			return true;
-	return false;
+	return mir->is_plain && mir_sub_uses_pv(&mir->self, pv->id.pv_uuid);
 }
 
 static uint32_t legs_being_replaced(const struct mir *mir)
@@ -309,7 +314,7 @@ static bool offline_end(struct call call, const struct mir *mir, const struct mi
 	return !r;
 }
 
-/* After the first command, the alarm redundancy-lost asks for the second. */
+/* After the first command, legs_restore() can make up for the second. */
 static bool leg_reuse(struct replacement *job, const struct inventory_mirror *mirror,
 		      const struct mir_sub *leg)
 {
@@ -323,12 +328,7 @@ static bool leg_reuse(struct replacement *job, const struct inventory_mirror *mi
 	    !command_run(&(struct words){ 4, { "lvconvert", "--repair", "--force",
 					       mirror->name } }))
 		return false;
-	if (allocation_run(job, &command))
-		return true;
-	(void)fprintf(stderr, "cmirrorctl: %s has no new leg yet. Remove the cause, and run: "
-		      "lvconvert --repair %s\n", mirror->name, mirror->name);
-	job->lacks_leg = true;
-	return false;
+	return allocation_run(job, &command);
 }
 
 static bool leg_replace(struct replacement *job, const struct inventory_mirror *mirror)
@@ -441,6 +441,16 @@ static int mirrors_step(struct replacement *job, struct step step)
 
 /* ---- the whole ---- */
 
+static int mirrors_sync(struct replacement *job)
+{
+	int r = mirrors_step(job, (struct step){ "synchronizing", needs_sync, sync_await });
+
+	if (r || !job->failures)
+		return r;
+	cm_err_set(job->err, "some mirrors are not in sync yet; repeat the command");
+	return -EIO;
+}
+
 static int dead_replace(struct replacement *job)
 {
 	const struct step replace = { "replacing", needs_new_leg, leg_replace };
@@ -448,11 +458,7 @@ static int dead_replace(struct replacement *job)
 	bool has_failed = job->failures;
 
 	if (!r)
-		r = mirrors_step(job, (struct step){ "synchronizing", needs_sync, sync_await });
-	if (!r && job->failures) {
-		cm_err_set(job->err, "some mirrors are not in sync yet; repeat the command");
-		return -EIO;
-	}
+		r = mirrors_sync(job);
 	/* An old leg that had returned stays until its replacement is in sync. */
 	if (!r && !has_failed)
 		r = mirrors_step(job, replace);
@@ -481,16 +487,77 @@ static int live_replace(struct replacement *job)
 	return r ? r : old_pvs_remove(job, false);
 }
 
+/* The new PVs stand for one array, so an LV that is on them gets no second leg there. */
+static bool lacks_leg(const struct replacement *job, const struct mir *mir)
+{
+	struct redundancy redundancy = redundancy_of(mir);
+
+	INVENTORY_EACH(pv, job->new.count ? job->inventory.pvs : NULL)
+		if (pv->is_new && mirror_uses(mir, pv))
+			return false;
+	return redundancy.legs < redundancy.legs_wanted &&
+	       !mir_tags_have(mir->tag, MIR_TAG_INVALID);
+}
+
+static bool any_lacks_leg(const struct replacement *job)
+{
+	INVENTORY_EACH(lv, job->inventory.repaired)
+		if (lacks_leg(job, lv->mir))
+			return true;
+	return false;
+}
+
+static bool is_beside_new(const struct replacement *job, const struct inventory_pv *pv)
+{
+	INVENTORY_EACH(other, pv->is_new ? NULL : job->inventory.pvs)
+		if (other->is_new && !strcmp(other->domain, pv->domain))
+			return true;
+	return false;
+}
+
+/* A leg that had lost one of its PVs may need the room on the rest of its domain. */
+static void leg_restore(const struct replacement *job, const struct inventory_mirror *lv)
+{
+	struct words command = { 5, { "lvconvert", "--repair", "--yes", "--background",
+				      lv->name } };
+
+	printf("%s: adding the leg that a repair has removed.\n", lv->name);
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (is_beside_new(job, pv))
+			inventory_device_add(&job->inventory, pv, &command);
+	(void)allocation_run(job, &command);
+}
+
+static int legs_restore(struct replacement *job)
+{
+	int r;
+
+	INVENTORY_EACH(lv, job->inventory.repaired)
+		if (lacks_leg(job, lv->mir))
+			leg_restore(job, lv);
+	r = vg_read(job) ?: mirrors_sync(job);
+	if (r || !any_lacks_leg(job))
+		return r;
+	INVENTORY_EACH(lv, job->inventory.repaired)
+		if (lacks_leg(job, lv->mir))
+			(void)fprintf(stderr, "cmirrorctl: %s has no new leg yet. Remove the cause "
+				      "and repeat the command, or run: lvconvert --repair %s\n",
+				      lv->name, lv->name);
+	cm_err_set(job->err, "the old PVs are out of use, but an LV lacks its new leg");
+	return -EIO;
+}
+
 static int replacement_run(struct replacement *job)
 {
 	unsigned int old_count = 0;
 	int r = vg_read(job);
+	bool lacked_leg = any_lacks_leg(job);
 
 	if (!r)
 		r = arguments_check(job);
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		old_count += pv->is_old;
-	if (!r && old_count)
+	if (!r && (old_count || lacked_leg))
 		r = new_pvs_add(job);
 	if (!r && old_count)
 		r = dead_replace(job);
@@ -498,13 +565,11 @@ static int replacement_run(struct replacement *job)
 		r = live_replace(job);
 	if (!r && !old_count)
 		r = domain_inherit(job);
-	if (!r && job->lacks_leg) {
-		cm_err_set(job->err, "the old PVs are out of use, but an LV lacks its new leg");
-		return -EIO;
-	}
+	if (!r && any_lacks_leg(job))
+		r = legs_restore(job);
 	if (!r && old_count)
 		printf("%s no longer uses the old PV%s.\n", job->vg, old_count > 1 ? "s" : "");
-	else if (!r)
+	else if (!r && !lacked_leg)
 		printf("%s has no such old PV: nothing to replace.\n", job->vg);
 	return r;
 }
