@@ -180,6 +180,10 @@ static int jobs_start(struct pvmove *move)
 	if ((legs & 1) && jobs_test(move) != STOCK_OK)
 		return STOCK_FAILED;
 	interrupts_defer();
+	/* Refusals come first, because clvmd can finish a move before it would be aborted. */
+	for_each_job(job, move)
+		if (code == STOCK_OK)
+			code = interrupts_seen() ? STOCK_FAILED : move_job_prepare(job, move->opts);
 	for_each_job(job, move)
 		if (code == STOCK_OK)
 			code = interrupts_seen() ? STOCK_FAILED : move_job_start(job, move->opts);

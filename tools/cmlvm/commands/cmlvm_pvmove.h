@@ -49,7 +49,9 @@ int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs);
 
 /* Reads the LV from the current metadata; mir_free() it. */
 int move_job_read(const struct vg_lv *lv, const struct opts *opts, struct mir **mir);
-/* Activates the LV here if necessary, and starts the move if it is planned. */
+/* Activates the LV here if necessary, and checks its legs. */
+int move_job_prepare(struct move_job *job, const struct opts *opts);
+/* After that: starts the move if it is planned. */
 int move_job_start(struct move_job *job, const struct opts *opts);
 /* Updates the state, and finishes a completed copy. @rereads: also notice an abort. */
 void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads);

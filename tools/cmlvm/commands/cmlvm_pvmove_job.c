@@ -50,19 +50,25 @@ static int activate(struct move_job *job, const struct opts *opts)
 	return code;
 }
 
-int move_job_start(struct move_job *job, const struct opts *opts)
+int move_job_prepare(struct move_job *job, const struct opts *opts)
 {
 	/* clvmd polls in this way, and must not undo a deactivation. */
 	bool only_polls = !opts->positional_count && opts_has(opts, "background");
 	int code = only_polls ? STOCK_OK : activate(job, opts);
 
-	if (code != STOCK_OK || job->state != MOVE_PLANNED)
+	if (code != STOCK_OK || job->state != MOVE_PLANNED || !job->legs)
 		return code;
 	/* The leg that moves may be the good one. */
-	if (job->legs)
-		code = source_check_undisputed(&job->lv, opts, job->mir->leg_count);
-	if (code == STOCK_OK)
-		code = source_avoid(&job->lv, opts, job->mir, job->legs);
+	return source_check_undisputed(&job->lv, opts, job->mir->leg_count);
+}
+
+int move_job_start(struct move_job *job, const struct opts *opts)
+{
+	int code;
+
+	if (job->state != MOVE_PLANNED)
+		return STOCK_OK;
+	code = source_avoid(&job->lv, opts, job->mir, job->legs);
 	if (code == STOCK_OK)
 		code = step_run(job, "start", opts);
 	if (code != STOCK_OK)
