@@ -37,6 +37,9 @@ is_syncing() {
 	return 1
 }
 
+# clvmd activates an inactive mirror until its first copy has ended.
+is_copying() { compgen -G '/run/cmirror/clvmd/*.temporary' > /dev/null; }
+
 state() {
 	LVM_SYSTEM_DIR=/tmp/plain lvs -a --noheadings --nolocking --separator '|' --units k vg \
 		-o lv_name,segtype,seg_size,stripes,stripe_size,devices,region_size,mirror_log \
@@ -57,7 +60,11 @@ while IFS= read -r row; do
 	echo $? > "$result.status"
 	conf
 	for _ in {1..300}; do is_syncing || break; sleep 0.1; done
-	state > "$result.lvs" 2> /dev/null
+	for _ in {1..300}; do
+		if is_copying; then sleep 0.2; continue; fi
+		state > "$result.lvs" 2> /dev/null
+		is_copying || break
+	done
 	[ "$side" = stock ] || dmsetup table --target mirror > "$result.tables"
 done < "$dir/rows"
 cp /tmp/lvm.conf /etc/lvm
