@@ -290,6 +290,7 @@ struct salvage {
 	u32 legs;		/* that may be read */
 	u32 leg_nr;		/* the one to try first */
 	sector_t sector;	/* the next to be read */
+	bool prefers_leg;	/* other legs supply only the blocks that leg_nr cannot read */
 };
 
 /* Sleeps. Fills that part of @vecs. False: no leg can read the block at salvage->sector. */

@@ -167,12 +167,12 @@ static u32 sparse_legs(const struct target *target)
 	return legs;
 }
 
-/* A copy never writes to its source, so clvmd has to rewrite that. */
+/* A copy never writes to its source: its readable blocks must win, and clvmd rewrites the rest. */
 static bool copy_salvage(struct copier_job *job, sector_t start, u32 count, struct page **pages)
 {
 	struct target_copy *copy = container_of(job, struct target_copy, job);
 	struct target *target = copy->target;
-	struct salvage salvage = { target, copy->bad_sources, job->source, start };
+	struct salvage salvage = { target, copy->bad_sources, job->source, start, true };
 
 	while (salvage.sector < start + count) {
 		u32 bytes = min_t(u32, to_bytes(start + count - salvage.sector), PAGE_SIZE);

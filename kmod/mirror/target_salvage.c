@@ -20,12 +20,12 @@ static bool is_usable(const struct salvage *salvage)
 }
 
 /* Into the probe page. */
-static bool piece_read(struct salvage *salvage, u32 bytes)
+static bool piece_read(struct salvage *salvage, u32 bytes, u32 tries)
 {
 	struct target *target = salvage->target;
 	u32 i;
 
-	for (i = 0; i < target->leg_count; i++) {
+	for (i = 0; i < tries; i++) {
 		if (is_usable(salvage) &&
 		    !cmk_leg_page_io(&target->leg[salvage->leg_nr], REQ_OP_READ, salvage->sector,
 				     target->probe_page, bytes) && is_usable(salvage))
@@ -61,16 +61,19 @@ static u32 block_bytes(const struct target *target)
 bool cmk_salvage(struct salvage *salvage, const struct bio_vec *vecs, struct bvec_iter iter)
 {
 	struct target *target = salvage->target;
-	u32 block = block_bytes(target);
+	u32 block = block_bytes(target), first = salvage->leg_nr;
 	sector_t blockwise_end = 0;
 
 	while (iter.bi_size) {
 		u32 bytes = min_t(u32, iter.bi_size,
 				  salvage->sector < blockwise_end ? block : PAGE_SIZE);
+		u32 tries = salvage->prefers_leg && bytes > block ? 1 : target->leg_count;
 		bool is_read;
 
+		if (salvage->prefers_leg)
+			salvage->leg_nr = first;
 		mutex_lock(&target->probe_mutex);
-		is_read = piece_read(salvage, bytes);
+		is_read = piece_read(salvage, bytes, tries);
 		if (is_read)
 			piece_deliver(page_address(target->probe_page), bytes, vecs, &iter);
 		mutex_unlock(&target->probe_mutex);

@@ -418,8 +418,8 @@ static void test_bad_on_both(struct kt *kt)
 	states_set(kt, healthy);
 	IS_INT(copy(kt, 3), 1, "a copy combines two current legs");
 	IS_INT(kt_sh(kt, "grep resync_unreadable /proc/cmirror"), 1, "which ends the report");
-	IS_INT(kt_sh(kt, "dd if=$KT_LEG1 bs=64k skip=3 count=1 iflag=direct | tr -s ab | "
-		     "grep -x aba"), 0, "and repairs the destination");
+	IS_INT(kt_sh(kt, "dd if=$KT_LEG1 bs=64k skip=3 count=1 iflag=direct | tr -s a | "
+		     "grep -qxE 'ab{512}a'"), 0, "which supply only what the source lacks");
 	IS_INT(kt_sh(kt, "grep 'leg=0 .* bad=384+128$' /proc/cmirror"), 0, "the source is listed");
 	repair(kt, "LEG0");
 	repair(kt, "LEG1");
