@@ -166,8 +166,9 @@ section_cache() {
 	expect mirror-cache claims_cache data
 	on 1 "lvcreate -qq -y -asy -l1 -n plain vg $pv/b && lvcreate -qq -s -l1 vg/plain $pv/c"
 	expect origin-cache claims_cache plain
+	on 1 lvcreate -qq -y -m1 --mirrorlog core -aey -l1 -n core vg $pv/{b,c}
 	caches_set back
-	for lv in data_mimage_{0,1} data_mlog plain-real lvol0-cow; do
+	for lv in core data_mimage_{0,1} data_mlog plain-real lvol0-cow; do
 		expect "gained-by-$lv" wait_for 20 "the reload of $lv" claims_cache "$lv"
 	done
 	data_sync data first 0

@@ -17,11 +17,13 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/refresh.h"
 #include "lib/device/dmdev.h"
+#include "lib/device/queue_limits.h"
 
 #define LAYOUT_WAIT_MS 30000u
 #define UDEV_WAIT_S 2u
 
 static struct {
+	bool drops_flushes;	/* a leg has gained a write cache */
 	bool is_active, with_reload, was_late;
 	struct data_device device;
 	uint32_t cookie;		/* of udev */
@@ -40,7 +42,7 @@ static bool needs_new_table(const struct cmq_status *s)
 {
 	uint32_t read_errors, write_errors;
 
-	if (s->has_failed_leg || s->needs_reload || was_refused(s))
+	if (s->has_failed_leg || s->needs_reload || was_refused(s) || refresh.drops_flushes)
 		return true;
 	dmdev_leg_errors(refresh.device.uuid, &read_errors, &write_errors);
 	return read_errors || (write_errors && !refresh.live.legs.set.count);
@@ -64,6 +66,8 @@ static const char *reload_reason(const struct cmq_status *s)
 		return "the log has failed";
 	if (was_refused(s))
 		return "the log was not served";
+	if (refresh.drops_flushes)
+		return "a leg has gained a write cache";
 	return s->needs_reload && !s->has_failed_leg ? "writes bypass a leg" : "a leg has failed";
 }
 
@@ -157,6 +161,9 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 		(void)snprintf(w->note, sizeof(w->note), "not active there");
 		return 0;
 	}
+	for (uint32_t i = 0; !refresh.live.legs.set.count && i < refresh.live.leg_count; i++)
+		refresh.drops_flushes |= queue_limits_read(refresh.live.leg[i]).has_cache &&
+					 !queue_limits_read(info.dev).has_cache;
 	/* Without cmirrord the RESUME would wait for it: nothing is suspended then. */
 	r = cmq_status(refresh.live.log_uuid, &s, err);
 	if (!r)
