@@ -29,10 +29,11 @@
 
 #define BLOCK_SECT	8u	/* a disk remaps whole physical sectors only */
 #define BLOCK_BYTES	4096u
-#define ASSEMBLE_MS	20000u
+#define REWRITE_MS	15000u	/* later ranges are left to the next change */
 
 struct bad_range {
 	const struct work *w;
+	uint64_t start_ms;	/* of all rewrites in this change */
 	const struct mir_live *live;
 	const struct bits *oos;		/* NULL while the mirror runs */
 	uint64_t mirror_sect;
@@ -154,12 +155,11 @@ static int blocks_assemble(const struct bad_range *bad)
 {
 	uint64_t at = bad->blocks.start_sect, end = at + bad->blocks.len_sect;
 	uint32_t legs = sources_of(bad) | (bad->current & leg_bit(bad->leg));
-	uint64_t end_ms = cm_clock_ms() + ASSEMBLE_MS;
 
 	while (at < end) {
 		uint64_t count = at % BLOCK_SECT || end - at < BLOCK_SECT ? 1 : BLOCK_SECT;
 
-		if (cm_clock_ms() > end_ms)
+		if (cm_clock_ms() > bad->start_ms + 2ULL * REWRITE_MS)
 			return -ETIMEDOUT;
 		if (!part_read(bad, legs, (struct target_range){ at, count }))
 			at += count;
@@ -175,7 +175,7 @@ static const char *range_rewrite(const struct bad_range *bad)
 	const struct mir_dev *leg = bad->live->leg;
 	int r;
 
-	if (!sources_of(bad) || may_be_stale(bad))
+	if (!sources_of(bad) || may_be_stale(bad) || cm_clock_ms() > bad->start_ms + REWRITE_MS)
 		return NULL;
 	r = part_read(bad, sources_of(bad), bad->blocks);
 	if (r)
@@ -269,6 +269,7 @@ void work_rewrite_ranges(const struct work *w, const struct mir_live *live, cons
 		(void)leg_record_map(&log.record, &live->legs.set, &states);
 		bad.current &= states.current;
 	}
+	bad.start_ms = cm_clock_ms();
 	(void)ranges_each(bad, range_rewrite);
 	scrubbed_rewrite(bad);
 	outvoted_rewrite(bad);
