@@ -148,6 +148,15 @@ bool mirror_is_replaced(const struct model_lv *lv)
 	       !strcmp(type, "error");
 }
 
+/* The removal of a mirrored store is a change of its origin. */
+static bool origin_is_changing(const struct record *store)
+{
+	struct record origin;
+
+	return *store->origin && !record_read(store->origin, &origin) &&
+	       record_is_changing(&origin);
+}
+
 /* The model's record is older than @mir, as it has to be. */
 bool mirror_verify(const struct model_lv *lv, const struct mir *mir, const char *problem)
 {
@@ -173,6 +182,7 @@ bool mirror_verify(const struct model_lv *lv, const struct mir *mir, const char 
 		mirror_judge(&record, mir, &info, &v);
 	/* Every change through clvmd rewrites the record before it commits. */
 	if (record_generation(record.dm_uuid) != lv->generation ||
+	    (v.remedy && origin_is_changing(&record)) ||
 	    !is_running(record.dm_uuid, &info, &live))
 		return false;
 	extents = extents_to_record(&record, &v);
