@@ -343,7 +343,8 @@ int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg
 	struct dmdev_info info;
 	struct tables t;
 	int r = tables_build(NULL, store, &t, err) ?: store->seg_count ? 0 : -ENODEV;
-	bool is_missing = r && r != -ENOMEM && r != -ENOSPC;
+	/* A short LUN may only need a rescan, which must not cost the snapshot. */
+	bool is_missing = r && r != -ENOMEM && r != -ENOSPC && r != -ERANGE;
 
 	create.target = is_missing ? &error : t.target;
 	create.target_count = is_missing ? 1 : t.count;
