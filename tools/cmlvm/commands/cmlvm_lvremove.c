@@ -16,6 +16,7 @@
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
@@ -28,7 +29,7 @@ static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
 	int code;
 
 	args_add(&words, "lvremove");
-	if (lv->is_snapshot && !lv->is_active_here && !opts_has(opts, "lockopt"))
+	if (lv->is_snapshot && in_use_holds_locks() && !opts_has(opts, "lockopt"))
 		args_add(&words, "--lockopt=skiplv");	/* snapshot_remove() holds that lock */
 	opts_emit_without(opts, "select verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);

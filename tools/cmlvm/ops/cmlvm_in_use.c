@@ -40,6 +40,11 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 	return r == -EAGAIN || (r && clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
+bool in_use_holds_locks(void)
+{
+	return holds_locks && !has_timed_out;
+}
+
 /* A lock lasts as long as its connection, and lvm closes inherited ones: a child keeps them. */
 bool in_use_keep_across_exec(void)
 {

@@ -13,6 +13,8 @@
  * With @keeps_lock, an inactive LV stays locked until this process ends.
  */
 bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lock);
+/* Has it kept a lock, and missed none for lack of an answer? */
+bool in_use_holds_locks(void);
 /* Make those locks outlast an exec of lvm. Returns false after printing an error. */
 bool in_use_keep_across_exec(void);
 
