@@ -16,20 +16,24 @@ static void limits(void)
 	static const char *const entries[] = {
 		"pvs - 7 -", "size A 100 /dev/a", "sector B 4096 /dev/b", "malformed",
 		"read-only C 0 /dev/c", "missing D 0 -", "future E 0 /dev/e", "cache F 0 /dev/f",
+		"cache G 1 /dev/g",
 	};
 	static const struct {
 		struct device_use use;
 		const char *refusal;
 	} cases[] = {
-		{ { "A", "/dev/x", 100, false }, NULL },
-		{ { "A", "/dev/x", 101, true }, "node 2: /dev/a has 100 sectors" },
-		{ { "B", "/dev/x", 1, false }, "node 2: /dev/b has 4096-byte" },
-		{ { "B", "/dev/x", 1, true }, NULL },
-		{ { "C", "/dev/x", 1, true }, "node 2: /dev/c is read-only" },
-		{ { "D", "/dev/x", 1, false }, "node 2 does not see the disk /dev/x" },
-		{ { "E", "/dev/x", 1, false }, NULL },
-		{ { "F", "/dev/x", 1, false }, "node 2: /dev/f has a write cache" },
-		{ { "F", "/dev/x", 1, true }, NULL },
+		{ { "A", "/dev/x", 100, false, false }, NULL },
+		{ { "A", "/dev/x", 101, true, false }, "node 2: /dev/a has 100 sectors" },
+		{ { "B", "/dev/x", 1, false, false }, "node 2: /dev/b has 4096-byte" },
+		{ { "B", "/dev/x", 1, true, false }, NULL },
+		{ { "C", "/dev/x", 1, true, false }, "node 2: /dev/c is read-only" },
+		{ { "D", "/dev/x", 1, false, false }, "node 2 does not see the disk /dev/x" },
+		{ { "E", "/dev/x", 1, false, false }, NULL },
+		{ { "F", "/dev/x", 1, false, false }, "node 2: /dev/f has a write cache" },
+		{ { "F", "/dev/x", 1, true, false }, NULL },
+		{ { "G", "/dev/x", 1, false, false }, "a map on top of the LV would drop" },
+		{ { "G", "/dev/x", 1, true, false }, NULL },
+		{ { "G", "/dev/x", 1, false, true }, NULL },
 	};
 	static char list[DEVICE_LIMITS_BYTES];
 	struct cm_errmsg err;
