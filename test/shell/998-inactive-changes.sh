@@ -41,6 +41,7 @@ echo "== only a merge that has not begun can be canceled"
 word_fill m old 8
 on 1 lvcreate -qq -s -L12M -n s vg/m $pv/c
 on 1 lvcreate -qq -s -L12M -n canceled vg/m $pv/c
+scatter m	# the merge then needs too many commits to end during the activation
 word_fill m new 8
 on 1 'udevadm settle; lvchange -an vg/m && lvconvert -qq --merge vg/canceled'
 on 2 lvremove -qq -y vg/canceled

@@ -10,6 +10,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -90,12 +91,18 @@ int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const cha
 {
 	bool was_live = change_is_live(lv);
 	struct vg_lv mirror = *lv;
+	struct origin origin;
 	int code;
 
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", option, lv, opts);
+	/* A store cannot become linear while a merge is pending. */
+	if (clvmd_is_running() && stores_are_mirrored(lv, opts, NULL) &&
+	    !origin_read(lv, opts, &origin) && origin.is_merging)
+		return snapshot_merge_finish(&origin, opts) ?:
+		       hand_over_activate(&origin.lv, scope, option, opts);
 	if (!lv->has_snapshots && (clvmd_is_exclusive(lv->vg, lv->lv) || vg_lv_is_open_here(lv)))
 		return hand_over_running(&mirror, scope, opts);
 	if (was_live && clvmd_deactivate(lv->vg, lv->lv, scope == CLVMD_ALL ? scope : CLVMD_LOCAL))

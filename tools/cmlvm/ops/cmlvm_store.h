@@ -27,7 +27,7 @@ int stores_run_flat(const struct opts *opts, size_t vg_count);
 
 /*
  * During a merge, data of @origin exists only in the store. If the origin is redundant, this
- * therefore mirrors the store and waits for the copy, or warns. It fails only if interrupted.
+ * therefore mirrors the store and waits for the copy, or warns. Returns an exit code.
  */
 int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *origin,
 			   const struct opts *opts);
