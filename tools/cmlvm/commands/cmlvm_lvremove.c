@@ -78,7 +78,7 @@ static bool may_remove_active(const struct vg_lv *lv, const struct opts *opts)
 static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 {
 	/* lvmlockd has forgotten the LV already, because no node holds its lock any more. */
-	static const char *const noise[] = { "_free_lv lvmlockd result" };
+	static const char *const noise[] = { "_free_lv lvmlockd result", "skipping LV lock" };
 	bool is_shared = lv->is_former_mirror || vg_lv_mode_here(lv) == VG_LV_CLUSTERED ||
 			 clvmd_is_active(lv->vg, lv->lv);
 	bool leaves_layer = !opts_has(opts, "test") && stores_are_mirrored(lv, opts, NULL);
@@ -94,7 +94,7 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_FAILED;
 	code = discards_defer(lv, opts) ?: stock_remove(lv, opts);
 	if (code == STOCK_OK)
-		stock_messages_print_except(noise, 1);
+		stock_messages_print_except(noise, CM_ARRAY_COUNT(noise));
 	else
 		stock_messages_print(STOCK_SHOW_ALL);
 	if (leaves_layer)

@@ -2,6 +2,7 @@
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,6 +11,8 @@
 #include "base/process.h"
 #include "lib/locking/lvmlockd.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+
+#define LOCK_RETRIES 15
 
 static bool holds_locks, has_timed_out;
 
@@ -37,6 +40,12 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 {
 	int r = vg_lv_mode_here(lv) == VG_LV_CLUSTERED ? -EAGAIN : lock_probe(lv, opts, keeps_lock);
 
+	/* A command on another node may hold it for another snapshot. */
+	for (int i = 0; r == -EAGAIN && keeps_lock && lv->is_snapshot && i < LOCK_RETRIES &&
+	     !clvmd_is_active(lv->vg, lv->origin); i++) {
+		(void)poll(NULL, 0, 1000);
+		r = lock_probe(lv, opts, true);
+	}
 	return r == -EAGAIN || (r && clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
