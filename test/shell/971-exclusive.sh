@@ -62,6 +62,17 @@ snapshots() {
 	check_refusal 1 'valid' lvconvert --merge vg/lost
 	on 1 lvremove -y vg/lost
 
+	echo "== readahead ends on a mirrored store"
+	on 1 lvcreate -qq -s -m1 -L 4M -n both vg/data
+	scatter data
+	bg 1 reader 'cat /dev/vg/both > /dev/null'
+	bg_wait reader 30
+	on 1 lvconvert -qq -y -m0 vg/both
+	on 1 dmsetup table | fails has '^vg-both-que: .* linear'
+	on 1 test -d /sys/module/dm_log_cmirror ||
+		check_refusal 1 'needs the kernel module' lvconvert -y -m1 vg/both
+	on 1 lvremove -qq -y vg/both
+
 	echo "== a merge waits for the next activation of an open origin"
 	guest_start data
 	on 1 lvconvert --merge vg/kept | has 'next activation'

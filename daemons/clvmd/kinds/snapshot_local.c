@@ -42,7 +42,18 @@ static struct data_device queue_of(const char *snapshot)
 	return device_layer(snapshot, LOCAL_STORE_QUEUE_LAYER);
 }
 
-/* A new table would reinstate a failed path, so it is loaded only if the store has grown. */
+/* dm-mirror fails every readahead, which a multipath map would retry forever. */
+static bool cannot_queue(const char *store)
+{
+	char type[32], line[DMDEV_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	uint64_t len_sect;
+
+	return !dmdev_table(store, type, line, &len_sect, &ignored) && !strcmp(type, "mirror") &&
+	       !dmdev_has_target(LOCAL_STORE_QUEUE_TARGET);
+}
+
+/* A new table would reinstate a failed path, so it is loaded only if the store has changed. */
 static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
 	char name[DMDEV_NAME_BYTES], path[DEVICE_NUMBER_BYTES], type[32], line[DMDEV_PARAMS_BYTES];
@@ -52,18 +63,23 @@ static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, st
 				       .target_count = 1, .target = &target, .cookie = cookie };
 	struct dmdev_info info;
 	uint64_t len_sect = 0;
+	bool is_linear = cannot_queue(snapshot->store.dm_uuid);
 	int r = dmdev_info(queue.uuid, &info, err);
 
 	if (!r && info.has_live_table && !info.is_suspended)
 		r = dmdev_table(queue.uuid, type, line, &len_sect, err);
 	if (!r)
 		r = device_number(snapshot->store.dm_uuid, path, err);
-	if (r || len_sect == target.len_sect)
+	is_linear &= !len_sect || !strcmp(type, "linear");	/* multipath is immutable */
+	if (r || (len_sect && len_sect == target.len_sect && is_linear == !strcmp(type, "linear")))
 		return r;
 	(void)snprintf(name, sizeof(name), "%s-" QUEUE_NAME, snapshot->dm_name);
 	(void)snprintf(line, sizeof(line),
 		       "3 queue_if_no_path queue_mode bio 0 1 1 round-robin 0 1 1 %s 1", path);
-	if (dmdev_has_target(LOCAL_STORE_QUEUE_TARGET)) {
+	if (is_linear) {
+		target.type = "linear";
+		(void)snprintf(line, sizeof(line), "%s 0", path);
+	} else if (dmdev_has_target(LOCAL_STORE_QUEUE_TARGET)) {
 		target.type = LOCAL_STORE_QUEUE_TARGET;
 		target.params = path;
 	}

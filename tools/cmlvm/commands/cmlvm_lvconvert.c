@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/edit/log_size.h"
 #include "lib/format/disk.h"
@@ -25,6 +26,7 @@
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
+#include "tools/cmlvm/ops/cmlvm_origin.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
@@ -459,6 +461,14 @@ static bool changes_store(struct convert *c, const struct opts *opts)
 	       store_find_mirrored(&c->lv, opts, &c->lv);
 }
 
+/* Without the module, the map above a running store cannot adapt to a mirror. */
+static bool store_can_convert(const struct vg_lv *lv, const struct opts *opts,
+			      struct cm_errmsg *why)
+{
+	cm_err_set(why, "this node needs the kernel module for that: install cmirror-dkms");
+	return !access(MODULE_DIR, F_OK) && store_can_be_mirrored(lv, 2, opts, why);
+}
+
 static int store_convert(struct convert *c, struct opts *opts)
 {
 	long mirrors = strtol(opts_value(opts, "mirrors") ?: "0", NULL, 10);
@@ -468,7 +478,7 @@ static int store_convert(struct convert *c, struct opts *opts)
 		opts_set(opts, "type", "mirror");
 	if (log_copies_asked(opts) == LOG_COPIES_NONE || opts_has(opts, "splitmirrors") ||
 	    (c->lv.is_linear && opts_is(opts, "type", "mirror") &&
-	     !store_can_be_mirrored(&c->lv, 2, opts, &why))) {
+	     !store_can_convert(&c->lv, opts, &why))) {
 		fprintf(stderr, "  Cannot convert snapshot %s/%s: %s.\n", c->lv.vg, c->lv.lv,
 			why.text);
 		return STOCK_FAILED;

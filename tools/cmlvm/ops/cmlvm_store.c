@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
@@ -20,6 +21,7 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
+#include "tools/cmlvm/ops/cmlvm_origin.h"
 
 #define TIMEOUT_S 60
 #define POLL_MS 500
@@ -173,7 +175,8 @@ int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *ori
 			  (is_linear || copy_state_read(mir) == COPY_RUNNING);
 
 	mir_free(mir);
-	if (!needs_copy || opts_has(opts, "test") || !is_redundant(origin, opts))
+	if (!needs_copy || opts_has(opts, "test") || access(MODULE_DIR, F_OK) ||
+	    !is_redundant(origin, opts))
 		return STOCK_OK;
 	(void)printf("  Mirroring snapshot %s/%s for the merge.\n", vg, name);
 	(void)fflush(stdout);
