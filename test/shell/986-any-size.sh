@@ -41,6 +41,6 @@ mirror data 64G --nosync -R4k
 on 1 lvextend -l+1 vg/data
 works 32.00k
 
-echo "an exclusive mirror gets regions that suit shared mode"
-on 1 lvcreate -aey -Zn -m1 -L4T --corelog --nosync -n data vg
+echo "a mirror of plain LVM gets regions that suit shared mode"
+on 1 env CMIRROR_EXCLUSIVE=plain lvcreate -aey -Zn -m1 -L4T --corelog --nosync -n data vg
 [ "$(get_lv 1 vg/data region_size)" = 8.00m ] || die "the regions are too small"
