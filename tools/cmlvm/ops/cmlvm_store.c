@@ -117,34 +117,30 @@ int store_unmirror(const char *vg, const char *name, const struct opts *opts)
 	return code;
 }
 
-static bool is_redundant(const struct vg_lv *lv, const struct opts *opts)
-{
-	struct mir *mir = lv->is_mirror && !lv->is_moving_plain ? mir_read(lv, lv->lv, opts) : NULL;
-	struct leg_view view;
-
-	if (!mir)
-		return false;
-	leg_view_read(mir, &view);
-	mir_free(mir);
-	return __builtin_popcount(view.legs.set.images & ~view.unreadable &
-				  ~leg_view_down(&view)) > 1;
-}
-
 enum copy_state { COPY_NONE, COPY_RUNNING, COPY_DONE };
 
-static enum copy_state copy_state_read(const struct mir *store)
+static enum copy_state copy_state_read(const struct mir *mir)
 {
 	struct leg_view view;
 	uint32_t legs;
 
-	if (!store || store->is_plain)
+	if (!mir || mir->is_plain)
 		return COPY_NONE;
-	leg_view_read(store, &view);
+	leg_view_read(mir, &view);
 	legs = view.legs.set.images & ~view.unreadable & ~leg_view_down(&view);
 	if (!legs_are_several(legs))
 		return COPY_NONE;
 	return view.states.gen && !legs_are_several(legs & view.states.current) ? COPY_RUNNING :
 										  COPY_DONE;
+}
+
+static bool is_redundant(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct mir *mir = lv->is_mirror && !lv->is_moving_plain ? mir_read(lv, lv->lv, opts) : NULL;
+	enum copy_state state = copy_state_read(mir);
+
+	mir_free(mir);
+	return state != COPY_NONE;
 }
 
 /* lvconvert would not wait for an inactive LV, and would go on waiting after a leg has failed. */
