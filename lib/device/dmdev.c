@@ -172,6 +172,15 @@ out:
 	return r;
 }
 
+bool dmdev_is_type(const char *dm_uuid, const char *type)
+{
+	char found[32], params[DMDEV_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	uint64_t len_sect;
+
+	return !dmdev_table(dm_uuid, found, params, &len_sect, &ignored) && !strcmp(found, type);
+}
+
 bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES])
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);

@@ -48,6 +48,8 @@ int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMD
  * Returns 0, -ENOENT (no table), -EIO (or no device). */
 int dmdev_table(const char *dm_uuid, char type[32], char params[DMDEV_PARAMS_BYTES],
 		uint64_t *len_sect, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Whether that target has this type. False if there is none. */
+bool dmdev_is_type(const char *dm_uuid, const char *type);
 
 /* The status line of the first target. It waits for no I/O. */
 bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES]);

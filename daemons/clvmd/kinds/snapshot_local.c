@@ -45,12 +45,7 @@ static struct data_device queue_of(const char *snapshot)
 /* dm-mirror fails every readahead, which a multipath map would retry forever. */
 static bool cannot_queue(const char *store)
 {
-	char type[32], line[DMDEV_PARAMS_BYTES];
-	struct cm_errmsg ignored;
-	uint64_t len_sect;
-
-	return !dmdev_table(store, type, line, &len_sect, &ignored) && !strcmp(type, "mirror") &&
-	       !dmdev_has_target(LOCAL_STORE_QUEUE_TARGET);
+	return dmdev_is_type(store, "mirror") && !dmdev_has_target(LOCAL_STORE_QUEUE_TARGET);
 }
 
 /* A new table would reinstate a failed path, so it is loaded only if the store has changed. */

@@ -143,9 +143,7 @@ bool mirror_is_replaced(const struct model_lv *lv)
 	if (strcmp(type, "mirror") != 0)
 		return true;
 	/* The device above the mirror of an origin. A failed snapshot has this table on purpose. */
-	return !*lv->record.origin &&
-	       !dmdev_table(lv->dm_uuid, type, params, &len_sect, &ignored) &&
-	       !strcmp(type, "error");
+	return !*lv->record.origin && dmdev_is_type(lv->dm_uuid, "error");
 }
 
 /* The removal of a mirrored store is a change of its origin. */

@@ -26,12 +26,7 @@ static uint64_t attr_read(dev_t dev, const char *attr)
 /* The kernel refuses a second table for a running merge. */
 static bool has_fixed_limits(const struct work *w)
 {
-	char type[32], params[DMDEV_PARAMS_BYTES];
-	struct cm_errmsg ignored;
-	uint64_t len_sect;
-
-	return w->mir->merging && !dmdev_table(w->dm_uuid, type, params, &len_sect, &ignored) &&
-	       !strcmp(type, "snapshot-merge");
+	return w->mir->merging && dmdev_is_type(w->dm_uuid, "snapshot-merge");
 }
 
 static bool sub_has_cache(const struct mir_sub *sub)

@@ -274,13 +274,8 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 
 static bool is_wiped(const struct vg_lv *lv)
 {
-	char type[32], params[DMDEV_PARAMS_BYTES];
-	struct cm_errmsg ignored;
-	uint64_t len_sect;
-
 	return lv->is_mirror && !lv->is_snapshot && !lv->is_store && lv->is_active_here &&
-	       !dmdev_table(lv->dm_uuid, type, params, &len_sect, &ignored) &&
-	       !strcmp(type, "error") && clvmd_is_active(lv->vg, lv->lv);
+	       dmdev_is_type(lv->dm_uuid, "error") && clvmd_is_active(lv->vg, lv->lv);
 }
 
 /* The node has left the log, so it needs the checks of an activation. */
