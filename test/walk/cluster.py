@@ -12,11 +12,14 @@ TARGETS = {
     'failed': 'error',
     'read-only': 'flakey {} 0 3600 1 error_writes',
     'slow': 'delay {} 50',
+    'short': 'linear {}',
 }
 
 
 def _table(array, state):
     sectors = (os.path.getsize(f'{rig.DIR}/mem/disk-{array}') - disks.ARRAY_OFFSET) // 512
+    if state == 'short':  # the metadata and two extents
+        sectors = 3 * disks.EXTENT // 512
     return f'0 {sectors} ' + TARGETS[state].format(f'/dev/ubd{array} {disks.ARRAY_OFFSET // 512}')
 
 

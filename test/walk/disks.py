@@ -76,13 +76,14 @@ def _read_pv(array):
 
 class Metadata:
     """The newest metadata on any array."""
+    array_of = {}  # by PV UUID; it outlasts a label
 
     def __init__(self):
         found = {array: _read_pv(array) for array in ARRAYS}
-        array_of = {uuid: array for array, (uuid, _) in found.items()}
+        self.array_of.update({uuid: array for array, (uuid, _) in found.items()})
         self.copies = {array: vg for array, (_, vg) in found.items() if vg}
         self.vg = max(self.copies.values(), key=lambda vg: vg['seqno'])
-        self.pvs = {name: dict(pv, array=array_of[pv['id'].replace('-', '')])
+        self.pvs = {name: dict(pv, array=self.array_of[pv['id'].replace('-', '')])
                     for name, pv in self.vg['physical_volumes'].items()}
         self.arrays = sorted(pv['array'] for pv in self.pvs.values())
         self.missing = [pv['array'] for pv in self.pvs.values() if 'MISSING' in pv['flags']]

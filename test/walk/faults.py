@@ -4,12 +4,13 @@ import asyncio
 import json
 
 import checks
+import commands
 import copies
 import disks
 import rig
 from cluster import DAEMONS
 from healing import boot
-from step import Refused, Step, Table
+from step import Refused, Step, Table, must_succeed
 from volumes import Volume
 
 FAULTS = Table()
@@ -38,7 +39,7 @@ async def break_paths(step, broken, state):
         await walk.cluster.set_paths(broken, 'ok')
 
     step.say(f'{state}: ' + ' '.join(f'n{node}:{array}' for node, array in broken))
-    if state in ('failed', 'read-only'):
+    if state in ('failed', 'read-only', 'short'):
         walk.round.failed_arrays.update(array for _, array in broken)
     step.at_end(restore)
     await walk.cluster.set_paths(broken, state)
@@ -52,6 +53,11 @@ async def array_fails(step):
 @fault(3, traits='storage')
 async def array_refuses_writes(step):
     await break_paths(step, paths(rig.NODES, pick_array(step)), 'read-only')
+
+
+@fault(2, traits='storage')
+async def array_shrinks(step):
+    await break_paths(step, paths(rig.NODES, pick_array(step)), 'short')
 
 
 @fault(2)
@@ -195,18 +201,56 @@ async def pick_spare_array(step: Step) -> tuple[str, list[Volume]]:
     raise Refused('every array holds the only copy of something')
 
 
+async def fail_noticeably(step: Step, array: str, users: list[Volume]) -> None:
+    """No node can notice a new LUN below an active mirror without an outage."""
+    await break_paths(step, paths(rig.NODES, array), 'failed')
+    for lv in users:
+        while (await mirror_status(lv))['health'] == 'in-sync' and lv.is_writable:
+            await asyncio.sleep(1)
+
+
 @fault(15, when=is_first_fault, traits='storage')
 async def array_is_restored(step: Step) -> None:
     await await_idle(step)
     array, users = await pick_spare_array(step)
     snapshot = step.walk.lun_snapshots.of_any_age(array, step.number, step.random)
     await asyncio.sleep(step.pick(0, 2, 12, 45))  # dirty bits last up to 45 s
-    await break_paths(step, paths(rig.NODES, array), 'failed')
-    for lv in users:  # no node can notice a restore without an outage
-        while (await mirror_status(lv))['health'] == 'in-sync' and lv.is_writable:
-            await asyncio.sleep(1)
+    await fail_noticeably(step, array, users)
     step.say(f'{array} is restored to step {snapshot.step}')
     snapshot.write_to(array)
+
+
+@fault(10, when=is_first_fault, traits='storage copy')
+async def idle_array_is_restored(step: Step) -> None:
+    await await_idle(step)
+    array, users = await pick_spare_array(step)
+    snapshot = step.walk.lun_snapshots.of_any_age(array, step.number, step.random)
+    step.hold(users)
+    await asyncio.sleep(2)  # for writes that the snapshot lacks
+    for lv in users:
+        await commands.deactivate(step, lv)
+    step.say(f'{array} is restored to step {snapshot.step}')
+    step.walk.round.failed_arrays.add(array)
+    snapshot.write_to(array)
+    with must_succeed():
+        for lv in users:
+            await commands.activate(step, lv)
+
+
+def has_only_shared_lvs(walk) -> bool:
+    return is_first_fault(walk) and not any(lv.is_exclusive for lv in walk.volumes)
+
+
+@fault(6, when=has_only_shared_lvs, traits='storage copy repair')
+async def array_returns_empty(step: Step) -> None:
+    await await_idle(step)
+    array, users = await pick_spare_array(step)
+    await fail_noticeably(step, array, users)
+    step.walk.stamp_extents(array)
+    disks.write(array, 0, bytes(disks.EXTENT))
+    await step.walk.round.lift_one(step.random)
+    with must_succeed():
+        await step.run(f'cmirrorctl replace vg missing {disks.path(array)}')
 
 
 @fault(4, traits='storage')
@@ -224,10 +268,8 @@ async def outage_is_not_recorded(step: Step) -> None:
 
 async def repair_by_name(step: Step, lv: Volume, array: str) -> None:
     verb = step.pick('check --repair', 'scrub start --wait --repair', 'resync start --yes')
-    try:
+    with must_succeed():
         await step.run(f'cmirrorctl {verb} --from {disks.path(array)} {lv}', min(lv.writers))
-    except Refused as refusal:
-        raise rig.Failure(f'the good leg of {lv} cannot be named: {refusal}') from None
     while (await mirror_status(lv))['health'] != 'in-sync':
         await asyncio.sleep(1)
     await checks.check_contents(step.walk, lv)
@@ -286,7 +328,7 @@ async def daemon_stays_down(step):
 
 @fault(4, when=lambda walk: walk.running, traits='daemon')
 async def command_is_killed(step):
-    victim, signal = step.pick(*step.walk.running), step.pick('INT', 'KILL')
+    victim, signal = step.pick(*step.walk.running), step.pick('INT', 'KILL', 'KILL', 'HUP', 'PIPE')
     text = ' '.join(victim.text.removeprefix('lvm ').split())
     step.say(f'SIG{signal} for step {victim.number}')
     await rig.on(victim.node, f'pkill -{signal} -xf "(lvm )?{text}"')

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Rows of the tables in commands.py and faults.py, and what a row can do."""
+import contextlib
 import dataclasses
 import re
 import time
@@ -30,6 +31,15 @@ class Table(list):
 
 class Refused(Exception):
     """A command has failed or was killed."""
+
+
+@contextlib.contextmanager
+def must_succeed():
+    """For the commands by which the manual ends a fault."""
+    try:
+        yield
+    except Refused as refusal:
+        raise rig.Failure(f'a remedy is refused: {refusal}') from None
 
 
 class Step:

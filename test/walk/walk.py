@@ -180,16 +180,17 @@ class Walk:
             await checks.check_differences_are_reported(self)
         self.tally.check()
 
-    def stamp_free_space(self):
+    def stamp_extents(self, array):
         """Makes all blocks differ, so that a missed copy shows."""
-        for pv in self.volumes.metadata.pvs.values():
-            count = pv['pe_count'] * disks.EXTENT // disks.BLOCK
-            first = self.new_stamps(count)
-            data = b''.join(map(disks.block_of, range(first, first + count)))
-            disks.write(pv['array'], pv['pe_start'] * 512, data)
+        pv = next(pv for pv in self.volumes.metadata.pvs.values() if pv['array'] == array)
+        count = pv['pe_count'] * disks.EXTENT // disks.BLOCK
+        first = self.new_stamps(count)
+        data = b''.join(map(disks.block_of, range(first, first + count)))
+        disks.write(array, pv['pe_start'] * 512, data)
 
     async def run(self, args):
-        self.stamp_free_space()
+        for array in self.volumes.metadata.arrays:
+            self.stamp_extents(array)
         self.spawn(checks.watch(self))
         await (self.follow_script(args.script) if args.script else self.take_steps(args.steps))
         await rig.each(lambda volume: volume.close(), self.volumes)
