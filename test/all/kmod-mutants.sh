@@ -48,7 +48,7 @@ mutant() {
 # Copies: kbuild writes beside the sources.
 good_build() {
 	mkdir "$work/good" &&
-		cp -r "$top"/kmod/{Kbuild,*.c,compat,mirror,snapshot,uapi} "$top/VERSION" \
+		cp -r "$top"/kmod/{Kbuild,*.c,*/} "$top/VERSION" \
 			"$work/good/" &&
 		module_build "$work/good"
 }
