@@ -69,8 +69,13 @@ snapshots() {
 	bg_wait reader 30
 	on 1 lvconvert -qq -y -m0 vg/both
 	on 1 dmsetup table | fails has '^vg-both-que: .* linear'
-	on 1 test -d /sys/module/dm_log_cmirror ||
+	if ! on 1 test -d /sys/module/dm_log_cmirror; then
 		check_refusal 1 'needs the kernel module' lvconvert -y -m1 vg/both
+		pv=$(get_lv 1 vg/both devices)
+		check_refusal 1 'deactivate its origin' pvmove -n both "${pv%%(*}"
+		on 1 'pgrep -x lvmpolld || lvmpolld'
+		on 1 "lvchange -an vg/data && pvmove -i1 -n both ${pv%%(*} && lvchange -aey vg/data"
+	fi
 	on 1 lvremove -qq -y vg/both
 
 	echo "== a merge waits for the next activation of an open origin"

@@ -6,9 +6,11 @@
 #include <string.h>
 
 #include "daemons/clvmd/kinds/move_kind.h"
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/transaction/commit_steps.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
+#include "lib/activate/local_store.h"
 #include "lib/activate/log_init.h"
 #include "lib/activate/move_io.h"
 #include "lib/activate/write_filter.h"
@@ -55,6 +57,10 @@ static int start_check(struct work *w, struct cm_errmsg *err)
 	if (w->mir->has_log && (record_read(w->dm_uuid, &record) || record.log_format != 2))
 		return refuse(w, -ENOTSUP, "uses log format 1, and pvmove needs format 2: upgrade "
 			      "all nodes, and check log_format in cmirror.conf", err);
+	/* That map would take each readahead that dm-mirror rejects for a failure of the store. */
+	if (dmdev_is_type(device_layer(w->dm_uuid, LOCAL_STORE_QUEUE_LAYER).uuid, "multipath"))
+		return refuse(w, -ENOTSUP, "runs without the kernel module: deactivate its origin "
+			      "to move it", err);
 	return legs_check(w->mir, err);
 }
 
