@@ -38,6 +38,8 @@ static const struct {
 	    "if this lasts, run cmirrorctl doctor there"),
 	ROW(RESTART_PENDING, "restart-pending", WARNING, ROUTINE,
 	    "reboot the nodes, one at a time"),
+	ROW(CONF_INVALID, "conf-invalid", WARNING, RISK,
+	    "correct cmirror.conf there, or the daemons cannot restart"),
 	ROW(HEARTBEAT, "heartbeat", WARNING, FAULT,
 	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
 	ROW(HEARTBEAT_LOST, "heartbeat", CRITICAL, FAULT,
@@ -61,10 +63,11 @@ static const struct {
 	ROW(NO_VG, "no-vg", WARNING, FAULT,
 	    "check that pvs finds the PVs, and run vgchange --lock-start"),
 	ROW(VG_STOPPED, "vg-stopped", WARNING, FAULT,
-	    "run vgchange --lock-start; to set a VG aside, vgexport it before you stop it"),
+	    "run vgchange --lock-start, and activate its LVs; to set a VG aside, vgexport it "
+	    "before you stop it"),
 	ROW(VG_MISSING, "vg-missing", WARNING, FAULT,
-	    "restore its storage, and run vgchange --lock-start; if it is gone for good: "
-	    "cmirrorctl dismiss {vg}"),
+	    "restore its storage, run vgchange --lock-start, and activate its LVs; if it is gone "
+	    "for good: cmirrorctl dismiss {vg}"),
 	ROW(VG_UNKNOWN, "vg-unknown", UNKNOWN, FAULT,
 	    "if this lasts, check whether its PVs hang or fail there"),
 	ROW(METADATA_UNREADABLE, "metadata-unreadable", CRITICAL, FAULT,

@@ -184,7 +184,7 @@ static void use_judge(struct judge *j, const struct object *use)
 	} else if (!is_clustered || strstr(options, "lock_nolock")) {
 		judge_warning(j, "%s (%s) on %s locks nothing in the cluster: a second mount "
 			      "destroys it\nuse GFS2 with lock_dlm, or OCFS2; for one node at a "
-			      "time: lvchange -aey", where, type, on);
+			      "time: lvchange -aey --setautoactivation n", where, type, on);
 	} else {
 		struct lv_name vg = mirror;
 

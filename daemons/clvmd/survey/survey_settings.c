@@ -5,6 +5,8 @@
 #include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
+#include "lib/daemon/conf.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/queueing.h"
 #include "lib/lvm/lvm_config.h"
 
@@ -52,6 +54,16 @@ void survey_settings_ask(struct checks *checks, const json_t *probes)
 	checks_add(checks, "settings", settings_check, NULL);
 }
 
+static void conf_judge(json_t *doc)
+{
+	struct cm_errmsg err;
+	struct conf conf;
+
+	conf_defaults(&conf);
+	if (conf_read(CM_CONF_FILE, &conf, &err))
+		survey_finding(doc, FINDING_CONF_INVALID, NULL, "%s", err.text);
+}
+
 /* A check that is late still ends, and serves the next report. */
 void survey_settings(json_t *doc, struct checks *checks)
 {
@@ -62,4 +74,5 @@ void survey_settings(json_t *doc, struct checks *checks)
 	if (!settings)
 		survey_daemon_failed(doc, "lvmconfig or multipathd", NULL, r);
 	doc_copy(doc, settings, "activation_mode", "log_format", "queueing", NULL);
+	conf_judge(doc);
 }

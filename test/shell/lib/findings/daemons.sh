@@ -25,6 +25,14 @@ finding_csnapd_down() {
 	ended
 }
 
+finding_conf_invalid() {
+	on 2 "mkdir -p /etc/cmirror && echo 'repair_delay = 10m' >> /etc/cmirror/cmirror.conf"
+	raised 'n2: .*cmirror.conf.*repair_delay'
+	advises 'correct cmirror.conf'
+	on 2 sed -i /10m/d /etc/cmirror/cmirror.conf
+	ended
+}
+
 finding_daemon_silent() {
 	signal 2 STOP cmirrord
 	raised 'n2: cmirrord does not answer'
