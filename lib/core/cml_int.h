@@ -503,6 +503,7 @@ struct cml {
 	bool stranger_has_state;
 	bool log_failed;
 	uint64_t probe_wait_ms, probe_due_ms, back_ms;
+	uint32_t probe_count;
 	uint64_t log_health_view; /* in which log_health_said was said last */
 	bool log_health_said;
 

@@ -3,7 +3,7 @@
  * cml_probe.c - the log device has failed on this node: is it back?
  *
  * A path that is lost for longer than the tries of cml_io.c is often back after a minute, with
- * nobody there to say so. So block 0 is read now and then, and when that works, what had come to
+ * nobody there to say so. So a block is read now and then, and when that works, what had come to
  * nothing is taken up again. A table that was told of the failure holds its writes until it is
  * replaced; clvmd does that then (cml_status(): needs_resume, needs_reload).
  */
@@ -38,7 +38,9 @@ void cml_probe_timer(struct cml *log)
 	if (!io)
 		return;
 	log->probe_due_ms = UINT64_MAX; /* one at a time */
-	cml_io_read(log, io, 0);
+	/* Only the founder needs block 0, so a bad sector there must not keep a member waiting. */
+	cml_io_read(log, io, log->open.step == CML_OPEN_NONE && log->probe_count++ % 2 ?
+			     log->geom.sb_off[0] : 0);
 }
 
 static bool is_under_way(const struct cml *log, enum cml_io_kind kind, uint32_t arg)

@@ -136,6 +136,20 @@ void scrub_request_set(struct scrub_record *record, enum scrub_action action, bo
 							  is_manual, now_s, source_id };
 }
 
+void scrub_unreadable_note(struct scrub_record *record, uint64_t count_sect, uint64_t now_s)
+{
+	struct scrub_state *state = &record->state;
+
+	if (state->last.unreadable_sect || state->found.unreadable_sect)
+		return;
+	state->last.unreadable_sect = count_sect;
+	state->started_id = state->nodeid = 0;	/* a running scrub may have passed them */
+	if (state->serial)	/* 0 says that no scrub has begun */
+		state->serial += 2;
+	if (!scrub_pending(record))
+		scrub_request_set(record, SCRUB_CHECK, true, 0, now_s);
+}
+
 /* ---- progress ---- */
 
 void scrub_unwritten_init(struct scrub_state *state, uint64_t size_sect, uint64_t region_sect)

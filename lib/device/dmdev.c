@@ -242,8 +242,8 @@ enum dmdev_legs dmdev_legs_look(const char *dm_uuid)
 }
 
 /* "striped N CHUNK ...": N areas, a chunk apart; else one. */
-static uint32_t areas_add(const char *type, const char *params, uint64_t at_sect,
-			  uint64_t *start_sect, uint32_t room)
+static uint32_t areas_add(const char *type, const char *params, struct dmdev_area segment,
+			  struct dmdev_area *area, uint32_t room)
 {
 	unsigned long long chunk_sect = 0;
 	unsigned int stripes = 1;
@@ -252,13 +252,14 @@ static uint32_t areas_add(const char *type, const char *params, uint64_t at_sect
 	if (strcmp(type, "striped") || sscanf(params, "%u %llu", &stripes, &chunk_sect) != 2)
 		stripes = 1;
 	while (n < stripes && n < room) {
-		start_sect[n] = at_sect + n * chunk_sect;
+		area[n].start_sect = segment.start_sect + n * chunk_sect;
+		area[n].end_sect = segment.end_sect - (stripes - 1 - n) * chunk_sect;
 		n++;
 	}
 	return n;
 }
 
-uint32_t dmdev_areas(struct mir_dev dev, uint64_t *start_sect, uint32_t count)
+uint32_t dmdev_areas(struct mir_dev dev, struct dmdev_area *area, uint32_t count)
 {
 	struct dm_task *dmt = task_create(DM_DEVICE_TABLE);
 	char *type = NULL, *params = NULL;
@@ -271,13 +272,15 @@ uint32_t dmdev_areas(struct mir_dev dev, uint64_t *start_sect, uint32_t count)
 		do {
 			next = dm_get_next_target(dmt, next, &start, &len, &type, &params);
 			if (type && params)
-				n += areas_add(type, params, start, start_sect + n, count - n);
+				n += areas_add(type, params,
+					       (struct dmdev_area){ start, start + len }, area + n,
+					       count - n);
 		} while (next && n < count);
 	}
 	if (dmt)
 		dm_task_destroy(dmt);
 	if (!n)
-		start_sect[n++] = 0;
+		area[n++] = (struct dmdev_area){ 0, 0 };
 	return n;
 }
 

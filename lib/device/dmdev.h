@@ -68,12 +68,16 @@ enum dmdev_legs dmdev_legs_look(const char *dm_uuid);
  */
 bool dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors);
 
+struct dmdev_area {
+	uint64_t start_sect, end_sect;
+};
+
 /*
- * Where the areas of a linear or striped device begin, in sectors of it: each segment, and in it
- * each stripe, may lie on a disk of its own. Returns how many, at least one (sector 0) and at most
+ * The areas of a linear or striped device, in sectors of it: each segment, and in it each stripe,
+ * may lie on a disk of its own. Returns how many, at least one (empty, at sector 0) and at most
  * @count; those behind are left out.
  */
-uint32_t dmdev_areas(struct mir_dev dev, uint64_t *start_sect, uint32_t count);
+uint32_t dmdev_areas(struct mir_dev dev, struct dmdev_area *area, uint32_t count);
 
 struct dmdev_target {
 	uint64_t start_sect, len_sect;

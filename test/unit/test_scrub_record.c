@@ -140,6 +140,24 @@ static void test_other_legs(void)
 	IS_STR(text_of(&record), "clean on 2027-01-15", "until the new legs have been compared");
 }
 
+static void test_unreadable_note(void)
+{
+	struct scrub_record record = { 0 }, replica = { 0 };
+
+	scrub_unreadable_note(&record, 1, NOW_S);
+	IS_INT(scrub_record_merge(&replica, &record), true, "a failed rewrite reaches all nodes");
+	IS_STR(text_of(&replica), "unreadable (1 unreadable sector); check waiting at 0%",
+	       "with an alarm and a request");
+	scrub_with_legs(&record, 2, 1);
+	scrub_unreadable_note(&record, 1, NOW_S);
+	scrub_with_legs(&record, 2, 1);
+	IS_INT(record.state.done_sect, 256, "further reads of it do not restart that scrub");
+	record.state.last.unreadable_sect = 0;
+	scrub_unreadable_note(&record, 1, NOW_S);
+	scrub_with_legs(&record, 2, 1);
+	IS_INT(record.state.done_sect, 128, "one that began before the damage starts again");
+}
+
 static bool excuses_after(struct scrub_record *record, uint64_t unused_sect)
 {
 	scrub_request_set(record, SCRUB_CHECK, true, 0, NOW_S);
@@ -192,6 +210,7 @@ int main(void)
 	test_alarm_lasts();
 	test_unwritten();
 	test_other_legs();
+	test_unreadable_note();
 	test_missed_discards();
 	test_large_record();
 	return tap_done();

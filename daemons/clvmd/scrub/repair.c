@@ -13,6 +13,8 @@
 #include "daemons/clvmd/worker/bad_ranges.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/temporary.h"
+#include "lib/format/disk.h"
+#include "lib/mirror/sub_read.h"
 #include "lib/mirror/vote.h"
 
 #define CHANGE_S	600
@@ -161,6 +163,33 @@ int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
 		*repaired_sect += ranges_verify(scrub, &batch.ranges, cm_clock_ms() >= end_ms);
 	}
 	suspects_renew(&scrub->compare, COMPARE_UNREADABLE);
+	return 0;
+}
+
+static uint32_t bad_header_count(const struct mir *mir)
+{
+	_Alignas(DISK_PAGE_BYTES) uint8_t page[DISK_PAGE_BYTES];
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < mir->log_count; i++)
+		count += sub_read(&mir->log_copy[i], 0, page, sizeof(page)) == -EIO;
+	return count;
+}
+
+/* Any change rewrites the headers. It could not resume if that failed on the only copy. */
+int scrub_rewrite_headers(struct scrub *scrub, struct scrub_counts *found)
+{
+	uint64_t before = bad_header_count(scrub->mir), after;
+	int r = before && before < scrub->mir->log_count ? ranges_rewrite(scrub, NULL) : 0;
+
+	if (r || !before)
+		return r;
+	after = bad_header_count(scrub->mir);
+	found->unreadable_sect += after * DISK_PAGE_BYTES / 512;
+	found->repaired_sect += (before > after ? before - after : 0) * DISK_PAGE_BYTES / 512;
+	if (after)
+		work_say("log %s/%s: the header of a log copy is unreadable, replace its disk",
+			 scrub->mir->vg_name, scrub->mir->lv_name);
 	return 0;
 }
 

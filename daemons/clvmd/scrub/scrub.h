@@ -70,6 +70,8 @@ int scrub_judge(struct scrub *scrub) CM_MUST_CHECK;
 int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
 int scrub_rewrite_outvoted(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
 int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
+/* The log's header is the one block that it cannot do without, and that normal use never tests. */
+int scrub_rewrite_headers(struct scrub *scrub, struct scrub_counts *found) CM_MUST_CHECK;
 /* Ends the temporary activation that they may have needed. */
 void scrub_deactivate(struct scrub *scrub);
 

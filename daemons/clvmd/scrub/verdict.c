@@ -256,6 +256,8 @@ static int window_judge(struct scrub *scrub, struct baseline *baseline)
 	struct tally tally = { .baseline = baseline };
 	int r = excuse(scrub);
 
+	if (!r && !scrub->record.state.done_sect)
+		r = scrub_rewrite_headers(scrub, found);
 	if (!r)
 		r = scrub_rewrite_unreadable(scrub, &found->repaired_sect);
 	if (!r)

@@ -12,6 +12,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/bits.h"
@@ -23,6 +24,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/target.h"
 #include "lib/daemon/legs_ctl.h"
+#include "lib/daemon/scrub_cluster.h"
 #include "lib/daemon/witness.h"
 #include "lib/mirror/vote.h"
 #include "lib/store/bdev.h"
@@ -314,20 +316,38 @@ static bool is_readable(const struct bad_range *bad, uint32_t nr, struct target_
 	return !r;
 }
 
-/* Log format 2: a leg fails if its rewrite was tried, and did not help. */
+static void scrub_queue(const struct work *w, uint64_t count_sect)
+{
+	struct scrub_record record = scrub_store_read(w->dm_uuid);
+	struct cm_errmsg err;
+
+	scrub_unreadable_note(&record, count_sect, (uint64_t)time(NULL));
+	if (scrub_exchange(w->dm_uuid, &record, &err))
+		work_say("log %s/%s: cannot queue a scrub: %s", w->vg, w->lv, err.text);
+}
+
+/*
+ * Log format 2: a leg fails if its rewrite was tried, and did not help. The kernel then forgets the
+ * range, like those for which it had no room, so a scrub keeps track of them.
+ */
 static void failures_report(const struct bad_range *bad, const struct target_status *before)
 {
+	uint32_t failed = 0, forgotten = 0;
 	struct target_status now;
-	uint32_t failed = 0;
 
 	target_status_by_uuid(bad->w->dm_uuid, &now);
-	for_each_leg(nr, bad->live->legs.set.images)
+	for_each_leg(nr, bad->live->legs.set.images) {
 		for (uint32_t i = 0; i < before->leg[nr].bad_count; i++)
 			if (!is_pending(&now.leg[nr], before->leg[nr].bad[i]) &&
 			    !is_readable(bad, nr, before->leg[nr].bad[i]))
 				failed |= leg_bit(nr);
+		forgotten += before->leg[nr].bad_count == TARGET_BAD_RANGES ||
+			     (failed & leg_bit(nr) && !leg_io_read(bad->live->leg[nr]));
+	}
 	if (legs_current(bad->live) & bad->live->legs.set.images & ~failed)
 		legs_report_failed(bad->live, failed);
+	if (forgotten)
+		scrub_queue(bad->w, forgotten);
 }
 
 static int rewrite_prepare(struct work *w, struct cm_errmsg *err)

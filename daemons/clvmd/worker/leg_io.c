@@ -33,15 +33,18 @@ static int page_read(int fd, uint64_t off, struct page *page)
 
 int leg_io_read(struct mir_dev dev)
 {
-	uint64_t start_sect[AREAS_MAX];
-	uint32_t count = dmdev_areas(dev, start_sect, AREAS_MAX);
+	struct dmdev_area area[AREAS_MAX];
+	uint32_t count = dmdev_areas(dev, area, AREAS_MAX);
 	int fd = -1, r = device_open(dev, O_RDONLY, &fd);
 	struct page page;
 
 	if (r)
 		return r;
-	for (uint32_t i = 0; !r && i < count; i++)
-		r = page_read(fd, start_sect[i] * 512, &page);
+	for (uint32_t i = 0; !r && i < count; i++) {
+		r = page_read(fd, area[i].start_sect * 512, &page);
+		if (r && area[i].end_sect * 512 >= sizeof(page))
+			r = page_read(fd, area[i].end_sect * 512 - sizeof(page), &page);
+	}
 	(void)close(fd);
 	return r;
 }

@@ -8,7 +8,7 @@
 
 #include "lib/activate/leg_devices.h"
 
-/* Reads a block of each PV below a sub-LV. 0 or a negative errno. */
+/* Reads a block of each PV below a sub-LV, or another if that one is bad. 0 or a negative errno. */
 int leg_io_read(struct mir_dev dev) CM_MUST_CHECK;
 /* Flushes its write cache. 0 or a negative errno. */
 int leg_io_flush(struct mir_dev dev) CM_MUST_CHECK;
