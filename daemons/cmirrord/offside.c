@@ -27,7 +27,7 @@
 
 struct answer {
 	uint64_t id;
-	int32_t result;
+	int64_t result;		/* leaves no padding to be sent */
 	struct offside_failures failed;
 };
 
@@ -290,7 +290,7 @@ static void answers_take(void *ctx, int fd, uint32_t events)
 	waiter = off->waiter[i];
 	off->waiter[i].id = 0;
 	if (waiter.done)
-		waiter.done(waiter.ctx, answer.result, answer.failed);
+		waiter.done(waiter.ctx, (int)answer.result, answer.failed);
 }
 
 static void process_died(struct offside *off)

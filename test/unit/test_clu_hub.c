@@ -202,7 +202,7 @@ static void test_views(void)
 	IS_INT(clu_send(member[3].clu, "x", 1) | clu_send(member[2].clu, "y", 1), 0, "two send");
 	while (strlen(member[3].seen) < 8 && dispatch(WAIT_MS))
 		;
-	snprintf(seen, sizeof(seen), "view 123 usable quorate;%s", member[3].seen);
+	snprintf(seen, sizeof(seen), "view 123 usable quorate;%.32s", member[3].seen);
 	OK(strstr(seen, "3:x;") && strstr(seen, "2:y;"), "both come, to the senders, too");
 	sees(1, seen, "in one order");
 	sees(2, seen, "for all");
