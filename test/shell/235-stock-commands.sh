@@ -73,10 +73,12 @@ writers_check 2 /dev/vg/data
 
 # stock lvm may end it here: in order, and the others go on
 writers_start /dev/vg/data 20 1000 20 "2 3"
+events_of() { on "$1" cmirrorctl status | sed -n '/^Recent/,$p'; }
+events=$(events_of 2)
 on 1 lvm.plain lvchange -an vg/data
 wait_for 20 "the removal of the log copies" check_inactive vg/data 1
 stock_noted 1 'vg/data: plain LVM lvchange.* has deactivated it here'
-! on 2 cmirrorctl status | has Recent || die "node 2 has nothing to tell: $(on 2 cmirrorctl status)"
+diff <(echo "$events") <(events_of 2) || die "node 2 has nothing to tell"
 check_active vg/data "2 3"
 table
 harmless vgchange --lockstop vg

@@ -12,5 +12,6 @@ check_refusal 1 'clvmd does not run on this node, n1: start it' lvcreate -y -m1 
 check_gone vg/x
 on_all clvmd
 cure='fencing is switched off: set enable_fencing=1 in dlm.conf'
-wait_for 20 "the refusal" check_refusal 1 "n1: $cure" lvcreate -y -m1 -L 16M -n x vg
+wait_for 20 "the refusal" check_refusal 1 "n1, n2, n3: $cure" \
+	lvcreate -y -m1 -L 16M -n x vg
 check_gone vg/x

@@ -26,7 +26,7 @@ trap ct_cleanup EXIT
 	cd "$RIG_SRC"
 	"${CC:-cc}" -std=gnu11 -O1 -g -D_GNU_SOURCE -D_REENTRANT -I. lib/cluster/*.c base/*.c \
 		test/lib/clutool.c -o "$RIG_DIR/clutool" -pthread -lcpg -lquorum -lcmap -lcfg \
-		-lcorosync_common -ldlm -ldlmcontrol
+		-lvotequorum -lcorosync_common -ldlm -ldlmcontrol
 )
 rm -f "$RIG_DIR"/ct.*
 
