@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "lib/device/dmdev.h"
+#include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/mirror/extent_map.h"
 
@@ -25,12 +26,11 @@ static bool sub_maps(const struct mir_sub *sub, dev_t lun, struct dmdev_info *in
 }
 
 /* Other nodes keep their tables, and must not write through them to extents that are reused. */
-static int writes_end(struct call call, const char *vg, const struct inventory_pv *pv,
-		      struct cm_errmsg *err)
+static int writes_end(struct call call, const struct inventory_pv *pv, struct cm_errmsg *err)
 {
 	if (pv->plain_lv) {
-		cm_err_set(err, "%s/%s was on it and is not mirrored; remove that LV first", vg,
-			   pv->plain_lv);
+		cm_err_set(err, "%s/%s was on it and is not mirrored; remove that LV first",
+			   call.names[0], pv->plain_lv);
 		return -EBUSY;
 	}
 	call.devices = pv->id.pv_uuid;
@@ -38,11 +38,23 @@ static int writes_end(struct call call, const char *vg, const struct inventory_p
 	return verb_leg_offline(&call, err);
 }
 
+/* An idle node has no table that would show it. */
+static bool pv_is_bound_to(const struct inventory_pv *pv, dev_t lun)
+{
+	struct pv_binding binding;
+	struct lun_id id;
+
+	return pv_binding_recall(pv_key(pv->id.pv_uuid), &binding) && lun_id_read(lun, &id) &&
+	       lun_id_equal(&binding.lun, &id);
+}
+
 static bool pv_was_on(const struct inventory *inventory, const struct inventory_pv *pv, dev_t lun)
 {
 	struct dmdev_info info;
 
-	INVENTORY_EACH(mirror, inventory_pv_is_absent(pv) ? inventory->mirrors : NULL)
+	if (pv_is_bound_to(pv, lun))
+		return true;
+	INVENTORY_EACH(mirror, inventory->mirrors)
 		for (uint32_t i = 0; i < mir_sub_count(mirror->mir); i++)
 			if (mir_sub_uses_pv(mir_sub_at(mirror->mir, i), pv->id.pv_uuid) &&
 			    sub_maps(mir_sub_at(mirror->mir, i), lun, &info))
@@ -85,8 +97,9 @@ int former_pv_release(const struct call *call, const struct inventory *inventory
 			return 0;
 	r = 0;
 	INVENTORY_EACH(pv, inventory->pvs)
-		if (!r && pv_was_on(inventory, pv, st.st_rdev))
-			r = writes_end(*call, inventory->mirrors->mir->vg_name, pv, err);
+		if (!r && pv->is_used && inventory_pv_is_absent(pv) &&
+		    pv_was_on(inventory, pv, st.st_rdev))
+			r = writes_end(*call, pv, err);
 	INVENTORY_EACH(mirror, inventory->mirrors)
 		r = r ?: subs_unmap(mirror->mir, st.st_rdev, err);
 	if (r)

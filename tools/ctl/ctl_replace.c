@@ -380,6 +380,17 @@ static bool needs_move(const struct replacement *job, const struct mir *mir)
 	return false;
 }
 
+/* pvmove refuses a degraded mirror. Its replacement has failed, and has said why. */
+static bool can_move(const struct replacement *job, const struct mir *mir)
+{
+	struct leg_view view;
+
+	if (!needs_move(job, mir))
+		return false;
+	leg_view_read(mir, &view);
+	return mir->move || !leg_view_down(&view) || !needs_new_leg(job, mir);
+}
+
 /* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
 static bool leg_move(struct replacement *job, const struct inventory_mirror *mirror)
 {
@@ -467,12 +478,14 @@ static int dead_replace(struct replacement *job)
 
 static int live_replace(struct replacement *job)
 {
-	const struct step move = { "moving", needs_move, leg_move };
+	const struct step move = { "moving", can_move, leg_move };
 	int r = mirrors_step(job, move);
 
 	/* A move of an interrupted run may have been starting or ending at that moment. */
 	if (!r && job->failures)
 		r = mirrors_step(job, move);
+	INVENTORY_EACH(mirror, job->inventory.mirrors)
+		job->failures += needs_move(job, mirror->mir) && !can_move(job, mirror->mir);
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		struct words command = { 1, { "pvmove" } };
 
