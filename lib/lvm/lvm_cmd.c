@@ -105,7 +105,7 @@ static int cause(const struct text *t, const char **line)
 	for (; *at; at += strcspn(at, "\n"), at += *at == '\n') {
 		at += strspn(at, " ");
 		if (*at && *at != '\n' && strncmp(at, "WARNING", 7) &&
-		    strncmp(at, "Reading VG", 10))
+		    strncmp(at, "Reading VG", 10) && strncmp(at, "See vgck", 8))
 			break;
 	}
 	*line = at;

@@ -107,6 +107,27 @@ int shadow_text_set_reservation(char **text, const char *source)
 	return 0;
 }
 
+int shadow_text_add_vg_tag(char **text, const char *tag)
+{
+	const char *at = strstr(*text, "{\n") ?: "", *list = NULL;
+	char *edited;
+
+	while (*at && !list && !has_key(at, "physical_volumes")) {
+		at = strchrnul(at, '\n');
+		at += strspn(at, "\n\t ");
+		list = has_key(at, "tags") ? strchr(at, '[') : NULL;
+	}
+	if (!*at)
+		return -EBADMSG;
+	at = list ? list + 1 : at;
+	if (asprintf(&edited, "%.*s%s\"%s\"%s%s", (int)(at - *text), *text, list ? "" : "tags = [",
+		     tag, list ? ", " : "]\n", at) < 0)
+		return -ENOMEM;
+	free(*text);
+	*text = edited;
+	return 0;
+}
+
 /* ---- allocations ---- */
 
 static bool is_absent(const struct dm_config_node *vg, const char *pv_key,

@@ -27,4 +27,7 @@ int shadow_text_check(const char *before, const char *after, const char *vg_name
  */
 int shadow_text_set_reservation(char **text, const char *source) CM_MUST_CHECK;
 
+/* Replaces *@text, whose VG lacks @tag, and keeps its layout. 0, -EBADMSG or -ENOMEM. */
+int shadow_text_add_vg_tag(char **text, const char *tag) CM_MUST_CHECK;
+
 #endif

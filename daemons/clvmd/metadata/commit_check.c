@@ -14,6 +14,8 @@
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/pvlist.h"
+#include "lib/metadata/shadow_text.h"
+#include "lib/metadata/vg_model.h"
 #include "lib/metadata/vgtext_write.h"
 #include "lib/mirror/rollback.h"
 
@@ -119,6 +121,13 @@ int commit_check_supersede(struct metadata_view *view, const struct metadata_cop
 	return r;
 }
 
+static int copy_write(const struct metadata_copy *copy, const char *text, struct cm_errmsg *err)
+{
+	struct vgtext_pv pv = { .uuid = copy->uuid, .path = copy->path };
+
+	return vgtext_write(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, text, err);
+}
+
 /* LVM never commits to a PV that has a former name of the VG. The text stays as old as it was. */
 static int former_names_replace(const struct metadata_view *view, struct cm_errmsg *err)
 {
@@ -126,17 +135,48 @@ static int former_names_replace(const struct metadata_view *view, struct cm_errm
 
 	for (uint32_t i = 0; !r && i < view->copies.count; i++) {
 		const struct metadata_copy *copy = &view->copies.copy[i];
-		struct vgtext_pv pv = { .uuid = copy->uuid, .path = copy->path };
-		const struct vgtext_pvs one = { .count = 1, .pv = &pv };
 
 		if (copy->has_other_name && copy->text)
-			r = vgtext_write(&one, copy->text, err);
+			r = copy_write(copy, copy->text, err);
 	}
 	return r;
 }
 
-/* Any commit overwrites the old text on a restored PV, so the first one names all such PVs. */
-static int rollbacks_record(struct metadata_view *view, struct cm_errmsg *err)
+static bool is_exported(const struct metadata_view *view)
+{
+	struct cm_errmsg ignored;
+	struct vg_model *vg = view->newest ? vg_model_parse(view->newest->text, view->vg, &ignored)
+					   : NULL;
+	bool has_status = vg && mir_src_has_word(vg->src.vg, "status", "EXPORTED");
+
+	vg_model_free(vg);
+	return has_status;
+}
+
+/* As in LVM, the commit counts if any PV has taken it. */
+static int rollbacks_tag_directly(struct metadata_view *view, struct cm_errmsg *err)
+{
+	const struct metadata_copy *copy, *end = view->copies.copy + view->copies.count;
+	char tag[sizeof(STALE_TAG_ROLLBACK) + MIR_UUID_BYTES];
+	char *text = checkpoint_next_text(view->newest, false);
+	int r = text ? 0 : -EBADMSG;
+	bool is_written = false;
+
+	cm_err_set(err, "cannot add a tag to the metadata of %s", view->vg);
+	for (copy = view->copies.copy; !r && copy < end; copy++) {
+		(void)snprintf(tag, sizeof(tag), STALE_TAG_ROLLBACK "%s", copy->uuid);
+		if (metadata_view_is_rolled_back(view, copy) && !strstr(text, tag))
+			r = shadow_text_add_vg_tag(&text, tag);
+	}
+	for (copy = view->copies.copy; !r && copy < end; copy++)
+		if (copy->text && strstr(text, copy->uuid))
+			is_written |= !copy_write(copy, text, err);
+	free(text);
+	commit_check_end(view);
+	return r || is_written ? r : -EIO;
+}
+
+static int rollbacks_tag_by_lvm(struct metadata_view *view, struct cm_errmsg *err)
 {
 	static char devices[PVLIST_BYTES];
 	const char *const head[] = { "lvm", "vgchange", "--nolocking", "--devices", devices,
@@ -165,6 +205,16 @@ static int rollbacks_record(struct metadata_view *view, struct cm_errmsg *err)
 	free((void *)argv);
 	free(option);
 	return r;
+}
+
+/*
+ * Any commit overwrites the old text on a restored PV, so the first one names all such PVs.
+ * vgchange refuses an exported VG.
+ */
+static int rollbacks_record(struct metadata_view *view, struct cm_errmsg *err)
+{
+	return is_exported(view) ? rollbacks_tag_directly(view, err) :
+				   rollbacks_tag_by_lvm(view, err);
 }
 
 int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm_errmsg *err)
@@ -264,6 +314,8 @@ static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 	checkpoint_peers_ask(&command_view);
 	if (!metadata_view_rolled_back(&command_view, true) &&
 	    !rollback_text_is_tagged(command_view.lvm_text))
+		return 0;
+	if (is_exported(&command_view))	/* vgimport adds the tag, and the marks follow */
 		return 0;
 	r = marks_update(w->vg, WORK_TEXT_WAIT_S, err);
 	if (r)
