@@ -8,13 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/sysfs.h"
 #include "lib/activate/leg_limits.h"
 #include "lib/activate/leg_luns.h"
 #include "lib/activate/sparse_leg.h"
 #include "lib/activate/write_filter.h"
 #include "lib/device/pvdev.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/short_lun.h"
 
 #define SEG_PARAMS_BYTES	4096u		/* 128 stripes of at most 30 characters */
 #define PART_RETRY_MS 10000u /* udev's probes, and cmirrord's last flush of a leg */
@@ -193,19 +193,6 @@ int act_undo(struct act *act, struct cm_errmsg *err)
 
 /* ---- one part ---- */
 
-/* LVM only warns about a PV that has shrunk, but the kernel refuses the table. */
-static int area_check_size(const struct mir_area *area, uint64_t len_sect, struct mir_dev dev,
-			   struct cm_errmsg *err)
-{
-	uint64_t size_sect = cm_sysfs_number("/sys/dev/block/%u:%u/size", dev.major, dev.minor);
-
-	if (!size_sect || area->off_sect + len_sect <= size_sect)
-		return 0;
-	cm_err_set(err, "%s has %" PRIu64 " sectors, but needs at least %" PRIu64 " (grow or "
-		   "rescan it)", area->pv_device, size_sect, area->off_sect + len_sect);
-	return -ERANGE;
-}
-
 /*
  * Without @act, no write filter is set up, and the line of a temporary leg must not be loaded.
  * Clears @is_sparse, which may be NULL, if a PV needs its zeros written.
@@ -221,7 +208,7 @@ static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
 
 		r = pvdev_find(area->pv_device, area->pv_uuid, &dev[i], err);
 		if (!r)
-			r = area_check_size(area, seg->len_sect / seg->area_count, dev[i], err);
+			r = short_lun_check(seg, area, err);
 		if (is_sparse && *is_sparse)
 			*is_sparse = !r && sparse_area_is_safe(area, dev[i]);
 		if (!r && act && area->is_staying)

@@ -42,6 +42,7 @@
 
 /* See lib/mirror/stale_mark.h. */
 #define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */
+#define STALE_TAG_COMPARE "cmirror_compare_"	/* besides, if its LUN may have lost any data */
 #define STALE_TAG_SKIP	"cmirror_skip"		/* on the LV: clvmd has set activation skip */
 #define STALE_TAG_PV	"cmirror_missing_"	/* on the VG, with the UUID of a PV to restore */
 #define STALE_TAG_ROLLBACK "cmirror_rollback_"	/* likewise, of a PV in an earlier state */

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/stale_mark.h"
 #include "lib/mirror/sub_read.h"
 
 const char *leg_record_pv(const struct mir *mir, uint32_t nr)
@@ -30,7 +31,7 @@ uint64_t leg_compare_next(const struct mir *mir, uint32_t nr, uint64_t from)
 
 	if (nr >= mir->leg_count)
 		return UINT64_MAX;
-	pv_uuid = leg_record_pv(mir, nr);
+	pv_uuid = stale_leg_needs_comparison(mir, &mir->leg[nr]) ? "" : leg_record_pv(mir, nr);
 	for (uint32_t i = 0; i < mir->leg[nr].seg_count; i++) {
 		const struct mir_seg *seg = &mir->leg[nr].seg[i];
 		uint64_t start_sect = MAX(seg->start_sect, from_sect);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * leg_compare.h - compares the parts of a leg that lie on PVs without its log copy. Nothing else
- * shows that such a PV was restored from an array snapshot.
+ * shows that such a PV was restored from an array snapshot. With STALE_TAG_COMPARE, the whole leg
+ * counts as such a part.
  */
 #ifndef CM_MIRROR_LEG_COMPARE_H
 #define CM_MIRROR_LEG_COMPARE_H

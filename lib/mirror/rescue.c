@@ -8,6 +8,7 @@
 #include "lib/metadata/pv_match.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/rollback.h"
+#include "lib/mirror/short_lun.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/store_read.h"
 #include "lib/mirror/sub_read.h"
@@ -22,7 +23,9 @@ struct survey {
 };
 
 /* What speaks against a copy. The later the worse. */
-enum flaw { FLAW_NONE, FLAW_UNCONFIRMED, FLAW_LAGS, FLAW_UNSYNCED, FLAW_RESTORED, FLAW_STALE };
+enum flaw {
+	FLAW_NONE, FLAW_UNCONFIRMED, FLAW_LAGS, FLAW_UNSYNCED, FLAW_SHORT, FLAW_RESTORED, FLAW_STALE
+};
 
 static const struct {
 	enum rescue_state state;
@@ -32,6 +35,7 @@ static const struct {
 	[FLAW_UNCONFIRMED] = { RESCUE_UNKNOWN, "current, unless a missing disk ran on alone" },
 	[FLAW_LAGS] = { RESCUE_UNKNOWN, "a disk has old metadata, and may have been restored" },
 	[FLAW_UNSYNCED] = { RESCUE_UNKNOWN, "nothing shows that this leg was in sync" },
+	[FLAW_SHORT] = { RESCUE_UNKNOWN, "a disk is too short; grow or rescan it" },
 	[FLAW_RESTORED] = { RESCUE_STALE, "a disk was restored to an earlier state" },
 	[FLAW_STALE] = { RESCUE_STALE, "this leg had failed, was restored, or was being copied" },
 };
@@ -55,6 +59,7 @@ static void flaw_note(struct rescue_lv *lv, enum flaw flaw)
 static enum flaw pvs_flaw(const struct survey *s, const struct mir_sub *sub)
 {
 	enum flaw flaw = FLAW_NONE;
+	struct cm_errmsg ignored;
 
 	for (uint32_t i = 0; s->newest && i < s->copies->count; i++) {
 		const struct metadata_copy *copy = &s->copies->copy[i];
@@ -66,7 +71,7 @@ static enum flaw pvs_flaw(const struct survey *s, const struct mir_sub *sub)
 			return FLAW_RESTORED;
 		flaw = FLAW_LAGS;
 	}
-	return flaw;
+	return short_lun_area(sub, &ignored) ? FLAW_SHORT : flaw;
 }
 
 static void extents_judge(const struct survey *s, struct rescue_lv *lv, const struct mir_sub *sub)

@@ -34,14 +34,24 @@ struct planner {
 	int error;
 };
 
-bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub)
+static bool leg_has_tag(const struct mir *mir, const struct mir_sub *sub, const char *prefix)
 {
-	size_t len = strlen(STALE_TAG_LEG);
+	size_t len = strlen(prefix);
 
-	for (const char **tag = mir->tag; *tag; tag++)
-		if (!strncmp(*tag, STALE_TAG_LEG, len) && !strcmp(*tag + len, sub->uuid))
+	for (const char **tag = mir->tag; tag && *tag; tag++)
+		if (!strncmp(*tag, prefix, len) && !strcmp(*tag + len, sub->uuid))
 			return true;
 	return false;
+}
+
+bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub)
+{
+	return leg_has_tag(mir, sub, STALE_TAG_LEG);
+}
+
+bool stale_leg_needs_comparison(const struct mir *mir, const struct mir_sub *sub)
+{
+	return leg_has_tag(mir, sub, STALE_TAG_COMPARE);
 }
 
 uint32_t stale_legs_marked(const struct mir *mir)
@@ -59,7 +69,8 @@ uint32_t stale_legs_marked(const struct mir *mir)
 bool stale_text_has_marks(const char *text)
 {
 	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||
-	       strstr(text, "\"" STALE_TAG_PV) || rollback_text_is_tagged(text);
+	       strstr(text, "\"" STALE_TAG_PV) || strstr(text, "\"" STALE_TAG_COMPARE) ||
+	       rollback_text_is_tagged(text);
 }
 
 static void out_of_memory(struct planner *p)
@@ -90,6 +101,11 @@ static const char *tag_suffix(const struct dm_config_value *tag, const char *pre
 	if (tag->type != DM_CFG_STRING || strncmp(tag->v.str, prefix, strlen(prefix)))
 		return NULL;
 	return tag->v.str + strlen(prefix);
+}
+
+static const char *tagged_leg(const struct dm_config_value *tag)
+{
+	return tag_suffix(tag, STALE_TAG_LEG) ?: tag_suffix(tag, STALE_TAG_COMPARE);
 }
 
 static bool has_tag(struct planner *p, const struct dm_config_node *node, const char *prefix,
@@ -254,7 +270,7 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 	struct stale_step *step;
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next) {
-		const char *uuid = tag_suffix(tag, STALE_TAG_LEG);
+		const char *uuid = tagged_leg(tag);
 
 		if (uuid && !strstr(stale, uuid))
 			options = format(p, "%s\t--deltag=%s", options, tag->v.str);
@@ -264,6 +280,12 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 
 		if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_LEG, uuid))
 			options = format(p, "%s\t--addtag=" STALE_TAG_LEG "%s", options, uuid);
+	}
+	for_each_leg(nr, *stale && p->in->short_legs ? p->in->short_legs(mir) : 0) {
+		const char *uuid = mir->leg[nr].uuid;
+
+		if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_COMPARE, uuid))
+			options = format(p, "%s\t--addtag=" STALE_TAG_COMPARE "%s", options, uuid);
 	}
 	if (skips && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
 		options = format(p, "%s\t-ky\t--addtag=" STALE_TAG_SKIP, options);
@@ -324,7 +346,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 	int r;
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
-		is_marked |= tag_suffix(tag, STALE_TAG_LEG) != NULL;
+		is_marked |= tagged_leg(tag) != NULL;
 	if (!is_marked && !may_add && !may_be_old && !may_have_mirrored_store(p, lv) &&
 	    !(running && (running->stale || running->added)))
 		return;

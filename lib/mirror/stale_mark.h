@@ -35,6 +35,8 @@ struct stale_input {
 	uint32_t running_count;
 	/* Further legs to mark in a mirror that does not run here; or NULL. */
 	uint32_t (*unvouched)(const struct mir *mir);
+	/* As short_lun_legs(); or NULL. */
+	uint32_t (*short_legs)(const struct mir *mir);
 	/* Finds what an LV has lost to restored PVs; or NULL if there is no sign of any. */
 	void (*rollback)(const struct mir *mir, struct rollback *rollback);
 };
@@ -57,6 +59,8 @@ struct stale_plan {
 };
 
 bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub);
+/* Must all of this leg be compared before it returns, whatever its record says? */
+bool stale_leg_needs_comparison(const struct mir *mir, const struct mir_sub *sub);
 /* As a mask of mir_legs.h. */
 uint32_t stale_legs_marked(const struct mir *mir);
 /* Could this metadata text contain a mark? */

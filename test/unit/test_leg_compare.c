@@ -28,6 +28,11 @@ int main(void)
 	IS_U64(leg_compare_next(&mir, 0, 5), 8, "one stripe there is enough");
 	IS_U64(leg_compare_next(&mir, 0, 9), 9, "the short last region");
 	IS_U64(leg_compare_next(&mir, 0, 10), UINT64_MAX, "none beyond the end");
+	mir.leg[1].uuid[0] = 'x';
+	mir.tag = (const char *[]){ STALE_TAG_COMPARE "x", NULL };
+	IS_U64(leg_compare_next(&mir, 1, 3), 3, "every region of a leg whose LUN was short");
+	IS_U64(leg_compare_next(&mir, 0, 0), 2, "but not of the other leg");
+	mir.tag = NULL;
 	mir.log_copy[1].seg_count = 2;
 	IS_U64(leg_compare_next(&mir, 0, 0), 0, "the last PV of a log copy has the record");
 	mir.log_count = 1;

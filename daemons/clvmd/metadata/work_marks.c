@@ -19,6 +19,7 @@
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/transaction.h"
 #include "lib/mirror/rollback.h"
+#include "lib/mirror/short_lun.h"
 
 #define BATCH_MIN 4U	/* LVs; fewer are quicker by lvchange */
 
@@ -31,6 +32,19 @@ static bool lacks_pv(const struct vgtext_pvs *pvs)
 		if (*pvs->pv[i].path != '/')
 			return true;
 	return false;
+}
+
+/* A LUN that grows again may have zeros in place of its former end. */
+static void losses_read(const struct mir *mir, struct rollback *rollback)
+{
+	uint32_t legs = short_lun_legs(mir);
+	struct leg_view view;
+
+	rollback_read(mir, rollback);
+	if (!legs)
+		return;
+	leg_view_read(mir, &view);
+	rollback->legs |= leg_view_markable(mir, &view, legs, rollback->legs | view.unreadable);
 }
 
 static int plan_from_text(const struct work *w, const char *text, bool may_hide,
@@ -59,7 +73,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 			.vg_name = w->vg, .text = text, .pvs = w->pvs, .committed = committed,
 			.has_older_copy = survey.has_older,
 			.has_rolled_back_copy = metadata_view_rolled_back(&view, false),
-			.rollback = may_be_old ? rollback_read : NULL,
+			.rollback = may_be_old ? losses_read : NULL, .short_legs = short_lun_legs,
 			/* The hidden PV must not be the only one with the newest metadata. */
 			.may_hide = may_hide && !survey.has_older,
 			.owns_flags = marks_own_flags(w->pvs->vg_uuid),

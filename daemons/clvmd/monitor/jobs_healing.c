@@ -18,6 +18,7 @@
 #include "lib/device/dmdev.h"
 #include "lib/metadata/metadata_copies.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/short_lun.h"
 #include "lib/mirror/sub_read.h"
 #include "lib/mirror/stale_mark.h"
 
@@ -43,7 +44,7 @@ enum staleness staleness_read(const struct model_lv *lv, const struct mir *mir,
 		return legs->offline == marked ? STALE_OFFLINE : STALE_ABSENT;
 	}
 	mir_locate(mir, copies);
-	missing = mir_legs_missing(mir, &view.legs);
+	missing = mir_legs_missing(mir, &view.legs) | short_lun_legs(mir);
 	leg_view_read(mir, &view);
 	legs->dropped = marked & leg_view_down(&view);
 	/* An activation would fail a current leg that is missing. */

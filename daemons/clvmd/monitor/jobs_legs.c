@@ -20,6 +20,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/short_lun.h"
 
 void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES])
 {
@@ -58,6 +59,7 @@ int job_probe(struct job_run *run)
 			       &found.stamp) == -ESTALE)
 		found = (struct pv_probe){ .is_unreadable = true };
 	found.seqno = seqno_read(run->pv->vg->name, path, &found);
+	found.size_sect = short_lun_size_sect(path);
 	job_tell("", (struct fact){ .type = FACT_PROBE, .probe = found });
 	return 0;
 }
@@ -258,7 +260,8 @@ static bool leg_test(void *ctx, const struct model_lv *lv, uint32_t nr)
 	bool works;
 
 	extent_map_forget_labels();
-	works = mir && !mirror_table_read(lv->dm_uuid, &table, &ignored) &&
+	works = mir && !(lv->listing.short_legs & leg_bit(nr)) &&
+		!mirror_table_read(lv->dm_uuid, &table, &ignored) &&
 		nr < table.live.legs.set.count && is_in_place(mir, &table.live, nr) &&
 		!leg_io_unreadable(&table.live, leg_bit(nr)) &&
 		is_still_ours(metadata, lv, source) &&

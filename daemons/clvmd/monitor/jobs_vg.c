@@ -15,6 +15,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
+#include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/target.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/pv_links.h"
@@ -26,6 +27,7 @@
 #include "lib/mirror/leg_placement.h"
 #include "lib/mirror/redundancy.h"
 #include "lib/mirror/rollback.h"
+#include "lib/mirror/short_lun.h"
 #include "lib/mirror/store_read.h"
 #include "lib/mirror/sub_read.h"
 #include "lib/mirror/vg_policy.h"
@@ -211,6 +213,26 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 		listing->verified = pass->is_complete = false;
 }
 
+/* A running mirror would not notice that a LUN has shrunk until it used the lost end. */
+static void short_legs_notice(struct listing_pass *pass, const struct mir *mir,
+			      struct lv_listing *listing)
+{
+	const struct model_lv *lv = model_lv_find(pass->run->model, mir->dm_uuid);
+	struct mir_live live;
+	uint32_t legs;
+
+	mir_locate(mir, pass->copies);
+	inventory_add_short(pass->inventory, mir);
+	listing->short_legs = short_lun_legs(mir);
+	if (!lv || !lv_is_active(lv) || lv->record.extents != listing->extents)
+		return;
+	legs = listing->short_legs & lv->legs.states.live;
+	if (legs && (lv->legs.states.current & mir_real_legs(mir) & ~legs) &&
+	    mirror_is_running(lv->dm_uuid, &live) &&
+	    record_generation(lv->dm_uuid) == lv->generation)
+		legs_report_failed(&live, legs);
+}
+
 /* Reading one LV visits all others, and a VG may have thousands of plain ones. */
 static bool is_of_interest(const struct model_lv *lv, const struct dm_config_node *node)
 {
@@ -236,8 +258,10 @@ static void lv_tell(struct listing_pass *pass, const struct dm_config_node *node
 	(void)snprintf(fact.listing.name, sizeof(fact.listing.name), "%s", node->key);
 	if ((is_of_interest(model_lv_find(pass->run->model, dm_uuid), node) ||
 	     (index && lv_index_find(index, LV_BY_ORIGIN, node->key))) &&
-	    !mir_any_from_tree(pass->tree, pass->src.vg_name, node->key, &mir, pass->src.err))
+	    !mir_any_from_tree(pass->tree, pass->src.vg_name, node->key, &mir, pass->src.err)) {
 		listing_fill(pass, mir, &fact.listing);
+		short_legs_notice(pass, mir, &fact.listing);
+	}
 	mir_free(mir);
 	job_tell(dm_uuid, fact);
 }
@@ -280,6 +304,8 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);
 	inventory_add_devices(pass.inventory, pass.previous, pass.copies);
+	if (run->vg->lockspace && inventory_has_shrunk(pass.inventory, pass.previous))
+		marks_notice_rollback(run->vg->name);
 	doc_set_number(pass.inventory, "stamp", view->newest->stamp);
 	doc_set_number(pass.inventory, "stops", run->model->stops);
 	pass.is_complete &= !inventory_save(pass.inventory, run->vg->name);

@@ -21,6 +21,8 @@ static void pv_probed(struct model_pv *pv, const struct fact *fact, uint64_t at_
 		memcpy(pv->label, fact->probe.label, sizeof(pv->label));
 	if (fact->probe.seqno)
 		seqno_note(pv, fact->probe.seqno);
+	if (fact->probe.size_sect && fact->probe.size_sect < pv->found.size_sect)
+		pv->is_rolled_back = true;
 	pv->found = fact->probe;
 	pv->found_ms = at_ms;
 }

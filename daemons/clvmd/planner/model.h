@@ -61,11 +61,12 @@ struct model_pv {
 		char label[MODEL_UUID_BYTES];
 		uint64_t stamp;		/* of its metadata */
 		uint64_t seqno;		/* of that; 0 = not read */
+		uint64_t size_sect;	/* 0 = unknown */
 	} found;
 	uint64_t found_ms;
 	char label[MODEL_UUID_BYTES];	/* when it was last readable */
 	uint64_t seqno;			/* the last that was read */
-	bool is_rolled_back;		/* that has fallen, and its legs may not be back yet */
+	bool is_rolled_back;		/* that or its size fell; its legs may not be back */
 	/* Derived in each pass */
 	struct pv_summary {
 		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
@@ -97,6 +98,7 @@ struct lv_listing {
 	bool fences;			/* its VG has a limit for cut-off nodes */
 	bool has_merge;			/* that runs here, or could */
 	enum staleness stale;
+	uint32_t short_legs;		/* see short_lun_legs() */
 	bool is_synced, is_unsynced;	/* it is inactive, and its log says so */
 	struct legs_placement placement;
 	uint64_t extents;		/* as in its record */

@@ -85,7 +85,7 @@ static uint64_t cost_ms(const struct model_vg *vg, const struct job *job)
 
 struct pv_survey {
 	uint64_t absent;	/* a hash of the PVs that are not where LVM had them; 0 = none */
-	uint64_t labels, stamps;
+	uint64_t labels, stamps, sizes;
 	bool has_text_read;	/* a probe has seen the metadata that was last read */
 };
 
@@ -100,6 +100,7 @@ static struct pv_survey pvs_survey(const struct model_vg *vg)
 
 		survey.labels += label + pv->sum.is_hung;
 		survey.stamps += pv->found.stamp;
+		survey.sizes += pv->found.size_sect;
 		survey.has_text_read |= pv->found.stamp == vg->newest_stamp;
 		if (*pv->uuid &&
 		    (pv->is_missing || (pv->found_ms && strcmp(pv->found.label, pv->uuid) != 0)))
@@ -136,7 +137,7 @@ static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct p
 	uint64_t period_ms = is_polled ? lvm_period_ms(vg, RECHECK_MS) : NEVER;
 
 	(void)job_follow(&plan->schedule, &vg->metadata,
-			 hash_add(pvs->labels + pvs->stamps + vg->sum.tables,
+			 hash_add(pvs->labels + pvs->stamps + pvs->sizes + vg->sum.tables,
 				  vg->search.ended_ms + vg->last_stop),
 			 (struct cadence){ METADATA_DELAY_MS, gap_ms, period_ms });
 }
@@ -170,7 +171,8 @@ static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_s
 		cadence.delay_ms += MIN(quiet_ms - job->changed_ms,
 					lvm_period_ms(vg, YIELD_MAX_MS));
 	(void)job_follow(&plan->schedule, job,
-			 hash_add(vg->sum.leg_states + pvs->absent, vg->sum.lv_count), cadence);
+			 hash_add(vg->sum.leg_states + pvs->absent + pvs->sizes, vg->sum.lv_count),
+			 cadence);
 }
 
 /* The command itself comes first, and then the nodes take turns. */

@@ -11,6 +11,7 @@
 #include "lib/metadata/move.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/short_lun.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/vg_survey.h"
 
@@ -171,6 +172,9 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 
 		doc_set_text(pv, "domain",
 			     vg_tags && tags ? domain_of_pv(vg_tags, tags, NULL) : NULL);
+		if (doc_get(doc_get(inventory, "short"), uuid))
+			doc_set_number(doc_get(inventory, "short"), uuid,
+				       dm_config_find_int64(node->child, "dev_size", 0));
 		if (vg_tags && tags && is_in_two_domains(vg_tags, tags))
 			doc_set(pv, "two_domains", json_true());
 		if (mir_src_has_word(node, "flags", "MISSING"))
@@ -198,7 +202,29 @@ void inventory_add_devices(json_t *inventory, const json_t *previous,
 			continue;
 		doc_set_text(pv, "ids", array_ids_of(copy->path).text);
 		doc_set(pv, "lacks_metadata", json_boolean(!copy->stamp));
+		doc_set_number(doc_child(inventory, "sizes"), copy->uuid,
+			       short_lun_size_sect(copy->path));
 	}
+}
+
+void inventory_add_short(json_t *inventory, const struct mir *mir)
+{
+	for (uint32_t i = 0; i < mir_sub_count(mir); i++) {
+		struct cm_errmsg err;
+		const struct mir_area *area = short_lun_area(mir_sub_at(mir, i), &err);
+
+		if (area)
+			doc_set_add(doc_child(inventory, "short"), area->pv_uuid);
+	}
+}
+
+bool inventory_has_shrunk(const json_t *inventory, const json_t *previous)
+{
+	DOC_EACH_MEMBER(pv, doc_get(inventory, "short"))
+		if (doc_number(doc_get(inventory, "sizes"), DOC_KEY(pv)) !=
+		    doc_number(doc_get(previous, "sizes"), DOC_KEY(pv)))
+			return true;
+	return false;
 }
 
 int inventory_save(const json_t *inventory, const char *vg)

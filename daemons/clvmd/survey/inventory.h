@@ -40,6 +40,10 @@ void inventory_add_plain(json_t *inventory, const struct mir_src *src);
 /* After that: the array and metadata area of each PV, from @previous if it is missing. */
 void inventory_add_devices(json_t *inventory, const json_t *previous,
 			   const struct metadata_copies *copies);
+/* Before inventory_complete(): the PVs that are too short for a located mirror. */
+void inventory_add_short(json_t *inventory, const struct mir *mir);
+/* Has one of those a new size? Otherwise it is known already, or was only grown on other nodes. */
+bool inventory_has_shrunk(const json_t *inventory, const json_t *previous);
 /* On failure the old file is removed, so that the VG is reported as unknown. 0 or -EIO. */
 int inventory_save(const json_t *inventory, const char *vg);
 json_t *inventory_load(const char *vg);	/* or NULL */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_storage.c - the VGs, PVs and LVs, from the files of inventory.h. */
 #include <dirent.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <string.h>
 #include <sys/sysmacros.h>
@@ -133,6 +134,23 @@ static void metadata_loss_add(json_t *doc, const json_t *vg)
 			       "no PV has readable metadata of VG %s", doc_text(vg, "name"));
 }
 
+static void short_pvs_add(json_t *doc, const json_t *inventory)
+{
+	const json_t *vg = doc_get(inventory, "vg");
+
+	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
+		uint64_t needed_sect = doc_number(doc_get(inventory, "short"), DOC_KEY(pv));
+
+		if (needed_sect)
+			survey_finding(doc, FINDING_WARNING, "grow the LUN, and rescan it",
+				       "%s is too short for a mirror of %s: it has %" PRIu64
+				       " of %" PRIu64 " sectors", doc_text(pv, "device"),
+				       doc_text(vg, "name"),
+				       doc_number(doc_get(inventory, "sizes"), DOC_KEY(pv)),
+				       needed_sect);
+	}
+}
+
 /* clvmd has no record of the LVs that plain LVM runs. */
 static void active_plain_add(json_t *vg)
 {
@@ -174,6 +192,7 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 	doc_copy(probed, inventory, "stamp", NULL);	/* for survey_pvs() */
 	logs_add(inventory);
 	active_plain_add(vg);
+	short_pvs_add(doc, inventory);
 	if (doc_flag(probed, "lacks_metadata"))
 		metadata_loss_add(doc, vg);
 	else if (doc_flag(probed, "is_read"))
