@@ -28,6 +28,7 @@ struct search {
 	uint32_t text_crc;
 	bool has_older;		/* one was seen that is not the best */
 	bool has_other_name;	/* one has our id, but not our name */
+	bool has_empty_area;
 	bool takes_any_name;
 	uint64_t *stamp;	/* not NULL: only the headers are read */
 	struct vgtext_room room;
@@ -120,6 +121,14 @@ int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp)
 	return 0;
 }
 
+bool vgtext_pv_is_new(const struct vgtext_pv *pv)
+{
+	struct search search = { .stamp = &(uint64_t){ 0 } };
+	struct cm_errmsg ignored;
+
+	return !device_search(pv, &search, &ignored) && search.has_empty_area && !*search.stamp;
+}
+
 struct vgtext_room vgtext_room(const struct vgtext_pvs *pvs)
 {
 	struct search search = { .vg_name = "", .stamp = &(uint64_t){ 0 } };
@@ -206,6 +215,7 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 	r = mda_read(dev, mda.start_bytes, header, sizeof(header));
 	if (!r)
 		r = mda_decode(header, dev, &mda);
+	search->has_empty_area |= r == CM_E_LVM_NO_TEXT && !mda.is_ignored;
 	if (r)
 		return r;
 	if (!search->room.area_bytes || mda.len_bytes < search->room.area_bytes)
@@ -248,7 +258,7 @@ uint32_t lvm_crc(const void *data, size_t len_bytes)
 int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda)
 {
 	uint8_t magic[MAGIC_BYTES];
-	uint32_t version, flags;
+	uint32_t version;
 	uint64_t start_bytes;
 	struct buf_rd rd;
 
@@ -262,13 +272,13 @@ int mda_decode(const uint8_t *header, const struct device *dev, struct mda *mda)
 	mda->text_off = rd_u64(&rd);
 	mda->text_bytes = rd_u64(&rd);
 	mda->text_crc = rd_u32(&rd);
-	flags = rd_u32(&rd);
+	mda->is_ignored = rd_u32(&rd) & FLAG_IGNORED;
 	if (memcmp(magic, MAGIC, sizeof(magic)) || version != 1)
 		return CM_E_LVM_AREA_KIND;
 	if (start_bytes != mda->start_bytes || mda->len_bytes <= HEADER_BYTES ||
 	    mda->len_bytes > dev->len_bytes - mda->start_bytes)
 		return CM_E_LVM_AREA;
-	if (flags & FLAG_IGNORED || !mda->text_off)
+	if (mda->is_ignored || !mda->text_off)
 		return CM_E_LVM_NO_TEXT;
 	if (mda->text_off < HEADER_BYTES || mda->text_off >= mda->len_bytes || !mda->text_bytes ||
 	    mda->text_bytes > mda->len_bytes - HEADER_BYTES || mda->text_bytes >= VGTEXT_BYTES_MAX)

@@ -99,6 +99,8 @@ char *vgtext_read_renamed(const struct vgtext_pvs *pvs, const char *vg_name, con
 
 /* Identifies the text on @pv by the headers alone; 0 if it has no area in use. Errors as above. */
 int vgtext_stamp(const struct vgtext_pv *pv, uint64_t *stamp) CM_MUST_CHECK;
+/* Has it an area in use but no text, as after pvcreate? */
+bool vgtext_pv_is_new(const struct vgtext_pv *pv);
 
 struct vgtext_room {
 	uint64_t area_bytes, text_bytes;

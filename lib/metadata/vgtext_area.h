@@ -3,6 +3,7 @@
 #ifndef CM_MIRROR_VGTEXT_AREA_H
 #define CM_MIRROR_VGTEXT_AREA_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -22,6 +23,7 @@ struct mda {
 	uint64_t start_bytes, len_bytes;
 	uint64_t text_off, text_bytes;
 	uint32_t text_crc;
+	bool is_ignored;
 };
 
 /* Errors of vgtext_read(). */

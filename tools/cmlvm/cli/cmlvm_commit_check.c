@@ -151,20 +151,23 @@ void commit_check_rollback(const char *vg, const struct opts *opts)
 	free(arg);
 }
 
-void commit_check_forced_lock_type(const struct opts *opts)
+void commit_check_unlocked_rollback(const char *vg, const struct opts *opts)
 {
-	const char *lockopt = opts_value(opts, "lockopt");
+	char *arg = check_arg_build(opts);
 	struct worker_client worker;
 	struct cm_errmsg err;
-	char *arg;
 
-	if (!opts_has(opts, "locktype") || !lockopt || !strstr(lockopt, "force") ||
-	    opts_has(opts, "test") || opts->positional_count != 1)
-		return;
-	arg = check_arg_build(opts);
-	if (worker_client_start(&worker, "unlocked-rollback", basename(opts->positional[0]), arg,
-				&err))
+	if (worker_client_start(&worker, "unlocked-rollback", vg, arg, &err))
 		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
 	worker_client_end(&worker);
 	free(arg);
+}
+
+void commit_check_forced_lock_type(const struct opts *opts)
+{
+	const char *lockopt = opts_value(opts, "lockopt");
+
+	if (opts_has(opts, "locktype") && lockopt && strstr(lockopt, "force") &&
+	    !opts_has(opts, "test") && opts->positional_count == 1)
+		commit_check_unlocked_rollback(basename(opts->positional[0]), opts);
 }

@@ -35,7 +35,9 @@ bool commit_check_start(struct worker_client *check, const char *vg, const struc
 /* Before the VG lock and any choice of a leg: see lock_relay_mark_rollback(). */
 void commit_check_rollback(const char *vg, const struct opts *opts);
 
-/* The same before a vgchange that forces a lock type, and so commits without the VG lock. */
+/* The same before a command that takes no VG lock, and so also commits to a stopped VG. */
+void commit_check_unlocked_rollback(const char *vg, const struct opts *opts);
+/* Calls that if this vgchange forces a lock type. */
 void commit_check_forced_lock_type(const struct opts *opts);
 
 #endif

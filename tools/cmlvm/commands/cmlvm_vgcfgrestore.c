@@ -51,7 +51,8 @@ int cmd_vgcfgrestore(struct opts *opts)
 		return stock_exec(opts->argv);
 	vg = basename(opts->positional[0]);
 	(void)vg_lvs_of_vgs_find(opts, &lvs);
-	commit_check_rollback(vg, opts);
+	if (!opts_has(opts, "test") && commit_is_unlocked(opts->argv))
+		commit_check_unlocked_rollback(vg, opts);
 	code = holds_live(&lvs, opts) || would_fork(vg) ? STOCK_FAILED :
 							   restore_run(vg, &lvs, opts);
 	vg_lvs_free(&lvs);

@@ -25,6 +25,7 @@
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/merge_state.h"
 #include "lib/mirror/restored_legs.h"
+#include "lib/mirror/rollback.h"
 #include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -40,6 +41,7 @@ struct restore {
 	char *text;		/* the backup, with the edits so far */
 	bool is_edited;
 	struct args resynced;	/* the mirrors that need a new log */
+	struct args relabeled;	/* the UUIDs that pvcreate has given to possibly blank PVs */
 	struct cm_errmsg err;
 };
 
@@ -74,17 +76,37 @@ static uint32_t reused_legs(struct restore *restore, const struct mir *mir, uint
 	return legs;
 }
 
-/* Without a record, only the first leg is sure to have the data. */
-static uint32_t current_legs(const struct mir *mir)
+/* The legs on relabeled PVs, unless the mirror has no other. Their data may be intact. */
+static uint32_t relabeled_legs(const struct restore *restore, const struct mir *mir)
 {
 	struct leg_view view;
+	uint32_t legs = 0;
+
+	for (size_t i = 0; i < restore->relabeled.count; i++)
+		for_each_leg(nr, mir->is_plain ? 0 : mir_real_legs(mir))
+			if (mir_sub_uses_pv(&mir->leg[nr], restore->relabeled.word[i]))
+				legs |= leg_bit(nr);
+	if (!legs)
+		return 0;
+	leg_view_read(mir, &view);
+	return leg_view_markable(mir, &view, legs, view.unreadable);
+}
+
+/* Without a record, only the first leg is sure to have the data. */
+static uint32_t current_legs(const struct restore *restore, const struct mir *mir)
+{
+	struct rollback rollback;
+	struct leg_view view;
+	uint32_t legs;
 
 	leg_view_read(mir, &view);
 	if (view.is_diverged)
 		return 0;
 	if (!view.states.gen || leg_view_needs_first(mir, &view))
 		return 1;
-	return view.states.current & ~stale_legs_marked(mir);
+	rollback_judge(mir, &view, &rollback);	/* a stopped VG has no marks for it yet */
+	legs = view.states.current & ~stale_legs_marked(mir) & ~rollback.legs;
+	return legs & ~relabeled_legs(restore, mir);
 }
 
 static int text_replace(struct restore *restore, char *text)
@@ -95,14 +117,51 @@ static int text_replace(struct restore *restore, char *text)
 	return 0;
 }
 
-/* The LV may hold data by now, and clvmd would remove it. */
-static int creation_forget(struct restore *restore, const char *lv)
+static int lv_tag_set(struct restore *restore, const char *lv, const char *tag, bool is_wanted)
 {
-	static const struct lv_word words[] = { { "tags", MIR_TAG_CREATING, false }, { 0 } };
+	const struct lv_word words[] = { { "tags", tag, is_wanted }, { 0 } };
 	char *text = NULL;
 
 	return mir_edit_lv_words(restore->text, restore->vg, lv, words, &text, &restore->err) ?:
 	       text_replace(restore, text);
+}
+
+/* These tags describe the data on the PVs, which a restore does not bring back. */
+static bool records_loss(const char *tag)
+{
+	static const char *const prefixes[] = { MIR_TAG_INVALID, MIR_TAG_BROKEN_MERGE,
+						STALE_TAG_COMPARE, STALE_TAG_ROLLBACK };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(prefixes); i++)
+		if (!strncmp(tag, prefixes[i], strlen(prefixes[i])))
+			return true;
+	return false;
+}
+
+static int lv_tags_keep(struct restore *restore, const struct mir *mir, const struct mir *present)
+{
+	int r = 0;
+
+	for (uint32_t i = 0; !r && present && i < present->lv_tag_count; i++)
+		if (records_loss(present->tag[i]) && !mir_tags_have(mir->tag, present->tag[i]))
+			r = lv_tag_set(restore, mir->lv_name, present->tag[i], true);
+	return r;
+}
+
+static int vg_tags_keep(struct restore *restore, const struct vg_model *backup)
+{
+	const struct dm_config_value *tag = mir_src_list(restore->present->src.vg, "tags");
+	int r = 0;
+
+	for (; !r && tag; tag = tag->next) {
+		if (tag->type != DM_CFG_STRING || !records_loss(tag->v.str) ||
+		    mir_src_has_word(backup->src.vg, "tags", tag->v.str))
+			continue;
+		cm_err_set(&restore->err, "the backup needs the VG tag %s", tag->v.str);
+		r = shadow_text_add_vg_tag(&restore->text, tag->v.str);
+		restore->is_edited = true;
+	}
+	return r;
 }
 
 static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t good)
@@ -121,7 +180,8 @@ static int resync_plan(struct restore *restore, const struct mir *mir, uint32_t 
 /* A mark may be all that shows that a PV was lost. */
 static int marks_keep(struct restore *restore, const struct mir *mir, const struct mir *present)
 {
-	uint32_t legs = stale_legs_marked(present) & ~stale_legs_marked(mir);
+	uint32_t legs = (stale_legs_marked(present) | relabeled_legs(restore, present)) &
+			~stale_legs_marked(mir);
 	char *text = NULL;
 	int r;
 
@@ -155,7 +215,7 @@ static int lv_plan(struct restore *restore, const struct mir *mir, const struct 
 
 	if (present && !reused && restored_keeps_log(mir, present))
 		return marks_keep(restore, mir, present);
-	if (!present || !restored_legs_find(mir, present, current_legs(present), &good))
+	if (!present || !restored_legs_find(mir, present, current_legs(restore, present), &good))
 		return mir->is_plain ? 0 : abandoned_plan(restore, mir);
 	if (!good)
 		cm_err_set(&restore->err, "it would keep no leg of %s that is known to be current. "
@@ -183,7 +243,7 @@ static int lv_visit(struct restore *restore, const struct dm_config_tree *backup
 	    mir_any_from_tree(restore->present->tree, restore->vg, name, &present, &ignored))
 		present = NULL;
 	if (!strcmp(mir->lock_type, "dlm"))
-		r = lv_plan(restore, mir, present);
+		r = lv_tags_keep(restore, mir, present) ?: lv_plan(restore, mir, present);
 	mir_free(present);
 	mir_free(mir);
 	return r;
@@ -255,14 +315,19 @@ static int vg_plan(struct restore *restore, const struct vg_lvs *lvs, const stru
 	}
 	if (!backup)
 		return r;
+	for_each_pv(pv, restore->present)
+		if (vgtext_pv_is_new(pv))
+			args_add(&restore->relabeled, pv->uuid);
+	r = vg_tags_keep(restore, backup);
 	for (size_t i = 0; !r && i < lvs->count; i++)
 		r = layout_check(restore, backup, &lvs->lv[i], opts);
 	for_each_lv(lv, backup) {
 		if (r || !(mir_src_has_word(lv, "status", "VISIBLE") ||
 			   vg_model_origin(backup, lv->key)))
 			continue;
+		/* The LV may hold data by now, and clvmd would remove it. */
 		if (mir_src_has_word(lv, "tags", MIR_TAG_CREATING))
-			r = creation_forget(restore, lv->key);
+			r = lv_tag_set(restore, lv->key, MIR_TAG_CREATING, false);
 		r = r ?: lv_visit(restore, backup->tree, lv->key);
 	}
 	vg_model_free(backup);
@@ -350,6 +415,7 @@ int restore_run(const char *vg, const struct vg_lvs *lvs, const struct opts *opt
 		code = stock_exec(opts->argv);
 	vg_model_free(restore.present);
 	args_free(&restore.resynced);
+	args_free(&restore.relabeled);
 	free(restore.text);
 	return code;
 }
