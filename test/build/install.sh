@@ -57,7 +57,7 @@ is 'no place is left to be filled in' \
 	"$(grep -rIE '@[a-zA-Z_]+@' "$dest" --exclude='*.[1-8]')" ''
 is 'no file knows of DESTDIR' "$(grep -rlF "$dest" "$dest"; find "$dest" -lname "$dest*")" ''
 while read -r program; do
-	case $program in /bin/sh | /bin/rm | /sbin/lvm) root= ;; *) root=$dest ;; esac
+	case $program in /bin/sh | /bin/rm | /sbin/lvm | */env) root= ;; *) root=$dest ;; esac
 	ok "$program, which a unit runs, is there" test -x "$root$program"
 done < <(grep -rIhoP '^Exec(Start|Stop)\w*=[-+]?\K\S+' "$dest" | sort -u)
 out=$(do_make install)

@@ -12,11 +12,11 @@ units=()
 for f in "$CM_TOP_SRCDIR"/scripts/*.service.in; do
 	unit=$(basename "$f" .in)
 	units+=("$unit")
-	sed -e "s|@sbindir@|$dir/bin|g; s|@CM_[A-Z_]*@|/run|g; s|@[a-zA-Z_]*@|/usr|g" "$f" \
-		> "$dir/$unit"
+	sed -E "s#@(sbin|helper)dir@#$dir/bin#g; s|@CM_[A-Z_]*@|/run|g; s|@[a-zA-Z_]*@|/usr|g" \
+		"$f" > "$dir/$unit"
 	ln -s "../$unit" "$dir/multi-user.target.wants/$unit"
 done
-for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd cmirror-dlmd; do
+for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd cmirror-dlmd active-volumes; do
 	printf '#!/bin/sh\n' > "$dir/bin/$p"
 	chmod +x "$dir/bin/$p"
 done
