@@ -41,6 +41,18 @@ word_check vg/data old 8
 array_restore b
 all_healed
 
+echo "== the VG becomes local with the merge pending"
+prepare
+on 1 'lvconvert -y -m1 vg/snap && lvextend -l+1 --lockopt skiplv vg/snap'
+on 1 lvconvert --merge vg/snap
+on 2 vgchange --lock-stop vg
+on 1 vgchange -y --locktype none vg
+is_gone snap
+on 1 vgchange -y --locktype dlm vg
+wait_for 30 "the lockspace" on_all vgchange --lock-start vg
+on 1 lvchange -aey vg/data
+word_check vg/data old 8
+
 echo "== plain LVM takes over with the merge pending"
 prepare
 on 1 'lvconvert --merge vg/snap && CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data'

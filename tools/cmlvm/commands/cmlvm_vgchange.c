@@ -12,6 +12,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 
@@ -182,5 +183,6 @@ int cmd_vgchange(struct opts *opts)
 	/* It says which VG the names of LVs are in. These are names of VGs. */
 	(void)unsetenv("LVM_VG_NAME");
 	commit_check_forced_lock_type(opts);
+	hand_over_finish_merges(opts);
 	return run_command(&command, opts);
 }

@@ -161,6 +161,14 @@ static int reduce(const struct vg_lv *lv, const struct opts *opts)
 	return act_self(lv->vg, lv->origin, opts, "lvchange", "-Kaey") ?: code;
 }
 
+/* LVM would accept the locking options here, so they are ignored instead of refused. */
+static int extend_inactive(const struct vg_lv *lv, struct opts *opts, store_extend_fn *store_extend)
+{
+	opts_set(opts, "nolocking", NULL);
+	opts_set(opts, "lockopt", NULL);
+	return extend(lv, opts, store_extend);
+}
+
 int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *opts,
 		    store_extend_fn *store_extend)
 {
@@ -180,7 +188,7 @@ int snapshot_resize(const char *command, const struct vg_lv *lv, struct opts *op
 	/* Only an activation checks the log and the failure domains of a mirror that grows. */
 	if (!is_live && !opts_has(opts, "test") && store_find_mirrored(lv, opts, &store))
 		return precheck_command(command, opts) ?:
-		       grows(command, lv, opts) ? extend(lv, opts, store_extend) :
+		       grows(command, lv, opts) ? extend_inactive(lv, opts, store_extend) :
 						  inactive_change(lv, opts);
 	if (!is_live && !inactive_is_ours(lv, opts))
 		return inactive_check(lv, opts);

@@ -297,7 +297,8 @@ static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
 		code = lv_check_refuses(&check, DO_CHANGE_INACTIVE) ? STOCK_FAILED :
 		       metadata_edit(lv->vg, opts, merge_flag_set, lv);
 	if (code == STOCK_OK)
-		(void)printf("  Merging of snapshot %s/%s will occur on next activation of %s.\n",
+		(void)printf("  Merging of snapshot %s/%s will occur on next activation of %s.\n"
+			     "  clvmd may activate it for that within a minute.\n",
 			     lv->vg, lv->lv, origin->name);
 	return code;
 }
