@@ -102,8 +102,14 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "--resync", lv, opts);
 	/* cmirrord remembers a core log for as long as it has a table of that shape. */
-	if (change_is_live(lv) && !lv->is_half_made && !lv->is_core_log)
-		return resync_live(lv, true, opts);
+	if (change_is_live(lv) && !lv->is_half_made && !lv->is_core_log) {
+		/* In every release, a node that lacked the mirror has it active afterwards. */
+		bool activates = !lv->is_active_here && !lv->is_store && !lv->policy.is_local;
+
+		code = resync_live(lv, true, opts);
+		return code == STOCK_OK && activates && act_shared(lv, shared, opts) ?
+		       STOCK_FAILED : code;
+	}
 	if (source_prepare_reset(lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!lv->is_half_made && join_try(lv, opts))
