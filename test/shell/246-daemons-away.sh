@@ -21,10 +21,11 @@ wait_for 60 "a shorter mirror" on 1 lvreduce -y -L-4M vg/data
 check_tables vg/data
 
 # The leader's clvmd dies, and is back before node 2 has done what it was told to.
-views=$(said_count 1 'clvmd.*view .*: 3 nodes')
+whole='clvmd.*membership .*: 3 nodes'
+views=$(said_count 1 "$whole")
 change_held lvconvert --mirrorlog core vg/data
 on 1 'pkill -KILL -o -x clvmd; sleep 1; clvmd'
-wait_for 30 "clvmd in the cluster again" said_more 1 'clvmd.*view .*: 3 nodes' "$views"
+wait_for 30 "clvmd in the cluster again" said_more 1 "$whole" "$views"
 worker2_signal CONT
 fails bg_wait change 60
 wait_for 60 "an end of it on all nodes" none_suspended
