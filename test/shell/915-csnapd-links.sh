@@ -17,8 +17,8 @@ stores_define 2
 at 1 up 1 2
 at 2 up 1 2
 
-echo "The server cannot write a store, and marks the snapshot in the metadata"
-at 1 reload cow2 '0 20480 error'
+echo "No node can write a store, so the server marks the snapshot in the metadata"
+at_each "1 2" reload cow2 '0 20480 error'
 probe 2 2
 on 2 lvs --noheadings -o lv_tags vg/s02 | grep invalid
 at_each "1 2" down 2

@@ -25,7 +25,8 @@ refusals() {
 	check_refusal 1 'wherever its origin' lvcreate -s -l1 -aey vg/data
 	check_refusal 1 'Cannot reduce' lvreduce -y -l -1 vg/snap
 	check_refusal 1 'not larger' lvresize -y -l 1 vg/snap
-	check_refusal 1 'Cannot convert' lvconvert -y -m1 vg/snap
+	check_refusal 1 'Cannot convert.* is active' lvconvert -y --splitsnapshot vg/snap
+	check_refusal 1 'Cannot convert.* mirrored log' lvconvert -y -m1 --corelog vg/snap
 	check_refusal 1 'active on another node' lvchange -aey vg/data
 	check_refusal 1 'not removed' lvremove vg/snap
 	check_refusal 1 'not changed' lvchange -an vg/snap
