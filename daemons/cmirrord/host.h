@@ -124,6 +124,7 @@ struct host {
 		uint32_t pv;
 	} pv_read[CMN_PV_READS_MAX];
 	struct kmc *kmc;		/* to the module; NULL: not loaded, or not wanted */
+	uint64_t kmod_inode;		/* in sysfs, of the module that it is bound to */
 	struct reg_inst *kmod[REGISTRY_INSTS_MAX];	/* its instances */
 	uint32_t kmod_count;
 	struct kmc_instance kmod_found[HOST_KMOD_FOUND];	/* of the question under way */

@@ -12,9 +12,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "lib/daemon/lg.h"
+#include "lib/daemon/paths.h"
 
 #define MARKS_BYTES	32768u	/* of one question */
 
@@ -38,14 +40,25 @@ static void membership_watch(struct host *host)
 		       "first leg", cm_strerror(r));
 }
 
+/* Differs for each load of the module. */
+static uint64_t module_inode(void)
+{
+	struct stat st;
+
+	return stat(MODULE_DIR, &st) ? 0 : st.st_ino;
+}
+
 int host_kmod_open(struct host *host, struct cm_errmsg *err)
 {
 	struct cm_errmsg why = {.text = ""};
 	int r;
 
+	if (!host->kmod_count && host->kmod_inode != module_inode())
+		host_kmod_close(host);
 	if (host->conf.client == CONF_CLIENT_CONNECTOR || host->kmc)
 		return 0;
 	r = kmc_open(&host->kmc, &why);
+	host->kmod_inode = module_inode();
 	if (r == -ENOENT && host->conf.client == CONF_CLIENT_AUTO)
 		return 0;
 	if (!r)

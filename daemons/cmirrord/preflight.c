@@ -17,6 +17,7 @@
 
 #include "daemons/cmirrord/log_check.h"
 #include "daemons/cmirrord/node_names.h"
+#include "lib/daemon/paths.h"
 
 #define PREFLIGHTS_MAX	8u	/* at the same time */
 #define ANSWER_MS	15000u	/* of the device */
@@ -110,7 +111,7 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 	r = ctr_from(req, &ctr, &err);
 	/* Loaded since we started? To ask for one that is not there runs modprobe, in the kernel,
 	 * and waits for the disk that it is on. */
-	if (!r && !access("/sys/module/dm_log_cmirror", F_OK))
+	if (!r && (host->kmc || !access(MODULE_DIR, F_OK)))
 		r = host_kmod_open(host, &err);
 	if (!r)
 		r = now_check(host, uuid, &ctr, &is_known, &err);

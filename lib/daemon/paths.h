@@ -40,4 +40,6 @@
 
 #define COROSYNC_PIDFILE	"/run/corosync.pid"
 
+#define MODULE_DIR "/sys/module/dm_log_cmirror"	/* exists while the module is loaded */
+
 #endif

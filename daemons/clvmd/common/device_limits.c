@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/common/store_memory.h"
+
 struct entry {
 	char kind[16], pv_uuid[40], path[256], node[128];
 	uint64_t value;
@@ -92,6 +94,19 @@ int device_limits_check_current(const char *list, uint64_t pvs_hash, struct cm_e
 		cm_err_set(err, "the PVs of the VG changed after %s had checked them. Retry",
 			   e.node);
 		return -EAGAIN;
+	}
+	return 0;
+}
+
+int device_limits_check_memory(const char *list, uint64_t bytes, struct cm_errmsg *err)
+{
+	struct entry e;
+
+	while (entry_next(&list, &e)) {
+		if (strcmp(e.kind, "memory") != 0 || !store_memory_check(bytes, e.value, err))
+			continue;
+		cm_err_wrap(err, "%s", e.node);
+		return -ENOMEM;
 	}
 	return 0;
 }

@@ -10,6 +10,7 @@
  *	cache		it has a write cache, which the LV cannot flush until its merge has ended
  *	read-only	the device is read-only
  *	missing		the node does not see the PV
+ *	memory		if csnapd may get a larger store: VALUE is the bytes available
  *	pvs		always sent: VALUE is vgtext_pvs_hash() of the PVs that the node examined
  *
  * The leader collects them in a list, each followed by a space, the node's name and a newline.
@@ -38,5 +39,7 @@ bool device_limits_add(char list[DEVICE_LIMITS_BYTES], const char *node, const c
 int device_limits_check(const char *list, const struct device_use *use, struct cm_errmsg *err);
 /* Returns 0, or -EAGAIN with @err if a node examined other PVs than those with @pvs_hash. */
 int device_limits_check_current(const char *list, uint64_t pvs_hash, struct cm_errmsg *err);
+/* Returns 0, or -ENOMEM with @err if a node cannot lock @bytes. */
+int device_limits_check_memory(const char *list, uint64_t bytes, struct cm_errmsg *err);
 
 #endif

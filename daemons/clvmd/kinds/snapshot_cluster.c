@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "daemons/clvmd/common/store_memory.h"
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/format/snap_store.h"
@@ -81,6 +82,16 @@ int cluster_check_limits(const struct mir *mir, struct cm_errmsg *err)
 		}
 	}
 	return 0;
+}
+
+int cluster_check_memory(const struct mir *mir, struct cm_errmsg *err)
+{
+	uint64_t bytes = 0;
+
+	for (uint32_t i = 0; i < mir->snapshot_count; i++)
+		bytes += store_memory_bytes(mir->snapshot[i].chunk_sect,
+					    mir->snapshot[i].store.len_sect);
+	return store_memory_check(bytes, store_memory_available_bytes(), err);
 }
 
 /* The server covers the whole origin, because an older module preserves all of it. */

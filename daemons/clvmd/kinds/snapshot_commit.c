@@ -11,6 +11,7 @@
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/transaction/commit_steps.h"
+#include "daemons/clvmd/transaction/work_limits.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/activate/local_store.h"
 #include "lib/edit/mir_add_snapshot.h"
@@ -161,6 +162,7 @@ static int merge_prepare(struct work *w, struct cm_errmsg *err)
 static int extension_check(const struct work *w, const struct lvm_size *size, struct cm_errmsg *err)
 {
 	const struct mir_snapshot *snapshot = mir_snapshot_find(w->mir, action.name);
+	uint64_t store_sect = size->after_extents * w->pvs->extent_sect;
 
 	if (size->after_extents < size->before_extents) {
 		cm_err_set(err, "cannot reduce the active snapshot %s/%s", w->vg, action.name);
@@ -168,8 +170,8 @@ static int extension_check(const struct work *w, const struct lvm_size *size, st
 	}
 	if (!size->after_extents)
 		return 0;
-	return snap_geometry_check(snapshot->chunk_sect, snapshot->len_sect,
-				   size->after_extents * w->pvs->extent_sect, err);
+	return snap_geometry_check(snapshot->chunk_sect, snapshot->len_sect, store_sect, err) ?:
+	       work_limits_check_store(w, snapshot->chunk_sect, store_sect, err);
 }
 
 /* Every node asks for it, and only the first request has anything to do. */

@@ -39,6 +39,8 @@ extern const struct snapshot_driver cluster_driver;
 int cluster_check_node(uint32_t new_count, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Are the number and the sizes of the snapshots within its limits? */
 int cluster_check_limits(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Before csnapd has any of these stores. */
+int cluster_check_memory(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Can an origin be larger than its snapshots? */
 bool cluster_can_grow(void);
 

@@ -77,6 +77,8 @@ static int check(struct work *w, bool is_exclusive, struct cm_errmsg *err)
 			   w->vg, w->lv, w->vg, w->lv);
 		return -EROFS;
 	}
+	if (!r && !is_exclusive && !stack_exists(w->dm_uuid))
+		r = cluster_check_memory(mir, err);
 	if (!r)
 		r = stack_check_node(w->dm_uuid, is_exclusive, mir->snapshot_count, err);
 	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++)
@@ -126,7 +128,7 @@ static int share(struct work *w, struct cm_errmsg *err)
 
 	if (r || (stack_exists(w->dm_uuid) && !stack_is_local(w->dm_uuid)))
 		return r;
-	r = cluster_check_node(w->mir->snapshot_count, err);
+	r = cluster_check_node(w->mir->snapshot_count, err) ?: cluster_check_memory(w->mir, err);
 	if (!r)
 		r = take_over(w, err);
 	if (r || !stack_is_local(w->dm_uuid))

@@ -217,7 +217,8 @@ static bool needs_local_driver(const struct stack *stack)
 	if (stack->merging || cluster_check_limits(mir, &ignored))
 		return true;
 	return !uses_cluster_driver(mir->dm_uuid) &&
-	       cluster_check_node(mir->snapshot_count, &ignored);
+	       (cluster_check_node(mir->snapshot_count, &ignored) ||
+		cluster_check_memory(mir, &ignored));
 }
 
 /* Afterwards the disk has all that the target knew, or the snapshot is marked. */

@@ -7,9 +7,13 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/device_limits.h"
+#include "daemons/clvmd/common/store_memory.h"
+#include "lib/daemon/csnapd_ctl.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
 #include "lib/device/queue_limits.h"
@@ -67,6 +71,9 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 	bool drops_flushes = has_holder || (!own.has_cache && has_fixed_limits(w));
 
 	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
+	if ((*w->action || w->mir->is_store) && !access(CSNAPD_SOCKET, F_OK) &&
+	    !access(MODULE_DIR, F_OK))
+		work_say(WORK_LINE_DEVICE "memory - %" PRIu64 " -", store_memory_available_bytes());
 	for (uint32_t i = 0; i < w->pvs->count; i++) {
 		const struct vgtext_pv *pv = &w->pvs->pv[i];
 		struct queue_limits disk;
@@ -124,6 +131,13 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, struct dev
 	return r;
 }
 
+int work_limits_check_store(const struct work *w, uint32_t chunk_sect, uint64_t store_sect,
+			    struct cm_errmsg *err)
+{
+	return device_limits_check_memory(w->limits ?: "",
+					  store_memory_bytes(chunk_sect, store_sect), err);
+}
+
 int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err)
 {
 	int r = 0;
@@ -136,6 +150,10 @@ int work_limits_check(const struct work *w, const struct mir *next, struct cm_er
 			if (!r && !mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid) &&
 			    (!next->snapshot[i].mirror || mir_sub_is_complete(sub)))
 				r = sub_check(w, sub, (struct device_use){ .is_store = true }, err);
+	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
+		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
+			r = work_limits_check_store(w, next->snapshot[i].chunk_sect,
+						    next->snapshot[i].store.len_sect, err);
 	return r;
 }
 

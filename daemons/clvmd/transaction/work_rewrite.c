@@ -321,6 +321,7 @@ static void scrub_queue(const struct work *w, uint64_t count_sect)
 	struct scrub_record record = scrub_store_read(w->dm_uuid);
 	struct cm_errmsg err;
 
+	(void)!scrub_exchange(w->dm_uuid, &record, &err);	/* an old replica would lose */
 	scrub_unreadable_note(&record, count_sect, (uint64_t)time(NULL));
 	if (scrub_exchange(w->dm_uuid, &record, &err))
 		work_say("log %s/%s: cannot queue a scrub: %s", w->vg, w->lv, err.text);

@@ -3,10 +3,9 @@
 #ifndef CMLVM_ORIGIN_H
 #define CMLVM_ORIGIN_H
 
+#include "lib/daemon/paths.h"
 #include "lib/report/snapshots.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
-
-#define MODULE_DIR "/sys/module/dm_log_cmirror"	/* shared snapshots need the module */
 
 struct origin {
 	struct vg_lv lv;
