@@ -12,6 +12,8 @@ echo '== pvmove'
 damage a
 on 2 pvmove -i1 $pv/a $pv/c
 check_good b c
+get_lv 1 vg/data devices | has '^data_mimage_0' || die 'the moved leg is no longer the first'
+on 1 cmlvm firstleg vg/data $pv/b
 
 echo '== lvconvert --replace, with a power failure'
 damage b
@@ -34,6 +36,7 @@ damage c
 ctl_says 1 3 differs scrub start --wait vg/data
 check_refusal 2 'found differences' lvconvert -y -m+1 vg/data
 check_refusal 2 'found differences' pvmove $pv/a $pv/b
+check_refusal 2 'found differences' pvmove --test $pv/a $pv/b
 
 echo '== cmirrorctl replace of an inactive mirror'
 on 1 lvchange -an vg/data

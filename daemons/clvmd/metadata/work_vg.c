@@ -115,15 +115,15 @@ static bool is_handled(const struct work_command *command, const char *word)
 /* @copy is cut into its words. */
 static int words_run(const struct work_command *command, char *copy, struct cm_errmsg *err)
 {
-	const char *word[WORDS_MAX + 5];
+	const char *word[WORDS_MAX + 5], *given = command->config ?: "";
 	char config[2048];
 	size_t n = 0;
 
 	/* Writers may wait for this command, and a discard can take minutes: see discards.h. */
 	if (snprintf(config, sizeof(config),
-		     "--config=%s\ndevices/issue_discards=0 global/activation=%d",
-		     command->config ?: "", command->trial && command->checks_fs) >=
-	    (int)sizeof(config)) {
+		     "--config=%s%cdevices/issue_discards=0 global/activation=%d", given,
+		     strchr(given, '#') ? '\n' : ' ',	/* ends a comment */
+		     command->trial && command->checks_fs) >= (int)sizeof(config)) {
 		cm_err_set(err, "--config is too long");
 		return -E2BIG;
 	}

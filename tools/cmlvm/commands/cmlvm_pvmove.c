@@ -18,6 +18,7 @@
 #include "tools/cmlvm/ops/cmlvm_guard.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
+#include "tools/cmlvm/ops/cmlvm_source.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 
 #define POLL_NS		(100L * 1000000)
@@ -157,6 +158,9 @@ static int jobs_test(const struct pvmove *move)
 	for_each_job(job, move) {
 		struct allocation found = { NULL, 0 };
 
+		if (job->state == MOVE_PLANNED && job->legs &&
+		    source_check_undisputed(&job->lv, move->opts, job->mir->leg_count))
+			return STOCK_FAILED;
 		if (job->create.count &&
 		    !allocator_try(move->vg, &job->create, move->opts, &found)) {
 			if (!allocator_explain())

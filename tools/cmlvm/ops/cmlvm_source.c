@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "lib/daemon/scrub_store.h"
 #include "lib/edit/mir_edit.h"
@@ -194,6 +195,21 @@ int source_avoid(const struct vg_lv *lv, const struct opts *opts, const struct m
 	return code;
 }
 
+void source_restore(const struct vg_lv *lv, const struct opts *opts, uint32_t moved)
+{
+	struct order o = { .lv = lv, .opts = opts };
+	const struct mir *mir = states_read_any(lv, opts, &o.states) ? NULL : o.states.mir;
+	uint32_t lowest = 0;
+
+	for (uint32_t nr = 1; mir && !mir->is_plain && nr < mir_real_leg_count(mir); nr++)
+		if (strverscmp(mir->leg[nr].lv_name, mir->leg[lowest].lv_name) < 0)
+			lowest = nr;
+	o.first = leg_bit(lowest);
+	if (lowest && (moved & o.first) && !first_check(&o))
+		(void)commit_online(&o);
+	mir_free(o.states.mir);
+}
+
 /* ---- full copies ---- */
 
 /* No activation can rebuild the stale legs of this mirror, so the new log has to. */
@@ -236,7 +252,7 @@ int source_check_undisputed(const struct vg_lv *lv, const struct opts *opts, uin
 	(void)fprintf(stderr, "  Cannot add or move a leg of %s/%s: its last scrub found "
 		      "differences, and the copy could spread the damage. Use lvconvert --replace "
 		      "BAD_PV, or first run cmirrorctl scrub start --repair --from GOOD_PV "
-		      "%s/%s.\n",
+		      "%s/%s. If you have repaired it, scrub it again.\n",
 		      lv->vg, lv->lv, lv->vg, lv->lv);
 	return STOCK_FAILED;
 }
