@@ -239,6 +239,15 @@ static int vg_result(const char *vg_name, long result, struct cm_errmsg *err)
 	return -EAGAIN;
 }
 
+void lvmlockd_lv_release(const struct lvmlockd_lv *lv, int fd)
+{
+	struct lvmlockd_reply reply;
+	struct cm_errmsg ignored;
+
+	(void)!ask_on(fd, "lock_lv", mode_word[LVMLOCKD_UN], "none", lv, &reply, &ignored);
+	(void)close(fd);
+}
+
 int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlockd_mode mode,
 		     unsigned int wait_s, int *fd, struct cm_errmsg *err)
 {

@@ -49,6 +49,8 @@ int lvmlockd_lock_lv(const struct lvmlockd_lv *lv, enum lvmlockd_mode mode,
  * lvmlockd frees the lock when this process ends, however that comes. Errors as above.
  */
 int lvmlockd_lv_hold(const struct lvmlockd_lv *lv, int *fd, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Like that close(), but the lock is free when this returns. */
+void lvmlockd_lv_release(const struct lvmlockd_lv *lv, int fd);
 
 /* The mode in which this host holds it. Errors as above. */
 int lvmlockd_query_lv(const struct lvmlockd_lv *lv, enum lvmlockd_mode *mode,

@@ -24,6 +24,16 @@ for command in 'lvcreate -s -m1 -L4M -n snap vg/data' "pvmove -i1 -n data $pv/b 
 	word_check vg/data old 4
 done
 
+echo "== a prompt for another LV holds no lock"
+on 1 'lvcreate -qq -s -L4M -n one vg/data && lvcreate -qq -s -L4M -n two vg/data &&
+	lvcreate -qq -y -m1 -L4M -n used vg && udevadm settle && lvchange -an vg/data'
+bg 1 prune '(until [ -e /tmp/go ]; do sleep 1; done; echo y) | lvremove vg/one vg/two vg/used'
+wait_for 30 "the removals" is_gone two
+wait_for 10 "the start" on 2 lvchange -aey vg/data
+on 1 touch /tmp/go
+bg_wait prune 60
+on 2 'udevadm settle; lvchange -an vg/data'
+
 echo "== the removal of a snapshot keeps its origin locked"
 on 1 'udevadm settle; lvchange -an vg/data'
 array_slow a 2000

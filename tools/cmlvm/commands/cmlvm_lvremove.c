@@ -112,6 +112,7 @@ static int remove_all(const struct vg_lvs *lvs, const struct opts *opts)
 		one = snapshot_remove(&lvs->lv[i], lvs, opts);
 		if (one == SNAPSHOT_PASS)
 			one = remove_one(&lvs->lv[i], opts);
+		in_use_release_locks();
 		if (one > code)
 			code = one;
 	}

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -14,7 +15,25 @@
 
 #define LOCK_RETRIES 15
 
-static bool holds_locks, has_timed_out;
+static struct held_lock {
+	struct held_lock *next;
+	struct args names;	/* those of struct lvmlockd_lv */
+	int fd;
+} *held_locks;
+static bool has_timed_out;
+
+static void lock_keep(const struct lvmlockd_lv *lv, int fd)
+{
+	struct held_lock *lock = cmlvm_alloc(1, sizeof(*lock));
+
+	*lock = (struct held_lock){ held_locks, ARGS_EMPTY, fd };
+	args_add(&lock->names, lv->vg_name);
+	args_add(&lock->names, lv->vg_lock_args);
+	args_add(&lock->names, lv->lv_name);
+	args_add(&lock->names, lv->lv_uuid);
+	args_add(&lock->names, lv->lv_lock_args);
+	held_locks = lock;
+}
 
 /* 0: free, or exclusive on this node. -EAGAIN: in use. */
 static int lock_probe(const struct vg_lv *lv, const struct opts *opts, bool keeps_lock)
@@ -30,8 +49,9 @@ static int lock_probe(const struct vg_lv *lv, const struct opts *opts, bool keep
 		return mode == LVMLOCKD_SH ? -EAGAIN : 0;
 	r = lvmlockd_lv_hold(&lock, &fd, &err);
 	has_timed_out = r == -ETIMEDOUT;
-	holds_locks |= !r && keeps_lock;
-	if (!r && !keeps_lock)
+	if (!r && keeps_lock)
+		lock_keep(&lock, fd);
+	else if (!r)
 		(void)close(fd);
 	return r;
 }
@@ -51,7 +71,21 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 
 bool in_use_holds_locks(void)
 {
-	return holds_locks && !has_timed_out;
+	return held_locks && !has_timed_out;
+}
+
+void in_use_release_locks(void)
+{
+	while (held_locks) {
+		struct held_lock *lock = held_locks;
+		char **name = lock->names.word;
+		struct lvmlockd_lv lv = { name[0], name[1], name[2], name[3], name[4], NULL };
+
+		held_locks = lock->next;
+		lvmlockd_lv_release(&lv, lock->fd);
+		args_free(&lock->names);
+		free(lock);
+	}
 }
 
 /* A lock lasts as long as its connection, and lvm closes inherited ones: a child keeps them. */
@@ -59,7 +93,7 @@ bool in_use_keep_across_exec(void)
 {
 	pid_t child;
 
-	if (!holds_locks)
+	if (!held_locks)
 		return true;
 	child = process_fork((struct process){ .orphan_signal = SIGKILL, .blocks_signals = true });
 	if (child < 0)

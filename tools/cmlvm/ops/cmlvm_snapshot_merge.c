@@ -24,6 +24,7 @@
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
@@ -344,6 +345,7 @@ static int merge_all(const struct vg_lvs *found, const struct opts *opts)
 			if (!act_is_named(opts, lv) && !*lv->origin)
 				continue;
 			code = interrupts_seen() ? STOCK_FAILED : merge_one(lv, opts);
+			in_use_release_locks();
 			worst = code > worst ? code : worst;
 		}
 	return worst;
