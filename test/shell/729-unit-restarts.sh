@@ -47,26 +47,3 @@ shut_down 2
 went_down_well 2
 nobody_fenced
 boot 2
-
-echo "== daemons restart during the activation"
-units_active 2 cmirror-active
-on 2 "systemctl stop cmirror-active && kill -STOP \$(cat /run/cmirrord.pid)"
-on 2 systemctl --no-block start cmirror-active
-wait_for 30 "the activation" on 2 pgrep -f '^clvmd --worker activate'
-on 2 "kill -KILL \$(cat /run/clvmd.pid /run/cmirrord.pid)"
-units_active 2 cmirror-active
-check_active vg/data 2
-
-echo "== a shutdown with a slow service, an idle partition, and no clvmd"
-on 2 lvcreate -qq -y -m1 -aey -L4M -n disk vg
-on 2 lvcreate -qq -s -L4M -n snap vg/disk
-on 2 'dmsetup create disk1 -u part1-disk --table "0 2048 linear /dev/vg/disk 0"'
-on 2 'echo "sleep 30; echo last | dd of=/dev/vg/data conv=fsync,nocreat" > /run/stop'
-on 2 'systemd-run --unit app -p "ExecStop=/bin/sh /run/stop" sh -c "exec sleep 999 < /dev/vg/data"'
-on 2 systemctl stop clvmd
-shut_down 2
-nobody_fenced
-on 1 dd if=/dev/vg/data count=1 iflag=direct | has -a last
-boot 2
-units_active 2 cmirror-active
-on 1 lvremove -qq -y vg/disk

@@ -1,0 +1,51 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A shutdown waits for the users of shared LVs, and never leaves the other node waiting.
+# long
+# rig: --systemd --nodes 2 --two-node --token 15000 --module all --script-time 1500
+. "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/packages.sh"
+
+on 1 lvcreate -qq -y -m1 --mirrorlog disk -L8M -n data vg
+wait_sync vg/data
+units_active 2 cmirror-active
+
+echo "== lvm2-monitor, while /sbin/lvm is not diverted"
+on 2 systemctl restart lvm2-monitor
+journal 2 | fails has 'Monitoring mirror'
+
+echo "== daemons restart during the activation"
+on 2 "systemctl stop cmirror-active && kill -STOP \$(cat /run/cmirrord.pid)"
+on 2 systemctl --no-block start cmirror-active
+wait_for 30 "the activation" on 2 pgrep -f '^clvmd --worker activate'
+on 2 "kill -KILL \$(cat /run/clvmd.pid /run/cmirrord.pid)"
+units_active 2 cmirror-active
+check_active vg/data 2
+
+echo "== a slow service, a plain LV, an idle partition and loop device, and stopped daemons"
+on 2 'set -e
+	lvcreate -qq -y -L4M -n plain vg
+	lvcreate -qq -y -m1 -aey -L4M -n disk vg
+	dmsetup create disk1 -u part1-disk --table "0 2048 linear /dev/vg/disk 0"
+	losetup -f /dev/vg/disk
+	lvchange -aey vg/data
+	mkfs.ext4 -q /dev/vg/data
+	lvcreate -qq -s -L4M -n snap vg/data
+	mount /dev/vg/data /mnt
+	echo "sleep 25; echo last | dd of=/mnt/file conv=fsync" > /run/stop
+	systemd-run -p RequiresMountsFor=/mnt -p "ExecStop=/bin/sh /run/stop" \
+		sh -c "exec sleep 999 < /dev/vg/plain"
+	systemctl stop clvmd csnapd cmirrord'
+shut_down 2
+nobody_fenced
+on 1 'lvchange -aey vg/data && debugfs -R "cat file" /dev/vg/data' | has -x last
+on 1 lvremove -qq -y vg/snap vg/disk vg/plain
+boot 2
+
+echo "== a lockspace stays in use"
+units_active 2 cmirror-active
+on_all dlm_tool join busy
+shut_down 2
+wait_for 60 "the fencing" fencing fenced 2
+journal 2 | has 'must be fenced'
+on 1 'timeout 60 dlm_tool leave busy && timeout 60 lvs vg'
