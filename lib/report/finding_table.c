@@ -59,6 +59,7 @@ static const struct {
 	ROW(PV_MARKED_MISSING, "pv-marked-missing", WARNING, FAULT,
 	    "if this lasts, restore the PV, and then refresh any RAID LV on it: vgextend "
 	    "--restoremissing {vg} {name}"),
+	ROW(PV_SHORT, "pv-short", WARNING, FAULT, "grow the LUN, and rescan it"),
 	ROW(DUPLICATE_PV, "duplicate-pv", WARNING, FAULT, OF_ALARM),
 	ROW(NO_VG, "no-vg", WARNING, FAULT,
 	    "check that pvs finds the PVs, and run vgchange --lock-start"),

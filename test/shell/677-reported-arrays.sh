@@ -96,3 +96,17 @@ san_start a
 view_wait 1 'verdict, .arrays[].name' 'ok north west' 150
 word_check vg/both new 4
 aux_vgs_remove
+
+echo "== two domains are not replaced by one array"
+on 1 "vgcreate -qq --shared vg $pv/[ab] && lvcreate -qq -y -m1 -L4M -n data vg"
+on 1 "cmirrorctl domain vg east $pv/a && cmirrorctl domain vg west $pv/b"
+san_luns_add a 3
+check_refusal 1 'could meet on the array' cmirrorctl replace vg @east,@west $pv/a2,$pv/a3,$pv/b2
+arrays_are data 'a b'
+
+echo "== leg offline names an LV that is not active here"
+on 1 lvcreate -qq -an -Zn -l1 -n linear vg $pv/a
+on 1 cmirrorctl leg offline @east 2>&1 | has 'WARNING: other LVs, such as linear'
+on 1 cmirrorctl leg online @east
+view_wait 1 verdict ok 90
+aux_vgs_remove

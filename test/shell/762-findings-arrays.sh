@@ -8,4 +8,4 @@
 . "$RIG_SRC/test/shell/lib/findings/arrays.sh"
 
 findings_run array_down array_unreachable array_offline array_unknown duplicate_pv \
-	cut_off io_hung cannot_start redundancy_lost
+	pv_short cut_off io_hung cannot_start redundancy_lost

@@ -24,6 +24,7 @@ struct selection {
 	uint32_t legs[REPORT_MIRRORS_MAX];	/* a mask for each mirror */
 	unsigned int match_count;
 	char other_user[REPORT_NAME_BYTES];	/* a device on the PVs that is not selected */
+	const char *plain_lv;			/* on the PVs; another node may use it */
 };
 
 /* ---- from PVs to legs ---- */
@@ -116,6 +117,7 @@ static bool inventory_select(struct selection *selection, const char *word)
 		if (!pv_matches(word, &pv->id))
 			continue;
 		is_known = true;
+		selection->plain_lv = pv->plain_lv ?: selection->plain_lv;
 		if (!stat(pv->id.pv_device, &st))
 			pv_select(selection, st.st_rdev);
 	}
@@ -393,6 +395,9 @@ static int request_run(const struct call *call, enum leg_request request, struct
 	if (!r && request == LEG_REQUEST_OFFLINE && !*call->names && *selection.other_user)
 		fprintf(stderr, "WARNING: other devices, such as %s, still use that storage.\n",
 			selection.other_user);
+	else if (!r && request == LEG_REQUEST_OFFLINE && !*call->names && selection.plain_lv)
+		fprintf(stderr, "WARNING: other LVs, such as %s, need that storage while they are "
+			"active on any node.\n", selection.plain_lv);
 	report_free(&report);
 out:
 	inventory_free(&selection.inventory);

@@ -146,6 +146,38 @@ static const char *old_domain(const struct replacement *job)
 	return !domain && is_domain(job, *job->old.word) ? *job->old.word + 1 : domain;
 }
 
+static bool has_several_old_domains(const struct replacement *job)
+{
+	const char *domain = NULL;
+
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_old || !pv->is_used || pv->domain == pv->id.pv_uuid)
+			continue;
+		if (domain && strcmp(domain, pv->domain) != 0)
+			return true;
+		domain = pv->domain;
+	}
+	return false;
+}
+
+/* Where domains are declared, each PV without one counts as an array of its own. */
+static int new_domains_check(const struct replacement *job)
+{
+	INVENTORY_EACH(pv, has_several_old_domains(job) ? job->inventory.pvs : NULL) {
+		if (!pv->is_new || pv->domain != pv->id.pv_uuid || !pv->shares_array)
+			continue;
+		INVENTORY_EACH(other, job->inventory.pvs) {
+			if (other == pv || !other->is_new || strcmp(other->array, pv->array) != 0)
+				continue;
+			cm_err_set(job->err, "the legs of several domains could meet on the array "
+				   "of %s: declare the domains of the new PVs with cmirrorctl "
+				   "domain, and repeat the command", pv->id.pv_device);
+			return -EINVAL;
+		}
+	}
+	return 0;
+}
+
 static bool is_on_other_domain(const struct replacement *job, const struct inventory_pv *new,
 			       const char *domain)
 {
@@ -571,7 +603,7 @@ static int replacement_run(struct replacement *job)
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		old_count += pv->is_old;
 	if (!r && (old_count || lacked_leg))
-		r = new_pvs_add(job);
+		r = new_pvs_add(job) ?: new_domains_check(job);
 	if (!r && old_count)
 		r = dead_replace(job);
 	if (!r && old_count)

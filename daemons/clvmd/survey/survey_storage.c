@@ -142,7 +142,7 @@ static void short_pvs_add(json_t *doc, const json_t *inventory)
 		uint64_t needed_sect = doc_number(doc_get(inventory, "short"), DOC_KEY(pv));
 
 		if (needed_sect)
-			survey_finding(doc, FINDING_WARNING, "grow the LUN, and rescan it",
+			survey_finding(doc, FINDING_PV_SHORT, NULL,
 				       "%s is too short for a mirror of %s: it has %" PRIu64
 				       " of %" PRIu64 " sectors", doc_text(pv, "device"),
 				       doc_text(vg, "name"),

@@ -121,3 +121,14 @@ finding_pv_marked_missing() {
 	follow 1 vgextend
 	ended
 }
+
+finding_pv_short() {
+	on 2 lvchange -aln vg/data
+	array_sectors=4096 array_restore a 2
+	raised 'n2: .*/a is too short'
+	ctl_says 1 3 'too short' what-if n1
+	advises 'rescan it'
+	array_restore a 2
+	ended
+	on 2 lvchange -aly vg/data
+}
