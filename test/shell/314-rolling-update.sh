@@ -42,7 +42,7 @@ update 2
 all_speak 1 1 2
 sleep 5
 update 3
-all_speak 4 1 2 3
+all_speak 6 1 2 3
 sleep 5
 take_back 2
 all_speak 1 1 3
@@ -52,7 +52,7 @@ writers_wait 60 3
 on 3 lvchange -aln vg/data
 on 3 lvchange -aly vg/data
 update 2
-all_speak 4 1 2 3
+all_speak 6 1 2 3
 writers_wait 60 "1 2"
 for n in 1 2 3; do wait_sync vg/data 60 "$n"; done
 for n in 1 2 3; do writers_check "$n" /dev/vg/data; done
