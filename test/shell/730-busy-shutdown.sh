@@ -46,6 +46,6 @@ echo "== a lockspace stays in use"
 units_active 2 cmirror-active
 on_all dlm_tool join busy
 shut_down 2
-wait_for 60 "the fencing" fencing fenced 2
+wait_for 60 "the fencing" fenced 2
 journal 2 | has 'must be fenced'
 on 1 'timeout 60 dlm_tool leave busy && timeout 60 lvs vg'
