@@ -90,7 +90,7 @@ make -s -C "$build/test" sim/sim "${run_of[@]/#--*/sim/sim}" > "$work/log" 2>&1 
 for name in "${names[@]}"; do
 	: > "$all_out"
 	all_one "$name (${rule_of[$name]})" caught "$name"
-	grep -m 1 'repeat: ' "$all_out" || true	# the seed
+	sed -n '/repeat: / { s/.*repeat: /# repeat: /p; q; }' "$all_out"	# the seed
 	rm -rf "${work:?}/$name"
 done
 [ -n "${CM_MUTANTS:-}" ] || all_one 'every hazard has a mutant, or a test elsewhere' every_hazard
