@@ -345,7 +345,8 @@ static void timer_arm(struct sim_node *nd)
 	at_us = due_ms * US_MS;
 	if (at_us < s->now_us + US_MS)	/* a loop never runs more than once in a millisecond */
 		at_us = s->now_us + US_MS;
-	if (nd->timer_at_us == at_us && !s->small)
+	/* Only ever sooner, as in cmirrord: the core counts from now. */
+	if (nd->timer_at_us <= at_us && !s->small)
 		return;
 	nd->timer_at_us = at_us;
 	ev = sim_timer(s, at_us - s->now_us, timer_ev);
