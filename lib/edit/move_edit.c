@@ -8,9 +8,53 @@
 #include <string.h>
 
 #include "lib/edit/mir_edit_int.h"
+#include "lib/mirror/mir_legs.h"
 
 #define REGION_SECT	4096U		/* LVM's default */
 #define REGIONS_WANTED	(1U << 20)	/* at most */
+
+/* ---- the order of the legs ---- */
+
+#define ORDER_TAG	"cmirror_order"	/* then for each leg ":" and the start of its UUID */
+#define ORDER_ID_LEN	6U
+
+void move_order_tag(const struct mir *mir, char tag[MOVE_ORDER_BYTES])
+{
+	int len = snprintf(tag, MOVE_ORDER_BYTES, ORDER_TAG);
+
+	for_each_leg(nr, mir_real_legs(mir))
+		len += snprintf(tag + len, MOVE_ORDER_BYTES - (size_t)len, ":%.*s",
+				(int)ORDER_ID_LEN, mir->leg[nr].uuid);
+}
+
+static void order_read(const struct dm_config_node *destination, char order[MOVE_ORDER_BYTES])
+{
+	for (const struct dm_config_value *v = mir_src_list(destination, "tags"); v; v = v->next)
+		if (v->type == DM_CFG_STRING && !strncmp(v->v.str, ORDER_TAG, strlen(ORDER_TAG)))
+			(void)snprintf(order, MOVE_ORDER_BYTES, "%s", v->v.str);
+}
+
+/* Replaces *@text, unless the legs that @order names come before the others already. */
+static int named_legs_first(char **text, const char *vg_name, const char *lv_name,
+			    const char *order, struct cm_errmsg *err)
+{
+	struct mir *mir = NULL;
+	int r = mir_any_from_text(*text, vg_name, lv_name, &mir, err);
+	char *edited = NULL;
+	uint32_t legs = 0;
+
+	for_each_leg(nr, r || mir->is_plain ? 0 : mir_real_legs(mir))
+		if (memmem(order, strlen(order), mir->leg[nr].uuid, ORDER_ID_LEN))
+			legs |= leg_bit(nr);
+	mir_free(mir);
+	if (legs & (legs + 1))
+		r = mir_edit_legs_first(*text, vg_name, lv_name, legs, &edited, err);
+	if (edited) {
+		free(*text);
+		*text = edited;
+	}
+	return r;
+}
 
 /* ---- start ---- */
 
@@ -142,20 +186,25 @@ static int segments_write(struct mir_edit *e, const struct mir_sub *sub, struct 
 	return 0;
 }
 
-static int finish(struct mir_edit *e, const void *unused)
+/* @order points to a buffer for the tag of move_order_tag(). */
+static int finish(struct mir_edit *e, const void *order)
 {
 	const struct mir *mir = e->mir;
 	struct dm_config_node *lv = mir_edit_child(e->lvs, mir->lv_name, false);
 	int r = 0;
 
-	(void)unused;
 	if (!mir->move) {
 		cm_err_set(e->src.err, "%s/%s is not being moved", mir->vg_name, mir->lv_name);
 		return -EALREADY;
 	}
 	mir_edit_tag_drop(lv, mir->move->tag);
-	if (mir->move->destination_lv)
-		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->move->destination_lv, false));
+	if (mir->move->destination_lv) {
+		struct dm_config_node *to =
+			mir_edit_child(e->lvs, mir->move->destination_lv, false);
+
+		order_read(to, *(char *const *)order);
+		mir_edit_unlink(e, to);
+	}
 	if (mir_real_leg_count(mir) == 1) {
 		mir_edit_log_unlink(e);
 		mir_edit_unlink(e, mir_edit_child(e->lvs, mir->leg[0].lv_name, false));
@@ -173,5 +222,16 @@ static int finish(struct mir_edit *e, const void *unused)
 int move_edit_finish(const char *text, const char *vg_name, const char *lv_name, char **out,
 		     struct cm_errmsg *err)
 {
-	return mir_edit_run(text, vg_name, lv_name, finish, NULL, out, err);
+	char order[MOVE_ORDER_BYTES] = "", *edited = NULL, *last;
+	int r = mir_edit_run(text, vg_name, lv_name, finish, &(char *){ order }, &edited, err);
+
+	while (!r && (last = strrchr(order, ':')) != strchr(order, ':')) {
+		*last = '\0';
+		r = named_legs_first(&edited, vg_name, lv_name, order, err);
+	}
+	if (r)
+		free(edited);
+	else
+		*out = edited;
+	return r;
 }

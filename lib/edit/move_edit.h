@@ -6,6 +6,13 @@
 #include "lib/metadata/move.h"
 
 /*
+ * A tag for the destination, with the present order of the legs. A leg goes last while it moves,
+ * and the finish restores this order, which decides the leg that lvconvert removes.
+ */
+#define MOVE_ORDER_BYTES 80U
+void move_order_tag(const struct mir *mir, char tag[MOVE_ORDER_BYTES]);
+
+/*
  * Starts the move to the LV with MOVE_NEW_SUFFIX, which has MIR_TAG_NEW and MOVE_TAG_FROM.
  * -EBUSY: the LV is already moving. -EINVAL: the listed extents do not fit it.
  */

@@ -56,4 +56,12 @@ ctl_says 1 3 differs scrub start --wait vg/data
 wait_for 30 "the alarm" fails on 1 cmirrorctl health
 on 1 'lvremove -qq -y vg/data && lvcreate -qq -y -m1 -L8M -n data vg'
 wait_for 60 "health" on 1 cmirrorctl health --cluster
+
+echo '== a move keeps a chosen order of three legs'
+on 1 "vgextend -qq vg $pv/a && lvconvert -qq -y -i1 -m2 vg/data && cmlvm firstleg vg/data $pv/a"
+order=$(get_lv 1 vg/data devices)
+for array in b c; do
+	on 1 pvmove -qq -i1 --alloc anywhere $pv/$array:0-1 $pv/$array
+	[ "$(get_lv 1 vg/data devices)" = "$order" ] || die "the order is no longer $order"
+done
 arrays_remove

@@ -140,21 +140,6 @@ static void state_read(struct move_job *job, const struct opts *opts)
 			      job->lv.lv);
 }
 
-static int finish(const struct move_job *job, const struct opts *opts)
-{
-	struct mir *mir = NULL;
-	int code = move_job_read(&job->lv, opts, &mir) ?: step_run(job, "finish", opts);
-	uint32_t moved_legs = 0;
-	struct mir_sub moved;
-
-	for (uint32_t nr = 0; !code && mir->move && nr < mir_real_leg_count(mir); nr++)
-		moved_legs |= move_map(mir, &mir->leg[nr], &moved) > 0 ? leg_bit(nr) : 0;
-	if (moved_legs & ~leg_bit(0))
-		source_restore(&job->lv, opts, moved_legs);
-	mir_free(mir);
-	return code;
-}
-
 void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads)
 {
 	uint64_t done = 0, all = 0;
@@ -164,7 +149,7 @@ void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads)
 		return;
 	is_active = vg_lv_sync(&job->lv, &done, &all);
 	if (is_active && done == all)
-		job->refusals += finish(job, opts) != STOCK_OK;
+		job->refusals += step_run(job, "finish", opts) != STOCK_OK;
 	if (rereads || done == all)
 		state_read(job, opts);
 	if (job->state != MOVE_RUNNING)

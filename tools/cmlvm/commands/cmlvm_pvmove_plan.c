@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/edit/move_edit.h"
 #include "lib/metadata/free_extents.h"
 #include "lib/metadata/vgtext.h"
 #include "lib/mirror/mir_legs.h"
@@ -301,6 +302,12 @@ static int create_build(struct planner *p, struct move_job *job, uint32_t moving
 	args_addf(words, "--alloc=%s", p->policy);
 	args_add(words, "--addtag=" MIR_TAG_NEW);
 	args_addf(words, "--addtag=" MOVE_TAG_FROM "%s%s", p->source->uuid, list);
+	if (legs && !job->mir->is_plain) {
+		char order[MOVE_ORDER_BYTES];
+
+		move_order_tag(job->mir, order);
+		args_addf(words, "--addtag=%s", order);
+	}
 	args_addf(words, "--extents=%" PRIu64, job->extent_count);
 	args_addf(words, "--name=%s" MOVE_NEW_SUFFIX, job->lv.lv);
 	opts_emit_only(p->move->opts, "autobackup", words);

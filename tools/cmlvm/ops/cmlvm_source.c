@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "lib/daemon/scrub_store.h"
 #include "lib/edit/mir_edit.h"
@@ -193,21 +192,6 @@ int source_avoid(const struct vg_lv *lv, const struct opts *opts, const struct m
 		code = staying_commit(&o, leaving);
 	mir_free(o.states.mir);
 	return code;
-}
-
-void source_restore(const struct vg_lv *lv, const struct opts *opts, uint32_t moved)
-{
-	struct order o = { .lv = lv, .opts = opts };
-	const struct mir *mir = states_read_any(lv, opts, &o.states) ? NULL : o.states.mir;
-	uint32_t lowest = 0;
-
-	for (uint32_t nr = 1; mir && !mir->is_plain && nr < mir_real_leg_count(mir); nr++)
-		if (strverscmp(mir->leg[nr].lv_name, mir->leg[lowest].lv_name) < 0)
-			lowest = nr;
-	o.first = leg_bit(lowest);
-	if (lowest && (moved & o.first) && !first_check(&o))
-		(void)commit_online(&o);
-	mir_free(o.states.mir);
 }
 
 /* ---- full copies ---- */

@@ -25,10 +25,4 @@ int source_prepare_reset(const struct vg_lv *lv, const struct opts *opts);
 /* Before a leg is added or moved, which copies one over all: fails if they are known to differ. */
 int source_check_undisputed(const struct vg_lv *lv, const struct opts *opts, uint32_t leg_count);
 
-/*
- * Undoes source_avoid() when these legs have been @moved, so that lvconvert removes the same leg as
- * before. The original first leg is the one with the lowest number.
- */
-void source_restore(const struct vg_lv *lv, const struct opts *opts, uint32_t moved);
-
 #endif
