@@ -34,6 +34,17 @@ on 1 touch /tmp/go
 bg_wait prune 60
 on 2 'udevadm settle; lvchange -an vg/data'
 
+echo "== a refused removal keeps a snapshot that was taken meanwhile"
+on 1 'lvcreate -qq -y -m1 -L4M -n asks vg && lvcreate -qq -m1 -an -Zn -L4M -n guest vg'
+bg 1 prune '(while [ -e /tmp/go ]; do sleep 1; done; echo y) |
+	lvremove vg/asks vg/guest 2> /tmp/said'
+wait_for 30 "the prompt" on 1 grep -qs really /tmp/said
+on 2 'lvchange -aey vg/guest && lvcreate -qq -s -L4M -n kept vg/guest'
+on 1 rm /tmp/go
+fails bg_wait prune 60
+get_lv 1 vg/kept origin | has guest
+on 2 lvremove -qq -y vg/guest
+
 echo "== the removal of a snapshot keeps its origin locked"
 on 1 'udevadm settle; lvchange -an vg/data'
 array_slow a 2000

@@ -29,8 +29,8 @@ static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
 	int code;
 
 	args_add(&words, "lvremove");
-	if (lv->is_snapshot && in_use_holds_locks() && !opts_has(opts, "lockopt"))
-		args_add(&words, "--lockopt=skiplv");	/* snapshot_remove() holds that lock */
+	if (in_use_holds_locks() && !opts_has(opts, "lockopt"))
+		args_add(&words, "--lockopt=skiplv");
 	opts_emit_without(opts, "select verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
@@ -92,6 +92,11 @@ static int remove_one(const struct vg_lv *lv, const struct opts *opts)
 	if (is_shared && !opts_has(opts, "test") && clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL) &&
 	    !lv->is_former_mirror)
 		return STOCK_FAILED;
+	/* LVM would detach the snapshots, also new ones, before it finds the LV locked. */
+	if (!opts_has_any(opts, "test lockopt nolocking") && !in_use_lock(lv, opts)) {
+		fprintf(stderr, "  LV locked by other host: %s/%s\n", lv->vg, lv->lv);
+		return STOCK_FAILED;
+	}
 	code = discards_defer(lv, opts) ?: stock_remove(lv, opts);
 	if (code == STOCK_OK)
 		stock_messages_print_except(noise, CM_ARRAY_COUNT(noise));

@@ -35,7 +35,7 @@ static void lock_keep(const struct lvmlockd_lv *lv, int fd)
 	held_locks = lock;
 }
 
-/* 0: free, or exclusive on this node. -EAGAIN: in use. */
+/* 0: free, or exclusive on this node. -EBUSY: shared on this node. -EAGAIN: in use elsewhere. */
 static int lock_probe(const struct vg_lv *lv, const struct opts *opts, bool keeps_lock)
 {
 	enum lvmlockd_mode mode = LVMLOCKD_UN;
@@ -46,7 +46,7 @@ static int lock_probe(const struct vg_lv *lv, const struct opts *opts, bool keep
 	if (has_timed_out || !vg_lv_lock(lv, opts, &lock))
 		return -ENOLCK;
 	if (!lvmlockd_query_lv(&lock, &mode, &err) && mode != LVMLOCKD_UN)
-		return mode == LVMLOCKD_SH ? -EAGAIN : 0;
+		return mode == LVMLOCKD_SH ? -EBUSY : 0;
 	r = lvmlockd_lv_hold(&lock, &fd, &err);
 	has_timed_out = r == -ETIMEDOUT;
 	if (!r && keeps_lock)
@@ -66,7 +66,12 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 		(void)poll(NULL, 0, 1000);
 		r = lock_probe(lv, opts, true);
 	}
-	return r == -EAGAIN || (r && clvmd_is_active(lv->vg, vg_lv_top(lv)));
+	return r == -EAGAIN || r == -EBUSY || (r && clvmd_is_active(lv->vg, vg_lv_top(lv)));
+}
+
+bool in_use_lock(const struct vg_lv *lv, const struct opts *opts)
+{
+	return lock_probe(lv, opts, true) != -EAGAIN;
 }
 
 bool in_use_holds_locks(void)

@@ -13,6 +13,8 @@
  * With @keeps_lock, an inactive LV stays locked until this process ends or releases it.
  */
 bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lock);
+/* Keeps the lock likewise, unless this node has it. False if another node does. */
+bool in_use_lock(const struct vg_lv *lv, const struct opts *opts);
 /* Has it kept a lock, and missed none for lack of an answer? */
 bool in_use_holds_locks(void);
 /* For a command that goes on to another LV. */
