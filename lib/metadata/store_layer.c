@@ -138,6 +138,15 @@ bool store_layer_is_orphan(const struct mir_src *src, const struct dm_config_nod
 	       !mir_src_is_in_use(src, lv->key);
 }
 
+bool store_layer_is_outgrown(const struct dm_config_node *lv)
+{
+	const struct dm_config_node *seg = mir_src_child(lv, "segment1");
+	char layer[NAME_BYTES];
+
+	(void)snprintf(layer, sizeof(layer), "%s" STORE_LAYER_SUFFIX, lv->key);
+	return seg && !is_only(lv, "striped") && mir_src_has_word(seg, "stripes", layer);
+}
+
 /* Each layer has a section, and one snapshot that names it. */
 bool store_layers_have_orphan(const char *text)
 {

@@ -19,6 +19,8 @@ bool store_layers_insert(struct dm_config_tree *tree);
 /* In a parsed tree: is @lv the hidden mirror of a snapshot that LVM has removed? */
 bool store_layer_is_orphan(const struct mir_src *src, const struct dm_config_node *lv);
 bool store_layers_have_orphan(const char *text);
+/* Has plain LVM added unmirrored extents to the store @lv? clvmd cannot run its origin then. */
+bool store_layer_is_outgrown(const struct dm_config_node *lv);
 /* "/NAME/NAME/" for the snapshots that have a layer in @text. NULL without memory. */
 const char *store_layers_list(const char *text, struct dm_pool *mem);
 

@@ -47,11 +47,17 @@ on 1 'lvconvert -y -m1 vg/snap && lvextend -l+1 --lockopt skiplv vg/snap'
 on 1 lvconvert --merge vg/snap
 on 2 vgchange --lock-stop vg
 on 1 vgchange -y --locktype none vg
-is_gone snap
+on 1 lvs -a vg | fails has snap_m
 on 1 vgchange -y --locktype dlm vg
 wait_for 30 "the lockspace" on_all vgchange --lock-start vg
-on 1 lvchange -aey vg/data
+on 1 timeout 100 lvchange -y -asy vg/data
 word_check vg/data old 8
+
+echo "== plain LVM extends a mirrored store"
+on 1 'lvcreate -qq -s -m1 -L4M -n snap vg/data && udevadm settle && lvchange -y -an vg/data'
+on 1 lvm.plain lvextend -l+1 vg/snap
+wait_for 30 "the finding" on 1 'cmirrorctl health --cluster | grep "extended.* vg/snap"'
+on 1 'lvremove -y vg/snap && lvchange -aey vg/data'
 
 echo "== plain LVM takes over with the merge pending"
 prepare

@@ -5,6 +5,7 @@
 
 #include "daemons/clvmd/survey/inventory.h"
 #include "lib/metadata/move.h"
+#include "lib/metadata/store_layer.h"
 
 #define DEPTH_MAX 8U
 
@@ -110,6 +111,9 @@ void inventory_add_plain(json_t *inventory, const struct mir_src *src)
 		    !mir_src_has_word(lv, "tags", MIR_TAG_NEW) && !strstr(lv->key, MOVE_SUFFIX) &&
 		    !lv_index_key(lv, LV_BY_STORE))
 			lv_add(groups, src, lv);
+	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
+		if (store_layer_is_outgrown(lv))
+			doc_set_add(doc_child(inventory, "outgrown"), lv->key);
 	if (json_object_size(groups))
 		doc_set(doc_get(inventory, "vg"), "plain", doc_sorted(groups));
 }

@@ -193,6 +193,10 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 	logs_add(inventory);
 	active_plain_add(vg);
 	short_pvs_add(doc, inventory);
+	DOC_EACH_MEMBER(store, doc_get(inventory, "outgrown"))
+		survey_finding(doc, FINDING_WARNING, "remove that snapshot", "plain LVM has "
+			       "extended the mirrored snapshot %s/%s, so its origin cannot start",
+			       name, DOC_KEY(store));
 	if (doc_flag(probed, "lacks_metadata"))
 		metadata_loss_add(doc, vg);
 	else if (doc_flag(probed, "is_read"))

@@ -12,9 +12,9 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_run.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_store.h"
 
 static bool vg_holds_ours(const struct vg_lvs *lvs, const char *vg)
 {
@@ -183,6 +183,7 @@ int cmd_vgchange(struct opts *opts)
 	/* It says which VG the names of LVs are in. These are names of VGs. */
 	(void)unsetenv("LVM_VG_NAME");
 	commit_check_forced_lock_type(opts);
-	hand_over_finish_merges(opts);
+	if (opts_is(opts, "locktype", "none") && !opts_has(opts, "test"))
+		return stores_run_to_local(opts);
 	return run_command(&command, opts);
 }

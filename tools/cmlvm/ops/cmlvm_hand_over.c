@@ -75,34 +75,6 @@ static int stores_unmirror(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
-/* A store cannot become linear while a merge is pending. */
-static bool must_merge_first(const struct vg_lv *lv, const struct opts *opts, struct origin *origin)
-{
-	return clvmd_is_running() && stores_are_mirrored(lv, opts, NULL) &&
-	       !origin_read(lv, opts, origin) && origin->is_merging;
-}
-
-void hand_over_finish_merges(const struct opts *opts)
-{
-	struct vg_lvs lvs = { NULL, 0 };
-	struct origin origin;
-	struct opts rest;
-
-	if (!opts_is(opts, "locktype", "none") || opts_has_any(opts, "lockopt nolocking test"))
-		return;
-	opts_without(opts, "locktype", &rest);
-	(void)vg_lvs_of_vgs_find(&rest, &lvs);
-	for (const struct vg_lv *lv = lvs.lv; lv < lvs.lv + lvs.count; lv++) {
-		if (lv->is_snapshot || lv->is_active_here || change_is_live(lv) ||
-		    !must_merge_first(lv, &rest, &origin))
-			continue;
-		(void)snapshot_merge_finish(&origin, &rest);
-		(void)act_change(&origin.lv, OPT_ACT_OFF_LOCAL, &rest);
-	}
-	vg_lvs_free(&lvs);
-	free(rest.given);
-}
-
 static int hand_over_running(struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)
 {
 	if (exclusive_activate(lv, scope, opts))
@@ -126,7 +98,9 @@ int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const cha
 		return STOCK_FAILED;
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", option, lv, opts);
-	if (must_merge_first(lv, opts, &origin))
+	/* A store cannot become linear while a merge is pending. */
+	if (clvmd_is_running() && stores_are_mirrored(lv, opts, NULL) &&
+	    !origin_read(lv, opts, &origin) && origin.is_merging)
 		return snapshot_merge_finish(&origin, opts) ?:
 		       hand_over_activate(&origin.lv, scope, option, opts);
 	if (!lv->has_snapshots && (clvmd_is_exclusive(lv->vg, lv->lv) || vg_lv_is_open_here(lv)))

@@ -24,7 +24,4 @@ int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct arg
 /* The same if the command converts an exclusive mirror to another type. Otherwise returns -1. */
 int hand_over_run(const struct opts *opts);
 
-/* Before vgchange makes a VG local: plain LVM could not remove a mirrored store after its merge. */
-void hand_over_finish_merges(const struct opts *opts);
-
 #endif

@@ -3,15 +3,18 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/edit/mir_edit.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/metadata_room.h"
 #include "lib/metadata/store_layer.h"
+#include "lib/mirror/leg_source.h"
 #include "lib/mirror/leg_view.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -217,5 +220,80 @@ int stores_run_flat(const struct opts *opts, size_t vg_count)
 	code = stock_exec_and_return(opts->argv);
 	for (size_t i = 0; has_any && i < count; i++)
 		(void)layers_set(opts->positional[i], true, opts);
+	return code;
+}
+
+static int current_leg_keep(const char *text, const char *vg, const char *name, char **edited,
+			    struct cm_errmsg *err)
+{
+	const char *leaving[MIR_LEGS_MAX];
+	uint32_t count = 0, kept;
+	struct leg_view view;
+	struct mir *mir;
+	int r = mir_from_text(text, vg, name, &mir, err);
+
+	if (r)
+		return r;
+	leg_view_read(mir, &view);
+	kept = leg_bit(leg_next(leg_source_candidates(mir, &view) ?: 1, 0));
+	for_each_leg(nr, mir_real_legs(mir) & ~kept)
+		leaving[count++] = mir->leg[nr].lv_name;
+	cm_err_set(err, "%s is being moved, or a PV was restored", name);
+	r = mir->move || strstr(text, STALE_TAG_ROLLBACK) ? -EBUSY :
+							    leg_source_check(mir, &view, kept, err);
+	if (!r)
+		r = mir_edit_leave(text, vg, name, leaving, count, NULL, edited, err);
+	mir_free(mir);
+	return r;
+}
+
+static int local_store_unmirror(const char *vg, const char *name, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model(vg, opts);
+	int code = STOCK_FAILED;
+	struct cm_errmsg err;
+	char *edited = NULL;
+
+	if (model && current_leg_keep(model->text, vg, name, &edited, &err))
+		(void)fprintf(stderr, "  %s.\n", err.text);
+	else if (model)
+		code = metadata_commit(vg, edited, opts);
+	free(edited);
+	return code;
+}
+
+/* After a forced change, another node may still write to all legs. */
+static void local_stores_unmirror(const char *vg, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model_quietly(vg, opts);
+	struct dm_pool *mem = dm_pool_create("stores", 256);
+	bool is_local = model && !*model->lock_args;
+	const char *list = is_local && mem ? store_layers_list(model->text, mem) : NULL;
+	char *rest = list ? dm_pool_strdup(mem, list) : NULL;
+
+	while (rest) {
+		const char *name = strsep(&rest, "/");
+
+		if (!*name)
+			continue;
+		if (opts_has(opts, "lockopt") || local_store_unmirror(vg, name, opts))
+			(void)fprintf(stderr, "  WARNING: Snapshot %s/%s is mirrored: do not "
+				      "extend, merge or remove it while the VG is local.\n", vg,
+				      name);
+		else
+			(void)fprintf(stderr, "  " POLICY_SNAPSHOT_WARNING " A local VG cannot "
+				      "mirror %s/%s.\n", vg, name);
+	}
+	if (mem)
+		dm_pool_destroy(mem);
+}
+
+int stores_run_to_local(const struct opts *opts)
+{
+	int code = stock_exec_and_return(opts->argv);
+	char vg[VG_NAME_MAX];
+
+	if (code == STOCK_OK && opts->positional_count == 1 && resolve_vg(*opts->positional, vg))
+		local_stores_unmirror(vg, opts);
 	return code;
 }

@@ -32,4 +32,7 @@ int stores_run_flat(const struct opts *opts, size_t vg_count);
 int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *origin,
 			   const struct opts *opts);
 
+/* Runs vgchange --locktype none. Plain LVM cannot manage mirrored stores, so they keep one leg. */
+int stores_run_to_local(const struct opts *opts);
+
 #endif
