@@ -41,5 +41,6 @@ echo '== an activation'
 on_all lvchange -y -aln vg/data
 on 1 lvextend -qq -L800G vg/snap /dev/mapper/b
 check_refusal 1 'would lock 2025 MiB' lvchange -y -asy vg/data
-on 1 'lvchange -y -aey vg/data && lvremove -qq -y vg/data'
+on 1 'lvchange -y -aey vg/data && lvextend -qq -L+1G vg/snap /dev/mapper/b'
+on 1 lvremove -qq -y vg/data
 arrays_remove

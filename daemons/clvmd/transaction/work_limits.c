@@ -12,6 +12,7 @@
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/device_limits.h"
 #include "daemons/clvmd/common/store_memory.h"
+#include "lib/activate/local_store.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
@@ -58,6 +59,16 @@ static bool has_fixed_holder(const struct work *w, struct mir_dev lv)
 	return true;
 }
 
+/* dm-snapshot reserves no memory. */
+static bool may_use_csnapd(const struct mir *mir)
+{
+	const char *snapshot = mir->snapshot_count ? mir->snapshot->dm_uuid : mir->dm_uuid;
+	struct local_store store;
+
+	return !access(CSNAPD_SOCKET, F_OK) && !access(MODULE_DIR, F_OK) &&
+	       !local_store_read(CLVMD_LOCAL_STORES, snapshot, &store);
+}
+
 static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t value)
 {
 	work_say(WORK_LINE_DEVICE "%s %s %" PRIu64 " %.255s", kind, pv->uuid, value,
@@ -71,8 +82,7 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 	bool drops_flushes = has_holder || (!own.has_cache && has_fixed_limits(w));
 
 	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
-	if ((*w->action || w->mir->is_store) && !access(CSNAPD_SOCKET, F_OK) &&
-	    !access(MODULE_DIR, F_OK))
+	if ((*w->action || w->mir->is_store) && may_use_csnapd(w->mir))
 		work_say(WORK_LINE_DEVICE "memory - %" PRIu64 " -", store_memory_available_bytes());
 	for (uint32_t i = 0; i < w->pvs->count; i++) {
 		const struct vgtext_pv *pv = &w->pvs->pv[i];
