@@ -30,7 +30,7 @@ static const struct {
 	[CML_WAIT_JOINING] = { "is joining the mirror",
 		"if this lasts, run cmirrorctl status on that node" },
 	[CML_WAIT_SUSPENDING] = { "is suspending the mirror",
-		"if this lasts, run cmirrorctl status on that node" },
+		"if this lasts, a suspend was interrupted: run lvchange --refresh" },
 	[CML_WAIT_LOG_WRITE] = { "has yet to write the out-of-sync regions to the log",
 		"if this lasts, check the log device on that node, and run cmirrorctl doctor" },
 	[CML_WAIT_PAUSED] = { "the resync is paused", "run cmirrorctl resync resume" },
