@@ -130,7 +130,7 @@ offline_by_keyboard() {
 
 # The snapshot's store is on this array, so the administrator must not switch it off.
 offline_with_warning() {
-	act "$west" SetArrayOffline 'with warnings WARNING: other devices'
+	act "$west" SetArrayOffline 'with warnings WARNING: snapshot.* WARNING: other devices'
 	browser_wait "$west" 'Bring online'
 	act "$west" SetArrayOnline 'brought online'
 	browser_wait '#health' OK
