@@ -30,9 +30,9 @@ FUZZ_CC = clang
 FUZZ_CFLAGS = -std=gnu11 -O1 -g -pthread -fno-omit-frame-pointer -fno-common \
 	-fsanitize=address,undefined -fno-sanitize-recover=undefined
 FUZZ_SOURCES = $(patsubst $(top_srcdir)/%,%,$(foreach f,$(LIB_FOLDERS) daemons/cmirrord \
-	daemons/clvmd tools,$(call sources_below,$(top_srcdir)/$(f))))
+	daemons/clvmd daemons/csnapd tools,$(call sources_below,$(top_srcdir)/$(f))))
 FUZZ_MAINS = daemons/cmirrord/main.c daemons/clvmd/main.c tools/ctl/ctl.c tools/cmlvm/cmlvm.c \
-	tools/logdump/logdump.c
+	tools/logdump/logdump.c daemons/csnapd/main.c
 FUZZ_OBJECTS = $(patsubst %.c,fuzz/clang/%.o,$(filter-out $(FUZZ_MAINS),$(FUZZ_SOURCES)))
 FUZZ_PROGRAMS = $(FUZZERS:%=fuzz/clang/fuzz_%)
 FUZZ_WANTED = $(or $(FUZZ),$(FUZZERS))
