@@ -20,6 +20,7 @@
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/lv_witness.h"
 #include "daemons/clvmd/transaction/mirror_up.h"
+#include "daemons/clvmd/transaction/site_check.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/activate.h"
@@ -233,7 +234,9 @@ static int check_superseded(const struct work *w, struct metadata_view *view,
 		return 0;
 	r = lv_witness_check(view, up.mir, err);
 	up.is_stale = r && metadata_view_refresh(view);	/* a commit has overtaken the request */
-	return r;
+	if (r || w->force || !(w->is_all || is_temporary(w)))
+		return r;
+	return site_check(view, up.mir, is_temporary(w), err);
 }
 
 /*

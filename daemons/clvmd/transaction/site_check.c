@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "daemons/clvmd/transaction/site_check.h"
+
+#include <errno.h>
+
+#include "daemons/clvmd/metadata/metadata_peers.h"
+#include "lib/mirror/failure_domain.h"
+#include "lib/mirror/leg_view.h"
+
+/* Asking has every node scan its PVs, so an activation on all nodes asks only for a preference. */
+static bool should_yield(const struct mir *mir, bool is_temporary)
+{
+	const char *preferred = domain_preferred(mir_vg_tags(mir));
+	struct leg_view view;
+
+	if (mir->is_plain || (!preferred && !is_temporary))
+		return false;
+	leg_view_read(mir, &view);
+	for_each_leg(nr, mir_real_legs(mir) & ~leg_view_down(&view))
+		if (!mir_sub_is_complete(&mir->leg[nr]) &&
+		    (!preferred || domain_holds_leg(preferred, mir, &mir->leg[nr])))
+			return true;
+	return false;
+}
+
+int site_check(const struct metadata_view *view, const struct mir *mir, bool is_temporary,
+	       struct cm_errmsg *err)
+{
+	static struct metadata_peers peers;
+	struct cm_errmsg ignored;
+
+	if (!should_yield(mir, is_temporary) || metadata_peers_ask(view, &peers, &ignored))
+		return 0;
+	for (const struct commit_voter *v = peers.voter; v < peers.voter + peers.count; v++) {
+		if (!v->is_member || !v->sees_more || v->sees_ours)
+			continue;
+		cm_err_set(err, "the storage of %s is split, and %s sees the other part: restore "
+			   "the link, or run lvchange -aly %s/%s on the nodes of one site",
+			   mir->vg_name, v->name, mir->vg_name, mir->lv_name);
+		return -EXDEV;
+	}
+	return 0;
+}
