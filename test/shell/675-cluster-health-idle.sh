@@ -84,7 +84,7 @@ view_wait 2 'verdict, .vgs[].name' 'ok vg'
 
 echo '== a node boots without the storage of a VG, which then disappears everywhere'
 two_create
-crash 2
+crash_fenced 2
 arrays_boot 2 a b
 view_wait 1 'verdict, .summary' 'warning vg-missing n2: no PV of VG two is visible'
 on 1 'vgchange -qq --lock-stop two && dmsetup remove --retry c'
