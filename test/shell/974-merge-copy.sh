@@ -55,7 +55,11 @@ word_check vg/data old 8
 
 echo "== plain LVM extends a mirrored store"
 on 1 'lvcreate -qq -s -m1 -L4M -n snap vg/data && udevadm settle && lvchange -y -an vg/data'
-on 1 lvm.plain lvextend -l+1 vg/snap
+on_all vgchange --lock-stop vg
+on 1 'vgchange -y --locktype none --lockopt force vg && vgchange -y --locktype none vg'
+on 1 lvs -a vg | has snap_mimage_1 || die 'a store was changed in a VG that was local already'
+on 1 'lvextend -l+1 vg/snap && vgchange -y --locktype dlm vg'
+wait_for 30 "the lockspace" on_all vgchange --lock-start vg
 wait_for 30 "the finding" on 1 'cmirrorctl health --cluster | grep "extended.* vg/snap"'
 on 1 'lvremove -y vg/snap && lvchange -aey vg/data'
 

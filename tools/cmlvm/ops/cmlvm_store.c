@@ -16,6 +16,7 @@
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/leg_source.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -238,9 +239,9 @@ static int current_leg_keep(const char *text, const char *vg, const char *name, 
 	kept = leg_bit(leg_next(leg_source_candidates(mir, &view) ?: 1, 0));
 	for_each_leg(nr, mir_real_legs(mir) & ~kept)
 		leaving[count++] = mir->leg[nr].lv_name;
-	cm_err_set(err, "%s is being moved, or a PV was restored", name);
-	r = mir->move || strstr(text, STALE_TAG_ROLLBACK) ? -EBUSY :
-							    leg_source_check(mir, &view, kept, err);
+	cm_err_set(err, "%s is being moved, or may have a stale leg", name);
+	r = mir->move || stale_legs_marked(mir) || strstr(text, STALE_TAG_ROLLBACK) ? -EBUSY :
+	    leg_source_check(mir, &view, kept, err);
 	if (!r)
 		r = mir_edit_leave(text, vg, name, leaving, count, NULL, edited, err);
 	mir_free(mir);
@@ -288,12 +289,16 @@ static void local_stores_unmirror(const char *vg, const struct opts *opts)
 		dm_pool_destroy(mem);
 }
 
+/* LVM checks that no LV is active only if the lock type really changes. */
 int stores_run_to_local(const struct opts *opts)
 {
-	int code = stock_exec_and_return(opts->argv);
 	char vg[VG_NAME_MAX];
+	bool is_named = opts->positional_count == 1 && resolve_vg(*opts->positional, vg);
+	const struct vg_model *model = is_named ? metadata_model_quietly(vg, opts) : NULL;
+	bool was_shared = model && *model->lock_args;
+	int code = stock_exec_and_return(opts->argv);
 
-	if (code == STOCK_OK && opts->positional_count == 1 && resolve_vg(*opts->positional, vg))
+	if (code == STOCK_OK && was_shared)
 		local_stores_unmirror(vg, opts);
 	return code;
 }
