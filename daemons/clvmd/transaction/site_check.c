@@ -2,10 +2,15 @@
 #include "daemons/clvmd/transaction/site_check.h"
 
 #include <errno.h>
+#include <poll.h>
 
+#include "base/clock.h"
 #include "daemons/clvmd/metadata/metadata_peers.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
+
+#define ASK_MS		10000U
+#define ASK_STEP_MS	500
 
 /* Asking has every node scan its PVs, so an activation on all nodes asks only for a preference. */
 static bool should_yield(const struct mir *mir, bool is_temporary)
@@ -23,14 +28,30 @@ static bool should_yield(const struct mir *mir, bool is_temporary)
 	return false;
 }
 
+/* clvmd serves only a few requests at a time. */
+static bool all_have_answered(const struct metadata_view *view, struct metadata_peers *peers)
+{
+	struct cm_errmsg ignored;
+
+	if (metadata_peers_ask(view, peers, &ignored))
+		return false;
+	for (const struct commit_voter *v = peers->voter; v < peers->voter + peers->count; v++)
+		if (v->is_member && v->has_clvmd && *v->error)
+			return false;
+	return true;
+}
+
+/* A node that stays silent must not prevent a start after the loss of an array. */
 int site_check(const struct metadata_view *view, const struct mir *mir, bool is_temporary,
 	       struct cm_errmsg *err)
 {
 	static struct metadata_peers peers;
-	struct cm_errmsg ignored;
+	uint64_t end_ms = cm_clock_ms() + ASK_MS;
 
-	if (!should_yield(mir, is_temporary) || metadata_peers_ask(view, &peers, &ignored))
+	if (!should_yield(mir, is_temporary))
 		return 0;
+	while (!all_have_answered(view, &peers) && cm_clock_ms() < end_ms)
+		(void)poll(NULL, 0, ASK_STEP_MS);
 	for (const struct commit_voter *v = peers.voter; v < peers.voter + peers.count; v++) {
 		if (!v->is_member || !v->sees_more || v->sees_ours)
 			continue;
