@@ -18,6 +18,7 @@ void cml_log_failed(struct cml *log)
 	uint64_t now_ms = log->cmn->now_ms;
 
 	log->log_failed = true;
+	log->probe_count = 0;
 	if (!log->probe_wait_ms || now_ms >= log->back_ms + AT_ONCE_MS)
 		log->probe_wait_ms = PROBE_MIN_MS;
 	else if (log->probe_wait_ms < PROBE_MAX_MS)

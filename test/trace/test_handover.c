@@ -53,7 +53,7 @@ static const char log_is_back[] =
 	"> 1 read classic\n"
 	"fail 1\n"
 	"wait 5000\n"
-	"> 1 read classic\n"
+	"> 1 read sb0\n"
 	"disk 1\n"
 	"> 1 write slot0\n"
 	"> 1 send LOG_HEALTH\n"
