@@ -65,9 +65,9 @@ async def finish_interrupted_command(volume, status):
 FOLLOW_UPS = (end_maintenance, accept_repair, remove_lost_snapshot, finish_interrupted_command)
 
 
-async def follow_up(walk, node, status):
+async def follow_up(walk, node, status, rules):
     for volume in walk.volumes:
-        for rule in FOLLOW_UPS:
+        for rule in rules:
             text = volume in walk.volumes and await rule(volume, status)
             if text:
                 code, output = await rig.on(node, text)
@@ -127,9 +127,12 @@ async def require_running(walk, volume):
 
 async def require_healed(walk, node):
     walk.volumes.update()
-    for step in walk.running:
+    running = list(walk.running)
+    # A command can be waiting for a resync that the walk has paused.
+    await follow_up(walk, node, json.loads(await ask(node, 'cmirrorctl status --json')),
+                    [end_maintenance] if running else FOLLOW_UPS)
+    for step in running:
         raise Unhealed(f'step {step.number} hangs: {step.text or step.row.name}')
-    await follow_up(walk, node, json.loads(await ask(node, 'cmirrorctl status --json')))
     require_clean_metadata(walk)
     for other in rig.NODES:
         await require_healthy_node(walk, other)
