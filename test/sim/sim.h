@@ -528,6 +528,7 @@ struct sim_opts {
 	bool is_core, trace;
 	bool is_format2;
 	bool has_proxies;		/* nodes testify for each other */
+	bool has_late_timers;		/* events postpone them; some mutants' seeds need that */
 	bool is_move;			/* move.c */
 	bool is_first_copy;		/* first_copy.c */
 	bool has_admin;			/* sim_admin.c */

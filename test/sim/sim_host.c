@@ -346,7 +346,8 @@ static void timer_arm(struct sim_node *nd)
 	if (at_us < s->now_us + US_MS)	/* a loop never runs more than once in a millisecond */
 		at_us = s->now_us + US_MS;
 	/* Only ever sooner, as in cmirrord: the core counts from now. */
-	if (nd->timer_at_us <= at_us && !s->small)
+	if (!s->small &&
+	    (s->opts.has_late_timers ? nd->timer_at_us == at_us : nd->timer_at_us <= at_us))
 		return;
 	nd->timer_at_us = at_us;
 	ev = sim_timer(s, at_us - s->now_us, timer_ev);

@@ -82,7 +82,7 @@ static void usage(void)
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
 		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed|target|any] "
-		"[--format 1|2] [--proxies] [--mutant NAME] "
+		"[--format 1|2] [--proxies] [--late-timers] [--mutant NAME] "
 		"[--admin] [--move|--first-copy] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
@@ -174,6 +174,7 @@ static const struct option longs[] = {
 	{ "core", 0, NULL, 'C' }, { "disk", 0, NULL, 'D' }, { "client", 1, NULL, 'k' },
 	{ "mutant", 1, NULL, 'm' }, { "admin", 0, NULL, 'A' }, { "move", 0, NULL, 'M' },
 	{ "first-copy", 0, NULL, 'N' }, { "proxies", 0, NULL, 'P' },
+	{ "late-timers", 0, NULL, 'L' },
 	{ "steps", 1, NULL, 'x' }, { "trace", 0, NULL, 't' },
 	{ "all-mutants", 0, NULL, 'a' }, { "world", 1, NULL, 'w' },
 	{ "path", 1, NULL, 'p' }, { "overtakes", 1, NULL, 'o' },
@@ -201,6 +202,9 @@ static void option_of_cluster(int c, struct plan *plan)
 		break;
 	case 'm':
 		plan->opts.mutant = find(optarg, MUT_END, get_mutant);
+		break;
+	case 'L':
+		plan->opts.has_late_timers = true;
 		break;
 	case 'P':
 		plan->opts.has_proxies = plan->opts.is_format2 = true;
@@ -309,12 +313,12 @@ static void tell_failure(const struct sim_job *job)
 		printf("# the run ended with %s %d\n",
 		       WIFSIGNALED(job->status) ? "signal" : "status",
 		       WIFSIGNALED(job->status) ? WTERMSIG(job->status) : WEXITSTATUS(job->status));
-	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s --client %s%s%s --trace\n",
+	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s%s --client %s%s%s --trace\n",
 	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
 	       o->is_first_copy ? " --first-copy" :
 	       o->has_proxies ? (o->is_move ? " --proxies --move" : " --proxies") :
 	       o->is_core ? " --core" : o->is_move ? " --move" : o->is_format2 ? " --format 2" : "",
-	       o->has_admin ? " --admin" : "",
+	       o->has_admin ? " --admin" : "", o->has_late_timers ? " --late-timers" : "",
 	       client_name[o->client], o->mutant ? " --mutant " : "",
 	       o->mutant ? mutant_name[o->mutant] : "");
 }
