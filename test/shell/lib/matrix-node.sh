@@ -15,6 +15,7 @@ layout() {
 		-o+lv_size,lv_merging --separator , -S "vg_name=$v"
 	report lvs lv_name,lv_read_ahead,lv_permissions "$v" --separator ,
 }
+is_new() { ! grep -qF "$(report pvs "$2" "$1" | xargs)" /tmp/layout; }
 devices() { dmsetup info -c --noheadings -o lv_name,lv_layer,attr -S "vg_name=~$v\$" | sort; }
 
 fill() { yes "$1" | dd of="/dev/$v/m" bs=1M count=2 iflag=fullblock oflag=direct status=none; }
@@ -44,6 +45,7 @@ holds() {
 	reads "$1" "/dev/$lv" || status=1
 	if [ "${2-}" ]; then
 		for _ in {1..100}; do in_sync && break; sleep 0.2; done
+		in_sync || status=1
 		! cmirrorctl status "$lv" 2>&1 | grep -q in-sync ||
 			cmirrorctl check "$lv" || status=1
 	fi

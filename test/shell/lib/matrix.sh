@@ -74,7 +74,7 @@ mirror_tear_down() {
 # ---- one cell; sets $verdict ----
 
 snapshot_take() {
-	in_node 1 layout
+	in_node 1 'layout | tee /tmp/layout'
 	[ "$place $state" = 'inactive merging' ] || in_node 1 devices	# clvmd activates that
 	[[ $place != @(shared|elsewhere) ]] || in_node 2 devices
 }
