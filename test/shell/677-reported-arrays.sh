@@ -97,6 +97,16 @@ view_wait 1 'verdict, .arrays[].name' 'ok north west' 150
 word_check vg/both new 4
 aux_vgs_remove
 
+echo "== the only room for a log copy is beside the single log"
+on 1 vgcreate -qq --shared vg $pv/{a,a2,b,b2}
+on 1 lvcreate -y -m1 --mirrorlog disk -l1 -n full vg $pv/a $pv/b
+on 1 lvconvert -y --mirrorlog disk vg/full $pv/b2
+on 1 lvextend -l2 vg/full $pv/a $pv/b
+on 1 lvcreate -an -Zn -l100%PVS -n filler vg $pv/b
+on 1 cmirrorctl policy vg --apply
+for lv in full full_mlog; do arrays_are $lv 'a b'; done
+aux_vgs_remove
+
 echo "== two domains are not replaced by one array"
 on 1 "vgcreate -qq --shared vg $pv/[ab] && lvcreate -qq -y -m1 -L4M -n data vg"
 on 1 "cmirrorctl domain vg east $pv/a && cmirrorctl domain vg west $pv/b"

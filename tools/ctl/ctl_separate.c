@@ -133,26 +133,35 @@ static bool has_log_room(const struct separation *s, const struct mir_sub *leg, 
 	return false;
 }
 
-/* The leg then uses a PV that has room for a copy of @sect. */
+static bool holds_any_leg(const struct mir *mir, const struct inventory_pv *pv)
+{
+	for_each_leg(nr, mir_real_legs(mir))
+		if (mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid))
+			return true;
+	return false;
+}
+
+/* The leg then uses a PV that has room for a copy of @sect. That PV may hold the single log. */
 static bool tail_move(const struct separation *s, const struct mir_sub *leg, uint64_t sect)
 {
 	const struct mir_seg *seg = &leg->seg[leg->seg_count - 1];
 	uint64_t extent_sect = s->inventory->survey.extent_bytes / 512;
 	uint64_t len_sect = seg->len_sect / seg->area_count;
-	struct words command = { 3, { "pvmove", "--name", leg->lv_name } };
+	struct words command = { 4, { "pvmove", "--alloc=anywhere", "--name", leg->lv_name } };
 	const struct inventory_pv *from = s->inventory->pvs;
 	char source[PATH_MAX];
 
 	while (strcmp(from->id.pv_uuid, seg->area->pv_uuid) != 0)
 		from = from->next;
 	inventory_device_add(s->inventory, from, &command);
-	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+1", command.word[3],
+	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+1", command.word[4],
 		       (seg->area->off_sect - from->start_sect + len_sect) / extent_sect - 1);
-	command.word[3] = source;
+	command.word[4] = source;
 	INVENTORY_EACH(pv, s->inventory->pvs)
-		if (pv->free_sect > sect && !strcmp(array_of(s, pv), array_of(s, from)))
+		if (pv->free_sect > sect && !strcmp(array_of(s, pv), array_of(s, from)) &&
+		    !holds_any_leg(s->mir, pv))
 			inventory_device_add(s->inventory, pv, &command);
-	return command.count > 4 && command_run(&command);
+	return command.count > 5 && command_run(&command);
 }
 
 bool log_room_step(const struct inventory *inventory, const struct mir *mir)
