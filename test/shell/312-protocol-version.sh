@@ -28,7 +28,8 @@ wait_for 20 "the status of node 1" says 1 'WARNING: n3 speaks protocol 7 to 7, .
 wait_for 20 "the status of node 3" says 3 'WARNING: n[12] speaks protocol 1 to 6, .* update'
 refused 1 'n1: n3 speaks protocol 7 to 7, n1 speaks 1 to 6; update' \
 	lvcreate -y -m1 -L 16M -n x vg
-refused 3 'n3: n[12] speaks protocol 1 to 6, n3 speaks 7 to 7; update' \
+# All nodes refuse, and the command shows one reason.
+refused 3 'n1: n3 speaks protocol 7 to 7, n1 speaks 1 to 6; update' \
 	lvcreate -y -m1 -L 16M -n x vg
 check_gone vg/x
 refused 2 'n3: n[12] speaks protocol 1 to 6, n3 speaks 7 to 7; update' lvchange -asy vg/data
