@@ -37,7 +37,8 @@ refusals() {
 inactive_node() {
 	on 2 vgchange -an vg
 	check_inactive vg/snap 2
-	check_refusal 2 'snapshot|shared mode' pvmove -n snap /dev/ubda
+	on 2 pvmove -i1 -n snap /dev/ubda
+	get_lv 1 vg/snap devices | fails has ubda
 	check_refusal 2 'remove the snapshots' vgremove -y vg
 	check_refusal 2 'on another node' lvconvert --merge vg/snap
 	on 2 'lvcreate -s -l1 -n idle vg/data && lvremove -y vg/idle'
