@@ -312,10 +312,13 @@ static void target_presuspend(struct dm_target *ti)
 	suspend_set(target, dm_noflush_suspending(ti) ? SUSPEND_NOFLUSH : SUSPEND_FLUSH);
 }
 
-/* I/O continues. The log stays presuspended, so resync waits for the next suspend and resume. */
+/* I/O continues. The log stays presuspended, so resync waits until clvmd suspends and resumes. */
 static void target_presuspend_undo(struct dm_target *ti)
 {
-	suspend_set(ti->private, SUSPEND_NONE);
+	struct target *target = ti->private;
+
+	suspend_set(target, SUSPEND_INTERRUPTED);
+	queue_work(target->wq, &target->event_work);
 }
 
 static void target_postsuspend(struct dm_target *ti)

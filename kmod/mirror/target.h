@@ -127,6 +127,7 @@ enum verdict {
 
 enum suspend_kind {
 	SUSPEND_NONE,
+	SUSPEND_INTERRUPTED,
 	SUSPEND_FLUSH,
 	SUSPEND_NOFLUSH,
 };

@@ -181,6 +181,8 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 	if (cmk_has_leg_states(target->log))
 		seq_printf(out, " state=%s", state_name(&target->log->states, BIT(leg_nr)));
 	seq_printf(out, " copy_buffers=%d", READ_ONCE(target->copies_buffers));
+	if (target->suspend == SUSPEND_INTERRUPTED)
+		seq_puts(out, " needs_resume=1");
 	seq_printf(out, " reads=%llu timed_reads=%llu timed_ns=%llu", stats.reads,
 		   stats.timed_reads, stats.timed_ns);
 	if (cmk_latency_is_recent(&leg->latency))

@@ -55,6 +55,8 @@ static void word_parse(const char *key, const char *value, struct target_status 
 		leg->is_slow = number;
 	else if (!strcmp(key, "balanced"))
 		status->is_balancing = number;
+	else if (!strcmp(key, "needs_resume"))
+		status->needs_resume = number;
 	else if (!strcmp(key, "bad") && *end == '+' && leg->bad_count < TARGET_BAD_RANGES)
 		leg->bad[leg->bad_count++] =
 			(struct target_range){ number, strtoull(end + 1, NULL, 10) };

@@ -32,6 +32,7 @@ struct target_leg {
 
 struct target_status {
 	bool is_balancing;
+	bool needs_resume;	/* a suspend was interrupted, which stops the resync */
 	bool can_copy_buffers, copies_buffers;
 	uint32_t unreadable_legs;	/* the current ones, if none can serve the resync */
 	uint64_t unreadable_sect;

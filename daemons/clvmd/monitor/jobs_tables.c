@@ -115,10 +115,11 @@ int job_errors(struct job_run *run)
 
 		if (!lv->errors.asked)
 			continue;
-		job_tell(lv->dm_uuid,
-			 (struct fact){ .type = FACT_ERRORS, .errors = errors_read(lv) });
 		targets = targets ?: target_index_read();
 		target_status_find(targets, dev, &status);
+		job_tell(lv->dm_uuid, (struct fact){
+			.type = FACT_ERRORS,
+			.errors = status.needs_resume ? ERRORS_SUSPEND : errors_read(lv) });
 		unreadable_raise(lv, &status);
 	}
 	return 0;

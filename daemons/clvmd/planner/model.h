@@ -105,7 +105,7 @@ struct lv_listing {
 	uint64_t verified;		/* a hash of what was last compared with its tables */
 };
 
-enum table_errors { ERRORS_NONE, ERRORS_READ, ERRORS_BAD_SECTORS, ERRORS_WRITE };
+enum table_errors { ERRORS_NONE, ERRORS_READ, ERRORS_BAD_SECTORS, ERRORS_WRITE, ERRORS_SUSPEND };
 enum move_verdict { MOVE_WAIT, MOVE_FINISH, MOVE_ABORT };
 
 /* Of what can be wanted again although it has succeeded. */
