@@ -33,10 +33,11 @@ on 2 ss -Hnt state established dport "$(value 1 1 port)" | grep -F 10.79.0.1
 on 2 ip neigh del "${RIG_NET}1" dev vec0
 
 echo "corosync dies on the server's node"
+fails at 1 has_exited
 died=$SECONDS
 on 1 pkill -KILL -x corosync
 logged 1 'no connection to corosync'
-wait_for 20 "the exit of csnapd" at 1 is_gone
+wait_for 20 "the exit of csnapd" at 1 has_exited
 crash 1
 probe_start 2 1
 bg_wait probe1 90

@@ -103,6 +103,8 @@ unchanged_for_stock() {
 }
 
 is_gone() { ! pgrep -x csnapd > /dev/null; }
+# Without dlm_controld the kernel never closes a lockspace, so an empty process remains.
+has_exited() { ! grep -qs . "/proc/$(cat /run/csnapd.pid)/cmdline"; }
 signal() { kill "-$1" "$(cat /run/csnapd.pid)"; }
 
 "$@"
