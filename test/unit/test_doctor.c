@@ -470,6 +470,8 @@ static void test_machine(void)
 	finds("-boot", "Pacemaker runs");
 	EDIT(UNITS, "cmirrord.service\nActiveState=", "cmirrord.service\nActiveState=in");
 	finds("?boot", "started by hand");
+	EDIT(UNITS, "Id=", "Id=dlm.service\nActiveState=failed\nUnitFileState=enabled\n\nId=");
+	finds("?boot", "dlm.service has failed");
 }
 
 static void test_mirrors(void)

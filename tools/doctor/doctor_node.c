@@ -217,6 +217,11 @@ void check_boot(struct judge *j)
 	    !strcmp(object_get(unit, "ActiveState"), "inactive"))
 		judge_warning(j, "cmirrord was started by hand: it will not be restarted after a "
 			      "crash\nkill it, then systemctl start cmirrord");
+	unit = fact_find(j->facts, SOURCE_UNITS, "Id", "dlm.service");
+	if (unit && judge_process(j, "dlm_controld") &&
+	    !strcmp(object_get(unit, "ActiveState"), "failed"))
+		judge_warning(j, "dlm.service has failed, so systemd no longer manages "
+			      "dlm_controld\nreboot this node when you can");
 	if (judge_process(j, "pacemakerd")) {
 		judge_skip(j, "Pacemaker runs, and may be what starts the daemons");
 		return;
