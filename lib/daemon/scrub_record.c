@@ -136,14 +136,16 @@ void scrub_request_set(struct scrub_record *record, enum scrub_action action, bo
 							  is_manual, now_s, source_id };
 }
 
-void scrub_unreadable_note(struct scrub_record *record, uint64_t count_sect, uint64_t now_s)
+void scrub_unreadable_note(struct scrub_record *record, uint64_t first_sect, uint64_t now_s)
 {
 	struct scrub_state *state = &record->state;
+	bool has_passed = scrub_pending(record) && state->started_id == record->request.id &&
+			  first_sect < state->done_sect;
 
-	if (state->last.unreadable_sect || state->found.unreadable_sect)
+	if (state->found.unreadable_sect || (state->last.unreadable_sect && !has_passed))
 		return;
-	state->last.unreadable_sect = count_sect;
-	state->started_id = state->nodeid = 0;	/* a running scrub may have passed them */
+	state->last.unreadable_sect = MAX(state->last.unreadable_sect, 1);
+	state->started_id = state->nodeid = 0;	/* a running scrub starts again */
 	if (state->serial)	/* 0 says that no scrub has begun */
 		state->serial += 2;
 	if (!scrub_pending(record))

@@ -81,7 +81,7 @@ uint32_t scrub_source_id(const char *leg_uuid);
 void scrub_request_set(struct scrub_record *record, enum scrub_action action, bool is_manual,
 		       uint64_t source_id, uint64_t now_s);
 /* For bad sectors that other reads have met: raises the alarm, and queues a scrub to end it. */
-void scrub_unreadable_note(struct scrub_record *record, uint64_t count_sect, uint64_t now_s);
+void scrub_unreadable_note(struct scrub_record *record, uint64_t first_sect, uint64_t now_s);
 
 /* Until the first scrub has counted them, all sectors may differ. */
 void scrub_unwritten_init(struct scrub_state *state, uint64_t size_sect, uint64_t region_sect);

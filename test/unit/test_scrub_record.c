@@ -144,18 +144,21 @@ static void test_unreadable_note(void)
 {
 	struct scrub_record record = { 0 }, replica = { 0 };
 
-	scrub_unreadable_note(&record, 1, NOW_S);
+	scrub_unreadable_note(&record, 300, NOW_S);
 	IS_INT(scrub_record_merge(&replica, &record), true, "a failed rewrite reaches all nodes");
 	IS_STR(text_of(&replica), "unreadable (1 unreadable sector); check waiting at 0%",
 	       "with an alarm and a request");
 	scrub_with_legs(&record, 2, 1);
-	scrub_unreadable_note(&record, 1, NOW_S);
+	scrub_unreadable_note(&record, 300, NOW_S);
 	scrub_with_legs(&record, 2, 1);
 	IS_INT(record.state.done_sect, 256, "further reads of it do not restart that scrub");
 	record.state.last.unreadable_sect = 0;
-	scrub_unreadable_note(&record, 1, NOW_S);
+	scrub_unreadable_note(&record, 300, NOW_S);
 	scrub_with_legs(&record, 2, 1);
 	IS_INT(record.state.done_sect, 128, "one that began before the damage starts again");
+	scrub_unreadable_note(&record, 127, NOW_S);
+	scrub_with_legs(&record, 2, 1);
+	IS_INT(record.state.done_sect, 128, "so does one that has passed new damage in an alarm");
 }
 
 static bool excuses_after(struct scrub_record *record, uint64_t unused_sect)

@@ -12,6 +12,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -316,13 +317,13 @@ static bool is_readable(const struct bad_range *bad, uint32_t nr, struct target_
 	return !r;
 }
 
-static void scrub_queue(const struct work *w, uint64_t count_sect)
+static void scrub_queue(const struct work *w, uint64_t first_sect)
 {
 	struct scrub_record record = scrub_store_read(w->dm_uuid);
 	struct cm_errmsg err;
 
 	(void)!scrub_exchange(w->dm_uuid, &record, &err);	/* an old replica would lose */
-	scrub_unreadable_note(&record, count_sect, (uint64_t)time(NULL));
+	scrub_unreadable_note(&record, first_sect, (uint64_t)time(NULL));
 	if (scrub_exchange(w->dm_uuid, &record, &err))
 		work_say("log %s/%s: cannot queue a scrub: %s", w->vg, w->lv, err.text);
 }
@@ -333,22 +334,29 @@ static void scrub_queue(const struct work *w, uint64_t count_sect)
  */
 static void failures_report(const struct bad_range *bad, const struct target_status *before)
 {
-	uint32_t failed = 0, forgotten = 0;
+	uint64_t forgotten_sect = UINT64_MAX;
 	struct target_status now;
+	uint32_t failed = 0;
 
 	target_status_by_uuid(bad->w->dm_uuid, &now);
 	for_each_leg(nr, bad->live->legs.set.images) {
-		for (uint32_t i = 0; i < before->leg[nr].bad_count; i++)
-			if (!is_pending(&now.leg[nr], before->leg[nr].bad[i]) &&
-			    !is_readable(bad, nr, before->leg[nr].bad[i]))
+		const struct target_leg *leg = &before->leg[nr];
+		uint64_t first_sect = UINT64_MAX;
+
+		for (uint32_t i = 0; i < leg->bad_count; i++) {
+			first_sect = MIN(first_sect, leg->bad[i].start_sect);
+			if (!is_pending(&now.leg[nr], leg->bad[i]) &&
+			    !is_readable(bad, nr, leg->bad[i]))
 				failed |= leg_bit(nr);
-		forgotten += before->leg[nr].bad_count == TARGET_BAD_RANGES ||
-			     (failed & leg_bit(nr) && !leg_io_read(bad->live->leg[nr]));
+		}
+		if (leg->bad_count == TARGET_BAD_RANGES ||
+		    (failed & leg_bit(nr) && !leg_io_read(bad->live->leg[nr])))
+			forgotten_sect = MIN(forgotten_sect, first_sect);
 	}
 	if (legs_current(bad->live) & bad->live->legs.set.images & ~failed)
 		legs_report_failed(bad->live, failed);
-	if (forgotten)
-		scrub_queue(bad->w, forgotten);
+	if (forgotten_sect != UINT64_MAX)
+		scrub_queue(bad->w, forgotten_sect);
 }
 
 static int rewrite_prepare(struct work *w, struct cm_errmsg *err)
