@@ -27,13 +27,6 @@ void move_order_tag(const struct mir *mir, char tag[MOVE_ORDER_BYTES])
 				(int)ORDER_ID_LEN, mir->leg[nr].uuid);
 }
 
-static void order_read(const struct dm_config_node *destination, char order[MOVE_ORDER_BYTES])
-{
-	for (const struct dm_config_value *v = mir_src_list(destination, "tags"); v; v = v->next)
-		if (v->type == DM_CFG_STRING && !strncmp(v->v.str, ORDER_TAG, strlen(ORDER_TAG)))
-			(void)snprintf(order, MOVE_ORDER_BYTES, "%s", v->v.str);
-}
-
 /* Replaces *@text, unless the legs that @order names come before the others already. */
 static int named_legs_first(char **text, const char *vg_name, const char *lv_name,
 			    const char *order, struct cm_errmsg *err)
@@ -186,7 +179,7 @@ static int segments_write(struct mir_edit *e, const struct mir_sub *sub, struct 
 	return 0;
 }
 
-/* @order points to a buffer for the tag of move_order_tag(). */
+/* @order points to a buffer for the legs in the tag of move_order_tag(). */
 static int finish(struct mir_edit *e, const void *order)
 {
 	const struct mir *mir = e->mir;
@@ -202,7 +195,8 @@ static int finish(struct mir_edit *e, const void *order)
 		struct dm_config_node *to =
 			mir_edit_child(e->lvs, mir->move->destination_lv, false);
 
-		order_read(to, *(char *const *)order);
+		(void)snprintf(*(char *const *)order, MOVE_ORDER_BYTES, "%s",
+			       mir_src_tag_suffix(to, ORDER_TAG) ?: "");
 		mir_edit_unlink(e, to);
 	}
 	if (mir_real_leg_count(mir) == 1) {

@@ -95,6 +95,14 @@ const struct dm_config_value *mir_src_list(const struct dm_config_node *node, co
 	return v && v->type != DM_CFG_EMPTY_ARRAY ? v : NULL;
 }
 
+const char *mir_src_tag_suffix(const struct dm_config_node *node, const char *prefix)
+{
+	for (const struct dm_config_value *tag = mir_src_list(node, "tags"); tag; tag = tag->next)
+		if (tag->type == DM_CFG_STRING && !strncmp(tag->v.str, prefix, strlen(prefix)))
+			return tag->v.str + strlen(prefix);
+	return NULL;
+}
+
 bool mir_src_has_word(const struct dm_config_node *node, const char *key, const char *word)
 {
 	const struct dm_config_value *v;

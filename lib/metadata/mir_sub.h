@@ -40,6 +40,8 @@ const char *mir_src_join(struct mir_src *src, const char *head, const char *tail
 /* First value of the list @key directly under @node; NULL for none and for the empty list. */
 const struct dm_config_value *mir_src_list(const struct dm_config_node *node, const char *key);
 bool mir_src_has_word(const struct dm_config_node *node, const char *key, const char *word);
+/* What follows @prefix in the first tag of @node that starts with it, or NULL. */
+const char *mir_src_tag_suffix(const struct dm_config_node *node, const char *prefix);
 /* WRITE in status; in a shared VG LVM writes WRITE_LOCKED in flags instead, to keep old versions
  * out. */
 bool mir_src_is_writable(const struct dm_config_node *lv);

@@ -93,16 +93,6 @@ void move_regions(const struct mir *mir, struct bits *regions)
 
 /* ---- reading ---- */
 
-/* What follows MOVE_TAG_FROM, or NULL. */
-static const char *source_list(const struct dm_config_node *lv)
-{
-	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
-		if (tag->type == DM_CFG_STRING &&
-		    !strncmp(tag->v.str, MOVE_TAG_FROM, strlen(MOVE_TAG_FROM)))
-			return tag->v.str + strlen(MOVE_TAG_FROM);
-	return NULL;
-}
-
 /* Pairs the extents of @list with those of @to. Returns whether their numbers agree. */
 static bool ranges_pair(const struct mir_src *src, const char *list, const struct mir_sub *to,
 			struct move *move)
@@ -136,7 +126,7 @@ static bool ranges_pair(const struct mir_src *src, const char *list, const struc
 
 static int destination_read(struct mir_src *src, const char *name, struct move *move)
 {
-	const char *list = source_list(mir_src_lv(src, name));
+	const char *list = mir_src_tag_suffix(mir_src_lv(src, name), MOVE_TAG_FROM);
 	struct mir_sub to;
 	int r = mir_src_sub(src, name, &to);
 

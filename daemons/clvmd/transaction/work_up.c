@@ -224,8 +224,8 @@ static bool names_leg(const struct work *w)
 }
 
 /* Whoever forces a leg also gives up the metadata of the missing PVs. */
-static int check_superseded(const struct work *w, struct metadata_view *view,
-			    struct cm_errmsg *err)
+static int check_missing_pvs(const struct work *w, struct metadata_view *view,
+			     struct cm_errmsg *err)
 {
 	int r;
 
@@ -254,7 +254,7 @@ static int check_unchanged(struct work *w, struct cm_errmsg *err)
 		r = metadata_fork_check(&view, err);
 	up.is_stale = !r && view.newest && view.newest->seqno != up.mir->seqno;
 	if (!r && !up.is_stale)
-		r = check_superseded(w, &view, err);
+		r = check_missing_pvs(w, &view, err);
 	if (!r && !up.is_stale && !up.was_active && *up.mir->vg_lock_args) {
 		r = lv_checkpoint_check(&view, up.mir, err);
 		up.is_stale = r > 0;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/daemon/paths.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <errno.h>
@@ -26,7 +27,6 @@
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
-#include "tools/cmlvm/ops/cmlvm_origin.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"

@@ -25,7 +25,6 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
-#include "tools/cmlvm/ops/cmlvm_origin.h"
 
 #define TIMEOUT_S 60
 #define POLL_MS 500
