@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Changes that are committed as edited metadata archive, back up and discard as stock LVM does.
 # long
-# rig: --nodes 2 --two-node --disks 5
+# rig: --nodes 2 --two-node --disks 5 --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 seqno() { get_lv 1 vg/data vg_seqno; }
@@ -16,6 +16,9 @@ change() { # change EXTENTS COMMAND...: is archived and backed up, and discards 
 	on 1 "$@" -y --config 'devices/issue_discards=1 backup/archive_dir="/tmp/archive"' vg/data
 	got=$(($(discarded) - before))
 	[ "$got" = "$want" ] || die "$*: $got extents are discarded, not $want"
+	# A commit that only records the extents to discard may come first.
+	! on 1 "grep -rlE 'seqno = $((seq + 1))\$' /tmp/archive | xargs grep -q cmirror_discard_" ||
+		seq=$((seq + 1))
 	is_saved "$seq" /tmp/archive || die "$*: seqno $seq is not archived"
 	is_saved "$(seqno)" /etc/lvm/backup/vg || die "$*: no backup"
 }
@@ -38,6 +41,18 @@ change 3 lvconvert -m-1
 change 1 lvconvert --splitmirrors 1 -n copy
 change 2 lvconvert --mirrorlog core
 change 0 lvconvert --mirrorlog disk
+
+echo '== an aborted move discards its destination'
+pv=$(get_lv 1 vg/data_mimage_0 devices)
+on 1 cmirrorctl resync pause vg/data
+on 1 pvmove -b -n data_mimage_0 "${pv%%(*}"
+before=$(discarded)
+on 1 pvmove --abort --config devices/issue_discards=1
+has_discarded() { [ $(($(discarded) - before)) = "$1" ]; }
+wait_for 20 'the discard' has_discarded 2
+on 1 cmirrorctl resync resume vg/data
+wait_sync vg/data
+
 change 3 lvconvert -m0
 on 1 'lvchange -ay vg/copy && cmp -n 1M /tmp/pattern /dev/vg/copy &&
 	cmp -n 1M /tmp/pattern /dev/vg/data'

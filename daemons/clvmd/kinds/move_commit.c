@@ -122,17 +122,13 @@ static int finish_suspended(const struct work *w, struct cm_errmsg *err)
 
 static int abort_check(struct work *w, struct cm_errmsg *err)
 {
-	static char words[3 * CVW_NAME_BYTES], config[2048];
+	static char words[3 * CVW_NAME_BYTES];
 
 	if (!w->mir->move || !w->mir->move->destination_lv)
 		return refuse(w, -EALREADY, "is not being moved", err);
 	(void)snprintf(words, sizeof(words), "lvremove\t%s/%s", w->vg,
 		       w->mir->move->destination_lv);
-	/* Writers would wait for the discard. */
-	(void)snprintf(config, sizeof(config), "%s\ndevices/issue_discards=0",
-		       w->change.config ? w->change.config : "");
 	w->words = words;
-	w->change.config = config;
 	return mirror_commit_ops.check(w, err);
 }
 
