@@ -492,6 +492,19 @@ static bool await_quorum(struct clu_dlm *dlm)
 }
 
 /*
+ * libdlm waits up to 10 s for udev to make this link, and then fails. udev may be busy, or wait for
+ * a device that stays suspended until we have our locks.
+ */
+static void device_link(const char *lockspace)
+{
+	char path[sizeof("/dev/misc/dlm_") + CLU_DLM_NAME_MAX], target[sizeof(path)];
+
+	snprintf(path, sizeof(path), "/dev/misc/dlm_%s", lockspace);
+	snprintf(target, sizeof(target), "../dlm_%s", lockspace);
+	(void)!symlink(target, path);
+}
+
+/*
  * A lockspace outlives its creator; opened by name it is the one of the former process, with its
  * orphans. Creating it joins it to the other nodes: that waits for dlm_controld. Never without
  * quorum, as in a boot before corosync has found the others: dlm_controld cannot merge a join that
@@ -504,6 +517,7 @@ static bool open_lockspace(struct clu_dlm *dlm)
 		return true;
 	if (!await_quorum(dlm))
 		return false;
+	device_link(dlm->lockspace);
 	dlm->ls = dlm_new_lockspace(dlm->lockspace, 0600, 0);
 	if (!dlm->ls)
 		lose(dlm, "the DLM lockspace cannot be created (see the log of dlm_controld)");
