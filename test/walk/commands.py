@@ -194,6 +194,8 @@ async def refresh(step, lv):
 @command(4, on=lambda lv: lv.is_mirror and lv.extents < EXTENTS_MAX)
 async def extend(step, lv):
     extents = lv.extents + 1
+    for copy in lv.snapshots:  # a store that no longer holds the whole origin can fill up
+        copy.may_be_lost |= copy.extents <= extents
     await step.run(f'{step.pick("lvextend", "lvresize")} -l{extents} {lv}')
     step.expect(lv.extents == extents)
 
