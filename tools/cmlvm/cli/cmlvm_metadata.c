@@ -13,6 +13,7 @@
 #include "lib/lvm/archive.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/metadata_flush.h"
+#include "lib/metadata/pvlist.h"
 #include "lib/metadata/shadow_vg.h"
 #include "lib/metadata/transaction.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
@@ -27,6 +28,8 @@
 static struct vg_model *model;
 static bool is_from_cache;	/* so the VG is healthy, and clvmd has checked its devices */
 static bool is_final;		/* read under the lock, and nothing has run since */
+static bool is_unchecked;	/* the open transaction has needed no commit check so far */
+static bool was_partial;	/* at its last commit check */
 static struct worker_client check;
 
 /* ---- reading ---- */
@@ -137,6 +140,19 @@ static int lock_take(const char *vg, const struct opts *opts, struct cm_errmsg *
 	}
 }
 
+static int check_start(const char *vg, const struct opts *opts)
+{
+	worker_client_end(&check);
+	is_unchecked = false;
+	is_final = false;	/* the check can raise the sequence number */
+	if (!commit_check_start(&check, vg, opts)) {
+		worker_client_end(&check);	/* so that metadata_end() flushes */
+		return STOCK_FAILED;
+	}
+	was_partial = model->is_partial;
+	return metadata_model(vg, opts) ? STOCK_OK : STOCK_FAILED;
+}
+
 int metadata_begin(const char *vg, const struct opts *opts)
 {
 	struct cm_errmsg err;
@@ -148,11 +164,9 @@ int metadata_begin(const char *vg, const struct opts *opts)
 		return failure(vg, &err);
 	if (!metadata_model(vg, opts))
 		return STOCK_FAILED;
-	if (is_from_cache && !commit_check_is_alarmed())
-		return STOCK_OK;
-	is_final = false;	/* the check can raise the sequence number */
-	return commit_check_start(&check, vg, opts) && metadata_model(vg, opts) ? STOCK_OK :
-										  STOCK_FAILED;
+	was_partial = false;
+	is_unchecked = is_from_cache && !commit_check_is_alarmed();
+	return is_unchecked ? STOCK_OK : check_start(vg, opts);
 }
 
 int metadata_run(const char *vg, const struct args *words, const struct opts *opts)
@@ -160,6 +174,9 @@ int metadata_run(const char *vg, const struct args *words, const struct opts *op
 	int code;
 
 	if (!metadata_model_quietly(vg, opts))
+		return STOCK_FAILED;
+	/* A PV has gone since the transaction began. */
+	if (transaction_is_open() && model->is_partial && !was_partial && check_start(vg, opts))
 		return STOCK_FAILED;
 	transaction_select(vg, model->pvs);
 	if (words->count > TRANSACTION_WORDS_MAX && transaction_is_open() && !model->is_partial)
@@ -213,16 +230,32 @@ int metadata_commit(const char *vg, const char *text, const struct opts *opts)
 	return code;
 }
 
+static bool has_unreadable_pv(void)
+{
+	const struct vgtext_pvs *pvs = model->pvs;
+	uint64_t stamp;
+
+	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++)
+		if (vgtext_pv_is_absent(pv) ||
+		    (!pvlist_is_suspended(pv->path) && vgtext_stamp(pv, &stamp)))
+			return true;
+	return false;
+}
+
 void metadata_end(const char *vg)
 {
 	struct cm_errmsg err;
 
+	/* LVM may have committed without that PV, which the other nodes must learn. */
+	if (is_unchecked && model && has_unreadable_pv() &&
+	    worker_client_start(&check, "commit-check", vg, NULL, &err))
+		worker_client_end(&check);
 	if (transaction_is_open() && !check.channel && model && metadata_flush(model->pvs, &err))
 		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
 			      vg, err.text);
 	worker_client_end(&check);	/* which flushes too */
 	transaction_end();
-	is_final = false;
+	is_final = is_unchecked = false;
 }
 
 int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, const void *ctx)

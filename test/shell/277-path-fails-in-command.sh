@@ -1,0 +1,27 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# A node loses a PV between two commits of one command. All heals when the path returns.
+# long
+# rig: --nodes 2 --two-node --cluster --token 10000 --disks 2 --module all
+. "$RIG_SRC/test/shell/lib/arrays.sh"
+
+arrays_vg a b
+on 1 'lvcreate -qq -y -m1 -L4M -n idle vg && lvchange -an vg/idle'
+# The new log is written between the commits, so only the extents are slow.
+on 1 "printf '%s\n' '0 2048 linear /dev/ubdb $array_offset' \
+	'2048 $((array_sectors - 4096)) delay /dev/ubdb $((array_offset + 2048)) 0 \
+	/dev/ubdb $((array_offset + 2048)) 20000' \
+	'$((array_sectors - 2048)) 2048 zero' | dmsetup load b && dmsetup resume b"
+wait_for 60 'good health' on_all cmirrorctl health
+bg 1 create 'lvcreate -y -m1 -L4M -n data vg || :'
+wait_for 30 'the first commit' on 2 lvs --nolocking vg/data
+array_fail b 1
+bg_wait create 60
+array_restore b 1
+
+has_healed() {
+	[ "$(get_lv 2 vg/idle vg_missing_pv_count)" = 0 ] && on_all cmirrorctl health &&
+		! on 2 lvs -o tags vg | grep cmirror_
+}
+wait_for 60 healing has_healed
+arrays_remove
