@@ -58,13 +58,13 @@ static int layer_discard(struct transaction *t, struct cm_errmsg *err)
 }
 
 /* The LV is no origin, after all or any more. */
-static int origin_end(struct transaction *t, struct cm_errmsg *err)
+static int origin_end(struct transaction *t, bool is_resumed, struct cm_errmsg *err)
 {
 	struct record record;
 	int r;
 
 	work_record_fill(t->w->mir, false, &record);
-	r = origin_lock_to_shared(&record, err);
+	r = origin_lock_to_shared(&record, is_resumed, err);
 	return r ? r : stack_end(t->w->dm_uuid, &t->cookie, err);
 }
 
@@ -247,7 +247,7 @@ static int undo(struct transaction *t, struct cm_errmsg *err)
 		return change.data ? data_ops->undo(t, err) : 0;
 	r = top_read(t->w->dm_uuid, &top, err);
 	if (!r && !top.is_origin)
-		r = origin_end(t, err);
+		r = origin_end(t, false, err);
 	if (!r && change.data)
 		r = data_ops->undo(t, err);
 	if (r || !top.is_origin)
@@ -350,11 +350,11 @@ static int unstacked_finish(struct transaction *t, struct cm_errmsg *err)
 	int r = layer_discard(t, err);
 
 	if (!r && t->w->mir->is_plain)
-		r = origin_end(t, err);
+		r = origin_end(t, true, err);
 	if (!r && change.data)
 		r = data_ops->finish(t, err);
 	if (!r)
-		r = origin_end(t, err);
+		r = origin_end(t, true, err);
 	if (!r && ends)
 		plain_stop(t);
 	return r;

@@ -15,6 +15,7 @@
 
 #define MARKER		".origin_lock"
 #define SWITCH_WAIT_MS	15000U
+#define PEERS_WAIT_MS	60000U	/* they may wait for udev first; less than HOST_TIMEOUT_S */
 #define SWITCH_STEP_MS	20
 
 struct lock {
@@ -185,9 +186,9 @@ int origin_lock_from_shared(const struct record *record, struct cm_errmsg *err)
 	return r || mode == LVMLOCKD_EX ? r : acquire(&lock, cm_clock_ms() + SWITCH_WAIT_MS, err);
 }
 
-int origin_lock_to_shared(const struct record *record, struct cm_errmsg *err)
+int origin_lock_to_shared(const struct record *record, bool is_resumed, struct cm_errmsg *err)
 {
-	uint64_t end_ms = cm_clock_ms() + SWITCH_WAIT_MS;
+	uint64_t end_ms = cm_clock_ms() + (is_resumed ? PEERS_WAIT_MS : SWITCH_WAIT_MS);
 	struct lock lock;
 	int r;
 

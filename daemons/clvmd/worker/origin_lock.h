@@ -24,6 +24,7 @@ bool origin_lock_is_outdated(const struct record *record);
 
 /* In a change. These wait for the other nodes to do the same. An exclusive lock stays as it is. */
 int origin_lock_from_shared(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
-int origin_lock_to_shared(const struct record *record, struct cm_errmsg *err) CM_MUST_CHECK;
+int origin_lock_to_shared(const struct record *record, bool is_resumed,
+			  struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif
