@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/uio.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #define MIRROR		"/dev/mapper/kt"
@@ -151,6 +152,17 @@ static void test_copied_buffers(struct kt *kt)
 	IS_INT(kt_sh(kt, "dmsetup message kt 0 copy_buffers 0"), 0, "copying ends");
 }
 
+/* The kernels on which the target must not offer it; see kmod/compat/block.h. */
+static bool is_nowait_unsafe(void)
+{
+	struct utsname kernel;
+
+	return !uname(&kernel) && strverscmp(kernel.release, "6.12") >= 0 &&
+	       strverscmp(kernel.release, "6.18") < 0 &&
+	       (strverscmp(kernel.release, "6.12.122") < 0 ||
+		strverscmp(kernel.release, "6.13") >= 0);
+}
+
 /* A suspended leg declines REQ_NOWAIT, as one with a full queue does. */
 static void test_nowait(struct kt *kt, bool is_write)
 {
@@ -163,6 +175,11 @@ static void test_nowait(struct kt *kt, bool is_write)
 	if (!pid)
 		_exit((is_write ? pwritev2 : preadv2)(open(MIRROR, O_RDWR | O_DIRECT), &vec, 1,
 						      KT_REGION_BYTES, RWF_NOWAIT) < 0 ? errno : 0);
+	if (is_nowait_unsafe()) {
+		IS_INT(kt_wait(kt, pid, LONG_MS), EOPNOTSUPP, "RWF_NOWAIT is refused");
+		OK(!kt_cover_release(kt, "LEG0") && is_healthy(kt), "and costs no leg");
+		return;
+	}
 	IS_INT(kt_wait(kt, pid, 300), -1, "a %s with RWF_NOWAIT is accepted",
 	       is_write ? "write" : "read");
 	OK(!kt_cover_release(kt, "LEG0") && !kt_wait(kt, pid, LONG_MS), "and succeeds");
