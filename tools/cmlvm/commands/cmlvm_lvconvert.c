@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "lib/daemon/paths.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <errno.h>
@@ -10,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/paths.h"
 #include "lib/edit/log_size.h"
 #include "lib/format/disk.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
