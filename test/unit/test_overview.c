@@ -465,6 +465,16 @@ static void test_survival(void)
 	set_all("vgs.V", "{'plain':[{'names':['raid'], 'sets':[{'needed':1, 'parts':[['A'], ['B']]}"
 		"]}, {'names':['linear'], 'sets':[{'needed':1, 'parts':[['A', 'B']]}]}]}");
 	predicts("@west", "no-copy - - -");
+
+	voting_cluster();
+	set_all("vgs.V", "{'plain':[{'names':['raid'], 'sets':[{'raid':'r', 'first_image':2, "
+		"'needed':1, 'parts':[['A'], ['B']]}]}], 'raid':{'r':'AAAD'}}");
+	predicts("@east", "no-copy -");
+	predicts("@west", "- -");
+	set_all("vgs.V.raid", "{'r':'AAaA'}");
+	predicts("@west", "no-copy -");
+	set_all("vgs.V.raid", "{'r':'aaaa'}");
+	predicts("@west", "- -");
 }
 
 static void test_reported_arrays(void)

@@ -31,7 +31,8 @@ static void value_descend(struct descent down, const struct dm_config_value *val
 }
 
 /* Its list has pairs of a metadata LV and an image. RAID 10 mirrors neighboring images. */
-static void raid_descend(struct descent down, const struct dm_config_node *seg, const char *type)
+static void raid_descend(struct descent down, const char *lv, const struct dm_config_node *seg,
+			 const char *type)
 {
 	size_t width = strncmp(type, "raid10", 6) ? SIZE_MAX : 2;
 	size_t parities = type[4] == '6' ? 2 : 1, count = 0;
@@ -41,8 +42,12 @@ static void raid_descend(struct descent down, const struct dm_config_node *seg, 
 	     v = v->next->next) {
 		json_auto_t *pvs = json_object();
 
-		if (!(count++ % width))
+		if (!(count % width)) {
 			set = doc_append(down.sets, json_object());
+			doc_set_text(set, "raid", lv);
+			doc_set_number(set, "first_image", count);
+		}
+		count++;
 		value_descend(down, v, pvs);
 		value_descend(down, v->next, pvs);
 		doc_append(doc_array(set, "parts"), doc_sorted(pvs));
@@ -63,7 +68,7 @@ static void lv_descend(struct descent down, const struct dm_config_node *lv, jso
 		const char *type = seg->child ? dm_config_find_str(seg->child, "type", "") : "";
 
 		if (!strncmp(type, "raid", 4) && type[4] != '0') {
-			raid_descend(down, seg, type);
+			raid_descend(down, lv->key, seg, type);
 			continue;
 		}
 		for (size_t i = 0; *type && i < CM_ARRAY_COUNT(keys); i++) {

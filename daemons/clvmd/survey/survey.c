@@ -110,6 +110,7 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	doc_share(doc);
 	if (!doc_flag(probes, "is_local"))
 		survey_shared_vgs(doc, probes);
+	survey_raid(doc, &checks);
 	survey_pvs(doc, &checks, probes);
 	survey_settings(doc, &checks);
 	if (is_clustered)

@@ -208,6 +208,23 @@ static void snapshot_add(struct forecast *f, const json_t *source)
 		lv->active_on |= f->cluster.lv[lv->origin].active_on;
 }
 
+/* By dm-raid's letters. In a first resync all are 'a', and mirror images get every write. */
+static bool image_is_complete(const struct forecast *f, const char *vg, const json_t *set,
+			      size_t part)
+{
+	size_t nr = doc_number(set, "first_image") + part;
+
+	DOC_EACH_MEMBER(report, f->merge->reports) {
+		const char *health = doc_text(doc_get(doc_get(doc_get(report, "vgs"), vg), "raid"),
+					      doc_text(set, "raid"));
+
+		if (nr < strlen(health) && health[nr] != 'A')
+			return health[nr] == 'a' && !strchr(health, 'A') &&
+			       doc_number(set, "needed") == 1;
+	}
+	return true;
+}
+
 static void plain_add(struct forecast *f, const char *vg, const json_t *group)
 {
 	const char *vg_name = doc_text(doc_get(f->merge->vgs, vg), "name");
@@ -219,7 +236,8 @@ static void plain_add(struct forecast *f, const char *vg, const json_t *group)
 		set[from_nr].needed = doc_number(from, "needed");
 		ALLOCATE(f, set[from_nr].part, json_array_size(doc_get(from, "parts")));
 		DOC_EACH(pvs, doc_get(from, "parts"))
-			(void)part_add(f, &set[from_nr], pvs);
+			part_add(f, &set[from_nr], pvs)->has_data =
+				image_is_complete(f, vg, from, pvs_nr);
 	}
 	DOC_EACH(name, doc_get(group, "names")) {
 		struct merge_key full = merge_key("%s/%s", vg_name, doc_string(name));

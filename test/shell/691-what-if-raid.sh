@@ -1,0 +1,25 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# what-if knows that an image of LVM's own RAID has failed, also on another node.
+# long
+# packaged kernel
+# rig: --nodes 2 --two-node --cluster --disks 2 --size 48M --token 20000 --module all
+. "$RIG_SRC/test/shell/lib/restore.sh"
+pv=/dev/mapper
+
+continue_without() { on 1 "cmirrorctl what-if $pv/$1 || true" | has "continue: $2 of 1"; }
+
+arrays_vg a b
+on 2 lvcreate -qq -y --type raid1 -m1 --nosync -L4M -n my-raid vg
+wait_for 30 "the LV" continue_without a 1
+array_fail b 2
+on 2 dd if=/dev/zero of=/dev/vg/my-raid bs=4k count=1 oflag=direct status=none
+array_restore b 2
+wait_for 60 "the array" on 1 "cmirrorctl cluster --json | tr -d ' \n' | grep -qv unreachable"
+continue_without a 0
+continue_without b 1
+on 2 lvchange --refresh vg/my-raid
+wait_for 60 "the image" continue_without a 1
+on 2 lvremove -qq -y vg/my-raid
+aux_vgs_remove
+arrays_unmap
