@@ -28,31 +28,15 @@ static bool should_yield(const struct mir *mir, bool is_temporary)
 	return false;
 }
 
-/* clvmd serves only a few requests at a time. */
-static bool all_have_answered(const struct metadata_view *view, struct metadata_peers *peers)
-{
-	struct cm_errmsg ignored;
-
-	if (metadata_peers_ask(view, peers, &ignored))
-		return false;
-	for (const struct commit_voter *v = peers->voter; v < peers->voter + peers->count; v++)
-		if (v->is_member && v->has_clvmd && *v->error)
-			return false;
-	return true;
-}
-
-/* A node that stays silent must not prevent a start after the loss of an array. */
-int site_check(const struct metadata_view *view, const struct mir *mir, bool is_temporary,
-	       struct cm_errmsg *err)
+/* Returns -EAGAIN for a missing answer, since clvmd serves only a few requests at a time. */
+static int peers_ask(const struct metadata_view *view, const struct mir *mir, struct cm_errmsg *err)
 {
 	static struct metadata_peers peers;
-	uint64_t end_ms = cm_clock_ms() + ASK_MS;
+	int r = metadata_peers_ask(view, &peers, err) ? -EAGAIN : 0;
 
-	if (!should_yield(mir, is_temporary))
-		return 0;
-	while (!all_have_answered(view, &peers) && cm_clock_ms() < end_ms)
-		(void)poll(NULL, 0, ASK_STEP_MS);
 	for (const struct commit_voter *v = peers.voter; v < peers.voter + peers.count; v++) {
+		if (v->is_member && v->has_clvmd && *v->error)
+			r = -EAGAIN;
 		if (!v->is_member || !v->sees_more || v->sees_ours)
 			continue;
 		cm_err_set(err, "the storage of %s is split, and %s sees the other part: restore "
@@ -60,5 +44,19 @@ int site_check(const struct metadata_view *view, const struct mir *mir, bool is_
 			   mir->vg_name, v->name, mir->vg_name, mir->lv_name);
 		return -EXDEV;
 	}
-	return 0;
+	return r;
+}
+
+/* A node that stays silent must not prevent a start after the loss of an array. */
+int site_check(const struct metadata_view *view, const struct mir *mir, bool is_temporary,
+	       struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + ASK_MS;
+	int r;
+
+	if (!should_yield(mir, is_temporary))
+		return 0;
+	while ((r = peers_ask(view, mir, err)) == -EAGAIN && cm_clock_ms() < end_ms)
+		(void)poll(NULL, 0, ASK_STEP_MS);
+	return r == -EAGAIN ? 0 : r;
 }
