@@ -349,8 +349,9 @@ static void failures_report(const struct bad_range *bad, const struct target_sta
 			    !is_readable(bad, nr, leg->bad[i]))
 				failed |= leg_bit(nr);
 		}
-		if (leg->bad_count == TARGET_BAD_RANGES ||
-		    (failed & leg_bit(nr) && !leg_io_read(bad->live->leg[nr])))
+		if (leg->bad_count == TARGET_BAD_RANGES)
+			forgotten_sect = 0;	/* the ranges that did not fit can lie anywhere */
+		else if (failed & leg_bit(nr) && !leg_io_read(bad->live->leg[nr]))
 			forgotten_sect = MIN(forgotten_sect, first_sect);
 	}
 	if (legs_current(bad->live) & bad->live->legs.set.images & ~failed)
