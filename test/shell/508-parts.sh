@@ -10,9 +10,8 @@
 mirror data 8M
 wait_sync vg/data
 on 2 lvchange -aln vg/data
-for option in -y --of-a-newer-lvm; do
-	check_refusal 2 'log of vg/data cannot be changed' lvconvert $option -m0 vg/data_mlog
-done
+check_refusal 2 'log of vg/data cannot be changed' lvconvert -y -m0 vg/data_mlog
+check_refusal 2 'vg/data_mlog is a clustered LV' lvconvert --of-a-newer-lvm -m0 vg/data_mlog
 on 2 lvchange -aly vg/data
 for state in "active everywhere" inactive; do
 	[ "$state" != inactive ] || on 1 lvchange -an vg/data

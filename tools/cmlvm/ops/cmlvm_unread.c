@@ -64,6 +64,6 @@ int unread_run(const struct opts *opts)
 	if (!*opts->unknown || !touches_lvs(opts->argv[0], opts) || !names_risk(opts, &lv))
 		return stock_exec(opts->argv);
 	fprintf(stderr, "  %s: not known to cmirror, and %s/%s is a clustered LV; leave the option "
-		"out.\n", opts->unknown, lv.vg, lv.lv);
+		"out.\n", opts->unknown, lv.vg, vg_brackets_drop(lv.lv));
 	return STOCK_INVALID;
 }
