@@ -39,7 +39,7 @@ static const struct work_ops *const workers[] = {
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
 	&work_scrub_record_ops, &work_scrub_digest_ops, &work_scrub_load_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
-	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops,
+	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops, &work_announce_ops,
 	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops, &work_copy_query_ops,
 	&work_pv_identity_ops, &work_accept_pv_ops, &work_flush_ops, &work_finish_ops,
 };

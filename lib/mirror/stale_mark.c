@@ -477,7 +477,8 @@ static void vg_plan(struct planner *p)
 	rollbacks_end(p);
 	pvs_restore(p);
 	/* A rebuild can take hours, in which the PVs with the newer copy may fail. */
-	if (!p->plan->first && p->is_rebuilding && p->in->has_older_copy)
+	if (!p->plan->first && p->in->has_older_copy &&
+	    (p->is_rebuilding || p->in->has_torn_commit))
 		step_add(p, format(p, "vgck\t--updatemetadata\t%s", p->in->vg_name), NULL);
 	pvs_claim(p);
 }

@@ -28,6 +28,7 @@ struct stale_input {
 	const struct vgtext_pvs *pvs;		/* of @text */
 	const struct vgtext_pvs *committed;	/* of the text on the disks */
 	bool has_older_copy;			/* on a visible PV */
+	bool has_torn_commit;			/* that copy has missed only the last commit */
 	bool has_rolled_back_copy;		/* one from before the last checkpoint */
 	bool may_hide;				/* a visible PV may be flagged as missing */
 	bool owns_flags;			/* a command of cmirror may have flagged PVs */

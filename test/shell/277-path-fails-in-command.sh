@@ -24,4 +24,25 @@ has_healed() {
 		! on 2 lvs -o tags vg | grep cmirror_
 }
 wait_for 60 healing has_healed
+
+echo "== during the last commit, which a node that sees no PV must hear of"
+seqno() { on 1 vgs --noheadings -o seqno vg | xargs; }
+writes() { on 1 cat /sys/block/ubdb/stat | awk '{ print $7 }'; }
+# LVM writes the text, a precommit and the commit. A suspend lets the pending write through.
+is_precommitting() {
+	[ "$(writes)" != "$written" ] && on 1 "dmsetup status b | grep -q 'delay [0-9]* [1-9]'"
+}
+on 1 lvremove -qq -y vg
+array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 6000" 1
+wait_for 60 'good health' on_all cmirrorctl health
+for array in a b; do array_fail $array 2; done
+before=$(seqno) written=$(writes)
+bg 1 domain 'cmirrorctl domain vg east /dev/mapper/a || :'
+wait_for 30 'the precommit' is_precommitting
+array_fail b 1
+bg_wait domain 60
+[ "$(seqno)" -gt "$before" ]
+on 2 'head -qn1 /run/cmirror/metadata/*' | has "^$(printf %x "$(seqno)"),"
+for array in a b; do array_restore $array; done
+wait_for 60 'the same metadata on both PVs' check_stock vg
 arrays_remove

@@ -299,6 +299,22 @@ const struct work_ops work_commit_check_ops = {
 	.verb = "commit-check", .prepare = command_prepare, .run = command_run,
 };
 
+static int announce_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct vg_devices devices;
+	int r = command_scan(w->vg, (char *)w->words, &devices, err);
+
+	if (r || !command_view.newest)
+		return r;
+	work_flush_view(&command_view);
+	metadata_peers_announce(&command_view, 0);
+	return 0;
+}
+
+const struct work_ops work_announce_ops = {
+	.verb = "commit-announce", .prepare = announce_prepare,
+};
+
 /* The cache reads every PV, even one that the command's options hide because it hangs. */
 static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 {

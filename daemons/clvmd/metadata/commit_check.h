@@ -29,4 +29,7 @@ extern const struct work_ops work_checkpoint_ops;
 extern const struct work_ops work_commit_check_ops, work_force_metadata_ops, work_lv_devices_ops;
 extern const struct work_ops work_rollback_ops, work_unlocked_rollback_ops;
 
+/* For a PV that has gone during a transaction that needed no check. */
+extern const struct work_ops work_announce_ops;
+
 #endif

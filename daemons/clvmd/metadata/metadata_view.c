@@ -51,6 +51,19 @@ static void view_evaluate(struct metadata_view *view)
 	vgtext_pvs_free(listed);
 }
 
+bool metadata_view_has_torn_commit(const struct metadata_view *view)
+{
+	if (!view->has_older || view->lacks_pv || view->has_other_pvs || view->fork ||
+	    strstr(view->newest->text, "\"MISSING\"") || metadata_view_rolled_back(view, false))
+		return false;
+	/* A still older copy may be the only sign of a restore, which an absent node can judge. */
+	for (uint32_t i = 0; i < view->copies.count; i++)
+		if (view->copies.copy[i].text &&
+		    view->copies.copy[i].seqno + 1 < view->newest->seqno)
+			return false;
+	return true;
+}
+
 bool metadata_view_is_rolled_back(const struct metadata_view *view,
 				  const struct metadata_copy *copy)
 {

@@ -64,4 +64,7 @@ int metadata_view_open_known(struct metadata_view *view, const char *vg,
 /* Notes that a restore of all PVs has undone checkpoint @seqno, or 0. Returns the highest one. */
 uint64_t metadata_view_undone(const struct metadata_view *view, uint64_t seqno);
 
+/* Has the last commit missed a PV, without a flag or a mark that would lead to another commit? */
+bool metadata_view_has_torn_commit(const struct metadata_view *view);
+
 #endif

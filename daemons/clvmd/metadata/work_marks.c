@@ -72,6 +72,7 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 		r = stale_plan_make(&(struct stale_input){
 			.vg_name = w->vg, .text = text, .pvs = w->pvs, .committed = committed,
 			.has_older_copy = survey.has_older,
+			.has_torn_commit = metadata_view_has_torn_commit(&view),
 			.has_rolled_back_copy = metadata_view_rolled_back(&view, false),
 			.rollback = may_be_old ? losses_read : NULL, .short_legs = short_lun_legs,
 			/* The hidden PV must not be the only one with the newest metadata. */

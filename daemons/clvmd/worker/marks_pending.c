@@ -94,6 +94,11 @@ void marks_notice_inactive(const struct mir *mir)
 		pending_add(mir->vg_name);
 }
 
+void marks_notice_torn_commit(const char *vg)
+{
+	pending_add(vg);
+}
+
 static const char *rollback_note_path(const char *vg)
 {
 	static char path[PATH_MAX];

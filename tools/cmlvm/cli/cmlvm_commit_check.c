@@ -36,6 +36,11 @@ void commit_check_note_lookup(const char *vg)
 		args_add(&known_vgs, vg);
 }
 
+void commit_check_forget_failure(void)
+{
+	has_failed_lookup = false;
+}
+
 static char *check_arg_build(const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
@@ -151,16 +156,26 @@ void commit_check_rollback(const char *vg, const struct opts *opts)
 	free(arg);
 }
 
-void commit_check_unlocked_rollback(const char *vg, const struct opts *opts)
+static void worker_run(const char *verb, const char *vg, const struct opts *opts)
 {
 	char *arg = check_arg_build(opts);
 	struct worker_client worker;
 	struct cm_errmsg err;
 
-	if (worker_client_start(&worker, "unlocked-rollback", vg, arg, &err))
+	if (worker_client_start(&worker, verb, vg, arg, &err))
 		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
 	worker_client_end(&worker);
 	free(arg);
+}
+
+void commit_check_unlocked_rollback(const char *vg, const struct opts *opts)
+{
+	worker_run("unlocked-rollback", vg, opts);
+}
+
+void commit_announce(const char *vg, const struct opts *opts)
+{
+	worker_run("commit-announce", vg, opts);
 }
 
 void commit_check_forced_lock_type(const struct opts *opts)

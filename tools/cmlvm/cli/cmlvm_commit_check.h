@@ -27,6 +27,8 @@ bool commit_check_is_alarmed(void);
  * a change or an activation in any other shared VG.
  */
 void commit_check_note_lookup(const char *vg);
+/* For a lookup on which the command does not depend. */
+void commit_check_forget_failure(void);
 /*
  * The check itself, for a caller that holds the VG lock. Returns false after a message. Call
  * worker_client_end() in any case, before releasing the lock.
@@ -39,5 +41,11 @@ void commit_check_rollback(const char *vg, const struct opts *opts);
 void commit_check_unlocked_rollback(const char *vg, const struct opts *opts);
 /* Calls that if this vgchange forces a lock type. */
 void commit_check_forced_lock_type(const struct opts *opts);
+
+/*
+ * Flushes the newest metadata and tells all nodes of it. They take that version for the latest, so
+ * the caller must have seen all PVs agree since it took the VG lock.
+ */
+void commit_announce(const char *vg, const struct opts *opts);
 
 #endif

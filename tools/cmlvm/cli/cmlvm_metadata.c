@@ -142,6 +142,8 @@ static int lock_take(const char *vg, const struct opts *opts, struct cm_errmsg *
 
 static int check_start(const char *vg, const struct opts *opts)
 {
+	if (is_unchecked)	/* the check covers only later commits */
+		commit_announce(vg, opts);
 	worker_client_end(&check);
 	is_unchecked = false;
 	is_final = false;	/* the check can raise the sequence number */
@@ -169,6 +171,18 @@ int metadata_begin(const char *vg, const struct opts *opts)
 	return is_unchecked ? STOCK_OK : check_start(vg, opts);
 }
 
+static bool has_unreadable_pv(void)
+{
+	const struct vgtext_pvs *pvs = model->pvs;
+	uint64_t stamp;
+
+	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++)
+		if (vgtext_pv_is_absent(pv) ||
+		    (!pvlist_is_suspended(pv->path) && vgtext_stamp(pv, &stamp)))
+			return true;
+	return false;
+}
+
 int metadata_run(const char *vg, const struct args *words, const struct opts *opts)
 {
 	int code;
@@ -184,6 +198,9 @@ int metadata_run(const char *vg, const struct args *words, const struct opts *op
 	else
 		code = stock_run_by(transaction_exec, words);
 	shadow_vg_close();
+	/* LVM may have committed without that PV, which the other nodes must learn. */
+	if (is_unchecked && has_unreadable_pv())
+		commit_announce(vg, opts);
 	is_final = false;
 	return code;
 }
@@ -230,26 +247,10 @@ int metadata_commit(const char *vg, const char *text, const struct opts *opts)
 	return code;
 }
 
-static bool has_unreadable_pv(void)
-{
-	const struct vgtext_pvs *pvs = model->pvs;
-	uint64_t stamp;
-
-	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++)
-		if (vgtext_pv_is_absent(pv) ||
-		    (!pvlist_is_suspended(pv->path) && vgtext_stamp(pv, &stamp)))
-			return true;
-	return false;
-}
-
 void metadata_end(const char *vg)
 {
 	struct cm_errmsg err;
 
-	/* LVM may have committed without that PV, which the other nodes must learn. */
-	if (is_unchecked && model && has_unreadable_pv() &&
-	    worker_client_start(&check, "commit-check", vg, NULL, &err))
-		worker_client_end(&check);
 	if (transaction_is_open() && !check.channel && model && metadata_flush(model->pvs, &err))
 		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
 			      vg, err.text);
