@@ -15,6 +15,7 @@
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/redundancy.h"
+#include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_former_pv.h"
@@ -23,6 +24,7 @@
 struct replacement {
 	const char *vg;
 	struct words old, new;
+	json_t *old_uuids;		/* a PV that fails loses its device name and array */
 	const struct call *call;
 	struct inventory inventory;
 	unsigned int failures;		/* that have been printed */
@@ -57,7 +59,10 @@ static int vg_read(struct replacement *job)
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		bool is_named = words_name(&job->new, pv) && !pv->id.is_missing;
 
-		pv->is_old = !is_named && words_name(&job->old, pv);
+		pv->is_old = !is_named && (words_name(&job->old, pv) ||
+					   doc_get(job->old_uuids, pv->id.pv_uuid));
+		if (pv->is_old && !pv->is_lost)
+			doc_set_add(job->old_uuids, pv->id.pv_uuid);
 		pv->is_new = job->new.count ? is_named : !pv->is_old && !pv->id.is_missing;
 	}
 	return r;
@@ -529,7 +534,16 @@ static int live_replace(struct replacement *job)
 	}
 	if (!r)
 		r = vg_read(job);
-	return r ? r : old_pvs_remove(job, false);
+	if (!r)	/* one may have failed meanwhile */
+		r = old_pvs_remove(job, true) ?: old_pvs_remove(job, false);
+	INVENTORY_EACH(pv, r ? NULL : job->inventory.pvs) {
+		if (!pv->is_old)
+			continue;
+		cm_err_set(job->err, "PV %s (%s) is still in %s; repeat the command",
+			   pv->id.pv_uuid, pv->id.pv_device, job->vg);
+		return -EBUSY;
+	}
+	return r;
 }
 
 /* The new PVs stand for one array, so an LV that is on them gets no second leg there. */
@@ -621,7 +635,10 @@ static int replacement_run(struct replacement *job)
 
 int verb_replace(const struct call *call, struct cm_errmsg *err)
 {
-	struct replacement job = { .vg = call->names[0], .call = call, .err = err };
+	json_auto_t *old_uuids = json_object();
+	struct replacement job = {
+		.vg = call->names[0], .old_uuids = old_uuids, .call = call, .err = err,
+	};
 	int r;
 
 	if (geteuid() || *job.vg == '-' || strchr(job.vg, '/')) {
