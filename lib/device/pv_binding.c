@@ -144,3 +144,12 @@ bool pv_binding_excludes(const char *pv_uuid, dev_t dev)
 		return !lun_id_equal(&binding.lun, &lun);
 	return pv_refusal_read(key, &lun, &refusal);
 }
+
+bool pv_binding_was_on(const char *pv_uuid, dev_t dev)
+{
+	struct pv_binding binding;
+	struct lun_id id;
+
+	return pv_binding_recall(pv_key(pv_uuid), &binding) && lun_id_read(dev, &id) &&
+	       lun_id_equal(&binding.lun, &id);
+}

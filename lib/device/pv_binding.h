@@ -47,6 +47,8 @@ int pv_binding_persist(uint64_t key, uint64_t wwid) CM_MUST_CHECK;
 /* Removes the binding and the refusals of this boot. */
 void pv_binding_forget(uint64_t key);
 
+/* Was the PV last found on the LUN of @dev, whatever label that has now? */
+bool pv_binding_was_on(const char *pv_uuid, dev_t dev);
 /* Is @dev refused for this PV, or is the PV bound to another LUN? */
 bool pv_binding_excludes(const char *pv_uuid, dev_t dev);
 

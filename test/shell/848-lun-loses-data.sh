@@ -125,6 +125,9 @@ case_replace() {
 	on 1 lvchange -aln vg/data
 	array_create b
 	check_refusal 1 'vg/linear.*not mirrored' cmirrorctl replace vg missing $pv/b
+	for command in pvcreate 'vgextend -Zy vg' 'vgcreate other'; do
+		check_refusal 1 'vg/linear was on this LUN' "$command $pv/b"
+	done
 	on 2 lvremove -qq -y vg/linear
 	on 1 "cmirrorctl replace vg missing $pv/b && lvchange -aly vg/data"
 	check_legs vg/data
@@ -145,7 +148,23 @@ case_replace() {
 	aux_vgs_remove
 }
 
-for name in ${CM_CASES:-restore snapshot short replace}; do
+case_lost_in_move() {
+	arrays_vg a b
+	data_create
+	array_create c
+	on 1 vgextend -qq --pvmetadatacopies 0 vg $pv/c
+	array_target c "delay /dev/ubdc $array_offset 0 /dev/ubdc $array_offset 5000"
+	bg 1 replace "! cmirrorctl replace vg $pv/a $pv/c || vgs -o pv_count vg | grep -w 2"
+	wait_for 60 "the move" has_tag data move
+	array_fail a
+	array_restore c
+	bg_wait replace 120
+	on 1 cmirrorctl replace vg missing $pv/c
+	check_legs vg/data
+	aux_vgs_remove
+}
+
+for name in ${CM_CASES:-restore snapshot short replace lost_in_move}; do
 	echo "== $name"
 	"case_$name"
 done

@@ -69,6 +69,7 @@ static const struct refusal {
 	{ DO_PVCK, S(IN_USE), S(EXCLUSIVE_HERE), "rewrite" },
 	{ DO_PVCREATE, S(IN_USE), 0, "overwrite" },
 	{ DO_PVREMOVE, S(IN_USE), 0, "remove a PV" },
+	{ DO_REUSE_LUN, S(IN_USE), 0, "was on this LUN" },
 	{ DO_VGCFGRESTORE, S(LIVE), S(EXCLUSIVE_HERE), "keep writing" },
 	{ DO_VGCHANGE, S(IN_USE), 0, "lock type" },
 	{ DO_VGIMPORTCLONE, S(IN_USE), 0, "import a PV" },

@@ -38,21 +38,11 @@ static int writes_end(struct call call, const struct inventory_pv *pv, struct cm
 	return verb_leg_offline(&call, err);
 }
 
-/* An idle node has no table that would show it. */
-static bool pv_is_bound_to(const struct inventory_pv *pv, dev_t lun)
-{
-	struct pv_binding binding;
-	struct lun_id id;
-
-	return pv_binding_recall(pv_key(pv->id.pv_uuid), &binding) && lun_id_read(lun, &id) &&
-	       lun_id_equal(&binding.lun, &id);
-}
-
 static bool pv_was_on(const struct inventory *inventory, const struct inventory_pv *pv, dev_t lun)
 {
 	struct dmdev_info info;
 
-	if (pv_is_bound_to(pv, lun))
+	if (pv_binding_was_on(pv->id.pv_uuid, lun))	/* an idle node has no table of it */
 		return true;
 	INVENTORY_EACH(mirror, inventory->mirrors)
 		for (uint32_t i = 0; i < mir_sub_count(mirror->mir); i++)

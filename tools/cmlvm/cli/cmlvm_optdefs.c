@@ -271,6 +271,17 @@ static const struct opt_def opt_defs_vgcreate[] = {
 	{ NULL, 0, false },
 };
 
+static const struct opt_def opt_defs_vgextend[] = {
+	OPT_DEFS_COMMON,
+	{ "dataalignment", 0, true },	{ "dataalignmentoffset", 0, true },
+	{ "force", 'f', false },	{ "labelsector", 0, true },
+	{ "metadatacopies", 0, true },	{ "metadataignore", 0, true },
+	{ "metadatasize", 0, true },	{ "metadatatype", 'M', true },
+	{ "pvmetadatacopies", 0, true }, { "restoremissing", 0, false },
+	{ "zero", 'Z', true },
+	{ NULL, 0, false },
+};
+
 static const struct opt_def opt_defs_vgimport[] = {
 	OPT_DEFS_COMMON,
 	{ "all", 'a', false },		{ "force", 'f', false },
@@ -319,7 +330,7 @@ const struct opt_def *opt_defs_of(const char *command)
 		DEFS(lvreduce), DEFS(lvresize), DEFS(lvconvert), DEFS(lvrename), DEFS(vgreduce),
 		DEFS(vgcfgrestore), DEFS(pvchange), DEFS(pvck), DEFS(pvcreate), DEFS(pvmove),
 		DEFS(pvremove), DEFS(vgcreate), DEFS(vgimportclone), DEFS(vgremove), DEFS(vgsplit),
-		DEFS(vgimport), DEFS(vgmknodes),
+		DEFS(vgextend), DEFS(vgimport), DEFS(vgmknodes),
 	};
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)

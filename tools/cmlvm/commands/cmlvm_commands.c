@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_former_pv.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_healing.h"
@@ -52,7 +53,7 @@ static int parsed_run(struct opts *opts)
 	if (opts_has_any(opts, "help longhelp version"))
 		return stock_exec(opts->argv);
 	ask_set_quiet(opts_count(opts, "quiet"));
-	if (partial_activation_is_refused(opts))
+	if (partial_activation_is_refused(opts) || former_pv_refuses(opts))
 		return STOCK_FAILED;
 	healing_yield(opts);
 	/* pvmove asks the guard only about what it leaves to plain LVM. */

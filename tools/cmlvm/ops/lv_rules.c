@@ -154,6 +154,9 @@ static const struct lv_rule {
 	{ DO_PVCK, { NOT(LV_EXCLUSIVE_HERE), LV_IN_USE }, IN_USE("rewrite a PV of", OR_REPLACE) },
 	{ DO_PVCREATE, { LV_IN_USE }, IN_USE("overwrite a PV of", OR_REPLACE) },
 	{ DO_PVREMOVE, { LV_IN_USE }, IN_USE("remove a PV of", OR_REPLACE) },
+	{ DO_REUSE_LUN, { LV_IN_USE },
+	  "{lv} was on this LUN, and a node can still write to it. Deactivate that LV on all nodes "
+	  "first." },
 	{ DO_VGCFGRESTORE, { LV_LIVE, NOT(LV_EXCLUSIVE_HERE) },
 	  "{lv} is active in shared mode, and would keep writing to its present extents: lvchange "
 	  "-an {lv} first." },

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_former_pv.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lib/device/pv_binding.h"
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/lv_check.h"
+
+#define SEGMENT_FIELDS "vg_name,lv_name,pv_uuid,pv_missing,pvseg_start"
+enum { SEG_VG, SEG_LV, SEG_PV, SEG_MISSING, SEG_START, SEG_FIELD_COUNT };
+
+struct search {
+	const struct opts *opts;
+	struct args names;	/* VG/LV */
+};
+
+static bool names_lun_of(const struct opts *opts, const char *pv_uuid)
+{
+	struct stat st;
+
+	/* With its old UUID, the extents still belong to their LVs. */
+	if (!strcmp(opts_value(opts, "uuid") ?: "", pv_uuid))
+		return false;
+	for (size_t i = 0; i < opts->positional_count; i++)
+		if (!stat(opts->positional[i], &st) && S_ISBLK(st.st_mode) &&
+		    pv_binding_was_on(pv_uuid, st.st_rdev))
+			return true;
+	return false;
+}
+
+/* The LV that has the lock. NULL for a part of a mirror, which a lost PV does not get back. */
+static const char *owner_of(char *lv)
+{
+	static const char *const layers[] = {
+		"_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_corig", "_wcorig",
+	};
+
+	if (!*lv || strstr(lv, "_mimage") || strstr(lv, "_mlog"))
+		return NULL;
+	for (size_t i = 0; i < CM_ARRAY_COUNT(layers); i++)
+		if (strstr(lv, layers[i]))
+			*strstr(lv, layers[i]) = '\0';
+	return lv;
+}
+
+static void segment_add(void *ctx, const char *line)
+{
+	char copy[2048], *field[SEG_FIELD_COUNT];
+	struct search *search = ctx;
+	const char *lv;
+
+	(void)snprintf(copy, sizeof(copy), "%s", line);
+	if (!vg_row_split(copy, field, SEG_FIELD_COUNT) || !*field[SEG_MISSING])
+		return;
+	lv = owner_of(vg_brackets_drop(field[SEG_LV]));
+	if (lv && names_lun_of(search->opts, field[SEG_PV]))
+		args_addf(&search->names, "%s/%s", field[SEG_VG], lv);
+}
+
+static bool creates_pvs(const struct opts *opts)
+{
+	const char *command = opts->argv[0];
+
+	return !strcmp(command, "pvcreate") || !strcmp(command, "vgcreate") ||
+	       (!strcmp(command, "vgextend") && !opts_has(opts, "restoremissing"));
+}
+
+bool former_pv_refuses(const struct opts *opts)
+{
+	struct search search = { opts, ARGS_EMPTY };
+	struct vg_lvs lvs = { NULL, 0 };
+	struct opts named = *opts;
+	bool is_refused = false;
+
+	if (!creates_pvs(opts) || access(PV_BINDING_DIR, F_OK))
+		return false;
+	(void)vg_report_pvs(SEGMENT_FIELDS, NULL, opts, segment_add, &search);
+	named.positional = (const char **)search.names.word;
+	named.positional_count = search.names.count;
+	if (search.names.count)
+		(void)vg_lvs_find(&named, &lvs);
+	for (size_t i = 0; i < lvs.count && !is_refused; i++)
+		is_refused = lvs.lv[i].lock == VG_LOCK_DLM &&
+			     lv_refuses(&lvs.lv[i], opts, DO_REUSE_LUN);
+	vg_lvs_free(&lvs);
+	args_free(&search.names);
+	commit_check_forget_failure();	/* these commands also mend what fails a report */
+	stock_close();
+	return is_refused;
+}
