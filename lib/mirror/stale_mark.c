@@ -479,7 +479,8 @@ static void vg_plan(struct planner *p)
 	/* A rebuild can take hours, in which the PVs with the newer copy may fail. */
 	if (!p->plan->first && p->in->has_older_copy &&
 	    (p->is_rebuilding || p->in->has_torn_commit))
-		step_add(p, format(p, "vgck\t--updatemetadata\t%s", p->in->vg_name), NULL);
+		step_add(p, format(p, "vgck\t--updatemetadata\t%s", p->in->vg_name),
+			 format(p, "%s: a PV had older metadata; committed again", p->in->vg_name));
 	pvs_claim(p);
 }
 

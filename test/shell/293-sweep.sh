@@ -54,7 +54,8 @@ wait_for 60 "the end of it" check_swept
 
 echo "a commit that has not reached one disk"
 on 1 dd if=/dev/ubdd of=/tmp/older bs=1M count=1 iflag=direct status=none
-on 1 lvchange --addtag newer vg/data
+# Two commits, because the monitor would make up for one.
+for tag in newer newest; do on 1 lvchange --addtag $tag vg/data; done
 change_held lvextend -l+1 vg/data
 on 1 dd if=/tmp/older of=/dev/ubdd bs=1M oflag=direct status=none
 on 3 lvs --nolocking 2>&1 | has Inconsistent

@@ -312,7 +312,7 @@ static int announce_prepare(struct work *w, struct cm_errmsg *err)
 }
 
 const struct work_ops work_announce_ops = {
-	.verb = "commit-announce", .prepare = announce_prepare,
+	.verb = "commit-announce", .prepare = announce_prepare, .is_recovery = true,
 };
 
 /* The cache reads every PV, even one that the command's options hide because it hangs. */

@@ -56,6 +56,8 @@ bool metadata_view_has_torn_commit(const struct metadata_view *view)
 	if (!view->has_older || view->lacks_pv || view->has_other_pvs || view->fork ||
 	    strstr(view->newest->text, "\"MISSING\"") || metadata_view_rolled_back(view, false))
 		return false;
+	if (view->checkpoint.seqno > view->newest->seqno)	/* all PVs were restored */
+		return false;
 	/* A still older copy may be the only sign of a restore, which an absent node can judge. */
 	for (uint32_t i = 0; i < view->copies.count; i++)
 		if (view->copies.copy[i].text &&
