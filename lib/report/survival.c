@@ -155,6 +155,15 @@ static uint32_t lv_causes(const struct aftermath *after, const struct survival_l
 	return causes;
 }
 
+static uint32_t lost_store_causes(const struct aftermath *after, const struct survival_lv *origin)
+{
+	if (origin->active_on & after->survivors)
+		return 0;
+	if (!origin->is_mirror)	/* plain LVM starts it, and takes it for partial */
+		return CAUSE_BIT(LOST_SNAPSHOT);
+	return after->survivors & after->cluster->refuse_degraded ? CAUSE_BIT(MODE) : 0;
+}
+
 /* An origin gives up a store that is lost, but waits with one that is not. */
 static void snapshots_relate(const struct aftermath *after, struct fate *fate)
 {
@@ -167,10 +176,8 @@ static void snapshots_relate(const struct aftermath *after, struct fate *fate)
 			continue;
 		if (lv->is_merging && (fate[i].own & LOST_CAUSES))
 			fate[lv->origin].own |= CAUSE_BIT(MERGE);
-		/* Plain LVM starts such an origin, and takes it for partial. */
-		if ((fate[i].own & CAUSE_BIT(NO_COPY)) && !cluster->lv[lv->origin].is_mirror &&
-		    !(cluster->lv[lv->origin].active_on & after->survivors))
-			fate[lv->origin].all |= CAUSE_BIT(LOST_SNAPSHOT);
+		if (fate[i].own & CAUSE_BIT(NO_COPY))
+			fate[lv->origin].all |= lost_store_causes(after, &cluster->lv[lv->origin]);
 		fate[lv->origin].all |= fate[lv->origin].own | (fate[i].own & ~LOST_CAUSES);
 	}
 	for (size_t i = 0; i < cluster->lv_count; i++) {

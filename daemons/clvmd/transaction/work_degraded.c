@@ -112,9 +112,9 @@ int degraded_force_resume(struct work *w, struct cm_errmsg *err)
 
 int degraded_check_mode(const struct work *w, const char *missing_lv, struct cm_errmsg *err)
 {
-	bool is_complete = w->mode && !strcmp(w->mode, "complete");
+	bool is_complete = !w->force && w->mode && !strcmp(w->mode, "complete");
 	struct dm_config_tree *tree = NULL;
-	int r = w->mode ? 0 : lvm_config_read(NULL, &tree, err);
+	int r = w->mode || w->force ? 0 : lvm_config_read(NULL, &tree, err);
 
 	if (tree) {
 		is_complete = !strcmp("complete", dm_config_find_str(tree->root,
@@ -162,7 +162,7 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 		return 0;
 	if (!(set->images & ~pin->missing) || !(set->logs & ~pin->missing))
 		return degraded_check_format_1(act, err);
-	r = w->force ? 0 : degraded_check_mode(w, missing_name(act), err);
+	r = degraded_check_mode(w, missing_name(act), err);
 	if (r)
 		return r;
 	witnesses_gather(&pin->table->live, &pin->testimony);
