@@ -125,3 +125,34 @@ bool vg_model_has_stale_leg(const struct vg_model *model)
 			return true;
 	return false;
 }
+
+static bool lv_refers_to(const struct dm_config_node *lv, const char *name)
+{
+	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
+		for (const struct dm_config_node *at = seg->child; at; at = at->sib)
+			if (mir_src_has_word(seg, at->key, name))
+				return true;
+	return false;
+}
+
+static const char *parent_of(const struct vg_model *model, const char *name)
+{
+	const struct dm_config_node *part = vg_model_lv(model, name).node;
+
+	if (!part || mir_src_has_word(part, "status", "VISIBLE"))
+		return NULL;
+	for_each_lv(lv, model)
+		if (lv_refers_to(lv, name))
+			return lv->key;
+	return NULL;
+}
+
+const char *vg_model_owner(const struct vg_model *model, const char *name)
+{
+	const int depth_max = 8;	/* damaged metadata may have a cycle */
+	const char *parent;
+
+	for (int depth = 0; depth < depth_max && (parent = parent_of(model, name)); depth++)
+		name = parent;
+	return name;
+}

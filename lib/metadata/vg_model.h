@@ -39,6 +39,8 @@ const char *vg_model_pv_tags(const struct vg_model *model, const struct vgtext_p
 uint64_t vg_model_pv_free(const struct vg_model *model, const struct vgtext_pv *pv);
 /* The origin of the snapshot @name, or NULL. */
 const char *vg_model_origin(const struct vg_model *model, const char *name);
+/* The visible LV of which @name is a part; @name itself if there is none above it. */
+const char *vg_model_owner(const struct vg_model *model, const char *name);
 /* Calls @fn with the PV's path, or the sub-LV's name, of each area of LV @name. */
 void vg_model_areas(const struct vg_model *model, const char *name,
 		    void (*fn)(void *ctx, const char *below), void *ctx);

@@ -20,6 +20,12 @@ continue_without a 0
 continue_without b 1
 on 2 lvchange --refresh vg/my-raid
 wait_for 60 "the image" continue_without a 1
+
+echo "== the LUN of an image is not reused while it is mapped"
+on 1 dd if=$pv/b of=/tmp/label bs=512 skip=1 count=1 iflag=direct
+on 1 dd if=/dev/zero of=$pv/b bs=512 seek=1 count=1 oflag=direct
+check_refusal 1 'vg/my-raid was on this LUN' pvcreate $pv/b
+on 1 dd if=/tmp/label of=$pv/b bs=512 seek=1 oflag=direct
 on 2 lvremove -qq -y vg/my-raid
 aux_vgs_remove
 arrays_unmap

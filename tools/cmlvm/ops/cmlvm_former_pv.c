@@ -8,6 +8,7 @@
 
 #include "lib/device/pv_binding.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
@@ -16,7 +17,7 @@ enum { SEG_VG, SEG_LV, SEG_PV, SEG_MISSING, SEG_START, SEG_FIELD_COUNT };
 
 struct search {
 	const struct opts *opts;
-	struct args names;	/* VG/LV */
+	struct args parts;	/* pairs of a VG and an LV */
 };
 
 static bool names_lun_of(const struct opts *opts, const char *pv_uuid)
@@ -33,21 +34,6 @@ static bool names_lun_of(const struct opts *opts, const char *pv_uuid)
 	return false;
 }
 
-/* The LV that has the lock. NULL for a part of a mirror, which a lost PV does not get back. */
-static const char *owner_of(char *lv)
-{
-	static const char *const layers[] = {
-		"_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_corig", "_wcorig",
-	};
-
-	if (!*lv || strstr(lv, "_mimage") || strstr(lv, "_mlog"))
-		return NULL;
-	for (size_t i = 0; i < CM_ARRAY_COUNT(layers); i++)
-		if (strstr(lv, layers[i]))
-			*strstr(lv, layers[i]) = '\0';
-	return lv;
-}
-
 static void segment_add(void *ctx, const char *line)
 {
 	char copy[2048], *field[SEG_FIELD_COUNT];
@@ -57,9 +43,29 @@ static void segment_add(void *ctx, const char *line)
 	(void)snprintf(copy, sizeof(copy), "%s", line);
 	if (!vg_row_split(copy, field, SEG_FIELD_COUNT) || !*field[SEG_MISSING])
 		return;
-	lv = owner_of(vg_brackets_drop(field[SEG_LV]));
-	if (lv && names_lun_of(search->opts, field[SEG_PV]))
-		args_addf(&search->names, "%s/%s", field[SEG_VG], lv);
+	lv = vg_brackets_drop(field[SEG_LV]);
+	/* A mirror's failed leg does not return to a LUN with another label. */
+	if (*lv && !strstr(lv, "_mimage") && !strstr(lv, "_mlog") &&
+	    names_lun_of(search->opts, field[SEG_PV]))
+		args_add_all(&search->parts, field[SEG_VG], lv);
+}
+
+static bool part_refuses(const char *vg, const char *part, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model_quietly(vg, opts);
+	char name[2 * VG_NAME_MAX + 2];
+	struct vg_lvs lvs = { NULL, 0 };
+	struct opts named = *opts;
+	bool is_refused;
+
+	(void)snprintf(name, sizeof(name), "%s/%s", vg, model ? vg_model_owner(model, part) : part);
+	named.positional = (const char *[]){ name };
+	named.positional_count = 1;
+	(void)vg_lvs_find(&named, &lvs);
+	is_refused = lvs.count && lvs.lv->lock == VG_LOCK_DLM &&
+		     lv_refuses(lvs.lv, opts, DO_REUSE_LUN);
+	vg_lvs_free(&lvs);
+	return is_refused;
 }
 
 static bool creates_pvs(const struct opts *opts)
@@ -73,22 +79,14 @@ static bool creates_pvs(const struct opts *opts)
 bool former_pv_refuses(const struct opts *opts)
 {
 	struct search search = { opts, ARGS_EMPTY };
-	struct vg_lvs lvs = { NULL, 0 };
-	struct opts named = *opts;
 	bool is_refused = false;
 
 	if (!creates_pvs(opts) || access(PV_BINDING_DIR, F_OK))
 		return false;
 	(void)vg_report_pvs(SEGMENT_FIELDS, NULL, opts, segment_add, &search);
-	named.positional = (const char **)search.names.word;
-	named.positional_count = search.names.count;
-	if (search.names.count)
-		(void)vg_lvs_find(&named, &lvs);
-	for (size_t i = 0; i < lvs.count && !is_refused; i++)
-		is_refused = lvs.lv[i].lock == VG_LOCK_DLM &&
-			     lv_refuses(&lvs.lv[i], opts, DO_REUSE_LUN);
-	vg_lvs_free(&lvs);
-	args_free(&search.names);
+	for (size_t i = 0; i < search.parts.count && !is_refused; i += 2)
+		is_refused = part_refuses(search.parts.word[i], search.parts.word[i + 1], opts);
+	args_free(&search.parts);
 	commit_check_forget_failure();	/* these commands also mend what fails a report */
 	stock_close();
 	return is_refused;
