@@ -872,9 +872,9 @@ int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, 
 	return r;
 }
 
-int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
-		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
-		     struct cm_errmsg *err)
+static int each_matching(const char *text, bool is_prefix, const char *uuid_prefix,
+			 void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+			 struct cm_errmsg *err)
 {
 	struct dm_names *names = list_get();
 	char uuid[DMDEV_UUID_BYTES];
@@ -884,7 +884,8 @@ int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
 		return failed(err, "list", "the device-mapper devices");
 	dmdev_list_hold();
 	for (; names->dev; names = (struct dm_names *)(void *)((char *)names + next)) {
-		if (!strncmp(names->name, name_prefix, strlen(name_prefix)) &&
+		if ((is_prefix ? !strncmp(names->name, text, strlen(text)) :
+				 strstr(names->name, text) != NULL) &&
 		    !uuid_of(names->name, uuid) && !strncmp(uuid, uuid_prefix, strlen(uuid_prefix)))
 			fn(ctx, names->name, uuid);
 		next = names->next;
@@ -893,4 +894,18 @@ int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
 	}
 	dmdev_list_release();
 	return 0;
+}
+
+int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
+		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+		     struct cm_errmsg *err)
+{
+	return each_matching(name_prefix, true, uuid_prefix, fn, ctx, err);
+}
+
+int dmdev_each_containing(const char *name_part, const char *uuid_prefix,
+			  void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+			  struct cm_errmsg *err)
+{
+	return each_matching(name_part, false, uuid_prefix, fn, ctx, err);
 }

@@ -205,7 +205,10 @@ int dmdev_each(const char *uuid_prefix, void (*fn)(void *ctx, const char *name, 
 int dmdev_each_named(const char *name_prefix, const char *uuid_prefix,
 		     void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
-/* In between, dmdev_each_named() reuses one list, and misses newer devices. Calls may nest. */
+int dmdev_each_containing(const char *name_part, const char *uuid_prefix,
+			  void (*fn)(void *ctx, const char *name, const char *uuid), void *ctx,
+			  struct cm_errmsg *err) CM_MUST_CHECK;
+/* In between, the last two reuse one list, and miss newer devices. Calls may nest. */
 void dmdev_list_hold(void);
 void dmdev_list_release(void);
 

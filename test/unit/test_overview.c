@@ -469,10 +469,10 @@ static void test_survival(void)
 	voting_cluster();
 	set_all("vgs.V", "{'plain':[{'names':['raid'], 'sets':[{'raid':'r', 'first_image':2, "
 		"'needed':1, 'parts':[['A'], ['B']]}]}], 'raid':{'r':'AAAD'}}");
-	predicts("@east", "no-copy -");
+	predicts("@east", "stale-leg -");
 	predicts("@west", "- -");
 	set_all("vgs.V.raid", "{'r':'AAaA'}");
-	predicts("@west", "no-copy -");
+	predicts("@west", "stale-leg -");
 	set_all("vgs.V.raid", "{'r':'aaaa'}");
 	predicts("@west", "- -");
 }

@@ -97,6 +97,7 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	const json_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 	char *text;
 	struct checks checks = { INVENTORY_DIR, .end_ms = strtoull(w->words ?: "", &text, 10) };
+	struct checks raid = checks;
 	bool is_clustered = !strcmp(text, " corosync");
 
 	(void)mallopt(M_TOP_PAD, HEAP_STEP_BYTES);
@@ -106,11 +107,12 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	if (is_clustered)
 		survey_daemons_ask(&checks);
 	checks_start(&checks);
+	survey_raid_start(&raid);
 	status_add(doc, &checks, probes);
 	doc_share(doc);
 	if (!doc_flag(probes, "is_local"))
 		survey_shared_vgs(doc, probes);
-	survey_raid(doc, &checks);
+	survey_raid(doc, &raid);
 	survey_pvs(doc, &checks, probes);
 	survey_settings(doc, &checks);
 	if (is_clustered)

@@ -14,13 +14,15 @@ extern const struct work_ops work_survey_ops;
 void survey_pvs_ask(struct checks *checks, const json_t *probes);
 void survey_settings_ask(struct checks *checks, const json_t *probes);
 void survey_daemons_ask(struct checks *checks);
+/* @own has no other check, because libdevmapper is for one thread. */
+void survey_raid_start(struct checks *own);
 
 /* Each adds its part to the report @doc, in this order. */
 void survey_storage(json_t *doc, const json_t *probes);
 /* @report has no life if cmirrord has not answered. Region maps are left out after @end_ms. */
 void survey_volumes(json_t *doc, struct report *report, uint64_t end_ms);
 void survey_shared_vgs(json_t *doc, const json_t *probes);
-void survey_raid(json_t *doc, const struct checks *first);
+void survey_raid(json_t *doc, struct checks *own);
 void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes);
 void survey_settings(json_t *doc, struct checks *checks);
 void survey_daemons(json_t *doc, struct checks *checks);

@@ -2,83 +2,76 @@
 /* survey_raid.c - the state of each image of LVM's own RAID LVs, which only the kernel knows. */
 #include <errno.h>
 #include <libdevmapper.h>
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/device/dmdev.h"
 
-struct lookup {
+#define IMAGE_INFIX "_rimage_"
+
+struct walk {
 	struct dm_pool *mem;
-	const char *dm_name, *health;
+	json_t *vgs;
 };
 
 static void health_read(void *ctx, const char *dm_name, const char *dm_uuid)
 {
-	struct lookup *lookup = ctx;
-	const char *layer = dm_name + strlen(lookup->dm_name);
-	char line[DMDEV_PARAMS_BYTES];
+	char line[DMDEV_PARAMS_BYTES], *vg, *lv, *layer;
 	struct dm_status_raid *status;
+	struct walk *walk = ctx;
 
-	if ((!*layer || !strcmp(layer, "-real")) && dmdev_is_type(dm_uuid, "raid") &&
-	    dmdev_status(dm_uuid, line) && dm_get_status_raid(lookup->mem, line, &status))
-		lookup->health = status->dev_health;
+	if (dmdev_is_type(dm_uuid, "raid") && dmdev_status(dm_uuid, line) &&
+	    dm_get_status_raid(walk->mem, line, &status) &&
+	    dm_split_lvm_name(walk->mem, dm_name, &vg, &lv, &layer))
+		doc_set_text(doc_child(walk->vgs, vg), lv, status->dev_health);
 }
 
-/* @names is JSON: the LVs by VG. The answer has the same form. */
-static int health_check(const char *names, json_t *answer)
+static void parent_add(void *parents, const char *dm_name, const char *dm_uuid)
 {
-	json_auto_t *vgs = json_loads(names, 0, NULL);
-	struct dm_pool *mem = dm_pool_create("raid", 4096);
-	struct cm_errmsg ignored;
-	int r = 0;
+	const char *infix = strstr(dm_name, IMAGE_INFIX);
 
-	if (!mem)
+	(void)dm_uuid;
+	doc_set_add(parents, strndupa(dm_name, (size_t)(infix - dm_name)));
+}
+
+/* Not from the inventory, which may lack an LV that another node already lists. */
+static int health_check(const char *unused, json_t *answer)
+{
+	struct walk walk = { dm_pool_create("raid", 4096), doc_child(answer, "vgs") };
+	json_auto_t *parents = json_object();
+	struct cm_errmsg ignored;
+	int r;
+
+	(void)unused;
+	if (!walk.mem)
 		return -ENOMEM;
 	dmdev_list_hold();
-	DOC_EACH_MEMBER(vg, vgs) {
-		DOC_EACH_MEMBER(lv, vg) {
-			const char *dm_name = dm_build_dm_name(mem, DOC_KEY(vg), DOC_KEY(lv), NULL);
-			struct lookup lookup = { mem, dm_name, NULL };
-
-			if (!dm_name ||
-			    dmdev_each_named(dm_name, "LVM-", health_read, &lookup, &ignored))
-				r = -EIO;
-			doc_set_text(doc_child(answer, DOC_KEY(vg)), DOC_KEY(lv), lookup.health);
-		}
-	}
+	r = dmdev_each_containing(IMAGE_INFIX, "LVM-", parent_add, parents, &ignored);
+	DOC_EACH_MEMBER(parent, parents)
+		r = r ?: dmdev_each_named(DOC_KEY(parent), "LVM-", health_read, &walk, &ignored);
 	dmdev_list_release();
-	dm_pool_destroy(mem);
+	dm_pool_destroy(walk.mem);
 	return r;
 }
 
-static void names_add(json_t *names, const json_t *vg)
+void survey_raid_start(struct checks *own)
 {
-	DOC_EACH(group, doc_get(vg, "plain"))
-		DOC_EACH(set, doc_get(group, "sets"))
-			if (doc_get(set, "raid"))
-				doc_set_add(doc_child(names, doc_text(vg, "name")),
-					    doc_text(set, "raid"));
+	if (access("/sys/module/dm_raid", F_OK))
+		return;
+	checks_add(own, "raid", health_check, NULL);
+	checks_start(own);
 }
 
-/* In a child of its own, because libdevmapper is for one thread. */
-void survey_raid(json_t *doc, const struct checks *first)
+void survey_raid(json_t *doc, struct checks *own)
 {
-	struct checks checks = { first->lock_dir, .end_ms = first->end_ms };
-	json_auto_t *names = json_object();
-	char *text;
+	const json_t *states;
 
-	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs"))
-		names_add(names, vg);
-	if (!json_object_size(names))
+	if (!own->first)
 		return;
-	text = json_dumps(names, DOC_DUMP_FLAGS);
-	checks_add(&checks, "raid", health_check, text);
-	checks_start(&checks);
-	free(text);
-	if (checks_result(&checks, "raid"))
+	if (checks_result(own, "raid"))
 		survey_daemon_failed(doc, "dm-raid", NULL, -ETIMEDOUT);
+	states = doc_get(checks_answer(own, "raid"), "vgs");
 	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs"))
-		doc_set(vg, "raid",
-			json_incref(doc_get(checks_answer(&checks, "raid"), doc_text(vg, "name"))));
+		doc_set(vg, "raid", json_incref(doc_get(states, doc_text(vg, "name"))));
 }

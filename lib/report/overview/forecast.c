@@ -209,8 +209,8 @@ static void snapshot_add(struct forecast *f, const json_t *source)
 }
 
 /* By dm-raid's letters. In a first resync all are 'a', and mirror images get every write. */
-static bool image_is_complete(const struct forecast *f, const char *vg, const json_t *set,
-			      size_t part)
+static bool image_is_current(const struct forecast *f, const char *vg, const json_t *set,
+			     size_t part)
 {
 	size_t nr = doc_number(set, "first_image") + part;
 
@@ -236,8 +236,8 @@ static void plain_add(struct forecast *f, const char *vg, const json_t *group)
 		set[from_nr].needed = doc_number(from, "needed");
 		ALLOCATE(f, set[from_nr].part, json_array_size(doc_get(from, "parts")));
 		DOC_EACH(pvs, doc_get(from, "parts"))
-			part_add(f, &set[from_nr], pvs)->has_data =
-				image_is_complete(f, vg, from, pvs_nr);
+			part_add(f, &set[from_nr], pvs)->is_current =
+				image_is_current(f, vg, from, pvs_nr);
 	}
 	DOC_EACH(name, doc_get(group, "names")) {
 		struct merge_key full = merge_key("%s/%s", vg_name, doc_string(name));
