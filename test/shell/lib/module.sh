@@ -54,8 +54,10 @@ install_module() {
 }
 
 module_make() { # module_make DEST
-	make --no-print-directory -C "$build/kmod" KDIR="$kdir" "${kernel_make[@]}" W=1 \
-		KCFLAGS=-Werror DESTDIR="$1" modulesdir="$node_modules" install &&
+	# Runs side by side share this folder.
+	flock "$build/kmod" make --no-print-directory -C "$build/kmod" KDIR="$kdir" \
+		"${kernel_make[@]}" W=1 KCFLAGS=-Werror DESTDIR="$1" modulesdir="$node_modules" \
+		install &&
 		module_other "$1$node_modules"/*/updates &&
 		depend "$1" "$(ls "$1$node_modules")"
 }
