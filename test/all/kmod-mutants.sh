@@ -7,14 +7,15 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/mutants.XXXXXX")
 trap 'rm -rf "$all_out" "$work"' EXIT
 
-module_build() { # module_build FOLDER
-	make -s -C "$kdir" ARCH=um M="$1" KCFLAGS=-w modules
-}
+module_build() { make -s -C "$kdir" ARCH=um M="$work/kmod" KCFLAGS=-w modules; }
 
-mutant_build() { # mutant_build FOLDER FILE SED
-	cp -a "$work/good" "$1" && sed -i "$3" "$1/$2" || return
-	! cmp -s "$1/$2" "$work/good/$2" || { echo "nothing is changed in $2"; return 1; }
-	module_build "$1"
+# All share one folder, so kbuild compiles only this mutant's file and that of the one before.
+mutant_build() { # mutant_build FILE SED
+	local status=0
+	sed "$2" "$top/kmod/$1" > "$work/kmod/$1" || status=1
+	! cmp -s "$top/kmod/$1" "$work/kmod/$1" || { echo "nothing is changed in $1"; status=1; }
+	[ $status != 0 ] || module_build || status=1
+	cp "$top/kmod/$1" "$work/kmod/$1" && return $status
 }
 
 # died_in TEST: code that writes beside its memory may take the node with it.
@@ -25,9 +26,9 @@ died_in() {
 
 # caught NAME TEST FILE SED: true when TEST fails. Runs in the background: a signal is passed on.
 caught() {
-	local ko=$work/$1 test=$2 run
-	mutant_build "$ko" "$3" "$4" || return
-	export CM_KO=$ko/dm-log-cmirror.ko CM_CLIENT=
+	local test=$2 run
+	mutant_build "$3" "$4" || return
+	export CM_KO=$work/kmod/dm-log-cmirror.ko CM_CLIENT=
 	case $test in
 	test_*) CM_PROGRAMS=$test "$all_shell_run" 402 > "$work/out" 2>&1 & ;;
 	*) CM_CLIENT=module "$all_shell_run" "$test-*" > "$work/out" 2>&1 & ;;
@@ -36,7 +37,6 @@ caught() {
 	trap 'kill -TERM $run && wait $run; exit 143' TERM
 	wait $run
 	cat "$work/out"
-	rm -rf "$ko"
 	grep -q "^not ok .*\b$test" "$work/out" || died_in "$test"
 }
 
@@ -47,10 +47,8 @@ mutant() {
 
 # Copies: kbuild writes beside the sources.
 good_build() {
-	mkdir "$work/good" &&
-		cp -r "$top"/kmod/{Kbuild,*.c,*/} "$top/VERSION" \
-			"$work/good/" &&
-		module_build "$work/good"
+	mkdir "$work/kmod" && cp -r "$top"/kmod/{Kbuild,*.c,*/} "$top/VERSION" "$work/kmod/" &&
+		module_build
 }
 
 kdir=$("$top/scripts/kernel-tree" "${CM_KERNEL:-uml}") && good_build > "$work/log" 2>&1 || {
