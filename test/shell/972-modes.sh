@@ -63,7 +63,7 @@ merge_during() {
 		wait_for 90 "the end of the merge into $1" is_merged "$1"
 	fi
 }
-merge_end() { bg_wait "merge-$1" 90 > /dev/null; }
+merge_end() { bg_wait "merge-$1" 90; }
 
 move_begin() {
 	array_slow d 15000
