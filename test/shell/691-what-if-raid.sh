@@ -7,7 +7,16 @@
 . "$RIG_SRC/test/shell/lib/restore.sh"
 pv=/dev/mapper
 
-continue_without() { on 1 "cmirrorctl what-if $pv/$1 || true" | has "continue: $2 of 1"; }
+is_certain() {
+	on 1 "cmirrorctl what-if $pv/$1 || true" | tee "$RIG_DIR/answer"
+	has continue: "$RIG_DIR/answer" && fails has UNCERTAIN "$RIG_DIR/answer"
+}
+
+# A node that is busy with the failure may report late. The first certain answer counts.
+continue_without() {
+	wait_for 60 "a certain answer" is_certain "$1"
+	has "continue: $2 of 1" "$RIG_DIR/answer"
+}
 
 arrays_vg a b
 on 2 lvcreate -qq -y --type raid1 -m1 --nosync -L4M -n my-raid vg
