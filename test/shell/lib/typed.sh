@@ -73,7 +73,7 @@ typed_only_in_blocks() {
 	! grep -E $'^(    |\t| *```| *~~~)' <<< "$text" || die "$1: a block that is not run"
 	while IFS= read -r span; do
 		[[ $span == *' '* ]] || continue
-		type -P "${span%% *}" > /dev/null || [[ $span =~ ^(cm|clvmd|scripts/|test/) ]] ||
+		type -P -- "${span%% *}" > /dev/null || [[ $span =~ ^(cm|clvmd|scripts/|test/) ]] ||
 			continue
 		[[ $'\n'$commands == *$'\n'"$span"* ]] || die "$1: never run: $span"
 	done < <(grep -oE '`[^`]+`' <<< "$text" | tr -d '`')
