@@ -41,11 +41,18 @@ exec 2> /run/shell.log
 trap '[ $? = 0 ] || tail -n 10 /run/*.log | cut -c -200' EXIT
 cd /run || exit 1
 
+# Not $SECONDS, which follows steps of the wall clock, while the service's timers do not.
+uptime_s() {
+	local whole
+	IFS=. read -r whole _ < /proc/uptime
+	echo "$whole"
+}
+
 # within SECONDS COMMAND...: until it succeeds.
 within() {
-	local end=$((SECONDS + $1))
+	local end=$(($(uptime_s) + $1))
 	until "${@:2}"; do
-		[ $SECONDS -le $end ] || return 1
+		[ "$(uptime_s)" -le $end ] || return 1
 		sleep 0.2
 	done
 }

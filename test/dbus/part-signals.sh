@@ -72,10 +72,10 @@ LegFailed Manager $data vg/data 1 one 100000000"
 
 # Each report differs from the one before, and a client asks for all it can.
 report "$resync; s/life=7/life=8/; s/in_sync_count=1000/in_sync_count=COUNT/"
-before=$(asked ^report) begin=$SECONDS
+before=$(asked ^report) begin=$(uptime_s)
 calls=$(as 65534 "$dest/client" flood 5)
 changes=$(signals | grep -c "Changed $data") reports=$(($(asked ^report) - before))
-most=$((SECONDS - begin + 1))
+most=$(($(uptime_s) - begin + 1))
 ok "$calls calls are answered in $most s" test "$calls" -gt 100
 ok "they cost $reports reports" test $reports -le $most
 ok "and $changes changes are signalled" test "$changes" -ge 2 -a "$changes" -le $most
