@@ -13,7 +13,18 @@
 struct walk {
 	struct dm_pool *mem;
 	json_t *vgs;
+	bool has_unknown;
 };
+
+static bool may_be_raid(const char *dm_uuid)
+{
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct cm_errmsg ignored;
+	uint64_t len_sect;
+	int r = dmdev_table(dm_uuid, type, params, &len_sect, &ignored);
+
+	return r ? r != -ENOENT : !strcmp(type, "raid");
+}
 
 static void health_read(void *ctx, const char *dm_name, const char *dm_uuid)
 {
@@ -21,10 +32,13 @@ static void health_read(void *ctx, const char *dm_name, const char *dm_uuid)
 	struct dm_status_raid *status;
 	struct walk *walk = ctx;
 
-	if (dmdev_is_type(dm_uuid, "raid") && dmdev_status(dm_uuid, line) &&
-	    dm_get_status_raid(walk->mem, line, &status) &&
+	if (!may_be_raid(dm_uuid))
+		return;
+	if (dmdev_status(dm_uuid, line) && dm_get_status_raid(walk->mem, line, &status) &&
 	    dm_split_lvm_name(walk->mem, dm_name, &vg, &lv, &layer))
 		doc_set_text(doc_child(walk->vgs, vg), lv, status->dev_health);
+	else if (may_be_raid(dm_uuid))	/* it may just have been deactivated */
+		walk->has_unknown = true;
 }
 
 static void parent_add(void *parents, const char *dm_name, const char *dm_uuid)
@@ -38,7 +52,7 @@ static void parent_add(void *parents, const char *dm_name, const char *dm_uuid)
 /* Not from the inventory, which may lack an LV that another node already lists. */
 static int health_check(const char *unused, json_t *answer)
 {
-	struct walk walk = { dm_pool_create("raid", 4096), doc_child(answer, "vgs") };
+	struct walk walk = { dm_pool_create("raid", 4096), doc_child(answer, "vgs"), false };
 	json_auto_t *parents = json_object();
 	struct cm_errmsg ignored;
 	int r;
@@ -52,7 +66,7 @@ static int health_check(const char *unused, json_t *answer)
 		r = r ?: dmdev_each_named(DOC_KEY(parent), "LVM-", health_read, &walk, &ignored);
 	dmdev_list_release();
 	dm_pool_destroy(walk.mem);
-	return r;
+	return walk.has_unknown ? -EIO : r;
 }
 
 void survey_raid_start(struct checks *own)
