@@ -112,10 +112,13 @@ int degraded_force_resume(struct work *w, struct cm_errmsg *err)
 
 int degraded_check_mode(const struct work *w, const char *missing_lv, struct cm_errmsg *err)
 {
-	bool is_complete = !w->force && w->mode && !strcmp(w->mode, "complete");
+	bool is_complete = w->mode && !strcmp(w->mode, "complete");
 	struct dm_config_tree *tree = NULL;
-	int r = w->mode || w->force ? 0 : lvm_config_read(NULL, &tree, err);
+	int r;
 
+	if (w->force)
+		return 0;
+	r = w->mode ? 0 : lvm_config_read(NULL, &tree, err);
 	if (tree) {
 		is_complete = !strcmp("complete", dm_config_find_str(tree->root,
 						"activation/activation_mode", "degraded"));
