@@ -15,6 +15,8 @@ is 'none is in the short suite' "$(cut -d' ' -f1 <<< "$plan" | grep -vxFf <(long
 is 'a test that needs a certain client is given no other' \
 	"$(awk '$2 != "default" { print $1 }' <<< "$plan" |
 		grep -vxFf <(CM_CLIENT=mixed ./run -n -l | xargs basename -s .sh))" ''
+is 'a misspelled name among others is refused' "$(./run -n 990 990-wlak)" \
+	'Bail out! no shell test is called 990-wlak'
 
 ring_read
 list_weight=0

@@ -70,7 +70,7 @@ next=${ring[(first + ${#share[@]}) % ${#ring[@]}]}
 declare -A tests_of=()
 while read -r name client; do
 	[ -n "$name" ] || continue
-	# test/shell/run would ignore a misspelled name among others.
+	# Now, and not after the simulator and the other clients.
 	[[ -e $top/test/shell/$name.sh && $client =~ ^(default|mixed|module)$ ]] ||
 		bail_out "test/long/list: unknown test or client: $name $client"
 	tests_of[$client]+=" $name"
