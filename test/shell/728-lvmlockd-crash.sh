@@ -26,3 +26,11 @@ boot 1
 echo "== a healthy lvmlockd keeps its lockspaces"
 on 2 '/usr/local/libexec/cmirror/leave-lockspaces && ls -d /sys/kernel/dlm/lvm_{vg,global}'
 nobody_fenced
+
+echo "== dlm_controld outlives a stop of its unit"
+is_reported() { on 2 'cmirrorctl health --cluster || :' | has 'dlm.service has failed'; }
+fails is_reported
+on 2 'mkdir -p /run/systemd/system/dlm.service.d &&
+	printf "[Service]\nTimeoutStopSec=1\n" > /run/systemd/system/dlm.service.d/short.conf &&
+	systemctl daemon-reload && systemctl stop dlm; systemctl is-failed dlm'
+wait_for 20 'the warning' is_reported

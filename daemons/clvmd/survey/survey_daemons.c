@@ -20,6 +20,8 @@
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"
 #define DLM_RECOVERY_FORMAT	"/sys/kernel/dlm/lvm_%s/recover_status"
+#define DLM_UNIT_CGROUP		"/sys/fs/cgroup/system.slice/dlm.service"
+#define UNIT_LINK_PREFIX	"/run/systemd/units/invocation:"
 #define DLM_RS_DONE		0x40UL	/* fs/dlm/dlm_internal.h */
 
 json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)
@@ -237,6 +239,20 @@ static void restart_report(json_t *doc, const char *name, const char *pidfile)
 			       "%s has been upgraded, and still runs its old version", name);
 }
 
+/*
+ * dlm_controld ignores a stop while it has lockspaces, and then outlives its unit. systemd keeps a
+ * link for each active unit; that of the journal shows that this version does so.
+ */
+static void failed_unit_report(json_t *doc)
+{
+	struct stat st;
+
+	if (!lstat(UNIT_LINK_PREFIX "systemd-journald.service", &st) &&
+	    lstat(UNIT_LINK_PREFIX "dlm.service", &st) && !access(DLM_UNIT_CGROUP, F_OK))
+		survey_finding(doc, FINDING_RESTART_PENDING, NULL,
+			       "dlm.service has failed, so systemd no longer manages dlm_controld");
+}
+
 void survey_daemons(json_t *doc, struct checks *checks)
 {
 	bool has_controld = pidfile_holder(DLM_CONTROLD_PIDFILE);
@@ -247,8 +263,10 @@ void survey_daemons(json_t *doc, struct checks *checks)
 	answer_take(doc, checks, "lvmlockd", "lvmlockd", "lvmlockd");
 	doc_copy(doc, checks_answer(checks, "corosync"), "quorum", NULL);
 	doc_copy(doc, checks_answer(checks, "dlm"), "regions", NULL);
-	if (has_controld)
+	if (has_controld) {
 		unfenced_mark(doc);
+		failed_unit_report(doc);
+	}
 	recovery_report(doc, "global");
 	vg_lockspace_each(recovery_report, doc);
 	restart_report(doc, "corosync", COROSYNC_PIDFILE);
