@@ -270,13 +270,27 @@ disks_open_in_nodes_only() (
 		{ rig_say "somebody outside has the disks open:$strangers"; return 1; }
 )
 
+# rig_deadline VARIABLE SECS: by the uptime, because a step of the wall clock moves $SECONDS.
+rig_deadline() {
+	local uptime_s
+	IFS=. read -r uptime_s _ < /proc/uptime
+	printf -v "$1" %d $((uptime_s + $2 * RIG_SLOW))
+}
+
+rig_is_before() { # rig_is_before DEADLINE
+	local now_s
+	rig_deadline now_s 0
+	[ "$now_s" -lt "$1" ]
+}
+
 # rig_until SECS COMMAND...: polls; 1 when the time is over. Seconds of a machine that is not
 # emulated.
 rig_until() {
-	local end=$((SECONDS + $1 * RIG_SLOW))
+	local end
+	rig_deadline end "$1"
 	shift
 	until "$@"; do
-		[ $SECONDS -lt $end ] || return 1
+		rig_is_before "$end" || return 1
 		sleep 0.05
 	done
 }

@@ -73,10 +73,11 @@ bg_runs() { [ -e "$RIG_DIR/bg/$1.pid" ] && [ ! -s "$RIG_DIR/bg/$1.rc" ]; }
 # after SECS says that there is no WHAT, shows the command's last output and returns 1. Where nodes
 # are slow the seconds of all helpers are longer, by $RIG_SLOW.
 wait_for() {
-	local secs=$(($1 * RIG_SLOW)) what=$2 end=$((SECONDS + $1 * RIG_SLOW)) out
+	local secs=$(($1 * RIG_SLOW)) what=$2 end out
+	rig_deadline end "$1"
 	shift 2
 	until out=$("$@" 2>&1); do
-		if [ $SECONDS -ge $end ]; then
+		if ! rig_is_before "$end"; then
 			rig_say "waited $secs s in vain for: $what; last: $* says: $out"
 			return 1
 		fi
