@@ -100,7 +100,9 @@ finding_inactive_unsynced() {
 	extra_create -m1
 	# Beside Pacemaker, clvmd does not activate the mirror by itself.
 	on_all 'cp /bin/sleep /tmp/pacemakerd; setsid -f /tmp/pacemakerd 1h &> /dev/null'
-	on 1 'lvchange -an vg/extra && lvchange -y --resync vg/extra'
+	# On an inactive mirror this small, --resync can finish the copy before it returns.
+	on 1 'cmirrorctl resync pause vg/extra && lvchange -y --resync vg/extra &&
+		lvchange -an vg/extra'
 	raised 'vg/extra: inactive, with'
 	follow 1 lvchange
 	ended
