@@ -9,13 +9,12 @@ trap 'rm -rf "$all_out" "$work"' EXIT
 
 module_build() { make -s -C "$kdir" ARCH=um M="$work/kmod" KCFLAGS=-w modules; }
 
-# All share one folder, so kbuild compiles only this mutant's file and that of the one before.
+# Each starts from the good objects, so kbuild compiles only the changed file.
 mutant_build() { # mutant_build FILE SED
-	local status=0
-	sed "$2" "$top/kmod/$1" > "$work/kmod/$1" || status=1
-	! cmp -s "$top/kmod/$1" "$work/kmod/$1" || { echo "nothing is changed in $1"; status=1; }
-	[ $status != 0 ] || module_build || status=1
-	cp "$top/kmod/$1" "$work/kmod/$1" && return $status
+	cp -aT "$work/good" "$work/kmod" && sed -i "$2" "$work/kmod/$1" || return
+	! cmp -s "$top/kmod/$1" "$work/kmod/$1" || { echo "nothing is changed in $1"; return 1; }
+	module_build &&
+		cp "$work/kmod/dm-log-cmirror.ko" "$work"/layer/usr/lib/uml/modules/*/updates/
 }
 
 # died_in TEST: code that writes beside its memory may take the node with it.
@@ -28,27 +27,34 @@ died_in() {
 caught() {
 	local test=$2 run
 	mutant_build "$3" "$4" || return
-	export CM_KO=$work/kmod/dm-log-cmirror.ko CM_CLIENT=
+	export CM_CLIENT=
 	case $test in
-	test_*) CM_PROGRAMS=$test "$all_shell_run" 402 > "$work/out" 2>&1 & ;;
-	*) CM_CLIENT=module "$all_shell_run" "$test-*" > "$work/out" 2>&1 & ;;
+	test_*) CM_PROGRAMS=$test "$all_shell_run" -i "$work/layer" 402 > "$work/out" 2>&1 & ;;
+	*) CM_CLIENT=module "$all_shell_run" -i "$work/layer" "$test-*" > "$work/out" 2>&1 & ;;
 	esac
 	run=$!
 	trap 'kill -TERM $run && wait $run; exit 143' TERM
 	wait $run
 	cat "$work/out"
-	grep -q "^not ok .*\b$test" "$work/out" || died_in "$test"
+	died_in "$test" && return
+	grep -q "^not ok .*\b$test" "$work/out" && ! grep -q '^# not run' "$work/out"
 }
 
 mutant() {
 	[[ " ${CM_MUTANTS:-$1} " == *" $1 "* ]] || return 0
-	all_one "$1 ($2)" caught "$@"
+	# That kernel would refuse a module for another one, and the test would always fail.
+	if [ -n "${CM_KERNEL-}" ] && grep -qsx '# packaged kernel' "$top/test/shell/$2"-*; then
+		all_one "$1 ($2)" env CM_KERNEL= CM_MUTANTS="$1" "$0"
+	else
+		all_one "$1 ($2)" caught "$@"
+	fi
 }
 
 # Copies: kbuild writes beside the sources.
 good_build() {
 	mkdir "$work/kmod" && cp -r "$top"/kmod/{Kbuild,*.c,*/} "$top/VERSION" "$work/kmod/" &&
-		module_build
+		module_build && cp -a "$work/kmod" "$work/good" &&
+		"$all_shell_run" -o "$work/layer" 402
 }
 
 kdir=$("$top/scripts/kernel-tree" "${CM_KERNEL:-uml}") && good_build > "$work/log" 2>&1 || {
