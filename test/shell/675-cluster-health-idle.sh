@@ -61,7 +61,9 @@ on_all dmsetup remove --retry extents
 echo '== the log of an inactive mirror is reset'
 on 1 vgchange -qq --addtag reread vg
 view_wait 2 verdict ok
-on 1 lvchange -y --resync vg/idle
+# Without the pause, the copy can finish before --resync returns.
+on 1 'lvchange -aey vg/idle && cmirrorctl resync pause vg/idle && lvchange -y --resync vg/idle &&
+	lvchange -an vg/idle'
 view_wait 2 verdict 'warning inactive-unsynced' 20
 on 1 lvchange -aey vg/idle
 wait_sync vg/idle
