@@ -3,12 +3,14 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <sys/param.h>
 #include <unistd.h>
 
 #include "lib/device/pvdev.h"
 
-#define CHUNK_BYTES	(128U << 10)
+/* Writers wait for each round trip of this copy. A log usually has one extent of this size. */
+#define CHUNK_BYTES	(4U << 20)
 
 /* Returns a descriptor, or a negative errno with @err. */
 static int area_open(const struct mir_area *area, int flags, struct cm_errmsg *err)
@@ -17,9 +19,9 @@ static int area_open(const struct mir_area *area, int flags, struct cm_errmsg *e
 }
 
 /* @to is part of the segment @from, on other extents. */
-static int segment_copy(const struct mir_seg *from, const struct mir_seg *to, struct cm_errmsg *err)
+static int segment_copy(const struct mir_seg *from, const struct mir_seg *to, void *chunk,
+			struct cm_errmsg *err)
 {
-	uint8_t chunk[CHUNK_BYTES] __attribute__((aligned(4096)));
 	uint64_t source = (from->area->off_sect + to->start_sect - from->start_sect) * 512;
 	int in = area_open(from->area, O_RDONLY, err);
 	int out = in < 0 ? in : area_open(to->area, O_WRONLY, err), r = MIN(out, 0);
@@ -42,14 +44,15 @@ static int segment_copy(const struct mir_seg *from, const struct mir_seg *to, st
 	return r;
 }
 
-static int log_copy(const struct mir *mir, const struct mir_sub *log, struct cm_errmsg *err)
+static int log_copy(const struct mir *mir, const struct mir_sub *log, void *chunk,
+		    struct cm_errmsg *err)
 {
 	const struct mir_seg *from = log->seg;
 	struct mir_sub moved;
 	int r = 0;
 
 	cm_err_set(err, "out of memory");
-	if (move_map(mir, log, &moved) < 0)
+	if (!chunk || move_map(mir, log, &moved) < 0)
 		return -ENOMEM;
 	for (const struct mir_seg *to = moved.seg; !r && to < moved.seg + moved.seg_count; to++) {
 		from += to->start_sect == from->start_sect + from->len_sect;
@@ -58,7 +61,7 @@ static int log_copy(const struct mir *mir, const struct mir_sub *log, struct cm_
 			return -ENOTSUP;
 		}
 		if (!to->area->is_staying)
-			r = segment_copy(from, to, err);
+			r = segment_copy(from, to, chunk, err);
 	}
 	return r;
 }
@@ -78,10 +81,12 @@ static int area_flush(const struct mir_area *area, struct cm_errmsg *err)
 
 int move_complete_destination(const struct mir *mir, struct cm_errmsg *err)
 {
+	void *chunk = aligned_alloc(4096, CHUNK_BYTES);
 	int r = 0;
 
 	for (uint32_t i = 0; !r && i < mir->log_count; i++)
-		r = log_copy(mir, &mir->log_copy[i], err);
+		r = log_copy(mir, &mir->log_copy[i], chunk, err);
+	free(chunk);
 	for (uint32_t i = 0; !r && i < mir->move->range_count; i++)
 		r = area_flush(&mir->move->range[i].destination, err);
 	return r;
