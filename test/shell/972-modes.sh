@@ -65,9 +65,14 @@ merge_during() {
 }
 merge_end() { bg_wait "merge-$1" 90; }
 
+# The pause keeps the first move from finishing while the others start.
+move_prepare() { on 1 cmirrorctl resync pause "vg/$1"; }
 move_begin() {
-	array_slow d 15000
 	on 1 pvmove -qq -b -n "$1" "/dev/mapper/$lost" /dev/mapper/d
+}
+move_race() {
+	[ "$1" != "${modes[0]}" ] || array_slow d 15000
+	on 1 cmirrorctl resync resume "vg/$1"
 }
 move_runs() { [[ $(get_lv 1 "vg/$1" lv_tags) == *cmirror_move* ]]; }
 move_during() { array_restore d; }
