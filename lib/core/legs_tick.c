@@ -133,8 +133,8 @@ uint64_t legs_tick_due_ms(const struct cml *log)
 
 static bool can_commit(const struct cml *log)
 {
-	return cml_is_whole(log) && log->cmn->quorate && !log->log_failed &&
-	       !cml_unproven_count(log);
+	return cml_is_whole(log) && (log->cmn->quorate || legs_may_advance(log)) &&
+	       !log->log_failed && !cml_unproven_count(log);
 }
 
 void legs_tick_pump(struct cml *log)
@@ -143,7 +143,7 @@ void legs_tick_pump(struct cml *log)
 
 	if (!run->is_committed || log->cmn->now_ms < legs_tick_due_ms(log) ||
 	    run->back.change_view == log->cmn->view_nr || run->member.errors ||
-	    !cmn_can_serve(log->cmn) || !can_commit(log) || cml_transfer_open(log))
+	    !legs_may_advance(log) || !can_commit(log) || cml_transfer_open(log))
 		return;
 	run->back.change_view = log->cmn->view_nr;
 	legs_change_send(log, WIRE_LEG_TICK, 0);

@@ -34,6 +34,10 @@ crash 2
 no_quorum() { on 3 "cmirrorctl dump" | has '^quorate=0'; }
 wait_for 40 "loss of quorum on node 3" no_quorum
 on 3 'timeout 20 dd if=/dev/urandom of=/dev/vg/data bs=1M count=8 seek=4 oflag=direct status=none'
+is_clear() {
+	on 3 cmirror-logdump show /dev/mapper/vg-data_mlog_mimage_0 | has -E '^to copy +0 of'
+}
+wait_for 60 "the clearing of the last node's dirty bits" is_clear
 start 1
 start 2
 cluster_up

@@ -64,6 +64,13 @@ static bool is_inactive(const struct sim_node *nd, uint64_t unused)
 	return nd->live < 0 && !nd->is_ctl_busy && !nd->legs.states.gen;
 }
 
+static bool has_joined(const struct sim_node *nd, uint64_t unused)
+{
+	(void)unused;
+	return nd->has_daemon && nd->has_node_lock;
+}
+
+static const struct goal joins = { "I13", "join the cluster", has_joined, HEAL_MAX_US };
 static const struct goal writes = { "I25", "write", has_written_since, PROGRESS_MAX_US };
 static const struct goal drops = { "I25", "drop the leg", has_dropped_any, PROGRESS_MAX_US };
 static const struct goal decides = { "I24", "keep one site", has_kept_one_site, PROGRESS_MAX_US };
@@ -503,7 +510,8 @@ static bool restart_read_only(struct sim *s, uint32_t leg)
 		return false;
 	local_disk_fail(&s->node[1], 0);
 	show_only(s, leg_bit(leg));
-	return await_refusal(s, 1, LEG_REFUSAL_STALE);
+	/* Startup fencing may have hit the only witness. */
+	return await(s, ALL_NODES, &joins, 0) && await_refusal(s, 1, LEG_REFUSAL_STALE);
 }
 
 static bool restart_restored(struct sim *s, uint32_t leg)
@@ -523,6 +531,54 @@ static bool restart_restored(struct sim *s, uint32_t leg)
 	s->degraded->restored_current = leg_bit(leg);
 	(void)array_restore(s, leg);
 	return true;
+}
+
+/* Node 1 remains, without quorum. */
+static bool others_shut_down(struct sim *s)
+{
+	want_active(s, 1);
+	/* The simulator can only kill a daemon, which loses its last messages. */
+	if (!await(s, ~1u, &leaves, 0) || !pause_s(s, 3))
+		return false;
+	daemons_restart(s, ~1u, HEAL_MAX_US);
+	if (!pause_s(s, 5))
+		return false;
+	for (uint32_t nr = 1; nr < s->node_count; nr++)
+		sim_node_crash(&s->node[nr], "it is switched off");
+	keep_off(s, ~1u);
+	return pause_s(s, 10) && await(s, 1, &writes, s->now_us);
+}
+
+static bool last_node_leaves(struct sim *s, uint32_t leg)
+{
+	if (!snapshot(s, leg) || !await(s, 1, &writes, s->now_us))
+		return false;
+	want_active(s, 0);
+	if (!await(s, 1, &leaves, 0))
+		return false;
+	sim_mark(s, MARK_inquorate_leaves);
+	if (check_truth(s)->dirty)
+		sim_fail(s, "I14", "the last node of a shutdown leaves dirty regions");
+	s->degraded->restored_current = leg_bit(leg);
+	(void)array_restore(s, leg);
+	return true;
+}
+
+/* The others may also start a cluster of their own while the last node still writes. */
+static bool restart_after_shutdown(struct sim *s, uint32_t leg)
+{
+	if (!others_shut_down(s))
+		return false;
+	if (sim_chance(s, 2))
+		return last_node_leaves(s, leg);
+	sim_partition(s, 1, PROGRESS_MAX_US);
+	boot_at(s, ~1u, s->now_us);
+	want_active(s, ALL_NODES);
+	if (!linger(s))
+		return false;
+	array_lose(s, leg, sim_chance(s, 2) ? 1 : ~1u);
+	s->node[0].wants_active = sim_chance(s, 2);
+	return pause_s(s, 15);
 }
 
 static bool start_forced(struct sim *s, uint32_t leg)
@@ -573,6 +629,8 @@ static bool restart(struct sim *s, uint32_t leg)
 		return restart_read_only(s, leg);
 	if (!shared_log && sim_chance(s, 4))
 		return restart_restored(s, leg);
+	if (!shared_log && s->node_count > 2 && sim_chance(s, 3))
+		return restart_after_shutdown(s, leg);
 	if (sim_chance(s, 4))
 		return stop_all(s) && start_without(s, leg);
 	array_lose(s, leg, ALL_NODES);

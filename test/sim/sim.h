@@ -492,7 +492,7 @@ enum sim_mutant {
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(legs_skipped) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
-	X(orphaned_copies) X(degraded_rejoins) \
+	X(orphaned_copies) X(degraded_rejoins) X(inquorate_leaves) \
 	X(backoffs) X(gap_g5) X(gap_g19) X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,
