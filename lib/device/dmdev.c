@@ -151,6 +151,8 @@ int dmdev_table(const char *dm_uuid, char type[32], char params[DMDEV_PARAMS_BYT
 
 	if (!dmt || !dm_task_run(dmt) || !dm_task_get_info(dmt, &got)) {
 		r = failed(err, "read the table of", dm_uuid);
+		if (dmt && dm_task_get_errno(dmt) == ENXIO)
+			r = -ENOENT;
 		goto out;
 	}
 	if (!got.exists || !got.live_table) {

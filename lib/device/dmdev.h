@@ -45,7 +45,7 @@ int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMD
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* The first target of the live table: its type and parameters, and the device's length.
- * Returns 0, -ENOENT (no table), -EIO (or no device). */
+ * Returns 0, -ENOENT (no table, or no device), -EIO. */
 int dmdev_table(const char *dm_uuid, char type[32], char params[DMDEV_PARAMS_BYTES],
 		uint64_t *len_sect, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Whether that target has this type. False if there is none. */
