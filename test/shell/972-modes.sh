@@ -110,8 +110,8 @@ row() {
 	phase prepare
 	phase begin
 	each guest_start
-	phase runs
 	phase race
+	phase runs
 	for lun in ${luns[$lost]}; do array_fail "$lun"; done
 	phase during
 	each loss_check
