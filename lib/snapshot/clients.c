@@ -163,6 +163,9 @@ static bool put_answers(const struct snap *snap, struct snap_client *client,
 		return false;
 	if (request->type == CSNAP_LOOKUP && is_being_copied(snap, request))
 		return false;
+	/* Without quorum, a successor may have added exceptions. Committed ones stay true. */
+	if (request->type == CSNAP_LOOKUP && !snap->group.usable)
+		return false;
 	/* First, so that a writer sees its own writes in Data%. */
 	put_usage(snap, client, wr);
 	while (request->answered < request->count) {
@@ -184,12 +187,11 @@ size_t snap_client_output(struct snap *snap, uint32_t client, uint8_t *buf, size
 	wr_init(&wr, buf, room_bytes);
 	if (snap->health == SNAP_INVALID && !receiver->told_invalid)
 		receiver->told_invalid = put(&wr, (struct snap_record){ .type = CSNAP_INVALID });
-	/* Without quorum, this node may be cut off from the storage and have a successor. */
-	if (!snap_is_serving(snap) || !snap->group.usable)
+	if (!snap_is_serving(snap))
 		return wr_len(&wr);
 
 	/* An idle client is updated once per tick. */
-	if (receiver->told_used_chunks < snap->group.used_chunks)
+	if (snap->group.usable && receiver->told_used_chunks < snap->group.used_chunks)
 		put_usage(snap, receiver, &wr);
 	for (uint32_t i = 0; i < receiver->request_count; i++)
 		if (!put_answers(snap, receiver, &receiver->request[i], &wr))

@@ -5,6 +5,7 @@
 # quorum, and writes back what its file systems hold.
 # long
 . "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/last-node.sh"
 refusals() { grep -c 'cluster software wants to stop: refused' "$RIG_DIR/log/syslog-2" || :; }
 ask_to_stop() { on 2 'timeout 10 corosync-cfgtool -H' || :; }
 
@@ -20,19 +21,7 @@ on 2 pgrep -x corosync > /dev/null || die "corosync has stopped all the same"
 check_active vg/data "1 2 3"
 for n in 1 2 3; do writers_check $n /dev/vg/data; done
 
-left_cleanly() {
-	on "$1" 'clvmd --deactivate-all
-		for daemon in clvmd cmirrord; do
-			kill $(cat /run/$daemon.pid)
-			while [ -e /run/$daemon.pid ]; do sleep 0.1; done
-		done'
-}
-left_cleanly 1
-left_cleanly 2
-crash 1
-crash 2
-no_quorum() { on 3 "cmirrorctl dump" | has '^quorate=0'; }
-wait_for 40 "loss of quorum on node 3" no_quorum
+others_shut_down
 on 3 'timeout 20 dd if=/dev/urandom of=/dev/vg/data bs=1M count=8 seek=4 oflag=direct status=none'
 is_clear() {
 	on 3 cmirror-logdump show /dev/mapper/vg-data_mlog_mimage_0 | has -E '^to copy +0 of'

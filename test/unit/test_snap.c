@@ -204,6 +204,23 @@ static void test_allocation(void)
 	IS_U64(f.last_copy.origin_sect, CHUNK_SECT * 63 * 256, "and is copied in order");
 }
 
+static void test_no_quorum(void)
+{
+	const uint32_t self = 1;
+
+	create(8000, 300);
+	connect_client();
+	snap_view(f.snap, 2, &self, 1, false);
+	CM_ASSERT(!request(CSNAP_LOOKUP, 9, 1));
+	OK(last_answer().type != CSNAP_EXTENT, "no quorum: a read is not confirmed");
+	CM_ASSERT(!request(CSNAP_PRESERVE, 1, 1));
+	IS_INT(last_answer().type, CSNAP_PRESERVED, "no quorum: a write to the origin continues");
+	CM_ASSERT(!request(CSNAP_ALLOCATE, 2, 1));
+	IS_U64(last_answer().store_chunk, 3, "no quorum: so does one to the snapshot");
+	snap_view(f.snap, 2, &self, 1, true);
+	IS_U64(last_answer().chunk, 9, "the read is confirmed when quorum returns");
+}
+
 static void test_bad_clients(void)
 {
 	uint8_t hello[SNAP_HELLO_BYTES], reply[SNAP_HELLO_BYTES];
@@ -320,6 +337,7 @@ int main(void)
 	test_bad_headers();
 	test_bad_exceptions();
 	test_allocation();
+	test_no_quorum();
 	test_bad_clients();
 	test_election();
 	test_join_and_partition_during_mark();
