@@ -9,8 +9,8 @@
 
 #include "lib/device/pvdev.h"
 
-/* Writers wait for each round trip of this copy. A log usually has one extent of this size. */
-#define CHUNK_BYTES	(4U << 20)
+/* Writers wait for each round trip of this copy. This is half of the worker's locked heap. */
+#define CHUNK_BYTES	(2U << 20)
 
 /* Returns a descriptor, or a negative errno with @err. */
 static int area_open(const struct mir_area *area, int flags, struct cm_errmsg *err)
