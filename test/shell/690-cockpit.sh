@@ -194,7 +194,7 @@ many_mirrors() {
 	browser_wait '#health' OK
 	on 1 lvremove -qy vg/nightly
 	on 1 vgchange -an vg
-	mirrors_generate 200
+	mirrors_in_sync=1 mirrors_generate 200
 	on 1 lvchange -ay vg/m150
 	browser_wait '#mirrors' 'Actions vg/m150 .*Show all 200 mirrors'
 	count_is '#mirrors tbody tr' 10

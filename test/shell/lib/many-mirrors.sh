@@ -46,8 +46,15 @@ mirrors_text() {
 # mirrors_generate COUNT [mirrored|disk] [VG]: replaces all LVs, which must be inactive, by the
 # inactive mirrors m1 to mCOUNT of 512 KiB, with their legs on the first two PVs. Those need 1 MiB
 # for each mirror, and for more than 200 of them vgcreate --metadatasize 8m.
+# They need their first copy, unless $mirrors_in_sync is set.
 mirrors_generate() {
-	local vg=${3:-vg}
+	local vg=${3:-vg} source=/dev/zero
+	if [ -n "${mirrors_in_sync-}" ]; then
+		source=/host/mirrors.logs
+		# A dm-log header and the clean bit of one region.
+		perl -e 'print pack q(V2 Q< @1024 C @1048576), 0x4d695272, 2, 1, 1 for 1 .. shift' \
+			"$1" > "$RIG_DIR/mirrors.logs"
+	fi
 	on 1 "lvm.plain vgcfgbackup -qq -f /host/mirrors.old $vg"
 	{
 		awk '/^\tlogical_volumes|^}/ { exit }
@@ -58,9 +65,9 @@ mirrors_generate() {
 		echo '}'
 	} > "$RIG_DIR/mirrors.new"
 	# A blank log is that of a new mirror.
-	on 1 "$(awk -v count="$1" '$1 == "device" { device = $3 }
+	on 1 "$(awk -v count="$1" -v source=$source '$1 == "device" { device = $3 }
 		$1 == "pe_start" && ++pvs <= 2 {
-			print "dd if=/dev/zero bs=1M oflag=direct,seek_bytes status=none",
+			print "dd if=" source, "bs=1M oflag=direct,seek_bytes status=none",
 				"of=" device, "seek=" $3 * 512, "count=" count, "&&"
 		}' "$RIG_DIR/mirrors.old")
 		lvm.plain vgcfgrestore -qq -y -f /host/mirrors.new $vg"
