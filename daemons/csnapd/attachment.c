@@ -209,6 +209,7 @@ static uint64_t run_closed(struct attachments *all, struct attachment *attachmen
 	all->job = (struct resources_job){
 		.record = attachment->record,
 		.is_probe = is_probe,
+		.has_fencing = !all->cluster.allow_no_fencing,
 		.nodeid = is_probe ? 0 : clu_nodeid(clu),
 		.lock_fd = lock_fd < 0 ? -1 : lock_fd,
 	};

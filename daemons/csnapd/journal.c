@@ -27,14 +27,15 @@ static uint64_t log_problem(struct journal *journal, const struct instance *inst
 
 	if (!problem[0]) {
 		if (journal->warn_ms == LOOP_NEVER)
-			instance_log(instance, LG_INFO, "writes no longer wait for the server");
+			instance_log(instance, LG_INFO, "I/O no longer waits for the server");
 		journal->warn_ms = 0;
 		return LOOP_NEVER;
 	}
 	if (!journal->warn_ms) {
 		journal->warn_ms = now_ms + PROBLEM_MS;
 	} else if (now_ms >= journal->warn_ms) {
-		instance_log(instance, LG_WARN, "writes to %s/%s that need a copy are waiting: %s",
+		instance_log(instance, LG_WARN,
+			     "reads of the snapshot and writes to %s/%s may wait: %s",
 			     instance->store.vg, instance->store.origin, problem);
 		journal->warn_ms = LOOP_NEVER;
 	}

@@ -64,6 +64,7 @@ static int core_create(struct resources_job *job, struct instance *instance)
 	const struct csnapd_store *store = &instance->store;
 	struct snap_config config = {
 		.nodeid = job->nodeid,
+		.has_fencing = job->has_fencing,
 		.chunk_sect = store->chunk_sect,
 		.origin_sect = store->origin_sect,
 	};

@@ -9,6 +9,7 @@
 struct resources_job {
 	struct attach_record record;	/* gets the sequence numbers, unless it has them */
 	bool is_probe;			/* only test for -EBUSY, and keep nothing */
+	bool has_fencing;
 	uint32_t nodeid;
 	int lock_fd;
 	/*

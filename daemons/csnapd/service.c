@@ -187,14 +187,6 @@ static void find_problem(const struct service *service, struct cm_errmsg *proble
 		cm_err_set(problem, "connecting to the server");
 }
 
-/* A server that has lost quorum still answers writes. */
-static const char *write_problem(const struct service *service)
-{
-	bool is_served = service->agent.is_connected && service->status.health == SNAP_VALID;
-
-	return is_served && !service->is_quorate ? "" : service->problem.text;
-}
-
 void service_status(const struct service *service, struct csnapd_status *status)
 {
 	const struct snap_status *core = &service->status;
@@ -239,7 +231,7 @@ uint64_t service_run(struct service *service)
 	next_ms = earlier(next_ms, mark_run(&service->mark_write));
 	find_problem(service, &service->problem);
 	next_ms = earlier(next_ms, journal_run(&service->journal, &service->instance,
-					       &service->status, write_problem(service)));
+					       &service->status, service->problem.text));
 	service->next_run_ms = next_ms;
 	return next_ms;
 }

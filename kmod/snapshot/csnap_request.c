@@ -104,13 +104,15 @@ void csnap_requests_restart(struct csnap_store *store)
 	WRITE_ONCE(store->slots_used, 0);
 }
 
-/* Under store->lock. Reads that have failed keep their slots, but must not hide every write. */
+/* Under store->lock. Failed or held reads keep their slots, but must not hide every write. */
 static struct csnap_request *queue_first(struct csnap_store *store, bool only_write)
 {
 	struct csnap_request *request;
 
-	request = list_first_entry_or_null(&store->queue, struct csnap_request, link);
-	return request && only_write && request->type == CSNAP_LOOKUP ? NULL : request;
+	list_for_each_entry(request, &store->queue, link)
+		if (!only_write || request->type != CSNAP_LOOKUP)
+			return request;
+	return NULL;
 }
 
 /* Ends the requests that an answer to another one has made unnecessary. */

@@ -163,8 +163,8 @@ static bool put_answers(const struct snap *snap, struct snap_client *client,
 		return false;
 	if (request->type == CSNAP_LOOKUP && is_being_copied(snap, request))
 		return false;
-	/* Without quorum, a successor may have added exceptions. Committed ones stay true. */
-	if (request->type == CSNAP_LOOKUP && !snap->group.usable)
+	/* Without quorum there may be a successor. Fencing stops our writes, but not our reads. */
+	if (!snap->group.usable && (request->type == CSNAP_LOOKUP || !snap->config.has_fencing))
 		return false;
 	/* First, so that a writer sees its own writes in Data%. */
 	put_usage(snap, client, wr);

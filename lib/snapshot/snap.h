@@ -28,6 +28,7 @@ struct snap_config {
 	uint32_t chunk_sect;
 	uint64_t origin_sect;
 	uint64_t store_sect;
+	bool has_fencing;		/* no node takes over while this one can still write */
 	struct snap_secrets secrets;	/* random, and new for every snap_create() */
 };
 

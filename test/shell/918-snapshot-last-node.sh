@@ -11,7 +11,8 @@ write() {	# LV FILE
 	bg 3 "write-$1" dd if="/host/$2" of="/dev/vg/$1" bs=1M oflag=direct conv=fsync status=none
 	bg_wait "write-$1" 20
 }
-holds() { on 1 cmp -n 1M "/dev/vg/$1" "/host/$2"; }
+holds() { on 3 cmp -n 1M "/dev/vg/$1" "/host/$2"; }
+reads_are_held() { on 3 dmsetup message vg-exclusive 0 stats | has -E 'waiting=8[0-9] '; }
 
 for file in old new; do head -c 1M /dev/urandom > "$RIG_DIR/$file"; done
 vg_up
@@ -25,15 +26,20 @@ on 1 lvcreate -qq -s -m1 -L 4M -n shared-snap vg/shared
 on 3 lvcreate -qq -s -L 4M -n exclusive-snap vg/exclusive
 
 others_shut_down
+# More reads than the kernel's window has slots.
+bg 3 reads "seq 80 | xargs -P 80 -I @ \
+	dd if=/dev/vg/exclusive-snap of=/dev/null bs=4k skip=@ count=1 iflag=direct status=none"
+wait_for 60 'the held reads' reads_are_held
 for lv in shared exclusive; do write $lv new; done
-left_cleanly 3
-crash 3
+on 3 lvchange -aln vg/shared
+bg_runs reads
 
-for n in 1 2 3; do start $n; done
+for n in 1 2; do start $n; done
 cluster_up
 vg_up
+bg_wait reads 60
+on 3 lvchange -aly vg/shared
 for lv in shared exclusive; do
-	on 1 lvchange -ay vg/$lv
 	holds $lv new
 	holds $lv-snap old
 done

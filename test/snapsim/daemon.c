@@ -22,6 +22,7 @@ void daemon_start(struct node *node)
 {
 	struct snap_config config = {
 		.nodeid = node->id,
+		.has_fencing = true,
 		.label = { "store", "origin" },
 		.chunk_sect = world.chunk_sect,
 		.origin_sect = (uint64_t)world.origin_chunks * world.chunk_sect,

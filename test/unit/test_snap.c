@@ -67,11 +67,12 @@ static void run(void)
 	snap_status(f.snap, &f.status);
 }
 
-static void create(uint64_t origin_sect, uint64_t store_chunks)
+static void create_with(uint64_t origin_sect, uint64_t store_chunks, bool has_fencing)
 {
 	struct snap_config config = {
 		.nodeid = 1, .label = label, .chunk_sect = CHUNK_SECT, .origin_sect = origin_sect,
 		.store_sect = store_chunks * CHUNK_SECT, .secrets = { "agent", "server" },
+		.has_fencing = has_fencing,
 	};
 
 	snap_destroy(f.snap);
@@ -79,6 +80,11 @@ static void create(uint64_t origin_sect, uint64_t store_chunks)
 	snap_header_encode(f.header, &label, CHUNK_SECT, SNAP_CAUSE_NONE);
 	CM_ASSERT(!snap_create(&config, &f.snap, NULL));
 	snap_view(f.snap, 1, &config.nodeid, 1, true);
+}
+
+static void create(uint64_t origin_sect, uint64_t store_chunks)
+{
+	create_with(origin_sect, store_chunks, true);
 }
 
 static void connect_client(void)
@@ -212,13 +218,19 @@ static void test_no_quorum(void)
 	connect_client();
 	snap_view(f.snap, 2, &self, 1, false);
 	CM_ASSERT(!request(CSNAP_LOOKUP, 9, 1));
-	OK(last_answer().type != CSNAP_EXTENT, "no quorum: a read is not confirmed");
+	IS_INT(last_answer().type, 0, "no quorum: a read is not confirmed");
 	CM_ASSERT(!request(CSNAP_PRESERVE, 1, 1));
 	IS_INT(last_answer().type, CSNAP_PRESERVED, "no quorum: a write to the origin continues");
 	CM_ASSERT(!request(CSNAP_ALLOCATE, 2, 1));
 	IS_U64(last_answer().store_chunk, 3, "no quorum: so does one to the snapshot");
 	snap_view(f.snap, 2, &self, 1, true);
-	IS_U64(last_answer().chunk, 9, "the read is confirmed when quorum returns");
+	IS_INT(last_answer().type, CSNAP_EXTENT, "the read is confirmed when quorum returns");
+
+	create_with(8000, 300, false);
+	connect_client();
+	snap_view(f.snap, 2, &self, 1, false);
+	CM_ASSERT(!request(CSNAP_PRESERVE, 1, 1));
+	IS_INT(last_answer().type, 0, "no quorum and no fencing: a write waits");
 }
 
 static void test_bad_clients(void)
@@ -242,12 +254,6 @@ static void test_bad_clients(void)
 	IS_INT(request(CSNAP_INVALID, 0, 0), CM_E_WIRE_TYPE, "an answer as a request");
 	run();
 	OK(f.status.health == SNAP_VALID && !f.status.exceptions, "none changed the store");
-
-	snap_view(f.snap, 2, (uint32_t[]){ 1 }, 1, false);
-	request(CSNAP_LOOKUP, 0, 1);
-	IS_INT(last_answer().type, 0, "no answer without quorum");
-	snap_view(f.snap, 2, (uint32_t[]){ 1 }, 1, true);
-	IS_INT(last_answer().type, CSNAP_EXTENT, "the answer follows with quorum");
 }
 
 /* This node is the second in the membership, so it serves only if the other cannot. */
