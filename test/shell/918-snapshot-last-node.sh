@@ -43,3 +43,4 @@ for lv in shared exclusive; do
 	holds $lv new
 	holds $lv-snap old
 done
+on 3 lvchange -an vg/exclusive
