@@ -157,7 +157,7 @@ int dmdev_udev_has_room(struct cm_errmsg *err) CM_MUST_CHECK;
 void dmdev_udev_wait(uint32_t *cookie);
 /*
  * The same for a hidden device that dmdev_create() has made without a cookie, which is less work
- * for udev (scripts/09-cmirror.rules). It waits for the link in /dev/mapper.
+ * for udev (scripts/hooks/09-cmirror.rules). It waits for the link in /dev/mapper.
  */
 void dmdev_link_wait(const char *dm_name, struct mir_dev dev);
 void dmdev_udev_limit(unsigned int wait_s);

@@ -101,7 +101,8 @@ item() { # item NAME LINE...
 	chmod +x "tree/test/all/$1.sh"
 }
 sums() { check "$@" | grep -E '^[0-9]+ (resumed|passed)' | cut -d: -f1 | xargs; }
-echo 'may: a reason' > tree/scripts/skips
+mkdir -p tree/scripts/lib
+echo 'may: a reason' > tree/scripts/lib/skips
 item parts "all_one 'a/b' mkdir $dir/once" "all_one c test -e $dir/c"
 item skips 'all_one a true' "all_result ok 'may # SKIP no disk'"
 item edits "all_one a eval 'sleep 0.1; touch $dir/tree/edited'"

@@ -17,10 +17,10 @@ cd "$dir" || exit 1
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$CM_TOP_SRCDIR/scripts/kernel-tree" > scripts/kernel-tree
 chmod +x scripts/kernel-tree
 echo 'obj-m := mirror/new.o' > kmod/Kbuild
-mkdir -p kmod/{compat,mirror,shared,snapshot,uapi} test/build build
+mkdir -p kmod/{compat,mirror,shared,snapshot,uapi} test/build build scripts/lib
 touch kmod/compat/probe.sh kmod/{mirror,shared,snapshot,uapi}/old.h
 printf '#!/bin/sh\ncd /tmp\n' > test/old.sh
-find . -type f -printf '%P\n' > scripts/lint-exempt
+find . -type f -printf '%P\n' > scripts/lib/lint-exempt
 
 cp test/old.sh build/ignored.sh
 echo 'int main(void) { return 0; }' > test/good.c

@@ -11,10 +11,10 @@ unset CM_NO_NODES
 nl=$'\n'
 
 # A tree of its own, so that neither real tests nor the real list of skips take part.
-mkdir -p tree/scripts
+mkdir -p tree/scripts/lib
 cp "$CM_TOP_SRCDIR/scripts/run-tests" tree/scripts/
 printf '#!/bin/sh\nexit 0\n' > tree/scripts/tidy
-printf '# comment\nmay/*: no machine has it\n' > tree/scripts/skips
+printf '# comment\nmay/*: no machine has it\n' > tree/scripts/lib/skips
 chmod +x tree/scripts/tidy
 cp tree/scripts/{tidy,lint}
 

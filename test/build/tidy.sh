@@ -7,9 +7,9 @@ set -u
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 cd "$dir" || exit 1
-mkdir -p scripts base lib/core
+mkdir -p scripts/lib base lib/core
 cp "$CM_TOP_SRCDIR/scripts/tidy" scripts/
-cat > scripts/layers << 'END'
+cat > scripts/lib/layers << 'END'
 # SPDX-License-Identifier: GPL-2.0-only
 kmod
 base
@@ -102,7 +102,7 @@ finds_in_c 'rows are not transitive' '#include "base/good.h"' \
 	'"base/good.h": daemons/ does not include this' daemons/a.c
 finds_in_c 'a test needs no row' "$core" '' test/unit/a.c
 finds 'any other folder does' base/sub/a.c "$spdx$nl" \
-	'base/sub/a.c:1: base/sub/ has no row in scripts/layers'
+	'base/sub/a.c:1: base/sub/ has no row in scripts/lib/layers'
 ln -s ../lib/core/core.h base/link.h
 for path in {..,base/..,"$dir"}/lib/core/core.h base/link.h; do
 	finds_in_c "a detour by ${path#"$dir"}" "#include \"$path\"" \
@@ -117,16 +117,17 @@ finds_in_c 'unusual spacing' '# /**/ include"lib/core/core.h"' \
 
 # with_layers SED: the first finding with the table so changed.
 with_layers() {
-	sed -i.good "$1" scripts/layers
+	sed -i.good "$1" scripts/lib/layers
 	scripts/tidy base/good.h | sed -n 1p
-	mv scripts/layers.good scripts/layers
+	mv scripts/lib/layers.good scripts/lib/layers
 }
 is 'a cycle' "$(with_layers 's,^base,& lib/core,')" \
-	'scripts/layers:3: lib/core has no row above base: layers form no cycle'
+	'scripts/lib/layers:3: lib/core has no row above base: layers form no cycle'
 is 'a cycle by a second row' "$(with_layers '4a base lib/core')" \
-	'scripts/layers:5: base has two rows'
-finds 'an exempt file that has moved' scripts/lint-exempt "# $spdx${nl}base/good.h${nl}old.c$nl" \
-	'scripts/lint-exempt:3: old.c is gone: give its new path, or delete it'
+	'scripts/lib/layers:5: base has two rows'
+finds 'an exempt file that has moved' scripts/lib/lint-exempt \
+	"# $spdx${nl}base/good.h${nl}old.c$nl" \
+	'scripts/lib/lint-exempt:3: old.c is gone: give its new path, or delete it'
 
 mkdir kmod
 printf '%s\n' "$good_header" > kmod/own.h

@@ -9,7 +9,7 @@ dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 mkdir "$dir/bin" "$dir/multi-user.target.wants"
 units=()
-for f in "$CM_TOP_SRCDIR"/scripts/*.service.in; do
+for f in "$CM_TOP_SRCDIR"/scripts/units/*.service.in; do
 	unit=$(basename "$f" .in)
 	units+=("$unit")
 	sed -E "s#@(sbin|helper)dir@#$dir/bin#g; s|@CM_[A-Z_]*@|/run|g; s|@[a-zA-Z_]*@|/usr|g" \

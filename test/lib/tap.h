@@ -26,7 +26,7 @@
 #define IS_MEM(a, b, len_bytes, ...) \
 	tap_is_mem((a), (b), (len_bytes), __FILE__, __LINE__, #a, __VA_ARGS__)
 
-/* A test that cannot run here: counted, and an error unless scripts/skips names it. */
+/* A test that cannot run here: counted, and an error unless scripts/lib/skips names it. */
 #define SKIP(name, reason) tap_skip((name), (reason))
 
 bool tap_ok(bool is_ok, const char *file, int line, const char *expr, const char *fmt, ...)

@@ -93,10 +93,10 @@ ok 'purged' dpkg -P cmirror
 are_stock purged
 
 for round in first second; do
-	ok "the $round make install" /mnt/src/scripts/divert-lvm add /tmp/lvm.cmirror
+	ok "the $round make install" /mnt/src/scripts/hooks/divert-lvm add /tmp/lvm.cmirror
 done
 ok 'lvm2 is upgraded' dpkg -i "$lvm2_usr"
 lvm_is_ours 'from source' /tmp/lvm.cmirror
-ok 'make uninstall' /mnt/src/scripts/divert-lvm remove
+ok 'make uninstall' /mnt/src/scripts/hooks/divert-lvm remove
 are_stock 'after it'
 tap_done

@@ -48,13 +48,13 @@ table
 on 1 lvchange -aln vg/data
 table
 
-on 1 'lvchange -aly vg/data && /src/scripts/divert-lvm add /usr/local/sbin/lvm.cmirror'
+on 1 'lvchange -aly vg/data && /src/scripts/hooks/divert-lvm add /usr/local/sbin/lvm.cmirror'
 call "$lv" Lv Resize 'ta(ott)ia{sv}' $((32 << 20)) 0 -1 0
 on_all "blockdev --getsize64 /dev/vg/data | grep -x $((32 << 20))"
 call "$lv" Lv Snapshot 'stia{sv}' snap $((36 << 20)) -1 0
 on_all test -b /dev/vg/snap
 call "$(object vg/snap)" Lv Remove 'ia{sv}' -1 0
 on_all test ! -e /dev/vg/snap
-on 1 /src/scripts/divert-lvm remove
+on 1 /src/scripts/hooks/divert-lvm remove
 writers_stop /dev/vg/data
 on 1 "pkill -KILL -x lvmdbusd; kill $bus_pid"

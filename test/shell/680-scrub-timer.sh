@@ -8,7 +8,7 @@
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 timer=$(sed -n 's/^Environment=//p; s,^ExecStart=@sbindir@/,,p' \
-	"$RIG_SRC/scripts/cmirror-scrub.service.in")
+	"$RIG_SRC/scripts/units/cmirror-scrub.service.in")
 has_alarm() { on "$1" cmirrorctl stats --openmetrics | has '^cmirror_alarm{.*kind="scrub"'; }
 refreshes() { grep -c 'refresh vg/data: ready' "$RIG_DIR/log/syslog-3"; }
 has_refreshed() { (($(refreshes) > before)); }

@@ -199,7 +199,7 @@ static void test_obstacles(void)
 
 static void test_alert_rules(void)
 {
-	FILE *rules = fopen(CM_TOP_SRCDIR "/scripts/prometheus-alerts.yml", "re");
+	FILE *rules = fopen(CM_TOP_SRCDIR "/scripts/hooks/prometheus-alerts.yml", "re");
 	char line[256], family[256];
 	unsigned int count = 0;
 

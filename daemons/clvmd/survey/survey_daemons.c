@@ -226,7 +226,7 @@ static void recovery_report(void *doc, const char *vg)
 			       "the DLM grants no lock in lvm_%s while it recovers", vg);
 }
 
-/* See scripts/defer-restarts. clvmd lacks the capability to read another daemon's /proc/PID/exe. */
+/* See scripts/hooks/defer-restarts. clvmd has no right to read another daemon's /proc/PID/exe. */
 static void restart_report(json_t *doc, const char *name, const char *pidfile)
 {
 	struct stat program, started;

@@ -41,7 +41,7 @@ make_smp() { # make_smp kasan|kcsan
 	for p in flex bison bc; do need $p $p; done
 	need depmod kmod
 	need_file /usr/include/gelf.h libelf-dev
-	grep -hvE "^CONFIG_($uml_only)=" "$top"/scripts/kernel-{node,smp,"$1"}.config \
+	grep -hvE "^CONFIG_($uml_only)=" "$top"/scripts/kernel/{node,smp,"$1"}.config \
 		> "$dir.config"
 	key=$(echo "$version"; declare -f smp_build | cat - "$dir.config" | cksum)
 	if ! fresh "$dir" "$key"; then
