@@ -141,7 +141,7 @@ is_typeable() (
 	typed_only_in_blocks "$1"
 )
 
-for doc in README.md CONTRIBUTING doc/*.md doc/internals/*.md; do
+for doc in README.md NEWS CONTRIBUTING doc/*.md doc/internals/*.md; do
 	is "$doc names files that are there" "$(paths_missing "$doc"; documents_missing "$doc")" ''
 	is "and sections" "$(sections_missing "$doc")" ''
 	is "and functions" "$(functions_missing "$doc")" ''
@@ -160,7 +160,7 @@ for doc in README.md CONTRIBUTING doc/*.md doc/internals/*.md; do
 	is "no command in it is left untyped" "$left" ''
 done
 
-for doc in README.md doc/*.md man/*.[0-9]; do
+for doc in README.md NEWS doc/*.md man/*.[0-9]; do
 	is "$doc cites no test number or code" "$(internal_references "$doc")" ''
 done
 
