@@ -161,6 +161,12 @@ like 'two files with one guard' "$(scripts/tidy)" \
 scripts/tidy > /dev/null
 is 'exit code with findings' "$?" 1
 rm base/again.h
+mkdir -p build test/build
+echo text | tee build/product > test/build/source
+is 'without git, test/build is checked and build is not' "$(scripts/tidy | cut -s -d: -f1)" \
+	test/build/source
+rm -r build test/build/source
+rmdir -p --ignore-fail-on-non-empty test/build
 scripts/tidy > /dev/null
 is 'exit code without' "$?" 0
 tap_done
