@@ -15,7 +15,11 @@ if ! is_first_release; then
 	for lv in origin merged moved; do mirror_fill $lv; done
 	for array in a b; do on 1 lvcreate -s -L 5M -n on$array vg/origin $pv/$array; done
 	word_fill origin new 4
-	on 1 lvcreate -s -L 5M -n undo vg/merged $pv/b
+	if release_mirrors_snapshots; then
+		on 1 lvcreate -s -m1 -L 5M -n undo vg/merged $pv/a $pv/b
+	else
+		on 1 lvcreate -s -L 5M -n undo vg/merged $pv/b
+	fi
 	on 1 lvchange -y -aey vg/merged
 fi
 load_start
@@ -31,8 +35,11 @@ for left in a b; do
 	if ! is_first_release; then
 		word_check mapper/rescue-vg-origin new 4
 		for lv in on$left moved; do word_check "mapper/rescue-vg-$lv" old 4; done
-		[ $left = b ] || grep -q '^vg/merged: stale' "$RIG_DIR/listed"
-		[ $left = a ] || word_check mapper/rescue-vg-merged old 4
+		if [ $left = b ] || release_mirrors_snapshots; then
+			word_check mapper/rescue-vg-merged old 4
+		else
+			grep -q '^vg/merged: stale' "$RIG_DIR/listed"
+		fi
 	fi
 	same "$(cksum "$RIG_DIR"/mem/disk-?)" "$sums" "the disks"
 	on 1 'cmirrorctl rescue convert --yes vg && vgchange -ay vg'

@@ -9,6 +9,7 @@ release=$(release_of "$RIG_SCRIPT")
 
 version_dir() { echo "$versions/${1/release/$release}"; }
 is_first_release() { [ "$release" = "$first_release" ]; }
+release_mirrors_snapshots() { [[ $release != @(47986ff|7047565|6e8a77c) ]]; }
 
 # version_copy NODES VERSION: replaces the installed files, as a package manager does. Running
 # daemons and a loaded module stay as they are.
@@ -33,15 +34,18 @@ check_daemons() { # check_daemons NODE VERSION NAME...
 
 # check_version NODE DAEMONS MODULE: the node runs these versions. MODULE may be "none".
 check_version() {
-	local client=kmod loaded expected
+	local client=kmod field loaded expected
 	check_daemons "$1" "$2" cmirrord clvmd
 	[ "$3" != none ] || client=connector
 	[ "$(get_status "$1" client)" = $client ] || die "node $1 does not use the client $client"
 	[ "$3" != none ] || return 0
-	loaded=$(on "$1" cat /sys/module/dm_log_cmirror/srcversion)
-	expected=$(on "$1" \
-		"modinfo -F srcversion \$(find $(version_dir "$3") -name dm-log-cmirror.ko)")
-	[ "$loaded" = "$expected" ] || die "node $1 has module $loaded, not $expected ($3)"
+	# Two releases can have the same module sources.
+	for field in version srcversion; do
+		loaded=$(on "$1" cat /sys/module/dm_log_cmirror/$field)
+		expected=$(on "$1" \
+			"modinfo -F $field \$(find $(version_dir "$3") -name dm-log-cmirror.ko)")
+		[ "$loaded" = "$expected" ] || die "node $1 has module $loaded, not $expected ($3)"
+	done
 }
 
 # check_cluster_version VERSION: nodes 1 and 2 have the module, and node 3 has none.
