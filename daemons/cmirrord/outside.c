@@ -204,16 +204,6 @@ void outside_resumed(struct outside *out, const char *log_dev)
 	tick_want(out->hub);
 }
 
-void outside_stopped(struct outside *out)
-{
-	out->is_sought = false;
-	out->find_left = 0;
-	out->wake_wanted = false;
-	out->legs_are_told = false;
-	out->tab.dev[0] = 0;
-	legs_set_known(out, false);
-}
-
 int outside_legs_set(struct outside *out, const char *devs, uint32_t images, struct cm_errmsg *err)
 {
 	struct dmtab tab = {.leg_count = 0};

@@ -52,8 +52,6 @@ void outside_destroy(struct outside *out);
 /* A table with this log was resumed: forget the legs, find the table, and learn them from it.
  * @log_dev, as in the table line, leads to it and is borrowed. With NULL, all tables are read. */
 void outside_resumed(struct outside *out, const char *log_dev);
-/* No instance runs any more: forget the legs, wake nobody. */
-void outside_stopped(struct outside *out);
 
 /* The legs as clvmd names them: "major:minor,major:minor"; with log format 2, all of @images in
  * order. Returns 0 or -EINVAL with @err. */

@@ -801,7 +801,6 @@ void cml_slot_read_done(struct cml *log, struct cml_io *io, int result);
 void cml_batch_timer(struct cml *log);
 void cml_legs_flushed(struct cml *log, uint64_t id, int result);
 uint64_t cml_flush_legs(struct cml *log); /* returns its id */
-bool cml_slot_is_empty_on_disk(const struct cml *log);
 uint64_t cml_slot_drop(struct cml *log, bool flushed); /* returns how many marks stay */
 
 /* ---- cml_keep.c: of a core log; of another nothing happens ---- */

@@ -103,11 +103,6 @@ void cml_slot_done(struct cml *log, struct cml_io *io)
 	cml_pages_written(&log->slot_pages, io->arg);
 }
 
-bool cml_slot_is_empty_on_disk(const struct cml *log)
-{
-	return log->cfg.is_core || (cml_pages_are_written(&log->slot_pages) && !log->mark_count);
-}
-
 /* ---- reading our slot when we come (back) to it ---- */
 
 /*

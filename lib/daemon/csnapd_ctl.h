@@ -92,10 +92,6 @@ struct csnapd_reply {
 };
 void csnapd_reply_line(void *ctx, const char *key, const char *value);
 
-/* "joining", "standby", "candidate", "server", "leaving"; "valid", "failed", "invalid". */
-const char *csnapd_role_name(enum snap_role role);
-const char *csnapd_health_name(enum snap_health health);
-
 /* ---- the encoding, shared by client and daemon ---- */
 
 const char *csnapd_record_path(const char *id, const char *suffix, char path[CSNAPD_PATH_BYTES]);

@@ -77,16 +77,6 @@ static const char *enum_name(enum field_type type, uint32_t value)
 	return value < SNAP_CAUSE_COUNT ? snap_cause_name(value) : NULL;
 }
 
-const char *csnapd_role_name(enum snap_role role)
-{
-	return enum_name(ROLE, role);
-}
-
-const char *csnapd_health_name(enum snap_health health)
-{
-	return enum_name(HEALTH, health);
-}
-
 static const char *field_text(const struct csnapd_status *status, const struct field *field,
 			      char buf[VALUE_BYTES])
 {

@@ -208,11 +208,6 @@ int lg_level_parse(const char *word, enum lg_level *level)
 	return -EINVAL;
 }
 
-const char *lg_level_name(enum lg_level level)
-{
-	return level_names[level];
-}
-
 static void *carrier_run(void *unused)
 {
 	struct line line;

@@ -55,6 +55,5 @@ void lg_crash_file(const char *path);
 
 /* "err", "warn", "info", "debug". Returns 0, or -EINVAL for another word. */
 int lg_level_parse(const char *word, enum lg_level *level) CM_MUST_CHECK;
-const char *lg_level_name(enum lg_level level);
 
 #endif

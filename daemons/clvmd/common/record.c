@@ -410,15 +410,6 @@ int record_lock_table(const char *dm_uuid, struct cm_errmsg *err)
 	return fd;
 }
 
-bool record_table_is_locked(const char *dm_uuid)
-{
-	int fd = file_lock(dm_uuid, ".table_lock", 0);
-
-	if (fd >= 0)
-		(void)close(fd);
-	return fd == -EAGAIN;
-}
-
 /* Under the lock, because a reload that is already running would remove the marker. */
 void record_reload_request(const char *dm_uuid)
 {

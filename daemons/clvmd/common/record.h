@@ -104,7 +104,6 @@ int record_lock(const char *dm_uuid, unsigned int wait_ms) CM_MUST_CHECK;
  * negative errno with @err after 20 s.
  */
 int record_lock_table(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
-bool record_table_is_locked(const char *dm_uuid);
 
 /* DM_UUID.reload marks an unfinished reload (reload.h), with its last error. NULL removes it. */
 void record_reload_set(const char *dm_uuid, const char *error);
