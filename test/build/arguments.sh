@@ -24,7 +24,7 @@ done
 says() {
 	local code=$1 pattern=$2 out status
 	shift 2
-	out=$(timeout 20 "$dir/$1" "${@:2}" 2>&1 < /dev/null)
+	out=$(timeout $((20 * RIG_SLOW)) "$dir/$1" "${@:2}" 2>&1 < /dev/null)
 	status=$?
 	is "$*: exit status" "$status" "$code"
 	like "$*" "$out" "$pattern"

@@ -19,6 +19,7 @@ script() {
 script scripts/bootstrap <<< 'exit ${BOOTSTRAP_CODE-0}'
 script scripts/tidy <<< 'exit 0'
 cp "$CM_TOP_SRCDIR"/scripts/{check,run-tests} tree/scripts/
+install -D -t tree/test/rig "$CM_TOP_SRCDIR/test/rig/limits.sh"
 echo 'AC_INIT([small], [1])
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT' > tree/configure.ac
@@ -116,6 +117,15 @@ like 'sources that change during a run' "$(check --all edits)" '^check: edits: t
 rm tree/edited
 is 'leave nothing to resume' "$(sums --all edits)" '1 passed, 1 failed, 0 skipped'
 
+item full 'all_one "$CM_SHARD $CM_SEED" true' "all_one d test -e $dir/d"
+install -D tree/test/all/full.sh tree/test/long/full.sh
+like '--full gets its shard and seed' "$(check --full --shard 2/3 --seed 5)" 'ok 1 - 2/3 5$'
+is 'and leaves out make check' "$(sums --full)" '1 passed, 1 failed, 0 skipped'
+touch d
+is 'it resumes' "$(sums --full)" '1 resumed 1 passed, 0 failed, 0 skipped'
+is 'but not with another seed' "$(sums --full --seed 2)" '2 passed, 0 failed, 0 skipped'
+is 'or with --fresh' "$(sums --full --fresh)" '2 passed, 0 failed, 0 skipped'
+
 script test/long/long.sh <<< 'printf "ok 1 - seed $CM_SEED$CM_FROM\n1..1\n"'
 out=$(check --long)
 is '--long leaves out make check' "$?, $(last)" '0, 1 passed, 0 failed, 0 skipped'
@@ -124,7 +134,7 @@ ok 'which is new each time' test "$(check --long | grep seed)" != "$(grep seed <
 like '--from is passed on' "$(check --long --seed 1 --from 2-a)" 'ok 1 - seed 12-a$'
 like '--seed sets it' "$(check --long --seed 17)" 'ok 1 - seed 17$'
 for words in '--long --all' '--long --seed' '--long --seed x' '--seed 1' '--long a-good' --fresh \
-	'--long --from' '--from 2-a'; do
+	'--long --from' '--from 2-a' '--shard 1/2' '--full --shard '{0/2,3/2,2} '--full a-good'; do
 	out=$(check $words)
 	is "$words is refused" "$?, ${out%%:*}" '2, usage'
 done
@@ -141,7 +151,7 @@ chmod +x slow
 rm build/config.status
 tree/scripts/check > out 2>&1 &
 pid=$!
-for ((i = 0; i < 100; i++)); do
+for ((i = 0; i < 100 * RIG_SLOW; i++)); do
 	grep -q started ran && break
 	sleep 0.1
 done

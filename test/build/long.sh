@@ -22,7 +22,7 @@ ring_read
 list_weight=0
 for name in $(listed_tests); do list_weight=$((list_weight + ${weight[$name]})); done
 ok "the list (weight $list_weight) and a share leave ten minutes for the build and the seeds" \
-	test $((list_weight + share_weight)) -le 50
+	test $((list_weight + share_weight)) -le 3000
 days=$(share_starts | wc -l)
 is "fresh builds on $days days in a row reach every long test" "$({
 	listed_tests
@@ -35,7 +35,8 @@ is "fresh builds on $days days in a row reach every long test" "$({
 # Whole runs, in a tree with seven tests of which two fill a share.
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
-(cd "$top" && cp --parents test/long/*.sh test/all/lib.sh test/shell/lib/sample.sh "$dir")
+(cd "$top" && cp --parents test/long/*.sh test/all/lib.sh test/times \
+	test/shell/{lib/sample.sh,lib/plan.py,profiles,subjects} "$dir")
 install -D /bin/false "$dir/scripts/kernel-tree"
 install -D /bin/true "$dir/test/sim/sim"
 install -D /bin/true "$dir/test/planner/planner"
@@ -43,7 +44,10 @@ install -D /bin/true "$dir/test/planner/planner"
 install /dev/stdin "$dir/test/shell/run" <<< '#!/bin/bash
 if [ "$1" = -n ]; then echo "${@:2}"; else printf "ok 1 - %s\n" "$@"; fi'
 : > "$dir/test/long/list"
-test_add() { printf '# long\n# weight: %s\n' "$2" > "$dir/test/shell/$1.sh"; }
+test_add() { # test_add NAME WEIGHT
+	echo '# long' > "$dir/test/shell/$1.sh"
+	echo "shell/$1 1 $((2 * $2))" >> "$dir/test/times"
+}
 for n in {1..7}; do test_add "10$n-a" $((share_weight / 2)); done
 run() { CM_TOP_BUILDDIR=$dir "$dir/test/long/long.sh"; }
 reached() { for _ in $(seq "$1"); do run; done | sed -n 's/^ok .* \(10.-a\),.*/\1/p' | sort -u; }

@@ -8,6 +8,7 @@ dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 cd "$dir" || exit 1
 unset CM_NO_NODES
+export CM_TOP_BUILDDIR=$dir CM_JOBS=2
 nl=$'\n'
 
 # A tree of its own, so that neither real tests nor the real list of skips take part.
@@ -16,7 +17,7 @@ cp "$CM_TOP_SRCDIR/scripts/run-tests" tree/scripts/
 printf '#!/bin/sh\nexit 0\n' > tree/scripts/tidy
 printf '# comment\nmay/*: no machine has it\n' > tree/scripts/lib/skips
 chmod +x tree/scripts/tidy
-cp tree/scripts/{tidy,lint}
+install -D -t tree/test/rig "$CM_TOP_SRCDIR/test/rig/limits.sh"
 
 # script NAME: a test program from stdin
 script() {
@@ -65,8 +66,8 @@ sum stops '1 passed, 1 failed, 0 skipped' 1
 unset CM_TEST_LIMIT_S
 
 out=$(tree/scripts/run-tests good bad may-skip 2>&1)
-is 'all of them, with tidy and lint' "$(printf '%s\n' "$out" | tail -n 1)" \
-	'6 passed, 1 failed, 1 skipped'
+is 'all of them, with tidy' "$(printf '%s\n' "$out" | tail -n 1)" \
+	'5 passed, 1 failed, 1 skipped'
 is 'a name that nothing has' "$(tree/scripts/run-tests -t other good 2>&1)" \
 	"no test is called other${nl}0 passed, 1 failed, 0 skipped"
 like 'a failure is shown' "$out" '^ +not ok 2 - b$'
@@ -79,22 +80,29 @@ is 'a resumed test has not passed in this run' \
 	"$(tree/scripts/run-tests -t resumes resumes | tail -n 2)" \
 	"1 resumed${nl}1 passed, 0 failed, 0 skipped"
 
-# The simulator runs in the background.
 mkdir sim
 mkfifo meeting
-script sim/sim <<< 'nice > meeting'
-script meets <<< 'exec grep -qx 19 meeting'
-ok 'the simulator runs beside other tests, at the lowest priority' \
-	env CM_TEST_LIMIT_S=30 tree/scripts/run-tests meets sim/sim
-for name in bad dies code short hangs; do
-	cp $name sim/sim
-	like "$name in the background" "$(CM_TEST_LIMIT_S=2 tree/scripts/run-tests sim/sim)" \
-		'^FAIL +sim/sim .* 1 failed \(in the background'
-done
+script sim/sim <<< 'echo here > meeting'
+script meets <<< 'exec grep -qx here meeting'
+ok 'programs run side by side' \
+	env CM_TEST_LIMIT_S=$((30 * RIG_SLOW)) tree/scripts/run-tests meets sim/sim
+printf '%s\n' 'good 1 1' 'tidy 2 2' 'silent 3 3' > tree/test/times
+is 'the longest first' \
+	"$(CM_JOBS=1 tree/scripts/run-tests good silent | awk '/^ok/ { print $2 }' | xargs)" \
+	'silent tidy good'
+script computes <<< "perl -e '1 while (times)[0] + (times)[1] < 1'"
+script sleeps <<< 'sleep 2'
+rm times
+tree/scripts/run-tests computes sleeps bad > /dev/null
+is 'each that passes has its own times recorded' \
+	"$(sort times | awk '$1 != "tidy" { print $1, ($2 > 0), $3 }' | xargs)" \
+	'computes 1 1 sleeps 1 0'
+script unended <<< 'printf "1..1\nnot ok 1 - a"'
+like 'a last line needs no newline' "$(tree/scripts/run-tests unended)" 'not ok 1 - a$'
 script sim/sim <<< 'flock held sh -c "echo > meeting; sleep 100"'
 script interrupts <<< 'read -r _ < meeting; kill $PPID'
 tree/scripts/run-tests interrupts sim/sim > /dev/null
-ok 'an interrupted run ends its background tests and their children' flock -w 30 held true
+ok 'an interrupted run ends its tests and their children' flock -w 30 held true
 
 mkdir -p tree/test/shell
 script tree/test/shell/run <<< 'echo "ok 1 - shell got: $*"; echo 1..1'

@@ -50,7 +50,7 @@ uptime_s() {
 
 # within SECONDS COMMAND...: until it succeeds.
 within() {
-	local end=$(($(uptime_s) + $1))
+	local end=$(($(uptime_s) + $1 * RIG_SLOW))
 	until "${@:2}"; do
 		[ "$(uptime_s)" -le $end ] || return 1
 		sleep 0.2

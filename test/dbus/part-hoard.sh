@@ -27,6 +27,7 @@ hoarder=$!
 ok 'a client hoards answers: that is found' \
 	within 30 grep -q 'one of its clients is not reading' service.log
 soon 'it has the name again' grep -q 'on the system bus again' service.log
-ok 'and answers' eval "timeout 10 '$dest/client' tree | grep -x 'Manager State=running'"
+ok 'and answers' \
+	eval "timeout $((10 * RIG_SLOW)) '$dest/client' tree | grep -x 'Manager State=running'"
 ok 'although that client is still there' kill -0 $hoarder
 tap_done

@@ -9,7 +9,7 @@ fds() { find /proc/$service_pid/fd -type l | wc -l; }
 first=$(owner) fd_count=$(fds) seed=${CM_SEED:-$RANDOM}
 
 ok "3000 calls by chance (CM_SEED=$seed), one of 20 MiB" \
-	as 65534 timeout 60 "$dest/client" wrong $mirror "$seed" 3000
+	as 65534 timeout $((60 * RIG_SLOW)) "$dest/client" wrong $mirror "$seed" 3000
 is 'it has kept its connection, and no descriptor of theirs' "$(owner) $(fds)" "$first $fd_count"
 is 'cmirrord has heard nothing of them' "$(grep -vc ^report $fake/asked)" 0
 echo 5 > /proc/$service_pid/clear_refs	# the peak begins anew

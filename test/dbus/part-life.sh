@@ -4,7 +4,7 @@
 . "$CM_TOP_SRCDIR/test/dbus/lib.sh"
 refused() { # refused WHAT PATTERN COMMAND...
 	local out
-	out=$(timeout 20 "${@:3}" 2>&1)
+	out=$(timeout $((20 * RIG_SLOW)) "${@:3}" 2>&1)
 	is "$1: exit status, lines" "$? $(wc -l <<< "$out")" '1 1'
 	like "$1" "$out" "^cmirror-dbusd: $2"
 }

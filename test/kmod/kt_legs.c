@@ -65,7 +65,7 @@ int kt_legs_retry(struct kt *kt)
 
 const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t joined)
 {
-	int64_t end_ms = kt_now_ms() + 20000;
+	int64_t end_ms = kt_now_ms() + kt_limit_ms(20000);
 
 	/* Only NEWS refresh the look, so a change that is not announced is not found. */
 	kt_look(kt);

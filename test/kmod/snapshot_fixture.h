@@ -19,7 +19,7 @@
 #define COW		"/dev/kt-cow"
 #define ORIGIN		"/dev/kt-origin"
 #define SNAPSHOT	"/dev/kt-snapshot"
-#define LONG_MS		20000		/* for what must happen */
+#define LONG_MS		kt_limit_ms(20000) /* for what must happen */
 #define SHORT_MS	50		/* for what must not */
 
 /* Creates REAL and COW. fixture_end() removes them. */

@@ -18,7 +18,7 @@ static pid_t pass_start(struct kt *kt, uint32_t region)
 
 	IS_INT(kt_cover_hold(kt, "LOG"), 0, "the log stands still");
 	pid = kt_write_start(region, 1);
-	end_ms = kt_now_ms() + 20000;
+	end_ms = kt_now_ms() + kt_limit_ms(20000);
 	while (kt_look(kt)->stats.mark_batches <= before) {
 		if (kt_now_ms() > end_ms)
 			kt_die("LOG", "no pass waits for it");
@@ -32,7 +32,7 @@ static void pass_end(struct kt *kt, pid_t pid, uint32_t region)
 {
 	IS_INT(kt_byte(kt_dev("LEG1"), region), 0, "and the pass runs still");
 	IS_INT(kt_cover_release(kt, "LOG"), 0, "the log goes on");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "the pass ends");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "the pass ends");
 }
 
 static void test_freeze(struct kt *kt)
@@ -42,7 +42,7 @@ static void test_freeze(struct kt *kt)
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 20, 22, 0, 0), 0, "a freeze in a pass");
 	OK(!kt_pump(kt, CMIRROR_ASK_FROZEN, 2000), "has no result");
 	pass_end(kt, pid, 12);
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, 1000), "now it has");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(1000)), "now it has");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw");
 }
 
@@ -67,7 +67,7 @@ static void test_idle(struct kt *kt)
 {
 	kt_asked_reset(kt);
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 20, 22, 0, 0), 0, "a freeze, no write");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, 500), "has its result at once");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(500)), "has its result at once");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw");
 	kt_oos(kt, CMIRROR_OP_SET, 31);
 	IS_INT(kt_sync_count(), KT_REGIONS - 1, "a push holds at once");

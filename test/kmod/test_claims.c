@@ -25,7 +25,7 @@ static void test_copy(struct kt *kt)
 	kt_fill(kt_dev("LEG1"), 21, 0xdd);
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 18, 22, out, 0), 0, "a claim");
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 5000), "an idle mirror copies it");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(5000)), "an idle mirror copies it");
 	IS_U64(kt_look(kt)->copied_count, 1, "one claim is told of");
 	OK(kt->look.copied[0].is_done && kt->look.copied[0].claim_id == CLAIM, "it is done");
 	IS_INT(kt->look.copied[0].bits[0], 0x0c, "what was out of sync was copied");
@@ -66,7 +66,7 @@ static void test_cut(struct kt *kt)
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), -EBUSY, "does not end while 90 is copied");
 	OK(!(kt->asked & CMIRROR_ASK_COPIED), "nor is it done");
 	IS_INT(kmc_claim_cut(kt->kmc, kt->luid, CLAIM, 93), 0, "93 is cut off");
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "now it is done");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(8000)), "now it is done");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0x05, "90 and 92 are copied");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "it ends");
 	slow_copy_end(kt, 90, 94);
@@ -84,13 +84,14 @@ static void test_older_first(struct kt *kt)
 	kt_cover_await_write(kt, "LEG1");
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM + 2, 92, 94, out, 0), 0, "a third");
 	kt_asked_reset(kt);
-	while (kt_pump(kt, CMIRROR_ASK_COPIED, 8000) && !(kt_look(kt)->ask & CMIRROR_ASK_COPIED))
+	while (kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(8000)) &&
+	       !(kt_look(kt)->ask & CMIRROR_ASK_COPIED))
 		kt_asked_reset(kt);	/* of the first */
 	OK(kt->look.copied[1].claim_id == CLAIM + 1 && kt->look.copied[1].is_done &&
 	   !kt->look.copied[0].is_done, "the older one is done first");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM + 1), 0, "it ends");
 	kt_asked_reset(kt);
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "then the other");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(8000)), "then the other");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM + 2), 0, "it ends");
 	slow_copy_end(kt, 90, 94);
 }
@@ -105,7 +106,7 @@ static void test_thawed_alone(struct kt *kt)
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 95, 97, out, 0), 0, "a claim of two");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "one leaves it");
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 8000), "it is done");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(8000)), "it is done");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0x01, "with the other");
 	IS_INT(kmc_claim_end(kt->kmc, kt->luid, CLAIM), 0, "it ends");
 	slow_copy_end(kt, 95, 97);
@@ -118,17 +119,17 @@ static void test_void(struct kt *kt)
 
 	kt_asked_reset(kt);
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 30, 34, 0, 0), 0, "a freeze");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, 5000), "has a result");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(5000)), "has a result");
 	IS_U64(kt_look(kt)->frozen_count, 1, "one");
 	IS_INT(kt->look.frozen[0].bits[0], 0, "nothing is written there");
 	OK(kt_write(kt, 40, 1), "a write elsewhere goes on");
 	pid = kt_write_start(30, 7);
-	OK(kt_pump(kt, CMIRROR_ASK_VOID, 5000), "a write there asks");
+	OK(kt_pump(kt, CMIRROR_ASK_VOID, kt_limit_ms(5000)), "a write there asks");
 	IS_INT(kt_wait(kt, pid, 600), -1, "and waits");
 	IS_U64(kt_look(kt)->void_count, 1, "for one region");
 	IS_U64(kt->look.voids[0], 30, "for that one");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "thaw it");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "the write goes on");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "the write goes on");
 	OK(kt_look(kt)->stats.wakes > 0, "because kmirrord was woken");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw all");
 	OK(!(kt_look(kt)->ask & (CMIRROR_ASK_FROZEN | CMIRROR_ASK_VOID)), "nothing to tell");
@@ -143,13 +144,13 @@ static void test_patience(struct kt *kt)
 	kt_asked_reset(kt);
 	since_ms = kt_now_ms();
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 50, 51, 1000, patience_ms), 0, "a freeze");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, 5000), "has a result");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(5000)), "has a result");
 	pid = kt_write_start(50, 7);
-	OK(kt_pump(kt, CMIRROR_ASK_VOID, 5000), "a write waits, and asks");
+	OK(kt_pump(kt, CMIRROR_ASK_VOID, kt_limit_ms(5000)), "a write waits, and asks");
 	OK(kt_now_ms() - since_ms >= patience_ms, "when the freeze is old enough");
 	IS_INT(kt_wait(kt, pid, 300), -1, "and waits on");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "it goes on");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "it goes on");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, 4711, NULL), 0, "thaw what is not there");
 }
 
@@ -180,7 +181,7 @@ static void test_daemon_dies(struct kt *kt)
 	kt_bind(kt);
 	kt_asked_reset(kt);
 	IS_INT(kmc_mode(kt->kmc, luid, CMIRROR_MODE_ALL, false), 0, "another one");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "it goes on");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "it goes on");
 	IS_INT(kt_byte(kt_dev("LEG1"), 70), 9, "on all legs");
 	IS_INT(kt_look(kt)->state, CMIRROR_RUNNING, "and never stopped");
 	kt_oos(kt, CMIRROR_OP_CLEAR, 70);
@@ -204,7 +205,7 @@ static void test_flush(struct kt *kt)
 
 	kt_asked_reset(kt);
 	IS_INT(kmc_flush(kt->kmc, kt->luid, 99), 0, "flush");
-	OK(kt_pump(kt, CMIRROR_ASK_FLUSHED, 5000), "has ended");
+	OK(kt_pump(kt, CMIRROR_ASK_FLUSHED, kt_limit_ms(5000)), "has ended");
 	IS_U64(kt_look(kt)->flush_id, 99, "that one");
 	IS_INT(kt->look.flush_error, 0, "well");
 	IS_INT(kmc_instances(kt->kmc, found, &count), 0, "instances");

@@ -232,7 +232,7 @@ static void test_bound(struct kt *kt)
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "all writes go on");
 	for (uint64_t claim = 1; claim < 80; claim++)
 		(void)!kmc_thaw(kt->kmc, kt->luid, claim, NULL);
-	IS_INT(kt_wait(kt, pid, 5000), 0, "a write that was under way is done");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "a write that was under way is done");
 }
 
 static void test_log_is_clean(void)

@@ -22,7 +22,8 @@ static void test_write_fails(struct kt *kt)
 	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
 	kt_asked_reset(kt);
 	pid = kt_write_start(5, 0x55);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 5000), "a leg fails a write: the daemon hears of it");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(5000)),
+	   "a leg fails a write: the daemon hears of it");
 	OK(kt_look(kt)->failed_count == 1 && kt->look.failed[0] == 5, "of which region");
 	IS_INT(kt_wait(kt, pid, 500), -1, "the write is held");
 	IS_INT(kt_sync_count(), KT_REGIONS - 1, "and the region out of sync");
@@ -36,11 +37,11 @@ static void test_write_fails(struct kt *kt)
 	IS_INT(kt_sync_count(), KT_REGIONS - 2, "what has failed stays out of sync");
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 5, 6, out, 0), 0, "a claim of it");
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 1000), "ends at once");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(1000)), "ends at once");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0, "who has a bad leg copies nothing");
 	IS_INT(kt_disk_mark(5), 1, "L27: the mark stays, whatever is said to be durable");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "does the held write");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "does the held write");
 	IS_INT(kt_byte(kt_dev("LEG1"), 5), 0x55, "on both legs");
 }
 
@@ -62,10 +63,10 @@ static void test_read_fails(struct kt *kt)
 	OK(kt_byte("/dev/mapper/kt", 21) != 0xee, "out of sync none does");
 	kt_asked_reset(kt);
 	pid = kt_write_start(21, 0x22);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 2000), "a write there counts as failed");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(2000)), "a write there counts as failed");
 	IS_INT(kt_wait(kt, pid, 300), -1, "and is held");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "does it");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "does it");
 	OK(legs_equal(21), "on all legs");
 }
 
@@ -77,7 +78,7 @@ static pid_t write_fails_once(struct kt *kt, uint32_t region, uint8_t byte)
 	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
 	kt_asked_reset(kt);
 	pid = kt_write_start(region, byte);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 5000), "a leg fails a write");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(5000)), "a leg fails a write");
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
 	return pid;
 }
@@ -100,11 +101,12 @@ static void test_nosync_stays(struct kt *kt)
 	OK(kt_write(kt, 10, 1), "another node has copied it; a write elsewhere");
 	/* The same as the held one: of two writes at once, each leg may take another last. */
 	again = kt_write_start(9, 0x90);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 2000), "a write there counts as failed again");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(2000)),
+	   "a write there counts as failed again");
 	OK(kt_wait(kt, again, 300) == -1 || legs_equal(9), "it is on all legs, or not done");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "does the held writes");
-	(void)kt_wait(kt, again, 5000);
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "does the held writes");
+	(void)kt_wait(kt, again, kt_limit_ms(5000));
 	OK(legs_equal(9) && kt_byte(kt_dev("LEG1"), 9) == 0x90, "on all legs");
 }
 
@@ -119,9 +121,10 @@ static void test_rest_is_told(struct kt *kt)
 	OK(kt_look(kt)->failed_count >= 2, "in two regions");
 	kt_asked_reset(kt);
 	IS_INT(kmc_failed_done(kt->kmc, kt->luid, 30), 0, "one is known");
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 2000), "the other is told anew");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(2000)), "the other is told anew");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	OK(!kt_wait(kt, pid[0], 5000) && !kt_wait(kt, pid[1], 5000), "does the held writes");
+	OK(!kt_wait(kt, pid[0], kt_limit_ms(5000)) && !kt_wait(kt, pid[1], kt_limit_ms(5000)),
+	   "does the held writes");
 }
 
 /* A suspend with a flush ends the held write, so that none is left to fail again and tell. */
@@ -131,7 +134,7 @@ static void test_failure_outlasts_suspend(struct kt *kt)
 
 	pid = write_fails_once(kt, 11, 0xb0);
 	IS_INT(kt_dmsetup(kt, "suspend", "--nolockfs", "kt"), 0, "suspend");
-	OK(kt_wait(kt, pid, 5000) > 0, "the write ends with an error");
+	OK(kt_wait(kt, pid, kt_limit_ms(5000)) > 0, "the write ends with an error");
 	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "resume");
 	OK(kt_look(kt)->ask & CMIRROR_ASK_FAILED, "and the daemon hears of it again");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
@@ -152,8 +155,8 @@ static void test_flush_fails(struct kt *kt)
 	(void)kt_pump(kt, 0, 1000);
 	OK(kt_wait(kt, pid, 0) == -1 || legs_equal(14), "the next is on all legs, or not done");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	(void)kt_wait(kt, pid, 5000);
-	IS_INT(kt_wait(kt, flush, 5000), 0, "does the held flush");
+	(void)kt_wait(kt, pid, kt_limit_ms(5000));
+	IS_INT(kt_wait(kt, flush, kt_limit_ms(5000)), 0, "does the held flush");
 	OK(legs_equal(14), "and the write");
 }
 

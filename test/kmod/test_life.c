@@ -39,7 +39,7 @@ static void test_refused(struct kt *kt)
 	kt->ctr_error = -EINVAL;
 	OK(kt_create(kt, false) != 0, "a table that the daemon refuses");
 	kt->ctr_error = 0;
-	OK(kt_pump(kt, CMIRROR_ASK_GONE, 2000), "it is gone");
+	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(2000)), "it is gone");
 	OK(kt->asked & CMIRROR_ASK_CTR, "the daemon was asked");
 }
 
@@ -57,7 +57,7 @@ static void test_not_started(struct kt *kt)
 	IS_INT(kt_byte(kt_dev("LEG0"), 4), 0x44, "and are on no leg");
 	kt->start_error = 0;
 	IS_INT(kt_reload(kt, false), 0, "another table");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "does them");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "does them");
 	IS_INT(kt_byte(kt_dev("LEG0"), 4), 0x45, "on the legs");
 	IS_INT(kt_remove(kt), 0, "remove");
 }
@@ -77,7 +77,7 @@ static void test_life(struct kt *kt, bool is_core)
 	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "%s: resume", what);
 	IS_INT(kt_look(kt)->state, CMIRROR_RUNNING, "%s: runs again", what);
 	IS_INT(kt_remove(kt), 0, "%s: remove", what);
-	OK(kt_pump(kt, CMIRROR_ASK_GONE, 2000) && kt->is_gone, "%s: it is gone", what);
+	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(2000)) && kt->is_gone, "%s: it is gone", what);
 }
 
 static void test_killed_waits(struct kt *kt)
@@ -89,10 +89,10 @@ static void test_killed_waits(struct kt *kt)
 	IS_INT(kt_create(kt, false), 0, "create");
 	kt->holds_stop = true;
 	pid = kt_run(suspend);
-	OK(kt_pump(kt, CMIRROR_ASK_STOP, 5000), "a suspend asks");
+	OK(kt_pump(kt, CMIRROR_ASK_STOP, kt_limit_ms(5000)), "a suspend asks");
 	IS_INT(kt_wait(kt, pid, 300), -1, "and waits");
 	kill(pid, SIGKILL);
-	OK(kt_wait(kt, pid, 5000) == 128, "until it is killed");
+	OK(kt_wait(kt, pid, kt_limit_ms(5000)) == 128, "until it is killed");
 	IS_INT(kt_look(kt)->state, CMIRROR_STOPPING, "it is still asked");
 	kt->holds_stop = false;
 	IS_INT(kmc_stop_done(kt->kmc, kt->luid), 0, "and can be answered");

@@ -63,7 +63,7 @@ static void test_killed(struct kt *kt, bool *holds, uint32_t ask, const char *wh
 	IS_INT(kt_wait(kt, pid, 300), -1, "%s waits", what);
 	kt_bind(kt);
 	OK(kt_takeover(kt) > 0, "%s: the next daemon finds it", what);
-	IS_INT(kt_wait(kt, pid, 5000), 0, "%s is done", what);
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "%s is done", what);
 	kt_unbind(kt);
 }
 

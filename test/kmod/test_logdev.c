@@ -27,7 +27,7 @@ static bool waits_for_disk(pid_t pid)
 /* However slow the machine is: all of them have written, and wait. */
 static bool all_wait(struct kt *kt, const pid_t pid[], uint32_t count)
 {
-	int64_t end_ms = kt_now_ms() + 30000;
+	int64_t end_ms = kt_now_ms() + kt_limit_ms(30000);
 	uint32_t i = 0;
 
 	while (i < count && kt_now_ms() < end_ms) {
@@ -92,7 +92,7 @@ static void test_retry(struct kt *kt)
 	IS_INT(kt_wait(kt, pid, 1200), -1, "a log that fails: the write waits");
 	OK(kt_byte(kt_dev("LEG0"), 40) != 0x40, "and is on no leg");
 	kt_cover_set(kt, "LOG", KT_GOOD, 0);
-	IS_INT(kt_wait(kt, pid, 3000), 0, "when it is good again, it is done");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(3000)), 0, "when it is good again, it is done");
 	IS_INT(kt_disk_mark(40), 1, "marked");
 	OK(!(kt->asked & CMIRROR_ASK_LOG_FAILED), "nobody had to hear of it");
 }
@@ -134,7 +134,8 @@ static void test_fails(struct kt *kt)
 	kt_cover_set(kt, "LOG", KT_ERROR_WRITES, 0);
 	kt_asked_reset(kt);
 	pid = kt_write_start(51, 0x51);
-	OK(kt_pump(kt, CMIRROR_ASK_LOG_FAILED, 6000), "a log that goes on failing is told of");
+	OK(kt_pump(kt, CMIRROR_ASK_LOG_FAILED, kt_limit_ms(6000)),
+	   "a log that goes on failing is told of");
 	IS_INT(kt_wait(kt, pid, 500), -1, "the write is held");
 	OK(kt_byte(kt_dev("LEG0"), 51) != 0x51, "it is on no leg");
 	OK(kt_sh(kt, "dmsetup status kt | grep -q ' D$'") == 0, "status says so");
@@ -143,7 +144,7 @@ static void test_fails(struct kt *kt)
 	kt_cover_set(kt, "LOG", KT_GOOD, 0);
 	kt->sticky_ms = 60000;
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	IS_INT(kt_wait(kt, pid, 5000), 0, "does the write");
+	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "does the write");
 	IS_INT(kt_disk_mark(51), 1, "marked");
 }
 

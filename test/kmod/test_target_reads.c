@@ -75,7 +75,7 @@ static void test_membership(struct kt *kt)
 	kt_asked_reset(kt);
 	OK(write(end[1], "", 1) == 1, "the membership changes");
 	IS_INT(legs_read(), FIRST, "balancing stops without the daemon");
-	OK(kt_pump(kt, CMIRROR_ASK_MEMBERSHIP, 10000), "the daemon is reminded");
+	OK(kt_pump(kt, CMIRROR_ASK_MEMBERSHIP, kt_limit_ms(10000)), "the daemon is reminded");
 	IS_INT(kmc_watch(kt->kmc, end[0]), 0, "it answers before it has read the change");
 	IS_INT(legs_read(), FIRST, "no balancing");
 	OK(read(end[0], &byte, 1) == 1, "it reads the change");
@@ -121,7 +121,7 @@ static void test_resync_read_fails(struct kt *kt)
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "no balancing");
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 10, 11, none, 0), 0, "a copy from the failing leg");
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, 10000), "fails");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(10000)), "fails");
 	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
 	IS_INT(legs_read(), FIRST, "this node still reads what others read");
 }

@@ -92,7 +92,7 @@ static void test_three_legs(struct kt *kt)
 	kt_oos(kt, CMIRROR_OP_SET, 127);
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 127, 128, none, 0), 0, "a claim of the last region");
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, 10000), "is copied");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(10000)), "is copied");
 	IS_INT(kt_byte(kt_dev("LEG1"), 127), 'n', "to the second leg");
 	IS_INT(kt_byte(kt_dev("LEG1"), KT_REGIONS + 127), 'n', "and the third");
 	IS_INT(kt_sh(kt, "dd if=$KT_LEG1 iflag=direct skip=16376 count=1 | grep ^o"), 0,

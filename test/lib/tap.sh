@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 # tap.sh - TAP for shell tests: source it, call ok/is/like, end with `tap_done`.
+# shellcheck source=test/rig/limits.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../rig/limits.sh"
 tap_count=0
 tap_failed=0
 

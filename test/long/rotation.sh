@@ -5,26 +5,19 @@
 # test does not change the order of the others.
 . "$top/test/shell/lib/sample.sh"
 
-share_weight=20
+share_weight=1200
 ring=()
 declare -A weight=()
 
 long_tests() { grep -lx '# long' "$top"/test/shell/[0-9]*.sh | xargs basename -s .sh; }
 listed_tests() { awk '/^[0-9]/ { print $1 }' "$top/test/long/list"; }
 
-# A weight estimates the minutes that a test adds to a run. "# weight: N" in a script overrides it.
-weights_print() {
-	awk 'FNR == 1 { name = FILENAME; gsub(/.*\/|\.sh$/, "", name); guess[name] = 1 }
-		/^# packaged kernel$/ { guess[name] += 1 }
-		/^# (alone$|rig: .*--(packages|kernel debug))/ { guess[name] += 3 }
-		/^# weight: [1-9][0-9]*$/ { given[name] = $3 }
-		END { for (name in guess) print name, (name in given ? given[name] : guess[name]) }
-	' "$top"/test/shell/[0-9]*.sh
-}
+# A weight is the measured number of seconds that a test adds to a run.
+weights_print() { python3 "$top/test/shell/lib/plan.py" --suite all costs; }
 
 ring_read() {
-	local name minutes
-	while read -r name minutes; do weight[$name]=$minutes; done < <(weights_print)
+	local name seconds
+	while read -r name seconds; do weight[$name]=$seconds; done < <(weights_print)
 	mapfile -t ring < <(long_tests | grep -vxFf <(listed_tests) | sample ${#weight[@]} ring)
 }
 

@@ -22,8 +22,6 @@ engine_qemu_check() {
 	[ -z "$RIG_KERNEL" ] || RIG_KERNEL=$RIG_IMAGE RIG_IMAGE=$RIG_IMAGE/image
 }
 
-engine_qemu_slow() { echo "$RIG_EMULATED"; }
-
 # The initramfs: rig-initramfs and the modules that it needs for the root; and those for what the
 # nodes' init finds already there with UML.
 engine_qemu_prepare() {

@@ -38,6 +38,7 @@ rig_need_node()
 	node_known "${1-}" || { rig_say "no node '${1-}' (1 .. $RIG_NODES)"; return 2; }
 }
 
+. "$RIG_BASE/limits.sh"
 . "$RIG_BASE/engine-qemu.sh"
 
 # --- network ---------------------------------------------------------------------------------
@@ -100,14 +101,6 @@ engine_uml_check() {
 }
 
 engine_uml_prepare() { :; }
-
-# Limits are meant for a machine where a system call of a node costs 5 us. Some need 15, and more
-# when others use the processor, too.
-engine_uml_slow() {
-	local us
-	us=$(taskset -c "${RIG_CPUS%% *}" "$RIG_DIR/bin/rig-pace") || return
-	echo $((us < 5 ? 1 : us > 30 ? 6 : (us + 4) / 5))
-}
 
 # uml_cpu N: the processor node N is kept on. A UML kernel and its processes never run at the same
 # time, they hand over to each other at every system call and page fault: on one processor that is
@@ -203,7 +196,7 @@ node_wait() { node_run "$1" -w $((60 * RIG_SLOW)) true; }
 node_kill() {
 	local n=$1 pid
 	if { read -r pid < "$RIG_DIR/nodes/$n.pid"; } 2> /dev/null; then
-		kill -KILL "$pid" 2> /dev/null || true
+		kill -USR1 "$pid" 2> /dev/null || true
 		rig_until 20 node_gone "$n" || { rig_say "node $n does not die"; return 1; }
 	fi
 	node_left_nothing "$n"

@@ -70,25 +70,34 @@ bg_wait() {
 bg_runs() { [ -e "$RIG_DIR/bg/$1.pid" ] && [ ! -s "$RIG_DIR/bg/$1.rc" ]; }
 
 # wait_for SECS WHAT COMMAND...: runs COMMAND (shell words, functions allowed) until it succeeds;
-# after SECS says that there is no WHAT, shows the command's last output and returns 1. Where nodes
-# are slow the seconds of all helpers are longer, by $RIG_SLOW.
+# after SECS says that there is no WHAT, shows the command's last output and returns 1. The seconds
+# of all helpers are hang limits (limits.sh). A process in a node is expensive and delays what is
+# being waited for, so the pause grows with the wait, up to three times the duration of COMMAND.
 wait_for() {
-	local secs=$(($1 * RIG_SLOW)) what=$2 end out
+	local secs=$(($1 * RIG_SLOW)) what=$2 end out first_us=${EPOCHREALTIME/[.,]/} last_us
 	rig_deadline end "$1"
 	shift 2
-	until out=$("$@" 2>&1); do
+	until last_us=${EPOCHREALTIME/[.,]/} && out=$("$@" 2>&1); do
 		if ! rig_is_before "$end"; then
 			rig_say "waited $secs s in vain for: $what; last: $* says: $out"
 			return 1
 		fi
-		sleep 0.2
+		poll_pause $(((last_us - first_us) / 2)) $(((${EPOCHREALTIME/[.,]/} - last_us) * 3))
 	done
+}
+
+poll_pause() { # poll_pause US US: for the shorter time, within 0.2 to 3 s
+	local us=$(($1 < $2 ? $1 : $2))
+	sleep $((us < 200000 ? 200000 : us > 3000000 ? 3000000 : us))e-6
 }
 
 # fails COMMAND...: succeeds when COMMAND fails (`! cmd` would not stop a script under set -e).
 fails() {
 	if "$@"; then
 		rig_say "should have failed: $*"
+		return 1
+	elif [ "$1" = bg_wait ] && bg_runs "$2"; then
+		rig_say "should have failed, but hangs: $2"
 		return 1
 	fi
 }
@@ -99,6 +108,7 @@ fails() {
 crash() {
 	rig_need_node "${1-}" || return
 	node_lives "$1" || { rig_say "crash: node $1 does not run"; return 1; }
+	coverage_save "$1"
 	( flock 9 && node_kill "$1" ) 9> "$RIG_DIR/fence/lock"
 }
 
@@ -116,6 +126,7 @@ start() {
 # end; fails, and names them, if units have failed.
 shut_down() {
 	local n
+	coverage_save "$@"
 	# The node may be gone before it has answered.
 	on_each "$*" systemctl --no-block poweroff || true
 	for n; do wait_for 200 "end of node $n" node_gone "$n" || return; done
@@ -267,6 +278,20 @@ collect_logs() {
 	done
 	# not of all jobs: the fence server is one, too
 	[ ${#pids[@]} = 0 ] || wait "${pids[@]}"
+}
+
+# coverage_save N...: for scripts/coverage. A node that is fenced or frozen loses its counts.
+coverage_save() {
+	local n file
+	[ -n "${CM_COVERAGE-}" ] || return 0
+	for n; do
+		file=$CM_COVERAGE/$RIG_ID-$n-$(< "$RIG_DIR/nodes/$n.boots").tar
+		if timeout -k 1 "$RIG_SLOW" "$RIG_DIR/bin/rig-on" "10.78.$n.2" \
+			"$RIG_DIR/nodes/$n.pid" /host/rig/node/coverage > "$file" 2> /dev/null; then
+			gzip -1f "$file"
+		fi
+		rm -f "$file"
+	done
 }
 
 # system_set N ROOT: from its next boot on; see README, Kernels.

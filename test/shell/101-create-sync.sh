@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A new mirror starts out of sync, is copied, and both legs are the same; stock dmsetup shows it
 # as LVM expects.
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 32M

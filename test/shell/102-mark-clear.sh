@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The first write of a region is one write of the log, the next ones none; idle regions are
 # cleared in a batch.
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

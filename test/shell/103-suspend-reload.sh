@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Suspend, resume and reload under I/O: no error, nothing resynced, nothing lost.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 32M

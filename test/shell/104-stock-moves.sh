@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # stock disk log -> ours -> stock -> ours without any copying: a difference planted by hand stays.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # SIGKILL of cmirrord under load, several times: writers wait, see no error, and nothing is lost
 # or copied anew.
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 32M

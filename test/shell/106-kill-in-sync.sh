@@ -3,6 +3,7 @@
 # SIGKILL of cmirrord in the middle of the first synchronisation: it goes on and ends with equal
 # legs.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 64M

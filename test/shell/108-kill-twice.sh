@@ -4,6 +4,7 @@
 # the RESUME dies, and nobody is there when the kernel repeats it: without the process that holds
 # the channel the write would go to one leg, and the region would be called in sync.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 8M
@@ -23,7 +24,7 @@ writer=$!
 
 dmsetup suspend --noflush --nolockfs cmtlog # whoever reads it to join has to wait
 daemon_start
-resume_waits() { [[ "$(timeout 5 cmirrorctl status)" == *cmt-108* ]]; }
+resume_waits() { [[ "$(timeout $((5 * RIG_SLOW)) cmirrorctl status)" == *cmt-108* ]]; }
 until_true 20 "the kernel's replay" resume_waits
 sleep 1
 kill -KILL "$daemon_pid"

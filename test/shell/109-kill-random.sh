@@ -4,6 +4,7 @@
 # absences longer than the kernel's 15 s and than the 30 s after which what waits is thrown away:
 # no I/O error, nothing lost, nothing copied, legs equal.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 32M

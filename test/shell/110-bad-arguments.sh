@@ -3,6 +3,7 @@
 # stock client
 # Each table that cannot be served is refused when it is loaded, with its reason in the daemon's
 # log.
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

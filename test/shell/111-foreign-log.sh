@@ -3,6 +3,7 @@
 # A log device with anything else on it is no truth: everything is copied, and the legs end up
 # equal.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

@@ -4,6 +4,7 @@
 # damage: each time the legs end up equal, and a copy that is whole resyncs only what was being
 # written.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # From 4 KiB to the size of the mirror, and a last region that is not whole.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 17M

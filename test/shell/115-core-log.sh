@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A core log: no device, everything is copied at each activation.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk leg0 16M
 disk leg1 16M

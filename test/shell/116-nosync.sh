@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # nosync counts once, on a log that says nothing yet; later it is not believed.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Ten mirrors of one daemon, made, written and removed beside each other.
 # long
+# subjects: log scale
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 daemon_start
 for i in 0 1 2 3 4 5 6 7 8 9; do

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # One cmirrord per machine, a pidfile locked as LVM expects, and answers about itself.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 8M

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The control socket: preflight says before an activation what would be refused, and why; legs,
 # quiesce; bad requests.
+# subjects: health log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk small 16K

@@ -4,6 +4,7 @@
 # Tables that went, or were replaced, while neither cmirrord nor its holder heard of it: the next
 # cmirrord takes them for nothing that still runs.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 8M

@@ -4,6 +4,7 @@
 # them, a crash costs what was marked, and cmirrord allocates 3 bits a region and 16 MiB at most.
 # A dump does not keep it from its requests for long.
 # long
+# subjects: log scale
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 regions=$((1 << 24)) region_sect=8 page_regions=32512
 written="0 $((page_regions - 1)) $page_regions $((64 * page_regions + 63)) $((regions - 1))"

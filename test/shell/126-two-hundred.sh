@@ -4,6 +4,7 @@
 # another one, and have equal legs in the end. Says what each costs in memory
 # (doc/internals/scaling.md).
 # long
+# subjects: log scale
 # rig: --mem 640M --script-time 900
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 count=200 leg_sect=512 log_sect=1024

@@ -3,6 +3,7 @@
 # cmirrord dies while a suspend waits for it. The next one ends that suspend, though it has never
 # seen the table run, and takes a table of another shape.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

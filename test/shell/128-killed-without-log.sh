@@ -3,6 +3,7 @@
 # The log device dies, and then cmirrord. The next one cannot open the log; yet the mirror can be
 # suspended and get another log device, and the write that has waited for it ends well.
 # long
+# subjects: log
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 has_ended() { ! kill -0 "$1" 2> /dev/null; }
 disk log 4M

@@ -3,6 +3,7 @@
 # A crash leaves 200 marks far from each other, and nobody uses the mirror. Each is a claim, after
 # which the kernel has no work and must be woken: once a second that would take 100 s.
 # long
+# subjects: latency log scale
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 count=200 apart=256 region_sect=8
 command -v fio > /dev/null || skip "no fio: apt-get install --no-install-recommends fio"
@@ -25,5 +26,5 @@ began=$SECONDS
 # Not by the mirror's status: the question for that might wake it.
 until_true 300 "the copy" eval '[ "$(daemon_stat regions_resynced)" -ge $count ]'
 say "$count regions in $((SECONDS - began)) s"
-[ $((SECONDS - began)) -le $((50 * RIG_EMULATED)) ] || die "fewer than four a second"
+[ $((SECONDS - began)) -le "$(latency_limit 50)" ] || die "fewer than four a second"
 wait_synced cmt

@@ -3,6 +3,7 @@
 # A sector of the log that cannot be read until it is written (dm-dust). In one copy of the
 # superblock it costs nothing where the rest says who is right; else the activation is refused.
 # long
+# subjects: log scrub
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk under 4M
 disk leg0 16M

@@ -3,6 +3,7 @@
 # Log format 2 on one node: each array fails under a write and returns, with a restart of cmirrord
 # in between. Only the missed regions are copied.
 # long
+# subjects: arrays log
 # shellcheck source=test/shell/lib/one-legs.sh
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one-legs.sh"
 conditions=("failed current" "current failed") missed=("3 0" "0 3")

@@ -3,6 +3,7 @@
 # Log format 2 on one node: the preflight with missing and damaged copies, and a witness file that
 # keeps a stale leg from starting after a reboot.
 # long
+# subjects: arrays log
 # shellcheck source=test/shell/lib/one-legs.sh
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one-legs.sh"
 preflight="preflight uuid=$uuid logdev=$(majmin $dm/cmt-log) len_sect=32768 region_size_sect=1024"

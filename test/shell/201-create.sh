@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # lvcreate -m1 in a shared VG: active everywhere, in sync everywhere, and stock commands agree.
+# subjects: activation commands
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 64M
 check_active vg/data "1 2 3"

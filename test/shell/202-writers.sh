@@ -3,6 +3,7 @@
 # Verified writers on all nodes at once, during the first synchronisation and after it; then with
 # three legs.
 # long
+# subjects: cluster log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 48M
 writers_start /dev/vg/data 12 2048 60

@@ -2,15 +2,17 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The coordinator dies under writes of all nodes: fenced, survivors write on, resynced, equal
 # legs, nothing lost.
+# subjects: cluster log
+# rig: trio --module 1,3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 48M
 wait_sync vg/data
-writers_start /dev/vg/data 25 2048 100
+writers_start /dev/vg/data 3600 2048 100
 sleep 5
 coordinator=$(get_status 2 coordinator)
 [ "$coordinator" = 1 ] || die "coordinator is '$coordinator', not the lowest node"
 crash_fenced 1
-writers_wait 60 "2 3"
+writers_finish "2 3"
 wait_sync vg/data 120 2
 writers_check 2 /dev/vg/data
 writers_check 3 /dev/vg/data

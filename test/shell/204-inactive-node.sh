@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Inactive on one node: the others write on; active again it is in sync and sees what they wrote.
 # long
+# subjects: activation
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M
 wait_sync vg/data

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node dies and comes back while the first synchronisation runs.
 # long
+# subjects: cluster log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 160M -R 128k
 sleep 1

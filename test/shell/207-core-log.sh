@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A core log on three nodes.
 # long
+# subjects: log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M --mirrorlog core
 check_active vg/data "1 2 3"

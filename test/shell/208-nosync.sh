@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # --nosync: in sync at once, said once: nothing in the metadata repeats it.
 # long
+# subjects: commands log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M --nosync
 check_synced vg/data 1

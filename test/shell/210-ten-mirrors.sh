@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Ten mirrors at once, one of them written, and vgchange with all of them.
 # long
+# subjects: log scale
 . "$RIG_SRC/test/shell/lib/aux.sh"
 for i in 0 1 2 3 4 5 6 7 8; do mirror m$i 8M -R 512k; done
 mirror m9 8M --nosync

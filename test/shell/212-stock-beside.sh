@@ -3,7 +3,7 @@
 # Stock commands on other LVs of the VG work beside a clustered mirror; ours pass everything else
 # on unchanged.
 # long
-# packaged kernel
+# subjects: commands latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 24M
 on 2 lvcreate -qq -y -L 8M -n lin vg
@@ -32,5 +32,5 @@ done
 begin=$SECONDS
 on 2 "sleep 100 | lvremove vg/data & p=\$!
 	while sleep 1 && kill -INT \$p; do :; done 2> /dev/null"
-[ $((SECONDS - begin)) -lt 30 ] || die "SIGINT did not end the question"
+[ $((SECONDS - begin)) -lt "$(latency_limit 30)" ] || die "SIGINT did not end the question"
 check_active vg/data 2

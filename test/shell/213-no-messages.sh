@@ -3,6 +3,8 @@
 # A write of a hot region: no cluster message, no write of the log. The first write of a clean one:
 # one write of the log, no message. Counted by cmirrorctl, by the log device's I/O counters and by
 # corosync (what node 2 multicast for any process, membership apart).
+# long
+# subjects: log scale
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M
 wait_sync vg/data

@@ -3,6 +3,7 @@
 # exclusive by stock lvm -> clustered -> exclusive, without any copying: a difference between the
 # legs planted by hand stays.
 # long
+# subjects: log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 on 1 env CMIRROR_EXCLUSIVE=plain lvcreate -qq -y --type mirror -m1 -L 16M -aey -n data vg
 [[ "$(get_table 1 vg/data)" == *"mirror disk"* ]] || die "-aey: $(get_table 1 vg/data)"

@@ -3,6 +3,7 @@
 # All nodes lose power at once under writes; stock lvm alone resyncs what is needed, then ours
 # takes it over again.
 # long
+# subjects: cluster log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M
 wait_sync vg/data

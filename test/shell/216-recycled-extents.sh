@@ -3,6 +3,7 @@
 # A new log on the extents of old ones: full of good checksums and set bits, and yet the mirror
 # starts out of sync.
 # long
+# subjects: commands log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror old 32M --mirrorlog disk
 wait_sync vg/old

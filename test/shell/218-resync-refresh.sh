@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # lvchange --refresh and --resync.
 # long
+# subjects: changes
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 24M

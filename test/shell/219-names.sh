@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # VG and LV names with dashes and dots, names lvcreate chooses, VG/LV as -n, PVs, tags.
-# rig: --cluster
 # long
+# subjects: commands
+# rig: trio-arrays --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 vg_up my-vg.x
 on 2 lvcreate -y -m1 -l 4 -n a-b.c my-vg.x

@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Members agree on views and on what is delivered in them: joins, deaths, quick restarts under load.
-# rig: --cluster
 # long
+# subjects: cluster
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/clu.sh"
 cluster_up
 for n in 1 2 3; do ct_start $n; done

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Partition and merge without DLM (no fencing, so both sides live): the minority is not usable, and
 # after the merge all agree again; also when a node was only asleep.
-# rig: --bare --no-fencing
 # long
+# subjects: cluster
+# rig: bare --no-fencing
 . "$RIG_SRC/test/shell/lib/clu.sh"
 # corosync alone: with dlm_controld the merged side would be killed
 on_all 'pgrep -x corosync > /dev/null || corosync'

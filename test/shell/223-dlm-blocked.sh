@@ -3,8 +3,9 @@
 # While a dead node waits for its fencing the DLM blocks whoever asks it: views and messages go on,
 # and a process that ends meanwhile leaves its locks to the next one. At the start of the cluster
 # the lockspace is joined only when the nodes that are not there have been fenced.
-# rig: --cluster
 # long
+# subjects: cluster
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/clu.sh"
 cluster_up
 for n in 1 2 3; do ct_start $n -l; done
@@ -12,7 +13,7 @@ ct_settle 1 2 3
 fence_mode hold
 crash 3
 ct_settle 1 2
-wait_for 20 'recovery of the DLM' on 1 'timeout 5 dlm_tool ls | grep -q kern_stop'
+wait_for 20 'recovery of the DLM' on 1 'timeout $((5 * RIG_SLOW)) dlm_tool ls | grep -q kern_stop'
 ct 1 prove 3
 ct 1 own y
 sleep 1
@@ -44,7 +45,7 @@ ct 1 own y
 ct_wait 1 10 'owned y ok'
 fence_mode hold
 crash 3
-wait_for 20 'recovery of the DLM' on 1 'timeout 5 dlm_tool ls | grep -q kern_stop'
+wait_for 20 'recovery of the DLM' on 1 'timeout $((5 * RIG_SLOW)) dlm_tool ls | grep -q kern_stop'
 ct 1 own z
 sleep 2
 ct_kill 1

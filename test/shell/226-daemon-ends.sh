@@ -4,6 +4,7 @@
 # mirror active (as if killed); for too long (the node is fenced); its cluster software gone under
 # it (it fences itself).
 # long
+# subjects: cluster log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 has_members() { [ "$(get_status "$1" members)" = "$2" ]; }
 stop() { # stop NODE [DAEMON]

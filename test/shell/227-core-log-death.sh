@@ -4,6 +4,7 @@
 # these regions are copied.
 # stock client
 # long
+# subjects: cluster log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 64M --mirrorlog core -R 64k
 wait_sync vg/data
@@ -15,11 +16,11 @@ merged() {
 }
 
 # Each has 4 MiB, 64 regions. Node 1 coordinates, node 3 has the marks of node 2.
-writers_start /dev/vg/data 25 1024 100
+writers_start /dev/vg/data 3600 1024 100
 sleep 5
 ! on 1 cmirrorctl status | has 'a full resync' || die "$(on 1 cmirrorctl status)"
 crash_fenced 2
-writers_wait 60 "1 3"
+writers_finish "1 3"
 wait_sync vg/data 120 1
 count=$(merged 2)
 echo "$count regions were out of sync"

@@ -3,7 +3,8 @@
 # A disk that another node has made a physical volume is none for udev here. The scan that ends a
 # change finds it all the same, and reads nothing that lies on the suspended mirror.
 # long
-# rig: --disks 4
+# subjects: changes
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -3,7 +3,8 @@
 # lvmdbusd, while other nodes write to the mirror. With plain LVM as /sbin/lvm, a lock refuses its
 # changes. With the diversion, it extends the mirror and takes a snapshot.
 # long
-# rig: --module all
+# subjects: clients
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # One node cannot take part: the line names it and the cure, and nothing is active anywhere.
 # long
-# rig: --disks 4
+# subjects: activation commands
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 16M -an
 

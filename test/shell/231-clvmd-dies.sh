@@ -3,6 +3,7 @@
 # A clvmd, a worker, a leader die in the middle of an operation: what was begun is taken back or
 # finished, locks are given back, running mirrors are left alone.
 # long
+# subjects: activation
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 16M -an
 

@@ -4,6 +4,7 @@
 # makes. Only the log is no dependency of the mirror, cmirrord has it for itself; and the uuids of
 # the legs have a layer of their own, so that stock lvm can load no table with them (234).
 # long
+# subjects: commands
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 look() { # look NAME: everything but the mirror's own table line

@@ -4,6 +4,7 @@
 # neither by clvmd itself nor on demand. The leg comes back, and clvmd loads the table anew: the
 # write ends well and the legs are the same.
 # long
+# subjects: arrays changes latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 log_format 1
 mirror data 16M
@@ -27,7 +28,7 @@ bg_runs write
 [ "$(new_tables)" = 0 ] || die "$(new_tables) new tables while the leg fails"
 begin=$SECONDS
 check_refusal 1 'n2: vg-data_mimage_1 .*still fails' lvchange --refresh vg/data
-[ $((SECONDS - begin)) -lt $((20 * RIG_EMULATED)) ] || die "refused after $((SECONDS - begin)) s"
+[ $((SECONDS - begin)) -lt "$(latency_limit 20)" ] || die "refused after $((SECONDS - begin)) s"
 leg_is "$table"
 bg_wait write 20
 on 1 lvchange --refresh vg/data

@@ -4,6 +4,7 @@
 # under the others' writes. It finds no legs to make that of. With any log; and while cmirrord is
 # dead.
 # long
+# subjects: changes
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
@@ -25,7 +26,7 @@ dead_refused() {
 	sleep 4
 	[ "$(on 1 dmsetup table vg-data)" = "$before" ] || die "a new table while cmirrord is dead"
 	daemon_start 1
-	! bg_wait refresh 60 || die "lvchange --refresh should fail while cmirrord is dead"
+	fails bg_wait refresh 60 || die "lvchange --refresh should fail while cmirrord is dead"
 	[ "$(on 1 dmsetup table vg-data)" = "$before" ] || die "a new table when cmirrord is back"
 }
 

@@ -3,8 +3,8 @@
 # Stock commands by their full path, while all nodes write to the mirror: refused by a lock, or
 # harmless. The two that ask for no lock are in 295.
 # long
-# packaged kernel
-# rig: --disks 4 --script-time 1500
+# subjects: commands snapshots
+# rig: trio --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
 

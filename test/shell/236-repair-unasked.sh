@@ -3,7 +3,8 @@
 # A disk is lost for good while all nodes write, and nobody types anything: after repair_delay one
 # node repairs the mirror, for all of them. A path that a single node has lost is no reason.
 # long
-# rig: --disks 4
+# subjects: repair
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

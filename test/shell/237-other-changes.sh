@@ -3,8 +3,9 @@
 # What 290 leaves out of the changes under writers: a leg with stripes comes, and is split off;
 # another name, regions of another size, the first leg gone, linear and back; then permission,
 # read-ahead, a late refusal.
-# rig: --disks 4 --script-time 1200
 # long
+# subjects: changes latency
+# rig: trio --disks 4 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

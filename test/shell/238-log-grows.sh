@@ -3,7 +3,8 @@
 # A mirror grows beyond what its log has room for, and then gets smaller regions, while all nodes
 # write: it has a larger log first. Where there is no space for one nothing changes.
 # long
-# rig: --cluster
+# subjects: changes latency log
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Mirrors of several region sizes ($CM_REGION_SIZES, else two); large ones start as --nosync.
 # long
+# subjects: commands
 . "$RIG_SRC/test/shell/lib/aux.sh"
 kib() {
 	case $1 in

@@ -4,6 +4,7 @@
 # one ask the same? CM_STREAMS=DIR: the recording is kept there.
 # long
 # stock client
+# subjects: log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/streams.sh"
 streams_recorder

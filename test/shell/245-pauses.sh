@@ -3,8 +3,9 @@
 # For how long does a change keep writers waiting? The same commands on a mirror that three nodes
 # have active, and by stock lvm on one that a single node has, in one run: medians, and their ratio.
 # long
-# weight: 3
-# rig: --disks 4 --script-time 1500
+# alone
+# subjects: changes latency
+# rig: trio --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 rounds=3

@@ -3,6 +3,7 @@
 # A change while daemons are away, or back too early: nobody is left with another table, nor with a
 # suspended mirror.
 # long
+# subjects: changes
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 running() { on_all dmsetup info -c --noheadings -o suspended vg-data; }

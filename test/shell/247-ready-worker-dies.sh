@@ -3,6 +3,7 @@
 # A worker has said that it is ready for a change, and dies: the change is refused for that reason,
 # and nobody's writers wait for a time-out.
 # long
+# subjects: changes latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

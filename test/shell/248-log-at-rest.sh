@@ -4,6 +4,7 @@
 # the suspend, and where it does run the change is taken back.
 # stock client
 # long
+# subjects: changes log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 replays() { cat "$RIG_DIR"/log/console-? | grep -c 'Userspace log server not found' || true; }

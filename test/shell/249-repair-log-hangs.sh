@@ -3,7 +3,8 @@
 # The repair of a leg gives up the extents of a log that is whole. So it is refused like any other
 # change while a write to that log hangs on a node.
 # long
-# rig: --disks 5
+# subjects: changes repair
+# rig: trio --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -4,6 +4,7 @@
 # deactivated. What it says will be copied is copied, and no more. The log is reached in the ways of
 # its manual page.
 # long
+# subjects: log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 log=/dev/mapper/vg-data_mlog
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # An error table in place of a mirror raises an alarm, and a refresh restores the mirror.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 4 --module all --script-time 1200
+# subjects: arrays snapshots
+# rig: pair-arrays --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 is_reported() { on 2 'cmirrorctl health || :' | has 'has replaced the mirror'; }

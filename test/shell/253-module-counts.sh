@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# rig: --module all
 # What I/O costs with the module: nothing for a hot write or a read in sync, one write of the log
 # for a batch of new marks. Counted by the module and cmirrord, and outside: netlink messages by
 # nlmon, cluster messages by corosync, writes of the log by its device.
+# subjects: log module scale
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M -R 64k
 wait_sync vg/data

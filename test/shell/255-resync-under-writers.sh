@@ -1,10 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# rig: --module all --size 3G --script-time 800
 # A new mirror while every node writes to all of it at random, as fast as it can: at least half of
 # what they write when it is in sync, nothing lost, and the sync ends.
 # long
 # alone
+# subjects: latency log module
+# rig: trio --module all --size 3G --script-time 800
 . "$RIG_SRC/test/shell/lib/aux.sh"
 window_s=3 after=8 seed=$SRANDOM
 

@@ -1,11 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# rig: --module all --nodes 1 --script-time 600
 # The module against dm-mirror with a core log on the same disks, in turns: hot random writes at
 # least 0.9 of it, reads 0.95; the medians of the ratios.
 # long
 # alone
 # packaged kernel
+# subjects: latency module
+# rig: single --module all --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 rounds=11 size=64M sectors=131072
 command -v fio > /dev/null || skip "no fio: apt-get install --no-install-recommends fio"

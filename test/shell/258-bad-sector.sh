@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# rig: --module all
 # An unreadable sector, on either leg, is served by the other leg and rewritten while all nodes
 # write. dm-dust fails reads of a block until that block is written, as a disk does.
+# subjects: module scrub
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 block=3000
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # I/O and a snapshot survive bad sectors on both legs, and the outage of one stripe of the last leg.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 4 --module all --script-time 1200
+# subjects: module scrub snapshots
+# rig: pair-arrays --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 start_of() { on 1 dmsetup table "vg-data_mimage_$1" | awk 'NR == 1 { print $5 }'; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node finds PVs above loop devices, although its udev has not seen their labels.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 4 --module all --script-time 1200
+# subjects: commands
+# rig: pair-arrays --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 for array in a b; do

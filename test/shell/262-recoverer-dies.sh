@@ -3,6 +3,7 @@
 # The node that copies dies in the middle of a region, while all write; it is back before the
 # copying ends. The same while a node is being activated.
 # long
+# subjects: cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 throttle 1

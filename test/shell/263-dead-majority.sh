@@ -3,6 +3,7 @@
 # Two of three nodes die at once: the third, without quorum, waits, and goes on when they are back.
 # All die at once. The same while one is being activated: one that dies, the one that is left.
 # long
+# subjects: cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M

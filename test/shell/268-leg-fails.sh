@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg fails under load: on one node, on all; and it comes back.
 # long
+# subjects: arrays latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 log_format 1

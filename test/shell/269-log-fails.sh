@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The log device fails under load: on one node, on all; and it comes back.
 # long
+# subjects: arrays latency log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M --mirrorlog disk -R 4k

@@ -3,6 +3,7 @@
 # The coordinator loses its path to the log device: another node takes over, a third one joins, and
 # when the path is back its writes go on without a command.
 # long
+# subjects: arrays log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 

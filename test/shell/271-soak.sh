@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# rig: --script-time 3000
 # Random faults under load, one after the other, for CM_SOAK_S seconds (120), from a seed that is
 # printed (CM_SEED): nodes, daemons, network, legs and log fail, with and without a joiner.
+# subjects: cluster latency walk
+# rig: trio --script-time 3000
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 soak_s=${CM_SOAK_S:-120}
@@ -50,7 +51,6 @@ soak_joiner() {
 	[ "${fault[1]-}" = "$picked" ] || episode_joiner=$picked
 }
 
-episode_secs=20
 mirror data 48M -R 16k
 wait_sync vg/data
 count=0

@@ -3,6 +3,7 @@
 # Each node writes a block of its own without a pause, all in one region, as the heartbeat of a
 # cluster file system does: the region gets in sync all the same.
 # long
+# subjects: log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 hot_write() { # hot_write NODE: its block, twenty times a second

@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# rig: --mem 900M --script-time 900
 # long
 # cmirrord of every node under valgrind: a mirror is made, copied, written by all, loses a node, and
 # is taken down. Nothing that valgrind knows of is wrong.
+# subjects: log
+# rig: trio --mem 900M --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 under_valgrind() { # under_valgrind NODE
@@ -18,10 +19,10 @@ under_valgrind() { # under_valgrind NODE
 for n in 1 2 3; do under_valgrind $n; done
 mirror data 16M
 wait_sync vg/data 240
-writers_start /dev/vg/data 20 1024 20
+writers_start /dev/vg/data 3600 1024 20
 sleep 10
 crash_fenced 3
-writers_wait 120 "1 2"
+writers_finish "1 2"
 wait_sync vg/data 120
 for n in 1 2; do writers_check "$n" /dev/vg/data; done
 check_legs vg/data

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A bad sector is not taken for a dead array, and is not forgotten while it stays bad.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 2 --module all --script-time 1200
+# subjects: module scrub
+# rig: pair-arrays --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 start_of() { on 1 dmsetup table "vg-data_$1" | awk 'NR == 1 { print $5 }'; }

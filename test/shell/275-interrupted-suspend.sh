@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A suspend is killed while it waits for a write. A leg that fails later must still catch up.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 2 --module all
+# subjects: changes module
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 write='dd if=/dev/urandom of=/dev/vg/data bs=4k count=1 oflag=direct'

@@ -3,7 +3,8 @@
 # The first snapshot needs a new lockspace. Its suspended origin must not wait for udev.
 # The removal of the last one succeeds although udev delays one node.
 # long
-# rig: --nodes 2 --two-node --module all
+# subjects: changes snapshots
+# rig: pair --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 # udev_delay MATCH SECONDS

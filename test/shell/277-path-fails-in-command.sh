@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node loses a PV between two commits of one command. All heals when the path returns.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 2 --module all
+# subjects: arrays changes
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 arrays_vg a b

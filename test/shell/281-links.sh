@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A link fails and nobody dies of it: the only one, for less than the token, again and again; one of
 # two, for as long as it likes, also the one that the DLM uses.
-# rig: --corosync knet
 # long
+# subjects: cluster latency
+# rig: trio --corosync knet
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node stands still under load, the coordinator or another: for less than the token nobody
 # notices; for longer it is fenced, and what it would do when it wakes up it cannot do any more.
-# rig: --script-time 600
 # long
+# subjects: cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M -R 4k

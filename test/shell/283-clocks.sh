@@ -3,6 +3,7 @@
 # Clocks on the wall jump, forwards and backwards, while all write, one dies, and its marks are
 # copied: nothing here goes by them.
 # long
+# subjects: cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 jump() { on "$1" "date -s '$2' > /dev/null"; }

@@ -4,6 +4,7 @@
 # writes notice. And a cluster that is switched off, one node after the other: the last one has no
 # quorum, and writes back what its file systems hold.
 # long
+# subjects: cluster
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/last-node.sh"
 refusals() { grep -c 'cluster software wants to stop: refused' "$RIG_DIR/log/syslog-2" || :; }
@@ -22,7 +23,8 @@ check_active vg/data "1 2 3"
 for n in 1 2 3; do writers_check $n /dev/vg/data; done
 
 others_shut_down
-on 3 'timeout 20 dd if=/dev/urandom of=/dev/vg/data bs=1M count=8 seek=4 oflag=direct status=none'
+on 3 'timeout $((20 * RIG_SLOW)) dd if=/dev/urandom of=/dev/vg/data bs=1M count=8 seek=4 \
+	oflag=direct status=none'
 is_clear() {
 	on 3 cmirror-logdump show /dev/mapper/vg-data_mlog_mimage_0 | has -E '^to copy +0 of'
 }

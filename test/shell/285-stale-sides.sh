@@ -4,6 +4,7 @@
 # meet again their DLMs cannot be merged, nor can what they know of the mirror: one stays, the
 # others stop themselves or are fenced, and all is well when they are back.
 # long
+# subjects: cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 alone() { on "$1" cmirrorctl dump | has "^members=$1\$"; }
@@ -30,5 +31,4 @@ fault_no_quorum() {
 
 mirror data 48M -R 4k
 wait_sync vg/data
-episode_secs=40
 episode no_quorum

@@ -4,6 +4,7 @@
 # cmirrord stands still (SIGSTOP) under load while more requests come than the socket's buffer
 # holds: some are lost, the kernel asks again, and no write is wrong or fails.
 # long
+# subjects: cluster latency log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 
@@ -31,6 +32,5 @@ fault_requests_lost() { # fault_requests_lost NODE
 
 mirror data 48M -R 4k
 wait_sync vg/data
-episode_secs=45
 episode requests_lost 2
 episode requests_lost 1

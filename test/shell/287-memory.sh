@@ -4,6 +4,7 @@
 # killed, cmirrord is not, and everything gets written. Then the same within the limit of a
 # cgroup that cmirrord shares with the writer.
 # long
+# subjects: cluster latency log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 kills() { on "$1" 'grep -w oom_kill /proc/vmstat' | awk '{ print $2 }'; }
@@ -49,9 +50,7 @@ fault_cgroup_full() { # fault_cgroup_full NODE
 
 mirror data 128M
 wait_sync vg/data
-episode_secs=40
 episode memory_short 2
 episode memory_short 1
-episode_secs=20
 episode cgroup_full 2
 episode cgroup_full 1

@@ -3,6 +3,7 @@
 # /run is full, and whoever takes the journal's lines takes none: what is active goes on, also when
 # cmirrord is killed and started; what would need room is refused in words.
 # long
+# subjects: cluster latency log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 
@@ -39,6 +40,5 @@ fault_all_full() { # fault_all_full NODE
 
 mirror data 48M -R 4k
 wait_sync vg/data
-episode_secs=40
 episode all_full 2
 on 2 lvcreate -y -m1 -L 8M -n x vg

@@ -3,6 +3,7 @@
 # The fence agent under load: it fails for long, and succeeds at last; it is late; it kills another
 # node besides the one it was asked for; it kills the node again when that is just back.
 # long
+# subjects: cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 gone() { on "$1" cmirrorctl status | has "$2(lost)"; }
@@ -13,6 +14,7 @@ fault_fence_mode() { # fault_fence_mode NODE SECS MODE: so, for so long
 	fence_mode "$3"
 	crash "$1"
 	dead="$dead $1"
+	wait_for 60 "the loss of node $1" gone "$(first_node)" "$1"
 	sleep "$2"
 	[ "$(fencings "$1")" = "$before" ] || die "node $1 was fenced too early for this test"
 	gone "$(first_node)" "$1" || die "node $1 is not shown as gone"
@@ -24,7 +26,7 @@ fault_fence_mode() { # fault_fence_mode NODE SECS MODE: so, for so long
 fault_wrong_one_too() { # fault_wrong_one_too NODE OTHER
 	fence_mode hold
 	crash "$1"
-	sleep 5
+	wait_for 60 "the loss of node $1" gone "$2" "$1"
 	crash "$2"
 	fence_mode ok
 	dead="$dead $1 $2"
@@ -43,7 +45,6 @@ fault_fenced_twice() { # fault_fenced_twice NODE
 
 mirror data 48M -R 4k
 wait_sync vg/data
-episode_secs=45
 episode fence_mode 3 20 fail
 episode fence_mode 1 12 'late 60'
 episode wrong_one_too 3 1

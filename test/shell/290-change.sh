@@ -3,7 +3,9 @@
 # A mirror's log, size and legs are changed while all nodes write to it: nobody sees an error,
 # nothing is lost, what was in sync stays so, and writers wait a second or two on a busy machine.
 # 237 has all other changes.
-# rig: --disks 4 --script-time 1200
+# long
+# subjects: changes latency
+# rig: trio --disks 4 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

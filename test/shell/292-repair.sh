@@ -3,7 +3,8 @@
 # A disk is lost for good while all nodes write: lvconvert --repair puts another one in its place.
 # The same for the log.
 # long
-# rig: --disks 7
+# subjects: changes repair
+# rig: trio --disks 7
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What a change leaves in the VG when it is cut short goes by itself, and nothing else does.
 # long
-# rig: --disks 4
+# subjects: changes
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 
@@ -11,7 +12,7 @@ make_lv() { on 1 lvcreate -qq -an -Zn -l1 -n "$@" vg; }
 cut_short() { # cut_short VICTIM: of a change that is held
 	on 1 "$(victim_command "$1" -)"
 	worker2_signal CONT
-	! bg_wait change 100 || die "the change has come through"
+	fails bg_wait change 100 || die "the change has come through"
 	wait_for 60 "the sweep" check_swept
 }
 
@@ -36,7 +37,7 @@ for moment in 'dmsetup info vg-data_mlog-new' "pgrep -f '^clvmd --worker commit'
 	ready_release
 	bg_wait stop
 	worker2_signal KILL
-	! bg_wait change 100 || die "the change has come through"
+	fails bg_wait change 100 || die "the change has come through"
 	sleep 4
 	on 1 "pkill -CONT -f '^clvmd --worker commit'"
 	wait_for 60 "its end" on 1 "! pgrep -f '^clvmd --worker commit'"

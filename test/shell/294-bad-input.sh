@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A change that cannot be had: one line with the reason, a failure, and nothing is changed.
 # long
-# rig: --disks 4
+# subjects: changes commands snapshots
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

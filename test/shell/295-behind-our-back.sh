@@ -3,7 +3,8 @@
 # vgreduce --removemissing --force and vgcfgrestore ask for no lock of the LV: ours, and stock
 # lvm's, while the mirror is written.
 # long
-# rig: --disks 4
+# subjects: changes commands latency
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # ^C at any point leaves a consistent mirror, and the command says how it is.
 # long
-# rig: --disks 4
+# subjects: changes
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

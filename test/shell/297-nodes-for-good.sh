@@ -3,7 +3,8 @@
 # A node leaves the cluster for good, and one is added, as cmirror(7) says, while the others write
 # and change the mirror. Nobody is fenced, and nothing copied for it.
 # long
-# rig: --disks 4
+# subjects: changes cluster latency
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 
@@ -16,7 +17,8 @@ writers_start /dev/vg/data 600 2048 100 "1 2"
 on 3 'set -e; clvmd --deactivate-all; vgchange --lockstop
 	for daemon in clvmd cmirrord lvmlockd dlm_controld corosync; do
 		pkill -o -x $daemon
-		timeout 30 sh -c "while pgrep -x $daemon > /dev/null; do sleep 0.1; done"
+		timeout $((30 * RIG_SLOW)) \
+			sh -c "while pgrep -x $daemon > /dev/null; do sleep 0.1; done"
 	done'
 crash 3
 on_all "cp $conf /tmp/three

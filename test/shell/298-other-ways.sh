@@ -3,7 +3,8 @@
 # Under writers, what the 5xx ask of a mirror at rest: PVs and extents by name, up to four legs, two
 # split off at once, lvresize, tags, readahead; and what is refused while it is in use.
 # long
-# rig: --disks 4
+# subjects: changes commands latency
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

@@ -3,8 +3,8 @@
 # A repair dies before its commit: no writer sees an error, and clvmd begins another one.
 # Without monitoring it says what to type.
 # long
-# weight: 3
-# rig: --disks 4 --script-time 1500
+# subjects: changes repair
+# rig: trio --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
@@ -20,7 +20,7 @@ repair_dies() { # repair_dies PART VICTIM
 	change_held lvconvert -f --repair vg/data
 	if [ "$2" = leader ]; then crash_fenced 1; else on 1 "$(victim_command "$2" -)"; fi
 	worker2_signal CONT
-	! bg_wait change 100 || die "the repair has come through"
+	fails bg_wait change 100 || die "the repair has come through"
 }
 is_repaired() {
 	writers_stop /dev/vg/data

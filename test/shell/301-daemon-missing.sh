@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # No cmirrord, clvmd or lvmlockd, here or on another node: one clear line each, and nothing is left.
 # long
+# subjects: activation cluster
 . "$RIG_SRC/test/shell/lib/aux.sh"
 on 2 'kill $(cat /run/cmirrord.pid); until ! pgrep -x cmirrord > /dev/null; do sleep 0.1; done'
 check_refusal 1 'n2: cmirrord is not running: start it' lvcreate -y -m1 -L 16M -n x vg

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Fencing switched off: cmirrord does not start, says why and what to do; lvcreate says the same and
 # leaves nothing, with clvmd and without.
-# rig: --bare --no-fencing
 # long
+# subjects: activation cluster
+# rig: bare --no-fencing
 . "$RIG_SRC/test/shell/lib/aux.sh"
 fails cluster_up
 check_refusal 2 'fencing is switched off.*dlm.conf' cmirrord

@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # One small extent cannot hold the log, so the log gets several.
-# rig: --cluster
 # long
+# subjects: commands log
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 on 1 'pvcreate -qq /dev/ubda /dev/ubdb /dev/ubdc
 	vgcreate -qq --shared -s 64k small /dev/ubda /dev/ubdb /dev/ubdc'

@@ -3,6 +3,7 @@
 # A table with another region size, loaded by hand on one node, is not served; nor is metadata that
 # says another one than the log in use; the others go on.
 # long
+# subjects: commands log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 log_format 1
 mirror data 16M -R 512k
@@ -24,12 +25,12 @@ words="userspace 4 $uuid clustered-disk $log 2048"
 [ "$(get_status 3 client)" != kmod ] || words="cmirror-disk 3 $uuid $log 2048"
 line="0 32768 mirror $words 2 $a 0 $b 0 1 handle_errors"
 # Loading a table cannot read the log yet; starting it is answered, and the log refuses to serve.
-on 3 "timeout 60 dmsetup create t_data --table '$line'" || true
+on 3 "timeout $((60 * RIG_SLOW)) dmsetup create t_data --table '$line'" || true
 refused() { on 3 cmirrorctl dump | has '^state=refused'; }
 status=0
 wait_for 45 "refusal on node 3" refused || status=1
 on 3 cmirrorctl log | sed -n '/refus/p'
-on 3 'timeout 60 dmsetup remove --force --retry t_data
+on 3 'timeout $((60 * RIG_SLOW)) dmsetup remove --force --retry t_data
 	for d in mlog mimage_0 mimage_1; do
 		dmsetup remove --retry t_data_$d
 	done' 2> /dev/null || true

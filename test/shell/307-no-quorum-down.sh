@@ -3,18 +3,13 @@
 # A node without quorum takes a mirror down for itself, at once; everything else about it is refused
 # in words. Its LV lock is given back when there is a quorum again, and the mirror stays down.
 # long
+# subjects: activation cluster latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 16M
 mirror used 16M
 wait_sync vg/data
 wait_sync vg/used
 lv_locks() { on 3 'lvmlockctl -i | grep -cE "LK LV sh" || true'; }
-in_time() { # in_time SECS COMMAND...
-	local begin=$SECONDS secs=$1
-	shift
-	"$@"
-	[ $((SECONDS - begin)) -lt "$secs" ] || die "$* took $((SECONDS - begin)) s"
-}
 [ "$(lv_locks)" = 2 ] || die "$(lv_locks) LV locks on node 3"
 
 fence_mode hold

@@ -3,6 +3,7 @@
 # A log device with another header than the kernel's or ours, or with a torn one: one line names the
 # nodes, the log and the cure; nothing is active anywhere. The cure works.
 # long
+# subjects: log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 16M --mirrorlog disk
 wait_sync vg/data

@@ -3,6 +3,7 @@
 # Nodes are updated one after the other while all of them write, and one is taken back: no error,
 # nothing lost; what the new protocol has rests until all speak it.
 # long
+# subjects: releases
 . "$RIG_SRC/test/shell/lib/aux.sh"
 log_format 1
 older=/usr/local/lib/cmirror-older

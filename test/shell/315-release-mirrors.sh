@@ -5,7 +5,8 @@
 # resynchronizes the dirty regions but no others. Both then use log format 2.
 # long
 # release
-# rig: --bare --module 1,2 --disks 4
+# subjects: releases
+# rig: bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"

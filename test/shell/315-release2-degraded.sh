@@ -4,8 +4,8 @@
 # refuses the stale leg, keeps the snapshot's contents, and copies only the missed regions.
 # long
 # release 7047565
-# packaged kernel
-# rig: --bare --module all --nodes 2 --two-node --disks 6 --token 10000 --script-time 1200
+# subjects: arrays releases
+# rig: bare --module all --nodes 2 --two-node --disks 6 --script-time 1200
 . "$RIG_SRC/test/shell/lib/release-degraded.sh"
 
 release_degraded_up

@@ -3,5 +3,6 @@
 # 315-release-mirrors.sh with the third release.
 # long
 # release 6e8a77c
-# rig: --bare --module 1,2 --disks 4
+# subjects: releases
+# rig: bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/315-release-mirrors.sh"

@@ -4,8 +4,8 @@
 # release has stored. Without that record, it would refuse both.
 # long
 # release 2ae8b510
-# packaged kernel
-# rig: --bare --nodes 1 --san 2 --size 64M --token 20000 --module all
+# subjects: releases
+# rig: bare --nodes 1 --san 2 --size 64M --token 20000 --module all
 . "$RIG_SRC/test/shell/lib/clones.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 

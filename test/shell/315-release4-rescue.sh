@@ -3,5 +3,6 @@
 # Rescue reads what the fourth release has left on each array in a power cut.
 # long
 # release 2ae8b510
-# rig: --bare --nodes 1 --size 128M --module all
+# subjects: releases repair
+# rig: bare --nodes 1 --size 128M --module all
 . "$RIG_SRC/test/shell/lib/release-rescue.sh"

@@ -4,7 +4,8 @@
 # snapshot, and notices a restored LUN by their checkpoint.
 # long
 # release 2ae8b510
-# rig: --bare --module all --nodes 2 --two-node --disks 4 --size 100M --token 10000
+# subjects: releases snapshots
+# rig: bare --module all --nodes 2 --two-node --disks 4 --size 100M
 . "$RIG_SRC/test/shell/lib/release-snapshot.sh"
 
 release_snapshot_up

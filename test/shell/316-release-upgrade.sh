@@ -6,7 +6,8 @@
 # In the end it has log format 2, and continues without its first leg.
 # long
 # release
-# rig: --bare --module 1,2 --disks 4
+# subjects: releases
+# rig: bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"

@@ -5,8 +5,8 @@
 # node then crashes, and the new one fences it.
 # long
 # release 7047565
-# packaged kernel
-# rig: --bare --module all --nodes 2 --two-node --disks 6 --token 10000 --script-time 1200
+# subjects: arrays releases
+# rig: bare --module all --nodes 2 --two-node --disks 6 --script-time 1200
 . "$RIG_SRC/test/shell/lib/release-degraded.sh"
 
 release_degraded_up

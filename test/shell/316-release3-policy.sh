@@ -4,7 +4,8 @@
 # record and a mirror that was created degraded. The new node creates one while the old is down.
 # long
 # release 6e8a77c
-# rig: --bare --module all --nodes 2 --two-node --token 10000 --script-time 1200
+# subjects: policy releases
+# rig: bare --module all --nodes 2 --two-node --script-time 1200
 . "$RIG_SRC/test/shell/lib/release-policy.sh"
 
 release_policy_up

@@ -3,5 +3,6 @@
 # 316-release-upgrade.sh with the fourth release.
 # long
 # release 2ae8b510
-# rig: --bare --module 1,2 --disks 4
+# subjects: releases
+# rig: bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/316-release-upgrade.sh"

@@ -4,7 +4,8 @@
 # writes to an out-of-sync region. That write must wait like any other, and not fail.
 # long
 # stock client
-# rig: --nodes 2 --two-node
+# subjects: arrays
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -3,8 +3,8 @@
 # Every LVM command that writes metadata, aimed at a mirror, its sub-LVs, its PVs and its VG. The
 # mirror is open on node 1 and inactive on node 2. 235-stock-commands.sh has several active nodes.
 # long
-# weight: 3
-# rig: --nodes 2 --two-node --disks 5 --script-time 1500
+# subjects: commands metadata pvmove snapshots
+# rig: pair --disks 5 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/guard.sh"
 

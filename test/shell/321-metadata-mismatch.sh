@@ -3,7 +3,8 @@
 # Stock commands that cannot be refused change a mirror that is active on node 1. Node 1 raises an
 # alarm, node 2 cannot join, and the documented remedy loses no write.
 # long
-# rig: --nodes 2 --two-node --disks 5 --script-time 1500
+# subjects: metadata pvmove
+# rig: pair --disks 5 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/guard.sh"
 

@@ -3,7 +3,8 @@
 # A change is refused before its commit if a device on any node is too short, is read-only or has
 # larger sectors. Changes that do not use that device go ahead, and a repair avoids it.
 # long
-# rig: --nodes 2 --two-node --disks 5 --script-time 1500
+# subjects: commands metadata
+# rig: pair --disks 5 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/guard.sh"
 

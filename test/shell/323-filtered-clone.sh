@@ -3,7 +3,8 @@
 # When clvmd resumes a mirror with a device stacked on it, it gives lvm a list of devices. A LUN
 # clone that the administrator has hidden from lvm must not be in that list.
 # long
-# rig: --nodes 2 --two-node --disks 5 --script-time 1500
+# subjects: identity metadata
+# rig: pair --disks 5 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/guard.sh"
 log_format 1

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What differs between LVM versions, against the installed one: the file system check of lvreduce,
 # and the format of lvmlockd's log.
+# subjects: commands
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The module is the tree's, is found by its name, by the log types' and by its netlink family, and
 # goes again. Runs in a node.
+# subjects: module
 set -eu
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh

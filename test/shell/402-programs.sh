@@ -3,6 +3,7 @@
 # Every program of test/kmod against the module, on the node's three disks. Each is a test of its
 # own ("part:", see test/rig/rig). Runs in a node; with the debug kernel it looks for leaks, too.
 # CM_PROGRAMS: only those, names with a space between; then the first check that fails is the end.
+# subjects: module
 set -u
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh
@@ -43,7 +44,7 @@ for program in /usr/local/lib/cmirror-kmod/test_*; do
 		echo "part: FAILED $name (status $status)"
 		failed=1
 		# With a mirror that does not go the others could not even begin.
-		timeout -s KILL 20 dmsetup remove --force kt 2> /dev/null ||
+		timeout -s KILL $((20 * RIG_SLOW)) dmsetup remove --force kt 2> /dev/null ||
 			! dmsetup info kt > /dev/null 2>&1 || exit 1
 	fi
 done

@@ -3,6 +3,7 @@
 # long
 # The module under all that can be done to it at once (test/kmod/test_stress.c), for CM_STRESS_S
 # seconds, 60 if nothing is said. Meant for two processors: CM_ENGINE=qemu. Runs in a node.
+# subjects: module
 set -u
 export KT_LOG=/dev/ubda KT_LEG0=/dev/ubdb KT_LEG1=/dev/ubdc
 export KT_STRESS_S=${CM_STRESS_S:-60}

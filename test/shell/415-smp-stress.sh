@@ -2,5 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # 414 on four processors with preemption, lockdep and KASAN.
 # long
+# subjects: module
 # rig: --kernel kasan
 exec bash /src/test/shell/414-copied-stress.sh

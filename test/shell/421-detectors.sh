@@ -1,11 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# rig: --kernel debug --mem 640M
 # breaks its node
 #
 # The debug kernel has teeth: of each kind of fault one is made (test/kmod/faults), which it reports
 # and the tests notice. Runs in a node.
+# subjects: module
+# rig: --kernel debug --mem 640M
 set -u
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh

@@ -3,8 +3,8 @@
 # From every number of legs and kind of log to every other one, while all nodes have it active: what
 # was written before is there after the last step.
 # long
-# weight: 3
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

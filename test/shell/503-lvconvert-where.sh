@@ -3,7 +3,8 @@
 # Legs and log come and go on the disks that are named; what has no room is refused, and changes
 # nothing.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

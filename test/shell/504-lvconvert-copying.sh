@@ -3,7 +3,8 @@
 # While new legs are being copied: more come, the new ones go again, an old one must stay. lvconvert
 # without -b, and with nothing but the name, waits and says how far it is.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

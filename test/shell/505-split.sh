@@ -3,7 +3,8 @@
 # --splitmirrors: one leg becomes a linear LV, several a mirror, with what was written until then;
 # what is left goes on.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

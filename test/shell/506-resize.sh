@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # lvextend, lvreduce and lvresize in all their ways to say a size, active everywhere and nowhere.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

@@ -3,7 +3,8 @@
 # lvrename in its forms, of a live mirror and of one that is down; long names; names that cannot be;
 # and another name for the whole VG.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Legs and logs are no LVs for anybody: every command refuses them, the mirror active or not.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: commands snapshots
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

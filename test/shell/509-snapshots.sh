@@ -4,7 +4,8 @@
 # has the mirror exclusively, and as long as there is one the mirror stays there.
 # long
 # stock client
-# rig: --disks 6 --script-time 1500
+# subjects: commands snapshots
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

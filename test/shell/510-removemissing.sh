@@ -3,7 +3,8 @@
 # A disk is gone for good while the mirror is down: vgreduce --removemissing takes out what was
 # there, whichever part it was, and all nodes can have the rest.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: commands repair
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # lvconvert --repair --use-policies of a live mirror: what lvm.conf says of legs and of logs.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: commands repair
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

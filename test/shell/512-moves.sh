@@ -4,7 +4,8 @@
 # all have it again, in sync. lvconvert moves a leg of a live mirror too. Stock lvm
 # cannot split a VG with locks; it says so before it has changed anything.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: changes commands pvmove
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

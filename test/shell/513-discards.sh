@@ -3,7 +3,8 @@
 # Discards go to all legs, past the log (cmirror(7)), while all nodes write elsewhere; what is
 # written there afterwards is on all legs.
 # long
-# rig: --disks 6 --script-time 1500
+# subjects: commands
+# rig: trio --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

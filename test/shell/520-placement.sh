@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # New legs and logs follow the allocation section of lvm.conf, and go where stock LVM puts them.
 # long
-# rig: --nodes 2 --two-node --disks 5
+# subjects: commands policy
+# rig: pair --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

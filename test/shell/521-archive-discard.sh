@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Changes that are committed as edited metadata archive, back up and discard as stock LVM does.
 # long
-# rig: --nodes 2 --two-node --disks 5 --module all
+# subjects: commands metadata pvmove
+# rig: pair --disks 5 --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 seqno() { get_lv 1 vg/data vg_seqno; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Options and settings that bear on activation and creation take effect, or are refused by name.
 # long
-# rig: --nodes 2 --two-node --disks 5
+# subjects: commands
+# rig: pair --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 is_read_only() { [ "$(on 1 blockdev --getro /dev/vg/data)" = 1 ]; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A single log has the device UUID that the installed LVM expects, which ends in -real from 2.03.36.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+# subjects: commands log
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 suffix() { on "$1" dmsetup info -c --noheadings -o uuid vg-data_mlog | cut -c 69-; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A mirror gets longer.
 # long
-# rig: --disks 4 --script-time 3000
+# subjects: changes kills latency
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 change_from() {
 	[ "$(data_has seg_size_pe)" = 10 ] || insist lvresize -y -l10 vg/data

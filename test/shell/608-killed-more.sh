@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg comes.
 # long
-# rig: --disks 4 --script-time 3000
+# subjects: changes kills latency
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 change_from() { legs_are 2; }
 change_command() { echo lvconvert -b -m+1 vg/data; }

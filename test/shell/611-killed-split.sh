@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg is split off.
 # long
-# rig: --disks 4 --script-time 3000
+# subjects: changes kills latency
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 change_from() {
 	[ -z "$(get_lv 1 vg/part lv_name)" ] || on 1 lvremove -y vg/part

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A lost first leg is replaced.
 # long
-# rig: --disks 4 --script-time 3000
+# subjects: changes kills latency repair
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 table_lost=1
 change_from() { log_is disk; }

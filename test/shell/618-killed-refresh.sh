@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A refresh, which goes from node to node and commits nothing.
 # long
-# rig: --disks 4 --script-time 3000
+# subjects: changes kills latency
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 change_verb=refresh
 change_command() { echo lvchange --refresh vg/data; }

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A disk dies when a change is committed, and no node has its new table yet.
 # long
-# weight: 3
-# rig: --disks 4 --script-time 3000
+# subjects: arrays changes repair
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 
 for part in 1 2 3; do

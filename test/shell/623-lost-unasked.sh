@@ -3,7 +3,8 @@
 # A disk dies when a change is committed, and nobody types anything: the parked mirror is repaired
 # by policy. Not of its first leg, which no repair has given up, and may be the only good one.
 # long
-# rig: --disks 4 --script-time 3000
+# subjects: arrays changes repair
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 
 status_says() { on_all cmirrorctl status | has -E "$1"; }
@@ -47,7 +48,7 @@ part_is "1 2 3" data_mimage_0 "0 $(part_sectors data_mimage_0) error"
 change_held lvconvert -f --repair vg/data
 committer KILL
 worker2_signal CONT
-! bg_wait change 100 || die "the repair has come through"
+fails bg_wait change 100 || die "the repair has come through"
 wait_for 30 "a parked mirror" on 3 'cmirrorctl status | grep -q "stays suspended"'
 part_is 3 data_mimage_0 "$table"
 on 3 mv /dev/.lost "$disk"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Under a mirror policy, each lvcreate gives a mirror, opts out, or is refused and leaves nothing.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 64M --module all
+# subjects: policy snapshots
+# rig: pair-arrays --size 64M --module all
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 # mirrored NODES COMMAND...: it creates the mirror m, which is active on these nodes.

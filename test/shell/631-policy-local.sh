@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The LVM commands of Incus 6.0 with node-local activation, also while a failure domain is away.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 64M --module all
+# subjects: activation policy snapshots
+# rig: pair-arrays --size 64M --module all
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 activate() { on "$1" lvchange --activate "$2" --ignoreactivationskip "/dev/vg/$3"; }

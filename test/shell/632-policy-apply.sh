@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # policy --apply mirrors LVs in every state of activation, and can be killed and repeated.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 64M --module all
+# subjects: policy snapshots
+# rig: pair-arrays --size 64M --module all
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 volumes=(shared idle origin running remote single)

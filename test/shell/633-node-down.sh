@@ -3,7 +3,8 @@
 # Commands work, and give mirrors their full protection, while node 3 is down: before it has ever
 # run clvmd, and after a reboot of the others. An objection to log format 2 is remembered too.
 # long
-# rig: --cluster --token 10000 --disks 4 --module all --script-time 1200
+# subjects: arrays cluster policy pvmove snapshots
+# rig: trio-arrays --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -3,7 +3,8 @@
 # After the loss of node 3 and its array, the survivors reboot in turn, and still know which of its
 # mirrors they can start. After they were both down, node 3 may have run, and they start none.
 # long
-# rig: --cluster --token 10000 --module all --script-time 900
+# subjects: arrays cluster policy
+# rig: trio-arrays --module all --script-time 900
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 proxy_on() {

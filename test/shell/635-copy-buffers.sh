@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The policy and the tags that have the module copy buffers reach new and running mirrors.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 64M --module all
+# subjects: module policy
+# rig: pair-arrays --size 64M --module all
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 copies() { on_all "grep -q copy_buffers=$1 /proc/cmirror"; }

@@ -3,7 +3,8 @@
 # The copied buffers of many mirrors on a hung array leave memory for the node, and a mirror on
 # other arrays still writes.
 # long
-# rig: --nodes 1 --cluster --module all
+# subjects: module scale
+# rig: single-arrays --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 hung=12 size_sect=8192

@@ -3,8 +3,8 @@
 # Space that was never written is redundant before its first copy ends. Data that only the first leg
 # may have is never taken for redundant.
 # long
-# weight: 3
-# rig: --cluster --nodes 2 --two-node --disks 3 --size 1G --module 1 --script-time 1500
+# subjects: arrays log
+# rig: pair-arrays --disks 3 --size 1G --module 1 --script-time 1500
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 pv=/dev/mapper

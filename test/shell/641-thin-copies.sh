@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Copies write neither zeros over zeros nor data that a current leg has, and still equalize legs.
 # long
-# weight: 2
-# rig: --cluster --nodes 2 --two-node --disks 4 --size 400M --module all --script-time 1200
+# subjects: log module pvmove
+# rig: pair-arrays --size 400M --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 pv=/dev/mapper

@@ -3,8 +3,8 @@
 # Written zeros survive a copy to a LUN whose unallocated blocks do not stay zero. LUNs that promise
 # zeros, or whose PV is tagged, stay thin.
 # long
-# packaged kernel
-# rig: --nodes 1 --san 2 --token 20000 --cluster --module all --script-time 900
+# subjects: module pvmove san
+# rig: single-arrays --san 2 --token 20000 --module all --script-time 900 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 pv=/dev/mapper

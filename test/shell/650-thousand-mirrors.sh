@@ -3,8 +3,8 @@
 # 1,024 mirrors run, are reported, and survive a restart of the daemons and the loss of an array.
 # The next one is refused.
 # long
-# weight: 10
-# rig: --nodes 1 --cluster --module all --size 2G --mem 4G --token 30000 --script-time 3600
+# subjects: scale
+# rig: single-arrays --module all --size 2G --mem 4G --token 30000 --script-time 3600 --disks 3
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 count=1024 extra=m1025

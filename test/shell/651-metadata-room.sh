@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # lvcreate stops while the metadata still has room for stale marks, and its remedy works online.
 # long
-# rig: --nodes 1 --cluster --module all --disks 4
+# subjects: metadata scale
+# rig: single-arrays --module all
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

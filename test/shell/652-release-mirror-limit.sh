@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node of the second release limits the cluster to 256 mirrors, and cannot join one with 257.
 # long
-# weight: 2
 # release 7047565
-# rig: --bare --module all --nodes 2 --two-node --size 1G --mem 1G --script-time 1200
+# subjects: releases scale
+# rig: bare --module all --nodes 2 --two-node --size 1G --mem 1G --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"

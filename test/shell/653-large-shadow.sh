@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Other LVM commands do not see the shadow of a large VG, whatever they make of MD signatures.
 # long
-# rig: --nodes 1 --cluster --module all --size 1G
+# subjects: metadata scale
+# rig: single-arrays --module all --size 1G --disks 3
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

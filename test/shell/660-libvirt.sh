@@ -3,7 +3,8 @@
 # libvirt's logical pool creates, clones and deletes mirrors, as in doc/virtual-machines.md, and a
 # QEMU process writes to one through the loss and the return of an array.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 2 --token 10000 --module all
+# subjects: clients manual
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/guests.sh"
 . "$RIG_SRC/test/shell/lib/libvirt.sh"
 

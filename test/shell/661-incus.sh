@@ -4,8 +4,8 @@
 # doc/virtual-machines.md: with both arrays, and again with one away.
 # long
 # packaged kernel
-# weight: 6
-# rig: --cluster --nodes 2 --two-node --mem 1G --token 20000 --module all --script-time 3600
+# subjects: clients manual
+# rig: pair-arrays --mem 1G --token 20000 --module all --script-time 3600 --disks 3
 . "$RIG_SRC/test/shell/lib/guests.sh"
 . "$RIG_SRC/test/shell/lib/incus.sh"
 

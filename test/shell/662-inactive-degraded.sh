@@ -3,7 +3,8 @@
 # An inactive mirror and its snapshots are changed while an array is away, by the commands that
 # Incus runs. Unlike the Incus test, this one also runs on Debian 12.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 2 --token 10000 --module all
+# subjects: activation arrays snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/guests.sh"
 
 snapshot() { on 1 lvcreate -n "$1" -s /dev/vg/"$2" -ky -l 100%ORIGIN -pr "${@:3}"; }

@@ -3,7 +3,8 @@
 # Mirrors that run on one node: after the loss of its site, the other node starts those whose leg
 # it knows to be current. They follow the preferred site, and both survive a restart of cmirrord.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --disks 6 --module all --script-time 900
+# subjects: activation arrays policy
+# rig: pair-arrays --disks 6 --module all --script-time 900
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 cmirrord_kill() { on "$1" 'pkill -KILL -ox cmirrord; while pgrep -x cmirrord; do sleep 0.2; done'; }

@@ -3,7 +3,8 @@
 # The cluster view shows LVs that are active elsewhere or nowhere, and its health is not OK while an
 # array, a daemon or a node fails.
 # long
-# rig: --cluster --module 1,3 --script-time 600
+# subjects: dbus health latency pvmove snapshots
+# rig: trio-arrays --module 1,3
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

@@ -4,7 +4,8 @@
 # It answers within 3 s while that array, and therefore lvs, hangs.
 # long
 # breaks its node
-# rig: --nodes 2 --two-node --cluster --module all --mem 1G --token 30000 --script-time 900
+# subjects: health latency scale
+# rig: pair-arrays --module all --mem 1G --token 30000 --script-time 900 --disks 3
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

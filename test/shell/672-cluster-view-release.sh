@@ -3,7 +3,8 @@
 # A node with a released clvmd is unknown in the cluster view, and logs nothing about the requests.
 # long
 # release 7047565
-# rig: --bare --module 1
+# subjects: health latency releases
+# rig: bare --module 1
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

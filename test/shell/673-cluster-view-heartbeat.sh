@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The cluster view with fencing by disk heartbeat, where a failed region is a problem too.
 # long
-# packaged kernel
-# rig: --bare --nodes 2 --two-node --disks 6
+# subjects: health heartbeat latency
+# rig: bare --nodes 2 --two-node --disks 6
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

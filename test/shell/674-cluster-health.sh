@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The cluster's health is not OK during the faults that no active mirror notices.
 # long
-# rig: --nodes 2 --two-node --cluster --module 1
+# subjects: health latency
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The cluster's health follows inactive mirrors and stopped VGs, and planned changes raise no alarm.
 # long
-# rig: --nodes 2 --two-node --cluster --module 1 --script-time 600
+# subjects: health latency
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

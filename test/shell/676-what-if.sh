@@ -3,8 +3,8 @@
 # what-if predicts the fate of each of 144 seeded layouts and states, and the loss confirms it.
 # CM_SEED repeats a run, and CM_ROUNDS selects rounds of test/walk/predictions.py.
 # long
-# weight: 8
-# rig: --bare --disks 4 --size 96M --mem 768M --module all --token 6000 --script-time 3600
+# subjects: health policy walk
+# rig: bare --disks 4 --size 96M --mem 768M --module all --script-time 3600
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 seed=${CM_SEED:-$SRANDOM} failed=''

@@ -3,9 +3,8 @@
 # Without declared domains, each command keeps the legs on different iSCSI arrays or warns, and
 # policy --apply separates them. Then the domains are declared, also while an array is away.
 # long
-# packaged kernel
-# weight: 4
-# rig: --cluster --nodes 1 --san 2 --size 100M --module all --script-time 1800
+# subjects: health policy pvmove san snapshots
+# rig: single-arrays --san 2 --size 100M --module all --script-time 1800 --disks 0
 . "$RIG_SRC/test/shell/lib/words.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

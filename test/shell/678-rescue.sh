@@ -3,10 +3,9 @@
 # After a power cut, a fresh machine reads each array alone as doc/rescue.md says: with snapshots,
 # a half-done merge and move, log format 1, a mounted GFS2, and a leg that was offline.
 # long
-# weight: 2
 # breaks its node
-# packaged kernel
-# rig: --cluster --nodes 1 --disks 4 --size 192M --module all --script-time 900
+# subjects: health manual repair snapshots
+# rig: single-arrays --size 192M --module all --script-time 900
 . "$RIG_SRC/test/shell/lib/rescue.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Health and what-if follow an array into other VGs and undeclared PVs, and notice doubtful domains.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 2 --size 128M --token 10000 --script-time 600
+# subjects: health snapshots
+# rig: pair-arrays --disks 2 --size 128M
 . "$RIG_SRC/test/shell/lib/words.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 pv=/dev/mapper

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# packaged kernel
-# rig: --cluster --module all
 # The timer's command, on all nodes at once, starts one scrub. Under writes from three nodes and
 # after fstrim, it finds exactly a planted difference, and rewrites a bad sector on either leg.
+# subjects: scrub snapshots
+# rig: trio-arrays --module all
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 timer=$(sed -n 's/^Environment=//p; s,^ExecStart=@sbindir@/,,p' \

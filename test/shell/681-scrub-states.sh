@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# rig: --cluster --disks 4
 # Scrubs of mirrors that are exclusive, inactive, degraded, striped or created with --nosync.
+# subjects: scrub
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 arrays_vg a b

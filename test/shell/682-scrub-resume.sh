@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# rig: --cluster --module all
 # A scrub keeps its progress and findings through a resize, a restart of clvmd and a node failure.
 # It does not keep its mirror from being removed.
+# subjects: scrub
+# rig: trio-arrays --module all
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 arrays_vg a b

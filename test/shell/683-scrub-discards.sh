@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# packaged kernel
-# rig: --nodes 1 --cluster --module all
 # Array b is thin, and ignores discards of less than 256 KiB. fstrim frees its space, and causes no
 # alarm with or without the module. Real differences still do.
+# subjects: module scrub
+# rig: single-arrays --module all
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 pool_used() { on 1 dmsetup status pool | awk '{ print $6 + 0 }'; }

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # long
 # release 7047565
-# rig: --bare --nodes 2 --two-node --module all
 # The lowest node runs a release without scrubs, and writes. The other one scrubs and repairs.
+# subjects: releases scrub
+# rig: bare --nodes 2 --two-node --module all
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 

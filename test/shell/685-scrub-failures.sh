@@ -1,9 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# packaged kernel
-# rig: --nodes 1 --cluster --disks 4 --module all
 # Scrubs beside a dying, slow or new leg find all damage, and nothing else.
+# subjects: scrub
+# rig: single-arrays --module all
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 fill() { on 1 dd if="/dev/$1" of="$2" bs=1M seek="$3" count="$4" oflag=direct status=none; }

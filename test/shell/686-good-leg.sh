@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Repairs and resyncs copy from the leg that the administrator names, or else from the majority.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module 1
+# subjects: repair scrub
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
 
 # Each command finds the damage on what is then the first leg.

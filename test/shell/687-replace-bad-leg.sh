@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg that is being replaced or moved is not the source of the copy, even after a power failure.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 3 --token 10000
+# subjects: pvmove repair scrub
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
 
 arrays_vg a b c

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A stale leg never becomes the source, even if another VG UUID has made the log unusable.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000
+# subjects: repair scrub
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
 
 is_marked() { get_lv 1 "$1/data" lv_tags | has cmirror_stale; }

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The walk's faults that offer a wrong copy, and commands while a node is down, each once.
 # long
-# weight: 2
-# rig: --cluster --disks 5 --size 48M --module 1,3 --token 10000 --script-time 1800
+# subjects: latency scrub walk
+# rig: trio-arrays --disks 5 --size 48M --module 1,3 --script-time 1800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk --seed 1 --script create heal leg_is_damaged heal array_is_restored heal \

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The Cockpit page in Chromium, on the Cockpit of node 1. CM_SCREENSHOTS=DIR keeps the pictures.
 # long
-# rig: --systemd --cluster --module all --disks 2 --size 512M --mem 768M --script-time 1200
+# subjects: dbus snapshots
+# rig: trio-arrays --systemd --module all --disks 2 --size 512M --mem 768M --script-time 1200
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/browser.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"

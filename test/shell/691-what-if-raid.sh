@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # what-if knows that an image of LVM's own RAID has failed, also on another node.
 # long
-# packaged kernel
-# rig: --nodes 2 --two-node --cluster --disks 2 --size 48M --token 20000 --module all
+# subjects: health identity
+# rig: pair-arrays --disks 2 --size 48M --module all
 . "$RIG_SRC/test/shell/lib/restore.sh"
 pv=/dev/mapper
 

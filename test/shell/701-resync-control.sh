@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl resync pause, resume and rate hold on all nodes, over restarts and changes; and what
 # status, map, watch and top show meanwhile.
-# rig: --module all
 # long
+# subjects: health log
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"

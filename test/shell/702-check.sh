@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl check finds one wrong byte on each leg and nothing else while all nodes write; --repair
 # follows the majority of the legs; a check keeps no change from being made.
-# rig: --disks 4
 # long
+# subjects: health scrub
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"

@@ -4,6 +4,7 @@
 # outlives cmirrord and gives the terminal back.
 # stock client
 # long
+# subjects: health
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"

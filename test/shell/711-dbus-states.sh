@@ -3,6 +3,7 @@
 # D-Bus on three nodes: every property of every object, and every signal, in each state of a mirror.
 # Only with the module on all nodes (CM_CLIENT=module) can a resync be paused.
 # long
+# subjects: dbus
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"

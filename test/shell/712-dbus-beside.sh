@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # On one system bus with lvmdbusd and polkitd: the two services agree, and the manual's rule works.
 # long
-# rig: --module all
+# subjects: dbus
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 lvm=com.redhat.lvmdbus1

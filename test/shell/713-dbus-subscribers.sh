@@ -6,7 +6,8 @@
 # It is the stock client whose writes go through cmirrord.
 # long
 # stock client
-# rig: --script-time 1200
+# subjects: dbus latency
+# rig: trio --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -4,7 +4,8 @@
 # hardening leaves it all that it needs, and it comes back when it is killed.
 # long
 # stock client
-# rig: --systemd --nodes 2
+# subjects: dbus systemd
+# rig: trio --systemd --nodes 2
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 unit() { on 1 systemctl show -P "$1" cmirror-dbusd; }

@@ -4,7 +4,8 @@
 # rebooted, corosync restarted, all rebooted, one crashed, removed. What is orderly costs no copy
 # and no fencing.
 # long
-# rig: --systemd --packages --bare --script-time 1500
+# subjects: systemd
+# rig: bare --systemd --packages --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 dev=/dev/vg/data

@@ -4,8 +4,8 @@
 # GFS2 on a mirror, through standby, a reboot and a death. No action of theirs fails.
 # long
 # stock client
-# packaged kernel
-# rig: --systemd --packages --bare --size 512M --mem 640M --script-time 2400
+# subjects: manual systemd
+# rig: bare --systemd --packages --size 512M --mem 640M --script-time 2400
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
@@ -45,7 +45,7 @@ scene_boots_again() {
 scene_dies_and_boots() {
 	# In its next boot Pacemaker is long up when clvmd comes.
 	on "$1" 'mkdir /etc/systemd/system/clvmd.service.d && cd $_ &&
-		printf "[Service]\nExecStartPre=/bin/sleep %d\n" $((45 * RIG_SLOW)) > late.conf'
+		printf "[Service]\nExecStartPre=/bin/sleep %d\n" $((90 * RIG_EMULATED)) > late.conf'
 	gfs2_counts_rest
 	keep_root "$1"
 	crash_fenced "$1"

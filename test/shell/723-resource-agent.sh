@@ -3,7 +3,8 @@
 # The stock agent LVM-activate, called as Pacemaker calls it: each start and stop is for its node
 # alone, whatever the others do with the mirror.
 # long
-# rig: --disks 4
+# subjects: systemd
+# rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 # agent NODE ACTION [PARAMETER=VALUE...]

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # long
 # stock client
-# rig: --nodes 1 --systemd --packages --bare --script-time 900
 # The package enables the scrub timer, whose sandboxed service scrubs the mirrors that are due.
+# subjects: scrub systemd
+# rig: bare --nodes 1 --systemd --packages --script-time 900
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

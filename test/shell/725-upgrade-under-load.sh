@@ -3,7 +3,8 @@
 # The packages of the cluster's daemons are reinstalled under writers, and their restarts are
 # deferred. A node that boots at once after a crash waits until it can rejoin.
 # long
-# rig: --systemd --packages --bare --nodes 2 --two-node --token 15000 --script-time 1500
+# subjects: releases systemd
+# rig: bare --systemd --packages --nodes 2 --two-node --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -4,7 +4,8 @@
 # mixed cluster changes a mirror, loses each array, and loses each node.
 # long
 # packaged kernel
-# rig: --cluster --nodes 2 --two-node --crypto --mem 1G --token 15000 --module all --script-time 999
+# subjects: releases snapshots
+# rig: pair-arrays --crypto --mem 1G --token 15000 --module all --script-time 999 --disks 3
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 [ -d "${CM_DEBIAN13_ROOT-/nonexistent}" ] || skip "run test/all/mixed-debian.sh"

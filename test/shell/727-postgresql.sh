@@ -3,8 +3,8 @@
 # PostgreSQL with data checksums runs pgbench on an exclusive mirror, through the loss of each
 # array, a snapshot, a crash with a take-over, and a rollback. No committed transaction is missing.
 # long
-# weight: 3
-# rig: --cluster --nodes 2 --two-node --size 1G --token 15000 --module all --script-time 1200
+# subjects: clients snapshots
+# rig: pair-arrays --size 1G --module all --script-time 1200 --disks 3
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/postgresql.sh"
 

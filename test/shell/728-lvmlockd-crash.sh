@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # After a crash of lvmlockd, an active LV keeps its lock, and the advised reboot is a clean one.
 # long
-# packaged kernel
-# rig: --systemd --nodes 2 --two-node --token 15000 --module all
+# subjects: systemd
+# rig: pair --systemd --module all
 . "$RIG_SRC/test/shell/lib/words.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Ordinary systemctl commands, and an upgrade with a bad cmirror.conf, cost no mirror and no node.
 # long
-# rig: --systemd --packages --bare --nodes 2 --two-node --token 15000 --script-time 1500
+# subjects: snapshots systemd
+# rig: bare --systemd --packages --nodes 2 --two-node --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

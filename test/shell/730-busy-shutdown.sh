@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A shutdown waits for the users of shared LVs, and never leaves the other node waiting.
 # long
-# packaged kernel
-# rig: --systemd --nodes 2 --two-node --token 15000 --module all --script-time 1500
+# subjects: snapshots systemd
+# rig: pair --systemd --module all --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 
@@ -54,4 +54,4 @@ on_all dlm_tool join busy
 shut_down 2
 wait_for 60 "the fencing" fenced 2
 journal 2 | has 'must be fenced'
-on 1 'timeout 60 dlm_tool leave busy && timeout 60 lvs vg'
+on 1 'timeout $((60 * RIG_SLOW)) dlm_tool leave busy && timeout $((60 * RIG_SLOW)) lvs vg'

@@ -3,8 +3,8 @@
 # GFS2 on a mirror, three nodes write files: a path fails, a disk dies and is replaced, a node dies
 # and comes back, mirror and file system grow. Nothing that fsync() had promised is lost.
 # long
-# packaged kernel
-# rig: --disks 5 --script-time 1200
+# subjects: clients
+# rig: trio --disks 5 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

@@ -3,8 +3,8 @@
 # The story of 731 with OCFS2, on the DLM that lvmlockd uses, too. That stack is called pcmk, with
 # or without Pacemaker.
 # long
-# packaged kernel
-# rig: --disks 5 --script-time 1200
+# subjects: clients
+# rig: trio --disks 5 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

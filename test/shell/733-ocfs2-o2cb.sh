@@ -3,8 +3,8 @@
 # The story of 731 with OCFS2 on its own stack, o2cb. Its heartbeat is on the mirror: all nodes
 # write one region every two seconds, and one whose write waits for a minute stops itself.
 # long
-# packaged kernel
-# rig: --disks 5 --script-time 1200
+# subjects: clients
+# rig: trio --disks 5 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

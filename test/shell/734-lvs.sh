@@ -3,6 +3,7 @@
 # In each state stock lvs shows what the table in cmirror(7), WHAT LVS SHOWS, says; and each line of
 # that table is tried.
 # long
+# subjects: commands health manual
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 
@@ -149,7 +150,7 @@ fi
 
 # A fence agent inherits the connection of a dlm_tool that is being answered when dlm_controld 4.2
 # forks it, and that dlm_tool waits until the agent ends.
-dlm_waits() { on 1 timeout 5 dlm_tool ls | has -E 'wait (fencing|quorum)'; }
+dlm_waits() { on 1 timeout $((5 * RIG_SLOW)) dlm_tool ls | has -E 'wait (fencing|quorum)'; }
 
 # Node 3 has marks all over the mirror: their copy takes long enough to be seen.
 throttle 1

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The guide from installation to removal, word for word, on nodes that have nothing of ours.
 # long
-# packaged kernel
-# rig: --systemd --packages --bare --disks 9 --size 640M --mem 900M --script-time 3000
+# subjects: clients manual systemd
+# rig: bare --systemd --packages --disks 9 --size 640M --mem 900M --script-time 3000
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
 . "$RIG_SRC/test/shell/lib/gfs2.sh"

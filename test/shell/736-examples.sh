@@ -3,7 +3,8 @@
 # README's session; and the EXAMPLES of every manual page, as man shows them, in one shell for each
 # page, on nodes that have the packages. Each page finds vg/data active on all nodes and in sync.
 # long
-# rig: --systemd --packages --bare --module all --disks 4 --size 2G --script-time 1500
+# subjects: manual systemd
+# rig: bare --systemd --packages --module all --disks 4 --size 2G --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"

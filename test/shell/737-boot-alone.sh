@@ -4,7 +4,8 @@
 # whose links take seconds. It joins and activates the mirror; nobody's lockspace stands still.
 # long
 # stock client
-# rig: --systemd --packages --bare --script-time 900
+# subjects: systemd
+# rig: bare --systemd --packages --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 packages_up

@@ -3,9 +3,9 @@
 # doc/from-source.md, word for word, on nodes that have the rig's configuration and run nothing.
 # On the mirror that comes of it: the timer of cmirrorctl(8), METRICS.
 # long
-# weight: 3
 # stock client
-# rig: --systemd --bare --mem 700M --script-time 1800
+# subjects: manual systemd
+# rig: bare --systemd --mem 700M --script-time 1800
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"

@@ -3,9 +3,9 @@
 # doc/two-sites.md and doc/backup.md, word for word, on two nodes. The backup must hold the files
 # as they were at the split, and leave the mirror with its two original legs.
 # long
-# packaged kernel
 # breaks its node
-# rig: --cluster --nodes 2 --two-node --disks 6 --size 256M --script-time 900
+# subjects: manual
+# rig: pair-arrays --disks 6 --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl doctor on a cluster that is well, on one with mistakes, and on one that is stuck: it
 # names what was broken, ends, and leaves everybody alive whom it has asked.
-# rig: --module 1,3
 # long
+# subjects: health
+# rig: trio --module 1,3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 conf=/etc/cmirror/cmirror.conf

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # An LV that has lost a leg is reported on every node until it has its legs again or is dismissed.
 # long
-# rig: --nodes 2 --two-node --disks 4
+# subjects: arrays dbus health
+# rig: pair --disks 4
 . "$RIG_SRC/test/shell/lib/alarms.sh"
 
 lost=vg/data:redundancy-lost

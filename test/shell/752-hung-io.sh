@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg or log whose I/O hangs is reported until the I/O completes.
 # long
-# rig: --nodes 2 --two-node --disks 4
+# subjects: dbus health
+# rig: pair --disks 4
 . "$RIG_SRC/test/shell/lib/alarms.sh"
 
 # hang SUB_LV: puts a suspended device between it and its disk, like a multipath map that queues.

@@ -3,7 +3,8 @@
 # After a power cut both nodes come back reinstalled. Every status interface says why recovery
 # waits, and confirm-off starts it, from a node where the mirror is inactive.
 # long
-# rig: --nodes 2 --two-node --disks 4
+# subjects: cluster dbus health
+# rig: pair --disks 4
 . "$RIG_SRC/test/shell/lib/alarms.sh"
 
 for lv in data later; do mirror $lv 8M; done

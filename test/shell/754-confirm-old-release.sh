@@ -4,7 +4,8 @@
 # node coordinates, recovery completes beside that release.
 # long
 # release
-# rig: --bare --module 1 --nodes 2 --two-node
+# subjects: cluster health releases
+# rig: bare --module 1 --nodes 2 --two-node
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A table that differs from the metadata is reported by every status interface, until they agree.
 # long
-# rig: --nodes 2 --two-node --disks 4
+# subjects: health scrub
+# rig: pair --disks 4
 . "$RIG_SRC/test/shell/lib/alarms.sh"
 
 mirror data 8M

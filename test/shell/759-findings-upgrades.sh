@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A deferred restart has one severity, and its advice ends it.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --script-time 600
+# subjects: health releases
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/upgrades.sh"
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Each finding about daemons and quorum has one severity, and its advice ends it.
 # long
-# weight: 4
-# rig: --nodes 2 --cluster --token 10000 --module 1 --script-time 1200
+# subjects: health
+# rig: trio-arrays --nodes 2 --module 1 --script-time 1200
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/daemons.sh"
 . "$RIG_SRC/test/shell/lib/findings/nodes.sh"

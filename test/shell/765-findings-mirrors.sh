@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Each finding about tables, copies and scrubs has one severity, and its advice ends it.
 # long
-# weight: 4
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 4 --module all --script-time 1200
+# subjects: health
+# rig: pair-arrays --module all --script-time 1200
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/mirrors.sh"
 

@@ -2,9 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Each finding about the heartbeat or a RAID LV has one severity, and its advice ends it.
 # long
-# weight: 4
-# packaged kernel
-# rig: --nodes 2 --two-node --bare --token 10000 --disks 6 --script-time 1200
+# subjects: health heartbeat
+# rig: bare --nodes 2 --two-node --disks 6 --script-time 1200
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/heartbeat.sh"
 . "$RIG_SRC/test/shell/lib/findings/arrays.sh"

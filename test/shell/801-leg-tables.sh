@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # clvmd keeps the tables in step with the leg states. Node 1 has the module, and node 2 has not.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module 1
+# subjects: arrays
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # An active mirror changes its log format in both directions, without a resync.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module 1
+# subjects: arrays log
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

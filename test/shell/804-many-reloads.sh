@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Many mirrors lose a leg together, and a reload survives a kill of clvmd at any moment.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module 1
+# subjects: arrays scale
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -3,7 +3,8 @@
 # An idle node's forks and disk reads do not grow with the number of mirrors, healthy or degraded.
 # A monitor that hangs is replaced.
 # long
-# rig: --nodes 1 --cluster --module all --size 1G --mem 1500M --token 10000
+# subjects: scale
+# rig: single-arrays --module all --size 1G --mem 1500M --disks 3
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

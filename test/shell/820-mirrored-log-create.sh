@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Where lvcreate puts the log copies, and changes of a mirror that is not active in shared mode.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays log
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 creates() {

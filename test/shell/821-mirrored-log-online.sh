@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Online changes of a mirror with a mirrored log, while both nodes write.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays changes log
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 keeps_sync() {

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # No command keeps a stale first leg in place of the current one, whether it is active or not.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays changes snapshots
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 refused() { check_refusal 1 'stale|not in sync|offline|missing|lacks' "$@"; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # lvconvert --repair and vgreduce --removemissing remove failed legs with their log copies.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays repair
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 is_clean() { [ "$(get_status 1 marks)" = 0 ]; }

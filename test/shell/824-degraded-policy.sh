@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A degraded mirror waits, unless the allocate policy or repair_delay asks for a repair.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays repair
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 legs_of() { get_lv 1 "vg/$1" stripes; }

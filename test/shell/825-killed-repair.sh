@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The commit worker dies after each commit of the repair of a first leg with a mirrored log.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays kills repair
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 repaired() { on 2 lvconvert -y -i1 --repair vg/data && check_layout bc/bc; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A mirror with log format 2 loses its only log, and with it the record of which leg is stale.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays log repair
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 arrays_vg a b c

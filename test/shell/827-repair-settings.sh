@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Repairs and mirrored logs follow lvm.conf as plain LVM reads it, or warn that they cannot.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+# subjects: arrays repair
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 separate=--config=allocation/mirror_logs_require_separate_pvs=1

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A writer gets ENOSPC from full arrays, also through snapshot targets, and the legs end up equal.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+# subjects: arrays repair snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 # array_fill ARRAY SECTORS: larger writes fail, so the log can still be written.

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg is added to an inactive mirror without plain LVM's temporary mirror, which cannot be shared.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4
+# subjects: arrays changes
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 inactive_mirror() { # inactive_mirror LOG

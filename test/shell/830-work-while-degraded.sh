@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Mirrors are extended, created and snapshotted while an array is lost or offline, and catch up.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+# subjects: arrays changes snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 missing_count() { on 1 lvm.plain vgs --noheadings -o vg_missing_pv_count vg 2> /dev/null | xargs; }

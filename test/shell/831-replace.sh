@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # lvconvert --replace for working, offline and lost PVs; --repair replaces what it has room for.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+# subjects: arrays pvmove repair
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,8 @@
 # Leg states in every status interface, with and without the module; leg offline and leg online;
 # and check of a mirror whose first leg is stale.
 # long
-# rig: --cluster --nodes 2 --two-node --module 1 --disks 5
+# subjects: arrays dbus health
+# rig: pair-arrays --module 1 --disks 5
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"

@@ -3,7 +3,8 @@
 # doc/repair.md, word for word, without the packages and the file system of 735-guide.sh.
 # long
 # breaks its node
-# rig: --cluster --nodes 2 --two-node --module 1 --disks 5
+# subjects: arrays manual repair
+# rig: pair-arrays --module 1 --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 . "$RIG_SRC/test/shell/lib/guide.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # No command puts two legs into one declared domain unless asked, and other PV tags mean nothing.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 5 --size 64M --module all
+# subjects: arrays policy pvmove
+# rig: pair-arrays --disks 5 --size 64M --module all
 . "$RIG_SRC/test/shell/lib/domains.sh"
 
 create() { on 1 lvcreate -qq -y -m1 -n m "$@"; }

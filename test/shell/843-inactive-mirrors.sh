@@ -3,7 +3,8 @@
 # leg offline and online cover mirrors that are active elsewhere or nowhere. An inactive mirror
 # heals by itself, and gives way to commands.
 # long
-# rig: --nodes 2 --two-node --cluster --module all
+# subjects: activation arrays
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/domains.sh"
 
 health_has() { { on "$1" cmirrorctl health || :; } | has "$2"; }

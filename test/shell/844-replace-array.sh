@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl replace under 20 written mirrors, for a live and then a dead array. The command or its
 # node is killed in each phase, at one mirror after another. CM_NODE_KILLS: only in these phases.
-# CM_LIVE_PHASES: the phases for the live array, which may be none.
+# CM_LIVE_PHASES: the phases for the live array, which may be none. CM_KILLS: a sample of them.
 # long
-# weight: 3
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 256M --module all --script-time 6000
+# subjects: arrays kills pvmove
+# rig: pair-arrays --module all --script-time 6000
 . "$RIG_SRC/test/shell/lib/domains.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 mirrors=(m{01..20})
 declare -A seed
@@ -57,8 +58,10 @@ strike() {
 
 # replace_killed PHASES ARGUMENTS...
 replace_killed() {
-	local phase next=0 command=(cmirrorctl replace vg "${@:2}")
-	for phase in $1; do
+	local phase phases=$1 next=0 command=(cmirrorctl replace vg "${@:2}")
+	[ -z "${CM_KILLS-}" ] ||
+		phases=$(xargs -n 1 <<< "$1" | sample "$CM_KILLS" "${CM_SEED:-0} ${*:2}")
+	for phase in $phases; do
 		strike command "$phase" "${mirrors[next++]}" "${command[@]}"
 		[[ " ${CM_NODE_KILLS-$phase} " != *" $phase "* ]] ||
 			strike node "$phase" "${mirrors[next++]}" "${command[@]}"

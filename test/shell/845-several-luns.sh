@@ -3,8 +3,8 @@
 # Array commands do what they say: for a mirror of another node, for one LUN of a leg that spans
 # two, beside an array that is still flagged from an earlier outage, and after a forced start.
 # long
-# weight: 2
-# rig: --cluster --nodes 2 --two-node --disks 5 --size 100M --token 10000 --module all
+# subjects: arrays policy snapshots
+# rig: pair-arrays --disks 5 --size 100M --module all
 . "$RIG_SRC/test/shell/lib/stores.sh"
 pv=/dev/mapper
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A LUN that returns empty replaces its former PV, and replace adds the legs that a repair removed.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 3 --size 100M --token 20000 --module all
+# subjects: arrays identity snapshots
+# rig: pair-arrays --disks 3 --size 100M --module all
 . "$RIG_SRC/test/shell/lib/stores.sh"
 pv=/dev/mapper
 

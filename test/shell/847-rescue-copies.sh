@@ -3,7 +3,8 @@
 # A VG outside its cluster keeps its current data: when it was exported, when a LUN was restored,
 # and when it was imported as a clone while degraded. CM_CASES selects among these.
 # long
-# rig: --cluster --nodes 1 --disks 5 --size 48M --module all
+# subjects: repair snapshots
+# rig: single-arrays --disks 5 --size 48M --module all
 . "$RIG_SRC/test/shell/lib/rescue.sh"
 
 vg_stop() { on 1 'vgchange -qq -an vg && vgchange -qq --lock-stop vg'; }

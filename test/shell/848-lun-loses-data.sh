@@ -3,7 +3,8 @@
 # A LUN that was shrunk, blanked or restored does not count as current after it has grown again, or
 # after vgcfgrestore, vgimport, rescue or replace. CM_CASES selects among these.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 48M --token 20000 --module all
+# subjects: identity snapshots
+# rig: pair-arrays --size 48M --module all
 . "$RIG_SRC/test/shell/lib/restore.sh"
 pv=/dev/mapper
 spare=d

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # During a split, neither an activation on all nodes nor a merge takes a mirror to the wrong site.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 2 --module all
+# subjects: activation arrays snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 arrays_vg a b

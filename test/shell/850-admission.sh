@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Starts with an array missing: what the evidence allows starts, and nothing else.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module 1
+# subjects: activation arrays
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # vgcfgrestore brings back legs that have missed writes, beside a log that calls them current.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module 1 --disks 3
+# subjects: identity metadata pvmove
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A clone of a LUN without a WWID is reported, and never takes the place of an active leg.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 3 --size 100M --token 10000 --module all
+# subjects: identity
+# rig: pair-arrays --disks 3 --size 100M --module all
 . "$RIG_SRC/test/shell/lib/clones.sh"
 
 outage_mirror 8M

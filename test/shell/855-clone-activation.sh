@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node that has just booted does not activate on a clone. A VG, or one PV, can still move.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 100M --token 10000
+# subjects: activation identity
+# rig: pair-arrays --size 100M
 . "$RIG_SRC/test/shell/lib/clones.sh"
 
 outage_mirror 8M

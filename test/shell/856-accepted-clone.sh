@@ -3,7 +3,8 @@
 # A clone from just before a power failure replaces the first leg's LUN. Its leg record is as new as
 # the other, but it must not become the source of the recovery.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 5 --size 100M --token 10000
+# subjects: identity
+# rig: pair-arrays --disks 5 --size 100M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 outage_mirror 8M

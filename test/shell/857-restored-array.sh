@@ -3,7 +3,8 @@
 # An array comes back as a snapshot that is seconds old: under the running mirror, while the mirror
 # is inactive, and as the only array. No read returns old data.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 3 --size 100M
+# subjects: identity
+# rig: pair-arrays --disks 3 --size 100M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 outage_mirror 32M

@@ -4,7 +4,8 @@
 # of a mirror with a single log. Only the regions that differ are copied. Then the start of a LUN
 # is restored, with old metadata but without the log copy at its end.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --size 100M
+# subjects: identity
+# rig: pair-arrays --size 100M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 spare=d

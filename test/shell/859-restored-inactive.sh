@@ -3,8 +3,8 @@
 # A LUN is restored while its LVs are inactive, and no node sees it fail. No LV serves old data, no
 # snapshot changes, and the mirrors heal.
 # long
-# weight: 2
-# rig: --nodes 2 --two-node --cluster --disks 5 --size 100M
+# subjects: identity snapshots
+# rig: pair-arrays --disks 5 --size 100M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 seqno() { get_lv 1 vg/data vg_seqno; }

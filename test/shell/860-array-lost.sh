@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The array of the first leg fails under load, on nodes with and without the module. No I/O fails,
 # and on its return only the written regions are copied.
-# rig: --nodes 2 --two-node --cluster --module 1
+# subjects: arrays
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 48M --nosync

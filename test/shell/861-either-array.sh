@@ -3,7 +3,8 @@
 # Each array in turn fails while three nodes read and write. Then one refuses writes, and recovers
 # under load.
 # long
-# rig: --cluster
+# subjects: arrays
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 64M

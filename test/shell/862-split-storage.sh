@@ -3,7 +3,8 @@
 # The storage link splits, and each site sees only its own array. Exactly one leg stays current, the
 # other site's I/O waits, and neither site commits metadata.
 # long
-# rig: --cluster
+# subjects: arrays
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 seqno() { on "$1" vgs --noheadings -o vg_seqno vg 2> /dev/null; }

@@ -3,7 +3,8 @@
 # The mirror runs on array b alone, and all nodes lose power. It is refused with only a, runs with
 # only b, and with both rebuilds just the missed regions of a. Plain LVM does not activate it.
 # long
-# rig: --nodes 2 --two-node --cluster
+# subjects: arrays cluster
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 64M

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrord and clvmd are killed as an array fails, while it is away, and as it returns.
 # long
-# rig: --cluster
+# subjects: arrays
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 daemon_kill() { on_each "$1" "pkill -KILL -x $2; while pgrep -x $2; do sleep .1; done >/dev/null"; }

@@ -3,7 +3,8 @@
 # Plain LVM does not activate a mirror with a stale leg, even if its PV is present. Other LVs stay
 # usable, and a PV is restored only when all mirrors on it are rebuilt.
 # long
-# rig: --nodes 2 --two-node --cluster
+# subjects: arrays metadata
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 missing_pvs() { on 1 vgs --noheadings -o vg_missing_pv_count vg 2> /dev/null | tr -d ' '; }

@@ -3,8 +3,8 @@
 # no_path_timeout turns a multipath map that queues into a failed leg, but never the last current
 # one. The map queues again afterwards, even if clvmd was killed in between.
 # long
-# packaged kernel
-# rig: --nodes 2 --two-node --cluster
+# subjects: arrays san
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 path() { on_all dmsetup message "$2" 0 "$1_path" "/dev/mapper/path-$2"; }

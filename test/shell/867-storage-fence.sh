@@ -3,7 +3,8 @@
 # A site loses its links, and fencing only cuts its node's storage. That node runs on, but completes
 # no write and fails no leg. After a reboot the site returns by itself.
 # long
-# rig: --cluster
+# subjects: arrays cluster
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 32M

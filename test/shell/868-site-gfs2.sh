@@ -3,8 +3,8 @@
 # Two sites with one node and one array each, and a quorum device. Each site in turn is lost under
 # GFS2 and returns by itself. No acknowledged write is lost, and GFS2 does not withdraw.
 # long
-# packaged kernel
-# rig: --nodes 2 --bare --script-time 900
+# subjects: arrays clients cluster
+# rig: bare --nodes 2 --script-time 900
 . "$RIG_SRC/test/shell/lib/qdevice.sh"
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # No command forks the metadata, whether the storage link splits or the arrays fail in turn.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module all
+# subjects: arrays metadata
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 seqno() { on "$1" vgs --noheadings -o vg_seqno vg 2> /dev/null; }

@@ -3,7 +3,8 @@
 # Plain LVM forks the metadata. All nodes report it, nothing builds on it, and either side can be
 # kept.
 # long
-# rig: --nodes 2 --two-node --token 10000 --cluster --module all
+# subjects: arrays metadata
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 is_reported() { on_all 'cmirrorctl health | grep -q "CRITICAL.*metadata of vg has forked"'; }

@@ -3,7 +3,8 @@
 # When the storage link splits, all mirrors keep the preferred site, although the other site writes
 # first. That includes a mirror that is active only there. The preferred site can still fail.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4
+# subjects: arrays cluster
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 write() { echo "dd if=/dev/urandom of=/dev/vg/$1 bs=4k count=1 oflag=direct status=none"; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Random and sequential reads leave a slow leg, health warns, and both end when the leg recovers.
 # long
-# rig: --nodes 2 --two-node --cluster --module all
+# subjects: arrays module
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 leg() { on 1 cmirrorctl status --json vg/data | jq ".mirrors[0].legs[$1].$2"; }

@@ -3,7 +3,8 @@
 # A LUN returns in a state that the VG has left behind: from an undone history, with an earlier size
 # or name, or just before a change of the lock type. The mirror keeps the newest data, and heals.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 7 --size 40M
+# subjects: arrays identity metadata
+# rig: pair-arrays --disks 7 --size 40M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 vg_stop() { on 1 vgchange -qq -an vg && on_all vgchange -qq --lock-stop vg; }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node that has lost all arrays writes again when they return, although udev never answers.
 # long
-# rig: --nodes 2 --two-node --cluster --module 1 --token 10000
+# subjects: arrays
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 32M

@@ -3,7 +3,8 @@
 # A hung PV of another VG stops LVM on node 2. That node still notices a dead idle leg, takes it
 # back, and releases the lock of a mirror whose change cannot read the metadata.
 # long
-# rig: --nodes 2 --two-node --cluster --disks 4 --token 10000
+# subjects: arrays
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 lvm_hangs() { on 2 "ps -C lvm,cm-metadata -o stat=,etimes= | awk '\$2 > 10' | grep -q ."; }

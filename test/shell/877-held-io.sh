@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Health is critical while a mirror holds I/O although none of its disks hangs.
 # long
-# rig: --nodes 2 --two-node --token 60000
+# subjects: arrays health
+# rig: pair --token 60000
 . "$RIG_SRC/test/shell/lib/alarms.sh"
 
 write_start() {

@@ -4,7 +4,8 @@
 # does not prevent the automatic repair.
 # long
 # stock client
-# rig: --nodes 2 --two-node --cluster --token 10000
+# subjects: arrays repair
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 arrays_vg a b

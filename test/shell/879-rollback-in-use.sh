@@ -3,7 +3,8 @@
 # An activation fails because udev hangs with the device open. clvmd completes the rollback when the
 # device is closed, even after a restart, unless another activation has succeeded meanwhile.
 # long
-# rig: --nodes 2 --two-node --token 10000 --vg
+# subjects: snapshots
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 for lv in data kept; do mirror $lv 8M --nosync; done

@@ -4,9 +4,8 @@
 # and repairs, whatever a LUN holds, but spares swap and what LVM does not scan. The doctor warns if
 # nothing limits the queueing.
 # long
-# weight: 2
-# packaged kernel
-# rig: --nodes 2 --san 2 --token 20000 --two-node --cluster --script-time 900
+# subjects: arrays san
+# rig: pair-arrays --san 2 --token 20000 --script-time 900 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 doctor_says() {

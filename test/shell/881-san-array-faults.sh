@@ -3,9 +3,8 @@
 # Under verified writes, an iSCSI array runs out of space, loses a path, is killed, and freezes.
 # Each time the writers see no error, and the mirror heals by itself with every acknowledged write.
 # long
-# weight: 2
-# packaged kernel
-# rig: --nodes 2 --san 2 --token 20000 --two-node --cluster --script-time 1200
+# subjects: arrays san
+# rig: pair-arrays --san 2 --token 20000 --script-time 1200 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 heals() {

@@ -3,9 +3,8 @@
 # The coordinating node loses all paths to both arrays, first with multipath queueing and then with
 # errors. No write fails or is lost, no node is fenced, and the mirror heals by itself.
 # long
-# weight: 2
-# packaged kernel
-# rig: --nodes 2 --san 2 --token 20000 --two-node --cluster --module all
+# subjects: arrays san
+# rig: pair-arrays --san 2 --token 20000 --module all --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 paths_lose() {

@@ -3,9 +3,8 @@
 # dlm_controld fences with fence_mpath. The fenced node runs on, but completes no write. A node that
 # loses its key while it is still a member waits. Nothing is lost, and the mirror heals by itself.
 # long
-# weight: 3
-# packaged kernel
-# rig: --san 2 --token 20000 --bare --module all --script-time 900
+# subjects: arrays cluster san
+# rig: bare --san 2 --token 20000 --module all --script-time 900
 devices=/dev/mapper/a,/dev/mapper/b
 
 # tgtd does not implement PREEMPT AND ABORT, so the agent gets an mpathpersist that sends PREEMPT.

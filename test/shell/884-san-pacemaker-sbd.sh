@@ -3,9 +3,8 @@
 # Two sites on iSCSI, with Pacemaker, sbd's watchdog, a quorum device and GFS2. One site is cut off
 # with its array: its node resets itself, the other continues, and a boot restores everything.
 # long
-# weight: 4
-# packaged kernel
-# rig: --nodes 2 --san 2 --token 20000 --systemd --bare --module all --script-time 1800
+# subjects: arrays clients cluster san systemd
+# rig: bare --nodes 2 --san 2 --token 20000 --systemd --module all --script-time 1800
 watchdog_s=40	# sbd requires more than the quorum device's sync_timeout of 30 s
 
 # Under UML, softdog gets number 1. The DLM fences through Pacemaker.

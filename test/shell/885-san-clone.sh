@@ -3,9 +3,8 @@
 # On iSCSI with multipath, an exported clone is never read or written as a leg, also after a power
 # failure. A VG that is copied to LUNs with new WWIDs starts without force.
 # long
-# weight: 2
-# packaged kernel
-# rig: --nodes 2 --san 2 --size 64M --token 20000 --two-node --cluster --module all
+# subjects: arrays identity san
+# rig: pair-arrays --san 2 --size 64M --token 20000 --module all --disks 0
 . "$RIG_SRC/test/shell/lib/clones.sh"
 
 # lun_clone FROM TO NUMBER: exports a copy of the first LUN of array FROM on array TO.

@@ -3,9 +3,8 @@
 # Three nodes write files to GFS2 on iSCSI through the kinds of fault that the walk has, in a random
 # order (CM_SEED). Every synced file is intact, and fsck.gfs2 finds no damage.
 # long
-# weight: 8
-# packaged kernel
-# rig: --san 2 --token 15000 --cluster --module all --script-time 2400
+# subjects: arrays clients san
+# rig: trio-arrays --san 2 --token 15000 --module all --script-time 2400 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
 . "$RIG_SRC/test/shell/lib/gfs2.sh"

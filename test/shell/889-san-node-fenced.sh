@@ -3,9 +3,8 @@
 # GFS2 on iSCSI with --fence-after: a node that alone loses all paths is fenced, and costs no leg.
 # None is fenced when all lose them, even if they return one by one.
 # long
-# weight: 3
-# packaged kernel
-# rig: --san 2 --token 10000 --cluster --module all --script-time 900
+# subjects: arrays cluster policy san
+# rig: trio-arrays --san 2 --module all --script-time 900 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 limit_s=40
 

@@ -3,7 +3,8 @@
 # A snapshot passes from plain LVM to the cluster and back, each time by a power failure during
 # copy-outs. It keeps its contents, and plain lvs reports it in either mode.
 # long
-# rig: --module all
+# subjects: snapshots
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 lvm=lvm.plain
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # csnapd on one node: refusals, restarts, and stores that fill up or hang.
 # long
-# rig: --nodes 1 --corosync none --bare --module all
+# subjects: snapshots
+# rig: bare --nodes 1 --corosync none --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 
@@ -25,7 +26,8 @@ rejects 'chunk size' at 1 attach 5 24
 equal "$(on 1 ls /run/cmirror/csnapd | wc -l)" 4
 
 echo "Connections that do not authenticate are closed, and delay nothing"
-on 1 "exec 3<> /dev/tcp/127.0.0.1/$(value 1 2 port); printf %032d 0 >&3; timeout 20 cat <&3"
+on 1 "exec 3<> /dev/tcp/127.0.0.1/$(value 1 2 port); printf %032d 0 >&3
+	timeout $((20 * RIG_SLOW)) cat <&3"
 logged 1 'vg/s2: rejected a connection from 127.0.0.1:.*magic'
 bg 1 idle "for _ in {1..30}; do exec {fd}<> /dev/tcp/127.0.0.1/$(value 1 1 port); done; cat <&\$fd"
 probe 1 1

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Twenty stores get twenty groups and ports, over IPv6, and are handed over in order.
 # long
-# rig: --nodes 2 --two-node --cluster --module all --ip 6 --size 512M
+# subjects: snapshots
+# rig: pair-arrays --module all --ip 6 --size 512M --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 

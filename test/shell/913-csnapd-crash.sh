@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The snapshot server's node crashes at each step of a copy-out.
 # long
-# rig: --cluster --module all
+# subjects: cluster snapshots
+# rig: trio-arrays --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap-failover.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # csnapd loses one of two links, then a store, and then corosync in a cluster without fencing.
 # long
-# rig: --nodes 2 --two-node --bare --module all --corosync knet --no-fencing
+# subjects: cluster snapshots
+# rig: bare --nodes 2 --two-node --module all --corosync knet --no-fencing
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 

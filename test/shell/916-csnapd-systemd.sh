@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # With systemd and a snapshot of a mirror: the server is killed, restarted, shut down and booted.
 # long
-# rig: --nodes 2 --two-node --systemd --module all
+# subjects: snapshots systemd
+# rig: pair --systemd --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A store for which one node lacks the memory is refused before anything has changed.
 # long
-# rig: --nodes 2 --two-node --cluster --token 10000 --disks 3 --size 64M --module all
+# subjects: scale snapshots
+# rig: pair-arrays --disks 3 --size 64M --module all
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 # Only the first extents of these LUNs keep their data.

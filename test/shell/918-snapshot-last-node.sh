@@ -3,7 +3,8 @@
 # The last node of a shutdown has no quorum, and still writes origins that have snapshots.
 # long
 # breaks its node
-# rig: --cluster --module all --token 10000
+# subjects: cluster snapshots
+# rig: trio-arrays --module all --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/last-node.sh"
 

@@ -3,7 +3,8 @@
 # When the legs have diverged, a mirrored store follows the version that is chosen for its origin.
 # long
 # breaks its node
-# rig: --cluster --nodes 2 --two-node --token 10000 --module all
+# subjects: snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 arrays_vg a b

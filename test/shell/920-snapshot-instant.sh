@@ -3,7 +3,8 @@
 # Snapshots of a mirror that three nodes write: each is one instant, and keeps its contents through
 # other snapshots, an extension, a change of the mirror and a reactivation.
 # long
-# rig: --module all
+# subjects: snapshots
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 mirror data 8M

@@ -3,7 +3,8 @@
 # Snapshots of a striped LV that plain LVM has activated in shared mode. Plain LVM cannot load
 # dm-snapshot beside them, and nodes that cannot take part are named.
 # long
-# rig: --module all
+# subjects: snapshots
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 lvm=lvm.plain

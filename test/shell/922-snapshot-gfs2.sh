@@ -3,10 +3,13 @@
 # A snapshot of a busy GFS2 is clean and mounts, also if it is taken on a node without the mount.
 # The file system is thawed even if everything that froze it is killed.
 # long
-# rig: --module all
+# subjects: clients snapshots
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
-writes_continue() { on_each "2 3" 'timeout 60 sh -c "date > /mnt/probe-$HOSTNAME; sync /mnt"'; }
+writes_continue() {
+	on_each "2 3" 'timeout $((60 * RIG_SLOW)) sh -c "date > /mnt/probe-$HOSTNAME; sync /mnt"'
+}
 
 # snapshot_is_clean TEXT [statfs]: fsck finds nothing, or only unmerged free-block counts.
 snapshot_is_clean() {

@@ -3,7 +3,8 @@
 # A mirrored origin rides through the loss of an array. The snapshot on the other array keeps its
 # contents; the one on the lost array is invalid, and stays so when its valid header returns.
 # long
-# rig: --nodes 2 --two-node --cluster --module all
+# subjects: arrays snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 reactivate() {

@@ -3,7 +3,8 @@
 # A process dies while a snapshot is created or removed. All nodes end up with what the
 # metadata says, no write fails, and no snapshot changes. CM_CELLS: "VICTIM:PHASE ..." (change.sh).
 # long
-# rig: --module all --script-time 1500
+# subjects: kills snapshots
+# rig: trio --module all --script-time 1500
 . "$RIG_SRC/test/shell/lib/origin-kills.sh"
 
 mirror data 8M

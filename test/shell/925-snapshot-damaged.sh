@@ -3,7 +3,8 @@
 # An origin activates with a damaged and a foreign store. Those snapshots are invalid, their stores
 # are not written, and the third is unharmed.
 # long
-# rig: --module all
+# subjects: snapshots
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 # header_of NAME: its 4 KiB block on /dev/ubda.

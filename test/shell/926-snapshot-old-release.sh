@@ -4,7 +4,8 @@
 # activate an origin.
 # long
 # release
-# rig: --bare --module all --nodes 2 --two-node
+# subjects: releases snapshots
+# rig: bare --module all --nodes 2 --two-node
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 

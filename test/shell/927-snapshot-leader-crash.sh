@@ -3,7 +3,8 @@
 # The node that creates a snapshot crashes while the origin is suspended. The others continue, and
 # after its boot it activates the origin and its snapshots by itself.
 # long
-# rig: --module all
+# subjects: cluster kills snapshots
+# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origin-kills.sh"
 
 mirror data 8M

@@ -3,7 +3,8 @@
 # lvm removes a shared snapshot as lvremove does. After plain LVM has removed one, no command reuses
 # its extents until every node has stopped it.
 # long
-# rig: --nodes 2 --two-node --module all
+# subjects: snapshots
+# rig: pair --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 store=/dev/ubdb:0-1

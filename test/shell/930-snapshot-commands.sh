@@ -3,7 +3,8 @@
 # lvcreate -s gives a shared LV the snapshots that plain LVM gives an exclusive one. Commands that
 # would bypass the cluster are refused.
 # long
-# rig: --nodes 2 --two-node --module all
+# subjects: commands pvmove snapshots
+# rig: pair --module all
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
 
 # described ORIGIN OPTIONS...: creates a snapshot, prints what LVM reports, and removes it.

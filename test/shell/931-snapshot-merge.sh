@@ -3,7 +3,8 @@
 # lvconvert --merge restores the origin on all legs and returns it to shared mode, also after it
 # was killed. A leg may be stale. An open origin and an invalid snapshot are refused.
 # long
-# rig: --nodes 2 --two-node --module all
+# subjects: snapshots
+# rig: pair --module all
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
 
 while_open() {

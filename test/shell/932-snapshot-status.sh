@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A snapshot in cmirrorctl and on D-Bus while it fills, is extended by policy, and overflows.
 # long
-# rig: --nodes 2 --two-node --module all
+# subjects: dbus health snapshots
+# rig: pair --module all
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"

@@ -3,8 +3,8 @@
 # doc/snapshots.md, word for word. The backup holds the files as they were at the snapshot, and the
 # merge brings a deleted file back.
 # long
-# packaged kernel
-# rig: --nodes 2 --two-node --module all
+# subjects: manual snapshots
+# rig: pair --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # With monitoring on, every node unmounts an invalid snapshot, and nothing else.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all
+# subjects: snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 mounts_are() {

@@ -3,8 +3,8 @@
 # An open origin with an open snapshot changes its mode, name, size and legs. The snapshot keeps its
 # size and contents, whether csnapd, dm-snapshot or plain LVM ran it first.
 # long
-# weight: 4
-# rig: --cluster --nodes 2 --two-node --disks 4 --module all --token 10000 --script-time 2400
+# subjects: changes pvmove snapshots
+# rig: pair-arrays --module all --script-time 2400
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 snapshot_begin() {

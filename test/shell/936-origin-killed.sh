@@ -3,8 +3,8 @@
 # A process dies while an exclusive origin is suspended for each kind of change. It runs again by
 # itself, no write fails, and the snapshot keeps its contents.
 # long
-# weight: 3
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --script-time 1200
+# subjects: changes kills snapshots
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 # shellcheck disable=SC2016 # expanded on the node

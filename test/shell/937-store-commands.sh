@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Each command works on a mirrored store, whether its origin is shared, exclusive or inactive.
 # long
-# weight: 4
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all --script-time 1800
+# subjects: commands pvmove snapshots
+# rig: pair-arrays --module all --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

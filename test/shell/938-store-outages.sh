@@ -3,8 +3,8 @@
 # Mirrored snapshots keep their contents under writes from three nodes while each array fails: for
 # a while, with the server's node, and for good. Nothing is typed but "replace".
 # long
-# weight: 5
-# rig: --cluster --disks 4 --token 10000 --module all --script-time 2400
+# subjects: arrays snapshots
+# rig: trio-arrays --module all --script-time 2400
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/origins.sh"
 

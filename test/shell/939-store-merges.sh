@@ -3,8 +3,8 @@
 # A merge from a mirrored store continues without either array, clvmd finishes one on an inactive
 # LV, and only a write that has waited costs an unmirrored snapshot.
 # long
-# weight: 3
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --module all --script-time 1800
+# subjects: snapshots
+# rig: pair-arrays --module all --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper
@@ -47,7 +47,7 @@ for mode in sy n; do
 	array_fail b
 	is_merging data || [ $mode = n ] || die "the merge has ended before the fault"
 	array_restore d
-	on 1 timeout 200 lvchange -y -asy vg/data
+	on 1 timeout $((200 * RIG_SLOW)) lvchange -y -asy vg/data
 	same "$(half_sum_of data)" "$sum" "the origin"
 	array_restore b
 	all_healed

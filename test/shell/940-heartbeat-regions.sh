@@ -3,8 +3,8 @@
 # Two lockspaces on two regions with different members: a change in one causes no recovery in the
 # other. The loss of one of three cluster regions fences no node.
 # long
-# packaged kernel
-# rig: --bare --disks 6
+# subjects: heartbeat
+# rig: bare --disks 6
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 # As the kernel of node 2, which is in both, counts them.

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # OCFS2 on fs/dlm under cmirror-dlmd: a node loses its network, power, heartbeat disks or daemon.
 # long
-# packaged kernel
-# rig: --bare --disks 6
+# subjects: clients heartbeat latency
+# rig: bare --disks 6
 . "$RIG_SRC/test/shell/lib/heartbeat-failures.sh"
 
 stack='modprobe -a ocfs2 ocfs2_stack_user && echo pcmk > /sys/fs/ocfs2/cluster_stack'

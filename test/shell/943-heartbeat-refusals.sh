@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What cmirrorctl region and cmirror-dlmd refuse, and what status and doctor say about it.
 # long
-# packaged kernel
-# rig: --bare --disks 6
+# subjects: heartbeat
+# rig: bare --disks 6
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 create='cmirrorctl region create' spare=/dev/mapper/hb4 other=/dev/mapper/hb5
 

@@ -3,10 +3,10 @@
 # A mirror without a fence agent. corosync and the heartbeat keep the same side of a partition, even
 # where the votes favor the smaller side, and a node that loses only corosync is fenced.
 # long
-# packaged kernel
-# rig: --bare --disks 6
+# subjects: heartbeat
+# rig: bare --disks 6
 . "$RIG_SRC/test/shell/lib/aux.sh"
-hb_threshold=$((13 * RIG_EMULATED))	# corosync must decide within a third of the dead time
+hb_threshold=$((35 * RIG_EMULATED))	# corosync must decide within a third of the dead time
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 # Node 3 has quorum by itself.

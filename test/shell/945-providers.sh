@@ -3,8 +3,8 @@
 # Conformance of the providers local, corosync and o2cb. Each capability that a provider declares
 # must work, and each other one must be refused.
 # long
-# packaged kernel
-# rig: --bare --disks 6
+# subjects: cluster heartbeat
+# rig: bare --disks 6
 . "$RIG_SRC/test/shell/lib/clu.sh"
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # doc/heartbeat.md word for word, with the packages, systemd and the default times. Then a reboot.
 # long
-# packaged kernel
-# rig: --systemd --packages --bare --disks 6 --mem 700M --script-time 900
+# subjects: heartbeat manual systemd
+# rig: bare --systemd --packages --disks 6 --mem 700M --script-time 900
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"

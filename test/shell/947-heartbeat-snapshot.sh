@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A snapshot of a mirror without a fence agent: the node with its server is cut off under load.
 # long
-# packaged kernel
-# rig: --bare --disks 6 --module all
+# subjects: heartbeat snapshots
+# rig: bare --disks 6 --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
-hb_threshold=$((13 * RIG_EMULATED))	# corosync must decide within a third of the dead time
+hb_threshold=$((35 * RIG_EMULATED))	# corosync must decide within a third of the dead time
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 hb_create

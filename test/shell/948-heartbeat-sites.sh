@@ -3,9 +3,8 @@
 # Two sites with heartbeat fencing: a node fails together with a region, which returns errors or
 # hangs. The other node goes on, and the site returns.
 # long
-# weight: 3
-# packaged kernel
-# rig: --bare --nodes 2 --disks 6 --script-time 700
+# subjects: arrays heartbeat
+# rig: bare --nodes 2 --disks 6 --script-time 700
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 site_returns() {

@@ -3,8 +3,8 @@
 # cmirror-dlmd stops while a region fails or hangs, and no node is reset. A join of a hung region
 # ends. The kernel still resets a node without watchdog and daemon whose regions hang.
 # long
-# packaged kernel
-# rig: --bare --nodes 2 --disks 6 --script-time 700
+# subjects: heartbeat
+# rig: bare --nodes 2 --disks 6 --script-time 700
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 hb_create

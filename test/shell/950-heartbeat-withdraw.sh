@@ -3,8 +3,8 @@
 # GFS2 withdraws under cmirror-dlmd, and the other node replays its journal. Kernels whose DLM has
 # release_recover need the daemon for that.
 # long
-# packaged kernel
-# rig: --bare --nodes 2 --disks 6
+# subjects: heartbeat
+# rig: bare --nodes 2 --disks 6
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 mount='mount -t gfs2 -o noatime /dev/ubda /mnt'

@@ -3,10 +3,9 @@
 # cmirror-dlmd of the second release beside the current one: each survives the loss of the other's
 # site, as node 2, which loses O2CB's ties.
 # long
-# weight: 2
-# packaged kernel
 # release 7047565
-# rig: --bare --nodes 2 --disks 6 --module all --script-time 500
+# subjects: heartbeat releases
+# rig: bare --nodes 2 --disks 6 --module all --script-time 500
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 

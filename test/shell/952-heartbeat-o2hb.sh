@@ -3,8 +3,8 @@
 # o2hb's own timeout. A node without a watchdog depends on it, and so admits only nodes that O2CB
 # knows. Unused lockspace regions do not count toward it.
 # long
-# packaged kernel
-# rig: --bare --nodes 2 --disks 6 --script-time 400
+# subjects: heartbeat
+# rig: bare --nodes 2 --disks 6 --script-time 400
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 nodes=/sys/kernel/config/cluster/rig/node
@@ -15,7 +15,7 @@ on 1 cmirrorctl region create --lockspace unused /dev/mapper/hb4
 
 echo "node 1 does not start if O2CB refuses node 2"
 hb_says 1 "strace -f -o /dev/null -P $nodes/n2/num -e inject=write:error=ENOMEM \
-	timeout 20 $daemon --foreground 2> /tmp/error; echo status \$?" '^status 1$'
+	timeout $((20 * RIG_SLOW)) $daemon --foreground 2> /tmp/error; echo status \$?" '^status 1$'
 hb_says 1 'cat /tmp/error' 'cannot write .*/n2/num'
 on 1 test ! -e $nodes
 

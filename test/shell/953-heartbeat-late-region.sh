@@ -3,8 +3,8 @@
 # A region that is missing at the start, and returns for one node only, counts toward that node's
 # majority. o2hb itself would not count it.
 # long
-# packaged kernel
-# rig: --bare --nodes 2 --disks 6 --script-time 400
+# subjects: heartbeat
+# rig: bare --nodes 2 --disks 6 --script-time 400
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 
 hb_create

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # pvmove of legs and logs while both nodes write, one of them with the module.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --module 1
+# subjects: pvmove
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

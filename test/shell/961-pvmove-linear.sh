@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # pvmove of shared linear and striped LVs while both nodes write; a striped LV becomes a mirror.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --module 1
+# subjects: pvmove
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

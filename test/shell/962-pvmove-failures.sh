@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # pvmove is aborted, loses a disk, and is interrupted by plain LVM. No data is lost.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --module 1
+# subjects: arrays pvmove
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

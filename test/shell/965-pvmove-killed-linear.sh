@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A linear LV moves under GFS2, with every victim in every phase.
 # long
-# weight: 3
-# rig: --cluster --disks 3 --module all --script-time 6000
+# subjects: kills pvmove
+# rig: trio-arrays --module all --script-time 6000
 . "$RIG_SRC/test/shell/lib/move-kills.sh"
 
 arrays_vg a b c

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # pvmove writes only the destination, unless the mirror's legs may differ.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --module all
+# subjects: pvmove scale
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

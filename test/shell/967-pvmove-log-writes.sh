@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A log is copied while writers wait, so its copy must not take many round trips to a slow disk.
 # long
-# rig: --cluster --nodes 1 --disks 3 --module all --token 10000
+# subjects: pvmove scale
+# rig: single-arrays --module all
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 arrays_vg a b

@@ -3,7 +3,8 @@
 # An open mirror changes between shared, exclusive and plain LVM, and survives an array failure
 # in exclusive mode.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 4 --module 1
+# subjects: activation snapshots
+# rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

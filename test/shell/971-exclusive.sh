@@ -3,9 +3,9 @@
 # Without the module, cmirror keeps an exclusive mirror through snapshots, merges and lvresize -r.
 # Plain LVM gets it only on request, with a single log, and health says so.
 # long
-# weight: 3
 # stock client
-# rig: --cluster --nodes 2 --two-node --disks 4 --token 10000 --script-time 1200
+# subjects: activation pvmove snapshots
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 fs_mib() {

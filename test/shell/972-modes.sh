@@ -4,8 +4,8 @@
 # health reports the loss, and all heals with nothing typed. The modes run side by side.
 # CM_ACTIVITIES selects rows.
 # long
-# weight: 8
-# rig: --cluster --nodes 2 --two-node --disks 4 --module all --token 10000 --script-time 2400
+# subjects: activation changes pvmove snapshots
+# rig: pair-arrays --module all --script-time 2400
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 modes=(shared exclusive created)

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A guest can start during a command on its stopped disk, and a script's habits do no harm.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 3 --size 96M --token 10000 --module all
+# subjects: activation changes pvmove snapshots
+# rig: pair-arrays --disks 3 --size 96M --module all
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The copy before a merge is complete when the command returns, and ends with a failed array.
 # long
-# rig: --cluster --nodes 2 --two-node --disks 3 --size 96M --token 10000 --module all
+# subjects: snapshots
+# rig: pair-arrays --disks 3 --size 96M --module all
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper
@@ -24,7 +25,7 @@ array_slow b 200
 on 1 lvconvert --merge vg/snap
 array_fail c
 array_restore b
-on 1 timeout 100 lvchange -y -asy vg/data
+on 1 timeout $((100 * RIG_SLOW)) lvchange -y -asy vg/data
 word_check vg/data old 8
 array_restore c
 all_healed
@@ -36,7 +37,7 @@ bg 1 merge lvconvert --merge vg/snap
 wait_for 60 "the copy" on 1 'cmirrorctl status vg/snap | grep -q resyncing'
 array_fail b
 bg_wait merge 30
-on 1 timeout 100 lvchange -y -asy vg/data
+on 1 timeout $((100 * RIG_SLOW)) lvchange -y -asy vg/data
 word_check vg/data old 8
 array_restore b
 all_healed
@@ -50,7 +51,7 @@ on 1 vgchange -y --locktype none vg
 on 1 lvs -a vg | fails has snap_m
 on 1 vgchange -y --locktype dlm vg
 wait_for 30 "the lockspace" on_all vgchange --lock-start vg
-on 1 timeout 100 lvchange -y -asy vg/data
+on 1 timeout $((100 * RIG_SLOW)) lvchange -y -asy vg/data
 word_check vg/data old 8
 
 echo "== plain LVM extends a mirrored store"

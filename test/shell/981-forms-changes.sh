@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Command forms give the same results as in plain LVM; see lib/forms.sh.
 # long
-# weight: 3
-# rig: --nodes 1 --disks 5
+# subjects: commands
+# rig: single
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/forms.sh"
 

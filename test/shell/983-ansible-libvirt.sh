@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Ansible's lvol module and a libvirt logical pool manage a clustered mirror, unmodified.
 # long
-# rig: --nodes 1 --disks 5
+# subjects: clients commands
+# rig: single
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/libvirt.sh"
 

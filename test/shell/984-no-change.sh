@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # With two nodes: --test, activations that change nothing, and the LV that -m0 leaves.
 # long
-# rig: --nodes 2 --two-node --disks 5
+# subjects: changes commands
+# rig: pair --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 state() { on_all 'vgs -o seqno vg; dmsetup table; lvmlockctl -i | grep "^LK LV"' | sort; }

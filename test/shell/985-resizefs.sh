@@ -1,9 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # lvextend -r grows a mounted GFS2 or OCFS2, and refuses early what it cannot finish.
-# packaged kernel
 # long
-# rig: --nodes 2 --two-node --disks 5
+# subjects: changes clients commands
+# rig: pair --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 fs_kib() { on 2 df --output=size /mnt | tail -n 1; }

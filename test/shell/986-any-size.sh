@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Mirrors of up to 64 TiB need no -R. The disks are sparse, so nothing here may start a full resync.
 # long
-# rig: --nodes 2 --two-node --token 10000 --size 66000G
+# subjects: commands scale
+# rig: pair --size 66000G
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 mount -o remount,size=2G "$RIG_DIR/mem" # a resync must not fill this machine's memory

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Activations run no LVM command, but never use outdated metadata or devices.
 # long
-# rig: --nodes 1 --disks 5
+# subjects: commands metadata scale
+# rig: single
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 # Prints whether LVM has run. Each of its commands connects to lvmlockd under its own name.

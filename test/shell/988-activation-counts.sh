@@ -3,7 +3,8 @@
 # An activation exchanges no messages with the module about the other active mirrors, and
 # cmirrord does not read their tables.
 # long
-# rig: --nodes 1 --disks 5 --module all
+# subjects: activation commands scale
+# rig: single --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 others=12
 

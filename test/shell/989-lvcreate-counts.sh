@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What one lvcreate costs in a healthy VG, and what its shortcuts must not lose.
 # long
-# rig: --nodes 1 --disks 3 --size 64M
+# subjects: commands scale
+# rig: single --disks 3 --size 64M
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 command -v strace || die "strace is missing (scripts/bootstrap --all)"

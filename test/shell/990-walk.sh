@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The random walk of commands and faults, with a new seed; see doc/internals/walk.md.
 # long
-# weight: 2
-# rig: --cluster --disks 5 --size 48M --module all --token 10000 --script-time 10800
+# subjects: latency walk
+# rig: trio-arrays --disks 5 --size 48M --module all --script-time 10800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk_random 80

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The random walk fails on planted corruption, on planted hangs, and when its commands are refused.
 # long
-# rig: --cluster --disks 5 --size 48M --module all --token 10000
+# subjects: walk
+# rig: trio-arrays --disks 5 --size 48M --module all
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 # finds TEXT STEP...

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Health is critical while I/O to a snapshot hangs, although its origin and its server are idle.
 # long
-# rig: --nodes 2 --two-node --cluster --module all
+# subjects: health snapshots
+# rig: pair-arrays --module all
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 

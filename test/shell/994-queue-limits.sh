@@ -4,7 +4,8 @@
 # keeps its sector size without the leg that has the largest.
 # With the module this tests its snapshot targets, and otherwise dm-snapshot.
 # long
-# rig: --nodes 1 --cluster --disks 4 --size 100M --token 10000 --script-time 900
+# subjects: module pvmove snapshots
+# rig: single-arrays --size 100M --script-time 900
 . "$RIG_SRC/test/shell/lib/power.sh"
 
 write_through='a d' large_sectors=c

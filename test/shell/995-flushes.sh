@@ -4,7 +4,8 @@
 # array of their own, so no flush can stand in for another. See also flush-mutants.
 # CM_SECTIONS: only these, separated by spaces.
 # long
-# rig: --nodes 1 --cluster --disks 5 --size 32M --token 10000 --script-time 900
+# subjects: log metadata module snapshots
+# rig: single-arrays --disks 5 --size 32M --script-time 900
 . "$RIG_SRC/test/shell/lib/power.sh"
 
 pv=/dev/mapper failures=0
@@ -85,10 +86,10 @@ section_hung() {
 	array_slow e 600000
 	for i in 1 2; do
 		on 1 "lvchange -an vg/data && lvm.plain lvchange -qq --addtag tag$i vg/data"
-		commits beside-hung timeout 30 lvchange -aey vg/data
+		commits beside-hung timeout $((30 * RIG_SLOW)) lvchange -aey vg/data
 	done
 	same "$(on 1 "ps -LC cm-flush -o stat= | grep -c ^D")" 1 "hanging flushes"
-	commits commit-beside-hung timeout 30 lvrename vg/data other
+	commits commit-beside-hung timeout $((30 * RIG_SLOW)) lvrename vg/data other
 	array_restore e
 }
 

@@ -3,8 +3,8 @@
 # Power cuts that empty the arrays' write caches lose no synced data, and leave the legs equal.
 # Only array a has metadata, so that no flush of data can make a commit durable.
 # long
-# weight: 6
-# rig: --nodes 1 --cluster --disks 5 --size 64M --token 10000 --module all --script-time 1800
+# subjects: log module pvmove snapshots
+# rig: single-arrays --disks 5 --size 64M --module all --script-time 1800
 . "$RIG_SRC/test/shell/lib/power.sh"
 
 pv=/dev/mapper write_through=e

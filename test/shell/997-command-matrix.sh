@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A sample of the command matrix (lib/matrix.sh). CM_CELLS=all runs all of it.
 # long
-# weight: 2
 # breaks its node
-# rig: --cluster --nodes 3 --disks 5 --size 32M --token 10000 --module all --time 14400
+# subjects: changes commands
+# rig: trio-arrays --disks 5 --size 32M --module all --time 14400
 . "$RIG_SRC/test/shell/lib/matrix.sh"
 
 seed=${CM_SEED:-$SRANDOM}

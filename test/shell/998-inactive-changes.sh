@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Changes of inactive mirrors follow the rules of active ones, and clvmd finishes what was begun.
 # long
-# weight: 4
 # breaks its node
-# rig: --cluster --nodes 2 --disks 3 --size 96M --token 10000 --module all --script-time 1800
+# subjects: activation changes commands snapshots
+# rig: trio-arrays --nodes 2 --disks 3 --size 96M --module all --script-time 1800
 . "$RIG_SRC/test/shell/lib/words.sh"
 
 pv=/dev/mapper

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Commands that plain LVM accepts for an exclusive mirror and its snapshots.
 # long
-# weight: 3
 # breaks its node
-# rig: --cluster --nodes 1 --disks 4 --size 96M --token 10000 --module all --script-time 1800
+# subjects: activation commands pvmove snapshots
+# rig: single-arrays --size 96M --module all --script-time 1800
 . "$RIG_SRC/test/shell/lib/words.sh"
 
 pv=/dev/mapper

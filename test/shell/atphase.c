@@ -10,7 +10,8 @@
  *        suspended  it is suspended
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again
- * and MS milliseconds later. Looks every millisecond, for 60 s at most. Exit status: 124 when that
+ * and MS milliseconds later. Looks every millisecond, for 60 s times $RIG_SLOW at most.
+ * Exit status: 124 when that
  * moment does not come; else it becomes the command. ATPHASE_VERB: another operation of clvmd.
  * ATPHASE_PV: the PV to watch for commits.
  */
@@ -25,6 +26,11 @@
 #include <sys/file.h>
 #include <time.h>
 #include <unistd.h>
+
+static long slow_factor(void)
+{
+	return strtol(getenv("RIG_SLOW") ?: "1", NULL, 10);
+}
 
 static void wait_ms(long ms)
 {
@@ -121,7 +127,7 @@ int main(int argc, char **argv)
 	/* A refresh suspends and resumes within one time slice. */
 	if (!strcmp(getenv("ATPHASE_VERB") ?: "", "refresh") && strcmp(phase, "prepared"))
 		sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){ .sched_priority = 99 });
-	for (int i = 0; i < 60000; i++, wait_ms(1)) {
+	for (int i = 0; i < 60000 * slow_factor(); i++, wait_ms(1)) {
 		struct dm_info info = look(argv[1], uuid);
 
 		was_suspended |= info.suspended;

@@ -142,15 +142,17 @@ static uint64_t now_ms(void)
 	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
 }
 
-static void pace(const struct job *job, uint64_t start_ms, uint64_t write_count)
+/*
+ * The rate is a maximum. A writer that made up for slow writes would take a busy host's processors
+ * from the commands under test, so it rests instead, for at most four intervals.
+ */
+static void pace(const struct job *job, uint64_t write_ms)
 {
-	uint64_t due_ms, at_ms = now_ms();
+	uint64_t interval_ms = job->rate ? 1000 / job->rate : 0;
+	uint64_t rest_ms = 4 * write_ms < interval_ms ? interval_ms - write_ms : 3 * write_ms;
 
-	if (!job->rate)
-		return;
-	due_ms = start_ms + write_count * 1000 / job->rate;
-	if (due_ms > at_ms)
-		(void)poll(NULL, 0, (int)(due_ms - at_ms));
+	if (interval_ms)
+		(void)poll(NULL, 0, (int)(rest_ms < 4 * interval_ms ? rest_ms : 4 * interval_ms));
 }
 
 static volatile sig_atomic_t is_told_to_end;
@@ -189,7 +191,7 @@ static int do_write(struct job *job)
 			fflush(stdout);
 			flushed_ms = at_ms;
 		}
-		pace(job, start_ms, write_count);
+		pace(job, at_ms - before_ms);
 	}
 	printf("# %llu writes, slowest %llu ms\n", (unsigned long long)write_count,
 	       (unsigned long long)worst_ms);

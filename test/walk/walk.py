@@ -22,6 +22,7 @@ from step import Step
 from tally import Tally
 from volumes import Volumes
 
+IS_ALONE = os.environ['RIG_ALONE'] == '1'
 BOUND_S = 240  # a leg that keeps failing waits up to 120 s before it returns
 PATIENCE_S = 8  # beyond its usual time, for a command that a fault may be blocking
 
@@ -52,7 +53,7 @@ class Round:
 class Walk:
     def __init__(self, seed):
         self.seed = seed
-        self.bound_s = BOUND_S * int(os.environ['RIG_EMULATED'])
+        self.bound_s = BOUND_S * int(os.environ['RIG_EMULATED' if IS_ALONE else 'RIG_SLOW'])
         self.cluster, self.volumes = Cluster(), Volumes()
         self.round, self.tally = Round(), Tally()
         self.lun_snapshots = LunSnapshots()

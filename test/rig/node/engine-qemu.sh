@@ -25,7 +25,7 @@ engine_devices() {
 	# With a sanitizer, each program that a udev rule starts takes half a second.
 	if [ -n "$RIG_KERNEL" ]; then
 		mount -t tmpfs tmpfs /lib/udev/rules.d
-		export DM_DISABLE_UDEV=1 LANG=C
+		export DM_DISABLE_UDEV=1 LC_CTYPE=C
 	fi
 	mkdir -p /run/udev/rules.d
 	echo 'SUBSYSTEM=="block", ENV{DEVTYPE}=="disk", ATTR{serial}=="ubd?",' \

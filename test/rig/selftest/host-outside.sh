@@ -61,6 +61,16 @@ says "^FAILED .*/slow (status 124"
 says "^skipped .*/skip (no such thing here)"
 rm -rf "$TMPDIR"/rig.*
 
+# --while-clean hands back the scripts after a failure or a dead node, whose time still counts
+script burn <<< 'on 1 "timeout 10 sha1sum /dev/zero" || crash 1'
+[ "$(status_of "$rig" run "${one_node[@]}" --while-clean --each "$work"/{good2,burn,fresh})" = 0 ]
+says '^ok .*/good2 (.* s, 0 s CPU)'
+says '^ok .*/burn (.* s, [1-9][0-9]* s CPU)'
+says '^left .*/fresh$'
+[ "$(status_of "$rig" run "${one_node[@]}" --while-clean --each "$work"/{bad,good2})" = 1 ]
+says '^left .*/good2$'
+rm -rf "$TMPDIR"/rig.*
+
 # time-out of the whole
 script hang <<< 'on 1 sleep 1000'
 [ "$(CM_SLOW=1 status_of "$rig" run "${one_node[@]}" --time 8 "$work/hang")" = 124 ]

@@ -11,6 +11,8 @@
  * COMMAND is not PID 1 itself: a PID 1 cannot kill itself by a signal, and User-mode Linux, which
  * ends a panic by abort(), would spin for ever.
  *
+ * SIGUSR1 to PID 1 kills everything, as SIGKILL does, but the processor time stays accounted for.
+ *
  * -s: COMMAND gets a session of its own, so that signals to its group reach nobody else
  * -t: SIGTERM to COMMAND after SECS seconds, SIGKILL to all 20 s later; exit status 124
  * -p: PIDFILE holds the pid of PID 1, as seen from outside, as long as it or any other process of
@@ -125,7 +127,9 @@ static void wait_signal(const struct box *b, pid_t pid, time_t end)
 		left.tv_sec = end > now_secs() ? end - now_secs() : 0;
 	sig = sigtimedwait(&b->waited, &info, &left);
 	/* A ^C goes from the terminal to the whole foreground group, COMMAND included. */
-	if (sig > 0 && sig != SIGCHLD && info.si_code != SI_KERNEL)
+	if (sig == SIGUSR1 && getpid() == 1)
+		kill(-1, SIGKILL);
+	else if (sig > 0 && sig != SIGCHLD && info.si_code != SI_KERNEL)
 		kill(pid, sig);
 }
 
@@ -169,8 +173,14 @@ static int run_command(const struct box *b)
 
 	if (pid < 0)
 		die("fork");
-	if (pid)
-		return supervise(&init, pid);
+	if (pid) {
+		int status = supervise(&init, pid);
+
+		/* The kernel would discard the processor time of those that it reaps. */
+		while (getpid() == 1 && !kill(-1, SIGKILL) && waitpid(-1, NULL, __WALL) > 0)
+			;
+		return status;
+	}
 	if (b->own_session)
 		setsid();
 	sigprocmask(SIG_SETMASK, &b->old_mask, NULL);
@@ -215,6 +225,7 @@ int main(int argc, char **argv)
 	sigaddset(&b.waited, SIGINT);
 	sigaddset(&b.waited, SIGHUP);
 	sigaddset(&b.waited, SIGQUIT);
+	sigaddset(&b.waited, SIGUSR1);
 	sigprocmask(SIG_BLOCK, &b.waited, &b.old_mask);
 	status = supervise(&b, start(&b));
 	if (b.pidfile)

@@ -161,6 +161,36 @@ writers_wait() {
 	done
 }
 
+load_count() { grep -sc '^a ' "$RIG_DIR/log/bg-write$1" || :; }
+load_reached() { [[ $(load_count "$1") -ge $2 ]] || ! bg_runs "write$1"; }
+
+# load_continues [NODES]: each completes further writes, and has seen no error.
+load_continues() {
+	local n goal=()
+	for n in ${1:-$(rig_live)}; do goal[n]=$(($(load_count "$n") + 25)); done
+	for n in "${!goal[@]}"; do
+		wait_for 45 "writes on node $n" load_reached "$n" "${goal[n]}"
+		bg_runs "write$n" || die "node $n: $(grep -v '^a ' "$RIG_DIR/log/bg-write$n")"
+	done
+}
+
+# writers_finish [NODES]: they have outlasted a fault, and end now.
+writers_finish() {
+	local nodes=${1:-$(rig_live)}
+	load_continues "$nodes"
+	on_each "$nodes" pkill -TERM -x verify
+	writers_wait 180 "$nodes"
+}
+
+# writers_latency_check NODES BOUND_MS [EXCUSED_MS]: of writers that have ended.
+writers_latency_check() {
+	local n ms
+	for n in $1; do
+		ms=$(sed -n 's/.*slowest \([0-9]*\) ms/\1/p' "$RIG_DIR/log/bg-write$n")
+		latency_check "slowest write of node $n" "$ms" "${@:2}" || return
+	done
+}
+
 # throttle PERCENT: of its time each kernel copies that much at most.
 throttle() {
 	on_all "modprobe dm-mirror

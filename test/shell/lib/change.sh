@@ -148,19 +148,14 @@ writers_stop() {
 # writers_good DEV: the writers, which have gone on over all changes, end now; none was kept waiting
 # for a change, and nothing is lost.
 writers_good() {
-	local n ms
+	local n
 	for n in $(rig_ids); do
 		bg_runs "write$n" || die "node $n: its writer has ended before the last change"
 	done
 	on_all pkill -TERM -x verify
 	writers_wait 120
-	for n in $(rig_ids); do
-		ms=$(sed -n 's/.*slowest \([0-9]*\) ms/\1/p' "$RIG_DIR/log/bg-write$n")
-		echo "node $n: slowest write $ms ms"
-		[ "$ms" -le $((5000 * RIG_EMULATED)) ] ||
-			die "node $n: a write waited $ms ms for a change"
-		writers_check "$n" "$1"
-	done
+	writers_latency_check "$(rig_ids)" 5000
+	for n in $(rig_ids); do writers_check "$n" "$1"; done
 }
 
 # first_pv NODE VG/LV: where the first leg of a mirror begins.

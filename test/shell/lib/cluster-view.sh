@@ -21,7 +21,7 @@ view_wait() { wait_for "${4:-40}" "$2 = $3 on node $1" view_polled "${@:1:3}"; }
 # view_says NODE STATUS PATTERN ARGUMENTS...: cmirrorctl ends so within 3 s. Sets view_text.
 view_says() {
 	local status=0
-	view_text=$(on "$1" timeout $((3 * RIG_EMULATED)) cmirrorctl "${@:4}") || status=$?
+	view_text=$(on "$1" timeout "$(latency_limit 3)" cmirrorctl "${@:4}") || status=$?
 	echo "$view_text"
 	[ $status = "$2" ] || die "cmirrorctl ${*:4}: status $status, not $2"
 	has -E "$3" <<< "$view_text"

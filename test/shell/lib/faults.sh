@@ -10,16 +10,14 @@
 # fault_KIND leaves in $dead the nodes that died, and in $fencing_ms for how long writers may have
 # waited: until the last fencing, or until a disk was well again.
 
-episode_secs=25		# the writers write for that long
+episode_after=5		# seconds of writing after the fault
 episode_unaided=	# not empty: nothing is started or activated again unless a node has died
 episode_rate=100	# so many writes a second and node
 episode_before=3	# seconds of writing before the fault
 episode_joiner=
-stall_ms=$((5000 * RIG_EMULATED))	# beyond the fencing nobody waits for longer
+stall_ms=5000		# beyond the fencing nobody waits for longer
 
 fencings_before=()
-
-now_ms() { date +%s%3N; }
 
 # --- the parts of a fault ---------------------------------------------------------------------
 
@@ -143,7 +141,7 @@ fault_pause() { # fault_pause NODE SECS
 	start_ms=$(now_ms)
 	pause "$1"
 	sleep "$2"
-	[ "$2" -lt 5 ] || wait_for 60 "fencing of node $1" was_fenced "$1"
+	[ $(($2 * 1000)) -lt "$RIG_TOKEN_MS" ] || wait_for 60 "fencing of node $1" was_fenced "$1"
 	alive "$1" && resume "$1"
 	fencing_ms=$(($(now_ms) - start_ms))
 }
@@ -182,13 +180,6 @@ fault_part_fails() { # fault_part_fails "NODES" LV SECS
 	fencing_ms=$(($3 * 1000 + 5000 * RIG_EMULATED))
 }
 
-fault_leaves() { # fault_leaves NODE SECS: the mirror is not active there for so long
-	bg_wait "write$1" 60 > "$RIG_DIR/leaver" || die "writer of node $1 failed"
-	on "$1" lvchange -aln vg/data
-	sleep "$2"
-	on "$1" lvchange -aly vg/data
-}
-
 # --- the episode ------------------------------------------------------------------------------
 
 # Everybody, or all but the joiner.
@@ -223,15 +214,17 @@ survivors() {
 	done
 }
 
-# Nobody who is alive has waited for longer than the fencing and a bit.
-stalls_check() {
-	local n ms max=$((fencing_ms + stall_ms))
-	for n in $(survivors); do
-		ms=$(sed -n 's/.*slowest \([0-9]*\) ms/\1/p' "$RIG_DIR/log/bg-write$n")
-		echo "node $n: slowest write $ms ms (fencing: $fencing_ms ms)"
-		[ "$ms" -le $max ] || die "node $n: a write waited $ms ms; $max would be enough"
-	done
+# They write through the recovery, however long it takes.
+survivors_stop() {
+	local nodes
+	nodes=$(survivors)
+	[ -n "$nodes" ] || return 0
+	sleep $episode_after
+	writers_finish "$nodes"
 }
+
+# Nobody who is alive has waited for longer than the fencing and a bit.
+stalls_check() { writers_latency_check "$(survivors)" $stall_ms "$fencing_ms"; }
 
 # The dead are started, all is active where it was.
 episode_mend() {
@@ -250,7 +243,7 @@ episode() {
 	for n in $(rig_ids); do fencings_before[n]=$(fencings "$n"); done
 	rm -f "$RIG_DIR/writers"
 	[ -z "$episode_joiner" ] || on "$episode_joiner" lvchange -aln vg/data
-	writers_start /dev/vg/data $episode_secs 2048 $episode_rate "$(episode_writers)"
+	writers_start /dev/vg/data 86400 2048 $episode_rate "$(episode_writers)"
 	sleep $episode_before
 	join_begin
 	start_ms=$(now_ms)
@@ -261,11 +254,11 @@ episode() {
 		episode_mend
 		fencing_ms=$(($(now_ms) - start_ms))
 	fi
-	writers_wait 180 "$(survivors)"
+	join_end
+	survivors_stop
 	for n in $(tr ' ' '\n' <<< "$dead" | sort -u); do
 		bg_wait "write$n" 10 > "$RIG_DIR/dead" || :
 	done
-	join_end
 	stalls_check
 	[[ $episode_unaided && -z $dead ]] || episode_mend
 	for n in $(rig_live); do wait_sync vg/data 120 "$n"; done

@@ -15,7 +15,11 @@ alarm_is_raised() { on "${1:-1}" 'cmirrorctl status --json || :' | has table-mis
 alarm_is_clear() { ! alarm_is_raised "$@"; }
 
 # put NODE TEXT, check_text NODE TEXT: the first 512-byte sector of the mirror.
-put() { on "$1" "echo $2 | timeout 30 dd of=/dev/vg/m bs=512 conv=sync oflag=direct status=none"; }
+put() {
+	on "$1" "echo $2 |
+		timeout $((30 * RIG_SLOW)) dd of=/dev/vg/m bs=512 conv=sync \
+			oflag=direct status=none"
+}
 check_text() {
 	local got
 	got=$(on "$1" 'dd if=/dev/vg/m bs=512 count=1 iflag=direct status=none | tr -d "\0"')

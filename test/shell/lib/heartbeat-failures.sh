@@ -17,8 +17,6 @@ activate() { # activate NODES
 		dlm_tool join test > /dev/null'
 }
 
-now_ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
-
 survivors_write() {
 	local n want=()
 	for n in $(rig_live); do want[n]=$(($(fs_steps "$n") + 1)); done
@@ -39,7 +37,7 @@ episode() { # episode FAULT NODE
 	survivors_write
 	write_ms=$(($(now_ms) - begin))
 	echo "$1: dead time $hb_dead_s s, lock after $lock_ms ms, files after $write_ms ms"
-	[ $write_ms -le $(((hb_dead_s + 5 * RIG_EMULATED) * 1000)) ] || too_late+=" $1"
+	latency_check "recovery from $1" $write_ms 5000 $((hb_dead_s * 1000)) || too_late+=" $1"
 	[ "$(rig_live | wc -l)" = 2 ] || die "a second node was reset"
 	fs_goes_on "without node $victim"
 	# shellcheck disable=SC2046 # nodes are words

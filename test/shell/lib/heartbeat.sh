@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# cmirror-dlmd on nodes with the packaged kernel and "# rig: --bare --disks 6". The cluster regions
+# cmirror-dlmd on nodes with "# rig: bare --disks 6". The cluster regions
 # are /dev/mapper/hb1 to hb3 on the last three disks; hb4 and hb5 are spare. Node N has the O2CB
 # number N - 1. NODES is a list such as "1 3", by default all running nodes.
 

@@ -2,11 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Rigs side by side, and their results as one TAP stream. Sourced by run, whose $work it takes.
 #
-# A job is a line "KEY<tab>SCRIPT SCRIPT ...", done by job_run of the sourcing script. What belongs
-# to a script (its output, then its result) comes out in one piece, whoever else is writing.
-
-# Scripts of one group are this many at most in one rig: the next free one takes the next job.
-jobs_scripts_max=6
+# A job is a line "CLIENT<tab>OPTIONS<tab>SCRIPT ..." of plan.py, done by job_run of the sourcing
+# script. A script's output and its result come out in one piece, whoever else is writing.
 
 tap_text=
 
@@ -50,47 +47,41 @@ tap_end() {
 	[ "$failed" = 0 ]
 }
 
-# job_add KEY SCRIPT...: one job, or several of the same size when there are many scripts.
-job_add() {
-	local key=$1 pieces=1 size
-	shift
-	[ "$at_once" = 1 ] || [ "$key" = here ] || pieces=$((1 + ($# - 1) / jobs_scripts_max))
-	# Beside a script that asks for half an hour and more, a boot is nothing.
-	[[ ! $key =~ --script-time\ ([0-9]+) ]] || [ "${BASH_REMATCH[1]}" -lt 1800 ] || pieces=$#
-	size=$((($# + pieces - 1) / pieces))
-	while [ $# -gt 0 ]; do
-		printf '%s\t%s\n' "$key" "${*:1:size}" >> "$work/jobs"
-		shift $((size < $# ? size : $#))
-	done
+job_add_first() { # job_add_first CLIENT OPTIONS SCRIPT...
+	{
+		flock 8
+		printf '%s\t%s\t%s\n' "$1" "$2" "${*:3}" | cat - "$work/jobs" > "$work/jobs.new"
+		mv "$work/jobs.new" "$work/jobs"
+	} 8>> "$work/lock"
 }
 
 # The next job that nobody has taken; 1: there is none.
 job_take() {
 	{
 		flock 8
-		IFS=$'\t' read -r job_key job_scripts < "$work/jobs" || return
+		IFS=$'\t' read -r job_client job_options job_scripts < "$work/jobs" || return
 		sed -i 1d "$work/jobs"
 	} 8>> "$work/lock"
 }
 
 # worker NUMBER: job after job. It is told when to stop, and ends what it has begun.
 worker() {
-	local job_key job_scripts
+	local job_client job_options job_scripts
 	trap - EXIT
 	# Also for who reads what the child writes.
 	trap '[ -z "$child" ] || { kill -TERM "$child"; wait; } 2> /dev/null; exit 143' TERM
 	while job_take; do
 		# shellcheck disable=SC2086 # no blanks in paths here (rig)
-		job_run "$1" "$job_key" $job_scripts
+		job_run "$1" "$job_client" "$job_options" $job_scripts
 	done
 	return 0
 }
 
-# A worker that dies takes scripts with it that nobody would miss.
+# jobs_run RIGS < JOBS. A worker that dies takes scripts with it that nobody would miss.
 jobs_run() {
 	local i
-	touch "$work/jobs"
-	for ((i = 0; i < at_once; i++)); do
+	cat > "$work/jobs"
+	for ((i = 0; i < $1; i++)); do
 		worker $i &
 		workers+=($!)
 	done

@@ -56,7 +56,7 @@ holds() {
 # A command that waits for the merge gets a fast array.
 run() {
 	local pid status=0
-	timeout 300 "$lvm" "$@" > /tmp/said 2>&1 < /dev/null &
+	timeout $((300 * RIG_SLOW)) "$lvm" "$@" > /tmp/said 2>&1 < /dev/null &
 	pid=$!
 	while [ "$slow" ] && ! timeout 2 tail -s0.1 --pid=$pid -f /dev/null; do
 		grep -q 'Merged: ' /tmp/said || continue

@@ -21,8 +21,10 @@ kernel_of() {
 # for modules and where the kernel's own are on this machine. 77: it is not to be had.
 find_kernel() {
 	local image
+	profile=()
 	kdir=$("$top/scripts/kernel-tree" "$1") || return
 	kernel_make=(ARCH=um) node_modules=/usr/lib/uml/modules kernel_modules=/usr/lib/uml/modules
+	[ -z "${CM_COVERAGE-}" ] || [ "$1" != quick ] || profile=(GCOV_PROFILE=y)
 	case $1 in
 	quick | debug) kernel_modules=$kdir/root$node_modules ;;
 	kasan | kcsan)
@@ -57,7 +59,7 @@ module_make() { # module_make DEST
 	# Runs side by side share this folder.
 	flock "$build/kmod" make --no-print-directory -C "$build/kmod" KDIR="$kdir" \
 		"${kernel_make[@]}" W=1 KCFLAGS=-Werror DESTDIR="$1" modulesdir="$node_modules" \
-		install &&
+		"${profile[@]}" install &&
 		depend "$1" "$(ls "$1$node_modules")"
 }
 

@@ -72,7 +72,7 @@ table_update() {
 
 legs_are() { key_is legs_conditions "$1" && key_is is_committed 1 && key_is needs_table 0; }
 legs_become() {
-	local end=$((SECONDS + 60))
+	local end=$((SECONDS + 60 * RIG_SLOW))
 	until legs_are "$1"; do
 		[ $SECONDS -lt $end ] || die "the legs are $(key legs_conditions), not $1"
 		table_update

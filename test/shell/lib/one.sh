@@ -7,6 +7,8 @@
 # Everything a script makes has the prefix cmt (device names) or lies in $T; the EXIT trap removes
 # it.
 set -euE -o pipefail
+# shellcheck source=test/rig/limits.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../../rig/limits.sh"
 T=$(mktemp -d "${TMPDIR:-/tmp}/cmt.XXXXXX")
 loops=()
 daemon_pid=
@@ -19,7 +21,7 @@ fails() { if "$@"; then die "should have failed: $*"; fi; }
 
 # until_true SECS WHAT COMMAND...
 until_true() {
-	local secs=$1 what=$2 end=$((SECONDS + $1))
+	local secs=$(($1 * RIG_SLOW)) what=$2 end=$((SECONDS + $1 * RIG_SLOW))
 	shift 2
 	until "$@"; do
 		[ $SECONDS -lt $end ] || die "waited $secs s in vain for: $what"

@@ -41,18 +41,6 @@ load_start() {
 	writers_start /dev/vg/data 3600 $outage_blocks 25 "$@"
 	load_continues "$@"
 }
-load_count() { grep -sc '^a ' "$RIG_DIR/log/bg-write$1" || :; }
-load_reached() { [[ $(load_count "$1") -ge $2 ]] || ! bg_runs "write$1"; }
-
-# load_continues [NODES]: each completes further writes, and has seen no error.
-load_continues() {
-	local n goal=()
-	for n in ${1:-$(rig_live)}; do goal[n]=$(($(load_count "$n") + 25)); done
-	for n in "${!goal[@]}"; do
-		wait_for 45 "writes on node $n" load_reached "$n" "${goal[n]}"
-		bg_runs "write$n" || die "node $n: $(grep -v '^a ' "$RIG_DIR/log/bg-write$n")"
-	done
-}
 
 # load_stop [NODES]
 load_stop() {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# For scripts with "# rig: --systemd --packages --bare". Sourced after aux.sh.
+# For scripts with "# rig: bare --systemd --packages". Sourced after aux.sh.
 
 # apt_on "NODES" ARGUMENT...: apt-get, without questions; the machine's lists of packages, which a
 # node would take long to read, are not needed.

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Starts a cluster with a quorum device. Sourced first, by a test with "# rig: --bare" that has its
+# Starts a cluster with a quorum device. Sourced first, by a test with "# rig: bare" that has its
 # rig to itself. corosync-qnetd runs in the rig's namespaces, and ends with them.
 qnetd_address=${RIG_NET}254
 

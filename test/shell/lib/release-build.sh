@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Builds a release from the git history, for scripts with a line "# release [COMMIT]". Such a script
 # also needs --module among its rig options, and gets a rig of its own.
-# lib/release.sh uses the result.
+# lib/release.sh uses the result. All builds of the tree share it, in $CM_RELEASE_CACHE.
 # shellcheck disable=SC2154 # test/shell/run sets $top, $work and $no_module
 
 first_release=47986ff
@@ -26,29 +26,29 @@ release_build() { # release_build DIR COMMIT
 		rm -rf "$1" && mkdir -p "$1"/{source,build} &&
 			git -C "$top" archive "$2" | tar -x -C "$1/source" &&
 			release_adapt "$1/source" "$2" &&
-			env -C "$1/build" ../source/configure --with-lvm="$lvm" &&
+			env -C "$1/build" ../source/configure --with-lvm="$lvm" CFLAGS=-O1 &&
 			touch "$1/configured" || return
 	fi
 	make -C "$1/build" -j"$(nproc)"
 }
 
-# version_install BUILD_DIR DEST: the programs, and the module for the kernel of find_kernel.
+# version_install BUILD_DIR DEST [VARIABLE...]: the programs, and the module of find_kernel.
 version_install() {
 	make -C "$1" DESTDIR="$2" install &&
 		make -C "$1/kmod" KDIR="$kdir" "${kernel_make[@]}" W=1 KCFLAGS=-Werror \
-			DESTDIR="$2" modulesdir="$node_modules" install
+			DESTDIR="$2" modulesdir="$node_modules" "${@:3}" install
 }
 
 # install_release KERNEL COMMIT: adds both versions to the tree that install_module has prepared.
 install_release() {
-	local dir=$CM_TOP_BUILDDIR/build/release-$2
+	local dir=${CM_RELEASE_CACHE:-$top/build/releases}/$2
 	local versions=$work/dest-$1/usr/local/lib/cmirror-versions
 	[ ! -d "$versions/$2" ] && [ -z "${no_module[$1]-}" ] && has_release "$2" || return 0
 	mkdir -p "${dir%/*}"
 	(
 		flock 9 && find_kernel "$1" && release_build "$dir" "$2" &&
 			version_install "$dir/build" "$versions/$2" &&
-			version_install "$CM_TOP_BUILDDIR" "$versions/current"
+			version_install "$CM_TOP_BUILDDIR" "$versions/current" "${profile[@]}"
 	) 9> "$dir.lock" > "$work/release.log" 2>&1 && return
 	tail -n 40 "$work/release.log" | note
 	die "the release $2 does not build"

@@ -70,8 +70,6 @@ fault_table_cell() { # fault_table_cell VICTIM PHASE MS
 	fault_change_killed "$@" "${command[@]}"
 	wait_for 60 "the change to settle" has_settled
 	[ -z "$table_lost" ] || disk_replace "$start_ms" "${command[@]}"
-	sleep 1
-	on_all pkill -TERM -x verify
 	mirror_back
 }
 
@@ -99,7 +97,7 @@ change_table() {
 	cells=$(table_cells)
 	[ -z "${CM_KILLS-}" ] ||
 		cells=$(sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}" <<< "$cells")
-	episode_secs=900 episode_before=1 # until it is over, however slow the machine
+	episode_before=1 episode_after=0
 	episode_unaided=1
 	[ -z "$table_lost" ] || log_format 1 # 825-killed-repair has format 2
 	mirror data 40M

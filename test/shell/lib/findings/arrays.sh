@@ -109,7 +109,7 @@ finding_redundancy_lost() {
 	ended
 }
 
-# clvmd does not take back a PV with a RAID image. Needs the packaged kernel, for dm-raid.
+# clvmd does not take back a PV with a RAID image.
 finding_pv_marked_missing() {
 	extra_create --type raid1 -m1 --nosync
 	on 1 lvchange -an vg/extra

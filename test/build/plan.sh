@@ -1,0 +1,68 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# test/shell/run: no selection, shard or new boot loses a script or runs one twice.
+set -u
+: "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
+. "$CM_TOP_SRCDIR/test/lib/tap.sh"
+cd "$CM_TOP_SRCDIR/test/shell" || exit 1
+unset T S CM_CLIENT CM_SEED CM_KERNEL CM_RIG_OPTIONS CM_ENGINE
+
+names() { grep -oP '/\K[0-9][^/ ]*(?=\.sh)' | sort; }
+all=$(printf '/%s\n' [0-9]*.sh | names)
+is 'every script names a subject' "$(grep -L '^# subjects: [a-z]' [0-9]*.sh)" ''
+is 'every subject has a script' "$(grep -oE '^\w+' subjects | xargs printf '@%s\n' |
+	xargs ./run -n | names)" "$all"
+is 'a subject selects its scripts' "$(./run -n @pvmove | names)" \
+	"$(grep -l '^# subjects:.* pvmove' ./*.sh | names)"
+is 'the shards have each script once' \
+	"$(for k in 1 2 3; do ./run -n -a --shard $k/3; done | names)" "$all"
+plan=$(CM_CLIENT=sample ./run -a --plan)
+is 'so have the boots' "$(names <<< "$plan")" "$all"
+is 'a sample has every client' "$(cut -f1 <<< "$plan" | sort -u | xargs)" 'mixed module stock'
+is 'and gives none to a script that needs its own' "$(grep -v ^stock <<< "$plan" | cut -f3 |
+	xargs grep -lE '^# (stock client$|rig: .*--module)')" ''
+is 'scripts that measure run alone' "$(grep -e --alone <<< "$plan" | names)" \
+	"$(grep -lx '# alone' ./*.sh | names)"
+short=$(./run --plan | grep -e --module | cut -f3 | xargs grep -h '^# subjects:')
+for subject in activation arrays changes cluster health policy pvmove scrub snapshots; do
+	like "the short suite has $subject with the module" "$short" " $subject\b"
+done
+like 'an unknown subject is refused' "$(./run -n @snapshot)" '^Bail out! no subject .* snapshots '
+for shard in 0/2 3/2 2; do
+	like "so is the shard $shard" "$(./run -n --shard $shard)" '^Bail out! --shard'
+done
+like 'and an unknown client' "$(CM_CLIENT=modul ./run --plan)" '^Bail out! CM_CLIENT'
+
+# A rig that runs one script per boot, and fails the second.
+dir=$(mktemp -d) || exit 1
+trap 'rm -rf "$dir"' EXIT
+cd "$CM_TOP_SRCDIR" || exit 1
+cp -r --parents test/{times,rig/limits.sh} test/shell/{run,lib,profiles,subjects} \
+	scripts/save-times "$dir"
+cd "$dir" && mkdir layer && touch test/shell/20{1,2,3}-a.sh || exit 1
+install /dev/stdin test/rig/rig << 'END'
+#!/bin/bash
+while [ "$1" != --each ]; do shift; done
+[[ $2 == */202-* ]] && echo "FAILED  $2 (status 1)" || echo "ok      $2 (2 s, 1 s CPU)"
+[ $# = 2 ] || [ -e dies ] || echo "left    ${*:3}"
+END
+results() { test/shell/run -j 1 -i layer | sed -n 's/ok . - \(...\).*/\1/p' | xargs; }
+is 'what a rig leaves gets a new one, but a failure is not retried' "$(results)" '201 not 202 203'
+touch dies
+is 'a rig that ends early fails the rest' "$(results)" '201 not 202 not 203'
+
+printf 'shell/%s\n' '201-a 1 1' '201-a 900 800' '202-a 9 9' '203-a 9 9' > measured
+scripts/save-times measured
+is 'the last times of existing scripts are saved' "$(grep ^shell/ test/times)" "$(sed 1d measured)"
+is 'and balance the shards' "$(test/shell/run -n --shard 2/2 | names | xargs)" '202-a 203-a'
+like 'other text is refused' "$(scripts/save-times test/shell/run 2>&1)" 'expected NAME WALL CPU'
+
+passes() { latency_check write "$@" > /dev/null 2>&1 && echo yes || echo no; }
+export RIG_SLOW=6
+is 'alone, a latency bound is exact' "$(RIG_ALONE=1 passes 15 10 5) $(RIG_ALONE=1 passes 16 10 5)" \
+	'yes no'
+is 'under load, it is a hang limit' "$(passes 65 10 5) $(passes 66 10 5)" 'yes no'
+is 'a missing measurement fails' "$(passes '' 10)" no
+echo '# subjects: log' > script
+is 'so does a bound outside the latency tests' "$(RIG_SCRIPT=script passes 1 10)" no
+tap_done

@@ -1,0 +1,17 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# The suite of scripts/check --full: every shell test once, or those of the shard CM_SHARD. CM_SEED
+# selects each script's client, and the cells of the kill tables. Prints TAP.
+set -u
+top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
+# A resumed run must not count a script that ran only in part.
+unset T S CM_{ACTIVITIES,CASES,CELLS,FAULTS,FINDINGS,FORMS,MIRRORS,PARTS,PHASES,PLACES,PROGRAMS} \
+	CM_{RIG_OPTIONS,ROUNDS,ROWS,SCRIPT,SECTIONS,SOAK_S,STATES,STEPS,STREAM,STRESS_S,VICTIMS}
+. "$top/test/all/lib.sh"
+
+export CM_CLIENT=sample CM_KILLS=2 CM_DEAF_S=120 CM_SEED=${CM_SEED:-1}
+echo "# to repeat one script:" \
+	"CM_KERNEL=${CM_KERNEL-} CM_CLIENT=sample CM_KILLS=$CM_KILLS CM_SEED=$CM_SEED" \
+	"test/shell/run -v NAME"
+all_shell "seed $CM_SEED" -a --shard "${CM_SHARD:-1/1}"
+all_finish

@@ -1,0 +1,199 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""Selects shell tests and packs them into jobs, for test/shell/run.
+
+A job is one boot of a rig. Each selected script is in exactly one job, and in exactly one of the
+shards. The plan depends only on the tree, the arguments and the environment, so several machines
+agree on the shards. A script's sampled client does not depend on the selection.
+"""
+import argparse
+import fnmatch
+import hashlib
+import os
+import re
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent.parent
+UNMEASURED_S = (120.0, 60.0)
+JOB_WALL_S = 600  # a boot is small beside this, and the last job does not run alone for long
+CLIENT_NODES = {'module': 'all', 'mixed': '1,3'}
+UNSHARED = {'--bare', '--packages', '--san', '--systemd'}
+
+
+class PlanError(Exception):
+    pass
+
+
+def read_table(path: Path) -> dict[str, list[str]]:
+    rows = (line.partition('#')[0].split() for line in path.read_text().splitlines())
+    return {row[0]: row[1:] for row in rows if row}
+
+
+PROFILES = read_table(HERE / 'profiles')
+SUBJECTS = read_table(HERE / 'subjects')
+TIMES = read_table(HERE.parent / 'times')
+
+
+def parse_options(words: list[str]) -> dict[str, str]:
+    """The last value of an option counts, as in the rig."""
+    following = [*words[1:], '--']
+    return {word: '' if value.startswith('--') else value
+            for word, value in zip(words, following) if word.startswith('--')}
+
+
+class Script:
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.name = path.stem
+        self.text = path.read_text()
+        self.wall_s, self.cpu_s = map(float, TIMES.get(f'shell/{self.name}', UNMEASURED_S))
+        self.subjects = self.words('subjects')
+        self.rig = self.words('rig')
+        if not self.rig or self.rig[0].startswith('--'):
+            self.rig.insert(0, {'1': 'local', '4': 'kernel'}.get(self.name[0], 'trio'))
+
+    def words(self, key: str) -> list[str]:
+        found = re.search(f'^# {key}: (.*)', self.text, re.M)
+        return found[1].split() if found else []
+
+    def has(self, mark: str) -> bool:
+        return bool(re.search(f'^# {mark}$', self.text, re.M))
+
+    def check(self) -> None:
+        if self.rig[0] not in PROFILES:
+            raise PlanError(f'{self.name}: {self.rig[0]} is not in test/shell/profiles')
+        for subject in self.subjects:
+            if subject not in SUBJECTS:
+                raise PlanError(f'{self.name}: {subject} is not in test/shell/subjects')
+
+    def matches(self, pattern: str) -> bool:
+        if pattern.startswith('@'):
+            return pattern[1:] in self.subjects
+        pattern = pattern.removesuffix('.sh')
+        return fnmatch.fnmatchcase(self.name, pattern) or self.name.startswith(pattern + '-')
+
+    def takes_any_client(self) -> bool:
+        return not (self.rig[0] == 'kernel' or '--module' in self.rig or self.has('stock client'))
+
+    def own_options(self) -> dict[str, str]:
+        options = parse_options(PROFILES[self.rig[0]] + self.rig[1:])
+        if {'--bare', '--cluster'} & set(self.rig):
+            options.pop('--vg', None)
+        return options
+
+    def client(self) -> str:
+        client = os.environ.get('CM_CLIENT') or 'stock'
+        if client not in ('stock', 'sample', *CLIENT_NODES):
+            raise PlanError(f"CM_CLIENT: stock, module, mixed or sample, not '{client}'")
+        if client != 'sample':
+            return client
+        if not self.takes_any_client():
+            return 'stock'
+        options = self.own_options()
+        choices = ['stock', 'module']
+        if options['--nodes'] != '1' and '--packages' not in options:
+            choices.append('mixed')
+        # Neighbors get the same client, so that they can still share a boot.
+        key = f"{os.environ.get('CM_SEED', '')} {self.name[:2]}"
+        return choices[hashlib.sha256(key.encode()).digest()[0] % len(choices)]
+
+    def options(self) -> dict[str, str]:
+        options = self.own_options() | parse_options(os.environ.get('CM_RIG_OPTIONS', '').split())
+        kernel = os.environ.get('CM_KERNEL')
+        if kernel and os.environ.get('CM_ENGINE') != 'qemu' and not self.has('packaged kernel'):
+            options.setdefault('--kernel', kernel)
+        if self.client() in CLIENT_NODES:
+            options['--module'] = CLIENT_NODES[self.client()]
+        if self.has('alone'):
+            options['--alone'] = ''
+        return options
+
+    def cost_s(self) -> float:
+        """What it adds to a run on two processors."""
+        return self.wall_s if self.has('alone') else self.cpu_s / 2
+
+
+def select(names: list[str], suite: str) -> list[Script]:
+    scripts = [Script(path) for path in sorted(HERE.glob('[0-9]*.sh'))]
+    for name in names:
+        if name.startswith('@') and name[1:] not in SUBJECTS:
+            raise PlanError(f"no subject is called {name[1:]}, but: {' '.join(SUBJECTS)}")
+        if not any(script.matches(name) for script in scripts):
+            raise PlanError(f'no shell test is called {name}')
+    if names:
+        scripts = [s for s in scripts if any(map(s.matches, names))]
+    else:
+        scripts = [s for s in scripts if suite in ('all', 'long' if s.has('long') else 'short')]
+        if os.environ.get('CM_CLIENT') in CLIENT_NODES:
+            scripts = [s for s in scripts if s.takes_any_client()]
+    return [s for s in scripts if not any(map(s.matches, os.environ.get('S', '').split()))]
+
+
+def take_shard(scripts: list[Script], shard: str) -> list[Script]:
+    """A shard is a range of names, because neighbors share boots."""
+    found = re.fullmatch('([1-9][0-9]*)/([1-9][0-9]*)', shard)
+    if not found or int(found[1]) > int(found[2]):
+        raise PlanError(f"--shard: K/N with K from 1 to N, not '{shard}'")
+    costs = [script.cost_s() + 1 for script in scripts]
+    share_s = sum(costs) / int(found[2])
+    return [script for i, script in enumerate(scripts)
+            if (sum(costs[:i]) + costs[i] / 2) // share_s == int(found[1]) - 1]
+
+
+def wall_s(job: list[Script]) -> float:
+    return sum(script.wall_s for script in job)
+
+
+def pack(scripts: list[Script], rigs: int) -> list[list[Script]]:
+    """The longest jobs come first, so that all rigs end at about the same time."""
+    jobs: list[list[Script]] = []
+    open_jobs: dict[str, list[Script]] = {}
+    limit_s = min(JOB_WALL_S, wall_s(scripts) / rigs)
+    for script in scripts:
+        options = script.options()
+        options.pop('--script-time', None)
+        key = f'{script.client()} {sorted(options.items())}'
+        job = open_jobs.pop(key, [])
+        if not job or wall_s(job) + script.wall_s > limit_s:
+            job = []
+            jobs.append(job)
+        job.append(script)
+        if not (UNSHARED & set(options) or script.has('breaks its node')):
+            open_jobs[key] = job
+    return sorted(jobs, key=wall_s, reverse=True)
+
+
+def job_line(job: list[Script]) -> str:
+    options = job[0].options()
+    options.pop('--bare', None)
+    options['--script-time'] = str(max(int(s.options().get('--script-time', 600)) for s in job))
+    words = ' '.join(word for pair in sorted(options.items()) for word in pair if word)
+    return '\t'.join((job[0].client(), words, ' '.join(str(script.path) for script in job)))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('output', choices=('scripts', 'costs', 'jobs'))
+    parser.add_argument('names', nargs='*')
+    parser.add_argument('--suite', choices=('short', 'long', 'all'), default='short')
+    parser.add_argument('--shard', default='1/1')
+    parser.add_argument('--rigs', type=int, default=1)
+    arguments = parser.parse_args()
+    scripts = take_shard(select(arguments.names, arguments.suite), arguments.shard)
+    if not scripts:
+        raise PlanError('no shell test is left to run')
+    for script in scripts:
+        script.check()
+    if arguments.output == 'jobs':
+        lines = [job_line(job) for job in pack(scripts, arguments.rigs)]
+    elif arguments.output == 'costs':
+        lines = [f'{script.name} {script.cost_s():.0f}' for script in scripts]
+    else:
+        lines = [str(script.path) for script in scripts]
+    print('\n'.join(lines))
+
+
+try:
+    main()
+except PlanError as error:
+    sys.exit(str(error))
