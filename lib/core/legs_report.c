@@ -23,7 +23,7 @@ void legs_error(struct cml *log, uint32_t legs, int error)
 	member->errors |= added;
 	member->error_ms = log->cmn->now_ms;
 	for_each_leg(nr, added)
-		member->cause[nr] = leg_cause_of(error);
+		member->cause[nr] = (uint8_t)leg_cause_of(error);
 	log->legs.run.tests.passed = 0;
 	log->legs.run.tests.wanted |= (error ? 0 : added) | (legs_testable(log) & ~member->errors);
 }
