@@ -6,9 +6,4 @@
 # rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 
-for part in 1 2 3; do
-	mirror data 24M
-	lost_in ready $part lvextend -L+4M vg/data
-	mirror data 24M
-	lost_in ready $part lvconvert -b -m2 vg/data
-done
+lost_table ready '-m1: '{1,2,3}{' lvextend -L+4M',' lvconvert -b -m2'}

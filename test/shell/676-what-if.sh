@@ -2,14 +2,17 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # what-if predicts the fate of each of 144 seeded layouts and states, and the loss confirms it.
 # CM_SEED repeats a run, and CM_ROUNDS selects rounds of test/walk/predictions.py.
+# CM_KILLS: a sample of them.
 # long
 # subjects: health policy walk
 # rig: bare --disks 4 --size 96M --mem 768M --module all --script-time 3600
 . "$RIG_SRC/test/shell/lib/arrays.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 seed=${CM_SEED:-$SRANDOM} failed=''
 echo "seed $seed"
-for round in ${CM_ROUNDS:-0 1 2 3 4 5 6 7}; do
+rounds=${CM_ROUNDS:-$(seq 0 7 | sample_kills)}
+for round in $rounds; do
 	# An automatic repair would end some waits while they are being observed.
 	on_all "mkdir -p /etc/cmirror; printf '%s\n' 'repair_delay = 0' \
 		'proxy_witness = $((round == 2))' > /etc/cmirror/cmirror.conf"

@@ -58,9 +58,8 @@ strike() {
 
 # replace_killed PHASES ARGUMENTS...
 replace_killed() {
-	local phase phases=$1 next=0 command=(cmirrorctl replace vg "${@:2}")
-	[ -z "${CM_KILLS-}" ] ||
-		phases=$(xargs -n 1 <<< "$1" | sample "$CM_KILLS" "${CM_SEED:-0} ${*:2}")
+	local phase phases next=0 command=(cmirrorctl replace vg "${@:2}")
+	phases=$(xargs -n 1 <<< "$1" | sample_kills "${*:2}")
 	for phase in $phases; do
 		strike command "$phase" "${mirrors[next++]}" "${command[@]}"
 		[[ " ${CM_NODE_KILLS-$phase} " != *" $phase "* ]] ||

@@ -65,3 +65,15 @@ lost_in() {
 	check_stock
 	aux_vg_clean
 }
+
+# lost_table PHASE "LVCREATE OPTIONS: PART COMMAND"...: each cell on a new LV. CM_KILLS: a sample.
+lost_table() {
+	local cells options words
+	cells=$(printf '%s\n' "${@:2}" | sample_kills)
+	while IFS=: read -r -u 7 options words; do
+		on 1 "lvcreate -y $options -L 24M -n data vg"
+		[[ $options == -m* ]] || on_all lvchange -asy vg/data
+		# shellcheck disable=SC2086 # words
+		lost_in "$1" $words vg/data
+	done 7<<< "$cells"
+}

@@ -110,8 +110,7 @@ move_cell() { # move_cell STEP VICTIM PHASE
 move_kills() { # move_kills [PATTERN of cells to leave out]
 	local cells cell n
 	cells=${CM_CELLS:-$(move_cells | grep -vE "${1:-^$}")}
-	[ -z "${CM_KILLS-}" ] ||
-		cells=$(sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}" <<< "$cells")
+	cells=$(sample_kills <<< "$cells")
 	on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 3 -J 8 -r 32 /dev/vg/data
 	for n in 1 2 3; do fs_join $n; done
 	for cell in $cells; do

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2120
 # SPDX-License-Identifier: GPL-2.0-only
 
 # sample COUNT SEED: prints COUNT of the lines on standard input. Lines are ranked by a hash, so a
@@ -8,4 +8,10 @@ sample() {
 	perl -MDigest::SHA=sha256_hex -ne 'BEGIN { $seed = shift }
 		printf "%.16s %s", sha256_hex("$seed $_"), $_' -- "$2" |
 		LC_ALL=C sort | sed -n "1,$1s/^[^ ]* //p"
+}
+
+# sample_kills [TABLE]: the cells of a kill table on standard input, or CM_KILLS of them.
+sample_kills() {
+	[ -n "${CM_KILLS-}" ] || { cat; return; }
+	sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}$*"
 }

@@ -94,9 +94,7 @@ table_cells() {
 
 change_table() {
 	local cells cell victim phase ms count=0
-	cells=$(table_cells)
-	[ -z "${CM_KILLS-}" ] ||
-		cells=$(sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}" <<< "$cells")
+	cells=$(table_cells | sample_kills)
 	episode_before=1 episode_after=0
 	episode_unaided=1
 	[ -z "$table_lost" ] || log_format 1 # 825-killed-repair has format 2
