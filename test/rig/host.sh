@@ -8,6 +8,7 @@
 #   nodes/N.pidns    pid namespace of node N's present or last life
 #   nodes/N.boots    how often it was started
 #   nodes/N.system   a link to the root that it boots instead of the host's
+#   silence          a FIFO that is never written
 #   mem/             tmpfs of the rig's own: disks and the nodes' memory
 #   log/             what is kept when a run fails
 
@@ -19,7 +20,10 @@ rig_die() {
 }
 
 # rig_ids: 1 .. N
-rig_ids() { seq "$RIG_NODES"; }
+rig_ids() {
+	local n
+	for ((n = 1; n <= RIG_NODES; n++)); do echo $n; done
+}
 
 node_lives() { [ -e "$RIG_DIR/nodes/$1.pid" ]; }
 
@@ -284,6 +288,6 @@ rig_until() {
 	shift
 	until "$@"; do
 		rig_is_before "$end" || return 1
-		sleep 0.05
+		read -r -t 0.05 <> "$RIG_DIR/silence" || :	# a sleep without a new process
 	done
 }
