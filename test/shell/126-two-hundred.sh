@@ -11,7 +11,7 @@ count=200 leg_sect=512 log_sect=1024
 all=$(seq 0 $((count - 1)))
 
 # part NAME NUMBER DEVICE SECTORS: a piece of a disk, as an LV is.
-part() { dmsetup create "cmt-$1$2" --table "0 $4 linear $3 $(($2 * $4))"; }
+part() { echo "cmt-$1$2,,,,0 $4 linear $3 $(($2 * $4))"; }
 write_all() { # write_all BLOCK
 	for i in $all; do
 		dd if=/dev/urandom of="/dev/mapper/cmt$i" bs=4k count=1 seek="$1" oflag=direct \
@@ -30,6 +30,8 @@ for i in $all; do
 	part log "$i" $logs $log_sect
 	part a "$i" $legs0 $leg_sect
 	part b "$i" $legs1 $leg_sect
+done | paste -sd ';' | xargs -d '\n' dmsetup create --noudevrules --concise
+for i in $all; do
 	mirror_make "cmt$i" \
 		"$(table_ours "cmt-126-$i" "/dev/mapper/cmt-log$i" 64 /dev/mapper/cmt-{a,b}"$i")"
 done

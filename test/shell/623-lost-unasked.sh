@@ -20,15 +20,8 @@ lost_repair() {
 	by_policy more_repairs "$(repairs)"
 	[ "$(data_has segtype)" != mirror ] || status_says 'vg/data: repaired'
 }
-for part in 2 3; do
-	mirror data 24M
-	lost_in committed $part lvextend -L+4M vg/data
-done
-mirror data 24M
-lost_in committed 3 lvconvert -b -m2 vg/data
-on 1 lvcreate -y -L24M -asy -n data vg
-on_all lvchange -asy vg/data
-lost_in committed 2 lvconvert -b -m1 vg/data
+lost_table committed '-m1: '{2,3}' lvextend -L+4M' '-m1: 3 lvconvert -b -m2' \
+	'-asy: 2 lvconvert -b -m1'
 
 lost_repair() {
 	by_policy status_says 'vg/data: not repaired: .*the others may lack data'

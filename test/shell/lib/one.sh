@@ -52,12 +52,12 @@ one_cleanup() {
 		dmesg | tail -n 15
 	fi > "$T/state" 2>&1
 	[ ! -s "$T/state" ] || cat "$T/state"
-	for m in $(dmsetup ls 2> /dev/null | awk '/^cmt/ { print $1 }'); do
-		dmsetup resume "$m" 2> /dev/null
-	done
+	dmsetup resume -S 'name =~ ^cmt && suspended = Suspended' 2> /dev/null
 	# Mirrors before what they stand on.
-	for m in $(dmsetup ls --target mirror 2> /dev/null | awk '/^cmt/ { print $1 }') \
-		$(dmsetup ls 2> /dev/null | awk '/^cmt/ { print $1 }'); do
+	dmsetup ls --target mirror 2> /dev/null | awk '/^cmt/ { print $1 }' |
+		xargs -r dmsetup remove --retry 2> /dev/null
+	dmsetup remove --retry -S 'name =~ ^cmt && open = 0' 2> /dev/null
+	for m in $(dmsetup ls 2> /dev/null | awk '/^cmt/ { print $1 }'); do
 		dmsetup remove --retry "$m" 2> /dev/null
 	done
 	daemon_stop
