@@ -200,7 +200,8 @@ node_wait() { node_run "$1" -w $((60 * RIG_SLOW)) true; }
 node_kill() {
 	local n=$1 pid
 	if { read -r pid < "$RIG_DIR/nodes/$n.pid"; } 2> /dev/null; then
-		kill -USR1 "$pid" 2> /dev/null || true
+		# In a paused node, only the process that kills the others continues.
+		{ kill -USR1 "$pid" && kill -CONT "$pid"; } 2> /dev/null || true
 		rig_until 20 node_gone "$n" || { rig_say "node $n does not die"; return 1; }
 	fi
 	node_left_nothing "$n"
