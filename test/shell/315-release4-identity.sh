@@ -4,7 +4,7 @@
 # release has stored. Without that record, it would refuse both.
 # long
 # release 2ae8b510
-# subjects: releases
+# subjects: identity releases san
 # rig: bare --nodes 1 --san 2 --size 64M --token 20000 --module all
 . "$RIG_SRC/test/shell/lib/clones.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
@@ -21,7 +21,7 @@ san_luns_add b 2
 echo "== the current build sees both LUNs from its start"
 crash 1
 start 1
-for array in a b; do array_restore $array 1; done
+on 1 /host/rig/node/san
 for map in a b b2; do san_paths_wait $map 2; done
 cluster_up
 check_version 1 current current
