@@ -27,7 +27,8 @@ died_in() {
 caught() {
 	local test=$2 run
 	mutant_build "$3" "$4" || return
-	export CM_CLIENT=
+	# Some mutants only delay something, so the latency bounds must apply.
+	export CM_CLIENT='' CM_RIG_OPTIONS=--alone
 	case $test in
 	test_*) CM_PROGRAMS=$test "$all_shell_run" -i "$work/layer" 402 > "$work/out" 2>&1 & ;;
 	*) CM_CLIENT=module "$all_shell_run" -i "$work/layer" "$test-*" > "$work/out" 2>&1 & ;;

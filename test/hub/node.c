@@ -17,6 +17,7 @@
 #include "daemons/cmirrord/persist.h"
 #include "lib/daemon/ctl.h"
 #include "test/lib/hub.h"
+#include "test/lib/tap.h"
 
 #define TEND_MS		50u
 #define CTL_S		20
@@ -150,7 +151,7 @@ static void holder_stop(const struct node *node)
 /* Nothing is active: it has to end by itself, and well. */
 static void daemon_end(struct node *node)
 {
-	uint64_t until_ms = cm_clock_ms() + END_MS;
+	uint64_t until_ms = cm_clock_ms() + tap_hang_limit(END_MS);
 	pid_t pid = node->daemon, got = 0;
 	int status = 0;
 

@@ -62,7 +62,8 @@ bool world_settle(const char *what)
 	uint64_t start_ms = cm_clock_ms(), now_ms = start_ms;
 	uint32_t i, settled = 0;
 
-	while (settled < NODES && now_ms < start_ms + SETTLE_S * 1000 && !is_interrupted) {
+	while (settled < NODES && now_ms < start_ms + tap_hang_limit(SETTLE_S * 1000) &&
+	       !is_interrupted) {
 		/* All of them: one that has stopped itself keeps the others waiting. */
 		for (i = settled = 0; i < NODES; i++)
 			settled += is_settled(&node[i]);

@@ -32,9 +32,12 @@ int64_t kt_now_ms(void)
 
 int kt_limit_ms(int ms)
 {
-	const char *factor = getenv("RIG_SLOW");
+	return (int)tap_hang_limit((unsigned int)ms);
+}
 
-	return factor ? ms * (int)strtol(factor, NULL, 10) : ms;
+int kt_bound_ms(int ms)
+{
+	return strcmp(getenv("RIG_ALONE") ?: "0", "1") ? kt_limit_ms(ms) : ms;
 }
 
 const char *kt_dev(const char *name)

@@ -79,6 +79,8 @@ void kt_asked_reset(struct kt *kt);
 int64_t kt_now_ms(void);
 /* A limit for what must happen, stretched for a slow rig. */
 int kt_limit_ms(int ms);
+/* A latency bound: @ms if the rig runs alone, or else its hang limit. */
+int kt_bound_ms(int ms);
 void kt_die(const char *what, const char *why) __attribute__((noreturn));
 /* One region pushed out of sync (CMIRROR_OP_SET) or back in sync (CMIRROR_OP_CLEAR); a check. */
 void kt_oos(struct kt *kt, uint8_t op, uint32_t region);

@@ -42,7 +42,7 @@ static void test_freeze(struct kt *kt)
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 20, 22, 0, 0), 0, "a freeze in a pass");
 	OK(!kt_pump(kt, CMIRROR_ASK_FROZEN, 2000), "has no result");
 	pass_end(kt, pid, 12);
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(1000)), "now it has");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_bound_ms(1000)), "now it has");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw");
 }
 
@@ -67,7 +67,7 @@ static void test_idle(struct kt *kt)
 {
 	kt_asked_reset(kt);
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 20, 22, 0, 0), 0, "a freeze, no write");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(500)), "has its result at once");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_bound_ms(500)), "has its result at once");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw");
 	kt_oos(kt, CMIRROR_OP_SET, 31);
 	IS_INT(kt_sync_count(), KT_REGIONS - 1, "a push holds at once");

@@ -7,7 +7,7 @@
 
 #define CLAIM 0x300000001ull
 #define SLOW_MS 4000
-#define END_MS	(SLOW_MS + kt_limit_ms(3500))
+#define END_MS	(SLOW_MS + kt_bound_ms(3500))
 
 /* The result of a freeze: its bits, or -1. */
 static int result(struct kt *kt, uint64_t claim)
@@ -38,7 +38,7 @@ static void test_in_flight(struct kt *kt)
 	IS_INT(kt_disk_mark(12), 1, "whose mark has outlived its time");
 	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, END_MS), "has one later");
 	IS_INT(kt_byte(kt_dev("LEG1"), 12), 1, "when it is on the slow leg, too");
-	IS_INT(kt_wait(kt, pid, kt_limit_ms(1000)), 0, "and has ended");
+	IS_INT(kt_wait(kt, pid, kt_bound_ms(1000)), 0, "and has ended");
 	IS_INT(result(kt, CLAIM), 0, "all is quiet");
 	thaw(kt, CLAIM);
 }
@@ -50,7 +50,7 @@ static void test_told_as_written(struct kt *kt)
 	kt_cover_await_write(kt, "LEG1");
 	kt_asked_reset(kt);
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 12, 14, 0, 0), 0, "one that does not wait");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(500)), "has its result");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_bound_ms(500)), "has its result");
 	IS_INT(kt_wait(kt, pid, 0), -1, "before the write has ended");
 	IS_INT(result(kt, CLAIM), 1, "which is told");
 	next = kt_write_start(12, 3);
@@ -58,7 +58,7 @@ static void test_told_as_written(struct kt *kt)
 	IS_INT(kt_wait(kt, next, END_MS), 0, "and the next there goes on");
 	OK(!(kt->asked & CMIRROR_ASK_VOID), "and asks for nothing");
 	next = kt_write_start(13, 3);
-	OK(kt_pump(kt, CMIRROR_ASK_VOID, kt_limit_ms(2000)), "but not beside it");
+	OK(kt_pump(kt, CMIRROR_ASK_VOID, kt_bound_ms(2000)), "but not beside it");
 	thaw(kt, CLAIM);
 	IS_INT(kt_wait(kt, next, END_MS), 0, "until it is thawed");
 }
@@ -114,7 +114,7 @@ static void test_hung_flush(struct kt *kt)
 	OK(!kt_pump(kt, CMIRROR_ASK_FLUSHED, 1000), "has no result");
 	IS_INT(kt_disk_mark(30), 1, "no mark goes");
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 31, 32, 10000, 60000), 0, "a freeze");
-	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_limit_ms(1000)), "has its result");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_bound_ms(1000)), "has its result");
 	IS_INT(kt_wait(kt, kt_run(suspend), kt_limit_ms(8000)), 0, "a suspend ends");
 	OK(kt_look(kt)->ask & CMIRROR_ASK_FLUSHED && kt->look.flush_error == -ENXIO,
 	   "the flush counts as failed");

@@ -37,7 +37,7 @@ static void test_write_fails(struct kt *kt)
 	IS_INT(kt_sync_count(), KT_REGIONS - 2, "what has failed stays out of sync");
 	kt_asked_reset(kt);
 	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 5, 6, out, 0), 0, "a claim of it");
-	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(1000)), "ends at once");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_bound_ms(1000)), "ends at once");
 	IS_INT(kt_look(kt)->copied[0].bits[0], 0, "who has a bad leg copies nothing");
 	IS_INT(kt_disk_mark(5), 1, "L27: the mark stays, whatever is said to be durable");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
@@ -63,7 +63,7 @@ static void test_read_fails(struct kt *kt)
 	OK(kt_byte("/dev/mapper/kt", 21) != 0xee, "out of sync none does");
 	kt_asked_reset(kt);
 	pid = kt_write_start(21, 0x22);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(2000)), "a write there counts as failed");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_bound_ms(2000)), "a write there counts as failed");
 	IS_INT(kt_wait(kt, pid, 300), -1, "and is held");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
 	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "does it");
@@ -101,7 +101,7 @@ static void test_nosync_stays(struct kt *kt)
 	OK(kt_write(kt, 10, 1), "another node has copied it; a write elsewhere");
 	/* The same as the held one: of two writes at once, each leg may take another last. */
 	again = kt_write_start(9, 0x90);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(2000)),
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_bound_ms(2000)),
 	   "a write there counts as failed again");
 	OK(kt_wait(kt, again, 300) == -1 || legs_equal(9), "it is on all legs, or not done");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
@@ -121,7 +121,7 @@ static void test_rest_is_told(struct kt *kt)
 	OK(kt_look(kt)->failed_count >= 2, "in two regions");
 	kt_asked_reset(kt);
 	IS_INT(kmc_failed_done(kt->kmc, kt->luid, 30), 0, "one is known");
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(2000)), "the other is told anew");
+	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_bound_ms(2000)), "the other is told anew");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
 	OK(!kt_wait(kt, pid[0], kt_limit_ms(5000)) && !kt_wait(kt, pid[1], kt_limit_ms(5000)),
 	   "does the held writes");

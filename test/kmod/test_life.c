@@ -39,7 +39,7 @@ static void test_refused(struct kt *kt)
 	kt->ctr_error = -EINVAL;
 	OK(kt_create(kt, false) != 0, "a table that the daemon refuses");
 	kt->ctr_error = 0;
-	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(2000)), "it is gone");
+	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(2000)), "it is gone");
 	OK(kt->asked & CMIRROR_ASK_CTR, "the daemon was asked");
 }
 
@@ -77,7 +77,7 @@ static void test_life(struct kt *kt, bool is_core)
 	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "%s: resume", what);
 	IS_INT(kt_look(kt)->state, CMIRROR_RUNNING, "%s: runs again", what);
 	IS_INT(kt_remove(kt), 0, "%s: remove", what);
-	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(2000)) && kt->is_gone, "%s: it is gone", what);
+	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(2000)) && kt->is_gone, "%s: it is gone", what);
 }
 
 static void test_killed_waits(struct kt *kt)

@@ -92,7 +92,7 @@ static void test_retry(struct kt *kt)
 	IS_INT(kt_wait(kt, pid, 1200), -1, "a log that fails: the write waits");
 	OK(kt_byte(kt_dev("LEG0"), 40) != 0x40, "and is on no leg");
 	kt_cover_set(kt, "LOG", KT_GOOD, 0);
-	IS_INT(kt_wait(kt, pid, kt_limit_ms(3000)), 0, "when it is good again, it is done");
+	IS_INT(kt_wait(kt, pid, kt_bound_ms(3000)), 0, "when it is good again, it is done");
 	IS_INT(kt_disk_mark(40), 1, "marked");
 	OK(!(kt->asked & CMIRROR_ASK_LOG_FAILED), "nobody had to hear of it");
 }

@@ -97,12 +97,12 @@ static void test_never_run(struct kt *kt)
 	IS_INT(kt_sh(kt, KT_TABLE " > /run/kt-table && dmsetup load kt < /run/kt-table"), 0,
 	       "a second table");
 	IS_INT(kt_dmsetup(kt, "clear", "kt", NULL), 0, "is dropped");
-	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(1000)), "its instance is gone");
+	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(1000)), "its instance is gone");
 	kt_asked_reset(kt);
 	OK(kt_sh(kt, "sed 's/handle_errors/nonsense/' /run/kt-table | dmsetup load kt") > 0,
 	   "one with a bad feature is refused");
 	if (!strcmp(kt_type(), "mirror"))
-		OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(1000)), "its instance is gone too");
+		OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(1000)), "its instance is gone too");
 	else
 		OK(!(kt->asked & CMIRROR_ASK_CTR), "before it has an instance");
 	OK(kt_sh(kt, "sed 's/ 2 [0-9:]* 0 / 2 240:77 0 /' /run/kt-table | dmsetup load kt") > 0,

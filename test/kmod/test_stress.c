@@ -266,7 +266,7 @@ static void ep_never_run(struct kt *kt)
 
 	IS_INT(kt_sh(kt, KT_TABLE " | dmsetup load kt"), 0, "a second table");
 	IS_INT(kt_dmsetup(kt, "clear", "kt", NULL), 0, "is dropped");
-	(void)kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(1000));
+	(void)kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(1000));
 	kt->luid = luid;
 }
 
@@ -314,7 +314,7 @@ static void ep_crowd(struct kt *kt)
 		crowd_ask(kt);
 	} while (r < 0 && kt_now_ms() < end_ms);
 	IS_INT(r, 0, "tables that come and go in a crowd of commands");
-	(void)kt_pump(kt, CMIRROR_ASK_GONE, kt_limit_ms(1000));
+	(void)kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(1000));
 	kt->luid = luid;
 }
 

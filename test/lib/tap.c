@@ -133,3 +133,10 @@ int tap_done(void)
 	(void)fflush(stdout);
 	return failed_count || !test_count ? 1 : 0;
 }
+
+unsigned int tap_hang_limit(unsigned int limit)
+{
+	const char *factor = getenv("RIG_SLOW");
+
+	return factor ? limit * (unsigned int)strtoul(factor, NULL, 10) : limit;
+}

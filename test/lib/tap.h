@@ -29,6 +29,9 @@
 /* A test that cannot run here: counted, and an error unless scripts/lib/skips names it. */
 #define SKIP(name, reason) tap_skip((name), (reason))
 
+/* @limit, in any unit, is for an idle machine. Returns it scaled as test/rig/limits.sh says. */
+unsigned int tap_hang_limit(unsigned int limit);
+
 bool tap_ok(bool is_ok, const char *file, int line, const char *expr, const char *fmt, ...)
 	CM_PRINTF(5, 6);
 bool tap_is_u64(uint64_t got, uint64_t want, const char *file, int line, const char *expr,

@@ -3,7 +3,7 @@
 # Every program of test/kmod against the module, on the node's three disks. Each is a test of its
 # own ("part:", see test/rig/rig). Runs in a node; with the debug kernel it looks for leaks, too.
 # CM_PROGRAMS: only those, names with a space between; then the first check that fails is the end.
-# subjects: module
+# subjects: latency module
 set -u
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh

@@ -247,7 +247,7 @@ int main(void)
 	char path[64];
 	pid_t hub;
 
-	alarm(120);
+	alarm(tap_hang_limit(120));
 	CM_ASSERT(mkdtemp(dir));
 	hub = hub_start(dir);
 	CM_ASSERT(hub > 0);

@@ -16,7 +16,7 @@
 #include "test/lib/tap.h"
 
 #define NODES	4u
-#define WAIT_MS	5000
+#define WAIT_MS	tap_hang_limit(5000)
 
 static struct member {
 	struct clu *clu;
@@ -399,7 +399,7 @@ int main(void)
 {
 	char path[96];
 
-	alarm(120);
+	alarm(tap_hang_limit(120));
 	snprintf(dir, sizeof(dir), "./t_hub.%d", (int)getpid());
 	if (!OK(!mkdir(dir, 0700), "a folder"))
 		return tap_done();

@@ -279,7 +279,7 @@ static void test_dmtab_layouts(void)
 
 int main(void)
 {
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	snprintf(dir, sizeof(dir), "/tmp/test_cmirrord.%d", (int)getpid());
 	if (!OK(!mkdir(dir, 0700), "a folder"))
 		return tap_done();

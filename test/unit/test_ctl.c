@@ -251,7 +251,7 @@ int main(void)
 	static struct fixture fx;
 	struct stat st;
 
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	test_parse();
 	test_add();
 	snprintf(fx.path, sizeof(fx.path), "/tmp/test_ctl.%d.sock", (int)getpid());

@@ -314,7 +314,7 @@ static void test_memlock(void)
 
 int main(void)
 {
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	signal(SIGPIPE, SIG_IGN);
 	test_lg_crash();	/* before the ring is full */
 	test_lg_text();

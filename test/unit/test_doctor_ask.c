@@ -60,7 +60,7 @@ int main(void)
 	};
 	struct answer answer[CM_ARRAY_COUNT(question)];
 
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	ours = fcntl(STDOUT_FILENO, F_DUPFD, 100);
 	setenv("PATH", "/nowhere", 1);
 	signal(SIGCHLD, SIG_IGN);

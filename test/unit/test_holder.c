@@ -306,7 +306,7 @@ int main(void)
 {
 	char dir[] = "/tmp/cm-holder.XXXXXX";
 
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	(void)signal(SIGPIPE, SIG_IGN);
 	if (!mkdtemp(dir))
 		return 1;

@@ -648,7 +648,7 @@ int main(void)
 	char file[128];
 	int fd;
 
-	alarm(120);
+	alarm(tap_hang_limit(120));
 	snprintf(dir, sizeof(dir), "./t_host.%d", (int)getpid());
 	if (!OK(!mkdir(dir, 0700), "a folder"))
 		return tap_done();

@@ -94,7 +94,7 @@ int main(void)
 	struct kch *kch;
 	int pair[2];
 
-	alarm(30);
+	alarm(tap_hang_limit(30));
 	if (!OK(!socketpair(AF_UNIX, SOCK_DGRAM, 0, pair) &&
 			!kch_connector_over(pair[0], false, &kch),
 		"a channel over a socket pair"))

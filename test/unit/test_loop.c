@@ -285,7 +285,7 @@ static void test_helpers(void)
 
 int main(void)
 {
-	alarm(30);
+	alarm(tap_hang_limit(30));
 	test_fds();
 	test_timers();
 	test_busy();

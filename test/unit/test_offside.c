@@ -89,7 +89,7 @@ int main(void)
 	struct loop *loop;
 	int fd, file;
 
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	snprintf(path, sizeof(path), "./t_off.%d", (int)getpid());
 	file = open(path, O_RDWR | O_CREAT, 0600);
 	if (!OK(file >= 0 && !ftruncate(file, 8192), "a file"))

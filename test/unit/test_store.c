@@ -154,7 +154,7 @@ int main(void)
 {
 	int fd;
 
-	alarm(60);
+	alarm(tap_hang_limit(60));
 	snprintf(path, sizeof(path), "./test_store.%d", (int)getpid());
 	fd = open(path, O_RDWR | O_CREAT, 0600);
 	if (!OK(fd >= 0 && !ftruncate(fd, STORE_DEPTH * PAGE), "a file"))
