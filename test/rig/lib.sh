@@ -150,7 +150,7 @@ node_signal() {
 	rig_need_node "$1" || return
 	read -r ns < "$RIG_DIR/nodes/$1.pidns"
 	for pid in $(ns_pids "$ns"); do
-		grep -q '^TracerPid:[[:space:]]0$' "/proc/$pid/status" || continue
+		grep -qs '^TracerPid:[[:space:]]0$' "/proc/$pid/status" || continue
 		kill "-$2" "$pid"
 	done
 }
