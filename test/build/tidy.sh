@@ -161,6 +161,7 @@ like 'two files with one guard' "$(scripts/tidy)" \
 scripts/tidy > /dev/null
 is 'exit code with findings' "$?" 1
 rm base/again.h
+rm -rf .git
 mkdir -p build test/build
 echo text | tee build/product > test/build/source
 is 'without git, test/build is checked and build is not' "$(scripts/tidy | cut -s -d: -f1)" \
