@@ -197,14 +197,15 @@ node_run() {
 node_wait() { node_run "$1" -w $((60 * RIG_SLOW)) true; }
 
 # node_kill N: ends the node like a power switch. Returns 0 only when it is proven gone.
-node_kill() {
+node_kill() { node_power_off "$1" && node_left_nothing "$1"; }
+
+node_power_off() {
 	local n=$1 pid
 	if { read -r pid < "$RIG_DIR/nodes/$n.pid"; } 2> /dev/null; then
 		# In a paused node, only the process that kills the others continues.
 		{ kill -USR1 "$pid" && kill -CONT "$pid"; } 2> /dev/null || true
 		rig_until 20 node_gone "$n" || { rig_say "node $n does not die"; return 1; }
 	fi
-	node_left_nothing "$n"
 }
 
 node_gone() { ! node_lives "$1"; }

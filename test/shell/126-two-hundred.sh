@@ -30,7 +30,7 @@ for i in $all; do
 	part log "$i" $logs $log_sect
 	part a "$i" $legs0 $leg_sect
 	part b "$i" $legs1 $leg_sect
-done | paste -sd ';' | xargs -d '\n' dmsetup create --noudevrules --concise
+done | paste -sd ';' | xargs -d '\n' dmsetup create --concise
 for i in $all; do
 	mirror_make "cmt$i" \
 		"$(table_ours "cmt-126-$i" "/dev/mapper/cmt-log$i" 64 /dev/mapper/cmt-{a,b}"$i")"
