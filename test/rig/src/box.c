@@ -126,9 +126,9 @@ static void wait_signal(const struct box *b, pid_t pid, time_t end)
 	if (end)
 		left.tv_sec = end > now_secs() ? end - now_secs() : 0;
 	sig = sigtimedwait(&b->waited, &info, &left);
-	/* A ^C goes from the terminal to the whole foreground group, COMMAND included. */
 	if (sig == SIGUSR1 && getpid() == 1)
 		kill(-1, SIGKILL);
+	/* A ^C goes from the terminal to the whole foreground group, COMMAND included. */
 	else if (sig > 0 && sig != SIGCHLD && info.si_code != SI_KERNEL)
 		kill(pid, sig);
 }
