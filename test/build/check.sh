@@ -19,6 +19,7 @@ script() {
 script scripts/bootstrap <<< 'exit ${BOOTSTRAP_CODE-0}'
 script scripts/tidy <<< 'exit 0'
 cp "$CM_TOP_SRCDIR"/scripts/{check,run-tests} tree/scripts/
+install -D -t tree/scripts/lib "$CM_TOP_SRCDIR/scripts/lib/tree-files"
 install -D -t tree/test/rig "$CM_TOP_SRCDIR/test/rig/limits.sh"
 echo 'AC_INIT([small], [1])
 AC_CONFIG_FILES([Makefile])

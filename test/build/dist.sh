@@ -17,15 +17,10 @@ tarball=$name.tar.gz
 dist() { # dist BUILD_DIR SOURCE_DIR
 	env -C "$1" "$2/configure" --quiet --cache-file="$dir/cache" && make -s -C "$1" dist
 }
-# The files that git would add, found without the tree's own .git, which may be absent.
-sources() {
-	git -C "$CM_TOP_SRCDIR" --git-dir="$dir/clone/.git" --work-tree=. ls-files --others \
-		--exclude-per-directory=.gitignore ':!MANIFEST'
-}
 listed() { tar --utc -tvf "out/$tarball"; }
 
 mkdir out
-git init -q clone && sources > files || exit 1
+git init -q clone && "$CM_TOP_SRCDIR/scripts/lib/tree-files" ':!MANIFEST' > files || exit 1
 tar -C "$CM_TOP_SRCDIR" -cT files | tar -C clone -x
 git -C clone add --intent-to-add .
 touch clone/stray.c clone/base/product.o

@@ -13,7 +13,7 @@ export CM_LINT_CACHE=$dir/build/cache
 # The build system, with a module of one file.
 cd "$CM_TOP_SRCDIR" || exit 1
 cp --parents -t "$dir" .clang-tidy .gitignore VERSION configure ./*.in base/*.h scripts/lint \
-	.shellcheckrc scripts/lib/lint-cache.sh \
+	.shellcheckrc scripts/lib/{lint-cache.sh,tree-files} \
 	{base,kmod,man,scripts,test,tools,lib/*,daemons/*}/*.in || exit 1
 cd "$dir" || exit 1
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$CM_TOP_SRCDIR/scripts/kernel-tree" > scripts/kernel-tree

@@ -21,12 +21,7 @@ END
 chmod +x /tmp/bin/*
 PATH=/tmp/bin:$PATH
 
-# What git knows or would add, found without the tree's own .git, which may be absent.
-(
-	export GIT_DIR=/tmp/git GIT_WORK_TREE=/mnt/src
-	cd /mnt/src && git init -q && git ls-files -z -o --exclude-per-directory=.gitignore |
-		tar --null -T - -c | tar -C /tmp/tree -x
-)
+/mnt/src/scripts/lib/tree-files -z | tar -C /mnt/src --null -T - -c | tar -C /tmp/tree -x
 cd /tmp/tree || exit 1
 
 quietly() { bash -c "$1" > /tmp/said 2>&1 || { tail /tmp/said; return 1; }; }

@@ -49,14 +49,9 @@ scene_mirror_is_made() {
 	on 1 systemctl disable --now cmirror-metrics.timer
 }
 
-# What git knows or would add, found without the tree's own .git, which may be absent.
 typed_tree=$RIG_DIR/sources
 mkdir "$typed_tree"
-(
-	export GIT_DIR=$RIG_DIR/git GIT_WORK_TREE=$RIG_SRC
-	cd "$RIG_SRC" && git init -q && git ls-files -z -o --exclude-per-directory=.gitignore |
-		tar --null -T - -c | tar -C "$typed_tree" -x
-)
+"$RIG_SRC/scripts/lib/tree-files" -z | tar -C "$RIG_SRC" --null -T - -c | tar -C "$typed_tree" -x
 typed_document "$RIG_SRC/doc/from-source.md"
 nothing_is_installed
 on_all '! pgrep -l "cmirrord|^cm-"' || die "a process of ours is left"
