@@ -27,6 +27,9 @@ short=$(./run --plan | grep -e --module | cut -f3 | xargs grep -h '^# subjects:'
 for subject in activation arrays changes cluster health policy pvmove scrub snapshots; do
 	like "the short suite has $subject with the module" "$short" " $subject\b"
 done
+while read -r old new; do
+	is "the former $old still runs" "$(./run -n "${old%%-*}" "$old" | names)" "$new"
+done < <(grep -v '^#' merged)
 like 'an unknown subject is refused' "$(./run -n @snapshot)" '^Bail out! no subject .* snapshots '
 for shard in 0/2 3/2 2; do
 	like "so is the shard $shard" "$(./run -n --shard $shard)" '^Bail out! --shard'
@@ -37,7 +40,7 @@ like 'and an unknown client' "$(CM_CLIENT=modul ./run --plan)" '^Bail out! CM_CL
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 cd "$CM_TOP_SRCDIR" || exit 1
-cp -r --parents test/{times,rig/limits.sh} test/shell/{run,lib,profiles,subjects} \
+cp -r --parents test/{times,rig/limits.sh} test/shell/{run,lib,merged,profiles,subjects} \
 	scripts/save-times "$dir"
 cd "$dir" && mkdir layer && touch test/shell/20{1,2,3}-a.sh || exit 1
 install /dev/stdin test/rig/rig << 'END'
@@ -46,7 +49,7 @@ while [ "$1" != --each ]; do shift; done
 [[ $2 == */202-* ]] && echo "FAILED  $2 (status 1)" || echo "ok      $2 (2 s, 1 s CPU)"
 [ $# = 2 ] || [ -e dies ] || echo "left    ${*:3}"
 END
-results() { test/shell/run -j 1 -i layer | sed -n 's/ok . - \(...\).*/\1/p' | xargs; }
+results() { test/shell/run -j1 -i layer | sed -n 's/ok . - \(...\).*/\1/p' | xargs; }
 is 'what a rig leaves gets a new one, but a failure is not retried' "$(results)" '201 not 202 203'
 touch dies
 is 'a rig that ends early fails the rest' "$(results)" '201 not 202 not 203'

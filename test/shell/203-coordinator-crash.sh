@@ -3,7 +3,6 @@
 # The coordinator dies under writes of all nodes: fenced, survivors write on, resynced, equal
 # legs, nothing lost.
 # subjects: cluster log
-# rig: trio --module 1,3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 48M
 wait_sync vg/data

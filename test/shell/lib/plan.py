@@ -29,6 +29,7 @@ def read_table(path: Path) -> dict[str, list[str]]:
     return {row[0]: row[1:] for row in rows if row}
 
 
+MERGED = read_table(HERE / 'merged')
 PROFILES = read_table(HERE / 'profiles')
 SUBJECTS = read_table(HERE / 'subjects')
 TIMES = read_table(HERE.parent / 'times')
@@ -70,7 +71,9 @@ class Script:
         if pattern.startswith('@'):
             return pattern[1:] in self.subjects
         pattern = pattern.removesuffix('.sh')
-        return fnmatch.fnmatchcase(self.name, pattern) or self.name.startswith(pattern + '-')
+        names = [self.name, *(old for old, new in MERGED.items() if self.name in new)]
+        return (fnmatch.fnmatchcase(self.name, pattern)
+                or any(f'{name}-'.startswith(f'{pattern}-') for name in names))
 
     def takes_any_client(self) -> bool:
         return not (self.rig[0] == 'kernel' or '--module' in self.rig or self.has('stock client'))
