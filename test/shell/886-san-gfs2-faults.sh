@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Three nodes write files to GFS2 on iSCSI through the kinds of fault that the walk has, in a random
 # order (CM_SEED). Every synced file is intact, and fsck.gfs2 finds no damage.
+# CM_KILLS: only that many faults.
 # long
 # subjects: arrays clients san
 # rig: trio-arrays --san 2 --token 15000 --module all --script-time 2400 --disks 0
@@ -106,7 +107,7 @@ for n in 1 2 3; do fs_mount $n; done
 for n in 1 2 3; do fs_write $n; done
 for fault in $(printf '%s\n' array_{fails,hangs,is_restored} path_fails all_{arrays,paths}_fail \
 	storage_link_splits daemons_restart network_stutters node_{freezes,crashes,is_isolated} \
-	site_fails power_fails | sample 99 "$seed"); do
+	site_fails power_fails | sample "${CM_KILLS:-99}" "$seed"); do
 	node=$((1 + RANDOM % 3)) array=${arrays[RANDOM % 2]} dead=
 	echo "== $fault: node $node, array $array"
 	$fault

@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Crosses mode, activity and the loss of either array. In each cell the origin has no I/O error,
 # health reports the loss, and all heals with nothing typed. The modes run side by side.
-# CM_ACTIVITIES selects rows.
+# CM_ACTIVITIES selects rows. With CM_KILLS, the seed chooses one array for each row.
 # long
 # subjects: activation changes pvmove snapshots
 # rig: pair-arrays --module all --script-time 2400
 . "$RIG_SRC/test/shell/lib/modes.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 modes=(shared exclusive created)
 activities=${CM_ACTIVITIES:-none snapshot merge move resize}
@@ -127,7 +128,7 @@ arrays_vg a b
 lun_add c d
 volumes_create
 for activity in $activities; do
-	for lost in a b; do
+	for lost in $(printf '%s\n' a b | CM_KILLS=${CM_KILLS:+1} sample_kills "$activity"); do
 		echo "== $activity, array $lost"
 		row
 		[[ $activity == @(move|resize) ]] || continue

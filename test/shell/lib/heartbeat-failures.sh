@@ -6,6 +6,7 @@
 . "$RIG_SRC/test/shell/lib/get.sh"
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 fault_power() { crash "$1"; }
 fault_disks() { on "$1" dmsetup wipe_table --noflush --nolockfs --noudevsync hb1 hb2 hb3; }
@@ -66,7 +67,7 @@ failures_story() {
 	for n in 1 2 3; do fs_mount $n; done
 	[ "$(on 1 /host/locks posix /mnt/posix | uniq)" = ENOLCK ] || die "POSIX locks must fail"
 	for n in 1 2 3; do fs_write $n; done
-	for fault in ${CM_FAULTS:-network power disks daemon}; do
+	for fault in ${CM_FAULTS:-$(printf '%s\n' network power disks daemon | sample_kills)}; do
 		episode "$fault" $((count++ % 3 + 1))
 	done
 	fs_goes_on "with all nodes again"
