@@ -42,11 +42,7 @@ trap '[ $? = 0 ] || tail -n 10 /run/*.log | cut -c -200' EXIT
 cd /run || exit 1
 
 # Not $SECONDS, which follows steps of the wall clock, while the service's timers do not.
-uptime_s() {
-	local whole
-	IFS=. read -r whole _ < /proc/uptime
-	echo "$whole"
-}
+uptime_s() { echo $(($(now_ms) / 1000)); }
 
 # within SECONDS COMMAND...: until it succeeds.
 within() {

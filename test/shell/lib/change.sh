@@ -149,11 +149,7 @@ writers_stop() {
 # for a change, and nothing is lost.
 writers_good() {
 	local n
-	for n in $(rig_ids); do
-		bg_runs "write$n" || die "node $n: its writer has ended before the last change"
-	done
-	on_all pkill -TERM -x verify
-	writers_wait 120
+	writers_finish "$(rig_ids)"
 	writers_latency_check "$(rig_ids)" 5000
 	for n in $(rig_ids); do writers_check "$n" "$1"; done
 }

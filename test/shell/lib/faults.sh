@@ -245,6 +245,7 @@ episode() {
 	[ -z "$episode_joiner" ] || on "$episode_joiner" lvchange -aln vg/data
 	writers_start /dev/vg/data 86400 2048 $episode_rate "$(episode_writers)"
 	sleep $episode_before
+	for n in $(episode_writers); do wait_for 60 "a write on node $n" load_reached "$n" 1; done
 	join_begin
 	start_ms=$(now_ms)
 	"fault_$kind" "$@"
