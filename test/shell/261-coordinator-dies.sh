@@ -7,6 +7,4 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M -R 4k
 wait_sync vg/data
-episode coordinator_dies
-episode_joiner=3
-episode coordinator_dies
+episode_table {,3:}coordinator_dies

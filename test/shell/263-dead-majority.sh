@@ -8,9 +8,4 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M
 wait_sync vg/data
-episode two_die 1 3
-episode all_die
-episode_joiner=3
-episode two_die 1 3
-episode two_die 1 2
-episode all_die
+episode_table 'two_die 1 3' all_die '3:two_die 1 3' '3:two_die 1 2' 3:all_die

@@ -7,7 +7,4 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M -R 4k
 wait_sync vg/data
-episode partition 3 "1 2"
-episode partition 1 "2 3"
-episode_joiner=2
-episode partition 3 "1 2"
+episode_table 'partition 3 "1 2"' 'partition 1 "2 3"' '2:partition 3 "1 2"'

@@ -9,5 +9,4 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M
 wait_sync vg/data
-episode two_node_partition
-for episode_joiner in 1 2; do episode two_node_partition; done
+episode_table {,1:,2:}two_node_partition

@@ -7,6 +7,4 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M -R 4k
 wait_sync vg/data
-episode corosync_dies 1
-episode_joiner=3
-episode corosync_dies 2
+episode_table 'corosync_dies 1' '3:corosync_dies 2'

@@ -8,7 +8,4 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M
 wait_sync vg/data
-episode daemon_dies_often 2 60
-episode daemon_dies_often 1 60
-episode_joiner=3
-episode daemon_dies_often 2 20
+episode_table 'daemon_dies_often 2 60' 'daemon_dies_often 1 60' '3:daemon_dies_often 2 20'

@@ -8,8 +8,5 @@
 mirror data 48M --mirrorlog disk -R 4k
 wait_sync vg/data
 # what is over in three seconds nobody hears of
-episode part_fails 2 data_mlog 2
-episode part_fails 2 data_mlog 8
-episode part_fails "1 2 3" data_mlog 8
-episode_joiner=3
-episode part_fails 1 data_mlog 3
+episode_table 'part_fails 2 data_mlog 2' 'part_fails 2 data_mlog 8' \
+	'part_fails "1 2 3" data_mlog 8' '3:part_fails 1 data_mlog 3'

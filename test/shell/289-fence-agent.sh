@@ -45,7 +45,5 @@ fault_fenced_twice() { # fault_fenced_twice NODE
 
 mirror data 48M -R 4k
 wait_sync vg/data
-episode fence_mode 3 20 fail
-episode fence_mode 1 12 'late 60'
-episode wrong_one_too 3 1
-episode fenced_twice 2
+episode_table 'fence_mode 3 20 fail' 'fence_mode 1 12 "late 60"' 'wrong_one_too 3 1' \
+	'fenced_twice 2'

@@ -10,6 +10,7 @@
 . "$RIG_SRC/test/shell/lib/sample.sh"
 
 mirrors=(m{01..20})
+[ "${CM_KILLS:-9}" -ge 9 ] || mirrors=("${mirrors[@]: -2 * CM_KILLS - 2}")	# two for each phase
 declare -A seed
 
 area() { echo "--dev /dev/vg/$2 --seed ${seed[$1]} --area $(($1 - 1)):1024:2"; }
@@ -76,7 +77,8 @@ check_result() {
 	wait_for 60 "the deactivation" is_active_on idle ''
 	[ "$(on 1 vgs --noheadings -o pv_name vg | sed 's,.*/,,' | sort | xargs)" = "$*" ]
 	for array; do
-		[ "$(on 1 pvs -o lv_name "/dev/mapper/$array" | grep -c '_mimage_[0-9]')" = 42 ]
+		[ "$(on 1 pvs -o lv_name "/dev/mapper/$array" | grep -c '_mimage_[0-9]')" = \
+			$((2 * ${#mirrors[@]} + 2)) ]
 	done
 	check_domains m20 'east west'
 	on 1 lvs -a -o lv_name vg | fails grep -E 'new|move'

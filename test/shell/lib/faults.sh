@@ -9,6 +9,7 @@
 #
 # fault_KIND leaves in $dead the nodes that died, and in $fencing_ms for how long writers may have
 # waited: until the last fencing, or until a disk was well again.
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 episode_after=5		# seconds of writing after the fault
 episode_unaided=	# not empty: nothing is started or activated again unless a node has died
@@ -265,4 +266,17 @@ episode() {
 	for n in $(rig_live); do wait_sync vg/data 120 "$n"; done
 	for n in $(rig_live); do writers_check "$n" /dev/vg/data; done
 	check_legs vg/data
+}
+
+# episode_table "[JOINER:]KIND ARGS"...: each row, which is shell text. CM_KILLS: a sample.
+episode_table() {
+	local rows row episode_joiner
+	rows=$(printf '%s\n' "$@" | sample_kills)
+	mapfile -t rows <<< "$rows"
+	for row in "${rows[@]}"; do
+		echo "== $row"
+		episode_joiner=
+		[[ $row != [0-9]:* ]] || episode_joiner=${row%%:*}
+		eval "episode ${row#[0-9]:}"
+	done
 }

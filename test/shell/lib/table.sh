@@ -11,7 +11,6 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-. "$RIG_SRC/test/shell/lib/sample.sh"
 
 table_lost=
 change_from() { :; }
