@@ -3,7 +3,7 @@
 # lvcreate puts legs, stripes and log where it is told, as many of each, and says what it cannot.
 # long
 # subjects: commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

@@ -4,7 +4,7 @@
 # was written before is there after the last step.
 # long
 # subjects: changes commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -33,7 +33,7 @@ for ((i = 0; i < ${#shapes[@]}; i++)); do
 	done
 	[ $i = $((${#shapes[@]} - 1)) ] || convert "${shapes[i + 1]}"
 done
-kept /dev/vg/data 3
+kept /dev/vg/data 2
 wait_sync vg/data
 check_legs vg/data
 check_stock

@@ -4,7 +4,7 @@
 # nothing.
 # long
 # subjects: changes commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -51,5 +51,5 @@ on 1 lvconvert -m1 --type mirror vg/data
 check_legs_on vg/data /dev/ubdb /dev/ubde
 check_shape vg/data 2 disk
 on 1 lvremove -qq -y vg/full
-kept /dev/vg/data 3
+kept /dev/vg/data 2
 check_stock

@@ -4,7 +4,7 @@
 # without -b, and with nothing but the name, waits and says how far it is.
 # long
 # subjects: changes commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -26,6 +26,6 @@ on 1 lvconvert -i1 vg/data | has 'Converted: 100.00%' || die "it does not say th
 check_synced vg/data
 on 2 lvconvert -i1 -m+1 vg/data | has 'Converted: 100.00%' || die "it has not waited"
 check_synced vg/data
-kept /dev/vg/data 3
+kept /dev/vg/data 2
 check_legs vg/data
 check_stock

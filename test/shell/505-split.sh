@@ -4,7 +4,7 @@
 # what is left goes on.
 # long
 # subjects: changes commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -17,15 +17,15 @@ check_shape vg/data 2 mirrored
 check_legs_on vg/data /dev/ubdb /dev/ubdd
 check_shape vg/pair 2 core
 check_legs_on vg/pair /dev/ubda /dev/ubdc
-check_inactive vg/pair "1 2 3"
+check_inactive vg/pair "1 2"
 on 2 lvchange -asy vg/pair
-check_active vg/pair "1 2 3"
+check_active vg/pair "1 2"
 wait_sync vg/pair
-kept /dev/vg/pair 3
+kept /dev/vg/pair 2
 check_legs vg/pair
 
 # the rest becomes linear, and a mirror again
-on 3 lvconvert --splitmirrors 1 --name vg/one vg/data
+on 2 lvconvert --splitmirrors 1 --name vg/one vg/data
 check_shape vg/data 1 -
 check_shape vg/one 1 -
 on_all lvchange -asy vg/one

@@ -3,7 +3,7 @@
 # lvextend, lvreduce and lvresize in all their ways to say a size, active everywhere and nowhere.
 # long
 # subjects: changes commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

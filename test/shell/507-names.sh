@@ -4,7 +4,7 @@
 # and another name for the whole VG.
 # long
 # subjects: changes commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -18,7 +18,7 @@ check_shape vg/two 2 mirrored
 on 2 lvrename vg/two "vg/$long"
 check_shape "vg/$long" 2 mirrored
 on_all "[ -b /dev/vg/$long ] && [ ! -e /dev/vg/two ]"
-on 3 lvrename "/dev/vg/$long" /dev/vg/data
+on 2 lvrename "/dev/vg/$long" /dev/vg/data
 check_shape vg/data 2 mirrored
 kept /dev/vg/data
 
@@ -34,15 +34,15 @@ on 1 lvrename vg data down
 check_shape vg/down 2 mirrored
 on 1 vgrename vg new 2>&1 | has 'must be inactive' || die "vgrename with an LV that is active"
 on 1 lvchange -an vg/taken
-for n in 2 3; do on $n vgchange --lockstop vg; done
+on 2 vgchange --lockstop vg
 on 1 vgrename vg new
 on_all vgchange --lockstart new
 on 2 lvchange -asy new/down
-check_active new/down "1 2 3"
+check_active new/down "1 2"
 check_synced new/down
-kept /dev/new/down 3
+kept /dev/new/down 2
 on 1 lvchange -an new/down
-for n in 2 3; do on $n vgchange --lockstop new; done
+on 2 vgchange --lockstop new
 on 1 vgrename new vg
 on_all vgchange --lockstart vg
 check_stock

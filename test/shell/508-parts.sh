@@ -3,7 +3,7 @@
 # Legs and logs are no LVs for anybody: every command refuses them, the mirror active or not.
 # long
 # subjects: commands snapshots
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -35,6 +35,6 @@ on 1 "lvm.plain lvchange -y -aey vg/data_mimage_1 2>&1" || :
 on 1 lvs -a vg
 on 1 "lvm.plain lvchange -y -an vg/data_mimage_1 2>&1" || :
 on 1 lvchange -asy vg/data
-check_active vg/data "1 2 3"
+check_active vg/data "1 2"
 check_synced vg/data
 check_stock

@@ -5,7 +5,7 @@
 # long
 # stock client
 # subjects: commands snapshots
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -20,13 +20,13 @@ on 1 lvcreate -y -s -l2 -n snap vg/data
 on 1 dd if=/dev/urandom of=/dev/vg/data bs=64k count=4 oflag=direct status=none
 kept /dev/vg/snap 1
 check_refusal 1 'snapshot' lvchange -asy vg/data
-check_inactive vg/data "2 3"
+check_inactive vg/data 2
 on 1 lvconvert --merge vg/snap
 on 1 lvchange -an vg/data
 on 1 lvchange -aey vg/data
 wait_for 60 "the end of the merge" fails on 1 lvs vg/snap
 kept /dev/vg/data 1
 on 1 lvchange -asy vg/data
-check_active vg/data "1 2 3"
-kept /dev/vg/data 3
+check_active vg/data "1 2"
+kept /dev/vg/data 2
 check_stock

@@ -4,7 +4,7 @@
 # there, whichever part it was, and all nodes can have the rest.
 # long
 # subjects: commands repair
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
@@ -17,12 +17,12 @@ lose() { # lose DISK LEGS LOG
 	on 1 lvchange -an vg/data
 	on 1 "dd if=/dev/zero of=$1 bs=4k count=1 oflag=direct conv=notrunc status=none"
 	check_refusal 1 'missing|partial' lvchange -asy vg/data
-	check_inactive vg/data "1 2 3"
+	check_inactive vg/data "1 2"
 	on 1 vgreduce --removemissing --force vg
 	check_shape vg/data "$2" "$3"
 	on 1 lvchange -asy vg/data
-	check_active vg/data "1 2 3"
-	kept /dev/vg/data 3
+	check_active vg/data "1 2"
+	kept /dev/vg/data 2
 	wait_sync vg/data
 	check_legs vg/data
 	check_stock

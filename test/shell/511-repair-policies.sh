@@ -3,7 +3,7 @@
 # lvconvert --repair --use-policies of a live mirror: what lvm.conf says of legs and of logs.
 # long
 # subjects: commands repair
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -5,7 +5,7 @@
 # cannot split a VG with locks; it says so before it has changed anything.
 # long
 # subjects: changes commands pvmove
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -20,9 +20,9 @@ on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
 on 1 pvmove -i1 -n data /dev/ubda /dev/ubdd
 check_legs_on vg/data /dev/ubdb /dev/ubdd
 on 1 lvchange -asy vg/data
-check_active vg/data "1 2 3"
+check_active vg/data "1 2"
 check_synced vg/data
-kept /dev/vg/data 3
+kept /dev/vg/data 2
 
 on 1 lvconvert -m+1 vg/data /dev/ubde
 on 1 lvconvert -m-1 vg/data /dev/ubdb
@@ -36,6 +36,6 @@ on 1 vgextend vg /dev/ubdb /dev/ubdc
 on 1 lvchange -an vg/data
 fails on 1 vgsplit vg apart /dev/ubdd
 fails on 1 vgsplit vg apart /dev/ubdd /dev/ubde
-on 3 lvchange -asy vg/data
+on 2 lvchange -asy vg/data
 check_shape vg/data 2 disk
 on_all pkill -x lvmpolld

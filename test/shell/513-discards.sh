@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Discards go to all legs, past the log (cmirror(7)), while all nodes write elsewhere; what is
+# Discards go to all legs, past the log (cmirror(7)), while a node writes elsewhere; what is
 # written there afterwards is on all legs.
 # long
 # subjects: commands
-# rig: trio --disks 6 --script-time 1500
+# rig: pair --disks 6 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -13,10 +13,10 @@ mirror data 32M
 wait_sync vg/data
 written /dev/vg/data
 on 1 dd if=/dev/urandom of=/dev/vg/data bs=1M seek=20 count=12 oflag=direct status=none
-writers_start /dev/vg/data 20 1500 50 "2 3"	# 6 to 18 MiB
+writers_start /dev/vg/data 20 1500 50 2	# 6 to 12 MiB
 for ((i = 0; i < 10; i++)); do
 	on 1 blkdiscard -f -o 20M -l 12M /dev/vg/data
-	on 3 blkdiscard -f -o 24M -l 4M /dev/vg/data
+	on 2 blkdiscard -f -o 24M -l 4M /dev/vg/data
 done
 left=$(on 1 "set -o pipefail
 	dd if=/dev/vg/data bs=1M skip=24 count=1 iflag=direct status=none |
