@@ -26,13 +26,11 @@ on 1 "lvremove -qq -y \$(seq -f vg/m%g 2 $count)"
 echo "== clvmd and its workers are killed during reloads"
 on 1 dd if=/dev/zero of=/dev/vg/data bs=1M count=2 oflag=direct status=none
 writers_start /dev/vg/data 600 256 10
-for delay in 0 0.02 0.06; do
+for delay_ms in 0 20 60; do
 	for action in offline online; do
-		bg 2 killer "touch /tmp/armed
-			until compgen -G '/run/cmirror/clvmd/*.reload'; do :; done
-			[ $delay = 0 ] || sleep $delay
-			chrt -f 1 pkill -KILL -f '^clvmd'; sleep 1; clvmd"
-		wait_for 10 "the killer" on 2 rm /tmp/armed
+		bg 2 killer "ATPHASE_VERB=refresh atphase vg-data reloading $delay_ms \
+			chrt -f 1 pkill -KILL -f '^clvmd' && sleep 1 && clvmd"
+		wait_for 10 "the killer" on 2 pgrep -x atphase
 		on 1 cmirrorctl leg $action /dev/mapper/a
 		bg_wait killer 60
 		[ $action = online ] || layout_wait 2 2,1,0

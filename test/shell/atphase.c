@@ -10,6 +10,7 @@
  *        suspended  it is suspended
  *        loaded     it is suspended and has its new table
  *        resumed    it was suspended, and runs again
+ *        reloading  clvmd has recorded that it reloads the table for new leg states
  * and MS milliseconds later. Looks every millisecond, for 60 s times $RIG_SLOW at most.
  * Exit status: 124 when that
  * moment does not come; else it becomes the command. ATPHASE_VERB: another operation of clvmd.
@@ -66,6 +67,14 @@ static bool is_in_hand(const char *uuid)
 	is_free = !flock(fd, LOCK_EX | LOCK_NB);
 	close(fd);
 	return !is_free;
+}
+
+static bool is_reloading(const char *uuid)
+{
+	char path[256];
+
+	snprintf(path, sizeof(path), "/run/cmirror/clvmd/%s.reload", uuid);
+	return !access(path, F_OK);
 }
 
 /* And not a refresh, which clvmd tries again and again while a part is lost. */
@@ -135,6 +144,7 @@ int main(int argc, char **argv)
 		     change_runs()) ||
 		    (!strcmp(phase, "committed") && commit_count() >= 1) ||
 		    (!strcmp(phase, "recommitted") && commit_count() >= 2) ||
+		    (!strcmp(phase, "reloading") && is_reloading(uuid)) ||
 		    (!strcmp(phase, "suspended") && info.suspended) ||
 		    (!strcmp(phase, "loaded") && info.suspended && info.inactive_table) ||
 		    (!strcmp(phase, "resumed") && was_suspended && !info.suspended)) {
