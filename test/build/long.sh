@@ -36,7 +36,7 @@ is "fresh builds on $days days in a row reach every long test" "$({
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 (cd "$top" && cp --parents test/long/*.sh test/all/lib.sh test/times \
-	test/shell/{lib/sample.sh,lib/plan.py,profiles,subjects} "$dir")
+	test/shell/{lib/sample.sh,lib/plan.py,merged,profiles,subjects} "$dir")
 install -D /bin/false "$dir/scripts/kernel-tree"
 install -D /bin/true "$dir/test/sim/sim"
 install -D /bin/true "$dir/test/planner/planner"
