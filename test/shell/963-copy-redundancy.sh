@@ -33,7 +33,7 @@ wait_for 60 "clean metadata" metadata_is_clean
 
 array_slow a
 on 1 lvconvert -b -m+1 vg/data $pv/a
-first_leg_outage b a
+first_leg_outage c a
 legs_wait 'current current current'
 load_end
 check_legs vg/data
