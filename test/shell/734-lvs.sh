@@ -113,7 +113,8 @@ breaks 2 data_mimage_1
 write_on 2
 shows 'leg fails on this node' 2
 shows 'leg fails on another node' "1 3"
-[ "$(get_lv 1 vg/data sync_percent)" = 97.50 ]
+# clvmd refreshes the mirror meanwhile.
+wait_for 20 'one extent out of sync' on 1 'lvs -o sync_percent vg/data | grep -F 97.50'
 breaks "1 3" data_mimage_1
 write_on "1 3"
 shows 'leg fails on all nodes' "1 2 3"
