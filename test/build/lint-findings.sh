@@ -49,6 +49,13 @@ is 'other options need a new analysis' "$(sums test/good.c)" '0 1 1'
 is 'lint works without a cache' "$(CM_LINT_CACHE=/dev/null/x sums test/good.c)" '0 1 1'
 rm {base,test}/{inner,outer}.*h test/user.*
 
+echo 'static inline u32 decode(__le32 value) { return value; }' > kmod/mirror/new.h
+printf '%s\n' '#include <linux/module.h>' '#include "new.h"' 'u32 use(__le32 value);' \
+	'u32 use(__le32 value) { return decode(value); }' 'MODULE_LICENSE("GPL");' \
+	'MODULE_DESCRIPTION("test");' > kmod/mirror/new.c
+like 'the caller of a faulty inline function does not pass' \
+	"$(scripts/lint kmod/mirror/new.c 2>&1 || echo failed)" '^failed$'
+
 cp test/old.sh test/build/script
 echo 'int main(void) { int unused; return 0; }' > test/warning.c
 echo '#include <stdlib.h>
