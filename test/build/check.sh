@@ -117,6 +117,12 @@ is 'a skip is tried again' "$(sums --all skips)" '1 resumed 0 passed, 0 failed, 
 like 'sources that change during a run' "$(check --all edits)" '^check: edits: the sources have'
 rm tree/edited
 is 'leave nothing to resume' "$(sums --all edits)" '1 passed, 1 failed, 0 skipped'
+item stops "all_one a eval 'sleep 0.1; echo 2 > $dir/tree/VERSION'" \
+	"[ -e $dir/stopped ] || { touch $dir/stopped; kill \$(< $dir/pid); sleep 9 & wait; }"
+bash -c 'echo $$ > pid; exec tree/scripts/check --all stops' > /dev/null 2>&1
+echo 1 > tree/VERSION
+is 'nor after an interruption' "$(sums --all stops)" '1 passed, 1 failed, 0 skipped'
+echo 1 > tree/VERSION
 
 item full 'all_one "$CM_SHARD $CM_SEED" true' "all_one d test -e $dir/d"
 install -D tree/test/all/full.sh tree/test/long/full.sh
@@ -125,7 +131,19 @@ is 'and leaves out make check' "$(sums --full)" '1 passed, 1 failed, 0 skipped'
 touch d
 is 'it resumes' "$(sums --full)" '1 resumed 1 passed, 0 failed, 0 skipped'
 is 'but not with another seed' "$(sums --full --seed 2)" '2 passed, 0 failed, 0 skipped'
+is 'or engine' "$(CM_ENGINE=other sums --full)" '2 passed, 0 failed, 0 skipped'
 is 'or with --fresh' "$(sums --full --fresh)" '2 passed, 0 failed, 0 skipped'
+ln -s absent 'tree/.#lock'
+is 'a build in the tree and a dangling link are no sources' \
+	"$(CM_BUILD_DIR=./tree/out/ sums --full)" '2 passed, 0 failed, 0 skipped'
+rm -r 'tree/.#lock' tree/out
+
+cp "$CM_TOP_SRCDIR/scripts/coverage" tree/scripts/
+script scripts/kernel-tree <<< 'exit 1'
+mkdir -p counted/counts && touch counted/counts/old
+echo -fcoverage-mapping > counted/config.status
+CM_BUILD_DIR=$dir/counted tree/scripts/coverage --ful 2> /dev/null
+is 'a wrong option of coverage keeps the counts' "$? $(ls counted/counts)" '2 old'
 
 script test/long/long.sh <<< 'printf "ok 1 - seed $CM_SEED$CM_FROM\n1..1\n"'
 out=$(check --long)
