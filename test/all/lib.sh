@@ -78,7 +78,7 @@ all_shell() {
 	local where=$1 name names todo=()
 	shift
 	names=$("$all_shell_run" -n "$@") || {
-		all_result 'not ok' "$*, $where: there is no such test"
+		all_result 'not ok' "$*, $where: ${names#Bail out! }"
 		return
 	}
 	for name in $names; do
@@ -118,6 +118,7 @@ shell_result() {
 	name=${result%%[: ]*}
 	all_result "$status" "$result, $1"
 	passed[$name]+="$result, $1"$'\n'
+	[[ $status == ok || -z ${CM_ALL_STATE-} ]] || rm -f "$(all_passed "$name, $1")"
 	# Skipped: allowed or not, run-tests says; it has not passed.
 	[ "$status" = ok ] && [[ $result != "$name:"* && $result != *' # SKIP'* ]] || return 0
 	all_note "$name, $1" <<< "${passed[$name]%$'\n'}"

@@ -30,10 +30,13 @@ done
 while read -r old new; do
 	is "the former $old still runs" "$(./run -n "${old%%-*}" "$old" | names)" "$new"
 done < <(grep -v '^#' merged)
+is 'a path names a script' "$(./run -n "$PWD"/202-*)" "$(./run -n '2?2' | sed -n 1p)"
 like 'an unknown subject is refused' "$(./run -n @snapshot)" '^Bail out! no subject .* snapshots '
 for shard in 0/2 3/2 2; do
 	like "so is the shard $shard" "$(./run -n --shard $shard)" '^Bail out! --shard'
 done
+like 'and a count of kills' "$(CM_KILLS=all ./run --plan)" '^Bail out! CM_KILLS'
+like 'and an unknown name to leave out' "$(S=@snapshot ./run -n)" '^Bail out! no subject'
 like 'and an unknown client' "$(CM_CLIENT=modul ./run --plan)" '^Bail out! CM_CLIENT'
 
 # A rig that runs one script per boot, and fails the second.
@@ -48,9 +51,12 @@ install /dev/stdin test/rig/rig << 'END'
 while [ "$1" != --each ]; do shift; done
 [[ $2 == */202-* ]] && echo "FAILED  $2 (status 1)" || echo "ok      $2 (2 s, 1 s CPU)"
 [ $# = 2 ] || [ -e dies ] || echo "left    ${*:3}"
+[ ! -e dumps ] || [ $# != 2 ]
 END
 results() { test/shell/run -j1 -i layer | sed -n 's/ok . - \(...\).*/\1/p' | xargs; }
 is 'what a rig leaves gets a new one, but a failure is not retried' "$(results)" '201 not 202 203'
+touch dumps
+is 'a rig that fails afterwards fails its last script' "$(results)" '201 not 202 203 not 203'
 touch dies
 is 'a rig that ends early fails the rest' "$(results)" '201 not 202 not 203'
 

@@ -44,6 +44,8 @@ script silent <<< 'exit 0'
 script silent-bad <<< 'exit 1'
 script may-skip <<< 'printf "ok 1 - may/this # SKIP no disk\nok 2 - b\n1..2\n"'
 script must-not <<< 'printf "ok 1 - other # SKIP no disk\n1..1\n"'
+script bad-skip <<< 'printf "not ok 1 - may/this # SKIP no disk\n1..1\n"'
+script skips-all <<< 'echo "1..0 # SKIP no disk"'
 script bails <<< 'printf "ok 1 - a\nBail out! no\n1..1\n"'
 script hangs <<< 'printf "ok 1 - a\n1..1\n"; exec sleep 100'
 script stops <<< 'trap "exit 0" TERM; printf "ok 1 - a\n1..1\n"; while :; do sleep 0.1; done'
@@ -58,6 +60,8 @@ sum silent '1 passed, 0 failed, 0 skipped' 0
 sum silent-bad '0 passed, 1 failed, 0 skipped' 1
 sum may-skip '1 passed, 0 failed, 1 skipped' 0
 sum must-not '0 passed, 1 failed, 0 skipped' 1
+sum bad-skip '0 passed, 1 failed, 0 skipped' 1
+sum skips-all '0 passed, 1 failed, 0 skipped' 1
 sum bails '1 passed, 1 failed, 0 skipped' 1
 sum absent '0 passed, 1 failed, 0 skipped' 1
 export CM_TEST_LIMIT_S=1

@@ -31,7 +31,9 @@ each_script() {
 	timeout -k 10 "$RIG_SCRIPT_TIME" "$RIG_BASE/run-script" "$script" > "$log" 2>&1 &
 	wait_job $! || status=$?
 	times=$(times_since "${start[@]}")
-	no_cores >> "$log" 2>&1 || [ $status != 0 ] || status=1
+	if ! no_cores >> "$log" 2>&1 || grep -q '^part: FAILED ' "$log"; then
+		[[ $status != @(0|77) ]] || status=1
+	fi
 	[ $status != 0 ] || no_reports >> "$log" 2>&1 || status=1
 	sed -n "s,^part: \(ok\|FAILED\) ,part \1 $name: ,p" "$log"
 	if [ "$RIG_VERBOSE" = 1 ] && [[ $status == 0 || $status == 77 ]]; then cat "$log"; fi

@@ -4,6 +4,7 @@
 # killed, cmirrord is not, and everything gets written. Then the same within the limit of a
 # cgroup that cmirrord shares with the writer.
 # long
+# packaged kernel
 # subjects: cluster latency log
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"

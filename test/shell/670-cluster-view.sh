@@ -3,7 +3,7 @@
 # The cluster view shows LVs that are active elsewhere or nowhere, and its health is not OK while an
 # array, a daemon or a node fails.
 # long
-# subjects: dbus health latency pvmove snapshots
+# subjects: dbus health latency policy pvmove scrub snapshots
 # rig: trio-arrays --module 1,3
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"

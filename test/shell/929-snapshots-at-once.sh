@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Twenty snapshots that are requested at once all succeed, with few workers and no alarm.
 # long
-# subjects: scale snapshots
+# subjects: policy scale snapshots
 # rig: pair-arrays --mem 1G --module all --script-time 1800 --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"

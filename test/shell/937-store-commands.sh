@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Each command works on a mirrored store, whether its origin is shared, exclusive or inactive.
 # long
-# subjects: commands pvmove snapshots
+# subjects: commands policy pvmove scrub snapshots
 # rig: pair-arrays --module all --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
 

@@ -3,7 +3,7 @@
 # Mirrored snapshots keep their contents under writes from three nodes while each array fails: for
 # a while, with the server's node, and for good. Nothing is typed but "replace".
 # long
-# subjects: arrays snapshots
+# subjects: arrays policy scrub snapshots
 # rig: trio-arrays --module all --script-time 2400
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/origins.sh"

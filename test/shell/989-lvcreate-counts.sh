@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What one lvcreate costs in a healthy VG, and what its shortcuts must not lose.
 # long
-# subjects: commands scale
+# subjects: commands policy scale
 # rig: single --disks 3 --size 64M
 . "$RIG_SRC/test/shell/lib/aux.sh"
 

@@ -70,9 +70,9 @@ class Script:
     def matches(self, pattern: str) -> bool:
         if pattern.startswith('@'):
             return pattern[1:] in self.subjects
-        pattern = pattern.removesuffix('.sh')
+        pattern = os.path.basename(pattern).removesuffix('.sh')
         names = [self.name, *(old for old, new in MERGED.items() if self.name in new)]
-        return (fnmatch.fnmatchcase(self.name, pattern)
+        return (any(fnmatch.fnmatchcase(part, pattern) for part in (self.name, self.name[:3]))
                 or any(f'{name}-'.startswith(f'{pattern}-') for name in names))
 
     def takes_any_client(self) -> bool:
@@ -118,10 +118,11 @@ class Script:
 
 def select(names: list[str], suite: str) -> list[Script]:
     scripts = [Script(path) for path in sorted(HERE.glob('[0-9]*.sh'))]
-    for name in names:
+    left_out = os.environ.get('S', '').split()
+    for name in names + left_out:
         if name.startswith('@') and name[1:] not in SUBJECTS:
             raise PlanError(f"no subject is called {name[1:]}, but: {' '.join(SUBJECTS)}")
-        if not any(script.matches(name) for script in scripts):
+        if name in names and not any(script.matches(name) for script in scripts):
             raise PlanError(f'no shell test is called {name}')
     if names:
         scripts = [s for s in scripts if any(map(s.matches, names))]
@@ -129,7 +130,7 @@ def select(names: list[str], suite: str) -> list[Script]:
         scripts = [s for s in scripts if suite in ('all', 'long' if s.has('long') else 'short')]
         if os.environ.get('CM_CLIENT') in CLIENT_NODES:
             scripts = [s for s in scripts if s.takes_any_client()]
-    return [s for s in scripts if not any(map(s.matches, os.environ.get('S', '').split()))]
+    return [s for s in scripts if not any(map(s.matches, left_out))]
 
 
 def take_shard(scripts: list[Script], shard: str) -> list[Script]:
@@ -182,6 +183,8 @@ def main() -> None:
     parser.add_argument('--shard', default='1/1')
     parser.add_argument('--rigs', type=int, default=1)
     arguments = parser.parse_args()
+    if not re.fullmatch('([1-9][0-9]*)?', kills := os.environ.get('CM_KILLS', '')):
+        raise PlanError(f"CM_KILLS: a positive count, or nothing for all cells, not '{kills}'")
     scripts = take_shard(select(arguments.names, arguments.suite), arguments.shard)
     if not scripts:
         raise PlanError('no shell test is left to run')
