@@ -8,7 +8,7 @@
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 # shellcheck disable=SC2016 # expanded on the node
-declare -A kills=([worker]='pkill -KILL -f "clvmd --[w]orker change"'
+declare -A kills=([worker]='chrt -f 1 pkill -KILL -f "clvmd --[w]orker change"'
 	[cmirrord]='kill -KILL $(pgrep -ox cmirrord); sleep 1; cmirrord')
 
 is_settled() {
@@ -18,7 +18,9 @@ is_settled() {
 # killed VICTIM PHASE COMMAND...
 killed() {
 	echo "== $*"
-	bg 1 killer env ATPHASE_PV=/dev/mapper/a atphase vg-data "$2" sh -c "${kills[$1]}"
+	# The worker raises its priority, and would finish first.
+	bg 1 killer env ATPHASE_PV=/dev/mapper/a nice -n -20 \
+		atphase vg-data "$2" sh -c "${kills[$1]}"
 	on 1 "${@:3}" || :
 	bg_wait killer 90
 	wait_for 90 recovery is_settled
