@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Changes that take a path of their own keep the data: a hand-over that is undone, a mirror without a
+# Changes that take an unusual path keep the data: a hand-over that is undone, a mirror without a
 # record, a merge that is left to plain LVM, and an extension whose log has no room beside the legs.
 # long
 # subjects: arrays changes commands snapshots
@@ -39,6 +39,7 @@ wait_for 60 "clean metadata" metadata_is_clean
 on 1 lvchange -asy vg/data
 
 echo "== clvmd takes over a running mirror of which it has no record"
+on 1 lvchange --setautoactivation n vg/data	# an activation would write one too
 on 2 "pkill -KILL -f '^clvmd'; rm $record"
 wait_for 30 "a new clvmd" on 2 clvmd
 wait_for 30 "the record" on 2 grep -qx lv=data "$record"
