@@ -53,8 +53,9 @@ echo 'static inline u32 decode(__le32 value) { return value; }' > kmod/mirror/ne
 printf '%s\n' '#include <linux/module.h>' '#include "new.h"' 'u32 use(__le32 value);' \
 	'u32 use(__le32 value) { return decode(value); }' 'MODULE_LICENSE("GPL");' \
 	'MODULE_DESCRIPTION("test");' > kmod/mirror/new.c
-like 'the caller of a faulty inline function does not pass' \
-	"$(scripts/lint kmod/mirror/new.c 2>&1 || echo failed)" '^failed$'
+out=$(scripts/lint kmod/mirror/new.c 2>&1)
+is 'the caller of a faulty inline function does not pass' "$?" 1
+like 'and the finding names the header' "$out" 'new.h:1:.*different base types'
 
 cp test/old.sh test/build/script
 echo 'int main(void) { int unused; return 0; }' > test/warning.c
