@@ -118,7 +118,8 @@ like 'sources that change during a run' "$(check --all edits)" '^check: edits: t
 rm tree/edited
 is 'leave nothing to resume' "$(sums --all edits)" '1 passed, 1 failed, 0 skipped'
 item stops "all_one a eval 'sleep 0.1; echo 2 > $dir/tree/VERSION'" \
-	"[ -e $dir/stopped ] || { touch $dir/stopped; kill \$(< $dir/pid); sleep 9 & wait; }"
+	"[ -e $dir/stopped ] || { touch $dir/stopped; kill \$(< $dir/pid)" \
+	"while sleep 0.1; do :; done; }"
 bash -c 'echo $$ > pid; exec tree/scripts/check --all stops' > /dev/null 2>&1
 echo 1 > tree/VERSION
 is 'nor after an interruption' "$(sums --all stops)" '1 passed, 1 failed, 0 skipped'

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # cmirrorctl replace under 20 written mirrors, for a live and then a dead array. The command or its
 # node is killed in each phase, at one mirror after another. CM_NODE_KILLS: only in these phases.
-# CM_LIVE_PHASES: the phases for the live array, which may be none. CM_KILLS: a sample of them.
+# CM_LIVE_PHASES: the phases for the live array, which may be none. CM_KILLS: a sample of them,
+# with fewer mirrors.
 # long
 # subjects: arrays kills pvmove
 # rig: pair-arrays --module all --script-time 6000
