@@ -57,7 +57,7 @@ install_module() {
 
 module_make() { # module_make DEST
 	# Runs side by side share this folder.
-	flock "$build/kmod" make --no-print-directory -C "$build/kmod" KDIR="$kdir" \
+	flock "$build/kmod" make --no-print-directory -j"$(nproc)" -C "$build/kmod" KDIR="$kdir" \
 		"${kernel_make[@]}" W=1 KCFLAGS=-Werror DESTDIR="$1" modulesdir="$node_modules" \
 		"${profile[@]}" install &&
 		depend "$1" "$(ls "$1$node_modules")"

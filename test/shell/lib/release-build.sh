@@ -35,8 +35,8 @@ release_build() { # release_build DIR COMMIT
 # version_install BUILD_DIR DEST [VARIABLE...]: the programs, and the module of find_kernel.
 version_install() {
 	make -C "$1" DESTDIR="$2" install &&
-		make -C "$1/kmod" KDIR="$kdir" "${kernel_make[@]}" W=1 KCFLAGS=-Werror \
-			DESTDIR="$2" modulesdir="$node_modules" "${@:3}" install
+		make -j"$(nproc)" -C "$1/kmod" KDIR="$kdir" "${kernel_make[@]}" W=1 \
+			KCFLAGS=-Werror DESTDIR="$2" modulesdir="$node_modules" "${@:3}" install
 }
 
 # install_release KERNEL COMMIT: adds both versions to the tree that install_module has prepared.
