@@ -2,6 +2,7 @@
 /* cmk_main.c - load and unload. */
 #include <linux/module.h>
 
+#include "guard/guard.h"
 #include "mirror/cmk.h"
 #include "mirror/leg_luns.h"
 #include "mirror/sparse_devices.h"
@@ -24,11 +25,16 @@ static int __init cmk_init(void)
 	r = cmk_target_register();
 	if (r)
 		goto err_types;
-	r = csnap_register();
+	r = guard_register();
 	if (r)
 		goto err_target;
+	r = csnap_register();
+	if (r)
+		goto err_guard;
 	return 0;
 
+err_guard:
+	guard_unregister();
 err_target:
 	cmk_target_unregister();
 err_types:
@@ -46,6 +52,7 @@ static void __exit cmk_exit(void)
 	cmk_sparse_devices_exit();
 	cmk_leg_luns_exit();
 	csnap_unregister();
+	guard_unregister();
 	cmk_target_unregister();
 	cmk_types_unregister();
 	cmk_nl_unregister();

@@ -285,7 +285,8 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 			   mlog->ctr.legs.set.count);
 		return -EINVAL;
 	}
-	if (optional_get(req, "compare", mlog->ctr.legs.set.images, &ev.id, err))
+	if (optional_get(req, "compare", mlog->ctr.legs.set.images, &ev.id, err) ||
+	    optional_get(req, "drained", UINT64_MAX, &ev.drained_epoch, err))
 		return -EINVAL;
 	if (ev.type == CMN_EV_PIN) {
 		if (legs_pin_parse(req, &mlog->ctr.legs.set, &pin, err))

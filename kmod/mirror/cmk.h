@@ -80,6 +80,7 @@
 struct cmk_page_io {
 	blk_status_t status;	/* of its last write */
 	struct cmk_page *page;
+	struct work_struct work;	/* a full queue blocks its submitter */
 	struct bio_vec vec;
 	struct bio bio;
 };
@@ -98,6 +99,7 @@ struct cmk_page {
 	struct page *buf;	/* the bits as they were submitted */
 	struct cmk_page_io *io;	/* indexed by leg */
 	u32 pending_legs, reached_legs, failed_legs;	/* of the write under way */
+	u32 late_legs;		/* dropped copies on which an earlier write has not ended */
 	u32 inflight_join_gen, durable_join_gen;
 };
 
@@ -416,6 +418,8 @@ void cmk_pages_write(struct cmk_log *log);
 void cmk_write_work(struct work_struct *work);
 /* Under log->lock, between two lives: the marks are what is on disk. */
 void cmk_pages_forget(struct cmk_log *log);
+/* Under log->lock. Writes no longer wait for the copies that the cluster has dropped. */
+void cmk_pages_note_states(struct cmk_log *log);
 /* Both under log->lock. A joining log copy needs every page. */
 void cmk_pages_rewrite(struct cmk_log *log);
 bool cmk_pages_are_rewritten(const struct cmk_log *log);

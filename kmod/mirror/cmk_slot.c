@@ -36,8 +36,11 @@ static_assert(sizeof(struct cmk_page_disk) == CMK_PAGE_BYTES);
 static_assert(offsetof(struct cmk_page_disk, bits) == CMK_PAGE_HDR_BYTES);
 static_assert(PAGE_SIZE % CMK_PAGE_BYTES == 0 && CMK_PAGE_REGIONS % 64 == 0);
 
+static void copy_submit(struct work_struct *work);
+
 int cmk_pages_create(struct cmk_log *log)
 {
+	unsigned long nr;
 	u32 i;
 
 	log->page_count = DIV_ROUND_UP_ULL(log->region_count, CMK_PAGE_REGIONS);
@@ -53,6 +56,10 @@ int cmk_pages_create(struct cmk_log *log)
 					  GFP_KERNEL);
 		if (!log->page[i].buf || !log->page[i].io)
 			return -ENOMEM;
+		for_each_set_bit(nr, &log->log_legs, CMK_LEGS_MAX) {
+			log->page[i].io[nr].page = &log->page[i];
+			INIT_WORK(&log->page[i].io[nr].work, copy_submit);
+		}
 	}
 	return 0;
 }
@@ -92,7 +99,8 @@ bool cmk_is_durable(const struct cmk_log *log, u64 region)
 static void page_note(struct cmk_page *page)
 {
 	__assign_bit(page->nr, page->log->unsettled,
-		     page->is_wanted || page->is_inflight || has_new_marks(page));
+		     page->is_wanted || page->is_inflight || page->late_legs ||
+		     has_new_marks(page));
 }
 
 static void page_changed(struct cmk_log *log, u64 region)
@@ -185,7 +193,18 @@ static void durable_update(struct cmk_log *log, const struct cmk_page *page)
 		WRITE_ONCE(log->durable[i], log->marks[i] & word_decode(disk->bits, i - first));
 }
 
-/* Under log->lock, when the write has ended on all copies. */
+/* Under the lock: who waits for the last page in dtr frees the log when it has it. */
+static void page_waiters_wake(struct cmk_log *log, struct cmk_page *page)
+{
+	page_note(page);
+	if (page->is_wanted || log->states.joining)	/* else it only delays the waiting write */
+		cmk_clerk_wake(log);
+	if (log->frontend->page_written)
+		log->frontend->page_written(log);
+	wake_up(&log->wait);
+}
+
+/* Under log->lock, when the write has ended on all written copies. */
 static void page_write_done(struct cmk_log *log, struct cmk_page *page)
 {
 	u32 copies = cmk_written(log) & log->log_legs;
@@ -210,13 +229,23 @@ static void page_write_done(struct cmk_log *log, struct cmk_page *page)
 			cmk_ask(log, CMIRROR_ASK_LOG_FAILED);
 		}
 	}
-	page_note(page);
-	/* Under the lock: who waits for the last page in dtr frees the log when it has it. */
-	if (page->is_wanted || log->states.joining)	/* else it only delays the waiting write */
-		cmk_clerk_wake(log);
-	if (log->frontend->page_written)
-		log->frontend->page_written(log);
-	wake_up(&log->wait);
+	page_waiters_wake(log, page);
+}
+
+/* A late write may carry any later contents of the page. The copy is rewritten when it joins. */
+void cmk_pages_note_states(struct cmk_log *log)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, log->unsettled, log->page_count) {
+		struct cmk_page *page = &log->page[nr];
+
+		cmk_states_fail(log, page->late_legs);	/* if one has returned too early */
+		page->late_legs |= page->pending_legs & ~cmk_written(log);
+		page->pending_legs &= cmk_written(log);
+		if (page->is_inflight && !page->pending_legs)
+			page_write_done(log, page);
+	}
 }
 
 static void page_write_end(struct bio *bio)
@@ -228,14 +257,19 @@ static void page_write_end(struct bio *bio)
 	unsigned long flags;
 
 	spin_lock_irqsave(&log->lock, flags);
-	io->status = bio->bi_status;
-	if (bio->bi_status)
-		page->failed_legs |= leg;
-	else
-		page->reached_legs |= leg;
-	page->pending_legs &= ~leg;
-	if (!page->pending_legs)
-		page_write_done(log, page);
+	if (unlikely(page->late_legs & leg)) {
+		page->late_legs &= ~leg;
+		page_waiters_wake(log, page);
+	} else {
+		io->status = bio->bi_status;
+		if (bio->bi_status)
+			page->failed_legs |= leg;
+		else
+			page->reached_legs |= leg;
+		page->pending_legs &= ~leg;
+		if (!page->pending_legs)
+			page_write_done(log, page);
+	}
 	spin_unlock_irqrestore(&log->lock, flags);
 }
 
@@ -243,12 +277,36 @@ static void page_write_end(struct bio *bio)
 static bool is_due(const struct cmk_log *log, const struct cmk_page *page, bool is_flush)
 {
 	return page->is_wanted && !page->is_inflight && !log->log_failed && cmk_is_live(log) &&
+	       !(page->late_legs & cmk_written(log)) &&
 	       (is_flush || !has_new_marks(page)) && !cmk_log_is_stalled(log) &&
 	       (!page->tries || time_after_eq(jiffies, page->retry_at));
 }
 
-/* Takes the first page from @nr on that is due, for a write. NULL: there is none. */
-static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is_flush)
+static void copy_submit(struct work_struct *work)
+{
+	struct cmk_page_io *io = container_of(work, struct cmk_page_io, work);
+	const struct cmk_page *page = io->page;
+	const struct cmk_log *log = page->log;
+
+	bio_init(&io->bio, cmk_bdev_of(&log->dev[io - page->io]), &io->vec, 1,
+		 REQ_OP_WRITE | REQ_SYNC | REQ_FUA);
+	io->bio.bi_iter.bi_sector = log->slot_sect + (sector_t)page->nr * CMK_PAGE_SECT;
+	io->bio.bi_end_io = page_write_end;
+	__bio_add_page(&io->bio, page->buf, CMK_PAGE_BYTES, 0);
+	submit_bio(&io->bio);
+}
+
+static void page_submit(struct cmk_log *log, struct cmk_page *page)
+{
+	unsigned long legs = page->pending_legs, nr;
+
+	for_each_set_bit(nr, &legs, CMK_LEGS_MAX)
+		queue_work(log->io_worker->wq, &page->io[nr].work);
+}
+
+/* Starts the write of the first page from @nr on that is due. NULL: there is none. */
+static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is_flush,
+				  bool *has_marks)
 {
 	struct cmk_page *page = NULL;
 
@@ -265,28 +323,13 @@ static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is
 		page->reached_legs = 0;
 		page->failed_legs = 0;
 		page_encode(log, page);
+		page_submit(log, page);
 		log->stats.slot_writes++;
+		*has_marks |= page->inflight_gen > page->durable_gen;
 		break;
 	}
 	spin_unlock_irq(&log->lock);
 	return page;
-}
-
-static void page_submit(struct cmk_log *log, struct cmk_page *page)
-{
-	unsigned long legs = page->pending_legs, nr;
-
-	for_each_set_bit(nr, &legs, CMK_LEGS_MAX) {
-		struct cmk_page_io *io = &page->io[nr];
-
-		io->page = page;
-		bio_init(&io->bio, cmk_bdev_of(&log->dev[nr]), &io->vec, 1,
-			 REQ_OP_WRITE | REQ_SYNC | REQ_FUA);
-		io->bio.bi_iter.bi_sector = log->slot_sect + (sector_t)page->nr * CMK_PAGE_SECT;
-		io->bio.bi_end_io = page_write_end;
-		__bio_add_page(&io->bio, page->buf, CMK_PAGE_BYTES, 0);
-		submit_bio(&io->bio);
-	}
 }
 
 /* Returns whether one of them had new marks. */
@@ -295,11 +338,9 @@ static bool pages_write(struct cmk_log *log, bool is_flush)
 	struct cmk_page *page;
 	bool is_batch = false;
 
-	for (page = page_take(log, 0, is_flush); page;
-	     page = page_take(log, page->nr + 1, is_flush)) {
-		is_batch |= page->inflight_gen > page->durable_gen;	/* fixed until it ends */
-		page_submit(log, page);
-	}
+	page = page_take(log, 0, is_flush, &is_batch);
+	while (page)
+		page = page_take(log, page->nr + 1, is_flush, &is_batch);
 	return is_batch;
 }
 
@@ -452,7 +493,7 @@ bool cmk_pages_are_idle(struct cmk_log *log)
 
 	spin_lock_irq(&log->lock);
 	for_each_set_bit(nr, log->unsettled, log->page_count)
-		is_idle &= !log->page[nr].is_inflight;
+		is_idle &= !log->page[nr].is_inflight && !log->page[nr].late_legs;
 	spin_unlock_irq(&log->lock);
 	return is_idle;
 }

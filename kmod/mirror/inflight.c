@@ -6,6 +6,7 @@
  * that lock alone. Code that needs a region to be quiet first changes the bitmaps and then visits
  * every list, so a write is either found or has seen the change.
  */
+#include <linux/part_stat.h>
 #include <linux/percpu.h>
 
 #include "mirror/cmk.h"
@@ -154,6 +155,7 @@ void cmk_clearing_end(struct cmk_log *log)
 
 void cmk_stats_refresh(struct cmk_log *log)
 {
+	struct block_device *bdev = dm_disk(dm_table_get_md(log->ti->table))->part0;
 	u64 count = 0;
 	int cpu;
 
@@ -167,6 +169,8 @@ void cmk_stats_refresh(struct cmk_log *log)
 		inflight->hot_count = 0;
 		spin_unlock(&inflight->lock);
 	}
+	log->stats.write_ms = part_stat_read(bdev, ios[STAT_WRITE]) ?
+		1 + div_u64(part_stat_read(bdev, nsecs[STAT_WRITE]), NSEC_PER_MSEC) : 0;
 	log->stats.writes += count;
 	log->stats.marks += count;
 	log->stats.marks_hot += count;

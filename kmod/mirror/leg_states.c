@@ -59,6 +59,8 @@ void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 re
 	if (!to->tick_done || to->tick_done > states->tick_done)
 		states->tick_done = min(to->tick_done, states->tick_asked);
 	cmk_states_tell_tick(log);
+	if (changed)
+		cmk_pages_note_states(log);
 	if (has_new_leg)
 		join_begin(log);
 	if (changed & log->data_legs)	/* the claims were made for other destinations */

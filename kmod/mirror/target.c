@@ -132,6 +132,7 @@ static int workers_create(struct target *target)
 	cmk_reads_init(target);
 	cmk_stable_init(target);
 	cmk_degraded_init(target);
+	INIT_WORK(&target->suspect_work, cmk_probe_work);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
 	if (!target->probe_page || cmk_buffers_init(target))
@@ -258,7 +259,9 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->buffer = NULL;
 	io->failed_legs = 0;
 	io->reached_legs = 0;
+	io->unprobed_legs = 0;
 	io->tries = 0;
+	io->writer = current->pid;
 	io->is_from_server = csnap_current_is_server();
 	io->fails_fast = io->is_from_server || csnap_bio_has(bio, REQ_CSNAP_FAIL_FAST);
 	if (unlikely(io->fails_fast)) {
@@ -325,6 +328,7 @@ static void target_postsuspend(struct dm_target *ti)
 {
 	struct target *target = ti->private;
 
+	flush_work(&target->suspect_work);
 	cmk_postsuspend(target->log);
 }
 

@@ -10,7 +10,7 @@
  *	target_read.c	read balancing and retries
  *	target_stable.c	reads that wait until the legs are equal
  *	target_registry.c	which devices are mirrors
- *	target_latency.c	timing reads, and telling which legs are slow
+ *	target_latency.c	timing I/O, and telling which legs are slow
  *	target_resync.c	copying the regions that this node has claimed
  *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
  *	target_probe.c	telling a dead leg from a bad range
@@ -67,6 +67,7 @@ struct leg_stats {
 	u64 reads;
 	u64 timed_reads;
 	u64 timed_ns;
+	u64 writes, write_jiffies;	/* with flushes */
 };
 
 struct leg_latency {
@@ -91,13 +92,15 @@ struct target_leg {
 	bool has_lost_range;		/* one that could not be rewritten */
 	u32 bad_count;
 	struct sector_range bad[TARGET_BAD_RANGES];	/* unreadable here, read elsewhere */
+	u32 suspect_count;		/* also read without the lock */
+	struct sector_range suspect[TARGET_BAD_RANGES];	/* likewise, unless the leg is dead */
 
 	/* Hints for read balancing; no lock. */
 	enum read_policy policy;
 	unsigned long read_error_at;	/* jiffies */
 	atomic_t reads_pending ____cacheline_aligned_in_smp;
 	sector_t next_sector;
-	struct leg_latency latency;
+	struct leg_latency latency, write_latency;
 };
 
 enum copy_state {
@@ -172,6 +175,7 @@ struct target {
 	struct target_queue probing;	/* I/O whose error may be a bad range */
 	struct target_queue unsettled;	/* reads of a snapshot that wait for a copy */
 	u64 no_wait_until;		/* jiffies: one of those has waited in vain */
+	struct work_struct suspect_work;
 	struct mutex probe_mutex;	/* of probe_page */
 	struct page *probe_page;
 	u32 dropped_legs;
@@ -197,9 +201,15 @@ struct target_io {
 	u32 reached_legs;		/* that have the write, or have it in flight */
 	bool fails_fast, is_from_server;	/* csnap_mirror.h */
 	u8 read_leg;
+	u8 unprobed_legs;		/* of a read's failed_legs: they may be dead */
 	u8 tries;			/* that ended in a bad range on every leg */
 	u64 start_ns;			/* of a timed read, else 0 */
 	unsigned long start_jiffies;	/* of any read, and if @fails_fast */
+	unsigned long sent_jiffies;	/* of a write */
+	u32 took_jiffies[TARGET_LEGS_MAX];
+	pid_t writer;
+	struct bio_list run;		/* its writer's waiting writes, which end with this one */
+	struct work_struct run_work;
 } __aligned(__alignof__(struct bio));
 
 /* The log's part of a table line. */
@@ -253,6 +263,7 @@ void cmk_map_stable_read(struct target_io *io);
 void cmk_latency_reset(struct leg_latency *latency);
 void cmk_latency_start(struct target_io *io, struct target_leg *leg, bool is_sample);
 void cmk_latency_end(struct target_io *io);	/* of a successful read */
+void cmk_latency_write_end(struct target_io *io);	/* when no leg has failed it */
 /* Should @leg get this one read in place of @chosen, to be measured again? */
 bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *chosen);
 bool cmk_latency_is_recent(const struct leg_latency *latency);
@@ -275,6 +286,8 @@ void cmk_degraded_init(struct target *target);
 enum verdict cmk_stall(struct target_io *io, struct target_queue *queue);
 /* Any context. Takes over a write whose clones have ended without reaching every written leg. */
 void cmk_write_missed(struct target_io *io);
+/* Any context. Takes over a read that has failed on io->read_leg. */
+void cmk_read_missed(struct target_io *io);
 bool cmk_is_reservation_conflict(blk_status_t status);
 
 /* ---- target_probe.c: all sleep. @sector is where the error was. ---- */
@@ -284,6 +297,9 @@ bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, se
 u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write);
 /* Returns true for a bad range. Otherwise the leg has been reported, or is no longer current. */
 bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector);
+/* Under log->lock, so it does not sleep. Has that done later, for a range that another leg had. */
+void cmk_probe_later(struct target *target, unsigned long legs, struct sector_range range);
+void cmk_probe_work(struct work_struct *work);
 
 /* ---- target_salvage.c ---- */
 struct salvage {

@@ -130,7 +130,24 @@ static void write_probe(struct target_io *io)
 		write_continue(io);
 }
 
-/* ---- reads: io->failed_legs has the legs on which the range is bad ---- */
+/* ---- reads: io->failed_legs has the legs on which the range is bad, or may be ---- */
+
+/* A test of the leg can take as long as its error did, so the other legs come first. */
+void cmk_read_missed(struct target_io *io)
+{
+	struct target *target = io->target;
+	struct target_leg *leg = &target->leg[io->read_leg];
+	unsigned long flags;
+
+	spin_lock_irqsave(&target->log->lock, flags);
+	leg->read_errors++;
+	WRITE_ONCE(leg->read_error_at, jiffies);
+	spin_unlock_irqrestore(&target->log->lock, flags);
+	if (!blames_range(io->status[io->read_leg]))
+		io->unprobed_legs |= BIT(io->read_leg);
+	cmk_queue_add(io, cmk_readable(target->log) & ~io->failed_legs ? &target->stalled :
+									 &target->probing);
+}
 
 static void read_continue(struct target_io *io)
 {
@@ -139,6 +156,11 @@ static void read_continue(struct target_io *io)
 	u32 untried;
 
 	spin_lock_irq(&log->lock);
+	if (io->unprobed_legs && !(cmk_readable(log) & ~io->failed_legs)) {
+		spin_unlock_irq(&log->lock);
+		cmk_queue_add(io, &io->target->probing);
+		return;
+	}
 	untried = log->states.readable & log->data_legs & ~io->failed_legs;
 	/* After a refused activation, a waiting read from udev would prevent the deactivation. */
 	if (!cmk_is_live(log) && !io->target->was_open)
@@ -160,17 +182,12 @@ static void read_continue(struct target_io *io)
 
 static void read_probe(struct target_io *io)
 {
-	struct target *target = io->target;
-	u32 leg_nr = io->read_leg;
-	bool is_bad_range = blames_range(io->status[leg_nr]) ||
-			    cmk_probe_read_error(target, leg_nr, target_io_sector(io));
+	unsigned long legs = io->unprobed_legs, nr;
 
-	spin_lock_irq(&target->log->lock);
-	target->leg[leg_nr].read_errors++;
-	WRITE_ONCE(target->leg[leg_nr].read_error_at, jiffies);
-	spin_unlock_irq(&target->log->lock);
-	if (!is_bad_range)
-		clear_bit(leg_nr, &io->failed_legs);
+	io->unprobed_legs = 0;
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX)
+		if (!cmk_probe_read_error(io->target, nr, target_io_sector(io)))
+			clear_bit(nr, &io->failed_legs);
 	/* Not at the last try, because no test read would notice a leg that dies meanwhile. */
 	if (io->tries + 1 >= BAD_RANGE_TRIES || !cmk_read_salvage(io))
 		read_continue(io);

@@ -82,7 +82,8 @@ u32 cmk_discard_retry(struct target_io *io)
 	for_each_set_bit(nr, &suspects, TARGET_LEGS_MAX) {
 		const struct target_leg *leg = &io->target->leg[nr];
 
-		if (cmk_probe_leg_works(io->target, leg, sector))
+		if (cmk_writable(io->target->log) & BIT(nr) && !leg_has_missed_writes(leg) &&
+		    cmk_probe_leg_works(io->target, leg, sector))
 			blkdev_issue_discard(leg->dev->bdev, leg->offset + sector,
 					     bio_sectors(io->bio), GFP_NOIO);
 		else

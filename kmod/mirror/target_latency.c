@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * target_latency.c - the recent read latency of each leg, and which legs are slow.
+ * target_latency.c - the recent latency of each leg, and which legs are slow.
  *
  * Each timed read counts for or against its leg, so that one long read does not make a leg slow.
  * Nothing here takes a lock: a lost update only delays the verdict.
@@ -16,6 +16,7 @@
 #define LONG_STREAK	8
 #define SAMPLE_SHARE	32	/* a reader spends at most one part in so many on a slow leg */
 #define SAMPLE_MAX	(60 * HZ)
+#define WRITE_MARGIN	(HZ / 2)	/* the slower of two healthy arrays has the whole queue */
 #define SIZE_SHIFT	8	/* each 128 KiB counts as one more read */
 
 void cmk_latency_reset(struct leg_latency *latency)
@@ -96,6 +97,38 @@ void cmk_latency_end(struct target_io *io)
 	this_cpu_inc(leg->stats->timed_reads);
 	sample_add(io, &leg->latency,
 		   min_t(u64, div_u64(ns, NSEC_PER_USEC), U32_MAX / SAMPLE_SHARE));
+}
+
+static void write_sample_add(const struct target_io *io, struct leg_latency *latency, u32 took,
+			     u32 best)
+{
+	bool is_late = took > (u64)best * SLOW_FACTOR + WRITE_MARGIN;
+
+	if (likely(!is_late && !READ_ONCE(latency->score)))
+		return;
+	if (is_late && time_before(io->sent_jiffies, READ_ONCE(latency->sampled_at)))
+		return;
+	score_update(latency, is_late);
+	if (is_late)
+		WRITE_ONCE(latency->recent_us, jiffies_to_usecs(min_t(u32, took, SAMPLE_MAX)));
+	WRITE_ONCE(latency->sampled_at, jiffies);
+}
+
+/* All legs have had the same write, so they compare directly. */
+void cmk_latency_write_end(struct target_io *io)
+{
+	unsigned long legs = io->reached_legs, nr;
+	u32 best = U32_MAX;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX)
+		best = min(best, io->took_jiffies[nr]);
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &io->target->leg[nr];
+
+		this_cpu_inc(leg->stats->writes);
+		this_cpu_add(leg->stats->write_jiffies, io->took_jiffies[nr]);
+		write_sample_add(io, &leg->write_latency, io->took_jiffies[nr], best);
+	}
 }
 
 /* A slow leg may have recovered. Any other matters if a sequential run is stuck on a worse one. */

@@ -138,6 +138,7 @@ void cmk_legs_note_states(struct target *target)
 		leg->bad_count = 0;
 		leg->has_lost_range = false;
 		cmk_latency_reset(&leg->latency);
+		cmk_latency_reset(&leg->write_latency);
 		WRITE_ONCE(leg->state, LEG_OK);
 		DMWARN("%s: %s leg %lu (%s)", dm_table_device_name(target->ti->table),
 		       dropped & BIT(nr) ? "continuing without" : "writing again to", nr,

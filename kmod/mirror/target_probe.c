@@ -85,3 +85,48 @@ bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector)
 	spin_unlock_irq(&log->lock);
 	return false;
 }
+
+void cmk_probe_later(struct target *target, unsigned long legs, struct sector_range range)
+{
+	unsigned long nr;
+
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
+		struct target_leg *leg = &target->leg[nr];
+
+		if (leg->suspect_count == TARGET_BAD_RANGES)
+			continue;
+		leg->suspect[leg->suspect_count] = range;
+		WRITE_ONCE(leg->suspect_count, leg->suspect_count + 1);
+		queue_work(target->wq, &target->suspect_work);
+	}
+}
+
+static void suspects_probe(struct target *target, u32 leg_nr)
+{
+	struct target_leg *leg = &target->leg[leg_nr];
+	struct cmk_log *log = target->log;
+
+	spin_lock_irq(&log->lock);
+	while (leg->suspect_count) {
+		struct sector_range range = leg->suspect[0];
+		bool is_bad_range;
+
+		spin_unlock_irq(&log->lock);
+		is_bad_range = cmk_probe_read_error(target, leg_nr, range.start);
+		spin_lock_irq(&log->lock);
+		if (is_bad_range && cmk_readable(log) & BIT(leg_nr))
+			cmk_legs_add_bad_range(target, BIT(leg_nr), range);
+		WRITE_ONCE(leg->suspect_count, leg->suspect_count - 1);
+		memmove(leg->suspect, leg->suspect + 1, leg->suspect_count * sizeof(range));
+	}
+	spin_unlock_irq(&log->lock);
+}
+
+void cmk_probe_work(struct work_struct *work)
+{
+	struct target *target = container_of(work, struct target, suspect_work);
+	u32 nr;
+
+	for (nr = 0; nr < target->leg_count; nr++)
+		suspects_probe(target, nr);
+}

@@ -32,6 +32,8 @@ static bool had_recent_error(const struct target_leg *leg)
 {
 	unsigned long at = READ_ONCE(leg->read_error_at);
 
+	if (READ_ONCE(leg->suspect_count))
+		return true;
 	return READ_ONCE(leg->state) != LEG_OK &&
 	       time_in_range(jiffies, at, at + AVOID_AFTER_ERROR);
 }
@@ -127,10 +129,12 @@ static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
 	unsigned long flags;
 
 	spin_lock_irqsave(&target->log->lock, flags);
-	if (status)
+	if (status) {
 		cmk_legs_fail(target, bad & BIT(leg_nr), LEG_READ_FAILED);
-	else
-		cmk_legs_add_bad_range(target, bad, range);
+	} else {
+		cmk_legs_add_bad_range(target, bad & ~io->unprobed_legs, range);
+		cmk_probe_later(target, bad & io->unprobed_legs, range);
+	}
 	spin_unlock_irqrestore(&target->log->lock, flags);
 }
 
@@ -148,7 +152,7 @@ static bool read_is_repeated(struct target_io *io, blk_status_t status)
 		status = BLK_STS_OK;
 	}
 	if (status && !cmk_status_is_invalid(status))
-		cmk_queue_add(io, &target->probing);
+		cmk_read_missed(io);
 	else
 		cmk_queue_add(io, &target->stalled);
 	return true;
@@ -239,7 +243,9 @@ void cmk_reads_init(struct target *target)
 {
 	u32 i;
 
-	for (i = 0; i < TARGET_LEGS_MAX; i++)
+	for (i = 0; i < TARGET_LEGS_MAX; i++) {
 		cmk_latency_reset(&target->leg[i].latency);
+		cmk_latency_reset(&target->leg[i].write_latency);
+	}
 	INIT_DELAYED_WORK(&target->rereading.work, rereading_work);
 }

@@ -163,6 +163,8 @@ static struct leg_stats stats_sum(const struct target_leg *leg)
 		sum.reads += READ_ONCE(stats->reads);
 		sum.timed_reads += READ_ONCE(stats->timed_reads);
 		sum.timed_ns += READ_ONCE(stats->timed_ns);
+		sum.writes += READ_ONCE(stats->writes);
+		sum.write_jiffies += READ_ONCE(stats->write_jiffies);
 	}
 	return sum;
 }
@@ -188,6 +190,10 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 	if (cmk_latency_is_recent(&leg->latency))
 		seq_printf(out, " recent_us=%u slow=%d", READ_ONCE(leg->latency.recent_us),
 			   leg_is_slow(leg));
+	seq_printf(out, " writes=%llu write_ms=%llu", stats.writes,
+		   jiffies64_to_msecs(stats.write_jiffies));
+	if (READ_ONCE(leg->write_latency.is_slow) && cmk_latency_is_recent(&leg->write_latency))
+		seq_printf(out, " slow_write_us=%u", READ_ONCE(leg->write_latency.recent_us));
 	seq_printf(out, " read_errors=%llu write_errors=%llu rewrites=%llu", leg->read_errors,
 		   leg->write_errors, leg->rewrites);
 	if (cmk_resync_unreadable_legs(target) & BIT(leg_nr))

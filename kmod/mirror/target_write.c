@@ -87,9 +87,11 @@ static void write_end(struct bio *clone)
 {
 	struct target_io *io = clone->bi_private;
 
-	cmk_leg_complete(clone);
+	io->took_jiffies[cmk_leg_complete(clone)] = jiffies - io->sent_jiffies;
 	if (!atomic_dec_and_test(&io->pending))
 		return;
+	if (likely(!io->failed_legs && bio_op(io->bio) == REQ_OP_WRITE))
+		cmk_latency_write_end(io);
 	if (unlikely(io->failed_legs) &&
 	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || bio_op(io->bio) == REQ_OP_DISCARD ||
 	     legs_rejecting_buffer(io) || cmk_legs_would_block(io)))
@@ -105,6 +107,7 @@ static void legs_write(struct target_io *io, u32 legs)
 	io->reached_legs &= ~legs;
 	legs &= cmk_writable(io->target->log);
 	io->reached_legs |= legs;
+	io->sent_jiffies = jiffies;
 	atomic_set(&io->pending, (int)hweight32(legs));
 	if (unlikely(!legs))
 		write_finish(io);
@@ -115,9 +118,9 @@ static void legs_write(struct target_io *io, u32 legs)
 /* SCSI disks may advertise write-zeroes and then reject it. Such a leg gets ordinary writes. */
 static void zeroes_write(struct target_io *io)
 {
-	unsigned long nr;
+	unsigned long legs = io->failed_legs & cmk_writable(io->target->log), nr;
 
-	for_each_set_bit(nr, &io->failed_legs, TARGET_LEGS_MAX) {
+	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
 		const struct target_leg *leg = &io->target->leg[nr];
 		int r = blkdev_issue_zeroout(leg->dev->bdev, leg->offset + target_io_sector(io),
 					     bio_sectors(io->bio), GFP_NOIO, BLKDEV_ZERO_NOUNMAP);
@@ -267,9 +270,11 @@ void cmk_map_write(struct target_io *io)
 		write_slow(io);
 }
 
-static void queue_judge(struct target *target, struct target_queue *queue)
+static void run_work(struct work_struct *work)
 {
-	struct bio_list bios = cmk_queue_take(target, queue);
+	struct target_io *last = container_of(work, struct target_io, run_work);
+	struct target *target = last->target;
+	struct bio_list bios = last->run;
 	struct blk_plug plug;
 	struct bio *bio;
 
@@ -279,6 +284,28 @@ static void queue_judge(struct target *target, struct target_queue *queue)
 		cond_resched();
 	}
 	blk_finish_plug(&plug);
+}
+
+/*
+ * A leg's full queue blocks its submitter. Each writer's run of writes therefore gets a work of its
+ * own, and they share the device as their writers would. The last write outlives the others' turns.
+ */
+static void queue_judge(struct target *target, struct target_queue *queue)
+{
+	struct bio_list bios = cmk_queue_take(target, queue), run = BIO_EMPTY_LIST;
+	struct bio *bio;
+
+	while ((bio = bio_list_pop(&bios))) {
+		struct target_io *io = target_io_of(target, bio);
+
+		bio_list_add(&run, bio);
+		if (bios.head && target_io_of(target, bios.head)->writer == io->writer)
+			continue;
+		io->run = run;
+		bio_list_init(&run);
+		INIT_WORK(&io->run_work, run_work);
+		queue_work(target->wq, &io->run_work);
+	}
 }
 
 static void marking_work(struct work_struct *work)

@@ -271,6 +271,7 @@ struct cmirror_stats {
 	__u64 told;		/* commands of the daemon */
 	__u64 wakes;		/* small reads that wake dm-mirror's thread */
 	__u64 writes;		/* told to go on; those held are asked about again */
+	__u64 write_ms;		/* 1 + the time that the device's writes took; 0 = unknown */
 };
 
 #endif

@@ -31,7 +31,7 @@ static void word_parse(const char *key, const char *value, struct target_status 
 		{ "reads", &leg->reads }, { "timed_reads", &leg->timed_reads },
 		{ "timed_ns", &leg->timed_ns }, { "read_errors", &leg->read_errors },
 		{ "write_errors", &leg->write_errors }, { "rewrites", &leg->rewrites },
-		{ "recent_us", &leg->recent_us },
+		{ "recent_us", &leg->recent_us }, { "slow_write_us", &leg->slow_write_us },
 	};
 	char *end;
 	uint64_t number = strtoull(value, &end, 10);

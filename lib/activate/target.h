@@ -25,6 +25,7 @@ struct target_leg {
 	uint64_t read_errors, write_errors, rewrites;
 	uint64_t recent_us;	/* read latency; 0 = no read was timed lately */
 	bool is_alive;		/* its health is 'A' */
+	uint64_t slow_write_us;	/* 0 = its writes are not slow */
 	bool is_slow;		/* reads avoid it */
 	uint32_t bad_count;
 	struct target_range bad[TARGET_BAD_RANGES];	/* unreadable, and not yet dealt with */

@@ -231,7 +231,7 @@ static bool is_worth_waiting(const struct cml *log)
  */
 static bool may_land(const struct cml *log)
 {
-	return cml_io_has(log, CML_IO_SLOT);
+	return cml_io_has(log, CML_IO_SLOT) || cml_io_late_copies(log);
 }
 
 /* Without a seal, the next start would keep only the first leg current. */

@@ -46,7 +46,7 @@
 
 #define CML_NO_SLOT       0xffffffffu
 #define CML_IO_MAX        32u /* page requests under way per log */
-#define CML_IO_OWN        4u  /* of these with a buffer of its own; the rest borrow one */
+#define CML_IO_OWN        5u  /* of these with a buffer of its own; the rest borrow one */
 #define CML_CLAIMS_MAX    (2u * CMN_NODES_MAX)
 #define CML_TOKENS_MAX    64u /* per luid; more = "every region" */
 #define CML_CLAIM_BYTES   (WIRE_CLAIM_REGIONS_MAX / 8u)
@@ -160,6 +160,7 @@ struct cml_io {
 	bool is_used;
 	enum cml_io_kind kind;
 	bool is_write;
+	bool is_late; /* it is done, but a copy that it no longer needs still has its page */
 	uint32_t arg;
 	uint32_t gen; /* MERGE_READ, MERGE_CLEAR: of which merge */
 	uint32_t tries;
@@ -600,6 +601,7 @@ struct cmn {
 	struct cmn_proof proof[CMN_NODES_MAX];
 	struct cml *log[CML_LOGS_MAX];
 	uint32_t log_count, dir_count;
+	uint64_t rebuilds_until_ms; /* this node copies a degraded mirror */
 	uint32_t log_end, dir_end; /* no place from here on is in use */
 	struct cmn_index dir_index, log_index;
 	struct cmn_usage usage; /* unless cfg.usage is set */
@@ -702,7 +704,9 @@ void cml_io_write(struct cml *log, struct cml_io *io, uint64_t off);
 void cml_io_done(struct cml *log, uint64_t id, int result);
 void cml_io_timer(struct cml *log);
 void cml_io_pump(struct cml *log); /* completes writes whose failed copies no longer count */
-bool cml_io_has(const struct cml *log, enum cml_io_kind kind);
+bool cml_io_has(const struct cml *log, enum cml_io_kind kind); /* that is not late */
+/* The log copies on which a late write may still land. */
+uint32_t cml_io_late_copies(const struct cml *log);
 uint32_t cml_io_busy(const struct cml *log);
 uint32_t cml_io_room(const struct cml *log); /* so many cml_io_get() would succeed now */
 

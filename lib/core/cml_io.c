@@ -17,6 +17,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* For the leg record, for which all other writes may wait, and for one that hangs on a copy. */
+#define RECORD_BUFFERS 2u
+
 static uint8_t *pages_alloc(uint32_t count)
 {
 	size_t bytes = (size_t)count * DISK_PAGE_BYTES;
@@ -73,20 +76,21 @@ uint32_t cml_io_room(const struct cml *log)
 
 	if (room > CML_IO_MAX - log->io_busy)
 		room = CML_IO_MAX - log->io_busy;
-	return room - (cml_has_legs(log) && !log->io[0].is_used);
+	for (uint32_t i = 0; cml_has_legs(log) && i < RECORD_BUFFERS; i++)
+		room -= !log->io[i].is_used;
+	return room;
 }
 
 struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
 {
 	struct cmn_pool *pool = &log->cmn->pool;
 	struct cml_io *io;
-	uint32_t i;
+	uint32_t i = cml_has_legs(log) && kind != CML_IO_RECORD ? RECORD_BUFFERS : 0;
 
-	if (kind != CML_IO_RECORD && !cml_io_room(log))
+	while (i < CML_IO_MAX && log->io[i].is_used)
+		i++;
+	if (i >= CML_IO_OWN && !cml_io_room(log))
 		return NULL;
-	/* The first place is kept for the leg record, for which all other writes may wait. */
-	for (i = cml_has_legs(log) && kind != CML_IO_RECORD; log->io[i].is_used; i++)
-		;
 	io = &log->io[i];
 	if (i >= CML_IO_OWN) {
 		CM_ASSERT(pool->free_count);
@@ -107,6 +111,9 @@ static void io_put(struct cml *log, struct cml_io *io)
 	struct cmn_pool *pool = &log->cmn->pool;
 
 	CM_ASSERT(io->is_used);
+	io->is_late = io->pending;
+	if (io->is_late)
+		return;
 	io->is_used = false;
 	log->io_busy--;
 	if (io < &log->io[CML_IO_OWN])
@@ -123,9 +130,18 @@ uint32_t cml_io_busy(const struct cml *log)
 bool cml_io_has(const struct cml *log, enum cml_io_kind kind)
 {
 	for (uint32_t i = 0; i < CML_IO_MAX; i++)
-		if (log->io[i].is_used && log->io[i].kind == kind)
+		if (log->io[i].is_used && !log->io[i].is_late && log->io[i].kind == kind)
 			return true;
 	return false;
+}
+
+uint32_t cml_io_late_copies(const struct cml *log)
+{
+	uint32_t copies = 0;
+
+	for (uint32_t i = 0; log->io_busy && i < CML_IO_MAX; i++)
+		copies |= log->io[i].is_late ? log->io[i].pending : 0;
+	return copies;
 }
 
 static struct disk_page_id page_id(const struct cml *log, uint32_t area, uint32_t page_nr)
@@ -344,6 +360,10 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 	copy = leg_bit((uint32_t)(id / CML_IO_MAX));
 	CM_ASSERT(io->is_used && (io->pending & copy));
 	io->pending &= ~copy;
+	if (io->is_late) {
+		io_put(log, io);
+		return;
+	}
 	if (io->kind == CML_IO_TEST) {
 		io_put(log, io);
 		legs_test_done(log, io->arg, result);
@@ -368,10 +388,12 @@ void cml_io_pump(struct cml *log)
 	if (!cml_has_legs(log) || !log->io_busy)
 		return;
 	for (struct cml_io *io = log->io; io < log->io + CML_IO_MAX; io++) {
-		if (!io->is_used || !io->is_write || !io->retry_ms)
+		if (!io->is_used || !io->is_write || io->is_late)
 			continue;
-		io->failed &= legs_io_copies(log, io);
-		if (!io->failed)
+		if (io->retry_ms)
+			io->failed &= legs_io_copies(log, io);
+		/* A dropped copy may hang, and the commit that drops it may wait for this write. */
+		if (!((io->failed | io->pending) & legs_io_copies(log, io)))
 			finish(log, io, 0);
 	}
 }

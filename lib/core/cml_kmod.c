@@ -486,7 +486,8 @@ void cml_km_look(struct cml *log, const struct kmod_look *look)
 	if (log->km.luid != look->luid)
 		return;
 	/* before an ACK says it */
-	cml_pace_look(&log->pace, log->cmn->now_ms, look->stats.writes + look->stats.held);
+	cml_pace_look(&log->pace, (struct write_counts){ log->cmn->now_ms, look->stats.writes,
+							 look->stats.write_ms }, look->stats.held);
 	log->km.copies_lost = copies_lost(log, look);
 	log->km.wanted = look->ask & CMIRROR_ASK_REGION ? look->wanted_region + 1 : 0;
 	for (i = 0; i < look->frozen_count; i++)

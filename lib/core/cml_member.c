@@ -337,6 +337,7 @@ void cml_join_deliver(struct cml *log, const struct wire_msg *msg, bool is_first
 		return;
 	}
 	log->may_have_rival = !is_first;
+	log->legs.drain_epoch++;
 	log->slot = CML_NO_SLOT;
 	cml_slot_unread(log);
 	cml_state_set(log, CML_ST_JOINING, "waits for the state of the other members");
@@ -353,6 +354,7 @@ static void mem_del(struct cml *log, uint32_t nodeid)
 
 	if (mem)
 		memset(mem, 0, sizeof(*mem));
+	log->legs.drain_epoch++;
 	legs_equal_forget(log);
 	cml_claims_unfreeze(log);
 	if (log->coordinator == nodeid && log->has_tables)

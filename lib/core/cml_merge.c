@@ -433,7 +433,7 @@ bool cml_merge_may_clear(const struct cml *log, uint32_t slot)
 	uint32_t i;
 
 	for (i = 0; i < CML_IO_MAX; i++)
-		if (log->io[i].is_used && log->io[i].arg >> 16 == slot &&
+		if (log->io[i].is_used && !log->io[i].is_late && log->io[i].arg >> 16 == slot &&
 		    (log->io[i].kind == CML_IO_MERGE_CLEAR || log->io[i].kind == CML_IO_COPY))
 			return true;
 	return false;

@@ -85,13 +85,16 @@ void cml_pace_busy(struct cml_pace *pace, uint64_t now_ms)
 	pace->busy_until_ms = later(pace->busy_until_ms, now_ms + BUSY_MS);
 }
 
-void cml_pace_look(struct cml_pace *pace, uint64_t now_ms, uint64_t writes)
+void cml_pace_look(struct cml_pace *pace, struct write_counts counts, uint64_t held)
 {
+	uint64_t now_ms = counts.at_ms, writes = counts.writes + held;
 	uint64_t elapsed_ms = now_ms - pace->look_ms;
+	bool needs_rest = writer_load_needs_rest(&pace->load, counts);
 
 	if (writes >= pace->writes && elapsed_ms < LOOK_MS)
 		return;
-	if (writes > pace->writes && (writes - pace->writes) * 1000 / elapsed_ms >= BUSY_WRITES) {
+	if (needs_rest && writes > pace->writes &&
+	    (writes - pace->writes) * 1000 / elapsed_ms >= BUSY_WRITES) {
 		pace->written_until_ms = now_ms + BUSY_MS;
 		cml_pace_busy(pace, now_ms);
 	}
@@ -130,4 +133,10 @@ void cml_pace_released(struct cml_pace *pace, uint64_t now_ms, uint64_t proposed
 	if (pace->is_said)
 		pace->busy_until_ms = later(pace->busy_until_ms, pace->rest_until_ms + BUSY_MS);
 	pace->is_said = false;
+}
+
+void cml_pace_limit_rest(struct cml_pace *pace, uint64_t until_ms)
+{
+	if (pace->rest_until_ms > until_ms)
+		pace->rest_until_ms = until_ms;
 }

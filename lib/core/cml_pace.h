@@ -16,6 +16,8 @@
  * And all claimants together leave five sixths of the time to the writers: after a claim that
  * was open for t a node rests (6 * members - 1) * t.
  *
+ * Writers count only while the resync would slow them down (writer_load.h).
+ *
  * Pure: a struct that is zero at first, and the time, which does not go back. Nothing here is
  * replicated, and nothing of it decides more than when.
  */
@@ -25,6 +27,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/core/writer_load.h"
+
 struct cml_pace {
 	uint64_t regions; /* of the next short claim; 0 or too many = as many as there may be */
 	uint32_t doublings; /* of the next long one */
@@ -33,6 +37,7 @@ struct cml_pace {
 	uint64_t written_until_ms; /* this node does */
 	uint64_t rest_until_ms;    /* while it is busy: no claim before */
 	uint64_t writes, look_ms;  /* of our kernel, when it was counted last */
+	struct writer_load load;
 	uint32_t fails; /* own claims in a row of which nothing came in sync */
 };
 
@@ -57,8 +62,8 @@ void cml_pace_granted(struct cml_pace *pace);
 void cml_pace_disturbed(struct cml_pace *pace);
 /* Somebody says that he writes. */
 void cml_pace_busy(struct cml_pace *pace, uint64_t now_ms);
-/* Our kernel has written @writes times since its table was loaded. */
-void cml_pace_look(struct cml_pace *pace, uint64_t now_ms, uint64_t writes);
+/* Since its table was loaded, our kernel has made these writes, and has held some @held times. */
+void cml_pace_look(struct cml_pace *pace, struct write_counts counts, uint64_t held);
 /* Does this node write, as far as is known? */
 bool cml_pace_is_written(const struct cml_pace *pace, uint64_t now_ms);
 /* All of a claim of ours, of @regions, is copied: proposed and granted when? */
@@ -67,5 +72,7 @@ void cml_pace_copied(struct cml_pace *pace, uint64_t now_ms, uint64_t regions,
 /* It is over. @is_vain: nothing came in sync by it. @members: how many may claim, 1 or more. */
 void cml_pace_released(struct cml_pace *pace, uint64_t now_ms, uint64_t proposed_ms,
 		       uint64_t members, bool is_vain);
+/* The rest ends by @until_ms. */
+void cml_pace_limit_rest(struct cml_pace *pace, uint64_t until_ms);
 
 #endif

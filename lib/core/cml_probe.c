@@ -49,7 +49,8 @@ static bool is_under_way(const struct cml *log, enum cml_io_kind kind, uint32_t 
 	uint32_t i;
 
 	for (i = 0; i < CML_IO_MAX; i++)
-		if (log->io[i].is_used && log->io[i].kind == kind && log->io[i].arg == arg)
+		if (log->io[i].is_used && !log->io[i].is_late && log->io[i].kind == kind &&
+		    log->io[i].arg == arg)
 			return true;
 	return false;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define WANTED_REGIONS 4u	/* a backup reads on */
+#define REBUILD_MS 5000u	/* from one claim to the next */
 
 static struct cml_persist_inst *kept_of(struct cml *log, const struct cml_inst *inst)
 {
@@ -566,6 +567,24 @@ static uint64_t waited_ms(const struct cml_work *work, const struct cml_claim *c
 	return work && work->granted_ms > claim->since_ms ? work->granted_ms - claim->since_ms : 0;
 }
 
+/* Other copies rest for a mirror that has lost its redundancy, as they do for writers. */
+static void rest_plan(struct cml *log, const struct cml_claim *claim, uint64_t cleared)
+{
+	uint64_t kib = cleared * log->cfg.ctr.region_size_sect / 2 * whole_count(log);
+	struct cmn *cmn = log->cmn;
+
+	if (legs_stale(log) && !legs_copy_to_current(log)) {
+		if (cleared && !cml_throttle(log, WIRE_THROTTLE_RATE))
+			cmn->rebuilds_until_ms = cmn->now_ms + REBUILD_MS;
+	} else if (log->km.luid && cmn->now_ms < cmn->rebuilds_until_ms) {
+		cml_pace_busy(&log->pace, cmn->now_ms);
+	}
+	cml_pace_released(&log->pace, cmn->now_ms, claim->since_ms, whole_count(log), !cleared);
+	if (cleared && cmn->cfg.resync_min_kib_s)
+		cml_pace_limit_rest(&log->pace,
+				    claim->since_ms + kib * 1000 / cmn->cfg.resync_min_kib_s);
+}
+
 /*
  * Where a long claim has yielded a short one comes next: the stock client's writes are slow until
  * all before them is in sync. A claim in vain makes others wait for nothing, up to a minute if a
@@ -579,8 +598,7 @@ void cml_work_released(struct cml *log, const struct cml_claim *claim, uint64_t 
 	log->stats.claims++;
 	log->stats.claims_failed += !cleared;
 	log->stats.regions_resynced += cleared;
-	cml_pace_released(&log->pace, log->cmn->now_ms, claim->since_ms, whole_count(log),
-			  !cleared);
+	rest_plan(log, claim, cleared);
 	if (work && work->has_yielded) {
 		if (log->claim_from > claim->lo)
 			log->claim_from = claim->lo;

@@ -93,6 +93,7 @@ struct cmn_config {
 	uint32_t clear_batch_ms;   /* between two batches of clears; 1000 */
 	uint32_t claim_retry_ms;   /* 1000 */
 	uint32_t claim_sect;       /* of a short claim, the same on all nodes; 16 MiB */
+	uint32_t resync_min_kib_s; /* of each mirror, below which it does not rest; 0 */
 	uint32_t resend_ms;        /* chunk of a transfer; 2000 */
 	uint32_t resume_ms;        /* a held RESUME is answered REFUSED after; 30000 */
 	uint32_t leg_flush_ms;     /* POSTSUSPEND waits at most this for the legs; 5000 */
@@ -250,7 +251,8 @@ enum cmn_ev_type {
 	CMN_EV_LEGS_FAILED,
 	CMN_EV_LEG_DOMAINS,	/* @domains replaces those of cml_config */
 	/* Of the failed legs, exactly @legs work here, and those in the mask @id need a comparison
-	 * before they return. Repeat at will. */
+	 * before they return. With a @drained_epoch, it holds only while cml_legs_status() shows
+	 * that epoch. Repeat at will. */
 	CMN_EV_LEGS_REACHABLE,
 	/* @comparison; the regions that differ are given as for CMN_EV_SUSPECT, if there are any.
 	 * cml_legs_status() shows whether it was accepted. */
@@ -292,6 +294,7 @@ struct cmn_event {
 	int result;
 	enum wire_throttle_kind throttle;
 	uint32_t legs; /* a mask */
+	uint64_t drained_epoch;
 	const struct legs_comparison *comparison;
 	const struct cml_pin *pin;
 	const struct witness_summary *summary;

@@ -12,7 +12,7 @@ static uint64_t of_bits(uint64_t hash, const struct bits *bits, uint64_t count)
 static uint64_t of_io(const struct cml_io *io)
 {
 	uint64_t hash, v[] = { io->kind, io->is_write, io->arg, io->gen, io->tries, io->retry_ms,
-			 io->off, io->pending, io->failed };
+			 io->off, io->pending, io->failed, io->is_late };
 
 	hash = cm_digest64(1, v, sizeof(v));
 	return io->is_write ? cm_digest64(hash, io->page, io->len_bytes) : hash;

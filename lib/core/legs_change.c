@@ -215,6 +215,7 @@ static void commit_deliver(struct cml *log, const struct wire_msg *msg)
 		run->commit.commit_view = 0;
 	if (msg->u.leg_commit.gen != run->states.gen)
 		return;
+	log->legs.drain_epoch += legs_is_removing(log);
 	run->states.committed = run->states.live;
 	legs_recorded(&run->states);
 	run->is_committed = true;
@@ -261,6 +262,7 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 		break;
 	case CMN_EV_LEGS_REACHABLE:
 		log->legs.run.compare.legs = (uint32_t)ev->id & log->legs.set.images;
+		log->legs.run.member.drained_epoch = ev->drained_epoch;
 		legs_reachable_set(log, ev->legs);
 		break;
 	case CMN_EV_LEG_COMPARED:

@@ -55,6 +55,8 @@ bool legs_record_write(struct cml *log, bool is_final)
 	if (commit->is_final)
 		record.states.committed = record.states.live;
 	io = cml_io_get(log, CML_IO_RECORD, commit->places_done);
+	if (!io)
+		return false;
 	leg_record_encode(&record, log->cfg.uuid, io->page);
 	cml_io_write(log, io, leg_record_off(&log->geom, commit->places_done));
 	return false;

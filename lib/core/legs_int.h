@@ -45,6 +45,7 @@ struct legs_member {
 	uint64_t yielded_ms;	/* when we last said that we withhold their report; 0 = never */
 	uint32_t rival;		/* the member to which we yielded then */
 	uint32_t reachable;
+	uint64_t drained_epoch;	/* in which clvmd found no hold on those; 0 = there are no holds */
 	bool has_witnessed;	/* in this membership of the log */
 	bool is_witness_old;	/* it lacks the commit of a TICK */
 	struct kmod_legs pushed;
@@ -176,6 +177,7 @@ struct cml_legs {
 	struct legs_backoff backoff[LEGS_MAX];
 	struct leg_record witness;
 	struct legs_delegation delegation;
+	uint64_t drain_epoch;	/* ends when a check for abandoned writes may be outdated */
 	uint64_t shared_change;	/* that the proxies must acknowledge for it, or 0 */
 	bool is_witnessing, is_fetching;
 	bool has_run, has_seen_table;
@@ -220,6 +222,8 @@ uint32_t legs_needing_no_copy(const struct cml *log);
 
 /* ---- legs_member.c ---- */
 void legs_member_pump(struct cml *log);
+/* The failed legs that work on this node, and on which no earlier write can land any more. */
+uint32_t legs_returnable(const struct cml *log);
 void legs_report_delivered(struct cml *log, uint32_t legs);
 /* Returns whether the present states are witnessed. */
 bool legs_witness(struct cml *log);

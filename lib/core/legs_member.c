@@ -122,6 +122,20 @@ static bool may_copy_unknown(const struct cml *log)
 	return false;
 }
 
+/*
+ * A member answers for its own late writes. One that has abandoned some and left has a hold, which
+ * clvmd must have looked for since then (doc/internals/deadline.md).
+ */
+uint32_t legs_returnable(const struct cml *log)
+{
+	const struct legs_member *member = &log->legs.run.member;
+
+	if (!member->reachable ||
+	    (member->drained_epoch && member->drained_epoch != log->legs.drain_epoch))
+		return 0;
+	return member->reachable & ~legs_written(legs_states(log)) & ~cml_io_late_copies(log);
+}
+
 static void acknowledge(struct cml *log)
 {
 	struct wire_msg msg = { .type = WIRE_LEG_ACK };
@@ -129,7 +143,7 @@ static void acknowledge(struct cml *log)
 	struct wire_leg_ack *ack = &msg.u.leg_ack, *old = &run->member.acked;
 
 	ack->gen = run->states.gen;
-	ack->reachable = (uint16_t)(run->member.reachable & ~run->states.live);
+	ack->reachable = (uint16_t)legs_returnable(log);
 	ack->is_joined = run->missed.joined_gen == ack->gen;
 	/* While all is well, nobody waits for it. */
 	if (run->is_committed && !run->states.joining &&

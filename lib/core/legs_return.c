@@ -119,7 +119,7 @@ void legs_check_done(struct cml *log, const struct cml_io *io, int result)
 		return_cancel(log, nr);
 	else if (result)
 		legs_backoff(log, nr);
-	else
+	else if (legs_returnable(log) & leg_bit(nr))
 		propose(log, return_op(log, nr, &own), leg_bit(nr));
 }
 
@@ -133,7 +133,7 @@ static bool return_pump(struct cml *log)
 		if (log->cmn->now_ms < log->legs.backoff[nr].due_ms || legs_unreached_by(log, nr))
 			continue;
 		/* Our own acknowledgement may be older than what clvmd has said. */
-		if (!(log->legs.run.member.reachable & ~legs_uncompared(log) & leg_bit(nr)))
+		if (!(legs_returnable(log) & ~legs_uncompared(log) & leg_bit(nr)))
 			continue;
 		if (!(set->images & set->logs & leg_bit(nr)))
 			propose(log, WIRE_LEG_RETURN, leg_bit(nr));

@@ -50,6 +50,7 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 		if (!status->waits_for)
 			status->waits_for = log->coordinator;
 	}
+	status->drain_epoch = legs->drain_epoch;
 	status->needs_table = legs_needs_table(log);
 	cut_off_find(log, status);
 	status->uncompared = legs_uncompared(log);

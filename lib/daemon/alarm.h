@@ -23,6 +23,8 @@
 #define ALARM_INACTIVE_STALE	"inactive-stale"
 #define ALARM_METADATA_FORKED	"metadata-forked"
 #define ALARM_DUPLICATE_PV	"duplicate-pv"
+#define ALARM_LATE_WRITES	"late-writes"
+#define ALARM_NO_DEADLINE	"no-deadline"
 
 #define ALARM_TEXT_BYTES	512U
 

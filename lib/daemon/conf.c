@@ -177,6 +177,12 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 			conf->snapshot_store_wait_s = (uint32_t)number;
 		return r;
 	}
+	if (!strcmp(key, "resync_min_rate")) {
+		r = number_apply(node, UINT32_MAX, &number, err);
+		if (!r)
+			conf->resync_min_kib_s = (uint32_t)number;
+		return r;
+	}
 	if (!strcmp(key, "log_format"))
 		return format_apply(node, conf, err);
 	if (!strcmp(key, "scrub_percent"))
@@ -188,7 +194,7 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 	cm_err_set(err,
 		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
 		   "log_format, no_path_timeout, preferred_pv_tag, proxy_witness, repair_delay, "
-		   "scrub_percent, self_fence, snapshot_store_wait", key);
+		   "resync_min_rate, scrub_percent, self_fence, snapshot_store_wait", key);
 	return -EINVAL;
 }
 

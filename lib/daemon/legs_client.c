@@ -140,11 +140,12 @@ int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs, struct cm
 }
 
 int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32_t compare,
-		       struct cm_errmsg *err)
+		       uint64_t drained_epoch, struct cm_errmsg *err)
 {
-	char verb[64];
+	char verb[80];
 
-	(void)snprintf(verb, sizeof(verb), "legs-reachable compare=%u", compare);
+	(void)snprintf(verb, sizeof(verb), "legs-reachable compare=%u drained=%llu", compare,
+		       (unsigned long long)drained_epoch);
 	return call_with_legs(path, verb, uuid, legs, 0, err);
 }
 

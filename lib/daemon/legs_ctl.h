@@ -8,7 +8,7 @@
  *	pin-wait uuid= timeout_ms=
  *	unpin uuid= [timeout_ms=]
  *	legs-failed uuid= legs=
- *	legs-reachable uuid= legs= [compare=]
+ *	legs-reachable uuid= legs= [compare=] [drained=EPOCH]
  *	leg-compared uuid= leg= from= to= [region_size_sect= regions=NUMBER,...]
  *	legs-offline uuid= legs= timeout_ms=
  *	legs-online uuid= legs= timeout_ms=
@@ -99,7 +99,7 @@ int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err) CM
 int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32_t compare,
-		       struct cm_errmsg *err) CM_MUST_CHECK;
+		       uint64_t drained_epoch, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #define LEGS_DIFFERENCES_MAX 512u
 

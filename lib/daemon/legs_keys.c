@@ -53,6 +53,7 @@ static const struct field report_fields[] = {
 	LIST("legs_since_s", status.states.since_s[0], UINT64_MAX),
 	LIST("legs_missed", status.missed[0], UINT64_MAX),
 	LIST("legs_unreached_by", status.unreached_by[0], UINT32_MAX),
+	NUMBER("legs_drain_epoch", status.drain_epoch, UINT64_MAX),
 	NUMBER("legs_uncompared", status.uncompared, MASK_MAX),
 	NUMBER("legs_to_compare", status.to_compare, MASK_MAX),
 	LIST("legs_compared", status.compared[0], UINT32_MAX),

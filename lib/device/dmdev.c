@@ -708,30 +708,35 @@ int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
 	return dmdev_query(dm_uuid, text, ignored, err);
 }
 
-int dmdev_swap_same(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
+int dmdev_swap_same(const char *dm_uuid, dmdev_edit_fn *edit, const void *ctx, uint32_t *cookie,
+		    struct cm_errmsg *err)
 {
+	struct dm_pool *mem = dm_pool_create("table", 4096);
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TABLE, dm_uuid);
 	struct dmdev_target *target = NULL;
 	void *next = NULL;
 	struct dm_info got;
 	int r;
 
-	if (dmt && dm_task_run(dmt) && dm_task_get_info(dmt, &got) && got.target_count > 0)
-		target = calloc((size_t)got.target_count, sizeof(*target));
-	for (struct dmdev_target *at = target; at && at < target + got.target_count; at++) {
+	if (mem && dmt && dm_task_run(dmt) && dm_task_get_info(dmt, &got) && got.target_count > 0)
+		target = dm_pool_zalloc(mem, (size_t)got.target_count * sizeof(*target));
+	for (struct dmdev_target *at = target; target && at < target + got.target_count; at++) {
 		char *type, *params;
 
 		next = dm_get_next_target(dmt, next, &at->start_sect, &at->len_sect, &type,
 					  &params);
 		at->type = type;
 		at->params = params;
+		if (edit && !edit(ctx, mem, at))
+			target = NULL;
 	}
 	r = !target ? failed(err, "read the table of", dm_uuid) :
 	    dmdev_swap(&(struct dmdev_create){
 		.dm_name = dm_task_get_name(dmt), .dm_uuid = dm_uuid, .is_hidden = true,
 		.is_read_only = got.read_only, .target_count = (uint32_t)got.target_count,
 		.target = target, .cookie = cookie }, err);
-	free(target);
+	if (mem)
+		dm_pool_destroy(mem);
 	if (dmt)
 		dm_task_destroy(dmt);
 	return r;

@@ -177,8 +177,12 @@ int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t
  * and resumes it, so neither a signal nor the death of the caller leaves it suspended. 0 or -EIO.
  */
 int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same with a copy of its live table, which gives a hidden device new queue limits. */
-int dmdev_swap_same(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Changes @target, with strings from @mem. Returns false for lack of memory. */
+struct dm_pool;
+typedef bool dmdev_edit_fn(const void *ctx, struct dm_pool *mem, struct dmdev_target *target);
+/* dmdev_swap() of a hidden device, with a copy of its live table. @edit may be NULL. */
+int dmdev_swap_same(const char *dm_uuid, dmdev_edit_fn *edit, const void *ctx, uint32_t *cookie,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
 /* Throw the inactive table away. */
 int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 

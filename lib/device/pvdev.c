@@ -14,6 +14,7 @@
 #include "base/buf.h"
 #include "base/le.h"
 #include "lib/device/pv_binding.h"
+#include "lib/lvm/hung_devices.h"
 
 #define SECTOR_BYTES	512u
 #define ID_BYTES	32u
@@ -125,8 +126,11 @@ static int head_read(int fd, uint8_t head[PVDEV_LABEL_BYTES])
 static int direct_open(const char *path)
 {
 	struct stat st;
-	int fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	int fd;
 
+	if (!stat(path, &st) && S_ISBLK(st.st_mode) && hung_device_is_hidden(st.st_rdev))
+		return -ENODEV;
+	fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	if (fd < 0 && errno == EINVAL)	/* a file, and its filesystem cannot */
 		fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)

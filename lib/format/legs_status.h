@@ -52,6 +52,7 @@ struct cml_legs_status {
 	uint32_t failures[LEGS_MAX];	/* since it was last current */
 	uint64_t missed[LEGS_MAX];	/* regions still to be copied to the leg */
 	uint32_t unreached_by[LEGS_MAX];	/* of a failed leg: a member that lacks it, or 0 */
+	uint64_t drain_epoch;		/* to be read before a check of the holds */
 	uint32_t uncompared;		/* failed legs that work here, and await a comparison */
 	uint32_t to_compare;		/* of these, by this node's clvmd, now */
 	uint64_t compared[LEGS_MAX];	/* of those: the next region */

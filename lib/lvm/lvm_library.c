@@ -8,6 +8,8 @@
 #include <lvm2cmd.h>
 #include <stddef.h>
 
+#include "lib/lvm/hung_devices.h"
+
 #define LIBRARY "liblvm2cmd.so.2.03"
 #define REAL(function) ((__typeof__(&(function)))symbol_find(#function))
 
@@ -40,6 +42,7 @@ void *lvm2_init(void)
 
 int lvm2_run(void *handle, const char *cmdline)
 {
+	hung_devices_hide();
 	return REAL(lvm2_run)(handle, cmdline);
 }
 

@@ -16,6 +16,7 @@
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/device/queue_limits.h"
+#include "lib/lvm/hung_devices.h"
 
 #define LABELS_MAX	256U
 #define BLOCK_BYTES	4096U
@@ -80,7 +81,7 @@ static const struct label *label_get(dev_t dev)
 	*label = (struct label){ .dev = dev };
 	(void)snprintf(label->path, sizeof(label->path), "/dev/block/%u:%u", major(dev),
 		       minor(dev));
-	fd = open(label->path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	fd = hung_device_is_hidden(dev) ? -1 : open(label->path, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	if (fd < 0)
 		return label;
 	label->is_readable = pread(fd, block, sizeof(block), 0) == (ssize_t)sizeof(block);

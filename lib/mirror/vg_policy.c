@@ -7,11 +7,17 @@
 
 #include "lib/metadata/mir.h"
 
-uint32_t vg_policy_fence_parse(const char *text)
+uint32_t vg_policy_seconds_parse(const char *text, uint32_t min_s)
 {
 	unsigned long seconds = text[strspn(text, "0123456789")] ? 0 : strtoul(text, NULL, 10);
 
-	return seconds < POLICY_FENCE_MIN_S || seconds > POLICY_FENCE_MAX_S ? 0 : (uint32_t)seconds;
+	return seconds < min_s || seconds > POLICY_SECONDS_MAX ? 0 : (uint32_t)seconds;
+}
+
+static void seconds_add(uint32_t *seconds, const char *tag, const char *prefix, uint32_t min_s)
+{
+	if (!strncmp(tag, prefix, strlen(prefix)))
+		*seconds = MAX(*seconds, vg_policy_seconds_parse(tag + strlen(prefix), min_s));
 }
 
 void vg_policy_add_tag(struct vg_policy *policy, const char *tag)
@@ -19,9 +25,9 @@ void vg_policy_add_tag(struct vg_policy *policy, const char *tag)
 	size_t len = strlen(POLICY_TAG_MIRRORS);
 	uint32_t mirrors;
 
-	if (!strncmp(tag, POLICY_TAG_FENCE, strlen(POLICY_TAG_FENCE)))
-		policy->fence_after_s = MAX(policy->fence_after_s,
-					    vg_policy_fence_parse(tag + strlen(POLICY_TAG_FENCE)));
+	seconds_add(&policy->fence_after_s, tag, POLICY_TAG_FENCE, POLICY_FENCE_MIN_S);
+	seconds_add(&policy->io_deadline_s, tag, POLICY_TAG_DEADLINE, POLICY_DEADLINE_MIN_S);
+	policy->may_have_holds |= !strncmp(tag, POLICY_TAG_DEADLINE, strlen(POLICY_TAG_DEADLINE));
 	policy->is_local |= !strcmp(tag, POLICY_TAG_LOCAL);
 	if (strncmp(tag, POLICY_TAG_MIRRORS, len) != 0 || strlen(tag) != len + 1)
 		return;

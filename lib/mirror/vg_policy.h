@@ -20,17 +20,21 @@
 #define POLICY_TAG_COPY		"cmirror_copy_buffers="	/* then yes or no; also of an LV */
 #define POLICY_TAG_FENCE	"cmirror_fence_after="	/* then seconds */
 #define POLICY_FENCE_MIN_S	20U
-#define POLICY_FENCE_MAX_S	3600U
+#define POLICY_TAG_DEADLINE	"cmirror_io_deadline="	/* then seconds */
+#define POLICY_DEADLINE_MIN_S	5U
+#define POLICY_SECONDS_MAX	3600U
 
 /* Zero for a VG without a policy. */
 struct vg_policy {
 	uint32_t mirrors;	/* a new LV gets one leg more than this */
 	bool is_local;		/* activation concerns only the node of the command */
 	uint32_t fence_after_s;	/* for a node that is cut off from the storage; 0 = never */
+	uint32_t io_deadline_s;	/* then a leg that hangs is dropped; 0 = never */
+	bool may_have_holds;	/* it has a deadline, or has had one */
 };
 
 /* 0 if @text is no valid limit. */
-uint32_t vg_policy_fence_parse(const char *text);
+uint32_t vg_policy_seconds_parse(const char *text, uint32_t min_s);
 
 /* Ignores other tags and invalid values. Of several numbers, the highest applies. */
 void vg_policy_add_tag(struct vg_policy *policy, const char *tag);

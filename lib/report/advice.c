@@ -154,18 +154,22 @@ static void slow_advise(const struct report_mirror *mirror, const struct report_
 {
 	uint64_t best_us = UINT64_MAX;
 	struct advice *advice;
+	bool has_slow_reads;
 
 	for (uint32_t i = 0; i < mirror->leg_count; i++)
 		if (mirror->leg[i].condition == LEG_CURRENT &&
 		    mirror->leg[i].recent_read_us < best_us)
 			best_us = mirror->leg[i].recent_read_us;
-	if (leg->recent_read_us < SLOW_MIN_US || leg->recent_read_us / SLOW_FACTOR < best_us)
+	has_slow_reads = leg->is_slow && leg->recent_read_us >= SLOW_MIN_US &&
+			 leg->recent_read_us / SLOW_FACTOR >= best_us;
+	if (!has_slow_reads && !leg->slow_write_us)
 		return;
 	advice = advice_add(list);
 	*advice = advice_of(FINDING_LEG_SLOW, NULL, report_leg_lv(mirror, leg).text);
 	advice->leg = leg;
-	SET(advice->text, "%s is slow: its reads take %.0f ms", report_leg_label(mirror, leg).text,
-	    (double)leg->recent_read_us / 1000);
+	SET(advice->text, "%s is slow: its %s take %.0f ms", report_leg_label(mirror, leg).text,
+	    has_slow_reads ? "reads" : "writes",
+	    (double)(has_slow_reads ? leg->recent_read_us : leg->slow_write_us) / 1000);
 }
 
 void advice_collect(const struct report *report, const struct report_mirror *mirror,
@@ -186,7 +190,7 @@ void advice_collect(const struct report *report, const struct report_mirror *mir
 	REPORT_EACH_LEG(leg, mirror)
 		if (report_leg_is_out(leg))
 			leg_advise(report, mirror, leg, advice_add(list));
-		else if (leg->is_slow)
+		else if (leg->is_slow || leg->slow_write_us)
 			slow_advise(mirror, leg, list);
 	if (mirror->is_witness_behind) {
 		advice = advice_add(list);

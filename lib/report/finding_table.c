@@ -110,6 +110,8 @@ static const struct {
 	    "fix its local disk before it reboots; see cmirrorctl doctor"),
 	ROW(IO_HUNG, "io-hung", CRITICAL, FAULT, OF_ALARM),
 	ROW(IO_HELD, "io-held", CRITICAL, FAULT, OF_ALARM),
+	ROW(LATE_WRITES, "late-writes", WARNING, FAULT, OF_ALARM),
+	ROW(NO_DEADLINE, "no-deadline", WARNING, FAULT, OF_ALARM),
 	ROW(TABLE_MISMATCH, "table-mismatch", CRITICAL, FAULT, OF_ALARM),
 	ROW(REDUNDANCY_LOST, "redundancy-lost", CRITICAL, FAULT, OF_ALARM),
 	ROW(PLAIN_LVM, "plain-lvm", CRITICAL, FAULT, OF_ALARM),

@@ -144,6 +144,7 @@ struct report_leg {
 	uint64_t reads, read_errors, write_errors, rewrites;
 	uint64_t timed_reads, timed_read_us;	/* a sample of the reads, and their total time */
 	uint64_t recent_read_us;	/* 0 = no read was timed lately */
+	uint64_t slow_write_us;		/* 0 = its writes keep up with those of the others */
 	bool is_slow;			/* compared with another leg, so that reads avoid it */
 };
 

@@ -160,6 +160,7 @@ static void leg_counts_read(struct report_mirror *mirror, struct dm_hash_table *
 		to->write_errors = from->write_errors;
 		to->rewrites = from->rewrites;
 		to->recent_read_us = from->recent_us;
+		to->slow_write_us = from->slow_write_us;
 		to->is_slow = from->is_slow;
 		to->timed_reads = from->timed_reads;
 		to->timed_read_us = from->timed_ns / 1000;

@@ -41,7 +41,8 @@ static void device_add(void *ctx, const struct dm_events_device *device)
 	summary = &targets->at[targets->count++];
 	report_text(summary->dm_name, sizeof(summary->dm_name), device->name);
 	for (uint32_t i = 0; i < status.leg_count; i++)
-		if (status.leg[i].is_alive && !status.leg[i].is_slow)
+		if (status.leg[i].is_alive && !status.leg[i].is_slow &&
+		    !status.leg[i].slow_write_us)
 			summary->sound |= leg_bit(i);
 }
 

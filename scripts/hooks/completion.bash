@@ -49,7 +49,8 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 		[ "$2" != status ] || echo --json
 		;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
-	policy) echo --mirrors --activation --copy-buffers --fence-after --apply --json ;;
+	policy) echo --mirrors --activation --copy-buffers --fence-after --io-deadline \
+		--apply --json ;;
 	accept-pv | force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
@@ -72,7 +73,7 @@ _cmirrorctl() {
 	esac
 	! "$split" || return
 	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than' \
-		--mirrors --activation --copy-buffers --fence-after --from
+		--mirrors --activation --copy-buffers --fence-after --io-deadline --from
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return

@@ -51,7 +51,7 @@ taken_by() {
 		--activation) value=local ;;
 		--copy-buffers) value=yes ;;
 		--mirrors) value=1 ;;
-		--fence-after) value=60 ;;
+		--fence-after | --io-deadline) value=60 ;;
 		--color) value=never ;;
 		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;
 		*) value='' ;;

@@ -165,7 +165,7 @@ static void failure_and_return(void)
 		IS_U64(witness_of(n).states.current, LEG_B, "node %u is a witness", n + 1);
 		IS_INT(legs_ctl_offline(sock[n], mirror.uuid, LEG_B, WAIT_MS, &err), -EBUSY,
 		       "it keeps the last leg online");
-		IS_INT(legs_ctl_reachable(sock[n], mirror.uuid, LEG_A, 0, &err), 0, "it sees A");
+		IS_INT(legs_ctl_reachable(sock[n], mirror.uuid, LEG_A, 0, 0, &err), 0, "it sees A");
 	}
 	OK(becomes_current(LEG_A | LEG_B), "A returns");
 }
@@ -199,7 +199,7 @@ static void stale_leg_is_refused(void)
 	OK(table_remove(2) && table_load(0, FORMAT_2) && pin(0, &plain) == CML_PIN_READY &&
 	   report.status.states.offline == LEG_A, "with both legs it starts, and A is offline");
 	OK(!legs_ctl_online(sock[0], mirror.uuid, LEG_A, WAIT_MS, &err) &&
-	   !legs_ctl_reachable(sock[0], mirror.uuid, LEG_A, 0, &err) &&
+	   !legs_ctl_reachable(sock[0], mirror.uuid, LEG_A, 0, 0, &err) &&
 	   becomes_current(LEG_A | LEG_B),
 	   "until it is brought online");
 	OK(!legs_ctl_unpin(sock[0], mirror.uuid, &err) && table_remove(0), "the pin ends");

@@ -44,7 +44,7 @@ static uint32_t unreadable(const struct sim_node *nd)
 	uint32_t legs = 0;
 
 	for_each_leg(leg, leg_set_all(&nd->s->set))
-		if (array_fails(nd, leg, false))
+		if (array_fails(nd, leg, false) || array_stalls(nd, leg))
 			legs |= leg_bit(leg);
 	return legs;
 }
@@ -224,7 +224,11 @@ void clvmd_watch_legs(struct sim_node *nd)
 		return;
 	clones_check(nd);
 	nd->probe_at_us = s->now_us + sim_between(s, 200, 1000) * US_MS;
-	host_legs_event(nd, CMN_EV_LEGS_REACHABLE, failed & arrays_writable(nd));
+	failed &= arrays_writable(nd) & ~unreadable(nd);
+	if (s->degraded->has_deadline)
+		drained_legs_report(nd, failed);
+	else
+		host_legs_event(nd, CMN_EV_LEGS_REACHABLE, failed);
 	if (s->is_healing && nd->legs.states.offline)
 		host_online(nd, nd->legs.states.offline);
 }

@@ -19,7 +19,17 @@ struct clone {
 	uint32_t bound_boot[SIM_NODES];	/* in which the node last proved the original; or 0 */
 };
 
+/* Of one node, for one array. */
+struct guard {
+	uint64_t prompt_us, stalled_us;	/* when it last was */
+	uint32_t late_writes;
+	uint64_t gen;			/* in which those were abandoned */
+	bool is_held;
+};
+
 struct array {
+	uint32_t stalled;		/* nodes */
+	struct guard guard[SIM_NODES];
 	struct clone clone;
 	uint32_t no_reads, no_writes;	/* nodes that get errors */
 	uint32_t reserved_out;		/* of no_writes: with a reservation conflict */
@@ -54,6 +64,7 @@ struct degraded {
 	bool forbids_errors;		/* with dm-mirror too */
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
 	uint32_t restored_current;	/* legs restored while current */
+	bool has_deadline;
 	bool is_forced;			/* a stale leg was declared current */
 	bool has_equal_ended;		/* a member has been without the state "equal legs" */
 	bool has_reported[SIM_NODES];	/* a failed leg, during a move */
@@ -99,6 +110,17 @@ void array_break(struct sim *s, uint32_t leg);		/* in any way, until arrays_retu
 uint32_t site_nodes(const struct sim *s, uint32_t leg);
 void site_lose(struct sim *s, uint32_t leg, uint32_t nodes);
 void storage_split(struct sim *s);
+
+/* ---- stalls.c ---- */
+void stalls_begin(struct sim *s, bool has_deadline);
+void array_stall(struct sim *s, uint32_t leg, uint32_t nodes);	/* and for no others */
+bool array_stalls(const struct sim_node *nd, uint32_t leg);
+bool stalls_keep_requests(struct sim *s);
+void guards_node_fenced(struct sim_node *nd);
+void drained_legs_report(struct sim_node *nd, uint32_t legs);
+/* sim_disk.c, sim_legs.c: a request that the array has kept goes on, or fails. */
+void sim_disk_continue(struct sim *s, struct sim_dio *d, bool is_abandoned);
+void sim_leg_continue(struct sim *s, struct sim_legw *w, bool is_abandoned);
 
 /* ---- clones.c ---- */
 void array_clone(struct sim *s, uint32_t leg, uint32_t nodes);

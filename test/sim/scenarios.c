@@ -7,6 +7,8 @@
  */
 #include "test/sim/degraded.h"
 
+#include "lib/core/cml_int.h"
+
 #define POLL_US		(100 * US_MS)
 #define PROGRESS_MAX_US	(40 * US_S)	/* with fencing, and requests that the kernel repeats */
 #define HEAL_MAX_US	(300 * US_S)
@@ -656,6 +658,107 @@ static bool steps(struct sim *s, uint32_t leg)
 	return linger(s);
 }
 
+static bool stall_everywhere(struct sim *s)
+{
+	s->degraded->needless_copies = 0;	/* two of three legs may be slow to recover */
+	for_each_leg(leg, leg_set_all(&s->set))
+		array_stall(s, leg, ALL_NODES);
+	if (!pause_s(s, 6))
+		return false;
+	if (s->result->mark[MARK_leg_errors])
+		sim_fail(s, "I25", "a stall of all arrays is reported");
+	return true;
+}
+
+/* The nodes of a stalled array leave, crash or restart, and the array works again for some. */
+static bool stall_aftermath(struct sim *s, uint32_t leg, uint32_t nodes)
+{
+	struct sim_node *nd = &s->node[leg_draw(s, nodes & ((1u << s->node_count) - 1))];
+
+	s->degraded->needless_copies = 0;
+	if (sim_chance(s, 2))
+		array_stall(s, leg, sim_chance(s, 2) ? 1u << nd->nr : 0);
+	if (sim_chance(s, 2))
+		nd->wants_active = false;
+	else if (sim_chance(s, 3))
+		sim_node_crash(nd, "it is reset");
+	else if (sim_chance(s, 2))
+		sim_ctl_suspend_resume(nd, true);
+	return pause_s(s, sim_between(s, 1, 10));
+}
+
+/* dm-mirror cannot drop a leg that hangs, so only the safety is checked beside it. */
+static bool stall_one(struct sim *s, uint32_t leg)
+{
+	uint32_t nodes = sim_chance(s, 2) ? ALL_NODES : 1u << sim_rand(s, s->node_count);
+	bool goes_on = s->opts.client == SIM_TARGET;
+
+	if (sim_chance(s, 4) && !(maintenance(s, leg) && await(s, 1, &takes_back, leg_bit(leg))))
+		return false;
+	array_stall(s, leg, nodes);
+	if (!s->degraded->has_deadline) {
+		if (!linger(s))
+			return false;
+		host_offline(s->node, leg_bit(leg));
+	}
+	if (goes_on && !await(s, ALL_NODES, &drops, leg_bit(leg)))
+		return false;
+	if (goes_on && s->degraded->has_deadline && sim_chance(s, 2) &&
+	    !await(s, ALL_NODES, &writes, s->now_us))
+		return false;
+	if (!s->degraded->has_deadline) {
+		if (!pause_s(s, 1))
+			return false;
+		host_online(s->node, leg_bit(leg));
+		if (!pause_s(s, 1))
+			return false;
+	}
+	return stall_aftermath(s, leg, nodes);
+}
+
+/* An idle node leaves with log writes that hang, long before the deadline. */
+static bool stall_and_leave(struct sim *s, uint32_t leg)
+{
+	struct sim_node *nd = s->node;
+	const uint8_t region = 1;
+	struct cm_errmsg err;
+
+	s->app_stopped = true;
+	if (!pause_s(s, 30))
+		return false;
+	while (cml_is_coordinator(nd->log) == s->opts.seed % 2)
+		nd++;
+	s->degraded->has_deadline = false;
+	array_stall(s, leg, ALL_NODES);
+	if (!cml_may_suspect(nd->log, &err))
+		sim_host_event(nd, &(struct cmn_event){ .type = CMN_EV_SUSPECT, .log = nd->log,
+							.buf = &region, .len_bytes = 1 });
+	nd->wants_active = false;
+	if (!pause_s(s, 20))
+		return false;
+	s->degraded->has_deadline = true;
+	if (!await(s, ~(1u << nd->nr), &drops, leg_bit(leg)))
+		return false;
+	array_stall(s, leg, 1u << nd->nr);
+	return pause_s(s, 20);
+}
+
+static bool stall(struct sim *s, uint32_t leg)
+{
+	bool leaves_early = s->opts.client == SIM_TARGET && sim_chance(s, 10);
+
+	stalls_begin(s, !sim_chance(s, 5));
+	if (!(leaves_early ? stall_and_leave(s, leg) :
+	      sim_chance(s, 12) ? stall_everywhere(s) : stall_one(s, leg)))
+		return false;
+	for_each_leg(nr, leg_set_all(&s->set))
+		array_stall(s, nr, 0);
+	while (stalls_keep_requests(s))
+		if (!pause_s(s, 1))
+			return false;
+	return pause_s(s, 1);
+}
+
 static bool script_run(struct sim *s, uint32_t leg)
 {
 	switch (s->opts.class) {
@@ -667,6 +770,8 @@ static bool script_run(struct sim *s, uint32_t leg)
 		return split(s);
 	case CLASS_RESTART:
 		return restart(s, leg);
+	case CLASS_STALL:
+		return stall(s, leg);
 	default:
 		return steps(s, leg);
 	}

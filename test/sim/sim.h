@@ -350,7 +350,7 @@ struct sim_node {
 /* ---- shared things ---- */
 
 struct sim_dio {			/* a log device request under way */
-	bool is_used, is_write, is_landed, hangs;
+	bool is_used, is_write, is_landed, hangs, is_kept, is_late;
 	uint32_t node, daemon_gen, boot;
 	bool is_kernel;			/* of the module; then: */
 	uint32_t mirror, mirror_gen;
@@ -363,7 +363,7 @@ struct sim_dio {			/* a log device request under way */
 };
 
 struct sim_legw {
-	bool is_used, is_copy, is_landed, is_error;
+	bool is_used, is_copy, is_landed, is_error, is_kept;
 	uint32_t leg, block, node, boot, gen;
 	uint64_t ver;
 	uint32_t mirror, mirror_gen;
@@ -427,7 +427,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 		 CLASS_LOG, CLASS_MIX, CLASS_RARE,
 		 /* log format 2 only; from CLASS_OUTAGE on they follow a script (scenarios.c) */
 		 CLASS_ARRAYS, CLASS_OUTAGE, CLASS_SITE, CLASS_SPLIT, CLASS_RESTART, CLASS_STEPS,
-		 CLASS_END };
+		 CLASS_STALL, CLASS_END };
 
 /* Deliberate faults outside the allowed ones: each must be caught by a check. */
 #define SIM_MUTANTS(X) \
@@ -449,6 +449,8 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(ACK_UNCOMMITTED, "ack-uncommitted") X(READ_STALE_LEG, "read-stale-leg") \
 	X(READ_ERROR, "read-error") X(MARKS_NOT_KEPT, "marks-not-kept") \
 	X(TICK_NOT_AWAITED, "tick-not-awaited") \
+	X(ABANDON_UNDROPPED, "abandon-undropped") X(ABANDON_UNHELD, "abandon-unheld") \
+	X(DRAIN_IGNORED, "drain-ignored") X(COMMON_STALL_REPORTED, "common-stall-reported") \
 	X(PAGE_TO_ONE_LOG, "page-to-one-log") X(JOINED_UNPAGED, "joined-unpaged") \
 	X(COPY_FROM_FIRST, "copy-from-first") X(WITNESS_LOST, "witness-lost") \
 	X(WITNESS_UNASKED, "witness-unasked") X(FAILURE_UNREPORTED, "failure-unreported") \
@@ -484,7 +486,7 @@ enum sim_mutant {
 	X(throttles) X(throttles_compared) X(suspects) X(confirmations) \
 	X(legs_failed) X(legs_returned) X(legs_rebuilt) X(legs_promoted) X(source_changes) \
 	X(arrays_lost) X(paths_lost) X(arrays_read_only) X(caches_lost) X(arrays_restored) \
-	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) \
+	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) X(abandons) \
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
 	X(witness_failures) X(witnesses_delegated) X(clones_refused) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \

@@ -107,8 +107,13 @@ static void land_ev(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_dio *d = &s->dio[ev->a];
 
-	if (d->is_used && d->gen == ev->gen && !d->is_landed)
-		land(s, d);
+	if (d->is_used && d->gen == ev->gen && !d->is_landed) {
+		d->is_kept = !d->result && array_stalls(&s->node[d->node], d->leg);
+		if (d->is_kept)
+			d->gen++;
+		else
+			land(s, d);
+	}
 	if (s->small)		/* landed and not done is what a crash makes of it: sim_pick() */
 		done_ev(s, ev);
 }
@@ -124,6 +129,15 @@ static void at(struct sim *s, const struct sim_dio *d, uint64_t delay_us,
 	ev->gen = d->gen;
 }
 
+void sim_disk_continue(struct sim *s, struct sim_dio *d, bool is_abandoned)
+{
+	d->is_kept = false;
+	if (is_abandoned)
+		d->result = -ETIMEDOUT;
+	at(s, d, 1, land_ev);
+	at(s, d, 2, done_ev);
+}
+
 static struct sim_dio *dio_new(struct sim_node *nd)
 {
 	struct sim *s = nd->s;
@@ -135,7 +149,7 @@ static struct sim_dio *dio_new(struct sim_node *nd)
 	CM_ASSERT(i < SIM_DIOS);
 	d = &s->dio[i];
 	d->is_used = true;
-	d->is_landed = d->is_kernel = d->hangs = false;
+	d->is_landed = d->is_kernel = d->hangs = d->is_kept = d->is_late = false;
 	d->data = malloc(DISK_PAGE_BYTES);
 	CM_ASSERT(d->data);
 	d->gen++;
@@ -355,6 +369,8 @@ void sim_disk_node_gone(struct sim_node *nd, bool is_final)
 	struct sim *s = nd->s;
 	uint32_t i;
 
+	if (is_final)
+		guards_node_fenced(nd);
 	for (i = 0; i < SIM_DIOS; i++) {
 		struct sim_dio *d = &s->dio[i];
 

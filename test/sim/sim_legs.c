@@ -78,6 +78,11 @@ static void land_ev(struct sim *s, const struct sim_ev *ev)
 
 	if (!w->is_used || w->gen != ev->gen || w->is_landed)
 		return;
+	w->is_kept = !w->is_error && array_stalls(&s->node[w->node], w->leg);
+	if (w->is_kept) {
+		w->gen++;
+		return;
+	}
 	land(s, w);
 	if (!writer(s, w))
 		use(s, w, false);
@@ -95,6 +100,14 @@ static void at(struct sim *s, const struct sim_legw *w, uint64_t delay_us,
 	ev->gen = w->gen;
 }
 
+void sim_leg_continue(struct sim *s, struct sim_legw *w, bool is_abandoned)
+{
+	w->is_kept = false;
+	w->is_error = is_abandoned;
+	at(s, w, 1, land_ev);
+	at(s, w, 2, done_ev);
+}
+
 void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t ver, bool is_copy,
 		   uint32_t bio)
 {
@@ -110,7 +123,7 @@ void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t 
 	w = &s->legw[i];
 	w->block = block;
 	use(s, w, true);
-	w->is_landed = false;
+	w->is_landed = w->is_kept = false;
 	w->gen++;
 	w->is_copy = is_copy;
 	w->leg = leg;

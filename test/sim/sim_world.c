@@ -189,7 +189,7 @@ const char *sim_class_name(enum sim_class class)
 {
 	static const char *const names[] = { "steady", "crash", "daemon", "power", "partition",
 					     "legs", "log", "mix", "rare", "arrays", "outage",
-					     "site", "split", "restart", "steps" };
+					     "site", "split", "restart", "steps", "stall" };
 
 	return names[class];
 }

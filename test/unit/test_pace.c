@@ -58,26 +58,26 @@ static void test_looks(void)
 {
 	struct cml_pace pace = { .regions = 0 };
 
-	cml_pace_look(&pace, NOW, 5);
+	cml_pace_look(&pace, (struct write_counts){ NOW, 5, 0 }, 0);
 	OK(!cml_pace_is_written(&pace, NOW), "5 writes since ever");
-	cml_pace_look(&pace, NOW + 99, 1000);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 99, 1000, 0 }, 0);
 	OK(!cml_pace_is_written(&pace, NOW + 99), "too soon to say");
-	cml_pace_look(&pace, NOW + 1000, 14);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 1000, 14, 0 }, 0);
 	OK(!cml_pace_is_written(&pace, NOW + 1000), "9 a second are few");
-	cml_pace_look(&pace, NOW + 2000, 24);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 2000, 24, 0 }, 0);
 	OK(cml_pace_is_written(&pace, NOW + 2000), "10 are not");
 	OK(cml_pace_is_written(&pace, NOW + 3999) && !cml_pace_is_written(&pace, NOW + 4000),
 	   "for two seconds");
 	OK(!cml_pace_allows(&pace, NOW + 3999, true) && cml_pace_allows(&pace, NOW + 4000, true),
 	   "so long there is one claim at a time");
-	cml_pace_look(&pace, NOW + 5000, 3);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 5000, 3, 0 }, 0);
 	OK(!cml_pace_is_written(&pace, NOW + 5000), "another table counts from 0");
-	cml_pace_look(&pace, NOW + 5100, 4);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 5100, 4, 0 }, 0);
 	OK(cml_pace_is_written(&pace, NOW + 5100), "1 in 100 ms");
-	cml_pace_look(&pace, NOW + 20000, 5);
-	cml_pace_look(&pace, NOW + 20050, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 20000, 5, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 20050, 0, 0 }, 0);
 	OK(!cml_pace_is_written(&pace, NOW + 20050), "another one, soon after a look");
-	cml_pace_look(&pace, NOW + 20150, 1);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 20150, 1, 0 }, 0);
 	OK(cml_pace_is_written(&pace, NOW + 20150), "is counted from then on");
 }
 
@@ -124,12 +124,25 @@ static void test_patience(void)
 	OK(busy[4] <= WIRE_PATIENCE_MAX_MS, "what a message may say");
 }
 
+static void test_minimum(void)
+{
+	struct cml_pace pace = { .regions = 0 };
+
+	cml_pace_busy(&pace, NOW);
+	cml_pace_released(&pace, NOW, NOW - 100, 1, false);
+	cml_pace_limit_rest(&pace, NOW + 900);
+	IS_U64(cml_pace_deadline_ms(&pace, NOW), NOW + 500, "a low minimum rate adds no rest");
+	cml_pace_limit_rest(&pace, NOW + 200);
+	IS_U64(cml_pace_deadline_ms(&pace, NOW), NOW + 200, "a high one shortens it");
+}
+
 int main(void)
 {
 	test_sizes();
 	test_long();
 	test_looks();
 	test_rest();
+	test_minimum();
 	test_patience();
 	return tap_done();
 }

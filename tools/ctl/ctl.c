@@ -20,7 +20,7 @@
 /* Of long options: below any letter. */
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
-	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_FENCE_AFTER, OPT_APPLY,
+	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_FENCE_AFTER, OPT_IO_DEADLINE, OPT_APPLY,
 	OPT_WAIT, OPT_OLDER_THAN, OPT_FROM,
 	OPT_ALL, OPT_CLUSTER, OPT_PREFER, OPT_DELETE,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
@@ -46,6 +46,7 @@ static const struct option longs[] = {
 	{"activation", required_argument, NULL, OPT_ACTIVATION},
 	{"copy-buffers", required_argument, NULL, OPT_COPY_BUFFERS},
 	{"fence-after", required_argument, NULL, OPT_FENCE_AFTER},
+	{"io-deadline", required_argument, NULL, OPT_IO_DEADLINE},
 	{"apply", no_argument, NULL, OPT_APPLY},
 	{"prefer", no_argument, NULL, OPT_PREFER},
 	{"delete", no_argument, NULL, OPT_DELETE},
@@ -85,7 +86,7 @@ static const struct verb {
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
 	{"policy", NULL, verb_policy, NAMES_ANY,
 	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(COPY_BUFFERS) |
-	 TAKES(FENCE_AFTER) | TAKES(APPLY)},
+	 TAKES(FENCE_AFTER) | TAKES(IO_DEADLINE) | TAKES(APPLY)},
 	{"domain", NULL, verb_domain, NAMES_ANY, TAKES(JSON) | TAKES(PREFER) | TAKES(DELETE)},
 	{"what-if", NULL, verb_what_if, NAMES_ANY, TAKES(JSON) | TAKES(ALL)},
 	{"accept-risk", NULL, verb_accept_risk, NAMES_SOME, TAKES(DELETE)},
@@ -141,6 +142,7 @@ static const char help[] =
 	"        [--activation HOW]  local: on one node; cluster: on all nodes\n"
 	"        [--copy-buffers B]  copy the data of each write: yes, no or default\n"
 	"        [--fence-after S]   fence a node that lacks its storage for S seconds\n"
+	"        [--io-deadline S]   drop a leg whose array hangs for S seconds\n"
 	"        [--apply]           mirror the existing LVs and separate legs, online\n"
 	"  domain VG [--json]        its failure domains, and the arrays that PVs report\n"
 	"        [NAME PV[,PV...]]   put these PVs into the domain NAME\n"
@@ -235,9 +237,15 @@ static void policy_option_take(int nr, struct call *call)
 		if (strcmp(optarg, "local") != 0 && strcmp(optarg, "cluster") != 0)
 			usage_error("--activation is local or cluster", optarg);
 	}
+	if (nr == OPT_IO_DEADLINE) {
+		call->sets_deadline = true;
+		call->io_deadline_s = vg_policy_seconds_parse(optarg, POLICY_DEADLINE_MIN_S);
+		if (!call->io_deadline_s && strcmp(optarg, "0") != 0)
+			usage_error("--io-deadline is from 5 to 3600 seconds, or 0", optarg);
+	}
 	if (nr == OPT_FENCE_AFTER) {
 		call->sets_fence = true;
-		call->fence_after_s = vg_policy_fence_parse(optarg);
+		call->fence_after_s = vg_policy_seconds_parse(optarg, POLICY_FENCE_MIN_S);
 		if (!call->fence_after_s && strcmp(optarg, "0") != 0)
 			usage_error("--fence-after is from 20 to 3600 seconds, or 0", optarg);
 	}

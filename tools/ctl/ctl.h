@@ -33,6 +33,8 @@ struct call {
 	const char *from;		/* the PV of the good leg, or NULL */
 	bool sets_fence;
 	uint32_t fence_after_s;
+	bool sets_deadline;
+	uint32_t io_deadline_s;
 	const char *activation, *copy_buffers;	/* of policy, or NULL */
 	unsigned int mirrors;
 	bool sets_mirrors, applies;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <glob.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,6 +12,7 @@
 
 #include "lib/daemon/legs_ctl.h"
 #include "lib/device/pv_binding.h"
+#include "lib/lvm/hung_devices.h"
 #include "lib/metadata/pv_match.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_leg_remote.h"
@@ -350,16 +352,33 @@ static bool is_remote(const struct selection *selection, const char *name)
 	return false;
 }
 
+/* If LVM hangs, clvmd soon names the devices, and a second attempt leaves them out. */
+static int inventory_read(struct selection *selection, struct cm_errmsg *err)
+{
+	bool needs_lvm = strchr(selection->call->devices, '@');
+	int r;
+
+	hung_devices_mode_set(HUNG_HIDE_ALL);
+	r = inventory_add_all(&selection->inventory, HUNG_LVM_S, err);
+	if (r != -ETIMEDOUT)
+		return r;
+	(void)poll(NULL, 0, HUNG_LVM_S * 1000);
+	if (!needs_lvm && hung_devices_review() == UINT64_MAX)
+		return r;
+	inventory_free(&selection->inventory);
+	return inventory_add_all(&selection->inventory,
+				 needs_lvm ? INVENTORY_TIMEOUT_S : HUNG_LVM_S, err);
+}
+
 static int mirrors_find(struct selection *selection, struct cm_errmsg *err)
 {
 	const struct call *call = selection->call;
-	int timeout_s = strchr(call->devices, '@') ? INVENTORY_TIMEOUT_S : HUNG_LVM_S;
 	char *names[REPORT_MIRRORS_MAX + 1] = { NULL };
 	struct call local = *call;
 	size_t count = 0;
 	int r;
 
-	if (!geteuid() && inventory_add_all(&selection->inventory, timeout_s, err))
+	if (!geteuid() && inventory_read(selection, err))
 		fprintf(stderr, "WARNING: only the mirrors that are active on this node are "
 			"covered, because LVM has failed: %s\n", err->text);
 	for (char **name = call->names; *name && count < REPORT_MIRRORS_MAX; name++)

@@ -7,8 +7,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/ctl.h"
+#include "lib/daemon/paths.h"
 #include "tools/common/json.h"
 #include "tools/ctl/ctl_command.h"
+
+#define DEADLINE_RELEASE "0.4.0"
 
 static const char *activation_name(struct vg_policy policy)
 {
@@ -37,9 +41,9 @@ static void json_print(const char *vg, const struct vg_survey *survey)
 		json_quote(stdout, survey->lv[i].name);
 		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
 	}
-	printf("], \"copy_buffers\": %s, \"fence_after\": %u}\n",
+	printf("], \"copy_buffers\": %s, \"fence_after\": %u, \"io_deadline\": %u}\n",
 	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "true" : "false",
-	       survey->policy.fence_after_s);
+	       survey->policy.fence_after_s, survey->policy.io_deadline_s);
 }
 
 static void lvs_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)
@@ -80,6 +84,8 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "yes" : "no");
 	if (survey->policy.fence_after_s)
 		printf("Fence after:        %u s without storage\n", survey->policy.fence_after_s);
+	if (survey->policy.io_deadline_s)
+		printf("I/O deadline:       %u s\n", survey->policy.io_deadline_s);
 	printf("Space for mirrors:  %s\n", size_text(survey->mirror_free_bytes).text);
 	for (uint32_t i = 0; i < survey->domain_count; i++) {
 		const struct survey_domain *domain = &survey->domain[i];
@@ -125,6 +131,24 @@ int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *e
 	return inventory_add_vg(inventory, vg, err);
 }
 
+static void release_note(void *has_older, const char *key, const char *value)
+{
+	if (!strcmp(key, "about") && strverscmp(value, "release=" DEADLINE_RELEASE) < 0)
+		*(bool *)has_older = true;
+}
+
+/* An older release would take a leg back despite a hold. */
+static int deadline_check(const struct call *call, struct cm_errmsg *err)
+{
+	bool has_older = false;
+
+	if (ctl_client_call(CLVMD_SOCKET, "peers", call->timeout_s, release_note, &has_older, err))
+		return -ENOTCONN;
+	cm_err_set(err, "--io-deadline needs cmirror " DEADLINE_RELEASE " on all nodes; see "
+		   "cmirrorctl doctor");
+	return has_older ? -EOPNOTSUPP : 0;
+}
+
 static int settings_change(const struct call *call, struct inventory *inventory,
 			   struct cm_errmsg *err)
 {
@@ -133,6 +157,7 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	struct words command = { 3, { "vgchange", "-qq", vg } };
 	char tag[sizeof(POLICY_TAG_MIRRORS) + 10], copy_tag[sizeof(POLICY_TAG_COPY) + 10];
 	char fence_tag[sizeof(POLICY_TAG_FENCE) + 10];
+	char deadline_tag[sizeof(POLICY_TAG_DEADLINE) + 10];
 
 	if (call->mirrors >= survey->domain_count) {
 		cm_err_set(err, "--mirrors %u needs %u failure domains, and %s has %u",
@@ -155,6 +180,11 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	if (call->sets_fence)
 		tag_replace(survey->tag, POLICY_TAG_FENCE, call->fence_after_s ? fence_tag : NULL,
 			    &command);
+	(void)snprintf(deadline_tag, sizeof(deadline_tag), POLICY_TAG_DEADLINE "%u",
+		       call->io_deadline_s);
+	/* The tag stays with 0, because nodes look for holds only in a VG that has it. */
+	if (call->sets_deadline && (call->io_deadline_s || survey->policy.may_have_holds))
+		tag_replace(survey->tag, POLICY_TAG_DEADLINE, deadline_tag, &command);
 	if (command.count == 3)
 		return 0;
 	if (command_run(&command))
@@ -170,6 +200,8 @@ int verb_policy(const struct call *call, struct cm_errmsg *err)
 	int r;
 
 	r = policy_read(&inventory, vg, err);
+	if (!r && call->io_deadline_s)
+		r = deadline_check(call, err);
 	if (!r)
 		r = settings_change(call, &inventory, err);
 	if (!r && call->applies)

@@ -12,6 +12,7 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/lvm/hung_devices.h"
 
 /* CMLVM_LINKS of tools/Makefile.in, then those without a link; see test/build/lvm.sh. */
 static const char *const cmlvm_commands[] = {
@@ -87,6 +88,7 @@ void dispatch_exec_plain(char **argv)
 	}
 	if (!strcmp(argv[0], LVM_PLAIN_NAME))
 		argv[0] = (char *)LVM_NAME; /* LVM takes any other name for a command */
+	hung_devices_hide();
 	exec_or_exit(path, argv);
 }
 

@@ -10,6 +10,7 @@
 #include "lib/cluster/group_list.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/metadata/discards.h"
+#include "lib/mirror/held_pvs.h"
 
 struct search {
 	const char *text;
@@ -55,7 +56,7 @@ static int command_check(struct work *w, struct cm_errmsg *err)
 	int r = work_vg_read_as_command(w, &text, err);
 
 	if (!r)
-		r = freed_stores_check(text, err);
+		r = freed_stores_check(text, err) ?: held_pvs_check_present(w->vg, text, err);
 	if (!r)
 		free(discards_issue(text, w->vg, NULL));
 	free(text);

@@ -17,6 +17,7 @@
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/transaction.h"
+#include "lib/mirror/held_pvs.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
 #define WORDS_MAX	64
@@ -68,6 +69,8 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 	/* Marks use no extents, and writes may be waiting for them. */
 	if (!r && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
 		r = freed_stores_check(held.view.newest->text, err);
+	if (!r && held.view.newest && lv_change_allocates(&w->change))
+		r = held_pvs_check_present(w->vg, held.view.newest->text, err);
 	if (!r)
 		r = commit_check_begin(&held.view, held.commit_flags, err);
 	/* An online change tells by the sequence number whether it has committed. */

@@ -39,6 +39,9 @@ job_fn job_shared_vgs;						/* jobs_lvm.c */
 job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */
 job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
 job_fn job_queue_limits;					/* jobs_limits.c */
+job_fn job_guards;						/* jobs_guards.c */
+job_fn job_holds;						/* holds.c */
+job_fn job_hide_pvs, job_hide_luns;				/* jobs_hiding.c */
 job_fn job_plain_lvm;						/* jobs_plain_lvm.c */
 job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */
 job_fn job_heal, job_end_heal, job_stale_alarms;		/* jobs_healing.c */
@@ -48,6 +51,11 @@ job_fn job_stalls;						/* stalls.c */
 /* jobs_legs.c: the node of @pv in /dev, or "[unknown]". */
 #define PV_PATH_BYTES 64U
 void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES]);
+
+/* holds.c: before @lv gets guards. */
+void holds_prepare(const struct model_lv *lv);
+/* holds.c: may a leg return to it? No node has a hold, and it has been prompt for a while. */
+bool pv_is_drained(const struct model_pv *pv);
 
 /* jobs_legs.c: reads the metadata of a running mirror. NULL if it fails, or has other extents. */
 struct mir *mirror_load(const struct model_lv *lv);

@@ -17,6 +17,7 @@
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/device/queue_limits.h"
+#include "lib/lvm/hung_devices.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/mir_legs.h"
@@ -51,6 +52,7 @@ int job_probe(struct job_run *run)
 	char path[PV_PATH_BYTES];
 	int r;
 
+	hung_devices_mode_set(HUNG_READ_ALL);
 	pv_path(run->pv, path);
 	r = pvdev_uuid(path, found.label);
 	found.is_unreadable = r && r != -EBADMSG;
@@ -281,23 +283,55 @@ int job_test_legs(struct job_run *run)
 	return 0;
 }
 
+static bool may_have_holds(const struct model_vg *vg)
+{
+	return vg->may_have_holds || !vg->is_policy_known;
+}
+
+/* Finding a hold takes a while, and may be remembered; finding none may not. */
+static uint32_t legs_drained(const struct model_lv *lv, struct dm_hash_table *held)
+{
+	uint32_t legs = lv->failed.reachable;
+
+	for (const struct model_area *area = lv->area; area < lv->area + lv->area_count; area++) {
+		if (!(legs & (area->images | area->logs)) ||
+		    (!dm_hash_lookup(held, area->pv->label) && pv_is_drained(area->pv)))
+			continue;
+		(void)dm_hash_insert(held, area->pv->label, area->pv);
+		legs &= ~(area->images | area->logs);
+	}
+	return legs;
+}
+
+static int reachable_report(const struct model_lv *lv, struct dm_hash_table *held)
+{
+	const char *log = lv->record.log_uuid;
+	struct legs_report report;
+	struct cm_errmsg ignored;
+	uint32_t legs;
+
+	if (legs_ctl_status(CMIRRORD_SOCKET, log, &report, &ignored) ||
+	    report.status.states.gen != lv->failed.gen)
+		return -EAGAIN;
+	legs = may_have_holds(lv->vg) ? legs_drained(lv, held) : lv->failed.reachable;
+	if (legs_ctl_reachable(CMIRRORD_SOCKET, log, legs, lv->failed.compares & legs,
+			       may_have_holds(lv->vg) ? report.status.drain_epoch : 0, &ignored))
+		return -EAGAIN;
+	return legs == lv->failed.reachable ? 0 : -EAGAIN;
+}
+
 int job_reachable(struct job_run *run)
 {
-	struct legs_report report;
+	struct dm_hash_table *held = dm_hash_create(16);
 	const struct model_lv *lv;
-	struct cm_errmsg ignored;
 	int result = 0;
 
-	dm_list_iterate_items(lv, &run->model->lvs) {
-		const char *log = lv->record.log_uuid;
-
-		if (lv->failed.is_reporting &&
-		    (legs_ctl_status(CMIRRORD_SOCKET, log, &report, &ignored) ||
-		     report.status.states.gen != lv->failed.gen ||
-		     legs_ctl_reachable(CMIRRORD_SOCKET, log, lv->failed.reachable,
-					lv->failed.compares & lv->failed.reachable, &ignored)))
-			result = -EAGAIN;
-	}
+	if (!held)
+		return -ENOMEM;
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv->failed.is_reporting)
+			result = reachable_report(lv, held) ?: result;
+	dm_hash_destroy(held);
 	return result;
 }
 

@@ -40,7 +40,7 @@ static int cache_update(dev_t dev, uint32_t *cookie, struct cm_errmsg *err)
 		return 0;
 	r = cookie ? dmdev_info_by_dev(number, &info, dm_uuid, err) : -ESTALE;
 	if (!r)
-		r = dmdev_swap_same(dm_uuid, cookie, err);
+		r = dmdev_swap_same(dm_uuid, NULL, NULL, cookie, err);
 	/* Makes up for the flushes that it has dropped. */
 	return r ? r : fs_flush(dm_uuid, err);
 }

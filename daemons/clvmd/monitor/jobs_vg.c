@@ -283,6 +283,18 @@ static void strangers_verify(struct listing_pass *pass)
 	}
 }
 
+static void policy_tell(struct mir_src *src)
+{
+	const char **tags = src->vg ? mir_src_tags(src, &src->vg, 1) : NULL;
+	struct vg_policy policy;
+
+	if (!tags)
+		return;
+	policy = vg_policy_of(tags);
+	job_tell("", (struct fact){ .type = FACT_POLICY,
+				    .policy = { policy.io_deadline_s, policy.may_have_holds } });
+}
+
 /* The process ends after this, and frees what it has allocated. */
 static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 {
@@ -300,6 +312,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	if (!mir_src_open(&pass.src, pass.tree) && pass.src.lvs)
 		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
 			lv_tell(&pass, lv);
+	policy_tell(&pass.src);
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);
@@ -365,6 +378,13 @@ static bool has_unreadable_sector(const char *dm_uuid)
 	return status.unreadable_legs;
 }
 
+static bool lacks_deadline(const struct model *model, const struct alarm *alarm)
+{
+	const struct model_lv *lv = model_lv_find(model, alarm->dm_uuid);
+
+	return lv && lv_may_have_devices(lv) && (lv->vg->deadline_s || !lv->vg->is_policy_known);
+}
+
 static void alarm_expire(void *ctx, const struct alarm *alarm)
 {
 	const struct job_run *run = ctx;
@@ -375,6 +395,7 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 	if ((!strcmp(alarm->kind, ALARM_METADATA_FORKED) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_DUPLICATE_PV) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_UNREADABLE) && !has_unreadable_sector(alarm->dm_uuid)) ||
+	    (!strcmp(alarm->kind, ALARM_NO_DEADLINE) && !lacks_deadline(run->model, alarm)) ||
 	    (!strcmp(alarm->kind, ALARM_TABLE_MISMATCH) &&
 	     !mirror_is_running(alarm->dm_uuid, &live) &&
 	     !mirror_is_replaced(model_lv_find(run->model, alarm->dm_uuid))))

@@ -65,6 +65,7 @@ static bool events_read(struct observer *observer)
 	observe_files(observer);
 	observe_devices(observer);
 	observe_daemons(observer);
+	observe_guards(observer);
 	if (observer->is_tick)
 		stalls_sample(observer);
 	return true;

@@ -54,6 +54,8 @@ void observe_files(struct observer *observer);
 void observe_devices(struct observer *observer);
 /* The logs and the snapshot stores. */
 void observe_daemons(struct observer *observer);
+/* The devices below guards, and their holds. */
+void observe_guards(struct observer *observer);
 /* The I/O counters; once per tick. */
 void stalls_sample(struct observer *observer);
 

@@ -279,7 +279,8 @@ static void mirror_check(struct search *search, const struct model_lv *lv)
 		       search->sub_lvs);
 	stall_raise(search, lv, ALARM_IO_HUNG, text,
 		    "restore the path to that disk, or make its I/O fail so that the mirror can be "
-		    "repaired (multipath: no_path_retry)");
+		    "repaired (multipath: no_path_retry); cmirrorctl leg offline lets new I/O go "
+		    "on, and cmirrorctl policy --io-deadline prevents this");
 }
 
 static void held_raise(struct search *search, const char *dm_uuid, const char *cause)

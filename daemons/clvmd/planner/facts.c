@@ -57,6 +57,13 @@ static void copies_read(struct model_vg *vg, const struct fact *fact)
 	vg->has_leftovers = fact->copies.have_leftovers;
 }
 
+static void policy_read(struct model_vg *vg, const struct fact *fact)
+{
+	vg->is_policy_known = true;
+	vg->deadline_s = fact->policy.deadline_s;
+	vg->may_have_holds = fact->policy.may_have_holds;
+}
+
 static void lv_listed(struct model *model, const struct job *job, const struct fact *fact)
 {
 	struct model_lv *lv = model_lv_get(model, job->object, fact->uuid);
@@ -104,6 +111,9 @@ void planner_fact(struct model *model, const struct job *job, const struct fact 
 		break;
 	case FACT_COPIES:
 		copies_read(job->object, fact);
+		break;
+	case FACT_POLICY:
+		policy_read(job->object, fact);
 		break;
 	case FACT_LV:
 		lv_listed(model, job, fact);

@@ -21,7 +21,8 @@ int model_init(struct model *model)
 		.scrub_list = JOB_OF(model, JOB_SCRUB_LIST), .scrub = JOB_OF(model, JOB_SCRUB),
 		.stale_alarms = JOB_OF(model, JOB_STALE_ALARMS),
 		.domains = JOB_OF(model, JOB_DOMAINS), .shared_vgs = JOB_OF(model, JOB_SHARED_VGS),
-		.eviction = JOB_OF(model, JOB_EVICTION),
+		.eviction = JOB_OF(model, JOB_EVICTION), .holds = JOB_OF(model, JOB_HOLDS),
+		.hide_pvs = JOB_OF(model, JOB_HIDE_PVS), .hide_luns = JOB_OF(model, JOB_HIDE_LUNS),
 	};
 	dm_list_init(&model->vgs);
 	dm_list_init(&model->lvs);
@@ -94,7 +95,7 @@ struct model_lv *model_lv_get(struct model *model, struct model_vg *vg, const ch
 		.repair = JOB_OF(lv, JOB_REPAIR), .end_move = JOB_OF(lv, JOB_END_MOVE),
 		.extend = JOB_OF(lv, JOB_EXTEND), .unmount = JOB_OF(lv, JOB_UNMOUNT),
 		.prune = JOB_OF(lv, JOB_PRUNE), .relock = JOB_OF(lv, JOB_RELOCK),
-		.queue_limits = JOB_OF(lv, JOB_QUEUE_LIMITS),
+		.queue_limits = JOB_OF(lv, JOB_QUEUE_LIMITS), .guards = JOB_OF(lv, JOB_GUARDS),
 		.held_store = JOB_OF(lv, JOB_HELD_STORE), .end_merge = JOB_OF(lv, JOB_END_MERGE),
 		.find_store = JOB_OF(lv, JOB_FIND_STORE), .compare = JOB_OF(lv, JOB_COMPARE),
 		.heal = JOB_OF(lv, JOB_HEAL), .end_heal = JOB_OF(lv, JOB_END_HEAL),

@@ -11,6 +11,7 @@
 
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/planner/job.h"
+#include "lib/format/guard_status.h"
 #include "lib/format/legs_status.h"
 #include "lib/lvm/autoextend.h"
 
@@ -29,6 +30,9 @@ struct model_vg {
 	/* From the PVs */
 	uint64_t newest_stamp;
 	bool is_in_doubt;		/* the PVs hold what only LVM can explain */
+	bool is_policy_known, may_have_holds;
+	uint32_t deadline_s;
+	uint64_t all_hung_ms;		/* when none of its PVs last answered promptly */
 	/* Summed up over its LVs in each pass */
 	struct vg_summary {
 		uint32_t lv_count;
@@ -67,9 +71,12 @@ struct model_pv {
 	char label[MODEL_UUID_BYTES];	/* when it was last readable */
 	uint64_t seqno;			/* the last that was read */
 	bool is_rolled_back;		/* that or its size fell; its legs may not be back */
+	struct guard_status guard;
+	uint64_t hide_ms;		/* from when it counts as missing; 0 = it does not hang */
 	/* Derived in each pass */
 	struct pv_summary {
 		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
+		bool has_written_leg, has_dropped_leg;	/* by the deadline, or by hand */
 		bool is_pathless, queues, is_needed;
 	} sum;
 	struct job probe, fail_legs, test_legs;
@@ -187,7 +194,7 @@ struct model_lv {
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
-	struct job queue_limits;
+	struct job queue_limits, guards;
 	struct job heal, end_heal, compare;
 	struct job find_store;
 	struct job refresh;		/* option: no writer waits for it */
@@ -232,6 +239,8 @@ struct model {
 	uint32_t protocol, log_format_max;	/* of cmirrord; 0 = it does not answer */
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
+	uint64_t guards_ms;		/* and the guards */
+	bool are_holds_due;		/* one has to be taken or released */
 	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
 	uint64_t disk_changes;		/* counts the arrivals of devices that could be PVs */
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
@@ -240,6 +249,9 @@ struct model {
 	struct job stale_alarms, domains, shared_vgs, eviction;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
+	bool has_hung_pv;
+	uint64_t hide_ms;		/* the earliest of those PVs */
+	struct job holds, hide_pvs, hide_luns;
 };
 
 /* 0 or -ENOMEM. */

@@ -4,16 +4,16 @@
 #include "daemons/clvmd/planner/rules.h"
 
 #define SETTINGS_AGE_MS	10000U
-#define PROBE_HUNG_MS	3000U
 
 static void (*const lv_rules[])(struct plan *plan, struct model_lv *lv) = {
 	rule_reload, rule_cleanup, rule_failed_legs, rule_repair, rule_refresh, rule_move,
-	rule_store, rule_local_store, rule_foreign, rule_origin, rule_queue_limits, vg_summarize,
+	rule_store, rule_local_store, rule_foreign, rule_origin, rule_queue_limits, rule_guards,
+	vg_summarize,
 };
 
 static void (*const node_rules[])(struct plan *plan) = {
 	rule_no_path, rule_reachable, rule_errors, rule_format, rule_alarms, rule_healing,
-	rule_domains, rule_scrub, rule_shared_vgs, rule_eviction,
+	rule_domains, rule_scrub, rule_shared_vgs, rule_eviction, rule_deadline,
 };
 
 const struct lvm_settings *plan_settings(struct plan *plan)
@@ -28,10 +28,7 @@ const struct lvm_settings *plan_settings(struct plan *plan)
 
 static void pv_summary_begin(struct plan *plan, struct model_pv *pv)
 {
-	pv->sum = (struct pv_summary){
-		.is_hung = pv->probe.state != JOB_IDLE &&
-			   schedule_is_due(&plan->schedule, pv->probe.started_ms + PROBE_HUNG_MS),
-	};
+	pv->sum = (struct pv_summary){ .is_hung = pv_is_hung(plan, pv) };
 }
 
 static void pvs_each(struct plan *plan, void (*rule)(struct plan *plan, struct model_pv *pv))

@@ -44,6 +44,11 @@ void rule_eviction(struct plan *plan);
 void rule_domains(struct plan *plan);
 void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms);
 
+/* rules_deadline.c */
+bool pv_is_hung(struct plan *plan, const struct model_pv *pv);
+void rule_guards(struct plan *plan, struct model_lv *lv);
+void rule_deadline(struct plan *plan);
+
 /* rules_repair.c */
 void rule_repair(struct plan *plan, struct model_lv *lv);
 void repair_job_ended(const struct model *model, const struct job *job);

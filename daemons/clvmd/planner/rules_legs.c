@@ -107,10 +107,15 @@ void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 	}
 	lv->failed.gen = lv->legs.states.gen;
 	for (uint32_t i = 0; i < lv->area_count; i++) {
+		uint32_t legs = lv->area[i].images | lv->area[i].logs;
+		uint32_t written = lv->legs.states.gen ? legs_written(&lv->legs.states) : legs;
 		struct model_pv *pv = lv->area[i].pv;
 
+		pv->sum.has_written_leg |= (legs & written) != 0;
+		pv->sum.has_dropped_leg |= (legs & ~written) &&
+					   (lv->vg->deadline_s || (legs & lv->legs.states.offline));
 		pv->sum.has_live_leg |= legs_live_on(lv, pv) != 0;
-		pv->sum.has_failed_leg |= ((lv->area[i].images | lv->area[i].logs) & awaited) != 0;
+		pv->sum.has_failed_leg |= (legs & awaited) != 0;
 	}
 	for_each_leg(nr, awaited) {
 		struct model_pv *pv = leg_tester(lv, nr);
@@ -132,8 +137,8 @@ void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 void rule_probe(struct plan *plan, struct model_pv *pv)
 {
 	/* Plain LVM can free a snapshot's extents, which only the metadata shows. */
-	uint64_t every_ms = pv->sum.has_failed_leg || pv->vg->sum.has_origin ? PROBE_FAST_MS :
-									       PROBE_MS;
+	bool is_watched = pv->sum.has_failed_leg || pv->vg->sum.has_origin || pv->vg->deadline_s;
+	uint64_t every_ms = is_watched ? PROBE_FAST_MS : PROBE_MS;
 	struct job *next = pv->found.is_unreadable ? &pv->fail_legs : &pv->test_legs;
 
 	if (!pv->dev)

@@ -84,6 +84,8 @@ void rule_repair(struct plan *plan, struct model_lv *lv)
 	if (!delay_ms)
 		return;
 	is_lost = lv->fault.lost_ms > job->ended_ms && lv->fault.lost_ms >= lv->fault.lost_due_ms;
+	if (lv->vg->deadline_s)	/* such a leg works, and only has to stay prompt for a while */
+		failed &= ~lv->failed.reachable;
 	is_degraded = (failed & ~legs_in_comparison(lv)) && lv->legs_ms > job->ended_ms &&
 		      lv->legs_ms >= lv->fault.degraded_due_ms;
 	if ((is_lost || (is_degraded && is_configured(plan, lv))) &&

@@ -104,7 +104,7 @@ static struct pv_survey pvs_survey(const struct model_vg *vg)
 		survey.has_text_read |= pv->found.stamp == vg->newest_stamp;
 		if (*pv->uuid &&
 		    (pv->is_missing || (pv->found_ms && strcmp(pv->found.label, pv->uuid) != 0)))
-			survey.absent += label;
+			survey.absent += label + pv->sum.is_hung;
 	}
 	return survey;
 }

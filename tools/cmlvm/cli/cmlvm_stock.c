@@ -15,6 +15,7 @@
 
 #include "base/file.h"
 #include "base/process.h"
+#include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
@@ -156,6 +157,7 @@ static void become_lvm(char *const *argv)
 	const char *path = lvm_plain_path();
 
 	streams_pass_on();
+	hung_devices_hide();
 	execv(path, argv);
 	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", path,
 		strerror(errno));

@@ -2,7 +2,9 @@
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdio.h>
+#include <string.h>
 
+#include "lib/mirror/held_pvs.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
@@ -130,6 +132,14 @@ int cmd_vgreduce(struct opts *opts)
 	static const struct run_command command = {
 		.takes_vgs = true, .is_stock = is_stock, .run = reduce,
 	};
+	struct cm_errmsg err;
 
+	/* The hold would not follow the disk into another VG. */
+	if (opts_has(opts, "removemissing") && opts->positional_count == 1 &&
+	    !opts_has_any(opts, "config devices devicesfile") &&
+	    held_pvs_check_all(basename(opts->positional[0]), &err)) {
+		fprintf(stderr, "  Cannot reduce %s: %s.\n", opts->positional[0], err.text);
+		return STOCK_FAILED;
+	}
 	return run_command(&command, opts);
 }

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * rules_deadline.c - guards, holds, and the time from which a PV that hangs counts as missing.
+ * While all PVs of a VG hang, none does, because no command could go on without them.
+ */
+#include "daemons/clvmd/planner/rules.h"
+
+#define GUARDS_GAP_MS	200U
+#define HUNG_MS		3000U
+#define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */
+#define SCAN_GAP_MS	10000U
+
+void rule_guards(struct plan *plan, struct model_lv *lv)
+{
+	uint64_t input = hash_add(lv->serial, 2 * lv->vg->deadline_s + !lv->legs.drain_epoch);
+	bool is_concerned = lv->vg->deadline_s || lv->guards.input;
+
+	for (uint32_t i = 0; i < lv->area_count; i++) {
+		is_concerned |= lv->area[i].pv->guard.dev != 0;
+		input = hash_add(input, *lv->area[i].pv->uuid != 0);
+	}
+	if (is_concerned && lv->vg->is_policy_known && lv_is_active(lv) && !lv->is_changing &&
+	    !lv->are_tables_stale)
+		(void)job_follow(&plan->schedule, &lv->guards, input,
+				 (struct cadence){ 0, GUARDS_GAP_MS, NEVER });
+}
+
+/* Since when a request to it has been waiting; NEVER if none is. */
+static uint64_t waiting_since_ms(const struct model *model, const struct model_pv *pv)
+{
+	uint64_t since_ms = pv->probe.state == JOB_IDLE ? NEVER : pv->probe.started_ms;
+
+	if (!pv->guard.age_s)
+		return since_ms;
+	return MIN(since_ms, model->guards_ms - MIN(model->guards_ms, pv->guard.age_s * 1000));
+}
+
+bool pv_is_hung(struct plan *plan, const struct model_pv *pv)
+{
+	return schedule_is_due(&plan->schedule, waiting_since_ms(plan->model, pv) + HUNG_MS);
+}
+
+static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, bool has_prompt_pv)
+{
+	uint64_t since_ms = waiting_since_ms(plan->model, pv);
+	const struct model_vg *vg = pv->vg;
+
+	if (pv->guard.abandoned ||
+	    (pv->sum.is_hung && pv->sum.has_dropped_leg && !pv->sum.has_written_leg))
+		return 1;
+	if (!vg->deadline_s)
+		return pv->sum.is_hung ? NEVER : 0;
+	if (!schedule_is_due(&plan->schedule, since_ms + SOON_HUNG_MS))
+		return 0;
+	return has_prompt_pv ? MAX(since_ms, vg->all_hung_ms) + vg->deadline_s * 1000ULL : NEVER;
+}
+
+/* Returns the earliest time at which one of its PVs is hidden. */
+static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint64_t *input)
+{
+	uint64_t now_ms = plan->schedule.now_ms, earliest_ms = NEVER;
+	bool has_prompt_pv = false;
+	struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &vg->pvs)
+		has_prompt_pv |= pv->dev && !pv->sum.is_hung && !pv->found.is_unreadable;
+	if (!has_prompt_pv)
+		vg->all_hung_ms = now_ms;
+	dm_list_iterate_items(pv, &vg->pvs) {
+		bool was_hidden = pv->hide_ms && pv->hide_ms <= now_ms;
+		uint64_t hide_ms = hide_ms_of(plan, pv, has_prompt_pv);
+
+		/* It stays hidden while it hangs, also if its mirrors are stopped. */
+		pv->hide_ms = was_hidden && hide_ms ? 1 : hide_ms;
+		if (pv->hide_ms)
+			*input += hash_add(pv->dev + plan->model->tick_ms, pv->hide_ms == 1);
+		if (pv->hide_ms && pv->sum.is_hung)
+			earliest_ms = MIN(earliest_ms, pv->hide_ms);
+		plan->model->has_hung_pv |= pv->sum.is_hung;
+	}
+	return earliest_ms;
+}
+
+void rule_deadline(struct plan *plan)
+{
+	struct model *model = plan->model;
+	struct model_vg *vg;
+	uint64_t input = 0;
+
+	model->has_hung_pv = false;
+	model->hide_ms = NEVER;
+	dm_list_iterate_items(vg, &model->vgs) {
+		uint64_t hide_ms = hiding_plan(plan, vg, &input);
+
+		model->hide_ms = MIN(model->hide_ms, hide_ms);
+	}
+	(void)job_follow(&plan->schedule, &model->hide_pvs, input, (struct cadence){ 0, 0, NEVER });
+	if (model->has_hung_pv)
+		(void)job_start_at(&plan->schedule, &model->hide_luns, model->hide_luns.ended_ms ?
+				   model->hide_luns.ended_ms + SCAN_GAP_MS : 0);
+	if (model->are_holds_due && model->guards_ms > model->holds.ended_ms)
+		(void)job_start_at(&plan->schedule, &model->holds, 0);
+}

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * guard.h - the target "cmirror-guard", which maps a leg or log copy like "linear" or "striped",
+ * and can abandon the requests of a device that hangs (doc/internals/deadline.md).
+ *
+ *	guard_target.c	what device-mapper calls
+ *	guard_device.c	the devices below, which outlive the tables
+ *	guard_io.c	copying, submitting and abandoning requests
+ *	guard_timer.c	reports overdue legs, and cuts off the dropped ones
+ *	guard_proc.c	what clvmd reads and sets
+ *
+ * A device gets only our own bios and pages, and only its worker can block on it. A request is
+ * abandoned only if the cluster has dropped its leg, and clvmd has taken the hold of its device.
+ *
+ * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
+ * paused machine finds nothing overdue.
+ */
+#ifndef CMK_GUARD_H
+#define CMK_GUARD_H
+
+#include <linux/hashtable.h>
+#include <linux/mempool.h>
+#include <linux/sizes.h>
+
+#include "mirror/cmk.h"
+
+#define GUARD_HZ	4UL
+#define GUARD_IO_BYTES	SZ_256K
+#define GUARD_HASH_BITS	10
+
+struct guard_device {
+	struct list_head list;
+	struct cmk_bdev bdev;
+	dev_t dev;
+	u32 users;
+	struct workqueue_struct *wq;
+	struct work_struct submit_work, close_work;
+	struct bio_set bios;
+	mempool_t pages;
+
+	unsigned long deadline;
+	unsigned long age;			/* of the oldest request */
+	unsigned long stalled_at, overdue_at;	/* when that was last nearly or fully overdue */
+	bool is_draining;	/* has a request from before its leg was dropped */
+	bool wants_hold, is_held;
+
+	spinlock_t lock;			/* of the rest; irqs off */
+	struct bio_list waiting;
+	struct list_head submitted;
+	unsigned long queued_cost, taken_cost;	/* totals, of the bios in and out of @waiting */
+	wait_queue_head_t turn;
+	unsigned long used_cost;		/* of the requests that are not freed yet */
+	unsigned long submitted_at;
+	u32 abandoned;
+	bool wants_probe;
+};
+
+struct guard_stripe {
+	struct dm_dev *dev;
+	sector_t start;
+	struct guard_device *device;
+};
+
+struct guard {
+	struct hlist_node by_dev;	/* from its first resume */
+	dev_t dev;			/* of the leg or log copy */
+	u32 deadline_s;
+	bool is_dropped;
+	unsigned long written_at;	/* when it was last found not dropped */
+	unsigned long known_at;		/* until when its mirror has followed the cluster */
+	bool is_cut_off;		/* new I/O fails; read without a lock */
+	u32 chunk_sect, count;
+	struct guard_stripe stripe[];
+};
+
+/* Per-bio data. */
+struct guard_io {
+	struct guard *guard;
+};
+
+struct guard_request {
+	struct list_head list;
+	struct guard_device *device;
+	struct bio *origin;		/* NULL: a probe, or abandoned */
+	bool is_abandoned;
+	bool is_lengthy;		/* a discard or write-zeroes */
+	u32 bytes;			/* of data */
+	unsigned long submitted_at;
+	struct bio bio;
+};
+
+extern struct list_head guard_devices;
+extern struct hlist_head guard_table[1 << GUARD_HASH_BITS];
+extern unsigned long guard_ticks;	/* also read without the lock */
+
+/* ---- guard_target.c ---- */
+int guard_register(void);
+void guard_unregister(void);
+
+/* ---- guard_device.c: the first two take cmk_mutex, and the others need it ---- */
+struct guard_device *guard_device_get(dev_t dev, u32 deadline_s);	/* or ERR_PTR */
+void guard_device_put(struct guard_device *device);
+struct guard_device *guard_device_find(dev_t dev);
+void guard_device_reap(struct guard_device *device);	/* if nothing needs it any more */
+
+/* ---- guard_io.c ---- */
+void guard_submit_work(struct work_struct *work);
+/* Takes @bio, whose sector is that on @device. Sleeps while much is queued before it. */
+void guard_enqueue(struct guard_device *device, struct guard *guard, struct bio *bio);
+/* Fails the waiting I/O of guards that are cut off, and abandons what may be abandoned. */
+void guard_release(struct guard_device *device);
+
+/* ---- guard_timer.c ---- */
+void guard_timer_start(void);
+void guard_timer_exit(void);
+void guard_review(void);	/* under cmk_mutex: all that a tick does, except advance the time */
+
+/* ---- guard_proc.c ---- */
+int guard_proc_register(void);
+void guard_proc_unregister(void);
+
+static inline struct guard_io *guard_io_of(struct bio *bio)
+{
+	return dm_per_bio_data(bio, sizeof(struct guard_io));
+}
+
+/* The guard of @request, if that was sent before its leg could have returned. Otherwise NULL. */
+static inline const struct guard *guard_if_dropped(const struct guard_request *request)
+{
+	const struct guard *guard = request->origin ? guard_io_of(request->origin)->guard : NULL;
+
+	return guard && guard->is_dropped && !time_after(request->submitted_at, guard->known_at) ?
+		guard : NULL;
+}
+
+#endif

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * guard_io.c - a request to a device is a copy of the caller's bio, with pages of its own.
+ *
+ * The worker never sleeps while it alone knows of a caller's bio. So whatever it blocks on, each
+ * such bio is in device->waiting or belongs to a submitted request, where guard_release() finds it.
+ */
+#include <linux/mm.h>
+
+#include "guard/guard.h"
+
+#define QUEUE_COST	SZ_2M	/* or one writer's backlog would delay all others */
+#define BUDGET_MAX	SZ_64M
+#define RAM_SHARE	64
+#define KEPT_FLAGS	(REQ_OP_MASK | REQ_FAILFAST_MASK | REQ_SYNC | REQ_META | REQ_PRIO | \
+			 REQ_IDLE | REQ_FUA | REQ_PREFLUSH | REQ_RAHEAD | REQ_BACKGROUND | \
+			 REQ_NOUNMAP)
+
+static u32 data_bytes(struct bio *bio)
+{
+	return bio_has_data(bio) ? bio->bi_iter.bi_size : 0;
+}
+
+/* The memory that a request takes. */
+static unsigned long cost_of(u32 bytes)
+{
+	return PAGE_ALIGN(bytes) + SZ_512;
+}
+
+static bool has_budget(const struct guard_device *device)
+{
+	return device->used_cost < BUDGET_MAX &&
+	       device->used_cost >> PAGE_SHIFT < totalram_pages() / RAM_SHARE;
+}
+
+static void origin_end(struct bio *origin, blk_status_t status)
+{
+	origin->bi_status = status;
+	bio_endio(origin);
+}
+
+/* ---- requests ---- */
+
+static void request_free(struct guard_request *request)
+{
+	struct guard_device *device = request->device;
+	unsigned long flags, cost = cost_of(request->bytes);
+	u32 i;
+
+	for (i = 0; i < request->bio.bi_vcnt; i++)
+		mempool_free(request->bio.bi_io_vec[i].bv_page, &device->pages);
+	bio_put(&request->bio);
+	/* The device can be closed after this. */
+	spin_lock_irqsave(&device->lock, flags);
+	if (!bio_list_empty(&device->waiting))
+		queue_work(device->wq, &device->submit_work);
+	device->used_cost -= cost;
+	spin_unlock_irqrestore(&device->lock, flags);
+}
+
+static void request_end(struct bio *bio)
+{
+	struct guard_request *request = container_of(bio, struct guard_request, bio);
+	struct guard_device *device = request->device;
+	blk_status_t status = bio->bi_status;
+	unsigned long flags;
+	struct bio *origin;
+
+	spin_lock_irqsave(&device->lock, flags);
+	list_del(&request->list);
+	device->abandoned -= request->is_abandoned;
+	origin = request->origin;
+	spin_unlock_irqrestore(&device->lock, flags);
+	if (origin && !status && bio_op(origin) == REQ_OP_READ) {
+		bio->bi_iter = (struct bvec_iter){ .bi_size = request->bytes };
+		bio_copy_data(origin, bio);
+	}
+	request_free(request);
+	if (origin)
+		origin_end(origin, status);
+}
+
+/* A read of the device's first sectors, until request_fill(). */
+static struct guard_request *request_alloc(struct guard_device *device, u32 bytes)
+{
+	struct bio *bio = bio_alloc_bioset(cmk_bdev_of(&device->bdev), PFN_UP(bytes), REQ_OP_READ,
+					   GFP_NOIO, &device->bios);
+	struct guard_request *request = container_of(bio, struct guard_request, bio);
+
+	memset(request, 0, offsetof(struct guard_request, bio));
+	request->device = device;
+	request->bytes = bytes;
+	bio->bi_end_io = request_end;
+	while (bio->bi_iter.bi_size < bytes)
+		__bio_add_page(bio, mempool_alloc(&device->pages, GFP_NOIO),
+			       min_t(u32, bytes - bio->bi_iter.bi_size, PAGE_SIZE), 0);
+	return request;
+}
+
+static struct bio *waiting_pop(struct guard_device *device)
+{
+	struct bio *bio = bio_list_pop(&device->waiting);
+
+	WRITE_ONCE(device->taken_cost, device->taken_cost + cost_of(data_bytes(bio)));
+	return bio;
+}
+
+/* False if the bio for which it was allocated has been failed meanwhile. */
+static bool request_fill(struct guard_request *request)
+{
+	struct guard_device *device = request->device;
+	struct bio *origin, *bio = &request->bio;
+
+	spin_lock_irq(&device->lock);
+	origin = bio_list_peek(&device->waiting);
+	origin = origin && data_bytes(origin) == request->bytes ? waiting_pop(device) : NULL;
+	spin_unlock_irq(&device->lock);
+	if (!origin)
+		return false;
+	if (wq_has_sleeper(&device->turn))
+		wake_up_all(&device->turn);
+	request->origin = origin;
+	request->is_lengthy = bio_sectors(origin) && !request->bytes;
+	bio->bi_opf = origin->bi_opf & KEPT_FLAGS;
+	bio->bi_ioprio = origin->bi_ioprio;
+	bio->bi_iter.bi_sector = origin->bi_iter.bi_sector;
+	bio->bi_iter.bi_size = origin->bi_iter.bi_size;
+	if (request->bytes && op_is_write(bio_op(bio)))
+		bio_copy_data(bio, origin);
+	return true;
+}
+
+static void request_submit(struct guard_request *request)
+{
+	struct guard_device *device = request->device;
+
+	spin_lock_irq(&device->lock);
+	request->submitted_at = READ_ONCE(guard_ticks);
+	device->submitted_at = request->submitted_at;
+	list_add_tail(&request->list, &device->submitted);
+	spin_unlock_irq(&device->lock);
+	submit_bio_noacct(&request->bio);
+}
+
+/* Returns false if there is nothing to do until a bio comes or ends. */
+static bool submit_next(struct guard_device *device)
+{
+	struct guard_request *request;
+	bool is_probe, is_due;
+	u32 bytes;
+
+	spin_lock_irq(&device->lock);
+	is_probe = bio_list_empty(&device->waiting);
+	is_due = is_probe ? device->wants_probe : has_budget(device);
+	bytes = is_probe ? bdev_logical_block_size(cmk_bdev_of(&device->bdev)) :
+			   data_bytes(bio_list_peek(&device->waiting));
+	device->wants_probe = false;
+	if (is_due)
+		device->used_cost += cost_of(bytes);
+	spin_unlock_irq(&device->lock);
+	if (!is_due)
+		return false;
+	request = request_alloc(device, bytes);
+	if (is_probe || request_fill(request))
+		request_submit(request);
+	else
+		request_free(request);
+	return true;
+}
+
+void guard_submit_work(struct work_struct *work)
+{
+	struct guard_device *device = container_of(work, struct guard_device, submit_work);
+	struct blk_plug plug;
+
+	blk_start_plug(&plug);
+	while (submit_next(device))
+		cond_resched();
+	blk_finish_plug(&plug);
+}
+
+/* ---- callers ---- */
+
+static bool is_near_turn(const struct guard_device *device, unsigned long place)
+{
+	return (long)(place - READ_ONCE(device->taken_cost)) < QUEUE_COST;
+}
+
+void guard_enqueue(struct guard_device *device, struct guard *guard, struct bio *bio)
+{
+	blk_status_t status = BLK_STS_OK;
+	unsigned long place;
+	bool must_wait;
+
+	guard_io_of(bio)->guard = guard;
+	spin_lock_irq(&device->lock);
+	place = device->queued_cost;
+	must_wait = !is_near_turn(device, place);
+	if (READ_ONCE(guard->is_cut_off)) {
+		status = BLK_STS_TIMEOUT;
+	} else if (must_wait && bio->bi_opf & REQ_NOWAIT) {
+		status = BLK_STS_AGAIN;
+	} else {
+		device->queued_cost += cost_of(data_bytes(bio));
+		bio_list_add(&device->waiting, bio);
+		queue_work(device->wq, &device->submit_work);
+	}
+	spin_unlock_irq(&device->lock);
+	if (status)
+		origin_end(bio, status);
+	else if (must_wait)	/* the table outlasts its map function, even if the bio ends */
+		io_wait_event(device->turn,
+			      is_near_turn(device, place) || READ_ONCE(guard->is_cut_off));
+}
+
+static void waiting_take(struct guard_device *device, struct bio_list *failed)
+{
+	struct bio_list kept = BIO_EMPTY_LIST;
+	struct bio *bio;
+
+	while ((bio = bio_list_peek(&device->waiting))) {
+		if (guard_io_of(bio)->guard->is_cut_off)
+			bio_list_add(failed, waiting_pop(device));
+		else
+			bio_list_add(&kept, bio_list_pop(&device->waiting));
+	}
+	device->waiting = kept;
+}
+
+static void submitted_take(struct guard_device *device, struct bio_list *failed)
+{
+	struct guard_request *request;
+
+	list_for_each_entry(request, &device->submitted, list) {
+		if (!guard_if_dropped(request))
+			continue;
+		bio_list_add(failed, request->origin);
+		request->origin = NULL;
+		request->is_abandoned = true;
+		device->abandoned++;
+	}
+}
+
+void guard_release(struct guard_device *device)
+{
+	struct bio_list failed = BIO_EMPTY_LIST;
+	struct bio *bio;
+
+	spin_lock_irq(&device->lock);
+	waiting_take(device, &failed);
+	if (device->is_held)
+		submitted_take(device, &failed);
+	spin_unlock_irq(&device->lock);
+	wake_up_all(&device->turn);
+	while ((bio = bio_list_pop(&failed)))
+		origin_end(bio, BLK_STS_TIMEOUT);
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/activate/guard.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libdevmapper.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#define DEVICES_FILE	"/proc/cmirror-guard/devices"
+#define TABLES_FILE	"/proc/cmirror-guard/tables"
+
+/* 0 if @word does not begin with MAJOR:MINOR. */
+static dev_t dev_parse(const char *word)
+{
+	char *rest;
+	uint32_t major_nr = (uint32_t)strtoul(word, &rest, 10);
+
+	return *rest == ':' ? makedev(major_nr, (uint32_t)strtoul(rest + 1, NULL, 10)) : 0;
+}
+
+static uint64_t value_of(const char *line, const char *key)
+{
+	const char *at = strstr(line, key);
+
+	return at ? strtoull(at + strlen(key), NULL, 10) : 0;
+}
+
+bool guard_is_available(void)
+{
+	return !access(DEVICES_FILE, F_OK);
+}
+
+void guard_status_each(void (*fn)(void *ctx, const struct guard_status *status), void *ctx)
+{
+	FILE *file = fopen(DEVICES_FILE, "re");
+	char line[256];
+
+	if (!file)
+		return;
+	while (fgets(line, sizeof(line), file))
+		fn(ctx, &(struct guard_status){
+			.dev = dev_parse(line), .age_s = value_of(line, " age="),
+			.prompt_s = value_of(line, " prompt="),
+			.abandoned = value_of(line, " abandoned="),
+			.is_draining = value_of(line, " draining="),
+			.wants_hold = value_of(line, " wants_hold="),
+			.is_held = value_of(line, " held=") });
+	(void)fclose(file);
+}
+
+struct search {
+	dev_t dev;
+	struct guard_status found;
+};
+
+static void status_match(void *ctx, const struct guard_status *status)
+{
+	struct search *search = ctx;
+
+	if (status->dev == search->dev)
+		search->found = *status;
+}
+
+struct guard_status guard_status_of(dev_t dev)
+{
+	struct search search = { .dev = dev };
+
+	guard_status_each(status_match, &search);
+	return search.found;
+}
+
+int guard_hold_set(dev_t dev, bool is_held)
+{
+	int r, fd = open(DEVICES_FILE, O_WRONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return errno == ENOENT ? -ENODEV : -errno;
+	r = dprintf(fd, "%u:%u held=%d", major(dev), minor(dev), is_held) < 0 ? -errno : 0;
+	(void)close(fd);
+	return r;
+}
+
+uint32_t guard_deadline_of(dev_t sub)
+{
+	FILE *file = fopen(TABLES_FILE, "re");
+	uint32_t deadline_s = 0;
+	char line[256];
+
+	if (!file)
+		return 0;
+	while (!deadline_s && fgets(line, sizeof(line), file))
+		if (dev_parse(line) == sub)
+			deadline_s = (uint32_t)value_of(line, " deadline=");
+	(void)fclose(file);
+	return deadline_s;
+}
+
+static bool target_guard(const void *ctx, struct dm_pool *mem, struct dmdev_target *target)
+{
+	size_t size = strlen(target->type) + strlen(target->params) + 16;
+	const struct guard_wish *wish = ctx;
+	bool has_pv = false;
+	char *params;
+
+	if (strcmp(target->type, "linear") != 0 && strcmp(target->type, "striped") != 0)
+		return true;
+	for (const char *word = target->params; word; word = strchr(word + 1, ' '))
+		has_pv |= dev_parse(word) && wish->is_pv(wish->ctx, dev_parse(word));
+	if (!has_pv)
+		return true;
+	params = dm_pool_alloc(mem, size);
+	if (!params)
+		return false;
+	(void)snprintf(params, size, "%u %s %s", wish->deadline_s, target->type, target->params);
+	target->type = "cmirror-guard";
+	target->params = params;
+	return true;
+}
+
+int guard_table_set(dev_t sub, const struct guard_wish *wish, uint32_t *cookie,
+		    struct cm_errmsg *err)
+{
+	char dm_uuid[DMDEV_UUID_BYTES];
+	struct dmdev_info info;
+	int r = dmdev_info_by_dev((struct mir_dev){ major(sub), minor(sub) }, &info, dm_uuid, err);
+
+	/* A guard prints the line of the target that it has replaced. */
+	return r ?: dmdev_swap_same(dm_uuid, wish->deadline_s ? target_guard : NULL, wish, cookie,
+				    err);
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * guard.h - the module's target below the legs and log copies of a VG with an I/O deadline
+ * (doc/internals/deadline.md). Only guard_table_set() can block.
+ */
+#ifndef CM_ACTIVATE_GUARD_H
+#define CM_ACTIVATE_GUARD_H
+
+#include "lib/device/dmdev.h"
+#include "lib/format/guard_status.h"
+
+bool guard_is_available(void);
+void guard_status_each(void (*fn)(void *ctx, const struct guard_status *status), void *ctx);
+struct guard_status guard_status_of(dev_t dev);
+/* Allows or forbids abandoning requests. 0; -EBUSY if some are; -ENODEV if it has no guard. */
+int guard_hold_set(dev_t dev, bool is_held) CM_MUST_CHECK;
+
+/* Of a sub-LV; 0 if it has no guard. */
+uint32_t guard_deadline_of(dev_t sub);
+
+struct guard_wish {
+	uint32_t deadline_s;				/* 0 = no guard */
+	bool (*is_pv)(const void *ctx, dev_t dev);	/* a target without one gets no guard */
+	const void *ctx;
+};
+
+/* Replaces the table of a sub-LV that is in use. The new one maps the same sectors. */
+int guard_table_set(dev_t sub, const struct guard_wish *wish, uint32_t *cookie,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
+
+#endif

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * hung_devices.h - the disks that hang on this node, and keeping LVM and our own reads off them.
+ *
+ * A process that reads such a disk cannot even be killed. clvmd's monitor therefore lists them in
+ * /run, each with the time from which it counts as missing; readers wait until then. An entry
+ * expires unless it is renewed. This needs only the C library, and one system call without entries.
+ */
+#ifndef CM_LVM_HUNG_DEVICES_H
+#define CM_LVM_HUNG_DEVICES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#define HUNG_NEVER_HIDDEN (UINT64_MAX / 4)	/* or later, as the planner's NEVER is */
+
+/* ---- the monitor; times are those of cm_clock_ms() ---- */
+void hung_device_set(dev_t dev, uint64_t hide_ms);
+void hung_device_clear(dev_t dev);
+/* Removes the expired entries. Returns the earliest time of the others, or UINT64_MAX. */
+uint64_t hung_devices_review(void);
+
+/* ---- readers ---- */
+enum hung_mode {
+	HUNG_READ_ALL,	/* to find out whether they still hang */
+	HUNG_HIDE_ALL,	/* at once, for a command that must not wait */
+};
+
+/* For this process and its children. */
+void hung_devices_mode_set(enum hung_mode mode);
+/* Waits while that is undecided. */
+bool hung_device_is_hidden(dev_t dev);
+/*
+ * Before LVM runs in this process; waits likewise. LVM has no option that excludes a device beside
+ * the administrator's filters or devices file, so this covers their nodes in a mount namespace.
+ */
+void hung_devices_hide(void);
+
+#endif

@@ -1,0 +1,48 @@
+# shellcheck shell=bash disable=SC2154,SC2034
+# SPDX-License-Identifier: GPL-2.0-only
+# Arrays that hang without an error, and carry out their requests later. Sourced after outage.sh.
+#
+# LVM skips a suspended device, so the array is a map over one that is suspended.
+
+deadline_s=8
+
+# stalls_prepare ARRAY...
+stalls_prepare() {
+	local array
+	stalling=("$@")
+	for array; do
+		on_all dmsetup create "under-$array" --table \
+			"0 $((array_offset + array_sectors)) linear /dev/ubd$array 0"
+		array_target "$array" "linear /dev/mapper/under-$array $array_offset"
+	done
+}
+
+# Each takes ARRAY [NODES].
+array_hang() { on_each "${2:-$(rig_live)}" dmsetup suspend --noflush --nolockfs "under-$1"; }
+array_continue() { on_each "${2:-$(rig_live)}" dmsetup resume --noudevsync "under-$1"; }
+
+stalls_remove() {
+	arrays_remove
+	on_all dmsetup remove --retry "${stalling[@]/#/under-}"
+}
+
+# guards_are COUNT [NODES]: the sub-LVs with a guard.
+guards_are() {
+	on_each "${2:-$(rig_live)}" "[ \$(sort -u /proc/cmirror-guard/tables | wc -l) = $1 ]"
+}
+guards_wait() { wait_for 30 "$1 guards" guards_are "$@"; }
+
+# soon NODE COMMAND...: fails the test, and does not hang with it.
+soon() {
+	bg "$1" soon "${@:2}"
+	bg_wait soon 15
+}
+
+# block_write TEXT MIB: the command.
+block_write() {
+	echo "yes $1 | dd of=/dev/vg/data bs=4k seek=$(($2 * 256)) count=1 iflag=fullblock \
+		oflag=direct conv=fsync status=none"
+}
+
+# has_finding NODE KIND
+has_finding() { [[ $(on "$1" cmirrorctl status --json) == *"\"$2\""* ]]; }
