@@ -93,7 +93,7 @@ struct target_leg {
 	u32 bad_count;
 	struct sector_range bad[TARGET_BAD_RANGES];	/* unreadable here, read elsewhere */
 	u32 suspect_count;		/* also read without the lock */
-	struct sector_range suspect[TARGET_BAD_RANGES];	/* likewise, unless the leg is dead */
+	struct sector_range suspect[TARGET_BAD_RANGES];	/* failed reads, not yet probed */
 
 	/* Hints for read balancing; no lock. */
 	enum read_policy policy;

@@ -10,17 +10,10 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/dev_number.h"
+
 #define DEVICES_FILE	"/proc/cmirror-guard/devices"
 #define TABLES_FILE	"/proc/cmirror-guard/tables"
-
-/* 0 if @word does not begin with MAJOR:MINOR. */
-static dev_t dev_parse(const char *word)
-{
-	char *rest;
-	uint32_t major_nr = (uint32_t)strtoul(word, &rest, 10);
-
-	return *rest == ':' ? makedev(major_nr, (uint32_t)strtoul(rest + 1, NULL, 10)) : 0;
-}
 
 static uint64_t value_of(const char *line, const char *key)
 {
@@ -43,12 +36,11 @@ void guard_status_each(void (*fn)(void *ctx, const struct guard_status *status),
 		return;
 	while (fgets(line, sizeof(line), file))
 		fn(ctx, &(struct guard_status){
-			.dev = dev_parse(line), .age_s = value_of(line, " age="),
+			.dev = cm_dev_parse(line, NULL), .age_s = value_of(line, " age="),
 			.prompt_s = value_of(line, " prompt="),
 			.abandoned = value_of(line, " abandoned="),
 			.is_draining = value_of(line, " draining="),
-			.wants_hold = value_of(line, " wants_hold="),
-			.is_held = value_of(line, " held=") });
+			.wants_hold = value_of(line, " wants_hold=") });
 	(void)fclose(file);
 }
 
@@ -93,7 +85,7 @@ uint32_t guard_deadline_of(dev_t sub)
 	if (!file)
 		return 0;
 	while (!deadline_s && fgets(line, sizeof(line), file))
-		if (dev_parse(line) == sub)
+		if (cm_dev_parse(line, NULL) == sub)
 			deadline_s = (uint32_t)value_of(line, " deadline=");
 	(void)fclose(file);
 	return deadline_s;
@@ -108,8 +100,11 @@ static bool target_guard(const void *ctx, struct dm_pool *mem, struct dmdev_targ
 
 	if (strcmp(target->type, "linear") != 0 && strcmp(target->type, "striped") != 0)
 		return true;
-	for (const char *word = target->params; word; word = strchr(word + 1, ' '))
-		has_pv |= dev_parse(word) && wish->is_pv(wish->ctx, dev_parse(word));
+	for (const char *word = target->params; word; word = strchr(word + 1, ' ')) {
+		dev_t dev = cm_dev_parse(word, NULL);
+
+		has_pv |= dev && wish->is_pv(wish->ctx, dev);
+	}
 	if (!has_pv)
 		return true;
 	params = dm_pool_alloc(mem, size);

@@ -13,6 +13,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/dev_number.h"
 #include "base/hash.h"
 #include "base/sysfs.h"
 
@@ -26,14 +27,6 @@ static void dir_of(dev_t dev, char dir[DIR_BYTES])
 	(void)snprintf(dir, DIR_BYTES, "/sys/dev/block/%u:%u", major(dev), minor(dev));
 }
 
-/* MAJOR:MINOR, or 0. */
-static dev_t dev_parse(const char *text, char **end)
-{
-	unsigned int high = (unsigned int)strtoul(text, end, 10);
-
-	return **end == ':' ? makedev(high, (unsigned int)strtoul(*end + 1, end, 10)) : 0;
-}
-
 static enum layer descend(struct lun_id *id, dev_t below, uint64_t offset_sect)
 {
 	id->disk = below;
@@ -45,7 +38,7 @@ static enum layer descend(struct lun_id *id, dev_t below, uint64_t offset_sect)
 static enum layer target_follow(const char *type, const char *params, struct lun_id *id)
 {
 	char *end;
-	dev_t below = dev_parse(params, &end);
+	dev_t below = cm_dev_parse(params, &end);
 	uint64_t offset_sect = strtoull(end, &end, 10);
 
 	if (!*params)
@@ -88,7 +81,7 @@ static enum layer layer_follow(const char *dir, struct lun_id *id)
 		return map_follow(id);
 	if (cm_sysfs_number("%s/partition", dir) &&
 	    cm_sysfs_line(text, sizeof(text), "%s/../dev", dir))
-		return descend(id, dev_parse(text, &end), cm_sysfs_number("%s/start", dir));
+		return descend(id, cm_dev_parse(text, &end), cm_sysfs_number("%s/start", dir));
 	if (cm_sysfs_line(text, sizeof(text), "%s/loop/backing_file", dir) &&
 	    !strncmp(text, "/dev/", 5) && !stat(text, &st) && S_ISBLK(st.st_mode))
 		return descend(id, st.st_rdev, cm_sysfs_number("%s/loop/offset", dir) / 512);

@@ -13,7 +13,7 @@ struct guard_status {
 	uint64_t prompt_s;	/* since one was last overdue */
 	uint64_t abandoned;	/* requests that may still be carried out */
 	bool is_draining;	/* a dropped leg has requests in flight */
-	bool wants_hold, is_held;
+	bool wants_hold;
 };
 
 #endif

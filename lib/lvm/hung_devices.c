@@ -3,19 +3,18 @@
 
 #include <dirent.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <poll.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/dev_number.h"
 
 /* An entry is a symbolic link from MAJOR:MINOR to "HIDE_MS EXPIRY_MS". */
 #define HUNG_DIR	CM_RUN_DIR "/hung"
@@ -77,29 +76,27 @@ static uint32_t entries_list(dev_t dev[COVERS_MAX])
 	if (!dir)
 		return 0;
 	while (count < COVERS_MAX && (entry = readdir(dir))) {
-		char *rest;
-		uint32_t major_nr = (uint32_t)strtoul(entry->d_name, &rest, 10);
+		dev_t listed = cm_dev_parse(entry->d_name, NULL);
 
-		if (*rest == ':')
-			dev[count++] = makedev(major_nr, (uint32_t)strtoul(rest + 1, NULL, 10));
+		if (listed)
+			dev[count++] = listed;
 	}
 	(void)closedir(dir);
 	return count;
 }
 
-uint64_t hung_devices_review(void)
+bool hung_devices_review(void)
 {
-	uint64_t earliest_ms = UINT64_MAX;
+	bool has_entries = false;
 	dev_t dev[COVERS_MAX];
 
 	for (uint32_t i = entries_list(dev); i--;) {
-		uint64_t hide_ms = hide_ms_of(dev[i]);
-
-		if (hide_ms == UINT64_MAX)
+		if (hide_ms_of(dev[i]) == UINT64_MAX)
 			hung_device_clear(dev[i]);
-		earliest_ms = MIN(earliest_ms, hide_ms);
+		else
+			has_entries = true;
 	}
-	return earliest_ms;
+	return has_entries;
 }
 
 void hung_devices_mode_set(enum hung_mode mode)

@@ -18,8 +18,8 @@
 /* ---- the monitor; times are those of cm_clock_ms() ---- */
 void hung_device_set(dev_t dev, uint64_t hide_ms);
 void hung_device_clear(dev_t dev);
-/* Removes the expired entries. Returns the earliest time of the others, or UINT64_MAX. */
-uint64_t hung_devices_review(void);
+/* Removes the expired entries. Returns whether any others are left. */
+bool hung_devices_review(void);
 
 /* ---- readers ---- */
 enum hung_mode {

@@ -363,7 +363,7 @@ static int inventory_read(struct selection *selection, struct cm_errmsg *err)
 	if (r != -ETIMEDOUT)
 		return r;
 	(void)poll(NULL, 0, HUNG_LVM_S * 1000);
-	if (!needs_lvm && hung_devices_review() == UINT64_MAX)
+	if (!needs_lvm && !hung_devices_review())
 		return r;
 	inventory_free(&selection->inventory);
 	return inventory_add_all(&selection->inventory,
