@@ -67,6 +67,12 @@ sum absent '0 passed, 1 failed, 0 skipped' 1
 export CM_TEST_LIMIT_S=1
 sum hangs '1 passed, 1 failed, 0 skipped' 1
 sum stops '1 passed, 1 failed, 0 skipped' 1
+script chatters <<< 'while echo "# waiting"; do sleep 0.1; done'
+sum chatters '0 passed, 1 failed, 0 skipped' 1
+CM_TEST_LIMIT_S=$((1 + RIG_SLOW))
+count=$((2 * CM_TEST_LIMIT_S + 3))
+script crawls <<< "for _ in \$(seq $count); do echo ok; sleep 0.5; done; echo 1..$count"
+sum crawls "$count passed, 0 failed, 0 skipped" 0
 unset CM_TEST_LIMIT_S
 
 out=$(tree/scripts/run-tests good bad may-skip 2>&1)
