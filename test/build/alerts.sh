@@ -13,13 +13,15 @@ rules=$(find "$dir" -name prometheus-alerts.yml)
 ok 'the rules are valid' promtool check rules "$rules"
 
 # evaluate SERIES VALUES MINUTE:[ALERT]...: with one value per minute, exactly these alerts fire.
+# With unit=h all times are in hours: days of minutes take promtool many seconds.
 # shellcheck disable=SC2317 # called through ok
 evaluate() {
 	local step samples
 	cat > "$dir/test.yml" <<-END
 		rule_files: ['$rules']
+		evaluation_interval: 1$unit
 		tests:
-		- interval: 1m
+		- interval: 1$unit
 		  input_series:
 		  - { series: 'cmirror_$1', values: '$2' }
 		  promql_expr_test:
@@ -29,14 +31,14 @@ evaluate() {
 		samples=${samples:+"{ labels: '{alertname=\"Cmirror$samples\"}', value: 1 }"}
 		cat >> "$dir/test.yml" <<-END
 			  - expr: count by (alertname) (ALERTS{alertstate="firing"})
-			    eval_time: ${step%:*}m
+			    eval_time: ${step%:*}$unit
 			    exp_samples: [$samples]
 		END
 	done
 	promtool test rules "$dir/test.yml"
 }
 
-tested=()
+tested=() unit=m
 # fires ALERT SERIES BAD MINUTES: when SERIES has had the value BAD for that long.
 fires() {
 	tested+=("$1")
@@ -50,11 +52,11 @@ fires Unknown 'problems{severity="unknown", class="fault"}' 1 5
 fires Warning 'problems{severity="warning", class="fault"}' 1 1
 fires Warning 'problems{severity="warning", class="risk"}' 1 1
 fires RoutineOverdue 'problems{severity="warning", class="routine"}' 1 240
-fires ScrubPartial scrub_skipped_bytes 1 14400
+unit=h fires ScrubPartial scrub_skipped_bytes 1 240
 
 tested+=(LegFlapping MetricsStale ScrubOverdue)
-ok 'ScrubOverdue: 47 days after the last scrub' evaluate scrub_finished_timestamp_seconds \
-	"-$((40 * 86400 - 600))+0x10100 606000" 10085: 10095:ScrubOverdue 10101:
+unit=h ok 'ScrubOverdue: 47 days after the last scrub' evaluate scrub_finished_timestamp_seconds \
+	"-$((40 * 86400 - 3540))+0x169 $((170 * 3600))" 168: 169:ScrubOverdue 170:
 ok 'LegFlapping: the third failure within an hour' evaluate 'mirror_leg_state{state="failed"}' \
 	'0 1 0 1 0 1 0+0x70' 4: 6:LegFlapping 70:
 ok 'MetricsStale: the file is no longer written' evaluate collected_timestamp_seconds \
