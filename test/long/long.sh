@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The suite of scripts/check --long: simulator seeds, the shell tests in test/long/list, and the
-# next share of the other long tests (rotation.sh). Prints TAP. With -n, only prints the shell tests
-# in the list's format.
+# The suite of scripts/check --long: simulator seeds and worlds, the shell tests in test/long/list,
+# and the next share of the other long tests (rotation.sh). Prints TAP. With -n, only prints the
+# shell tests in the list's format.
 #
 # CM_SEED selects the simulator's seeds and the cells of the kill tables; by default it is new.
 # CM_FROM names the first test of the share. Such a run does not advance the rotation.
@@ -80,6 +80,7 @@ echo "# to repeat this run: scripts/check --long --seed $CM_SEED --from ${share[
 echo "# to repeat the sample of one kill table:" \
 	"CM_SEED=$CM_SEED CM_KILLS=$CM_KILLS CM_CLIENT=mixed test/shell/run -v NAME"
 seeds_run
+for size in small large; do all_one "sim --world $size" "$build/test/sim/sim" --world $size; done
 for client in default mixed module; do
 	read -ra names <<< "${tests_of[$client]-}"
 	[ ${#names[@]} = 0 ] || CM_CLIENT=${client#default} all_shell $client "${names[@]}"

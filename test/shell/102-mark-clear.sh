@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # The first write of a region is one write of the log, the next ones none; idle regions are
 # cleared in a batch.
 # subjects: log

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # stock client
 # Each table that cannot be served is refused when it is loaded, with its reason in the daemon's
 # log.

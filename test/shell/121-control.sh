@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # The control socket: preflight says before an activation what would be refused, and why; legs,
 # quiesce; bad requests.
 # subjects: health log

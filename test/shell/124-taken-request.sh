@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # cmirrord dies with a request in hand. The next one has the kernel repeat it at once: by itself
 # that does so after 15 s, for each such death.
 # stock client

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # The loader of a table is killed behind its CTR, and the kernel sends no DTR: cmirrord finds that
 # out by itself. (Loads that are only slow: test/hub/test_phantoms.c.)
 # stock client

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # lvcreate -m1 in a shared VG: active everywhere, in sync everywhere, and stock commands agree.
 # subjects: activation commands
 . "$RIG_SRC/test/shell/lib/aux.sh"

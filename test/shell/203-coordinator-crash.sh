@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # The coordinator dies under writes of all nodes: fenced, survivors write on, resynced, equal
 # legs, nothing lost.
 # subjects: cluster log

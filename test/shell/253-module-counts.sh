@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # What I/O costs with the module: nothing for a hot write or a read in sync, one write of the log
 # for a batch of new marks. Counted by the module and cmirrord, and outside: netlink messages by
 # nlmon, cluster messages by corosync, writes of the log by its device.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # What differs between LVM versions, against the installed one: the file system check of lvreduce,
 # and the format of lvmlockd's log.
 # subjects: commands

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# long
 # Every program of test/kmod against the module, on the node's three disks. Each is a test of its
 # own ("part:", see test/rig/rig). Runs in a node; with the debug kernel it looks for leaks, too.
 # CM_PROGRAMS: only those, names with a space between; then the first check that fails is the end.

@@ -12,8 +12,8 @@
  *	sim --all-mutants [--mutant NAME]: that one
  *
  * One TAP test per class of scenarios, or per small world; without options, what "make check" runs:
- * seeds of every class and client, the recordings, and all small worlds. As many seeds at a time
- * as there are processors, or --jobs. A failing seed prints the command that repeats it.
+ * seeds of every class and client, the recordings, and the small worlds with a bound. As many seeds
+ * at a time as there are processors, or --jobs. A failing seed prints the command that repeats it.
  */
 #include "test/sim/sim_jobs.h"
 #include "test/sim/sim_small.h"
@@ -32,6 +32,7 @@
 #define SEEDS_OTHERS	16u		/* with other clients than the stock one */
 #define SEEDS_FORMAT2	10u		/* of each class and client */
 #define SEEDS_SCRIPTED	60u		/* of each script, to reach all of its variants */
+#define SHORT_OVERTAKES	2u		/* scripts/check --long has no bound */
 #define FAILURES_SHOWN	5u
 #define STREAM_MAX_S	300u
 #define STREAMS		CM_TOP_SRCDIR "/test/streams/*.stream"
@@ -696,7 +697,12 @@ int main(int argc, char **argv)
 		run_seeds(&plan, is_default);
 	if (plan.stream || is_default)
 		run_streams(&plan);
-	if (plan.has_worlds || is_default)
+	if (is_default) {
+		choose_worlds(&plan, "small");
+		plan.has_overtakes = true;
+		plan.opts.overtakes = SHORT_OVERTAKES;
+	}
+	if (plan.has_worlds)
 		run_worlds(&plan);
 	printf("1..%u\n", tests);
 	return failed_tests != 0;

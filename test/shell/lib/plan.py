@@ -16,6 +16,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent.parent
 UNMEASURED_S = (120.0, 60.0)
 JOB_WALL_S = 600  # a boot is small beside this, and the last job does not run alone for long
+JOB_MIN_CPU_S = 100  # below this, another boot costs more than an even share gains
 CLIENT_NODES = {'module': 'all', 'mixed': '1,3'}
 UNSHARED = {'--bare', '--packages', '--san', '--systemd'}
 
@@ -152,12 +153,13 @@ def pack(scripts: list[Script], rigs: int) -> list[list[Script]]:
     """The longest jobs come first, so that all rigs end at about the same time."""
     jobs: list[list[Script]] = []
     open_jobs: dict[str, list[Script]] = {}
-    limit_s = min(JOB_WALL_S, wall_s(scripts) / rigs)
+    share_s = min(JOB_WALL_S, wall_s(scripts) / rigs)
     for script in scripts:
         options = script.options()
         options.pop('--script-time', None)
         key = f'{script.client()} {sorted(options.items())}'
         job = open_jobs.pop(key, [])
+        limit_s = share_s if sum(s.cpu_s for s in job) >= JOB_MIN_CPU_S else JOB_WALL_S
         if not job or wall_s(job) + script.wall_s > limit_s:
             job = []
             jobs.append(job)
