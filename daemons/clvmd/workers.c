@@ -41,6 +41,7 @@ static const struct work_ops *const workers[] = {
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
 	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops, &work_announce_ops,
 	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops, &work_copy_query_ops,
+	&work_freed_pvs_ops,
 	&work_pv_identity_ops, &work_accept_pv_ops, &work_flush_ops, &work_finish_ops,
 };
 

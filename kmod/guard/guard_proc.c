@@ -84,12 +84,14 @@ static const struct proc_ops devices_ops = {
 static int tables_show(struct seq_file *out, void *unused)
 {
 	const struct guard *guard;
-	u32 bucket;
+	u32 bucket, i;
 
 	mutex_lock(&cmk_mutex);
 	hash_for_each(guard_table, bucket, guard, by_dev)
-		seq_printf(out, "%u:%u deadline=%u\n", MAJOR(guard->dev), MINOR(guard->dev),
-			   guard->deadline_s);
+		for (i = 0; i < guard->count; i++)
+			seq_printf(out, "%u:%u device=%s deadline=%u\n", MAJOR(guard->dev),
+				   MINOR(guard->dev), guard->stripe[i].dev->name,
+				   guard->deadline_s);
 	mutex_unlock(&cmk_mutex);
 	return 0;
 }

@@ -98,6 +98,7 @@ static void frontend_legs_changed(struct cmk_log *log)
 	struct target *target = log->ti->private;
 
 	cmk_legs_note_states(target);
+	cmk_bounces_note_states(target);
 	target_queue_run(target, &target->stalled);
 	target_queue_run(target, &target->held);
 	target_queue_run(target, &target->marking);
@@ -132,6 +133,7 @@ static int workers_create(struct target *target)
 	cmk_reads_init(target);
 	cmk_stable_init(target);
 	cmk_degraded_init(target);
+	cmk_bounces_init(target);
 	INIT_WORK(&target->suspect_work, cmk_probe_work);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
@@ -261,6 +263,7 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->reached_legs = 0;
 	io->unprobed_legs = 0;
 	io->tries = 0;
+	io->was_read_ahead = bio->bi_opf & REQ_RAHEAD;
 	io->writer = current->pid;
 	io->is_from_server = csnap_current_is_server();
 	io->fails_fast = io->is_from_server || csnap_bio_has(bio, REQ_CSNAP_FAIL_FAST);
@@ -328,6 +331,7 @@ static void target_postsuspend(struct dm_target *ti)
 {
 	struct target *target = ti->private;
 
+	cmk_bounces_drain(target);
 	flush_work(&target->suspect_work);
 	cmk_postsuspend(target->log);
 }

@@ -15,6 +15,7 @@
  *	target_degraded.c	I/O that waits for the cluster to drop a failed leg
  *	target_probe.c	telling a dead leg from a bad range
  *	target_salvage.c	assembling a range that no leg can read as a whole
+ *	target_bounce.c	cached reads that can be taken from a leg that hangs
  *	target_leg.c	I/O to one leg, and the leg's state
  *	target_status.c	status lines, messages and /proc/cmirror
  *
@@ -175,7 +176,9 @@ struct target {
 	struct target_queue probing;	/* I/O whose error may be a bad range */
 	struct target_queue unsettled;	/* reads of a snapshot that wait for a copy */
 	u64 no_wait_until;		/* jiffies: one of those has waited in vain */
-	struct work_struct suspect_work;
+	struct list_head bounces;
+	wait_queue_head_t bounces_end;
+	struct work_struct abandon_work, suspect_work;
 	struct mutex probe_mutex;	/* of probe_page */
 	struct page *probe_page;
 	u32 dropped_legs;
@@ -200,6 +203,7 @@ struct target_io {
 	blk_status_t status[TARGET_LEGS_MAX];	/* of these */
 	u32 reached_legs;		/* that have the write, or have it in flight */
 	bool fails_fast, is_from_server;	/* csnap_mirror.h */
+	bool was_read_ahead;		/* a retry has lost that flag */
 	u8 read_leg;
 	u8 unprobed_legs;		/* of a read's failed_legs: they may be dead */
 	u8 tries;			/* that ended in a bad range on every leg */
@@ -300,6 +304,13 @@ bool cmk_probe_read_error(struct target *target, u32 leg_nr, sector_t sector);
 /* Under log->lock, so it does not sleep. Has that done later, for a range that another leg had. */
 void cmk_probe_later(struct target *target, unsigned long legs, struct sector_range range);
 void cmk_probe_work(struct work_struct *work);
+
+/* ---- target_bounce.c ---- */
+void cmk_bounces_init(struct target *target);
+/* Returns what to submit for the read-ahead @clone: itself, or a bio that will end it. */
+struct bio *cmk_bounce(struct target *target, u32 leg_nr, struct bio *clone);
+void cmk_bounces_note_states(struct target *target);	/* under log->lock */
+void cmk_bounces_drain(struct target *target);		/* when all other I/O has ended */
 
 /* ---- target_salvage.c ---- */
 struct salvage {

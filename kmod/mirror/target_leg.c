@@ -25,6 +25,8 @@ void cmk_leg_submit(struct target_io *io, u32 leg_nr, bio_end_io_t *end)
 	clone->bi_private = io;
 	if (r)
 		bio_io_error(clone);
+	else if (io->was_read_ahead)
+		submit_bio_noacct(cmk_bounce(io->target, leg_nr, clone));
 	else
 		submit_bio_noacct(clone);
 }

@@ -76,16 +76,18 @@ int guard_hold_set(dev_t dev, bool is_held)
 	return r;
 }
 
-uint32_t guard_deadline_of(dev_t sub)
+uint32_t guard_deadline_of(dev_t sub, dev_t pv)
 {
 	FILE *file = fopen(TABLES_FILE, "re");
 	uint32_t deadline_s = 0;
-	char line[256];
+	char line[256], start[64];
+	int len = snprintf(start, sizeof(start), "%u:%u device=%u:%u ", major(sub), minor(sub),
+			   major(pv), minor(pv));
 
 	if (!file)
 		return 0;
 	while (!deadline_s && fgets(line, sizeof(line), file))
-		if (cm_dev_parse(line, NULL) == sub)
+		if (!strncmp(line, start, (size_t)len))
 			deadline_s = (uint32_t)value_of(line, " deadline=");
 	(void)fclose(file);
 	return deadline_s;

@@ -15,8 +15,8 @@ struct guard_status guard_status_of(dev_t dev);
 /* Allows or forbids abandoning requests. 0; -EBUSY if some are; -ENODEV if it has no guard. */
 int guard_hold_set(dev_t dev, bool is_held) CM_MUST_CHECK;
 
-/* Of a sub-LV; 0 if it has no guard. */
-uint32_t guard_deadline_of(dev_t sub);
+/* Of the part of a sub-LV on @pv; 0 if that has no guard. */
+uint32_t guard_deadline_of(dev_t sub, dev_t pv);
 
 struct guard_wish {
 	uint32_t deadline_s;				/* 0 = no guard */

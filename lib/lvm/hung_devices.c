@@ -16,10 +16,11 @@
 #include "base/clock.h"
 #include "base/dev_number.h"
 
-/* An entry is a symbolic link from MAJOR:MINOR to "HIDE_MS EXPIRY_MS". */
+/* An entry is a symbolic link from MAJOR:MINOR to "HIDE_MS KNOWN_MS EXPIRY_MS". */
 #define HUNG_DIR	CM_RUN_DIR "/hung"
 #define COVER_FILE	CM_RUN_DIR "/hung-cover"
 #define MODE_VARIABLE	"CMIRROR_HUNG_DEVICES"
+#define PIN_VARIABLE	"CMIRROR_HUNG_PINNED_BY"
 #define LIFE_MS		30000U
 #define POLL_MS		100
 #define COVERS_MAX	1024U
@@ -36,13 +37,13 @@ static struct path path_of(const char *dir, dev_t dev)
 	return path;
 }
 
-void hung_device_set(dev_t dev, uint64_t hide_ms)
+void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms)
 {
 	struct path fresh;
-	char times[48];
+	char times[72];
 
 	(void)snprintf(fresh.text, sizeof(fresh.text), HUNG_DIR ".%ld", (long)getpid());
-	(void)snprintf(times, sizeof(times), "%" PRIu64 " %" PRIu64, hide_ms,
+	(void)snprintf(times, sizeof(times), "%" PRIu64 " %" PRIu64 " %" PRIu64, hide_ms, known_ms,
 		       cm_clock_ms() + LIFE_MS);
 	(void)mkdir(HUNG_DIR, 0700);
 	(void)mknod(COVER_FILE, S_IFSOCK, 0);	/* which cannot be opened */
@@ -56,15 +57,21 @@ void hung_device_clear(dev_t dev)
 	(void)rmdir(HUNG_DIR);
 }
 
-/* UINT64_MAX if there is no valid entry. */
-static uint64_t hide_ms_of(dev_t dev)
+struct hung_entry {
+	bool is_valid;
+	uint64_t hide_ms, known_ms;
+};
+
+static struct hung_entry entry_read(dev_t dev)
 {
-	char times[48] = "", *rest;
-	uint64_t hide_ms;
+	char times[72] = "", *rest;
+	struct hung_entry entry;
 
 	(void)!readlink(path_of(HUNG_DIR, dev).text, times, sizeof(times) - 1);
-	hide_ms = strtoull(times, &rest, 10);
-	return strtoull(rest, NULL, 10) > cm_clock_ms() ? hide_ms : UINT64_MAX;
+	entry.hide_ms = strtoull(times, &rest, 10);
+	entry.known_ms = strtoull(rest, &rest, 10);
+	entry.is_valid = strtoull(rest, NULL, 10) > cm_clock_ms();
+	return entry;
 }
 
 static uint32_t entries_list(dev_t dev[COVERS_MAX])
@@ -91,7 +98,7 @@ bool hung_devices_review(void)
 	dev_t dev[COVERS_MAX];
 
 	for (uint32_t i = entries_list(dev); i--;) {
-		if (hide_ms_of(dev[i]) == UINT64_MAX)
+		if (!entry_read(dev[i]).is_valid)
 			hung_device_clear(dev[i]);
 		else
 			has_entries = true;
@@ -107,13 +114,29 @@ void hung_devices_mode_set(enum hung_mode mode)
 bool hung_device_is_hidden(dev_t dev)
 {
 	const char *mode = getenv(MODE_VARIABLE);
-	uint64_t hide_ms;
+	static uint64_t asked_ms;
+	struct hung_entry entry;
 
 	if (mode)
-		return !strcmp(mode, "hide") && hide_ms_of(dev) != UINT64_MAX;
-	while ((hide_ms = hide_ms_of(dev)) < HUNG_NEVER_HIDDEN && hide_ms > cm_clock_ms())
+		return !strcmp(mode, "hide") && entry_read(dev).is_valid;
+	while ((entry = entry_read(dev)).is_valid && entry.hide_ms > cm_clock_ms()) {
+		asked_ms = asked_ms ?: cm_clock_ms();
+		/* Its legs may have been taken offline just before this process started. */
+		if (entry.hide_ms >= HUNG_NEVER_HIDDEN && entry.known_ms >= asked_ms)
+			return false;
 		(void)poll(NULL, 0, POLL_MS);
-	return hide_ms < HUNG_NEVER_HIDDEN;
+	}
+	return entry.is_valid;
+}
+
+static bool is_covered(const char *pid, dev_t dev)
+{
+	char path[sizeof(struct path) + 32];
+	struct stat st;
+
+	(void)snprintf(path, sizeof(path), "/proc/%.16s/root%s", pid,
+		       path_of("/dev/block", dev).text);
+	return !stat(path, &st) && S_ISSOCK(st.st_mode);
 }
 
 /* Other mounts stay shared, because LVM may unmount a file system to resize it. */
@@ -138,9 +161,32 @@ void hung_devices_hide(void)
 			dev[i] = dev[--count];
 	if (!(count + covered_count) || !namespace_enter())
 		return;
-	while (covered_count)
+	while (covered_count && !getenv(PIN_VARIABLE))
 		(void)umount2(path_of("/dev/block", covered[--covered_count]).text, MNT_DETACH);
-	for (uint32_t i = 0; i < count; i++)
-		if (!mount(COVER_FILE, path_of("/dev/block", dev[i]).text, NULL, MS_BIND, NULL))
+	for (uint32_t i = 0; i < count && covered_count < COVERS_MAX; i++)
+		if (!is_covered("self", dev[i]) &&
+		    !mount(COVER_FILE, path_of("/dev/block", dev[i]).text, NULL, MS_BIND, NULL))
 			covered[covered_count++] = dev[i];
+}
+
+void hung_devices_pin(pid_t lvm)
+{
+	char pid[16];
+
+	if (lvm == getpid())
+		hung_devices_hide();
+	(void)snprintf(pid, sizeof(pid), "%d", (int)lvm);
+	(void)setenv(PIN_VARIABLE, pid, 1);
+}
+
+void hung_devices_unpin(void)
+{
+	(void)unsetenv(PIN_VARIABLE);
+}
+
+bool hung_device_is_pinned(dev_t dev)
+{
+	const char *pid = getenv(PIN_VARIABLE);
+
+	return pid && is_covered(pid, dev);
 }

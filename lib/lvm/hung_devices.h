@@ -16,7 +16,8 @@
 #define HUNG_NEVER_HIDDEN (UINT64_MAX / 4)	/* or later, as the planner's NEVER is */
 
 /* ---- the monitor; times are those of cm_clock_ms() ---- */
-void hung_device_set(dev_t dev, uint64_t hide_ms);
+/* @known_ms: of the leg states from which @hide_ms follows. */
+void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms);
 void hung_device_clear(dev_t dev);
 /* Removes the expired entries. Returns whether any others are left. */
 bool hung_devices_review(void);
@@ -36,5 +37,14 @@ bool hung_device_is_hidden(dev_t dev);
  * the administrator's filters or devices file, so this covers their nodes in a mount namespace.
  */
 void hung_devices_hide(void);
+
+/*
+ * A disk can answer again at any moment, so the list does not say what LVM will see; its covers do.
+ * @lvm is a command that waits for this process, or this process, whose covers then stay.
+ */
+void hung_devices_pin(pid_t lvm);
+void hung_devices_unpin(void);
+/* Here or in a child: is @dev covered for that LVM? */
+bool hung_device_is_pinned(dev_t dev);
 
 #endif

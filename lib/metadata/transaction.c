@@ -10,6 +10,7 @@
 #include "base/file.h"
 #include "base/process.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/shadow_vg.h"
 
@@ -44,6 +45,7 @@ void transaction_end(void)
 	if (transaction_is_open())
 		lvmlockd_vg_release(held.vg, held.lock_args, held.lock_fd);
 	held.lock_fd = -1;
+	hung_devices_unpin();
 }
 
 void transaction_select(const char *vg, const struct vgtext_pvs *pvs)

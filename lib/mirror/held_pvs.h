@@ -6,9 +6,16 @@
 #include "base/assert.h"
 #include "base/err.h"
 
-/* Those PVs in the metadata @text from which this node could allocate. As pv_hold_check(). */
-int held_pvs_check_present(const char *vg, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;
-/* All PVs; runs LVM. Returns 0 if it cannot read the VG, which the command itself will report. */
-int held_pvs_check_all(const char *vg, struct cm_errmsg *err) CM_MUST_CHECK;
+enum pv_reuse {
+	PV_ALLOCATE,	/* only from those that LVM sees; needs hung_devices_pin() */
+	PV_REMOVE,	/* the hold would not follow the disk into another VG */
+};
+
+/* For the PVs in the stored metadata @text. Returns as pv_hold_check(). */
+int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for a text from LVM, which also flags each PV that only its own scan has missed. */
+int held_pvs_check_scanned(const char *vg, const char *text, enum pv_reuse reuse,
+			   struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -7,6 +7,7 @@
  * KT_STRESS_S: seconds (20). KT_SEED: of what is done when (of the clock; it is printed).
  */
 #include "test/kmod/kt.h"
+#include "test/kmod/kt_guard.h"
 #include "test/kmod/kt_writers.h"
 
 #include <fcntl.h>
@@ -378,6 +379,15 @@ static void leg_rebuild(struct kt *kt)
 	states_set(kt, (struct kmod_legs){ .written = 3, .current = 3 });
 }
 
+static void leg_return(struct kt *kt)
+{
+	states_set(kt, (struct kmod_legs){ .written = 3, .current = 1, .joining = 2,
+					   .keep_marks = true });
+	IS_U64(kt_legs_await(kt, 0, 2)->joined_legs, 2, "outage: the leg joins");
+	leg_rebuild(kt);
+	kt->holds_legs = false;
+}
+
 static void ep_outage(struct kt *kt)
 {
 	if (!kt_is_format2())
@@ -391,11 +401,43 @@ static void ep_outage(struct kt *kt)
 	(void)kt_pump(kt, 0, (int)below(1500));
 	kt_cover_set(kt, "LOG1", KT_GOOD, 0);
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
-	states_set(kt, (struct kmod_legs){ .written = 3, .current = 1, .joining = 2,
-					   .keep_marks = true });
-	IS_U64(kt_legs_await(kt, 0, 2)->joined_legs, 2, "outage: the leg joins");
-	leg_rebuild(kt);
-	kt->holds_legs = false;
+	leg_return(kt);
+}
+
+/* The late requests end while they are abandoned, or after their table has gone. */
+static void ep_stall(struct kt *kt)
+{
+	static const char *const cached[] = { "dd", "if=/dev/mapper/kt", "bs=64k", NULL };
+	static const char *const wake[] = { "sh", "-c",
+		"dmsetup resume --noudevsync kt-LEG1-lun kt-LOG1-lun", NULL };
+	static uint32_t count;
+	pid_t reader, waker = 0;
+
+	if (!kt_is_format2())
+		return;
+	IS_INT(kt_legs_retry(kt), 0, "stall: earlier errors are over");
+	kt->holds_legs = true;
+	kt_guards_add(kt, 1);
+	reader = kt_run(cached);
+	kt_array_hang(kt, 1);
+	IS_U64(kt_legs_await(kt, 2, 0)->failed_legs, 2, "stall: the leg is reported");
+	states_set(kt, (struct kmod_legs){ .written = 1, .current = 1, .keep_marks = true });
+	OK(kt_guards_await(kt, "wants_hold", true), "stall: the guard wants a hold");
+	if (count++ % 2) {
+		waker = kt_run(wake);
+		(void)kt_pump(kt, 0, (int)below((uint32_t)kt_limit_ms(50)));
+	}
+	OK(kt_holds_set(true), "stall: it is held");
+	IS_INT(kt_wait(kt, reader, LONG_MS), 0, "stall: reads go on");
+	if (!waker) {
+		OK(kt_guards_sum("abandoned"), "stall: requests are abandoned");
+		kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+		waker = kt_run(wake);
+	}
+	IS_INT(kt_wait(kt, waker, LONG_MS), 0, "stall: the array answers");
+	OK(kt_guards_await(kt, "abandoned", false) && kt_holds_set(false), "stall: the hold ends");
+	leg_return(kt);
+	kt_guards_remove(kt, 1);
 }
 
 /* What a resync would do. */
@@ -434,6 +476,7 @@ static const struct {
 	{ "log fails", ep_log_fails, 1 },
 	{ "leg fails", ep_leg_fails, 1 },
 	{ "outage", ep_outage, 3 },
+	{ "stall", ep_stall, 3 },
 };
 
 #define EPISODES (sizeof(episode) / sizeof(*episode))

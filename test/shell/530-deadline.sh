@@ -43,14 +43,14 @@ mark_wait
 soon 1 lvcreate -y -m1 -L 4M -n other vg
 soon 1 lvremove -y vg/other
 has_finding 1 late-writes
-check_refusal 2 'writes that hang' vgreduce --removemissing vg
+check_refusal 2 'writes that hang' vgreduce --removemissing --force vg
+legs_are 'failed current'
+check_refusal 2 'writes that hang' lvm.plain vgreduce --removemissing --config log/verbose=0 vg
 
 array_continue a
 legs_wait 'current current'
 wait_for 90 "good health" on_all cmirrorctl health
-on 1 cmirrorctl policy vg --io-deadline 0
-guards_wait 0
-on 1 vgchange -qq --deltag cmirror_io_deadline=0 vg
+deadline_remove
 snapshot_check snap
 on 1 lvremove -y vg/snap
 healed_check

@@ -39,7 +39,7 @@ async def break_paths(step, broken, state):
         await walk.cluster.set_paths(broken, 'ok')
 
     step.say(f'{state}: ' + ' '.join(f'n{node}:{array}' for node, array in broken))
-    if state in ('failed', 'read-only', 'short'):
+    if state in ('failed', 'read-only', 'short') or state == 'hung' and walk.deadline_s:
         walk.round.failed_arrays.update(array for _, array in broken)
     step.at_end(restore)
     await walk.cluster.set_paths(broken, state)
@@ -60,9 +60,23 @@ async def array_shrinks(step):
     await break_paths(step, paths(rig.NODES, pick_array(step)), 'short')
 
 
-@fault(2)
+@fault(2, when=lambda walk: not walk.deadline_s)
 async def array_hangs(step):
     await break_paths(step, paths(step.pick(rig.NODES, [step.node]), pick_array(step)), 'hung')
+
+
+@fault(80, when=lambda walk: walk.deadline_s, traits='storage')
+async def array_stalls(step: Step) -> None:
+    """After a single fault, the mirrors that can do without the array must go on."""
+    walk, array = step.walk, pick_array(step)
+    is_alone = walk.round.fault_count == 1 and not walk.running
+    mirrors = [lv for lv in walk.volumes if is_alone and lv.is_writable and
+               await can_lose(lv, array)]
+    await break_paths(step, paths(step.pick(rig.NODES, [step.node]), array), 'hung')
+    await asyncio.sleep(step.pick(0.3, 1, 2) * walk.deadline_s)
+    for lv in mirrors:
+        step.say(f'{lv} must go on')
+        await lv.drain()
 
 
 @fault(1)

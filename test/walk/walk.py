@@ -35,6 +35,7 @@ class Round:
         self.failed_arrays = set()
         self.may_die = set()
         self.lifts = []
+        self.fault_count = 0
         self.is_calm = False  # the only fault is a node that is down and fenced
 
     @property
@@ -51,8 +52,8 @@ class Round:
 
 
 class Walk:
-    def __init__(self, seed):
-        self.seed = seed
+    def __init__(self, seed, deadline_s):
+        self.seed, self.deadline_s = seed, deadline_s
         self.bound_s = BOUND_S * int(os.environ['RIG_EMULATED' if IS_ALONE else 'RIG_SLOW'])
         self.cluster, self.volumes = Cluster(), Volumes()
         self.round, self.tally = Round(), Tally()
@@ -123,6 +124,7 @@ class Walk:
             return
         step.say(f'FAULT {step.row.name}')
         self.round.is_calm = False
+        self.round.fault_count += 1
         self.tally.faults_in_commands += bool(self.running)
         for writer in self.volumes.writers():
             writer.hurry()
@@ -192,6 +194,8 @@ class Walk:
     async def run(self, args):
         for array in self.volumes.metadata.arrays:
             self.stamp_extents(array)
+        if self.deadline_s:
+            await rig.must(1, f'cmirrorctl policy vg --io-deadline {self.deadline_s}')
         self.spawn(checks.watch(self))
         await (self.follow_script(args.script) if args.script else self.take_steps(args.steps))
         await rig.each(lambda volume: volume.close(), self.volumes)
@@ -202,10 +206,11 @@ async def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--seed', type=int, required=True)
     parser.add_argument('--steps', type=int, default=100)
+    parser.add_argument('--deadline', type=int, default=0, help="the VG's I/O deadline")
     parser.add_argument('--script', nargs='*', help='names of rows, or "heal", to take in order')
     args = parser.parse_args()
     print(f'seed {args.seed}; left out: ' + '; '.join(left_out.LEFT_OUT))
-    walk = Walk(args.seed)
+    walk = Walk(args.seed, args.deadline)
     walk.spawn(walk.run(args))
     await asyncio.wait([walk.result])
     error = walk.result.exception()

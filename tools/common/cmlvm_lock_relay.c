@@ -13,6 +13,7 @@
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/lvm/hung_devices.h"
 #include "tools/common/cmlvm_worker.h"
 
 /* LVM has no special handling for EPERM, and so fails the command. */
@@ -91,11 +92,14 @@ static bool is_busy(char *reply)
 	return reply && strtol(value_find(reply, "op_result"), NULL, 10) == -EAGAIN;
 }
 
-int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_errmsg *err)
+int lock_relay_check_extents(const struct lock_relay *relay, const char *vg, struct cm_errmsg *err)
 {
 	struct worker_client worker;
-	int r = worker_client_start(&worker, "freed-stores", vg, check_arg, err);
+	int r;
 
+	hung_devices_pin(relay->command_pid);
+	r = worker_client_start(&worker, relay->removes_pvs ? "freed-pvs" : "freed-stores", vg,
+				relay->check_arg, err);
 	worker_client_end(&worker);
 	return r;
 }
@@ -139,8 +143,7 @@ static char *lock_for_reuse(const struct lock_relay *relay, const char *vg, char
 			break;
 		reply = forward(relay, request);
 		if (!i || !is_busy(reply))
-			r = is_granted(reply) ?
-			    lock_relay_check_extents(vg, relay->check_arg, &err) : 0;
+			r = is_granted(reply) ? lock_relay_check_extents(relay, vg, &err) : 0;
 		if (!r)
 			return reply;
 		free(reply);

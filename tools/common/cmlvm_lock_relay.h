@@ -12,7 +12,7 @@ struct lock_relay {
 	pid_t command_pid;
 	int command_fd, daemon_fd;
 	bool may_commit;
-	bool reuses_extents;
+	bool reuses_extents, removes_pvs;
 	bool marks_rollback;
 	bool is_plain;		/* lvm.plain, which may use a forked VG */
 	bool commits_under_shared_lock;
@@ -24,7 +24,7 @@ struct lock_relay {
 /* Returns when either side has closed its connection. */
 void lock_relay_run(const struct lock_relay *relay);
 /* Under the VG lock. -EBUSY while a node writes to free extents; see clvmd's freed_stores.h. */
-int lock_relay_check_extents(const char *vg, const char *check_arg, struct cm_errmsg *err);
+int lock_relay_check_extents(const struct lock_relay *relay, const char *vg, struct cm_errmsg *err);
 /* Makes the last commit durable, or prints a warning. */
 void lock_relay_flush(const char *vg, const char *check_arg);
 /* Without the VG lock: gives the LVs on restored PVs their marks. Does that once for each VG. */

@@ -125,6 +125,7 @@ static void leg_put(struct json *json, const struct report_leg *leg)
 		  leg->timed_reads ? leg->timed_read_us / leg->timed_reads : 0, leg->timed_reads);
 	nonzero(json, "recent_read_latency_us", leg->recent_read_us);
 	flag(json, "slow", leg->is_slow);
+	nonzero(json, "slow_write_latency_us", leg->slow_write_us);
 	number_if(json, "read_errors", leg->read_errors, *leg->read_policy);
 	number_if(json, "write_errors", leg->write_errors, *leg->read_policy);
 	number_if(json, "rewrites", leg->rewrites, *leg->read_policy);

@@ -219,6 +219,7 @@ static void leg_states_print(FILE *out, const struct report *report)
 	      mirror->has_leg_states, mirror->cut_off_node);
 	STATES(leg);
 	STATE_GAUGE(leg, "slow", "1 if this node avoids reading it because it is slow.", is_slow);
+	STATE_GAUGE(leg, "slow_writes", "1 if its writes are slow.", slow_write_us != 0);
 	STATE_GAUGE(leg, "missed_bytes", "Data still to be copied to the leg.", missed_bytes);
 	STATES(log_copy);
 }

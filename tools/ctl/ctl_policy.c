@@ -7,12 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/daemon/ctl.h"
-#include "lib/daemon/paths.h"
+#include "lib/daemon/peer_releases.h"
 #include "tools/common/json.h"
 #include "tools/ctl/ctl_command.h"
-
-#define DEADLINE_RELEASE "0.4.0"
 
 static const char *activation_name(struct vg_policy policy)
 {
@@ -131,24 +128,6 @@ int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *e
 	return inventory_add_vg(inventory, vg, err);
 }
 
-static void release_note(void *has_older, const char *key, const char *value)
-{
-	if (!strcmp(key, "about") && strverscmp(value, "release=" DEADLINE_RELEASE) < 0)
-		*(bool *)has_older = true;
-}
-
-/* An older release would take a leg back despite a hold. */
-static int deadline_check(const struct call *call, struct cm_errmsg *err)
-{
-	bool has_older = false;
-
-	if (ctl_client_call(CLVMD_SOCKET, "peers", call->timeout_s, release_note, &has_older, err))
-		return -ENOTCONN;
-	cm_err_set(err, "--io-deadline needs cmirror " DEADLINE_RELEASE " on all nodes; see "
-		   "cmirrorctl doctor");
-	return has_older ? -EOPNOTSUPP : 0;
-}
-
 static int settings_change(const struct call *call, struct inventory *inventory,
 			   struct cm_errmsg *err)
 {
@@ -200,8 +179,10 @@ int verb_policy(const struct call *call, struct cm_errmsg *err)
 	int r;
 
 	r = policy_read(&inventory, vg, err);
-	if (!r && call->io_deadline_s)
-		r = deadline_check(call, err);
+	if (!r && call->io_deadline_s) {
+		r = peer_releases_check(RELEASE_WITH_DEADLINE, call->timeout_s, err);
+		cm_err_wrap(err, "cannot set --io-deadline");
+	}
 	if (!r)
 		r = settings_change(call, &inventory, err);
 	if (!r && call->applies)

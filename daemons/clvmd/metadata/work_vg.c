@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/freed_stores.h"
@@ -11,6 +12,7 @@
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/work.h"
+#include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_version.h"
@@ -69,8 +71,10 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 	/* Marks use no extents, and writes may be waiting for them. */
 	if (!r && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
 		r = freed_stores_check(held.view.newest->text, err);
-	if (!r && held.view.newest && lv_change_allocates(&w->change))
-		r = held_pvs_check_present(w->vg, held.view.newest->text, err);
+	if (!r && held.view.newest && lv_change_allocates(&w->change)) {
+		hung_devices_pin(getpid());
+		r = held_pvs_check(w->vg, held.view.newest->text, PV_ALLOCATE, err);
+	}
 	if (!r)
 		r = commit_check_begin(&held.view, held.commit_flags, err);
 	/* An online change tells by the sequence number whether it has committed. */

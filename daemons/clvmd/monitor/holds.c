@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -88,10 +89,13 @@ void holds_prepare(const struct model_lv *lv)
 
 static int hold_take(const struct model_pv *pv, struct cm_errmsg *err)
 {
-	char name[24], path[PV_PATH_BYTES], text[ALARM_TEXT_BYTES], uuid[MODEL_UUID_BYTES];
+	char name[24], text[ALARM_TEXT_BYTES], uuid[MODEL_UUID_BYTES];
+	char path[PV_PATH_BYTES + CVW_NAME_BYTES] = "/dev/mapper/";
 	int r;
 
-	pv_path(pv, path);
+	if (!cm_sysfs_line(path + strlen(path), sizeof(path) - strlen(path),
+			   "/sys/dev/block/%u:%u/dm/name", major(pv->dev), minor(pv->dev)))
+		pv_path(pv, path);
 	(void)snprintf(name, sizeof(name), "%llu", (unsigned long long)pv->dev);
 	(void)mkdir(HOLDS_DIR, 0700);
 	cm_err_set(err, "cannot record the hold of %s", path);

@@ -2,60 +2,88 @@
 /* jobs_guards.c - gives the sub-LVs of an active mirror the I/O deadline of its VG. */
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/activate/guard.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/peer_releases.h"
 #include "lib/mirror/extent_map.h"
 
+#define PEERS_S 30
+
 /* Not a write filter of a move, nor the disk in memory that pads a leg. */
-static bool is_pv(const void *ctx, dev_t dev)
+static const struct model_pv *pv_find(const struct model_vg *vg, dev_t dev)
 {
-	const struct model_vg *vg = ctx;
 	const struct model_pv *pv;
 
 	dm_list_iterate_items(pv, &vg->pvs)
-		if (pv->dev == dev)
-			return *pv->uuid;
-	return false;
+		if (pv->dev == dev && *pv->uuid)
+			return pv;
+	return NULL;
 }
 
-struct pv_search {
+static bool is_pv(const void *vg, dev_t dev)
+{
+	return pv_find(vg, dev);
+}
+
+struct sub_review {
 	const struct model_vg *vg;
-	bool is_found;
+	dev_t sub;
+	uint32_t deadline_s;
+	bool is_outdated, is_hung;
 };
 
-static void pv_note(void *ctx, dev_t dev)
+static bool has_io_in_flight(dev_t dev)
 {
-	struct pv_search *search = ctx;
+	char counts[32];
 
-	search->is_found |= is_pv(search->vg, dev);
+	return cm_sysfs_line(counts, sizeof(counts), "/sys/dev/block/%u:%u/inflight", major(dev),
+			     minor(dev)) && strpbrk(counts, "123456789");
 }
 
-static bool is_outdated(const struct model_vg *vg, dev_t sub, uint32_t deadline_s)
+static void pv_review(void *ctx, dev_t dev)
 {
-	struct pv_search search = { .vg = vg };
+	struct sub_review *review = ctx;
+	const struct model_pv *pv = pv_find(review->vg, dev);
 
-	if (!sub || guard_deadline_of(sub) == deadline_s)
-		return false;
-	extent_map_each_device((struct mir_dev){ major(sub), minor(sub) }, pv_note, &search);
-	return search.is_found;
+	if (!pv)
+		return;
+	review->is_outdated |= guard_deadline_of(review->sub, dev) != review->deadline_s;
+	review->is_hung |= pv->sum.is_hung && has_io_in_flight(review->sub);
 }
 
-static int guards_set(struct job_run *run, uint32_t deadline_s, struct cm_errmsg *err)
+/* A mask of the sub-LVs to swap. That would wait for I/O that hangs, so those go into @hung. */
+static uint32_t subs_outdated(const struct model_lv *lv, uint32_t deadline_s, uint32_t *hung)
+{
+	uint32_t outdated = 0;
+
+	for (uint32_t i = 0; i < MODEL_SUBS_MAX; i++) {
+		struct sub_review review = { lv->vg, lv->sub[i], deadline_s, false, false };
+		struct mir_dev sub = { major(review.sub), minor(review.sub) };
+
+		if (review.sub)
+			extent_map_each_device(sub, pv_review, &review);
+		*(review.is_hung ? hung : &outdated) |= (uint32_t)review.is_outdated << i;
+	}
+	return outdated;
+}
+
+static int guards_set(struct job_run *run, uint32_t deadline_s, uint32_t *hung,
+		      struct cm_errmsg *err)
 {
 	const struct model_lv *lv = run->lv;
 	struct guard_wish wish = { deadline_s, is_pv, lv->vg };
-	uint32_t outdated = 0;
+	uint32_t outdated = subs_outdated(lv, deadline_s, hung);
 	int r, fd;
 
-	for (uint32_t i = 0; i < MODEL_SUBS_MAX; i++)
-		outdated |= (uint32_t)is_outdated(lv->vg, lv->sub[i], deadline_s) << i;
+	holds_prepare(lv);
 	if (!outdated)
 		return 0;
-	holds_prepare(lv);
 	fd = record_lock(lv->dm_uuid, 0);
 	if (fd < 0)
 		return -EAGAIN;
@@ -68,8 +96,24 @@ static int guards_set(struct job_run *run, uint32_t deadline_s, struct cm_errmsg
 	return r;
 }
 
-static const char *obstacle_of(const struct model_lv *lv)
+int job_releases(struct job_run *run)
 {
+	struct cm_errmsg ignored;
+	int r = peer_releases_check(RELEASE_WITH_DEADLINE, PEERS_S, &ignored);
+
+	(void)run;
+	if (r == -ENOTCONN)
+		return r;
+	job_tell("", (struct fact){ .type = FACT_RELEASES, .has_older_node = r != 0 });
+	return 0;
+}
+
+static const char *obstacle_of(const struct model *model, const struct model_lv *lv)
+{
+	if (!lv->vg->deadline_s || !lv->images)
+		return NULL;
+	if (model->has_older_node)
+		return "another node runs a release before " RELEASE_WITH_DEADLINE;
 	if (!lv->uses_module)
 		return "it runs without the kernel module";
 	if (!guard_is_available())
@@ -82,13 +126,16 @@ static const char *obstacle_of(const struct model_lv *lv)
 int job_guards(struct job_run *run)
 {
 	const struct model_lv *lv = run->lv;
-	const char *obstacle = lv->vg->deadline_s && lv->images ? obstacle_of(lv) : NULL;
+	const char *obstacle = obstacle_of(run->model, lv);
 	char text[ALARM_TEXT_BYTES];
 	struct cm_errmsg err;
-	int r = guards_set(run, obstacle ? 0 : lv->vg->deadline_s, &err);
+	uint32_t hung = 0;
+	int r = guards_set(run, obstacle ? 0 : lv->vg->deadline_s, &hung, &err);
 
 	if (r == -EAGAIN)
 		return r;
+	if (!r && !obstacle && hung && lv->vg->deadline_s)
+		obstacle = "a PV was already hanging, and gets it when it answers";
 	if (!r && !obstacle) {
 		(void)alarm_clear(ALARM_NO_DEADLINE, lv->dm_uuid);
 		return 0;
@@ -96,7 +143,8 @@ int job_guards(struct job_run *run)
 	(void)snprintf(text, sizeof(text), "the VG's I/O deadline does not apply: %.400s",
 		       obstacle ?: err.text);
 	(void)alarm_raise(ALARM_NO_DEADLINE, lv->dm_uuid, lv->record.vg, lv->record.lv, text,
-			  "upgrade this node and load the module; for a core log, run lvconvert "
-			  "--mirrorlog mirrored");
+			  hung ? "use cmirrorctl leg offline, or make the array's paths fail" :
+				 "upgrade all nodes and load the module; for a core log, run "
+				 "lvconvert --mirrorlog mirrored");
 	return r;
 }

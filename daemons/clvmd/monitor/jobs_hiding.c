@@ -23,6 +23,7 @@
 #include "lib/lvm/hung_devices.h"
 
 #define HIDE_FILE	"hung-pvs"	/* model.hide_ms, for the job that is already running */
+#define KNOWN_FILE	"hung-known"	/* likewise, the time of the leg states behind that */
 #define LUNS_MAX	1024U
 #define PV_MIN_SECT	1024U
 #define ROUND_MS	500
@@ -31,20 +32,26 @@
 
 int job_hide_pvs(struct job_run *run)
 {
+	const struct model *model = run->model;
+	uint64_t known_ms = model->has_cmirrord ? model->logs_ms : model->tick_ms;
 	const struct model_vg *vg;
 	const struct model_pv *pv;
 
-	dm_list_iterate_items(vg, &run->model->vgs) {
+	dm_list_iterate_items(vg, &model->vgs) {
 		dm_list_iterate_items(pv, &vg->pvs) {
 			if (pv->hide_ms)
-				hung_device_set(pv->dev, pv->hide_ms);
+				hung_device_set(pv->dev, pv->hide_ms, known_ms);
 			else
 				hung_device_clear(pv->dev);
 		}
 	}
 	(void)hung_devices_review();
+	if (!model->has_hung_pv)	/* readers must not wait for another run */
+		known_ms = NEVER;
 	return file_printf(CM_RUN_DIR, HIDE_FILE, FILE_CACHED, "%llu\n",
-			   (unsigned long long)run->model->hide_ms);
+			   (unsigned long long)model->hide_ms) ?:
+	       file_printf(CM_RUN_DIR, KNOWN_FILE, FILE_CACHED, "%llu\n",
+			   (unsigned long long)known_ms);
 }
 
 static bool is_probed(const struct model *model, dev_t dev)
@@ -120,21 +127,25 @@ int job_hide_luns(struct job_run *run)
 {
 	static struct reader reader[LUNS_MAX];
 	uint64_t earliest_ms = cm_clock_ms() + PATIENCE_MS;
+	uint64_t hide_ms = NEVER;
 	pid_t monitor = getppid();
 	uint32_t count;
 
 	hung_devices_mode_set(HUNG_READ_ALL);
 	count = readers_start(run->model, reader);
 	for (uint32_t round = 1; count && getppid() == monitor; round++) {
-		uint64_t hide_ms = cm_sysfs_number(CM_RUN_DIR "/" HIDE_FILE) ?: NEVER;
+		uint64_t known_ms = cm_sysfs_number(CM_RUN_DIR "/" KNOWN_FILE);
 
+		/* Once hidden they stay so, even if the PVs' paths have been made to fail. */
+		if (hide_ms != 1)
+			hide_ms = cm_sysfs_number(CM_RUN_DIR "/" HIDE_FILE) ?: NEVER;
 		(void)poll(NULL, 0, ROUND_MS);
 		for (uint32_t i = count; i--;) {
 			if (waitpid(reader[i].pid, NULL, WNOHANG)) {
 				hung_device_clear(reader[i].dev);
 				reader[i] = reader[--count];
 			} else if (round >= HUNG_ROUNDS) {
-				hung_device_set(reader[i].dev, MAX(hide_ms, earliest_ms));
+				hung_device_set(reader[i].dev, MAX(hide_ms, earliest_ms), known_ms);
 			}
 		}
 	}

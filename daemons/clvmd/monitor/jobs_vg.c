@@ -143,6 +143,7 @@ struct listing_pass {
 	struct mir_src src;
 	struct dm_hash_table *verified;		/* by dm UUID */
 	struct dm_hash_table *targets;		/* of target_index_read() */
+	struct dm_hash_table *offline, *live;	/* the PVs with such a leg, by UUID */
 	json_t *inventory, *previous;
 	bool is_complete;
 };
@@ -171,6 +172,30 @@ static void copying_update(struct listing_pass *pass, const struct model_lv *lv,
 	pass->is_complete &= !target_set_copying(lv->dm_uuid, &status, copies, pass->src.err);
 }
 
+static void leg_pvs_note(struct listing_pass *pass, const struct mir *mir, struct marked_legs legs)
+{
+	struct model_pv *pv;
+
+	for_each_leg(nr, mir_real_legs(mir) & (legs.offline | ~legs.dropped))
+		dm_list_iterate_items(pv, &pass->run->vg->pvs)
+			if (mir_sub_uses_pv(&mir->leg[nr], pv->uuid))
+				(void)dm_hash_insert(legs.offline & leg_bit(nr) ? pass->offline :
+						     pass->live, pv->uuid, pv);
+}
+
+static void offline_pvs_tell(const struct listing_pass *pass)
+{
+	struct fact fact = { .type = FACT_OFFLINE_PV };
+	const struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &pass->run->vg->pvs) {
+		fact.is_offline = dm_hash_lookup(pass->offline, pv->uuid) &&
+				  !dm_hash_lookup(pass->live, pv->uuid);
+		if (fact.is_offline != pv->is_offline)
+			job_tell(pv->uuid, fact);
+	}
+}
+
 static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 			 struct lv_listing *listing)
 {
@@ -186,6 +211,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->fences = vg_policy_of(mir_vg_tags(mir)).fence_after_s != 0;
 	listing->placement = leg_placement_of(mir);
 	listing->stale = staleness_read(lv, mir, pass->copies, &marked);
+	leg_pvs_note(pass, mir, marked);
 	inventory_add(pass->inventory, mir, marked);
 	if (!listing->stale)
 		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies, listing);
@@ -302,17 +328,19 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	struct listing_pass pass = {
 		.run = run, .tree = metadata_parse(view->newest->text), .is_complete = true,
 		.copies = &view->copies, .verified = dm_hash_create(CMQ_LOGS_MAX),
+		.offline = dm_hash_create(16), .live = dm_hash_create(16),
 		.src = { .vg_name = run->vg->name, .err = &err,
 			 .mem = dm_pool_create("lvs", 4096) },
 		.inventory = json_object(), .previous = inventory_load(run->vg->name),
 	};
 
-	if (!pass.tree || !pass.verified || !pass.src.mem)
+	if (!pass.tree || !pass.verified || !pass.offline || !pass.live || !pass.src.mem)
 		return -ENOMEM;
 	if (!mir_src_open(&pass.src, pass.tree) && pass.src.lvs)
 		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
 			lv_tell(&pass, lv);
 	policy_tell(&pass.src);
+	offline_pvs_tell(&pass);
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);

@@ -64,6 +64,15 @@ static void policy_read(struct model_vg *vg, const struct fact *fact)
 	vg->may_have_holds = fact->policy.may_have_holds;
 }
 
+static void pv_found_offline(struct model_vg *vg, const struct fact *fact)
+{
+	struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &vg->pvs)
+		if (!strcmp(pv->uuid, fact->uuid))
+			pv->is_offline = fact->is_offline;
+}
+
 static void lv_listed(struct model *model, const struct job *job, const struct fact *fact)
 {
 	struct model_lv *lv = model_lv_get(model, job->object, fact->uuid);
@@ -114,6 +123,12 @@ void planner_fact(struct model *model, const struct job *job, const struct fact 
 		break;
 	case FACT_POLICY:
 		policy_read(job->object, fact);
+		break;
+	case FACT_OFFLINE_PV:
+		pv_found_offline(job->object, fact);
+		break;
+	case FACT_RELEASES:
+		model->has_older_node = fact->has_older_node;
 		break;
 	case FACT_LV:
 		lv_listed(model, job, fact);

@@ -71,6 +71,7 @@ struct model_pv {
 	char label[MODEL_UUID_BYTES];	/* when it was last readable */
 	uint64_t seqno;			/* the last that was read */
 	bool is_rolled_back;		/* that or its size fell; its legs may not be back */
+	bool is_offline;		/* the logs show an offline leg on it, and no live one */
 	struct guard_status guard;
 	uint64_t hide_ms;		/* from when it counts as missing; 0 = it does not hang */
 	/* Derived in each pass */
@@ -250,8 +251,9 @@ struct model {
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
 	bool has_hung_pv;
+	bool has_older_node;		/* one that knows no holds */
 	uint64_t hide_ms;		/* the earliest of those PVs */
-	struct job holds, hide_pvs, hide_luns;
+	struct job releases, holds, hide_pvs, hide_luns;
 };
 
 /* 0 or -ENOMEM. */

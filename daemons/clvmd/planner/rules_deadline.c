@@ -8,16 +8,20 @@
 #define GUARDS_GAP_MS	200U
 #define HUNG_MS		3000U
 #define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */
+#define LUNS_MS		8000U	/* by then, the array's other LUNs are listed too */
 #define SCAN_GAP_MS	10000U
+#define RELEASES_GAP_MS	2000U
+#define RELEASES_MS	30000U
 
 void rule_guards(struct plan *plan, struct model_lv *lv)
 {
 	uint64_t input = hash_add(lv->serial, 2 * lv->vg->deadline_s + !lv->legs.drain_epoch);
 	bool is_concerned = lv->vg->deadline_s || lv->guards.input;
 
+	input = hash_add(input, plan->model->has_older_node);
 	for (uint32_t i = 0; i < lv->area_count; i++) {
 		is_concerned |= lv->area[i].pv->guard.dev != 0;
-		input = hash_add(input, *lv->area[i].pv->uuid != 0);
+		input = hash_add(input, 2U * lv->area[i].pv->sum.is_hung + !*lv->area[i].pv->uuid);
 	}
 	if (is_concerned && lv->vg->is_policy_known && lv_is_active(lv) && !lv->is_changing &&
 	    !lv->are_tables_stale)
@@ -44,15 +48,20 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, bool ha
 {
 	uint64_t since_ms = waiting_since_ms(plan->model, pv);
 	const struct model_vg *vg = pv->vg;
+	bool is_dropped = pv->area_count ? pv->sum.has_dropped_leg && !pv->sum.has_written_leg :
+					   pv->is_offline;
 
-	if (pv->guard.abandoned ||
-	    (pv->sum.is_hung && pv->sum.has_dropped_leg && !pv->sum.has_written_leg))
+	if (pv->sum.is_hung && (is_dropped || pv->guard.abandoned))
+		return since_ms + LUNS_MS;
+	if (pv->guard.abandoned)
 		return 1;
 	if (!vg->deadline_s)
 		return pv->sum.is_hung ? NEVER : 0;
 	if (!schedule_is_due(&plan->schedule, since_ms + SOON_HUNG_MS))
 		return 0;
-	return has_prompt_pv ? MAX(since_ms, vg->all_hung_ms) + vg->deadline_s * 1000ULL : NEVER;
+	if (!has_prompt_pv)
+		return NEVER;
+	return MAX(since_ms, vg->all_hung_ms) + MAX(vg->deadline_s * 1000ULL, LUNS_MS);
 }
 
 /* Returns the earliest time at which one of its PVs is hidden. */
@@ -84,6 +93,7 @@ static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint64_t *in
 void rule_deadline(struct plan *plan)
 {
 	struct model *model = plan->model;
+	bool has_deadline = false;
 	struct model_vg *vg;
 	uint64_t input = 0;
 
@@ -93,7 +103,11 @@ void rule_deadline(struct plan *plan)
 		uint64_t hide_ms = hiding_plan(plan, vg, &input);
 
 		model->hide_ms = MIN(model->hide_ms, hide_ms);
+		has_deadline |= vg->deadline_s != 0;
 	}
+	if (has_deadline)
+		(void)job_follow(&plan->schedule, &model->releases, model->cluster_changes + 1,
+				 (struct cadence){ RELEASES_GAP_MS, 0, RELEASES_MS });
 	(void)job_follow(&plan->schedule, &model->hide_pvs, input, (struct cadence){ 0, 0, NEVER });
 	if (model->has_hung_pv)
 		(void)job_start_at(&plan->schedule, &model->hide_luns, model->hide_luns.ended_ms ?

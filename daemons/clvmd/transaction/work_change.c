@@ -23,6 +23,7 @@
 #include "base/clock.h"
 #include "daemons/clvmd/metadata/timed_flush.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
+#include "daemons/clvmd/transaction/hung_leg.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_limits.h"
@@ -79,6 +80,8 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 		return r;
 	}
 	r = running_probe(w, err);
+	if (!r && change.t.record.phase == RECORD_ACTIVE)
+		r = hung_leg_check(w, err);
 	if (!r)
 		r = dmdev_udev_has_room(err);
 	if (change.t.record.phase == RECORD_CHANGING)

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemons/clvmd/transaction/hung_leg.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
@@ -166,6 +167,8 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 					 !queue_limits_read(info.dev).has_cache;
 	/* Without cmirrord the RESUME would wait for it: nothing is suspended then. */
 	r = cmq_status(refresh.live.log_uuid, &s, err);
+	if (!r && w->is_all)
+		r = hung_leg_check(w, err);
 	if (!r)
 		r = decide_reload(w, &s, err);
 	if (!r && (was_refused(&s) || record_reload_is_due(w->dm_uuid, NULL)) &&

@@ -32,6 +32,15 @@ guards_are() {
 }
 guards_wait() { wait_for 30 "$1 guards" guards_are "$@"; }
 
+deadline_remove() {
+	on 1 cmirrorctl policy vg --io-deadline 0
+	guards_wait 0
+	on 1 vgchange -qq --deltag cmirror_io_deadline=0 vg
+}
+
+# hidden_wait NODE: until LVM commands there leave a disk out.
+hidden_wait() { wait_for 30 "a hidden PV" on "$1" 'readlink /run/cmirror/hung/* | grep "^1 "'; }
+
 # soon NODE COMMAND...: fails the test, and does not hang with it.
 soon() {
 	bg "$1" soon "${@:2}"

@@ -9,11 +9,12 @@ on 1 vgchange -qq -s 1M vg
 
 walk() { python3 -B "$RIG_SRC/test/walk/walk.py" "$@"; }
 
-# walk_random STEPS: a whole test, which the environment can override.
+# walk_random STEPS [OPTION...]: a whole test, which the environment can override.
 walk_random() {
 	local script
 	read -ra script <<< "${CM_SCRIPT-}"
-	walk --seed "${CM_SEED:-$SRANDOM}" --steps "${CM_STEPS:-$1}" --script "${script[@]}" || {
+	walk --seed "${CM_SEED:-$SRANDOM}" --steps "${CM_STEPS:-$1}" "${@:2}" \
+		--script "${script[@]}" || {
 		on_all timeout 10 cmirrorctl status || :
 		exit 1
 	}

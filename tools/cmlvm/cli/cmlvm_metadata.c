@@ -125,14 +125,14 @@ static int lock_failure(const char *vg, int r, struct cm_errmsg *err)
 }
 
 /* clvmd needs the VG lock to stop a removed snapshot, so the command waits without it. */
-static int lock_take(const char *vg, const struct opts *opts, struct cm_errmsg *err)
+static int lock_take(const char *vg, const struct opts *opts, bool allocates, struct cm_errmsg *err)
 {
 	for (int tries = 1;; tries++) {
 		int r = transaction_begin(vg, model->lock_args, VG_WAIT_S, err);
 
 		if (r)
 			return lock_failure(vg, r, err);
-		r = commit_check_extents(vg, opts, err);
+		r = allocates ? commit_check_extents(vg, opts, err) : 0;
 		if (r != -EBUSY || tries == BUSY_TRIES || interrupts_seen())
 			return r;
 		transaction_end();
@@ -155,14 +155,14 @@ static int check_start(const char *vg, const struct opts *opts)
 	return metadata_model(vg, opts) ? STOCK_OK : STOCK_FAILED;
 }
 
-int metadata_begin(const char *vg, const struct opts *opts)
+int metadata_begin(const char *vg, const struct opts *opts, enum extent_use use)
 {
 	struct cm_errmsg err;
 
 	if ((!model || strcmp(model->src.vg_name, vg) != 0) && !metadata_model(vg, opts))
 		return STOCK_FAILED;
 	commit_check_rollback(vg, opts);
-	if (lock_take(vg, opts, &err))
+	if (lock_take(vg, opts, use == MAY_ALLOCATE, &err))
 		return failure(vg, &err);
 	if (!metadata_model(vg, opts))
 		return STOCK_FAILED;
@@ -261,7 +261,7 @@ void metadata_end(const char *vg)
 
 int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, const void *ctx)
 {
-	int code = metadata_begin(vg, opts);
+	int code = metadata_begin(vg, opts, NO_ALLOCATION);
 	struct cm_errmsg err;
 	char *edited = NULL;
 

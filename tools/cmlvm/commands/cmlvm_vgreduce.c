@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
+#include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "lib/mirror/held_pvs.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
@@ -94,10 +95,22 @@ static int lost_snapshots_remove(const struct vg_lv *lv, const struct opts *opts
 	return code;
 }
 
+/* The lock proxy would refuse the last step, after the repairs. */
+static int holds_check(const char *vg, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model_quietly(vg, opts);
+	struct cm_errmsg err;
+
+	if (!model || held_pvs_check(vg, model->text, PV_REMOVE, &err) != -EBUSY)
+		return STOCK_OK;
+	fprintf(stderr, "  Cannot reduce %s: %s.\n", vg, err.text);
+	return STOCK_FAILED;
+}
+
 static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
-	int code = STOCK_OK;
+	int code = lvs->count ? holds_check(lvs->lv->vg, opts) : STOCK_OK;
 
 	interrupts_defer();
 	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count && !code; lv++) {
@@ -132,14 +145,6 @@ int cmd_vgreduce(struct opts *opts)
 	static const struct run_command command = {
 		.takes_vgs = true, .is_stock = is_stock, .run = reduce,
 	};
-	struct cm_errmsg err;
 
-	/* The hold would not follow the disk into another VG. */
-	if (opts_has(opts, "removemissing") && opts->positional_count == 1 &&
-	    !opts_has_any(opts, "config devices devicesfile") &&
-	    held_pvs_check_all(basename(opts->positional[0]), &err)) {
-		fprintf(stderr, "  Cannot reduce %s: %s.\n", opts->positional[0], err.text);
-		return STOCK_FAILED;
-	}
 	return run_command(&command, opts);
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/lvm/lvm_plain.h"
 #include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -153,7 +154,9 @@ int inactive_change(const struct vg_lv *lv, const struct opts *opts)
 	opts_emit_without(opts, "verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	opts_emit_positional(opts, 1, &words);
-	code = metadata_begin(lv->vg, opts);
+	code = metadata_begin(lv->vg, opts,
+			      lvm_plain_reuses_extents(opts->argv[0]) ? MAY_ALLOCATE :
+									NO_ALLOCATION);
 	if (code == STOCK_OK) {
 		code = metadata_run(lv->vg, &words, opts);
 		stock_messages_print(STOCK_SHOW_ALL);
