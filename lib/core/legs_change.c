@@ -90,6 +90,8 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 	run->skipped &= ~back;
 	run->back.verified &= ~back;
 	run->back.cancel_view = 0;
+	/* A leg that was still joining is dropped without a commit. */
+	log->legs.drain_epoch += (lost & ~run->states.committed) != 0;
 	legs_reachable_set(log, run->member.reachable & ~(lost | back));
 	if ((lost | back) & log->legs.set.images)
 		cml_claims_spoil(log);

@@ -23,6 +23,8 @@ for start in 1 1201 2401 3601 4801; do
 	all_one "format 2, target, 1,200 seeds from $start" \
 		"$sim" --format 2 --client target --seeds 1200 --start $start
 done
+all_one 'arrays that stall, 50,000 seeds' \
+	"$sim" --format 2 --client target --class stall --seeds 50000 --start 100001
 all_one 'format 2, stock, 200 seeds' "$sim" --format 2 --client stock --seeds 200
 all_one 'format 2, mixed, 400 seeds' "$sim" --format 2 --client mixed --seeds 400
 all_one 'format 2, any, 100 seeds with an administrator' \

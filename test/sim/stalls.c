@@ -88,6 +88,18 @@ static uint32_t legs_prompt(const struct sim_node *nd)
 	return legs;
 }
 
+/* The array keeps only its old requests, and passes a test before the failure is committed. */
+static void test_overtakes(struct sim *s, uint32_t leg)
+{
+	array_stall(s, leg, 0);
+	for (struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++) {
+		if (!nd->is_up || !nd->log)
+			continue;
+		nd->probe_at_us = s->now_us + 8 * US_S;
+		drained_legs_report(nd, leg_bit(leg));
+	}
+}
+
 static void guard_review(struct sim_mirror *m, uint32_t leg)
 {
 	struct sim_node *nd = m->nd;
@@ -96,8 +108,12 @@ static void guard_review(struct sim_mirror *m, uint32_t leg)
 	struct sim *s = nd->s;
 
 	if (s->now_us > guard->prompt_us + DEADLINE_US && (others & module_readable(m)) &&
-	    (others & m->km.legs.written & s->set.logs))
+	    (others & m->km.legs.written & s->set.logs)) {
+		if (s->opts.seed % 6 == 0 && array_stalls(nd, leg) &&
+		    (m->km.legs.written & leg_bit(leg)))
+			test_overtakes(s, leg);
 		module_legs_failed(m, leg_bit(leg));
+	}
 	if (!kept_settle(nd, leg, KEEP) ||
 	    ((m->km.legs.written & leg_bit(leg)) && !sim_mutant(s, MUT_ABANDON_UNDROPPED, 1)))
 		return;
