@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The demo and the short test suite in a newly installed Debian 13, with no preparation.
+# The demo and the short test suite in a newly installed Debian 13, with no preparation. 330 tests
+# what differs in its LVM.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 
 all_one 'scripts/demo and scripts/check pass in a fresh Debian 13 root' \
-	"$top/scripts/fresh-root" 13 scripts/demo scripts/check
+	"$top/scripts/fresh-root" 13 scripts/demo scripts/check 'test/shell/run 330'
 all_finish

@@ -191,6 +191,9 @@ static uint64_t pass(bool is_extra)
 		if (run->job->state == JOB_OVERDUE) {
 			run->job->state = JOB_KILLED;
 			run->behavior = (struct behavior){ .result = -ECHILD };
+		} else if (run->job->state == JOB_ABANDONED) {
+			run->behavior = (struct behavior){ .result = -EAGAIN };
+			run->disks = 0;
 		}
 	}
 	check_pass(next_ms);

@@ -779,6 +779,20 @@ static void alarms(void)
 	STARTS(REDUNDANCY, 400, "372.6", "rarely otherwise");
 }
 
+static void hung_arrays(void)
+{
+	begin(1);
+	jobs[JOB_METADATA].takes_ms = NEVER;
+	mirror->generation++;
+	disk[1].state = DISK_HUNG;
+	STARTS(METADATA, 20, "0.2", "waits for a PV that hangs");
+	jobs[JOB_METADATA].takes_ms = JOB_MS;
+	leg_fail(mirror, 1);
+	mirror->legs.states.committed = mirror->legs.states.live;
+	mirror->legs.states.offline = leg_bit(1);
+	STARTS(METADATA, 30, "25", "starts anew once that PV is hidden");
+}
+
 static void log_format(void)
 {
 	begin(1);
@@ -814,6 +828,7 @@ void traces_run(void)
 	healing_limits();
 	unfinished_work();
 	alarms();
+	hung_arrays();
 	log_format();
 	node_stop();
 }

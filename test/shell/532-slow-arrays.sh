@@ -47,7 +47,7 @@ check_legs vg/data
 echo "== it hangs while it is offline, also for a node without the mirror"
 on 2 lvchange -aln vg/data
 on 1 cmirrorctl leg offline @west
-wait_for 30 "the news on node 2" check_refusal 2 offline cmirrorctl health
+wait_for 30 "the news on node 2" check_refusal 2 'stale leg' cmirrorctl health
 array_hang b
 hidden_wait 2
 soon 2 lvs vg

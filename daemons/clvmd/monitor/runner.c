@@ -248,6 +248,13 @@ static void overdue_kill(struct model *model, struct job *job)
 		finish(model, job, -ETIMEDOUT, "");
 }
 
+static void abandon(struct model *model, struct job *job)
+{
+	if (job->pid > 0)
+		(void)kill(job->pid, SIGKILL);
+	finish(model, job, -EAGAIN, "");
+}
+
 void runner_dispatch(struct model *model)
 {
 	struct job *job, *next;
@@ -258,6 +265,8 @@ void runner_dispatch(struct model *model)
 			launch(model, job);
 		else if (job->state == JOB_OVERDUE)
 			overdue_kill(model, job);
+		else if (job->state == JOB_ABANDONED)
+			abandon(model, job);
 	}
 }
 

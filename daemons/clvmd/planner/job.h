@@ -47,8 +47,11 @@ struct job_limits {
 
 extern const struct job_limits job_limits[JOB_KIND_COUNT];
 
-/* The planner sets STARTING and OVERDUE, and the runner answers with the state after each. */
-enum job_state { JOB_IDLE, JOB_STARTING, JOB_RUNNING, JOB_OVERDUE, JOB_KILLED };
+/*
+ * The planner sets STARTING and OVERDUE, and the runner answers with the state after each. It ends
+ * an ABANDONED job at once, although the killed process may still hang in a read.
+ */
+enum job_state { JOB_IDLE, JOB_STARTING, JOB_RUNNING, JOB_OVERDUE, JOB_KILLED, JOB_ABANDONED };
 
 struct job {
 	struct dm_list list;

@@ -64,6 +64,18 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, bool ha
 	return MAX(since_ms, vg->all_hung_ms) + MAX(vg->deadline_s * 1000ULL, LUNS_MS);
 }
 
+/* These may have read the PV before it was listed. One that commits must keep its VG lock. */
+static void readers_abandon(struct plan *plan, struct model_vg *vg)
+{
+	struct job *readers[] = { &vg->metadata, &vg->search, &plan->model->shared_vgs,
+				  &plan->model->redundancy };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(readers); i++)
+		if (readers[i]->state != JOB_IDLE &&
+		    readers[i]->started_ms + HUNG_MS < plan->schedule.now_ms)
+			readers[i]->state = JOB_ABANDONED;
+}
+
 /* Returns the earliest time at which one of its PVs is hidden. */
 static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint64_t *input)
 {
@@ -76,11 +88,16 @@ static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint64_t *in
 	if (!has_prompt_pv)
 		vg->all_hung_ms = now_ms;
 	dm_list_iterate_items(pv, &vg->pvs) {
-		bool was_hidden = pv->hide_ms && pv->hide_ms <= now_ms;
 		uint64_t hide_ms = hide_ms_of(plan, pv, has_prompt_pv);
 
 		/* It stays hidden while it hangs, also if its mirrors are stopped. */
-		pv->hide_ms = was_hidden && hide_ms ? 1 : hide_ms;
+		if (hide_ms && (hide_ms <= now_ms || (pv->hide_ms && pv->hide_ms <= now_ms)))
+			hide_ms = 1;
+		if (hide_ms == 1 && pv->hide_ms != 1)
+			readers_abandon(plan, vg);
+		pv->hide_ms = hide_ms;
+		if (hide_ms)
+			(void)schedule_is_due(&plan->schedule, hide_ms);
 		if (pv->hide_ms)
 			*input += hash_add(pv->dev + plan->model->tick_ms, pv->hide_ms == 1);
 		if (pv->hide_ms && pv->sum.is_hung)
