@@ -32,6 +32,15 @@ for log in core disk; do
 	on_each "1 3" lvchange -aln vg/data
 	resync "1 3"
 done
+# A node that cannot activate the mirror does not make a failure of a resync that has begun.
+on_each "2 3" lvchange -aln vg/data
+on 3 vgchange --lock-stop vg
+plant 1 vg/data_mimage_1 3
+on 2 lvchange -y --resync vg/data 2>&1 | has 'WARNING: .* not active on all nodes'
+wait_sync vg/data
+fails planted 1
+on 3 'vgchange --lock-start vg && lvchange -aly vg/data'
+check_active vg/data "1 2 3"
 log_format 1	# with format 2, the other leg would be the source
 on 2 lvchange --refresh vg/data
 table=$(part_table data_mimage_0)

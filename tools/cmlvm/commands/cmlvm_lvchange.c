@@ -82,6 +82,16 @@ static int resync_live(const struct vg_lv *lv, bool asks, const struct opts *opt
 	return STOCK_FAILED;
 }
 
+/* The resync has begun, so another node that cannot join is no reason to report a failure. */
+static int resynced_activate(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!act_shared(lv, CLVMD_ALL, opts))
+		return STOCK_OK;
+	fprintf(stderr, "  WARNING: %s/%s is being resynchronized, but is not active on all "
+		"nodes.\n", lv->vg, lv->lv);
+	return act_shared(lv, CLVMD_LOCAL, opts) ? STOCK_FAILED : STOCK_OK;
+}
+
 /* All regions out of sync: a fresh log while nobody has it open. A core log starts that way by
  * itself. */
 static int resync(const struct vg_lv *lv, const struct opts *opts)
@@ -107,8 +117,7 @@ static int resync(const struct vg_lv *lv, const struct opts *opts)
 		bool activates = !lv->is_active_here && !lv->is_store && !lv->policy.is_local;
 
 		code = resync_live(lv, true, opts);
-		return code == STOCK_OK && activates && act_shared(lv, shared, opts) ?
-		       STOCK_FAILED : code;
+		return code == STOCK_OK && activates ? resynced_activate(lv, opts) : code;
 	}
 	if (source_prepare_reset(lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
