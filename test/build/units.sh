@@ -52,7 +52,11 @@ done
 for other in dlm corosync; do
 	ok "cmirrord stops before $other" after cmirrord.service $other.service
 done
-ok 'file systems are unmounted before that' \
+for other in cmirror-dlmd lvmlockd lvmlocks blk-availability; do
+	ok "without corosync, shared LVs are taken down before $other stops" \
+		after cmirror-dlmd-volumes.service $other.service
+done
+ok 'file systems are unmounted before the mirrors stop' \
 	grep -qx 'Before=remote-fs-pre.target' "$dir/cmirror-active.service"
 
 for d in cmirrord csnapd clvmd; do

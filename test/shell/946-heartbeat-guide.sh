@@ -24,12 +24,13 @@ attach_hardware() { # attach_hardware NODES
 [ "$RIG_IP" = 4 ] || { echo "o2cb knows IPv4 only"; exit 77; }
 trap hb_cleanup EXIT
 attach_hardware "1 2 3"
-on_all "rm -f /var/lib/man-db/auto-update /etc/apt/sources.list{,.d/*} /var/lib/apt/lists/*_* \
-	/usr/share/dbus-1/system-services/com.redhat.lvmdbus1.service
+on_all "rm -f /var/lib/man-db/auto-update /etc/apt/sources.list{,.d/*} /var/lib/apt/lists/*_*
 	cp $(deb cmirror-o2cb) /root && dpkg -i $(deb cmirror) > /dev/null"
 typed_document "$RIG_SRC/doc/heartbeat.md"
 
 echo "a shutdown is a clean leave, and the node joins again when its devices appear"
+# A service that is slow to stop keeps the LV in use when the shutdown begins.
+on 2 systemd-run -q -p WorkingDirectory=/mnt -p 'ExecStop=/bin/sleep 15' sleep infinity
 shut_down 2
 hb_shows 1 '^n2 2 left$'
 on 1 touch /mnt/file
