@@ -14,8 +14,6 @@ on_all "set -e; sed -i /^fence_all/d /etc/dlm/dlm.conf
 		s/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=$watchdog_s/
 		/^SBD_DEVICE=/d\" /etc/default/sbd
 	SYSTEMCTL_SKIP_SYSV=1 systemctl -q enable sbd pacemaker"
-# The host has lvmdbusd for another test. Each LVM command would start it and wait for it.
-on_all rm -f /usr/share/dbus-1/system-services/com.redhat.lvmdbus1.service
 . "$RIG_SRC/test/shell/lib/qdevice.sh"
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

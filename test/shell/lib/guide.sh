@@ -64,8 +64,6 @@ guide_machines() {
 	on_all 'cp /host/lvm.conf /etc/lvm && cp /host/corosync.conf /etc/corosync &&
 		rm -rf /etc/dlm /var/lib/man-db/auto-update &&
 		rm -f /etc/apt/sources.list{,.d/*} /var/lib/apt/lists/*_*'
-	# This machine has it for another test; every command would start it, and wait for it.
-	on_all rm -f /usr/share/dbus-1/system-services/com.redhat.lvmdbus1.service
 	guide_arrays
 	guide_stand_ins
 	on_all systemctl -q enable --now corosync dlm lvmlockd lvmlocks

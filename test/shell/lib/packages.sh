@@ -15,8 +15,6 @@ deb() { echo "/usr/local/share/debs/$1_*.deb"; }
 packages_up() {
 	# Its index of all the machine's pages, made anew with every package.
 	on_all 'rm -f /var/lib/man-db/auto-update'
-	# It is there for another test, and fails if a shutdown stops the bus first.
-	on_all rm -f /usr/share/dbus-1/system-services/com.redhat.lvmdbus1.service
 	cluster_up
 	vg_up
 	apt_on "$(rig_ids)" install "$(deb cmirror)"
