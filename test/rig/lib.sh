@@ -151,7 +151,8 @@ node_signal() {
 	read -r ns < "$RIG_DIR/nodes/$1.pidns"
 	for pid in $(ns_pids "$ns"); do
 		grep -qs '^TracerPid:[[:space:]]0$' "/proc/$pid/status" || continue
-		kill "-$2" "$pid"
+		# A node may reset itself as soon as its first process runs again.
+		kill "-$2" "$pid" 2> /dev/null || [ ! -e "/proc/$pid" ] || return
 	done
 }
 
