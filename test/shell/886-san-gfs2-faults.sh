@@ -105,6 +105,7 @@ outage_mirror 128M
 on 1 mkfs.gfs2 -q -K -O -p lock_dlm -t rig:data -j 3 -J 8 -r 32 /dev/vg/data
 for n in 1 2 3; do fs_mount $n; done
 for n in 1 2 3; do fs_write $n; done
+fs_goes_on "at first"
 for fault in $(printf '%s\n' array_{fails,hangs,is_restored} path_fails all_{arrays,paths}_fail \
 	storage_link_splits daemons_restart network_stutters node_{freezes,crashes,is_isolated} \
 	site_fails power_fails | sample "${CM_KILLS:-99}" "$seed"); do
