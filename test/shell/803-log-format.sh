@@ -18,6 +18,7 @@ wait_sync vg/data
 format_is 1
 writers_start /dev/vg/data 600 256 10
 marker_put first
+old_table=$(on 2 dmsetup table vg-data)
 
 echo "== the upgrade waits for every configured node"
 on 2 lvchange --refresh vg/data
@@ -29,9 +30,18 @@ on 2 clvmd
 wait_for 60 "the upgrade" format_is 2
 conditions_wait 'current current'
 
-echo "== a node that joins uses the format of the others"
+echo "== a node that an interrupted change has left with the old format catches up"
 on 2 pkill -TERM -x verify
 writers_wait 60 2
+on 2 "dmsetup suspend --noflush vg-data && dmsetup load vg-data --table '$old_table' &&
+	dmsetup resume --noflush --noudevsync vg-data"
+on 2 lvchange --refresh vg/data || :	# the monitor's refresh may come first
+wait_for 60 "the format of node 1" format_is 2
+has 'being switched to the log format of the other nodes' "$RIG_DIR/log/syslog-2"
+conditions_wait 'current current'
+writers_check 2 /dev/vg/data
+
+echo "== a node that joins uses the format of the others"
 log_format 1
 on 2 'lvchange -aln vg/data && lvchange -aly vg/data'
 format_is 2
