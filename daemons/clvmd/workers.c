@@ -7,6 +7,7 @@
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/freed_stores.h"
+#include "daemons/clvmd/metadata/late_writes.h"
 #include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/monitor.h"
@@ -41,7 +42,7 @@ static const struct work_ops *const workers[] = {
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
 	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops, &work_announce_ops,
 	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops, &work_copy_query_ops,
-	&work_freed_pvs_ops,
+	&work_freed_pvs_ops, &work_reused_extents_ops, &work_late_writes_ops,
 	&work_pv_identity_ops, &work_accept_pv_ops, &work_flush_ops, &work_finish_ops,
 };
 

@@ -86,6 +86,8 @@ struct guard_request {
 	bool is_lengthy;		/* a discard or write-zeroes */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
+	bool is_located;		/* for when @origin is gone: */
+	struct bvec_iter written;
 	struct bio bio;
 };
 

@@ -96,11 +96,38 @@ static int tables_show(struct seq_file *out, void *unused)
 	return 0;
 }
 
+static void write_show(struct seq_file *out, const struct guard_request *request)
+{
+	sector_t start = request->written.bi_sector;
+	sector_t end = request->is_located ? start + to_sector(request->written.bi_size) : U64_MAX;
+	dev_t dev = request->device->dev;
+
+	if (request->is_abandoned && start != end)
+		seq_printf(out, "%u:%u start=%llu end=%llu\n", MAJOR(dev), MINOR(dev), start, end);
+}
+
+static int writes_show(struct seq_file *out, void *unused)
+{
+	const struct guard_request *request;
+	struct guard_device *device;
+
+	mutex_lock(&cmk_mutex);
+	list_for_each_entry(device, &guard_devices, list) {
+		spin_lock_irq(&device->lock);
+		list_for_each_entry(request, &device->submitted, list)
+			write_show(out, request);
+		spin_unlock_irq(&device->lock);
+	}
+	mutex_unlock(&cmk_mutex);
+	return 0;
+}
+
 int guard_proc_register(void)
 {
 	proc_dir = proc_mkdir("cmirror-guard", NULL);
 	if (proc_dir && proc_create("devices", 0600, proc_dir, &devices_ops) &&
-	    proc_create_single("tables", 0400, proc_dir, tables_show))
+	    proc_create_single("tables", 0400, proc_dir, tables_show) &&
+	    proc_create_single("writes", 0400, proc_dir, writes_show))
 		return 0;
 	proc_remove(proc_dir);
 	return -ENOMEM;

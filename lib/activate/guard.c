@@ -14,6 +14,7 @@
 
 #define DEVICES_FILE	"/proc/cmirror-guard/devices"
 #define TABLES_FILE	"/proc/cmirror-guard/tables"
+#define WRITES_FILE	"/proc/cmirror-guard/writes"
 
 static uint64_t value_of(const char *line, const char *key)
 {
@@ -76,6 +77,22 @@ int guard_hold_set(dev_t dev, bool is_held)
 	return r;
 }
 
+int guard_late_writes_each(void (*fn)(void *ctx, const struct late_write *write), void *ctx)
+{
+	FILE *file = fopen(WRITES_FILE, "re");
+	char line[256];
+	int r;
+
+	if (!file)
+		return guard_is_available() ? -EIO : 0;
+	while (fgets(line, sizeof(line), file))
+		fn(ctx, &(struct late_write){ cm_dev_parse(line, NULL), value_of(line, " start="),
+					      value_of(line, " end=") });
+	r = ferror(file) ? -EIO : 0;
+	(void)fclose(file);
+	return r;
+}
+
 uint32_t guard_deadline_of(dev_t sub, dev_t pv)
 {
 	FILE *file = fopen(TABLES_FILE, "re");
@@ -86,6 +103,8 @@ uint32_t guard_deadline_of(dev_t sub, dev_t pv)
 
 	if (!file)
 		return 0;
+	if (!pv)
+		len = (int)strcspn(start, "=");
 	while (!deadline_s && fgets(line, sizeof(line), file))
 		if (!strncmp(line, start, (size_t)len))
 			deadline_s = (uint32_t)value_of(line, " deadline=");

@@ -15,7 +15,16 @@ struct guard_status guard_status_of(dev_t dev);
 /* Allows or forbids abandoning requests. 0; -EBUSY if some are; -ENODEV if it has no guard. */
 int guard_hold_set(dev_t dev, bool is_held) CM_MUST_CHECK;
 
-/* Of the part of a sub-LV on @pv; 0 if that has no guard. */
+struct late_write {
+	dev_t dev;
+	uint64_t start_sect, end_sect;
+};
+
+/* The abandoned writes that have not ended. 0 or a negative errno. */
+int guard_late_writes_each(void (*fn)(void *ctx, const struct late_write *write),
+			   void *ctx) CM_MUST_CHECK;
+
+/* Of the part of a sub-LV on @pv, or on any PV if that is 0. 0 if that has no guard. */
 uint32_t guard_deadline_of(dev_t sub, dev_t pv);
 
 struct guard_wish {

@@ -10,6 +10,7 @@
 
 #include "lib/locking/lvmlockd.h"
 
+#define PV_HOLDS_DIR CM_RUN_DIR "/holds"	/* a file is named DEV_T, and has "VG PV_UUID" */
 #define PV_HOLD_REMEDY "restore that array, make its paths fail, or reset the node"
 
 /* Takes or releases it. Returns as lvmlockd_lock_lv(). */

@@ -37,26 +37,6 @@ static struct path path_of(const char *dir, dev_t dev)
 	return path;
 }
 
-void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms)
-{
-	struct path fresh;
-	char times[72];
-
-	(void)snprintf(fresh.text, sizeof(fresh.text), HUNG_DIR ".%ld", (long)getpid());
-	(void)snprintf(times, sizeof(times), "%" PRIu64 " %" PRIu64 " %" PRIu64, hide_ms, known_ms,
-		       cm_clock_ms() + LIFE_MS);
-	(void)mkdir(HUNG_DIR, 0700);
-	(void)mknod(COVER_FILE, S_IFSOCK, 0);	/* which cannot be opened */
-	if (symlink(times, fresh.text) || rename(fresh.text, path_of(HUNG_DIR, dev).text))
-		(void)unlink(fresh.text);
-}
-
-void hung_device_clear(dev_t dev)
-{
-	(void)unlink(path_of(HUNG_DIR, dev).text);
-	(void)rmdir(HUNG_DIR);
-}
-
 struct hung_entry {
 	bool is_valid;
 	uint64_t hide_ms, known_ms;
@@ -72,6 +52,29 @@ static struct hung_entry entry_read(dev_t dev)
 	entry.known_ms = strtoull(rest, &rest, 10);
 	entry.is_valid = strtoull(rest, NULL, 10) > cm_clock_ms();
 	return entry;
+}
+
+void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms)
+{
+	struct hung_entry before = entry_read(dev);
+	struct path fresh;
+	char times[72];
+
+	if (before.is_valid && before.hide_ms <= cm_clock_ms())
+		hide_ms = 1;
+	(void)snprintf(fresh.text, sizeof(fresh.text), HUNG_DIR ".%ld", (long)getpid());
+	(void)snprintf(times, sizeof(times), "%" PRIu64 " %" PRIu64 " %" PRIu64, hide_ms, known_ms,
+		       cm_clock_ms() + LIFE_MS);
+	(void)mkdir(HUNG_DIR, 0700);
+	(void)mknod(COVER_FILE, S_IFSOCK, 0);	/* which cannot be opened */
+	if (symlink(times, fresh.text) || rename(fresh.text, path_of(HUNG_DIR, dev).text))
+		(void)unlink(fresh.text);
+}
+
+void hung_device_clear(dev_t dev)
+{
+	(void)unlink(path_of(HUNG_DIR, dev).text);
+	(void)rmdir(HUNG_DIR);
 }
 
 static uint32_t entries_list(dev_t dev[COVERS_MAX])

@@ -123,6 +123,12 @@ static void failed_advise(const struct report *report, const struct report_mirro
 		    "failed repeatedly");
 		return;
 	}
+	/* Every node withholds a leg on which any of them has late writes. */
+	if (leg->has_deadline) {
+		SET(advice->text, "%s has failed, and has not yet worked for a minute on all "
+		    "nodes (see cmirrorctl health --cluster)", label.text);
+		return;
+	}
 	SET(advice->text, "%s has failed, and %s cannot reach it", label.text,
 	    report_node_label(report, leg->unreached_by).text);
 }

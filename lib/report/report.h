@@ -145,6 +145,7 @@ struct report_leg {
 	uint64_t timed_reads, timed_read_us;	/* a sample of the reads, and their total time */
 	uint64_t recent_read_us;	/* 0 = no read was timed lately */
 	uint64_t slow_write_us;		/* 0 = its writes keep up with those of the others */
+	bool has_deadline;		/* set only for a failed one */
 	bool is_slow;			/* compared with another leg, so that reads avoid it */
 };
 

@@ -16,10 +16,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/sysfs.h"
+#include "lib/activate/guard.h"
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
 #include "lib/device/queue_limits.h"
@@ -161,6 +163,8 @@ static void leg_counts_read(struct report_mirror *mirror, struct dm_hash_table *
 		to->rewrites = from->rewrites;
 		to->recent_read_us = from->recent_us;
 		to->slow_write_us = from->slow_write_us;
+		to->has_deadline = !from->is_alive &&
+				   guard_deadline_of(makedev(to->major, to->minor), 0);
 		to->is_slow = from->is_slow;
 		to->timed_reads = from->timed_reads;
 		to->timed_read_us = from->timed_ns / 1000;

@@ -10,17 +10,24 @@
 
 outage_mirror 8M
 stalls_prepare b
-on 1 lvcreate -y -an -m1 --nosync -L 4M -n idle vg
+on 1 lvcreate -y -m1 --nosync -L 4M -n idle vg
 on 1 lvcreate -y -an -Zn -L 4M -n plain vg /dev/mapper/b	# so that the PV is not flagged
 on 1 cmirrorctl policy vg --io-deadline $deadline_s
-guards_wait 4
+guards_wait 8
 
 # The first write sets the dirty bit, so that the second reaches the leg.
-soon 1 "$(block_write first 0); dmsetup suspend --noflush --nolockfs under-b; $(block_write old 0)"
+soon 1 "$(block_write first 0); $(block_write first 0 idle)
+	dmsetup suspend --noflush --nolockfs under-b
+	$(block_write old 0 idle) & $(block_write old 0); wait"
 soon 1 lvchange -aln vg/data
+soon 2 lvchange -an vg/idle
 on 2 "$(block_write new 0)"
 outage_nodes=2
-soon 2 lvrename vg idle renamed
+check_refusal 2 'not yet worked for a minute on all nodes' cmirrorctl health
+
+echo "== extents can be allocated until those of a late write are free"
+soon 2 lvextend -L +4M vg/plain /dev/mapper/b
+soon 2 lvremove -y vg/idle
 
 # While the command waits, the PV is hidden on its node too. But LVM has already seen it.
 bg 2 create lvm.plain lvcreate -an -Zn -L 4M vg /dev/mapper/b
@@ -44,5 +51,5 @@ legs_wait 'current current'
 check_legs vg/data 2
 [ "$(on 2 dd if=/dev/vg/data bs=4k count=1 iflag=direct status=none | uniq)" = new ]
 wait_for 30 "the end of the hold" on 1 '! grep . /proc/cmirror-guard/devices'
-on 1 lvremove -y vg/plain vg/renamed
+on 1 lvremove -y vg/plain
 stalls_remove

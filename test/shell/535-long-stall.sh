@@ -39,6 +39,7 @@ array_hang b
 legs_wait 'current failed'
 mark_wait
 sleep 30
+kib=() count=()
 for n in 1 2; do read -r "kib[n]" "count[n]" < <(usage_of $n); done
 sleep "${CM_DEAF_S:-600}"
 load_continues

@@ -99,7 +99,7 @@ bool vg_is_degraded(const char *vg, const struct opts *opts)
 	return fake_is_degraded;
 }
 
-int metadata_begin(const char *vg, const struct opts *opts)
+int metadata_begin(const char *vg, const struct opts *opts, enum extent_use use)
 {
 	return STOCK_OK;
 }

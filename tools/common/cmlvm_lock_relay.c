@@ -92,14 +92,20 @@ static bool is_busy(char *reply)
 	return reply && strtol(value_find(reply, "op_result"), NULL, 10) == -EAGAIN;
 }
 
+static const char *extents_verb(const char *command)
+{
+	if (!strcmp(command, "vgreduce") || !strcmp(command, "vgsplit"))
+		return "freed-pvs";
+	return strcmp(command, "lvconvert") ? "freed-stores" : "reused-extents";
+}
+
 int lock_relay_check_extents(const struct lock_relay *relay, const char *vg, struct cm_errmsg *err)
 {
 	struct worker_client worker;
 	int r;
 
 	hung_devices_pin(relay->command_pid);
-	r = worker_client_start(&worker, relay->removes_pvs ? "freed-pvs" : "freed-stores", vg,
-				relay->check_arg, err);
+	r = worker_client_start(&worker, extents_verb(relay->command), vg, relay->check_arg, err);
 	worker_client_end(&worker);
 	return r;
 }

@@ -9,10 +9,11 @@
 #include "base/err.h"
 
 struct lock_relay {
+	const char *command;	/* its name; needed with reuses_extents */
 	pid_t command_pid;
 	int command_fd, daemon_fd;
 	bool may_commit;
-	bool reuses_extents, removes_pvs;
+	bool reuses_extents;
 	bool marks_rollback;
 	bool is_plain;		/* lvm.plain, which may use a forked VG */
 	bool commits_under_shared_lock;

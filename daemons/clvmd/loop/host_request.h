@@ -7,6 +7,7 @@
  *	checkpoint-seen VG_UUID CHECKPOINT	checkpoint_peers.c
  *	confirm-off NODEID	work_confirm.c
  *	heal-yield VG		heal_pause.c
+ *	late-writes VG PV_UUID	late_writes.c
  *	leg-change DM_UUID ACTION	work_leg_change.c
  *	lv-witness LV VERSION	lv_witness.c
  *	metadata-seen VG VERSION	metadata_peers.c

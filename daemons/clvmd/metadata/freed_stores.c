@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/metadata/held_pvs.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/cluster/group_list.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/metadata/discards.h"
-#include "lib/mirror/held_pvs.h"
 
 struct search {
 	const char *text;
@@ -69,6 +69,11 @@ static int before_allocation(struct work *w, struct cm_errmsg *err)
 	return command_check(w, PV_ALLOCATE, err);
 }
 
+static int before_conversion(struct work *w, struct cm_errmsg *err)
+{
+	return command_check(w, PV_REALLOCATE, err);
+}
+
 static int before_removal(struct work *w, struct cm_errmsg *err)
 {
 	return command_check(w, PV_REMOVE, err);
@@ -76,5 +81,8 @@ static int before_removal(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_freed_stores_ops = {
 	.verb = "freed-stores", .prepare = before_allocation,
+};
+const struct work_ops work_reused_extents_ops = {
+	.verb = "reused-extents", .prepare = before_conversion,
 };
 const struct work_ops work_freed_pvs_ops = { .verb = "freed-pvs", .prepare = before_removal };

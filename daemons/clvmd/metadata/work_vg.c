@@ -8,6 +8,7 @@
 
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/freed_stores.h"
+#include "daemons/clvmd/metadata/held_pvs.h"
 #include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_vg.h"
@@ -19,7 +20,6 @@
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/transaction.h"
-#include "lib/mirror/held_pvs.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
 #define WORDS_MAX	64
@@ -72,8 +72,11 @@ static int commit_permit(const char *words, struct cm_errmsg *err)
 	if (!r && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
 		r = freed_stores_check(held.view.newest->text, err);
 	if (!r && held.view.newest && lv_change_allocates(&w->change)) {
+		bool also_frees = w->change.op != CHANGE_RESIZE && lv_change_frees(&w->change);
+
 		hung_devices_pin(getpid());
-		r = held_pvs_check(w->vg, held.view.newest->text, PV_ALLOCATE, err);
+		r = held_pvs_check(w->vg, held.view.newest->text,
+				   also_frees ? PV_REALLOCATE : PV_ALLOCATE, err);
 	}
 	if (!r)
 		r = commit_check_begin(&held.view, held.commit_flags, err);

@@ -24,8 +24,7 @@
 #include "lib/daemon/file_lock.h"
 #include "lib/locking/pv_hold.h"
 
-#define HOLDS_DIR	CM_RUN_DIR "/holds"	/* a file is named DEV_T, and has "VG PV_UUID" */
-#define UUIDS_DIR	CM_RUN_DIR "/guarded"	/* likewise, with "PV_UUID" */
+#define UUIDS_DIR	CM_RUN_DIR "/guarded"	/* a file is named DEV_T, and has "PV_UUID" */
 #define PROMPT_S	60U
 
 /* ---- in the monitor ---- */
@@ -66,7 +65,7 @@ void observe_guards(struct observer *observer)
 	model->guards_ms = observer->now_ms;
 	model->are_holds_due = false;
 	guard_status_each(status_note, &seen);
-	if (!observer->is_tick || glob(HOLDS_DIR "/*", 0, NULL, &files))
+	if (!observer->is_tick || glob(PV_HOLDS_DIR "/*", 0, NULL, &files))
 		return;
 	model->are_holds_due |= files.gl_pathc > seen.needed_holds;
 	globfree(&files);
@@ -97,11 +96,11 @@ static int hold_take(const struct model_pv *pv, struct cm_errmsg *err)
 			   "/sys/dev/block/%u:%u/dm/name", major(pv->dev), minor(pv->dev)))
 		pv_path(pv, path);
 	(void)snprintf(name, sizeof(name), "%llu", (unsigned long long)pv->dev);
-	(void)mkdir(HOLDS_DIR, 0700);
+	(void)mkdir(PV_HOLDS_DIR, 0700);
 	cm_err_set(err, "cannot record the hold of %s", path);
 	if (!cm_sysfs_line(uuid, sizeof(uuid), UUIDS_DIR "/%s", name))
 		return -ENOENT;
-	r = file_printf(HOLDS_DIR, name, FILE_CACHED, "%s %s", pv->vg->name, uuid) ?:
+	r = file_printf(PV_HOLDS_DIR, name, FILE_CACHED, "%s %s", pv->vg->name, uuid) ?:
 	    pv_hold_set(pv->vg->name, uuid, true, err) ?: guard_hold_set(pv->dev, true);
 	if (r)
 		return r;
@@ -159,7 +158,7 @@ int job_holds(struct job_run *run)
 		dm_list_iterate_items(pv, &vg->pvs)
 			if (pv->guard.wants_hold)
 				result = hold_take(pv, &err) ?: result;
-	if (!glob(HOLDS_DIR "/*", 0, NULL, &files)) {
+	if (!glob(PV_HOLDS_DIR "/*", 0, NULL, &files)) {
 		for (char **path = files.gl_pathv; *path; path++)
 			result = hold_release(&files, *path, &err) ?: result;
 		globfree(&files);

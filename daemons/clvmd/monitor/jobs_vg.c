@@ -16,6 +16,7 @@
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/pin.h"
+#include "lib/activate/first_scan.h"
 #include "lib/activate/target.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/pv_links.h"
@@ -309,7 +310,7 @@ static void strangers_verify(struct listing_pass *pass)
 	}
 }
 
-static void policy_tell(struct mir_src *src)
+static void policy_tell(struct mir_src *src, const struct metadata_view *view)
 {
 	const char **tags = src->vg ? mir_src_tags(src, &src->vg, 1) : NULL;
 	struct vg_policy policy;
@@ -317,6 +318,7 @@ static void policy_tell(struct mir_src *src)
 	if (!tags)
 		return;
 	policy = vg_policy_of(tags);
+	first_scan_remember(view->vg_uuid, view->vg, policy.io_deadline_s, view->newest->text);
 	job_tell("", (struct fact){ .type = FACT_POLICY,
 				    .policy = { policy.io_deadline_s, policy.may_have_holds } });
 }
@@ -339,7 +341,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	if (!mir_src_open(&pass.src, pass.tree) && pass.src.lvs)
 		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
 			lv_tell(&pass, lv);
-	policy_tell(&pass.src);
+	policy_tell(&pass.src, view);
 	offline_pvs_tell(&pass);
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });

@@ -10,14 +10,15 @@ deadline_s=8
 stalls_prepare() {
 	local array
 	stalling=("$@")
-	for array; do
-		on_all dmsetup create "under-$array" --table \
-			"0 $((array_offset + array_sectors)) linear /dev/ubd$array 0"
-		array_target "$array" "linear /dev/mapper/under-$array $array_offset"
-	done
+	for array; do stall_device_add "$array"; done
 }
 
 # Each takes ARRAY [NODES].
+stall_device_add() {
+	on_each "${2:-$(rig_live)}" dmsetup create "under-$1" --table \
+		"0 $((array_offset + array_sectors)) linear /dev/ubd$1 0"
+	array_target "$1" "linear /dev/mapper/under-$1 $array_offset" "${2-}"
+}
 array_hang() { on_each "${2:-$(rig_live)}" dmsetup suspend --noflush --nolockfs "under-$1"; }
 array_continue() { on_each "${2:-$(rig_live)}" dmsetup resume --noudevsync "under-$1"; }
 
@@ -47,9 +48,9 @@ soon() {
 	bg_wait soon 15
 }
 
-# block_write TEXT MIB: the command.
+# block_write TEXT MIB [LV]: the command.
 block_write() {
-	echo "yes $1 | dd of=/dev/vg/data bs=4k seek=$(($2 * 256)) count=1 iflag=fullblock \
+	echo "yes $1 | dd of=/dev/vg/${3:-data} bs=4k seek=$(($2 * 256)) count=1 iflag=fullblock \
 		oflag=direct conv=fsync status=none"
 }
 

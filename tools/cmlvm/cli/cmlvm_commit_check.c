@@ -79,7 +79,7 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	struct opts opts;
 
 	relay->reuses_extents = lvm_plain_reuses_extents(argv[0]);
-	relay->removes_pvs = !strcmp(argv[0], "vgreduce");
+	relay->command = argv[0];
 	relay->has_failed_lookup = commits && has_failed_lookup;
 	relay->known_vgs = known_vgs.word;
 	for (char *const *word = argv; *word; word++)	/* --updatemetadata */
@@ -142,7 +142,8 @@ void commit_flush_unlocked(char *const *argv)
 
 int commit_check_extents(const char *vg, const struct opts *opts, struct cm_errmsg *err)
 {
-	struct lock_relay own = { .command_pid = getpid(), .check_arg = check_arg_build(opts) };
+	struct lock_relay own = { .command = opts->argv[0], .command_pid = getpid(),
+				  .check_arg = check_arg_build(opts) };
 	int r = lock_relay_check_extents(&own, vg, err);
 
 	free(own.check_arg);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/activate/first_scan.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
@@ -182,6 +183,8 @@ int cmd_vgchange(struct opts *opts)
 
 	/* It says which VG the names of LVs are in. These are names of VGs. */
 	(void)unsetenv("LVM_VG_NAME");
+	if (opts_has_any(opts, "lockstart lock-start"))
+		first_scan_prepare();
 	commit_check_forced_lock_type(opts);
 	if (opts_is(opts, "locktype", "none") && !opts_has(opts, "test"))
 		return stores_run_to_local(opts);

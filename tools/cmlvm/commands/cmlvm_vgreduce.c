@@ -3,8 +3,10 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
-#include "lib/mirror/held_pvs.h"
+#include "lib/locking/pv_hold.h"
+#include "lib/mirror/vg_policy.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -101,10 +103,15 @@ static int holds_check(const char *vg, const struct opts *opts)
 	const struct vg_model *model = metadata_model_quietly(vg, opts);
 	struct cm_errmsg err;
 
-	if (!model || held_pvs_check(vg, model->text, PV_REMOVE, &err) != -EBUSY)
+	if (!model || !strstr(model->tags, POLICY_TAG_DEADLINE))
 		return STOCK_OK;
-	fprintf(stderr, "  Cannot reduce %s: %s.\n", vg, err.text);
-	return STOCK_FAILED;
+	for_each_pv(pv, model) {
+		if (pv_hold_check(vg, pv->uuid, &err) != -EBUSY)
+			continue;
+		fprintf(stderr, "  Cannot reduce %s: %s.\n", vg, err.text);
+		return STOCK_FAILED;
+	}
+	return STOCK_OK;
 }
 
 static int reduce(const struct vg_lvs *lvs, const struct opts *opts)

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "lib/mirror/held_pvs.h"
+#include "daemons/clvmd/metadata/held_pvs.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/metadata/late_writes.h"
 #include "lib/device/pv_binding.h"
 #include "lib/locking/pv_hold.h"
 #include "lib/lvm/hung_devices.h"
@@ -29,16 +31,24 @@ static bool may_have_holds(const char *text)
 
 int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse, struct cm_errmsg *err)
 {
-	struct vgtext_pvs *pvs = NULL;
-	int r;
+	struct vg_model *model;
+	int r = 0;
 
 	if (!may_have_holds(text))
 		return 0;
-	r = vgtext_pvs_from_text(text, vg, &pvs, err);
-	for (uint32_t i = 0; !r && i < pvs->count; i++)
-		if (reuse == PV_REMOVE || !is_absent(text, &pvs->pv[i], i))
-			r = pv_hold_check(vg, pvs->pv[i].uuid, err);
-	vgtext_pvs_free(pvs);
+	model = vg_model_parse(text, vg, err);
+	if (!model)
+		return -EBADMSG;
+	for (uint32_t i = 0; !r && i < model->pvs->count; i++) {
+		const struct vgtext_pv *pv = &model->pvs->pv[i];
+
+		if (reuse == PV_REMOVE || !is_absent(text, pv, i))
+			r = pv_hold_check(vg, pv->uuid, err);
+		if (r == -EBUSY && reuse == PV_ALLOCATE &&
+		    late_writes_spare_free_extents(model, pv->uuid))
+			r = 0;
+	}
+	vg_model_free(model);
 	return r;
 }
 

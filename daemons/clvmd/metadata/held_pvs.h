@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* held_pvs.h - keeps commands from reusing a PV on which abandoned writes may still land. */
-#ifndef CM_MIRROR_HELD_PVS_H
-#define CM_MIRROR_HELD_PVS_H
+#ifndef CM_CLVMD_HELD_PVS_H
+#define CM_CLVMD_HELD_PVS_H
 
 #include "base/assert.h"
 #include "base/err.h"
 
 enum pv_reuse {
 	PV_ALLOCATE,	/* only from those that LVM sees; needs hung_devices_pin() */
+	PV_REALLOCATE,	/* likewise, but also the extents that the command itself frees */
 	PV_REMOVE,	/* the hold would not follow the disk into another VG */
 };
 

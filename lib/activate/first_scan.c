@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/activate/first_scan.h"
+
+#include <fcntl.h>
+#include <glob.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/process.h"
+#include "lib/daemon/file_lock.h"
+#include "lib/daemon/paths.h"
+#include "lib/device/disk_watch.h"
+#include "lib/lvm/hung_devices.h"
+#include "lib/lvm/reap.h"
+
+#define FILE_PREFIX	CM_STATE_DIR "/deadline-"	/* lines: the seconds, then PV UUIDs */
+#define ROUND_MS	200
+#define START_MS	20000
+#define SKEW_MS		2000U	/* for the last round before a reader goes on */
+
+void first_scan_remember(const char *vg_uuid, const char *vg, uint32_t deadline_s,
+			 const char *text)
+{
+	char path[sizeof(FILE_PREFIX) + MIR_UUID_BYTES], *wanted = NULL, *stored;
+	struct vgtext_pvs *pvs = NULL;
+	struct cm_errmsg ignored;
+	size_t len;
+	FILE *out;
+
+	(void)snprintf(path, sizeof(path), FILE_PREFIX "%s", vg_uuid);
+	if (!deadline_s)
+		(void)unlink(path);
+	if (!deadline_s || vgtext_pvs_from_text(text, vg, &pvs, &ignored))
+		return;
+	stored = file_text(path);
+	out = open_memstream(&wanted, &len);
+	if (out) {
+		(void)fprintf(out, "%u\n", deadline_s);
+		for (uint32_t i = 0; i < pvs->count; i++)
+			(void)fprintf(out, "%s\n", pvs->pv[i].uuid);
+		if (!fclose(out) && strcmp(wanted, stored ?: "") != 0)
+			(void)file_replace(CM_STATE_DIR, basename(path), FILE_DURABLE, wanted, len);
+	}
+	free(wanted);
+	free(stored);
+	vgtext_pvs_free(pvs);
+}
+
+/* Returns the longest deadline, and all files as one text to free(). */
+static uint64_t deadlines_recall(char **all)
+{
+	uint64_t deadline_s = 0;
+	glob_t files;
+	size_t len;
+	FILE *out;
+
+	if (glob(FILE_PREFIX "*", 0, NULL, &files))
+		return 0;
+	out = open_memstream(all, &len);
+	for (char **path = files.gl_pathv; out && *path; path++) {
+		char *text = file_text(*path);
+
+		deadline_s = MAX(deadline_s, strtoul(text ?: "", NULL, 10));
+		(void)fputs(text ?: "", out);
+		free(text);
+	}
+	globfree(&files);
+	return out && !fclose(out) ? deadline_s * 1000 : 0;
+}
+
+/* Closes its standard output once every disk is listed. */
+static void watch_run(const char *known_pvs, uint64_t deadline_ms)
+{
+	uint64_t due_ms = cm_clock_ms() + deadline_ms, hide_ms = due_ms + SKEW_MS;
+	static struct disk_watch watch;
+
+	(void)mkdir(CM_RUN_DIR, 0700);
+	if (file_lock_wait(CM_RUN_DIR "/first-scan.lock", O_RDWR | O_CREAT, 0) < 0)
+		return;
+	watch.known_pvs = known_pvs;
+	disk_watch_start(&watch, NULL, NULL);
+	for (disk_watch_collect(&watch); watch.count; disk_watch_collect(&watch)) {
+		uint64_t now_ms = cm_clock_ms();
+
+		/* If all arrays hang, the others get the whole deadline after the first. */
+		if (!watch.has_known_pv)
+			hide_ms = now_ms + deadline_ms + SKEW_MS;
+		disk_watch_list(&watch, watch.has_known_pv || now_ms < due_ms ?
+					hide_ms : HUNG_NEVER_HIDDEN, now_ms);
+		(void)dup2(STDERR_FILENO, STDOUT_FILENO);
+		(void)poll(NULL, 0, ROUND_MS);
+	}
+}
+
+void first_scan_prepare(void)
+{
+	char *known_pvs = NULL;
+	uint64_t deadline_ms = deadlines_recall(&known_pvs);
+	int listed[2];
+
+	if ((deadline_ms || hung_devices_review()) && !pipe2(listed, O_CLOEXEC)) {
+		pid_t pid = process_fork((struct process){
+			PROCESS_FDS(PROCESS_NULL, listed[1], PROCESS_NULL),
+			.name = "cm-disk-watch" });
+
+		if (!pid && !daemon(0, 1))
+			watch_run(known_pvs, deadline_ms);
+		if (!pid)
+			_exit(0);
+		(void)close(listed[1]);
+		(void)poll(&(struct pollfd){ .fd = listed[0], .events = POLLIN }, 1, START_MS);
+		(void)close(listed[0]);
+		if (pid > 0)
+			(void)reap_until(pid, cm_clock_ms() + START_MS, &(int){ 0 });
+	}
+	free(known_pvs);
+}

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/device/disk_watch.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/process.h"
+#include "base/sysfs.h"
+#include "lib/device/device_filter.h"
+#include "lib/device/pvdev.h"
+#include "lib/lvm/hung_devices.h"
+
+#define PV_MIN_SECT 1024U
+
+static bool has_uuid(const char *dir, const char *prefix)
+{
+	char uuid[16];
+
+	return cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", dir) &&
+	       !strncmp(uuid, prefix, strlen(prefix));
+}
+
+/* LVM leaves out its own devices, and the paths of a multipath map. */
+static bool may_be_pv(const char *dir)
+{
+	bool is_path = false;
+	char pattern[128];
+	glob_t holders;
+
+	if (has_uuid(dir, "LVM-") || cm_sysfs_number("%s/size", dir) < PV_MIN_SECT)
+		return false;
+	(void)snprintf(pattern, sizeof(pattern), "%s/holders/*", dir);
+	if (!glob(pattern, 0, NULL, &holders)) {
+		is_path = has_uuid(holders.gl_pathv[0], "mpath-");
+		globfree(&holders);
+	}
+	return !is_path;
+}
+
+void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *ctx, dev_t dev),
+		      const void *ctx)
+{
+	char path[64], uuid[64];
+	struct device_filter *filter;
+	struct stat st;
+	glob_t all;
+
+	if (glob("/sys/class/block/*", 0, NULL, &all))
+		return;
+	hung_devices_mode_set(HUNG_READ_ALL);
+	filter = device_filter_load();
+	for (char **dir = all.gl_pathv; *dir && watch->count < DISK_WATCH_MAX; dir++) {
+		pid_t reader;
+
+		(void)snprintf(path, sizeof(path), "/dev/%s", basename(*dir));
+		if (!may_be_pv(*dir) || stat(path, &st) ||
+		    (is_left_out && is_left_out(ctx, st.st_rdev)) ||
+		    !device_filter_accepts(filter, path))
+			continue;
+		reader = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
+		if (!reader)
+			_exit(pvdev_uuid(path, uuid) || !strstr(watch->known_pvs ?: "", uuid));
+		if (reader > 0)
+			watch->disk[watch->count++] = (struct watched_disk){ st.st_rdev, reader };
+	}
+	globfree(&all);
+	device_filter_free(filter);
+}
+
+void disk_watch_collect(struct disk_watch *watch)
+{
+	for (uint32_t i = watch->count; i--;) {
+		int status = -1;
+
+		if (!waitpid(watch->disk[i].reader, &status, WNOHANG))
+			continue;
+		watch->has_known_pv |= !status;
+		hung_device_clear(watch->disk[i].dev);
+		watch->disk[i] = watch->disk[--watch->count];
+	}
+}
+
+void disk_watch_list(const struct disk_watch *watch, uint64_t hide_ms, uint64_t known_ms)
+{
+	for (uint32_t i = 0; i < watch->count; i++)
+		hung_device_set(watch->disk[i].dev, hide_ms, known_ms);
+}

@@ -1,0 +1,43 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# With a deadline, a node boots, and clvmd restarts, while an array hangs.
+# long
+# subjects: arrays module stalls
+# rig: pair-arrays --module all --script-time 600
+. "$RIG_SRC/test/shell/lib/outage.sh"
+. "$RIG_SRC/test/shell/lib/stalls.sh"
+
+outage_mirror 8M
+stalls_prepare b
+on 1 cmirrorctl policy vg --io-deadline $deadline_s
+guards_wait 4
+array_hang b
+soon 2 "$(block_write before 1)"
+mark_wait
+
+echo "== node 2 is reset"
+crash 2
+wait_for 60 "fencing" fenced 2
+start 2
+array_restore a 2
+stall_device_add b 2
+array_hang b 2
+cluster_up
+soon 2 vgchange --lock-start vg
+soon 2 lvchange -aly vg/data
+soon 2 "$(block_write after 2)"
+
+echo "== clvmd restarts on a node that runs no mirror there"
+soon 1 lvchange -aln vg/data
+on 1 pkill -o -x clvmd
+wait_for 30 "another clvmd" on 1 clvmd
+sleep 35	# the earlier monitor's list has expired
+soon 1 lvs vg
+
+array_continue b
+outage_nodes=2 legs_wait 'current current'
+check_legs vg/data 2
+deadline_remove
+wait_for 30 "the end of the stored deadline" on_all '! ls /var/lib/cmirror/deadline-*'
+wait_for 60 "clean metadata" metadata_is_clean
+stalls_remove
