@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# With a deadline, a node boots, and clvmd restarts, while an array hangs.
+# With a deadline, a node boots, and clvmd restarts, while an array hangs. A VG that lies wholly
+# on a hung array does not stop the commands for this one.
 # long
 # subjects: arrays module stalls
 # rig: pair-arrays --module all --script-time 600
@@ -8,9 +9,21 @@
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 
 outage_mirror 8M
-stalls_prepare b
+array_create c
+arrays+=(c)
+stalls_prepare b c
+on 1 vgcreate -qq --shared scratch /dev/mapper/c
 on 1 cmirrorctl policy vg --io-deadline $deadline_s
 guards_wait 4
+
+echo "== the only PV of another VG hangs"
+wait_for 30 "the other VG" on 1 'cmirrorctl cluster | grep /dev/mapper/c'
+array_hang c 1
+hidden_wait 1
+soon 1 lvs vg
+array_continue c 1
+wait_for 30 "its return" on 1 vgremove -qq scratch
+
 array_hang b
 soon 2 "$(block_write before 1)"
 mark_wait
@@ -21,6 +34,7 @@ wait_for 60 "fencing" fenced 2
 start 2
 array_restore a 2
 stall_device_add b 2
+stall_device_add c 2
 array_hang b 2
 cluster_up
 soon 2 vgchange --lock-start vg

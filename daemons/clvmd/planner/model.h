@@ -32,7 +32,6 @@ struct model_vg {
 	bool is_in_doubt;		/* the PVs hold what only LVM can explain */
 	bool is_policy_known, may_have_holds;
 	uint32_t deadline_s;
-	uint64_t all_hung_ms;		/* when none of its PVs last answered promptly */
 	/* Summed up over its LVs in each pass */
 	struct vg_summary {
 		uint32_t lv_count;
@@ -253,6 +252,7 @@ struct model {
 	bool has_hung_pv;
 	bool has_older_node;		/* one that knows no holds */
 	uint64_t hide_ms;		/* the earliest of those PVs */
+	uint64_t all_hung_ms;		/* when no VG with a deadline last had a prompt PV */
 	struct job releases, holds, hide_pvs, hide_luns;
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * rules_deadline.c - guards, holds, and the time from which a PV that hangs counts as missing.
- * While all PVs of a VG hang, none does, because no command could go on without them.
+ * LVM scans the PVs of all VGs, so one VG with a deadline and a prompt PV is enough to hide any.
  */
 #include "daemons/clvmd/planner/rules.h"
 
@@ -44,10 +44,24 @@ bool pv_is_hung(struct plan *plan, const struct model_pv *pv)
 	return schedule_is_due(&plan->schedule, waiting_since_ms(plan->model, pv) + HUNG_MS);
 }
 
-static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, bool has_prompt_pv)
+/* The longest deadline of a VG whose commands could go on without the hung PVs; or 0. */
+static uint32_t usable_deadline_s(const struct model *model)
+{
+	const struct model_vg *vg;
+	const struct model_pv *pv;
+	uint32_t deadline_s = 0;
+
+	dm_list_iterate_items(vg, &model->vgs)
+		dm_list_iterate_items(pv, &vg->pvs)
+			if (pv->dev && !pv->sum.is_hung && !pv->found.is_unreadable)
+				deadline_s = MAX(deadline_s, vg->deadline_s);
+	return deadline_s;
+}
+
+static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_t usable_s)
 {
 	uint64_t since_ms = waiting_since_ms(plan->model, pv);
-	const struct model_vg *vg = pv->vg;
+	uint32_t deadline_s = pv->vg->deadline_s ?: usable_s;
 	bool is_dropped = pv->area_count ? pv->sum.has_dropped_leg && !pv->sum.has_written_leg :
 					   pv->is_offline;
 
@@ -55,40 +69,42 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, bool ha
 		return since_ms + LUNS_MS;
 	if (pv->guard.abandoned)
 		return 1;
-	if (!vg->deadline_s)
+	if (!deadline_s)
 		return pv->sum.is_hung ? NEVER : 0;
 	if (!schedule_is_due(&plan->schedule, since_ms + SOON_HUNG_MS))
 		return 0;
-	if (!has_prompt_pv)
+	if (!usable_s)
 		return NEVER;
-	return MAX(since_ms, vg->all_hung_ms) + MAX(vg->deadline_s * 1000ULL, LUNS_MS);
+	return MAX(since_ms, plan->model->all_hung_ms) + MAX(deadline_s * 1000ULL, LUNS_MS);
+}
+
+static void reader_abandon(const struct plan *plan, struct job *job)
+{
+	if (job->state != JOB_IDLE && job->started_ms + HUNG_MS < plan->schedule.now_ms)
+		job->state = JOB_ABANDONED;
 }
 
 /* These may have read the PV before it was listed. One that commits must keep its VG lock. */
 static void readers_abandon(struct plan *plan, struct model_vg *vg)
 {
-	struct job *readers[] = { &vg->metadata, &vg->search, &plan->model->shared_vgs,
-				  &plan->model->redundancy };
+	struct model_vg *any;
 
-	for (size_t i = 0; i < CM_ARRAY_COUNT(readers); i++)
-		if (readers[i]->state != JOB_IDLE &&
-		    readers[i]->started_ms + HUNG_MS < plan->schedule.now_ms)
-			readers[i]->state = JOB_ABANDONED;
+	reader_abandon(plan, &vg->metadata);
+	reader_abandon(plan, &plan->model->shared_vgs);
+	reader_abandon(plan, &plan->model->redundancy);
+	dm_list_iterate_items(any, &plan->model->vgs)
+		reader_abandon(plan, &any->search);
 }
 
 /* Returns the earliest time at which one of its PVs is hidden. */
-static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint64_t *input)
+static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint32_t usable_s,
+			    uint64_t *input)
 {
 	uint64_t now_ms = plan->schedule.now_ms, earliest_ms = NEVER;
-	bool has_prompt_pv = false;
 	struct model_pv *pv;
 
-	dm_list_iterate_items(pv, &vg->pvs)
-		has_prompt_pv |= pv->dev && !pv->sum.is_hung && !pv->found.is_unreadable;
-	if (!has_prompt_pv)
-		vg->all_hung_ms = now_ms;
 	dm_list_iterate_items(pv, &vg->pvs) {
-		uint64_t hide_ms = hide_ms_of(plan, pv, has_prompt_pv);
+		uint64_t hide_ms = hide_ms_of(plan, pv, usable_s);
 
 		/* It stays hidden while it hangs, also if its mirrors are stopped. */
 		if (hide_ms && (hide_ms <= now_ms || (pv->hide_ms && pv->hide_ms <= now_ms)))
@@ -110,14 +126,17 @@ static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint64_t *in
 void rule_deadline(struct plan *plan)
 {
 	struct model *model = plan->model;
+	uint32_t usable_s = usable_deadline_s(model);
 	bool has_deadline = false;
 	struct model_vg *vg;
 	uint64_t input = 0;
 
+	if (!usable_s)
+		model->all_hung_ms = plan->schedule.now_ms;
 	model->has_hung_pv = false;
 	model->hide_ms = NEVER;
 	dm_list_iterate_items(vg, &model->vgs) {
-		uint64_t hide_ms = hiding_plan(plan, vg, &input);
+		uint64_t hide_ms = hiding_plan(plan, vg, usable_s, &input);
 
 		model->hide_ms = MIN(model->hide_ms, hide_ms);
 		has_deadline |= vg->deadline_s != 0;
