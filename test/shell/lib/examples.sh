@@ -79,7 +79,7 @@ examples_page() { # examples_page FILE
 examples_is_run_elsewhere() {
 	case $1 in
 	scripts/demo) grep -q 'scripts/demo" --client' "$RIG_SRC/test/all/clients.sh" ;;
-	scripts/check) grep -q 'scripts/check"' "$RIG_SRC/.ci/run" ;;
+	scripts/check) grep -q '^scripts/check ' "$RIG_SRC/.ci/run" ;;
 	*) false ;;
 	esac
 }
