@@ -14,6 +14,7 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 build=${CM_TOP_BUILDDIR:-$top/build/check}
 next_file=$build/long-next
 export CM_KILLS=${CM_KILLS:-3} CM_DEAF_S=${CM_DEAF_S:-120} CM_SEED=${CM_SEED:-$((SRANDOM >> 2))}
+export CM_SCALE_MIRRORS=${CM_SCALE_MIRRORS:-100}
 unset CM_ALL_STATE CM_CLIENT T S
 
 bail_out() {
