@@ -1,10 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # The packages of the cluster's daemons are reinstalled under writers, and their restarts are
-# deferred. A node that boots at once after a crash waits until it can rejoin.
+# deferred. A node that boots at once after a crash waits until it can rejoin. The token is long, so
+# that even a slow boot ends before the other node has noticed the crash.
 # long
 # subjects: releases systemd
-# rig: bare --systemd --packages --nodes 2 --two-node --script-time 1500
+# rig: bare --systemd --packages --nodes 2 --two-node --token 60000 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 
