@@ -57,7 +57,7 @@ void observe_guards(struct observer *observer)
 	glob_t files;
 
 	/* Writers wait from the commit that drops a leg, and that wakes the monitor. */
-	if (!observer->is_tick && !model->has_hung_pv)
+	if (!observer->is_tick && !model->hung_pvs)
 		return;
 	dm_list_iterate_items(vg, &model->vgs)
 		dm_list_iterate_items(pv, &vg->pvs)

@@ -13,6 +13,8 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/disk_watch.h"
+#include "lib/device/pv_binding.h"
+#include "lib/device/pv_mark.h"
 #include "lib/lvm/hung_devices.h"
 
 #define HIDE_FILE	"hung-pvs"	/* model.hide_ms, for the job that is already running */
@@ -37,12 +39,22 @@ int job_hide_pvs(struct job_run *run)
 		}
 	}
 	(void)hung_devices_review();
-	if (!model->has_hung_pv)	/* readers must not wait for another run */
+	if (!model->hung_pvs)	/* readers must not wait for another run */
 		known_ms = NEVER;
 	return file_printf(CM_RUN_DIR, HIDE_FILE, FILE_CACHED, "%llu\n",
 			   (unsigned long long)model->hide_ms) ?:
 	       file_printf(CM_RUN_DIR, KNOWN_FILE, FILE_CACHED, "%llu\n",
 			   (unsigned long long)known_ms);
+}
+
+/* Only its duration counts. A mark does no harm, however late it lands. */
+int job_write_probe(struct job_run *run)
+{
+	char path[PV_PATH_BYTES];
+
+	pv_path(run->pv, path);
+	(void)pv_mark_write(path, pv_key(run->pv->uuid), 0);
+	return 0;
 }
 
 static bool is_probed(const void *ctx, dev_t dev)

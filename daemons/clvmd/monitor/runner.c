@@ -60,6 +60,7 @@ static const struct {
 	[JOB_PROBE]	   = { IN_SAME_CHILD, job_probe },
 	[JOB_FAIL_LEGS]	   = { IN_CHILD, job_fail_legs },
 	[JOB_TEST_LEGS]	   = { IN_CHILD, job_test_legs },
+	[JOB_WRITE_PROBE]  = { IN_CHILD, job_write_probe },
 	[JOB_SEARCH]	   = { IN_CHILD, job_search },
 	[JOB_METADATA]	   = { IN_CHILD, job_metadata },
 	[JOB_MARKS]	   = { IN_CHILD, job_marks },

@@ -29,6 +29,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_PROBE]	   = { "probe",         16,   1,  300,  2,  5 },
 	[JOB_FAIL_LEGS]	   = { "fail-legs",     16,   1,  300,  0,  0 },
 	[JOB_TEST_LEGS]	   = { "test-legs",      8,   2,  300,  0,  0 },
+	[JOB_WRITE_PROBE]  = { "write-probe",   16,   1,  300,  0,  0 },
 	[JOB_SEARCH]	   = { "search",         2,   5,  300,  2, 15 },
 	[JOB_METADATA]	   = { "metadata",       4,   2,  300,  2, 10 },
 	[JOB_MARKS]	   = { "marks",          2,  10,  360, 10, 30 },

@@ -66,6 +66,7 @@ struct model_pv *model_pv_get(struct model_vg *vg, dev_t dev, const char *uuid)
 	*pv = (struct model_pv){
 		.vg = vg, .dev = dev, .probe = JOB_OF(pv, JOB_PROBE),
 		.fail_legs = JOB_OF(pv, JOB_FAIL_LEGS), .test_legs = JOB_OF(pv, JOB_TEST_LEGS),
+		.write_probe = JOB_OF(pv, JOB_WRITE_PROBE),
 	};
 	dm_list_add(&vg->pvs, &pv->list);
 	return pv;

@@ -79,7 +79,7 @@ struct model_pv {
 		bool has_written_leg, has_dropped_leg;	/* by the deadline, or by hand */
 		bool is_pathless, queues, is_needed;
 	} sum;
-	struct job probe, fail_legs, test_legs;
+	struct job probe, fail_legs, test_legs, write_probe;
 };
 
 /* What an active mirror has on one PV. */
@@ -249,8 +249,8 @@ struct model {
 	struct job stale_alarms, domains, shared_vgs, eviction;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
-	bool has_hung_pv;
 	bool has_older_node;		/* one that knows no holds */
+	uint64_t hung_pvs;		/* a hash; 0 = none */
 	uint64_t hide_ms;		/* the earliest of those PVs */
 	uint64_t all_hung_ms;		/* when no VG with a deadline last had a prompt PV */
 	struct job releases, holds, hide_pvs, hide_luns;

@@ -34,6 +34,8 @@ static uint64_t waiting_since_ms(const struct model *model, const struct model_p
 {
 	uint64_t since_ms = pv->probe.state == JOB_IDLE ? NEVER : pv->probe.started_ms;
 
+	if (pv->write_probe.state != JOB_IDLE)
+		since_ms = MIN(since_ms, pv->write_probe.started_ms);
 	if (!pv->guard.age_s)
 		return since_ms;
 	return MIN(since_ms, model->guards_ms - MIN(model->guards_ms, pv->guard.age_s * 1000));
@@ -42,6 +44,35 @@ static uint64_t waiting_since_ms(const struct model *model, const struct model_p
 bool pv_is_hung(struct plan *plan, const struct model_pv *pv)
 {
 	return schedule_is_due(&plan->schedule, waiting_since_ms(plan->model, pv) + HUNG_MS);
+}
+
+static bool still_crawls(const struct model_pv *pv)
+{
+	return pv->hide_ms == 1 && pv->write_probe.took_ms >= HUNG_MS;
+}
+
+/* An array can answer reads while writes hang. A commit would find that out under the VG lock. */
+static void write_probes_plan(struct plan *plan, struct model_vg *vg)
+{
+	uint64_t suspects = 0;
+	struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &vg->pvs)
+		if (vg->deadline_s && (pv->sum.has_failed_leg || pv->guard.age_s > 1))
+			suspects += hash_add(pv->dev, pv->sum.has_failed_leg);
+	dm_list_iterate_items(pv, &vg->pvs) {
+		struct job *job = &pv->write_probe;
+
+		if (!pv->dev || !*pv->uuid || pv->found.is_unreadable || pv->is_offline)
+			job->took_ms = 0;
+		else if (still_crawls(pv))
+			(void)job_start_at(&plan->schedule, job, 0);
+		else if (!suspects)
+			job->input = 0;
+		else
+			(void)job_follow(&plan->schedule, job, suspects,
+					 (struct cadence){ 0, 0, NEVER });
+	}
 }
 
 /* The longest deadline of a VG whose commands could go on without the hung PVs; or 0. */
@@ -67,7 +98,7 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_
 
 	if (pv->sum.is_hung && (is_dropped || pv->guard.abandoned))
 		return since_ms + LUNS_MS;
-	if (pv->guard.abandoned)
+	if (pv->guard.abandoned || still_crawls(pv))
 		return 1;
 	if (!deadline_s)
 		return pv->sum.is_hung ? NEVER : 0;
@@ -118,7 +149,7 @@ static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint32_t usa
 			*input += hash_add(pv->dev + plan->model->tick_ms, pv->hide_ms == 1);
 		if (pv->hide_ms && pv->sum.is_hung)
 			earliest_ms = MIN(earliest_ms, pv->hide_ms);
-		plan->model->has_hung_pv |= pv->sum.is_hung;
+		plan->model->hung_pvs += pv->sum.is_hung ? hash_add(1, pv->dev) : 0;
 	}
 	return earliest_ms;
 }
@@ -133,21 +164,24 @@ void rule_deadline(struct plan *plan)
 
 	if (!usable_s)
 		model->all_hung_ms = plan->schedule.now_ms;
-	model->has_hung_pv = false;
+	model->hung_pvs = 0;
 	model->hide_ms = NEVER;
 	dm_list_iterate_items(vg, &model->vgs) {
 		uint64_t hide_ms = hiding_plan(plan, vg, usable_s, &input);
 
 		model->hide_ms = MIN(model->hide_ms, hide_ms);
+		write_probes_plan(plan, vg);
 		has_deadline |= vg->deadline_s != 0;
 	}
 	if (has_deadline)
 		(void)job_follow(&plan->schedule, &model->releases, model->cluster_changes + 1,
 				 (struct cadence){ RELEASES_GAP_MS, 0, RELEASES_MS });
 	(void)job_follow(&plan->schedule, &model->hide_pvs, input, (struct cadence){ 0, 0, NEVER });
-	if (model->has_hung_pv)
-		(void)job_start_at(&plan->schedule, &model->hide_luns, model->hide_luns.ended_ms ?
-				   model->hide_luns.ended_ms + SCAN_GAP_MS : 0);
+	if (model->hung_pvs)
+		(void)job_follow(&plan->schedule, &model->hide_luns, model->hung_pvs,
+				 (struct cadence){ 0, 0, SCAN_GAP_MS });
+	else
+		model->hide_luns.input = 0;
 	if (model->are_holds_due && model->guards_ms > model->holds.ended_ms)
 		(void)job_start_at(&plan->schedule, &model->holds, 0);
 }

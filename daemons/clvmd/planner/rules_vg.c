@@ -20,6 +20,7 @@
 #define METADATA_DELAY_MS	200U	/* for the probes of the other PVs */
 #define TABLES_GAP_MS		5000U
 #define MARKS_DELAY_MS		500U
+#define WRITE_PROBES_MS		2000U	/* until a PV whose probe hangs is listed */
 #define TURN_MS			2000U	/* for each lower node */
 #define COMMITS_QUIET_MS	6000U	/* longer than between two probes */
 #define YIELD_MAX_MS		20000U
@@ -166,6 +167,8 @@ static void marks_plan(struct plan *plan, struct model_vg *vg, const struct pv_s
 		job->input = job->changed_ms = job->ended_ms = job->failures = 0;
 		return;
 	}
+	if (vg->deadline_s)
+		cadence.delay_ms += WRITE_PROBES_MS;
 	/* While the metadata keeps changing, a lower node is probably at work. */
 	if (rank && job->changed_ms && vg->commit_ms > job->changed_ms)
 		cadence.delay_ms += MIN(quiet_ms - job->changed_ms,
