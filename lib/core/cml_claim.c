@@ -385,7 +385,7 @@ void cml_propose_deliver(struct cml *log, const struct wire_msg *msg)
 		if (is_own && log->proposed_id == msg->u.propose.claim_id) {
 			log->proposed_id = 0;
 			log->stats.claims_failed++;
-			log->claim_due_ms = log->cmn->now_ms + log->cmn->cfg.claim_retry_ms;
+			cml_work_retry(log, overlaps(log, msg->u.propose.lo, msg->u.propose.hi));
 		}
 		return;
 	}

@@ -977,6 +977,8 @@ bool cml_inst_is_assigned(const struct cml *log, const struct cml_inst *inst, ui
 void cml_work_giveback(
 	struct cml *log); /* another node suspends: give back what our kernel was not handed */
 void cml_work_pump(struct cml *log);
+/* Delays the next claim after a failed one. @was_chance: it only met another claim or a write. */
+void cml_work_retry(struct cml *log, bool was_chance);
 void cml_work_reset(struct cml *log);
 void cml_work_forget(struct cml *log, uint64_t claim_id);
 void cml_work_adopt(struct cml *log); /* after a restart: claims of ours in the transferred state */

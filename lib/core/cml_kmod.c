@@ -487,7 +487,7 @@ void cml_km_look(struct cml *log, const struct kmod_look *look)
 		return;
 	/* before an ACK says it */
 	cml_pace_look(&log->pace, (struct write_counts){ log->cmn->now_ms, look->stats.writes,
-							 look->stats.write_ms }, look->stats.held);
+							 look->stats.write_ms, look->stats.held });
 	log->km.copies_lost = copies_lost(log, look);
 	log->km.wanted = look->ask & CMIRROR_ASK_REGION ? look->wanted_region + 1 : 0;
 	for (i = 0; i < look->frozen_count; i++)

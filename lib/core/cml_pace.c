@@ -5,12 +5,10 @@
 
 #define DOUBLINGS_MAX  5u
 #define COPY_MS        60u
-#define BUSY_MS        2000u /* so long after it was said nobody asks again */
+#define BUSY_MS        WRITER_LOAD_REST_MS /* so long after it was said nobody asks again */
 #define REST_MAX_MS    10000u
 #define SOFT_CLAIMS    3u /* that come to nothing, then writes have to wait (hazard D2) */
 #define PATIENCE_MS    1000u
-#define LOOK_MS        100u /* writes are counted over at least this time */
-#define BUSY_WRITES    10u  /* a second */
 
 static uint64_t later(uint64_t a_ms, uint64_t b_ms)
 {
@@ -81,30 +79,21 @@ uint64_t cml_pace_deadline_ms(const struct cml_pace *pace, uint64_t now_ms)
 
 void cml_pace_busy(struct cml_pace *pace, uint64_t now_ms)
 {
+	if (!pace->busy_until_ms)
+		pace->busy_since_ms = now_ms;
 	pace->is_said = true;
 	pace->busy_until_ms = later(pace->busy_until_ms, now_ms + BUSY_MS);
 }
 
-void cml_pace_look(struct cml_pace *pace, struct write_counts counts, uint64_t held)
+void cml_pace_look(struct cml_pace *pace, struct write_counts counts)
 {
-	uint64_t now_ms = counts.at_ms, writes = counts.writes + held;
-	uint64_t elapsed_ms = now_ms - pace->look_ms;
-	bool needs_rest = writer_load_needs_rest(&pace->load, counts);
-
-	if (writes >= pace->writes && elapsed_ms < LOOK_MS)
-		return;
-	if (needs_rest && writes > pace->writes &&
-	    (writes - pace->writes) * 1000 / elapsed_ms >= BUSY_WRITES) {
-		pace->written_until_ms = now_ms + BUSY_MS;
-		cml_pace_busy(pace, now_ms);
-	}
-	pace->writes = writes;
-	pace->look_ms = now_ms;
+	if (writer_load_look(&pace->load, counts))
+		cml_pace_busy(pace, counts.at_ms);
 }
 
 bool cml_pace_is_written(const struct cml_pace *pace, uint64_t now_ms)
 {
-	return now_ms < pace->written_until_ms;
+	return now_ms < pace->load.rested_until_ms;
 }
 
 void cml_pace_copied(struct cml_pace *pace, uint64_t now_ms, uint64_t regions,
@@ -124,10 +113,14 @@ void cml_pace_released(struct cml_pace *pace, uint64_t now_ms, uint64_t proposed
 	uint64_t rest_ms = (now_ms - proposed_ms) * (6 * members - 1);
 
 	pace->fails = is_vain ? pace->fails + 1 : 0;
-	if (!cml_pace_is_busy(pace, now_ms)) {
+	if (!cml_pace_is_busy(pace, now_ms) ||
+	    (!pace->is_said && !cml_pace_is_written(pace, now_ms))) {
+		pace->busy_until_ms = 0;
 		pace->regions = 0;
 		return;
 	}
+	if (proposed_ms < pace->busy_since_ms)
+		return;
 	pace->rest_until_ms = now_ms + (rest_ms < REST_MAX_MS ? rest_ms : REST_MAX_MS);
 	/* What was said during this claim holds until somebody is asked again. */
 	if (pace->is_said)

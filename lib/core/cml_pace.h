@@ -14,7 +14,8 @@
  * on it took: halved when it took longer, grown by an eighth when it took less than half. No write
  * ends it before a second: that would cost the write a round trip, too, and the claim its region.
  * And all claimants together leave five sixths of the time to the writers: after a claim that
- * was open for t a node rests (6 * members - 1) * t.
+ * was open for t a node rests (6 * members - 1) * t. It owes no rest for a claim from before
+ * it knew of the writers, and goes back to full speed after a claim for which no node reports any.
  *
  * Writers count only while the resync would slow them down (writer_load.h).
  *
@@ -33,10 +34,9 @@ struct cml_pace {
 	uint64_t regions; /* of the next short claim; 0 or too many = as many as there may be */
 	uint32_t doublings; /* of the next long one */
 	uint64_t busy_until_ms;    /* somebody writes to the mirror */
+	uint64_t busy_since_ms;
 	bool is_said;		   /* again, since our last claim was over */
-	uint64_t written_until_ms; /* this node does */
 	uint64_t rest_until_ms;    /* while it is busy: no claim before */
-	uint64_t writes, look_ms;  /* of our kernel, when it was counted last */
 	struct writer_load load;
 	uint32_t fails; /* own claims in a row of which nothing came in sync */
 };
@@ -62,8 +62,8 @@ void cml_pace_granted(struct cml_pace *pace);
 void cml_pace_disturbed(struct cml_pace *pace);
 /* Somebody says that he writes. */
 void cml_pace_busy(struct cml_pace *pace, uint64_t now_ms);
-/* Since its table was loaded, our kernel has made these writes, and has held some @held times. */
-void cml_pace_look(struct cml_pace *pace, struct write_counts counts, uint64_t held);
+/* Since its table was loaded, our kernel has made these writes. */
+void cml_pace_look(struct cml_pace *pace, struct write_counts counts);
 /* Does this node write, as far as is known? */
 bool cml_pace_is_written(const struct cml_pace *pace, uint64_t now_ms);
 /* All of a claim of ours, of @regions, is copied: proposed and granted when? */

@@ -585,6 +585,14 @@ static void rest_plan(struct cml *log, const struct cml_claim *claim, uint64_t c
 				    claim->since_ms + kib * 1000 / cmn->cfg.resync_min_kib_s);
 }
 
+void cml_work_retry(struct cml *log, bool was_chance)
+{
+	uint32_t ms = log->cmn->cfg.claim_retry_ms;
+
+	/* Without the module, each claim holds up writers for a quarter of a second. */
+	log->claim_due_ms = log->cmn->now_ms + (was_chance && log->km.luid ? ms / 20 : ms);
+}
+
 /*
  * Where a long claim has yielded a short one comes next: the stock client's writes are slow until
  * all before them is in sync. A claim in vain makes others wait for nothing, up to a minute if a
@@ -605,8 +613,8 @@ void cml_work_released(struct cml *log, const struct cml_claim *claim, uint64_t 
 		log->has_turned_back = true;
 	} else if (!cleared) {
 		log->claim_from = claim->hi; /* look elsewhere first */
-		log->claim_due_ms = log->cmn->now_ms + log->cmn->cfg.claim_retry_ms +
-				    whole_count(log) * waited_ms(work, claim);
+		cml_work_retry(log, log->pace.fails == 1 && any_bit(claim->out));
+		log->claim_due_ms += whole_count(log) * waited_ms(work, claim);
 	}
 }
 

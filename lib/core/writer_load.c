@@ -2,46 +2,78 @@
 #include "lib/core/writer_load.h"
 
 #define WINDOW_MS	500U
+#define UNTIMED_MS	100U
+#define UNTIMED_RATE	10U
 #define LIGHT_PERCENT	30U
 #define LIGHT_RATE	50U	/* a window has too few such writes to compare two rates */
 #define FULL_PERCENT	75U
 #define FULL_RATE	1000U	/* such writers also compete for the processor */
 #define KEPT_PERCENT	85U
+#define LAG_MAX_MS	200U
 #define SETBACKS_MAX	5U
 #define RATE_LIFE_MS	30000U
 
-static bool window_judge(struct writer_load *load, uint64_t now_ms, uint64_t rate, uint64_t percent)
+/* A single delay does not count, and writers with a schedule of their own make up for it. */
+static bool lags(struct writer_load *load, int64_t excess_percent, uint64_t elapsed_ms)
 {
-	bool knows_rate = load->rested_rate && now_ms < load->rest_until_ms + RATE_LIFE_MS;
+	int64_t lag_ms = load->lag_ms + excess_percent * (int64_t)elapsed_ms / 100;
 
-	if (rate >= FULL_RATE)
-		return true;
-	if (percent < (rate < LIGHT_RATE ? FULL_PERCENT : LIGHT_PERCENT))
-		return false;
-	if (load->needs_rest)
-		return percent >= FULL_PERCENT || now_ms < load->rest_until_ms;
-	if (knows_rate && rate * 100 >= load->rested_rate * KEPT_PERCENT)
-		return false;
+	load->lag_ms = lag_ms > 0 && lag_ms <= LAG_MAX_MS ? lag_ms : 0;
+	return lag_ms > LAG_MAX_MS;
+}
+
+static bool window_judge(struct writer_load *load, struct write_counts now, uint64_t elapsed_ms)
+{
+	uint64_t rate = (now.writes - load->last.writes) * 1000 / elapsed_ms;
+	int64_t percent = (int64_t)((now.wait_ms - load->last.wait_ms) * 100 / elapsed_ms);
+	int64_t excess = percent - (rate < LIGHT_RATE ? FULL_PERCENT : LIGHT_PERCENT);
+	bool knows_rate = load->rested_rate >= LIGHT_RATE &&
+			  now.at_ms < load->rested_until_ms + RATE_LIFE_MS;
+
+	if (now.at_ms - elapsed_ms / 2 < load->rested_until_ms) {
+		/* The last window of a rest counts, because the first has the writers' backlog. */
+		load->rested_rate = rate;
+		return rate >= FULL_RATE || percent >= FULL_PERCENT ||
+		       (rate && now.at_ms < load->setback_until_ms);
+	}
+	if (knows_rate) {
+		int64_t lost = KEPT_PERCENT - (int64_t)(rate * 100 / load->rested_rate);
+
+		excess = lost < excess ? lost : excess;
+	}
+	if (!lags(load, excess, elapsed_ms))
+		return rate >= FULL_RATE;
 	load->setbacks = knows_rate ? load->setbacks + (load->setbacks < SETBACKS_MAX) : 0;
-	load->rest_until_ms = now_ms + (WINDOW_MS << load->setbacks);
+	load->setback_until_ms = now.at_ms + (WINDOW_MS << load->setbacks);
 	return true;
 }
 
-bool writer_load_needs_rest(struct writer_load *load, struct write_counts now)
+static bool timed_judge(struct writer_load *load, struct write_counts now, uint64_t elapsed_ms)
 {
-	uint64_t elapsed_ms = now.at_ms - load->last.at_ms, rate, percent;
+	bool was_stuck = load->was_stuck;
 
-	if (!now.wait_ms)
-		return true;
-	if (now.writes < load->last.writes || now.wait_ms < load->last.wait_ms) {
+	/* A write's time counts only when it ends. One that is held may also have just come. */
+	load->was_stuck = now.writes == load->last.writes && now.held > load->last.held;
+	return load->was_stuck ? was_stuck : window_judge(load, now, elapsed_ms);
+}
+
+bool writer_load_look(struct writer_load *load, struct write_counts now)
+{
+	const struct write_counts *last = &load->last;
+	uint64_t elapsed_ms = now.at_ms - last->at_ms;
+	uint64_t tries = now.writes - last->writes + now.held - last->held;
+	bool needs_rest;
+
+	if (now.writes < last->writes || now.wait_ms < last->wait_ms || now.held < last->held) {
 		load->last = now;	/* of a new table */
-	} else if (elapsed_ms >= WINDOW_MS) {
-		rate = (now.writes - load->last.writes) * 1000 / elapsed_ms;
-		percent = (now.wait_ms - load->last.wait_ms) * 100 / elapsed_ms;
-		if (load->needs_rest)
-			load->rested_rate = rate;
-		load->needs_rest = window_judge(load, now.at_ms, rate, percent);
-		load->last = now;
+		return false;
 	}
-	return load->needs_rest;
+	if (elapsed_ms < (now.wait_ms ? WINDOW_MS : UNTIMED_MS))
+		return false;
+	needs_rest = now.wait_ms ? timed_judge(load, now, elapsed_ms) :
+				   tries * 1000 / elapsed_ms >= UNTIMED_RATE;
+	if (needs_rest)
+		load->rested_until_ms = now.at_ms + WRITER_LOAD_REST_MS;
+	load->last = now;
+	return needs_rest;
 }

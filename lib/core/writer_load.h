@@ -12,20 +12,26 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define WRITER_LOAD_REST_MS 2000U
+
 /* Totals of the mirror on this node. */
 struct write_counts {
 	uint64_t at_ms, writes;
-	uint64_t wait_ms;	/* 0 = the module does not say, so any writer needs the rest */
+	uint64_t wait_ms;	/* 0 = the module does not say, so only the rate counts */
+	uint64_t held;		/* grows for as long as a write is held up */
 };
 
 struct writer_load {
 	struct write_counts last;
-	bool needs_rest;
+	uint64_t rested_until_ms;
+	bool was_stuck;		/* in the last window, writes were held up and none went on */
 	uint32_t setbacks;	/* rests in a row after which the writers have lost their rate */
-	uint64_t rest_until_ms;
+	uint64_t setback_until_ms;
 	uint64_t rested_rate;	/* writes a second */
+	int64_t lag_ms;		/* the time that they have lost beyond what they may */
 };
 
-bool writer_load_needs_rest(struct writer_load *load, struct write_counts now);
+/* True: the writers need a rest for WRITER_LOAD_REST_MS from now. */
+bool writer_load_look(struct writer_load *load, struct write_counts now);
 
 #endif

@@ -220,6 +220,21 @@ static const char hot_voided[] =
 	"> 2 reply CLEAR_REGION 0\n"
 	"> 2 send ACK 0x2\n";
 
+/* Both nodes have the module, and propose the same range. */
+static const char collision[] =
+	"regions 12\n"
+	"short 4\n"
+	START_2 TARGET(1) TARGET(2)
+	"legs 1 ...\n"
+	"legs 2 ...\n"
+	"wait 1000\n"
+	"> 1 send PROPOSE 0 to 4\n"
+	"> 2 send PROPOSE 0 to 4\n"
+	"deliver ...\n"
+	"deliver ...\n"
+	"wait 100\n"
+	"> 2 send PROPOSE 4 to 8\n";
+
 int main(void)
 {
 	trace_play("nobody writes: one claim follows the other", idle);
@@ -231,5 +246,6 @@ int main(void)
 	trace_play("nor while somebody suspends", hot_suspend);
 	trace_play("nor for a kernel that does not ask", unresumed);
 	trace_play("nor for what has left the claim", hot_voided);
+	trace_play("the loser of two proposals soon takes the next range", collision);
 	return tap_done();
 }

@@ -58,27 +58,41 @@ static void test_looks(void)
 {
 	struct cml_pace pace = { .regions = 0 };
 
-	cml_pace_look(&pace, (struct write_counts){ NOW, 5, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW, 5, 0, 0 });
 	OK(!cml_pace_is_written(&pace, NOW), "5 writes since ever");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 99, 1000, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 99, 1000, 0, 0 });
 	OK(!cml_pace_is_written(&pace, NOW + 99), "too soon to say");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 1000, 14, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 1000, 14, 0, 0 });
 	OK(!cml_pace_is_written(&pace, NOW + 1000), "9 a second are few");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 2000, 24, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 2000, 24, 0, 0 });
 	OK(cml_pace_is_written(&pace, NOW + 2000), "10 are not");
 	OK(cml_pace_is_written(&pace, NOW + 3999) && !cml_pace_is_written(&pace, NOW + 4000),
 	   "for two seconds");
 	OK(!cml_pace_allows(&pace, NOW + 3999, true) && cml_pace_allows(&pace, NOW + 4000, true),
 	   "so long there is one claim at a time");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 5000, 3, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 5000, 3, 0, 0 });
 	OK(!cml_pace_is_written(&pace, NOW + 5000), "another table counts from 0");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 5100, 4, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 5100, 4, 0, 0 });
 	OK(cml_pace_is_written(&pace, NOW + 5100), "1 in 100 ms");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 20000, 5, 0 }, 0);
-	cml_pace_look(&pace, (struct write_counts){ NOW + 20050, 0, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 20000, 5, 0, 0 });
+	cml_pace_look(&pace, (struct write_counts){ NOW + 20050, 0, 0, 0 });
 	OK(!cml_pace_is_written(&pace, NOW + 20050), "another one, soon after a look");
-	cml_pace_look(&pace, (struct write_counts){ NOW + 20150, 1, 0 }, 0);
+	cml_pace_look(&pace, (struct write_counts){ NOW + 20150, 1, 0, 0 });
 	OK(cml_pace_is_written(&pace, NOW + 20150), "is counted from then on");
+}
+
+static void test_slowed_writers(void)
+{
+	struct cml_pace slow = { 0 }, held = { 0 };
+
+	cml_pace_look(&slow, (struct write_counts){ 1000, 4, 990, 0 });
+	OK(cml_pace_is_written(&slow, 1000), "4 writes a second that take all the time");
+	cml_pace_look(&held, (struct write_counts){ 500, 0, 1, 1 });
+	OK(!cml_pace_is_written(&held, 500), "a write that has just been held up");
+	cml_pace_look(&held, (struct write_counts){ 1000, 0, 1, 6 });
+	OK(cml_pace_is_written(&held, 1000), "and still is after half a second");
+	cml_pace_look(&held, (struct write_counts){ 3000, 0, 1, 6 });
+	OK(!cml_pace_is_written(&held, 3000), "but no longer");
 }
 
 static void test_rest(void)
@@ -87,7 +101,9 @@ static void test_rest(void)
 
 	cml_pace_released(&pace, NOW, NOW - 100, 3, false);
 	OK(cml_pace_allows(&pace, NOW, true), "nobody writes: no rest");
-	cml_pace_busy(&pace, NOW);
+	cml_pace_busy(&pace, NOW - 100);
+	cml_pace_released(&pace, NOW, NOW - 900, 3, false);
+	OK(cml_pace_allows(&pace, NOW, false), "nor for a claim from before the writers");
 	cml_pace_released(&pace, NOW, NOW - 100, 3, false);
 	OK(!cml_pace_allows(&pace, NOW + 1699, false), "17 times as long, of three");
 	OK(cml_pace_allows(&pace, NOW + 1700, false), "then one more");
@@ -96,9 +112,10 @@ static void test_rest(void)
 	IS_U64(cml_pace_deadline_ms(&pace, NOW), NOW + 1700, "it ends by a timer");
 	OK(cml_pace_deadline_ms(&pace, NOW + 1700) == UINT64_MAX, "once");
 	cml_pace_released(&pace, NOW + 1800, NOW + 1700, 1, false);
-	OK(cml_pace_allows(&pace, NOW + 3700, true), "not said again: not longer");
+	OK(cml_pace_allows(&pace, NOW + 1800, true), "not said again: not longer");
+	cml_pace_busy(&pace, NOW + 1800);
 	cml_pace_busy(&pace, NOW + 3000);
-	cml_pace_released(&pace, NOW + 3000, NOW, 16, false);
+	cml_pace_released(&pace, NOW + 3000, NOW + 1800, 16, false);
 	OK(!cml_pace_allows(&pace, NOW + 12999, false), "a rest has an end");
 	OK(cml_pace_allows(&pace, NOW + 13000, false), "after ten seconds");
 }
@@ -128,7 +145,7 @@ static void test_minimum(void)
 {
 	struct cml_pace pace = { .regions = 0 };
 
-	cml_pace_busy(&pace, NOW);
+	cml_pace_busy(&pace, NOW - 100);
 	cml_pace_released(&pace, NOW, NOW - 100, 1, false);
 	cml_pace_limit_rest(&pace, NOW + 900);
 	IS_U64(cml_pace_deadline_ms(&pace, NOW), NOW + 500, "a low minimum rate adds no rest");
@@ -144,5 +161,6 @@ int main(void)
 	test_rest();
 	test_minimum();
 	test_patience();
+	test_slowed_writers();
 	return tap_done();
 }
