@@ -212,8 +212,10 @@ static void copier_work(struct work_struct *work)
 	bool is_busy = chunks_advance(copier);
 	unsigned long rest = throttle_rest_jiffies(copier);
 
-	while (!rest && chunk_begin(copier))
+	while (!rest && chunk_begin(copier)) {
 		is_busy = true;
+		cond_resched();
+	}
 	if (is_busy)
 		return;
 	if (rest || time_in_range_open(jiffies, copier->used_at, copier->used_at + KEEP_JIFFIES))

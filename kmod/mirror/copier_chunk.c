@@ -60,7 +60,10 @@ static void io_submit(struct chunk_io *io, enum req_op op, u32 leg_nr, unsigned 
 	struct copier_chunk *chunk = io->chunk;
 	const struct copier_leg *leg = &chunk->copier->leg[leg_nr];
 	unsigned int lo, hi, i;
+	struct blk_plug plug;
 
+	/* Without a plug, kblockd would run the driver, at a priority that starves applications. */
+	blk_start_plug(&plug);
 	for_each_set_bitrange(lo, hi, &grains, CHUNK_GRAINS_MAX) {
 		struct bio *bio = bio_alloc_bioset(leg->bdev, (hi - lo) * GRAIN_PAGES, op, GFP_NOIO,
 						   &chunk->copier->bios);
@@ -73,6 +76,7 @@ static void io_submit(struct chunk_io *io, enum req_op op, u32 leg_nr, unsigned 
 		atomic_inc(&chunk->pending);
 		submit_bio(bio);
 	}
+	blk_finish_plug(&plug);
 }
 
 static void leg_read(struct copier_chunk *chunk, u32 leg_nr, u32 grains, struct page **buffer)
