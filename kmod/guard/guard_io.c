@@ -12,6 +12,9 @@
 #define QUEUE_COST	SZ_2M	/* or one writer's backlog would delay all others */
 #define BUDGET_MAX	SZ_64M
 #define RAM_SHARE	64
+#define BLOCK_ORDER	PAGE_ALLOC_COSTLY_ORDER
+#define BLOCK_BYTES	(PAGE_SIZE << BLOCK_ORDER)
+#define BLOCK_GFP	(__GFP_COMP | __GFP_NOMEMALLOC | __GFP_NOWARN)	/* only if one is free */
 #define KEPT_FLAGS	(REQ_OP_MASK | REQ_FAILFAST_MASK | REQ_SYNC | REQ_META | REQ_PRIO | \
 			 REQ_IDLE | REQ_FUA | REQ_PREFLUSH | REQ_RAHEAD | REQ_BACKGROUND | \
 			 REQ_NOUNMAP)
@@ -41,6 +44,26 @@ static void origin_end(struct bio *origin, blk_status_t status)
 
 /* ---- requests ---- */
 
+/* Adds up to @bytes. Larger blocks take less time to allocate, and for the driver to map. */
+static void memory_add(struct guard_device *device, struct bio *bio, u32 bytes)
+{
+	struct page *block = bytes < BLOCK_BYTES ? NULL : alloc_pages(BLOCK_GFP, BLOCK_ORDER);
+
+	if (block)
+		__bio_add_page(bio, block, BLOCK_BYTES, 0);
+	else
+		__bio_add_page(bio, mempool_alloc(&device->pages, GFP_NOIO),
+			       min_t(u32, bytes, PAGE_SIZE), 0);
+}
+
+static void memory_free(struct guard_device *device, struct page *page)
+{
+	if (PageCompound(page))
+		put_page(page);
+	else
+		mempool_free(page, &device->pages);
+}
+
 static void request_free(struct guard_request *request)
 {
 	struct guard_device *device = request->device;
@@ -48,7 +71,7 @@ static void request_free(struct guard_request *request)
 	u32 i;
 
 	for (i = 0; i < request->bio.bi_vcnt; i++)
-		mempool_free(request->bio.bi_io_vec[i].bv_page, &device->pages);
+		memory_free(device, request->bio.bi_io_vec[i].bv_page);
 	bio_put(&request->bio);
 	/* The device can be closed after this. */
 	spin_lock_irqsave(&device->lock, flags);
@@ -92,8 +115,7 @@ static struct guard_request *request_alloc(struct guard_device *device, u32 byte
 	request->bytes = bytes;
 	bio->bi_end_io = request_end;
 	while (bio->bi_iter.bi_size < bytes)
-		__bio_add_page(bio, mempool_alloc(&device->pages, GFP_NOIO),
-			       min_t(u32, bytes - bio->bi_iter.bi_size, PAGE_SIZE), 0);
+		memory_add(device, bio, bytes - bio->bi_iter.bi_size);
 	return request;
 }
 
