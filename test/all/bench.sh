@@ -16,4 +16,7 @@ all_one 'the counts reach their targets' counts
 all_one 'a round of each kind of workload' "$bench/run" -r 1 -s 1 -o "$work" -c 'module md' \
 	-w 'write-1 shared-1-all cold-1 resync-all resync-loaded crash profile-write'
 all_one "and of the stock client's" "$bench/run" -r 1 -s 1 -o "$work" -c 'stock null' -w write-1
+all_one 'and with a deadline' "$bench/run" -r 1 -s 1 -o "$work" -c '*guarded *-single' \
+	-w 'deadline-* batch-read'
+all_one 'PostgreSQL and GFS2 outlast a stall of each array' "$bench/outage" -d 10 -r 1 -o "$work"
 all_finish

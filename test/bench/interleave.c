@@ -8,6 +8,7 @@
  *	hot, read	turns of 50 ms by the wall clock, so that all nodes use the same device
  *	batch		like hot, but one system call submits DEPTH writes, and one waits for them
  *	large		like hot, with writes of 1 MiB
+ *	read-batch, read-large	the same with reads
  *	cold		2048 writes to each device, in turns of 128; START and SECS are ignored
  *
  * Prints a line per device: I/Os per second, the node's context switches per I/O, and for cold the
@@ -36,6 +37,11 @@
 #define DEVICES_MAX	8
 
 enum { ARG_MODE = 1, ARG_START, ARG_SECS, ARG_DEPTH, ARG_FIRST, ARG_SIZE, ARG_DEVICES };
+
+struct mode {
+	const char *name;
+	bool is_hot, is_cold, is_batch, is_large;
+};
 
 struct device {
 	const char *path;
@@ -193,28 +199,41 @@ static void measure_cold(struct load *load, struct device *devices, int count)
 	}
 }
 
+static const struct mode *mode_find(const char *name)
+{
+	static const struct mode modes[] = {
+		{ "hot", .is_hot = true },
+		{ "batch", .is_hot = true, .is_batch = true },
+		{ "large", .is_hot = true, .is_large = true },
+		{ "cold", .is_cold = true },
+		{ .name = "read" },
+		{ "read-batch", .is_batch = true },
+		{ "read-large", .is_large = true },
+	};
+
+	for (size_t i = 0; i < sizeof(modes) / sizeof(*modes); i++)
+		if (!strcmp(name, modes[i].name))
+			return &modes[i];
+	errx(2, "unknown mode: %s", name);
+}
+
 int main(int argc, char **argv)
 {
 	struct device devices[DEVICES_MAX] = { 0 };
 	int count = argc - ARG_DEVICES;
 	struct load load = { 0 };
 	int64_t start_us, secs;
-	bool is_hot, is_cold, is_batch, is_large;
+	const struct mode *mode;
 
 	if (count < 1 || count > DEVICES_MAX)
 		errx(2, "usage: interleave MODE START_EPOCH_US SECS DEPTH FIRST_MIB MIB DEVICE...");
-	is_batch = !strcmp(argv[ARG_MODE], "batch");
-	is_large = !strcmp(argv[ARG_MODE], "large");
-	is_hot = is_batch || is_large || !strcmp(argv[ARG_MODE], "hot");
-	is_cold = !strcmp(argv[ARG_MODE], "cold");
-	if (!is_hot && !is_cold && strcmp(argv[ARG_MODE], "read") != 0)
-		errx(2, "the modes are hot, batch, large, cold and read");
-	load.opcode = is_hot || is_cold ? IOCB_CMD_PWRITE : IOCB_CMD_PREAD;
+	mode = mode_find(argv[ARG_MODE]);
+	load.opcode = mode->is_hot || mode->is_cold ? IOCB_CMD_PWRITE : IOCB_CMD_PREAD;
 	start_us = number(argv[ARG_START], 0, INT64_MAX);
 	secs = number(argv[ARG_SECS], 1, INT32_MAX);
 	load.depth = number(argv[ARG_DEPTH], 1, DEPTH_MAX);
-	load.batch_ios = is_batch ? load.depth : 1;
-	load.io_blocks = is_large ? MIB_BLOCKS : 1;
+	load.batch_ios = mode->is_batch ? load.depth : 1;
+	load.io_blocks = mode->is_large ? MIB_BLOCKS : 1;
 	load.first_block = number(argv[ARG_FIRST], 0, INT32_MAX) * MIB_BLOCKS;
 	load.blocks = number(argv[ARG_SIZE], 1, INT32_MAX) * MIB_BLOCKS;
 	srand48(start_us);
@@ -225,10 +244,10 @@ int main(int argc, char **argv)
 		devices[i].fd = open(devices[i].path, O_RDWR | O_DIRECT | O_CLOEXEC);
 		if (devices[i].fd < 0)
 			err(1, "%s", devices[i].path);
-		if (is_hot)
+		if (mode->is_hot)
 			warm_up(&load, &devices[i]);
 	}
-	if (is_cold)
+	if (mode->is_cold)
 		measure_cold(&load, devices, count);
 	else
 		measure(&load, devices, count, start_us, secs);

@@ -24,6 +24,7 @@ cluster_md() { # cluster_md NAME DISKS [OPTIONS...]
 	shift 2
 	on 1 "mdadm --create /dev/md/$name --run --quiet --level=1 --raid-devices=2 --nodes=4 \
 		--bitmap=clustered --assume-clean --size=$((size_sect / 2)) $* $disks"
+	wait_for 60 "the link from udev" on 1 test -b "/dev/md/$name"
 }
 
 # plain NAME DISK [MIB]: an LV that all nodes have.
@@ -40,11 +41,14 @@ fill() {
 	done
 }
 
-# serve NAME: says "ready" to the pipe NAME.answers, and does the lines of the pipe NAME.orders
-# until it is closed. Each is "SECS DEVICE COPY NODES HOW ARGUMENTS": measure_HOW, whose rows are
-# the answer, and then "done".
-serve() {
-	local secs device copy nodes how args
+# slow_disks MIB NS: /dev/sda to /dev/sdd, in the memory of node 1.
+slow_disks() {
+	on 1 "modprobe sd_mod && modprobe scsi_debug add_host=4 per_host_store=1 dev_size_mb=$1 \
+		vpd_use_hostno=1 ndelay=$2"
+	wait_for 60 "the slow disks" on 1 'ls /dev/sd{a,b,c,d} > /dev/null 2>&1'
+}
+
+nodes_tune() {
 	# Otherwise udev probes a device after each writer closes it, during the next measurement.
 	on_all "mkdir -p /run/udev/rules.d &&
 		echo 'OPTIONS:=\"nowatch\"' > /run/udev/rules.d/99-bench.rules &&
@@ -52,6 +56,14 @@ serve() {
 	# The disks hold mostly zeros, and every contender is to write what it copies.
 	on_all 'file=/sys/module/dm_log_cmirror/parameters/resync_compare
 		[ ! -e $file ] || echo 0 > $file'
+}
+
+# serve NAME: says "ready" to the pipe NAME.answers, and does the lines of the pipe NAME.orders
+# until it is closed. Each is "SECS DEVICE COPY NODES HOW ARGUMENTS": measure_HOW, whose rows are
+# the answer, and then "done".
+serve() {
+	local secs device copy nodes how args
+	nodes_tune
 	exec 3> "$1.answers"
 	echo ready >&3
 	while read -r secs device copy nodes how args <&4; do

@@ -146,10 +146,10 @@ writes_forget() {
 	on 1 "lvchange -qq -aln ${device#/dev/} && lvchange -qq -aly ${device#/dev/}"
 }
 
-# rate_row: of what `copying rate` has printed; sets when that began and ended, in ms.
+# rate_row [JOB]: of what `copying rate` has printed; sets when that began and ended, in ms.
 rate_row() {
 	local said rate msgs mib
-	said=$(bg_wait rate 700) || { echo "$said" >&2; return 1; }
+	said=$(bg_wait "${1:-rate}" 700) || { echo "$said" >&2; return 1; }
 	read -r rate first_ms last_ms msgs mib <<< "$said"
 	row '' 'MiB per s' "$rate"
 	[ "$msgs" != 0 ] || return 0
@@ -169,10 +169,29 @@ measure_resync() {
 	has_it y
 }
 
-# window_row SUFFIX FIRST_MS LAST_MS: of the writes of nodes 2 and 3 in that time.
+logged_writers_start() { # logged_writers_start NODES [OPTION...]
+	local node
+	rm -f "$RIG_DIR"/writes?_*.log
+	for node in $1; do
+		fio_begin "$node" --name=x --rw=randwrite --bs=4k --time_based \
+			--runtime=900 --disable_clat=1 --disable_slat=1 --log_unix_epoch=1 \
+			--log_entries=1000000 --write_lat_log="/host/writes$node" "${@:2}"
+	done
+	wait_for 30 "the writers" on_each "$1" \
+		"ls -l /proc/\$(pgrep -x fio)/fd | grep -q \$(realpath $device)"
+	sleep 1
+}
+
+logged_writers_stop() { # logged_writers_stop NODES
+	local node
+	on_each "$1" pkill -x fio
+	for node in $1; do bg_wait "fio$node" 120 > /dev/null || true; done
+}
+
+# window_row SUFFIX FIRST_MS LAST_MS: of their writes in that time.
 window_row() {
 	local figures
-	figures=$("$RIG_SRC/test/bench/report" window "$2" "$3" "$RIG_DIR"/writes[23]_lat.1.log)
+	figures=$("$RIG_SRC/test/bench/report" window "$2" "$3" "$RIG_DIR"/writes?_lat.1.log)
 	# shellcheck disable=SC2086 # three words
 	row "$1" 'I/Os per s' $figures
 }
@@ -180,13 +199,8 @@ window_row() {
 # measure_resync_loaded: nodes 2 and 3 write all over it, one write at a time: ".writes" in all of
 # the resync, ".after" when it is over. The pause of the command that begins it is in neither.
 measure_resync_loaded() {
-	local node first_ms last_ms after_ms
-	for node in 2 3; do
-		fio_begin $node --name=x --rw=randwrite --bs=4k --time_based \
-			--runtime=900 --disable_clat=1 --disable_slat=1 --log_unix_epoch=1 \
-			--log_entries=1000000 --write_lat_log=/host/writes$node
-	done
-	sleep 1
+	local first_ms last_ms after_ms
+	logged_writers_start '2 3'
 	on 1 $copying begin "$device" $md_loaded_mib
 	bg 1 rate $copying rate "$device" 0.2 loaded
 	rate_row
@@ -194,11 +208,9 @@ measure_resync_loaded() {
 	sleep 1.5	# clvmd updates the metadata, which would lower the baseline
 	after_ms=$(date +%s%3N)
 	sleep "$secs"
-	on_each '2 3' pkill -x fio
-	for node in 2 3; do bg_wait fio$node 120 > /dev/null || true; done
+	logged_writers_stop '2 3'
 	window_row .writes "$first_ms" "$last_ms"
 	window_row .after "$after_ms" $((after_ms + secs * 1000))
-	rm "$RIG_DIR"/writes[23]_*.log
 }
 
 # written_sect NODE...: by these, to the second leg.

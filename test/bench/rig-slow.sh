@@ -14,9 +14,8 @@ measure_slow() {
 	"measure_$3" "${@:4}"
 }
 
-on 1 "modprobe sd_mod && modprobe md-cluster && modprobe scsi_debug add_host=4 per_host_store=1 \
-	dev_size_mb=$((size_mib + 3 * area_mib + 64)) vpd_use_hostno=1 ndelay=1000"
-wait_for 60 "the slow disks" on 1 'ls /dev/sd{a,b,c,d} > /dev/null 2>&1'
+on 1 modprobe md-cluster
+slow_disks $((size_mib + 3 * area_mib + 64)) 1000
 vg_of_three
 on 1 'vgextend -qq vg /dev/sda /dev/sdb && pvchange -qq --addtag near /dev/ubdb'
 on 1 "mkdir -p /etc/cmirror && echo 'preferred_pv_tag = \"near\"' >> /etc/cmirror/cmirror.conf"
