@@ -146,10 +146,10 @@ writes_forget() {
 	on 1 "lvchange -qq -aln ${device#/dev/} && lvchange -qq -aly ${device#/dev/}"
 }
 
-# rate_row [JOB]: of what `copying rate` has printed; sets when that began and ended, in ms.
+# rate_row JOB: of what `copying rate` has printed; sets when that began and ended, in ms.
 rate_row() {
 	local said rate msgs mib
-	said=$(bg_wait "${1:-rate}" 700) || { echo "$said" >&2; return 1; }
+	said=$(bg_wait "$1" 700) || { echo "$said" >&2; return 1; }
 	read -r rate first_ms last_ms msgs mib <<< "$said"
 	row '' 'MiB per s' "$rate"
 	[ "$msgs" != 0 ] || return 0
@@ -164,7 +164,7 @@ measure_resync() {
 	[ "$nodes" != 1 ] || writes_forget
 	bg 1 rate $copying rate "$device" 0.1
 	on 1 $copying begin "$device"
-	rate_row
+	rate_row rate
 	on 1 $copying await "$device"
 	has_it y
 }
@@ -203,7 +203,7 @@ measure_resync_loaded() {
 	logged_writers_start '2 3'
 	on 1 $copying begin "$device" $md_loaded_mib
 	bg 1 rate $copying rate "$device" 0.2 loaded
-	rate_row
+	rate_row rate
 	on 1 $copying await "$device"
 	sleep 1.5	# clvmd updates the metadata, which would lower the baseline
 	after_ms=$(date +%s%3N)
