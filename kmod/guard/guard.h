@@ -86,8 +86,7 @@ struct guard_request {
 	bool is_lengthy;		/* a discard or write-zeroes */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
-	bool is_located;		/* for when @origin is gone: */
-	struct bvec_iter written;
+	struct bvec_iter written;	/* of an abandoned write */
 	struct bio bio;
 };
 

@@ -257,6 +257,8 @@ static void submitted_take(struct guard_device *device, struct bio_list *failed)
 		if (!guard_if_dropped(request))
 			continue;
 		bio_list_add(failed, request->origin);
+		if (op_is_write(bio_op(request->origin)))
+			request->written = request->origin->bi_iter;
 		request->origin = NULL;
 		request->is_abandoned = true;
 		device->abandoned++;

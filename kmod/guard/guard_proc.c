@@ -99,10 +99,10 @@ static int tables_show(struct seq_file *out, void *unused)
 static void write_show(struct seq_file *out, const struct guard_request *request)
 {
 	sector_t start = request->written.bi_sector;
-	sector_t end = request->is_located ? start + to_sector(request->written.bi_size) : U64_MAX;
+	sector_t end = start + to_sector(request->written.bi_size);
 	dev_t dev = request->device->dev;
 
-	if (request->is_abandoned && start != end)
+	if (start != end)
 		seq_printf(out, "%u:%u start=%llu end=%llu\n", MAJOR(dev), MINOR(dev), start, end);
 }
 

@@ -156,19 +156,6 @@ static void dropped_requests_find(struct guard_device *device)
 	spin_unlock_irq(&device->lock);
 }
 
-static void requests_locate(struct guard_device *device)
-{
-	struct guard_request *request;
-
-	spin_lock_irq(&device->lock);
-	list_for_each_entry(request, &device->submitted, list) {
-		if (request->origin && op_is_write(bio_op(request->origin)))
-			request->written = request->origin->bi_iter;
-		request->is_located |= !!request->origin;
-	}
-	spin_unlock_irq(&device->lock);
-}
-
 void guard_review(void)
 {
 	struct guard_device *device, *next;
@@ -192,8 +179,6 @@ void guard_review(void)
 	list_for_each_entry_safe(device, next, &guard_devices, list) {
 		device->is_draining = false;
 		device->wants_hold = false;
-		if (device->is_held)
-			requests_locate(device);
 		if (device->is_held || is_overdue(device))
 			guard_release(device);
 		if (is_any_dropped)

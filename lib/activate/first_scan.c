@@ -92,8 +92,10 @@ static void watch_run(const char *known_pvs, uint64_t deadline_ms)
 		/* If all arrays hang, the others get the whole deadline after the first. */
 		if (!watch.has_known_pv)
 			hide_ms = now_ms + deadline_ms + SKEW_MS;
-		disk_watch_list(&watch, watch.has_known_pv || now_ms < due_ms ?
-					hide_ms : HUNG_NEVER_HIDDEN, now_ms);
+		if (watch.has_known_pv || now_ms < due_ms)
+			disk_watch_list(&watch, hide_ms, now_ms);
+		else
+			disk_watch_list(&watch, deadline_ms ? HUNG_NEVER_HIDDEN : 0, now_ms);
 		(void)dup2(STDERR_FILENO, STDOUT_FILENO);
 		(void)poll(NULL, 0, ROUND_MS);
 	}

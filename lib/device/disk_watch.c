@@ -8,13 +8,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/process.h"
 #include "base/sysfs.h"
 #include "lib/device/device_filter.h"
 #include "lib/device/pvdev.h"
 #include "lib/lvm/hung_devices.h"
 
-#define PV_MIN_SECT 1024U
+#define PV_MIN_SECT	1024U
+#define ADOPT_MS	3000U
 
 static bool has_uuid(const char *dir, const char *prefix)
 {
@@ -64,8 +66,12 @@ void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *
 		reader = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
 		if (!reader)
 			_exit(pvdev_uuid(path, uuid) || !strstr(watch->known_pvs ?: "", uuid));
-		if (reader > 0)
-			watch->disk[watch->count++] = (struct watched_disk){ st.st_rdev, reader };
+		if (reader < 0)
+			continue;
+		watch->disk[watch->count++] = (struct watched_disk){
+			.dev = st.st_rdev, .reader = reader,
+			.ours_ms = hung_device_is_listed(st.st_rdev) ? cm_clock_ms() + ADOPT_MS : 0,
+		};
 	}
 	globfree(&all);
 	device_filter_free(filter);
@@ -79,7 +85,8 @@ void disk_watch_collect(struct disk_watch *watch)
 		if (!waitpid(watch->disk[i].reader, &status, WNOHANG))
 			continue;
 		watch->has_known_pv |= !status;
-		hung_device_clear(watch->disk[i].dev);
+		if (watch->disk[i].ours_ms <= cm_clock_ms())
+			hung_device_clear(watch->disk[i].dev);
 		watch->disk[i] = watch->disk[--watch->count];
 	}
 }
@@ -87,5 +94,6 @@ void disk_watch_collect(struct disk_watch *watch)
 void disk_watch_list(const struct disk_watch *watch, uint64_t hide_ms, uint64_t known_ms)
 {
 	for (uint32_t i = 0; i < watch->count; i++)
-		hung_device_set(watch->disk[i].dev, hide_ms, known_ms);
+		if (watch->disk[i].ours_ms <= cm_clock_ms())
+			hung_device_set(watch->disk[i].dev, hide_ms, known_ms);
 }

@@ -19,6 +19,7 @@ struct disk_watch {
 	struct watched_disk {
 		dev_t dev;
 		pid_t reader;
+		uint64_t ours_ms;	/* another's entry may be there for writes that hang */
 	} disk[DISK_WATCH_MAX];
 };
 

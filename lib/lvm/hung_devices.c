@@ -62,6 +62,8 @@ void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms)
 
 	if (before.is_valid && before.hide_ms <= cm_clock_ms())
 		hide_ms = 1;
+	if (!hide_ms)
+		return;
 	(void)snprintf(fresh.text, sizeof(fresh.text), HUNG_DIR ".%ld", (long)getpid());
 	(void)snprintf(times, sizeof(times), "%" PRIu64 " %" PRIu64 " %" PRIu64, hide_ms, known_ms,
 		       cm_clock_ms() + LIFE_MS);
@@ -69,6 +71,11 @@ void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms)
 	(void)mknod(COVER_FILE, S_IFSOCK, 0);	/* which cannot be opened */
 	if (symlink(times, fresh.text) || rename(fresh.text, path_of(HUNG_DIR, dev).text))
 		(void)unlink(fresh.text);
+}
+
+bool hung_device_is_listed(dev_t dev)
+{
+	return entry_read(dev).is_valid;
 }
 
 void hung_device_clear(dev_t dev)

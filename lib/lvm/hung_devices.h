@@ -16,8 +16,12 @@
 #define HUNG_NEVER_HIDDEN (UINT64_MAX / 4)	/* or later, as the planner's NEVER is */
 
 /* ---- the monitor; times are those of cm_clock_ms() ---- */
-/* @known_ms: of the leg states from which @hide_ms follows. A hidden disk stays hidden. */
+/*
+ * @known_ms: of the leg states from which @hide_ms follows. A hidden disk stays hidden, and with a
+ * @hide_ms of 0 that is all.
+ */
 void hung_device_set(dev_t dev, uint64_t hide_ms, uint64_t known_ms);
+bool hung_device_is_listed(dev_t dev);
 void hung_device_clear(dev_t dev);
 /* Removes the expired entries. Returns whether any others are left. */
 bool hung_devices_review(void);

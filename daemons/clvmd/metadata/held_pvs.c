@@ -5,13 +5,21 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
 
+#include "base/clock.h"
+#include "base/process.h"
 #include "daemons/clvmd/metadata/late_writes.h"
 #include "lib/device/pv_binding.h"
+#include "lib/device/pv_mark.h"
 #include "lib/locking/pv_hold.h"
 #include "lib/lvm/hung_devices.h"
+#include "lib/lvm/reap.h"
 #include "lib/metadata/vgtext.h"
 #include "lib/mirror/vg_policy.h"
+
+#define WRITE_WAIT_MS 5000U
 
 /* LVM clears the flag of an unused PV that it sees. The text may have another node's devices. */
 static bool is_absent(const char *text, const struct vgtext_pv *pv, uint32_t nr)
@@ -22,6 +30,23 @@ static bool is_absent(const char *text, const struct vgtext_pv *pv, uint32_t nr)
 	(void)snprintf(area, sizeof(area), "\"pv%u\", ", nr);
 	return (pv->is_flagged && strstr(text, area)) ||
 	       (pv_binding_read(pv_key(pv->uuid), &binding) && hung_device_is_pinned(binding.dev));
+}
+
+/* The commit would then wait under the VG lock. A node without mirrors has not tried a write. */
+static bool writes_hang(const char *pv_uuid)
+{
+	struct pv_binding binding;
+	char path[48];
+	pid_t pid;
+
+	if (!pv_binding_read(pv_key(pv_uuid), &binding))
+		return false;
+	(void)snprintf(path, sizeof(path), "/dev/block/%u:%u", major(binding.dev),
+		       minor(binding.dev));
+	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
+	if (!pid)
+		_exit(pv_mark_write(path, pv_key(pv_uuid), 0) != 0);
+	return pid < 0 || !reap_until(pid, cm_clock_ms() + WRITE_WAIT_MS, &(int){ 0 });
 }
 
 static bool may_have_holds(const char *text)
@@ -46,7 +71,7 @@ int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse, struct
 			r = pv_hold_check(vg, pv->uuid, err);
 		if (r == -EBUSY && reuse == PV_ALLOCATE &&
 		    late_writes_spare_free_extents(model, pv->uuid))
-			r = 0;
+			r = writes_hang(pv->uuid) ? -ETIMEDOUT : 0;
 	}
 	vg_model_free(model);
 	return r;

@@ -48,7 +48,8 @@ bool pv_is_hung(struct plan *plan, const struct model_pv *pv)
 
 static bool still_crawls(const struct model_pv *pv)
 {
-	return pv->hide_ms == 1 && pv->write_probe.took_ms >= HUNG_MS;
+	return pv->hide_ms == 1 && pv->vg->deadline_s &&
+	       pv->write_probe.took_ms >= pv->vg->deadline_s * 1000ULL;
 }
 
 /* An array can answer reads while writes hang. A commit would find that out under the VG lock. */

@@ -12,6 +12,7 @@
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
+#include "lib/activate/first_scan.h"
 #include "lib/daemon/file_lock.h"
 
 #define LIST_PATH	INVENTORY_DIR "/shared"
@@ -151,6 +152,8 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 		if (!doc_get(vg, "name") || !doc_is(vg, "name", w->words ?: ""))
 			continue;
 		count += is_removed || doc_flag(vg, "missing");
+		if (is_removed || doc_flag(vg, "missing"))
+			first_scan_remember(DOC_KEY(vg), w->words, 0, NULL);
 		if (is_removed)
 			vg_end(vg, wall_ms());
 		else if (doc_flag(vg, "missing"))
