@@ -791,6 +791,12 @@ static void hung_arrays(void)
 	mirror->legs.states.committed = mirror->legs.states.live;
 	mirror->legs.states.offline = leg_bit(1);
 	STARTS(METADATA, 30, "25", "starts anew once that PV is hidden");
+
+	begin(1);
+	jobs[JOB_METADATA].takes_ms = NEVER;
+	mirror->generation++;
+	disk[1].state = DISK_HUNG;
+	STARTS(METADATA, 200, "0.2 35", "or, only once, when it has hung for long");
 }
 
 static void log_format(void)

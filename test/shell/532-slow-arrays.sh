@@ -45,9 +45,10 @@ legs_wait 'current current'
 check_legs vg/data
 
 echo "== it hangs while it is offline, also for a node without the mirror"
+wait_for 60 "clean metadata" metadata_is_clean
 on 2 lvchange -aln vg/data
 on 1 cmirrorctl leg offline @west
-wait_for 30 "the news on node 2" check_refusal 2 'stale leg' cmirrorctl health
+mark_wait
 array_hang b
 hidden_wait 2
 soon 2 lvs vg

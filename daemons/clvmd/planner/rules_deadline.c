@@ -9,6 +9,7 @@
 #define HUNG_MS		3000U
 #define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */
 #define LUNS_MS		8000U	/* by then, the array's other LUNs are listed too */
+#define STUCK_MS	30000U
 #define SCAN_GAP_MS	10000U
 #define RELEASES_GAP_MS	2000U
 #define RELEASES_MS	30000U
@@ -128,6 +129,17 @@ static void readers_abandon(struct plan *plan, struct model_vg *vg)
 		reader_abandon(plan, &any->search);
 }
 
+/* The next run leaves the PV out, and can then learn that it is offline. */
+static void stuck_read_abandon(struct plan *plan, const struct model_pv *pv)
+{
+	uint64_t since_ms = waiting_since_ms(plan->model, pv);
+	struct job *job = &pv->vg->metadata;
+
+	if (job->started_ms < since_ms + HUNG_MS &&
+	    schedule_is_due(&plan->schedule, since_ms + STUCK_MS))
+		reader_abandon(plan, job);
+}
+
 /* Returns the earliest time at which one of its PVs is hidden. */
 static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint32_t usable_s,
 			    uint64_t *input)
@@ -143,6 +155,8 @@ static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint32_t usa
 			hide_ms = 1;
 		if (hide_ms == 1 && pv->hide_ms != 1)
 			readers_abandon(plan, vg);
+		if (pv->sum.is_hung)
+			stuck_read_abandon(plan, pv);
 		pv->hide_ms = hide_ms;
 		if (hide_ms)
 			(void)schedule_is_due(&plan->schedule, hide_ms);
