@@ -5,6 +5,7 @@
  */
 #include "daemons/clvmd/planner/rules.h"
 
+#define HIDDEN		1U	/* as a hide_ms, which has always passed */
 #define GUARDS_GAP_MS	200U
 #define HUNG_MS		3000U
 #define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */
@@ -49,7 +50,7 @@ bool pv_is_hung(struct plan *plan, const struct model_pv *pv)
 
 static bool still_crawls(const struct model_pv *pv)
 {
-	return pv->hide_ms == 1 && pv->vg->deadline_s &&
+	return pv->hide_ms == HIDDEN && pv->vg->deadline_s &&
 	       pv->write_probe.took_ms >= pv->vg->deadline_s * 1000ULL;
 }
 
@@ -101,7 +102,7 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_
 	if (pv->sum.is_hung && (is_dropped || pv->guard.abandoned))
 		return since_ms + LUNS_MS;
 	if (pv->guard.abandoned || still_crawls(pv))
-		return 1;
+		return HIDDEN;
 	if (!deadline_s)
 		return pv->sum.is_hung ? NEVER : 0;
 	if (!schedule_is_due(&plan->schedule, since_ms + SOON_HUNG_MS))
@@ -152,19 +153,19 @@ static uint64_t hiding_plan(struct plan *plan, struct model_vg *vg, uint32_t usa
 
 		/* It stays hidden while it hangs, also if its mirrors are stopped. */
 		if (hide_ms && (hide_ms <= now_ms || (pv->hide_ms && pv->hide_ms <= now_ms)))
-			hide_ms = 1;
-		if (hide_ms == 1 && pv->hide_ms != 1)
+			hide_ms = HIDDEN;
+		if (hide_ms == HIDDEN && pv->hide_ms != HIDDEN)
 			readers_abandon(plan, vg);
 		if (pv->sum.is_hung)
 			stuck_read_abandon(plan, pv);
 		pv->hide_ms = hide_ms;
-		if (hide_ms)
-			(void)schedule_is_due(&plan->schedule, hide_ms);
-		if (pv->hide_ms)
-			*input += hash_add(pv->dev + plan->model->tick_ms, pv->hide_ms == 1);
-		if (pv->hide_ms && pv->sum.is_hung)
-			earliest_ms = MIN(earliest_ms, pv->hide_ms);
 		plan->model->hung_pvs += pv->sum.is_hung ? hash_add(1, pv->dev) : 0;
+		if (!hide_ms)
+			continue;
+		(void)schedule_is_due(&plan->schedule, hide_ms);
+		*input += hash_add(pv->dev + plan->model->tick_ms, hide_ms == HIDDEN);
+		if (pv->sum.is_hung)
+			earliest_ms = MIN(earliest_ms, hide_ms);
 	}
 	return earliest_ms;
 }

@@ -151,12 +151,13 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 	DOC_EACH_MEMBER(vg, vgs) {
 		if (!doc_get(vg, "name") || !doc_is(vg, "name", w->words ?: ""))
 			continue;
-		count += is_removed || doc_flag(vg, "missing");
-		if (is_removed || doc_flag(vg, "missing"))
-			first_scan_remember(DOC_KEY(vg), w->words, 0, NULL);
+		if (!is_removed && !doc_flag(vg, "missing"))
+			continue;
+		count++;
+		first_scan_remember(DOC_KEY(vg), w->words, 0, NULL);
 		if (is_removed)
 			vg_end(vg, wall_ms());
-		else if (doc_flag(vg, "missing"))
+		else
 			(void)json_object_del(doc_get(list, "vgs"), DOC_KEY(vg));
 	}
 	(void)snprintf(w->note, sizeof(w->note), "%u", count);
