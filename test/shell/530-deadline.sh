@@ -43,6 +43,7 @@ mark_wait
 soon 1 lvcreate -y -m1 -L 4M -n other vg
 soon 1 lvremove -y vg/other
 has_finding 1 late-writes
+check_refusal 2 'writes that hang' vgreduce --removemissing vg
 check_refusal 2 'writes that hang' vgreduce --removemissing --force vg
 legs_are 'failed current'
 check_refusal 2 'writes that hang' lvm.plain vgreduce --removemissing --config log/verbose=0 vg
