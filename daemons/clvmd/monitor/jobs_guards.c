@@ -135,7 +135,7 @@ int job_guards(struct job_run *run)
 	if (r == -EAGAIN)
 		return r;
 	if (!r && !obstacle && hung && lv->vg->deadline_s)
-		obstacle = "a PV was already hanging, and gets it when it answers";
+		obstacle = "it cannot be set on a PV until the I/O that hangs there has ended";
 	if (!r && !obstacle) {
 		(void)alarm_clear(ALARM_NO_DEADLINE, lv->dm_uuid);
 		return 0;

@@ -30,7 +30,7 @@ int hung_leg_check(const struct work *w, struct cm_errmsg *err)
 	    legs_ctl_status(CMIRRORD_SOCKET, record.log_uuid, &report, err) ||
 	    !report.status.states.offline)
 		return 0;
-	cm_err_set(err, "%s/%s cannot be suspended while earlier requests hang: restore that "
-		   "array, or make its paths fail", w->vg, w->lv);
+	cm_err_set(err, "%s/%s cannot be suspended while earlier requests hang: restore the "
+		   "offline array, or make its paths fail", w->vg, w->lv);
 	return -EIO;
 }
