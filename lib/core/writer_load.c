@@ -14,12 +14,12 @@
 #define RATE_LIFE_MS	30000U
 
 /* A single delay does not count, and writers with a schedule of their own make up for it. */
-static bool lags(struct writer_load *load, int64_t excess_percent, uint64_t elapsed_ms)
+static bool lags(int64_t *lag_ms, int64_t excess_percent, uint64_t elapsed_ms, int64_t max_ms)
 {
-	int64_t lag_ms = load->lag_ms + excess_percent * (int64_t)elapsed_ms / 100;
+	int64_t sum_ms = *lag_ms + excess_percent * (int64_t)elapsed_ms / 100;
 
-	load->lag_ms = lag_ms > 0 && lag_ms <= LAG_MAX_MS ? lag_ms : 0;
-	return lag_ms > LAG_MAX_MS;
+	*lag_ms = sum_ms > 0 && sum_ms <= max_ms ? sum_ms : 0;
+	return sum_ms > max_ms;
 }
 
 static bool window_judge(struct writer_load *load, struct write_counts now, uint64_t elapsed_ms)
@@ -29,6 +29,7 @@ static bool window_judge(struct writer_load *load, struct write_counts now, uint
 	int64_t excess = percent - (rate < LIGHT_RATE ? FULL_PERCENT : LIGHT_PERCENT);
 	bool knows_rate = load->rested_rate >= LIGHT_RATE &&
 			  now.at_ms < load->rested_until_ms + RATE_LIFE_MS;
+	bool is_slowed;
 
 	if (now.at_ms - elapsed_ms / 2 < load->rested_until_ms) {
 		/* The last window of a rest counts, because the first has the writers' backlog. */
@@ -39,9 +40,13 @@ static bool window_judge(struct writer_load *load, struct write_counts now, uint
 	if (knows_rate) {
 		int64_t lost = KEPT_PERCENT - (int64_t)(rate * 100 / load->rested_rate);
 
-		excess = lost < excess ? lost : excess;
+		is_slowed = lags(&load->lag_ms, lost < excess ? lost : excess, elapsed_ms,
+				 LAG_MAX_MS);
+	} else {
+		is_slowed = lags(&load->lag_ms, percent - FULL_PERCENT, elapsed_ms, LAG_MAX_MS) ||
+			    lags(&load->possible_lag_ms, excess, elapsed_ms, WRITER_LOAD_REST_MS);
 	}
-	if (!lags(load, excess, elapsed_ms))
+	if (!is_slowed)
 		return rate >= FULL_RATE;
 	load->setbacks = knows_rate ? load->setbacks + (load->setbacks < SETBACKS_MAX) : 0;
 	load->setback_until_ms = now.at_ms + (WINDOW_MS << load->setbacks);

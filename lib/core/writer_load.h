@@ -3,8 +3,9 @@
  * writer_load.h - whether this node's writers need a resync to rest. Pure; the struct starts zero.
  *
  * Writers cannot lose more of their rate than the share of the time that they wait. If that share
- * is small, the resync runs freely; if it is large, the resync rests. In between, the resync rests
- * to learn their rate, and then runs for as long as they keep it.
+ * is small, the resync runs freely; if it is large, the resync rests. In between, it runs until
+ * they may have lost as much time as a rest would cost it. Then it rests to learn their rate, and
+ * afterwards runs for as long as they keep it.
  */
 #ifndef CM_CORE_WRITER_LOAD_H
 #define CM_CORE_WRITER_LOAD_H
@@ -29,6 +30,7 @@ struct writer_load {
 	uint64_t setback_until_ms;
 	uint64_t rested_rate;	/* writes a second */
 	int64_t lag_ms;		/* the time that they have lost beyond what they may */
+	int64_t possible_lag_ms;	/* its upper bound, while their rate is unknown */
 };
 
 /* True: the writers need a rest for WRITER_LOAD_REST_MS from now. */
