@@ -317,6 +317,14 @@ static bool geometry_fits(struct cml *log, const struct wire_msg *msg)
 	return false;
 }
 
+static bool all_have_joined(const struct cml *log)
+{
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+		if (log->cmn->peer[i].in_view && !cml_mem_find_c(log, log->cmn->peer[i].nodeid))
+			return false;
+	return true;
+}
+
 void cml_join_deliver(struct cml *log, const struct wire_msg *msg, bool is_first)
 {
 	bool is_own = msg->sender == log->cmn->cfg.nodeid;
@@ -330,6 +338,8 @@ void cml_join_deliver(struct cml *log, const struct wire_msg *msg, bool is_first
 	}
 	mem_add(log, msg);
 	cml_claims_unfreeze(log);
+	if (all_have_joined(log))	/* no further JOIN can cancel a proposal */
+		log->claim_due_ms = log->cmn->now_ms + log->cmn->cfg.claim_retry_ms / 20;
 	if (!is_own) {
 		/* else its founder looks, when it has read the slots */
 		if (log->has_tables && is_founded(log))

@@ -24,6 +24,21 @@
 	"> 1 send PROPOSE 0 to 16\n" \
 	"deliver\n"
 
+/* ---- the first claim ---- */
+
+static const char all_joined[] =
+	ACTIVE_2
+	"legs 1 ...\n"
+	"wait 100\n"
+	"> 1 send PROPOSE 0 to 16\n";
+
+static const char one_may_join[] =
+	START_3 ACTIVATE(1) ACTIVATE(2)
+	"legs 1 ...\n"
+	"wait 900\n"
+	"wait 100\n"
+	"> 1 send PROPOSE 0 to 16\n";
+
 /* ---- what is held ---- */
 
 /* Its kernel may write what it was told it may, as long as its pass goes on (L2). */
@@ -363,6 +378,8 @@ static const char echo[] =
 
 int main(void)
 {
+	trace_play("the copy begins once every node has joined", all_joined);
+	trace_play("it waits a second for a node that may join", one_may_join);
 	trace_play("what a kernel was told it may write is held", told);
 	trace_play("so is all, when that was too much to remember", told_too_much);
 	trace_play("so is what it waits to mark", asked);
