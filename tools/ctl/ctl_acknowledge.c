@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/mirror/redundancy.h"
@@ -31,11 +32,10 @@ static int all_nodes_ask(const char *text, const char *failure, struct outcome *
 			 struct cm_errmsg *err)
 {
 	struct reply reply = { .count = 0 };
-	char request[256];
 	int r;
 
-	(void)snprintf(request, sizeof(request), "request text=\"%s\"", text);
-	r = reply_ask(&reply, CLVMD_SOCKET, request, TIMEOUT_S, err);
+	r = cluster_request(TIMEOUT_S, reply_add, &reply, err, "%s", text);
+	outcome->has_failed |= reply.is_short;
 	for (size_t i = 0; !r && i < reply.count; i++) {
 		const struct object *node = &reply.object[i];
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
 #include "lib/mirror/leg_view.h"
@@ -19,15 +20,14 @@ static int nodes_ask(const struct inventory_mirror *mirror, enum leg_request req
 		[LEG_REQUEST_OFFLINE] = "offline", [LEG_REQUEST_ONLINE] = "online",
 		[LEG_REQUEST_OVERWRITE] = "overwrite",
 	};
-	char ids[LEGS_MAX * 9 + 1] = "", text[512];
+	char ids[LEGS_MAX * 9 + 1] = "";
 	struct reply reply = { .count = 0 };
 	bool is_done = false, has_failed;
 
 	for_each_leg(nr, legs)
 		(void)snprintf(ids + strlen(ids), 10, ",%x", mirror->legs.set.id[nr]);
-	(void)snprintf(text, sizeof(text), "request text=\"leg-change %s %s%s\"",
-		       mirror->mir->dm_uuid, action[request], ids);
-	has_failed = reply_ask(&reply, CLVMD_SOCKET, text, TIMEOUT_S, err) != 0;
+	has_failed = cluster_request(TIMEOUT_S, reply_add, &reply, err, "leg-change %s %s%s",
+				     mirror->mir->dm_uuid, action[request], ids) || reply.is_short;
 	if (!has_failed)
 		cm_err_set(err, "it is not active on any node");
 	for (const struct object *node = reply.object; node < reply.object + reply.count; node++) {

@@ -13,7 +13,7 @@
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/metadata_read.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 
 #define REQUEST_TIMEOUT_S 60
 
@@ -121,16 +121,14 @@ static int mark_write(struct work *w, struct cm_errmsg *err)
 
 static int mark_prepare(struct work *w, struct cm_errmsg *err)
 {
-	char request[CVW_TEXT_BYTES];
 	bool is_marked = true;
 	int r = snapshot_take(w, err);
 
 	if (!r)
 		r = w->is_sync ? mark_write(w, err) : mark_query(w, &is_marked, err);
 	if (r == -EXDEV) {	/* another node sees more PVs, so that one has to commit */
-		(void)snprintf(request, sizeof(request), "request text=\"%s %s/%s\"",
-			       work_snapshot_invalidate_ops.verb, w->vg, w->dm_uuid);
-		(void)!ctl_client_call(CLVMD_SOCKET, request, REQUEST_TIMEOUT_S, NULL, NULL, err);
+		(void)cluster_request(REQUEST_TIMEOUT_S, NULL, NULL, err, "%s %s/%s",
+				      work_snapshot_invalidate_ops.verb, w->vg, w->dm_uuid);
 		r = mark_write(w, err);
 	}
 	(void)snprintf(w->note, sizeof(w->note), "%d", is_marked);

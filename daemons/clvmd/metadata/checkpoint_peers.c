@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/number_file.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 
 #define FORMAT		"%" PRIu64 ":%" PRIu64
@@ -72,14 +72,12 @@ static void on_reply(void *ctx, const char *key, const char *value)
 /* A node that does not answer gives no evidence, like one that is down. */
 static void request_send(const char *vg_uuid, struct checkpoint told, struct metadata_view *learner)
 {
-	char request[CVW_TEXT_BYTES];
 	struct cm_errmsg ignored;
 
-	(void)snprintf(request, sizeof(request), "request text=\"checkpoint-seen %s " FORMAT "\"",
-		       vg_uuid, told.seqno, told.time_s);
 	for (int tries = 0; tries < BUSY_TRIES; tries++, (void)poll(NULL, 0, BUSY_MS))
-		if (ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, on_reply, learner,
-				    &ignored) != -EAGAIN)
+		if (cluster_request(TIMEOUT_S, on_reply, learner, &ignored,
+				    "checkpoint-seen %s " FORMAT, vg_uuid, told.seqno,
+				    told.time_s) != -EAGAIN)
 			return;
 }
 

@@ -12,7 +12,7 @@
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "lib/activate/guard.h"
 #include "lib/cluster/clu.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/locking/pv_hold.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/free_extents.h"
@@ -119,13 +119,11 @@ bool late_writes_spare_free_extents(const struct vg_model *model, const char *pv
 {
 	struct inquiry inquiry = { .seqno = seqno_of(model) };
 	const char *vg = model->src.vg_name;
-	char request[CVW_TEXT_BYTES];
 	struct cm_errmsg ignored;
 
 	if (vg_lockspace_members(vg, inquiry.doubtful, CLU_NODES_MAX, &inquiry.count, &ignored) ||
 	    !inquiry.count)
 		return false;
-	(void)snprintf(request, sizeof(request), "request text=\"late-writes %s %s\"", vg, pv_uuid);
-	return !ctl_client_call(CLVMD_SOCKET, request, ASK_TIMEOUT_S, reply_line, &inquiry,
-				&ignored) && !inquiry.count;
+	return !cluster_request(ASK_TIMEOUT_S, reply_line, &inquiry, &ignored, "late-writes %s %s",
+				vg, pv_uuid) && !inquiry.count;
 }

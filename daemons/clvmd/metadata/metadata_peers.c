@@ -12,7 +12,7 @@
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/cluster/nodelist.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 
 #define HASH_CHARS		16U
 #define LIST_BYTES		(CVW_TEXT_BYTES - 64U)
@@ -192,7 +192,6 @@ int metadata_peers_ask(const struct metadata_view *view, struct metadata_peers *
 	struct inquiry inquiry = { .view = view, .peers = peers };
 	struct nodelist nodes = { .count = 0 };
 	uint32_t member[CLU_NODES_MAX], count = 0;
-	char request[CVW_TEXT_BYTES];
 	int r;
 
 	if (view->pv_count > PVS_MAX) {
@@ -200,9 +199,8 @@ int metadata_peers_ask(const struct metadata_view *view, struct metadata_peers *
 		return -E2BIG;
 	}
 	peers->count = 0;
-	(void)snprintf(request, sizeof(request), "request text=\"visible-pvs %s %s\"", view->vg,
-		       view->vg_uuid);
-	r = ctl_client_call(CLVMD_SOCKET, request, ASK_TIMEOUT_S, on_reply, &inquiry, err);
+	r = cluster_request(ASK_TIMEOUT_S, on_reply, &inquiry, err, "visible-pvs %s %s", view->vg,
+			    view->vg_uuid);
 	if (r == -ECONNREFUSED)
 		cm_err_set(err, "clvmd is not running on this node: systemctl start clvmd");
 	if (!r)
@@ -222,15 +220,13 @@ int metadata_peers_ask(const struct metadata_view *view, struct metadata_peers *
 void metadata_peers_announce(const struct metadata_view *view, uint64_t base)
 {
 	struct metadata_witness seen = metadata_view_version(view);
-	char request[CVW_TEXT_BYTES];
 	struct cm_errmsg err;
 
 	seen.base = base ? base : metadata_witness_read(view->vg_uuid).base;
 	(void)metadata_witness_update(view->vg_uuid, seen, 0, NULL);
-	(void)snprintf(request, sizeof(request),
-		       "request text=\"metadata-seen %s " METADATA_WITNESS_FORMAT "%s\"", view->vg,
-		       METADATA_WITNESS_VALUES(seen), view->vg_uuid);
-	if (ctl_client_call(CLVMD_SOCKET, request, ANNOUNCE_TIMEOUT_S, NULL, NULL, &err))
+	if (cluster_request(ANNOUNCE_TIMEOUT_S, NULL, NULL, &err,
+			    "metadata-seen %s " METADATA_WITNESS_FORMAT "%s", view->vg,
+			    METADATA_WITNESS_VALUES(seen), view->vg_uuid))
 		work_say("log %s: not all nodes have recorded the commit yet: %s", view->vg,
 			 err.text);
 }

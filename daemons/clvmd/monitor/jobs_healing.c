@@ -12,6 +12,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/heal_pause.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
@@ -96,13 +97,11 @@ static void reply_line(void *objects, const char *key, const char *value)
 /* A node may run it exclusively, or have an older release, whose commands send no heal-yield. */
 static bool some_node_objects(const char *dm_uuid, const char *verb)
 {
-	char request[CVW_DM_UUID_BYTES + 64];
 	struct cm_errmsg ignored;
 	bool objects = false;
 
-	(void)snprintf(request, sizeof(request), "request text=\"%s %s online\"", verb, dm_uuid);
-	return ctl_client_call(CLVMD_SOCKET, request, REQUEST_S, reply_line, &objects, &ignored) ||
-	       objects;
+	return cluster_request(REQUEST_S, reply_line, &objects, &ignored, "%s %s online", verb,
+			       dm_uuid) || objects;
 }
 
 /* Its agent LVM-activate takes any existing device for a started resource. */

@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "base/hash.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/format/admission.h"
 #include "lib/mirror/extent_map.h"
 
@@ -102,8 +102,7 @@ static int replies_gather(const char *request, struct replies *replies, struct c
 
 	do {
 		memset(replies, 0, sizeof(*replies));
-		r = ctl_client_call(CLVMD_SOCKET, request, REQUEST_TIMEOUT_S, reply_line, replies,
-				    err);
+		r = cluster_request(REQUEST_TIMEOUT_S, reply_line, replies, err, "%s", request);
 		if (!r && *replies->failure.text) {
 			*err = replies->failure;
 			r = -EAGAIN;
@@ -122,8 +121,7 @@ int lv_witness_check(const struct metadata_view *view, const struct mir *mir,
 	uint32_t at;
 	int r;
 
-	(void)snprintf(request, sizeof(request),
-		       "request text=\"lv-witness %s " METADATA_WITNESS_FORMAT "%s%s\"",
+	(void)snprintf(request, sizeof(request), "lv-witness %s " METADATA_WITNESS_FORMAT "%s%s",
 		       mir->lv_name, METADATA_WITNESS_VALUES(own), view->vg_uuid, view->vg);
 	r = replies_gather(request, &replies, err);
 	if (r) {

@@ -20,7 +20,7 @@
 #include "base/process.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "lib/cluster/clu.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
@@ -280,7 +280,7 @@ static int batch_ask(struct batch *batch)
 {
 	struct lun_inquiry *inquiry = batch->inquiry;
 	uint64_t mark = random_number();
-	char request[2 * CVW_TEXT_BYTES], list[CVW_TEXT_BYTES] = "";
+	char list[CVW_TEXT_BYTES] = "";
 	struct cm_errmsg err;
 	int r;
 
@@ -288,13 +288,12 @@ static int batch_ask(struct batch *batch)
 		(void)snprintf(list + strlen(list), sizeof(list) - strlen(list),
 			       "%" PRIx64 ",%" PRIx64 ",%d,", at->key, at->wwid,
 			       (at->facts & LUN_NAMED) != 0);
-	(void)snprintf(request, sizeof(request),
-		       "request text=\"pv-identity %s %" PRIx64 ",%" PRIx64 ",%s\"", inquiry->vg,
-		       inquiry->ticket, mark, list);
 	if (vg_lockspace_members(inquiry->vg, batch->silent, CLU_NODES_MAX, &batch->silent_count,
 				 &err))
 		return -ENOTCONN;
-	r = ctl_client_call(CLVMD_SOCKET, request, ASK_TIMEOUT_S, on_reply, batch, &err);
+	r = cluster_request(ASK_TIMEOUT_S, on_reply, batch, &err,
+			    "pv-identity %s %" PRIx64 ",%" PRIx64 ",%s", inquiry->vg,
+			    inquiry->ticket, mark, list);
 	if (r == -ECONNREFUSED || (r == -EAGAIN && strstr(err.text, "no quorum")))
 		return -ENOTCONN;
 	batch->has_error |= r != 0;

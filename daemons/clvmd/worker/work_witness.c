@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "lib/cluster/nodelist.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/witness.h"
 
@@ -169,16 +170,14 @@ static bool gather_once(const struct mir_live *live, struct testimony *testimony
 {
 	struct hearing hearing = { .set = &live->legs.set, .testimony = testimony };
 	struct cm_errmsg err, *gap = &testimony->gap;
-	char request[256];
 	int r;
 
 	memset(testimony, 0, sizeof(*testimony));
 	testimony->witnesses.is_blank = true;
 	if (nodelist_read(&hearing.silent) && !is_without_cluster())
 		cm_err_set(gap, "corosync's nodelist cannot be read");
-	(void)snprintf(request, sizeof(request), "request text=\"witness %s " WITH_FOREIGN "\"",
-		       live->log_uuid);
-	r = ctl_client_call(CLVMD_SOCKET, request, REQUEST_TIMEOUT_S, reply_line, &hearing, &err);
+	r = cluster_request(REQUEST_TIMEOUT_S, reply_line, &hearing, &err,
+			    "witness %s " WITH_FOREIGN, live->log_uuid);
 	testimony->is_heard = !r && !hearing.is_busy;
 	if (!r && !*gap->text && hearing.silent.count <= WIRE_NODES_MAX)
 		for (uint32_t i = 0; i < hearing.silent.count; i++)

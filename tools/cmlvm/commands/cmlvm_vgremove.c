@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -38,11 +38,9 @@ static void vgs_find(const struct opts *opts, struct args *vgs)
 /* Once its PVs are wiped, no node could tell a removed VG from a lost one. */
 static void removal_announce(const char *vg)
 {
-	char request[CTL_REQ_MAX];
 	struct cm_errmsg ignored;
 
-	(void)snprintf(request, sizeof(request), "request text=\"vg-forget %s removed\"", vg);
-	(void)!ctl_client_call(CLVMD_SOCKET, request, ANNOUNCE_TIMEOUT_S, NULL, NULL, &ignored);
+	(void)cluster_request(ANNOUNCE_TIMEOUT_S, NULL, NULL, &ignored, "vg-forget %s removed", vg);
 }
 
 /* Plain LVM would leave the legs' devices behind. Returns how to activate @lv again, or NULL. */

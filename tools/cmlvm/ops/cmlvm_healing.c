@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/file.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
@@ -58,7 +58,6 @@ static bool may_concern(struct yield *yield, const struct lv_path *lv)
 
 static void mirror_yield(struct yield *yield, const char *name)
 {
-	char request[CTL_REQ_MAX];
 	struct cm_errmsg ignored;
 	struct lv_path lv;
 
@@ -66,8 +65,7 @@ static void mirror_yield(struct yield *yield, const char *name)
 	    !may_concern(yield, &lv))
 		return;
 	args_add(&yield->done, lv.vg);
-	(void)snprintf(request, sizeof(request), "request text=\"heal-yield %s\"", lv.vg);
-	(void)!ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, NULL, NULL, &ignored);
+	(void)cluster_request(TIMEOUT_S, NULL, NULL, &ignored, "heal-yield %s", lv.vg);
 }
 
 static void scrubbed_yield(void *yield, const struct scrub_mirror *mirror)

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/edit/mir_edit.h"
@@ -89,14 +90,11 @@ static void reply_line(void *is_refused, const char *key, const char *value)
 /* An older release cannot activate the origin of such a store, and does not know this request. */
 static bool has_older_node(const struct vg_lv *lv)
 {
-	char request[sizeof(lv->dm_uuid) + 64];
 	struct cm_errmsg ignored;
 	bool is_refused = false;
 
-	(void)snprintf(request, sizeof(request), "request text=\"copy-query %s online\"",
-		       lv->dm_uuid);
-	return ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, reply_line, &is_refused,
-			       &ignored) || is_refused;
+	return cluster_request(TIMEOUT_S, reply_line, &is_refused, &ignored, "copy-query %s online",
+			       lv->dm_uuid) || is_refused;
 }
 
 bool store_can_be_mirrored(const struct vg_lv *lv, uint32_t legs, const struct opts *opts,

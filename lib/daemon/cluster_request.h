@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cluster_request.h - the client of the requests that clvmd passes to all nodes. Blocks. */
+#ifndef CM_DAEMON_CLUSTER_REQUEST_H
+#define CM_DAEMON_CLUSTER_REQUEST_H
+
+#include "lib/daemon/ctl.h"
+
+/*
+ * Sends one of the texts of daemons/clvmd/loop/host_request.h. @line, unless it is NULL, gets the
+ * keys node, nodeid, code and text of each node, in this order. Returns as ctl_client_call().
+ */
+int cluster_request(int timeout_s, ctl_line_fn *line, void *ctx, struct cm_errmsg *err,
+		    const char *fmt, ...) CM_PRINTF(5, 6);
+
+#endif
