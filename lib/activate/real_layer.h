@@ -24,4 +24,9 @@ static inline int real_layer_top_len(const char *dm_name)
 	return len;
 }
 
+static inline bool real_layer_is_store(const char *dm_name)
+{
+	return !strcmp(dm_name + real_layer_top_len(dm_name), DATA_LAYER_STORE_NAME);
+}
+
 #endif

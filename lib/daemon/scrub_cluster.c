@@ -9,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 
 #define TIMEOUT_S	60
 #define NODES_MAX	128U
@@ -51,11 +51,9 @@ static void reply_line(void *ctx, const char *key, const char *value)
 static int request_send(const char *text, struct replies *replies, struct cm_errmsg *err)
 {
 	int r, lock = scrub_lock(SCRUB_NAME_DIR);
-	char request[CTL_REQ_MAX];
 
-	(void)snprintf(request, sizeof(request), "request text=\"%s\"", text);
 	memset(replies, 0, sizeof(*replies));
-	r = ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, reply_line, replies, err);
+	r = cluster_request(TIMEOUT_S, reply_line, replies, err, "%s", text);
 	if (lock >= 0)
 		(void)close(lock);
 	return r;
@@ -137,4 +135,19 @@ int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source
 	}
 	scrub_request_set(&record, action, true, source_id, (uint64_t)time(NULL));
 	return scrub_exchange(dm_uuid, &record, err);
+}
+
+void scrub_note_repair(const char *dm_uuid)
+{
+	struct scrub_record record = scrub_store_read(dm_uuid);
+	struct scrub_state *state = &record.state;
+	struct cm_errmsg ignored;
+
+	if (!scrub_differs(&record) || record_send(dm_uuid, &record, &ignored) ||
+	    scrub_pending(&record) != SCRUB_NONE)
+		return;
+	state->last.repaired_sect += state->last.differing_sect ?: state->found.differing_sect;
+	state->last.differing_sect = state->found.differing_sect = 0;
+	state->serial++;
+	(void)!scrub_exchange(dm_uuid, &record, &ignored);
 }

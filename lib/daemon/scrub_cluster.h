@@ -25,4 +25,7 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
 int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source_id,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The differences of the last scrub count as repaired. A failure leaves them to the next scrub. */
+void scrub_note_repair(const char *dm_uuid);
+
 #endif

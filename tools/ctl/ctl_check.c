@@ -19,6 +19,7 @@
 #include "lib/activate/real_layer.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/daemon/scrub_cluster.h"
 #include "lib/daemon/temporary.h"
 #include "lib/mirror/store_read.h"
 #include "lib/mirror/vote.h"
@@ -286,11 +287,10 @@ static int outvoted_repair(struct check *check, struct cm_errmsg *err)
 /* A store's legs are equal only where it is in use. */
 static int store_limit(struct check *check, struct inventory *inventory, struct cm_errmsg *err)
 {
-	const char *dm_name = check->mirror->dm_name;
 	struct name_lv vg = name_as_lv(check->mirror->name);
 	int r;
 
-	if (strcmp(dm_name + real_layer_top_len(dm_name), DATA_LAYER_STORE_NAME) != 0)
+	if (!real_layer_is_store(check->mirror->dm_name))
 		return 0;
 	*strchrnul(vg.text, '/') = '\0';
 	r = inventory_add_vg(inventory, vg.text, err);
@@ -307,6 +307,7 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 			const char *source, struct cm_errmsg *err)
 {
 	struct inventory inventory = { .mem = NULL };
+	struct scrub_mirror scrubbed;
 	struct report_mirror chosen;
 	struct check check = {
 		.call = call, .mirror = &chosen, .begun_ms = cm_clock_ms(),
@@ -341,6 +342,9 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 		r = excuse(&check, err);
 	if (!r)
 		r = check_conclude(&check, err);
+	if (!r && chosen.leg_count == mirror->leg_count && !report_left_bytes(mirror) &&
+	    scrub_mirror_find(mirror->name, &scrubbed))
+		scrub_note_repair(scrubbed.dm_uuid);
 	inventory_free(&inventory);
 	compare_free(&check.compare);
 	report_free(&check.now);

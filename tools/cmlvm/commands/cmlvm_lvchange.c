@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "lib/daemon/scrub_cluster.h"
 #include "lib/metadata/mir.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -80,6 +81,13 @@ static int resync_live(const struct vg_lv *lv, bool asks, const struct opts *opt
 		return edit_commit(lv, opts, change) ? STOCK_FAILED : STOCK_OK;
 	fprintf(stderr, "  Logical volume %s/%s not resynced.\n", lv->vg, lv->lv);
 	return STOCK_FAILED;
+}
+
+static int resync_note(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!opts_has(opts, "test"))
+		scrub_note_repair(lv->dm_uuid);
+	return STOCK_OK;
 }
 
 /* The resync has begun, so another node that cannot join is no reason to report a failure. */
@@ -216,7 +224,7 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 	if (code == STOCK_OK && opts_has_any(opts, OPTS_LV_PROPERTIES))
 		code = properties_change(lv, opts);
 	if (code == STOCK_OK && opts_has(opts, "resync"))
-		code = resync(lv, opts);
+		code = resync(lv, opts) ?: resync_note(lv, opts);
 	code = join_end(opts, code);
 	if (code == STOCK_OK && (opts_has(opts, "refresh") || (has_policy && change_is_live(lv))))
 		code = act_refresh(lv, opts);

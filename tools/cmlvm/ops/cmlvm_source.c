@@ -165,7 +165,8 @@ static int staying_commit(struct order *o, uint32_t leaving)
 		return STOCK_OK;
 	/* Another order would reverse the direction of that repair. */
 	if (!leg_view_down(view) &&
-	    (scrub_pending(&scrub) == SCRUB_REPAIR || (!is_synced && scrub_differs(&scrub))))
+	    (scrub_pending(&scrub) == SCRUB_REPAIR ||
+	     (!is_synced && (scrub_differs(&scrub) || scrub.state.last.repaired_sect))))
 		return refuse(o, "a repair or resync is in progress; wait for its end");
 	if (!view->states.gen && !is_synced)	/* only the first leg is current */
 		return STOCK_OK;
