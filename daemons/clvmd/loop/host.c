@@ -121,6 +121,7 @@ static void on_view(void *ctx, const struct clu_view *view)
 	forget_departed(h);
 	part_view(h);
 	op_view(h);
+	commands_expire(h);
 	announce(h);
 	monitor_tell(h, MONITOR_ORDER_CHANGED, 0, "");
 }
@@ -183,7 +184,8 @@ static void on_message(void *ctx, uint32_t from, const uint8_t *buf, size_t len_
 		break;
 	case CVW_REQUEST:
 	case CVW_REPLY:
-		request_message(h, from, &msg);
+		if (!command_message(h, from, &msg))
+			request_message(h, from, &msg);
 		break;
 	case CVW_ACTIVE:
 		on_active(h, from, &msg);
@@ -294,5 +296,6 @@ void host_tick(void *ctx, uint64_t now_ms)
 	monitor_tick(h);
 	format_tick(h, now_ms);
 	request_tick(h, now_ms);
+	commands_expire(h);
 	loop_timer_set(h->loop, &h->tick, now_ms + HOST_TICK_MS);
 }

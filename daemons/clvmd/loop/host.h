@@ -13,6 +13,7 @@
  *	host_alone.c a mirror taken down here while there is no quorum
  *	host_format.c the log format that all nodes accept
  *	host_monitor.c the monitor, and its jobs that need the cluster
+ *	host_command.c commands that one node runs for another
  *	host_request.c requests that every node carries out on its own
  *	host_survey.c the reports of all nodes, for the cluster view
  *	host_ctl.c   the control socket
@@ -40,6 +41,7 @@
 #include "daemons/clvmd/common/device_limits.h"
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/loop/child.h"
+#include "daemons/clvmd/loop/host_command.h"
 #include "daemons/clvmd/loop/host_format.h"
 #include "daemons/clvmd/loop/host_request.h"
 #include "daemons/clvmd/loop/host_survey.h"
@@ -241,6 +243,7 @@ struct host {
 	struct mirror mirror[HOST_MIRRORS_MAX];
 	struct repair repair;
 	struct requests requests;
+	struct commands commands;
 	struct survey survey;
 	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
 	struct child monitor, scan, sweeper, rewriter;

@@ -423,6 +423,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		request_start(h, conn, ctl_req_get(req, "text"));
 		return;
 	}
+	if (!strcmp(req->verb, "command")) {
+		command_control(h, conn, req);
+		return;
+	}
 	if (!strcmp(req->verb, "survey")) {
 		survey_start(h, conn, req);
 		return;

@@ -54,7 +54,7 @@ static bool is_request(const char *verb)
 		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
 		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
 		"pv-identity", "visible-pvs", "witness", "lv-witness", "checkpoint-seen",
-		"copy-query", "late-writes",
+		"copy-query", "late-writes", "lv-use",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)
@@ -104,6 +104,14 @@ static void node_finish(struct host *h, struct request *request, uint32_t i, int
 	request->conn = NULL;
 }
 
+/* By the clock, so that a restarted clvmd does not take old replies for its own. */
+uint64_t request_id_next(struct host *h)
+{
+	if (++h->requests.last_number < loop_now_ms(h->loop))
+		h->requests.last_number = loop_now_ms(h->loop);
+	return (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)h->requests.last_number;
+}
+
 void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 {
 	struct request *request = h->requests.made;
@@ -120,10 +128,7 @@ void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 		return;
 	}
 	request->conn = conn;
-	/* By the clock, so that a restarted clvmd does not take old replies for its own. */
-	if (++h->requests.last_number < now_ms)
-		h->requests.last_number = now_ms;
-	request->id = (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)h->requests.last_number;
+	request->id = request_id_next(h);
 	request->deadline_ms = now_ms + (text && !strncmp(text, "checkpoint-", 11) ?
 					 CHECKPOINT_TIMEOUT_MS : TIMEOUT_MS);
 	request->pending_count = h->view.member_count;

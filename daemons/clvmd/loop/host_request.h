@@ -9,6 +9,7 @@
  *	heal-yield VG		heal_pause.c
  *	late-writes VG PV_UUID	late_writes.c
  *	leg-change DM_UUID ACTION	work_leg_change.c
+ *	lv-use DM_UUID		work_command.c
  *	lv-witness LV VERSION	lv_witness.c
  *	metadata-seen VG VERSION	metadata_peers.c
  *	pv-identity VG QUESTIONS	lun_peers.c
@@ -53,6 +54,8 @@ struct requests {
 	struct request_job job[REQUEST_JOBS_MAX];
 };
 
+/* Its upper half is the id of this node. */
+uint64_t request_id_next(struct host *h);
 /* The control verb "request text=...". Answers node=, nodeid=, code= and text= for each node. */
 void request_start(struct host *h, struct ctl_conn *conn, const char *text);
 /* A REQUEST or a REPLY. */

@@ -11,6 +11,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/ops/cmlvm_users.h"
 
 /* An activation may wait for a joiner's transfer or for fencing on each node in turn. */
 #define CALL_TIMEOUT_S 180
@@ -122,7 +123,14 @@ static int request_send(const char *request, struct reply *reply, struct cm_errm
 	return rc;
 }
 
-int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more)
+static bool is_lock_conflict(int rc)
+{
+	return rc == -EAGAIN || rc == -ETXTBSY;
+}
+
+/* With @awaited, the request outlasts temporary activations of that LV on other nodes. */
+static int request_run(const char *verb, const char *vg, const char *lv, const char *more,
+		       const struct vg_lv *awaited)
 {
 	struct reply reply = { 0 };
 	struct cm_errmsg err = { "" };
@@ -135,12 +143,28 @@ int clvmd_request(const char *verb, const char *vg, const char *lv, const char *
 		snprintf(request + used, sizeof(request) - used, "%s", more);
 		rc = request_send(request, &reply, &err);
 	}
+	/* One may also have ended just now. */
+	for (enum users_wait wait = USERS_LEFT; awaited && is_lock_conflict(rc);) {
+		enum users_wait before = wait;
+
+		wait = users_await_temporary(awaited, UINT32_MAX);
+		if (wait == USERS_STAY || (wait == USERS_NONE && before == USERS_NONE))
+			break;
+		args_free(&reply.line);
+		reply = (struct reply){ 0 };
+		rc = request_send(request, &reply, &err);
+	}
 	if (rc)
 		error_print(rc, &err);
 	if (rc && rc != -ETXTBSY)	/* a node has it exclusively, and so all others fail */
 		others_print(&reply);
 	args_free(&reply.line);
 	return rc;
+}
+
+int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more)
+{
+	return request_run(verb, vg, lv, more, NULL);
 }
 
 static const char *scope_arg(enum clvmd_scope scope)
@@ -264,7 +288,7 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 	snprintf(args, sizeof(args), "%s%s%s%s%s%s", more[scope], access_arg[access],
 		 *dm_uuid ? " dm_uuid=" : "", dm_uuid, mode ? " activation_mode=" : "",
 		 mode ? mode : "");
-	return clvmd_request("activate", lv->vg, lv->lv, args);
+	return request_run("activate", lv->vg, lv->lv, args, lv);
 }
 
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)

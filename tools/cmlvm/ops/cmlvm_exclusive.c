@@ -9,6 +9,9 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
+#include "tools/cmlvm/ops/cmlvm_users.h"
+
+#define COMMAND_WAIT_S 60U
 
 /* Not one that plain LVM is converting or has extended beyond its log. */
 static bool can_run(const struct vg_lv *lv, const struct opts *opts, bool *has_mirrored_log)
@@ -78,6 +81,10 @@ int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope, const str
 		return r;
 	if (scope == CLVMD_LOCAL_AUTO)
 		plan.scope = CLVMD_EXCLUSIVE_AUTO;
+	/* The deactivation would fail that node's command. A move goes on here, however. */
+	if (scope == CLVMD_ALL && !lv->is_active_here && !lv->is_moving &&
+	    clvmd_is_active(lv->vg, lv->lv))
+		(void)users_await_temporary(lv, COMMAND_WAIT_S);
 	if (scope == CLVMD_ALL && !clvmd_is_exclusive(lv->vg, lv->lv))
 		r = clvmd_request("deactivate", lv->vg, lv->lv, " scope=all own=keep");
 	/* Also if it is exclusive already: that cancels a pending rollback. */

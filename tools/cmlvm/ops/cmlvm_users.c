@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_users.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "lib/daemon/cluster_request.h"
+#include "lib/daemon/paths.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
+
+#define TIMEOUT_S	60
+#define BUSY_TRIES	40
+#define RETRY_MS	500
+
+struct users {
+	uint32_t own_nodeid;
+	bool is_quorate, is_busy;
+	struct lv_user node, exclusive, temporary;
+	unsigned int count;	/* without the temporary ones */
+};
+
+static void status_line(void *ctx, const char *key, const char *value)
+{
+	struct users *users = ctx;
+
+	if (!strcmp(key, "nodeid") && !users->own_nodeid)
+		users->own_nodeid = (uint32_t)strtoul(value, NULL, 10);
+	users->is_quorate |= !strcmp(key, "quorate") && !strcmp(value, "1");
+}
+
+static void reply_line(void *ctx, const char *key, const char *value)
+{
+	struct users *users = ctx;
+
+	if (!strcmp(key, "node"))
+		(void)snprintf(users->node.name, sizeof(users->node.name), "%s", value);
+	if (!strcmp(key, "nodeid"))
+		users->node.nodeid = (uint32_t)strtoul(value, NULL, 10);
+	if (!strcmp(key, "code"))
+		users->is_busy |= strtol(value, NULL, 10) == -EBUSY;
+	if (strcmp(key, "text") != 0 || users->node.nodeid == users->own_nodeid)
+		return;
+	if (!strcmp(value, "temporary"))
+		users->temporary = users->node;
+	if (!strcmp(value, "exclusive"))
+		users->exclusive = users->node;
+	users->count += !strcmp(value, "exclusive") || !strcmp(value, "shared");
+}
+
+static bool users_read(const struct vg_lv *lv, struct users *users)
+{
+	struct cm_errmsg ignored;
+
+	for (int tries = 0; tries < BUSY_TRIES; tries++, (void)poll(NULL, 0, RETRY_MS)) {
+		int r;
+
+		*users = (struct users){ .count = 0 };
+		if (ctl_client_call(CLVMD_SOCKET, "status", TIMEOUT_S, status_line, users,
+				    &ignored) || !users->is_quorate)
+			return false;
+		r = cluster_request(TIMEOUT_S, reply_line, users, &ignored, "lv-use %s",
+				    lv->dm_uuid);
+		if (r != -EAGAIN && !users->is_busy)
+			return !r;
+	}
+	return false;
+}
+
+bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner)
+{
+	char origin[2 * VG_NAME_MAX];
+	struct vg_lv top = *lv;
+	struct users users;
+
+	if (lv->lock != VG_LOCK_DLM || lv->is_active_here || change_is_live(lv))
+		return false;
+	(void)snprintf(origin, sizeof(origin), "%s/%s", lv->vg, vg_lv_top(lv));
+	if (((lv->is_snapshot || lv->is_store) && !change_find_name(opts, origin, &top)) ||
+	    !users_read(&top, &users))
+		return false;
+	*owner = users.exclusive;
+	return users.count == 1 && owner->nodeid;
+}
+
+enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s)
+{
+	uint64_t end_ms = cm_clock_ms() + limit_s * 1000ULL;
+	struct cm_errmsg ignored;
+	struct users users;
+
+	for (unsigned int round = 0; users_read(lv, &users); round++) {
+		if (!users.temporary.nodeid && !users.count)
+			return round ? USERS_LEFT : USERS_NONE;
+		if (users.count || interrupts_seen() || cm_clock_ms() >= end_ms)
+			break;
+		if (!round)
+			(void)fprintf(stderr, "  Waiting for %s, which has activated %s/%s for a "
+				      "command.\n", users.temporary.name, lv->vg, lv->lv);
+		else	/* its command may have left it to clvmd */
+			(void)cluster_request(TIMEOUT_S, NULL, NULL, &ignored, "heal-yield %s",
+					      lv->vg);
+		(void)poll(NULL, 0, RETRY_MS * (round < 10 ? 1 + (int)round : 10));
+	}
+	return USERS_STAY;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* cmlvm_users.h - which other nodes have an LV active. Nodes before 0.4.0 do not tell. */
+#ifndef CM_CMLVM_USERS_H
+#define CM_CMLVM_USERS_H
+
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+struct lv_user {
+	uint32_t nodeid;
+	char name[128];
+};
+
+/* Does another node have @lv, or its origin, active exclusively? */
+bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner);
+
+enum users_wait { USERS_NONE, USERS_LEFT, USERS_STAY };
+
+/* Waits up to @limit_s while other nodes have @lv active, and all of them only temporarily. */
+enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s);
+
+#endif
