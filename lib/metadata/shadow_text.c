@@ -90,6 +90,21 @@ int shadow_text_move(const char *text, const struct vgtext_pvs *from, const stru
 	return r;
 }
 
+int shadow_text_hide_offline(const char *text, const char *vg_name, char **out,
+			     struct cm_errmsg *err)
+{
+	struct vgtext_pvs *pvs;
+	int r = vgtext_pvs_from_text(text, vg_name, &pvs, err);
+
+	if (r)
+		return r;
+	for (struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++)
+		pv->is_flagged |= pv->is_offline;
+	r = shadow_text_move(text, pvs, pvs, out, err);
+	vgtext_pvs_free(pvs);
+	return r;
+}
+
 int shadow_text_set_reservation(char **text, const char *source)
 {
 	const char *wanted = strstr(source, "\npr = [") ?: "", *rest;
@@ -138,7 +153,7 @@ static bool is_absent(const struct dm_config_node *vg, const char *pv_key,
 
 	for (uint32_t i = 0; pv && i < pvs->count; i++)
 		if (!strcmp(pvs->pv[i].uuid, dm_config_find_str(pv->child, "id", "")))
-			return vgtext_pv_is_absent(&pvs->pv[i]);
+			return !vgtext_pv_is_in_service(&pvs->pv[i]);
 	return false;
 }
 
@@ -162,7 +177,7 @@ static bool is_stale(const char *text, const struct dm_config_node *vg,
 
 	for (struct vgtext_pvs one = { .count = 1, .pv = pvs->pv }; one.pv < pvs->pv + pvs->count;
 	     one.pv++)
-		if (*one.pv->path != '/' && absent_extents(vg, leg, &one))
+		if ((*one.pv->path != '/' || one.pv->is_offline) && absent_extents(vg, leg, &one))
 			return true;
 	(void)snprintf(tag, sizeof(tag), "\"" STALE_TAG_LEG "%.38s\"",
 		       dm_config_find_str(leg->child, "id", ""));
@@ -218,7 +233,7 @@ int shadow_text_check(const char *before, const char *after, const char *vg_name
 		cm_err_set(err, "the metadata of volume group %s cannot be parsed", vg_name);
 	if (lv) {
 		cm_err_set(err, "Insufficient free space: %s/%s would need extents on a missing "
-			   "PV. Add a PV, or name the PVs to use.", vg_name, lv);
+			   "or offline PV. Add a PV, or name the PVs to use.", vg_name, lv);
 		r = -ENOSPC;
 	}
 	if (old)

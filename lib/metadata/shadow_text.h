@@ -13,6 +13,10 @@
 int shadow_text_move(const char *text, const struct vgtext_pvs *from, const struct vgtext_pvs *to,
 		     char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* For an edit: flags the offline PVs as missing. Its commit through the shadow undoes that. */
+int shadow_text_hide_offline(const char *text, const char *vg_name, char **out,
+			     struct cm_errmsg *err) CM_MUST_CHECK;
+
 /*
  * Checks what a command has allocated on the absent ones of @pvs. Those may only extend a leg that
  * is absent already, or hold sub-LVs of a new mirror that also has a present leg.

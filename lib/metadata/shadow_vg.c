@@ -16,6 +16,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/shadow_command.h"
 #include "lib/metadata/shadow_text.h"
+#include "lib/metadata/store_layer.h"
 #include "lib/metadata/vgtext_write.h"
 
 /*
@@ -43,6 +44,7 @@ struct run {
 	struct shadow_command command;
 	char *before, *after;		/* @after is NULL if nothing has changed */
 	uint64_t seqno;			/* of @before */
+	const struct vgtext_pvs *restored;	/* the real PVs as an edited text wants them */
 	bool has_lvm_failed;		/* so LVM's messages give the reason */
 };
 
@@ -51,19 +53,32 @@ static bool may_extend(const char *command)
 	return !strcmp(command, "lvextend") || !strcmp(command, "lvresize");
 }
 
-/* LVM would change the linear LV on top, and not the mirror. */
-static bool reshapes_store(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
+/* The LV that the command names, if it is in the list @stores. */
+static const char *store_among(const char *stores, const char *const *word, size_t count)
 {
 	char name[MIR_DM_NAME_BYTES + 2];
 	size_t i = 1;
 
 	while (i < count && *word[i] == '-')
 		i++;
-	if (!pvs || !pvs->layered || i == count ||
-	    !(may_extend(*word) || !strcmp(*word, "lvreduce")))
-		return false;
+	if (!stores || i == count)
+		return NULL;
 	(void)snprintf(name, sizeof(name), "/%s/", basename(word[i]));
-	return strstr(pvs->layered, name);
+	return strstr(stores, name) ? basename(word[i]) : NULL;
+}
+
+/* LVM refuses that, although the origin may be written for long before the merge starts. */
+static const char *merging_store_extended(const struct vgtext_pvs *pvs, const char *const *word,
+					  size_t count)
+{
+	return strcmp(*word, "lvextend") != 0 ? NULL : store_among(pvs->merging, word, count);
+}
+
+/* Of a mirrored store, LVM would change the linear LV on top. */
+static bool reshapes_store(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
+{
+	return pvs && (may_extend(*word) || !strcmp(*word, "lvreduce")) &&
+	       (store_among(pvs->layered, word, count) || merging_store_extended(pvs, word, count));
 }
 
 bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
@@ -75,7 +90,7 @@ bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(refused); i++)
 		is_refused |= !strcmp(*word, refused[i]);
 	for (uint32_t i = 0; pvs && i < pvs->count; i++)
-		is_partial |= vgtext_pv_is_absent(&pvs->pv[i]);
+		is_partial |= !vgtext_pv_is_in_service(&pvs->pv[i]);
 	return (is_refused && is_partial) || reshapes_store(pvs, word, count);
 }
 
@@ -176,7 +191,7 @@ static void allocation_restrict(const struct run *run)
 		const struct vgtext_pv *pv = &shadow.real->pv[i];
 
 		shadow.pvs.pv[i].is_allocatable = pv->is_allocatable &&
-			(!vgtext_pv_is_absent(pv) || (mir && holds_leg(mir, pv->uuid)));
+			(vgtext_pv_is_in_service(pv) || (mir && holds_leg(mir, pv->uuid)));
 	}
 	mir_free(mir);
 }
@@ -214,7 +229,8 @@ static int attempt(struct run *run, struct cm_errmsg *err)
 		r = vgtext_read(&shadow.pvs, shadow.vg_name, shadow.pvs.vg_uuid, &text, &seqno,
 				err);
 	if (!r && seqno > run->seqno)
-		r = shadow_text_move(text, &shadow.pvs, shadow.real, &run->after, err);
+		r = shadow_text_move(text, &shadow.pvs, run->restored ?: shadow.real, &run->after,
+				     err);
 	if (!r && run->after)
 		r = shadow_text_set_reservation(&run->after, run->before);
 	free(text);
@@ -235,22 +251,42 @@ static int allocate(struct run *run, struct cm_errmsg *err)
 	return r;
 }
 
+/* The text decides which are allocatable, but not which are missing. */
+static int restored_pvs_read(const char *text, struct vgtext_pvs **pvs, struct cm_errmsg *err)
+{
+	int r = vgtext_pvs_from_text(text, shadow.vg_name, pvs, err);
+
+	for (uint32_t i = 0; !r && i < (*pvs)->count && i < shadow.real->count; i++) {
+		struct vgtext_pv pv = shadow.real->pv[i];
+
+		if (!strcmp(pv.uuid, (*pvs)->pv[i].uuid))
+			pv.is_allocatable = (*pvs)->pv[i].is_allocatable;
+		(*pvs)->pv[i] = pv;
+	}
+	return r;
+}
+
 /* The file of vgcfgrestore is moved to the shadow too. Frees @text, which may be NULL. */
 static int restore(struct run *run, char *text, struct cm_errmsg *err)
 {
+	struct vgtext_pvs *restored = NULL;
 	char *moved = NULL;
 	struct memory_file file = { .fd = -1 };
 	int r = -EIO;
 
 	cm_err_set(err, "cannot copy the new metadata of %s", shadow.vg_name);
 	if (text)
-		r = shadow_text_move(text, shadow.real, &shadow.pvs, &moved, err);
+		r = shadow_text_move(text, shadow.real, &shadow.pvs, &moved, err) ?:
+		    restored_pvs_read(text, &restored, err);
+	run->restored = restored;
 	run->command.file = file.path;
 	if (!r) {
 		file = memory_file_create(moved);
 		r = file.fd < 0 ? -ENOMEM : attempt(run, err);
 	}
 	run->command.file = NULL;
+	run->restored = NULL;
+	vgtext_pvs_free(restored);
 	if (!r && !run->after && !shadow_command_option(&run->command, "--test")) {
 		cm_err_set(err, "%s has changed during the command: try again", shadow.vg_name);
 		r = -ESTALE;
@@ -298,7 +334,23 @@ static int change_shadow(struct run *run, struct cm_errmsg *err)
 	return attempt(run, err);
 }
 
-/* The command sees the store as a mirror. LVM then validates and formats the layered result. */
+static char *store_text(const struct run *run, const char *text, bool is_real)
+{
+	const char *merging = merging_store_extended(shadow.real, run->command.word,
+						     run->command.count);
+	struct dm_config_tree *tree = metadata_parse(text);
+	char *printed;
+
+	if (!tree)
+		return NULL;
+	if (merging)
+		store_merge_set(tree, merging, is_real);
+	printed = metadata_print(tree, is_real);
+	dm_config_destroy(tree);
+	return printed;
+}
+
+/* The command sees the store without layer or merge. LVM then validates and formats the result. */
 static int change_store(struct run *run, struct cm_errmsg *err)
 {
 	const char *const word[] = { "vgcfgrestore", "--yes", "--force", "--file=",
@@ -306,7 +358,7 @@ static int change_store(struct run *run, struct cm_errmsg *err)
 	struct run again = *run;
 	int r;
 
-	run->before = metadata_reprint(again.before, false);
+	run->before = store_text(run, again.before, false);
 	cm_err_set(err, "out of memory");
 	r = run->before ? change_shadow(run, err) : -ENOMEM;
 	free(run->before);
@@ -316,7 +368,7 @@ static int change_store(struct run *run, struct cm_errmsg *err)
 	again.command.word = word;
 	again.command.count = CM_ARRAY_COUNT(word);
 	again.command.is_silent = true;
-	r = restore(&again, metadata_reprint(run->after, true), err);
+	r = restore(&again, store_text(run, run->after, true), err);
 	free(run->after);
 	run->after = again.after;
 	return r;

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/metadata/move.h"
+
 #define NAME_BYTES (MIR_DM_NAME_BYTES + sizeof(STORE_LAYER_SUFFIX))
 
 typedef bool store_fn(struct dm_config_tree *tree, struct dm_config_node *lvs,
@@ -134,6 +136,11 @@ bool store_layers_insert(struct dm_config_tree *tree)
 
 bool store_layer_is_orphan(const struct mir_src *src, const struct dm_config_node *lv)
 {
+	const char *move = strstr(lv->key, MOVE_SUFFIX);
+
+	if (move)	/* the destination of a store that was removed while it moved */
+		return !mir_src_lv(src, strndupa(lv->key, (size_t)(move - lv->key))) &&
+		       mir_src_lv(src, strndupa(lv->key, (size_t)(strrchr(move, '_') - lv->key)));
 	return !strcmp(strrchr(lv->key, '_') ?: "", STORE_LAYER_SUFFIX) &&
 	       !mir_src_is_in_use(src, lv->key);
 }
@@ -173,4 +180,33 @@ const char *store_layers_list(const char *text, struct dm_pool *mem)
 					    dm_pool_grow_object(mem, start, (size_t)(end - start)));
 	}
 	return has_room && dm_pool_grow_object(mem, "/", 2) ? dm_pool_end_object(mem) : NULL;
+}
+
+const char *store_merges_list(const char *text, struct dm_pool *mem)
+{
+	bool has_room = dm_pool_begin_object(mem, 64);
+	char name[128];
+
+	for (; has_room && (text = strstr(text, "merging_store")); text++)
+		if (sscanf(text, "merging_store = \"%127[^\"]", name) == 1)
+			has_room = dm_pool_grow_object(mem, "/", 1) &&
+				   dm_pool_grow_object(mem, name, 0);
+	return has_room && dm_pool_grow_object(mem, "/", 2) ? dm_pool_end_object(mem) : NULL;
+}
+
+void store_merge_set(struct dm_config_tree *tree, const char *name, bool is_merging)
+{
+	static const char *const key[] = { "cow_store", "merging_store" };
+
+	for (struct dm_config_node *vg = tree->root; vg; vg = vg->sib) {
+		struct dm_config_node *lvs = *link_to(vg, "logical_volumes");
+
+		for (struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib) {
+			struct dm_config_node *seg = *link_to(lv, "segment1");
+			struct dm_config_node *link = seg ? *link_to(seg, key[!is_merging]) : NULL;
+
+			if (link && !strcmp(dm_config_find_str(link, link->key, ""), name))
+				link->key = key[is_merging];
+		}
+	}
 }

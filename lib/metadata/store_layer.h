@@ -23,5 +23,9 @@ bool store_layers_have_orphan(const char *text);
 bool store_layer_is_outgrown(const struct dm_config_node *lv);
 /* "/NAME/NAME/" for the snapshots that have a layer in @text. NULL without memory. */
 const char *store_layers_list(const char *text, struct dm_pool *mem);
+/* The same for the stores that are merging, or are to be merged. */
+const char *store_merges_list(const char *text, struct dm_pool *mem);
+/* Sets or clears the merge of the store @name in a parsed text. */
+void store_merge_set(struct dm_config_tree *tree, const char *name, bool is_merging);
 
 #endif

@@ -48,8 +48,10 @@ struct vg_model *vg_model_parse(const char *text, const char *vg, struct cm_errm
 	model->lock_args = string_of(node, "lock_args", "");
 	model->alloc = string_of(node, "allocation_policy", "normal");
 	model->tags = tags_join(model, node);
-	for_each_pv(pv, model)
+	for_each_pv(pv, model) {
 		model->is_partial |= vgtext_pv_is_absent(pv);
+		model->has_offline_pv |= pv->is_offline;
+	}
 	return model;
 }
 
@@ -89,7 +91,7 @@ uint64_t vg_model_pv_free(const struct vg_model *model, const struct vgtext_pv *
 	struct bits map;
 	uint64_t count;
 
-	if (!node || !pv->is_allocatable || vgtext_pv_is_absent(pv) ||
+	if (!node || !pv->is_allocatable || !vgtext_pv_is_in_service(pv) ||
 	    free_extents_map(&model->src, node, &map))
 		return 0;
 	count = bits_weight(&map);

@@ -16,6 +16,7 @@ struct vg_model {
 	struct vgtext_pvs *pvs;
 	const char *lock_type, *lock_args, *alloc, *tags;
 	bool is_partial;		/* LVM treats a PV as missing */
+	bool has_offline_pv;
 };
 
 struct lv_model {

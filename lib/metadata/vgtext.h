@@ -30,6 +30,8 @@
 
 #define VGTEXT_BYTES_MAX	(64u << 20)	/* of a text with the NUL that is added here */
 
+#define VGTEXT_TAG_OFFLINE	"cmirror_offline"	/* on a PV */
+
 /* Where this node finds the physical volumes of a volume group. */
 struct vgtext_pv {
 	const char *uuid;	/* dashed */
@@ -37,6 +39,7 @@ struct vgtext_pv {
 	bool is_flagged;	/* MISSING, says the text */
 	uint64_t start_sect, end_sect;	/* of its extents on the device */
 	bool is_allocatable;
+	bool is_offline;	/* by cmirrorctl leg offline */
 };
 
 /* Does LVM treat it as missing? */
@@ -45,12 +48,19 @@ static inline bool vgtext_pv_is_absent(const struct vgtext_pv *pv)
 	return pv->is_flagged || *pv->path != '/';
 }
 
+/* Any other PV may only get extents for legs that are out of use. */
+static inline bool vgtext_pv_is_in_service(const struct vgtext_pv *pv)
+{
+	return !vgtext_pv_is_absent(pv) && !pv->is_offline;
+}
+
 struct vgtext_pvs {
 	const char *vg_uuid;	/* dashed */
 	uint32_t count;
 	struct vgtext_pv *pv;
 	uint64_t extent_sect;
 	const char *layered;	/* store_layers_list(), or NULL */
+	const char *merging;	/* store_merges_list(), or NULL */
 	void *mem;		/* everything above lives here */
 };
 

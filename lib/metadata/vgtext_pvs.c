@@ -36,6 +36,7 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 		pv->path = dm_pool_strdup(src->mem, dm_config_find_str(node->child, "device", ""));
 		pv->is_flagged = mir_src_has_word(node, "flags", "MISSING");
 		pv->is_allocatable = mir_src_has_word(node, "status", "ALLOCATABLE");
+		pv->is_offline = mir_src_has_word(node, "tags", VGTEXT_TAG_OFFLINE);
 		pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
 		pv->end_sect = pv->start_sect + pvs->extent_sect *
 			       (uint64_t)dm_config_find_int64(node->child, "pe_count", 0);
@@ -79,6 +80,8 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 	if (pvs)
 		pvs->layered = store_layers_list(text, src.mem);
 	if (pvs && pvs->layered)
+		pvs->merging = store_merges_list(text, src.mem);
+	if (pvs && pvs->merging)
 		r = pvs_find(&src, tree);
 	if (!r)
 		r = pvs_fill(&src, pvs);

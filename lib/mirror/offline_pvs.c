@@ -22,6 +22,9 @@ const char *offline_pvs_read(const struct vg_model *model, const char *lv)
 	struct leg_view view;
 	struct mir *mir;
 
+	for_each_pv(pv, model)
+		if (pv->is_offline)
+			offline = mir_src_join(&src, offline, pv->uuid) ?: offline;
 	for_each_lv(node, model) {
 		if (!mir_src_has_word(node, "status", "VISIBLE") ||
 		    (lv && strcmp(lv, node->key) != 0 && !is_marked(node)) ||

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* offline_pvs.h - the PVs that hold a leg which the administrator has taken offline. */
+/* offline_pvs.h - the PVs that are offline as a whole, or that hold an offline leg. */
 #ifndef CM_OFFLINE_PVS_H
 #define CM_OFFLINE_PVS_H
 

@@ -17,6 +17,9 @@
 #define POLICY_TAG_DUE		"cmirror_mirror_due"	/* a snapshot awaits leg online */
 #define POLICY_SNAPSHOT_WARNING \
 	"WARNING: A snapshot is not mirrored: it is lost if the array with its store fails."
+#define POLICY_TAG_SNAPSHOTS	"cmirror_snapshot_mirrors="	/* then yes or no */
+#define POLICY_SNAPSHOT_ADVICE	"Snapshots take less room with: cmirrorctl policy %s " \
+				"--snapshot-mirrors no"
 #define POLICY_TAG_COPY		"cmirror_copy_buffers="	/* then yes or no; also of an LV */
 #define POLICY_TAG_FENCE	"cmirror_fence_after="	/* then seconds */
 #define POLICY_FENCE_MIN_S	20U
@@ -30,6 +33,7 @@ struct vg_policy {
 	bool is_local;		/* activation concerns only the node of the command */
 	uint32_t fence_after_s;	/* for a node that is cut off from the storage; 0 = never */
 	uint32_t io_deadline_s;	/* then a leg that hangs is dropped; 0 = never */
+	bool skips_snapshots;	/* they are mirrored only with -m */
 	bool may_have_holds;	/* it has a deadline, or has had one */
 };
 
@@ -43,6 +47,11 @@ struct vg_policy vg_policy_of(const char *const *tags);
 
 /* Are writes copied? The first such tag in @tags decides, and otherwise the mirror @policy. */
 bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags);
+
+static inline uint32_t vg_policy_snapshot_mirrors(struct vg_policy policy)
+{
+	return policy.skips_snapshots ? 0 : policy.mirrors;
+}
 
 static inline bool vg_policy_is_set(struct vg_policy policy)
 {

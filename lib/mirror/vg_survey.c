@@ -212,7 +212,8 @@ static bool lv_add(struct scan *s, const struct dm_config_node *node)
 
 	if (dm_hash_lookup(s->stores, node->key) && !strcmp(type, "striped")) {
 		lv.state = POLICY_SNAPSHOT;
-		lv.needs_mirror = !mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT) &&
+		lv.needs_mirror = !s->survey.policy.skips_snapshots &&
+				  !mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT) &&
 				  !mir_src_has_word(node, "tags", MIR_TAG_INVALID);
 	} else if (!seg || !mir_src_has_word(node, "status", "VISIBLE") ||
 		   mir_src_has_word(node, "tags", MIR_TAG_NEW) || !strcmp(type, "snapshot") ||

@@ -50,7 +50,7 @@ _cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
 		;;
 	leg) [ "$2" != online ] || echo --overwrite ;;
 	policy) echo --mirrors --activation --copy-buffers --fence-after --io-deadline \
-		--apply --json ;;
+		--snapshot-mirrors --apply --json ;;
 	accept-pv | force-* | replace) echo --yes ;;
 	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
 	stats) echo --json --openmetrics --output ;;
@@ -65,7 +65,7 @@ _cmirrorctl() {
 	case $prev in
 	--color) _cmirror_offer auto always never; return ;;
 	--activation) _cmirror_offer local cluster; return ;;
-	--copy-buffers) _cmirror_offer yes no default; return ;;
+	--copy-buffers | --snapshot-mirrors) _cmirror_offer yes no default; return ;;
 	--mirrors) _cmirror_offer {0..7}; return ;;
 	--svg | --output | --from) _filedir; return ;;
 	--rate) _cmirror_offer "$rates"; return ;;
@@ -73,7 +73,8 @@ _cmirrorctl() {
 	esac
 	! "$split" || return
 	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than' \
-		--mirrors --activation --copy-buffers --fence-after --io-deadline --from
+		--mirrors --activation --copy-buffers --fence-after --io-deadline --from \
+		--snapshot-mirrors
 	if [[ $cur == -* ]]; then
 		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
 		return

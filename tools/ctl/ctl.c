@@ -21,6 +21,7 @@
 enum option_nr {
 	OPT_JSON = 1, OPT_COLOR, OPT_METRICS, OPT_OUTPUT, OPT_SVG, OPT_REPAIR, OPT_RATE,
 	OPT_MIRRORS, OPT_ACTIVATION, OPT_COPY_BUFFERS, OPT_FENCE_AFTER, OPT_IO_DEADLINE, OPT_APPLY,
+	OPT_SNAPSHOT_MIRRORS,
 	OPT_WAIT, OPT_OLDER_THAN, OPT_FROM,
 	OPT_ALL, OPT_CLUSTER, OPT_PREFER, OPT_DELETE,
 	OPT_INTERVAL, OPT_COUNT, OPT_OVERWRITE, OPT_YES, OPT_LOCKSPACE, OPT_END
@@ -44,6 +45,7 @@ static const struct option longs[] = {
 	{"count", required_argument, NULL, OPT_COUNT},
 	{"mirrors", required_argument, NULL, OPT_MIRRORS},
 	{"activation", required_argument, NULL, OPT_ACTIVATION},
+	{"snapshot-mirrors", required_argument, NULL, OPT_SNAPSHOT_MIRRORS},
 	{"copy-buffers", required_argument, NULL, OPT_COPY_BUFFERS},
 	{"fence-after", required_argument, NULL, OPT_FENCE_AFTER},
 	{"io-deadline", required_argument, NULL, OPT_IO_DEADLINE},
@@ -86,7 +88,7 @@ static const struct verb {
 	{"replace", NULL, verb_replace, NAMES_ANY, TAKES(YES)},
 	{"policy", NULL, verb_policy, NAMES_ANY,
 	 TAKES(JSON) | TAKES(MIRRORS) | TAKES(ACTIVATION) | TAKES(COPY_BUFFERS) |
-	 TAKES(FENCE_AFTER) | TAKES(IO_DEADLINE) | TAKES(APPLY)},
+	 TAKES(FENCE_AFTER) | TAKES(IO_DEADLINE) | TAKES(APPLY) | TAKES(SNAPSHOT_MIRRORS)},
 	{"domain", NULL, verb_domain, NAMES_ANY, TAKES(JSON) | TAKES(PREFER) | TAKES(DELETE)},
 	{"what-if", NULL, verb_what_if, NAMES_ANY, TAKES(JSON) | TAKES(ALL)},
 	{"accept-risk", NULL, verb_accept_risk, NAMES_SOME, TAKES(DELETE)},
@@ -140,6 +142,8 @@ static const char help[] =
 	"  policy VG [--json]        the VG's settings, and its space for mirrors\n"
 	"        [--mirrors N]       mirror each new LV as with -m N; 0 ends that\n"
 	"        [--activation HOW]  local: on one node; cluster: on all nodes\n"
+	"        [--snapshot-mirrors B]\n"
+	"                            mirror snapshots too: yes, no or default\n"
 	"        [--copy-buffers B]  copy the data of each write: yes, no or default\n"
 	"        [--fence-after S]   fence a node that lacks its storage for S seconds\n"
 	"        [--io-deadline S]   drop a leg whose array hangs for S seconds\n"
@@ -249,11 +253,13 @@ static void policy_option_take(int nr, struct call *call)
 		if (!call->fence_after_s && strcmp(optarg, "0") != 0)
 			usage_error("--fence-after is from 20 to 3600 seconds, or 0", optarg);
 	}
-	if (nr == OPT_COPY_BUFFERS) {
-		call->copy_buffers = optarg;
+	if (nr == OPT_COPY_BUFFERS || nr == OPT_SNAPSHOT_MIRRORS) {
+		*(nr == OPT_COPY_BUFFERS ? &call->copy_buffers : &call->snapshot_mirrors) = optarg;
 		if (strcmp(optarg, "yes") != 0 && strcmp(optarg, "no") != 0 &&
 		    strcmp(optarg, "default") != 0)
-			usage_error("--copy-buffers is yes, no or default", optarg);
+			usage_error(nr == OPT_COPY_BUFFERS ?
+				    "--copy-buffers is yes, no or default" :
+				    "--snapshot-mirrors is yes, no or default", optarg);
 	}
 }
 

@@ -10,6 +10,7 @@
 #include "lib/metadata/free_extents.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/pv_match.h"
+#include "lib/metadata/vgtext.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/redundancy.h"
@@ -51,11 +52,13 @@ static int pv_add(struct inventory *inventory, struct mir_src *src,
 	if (!pv || !id.pv_uuid || !id.pv_device || !id.pv_tag)
 		return -ENOMEM;
 	if (mir_src_has_word(node, "status", "ALLOCATABLE") &&
+	    !mir_src_has_word(node, "tags", VGTEXT_TAG_OFFLINE) &&
 	    !free_extents_map(src, node, &free_map)) {
 		pv->free_sect = bits_weight(&free_map) * (inventory->survey.extent_bytes / 512);
 		bits_free(&free_map);
 	}
 	pv->id = id;
+	pv->vg = src->vg_name;
 	pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
 	pv->domain = domain_of_pv(inventory->vg_tag, id.pv_tag, id.pv_uuid);
 	users_find(pv, src, node->key);
@@ -159,7 +162,9 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 	src.lvs = mir_src_child(src.vg, "logical_volumes");
 	inventory->vg_tag = mir_src_tags(&src, &src.vg, 1);
 	vg_survey_free(&inventory->survey);
-	r = inventory->vg_tag ? vg_survey_from_tree(tree, vg, &inventory->survey, err) : -ENOMEM;
+	src.vg_name = mir_src_join(&src, vg, "");
+	r = inventory->vg_tag && src.vg_name ?
+	    vg_survey_from_tree(tree, vg, &inventory->survey, err) : -ENOMEM;
 	for (node = src.pvs->child; node && !r; node = node->sib)
 		r = pv_add(inventory, &src, node);
 	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
@@ -172,6 +177,10 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 	for (uint32_t i = 0; !r && i < inventory->survey.lv_count; i++)
 		if (inventory->survey.lv[i].state == POLICY_SNAPSHOT)
 			r = mirror_add(&inventory->stores, &src, tree,
+				       inventory->survey.lv[i].name);
+		else if (inventory->survey.lv[i].state == POLICY_UNMIRRORED &&
+			 inventory->survey.policy.mirrors)
+			r = mirror_add(&inventory->unmirrored, &src, tree,
 				       inventory->survey.lv[i].name);
 	lost_pvs_find(inventory);
 	return r ? r : arrays_assign(inventory);
@@ -225,6 +234,8 @@ void inventory_free(struct inventory *inventory)
 		mir_free(mirror->mir);
 	INVENTORY_EACH(store, inventory->stores)
 		mir_free(store->mir);
+	INVENTORY_EACH(lv, inventory->unmirrored)
+		mir_free(lv->mir);
 	INVENTORY_EACH(lv, inventory->repaired)
 		mir_free(lv->mir);
 	vg_survey_free(&inventory->survey);

@@ -14,6 +14,8 @@
 #define ALL_MISSING		"missing"
 
 struct inventory_pv {
+	const char *vg;		/* the same pointer for all its PVs */
+	bool is_selected;
 	struct inventory_pv *next;
 	struct mir_area id;	/* without an offset */
 	const char *domain;
@@ -39,6 +41,7 @@ struct inventory_mirror {
 
 /* Zero at first. */
 struct inventory {
+	struct inventory_mirror *unmirrored;	/* against the policy */
 	struct inventory_pv *pvs;
 	struct inventory_mirror *mirrors;
 	struct inventory_mirror *stores;	/* of the snapshots that are not mirrored */

@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 
+#include "lib/activate/real_layer.h"
 #include "lib/daemon/scrub_summary.h"
 #include "lib/report/advice.h"
 #include "lib/report/snapshots.h"
@@ -259,6 +260,7 @@ static void mirror_put(struct json *json, const struct report *report,
 	log_put(json, mirror);
 	resync_put(json, mirror);
 	scrub_put(json, mirror->name);
+	flag(json, "snapshot_store", real_layer_is_store(mirror->dm_name));
 	flag(json, "read_balancing", mirror->is_balancing);
 	begin(json, "legs", '[');
 	for (uint32_t i = 0; i < mirror->leg_count; i++)

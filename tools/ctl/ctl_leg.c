@@ -16,6 +16,7 @@
 #include "lib/metadata/pv_match.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_leg_remote.h"
+#include "tools/ctl/ctl_pv_state.h"
 
 #define HUNG_LVM_S 5	/* the PV may hang, and writers wait until its legs are offline */
 
@@ -108,6 +109,15 @@ static uint32_t legs_matching(const struct inventory_mirror *mirror, const char 
 	return legs;
 }
 
+/* A leg that returns by its own name shows that its PVs are back. */
+static void offline_pvs_select(struct selection *selection, const struct inventory_mirror *mirror,
+			       uint32_t legs)
+{
+	INVENTORY_EACH(pv, selection->inventory.pvs)
+		for_each_leg(nr, pv_state_is_offline(pv) ? legs & mirror->legs.set.images : 0)
+			pv->is_selected |= mir_sub_uses_pv(&mirror->mir->leg[nr], pv->id.pv_uuid);
+}
+
 /* Returns whether @word names a PV or sub-LV in the metadata. */
 static bool inventory_select(struct selection *selection, const char *word)
 {
@@ -118,7 +128,8 @@ static bool inventory_select(struct selection *selection, const char *word)
 	INVENTORY_EACH(pv, selection->inventory.pvs) {
 		if (!pv_matches(word, &pv->id))
 			continue;
-		is_known = true;
+		is_known = pv->is_selected = true;
+		selection->match_count += pv_state_is_offline(pv);
 		selection->plain_lv = pv->plain_lv ?: selection->plain_lv;
 		if (!stat(pv->id.pv_device, &st))
 			pv_select(selection, st.st_rdev);
@@ -128,6 +139,8 @@ static bool inventory_select(struct selection *selection, const char *word)
 		const struct report_mirror *local = report_mirror_find(report, log_uuid);
 		uint32_t legs = legs_matching(mirror, word);
 
+		if (strstr(word, "_mimage_"))
+			offline_pvs_select(selection, mirror, legs);
 		if (local)	/* its table may be older than the metadata */
 			REPORT_EACH_LEG(leg, local)
 				selection->legs[local - report->mirror] |= legs & leg_bit(leg->nr);
@@ -405,6 +418,8 @@ static int request_run(const struct call *call, enum leg_request request, struct
 		r = selection_check(call, &selection, request, err);
 	if (!r)
 		r = selection_change(&selection, request, err);
+	if (!r && (request != LEG_REQUEST_OFFLINE || !*call->names))
+		pv_state_set(&selection.inventory, request == LEG_REQUEST_OFFLINE);
 	/* The administrator is about to switch the array off. */
 	INVENTORY_EACH(store, selection.inventory.stores)
 		if (request == LEG_REQUEST_OFFLINE && store->selected)

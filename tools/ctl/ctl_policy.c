@@ -11,6 +11,8 @@
 #include "tools/common/json.h"
 #include "tools/ctl/ctl_command.h"
 
+#define CHOICE_BYTES 48
+
 static const char *activation_name(struct vg_policy policy)
 {
 	return policy.is_local ? "local" : "cluster";
@@ -38,9 +40,11 @@ static void json_print(const char *vg, const struct vg_survey *survey)
 		json_quote(stdout, survey->lv[i].name);
 		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
 	}
-	printf("], \"copy_buffers\": %s, \"fence_after\": %u, \"io_deadline\": %u}\n",
+	printf("], \"copy_buffers\": %s, \"fence_after\": %u, \"io_deadline\": %u",
 	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "true" : "false",
 	       survey->policy.fence_after_s, survey->policy.io_deadline_s);
+	printf(", \"snapshot_mirrors\": %s}\n",
+	       vg_policy_snapshot_mirrors(survey->policy) ? "true" : "false");
 }
 
 static void lvs_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)
@@ -76,6 +80,8 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 		printf("Mirrors:            %u (a new LV gets %u legs)\n", mirrors, mirrors + 1);
 	else
 		puts("Mirrors:            0 (a new LV is mirrored only with -m)");
+	if (survey->policy.skips_snapshots)
+		puts("Snapshot mirrors:   no");
 	printf("Activation:         %s\n", activation_name(survey->policy));
 	printf("Copy buffers:       %s\n",
 	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "yes" : "no");
@@ -118,6 +124,15 @@ static void tag_replace(const char *const *tags, const char *prefix, const char 
 	}
 }
 
+static void choice_replace(const struct vg_survey *survey, const char *prefix, const char *choice,
+			   char tag[CHOICE_BYTES], struct words *command)
+{
+	if (!choice)
+		return;
+	(void)snprintf(tag, CHOICE_BYTES, "%s%s", prefix, choice);
+	tag_replace(survey->tag, prefix, strcmp(choice, "default") != 0 ? tag : NULL, command);
+}
+
 int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
 {
 	if (geteuid()) {
@@ -134,7 +149,8 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	const struct vg_survey *survey = &inventory->survey;
 	const char *vg = call->names[0];
 	struct words command = { 3, { "vgchange", "-qq", vg } };
-	char tag[sizeof(POLICY_TAG_MIRRORS) + 10], copy_tag[sizeof(POLICY_TAG_COPY) + 10];
+	char tag[sizeof(POLICY_TAG_MIRRORS) + 10];
+	char copy_tag[CHOICE_BYTES], snapshots_tag[CHOICE_BYTES];
 	char fence_tag[sizeof(POLICY_TAG_FENCE) + 10];
 	char deadline_tag[sizeof(POLICY_TAG_DEADLINE) + 10];
 
@@ -149,12 +165,9 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	if (call->activation)
 		tag_replace(survey->tag, POLICY_TAG_ACTIVATION,
 			    strcmp(call->activation, "local") ? NULL : POLICY_TAG_LOCAL, &command);
-	if (call->copy_buffers) {
-		(void)snprintf(copy_tag, sizeof(copy_tag), POLICY_TAG_COPY "%s",
-			       call->copy_buffers);
-		tag_replace(survey->tag, POLICY_TAG_COPY,
-			    strcmp(call->copy_buffers, "default") ? copy_tag : NULL, &command);
-	}
+	choice_replace(survey, POLICY_TAG_COPY, call->copy_buffers, copy_tag, &command);
+	choice_replace(survey, POLICY_TAG_SNAPSHOTS, call->snapshot_mirrors, snapshots_tag,
+		       &command);
 	(void)snprintf(fence_tag, sizeof(fence_tag), POLICY_TAG_FENCE "%u", call->fence_after_s);
 	if (call->sets_fence)
 		tag_replace(survey->tag, POLICY_TAG_FENCE, call->fence_after_s ? fence_tag : NULL,

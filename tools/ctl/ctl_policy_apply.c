@@ -19,12 +19,28 @@
 #define POLL_MS		100
 #define STEPS_MAX	256U
 
-static const struct inventory_mirror *mirror_find(const struct inventory *inventory, const char *lv)
+static const struct inventory_mirror *list_find(const struct inventory_mirror *list, const char *lv)
 {
-	INVENTORY_EACH(mirror, inventory->mirrors)
+	INVENTORY_EACH(mirror, list)
 		if (!strcmp(mirror->mir->lv_name, lv))
 			return mirror;
 	return NULL;
+}
+
+static const struct inventory_mirror *mirror_find(const struct inventory *inventory, const char *lv)
+{
+	return list_find(inventory->mirrors, lv);
+}
+
+/* The unmirrored LV @name, if enough arrays have room for a leg of it. */
+static const struct mir *fitting_find(const struct inventory *inventory, const char *name)
+{
+	const struct inventory_mirror *lv = list_find(inventory->stores, name) ?:
+					    list_find(inventory->unmirrored, name);
+
+	return lv && lv->mir->is_plain &&
+	       arrays_with_room(inventory, lv->mir) > inventory->survey.policy.mirrors ? lv->mir :
+											 NULL;
 }
 
 static bool accepts(const struct mir *mir, const char *tag)
@@ -103,8 +119,9 @@ static void synchronize(const struct inventory_mirror *mirror)
 	const struct mir *mir = mirror->mir;
 	int lease = temporary_lease(mir->top_dm_uuid);
 	struct cm_errmsg err;
+	int r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, &err);
 
-	if (temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, &err))
+	if (r && r != -EAGAIN)	/* lvconvert reaches a node that has it exclusively */
 		(void)fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, err.text);
 	else if (command_run(&(struct words){ 2, { "lvconvert", mirror->name } }))
 		for (unsigned int ms = 0; ms < RECORD_WAIT_MS && legs_of(mirror) == SYNCHRONIZING;
@@ -168,6 +185,10 @@ static int lv_apply(struct inventory *now, const char *vg, const char *name, str
 		if (mirror && log_room_step(now, mirror->mir))
 			continue;
 		is_converted = convert(vg, lv, mirrors, "--mirrorlog=mirrored");
+		/* An LV that lies on every array leaves none for its second leg. */
+		if (!is_converted && fitting_find(now, name) &&
+		    lv_gather_step(now, fitting_find(now, name)))
+			continue;
 		/* Legs that fill their PVs get room for the copies in a later step. */
 		if (!is_converted && !(lv->state == POLICY_UNMIRRORED &&
 				       has_array_of_several(now) &&
@@ -219,6 +240,9 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		r = lv_apply(&now, vg, name, err);
 		if (r > 0 && inventory->survey.lv[i].needs_mirror && !mirror_find(&now, name)) {
 			(void)fprintf(stderr, "%s/%s: " POLICY_SNAPSHOT_WARNING "\n", vg, name);
+			/* By default, the policy covers only the snapshots that fit. */
+			has_failed |= fitting_find(&now, name) ||
+				      mir_tags_have(now.vg_tag, POLICY_TAG_SNAPSHOTS "yes");
 			continue;
 		}
 		has_failed |= r > 0;
@@ -227,8 +251,7 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 				      "restore or replace its PV.\n", vg, name);
 		else if (r > 0)
 			(void)fprintf(stderr, "cmirrorctl: %s/%s is not fully mirrored yet. "
-				      "If it is active exclusively on another node, repeat the "
-				      "command there. If space is short, add a PV with vgextend "
+				      "If space is short, add a PV with vgextend "
 				      "and cmirrorctl domain.\n", vg, name);
 	}
 	inventory_free(&now);

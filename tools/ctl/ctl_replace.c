@@ -21,6 +21,8 @@
 #include "tools/ctl/ctl_former_pv.h"
 #include "tools/ctl/ctl_inventory.h"
 
+#define PASSES_MAX 16
+
 struct replacement {
 	const char *vg;
 	struct words old, new;
@@ -460,9 +462,8 @@ static bool mirror_step(struct replacement *job, const struct step *step,
 	bool is_done = step->run(job, mirror);
 
 	(void)close(lease);
-	if (r && !is_done)
-		(void)fprintf(stderr, "cmirrorctl: %s: %s. If it is active exclusively on another "
-			      "node, repeat the command there.\n", mirror->name, err.text);
+	if (r && r != -EAGAIN && !is_done)	/* otherwise its node has run the step */
+		(void)fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, err.text);
 	if (!r && is_done && temporary_mark_get(mir->top_dm_uuid))
 		(void)!temporary_end(mir->vg_name, mir->top_name, &err);
 	return is_done;
@@ -513,7 +514,7 @@ static int dead_replace(struct replacement *job)
 	return r ? r : old_pvs_remove(job, true);
 }
 
-static int live_replace(struct replacement *job)
+static int extents_move(struct replacement *job)
 {
 	const struct step move = { "moving", can_move, leg_move };
 	int r = mirrors_step(job, move);
@@ -532,8 +533,25 @@ static int live_replace(struct replacement *job)
 		inventory_device_add(&job->inventory, pv, &command);
 		job->failures += !allocation_run(job, &command);
 	}
-	if (!r)
-		r = vg_read(job);
+	return r ? r : vg_read(job);
+}
+
+static bool has_used_old_pv(const struct replacement *job)
+{
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_old && pv->is_used)
+			return true;
+	return false;
+}
+
+static int live_replace(struct replacement *job)
+{
+	int r = extents_move(job);
+
+	/* Snapshots and extensions go on meanwhile, also on the old PVs. */
+	for (int pass = 1; !r && pass < PASSES_MAX && !job->failures && has_used_old_pv(job);
+	     pass++)
+		r = extents_move(job);
 	if (!r)	/* one may have failed meanwhile */
 		r = old_pvs_remove(job, true) ?: old_pvs_remove(job, false);
 	INVENTORY_EACH(pv, r ? NULL : job->inventory.pvs) {

@@ -21,7 +21,8 @@ static const char *array_of(const struct separation *s, const struct inventory_p
 
 static uint64_t leg_sect(const struct separation *s, uint32_t nr, const char *array)
 {
-	return sub_sect_on_array(s->inventory->arrays, s->mir, &s->mir->leg[nr], array);
+	return sub_sect_on_array(s->inventory->arrays, s->mir,
+				 s->mir->is_plain ? &s->mir->self : &s->mir->leg[nr], array);
 }
 
 /* The leg whose home it is, or else the one with the most there. MIR_LEGS_MAX if it has none. */
@@ -82,7 +83,7 @@ static bool leg_move(const struct separation *s, uint32_t nr, const struct inven
 	const char *lv = s->mir->lv_name;	/* which takes the log copy along */
 	struct words command = { 3, { "pvmove", "--alloc=anywhere", "--name" } };
 
-	for_each_leg(other, mir_real_legs(s->mir) & ~leg_bit(nr))
+	for_each_leg(other, s->mir->is_plain ? 0 : mir_real_legs(s->mir) & ~leg_bit(nr))
 		if (mir_sub_uses_pv(&s->mir->leg[other], from->id.pv_uuid))
 			lv = s->mir->leg[nr].lv_name;
 	word_add(&command, lv);
@@ -107,6 +108,41 @@ bool legs_separate_step(const struct inventory *inventory, const struct mir *mir
 	(void)fprintf(stderr, "cmirrorctl: cannot separate the legs of %s/%s: each needs room on "
 		      "an array of its own; see cmirrorctl domain %s.\n", mir->vg_name,
 		      mir->lv_name, mir->vg_name);
+	return false;
+}
+
+static bool has_room(const struct separation *s, const char *array)
+{
+	return leg_sect(s, 0, array) + free_sect(s, array) > s->mir->len_sect;
+}
+
+uint32_t arrays_with_room(const struct inventory *inventory, const struct mir *mir)
+{
+	const struct separation s = { .inventory = inventory, .mir = mir };
+	uint32_t count = 0;
+
+	INVENTORY_EACH(pv, inventory->pvs) {
+		bool is_last = true;
+
+		INVENTORY_EACH(later, pv->next)
+			is_last &= strcmp(array_of(&s, later), array_of(&s, pv)) != 0;
+		count += is_last && !pv->id.is_missing && has_room(&s, array_of(&s, pv));
+	}
+	return count;
+}
+
+bool lv_gather_step(const struct inventory *inventory, const struct mir *mir)
+{
+	struct separation s = { .inventory = inventory, .mir = mir };
+
+	INVENTORY_EACH(pv, inventory->pvs)
+		if (has_room(&s, array_of(&s, pv)) &&
+		    (!*s.home || leg_sect(&s, 0, array_of(&s, pv)) > leg_sect(&s, 0, *s.home)))
+			*s.home = array_of(&s, pv);
+	INVENTORY_EACH(pv, *s.home ? inventory->pvs : NULL)
+		if (mir_sub_uses_pv(&mir->self, pv->id.pv_uuid) &&
+		    strcmp(array_of(&s, pv), *s.home) != 0)
+			return leg_move(&s, 0, pv);
 	return false;
 }
 

@@ -17,4 +17,9 @@ bool legs_separate_step(const struct inventory *inventory, const struct mir *mir
  */
 bool log_room_step(const struct inventory *inventory, const struct mir *mir);
 
+/* For a linear or striped LV: how many arrays can hold all of it and a log copy? */
+uint32_t arrays_with_room(const struct inventory *inventory, const struct mir *mir);
+/* Moves one more PV's part of such an LV to its main array. False if it has not moved any. */
+bool lv_gather_step(const struct inventory *inventory, const struct mir *mir);
+
 #endif

@@ -46,7 +46,7 @@ int job_extend(struct job_run *run)
 
 static int store_mirror(const struct mir *store, struct cm_errmsg *err)
 {
-	uint32_t mirrors = vg_policy_of(mir_vg_tags(store)).mirrors;
+	uint32_t mirrors = vg_policy_snapshot_mirrors(vg_policy_of(mir_vg_tags(store)));
 	char name[2 * CVW_NAME_BYTES], count[32];
 	char *const convert[] = { (char *)"lvconvert", (char *)"-yb", count, name, NULL };
 	char *const untag[] = { (char *)"lvchange", (char *)"--deltag=" POLICY_TAG_DUE, name,

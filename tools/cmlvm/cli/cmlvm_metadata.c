@@ -100,7 +100,8 @@ const struct vg_model *metadata_model(const char *vg, const struct opts *opts)
 
 bool vg_is_degraded(const char *vg, const struct opts *opts)
 {
-	return !metadata_model(vg, opts) || model->is_partial || vg_model_has_stale_leg(model);
+	return !metadata_model(vg, opts) || model->is_partial || model->has_offline_pv ||
+	       vg_model_has_stale_leg(model);
 }
 
 /* ---- changing ---- */

@@ -219,6 +219,12 @@ static const struct opt_def opt_defs_pvchange[] = {
 	{ NULL, 0, false },
 };
 
+static const struct opt_def opt_defs_pvresize[] = {
+	OPT_DEFS_COMMON,
+	{ "setphysicalvolumesize", 0, true },
+	{ NULL, 0, false },
+};
+
 static const struct opt_def opt_defs_pvck[] = {
 	OPT_DEFS_COMMON,
 	{ "dump", 0, true },		{ "file", 'f', true },
@@ -329,6 +335,7 @@ const struct opt_def *opt_defs_of(const char *command)
 		DEFS(lvcreate), DEFS(lvchange), DEFS(vgchange), DEFS(lvremove), DEFS(lvextend),
 		DEFS(lvreduce), DEFS(lvresize), DEFS(lvconvert), DEFS(lvrename), DEFS(vgreduce),
 		DEFS(vgcfgrestore), DEFS(pvchange), DEFS(pvck), DEFS(pvcreate), DEFS(pvmove),
+		DEFS(pvresize),
 		DEFS(pvremove), DEFS(vgcreate), DEFS(vgimportclone), DEFS(vgremove), DEFS(vgsplit),
 		DEFS(vgextend), DEFS(vgimport), DEFS(vgmknodes),
 	};

@@ -3,8 +3,10 @@
 
 #include <string.h>
 
+#include "lib/daemon/command_stream.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_former_pv.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_healing.h"
@@ -36,6 +38,7 @@ static const struct command {
 	{ "lvrename", cmd_lvrename, false }, { "lvresize", cmd_resize, false },
 	{ "pvmove", cmd_pvmove, true }, { "vgcfgrestore", cmd_vgcfgrestore, false },
 	{ "vgchange", cmd_vgchange, false }, { "vgck", cmd_vgck, true },
+	{ "pvchange", cmd_pvchange, true }, { "pvresize", cmd_pvchange, true },
 	{ "vgimport", cmd_vgimport, true },
 	{ "vgmknodes", cmd_vgmknodes, false }, { "vgreduce", cmd_vgreduce, false },
 	{ "vgremove", cmd_vgremove, true }, { "vgsplit", cmd_vgsplit, true },
@@ -50,6 +53,8 @@ static int parsed_run(struct opts *opts)
 		return cmd_firstleg(opts);
 	if (!strcmp(name, "domain"))
 		return cmd_domain(opts);
+	if (!strcmp(name, "pvstate"))
+		return cmd_pv_state(opts);
 	if (opts_has_any(opts, "help longhelp version"))
 		return stock_exec(opts->argv);
 	ask_set_quiet(opts_count(opts, "quiet"));
@@ -74,6 +79,13 @@ int command_dispatch(char **argv)
 	struct opts opts;
 	int code;
 
+	if (!strcmp(argv[0], COMMAND_FORWARDED)) {
+		static struct args received;
+
+		if (!forward_receive(argv + 1, &received))
+			return STOCK_FAILED;
+		argv = received.word;
+	}
 	opts_parse(opt_defs_of(argv[0]), argv, &opts);
 	code = join_end(&opts, parsed_run(&opts));
 	opts_free(&opts);

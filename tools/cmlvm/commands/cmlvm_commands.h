@@ -18,4 +18,9 @@ command_fn cmd_firstleg, cmd_lvchange, cmd_lvconvert, cmd_lvcreate, cmd_lvremove
 	cmd_pvmove, cmd_resize, cmd_vgcfgrestore, cmd_vgchange, cmd_vgmknodes, cmd_vgreduce,
 	cmd_vgimport, cmd_vgremove;
 
+/* Also pvresize. */
+command_fn cmd_pvchange;
+/* For cmirrorctl leg: pvstate VG offline|online PV_UUID... */
+command_fn cmd_pv_state;
+
 #endif

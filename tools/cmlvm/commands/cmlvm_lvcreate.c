@@ -28,6 +28,7 @@
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 #include "tools/cmlvm/ops/cmlvm_new_mirror.h"
+#include "tools/cmlvm/ops/cmlvm_offline.h"
 #include "tools/cmlvm/ops/cmlvm_policy.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -419,7 +420,7 @@ static int create_as_given(struct create *create)
 	if (code != SNAPSHOT_PASS)
 		return code;
 	return inactive_origin_refuses(create->opts) ? STOCK_FAILED :
-	       stock_exec(create->opts->argv);
+	       offline_avoiding_exec(create->opts->argv, &create->lv, create->opts);
 }
 
 static int create_by_policy(struct create *create)
@@ -430,7 +431,7 @@ static int create_by_policy(struct create *create)
 	if (verdict == POLICY_AS_GIVEN)
 		return create_as_given(create);
 	if (verdict == POLICY_OPT_OUT && !inactive_origin_refuses(create->opts))
-		return policy_exec_exempt(create->opts);
+		return policy_exec_exempt(&create->lv, create->opts);
 	if (verdict != POLICY_MIRROR)
 		return STOCK_FAILED;
 	code = mirror_create(create);

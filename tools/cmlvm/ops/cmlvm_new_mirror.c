@@ -12,6 +12,7 @@
 #include "lib/edit/draft.h"
 #include "lib/edit/log_size.h"
 #include "lib/lvm/lvm_version.h"
+#include "lib/metadata/shadow_text.h"
 #include "lib/metadata/shadow_vg.h"
 #include "lib/mirror/mir_legs.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -111,6 +112,11 @@ static int draft_verdict(const struct draft *d, int r)
 	return r ? STOCK_FAILED : STOCK_OK;
 }
 
+static int offline_hide(struct draft *d)
+{
+	return draft_advance(d, shadow_text_hide_offline(d->text, d->vg, &d->edited, &d->err));
+}
+
 static int regions_set(struct draft *d, uint32_t region_sect)
 {
 	if (region_sect == d->mir->region_size_sect)
@@ -207,6 +213,8 @@ static int complete(struct new_mirror *new, bool may_shorten)
 		return STOCK_FAILED;
 	extent_bytes = model->src.extent_sect * 512;
 	code = draft_verdict(&d, draft_open(&d, model->text, new->lv->vg, new->lv->lv));
+	if (code == STOCK_OK && model->has_offline_pv)
+		code = draft_verdict(&d, offline_hide(&d));
 	if (code == STOCK_OK)
 		code = policy_check_size(new->lv, d.mir->len_sect * 512, extent_bytes, new->opts);
 	if (code == STOCK_OK)
@@ -252,11 +260,17 @@ static int create_locked(struct new_mirror *new)
 
 	if (!model)
 		return STOCK_FAILED;
-	if (model->is_partial && new->copies) {
+	if ((model->is_partial || model->has_offline_pv) && new->copies) {
 		new->copies = LOG_COPIES_NEEDED;
 		return attempt(new, true, true);
 	}
-	if (model->is_partial && !new->is_core_log) {
+	/* The shadow VG has no extents for LVM to write its log to. */
+	if (model->has_offline_pv && !model->is_partial && !new->is_core_log) {
+		code = attempt(new, true, false);
+		if (code != NEEDS_SINGLE_LOG)
+			return code;
+	}
+	if ((model->is_partial || model->has_offline_pv) && !new->is_core_log) {
 		(void)fputs("  While PVs are missing, a new mirror cannot have a single disk log: "
 			    "use --mirrorlog mirrored.\n", stderr);
 		return STOCK_FAILED;

@@ -11,6 +11,7 @@
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_offline.h"
 #include "tools/common/ctl_screen.h"
 
 static bool vg_of_lv(const char *word, char vg[VG_NAME_MAX])
@@ -126,6 +127,14 @@ int policy_check_size(const struct vg_lv *lv, uint64_t bytes, uint64_t extent_by
 	return STOCK_FAILED;
 }
 
+void policy_explain_snapshots(const struct vg_lv *vg, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model_quietly(vg->vg, opts);
+
+	if (model && vg_policy_snapshot_mirrors(vg->policy) && strlen(model->pvs->layered) > 1)
+		(void)fprintf(stderr, "  " POLICY_SNAPSHOT_ADVICE "\n", vg->vg);
+}
+
 void policy_explain_space(const struct vg_lv *vg, const struct opts *opts)
 {
 	uint32_t legs = number_of(opts, "mirrors") + 1;
@@ -135,11 +144,13 @@ void policy_explain_space(const struct vg_lv *vg, const struct opts *opts)
 	if (!survey_read(vg->vg, opts, &survey))
 		return;
 	largest = vg_survey_largest(&survey, legs);
-	if (!largest || extents_asked(opts, &survey) > largest)
+	if (!largest || extents_asked(opts, &survey) > largest) {
 		(void)fprintf(stderr, "  VG %s has a mirror policy, and room for %s with a leg in "
 			      "each of %u failure domains; see cmirrorctl policy %s. -m0 creates "
 			      "an unmirrored LV.\n", vg->vg,
 			      size_text(largest * survey.extent_bytes).text, legs, vg->vg);
+		policy_explain_snapshots(vg, opts);
+	}
 	vg_survey_free(&survey);
 }
 
@@ -205,7 +216,7 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts)
 	return POLICY_MIRROR;
 }
 
-int policy_exec_exempt(const struct opts *opts)
+int policy_exec_exempt(const struct vg_lv *vg, const struct opts *opts)
 {
 	char **argv = opts->argv;
 	struct args words = ARGS_EMPTY;
@@ -221,7 +232,7 @@ int policy_exec_exempt(const struct opts *opts)
 		while (*++argv)
 			args_add(&words, *argv);
 	}
-	code = stock_exec(words.word);
+	code = offline_avoiding_exec(words.word, vg, opts);
 	args_free(&words);
 	return code;
 }

@@ -18,7 +18,7 @@ int policy_find(const struct opts *opts, struct vg_lv *vg);
 enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts);
 
 /* As stock_exec(), and the new LV is tagged as exempt. */
-int policy_exec_exempt(const struct opts *opts);
+int policy_exec_exempt(const struct vg_lv *vg, const struct opts *opts);
 
 /*
  * LVM silently shortens a mirror that would fill the VG. Under a policy, this prints a refusal and
@@ -29,5 +29,8 @@ int policy_check_size(const struct vg_lv *lv, uint64_t bytes, uint64_t extent_by
 
 /* After a failure to create the mirror: prints the space that is left, if that is too little. */
 void policy_explain_space(const struct vg_lv *vg, const struct opts *opts);
+
+/* After a lack of space: names the setting, if the policy has mirrored some snapshots. */
+void policy_explain_snapshots(const struct vg_lv *vg, const struct opts *opts);
 
 #endif

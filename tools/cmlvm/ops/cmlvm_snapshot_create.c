@@ -27,9 +27,11 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
+#include "tools/cmlvm/ops/cmlvm_policy.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -266,6 +268,8 @@ static int test_run(struct creation *c)
 		stock_rows(size_note_print, NULL);
 	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
+	if (code != STOCK_OK && stock_messages_hold("nsufficient"))
+		policy_explain_snapshots(&c->lv, c->opts);
 	return code;
 }
 
@@ -339,7 +343,7 @@ static int create_with_free_name(struct creation *c, const struct vg_lv *lv, boo
 static int legs_read_option(struct creation *c, const struct vg_lv *lv, struct opts *opts)
 {
 	const char *given = opts_value(opts, "mirrors");
-	unsigned long mirrors = lv->policy.mirrors;
+	unsigned long mirrors = vg_policy_snapshot_mirrors(lv->policy);
 	static struct args argv;
 	char *end = NULL;
 
@@ -414,7 +418,13 @@ int snapshot_create(struct opts *opts)
 	int code;
 
 	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot ||
-	    lv.lock != VG_LOCK_DLM || (turn_await(lv.vg) && !change_find(opts, 0, &lv)))
+	    lv.lock != VG_LOCK_DLM)
+		return SNAPSHOT_PASS;
+	/* Before the turn, or two nodes could wait for each other's. */
+	code = forward_run("lvcreate", &lv, opts);
+	if (code != NOT_FORWARDED)
+		return code;
+	if (turn_await(lv.vg) && !change_find(opts, 0, &lv))
 		return SNAPSHOT_PASS;
 	is_active = is_shared(&lv, opts);
 	is_for_clvmd = is_active || may_activate(&lv, opts);
