@@ -44,8 +44,7 @@ check_inactive $lv 3
 
 echo "somebody else's lock"
 on 2 lvchange -aey $lv
-refused 1 'active exclusively on another node' lvconvert -m+1 $lv
-refused 1 'locked by other host' "lvextend -l+1 $lv > /dev/null"
+refused 1 'locked by other host' "lvreduce -y -l-1 $lv > /dev/null"
 refused 1 'active exclusively' lvchange -asy $lv
 
 echo "a snapshot in the way"

@@ -41,9 +41,8 @@ fails bg_wait apply 30
 wait_for 60 'the end of the activation' is_active_on idle ''
 
 echo '== repeated'
-check_refusal 1 'vg/remote .* repeat the command there' cmirrorctl policy vg --apply
-policy_is .violations 1
-on 2 cmirrorctl policy vg --apply | has 'vg/remote: mirroring .1 of 1.'
+on 1 cmirrorctl policy vg --apply | has 'vg/remote: mirroring'
+policy_is .violations 0
 state_is scratch exempt
 is_active_on shared '1 2'
 is_active_on running 1

@@ -20,12 +20,6 @@ moves 'ab' -n data $pv/c $pv/a:1-3
 echo "== a whole PV, with LVs that are inactive, exclusive, and active only on the other node"
 on 1 "lvcreate -an -Zn -l1 -n idle vg $pv/b && lvcreate -y -l1 -n own vg $pv/b"
 on 2 lvcreate -y -l1 -n remote vg $pv/b
-seqno=$(on 1 vgs -o seqno vg)
-check_refusal 1 'locked by other host' pvmove $pv/b $pv/d
-[ "$(on 1 vgs -o seqno vg)" = "$seqno" ] || die "a move has begun before the refusal"
-check_places ab
-check_no_move
-on 2 lvchange -asy vg/remote
 moves 'ad' $pv/b $pv/d
 [ "$(on 1 pvs --noheadings -o pv_pe_alloc_count $pv/b)" -eq 0 ] || die "the PV is not empty"
 check_inactive vg/idle "1 2"

@@ -22,7 +22,7 @@ failures() {
 	load_start
 	echo "== --abort, from the other node"
 	slow_move
-	check_refusal 2 'being moved' lvextend -l+1 vg/data
+	check_refusal 2 'being moved' lvreduce -y -l-1 vg/data
 	check_refusal 2 'being moved' lvremove -f vg/data
 	check_refusal 2 'pvmove --abort' lvremove -f vg/data_mimage_move
 	on 2 pvmove --abort

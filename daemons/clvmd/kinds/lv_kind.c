@@ -53,7 +53,8 @@ int lv_kind_for_change(const struct work *w, const struct lv_kind **kind, struct
 	}
 	/* A move changes only the data device, so it works below a layer. */
 	if (running != &mirror_kind && running != *asked &&
-	    !(running->layer && *asked == &move_kind)) {
+	    !(running->layer && *asked == &move_kind) &&
+	    !((*asked)->layer && running == &move_kind)) {
 		cm_err_set(err, "%s/%s has a %s, which excludes a %s", w->vg, w->lv, running->name,
 			   name);
 		return -ENOTSUP;

@@ -232,6 +232,11 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 	}
 	if (is_urgent || is_accounted(s))
 		return 0;
+	if (!s->unproven_count && !strcasecmp(s->state, "idle")) {
+		cm_err_set(err, "%s/%s is suspended on this node: see cmirrorctl status, and undo "
+			   "any dmsetup suspend", w->vg, w->lv);
+		return -EAGAIN;
+	}
 	cm_err_set(err, "%s/%s may be active on a node that is awaiting fencing: start cmirrord "
 		   "and clvmd there, or have it fenced", w->vg, w->lv);
 	return -EAGAIN;

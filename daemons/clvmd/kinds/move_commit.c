@@ -148,13 +148,14 @@ static const struct move_step steps[] = {
 
 /* ---- the operations ---- */
 
-/* Properties, empty changes, and repairs that keep a real leg. */
+/* Properties, extensions, empty changes, and repairs that keep a real leg. */
 static bool may_change(const struct work *w)
 {
 	if (w->change.is_repair)
 		return mir_real_leg_count(w->mir) > 1 && !*w->change.make &&
 		       !w->change.wants_log_copies;
-	return w->change.op == CHANGE_PROPERTIES || lv_change_keeps_metadata(&w->change);
+	return w->change.op == CHANGE_PROPERTIES || w->change.op == CHANGE_EXTEND ||
+	       lv_change_keeps_metadata(&w->change);
 }
 
 int move_check_change(const struct work *w, struct cm_errmsg *err)

@@ -16,6 +16,7 @@
 #include "lib/activate/local_store.h"
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/format/snap_store.h"
+#include "lib/metadata/move.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/store_read.h"
 
@@ -99,19 +100,11 @@ static int removal_check(struct work *w, struct cm_errmsg *err)
 	return commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
 }
 
-static int creation_check(const struct work *w, struct cm_errmsg *err)
-{
-	if (move_state_of(w->mir) == RECORD_MOVE_NONE)
-		return work_disks_check(w, w->mir, true, err);
-	cm_err_set(err, "cannot take a snapshot of %s/%s during a move", w->vg, w->lv);
-	return -EBUSY;
-}
-
 static int store_check(const struct work *w, struct cm_errmsg *err)
 {
 	const struct mir_snapshot *snapshot = mir_snapshot_find(w->mir, action.name);
 
-	if (!snapshot || !snapshot->mirror ||
+	if (!snapshot || !snapshot->mirror || action.type == ACTION_REMOVE ||
 	    (!snapshot->mirror->move && action.type != ACTION_EXTEND))
 		return 0;
 	cm_err_set(err, "the store of %s/%s %s", w->vg, action.name, snapshot->mirror->move ?
@@ -129,9 +122,7 @@ static int check(struct work *w, struct cm_errmsg *err)
 		return r;
 	if (is_data_change())
 		r = data_change_check(w, err);
-	else if (action.type == ACTION_CREATE)
-		r = creation_check(w, err);
-	else if (action.type == ACTION_EXTEND)
+	else if (action.type == ACTION_CREATE || action.type == ACTION_EXTEND)
 		r = work_disks_check(w, w->mir, true, err);
 	else if (action.type == ACTION_REMOVE)
 		r = removal_check(w, err);
@@ -224,22 +215,31 @@ static int action_commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 	return 0;
 }
 
-/* LVM leaves the hidden mirror, whose name the next snapshot may need. */
-static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
+static void leftover_remove(const struct work *w, const char *suffix)
 {
-	bool leaves_layer = action.type == ACTION_REMOVE &&
-			    mir_snapshot_find(w->mir, action.name)->mirror;
 	char words[3 * CVW_NAME_BYTES];
 	struct work_command command = { .words = words, .config = "backup/archive=0" };
+	struct cm_errmsg err;
+
+	(void)snprintf(words, sizeof(words), "lvremove\t%s/%s%s", w->vg, action.name, suffix);
+	if (work_vg_run(&command, &err))
+		work_say("log %s", err.text);	/* the worker "finish" tries again */
+}
+
+/* LVM leaves the hidden mirror and the destination of its move, whose names may be needed again. */
+static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
+{
+	const struct mir *store = action.type == ACTION_REMOVE ?
+				  mir_snapshot_find(w->mir, action.name)->mirror : NULL;
+	bool leaves_layer = store;
+	bool leaves_move = store && store->move && store->move->destination_lv;
 	int r = action_commit(w, is_synced, err);
 
-	if (r || !leaves_layer)
-		return r;
-	(void)snprintf(words, sizeof(words), "lvremove\t%s/%s" STORE_LAYER_SUFFIX, w->vg,
-		       action.name);
-	if (work_vg_run(&command, err))
-		work_say("log %s", err->text);	/* the worker "finish" tries again */
-	return 0;
+	if (!r && leaves_move)
+		leftover_remove(w, MOVE_SUFFIX);
+	if (!r && leaves_layer)
+		leftover_remove(w, STORE_LAYER_SUFFIX);
+	return r;
 }
 
 static void release(bool is_committed)

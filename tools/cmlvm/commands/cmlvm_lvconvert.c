@@ -21,12 +21,14 @@
 #include "tools/cmlvm/ops/cmlvm_capacity.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
+#include "tools/cmlvm/ops/cmlvm_offline.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
@@ -436,13 +438,16 @@ static bool find_live(const struct opts *opts, struct vg_lv *lv)
 
 /*
  * Under a mirror policy, -m means a clustered mirror also for an LV that plain LVM runs or would
- * convert. Returns whether clvmd is to change it while it stays active.
+ * convert. So does --type mirror for a linear origin. Returns whether clvmd is to change it while
+ * it stays active.
  */
 static bool policy_takes_over(struct vg_lv *lv, struct opts *opts)
 {
 	const char *type = opts_value(opts, "type"), *mirrors = opts_value(opts, "mirrors");
+	bool is_asked = type && lv->lock == VG_LOCK_DLM && lv->is_cow_origin && !lv->is_mirror &&
+			join_is_allowed(opts) && clvmd_is_running();
 
-	if (!lv->policy.mirrors || !mirrors || strtol(mirrors, NULL, 10) < 1 ||
+	if (!(lv->policy.mirrors || is_asked) || !mirrors || strtol(mirrors, NULL, 10) < 1 ||
 	    (type && strcmp(type, "mirror") != 0) || opts_has(opts, "test") || lv->is_snapshot ||
 	    !(lv->is_linear || lv->is_mirror) || plan_needs_plain(opts))
 		return false;
@@ -453,9 +458,15 @@ static bool policy_takes_over(struct vg_lv *lv, struct opts *opts)
 	       find_live(opts, lv);
 }
 
+/* Only the legs or the log change, so whoever uses the LV notices nothing. */
+static bool keeps_data(const struct opts *opts)
+{
+	return !takes_lvs(opts) && !opts_has(opts, "splitsnapshot") && !plan_needs_plain(opts);
+}
+
 static bool changes_store(struct convert *c, const struct opts *opts)
 {
-	if (takes_lvs(opts) || opts_has(opts, "splitsnapshot") || plan_needs_plain(opts))
+	if (!keeps_data(opts))
 		return false;
 	return opts_has_any(opts, "mirrors repair type") ? store_find(&c->lv, opts, &c->lv) :
 	       store_find_mirrored(&c->lv, opts, &c->lv);
@@ -505,6 +516,10 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 	if (code != SNAPSHOT_PASS)
 		return code;
 	is_live = find_live(opts, &c->lv);
+	code = *c->lv.lv && keeps_data(opts) ? forward_run("lvconvert", &c->lv, opts) :
+					       NOT_FORWARDED;
+	if (code != NOT_FORWARDED)
+		return code;
 	if (changes_store(c, opts))
 		return store_convert(c, opts);
 	if (is_live || policy_takes_over(&c->lv, opts))
@@ -515,10 +530,12 @@ static int dispatch(struct convert *c, struct opts *opts, char **argv)
 		return STOCK_FAILED;
 	if (*c->lv.lv)
 		route = inactive_route(&c->lv, opts);
+	if (route == INACTIVE_IN_TWO_STEPS)
+		return inactive_repair(&c->lv, opts);
 	if (route == INACTIVE_BY_STOCK)
 		return vg_lv_is_ours(&c->lv) && may_unmirror(opts) &&
 		       lv_refuses(&c->lv, opts, DO_UNMIRROR_PLAIN) ?
-		       STOCK_FAILED : stock_exec(argv);
+		       STOCK_FAILED : offline_avoiding_exec(argv, &c->lv, opts);
 	c->was_inactive = true;
 	return route == INACTIVE_BY_CLVMD ? convert_and_wait(c, opts) : STOCK_FAILED;
 }

@@ -15,6 +15,7 @@
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
@@ -23,6 +24,7 @@
 
 #define POLL_NS		(100L * 1000000)
 #define REFUSALS_MAX	6U
+#define START_AGAIN	(-2)
 
 #define for_each_job(at, move) \
 	for (struct move_job *(at) = (move)->job; (at) < (move)->job + (move)->job_count; (at)++)
@@ -78,7 +80,8 @@ static int running_add(struct pvmove *move, const struct vg_lv *lv)
 	const struct move *found = job.mir ? job.mir->move : NULL;
 
 	if (!found || (!found->range_count && !opts_has(move->opts, "abort")) ||
-	    (*move->pv_uuid && *found->source_pv && strcmp(move->pv_uuid, found->source_pv) != 0)) {
+	    (*move->pv_uuid && *found->source_pv && strcmp(move->pv_uuid, found->source_pv) != 0) ||
+	    pvmove_is_remote(move, lv)) {
 		mir_free(job.mir);
 		return code;
 	}
@@ -94,6 +97,8 @@ static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
 {
 	if (!*move->pv_uuid || opts_has(move->opts, "abort"))
 		return false;
+	if (forward_is_received())	/* the user may have named no LV */
+		return true;
 	for (const struct vg_lv *lv = lvs->lv; *move->name && lv < lvs->lv + lvs->count; lv++)
 		if (pvmove_selects(move, lv))
 			return lv->is_moving || (lv->is_mirror && !lv->is_active_here &&
@@ -227,6 +232,20 @@ static int plain_lvs_move(const struct pvmove *move)
 	return code;
 }
 
+static int remote_lvs_move(const struct pvmove *move)
+{
+	int code = STOCK_OK;
+
+	for (size_t i = 0; code == STOCK_OK && i < move->remote.count; i++) {
+		const struct vg_lv *lv = &move->remote.lv[i];
+
+		code = interrupts_seen() ? STOCK_FAILED : forward_run("pvmove", lv, move->opts);
+		if (code == NOT_FORWARDED)	/* it has been deactivated or shared since */
+			return START_AGAIN;
+	}
+	return code;
+}
+
 static int jobs_run(struct pvmove *move, const struct vg_lvs *lvs)
 {
 	const struct opts *opts = move->opts;
@@ -235,11 +254,11 @@ static int jobs_run(struct pvmove *move, const struct vg_lvs *lvs)
 	if (move->job_count && *move->pv_name)
 		(void)printf("  Detected pvmove in progress for %s.\n", move->pv_name);
 	/* With a destination, a repeated command also starts what the first did not reach. */
-	if (!move->job_count || opts->positional_count > 1)
+	if (!(move->job_count + move->remote.count) || opts->positional_count > 1)
 		code = pvmove_plan(move, lvs);
 	if (code != STOCK_OK)
 		return code;
-	if (!move->job_count && !move->plain_lvs.count) {
+	if (!move->job_count && !move->plain_lvs.count && !move->remote.count) {
 		(void)fprintf(stderr, "  No data to move for %s.\n", move->vg);
 		return STOCK_FAILED;
 	}
@@ -260,7 +279,7 @@ static int dispatch(struct pvmove *move, const struct vg_lvs *lvs)
 			code = running_add(move, &lvs->lv[i]);
 	if (code != STOCK_OK)
 		return code;
-	if (!move->job_count && !needs_cluster(move, lvs))
+	if (!move->job_count && !move->remote.count && !needs_cluster(move, lvs))
 		return BY_PLAIN_LVM;
 	code = precheck_command("pvmove", move->opts);
 	if (code != STOCK_OK)
@@ -269,7 +288,7 @@ static int dispatch(struct pvmove *move, const struct vg_lvs *lvs)
 	return opts_has(move->opts, "abort") ? jobs_abort(move) : jobs_run(move, lvs);
 }
 
-static int run(struct opts *opts)
+static int attempt(struct opts *opts)
 {
 	struct pvmove move = { .opts = opts, .ranges = "" };
 	struct vg_lvs lvs = { NULL, 0 };
@@ -287,13 +306,27 @@ static int run(struct opts *opts)
 		if (lv->is_snapshot && (change_is_live(lv) || stores_are_mirrored(lv, opts, NULL)))
 			(void)store_find(lv, opts, lv);
 	move.job = cmlvm_alloc(lvs.count + 1, sizeof(*move.job));
+	move.remote.lv = cmlvm_alloc(lvs.count + 1, sizeof(*move.remote.lv));
 	code = dispatch(&move, &lvs);
 	for_each_job(job, &move)
 		if (move_job_close(job, opts) != STOCK_OK)
 			code = STOCK_FAILED;
+	code = code ?: remote_lvs_move(&move);
+	vg_lvs_free(&move.remote);
 	free(move.job);
 	args_free(&move.plain_lvs);
 	vg_lvs_free(&lvs);
+	return code;
+}
+
+static int run(struct opts *opts)
+{
+	int code;
+
+	do {
+		opts_set(opts, "ignoreactivationskip", NULL);
+		code = attempt(opts);
+	} while (code == START_AGAIN);
 	return code;
 }
 

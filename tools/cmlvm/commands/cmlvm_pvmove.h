@@ -36,12 +36,15 @@ struct pvmove {
 	struct move_job *job;
 	size_t job_count;
 	struct args plain_lvs;		/* that plain LVM moves */
+	struct vg_lvs remote;		/* that other nodes move */
 };
 
 /* ---- cmlvm_pvmove_plan.c ---- */
 
 /* Is @lv the LV of --name, or the mirror that has this sub-LV? True without --name. */
 bool pvmove_selects(const struct pvmove *move, const struct vg_lv *lv);
+/* Adds @lv to move->remote if another node has to move it. */
+bool pvmove_is_remote(struct pvmove *move, const struct vg_lv *lv);
 /* Adds jobs for the extents of @lvs on the source that are not moving yet. Changes nothing. */
 int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs);
 

@@ -121,8 +121,16 @@ static bool uses_source(const struct move_job *job, const struct mir *mir)
 
 static void state_read(struct move_job *job, const struct opts *opts)
 {
+	const struct vg_model *model = metadata_model_quietly(job->lv.vg, opts);
 	struct mir *mir = NULL;
 
+	/* A snapshot can be removed while it moves, and its name be used again. */
+	if (model && strcmp(vg_model_lv(model, job->lv.lv).uuid, job->lv.uuid) != 0 &&
+	    job->lv.is_store) {
+		job->state = MOVE_FINISHED;
+		job->fraction = 1;
+		return;
+	}
 	if (move_job_read(&job->lv, opts, &mir) != STOCK_OK) {
 		job->refusals++;
 		return;

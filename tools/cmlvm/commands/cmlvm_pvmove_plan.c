@@ -16,6 +16,7 @@
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -50,6 +51,19 @@ static bool is_sub_lv_name(const char *name, const struct vg_lv *lv)
 bool pvmove_selects(const struct pvmove *move, const struct vg_lv *lv)
 {
 	return !*move->name || !strcmp(move->name, lv->lv) || is_sub_lv_name(move->name, lv);
+}
+
+bool pvmove_is_remote(struct pvmove *move, const struct vg_lv *lv)
+{
+	struct lv_user node;
+
+	for (size_t i = 0; i < move->remote.count; i++)
+		if (!strcmp(move->remote.lv[i].dm_name, lv->dm_name))
+			return true;
+	if (!forward_target(lv, move->opts, &node))
+		return false;
+	move->remote.lv[move->remote.count++] = *lv;
+	return true;
 }
 
 /* ---- the source ---- */
@@ -356,7 +370,7 @@ static int owner_plan(struct planner *p, const char *name)
 	for (size_t i = 0; i < p->lvs->count; i++)
 		if (!strcmp(p->lvs->lv[i].lv, name))
 			lv = &p->lvs->lv[i];
-	if (lv ? !pvmove_selects(p->move, lv) : *p->move->name)
+	if (lv ? !pvmove_selects(p->move, lv) || pvmove_is_remote(p->move, lv) : *p->move->name)
 		return STOCK_OK;
 	for (size_t i = 0; i < p->move->job_count; i++)
 		if (!strcmp(p->move->job[i].lv.lv, name))

@@ -18,8 +18,10 @@
 #include "tools/cmlvm/commands/cmlvm_fs_grow.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/cmlvm_offline.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_spread.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
@@ -144,6 +146,11 @@ static int resize(const char *command, struct opts *opts, const struct vg_lv *lv
 	if (is_refused(lv, opts))
 		return STOCK_FAILED;
 	opts_set(opts, "nosync", NULL);
+	/* Only an extension is possible during a move. */
+	if (lv->is_moving && !strcmp(command, "lvresize") &&
+	    (!may_shrink(command, opts) ||
+	     resize_trial(command, opts, &(struct lvm_size){ 0 }) == RESIZE_GROWS))
+		command = "lvextend";
 	code = asks ? shrink_ask(&command, opts, lv) : STOCK_OK;
 	if (code == STOCK_OK)
 		code = change_run(command, opts, &edit, lv, how);
@@ -219,15 +226,22 @@ static int dispatch(char **argv, struct opts *opts, const struct vg_lv *lv)
 	if (outgrows_log(argv[0], opts, lv))
 		fprintf(stderr, "  WARNING: The log of %s/%s will be too small for shared "
 			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
-	return stock_exec(argv);
+	return offline_avoiding_exec(argv, lv, opts);
 }
 
 int cmd_resize(struct opts *opts)
 {
+	const char *size = opts_value(opts, "size") ?: opts_value(opts, "extents") ?: "+";
+	int code = NOT_FORWARDED;
 	struct vg_lv lv;
 
 	if (!opts->positional_count || !change_find(opts, 0, &lv))
 		return stock_exec(opts->argv);
+	/* As lvextend, it cannot take space from the other node. */
+	if (strcmp(opts->argv[0], "lvreduce") != 0 && *size != '-')
+		code = forward_run("lvextend", &lv, opts);
+	if (code != NOT_FORWARDED)
+		return code;
 	if (lv.is_cow_origin && snapshot_merge_await(&lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
 	return dispatch(opts->argv, opts, &lv);

@@ -133,6 +133,25 @@ static bool changes_type(const char *command, const struct opts *opts)
 	return opts_has(opts, "cache") || (type && strstr(type, "cache"));
 }
 
+/* The hand-over costs the mirrored stores a leg, which a refused command must not do. */
+static int command_validate(const struct vg_lv *lv, const struct opts *opts,
+			    const struct args *command)
+{
+	struct args words = ARGS_EMPTY;
+	int code;
+
+	if (!stores_are_mirrored(lv, opts, NULL))
+		return STOCK_OK;
+	args_add_list(&words, (const char *const *)command->word);
+	args_add_all(&words, "--test", opts_has(opts, "yes") ? NULL : "--yes");
+	code = stock_run(&words, NULL, NULL);
+	args_free(&words);
+	if (code == STOCK_OK || stock_messages_hold("mirrored log"))	/* it gets a single one */
+		return STOCK_OK;
+	stock_messages_print(STOCK_SHOW_ERRORS);
+	return code;
+}
+
 int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words)
 {
 	char name[2 * VG_NAME_MAX];
@@ -140,6 +159,9 @@ int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct arg
 
 	if (opts_has(opts, "test"))
 		return stock_spawn(words);
+	code = command_validate(lv, opts, words);
+	if (code != STOCK_OK)
+		return code;
 	code = hand_over_activate(lv, CLVMD_LOCAL, "-Kaey", opts);
 	if (code == STOCK_OK)
 		code = stock_spawn(words);

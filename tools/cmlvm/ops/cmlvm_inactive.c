@@ -5,11 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_plain.h"
 #include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
@@ -89,6 +92,57 @@ static bool replaces_legs(const struct vg_lv *lv, const struct opts *opts)
 	return has_work;
 }
 
+static bool repairs_lost_log(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct mirror_states states = { 0 };
+	bool is_lost = opts_has(opts, "repair") && !opts_has(opts, "test") &&
+		       states_read(lv, opts, &states) == STOCK_OK && states.mir &&
+		       leg_subs_missing(states.mir) &&
+		       (!states.mir->has_log || leg_view_lacks_log(&states.view)) &&
+		       states_allow_stock_repair(&states);
+
+	mir_free(states.mir);
+	return is_lost;
+}
+
+static int self_run(const struct vg_lv *lv, const struct opts *opts, struct args *words)
+{
+	int code;
+
+	args_addf(words, "%s/%s", lv->vg, lv->lv);
+	opts_emit_positional(opts, 1, words);
+	code = spawn_wait(CMLVM_PATH, words);
+	args_free(words);
+	return code;
+}
+
+int inactive_repair(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model(lv->vg, opts);
+	struct args words = ARGS_EMPTY;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+	char tag[64];
+	int code;
+
+	if (!model || resolve_unknown_pv(model, opts) ||
+	    mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored))
+		return stock_exec(opts->argv);	/* which refuses it */
+	/* The second step learns from this how many legs there were, even after a crash. */
+	(void)snprintf(tag, sizeof(tag), "--addtag=" REDUNDANCY_TAG "%u", mir->leg_count);
+	mir_free(mir);
+	code = act_stock("lvchange", tag, lv, opts) ?:
+	       act_self(lv->vg, lv->lv, opts, "lvconvert", "--repair", "--force");
+	if (code != STOCK_OK)
+		return code;
+	args_add(&words, "lvconvert");
+	opts_emit_without(opts, "", &words);
+	if (self_run(lv, opts, &words) != STOCK_OK)
+		(void)fprintf(stderr, "  WARNING: %s/%s is usable, but has lost a leg.\n", lv->vg,
+			      lv->lv);
+	return STOCK_OK;
+}
+
 enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts)
 {
 	bool needs_copies = log_copies_asked(opts) == LOG_COPIES_NEEDED && changes_shape(opts);
@@ -105,6 +159,9 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	if (lv->policy.mirrors && !lv->is_active_here && opts_is(opts, "type", "mirror") &&
 	    (lv->is_cow_origin || (lv->is_linear && !lv->has_snapshots)))
 		return INACTIVE_BY_CLVMD;
+	if (lv->is_cow_origin && !lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here &&
+	    opts_is(opts, "type", "mirror") && join_is_allowed(opts) && log_copies_are_supported())
+		return INACTIVE_BY_CLVMD;
 	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
 		return INACTIVE_BY_STOCK;
 	if (needs_copies && lv_refuses(lv, opts, DO_MIRROR_LOG))
@@ -112,7 +169,7 @@ enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *op
 	if (lv->is_active_here)
 		return INACTIVE_BY_STOCK;
 	if (allocates_in_domains(lv, opts))
-		return INACTIVE_BY_CLVMD;
+		return repairs_lost_log(lv, opts) ? INACTIVE_IN_TWO_STEPS : INACTIVE_BY_CLVMD;
 	/* Without --type, LVM makes it a raid1 LV. A new disk log needs room for all nodes. */
 	if (needs_copies || ((lv->is_linear ? opts_is(opts, "type", "mirror") :
 			      lv->is_core_log && opts_is(opts, "mirrorlog", "disk")) &&

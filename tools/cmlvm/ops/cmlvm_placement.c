@@ -230,6 +230,8 @@ static bool leg_place(struct placement *p, struct args *leg)
 
 	for (int from_log = OTHER_SITE; from_log >= (int)log_distance_min(p); from_log--)
 		search_step(p, &s, OTHER_SITE, (enum distance)from_log);
+	if (opts_has(p->opts, "repair"))	/* a second leg matters more than a separate log */
+		search_step(p, &s, OTHER_SITE, SAME_PV);
 	if (p->is_anywhere) {
 		search_step(p, &s, SAME_SITE, SAME_PV);
 		search_step(p, &s, SAME_PV, SAME_PV);

@@ -14,6 +14,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
@@ -108,6 +109,14 @@ static bool must_unmirror(const struct vg_lv *lv, const struct opts *opts)
 	       fits(lv, opts, false);
 }
 
+static int move_abort(const struct vg_lv *lv)
+{
+	(void)fprintf(stderr, "  WARNING: The move of %s/%s is aborted to make room.\n", lv->vg,
+		      lv->lv);
+	return act_self(lv->vg, lv->lv, &(struct opts){ .given = NULL }, "pvmove", "--abort",
+			"--name");
+}
+
 static int extend(const struct vg_lv *lv, struct opts *opts, store_extend_fn *store_extend)
 {
 	struct lv_check check = { .lv = lv, .opts = opts };
@@ -129,6 +138,12 @@ static int extend(const struct vg_lv *lv, struct opts *opts, store_extend_fn *st
 		return action_run("lvextend", lv, opts, NULL);
 	if (!must_unmirror(lv, opts))
 		return store_extend(&store, opts);
+	if (lv->is_moving) {	/* which frees its destination, too */
+		struct vg_lv stopped = *lv;
+
+		stopped.is_moving = stopped.is_moving_plain = false;
+		return move_abort(lv) ?: extend(&stopped, opts, store_extend);
+	}
 	return store_unmirror(lv->vg, lv->lv, opts) ?: action_run("lvextend", lv, opts, NULL);
 }
 
@@ -213,11 +228,16 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 	struct lv_check check = { .lv = lv, .opts = opts, .keeps_lock = lv->is_snapshot };
 	struct vg_lv snapshot = *lv;
 	struct opts one = *opts;
+	int code;
 
 	if (!vg_lv_is_origin_or_snapshot(lv))
 		return SNAPSHOT_PASS;
 	if (lv->is_snapshot && holds_origin(lvs, lv))
 		return STOCK_OK;
+	one.positional_count = 0;
+	code = lv->is_snapshot ? forward_run("lvremove", lv, &one) : NOT_FORWARDED;
+	if (code != NOT_FORWARDED)
+		return code;
 	/* LVM removes the snapshots before it asks for the lock of their origin. */
 	if (!change_is_live(lv))
 		return lv_check_refuses(&check, DO_CHANGE_INACTIVE) ||
@@ -234,6 +254,5 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 	}
 	if (snapshot_merge_await(&snapshot, opts) != STOCK_OK)
 		return STOCK_FAILED;
-	one.positional_count = 0;
 	return action_run("lvremove", lv, &one, &(struct change_edit){ .without = "select" });
 }

@@ -90,8 +90,6 @@ static int probe_origin(struct lv_check *check, enum lv_state state)
 
 	if (!check->origin && origin_read(check->lv, check->opts, &own) != STOCK_OK)
 		return -1;
-	if (state == LV_MERGE_SOURCE)
-		return !strcmp(origin->merging, check->lv->lv);
 	if (state == LV_HAS_MAX_SNAPSHOTS) {
 		cm_err_set(&check->detail, "%u", origin->snapshot_count);
 		return origin->snapshot_count >= CSNAP_STORES_PER_ORIGIN;
@@ -133,11 +131,11 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_CREATED_NOSYNC:	return probe_metadata(check, state);
 	case LV_SERVED:		return snapshot_status_get(lv, &check->snapshot);
 	case LV_INVALID:	return check->snapshot.cause != SNAP_CAUSE_NONE;
+	case LV_MERGE_SOURCE:	return check->snapshot.is_merging;
 	case LV_DEGRADED:
 	case LV_OFFLINE_LEG:	return probe_leg_states(check, state);
 	case LV_HAS_INVALID_SNAPSHOT:
 	case LV_HAS_MAX_SNAPSHOTS:
-	case LV_MERGE_SOURCE:
 	case LV_MERGING:	return probe_origin(check, state);
 	case LV_VG_OTHER_LOCKS:
 		cm_err_set(&check->detail, "%s", lv->lock_name);

@@ -125,8 +125,7 @@ static const struct lv_rule {
 	{ DO_EXTEND_SNAPSHOT_LIVE, { LV_INVALID },
 	  "Cannot extend snapshot {lv}: it is invalid, and can only be removed." },
 	{ DO_EXTEND_SNAPSHOT_LIVE, { LV_MERGE_SOURCE },
-	  "Cannot extend snapshot {lv}: LVM does not resize one that is to be merged. To start a "
-	  "delayed merge, close {origin} and run: lvchange --refresh {origin}" },
+	  "Cannot extend snapshot {lv}: it is being merged, and fills no further." },
 	{ DO_REDUCE_LIVE, { LV_SNAPSHOT, NOT(LV_EXCLUSIVE_HERE) },
 	  "Cannot reduce snapshot {lv} while it is active." },
 

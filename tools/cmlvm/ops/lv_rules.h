@@ -29,7 +29,7 @@ enum lv_state {
 	LV_ANY_ORIGIN,		/* also of thin ones */
 	LV_OURS,		/* vg_lv_is_ours() */
 	LV_MOVING, LV_MERGING, LV_HALF_MADE,
-	LV_MERGE_SOURCE,	/* this snapshot is merging, or will at the next activation */
+	LV_MERGE_SOURCE,	/* the merge of this snapshot is running; ask LV_SERVED first */
 	LV_HALF_MERGED,		/* a snapshot that its origin may depend on */
 	LV_TEST_MODE,		/* the command has --test */
 	LV_VG_LOCAL, LV_VG_DLM, LV_VG_OTHER_LOCKS,

@@ -1,0 +1,70 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Snapshots are taken, extended and removed, and LVs extended, during a move or a delayed merge.
+# long
+# subjects: changes pvmove snapshots
+# rig: pair-arrays --module all
+. "$RIG_SRC/test/shell/lib/policy.sh"
+. "$RIG_SRC/test/shell/lib/move.sh"
+
+pv=/dev/mapper
+is_moving() { [[ $(get_lv 1 "vg/$1" lv_tags) == *cmirror_move* ]]; }
+
+# A linear LV has no copy to pause before its move, so the destination is slow until then.
+move_begin() {
+	array_slow c
+	on 1 "pvmove -b -n $1 $pv/b $pv/c && cmirrorctl resync pause vg/$1"
+	array_fast c
+	is_moving "$1"
+}
+
+move_end() {
+	is_moving "$1"
+	on 1 "cmirrorctl resync resume vg/$1 && pvmove -i1"
+	fails is_moving "$1"
+}
+
+arrays_vg a b c
+for mirrors in 1 0; do
+	echo "== an origin with -m$mirrors"
+	pvs=$pv/b
+	[ $mirrors = 0 ] || pvs="$pv/a $pvs"
+	on 1 lvcreate -y -m$mirrors -L12M -n data vg "$pvs"
+	on_all lvchange -asy vg/data
+	fill 1 data old
+	move_begin data
+	on 2 lvcreate -s -m$mirrors -L4M -n snap vg/data "$pvs"
+	on 1 "lvextend -L8M vg/snap $pvs && lvresize -L16M vg/data $pvs"
+	fill 2 data new
+	on 2 'dd if=/dev/vg/data of=/dev/vg/data bs=4M count=1 seek=3 iflag=direct oflag=direct'
+	check_refusal 1 'being moved' lvrename vg/data other
+	move_end data
+	holds 1 data new
+	on 1 cmp -n 4M -i 0:12M /dev/vg/data /dev/vg/data
+	[ $mirrors = 0 ] || check_legs vg/data
+
+	echo '== its store'
+	move_begin snap
+	on 2 lvextend -L12M vg/snap "$pvs"
+	[ "$(on 1 blockdev --getsz $pv/vg-snap-cow)" = $((12 * 2048)) ]
+	holds 1 snap old
+	is_moving snap
+	bg 1 follow 'pvmove -i1 > /tmp/said'
+	wait_for 30 'the command' on 1 grep Moved /tmp/said
+	on 2 lvremove -y vg/snap
+	bg_wait follow 60
+	on_all 'rm -f /tmp/said; lvs -a; dmsetup ls' | fails has snap
+
+	echo '== a delayed merge'
+	on 2 lvchange -aln vg/data
+	on 1 "lvchange -aey vg/data && lvcreate -s -m1 -L4M -n snap vg/data"
+	[ $mirrors = 1 ] || on 1 lvconvert -y -m0 vg/snap
+	on 1 'exec 3< /dev/vg/data; lvconvert --merge vg/snap 3<&-; exit $?'
+	on 1 lvextend -L8M vg/snap
+	fill 1 data spoiled
+	on 1 'lvchange -an vg/data && lvchange -asy vg/data'
+	holds 1 data new
+	on_all lvchange -aln vg/data
+	on 1 lvremove -y vg/data
+done
+arrays_remove
