@@ -31,73 +31,24 @@ _cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE...
 
 _cmirror_offer() { COMPREPLY=($(compgen -W "$*" -- "$cur")); }
 
-_cmirrorctl_options() { # _cmirrorctl_options COMMAND SUBCOMMAND
-	case $1 in
-	'') echo --version ;;
-	status | log | dump | doctor) echo --json ;;
-	cluster | what-if) echo --all --json ;;
-	domain) echo --prefer --delete --json ;;
-	rescue) case $2 in stop) ;; convert) echo --from --yes ;; *) echo --from ;; esac ;;
-	accept-risk) echo --delete ;;
-	health) echo --cluster ;;
-	watch | top) echo --interval --count ;;
-	map) echo --svg ;;
-	check) echo --repair --from --rate ;;
-	resync) [ "$2" != start ] || echo --from --yes ;;
-	scrub)
-		[ "$2" != start ] || echo --wait --older-than --repair --from
-		[ "$2" != status ] || echo --json
-		;;
-	leg) [ "$2" != online ] || echo --overwrite ;;
-	policy) echo --mirrors --activation --copy-buffers --fence-after --io-deadline \
-		--snapshot-mirrors --apply --json ;;
-	accept-pv | force-* | replace) echo --yes ;;
-	region) case $2 in create) echo --lockspace ;; status) echo --json ;; esac ;;
-	stats) echo --json --openmetrics --output ;;
-	esac
-	echo --color --help
-}
-
+# The program says what fits here: words, and classes of names (tools/ctl/ctl_verbs.h).
 _cmirrorctl() {
-	local cur prev words cword split said rates='10M 100M 1G unlimited'
+	local cur prev words cword split item offers=() wants_files=false
 	_init_completion -s || return
 
-	case $prev in
-	--color) _cmirror_offer auto always never; return ;;
-	--activation) _cmirror_offer local cluster; return ;;
-	--copy-buffers | --snapshot-mirrors) _cmirror_offer yes no default; return ;;
-	--mirrors) _cmirror_offer {0..7}; return ;;
-	--svg | --output | --from) _filedir; return ;;
-	--rate) _cmirror_offer "$rates"; return ;;
-	--interval | --count | --lockspace | --older-than) return ;;
-	esac
-	! "$split" || return
-	_cmirror_said '--color --svg --output --rate --interval --count --lockspace --older-than' \
-		--mirrors --activation --copy-buffers --fence-after --io-deadline --from \
-		--snapshot-mirrors
-	if [[ $cur == -* ]]; then
-		_cmirror_offer "$(_cmirrorctl_options "${said[0]-}" "${said[1]-}")"
-		return
-	fi
-	case ${said[0]-}:${#said[@]} in
-	leg:2 | accept-pv:2 | force-*:2 | replace:[23] | domain:3) _filedir; return ;;
-	esac
-	case ${said[*]-} in
-	'') _cmirror_offer status watch top map resync check scrub confirm-off dismiss policy \
-		doctor stats log dump health leg force-activate force-metadata region replace \
-		cluster accept-pv accept-risk domain what-if rescue ;;
-	rescue) _cmirror_offer overlay stop convert ;;
-	region) _cmirror_offer create join leave status ;;
-	'region create'* | 'region join') _filedir ;;
-	region* | domain* | what-if* | rescue*) ;;
-	leg) _cmirror_offer offline online ;;
-	scrub) _cmirror_offer start cancel status ;;
-	resync) _cmirror_offer start pause resume rate ;;
-	'resync rate') _cmirror_offer "$rates" ;;
-	cluster | log | doctor | confirm-off* | force-* | replace* | policy* | accept-pv*) ;;
-	dismiss*) _cmirror_offer "$(_cmirror_dismissable)" ;;
-	*) _cmirror_offer "$(_cmirror_mirrors)" ;;
-	esac
+	words=("${words[@]:1:cword-1}")
+	! "$split" || words+=("$prev")
+	for item in $(cmirrorctl --complete "${words[@]}" "$cur" 2> /dev/null); do
+		case $item in
+		:file) wants_files=true ;;
+		:mirror | :lv) offers+=("$(_cmirror_mirrors)") ;;
+		:dismissable) offers+=("$(_cmirror_dismissable)") ;;
+		:*) ;;
+		*) offers+=("$item") ;;
+		esac
+	done
+	_cmirror_offer "${offers[@]}"
+	! "$wants_files" || _filedir
 }
 
 _cmirror_logdump() {

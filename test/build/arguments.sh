@@ -38,8 +38,8 @@ says 2 '^cmirrorctl: unknown option: -j$' cmirrorctl -jx status
 says 2 '^cmirrorctl: unknown option: -x$' cmirrorctl status -x
 says 2 '^cmirrorctl: unexpected argument: vg/x$' cmirrorctl log vg/x
 says 2 '^cmirrorctl: unexpected argument: vg/x$' cmirrorctl doctor vg/x
-says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync
-says 2 '^cmirrorctl: resync what: pause' cmirrorctl resync vg/x
+says 2 '^cmirrorctl: resync needs a subcommand: pause, .* or start$' cmirrorctl resync
+says 2 '^cmirrorctl: resync needs a subcommand: pause, .* or start$' cmirrorctl resync vg/x
 says 2 '^cmirrorctl: which node' cmirrorctl confirm-off
 says 2 '^cmirrorctl: which mirror' cmirrorctl dismiss
 says 2 '^cmirrorctl: unexpected argument' cmirrorctl cluster vg/data
@@ -62,7 +62,21 @@ says 2 '^cmirrorctl: --output needs' cmirrorctl stats --output x
 says 2 '^cmirrorctl: unexpected argument: v/l$' cmirrorctl stats --openmetrics --output x v/l
 says 2 '^cmirrorctl: one of them' cmirrorctl stats --json --openmetrics
 says 0 '^cmirrorctl [0-9]' cmirrorctl --version
-says 0 '^Usage: cmirrorctl' cmirrorctl -h
+says 0 '^Usage: cmirrorctl COMMAND' cmirrorctl -h
+says 0 '^Usage: cmirrorctl COMMAND' cmirrorctl --help --bogus
+says 0 '^Usage: cmirrorctl leg online ' cmirrorctl help leg online
+says 0 '^Usage: cmirrorctl health ' cmirrorctl -h health
+says 0 '^  scrub cancel  ' cmirrorctl scrub --help
+says 2 "^Try 'cmirrorctl scrub start --help'" cmirrorctl scrub start --json
+
+fits_screen() { expand | awk 'length > 80 || NR > 24 { print "too much: " $0 }'; }
+is 'the main help fits a screen' "$("$dir/cmirrorctl" --help | fits_screen)" ''
+while read -ra words; do
+	help=$("$dir/cmirrorctl" "${words[@]}" --help)
+	like "${words[*]} has its own help" "$help" "^Usage: cmirrorctl ${words[*]} .OPTION"
+	is 'which fits a screen' "$(fits_screen <<< "$help")" ''
+	like 'and the main help names it' "$("$dir/cmirrorctl" --help)" " ${words[0]}( |\$)"
+done < <("$dir/cmirrorctl" --help --all | grep '^  ' | cut -c 3-18)
 
 dump=cmirror-logdump
 echo text > "$dir/short"

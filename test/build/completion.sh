@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Completion in bash, as make install leaves it: the commands and options that --help has, each
-# option only where the program takes it, and the names of mirrors.
+# Completion in bash, as make install leaves it: the commands and options that --help has, and the
+# names of mirrors.
 : "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
 : "${CM_TOP_BUILDDIR:=$CM_TOP_SRCDIR}"
 . "$CM_TOP_SRCDIR/test/lib/tap.sh"
@@ -32,8 +32,8 @@ tab() {
 	"$function" 2> /dev/null
 	printf '%s\n' "${COMPREPLY[@]}" | sort | xargs
 }
-commands_of() { "$1" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | sort -u | xargs; }
-options_of() { "$1" --help | grep -oE -- '--[a-z][a-z-]*' | sort -u | xargs; }
+commands_of() { "$1" --help --all | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | sort -u | xargs; }
+options_of() { "$@" --help | grep -oE -- '--[a-z][a-z-]*' | sort -u | xargs; }
 
 for program in cmirrorctl cmirror-logdump; do
 	is "the commands of $program" "$(tab "$program ")" "$(commands_of $program)"
@@ -41,33 +41,10 @@ done
 is 'the options of cmirror-logdump' "$(tab 'cmirror-logdump show -')" \
 	"$(options_of cmirror-logdump)"
 
-# What cmirrorctl does not refuse. With a name that is none it goes no further than its arguments.
-taken_by() {
-	local option value
-	for option in $(options_of cmirrorctl); do
-		case $option in
-		--version) continue ;;
-		--older-than) value=1 ;;
-		--activation) value=local ;;
-		--copy-buffers) value=yes ;;
-		--mirrors) value=1 ;;
-		--fence-after | --io-deadline) value=60 ;;
-		--color) value=never ;;
-		--svg | --output | --rate | --interval | --count | --lockspace) value=1 ;;
-		*) value='' ;;
-		esac
-		cmirrorctl "$@" "$option" ${value:+"$value"} / 2>&1 | grep -q "not an option of" ||
-			echo "$option"
-	done | xargs
-}
-for command in $(commands_of cmirrorctl); do
-	words=("$command")
-	[ "$command" != resync ] || words+=(pause)
-	[ "$command" != scrub ] || words+=(start)
-	[ "$command" != leg ] || words+=(online /)
-	[ "$command" != region ] || words+=(status)
-	is "the options of $command" "$(tab "cmirrorctl ${words[*]} -")" "$(taken_by "${words[@]}")"
-done
+while read -ra words; do
+	offered=$(tab "cmirrorctl ${words[*]} -")
+	is "the options of ${words[*]}" "$offered" "$(options_of cmirrorctl "${words[@]}")"
+done < <(cmirrorctl --help --all | grep '^  ' | cut -c 3-18)
 
 touch "$dir/picture.svg"
 while IFS='|' read -r line want; do

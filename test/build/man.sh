@@ -59,6 +59,8 @@ while read -r program; do
 	ok "$name has a page" test -e "$dir/text/$name.8"
 	[ "$name" != lvm.cmirror ] || continue	# it has no options, and prints LVM's help
 	"$program" --help > "$dir/help" 2>&1
+	[ "$name" != cmirrorctl ] || "$program" --help --all | grep '^  ' | cut -c 3-18 |
+		sed 's/$/ --help/' | xargs -L 1 "$program" >> "$dir/help"
 	mapfile -t options < <(grep -oE '(^|[ [|])--?[a-zA-Z][a-z-]*' "$dir/help" | tr -d ' [|')
 	ok "$name --help names options" test ${#options[@]} -gt 1
 	is "which are in the page" "$(lacks "$name.8" "${options[@]}")" ''

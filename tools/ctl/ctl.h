@@ -3,6 +3,7 @@
  * ctl.h - the parts of cmirrorctl. ctl.c reads the arguments and calls a verb; a verb
  * gets a struct report (lib/report), and hands it to what prints, which asks nobody.
  *
+ *	ctl_verbs.h	the table of commands, and the help and completion from it
  *	ctl_show.c	the verbs that show and end; ctl_live.c watch and top
  *	ctl_resync.c	resync; ctl_check.c check; ../doctor doctor
  *	ctl_acknowledge.c	confirm-off and dismiss
