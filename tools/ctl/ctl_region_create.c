@@ -9,14 +9,12 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "base/buf.h"
 #include "lib/format/heartbeat.h"
 #include "lib/store/bdev.h"
+#include "lib/store/blank.h"
 #include "tools/ctl/ctl_region.h"
 
-#define CHUNK_BYTES	(1u << 20)
-/* At each end. Unlike a search for signatures, this also finds data of an unknown format. */
-#define CHECKED_BYTES	(UINT64_C(64) << 20)
+#define DEVICE_MIN_BYTES (1u << 20)
 
 struct device {
 	const char *path;
@@ -24,32 +22,24 @@ struct device {
 	unsigned int sector_bytes;
 };
 
-static _Alignas(HB_SECTOR_MAX) uint8_t chunk[CHUNK_BYTES];
+static _Alignas(HB_SECTOR_MAX) uint8_t chunk[HB_SECTOR_MAX];
 
 static int check_blank(const struct device *dev, uint64_t size_bytes, struct cm_errmsg *err)
 {
+	int r = blank_check(dev->fd, 0, size_bytes);
 	struct hb_header header;
 
-	for (uint64_t at = 0; at < size_bytes;) {
-		ssize_t len = pread(dev->fd, chunk, CHUNK_BYTES, (off_t)at);
+	if (r == -EEXIST) {
+		bool is_region = pread(dev->fd, chunk, sizeof(chunk), 0) > 0 &&
+				 !hb_header_decode(chunk, &header);
 
-		if (len <= 0) {
-			cm_err_set(err, "cannot read %s: %s", dev->path,
-				   cm_strerror(len ? -errno : -EIO));
-			return -EIO;
-		}
-		if (!buf_is_zero(chunk, (size_t)len)) {
-			cm_err_set(err, "%s holds %s: if no node needs it, erase the device with "
-				   "blkdiscard --zeroout", dev->path,
-				   hb_header_decode(chunk, &header) ? "data" :
-				   "a heartbeat region");
-			return -EEXIST;
-		}
-		at += (uint64_t)len;
-		if (at >= CHECKED_BYTES && at < size_bytes - CHECKED_BYTES)
-			at = size_bytes - CHECKED_BYTES;
+		cm_err_set(err, "%s holds %s: if no node needs it, erase the device with "
+			   "blkdiscard --zeroout", dev->path,
+			   is_region ? "a heartbeat region" : "data");
+	} else if (r) {
+		cm_err_set(err, "cannot read %s: %s", dev->path, cm_strerror(r));
 	}
-	return 0;
+	return r && r != -EEXIST ? -EIO : r;
 }
 
 static int open_blank(struct device *dev, struct cm_errmsg *err)
@@ -62,7 +52,7 @@ static int open_blank(struct device *dev, struct cm_errmsg *err)
 	if (r)
 		return -ENODEV;
 	if (ioctl(dev->fd, BLKSSZGET, &dev->sector_bytes) || dev->sector_bytes > HB_SECTOR_MAX ||
-	    bdev_size(dev->fd, &size_bytes) || size_bytes < CHUNK_BYTES) {
+	    bdev_size(dev->fd, &size_bytes) || size_bytes < DEVICE_MIN_BYTES) {
 		cm_err_set(err, "%s: a region needs a block device of at least 1 MiB, with sectors "
 			   "of up to 4 KiB", dev->path);
 		return -EINVAL;
