@@ -230,6 +230,13 @@ vg_up() {
 	[ "$RIG_SHARED" = 0 ] || on_all vgchange -q -q --lock-start "$vg"
 }
 
+# ssh_up: with --systemd, root can log in from each running node to the others, in later boots too.
+ssh_up() {
+	[ -x /usr/sbin/sshd ] || { rig_say "needs sshd: scripts/bootstrap --all"; return 1; }
+	[ -e "$RIG_DIR/ssh-key" ] || ssh-keygen -q -t ed25519 -N '' -C rig -f "$RIG_DIR/ssh-key"
+	on_all /host/rig/node/ssh
+}
+
 # mend: background commands ended, dead nodes started, networks healed, fencing as usual: a rig as
 # new, but for daemons and disks.
 mend() {
