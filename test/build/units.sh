@@ -11,12 +11,13 @@ mkdir "$dir/bin" "$dir/multi-user.target.wants"
 units=()
 for f in "$CM_TOP_SRCDIR"/scripts/units/*.service.in; do
 	unit=$(basename "$f" .in)
-	units+=("$unit")
+	units+=("${unit/@/@vg}")
 	sed -E "s#@(sbin|helper)dir@#$dir/bin#g; s|@CM_[A-Z_]*@|/run|g; s|@[a-zA-Z_]*@|/usr|g" \
 		"$f" > "$dir/$unit"
-	ln -s "../$unit" "$dir/multi-user.target.wants/$unit"
+	ln -s "../$unit" "$dir/multi-user.target.wants/${unit/@/@vg}"
 done
-for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd cmirror-dlmd active-volumes; do
+for p in cmirrord csnapd clvmd cmirrorctl cmirror-dbusd cmirror-dlmd active-volumes \
+	late-storage; do
 	printf '#!/bin/sh\n' > "$dir/bin/$p"
 	chmod +x "$dir/bin/$p"
 done
